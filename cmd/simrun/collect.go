@@ -28,7 +28,7 @@ func newCollect() *cobra.Command {
 number of machines, and prints one report: the failures by rule, the quickest to
 find first, each with its smallest plan. Lines of other programs are skipped, and
 so are the prefixes of kubectl logs --prefix. Exit status: 1 if a run has failed,
-and otherwise 3 if a part is missing or incomplete.
+or if a part is missing or incomplete; 3 if a part lacks its least work.
 
 For "simrun try --shard" it reads the folders of artifacts, or the output of --json,
 and gives the report of the whole trial. It fails if a shard is missing, or has

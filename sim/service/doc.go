@@ -7,6 +7,6 @@
 //   - ParseSchedule reads each schedule as it is printed
 //   - the rounds of a seed depend only on the Setting, and the situations also on the Map
 //
-// Not here: the rounds within a run (sim/service/rounds), how services run (sim/program, sim/bubble), what is checked
-// (sim/service/promise), the load (try/internal/runner, sim/simtest).
+// Not here: the order of runs (sim/service/search), the rounds within a run (sim/service/rounds), how services run
+// (sim/program, sim/bubble), what is checked (sim/service/promise), the load (try/internal/runner, sim/simtest).
 package service

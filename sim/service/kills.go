@@ -3,6 +3,7 @@ package service
 import (
 	"slices"
 
+	"trial/faults"
 	"trial/internal/green"
 	"trial/internal/xslices"
 )
@@ -28,4 +29,10 @@ func (k Kills) Shortfalls() (list []green.Shortfall) {
 		}
 	}
 	return list
+}
+
+// KillsAtStep reports whether a fault ends a process at a step of its work. In the log of a run, that step must have come.
+func KillsAtStep(f faults.Fault) bool {
+	m := f.Request
+	return (f.Action == faults.Kill || f.Action == faults.Power) && m.When != "" && !m.Missed && m.Kind.IsStep() && m.Kind != faults.JoinRequest
 }

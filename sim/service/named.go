@@ -145,3 +145,18 @@ func (s Selection) Names() []string {
 
 // Lists returns the words that name lists and families.
 func (s Selection) Lists() Selection { return slices.DeleteFunc(slices.Clone(s), IsName) }
+
+// HasOnlyNames reports whether the selection has single situations, and no list or family.
+func (s Selection) HasOnlyNames() bool { return len(s) > 0 && len(s.Lists()) == 0 }
+
+var listedName = regexp.MustCompile(`(?:"(?:[^"\\]|\\.)*"|, |[^,])+`)
+
+// ParseSelection reads a list with commas. The names of situations have quotes, and commas before spaces.
+func ParseSelection(text string) Selection {
+	return xslices.Map(listedName.FindAllString(text, -1), func(word string) string {
+		if IsName(word) {
+			return word
+		}
+		return strings.Trim(word, `"`) // as in other lists
+	})
+}

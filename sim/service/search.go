@@ -64,7 +64,7 @@ func (s Selection) HistoryRounds(life int, hasLongFile bool) int {
 	return 0
 }
 
-// Search hands out situations, and keeps their results. It is the same for programs and for Go tests.
+// Search hands out situations, and keeps their results. Package search runs them.
 type Search struct {
 	Setting   *Setting
 	Map       *Map // of a run without faults; the runs that pass add to it

@@ -44,6 +44,12 @@ func (c *Cluster) book(x claim) {
 	}
 }
 
+func (c *Cluster) isBooked(name string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.ContainsFunc(c.seen.Claims, func(x claim) bool { return x.Name == verdict.Name(name) })
+}
+
 // bookTraffic notes whether the run has had any record.
 func (c *Cluster) bookTraffic(has bool, lack string) {
 	if !c.cfg.Idle {

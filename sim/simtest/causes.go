@@ -9,12 +9,14 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/report/overview"
 	"trial/sim/service/known"
+	"trial/sim/service/mistakes"
 	"trial/sim/service/promise"
+	"trial/sim/service/search"
 	"trial/sim/service/verdict"
 )
 
-// broke is called before a broken promise is reported. It looks for a cause outside the code of the service.
-func (c *Cluster) broke(title string, f *promise.Failure, crashes []promise.Crash) {
+// broke is called before a broken promise is reported with a key. It looks for a cause outside the code of the service.
+func (c *Cluster) broke(key, title string, f *promise.Failure, crashes []promise.Crash) {
 	claim := c.claimName(title)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -28,8 +30,12 @@ func (c *Cluster) broke(title string, f *promise.Failure, crashes []promise.Cras
 	if p != nil {
 		verdict.Explain(f, p)
 	}
+	if c.seen.Mistakes == nil {
+		c.seen.Mistakes = map[string][]mistakes.Entry{}
+	}
+	c.seen.Mistakes[key] = append(c.seen.Mistakes[key], search.MistakeOf(f, c.script.tally.families(), p))
 	if len(c.fails) == 0 {
-		c.seen.Broken, c.seen.Known = title, p != nil
+		c.seen.Broken = title
 		c.seen.Told, c.seen.BrokenClaim = new(overview.StoryOf(f)), claim
 		hasEnded := slices.ContainsFunc(replicas, func(r known.Replica) bool { return r.Started > 0 })
 		if c.live != nil && hasEnded && (f.MissingToTheEnd() || f.Kind == promise.Stopped) {

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -16,6 +17,7 @@ import (
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	reports "trial/sim/report/failure"
+	"trial/sim/service/search"
 )
 
 // CheckEngine tests a broker. It runs the generated plans of simrun run on cfg.Engine, with their own topics, clients and faults:
@@ -48,8 +50,10 @@ func CheckEngine(t *testing.T, cfg Config, scenarios ...string) {
 		}
 	}
 	pc, _, _, _ := runtime.Caller(1)
-	c := &engineCheck{runner: &runner{cfg: cfg, name: t.Name(), pkg: packageOf(pc), call: countCall(t), totals: &totals{}}}
-	c.search(t, c.all)
+	r := &runner{cfg: cfg, name: t.Name(), pkg: packageOf(pc), call: countCall(t), totals: &totals{}}
+	c := &engineCheck{executor: r.newExecutor(t)}
+	c.search.Executor, c.search.Observer = c, c
+	c.test()
 	c.found = cfg.reportFeatures(t, e) || c.found
 	t.Log(escape.Text(c.summary.Text() + engineLimits(e, c.notes)))
 	if cfg.WantFailure != "" && !c.found && !t.Failed() {
@@ -94,35 +98,44 @@ func (c Config) generate(seed uint64) (cluster.Plan, error) {
 	return p, p.Validate()
 }
 
-// engineCheck is one call of CheckEngine. Its runner chooses the inputs.
+// engineCheck is one call of CheckEngine. It runs whole plans, and no function.
 type engineCheck struct {
-	*runner
+	*executor
 	summary reports.Summary
 	notes   []string
 }
 
-func (c *engineCheck) all(t *testing.T, inputs []input) {
-	t.Helper()
-	for _, in := range inputs {
-		if c.over {
-			return
-		}
-		passed := t.Run(in.name, func(t *testing.T) {
-			t.Helper()
-			in.must(t)
-			c.one(t, in)
-		})
-		c.over = !passed || c.found
+func (c *engineCheck) Run(_ context.Context, a search.Attempt) *search.Outcome {
+	x := &ran{in: c.inputFor(a)}
+	o := &search.Outcome{Attempt: a, Result: search.Fatal, Run: x}
+	if x.in.err != nil {
+		return o
 	}
-}
-
-func (c *engineCheck) one(t *testing.T, in input) {
-	t.Helper()
 	runPlan := run.Verify // a program in Go may use a clock or the order of a map by mistake
 	if c.cfg.realBrokers() {
 		runPlan = run.Run
 	}
-	res := runPlan(in.plan, run.RunOptions{})
+	x.result = runPlan(x.in.plan, run.RunOptions{})
+	if !x.result.Failed() {
+		o.Result = search.Pass
+	}
+	return o
+}
+
+func (c *engineCheck) Ran(o *search.Outcome) {
+	c.later(func() {
+		c.t.Helper()
+		c.tellRun(o)
+	})
+}
+
+func (c *engineCheck) tellRun(o *search.Outcome) {
+	t, in, res := c.t.(*testing.T), ranOf(o).in, ranOf(o).result
+	t.Helper()
+	if in.err != nil {
+		t.Error(escape.Text(in.err.Error()))
+		return
+	}
 	c.summary.Add(&res)
 	for _, note := range res.Notes {
 		c.notes = xslices.AppendNew(c.notes, note)
@@ -157,7 +170,7 @@ func (c *engineCheck) tell(t *testing.T, in input, res run.Result) string {
 		text += keptLine(in.stored)
 		in.replay = envPlan + "=" + cluster.ShellWord(filepath.ToSlash(in.stored))
 	}
-	text += "replay: " + c.line(in.replay)
+	text += "replay: " + c.line(cmp.Or(in.replay, seedVariable(in.plan.Seed)))
 	if !kept() {
 		return text + "\n        (add -artifacts to keep the output of the nodes, and a file for simrun accept)"
 	}

@@ -35,6 +35,7 @@ type Cluster struct {
 	exit       exit
 	lateChecks []func() // see checkWritten
 	brokers    []string
+	tolerance  *tolerance
 
 	saw       *promise.Witness
 	situation *situation       // nil in other runs

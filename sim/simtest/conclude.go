@@ -2,118 +2,130 @@ package simtest
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"trial/internal/escape"
+	"trial/internal/green"
 	"trial/internal/testcache"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
-	"trial/sim/report/overview"
 	"trial/sim/service/verdict"
 )
 
-// totals is what the runs of one test have shown so far.
-type totals struct {
-	account    verdict.Account[*failure]
-	claims     []claim // the first one of each name
-	passes     int
-	emptyCases int    // passed cases of rapid that had no records
-	firstSeed  uint64 // the seed of the first run that passed
-	occurred   tally
-	hasTargets bool // for the faults of services
-	hasServers bool // a run has used a real server
-	weakAcks   bool
-	incomplete []string // runs that Go's own runtime could not complete, each with the reason
-	cutShort   bool     // by the -timeout of go test, after a build
-	warned     []string
-	cases      map[string][]outcome // see runOrRecall
-	clockUse   clockUse
-	shown      overview.Evidence
-	repairs    repairTotals
-}
-
-// passed notes a run without a failure.
-func (r *runner) passed(t testing.TB, a attempt, o *outcome) {
+// conclude gives a test its verdict, however its runs were chosen and executed.
+func (x *executor) conclude() {
+	t := x.t
 	t.Helper()
-	if r.passes == 0 {
-		r.firstSeed = a.plan.Seed
+	isSkipped := x.skipped > 0 && x.passes == 0
+	if !t.Failed() && !x.found && !isSkipped {
+		x.decide()
 	}
-	r.passes++
-	r.account.AddStated(ruling(o.Claims, min(len(a.plan.Faults)+len(a.round), 1)))
-	for _, x := range o.Claims {
-		xslices.FindOrAdd(&r.claims, x, func(old *claim) bool { return old.Name == x.Name })
-	}
-	r.occurred = append(r.occurred, o.script.tally...)
-	r.hasTargets, r.weakAcks = r.hasTargets || o.Machines > 0, r.weakAcks || len(o.LostWrites) > 0
-	if len(o.outside) > 0 && !r.hasServers {
-		r.hasServers = true
-		r.warn(t, o.realServers())
-	}
-	if r.clockUse.matters {
-		r.warn(t, realClockText)
+	x.writeOffers()
+	x.writePage(t)
+	if isSkipped && !t.Failed() && !x.found {
+		t.Skip("each run was skipped")
 	}
 }
 
-// warn prints a line once, and adds it to the page.
-func (r *runner) warn(t testing.TB, text string) {
+func (x *executor) decide() {
+	t, s := x.t, x.search
 	t.Helper()
-	if !slices.Contains(r.warned, text) {
-		r.showText(text, true)
+	f := s.Facts()
+	if !s.HasEnded() && len(x.facts.Undone) == 0 {
+		x.runWithoutFaults()
 	}
-	r.printWarning(t, text)
+	if len(x.facts.Undone) == 0 && (len(f.Undone) == 0 || !s.HasEnded()) {
+		x.complain(f.Shortfalls)
+	}
+	f.Failed, f.Shortfalls, f.Strict = f.Failed || t.Failed(), nil, x.cfg.Strict
+	f.Join(x.facts)
+	switch v := green.Decide(f); {
+	case x.found:
+	case v == green.Fail:
+		t.Fail()
+	case v == green.None:
+		x.fail("NO VERDICT after " + count(x.passes, "run") + ": " + strings.Join(f.Undone, "; ") + x.remedy())
+	case x.cfg.WantFailure != "" && x.passes > 0:
+		t.Errorf("Config.WantFailure: no failure with %q in %s, with %v", x.cfg.WantFailure, count(x.passes, "run"), x.occurred)
+	case v == green.FailStrict:
+		x.fail("Config.Strict: " + x.strictText(f))
+	case x.passes > 0:
+		t.Log(escape.Text(x.passText()))
+	}
+	if e := s.Situations; e != nil && !f.Failed && !x.found {
+		text := e.Coverage.Text(e.Map, func(name string) string { return fmt.Sprintf("Situations: %q", name) })
+		if lacks := e.Lacks(); lacks != "" {
+			text += "not simulated: " + lacks + "; try.Test has them\n"
+		}
+		t.Log("\n" + escape.Text(text))
+	}
 }
 
-// printWarning prints a line once. Without -v, go test drops the log of a test that passes.
-func (r *runner) printWarning(t testing.TB, text string) {
+func (x *executor) fail(text string) {
+	x.t.Helper()
+	x.showText(text, false)
+	x.t.Error(escape.Text(text))
+}
+
+func (x *executor) remedy() string {
+	if !x.search.HasEnded() && x.search.LeftOut+len(x.facts.Undone) == 0 {
+		return "\nremedy: the run without faults must pass and check its promises"
+	}
+	return "\nremedy: raise -timeout, as in go test -timeout 30m; it includes the build for Live, and all earlier tests of the package\n" + x.lastWords
+}
+
+func (x *executor) strictText(f green.Facts) string {
+	reasons := xslices.Map(x.shortfalls(), func(text string) string { return "INCOMPLETE: " + text })
+	if f.Warnings > 0 {
+		reasons = append(reasons, count(f.Warnings, "new warning")+"; -v has the stories and the replay lines")
+	}
+	if !kept() {
+		reasons = append(reasons, "(add -artifacts to get the command that accepts this)")
+	}
+	return strings.Join(reasons, "\n")
+}
+
+// complain reports the shortfalls of a search that has done its least work, and fails a test that tests nothing.
+func (x *executor) complain(shortfalls []green.Shortfall) {
+	t, s := x.t, x.search
 	t.Helper()
-	if slices.Contains(r.warned, text) {
+	if t.Failed() || x.found {
 		return
 	}
-	r.warned = append(r.warned, text)
-	if testing.Verbose() {
-		t.Log("warning: " + escape.Text(text))
-	} else {
-		fmt.Fprintf(os.Stderr, "warning: %s: %s\n", r.name, escape.Text(text))
-	}
-}
-
-// conclude judges the runs of a test together, however they were chosen and executed.
-func (r *runner) conclude(t testing.TB) {
-	t.Helper()
-	if t.Failed() || r.found {
-		return
-	}
-	if r.cutShort {
+	complaints := x.complaints(t)
+	if _, ended := s.BudgetEnded(); ended {
 		testcache.Avoid()
-		r.warn(t, fmt.Sprintf("INCOMPLETE: the build has used a part of the -timeout, so the test ends after %s; run it again, or raise -timeout", count(r.passes, "run")))
-		return
+		x.leaveOut(t, "timeout", "the -timeout of go test has ended the test after "+count(x.passes, "run")+"; raise -timeout for the others")
 	}
-	r.runWithoutFaults(t)
-	complaints := r.complaints(t)
-	if i := slices.IndexFunc(complaints, r.cfg.wants); i >= 0 {
+	if s.Deselected > 0 && x.selected == 0 {
+		x.leaveOut(t, "selection", "-run and -skip select none of the runs")
+	} else if s.Deselected == 0 {
+		shortfalls = append(shortfalls, s.Kills.Shortfalls()...)
+		if e := s.Situations; e != nil && e.Coverage.Gap() != "" && !s.Selection.HasOnlyNames() {
+			complaints = append(complaints, e.Coverage.Gap()+": start a service, and send records for some seconds, as with SendEvery")
+		}
+	}
+	if x.skipped > x.passes {
+		x.leaveOut(t, "skipped runs", "the test has skipped "+count(x.skipped, "run"))
+	}
+	for _, shortfall := range shortfalls {
+		x.leaveOut(t, shortfall.Subject, shortfall.Text)
+	}
+	if i := slices.IndexFunc(complaints, x.cfg.wants); i >= 0 {
 		t.Log("the wanted failure: ", escape.Text(complaints[i]))
-		r.found = true
+		x.found = true
 		return
 	}
 	for _, text := range complaints {
-		r.showText(text, false)
-		t.Error(escape.Text(text))
-	}
-	switch {
-	case t.Failed() || r.found || r.passes == 0:
-	case r.cfg.WantFailure != "":
-		t.Errorf("Config.WantFailure: no failure with %q in %s, with %v", r.cfg.WantFailure, count(r.passes, "run"), r.occurred)
-	default:
-		t.Log(escape.Text(r.passText()))
+		x.fail(text)
 	}
 }
 
 // runWithoutFaults adds such a run if the faults of a few seeds may be why a promise has checked nothing.
-func (r *runner) runWithoutFaults(t testing.TB) {
-	t.Helper()
+func (x *executor) runWithoutFaults() {
+	r := x.runner
+	x.t.Helper()
 	isOpen := slices.ContainsFunc(r.claims, func(x claim) bool {
 		_, certain := r.account.StatedShortfall(x.Name)
 		return x.Kind != ofFault && !certain && !r.account.Of(x.Name).Shown(0)
@@ -122,64 +134,47 @@ func (r *runner) runWithoutFaults(t testing.TB) {
 		return
 	}
 	in := r.inputOf(r.firstSeed).withRound("", nil)
-	o := r.once(t, in.attempt)
+	o := r.once(x.t, in.attempt)
 	if o.key() != "" {
-		r.failed(t, in, &o)
+		x.failed(x.judged(in.planned(), &ran{in: in, outcome: o}))
 		return
 	}
-	r.passed(t, in.attempt, &o)
+	r.passed(x.t, in.attempt, &o)
 }
 
-// complaints says why runs without a failure are no pass. It warns of what faults or chance may explain.
+// complaints says why runs without a failure are no pass. What faults or chance may explain is a shortfall.
 func (r *runner) complaints(t testing.TB) (list []string) {
 	t.Helper()
-	add := func(text string, certain bool) {
+	add := func(subject, text string, certain bool) {
 		t.Helper()
 		if certain {
 			list = append(list, text)
 		} else if text != "" {
-			r.warn(t, text)
+			r.leaveOut(t, subject, text)
 		}
 	}
 	for _, x := range r.claims {
-		p := r.account.Of(x.Name)
+		p, name := r.account.Of(x.Name), r.withoutLines(x.Name.String())
 		text, certain := r.account.StatedShortfall(x.Name)
 		switch n := p.Records; {
-		case x.Kind == ofFault && (!certain || r.seeds.single):
+		case x.Kind == ofFault && r.live && !p.Shown(0):
+			add("fault "+name, text, false)
+		case x.Kind == ofFault && (r.live || !certain || r.seeds.single):
 		case text == "" && n.Unreadable > 2*n.Checked:
-			add(fmt.Sprintf("%q has checked only %d of %d records, because the others have no id of their own", x.Name, n.Checked, n.Checked+n.Unreadable), false)
+			add("ids of "+name, fmt.Sprintf("%q has checked only %d of %d records, because the others have no id of their own", x.Name, n.Checked, n.Checked+n.Unreadable), false)
 		case r.drawn != nil: // rapid has no run without faults on demand, and one case may have drawn no work
-			add(text, r.passes > 1 && (certain || p.Rounds[x.Status] == r.passes && !x.Status.Held()))
+			add("checks of "+name, text, r.passes > 1 && (certain || p.Rounds[x.Status] == r.passes && !x.Status.Held()))
 		default:
-			add(text, certain)
+			add("checks of "+name, text, certain)
 		}
 	}
 	meantForClients := r.hasTargets && r.cfg.Faults.hitsServices() || r.cfg.Faults.sparesBrokers()
 	if meantForClients && r.passes >= verdict.EnoughRounds && len(r.occurred.of(ofClients)) == 0 {
-		add(fmt.Sprintf("no fault has hit a client in %d runs, so they do not test what Config.Faults names: "+
+		add("faults of clients", fmt.Sprintf("no fault has hit a client in %d runs, so they do not test what Config.Faults names: "+
 			"start a Service and send it records before Calm, or write simtest.Brokers", r.passes), !r.live && r.drawn == nil) // only their faults wait for work
 	}
 	if n := len(r.incomplete); n > 0 {
-		add(fmt.Sprintf("not checked: %d of %s, which only the deterministic runtime can complete:\n  %s", n, count(n+r.passes, "run"), strings.Join(r.incomplete, "\n  ")), n > r.passes)
+		add(weakRuntime, fmt.Sprintf("not checked: %d of %s, which only the deterministic runtime can complete:\n  %s", n, count(n+r.passes, "run"), strings.Join(r.incomplete, "\n  ")), n > r.passes)
 	}
 	return list
-}
-
-// passText says what a pass has checked, and what it assumes.
-func (r *runner) passText() string {
-	text := fmt.Sprintf("%s passed, with %v", count(r.passes, "run"), r.occurred)
-	for _, p := range r.account.Promises {
-		if p.Records.Checked > 0 {
-			text += fmt.Sprintf("\nchecked: %s, on %s", p.Promise, count(p.Records.Checked, "record"))
-		}
-	}
-	return text + r.repairs.text() + "\nassumed: a pass is no proof; " + r.assumedSettings()
-}
-
-// assumedSettings says how the cluster of the first pass differs from Kafka's defaults.
-func (r *runner) assumedSettings() string {
-	cfg := r.cfg
-	cfg.Plan = nil // the user knows those changes, and may count the calls
-	_, differences, _ := cfg.build(r.firstSeed, func(*cluster.Plan) {})
-	return fmt.Sprintf("with the seed %s, %s", cluster.SeedString(r.firstSeed), differences.Assumption())
 }

@@ -49,9 +49,15 @@ type Config struct {
 	// 30 s, or a minute in Live, because a group may need 45 s to replace a dead member.
 	FaultsFor time.Duration
 
-	// Situations makes Live try the situations of simrun try, each as a subtest: LikelySituations, AllSituations, or names
-	// of families with commas. A kind in Faults limits them. The seeds of Faults follow, unless that is NoFaults.
+	// Situations makes Live try the situations of simrun try, each as a subtest: LikelySituations, AllSituations, "quick", or
+	// names of families and situations with commas. A kind in Faults limits them. The seeds of Faults follow, unless that is NoFaults.
 	Situations string
+
+	// Strict fails the test also on a warning and on INCOMPLETE, which go test ./... does not show. A mistake, a warning or a shortfall
+	// that trial-mistakes.yaml in the folder of the package accepts fails no test; go test -artifacts prints the command that adds it.
+	Strict bool
+	// KeepGoing goes on after a failure, so that one command accepts all present mistakes. It stores no failure in testdata.
+	KeepGoing bool
 
 	// Lossless makes the test fail also when acknowledged records are lost in a way
 	// that the configuration allows, such as acks=1 and a leader that crashes.
@@ -64,7 +70,7 @@ type Config struct {
 	RandomSeeds bool
 	// Seeds is the number of seeds, unless SIM_RUNS is set: 10, or 20 in Run with Everywhere, Crashes, Deployments or Network.
 	Seeds int
-	// SeedsFor replaces Seeds: seeds run for so much real time.
+	// SeedsFor replaces Seeds: seeds run for so much real time. Three of them run on any computer.
 	SeedsFor time.Duration
 	// WantFailure shows that a test finds a known mistake. The test passes at the first failure that contains this text, such as
 	// "AtLeastOnce", and fails without one.
@@ -157,7 +163,23 @@ func (c Config) check() error {
 	case c.Seeds > 0 && c.SeedsFor > 0:
 		return errors.New("set either Seeds or SeedsFor")
 	}
+	if err := c.selection().Lists().Check(); err != nil {
+		return fmt.Errorf("Config.Situations: %w", err)
+	}
 	return nil
+}
+
+// The lists for Config.Situations.
+const (
+	LikelySituations = service.LikelyList
+	AllSituations    = service.WholeList
+)
+
+func (c Config) selection() service.Selection {
+	if words := service.Selection(strings.Fields(strings.ReplaceAll(c.Situations, ",", " "))); words.Check() == nil {
+		return words
+	}
+	return service.ParseSelection(c.Situations)
 }
 
 // checkGuided returns an error for a field that has no effect when a tool chooses the runs, whose number the flag sets.

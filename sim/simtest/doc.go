@@ -37,14 +37,15 @@
 //
 // Every seed is a subtest, and gives the same run each time. With -v, a pass counts the faults that have
 // occurred. A failure prints the story of a record, the few faults that it needs, and the command that replays it. Its plan goes to
-// testdata/simtest, and later runs try it first.
+// testdata/simtest, and later runs try it first. A test fails if the -timeout keeps it from its least work. Config.Strict fails it also
+// on warnings, unless trial-mistakes.yaml accepts them.
 //
 //	SIM_SEED=0x2a    one seed
 //	SIM_SEED=random  fresh seeds, as with Config.RandomSeeds
 //	SIM_SEED=fixed   the seeds that follow from the name of the test; no failure is stored
 //	SIM_RUNS=1000    so many seeds, or with SIM_RUNS=5m seeds for that time; -short runs three
 //	SIM_PLAN=FILE    the plan file of a failure
-//	SIM_SHRUNK       in a replay line: what shrinking has left of the seed
+//	SIM_SHRUNK       in a replay line: the faults, in place of those of the seed
 //
 // # Properties and fuzzing
 //
@@ -62,9 +63,9 @@
 //   - a run depends only on the seed and the function; for Live this needs the deterministic runtime
 //   - the function runs again for every seed, every repetition and every step of
 //     shrinking, so it must create all its state itself
-//   - shrinking keeps only plans that fail with the same verdict; runs and virtual
+//   - shrinking keeps only plans that show the same mistake; runs and virtual
 //     time limit it, so every machine gives the same result
 //
-// Not here: the run itself (sim/cluster), the rules (checks), generated plans for
+// Not here: the order of runs (sim/service/search), the run itself (sim/cluster), the rules (checks), generated plans for
 // property tests (sim/simtest/gen).
 package simtest

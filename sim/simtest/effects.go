@@ -193,6 +193,7 @@ func (e *Effects) violated(compare func() *promise.Check) *promise.Check {
 
 // report fails the test if the promise of the check that compare makes is broken.
 func (e *Effects) report(compare func() *promise.Check) {
+	compare = e.c.withoutTolerated(compare)
 	c, b := e.c, e.violated(compare)
 	if b == nil {
 		c.reviewOutage(compare)
@@ -205,7 +206,7 @@ func (e *Effects) report(compare func() *promise.Check) {
 	c.mu.Unlock()
 	where := c.where()
 	found := b.Explain(c.saw, faults)
-	c.broke(b.Title, found, b.Crashes)
+	c.broke(found.Key()+" "+where, b.Title, found, b.Crashes)
 	c.tellVaried(found)
 	if c.found == nil && found.Record.Topic != "" {
 		c.found = found

@@ -7,10 +7,12 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
 )
 
 // script records the calls of the test function. It also lists which of its faults are
@@ -53,18 +55,49 @@ func (c *Cluster) tellEnd(at clock.Instant, text string, nodes []string) {
 // struck is called for each fault of the plan and of Fault.
 func (c *Cluster) struck(f cluster.Struck) {
 	if f.Skipped == "" && !f.Ended {
+		c.noteKill(f)
 		c.tell(f.At, c.script.own, promise.TextOf(c.clientFaults.occurred(f.Fault)), f.Nodes, f.Fault)
 		c.db.disconnect(f)
 		c.followGiven(f)
 	}
-	waited := f.Fault.Anchored() || f.Fault.Request.When != "" && !service.HitsService(f.Fault)
+	waited := waits(f.Fault)
 	if f.Skipped != "" && waited && c.situation == nil {
 		c.line("fault %q did not occur: %s", f.Fault, f.Skipped)
 	}
-	if waited && !f.Ended && c.clientFaults.begun {
-		missed := f.Fault.Request.Missed
-		f.Fault.Request.Missed = false
-		c.book(claimOf(ofFault, f.Fault.String(), f.Skipped == "" && !missed, "the trigger or the moment of this fault has not come, so it tests nothing; correct or remove it"))
+	missed := f.Fault.Request.Missed
+	f.Fault.Request.Missed = false
+	if waited && !f.Ended && (c.clientFaults.begun || c.isBooked(f.Fault.String())) {
+		c.book(claimOf(ofFault, f.Fault.String(), f.Skipped == "" && !missed, neverCame))
+	}
+}
+
+const neverCame = "the trigger or the moment of this fault has not come, so it tests nothing; correct or remove it"
+
+func waits(f faults.Fault) bool {
+	return f.Anchored() || f.Request.When != "" && !service.HitsService(f)
+}
+
+// checkFault is run.CheckFault. In Live, a fault that may have no effect gets a claim, which only its occurrence fulfils.
+func (c *Cluster) checkFault(line string) error {
+	err := run.CheckFault(c.stage, line)
+	if errors.Is(err, run.ErrOnlyPrograms) {
+		c.book(claimOf(ofFault, "Fault "+line, false, err.Error()))
+		return nil
+	}
+	if f, _ := run.ParseFault(line); err == nil && c.live != nil && waits(f) {
+		c.book(claimOf(ofFault, f.String(), false, neverCame))
+	}
+	return err
+}
+
+// noteKill notes the services that a fault has killed at a step.
+func (c *Cluster) noteKill(f cluster.Struck) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, node := range f.Nodes {
+		if rounds.KillMeets(c.saw.Tap, node, f.Fault) {
+			c.seen.Killed = xslices.AppendNew(c.seen.Killed, promise.ServiceOf(node))
+		}
 	}
 }
 
@@ -77,7 +110,7 @@ func (c *Cluster) struck(f cluster.Struck) {
 //
 // A fault that can never apply fails the test. Fault returns false if no node has the role at the moment, or if it is down.
 func (c *Cluster) Fault(line string) bool {
-	c.checkWritten(func() error { return run.CheckFault(c.stage, line) })
+	c.checkWritten(func() error { return c.checkFault(line) })
 	return c.strike(line, func() error { return c.stage.Fault(line) })
 }
 

@@ -46,20 +46,20 @@ func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
 		f.Fuzz(func(t *testing.T, _ uint64, _ []byte) { r.asChild(t) })
 		return
 	}
-	defer r.prepare(f)()
+	r.prepare(f)
+	x := r.newExecutor(f)
 	setDefault("test.fuzzminimizetime", "0x") // nearly every run covers something new, and the fuzzer would spend a minute on each
 	if isFuzzWorker() {
-		f.Fuzz(r.fuzzInWorker)
+		f.Fuzz(x.fuzzInWorker)
 		return
 	}
 	if flagValue("test.fuzz") != "" {
 		f.Setenv(envFound, f.TempDir())
 	}
-	f.Fuzz(r.fuzzInTest)
-	r.fuzzed = ""
-	r.reportFound(f)
-	r.conclude(f)
-	r.writePage(f, nil)
+	f.Fuzz(x.fuzzInTest)
+	x.t, x.fuzzed = f, ""
+	x.reportFound(f)
+	x.conclude()
 }
 
 func isFuzzWorker() bool { return flagValue("test.fuzzworker") == "true" }
@@ -73,28 +73,21 @@ func (r *runner) decode(t *testing.T, seed uint64, choices []byte) input {
 }
 
 // fuzzInTest runs an input without -fuzz. The stored failures, or a replay line, belong to the first one, because only inputs have subtests.
-func (r *runner) fuzzInTest(t *testing.T, seed uint64, choices []byte) {
+func (x *executor) fuzzInTest(t *testing.T, seed uint64, choices []byte) {
 	t.Helper()
-	if r.fuzzed == "" && !r.over {
-		r.seeds = selectSeeds(t, r.cfg)
-		if in, replays := r.replayed(t); replays {
-			r.subtests()(t, []input{in})
-			r.over = true
-		}
-		r.tryStored(t, r.subtests())
+	x.t = t
+	if !x.inline {
+		x.seeds = selectSeeds(t, x.cfg)
+		x.planReplayOrKept()
+		x.drive(func() { x.search.Run(x.ctx) })
+		x.inline = true
 	}
-	if r.over {
+	if x.search.HasEnded() || x.search.Replays {
 		t.Skip("an earlier run has ended the test")
 	}
-	r.fuzzed = t.Name()
-	in := r.decode(t, seed, choices)
-	if !r.live {
-		r.trial(t, in)
-		return
-	}
-	o := r.once(t, in.attempt)
-	r.result(t, in, &o)
-	r.over = r.over || t.Failed()
+	x.fuzzed = t.Name()
+	in := x.decode(t, seed, choices)
+	x.drive(func() { x.search.Try(in.planned()) })
 }
 
 // envFound names the folder in which the workers of the fuzzer leave the plans of their failures.
@@ -103,9 +96,9 @@ const envFound = "SIM_FOUND_DIR"
 // fuzzerPatience is less than the ten seconds after which the fuzzer takes an input for a deadlock. That is too short for shrinking.
 const fuzzerPatience = 8 * time.Second
 
-func (r *runner) fuzzInWorker(t *testing.T, seed uint64, choices []byte) {
+func (x *executor) fuzzInWorker(t *testing.T, seed uint64, choices []byte) {
 	t.Helper()
-	in := r.decode(t, seed, choices)
+	r, in := x.runner, x.inputFor(x.decode(t, seed, choices).planned())
 	if r.procs != nil {
 		r.procs.deadline = time.Now().Add(fuzzerPatience)
 	}
@@ -117,7 +110,8 @@ func (r *runner) fuzzInWorker(t *testing.T, seed uint64, choices []byte) {
 	case "":
 		r.passed(t, in.attempt, &o)
 		if r.passes == verdict.EnoughRounds { // a worker has no end
-			r.conclude(t)
+			x.t = t
+			x.decide()
 		}
 	default:
 		r.leave(t, in, &o, planSuffix)
@@ -138,13 +132,13 @@ func (r *runner) leave(t *testing.T, in input, o *outcome, suffix string) {
 }
 
 // reportFound repeats a run that a worker has left, and shrinks and stores its failure.
-func (r *runner) reportFound(f *testing.F) {
+func (x *executor) reportFound(f *testing.F) {
 	f.Helper()
-	dir := os.Getenv(envFound)
+	r, dir := x.runner, os.Getenv(envFound)
 	failed, _ := fs.Glob(os.DirFS(dir), "*"+planSuffix)
 	slow, _ := fs.Glob(os.DirFS(dir), "*"+slowSuffix)
 	if len(slow) > 0 {
-		r.warn(f, fmt.Sprintf("not checked: %s that took longer than the fuzzer allows; send fewer records", count(len(slow), "run")))
+		r.leaveOut(f, "slow inputs", fmt.Sprintf("not checked: %s that took longer than the fuzzer allows; send fewer records", count(len(slow), "run")))
 	}
 	name := cmp.Or(append(failed, slow...)...) // a slow run may be one that hangs
 	if name == "" {
@@ -154,10 +148,11 @@ func (r *runner) reportFound(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	in, o := input{attempt: a, replay: a.variables()}, r.once(f, a)
+	in := x.inputFor(input{attempt: a}.planned())
+	o := r.once(f, in.attempt)
 	r.nameUnsimulated(f, a, &o)
 	if o.key() != "" {
-		r.failed(f, in, &o)
+		x.failed(x.judged(in.planned(), &ran{in: in, outcome: o}))
 	} else if len(failed) > 0 {
 		text, _ := os.ReadFile(filepath.Join(dir, name))
 		f.Errorf("the failure does not repeat:\n%s", escape.Text(string(text)))

@@ -35,34 +35,36 @@ func (r *runner) deterministic() bool { return process.CanKill || r.twin }
 const withoutRuntime = "Not checked: a pause stops no goroutine, and a killed process loses only its network and its Effects. " +
 	"A failure neither shrinks nor replays exactly"
 
+// weakRuntime is the subject of that shortfall.
+const weakRuntime = "deterministic runtime"
+
 const needsDialler = ". Clients need m.DialContext"
 
-// prepare chooses the binary for the runs of Live. The caller must call stop after the last one.
-func (r *runner) prepare(t testing.TB) (stop func()) {
+// prepare chooses the binary for the runs of Live.
+func (r *runner) prepare(t testing.TB) {
 	t.Helper()
 	exe, err := os.Executable()
 	switch word := os.Getenv(envProcess); {
 	case !r.live || r.cfg.check() != nil: // a wrong config must not wait for the build
-		return func() {}
+		return
 	case word != "" && word != sameProcess && word != plainProcess:
 		t.Fatalf("%s=%q: write %s or %s, or leave it empty", envProcess, word, sameProcess, plainProcess)
 	case err != nil || word == sameProcess || debugged():
 		r.prepareHere(t)
-		return func() {}
+		return
 	case process.CanKill:
 	case word == plainProcess:
-		r.warn(t, envProcess+"=plain selects Go's own runtime. "+withoutRuntime+needsDialler)
+		r.leaveOut(t, weakRuntime, envProcess+"=plain selects Go's own runtime. "+withoutRuntime+needsDialler)
 	default:
 		twin, err := buildTwin(t)
 		if err != nil {
-			r.warn(t, fmt.Sprintf("the runs have Go's own runtime, because the deterministic one cannot be built: %v. %s", err, withoutRuntime+needsDialler))
-			testcache.Avoid()
+			r.leaveOut(t, weakRuntime, fmt.Sprintf("the runs have Go's own runtime, because the deterministic one cannot be built: %v. %s", err, withoutRuntime+needsDialler))
 			break
 		}
 		exe, r.twin = twin, true
 	}
+	testcache.Avoid() // go test does not see the files and variables that other processes read
 	r.procs = r.newProcesses(t, exe)
-	return r.procs.wait
 }
 
 // prepareHere tells what runs in the process of the test lack.
@@ -82,7 +84,7 @@ func (r *runner) prepareHere(t testing.TB) {
 			text += ". For the exact run, give the debugger these build flags: " + escape.ShellLine(flags)
 		}
 	}
-	r.warn(t, text)
+	r.leaveOut(t, weakRuntime, text)
 }
 
 // builds lets parallel tests share one build. After an error no other one begins.
@@ -151,6 +153,3 @@ func deadline(t testing.TB) (end time.Time) {
 	}
 	return end
 }
-
-// buildHasCostTime reports whether the build may be why the -timeout is too short. That fails no test.
-func buildHasCostTime() bool { return time.Duration(buildTime.Load()) > timeout()/50 }

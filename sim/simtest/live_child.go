@@ -37,12 +37,13 @@ type order struct {
 	Test string // t.Name() of the call
 	Call int    // which call of Run or Live in this test, counted from 1
 	artifacts
-	Clock    bool   // the function is one of Run; see compareClocks
-	Draws    []byte // see property.Case
-	Spared   *sparedStop
-	Want     string    // key of a failure that ends the run at once
-	Verbose  string    // value of -test.v for the test
-	Deadline time.Time // zero if there is none
+	Clock     bool   // the function is one of Run; see compareClocks
+	Draws     []byte // see property.Case
+	Spared    *sparedStop
+	Tolerance *tolerance
+	Want      string    // key of a failure that ends the run at once
+	Verbose   string    // value of -test.v for the test
+	Deadline  time.Time // zero if there is none
 }
 
 // runDir is the folder of the run if this is a process that Live has started.
@@ -116,7 +117,7 @@ func (r *runner) asChild(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a.spared = o.Spared
+	a.spared, a.tolerance = o.Spared, o.Tolerance
 	crash, notes := r.create(t, fileCrash), r.create(t, fileNotes)
 	if err := debug.SetCrashOutput(crash, debug.CrashOptions{}); err != nil {
 		t.Fatal(err)

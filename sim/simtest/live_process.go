@@ -13,7 +13,6 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -32,25 +31,23 @@ var slots = make(chan struct{}, runtime.GOMAXPROCS(0))
 
 // processes starts the runs of one call of Live.
 type processes struct {
-	r    *runner
-	exe  string
-	dir  string        // for the folders of the runs
-	stop chan struct{} // closed at the end of the test
-	all  sync.WaitGroup
-
+	r        *runner
+	exe      string
+	dir      string    // for the folders of the runs
 	deadline time.Time // of each run; zero without one
 }
 
 func (r *runner) newProcesses(t testing.TB, exe string) *processes {
-	p := &processes{r: r, exe: exe, dir: t.TempDir(), stop: make(chan struct{}), deadline: deadline(t)}
-	margin := reportTime
-	if buildHasCostTime() { // later tests of the package need time, too
-		margin = max(margin, timeout()/10)
+	return &processes{r: r, exe: exe, dir: t.TempDir(), deadline: endOfRuns(t)}
+}
+
+// endOfRuns returns when the runs of a test must end, or zero.
+func endOfRuns(t testing.TB) time.Time {
+	end := deadline(t)
+	if end.IsZero() {
+		return end
 	}
-	if !p.deadline.IsZero() {
-		p.deadline = p.deadline.Add(-margin)
-	}
-	return p
+	return end.Add(-reportTime)
 }
 
 // reportTime is how long before the -timeout of go test the runs end, so that the test can report where they were.
@@ -61,7 +58,7 @@ func (p *processes) run(a attempt, o order) outcome {
 	select {
 	case slots <- struct{}{}:
 		defer func() { <-slots }()
-	case <-p.stop:
+	case <-a.stop:
 		return outcome{}
 	}
 	dir, err := os.MkdirTemp(p.dir, "run")
@@ -85,7 +82,7 @@ func (p *processes) run(a attempt, o order) outcome {
 	if err != nil {
 		return notStarted(err)
 	}
-	status, err := p.start(dir)
+	status, err := p.start(dir, a.stop)
 	if err != nil {
 		return notStarted(err)
 	}
@@ -96,13 +93,16 @@ func (p *processes) run(a attempt, o order) outcome {
 	return p.r.collect(a, dir, status)
 }
 
+// noProcess is the key of notStarted.
+const noProcess = "process"
+
 // notStarted reports that a run could not be started. This is no failure of the test's code.
 func notStarted(err error) outcome {
-	return outcome{fails: []failure{{"process", 0, "the process for a run cannot be started: " + err.Error() + "; SIM_PROCESS=same runs everything in the process of the test"}}}
+	return outcome{fails: []failure{{noProcess, 0, "the process for a run cannot be started: " + err.Error() + "; SIM_PROCESS=same runs everything in the process of the test"}}}
 }
 
 // start runs the test binary and returns its exit status, as text.
-func (p *processes) start(dir string) (status string, err error) {
+func (p *processes) start(dir string, stop <-chan struct{}) (status string, err error) {
 	out, err := os.Create(filepath.Join(dir, fileOut))
 	if err != nil {
 		return "", err
@@ -130,7 +130,7 @@ func (p *processes) start(dir string) (status string, err error) {
 	defer close(done)
 	go func() {
 		select {
-		case <-p.stop:
+		case <-stop:
 			_ = cmd.Process.Kill()
 		case <-done:
 		}

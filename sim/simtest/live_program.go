@@ -3,6 +3,7 @@ package simtest
 import (
 	"regexp"
 
+	"trial/internal/testcache"
 	"trial/sim/bubble"
 )
 
@@ -18,6 +19,9 @@ type Program struct {
 // The program finds the brokers in KAFKA_BOOTSTRAP_SERVERS and in place of {{brokers}} in its arguments. Arguments such as
 // NAME=VALUE before the command are variables. What it writes to files is lost at a restart.
 func (c *LiveCluster) Program(name string, replicas int, command ...string) *Program {
+	if runDir == "" { // see prepare
+		testcache.Avoid()
+	}
 	n := c.size(copiesKey+" "+name, replicas)
 	c.script.call(c.Cluster, "Program %s with %d replicas", name, n)
 	p, err := c.live.b.Program(name, n, command...)

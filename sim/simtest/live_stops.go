@@ -13,6 +13,7 @@ import (
 	"trial/sim/cluster"
 	"trial/sim/guest"
 	"trial/sim/service/repairs"
+	"trial/sim/service/search"
 )
 
 // sparedStop selects the overdue stop of a run that gets no kill; see package repairs.
@@ -21,22 +22,15 @@ type sparedStop struct {
 	Idle  bool
 }
 
-// hangingStops repeats an attempt for its overdue stops. That needs other processes, because the goroutines of such a run never end.
-func (r *runner) hangingStops(a attempt, overdue []repairs.Stop) []repairs.Warning {
-	if r.procs == nil {
+// Overtime implements search.Executor. It needs another process, because the goroutines of such a run never end. Without one, a note
+// counts the overdue stops.
+func (x *executor) Overtime(_ context.Context, a search.Attempt, index int, stop repairs.Stop) *repairs.Warning {
+	if x.procs == nil {
 		return nil
 	}
-	for i, s := range overdue {
-		overdue[i].Idle = a.round.WithoutReturn(s.Machine) != nil
-	}
-	return r.repairs.stops.Examine(overdue, func(index int) *repairs.Warning {
-		again, s := a, overdue[index]
-		again.spared = &sparedStop{index, s.Idle}
-		if s.Idle {
-			again.round = a.round.WithoutReturn(s.Machine)
-		}
-		return r.repeat(again, "").Repaired.Hanging
-	})
+	in := x.inputFor(a)
+	in.spared = &sparedStop{index, stop.Idle}
+	return x.repeat(in.attempt, "").Repaired.Hanging
 }
 
 // overtime is the state of a run with a sparedStop. Its methods accept nil, for other runs.

@@ -2,12 +2,12 @@ package simtest
 
 import (
 	"slices"
-	"testing"
 
 	"trial/clock"
 	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/sim/service/rounds"
+	"trial/sim/service/search"
 	"trial/sim/service/verdict"
 )
 
@@ -21,7 +21,7 @@ type lostWrites struct {
 func (c *Cluster) surveyServices() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.seen.Silent = len(c.services) > 0
+	c.seen.Services, c.seen.Silent = len(c.services), len(c.services) > 0
 	for _, v := range c.services {
 		s := rounds.Survey(c.saw.Tap, v.Name(), v.Machines())
 		c.seen.Silent = c.seen.Silent && len(s.Requests) == 0
@@ -39,20 +39,14 @@ func (c *Cluster) surveyServices() {
 	}
 }
 
-// searchLostWrites follows the seeds of a test without Config.Situations. Random faults seldom show what acks=1 loses.
-func (r *runner) searchLostWrites(t *testing.T, each subtests) {
-	t.Helper()
-	hitsBrokers := r.cfg.Faults != NoFaults && !r.cfg.Faults.sparesBrokers()
-	if r.over || t.Failed() || !r.weakAcks || !hitsBrokers || r.seeds.single || r.cfg.Engine != nil {
+// tryLostWrites follows the seeds of a test without Config.Situations. Random faults seldom show what acks=1 loses.
+func (x *executor) tryLostWrites() {
+	hitsBrokers := x.cfg.Faults != NoFaults && !x.cfg.Faults.sparesBrokers()
+	if x.cfg.Situations != "" || x.t.Failed() || !x.weakAcks || !hitsBrokers || x.seeds.single || x.search.Replays || x.cfg.Engine != nil {
 		return
 	}
-	var list []lostWrites
-	calm := r.inputOf(r.firstSeed).withRound(verdict.WithoutFaults, nil)
-	probe := calm
-	probe.judge = func(o *outcome) (report bool) {
-		list = o.LostWrites
-		return true
-	}
-	each(t, []input{probe})
-	each(t, xslices.Map(list, func(x lostWrites) input { return calm.withRound(x.Name, x.Round) }))
+	calm := x.inputOf(x.firstSeed).withRound(verdict.WithoutFaults, nil)
+	x.search.Try(calm.planned())
+	list := ranOf(x.search.Last).LostWrites
+	x.search.Try(xslices.Map(list, func(w lostWrites) search.Attempt { return calm.withRound(w.Name, w.Round).planned() })...)
 }

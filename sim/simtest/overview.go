@@ -15,6 +15,7 @@ import (
 	"trial/sim/report/overview"
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/sim/service/search"
 	"trial/sim/service/verdict"
 )
 
@@ -42,8 +43,8 @@ func (r *runner) showRun(in input, o *outcome, state overview.State) {
 		return
 	}
 	x := overview.Run{Name: cmp.Or(in.name, verdict.WithoutFaults), State: state, Faults: overview.StepsOf(o.struck()), Exits: len(o.Repaired.Exits), Standstill: o.Stood}
-	if in.replay != "" {
-		x.Command = r.line(in.replay)
+	if r.drawn == nil {
+		x.Command = r.replayLine(in)
 	}
 	for _, c := range o.Claims {
 		x.Checked = max(x.Checked, c.Records.Checked)
@@ -74,8 +75,8 @@ func (r *runner) showFailure(in input, o *outcome, state overview.State, timelin
 	s.AddText("Faults", o.faults(0, 0))
 	s.AddText("Stacks", o.stack...)
 	s.AddText("Output", slices.Concat(o.ends, o.lines, o.output[max(0, len(o.output)-fewLines):])...)
-	if in.replay != "" {
-		s.AddCommand("Replay", r.line(in.replay))
+	if r.drawn == nil {
+		s.AddCommand("Replay", r.replayLine(in))
 	}
 	html, _ := os.ReadFile(timeline)
 	s.SetTimeline(html)
@@ -87,7 +88,7 @@ func (r *runner) showWarning(t testing.TB, in input, o *outcome) {
 	if !kept() {
 		return
 	}
-	files := r.files(t, in.plan.Seed, in.replay)
+	files := r.files(t, in.plan.Seed, in.variables())
 	if r.repeats() && r.shown.HasRoom() {
 		_, _ = r.traced(in.attempt, files) // the page says so if a story has no timeline
 	}
@@ -101,19 +102,19 @@ func (r *runner) showText(text string, isWarning bool) {
 	r.shown.Stories = append(r.shown.Stories, s)
 }
 
-// writePage writes the page of a test that has its verdict, if go test keeps artifacts. search may be nil.
-func (r *runner) writePage(t testing.TB, search *situationSearch) {
+// writePage writes the page of a test that has its verdict, if go test keeps artifacts.
+func (x *executor) writePage(t testing.TB) {
 	t.Helper()
 	if !kept() {
 		return
 	}
-	page := r.overview(t.Failed())
-	if search != nil {
-		search.addTo(&page)
+	page := x.overview(t.Failed())
+	if x.search.Situations != nil {
+		x.addSituations(&page)
 	}
 	file := filepath.Join(t.ArtifactDir(), overview.FileName)
-	if r.call > 1 {
-		file = fmt.Sprintf("%s-%d.html", strings.TrimSuffix(file, ".html"), r.call)
+	if x.call > 1 {
+		file = fmt.Sprintf("%s-%d.html", strings.TrimSuffix(file, ".html"), x.call)
 	}
 	html, err := page.HTML()
 	if err == nil {
@@ -142,8 +143,8 @@ func (r *runner) overview(failed bool) overview.Trial {
 		page.Headline = cmp.Or(first, &overview.Story{Headline: "The test has failed; the output of go test says why"}).Headline
 	case r.found:
 		page.Headline = fmt.Sprintf("The test has found the failure that it wants: %q", r.cfg.WantFailure)
-	case r.cutShort:
-		page.Words, page.Shortfalls = "PASS (INCOMPLETE)", []string{"the build has used a part of the -timeout"}
+	case len(r.facts.Shortfalls) > 0:
+		page.Words, page.Shortfalls = "PASS (INCOMPLETE)", r.shortfalls()
 	}
 	page.Note("Notes", r.repairs.exits.Notes(len(r.repairs.exits))...)
 	page.Note("Assumed", "a pass is no proof")
@@ -153,14 +154,18 @@ func (r *runner) overview(failed bool) overview.Trial {
 	return page
 }
 
-// addTo adds the situations to a page. Those without a run get their commands, too.
-func (s *situationSearch) addTo(page *overview.Trial) {
+// addSituations adds them to a page. Those without a run get their commands, too.
+func (x *executor) addSituations(page *overview.Trial) {
+	s := x.search.Situations
 	page.Map, page.Situations = s.Map, s.Coverage
-	page.Planned = xslices.Map(s.Selected(), func(x service.Situation) string { return x.Name })
-	for _, x := range s.Coverage.With(service.NotTried) {
-		rounds, err := service.ParseSchedule(x.Faults, func(string, faults.Fault) error { return nil })
+	if lacks := s.Lacks(); lacks != "" {
+		page.Note("Assumed", "not simulated: "+lacks)
+	}
+	page.Planned = xslices.Map(s.Selected(), func(listed service.Situation) string { return listed.Name })
+	for _, listed := range s.Coverage.With(service.NotTried) {
+		rounds, err := service.ParseSchedule(listed.Faults, func(string, faults.Fault) error { return nil })
 		if err == nil && len(rounds) == 1 {
-			page.AddRun(overview.Run{Name: x.Name, Command: s.r.line(s.inputOf(service.Situation{Round: rounds[0]}).replay)})
+			page.AddRun(overview.Run{Name: listed.Name, Command: x.replayLine(x.inputFor(search.Attempt{Schedule: rounds}))})
 		}
 	}
 }

@@ -6,12 +6,15 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"trial/internal/escape"
 	"trial/sim/report/overview"
+	"trial/sim/service/verdict"
 	"trial/sim/simtest/internal/property"
 )
 
@@ -31,16 +34,29 @@ func runnerOf(c *property.Case) *runner {
 	if known {
 		r.totals = earlier.(*totals)
 	} else if runDir == "" {
+		begun := time.Now()
 		c.Test.Cleanup(func() {
 			properties.Delete(c.Test)
 			if r.emptyCases == r.passes && r.passes > 1 { // rapid has failed the test, without the reason
 				c.Test.Log(escape.Text(strings.Join(r.complaints(c.Test), "\n")))
 			}
-			r.conclude(c.Test)
-			r.writePage(c.Test, nil)
+			r.checkCases(c.Test, time.Since(begun))
+			r.newExecutor(c.Test).conclude()
 		})
 	}
 	return r
+}
+
+// checkCases requires some cases, because rapid ends with a pass when the -timeout has no room for five more.
+func (r *runner) checkCases(t testing.TB, took time.Duration) {
+	asked, _ := strconv.Atoi(flagValue("rapid.checks")) // rapid has checked its flag
+	if testing.Short() {
+		asked /= 5
+	}
+	end, least := deadline(t), min(asked, verdict.EnoughRounds)
+	if r.passes < least && !end.IsZero() && time.Until(end) < 6*took/time.Duration(max(r.passes, 1)) {
+		r.facts.Undone = append(r.facts.Undone, "a pass needs "+count(least, "case")+" of rapid")
+	}
 }
 
 // mostEmptyCases without any other one show that a property has no records. rapid would try a thousand.
@@ -65,7 +81,7 @@ func runCase(c property.Case) (property.Outcome, error) {
 	case r.emptyCases == r.passes && r.passes >= mostEmptyCases:
 		return property.Outcome{Empty: true}, nil
 	}
-	defer r.prepare(c.Test)()
+	r.prepare(c.Test)
 	a := attempt{plan: p}
 	o := r.runOrRecall(a)
 	return r.judgeCase(a, &o), nil
@@ -91,8 +107,8 @@ func (r *runner) runOrRecall(a attempt) outcome {
 func (r *runner) judgeCase(a attempt, o *outcome) property.Outcome {
 	out := property.Outcome{Panic: o.panicked, Remote: r.procs != nil, Draws: o.Draws, Faults: escape.Text(o.faults(0, 0))}
 	switch {
-	case o.key() == timedOut && buildHasCostTime():
-		r.cutShort = true
+	case o.key() == timedOut:
+		r.facts.Undone = []string{tooLong}
 	case o.key() == clientLock:
 		r.incomplete = append(r.incomplete, o.fails[0].String())
 	case o.skipped:

@@ -1,8 +1,6 @@
 package simtest
 
 import (
-	"testing"
-
 	"trial/sim/service"
 	"trial/sim/service/repairs"
 )
@@ -29,7 +27,6 @@ func (c *Cluster) noteExits(s hosted) {
 // repairTotals is that of all runs that have passed.
 type repairTotals struct {
 	exits   repairs.Tally
-	stops   repairs.Stops
 	told    repairs.Told
 	overdue int
 	longest service.LongestStandstill
@@ -39,19 +36,6 @@ func (x *repairTotals) add(run string, own repaired) {
 	x.exits.Add(run, own.Exits)
 	x.longest.Add(run, own.Standstill)
 	x.overdue += len(own.Overdue)
-}
-
-// tellRepairs adds a run that has passed, and prints its warnings.
-func (r *runner) tellRepairs(t testing.TB, in input, o *outcome) {
-	t.Helper()
-	all, own := &r.repairs, o.Repaired
-	all.add(in.name, own)
-	for _, w := range append(repairs.Standstills(own.Standstill.Subject, own.Standstill.Warning), r.hangingStops(in.attempt, own.Overdue)...) {
-		isNew := all.told.Add(w)
-		if isNew {
-			r.warn(t, w.Text(in.name, r.line(in.replay)))
-		}
-	}
 }
 
 // text returns the lines of a pass, each after a line break.

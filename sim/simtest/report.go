@@ -23,10 +23,10 @@ import (
 )
 
 // report prints a failure: the verdict, the faults that are needed, the command that
-// replays it, and the paths of plan and trace.
-func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) {
+// replays it, and the paths of plan and trace. It returns the run that it shows.
+func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (shown *outcome) {
 	t.Helper()
-	a, replay := in.attempt, in.replay
+	a, replay := in.attempt, cmp.Or(in.replay, in.variables())
 	name := filepath.Join(t.ArtifactDir(), cluster.SeedString(a.plan.Seed))
 	o := was
 	if (kept() || how.runs > 0 || !r.live) && r.repeats() && !was.endsTest() {
@@ -40,10 +40,10 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) {
 			files.Trace, files.Crash = "", &note{At: f.at, Key: f.key, Text: f.text}
 			r.exec(a, files, "")
 		}
-		if again.key() != was.key() { // this must not happen; if it does, report the failure that was really found
-			t.Errorf("the shrunk run failed with %q instead of %q", again.key(), was.key())
-		} else {
+		if again.key() == was.key() {
 			o = &again
+		} else if again.key() != timedOut { // this must not happen; if it does, report the failure that was really found
+			t.Errorf("the shrunk run failed with %q instead of %q", again.key(), was.key())
 		}
 	}
 	var b strings.Builder
@@ -63,8 +63,8 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) {
 		t.Errorf("the output cannot be written: %v", err)
 	}
 	if !kept() {
-		t.Errorf("%s\n        (add -artifacts to keep the plan, the trace and a timeline for the browser)", story)
-		return
+		t.Errorf("%s\n        (add -artifacts to keep the plan, the trace and a timeline for the browser, and to get the command that accepts a mistake)", story)
+		return o
 	}
 	r.showFailure(in, o, overview.Failed, filepath.Join(filepath.Dir(name), pageName))
 	files := "\ntrace:  " + name + ".trace"
@@ -72,6 +72,7 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) {
 		files += "\nsee:    " + page
 	}
 	t.Errorf("%s\nor:     %s%s", story, r.line(envPlan+"="+name+".plan"), files)
+	return o
 }
 
 // describe returns what has failed in an outcome, and under which faults. was is the outcome before shrinking.
@@ -196,7 +197,7 @@ func (o *outcome) faults(before, used int) string {
 	case used <= 0 && n > fewFaults && o.live && (!o.repeats || o.endsTest()) && !testing.Verbose():
 		return count(n, "fault") + "; go test -v lists them\n"
 	case used < 0 && n > fewFaults && !(o.live && testing.Verbose()):
-		return count(n, "fault") + ", not shrunk: the replay line shrinks them\n"
+		return count(n, "fault") + ", not shrunk: the replay line lists them, and shrinks them without SIM_SHRUNK\n"
 	case used <= 0:
 		fmt.Fprintf(&b, "%s:\n", count(n, "fault"))
 	case n >= before && o.live && n > fewFaults && !testing.Verbose():

@@ -22,7 +22,9 @@ import (
 	"trial/sim/cluster/run"
 	"trial/sim/report/overview"
 	"trial/sim/service"
+	"trial/sim/service/mistakes"
 	"trial/sim/service/promise"
+	"trial/sim/service/search"
 	"trial/sim/simtest/internal/property"
 )
 
@@ -42,7 +44,7 @@ func Run[F Function](t *testing.T, cfg Config, fn F) {
 		r.asChild(t)
 		return
 	}
-	r.search(t, r.all)
+	r.newExecutor(t).test()
 }
 
 // newRunner returns the runner for a Function or a LiveFunction.
@@ -79,7 +81,7 @@ type runner struct {
 	call   int      // which call of Run or Live in its test this is, counted from 1
 	seeds  seedSelection
 	fuzzed string // the subtest of the input that the fuzzer has selected and stores, or ""
-	over   bool   // the remaining seeds are left out
+	over   bool   // the process of a run has made it
 	found  bool   // the failure of Config.WantFailure
 
 	*totals
@@ -95,22 +97,6 @@ type runner struct {
 	clock *atomic.Int64 // gets the virtual time; may be nil
 }
 
-// all runs inputs of Run.
-func (r *runner) all(t *testing.T, inputs []input) {
-	t.Helper()
-	for _, in := range inputs {
-		if r.over {
-			return
-		}
-		t.Run(in.name, func(t *testing.T) {
-			t.Helper()
-			r.over = in.err != nil && in.stored == "" // the next seed would have the same error
-			in.must(t)
-			r.trial(t, in)
-		})
-	}
-}
-
 // attempt is the input of one run, except the function.
 type attempt struct {
 	plan cluster.Plan
@@ -118,12 +104,15 @@ type attempt struct {
 	// needs has the names of the settings that the failure needs, for its report. It is nil if they are not known.
 	needs []string
 
-	round service.Round // of a situation
+	round     service.Round // of a situation
+	byNumber  bool          // a replay line has selected faults of the seed by their numbers
+	tolerance *tolerance    // nil if each wrong record fails the run
 
 	// Only for Live.
-	sizes   []size      // smaller sizes than the function chose
-	spared  *sparedStop // nil unless the run examines a stop
-	inOrder bool        // goroutines run in the order in which they became ready
+	sizes   []size          // smaller sizes than the function chose
+	spared  *sparedStop     // nil unless the run examines a stop
+	stop    <-chan struct{} // ends the process of the run; may be nil
+	inOrder bool            // goroutines run in the order in which they became ready
 }
 
 // outcome is the result of one run.
@@ -156,12 +145,15 @@ type outcome struct {
 // seen is what a complete run tells its verdict and the search.
 type seen struct {
 	Claims   []claim
+	Services int
 	Machines int // that the faults of services can hit
-	// Broken is the promise that the first failure has broken, or "". Known says that a known problem explains it.
+	// Broken is the promise that the first failure has broken, or "".
 	Broken     string
-	Known      bool
-	Shared     string // see sharedMemory
-	Silent     bool   // no service has sent a request to a broker
+	Mistakes   map[string][]mistakes.Entry // of the broken promises, by the keys of their failures
+	Met        search.Met
+	Killed     []string // see search.Outcome
+	Shared     string   // see sharedMemory
+	Silent     bool     // no service has sent a request to a broker
 	LostWrites []lostWrites
 	Repaired   repaired
 	Draws      []byte // see property.Ending
@@ -178,23 +170,6 @@ func (o *outcome) key() string {
 		return ""
 	}
 	return o.fails[0].key
-}
-
-// trial runs an attempt twice. It shrinks and reports a failure.
-func (r *runner) trial(t *testing.T, in input) {
-	t.Helper()
-	o := r.run(in.attempt, nil, "")
-	if o.endsTest() {
-		r.failed(t, in, &o)
-		return
-	}
-	again := r.run(in.attempt, nil, "")
-	if why := differ(&o, &again); why != "" {
-		t.Error(escape.Text(why + "\nreplay: " + r.line(in.replay)))
-		r.over = true
-		return
-	}
-	r.result(t, in, &o)
 }
 
 // passText returns what a run without a failure has printed and done.
@@ -214,7 +189,7 @@ func (r *runner) once(t testing.TB, a attempt) (o outcome) {
 		return r.repeat(a, "")
 	}
 	if t, ok := t.(*testing.T); ok { // a bubble needs one
-		r.inBubble(t, a, cluster.RunOptions{}, artifacts{}, "", func(done outcome) { o = done })
+		o = r.here(t, a, artifacts{})
 	}
 	return o
 }
@@ -305,7 +280,7 @@ func (c *Cluster) finish(want string) outcome {
 func (r *runner) cluster(a attempt) *Cluster {
 	return &Cluster{
 		cfg: r.cfg, seed: a.plan.Seed, brokers: a.plan.BrokerNames(), rng: rand.New(rand.NewPCG(a.plan.Seed, 1)), script: script{skip: a.skip, limits: a.sizes}, where: locator(r.dirs), sink: r.sink,
-		syncClock: r.syncClock,
+		syncClock: r.syncClock, tolerance: a.tolerance,
 	}
 }
 

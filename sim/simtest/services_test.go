@@ -13,8 +13,8 @@ import (
 	"trial/internal/testkit/tier"
 )
 
-// mistakes are the services of examples/services, with the part of the failure that names the mistake.
-var mistakes = map[string]string{
+// faulty are the services of examples/services, with the part of the failure that names the mistake.
+var faulty = map[string]string{
 	"payments":   `committed offset \d+, so the group does not read .* again. At that time (it was not finished|none of the \d+ records)`,
 	"invoices":   `committed offset \d+, so the group does not read .* again. At that time none of the \d+ records`,
 	"thumbnails": `committed offset \d+, so the group does not read .* again. At that time .* was not finished, but .* was`,
@@ -40,7 +40,7 @@ func TestExampleServices(t *testing.T) {
 		b, _ := cmd.CombinedOutput() // an error is expected
 		out := string(b)
 		for _, n := range names {
-			if !regexp.MustCompile(mistakes[n]).MatchString(out) || !strings.Contains(out, "FAIL\texample.com/services/"+n+"\t") {
+			if !regexp.MustCompile(faulty[n]).MatchString(out) || !strings.Contains(out, "FAIL\texample.com/services/"+n+"\t") {
 				t.Errorf("%s: the mistake was not found", n)
 			}
 			if !strings.Contains(out, "ok  \texample.com/services/"+n+"/fixed\t") {
@@ -55,7 +55,7 @@ func TestExampleServices(t *testing.T) {
 		run(plainProcess, "4", []string{"outbox"}, "test", "-vet=off", "-count=1", "-mod=readonly")
 	})
 	seeds := strconv.Itoa(tier.Runs(t, 0, 0, 30))
-	for i, n := range slices.Sorted(maps.Keys(mistakes)) {
+	for i, n := range slices.Sorted(maps.Keys(faulty)) {
 		t.Run(n, func(t *testing.T) {
 			tier.Rotate(t, i, 3)
 			run("", seeds, []string{n}, "test", "-vet=off", "-count=1")

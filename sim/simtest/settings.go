@@ -2,7 +2,6 @@ package simtest
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -17,15 +16,10 @@ func (c Config) differences(p *cluster.Plan) rounds.Differences {
 	return slices.DeleteFunc(rounds.DifferencesOf(p), func(d rounds.Difference) bool { return d.Topic == "" && d.Value == usual.Setting(d.Key) })
 }
 
-// needs returns the names of the settings without which the best attempt does not fail in the same way. The result is
-// nil only with real brokers, whose runs take too long for this.
+// needs returns the names of the settings without which the best attempt does not fail in the same way.
 // The attempt keeps all its settings, because the test function may rely on them. This takes fewer than two
 // runs for each setting, which do not count for the limits of shrinking.
 func (s *shrinker) needs() (names []string) {
-	if s.r.cfg.realBrokers() {
-		return nil
-	}
-	best := s.best
 	var check func(part rounds.Differences)
 	check = func(part rounds.Differences) {
 		a := s.best
@@ -42,11 +36,8 @@ func (s *shrinker) needs() (names []string) {
 			check(part[len(part)/2:])
 		}
 	}
-	s.solve(best, cost{math.MaxInt, math.MaxInt64}, func() {
-		names = []string{}
-		check(s.r.cfg.differences(&best.plan))
-	})
-	s.best = best
+	names = []string{}
+	check(s.r.cfg.differences(&s.best.plan))
 	return names
 }
 

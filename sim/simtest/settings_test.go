@@ -40,7 +40,7 @@ func TestAFailureNamesTheSettingsThatItNeeds(t *testing.T) {
 		c.Await(p.Settled())
 		return sent.Err()
 	})
-	shrunk, _ := r.shrink(a, &o)
+	shrunk, _ := shrinkRun(t, r, a, o)
 	const want = "this run needs 1 setting other than Kafka's default:\n  max.message.bytes=100 of topic orders (default: 1048588)\n"
 	if got := r.settings(shrunk); got != want {
 		t.Errorf("got\n%swant\n%s", got, want)

@@ -188,7 +188,7 @@ func liveResults(t *testing.T, dir string) {
 		`shop_test\.go:\d+: panic: runtime error: index out of range \[8\] with length 8 \(at \d+\.\d+s\)\n\s+shop_test\.go:\d+ shop\.TestPaymentsPanic\.func1\.1\n`,
 		`the process ended with exit status 1: the test or a service called os\.Exit or log\.Fatal \(at (?s).*output: .* cannot pay order 20\n`,
 		`shop_test\.go:\d+: cannot pay \(at \d+\.\d+s\)\n\s+order 20\n`,
-		`replay: SIM_SEED=0x[0-9a-f]{16} go test -run '\^TestPaymentsPanic\$' example\.com/shop\n`,
+		`replay: SIM_SEED=0x[0-9a-f]{16} SIM_SHRUNK='[^']+' go test -run '\^TestPaymentsPanic\$' example\.com/shop\n`,
 	} {
 		if !regexp.MustCompile(want).MatchString(out) {
 			t.Errorf("nothing matches %s in:\n%s", want, out)

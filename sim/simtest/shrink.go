@@ -4,109 +4,73 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"sync"
-	"time"
 
 	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/service"
+	"trial/sim/service/search"
 )
 
 // shrinking says how a reported attempt was shrunk.
 type shrinking struct {
-	runs int    // -1 if the replay line shrinks it
+	runs int    // -1 if it was not shrunk
 	note string // why the search has ended early, as a line of the report
 }
 
-// shrinkFirst replaces the input by a shrunk one, if its failure is the first of the test that can be shrunk.
-func (r *runner) shrinkFirst(in *input, o *outcome) shrinking {
-	if in.final || r.cfg.ShrinkRuns <= 0 || o.endsTest() {
+// shrinkFirst replaces the input of a failed run by a shrunk one, if its failure is the first of the test that can be shrunk.
+func (x *executor) shrinkFirst(in *input, found *search.Outcome) shrinking {
+	if in.final || x.cfg.ShrinkRuns <= 0 || ranOf(found).endsTest() {
 		return shrinking{}
 	}
-	if r.shrunk || !r.repeats() {
+	if x.shrunk || !x.repeats() {
 		return shrinking{runs: -1}
 	}
-	r.shrunk = true
-	small, how := r.shrink(in.attempt, o)
-	if how.runs >= 0 {
-		in.attempt, in.replay = small, seedVariable(in.plan.Seed)+" "+shrunkVariable(small.shrunkFrom(r.inputOf(in.plan.Seed).plan.Faults))
-	}
+	x.shrunk = true
+	small, how := x.shrink(found)
+	in.attempt = small
 	return how
 }
 
-// shrink looks for fewer and milder faults with which the run fails in the same way. It
+// shrink looks for fewer and milder faults with which the run shows the same mistake. It
 // changes the faults of the plan and those of the function; for Live also the order of
 // goroutines and the sizes that the function chose. The result does not depend on the machine.
-func (r *runner) shrink(a attempt, o *outcome) (attempt, shrinking) {
-	s := &shrinker{r: r, key: o.key(), own: o.script.count, known: map[string]tried{}}
-	s.solve(a, cost{r.cfg.ShrinkRuns, r.cfg.ShrinkTime}, func() { s.search(o) })
-	how := shrinking{runs: s.used.runs}
-	if s.reached != "" {
-		how.note = "shrinking has reached its limit of " + s.reached + ": a smaller plan may fail, too\n"
+func (x *executor) shrink(found *search.Outcome) (attempt, shrinking) {
+	run := ranOf(found)
+	s := &shrinker{r: x.runner, found: found, own: run.script.count, best: run.in.attempt}
+	reduce := func(limit search.Cost, passes func()) {
+		from := s.best
+		x.search.Reduce(x.ctx, found, limit, func(k *search.Shrinker) {
+			s.Shrinker, s.best = k, from
+			passes()
+		})
 	}
-	needs := s.needs()
-	if s.late {
-		return a, shrinking{-1, "the -timeout of go test has ended the shrinking\n"}
+	reduce(search.Cost{Runs: x.cfg.ShrinkRuns, Virtual: x.cfg.ShrinkTime}, func() { s.passes(&run.outcome) })
+	small, how := s.best, shrinking{runs: s.Used.Runs}
+	const reached = "shrinking has reached its limit of %v: a smaller plan may fail, too\n"
+	if s.Reached && s.Used.Runs >= s.Limit.Runs {
+		how.note = fmt.Sprintf(reached, count(s.Limit.Runs, "run")+" (Config.ShrinkRuns)")
+	} else if s.Reached {
+		how.note = fmt.Sprintf(reached, s.Limit.Virtual.String()+" of virtual time (Config.ShrinkTime)")
 	}
-	s.best.needs = needs
-	return s.best, how
+	if !x.cfg.realBrokers() && !s.Interrupted { // the runs of real brokers take too long for this
+		reduce(search.Cost{Runs: math.MaxInt, Virtual: math.MaxInt64}, func() { small.needs = s.needs() })
+	}
+	if s.Interrupted {
+		return run.in.attempt, shrinking{-1, "the -timeout of go test has ended the shrinking\n"}
+	}
+	return small, how
 }
 
-// For Live, shrinker repeats its search with the results known so far, until it needs no new one. So it can run several
-// candidates at the same time: those that come next if the ones before them do not fail. Only the candidates of the
-// last search count for the limits, so the number of cores does not change the result.
+// shrinker has the passes for the inputs that only a Go test has.
 type shrinker struct {
+	*search.Shrinker
 	r     *runner
-	key   string
-	own   int              // number of faults of the function
-	known map[string]tried // by the text of the attempt
-	late  bool             // the -timeout of go test has ended a run
-
-	// Of the current search.
-	best        attempt
-	limit, used cost
-	counted     map[string]bool
-	reached     string    // the limit that has kept a candidate from running
-	next        []attempt // candidates without a result
+	found *search.Outcome
+	own   int // number of faults of the function
+	best  attempt
 }
 
-// cost is the work of some runs.
-type cost struct {
-	runs    int
-	virtual time.Duration
-}
-
-// tried is the result of a candidate.
-type tried struct {
-	fails   bool // in the same way
-	virtual time.Duration
-}
-
-// enough ends a search when there are candidates for all cores.
-type enough struct{}
-
-// solve calls search, which begins with the attempt a, until the result of every candidate is known.
-func (s *shrinker) solve(a attempt, limit cost, search func()) {
-	for !s.late {
-		s.best, s.limit, s.used, s.counted, s.reached, s.next = a, limit, cost{}, map[string]bool{}, "", nil
-		untilEnough(search)
-		if len(s.next) == 0 {
-			return
-		}
-		s.runNext()
-	}
-}
-
-func untilEnough(search func()) {
-	defer func() {
-		if p := recover(); p != nil && p != any(enough{}) {
-			panic(p)
-		}
-	}()
-	search()
-}
-
-func (s *shrinker) search(o *outcome) {
+func (s *shrinker) passes(o *outcome) {
 	if s.r.live {
 		s.order()
 		s.situation()
@@ -127,69 +91,20 @@ func (s *shrinker) search(o *outcome) {
 	}
 }
 
-// try reports whether an attempt fails in the same way, and keeps it in this case.
+// try reports whether an attempt shows the same mistake, and keeps it in this case.
 func (s *shrinker) try(a attempt) bool {
-	if s.reached != "" || a.plan.Validate() != nil {
-		return false
+	fails := !s.IsOver() && a.plan.Validate() == nil && s.Try(s.candidate(a))
+	if fails {
+		s.best = a
 	}
-	text := a.text("")
-	if !s.counted[text] && !s.count(a, text) || !s.known[text].fails {
-		return false
-	}
-	s.best = a
-	return true
+	return fails
 }
 
-// count adds the cost of a new candidate, and runs it or puts it among the next ones. It returns false at a limit.
-func (s *shrinker) count(a attempt, text string) bool {
-	switch {
-	case s.used.runs >= s.limit.runs:
-		s.reached = count(s.limit.runs, "run") + " (Config.ShrinkRuns)"
-		return false
-	case s.used.virtual >= s.limit.virtual:
-		s.reached = fmt.Sprintf("%v of virtual time (Config.ShrinkTime)", s.limit.virtual)
-		return false
-	}
-	switch _, known := s.known[text]; {
-	case known:
-	case !s.r.live:
-		s.learn(a, s.r.run(a, nil, s.key))
-	default:
-		if s.next = append(s.next, a); len(s.next) == cap(slots) {
-			panic(enough{})
-		}
-	}
-	s.counted[text] = true
-	s.used.runs++
-	s.used.virtual += s.known[text].virtual
-	return true
-}
-
-// runNext runs the candidates in processes of their own.
-func (s *shrinker) runNext() {
-	outcomes := make([]outcome, len(s.next))
-	var all sync.WaitGroup
-	for i, a := range s.next {
-		all.Go(func() { outcomes[i] = s.r.exec(a, artifacts{}, s.key) })
-	}
-	all.Wait()
-	for i, a := range s.next {
-		s.learn(a, outcomes[i])
-	}
-}
-
-// learn notes the outcome of a candidate.
-func (s *shrinker) learn(a attempt, o outcome) {
-	t := tried{o.key() == s.key, time.Duration(o.result.Virtual)}
-	switch {
-	case o.key() == timedOut:
-		s.late = true
-	case o.endsTest(): // it takes much real time in little virtual time
-		t.virtual = s.r.cfg.ShrinkTime / 8
-	case o.key() != "": // the run can end without a result
-		t.virtual = max(t.virtual, time.Duration(o.fails[0].at))
-	}
-	s.known[a.text("")] = t
+// candidate keeps the situation of the failure, because its name decides which other mistakes are accepted.
+func (s *shrinker) candidate(a attempt) search.Attempt {
+	c := input{attempt: a, want: s.found.Key}.planned()
+	c.Situation = s.found.Situation
+	return c
 }
 
 // clients removes the faults of services from a run of Run without any. Otherwise it tries them without those of the brokers.
@@ -238,7 +153,7 @@ func (s *shrinker) drawn() {
 		return
 	}
 	const repeated = 10 // a candidate that comes again costs no run
-	faults.Shrink(s.best.plan.Faults, repeated*min(s.limit.runs, math.MaxInt/repeated), func(f faults.Schedule) bool {
+	faults.Shrink(s.best.plan.Faults, repeated*min(s.Limit.Runs, math.MaxInt/repeated), func(f faults.Schedule) bool {
 		a := s.best
 		a.plan = s.best.plan.Clone()
 		a.plan.Faults = slices.Clone(f)

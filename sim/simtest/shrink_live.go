@@ -8,7 +8,6 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/sim/service"
 	"trial/sim/service/promise"
 )
 
@@ -141,18 +140,7 @@ func (s *shrinker) only(keep ...choice) attempt {
 
 // situation removes and simplifies the faults of a situation.
 func (s *shrinker) situation() {
-	if len(s.best.round) == 0 {
-		return
+	if len(s.best.round) > 0 {
+		s.best.round = s.Rounds(s.candidate(s.best))[0]
 	}
-	service.Shrink(service.Failure{Schedule: service.Schedule{s.best.round}}, s.limit.runs, func(candidates []service.Schedule) (int, int, bool) {
-		for i, c := range candidates {
-			a := s.best
-			a.round = c[0]
-			fails := s.try(a)
-			if fails {
-				return i + 1, 1, true
-			}
-		}
-		return len(candidates), 0, false
-	})
 }

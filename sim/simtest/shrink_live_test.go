@@ -23,7 +23,7 @@ func TestLikelyFaultsAreTriedFirst(t *testing.T) {
 	for _, f := range p.Faults {
 		o.script.story.Add(f.At, 0, f.String(), nil)
 	}
-	s := &shrinker{best: attempt{plan: p}, known: map[string]tried{}}
+	s := &shrinker{best: attempt{plan: p}}
 	var got []string
 	for _, c := range s.choices(o) {
 		got = append(got, c.fault.String())

@@ -3,41 +3,20 @@ package simtest
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/service"
 )
 
-// keepKey begins a part of SIM_SHRUNK that stands for faults of the seed, counted from 1: keep 3-17
+// keepKey begins a part of SIM_SHRUNK that stands for faults of the seed, counted from 1: keep 3-17. Only earlier releases print it.
 const keepKey = "keep"
 
-// shrunkFrom returns the value of SIM_SHRUNK that makes this attempt of the plan of its seed: the lines of a plan file
-// that shrinking changes, separated by semicolons. Many faults are written as numbers where they have not changed.
-func (a attempt) shrunkFrom(seed faults.Schedule) string {
-	parts, original := a.choices(), faultLines(seed)
-	lines := faultLines(a.plan.Faults)
-	for rest := lines; len(rest) > 0; {
-		first, n := slices.Index(original, rest[0]), 1
-		if first < 0 || len(lines) <= fewFaults {
-			parts, rest = append(parts, rest[0]), rest[1:]
-			continue
-		}
-		for n < len(rest) && first+n < len(original) && rest[n] == original[first+n] {
-			n++
-		}
-		parts, rest = append(parts, fmt.Sprintf("%s %d-%d", keepKey, first+1, first+n)), rest[n:]
-	}
-	return cmp.Or(strings.Join(parts, "; "), service.Calm)
-}
-
-func faultLines(s faults.Schedule) (lines []string) {
-	for _, f := range s {
-		lines = append(lines, f.When()+" "+f.String())
-	}
-	return lines
+// shrunk returns the value of SIM_SHRUNK for an attempt: its choices and its faults as in a plan file, separated by semicolons.
+func (a attempt) shrunk() string {
+	return cmp.Or(strings.Join(append(a.choices(), xslices.Map(a.plan.Faults, service.WithTime)...), "; "), service.Calm)
 }
 
 // applyShrunk changes the attempt of a seed as a value of SIM_SHRUNK says.
@@ -72,7 +51,7 @@ func (a *attempt) applyPart(part string, seed faults.Schedule) error {
 	if _, err := fmt.Sscanf(part, keepKey+" %d-%d", &first, &last); err != nil || first < 1 || first > last || last > len(seed) {
 		return fmt.Errorf("the seed has %s; if the config of the test has changed, run it with %s alone", count(len(seed), "fault"), envSeed)
 	}
-	a.plan.Faults = append(a.plan.Faults, seed[first-1:last]...)
+	a.plan.Faults, a.byNumber = append(a.plan.Faults, seed[first-1:last]...), true
 	return nil
 }
 

@@ -223,7 +223,7 @@ func TestShrinkingLeavesOutTheFunctionsFaultsAndThePlans(t *testing.T) {
 	if o.key() == "" || len(a.plan.Faults) == 0 {
 		t.Fatalf("failures %v, %d faults in the plan", o.fails, len(a.plan.Faults))
 	}
-	small, how := r.shrink(a, &o)
+	small, how := shrinkRun(t, r, a, o)
 	used := how.runs
 	if used == 0 || used > 40 || len(small.plan.Faults) != 0 || !slices.Equal(slices.Sorted(slices.Values(small.skip)), []int{1, 3}) {
 		t.Errorf("%d runs, faults left in the plan:\n%sleft out of the function: %v", used, small.plan.Faults, small.skip)

@@ -16,6 +16,7 @@ import (
 type survey struct {
 	Services  []service.Service
 	Events    []faults.Action // that the load allows
+	Deviates  bool            // see rounds.Injector.Deviation
 	Healthy   time.Duration   // a time at which the services work, and most of the load is still to come
 	Missed    string          // see rounds.Injector.Missed
 	Outlasted bool            // see rounds.Injector.Outlasted
@@ -175,6 +176,7 @@ func (c *Cluster) endSituation() {
 			s.work = append(s.work, xslices.Map(p.sent, func(x *Sent) rounds.Work { return rounds.Work{From: x.at, To: x.at} })...)
 		}
 		c.live.survey.Outlasted = s.Outlasted()
+		c.live.survey.Deviates = s.Deviation() != ""
 		c.live.survey.Misplaced = c.saw.Misplaced(s.Injections[0].Due)
 		c.live.survey.Missed = s.Missed(append(s.work, rounds.WorkOn(acked, nil)...))
 	}
@@ -186,7 +188,7 @@ func (s *situation) checkReplicas() {
 	crashes := crashesOf(c.hosted())
 	defer c.own()()
 	if f := s.replicas.Dead(began, c.Now()); f != nil {
-		c.broke("the membership of "+f.Replica, f, crashes)
+		c.broke(f.Key(), "the membership of "+f.Replica, f, crashes)
 		c.failed(failure{f.Key(), c.now(), f.Text()})
 	}
 }

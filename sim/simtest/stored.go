@@ -2,7 +2,9 @@ package simtest
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,8 +15,11 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/escape"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/service"
+	"trial/sim/service/mistakes"
+	"trial/sim/service/search"
 )
 
 const planSuffix = ".plan"
@@ -44,51 +49,47 @@ func (r *runner) storeDir() string {
 
 // storedInputs returns the failures that earlier runs have stored.
 func (r *runner) storedInputs() (all []input) {
-	files, _ := os.ReadDir(filepath.Join(firstDir, r.storeDir())) // most tests have none
+	files, err := os.ReadDir(filepath.Join(firstDir, r.storeDir()))
+	if errors.Is(err, fs.ErrPermission) { // most tests have no such folder
+		return []input{{name: "testdata", err: fmt.Errorf("the stored failures cannot be read: %w", err)}}
+	}
 	for _, f := range files {
 		if !strings.HasSuffix(f.Name(), planSuffix) || strings.HasPrefix(f.Name(), ".") {
 			continue
 		}
-		in := input{name: f.Name(), final: true, stored: filepath.Join(r.storeDir(), f.Name())}
+		in := input{name: f.Name(), final: true, twice: true, stored: filepath.Join(r.storeDir(), f.Name())}
 		in.attempt, in.err = r.readStored(filepath.Join(firstDir, in.stored))
 		if in.err != nil {
 			in.err = fmt.Errorf("a stored failure cannot run; correct or delete %s: %w", in.stored, in.err)
 		}
-		in.replay = in.variables()
 		all = append(all, in)
 	}
 	return all
 }
 
-// tryStored runs the stored failures. After an edit the same faults may miss a mistake that is still there, so a failure that passes
-// is aimed again.
-func (r *runner) tryStored(t *testing.T, each subtests) {
-	t.Helper()
-	for _, in := range r.storedInputs() {
-		var passed *outcome
-		occurred := len(in.round)+len(in.plan.Faults) == 0
-		in.judge = func(o *outcome) (report bool) {
-			if o.key() == "" && !o.skipped {
-				passed = new(*o)
-				occurred = occurred || len(o.struck()) > 0 && o.unchecked() == ""
-			}
-			return true
-		}
-		each(t, []input{in})
-		if passed == nil || r.over {
-			continue
-		}
-		each(t, r.aimAgain(in, passed.survey))
-		if !occurred && !r.over {
-			r.warn(t, "the faults of "+in.stored+" meet no work any more, so it tests nothing; delete it, or restore its load")
+// keptFailures returns the stored failures, and those that the file of mistakes keeps for this test.
+func (x *executor) keptFailures() (list []search.Kept) {
+	add := func(e mistakes.Entry, in input) {
+		list = append(list, search.Kept{Entry: e, Stored: new(in.planned()), Aim: func(passed *search.Outcome) []search.Attempt {
+			return xslices.Map(x.aimAgain(in, ranOf(passed).survey), input.planned)
+		}})
+	}
+	for _, in := range x.storedInputs() {
+		add(mistakes.Entry{Situation: filepath.ToSlash(in.stored)}, in)
+	}
+	for _, e := range x.search.Mistakes.Kept() {
+		if e.Trial != "" { // the others are for the trials of programs in this folder
+			a, _ := x.Parse(e.Seed, e.Faults) // its run reports the error
+			add(e, a.Own.(input))
 		}
 	}
+	return list
 }
 
 // aimAgain returns the variants of a stored failure. now may be nil.
 func (r *runner) aimAgain(stored input, now *survey) (list []input) {
 	both := service.Schedule{stored.round, service.Round(stored.plan.Faults)}
-	if len(slices.Concat(both...)) == 0 || r.cfg.realBrokers() {
+	if len(slices.Concat(both...)) == 0 || r.cfg.realBrokers() || r.cfg.scenarios != nil {
 		return nil
 	}
 	variants := service.SettingOf(&stored.plan).Variants(both)
@@ -99,8 +100,8 @@ func (r *runner) aimAgain(stored input, now *survey) (list []input) {
 	}
 	for _, v := range variants {
 		in := stored
+		in.twice = false
 		in.name, in.round, in.plan.Faults = fmt.Sprintf("%s aimed %d", stored.name, len(list)+1), v[0], faults.Schedule(v[1])
-		in.replay = in.variables()
 		if in.plan.Validate() == nil {
 			list = append(list, in)
 		}
@@ -146,7 +147,7 @@ func (r *runner) store(t testing.TB, in *input, o *outcome) {
 }
 
 func (r *runner) mayStore(in *input) bool {
-	expected := r.cfg.WantFailure != "" || r.cfg.Mutant != ""
+	expected := r.cfg.WantFailure != "" || r.cfg.Mutant != "" || r.cfg.KeepGoing
 	return !in.final && !expected && !r.seeds.pinned
 }
 

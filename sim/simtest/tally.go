@@ -10,12 +10,14 @@ import (
 	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/service"
 )
 
 // faultKind is what a pass tells of a fault.
 type faultKind struct {
 	Of     side
 	Action string // with the class of a hold for heartbeats
+	Family service.Family
 }
 
 // side is the kind of the first node that a fault has hit.
@@ -28,7 +30,7 @@ const (
 )
 
 func (c *Cluster) kindOf(f faults.Fault, nodes []string) faultKind {
-	k := faultKind{ofClients, string(f.Action)}
+	k := faultKind{Of: ofClients, Action: string(f.Action)}
 	if f.Action == faults.Hold && f.Class == plan.HeartbeatClass {
 		k.Action += " " + f.Class
 	}
@@ -37,6 +39,14 @@ func (c *Cluster) kindOf(f faults.Fault, nodes []string) faultKind {
 	} else if slices.Contains(c.brokers, nodes[0]) {
 		k.Of = ofBrokers
 	}
+	var s service.Setting
+	if len(f.Left) == 0 && len(nodes) > 0 { // as from Cluster.Kill
+		f.Left = []faults.Target{{Node: nodes[0]}}
+	}
+	if k.Of == ofClients && f.Action != faults.Cut {
+		s.Machines = []string{f.Left[0].Node}
+	}
+	k.Family = s.FamilyOf(f)
 	return k
 }
 
@@ -64,4 +74,8 @@ func (t tally) String() string {
 		return "0 faults"
 	}
 	return fmt.Sprintf("%d faults (%s)", len(t), strings.Join(sides, "; "))
+}
+
+func (t tally) families() []service.Family {
+	return xslices.Union(xslices.Map(t, func(k faultKind) service.Family { return k.Family }))
 }

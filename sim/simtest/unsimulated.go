@@ -16,9 +16,8 @@ const (
 	noDiallerText = "no service has reached a broker. Without the deterministic runtime, clients must connect with m.DialContext (docs/reference/go.md)"
 )
 
-// nameUnsimulated replaces a broken promise by its cause, if that is outside the simulation.
+// nameUnsimulated replaces a broken promise by its cause, if that is outside the simulation. t may be nil if the runs are processes.
 func (r *runner) nameUnsimulated(t testing.TB, a attempt, o *outcome) {
-	t.Helper()
 	switch {
 	case o.key() == unsimulated || o.key() != "" && r.cfg.wants(o.fails[0].text):
 	case !r.live:

@@ -43,10 +43,10 @@ func (m module) says(t *testing.T, line, pattern string) []string {
 func (m module) forget(t *testing.T) { must(t, os.RemoveAll(filepath.Join(m.dir, "testdata"))) }
 
 const (
-	green, red   = `(^|\n)PASS\n`, `.*\nFAIL\n`
-	withIDs      = `FIELD=id VALUE='{"id":"{{id}}"}' `
-	earlyRelay   = withIDs + "MODE=early PROMISE=at-least-once "
-	correctRelay = withIDs + "MODE=correct PROMISE=at-least-once "
+	endsGreen, endsRed = `(^|\n)PASS\n`, `.*\nFAIL\n`
+	withIDs            = `FIELD=id VALUE='{"id":"{{id}}"}' `
+	earlyRelay         = withIDs + "MODE=early PROMISE=at-least-once "
+	correctRelay       = withIDs + "MODE=correct PROMISE=at-least-once "
 )
 
 func TestPlainGoTestInAnotherModule(t *testing.T) {
@@ -54,6 +54,8 @@ func TestPlainGoTestInAnotherModule(t *testing.T) {
 	t.Run("one verdict", m.oneVerdict)
 	t.Run("processes", m.processes)
 	t.Run("failures", m.failures)
+	t.Run("red stays red", m.redStaysRed)
+	t.Run("accepted", m.accepted)
 	t.Run("sources", m.sources)
 }
 
@@ -65,12 +67,12 @@ func (m module) oneVerdict(t *testing.T) {
 		m.says(t, "go build -o relay.bin ./cmd", `^$`)
 	}
 	for _, row := range []struct{ name, env, want string }{
-		{"correct", correctRelay, `not Kafka's defaults: .*offsets.topic.num.partitions=3.*` + green},
-		{"commit before work", earlyRelay, `not in bills.*committed offset` + red},
-		{"empty ids", correctRelay + "FIELD=ID ", `(ids of its records are empty|no field ID)` + red},
-		{"equal ids", correctRelay + `VALUE='{"id":"one"}' `, verdict.EqualIDs + red},
-		{"order without a repeated key", correctRelay + "PROMISE=in-order-by-key ", verdict.NoOrder + red},
-		{"no effect", withIDs + "MODE=mute PROMISE=at-most-once ", `(has seen no effect|none of \d+ records from orders has reached bills)` + red},
+		{"correct", correctRelay, `not Kafka's defaults: .*offsets.topic.num.partitions=3.*` + endsGreen},
+		{"commit before work", earlyRelay, `not in bills.*committed offset` + endsRed},
+		{"empty ids", correctRelay + "FIELD=ID ", `(ids of its records are empty|no field ID)` + endsRed},
+		{"equal ids", correctRelay + `VALUE='{"id":"one"}' `, verdict.EqualIDs + endsRed},
+		{"order without a repeated key", correctRelay + "PROMISE=in-order-by-key ", verdict.NoOrder + endsRed},
+		{"no effect", withIDs + "MODE=mute PROMISE=at-most-once ", `(has seen no effect|none of \d+ records from orders has reached bills)` + endsRed},
 	} {
 		for _, way := range ways {
 			t.Run(row.name+"/"+way, func(t *testing.T) {
@@ -87,24 +89,24 @@ func (m module) processes(t *testing.T) {
 	fixtures := t.TempDir()
 	for _, x := range []struct{ env, test, want string }{
 		{"", "CleanupsPass", `^(simtest: building this test [^\n]*\n)?PASS\n$`},
-		{"", "CleanupOfTheRun", `process_test.go:\d+: a call is missing` + red},
-		{"", "CleanupOfTheTest", `process_test.go:\d+: an unexpected call` + red},
-		{"SIM_PROCESS=plain", "CleanupOfTheRun", `a call is missing` + red},
-		{"PATH= XDG_CACHE_HOME=$PWD/cache HOME=$PWD/cache", "KilledLoses", `cannot be built: .*Not checked: .*have no effect` + red},
-		{"SIM_PROCESS=plain", "KilledHasStoredKeys", green},
-		{"SIM_PROCESS=other", "Source", `write same or plain` + red},
+		{"", "CleanupOfTheRun", `process_test.go:\d+: a call is missing` + endsRed},
+		{"", "CleanupOfTheTest", `process_test.go:\d+: an unexpected call` + endsRed},
+		{"SIM_PROCESS=plain", "CleanupOfTheRun", `a call is missing` + endsRed},
+		{"PATH= XDG_CACHE_HOME=$PWD/cache HOME=$PWD/cache", "KilledLoses", `cannot be built: .*Not checked: .*have no effect` + endsRed},
+		{"SIM_PROCESS=plain", "KilledHasStoredKeys", endsGreen},
+		{"SIM_PROCESS=other", "Source", `write same or plain` + endsRed},
 		{"STORE=" + keyStore(t), "RealDatabase", `no verdict about the service, because the run uses 127.0.0.1:.*try.Test\nFAIL`},
-		{"", "SharedMutex", `no verdict about the service, because goroutines wait for a mutex .*process_test.go:\d+` + red},
+		{"", "SharedMutex", `no verdict about the service, because goroutines wait for a mutex .*process_test.go:\d+` + endsRed},
 		{"MODE=batcher", "Clock", `\d: the test depends on the real clock[^\n]*\nFAIL`},
-		{"MODE=batcher", "ClockInRapid", `tests: the test depends on the real clock` + red},
-		{"MODE=timeout", "Clock", `the test depends on the real clock` + red},
-		{"MODE=loses", "Clock", `has no effect` + red},
+		{"MODE=batcher", "ClockInRapid", `tests: the test depends on the real clock` + endsRed},
+		{"MODE=timeout", "Clock", `the test depends on the real clock` + endsRed},
+		{"MODE=loses", "Clock", `has no effect` + endsRed},
 	} {
 		t.Run(x.test, func(t *testing.T) {
 			m.says(t, fmt.Sprintf("%s FIXTURES=%s SIM_SEED=fixed ./user.test -rapid.shrinktime=0 -test.run '^Test%s$'", x.env, fixtures, x.test), x.want)
 		})
 	}
-	m.says(t, "./user.test -test.v -rapid.checks=2 -test.run ExitInRapid", `app has ended by itself .*file already closed.*`+green)
+	m.says(t, "./user.test -test.v -rapid.checks=2 -test.run ExitInRapid", `app has ended by itself .*file already closed.*`+endsGreen)
 	if left, _ := os.ReadDir(fixtures); len(left) > 0 {
 		t.Errorf("%d processes have not ended TestMain", len(left))
 	}
@@ -136,7 +138,7 @@ func (m module) failures(t *testing.T) {
 	found := m.says(t, earlyRelay+"SIM_SEED=random ./user.test -test.run TestLive", `(bills.AtLeastOnce: [^\n]*).*kept: .*replay: (SIM_SEED=[^\n]*) go test -run '\^TestLive\$' example.com/shop/user\n`)
 	m.says(t, earlyRelay+found[2]+" ./user.test -test.run TestLive", regexp.QuoteMeta(found[1]))
 	m.says(t, earlyRelay+"./user.test -test.run TestLive", `FAIL: TestLive/0x\w+.plan .*`+regexp.QuoteMeta(found[1]))
-	m.says(t, correctRelay+"./user.test -test.v -test.run TestLive", `PASS: TestLive/0x\w+.plan_aimed_1 .*`+green)
+	m.says(t, correctRelay+"./user.test -test.v -test.run TestLive", `PASS: TestLive/0x\w+.plan_aimed_1 .*`+endsGreen)
 
 	const smallest = ` tests: outer \[\w+ \w+\], inner \[true false\] .*draw outer: \[2\]bool{(false, true|true, false)}\n.*draw inner: \[2\]bool{true, false}\n`
 	m.says(t, "./user.test -test.run TestDraws -rapid.seed=3 -rapid.checks=12", `failed after \d+`+smallest)
@@ -158,9 +160,9 @@ func (m module) sources(t *testing.T) {
 		}
 	}
 	if tier.Is(tier.Full) { // This build begins with an empty cache.
-		m.says(t, "XDG_CACHE_HOME=$PWD/cache GOCACHE=$PWD/cache/go ./user.test -test.timeout 12s -test.run TestSource", `takes a while.*-timeout is too short.*`+green)
+		m.says(t, "XDG_CACHE_HOME=$PWD/cache GOCACHE=$PWD/cache/go ./user.test -test.timeout 12s -test.run TestSource", `takes a while.*-timeout is too short.*`+endsGreen)
 	}
-	m.says(t, "echo >>user.test; cp other.txt process_test.go; ./user.test -test.v -test.run TestSource", `does not give this test binary.*first source, release none`+hash+`.*`+green)
+	m.says(t, "echo >>user.test; cp other.txt process_test.go; ./user.test -test.v -test.run TestSource", `does not give this test binary.*first source, release none`+hash+`.*`+endsGreen)
 }
 
 func TestTheRaceDetectorSeesTheRuns(t *testing.T) {

@@ -3,7 +3,6 @@ package command
 import (
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
 
@@ -61,19 +60,11 @@ func (t *tryCommand) printList(cmd *cobra.Command, rep *report.Report) error {
 	return err
 }
 
-// nameList is a flag with a list of situations. Their names have quotes, and commas before spaces.
+// nameList is a flag with a list of situations.
 type nameList struct{ words *[]string }
 
-var listedName = regexp.MustCompile(`(?:"(?:[^"\\]|\\.)*"|, |[^,])+`)
-
 func (l nameList) Set(text string) error {
-	for _, word := range listedName.FindAllString(text, -1) {
-		if !service.IsName(word) {
-			word = strings.Trim(word, `"`) // as in other lists
-		}
-		*l.words = append(*l.words, word)
-	}
-	return nil
+	return l.Replace(append(*l.words, service.ParseSelection(text)...))
 }
 
 func (l nameList) Append(word string) error { return l.Replace(append(*l.words, word)) }

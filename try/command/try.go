@@ -25,6 +25,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/engines"
+	"trial/sim/service/search"
 	"trial/try/internal/relaunch"
 	"trial/try/internal/report"
 	"trial/try/internal/runner"
@@ -238,7 +239,7 @@ func (t *tryCommand) checkSearch() error {
 	case t.Corpus != "" && t.For == 0:
 		return input.Errorf("--corpus keeps the runs of a search, so it needs a time, as in --for 10m")
 	case t.Corpus != "":
-		if err := runner.CheckCorpus(t.Corpus); err != nil {
+		if err := search.CheckCorpus(t.Corpus); err != nil {
 			return input.Errorf("--corpus needs a folder: %v", err)
 		}
 	}

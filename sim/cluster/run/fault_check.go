@@ -19,9 +19,12 @@ import (
 // ErrNoPartition is the only error of CheckFault and CheckTarget that can end, because a client may create the partition.
 var ErrNoPartition = errors.New("there is no partition")
 
+// ErrOnlyPrograms is the error of CheckFault for a fault or a moment that a function of Live lacks.
+var ErrOnlyPrograms = errors.New("a function lacks it")
+
 // CheckFault returns an error if a line for Stage.Fault can have no effect, whatever the state of the cluster is.
 func CheckFault(s *Stage, line string) error {
-	f, err := parseFault(line)
+	f, err := ParseFault(line)
 	if err != nil {
 		return err
 	}
@@ -43,7 +46,7 @@ func CheckFault(s *Stage, line string) error {
 
 // CheckTarget returns an error if no node can ever be a target, such as the leader of a topic that does not exist.
 func CheckTarget(s *Stage, target string) error {
-	f, err := parseFault("pause " + target + " for 1s")
+	f, err := ParseFault("pause " + target + " for 1s")
 	if err != nil {
 		return nil // Resolve has the better message
 	}
@@ -122,7 +125,8 @@ func (s *Stage) checkAction(f faults.Fault) error {
 	for _, t := range f.Left {
 		broker, c := plan.NamesBrokers(s.run.Plan, t), s.manualClient(t)
 		need := where.Nothing
-		if place, known := s.placeOf(t); known {
+		place, known := s.placeOf(t)
+		if known {
 			need = place.OfTarget(f).Need
 		}
 		switch {
@@ -135,6 +139,8 @@ func (s *Stage) checkAction(f faults.Fault) error {
 			return plan.CheckRefusal(f.Class, f.Error)
 		case broker && s.exceedsClocks(f):
 			return errors.New("the checkers must know a wrong clock of a broker before the run; add this fault with Config.Plan")
+		case need != where.Nothing && place == where.Live:
+			return fmt.Errorf("%w: %v", ErrOnlyPrograms, need)
 		case need == where.Threads:
 			return fmt.Errorf("%v; to stall heartbeats, write: hold heartbeat from %v for %v", need, t, f.For)
 		case need != where.Nothing:
@@ -242,7 +248,9 @@ func (s *Stage) checkMoments(f faults.Fault) error {
 			continue
 		}
 		place, known := s.placeOf(machine)
-		if need := where.Of(place, moment.Kind).Need; known && need != where.Nothing {
+		if need := where.Of(place, moment.Kind).Need; known && need != where.Nothing && place == where.Live {
+			return fmt.Errorf("%w: %v", ErrOnlyPrograms, need)
+		} else if known && need != where.Nothing {
 			return fmt.Errorf("%v has no such moment: %v", machine, need)
 		}
 		c := s.manualClient(machine)

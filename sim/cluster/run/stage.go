@@ -208,7 +208,7 @@ func (s *Stage) Fault(line string) error {
 	if s.ended() {
 		return s.err
 	}
-	f, err := parseFault(line)
+	f, err := ParseFault(line)
 	if err != nil {
 		return err
 	}
@@ -232,8 +232,8 @@ func (s *Stage) Fault(line string) error {
 	return nil
 }
 
-// parseFault reads a fault without a time.
-func parseFault(line string) (faults.Fault, error) {
+// ParseFault reads a fault without a time.
+func ParseFault(line string) (faults.Fault, error) {
 	text := line
 	action, _, _ := strings.Cut(strings.TrimSpace(line), " ")
 	if !strings.Contains(line, ":") || slices.Contains(faults.Actions(), faults.Action(action)) { // a moment may have a colon, as a trigger has

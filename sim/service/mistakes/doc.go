@@ -7,5 +7,5 @@
 //   - no place proves an early commit, except for an entry of an earlier release
 //   - adding an entry keeps the comments and the line ends of the user
 //
-// Not here: the runs that try an entry (try/internal/runner, sim/report/failure), and the identity of a failure (sim/service/promise).
+// Not here: the runs that try an entry (sim/service/search, sim/report/failure), and the identity of a failure (sim/service/promise).
 package mistakes

@@ -54,13 +54,13 @@ func (s *recordStory) failure() *Failure {
 	f := &Failure{Kind: b.symptom, Promise: b.Title, Record: b.record, Headline: b.headline, Story: s.story(), Advice: s.should,
 		check: b, group: s.group, work: s.work, trail: s.completeTrail()}
 	f.Replica = cmp.Or(f.Advice.machine, f.WrongEvent().machine, f.work.machine, f.trail.Machine)
-	f.Service = serviceOf(f.Replica)
+	f.Service = ServiceOf(f.Replica)
 	return f
 }
 
 // failureOf returns a failure of a machine that concerns no record.
 func (s *recordStory) failureOf(machine string, kind Symptom, promise, headline string) *Failure {
-	return &Failure{Kind: kind, Promise: promise, Service: serviceOf(machine), Replica: machine, Headline: promise + ": " + headline, Story: s.story()}
+	return &Failure{Kind: kind, Promise: promise, Service: ServiceOf(machine), Replica: machine, Headline: promise + ": " + headline, Story: s.story()}
 }
 
 // recently is how long before a record a fault may have begun that affects it.

@@ -158,7 +158,7 @@ func (b *Check) firstSilent(sent Records) (last Record, found bool) {
 	latest := map[string]Record{} // by service
 	var writers []string
 	for _, x := range sent {
-		service := serviceOf(x.Producer())
+		service := ServiceOf(x.Producer())
 		if latest[service].sent == nil || x.sent.at >= latest[service].sent.at {
 			latest[service] = x
 		}
@@ -250,7 +250,8 @@ func rarestWords(inputs Records) func(Record) string {
 
 var replicaNumber = regexp.MustCompile(`-\d+$`)
 
-func serviceOf(machine string) string { return replicaNumber.ReplaceAllString(machine, "") }
+// ServiceOf returns the name of the service of a replica.
+func ServiceOf(machine string) string { return replicaNumber.ReplaceAllString(machine, "") }
 
 // firstRedelivery returns two deliveries of one record to the replicas of one service, or nil.
 func firstRedelivery(all []*delivery) (got, again *delivery) {
@@ -275,7 +276,7 @@ func single(all []*delivery) []*delivery {
 }
 
 // reader identifies the deliveries of one record to the replicas of one service.
-func (d *delivery) reader() [2]string { return [2]string{d.record.place(), serviceOf(d.Machine)} }
+func (d *delivery) reader() [2]string { return [2]string{d.record.place(), ServiceOf(d.Machine)} }
 
 // nearestToFault returns the delivery that is nearest to the beginning of a fault, or nil if none is near.
 func nearestToFault(all []*delivery, faults Faults) (nearest *delivery) {

@@ -199,7 +199,7 @@ func (s *recordStory) unreadStores(machine string) []string {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(s.check.KeepsIn(machine)), func(store string) bool {
-		isFor := func(x *wiretap.Statement) bool { return serviceOf(x.Server) == serviceOf(store) }
+		isFor := func(x *wiretap.Statement) bool { return ServiceOf(x.Server) == ServiceOf(store) }
 		return slices.ContainsFunc(s.neighbours(s.check.record), func(x Record) bool {
 			id, _ := foreignID(x, s.check.record)
 			return slices.ContainsFunc(s.statementsWith(id), isFor)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/wiretap"
 	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/sim/service/promise"
@@ -84,4 +85,10 @@ func (in *Injection) meets(work []Work) bool {
 		return true // the step itself is a part of the work
 	}
 	return slices.ContainsFunc(work, func(w Work) bool { return w.From <= to && from <= w.To })
+}
+
+// KillMeets reports whether a fault that has hit a machine counts for service.Kills. A member of a group fetches all the time, so a
+// kill at a fetch does not show that its commits or its effects were met.
+func KillMeets(tap *wiretap.Tap, machine string, f faults.Fault) bool {
+	return service.KillsAtStep(f) && (f.Request.Kind != faults.FetchRequest || len(tap.UseOf(machine).Groups) == 0)
 }

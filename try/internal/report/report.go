@@ -20,6 +20,7 @@ import (
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/repairs"
+	"trial/sim/service/search"
 	"trial/try/internal/spec"
 	"trial/try/internal/verdict"
 	"trial/try/internal/world"
@@ -155,13 +156,7 @@ type Report struct {
 }
 
 // Search counts the runs after the situations. Runs has only those of them that have failed.
-type Search struct {
-	Runs         int     `json:"runs"`
-	Seconds      float64 `json:"seconds"`
-	NewReactions int     `json:"newReactions"`
-	// Triples are those of the values of dense rounds.
-	Triples *service.Tuples `json:"triples,omitempty"`
-}
+type Search = search.Tally
 
 // Options say how a trial has run, and what its report writes.
 type Options struct {

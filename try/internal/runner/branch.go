@@ -91,9 +91,9 @@ func (t *trial) branches() bool {
 
 // execute runs an attempt. Several goroutines may call it.
 func (t *trial) execute(ctx context.Context, a attempt) outcome {
-	isUsual := len(a.schedule.Shape()) == 0 // few runs share another shape
-	if a.branch && isUsual && !t.o.Cold && !t.o.RealTime {
-		snapshot := t.warm.of(beginning{a.seed, t.epoch.UnixNano(), len(t.archives), t.staysOnPrevious(a), a.spares})
+	isUsual := len(a.Schedule.Shape()) == 0 // few runs share another shape
+	if a.Branch && isUsual && !t.o.Cold && !t.o.RealTime {
+		snapshot := t.warm.of(beginning{a.Seed, t.epoch.UnixNano(), len(t.archives), t.staysOnPrevious(a), a.Spares})
 		o := t.executeFrom(ctx, a, snapshot)
 		t.warm.noteCold(cmp.Or(snapshot.Err(), o.void))
 		if o.void == nil {

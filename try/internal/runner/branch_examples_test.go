@@ -14,8 +14,8 @@ import (
 
 	"trial/internal/testkit/tier"
 	"trial/sim/service"
+	"trial/sim/service/search"
 	"trial/try/internal/spec"
-	"trial/try/internal/world"
 )
 
 // example is a corrected service of examples/programs.
@@ -122,8 +122,8 @@ func (x example) trial(t testing.TB, o Options) *trial {
 // warmTrial returns a trial whose warm state exists.
 func (x example) warmTrial(t testing.TB) *trial {
 	tr := x.trial(t, Options{})
-	tr.prepare(t.Context(), true)
-	calm := tr.execute(t.Context(), attempt{seed: 1, branch: true})
+	tr.prepare(t.Context())
+	calm := tr.execute(t.Context(), attempt{Attempt: search.Attempt{Seed: 1, Branch: true}})
 	if calm.Failed() || !tr.branches() {
 		t.Fatalf("%v, %+v, %q", calm.Err, calm.Failure, tr.warm.coldNotes())
 	}
@@ -138,7 +138,7 @@ func (x example) attempt(t *testing.T, tr *trial, i int) attempt {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return attempt{purpose: shrinking, seed: 1, schedule: schedule, length: briefRounds, waiting: world.Waiting{Haste: world.HasteAlways}, branch: true}
+	return attempt{Attempt: search.Attempt{Purpose: search.Shrinking, Seed: 1, Schedule: schedule, Length: search.BriefRounds, Hasty: true, Branch: true}}
 }
 
 // addCPU adds the processor time of f, with that of the programs that end in it.
@@ -169,7 +169,7 @@ func TestBranchesOfExamplesHaveTheHashesOfColdRuns(t *testing.T) {
 				hashes[cold.Hash] = true
 				addCPU(&ofBranches, func() { branch = tr.execute(t.Context(), a) })
 				if !branch.branched || branch.Hash != cold.Hash || branch.Verdict() != cold.Verdict() || cold.Err != nil {
-					t.Fatalf("%v: %x (%v), cold %x (%v), %q", a.schedule, branch.Hash, branch.Err, cold.Hash, cold.Err, tr.warm.coldNotes())
+					t.Fatalf("%v: %x (%v), cold %x (%v), %q", a.Schedule, branch.Hash, branch.Err, cold.Hash, cold.Err, tr.warm.coldNotes())
 				}
 			}
 			t.Logf("user %d: %d branches of %.2f CPU seconds, cold runs of %.2f, %d hashes", os.Getuid(),
@@ -185,7 +185,7 @@ func BenchmarkBranch(b *testing.B) {
 			tr := x.warmTrial(b)
 			var cpu time.Duration
 			for b.Loop() {
-				addCPU(&cpu, func() { tr.execute(b.Context(), attempt{seed: 1, branch: true}) })
+				addCPU(&cpu, func() { tr.execute(b.Context(), attempt{Attempt: search.Attempt{Seed: 1, Branch: true}}) })
 			}
 			b.ReportMetric(cpu.Seconds()/float64(b.N), "cpu-s/op")
 		})
@@ -235,7 +235,7 @@ func TestBranchesOfExamplesDoNotAddUpInMemory(t *testing.T) {
 		}
 		o := tr.execute(t.Context(), a)
 		if !o.branched || o.Failed() {
-			t.Fatalf("%v: %v, %+v", a.schedule, o.Err, o.Failure)
+			t.Fatalf("%v: %v, %+v", a.Schedule, o.Err, o.Failure)
 		}
 		if i < 50 {
 			of50 = of500

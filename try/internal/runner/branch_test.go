@@ -5,6 +5,7 @@ import (
 
 	"trial/sim/program"
 	"trial/sim/program/supervisor"
+	"trial/sim/service/search"
 	"trial/try/internal/spec"
 )
 
@@ -21,7 +22,7 @@ func tickingTrial(t *testing.T, o Options) (*trial, attempt) {
 	}
 	tr := newTrial(t.Context(), described, o)
 	t.Cleanup(tr.warm.release)
-	return tr, attempt{seed: 1, schedule: described.Schedule, branch: true}
+	return tr, attempt{Attempt: search.Attempt{Seed: 1, Schedule: described.Schedule, Branch: true}}
 }
 
 func TestABranchHasTheOutcomeOfItsColdRun(t *testing.T) {
@@ -32,7 +33,7 @@ func TestABranchHasTheOutcomeOfItsColdRun(t *testing.T) {
 	}
 	tr := newTrial(t.Context(), off.spec, Options{Verify: true})
 	defer tr.warm.release()
-	tr.execute(t.Context(), attempt{purpose: showing, seed: 1, branch: true})
+	tr.execute(t.Context(), attempt{Attempt: search.Attempt{Purpose: search.Showing, Seed: 1, Branch: true}})
 	o := tr.verified(t.Context(), a)
 	if !o.branched || !tr.branches() || o.Err != nil || o.Hash != cold.Hash || len(o.Output) != len(cold.Output) {
 		t.Errorf("branched %v, %x, cold %x, %v, %q", o.branched, o.Hash, cold.Hash, o.Err, tr.warm.coldNotes())

@@ -16,6 +16,7 @@ import (
 	"trial/internal/atomicfile"
 	"trial/internal/kafkadist"
 	"trial/sim/program/supervisor"
+	"trial/sim/service/search"
 	"trial/try/internal/report"
 	"trial/try/internal/spec"
 	"trial/try/internal/world"
@@ -108,7 +109,7 @@ func (t *trial) makeArchives(ctx context.Context) (map[string]world.Archive, out
 			return e.Archives, outcome{}
 		}
 	}
-	e, o := observe(ctx, t, attempt{purpose: archiving, seed: 1}, func(r *run) cacheEntry {
+	e, o := observe(ctx, t, attempt{Attempt: search.Attempt{Purpose: archiving, Seed: 1}}, func(r *run) cacheEntry {
 		r.begin()
 		r.playSingle()
 		r.w.Enter("the programs are prepared for faster starts")

@@ -17,8 +17,8 @@ import (
 	"trial/sim/program"
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/sim/service/search"
 	"trial/try/internal/spec"
-	"trial/try/internal/world"
 )
 
 // shopTrial returns a trial of testdata/shop, which a script starts with a command such as java.
@@ -52,11 +52,11 @@ func TestCodeOfAJVMIsWatched(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := attempt{purpose: shrinking, seed: 1, schedule: schedule, length: briefRounds, waiting: world.Waiting{Haste: world.HasteAlways}}
+	a := attempt{Attempt: search.Attempt{Purpose: search.Shrinking, Seed: 1, Schedule: schedule, Length: search.BriefRounds, Hasty: true}}
 
 	// The run that records is the first to read the directory of classes, and the branch remembers them.
-	tr.prepare(t.Context(), true)
-	tr.execute(t.Context(), attempt{seed: 1, branch: true})
+	tr.prepare(t.Context())
+	tr.execute(t.Context(), attempt{Attempt: search.Attempt{Seed: 1, Branch: true}})
 	branched := a
 	branched.branch = true
 	if cold, branch := tr.executeFrom(t.Context(), branched, nil), tr.execute(t.Context(), branched); !branch.branched || branch.Hash != cold.Hash || len(branch.Skipped) > 0 {
@@ -128,7 +128,7 @@ func TestJVMWithoutInstrumentationRuns(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	tr := shopTrial(t, runtime+"/bin/java")
-	if o := tr.execute(t.Context(), attempt{seed: 1}); o.Failed() || len(o.Code["app"]) > 0 {
+	if o := tr.execute(t.Context(), attempt{Attempt: search.Attempt{Seed: 1}}); o.Failed() || len(o.Code["app"]) > 0 {
 		t.Errorf("%v, %+v, %v, %v", o.Err, o.Failure, o.Code, o.Output)
 	}
 }

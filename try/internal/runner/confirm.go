@@ -6,6 +6,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/sim/service/rounds"
+	"trial/sim/service/search"
 	"trial/try/internal/report"
 	"trial/try/internal/spec"
 )
@@ -16,9 +17,9 @@ func Repeat(ctx context.Context, s *spec.Spec, o Options, failed *report.Run) (*
 	t := newTrial(ctx, s, o)
 	defer t.keepTelling()()
 	defer t.warm.release()
-	a := attempt{purpose: showing, seed: failed.Seed, schedule: s.Schedule, roles: failed.Roles}
+	a := attempt{Attempt: search.Attempt{Purpose: search.Showing, Seed: failed.Seed, Schedule: s.Schedule}, roles: failed.Roles}
 	last := t.onValidDay(ctx, func() outcome {
-		t.prepare(ctx, true)
+		t.prepare(ctx)
 		return t.execute(ctx, a)
 	})
 	// The coordinators of one broker may be on two here, and it is not known which of them the failure needs.
@@ -42,7 +43,7 @@ func (r *run) castBrokers() {
 	r.roles = rounds.Roles(r.w.Stage, r.w.Witness.Tap, r.w.Spec.MachineNames(), topics)
 	if r.a.roles != nil {
 		var err error
-		r.a.schedule, r.standIns, err = r.a.schedule.Recast(r.a.roles, r.roles, r.a.tried)
+		r.a.Schedule, r.standIns, err = r.a.Schedule.Recast(r.a.roles, r.roles, r.a.tried)
 		r.w.Abort(err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"trial/internal/phrase"
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/sim/service/search"
 	"trial/try/internal/debugger"
 	"trial/try/internal/report"
 	"trial/try/internal/spec"
@@ -31,7 +32,7 @@ func Debug(ctx context.Context, s *spec.Spec, o Options, d debugger.Options, fou
 	t := newTrial(ctx, s, o)
 	defer t.keepTelling()()
 	defer t.warm.release()
-	a, isReplay := attempt{seed: o.FirstSeed, schedule: s.Schedule}, checkReplay(s, o, "") == nil
+	a, isReplay := attempt{Attempt: search.Attempt{Seed: o.FirstSeed, Schedule: s.Schedule}}, checkReplay(s, o, "") == nil
 	if !isReplay {
 		rep, last, err := t.findFailure(ctx)
 		if err != nil || ctx.Err() != nil {
@@ -41,14 +42,14 @@ func Debug(ctx context.Context, s *spec.Spec, o Options, d debugger.Options, fou
 			return rep, nil
 		}
 		found(rep)
-		a = attempt{seed: last.Seed, schedule: last.Schedule[:last.Rounds], length: last.attempt.length}
+		a = attempt{Attempt: search.Attempt{Seed: last.Seed, Schedule: last.Schedule[:last.Rounds], Length: last.attempt.Length}}
 	}
 	t.o.Artifacts, t.o.Recorded = "", "" // the files of the failure stay, and the hash will differ
 	finder := debugger.Finder{}
 	a.debugger = finder
 	plain := t.onValidDay(ctx, func() outcome {
 		if isReplay {
-			t.prepare(ctx, true)
+			t.prepare(ctx)
 		}
 		t.progress(0, "the run is repeated without a debugger first")
 		return t.execute(ctx, a)
@@ -66,7 +67,7 @@ func Debug(ctx context.Context, s *spec.Spec, o Options, d debugger.Options, fou
 		t.o.Patience = debugPatience
 	}
 	// A step would enter the calls that watching adds to the code, so only a fault that needs them keeps them.
-	if !slices.ContainsFunc(slices.Concat(a.schedule...), service.AwaitsLine) {
+	if !slices.ContainsFunc(slices.Concat(a.Schedule...), service.AwaitsLine) {
 		a.without = agents
 	}
 	a, note := t.rehearse(ctx, a, &plain, target, &d.At)
@@ -102,7 +103,7 @@ func (t *trial) rehearse(ctx context.Context, a attempt, plain *outcome, target 
 	t.progress(0, "the run is rehearsed with the agent of the debugger")
 	for i := range uint64(debugSeeds) {
 		other := a
-		other.seed, other.debugger = a.seed+i, debugger.NewRehearsal(target, *at)
+		other.Seed, other.debugger = a.Seed+i, debugger.NewRehearsal(target, *at)
 		o := t.execute(ctx, other)
 		if o.Interrupted || errors.As(o.Err, new(input.Error)) { // the next run ends for the same reason
 			return a, ""
@@ -111,7 +112,7 @@ func (t *trial) rehearse(ctx context.Context, a attempt, plain *outcome, target 
 		}
 		var changes []string
 		if i > 0 {
-			changes = append(changes, fmt.Sprintf("the failure needs seed %d", other.seed))
+			changes = append(changes, fmt.Sprintf("the failure needs seed %d", other.Seed))
 		}
 		if was, is := plain.Failure, o.Failure; was.Traced() && is.Traced() && is.Record.At < *at && *at <= was.Record.At {
 			*at = max(*at+is.Record.At-was.Record.At, 0)

@@ -5,11 +5,10 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
-	"strings"
 
 	"trial/internal/green"
 	"trial/internal/phrase"
-	"trial/sim/service"
+	"trial/sim/service/search"
 	"trial/try/internal/report"
 	"trial/try/internal/spec"
 )
@@ -32,24 +31,24 @@ func (t *trial) foreignOrigin() (_ report.Origin, ok bool) {
 
 // replayForeign continues the replay of a failure from another processor, and reports whether it has occurred again. In any other
 // trial it does nothing.
-func (x *search) replayForeign() {
+func (x *executor) replayForeign() {
 	from, ok := x.foreignOrigin()
-	if !ok || x.last.Interrupted || len(x.found) > 0 {
+	if !ok || x.search.Last == nil || x.search.Last.Result == search.Interrupted || len(x.search.Found) > 0 {
 		return
 	}
 	x.rep.RecordedOn = from.Architecture
 	how := "with the given faults"
-	if attempts := x.attemptsLike(from); !x.last.Failed() && len(attempts) > 0 {
+	if attempts := x.attemptsLike(from); !x.search.Last.Failed() && len(attempts) > 0 {
 		x.progress(0, "the given faults have passed on this processor; the situation of the failure follows")
-		x.rep.Rounds += len(attempts) * len(attempts[0].schedule)
-		x.try(attempts)
-		if x.last.Failed() {
-			how = fmt.Sprintf("%s with seed %d", whereFound(from), x.last.Seed)
+		x.rep.Rounds += len(attempts) * len(attempts[0].Schedule)
+		x.search.Try(attempts...)
+		if x.search.Last.Failed() {
+			how = fmt.Sprintf("%s with seed %d", whereFound(from), x.search.Last.Seed)
 		} else {
 			how += fmt.Sprintf(", or %s with %s", whereFound(from), phrase.Count(foreignSeeds, "seed"))
 		}
 	}
-	x.noteRecurrence(x.rep, from, &x.last, how)
+	x.noteRecurrence(x.rep, from, runOf(x.search.Last), how)
 }
 
 func whereFound(from report.Origin) string {
@@ -60,19 +59,15 @@ func whereFound(from report.Origin) string {
 }
 
 // attemptsLike returns the runs with the faults of an origin, except the one that the replay line describes.
-func (t *trial) attemptsLike(from report.Origin) (attempts []attempt) {
-	text, brief := strings.CutPrefix(from.Faults, spec.BriefPrefix)
-	schedule, err := service.ParseSchedule(text, t.spec.CheckFault)
+func (t *trial) attemptsLike(from report.Origin) (attempts []search.Attempt) {
+	a, err := t.Parse(0, from.Faults)
 	if err != nil { // there were none, or the trial has changed
 		return nil
 	}
-	length := wholeLoad
-	if brief {
-		length = briefRounds
-	}
 	for i := range uint64(foreignSeeds) {
 		if i > 0 || from.Faults != spec.FaultsText(t.spec.Schedule, t.spec.Brief) {
-			attempts = append(attempts, attempt{purpose: showing, seed: t.o.FirstSeed + i, schedule: schedule, length: length})
+			a.Purpose, a.Seed = search.Showing, t.o.FirstSeed+i
+			attempts = append(attempts, a)
 		}
 	}
 	return attempts

@@ -24,6 +24,9 @@ func (h host) Hit(in *rounds.Injection, f faults.Fault, nodes []string) bool {
 			in.Explain("%s: in real time %v", node, where.LostData)
 		}
 		h.expectRefusal(in, f)
+		if rounds.KillMeets(h.w.Witness.Tap, node, f) {
+			h.killed = append(h.killed, m.Service.Name)
+		}
 	}
 	h.w.AddFault(f, nodes)
 	return true

@@ -2,8 +2,10 @@ package runner
 
 import (
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"encoding/gob"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -14,6 +16,7 @@ import (
 	"trial/sim/program/supervisor"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
+	"trial/sim/service/search"
 	"trial/try/internal/report"
 )
 
@@ -32,8 +35,9 @@ type memo struct {
 
 // journal collects the runs that have passed. A nil journal remembers nothing.
 type journal struct {
-	cache cache
-	key   string
+	cache      cache
+	key        string
+	wasFurther bool // see memo.Further
 
 	mu      sync.Mutex
 	earlier map[string][]byte
@@ -62,13 +66,13 @@ func (t *trial) openJournal() *journal {
 }
 
 // inputs returns a checksum of all that runs depend on, beside the files that their programs see. It is "" if that is not known.
-func (x *search) inputs() string {
+func (x *executor) inputs(calm *outcome) string {
 	self, err := os.Stat("/proc/self/exe")
 	if err != nil || x.spec.LoadedEngine != nil { // the files of another engine are not in the view of the host
 		return ""
 	}
 	h := sha256.New()
-	fmt.Fprintln(h, self.Size(), self.ModTime().UnixNano(), report.DescribeHost(), x.epoch.UnixNano(), x.unwatched, x.last.Hash)
+	fmt.Fprintln(h, self.Size(), self.ModTime().UnixNano(), report.DescribeHost(), x.epoch.UnixNano(), x.unwatched, calm.Hash)
 	err = x.spec.WriteInputs(h)
 	if err != nil {
 		return ""
@@ -76,50 +80,26 @@ func (x *search) inputs() string {
 	return string(h.Sum(nil))
 }
 
-// recall follows the run without faults. It takes the runs of an unfinished trial, and tries the last failure.
-func (x *search) recall() {
+// LastFailure implements search.Saver. It also takes the runs of an unfinished trial.
+func (x *executor) LastFailure(calm *search.Outcome) (*mistakes.Entry, service.Family) {
 	j := x.journal
 	if j == nil {
-		return
+		return nil, ""
 	}
 	e, _ := j.cache.get(j.key)
 	was := e.Memo
-	j.next = memo{Inputs: x.inputs(), Passed: map[string][]byte{}}
+	j.next = memo{Inputs: x.inputs(runOf(calm)), Passed: map[string][]byte{}}
 	continues := was.Unfinished || x.o.For > 0
 	if continues && was.Inputs != "" && was.Inputs == j.next.Inputs && e.Host.Holds(x.hidden) {
 		j.earlier, j.host = was.Passed, e.Host
 	}
 	// A finished trial has left its files. The user removes them to start anew.
 	_, err := os.Stat(x.o.Artifacts)
-	isInScope := !was.Further || x.o.For > 0
-	if was.Failure != nil && isInScope && err == nil && !x.o.KeepGoing && !slices.ContainsFunc(x.o.Mistakes, func(e mistakes.Entry) bool { return e.Covers(*was.Failure) }) {
-		x.tryLast(*was.Failure, was.Family)
-		x.wentOn = was.Further && x.rep.FailedAgain
+	if err != nil || was.Further && x.o.For == 0 {
+		return nil, ""
 	}
-}
-
-// tryLast repeats the faults of the last failure, and then its situation as the list has it now. Only the same mistake counts.
-// After any other result the trial is one without a memory.
-func (x *search) tryLast(e mistakes.Entry, family service.Family) {
-	attempts := x.stored(e, family)
-	for _, s := range x.situations.Selected() {
-		isNew := len(attempts) == 0 || attempts[0].schedule.String() != s.Round.String()
-		if isNew && service.MeansSame(s.Name, e.Situation) && x.spec.Situations.Requires(s) {
-			attempts = append(attempts, attemptAt(s, x.situations.Seed, judging))
-		}
-	}
-	defer x.progress(0, "")
-	for _, a := range attempts {
-		x.progress(0, "the last failure runs first")
-		a.purpose = showing
-		o := x.settled(x.execute(x.ctx, a))
-		if o.Verdict() == report.Fail && !o.warnsOnly() && e.Covers(x.entryOf(&o)) {
-			o.recurs, x.rep.FailedAgain = true, true
-			x.rep.Rounds += len(o.Schedule)
-			x.add(o)
-			return
-		}
-	}
+	j.wasFurther = was.Further
+	return was.Failure, was.Family
 }
 
 // see notes the files that a run has depended on.
@@ -134,45 +114,47 @@ type passedRun struct {
 	Run       report.PassedRun
 	Missed    string
 	AsPlanned bool
+	Killed    []string
 }
 
-func (a attempt) key() string {
-	return fmt.Sprintln(a.seed, a.schedule, a.length, a.waiting.Limit, a.spares)
+func keyOf(a search.Attempt) string {
+	return fmt.Sprintln(a.Seed, a.Schedule, a.Length, a.Limit, a.Spares)
 }
 
-// reused returns the outcome that an attempt has had in the earlier trial.
-func (t *trial) reused(a attempt) (o outcome, ok bool) {
-	if t.journal == nil {
-		return o, false
+// Recall implements search.Saver. An attempt without a readable entry runs.
+func (x *executor) Recall(a search.Attempt) *search.Outcome {
+	if x.journal == nil {
+		return nil
 	}
 	var p passedRun
-	err := gob.NewDecoder(bytes.NewReader(t.journal.earlier[a.key()])).Decode(&p)
+	err := gob.NewDecoder(bytes.NewReader(x.journal.earlier[keyOf(a)])).Decode(&p)
 	if err != nil {
-		return o, false
+		return nil
 	}
-	o = a.outcome()
-	o.missed, o.asPlanned, o.reused = p.Missed, p.AsPlanned, true
-	p.Run.Restore(t.spec, &o.Run)
-	return o, true
+	o := attempt{Attempt: a}.outcome()
+	o.missed, o.asPlanned, o.killed, o.reused = p.Missed, p.AsPlanned, p.Killed, true
+	p.Run.Restore(x.spec, &o.Run)
+	x.progress(o.Passed, "")
+	return x.judged(o)
 }
 
-// record adds a run to the journal if it has passed without the help of an accepted mistake.
-func (t *trial) record(a attempt, o *outcome) {
-	j := t.journal
-	if j == nil || o.Verdict() != report.Pass || len(o.accepted) > 0 {
+// Record implements search.Saver.
+func (x *executor) Record(a search.Attempt, passed *search.Outcome) {
+	j, o := x.journal, runOf(passed)
+	if j == nil {
 		return
 	}
 	var b bytes.Buffer
-	err := gob.NewEncoder(&b).Encode(passedRun{report.PassedRunOf(t.spec, &o.Run), o.missed, o.asPlanned})
+	err := gob.NewEncoder(&b).Encode(passedRun{report.PassedRunOf(x.spec, &o.Run), o.missed, o.asPlanned, o.killed})
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if err == nil && j.size < journalLimit {
-		j.next.Passed[a.key()], j.size = b.Bytes(), j.size+b.Len()
+		j.next.Passed[keyOf(a)], j.size = b.Bytes(), j.size+b.Len()
 	}
 }
 
 // remember writes the memo of a search. shown is the run that its report shows. It precedes the artifacts, which change folders.
-func (x *search) remember(found, shown *outcome) {
+func (x *executor) remember(ctx context.Context, found, shown *search.Outcome) {
 	j := x.journal
 	if j == nil || j.next.Passed == nil { // the earlier memo stays if the first run has not passed
 		return
@@ -180,7 +162,7 @@ func (x *search) remember(found, shown *outcome) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	var e cacheEntry
-	switch s := found.attempt.situation; {
+	switch s := found.Situation; {
 	case !found.Failed():
 		e.Host = j.looks.View(x.hidden)
 		if e.Host == nil || !j.host.Holds(x.hidden) {
@@ -188,12 +170,12 @@ func (x *search) remember(found, shown *outcome) {
 		}
 		e.Host.Add(j.host)
 		e.Memo = j.next
-		e.Memo.Unfinished = x.ctx.Err() != nil && !x.isOutOfTime()
+		e.Memo.Unfinished = ctx.Err() != nil && !errors.Is(context.Cause(ctx), search.ErrBudget)
 		maps.Copy(e.Memo.Passed, j.earlier)
-	case found.Verdict() != report.Fail || len(shown.Failure.Caveats) > 0 || x.ctx.Err() != nil: // the next report must examine it again
+	case found.Result != search.Fail || len(runOf(shown).Failure.Caveats) > 0 || ctx.Err() != nil: // the next report must examine it again
 	case slices.ContainsFunc(x.rep.Kept, report.Kept.HasFailed): // the file has it, until the user removes it there
 	default:
-		e.Memo.Failure, e.Memo.Further = new(x.shrunkEntry(found, shown)), x.wentOn
+		e.Memo.Failure, e.Memo.Further = new(x.plan.ShrunkEntry(found, shown)), x.search.Further != nil || x.search.FailedAgain && j.wasFurther
 		if s != nil {
 			e.Memo.Family = s.Family
 		}

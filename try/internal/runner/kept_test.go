@@ -6,6 +6,7 @@ import (
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
 	"trial/sim/service/promise"
+	"trial/sim/service/search"
 	"trial/try/internal/spec"
 )
 
@@ -36,8 +37,8 @@ func TestAKeptFailureOfARenamedTrialIsNoticed(t *testing.T) {
 func TestTheRunsOfAKeptFailureAreNoSituationsInTheProgress(t *testing.T) {
 	shown := 0
 	o := Options{Expect: func(int) {}, Progress: func(n int, _ string) { shown = n }}
-	x := &search{trial: &trial{spec: &spec.Spec{Situations: service.Selection{service.LikelyList}}, o: o},
-		situations: &service.Search{Coverage: service.Coverage{{Result: service.Accepted}, {Result: service.NotTried}}}}
+	x := &executor{trial: &trial{spec: &spec.Spec{Situations: service.Selection{service.LikelyList}}, o: o},
+		search: &search.Search{Situations: &service.Search{Coverage: service.Coverage{{Result: service.Accepted}, {Result: service.NotTried}}}}}
 	x.showTried()
 	x.progress(4, "")
 	if shown != 1 {

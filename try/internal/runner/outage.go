@@ -8,6 +8,7 @@ import (
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
+	"trial/sim/service/search"
 	"trial/try/internal/spec"
 	"trial/try/internal/verdict"
 )
@@ -59,7 +60,7 @@ func (r *run) watchOutage() {
 		r.proof.given = true
 		r.checkResultInOutage()
 	}
-	if r.a.length == briefRounds && !r.w.Over() && (r.proof.given || o.Hopeless()) {
+	if r.a.Length == search.BriefRounds && !r.w.Over() && (r.proof.given || o.Hopeless()) {
 		r.proof.ended = o.End(r.w.Now())
 	}
 }
@@ -101,7 +102,7 @@ func (r *run) checkResultInOutage() {
 	if !answered {
 		return
 	}
-	if r.a.length == briefRounds {
+	if r.a.Length == search.BriefRounds {
 		r.results.ExpectLoad(lastLoad)
 	}
 	for _, check := range []func() verdict.Ruling{r.results.CheckStatements, r.results.CheckSameResult} {

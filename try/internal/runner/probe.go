@@ -14,6 +14,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/sim/service/search"
 	"trial/try/internal/load"
 	"trial/try/internal/spec"
 )
@@ -130,7 +131,7 @@ func probeOf(ctx context.Context, s *spec.Spec, o Options) (probed, error) {
 		t.studyCommands(ctx)
 		t.habits = nil
 	}
-	p, out := observe(ctx, t, attempt{seed: 1}, (*run).probe)
+	p, out := observe(ctx, t, attempt{Attempt: search.Attempt{Seed: 1}}, (*run).probe)
 	if !out.Failed() {
 		return p, nil
 	}
@@ -155,7 +156,7 @@ func (t *trial) studyCommands(ctx context.Context) {
 		return
 	}
 	for again := true; again; {
-		t.habits, _ = observe(ctx, t, attempt{seed: 1}, func(r *run) map[int]load.Habit {
+		t.habits, _ = observe(ctx, t, attempt{Attempt: search.Attempt{Seed: 1}}, func(r *run) map[int]load.Habit {
 			r.start()
 			return r.traffic.Study()
 		})

@@ -8,6 +8,7 @@ import (
 
 	"trial/sim/program/supervisor"
 	"trial/sim/service"
+	"trial/sim/service/search"
 )
 
 // The parts of the time of a trial.
@@ -43,7 +44,7 @@ func (p *profile) partOf(r *run, e supervisor.Event) string {
 	}
 	moved := r.w.Witness.Tap.LastMove()
 	switch m := r.w.Machine(e.Machine); {
-	case r != p.run || r.a.branch && e.At < time.Duration(r.trial.warm.point.Load())+time.Second/10:
+	case r != p.run || r.a.Branch && e.At < time.Duration(r.trial.warm.point.Load())+time.Second/10:
 		return inRuns
 	case m != nil && e.At < m.StartedAt()+startTakes:
 		return inStarts
@@ -66,12 +67,12 @@ func BenchmarkDefaultTrial(b *testing.B) {
 			for b.Loop() {
 				t := x.trial(b, Options{PreferSituations: true})
 				t.trace, p.last = p.add, time.Now()
-				s := &search{trial: t, ctx: b.Context(), rep: t.newReport()}
+				s := t.newExecutor(b.Context())
 				addCPU(&cpu, func() {
-					s.all()
+					s.play()
 					t.warm.release()
 				})
-				if last := s.last; last.Failed() {
+				if last := runOf(s.last()); last.Failed() {
 					b.Fatalf("%v, %+v", last.Err, last.Failure)
 				}
 			}
@@ -100,7 +101,7 @@ func BenchmarkIdle(b *testing.B) {
 					schedule, err := service.ParseSchedule(text, t.spec.CheckFault)
 					var o outcome
 					addCPU(&cpu[i], func() {
-						o = t.execute(b.Context(), attempt{seed: 1, schedule: schedule, length: briefRounds, branch: true})
+						o = t.execute(b.Context(), attempt{Attempt: search.Attempt{Seed: 1, Schedule: schedule, Length: search.BriefRounds, Branch: true}})
 					})
 					if err != nil || o.Failed() {
 						b.Fatalf("%v, %v, %+v", err, o.Err, o.Failure)

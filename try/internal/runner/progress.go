@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"cmp"
 	"strings"
 	"sync"
 	"time"
@@ -15,7 +14,6 @@ type reporter struct {
 	rounds       int            // that have passed
 	inSituations bool           // only showTried changes rounds
 	stage        string         // of the trial
-	phase        string         // shown while there is no stage
 	active       []*world.World // the oldest first
 }
 
@@ -31,9 +29,9 @@ func (t *trial) progress(more int, stage string) {
 }
 
 // showTried makes the progress of a list count as its verdict does: without kept failures, second tries and random rounds.
-func (x *search) showTried() {
-	if x.situations != nil && len(x.spec.Situations) > 0 && x.o.Expect != nil && !x.wentOn {
-		x.reporter.change(func(p *reporter) { p.rounds, p.inSituations = x.situations.Coverage.Tried(), true })
+func (x *executor) showTried() {
+	if x.search.Situations != nil && len(x.spec.Situations) > 0 && x.o.Expect != nil && x.search.Further == nil {
+		x.reporter.change(func(p *reporter) { p.rounds, p.inSituations = x.search.Situations.Coverage.Tried(), true })
 	}
 }
 
@@ -55,7 +53,7 @@ func (t *trial) tell() {
 		return
 	}
 	t.reporter.change(func(p *reporter) {
-		note := cmp.Or(p.stage, p.phase)
+		note := p.stage
 		if len(p.active) > 0 {
 			text, _ := p.active[0].Doing()
 			note = strings.TrimPrefix(note+"; "+text, "; ")

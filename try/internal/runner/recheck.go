@@ -8,6 +8,7 @@ import (
 
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/sim/service/search"
 	"trial/try/internal/report"
 )
 
@@ -19,7 +20,8 @@ const plainRunsTake, plainRunsFactor = 15 * time.Second, 3
 const plainSeeds = 3
 
 // rechecked repeats a failed run without Trial's aids. Its failure gets a caveat unless the same mistake occurs there.
-func (t *trial) rechecked(ctx context.Context, o outcome) outcome {
+func (t *trial) rechecked(ctx context.Context, failed *search.Outcome) outcome {
+	o := *runOf(failed)
 	without := t.removableAids(&o)
 	if o.Failure == nil || o.Failure.Known != nil || o.Verdict() == report.Stuck || without == 0 || ctx.Err() != nil {
 		return o
@@ -27,11 +29,11 @@ func (t *trial) rechecked(ctx context.Context, o outcome) outcome {
 	t.progress(0, "a run has failed; Trial checks whether it has caused that itself")
 	limited, cancel := context.WithTimeout(ctx, plainRunsTake+plainRunsFactor*o.took)
 	defer cancel()
-	ended, mistake := 0, t.entryOf(&o)
+	ended, mistake := 0, t.plan.EntryOf(failed)
 	for i := range uint64(plainSeeds) {
-		a := o.with(rechecking, o.Schedule)
-		a.seed, a.without, a.waiting.Limit = o.Seed+i, without, limitedWait
-		a.seeks = mistake.Resembles // without its place, it may look like an accepted mistake
+		a := attempt{Attempt: failed.Probe(rechecking, o.Schedule)}
+		a.Seed, a.without, a.Limit = o.Seed+i, without, search.LimitedWait
+		a.Seeks = mistake.Resembles // without its place, it may look like an accepted mistake
 		if i > 0 {                  // another seed has other leaders and coordinators
 			a.roles = o.Roles
 		}

@@ -19,7 +19,7 @@ import (
 
 // staysOnPrevious reports whether the rounds of an attempt begin with the previous releases.
 func (t *trial) staysOnPrevious(a attempt) bool {
-	return t.spec.HasPrevious() && (a.purpose == comparingPrevious || a.schedule.StaysOnPrevious())
+	return t.spec.HasPrevious() && (a.Purpose == comparingPrevious || a.Schedule.StaysOnPrevious())
 }
 
 // upgrade follows the first records. It sends as many more with and without the change, so that both runs can be compared.

@@ -5,67 +5,34 @@ import (
 	"errors"
 	"time"
 
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/promise"
 	"trial/sim/service/repairs"
+	"trial/sim/service/search"
 	"trial/try/internal/look"
-	"trial/try/internal/report"
 	"trial/try/internal/world"
 )
 
-// warnOfRepairs adds the warnings about the crashes, stops and standstills of a run that has passed, unless they are accepted.
-func (x *search) warnOfRepairs(o *outcome) {
-	defer x.drawWarnings(o)
-	if o.Verdict() != report.Pass {
-		return
-	}
-	list := append(repairs.Crashes(o.Exits), repairs.Standstills(o.Effects.Standstill.Subject, o.Effects.Standstill.Warning)...)
-	for i, s := range o.Overdue {
-		o.Overdue[i].Idle = len(o.Schedule) == 1 && o.Schedule[0].WithoutReturn(s.Machine) != nil
-	}
-	if !x.o.RealTime {
-		list = append(list, x.stops.Examine(o.Overdue, func(index int) *repairs.Warning { return x.withoutKill(x.ctx, o, index) })...)
-	}
-	var accepted []string
-	for _, w := range list {
-		e := mistakes.Entry{Trial: x.o.Name, Kind: promise.Symptom(w.Kind), Service: w.Service, Subject: x.spec.Hide(w.Subject),
-			Situation: x.spec.Hide(o.Summary().Situation), Seed: o.Seed, Faults: x.spec.Hide(o.FaultsText())}
-		if entries := x.o.Mistakes.Accepting(e); len(entries) > 0 {
-			accepted = append(accepted, entries[0].ID())
-			continue
-		}
-		x.rep.WarnOfRepair(&o.Run, w)
-		x.rep.Offer(e, true)
-	}
-	x.rep.CountAccepted(&o.Run, accepted)
-}
-
-// errStopJudged ends a run of withoutKill.
+// errStopJudged ends a run of Overtime.
 var errStopJudged = errors.New("the stop has been judged")
 
-// withoutKill repeats a run up to one of its overdue stops. It returns nil unless that stop hangs.
-func (t *trial) withoutKill(ctx context.Context, o *outcome, index int) *repairs.Warning {
-	w := t.inOvertime(ctx, o, index, repairs.Overtime.Judge)
+// Overtime implements search.Executor. A run in real time does not repeat, and the notes of its report count such stops.
+func (x *executor) Overtime(ctx context.Context, a search.Attempt, index int, stop repairs.Stop) *repairs.Warning {
+	if x.o.RealTime {
+		return nil
+	}
+	w := x.inOvertime(ctx, a, index, stop, repairs.Overtime.Judge)
 	if w == nil || w.Subject != repairs.ForPeer {
 		return w
 	}
 	// That program has ended. A dump may end it, too, so its stacks need another run.
-	return t.inOvertime(ctx, o, index, func(x repairs.Overtime, _ repairs.Stop) *repairs.Warning {
+	return x.inOvertime(ctx, a, index, stop, func(x repairs.Overtime, _ repairs.Stop) *repairs.Warning {
 		x.Rest(x.Limit(), x.Ended)
 		return w
 	})
 }
 
 // inOvertime calls judge in place of the kill, and adds the stacks to its warning.
-func (t *trial) inOvertime(ctx context.Context, o *outcome, index int, judge func(repairs.Overtime, repairs.Stop) *repairs.Warning) *repairs.Warning {
-	stop, schedule := o.Overdue[index], o.Schedule
-	if stop.Idle {
-		schedule = service.Schedule{schedule[0].WithoutReturn(stop.Machine)}
-	}
-	a := o.with(judging, schedule)
-	a.branch = o.attempt.branch
-	found, _ := observe(ctx, t, a, func(r *run) (w *repairs.Warning) {
+func (t *trial) inOvertime(ctx context.Context, a search.Attempt, index int, stop repairs.Stop, judge func(repairs.Overtime, repairs.Stop) *repairs.Warning) *repairs.Warning {
+	found, _ := observe(ctx, t, attempt{Attempt: a}, func(r *run) (w *repairs.Warning) {
 		r.w.Reprieve = &world.Reprieve{Index: index, Take: func(s repairs.Stop) {
 			r.w.Enter("the stop of " + s.Machine + " goes on without its kill")
 			stop.Began, stop.Service, stop.Machine = s.Began, s.Service, s.Machine

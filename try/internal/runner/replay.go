@@ -13,6 +13,7 @@ import (
 	"trial/sim/report/explain"
 	"trial/sim/report/why"
 	"trial/sim/service/promise"
+	"trial/sim/service/search"
 	"trial/try/internal/look"
 	"trial/try/internal/report"
 	"trial/try/internal/spec"
@@ -32,20 +33,20 @@ func checkReplay(s *spec.Spec, o Options, who string) error {
 
 // replayed returns the attempt of a replay line.
 func (t *trial) replayed() attempt {
-	return attempt{seed: t.o.FirstSeed, schedule: t.spec.Schedule, branch: true}
+	return attempt{Attempt: search.Attempt{Seed: t.o.FirstSeed, Schedule: t.spec.Schedule, Branch: true}}
 }
 
 // replayWith returns that attempt with a detour. One before the branch point needs a cold run.
 func (t *trial) replayWith(d world.Detour) attempt {
 	a := t.replayed()
-	a.detour, a.branch = &d, t.branches() && d.At > time.Duration(t.warm.point.Load())
+	a.detour, a.Branch = &d, t.branches() && d.At > time.Duration(t.warm.point.Load())
 	return a
 }
 
 // replay runs the attempt of a replay line, and chooses the day as Run does.
 func (t *trial) replay(ctx context.Context) outcome {
 	return t.onValidDay(ctx, func() outcome {
-		t.prepare(ctx, true)
+		t.prepare(ctx)
 		return t.execute(ctx, t.replayed())
 	})
 }
@@ -63,7 +64,7 @@ func Ask(ctx context.Context, s *spec.Spec, o Options, q look.Question) (status 
 	t := newTrial(ctx, s, o)
 	defer t.keepTelling()()
 	defer t.warm.release()
-	t.prepare(ctx, true)
+	t.prepare(ctx)
 	a := &asker{trial: t, q: q, machines: machines, dated: !o.Date.IsZero()}
 	for _, at := range q.At {
 		err := a.askAt(ctx, at)
@@ -95,7 +96,7 @@ func (a *asker) askAt(ctx context.Context, at look.Moment) error {
 		w.Abort(errAnswered)
 	}})
 	if !a.branches() { // this run leaves a warm state for the other moments, unless it ends before
-		x.branch = len(a.q.At) > 1
+		x.Branch = len(a.q.At) > 1
 	}
 	before := a.status
 	x.onVoid = func() {

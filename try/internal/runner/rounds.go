@@ -9,6 +9,7 @@ import (
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
+	"trial/sim/service/search"
 	"trial/try/internal/load"
 	"trial/try/internal/spec"
 )
@@ -60,11 +61,11 @@ func (r *run) play() {
 	replicas := r.warmUp()
 	r.castBrokers()
 	r.playSingle()
-	for _, round := range r.a.schedule {
+	for _, round := range r.a.Schedule {
 		if r.w.Over() {
 			return
 		}
-		if r.a.length == briefRounds {
+		if r.a.Length == search.BriefRounds {
 			r.playBriefly(round)
 		} else {
 			r.round(round)
@@ -74,7 +75,7 @@ func (r *run) play() {
 		r.w.Accept(r.results.CheckStatements())
 		r.passRound()
 	}
-	if r.a.length == wholeLoad {
+	if r.a.Length == search.WholeLoad {
 		r.playRemainder()
 	}
 	if !r.w.Over() {
@@ -121,12 +122,12 @@ func (r *run) lastChecks(replicas *rounds.Replicas) {
 		r.w.TellWait("watches for crashes and rebalances")
 		r.w.Await(promise.RestTime, func() bool {
 			r.w.Accept(r.effects.CheckRest())
-			return r.a.length == briefRounds && r.w.Rests()
+			return r.a.Length == search.BriefRounds && r.w.Rests()
 		})
 	}
 	r.w.Accept(r.effects.CheckMemory())
 	r.w.Accept(r.effects.WatchCrashes())
-	if r.w.Spec.MindsRepeats() && !r.w.Over() && r.a.length != briefRounds {
+	if r.w.Spec.MindsRepeats() && !r.w.Over() && r.a.Length != search.BriefRounds {
 		r.settle(true)
 		r.judge()
 	}
@@ -171,7 +172,7 @@ func (r *run) round(round service.Round) {
 func (r *run) beginRound(round service.Round) {
 	r.w.BeginRound()
 	r.traffic.Resume()
-	if x := r.a.situation; x != nil {
+	if x := r.a.Situation; x != nil {
 		r.w.Enter(x.Name)
 	} else {
 		r.w.Enter(fmt.Sprint("round ", r.w.Round()))
@@ -188,7 +189,7 @@ func (r *run) faultsLast() bool {
 
 // playSingle runs such commands in a run without rounds.
 func (r *run) playSingle() {
-	if len(r.a.schedule) > 0 || !r.traffic.AwaitsSingle() {
+	if len(r.a.Schedule) > 0 || !r.traffic.AwaitsSingle() {
 		return
 	}
 	r.traffic.AimCommands(nil)

@@ -14,6 +14,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/program"
 	"trial/sim/service/promise"
+	"trial/sim/service/search"
 	"trial/try/internal/load"
 	"trial/try/internal/report"
 	"trial/try/internal/spec"
@@ -63,7 +64,7 @@ func (s stand) run(t *testing.T) (p played) {
 		t.Skip(why)
 	}
 	tr := newTrial(t.Context(), s.spec(t), Options{Patience: time.Minute})
-	_, p.ended = observe(t.Context(), tr, attempt{seed: 1, schedule: tr.spec.Schedule}, func(r *run) bool {
+	_, p.ended = observe(t.Context(), tr, attempt{Attempt: search.Attempt{Seed: 1, Schedule: tr.spec.Schedule}}, func(r *run) bool {
 		p.run = r
 		r.w.Abort(s.play(r))
 		return true

@@ -8,7 +8,7 @@ import (
 
 	"trial/sim/program/supervisor"
 	"trial/sim/service"
-	"trial/sim/service/mistakes"
+	"trial/sim/service/search"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
 	"trial/try/internal/look"
@@ -26,21 +26,16 @@ type outcome struct {
 	asPlanned   bool          // all faults of its last round have happened
 	took        time.Duration // of real time
 	branched    bool          // its rounds have run in a copy
-	excused     bool          // it was required until it failed; see excuse
 	spareFailed bool          // see program.World.SpareFailed
 	void        error         // the branch was not exact, so nothing else counts
 
-	accepted    []string // the ids of the accepted mistakes that it has met
-	endAccepted bool     // its failure is one of them
-	recurs      bool     // an earlier trial has shrunk and rechecked its failure
-	reused      bool     // it is from the journal
-
-	survey   *outcome         // of a failed run, or nil
-	surveyed []mistakes.Entry // the mistakes of a survey that are not accepted
+	met    search.Met
+	killed []string // see search.Outcome
+	reused bool     // it is from the journal
 }
 
 func (a attempt) outcome() outcome {
-	return outcome{attempt: a, Run: report.Run{Seed: a.seed, Schedule: a.schedule, Situation: a.situation, Brief: a.length == briefRounds}}
+	return outcome{attempt: a, Run: report.Run{Seed: a.Seed, Schedule: a.Schedule, Situation: a.Situation, Brief: a.Length == search.BriefRounds}}
 }
 
 // run is an opened world with its loads and its checks. Each kind of run is a function over it.
@@ -60,8 +55,8 @@ type run struct {
 	archives    map[string]world.Archive // of the previous releases, in the run that makes them
 	roles       service.Roles
 	standIns    []service.StandIn
-	accepted    []acceptance
-	surveyed    []mistakes.Entry
+	met         search.Met
+	killed      []string
 	sources     *report.Sources // nil if each failure ends the run
 }
 
@@ -80,7 +75,7 @@ const abandonAfter = 1500 * time.Millisecond
 // executeFrom runs an attempt in a goroutine of its own, because the supervisor keeps its thread. A nil snapshot makes it cold.
 func (t *trial) executeFrom(ctx context.Context, a attempt, snapshot *supervisor.Snapshot) outcome {
 	if t.spec.Brief {
-		a.length = briefRounds
+		a.Length = search.BriefRounds
 	}
 	o := a.outcome()
 	if ctx.Err() != nil {
@@ -111,11 +106,11 @@ func (t *trial) executeFrom(ctx context.Context, a attempt, snapshot *supervisor
 }
 
 func (t *trial) newRun(ctx context.Context, a attempt) *run {
-	c := world.Config{Spec: t.spec.Shaped(a.schedule.Shape()), Seed: a.seed, Epoch: t.epoch, RealTime: t.o.RealTime, Waiting: a.waiting, Patience: t.o.Patience, Hidden: t.hidden,
-		Archives: t.archives, MakesArchives: a.purpose == archiving, Recorded: t.isRecorded(a), Detour: a.detour, Trace: a.trace, Debugger: a.debugger,
+	c := world.Config{Spec: t.spec.Shaped(a.Schedule.Shape()), Seed: a.Seed, Epoch: t.epoch, RealTime: t.o.RealTime, Waiting: a.waits(), Patience: t.o.Patience, Hidden: t.hidden,
+		Archives: t.archives, MakesArchives: a.Purpose == archiving, Recorded: t.isRecorded(a), Detour: a.detour, Trace: a.trace, Debugger: a.debugger,
 		NoShortcuts: a.without&shortcuts != 0 || t.o.NoShortcuts, Unwatched: a.without&agents != 0 || t.unwatched}
 	r := &run{w: world.New(ctx, c), trial: t, a: a}
-	if len(t.o.Mistakes.Accepted()) > 0 || a.surveys || a.seeks != nil {
+	if len(t.o.Mistakes.Accepted()) > 0 || a.Surveys || a.Seeks != nil {
 		r.w.Tolerates, r.sources = r.accepts, report.NewSources(t.spec)
 	}
 	if t.trace != nil {
@@ -138,7 +133,7 @@ func (r *run) all() outcome {
 			o.observed = r.a.instead(r)
 		}
 		r.sumUp(&o)
-		if judged && r.w.Detour == nil && !r.w.RealTime && r.a.purpose.isReported() && !r.a.spares && !r.w.Outcome().Unconfirmed {
+		if judged && r.w.Detour == nil && !r.w.RealTime && r.a.Purpose.IsReported() && !r.a.Spares && !r.w.Outcome().Unconfirmed {
 			o.Stacks = look.TakeStacks(r.w)
 		}
 		r.w.Arrive()
@@ -175,19 +170,19 @@ func (r *run) open() error {
 	}
 	r.watchReactions()
 	r.effects.Outage = r.newOutage()
-	r.results = result.NewReader(r.w, r.traffic, r.effects, r.trial.referencesFor(r.a.schedule.Shape()), r.playErrand)
+	r.results = result.NewReader(r.w, r.traffic, r.effects, r.trial.referencesFor(r.a.Schedule.Shape()), r.playErrand)
 	return cmp.Or(r.effects.Follow(r.traffic), r.w.AddServices(), r.traffic.AddCommanders(r.trial.habits))
 }
 
 // playErrand runs a reference of this run.
 func (r *run) playErrand(e result.Errand) (*result.Reference, *world.Outcome) {
-	isWarm := e.Seed == r.trial.o.FirstSeed || e.Seed == r.w.Seed && r.a.branch // other seeds would push these warm states out
-	a := attempt{purpose: comparing, seed: e.Seed, branch: isWarm}
-	if shape := r.a.schedule.Shape(); len(shape) > 0 {
-		a.schedule = service.Schedule{shape}
+	isWarm := e.Seed == r.trial.o.FirstSeed || e.Seed == r.w.Seed && r.a.Branch // other seeds would push these warm states out
+	a := attempt{Attempt: search.Attempt{Purpose: comparing, Seed: e.Seed, Branch: isWarm}}
+	if shape := r.a.Schedule.Shape(); len(shape) > 0 {
+		a.Schedule = service.Schedule{shape}
 	}
 	if e.Previous {
-		a.purpose = comparingPrevious
+		a.Purpose = comparingPrevious
 	}
 	x, o := observe(r.w.Ctx, r.trial, a, func(other *run) *result.Reference {
 		other.warmUp()
@@ -213,7 +208,7 @@ func (r *run) sumUp(o *outcome) {
 	}
 	o.Load, o.Effects, o.Result = r.traffic.Totals(), r.effects.Totals(), r.results.Comparison
 	o.Archived, o.branched, o.spareFailed = len(r.w.Archives) > 0, r.branched, r.w.Programs.SpareFailed
-	o.Schedule, o.Roles, o.StandIns = r.a.schedule, r.roles, r.standIns
+	o.Schedule, o.Roles, o.StandIns, o.killed = r.a.Schedule, r.roles, r.standIns, r.killed
 	if r.w.Round() > 0 && !r.w.Over() {
 		seen := r.w.Outcome().Seen
 		seen.Join(r.drawMap())

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"trial/sim/service/promise"
+	"trial/sim/service/search"
 	"trial/try/internal/report"
 	"trial/try/internal/spec"
 )
@@ -16,12 +17,12 @@ import (
 // Seeds makes the runs of a hunt. They are those of the search that simrun try makes with time left. If the spec has rounds or faults
 // of its own, each seed is a run of these. One goroutine calls the methods, and several may run what Choose returns.
 type Seeds struct {
-	t           *trial
+	t           *executor
 	stopTelling func()
 	// running is held for reading by each run. Shrinking holds it alone, so that it has all processors and the memory of all jobs.
 	running sync.RWMutex
-	calm    *outcome // the run without faults; nil before the first choice
-	further *further // nil without situations
+	calm    *search.Outcome // the run without faults; nil before the first choice
+	further *search.Hunt    // nil without situations
 
 	found  findings
 	kinds  map[*finding]string // as they were printed
@@ -38,7 +39,8 @@ type SeedRun struct {
 	// Final says that the services fail without faults, so each seed would have this result.
 	Final bool
 
-	o outcome
+	o      outcome
+	judged *search.Outcome
 }
 
 // huntVerdict returns the verdict of a run. A hunt counts a service that does not work as broken, also after a fault.
@@ -51,7 +53,7 @@ func huntVerdict(o *outcome) report.Verdict {
 
 // OpenSeeds takes a spec that was completed and prepared. The caller ends with Close.
 func OpenSeeds(ctx context.Context, described *spec.Spec, o Options) *Seeds {
-	t := newTrial(ctx, described, o)
+	t := newTrial(ctx, described, o).newExecutor(ctx)
 	s := &Seeds{t: t, stopTelling: t.keepTelling(), all: t.newReport(), kinds: map[*finding]string{}}
 	s.all.Rounds = 0 // there is no number of them
 	return s
@@ -59,12 +61,17 @@ func OpenSeeds(ctx context.Context, described *spec.Spec, o Options) *Seeds {
 
 func (s *Seeds) prepare(ctx context.Context) {
 	t := s.t
-	play := func() outcome { return t.prepare(ctx, false) }
-	s.calm = new(t.unwatchedIfBroken(ctx, func() outcome { return t.onValidDay(ctx, play) }))
-	if len(t.spec.Situations) > 0 && !s.calm.Failed() && !s.calm.Interrupted {
-		s.further = t.openFurther(t.newSituations(s.calm))
+	play := func() outcome {
+		t.prepare(ctx)
+		return t.verified(ctx, attempt{Attempt: t.calm()})
 	}
-	s.all.Cover(&s.calm.Run)
+	s.calm = t.judged(t.unwatchedIfBroken(ctx, func() outcome { return t.onValidDay(ctx, play) }))
+	t.search.History = t.perSeed
+	t.search.Begin(s.calm)
+	if len(t.spec.Situations) > 0 && t.search.Situations != nil {
+		s.further = t.search.Hunt()
+	}
+	s.all.Cover(&runOf(s.calm).Run)
 	t.progress(0, "")
 }
 
@@ -74,25 +81,29 @@ func (s *Seeds) Choose(ctx context.Context, seed uint64) func(context.Context) S
 	if s.calm == nil {
 		s.prepare(ctx)
 	}
-	t, a := s.t, attempt{seed: seed, schedule: s.t.spec.Schedule}
-	switch o := *s.calm; {
+	t, a := s.t, search.Attempt{Seed: seed, Schedule: s.t.spec.Schedule}
+	switch o := *runOf(s.calm); {
 	case o.Failed() || o.Interrupted:
-		return func(context.Context) SeedRun { return SeedRun{o.Summary(), huntVerdict(&o), true, o} }
+		return func(context.Context) SeedRun { return SeedRun{o.Summary(), huntVerdict(&o), true, o, s.calm} }
 	case s.further != nil:
-		a = s.further.next()
-	case a.schedule == nil:
-		a.schedule = t.spec.Setting(false).Draw(seed, min(t.perSeed, t.spec.Rounds))
+		a = s.further.Next()
+	case a.Schedule == nil:
+		a.Schedule = t.spec.Setting(false).Draw(seed, min(t.perSeed, t.spec.Rounds))
 	}
 	return func(ctx context.Context) SeedRun {
 		s.running.RLock()
 		defer s.running.RUnlock()
-		o := t.confirmed(ctx, a)
-		if o.endAccepted {
+		judged := t.search.Confirmed(ctx, a)
+		if judged.Result == search.Interrupted && judged.Unconfirmed { // the time of a hunt does not limit the confirmation of a failure
+			judged = t.search.Confirmed(t.ctx, judged.Attempt)
+		}
+		o := *runOf(judged)
+		if judged.EndAccepted {
 			o.Notes, o.Failure = append(o.Notes, "some runs have ended early, at an accepted mistake"), nil
-		} else if o.excused { // a hunt has no warnings
+		} else if judged.Excused { // a hunt has no warnings
 			o.Notes, o.Failure = append(o.Notes, "some runs have ended early, at "+o.Failure.Known.Name+"; simrun try --for shows such runs"), nil
 		}
-		x := SeedRun{o.Summary(), huntVerdict(&o), false, o}
+		x := SeedRun{o.Summary(), huntVerdict(&o), false, o, judged}
 		x.Seed = seed
 		return x
 	}
@@ -101,7 +112,7 @@ func (s *Seeds) Choose(ctx context.Context, seed uint64) func(context.Context) S
 // Add adds a run to the report of Close.
 func (s *Seeds) Add(x SeedRun) {
 	if s.further != nil {
-		s.further.learn(&x.o)
+		s.further.Learn(x.judged)
 	}
 	if !x.Final {
 		s.all.Cover(&x.o.Run)
@@ -147,14 +158,14 @@ func (s *Seeds) Examine(ctx context.Context, x SeedRun) (Found, error) {
 	found.Report.Cover(&x.o.Run)
 	var small outcome
 	if breaksPromise {
-		f, isNew := t.classify(ctx, s.found, x.o, found.Report)
+		f, isNew := t.classify(ctx, s.found, x.judged, found.Report)
 		if !isNew {
 			return Found{Kind: s.kinds[f]}, nil
 		}
 		small, found.Kind, found.Mistake = f.outcome, found.Kind+" "+f.mistake.String(), new(f.mistake)
 		s.found, s.kinds[f] = append(s.found, f), found.Kind
 	} else {
-		small, s.others = t.shrink(ctx, found.Report, x.o), append(s.others, x.Verdict)
+		small, s.others = *runOf(t.shrink(ctx, found.Report, x.judged)), append(s.others, x.Verdict)
 	}
 	found.Faults = small.FaultsText()
 	return found, t.conclude(found.Report, small)
@@ -165,7 +176,7 @@ func (s *Seeds) Close(ctx context.Context) (*report.Report, error) {
 	defer s.stopTelling()
 	defer s.t.warm.release()
 	if s.further != nil {
-		s.all.Notes = append(s.all.Notes, s.further.corpus.notes()...)
+		s.all.Notes = append(s.all.Notes, s.further.Notes()...)
 	}
 	if ctx.Err() == nil {
 		return s.all, s.t.conclude(s.all, outcome{})

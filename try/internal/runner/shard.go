@@ -12,6 +12,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
+	"trial/sim/service/search"
 	"trial/try/internal/digest"
 	"trial/try/internal/report"
 )
@@ -34,16 +35,17 @@ func (r *readFiles) add(files ...string) []string {
 var notCompared = []string{"test", "artifacts", "keep-output", "patience", "file", "env", "previous"}
 
 // beginPart identifies the shard of a search, after its run without faults. Its result adds the files that later runs have read.
-func (x *search) beginPart() (end func()) {
+func (x *executor) beginPart(calm *search.Outcome) (end func()) {
 	r := x.spec.NewDigest(x.hidden)
 	x.digestOptions(r)
-	if x.last.Verdict() == report.Pass { // the shards divide this list by position
+	if calm.Result == search.Pass { // the shards divide this list by position
 		const name = "the list of situations"
-		names := xslices.Map(x.newSituations(&x.last).Selected(), func(s service.Situation) string { return s.Name })
+		x.search.Begin(calm)
+		names := xslices.Map(x.search.Situations.Selected(), func(s service.Situation) string { return s.Name })
 		r.Read[name] = r.Text(name, x.spec.Hide(strings.Join(names, "\n")))
 	}
 	file, _ := filepath.Abs(filepath.Join(x.spec.Dir, x.o.Name))
-	r.AddFiles(append([]string{file}, x.last.Files...)...)
+	r.AddFiles(append([]string{file}, runOf(calm).Files...)...)
 	x.rep.Part = &report.Part{Shard: x.o.Shard, Trial: x.o.Name, Checksum: r.Checksum(), Digest: &r.Digest}
 	x.spec.DigestFiles(r, x.read.add()) // most files are known now, and the budget leaves little time at the end
 	return func() { x.spec.DigestFiles(r, x.read.add(x.readEarlier()...)) }
@@ -69,7 +71,7 @@ func (t *trial) digestOptions(r *digest.Recorder) {
 }
 
 // readEarlier returns the files of the runs that the search has reused.
-func (x *search) readEarlier() (files []string) {
+func (x *executor) readEarlier() (files []string) {
 	if x.rep.Reused == 0 {
 		return nil
 	}

@@ -1,14 +1,13 @@
 package runner
 
 import (
-	"context"
 	"slices"
 
 	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/program"
 	"trial/sim/service"
-	"trial/sim/service/repairs"
+	"trial/sim/service/search"
 	"trial/try/internal/spec"
 )
 
@@ -38,29 +37,29 @@ type sparePlan struct {
 // mayHaveSpares reports whether each start of a service finds the same files.
 func mayHaveSpares(v *spec.Service) bool { return !v.Job && len(v.Volumes) == 0 }
 
-// assignSpares gives spares to some of the next attempts of a search.
-func (t *trial) assignSpares(attempts []attempt) {
+// AssignSpares implements search.Saver.
+func (t *trial) AssignSpares(attempts []search.Attempt) {
 	if t.o.NoShortcuts || !t.branches() {
 		return
 	}
 	t.spares.assign(t.spec, attempts)
 }
 
-func (p *sparePlan) assign(s *spec.Spec, attempts []attempt) {
-	var chosen []*attempt
+func (p *sparePlan) assign(s *spec.Spec, attempts []search.Attempt) {
+	var chosen []*search.Attempt
 	for i, a := range attempts {
-		isRandom, onPrevious := a.situation == nil, s.HasPrevious() && a.schedule.StaysOnPrevious()
-		if isRandom || onPrevious || len(a.schedule.Shape()) > 0 || slices.ContainsFunc(a.situation.Round, service.ChangesClocks) {
+		isRandom, onPrevious := a.Situation == nil, s.HasPrevious() && a.Schedule.StaysOnPrevious()
+		if isRandom || onPrevious || len(a.Schedule.Shape()) > 0 || slices.ContainsFunc(a.Situation.Round, service.ChangesClocks) {
 			continue
 		}
-		wants := p.count(s, a.situation.Round)
+		wants := p.count(s, a.Situation.Round)
 		if wants {
 			chosen = append(chosen, &attempts[i])
 		}
 	}
 	p.wanted += len(chosen)
 	for _, a := range chosen {
-		a.spares = p.wanted >= worthSpares
+		a.Spares = p.wanted >= worthSpares
 	}
 }
 
@@ -93,7 +92,7 @@ func strikes(round service.Round, v *spec.Service, actions ...faults.Action) boo
 
 // addSpares starts the spares of a run. Each replica gets one before any gets a second.
 func (r *run) addSpares() {
-	if !r.a.spares || r.w.Over() {
+	if !r.a.Spares || r.w.Over() {
 		return
 	}
 	replicas := xslices.Filter(r.w.Machines, func(m *program.Machine) bool { return mayHaveSpares(r.w.Spec.Service(m.Service.Name)) })
@@ -102,25 +101,4 @@ func (r *run) addSpares() {
 	for _, m := range all[:min(len(all), mostSpares)] {
 		m.AddSpare()
 	}
-}
-
-// spared is verified. It repeats a run with cold restarts, unless that has passed with its spares. Such a run has one round.
-func (t *trial) spared(ctx context.Context, a attempt) outcome {
-	if !a.spares {
-		return t.verified(ctx, a)
-	}
-	quick := a
-	quick.onRound, a.spares = nil, false
-	first := t.verified(ctx, quick)
-	if !first.Failed() && !first.spareFailed && len(repairs.Crashes(first.Exits)) == 0 {
-		if a.onRound != nil && !first.Interrupted {
-			a.onRound()
-		}
-		return first
-	}
-	cold := t.confirming(ctx, a)
-	if first.Failure != nil && !first.Unconfirmed && !cold.Failed() && !cold.Interrupted {
-		cold.Notes = append(cold.Notes, "a failure has not repeated with cold restarts, so it may be a rare race or an effect of the processes that Trial starts in advance; --cold turns them off")
-	}
-	return cold
 }

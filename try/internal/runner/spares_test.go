@@ -7,8 +7,8 @@ import (
 
 	"trial/sim/program"
 	"trial/sim/service"
+	"trial/sim/service/search"
 	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
 )
 
 func TestOnlyLaterRestartsOfALongListGetSpares(t *testing.T) {
@@ -20,18 +20,18 @@ func TestOnlyLaterRestartsOfALongListGetSpares(t *testing.T) {
 	}
 	faults := map[rune]string{'k': "kill a-1", 's': "stop a-2", 'p': "pause a-1", 'b': "kill b-1", 'v': "kill c-1", 'n': "kill n1"}
 	for _, want := range []string{"kkkkkkkkkk", "kkpkkKKKKKsSbnKKKKvvvvvv"} { // capitals have spares
-		var attempts []attempt
+		var attempts []search.Attempt
 		for _, letter := range strings.ToLower(want) {
 			schedule, err := service.ParseSchedule("1s "+faults[letter]+" for 1s", s.CheckFault)
 			if err != nil {
 				t.Fatal(err)
 			}
-			attempts = append(attempts, attemptAt(service.Situation{Round: schedule[0]}, 1, judging))
+			attempts = append(attempts, search.At(service.Situation{Round: schedule[0]}, 1, search.Judging))
 		}
 		new(sparePlan).assign(s, attempts)
 		for i, a := range attempts {
-			if a.spares != (want[i] < 'a') {
-				t.Errorf("%s: attempt %d has spares: %v", want, i, a.spares)
+			if a.Spares != (want[i] < 'a') {
+				t.Errorf("%s: attempt %d has spares: %v", want, i, a.Spares)
 			}
 		}
 	}
@@ -42,7 +42,7 @@ func sparedTrial(t *testing.T, ifJumped string) (*trial, attempt) {
 	tr, a := tickingTrial(t, Options{Verify: true})
 	tr.spec.Services[0].Command = []string{"bash", "-c", `echo begins; exec 3<>/dev/tcp/n1/9092
 		if ((SECONDS > 3)); then echo jumped; ` + ifJumped + `; fi; exec sleep 9999`}
-	a.spares = true
+	a.Spares = true
 	return tr, a
 }
 
@@ -53,7 +53,7 @@ func printed(o outcome, text string) int {
 func TestARestartContinuesASpareAlsoInABranch(t *testing.T) {
 	tr, a := sparedTrial(t, "true")
 	tr.execute(t.Context(), a)
-	o := tr.spared(t.Context(), a)
+	o := *runOf(tr.newExecutor(t.Context()).search.Confirmed(t.Context(), a.Attempt))
 	if o.Failed() || !o.branched || printed(o, "jumped") != 1 || printed(o, "begins") != 3 {
 		t.Errorf("%v, %+v, branched %v, %v", o.Err, o.Failure, o.branched, o.Output)
 	}
@@ -61,8 +61,8 @@ func TestARestartContinuesASpareAlsoInABranch(t *testing.T) {
 
 func TestARunIsRepeatedColdIfItsSpareEnds(t *testing.T) {
 	tr, a := sparedTrial(t, "exit 1")
-	o := tr.spared(t.Context(), a)
-	a.spares = false
+	o := *runOf(tr.newExecutor(t.Context()).search.Confirmed(t.Context(), a.Attempt))
+	a.Spares = false
 	cold := tr.execute(t.Context(), a)
 	if o.Failed() || printed(o, "jumped") != 0 || o.Hash != cold.Hash {
 		t.Errorf("%v, %+v, %v", o.Err, o.Failure, o.Output)
@@ -75,22 +75,5 @@ func TestAMachineWithAVolumeRestartsCold(t *testing.T) {
 	o := tr.execute(t.Context(), a)
 	if o.Failed() || printed(o, "jumped") != 0 || printed(o, "begins") != 3 {
 		t.Errorf("%v, %+v, %v", o.Err, o.Failure, o.Output)
-	}
-}
-
-func TestAFailureCountsOnlyWithColdRestarts(t *testing.T) {
-	tr, a := sparedTrial(t, "true")
-	for _, alsoCold := range []bool{false, true} {
-		a.instead = func(r *run) any {
-			if r.a.spares || alsoCold {
-				r.w.Accept(verdict.Ruling{Failure: verdict.NotWorking(nil, "it has failed")})
-			}
-			return nil
-		}
-		o := tr.spared(t.Context(), a)
-		hasNote := strings.Contains(strings.Join(o.Notes, "\n"), "cold restarts")
-		if o.Failed() != alsoCold || hasNote == alsoCold || o.attempt.spares {
-			t.Errorf("%v: %+v, %q", alsoCold, o.Failure, o.Notes)
-		}
 	}
 }

@@ -10,13 +10,13 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"trial/sim/program"
 	"trial/sim/program/supervisor"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
+	"trial/sim/service/search"
 	"trial/try/internal/load"
 	"trial/try/internal/report"
 	"trial/try/internal/result"
@@ -73,11 +73,12 @@ type trial struct {
 	cache     cache
 	hidden    []string
 	archives  map[string]world.Archive // by service
+	archiving outcome                  // the run that has made them
 	habits    map[int]load.Habit       // by load
 	perSeed   int                      // rounds
 	notes     []string
-	unwatched bool   // see unwatchedIfBroken
-	foundBy   string // the situation that has found the failure of Options.Recorded
+	unwatched bool        // see unwatchedIfBroken
+	plan      search.Plan // without the runs; see planRuns
 	// trace, if it is not nil, gets the system calls of all runs.
 	trace func(*run, supervisor.Event)
 
@@ -90,8 +91,6 @@ type trial struct {
 	read       readFiles
 	// shapedReferences has the references of other shapes; see referencesFor.
 	shapedReferences sync.Map
-	// unconfirmed says that the repetition of a failed run was interrupted.
-	unconfirmed atomic.Bool
 }
 
 func newTrial(ctx context.Context, s *spec.Spec, o Options) *trial {
@@ -114,6 +113,7 @@ func newTrial(ctx context.Context, s *spec.Spec, o Options) *trial {
 		t.o.Jobs = 1 // the programs of two runs would need the same ports
 	}
 	t.prepareAccepted()
+	t.plan = t.newPlan()
 	return t
 }
 
@@ -165,37 +165,6 @@ func Run(ctx context.Context, s *spec.Spec, o Options) (*report.Report, error) {
 	return rep, err
 }
 
-// findFailure searches and shrinks. It also returns the run that the report shows.
-func (t *trial) findFailure(ctx context.Context) (*report.Report, outcome, error) {
-	var x *search
-	play := func() outcome {
-		x = &search{trial: t, ctx: ctx, rep: t.newReport()}
-		x.all()
-		if x.misnamed { // a second attempt cannot help
-			return outcome{}
-		}
-		return x.last
-	}
-	t.unwatchedIfBroken(ctx, func() outcome { return t.onValidDay(ctx, play) })
-	if x.misnamed {
-		return x.rep, x.last, t.conclude(x.rep, x.last)
-	}
-	x.rep.OfferGap = x.gap()
-	if !t.o.Replays && !t.o.List {
-		defer x.rep.OfferAll(t.o.Shard, t.o.KeepGoing)
-	}
-	list := x.distinct()
-	if len(list) > 0 {
-		return x.rep, x.last, x.concludeEach(list)
-	}
-	if t.o.KeepGoing && x.last.Verdict() == report.Fail {
-		x.rep.Notes = append(x.rep.Notes, "a failure without faults cannot be accepted, because each situation begins with that run; correct it, or change the load or the promise")
-	}
-	last := t.shrink(ctx, x.rep, x.last)
-	x.remember(&x.last, &last)
-	return x.rep, last, t.conclude(x.rep, last)
-}
-
 func (t *trial) newReport() *report.Report { return report.New(t.spec, t.o.Options) }
 
 // conclude completes a report with its last run, and with the notes of the trial.
@@ -219,23 +188,13 @@ func (t *trial) onValidDay(ctx context.Context, play func() outcome) outcome {
 	return play()
 }
 
-// prepare makes the archives. Then it runs the services without faults, which tells soon whether they work at all. Each
-// run begins without faults, so a single one needs no such run before it.
-func (t *trial) prepare(ctx context.Context, single bool) (calm outcome) {
+// prepare studies the load commands, and makes the archives. If that fails or is interrupted, so does the next run.
+func (t *trial) prepare(ctx context.Context) {
 	t.progress(0, "the first run has no faults")
 	t.studyCommands(ctx)
 	if t.archives == nil && !t.o.RealTime && t.spec.Rounds > 0 && slices.ContainsFunc(t.spec.Services, (*spec.Service).NeedsArchive) {
-		archives, made := t.makeArchives(ctx)
-		if made.Interrupted {
-			return made
-		}
-		t.archives = archives
+		t.archives, t.archiving = t.makeArchives(ctx)
 	}
-	if !single {
-		calm = t.verified(ctx, attempt{purpose: showing, seed: t.o.FirstSeed, branch: len(t.spec.Situations) > 0 || t.spec.Promised(spec.SameResult)})
-	}
-	calm.Interrupted = ctx.Err() != nil && !calm.Failed()
-	return calm
 }
 
 // firstValidDay returns the first time from date on at which the certificates among some files are valid, and the latest of them.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"trial/sim/service/search"
 	"trial/try/internal/report"
 )
 
@@ -14,7 +15,7 @@ func (t *trial) unwatchedIfBroken(ctx context.Context, play func() outcome) outc
 		return o
 	}
 	t.progress(0, "the first run is repeated without watching the code")
-	plain := t.execute(ctx, attempt{seed: t.o.FirstSeed, without: agents})
+	plain := t.execute(ctx, attempt{Attempt: search.Attempt{Seed: t.o.FirstSeed}, without: agents})
 	if plain.Verdict() != report.Pass {
 		return o
 	}

@@ -63,7 +63,7 @@ func (t *trial) verified(ctx context.Context, a attempt) outcome {
 
 	var differs []event
 	n := 0
-	a.branch, a.onRound, a.trace = false, nil, func(e supervisor.Event) {
+	a.Branch, a.onRound, a.trace = false, nil, func(e supervisor.Event) {
 		if x := newEvent(e); differs == nil && (n == len(events) || !x.equal(events[n])) {
 			differs = []event{append(events, event{})[n], x}
 		} else if differs == nil {
@@ -83,7 +83,7 @@ func (t *trial) verified(ctx context.Context, a attempt) outcome {
 	if first.Err != nil || second.Err != nil || differs == nil && first.Hash == second.Hash {
 		return first
 	}
-	text := fmt.Sprintf("two runs of seed %d differ, after %d equal system calls", a.seed, n)
+	text := fmt.Sprintf("two runs of seed %d differ, after %d equal system calls", a.Seed, n)
 	if differs != nil {
 		text += fmt.Sprintf(":\n  in the first, %v\n  in the second, %v", differs[0], differs[1])
 	}

@@ -56,9 +56,6 @@ func (h *Hunt) Facts() green.Facts {
 
 // Facts returns what the verdict of the merged outputs depends on.
 func (r *Report) Facts() green.Facts {
-	f := green.Facts{Failed: len(r.Failures)+r.Failed > 0, Undone: r.Undone}
-	if r.lacksLines() {
-		f.Join(green.Facts{Undone: []string{"the output of a part is missing or incomplete; run that part again, and collect its whole output"}})
-	}
-	return f
+	// Missing lines may have had a failure, and scripts rely on the status 1 for them.
+	return green.Facts{Failed: len(r.Failures)+r.Failed > 0 || r.lacksLines(), Undone: r.Undone}
 }

@@ -1,4 +1,4 @@
-package runner
+package search
 
 import (
 	"cmp"
@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"trial/faults"
 	"trial/internal/atomicfile"
 	"trial/internal/phrase"
 	"trial/internal/textfile"
@@ -33,7 +32,7 @@ const largestRound = 128 << 10
 func CheckCorpus(dir string) error { return os.MkdirAll(filepath.Join(dir, corpusFolder), 0o777) }
 
 // read returns the rounds that are possible today, the failures first.
-func (c *corpus) read(check func(string, faults.Fault) error) (list []service.Round) {
+func (c *corpus) read(parse func(seed uint64, faults string) (Attempt, error)) (list []service.Round) {
 	if c.dir == "" {
 		return nil
 	}
@@ -43,11 +42,11 @@ func (c *corpus) read(check func(string, faults.Fault) error) (list []service.Ro
 			continue
 		}
 		text, unread := textfile.ReadText(filepath.Join(c.dir, corpusFolder, file.Name()), "a round", largestRound)
-		schedule, err := service.ParseSchedule(text, check)
-		if unread != nil || err != nil || len(schedule) != 1 {
+		a, err := parse(0, text)
+		if unread != nil || err != nil || len(a.Schedule) != 1 {
 			c.unfit++
 		} else {
-			list = append(list, schedule[0])
+			list = append(list, a.Schedule[0])
 		}
 	}
 	return list
@@ -57,11 +56,11 @@ func (c *corpus) keep(what string, round service.Round)        { c.write("reacti
 func (c *corpus) keepFailure(kind string, round service.Round) { c.write("failure", kind, round) }
 
 // keepInCorpus saves the round of a failure that comes before the further search.
-func (x *search) keepInCorpus(o *outcome) {
-	if n := o.BlamedRound(); n > 0 && !o.warnsOnly() && !x.wentOn {
-		c := corpus{dir: x.o.Corpus}
-		c.keepFailure(o.Kind(), o.Schedule[n-1])
-		x.rep.Notes = append(x.rep.Notes, c.notes()...)
+func (s *Search) keepInCorpus(o *Outcome) {
+	if n := o.Blamed; n > 0 && !o.WarnsOnly() && s.Further == nil {
+		c := corpus{dir: s.Corpus}
+		c.keepFailure(o.Key, o.Schedule[n-1])
+		s.Notes = append(s.Notes, c.notes()...)
 	}
 }
 

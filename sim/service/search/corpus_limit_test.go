@@ -1,4 +1,4 @@
-package runner
+package search
 
 import (
 	"errors"
@@ -6,8 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"trial/faults"
 )
 
 func TestALargeFileOfACorpusIsLeftOut(t *testing.T) {
@@ -19,7 +17,7 @@ func TestALargeFileOfACorpusIsLeftOut(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	rounds := c.read(func(string, faults.Fault) error { return nil })
+	rounds := c.read(new(script).Parse)
 	if len(rounds) != 1 || len(c.notes()) != 1 {
 		t.Errorf("%v, with the notes %q", rounds, c.notes())
 	}

@@ -1,0 +1,125 @@
+package search
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/mistakes"
+)
+
+// A search that goes on after failures must offer all that a later check meets. That check does not stop at the first wrong record of
+// a run, and an edit of the code changes its timings.
+
+// sighting is a mistake in a failed run.
+type sighting struct {
+	mistakes.Entry
+	run    *Outcome
+	hidden bool // the run has ended at another mistake
+}
+
+// survey runs an attempt as a check will when all its mistakes are accepted.
+func (s *Search) survey(ctx context.Context, a Attempt) *Outcome {
+	a.Surveys = true
+	o := s.hastyFirst(ctx, a)
+	if o.failsUnderFaults() {
+		o.Met.Surveyed = append(o.Met.Surveyed, xslices.Filter(s.entriesOf(o), s.isNew)...)
+	}
+	return o
+}
+
+func (s *Search) isNew(e mistakes.Entry) bool { return len(s.Mistakes.Accepting(e)) == 0 }
+
+// sight collects the mistakes of a failed run. The search learns from its survey, so it goes on with the situations of the check.
+func (s *Search) sight(o *Outcome) {
+	for i, e := range s.entriesOf(o) {
+		e.Unproven = !s.Baseline
+		s.sightings = append(s.sightings, sighting{e, o, i > 0})
+	}
+	whole := o.survey
+	if whole == nil {
+		return
+	}
+	for _, e := range whole.Met.Surveyed {
+		s.sightings = append(s.sightings, sighting{e, o, true})
+	}
+	if whole.Result != Pass {
+		return
+	}
+	if whole.Situation != nil && s.Situations != nil {
+		s.Situations.Passed(*whole.Situation, whole.Missed, whole.Seen)
+	}
+	s.warnOfRepairs(whole)
+}
+
+// groups returns the mistakes of a search that has gone on after failures, before shrinking.
+func (s *Search) groups() []mistakes.Group {
+	return mistakes.Grouped(xslices.Map(s.sightings, func(x sighting) mistakes.Entry { return x.Entry }))
+}
+
+// noteTried keeps the attempt of a listed situation for retime.
+func (s *Search) noteTried(o *Outcome) {
+	x := o.Situation
+	isListed := x != nil && !x.Further && !o.Excused && x.Family != service.OddInput // the harm of an odd record depends on no timing
+	if s.Baseline && isListed && !slices.ContainsFunc(s.attempts, func(a Attempt) bool { return a.Situation.Name == x.Name }) {
+		a := At(*x, o.Seed, Judging)
+		if o.WarnsOnly() && !s.Selection.Requires(*x) {
+			a.Purpose = Advising
+		}
+		a.Spares, a.Own = o.Spares, o.Own
+		s.attempts = append(s.attempts, a)
+	}
+}
+
+// retime tries other timings of the situations that may have escaped a mistake by chance. A mistake that each run proves needs none,
+// because it is accepted in all situations. These runs only complete the offers, so only their failures count.
+func (s *Search) retime() {
+	for i, by := range shifts {
+		groups := s.groups()
+		attempts := xslices.Filter(s.attempts, func(a Attempt) bool {
+			return slices.ContainsFunc(groups, func(g mistakes.Group) bool { return s.mayHaveEscaped(a, g) })
+		})
+		if len(attempts) == 0 || s.HasEnded() {
+			break
+		}
+		phase := fmt.Sprintf("%s again with other timings, pass %d of %d", phrase.Count(len(attempts), "situation"), i+1, len(shifts))
+		s.Observer.Doing(phase)
+		s.each(s.ctx, xslices.Map(attempts, func(a Attempt) Attempt { return a.shifted(by) }), func(o *Outcome) {
+			s.Observer.Doing(phase)
+			if o.EndAccepted || !o.Failed() && !(o.Result == Interrupted && o.Unconfirmed) {
+				return
+			}
+			if o.Excused || !o.WarnsOnly() {
+				s.Rounds++
+			}
+			s.add(o)
+		})
+	}
+	s.Observer.Doing("")
+}
+
+func (s *Search) mayHaveEscaped(a Attempt, g mistakes.Group) bool {
+	// A mistake that only advisory situations show needs their unusual faults.
+	dependsOnList := slices.ContainsFunc(g.Members, func(i int) bool {
+		x := s.sightings[i]
+		return !g.IsProvedBy(x.Entry) && (!x.run.WarnsOnly() || a.WarnsOnly())
+	})
+	return dependsOnList && !g.Lists(s.hide(a.Situation.Name)) && g.MayOccurUnder(xslices.Map(a.Situation.Round, s.Situations.Setting.FamilyOf))
+}
+
+// OfferGap says why the offers of the search may lack situations, or is "". The arguments are how the user asks for Plan.KeepGoing,
+// and limits the time.
+func (s *Search) OfferGap(keepGoing, budget string) string {
+	switch {
+	case s.isOutOfTime():
+		return fmt.Sprintf("the time budget has ended the trial, so a check that gets further may fail; run it with %s and without %s, and accept again", keepGoing, budget)
+	case s.HasEnded() && !s.KeepGoing && s.Given == "":
+		return "the trial has ended at its first failure, so other situations may still fail; with " + keepGoing + " one command accepts all present mistakes"
+	case s.KeepGoing && (s.HasEnded() || s.LeftOut > 0):
+		return "the trial has ended early, so other situations may still fail; run it to its end, and accept again"
+	}
+	return ""
+}

@@ -1,0 +1,72 @@
+package search
+
+import (
+	"context"
+
+	"trial/sim/service/repairs"
+)
+
+// Confirmed returns the outcome of an attempt, which no shortcut has made fail. Several goroutines may call it.
+func (s *Search) Confirmed(ctx context.Context, a Attempt) (o *Outcome) {
+	saver, saves := s.Executor.(Saver)
+	if saves {
+		o = saver.Recall(a)
+	}
+	if o == nil {
+		o = s.hastyFirst(ctx, a)
+		if saves && o.Result == Pass && len(o.Met.Accepted) == 0 {
+			saver.Record(a, o)
+		}
+	}
+	o = s.settled(o)
+	if s.Baseline && !o.EndAccepted && o.failsUnderFaults() && o.MayHideOthers {
+		o.survey = s.survey(ctx, a)
+	}
+	return o
+}
+
+// hastyFirst runs an attempt with short waits. The same run with the whole waits confirms or refutes a failure.
+func (s *Search) hastyFirst(ctx context.Context, a Attempt) *Outcome {
+	a.Counts, a.Hasty = true, a.Purpose == Judging
+	o := s.spared(ctx, a)
+	if !o.Unconfirmed || o.Result == Interrupted || len(o.Met.Accepted)+len(o.Met.Surveyed) > 0 && !o.Failed() {
+		return o
+	}
+	a = o.Attempt
+	a.Purpose, a.Hasty, a.Branch = Showing, false, true
+	s.Observer.Doing("a record seems lost; the run is repeated with longer waits")
+	return s.confirming(ctx, a)
+}
+
+// spared repeats a run with cold restarts, unless it has passed with its spares.
+func (s *Search) spared(ctx context.Context, a Attempt) *Outcome {
+	first := s.Executor.Run(ctx, a)
+	if !a.Spares || !first.Failed() && !first.Inexact && len(repairs.Crashes(first.Exits)) == 0 {
+		return first
+	}
+	cold := s.confirming(ctx, a)
+	if cold.Result == Interrupted {
+		cold.Unconfirmed = first.Failed() || first.Unconfirmed
+	}
+	if first.Result != Fail || cold.Result != Pass {
+		return cold
+	}
+	for _, by := range shifts { // a cold restart has another timing, so one pass refutes nothing
+		other := s.confirming(ctx, a.shifted(by))
+		if other.Result != Pass {
+			return other
+		}
+	}
+	if !first.Unconfirmed {
+		cold.Notes = append(cold.Notes, "a failure has not repeated with cold restarts, so it may be a rare race or an effect of the processes that Trial starts in advance; --cold turns them off")
+	}
+	return cold
+}
+
+// confirming makes a further run of a failure. If it is interrupted, that failure is not refuted.
+func (s *Search) confirming(ctx context.Context, a Attempt) *Outcome {
+	a.Spares, a.Confirms = false, true
+	o := s.Executor.Run(ctx, a)
+	o.Unconfirmed = o.Unconfirmed || o.Result == Interrupted
+	return o
+}

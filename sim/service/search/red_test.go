@@ -1,0 +1,111 @@
+package search
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"trial/internal/green"
+	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/mistakes"
+)
+
+func listOf(words ...string) []string {
+	setting, m := shop()
+	return xslices.Map((&service.Search{Setting: setting, Map: m, Seed: 1, Selection: words}).Selected(), func(x service.Situation) string { return x.Name })
+}
+
+// The oracle is the script's own account of its runs, and not that of the search.
+func TestRedStaysRed(t *testing.T) {
+	quick, likely, sequences := listOf("quick"), listOf("likely"), listOf("sequences")
+	names := rapid.SampledFrom(slices.Concat(quick[:3], []string{"seed 1", "old failure"}, likely, []string{"calm"}))
+	plans := []struct{ selection, least []string }{
+		{[]string{"likely"}, quick}, {[]string{"quick"}, quick}, {nil, []string{"seed 0", "seed 1"}}, {[]string{"sequences"}, sequences}, {quick[:2], quick[:2]}}
+	property := func(t *rapid.T) {
+		chosen := rapid.SampledFrom(plans).Draw(t, "selection")
+		p := Plan{Selection: chosen.selection, Jobs: rapid.IntRange(1, 3).Draw(t, "jobs"), KeepGoing: rapid.Bool().Draw(t, "keep going"), ShrinkRuns: 2}
+		least, shards := append([]string{"calm"}, chosen.least...), 1
+		if p.Selection == nil {
+			p.Seeds = Seeds{Count: 5, Least: 2}
+		} else {
+			shards, p.For = rapid.IntRange(1, 2).Draw(t, "shards"), rapid.SampledFrom([]time.Duration{0, 0, 0, 5 * time.Second}).Draw(t, "for")
+		}
+		if rapid.Bool().Draw(t, "kept") {
+			p.Kept, least = []Kept{{Entry: mistakes.Entry{Situation: "old failure", Faults: "1s kill app-1 for 1s"}}}, append(least, "old failure")
+		}
+		accepted := loss
+		accepted.Accepted, accepted.Seed, accepted.Situations = "known", 1, rapid.SliceOfN(names, 0, 3).Draw(t, "baseline")
+		accepted.Needs = []service.Family{service.Time} // so it accepts no drawn faults
+		p.Mistakes, p.Baseline = mistakes.List{accepted}, p.KeepGoing
+		byName := rapid.MapOfN(names, rapid.IntRange(1, int(habits)-1), 0, 3).Draw(t, "habits")
+		further := habit(rapid.IntRange(0, int(isSlow)).Draw(t, "habit beyond the list"))
+		speeds := rapid.SliceOfN(rapid.IntRange(500, 3000), 1, 4).Draw(t, "speeds")
+		x := &script{takes: func(name string) time.Duration {
+			return time.Duration(speeds[len(name)%len(speeds)]) * time.Millisecond
+		}}
+		x.habit = func(name string) habit {
+			if strings.HasPrefix(name, "app: ") && !slices.Contains(likely, name) {
+				return further
+			}
+			return habit(byName[name])
+		}
+		var all []*Search
+		isCut := false
+		for n := range shards {
+			p.Shard = service.Shard{Number: n + 1, Of: shards}
+			cause := rapid.SampledFrom([]error{ErrBudget, nil, context.Canceled}).Draw(t, "end")
+			after := time.Duration(rapid.IntRange(0, 100).Draw(t, "after")) * 700 * time.Millisecond
+			if cause == nil {
+				after = 1000 * time.Hour
+			}
+			ctx, cancel := context.WithTimeoutCause(context.Background(), after, cause)
+			defer cancel()
+			all = append(all, x.search(ctx, p))
+			isCut = isCut || ctx.Err() != nil
+		}
+		v := verdictOf(all...)
+		var reasons []string // against a green verdict
+		for name, fails := range x.failing {
+			isAccepted := accepted.Lists(name) && name != "calm" && x.habit(name) != losesAndRepeats && x.habit(name) != getsStuck
+			if fails && !isAccepted {
+				reasons = append(reasons, name+" has failed")
+			}
+		}
+		for _, name := range least {
+			if !x.ended[name] {
+				reasons = append(reasons, name+" has not run")
+			}
+		}
+		isHarmless := len(x.failing) == 0 && !slices.Contains(slices.Collect(maps.Values(byName)), int(hasKnownBug))
+		if v.IsGreen() && reasons != nil || isHarmless && (v == green.Fail || !isCut && !v.IsGreen()) {
+			t.Fatalf("verdict %v, reasons %q, %+v", v, reasons, all[0].Facts())
+		}
+	}
+	rapid.Check(t, func(t *rapid.T) { rapid.SyncTest(t, property) })
+}
+
+// Each end of the budget falls into another run, so one falls into the confirmation.
+func TestNoBudgetHidesAFailureThatWasSeen(t *testing.T) {
+	late := listOf("likely")[len(listOf("quick"))]
+	for _, h := range []habit{losesQuietly, losesByTiming} {
+		var got []green.Verdict
+		for runs := range 20 {
+			synctest.Test(t, func(t *testing.T) {
+				ctx, cancel := context.WithTimeoutCause(t.Context(), time.Duration(runs)*time.Second+1, ErrBudget)
+				defer cancel()
+				x := &script{habit: only(h, late), takes: func(string) time.Duration { return time.Second }}
+				got = append(got, verdictOf(x.search(ctx, Plan{Selection: []string{"likely"}})))
+			})
+		}
+		if want := []green.Verdict{green.None, green.Pass, green.None, green.Fail}; !slices.Equal(slices.Compact(slices.Clone(got)), want) {
+			t.Errorf("habit %d: the verdicts of growing budgets are %v, want %v", h, got, want)
+		}
+	}
+}

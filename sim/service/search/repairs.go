@@ -1,0 +1,53 @@
+package search
+
+import (
+	"slices"
+
+	"trial/sim/service"
+	"trial/sim/service/mistakes"
+	"trial/sim/service/promise"
+	"trial/sim/service/repairs"
+)
+
+// warningEntry returns the mistake of a run that has kept its promises.
+func (p *Plan) warningEntry(o *Outcome, kind promise.Symptom) mistakes.Entry {
+	return mistakes.Entry{Trial: p.Trial, Kind: kind, Situation: p.EntryOf(o).Situation, Seed: o.Seed, Faults: p.hide(o.Faults)}
+}
+
+// warnOfRepairs reports the crashes, stops and standstills of a run that has passed, and offers those that no entry accepts.
+func (s *Search) warnOfRepairs(o *Outcome) {
+	var all, warnings []repairs.Warning
+	var accepted []string
+	if o.Result == Pass {
+		all = slices.Concat(repairs.Crashes(o.Exits), repairs.Standstills(o.Standstill.Subject, o.Standstill.Warning), s.hangingStops(o))
+	}
+	for _, w := range all {
+		e := s.warningEntry(o, promise.Symptom(w.Kind))
+		e.Service, e.Subject = w.Service, s.hide(w.Subject)
+		if entries := s.Mistakes.Accepting(e); len(entries) > 0 {
+			accepted = append(accepted, entries[0].ID())
+			continue
+		}
+		warnings, s.Offers = append(warnings, w), append(s.Offers, Offer{Entry: e})
+	}
+	isCounted := !o.Minor && (o.Result == Pass || !o.WarnsOnly())
+	if e := s.warningEntry(o, mistakes.Misplaced); o.Misplaced && isCounted && len(s.Mistakes.Accepting(e)) == 0 {
+		s.Offers = append(s.Offers, Offer{Entry: e})
+	}
+	s.Observer.Repaired(o, warnings, accepted)
+}
+
+// hangingStops repeats a run for its overdue stops. Such a run has no checks at its end, so only the stop counts.
+func (s *Search) hangingStops(o *Outcome) []repairs.Warning {
+	for i, stop := range o.Overdue {
+		o.Overdue[i].Idle = len(o.Schedule) == 1 && o.Schedule[0].WithoutReturn(stop.Machine) != nil
+	}
+	return s.stops.Examine(o.Overdue, func(index int) *repairs.Warning {
+		stop, a := o.Overdue[index], o.With(Judging, o.Schedule)
+		if stop.Idle {
+			a.Schedule = service.Schedule{o.Schedule[0].WithoutReturn(stop.Machine)}
+		}
+		a.Branch = o.Branch
+		return s.Executor.Overtime(s.ctx, a, index, stop)
+	})
+}

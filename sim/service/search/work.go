@@ -1,0 +1,135 @@
+package search
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"trial/internal/green"
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/service"
+)
+
+// ErrBudget is the cause of a context whose time has ended. The search then has a verdict if its least work is done.
+var ErrBudget = errors.New("the time budget has ended")
+
+// Work says how far a search has come. Its zero value has done nothing, so a path that forgets to count gives no pass.
+type Work struct {
+	// LeftOut counts the advisory situations that an interrupt or the budget has kept from running.
+	LeftOut int
+	// Deselected counts the runs that Observer.Frame has left out. The others are then the user's own plan.
+	Deselected int
+
+	keptDone, namedDone, seedsDone int
+	listed                         bool
+	list                           []service.Situation // with which the stages have begun
+	ended                          map[string]bool     // the situations that have had a whole run, or are deselected
+	planned                        int                 // situations, with those that have run
+	interrupted                    bool                // a required run has not ended
+	unrefuted                      bool                // that run would have confirmed or refuted a failure
+	shortfalls                     []green.Shortfall
+}
+
+func (s *Search) isOutOfTime() bool {
+	return s.ctx != nil && errors.Is(context.Cause(s.ctx), ErrBudget)
+}
+
+func (s *Search) isCutShort() bool { return !s.hasFailed() && (s.interrupted || s.LeftOut > 0) }
+
+// BudgetEnded reports whether the budget has left out runs, and how many planned situations.
+func (s *Search) BudgetEnded() (untried int, ended bool) {
+	if !s.isOutOfTime() || !s.isCutShort() {
+		return 0, false
+	} else if s.Situations != nil {
+		untried = max(s.planned-s.Situations.Coverage.Tried(), 0)
+	}
+	return untried, true
+}
+
+// WasInterrupted reports whether the search was ended from outside before its verdict was known.
+func (s *Search) WasInterrupted() bool { return s.interrupted && !s.hasFailed() && !s.isOutOfTime() }
+
+// Facts returns what the search adds to the verdict. The caller adds its warnings, and the shortfalls of its promises and of Kills,
+// because another shard may have done that work.
+func (s *Search) Facts() green.Facts {
+	f := green.Facts{Failed: s.hasFailed() || len(s.Found) > 0, Shortfalls: slices.Clone(s.shortfalls)}
+	if s.unrefuted {
+		f.Undone = append(f.Undone, "a run seemed to fail, and there was no time to confirm or refute that")
+	}
+	if left := s.undone(); len(left) > 0 {
+		f.Undone = append(f.Undone, "a pass also needs "+phrase.List(left, "and"))
+	} else if s.WasInterrupted() {
+		f.Undone = append(f.Undone, "the search was interrupted")
+	}
+	return f
+}
+
+// undone names the parts of the least work that have not run to their end.
+func (s *Search) undone() (list []string) {
+	add := func(n int, what, of string) {
+		if n > 0 {
+			list = append(list, phrase.Count(n, what)+of)
+		}
+	}
+	if s.Calm != nil && (s.calm == nil || s.calm.Result == Interrupted) {
+		list = append(list, "the run without faults")
+	}
+	add(len(s.kept())-s.keptDone, "kept failure", "")
+	if len(s.Selection) > 0 && !s.listed {
+		return append(list, "the situations")
+	}
+	add(len(s.named())-s.namedDone, "named situation", "")
+	left := xslices.Filter(s.list, func(x service.Situation) bool { return !s.ended[x.Name] })
+	add(xslices.Count(left, service.Situation.Quick), "situation", " of the quick list")
+	if s.isCutShort() { // a whole search leaves out the dense rounds whose odd records have failed alone
+		add(xslices.Count(left, func(x service.Situation) bool { return !x.Quick() && slices.Contains(s.Selection, string(x.Family)) }), "situation", " of the selected families")
+	}
+	if s.Given != "" {
+		add(s.Seeds.Least-s.seedsDone, "run", " with the given faults")
+	} else {
+		add(s.Seeds.Least-s.seedsDone, "more seed", "")
+	}
+	return list
+}
+
+// noteEnded counts an attempt as done.
+func (s *Search) noteEnded(a Attempt) {
+	if a.Situation == nil || !s.listed { // a kept failure has other faults under the same name
+		return
+	} else if s.ended == nil {
+		s.ended = map[string]bool{}
+	}
+	s.ended[a.Situation.Name] = true
+}
+
+func (s *Search) leaveOut(subject, format string, args ...any) {
+	s.shortfalls = xslices.AppendNew(s.shortfalls, green.Shortfall{Subject: subject, Text: fmt.Sprintf(format, args...)})
+}
+
+// expectKills notes the services that the selected lists must kill at a step. If these have no such kill, all services lack one.
+func (s *Search) expectKills() {
+	e := s.Situations
+	isList := func(word string) bool {
+		return slices.Contains([]string{service.QuickList, service.LikelyList, service.WholeList, string(service.Ends)}, word)
+	}
+	if !slices.ContainsFunc(s.Selection, isList) || !e.Setting.Has(service.Crashes) {
+		return
+	}
+	for _, x := range e.Selected() {
+		if x.Service != "" && slices.ContainsFunc(x.Round, service.KillsAtStep) {
+			s.Kills.Join(service.Kills{Planned: []string{x.Service}})
+		}
+	}
+	if len(s.Kills.Planned) == 0 && len(e.Setting.Machines) > 0 {
+		s.ExpectKill()
+	}
+}
+
+// ExpectKill makes a pass incomplete if no kill has met a step of any service so far. It follows enough random faults with kills.
+func (s *Search) ExpectKill() {
+	if len(s.Kills.Met) == 0 {
+		s.Kills.Join(service.Kills{Planned: []string{"the services"}})
+	}
+}

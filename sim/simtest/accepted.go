@@ -1,0 +1,177 @@
+package simtest
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"trial/internal/escape"
+	"trial/internal/xslices"
+	"trial/sim/cluster"
+	"trial/sim/service"
+	"trial/sim/service/mistakes"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
+)
+
+// trialName is the name of the test in the file of mistakes.
+func (r *runner) trialName() string {
+	if r.call > 1 {
+		return fmt.Sprint(r.name, " ", r.call)
+	}
+	return r.name
+}
+
+// mistakes returns the entries for the test in the folder of its package.
+func (r *runner) mistakes(t testing.TB) mistakes.List {
+	t.Helper()
+	if r.file == nil {
+		all, err := mistakes.Read(filepath.Join(firstDir, mistakes.FileName))
+		if err != nil {
+			t.Fatal(escape.Text(err.Error()))
+		}
+		r.file = new(all.For(r.trialName()))
+	}
+	return *r.file
+}
+
+// tolerance lets a run go on after the wrong records of accepted mistakes, so that these hide no other one.
+type tolerance struct {
+	Mistakes mistakes.List
+	Run      mistakes.Entry // has the parts of an entry that follow from the attempt
+	Surveys  bool
+}
+
+// withoutTolerated returns a comparison without these records and their effects.
+func (c *Cluster) withoutTolerated(compare func() *promise.Check) func() *promise.Check {
+	if c.tolerance == nil {
+		return compare
+	}
+	exempt, crashes := map[string]bool{}, crashesOf(c.hosted())
+	rest := func() *promise.Check {
+		b := compare()
+		b.Records = xslices.Filter(b.Records, func(r Record) bool { return !exempt[r.ID()] })
+		b.Effects = xslices.Filter(b.Effects, func(e promise.Effect) bool { return !exempt[e.ID] })
+		b.Crashes, b.Unknown = crashes, b.Unknown || len(exempt) > 0 // an effect may stand for several records
+		return b
+	}
+	defer c.own()()
+	for {
+		id, isTolerated := c.tolerates(rest())
+		if !isTolerated || exempt[id] {
+			return rest
+		}
+		exempt[id] = true
+	}
+}
+
+// tolerates reports whether a check has a wrong record after which the run goes on.
+func (c *Cluster) tolerates(b *promise.Check) (id string, ok bool) {
+	c.mu.Lock()
+	story, needs := c.script.story, c.script.tally.families()
+	c.mu.Unlock()
+	if len(needs) == 0 || len(b.Records) == 0 || !b.Broken() {
+		return "", false
+	}
+	f := b.Explain(c.saw, story)
+	if f.Record.Topic == "" || search.EndsRun(f) {
+		return "", false
+	}
+	e, run := search.MistakeOf(f, needs, nil), c.tolerance.Run
+	e.Trial, e.Situation, e.Situations, e.Drawn, e.Seed, e.Faults = run.Trial, run.Situation, run.Situations, run.Drawn, run.Seed, run.Faults
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return f.Record.ID(), c.seen.Met.Tolerates(c.tolerance.Mistakes, e, 1, c.tolerance.Surveys)
+}
+
+// mistakesOf returns the mistakes of all failures of a run. One that is no broken promise has only its place in the test.
+func (r *runner) mistakesOf(run *ran) (list []mistakes.Entry) {
+	var keys []string
+	for _, f := range run.fails {
+		keys = xslices.AppendNew(keys, f.key)
+	}
+	for _, key := range keys {
+		own := run.Mistakes[key]
+		if own == nil {
+			own = []mistakes.Entry{{Kind: promise.NotWorking, Subject: r.withoutLines(key), Harm: promise.NoHarmShown.Name(), Needs: run.script.tally.families()}}
+		}
+		list = append(list, own...)
+	}
+	for i := range list {
+		list[i].Faults = run.in.shrunk()
+	}
+	return list
+}
+
+var position = regexp.MustCompile(`[^\s/]+\.go:\d+`)
+
+// withoutLines replaces the line numbers in a text by their statements, which outlast an edit. A line without its source stays.
+func (r *runner) withoutLines(text string) string {
+	return position.ReplaceAllStringFunc(text, func(at string) string {
+		file, number, _ := strings.Cut(at, ":")
+		n, _ := strconv.Atoi(number)
+		for _, dir := range append(slices.Clip(r.dirs), firstDir) {
+			source, err := os.ReadFile(filepath.Join(dir, file))
+			if lines := strings.Split(string(source), "\n"); err == nil && 0 < n && n <= len(lines) {
+				return file + ": " + mistakes.CallAt(lines[n-1:])
+			}
+		}
+		return at
+	})
+}
+
+func (r *runner) offer(e mistakes.Entry) {
+	xslices.FindOrAdd((*[]mistakes.Entry)(&r.offers), e, func(old *mistakes.Entry) bool { return old.ID() == e.ID() }).Join(e)
+}
+
+// writeOffers prints the commands that accept the mistakes, the warnings and the shortfalls of the test, if go test keeps artifacts.
+func (x *executor) writeOffers() {
+	t, s := x.t, x.search
+	t.Helper()
+	if s.Baseline {
+		for _, f := range s.Findings(func(o *search.Outcome) *search.Outcome { return s.Shrink(x.ctx, o) }) {
+			s.Offers = append(s.Offers, f.Offer)
+		}
+	}
+	for _, o := range s.Offers {
+		x.offer(o.Entry)
+		if o.WhyNew != "" {
+			t.Log("note:   " + escape.Text(o.WhyNew))
+		}
+	}
+	if !kept() || x.found || len(x.offers) == 0 {
+		return
+	}
+	dir := filepath.Join(t.ArtifactDir(), strconv.Itoa(max(x.call, 1)))
+	write := func(file, about string, o mistakes.Offer) {
+		t.Helper()
+		o.Folder, o.Gap = firstDir, s.OfferGap("Config.KeepGoing", "-timeout")
+		err := o.Write(file)
+		if err != nil {
+			t.Errorf("the file for simrun accept cannot be written: %v", err)
+			return
+		}
+		t.Logf("accept: simrun accept %s %s  # %s", cluster.ShellWord(file), mistakes.ReasonPlaceholder, escape.Text(strings.Join(strings.Fields(about), " ")))
+	}
+	for _, e := range x.offers {
+		write(mistakes.FileOf(dir, e), e.Title(), mistakes.Offer{Entry: e})
+	}
+	write(mistakes.FileOfAll(dir, service.Shard{}), "all mistakes and warnings of this test", mistakes.Offer{All: x.offers})
+}
+
+// acceptedText returns the lines of a pass about the accepted entries, each after a line break.
+func (r *runner) acceptedText() (text string) {
+	for _, e := range r.file.Accepted() {
+		if slices.Contains(r.accepted, e.ID()) {
+			text += "\naccepted: " + e.Title() + ": " + e.Accepted
+		} else if e.Trial != "" {
+			text += "\naccepted: did not occur in these runs: " + e.Title()
+		}
+	}
+	return text
+}

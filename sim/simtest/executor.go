@@ -1,0 +1,239 @@
+package simtest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"trial/clock"
+	"trial/faults"
+	"trial/internal/testcache"
+	"trial/sim/cluster/where"
+	"trial/sim/service"
+	"trial/sim/service/mistakes"
+	"trial/sim/service/search"
+	"trial/sim/service/verdict"
+)
+
+// executor makes the runs of Run or of Live for one search, and reports each as a subtest.
+type executor struct {
+	*runner
+	ctx    context.Context
+	search *search.Search
+	t      testing.TB // the subtest of the run that is being reported, or else the test
+
+	base    input          // of the first seed
+	start   clock.Duration // of each situation in its run
+	first   string         // the first situation of the present stage
+	longest atomic.Int64   // the real time of a run that has passed
+
+	yield   func(search.Attempt, func()) bool // see drive
+	reports []func()                          // see later
+
+	inline      bool   // the fuzzer has made the subtest
+	skip        string // why the subtest ends as skipped, or ""
+	selected    int    // subtests that have run
+	drawsFaults bool   // the user repeats a seed without naming its faults
+	hasServices bool
+	misplaced   bool   // one such warning is enough
+	lastWords   string // of the first run that the -timeout has ended
+}
+
+// warningRuns limits the shrinking of a warning, and of the further mistakes with Config.KeepGoing.
+const warningRuns = 20
+
+func (r *runner) newExecutor(t testing.TB) *executor {
+	t.Helper()
+	x := &executor{runner: r, ctx: context.Background(), t: t}
+	p := search.Plan{Trial: r.trialName(), Mistakes: r.mistakes(t), Jobs: 1, KeepGoing: r.cfg.KeepGoing && r.cfg.WantFailure == ""}
+	if r.procs != nil && !selectsSubtests(t) {
+		p.Jobs = cap(slots)
+	}
+	if r.repeats() {
+		p.ShrinkRuns, p.Baseline = min(max(r.cfg.ShrinkRuns, 0), warningRuns), p.KeepGoing && kept()
+	}
+	if r.cfg.realBrokers() { // go test does not see the files that their processes read
+		testcache.Avoid()
+	}
+	x.search = &search.Search{Plan: p, Executor: x, Observer: x}
+	return x
+}
+
+// ran is a run with its input.
+type ran struct {
+	in input
+	outcome
+	differs string // from a second run, or ""
+}
+
+func ranOf(o *search.Outcome) *ran { return o.Run.(*ran) }
+
+// Declare implements search.Executor.
+func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map) {
+	o := ranOf(calm)
+	isBlind := slices.ContainsFunc(o.Claims, func(c claim) bool { return c.Status == verdict.Unreadable })
+	if o.survey == nil || isBlind {
+		return nil, nil
+	}
+	x.start = clock.Duration(o.survey.Healthy)
+	s := service.SettingOf(&x.base.plan)
+	s.Executor, s.Kinds = where.Live, []string{service.AllFaults}
+	if kind := string(x.cfg.Faults); slices.Contains(service.FaultKinds, kind) {
+		s.Kinds = []string{kind}
+	}
+	s.Possible = func(f faults.Fault) bool {
+		if hasOwnFaults := o.script.count > 0; service.Stays(f) && hasOwnFaults { // Kafka need not survive both
+			return false
+		}
+		return f.Action != faults.Deny || !x.base.plan.Audited()
+	}
+	for _, v := range o.survey.Services {
+		s.Machines = append(s.Machines, v.Machines...)
+	}
+	return s, &service.Map{Services: o.survey.Services, Events: o.survey.Events, Inputs: feedInputs()}
+}
+
+// Parse implements search.Executor. The faults are a value of SIM_SHRUNK.
+func (x *executor) Parse(seed uint64, faults string) (search.Attempt, error) {
+	in := x.inputOf(seed)
+	in.final = true
+	if in.err == nil {
+		in.err = in.applyShrunk(faults)
+	}
+	if in.err != nil {
+		in.err = fmt.Errorf("a kept failure cannot run; correct or remove it in %s: %w", mistakes.FileName, in.err)
+	}
+	return in.planned(), in.err
+}
+
+// inputFor returns the input of an attempt. The times of a listed situation count from when the services work.
+func (x *executor) inputFor(a search.Attempt) input {
+	in, isOwn := a.Own.(input)
+	if !isOwn {
+		in = x.base.withRound("", a.Schedule[0].Shifted(x.start))
+	} else if len(a.Schedule) > 0 {
+		in.round = a.Schedule[0]
+	}
+	if a.Situation != nil {
+		in.name, in.twice = a.Situation.Name, a.Situation.Name == x.first
+	}
+	if list := x.search.Mistakes; len(list.Accepted()) > 0 || a.Surveys {
+		in.tolerance = &tolerance{list, x.search.Entry(mistakes.Entry{Faults: in.shrunk()}, a), a.Surveys}
+	}
+	return in
+}
+
+// Run implements search.Executor.
+func (x *executor) Run(ctx context.Context, a search.Attempt) *search.Outcome {
+	run, begun := &ran{in: x.inputFor(a)}, time.Now()
+	if run.in.err != nil {
+		return &search.Outcome{Attempt: a, Result: search.Fatal, Run: run}
+	}
+	isNeedless := func() bool { return errors.Is(context.Cause(ctx), context.Canceled) } // at the -timeout a run tells where it was
+	own, stop := run.in.attempt, make(chan struct{})
+	own.stop = stop
+	defer context.AfterFunc(ctx, func() {
+		if isNeedless() {
+			close(stop)
+		}
+	})()
+	switch {
+	case ctx.Err() != nil:
+		return &search.Outcome{Attempt: a, Run: run}
+	case x.live && x.procs == nil:
+		run.outcome = x.here(x.t.(*testing.T), own, x.files(x.t, a.Seed, own.variables()))
+		x.nameUnsimulated(x.t, own, &run.outcome)
+	case a.Counts && !a.Surveys:
+		x.runAndCompare(run, own)
+	default:
+		run.outcome = x.repeat(own, run.in.want)
+	}
+	if isNeedless() {
+		return &search.Outcome{Attempt: a, Run: run}
+	}
+	o, took, longest := x.judged(a, run), time.Since(begun), time.Duration(x.longest.Load())
+	if o.Result == search.Pass {
+		x.longest.Store(int64(max(longest, took)))
+	}
+	// A function that waits for a lost record never ends.
+	o.Unconfirmed = o.Result == search.Interrupted && longest > 0 && took > 3*longest+reportTime
+	return o
+}
+
+// runAndCompare makes a run, and a second one that must be the same. Live repeats only the failures and a few passes.
+func (x *executor) runAndCompare(run *ran, a attempt) {
+	var t testing.TB // runs in other processes need none, and the subtest may change meanwhile
+	if x.live {
+		run.outcome = x.exec(a, x.firstFiles(run.in), "")
+	} else {
+		t, run.outcome = x.t, x.run(a, nil, "")
+	}
+	if x.repeats() && (!x.live || run.in.twice || run.key() != "") && !run.endsTest() {
+		second := x.repeat(a, "")
+		if second.key() != timedOut { // the first run has its result
+			run.differs = differ(&run.outcome, &second)
+		}
+		if run.differs != "" && run.key() == "" {
+			run.outcome = second
+		}
+	}
+	if run.differs == "" {
+		x.nameUnsimulated(t, a, &run.outcome)
+	} else if run.key() != "" && len(run.outside) > 0 {
+		run.fails, run.differs = run.blameRealServers(), ""
+	}
+}
+
+// firstFiles returns the artifacts of the first run of an input of Live.
+func (x *executor) firstFiles(in input) (files artifacts) {
+	if !kept() {
+		return files
+	}
+	name := filepath.Join(x.procs.dir, fmt.Sprint(hashOf(in.String())))
+	files.Trace = name + ".trace"
+	if !x.deterministic() { // otherwise a failed run is repeated for its timeline
+		files.Page, files.Title, files.Replay = name+".html", x.name+"/"+in.name, x.replayLine(in)
+	}
+	return files
+}
+
+// judged returns a run as the search needs it.
+func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
+	planned, key := len(run.in.round)+len(run.in.plan.Faults), run.key()
+	o := &search.Outcome{Attempt: a, Result: search.Pass, Run: run, Rounds: min(planned+len(run.struck()), 1), Faults: run.in.shrunk(),
+		Virtual: time.Duration(run.result.Virtual), Met: run.Met, Killed: run.Killed, Unchecked: run.unchecked(), Seen: &service.Map{},
+		Exits: run.Repaired.Exits, Overdue: run.Repaired.Overdue, Standstill: run.Repaired.Standstill, AsPlanned: planned == 0 || len(run.struck()) > 0}
+	if s := run.survey; s != nil && a.Situation != nil {
+		o.Seen.Services, o.Seen.Outlasted, o.Missed, o.AsPlanned, o.Misplaced = s.Services, s.Outlasted, s.Missed, !s.Deviates, len(s.Misplaced) > 0
+	} else if !o.AsPlanned {
+		o.Missed = "its faults meet no work any more; delete it, or restore its load"
+	}
+	// The runs of a test that was written for Go's own runtime may differ, so that is only a shortfall of its pass.
+	switch isUnsteady := run.differs != "" && (key != "" || !x.twin); {
+	case key == timedOut:
+		o.Result = search.Interrupted
+	case isUnsteady, key == cClient, key == unsimulated, key == noProcess:
+		o.Result = search.Fatal
+	case run.skipped || key == clientLock:
+		o.Result, o.Missed, o.AsPlanned = search.Skipped, "its run was skipped", false
+	case key != "":
+		all := x.mistakesOf(run)
+		o.Result, o.Virtual = search.Fail, max(o.Virtual, time.Duration(run.fails[0].at)) // the run can end without a result
+		o.Failure = search.Failure{Key: key, Mistake: all[0], Further: all[1:], MayHideOthers: run.Broken != "", Independent: x.reportsEachSeed(run)}
+	}
+	if run.endsTest() { // it takes much real time in little virtual time
+		o.Virtual = x.cfg.ShrinkTime / 8
+	}
+	return o
+}
+
+// reportsEachSeed is true for a test with fixed seeds, and without services on simulated clients.
+func (x *executor) reportsEachSeed(run *ran) bool {
+	isOpen := x.seeds.fresh || x.cfg.RandomSeeds || x.seeds.time > 0 || x.inline && x.live
+	return !isOpen && run.Machines == 0 && len(run.in.round) == 0 && !run.in.final && !run.endsTest() && !x.cfg.wants(run.fails[0].text)
+}

@@ -1,0 +1,94 @@
+package simtest
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"trial/sim/service"
+	"trial/sim/service/search"
+	"trial/sim/service/verdict"
+)
+
+// test runs what the config and the environment select, and gives the test its verdict.
+func (x *executor) test() {
+	t, s := x.t, x.search
+	t.Helper()
+	if err := x.cfg.check(); err != nil {
+		t.Fatal(err)
+	}
+	x.seeds = selectSeeds(t, x.cfg)
+	x.planReplayOrKept()
+	if !s.Replays {
+		x.planRuns()
+	}
+	if end := endOfRuns(t); !end.IsZero() {
+		ctx, cancel := context.WithDeadlineCause(x.ctx, end, search.ErrBudget)
+		defer cancel()
+		x.ctx = ctx
+	}
+	x.drive(func() {
+		s.Run(x.ctx)
+		x.tryLostWrites()
+	})
+	if s.Misnamed != "" {
+		t.Fatalf("Config.Situations: these services have no situation %q; go test -v prints the names with simtest.AllSituations", s.Misnamed)
+	}
+	mayKill := slices.Contains([]string{service.AllFaults, service.Crashes}, x.cfg.Faults.kind())
+	if mayKill && x.hasServices && s.Situations == nil && x.passes >= verdict.EnoughRounds {
+		s.ExpectKill()
+	}
+	x.conclude()
+	if x.drawsFaults && !t.Failed() && !x.found {
+		x.printWarning(t, "a seed of another version of Trial or of the test may draw other faults, so this pass proves no correction; run the whole test")
+	}
+}
+
+// planReplayOrKept plans the run of a replay line, or else the kept failures.
+func (x *executor) planReplayOrKept() {
+	p := &x.search.Plan
+	x.t.Helper()
+	in, replays := x.replayed(x.t)
+	in.twice, x.drawsFaults = true, in.byNumber || x.seeds.single && !replays
+	if replays {
+		p.Replays, p.Given, p.Baseline = true, in.shrunk(), false
+		p.Seeds = search.Seeds{Count: 1, Least: 1, Draw: func(int) search.Attempt { return in.planned() }}
+	} else if !x.seeds.single && !x.cfg.selection().HasOnlyNames() {
+		p.Kept = x.keptFailures()
+	}
+}
+
+// planRuns plans the situations and the seeds.
+func (x *executor) planRuns() {
+	p, s := &x.search.Plan, x.seeds
+	x.t.Helper()
+	if end := deadline(x.t); !end.IsZero() && s.time > 0 && s.time > time.Until(end)+time.Duration(buildTime.Load()) {
+		x.t.Fatalf("seeds for %v would outlast the -timeout of go test; add -timeout 0", s.time)
+	}
+	if s.time > 0 {
+		s.count = shortSeeds
+	}
+	p.Seed, p.Selection = s.seed(0), x.cfg.selection()
+	p.Seeds = search.Seeds{Count: s.count, Least: s.count, For: s.time, Draw: func(i int) search.Attempt {
+		in := x.inputOf(s.seed(i))
+		in.twice = i == 0
+		return in.planned()
+	}}
+	if len(p.Selection) == 0 {
+		return
+	}
+	x.base = x.inputOf(p.Seed)
+	calm := x.base.withRound(verdict.WithoutFaults, nil)
+	calm.twice = true
+	p.Calm, p.Seeds.Least = new(calm.planned()), 0
+	if x.cfg.Faults == NoFaults {
+		p.Seeds = search.Seeds{}
+	}
+}
+
+// selectsSubtests reports whether -run or -skip may leave out runs of a test. Then none may begin ahead of its subtest.
+func selectsSubtests(t testing.TB) bool {
+	return max(strings.Count(flagValue("test.run"), "/"), strings.Count(flagValue("test.skip"), "/")) > strings.Count(t.Name(), "/")
+}

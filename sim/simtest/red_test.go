@@ -1,0 +1,61 @@
+package simtest
+
+import (
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"trial/sim/service/mistakes"
+)
+
+const (
+	mailer     = " ./user.test -test.run TestMailer"
+	quickList  = "SIM_SEED=fixed SITUATIONS=quick "
+	singleKill = "SIM_SEED=fixed SITUATIONS='app: kill after commit' "
+	lostMail   = `surroundings_test.go:\d+: surroundings_test.go:\d+: [^\n]*no effect` + endsRed
+)
+
+// A service with an early commit is green in no surroundings, and its correction is red only with a remedy.
+func (m module) redStaysRed(t *testing.T) {
+	const noVerdict = `NO VERDICT after 0 runs.*remedy: raise -timeout` + endsRed
+	for _, x := range []struct{ line, faulty, correct string }{
+		{quickList + mailer + " -test.v", lostMail, `covered: .*` + endsGreen},
+		{singleKill + "GOMAXPROCS=1" + mailer + " -test.short", lostMail, endsGreen},
+		{quickList + mailer + "/after_commit", lostMail, endsGreen},
+		{quickList + mailer + "/nothing", `select none of the runs` + endsRed, `select none of the runs` + endsRed},
+		{singleKill + "SIM_PROCESS=plain" + mailer, endsRed, `Config.Strict: INCOMPLETE: .*Go's own runtime` + endsRed},
+		{singleKill + "PATH= XDG_CACHE_HOME=$PWD/cache HOME=$PWD/cache" + mailer, endsRed, `Config.Strict: INCOMPLETE: .*cannot be built` + endsRed},
+		{quickList + mailer + "'|TestEarlierTest' -test.timeout 2s", noVerdict, noVerdict},
+	} {
+		m.says(t, "MAILER='strict early' "+x.line, x.faulty)
+		m.says(t, "MAILER=strict "+x.line, x.correct)
+	}
+	m.says(t, "SIM_SEED=7"+mailer, `may draw other faults.*`+endsGreen)
+	// go test caches no result without this log of its inputs.
+	m.says(t, mailer+" -test.testlogfile=inputs.log; test -e inputs.log || echo no log", `PASS\nno log`)
+	if runtime.GOOS == "linux" {
+		m.says(t, "./user.test -test.run TestProgram", `^PASS\n`)
+	}
+}
+
+func (m module) accepted(t *testing.T) {
+	accept := func(line, want string) {
+		t.Helper()
+		_ = os.Remove(filepath.Join(m.dir, mistakes.FileName))
+		file := m.says(t, line+mailer+" -test.artifacts -test.outputdir "+t.TempDir(), want+`.*simrun accept (\S+all.yaml) `+endsRed)[1]
+		offers, err := mistakes.ReadOffers(strings.Trim(file, "'"))
+		must(t, err)
+		must(t, mistakes.Add(offers[0].File(), offers[0].Entries("it is known")...))
+		m.says(t, line+mailer+" -test.v", `accepted: [^\n]*it is known.*`+endsGreen)
+	}
+	defer os.Remove(filepath.Join(m.dir, mistakes.FileName))
+	defer m.forget(t)
+	accept(quickList+"MAILER='strict never-commits'", `INCOMPLETE: no kill has met a step`)
+	accept("SIM_SEED=fixed SITUATIONS=tombstone MAILER=strict", `no value`)
+	accept(quickList+"MAILER='strict early baseline'", `no effect`)
+	accept(singleKill+"SIM_SEED= MAILER='strict early'", `no effect.*kept: `)
+	m.says(t, singleKill+"MAILER='early repeats'"+mailer, `more than one effect`+endsRed)
+	m.says(t, singleKill+"SITUATIONS='app: power failure after commit' MAILER=early"+mailer, `no effect.*but not in this situation`+endsRed)
+}

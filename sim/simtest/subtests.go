@@ -1,0 +1,199 @@
+package simtest
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"strings"
+	"testing"
+
+	"trial/internal/escape"
+	"trial/internal/xslices"
+	"trial/sim/report/overview"
+	"trial/sim/service"
+	"trial/sim/service/mistakes"
+	"trial/sim/service/repairs"
+	"trial/sim/service/search"
+)
+
+// The exported methods of this file implement search.Observer.
+
+// drive calls the search as a coroutine, and makes its subtests and its reports outside it. So only helpers lie between a report and
+// the test, and go test prints the line of the user.
+func (x *executor) drive(work func()) {
+	x.t.Helper()
+	next, stop := iter.Pull2(func(yield func(search.Attempt, func()) bool) {
+		x.yield = yield
+		work()
+	})
+	defer stop()
+	for {
+		a, run, more := next()
+		x.flush()
+		if !more {
+			return
+		}
+		x.subtest(a, run)
+	}
+}
+
+func (x *executor) Frame(a search.Attempt, run func()) { x.yield(a, run) }
+
+func (x *executor) subtest(a search.Attempt, run func()) {
+	test := x.t.(*testing.T)
+	test.Helper()
+	if x.inline {
+		run()
+		return
+	}
+	test.Run(x.inputFor(a).name, func(t *testing.T) {
+		t.Helper()
+		x.t, x.skip, x.selected = t, "", x.selected+1
+		run()
+		x.flush()
+		if x.skip != "" {
+			t.Skip(escape.Text(x.skip))
+		}
+	})
+	x.t = test
+}
+
+// later leaves the report of a run to drive.
+func (x *executor) later(report func()) { x.reports = append(x.reports, report) }
+
+func (x *executor) flush() {
+	x.t.Helper()
+	reports := x.reports
+	x.reports = nil
+	for _, report := range reports {
+		report()
+	}
+}
+
+func (x *executor) Ran(judged *search.Outcome) {
+	x.later(func() {
+		x.t.Helper()
+		x.tellRun(judged)
+	})
+}
+
+func (x *executor) tellRun(judged *search.Outcome) {
+	t, run := x.t, ranOf(judged)
+	in, o := run.in, &run.outcome
+	t.Helper()
+	x.accepted = xslices.Union(x.accepted, judged.Met.IDs())
+	switch {
+	case in.err != nil:
+		t.Error(escape.Text(in.err.Error()))
+	case judged.Result == search.Interrupted:
+		x.skip = tooLong
+		if o.key() == timedOut {
+			x.lastWords = cmp.Or(x.lastWords, in.name+": "+x.describe(in.attempt, o, o, shrinking{})+"replay: "+x.replayLine(in))
+		}
+	case judged.Result == search.Pass:
+		x.tellPass(judged)
+	case run.differs != "":
+		t.Error(escape.Text(run.differs + "\nreplay: " + x.replayLine(in)))
+		if o.key() != "" && x.live {
+			x.report(t, in, o, shrinking{runs: -1})
+		}
+	case o.skipped:
+		x.showRun(in, o, overview.Unchecked)
+		x.skip, x.skipped = cmp.Or(strings.TrimSpace(strings.Join(o.output, "\n")), judged.Missed), x.skipped+1
+	case o.key() == clientLock:
+		x.showRun(in, o, overview.Unchecked)
+		x.incomplete = append(x.incomplete, in.name+": "+o.fails[0].String())
+		x.skip = fmt.Sprintf("not checked, because Go's own runtime cannot complete this run: %v\nreplay: %s", o.fails[0], x.replayLine(in))
+	case judged.EndAccepted:
+		x.showRun(in, o, overview.Known)
+		x.skip = fmt.Sprintf("%s accepts this: %v", mistakes.FileName, o.fails[0])
+	case judged.WarnsOnly():
+		headline, _, replay := x.Explain(judged)
+		x.facts.Warnings++
+		x.printWarning(t, in.name+": "+headline)
+		x.showWarning(t, in, o)
+		x.skip = fmt.Sprintf("a correct service need not survive this: %v\nreplay: %s", o.fails[0], replay)
+	default:
+		x.failed(judged)
+	}
+}
+
+func (x *executor) tellPass(judged *search.Outcome) {
+	t, run := x.t, ranOf(judged)
+	in, o, state := run.in, &run.outcome, overview.Passed
+	t.Helper()
+	if run.differs != "" {
+		x.leaveOut(t, "determinism", run.differs)
+	}
+	if len(judged.Met.Accepted) > 0 {
+		state = overview.Known
+	}
+	t.Log(o.passText())
+	x.passed(t, in.attempt, o)
+	x.showRun(in, o, state)
+	x.repairs.add(in.name, o.Repaired)
+	x.hasServices = x.hasServices || o.Services > 0
+	if judged.Misplaced && !x.misplaced {
+		x.misplaced, x.facts.Warnings = true, x.facts.Warnings+1
+		x.warn(t, strings.Join(o.survey.Misplaced, "\n")+"\n  Replay: "+x.replayLine(in))
+	}
+}
+
+// failed shrinks, stores and reports a failure, unless the config wants it.
+func (x *executor) failed(judged *search.Outcome) {
+	t, in, o := x.t, ranOf(judged).in, &ranOf(judged).outcome
+	t.Helper()
+	if x.cfg.wants(o.fails[0].text) {
+		t.Log("the wanted failure: ", escape.Text(o.fails[0].String()))
+		x.showRun(in, o, overview.Known)
+		x.found = true
+		return
+	}
+	if judged.Result == search.Fatal {
+		x.showFailure(in, o, overview.Failed, "")
+		t.Error(escape.Text(o.fails[0].text))
+		return
+	}
+	first := !x.shrunk
+	how := x.shrinkFirst(&in, judged)
+	if first {
+		x.store(t, &in, o)
+	}
+	small := x.report(t, in, o, how)
+	if !x.search.KeepGoing {
+		x.search.Offers = append(x.search.Offers, x.search.OffersOf(judged, x.judged(judged.Attempt, &ran{in: in, outcome: *small}))...)
+	}
+}
+
+func (x *executor) Repaired(judged *search.Outcome, warnings []repairs.Warning, accepted []string) {
+	x.accepted = xslices.Union(x.accepted, accepted)
+	for _, w := range warnings {
+		in, isNew := ranOf(judged).in, x.repairs.told.Add(w)
+		if isNew {
+			x.facts.Warnings++
+			x.later(func() {
+				x.t.Helper()
+				x.warn(x.t, w.Text(in.name, x.replayLine(in)))
+			})
+		}
+	}
+}
+
+func (x *executor) Explain(judged *search.Outcome) (headline, story, replay string) {
+	run := ranOf(judged)
+	if len(run.fails) > 0 {
+		headline, story, _ = strings.Cut(run.fails[0].text, "\n") // a test may fail with any message
+	}
+	return headline, story, x.replayLine(run.in)
+}
+
+func (x *executor) Listed(list []service.Situation, _ int) {
+	if len(list) > 0 {
+		x.first = list[0].Name
+	}
+}
+
+// Ran reports a warning, and go test shows the progress.
+
+func (x *executor) Warned(service.Situation, *search.Outcome) {}
+func (x *executor) Doing(string)                              {}

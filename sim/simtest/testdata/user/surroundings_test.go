@@ -1,0 +1,73 @@
+package user
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"trial/sim/simtest"
+)
+
+func has(word string) bool { return slices.Contains(strings.Fields(os.Getenv("MAILER")), word) }
+
+// TestEarlierTest leaves the next test less time than its report needs.
+func TestEarlierTest(t *testing.T) {
+	end, _ := t.Deadline()
+	time.Sleep(min(time.Until(end)-1900*time.Millisecond, time.Minute))
+}
+
+func TestMailer(t *testing.T) {
+	cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders"}}, Brokers: 1, Situations: os.Getenv("SITUATIONS"), Seeds: 1, ShrinkRuns: 1,
+		Strict: has("strict"), KeepGoing: has("baseline")}
+	simtest.Live(t, cfg, func(c *simtest.LiveCluster) {
+		shop, mails := c.Producer("shop"), c.Effects("mails")
+		c.Service("app", 1, func(ctx context.Context, m *simtest.Machine) error {
+			cl, err := kgo.NewClient(kgo.SeedBrokers(c.Addrs()...), kgo.Dialer(m.DialContext), kgo.ConsumerGroup("app"), kgo.ConsumeTopics("orders"),
+				kgo.DisableAutoCommit(), kgo.SessionTimeout(6*time.Second), kgo.HeartbeatInterval(time.Second))
+			if err != nil {
+				return err
+			}
+			defer cl.Close()
+			for isRestart := c.Now() > 5*time.Second; ctx.Err() == nil; {
+				batch := cl.PollFetches(ctx).Records()
+				if has("early") {
+					_ = cl.CommitRecords(ctx, batch...)
+				}
+				for _, order := range batch {
+					if order.Value == nil {
+						panic("no value")
+					}
+					mails.Add(string(order.Value))
+					if has("repeats") && isRestart {
+						mails.Add(string(order.Value))
+					}
+				}
+				if !has("early") && !has("never-commits") {
+					_ = cl.CommitRecords(ctx, batch...)
+				}
+			}
+			return nil
+		})
+		shop.SendEvery(time.Second/2, 40, "orders", func(i int) (key, value string) { return "", fmt.Sprint(i) })
+		c.Await(shop.Settled())
+		c.Calm()
+		if has("early") {
+			mails.Once(c.Acked("orders"))
+		} else {
+			mails.AtLeastOnce(c.Acked("orders"))
+		}
+	})
+}
+
+func TestProgram(t *testing.T) {
+	simtest.Live(t, simtest.Config{Topics: []simtest.Topic{{Name: "orders"}}, Seeds: 1, Idle: true}, func(c *simtest.LiveCluster) {
+		lines := c.Program("greeter", 1, "/bin/sh", "-c", "echo hello world; exec sleep 1000").Lines(`hello (\S+)`)
+		c.Await(simtest.That("a greeting", func() bool { return lines.Count("world") > 0 }))
+	})
+}

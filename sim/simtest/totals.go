@@ -1,0 +1,121 @@
+package simtest
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"testing"
+
+	"trial/internal/escape"
+	"trial/internal/green"
+	"trial/internal/xslices"
+	"trial/sim/cluster"
+	"trial/sim/report/overview"
+	"trial/sim/service/mistakes"
+	"trial/sim/service/verdict"
+)
+
+// totals is what the runs of one test have shown so far.
+type totals struct {
+	account    verdict.Account[*failure]
+	claims     []claim // the first one of each name
+	passes     int
+	emptyCases int    // passed cases of rapid that had no records
+	firstSeed  uint64 // the seed of the first run that passed
+	occurred   tally
+	hasTargets bool // for the faults of services
+	hasServers bool // a run has used a real server
+	weakAcks   bool
+	incomplete []string       // runs that Go's own runtime could not complete, each with the reason
+	skipped    int            // runs
+	facts      green.Facts    // beside those of the search
+	file       *mistakes.List // see mistakes
+	accepted   []string       // the ids of the entries that were needed
+	offers     mistakes.List
+	warned     []string
+	cases      map[string][]outcome // see runOrRecall
+	clockUse   clockUse
+	shown      overview.Evidence
+	repairs    repairTotals
+}
+
+// passed notes a run without a failure.
+func (r *runner) passed(t testing.TB, a attempt, o *outcome) {
+	t.Helper()
+	if r.passes == 0 {
+		r.firstSeed = a.plan.Seed
+	}
+	r.passes++
+	r.account.AddStated(ruling(o.Claims, min(len(a.plan.Faults)+len(a.round), 1)))
+	for _, x := range o.Claims {
+		xslices.FindOrAdd(&r.claims, x, func(old *claim) bool { return old.Name == x.Name })
+	}
+	r.occurred = append(r.occurred, o.script.tally...)
+	r.hasTargets, r.weakAcks = r.hasTargets || o.Machines > 0, r.weakAcks || len(o.LostWrites) > 0
+	if len(o.outside) > 0 && !r.hasServers {
+		r.hasServers = true
+		r.leaveOut(t, "real servers", o.realServers())
+	}
+	if r.clockUse.matters {
+		r.leaveOut(t, "real clock", realClockText)
+	}
+}
+
+// warn prints a line once, and adds it to the page.
+func (r *runner) warn(t testing.TB, text string) {
+	t.Helper()
+	if !slices.Contains(r.warned, text) {
+		r.showText(text, true)
+	}
+	r.printWarning(t, text)
+}
+
+// printWarning prints a line once. Without -v, go test drops the log of a test that passes.
+func (r *runner) printWarning(t testing.TB, text string) {
+	t.Helper()
+	if slices.Contains(r.warned, text) {
+		return
+	}
+	r.warned = append(r.warned, text)
+	if testing.Verbose() {
+		t.Log("warning: " + escape.Text(text))
+	} else {
+		fmt.Fprintf(os.Stderr, "warning: %s: %s\n", r.name, escape.Text(text))
+	}
+}
+
+// leaveOut makes a pass incomplete, unless the user has accepted that.
+func (r *runner) leaveOut(t testing.TB, subject, text string) {
+	t.Helper()
+	s := green.Shortfall{Subject: subject, Text: text}
+	if e := r.mistakes(t).Excusing(s); e != nil {
+		r.accepted = xslices.AppendNew(r.accepted, e.ID())
+		return
+	}
+	r.facts.Shortfalls = xslices.AppendNew(r.facts.Shortfalls, s)
+	r.offer(mistakes.OfShortfall(r.trialName(), s))
+	r.warn(t, "INCOMPLETE: "+text)
+}
+
+func (r *runner) shortfalls() []string {
+	return xslices.Map(r.facts.Shortfalls, func(s green.Shortfall) string { return s.Text })
+}
+
+// passText says what a pass has checked, and what it assumes.
+func (r *runner) passText() string {
+	text := fmt.Sprintf("%s passed, with %v", count(r.passes, "run"), r.occurred)
+	for _, p := range r.account.Promises {
+		if p.Records.Checked > 0 {
+			text += fmt.Sprintf("\nchecked: %s, on %s", p.Promise, count(p.Records.Checked, "record"))
+		}
+	}
+	return text + r.acceptedText() + r.repairs.text() + "\nassumed: a pass is no proof; " + r.assumedSettings()
+}
+
+// assumedSettings says how the cluster of the first pass differs from Kafka's defaults.
+func (r *runner) assumedSettings() string {
+	cfg := r.cfg
+	cfg.Plan = nil // the user knows those changes, and may count the calls
+	_, differences, _ := cfg.build(r.firstSeed, func(*cluster.Plan) {})
+	return fmt.Sprintf("with the seed %s, %s", cluster.SeedString(r.firstSeed), differences.Assumption())
+}

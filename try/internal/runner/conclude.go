@@ -1,0 +1,156 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+
+	"trial/internal/green"
+	"trial/internal/phrase"
+	"trial/sim/service"
+	"trial/sim/service/search"
+	"trial/try/internal/report"
+)
+
+// findFailure searches and shrinks. It also returns the run that the report shows.
+func (t *trial) findFailure(ctx context.Context) (*report.Report, outcome, error) {
+	var x *executor
+	play := func() outcome {
+		x = t.newExecutor(ctx)
+		x.play()
+		return *runOf(x.last())
+	}
+	t.unwatchedIfBroken(ctx, func() outcome { return t.onValidDay(ctx, play) })
+	s, rep, last := x.search, x.rep, x.last()
+	if s.Misnamed != "" {
+		return rep, outcome{}, t.spec.SituationsPlace.Errorf("these services have no situation %q; --situations all --list prints the names", s.Misnamed)
+	}
+	rep.OfferGap = s.OfferGap("--keep-going", "--budget")
+	if !t.o.Replays && !t.o.List {
+		defer rep.OfferAll(t.o.Shard, t.o.KeepGoing)
+	}
+	list := s.Findings(func(o *search.Outcome) *search.Outcome { return x.shown(ctx, o) })
+	if len(list) > 0 {
+		return rep, *runOf(last), x.concludeEach(list)
+	}
+	if t.o.KeepGoing && last.Result == search.Fail {
+		rep.Notes = append(rep.Notes, "a failure without faults cannot be accepted, because each situation begins with that run; correct it, or change the load or the promise")
+	}
+	offer(rep, true, s.Offers...)
+	small := x.shrink(ctx, rep, last)
+	x.remember(ctx, last, small)
+	return rep, *runOf(small), t.conclude(rep, *runOf(small))
+}
+
+// play runs the search, and gives its results to the report.
+func (x *executor) play() {
+	s, rep := x.search, x.rep
+	x.prepare(x.ctx)
+	x.planRuns()
+	rep.ExpectAccepted(x.o.Mistakes.Accepted())
+	if s.Calm == nil {
+		x.Doing("")
+	}
+	s.Run(x.ctx)
+	x.replayForeign()
+	x.endPart()
+	if x.o.List && !s.HasEnded() {
+		for _, listed := range s.Situations.List() {
+			rep.Situations = append(rep.Situations, *s.Situations.Coverage.Of(listed))
+		}
+		rep.LeaveOut(green.Shortfall{Subject: "--list", Text: "--list tries no situation"})
+		return
+	}
+	if e := s.Situations; e != nil && len(s.Selection) > 0 {
+		rep.Map, rep.Situations, rep.Families, rep.Pairs = e.Map, e.Coverage, e.Coverage.Tallies(), e.Coverage.Pairs()
+	} else if e != nil && x.spec.Rounds >= defaultRounds && e.Setting.Has(service.Crashes) {
+		s.ExpectKill()
+	}
+	rep.Rounds, rep.Search, rep.FailedAgain, rep.Notes = rep.Rounds+s.Rounds, s.Further, s.FailedAgain, append(rep.Notes, s.Notes...)
+	for _, k := range s.Retried {
+		rep.AddKept(k.Entry, k.Result)
+	}
+	for _, name := range s.AsPlanned {
+		rep.PassAccepted(name)
+	}
+	x.tellWork()
+}
+
+// tellWork gives the report what the search has not done.
+func (x *executor) tellWork() {
+	s, rep := x.search, x.rep
+	rep.Untried, rep.BudgetEnded = s.BudgetEnded()
+	rep.Unwarned = s.LeftOut > 0 && !rep.BudgetEnded
+	if rep.Unwarned {
+		rep.Notes = append(rep.Notes, "the trial was interrupted after its verdict was known, and has left out "+phrase.Count(s.LeftOut, "advisory situation"))
+	}
+	facts := s.Facts()
+	for _, text := range facts.Undone {
+		if rep.BudgetEnded {
+			text = "the time budget has ended: " + text
+		}
+		rep.LeaveUndone(text)
+	}
+	for _, shortfall := range facts.Shortfalls {
+		rep.LeaveOut(shortfall)
+	}
+	rep.AddKills(s.Kills)
+}
+
+// last returns the run whose verdict the report takes. After the end of a budget that is the run without faults, and the undone work
+// decides.
+func (x *executor) last() *search.Outcome {
+	s, o := x.search, outcome{}
+	switch hasCalm := s.Calm != nil; {
+	case x.rep.BudgetEnded && hasCalm && x.first.Result == search.Interrupted:
+		o = *runOf(x.first)
+		o.Interrupted, o.Err = false, fmt.Errorf("the time budget of %v has ended in the first run, which has no faults; give more time", x.o.Budget)
+	case x.rep.BudgetEnded && hasCalm:
+		return x.first
+	case x.rep.BudgetEnded:
+	case s.Last == nil:
+		o.Interrupted = s.WasInterrupted()
+	case s.WasInterrupted():
+		o = *runOf(s.Last)
+		o.Interrupted = true
+	default:
+		return s.Last
+	}
+	return x.judged(o)
+}
+
+// concludeEach completes the report with the first mistake, and adds a report for each other one.
+func (x *executor) concludeEach(list []*search.Finding) error {
+	rep := x.rep
+	rep.KeptGoing = true
+	x.remember(x.ctx, list[0].Small, list[0].Small)
+	rep.Notes = append(rep.Notes, fmt.Sprintf("%s failed, with %s", phrase.Count(len(x.search.Found), "run"), phrase.Count(len(list), "distinct mistake")))
+	if last := runOf(x.last()); last.Verdict() != report.Pass {
+		end := rep.EndingOf(&last.Run)
+		rep.Notes = append(rep.Notes, fmt.Sprintf("the search has ended early (%s): %s", last.Verdict(), end.Headline+end.Details))
+	}
+	for i, f := range list {
+		own := rep
+		if i > 0 {
+			own = x.newReport()
+		}
+		own.OfferGap, own.FoundBy = rep.OfferGap, f.FoundBy
+		x.tellShrinking(own, f.Found, f.Small)
+		if f.Hidden {
+			own.Notes = append(own.Notes, "another mistake comes first in this situation; the replay may show that one until it is accepted or corrected")
+		}
+		if !x.o.Replays {
+			offer(own, false, f.Offer)
+		}
+		if i == 0 {
+			offer(own, true, x.search.Offers...)
+		}
+		err := x.conclude(own, *runOf(f.Small))
+		if err != nil {
+			return err
+		}
+		if i > 0 {
+			own.Account, rep.Others = nil, append(rep.Others, own) // the first report has that of the whole search
+		}
+	}
+	return nil
+}

@@ -1,0 +1,94 @@
+package runner
+
+import (
+	"context"
+	"strings"
+
+	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/search"
+	"trial/try/internal/report"
+	"trial/try/internal/spec"
+)
+
+// executor runs programs for one search, and fills its report.
+type executor struct {
+	*trial
+	ctx     context.Context
+	search  *search.Search
+	rep     *report.Report
+	first   *search.Outcome // the first run of the report
+	endPart func()          // see beginPart
+}
+
+var _ search.Saver = (*executor)(nil)
+
+func (t *trial) newExecutor(ctx context.Context) *executor {
+	x := &executor{trial: t, ctx: ctx, rep: t.newReport(), endPart: func() {}}
+	x.search = &search.Search{Plan: t.plan, Executor: x, Observer: x}
+	return x
+}
+
+// Declare implements search.Executor.
+func (t *trial) Declare(calm *search.Outcome) (*service.Setting, *service.Map) {
+	if t.o.RealTime || t.spec.Rounds == 0 {
+		return nil, nil
+	}
+	calm.Seen.Inputs = t.spec.Variations()
+	return t.spec.Setting(false), calm.Seen
+}
+
+// Parse implements search.Executor.
+func (t *trial) Parse(seed uint64, faults string) (a search.Attempt, err error) {
+	text, isBrief := strings.CutPrefix(faults, spec.BriefPrefix)
+	if isBrief {
+		a.Length = search.BriefRounds
+	}
+	a.Seed = seed
+	a.Schedule, err = service.ParseSchedule(text, t.spec.CheckFault)
+	return a, err
+}
+
+// Run implements search.Executor.
+func (t *trial) Run(ctx context.Context, planned search.Attempt) *search.Outcome {
+	a := attempt{Attempt: planned}
+	switch {
+	case t.archiving.Interrupted: // that run says where the programs were
+		return t.judged(t.archiving)
+	case !a.Counts:
+		return t.judged(t.execute(ctx, a))
+	case !a.Confirms:
+		a.onRound = func() { t.progress(1, "") }
+	}
+	return t.judged(t.verified(ctx, a))
+}
+
+var results = map[report.Verdict]search.Result{report.Pass: search.Pass, report.Fail: search.Fail, report.Broken: search.Stuck, report.Stuck: search.Stuck}
+
+// judged returns an outcome as the search needs it.
+func (t *trial) judged(o outcome) *search.Outcome {
+	x := &search.Outcome{Attempt: o.attempt.Attempt, Result: results[o.Verdict()], Run: &o, Rounds: o.Rounds, Faults: o.FaultsText(), Met: o.met, Killed: o.killed,
+		Unconfirmed: o.Unconfirmed, Inexact: o.spareFailed, Seen: o.Seen, Missed: o.missed, AsPlanned: o.asPlanned, Unchecked: o.Unchecked(),
+		Misplaced: len(o.Effects.Misplaced) > 0, Exits: o.Exits, Overdue: o.Overdue, Standstill: o.Effects.Standstill}
+	if f := o.Failure; f != nil {
+		x.Failure = search.Failure{Key: string(o.Verdict()) + " " + f.Key(), Mistake: t.mistakeOf(f, o.attempt, x.Begun(), report.NewSources(t.spec)),
+			Round: f.Round, Blamed: o.BlamedRound(), Suspects: f.Causes, InRemainder: o.Load.InRemainder, MayHideOthers: f.Traced() && !search.EndsRun(&f.Failure)}
+	}
+	return x
+}
+
+// runOf returns the run of an outcome, with the judgment of the search.
+func runOf(x *search.Outcome) *outcome {
+	o := x.Run.(*outcome)
+	o.Situation = x.Situation
+	for _, text := range x.Notes {
+		o.Notes = xslices.AppendNew(o.Notes, text)
+	}
+	if !x.Misplaced {
+		o.Effects.Misplaced = nil
+	}
+	if x.ShrunkFrom != nil {
+		o.Situation = nil
+	}
+	return o
+}
