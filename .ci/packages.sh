@@ -6,12 +6,12 @@ packages_dir="$scratch/the packages"
 built_packages() {
   cp -r packages "$packages_dir" &&
     go run ./internal/release -local -packages python,npm,ci -o "$packages_dir/dist" &&
-    go build -o "$packages_dir/billing" ./examples/programs/billing
+    go build -o "$packages_dir" ./examples/programs/billing ./examples/programs/billing/fixed
 }
 
-# in_packages enters the folder $1 of the copy, and names the service that the tests try.
+# in_packages enters the folder $1 of the copy, and names the service that the tests try, and its correction.
 in_packages() {
-  export BILLING=$packages_dir/billing
+  export BILLING=$packages_dir/billing FIXED=$packages_dir/fixed
   mkdir -p "$packages_dir/$1" && cd "$packages_dir/$1" || return
 }
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the script of the built Action in $1 as a runner does, in the current directory.
-# $BILLING is the program of examples/programs/billing.
+# $BILLING is the program of examples/programs/billing, and $FIXED its correction.
 set -euo pipefail
 trap 'echo "line $LINENO has failed" >&2; cat log >&2' ERR
 cp -r "$1" 'the action'
@@ -33,6 +33,7 @@ expect 2 checksum ''
 unpacked=("$PWD"/trial.*/simrun)
 export INPUT_SIMRUN=${unpacked[0]}
 expect 0 'Trial: PASS' "--in orders --out invoices --faults none -- '$BILLING'"
+expect 3 budget "--in orders --out invoices --situations pairs --jobs 1 --budget 0.5s -- '$FIXED'"
 expect 2 'there is no trial.yaml' ''
 expect 2 'not closed' "--in 'orders"
 expect 2 "\$(echo x).yaml" "\"\$(echo x).yaml\""

@@ -86,7 +86,7 @@ export class TrialFailure extends Error {
   readonly report: Report;
 }
 
-/** There is no verdict, or no broker: the input is wrong, or the simulation was stopped or cannot continue. */
+/** There is no verdict, or no broker: the input is wrong, or the trial was stopped, is stuck or lacks time. */
 export class TrialError extends Error {}
 
 /** Tries a service under faults. It resolves with a pass, and rejects with a TrialFailure or a TrialError. */

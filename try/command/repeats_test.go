@@ -41,3 +41,17 @@ func TestAReplacedSettingMakesAPassIncomplete(t *testing.T) {
 	code, output := tryService(t, "--out,invoices,--faults,none,--replicas,3,--replicas,1", "")
 	expect(t, code, output, cli.ExitPass, "INCOMPLETE", "--replicas has got 2 values")
 }
+
+func TestAnAcceptedShortfallPassesStrictAndHidesNoOther(t *testing.T) {
+	needVirtualTime(t)
+	t.Chdir(t.TempDir())
+	const flags = "--out,invoices,--strict,--artifacts,files,--faults,none,--replicas,3,--replicas,1"
+	code, output := tryService(t, flags, "")
+	expect(t, code, output, cli.ExitFail, "--strict: INCOMPLETE", "accept: .* accept files.mistakes")
+	code, stdout, stderr := simrun(t, "accept", "files", "our script adds it")
+	expect(t, code, stdout+stderr, cli.ExitPass, "incomplete values of --replicas")
+	code, output = tryService(t, flags, "")
+	expect(t, code, output, cli.ExitPass, "accepted: .*our script adds it", "result: +PASS;")
+	code, output = tryService(t, flags+",--seed,1,--seed,2", "")
+	expect(t, code, output, cli.ExitFail, "--strict: INCOMPLETE: --seed")
+}

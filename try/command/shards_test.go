@@ -53,7 +53,7 @@ func TestShardsOfTwoCheckoutsGiveTheReportOfOneTrial(t *testing.T) {
 		return r
 	}
 	const flags = "--out=invoices,--strict,--situations=app: kill before commit,--situations=app: a replica is added"
-	whole := try(flags)
+	whole := try(flags + ",--env=DIR=" + first) // a further variable may change the timing of a run
 	try(flags + ",--shard=1/2,--env=DIR=" + first)
 	t.Chdir(t.TempDir())
 	try(flags + ",--shard=2/2,--env=DIR=" + fatal(os.Getwd()))

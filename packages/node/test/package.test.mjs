@@ -1,4 +1,4 @@
-// Tests of the installed package. $BILLING is the program of examples/programs/billing.
+// Tests of the installed package. $BILLING is the program of examples/programs/billing, and $FIXED its correction.
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -39,6 +39,12 @@ test("no verdict is an error", async () => {
   await assert.rejects(trial({ ...endless, patience: "100ms" }), { name: "TrialError", message: /STUCK/ });
   await assert.rejects(trial({ cwd: "missing" }), { name: "TrialError", message: /cannot start in missing/ });
   await assert.rejects(startBroker({ set: { "num.partitions": "many" } }), TrialError);
+});
+
+test("a short budget gives no wrong verdict", async () => {
+  await assert.rejects(trial({ ...billing, budget: "0.5s" }), { message: /budget|not in invoices/ });
+  const fixed = { ...billing, command: [String(process.env.FIXED)], situations: "pairs", budget: "0.5s" };
+  await assert.rejects(trial(fixed), { name: "TrialError", message: /budget/ });
 });
 
 test("a signal ends a trial", async () => {

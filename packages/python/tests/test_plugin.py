@@ -1,4 +1,4 @@
-"""Tests of the installed wheel. $BILLING is the program of examples/programs/billing."""
+"""Tests of the installed wheel. $BILLING is the program of examples/programs/billing, and $FIXED its correction."""
 
 import os
 import re
@@ -69,6 +69,13 @@ def test_no_verdict_is_an_error(trial: Trial) -> None:
         trial.command("sh", "-c", "while :; do :; done", in_="a", out="b", replicas=1, patience="100ms")
     with pytest.raises(TrialError, match="--brokers 0"):
         Broker(brokers=0)
+
+
+def test_a_short_budget_gives_no_wrong_verdict(trial: Trial) -> None:
+    with pytest.raises((TrialError, TrialFailure), match="budget|not in invoices"):
+        trial.command(BILLING, in_="orders", out="invoices", budget="0.5s")
+    with pytest.raises(TrialError, match="budget"):
+        trial.command(os.environ["FIXED"], in_="orders", out="invoices", situations="pairs", jobs=1, budget="0.5s")
 
 
 def test_a_debugger_is_invited_despite_capture_and_timeout(pytester: pytest.Pytester) -> None:

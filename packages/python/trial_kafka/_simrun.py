@@ -20,7 +20,7 @@ KEPT_LINES = 40  # of standard error, for the message of an error
 
 
 class TrialError(Exception):
-    """There is no verdict, or no broker: the input is wrong, or the simulation cannot continue."""
+    """There is no verdict, or no broker: the input is wrong, the budget is too short, or the simulation is stuck."""
 
 
 def simrun_path() -> str:

@@ -1,6 +1,6 @@
 package trial.junit;
 
-/** There is no verdict, or no broker: the input is wrong, or the simulation was stopped or cannot continue. */
+/** There is no verdict, or no broker: the input is wrong, or the trial was stopped, is stuck or lacks time. */
 public final class TrialException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

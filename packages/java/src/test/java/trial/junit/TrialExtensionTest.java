@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** $BILLING is the program of examples/programs/billing. */
+/** $BILLING is the program of examples/programs/billing, and $FIXED its correction. */
 class TrialExtensionTest {
     private static final String BILLING = System.getenv("BILLING");
     private static final String[] ENDLESS = {"sh", "-c", "while :; do :; done"};
@@ -69,6 +69,14 @@ class TrialExtensionTest {
         trial.in("a").out("b").flags("--patience=100ms", "--replicas=1");
         find("STUCK", assertThrows(TrialException.class, () -> trial.runCommand(ENDLESS)));
         find("--brokers 0", assertThrows(TrialException.class, () -> Broker.start("--brokers=0")));
+    }
+
+    @TrialTest
+    void aShortBudgetGivesNoWrongVerdict(Trial trial) {
+        trial.in("orders").out("invoices").flags("--budget=0.5s", "--jobs=1");
+        find("budget|not in invoices", assertThrows(Throwable.class, () -> trial.runCommand(BILLING)));
+        trial.flags("--situations=pairs");
+        find("budget", assertThrows(TrialException.class, () -> trial.runCommand(System.getenv("FIXED"))));
     }
 
     @TrialTest
