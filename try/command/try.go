@@ -158,9 +158,7 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	if question != nil {
 		return t.ask(ctx, cmd, *question)
 	}
-	if t.rounds > 0 && t.rounds != rounds && !t.test.replayed {
-		trial.Notes = append(trial.Notes, fmt.Sprintf("--rounds %d has no effect, because it counts only rounds of generated faults", t.rounds))
-	}
+	t.noteUnusedRounds(rounds)
 	if t.RealTime && trial.ComposeFiles != nil {
 		return input.Errorf("the host names of a Compose file need virtual time: %v", cmp.Or(why, errors.New("leave out --real-time")))
 	}
@@ -186,6 +184,13 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 		t.confirmFailure(ctx, cmd, args, rep)
 	}
 	return t.print(cmd, rep, time.Since(begun))
+}
+
+// noteUnusedRounds says if --rounds is not the number of rounds that the trial has.
+func (t *tryCommand) noteUnusedRounds(rounds int) {
+	if t.rounds > 0 && t.rounds != rounds && !t.test.replayed {
+		t.trial.Notes = append(t.trial.Notes, fmt.Sprintf("--rounds %d has no effect, because it counts only rounds of generated faults", t.rounds))
+	}
 }
 
 // noteFallback makes a pass incomplete if its faults run in real time, and the user has not asked for that.
