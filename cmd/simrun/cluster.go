@@ -13,12 +13,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/internal/cli"
-	"trial/internal/green"
 	"trial/internal/parallel"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/sim/engines"
+	"trial/sim/green"
 	"trial/sim/strimzi"
 )
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"trial/internal/green"
 	"trial/internal/parallel"
 	"trial/sim/cluster/run"
+	"trial/sim/green"
 	"trial/sim/report/failure"
 )
 

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/hunt"
-	"trial/internal/green"
 	"trial/sim/cluster/run"
+	"trial/sim/green"
 	"trial/sim/report/failure"
 )
 

@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/internal/cli"
-	"trial/internal/green"
+	"trial/sim/green"
 )
 
 // conclude returns the error that gives run, hunt and collect their exit status. Without a verdict it prints why.

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"trial/faults"
-	"trial/internal/green"
 	"trial/internal/xslices"
+	"trial/sim/green"
 )
 
 // Kills says which services a search has tried to kill, and which of them a kill has met at a step. Only such a kill shows a commit

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"trial/internal/escape"
-	"trial/internal/green"
 	"trial/internal/testcache"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service/verdict"
 )
 

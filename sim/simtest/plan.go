@@ -37,7 +37,8 @@ func (x *executor) test() {
 		t.Fatalf("Config.Situations: these services have no situation %q; go test -v prints the names with simtest.AllSituations", s.Misnamed)
 	}
 	mayKill := slices.Contains([]string{service.AllFaults, service.Crashes}, x.cfg.Faults.kind())
-	if mayKill && x.hasServices && s.Situations == nil && x.passes >= verdict.EnoughRounds {
+	hasManySeeds := x.passes >= verdict.EnoughRounds && (s.Seeds.Count >= verdict.EnoughRounds || s.Seeds.For > 0)
+	if mayKill && hasManySeeds && x.hasServices && s.Situations == nil {
 		s.ExpectKill()
 	}
 	x.conclude()

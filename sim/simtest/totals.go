@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"trial/internal/escape"
-	"trial/internal/green"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
+	"trial/sim/green"
 	"trial/sim/report/overview"
 	"trial/sim/service/mistakes"
 	"trial/sim/service/verdict"

@@ -12,9 +12,9 @@ import (
 
 	"trial/internal/atomicfile"
 	"trial/internal/escape"
-	"trial/internal/green"
 	"trial/internal/input"
 	"trial/sim/cluster/plan"
+	"trial/sim/green"
 	"trial/try/internal/report"
 )
 

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/internal/cli"
-	"trial/internal/green"
 	"trial/internal/input"
+	"trial/sim/green"
 	"trial/try/internal/spec"
 )
 

@@ -19,12 +19,12 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/escape"
-	"trial/internal/green"
 	"trial/internal/input"
 	"trial/internal/parallel"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/engines"
+	"trial/sim/green"
 	"trial/sim/service/search"
 	"trial/try/internal/relaunch"
 	"trial/try/internal/report"
@@ -166,9 +166,6 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	if t.Verify && t.RealTime {
-		return input.Errorf("--verify needs virtual time: a run in real time does not repeat")
-	}
 	begun := time.Now()
 	t.noteFallback(why)
 	t.announce(cmd, why)
@@ -233,9 +230,11 @@ func (t *tryCommand) showProgress(cmd *cobra.Command, rounds int) *cli.Progress 
 	return status
 }
 
-// checkSearch checks --for and --corpus. The replay of a test keeps the flags of that test, and ignores these two.
+// checkSearch checks --verify, --for and --corpus. The replay of a test keeps the flags of that test, and ignores the last two.
 func (t *tryCommand) checkSearch() error {
 	switch {
+	case t.Verify && t.RealTime:
+		return input.Errorf("--verify needs virtual time: a run in real time does not repeat")
 	case t.test.replayed:
 	case t.For < 0:
 		return input.Errorf("--for must be above 0, as in --for 10m")

@@ -1,7 +1,7 @@
 package mistakes
 
 import (
-	"trial/internal/green"
+	"trial/sim/green"
 	"trial/sim/service/promise"
 )
 

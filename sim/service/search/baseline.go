@@ -57,7 +57,15 @@ func (s *Search) sight(o *Outcome) {
 
 // groups returns the mistakes of a search that has gone on after failures, before shrinking.
 func (s *Search) groups() []mistakes.Group {
-	return mistakes.Grouped(xslices.Map(s.sightings, func(x sighting) mistakes.Entry { return x.Entry }))
+	groups := mistakes.Grouped(xslices.Map(s.sightings, func(x sighting) mistakes.Entry { return x.Entry }))
+	for i := range groups {
+		for _, k := range groups[i].Members {
+			for _, a := range s.attempts {
+				groups[i].ListIfChance(s.sightings[k].Entry, s.sightings[k].run.Schedule, s.hide(a.Situation.Name), a.Situation.Round)
+			}
+		}
+	}
+	return groups
 }
 
 // noteTried keeps the attempt of a listed situation for retime.

@@ -2,6 +2,7 @@ package search
 
 import (
 	"context"
+	"slices"
 
 	"trial/sim/service/repairs"
 )
@@ -35,7 +36,7 @@ func (s *Search) hastyFirst(ctx context.Context, a Attempt) *Outcome {
 	a = o.Attempt
 	a.Purpose, a.Hasty, a.Branch = Showing, false, true
 	s.Observer.Doing("a record seems lost; the run is repeated with longer waits")
-	return s.confirming(ctx, a)
+	return s.confirming(ctx, a, o)
 }
 
 // spared repeats a run with cold restarts, unless it has passed with its spares.
@@ -44,15 +45,12 @@ func (s *Search) spared(ctx context.Context, a Attempt) *Outcome {
 	if !a.Spares || !first.Failed() && !first.Inexact && len(repairs.Crashes(first.Exits)) == 0 {
 		return first
 	}
-	cold := s.confirming(ctx, a)
-	if cold.Result == Interrupted {
-		cold.Unconfirmed = first.Failed() || first.Unconfirmed
-	}
+	cold := s.confirming(ctx, a, first)
 	if first.Result != Fail || cold.Result != Pass {
 		return cold
 	}
 	for _, by := range shifts { // a cold restart has another timing, so one pass refutes nothing
-		other := s.confirming(ctx, a.shifted(by))
+		other := s.confirming(ctx, a.shifted(by), first)
 		if other.Result != Pass {
 			return other
 		}
@@ -63,10 +61,13 @@ func (s *Search) spared(ctx context.Context, a Attempt) *Outcome {
 	return cold
 }
 
-// confirming makes a further run of a failure. If it is interrupted, that failure is not refuted.
-func (s *Search) confirming(ctx context.Context, a Attempt) *Outcome {
+// confirming makes a further run after a first one. If it is interrupted, the failure of that one is not refuted.
+func (s *Search) confirming(ctx context.Context, a Attempt, first *Outcome) *Outcome {
 	a.Spares, a.Confirms = false, true
 	o := s.Executor.Run(ctx, a)
-	o.Unconfirmed = o.Unconfirmed || o.Result == Interrupted
+	if o.Result == Interrupted {
+		isAccepted := first.failsUnderFaults() && !slices.ContainsFunc(s.entriesOf(first), s.isNew)
+		o.Unconfirmed = (first.Failed() || first.Unconfirmed) && !isAccepted
+	}
 	return o
 }

@@ -7,5 +7,5 @@
 //   - the results depend on neither the number of jobs nor their speed, unless a time limit ends the search
 //   - Facts has each failure that no entry accepts and no run has refuted, and each part of the least work that has not ended
 //
-// Not here: which situations exist (sim/service), what happens within a run (sim/service/rounds), the verdict (internal/green).
+// Not here: which situations exist (sim/service), what happens within a run (sim/service/rounds), the verdict (sim/green).
 package search

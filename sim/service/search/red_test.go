@@ -11,8 +11,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"trial/internal/green"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
 )
@@ -108,4 +108,18 @@ func TestNoBudgetHidesAFailureThatWasSeen(t *testing.T) {
 			t.Errorf("habit %d: the verdicts of growing budgets are %v, want %v", h, got, want)
 		}
 	}
+}
+
+func TestABudgetMayEndTheConfirmationOfAnAcceptedMistake(t *testing.T) {
+	quick, accepted := len(listOf("quick")), loss
+	accepted.Accepted, accepted.Situations = "known", listOf("likely")[quick:quick+1]
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeoutCause(t.Context(), time.Duration(quick+2)*time.Second+1, ErrBudget)
+		defer cancel()
+		x := &script{habit: only(losesQuietly, accepted.Situations...), takes: func(string) time.Duration { return time.Second }}
+		s := x.search(ctx, Plan{Selection: []string{"likely"}, Mistakes: mistakes.List{accepted}})
+		if verdictOf(s) != green.Pass || len(x.failing) != 1 {
+			t.Errorf("%v: %+v", x.failing, s.Facts())
+		}
+	})
 }

@@ -10,7 +10,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/green"
+	"trial/sim/green"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
 	"trial/sim/service/promise"

@@ -239,7 +239,11 @@ func (s *Search) add(o *Outcome) {
 	case o.Failed() || !s.interrupted:
 		s.Last, s.interrupted = o, o.Result == Interrupted
 	}
-	s.unrefuted = s.unrefuted || o.Result == Interrupted && o.Unconfirmed && !o.WarnsOnly()
+	if isOpen := o.Result == Interrupted && o.Unconfirmed; isOpen && o.WarnsOnly() {
+		s.leaveOut("unconfirmed warning", "an advisory situation seemed to fail, and there was no time to confirm or refute that")
+	} else if isOpen {
+		s.unrefuted = true
+	}
 	s.report(o)
 }
 

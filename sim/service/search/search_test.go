@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/green"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service/mistakes"
 	"trial/sim/service/promise"
 )

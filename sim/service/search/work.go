@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/green"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service"
 )
 

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"trial/internal/green"
 	"trial/internal/xslices"
+	"trial/sim/green"
 )
 
 // Status says how a promise was checked in a round. JSON has its values.

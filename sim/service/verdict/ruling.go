@@ -3,8 +3,8 @@ package verdict
 import (
 	"fmt"
 
-	"trial/internal/green"
 	"trial/internal/xslices"
+	"trial/sim/green"
 )
 
 // Promise names a promise. Its values must be comparable, and equal ones are the same promise.

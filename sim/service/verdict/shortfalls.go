@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/green"
 	"trial/internal/xslices"
+	"trial/sim/green"
 )
 
 // LeaveOut adds something that was asked for and not tried. The texts of one subject may differ in numbers, so the first one stays.

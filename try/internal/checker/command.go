@@ -5,8 +5,8 @@ import (
 	"regexp"
 	"slices"
 
-	"trial/internal/green"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/try/internal/spec"
 	"trial/try/internal/verdict"
 )

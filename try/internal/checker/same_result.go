@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/green"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service/promise"
 	"trial/try/internal/result/compare"
 	"trial/try/internal/spec"

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/green"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service/promise"
 	"trial/try/internal/spec"
 	"trial/try/internal/stores"

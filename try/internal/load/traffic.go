@@ -11,10 +11,10 @@ import (
 
 	"trial/client"
 	"trial/clock"
-	"trial/internal/green"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
+	"trial/sim/green"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"

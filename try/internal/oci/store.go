@@ -22,7 +22,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 
-	"trial/internal/green"
+	"trial/sim/green"
 	"trial/sim/program/supervisor"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/green"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/service/repairs"
 	"trial/try/internal/debugger"

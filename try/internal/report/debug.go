@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/green"
+	"trial/sim/green"
 	"trial/sim/service/promise"
 	"trial/try/internal/debugger"
 	"trial/try/internal/spec"

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/green"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/green"
 )
 
 // LeaveUndone says that a part of the least work has not run to its end, so runs that have passed give no verdict. The text is a

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/green"
+	"trial/sim/green"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
 	"trial/try/internal/verdict"

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/green"
+	"trial/sim/green"
 	"trial/try/internal/spec"
 )
 

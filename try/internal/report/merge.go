@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"trial/internal/green"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/service"
 	"trial/sim/service/promise"

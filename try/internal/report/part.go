@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/green"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"

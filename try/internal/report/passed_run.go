@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/green"
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/service"
 	"trial/sim/service/promise"

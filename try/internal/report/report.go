@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"trial/engine/kafka/control/configs"
-	"trial/internal/green"
 	"trial/internal/input"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	clusterrun "trial/sim/cluster/run"
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/report/overview"
 	"trial/sim/service"

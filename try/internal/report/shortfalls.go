@@ -2,8 +2,8 @@ package report
 
 import (
 	"slices"
-	"trial/internal/green"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
 	"trial/try/internal/verdict"

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/green"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/service/promise"
 	"trial/try/internal/result/compare"

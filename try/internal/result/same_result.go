@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/green"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service/promise"
 	"trial/try/internal/checker"
 	"trial/try/internal/load"

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"trial/internal/green"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service/promise"
 	"trial/try/internal/effect"
 	"trial/try/internal/result/compare"

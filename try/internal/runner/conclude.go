@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"trial/internal/green"
 	"trial/internal/phrase"
+	"trial/sim/green"
 	"trial/sim/service"
 	"trial/sim/service/search"
 	"trial/try/internal/report"

@@ -6,8 +6,8 @@ import (
 	"runtime"
 	"slices"
 
-	"trial/internal/green"
 	"trial/internal/phrase"
+	"trial/sim/green"
 	"trial/sim/service/search"
 	"trial/try/internal/report"
 	"trial/try/internal/spec"

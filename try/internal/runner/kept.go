@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"trial/internal/green"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service/mistakes"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/green"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service"
 	"trial/try/internal/report"
 )

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/green"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/engines"
+	"trial/sim/green"
 	"trial/sim/program"
 )
 

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/green"
 	"trial/internal/input"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/service"
 	"trial/sim/service/promise"

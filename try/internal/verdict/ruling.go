@@ -1,7 +1,7 @@
 package verdict
 
 import (
-	"trial/internal/green"
+	"trial/sim/green"
 	"trial/sim/service/verdict"
 	"trial/try/internal/spec"
 )

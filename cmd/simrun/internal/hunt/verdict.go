@@ -3,9 +3,9 @@ package hunt
 import (
 	"fmt"
 
-	"trial/internal/green"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/green"
 )
 
 // The runs that a pass of simrun run or hunt needs on another engine, unless the user gives their number.

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/explore"
-	"trial/internal/green"
 	"trial/sim/cluster/run"
+	"trial/sim/green"
 )
 
 // afterRuns returns a hunt that has had some passing runs. Its corpus has the given plans as failures.

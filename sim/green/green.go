@@ -1,5 +1,5 @@
-// Package green has the one rule that decides whether a trial, a Go test, a run of seeds or a set of shards has passed. Each of them
-// collects Facts, and only prints what Decide returns.
+// Package green (internal) has the one rule that decides whether a trial, a Go test, a run of seeds or a set of shards has passed.
+// Each of them collects Facts, and only prints what Decide returns.
 //
 // # Invariants
 //
