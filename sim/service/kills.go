@@ -15,6 +15,9 @@ type Kills struct {
 	Met     []string `json:"met,omitempty"`
 }
 
+// AnyService in Kills.Planned needs one kill, of whichever service.
+const AnyService = "the services"
+
 // Join adds the kills of another run or shard.
 func (k *Kills) Join(other Kills) {
 	k.Planned, k.Met = xslices.Union(k.Planned, other.Planned), xslices.Union(k.Met, other.Met)
@@ -23,7 +26,7 @@ func (k *Kills) Join(other Kills) {
 // Shortfalls has one for each service that no kill has met.
 func (k Kills) Shortfalls() (list []green.Shortfall) {
 	for _, name := range k.Planned {
-		if !slices.Contains(k.Met, name) {
+		if !slices.Contains(k.Met, name) && (name != AnyService || len(k.Met) == 0) {
 			list = append(list, green.Shortfall{Subject: "kills of " + name,
 				Text: "no kill has met a step of " + name + ", such as a commit or a send, so a commit that comes too early would pass"})
 		}

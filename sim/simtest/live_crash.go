@@ -25,7 +25,7 @@ func (r *runner) crashed(o *outcome, at clock.Instant, output, crash, status str
 	case crash == "":
 		f.key, f.text = status, "the process ended with "+status+": the test or a service called os.Exit or log.Fatal"
 		if len(o.script.calls) == 0 && strings.Contains(output, "\nPASS\n") {
-			f.key, f.text = "process", noTests(status)
+			f.key, f.text = noProcess, noTests(status)
 		}
 	case what == tooLong:
 		f.key, f.text = timedOut, what

@@ -13,6 +13,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -82,15 +83,20 @@ func (p *processes) run(a attempt, o order) outcome {
 	if err != nil {
 		return notStarted(err)
 	}
-	status, err := p.start(dir, a.stop)
-	if err != nil {
+	var late <-chan time.Time
+	if !p.deadline.IsZero() { // a process ends itself at the deadline, but only after the set-up of its test
+		late = time.After(time.Until(p.deadline) + reportTime/2)
+	}
+	status, err := p.start(dir, a.stop, late)
+	isLate := errors.Is(err, errLate)
+	if err != nil && !isLate {
 		return notStarted(err)
 	}
 	keepCounters(dir)
 	if p.r.twin {
 		_, _ = detruntime.FindTwin() // a long search must not lose it
 	}
-	return p.r.collect(a, dir, status)
+	return p.r.collect(a, dir, status, isLate)
 }
 
 // noProcess is the key of notStarted.
@@ -101,8 +107,11 @@ func notStarted(err error) outcome {
 	return outcome{fails: []failure{{noProcess, 0, "the process for a run cannot be started: " + err.Error() + "; SIM_PROCESS=same runs everything in the process of the test"}}}
 }
 
+// errLate says that a process was killed after its deadline.
+var errLate = errors.New(tooLong)
+
 // start runs the test binary and returns its exit status, as text.
-func (p *processes) start(dir string, stop <-chan struct{}) (status string, err error) {
+func (p *processes) start(dir string, stop <-chan struct{}, late <-chan time.Time) (status string, err error) {
 	out, err := os.Create(filepath.Join(dir, fileOut))
 	if err != nil {
 		return "", err
@@ -126,16 +135,23 @@ func (p *processes) start(dir string, stop <-chan struct{}) (status string, err 
 		return "", err
 	}
 	defer life.Close()
+	var isLate atomic.Bool
 	done := make(chan struct{})
 	defer close(done)
 	go func() {
 		select {
 		case <-stop:
 			_ = cmd.Process.Kill()
+		case <-late:
+			isLate.Store(true)
+			_ = cmd.Process.Kill()
 		case <-done:
 		}
 	}()
 	err = cmd.Wait()
+	if isLate.Load() {
+		return "", errLate
+	}
 	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
 		return exit.String(), nil
 	}
@@ -190,7 +206,7 @@ func exactly(test string) string {
 }
 
 // collect reads what a run has left in its folder.
-func (r *runner) collect(a attempt, dir, status string) outcome {
+func (r *runner) collect(a attempt, dir, status string, isLate bool) outcome {
 	c := &Cluster{}
 	var end *summary
 	cleanedUp := 0
@@ -232,6 +248,10 @@ func (r *runner) collect(a attempt, dir, status string) outcome {
 		return o
 	}
 	o.output = outputOf(string(text), string(crash))
+	if isLate && len(crash) == 0 {
+		o.fails = append(o.fails, failure{timedOut, unknown, tooLong})
+		return o
+	}
 	r.crashed(&o, readClock(filepath.Join(dir, fileClock)), string(text), string(crash), status)
 	return o
 }

@@ -32,6 +32,7 @@ func (m module) redStaysRed(t *testing.T) {
 		m.says(t, "MAILER='strict early' "+x.line, x.faulty)
 		m.says(t, "MAILER=strict "+x.line, x.correct)
 	}
+	m.says(t, "MAILER=slow-set-up"+mailer+" -test.timeout 3s", noVerdict)
 	m.says(t, "SIM_SEED=7"+mailer, `may draw other faults.*`+endsGreen)
 	// go test caches no result without this log of its inputs.
 	m.says(t, mailer+" -test.testlogfile=inputs.log; test -e inputs.log || echo no log", `PASS\nno log`)

@@ -127,9 +127,5 @@ func (s *Search) expectKills() {
 	}
 }
 
-// ExpectKill makes a pass incomplete if no kill has met a step of any service so far. It follows enough random faults with kills.
-func (s *Search) ExpectKill() {
-	if len(s.Kills.Met) == 0 {
-		s.Kills.Join(service.Kills{Planned: []string{"the services"}})
-	}
-}
+// ExpectKill makes a pass incomplete unless a kill meets a step of some service. It follows enough random faults with kills.
+func (s *Search) ExpectKill() { s.Kills.Join(service.Kills{Planned: []string{service.AnyService}}) }

@@ -23,6 +23,9 @@ func TestEarlierTest(t *testing.T) {
 }
 
 func TestMailer(t *testing.T) {
+	if _, isUsers := t.Deadline(); has("slow-set-up") && !isUsers { // in the process of a run
+		time.Sleep(time.Minute)
+	}
 	cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders"}}, Brokers: 1, Situations: os.Getenv("SITUATIONS"), Seeds: 1, ShrinkRuns: 1,
 		Strict: has("strict"), KeepGoing: has("baseline")}
 	simtest.Live(t, cfg, func(c *simtest.LiveCluster) {
