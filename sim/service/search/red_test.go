@@ -123,3 +123,42 @@ func TestABudgetMayEndTheConfirmationOfAnAcceptedMistake(t *testing.T) {
 		}
 	})
 }
+
+func TestAPassBeginsWithTheLastRunOfTheLeastWork(t *testing.T) {
+	stored, _ := new(script).Parse(1, "1s kill app-1 for 1s")
+	kept := []Kept{{Stored: &stored, Aim: func(*Outcome) []Attempt { return nil }}}
+	for name, c := range map[string]struct {
+		Plan
+		runs int // after the one without faults
+	}{
+		"seeds":  {Plan{Seeds: Seeds{Count: 9, Least: 3}}, 3},
+		"kept":   {Plan{Kept: kept}, 1},
+		"names":  {Plan{Selection: listOf("quick")[:2]}, 2},
+		"family": {Plan{Selection: []string{"sequences"}}, len(listOf("sequences"))},
+		"shard":  {Plan{Selection: []string{"likely"}, Shard: service.Shard{Number: 2, Of: 2}}, len(listOf("quick")) / 2},
+	} {
+		for margin, want := range map[time.Duration]green.Verdict{-1: green.None, 1: green.Pass} {
+			synctest.Test(t, func(t *testing.T) {
+				ctx, cancel := context.WithTimeoutCause(t.Context(), time.Duration(1+c.runs)*time.Second+margin, ErrBudget)
+				defer cancel()
+				x := &script{habit: only(works), takes: func(string) time.Duration { return time.Second }}
+				if got := verdictOf(x.search(ctx, c.Plan)); got != want {
+					t.Errorf("%s: %v, want %v, after %q", name, got, want, x.order)
+				}
+			})
+		}
+	}
+}
+
+func TestAFailureIsConfirmedBeyondTheTimeOfALongerSearch(t *testing.T) {
+	listed := append(listOf("quick"), "calm")
+	synctest.Test(t, func(t *testing.T) {
+		x := &script{takes: func(string) time.Duration { return time.Second }, habit: func(name string) habit {
+			return map[bool]habit{true: works, false: losesQuietly}[slices.Contains(listed, name)]
+		}}
+		s := x.search(t.Context(), Plan{Selection: []string{"quick"}, For: 1500 * time.Millisecond})
+		if verdictOf(s) != green.Fail {
+			t.Errorf("%v: %+v", x.failing, s.Facts())
+		}
+	})
+}
