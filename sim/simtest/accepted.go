@@ -3,8 +3,10 @@ package simtest
 import (
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -47,6 +49,11 @@ type tolerance struct {
 	Surveys  bool
 }
 
+func (t *tolerance) entry(e mistakes.Entry) mistakes.Entry {
+	e.Trial, e.Situation, e.Situations, e.Drawn, e.Seed, e.Faults = t.Run.Trial, t.Run.Situation, t.Run.Situations, t.Run.Drawn, t.Run.Seed, t.Run.Faults
+	return e
+}
+
 // withoutTolerated returns a comparison without these records and their effects.
 func (c *Cluster) withoutTolerated(compare func() *promise.Check) func() *promise.Check {
 	if c.tolerance == nil {
@@ -82,25 +89,82 @@ func (c *Cluster) tolerates(b *promise.Check) (id string, ok bool) {
 	if f.Record.Topic == "" || search.EndsRun(f) {
 		return "", false
 	}
-	e, run := search.MistakeOf(f, needs, nil), c.tolerance.Run
-	e.Trial, e.Situation, e.Situations, e.Drawn, e.Seed, e.Faults = run.Trial, run.Situation, run.Situations, run.Drawn, run.Seed, run.Faults
+	e := c.tolerance.entry(search.MistakeOf(f, needs, nil))
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return f.Record.ID(), c.seen.Met.Tolerates(c.tolerance.Mistakes, e, 1, c.tolerance.Surveys)
 }
 
-// mistakesOf returns the mistakes of all failures of a run. One that is no broken promise has only its place in the test.
-func (r *runner) mistakesOf(run *ran) (list []mistakes.Entry) {
-	var keys []string
-	for _, f := range run.fails {
-		keys = xslices.AppendNew(keys, f.key)
+// noteMistake adds the mistake of a failure with a key. The caller holds c.mu.
+func (c *Cluster) noteMistake(key string, e mistakes.Entry) {
+	if c.seen.Mistakes == nil {
+		c.seen.Mistakes = map[string][]mistakes.Entry{}
 	}
-	for _, key := range keys {
-		own := run.Mistakes[key]
-		if own == nil {
-			own = []mistakes.Entry{{Kind: promise.NotWorking, Subject: r.withoutLines(key), Harm: promise.NoHarmShown.Name(), Needs: run.script.tally.families()}}
+	if !slices.ContainsFunc(c.seen.Mistakes[key], func(old mistakes.Entry) bool { return old.ID() == e.ID() }) {
+		c.seen.Mistakes[key] = append(c.seen.Mistakes[key], e)
+	}
+}
+
+// ownMistake returns that of a failure that is no broken promise. It has only its place in the test.
+func ownMistake(place string, faults tally) mistakes.Entry {
+	return mistakes.Entry{Kind: promise.NotWorking, Subject: place, Harm: promise.NoHarmShown.Name(), Needs: faults.families()}
+}
+
+// noteAssertion adds the mistake of a failed check. Its place has all callers in the test, because checks may share a helper.
+func (c *Cluster) noteAssertion(key string) {
+	pcs, places := make([]uintptr, 64), []string{key}
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs)])
+	for f, more := frames.Next(); more; f, more = frames.Next() {
+		if slices.Contains(c.dirs, path.Dir(f.File)) {
+			places = xslices.AppendNew(places, fmt.Sprintf("%s:%d", path.Base(f.File), f.Line))
 		}
-		list = append(list, own...)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.noteMistake(key, ownMistake(strings.Join(places, ", called from "), c.script.tally))
+}
+
+// mistakesAt returns the mistakes of the failures with a key. A testing.T does not tell which of its checks have failed, so that
+// mistake has no kind, and no entry accepts it.
+func (r *runner) mistakesAt(o *outcome, key string) []mistakes.Entry {
+	list := o.Mistakes[key]
+	if strings.HasPrefix(key, failedT) {
+		return []mistakes.Entry{{}}
+	} else if list == nil {
+		list = []mistakes.Entry{ownMistake(key, o.script.tally)}
+	}
+	return xslices.Map(list, func(e mistakes.Entry) mistakes.Entry {
+		e.Subject = r.withoutLines(e.Subject)
+		return e
+	})
+}
+
+// withoutAccepted removes the accepted failures of a run that has a new one, so that shrinking and the report follow that one.
+func (r *runner) withoutAccepted(a attempt, o outcome) outcome {
+	if a.tolerance == nil || len(o.struck()) == 0 {
+		return o
+	}
+	isNew, byKey := func(e mistakes.Entry) bool { return len(a.tolerance.Mistakes.Accepting(a.tolerance.entry(e))) == 0 }, map[string][]mistakes.Entry{}
+	for _, key := range o.keys() {
+		byKey[key] = xslices.Filter(r.mistakesAt(&o, key), isNew)
+	}
+	if fails := xslices.Filter(o.fails, func(f failure) bool { return len(byKey[f.key]) > 0 }); len(fails) > 0 {
+		o.fails, o.Mistakes = fails, byKey
+	}
+	return o
+}
+
+func (o *outcome) keys() (list []string) {
+	for _, f := range o.fails {
+		list = xslices.AppendNew(list, f.key)
+	}
+	return list
+}
+
+// mistakesOf returns the mistakes of all failures of a run.
+func (r *runner) mistakesOf(run *ran) (list []mistakes.Entry) {
+	for _, key := range run.keys() {
+		list = append(list, r.mistakesAt(&run.outcome, key)...)
 	}
 	for i := range list {
 		list[i].Faults = run.in.shrunk()
@@ -139,7 +203,11 @@ func (x *executor) writeOffers() {
 		}
 	}
 	for _, o := range s.Offers {
-		x.offer(o.Entry)
+		if o.Kind != "" {
+			x.offer(o.Entry)
+		} else if kept() {
+			t.Log("note:   a failure of a testing.T cannot be accepted; report it with the cluster, as in c.Errorf or require.Equal(c, ...)")
+		}
 		if o.WhyNew != "" {
 			t.Log("note:   " + escape.Text(o.WhyNew))
 		}

@@ -9,7 +9,6 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/report/overview"
 	"trial/sim/service/known"
-	"trial/sim/service/mistakes"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
 	"trial/sim/service/verdict"
@@ -30,10 +29,7 @@ func (c *Cluster) broke(key, title string, f *promise.Failure, crashes []promise
 	if p != nil {
 		verdict.Explain(f, p)
 	}
-	if c.seen.Mistakes == nil {
-		c.seen.Mistakes = map[string][]mistakes.Entry{}
-	}
-	c.seen.Mistakes[key] = append(c.seen.Mistakes[key], search.MistakeOf(f, c.script.tally.families(), p))
+	c.noteMistake(key, search.MistakeOf(f, c.script.tally.families(), p))
 	if len(c.fails) == 0 {
 		c.seen.Broken = title
 		c.seen.Told, c.seen.BrokenClaim = new(overview.StoryOf(f)), claim

@@ -32,6 +32,7 @@ type Cluster struct {
 	producers  []*Producer
 	feeds      []*feed
 	where      func() string
+	dirs       []string // see runner
 	exit       exit
 	lateChecks []func() // see checkWritten
 	brokers    []string

@@ -80,7 +80,7 @@ func (x *executor) strictText(f green.Facts) string {
 	if f.Warnings > 0 {
 		reasons = append(reasons, count(f.Warnings, "new warning")+"; -v has the stories and the replay lines")
 	}
-	if !kept() {
+	if !kept() && len(x.offers)+f.Warnings > 0 {
 		reasons = append(reasons, "(add -artifacts to get the command that accepts this)")
 	}
 	return strings.Join(reasons, "\n")
@@ -99,7 +99,9 @@ func (x *executor) complain(shortfalls []green.Shortfall) {
 		x.leaveOut(t, "timeout", "the -timeout of go test has ended the test after "+count(x.passes, "run")+"; raise -timeout for the others")
 	}
 	if s.Deselected > 0 && x.selected == 0 {
-		x.leaveOut(t, "selection", "-run and -skip select none of the runs")
+		none := green.Shortfall{Text: "-run and -skip select none of the runs"} // no entry accepts it; the pattern may be for another test
+		x.facts.Shortfalls = append(x.facts.Shortfalls, none)
+		x.warn(t, "INCOMPLETE: "+none.Text)
 	} else if s.Deselected == 0 {
 		shortfalls = append(shortfalls, s.Kills.Shortfalls()...)
 		if e := s.Situations; e != nil && e.Coverage.Gap() != "" && !s.Selection.HasOnlyNames() {

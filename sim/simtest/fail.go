@@ -89,6 +89,7 @@ func (c *Cluster) line(format string, args ...any) {
 }
 
 func (c *Cluster) fail(where, format string, args ...any) {
+	c.noteAssertion(where)
 	c.failed(failure{where, c.now(), where + ": " + fmt.Sprintf(format, args...)})
 }
 

@@ -205,7 +205,7 @@ func (r *runner) play(t *testing.T, c *Cluster, want string) outcome {
 		}
 	}
 	c.cleanUp(append(ofTest(), ofCase()...))
-	if t.Failed() && !c.Failed() {
+	if t.Failed() && (!c.Failed() || c.tolerance != nil) {
 		c.failed(failure{failedT, c.now(), "the test failed"})
 	}
 	r.endCase(c, &o)

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"trial/internal/detruntime"
+	"trial/internal/xslices"
 )
 
 // The state of the process before TestMain and the test could change it. A process for a run starts
@@ -206,7 +207,7 @@ func exactly(test string) string {
 }
 
 // collect reads what a run has left in its folder.
-func (r *runner) collect(a attempt, dir, status string, isLate bool) outcome {
+func (r *runner) collect(a attempt, dir, status string, isLate bool) (o outcome) {
 	c := &Cluster{}
 	var end *summary
 	cleanedUp := 0
@@ -232,12 +233,19 @@ func (r *runner) collect(a attempt, dir, status string, isLate bool) outcome {
 			}
 		}
 	}
-	o := outcome{fails: c.fails, script: c.script, lines: c.lines, outside: c.outside}
+	o = outcome{fails: c.fails, script: c.script, lines: c.lines, outside: c.outside}
 	o.script.skip = a.skip
 	text, _ := os.ReadFile(filepath.Join(dir, fileOut))
 	crash, _ := os.ReadFile(filepath.Join(dir, fileCrash))
 	if end != nil {
 		o.finish(end)
+	}
+	if a.tolerance != nil { // a failure that may be accepted must hide no later crash or race
+		earlier := xslices.Filter(o.fails, func(f failure) bool { return f.key != failedT })
+		o.fails = xslices.Filter(o.fails, func(f failure) bool { return f.key == failedT })
+		defer func() { o.fails = append(earlier, o.fails...) }()
+	}
+	if end != nil {
 		ofRun := text[:min(end.Printed, len(text))]
 		o.output = outputOf(string(ofRun), "")
 		if cleanedUp > 0 {

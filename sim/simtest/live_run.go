@@ -40,12 +40,12 @@ func (r *runner) here(t *testing.T, a attempt, files artifacts) (o outcome) {
 	}()
 	r.inBubble(t, a, cluster.RunOptions{}, files, "", func(done outcome) { o = done })
 	hasEnded = true
-	return o
+	return r.withoutAccepted(a, o)
 }
 
 // exec runs an attempt in a process of its own.
 func (r *runner) exec(a attempt, files artifacts, want string) outcome {
 	o := r.procs.run(a, order{artifacts: files, Want: want, Spared: a.spared, Tolerance: a.tolerance})
 	o.live, o.repeats, o.files = true, r.deterministic(), files
-	return o
+	return r.withoutAccepted(a, o)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"trial/sim/service"
+	"trial/sim/service/mistakes"
 	"trial/sim/service/search"
 	"trial/sim/service/verdict"
 )
@@ -58,6 +59,11 @@ func (x *executor) planReplayOrKept() {
 		p.Seeds = search.Seeds{Count: 1, Least: 1, Draw: func(int) search.Attempt { return in.planned() }}
 	} else if !x.seeds.single && !x.cfg.selection().HasOnlyNames() {
 		p.Kept = x.keptFailures()
+	}
+	// A failure that needs no fault must not hide among the accepted ones.
+	accepts := slices.ContainsFunc(p.Mistakes.Accepted(), func(e mistakes.Entry) bool { return !e.FailsNoRun() })
+	if (accepts || p.KeepGoing) && !replays && x.cfg.scenarios == nil {
+		p.Calm = new(x.inputOf(x.seeds.seed(0)).withRound(verdict.WithoutFaults, nil).planned())
 	}
 }
 

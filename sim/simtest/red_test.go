@@ -42,21 +42,38 @@ func (m module) redStaysRed(t *testing.T) {
 }
 
 func (m module) accepted(t *testing.T) {
-	accept := func(line, want string) {
+	record := func(line, want string) {
 		t.Helper()
 		_ = os.Remove(filepath.Join(m.dir, mistakes.FileName))
-		file := m.says(t, line+mailer+" -test.artifacts -test.outputdir "+t.TempDir(), want+`.*simrun accept (\S+all.yaml) `+endsRed)[1]
+		file := m.says(t, line+" -test.artifacts -test.outputdir "+t.TempDir(), want+`.*simrun accept (\S+all.yaml) `+endsRed)[1]
 		offers, err := mistakes.ReadOffers(strings.Trim(file, "'"))
 		must(t, err)
 		must(t, mistakes.Add(offers[0].File(), offers[0].Entries("it is known")...))
+	}
+	accept := func(line, want string) {
+		t.Helper()
+		record(line+mailer, want)
 		m.says(t, line+mailer+" -test.v", `accepted: [^\n]*it is known.*`+endsGreen)
 	}
 	defer os.Remove(filepath.Join(m.dir, mistakes.FileName))
 	defer m.forget(t)
 	accept(quickList+"MAILER='strict never-commits'", `INCOMPLETE: no kill has met a step`)
-	accept("SIM_SEED=fixed SITUATIONS=tombstone MAILER=strict", `no value`)
+	const warns = "SIM_SEED=fixed SITUATIONS=likely MAILER=strict" + mailer + "/^tombstone"
+	record(warns, `Config.Strict: 1 new warning`)
+	m.says(t, warns, endsGreen)
 	accept(quickList+"MAILER='strict early baseline'", `no effect`)
 	accept(singleKill+"SIM_SEED= MAILER='strict early'", `no effect.*kept: `)
 	m.says(t, singleKill+"MAILER='early repeats'"+mailer, `more than one effect`+endsRed)
 	m.says(t, singleKill+"SITUATIONS='app: power failure after commit' MAILER=early"+mailer, `no effect.*but not in this situation`+endsRed)
+
+	accept(singleKill+"MAILER='strict asserts'", `it has restarted`)
+	for variant, want := range map[string]string{"asserts-more": `it has restarted` + endsRed, "early": lostMail, "testing.T": `says the test` + endsRed} {
+		m.says(t, singleKill+"MAILER='asserts "+variant+"'"+mailer, want)
+	}
+	record(singleKill+"MAILER=fatal"+mailer, `it has restarted`)
+	m.says(t, singleKill+"MAILER='strict fatal early'"+mailer, `later checks do not run`+endsRed)
+	const seeds = " SIM_SEED=fixed ./user.test -test.run TestSeeds"
+	record(seeds, `it is wrong`)
+	m.says(t, seeds, endsGreen)
+	m.says(t, "MAILER=always"+seeds, `without_faults.*it is wrong`+endsRed)
 }

@@ -145,11 +145,12 @@ type outcome struct {
 // seen is what a complete run tells its verdict and the search.
 type seen struct {
 	Claims   []claim
+	Complete bool // the function has returned nil, so all its checks have run
 	Services int
 	Machines int // that the faults of services can hit
 	// Broken is the promise that the first failure has broken, or "".
 	Broken     string
-	Mistakes   map[string][]mistakes.Entry // of the broken promises, by the keys of their failures
+	Mistakes   map[string][]mistakes.Entry // by the keys of their failures
 	Met        search.Met
 	Killed     []string // see search.Outcome
 	Shared     string   // see sharedMemory
@@ -231,7 +232,7 @@ func (r *runner) runWith(a attempt, trace io.Writer, files artifacts, want strin
 			c.play(r.fn)
 		}
 	}()
-	return <-done
+	return r.withoutAccepted(a, <-done)
 }
 
 // open starts the simulation of a run of Run.
@@ -280,7 +281,7 @@ func (c *Cluster) finish(want string) outcome {
 func (r *runner) cluster(a attempt) *Cluster {
 	return &Cluster{
 		cfg: r.cfg, seed: a.plan.Seed, brokers: a.plan.BrokerNames(), rng: rand.New(rand.NewPCG(a.plan.Seed, 1)), script: script{skip: a.skip, limits: a.sizes}, where: locator(r.dirs), sink: r.sink,
-		syncClock: r.syncClock, tolerance: a.tolerance,
+		syncClock: r.syncClock, tolerance: a.tolerance, dirs: r.dirs,
 	}
 }
 
@@ -330,9 +331,12 @@ func (c *Cluster) play(fn func(*Cluster) error) {
 	c.configureGroups()
 	err := fn(c)
 	c.exit.returned = true
+	c.mu.Lock()
+	c.seen.Complete = err == nil
+	c.mu.Unlock()
 	if err != nil {
 		c.failed(failure{"returned error", c.now(), "the function returned: " + err.Error()})
-	} else if c.cfg.Situations != "" && c.live != nil && !c.Failed() {
+	} else if c.cfg.Situations != "" && c.live != nil && (!c.Failed() || c.tolerance != nil) {
 		c.endSituation()
 	}
 }

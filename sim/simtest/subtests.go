@@ -105,6 +105,9 @@ func (x *executor) tellRun(judged *search.Outcome) {
 		x.incomplete = append(x.incomplete, in.name+": "+o.fails[0].String())
 		x.skip = fmt.Sprintf("not checked, because Go's own runtime cannot complete this run: %v\nreplay: %s", o.fails[0], x.replayLine(in))
 	case judged.EndAccepted:
+		if judged.Excused && !o.Complete {
+			x.leaveOut(t, "checks after "+judged.Mistake.Subject, "an accepted failure ends the function, so its later checks do not run; use Errorf in place of Fatalf, or accept this too")
+		}
 		x.showRun(in, o, overview.Known)
 		x.skip = fmt.Sprintf("%s accepts this: %v", mistakes.FileName, o.fails[0])
 	case judged.WarnsOnly():

@@ -30,7 +30,9 @@ func TestMailer(t *testing.T) {
 		Strict: has("strict"), KeepGoing: has("baseline")}
 	simtest.Live(t, cfg, func(c *simtest.LiveCluster) {
 		shop, mails := c.Producer("shop"), c.Effects("mails")
+		starts := 0
 		c.Service("app", 1, func(ctx context.Context, m *simtest.Machine) error {
+			starts++
 			cl, err := kgo.NewClient(kgo.SeedBrokers(c.Addrs()...), kgo.Dialer(m.DialContext), kgo.ConsumerGroup("app"), kgo.ConsumeTopics("orders"),
 				kgo.DisableAutoCommit(), kgo.SessionTimeout(6*time.Second), kgo.HeartbeatInterval(time.Second))
 			if err != nil {
@@ -60,6 +62,14 @@ func TestMailer(t *testing.T) {
 		shop.SendEvery(time.Second/2, 40, "orders", func(i int) (key, value string) { return "", fmt.Sprint(i) })
 		c.Await(shop.Settled())
 		c.Calm()
+		require := func(ok bool) { c.Check(ok, "it has restarted") }
+		require(starts == 1 || !has("asserts"))
+		require(starts == 1 || !has("asserts-more"))
+		if starts > 1 && has("fatal") {
+			c.Fatalf("it has restarted")
+		} else if starts > 1 && has("testing.T") {
+			t.Error("it has restarted, says the test")
+		}
 		if has("early") {
 			mails.Once(c.Acked("orders"))
 		} else {
@@ -72,5 +82,13 @@ func TestProgram(t *testing.T) {
 	simtest.Live(t, simtest.Config{Topics: []simtest.Topic{{Name: "orders"}}, Seeds: 1, Idle: true}, func(c *simtest.LiveCluster) {
 		lines := c.Program("greeter", 1, "/bin/sh", "-c", "echo hello world; exec sleep 1000").Lines(`hello (\S+)`)
 		c.Await(simtest.That("a greeting", func() bool { return lines.Count("world") > 0 }))
+	})
+}
+
+func TestSeeds(t *testing.T) {
+	cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders"}}, Faults: simtest.Brokers, Seeds: 1, ShrinkRuns: 1, Idle: true}
+	simtest.Run(t, cfg, func(c *simtest.Cluster) {
+		c.RunFor(30 * time.Second)
+		c.Check(len(c.Stage().Plan().Faults) == 0 && !has("always"), "it is wrong")
 	})
 }
