@@ -123,8 +123,8 @@ func TestACallLastsUntilItsResponse(t *testing.T) {
 	for _, kind := range []Kind{Hello, Data, Data} {
 		app.link.Leaving(Message{Kind: kind})
 		app.link.Leaving(Message{Kind: kind})
-		app.link.Arriving("")
-		app.link.Arriving("")
+		app.link.Arriving(Response{})
+		app.link.Arriving(Response{})
 		up = append(up, app.stage.Up("app"))
 	}
 	calls := run.CallsOf(app.stage, "app")

@@ -58,7 +58,7 @@ func TestCodeOfAJVMIsWatched(t *testing.T) {
 	tr.prepare(t.Context())
 	tr.execute(t.Context(), attempt{Attempt: search.Attempt{Seed: 1, Branch: true}})
 	branched := a
-	branched.branch = true
+	branched.Branch = true
 	if cold, branch := tr.executeFrom(t.Context(), branched, nil), tr.execute(t.Context(), branched); !branch.branched || branch.Hash != cold.Hash || len(branch.Skipped) > 0 {
 		t.Errorf("the branch has the hash %x, and the cold run %x; %v, %q", branch.Hash, cold.Hash, branch.Skipped, tr.warm.coldNotes())
 	}
