@@ -35,7 +35,16 @@ func TestAFeatureIsBrokenOnlyIfItIsAnnouncedAndKeepsFailing(t *testing.T) {
 		edit            func(any)
 		broken, leftOut string
 	}{
-		"no coordinator":        {withConfig("offsets.topic.replication.factor", "3"), "groups", plan.Groups},
+		"no coordinator": {withConfig("offsets.topic.replication.factor", "3"), "groups", plan.Groups},
+		"neither protocol": {func(m any) {
+			on(func(m *kmsg.HeartbeatResponse) { m.ErrorCode = fails })(m)
+			on(func(m *kmsg.ConsumerGroupHeartbeatResponse) { m.ErrorCode = fails })(m)
+		}, "groups consumer-protocol", plan.Groups},
+		"no aborts": {on(func(m *kmsg.EndTxnRequest) {
+			if !m.Commit {
+				m.TransactionalID = "unknown"
+			}
+		}), "transactions", plan.Transactions},
 		"no commits":            {picky, "transactions", plan.Transactions},
 		"outdated offsets":      {on(func(m *kmsg.OffsetCommitRequest) { m.Generation = 99 }), "groups", plan.Groups},
 		"outdated transactions": {on(func(m *kmsg.TxnOffsetCommitRequest) { m.Generation = 99 }), "exactly-once", plan.ExactlyOnce},
@@ -45,6 +54,8 @@ func TestAFeatureIsBrokenOnlyIfItIsAnnouncedAndKeepsFailing(t *testing.T) {
 		"a wrong version":       {on(func(m *kmsg.ListOffsetsResponse) { m.Version = min(m.Version, 5) }), "ListOffsets-above-v5", "ListOffsets above v5"},
 
 		"not announced":       {edit: minimal, leftOut: plan.Transactions},
+		"long sessions":       {edit: withConfig("group.min.session.timeout.ms", "60000"), leftOut: plan.Groups},
+		"short transactions":  {edit: withConfig("transaction.max.timeout.ms", "5000"), leftOut: plan.Transactions},
 		"turned off":          {edit: withConfig("group.coordinator.rebalance.protocols", "classic"), leftOut: plan.ConsumerProtocol},
 		"only members commit": {edit: on(func(m *kmsg.TxnOffsetCommitRequest) { m.Generation = max(m.Generation, 0) })},
 		"a slow start": {edit: on(func(m *kmsg.InitProducerIDResponse) {

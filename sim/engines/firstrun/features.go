@@ -23,13 +23,14 @@ var features = []struct {
 }{
 	{plan.Idempotence, nil, ask.ForIdempotence,
 		&probe{"idempotence", (*session).tryIdempotence, []error{kerr.UnsupportedForMessageFormat}}}, // log.message.format.version
-	{plan.Groups, nil, ask.ForGroups, &probe{"groups", (*session).tryGroups, nil}},
+	{plan.Groups, nil, ask.ForGroups, &probe{"groups", (*session).tryGroups, []error{kerr.InvalidSessionTimeout}}}, // group.min.session.timeout.ms
 	{plan.StaticMembers, []string{plan.Groups}, ask.Versions{kmsg.JoinGroup: 9}, // KIP-814
 		&probe{"static-members", (*session).tryStaticMember, []error{kerr.UnsupportedVersion}}}, // inter.broker.protocol.version
 	{plan.ConsumerProtocol, []string{plan.Groups, plan.TopicIDs}, ask.Versions{kmsg.ConsumerGroupHeartbeat: 1},
 		// group.version, group.coordinator.rebalance.protocols and group.consumer.assignors
 		&probe{"consumer-protocol", (*session).tryConsumerProtocol, []error{kerr.UnsupportedVersion, kerr.UnsupportedAssignor}}},
-	{plan.Transactions, []string{plan.Idempotence}, ask.ForTransactions, &probe{"transactions", (*session).tryTransaction, nil}},
+	{plan.Transactions, []string{plan.Idempotence}, ask.ForTransactions,
+		&probe{"transactions", (*session).tryTransaction, []error{kerr.InvalidTransactionTimeout}}}, // transaction.max.timeout.ms
 	{plan.ExactlyOnce, []string{plan.Transactions, plan.Groups}, ask.ForExactlyOnce, &probe{"exactly-once", (*session).tryOffsetsInTransaction, nil}},
 	{plan.GroupDeletion, []string{plan.Groups}, ask.Versions{kmsg.DeleteGroups: 0}, nil},
 	{plan.TopicDeletion, nil, ask.Versions{kmsg.DeleteTopics: 0}, nil},
@@ -57,6 +58,9 @@ func (s *session) askFeatures() error {
 			why = s.Versions.Lacks(admins)
 		case f.probe != nil && why == "":
 			why = s.examine(f.name, f.probe)
+		case f.name == plan.ConsumerProtocol && found.Lacks(plan.TopicIDs)+s.Versions.Lacks(f.needs) == "" && s.sent != kmsg.FindCoordinator:
+			// It shares only the coordinator with classic groups, so another failure of these must not hide its own.
+			s.confirm(f.name, f.probe)
 		}
 		s.lack(f.name, why)
 	}

@@ -10,8 +10,8 @@ import (
 
 const txnTimeoutMs = 10_000
 
-// transact commits one transaction, in which work sends its requests.
-func (s *session) transact(id string, work func(producer int64, epoch int16) error) error {
+// transact commits or aborts one transaction, in which work sends its requests.
+func (s *session) transact(id string, commits bool, work func(producer int64, epoch int16) error) error {
 	p, err := ask.InitProducer(s.send, id, txnTimeoutMs)
 	if err != nil {
 		return err
@@ -20,7 +20,7 @@ func (s *session) transact(id string, work func(producer int64, epoch int16) err
 	if err != nil {
 		return err
 	}
-	end := &kmsg.EndTxnRequest{TransactionalID: id, ProducerID: p.ProducerID, ProducerEpoch: p.ProducerEpoch, Commit: true}
+	end := &kmsg.EndTxnRequest{TransactionalID: id, ProducerID: p.ProducerID, ProducerEpoch: p.ProducerEpoch, Commit: commits}
 	return s.retry(worksWithin, func() error { // each new transaction could get CONCURRENT_TRANSACTIONS again
 		resp, err := ask.ToCoordinator[*kmsg.EndTxnResponse](s.send, ask.OfTransactions, id, end)
 		if err != nil {
@@ -30,9 +30,17 @@ func (s *session) transact(id string, work func(producer int64, epoch int16) err
 	})
 }
 
+// tryTransaction also aborts one. No rule of a plan requires that an abort succeeds.
 func (s *session) tryTransaction() error {
-	const id = "records"
-	return s.transact(id, func(producer int64, epoch int16) error {
+	err := s.withPartition("records", true)
+	if err != nil {
+		return err
+	}
+	return s.withPartition("aborted", false)
+}
+
+func (s *session) withPartition(id string, commits bool) error {
+	return s.transact(id, commits, func(producer int64, epoch int16) error {
 		resp, err := ask.ToCoordinator[*kmsg.AddPartitionsToTxnResponse](s.send, ask.OfTransactions, id, &kmsg.AddPartitionsToTxnRequest{
 			TransactionalID: id, ProducerID: producer, ProducerEpoch: epoch, Topics: []kmsg.AddPartitionsToTxnRequestTopic{{Topic: topicName, Partitions: []int32{0}}},
 		})
@@ -45,7 +53,7 @@ func (s *session) tryTransaction() error {
 
 func (s *session) tryOffsetsInTransaction() error {
 	id := s.unused("offsets") // also of the group
-	return s.transact(id, func(producer int64, epoch int16) error {
+	return s.transact(id, true, func(producer int64, epoch int16) error {
 		add := &kmsg.AddOffsetsToTxnRequest{TransactionalID: id, ProducerID: producer, ProducerEpoch: epoch, Group: id}
 		added, err := ask.ToCoordinator[*kmsg.AddOffsetsToTxnResponse](s.send, ask.OfTransactions, id, add)
 		if err != nil {
