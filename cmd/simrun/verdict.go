@@ -5,19 +5,17 @@ import (
 
 	"trial/internal/cli"
 	"trial/sim/green"
+	"trial/try/command"
 )
 
 // conclude returns the error that gives run, hunt and collect their exit status. Without a verdict it prints why.
 func conclude(cmd *cobra.Command, facts green.Facts) error {
-	switch verdict := green.Decide(facts); {
-	case verdict.IsGreen():
-		return nil
-	case verdict != green.None:
-		return cli.ErrVerdict
+	verdict := green.Decide(facts)
+	if verdict == green.None {
+		out := cli.NewScreen(cmd.ErrOrStderr()) // the standard output may be JSON
+		for _, why := range facts.Undone {
+			out.Say(4, out.Verdict("no verdict: "+why))
+		}
 	}
-	out := cli.NewScreen(cmd.ErrOrStderr()) // the standard output may be JSON
-	for _, why := range facts.Undone {
-		out.Say(4, out.Verdict("no verdict: "+why))
-	}
-	return cli.ExitError(cli.ExitStuck)
+	return command.StatusOf(verdict)
 }

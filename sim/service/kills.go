@@ -34,7 +34,7 @@ func (k Kills) Shortfalls() (list []green.Shortfall) {
 	return list
 }
 
-// KillsAtStep reports whether a fault ends a process at a step of its work. In the log of a run, that step must have come.
+// KillsAtStep reports whether a fault kills a process at a request, such as a commit. It is false if that request never came.
 func KillsAtStep(f faults.Fault) bool {
 	m := f.Request
 	return (f.Action == faults.Kill || f.Action == faults.Power) && m.When != "" && !m.Missed && m.Kind.IsStep() && m.Kind != faults.JoinRequest

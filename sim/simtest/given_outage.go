@@ -7,7 +7,7 @@ import (
 	"trial/sim/service/rounds"
 )
 
-// givenFaults follows the faults of the function and of the plan up to the next Calm, in a run of Live without a situation. Those
+// givenFaults tracks the written and the random faults up to the next Calm, in a run of Live without a situation. Those
 // that stay are judged as in a situation.
 type givenFaults struct {
 	rounds.Injector

@@ -147,7 +147,7 @@ func (s *Shards) Print(out io.Writer) (err error) {
 		_, err = fmt.Fprint(out, all.Text)
 	}
 	unsaved := new(jobSummary).append(summarySection(word, "", all.Text))
-	return cmp.Or(statusOf(shard.Decide(all.Trials...)), err, unsaved, unwritten)
+	return cmp.Or(StatusOf(shard.Decide(all.Trials...)), err, unsaved, unwritten)
 }
 
 // folder returns that of the trial with an index. Each further trial has one with its number.

@@ -303,8 +303,8 @@ func (t *tryCommand) findTopics(ctx context.Context, cmd *cobra.Command, args []
 	return nil
 }
 
-// statusOf returns the error with the exit status of a verdict.
-func statusOf(v green.Verdict) error {
+// StatusOf returns the error with the exit status of a verdict.
+func StatusOf(v green.Verdict) error {
 	switch {
 	case v.IsGreen():
 		return nil
@@ -314,12 +314,12 @@ func statusOf(v green.Verdict) error {
 	return cli.ErrVerdict
 }
 
-// statusOfReport is statusOf for a trial. An interrupt has a status of its own.
+// statusOfReport returns the error with the exit status of a trial. That is 130 after an interrupt.
 func statusOfReport(rep *report.Report) error {
 	if rep.Verdict == report.Interrupted {
 		return cli.ErrInterrupted
 	}
-	return statusOf(green.Decide(rep.Facts()))
+	return StatusOf(green.Decide(rep.Facts()))
 }
 
 // print writes the file first, because the terminal may be gone.

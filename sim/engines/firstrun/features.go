@@ -59,7 +59,7 @@ func (s *session) askFeatures() error {
 		case f.probe != nil && why == "":
 			why = s.examine(f.name, f.probe)
 		case f.name == plan.ConsumerProtocol && found.Lacks(plan.TopicIDs)+s.Versions.Lacks(f.needs) == "" && s.sent != kmsg.FindCoordinator:
-			// It shares only the coordinator with classic groups, so another failure of these must not hide its own.
+			// KIP-848 needs a coordinator, but no classic groups. So it is tried even if those are broken.
 			s.confirm(f.name, f.probe)
 		}
 		s.lack(f.name, why)

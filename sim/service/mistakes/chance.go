@@ -1,11 +1,11 @@
 package mistakes
 
 import (
-	"regexp"
 	"slices"
 
 	"trial/faults"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // If a kill alone loses the record of an early commit, so does each kill that happens to come at that moment. Any edit of the code
@@ -16,8 +16,6 @@ var endsLike = map[faults.Action][]faults.Action{
 	faults.Stop: {faults.Stop, faults.Kill, faults.Power}, faults.Kill: {faults.Kill, faults.Power}, faults.Power: {faults.Power},
 }
 
-var replicaNumber = regexp.MustCompile(`-\d+$`)
-
 // ListIfChance adds a situation to an early commit if only chance has spared it: a member of the group has needed only the end of one
 // replica, and the situation ends a replica in that way at a plain time. failed has the faults of that member.
 func (g *Group) ListIfChance(member Entry, failed service.Schedule, situation string, round service.Round) {
@@ -26,7 +24,7 @@ func (g *Group) ListIfChance(member Entry, failed service.Schedule, situation st
 	if !g.isLimited() || g.Unproven || !member.Located || len(all) != 1 || len(all[0].Left) != 1 {
 		return
 	}
-	serviceOf := func(f faults.Fault) string { return replicaNumber.ReplaceAllString(f.Left[0].Node, "") }
+	serviceOf := func(f faults.Fault) string { return promise.ServiceOf(f.Left[0].Node) }
 	mayHit := func(f faults.Fault) bool {
 		return slices.Contains(endsLike[all[0].Action], f.Action) && f.Request.When == "" && serviceOf(f) == serviceOf(all[0])
 	}

@@ -21,7 +21,7 @@ type sighting struct {
 	hidden bool // the run has ended at another mistake
 }
 
-// survey runs an attempt as a check will when all its mistakes are accepted.
+// survey repeats a failed attempt without stopping at a wrong record, and collects the mistakes of all such records.
 func (s *Search) survey(ctx context.Context, a Attempt) *Outcome {
 	a.Surveys = true
 	o := s.hastyFirst(ctx, a)

@@ -7,7 +7,7 @@ import (
 	"trial/sim/service/repairs"
 )
 
-// Confirmed returns the outcome of an attempt, which no shortcut has made fail. Several goroutines may call it.
+// Confirmed runs an attempt, and repeats a failure that short waits or spares may have caused. Several goroutines may call it.
 func (s *Search) Confirmed(ctx context.Context, a Attempt) (o *Outcome) {
 	saver, saves := s.Executor.(Saver)
 	if saves {

@@ -21,7 +21,7 @@ const (
 	Fatal   // neither would a further run
 )
 
-// Outcome is what a run has shown.
+// Outcome has the result of one run, and the observations that the search needs.
 type Outcome struct {
 	Attempt
 	Result Result

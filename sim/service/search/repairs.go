@@ -31,7 +31,7 @@ func (s *Search) warnOfRepairs(o *Outcome) {
 		warnings, s.Offers = append(warnings, w), append(s.Offers, Offer{Entry: e})
 	}
 	isCounted := !o.Minor && (o.Result == Pass || !o.WarnsOnly())
-	if e := s.warningEntry(o, mistakes.Misplaced); o.Misplaced && isCounted && len(s.Mistakes.Accepting(e)) == 0 {
+	if e := s.warningEntry(o, mistakes.Misplaced); o.Misplaced && isCounted && s.isNew(e) {
 		s.Offers = append(s.Offers, Offer{Entry: e})
 	}
 	s.Observer.Repaired(o, warnings, accepted)

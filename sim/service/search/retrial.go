@@ -45,7 +45,7 @@ func (r *retrial) byName(e *service.Search, name string) {
 	if related := slices.Concat(listed, parents); len(related) > 0 {
 		family = related[0].Family
 	}
-	// A stored line may be another statement now, or none.
+	// After an edit, the line number in a stored fault may point to other code.
 	stored := xslices.Filter(r.stored(r.Kept.Entry, family), func(a Attempt) bool { return len(listed) == 0 || !a.awaitsLine() })
 	// The name of a dense round does not say which odd records it had, and others may fail for reasons of their own.
 	if len(stored) > 0 && slices.ContainsFunc(listed, service.Situation.IsOddAmongOthers) {

@@ -19,7 +19,7 @@ var ErrBudget = errors.New("the time budget has ended")
 type Work struct {
 	// LeftOut counts the advisory situations that an interrupt or the budget has kept from running.
 	LeftOut int
-	// Deselected counts the runs that Observer.Frame has left out. The others are then the user's own plan.
+	// Deselected counts the runs that Observer.Frame has left out. A pass does not need them.
 	Deselected int
 
 	keptDone, namedDone, seedsDone int

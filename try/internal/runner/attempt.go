@@ -30,7 +30,7 @@ type attempt struct {
 	onVoid   func() // is called before a branch is repeated cold
 }
 
-// The purposes of runs beside those of the search.
+// These purposes are for runs that this package starts itself, outside package search.
 const (
 	rechecking        = search.OwnPurpose + iota // it only tells whether a failure needs Trial's aids
 	archiving                                    // its programs write archives

@@ -134,7 +134,7 @@ func (x *executor) concludeEach(list []*search.Finding) error {
 			own = x.newReport()
 		}
 		own.OfferGap, own.FoundBy = rep.OfferGap, f.FoundBy
-		x.tellShrinking(own, f.Found, f.Small)
+		tellShrinking(own, f.Found, f.Small)
 		if f.Hidden {
 			own.Notes = append(own.Notes, "another mistake comes first in this situation; the replay may show that one until it is accepted or corrected")
 		}

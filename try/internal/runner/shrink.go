@@ -11,7 +11,7 @@ import (
 // shrink returns the run that the report of a run shows, and lets that report offer its mistake.
 func (x *executor) shrink(ctx context.Context, rep *report.Report, o *search.Outcome) *search.Outcome {
 	small := x.shown(ctx, o)
-	x.tellShrinking(rep, o, small)
+	tellShrinking(rep, o, small)
 	offer(rep, false, x.plan.OffersOf(o, small)...)
 	return small
 }
@@ -33,7 +33,7 @@ func (x *executor) shown(ctx context.Context, o *search.Outcome) *search.Outcome
 	return &small
 }
 
-func (x *executor) tellShrinking(rep *report.Report, found, small *search.Outcome) {
+func tellShrinking(rep *report.Report, found, small *search.Outcome) {
 	if found.Result == search.Fail && !found.Recurs {
 		rep.Before, rep.ShrinkRuns = found.Begun().Count(), small.ShrinkRuns
 	}
