@@ -17,7 +17,7 @@ import (
 func (x *executor) conclude() {
 	t := x.t
 	t.Helper()
-	isSkipped := x.skipped > 0 && x.passes == 0
+	isSkipped := x.skipped > 0 && x.passes == 0 && !x.search.HasEnded()
 	if !t.Failed() && !x.found && !isSkipped {
 		x.decide()
 	}

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -8,6 +9,7 @@ import (
 	"testing"
 
 	"trial/sim/service/mistakes"
+	"trial/sim/service/search"
 )
 
 const (
@@ -76,4 +78,29 @@ func (m module) accepted(t *testing.T) {
 	record(seeds, `it is wrong`)
 	m.says(t, seeds, endsGreen)
 	m.says(t, "MAILER=always"+seeds, `without_faults.*it is wrong`+endsRed)
+}
+
+// ending records how a test ends.
+type ending struct {
+	testing.TB
+	failed, skipped bool
+}
+
+func (e *ending) Error(...any) { e.failed = true }
+func (e *ending) Skip(...any)  { e.skipped = true }
+func (e *ending) Failed() bool { return e.failed }
+
+func TestASkippedRunDoesNotExcuseTheOthers(t *testing.T) {
+	ctx, cancel := context.WithCancelCause(t.Context())
+	cancel(search.ErrBudget)
+	for left := range 2 { // seeds that the timeout keeps from running
+		e := &ending{TB: t}
+		x := newRunner(t.Name(), Config{Topics: orders}, func(*Cluster) {}).newExecutor(e)
+		x.skipped, x.search.Seeds = 1, search.Seeds{Count: left, Least: left, Draw: func(int) search.Attempt { return search.Attempt{} }}
+		x.search.Run(ctx)
+		x.conclude()
+		if e.failed != (left > 0) || e.skipped == e.failed {
+			t.Errorf("%d seeds left: failed %v, skipped %v", left, e.failed, e.skipped)
+		}
+	}
 }
