@@ -19,3 +19,6 @@ func ProbeConn(w *World, id engine.NodeID, c engine.ConnID) (silent, reset, inFl
 	}
 	return false, false, false
 }
+
+// SetOnLinux sets simnet.Net.OnLinux.
+func SetOnLinux(w *World, selects func(engine.NodeID) bool) { w.net.OnLinux = selects }

@@ -18,6 +18,9 @@ func (t *Tap) noteMembership(c *conn, at time.Duration, response kmsg.Response) 
 	}
 }
 
+// HeartbeatErrors returns those of classic groups, which Errors lacks.
+func (t *Tap) HeartbeatErrors() []ErrorSeries { return t.refusedBeats.series }
+
 // RefusedHeartbeats returns the errors of a machine's classic heartbeats, since it has last been a member or has asked to join.
 func (t *Tap) RefusedHeartbeats(machine string) (list []ErrorSeries) {
 	use := t.UseOf(machine)

@@ -125,6 +125,9 @@ func (t *Tap) shareConn(id int) ShareConn {
 
 // Received decodes a response, and returns the step of its request.
 func (t *Tap) Received(at time.Duration, id int, frame []byte) (step Step) {
+	if c := t.conns[id]; c != nil {
+		t.useBy(c).endSilences(c.broker, at)
+	}
 	x, err := t.pairs.Response(id, frame)
 	if err != nil {
 		t.undecoded++

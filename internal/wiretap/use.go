@@ -33,6 +33,8 @@ type Use struct {
 	Member         time.Duration // when a coordinator has last accepted its heartbeat or its join
 	ListsOffsets   bool          // it has asked for the ends of a partition that has a committed offset, or that it writes
 	WeakAcks       []string      // the topics that it has written without acks=all
+	Silences       []Silence
+	EmptyHeartbeat time.Duration // when it has last sent one without a member id
 }
 
 // UseOf returns what a machine has asked of the brokers so far.
@@ -72,6 +74,7 @@ func (t *Tap) countRequest(c *conn, at time.Duration, frame []byte) {
 	}
 	u.Requests[key]++
 	u.Latest[key] = at
+	u.noteLookup(c.broker, key, at)
 }
 
 // noteClient adds a name to Clients, unless it is nil.
@@ -142,6 +145,9 @@ func (t *Tap) noteUse(c *conn, request kmsg.Request) {
 		}
 	case *kmsg.HeartbeatRequest:
 		member(req.Group)
+		if req.MemberID == "" {
+			u.EmptyHeartbeat = u.Latest[kmsg.Heartbeat]
+		}
 	case *kmsg.InitProducerIDRequest:
 		if req.TransactionalID != nil {
 			u.Transaction, u.TxnCoordinator = longer(u.Transaction, req.TransactionTimeoutMillis), c.broker

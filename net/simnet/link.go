@@ -36,8 +36,8 @@ type Limits struct {
 	HalfOpenMax clock.Duration
 }
 
-// DefaultLimits are moderate values for a cluster. Linux would fail a connection only after 15
-// minutes, but Kafka's own timeouts are shorter in any case.
+// DefaultLimits are moderate values for a cluster. Their timeouts are far shorter than those of Linux, so that faults of seconds
+// reach them; see Net.OnLinux.
 func DefaultLimits() Limits {
 	return Limits{
 		WindowBytes: 1 << 20, DialTimeout: 10 * clock.Second, UserTimeout: 60 * clock.Second,

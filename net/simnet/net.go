@@ -27,6 +27,8 @@ type Net struct {
 
 	lastCapture uint16
 
+	// OnLinux, if not nil, selects the nodes whose connections have at least Linux's timeouts, at both ends.
+	OnLinux func(engine.NodeID) bool
 	// OnSend, if not nil, is called for each frame that leaves a machine, with the time of its arrival, or 0 if a
 	// fault holds it up.
 	OnSend func(e *End, frame []byte, arrives clock.Instant)

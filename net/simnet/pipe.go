@@ -55,6 +55,8 @@ type pipe struct {
 	queued   int64         // bytes of buffers in queue
 	regions  int           // queued frames with file regions
 
+	silentSince clock.Instant // when expiry was first set
+
 	arrival  virtual.ID
 	pumping  virtual.ID
 	expiry   virtual.ID
@@ -290,6 +292,7 @@ func (p *pipe) retransmit(outage clock.Duration) {
 // expireAfter fails the connection of the sending end after d, unless something gets through.
 func (p *pipe) expireAfter(d clock.Duration) {
 	if p.expiry == 0 {
+		p.silentSince = p.net().tl.Now()
 		p.expiry = p.net().tl.Add(p.net().tl.Now().Add(d), (*expiryTask)(p))
 	}
 }
@@ -317,6 +320,10 @@ func (p *pipe) clearTimeout() {
 func (t *expiryTask) Fire() {
 	p := (*pipe)(t)
 	p.expiry = 0
+	if left := p.leftOnLinux(); left > 0 { // in steps, because the program may close the connection meanwhile
+		p.expiry = p.net().tl.Add(p.net().tl.Now().Add(min(left, p.net().limits.UserTimeout)), t)
+		return
+	}
 	p.clear()
 	for p.flight.n > 0 { // a lost reset is not sent again
 		p.flight.pop()

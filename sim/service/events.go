@@ -54,7 +54,7 @@ const (
 var (
 	lasting = []faults.Action{Burst, LargeRecords, Silence, HotKey, Transactions, Compaction}
 	events  = append([]faults.Action{AddPartitions, AddReplica, RepeatedRecord, Tombstone, MalformedRecord, OversizedRecord, EndLoad, EndHalfLoad,
-		FastForward, MonthEnd, VariedRecord, ConcurrentCopies, ReversedParts, AbortedRecord, DeleteRecords}, lasting...)
+		FastForward, MonthEnd, VariedRecord, ConcurrentCopies, ReversedParts, AbortedRecord, DeleteRecords, ShortTCPTimeouts}, lasting...)
 )
 
 // Events returns all events.

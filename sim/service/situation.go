@@ -262,6 +262,8 @@ func (s *Setting) FamilyOf(f faults.Fault) Family {
 		return Releases
 	case IsShape(f):
 		return Shapes
+	case f.Action == ShortTCPTimeouts:
+		return PeerFails
 	case f.Action == WatchLiveness:
 		return Probes
 	case f.Action == AddPartitions || f.Action == AddReplica:

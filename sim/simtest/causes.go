@@ -16,6 +16,11 @@ import (
 
 // broke is called before a broken promise is reported with a key. It looks for a cause outside the code of the service.
 func (c *Cluster) broke(key, title string, f *promise.Failure, crashes []promise.Crash) {
+	c.brokeAt(c.Now(), key, title, f, crashes)
+}
+
+// brokeAt is broke for a promise that was broken at an earlier time.
+func (c *Cluster) brokeAt(at time.Duration, key, title string, f *promise.Failure, crashes []promise.Crash) {
 	claim := c.claimName(title)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -25,7 +30,7 @@ func (c *Cluster) broke(key, title string, f *promise.Failure, crashes []promise
 			replicas = append(replicas, known.Replica{Name: machine, Started: lastEnd(machine, c.script.story, crashes)})
 		}
 	}
-	p := verdict.Recognize(f, c.saw.Tap, c.Now(), xslices.Filter(replicas, func(r known.Replica) bool { return c.stage.Up(r.Name) }))
+	p := verdict.Recognize(f, c.saw.Tap, at, xslices.Filter(replicas, func(r known.Replica) bool { return c.stage.Up(r.Name) }))
 	if p != nil {
 		verdict.Explain(f, p)
 	}

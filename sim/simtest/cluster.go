@@ -50,6 +50,7 @@ type Cluster struct {
 
 	// Only for Live.
 	given         givenFaults
+	tcp           tcpTimeouts
 	watchesOutage atomic.Bool
 	outages       []rounds.Ended // under the faults that have stayed
 

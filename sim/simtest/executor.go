@@ -208,6 +208,7 @@ func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
 	o := &search.Outcome{Attempt: a, Result: search.Pass, Run: run, Rounds: min(planned+len(run.struck()), 1), Faults: run.in.shrunk(),
 		Virtual: time.Duration(run.result.Virtual), Met: run.Met, Killed: run.Killed, Unchecked: run.unchecked(), Seen: &service.Map{},
 		Exits: run.Repaired.Exits, Overdue: run.Repaired.Overdue, Standstill: run.Repaired.Standstill, AsPlanned: planned == 0 || len(run.struck()) > 0}
+	o.DependsOnTCP = run.DependsOnTCP
 	if s := run.survey; s != nil && a.Situation != nil {
 		o.Seen.Services, o.Seen.Outlasted, o.Missed, o.AsPlanned, o.Misplaced = s.Services, s.Outlasted, s.Missed, !s.Deviates, len(s.Misplaced) > 0
 	} else if !o.AsPlanned {

@@ -59,6 +59,7 @@ func (c *Cluster) struck(f cluster.Struck) {
 		c.tell(f.At, c.script.own, promise.TextOf(c.clientFaults.occurred(f.Fault)), f.Nodes, f.Fault)
 		c.db.disconnect(f)
 		c.followGiven(f)
+		c.adaptTimeouts(f.Fault)
 	}
 	waited := waits(f.Fault)
 	if f.Skipped != "" && waited && c.situation == nil {

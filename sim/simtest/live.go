@@ -158,8 +158,9 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 			c.stage = s
 			s.OnFault(c.struck)
 			c.saw = promise.Watch(s)
-			if len(a.round) > 0 {
-				c.beginSituation(a.round)
+			round := c.chooseTimeouts(a)
+			if len(round) > 0 {
+				c.beginSituation(round)
 			}
 			rec.beforeCrash(c, a.plan)
 		})

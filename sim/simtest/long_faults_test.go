@@ -70,6 +70,7 @@ func TestLongFaultsAreJudgedAsForPrograms(t *testing.T) {
 		{true, "drops", "", held, `AtLeastOnce: .*is not in invoices.*\nFAIL`},
 		{true, "exits", "", held, `sent after 7 minutes, calm after 7\n.*\nPASS`},
 		{true, "needs n1", "kill n1 for 90m", "calm", standstill},
+		{true, "needs n1", "kill n1 for 6m", "calm", standstill},
 		{true, "correct", "kill n1 for 90m", "calm", `calm after 1\n.*\nPASS`},
 		{true, "correct", "stall app-1 for 1s", "calm", `INCOMPLETE: [^\n]*can have no effect: .*only a program.*\nPASS`},
 		{true, "correct", "kill app-1 after call for 1s", "calm", `INCOMPLETE: [^\n]*has not come.*\nPASS`},

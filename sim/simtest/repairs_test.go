@@ -42,6 +42,9 @@ func copyOrders(ctx context.Context, c *LiveCluster, m *Machine, habit string) e
 		if habit == "needs n1" {
 			awaitFirstBroker(c, m)
 		}
+		if habit == "recovers late" && c.Now() > 13*time.Second && c.Now() < time.Minute {
+			time.Sleep(6 * time.Minute)
+		}
 		for _, order := range batch {
 			err = errors.Join(err, cl.ProduceSync(ctx, &kgo.Record{Topic: "invoices", Value: order.Value}).FirstErr())
 		}
@@ -91,6 +94,7 @@ func TestLiveTellsWhatItRepairs(t *testing.T) {
 		{"correct", dead, `\nPASS`, "warning: 0x"},
 		{"correct", "12s kill app-1 after fetch for 90m", `waited: the longest standstill .* took \d\ds.*\nPASS`, "warning: 0x"},
 		{"needs n1", dead, `has no effect while one broker is away.*n1 is still away.*\nFAIL`, "bootstrap"},
+		{"recovers late", dead, `warning: .*stood still for 5m.* and then went on.*\nPASS`, "no effect"},
 		{"one address", "11s stop app-1, app-2 for 15s; situation " + dead, `warning: .*single bootstrap address.*\nPASS`, "no effect"},
 		{"correct", "12s refuse one-produce from app-1 with TOPIC_AUTHORIZATION_FAILED for 9s", `app has ended by itself 1 time: .*TOPIC_AUTHORIZATION_FAILED.*\nPASS`, "warning: 0x"},
 		{"one replica", dead, `warning: .*topic invoices has one replica.*\nPASS`, "no effect"},

@@ -160,6 +160,8 @@ type seen struct {
 	Draws      []byte // see property.Ending
 	Words      []uint64
 
+	DependsOnTCP bool // see search.Outcome
+
 	// For the page: the story of the first broken promise, the name of its claim, and the longest standstill.
 	Told        *overview.Story
 	BrokenClaim string

@@ -174,7 +174,7 @@ func (c *Cluster) reviewOutage(compare func() *promise.Check) {
 		standstill, f := outage.Review(b, c.allowed)
 		c.noteStandstill(standstill)
 		if f != nil {
-			c.broke(f.Key()+" "+c.where(), b.Title, f, crashes)
+			c.brokeAt(outage.At(), f.Key()+" "+c.where(), b.Title, f, crashes)
 			c.failed(failure{f.Key() + " " + c.where(), c.now(), c.where() + ": " + f.Text()})
 			return
 		}

@@ -150,6 +150,7 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	trial := t.trial
 	isReplayLine := t.Recorded != "" && (trial.Schedule != nil || len(trial.Kinds) == 0) || trial.Brief && cmd.Flags().Changed("seed")
 	t.Replays = isReplayLine && !t.test.replayed // a test has its own words for that
+	t.Reruns = t.test.replayed
 	err = t.confirm.check(cmd.Flags(), trial)
 	if err != nil {
 		return err

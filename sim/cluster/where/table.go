@@ -33,6 +33,7 @@ var table = []row{
 	{"corrupt logs", Broker, Broker, Broker, Broker, yes, Repair, words(faults.Rot, faults.Misdirect)},
 
 	// The events of package service, which imports this one.
+	{"faults of links", yes, yes, yes, RealClient, yes, yes, events("short-tcp-timeouts")},
 	{"bursts", yes, yes, yes, RealClient, yes, yes, events("burst")},
 	{"silences", yes, yes, yes, RealClient, yes, yes, events("silence")},
 	{"odd records", yes, yes, yes, RealClient, yes, yes, events("repeated-record", "tombstone", "malformed-record", "oversized-record",

@@ -83,7 +83,7 @@ func commonOptions() []socketOption {
 
 func tcpOptions() []socketOption {
 	const longestKeepalive, mostProbes, leastSegment, mostSegment = 32767, 127, 88, 32767
-	const networkLimit = "the simulated network itself fails a connection after 60 seconds of a cut"
+	const networkLimit = "the simulated network itself fails a connection after 925 seconds of a cut"
 	segment := checked(harmless("TCP_MAXSEG", noPackets), func(_ *socket, _ optionKey, n int) (int, unix.Errno) {
 		return n, when(n != 0 && (n < leastSegment || n > mostSegment), unix.EINVAL)
 	}, unix.TCP_MAXSEG)
@@ -93,7 +93,7 @@ func tcpOptions() []socketOption {
 		ranged(honoured("TCP_KEEPCNT", ""), 1, mostProbes, unix.TCP_KEEPCNT),
 		ranged(honoured("TCP_USER_TIMEOUT", "it does not end a connection whose other side only does not read. With a longer timeout or none, "+networkLimit),
 			0, math.MaxInt, unix.TCP_USER_TIMEOUT),
-		ranged(honoured("TCP_SYNCNT", "the simulated network gives up after 10 seconds at most"), 1, mostProbes, unix.TCP_SYNCNT),
+		ranged(honoured("TCP_SYNCNT", "the simulated network gives up after 127 seconds at most"), 1, mostProbes, unix.TCP_SYNCNT),
 		ranged(honoured("TCP_INQ", ""), 0, 1, unix.TCP_INQ),
 		{row: honoured("TCP_INFO", "it has the state, the backlog, the bytes and the probes. Times and windows are constants"),
 			keys: []int{unix.TCP_INFO}, get: (*socket).tcpInfo},

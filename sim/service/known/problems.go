@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
@@ -29,6 +30,8 @@ type row struct {
 	symptom func(suspect) string
 	// atFirstLoad says that the first load of a coordinator can cause it, without any fault.
 	atFirstLoad bool
+	// wasUnnamed says that a release has reported it as a plain failure.
+	wasUnnamed bool
 }
 
 var librdkafka, anyLibrary = regexp.MustCompile(`rdkafka|^confluent-kafka`), regexp.MustCompile(``)
@@ -37,6 +40,15 @@ var table = []row{
 	{id: "librdkafka-5586", name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.gaveUpOffsetFetch, atFirstLoad: true},
 	{id: "librdkafka-5456", name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.hangsInTransaction},
 	{id: "kafka-static-leader", name: "a known weakness of Kafka", library: anyLibrary, symptom: suspect.missesNewPartition},
+	{id: "librdkafka-static-fenced", name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.fencedItself, wasUnnamed: true},
+	{id: "kafka-go-frozen-broker", name: "a known bug of kafka-go", library: regexp.MustCompile(`segmentio/kafka-go`), symptom: suspect.seeksCoordinator, wasUnnamed: true},
+	// RoundRobinAssigner is its own spelling, and identifies a client with another id.
+	{id: "kafkajs-frozen-broker", name: "a known bug of KafkaJS", library: regexp.MustCompile(`^(kafkajs|RoundRobinAssigner)$`), symptom: suspect.seeksMetadata, wasUnnamed: true},
+}
+
+// WasUnnamed reports whether the files of users may have entries for a problem that lack its id.
+func WasUnnamed(id string) bool {
+	return slices.ContainsFunc(table, func(r row) bool { return r.id == id && r.wasUnnamed })
 }
 
 // IDs returns those of all problems.
@@ -112,4 +124,35 @@ func (s suspect) missesNewPartition() string {
 	}
 	return fmt.Sprintf("the new partition %s-%d has no owner. %s is a static member (group.instance.id), so its restart has caused no rebalance, "+
 		"and a restarted leader of a group does not see that a partition is new. The next rebalance assigns it", s.Partition.Topic, s.Partition.Number, s.Name)
+}
+
+// fencedItself needs the empty member id, because two replicas with one group.instance.id get the same error by their own mistake.
+func (s suspect) fencedItself() string {
+	at, err := s.lastError(kmsg.Heartbeat)
+	if sent := s.use.EmptyHeartbeat; sent <= s.Started || at < sent || err != kerr.FencedInstanceID || s.use.Latest[kmsg.Heartbeat] > at {
+		return ""
+	}
+	return fmt.Sprintf("%s is a static member, and sent a heartbeat without its member id at %.3fs, as librdkafka does after its own session timeout. "+
+		"The response %s is fatal for the consumer. A service can exit when poll returns a fatal error", s.Name, s.use.EmptyHeartbeat.Seconds(), err.Message)
+}
+
+// asksInVain describes how the replica keeps sending a request to a broker that responds to nothing, and adds a cause. It returns ""
+// if the replica does not do that.
+func (s suspect) asksInVain(api kmsg.Key, cause string) string {
+	const leastRequests, longestPause = 3, 2 * time.Minute
+	for _, x := range s.use.Silences {
+		lasts := (x.Ended == 0 || x.Ended >= s.Now) && x.Last > max(s.Started, s.Now-longestPause)
+		if x.API == api && lasts && x.Requests >= leastRequests && x.First < s.Now-longestPause {
+			return fmt.Sprintf("%s has sent %d %s requests to %s since %.3fs, without any response. %s", s.Name, x.Requests, api.Name(), x.Broker, x.First.Seconds(), cause)
+		}
+	}
+	return ""
+}
+
+func (s suspect) seeksCoordinator() string {
+	return s.asksInVain(kmsg.FindCoordinator, "kafka-go always asks the first address that accepts a connection, as that of a frozen broker does")
+}
+
+func (s suspect) seeksMetadata() string {
+	return s.asksInVain(kmsg.Metadata, "KafkaJS prefers a broker to which it is connected, and keeps that connection after a timeout. A liveness probe can end that")
 }

@@ -51,6 +51,15 @@ func play(library, steps string) *Standstill {
 		case "commits":
 			call(5, &kmsg.OffsetCommitRequest{Group: "g", Topics: []kmsg.OffsetCommitRequestTopic{{Topic: "in", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Partition: 1, Offset: 6}}}}},
 				&kmsg.OffsetCommitResponse{Topics: []kmsg.OffsetCommitResponseTopic{{Topic: "in", Partitions: []kmsg.OffsetCommitResponseTopicPartition{{Partition: 1}}}}})
+		case "beats-empty", "beats-named":
+			id := map[string]string{"beats-named": "m"}[step]
+			call(3, &kmsg.HeartbeatRequest{Group: "g", MemberID: id}, &kmsg.HeartbeatResponse{ErrorCode: kerr.FencedInstanceID.Code})
+		case "asks", "seeks":
+			req := map[string]kmsg.Request{"asks": &kmsg.MetadataRequest{}, "seeks": &kmsg.FindCoordinatorRequest{}}[step]
+			s.Now += time.Minute
+			s.Tap.Opened(3, 1, "app-1", "n1:9092")
+			s.Tap.Sent(s.Now, 3, wire.AppendRequest(nil, req, 1, nil))
+			s.Tap.Closed(s.Now, 3)
 		case "adds":
 			call(1, &kmsg.AddOffsetsToTxnRequest{Group: "g"}, nil)
 		case "fenced":
@@ -83,6 +92,16 @@ func TestAProblemExplainsOnlyItsOwnSymptomInItsOwnLibrary(t *testing.T) {
 		{"librdkafka", "gets-1 adds ends", ""},
 		{"librdkafka", "gets-1 adds restart", ""},
 		{"librdkafka", "gets-1 fenced", ""},
+
+		{"librdkafka", "static gets-1 beats-empty", "without its member id"},
+		{"librdkafka", "static gets-1 beats-named", ""},
+		{"librdkafka", "static gets-1 beats-empty restart", ""},
+
+		{"kafkajs", "gets-1 asks asks asks", "3 Metadata requests to n1"},
+		{"kafkajs", "gets-1 asks asks asks offsets", ""},
+		{"kafkajs", "gets-1 asks", ""},
+		{"segmentio/kafka-go", "gets-1 seeks seeks seeks", "first address"},
+		{"kgo", "gets-1 seeks asks seeks asks seeks asks", ""},
 
 		{"kgo", "static gets-0 restart gets-0", "in-1 has no owner"},
 		{"kgo", "gets-0 restart gets-0", ""},

@@ -95,7 +95,7 @@ func (s suspect) lastEvent(kinds ...history.Kind) (at time.Duration) {
 
 // lastError returns the last error that the replica has got for one of some APIs. Its time is 0 if there is none.
 func (s suspect) lastError(apis ...kmsg.Key) (at time.Duration, err *kerr.Error) {
-	for _, e := range s.Tap.Errors() {
+	for _, e := range slices.Concat(s.Tap.Errors(), s.Tap.HeartbeatErrors()) {
 		last := e.Times[len(e.Times)-1]
 		if e.Machine == s.Name && last > at && slices.ContainsFunc(apis, func(api kmsg.Key) bool { return api.Name() == e.API }) {
 			at, err = last, kerr.TypedErrorForCode(e.Code)

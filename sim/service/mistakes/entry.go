@@ -136,6 +136,9 @@ func (e Entry) identity() string {
 
 // Covers reports whether e matches the mistake seen in a run. An entry without a cause matches no mistake that has one.
 func (e Entry) Covers(seen Entry) bool {
+	if e.Known == "" && known.WasUnnamed(seen.Known) {
+		seen.Known = ""
+	}
 	if e.Accepted != "" && e.IsExact() {
 		return e.accepts(seen)
 	}
@@ -198,6 +201,14 @@ func (l List) Accepting(seen Entry) List {
 	isKept := slices.ContainsFunc(l.Kept(), func(e Entry) bool { return hasCause(e) && e.Covers(seen) })
 	return xslices.Filter(l.Accepted(), func(e Entry) bool {
 		return e.Covers(seen) && (hasCause(e) || !isKept || slices.ContainsFunc(seen.Situations, e.Lists))
+	})
+}
+
+// AcceptingStandstill returns the accepted failures that are standstills in the situation of a run. They also accept the warning about a
+// standstill there, which a shorter limit has made a failure.
+func (l List) AcceptingStandstill(run Entry) List {
+	return xslices.Filter(l.Accepted(), func(e Entry) bool {
+		return e.Harm == promise.Standstill.Name() && slices.ContainsFunc(run.Situations, e.Lists)
 	})
 }
 

@@ -3,7 +3,6 @@ package rounds
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"trial/clock"
@@ -53,6 +52,7 @@ type absence struct {
 	alone    time.Duration // since when no other fault lasts
 	served   time.Duration // since when Kafka works without the node; 0 before that
 	hopeless bool
+	endsSoon bool          // see Limit
 	stood    time.Duration // for how long the services have stood still now, since the failover
 	// owed follows the oldest record without an effect, and untouched the oldest one that no commit has passed either.
 	owed, untouched oldest
@@ -88,21 +88,8 @@ func (o *Outage) Lasts(now time.Duration) bool {
 	if o.node != "" && o.served == 0 && !o.hopeless {
 		o.awaitFailover(now)
 	}
+	o.endsSoon = o.node != "" && !o.fault.open && now >= o.fault.end()-lastLooks
 	return o.node != ""
-}
-
-// warnOfShortFault tells of a standstill that has outlasted the sessions and transactions, if its fault has ended before a verdict.
-func (o *Outage) warnOfShortFault() {
-	usual := unannounced
-	for _, s := range o.Services() {
-		usual = max(usual, unannounced+time.Duration(clock.Ms(max(s.SessionMs, s.TransactionMs))))
-	}
-	if o.hopeless || o.stood < max(usual, o.Allowed) {
-		return
-	}
-	o.Subject = strings.TrimSpace(o.While())
-	o.Warning = fmt.Sprintf("records stood still for %v, until %s was back, although Kafka worked without it. "+
-		"The timeouts of the clients allow %v, so only a longer fault can fail", o.stood.Round(time.Second), o.node, o.Limit())
 }
 
 // end returns when a fault that has begun ends.
@@ -160,21 +147,12 @@ func (o *Outage) OfBroker() bool { return o.isBroker }
 // Hopeless reports whether the setup prevents progress during this fault, as a topic with one replica does.
 func (o *Outage) Hopeless() bool { return o.hopeless }
 
-// Limit returns how long the services may stand still after the failover.
-func (o *Outage) Limit() time.Duration {
-	limit := o.Witness.Tap.Timeout() + unannounced
-	if slices.ContainsFunc(o.Injector.Injections, func(in *Injection) bool { return in.Action == service.AddPartitions || in.Error == service.NoResponse }) {
-		limit += partitionsNoticed
-	}
-	return max(limit, o.Allowed)
-}
-
 // Deadline returns the earliest time at which a standstill is a failure. It is 0 if the fault ends before that, and before the failover.
 func (o *Outage) Deadline() time.Duration {
-	if o.served == 0 || o.hopeless || o.fault.end() <= o.served+o.Limit() {
+	if o.served == 0 || o.hopeless || o.fault.end() <= o.served+o.limitAtEnd() {
 		return 0
 	}
-	return o.served + o.Limit()
+	return o.served + o.limitAtEnd()
 }
 
 // MayStay reports whether a fault is longer than the least Limit.
@@ -183,7 +161,7 @@ func MayStay(f faults.Fault) bool { return time.Duration(f.For) > unannounced }
 // MayJudge reports whether the fault has a Deadline, or can still get one.
 func (o *Outage) MayJudge(now time.Duration) bool {
 	failsOver := o.served == 0 && !o.hopeless && now < o.alone+longestFailover
-	return o.Deadline() > 0 || failsOver && o.fault.end() > now+o.Limit()
+	return o.Deadline() > 0 || failsOver && o.fault.end() > now+o.limitAtEnd()
 }
 
 // BeginAgain counts the times of the fault from the next call of Lasts.
@@ -202,7 +180,11 @@ func (o *Outage) Overdue(now time.Duration, waiting promise.Records) bool {
 	// Trial may see an effect late, because its own reader meets the fault, too.
 	o.Longest = max(o.Longest, clock.Duration(o.untouched.waited(now, xslices.Filter(waiting, o.Uncommitted))))
 	if o.served > 0 {
+		before := o.stood
 		o.stood = o.owed.waited(now, waiting)
+		if o.stood < before {
+			o.warnOfLateRecovery(before)
+		}
 	}
 	if o.stood < o.Limit() {
 		return false

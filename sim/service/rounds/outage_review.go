@@ -1,6 +1,7 @@
 package rounds
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -17,6 +18,9 @@ type Ended struct {
 	excuse   service.Standstill // for a standstill
 	machines []string           // of the services that ran then
 }
+
+// At returns the last time at which the fault was seen.
+func (e Ended) At() time.Duration { return e.at }
 
 // Keep returns a list with the present state of the outage, in place of an earlier one. It precedes End.
 func (o *Outage) Keep(list []Ended, now time.Duration) []Ended {
@@ -45,10 +49,17 @@ func (e Ended) Review(b *promise.Check, allowed time.Duration) (service.Standsti
 	}
 	work := WorkOn(b.Records, effects)
 	longest, open, since := standstills(work, o.alone, e.at)
+	if o.served > 0 {
+		stood, _, _ := standstills(work, o.served, min(e.at, cmp.Or(since, e.at)))
+		o.warnOfLateRecovery(stood)
+	}
 	switch {
 	case open < 0:
 	case o.served == 0 || e.at-max(since, o.served) < o.Limit():
 		o.fault.Explain("records still waited when the fault ended, but not for long enough for a verdict")
+		if o.stood = e.at - max(since, o.served); o.served > 0 && o.stood >= o.expected() {
+			o.warnOfShortFault()
+		}
 	case e.excuse.Warning != "":
 		return e.excuse, nil
 	default:
@@ -58,7 +69,8 @@ func (e Ended) Review(b *promise.Check, allowed time.Duration) (service.Standsti
 		o.Tell(f, e.at)
 		return service.Standstill{}, f
 	}
-	return service.Standstill{Longest: clock.Duration(longest)}, nil
+	o.Longest = clock.Duration(longest)
+	return o.Standstill, nil
 }
 
 // standstills takes work in the order of its beginnings. It returns the longest time within a span for which the same work was the

@@ -139,6 +139,9 @@ func (s *Search) excuse(o *Outcome) *Outcome {
 	if o.Mistake.Known == "" || o.WarnsOnly() || o.Required || len(s.Selection) == 0 {
 		return o
 	}
+	if slices.ContainsFunc(s.Kept, func(k Kept) bool { return k.Known == "" && k.Covers(s.EntryOf(o)) }) { // kept before the problem had a name
+		return o
+	}
 	x := service.Situation{Family: service.Sequences, Name: s.EntryOf(o).Situations[0]}
 	if begun := o.Begun(); o.Situation != nil {
 		x = *o.Situation

@@ -37,6 +37,9 @@ type Outcome struct {
 	Unconfirmed bool
 	Inexact     bool // a spare has failed
 
+	// DependsOnTCP says that service.ShortTCPTimeouts may change the run.
+	DependsOnTCP bool
+
 	// Only a run that has passed has these.
 	Seen       *service.Map
 	Missed     string // why its situation has not occurred, or ""

@@ -73,6 +73,8 @@ type Plan struct {
 	// Given is the name by which entries list given faults; "" for drawn ones. Replays says that they repeat a failure.
 	Given   string
 	Replays bool
+	// Reruns says that a test framework repeats a failure. Unlike a replay, that run heeds the accepted mistakes.
+	Reruns bool
 	// Hide, unless it is nil, removes secrets from a text.
 	Hide func(string) string
 

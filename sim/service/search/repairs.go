@@ -14,6 +14,21 @@ func (p *Plan) warningEntry(o *Outcome, kind promise.Symptom) mistakes.Entry {
 	return mistakes.Entry{Trial: p.Trial, Kind: kind, Situation: p.EntryOf(o).Situation, Seed: o.Seed, Faults: p.hide(o.Faults)}
 }
 
+func (p *Plan) repairEntry(o *Outcome, w repairs.Warning) mistakes.Entry {
+	e := p.warningEntry(o, promise.Symptom(w.Kind))
+	e.Service, e.Subject = w.Service, p.hide(w.Subject)
+	return e
+}
+
+// acceptingRepair returns the entries that accept a warning, also in the form that an earlier release has given its mistake.
+func (p *Plan) acceptingRepair(o *Outcome, w repairs.Warning) mistakes.List {
+	entries := p.Mistakes.Accepting(p.repairEntry(o, w))
+	if w.Kind == repairs.Standstill {
+		entries = append(entries, p.Mistakes.AcceptingStandstill(p.EntryOf(o))...)
+	}
+	return entries
+}
+
 // warnOfRepairs reports the crashes, stops and standstills of a run that has passed, and offers those that no entry accepts.
 func (s *Search) warnOfRepairs(o *Outcome) {
 	var all, warnings []repairs.Warning
@@ -22,13 +37,11 @@ func (s *Search) warnOfRepairs(o *Outcome) {
 		all = slices.Concat(repairs.Crashes(o.Exits), repairs.Standstills(o.Standstill.Subject, o.Standstill.Warning), s.hangingStops(o))
 	}
 	for _, w := range all {
-		e := s.warningEntry(o, promise.Symptom(w.Kind))
-		e.Service, e.Subject = w.Service, s.hide(w.Subject)
-		if entries := s.Mistakes.Accepting(e); len(entries) > 0 {
+		if entries := s.acceptingRepair(o, w); len(entries) > 0 {
 			accepted = append(accepted, entries[0].ID())
 			continue
 		}
-		warnings, s.Offers = append(warnings, w), append(s.Offers, Offer{Entry: e})
+		warnings, s.Offers = append(warnings, w), append(s.Offers, Offer{Entry: s.repairEntry(o, w)})
 	}
 	isCounted := !o.Minor && (o.Result == Pass || !o.WarnsOnly())
 	if e := s.warningEntry(o, mistakes.Misplaced); o.Misplaced && isCounted && s.isNew(e) {

@@ -30,7 +30,7 @@ func (r *retrial) isOver() bool {
 func (r *retrial) run() {
 	switch {
 	case r.Stored != nil:
-		r.try([]Attempt{*r.Stored})
+		r.tryStored([]Attempt{*r.Stored})
 		if r.passed != nil {
 			r.try(r.Aim(r.passed))
 		}
@@ -52,7 +52,7 @@ func (r *retrial) byName(e *service.Search, name string) {
 		listed = nil
 	}
 	if !r.once || len(listed) == 0 {
-		r.try(stored)
+		r.tryStored(stored)
 	}
 	if len(listed) > 0 {
 		r.trySituations(slices.Concat(listed, e.Named(name, true)[:1], e.Stretched(listed[0])))
@@ -86,6 +86,13 @@ func (r *retrial) aimAfter(parent service.Situation) {
 
 func (r *retrial) trySituations(list []service.Situation) {
 	r.try(xslices.Map(list, func(x service.Situation) Attempt { return At(x, r.Plan.Seed, Judging) }))
+}
+
+func (r *retrial) tryStored(attempts []Attempt) {
+	r.try(attempts)
+	if !r.once {
+		r.tryShortTimeouts(r.passed, r.book)
+	}
 }
 
 func (r *retrial) try(attempts []Attempt) {

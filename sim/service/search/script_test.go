@@ -92,6 +92,7 @@ func (x *script) Run(ctx context.Context, a Attempt) *Outcome {
 	if x.needs != "" && !slices.ContainsFunc(all, func(f faults.Fault) bool { return f.Action == x.needs }) {
 		h = works
 	}
+	o.DependsOnTCP = slices.ContainsFunc(a.Schedule, service.Round.DependsOnTCP)
 	isRetimed := false
 	if len(all) > 0 {
 		x.starts[name] = cmp.Or(x.starts[name], all[len(all)-1].At)

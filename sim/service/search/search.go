@@ -60,6 +60,9 @@ func (s *Search) Run(ctx context.Context) {
 	} else {
 		s.trySeeds(nil)
 	}
+	if s.Replays || s.Reruns {
+		s.tryShortTimeouts(s.Last, s.add)
+	}
 }
 
 // HasEnded reports whether no further run may begin.

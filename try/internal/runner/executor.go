@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"trial/internal/xslices"
@@ -70,6 +71,7 @@ func (t *trial) judged(o outcome) *search.Outcome {
 	x := &search.Outcome{Attempt: o.attempt.Attempt, Result: results[o.Verdict()], Run: &o, Rounds: o.Rounds, Faults: o.FaultsText(), Met: o.met, Killed: o.killed,
 		Unconfirmed: o.Unconfirmed, Inexact: o.spareFailed, Seen: o.Seen, Missed: o.missed, AsPlanned: o.asPlanned, Unchecked: o.Unchecked(),
 		Misplaced: len(o.Effects.Misplaced) > 0, Exits: o.Exits, Overdue: o.Overdue, Standstill: o.Effects.Standstill}
+	x.DependsOnTCP = slices.ContainsFunc(x.Schedule, service.Round.DependsOnTCP)
 	if f := o.Failure; f != nil {
 		x.Failure = search.Failure{Key: string(o.Verdict()) + " " + f.Key(), Mistake: t.mistakeOf(f, o.attempt, x.Begun(), report.NewSources(t.spec)),
 			Round: f.Round, Blamed: o.BlamedRound(), Suspects: f.Causes, InRemainder: o.Load.InRemainder, MayHideOthers: f.Traced() && !search.EndsRun(&f.Failure)}

@@ -14,7 +14,7 @@ import (
 func (t *trial) newPlan() search.Plan {
 	s, o := t.spec, &t.o
 	p := search.Plan{Seed: o.FirstSeed, Selection: s.Situations, Shard: o.Shard, For: o.For, Corpus: o.Corpus, OnlyList: o.List,
-		Trial: o.Name, Mistakes: o.Mistakes, Replays: o.Replays, Hide: s.Hide, Jobs: o.Jobs,
+		Trial: o.Name, Mistakes: o.Mistakes, Replays: o.Replays, Reruns: o.Reruns, Hide: s.Hide, Jobs: o.Jobs,
 		KeepGoing: o.KeepGoing, Baseline: o.KeepGoing && o.Artifacts != "" && !o.RealTime && !o.Replays}
 	if s.Schedule != nil {
 		p.Given = spec.FaultsText(s.Schedule, s.Brief)

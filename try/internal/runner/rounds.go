@@ -178,6 +178,8 @@ func (r *run) beginRound(round service.Round) {
 		r.w.Enter(fmt.Sprint("round ", r.w.Round()))
 	}
 	r.proof = proof{}
+	round, short := round.SplitTCP()
+	rounds.UseLinuxTimeouts(r.w.Stage, !short)
 	r.traffic.AimCommands(round)
 	r.enterPhase(service.Faulty)
 	r.w.Injector.Schedule(r.w.Now(), round)

@@ -53,6 +53,8 @@ type Options struct {
 	Budget   time.Duration
 	Deadline time.Time
 	Shard    service.Shard
+	// Reruns is search.Plan.Reruns.
+	Reruns bool
 	// List puts the selected situations into the report, and tries none.
 	List bool
 	// Progress gets the number of rounds that have passed, and what happens now. Several goroutines call it, one at a time.

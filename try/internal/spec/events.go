@@ -35,7 +35,7 @@ func (s *Spec) whyNotEvent(event faults.Action) string {
 		if s.OtherEngine() {
 			return where.Of(where.Engines, event).Need.String()
 		}
-	case event == service.Silence || event == service.AddReplica || event == service.EndLoad:
+	case event == service.Silence || event == service.AddReplica || event == service.EndLoad || event == service.ShortTCPTimeouts:
 		return ""
 	case event == service.EndHalfLoad && !slices.ContainsFunc(s.Loads, (*Load).RepeatsKeys):
 		return "it needs a load without an end whose keys repeat, as with keys: 10"

@@ -1,0 +1,14 @@
+package rounds
+
+import (
+	"trial/engine"
+	"trial/sim"
+	"trial/sim/cluster"
+	"trial/sim/cluster/run"
+)
+
+// UseLinuxTimeouts says whether the connections of programs and of real clients have the TCP timeouts of Linux from now on. Those among
+// brokers and simulated clients always have the timeouts of the plan.
+func UseLinuxTimeouts(stage *cluster.Stage, on bool) {
+	sim.SetOnLinux(run.NetworkOf(stage), func(id engine.NodeID) bool { return on && id >= cluster.GuestID(0) })
+}
