@@ -16,6 +16,12 @@ type ErrorSeries struct {
 	Times   []time.Duration
 }
 
+// Within reports whether one of the responses has come in a span, its ends included.
+func (s ErrorSeries) Within(from, to time.Duration) bool {
+	i, _ := slices.BinarySearch(s.Times, from)
+	return i < len(s.Times) && s.Times[i] <= to
+}
+
 // Errors returns the errors in the responses that the tap decodes, in the order of their first occurrence.
 func (t *Tap) Errors() []ErrorSeries { return t.failed.series }
 

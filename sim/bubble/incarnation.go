@@ -3,7 +3,6 @@ package bubble
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync/atomic"
 	"time"
 
@@ -46,7 +45,7 @@ func (p *incarnation) main() {
 	defer exited()
 	process.OnExit(p.id, func(code int) {
 		if err = nil; code != 0 {
-			err = fmt.Errorf("exit status %d", code)
+			err = statusOfCaller(code)
 		}
 		exited()
 	})

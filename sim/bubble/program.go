@@ -146,7 +146,7 @@ func (p *Program) Exits() (exits []Exit) {
 		for _, m := range p.service.Machines() {
 			for _, e := range m.Exits {
 				if exits = append(exits, Exit{At: e.At, Machine: m.Name()}); !e.Status.OK() {
-					exits[len(exits)-1].Err = errors.New(e.Status.String())
+					exits[len(exits)-1].Err = p.c.d.statusOf(m.Name(), e)
 				}
 			}
 		}

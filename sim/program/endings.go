@@ -12,14 +12,19 @@ import (
 
 // noteEnding adds to World.Endings, while the run still has the last output and events of the program.
 func (m *Machine) noteEnding(status supervisor.Status) {
-	if s := m.Service; s.Job || s.Dependency || status.Limit != 0 {
+	if s := m.Service; s.Job || s.Dependency || status.Limit != 0 || m.races.Found && status.Code == repairs.RaceStatus {
 		return
 	}
-	e := repairs.Ending{At: m.w.Now(), Status: status.String(), Failed: !status.OK(), Signal: status.Signal, Watched: m.Watched()}
+	e := repairs.Ending{At: m.w.Now(), Status: status.String(), Failed: !status.OK(), Code: status.Code, Signal: status.Signal, Watched: m.Watched()}
 	since := max(m.begun, e.At-repairs.LongestShutdown)
 	const mostLines = 5000
+	var printed []string
 	for _, l := range m.w.Output[max(len(m.w.Output)-mostLines, 0):] {
-		if l.Machine == m.name && l.Stream == 2 && l.At >= since {
+		if l.Machine != m.name || l.Stream == 0 || l.At < since {
+			continue
+		}
+		printed = append(printed, l.Text)
+		if l.Stream == 2 {
 			e.Errors = append(e.Errors, repairs.Printed{At: l.At, Text: l.Text})
 		}
 	}
@@ -35,7 +40,16 @@ func (m *Machine) noteEnding(status supervisor.Status) {
 			e.Handled = x.cause()
 		}
 	}
-	m.w.Endings = append(m.w.Endings, repairs.Exit{At: e.At, Service: m.Service.Name, Machine: m.name, Stopping: m.stopping, Cause: e.Cause()})
+	m.w.Endings = append(m.w.Endings, repairs.Exit{At: e.At, Service: m.Service.Name, Machine: m.name, Stopping: m.stopping, Cause: e.Cause(),
+		LastWords: repairs.LastWords(printed)})
+}
+
+// noteRace adds a report of Go's race detector to World.Endings. A script may have sent it to the standard output.
+func (m *Machine) noteRace(l Line) {
+	race := m.races.Read(l.Text)
+	if race != nil && !m.Service.Dependency {
+		m.w.Endings = append(m.w.Endings, repairs.Exit{At: l.At, Service: m.Service.Name, Machine: m.name, Race: true, Cause: *race})
+	}
 }
 
 // cause returns the exception of an event.

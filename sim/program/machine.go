@@ -11,6 +11,7 @@ import (
 	"trial/faults"
 	"trial/sim/guest"
 	"trial/sim/program/supervisor"
+	"trial/sim/service/repairs"
 )
 
 // Machine is a node that runs one replica of a service. Like a container it ends with its program.
@@ -35,6 +36,7 @@ type Machine struct {
 	backOff  guest.BackOff
 	stopping bool
 	printed  bool // its ReadyLine
+	races    repairs.RaceReader
 	ready    bool
 	done     bool // it does not start again
 	health   Health
@@ -173,6 +175,7 @@ func (m *Machine) boot() {
 	m.pace, m.code = pace{}, machineCode{}
 	m.restartAt = min(m.restartAt, m.w.Now())
 	m.Starts, m.begun, m.stopping, m.printed = m.Starts+1, m.w.Now(), false, s.ReadyLine == nil
+	m.races = repairs.RaceReader{}
 	command := m.debugged(m.command())
 	command.Lookups = &m.lookups
 	signal, err := m.start(command)
@@ -204,6 +207,7 @@ func (m *Machine) print(stream int, text string) {
 	}
 	m.printed = m.printed || m.Service.ReadyLine.MatchString(l.Text)
 	m.w.addLine(l)
+	m.noteRace(l)
 	m.did(newAct(faults.After, faults.LinePrinted, l.Text))
 	m.retried()
 	if m.w.OnLine != nil {

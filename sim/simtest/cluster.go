@@ -51,6 +51,7 @@ type Cluster struct {
 	// Only for Live.
 	given         givenFaults
 	tcp           tcpTimeouts
+	faultLog      rounds.FaultLog // guarded by mu
 	watchesOutage atomic.Bool
 	outages       []rounds.Ended // under the faults that have stayed
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"trial/clock"
 	"trial/faults"
@@ -45,11 +46,21 @@ func (s *script) call(c *Cluster, format string, args ...any) {
 // tell notes that a fault has begun.
 func (c *Cluster) tell(at clock.Instant, own int, text string, nodes []string, f faults.Fault) {
 	c.note(note{Kind: noteFault, At: at, Own: own, Text: text, Nodes: nodes, Fault: c.kindOf(f, nodes)})
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.faultLog.Add(time.Duration(at), f, nodes)
 }
 
-// tellEnd notes that the function has ended faults.
+// tellEnd notes that the function has ended the faults of some nodes, or all if these are nil.
 func (c *Cluster) tellEnd(at clock.Instant, text string, nodes []string) {
 	c.note(note{Kind: noteFault, At: at, Own: -1, Text: text, Nodes: nodes})
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if nodes == nil {
+		c.faultLog.EndAll(time.Duration(at))
+	} else {
+		c.faultLog.EndAt(time.Duration(at), nodes)
+	}
 }
 
 // struck is called for each fault of the plan and of Fault.

@@ -26,6 +26,7 @@ func (c *LiveCluster) Program(name string, replicas int, command ...string) *Pro
 	c.script.call(c.Cluster, "Program %s with %d replicas", name, n)
 	p, err := c.live.b.Program(name, n, command...)
 	c.must(err)
+	c.watchRaces(p)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.services = append(c.services, p)

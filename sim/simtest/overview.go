@@ -15,6 +15,7 @@ import (
 	"trial/sim/report/overview"
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/sim/service/repairs"
 	"trial/sim/service/search"
 	"trial/sim/service/verdict"
 )
@@ -42,7 +43,7 @@ func (r *runner) showRun(in input, o *outcome, state overview.State) {
 	if !kept() {
 		return
 	}
-	x := overview.Run{Name: cmp.Or(in.name, verdict.WithoutFaults), State: state, Faults: overview.StepsOf(o.struck()), Exits: len(o.Repaired.Exits), Standstill: o.Stood}
+	x := overview.Run{Name: cmp.Or(in.name, verdict.WithoutFaults), State: state, Faults: overview.StepsOf(o.struck()), Exits: xslices.Count(o.Repaired.Exits, repairs.Exit.Counts), Standstill: o.Stood}
 	if r.drawn == nil {
 		x.Command = r.replayLine(in)
 	}

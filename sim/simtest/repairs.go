@@ -1,8 +1,14 @@
 package simtest
 
 import (
+	"errors"
+	"time"
+
+	"trial/internal/xslices"
+	"trial/sim/bubble"
 	"trial/sim/service"
 	"trial/sim/service/repairs"
+	"trial/sim/service/rounds"
 )
 
 // repaired is what a restart, a kill or the end of a fault has repaired in one run.
@@ -15,13 +21,44 @@ type repaired struct {
 
 // noteExits counts the errors with which a service has ended. A panic of a function is not among them, because it fails the test.
 func (c *Cluster) noteExits(s hosted) {
-	crashes := crashesOf([]hosted{s})
+	var exits []repairs.Exit
+	for _, x := range xslices.Filter(s.Exits(), func(x bubble.Exit) bool { return x.Err != nil }) {
+		e := repairs.Exit{At: x.At, Service: s.Name(), Machine: x.Machine, Cause: repairs.Cause{Error: "an error", Message: x.Err.Error()}}
+		if status, ok := errors.AsType[*repairs.StatusError](x.Err); ok {
+			e.Cause, e.LastWords = status.Cause, status.LastWords
+		}
+		if e.Error != "" {
+			exits = append(exits, e)
+		}
+	}
+	// Simulated clients pass on errors that real ones retry. The simulation of a failed run may still go on.
+	isJudged := c.live != nil && !c.Failed()
+	j := rounds.ExitJudge{Stage: c.stage, Machines: s.Machines(), HasStore: isJudged && c.db.callsOf(s.Machines()) > 0}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, x := range crashes {
-		exit := repairs.Exit{At: x.At, Service: s.Name(), Machine: x.Machine, Cause: repairs.Cause{Error: "an error", Message: x.Why}}
-		c.seen.Repaired.Exits = append(c.seen.Repaired.Exits, exit)
+	if isJudged {
+		j.Tap, j.Faults = c.saw.Tap, c.faultLog
+		exits = xslices.Map(exits, j.Judge)
 	}
+	c.seen.Repaired.Exits = append(c.seen.Repaired.Exits, exits...)
+}
+
+// watchRaces notes the reports of Go's race detector in the output of a program. A race of a function fails the test.
+func (c *Cluster) watchRaces(p *bubble.Program) {
+	readers := map[string]*repairs.RaceReader{}
+	p.OnLine(func(machine, line string) {
+		if readers[machine] == nil {
+			readers[machine] = &repairs.RaceReader{}
+		}
+		race := readers[machine].Read(line)
+		if race == nil {
+			return
+		}
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		e := repairs.Exit{At: time.Duration(c.stage.Now()), Service: p.Name(), Machine: machine, Race: true, Cause: *race}
+		c.seen.Repaired.Exits = append(c.seen.Repaired.Exits, e)
+	})
 }
 
 // repairTotals is that of all runs that have passed.

@@ -42,6 +42,9 @@ func copyOrders(ctx context.Context, c *LiveCluster, m *Machine, habit string) e
 		if habit == "needs n1" {
 			awaitFirstBroker(c, m)
 		}
+		if habit == "gives up" && c.Now() > 13*time.Second && c.Now() < 15*time.Second {
+			return fmt.Errorf("%s has had enough", m.Name())
+		}
 		if habit == "recovers late" && c.Now() > 13*time.Second && c.Now() < time.Minute {
 			time.Sleep(6 * time.Minute)
 		}
@@ -97,6 +100,7 @@ func TestLiveTellsWhatItRepairs(t *testing.T) {
 		{"recovers late", dead, `warning: .*stood still for 5m.* and then went on.*\nPASS`, "no effect"},
 		{"one address", "11s stop app-1, app-2 for 15s; situation " + dead, `warning: .*single bootstrap address.*\nPASS`, "no effect"},
 		{"correct", "12s refuse one-produce from app-1 with TOPIC_AUTHORIZATION_FAILED for 9s", `app has ended by itself 1 time: .*TOPIC_AUTHORIZATION_FAILED.*\nPASS`, "warning: 0x"},
+		{"gives up", "12s stop n1 for 1s", `warning: .*normally survive: an error \(app-\d has had enough.*under: stop n1.*Replay: .*\nPASS`, "(?s)under: .*under: "},
 		{"one replica", dead, `warning: .*topic invoices has one replica.*\nPASS`, "no effect"},
 		{"stops slowly", stop, `1 clean stop outlasted.*\nPASS`, "hangs"},
 		{"never stops", stop, `the stop of app-1 at 12.000s hangs: .*chan receive at repairs_test.go.*Replay: .*\nPASS`, "a peer"},

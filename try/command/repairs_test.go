@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"log"
 	"strings"
 	"sync"
 	"testing"
@@ -33,6 +34,12 @@ func (s testService) shutDown() {
 	}
 }
 
+func quitAtRevoke(_ context.Context, _ *kgo.Client, revoked map[string][]int32) {
+	if len(revoked) > 0 {
+		log.Fatal("lost its partitions ", revoked)
+	}
+}
+
 // beatForEver sends the heartbeats of a member that its group has removed.
 func beatForEver(_ context.Context, cl *kgo.Client, _ map[string][]int32) {
 	member, generation := cl.GroupMetadata()
@@ -51,6 +58,7 @@ func TestTrialTellsWhatItRepairs(t *testing.T) {
 		want, not       string
 	}{
 		"a chosen exit":     {"", "1s " + denied + "5s", cli.ExitPass, `app has ended by itself 1 time: 1 with exit status 1 \(TOPIC_AUTH`, "warning"},
+		"a needless exit":   {"quits-at-revoke", "1s stop app-1 for 8s", cli.ExitFail, `warning: +app-2 ended .* normally survive: exit status 1 \(lost its partitions.*under: stop app-1.*Replay: .*accept`, "crashed"},
 		"a panic":           {"closes-twice", stop, cli.ExitFail, `warning: +app-1 crashed .* during its stop: panic at repairs_test.go:\d+ \(close of closed.*Replay: `, "hangs"},
 		"a slow stop":       {"stops-slowly", stop, cli.ExitPass, "has not ended within 30s", "warning"},
 		"a stop that hangs": {"never-stops", stop, cli.ExitFail, "warning: +the stop of app-1 .* hangs.*lockTwice.*Replay: ", "by itself"},

@@ -81,6 +81,9 @@ func (s testService) client() *kgo.Client {
 	if s.is("one-session") {
 		opts = append(opts, kgo.OnPartitionsLost(func(context.Context, *kgo.Client, map[string][]int32) { givenUp.Store(true) }))
 	}
+	if s.is("quits-at-revoke") {
+		opts = append(opts, kgo.OnPartitionsRevoked(quitAtRevoke))
+	}
 	if s.is("beats-on") {
 		opts = append(opts, kgo.OnPartitionsLost(beatForEver))
 	}

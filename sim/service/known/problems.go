@@ -156,3 +156,11 @@ func (s suspect) seeksCoordinator() string {
 func (s suspect) seeksMetadata() string {
 	return s.asksInVain(kmsg.Metadata, "KafkaJS prefers a broker to which it is connected, and keeps that connection after a timeout. A liveness probe can end that")
 }
+
+// ForcesExit reports whether a machine has got an error within a span after which its library reads no more. An exit is the remedy that
+// the evidence of gaveUpOffsetFetch advises.
+func ForcesExit(tap *wiretap.Tap, machine string, from, to time.Duration) bool {
+	return row{library: librdkafka}.concerns(tap.UseOf(machine)) && slices.ContainsFunc(tap.Errors(), func(e wiretap.ErrorSeries) bool {
+		return e.Machine == machine && e.API == kmsg.OffsetFetch.Name() && e.Within(from, to)
+	})
+}

@@ -1,6 +1,7 @@
 package repairs
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,6 +22,7 @@ type Ending struct {
 	At     time.Duration
 	Status string
 	Failed bool
+	Code   int // of its exit
 	Signal syscall.Signal
 	Errors []Printed // its standard error within LongestShutdown
 	// Watched says that an agent has seen its code. Fatal is the exception that has left that code for good, and Handled the last one
@@ -37,9 +39,21 @@ const sigIll, sigBus, sigFpe, sigSegv syscall.Signal = 4, 7, 8, 11
 
 var faultSignals = []syscall.Signal{sigIll, sigBus, sigFpe, sigSegv}
 
+// sigAbrt ends a program whose memory is corrupt. Some runtimes also raise it after an uncaught exception.
+const sigAbrt syscall.Signal = 6
+
+// uncaughtInCpp begins the report of such an exception in C++.
+const uncaughtInCpp = "terminate called after throwing"
+
+// signal returns the one that has ended the program, or its child if it is a shell.
+func (e Ending) signal() syscall.Signal {
+	const ofShell = 128
+	return cmp.Or(e.Signal, syscall.Signal(max(e.Code-ofShell, 0)))
+}
+
 // Cause returns why the program has ended.
 func (e Ending) Cause() Cause {
-	if !e.Failed || slices.Contains(faultSignals, e.Signal) {
+	if !e.Failed || slices.Contains(faultSignals, e.signal()) {
 		return Cause{Error: e.Status, Defect: e.Failed}
 	}
 	if e.Fatal != nil {
@@ -51,10 +65,12 @@ func (e Ending) Cause() Cause {
 	switch {
 	case len(reports) > 0:
 		return reports[len(reports)-1].cause()
+	case e.signal() == sigAbrt && !strings.Contains(output, uncaughtInCpp):
+		return Cause{Error: e.Status, Message: LastMessage(output), Defect: true}
 	case e.Handled != nil:
 		return *e.Handled
 	}
-	return Cause{Error: e.Status, Message: lastMessage(output)}
+	return Cause{Error: e.Status, Message: LastMessage(output)}
 }
 
 // uncaught prefers the report of the runtime for a defect, because only that has the causes and the frames of libraries.
@@ -63,9 +79,10 @@ func (e Ending) uncaught() Cause {
 	for _, r := range slices.Backward(reportsIn(e.printedWithin(LongestShutdown))) {
 		if shortName(r.chain[0].Error) != shortName(c.Error) {
 			continue
-		} else if r.cause().Defect {
+		} else if r.cause().Defect || len(r.members) > 0 {
 			return r.cause()
 		}
+		c.During = r.during
 		break
 	}
 	c.Defect = isDefect(c)
@@ -82,10 +99,12 @@ func shortName(class string) string { return class[strings.LastIndexByte(class, 
 // logTime matches the date with which a line of a log begins.
 var logTime = regexp.MustCompile(`^\d{4}[-/]\d\d[-/]\d\d[ T][\d:.,]+Z? *`)
 
-// lastMessage returns the last line that is not indented.
-func lastMessage(output string) string {
+func isMessage(line string) bool { return line != "" && line[0] != ' ' && line[0] != '\t' }
+
+// LastMessage returns the last line that is not indented.
+func LastMessage(output string) string {
 	for _, line := range slices.Backward(strings.Split(output, "\n")) {
-		if line != "" && line[0] != ' ' && line[0] != '\t' {
+		if isMessage(line) {
 			return logTime.ReplaceAllString(line, "")
 		}
 	}

@@ -25,6 +25,15 @@ func goPanic(message, file string) string {
 
 var wrapped = traceback("/lib/sender.py", "AssertionError") + "\nDuring handling of the above exception, another exception occurred:\n\n" + traceback("app.py", "errors.KafkaError: unexpected")
 
+var handled = traceback("pool.py", "IndexError: pop from empty list") + "\nDuring handling of the above exception, another exception occurred:\n\n" +
+	traceback("app.py", "ConnectionError: too many")
+
+func inTaskGroup(member string) string {
+	return "  + Exception Group Traceback (most recent call last):\n  |   File \"/lib/taskgroups.py\", line 1, in __aexit__\n" +
+		"  | ExceptionGroup: unhandled errors in a TaskGroup (1 sub-exception)\n  +-+---------------- 1 ----------------\n    | " +
+		strings.ReplaceAll(strings.TrimSpace(member), "\n", "\n    | ") + "\n    +------------------------------------"
+}
+
 func TestRuntimesTellDefectsFromChosenExits(t *testing.T) {
 	for _, c := range []struct {
 		output, want string
@@ -40,6 +49,10 @@ func TestRuntimesTellDefectsFromChosenExits(t *testing.T) {
 		{goPanic("panic: no database", "/mod/go.uber.org/zap@v1.2.0/entry.go"), "panic at entry.go:7", false},
 		{traceback("app.py", "TimeoutError: late"), "TimeoutError at app.py:7 (late)", false},
 		{traceback("app.py", "AttributeError: 'NoneType' object has no attribute 'x'"), "AttributeError at app.py:7", true},
+		{handled, "ConnectionError at app.py:7", false},
+		{inTaskGroup(traceback("app.py", "AssertionError")), "AssertionError at app.py:7", true},
+		{inTaskGroup(handled), "ConnectionError at app.py:7", false},
+		{goPanic("SIGSEGV: segmentation violation\nPC=0x4 m=0 sigcode=1\nsignal arrived during cgo execution", "/app/main.go"), "SIGSEGV at main.go:7", true},
 		{wrapped, "AssertionError at sender.py:7", true},
 		{traceback("app.py", "OSError") + "Exception ignored in: <function __del__>\n" + traceback("c.py", "TypeError: 'NoneType' object is not callable"), "OSError", false},
 		{"Exception in thread \"main\" a.Failed: x\n\tat a.B.main(B.java:3)\nCaused by: java.lang.NullPointerException\n\tat a.C.f(C.java:7)", "java.lang.NullPointerException at C.java:7", true},
@@ -62,13 +75,17 @@ func TestOnlyTheErrorThatEndsAProgramIsADefect(t *testing.T) {
 		change func(*Ending)
 		defect bool
 	}{
-		"uncaught":      {func(e *Ending) { e.Watched, e.Fatal = true, &Cause{Error: "KafkaError"} }, true},
-		"another one":   {func(e *Ending) { e.Watched, e.Fatal = true, &Cause{Error: "OSError"} }, false},
-		"logged":        {func(e *Ending) { e.Watched, e.Handled = true, &Cause{Error: "AssertionError"} }, false},
-		"long ago":      {func(e *Ending) { e.At = 5 * time.Second }, false},
-		"status 0":      {func(e *Ending) { e.Failed = false }, false},
-		"a stop signal": {func(e *Ending) { e.Signal = syscall.SIGTERM }, false},
-		"a bad address": {func(e *Ending) { e.Errors, e.Signal = nil, sigSegv }, true},
+		"uncaught":             {func(e *Ending) { e.Watched, e.Fatal = true, &Cause{Error: "KafkaError"} }, true},
+		"another one":          {func(e *Ending) { e.Watched, e.Fatal = true, &Cause{Error: "OSError"} }, false},
+		"logged":               {func(e *Ending) { e.Watched, e.Handled = true, &Cause{Error: "AssertionError"} }, false},
+		"long ago":             {func(e *Ending) { e.At = 5 * time.Second }, false},
+		"status 0":             {func(e *Ending) { e.Failed = false }, false},
+		"a stop signal":        {func(e *Ending) { e.Signal = syscall.SIGTERM }, false},
+		"a double free":        {func(e *Ending) { e.Errors, e.Signal = nil, sigAbrt }, true},
+		"an exception of .NET": {func(e *Ending) { e.Errors, e.Signal = []Printed{{Text: "Unhandled exception. A.Failed: x"}}, sigAbrt }, false},
+		"below a shell":        {func(e *Ending) { e.Errors, e.Code = nil, 139 }, true},
+		"a stop below a shell": {func(e *Ending) { e.Errors, e.Code = nil, 143 }, false},
+		"a bad address":        {func(e *Ending) { e.Errors, e.Signal = nil, sigSegv }, true},
 	} {
 		e := endingWith(wrapped)
 		c.change(&e)

@@ -11,13 +11,30 @@ import (
 	"trial/internal/xslices"
 )
 
-// Exit is the end of a program that no fault has caused.
+// Exit is the end of a program that Trial has not killed, or a report of its race detector.
 type Exit struct {
 	At               time.Duration
 	Service, Machine string
 	Stopping         bool // it had got its stop signal
+	Race             bool // it is such a report, so the program may still run
 	Cause
+	LastWords []string
+	// Under has the faults before it, if Kafka's clients normally survive all of them. Unprovoked says that the run has had none so far.
+	Under      []string
+	Unprovoked bool
 }
+
+// Counts reports whether a program has ended by itself. A stop may end with any status, so only its defects count.
+func (e Exit) Counts() bool { return !e.Race && (e.Defect || !e.Stopping) }
+
+// StatusError is the exit status of a process in a Go test, with what else is known about its end.
+type StatusError struct {
+	Status    string
+	Cause     Cause // zero if the end is no Exit
+	LastWords []string
+}
+
+func (e *StatusError) Error() string { return e.Status }
 
 // Cause is the error with which a program has ended.
 type Cause struct {
@@ -27,6 +44,8 @@ type Cause struct {
 	// Defect says that no code has chosen the exit: it is a failed assertion, a nil access or a panic of the runtime.
 	Defect bool     `json:"defect,omitempty"`
 	Stack  []string `json:"-"` // the innermost frame first
+	// During is the subject of a defect that the code was handling when it raised this error, or "".
+	During string `json:"-"`
 }
 
 func (c Cause) String() string {
@@ -49,7 +68,7 @@ func (c Cause) key() string {
 	if c.Line != "" {
 		return c.Error + " " + c.Line
 	}
-	return fmt.Sprint(c.Error, xslices.Filter(strings.Fields(c.Message), func(word string) bool { return !strings.ContainsAny(word, "0123456789") }))
+	return c.Error + " " + gist(c.Message)
 }
 
 // Count is the number of a service's exits with one error and line. It has the message of the first.
@@ -63,9 +82,9 @@ type Count struct {
 // Tally counts the exits of several runs.
 type Tally []Count
 
-// Add adds the exits of a run with a name. A stop may end with any status, so only its defects count.
+// Add adds the exits of a run with a name.
 func (t *Tally) Add(run string, exits []Exit) {
-	for _, e := range xslices.Filter(exits, func(e Exit) bool { return e.Defect || !e.Stopping }) {
+	for _, e := range xslices.Filter(exits, Exit.Counts) {
 		t.Merge(Tally{{Service: e.Service, Cause: e.Cause, Times: 1, First: run}})
 	}
 }
@@ -92,23 +111,5 @@ func (t Tally) Notes(mostCauses int) []string {
 			causes = append(causes, phrase.Count(len(own)-mostCauses, "other error"))
 		}
 		return fmt.Sprintf("%s has ended by itself %s: %s", name, phrase.Count(total, "time"), strings.Join(causes, "; "))
-	})
-}
-
-// Crashes returns a warning for each defect among some exits.
-func Crashes(exits []Exit) []Warning {
-	const mostFrames = 6
-	return xslices.Map(xslices.Filter(exits, func(e Exit) bool { return e.Defect }), func(e Exit) Warning {
-		w := Warning{Kind: Crash, Service: e.Service, Subject: e.Error, Line: e.Line, At: e.At}
-		if file, _, known := strings.Cut(e.Line, ":"); known {
-			w.Subject += " of " + file
-		}
-		when := "at " + seconds(e.At)
-		if e.Stopping {
-			when += ", during its stop"
-		}
-		w.Headline = fmt.Sprintf("%s crashed %s: %v", e.Machine, when, e.Cause)
-		w.Stack = xslices.Map(e.Stack[:min(len(e.Stack), mostFrames)], func(frame string) string { return "  " + frame })
-		return w
 	})
 }

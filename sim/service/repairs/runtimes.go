@@ -6,15 +6,19 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"trial/internal/xslices"
 )
 
 // A runtime tells why it ends a program only on the standard error, so this file has to read text.
 
 // format is the way in which a runtime reports an error.
 type format struct {
-	// report matches one error, with the groups type, message and stack. The group chained joins it to the previous one.
+	// report matches one error, with the groups type, message and stack. The group chained joins it to the previous one, and context
+	// says that the code was only handling that one. The group member makes it a part of the previous group of exceptions.
 	report *regexp.Regexp
 	frame  *regexp.Regexp // has the groups function, file and line
+	margin *regexp.Regexp // is removed from the output first; may be nil
 	// final says that no logger prints this form, and reversed that causes and callers come first.
 	final, reversed bool
 }
@@ -22,14 +26,16 @@ type format struct {
 func lines(pattern string) *regexp.Regexp { return regexp.MustCompile("(?m)" + pattern) }
 
 var formats = []format{
-	{ // Go
-		report: lines(`^(?P<type>panic|fatal error): (?P<message>.*)\n(?:.*\n){0,20}?goroutine \d+ .*:\n(?P<stack>(?:.+\n)+)`),
+	{ // Go; it names only the signal if that has come in C code
+		report: lines(`^(?P<type>panic|fatal error|SIG(?:SEGV|BUS|FPE|ILL|ABRT)): (?P<message>.*)\n(?:.*\n){0,20}?goroutine \d+ .*:\n(?P<stack>(?:.+\n)+)`),
 		frame:  lines(`^(?P<function>.+)\(.*\)\n\t(?P<file>.+):(?P<line>\d+)`), final: true,
 	},
 	{ // Python; the group ignored has the errors of finalizers, tasks and other threads
-		report: lines(`^(?:(?P<ignored>(?:Exception ignored|Exception in thread|future: |handle: ).*\n)|(?P<chained>(?:The above exception was|During handling of).*\n\n?))?` +
-			`Traceback \(most recent call last\):\n(?P<stack>(?: .*\n)+)(?P<type>[\w.]+):? ?(?P<message>.*)`),
+		report: lines(`^(?:(?P<ignored>(?:Exception ignored|Exception in thread|future: |handle: ).*\n)|(?P<member> +\+[-+]+ \d+ -+\n)|` +
+			`(?P<chained>(?:The above exception was|(?P<context>During handling of)).*\n\n?))?` +
+			`(?:Exception Group )?Traceback \(most recent call last\):\n(?P<stack>(?: .*\n)+)(?P<type>[\w.]+):? ?(?P<message>.*)`),
 		frame: lines(`^  File "(?P<file>.+)", line (?P<line>\d+), in (?P<function>.+)`), reversed: true,
+		margin: lines(`^ +[|+]( |$)`),
 	},
 	{ // JVM
 		report: lines(`^(?:Exception in thread "main" |(?P<chained>Caused by: ))(?P<type>[\w.$]+):? ?(?P<message>.*)\n(?P<stack>(?:\t.*\n)*)`),
@@ -62,7 +68,7 @@ var defects = regexp.MustCompile("^(" + strings.Join([]string{
 	`IndexError: .*(out of range|from (an )?empty)`,
 	`RuntimeError: .* during iteration`,
 	`TypeError: (Cannot (read|set|destructure) .*\b(undefined|null)\b|.* is not (a function|iterable))`,
-	`fatal error:`,
+	`(fatal error|SIG(SEGV|BUS|FPE|ILL|ABRT)):`,
 	`panic: (runtime error: |interface conversion: |sync: |(send on|close of) (closed|nil) channel|assignment to entry in nil map)`,
 	"panic: (assertion |index out of bounds|attempt to .* (overflow|zero)|internal error: entered unreachable|called `Option::unwrap)",
 }, "|") + ")")
@@ -78,13 +84,29 @@ var (
 
 // report is an error that a runtime has printed.
 type report struct {
-	chain          []Cause // the error, and then its causes
+	chain          []Cause  // the error, and then its causes
+	members        []report // of a group of exceptions
+	during         string   // see Cause.During
 	final, ignored bool
 }
 
 // cause returns the first defect of the chain, or else the error itself. Libraries wrap the errors of their background tasks.
+// The members of a group take its place.
 func (r report) cause() Cause {
-	return r.chain[max(slices.IndexFunc(r.chain, func(c Cause) bool { return c.Defect }), 0)]
+	members := xslices.Filter(xslices.Map(r.members, report.cause), func(c Cause) bool { return !strings.HasSuffix(c.Error, "ExceptionGroup") })
+	all := append(members, r.chain...)
+	c := all[max(slices.IndexFunc(all, func(c Cause) bool { return c.Defect }), 0)]
+	c.During = r.during
+	return c
+}
+
+// wrap adds an error that Python prints after those of the report. One that the code has only handled is no cause of the new one, as the
+// IndexError of an empty pool. A failed assertion is a defect even then.
+func (r *report) wrap(c Cause, handled bool) {
+	if old := r.cause(); handled && old.Defect && old.Error != "AssertionError" {
+		r.chain, r.during = nil, old.errorOfFile()
+	}
+	r.chain = slices.Insert(r.chain, 0, c)
 }
 
 // reportsIn returns the errors in the output of a program that may have ended it. Those of one runtime are in order.
@@ -96,15 +118,24 @@ func reportsIn(output string) (all []report) {
 }
 
 func (f format) reportsIn(output string) (list []report) {
+	if f.margin != nil {
+		output = f.margin.ReplaceAllString(output, "")
+	}
 	for _, found := range matches(f.report, output) {
 		switch c, last := f.causeOf(found), len(list)-1; {
+		case found["member"] != "" && last >= 0:
+			list[last].members = append(list[last].members, report{chain: []Cause{c}})
 		case found["chained"] == "":
-			list = append(list, report{[]Cause{c}, f.final, found["ignored"] != ""})
+			list = append(list, report{chain: []Cause{c}, final: f.final, ignored: found["ignored"] != ""})
 		case last < 0 && f.reversed: // its cause has no stack
 			list = append(list, report{chain: []Cause{c}})
 		case last < 0:
 		case f.reversed:
-			list[last].chain = slices.Insert(list[last].chain, 0, c)
+			r := &list[last]
+			if n := len(r.members); n > 0 {
+				r = &r.members[n-1]
+			}
+			r.wrap(c, found["context"] != "")
 		default:
 			list[last].chain = append(list[last].chain, c)
 		}

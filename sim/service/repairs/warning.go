@@ -12,9 +12,11 @@ type Kind string
 
 // The kinds.
 const (
-	Crash       Kind = "crash"
-	HangingStop Kind = "hanging-stop"
-	Standstill  Kind = "standstill"
+	Crash        Kind = "crash"
+	NeedlessExit Kind = "exit"
+	DataRace     Kind = "data-race"
+	HangingStop  Kind = "hanging-stop"
+	Standstill   Kind = "standstill"
 )
 
 // Warning is a bug that has broken no promise, because Trial has restarted or killed the program, or ended a fault.
@@ -26,6 +28,8 @@ type Warning struct {
 	Headline      string
 	At            time.Duration // of the crash or of the stop; 0 for a standstill
 	Stack         []string
+	// AsCrash is the subject of the crash for which earlier releases have taken an exit, or "".
+	AsCrash string `json:"-"`
 }
 
 // Standstills returns the warning about a standstill that has ended with its fault, or none if the headline is "".

@@ -3,8 +3,6 @@ package search
 import (
 	"context"
 	"slices"
-
-	"trial/sim/service/repairs"
 )
 
 // Confirmed runs an attempt, and repeats a failure that short waits or spares may have caused. Several goroutines may call it.
@@ -42,7 +40,7 @@ func (s *Search) hastyFirst(ctx context.Context, a Attempt) *Outcome {
 // spared repeats a run with cold restarts, unless it has passed with its spares.
 func (s *Search) spared(ctx context.Context, a Attempt) *Outcome {
 	first := s.Executor.Run(ctx, a)
-	if !a.Spares || !first.Failed() && !first.Inexact && len(repairs.Crashes(first.Exits)) == 0 {
+	if !a.Spares || !first.Failed() && !first.Inexact && !s.hasNewExit(first) {
 		return first
 	}
 	cold := s.confirming(ctx, a, first)

@@ -26,15 +26,31 @@ func (p *Plan) acceptingRepair(o *Outcome, w repairs.Warning) mistakes.List {
 	if w.Kind == repairs.Standstill {
 		entries = append(entries, p.Mistakes.AcceptingStandstill(p.EntryOf(o))...)
 	}
+	if w.AsCrash != "" {
+		w.Kind, w.Subject = repairs.Crash, w.AsCrash
+		entries = append(entries, p.Mistakes.Accepting(p.repairEntry(o, w))...)
+	}
 	return entries
 }
 
-// warnOfRepairs reports the crashes, stops and standstills of a run that has passed, and offers those that no entry accepts.
+func (s *Search) exitWarnings(o *Outcome) []repairs.Warning {
+	if s.calm == nil {
+		return repairs.Warnings(o.Exits, nil)
+	}
+	return repairs.Warnings(o.Exits, s.calm.Exits)
+}
+
+// hasNewExit reports whether a run has a warning about an exit that no entry accepts.
+func (s *Search) hasNewExit(o *Outcome) bool {
+	return slices.ContainsFunc(s.exitWarnings(o), func(w repairs.Warning) bool { return len(s.acceptingRepair(o, w)) == 0 })
+}
+
+// warnOfRepairs reports the exits, stops and standstills of a run that has passed, and offers those that no entry accepts.
 func (s *Search) warnOfRepairs(o *Outcome) {
 	var all, warnings []repairs.Warning
 	var accepted []string
 	if o.Result == Pass {
-		all = slices.Concat(repairs.Crashes(o.Exits), repairs.Standstills(o.Standstill.Subject, o.Standstill.Warning), s.hangingStops(o))
+		all = slices.Concat(s.exitWarnings(o), repairs.Standstills(o.Standstill.Subject, o.Standstill.Warning), s.hangingStops(o))
 	}
 	for _, w := range all {
 		if entries := s.acceptingRepair(o, w); len(entries) > 0 {

@@ -46,6 +46,7 @@ func (c *coverage) add(o *Run) {
 	c.code.Add(o.Code)
 	c.hasRuntime = c.hasRuntime || slices.ContainsFunc(o.Files, debugger.Supports)
 	c.skipped, c.faults = append(c.skipped, o.Skipped...), c.faults+o.Schedule[:o.Rounds].Count()
+	c.exits.Add(o.name(), o.Exits)
 	if o.Failed() || o.Interrupted { // conclude adds the notes of the run that it reports
 		return
 	}
@@ -54,7 +55,6 @@ func (c *coverage) add(o *Run) {
 		notes, c.hasStrays = slices.Concat(o.Effects.StrayNotes, notes), len(o.Effects.StrayNotes) > 0
 	}
 	c.notes.Add(o.name(), notes)
-	c.exits.Add(o.name(), o.Exits)
 	c.results.add(o.Result)
 	if len(c.loads) == 0 {
 		c.loads = make([]load.LoadCount, len(o.Load.Loads))
@@ -96,7 +96,7 @@ func (c *coverage) notesWith(last *Run) []string {
 // report adds the coverage to a report that has its verdict.
 func (c *coverage) report(rep *Report) {
 	s := rep.spec
-	rep.SkippedFaults = c.skipped
+	rep.SkippedFaults, rep.Exits = c.skipped, c.exits
 	switch text := c.aboutFaults(); {
 	case text != "" && s.Schedule != nil:
 		about := c.aboutGiven()

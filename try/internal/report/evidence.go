@@ -45,7 +45,7 @@ func (r *Report) noteRun(o *Run, ifFailed overview.State) {
 	}
 	x := overview.Run{Name: o.name(), State: overview.Passed, Faults: overview.StepsOf(o.Faults), Standstill: o.Effects.Stood,
 		Command: r.options.Line.Of(o).Text(r.spec)}
-	x.Exits = xslices.Count(o.Exits, func(e repairs.Exit) bool { return e.Defect || !e.Stopping })
+	x.Exits = xslices.Count(o.Exits, repairs.Exit.Counts)
 	checked := map[string]int{} // several promises check the same records
 	for _, round := range o.Account {
 		if round.Number > 0 || o.Rounds == 0 {

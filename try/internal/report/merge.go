@@ -29,6 +29,7 @@ func Merge(shards []*Report, problems []string, verbose bool) *Report {
 		r.Page = r.Page.With(s.Page)
 	}
 	r.Families, r.Pairs = r.Situations.Tallies(), r.Situations.Pairs()
+	r.Exits = r.coverage.exits
 	r.mergeFailures(shards)
 	r.addProblems(problems)
 	r.mergeUndone(shards)

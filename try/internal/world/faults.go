@@ -86,6 +86,7 @@ func (w *World) Faults() promise.Faults { return w.outcome.Faults }
 func (w *World) AddFault(f faults.Fault, nodes []string) {
 	w.Programs.Stir()
 	w.outcome.Faults.Add(f.At, 0, promise.TextOf(f), nodes)
+	w.faultLog.Add(time.Duration(f.At), f, nodes)
 	w.classify(f, cmp.Or(nodes...))
 }
 

@@ -3,17 +3,21 @@ package world
 import (
 	"time"
 
+	"trial/internal/xslices"
 	"trial/sim/program"
 	"trial/sim/service/repairs"
+	"trial/sim/service/rounds"
 )
 
 // exits returns those of the services on trial, without secrets. Before the first record, a program may exit until its dependencies
 // are up.
 func (w *World) exits() (list []repairs.Exit) {
 	for _, e := range w.Programs.Endings {
-		if e.Defect || len(w.begins) > 0 && e.At >= w.begins[0] {
-			e.Message = w.Spec.Hide(e.Message)
-			list = append(list, e)
+		if e.Defect || e.Race || len(w.begins) > 0 && e.At >= w.begins[0] {
+			e.Message, e.LastWords = w.Spec.Hide(e.Message), xslices.Map(e.LastWords, w.Spec.Hide)
+			machines := xslices.Filter(w.Machines, func(m *program.Machine) bool { return m.Service.Name == e.Service })
+			j := rounds.ExitJudge{Stage: w.Stage, Tap: w.Witness.Tap, Faults: w.faultLog, Machines: xslices.Map(machines, (*program.Machine).Name)}
+			list = append(list, j.Judge(e))
 		}
 	}
 	return list

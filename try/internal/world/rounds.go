@@ -26,6 +26,7 @@ func (w *World) EndFaults() {
 		return
 	}
 	w.Programs.ForgetCrashes()
+	w.faultLog.EndAll(w.Now())
 	err := w.Live.Calm()
 	if err == nil { // otherwise the cluster has ended, which checker.Brokers reports
 		w.calmed = w.Injector.Until

@@ -64,6 +64,7 @@ type World struct {
 	Witness   *promise.Witness
 	Recording recording.Recording
 	Injector  rounds.Injector
+	faultLog  rounds.FaultLog
 	Services  map[string]*program.Service
 	Machines  []*program.Machine
 
