@@ -232,6 +232,8 @@ var CallClasses = []string{EachCall, CallAnswer, OneCall}
 // KindOf returns the kind of faults that a fault belongs to. It is AllFaults for one that has no kind of its own.
 func (s *Setting) KindOf(f faults.Fault) string {
 	switch {
+	case IsSudden(f):
+		return Crashes
 	case IsRollout(f):
 		return Deployments
 	case f.RefusesClient():
@@ -274,7 +276,7 @@ func (s *Setting) FamilyOf(f faults.Fault) Family {
 		return OddInput
 	case f.Action == faults.Refuse || f.Action == faults.Deny || slices.Contains(faults.VolumeActions(), f.Action):
 		return Refusals
-	case (kind == Crashes || kind == Deployments) && slices.Contains(s.Machines, f.Left[0].Node):
+	case IsSudden(f), (kind == Crashes || kind == Deployments) && slices.Contains(s.Machines, f.Left[0].Node):
 		return Ends
 	}
 	return PeerFails

@@ -51,6 +51,7 @@ type tolerance struct {
 
 func (t *tolerance) entry(e mistakes.Entry) mistakes.Entry {
 	e.Trial, e.Situation, e.Situations, e.Drawn, e.Seed, e.Faults = t.Run.Trial, t.Run.Situation, t.Run.Situations, t.Run.Drawn, t.Run.Seed, t.Run.Faults
+	e.Window, e.Source = t.Run.Window, t.Run.Source
 	return e
 }
 

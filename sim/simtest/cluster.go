@@ -40,6 +40,7 @@ type Cluster struct {
 
 	saw       *promise.Witness
 	situation *situation       // nil in other runs
+	sudden    situation        // has only the sudden kills
 	timed     bool             // the test has checked a deadline
 	allowed   time.Duration    // the longest one
 	ordered   bool             // it has checked the order of keys

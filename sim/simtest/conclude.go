@@ -52,6 +52,9 @@ func (x *executor) decide() {
 		x.fail("Config.Strict: " + x.strictText(f))
 	case x.passes > 0:
 		t.Log(escape.Text(x.passText()))
+		if counts := s.Windows().String(); counts != "" {
+			t.Log("windows: " + escape.Text(counts))
+		}
 	}
 	if e := s.Situations; e != nil && !f.Failed && !x.found {
 		text := e.Coverage.Text(e.Map, func(name string) string { return fmt.Sprintf("Situations: %q", name) })

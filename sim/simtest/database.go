@@ -11,6 +11,7 @@ import (
 
 	"trial/faults"
 	"trial/internal/process"
+	"trial/internal/wiretap"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
@@ -95,8 +96,9 @@ func (tx *Tx) Add(effects *Effects, id string) {
 type database struct {
 	mu     sync.Mutex
 	values map[string]*string
-	calls  map[string]int    // by machine
-	unsure map[string][]bool // by machine: whether its next transactions, whose outcome is unknown, are committed
+	log    []*wiretap.Statement // the committed transactions, with their keys and values
+	calls  map[string]int       // by machine
+	unsure map[string][]bool    // by machine: whether its next transactions, whose outcome is unknown, are committed
 }
 
 // lock locks the database. The caller must not wait before it unlocks, because a kill could come then.
@@ -136,10 +138,27 @@ func (c *Cluster) commit(tx *Tx, machine string, err error) (done bool, _ error)
 		}
 	}
 	maps.Copy(db.values, tx.written)
+	db.log = append(db.log, tx.statement(machine, c.Now()))
 	for _, x := range tx.effects {
 		x.of.add(x.id, machine)
 	}
 	return true, err
+}
+
+// statement returns the writes of a transaction as the tap has those of other databases.
+func (tx *Tx) statement(machine string, at time.Duration) *wiretap.Statement {
+	s := &wiretap.Statement{Machine: machine, Sent: at, Writes: true, Changed: -1, Txn: &wiretap.StoreTxn{Ended: at, Committed: true}}
+	for _, key := range slices.Sorted(maps.Keys(tx.written)) {
+		if v := tx.written[key]; v != nil {
+			s.Args = append(s.Args, key, *v)
+		}
+	}
+	return s
+}
+
+func (db *database) committed() []*wiretap.Statement {
+	defer db.lock()()
+	return slices.Clip(db.log)
 }
 
 // disconnect breaks the connections of the machines that a fault has separated from the rest.

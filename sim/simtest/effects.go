@@ -139,7 +139,7 @@ func (e *Effects) check(p promise.Kind, of Records) {
 	e.c.outsideServices(string(p))
 	e.c.awaitSituation()
 	if len(of) > 0 {
-		e.c.judge(e.await(of, p))
+		e.c.judge(e.c.exposed(func() error { return e.await(of, p) }))
 	}
 	e.report(func() *promise.Check { return e.compare(p, of) })
 }
@@ -185,6 +185,7 @@ func (e *Effects) violated(compare func() *promise.Check) *promise.Check {
 	excused, note := b.Excused()
 	c.bookPromise(b, excused)
 	c.measureStandstill(b)
+	c.noteWindows(b)
 	if note != "" {
 		c.line("%s: %s", b.Title, note)
 	}

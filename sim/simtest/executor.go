@@ -119,6 +119,7 @@ func (x *executor) inputFor(a search.Attempt) input {
 	} else if len(a.Schedule) > 0 {
 		in.round = a.Schedule[0]
 	}
+	in.window = a.Window
 	if a.Situation != nil {
 		in.name, in.twice = a.Situation.Name, a.Situation.Name == x.first
 	}
@@ -206,7 +207,7 @@ func (x *executor) firstFiles(in input) (files artifacts) {
 func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
 	planned, key := len(run.in.round)+len(run.in.plan.Faults), run.key()
 	o := &search.Outcome{Attempt: a, Result: search.Pass, Run: run, Rounds: min(planned+len(run.struck()), 1), Faults: run.in.shrunk(),
-		Virtual: time.Duration(run.result.Virtual), Met: run.Met, Killed: run.Killed, Unchecked: run.unchecked(), Seen: &service.Map{},
+		Virtual: time.Duration(run.result.Virtual), Met: run.Met, Killed: run.Killed, Windows: x.windowsOf(a, run), Unchecked: run.unchecked(), Seen: &service.Map{},
 		Exits: run.Repaired.Exits, Overdue: run.Repaired.Overdue, Standstill: run.Repaired.Standstill, AsPlanned: planned == 0 || len(run.struck()) > 0}
 	o.DependsOnTCP = run.DependsOnTCP
 	if s := run.survey; s != nil && a.Situation != nil {

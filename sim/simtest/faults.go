@@ -213,6 +213,9 @@ func (c *Cluster) Calm() {
 	defer c.own()()
 	c.calmed = c.Now()
 	c.saw.Calmed(c.calmed)
+	if c.live != nil {
+		c.sudden.Shield(true)
+	}
 }
 
 func (c *Cluster) strikeNow(action faults.Action, target string, do func(string) error) bool {

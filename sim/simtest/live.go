@@ -158,10 +158,8 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 			c.stage = s
 			s.OnFault(c.struck)
 			c.saw = promise.Watch(s)
-			round := c.chooseTimeouts(a)
-			if len(round) > 0 {
-				c.beginSituation(round)
-			}
+			a.round = c.chooseTimeouts(a)
+			c.beginRound(a)
 			rec.beforeCrash(c, a.plan)
 		})
 		o := r.play(t, c, want)

@@ -16,6 +16,7 @@ import (
 
 	"trial/clock"
 	"trial/sim/cluster"
+	"trial/sim/service"
 )
 
 // envRun names the folder of one run. Only the processes that Live starts have it. The patched runtime
@@ -41,6 +42,7 @@ type order struct {
 	Draws     []byte // see property.Case
 	Spared    *sparedStop
 	Tolerance *tolerance
+	Window    *service.Window
 	Want      string    // key of a failure that ends the run at once
 	Verbose   string    // value of -test.v for the test
 	Deadline  time.Time // zero if there is none
@@ -117,7 +119,7 @@ func (r *runner) asChild(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a.spared, a.tolerance = o.Spared, o.Tolerance
+	a.spared, a.tolerance, a.window = o.Spared, o.Tolerance, o.Window
 	crash, notes := r.create(t, fileCrash), r.create(t, fileNotes)
 	if err := debug.SetCrashOutput(crash, debug.CrashOptions{}); err != nil {
 		t.Fatal(err)

@@ -37,15 +37,18 @@ func (x *executor) test() {
 	if s.Misnamed != "" {
 		t.Fatalf("Config.Situations: these services have no situation %q; go test -v prints the names with simtest.AllSituations", s.Misnamed)
 	}
-	mayKill := slices.Contains([]string{service.AllFaults, service.Crashes}, x.cfg.Faults.kind())
 	hasManySeeds := x.passes >= verdict.EnoughRounds && (s.Seeds.Count >= verdict.EnoughRounds || s.Seeds.For > 0)
-	if mayKill && hasManySeeds && x.hasServices && s.Situations == nil {
+	if x.cfg.mayKill() && hasManySeeds && x.hasServices && s.Situations == nil {
 		s.ExpectKill()
 	}
 	x.conclude()
 	if x.drawsFaults && !t.Failed() && !x.found {
 		x.printWarning(t, "a seed of another version of Trial or of the test may draw other faults, so this pass proves no correction; run the whole test")
 	}
+}
+
+func (c Config) mayKill() bool {
+	return slices.Contains([]string{service.AllFaults, service.Crashes}, c.Faults.kind())
 }
 
 // planReplayOrKept plans the run of a replay line, or else the kept failures.
@@ -78,6 +81,7 @@ func (x *executor) planRuns() {
 		s.count = shortSeeds
 	}
 	p.Seed, p.Selection = s.seed(0), x.cfg.selection()
+	p.MayKill = x.live && x.repeats() && (len(p.Selection) > 0 || x.cfg.mayKill() && !s.single)
 	p.Seeds = search.Seeds{Count: s.count, Least: s.count, For: s.time, Draw: func(i int) search.Attempt {
 		in := x.inputOf(s.seed(i))
 		in.twice = i == 0

@@ -109,6 +109,7 @@ type attempt struct {
 	tolerance *tolerance    // nil if each wrong record fails the run
 
 	// Only for Live.
+	window  *service.Window // see search.Attempt
 	sizes   []size          // smaller sizes than the function chose
 	spared  *sparedStop     // nil unless the run examines a stop
 	stop    <-chan struct{} // ends the process of the run; may be nil
@@ -153,8 +154,9 @@ type seen struct {
 	Mistakes   map[string][]mistakes.Entry // by the keys of their failures
 	Met        search.Met
 	Killed     []string // see search.Outcome
-	Shared     string   // see sharedMemory
-	Silent     bool     // no service has sent a request to a broker
+	Windows    service.Windows
+	Shared     string // see sharedMemory
+	Silent     bool   // no service has sent a request to a broker
 	LostWrites []lostWrites
 	Repaired   repaired
 	Draws      []byte // see property.Ending

@@ -96,8 +96,16 @@ func (s *shrinker) try(a attempt) bool {
 	fails := !s.IsOver() && a.plan.Validate() == nil && s.Try(s.candidate(a))
 	if fails {
 		s.best = a
+		s.takeRound()
 	}
 	return fails
+}
+
+// takeRound takes that of the best candidate, whose sudden kill was derived again.
+func (s *shrinker) takeRound() {
+	if s.Best != nil && len(s.Best.Schedule) > 0 {
+		s.best.round, s.best.window = s.Best.Schedule[0], s.Best.Window
+	}
 }
 
 // candidate keeps the situation of the failure, because its name decides which other mistakes are accepted.

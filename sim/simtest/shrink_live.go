@@ -141,6 +141,7 @@ func (s *shrinker) only(keep ...choice) attempt {
 // situation removes and simplifies the faults of a situation.
 func (s *shrinker) situation() {
 	if len(s.best.round) > 0 {
-		s.best.round = s.Rounds(s.candidate(s.best))[0]
+		s.Rounds(s.candidate(s.best))
+		s.takeRound()
 	}
 }

@@ -58,6 +58,9 @@ type Entry struct {
 	// Only the mistake of a run has these. Located says that At has the cause, and is no guess.
 	Located bool  `yaml:"-"`
 	Drawn   Drawn `yaml:"-"`
+	// Window is that of the sudden kill of the run, or nil. Source, unless it is nil, has the situation of the run without that kill.
+	Window *service.Window `yaml:"-"`
+	Source *Entry          `yaml:"-"`
 
 	amongAll bool // one reason is for all mistakes of a trial, so it replaces no earlier one
 }
@@ -140,7 +143,9 @@ func (e Entry) Covers(seen Entry) bool {
 	if e.Known == "" && known.WasUnnamed(seen.Known) {
 		seen.Known = ""
 	}
-	if e.Accepted != "" && e.IsExact() {
+	if e.Accepted != "" && seen.Window != nil {
+		return e.acceptsWindow(seen)
+	} else if e.Accepted != "" && e.IsExact() {
 		return e.accepts(seen)
 	}
 	seen = e.inOwnTerms(seen)

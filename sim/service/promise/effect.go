@@ -17,6 +17,9 @@ type Effect struct {
 	Letter  string // of a dead letter that a broker has written: the Place of its record, which counts in place of ID
 	// Mention means that the effect has ID only beside the id of the record that it is about.
 	Mention bool
+	// Only of a call: it has an Idempotency-Key, and has begun so long before At.
+	Keyed bool
+	Took  time.Duration
 
 	n      int     // position in its log
 	record *Record // if the effect is a record in a topic

@@ -14,12 +14,16 @@ import (
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/service"
 )
 
 // Witness collects what explains a lost, repeated or misplaced effect: the history of the user's clients, and
 // events of the brokers that concern whole partitions or group members.
 type Witness struct {
-	Tap    *wiretap.Tap
+	Tap *wiretap.Tap
+	// Aim is the window for which this run repeats another one, or nil.
+	Aim *service.Window
+
 	stage  *cluster.Stage
 	engine *plan.Engine // nil for Trial's own
 	events []brokerEvent

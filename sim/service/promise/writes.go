@@ -138,7 +138,7 @@ func (s *recordStory) tooEarly(r Record, own release, interrupted time.Duration,
 			others, longest = others+1, max(longest, min(lag, recently))
 		}
 	}
-	return others > 0 && interrupted <= max(own.at, own.confirmed)+2*longest, others
+	return others > 0 && interrupted <= max(own.at, own.confirmed)+2*longest || len(writes) == 0 && s.w.provesEarly(own), others
 }
 
 // abandoned returns the last attempt for the record r, if that is a call or a statement of a machine since a time that has failed or

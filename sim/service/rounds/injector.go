@@ -42,6 +42,7 @@ type Injector struct {
 	round      int
 	striking   *Injection
 	quiet      bool
+	suddenKills
 }
 
 // Injection is a fault of a round.
@@ -82,6 +83,10 @@ func (j *Injector) Schedule(from time.Duration, round service.Round) {
 	j.Until = from
 	for i, f := range round {
 		in := &Injection{Fault: f, Place: service.Place{Round: j.round, Index: i}, Due: from + time.Duration(f.At)}
+		if service.IsSudden(f) {
+			j.scheduleSudden(in)
+			continue
+		}
 		j.Injections = append(j.Injections, in)
 		j.Host.At(in.Due, func() { j.strike(in) })
 	}
@@ -123,6 +128,11 @@ func (j *Injector) strike(in *Injection) {
 	if in.Anchored() {
 		line = service.WithTime(in.Fault)
 	}
+	j.pass(in, line)
+}
+
+// pass gives a fault to the cluster.
+func (j *Injector) pass(in *Injection, line string) {
 	j.striking = in
 	err := j.Stage.Fault(line)
 	j.striking = nil
@@ -138,6 +148,10 @@ func (j *Injector) Struck(s cluster.Struck) {
 		return
 	}
 	f, in := s.Fault, j.injectionOf(s.Fault)
+	waits := j.keepsSudden(in, s)
+	if waits {
+		return
+	}
 	if m := f.Request; m.Missed {
 		in.explainMissed(m)
 	}
@@ -214,7 +228,7 @@ func (j *Injector) injectionOf(f faults.Fault) *Injection {
 	}
 	f.Request.Missed = false
 	var found *Injection
-	for _, in := range j.Injections {
+	for _, in := range j.All() {
 		same := in.Place.Round == j.round && in.passed && in.String() == f.String() && slices.Equal(in.Steps, f.Steps)
 		if same && (found == nil || found.decided() && !in.decided()) {
 			found = in

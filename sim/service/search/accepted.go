@@ -39,6 +39,7 @@ func (p *Plan) Entry(e mistakes.Entry, a Attempt) mistakes.Entry {
 	}
 	e.Trial, e.Promise, e.Subject, e.Faults = p.Trial, p.hide(e.Promise), p.hide(e.Subject), p.hide(e.Faults)
 	e.Seed, e.Situations, e.Drawn = a.Seed, []string{p.hide(name)}, drawn
+	e.Window, e.Source = a.Window, a.source
 	return e
 }
 

@@ -21,6 +21,10 @@ type Attempt struct {
 	Length    Length
 	// Own has further inputs that only the executor knows, or is nil. Its text tells them apart.
 	Own fmt.Stringer
+	// Window is that for which the sudden kill of the schedule was derived, or nil.
+	Window *service.Window
+	kind   windowKind
+	source *mistakes.Entry // see mistakes.Entry.Source
 
 	// Limit, unless it is 0, ends each wait for a service so long after its last progress.
 	Limit time.Duration
@@ -75,7 +79,7 @@ func At(x service.Situation, seed uint64, p Purpose) Attempt {
 // With returns the attempt with another purpose and other faults. It keeps the limit of the waits, because a failure names that.
 func (a Attempt) With(p Purpose, schedule service.Schedule) Attempt {
 	return Attempt{Purpose: p, Limit: a.Limit, Seed: a.Seed, Schedule: schedule, Situation: a.Situation, Length: a.Length, Own: a.Own,
-		Surveys: a.Surveys, Seeks: a.Seeks}
+		Surveys: a.Surveys, Seeks: a.Seeks, Window: a.Window, source: a.source}
 }
 
 // WarnsOnly reports whether a failure of the run leaves the verdict as it is.

@@ -49,9 +49,10 @@ func (s *Search) sight(o *Outcome) {
 	if whole.Result != Pass {
 		return
 	}
-	if whole.Situation != nil && s.Situations != nil {
+	if whole.Situation != nil && s.Situations != nil && whole.Window == nil {
 		s.Situations.Passed(*whole.Situation, whole.Missed, whole.Seen)
 	}
+	s.noteWindows(whole)
 	s.warnOfRepairs(whole)
 }
 
@@ -71,7 +72,7 @@ func (s *Search) groups() []mistakes.Group {
 // noteTried keeps the attempt of a listed situation for retime.
 func (s *Search) noteTried(o *Outcome) {
 	x := o.Situation
-	isListed := x != nil && !x.Further && !o.Excused && x.Family != service.OddInput // the harm of an odd record depends on no timing
+	isListed := x != nil && !x.Further && !service.NamesWindow(x.Name) && !o.Excused && x.Family != service.OddInput // the harm of an odd record depends on no timing
 	if s.Baseline && isListed && !slices.ContainsFunc(s.attempts, func(a Attempt) bool { return a.Situation.Name == x.Name }) {
 		a := At(*x, o.Seed, Judging)
 		if o.WarnsOnly() && !s.Selection.Requires(*x) {

@@ -19,6 +19,9 @@ func (s *Search) Confirmed(ctx context.Context, a Attempt) (o *Outcome) {
 	}
 	o = s.settled(o)
 	if s.Baseline && !o.EndAccepted && o.failsUnderFaults() && o.MayHideOthers {
+		if o.Window != nil { // its kill may have been derived again
+			a.Schedule, a.Window, a.Spares = o.Schedule, o.Window, o.Spares
+		}
 		o.survey = s.survey(ctx, a)
 	}
 	return o
@@ -43,12 +46,13 @@ func (s *Search) spared(ctx context.Context, a Attempt) *Outcome {
 	if !a.Spares || !first.Failed() && !first.Inexact && !s.hasNewExit(first) {
 		return first
 	}
-	cold := s.confirming(ctx, a, first)
+	coldly := func(a Attempt) *Outcome { return s.confirming(ctx, a, first) }
+	cold := Aimed(a, coldly)
 	if first.Result != Fail || cold.Result != Pass {
 		return cold
 	}
 	for _, by := range shifts { // a cold restart has another timing, so one pass refutes nothing
-		other := s.confirming(ctx, a.shifted(by), first)
+		other := Aimed(a.shifted(by), coldly)
 		if other.Result != Pass {
 			return other
 		}

@@ -59,7 +59,7 @@ func (c *corpus) keepFailure(kind string, round service.Round) { c.write("failur
 func (s *Search) keepInCorpus(o *Outcome) {
 	if n := o.Blamed; n > 0 && !o.WarnsOnly() && s.Further == nil {
 		c := corpus{dir: s.Corpus}
-		c.keepFailure(o.Key, o.Schedule[n-1])
+		c.keepFailure(o.Key, o.Schedule[n-1].Announced())
 		s.Notes = append(s.Notes, c.notes()...)
 	}
 }

@@ -37,6 +37,12 @@ const historyEvery = 25
 // Next returns the next run.
 func (h *Hunt) Next() Attempt {
 	e := h.s.Situations
+	if planned := h.s.plannedWindows(false); len(planned) > 0 {
+		t := planned[0]
+		a := t.attempt()
+		t.next, t.tries = nil, t.tries+1
+		return a
+	}
 	h.chosen++
 	if h.chosen%historyEvery != 0 {
 		x, ok := e.Next()
@@ -49,6 +55,15 @@ func (h *Hunt) Next() Attempt {
 
 // Learn tells the search and the corpus about a run.
 func (h *Hunt) Learn(o *Outcome) {
+	if o.Window != nil {
+		h.s.noteKill(o)
+		return
+	}
+	h.s.noteWindows(o)
+	h.learn(o)
+}
+
+func (h *Hunt) learn(o *Outcome) {
 	switch {
 	case o.Situation == nil || o.Rounds == 0 || o.Excused:
 	case o.Result == Fail:
@@ -71,7 +86,7 @@ func (s *Search) goOn() {
 	h, begun, known := s.Hunt(), time.Now(), s.Situations.Map.Reactions()
 	ctx, cancel := context.WithTimeout(s.ctx, s.For)
 	defer cancel()
-	for ctx.Err() == nil && !s.HasEnded() {
+	for s.tryWindows(); ctx.Err() == nil && !s.HasEnded(); s.tryWindows() {
 		s.Observer.Doing(fmt.Sprintf("the search goes on for %v", (s.For - time.Since(begun)).Round(time.Second)))
 		attempts := make([]Attempt, 6*max(s.Jobs, 1))
 		for i := range attempts {
@@ -93,7 +108,7 @@ func (s *Search) addFurther(h *Hunt, o *Outcome) {
 		o = s.Confirmed(s.ctx, o.Attempt)
 		o.Unconfirmed = true
 	}
-	h.Learn(o)
+	h.learn(o)
 	s.Further.Runs++
 	s.Rounds += len(o.Schedule)
 	o.Minor = o.Result == Pass

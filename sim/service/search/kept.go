@@ -113,7 +113,7 @@ func (s *Search) tryLast() {
 	for _, a := range attempts {
 		s.Observer.Doing("the last failure runs first")
 		a.Purpose = Showing
-		o := s.settled(s.Executor.Run(s.ctx, a))
+		o := s.settled(s.aimed(s.ctx, a))
 		if o.Result == Fail && !o.WarnsOnly() {
 			o.Recurs = e.Covers(s.EntryOf(o))
 			s.FailedAgain, s.Rounds = o.Recurs, s.Rounds+len(o.Schedule)

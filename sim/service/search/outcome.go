@@ -49,6 +49,7 @@ type Outcome struct {
 	Exits      []repairs.Exit
 	Overdue    []repairs.Stop
 	Standstill service.Standstill
+	Windows    service.Windows
 
 	Failure
 	Judgment

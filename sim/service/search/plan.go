@@ -64,6 +64,8 @@ type Plan struct {
 	For     time.Duration
 	Corpus  string
 	History int
+	// MayKill says that generated faults include kills, and that a run repeats exactly. Only then are windows tried.
+	MayKill bool
 	// OnlyList ends the search after Calm. No verdict is green then.
 	OnlyList bool
 

@@ -6,6 +6,7 @@ import (
 
 	"trial/internal/xslices"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // retrial tries one earlier failure again. Its runs that pass teach the search nothing, so the later runs stay the same.
@@ -14,9 +15,10 @@ type retrial struct {
 	Kept
 	// once ends it with the first run in which the situation occurs.
 	once      bool
-	tried     []string // keys of attempts
-	passed    *Outcome // the latest such run
-	hasStruck bool     // one of them has had all its faults
+	tried     []string             // keys of attempts
+	kinds     []service.WindowKind // that have had a kill
+	passed    *Outcome             // the latest such run
+	hasStruck bool                 // one of them has had all its faults
 	occurred  bool
 	failed    bool
 	masked    bool // a warning or an accepted mistake has ended a run
@@ -44,6 +46,8 @@ func (r *retrial) byName(e *service.Search, name string) {
 	family := service.Sequences
 	if related := slices.Concat(listed, parents); len(related) > 0 {
 		family = related[0].Family
+	} else if service.NamesWindow(name) {
+		family = service.Ends
 	}
 	// After an edit, the line number in a stored fault may point to other code.
 	stored := xslices.Filter(r.stored(r.Kept.Entry, family), func(a Attempt) bool { return len(listed) == 0 || !a.awaitsLine() })
@@ -108,8 +112,34 @@ func (r *retrial) try(attempts []Attempt) {
 		// This run is likely to fail, so it records the details for the report. That saves a second run.
 		a.Purpose, a.Required = Showing, r.once || r.Known != "" || r.Stored != nil
 		r.tried = append(r.tried, a.key())
-		ended := r.each(r.ctx, []Attempt{a}, r.book)
-		r.interrupted = ended == 0
+		if a.Schedule.Sudden() != nil {
+			r.tryWindowsOf(a)
+		} else {
+			r.tryOne(a)
+		}
+	}
+}
+
+func (r *retrial) tryOne(a Attempt) {
+	ended := r.each(r.ctx, []Attempt{a}, r.book)
+	r.interrupted = ended == 0
+}
+
+// tryWindowsOf derives a sudden kill again, because any edit moves its step. After a correction there may be no window.
+func (r *retrial) tryWindowsOf(a Attempt) {
+	name, before := promise.ServiceOf(a.Schedule.Sudden().Left[0].Node), r.passed
+	a.Schedule = xslices.Map(a.Schedule, service.Round.Announced)
+	r.tryOne(a)
+	plain := r.passed
+	if plain == before {
+		return
+	}
+	r.occurred = r.occurred || plain.Windows.Count.Commits > 0 && (plain.AsPlanned || a.Schedule.Count() == 0)
+	for _, w := range plain.Windows.Longest {
+		if w.Service == name && !r.failed && !r.HasEnded() && !slices.Contains(r.kinds, w.WindowKind) {
+			a.Schedule, a.Window, r.kinds = plain.Schedule.Into(w), &w, append(r.kinds, w.WindowKind)
+			r.tryOne(a)
+		}
 	}
 }
 

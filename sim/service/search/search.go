@@ -42,6 +42,9 @@ type Search struct {
 	stops     repairs.Stops
 	sightings []sighting // of Found and of the warnings, if the search goes on after failures
 	attempts  []Attempt  // see noteTried
+
+	windows     []windowTrial
+	windowCount service.WindowCount
 }
 
 // Run tries the services without faults, and then the kept failures, the situations and the seeds. It ends soon after ctx. With the
@@ -60,6 +63,7 @@ func (s *Search) Run(ctx context.Context) {
 	} else {
 		s.trySeeds(nil)
 	}
+	s.tryWindows()
 	if s.Replays || s.Reruns {
 		s.tryShortTimeouts(s.Last, s.add)
 	}
@@ -124,7 +128,7 @@ func (s *Search) explore() {
 			s.trySeeds(attempts)
 			hasSeeds = false
 		} else {
-			s.Try(attempts...)
+			s.tryStage(attempts)
 		}
 		if s.HasEnded() {
 			break
@@ -144,6 +148,20 @@ func (s *Search) explore() {
 	}
 }
 
+// tryStage runs situations, and then their windows. Those of the quick list belong to the least work, so they come before the rest.
+func (s *Search) tryStage(attempts []Attempt) {
+	quick := len(attempts)
+	for quick > 0 && !attempts[quick-1].Situation.Quick() {
+		quick--
+	}
+	for _, part := range [][]Attempt{attempts[:quick], attempts[quick:]} {
+		if len(part) > 0 {
+			s.Try(part...)
+			s.tryWindows()
+		}
+	}
+}
+
 // trySeeds runs the seeds and some other attempts. The seeds begin first, because their runs are the longest.
 func (s *Search) trySeeds(others []Attempt) {
 	drawn, end := 0, time.Now().Add(s.Seeds.For)
@@ -159,9 +177,14 @@ func (s *Search) trySeeds(others []Attempt) {
 	}
 	const atOnce = 64 // a test may have a million
 	for ; !s.HasEnded() && (drawn < s.Seeds.Count || len(others) > 0); others = nil {
-		seeds := draw(min(s.Seeds.Count-drawn, atOnce))
+		next := s.Seeds.Count
+		if drawn < s.Seeds.Least {
+			next = min(next, s.Seeds.Least)
+		}
+		seeds := draw(min(next-drawn, atOnce))
 		ended := s.Try(append(seeds, others...)...)
 		s.seedsDone += min(ended, len(seeds))
+		s.tryWindows()
 	}
 	for !s.HasEnded() && time.Now().Before(end) {
 		s.Try(draw(max(2*s.Jobs-1, 1))...)
@@ -221,7 +244,12 @@ func (s *Search) add(o *Outcome) {
 		s.warned = append(s.warned, o)
 	}
 	s.keepInCorpus(o)
+	if o.Window != nil {
+		s.noteKill(o)
+	}
+	o.Minor = o.Minor || o.kind.Service != "" && o.Result == Pass && len(o.Met.Accepted) == 0
 	switch {
+	case o.Minor:
 	case o.Situation == nil || s.Situations == nil || o.Result == Interrupted || o.Rounds == 0:
 	case o.EndAccepted:
 		s.Situations.Accepted(*o.Situation)
@@ -253,6 +281,7 @@ func (s *Search) add(o *Outcome) {
 // report gives a run and its warnings to the observer.
 func (s *Search) report(o *Outcome) {
 	s.Kills.Join(service.Kills{Met: o.Killed})
+	s.noteWindows(o)
 	s.Observer.Ran(o)
 	s.warnOfRepairs(o)
 }

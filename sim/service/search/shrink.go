@@ -43,7 +43,7 @@ func (s *Search) smallest(ctx context.Context, o *Outcome) *Outcome {
 	}
 	s.Observer.Doing("the shrunk failure runs again")
 	a := o.With(Showing, k.Best.Schedule)
-	a.Branch = true
+	a.Branch, a.Window = true, k.Best.Window
 	if o.WarnsOnly() {
 		a.Purpose = Advising
 	}
@@ -92,6 +92,9 @@ type tried struct {
 	fails   bool // in the same way
 	rounds  int
 	virtual time.Duration
+	// These differ from those of the candidate if its sudden kill was derived again.
+	schedule service.Schedule
+	window   *service.Window
 }
 
 // Reduce calls passes until each of its candidates has a result. They must depend only on what Shrinker.Try returns.
@@ -106,12 +109,12 @@ func (s *Search) Reduce(ctx context.Context, found *Outcome, limit Cost, passes 
 		before := len(known)
 		work := func(ctx context.Context, i int) *Outcome {
 			s.Observer.Doing(fmt.Sprintf("a run has failed; shrinking tries run %d", before+i+1))
-			return s.Executor.Run(ctx, k.next[i])
+			return s.aimed(ctx, k.next[i])
 		}
 		for i, await := range inOrder(ctx, s.Jobs, len(k.next), work, func(o *Outcome) bool { return s.keepsMistake(found, o) }) {
 			o := await()
 			if o.Result != Interrupted {
-				known[k.next[i].key()] = tried{s.keepsMistake(found, o), o.Rounds, o.Virtual}
+				known[k.next[i].key()] = tried{s.keepsMistake(found, o), o.Rounds, o.Virtual, o.Schedule, o.Window}
 			}
 		}
 		interrupted = len(known) == before
@@ -136,12 +139,12 @@ func (k *Shrinker) Try(a Attempt) bool {
 	case isKnown || !k.Interrupted:
 		k.counted[key], k.Used = true, Cost{k.Used.Runs + 1, k.Used.Virtual + result.virtual}
 		if !isKnown {
-			a.Purpose, a.Hasty, a.Branch = Shrinking, true, true
+			a.Purpose, a.Hasty, a.Branch, a.Window, a.source = Shrinking, true, true, k.found.Window, k.found.source
 			k.next = append(k.next, a)
 		}
 	}
 	if result.fails {
-		a.Schedule = a.Schedule[:min(max(result.rounds, 1), len(a.Schedule))]
+		a.Schedule, a.Window = result.schedule[:min(max(result.rounds, 1), len(result.schedule))], result.window
 		k.Best = &a
 	}
 	return result.fails
@@ -150,12 +153,17 @@ func (k *Shrinker) Try(a Attempt) bool {
 // Rounds is the pass that removes and simplifies the faults in the schedule of an attempt. It returns those that are left.
 func (k *Shrinker) Rounds(a Attempt) service.Schedule {
 	f := service.Failure{Schedule: a.Schedule, Round: k.found.Round, Suspects: k.found.Suspects}
-	best, _ := service.Shrink(f, math.MaxInt, func(candidates []service.Schedule) (runs, rounds int, fails bool) {
+	best := a.Schedule
+	service.Shrink(f, math.MaxInt, func(candidates []service.Schedule) (runs, rounds int, fails bool) {
 		for i, c := range candidates {
 			a.Schedule = c
 			fails = k.Try(a)
 			if fails {
-				return i + 1, len(k.Best.Schedule), true
+				best = k.Best.Schedule
+				if best.Sudden() != nil { // the candidate may have it in a later round
+					return i + 1, len(c), true
+				}
+				return i + 1, len(best), true
 			}
 		}
 		return len(candidates), 0, false

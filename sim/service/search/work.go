@@ -55,6 +55,9 @@ func (s *Search) WasInterrupted() bool { return s.interrupted && !s.hasFailed() 
 // because another shard may have done that work.
 func (s *Search) Facts() green.Facts {
 	f := green.Facts{Failed: s.hasFailed() || len(s.Found) > 0, Shortfalls: slices.Clone(s.shortfalls)}
+	if slices.ContainsFunc(s.plannedWindows(false), func(t *windowTrial) bool { return !t.Guarded }) {
+		f.Shortfalls = append(f.Shortfalls, green.Shortfall{Subject: "windows", Text: "a run has shown a window in which a kill may break a promise, and there was no time to try that"})
+	}
 	if s.unrefuted {
 		f.Undone = append(f.Undone, "a run seemed to fail, and there was no time to confirm or refute that")
 	}
@@ -67,7 +70,14 @@ func (s *Search) Facts() green.Facts {
 }
 
 // undone names the parts of the least work that have not run to their end.
-func (s *Search) undone() (list []string) {
+func (s *Search) undone() []string {
+	if n := xslices.Count(s.windows, func(t windowTrial) bool { return t.isLeast }); n > 0 {
+		return append(s.undoneRuns(), "a kill in "+phrase.Count(n, "window"))
+	}
+	return s.undoneRuns()
+}
+
+func (s *Search) undoneRuns() (list []string) {
 	add := func(n int, what, of string) {
 		if n > 0 {
 			list = append(list, phrase.Count(n, what)+of)
@@ -108,13 +118,16 @@ func (s *Search) leaveOut(subject, format string, args ...any) {
 	s.shortfalls = xslices.AppendNew(s.shortfalls, green.Shortfall{Subject: subject, Text: fmt.Sprintf(format, args...)})
 }
 
+func (s *Search) selectsKills() bool {
+	return slices.ContainsFunc(s.Selection, func(word string) bool {
+		return slices.Contains([]string{service.QuickList, service.LikelyList, service.WholeList, string(service.Ends)}, word)
+	})
+}
+
 // expectKills notes the services that the selected lists must kill at a step. If these have no such kill, all services lack one.
 func (s *Search) expectKills() {
 	e := s.Situations
-	isList := func(word string) bool {
-		return slices.Contains([]string{service.QuickList, service.LikelyList, service.WholeList, string(service.Ends)}, word)
-	}
-	if !slices.ContainsFunc(s.Selection, isList) || !e.Setting.Has(service.Crashes) {
+	if !s.selectsKills() || !e.Setting.Has(service.Crashes) {
 		return
 	}
 	for _, x := range e.Selected() {

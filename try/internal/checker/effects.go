@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"trial/internal/xslices"
+	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/try/internal/spec"
 	"trial/try/internal/verdict"
@@ -57,6 +58,16 @@ func Works(r Run, f Flow) verdict.Ruling {
 
 // Holds reports whether Effects would find no failure. It makes no story.
 func Holds(r Run, f Flow) bool { return !f.check(r).Broken() }
+
+// Windows returns those of a promise that holds.
+func Windows(r Run, f Flow, e promise.Exposure) service.Windows {
+	b := f.check(r)
+	broken := b.Broken()
+	if broken {
+		return service.Windows{}
+	}
+	return b.Windows(r.Witness, e)
+}
 
 // Excuse has the records that a share group has archived because of faults, and a note about them.
 type Excuse struct {

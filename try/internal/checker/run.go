@@ -1,11 +1,9 @@
 package checker
 
 import (
-	"slices"
 	"time"
 
 	"trial/internal/xslices"
-	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/try/internal/spec"
 	"trial/try/internal/verdict"
@@ -49,7 +47,7 @@ func (r Run) SuspendedUntil(p *spec.Promise) time.Duration {
 	for _, class := range p.Unless {
 		round = max(round, r.LastRoundWith[class])
 	}
-	if slices.Contains(p.Unless, service.Crashes) || slices.Contains(p.Unless, string(service.Ends)) { // a program may also crash by itself
+	if p.ExceptsCrashes() { // a program may also crash by itself
 		for _, c := range r.Crashes {
 			round = max(round, r.RoundAt(c.At))
 		}

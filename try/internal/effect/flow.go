@@ -41,6 +41,7 @@ type flow struct {
 type sighting struct {
 	promise.Record
 	machine string
+	took    time.Duration // of a call
 	inTopic bool
 	end     int // of Promise.Ends, from 1
 }
@@ -113,7 +114,7 @@ func (t *Tracker) called(from string, q *http.Request, body []byte) {
 	}
 	for _, f := range t.flows {
 		if f.Calls != nil && strings.HasPrefix(q.URL.Path, *f.Calls) {
-			f.seen = append(f.seen, sighting{Record: call, machine: from})
+			f.seen = append(f.seen, sighting{Record: call, machine: from, took: t.w.Spec.Takes})
 		}
 	}
 }
@@ -158,7 +159,7 @@ func (f *flow) update(t *load.Traffic) (progress bool) {
 		var parts []promise.Effect
 		listed := isList(x.Record, ids)
 		for i, id := range ids {
-			part := promise.Effect{ID: id, At: x.At, Machine: x.machine}
+			part := promise.Effect{ID: id, At: x.At, Machine: x.machine, Took: x.took, Keyed: x.Header("Idempotency-Key") != ""}
 			if x.inTopic {
 				part = promise.EffectOf(id, x.Record)
 			}

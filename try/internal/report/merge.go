@@ -144,6 +144,7 @@ func (r *Report) mergeCoverage(s *Report) {
 	r.Notes, r.LeftOut = joined(r.Notes, s.Notes, derived...), joined(r.LeftOut, s.LeftOut, derived...)
 	r.Compared, r.Undescribed = joined(r.Compared, s.Compared), joined(r.Undescribed, s.Undescribed)
 	r.kills.Join(v.Kills)
+	r.Windows.Join(s.Windows)
 	r.home = v.Home
 	r.coverage.notes.Merge(v.Notes)
 	r.coverage.exits.Merge(s.Exits)

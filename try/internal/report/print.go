@@ -106,6 +106,9 @@ func (r *Report) details() string {
 	if longest := r.standstillText(); longest != "" {
 		text += labelled("waited", longest)
 	}
+	if counts := r.windowsText(); counts != "" {
+		text += labelled("windows", counts)
+	}
 	if len(r.Undescribed) > 0 {
 		text += labelled("not described", strings.Join(r.Undescribed, ", "))
 	}

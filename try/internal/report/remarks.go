@@ -37,11 +37,19 @@ func (r *Report) remarks() []remark {
 	add("left out", r.LeftOut...)
 	add("note", xslices.Filter(r.Notes, func(text string) bool { return !slices.Contains(r.minorNotes, text) })...)
 	add("waited", r.standstillText())
+	add("windows", r.windowsText())
 	if r.Verdict == Pass || r.RealTime {
 		special := xslices.Filter(r.Assumptions, func(text string) bool { return !slices.Contains(usualAssumptions, text) && text != r.settings })
 		add("assumed", strings.Join(special, "; "))
 	}
 	return list
+}
+
+func (r *Report) windowsText() string {
+	if r.Verdict != Pass {
+		return ""
+	}
+	return r.Windows.String()
 }
 
 // passText returns a pass without its last line. A trial of one run has the hash of that run, so that users can compare it.

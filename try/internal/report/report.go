@@ -61,6 +61,9 @@ type Report struct {
 	Compared []string `json:"compared,omitempty"`
 	LeftOut  []string `json:"leftOut,omitempty"`
 
+	// Windows counts the commits and the windows of the runs that have passed.
+	Windows service.WindowCount `json:"windows,omitzero"`
+
 	// Standstill is the longest one under a tolerable fault, in the runs that have passed.
 	Standstill service.LongestStandstill `json:"longestStandstill,omitzero"`
 

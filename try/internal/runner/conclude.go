@@ -93,6 +93,7 @@ func (x *executor) tellWork() {
 	for _, shortfall := range facts.Shortfalls {
 		rep.LeaveOut(shortfall)
 	}
+	rep.Windows = s.Windows()
 	rep.AddKills(s.Kills)
 }
 

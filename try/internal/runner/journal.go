@@ -115,6 +115,7 @@ type passedRun struct {
 	Missed    string
 	AsPlanned bool
 	Killed    []string
+	Windows   service.Windows
 }
 
 func keyOf(a search.Attempt) string {
@@ -132,7 +133,7 @@ func (x *executor) Recall(a search.Attempt) *search.Outcome {
 		return nil
 	}
 	o := attempt{Attempt: a}.outcome()
-	o.missed, o.asPlanned, o.killed, o.reused = p.Missed, p.AsPlanned, p.Killed, true
+	o.missed, o.asPlanned, o.killed, o.windows, o.reused = p.Missed, p.AsPlanned, p.Killed, p.Windows, true
 	p.Run.Restore(x.spec, &o.Run)
 	x.progress(o.Passed, "")
 	return x.judged(o)
@@ -145,7 +146,7 @@ func (x *executor) Record(a search.Attempt, passed *search.Outcome) {
 		return
 	}
 	var b bytes.Buffer
-	err := gob.NewEncoder(&b).Encode(passedRun{report.PassedRunOf(x.spec, &o.Run), o.missed, o.asPlanned, o.killed})
+	err := gob.NewEncoder(&b).Encode(passedRun{report.PassedRunOf(x.spec, &o.Run), o.missed, o.asPlanned, o.killed, o.windows})
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if err == nil && j.size < journalLimit {

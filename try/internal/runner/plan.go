@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"trial/sim/service"
 	"trial/sim/service/mistakes"
 	"trial/sim/service/search"
 	"trial/try/internal/report"
@@ -23,7 +24,7 @@ func (t *trial) newPlan() search.Plan {
 			p.Given = cmp.Or(was.Origin.Situation, p.Given)
 		}
 	} else if !o.RealTime {
-		p.ShrinkRuns = o.ShrinkRuns
+		p.ShrinkRuns, p.MayKill = o.ShrinkRuns, s.Setting(false).Has(service.Crashes)
 	}
 	return p
 }

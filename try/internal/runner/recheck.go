@@ -37,7 +37,10 @@ func (t *trial) rechecked(ctx context.Context, failed *search.Outcome) outcome {
 		if i > 0 {                  // another seed has other leaders and coordinators
 			a.roles = o.Roles
 		}
-		plain := t.execute(limited, a)
+		plain := runOf(search.Aimed(a.Attempt, func(aimed search.Attempt) *search.Outcome {
+			a.Attempt = aimed
+			return t.judged(t.execute(limited, a))
+		}))
 		isLoop := o.Failure.Kind == promise.Crashing // with the back-off of a pod, the limited wait for its records ends first
 		if ctx.Err() != nil || plain.Failure != nil && (plain.Failure.Promise == o.Failure.Promise || isLoop) {
 			return o

@@ -72,6 +72,7 @@ func (r *run) play() {
 			r.settle(false)
 		}
 		r.judge()
+		r.w.Injector.Shield(true)
 		r.w.Accept(r.results.CheckStatements())
 		r.passRound()
 	}
@@ -100,6 +101,8 @@ func (r *run) passRound() {
 }
 
 func (r *run) playRemainder() {
+	r.w.Injector.Shield(false)
+	defer r.w.Injector.Shield(true)
 	r.traffic.Resume()
 	sent := r.traffic.SendRemainder(func() {
 		r.effects.Update()
@@ -180,8 +183,9 @@ func (r *run) beginRound(round service.Round) {
 	r.proof = proof{}
 	round, short := round.SplitTCP()
 	rounds.UseLinuxTimeouts(r.w.Stage, !short)
-	r.traffic.AimCommands(round)
+	r.traffic.AimCommands(round.Announced())
 	r.enterPhase(service.Faulty)
+	r.w.Injector.Shield(false)
 	r.w.Injector.Schedule(r.w.Now(), round)
 }
 
@@ -203,12 +207,28 @@ func (r *run) playSingle() {
 	r.w.SetMap(r.drawMap())
 }
 
-func (r *run) settle(thorough bool) { r.w.Accept(r.effects.Settle(thorough)) }
+// settle waits for the effects. If a sudden kill has come after the other faults, it waits again, as after them.
+func (r *run) settle(thorough bool) {
+	j := &r.w.Injector
+	r.w.Accept(r.effects.Settle(thorough))
+	r.w.Await(time.Duration(service.LongestRound), func() bool { return !j.AwaitsSudden() })
+	if _, end := j.Sudden(); end > r.recovered {
+		r.recovered = end
+		r.w.Sleep(end + afterFault - r.w.Now())
+		r.w.EndFaults()
+		missing := r.effects.Update()
+		if missing == 0 || r.w.Now() <= end+afterFault { // otherwise the first wait has given up on its records
+			r.w.Accept(r.effects.Settle(thorough))
+		}
+	}
+}
 
 func (r *run) judge() { r.w.Accept(r.effects.Judge()) }
 
 // checkResult checks the promises about the whole result, for the load so far.
 func (r *run) checkResult() {
+	was := r.w.Injector.Shield(true)
+	defer r.w.Injector.Shield(was)
 	r.w.Accept(r.results.CheckStatements())
 	r.w.Accept(r.results.CheckSameResult())
 }

@@ -29,9 +29,10 @@ type outcome struct {
 	spareFailed bool          // see program.World.SpareFailed
 	void        error         // the branch was not exact, so nothing else counts
 
-	met    search.Met
-	killed []string // see search.Outcome
-	reused bool     // it is from the journal
+	met     search.Met
+	killed  []string // see search.Outcome
+	windows service.Windows
+	reused  bool // it is from the journal
 }
 
 func (a attempt) outcome() outcome {
@@ -49,6 +50,7 @@ type run struct {
 	a           attempt
 	branched    bool
 	proof       proof
+	recovered   time.Duration // the end of the last sudden kill for which settle has waited
 	observer    service.Observer
 	atStart     map[string]usage // before the first record of the release
 	sentAtStart int
@@ -168,6 +170,7 @@ func (r *run) open() error {
 	if err != nil {
 		return err
 	}
+	r.w.Witness.Aim = r.a.Window
 	r.watchReactions()
 	r.effects.Outage = r.newOutage()
 	r.results = result.NewReader(r.w, r.traffic, r.effects, r.trial.referencesFor(r.a.Schedule.Shape()), r.playErrand)
@@ -214,5 +217,8 @@ func (r *run) sumUp(o *outcome) {
 		seen.Join(r.drawMap())
 		seen.Behaviour = r.behaviour()
 		o.missed, o.asPlanned = r.w.Injector.Missed(r.effects.Work()), r.w.Injector.Deviation() == ""
+		if r.a.instead == nil && !r.w.RealTime {
+			o.windows = r.effects.Windows()
+		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/where"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 func (s *Spec) brokerNames() (names []string) {
@@ -46,6 +47,8 @@ func (s *Spec) CheckFault(line string, f faults.Fault) error {
 	}
 	if service.IsEvent(f) {
 		return s.checkEvent(line, f)
+	} else if service.IsSudden(f) {
+		return s.checkSudden(line, f)
 	}
 	if slices.ContainsFunc(f.Machines(), func(ts []faults.Target) bool { return len(ts) != 1 || !slices.Contains(s.MachineNames(), ts[0].Node) }) {
 		return fmt.Errorf("fault %q: its first target must be one of the machines %s, or its moment must name one, as in: kill n1 before send of %s for 3s",
@@ -66,6 +69,16 @@ func (s *Spec) CheckFault(line string, f faults.Fault) error {
 		return fmt.Errorf("fault %q: %w", line, err)
 	}
 	return nil
+}
+
+// checkSudden allows any replica of a service, because a round may add some. The run does not wait for the kill, so it may have any time.
+func (s *Spec) checkSudden(line string, f faults.Fault) error {
+	v := cmp.Or(s.Service(f.Left[0].Node), s.Service(promise.ServiceOf(f.Left[0].Node)))
+	if v == nil {
+		return fmt.Errorf("fault %q: its target must be one of the machines %s", line, phrase.List(s.MachineNames(), "or"))
+	}
+	f.At, f.Left = 0, []faults.Target{{Node: v.Machines()[0]}}
+	return s.CheckFault(line, service.AsKill(f))
 }
 
 func (s *Spec) checkEvent(line string, f faults.Fault) error {
@@ -215,7 +228,7 @@ func (s *Spec) CheckRealTime() error {
 		return s.SituationsPlace.Errorf("situations need virtual time, because some take many minutes")
 	}
 	for _, f := range slices.Concat(s.Schedule...) {
-		if g := where.RealTime.OfFault(f, service.IsEvent(f) || slices.ContainsFunc(f.Left, s.isGuest)); g.Need != where.Nothing {
+		if g := where.RealTime.OfFault(service.AsKill(f), service.IsEvent(f) || slices.ContainsFunc(f.Left, s.isGuest)); g.Need != where.Nothing {
 			return s.FaultsPlace.Errorf("fault %q: %v", service.WithTime(f), g.Need)
 		}
 	}

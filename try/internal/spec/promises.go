@@ -263,3 +263,8 @@ func (s *Spec) IDOf(p *Promise) Selector {
 	}
 	return Selector{"key", func(r promise.Record) string { return cmp.Or(r.Key, GeneratedID.FindString(r.Value), r.Value) }}
 }
+
+// ExceptsCrashes reports whether a kill suspends the promise.
+func (p *Promise) ExceptsCrashes() bool {
+	return slices.Contains(p.Unless, service.Crashes) || slices.Contains(p.Unless, string(service.Ends))
+}

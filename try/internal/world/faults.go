@@ -36,7 +36,7 @@ func (s SkippedFault) String() string {
 
 // skippedFaults returns the faults that have not happened as they are written. If the run is not complete, those that still wait do not count.
 func (w *World) skippedFaults(complete bool) (list []SkippedFault) {
-	for _, in := range w.Injector.Injections {
+	for _, in := range w.Injector.All() {
 		if why := in.Reason(complete); why != "" {
 			list = append(list, SkippedFault{w.Seed, in.Place.Round, service.WithTime(in.Fault), why, in.Happened(), w.Spec.Schedule != nil})
 		}

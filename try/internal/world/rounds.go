@@ -43,7 +43,10 @@ func (w *World) Round() int { return w.outcome.Rounds }
 func (w *World) Began(round int) time.Duration { return w.begins[round] }
 
 // Calmed returns when the last fault has ended.
-func (w *World) Calmed() time.Duration { return w.calmed }
+func (w *World) Calmed() time.Duration {
+	_, end := w.Injector.Sudden()
+	return max(w.calmed, end)
+}
 
 // Rolled reports whether a round has had a rollout.
 func (w *World) Rolled() bool { return w.rolled }

@@ -1,0 +1,151 @@
+package promise
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"trial/faults"
+	"trial/internal/wiretap"
+	"trial/internal/xslices"
+)
+
+// timedWrite is a write for a record that has succeeded: its effect, or a copy in a topic or a database.
+type timedWrite struct {
+	machine string // "" if it is not known
+	// left is the last time at which a kill would have prevented it. At done it was known to have succeeded.
+	left, done time.Duration
+	txn        *wiretap.Txn
+	moment     faults.RequestFault // that comes at done, if there is one
+	target     string              // its topic, or the beginning of its statement
+	keyed      bool                // see Effect.Keyed
+}
+
+func writeOf(r Record) timedWrite {
+	m := r.sent
+	w := timedWrite{machine: m.producer, left: m.at, done: max(m.at, m.answered), txn: m.txn, target: r.Topic}
+	if m.txn != nil {
+		w.left, w.done = m.txn.Asked, max(m.txn.Asked, m.txn.Ended)
+	}
+	if w.done > w.left {
+		w.moment = faults.RequestFault{When: faults.After, Kind: faults.SendRequest}
+		if m.txn != nil {
+			w.moment.Kind = faults.CommitRequest
+		}
+	}
+	return w
+}
+
+// precedes reports whether a write was safe when a commit was sent, or belongs to its transaction.
+func (w timedWrite) precedes(c *commitStep) bool {
+	return w.done <= c.at || w.txn != nil && w.txn == c.txn
+}
+
+// idSet finds the ids of a check in texts, in a time that does not grow with their number.
+type idSet struct {
+	has     map[string]bool
+	lengths []int
+}
+
+func (s *idSet) add(id string) {
+	if id != "" {
+		s.has[id], s.lengths = true, xslices.AppendNew(s.lengths, len(id))
+	}
+}
+
+// in returns the ids that are one of some texts, or that HasID finds in them. An id may come more than once.
+func (s *idSet) in(texts ...string) (ids []string) {
+	for _, text := range texts {
+		if s.has[text] {
+			ids = append(ids, text)
+			continue
+		}
+		inWord := false
+		for i, c := range text {
+			for k := 0; k < len(s.lengths) && !inWord && c != ' '; k++ {
+				if end := i + s.lengths[k]; end <= len(text) && s.has[text[i:end]] && HasID(text[i:end], text[i:min(end+1, len(text))]) {
+					ids = append(ids, text[i:end])
+				}
+			}
+			inWord = unicode.IsLetter(c) || unicode.IsDigit(c)
+		}
+	}
+	return ids
+}
+
+// readCopies finds the records that services have passed on to other topics.
+func (f *windowFinder) readCopies(sent Records) {
+	for _, r := range sent {
+		if r.Topic == f.Output || r.sent.batch == nil || !r.acked() || f.carriers[placeOf(r)] != nil {
+			continue
+		}
+		selected, _ := foreignID(r, f.Records[0])
+		ids := xslices.Union(f.ids.in(selected, r.Key, r.Value))
+		for _, id := range ids {
+			f.copies[id] = append(f.copies[id], writeOf(r))
+		}
+		if len(ids) > 0 {
+			f.carriers[placeOf(r)] = &carrier{r, ids}
+		}
+	}
+}
+
+// readStatements finds the ids that services have written to databases. A row has the time of its statements.
+func (f *windowFinder) readStatements(all []*wiretap.Statement) {
+	for _, x := range all {
+		if !x.Took() {
+			continue
+		}
+		w := timedWrite{machine: x.Machine, left: x.Sent, done: x.Txn.Ended, target: ServiceOf(x.Server) + " " + headOf(x.Text),
+			moment: faults.RequestFault{When: faults.After, Kind: faults.CallRequest}}
+		if x.Txn.Last != nil {
+			w.left = max(w.left, x.Txn.Last.Sent)
+		}
+		for _, id := range xslices.Union(f.ids.in(x.Text), f.ids.in(x.Args...), f.ids.in(x.Values...)) {
+			f.copies[id] = append(f.copies[id], w)
+			if f.Untimed && slices.Contains(f.Stores, x.Server) {
+				f.effects[id] = append(f.effects[id], w)
+			}
+		}
+	}
+}
+
+// headOf returns the beginning of a statement, up to its first value.
+func headOf(text string) string {
+	if i := strings.IndexAny(text, "('=$?0123456789"); i >= 0 {
+		return text[:i]
+	}
+	return text
+}
+
+// readEffects notes the effects that have a time. Those of an id are in the order of time.
+func (f *windowFinder) readEffects(sent Records) {
+	for i, x := range attribute(f.Effects, sent) {
+		w := timedWrite{machine: x.Machine, left: x.At - x.Took, done: x.At, keyed: x.Keyed}
+		switch {
+		case x.InTopic():
+			w = writeOf(*x.record)
+		case f.Untimed || f.Effects[i].InTopic():
+			continue
+		case f.Printed != nil && f.Calls == nil:
+			w.moment = faults.RequestFault{When: faults.After, Kind: faults.LinePrinted, Text: x.ID}
+		}
+		f.effects[x.ID] = append(f.effects[x.ID], w)
+	}
+	for _, list := range f.effects { // unordered: each list is sorted by itself
+		slices.SortStableFunc(list, func(a, b timedWrite) int { return cmp.Compare(a.done, b.done) })
+	}
+}
+
+// fileWrites returns the writes of a machine to its volumes since a time.
+func (f *windowFinder) fileWrites(machine string, since time.Duration) []Printed {
+	all, known := f.files[machine]
+	if !known && f.Wrote != nil {
+		all = f.Wrote(machine)
+		f.files[machine] = all
+	}
+	i, _ := slices.BinarySearchFunc(all, since, func(w Printed, at time.Duration) int { return cmp.Compare(w.At, at) })
+	return all[i:]
+}

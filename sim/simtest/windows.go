@@ -1,0 +1,87 @@
+package simtest
+
+import (
+	"slices"
+	"time"
+
+	"trial/faults"
+	"trial/internal/xslices"
+	"trial/sim/cluster"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
+)
+
+// beginRound schedules the round of an attempt. Its sudden kills have an injector of their own, because a run with random faults must
+// stay the same up to them.
+func (c *Cluster) beginRound(a attempt) {
+	if round := a.round.Announced(); len(round) > 0 {
+		c.beginSituation(round)
+	}
+	c.sudden.c, c.sudden.Stage, c.sudden.Host, c.saw.Aim = c, c.stage, &c.sudden, a.window
+	if kills := xslices.Filter(a.round, service.IsSudden); len(kills) > 0 {
+		c.stage.OnFault(c.struckSuddenly)
+		c.sudden.Schedule(0, kills)
+	}
+}
+
+func (c *Cluster) struckSuddenly(s cluster.Struck) {
+	if s.Fault.Action == faults.Kill {
+		c.sudden.Struck(s)
+	}
+}
+
+// exposed calls a wait for effects. After Calm a sudden kill may come only during such a wait, which also outlasts the recovery.
+func (c *Cluster) exposed(wait func() error) error {
+	shield := func(on bool) bool {
+		defer c.own()()
+		return c.sudden.Shield(on)
+	}
+	if c.live == nil {
+		return wait()
+	}
+	begun, was := c.Now(), shield(false)
+	err := wait()
+	if err != nil {
+		return err
+	}
+	shield(was)
+	var end time.Duration
+	c.pollUntil(func() bool {
+		_, end = c.sudden.Sudden()
+		return !c.sudden.AwaitsSudden() && c.Now() >= end
+	})
+	if end <= begun {
+		return nil
+	}
+	c.calmed = max(c.calmed, end)
+	return wait()
+}
+
+// noteWindows adds those of a check that has passed. The caller owns the simulation.
+func (c *Cluster) noteWindows(b *promise.Check) {
+	if c.live == nil { // the tap does not see simulated clients
+		return
+	}
+	machines := slices.Concat(xslices.Map(c.hosted(), hosted.Machines)...)
+	found := b.Windows(c.saw, promise.Exposure{Statements: c.db.committed(), At: func(machine string, at time.Duration) (time.Duration, bool) {
+		since, ok := c.sudden.Exposed(at)
+		return since, ok && slices.Contains(machines, machine)
+	}})
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.seen.Windows.Join(found)
+	c.seen.Windows.KilledAt, _ = c.sudden.Sudden()
+}
+
+// windowsOf returns the windows of a run, with kills whose times count as those of its attempt do; see inputFor.
+func (x *executor) windowsOf(a search.Attempt, run *ran) service.Windows {
+	all := run.Windows
+	if a.Own == nil {
+		all.Longest = xslices.Map(all.Longest, func(w service.Window) service.Window {
+			w.Kill.At = w.Kill.At.Add(-x.start)
+			return w
+		})
+	}
+	return all
+}

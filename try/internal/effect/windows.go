@@ -1,0 +1,50 @@
+package effect
+
+import (
+	"slices"
+	"time"
+
+	"trial/clock"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+	"trial/try/internal/checker"
+	"trial/try/internal/spec"
+)
+
+// Windows returns those of a run whose rounds have passed.
+func (t *Tracker) Windows() (all service.Windows) {
+	all.KilledAt, _ = t.w.Injector.Sudden()
+	if all.KilledAt > 0 {
+		return all
+	}
+	run, mortal := t.Observe(), t.mortal()
+	exposure := promise.Exposure{At: func(machine string, at time.Duration) (time.Duration, bool) {
+		since, ok := t.w.Injector.Exposed(at)
+		round := run.RoundAt(at)
+		return max(since, t.w.Began(round)), ok && round > 0 && mortal[machine]
+	}}
+	for _, f := range t.flows {
+		if !f.ExceptsCrashes() {
+			run, flow := t.observeFlow(f)
+			all.Join(checker.Windows(run, flow, exposure))
+		}
+	}
+	for i := range all.Longest {
+		w := &all.Longest[i]
+		w.Round = run.RoundAt(w.At)
+		w.Kill.At -= clock.Instant(t.w.Began(w.Round))
+	}
+	if t.w.Spec.Promised(spec.ResultKinds...) {
+		all.Count.Untimed = append(all.Count.Untimed, "the whole result")
+	}
+	return all
+}
+
+// mortal returns the machines that generated faults may kill, with the replicas that a round has added.
+func (t *Tracker) mortal() map[string]bool {
+	s, is := t.w.Spec.Setting(false), map[string]bool{}
+	for _, m := range t.w.Machines {
+		is[m.Name()] = slices.Contains(slices.Concat(s.Machines, s.Dependencies), m.Service.Names[0])
+	}
+	return is
+}
