@@ -77,7 +77,7 @@ func ParseEntry(line string) (faults.Fault, error) {
 	if len(words) >= 2 && IsShape(faults.Fault{Action: faults.Action(words[1])}) {
 		return parseShape(line, words)
 	}
-	if len(words) >= 2 && words[1] == string(SuddenKill) {
+	if len(words) >= 2 && IsSudden(faults.Fault{Action: faults.Action(words[1])}) {
 		return parseSudden(line)
 	}
 	if len(words) < 2 || !slices.Contains(events, faults.Action(words[1])) {

@@ -232,7 +232,7 @@ var CallClasses = []string{EachCall, CallAnswer, OneCall}
 // KindOf returns the kind of faults that a fault belongs to. It is AllFaults for one that has no kind of its own.
 func (s *Setting) KindOf(f faults.Fault) string {
 	switch {
-	case IsSudden(f):
+	case f.Action == SuddenKill:
 		return Crashes
 	case IsRollout(f):
 		return Deployments
@@ -243,7 +243,7 @@ func (s *Setting) KindOf(f faults.Fault) string {
 		return Brokers
 	case IsEvent(f) || len(f.Left) == 0 || f.Action == faults.Deny || plan.RefusesCalls(f):
 		return AllFaults
-	case f.Right != nil || f.Action == faults.Hold:
+	case f.Right != nil || ForCluster(f).Action == faults.Hold:
 		return Network
 	case !slices.Contains(slices.Concat(s.Machines, s.Dependencies, s.Spared), f.Left[0].Node):
 		return Brokers
@@ -276,7 +276,7 @@ func (s *Setting) FamilyOf(f faults.Fault) Family {
 		return OddInput
 	case f.Action == faults.Refuse || f.Action == faults.Deny || slices.Contains(faults.VolumeActions(), f.Action):
 		return Refusals
-	case IsSudden(f), (kind == Crashes || kind == Deployments) && slices.Contains(s.Machines, f.Left[0].Node):
+	case f.Action == SuddenKill, (kind == Crashes || kind == Deployments) && slices.Contains(s.Machines, f.Left[0].Node):
 		return Ends
 	}
 	return PeerFails

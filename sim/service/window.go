@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"trial/clock"
 	"trial/faults"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
@@ -18,6 +19,8 @@ type Window struct {
 	// Kill is a SuddenKill. Its time counts from the beginning of Round, and that from 1.
 	Kill  faults.Fault
 	Round int
+	// Hold has a SuddenHold if the output is on its way at the commit, because a kill alone would not stop it.
+	Hold Round
 	// At is when the kill comes, and Released when the commit or the response was sent. Both count from the start of the run.
 	At, Released time.Duration
 	// Length is for how long the work on the record has gone on after that.
@@ -43,6 +46,12 @@ const (
 	BeforeRebalance Edge = iota + 1 // the last one before its partitions change
 	AfterRebalance                  // the first one after that
 )
+
+// Since returns the window with faults whose times count from a later beginning.
+func (w Window) Since(begin clock.Duration) Window {
+	w.Kill.At, w.Hold = w.Kill.At.Add(-begin), w.Hold.Shifted(-begin)
+	return w
+}
 
 // Machine returns the one that the kill ends.
 func (w Window) Machine() string { return w.Kill.Left[0].Node }

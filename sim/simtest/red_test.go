@@ -43,6 +43,19 @@ func (m module) redStaysRed(t *testing.T) {
 	}
 }
 
+// Only the commit of one record comes too early, so no listed kill meets it.
+func (m module) windows(t *testing.T) {
+	defer m.forget(t)
+	const inWindow = `kill_in_a_window.*no effect.*should have committed at most offset.*`
+	m.says(t, quickList+"MAILER='strict outbox'"+mailer+" -test.v", `windows: \d+ commits checked, \d+ windows seen, [1-9] tried\n.*`+endsGreen)
+	m.says(t, quickList+"MAILER='seldom outbox'"+mailer, inWindow+endsRed)
+	replay := m.says(t, quickList+"MAILER=seldom"+mailer, inWindow+`replay: (SIM_SEED=\S+ SIM_SHRUNK='[^']*sudden-kill[^']*')`+endsRed)[1]
+	m.says(t, replay+" MAILER=seldom"+mailer, lostMail)
+	m.says(t, quickList+"SIM_SEED= MAILER=seldom"+mailer, `kept: `+endsRed)
+	m.says(t, "SIM_SEED= MAILER='seldom outbox'"+mailer, `FAIL: \S+\.plan.*no effect`+endsRed)
+	m.says(t, "SIM_SEED= MAILER=strict"+mailer, endsGreen)
+}
+
 func (m module) accepted(t *testing.T) {
 	record := func(line, want string) {
 		t.Helper()

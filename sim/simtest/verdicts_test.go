@@ -55,6 +55,7 @@ func TestPlainGoTestInAnotherModule(t *testing.T) {
 	t.Run("processes", m.processes)
 	t.Run("failures", m.failures)
 	t.Run("red stays red", m.redStaysRed)
+	t.Run("windows", m.windows)
 	t.Run("accepted", m.accepted)
 	t.Run("sources", m.sources)
 }

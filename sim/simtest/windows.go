@@ -26,7 +26,7 @@ func (c *Cluster) beginRound(a attempt) {
 }
 
 func (c *Cluster) struckSuddenly(s cluster.Struck) {
-	if s.Fault.Action == faults.Kill {
+	if s.Fault.Action == faults.Kill || s.Fault.Action == faults.Hold {
 		c.sudden.Struck(s)
 	}
 }
@@ -64,7 +64,7 @@ func (c *Cluster) noteWindows(b *promise.Check) {
 		return
 	}
 	machines := slices.Concat(xslices.Map(c.hosted(), hosted.Machines)...)
-	found := b.Windows(c.saw, promise.Exposure{Statements: c.db.committed(), At: func(machine string, at time.Duration) (time.Duration, bool) {
+	found := b.Windows(c.saw, promise.Exposure{MayHold: c.cfg.Faults.kind() != service.Crashes, Statements: c.db.committed(), At: func(machine string, at time.Duration) (time.Duration, bool) {
 		since, ok := c.sudden.Exposed(at)
 		return since, ok && slices.Contains(machines, machine)
 	}})
@@ -78,10 +78,7 @@ func (c *Cluster) noteWindows(b *promise.Check) {
 func (x *executor) windowsOf(a search.Attempt, run *ran) service.Windows {
 	all := run.Windows
 	if a.Own == nil {
-		all.Longest = xslices.Map(all.Longest, func(w service.Window) service.Window {
-			w.Kill.At = w.Kill.At.Add(-x.start)
-			return w
-		})
+		all.Longest = xslices.Map(all.Longest, func(w service.Window) service.Window { return w.Since(x.start) })
 	}
 	return all
 }

@@ -158,6 +158,10 @@ func (s testService) run() {
 			s.share(cl, orders)
 			continue
 		}
+		if s.is("seldom") {
+			s.seldom(cl, orders)
+			continue
+		}
 		if s.is("commit-first") || s.is("hasty-if-watched") && os.Getenv("NODE_OPTIONS") != "" {
 			_ = cl.CommitRecords(context.Background(), orders...)
 		}

@@ -13,7 +13,7 @@ import (
 
 // share handles the records of a poll in a share group.
 func (s testService) share(cl *kgo.Client, orders []*kgo.Record) {
-	if s.is("accept-first") {
+	if s.is("accept-first") || s.is("seldom") && isSeldom(orders) {
 		cl.MarkAcks(kgo.AckAccept, orders...)
 		_ = cl.FlushAcks(context.Background())
 	}

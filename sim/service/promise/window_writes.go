@@ -129,8 +129,6 @@ func (f *windowFinder) readEffects(sent Records) {
 			w = writeOf(*x.record)
 		case f.Untimed || f.Effects[i].InTopic():
 			continue
-		case f.Printed != nil && f.Calls == nil:
-			w.moment = faults.RequestFault{When: faults.After, Kind: faults.LinePrinted, Text: x.ID}
 		}
 		f.effects[x.ID] = append(f.effects[x.ID], w)
 	}

@@ -17,6 +17,8 @@ import (
 type Exposure struct {
 	// At reports whether one can end a machine at a time, and since when.
 	At func(machine string, at time.Duration) (since time.Duration, ok bool)
+	// MayHold says that generated faults include those of the network.
+	MayHold bool
 	// Statements are those of a database that the tap does not see.
 	Statements []*wiretap.Statement
 }
@@ -129,7 +131,20 @@ func (f *windowFinder) afterRelease(h *hold, id string) {
 		w.Way += fmt.Sprint(x.target, x.left > c.at, x.machine == h.machine)
 	}
 	w.At, w.Kill = f.killAfter(h, x, since)
+	if isOnItsWay := max(c.previous, since) < x.left && x.left <= c.at; isOnItsWay && f.MayHold && !w.Guarded && x.machine == h.machine && x.moment.Kind == faults.SendRequest {
+		w.Way += " held"
+		withHold(&w, h, x)
+	}
 	f.add(w, h)
+}
+
+// withHold keeps an output from the broker until the kill. The end of such a hold drops what it has held.
+func withHold(w *service.Window, h *hold, x timedWrite) {
+	if h.IsRequest() {
+		w.At, w.Kill = h.freed.at+1, suddenKill(h, h.freed.at+1, faults.RequestFault{})
+	}
+	until := faults.RequestFault{When: faults.After, Kind: faults.CommitRequest, Within: clock.Duration((w.At - x.left + lead).Truncate(lead / 2))}
+	w.Hold = service.Round{{At: clock.Instant(x.left - 1), Action: service.SuddenHold, Class: "produce", Left: w.Kill.Left, Until: until}}
 }
 
 // isOfOtherReader reports whether another service has read the same record, and has caused the effect.
@@ -156,15 +171,14 @@ const lead = time.Second
 // killAfter returns a kill between the release of a record and a write, and its time.
 func (f *windowFinder) killAfter(h *hold, x timedWrite, since time.Duration) (time.Duration, faults.Fault) {
 	c := h.freed
-	switch mayHaveLeft := x.left < c.confirmed && (x.left >= c.at || h.IsRequest()); {
+	switch mayHaveLeft := x.left < c.confirmed && (x.left > c.at || h.IsRequest() || x.moment.Kind == ""); {
 	case mayHaveLeft && x.moment.Kind == faults.SendRequest:
 		return x.left, suddenKill(h, x.left-1, faults.RequestFault{When: faults.Before, Kind: faults.SendRequest})
 	case h.IsRequest():
 		at := min(x.left-1, c.at+1)
 		return at, suddenKill(h, at, faults.RequestFault{})
 	case mayHaveLeft: // the commit is on its way, and the service does not wait for it
-		at := max(x.left-1, c.at+1)
-		return at, suddenKill(h, at, faults.RequestFault{})
+		return c.at + 1, suddenKill(h, c.at+1, faults.RequestFault{})
 	}
 	from := max(c.confirmed-lead, (c.previous+c.confirmed)/2, h.got, since).Truncate(time.Millisecond) + time.Millisecond
 	if from >= c.confirmed || len(f.fileWrites(h.machine, 0)) > 0 { // a fault that waits changes the timing of syncs

@@ -42,7 +42,7 @@ type Injector struct {
 	round      int
 	striking   *Injection
 	quiet      bool
-	suddenKills
+	suddenFaults
 }
 
 // Injection is a fault of a round.

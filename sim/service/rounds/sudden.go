@@ -4,21 +4,24 @@ import (
 	"slices"
 	"time"
 
+	"trial/clock"
+	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/service"
 )
 
-// suddenKills are kept apart from Injector.Injections until they strike, so that nothing in the run depends on them before that.
-type suddenKills struct {
+// suddenFaults are kept apart from Injector.Injections until they strike, so that nothing in the run depends on them before that.
+type suddenFaults struct {
 	sudden []*Injection
 	// shields has the times at which Shield has changed. The first one turns it on.
 	shields []time.Duration
 }
 
 func (j *Injector) scheduleSudden(in *Injection) {
-	in.Fault, j.sudden = service.AsKill(in.Fault), append(j.sudden, in)
-	j.Host.At(in.Due, func() { j.strikeSudden(in) })
+	in.Fault, j.sudden = service.ForCluster(in.Fault), append(j.sudden, in)
+	// Host.At would come after the requests that programs have made since the last event.
+	j.Stage.At(clock.Instant(in.Due), func() { j.strikeSudden(in) })
 }
 
 func (j *Injector) strikeSudden(in *Injection) {
@@ -35,7 +38,7 @@ func (j *Injector) keepsSudden(in *Injection, s cluster.Struck) bool {
 	if !slices.Contains(j.sudden, in) || slices.Contains(j.Injections, in) {
 		return false
 	} else if s.Skipped != "" && j.striking != in && len(s.Nodes) == 1 && j.Stage.Up(s.Nodes[0]) {
-		j.Host.At(time.Duration(s.At), func() { j.strikeSudden(in) })
+		j.Stage.At(s.At, func() { j.strikeSudden(in) })
 		return true
 	}
 	j.Injections = append(j.Injections, in)
@@ -55,7 +58,7 @@ func (j *Injector) AwaitsSudden() bool {
 // Sudden returns when the latest sudden kill has begun and ended, or zeros.
 func (j *Injector) Sudden() (from, to time.Duration) {
 	for _, in := range j.sudden {
-		if len(in.Hits) > 0 && in.end() > to {
+		if in.Action == faults.Kill && len(in.Hits) > 0 && in.end() > to {
 			from, to = time.Duration(in.Hits[0].At), in.end()
 		}
 	}

@@ -41,6 +41,8 @@ type script struct {
 	needs    faults.Action // a loss needs this fault; "" for any
 	last     *mistakes.Entry
 	selected func(name string) bool
+	// after, unless it is nil, changes the outcome of a run that would pass.
+	after func(*Outcome)
 
 	mu      sync.Mutex
 	ended   map[string]bool // the names of whole runs
@@ -119,6 +121,9 @@ func (x *script) Run(ctx context.Context, a Attempt) *Outcome {
 			o.Missed = "no moment"
 		} else if slices.ContainsFunc(all, service.KillsAtStep) {
 			o.Killed = []string{"app"}
+		}
+		if x.after != nil {
+			x.after(o)
 		}
 		return o
 	}

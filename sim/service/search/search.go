@@ -304,6 +304,10 @@ func (s *Search) notePassed(o *Outcome) {
 func (s *Search) noteFailed(x service.Situation, o *Outcome) {
 	headline, story, replay := s.Observer.Explain(o)
 	x.Advisory = x.Advisory && o.Result != Fatal
+	if service.NamesWindow(x.Name) && s.planned > 0 && s.Situations.Coverage.Of(x) == nil { // it counts only if it fails
+		s.planned++
+		s.Observer.Listed(nil, s.planned)
+	}
 	s.Situations.Failed(x, headline, story, replay)
 	if s.Situations.Coverage.Of(x).Apart() {
 		s.Observer.Warned(x, o)

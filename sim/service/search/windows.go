@@ -35,6 +35,11 @@ type windowTrial struct {
 	met     bool
 }
 
+// isOpen reports whether a suspicious kind has had no time for its kill, or only kills at other steps.
+func (t windowTrial) isOpen() bool {
+	return !t.Guarded && !t.advisory && !t.met && (t.next != nil || t.tries > 0)
+}
+
 // sizeOf grades a window. A kill that has come too late for a short one says nothing about a long one.
 func sizeOf(w service.Window) int {
 	if w.Guarded || w.Repeats {
@@ -145,7 +150,8 @@ func (s *Search) noteKill(o *Outcome) {
 	if o.Excused || !o.WarnsOnly() {
 		s.Rounds += len(o.Schedule)
 	}
-	if o.Failed() || (o.Windows.KilledAt-o.Window.At).Abs() <= sameStep {
+	isHeld := len(o.Window.Hold) > 0 && o.Windows.KilledAt > 0 // the hold has changed the later times
+	if o.Failed() || isHeld || (o.Windows.KilledAt-o.Window.At).Abs() <= sameStep {
 		s.windowCount.Tried++
 		t.met = true
 		if o.source == nil {

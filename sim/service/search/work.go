@@ -55,8 +55,8 @@ func (s *Search) WasInterrupted() bool { return s.interrupted && !s.hasFailed() 
 // because another shard may have done that work.
 func (s *Search) Facts() green.Facts {
 	f := green.Facts{Failed: s.hasFailed() || len(s.Found) > 0, Shortfalls: slices.Clone(s.shortfalls)}
-	if slices.ContainsFunc(s.plannedWindows(false), func(t *windowTrial) bool { return !t.Guarded }) {
-		f.Shortfalls = append(f.Shortfalls, green.Shortfall{Subject: "windows", Text: "a run has shown a window in which a kill may break a promise, and there was no time to try that"})
+	if s.Deselected == 0 && slices.ContainsFunc(s.windows, windowTrial.isOpen) {
+		f.Shortfalls = append(f.Shortfalls, green.Shortfall{Subject: "windows", Text: "a run has shown a window in which a kill may break a promise, and no kill has met it"})
 	}
 	if s.unrefuted {
 		f.Undone = append(f.Undone, "a run seemed to fail, and there was no time to confirm or refute that")

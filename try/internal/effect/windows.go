@@ -23,16 +23,16 @@ func (t *Tracker) Windows() (all service.Windows) {
 		round := run.RoundAt(at)
 		return max(since, t.w.Began(round)), ok && round > 0 && mortal[machine]
 	}}
+	exposure.MayHold = t.w.Spec.Setting(false).Has(service.Network)
 	for _, f := range t.flows {
 		if !f.ExceptsCrashes() {
 			run, flow := t.observeFlow(f)
 			all.Join(checker.Windows(run, flow, exposure))
 		}
 	}
-	for i := range all.Longest {
-		w := &all.Longest[i]
+	for i, w := range all.Longest {
 		w.Round = run.RoundAt(w.At)
-		w.Kill.At -= clock.Instant(t.w.Began(w.Round))
+		all.Longest[i] = w.Since(clock.Duration(t.w.Began(w.Round)))
 	}
 	if t.w.Spec.Promised(spec.ResultKinds...) {
 		all.Count.Untimed = append(all.Count.Untimed, "the whole result")

@@ -78,7 +78,7 @@ func (s *Spec) checkSudden(line string, f faults.Fault) error {
 		return fmt.Errorf("fault %q: its target must be one of the machines %s", line, phrase.List(s.MachineNames(), "or"))
 	}
 	f.At, f.Left = 0, []faults.Target{{Node: v.Machines()[0]}}
-	return s.CheckFault(line, service.AsKill(f))
+	return s.CheckFault(line, service.ForCluster(f))
 }
 
 func (s *Spec) checkEvent(line string, f faults.Fault) error {
@@ -228,7 +228,7 @@ func (s *Spec) CheckRealTime() error {
 		return s.SituationsPlace.Errorf("situations need virtual time, because some take many minutes")
 	}
 	for _, f := range slices.Concat(s.Schedule...) {
-		if g := where.RealTime.OfFault(service.AsKill(f), service.IsEvent(f) || slices.ContainsFunc(f.Left, s.isGuest)); g.Need != where.Nothing {
+		if g := where.RealTime.OfFault(service.ForCluster(f), service.IsEvent(f) || slices.ContainsFunc(f.Left, s.isGuest)); g.Need != where.Nothing {
 			return s.FaultsPlace.Errorf("fault %q: %v", service.WithTime(f), g.Need)
 		}
 	}

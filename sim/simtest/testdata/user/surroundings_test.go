@@ -39,9 +39,22 @@ func TestMailer(t *testing.T) {
 				return err
 			}
 			defer cl.Close()
+			if has("outbox") {
+				relay(ctx, c, mails)
+			}
 			for isRestart := c.Now() > 5*time.Second; ctx.Err() == nil; {
 				batch := cl.PollFetches(ctx).Records()
-				if has("early") {
+				isSeldom := has("seldom") && slices.ContainsFunc(batch, func(r *kgo.Record) bool { return string(r.Value) == "37" })
+				if has("outbox") {
+					if !isSeldom {
+						store(ctx, c, batch)
+					}
+					_ = cl.CommitRecords(ctx, batch...)
+					store(ctx, c, batch)
+					relay(ctx, c, mails)
+					continue
+				}
+				if has("early") || isSeldom {
 					_ = cl.CommitRecords(ctx, batch...)
 				}
 				for _, order := range batch {
@@ -75,6 +88,35 @@ func TestMailer(t *testing.T) {
 		} else {
 			mails.AtLeastOnce(c.Acked("orders"))
 		}
+	})
+}
+
+func transact(ctx context.Context, c *simtest.LiveCluster, f func(tx *simtest.Tx, outbox string)) {
+	for err := simtest.ErrUnknownOutcome; err != nil; {
+		err = c.Transaction(context.WithoutCancel(ctx), time.Millisecond, func(tx *simtest.Tx) error {
+			outbox, _ := tx.Get("outbox")
+			f(tx, outbox)
+			return nil
+		})
+	}
+}
+
+func store(ctx context.Context, c *simtest.LiveCluster, batch []*kgo.Record) {
+	transact(ctx, c, func(tx *simtest.Tx, outbox string) {
+		for _, order := range batch {
+			outbox += " " + string(order.Value)
+			tx.Set(string(order.Value), "stored")
+		}
+		tx.Set("outbox", outbox)
+	})
+}
+
+func relay(ctx context.Context, c *simtest.LiveCluster, mails *simtest.Effects) {
+	transact(ctx, c, func(tx *simtest.Tx, outbox string) {
+		for _, id := range strings.Fields(outbox) {
+			tx.Add(mails, id)
+		}
+		tx.Delete("outbox")
 	})
 }
 
