@@ -22,7 +22,7 @@ func (c *Cluster) chooseTimeouts(a attempt) service.Round {
 	switch {
 	case short || c.cfg.setsTCPTimeout(a):
 		c.tcp = ofPlan
-	case len(round) > 0:
+	case len(round.Announced()) > 0:
 		c.useLinuxTimeouts()
 	default:
 		c.tcp = untilLongFault

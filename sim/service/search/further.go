@@ -55,7 +55,7 @@ func (h *Hunt) Next() Attempt {
 
 // Learn tells the search and the corpus about a run.
 func (h *Hunt) Learn(o *Outcome) {
-	if o.Window != nil {
+	if o.isForWindow() {
 		h.s.noteKill(o)
 		return
 	}

@@ -244,10 +244,10 @@ func (s *Search) add(o *Outcome) {
 		s.warned = append(s.warned, o)
 	}
 	s.keepInCorpus(o)
-	if o.Window != nil {
+	if o.isForWindow() {
 		s.noteKill(o)
+		o.Minor = o.Result == Pass && len(o.Met.Accepted) == 0
 	}
-	o.Minor = o.Minor || o.kind.Service != "" && o.Result == Pass && len(o.Met.Accepted) == 0
 	switch {
 	case o.Minor:
 	case o.Situation == nil || s.Situations == nil || o.Result == Interrupted || o.Rounds == 0:

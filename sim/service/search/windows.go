@@ -63,7 +63,7 @@ func (s *Search) killsInWindows() bool {
 
 // noteWindows counts the windows of a run, and plans a kill for each new kind.
 func (s *Search) noteWindows(o *Outcome) {
-	if o.Schedule.Sudden() != nil || o.Result != Pass || !s.MayKill || s.Given != "" {
+	if o.isForWindow() || o.Schedule.Sudden() != nil || o.Result != Pass || !s.MayKill || s.Given != "" {
 		return
 	}
 	s.windowCount.Join(o.Windows.Count)
@@ -141,6 +141,8 @@ func (t *windowTrial) attempt() Attempt {
 	return a
 }
 
+func (a Attempt) isForWindow() bool { return a.kind.Service != "" }
+
 // noteKill books the run for a window. If its kill has missed the step, or other mistakes may hide its result, the kind stays open.
 func (s *Search) noteKill(o *Outcome) {
 	t := xslices.Find(s.windows, func(t *windowTrial) bool { return t.windowKind == o.kind })
@@ -149,6 +151,9 @@ func (s *Search) noteKill(o *Outcome) {
 	}
 	if o.Excused || !o.WarnsOnly() {
 		s.Rounds += len(o.Schedule)
+	}
+	if o.Window == nil { // the run with cold restarts has had none
+		return
 	}
 	isHeld := len(o.Window.Hold) > 0 && o.Windows.KilledAt > 0 // the hold has changed the later times
 	if o.Failed() || isHeld || (o.Windows.KilledAt-o.Window.At).Abs() <= sameStep {
