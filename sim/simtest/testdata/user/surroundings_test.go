@@ -40,7 +40,7 @@ func TestMailer(t *testing.T) {
 			}
 			defer cl.Close()
 			if has("outbox") {
-				relay(ctx, c, mails)
+				emptyOutbox(ctx, c, mails)
 			}
 			for isRestart := c.Now() > 5*time.Second; ctx.Err() == nil; {
 				batch := cl.PollFetches(ctx).Records()
@@ -51,7 +51,7 @@ func TestMailer(t *testing.T) {
 					}
 					_ = cl.CommitRecords(ctx, batch...)
 					store(ctx, c, batch)
-					relay(ctx, c, mails)
+					emptyOutbox(ctx, c, mails)
 					continue
 				}
 				if has("early") || isSeldom {
@@ -111,7 +111,7 @@ func store(ctx context.Context, c *simtest.LiveCluster, batch []*kgo.Record) {
 	})
 }
 
-func relay(ctx context.Context, c *simtest.LiveCluster, mails *simtest.Effects) {
+func emptyOutbox(ctx context.Context, c *simtest.LiveCluster, mails *simtest.Effects) {
 	transact(ctx, c, func(tx *simtest.Tx, outbox string) {
 		for _, id := range strings.Fields(outbox) {
 			tx.Add(mails, id)
