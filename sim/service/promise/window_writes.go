@@ -95,6 +95,11 @@ func (f *windowFinder) readCopies(sent Records) {
 // readStatements finds the ids that services have written to databases. A row has the time of its statements.
 func (f *windowFinder) readStatements(all []*wiretap.Statement) {
 	for _, x := range all {
+		if isUnsure := x.Writes && !x.Unread && (x.Txn == nil || x.Txn.Ended == 0); isUnsure {
+			for _, id := range append(f.ids.in(x.Text), f.ids.in(x.Args...)...) {
+				f.unsure[id] = true
+			}
+		}
 		if !x.Took() {
 			continue
 		}

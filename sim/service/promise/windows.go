@@ -32,6 +32,7 @@ type windowFinder struct {
 	effects, copies map[string][]timedWrite // by id
 	files           map[string][]Printed    // by machine
 	reads           map[[2]string]bool      // a service and a topic
+	unsure          map[string]bool         // ids in statements whose result a fault has hidden
 	checked, open   map[*commitStep]bool
 	found           service.Windows
 }
@@ -50,7 +51,8 @@ func (b *Check) Windows(w *Witness, e Exposure) service.Windows {
 
 func newWindowFinder(b *Check, e Exposure) *windowFinder {
 	f := &windowFinder{Check: b, Exposure: e, ids: idSet{has: map[string]bool{}}, carriers: map[logPlace]*carrier{}, effects: map[string][]timedWrite{},
-		copies: map[string][]timedWrite{}, files: map[string][]Printed{}, reads: map[[2]string]bool{}, checked: map[*commitStep]bool{}, open: map[*commitStep]bool{}}
+		copies: map[string][]timedWrite{}, files: map[string][]Printed{}, reads: map[[2]string]bool{}, checked: map[*commitStep]bool{}, open: map[*commitStep]bool{},
+		unsure: map[string]bool{}}
 	for _, r := range b.Records {
 		f.ids.add(r.ID())
 		f.carriers[placeOf(r)] = &carrier{r, []string{r.ID()}}
@@ -92,7 +94,9 @@ func (f *windowFinder) examine(holds []*hold) service.Windows {
 		}
 	}
 	f.found.Count = service.WindowCount{Commits: len(f.checked), Seen: len(f.open)}
-	if slices.ContainsFunc(f.Effects, func(x Effect) bool { return f.ids.has[x.ID] && !x.isLetter() && len(f.effects[x.ID]) == 0 }) {
+	if slices.ContainsFunc(f.Effects, func(x Effect) bool {
+		return f.ids.has[x.ID] && !x.isLetter() && !f.unsure[x.ID] && len(f.effects[x.ID]) == 0
+	}) {
 		f.found.Count.Untimed = []string{f.Name}
 	}
 	return f.found
