@@ -13,7 +13,7 @@ async function charge(order) {
 
 const brokers = String(process.env.KAFKA_BOOTSTRAP_SERVERS).split(",");
 const consumer = new Kafka({ brokers, logLevel: logLevel.WARN }).consumer({ groupId: "payments" });
-consumer.on("consumer.crash", () => process.exit(1));
+consumer.on("consumer.crash", ({ payload }) => payload.restart || process.exit(1)); // kafkajs outlasts a failover by itself
 process.on("SIGTERM", () => consumer.disconnect().finally(() => process.exit(0)));
 await consumer.connect();
 await consumer.subscribe({ topic: "orders", fromBeginning: true });

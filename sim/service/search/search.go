@@ -65,7 +65,10 @@ func (s *Search) Run(ctx context.Context) {
 	}
 	s.tryWindows()
 	if s.Replays || s.Reruns {
-		s.tryShortTimeouts(s.Last, s.add)
+		s.tryShortTimeouts(s.Last, func(o *Outcome) {
+			s.Rounds += len(o.Schedule)
+			s.add(o)
+		})
 	}
 }
 

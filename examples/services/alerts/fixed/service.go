@@ -4,6 +4,7 @@ package alerts
 import (
 	"context"
 	"errors"
+	"log"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -31,7 +32,8 @@ func Run(ctx context.Context, cfg Config) error {
 	for ctx.Err() == nil {
 		err := group.Consume(ctx, []string{"fires"}, handler{cfg})
 		if err != nil && !errors.Is(err, sarama.ErrClosedConsumerGroup) {
-			return err
+			log.Print(err) // as while the coordinator moves
+			time.Sleep(time.Second)
 		}
 	}
 	return nil

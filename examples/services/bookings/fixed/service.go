@@ -4,6 +4,7 @@ package bookings
 
 import (
 	"context"
+	"log"
 	"net"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -39,7 +40,7 @@ func Run(ctx context.Context, cfg Config) error {
 			}
 		}
 		if err := cl.CommitRecords(ctx, transfers...); err != nil {
-			return err
+			log.Print(err) // as in a rebalance; a later commit covers these records, or they come again
 		}
 	}
 	return nil

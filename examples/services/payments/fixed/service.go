@@ -3,6 +3,7 @@ package payments
 
 import (
 	"context"
+	"log"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 )
@@ -33,7 +34,7 @@ func Run(ctx context.Context, cfg Config) error {
 			}
 		}
 		if err := cl.CommitRecords(ctx, orders...); err != nil {
-			return err
+			log.Print(err) // as in a rebalance; a later commit covers these records, or they come again
 		}
 	}
 	return nil

@@ -4,6 +4,7 @@ package reports
 
 import (
 	"context"
+	"log"
 	"net"
 	"time"
 
@@ -40,7 +41,7 @@ func Run(ctx context.Context, cfg Config) error {
 			}
 		}
 		if err := cl.CommitRecords(ctx, accounts...); err != nil {
-			return err
+			log.Print(err) // as in a rebalance; a later commit covers these records, or they come again
 		}
 		cl.AllowRebalance()
 	}

@@ -4,6 +4,7 @@ package stock
 
 import (
 	"context"
+	"log"
 	"net"
 	"time"
 
@@ -42,7 +43,7 @@ func Run(ctx context.Context, cfg Config) error {
 			}
 		}
 		if err := cl.CommitRecords(ctx, levels...); err != nil {
-			return err
+			log.Print(err) // as in a rebalance; a later commit covers these records, or they come again
 		}
 		cl.AllowRebalance()
 	}
