@@ -34,7 +34,7 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	defer cl.Close()
+	defer cl.CloseAllowingRebalance()
 	for ctx.Err() == nil {
 		levels := cl.PollRecords(ctx, 100).Records()
 		for _, level := range levels {
