@@ -35,6 +35,12 @@ type Use struct {
 	WeakAcks       []string      // the topics that it has written without acks=all
 	Silences       []Silence
 	EmptyHeartbeat time.Duration // when it has last sent one without a member id
+	// Discovers says that it may subscribe to a pattern: it has sent one, or has asked for all topics before it has named one that it reads.
+	Discovers bool
+	// Samples has its latest Produce, Fetch and ListOffsets with a topic. Their versions and fields decide which errors it can get.
+	Samples map[kmsg.Key]kmsg.Request
+
+	namedFirst []string // Names before its first request for all topics; nil without such a request
 }
 
 // UseOf returns what a machine has asked of the brokers so far.
@@ -58,7 +64,8 @@ var useKeys = []kmsg.Key{kmsg.ApiVersions, kmsg.Metadata, kmsg.ShareGroupHeartbe
 func (t *Tap) useBy(c *conn) *Use {
 	machine := t.machines[c.client]
 	if t.uses[machine] == nil {
-		t.uses[machine] = &Use{Requests: map[kmsg.Key]int{}, Oldest: map[kmsg.Key]int16{}, Latest: map[kmsg.Key]time.Duration{}, Asked: map[string]time.Duration{}}
+		t.uses[machine] = &Use{Requests: map[kmsg.Key]int{}, Oldest: map[kmsg.Key]int16{}, Latest: map[kmsg.Key]time.Duration{}, Asked: map[string]time.Duration{},
+			Samples: map[kmsg.Key]kmsg.Request{}}
 	}
 	return t.uses[machine]
 }
@@ -90,6 +97,23 @@ func longer(known time.Duration, ms int32) time.Duration {
 	return min(max(known, time.Duration(ms)*time.Millisecond), longestTimeout)
 }
 
+func (u *Use) noteMetadata(broker string, req *kmsg.MetadataRequest) {
+	u.Asked[broker], u.Bootstrap = u.Latest[kmsg.Metadata], cmp.Or(u.Bootstrap, broker)
+	if req.Topics == nil && u.namedFirst == nil {
+		u.namedFirst = append([]string{}, u.Names...)
+	}
+	for _, rt := range req.Topics {
+		if rt.Topic != nil {
+			addNew(&u.Names, *rt.Topic)
+		}
+	}
+}
+
+func (u *Use) noteRead(topic string) {
+	addNew(&u.Reads, topic)
+	u.Discovers = u.Discovers || u.namedFirst != nil && !slices.Contains(u.namedFirst, topic)
+}
+
 func (t *Tap) noteUse(c *conn, request kmsg.Request) {
 	u := t.useBy(c)
 	addNew(&u.Steps, stepOf(request))
@@ -106,28 +130,26 @@ func (t *Tap) noteUse(c *conn, request kmsg.Request) {
 			u.Library = req.ClientSoftwareName
 		}
 	case *kmsg.MetadataRequest:
-		u.Asked[c.broker], u.Bootstrap = u.Latest[kmsg.Metadata], cmp.Or(u.Bootstrap, c.broker)
-		for _, rt := range req.Topics {
-			if rt.Topic != nil {
-				addNew(&u.Names, *rt.Topic)
-			}
-		}
+		u.noteMetadata(c.broker, req)
 	case *kmsg.ProduceRequest:
 		u.Transactional = u.Transactional || req.TransactionID != nil
 		addNew(&u.Leaders, c.broker)
 		for _, rt := range req.Topics {
 			topic := t.partition(rt.Topic, rt.TopicID, 0).Topic
 			addNew(&u.Writes, topic)
+			u.Samples[kmsg.Produce] = req
 			if req.Acks != -1 {
 				addNew(&u.WeakAcks, topic)
 			}
 		}
 	case *kmsg.FetchRequest:
 		for _, rt := range req.Topics {
-			addNew(&u.Reads, t.partition(rt.Topic, rt.TopicID, 0).Topic)
+			u.noteRead(t.partition(rt.Topic, rt.TopicID, 0).Topic)
+			u.Samples[kmsg.Fetch] = req
 		}
 	case *kmsg.ListOffsetsRequest:
 		for _, rt := range req.Topics {
+			u.Samples[kmsg.ListOffsets] = req
 			for _, rp := range rt.Partitions {
 				u.ListsOffsets = u.ListsOffsets || slices.Contains(u.Writes, rt.Topic) || len(t.Committed(Partition{rt.Topic, int(rp.Partition)})) > 0
 			}
@@ -157,6 +179,7 @@ func (t *Tap) noteUse(c *conn, request kmsg.Request) {
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		u.Rebalance = longer(u.Rebalance, req.RebalanceTimeoutMillis)
 		member(req.Group, req.SubscribedTopicNames...)
+		u.Discovers = u.Discovers || req.SubscribedTopicRegex != nil && *req.SubscribedTopicRegex != ""
 	case *kmsg.StreamsGroupHeartbeatRequest:
 		member(req.Group)
 	case *kmsg.ShareGroupHeartbeatRequest:

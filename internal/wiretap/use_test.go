@@ -22,8 +22,11 @@ func TestTheUseOfAMachineHasItsTopicsGroupsAndSteps(t *testing.T) {
 		Requests: map[kmsg.Key]int{kmsg.ApiVersions: 1, kmsg.JoinGroup: 1, kmsg.Fetch: 1, kmsg.Heartbeat: 1, kmsg.Produce: 1},
 		Oldest:   map[kmsg.Key]int16{kmsg.ApiVersions: 3, kmsg.JoinGroup: 5, kmsg.Fetch: 13, kmsg.Heartbeat: 3, kmsg.Produce: 9},
 		Asked:    map[string]time.Duration{}, Latest: map[kmsg.Key]time.Duration{kmsg.ApiVersions: 1e9, kmsg.JoinGroup: 2e9, kmsg.Fetch: 3e9, kmsg.Heartbeat: 4e9, kmsg.Produce: 5e9},
-		Coordinator: "n1:9092", Leaders: []string{"n1:9092"}, Session: 6 * time.Second}
-	if diff := cmp.Diff(want, tap.UseOf("a")); diff != "" || tap.UseOf("b").Requests != nil {
+		Coordinator: "n1:9092", Leaders: []string{"n1:9092"}, Session: 6 * time.Second, EmptyHeartbeat: 4 * time.Second}
+	got := tap.UseOf("a")
+	samples := len(got.Samples)
+	got.Samples = nil
+	if diff := cmp.Diff(want, got, cmp.AllowUnexported(Use{})); diff != "" || samples != 2 || tap.UseOf("b").Requests != nil {
 		t.Errorf("-want +got\n%s", diff)
 	}
 }
@@ -58,5 +61,20 @@ func TestOnlyAnAcceptedHeartbeatShowsAMember(t *testing.T) {
 	c.send(1, &kmsg.ShareGroupHeartbeatRequest{GroupID: "s"})(&kmsg.ShareGroupHeartbeatResponse{MemberEpoch: 1})
 	if got := tap.UseOf("a").Member; got != c.now {
 		t.Errorf("it was last a member of a share group at %v, want %v", got, c.now)
+	}
+}
+
+func TestAMachineDiscoversOnlyATopicThatItHasNotNamedFirst(t *testing.T) {
+	all, named := &kmsg.MetadataRequest{}, &kmsg.MetadataRequest{Topics: []kmsg.MetadataRequestTopic{{Topic: new("in")}}}
+	for want, requests := range map[bool][]kmsg.Request{true: {all, named}, false: {named, all}} {
+		tap := New()
+		c := connect(t, tap, "a", 1)
+		for _, req := range requests {
+			c.send(9, req)
+		}
+		c.send(13, &kmsg.FetchRequest{Topics: []kmsg.FetchRequestTopic{{TopicID: [16]byte{1}}}})
+		if tap.UseOf("a").Discovers != want {
+			t.Errorf("Discovers must be %v", want)
+		}
 	}
 }

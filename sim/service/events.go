@@ -14,6 +14,8 @@ const (
 	Burst           faults.Action = "burst"            // BurstRate more records in a second
 	LargeRecords    faults.Action = "large-records"    // each has LargeSize bytes
 	Silence         faults.Action = "silence"          // no record is sent
+	SingleRecords   faults.Action = "single-records"   // each load sends one record in SingleGap
+	AddTopics       faults.Action = "add-topics"       // each topic of the load gets its SimilarTopics
 	EndLoad         faults.Action = "end-load"         // no record is sent until the promises are checked
 	EndHalfLoad     faults.Action = "end-half-load"    // the same for half of the keys
 	AddPartitions   faults.Action = "add-partitions"   // each topic of the load gets two more
@@ -47,13 +49,15 @@ const (
 	OversizedSize = 1_040_000 // in Go tests
 	// DefaultSizeLimit is the default of message.max.bytes.
 	DefaultSizeLimit = 1<<20 + 12
+	// SingleGap is longer than most services wait for a batch to fill.
+	SingleGap = 2 * clock.Second
 	// LongestBurst keeps the records of a run within memory.
 	LongestBurst = 100 * clock.Second
 )
 
 var (
-	lasting = []faults.Action{Burst, LargeRecords, Silence, HotKey, Transactions, Compaction}
-	events  = append([]faults.Action{AddPartitions, AddReplica, RepeatedRecord, Tombstone, MalformedRecord, OversizedRecord, EndLoad, EndHalfLoad,
+	lasting = []faults.Action{Burst, LargeRecords, Silence, HotKey, Transactions, Compaction, SingleRecords}
+	events  = append([]faults.Action{AddPartitions, AddTopics, AddReplica, RepeatedRecord, Tombstone, MalformedRecord, OversizedRecord, EndLoad, EndHalfLoad,
 		FastForward, MonthEnd, VariedRecord, ConcurrentCopies, ReversedParts, AbortedRecord, DeleteRecords, ShortTCPTimeouts}, lasting...)
 )
 

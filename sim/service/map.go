@@ -53,10 +53,21 @@ type Service struct {
 	CommitsSeldom bool `json:"commitsSeldom,omitempty"`
 	// ListsOffsets says that it asks for the ends of partitions at each start, and not only without a committed offset.
 	ListsOffsets bool `json:"listsOffsets,omitempty"`
+	// Discovers says that it may subscribe to a pattern. ReadsNewTopics says that it has read a topic of the event AddTopics.
+	Discovers      bool `json:"discovers,omitempty"`
+	ReadsNewTopics bool `json:"readsNewTopics,omitempty"`
+	// Immune has the retriable errors that the versions and fields of its requests rule out.
+	Immune []KafkaError `json:"immune,omitempty"`
 	Timeouts
 	Lines []string `json:"-"` // of its own code that its records reach, as in moments
 	// Reactions are what it has done only under faults, in the words of moments.
 	Reactions []string `json:"reactions,omitempty"`
+}
+
+// KafkaError is an error for a class of requests.
+type KafkaError struct {
+	Class string `json:"class"`
+	Name  string `json:"error"`
 }
 
 // Peer is a node other than a broker that a service calls.
@@ -86,6 +97,10 @@ func (m *Map) Join(other *Map) {
 		s := &m.Services[i]
 		o := xslices.Find(other.Services, func(o *Service) bool { return o.Name == s.Name })
 		if o == nil {
+			continue
+		}
+		if slices.ContainsFunc(o.Reads, s.isNewTopic) { // other runs lack that topic, and those that the service has written for it
+			s.ReadsNewTopics = true
 			continue
 		}
 		s.Reads, s.Writes, s.Groups = xslices.Union(s.Reads, o.Reads), xslices.Union(s.Writes, o.Writes), xslices.Union(s.Groups, o.Groups)

@@ -26,12 +26,13 @@ func like(list []Situation, name string) []Situation {
 	return append(same, xslices.Filter(list, func(x Situation) bool { return x.Name != name && MeansSame(x.Name, name) })...)
 }
 
-// expected lists the situations with those that appear when a member of a group commits later than the map shows.
+// expected lists the situations with those that appear when later runs show more of a member of a group, such as a late commit.
 func (s *Search) expected(secondTry bool) []Situation {
 	m := *s.Map
 	m.Services = xslices.Map(m.Services, func(v Service) Service {
 		if len(v.Groups) > 0 {
-			v.ListsOffsets = true
+			v.ListsOffsets, v.ReadsNewTopics = true, true
+			v.Requests = xslices.Union(v.Requests, afterFaults)
 			v.CommitsSeldom, v.Steps = true, xslices.Union(v.Steps, []faults.RequestKind{faults.CommitRequest})
 		}
 		return v
@@ -46,13 +47,13 @@ func (s *Search) Named(name string, secondTry bool) []Situation {
 		if secondTry {
 			seed++
 		}
-		return s.dense().named(name, seed, s.dense().odd)
+		return s.sized(s.dense().named(name, seed, s.dense().odd), secondTry)
 	}
 	list := like(s.Setting.Situations(s.Map, s.Seed, secondTry), name)
 	if len(list) == 0 {
 		return like(append(s.expected(true), s.atGuards(s.Map.Guards, Situation{})...), name)
 	}
-	return list
+	return s.sized(list, secondTry)
 }
 
 // Parents returns the listed situations at whose reactions a situation with a name may aim.
@@ -61,7 +62,7 @@ func (s *Search) Parents(name string) []Situation {
 	if !isDerived {
 		return nil
 	}
-	return s.Named(parent, false)
+	return xslices.Map(s.Named(parent, false), Situation.AtUsualSize)
 }
 
 // Aimed returns the situations that a name may mean, among those that aim at the reactions of a parent's run.

@@ -30,10 +30,12 @@ func (r Round) String() string {
 // String returns the faults with semicolons between them, and slashes between rounds.
 func (s Schedule) String() string { return strings.Join(xslices.Map(s, Round.String), " / ") }
 
-// Shifted returns the round with later times.
+// Shifted returns the round with later times. Its shape holds from the start.
 func (r Round) Shifted(by clock.Duration) Round {
 	return xslices.Map(r, func(f faults.Fault) faults.Fault {
-		f.At = f.At.Add(by)
+		if !IsShape(f) {
+			f.At = f.At.Add(by)
+		}
 		return f
 	})
 }

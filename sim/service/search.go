@@ -35,8 +35,12 @@ func (s Selection) has(x Situation) bool {
 	if x.IsOddAmongOthers() && !x.isOddInBatch() && !s.has(Situation{Family: Dense, rank: likely}) { // it belongs to both families
 		return false
 	}
-	return slices.Contains(s, WholeList) || slices.Contains(s, string(x.Family)) || x.Likely() && slices.Contains(s, LikelyList) ||
+	return slices.Contains(s, WholeList) || s.namesFamilyOf(x) || x.Likely() && slices.Contains(s, LikelyList) ||
 		x.quick && slices.Contains(s, QuickList)
+}
+
+func (s Selection) namesFamilyOf(x Situation) bool {
+	return slices.Contains(s, string(x.Family)) || slices.Contains(s, string(Shapes)) && x.hasShape()
 }
 
 // isFixed reports whether the runs of a search add no situation to it.
@@ -46,7 +50,7 @@ func (s Selection) isFixed() bool {
 
 // Requires reports whether the failure of a situation fails the trial. That of an advisory one does so only if its family is named.
 func (s Selection) Requires(x Situation) bool {
-	return !x.Advisory || slices.Contains(s, string(x.Family))
+	return !x.Advisory || s.namesFamilyOf(x)
 }
 
 // ShortHistory is the number of random rounds in a short run.
@@ -75,6 +79,7 @@ type Search struct {
 	further
 
 	rounds   *denseRounds // see dense
+	wide     *Round       // see Wide
 	periodic []string     // the keys of reactions that also come in a long silence, and so need no fault
 	handlers handlers
 }
@@ -144,7 +149,7 @@ func (s *Search) mixOddRecords(list []Situation, yield func(Stage) bool) {
 // all returns the rows of the table for the present map. The dense rounds follow the likely ones.
 func (s *Search) all() []Situation {
 	list := s.Setting.Situations(s.Map, s.Seed, false)
-	return slices.Insert(list, xslices.Count(list, Situation.Likely), s.dense().listed...)
+	return s.sized(slices.Insert(list, xslices.Count(list, Situation.Likely), s.dense().listed...), false)
 }
 
 // Planned returns how many situations will have had a run after a stage that begins now, and after the later ones.
@@ -180,7 +185,7 @@ func (s *Search) admit(all []Situation) (selected []Situation) {
 		if s.Coverage.Of(x) != nil {
 			continue
 		}
-		s.Coverage = append(s.Coverage, Result{Family: x.Family, Name: x.Name, Faults: x.Round.String(), Result: NotTried, Service: x.Service, Fault: x.Fault, Step: x.Step,
+		s.Coverage = append(s.Coverage, Result{Family: x.Family, Name: x.Name, Faults: x.Faults().String(), Result: NotTried, Service: x.Service, Fault: x.Fault, Step: x.Step,
 			Advisory: !s.Selection.Requires(x), Aimed: x.aimed, Values: s.listedIngredients(x)})
 		if s.Selection.has(x) || x.aimed {
 			selected = append(selected, x)
@@ -205,7 +210,7 @@ func (s *Search) Passed(x Situation, missed string, seen *Map) {
 	if seen != nil && seen.Outlasted {
 		r.Outlasted = s.Setting.whyOutlasted(seen.Behaviour)
 	}
-	r.Faults, r.Result, r.Why = x.Round.String(), Occurred, missed
+	r.Faults, r.Result, r.Why = x.Faults().String(), Occurred, missed
 	if missed != "" {
 		r.Result = NotReached
 	}
@@ -224,7 +229,7 @@ func (s *Search) Unchecked(x Situation, why string) {
 func (s *Search) Failed(x Situation, headline, story, replay string) {
 	s.admit([]Situation{x})
 	r := s.Coverage.Of(x)
-	r.Faults, r.Result, r.Why = x.Round.String(), Failed, ""
+	r.Faults, r.Result, r.Why = x.Faults().String(), Failed, ""
 	if !s.Selection.Requires(x) {
 		r.Advisory, r.Why, r.Story, r.Replay = true, headline, strings.TrimPrefix(story, "\n"), replay
 	}

@@ -38,6 +38,8 @@ type Setting struct {
 	// OpenPartitions says that the user has not fixed the partitions, and OpenReplicas has the services whose replicas are not fixed.
 	OpenPartitions bool
 	OpenReplicas   []string
+	// MayAddBrokers and MayAddPartitions say in which ways the wide cluster may differ; see Search.Wide.
+	MayAddBrokers, MayAddPartitions bool
 	// Compares says that results are compared with runs without faults. Each shape needs its own ones.
 	Compares bool
 	// Possible, unless it is nil, reports whether the brokers and the test allow a fault that the executor has.

@@ -11,15 +11,15 @@ import (
 	"trial/internal/phrase"
 )
 
-// These events give a whole run other numbers of partitions and replicas, from its start. They stand among the faults, so that replay
+// These events give a whole run other numbers of brokers, partitions and replicas, from its start. They stand among the faults, so that replay
 // lines and kept failures have them, and shrinking tells whether they matter.
 const (
-	StartWith  faults.Action = "start-with"  // each topic has so many partitions
+	StartWith  faults.Action = "start-with"  // each topic has so many partitions, or the cluster so many brokers
 	StartAlone faults.Action = "start-alone" // the service that is its target has one replica
 )
 
-// MostPartitions limits the partitions of a topic.
-const MostPartitions = 1000
+// MostPartitions limits the partitions of a topic, and MostBrokers the brokers of a cluster.
+const MostPartitions, MostBrokers = 1000, 9
 
 // IsShape reports whether an entry of a round is one of these events.
 func IsShape(f faults.Fault) bool { return f.Action == StartWith || f.Action == StartAlone }
@@ -29,9 +29,20 @@ func (s Schedule) Shape() Round {
 	return slices.DeleteFunc(slices.Concat(s...), func(f faults.Fault) bool { return !IsShape(f) })
 }
 
-// PartitionsOf returns the number of an event StartWith.
-func PartitionsOf(f faults.Fault) int {
-	number, _, _ := strings.Cut(f.Detail, " ")
+// WithoutShape returns the other entries of a round.
+func (r Round) WithoutShape() Round { return slices.DeleteFunc(slices.Clone(r), IsShape) }
+
+// PartitionsOf returns the partitions of an event StartWith, or 0.
+func PartitionsOf(f faults.Fault) int { return numberOf(f, "partition") }
+
+// BrokersOf returns the brokers of an event StartWith, or 0.
+func BrokersOf(f faults.Fault) int { return numberOf(f, "broker") }
+
+func numberOf(f faults.Fault, unit string) int {
+	number, word, _ := strings.Cut(f.Detail, " ")
+	if f.Action != StartWith || strings.TrimSuffix(word, "s") != unit {
+		return 0
+	}
 	n, _ := strconv.Atoi(number)
 	return n
 }
@@ -48,23 +59,26 @@ func parseShape(line string, words []string) (faults.Fault, error) {
 		return f, nil
 	}
 	f.Detail = strings.Join(words[2:], " ")
-	n := PartitionsOf(f)
-	if !hasTime || len(words) != 4 || strings.TrimSuffix(words[3], "s") != "partition" || n < 1 || n > MostPartitions {
-		return f, fmt.Errorf("fault %q: write it with 1 to %d partitions, as in: 0s %s 12 partitions", line, MostPartitions, StartWith)
+	partitions, brokers := PartitionsOf(f), BrokersOf(f)
+	if !hasTime || max(partitions, brokers) < 1 || partitions > MostPartitions || brokers > MostBrokers {
+		return f, fmt.Errorf("fault %q: write it with 1 to %d partitions or 1 to %d brokers, as in: 0s %s 12 partitions", line, MostPartitions, MostBrokers, StartWith)
 	}
 	return f, nil
 }
 
-// mayShape reports whether the user has left a number open. A reader outside a group may be meant for fixed partitions.
+// mayShape reports whether the user has left a number open.
 func (l *lister) mayShape(f faults.Fault) bool {
 	if f.Action == StartAlone {
 		return slices.Contains(l.OpenReplicas, l.of.Name) && l.of.SharesGroups
 	}
-	return l.OpenPartitions && !slices.ContainsFunc(l.Services, func(v Service) bool { return len(v.Reads) > 0 && len(v.Groups) == 0 })
+	return l.OpenPartitions && !slices.ContainsFunc(l.Services, Service.readsWithoutGroup)
 }
 
-// shapes gives each shape the faults that it makes different. With many partitions, several of them share each connection, request and
-// poll. With few, a replica has nothing to do, and later takes over.
+// readsWithoutGroup reports whether the service may be meant for fixed partitions.
+func (s Service) readsWithoutGroup() bool { return len(s.Reads) > 0 && len(s.Groups) == 0 }
+
+// shapes has what neither the usual nor the wide cluster shows. One replica has all partitions in each connection, request and poll.
+// With few partitions, a replica has nothing to do, and later takes over.
 func (l *lister) shapes() {
 	if len(l.of.Requests) == 0 {
 		return
@@ -80,9 +94,9 @@ func (l *lister) shapes() {
 		names, crowded = append(names, "many partitions"), crowded+with(12)
 	}
 	if name := strings.Join(names, " with "); name != "" {
-		l.require(short, Shapes, name+", and connections break", "%s%s", crowded, l.breaksInFlight(first))
-		l.require(rare, Shapes, name+", and a broker is killed", "%s0s kill %s for 12s", crowded, l.brokers()[l.Brokers-1])
-		l.require(rare, Shapes, name+", and a kill during a backlog", "%s0s pause %[2]s for 4s; 1s burst for 0.2s; 4.05s kill %[2]s for 1s", crowded, first)
+		l.require(short, PeerFails, name+", and connections break", "%s%s", crowded, l.breaksInFlight(first))
+		l.require(rare, PeerFails, name+", and a broker is killed", "%s0s kill %s for 12s", crowded, l.brokers()[l.Brokers-1])
+		l.require(rare, Load, name+", and a kill during a backlog", "%s0s pause %[2]s for 4s; 1s burst for 0.2s; 4.05s kill %[2]s for 1s", crowded, first)
 	}
 	if len(l.of.Groups) == 0 {
 		return
@@ -91,9 +105,9 @@ func (l *lister) shapes() {
 	if len(l.of.Machines) > 1 {
 		restarts += "; 8s stop {B} for 1s"
 	}
-	l.require(short, Shapes, "a single partition, and each replica restarts", "%s%s", with(1), restarts)
-	l.require(rare, Shapes, "a single partition, and a kill during a burst", "%s0s burst for 0.2s; 0.15s kill {all} for 1s", with(1))
-	l.require(rare, Shapes, "more replicas than partitions, and one is killed", "%s0s add-replica %s; 10s kill {B} for 1s", with(len(l.of.Machines)), l.of.Name)
+	l.require(short, Sequences, "a single partition, and each replica restarts", "%s%s", with(1), restarts)
+	l.require(rare, Load, "a single partition, and a kill during a burst", "%s0s burst for 0.2s; 0.15s kill {all} for 1s", with(1))
+	l.require(rare, Operations, "more replicas than partitions, and one is killed", "%s0s add-replica %s; 10s kill {B} for 1s", with(len(l.of.Machines)), l.of.Name)
 }
 
 // breaksInFlight resets the connections of a machine twice, while slow links keep several requests in flight and more records follow.

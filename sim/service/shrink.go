@@ -36,6 +36,7 @@ type shrinker struct {
 // Shrink returns the smallest failing schedule that it finds in at most so many runs, and the number of its runs.
 func Shrink(f Failure, most int, run Runner) (Schedule, int) {
 	s := &shrinker{run: run, left: most, best: f.Schedule, tried: map[string]bool{}}
+	s.try(atUsualSize(s.best)) // the further runs are cheaper then
 	if len(f.Schedule) > 1 {
 		found := s.try(f.likely())
 		if !found {
@@ -49,6 +50,7 @@ func Shrink(f Failure, most int, run Runner) (Schedule, int) {
 	if len(s.best) == 1 {
 		s.thin()
 	}
+	s.try(atUsualSize(s.best))
 	s.repeat(withoutOneFault)
 	if len(s.best) == 1 {
 		s.simplify()
@@ -115,6 +117,14 @@ func (s *shrinker) try(candidates []Schedule) bool {
 
 // shifts move a round against the records and the timers of the programs. Earlier rounds have done that in the failed run.
 var shifts = []clock.Duration{0, 370 * clock.Millisecond, 1130 * clock.Millisecond}
+
+// atUsualSize returns a round of the wide cluster for the usual one, with two timings, because the clusters start at another pace.
+func atUsualSize(s Schedule) []Schedule {
+	if len(s) != 1 || !s.Shape().IsWide() {
+		return nil
+	}
+	return xslices.Map(shifts[:2], func(by clock.Duration) Schedule { return Schedule{s[0].WithoutShape().Shifted(by)} })
+}
 
 // likely returns schedules with one round.
 func (f Failure) likely() (candidates []Schedule) {

@@ -31,7 +31,7 @@ const (
 	Time       Family = "time"
 	Limits     Family = "limits"  // of memory and of permissions
 	Lasting    Family = "lasting" // a broker or a replica stays away
-	Shapes     Family = "shapes"  // other numbers of partitions and replicas
+	Shapes     Family = "shapes"  // it selects the situations of the other families that have their own numbers
 )
 
 // Families has all families.
@@ -42,15 +42,20 @@ type Situation struct {
 	Family Family
 	Name   string
 	Round  Round
+	// Size has the events that give its run the wide cluster, or is nil; see Faults.
+	Size Round
 	// Service is the one that it was listed for, or "". Fault and Step are those of a single fault at a step.
 	Service, Fault, Step string
 	// Advisory says that a failure is only a warning, unless the user requires the family.
 	Advisory bool
 	// Further says that it is from Search.Next. The coverage has such a situation only if it fails.
-	Further     bool
+	Further bool
+	// Varies says that it only varies what other situations have. Files of mistakes from earlier releases cannot list it.
+	Varies      bool
 	rank        rank
 	aimed       bool // at a reaction or a handler
 	quick       bool
+	forWide     bool         // it is written for the wide cluster
 	ingredients []Ingredient // of a dense round
 }
 
@@ -139,6 +144,11 @@ func (l *lister) advise(r rank, family Family, name, format string, args ...any)
 	l.addAs(Situation{Family: family, Name: name, rank: r, Advisory: true}, fmt.Sprintf(format, args...))
 }
 
+// vary is require for a situation with Varies. It adds none without faults.
+func (l *lister) vary(r rank, family Family, name string, round ...string) {
+	l.addAs(Situation{Family: family, Name: name, rank: r, Varies: true}, strings.Join(round, "; "))
+}
+
 // outlast adds a required situation whose one fault lasts until the service gives up its work, and at least as long as a timeout that
 // it may have.
 func (l *lister) outlast(r rank, family Family, name, fault string, least clock.Duration) {
@@ -172,9 +182,6 @@ func (l *lister) addAs(x Situation, text string) {
 	round := l.of.roundOf(text, replica).Shifted(from)
 	for i := range round {
 		f := &round[i]
-		if IsShape(*f) {
-			f.At = 0
-		}
 		if l.secondTry && f.Request.When != "" {
 			f.Request.Within = max(f.Request.Within, longWait)
 		}
@@ -268,7 +275,7 @@ func (s *Setting) FamilyOf(f faults.Fault) Family {
 		return PeerFails
 	case f.Action == WatchLiveness:
 		return Probes
-	case f.Action == AddPartitions || f.Action == AddReplica:
+	case f.Action == AddPartitions || f.Action == AddTopics || f.Action == AddReplica:
 		return Operations
 	case slices.Contains(lasting, f.Action) || f.Action == EndLoad || f.Action == EndHalfLoad || f.Action == AbortedRecord:
 		return Load

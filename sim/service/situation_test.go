@@ -29,7 +29,7 @@ func TestSituationsAreReadAsTheyArePrinted(t *testing.T) {
 	for _, x := range s.Situations(m, 1, false) {
 		read := parse(t, x.Round.String())[0]
 		most := 4
-		if x.Family == Shapes { // two of these events only set the numbers of partitions and replicas
+		if x.hasShape() { // two of these events only set the numbers of partitions and replicas
 			most = 7
 		}
 		if read.String() != x.Round.String() || len(read)-xslices.Count(read, faults.Fault.RefusesClient) > most {
@@ -46,7 +46,7 @@ func TestTheShortListHasEveryFamilyAndComesFirst(t *testing.T) {
 	all := s.Situations(m, 1, false)
 	short := xslices.Filter(all, Situation.Likely)
 	for _, f := range Families {
-		if f != Dense && !slices.ContainsFunc(short, func(s Situation) bool { return s.Family == f }) {
+		if f != Dense && !slices.ContainsFunc(short, func(s Situation) bool { return Selection{string(f)}.has(s) }) {
 			t.Errorf("the short list lacks %s", f)
 		}
 	}

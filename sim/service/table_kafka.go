@@ -39,7 +39,9 @@ func (s *Service) errors(class string, kind plan.ErrorKind) []string {
 	case class == "init-producer-id" && !s.Transactional:
 		unfit = []string{"NOT_COORDINATOR", "COORDINATOR_NOT_AVAILABLE"}
 	}
-	return xslices.Filter(plan.Errors(class, kind), func(name string) bool { return !slices.Contains(unfit, name) })
+	return xslices.Filter(plan.Errors(class, kind), func(name string) bool {
+		return !slices.Contains(unfit, name) && !slices.Contains(s.Immune, KafkaError{class, name})
+	})
 }
 
 // survives reports whether each correct service survives a kind of error. Libraries differ in the others: some give up a consumer.
@@ -156,13 +158,7 @@ func someErrors(class string) string {
 func (l *lister) packedRefusals() {
 	main := l.classes(decisive, []string{"fetch", "share-fetch"})
 	l.refusalRow(likely.at(retriableErrors), true, "retriable errors for its work", xslices.Map(main, someErrors))
-	// Every start has these requests. The other ones of a recovery would keep the situation from occurring.
-	atStart := l.classes(starting, []string{"find-coordinator", "metadata"})
-	l.refusalRow(likely, true, "single errors for its work and its restart",
-		slices.Concat(l.firstErrors(l.working(), plan.AfterEffect), l.firstErrors(atStart, plan.Retriable)), "6s stop {A} for 1s")
-	if l.of.ListsOffsets || len(l.of.Groups) == 0 {
-		l.refusalRow(likely, true, "an error for list-offsets at its restart", l.firstErrors(l.classes([]string{"list-offsets"}), plan.Retriable), restartOfA)
-	}
+	l.eachRetriableError()
 	l.refusalRow(likely, false, "errors that libraries may not retry", l.firstErrors(main, plan.Unknown, plan.Unexpected))
 }
 

@@ -83,3 +83,49 @@ func TestNoRowWaitsForAnErrorThatTheServiceCannotGet(t *testing.T) {
 		}
 	}
 }
+
+func TestTheShortListHasEachRetriableErrorOfEachRequest(t *testing.T) {
+	s, m := shop(AllFaults)
+	v, immune := &m.Services[0], KafkaError{"fetch", "FETCH_SESSION_ID_NOT_FOUND"}
+	v.Requests = slices.Concat(decisive, frequent, starting, afterFaults, []string{"add-to-txn", "metadata", "find-coordinator", "list-offsets"})
+	v.Transactional, v.ListsOffsets, v.Immune = true, true, []KafkaError{immune}
+	met := map[KafkaError]bool{}
+	for _, x := range s.Situations(m, 1, false) {
+		for _, f := range xslices.Filter(x.Round, faults.Fault.RefusesClient) {
+			r, _ := plan.RefusalOf(f)
+			if x.Likely() && !x.Advisory && r.Kind == plan.Retriable {
+				met[KafkaError{r.Name, f.Error}] = true
+			}
+		}
+	}
+	for _, class := range v.Requests {
+		for _, name := range plan.Errors(class, plan.Retriable) {
+			if e := (KafkaError{class, name}); met[e] == (e == immune) {
+				t.Errorf("%v is in the short list: %v", e, met[e])
+			}
+		}
+	}
+}
+
+func TestEachOutputRefusesABatchOfOneRecord(t *testing.T) {
+	s, m := shop(AllFaults)
+	m.Services[0].Peers[0].Requests = []Request{NewCall("db", "POST /rows")}
+	single := xslices.Filter(s.Situations(m, 1, false), func(x Situation) bool { return x.Likely() && x.Round[0].Action == SingleRecords })
+	if len(single) != 3 {
+		t.Errorf("brokers, a server and the endpoint have %q", names(single))
+	}
+}
+
+func TestOnlyAPatternThatMatchesWaitsForItsMetadata(t *testing.T) {
+	s, m := shop(AllFaults)
+	count := func() int {
+		return xslices.Count(s.Situations(m, 1, false), func(x Situation) bool { return x.Round[0].Action == AddTopics })
+	}
+	plain := count()
+	m.Services[0].Discovers = true
+	unknown := count()
+	m.Join(&Map{Services: []Service{{Name: "app", Reads: []string{"orders", "orders-new"}}}})
+	if plain != 0 || unknown != 1 || count() != 2 || len(m.Services[0].Reads) != 1 {
+		t.Errorf("%d, %d and %d situations add topics, and the map has %v", plain, unknown, count(), m.Services[0].Reads)
+	}
+}

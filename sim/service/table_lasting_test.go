@@ -44,7 +44,8 @@ func TestOnlyAnIdleStopLosesItsPeerForGood(t *testing.T) {
 }
 
 func TestWrongShapesAreRefused(t *testing.T) {
-	for _, line := range []string{"0s start-with", "0s start-with 0 partitions", "0s start-with 1001 partitions", "0s start-with 3 replicas", "0s start-alone", "x start-alone app"} {
+	for _, line := range []string{"0s start-with", "0s start-with 0 partitions", "0s start-with 1001 partitions", "0s start-with 3 replicas", "0s start-with 10 brokers",
+		"0s start-with 8 brokers now", "0s start-alone", "x start-alone app"} {
 		_, err := ParseEntry(line)
 		if err == nil {
 			t.Errorf("%q is accepted", line)

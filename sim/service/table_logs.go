@@ -27,7 +27,7 @@ func (l *lister) logs() {
 
 	// A service may rely on all records of a key, or prefer to stop after a loss, so these rows are advisory.
 	independent := slices.Contains(l.Events, AddPartitions)
-	refusals := l.firstErrors(l.classes([]string{"list-offsets"}), plan.Retriable)
+	refusals := l.everyError(l.classes([]string{"list-offsets"}), 0, 0, plan.Retriable)
 	l.advise(rankIf(independent), Time, "retention overtakes it during downtime", "%s", strings.Join(append(refusals, overtaken), "; "))
 	l.advise(rankIf(!independent), Time, "its input begins above offset zero after a restart", "0s silence for 9s; 7s delete-records; 8s stop {all} for 2s")
 }

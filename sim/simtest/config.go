@@ -21,7 +21,7 @@ import (
 // Config describes the cluster and the run of a test. Only Topics is required. The
 // comments name the defaults of the other fields.
 type Config struct {
-	Brokers int // 3; each is also a controller
+	Brokers int // 3, and 8 in some Situations; each of the first five is also a controller
 	Topics  []Topic
 	Groups  []Group
 	// Set holds configs of brokers, or of all topics, by Kafka's names. Without RandomConfigs all other configs have Kafka's
@@ -87,14 +87,15 @@ type Config struct {
 	// Plan, if set, can change the plan of each seed before it runs.
 	Plan func(p *cluster.Plan)
 
-	services  bool     // set by Live
-	scenarios []string // set by CheckEngine
+	openBrokers bool     // the test has not set Brokers
+	services    bool     // set by Live
+	scenarios   []string // set by CheckEngine
 }
 
 // Topic is a topic that exists when the function starts.
 type Topic struct {
 	Name       string
-	Partitions int               // 1
+	Partitions int               // 1, and 30 in some Situations unless a topic sets it
 	Replicas   int               // 3, or the number of brokers if that is less
 	Set        map[string]string // topic configs by Kafka's names
 }

@@ -92,6 +92,7 @@ func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map
 		}
 		return f.Action != faults.Deny || !x.base.plan.Audited()
 	}
+	x.allowWide(s, o)
 	for _, v := range o.survey.Services {
 		s.Machines = append(s.Machines, v.Machines...)
 	}

@@ -33,7 +33,7 @@ func (c *Cluster) harmlessEvents(acked Records) []faults.Action {
 	}
 	return xslices.Filter(service.Events(), func(event faults.Action) bool {
 		switch event {
-		case service.Burst: // the test has chosen its deadline for the rate of its load
+		case service.Burst, service.SingleRecords: // the test has chosen its deadline for the rate of its load
 			return !c.timed
 		case service.AddPartitions: // Live adds none, but it tells other rows that the order of records does not matter
 			return !c.ordered && !slices.ContainsFunc(c.feeds, func(f *feed) bool { return f.repeatsKeys(acked) })
@@ -139,6 +139,11 @@ func (f *feed) change(event faults.Fault) {
 	switch value := f.latest.value; event.Action {
 	case service.Silence:
 		f.silence = event.For
+	case service.SingleRecords:
+		f.silence = event.For
+		for stage, after := f.p.c.stage, service.SingleGap; after < event.For; after += service.SingleGap {
+			stage.At(stage.Now().Add(after), f.next)
+		}
 	case service.Burst: // some records stay for the time after it
 		for range min(int(service.BurstRate*event.For.Ms()/1000), len(f.left)*3/4) {
 			f.next()

@@ -138,6 +138,7 @@ func (s *lockedSource) Uint64() uint64 {
 // inBubble runs an attempt in a bubble of this process. It calls done with the outcome before the goroutines
 // of the test and its services have ended.
 func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, files artifacts, want string, done func(outcome)) {
+	a.plan, a.round = a.shapedPlan(), a.round.WithoutShape()
 	rec := files.record(&opts)
 	cfg := bubble.Config{Plan: a.plan, Options: opts, Patience: r.cfg.Patience, Clock: r.clock, InOrder: a.inOrder, OwnProcess: runDir != ""}
 	cfg.Limit = time.Hour + 2*lengthOf(a.round) // for the faults, and for a wait that times out after them

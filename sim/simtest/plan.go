@@ -41,6 +41,9 @@ func (x *executor) test() {
 	if x.cfg.mayKill() && hasManySeeds && x.hasServices && s.Situations == nil {
 		s.ExpectKill()
 	}
+	if note := s.Unfit(); note != "" {
+		t.Log("note:   " + note)
+	}
 	x.conclude()
 	if x.drawsFaults && !t.Failed() && !x.found {
 		x.printWarning(t, "a seed of another version of Trial or of the test may draw other faults, so this pass proves no correction; run the whole test")

@@ -93,6 +93,9 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	b.WriteString(o.faults(len(was.struck()), how.runs))
 	b.WriteString(o.reduced(a.sizes))
 	b.WriteString(how.note)
+	if numbers := a.round.Numbers(); numbers != "" {
+		b.WriteString("with " + numbers + "; Trial keeps the numbers that the Config sets\n")
+	}
 	b.WriteString(r.settings(a))
 	b.WriteString(engineLimits(a.plan.Engine, o.result.Notes))
 	for _, l := range slices.Concat(o.ends, o.lines) {

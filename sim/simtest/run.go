@@ -63,6 +63,7 @@ func newRunner(name string, cfg Config, fn any) *runner {
 	if r.live {
 		cfg.FaultsFor, cfg.services = cmp.Or(cfg.FaultsFor, time.Minute), true
 	}
+	cfg.openBrokers = cfg.Brokers == 0 && cfg.Engine == nil
 	r.cfg = cfg.withDefaults()
 	file, _ := runtime.FuncForPC(reflect.ValueOf(fn).Pointer()).FileLine(reflect.ValueOf(fn).Pointer())
 	pc, caller, _, _ := runtime.Caller(2)

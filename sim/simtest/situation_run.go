@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"slices"
 	"time"
 
 	"trial/clock"
@@ -16,6 +17,7 @@ import (
 type survey struct {
 	Services  []service.Service
 	Events    []faults.Action // that the load allows
+	Timed     bool            // a check has a deadline
 	Deviates  bool            // see rounds.Injector.Deviation
 	Healthy   time.Duration   // a time at which the services work, and most of the load is still to come
 	Missed    string          // see rounds.Injector.Missed
@@ -44,6 +46,14 @@ func (c *Cluster) beginSituation(round service.Round) {
 			s.replicas.Watch(time.Duration(round[0].At), v.Name(), v.Machines())
 		}
 	})
+	if slices.ContainsFunc(round, func(f faults.Fault) bool { return f.Action == service.AddTopics }) {
+		admin, err := c.stage.Admin(adminName, c.stage.AsSuperUser)
+		if err != nil {
+			s.Invalid(err)
+			return
+		}
+		c.admin = admin
+	}
 	s.Schedule(0, round)
 	s.OnEnd = s.ended
 	c.cfg.Limit += s.length() // the waits of the test must outlast the faults
@@ -117,6 +127,10 @@ func (s *situation) Cause(in *rounds.Injection) {
 		in.Explain("%v", g.Need)
 		return
 	}
+	if in.Action == service.AddTopics {
+		s.addTopics(in)
+		return
+	}
 	feeds := xslices.Filter(s.c.feeds, func(f *feed) bool { return len(f.left) > 0 })
 	if len(feeds) == 0 {
 		in.Explain("no load of SendEvery could have this event")
@@ -135,6 +149,13 @@ func (s *situation) Cause(in *rounds.Injection) {
 		}
 	}
 	s.odd = s.odd || in.For == 0
+}
+
+// addTopics leaves the new topics empty, because the test owns its records and their checks.
+func (s *situation) addTopics(in *rounds.Injection) {
+	for _, topic := range xslices.Union(xslices.Map(s.c.feeds, func(f *feed) string { return f.topic })) {
+		s.AddTopics(in, s.c.admin, topic, func(string) {})
+	}
 }
 
 // awaitSituation waits until the faults of a situation have ended. It does nothing in other runs.
@@ -197,7 +218,7 @@ func (s *situation) checkReplicas() {
 const warmUp = 10 * time.Second
 
 func (c *Cluster) surveyOf(acked Records) *survey {
-	x, records := &survey{}, 0
+	x, records := &survey{Timed: c.timed}, 0
 	if len(acked) > 0 {
 		first, last := acked[0], acked[len(acked)-1]
 		x.Healthy = (first.At + min(warmUp, (last.At-first.At)/3)).Round(time.Millisecond)

@@ -93,10 +93,10 @@ func (r *runner) aimAgain(stored input, now *survey) (list []input) {
 		return nil
 	}
 	variants := service.SettingOf(&stored.plan).Variants(both)
-	if len(stored.round) == 0 { // shrinking has removed the faults that may hit now
+	if timed := stored.round.WithoutShape(); len(timed) == 0 { // shrinking has removed the faults that may hit now
 		variants = append(variants, service.Schedule{nil, service.Round(r.inputOf(stored.plan.Seed).plan.Faults)})
 	} else if now != nil { // the load may begin at another time
-		variants = append(variants, service.Schedule{stored.round.Shifted(clock.Instant(now.Healthy).Sub(stored.round[0].At)), both[1]})
+		variants = append(variants, service.Schedule{stored.round.Shifted(clock.Instant(now.Healthy).Sub(timed[0].At)), both[1]})
 	}
 	for _, v := range variants {
 		in := stored

@@ -70,8 +70,9 @@ type Drawn int
 
 // The ways to draw faults.
 const (
-	BySeed   Drawn = iota + 1 // the list has other ones for another seed
-	AtRandom                  // no list has them
+	BySeed    Drawn = iota + 1 // the list has other ones for another seed
+	AtRandom                   // no list has them
+	AsVariant                  // they vary a situation, so the list of an earlier release lacks them
 )
 
 // warnings are the kinds of mistakes in runs that have kept their promises.

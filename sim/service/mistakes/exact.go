@@ -39,11 +39,11 @@ func (e Entry) accepts(seen Entry) bool {
 		return true
 	}
 	// No list can have faults that are drawn anew.
-	isDrawn := seen.Drawn == AtRandom || seen.Drawn == BySeed && seen.Seed != e.Seed
+	isDrawn := seen.Drawn == AtRandom || seen.Drawn == AsVariant || seen.Drawn == BySeed && seen.Seed != e.Seed
 	if seen.Cause == "" {
 		return isDrawn && includes(seen.Needs, e.Needs)
 	}
-	return isDrawn && (!e.isLimited() || e.MayOccurUnder(seen.Needs))
+	return isDrawn && (!e.isLimited() || seen.Drawn == AsVariant || e.MayOccurUnder(seen.Needs))
 }
 
 // IsProvedBy reports whether a run that fits the entry shows its cause at its place, or the evidence of its known problem. The entry

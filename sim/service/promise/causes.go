@@ -35,7 +35,7 @@ func (s *recordStory) loadEvents(r Record) {
 	for _, f := range s.faults {
 		event, err := service.ParseEntry("0s " + f.Text)
 		isTold := event.Action == service.VariedRecord || event.Action == service.Transactions // by TellVaried and gaps
-		ofLoad := err == nil && service.IsEvent(event) && !service.Jumps(event) && !service.OfPlatform(event)
+		ofLoad := err == nil && service.IsEvent(event) && !service.Jumps(event) && !service.OfPlatform(event) && !service.IsShape(event)
 		if at := time.Duration(f.At); ofLoad && !isTold && at <= r.sent.at && r.sent.at <= at+time.Duration(event.For) {
 			s.tell(at, "the load changed: %s", f.Text)
 		}

@@ -43,6 +43,7 @@ type Injector struct {
 	striking   *Injection
 	quiet      bool
 	suddenFaults
+	refused time.Duration // when a refusal that waits for its request has last met one
 }
 
 // Injection is a fault of a round.

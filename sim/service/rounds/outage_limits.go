@@ -21,7 +21,9 @@ const (
 // expected returns how long a client stands still that reacts to its timeouts.
 func (o *Outage) expected() time.Duration {
 	limit := o.Witness.Tap.Timeout() + unannounced
-	if slices.ContainsFunc(o.Injector.Injections, func(in *Injection) bool { return in.Action == service.AddPartitions || in.Error == service.NoResponse }) {
+	if slices.ContainsFunc(o.Injector.Injections, func(in *Injection) bool {
+		return in.Action == service.AddPartitions || in.Action == service.AddTopics || in.Error == service.NoResponse
+	}) {
 		limit += partitionsNoticed
 	}
 	return max(limit, o.Allowed)

@@ -23,7 +23,8 @@ func (in *Injection) waitsForRequest() bool {
 // afterRefusal is how long a round goes on after such a request. It includes an automatic commit.
 const afterRefusal = 6 * time.Second
 
-// awaitRequest keeps the round going until a refusal has met its request, or up to a time.
+// awaitRequest keeps the round going until a refusal has met its request, or up to a time. The refusal begins again if others
+// have met their requests until lately.
 func (j *Injector) awaitRequest(in *Injection, end time.Duration) {
 	now := time.Duration(j.Stage.Now())
 	in.expecting = in.met != nil && !in.met() && now < end
@@ -32,7 +33,12 @@ func (j *Injector) awaitRequest(in *Injection, end time.Duration) {
 		j.Host.At(now+time.Second, func() { j.awaitRequest(in, end) })
 	case in.met == nil: // the endpoint also refuses the retries of its call
 		j.Until = max(j.Until, end)
+	case !in.met() && j.refused > end-time.Duration(in.For)/2: // each error before it may have ended the replica
+		j.strike(in)
 	default:
+		if in.met() {
+			j.refused = now
+		}
 		j.Until = max(j.Until, min(now+afterRefusal, end))
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/engine/kafka/ondemand"
 	"trial/faults"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
@@ -27,6 +28,7 @@ func Survey(tap *wiretap.Tap, name string, machines []string) service.Service {
 		s.Coordinator, s.Leaders = cmp.Or(s.Coordinator, hostOf(u.Coordinator)), xslices.Union(s.Leaders, xslices.Map(u.Leaders, hostOf))
 		s.Transactional, s.Library = s.Transactional || u.Transactional, cmp.Or(s.Library, u.Library)
 		s.ListsOffsets = s.ListsOffsets || u.ListsOffsets
+		s.Discovers = s.Discovers || u.Discovers
 		s.InitsEarly = s.InitsEarly || initsEarly(tap, machine)
 		s.TxnCoordinator = cmp.Or(s.TxnCoordinator, hostOf(u.TxnCoordinator))
 		s.WeakAcks = xslices.Union(s.WeakAcks, u.WeakAcks)
@@ -38,6 +40,7 @@ func Survey(tap *wiretap.Tap, name string, machines []string) service.Service {
 	for _, class := range plan.HoldClasses {
 		if SentRequests(tap, machines, class.Name) > 0 {
 			s.Requests = append(s.Requests, class.Name)
+			s.Immune = append(s.Immune, immunities(tap, machines, class)...)
 		}
 	}
 	slices.Sort(s.Requests)
@@ -45,6 +48,19 @@ func Survey(tap *wiretap.Tap, name string, machines []string) service.Service {
 		s.DeliveryMs = service.DeliveryTimeout(s.Library).Ms()
 	}
 	return s
+}
+
+// immunities returns the retriable errors that the requests of some machines cannot get.
+func immunities(tap *wiretap.Tap, machines []string, class plan.HoldClass) (list []service.KafkaError) {
+	samples := xslices.Map(machines, func(machine string) kmsg.Request { return tap.UseOf(machine).Samples[kmsg.Key(class.Key)] })
+	samples = xslices.Filter(samples, func(req kmsg.Request) bool { return req != nil })
+	for _, name := range plan.Errors(class.Name, plan.Retriable) {
+		canGet := func(req kmsg.Request) bool { return ondemand.CanGet(req, ondemand.ErrorCode(name)) }
+		if len(samples) > 0 && !slices.ContainsFunc(samples, canGet) {
+			list = append(list, service.KafkaError{Class: class.Name, Name: name})
+		}
+	}
+	return list
 }
 
 func hostOf(address string) string {

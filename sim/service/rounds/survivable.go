@@ -34,8 +34,8 @@ var burdens = []struct {
 	{[]faults.Action{faults.Cut, faults.Clog, faults.Slow, faults.Reset}, victim.ofLink},
 	{[]faults.Action{faults.Hold}, victim.ofHold},
 	{[]faults.Action{faults.Refuse}, victim.ofRefusal},
-	{[]faults.Action{service.Burst, service.AddReplica, service.AddPartitions, service.Transactions, service.AbortedRecord, service.Compaction}, always(routine)},
-	{[]faults.Action{service.Silence, service.EndLoad, service.EndHalfLoad, service.WatchLiveness}, always(weightless)},
+	{[]faults.Action{service.Burst, service.AddReplica, service.AddPartitions, service.AddTopics, service.Transactions, service.AbortedRecord, service.Compaction}, always(routine)},
+	{[]faults.Action{service.Silence, service.EndLoad, service.EndHalfLoad, service.WatchLiveness, service.SingleRecords}, always(weightless)},
 }
 
 func always(b burden) func(victim, loggedFault) burden {

@@ -34,6 +34,8 @@ func (p *Plan) Entry(e mistakes.Entry, a Attempt) mistakes.Entry {
 	case x == nil:
 	case x.Further:
 		drawn = mistakes.AtRandom
+	case x.Varies || a.isWide():
+		drawn = mistakes.AsVariant
 	case x.Family == service.Dense || x.IsOddAmongOthers():
 		drawn = mistakes.BySeed
 	}

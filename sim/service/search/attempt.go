@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/faults"
-	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
 )
@@ -69,7 +67,7 @@ const LimitedWait = 2 * time.Minute
 
 // At returns the attempt that tries a situation.
 func At(x service.Situation, seed uint64, p Purpose) Attempt {
-	a := Attempt{Purpose: p, Seed: seed, Schedule: service.Schedule{x.Round}, Situation: &x, Length: BriefRounds, Branch: true}
+	a := Attempt{Purpose: p, Seed: seed, Schedule: service.Schedule{x.Faults()}, Situation: &x, Length: BriefRounds, Branch: true}
 	if p == Advising && x.Family == service.OddInput && !x.IsOddAmongOthers() { // other faults may need the whole wait
 		a.Limit = LimitedWait
 	}
@@ -97,12 +95,7 @@ var shifts = []clock.Duration{370 * clock.Millisecond, 1650 * clock.Millisecond,
 // shifted returns the attempt of a situation with later faults.
 func (a Attempt) shifted(by clock.Duration) Attempt {
 	x := *a.Situation
-	x.Round = xslices.Map(x.Round, func(f faults.Fault) faults.Fault {
-		if !service.IsShape(f) {
-			f.At = f.At.Add(by)
-		}
-		return f
-	})
-	a.Situation, a.Schedule = &x, service.Schedule{x.Round}
+	x.Round = x.Round.Shifted(by)
+	a.Situation, a.Schedule = &x, service.Schedule{x.Faults()}
 	return a
 }

@@ -116,7 +116,7 @@ func (s *Search) mayHaveEscaped(a Attempt, g mistakes.Group) bool {
 		x := s.sightings[i]
 		return !g.IsProvedBy(x.Entry) && (!x.run.WarnsOnly() || a.WarnsOnly())
 	})
-	return dependsOnList && !g.Lists(s.hide(a.Situation.Name)) && g.MayOccurUnder(xslices.Map(a.Situation.Round, s.Situations.Setting.FamilyOf))
+	return dependsOnList && !g.Lists(s.hide(a.Situation.Name)) && g.MayOccurUnder(xslices.Map(a.Situation.Faults(), s.Situations.Setting.FamilyOf))
 }
 
 // OfferGap says why the offers of the search may lack situations, or is "". The arguments are how the user asks for Plan.KeepGoing,

@@ -6,7 +6,14 @@ import (
 )
 
 // Confirmed runs an attempt, and repeats a failure that short waits or spares may have caused. Several goroutines may call it.
-func (s *Search) Confirmed(ctx context.Context, a Attempt) (o *Outcome) {
+func (s *Search) Confirmed(ctx context.Context, a Attempt) *Outcome {
+	if a.isWide() {
+		return s.confirmedWide(ctx, a)
+	}
+	return s.confirmed(ctx, a)
+}
+
+func (s *Search) confirmed(ctx context.Context, a Attempt) (o *Outcome) {
 	saver, saves := s.Executor.(Saver)
 	if saves {
 		o = saver.Recall(a)

@@ -106,7 +106,7 @@ func (s *Search) tryLast() {
 	for _, x := range s.Situations.Selected() {
 		isNew := len(attempts) == 0 || attempts[0].Schedule.String() != x.Round.String()
 		if isNew && service.MeansSame(x.Name, e.Situation) && s.Selection.Requires(x) {
-			attempts = append(attempts, At(x, s.Seed, Judging))
+			attempts = append(attempts, At(x.AtUsualSize(), s.Seed, Judging))
 		}
 	}
 	defer s.Observer.Doing("")

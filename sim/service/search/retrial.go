@@ -106,7 +106,7 @@ func (r *retrial) try(attempts []Attempt) {
 		}
 		if a.Situation != nil {
 			x := *a.Situation
-			x.Advisory, x.Round, a.Situation = false, a.Schedule[0], &x
+			x.Advisory, x.Round, a.Situation = false, a.Schedule[0][len(x.Size):], &x
 			a.Limit = At(x, a.Seed, Advising).Limit
 		}
 		// This run is likely to fail, so it records the details for the report. That saves a second run.

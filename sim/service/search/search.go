@@ -38,6 +38,7 @@ type Search struct {
 
 	ctx       context.Context
 	calm      *Outcome
+	wide      wideCheck
 	warned    []*Outcome // of advisory situations that may need fewer faults
 	stops     repairs.Stops
 	sightings []sighting // of Found and of the warnings, if the search goes on after failures
@@ -140,6 +141,7 @@ func (s *Search) explore() {
 	if hasSeeds { // the quick list has only one stage
 		s.trySeeds(nil)
 	}
+	s.reportUnfit()
 	s.retime()
 	for _, o := range s.warned {
 		small := s.smallest(s.ctx, o)

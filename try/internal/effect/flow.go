@@ -25,6 +25,8 @@ type flow struct {
 	missing   map[string]bool // the ids of acknowledged records without an effect
 	has       map[string]bool
 	exempt    map[string]bool          // the ids of records that have met a fault of Unless, or an accepted mistake
+	adopted   []string                 // the new topics whose records the promise covers
+	undecided map[string][]string      // by new topic: the ids of its records, which are exempt until one has an effect
 	excused   map[string]bool          // the ids of records that a share group has archived because of faults
 	lastRow   map[string]time.Duration // when a command last printed a row with the id
 	places    map[string]string        // the ids of acknowledged records, by promise.Place
@@ -48,7 +50,7 @@ type sighting struct {
 
 func newFlow(s *spec.Spec, p *spec.Promise) *flow {
 	return &flow{Promise: p, by: s.IDOf(p), plain: s.PlainStrings, known: map[string]bool{}, missing: map[string]bool{}, has: map[string]bool{},
-		places: map[string]string{}, letters: map[string]bool{}, exempt: map[string]bool{}, excused: map[string]bool{}, lastRow: map[string]time.Duration{}, log: promise.Log{Name: p.Target()}}
+		places: map[string]string{}, letters: map[string]bool{}, exempt: map[string]bool{}, excused: map[string]bool{}, undecided: map[string][]string{}, lastRow: map[string]time.Duration{}, log: promise.Log{Name: p.Target()}}
 
 }
 
@@ -180,10 +182,12 @@ func (f *flow) update(t *load.Traffic) (progress bool) {
 		if f.DeadLetter != "" {
 			f.places[place] = id
 		}
+		f.suspendIfNew(t, x)
 		if !f.has[id] && !f.letters[place] && !f.excused[id] && !f.exempt[id] {
 			f.missing[id] = true
 		}
 	}
+	f.adoptNewTopics(t)
 	f.seen, f.acked = early, len(f.covered(t))
 	return progress
 }

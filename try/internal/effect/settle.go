@@ -40,7 +40,7 @@ func (t *Tracker) Settle(thorough bool) (v verdict.Ruling) {
 			continue
 		}
 		settled := t.w.Witness.Settled(now)
-		wait := rounds.Wait{Witness: t.w.Witness, Active: t.progress, Progress: max(t.progress, recovered), Grown: len(t.traffic.Grown) > 0, Hasty: t.w.Waiting.Hasty() || t.tolerates(),
+		wait := rounds.Wait{Witness: t.w.Witness, Active: t.progress, Progress: max(t.progress, recovered), Grown: len(t.traffic.Grown)+len(t.traffic.NewTopics) > 0, Hasty: t.w.Waiting.Hasty() || t.tolerates(),
 			Limit: t.w.Waiting.Limit}
 		if missing > 0 {
 			wait.Active = max(wait.Active, t.CallsHangUntil, t.w.Programs.Unsettled())

@@ -108,7 +108,7 @@ func (t *Tracker) Totals() Totals {
 	if o := t.w.Outcome(); o.Err == nil && (o.Failure == nil || o.Failure.Promise != "") {
 		all.Strays, all.StrayNotes = t.strays()
 	}
-	if len(t.w.Faults()) > 0 && len(t.traffic.Grown) == 0 && !t.traffic.Placed && !t.w.Waiting.Hasty() { // an output may follow the partition of its input
+	if len(t.w.Faults()) > 0 && len(t.traffic.Grown)+len(t.traffic.NewTopics) == 0 && !t.traffic.Placed && !t.w.Waiting.Hasty() { // an output may follow the partition of its input
 		all.Misplaced = t.w.Witness.Misplaced(time.Duration(t.w.Faults()[0].At))
 	}
 	if o := t.w.Outcome(); len(t.w.Faults()) > 0 && o.Err == nil && o.Failure == nil {

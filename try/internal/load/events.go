@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/sim/service/rounds"
 	"trial/try/internal/spec"
@@ -15,6 +16,10 @@ type loadChanges struct {
 	silentUntil, largeUntil, burstUntil time.Duration
 	ending                              ending
 	Grown                               map[string]int32 // the new numbers of partitions, by topic
+	singleUntil                         time.Duration
+	nextSingle                          map[int]time.Duration // by load
+	// NewTopics has those of the event AddTopics, by the topic of their load.
+	NewTopics map[string][]string
 	// Placed says that a record went to another partition than its key chooses.
 	Placed bool
 	// Odd has the unusual records of the load, such as tombstones. No promise applies to them.
@@ -28,6 +33,10 @@ func (t *Traffic) Cause(in *rounds.Injection) {
 	case service.StartWith, service.StartAlone: // the run has begun with them
 	case service.Silence:
 		t.silentUntil = end
+	case service.SingleRecords:
+		t.singleUntil, t.nextSingle = end, map[int]time.Duration{}
+	case service.AddTopics:
+		t.addTopics(in)
 	case service.EndLoad, service.EndHalfLoad:
 		t.ending = ending{event: in.Action, ended: map[string]bool{}}
 	case service.FastForward, service.MonthEnd:
@@ -94,6 +103,30 @@ func (t *Traffic) addPartitions(in *rounds.Injection) {
 			}
 		})
 	}
+}
+
+func (t *Traffic) addTopics(in *rounds.Injection) {
+	admin, err := t.w.AdminClient()
+	if err != nil {
+		t.w.Abort(err)
+		return
+	}
+	if t.NewTopics == nil {
+		t.NewTopics = map[string][]string{}
+	}
+	loads := xslices.Filter(t.w.Spec.Loads, (*spec.Load).IsEndless)
+	for _, topic := range xslices.Union(xslices.Map(loads, func(l *spec.Load) string { return l.Topic })) {
+		t.w.Injector.AddTopics(in, admin, topic, func(name string) { t.NewTopics[topic] = append(t.NewTopics[topic], name) })
+	}
+}
+
+// topicFor returns the topic for the next record of a load. The new topics get every second one, in turn.
+func (t *Traffic) topicFor(l *spec.Load) string {
+	added := t.NewTopics[l.Topic]
+	if n := len(t.Tried[l.Topic]); len(added) > 0 && n%2 == 0 && len(t.Grown) == 0 && t.w.Spec.MayDivert(l) {
+		return added[n/2%len(added)]
+	}
+	return l.Topic
 }
 
 // partitionFor returns the partition for the next record of a load, or -1 to choose it by the key. The producer of the load would

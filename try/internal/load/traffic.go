@@ -78,10 +78,11 @@ func (t *Traffic) configure(c *client.ProducerConfig) {
 // SentRecord is a record of a load, or odd input.
 type SentRecord struct {
 	*cluster.Sent
-	At    time.Duration
-	unit  *unit
-	value string       // all its promise.Records share it
-	txn   *transaction // nil without one
+	At     time.Duration
+	source string // the topic of its load, also if it went to a new one
+	unit   *unit
+	value  string       // all its promise.Records share it
+	txn    *transaction // nil without one
 }
 
 // Record returns it as promises see it.
@@ -208,9 +209,9 @@ func headersOf(x spec.Template) (headers []client.Header) {
 
 // produceIn is produce in the open transaction, unless txn is nil.
 func (t *Traffic) produceIn(txn *transaction, l *spec.Load, x spec.Template, u *unit) SentRecord {
-	send := t.producer.SendSkewed
+	send, topic := t.producer.SendSkewed, t.topicFor(l)
 	if txn != nil {
-		send = t.txns.send
+		send, topic = t.txns.send, l.Topic
 	}
 	var skew clock.Duration
 	if u != nil {
@@ -218,7 +219,7 @@ func (t *Traffic) produceIn(txn *transaction, l *spec.Load, x spec.Template, u *
 	}
 	partition := t.partitionFor(l, u)
 	t.Placed = t.Placed || partition >= 0
-	s := SentRecord{Sent: send(l.Topic, partition, x.Key.Bytes(), x.Value.Bytes(), headersOf(x), skew), At: t.w.Now(), unit: u, txn: txn}
+	s := SentRecord{Sent: send(topic, partition, x.Key.Bytes(), x.Value.Bytes(), headersOf(x), skew), At: t.w.Now(), source: l.Topic, unit: u, txn: txn}
 	s.value = string(s.Value)
 	t.noteVaried(l, u, s.Record)
 	t.Records, t.Tried[l.Topic] = append(t.Records, s), append(t.Tried[l.Topic], t.w.Decoded(s.Record()))
@@ -269,7 +270,7 @@ func (t *Traffic) Collect() {
 	tap := t.w.Witness.Tap
 	t.open = slices.DeleteFunc(t.open, func(s SentRecord) bool {
 		if s.OK() {
-			t.acknowledge(s.unit, s.Topic, t.w.Decoded(s.Record()))
+			t.acknowledge(s.unit, s.source, t.w.Decoded(s.Record()))
 			t.endUnit(s.unit, unitAcked, "")
 		} else if s.Done() {
 			t.endUnit(s.unit, unitUnknown, fmt.Sprint(s.Err))

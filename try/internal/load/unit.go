@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/internal/xslices"
+	"trial/sim/service"
 	"trial/sim/service/promise"
 )
 
@@ -71,6 +72,12 @@ func (t *Traffic) SendOne(k int) {
 	}
 	if t.w.Now() < t.hotUntil && t.w.Spec.CanHaveHotKey(t.w.Spec.Loads[k]) {
 		return
+	}
+	if t.w.Now() < t.singleUntil {
+		if t.w.Now() < t.nextSingle[k] {
+			return
+		}
+		t.nextSingle[k] = t.w.Now() + time.Duration(service.SingleGap)
 	}
 	if t.hasEnded(k) {
 		t.skip(k)

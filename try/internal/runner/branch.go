@@ -19,6 +19,7 @@ type beginning struct {
 	archives int
 	previous bool // see staysOnPrevious
 	spares   bool
+	size     string // of the wide cluster, or ""
 }
 
 // warmState is the world of a beginning just before the first round.
@@ -35,8 +36,8 @@ type warmStates struct {
 	point  atomic.Int64 // the time of the latest branch point; 0 before the first
 }
 
-// mostWarmStates is enough for a search and the shrinking of another seed. Each takes the memory of all programs. The one with
-// spares counts apart.
+// mostWarmStates is enough for a search and the shrinking of another seed. Each takes the memory of all programs. Those with
+// spares and the wide ones count apart.
 const mostWarmStates = 2
 
 // of returns the snapshot of a beginning, which may be empty.
@@ -44,7 +45,7 @@ func (w *warmStates) of(b beginning) *supervisor.Snapshot {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	state := &warmState{beginning: b}
-	isAlike := func(s *warmState) bool { return s.spares == b.spares }
+	isAlike := func(s *warmState) bool { return s.spares == b.spares && (s.size == "") == (b.size == "") }
 	if i := slices.IndexFunc(w.states, func(s *warmState) bool { return s.beginning == b }); i >= 0 {
 		state = w.states[i]
 		w.states = slices.Delete(w.states, i, i+1)
@@ -91,9 +92,9 @@ func (t *trial) branches() bool {
 
 // execute runs an attempt. Several goroutines may call it.
 func (t *trial) execute(ctx context.Context, a attempt) outcome {
-	isUsual := len(a.Schedule.Shape()) == 0 // few runs share another shape
-	if a.Branch && isUsual && !t.o.Cold && !t.o.RealTime {
-		snapshot := t.warm.of(beginning{a.Seed, t.epoch.UnixNano(), len(t.archives), t.staysOnPrevious(a), a.Spares})
+	shape := a.Schedule.Shape()
+	if a.Branch && isShared(shape) && !t.o.Cold && !t.o.RealTime {
+		snapshot := t.warm.of(beginning{a.Seed, t.epoch.UnixNano(), len(t.archives), t.staysOnPrevious(a), a.Spares, shape.Numbers()})
 		o := t.executeFrom(ctx, a, snapshot)
 		t.warm.noteCold(cmp.Or(snapshot.Err(), o.void))
 		if o.void == nil {

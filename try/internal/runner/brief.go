@@ -74,7 +74,7 @@ func (r *run) isNearFault() bool {
 		case in.Action == faults.Kill || in.Action == faults.Power || in.Action == faults.Pause:
 			after = load.NearFault / 4 // the records only wait
 		}
-		if in.AwaitsMoment() && len(r.w.Faults()) == 0 {
+		if in.AwaitsMoment() && len(r.w.Faults()) == len(r.a.Schedule.Shape()) {
 			return true
 		}
 		return in.Due-load.NearFault < r.w.Now() && r.w.Now() < in.Due+after

@@ -46,7 +46,7 @@ func (t *trial) Parse(seed uint64, faults string) (a search.Attempt, err error) 
 		a.Length = search.BriefRounds
 	}
 	a.Seed = seed
-	a.Schedule, err = service.ParseSchedule(text, t.spec.CheckFault)
+	a.Schedule, err = t.spec.ParseSchedule(text)
 	return a, err
 }
 

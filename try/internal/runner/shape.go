@@ -6,6 +6,9 @@ import (
 	"trial/try/internal/result"
 )
 
+// isShared reports whether enough runs have a shape to pay for its warm state.
+func isShared(shape service.Round) bool { return len(shape) == 0 || shape.IsWide() }
+
 // referencesFor returns the runs without faults for a shape. A result may have partitions and offsets, so each shape has its own.
 func (t *trial) referencesFor(shape service.Round) *result.References {
 	if len(shape) == 0 {
@@ -23,5 +26,5 @@ func (o *outcome) blameShape() {
 	}
 	o.Rounds = len(o.Schedule)
 	o.Failure.ExplainBy(&known.Problem{Name: "it may rely on its numbers of partitions and replicas",
-		Evidence: "it fails before any fault with " + o.Schedule.Shape().String() + ". Trial keeps the numbers that you give with --partitions and --replicas"})
+		Evidence: "it fails before any fault with " + o.Schedule.Shape().String() + ". Trial keeps the numbers that you give with --partitions, --replicas and kafka: {brokers: 3}"})
 }

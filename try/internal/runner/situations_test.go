@@ -59,11 +59,11 @@ func TestOnlyHarmlessEventsAreGenerated(t *testing.T) {
 		lacks []string
 	}{
 		"the default load": {stand{}, nil},
-		"a deadline":       {stand{kind: promise.Within, within: time.Minute}, []string{"burst"}},
+		"a deadline":       {stand{kind: promise.Within, within: time.Minute}, []string{"burst", "single-records"}},
 		"an order":         {stand{kind: promise.InOrderByKey}, []string{"add-partitions"}},
 		"keys that repeat": {stand{load: spec.Load{Keys: 3}}, []string{"add-partitions"}},
 		"no JSON":          {stand{load: spec.Load{Value: "order {{id}}"}}, []string{"oversized-record", "large-records"}},
-		"a file":           {stand{lines: 3}, []string{"add-partitions", "repeated-record", "tombstone", "malformed-record", "oversized-record", "delete-records", "burst", "large-records", "transactions"}},
+		"a file":           {stand{lines: 3}, []string{"add-partitions", "add-topics", "repeated-record", "tombstone", "malformed-record", "oversized-record", "delete-records", "burst", "large-records", "transactions"}},
 	} {
 		var lacks []string
 		described := []faults.Action{service.HotKey, service.ConcurrentCopies, service.ReversedParts, service.AbortedRecord, service.Compaction} // see TestEventsOfInputFollowTheDescription

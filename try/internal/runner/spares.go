@@ -31,7 +31,7 @@ var restarting = []faults.Action{faults.Kill, faults.Stop, faults.Power, faults.
 type sparePlan struct {
 	runs    map[string]int // with restarts, by service
 	stopped []string       // the services that have restarted after a stop signal
-	wanted  int            // runs that could have spares
+	wanted  map[string]int // runs that could have spares, by the numbers of their shape
 }
 
 // mayHaveSpares reports whether each start of a service finds the same files.
@@ -49,24 +49,24 @@ func (p *sparePlan) assign(s *spec.Spec, attempts []search.Attempt) {
 	var chosen []*search.Attempt
 	for i, a := range attempts {
 		isRandom, onPrevious := a.Situation == nil, s.HasPrevious() && a.Schedule.StaysOnPrevious()
-		if isRandom || onPrevious || len(a.Schedule.Shape()) > 0 || slices.ContainsFunc(a.Situation.Round, service.ChangesClocks) {
+		if isRandom || onPrevious || !isShared(a.Schedule.Shape()) || slices.ContainsFunc(a.Situation.Round, service.ChangesClocks) {
 			continue
 		}
 		wants := p.count(s, a.Situation.Round)
 		if wants {
 			chosen = append(chosen, &attempts[i])
+			p.wanted[a.Schedule.Shape().Numbers()]++
 		}
 	}
-	p.wanted += len(chosen)
 	for _, a := range chosen {
-		a.Spares = p.wanted >= worthSpares
+		a.Spares = p.wanted[a.Schedule.Shape().Numbers()] >= worthSpares
 	}
 }
 
 // count notes the restarts of a round. It reports whether there are some, and all their services have had their cold runs.
 func (p *sparePlan) count(s *spec.Spec, round service.Round) bool {
 	if p.runs == nil {
-		p.runs = map[string]int{}
+		p.runs, p.wanted = map[string]int{}, map[string]int{}
 	}
 	restarts, isCold := false, false
 	for _, v := range xslices.Filter(s.Services, mayHaveSpares) {

@@ -35,7 +35,7 @@ func (s *Spec) whyNotEvent(event faults.Action) string {
 		if s.OtherEngine() {
 			return where.Of(where.Engines, event).Need.String()
 		}
-	case event == service.Silence || event == service.AddReplica || event == service.EndLoad || event == service.ShortTCPTimeouts:
+	case event == service.Silence || event == service.SingleRecords || event == service.AddReplica || event == service.EndLoad || event == service.ShortTCPTimeouts:
 		return ""
 	case event == service.EndHalfLoad && !slices.ContainsFunc(s.Loads, (*Load).RepeatsKeys):
 		return "it needs a load without an end whose keys repeat, as with keys: 10"
@@ -98,6 +98,11 @@ func (s *Spec) PartsOf(l *Load) []*Load {
 	return parts
 }
 
+// MayDivert reports whether some records of a load may go to new topics, which a service may never read.
+func (s *Spec) MayDivert(l *Load) bool {
+	return l.IsEndless() && l.OwnKeys && l.Entity == "" && !s.Promised(promise.Within, promise.InOrderByKey) && !s.Promised(ResultKinds...)
+}
+
 // CanPad reports whether spaces in the values of a load change neither their meaning nor their ids.
 func (s *Spec) CanPad(l *Load) bool {
 	x := l.Record(0, 1, time.Time{})
@@ -124,6 +129,9 @@ func (s *Spec) HarmlessEvents() []faults.Action {
 	timed := s.Promised(promise.Within)                     // the user has chosen its deadline for the rate of the load
 	counted := s.Promised(promise.Once, promise.AtMostOnce) // else copies show no more than a repeated record
 	return slices.DeleteFunc(service.Events(), func(event faults.Action) bool {
+		if event == service.SingleRecords && timed { // a batch takes longer to fill
+			return true
+		}
 		return s.whyNotEvent(event) != "" || event == service.AddPartitions && movesKeys || (event == service.Transactions || where.Of(where.Engines, event).Need != where.Nothing) && s.OtherEngine() ||
 			(event == service.Burst || event == service.HotKey) && timed || event == service.ConcurrentCopies && !counted
 	})

@@ -67,15 +67,7 @@ func (s *Spec) completeFaults() error {
 		return nil
 	}
 	text, brief := strings.CutPrefix(strings.TrimSpace(s.Faults), BriefPrefix)
-	schedule, err := service.ParseSchedule(text, func(line string, f faults.Fault) error {
-		if !service.IsShape(f) {
-			return nil
-		}
-		return s.CheckFault(line, f)
-	})
-	if err == nil { // the shape decides which targets exist
-		_, err = service.ParseSchedule(text, s.Shaped(schedule.Shape()).CheckFault)
-	}
+	schedule, err := s.ParseSchedule(text)
 	if err == nil && len(schedule[1:].Shape()) > 0 {
 		return s.FaultsPlace.Errorf("%s and %s hold for the whole run, so write them in the first round", service.StartWith, service.StartAlone)
 	}
@@ -86,6 +78,20 @@ func (s *Spec) completeFaults() error {
 	return nil
 }
 
+// ParseSchedule reads and checks the faults of a run. Its shape decides which targets exist.
+func (s *Spec) ParseSchedule(text string) (service.Schedule, error) {
+	schedule, err := service.ParseSchedule(text, func(line string, f faults.Fault) error {
+		if !service.IsShape(f) {
+			return nil
+		}
+		return s.CheckFault(line, f)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return service.ParseSchedule(text, s.Shaped(schedule.Shape()).CheckFault)
+}
+
 // Setting returns what generated faults may hit.
 func (s *Spec) Setting(realTime bool) *service.Setting {
 	x := &service.Setting{Brokers: s.Brokers, Controller: s.hasController(), Kinds: s.Kinds, ReplicaLag: s.cluster.ReplicaLag}
@@ -93,6 +99,7 @@ func (s *Spec) Setting(realTime bool) *service.Setting {
 		x.Executor = where.RealTime
 	}
 	x.OpenPartitions, x.OpenReplicas, x.Compares = s.open.partitions && len(s.Topics) > 0, s.open.replicas, s.SameResult() != nil
+	x.MayAddBrokers, x.MayAddPartitions = s.open.brokers, x.OpenPartitions
 	x.Deployed = s.deployments()
 	x.Possible = func(f faults.Fault) bool { return s.engineRefuses(f) == "" }
 	x.Suspends = func(f faults.Fault) bool {

@@ -1,17 +1,20 @@
 package spec
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 
 	"trial/faults"
+	"trial/internal/phrase"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 )
 
 // openShape has the numbers that the user has left to Trial.
 type openShape struct {
-	partitions bool
-	replicas   []string // names of services
+	brokers, partitions bool
+	replicas            []string // names of services
 }
 
 // findOpenShape precedes the defaults. A project has its own numbers, and a deadline is meant for the present ones.
@@ -19,6 +22,7 @@ func (s *Spec) findOpenShape() {
 	if s.Project != nil || s.Promised(promise.Within) {
 		return
 	}
+	s.open.brokers = s.Brokers == 0 && !s.OtherEngine() // each broker of another engine is a process
 	s.open.partitions = s.partitions == 0 && s.Configs["num.partitions"] == "" && !slices.ContainsFunc(s.Topics, func(t Topic) bool { return t.Partitions > 0 })
 	for _, v := range s.Services {
 		if v.Replicas == 0 {
@@ -29,7 +33,12 @@ func (s *Spec) findOpenShape() {
 
 // whyNotShape returns why a run cannot have the shape of an event, or "".
 func (s *Spec) whyNotShape(f faults.Fault) string {
-	if f.Action != service.StartAlone {
+	switch n, e := service.BrokersOf(f), s.LoadedEngine; {
+	case n > 0 && n < s.Brokers:
+		return fmt.Sprintf("it can only add to the %d brokers; for fewer write kafka: {brokers: %d} in trial.yaml", s.Brokers, n)
+	case e != nil && e.MaxBrokers > 0 && n > int(e.MaxBrokers):
+		return fmt.Sprintf("the engine %s has at most %s", s.Engine, phrase.Count(int(e.MaxBrokers), "broker"))
+	case f.Action != service.StartAlone:
 		return ""
 	}
 	if v := s.Service(f.Left[0].Node); v == nil || v.Single || v.Composed != nil {
@@ -38,7 +47,7 @@ func (s *Spec) whyNotShape(f faults.Fault) string {
 	return ""
 }
 
-// Shaped returns the spec with the partitions and replicas of some events; see service.Schedule.Shape.
+// Shaped returns the spec with the brokers, partitions and replicas of some events; see service.Schedule.Shape.
 func (s *Spec) Shaped(shape service.Round) *Spec {
 	if len(shape) == 0 {
 		return s
@@ -52,8 +61,9 @@ func (s *Spec) Shaped(shape service.Round) *Spec {
 			own.Services[i].Replicas = 1
 			continue
 		}
+		own.Brokers = cmp.Or(service.BrokersOf(f), own.Brokers)
 		for i := range own.Topics {
-			own.Topics[i].Partitions = service.PartitionsOf(f)
+			own.Topics[i].Partitions = cmp.Or(service.PartitionsOf(f), own.Topics[i].Partitions)
 		}
 	}
 	return &own

@@ -93,7 +93,7 @@ type Schema struct {
 
 // The limits of a Spec, and its defaults.
 const (
-	mostMachines, mostBrokers, mostPartitions = 32, 9, service.MostPartitions
+	mostMachines, mostBrokers, mostPartitions = 32, service.MostBrokers, service.MostPartitions
 	// MostRounds limits Spec.Rounds.
 	MostRounds = 100_000
 

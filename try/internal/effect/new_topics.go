@@ -1,0 +1,36 @@
+package effect
+
+import (
+	"slices"
+
+	"trial/sim/service/promise"
+	"trial/try/internal/load"
+)
+
+// A pattern may not match a new topic, a client notices one only after minutes, and a service may give it another output. So a
+// promise covers the records of such a topic once one of them has had its effect.
+
+func (f *flow) suspendIfNew(t *load.Traffic, x promise.Record) {
+	if !slices.Contains(t.NewTopics[f.From], x.Topic) || slices.Contains(f.adopted, x.Topic) {
+		return
+	}
+	if id := f.by.ID(x); !f.exempt[id] {
+		f.exempt[id], f.undecided[x.Topic] = true, append(f.undecided[x.Topic], id)
+	}
+}
+
+func (f *flow) adoptNewTopics(t *load.Traffic) {
+	for _, topic := range t.NewTopics[f.From] {
+		ids := f.undecided[topic]
+		if !slices.ContainsFunc(ids, func(id string) bool { return f.has[id] }) {
+			continue
+		}
+		f.adopted, f.undecided[topic] = append(f.adopted, topic), nil
+		for _, id := range ids {
+			delete(f.exempt, id)
+			if !f.has[id] {
+				f.missing[id] = true
+			}
+		}
+	}
+}
