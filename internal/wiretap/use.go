@@ -126,9 +126,7 @@ func (t *Tap) noteUse(c *conn, request kmsg.Request) {
 	}
 	switch req := request.(type) {
 	case *kmsg.ApiVersionsRequest:
-		if u.Library == "" {
-			u.Library = req.ClientSoftwareName
-		}
+		u.Library = cmp.Or(u.Library, req.ClientSoftwareName)
 	case *kmsg.MetadataRequest:
 		u.noteMetadata(c.broker, req)
 	case *kmsg.ProduceRequest:
