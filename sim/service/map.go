@@ -59,6 +59,7 @@ type Service struct {
 	// Immune has the retriable errors that the versions and fields of its requests rule out.
 	Immune []KafkaError `json:"immune,omitempty"`
 	Timeouts
+	Pace  Pace     `json:"-"`
 	Lines []string `json:"-"` // of its own code that its records reach, as in moments
 	// Reactions are what it has done only under faults, in the words of moments.
 	Reactions []string `json:"reactions,omitempty"`

@@ -73,7 +73,9 @@ func (l *lister) pairs() {
 		l.require(rankIf(o.main), Pairs, o.name+", and then the replica is stopped", "%s for 45s; 6.5s stop {A} for 1s", o.fault)
 		l.require(rankIf(kill != rare), Pairs, o.name+", and then the partitions move", "%s for 14s; 6.5s stop {B} for 1s", o.fault)
 		if l.of.CommitsSeldom {
-			l.require(rankIf(o.main).atIf(o.withKill == killWhilePeerRefuses, o.withKill), Pairs, o.name+" for a minute, and then the replica is killed", "%s for 65s; 62s kill {A} for 1s", o.fault)
+			commit := max(clock.Minute, l.of.Pace.turn(true))
+			l.require(rankIf(o.main).atIf(o.withKill == killWhilePeerRefuses, o.withKill), Pairs, o.name+" for a minute, and then the replica is killed",
+				"%s for %v; %v kill {A} for 1s", o.fault, commit+5*clock.Second, commit+2*clock.Second)
 		}
 	}
 	if l.of.has(faults.SendRequest) {

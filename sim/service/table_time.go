@@ -18,7 +18,7 @@ func (l *lister) longTimes() {
 	l.require(rare, Time, "down for a quarter of an hour", "0s stop {all} for 15m")
 	// The kill leaves records that come again, after the service may have forgotten them.
 	down := "0s kill {all} for 55s"
-	if l.of.has(faults.CommitRequest) && !l.of.CommitsSeldom {
+	if l.of.has(faults.CommitRequest) && !l.of.CommitsSeldom && l.of.Pace == (Pace{}) {
 		down = "0s kill {A} before commit for 55s"
 		if len(l.of.Machines) > 1 {
 			down += "; 7s stop {others} for 48s"

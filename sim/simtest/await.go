@@ -85,7 +85,7 @@ func Up(nodes ...string) Condition {
 // checks them after every step of the world. After Config.Limit the test fails and
 // reports the conditions that were not true.
 func (c *Cluster) Await(conds ...Condition) {
-	limit := c.cfg.Limit
+	limit := c.limit()
 	if slices.ContainsFunc(conds, func(x Condition) bool { return x.group }) || c.clientFaults.begun {
 		limit = c.limitForGroups()
 	}
@@ -94,7 +94,7 @@ func (c *Cluster) Await(conds ...Condition) {
 
 func (c *Cluster) limitForGroups() time.Duration {
 	if added := c.situation.length(); c.cfg.Limit == defaultLimit+added {
-		return groupLimit + added
+		return groupLimit + c.limit() - defaultLimit
 	}
 	return c.cfg.Limit
 }
@@ -103,9 +103,9 @@ func (c *Cluster) limitForGroups() time.Duration {
 func (c *Cluster) limitForEffects(complete bool) time.Duration {
 	switch {
 	case c.situation == nil || c.cfg.Limit != defaultLimit+c.situation.length():
-		return c.cfg.Limit
+		return c.limit()
 	case complete:
-		return min(c.cfg.Limit, rounds.ChatterLimit)
+		return min(c.cfg.Limit, rounds.ChatterLimit) + c.saw.Pace.Slack()
 	}
 	return 0
 }

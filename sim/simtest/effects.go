@@ -186,6 +186,7 @@ func (e *Effects) violated(compare func() *promise.Check) *promise.Check {
 	c.bookPromise(b, excused)
 	c.measureStandstill(b)
 	c.noteWindows(b)
+	c.measurePace(b)
 	if note != "" {
 		c.line("%s: %s", b.Title, note)
 	}
@@ -248,7 +249,7 @@ func (e *Effects) await(of Records, p promise.Kind) error {
 		if len(missing) == 0 && p == promise.AtLeastOnce {
 			return nil
 		}
-		idle := e.waitEnds(p, all, progress, len(missing) == 0) - now
+		idle := e.waitEnds(p, of, all, progress, len(missing) == 0) - now
 		if idle <= 0 {
 			return nil
 		}
@@ -263,7 +264,7 @@ func (e *Effects) await(of Records, p promise.Kind) error {
 }
 
 // waitEnds returns when the wait for effects ends, unless more happens.
-func (e *Effects) waitEnds(p promise.Kind, all []promise.Effect, progress time.Duration, complete bool) time.Duration {
+func (e *Effects) waitEnds(p promise.Kind, of Records, all []promise.Effect, progress time.Duration, complete bool) time.Duration {
 	defer e.c.own()()
 	for _, r := range e.readers {
 		r.Refresh()
@@ -271,6 +272,10 @@ func (e *Effects) waitEnds(p promise.Kind, all []promise.Effect, progress time.D
 	wait := rounds.Wait{Witness: e.c.saw, Progress: progress, Limit: e.c.limitForEffects(complete)}
 	if e.c.live == nil {
 		wait.Limit, wait.Hasty = e.c.limitForGroups(), p == promise.AtMostOnce // that promise expects missing effects
+	}
+	if !complete && (p != promise.AtMostOnce || len(all) == 0) {
+		wait.Assumed = e.c.assumedPace(of, all)
+		wait.Limit += wait.Assumed.Slack()
 	}
 	if n := len(all); n > 0 {
 		wait.Active = all[n-1].At

@@ -96,7 +96,10 @@ func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map
 	for _, v := range o.survey.Services {
 		s.Machines = append(s.Machines, v.Machines...)
 	}
-	return s, &service.Map{Services: o.survey.Services, Events: o.survey.Events, Inputs: feedInputs()}
+	m := &service.Map{Services: o.survey.Services, Events: o.survey.Events, Inputs: feedInputs()}
+	m.SetPace(o.survey.Pace)
+	x.adoptPace(o.survey.Pace)
+	return s, m
 }
 
 // Parse implements search.Executor. The faults are a value of SIM_SHRUNK.
@@ -121,6 +124,7 @@ func (x *executor) inputFor(a search.Attempt) input {
 		in.round = a.Schedule[0]
 	}
 	in.window = a.Window
+	in.pace = max(in.pace, x.base.pace)
 	if a.Situation != nil {
 		in.name, in.twice = a.Situation.Name, a.Situation.Name == x.first
 	}

@@ -13,6 +13,7 @@ import (
 	"trial/clock"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
+	"trial/sim/service"
 	"trial/sim/service/promise"
 )
 
@@ -81,7 +82,8 @@ type live struct {
 	over   atomic.Bool // the run has ended, so only the runner uses the simulation
 
 	survey   *survey
-	overtime *overtime // nil unless the run examines a stop
+	measured service.Pace // see measurePace
+	overtime *overtime    // nil unless the run examines a stop
 
 	counts atomic.Int64 // calls of Count
 }
@@ -141,7 +143,7 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 	a.plan, a.round = a.shapedPlan(), a.round.WithoutShape()
 	rec := files.record(&opts)
 	cfg := bubble.Config{Plan: a.plan, Options: opts, Patience: r.cfg.Patience, Clock: r.clock, InOrder: a.inOrder, OwnProcess: runDir != ""}
-	cfg.Limit = time.Hour + 2*lengthOf(a.round) // for the faults, and for a wait that times out after them
+	cfg.Limit = time.Hour + 2*lengthOf(a.round) + 16*a.pace // for the faults, and for a wait that times out after them
 	if r.sink != nil {
 		cfg.OnRealDial = func(address string) { r.sink(note{Kind: noteOutside, Text: address}) }
 	}
@@ -159,6 +161,7 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 			c.stage = s
 			s.OnFault(c.struck)
 			c.saw = promise.Watch(s)
+			c.saw.Pace.Effects = a.pace
 			a.round = c.chooseTimeouts(a)
 			c.beginRound(a)
 			rec.beforeCrash(c, a.plan)

@@ -136,7 +136,7 @@ func (r *runner) judgeStop(c *Cluster) *repairs.Warning {
 			return lasts
 		},
 	}
-	_ = c.live.b.Do(func(*cluster.Stage) { x.Timeout = c.saw.Tap.Timeout() })
+	_ = c.live.b.Do(func(*cluster.Stage) { x.Timeout, x.Slack = c.saw.Tap.Timeout(), c.saw.Pace.Slack() })
 	w := x.Judge(o.stop)
 	if w == nil || c.ended() != nil {
 		return nil

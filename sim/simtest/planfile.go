@@ -21,6 +21,7 @@ const (
 	copiesKey    = "replicas"      // fewer machines of a service: replicas payments 1
 	needsKey     = "needs"         // the settings that the failure needs, if any: needs connections.max.idle.ms orders:retention.ms
 	situationKey = "situation"     // a fault or an event of one: situation 12s kill payments-1 after commit for 1s
+	paceKey      = "pace"          // how long a record waits for its effect without faults: pace 2m0s
 	orderLine    = "order arrival" // goroutines run in the order in which they became ready
 )
 
@@ -53,6 +54,9 @@ func (a attempt) choices() (lines []string) {
 	for _, f := range a.round {
 		lines = append(lines, situationKey+" "+service.WithTime(f))
 	}
+	if a.pace > 0 {
+		lines = append(lines, paceKey+" "+a.pace.String())
+	}
 	if a.inOrder {
 		lines = append(lines, orderLine)
 	}
@@ -80,6 +84,8 @@ func (a *attempt) parseChoice(words []string) (is bool, err error) {
 		var f faults.Fault
 		f, err = service.ParseEntry(strings.Join(words[1:], " "))
 		a.round = append(a.round, f)
+	case words[0] == paceKey:
+		a.pace, err = parsePace(words)
 	case words[0] == needsKey:
 		a.needs = slices.DeleteFunc(words[1:], func(w string) bool { return w == noSetting })
 	default:

@@ -111,6 +111,7 @@ type attempt struct {
 
 	// Only for Live.
 	window  *service.Window // see search.Attempt
+	pace    time.Duration   // see service.Pace.Effects
 	sizes   []size          // smaller sizes than the function chose
 	spared  *sparedStop     // nil unless the run examines a stop
 	stop    <-chan struct{} // ends the process of the run; may be nil

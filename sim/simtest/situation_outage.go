@@ -97,7 +97,7 @@ func (c *Cluster) endFaults() {
 
 // look reports whether the fault ends now.
 func (w *outageWatch) look(fault *rounds.Injection, now time.Duration) bool {
-	c, isLate := w.c, now > fault.Due+outageLoad
+	c, isLate := w.c, now > fault.Due+outageLoad+w.Witness.Pace.NextWrite()
 	lasts := w.Lasts(now)
 	if !lasts && isLate {
 		fault.Explain("the services need not work under this fault")
@@ -155,7 +155,7 @@ func (w *outageWatch) seemsDone() bool {
 			effects += len(e.all())
 		}
 	}
-	return len(input) > 0 && effects >= len(input) && !slices.ContainsFunc(input, w.Uncommitted)
+	return len(input) > 0 && effects >= len(input) && !slices.ContainsFunc(input, c.saw.Uncommitted)
 }
 
 // reviewOutage follows a check whose promise holds now. It must have held before the end of a fault that has stayed, too.

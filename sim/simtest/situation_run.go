@@ -23,6 +23,7 @@ type survey struct {
 	Missed    string          // see rounds.Injector.Missed
 	Outlasted bool            // see rounds.Injector.Outlasted
 	Misplaced []string        // see promise.Witness.Misplaced
+	Pace      service.Pace
 }
 
 // situation is the state of a run that has one.
@@ -192,6 +193,7 @@ func (c *Cluster) endSituation() {
 	acked := c.Acked()
 	defer c.own()()
 	c.live.survey = c.surveyOf(acked)
+	c.live.survey.Pace = c.live.measured
 	if s != nil {
 		for _, p := range c.producers {
 			s.work = append(s.work, xslices.Map(p.sent, func(x *Sent) rounds.Work { return rounds.Work{From: x.at, To: x.at} })...)
@@ -205,7 +207,9 @@ func (c *Cluster) endSituation() {
 
 func (s *situation) checkReplicas() {
 	c, began := s.c, s.c.Now()
-	c.pollUntil(func() bool { return len(s.replicas.Silent(began)) == 0 || c.Now() > began+s.replicas.Limit() })
+	c.pollUntil(func() bool {
+		return len(s.replicas.Silent(began)) == 0 || c.Now() > began+s.replicas.Limit()+c.saw.Pace.Slack()
+	})
 	crashes := crashesOf(c.hosted())
 	defer c.own()()
 	if f := s.replicas.Dead(began, c.Now()); f != nil {

@@ -23,6 +23,8 @@ type Witness struct {
 	Tap *wiretap.Tap
 	// Aim is the window for which this run repeats another one, or nil.
 	Aim *service.Window
+	// Pace is that of the services. All waits for their progress follow it.
+	Pace Pace
 
 	stage  *cluster.Stage
 	engine *plan.Engine // nil for Trial's own

@@ -24,6 +24,8 @@ type Overtime struct {
 	EndFaults         func()
 	// Timeout is the longest one that the clients have announced.
 	Timeout time.Duration
+	// Slack is the time that a slow service gets in addition, because it may end only after its next write.
+	Slack time.Duration
 }
 
 // longestFault is how long the faults go on after the grace period. A stop may hang only after a timeout of a client.
@@ -33,7 +35,7 @@ const longestFault = 2 * time.Minute
 const leastWait = 10 * time.Minute
 
 // Limit returns how long a stop may take.
-func (o Overtime) Limit() time.Duration { return max(2*o.Timeout, leastWait) }
+func (o Overtime) Limit() time.Duration { return max(2*o.Timeout, leastWait) + o.Slack }
 
 // ForPeer identifies the warning about a clean stop that hangs until an unreachable peer is back.
 const ForPeer = "while a peer is away"
@@ -66,7 +68,7 @@ func (o Overtime) waitsForPeer(limit time.Duration) bool {
 		return false
 	}
 	o.EndFaults()
-	return o.Rest(longestFault, o.Ended)
+	return o.Rest(longestFault+o.Slack, o.Ended)
 }
 
 // mostOvertimes bounds the second runs of a service whose stops are all slow.

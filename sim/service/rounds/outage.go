@@ -7,7 +7,6 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/wiretap"
 	"trial/internal/xslices"
 	"trial/sim/cluster/where"
 	"trial/sim/service"
@@ -178,7 +177,7 @@ func (o *Outage) Overdue(now time.Duration, waiting promise.Records) bool {
 		return false
 	}
 	// Trial may see an effect late, because its own reader meets the fault, too.
-	o.Longest = max(o.Longest, clock.Duration(o.untouched.waited(now, xslices.Filter(waiting, o.Uncommitted))))
+	o.Longest = max(o.Longest, clock.Duration(o.untouched.waited(now, xslices.Filter(waiting, o.Witness.Uncommitted))))
 	if o.served > 0 {
 		before := o.stood
 		o.stood = o.owed.waited(now, waiting)
@@ -192,17 +191,6 @@ func (o *Outage) Overdue(now time.Duration, waiting promise.Records) bool {
 	o.owed, o.stood = oldest{}, 0
 	excused := o.Excuse()
 	return !excused
-}
-
-// Uncommitted reports whether the partition of a record has no committed offset, or one that has not passed the record.
-func (o *Outage) Uncommitted(r promise.Record) bool {
-	offsets := o.Witness.Tap.Committed(wiretap.Partition{Topic: r.Topic, Number: r.Partition})
-	for _, next := range offsets { // unordered: the result is the same
-		if next <= r.Offset {
-			return true
-		}
-	}
-	return len(offsets) == 0
 }
 
 // Excuse looks for a cause of a standstill outside the code of the services. It reports whether there is one, which is then the warning.

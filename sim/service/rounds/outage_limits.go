@@ -20,7 +20,7 @@ const (
 
 // expected returns how long a client stands still that reacts to its timeouts.
 func (o *Outage) expected() time.Duration {
-	limit := o.Witness.Tap.Timeout() + unannounced
+	limit := o.Witness.Tap.Timeout() + unannounced + o.Witness.Pace.Slack()
 	if slices.ContainsFunc(o.Injector.Injections, func(in *Injection) bool {
 		return in.Action == service.AddPartitions || in.Action == service.AddTopics || in.Error == service.NoResponse
 	}) {
@@ -39,14 +39,14 @@ func (o *Outage) Limit() time.Duration {
 	if service.MayTimeOut(o.fault.Fault) {
 		rescue = max(rescue, time.Duration(simnet.LinuxUserTimeout).Round(time.Second))
 	}
-	return max(o.expected(), o.Witness.Tap.Timeout()+unannounced+rescue)
+	return max(o.expected(), o.Witness.Tap.Timeout()+unannounced+rescue+o.Witness.Pace.Slack())
 }
 
 // limitAtEnd is the Limit of a standstill that lasts to the end of its fault. Without it, a service that never recovers would pass
 // under a written fault of ten minutes.
 func (o *Outage) limitAtEnd() time.Duration {
 	if o.isBroker {
-		return max(o.expected(), usualMetadataAge)
+		return max(o.expected(), usualMetadataAge+o.Witness.Pace.Slack())
 	}
 	return o.expected()
 }
@@ -57,7 +57,7 @@ func (o *Outage) warnOfShortFault() {
 	for _, s := range o.Services() {
 		usual = max(usual, unannounced+time.Duration(clock.Ms(max(s.SessionMs, s.TransactionMs))))
 	}
-	if o.hopeless || o.stood < max(usual, o.Allowed) {
+	if o.hopeless || o.stood < max(usual+o.Witness.Pace.Slack(), o.Allowed) {
 		return
 	}
 	o.Subject = strings.TrimSpace(o.While())

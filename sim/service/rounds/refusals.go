@@ -1,11 +1,8 @@
 package rounds
 
 import (
-	"strings"
 	"time"
 
-	"trial/faults"
-	"trial/sim/cluster/plan"
 	"trial/sim/service"
 )
 
@@ -15,10 +12,7 @@ func (in *Injection) Expect(met func() bool, why string) { in.met, in.whyUnmet =
 // Happened reports whether the fault has had any effect.
 func (in *Injection) Happened() bool { return len(in.Hits) > 0 && (in.met == nil || in.met()) }
 
-// waitsForRequest reports whether the duration of a fault is only the limit of its wait for a single request.
-func (in *Injection) waitsForRequest() bool {
-	return in.Action == faults.Refuse && strings.HasPrefix(in.Class, plan.OnePrefix) && in.For > service.ShortRefusal && in.Until.When == ""
-}
+func (in *Injection) waitsForRequest() bool { return service.AwaitsRequest(in.Fault) }
 
 // afterRefusal is how long a round goes on after such a request. It includes an automatic commit.
 const afterRefusal = 6 * time.Second

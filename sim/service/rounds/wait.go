@@ -19,6 +19,8 @@ type Wait struct {
 	Grown bool
 	// Hasty does not wait for the timeouts of the clients, once the groups have settled.
 	Hasty bool
+	// Assumed stands for the pace of the witness while that is not known.
+	Assumed promise.Pace
 }
 
 const (
@@ -40,9 +42,13 @@ func (w Wait) End(now time.Duration, complete bool) (last, end time.Duration) {
 	case w.Hasty && w.Witness.Settled(now):
 		rest = hastyWait
 	}
+	slack := max(w.Witness.Pace.Slack(), w.Assumed.Slack())
+	if complete { // a repetition comes with the next write
+		slack = w.Witness.Pace.NextWrite()
+	}
 	limit := w.Limit
 	if limit == 0 {
-		limit = max(2*rest, ChatterLimit)
+		limit = max(2*rest, ChatterLimit) + slack
 	}
-	return last, min(last+rest, w.Progress+limit)
+	return last, min(last+rest+slack, w.Progress+limit)
 }

@@ -24,7 +24,7 @@ type Attempt struct {
 	kind   windowKind
 	source *mistakes.Entry // see mistakes.Entry.Source
 
-	// Limit, unless it is 0, ends each wait for a service so long after its last progress.
+	// Limit, unless it is 0, ends each wait for a service so long after its last progress. A slow pace adds to it.
 	Limit time.Duration
 	// An executor may save time in these ways: it starts from a copy, ends waits early, or restarts from spare processes.
 	Branch, Hasty, Spares bool

@@ -37,6 +37,9 @@ type flow struct {
 	unmatched []sighting // that have the id of no record
 	printed   int        // what the lines that are effects cost, in bytes
 	log       promise.Log
+	first     []promise.Effect // see noteFirst
+	hasFirst  map[string]bool
+	noted     int // effects of the log
 }
 
 // sighting is something that a service has done. It is an effect of the records whose ids it has.
@@ -49,7 +52,7 @@ type sighting struct {
 }
 
 func newFlow(s *spec.Spec, p *spec.Promise) *flow {
-	return &flow{Promise: p, by: s.IDOf(p), plain: s.PlainStrings, known: map[string]bool{}, missing: map[string]bool{}, has: map[string]bool{},
+	return &flow{Promise: p, by: s.IDOf(p), plain: s.PlainStrings, known: map[string]bool{}, missing: map[string]bool{}, has: map[string]bool{}, hasFirst: map[string]bool{},
 		places: map[string]string{}, letters: map[string]bool{}, exempt: map[string]bool{}, excused: map[string]bool{}, undecided: map[string][]string{}, lastRow: map[string]time.Duration{}, log: promise.Log{Name: p.Target()}}
 
 }
@@ -137,7 +140,7 @@ func (f *flow) setRows(at time.Duration, rows []string) {
 			f.seen = append(f.seen, sighting{Record: promise.Text(at, "", row, nil)})
 		}
 	}
-	f.acked = 0
+	f.acked, f.noted = 0, 0
 }
 
 // update matches what is new. It reports whether a missing record has got its effect.

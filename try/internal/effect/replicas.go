@@ -111,7 +111,7 @@ func (t *Tracker) CheckReplicas(replicas *rounds.Replicas) (v verdict.Ruling) {
 		limit = world.SettleLimit
 	}
 	t.w.TellWait("waits until each replica is in its group again")
-	t.w.Await(limit, func() bool { return len(replicas.Silent(began)) == 0 })
+	t.w.Await(limit+t.w.Witness.Pace.Slack(), func() bool { return len(replicas.Silent(began)) == 0 })
 	t.w.TellWait("")
 	dead := replicas.Dead(began, t.w.Now())
 	if dead == nil {

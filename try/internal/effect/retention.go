@@ -29,7 +29,7 @@ func (t *Tracker) followRetention() {
 		if d.Compaction && !slices.ContainsFunc(t.w.Spec.Loads, func(l *spec.Load) bool { return l.Topic == d.Topic }) { // a service has chosen these keys
 			return false
 		}
-		return t.w.Round() > 0 && len(t.w.Faults()) > 0 && t.w.Began(t.w.Round()) <= d.At && d.At <= t.w.Injector.Until+recovery
+		return t.w.Round() > 0 && len(t.w.Faults()) > 0 && t.w.Began(t.w.Round()) <= d.At && d.At <= t.w.Injector.Until+t.w.Witness.Pace.Slack()+recovery
 	})
 	e.seen = len(all)
 	if len(during) > 0 {

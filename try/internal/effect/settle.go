@@ -19,7 +19,7 @@ import (
 func (t *Tracker) Settle(thorough bool) (v verdict.Ruling) {
 	begun, recovered := t.w.Now(), time.Duration(0)
 	asked, certain := begun, false // whether the missing records are lost; it is costly to ask
-	q := querying{every: 2 * time.Second}
+	q := querying{begun: begun, every: 2 * time.Second}
 	defer t.w.TellWait("")
 	for ; !t.w.Over(); t.w.Sleep(2 * world.Tick) {
 		t.reader.Refresh()
@@ -41,18 +41,18 @@ func (t *Tracker) Settle(thorough bool) (v verdict.Ruling) {
 		}
 		settled := t.w.Witness.Settled(now)
 		wait := rounds.Wait{Witness: t.w.Witness, Active: t.progress, Progress: max(t.progress, recovered), Grown: len(t.traffic.Grown)+len(t.traffic.NewTopics) > 0, Hasty: t.w.Waiting.Hasty() || t.tolerates(),
-			Limit: t.w.Waiting.Limit}
+			Limit: t.w.WaitLimit(), Assumed: t.assumedPace()}
 		if missing > 0 {
 			wait.Active = max(wait.Active, t.CallsHangUntil, t.w.Programs.Unsettled())
 		}
-		if t.w.Waiting.Haste == world.HasteIfCommitted && missing > 0 && now >= max(t.progress, asked)+Silence {
+		if t.w.Waiting.Haste == world.HasteIfCommitted && missing > 0 && wait.Assumed.Effects == 0 && now >= max(t.progress, asked)+Silence {
 			asked, certain = now, t.committedPast()
 		}
 		early := certain && asked > t.progress && !wait.Hasty
 		wait.Hasty = wait.Hasty || early
 		last, end := wait.End(now, missing == 0)
 		if missing > 0 && end-last > rounds.ChatterLimit && now > last+world.SettleLimit {
-			t.w.TellWait(t.awaited(true) + fmt.Sprintf("; the timeouts of the clients allow %v more, and the promise within sets a limit", (end-now).Round(time.Minute)))
+			t.w.TellWait(t.awaited(true) + fmt.Sprintf("; the timeouts and the pace of the services allow %v more, and the promise within sets a limit", (end-now).Round(time.Minute)))
 		}
 		waited := now >= end
 		complete := func() bool { return missing == 0 && !thorough && (settled || now >= recovered+world.SettleLimit) }
@@ -65,7 +65,7 @@ func (t *Tracker) Settle(thorough bool) (v verdict.Ruling) {
 			v.Failure = verdict.NotWorking(nil, "the command for the rows has failed: %v", q.err)
 			return v
 		} else if waited && t.progress <= now {
-			v.Unconfirmed = early
+			v.Unconfirmed, v.Notes = early, append(v.Notes, t.slowerNotes(now-begun)...)
 			return v
 		}
 	}
@@ -119,8 +119,8 @@ func (t *Tracker) tolerates() bool {
 
 // querying decides when the commands for rows run. Each costs the start of a program, so the pauses between them grow.
 type querying struct {
-	at, every time.Duration
-	err       error
+	begun, at, every time.Duration
+	err              error
 }
 
 // due runs the commands if it is time for that, or if a decision needs their result. It reports whether they have run.
@@ -132,6 +132,9 @@ func (q *querying) due(t *Tracker, now, lastMove time.Duration, needed bool) boo
 		return false
 	}
 	q.at, q.every, q.err = now, min(2*q.every, time.Minute), t.query()
+	if t.Measures {
+		q.every = min(max((now-q.begun)/10, time.Second), rowsEvery)
+	}
 	return true
 }
 

@@ -22,6 +22,8 @@ type Tracker struct {
 	flows   []*flow
 	Outputs outputs
 	Outage  rounds.Outage
+	// Measures says that the run is for the pace, so it reads rows more often, and waits for effects that no promise needs.
+	Measures bool
 
 	reader         *promise.Reader
 	endpoint       endpoint
@@ -145,6 +147,9 @@ func (t *Tracker) Update() (missing int) {
 		t.selectRecords(f)
 		if f.update(t.traffic) {
 			t.progress = t.w.Now()
+		}
+		if t.w.Round() == 0 {
+			f.noteFirst()
 		}
 	}
 	t.followRetention()

@@ -23,8 +23,9 @@ type Run struct {
 	Schedule  service.Schedule
 	Situation *service.Situation // the source of the schedule; nil for random or given faults
 	Brief     bool
-	Archived  bool   // its programs have used archives of classes or bytecode
-	Origin    Origin // of a failure that was shrunk
+	Archived  bool     // its programs have used archives of classes or bytecode
+	Alone     []string // the services from which Trial has taken its second replica
+	Origin    Origin   // of a failure that was shrunk
 
 	Roles    service.Roles     // of the brokers, before the faults
 	StandIns []service.StandIn // for the brokers that the faults of another run name

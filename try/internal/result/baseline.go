@@ -29,8 +29,10 @@ type keptBaseline struct {
 	*baseline
 }
 
-// longestRest has two commits of Kafka Streams, or a job that runs each minute.
-const longestRest = 70 * time.Second
+// longestRest has two commits of Kafka Streams, a job that runs each minute, or the next write of a slower service.
+func (c *Reader) longestRest() time.Duration {
+	return max(70*time.Second, c.w.Witness.Pace.NextWrite())
+}
 
 // baseline returns that of the trial. The error says why its first run has failed.
 func (c *Reader) baseline(p *spec.Promise) (*baseline, error) {
@@ -48,7 +50,7 @@ func (c *Reader) baseline(p *spec.Promise) (*baseline, error) {
 }
 
 func (c *Reader) measureBaseline(p *spec.Promise) (*baseline, error) {
-	rests := []time.Duration{3 * time.Second, 15 * time.Second, longestRest}
+	rests := []time.Duration{3 * time.Second, 15 * time.Second, c.longestRest()}
 	sample := c.refer(Errand{Seed: 1, sample: true, rests: rests, chatty: true})
 	if sample.err != nil {
 		return nil, sample.err
@@ -56,7 +58,7 @@ func (c *Reader) measureBaseline(p *spec.Promise) (*baseline, error) {
 	runs := alike(sample,
 		c.refer(Errand{Seed: 2, sends: load.Slowed(sample.sends), rests: rests, chatty: true}),
 		c.refer(Errand{Seed: 1, future: 1, sends: load.Rushed(c.w.Spec, sample.sends), rests: rests, chatty: true}))
-	b := &baseline{sample: sample, results: lastResults(runs), rest: longestRest}
+	b := &baseline{sample: sample, results: lastResults(runs), rest: c.longestRest()}
 	if len(runs) == baselineRuns { // fewer do not show that an id is random
 		b.origins = c.traceOrigins(p, b)
 	}
@@ -64,7 +66,7 @@ func (c *Reader) measureBaseline(p *spec.Promise) (*baseline, error) {
 	b.chatty = slices.ContainsFunc(runs, func(x *Reference) bool { return x.chatty })
 	for i, rest := range rests {
 		if !slices.ContainsFunc(runs, func(x *Reference) bool { return len(b.model.Compare(x.readings[i].Result, x.last().Result)) > 0 }) {
-			b.rest = min(2*rest, longestRest)
+			b.rest = min(2*rest, c.longestRest())
 			break
 		}
 	}
@@ -85,7 +87,7 @@ func (c *Reader) traceOrigins(p *spec.Promise, b *baseline) compare.Origins {
 	for _, s := range sample.sends[:(len(sample.sends)+1)/2] {
 		early[s.Number] = true
 	}
-	thinned := c.refer(Errand{Seed: 1, sends: sample.sends, rests: []time.Duration{longestRest}, chatty: true}.without(early))
+	thinned := c.refer(Errand{Seed: 1, sends: sample.sends, rests: []time.Duration{c.longestRest()}, chatty: true}.without(early))
 	if thinned.err != nil {
 		return origins
 	}

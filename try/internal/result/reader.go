@@ -52,9 +52,9 @@ func (c *Reader) awaitResult(holds func() bool) {
 	for pause := 4 * time.Second; !c.w.Over(); pause = min(2*pause, 2*time.Minute) {
 		held := holds()
 		wait := rounds.Wait{Witness: c.w.Witness, Active: max(c.effects.LastOutput(), c.effects.CallsHangUntil), Progress: begun, Grown: len(c.traffic.Grown) > 0, Hasty: c.w.Waiting.Hasty(),
-			Limit: c.w.Waiting.Limit}
+			Limit: c.w.WaitLimit()}
 		if c.w.Waiting.Hasty() {
-			wait.Limit = 2 * world.SettleLimit
+			wait.Limit = 2*world.SettleLimit + c.w.Witness.Pace.Slack()
 		}
 		_, end := wait.End(c.w.Now(), false)
 		end = max(end, c.effects.Outage.Deadline())

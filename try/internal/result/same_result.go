@@ -170,7 +170,7 @@ func (c *Reader) doubtful(ref *Reference) map[int]bool {
 // baseline has too short a load to show, for example, that the order decides who gets the last item in stock.
 func (c *comparer) confirm(waited time.Duration) checker.Compared {
 	sends := c.traffic.Sends()
-	c.errand.sends, c.errand.rests = sends, []time.Duration{max(waited, longestRest)}
+	c.errand.sends, c.errand.rests = sends, []time.Duration{max(waited, c.longestRest())}
 	c.errand.jumps, c.confirms = c.jumps(), true
 	compared := c.compare()
 	runs := []*Reference{c.refer(c.errand)}
@@ -179,7 +179,7 @@ func (c *comparer) confirm(waited time.Duration) checker.Compared {
 		if len(compared.Differences) == 0 {
 			break
 		}
-		e.rests, e.chatty = []time.Duration{longestRest}, c.base.chatty
+		e.rests, e.chatty = []time.Duration{c.longestRest()}, c.base.chatty
 		runs = append(runs, c.refer(e))
 		c.model = compare.Learn(c.promise.Rules, c.base.origins, c.base.results, c.releases, lastResults(alike(runs[0], runs[1:]...)))
 		compared = c.compare()

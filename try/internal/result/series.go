@@ -37,7 +37,7 @@ func (c *comparer) referCheaply(e Errand) *Reference {
 func (c *comparer) fromSeries(e Errand) *Reference {
 	n := len(e.sends)
 	// With the longest rest, a step would cost as much as a reference.
-	isWorthIt := len(c.w.Spec.Situations) > 0 && e.rests[0] < longestRest && 0 < n && n <= longestSeries
+	isWorthIt := len(c.w.Spec.Situations) > 0 && e.rests[0] < c.longestRest() && 0 < n && n <= longestSeries
 	if !isWorthIt {
 		return nil
 	}

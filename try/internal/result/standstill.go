@@ -51,7 +51,7 @@ func (c *Reader) lag() lag {
 // findStandstill follows the last reading of a reference. before is the lag before its load, and rest the time that its result takes.
 func (c *Reader) findStandstill(before lag, rest time.Duration) (s standstill) {
 	prompt := xslices.Filter(slices.Sorted(maps.Keys(before)), func(group string) bool { return before[group] == "" })
-	for end := c.w.Now() + longestRest; len(prompt) > 0 && !c.w.Over(); c.effects.Watch(effect.Silence) {
+	for end := c.w.Now() + c.longestRest(); len(prompt) > 0 && !c.w.Over(); c.effects.Watch(effect.Silence) {
 		now := c.lag()
 		maps.DeleteFunc(now, func(group, topic string) bool { return topic == "" || !slices.Contains(prompt, group) })
 		if len(now) == 0 {

@@ -19,7 +19,7 @@ func (c *Reader) CheckStatements() (v verdict.Ruling) {
 	if len(list) == 0 || c.w.Over() {
 		return v
 	}
-	c.effects.Watch(effect.Silence)
+	c.effects.Watch(effect.Silence + c.w.Witness.Pace.NextWrite())
 	for len(list) > 0 && !v.Failed() && !c.w.Over() {
 		own, rest := c.awaitStatements(list)
 		if own.Failure != nil && c.w.Tolerates != nil {

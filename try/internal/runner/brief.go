@@ -20,6 +20,8 @@ const (
 	nearMove = 5 * time.Second
 	// After longOutage without a new fault, the pauses of the trickle grow: each is a third of the time since that fault.
 	longOutage = 15 * time.Second
+	// rareCommit is longer than the usual intervals of commits.
+	rareCommit = 70 * time.Second
 	// lastLoad follows the first check. It shows a partition that nobody reads any more, and a producer that has died.
 	lastLoad = 1500 * time.Millisecond
 )
@@ -52,15 +54,27 @@ func (r *run) briefRound(round service.Round) {
 			r.traffic.SendFor(trickle)
 			continue
 		}
-		if now := r.w.Now(); now < r.lastStrike()+longOutage || !r.w.Injector.Lasts(now) || now >= trickled+(now-r.lastStrike())/3 {
+		now := r.w.Now()
+		isLong := r.w.Injector.Lasts(now) || r.w.Witness.Pace.Effects > 0
+		if now < r.lastStrike()+longOutage || !isLong || now >= trickled+(now-r.lastStrike())/3 {
 			trickled = now
-			for k := range r.w.Spec.Loads {
-				r.traffic.SendOne(k)
-			}
+			r.sendOneOfEach()
 		}
 		r.w.Sleep(trickle)
 	}
 	r.w.EndFaults()
+}
+
+func (r *run) sendOneOfEach() {
+	for k := range r.w.Spec.Loads {
+		r.traffic.SendOne(k)
+	}
+}
+
+// awaitsTimer reports whether a fault has waited so long for its moment that more records would not bring it sooner.
+func (r *run) awaitsTimer(in *rounds.Injection) bool {
+	waited := r.w.Now() - in.Due
+	return in.AwaitsMoment() && (r.w.Witness.Pace.Effects > 0 && waited > longOutage || in.Request.Kind == faults.CommitRequest && waited > rareCommit)
 }
 
 func (r *run) isNearFault() bool {
@@ -74,7 +88,7 @@ func (r *run) isNearFault() bool {
 		case in.Action == faults.Kill || in.Action == faults.Power || in.Action == faults.Pause:
 			after = load.NearFault / 4 // the records only wait
 		}
-		if in.AwaitsMoment() && len(r.w.Faults()) == len(r.a.Schedule.Shape()) {
+		if in.AwaitsMoment() && len(r.w.Faults()) == len(r.a.Schedule.Shape()) && !r.awaitsTimer(in) {
 			return true
 		}
 		return in.Due-load.NearFault < r.w.Now() && r.w.Now() < in.Due+after

@@ -19,7 +19,7 @@ func (t *trial) findFailure(ctx context.Context) (*report.Report, outcome, error
 		x.play()
 		return *runOf(x.last())
 	}
-	t.unwatchedIfBroken(ctx, func() outcome { return t.onValidDay(ctx, play) })
+	t.adapted(ctx, play)
 	s, rep, last := x.search, x.rep, x.last()
 	if s.Misnamed != "" {
 		return rep, outcome{}, t.spec.SituationsPlace.Errorf("these services have no situation %q; --situations all --list prints the names", s.Misnamed)

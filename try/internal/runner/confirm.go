@@ -14,7 +14,7 @@ import (
 // Repeat runs the faults of a failed run with another spec or other options, such as another engine or real time. The spec
 // must have these faults. An error means that they cannot run there.
 func Repeat(ctx context.Context, s *spec.Spec, o Options, failed *report.Run) (*report.Report, error) {
-	t := newTrial(ctx, s, o)
+	t := newTrial(ctx, s.Alone(failed.Alone), o)
 	defer t.keepTelling()()
 	defer t.warm.release()
 	a := attempt{Attempt: search.Attempt{Purpose: search.Showing, Seed: failed.Seed, Schedule: s.Schedule}, roles: failed.Roles}

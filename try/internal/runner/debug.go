@@ -33,7 +33,9 @@ func Debug(ctx context.Context, s *spec.Spec, o Options, d debugger.Options, fou
 	defer t.keepTelling()()
 	defer t.warm.release()
 	a, isReplay := attempt{Attempt: search.Attempt{Seed: o.FirstSeed, Schedule: s.Schedule}}, checkReplay(s, o, "") == nil
-	if !isReplay {
+	if isReplay {
+		t.aloneAsInSearch(ctx)
+	} else {
 		rep, last, err := t.findFailure(ctx)
 		if err != nil || ctx.Err() != nil {
 			return rep, err

@@ -41,7 +41,7 @@ func (t *trial) Declare(calm *search.Outcome) (*service.Setting, *service.Map) {
 
 // Parse implements search.Executor.
 func (t *trial) Parse(seed uint64, faults string) (a search.Attempt, err error) {
-	text, isBrief := strings.CutPrefix(faults, spec.BriefPrefix)
+	text, isBrief := strings.CutPrefix(spec.WithoutSecondReplicas(faults, t.alone), spec.BriefPrefix)
 	if isBrief {
 		a.Length = search.BriefRounds
 	}

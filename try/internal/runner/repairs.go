@@ -54,6 +54,7 @@ func (t *trial) inOvertime(ctx context.Context, a search.Attempt, index int, sto
 func (r *run) overtime(s repairs.Stop) repairs.Overtime {
 	m := r.w.Machine(s.Machine)
 	return repairs.Overtime{Await: r.awaitUnderLoad, Rest: r.w.Await, EndFaults: r.w.EndFaults, Timeout: r.w.Witness.Tap.Timeout(),
+		Slack:      r.w.Witness.Pace.Slack(),
 		Ended:      func() bool { return !m.Stopping() },
 		FaultsLast: func() bool { return r.w.Injector.Lasts(r.w.Now()) },
 	}

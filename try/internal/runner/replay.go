@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"trial/clock"
@@ -64,7 +65,12 @@ func Ask(ctx context.Context, s *spec.Spec, o Options, q look.Question) (status 
 	t := newTrial(ctx, s, o)
 	defer t.keepTelling()()
 	defer t.warm.release()
+	t.aloneAsInSearch(ctx)
 	t.prepare(ctx)
+	machines = xslices.Filter(machines, func(name string) bool { return slices.Contains(t.spec.MachineNames(), name) })
+	if len(machines) == 0 {
+		return 0, input.Errorf("--on: this service is tested with one replica; name its first machine")
+	}
 	a := &asker{trial: t, q: q, machines: machines, dated: !o.Date.IsZero()}
 	for _, at := range q.At {
 		err := a.askAt(ctx, at)
@@ -155,6 +161,7 @@ func Why(ctx context.Context, s *spec.Spec, o Options, options why.Options) (*Ca
 	defer t.keepTelling()()
 	defer t.warm.release()
 	t.o.Artifacts = "" // the files of the failure stay
+	t.aloneAsInSearch(ctx)
 	found := t.replay(ctx)
 	c := &Cause{Report: t.newReport()}
 	c.Report.Add(&found.Run)

@@ -45,6 +45,7 @@ func (r *run) firstRecords() {
 // warmUp is what all runs of a seed have in common. It returns the replicas that are members of groups.
 func (r *run) warmUp() *rounds.Replicas {
 	r.begin()
+	r.endIfRepeated()
 	r.judge()
 	r.addSpares()
 	r.w.Sleep(firstRest)
@@ -59,6 +60,7 @@ func (r *run) warmUp() *rounds.Replicas {
 // play runs the services without faults, and then the rounds.
 func (r *run) play() {
 	replicas := r.warmUp()
+	r.adoptPace()
 	r.castBrokers()
 	r.playSingle()
 	for _, round := range r.a.Schedule {

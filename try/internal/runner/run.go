@@ -189,6 +189,7 @@ func (r *run) playErrand(e result.Errand) (*result.Reference, *world.Outcome) {
 	}
 	x, o := observe(r.w.Ctx, r.trial, a, func(other *run) *result.Reference {
 		other.warmUp()
+		other.w.Witness.Pace = r.w.Witness.Pace
 		x, v := other.results.Play(e, other.playSingle)
 		other.w.Accept(v)
 		return x
@@ -211,6 +212,7 @@ func (r *run) sumUp(o *outcome) {
 	}
 	o.Load, o.Effects, o.Result = r.traffic.Totals(), r.effects.Totals(), r.results.Comparison
 	o.Archived, o.branched, o.spareFailed = len(r.w.Archives) > 0, r.branched, r.w.Programs.SpareFailed
+	o.Alone = r.trial.alone
 	o.Schedule, o.Roles, o.StandIns, o.killed = r.a.Schedule, r.roles, r.standIns, r.killed
 	if r.w.Round() > 0 && !r.w.Over() {
 		seen := r.w.Outcome().Seen

@@ -65,7 +65,7 @@ func (s *Seeds) prepare(ctx context.Context) {
 		t.prepare(ctx)
 		return t.verified(ctx, attempt{Attempt: t.calm()})
 	}
-	s.calm = t.judged(t.unwatchedIfBroken(ctx, func() outcome { return t.onValidDay(ctx, play) }))
+	s.calm = t.judged(t.adapted(ctx, play))
 	t.search.History = t.perSeed
 	t.search.Begin(s.calm)
 	if len(t.spec.Situations) > 0 && t.search.Situations != nil {
@@ -88,7 +88,7 @@ func (s *Seeds) Choose(ctx context.Context, seed uint64) func(context.Context) S
 	case s.further != nil:
 		a = s.further.Next()
 	case a.Schedule == nil:
-		a.Schedule = t.spec.Setting(false).Draw(seed, min(t.perSeed, t.spec.Rounds))
+		a.Schedule = t.paced(t.spec.Setting(false).Draw(seed, min(t.perSeed, t.spec.Rounds)))
 	}
 	return func(ctx context.Context) SeedRun {
 		s.running.RLock()

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"trial/sim/program"
@@ -84,6 +85,11 @@ type trial struct {
 	// trace, if it is not nil, gets the system calls of all runs.
 	trace func(*run, supervisor.Event)
 
+	// See aloneIfRepeated for these. The lists have names of services.
+	watchesReplicas  atomic.Bool
+	repeating, alone []string
+
+	pace       keptPace
 	interrupt  <-chan struct{} // of the whole trial
 	reporter   reporter
 	warm       warmStates
@@ -175,6 +181,13 @@ func (t *trial) conclude(rep *report.Report, last outcome) error {
 	return rep.Conclude(&last.Run)
 }
 
+// adapted calls play, and again whenever its run without faults shows that the trial needs another set-up.
+func (t *trial) adapted(ctx context.Context, play func() outcome) outcome {
+	return t.unwatchedIfBroken(ctx, func() outcome {
+		return t.onValidDay(ctx, func() outcome { return t.aloneIfRepeated(ctx, play) })
+	})
+}
+
 // onValidDay calls play. If the services fail without faults, and have read certificates of a later day, it calls play again then.
 func (t *trial) onValidDay(ctx context.Context, play func() outcome) outcome {
 	o := play()
@@ -193,6 +206,7 @@ func (t *trial) onValidDay(ctx context.Context, play func() outcome) outcome {
 // prepare studies the load commands, and makes the archives. If that fails or is interrupted, so does the next run.
 func (t *trial) prepare(ctx context.Context) {
 	t.progress(0, "the first run has no faults")
+	t.pace.measuredPace = nil
 	t.studyCommands(ctx)
 	if t.archives == nil && !t.o.RealTime && t.spec.Rounds > 0 && slices.ContainsFunc(t.spec.Services, (*spec.Service).NeedsArchive) {
 		t.archives, t.archiving = t.makeArchives(ctx)

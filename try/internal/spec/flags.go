@@ -86,10 +86,15 @@ func firstSet(pairs ...string) Place {
 	return ""
 }
 
-func (f *Flags) changeServices(s *Spec) error {
-	own := xslices.Filter(s.Services, func(v *Service) bool {
+// flagged returns the services to which flags apply.
+func (s *Spec) flagged() []*Service {
+	return xslices.Filter(s.Services, func(v *Service) bool {
 		return !v.isServer() && !s.isJob(v) && (v.Composed != nil || v.Replicas > 1 || len(s.Awaited(v)) == 0)
 	})
+}
+
+func (f *Flags) changeServices(s *Spec) error {
+	own := s.flagged()
 	names := phrase.List(xslices.Map(own, func(v *Service) string { return v.Name }), "and")
 	for _, x := range []struct {
 		flag          Place

@@ -49,6 +49,8 @@ type Service struct {
 	built      *builtCommands // nil unless its command names a Go package
 	ofProject
 	Platform
+
+	hasDefaultReplicas bool
 }
 
 // Dependency is an entry of depends_on.
@@ -169,6 +171,7 @@ func (s *Spec) completeService(v *Service) error {
 	if v.Single {
 		v.Replicas = 1
 	}
+	v.hasDefaultReplicas = v.Replicas == 0
 	v.Replicas, v.Restart, v.Dir = cmp.Or(v.Replicas, defaultReplicas), cmp.Or(v.Restart, program.Always), s.path(v.Dir)
 	switch {
 	case v.Name == "" || !plan.ValidNodeName(v.Name+"-1") || slices.Contains(reservedNames, v.Name) || brokerName.MatchString(v.Name):

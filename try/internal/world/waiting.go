@@ -19,5 +19,13 @@ const (
 	HasteAlways
 )
 
+// WaitLimit returns Waiting.Limit at the pace of the services. The first records have none, because all runs of a seed share them.
+func (w *World) WaitLimit() time.Duration {
+	if w.Waiting.Limit == 0 || w.Round() == 0 {
+		return 0
+	}
+	return w.Waiting.Limit + w.Witness.Pace.Slack()
+}
+
 // Hasty reports whether all waits end early.
 func (w Waiting) Hasty() bool { return w.Haste == HasteAlways }

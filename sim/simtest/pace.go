@@ -1,0 +1,88 @@
+package simtest
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"trial/clock"
+	"trial/internal/xslices"
+	"trial/sim/service"
+	"trial/sim/service/promise"
+)
+
+// The run without faults of Live measures the pace. The other runs get it with their input, so replay lines and stored failures
+// have it.
+
+// hasHadFaults also counts those of the function of the test.
+func (c *Cluster) hasHadFaults() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.ContainsFunc(c.script.story, func(f promise.Fault) bool { return f.Own >= 0 })
+}
+
+// measurePace follows a check whose promise holds. Only the effects of services count, because a test may copy others at its end.
+func (c *Cluster) measurePace(b *promise.Check) {
+	if c.live == nil || c.situation != nil || c.hasHadFaults() {
+		return
+	}
+	isHosted := map[string]bool{}
+	for _, v := range c.hosted() {
+		for _, machine := range v.Machines() {
+			isHosted[machine] = true
+		}
+	}
+	records := c.saw.AsDelivered(b.Records)
+	effects := promise.EffectWait(records, xslices.Filter(b.Timed(), func(x promise.Effect) bool { return isHosted[x.Machine] }))
+	commits, _ := c.saw.CommitWait(records)
+	known := &c.live.measured
+	*known = service.PaceOf(max(known.Effects, clock.Duration(effects)), max(known.Commits, clock.Duration(commits)))
+}
+
+// assumedPace returns the pace that a wait for missing effects allows in a run without faults, if the services may still hold the
+// records. It ends before the limit of the run.
+func (c *Cluster) assumedPace(of Records, effects []promise.Effect) (p promise.Pace) {
+	if c.live == nil || c.situation != nil || c.cfg.Limit != defaultLimit || c.hasHadFaults() || c.Now() > 3*promise.LongestPace {
+		return p
+	}
+	holds := len(effects) == 0
+	for _, r := range of {
+		holds = holds || c.saw.Uncommitted(r)
+	}
+	if holds {
+		p.Effects = promise.LongestPace
+	}
+	return p
+}
+
+// limit returns Config.Limit. Only its default follows the pace.
+func (c *Cluster) limit() time.Duration {
+	if c.live != nil && c.cfg.Limit == defaultLimit+c.situation.length() {
+		return c.cfg.Limit + c.saw.Pace.Slack()
+	}
+	return c.cfg.Limit
+}
+
+// adoptPace gives the pace to all further runs.
+func (x *executor) adoptPace(p service.Pace) {
+	x.base.pace = time.Duration(p.Effects)
+	x.later(func() {
+		x.t.Helper()
+		for _, text := range p.Notes() {
+			x.t.Log(text)
+		}
+		for _, s := range p.Shortfalls() {
+			x.leaveOut(x.t, s.Subject, s.Text)
+		}
+	})
+}
+
+func parsePace(words []string) (time.Duration, error) {
+	if len(words) == 2 {
+		d, err := time.ParseDuration(words[1])
+		if err == nil && d > 0 && d <= 24*time.Hour {
+			return d, nil
+		}
+	}
+	return 0, errors.New(`write it with a time of at most a day, as in "` + paceKey + ` 2m"`)
+}

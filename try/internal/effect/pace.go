@@ -1,0 +1,63 @@
+package effect
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"trial/internal/xslices"
+	"trial/sim/service/promise"
+)
+
+// noteFirst keeps the first effect of each record before the faults. The log has only the rows of the latest query.
+func (f *flow) noteFirst() {
+	for _, x := range f.log.Effects[f.noted:] {
+		if !f.hasFirst[x.ID] {
+			f.first, f.hasFirst[x.ID] = append(f.first, x), true
+		}
+	}
+	f.noted = len(f.log.Effects)
+}
+
+// LongestWait returns promise.EffectWait for the records since a time, before the faults.
+func (t *Tracker) LongestWait(since time.Duration) (longest time.Duration) {
+	for _, f := range t.flows {
+		records := xslices.Filter(f.covered(t.traffic).By(f.by.ID), func(x promise.Record) bool { return x.At >= since })
+		longest = max(longest, promise.EffectWait(records, f.first))
+	}
+	return longest
+}
+
+// MayBatch reports whether a record has waited so long that the services may collect records. Their timer or their count may have
+// ended just after the load, which has taken a given time. Rows are read only after it, so commits stand for them.
+func (t *Tracker) MayBatch(load time.Duration) bool {
+	const promptly = 300 * time.Millisecond
+	if !slices.ContainsFunc(t.flows, func(f *flow) bool { return f.Rows != nil }) {
+		return t.LongestWait(0) > promptly
+	}
+	commits, _ := t.w.Witness.CommitWait(t.traffic.Inputs())
+	return commits > promptly || t.LongestWait(0) > load+promptly
+}
+
+// assumedPace returns the pace that a wait allows before the faults, when the true one is not known. It is 0 if the services are
+// not just slow, and in real time, where the user would wait half an hour for a service that does not work.
+func (t *Tracker) assumedPace() (p promise.Pace) {
+	mayCome := func(f *flow) bool {
+		hasWrongIDs := len(f.unmatched) >= len(f.missing) && len(f.unmatched) == len(f.log.Effects)
+		return len(f.missing) > 0 && !hasWrongIDs && (f.needsEffects() || t.Measures || len(f.log.Effects) == 0)
+	}
+	if t.w.Round() > 0 || t.w.RealTime || !slices.ContainsFunc(t.flows, mayCome) {
+		return p
+	}
+	return promise.Pace{Effects: max(promise.LongestPace, t.Outage.Allowed/2)}
+}
+
+// slowerNotes follows a vain wait with an assumed pace. It returns a note if the services may still hold the records.
+func (t *Tracker) slowerNotes(waited time.Duration) []string {
+	if t.assumedPace().Effects == 0 || t.progress > 0 && t.committedPast() {
+		return nil
+	}
+	const format = "Trial has waited %v for effects without any fault. If the services write more rarely, or only full batches, " +
+		"give them an interval of at most %d minutes for the test"
+	return []string{fmt.Sprintf(format, waited.Round(time.Minute), promise.LongestPace/time.Minute)}
+}
