@@ -34,7 +34,7 @@ type Use struct {
 	ListsOffsets   bool          // it has asked for the ends of a partition that has a committed offset, or that it writes
 	WeakAcks       []string      // the topics that it has written without acks=all
 	Silences       []Silence
-	EmptyHeartbeat time.Duration // when it has last sent one without a member id
+	EmptyHeartbeat time.Duration // when it has last sent one with a group.instance.id, but without a member id
 	// Discovers says that it may subscribe to a pattern: it has sent one, or has asked for all topics before it has named one that it reads.
 	Discovers bool
 	// Samples has its latest Produce, Fetch and ListOffsets with a topic. Their versions and fields decide which errors it can get.
@@ -165,9 +165,7 @@ func (t *Tap) noteUse(c *conn, request kmsg.Request) {
 		}
 	case *kmsg.HeartbeatRequest:
 		member(req.Group)
-		if req.MemberID == "" {
-			u.EmptyHeartbeat = u.Latest[kmsg.Heartbeat]
-		}
+		u.noteHeartbeat(req)
 	case *kmsg.InitProducerIDRequest:
 		if req.TransactionalID != nil {
 			u.Transaction, u.TxnCoordinator = longer(u.Transaction, req.TransactionTimeoutMillis), c.broker
@@ -182,5 +180,11 @@ func (t *Tap) noteUse(c *conn, request kmsg.Request) {
 		member(req.Group)
 	case *kmsg.ShareGroupHeartbeatRequest:
 		member(req.GroupID, req.SubscribedTopicNames...)
+	}
+}
+
+func (u *Use) noteHeartbeat(req *kmsg.HeartbeatRequest) {
+	if req.MemberID == "" && req.InstanceID != nil {
+		u.EmptyHeartbeat = u.Latest[kmsg.Heartbeat]
 	}
 }

@@ -22,7 +22,7 @@ func TestTheUseOfAMachineHasItsTopicsGroupsAndSteps(t *testing.T) {
 		Requests: map[kmsg.Key]int{kmsg.ApiVersions: 1, kmsg.JoinGroup: 1, kmsg.Fetch: 1, kmsg.Heartbeat: 1, kmsg.Produce: 1},
 		Oldest:   map[kmsg.Key]int16{kmsg.ApiVersions: 3, kmsg.JoinGroup: 5, kmsg.Fetch: 13, kmsg.Heartbeat: 3, kmsg.Produce: 9},
 		Asked:    map[string]time.Duration{}, Latest: map[kmsg.Key]time.Duration{kmsg.ApiVersions: 1e9, kmsg.JoinGroup: 2e9, kmsg.Fetch: 3e9, kmsg.Heartbeat: 4e9, kmsg.Produce: 5e9},
-		Coordinator: "n1:9092", Leaders: []string{"n1:9092"}, Session: 6 * time.Second, EmptyHeartbeat: 4 * time.Second}
+		Coordinator: "n1:9092", Leaders: []string{"n1:9092"}, Session: 6 * time.Second}
 	got := tap.UseOf("a")
 	samples := len(got.Samples)
 	got.Samples = nil

@@ -192,7 +192,7 @@ var ImportRules = []ImportRule{
 		Third: []string{"github.com/twmb/franz-go/pkg/kerr", "github.com/twmb/franz-go/pkg/kmsg"}, Why: "it recognizes a problem only by frames"},
 	{Of: []string{"sim/service/verdict"}, May: []string{"sim/green", "internal/wiretap", "internal/xslices", "sim/service/known", "sim/service/promise"}, Why: "trials and Go tests share it, so it knows neither"},
 	{Of: []string{"sim/service/rounds"}, May: []string{"engine/kafka/ondemand", "sim/cluster/world", "sim/service/known", "sim/service/repairs", "sim", "engine", "sim/cluster/where", "engine/kafka/control/configs", "net/simnet", "internal/wiretap", "internal/xslices", "sim/service", "sim/service/promise", "sim/cluster", "sim/cluster/plan", "sim/cluster/run", "faults", "clock"},
-		Third: []string{"github.com/twmb/franz-go/pkg/kmsg"}, Why: "programs and Go tests share it, so it does not know how services run"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kerr", "github.com/twmb/franz-go/pkg/kmsg"}, Why: "programs and Go tests share it, so it does not know how services run"},
 	{Of: []string{"sim/service/promise"}, May: []string{"sim/service", "internal/phrase", "internal/xslices", "internal/wire", "internal/wiretap", "sim/cluster", "sim/cluster/plan", "sim/cluster/run", "sim/report/...", "checks", "checks/history", "client", "engine", "engine/kafka/view", "faults", "clock"},
 		Why: "it reads what happened, and does not know how services run"},
 	{Of: []string{"try/internal/project"}, May: []string{"internal/kafkaenv", "sim/strimzi", "sim/cluster", "clock", "host/serve", "engine/kafka/control/configs", "internal/phrase", "internal/textfile", "internal/xslices"},

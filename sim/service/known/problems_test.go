@@ -53,7 +53,7 @@ func play(library, steps string) *Standstill {
 				&kmsg.OffsetCommitResponse{Topics: []kmsg.OffsetCommitResponseTopic{{Topic: "in", Partitions: []kmsg.OffsetCommitResponseTopicPartition{{Partition: 1}}}}})
 		case "beats-empty", "beats-named":
 			id := map[string]string{"beats-named": "m"}[step]
-			call(3, &kmsg.HeartbeatRequest{Group: "g", MemberID: id}, &kmsg.HeartbeatResponse{ErrorCode: kerr.FencedInstanceID.Code})
+			call(3, &kmsg.HeartbeatRequest{Group: "g", MemberID: id, InstanceID: new("a")}, &kmsg.HeartbeatResponse{ErrorCode: kerr.FencedInstanceID.Code})
 		case "asks", "seeks":
 			req := map[string]kmsg.Request{"asks": &kmsg.MetadataRequest{}, "seeks": &kmsg.FindCoordinatorRequest{}}[step]
 			s.Now += time.Minute
