@@ -1,0 +1,5 @@
+services:
+  app:
+    command: java Billing
+load: {topic: orders}
+promises: [at-least-once: {topic: invoices}]
