@@ -33,6 +33,7 @@ func TestOnlyASymptomThatTheFixRemovesCounts(t *testing.T) {
 		status                        int
 	}{
 		"the second mistake":   {hanging, passing, `lib-hang +found +2 .*set open: 1 of 1`, "--situations cut", 0},
+		"a window":             {strings.ReplaceAll(hanging, "cut", "app: kill in a window"), passing, `hang +found +2 `, "--artifacts ", 0},
 		"a hanging stop":       {hangingStop, passing, `warned +1 .*0 of 1 found, 1 warned`, "--situations stop", 0},
 		"an advisory run":      {hangingOdd, passing, `warned +- `, "--situations tombstone", 0},
 		"without faults":       {`{"verdict":"broken","failure":"never"}`, passing, `found +0 `, "--faults none", 0},

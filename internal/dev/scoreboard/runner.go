@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -90,12 +91,16 @@ func (r *runner) score(ctx context.Context, s service) (row, error) {
 	return next, err
 }
 
+// windowName matches the situations that --situations cannot select. Baselines have these names, so they do not change.
+var windowName = regexp.MustCompile(`kill in a (long )?window$`)
+
 // twinAt returns the twin that runs only the situation of a find. Random rounds have no name, so they need the whole trial.
+// So does a kill in a window, which is derived from the other runs.
 func twinAt(at find) variant {
 	v := twin
-	switch at.situation {
-	case randomRounds:
-	case withoutFaults:
+	switch {
+	case at.situation == randomRounds, windowName.MatchString(at.situation):
+	case at.situation == withoutFaults:
 		v.flags = []string{"--faults", "none"}
 	default:
 		v.flags = []string{"--situations", at.situation}
