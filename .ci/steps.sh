@@ -104,7 +104,9 @@ typed_node() (
   for file in "$root"/examples/findings/*/package.json; do
     installed "${file%/*}" && typed --skipLibCheck ./*.cjs || return
   done
-  cp "$root"/examples/fixes/node/kafkajs.cjs "$scratch/kafkajs/fixes.cjs" && cd "$scratch/kafkajs" && typed --skipLibCheck fixes.cjs
+  for file in "$root"/examples/fixes/node/*.cjs; do
+    cd "$scratch/$(basename "$file" .cjs)" && cp "$file" fixes.cjs && typed --skipLibCheck fixes.cjs || return
+  done
 )
 
 python_tools() {

@@ -32,6 +32,13 @@ once() {
   touch ../installed
 }
 
+# pom prints a project for Maven. Each argument is a dependency, as GROUP:ARTIFACT:VERSION.
+pom() {
+  echo '<project><modelVersion>4.0.0</modelVersion><groupId>example</groupId><artifactId>service</artifactId><version>1</version><dependencies>'
+  printf '%s\n' "$@" | awk -F : '{ printf "<dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency>\n", $1, $2, $3 }'
+  echo '</dependencies></project>'
+}
+
 case $source in
 python/*)
   once python3 -m pip install -q --no-warn-conflicts --only-binary :all: --upgrade --target ../site-packages "$library==$version" $others
@@ -49,7 +56,18 @@ go/*)
   [ -e go.mod ] || go mod init service
   once go get "$library@v$version" $others
   CGO_ENABLED=0 GOFLAGS='' go build -mod=mod -buildvcs=false -o service .
-  command=./service
+  command="./service${service#"$source"}"
+  ;;
+java/*)
+  class=$(basename "$source" .java)
+  pom org.slf4j:slf4j-api:2.0.17 org.slf4j:slf4j-simple:2.0.17 "$library:$version" $others >../pom.xml
+  once mvn -q -B -f ../pom.xml dependency:copy-dependencies -DoutputDirectory=service/lib
+  if ! cmp -s "$here/$source" "$class.java"; then
+    javac -proc:none -cp 'lib/*' -d ../classes "$here/$source"
+    jar cf service.jar -C ../classes .
+    cp "$here/$source" .
+  fi
+  command="java -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp service.jar:lib/* $class${service#"$source"}"
   ;;
 esac
 exec "$simrun" try --in orders --out invoices $flags "$@" -- $command

@@ -1,4 +1,5 @@
 // Sarama-sync copies the orders of each partition to invoices one by one.
+// With the argument idempotent, its producer retries for a minute, and a failed send ends the process.
 package main
 
 import (
@@ -6,12 +7,15 @@ import (
 	"log"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
 
 	"github.com/IBM/sarama"
 )
+
+var idempotent = slices.Contains(os.Args, "idempotent")
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
@@ -23,6 +27,10 @@ func main() {
 	config.Producer.RequiredAcks = sarama.WaitForAll
 	config.Producer.Return.Successes = true
 	config.Producer.Retry.Max = 10
+	if idempotent {
+		config.Producer.Idempotent, config.Net.MaxOpenRequests = true, 1
+		config.Producer.Retry.Max, config.Producer.Retry.Backoff = 60, time.Second
+	}
 	producer, err := sarama.NewSyncProducer(brokers, config)
 	if err != nil {
 		log.Fatal(err)
@@ -60,7 +68,11 @@ func (b biller) ConsumeClaim(session sarama.ConsumerGroupSession, claim sarama.C
 			if !open {
 				return nil
 			}
+			began := time.Now()
 			_, _, err := b.producer.SendMessage(invoice(order))
+			if err != nil && idempotent {
+				log.Fatalf("send failed after %v: %v", time.Since(began), err)
+			}
 			if err != nil {
 				log.Print(err)
 				return err // The next session begins at the last mark.
