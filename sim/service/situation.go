@@ -189,6 +189,7 @@ func (l *lister) addAs(x Situation, text string) {
 	known := slices.ContainsFunc(l.list, func(s Situation) bool { return s.Name == x.Name })
 	if len(round) > 0 && !known && !slices.ContainsFunc(round, func(f faults.Fault) bool { return !l.allows(f) }) {
 		x.Round = l.of.Paced(round)
+		x.Varies = x.Varies || slices.ContainsFunc(round, IsShape) // its family has lacked it in earlier releases
 		l.list = append(l.list, x)
 	}
 }

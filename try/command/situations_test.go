@@ -26,7 +26,7 @@ func TestTrySituations(t *testing.T) {
 		"a survivor hides a dead consumer": {"--out,invoices,--faults,1s pause app-1 before commit for 10s", "gives-up", 1,
 			[]string{"FAIL: replicas-work: app-1 still runs, but has not been in its group", "right: app-1 should have joined"}},
 		"a correct service": {"--out,invoices,--situations,sequences", "", 0,
-			[]string{"PASS", "map: +app reads orders; is in group g; writes invoices", `covered: +18 of 18 situations occurred and passed \(sequences 18 of 18\)`, "not tried:"}},
+			[]string{"PASS", "map: +app reads orders; is in group g; writes invoices", `covered: +19 of 19 situations occurred and passed \(sequences 19 of 19\)`, "not tried:"}},
 		// The service sends no idempotency key. That is one mistake, whether a lost response or a refused commit repeats the call.
 		"two mistakes": {"--calls,/charge,--promise,once,--situations,peer-refuses,--keep-going", "call checks-status ignores-429", 1,
 			[]string{"FAIL: once", "no effect", "with 429", "covered:", "with 2 distinct mistakes", "replay: ", "Mistake 2 of 2:", "more than one effect", "refuse call-answer", "found by: [^\n]*after the effect", "replay: "}},
