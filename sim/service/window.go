@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"trial/clock"
 	"trial/faults"
@@ -22,9 +21,9 @@ type Window struct {
 	// Hold has a SuddenHold if the output is on its way at the commit, because a kill alone would not stop it.
 	Hold Round
 	// At is when the kill comes, and Released when the commit or the response was sent. Both count from the start of the run.
-	At, Released time.Duration
+	At, Released clock.Duration
 	// Length is for how long the work on the record has gone on after that.
-	Length time.Duration
+	Length clock.Duration
 }
 
 // WindowKind is equal for windows that the same code seems to cause.
@@ -64,7 +63,7 @@ const (
 
 // A window counts as long from LongWindow on. A baseline without long windows accepts those below ClearlyLongWindow, so that a small
 // change of the timing does not fail its check.
-const LongWindow, ClearlyLongWindow = 250 * time.Millisecond, time.Second
+const LongWindow, ClearlyLongWindow = 250 * clock.Millisecond, clock.Second
 
 // Name returns that of its situation. isHindered says that a fault may have delayed the effect.
 func (w Window) Name(isHindered bool) string {
@@ -119,7 +118,7 @@ type Windows struct {
 	// Longest has one of each kind, in the order of the run.
 	Longest []Window
 	// KilledAt is when its sudden kill has come, or 0.
-	KilledAt time.Duration
+	KilledAt clock.Duration
 }
 
 // Add keeps a window unless its kind has a longer one.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/clock"
 	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
@@ -71,7 +72,8 @@ func (c *Cluster) noteWindows(b *promise.Check) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.seen.Windows.Join(found)
-	c.seen.Windows.KilledAt, _ = c.sudden.Sudden()
+	at, _ := c.sudden.Sudden()
+	c.seen.Windows.KilledAt = clock.Duration(at)
 }
 
 // windowsOf returns the windows of a run, with kills whose times count as those of its attempt do; see inputFor.

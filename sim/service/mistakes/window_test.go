@@ -2,8 +2,8 @@ package mistakes
 
 import (
 	"testing"
-	"time"
 
+	"trial/clock"
 	"trial/sim/service"
 )
 
@@ -11,17 +11,17 @@ func TestWindowsBelongToTheEntryOfTheirMistake(t *testing.T) {
 	const short, long = "app: kill in a window", "app: kill in a long window"
 	for _, c := range []struct {
 		entry, lists, run string
-		length            time.Duration
+		length            clock.Duration
 		want              bool
 	}{
-		{"cause unwatched pair", "a stop", "cause unwatched", time.Minute, true}, // of a release
+		{"cause unwatched pair", "a stop", "cause unwatched", clock.Minute, true}, // of a release
 		{"no-cause unwatched pair", "a stop", "cause unwatched", 0, true},
 		{"no-cause unwatched refusal", "a stop", "cause unwatched", 0, false},
 		{"pair", "a stop", "cause", 0, false},
 		{"cause pair", "a stop", "cause function", 0, false},
 		{"cause unwatched pair", short, "cause unwatched", service.LongWindow, true},
-		{"cause unwatched pair", short, "cause unwatched", time.Minute, false},
-		{"cause unwatched pair", long, "cause unwatched", time.Minute, true},
+		{"cause unwatched pair", short, "cause unwatched", clock.Minute, false},
+		{"cause unwatched pair", long, "cause unwatched", clock.Minute, true},
 		{"cause unwatched pair", long, "cause unwatched", 0, true},
 	} {
 		e, seen := dropped(c.entry), dropped(c.run)

@@ -123,18 +123,19 @@ func (f *windowFinder) afterRelease(h *hold, id string) {
 	if x.precedes(c) || f.isOfOtherReader(h, x) {
 		return
 	}
-	w := service.Window{WindowKind: service.WindowKind{Edge: c.edge}, Released: c.at}
+	w := service.Window{WindowKind: service.WindowKind{Edge: c.edge}, Released: clock.Duration(c.at)}
 	kept := f.keptBy(h, id, c)
 	for _, other := range f.copies[id] { // the kill must also prevent the next copy
 		if other.machine == h.machine && !other.precedes(c) && other.left < x.left {
 			x = other
 		}
 	}
-	w.Guarded, w.Way, w.Length = len(kept) > 0, fmt.Sprint(f.Name, " ", h.Topic, kept), max(x.left-c.at, 0)
+	w.Guarded, w.Way, w.Length = len(kept) > 0, fmt.Sprint(f.Name, " ", h.Topic, kept), clock.Duration(max(x.left-c.at, 0))
 	if !w.Guarded { // neither a write that has left nor another machine is stopped by the kill
 		w.Way += fmt.Sprint(x.target, x.left > c.at, x.machine == h.machine)
 	}
-	w.At, w.Kill = f.killAfter(h, x, since)
+	at, kill := f.killAfter(h, x, since)
+	w.At, w.Kill = clock.Duration(at), kill
 	if isOnItsWay := max(c.previous, since) < x.left && x.left <= c.at; isOnItsWay && f.MayHold && !w.Guarded && x.machine == h.machine && x.moment.Kind == faults.SendRequest {
 		w.Way += " held"
 		withHold(&w, h, x)
@@ -145,9 +146,9 @@ func (f *windowFinder) afterRelease(h *hold, id string) {
 // withHold keeps an output from the broker until the kill. The end of such a hold drops what it has held.
 func withHold(w *service.Window, h *hold, x timedWrite) {
 	if h.IsRequest() {
-		w.At, w.Kill = h.freed.at+1, suddenKill(h, h.freed.at+1, faults.RequestFault{})
+		w.At, w.Kill = clock.Duration(h.freed.at+1), suddenKill(h, h.freed.at+1, faults.RequestFault{})
 	}
-	until := faults.RequestFault{When: faults.After, Kind: faults.CommitRequest, Within: clock.Duration((w.At - x.left + lead).Truncate(lead / 2))}
+	until := faults.RequestFault{When: faults.After, Kind: faults.CommitRequest, Within: clock.Duration((time.Duration(w.At) - x.left + lead).Truncate(lead / 2))}
 	w.Hold = service.Round{{At: clock.Instant(x.left - 1), Action: service.SuddenHold, Class: "produce", Left: w.Kill.Left, Until: until}}
 }
 
@@ -198,13 +199,13 @@ func (f *windowFinder) beforeRelease(h *hold, id string) {
 		return
 	}
 	kept := f.keptBy(h, id, &commitStep{release: release{at: x.done}})
-	w := service.Window{At: x.done, Kill: suddenKill(h, x.done-1, x.moment)}
+	w := service.Window{At: clock.Duration(x.done), Kill: suddenKill(h, x.done-1, x.moment)}
 	w.Repeats, w.Guarded, w.Way = true, x.keyed || len(kept) > 0, fmt.Sprint(f.Name, " ", h.Topic, " ", x.target, kept)
 	if x.moment.Kind == "" {
-		w.At, w.Kill.At = x.done+1, clock.Instant(x.done+1)
+		w.At, w.Kill.At = w.At+1, clock.Instant(x.done+1)
 	}
 	if h.freed != nil {
-		w.Edge, w.Length = h.freed.edge, h.freed.at-x.done
+		w.Edge, w.Length = h.freed.edge, clock.Duration(h.freed.at-x.done)
 	}
 	f.add(w, h)
 }
@@ -223,7 +224,7 @@ func suddenKill(h *hold, from time.Duration, moment faults.RequestFault) faults.
 }
 
 func (f *windowFinder) add(w service.Window, h *hold) {
-	if since, ok := f.At(h.machine, w.At); ok && time.Duration(w.Kill.At) >= since {
+	if since, ok := f.At(h.machine, time.Duration(w.At)); ok && time.Duration(w.Kill.At) >= since {
 		w.Service, w.Round, f.open[h.freed] = ServiceOf(h.machine), 1, true
 		f.found.Add(w)
 	}
@@ -232,5 +233,5 @@ func (f *windowFinder) add(w service.Window, h *hold) {
 // provesEarly reports whether the same run without its sudden kill has worked on records after a release, and had stored none of them.
 func (w *Witness) provesEarly(x release) bool {
 	a := w.Aim
-	return a != nil && !a.Repeats && !a.Guarded && a.Machine() == x.machine && (x.at == a.Released || x.confirmed == a.At)
+	return a != nil && !a.Repeats && !a.Guarded && a.Machine() == x.machine && (clock.Duration(x.at) == a.Released || clock.Duration(x.confirmed) == a.At)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/clock"
 	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/service"
@@ -45,7 +46,7 @@ func sizeOf(w service.Window) int {
 	if w.Guarded || w.Repeats {
 		return 1
 	}
-	return xslices.Count([]time.Duration{0, service.LongWindow, service.ClearlyLongWindow}, func(least time.Duration) bool { return w.Length >= least })
+	return xslices.Count([]clock.Duration{0, service.LongWindow, service.ClearlyLongWindow}, func(least clock.Duration) bool { return w.Length >= least })
 }
 
 // hinders reports whether a run has other faults than starts and ends of the replicas of a service.
@@ -156,7 +157,7 @@ func (s *Search) noteKill(o *Outcome) {
 		return
 	}
 	isHeld := len(o.Window.Hold) > 0 && o.Windows.KilledAt > 0 // the hold has changed the later times
-	if o.Failed() || isHeld || (o.Windows.KilledAt-o.Window.At).Abs() <= sameStep {
+	if o.Failed() || isHeld || time.Duration(o.Windows.KilledAt-o.Window.At).Abs() <= sameStep {
 		s.windowCount.Tried++
 		t.met = true
 		if o.source == nil {
@@ -192,7 +193,7 @@ func Aimed(a Attempt, run func(Attempt) *Outcome) *Outcome {
 	}
 	rank := func(w service.Window) []int {
 		alike := []bool{w.WindowKind == like.WindowKind, w.Way == like.Way, w.Kill.Request.Kind == kill.Request.Kind, w.Guarded == like.Guarded, w.Repeats == like.Repeats}
-		return append(xslices.Map(alike, func(is bool) int { return map[bool]int{true: 1}[is] }), int(w.Length.Milliseconds()))
+		return append(xslices.Map(alike, func(is bool) int { return map[bool]int{true: 1}[is] }), int(w.Length.Ms()))
 	}
 	best := slices.MaxFunc(own, func(a, b service.Window) int { return slices.Compare(rank(a), rank(b)) })
 	a.Schedule, a.Window = a.Schedule.Into(best), &best

@@ -26,9 +26,9 @@ func windowed(kinds func(Attempt) []service.WindowKind) *script {
 			return
 		}
 		for i, kind := range kinds(plain) {
-			at := time.Duration(100*len(fmt.Sprint(plain.Schedule[0], o.Spares))+i) * time.Second
+			at := clock.Duration(100*len(fmt.Sprint(plain.Schedule[0], o.Spares))+i) * clock.Second
 			w := service.Window{WindowKind: kind, Round: 1, At: at}
-			w.Kill, _ = service.ParseEntry(fmt.Sprint(clock.Duration(at), " sudden-kill app-1 after commit for 1s"))
+			w.Kill, _ = service.ParseEntry(fmt.Sprint(at, " sudden-kill app-1 after commit for 1s"))
 			w.Service = "app"
 			o.Windows.Add(w)
 			o.Windows.Count.Join(service.WindowCount{Commits: 2, Seen: 1})

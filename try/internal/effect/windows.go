@@ -13,9 +13,8 @@ import (
 
 // Windows returns those of a run whose rounds have passed.
 func (t *Tracker) Windows() (all service.Windows) {
-	all.KilledAt, _ = t.w.Injector.Sudden()
-	if all.KilledAt > 0 {
-		return all
+	if at, _ := t.w.Injector.Sudden(); at > 0 {
+		return service.Windows{KilledAt: clock.Duration(at)}
 	}
 	run, mortal := t.Observe(), t.mortal()
 	exposure := promise.Exposure{At: func(machine string, at time.Duration) (time.Duration, bool) {
@@ -31,7 +30,7 @@ func (t *Tracker) Windows() (all service.Windows) {
 		}
 	}
 	for i, w := range all.Longest {
-		w.Round = run.RoundAt(w.At)
+		w.Round = run.RoundAt(time.Duration(w.At))
 		all.Longest[i] = w.Since(clock.Duration(t.w.Began(w.Round)))
 	}
 	if t.w.Spec.Promised(spec.ResultKinds...) {
