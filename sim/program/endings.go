@@ -40,7 +40,7 @@ func (m *Machine) noteEnding(status supervisor.Status) {
 			e.Handled = x.cause()
 		}
 	}
-	m.w.Endings = append(m.w.Endings, repairs.Exit{At: e.At, Service: m.Service.Name, Machine: m.name, Stopping: m.stopping, Cause: e.Cause(),
+	m.w.Endings = append(m.w.Endings, repairs.Exit{At: e.At, Service: m.Service.Name, Machine: m.name, Stopping: m.stopping, Clean: !e.Failed, Cause: e.Cause(),
 		LastWords: repairs.LastWords(printed)})
 }
 

@@ -35,6 +35,8 @@ type WindowKind struct {
 	Edge    Edge
 	// Way tells further paths apart, such as the topics and the statements. It has no id and no time.
 	Way string
+	// Line is a rare line of the code that has run during the work, or "".
+	Line string
 }
 
 // Edge is the place of a commit among those of a member.
@@ -121,12 +123,12 @@ type Windows struct {
 	KilledAt clock.Duration
 }
 
-// Add keeps a window unless its kind has a longer one.
+// Add keeps a window unless its kind has a longer one. After a rare line, the first one belongs to the record that has needed it.
 func (all *Windows) Add(w Window) {
 	i := slices.IndexFunc(all.Longest, func(old Window) bool { return old.WindowKind == w.WindowKind })
 	if i < 0 {
 		all.Longest = append(all.Longest, w)
-	} else if w.Length > all.Longest[i].Length {
+	} else if old := all.Longest[i]; w.Line == "" && w.Length > old.Length || w.Line != "" && w.At < old.At {
 		all.Longest[i] = w
 	}
 }

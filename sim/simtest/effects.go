@@ -250,6 +250,9 @@ func (e *Effects) await(of Records, p promise.Kind) error {
 			return nil
 		}
 		idle := e.waitEnds(p, of, all, progress, len(missing) == 0) - now
+		if idle <= 0 && p != promise.AtMostOnce && e.holdsBack(of, missing) {
+			idle = progress + promise.Pace{Effects: promise.LongestPace}.NextWrite() - now
+		}
 		if idle <= 0 {
 			return nil
 		}
@@ -261,6 +264,12 @@ func (e *Effects) await(of Records, p promise.Kind) error {
 			return err
 		}
 	}
+}
+
+// holdsBack is promise.Witness.HoldsBack, unless the test limits its waits.
+func (e *Effects) holdsBack(of Records, missing map[string]bool) bool {
+	defer e.c.own()()
+	return e.c.limitForEffects(false) == 0 && e.c.saw.HoldsBack(of, missing)
 }
 
 // waitEnds returns when the wait for effects ends, unless more happens.

@@ -73,6 +73,9 @@ func (s testService) client() *kgo.Client {
 		opts = append(opts, kgo.ConsumerGroup("g"), kgo.ConsumeTopics("orders", s.second()), kgo.DisableAutoCommit(),
 			kgo.SessionTimeout(6*time.Second), kgo.RebalanceTimeout(6*time.Second), kgo.HeartbeatInterval(time.Second))
 	}
+	if s.is("pattern") {
+		opts = append(opts, kgo.ConsumeRegex())
+	}
 	if s.is("tls") {
 		pool := x509.NewCertPool()
 		pool.AppendCertsFromPEM(fatal(os.ReadFile(os.Getenv("CA"))))
@@ -147,6 +150,9 @@ func (s testService) run() {
 	defer s.shutDown()
 	if s.is("deaf") { // it neither ends at the signal, nor commits
 		ctx = context.Background()
+	}
+	if s.is("habit") {
+		s.withHabit(ctx, cl)
 	}
 	for ctx.Err() == nil {
 		fetches := cl.PollRecords(ctx, 20)

@@ -94,6 +94,25 @@ func (w *Witness) Uncommitted(r Record) bool {
 	return len(offsets) == 0
 }
 
+// HoldsBack reports whether the services seem to keep some records for a later batch: they have finished later ones of the same
+// partition, and have committed none of those that lack an effect.
+func (w *Witness) HoldsBack(records Records, missing map[string]bool) bool {
+	first, isOvertaken := map[wiretap.Partition]int64{}, false
+	for _, r := range records {
+		from, waits := first[r.partition()]
+		switch {
+		case !missing[r.ID()]:
+			isOvertaken = isOvertaken || waits && r.Offset > from
+		case waits:
+		case len(w.Tap.Committed(r.partition())) == 0 || !w.Uncommitted(r):
+			return false
+		default:
+			first[r.partition()] = r.Offset
+		}
+	}
+	return isOvertaken
+}
+
 // position is the place of a record in a topic.
 type position struct {
 	in     wiretap.Partition

@@ -32,32 +32,24 @@ type commitStep struct {
 	edge     service.Edge
 }
 
-// logPlace is the place of a record, and heldPlace that at a machine.
-type (
-	logPlace struct {
-		wiretap.Partition
-		offset int64
-	}
-	heldPlace struct {
-		machine string
-		logPlace
-	}
-)
-
-func placeOf(r Record) logPlace {
-	return logPlace{wiretap.Partition{Topic: r.Topic, Number: r.Partition}, r.Offset}
+// heldPlace is the position of a record at a machine.
+type heldPlace struct {
+	machine string
+	position
 }
+
+func placeOf(r Record) position { return position{r.partition(), r.Offset} }
 
 // holdReader reads the holds from the history of the clients, in one pass.
 type holdReader struct {
 	tap      *wiretap.Tap
-	carriers map[logPlace]*carrier
+	carriers map[position]*carrier
 	holds    []*hold
 	last     map[string]*commitStep // by machine
 	moved    map[string]bool        // its partitions have changed since that commit
 }
 
-func readHolds(tap *wiretap.Tap, carriers map[logPlace]*carrier) []*hold {
+func readHolds(tap *wiretap.Tap, carriers map[position]*carrier) []*hold {
 	r := &holdReader{tap: tap, carriers: carriers, last: map[string]*commitStep{}, moved: map[string]bool{}}
 	r.readGroups()
 	r.readShares()
@@ -85,11 +77,11 @@ func (r *holdReader) readGroups() {
 		if e.Kind == history.SendInvoked || e.Kind == history.SendDone {
 			continue
 		}
-		at, k := time.Duration(e.At), heldPlace{r.tap.Machine(e), logPlace{Partition: r.tap.Partition(e)}}
+		at, k := time.Duration(e.At), heldPlace{r.tap.Machine(e), position{in: r.tap.Partition(e)}}
 		below, _ := slices.BinarySearchFunc(open[k], e.Offset, func(h *hold, offset int64) int { return int(min(max(h.Offset-offset, -1), 1)) })
 		switch e.Kind {
 		case history.Delivered:
-			if c := r.carriers[logPlace{k.Partition, e.Offset}]; c != nil {
+			if c := r.carriers[position{k.in, e.Offset}]; c != nil {
 				h := &hold{carrier: c, machine: k.machine, got: at}
 				for _, old := range open[k][below:] {
 					old.again = at
@@ -121,12 +113,12 @@ func (r *holdReader) readGroups() {
 func (r *holdReader) readShares() {
 	open := map[heldPlace]*hold{}
 	for _, e := range r.tap.Shares.Events() {
-		k := heldPlace{r.tap.MachineOf(&e), logPlace{Partition: r.tap.PartitionOf(&e)}}
+		k := heldPlace{r.tap.MachineOf(&e), position{in: r.tap.PartitionOf(&e)}}
 		switch {
 		case e.Kind == history.ShareAcquired:
 			for _, got := range e.Records {
 				k.offset = got.Offset
-				if c := r.carriers[k.logPlace]; c != nil {
+				if c := r.carriers[k.position]; c != nil {
 					open[k] = &hold{carrier: c, machine: k.machine, got: time.Duration(e.Done)}
 					r.holds = append(r.holds, open[k])
 				}

@@ -19,6 +19,8 @@ type Exposure struct {
 	At func(machine string, at time.Duration) (since time.Duration, ok bool)
 	// MayHold says that generated faults include those of the network.
 	MayHold bool
+	// NewLines has, by machine, when it was the first to run a line that no record had needed before the faults.
+	NewLines map[string][]Printed
 	// Statements are those of a database that the tap does not see.
 	Statements []*wiretap.Statement
 }
@@ -28,7 +30,7 @@ type windowFinder struct {
 	*Check
 	Exposure
 	ids             idSet
-	carriers        map[logPlace]*carrier
+	carriers        map[position]*carrier
 	effects, copies map[string][]timedWrite // by id
 	files           map[string][]Printed    // by machine
 	reads           map[[2]string]bool      // a service and a topic
@@ -50,7 +52,7 @@ func (b *Check) Windows(w *Witness, e Exposure) service.Windows {
 }
 
 func newWindowFinder(b *Check, e Exposure) *windowFinder {
-	f := &windowFinder{Check: b, Exposure: e, ids: idSet{has: map[string]bool{}}, carriers: map[logPlace]*carrier{}, effects: map[string][]timedWrite{},
+	f := &windowFinder{Check: b, Exposure: e, ids: idSet{has: map[string]bool{}}, carriers: map[position]*carrier{}, effects: map[string][]timedWrite{},
 		copies: map[string][]timedWrite{}, files: map[string][]Printed{}, reads: map[[2]string]bool{}, checked: map[*commitStep]bool{}, open: map[*commitStep]bool{},
 		unsure: map[string]bool{}}
 	for _, r := range b.Records {
@@ -227,6 +229,12 @@ func (f *windowFinder) add(w service.Window, h *hold) {
 	if since, ok := f.At(h.machine, time.Duration(w.At)); ok && time.Duration(w.Kill.At) >= since {
 		w.Service, w.Round, f.open[h.freed] = ServiceOf(h.machine), 1, true
 		f.found.Add(w)
+		lines := f.NewLines[h.machine]
+		i, _ := slices.BinarySearchFunc(lines, h.got, func(l Printed, at time.Duration) int { return cmp.Compare(l.At, at) })
+		if i < len(lines) && clock.Duration(lines[i].At) <= w.At {
+			w.Line, w.Edge = lines[i].Text, 0
+			f.found.Add(w)
+		}
 	}
 }
 

@@ -16,6 +16,7 @@ type Exit struct {
 	At               time.Duration
 	Service, Machine string
 	Stopping         bool // it had got its stop signal
+	Clean            bool // its status is 0
 	Race             bool // it is such a report, so the program may still run
 	Cause
 	LastWords []string

@@ -35,7 +35,7 @@ var burdens = []struct {
 	{[]faults.Action{faults.Hold}, victim.ofHold},
 	{[]faults.Action{faults.Refuse}, victim.ofRefusal},
 	{[]faults.Action{service.Burst, service.AddReplica, service.AddPartitions, service.AddTopics, service.Transactions, service.AbortedRecord, service.Compaction}, always(routine)},
-	{[]faults.Action{service.Silence, service.SingleRecords, service.EndLoad, service.EndHalfLoad, service.WatchLiveness, service.SingleRecords}, always(weightless)},
+	{[]faults.Action{service.Silence, service.SingleRecords, service.EndLoad, service.EndHalfLoad, service.WatchLiveness}, always(weightless)},
 }
 
 func always(b burden) func(victim, loggedFault) burden {

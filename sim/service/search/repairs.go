@@ -3,6 +3,9 @@ package search
 import (
 	"slices"
 
+	"trial/clock"
+	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
 	"trial/sim/service/promise"
@@ -33,11 +36,32 @@ func (p *Plan) acceptingRepair(o *Outcome, w repairs.Warning) mistakes.List {
 	return entries
 }
 
-func (s *Search) exitWarnings(o *Outcome) []repairs.Warning {
+func (s *Search) exitWarnings(o *Outcome, planned ...repairs.Exit) []repairs.Warning {
 	if s.calm == nil {
-		return repairs.Warnings(o.Exits, nil)
+		return repairs.Warnings(o.Exits, planned)
 	}
-	return repairs.Warnings(o.Exits, s.calm.Exits)
+	return repairs.Warnings(o.Exits, slices.Concat(s.calm.Exits, planned))
+}
+
+// plannedExits returns the clean exits that need no fault, but only more records or time than the first run has. One run without
+// faults shows them, when a warning first depends on that. If that run fails, the warning stays.
+func (s *Search) plannedExits(o *Outcome) (list []repairs.Exit) {
+	isClean := func(e repairs.Exit) bool { return e.Clean && e.Counts() }
+	first := xslices.Find(o.Exits, func(e *repairs.Exit) bool { return isClean(*e) && len(e.Under) > 0 })
+	if s.control == nil && first != nil && s.Situations != nil && s.hasNewExit(o) {
+		const burst = 4 * clock.Second
+		load := service.Round{{Action: service.Burst, For: burst}, {At: clock.Instant(burst), Action: service.Silence, For: clock.Duration(first.At)}}
+		load = xslices.Filter(load, func(f faults.Fault) bool { return slices.Contains(s.Situations.Map.Events, f.Action) })
+		s.control = s.Executor.Run(s.ctx, At(service.Situation{Name: "more records and time", Round: load}, s.Seed, Shrinking))
+	}
+	if s.control == nil || s.control.Result != Pass {
+		return nil
+	}
+	for _, e := range xslices.Filter(s.control.Exits, isClean) {
+		e.Unprovoked = true
+		list = append(list, e)
+	}
+	return list
 }
 
 // hasNewExit reports whether a run has a warning about an exit that no entry accepts.
@@ -50,7 +74,8 @@ func (s *Search) warnOfRepairs(o *Outcome) {
 	var all, warnings []repairs.Warning
 	var accepted []string
 	if o.Result == Pass {
-		all = slices.Concat(s.exitWarnings(o), repairs.Standstills(o.Standstill.Subject, o.Standstill.Warning), s.hangingStops(o))
+		planned := s.plannedExits(o)
+		all = slices.Concat(s.exitWarnings(o, planned...), repairs.Standstills(o.Standstill.Subject, o.Standstill.Warning), s.hangingStops(o))
 	}
 	for _, w := range all {
 		if entries := s.acceptingRepair(o, w); len(entries) > 0 {

@@ -41,6 +41,7 @@ type Search struct {
 	wide      wideCheck
 	warned    []*Outcome // of advisory situations that may need fewer faults
 	stops     repairs.Stops
+	control   *Outcome   // see plannedExits
 	sightings []sighting // of Found and of the warnings, if the search goes on after failures
 	attempts  []Attempt  // see noteTried
 

@@ -16,7 +16,7 @@ import (
 // A run that has passed shows where a kill may break a promise. The search repeats that run with such a kill, for each kind of window.
 
 // The bounds of these runs. Guarded windows and the others have mostWindows each, for each service, so that a correct outbox does not
-// use up the runs for a commit that comes too early.
+// use up the runs for a commit that comes too early. So have those after rare lines.
 const mostWindows, mostTriesOfKind = 12, 3
 
 // windowKind adds what only the search knows to a kind.
@@ -70,7 +70,7 @@ func (s *Search) noteWindows(o *Outcome) {
 	s.windowCount.Join(o.Windows.Count)
 	for _, w := range o.Windows.Longest {
 		hindered := o.hinders(w.Service)
-		kind := windowKind{WindowKind: w.WindowKind, hindered: hindered && (w.Edge == 0 || !w.Guarded && !w.Repeats)}
+		kind := windowKind{WindowKind: w.WindowKind, hindered: hindered && w.Line == "" && (w.Edge == 0 || !w.Guarded && !w.Repeats)}
 		kind.advisory = o.WarnsOnly() && !slices.ContainsFunc(s.windows, func(t windowTrial) bool { return t.windowKind == kind && t.settled >= sizeOf(w) })
 		t := xslices.FindOrAdd(&s.windows, windowTrial{windowKind: kind}, func(t *windowTrial) bool { return t.windowKind == kind })
 		isBetter := t.next != nil && (sizeOf(w) > sizeOf(*t.next.Window) || sizeOf(w) == sizeOf(*t.next.Window) && t.next.Spares && !o.Spares)
@@ -83,7 +83,7 @@ func (s *Search) noteWindows(o *Outcome) {
 func (s *Search) mayTry(t *windowTrial) bool {
 	used := 0
 	for _, other := range s.windows {
-		if other.Service == t.Service && other.Guarded == t.Guarded {
+		if other.Service == t.Service && other.Guarded == t.Guarded && (other.Line == "") == (t.Line == "") {
 			used += other.tries
 			if other.next != nil {
 				used++
@@ -192,7 +192,7 @@ func Aimed(a Attempt, run func(Attempt) *Outcome) *Outcome {
 		return plain
 	}
 	rank := func(w service.Window) []int {
-		alike := []bool{w.WindowKind == like.WindowKind, w.Way == like.Way, w.Kill.Request.Kind == kill.Request.Kind, w.Guarded == like.Guarded, w.Repeats == like.Repeats}
+		alike := []bool{w.WindowKind == like.WindowKind, w.Line == like.Line, w.Way == like.Way, w.Kill.Request.Kind == kill.Request.Kind, w.Guarded == like.Guarded, w.Repeats == like.Repeats}
 		return append(xslices.Map(alike, func(is bool) int { return map[bool]int{true: 1}[is] }), int(w.Length.Ms()))
 	}
 	best := slices.MaxFunc(own, func(a, b service.Window) int { return slices.Compare(rank(a), rank(b)) })

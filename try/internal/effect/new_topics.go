@@ -1,8 +1,11 @@
 package effect
 
 import (
+	"fmt"
 	"slices"
 
+	"trial/internal/phrase"
+	"trial/internal/xslices"
 	"trial/sim/service/promise"
 	"trial/try/internal/load"
 )
@@ -33,4 +36,21 @@ func (f *flow) adoptNewTopics(t *load.Traffic) {
 			}
 		}
 	}
+}
+
+// ignoredTopics returns a warning if the services have committed the records of a new topic, and have passed none of them on.
+func (t *Tracker) ignoredTopics() []string {
+	for _, f := range t.flows {
+		for _, topic := range t.traffic.NewTopics[f.From] {
+			gone := xslices.Filter(f.covered(t.traffic), func(x promise.Record) bool { return x.Topic == topic && !t.w.Witness.Uncommitted(x) })
+			isCopy := func(x promise.Record) bool {
+				return t.w.Machine(x.Producer()) != nil && slices.Contains(f.undecided[topic], f.ids(x)[0])
+			}
+			if len(gone) > 0 && len(f.undecided[topic]) > 0 && f.needsEffects() && !slices.ContainsFunc(t.traffic.EverySent(), isCopy) {
+				return []string{fmt.Sprintf("the services have committed %s of the new topic %s, but none has reached %s or another topic",
+					phrase.Count(len(gone), "record"), topic, f.Target())}
+			}
+		}
+	}
+	return nil
 }

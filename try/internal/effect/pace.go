@@ -52,6 +52,15 @@ func (t *Tracker) assumedPace() (p promise.Pace) {
 	return promise.Pace{Effects: max(promise.LongestPace, t.Outage.Allowed/2)}
 }
 
+// holdsBack reports whether a later batch may still bring the missing effects. The first records need not have shown its pace.
+func (t *Tracker) holdsBack() bool {
+	return !t.w.RealTime && t.w.Now() < max(t.progress, t.w.Calmed())+(promise.Pace{Effects: promise.LongestPace}).NextWrite() &&
+		slices.ContainsFunc(t.flows, func(f *flow) bool {
+			records := xslices.Filter(f.covered(t.traffic).By(f.by.ID), func(x promise.Record) bool { return !f.exempt[x.ID()] })
+			return t.w.Witness.HoldsBack(records, f.missing)
+		})
+}
+
 // slowerNotes follows a vain wait with an assumed pace. It returns a note if the services may still hold the records.
 func (t *Tracker) slowerNotes(waited time.Duration) []string {
 	if t.assumedPace().Effects == 0 || t.progress > 0 && t.committedPast() {

@@ -114,6 +114,7 @@ func (t *Tracker) Totals() Totals {
 		all.Misplaced = t.w.Witness.Misplaced(time.Duration(t.w.Faults()[0].At))
 	}
 	if o := t.w.Outcome(); len(t.w.Faults()) > 0 && o.Err == nil && o.Failure == nil {
+		all.Misplaced = append(all.Misplaced, t.ignoredTopics()...)
 		all.Stood = t.stood(time.Duration(t.w.Faults()[0].At))
 	}
 	return all

@@ -11,13 +11,13 @@ import (
 	"trial/try/internal/spec"
 )
 
-// Windows returns those of a run whose rounds have passed.
-func (t *Tracker) Windows() (all service.Windows) {
+// Windows returns those of a run whose rounds have passed. See promise.Exposure for the lines.
+func (t *Tracker) Windows(newLines map[string][]promise.Printed) (all service.Windows) {
 	if at, _ := t.w.Injector.Sudden(); at > 0 {
 		return service.Windows{KilledAt: clock.Duration(at)}
 	}
 	run, mortal := t.Observe(), t.mortal()
-	exposure := promise.Exposure{At: func(machine string, at time.Duration) (time.Duration, bool) {
+	exposure := promise.Exposure{NewLines: newLines, At: func(machine string, at time.Duration) (time.Duration, bool) {
 		since, ok := t.w.Injector.Exposed(at)
 		round := run.RoundAt(at)
 		return max(since, t.w.Began(round)), ok && round > 0 && mortal[machine]

@@ -5,6 +5,7 @@ import (
 	"trial/faults"
 	"trial/sim/program"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 	"trial/try/internal/spec"
 )
 
@@ -18,7 +19,14 @@ func (r *run) watchReactions() {
 			r.observer.See(x)
 		}
 	}
+	known := map[[2]string]bool{}
+	r.newLines = map[string][]promise.Printed{}
 	r.w.Programs.OnCode = func(m *program.Machine, l program.CodeLine) {
+		key := [2]string{m.Service.Name, l.Text}
+		if !known[key] && r.w.Round() > 0 {
+			r.newLines[m.Name()] = append(r.newLines[m.Name()], promise.Printed{At: r.w.Now(), Text: l.Text})
+		}
+		known[key] = true
 		see(m, service.Reaction{Moment: faults.RequestFault{When: faults.Before, Kind: faults.LineReached, Text: l.Text}, Handler: l.Handler})
 	}
 	r.w.Programs.OnGuarded = r.guarded

@@ -66,7 +66,8 @@ func (t *trial) removableAids(o *outcome) (a aids) {
 	if !t.o.NoShortcuts {
 		a |= shortcuts
 	}
-	if len(o.Code) > 0 && !slices.ContainsFunc(slices.Concat(o.Schedule...), service.AwaitsLine) {
+	followsLine := o.attempt.Window != nil && o.attempt.Window.Line != ""
+	if len(o.Code) > 0 && !followsLine && !slices.ContainsFunc(slices.Concat(o.Schedule...), service.AwaitsLine) {
 		a |= agents
 	}
 	return a

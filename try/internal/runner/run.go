@@ -8,6 +8,7 @@ import (
 
 	"trial/sim/program/supervisor"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 	"trial/sim/service/search"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
@@ -52,7 +53,8 @@ type run struct {
 	proof       proof
 	recovered   time.Duration // the end of the last sudden kill for which settle has waited
 	observer    service.Observer
-	atStart     map[string]usage // before the first record of the release
+	newLines    map[string][]promise.Printed // see promise.Exposure
+	atStart     map[string]usage             // before the first record of the release
 	sentAtStart int
 	archives    map[string]world.Archive // of the previous releases, in the run that makes them
 	roles       service.Roles
@@ -220,7 +222,7 @@ func (r *run) sumUp(o *outcome) {
 		seen.Behaviour = r.behaviour()
 		o.missed, o.asPlanned = r.w.Injector.Missed(r.effects.Work()), r.w.Injector.Deviation() == ""
 		if r.a.instead == nil && !r.w.RealTime {
-			o.windows = r.effects.Windows()
+			o.windows = r.effects.Windows(r.newLines)
 		}
 	}
 }
