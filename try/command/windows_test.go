@@ -3,7 +3,6 @@ package command
 import (
 	"context"
 	"regexp"
-	"slices"
 	"testing"
 	"time"
 
@@ -13,11 +12,11 @@ import (
 	"trial/internal/testkit/tier"
 )
 
-// seldomID comes after the kills of the quick list.
+// seldomID comes after the first kills of the quick list. Their later ones meet larger batches.
 const seldomID = "rec-53"
 
 func isSeldom(orders []*kgo.Record) bool {
-	return slices.ContainsFunc(orders, func(r *kgo.Record) bool { return string(r.Key) == seldomID })
+	return len(orders) == 1 && string(orders[0].Key) == seldomID
 }
 
 // seldom makes its mistake only for one record.

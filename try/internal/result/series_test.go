@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/sim/service"
+	"trial/sim/service/promise"
 	"trial/try/internal/load"
 	"trial/try/internal/result/compare"
 	"trial/try/internal/spec"
@@ -22,7 +23,9 @@ func invoices(n int) reading {
 }
 
 func newComparer(t *testing.T, s *spec.Spec, play Player) *comparer {
-	return &comparer{Reader: &Reader{w: world.New(t.Context(), world.Config{Spec: s}), traffic: &load.Traffic{}, refs: &References{}, play: play},
+	w := world.New(t.Context(), world.Config{Spec: s})
+	w.Witness = &promise.Witness{}
+	return &comparer{Reader: &Reader{w: w, traffic: &load.Traffic{}, refs: &References{}, play: play},
 		model: compare.Learn(compare.Rules{}, compare.Origins{}, []compare.Result{invoices(5).Result, invoices(5).Result})}
 }
 
