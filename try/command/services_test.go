@@ -286,7 +286,9 @@ func lockTwice(mu *sync.Mutex) {
 func (s testService) serve(cl *kgo.Client) {
 	log.Fatal(http.ListenAndServe(":"+os.Getenv("PORT"), http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
 		r := &kgo.Record{Topic: "orders", Value: fatal(io.ReadAll(q.Body))}
-		if s.is("early") || s.is("seldom") && bytes.Contains(r.Value, []byte(seldomID)) {
+		if s.is("at-once") && bytes.Contains(r.Value, []byte(seldomID)) {
+			go cl.ProduceSync(context.Background(), r)
+		} else if s.is("early") || s.is("seldom") && bytes.Contains(r.Value, []byte(seldomID)) {
 			cl.Produce(context.Background(), r, nil)
 		} else if cl.ProduceSync(context.Background(), r).FirstErr() != nil {
 			w.WriteHeader(http.StatusServiceUnavailable)

@@ -71,11 +71,13 @@ func TestTryKillsAfterAnEarlyResponse(t *testing.T) {
 	tier.Need(t, tier.Long, "it searches with processes")
 	needVirtualTime(t)
 	t.Parallel()
-	code, output := tryFile(t, `
-services: {api: {command: SERVICE api seldom, port: 8080}}
+	for mode, kind := range map[string]string{"seldom": "crashes", "at-once": "crashes,network"} {
+		code, output := tryFile(t, `
+services: {api: {command: SERVICE api `+mode+`, port: 8080}}
 load: [{request: POST /orders, body: {order: "{{id}}"}}]
-promises: [at-least-once: {topic: orders}]`, nil, "--situations", "quick", "--faults", "crashes", "--shrink-runs", "0")
-	expect(t, code, output, cli.ExitFail, "should have answered only when", foundInWindow)
+promises: [at-least-once: {topic: orders}]`, nil, "--situations", "quick", "--faults", kind, "--shrink-runs", "0")
+		expect(t, code, output, cli.ExitFail, "should have answered only when", foundInWindow)
+	}
 }
 
 func TestAPassCountsItsWindows(t *testing.T) {

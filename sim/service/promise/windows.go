@@ -147,10 +147,11 @@ func (f *windowFinder) afterRelease(h *hold, id string) {
 
 // withHold keeps an output from the broker until the kill. The end of such a hold drops what it has held.
 func withHold(w *service.Window, h *hold, x timedWrite) {
-	if h.IsRequest() {
-		w.At, w.Kill = clock.Duration(h.freed.at+1), suddenKill(h, h.freed.at+1, faults.RequestFault{})
-	}
 	until := faults.RequestFault{When: faults.After, Kind: faults.CommitRequest, Within: clock.Duration((time.Duration(w.At) - x.left + lead).Truncate(lead / 2))}
+	if answered := h.freed.at; h.IsRequest() { // a response is no moment, so the limit of the wait ends the hold
+		w.At, w.Kill = clock.Duration(answered+2), suddenKill(h, answered+2, faults.RequestFault{})
+		until.Within = clock.Duration(answered+2-x.left)
+	}
 	w.Hold = service.Round{{At: clock.Instant(x.left - 1), Action: service.SuddenHold, Class: "produce", Left: w.Kill.Left, Until: until}}
 }
 
@@ -178,6 +179,9 @@ const lead = time.Second
 // killAfter returns a kill between the release of a record and a write, and its time.
 func (f *windowFinder) killAfter(h *hold, x timedWrite, since time.Duration) (time.Duration, faults.Fault) {
 	c := h.freed
+	if x.machine != h.machine && x.machine != "" { // the write is no step of this machine
+		x.left = forever
+	}
 	switch mayHaveLeft := x.left < c.confirmed && (x.left > c.at || h.IsRequest() || x.moment.Kind == ""); {
 	case mayHaveLeft && x.moment.Kind == faults.SendRequest:
 		return x.left, suddenKill(h, x.left-1, faults.RequestFault{When: faults.Before, Kind: faults.SendRequest})

@@ -191,7 +191,7 @@ func (j *Injector) ended(s cluster.Struck) {
 		}
 		in.open, in.outlasted, in.Hits[0].Ended = false, f.Until.Missed, s.At
 		j.Until = max(j.Until, time.Duration(s.At))
-		if in.outlasted && f.Until.Kind != faults.GaveUp {
+		if in.outlasted && f.Until.Kind != faults.GaveUp && !slices.Contains(j.sudden, in) {
 			in.explainMissed(f.Until)
 		}
 		if j.OnEnd != nil {
