@@ -112,9 +112,10 @@ func (l *lister) repeatedTimeouts() {
 	}
 }
 
-// needsUsualSize reports whether a fault is long, or needs several records of one partition at a time.
+// needsUsualSize reports whether a fault is long, or needs several records of one partition at a time. A held OffsetFetch also
+// holds the later requests to its broker, and in a wide cluster the coordinator gets few of them.
 func needsUsualSize(f faults.Fault) bool {
-	return f.Longest() > longestWide || f.Topic != "" || AwaitsLine(f) || DelaysLine(f) ||
+	return f.Action == faults.Hold && f.Class == "offset-fetch" || f.Longest() > longestWide || f.Topic != "" || AwaitsLine(f) || DelaysLine(f) ||
 		slices.Contains([]faults.Action{faults.Stall, Transactions, Compaction}, f.Action)
 }
 
