@@ -107,6 +107,17 @@ func TestTheShortListHasEachRetriableErrorOfEachRequest(t *testing.T) {
 	}
 }
 
+func TestOnlyTheWholeListProvokesTheKnownBugOfLibrdkafka(t *testing.T) {
+	for library, want := range map[string]bool{"confluent-kafka-python": false, javaLibrary: true} {
+		s, m := shop(AllFaults)
+		m.Services[0].Requests, m.Services[0].Library = starting, library
+		rows := like(s.Situations(m, 1, false), m.Services[0].Name+": each retriable error for offset-fetch at its restart")
+		if len(rows) != 1 || rows[0].Likely() != want {
+			t.Errorf("%s: %+v", library, rows)
+		}
+	}
+}
+
 func TestEachOutputRefusesABatchOfOneRecord(t *testing.T) {
 	s, m := shop(AllFaults)
 	m.Services[0].Peers[0].Requests = []Request{NewCall("db", "POST /rows")}

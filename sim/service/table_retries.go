@@ -2,6 +2,7 @@ package service
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -12,6 +13,9 @@ import (
 
 // A library has a branch for each error of each request, so the short list has them all. Many share a run: a refusal waits for its
 // request, also across the exits that earlier ones cause.
+
+// Librdkafka matches the names that this library and its bindings tell the brokers.
+var Librdkafka = regexp.MustCompile(`rdkafka|^confluent-kafka`)
 
 // afterFaults has the classes of requests that most services send only after a fault.
 var afterFaults = []string{"leave-group", "offset-for-leader-epoch"}
@@ -48,8 +52,10 @@ func (l *lister) eachRetriableError() {
 	opening := l.classes([]string{"fetch", "share-fetch", "consumer-group-heartbeat", "share-group-heartbeat"})
 	add("single errors for its work and its restart",
 		slices.Concat(l.firstErrors(l.working(), plan.AfterEffect), atStart, l.everyError(opening, 6900*clock.Millisecond, 0, plan.Retriable)), "6s stop {A} for 1s")
-	// A known bug of librdkafka ends this run with a warning, which would hide all other errors in it.
-	add("each retriable error for offset-fetch at its restart", l.everyError(offsets, 0, 0, plan.Retriable), restartOfA)
+	// A known bug of librdkafka would fail the strict check of each correct service, so only the whole list has these errors for it.
+	if refusals := l.everyError(offsets, 0, 0, plan.Retriable); len(refusals) > 0 {
+		l.vary(rankIf(!Librdkafka.MatchString(l.of.Library)), Refusals, "each retriable error for offset-fetch at its restart", append(refusals, restartOfA)...)
+	}
 	if l.of.ListsOffsets || len(l.of.Groups) == 0 {
 		add("an error for list-offsets at its restart", l.everyError(l.classes([]string{"list-offsets"}), 0, 0, plan.Retriable), restartOfA)
 	}

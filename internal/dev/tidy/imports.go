@@ -188,7 +188,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"sim/service/repairs"}, May: []string{"internal/phrase", "internal/xslices"}, Why: "it judges exits and stops, and runs nothing"},
 	{Of: []string{"sim/service/covering"}, May: []string{"engine"}, Why: "it knows only numbers"},
 	{Of: []string{"sim/service"}, May: []string{"sim/cluster/where", "sim/green", "sim/service/covering", "internal/must", "internal/phrase", "internal/xslices", "sim/cluster/plan", "faults", "engine", "clock"}, Why: "it chooses faults for services, and runs nothing"},
-	{Of: []string{"sim/service/known"}, May: []string{"checks/history", "internal/wiretap"},
+	{Of: []string{"sim/service/known"}, May: []string{"sim/service", "checks/history", "internal/wiretap"},
 		Third: []string{"github.com/twmb/franz-go/pkg/kerr", "github.com/twmb/franz-go/pkg/kmsg"}, Why: "it recognizes a problem only by frames"},
 	{Of: []string{"sim/service/verdict"}, May: []string{"sim/green", "internal/wiretap", "internal/xslices", "sim/service/known", "sim/service/promise"}, Why: "trials and Go tests share it, so it knows neither"},
 	{Of: []string{"sim/service/rounds"}, May: []string{"engine/kafka/ondemand", "sim/cluster/world", "sim/service/known", "sim/service/repairs", "sim", "engine", "sim/cluster/where", "engine/kafka/control/configs", "net/simnet", "internal/wiretap", "internal/xslices", "sim/service", "sim/service/promise", "sim/cluster", "sim/cluster/plan", "sim/cluster/run", "faults", "clock"},

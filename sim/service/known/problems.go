@@ -34,7 +34,7 @@ type row struct {
 	wasUnnamed bool
 }
 
-var librdkafka, anyLibrary = regexp.MustCompile(`rdkafka|^confluent-kafka`), regexp.MustCompile(``)
+var librdkafka, anyLibrary = service.Librdkafka, regexp.MustCompile(``)
 
 var table = []row{
 	{id: "librdkafka-5586", name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.gaveUpOffsetFetch, atFirstLoad: true},
