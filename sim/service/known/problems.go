@@ -11,6 +11,7 @@ import (
 
 	"trial/checks/history"
 	"trial/internal/wiretap"
+	"trial/sim/service"
 )
 
 // Problem is a known reason for a standstill.
