@@ -75,7 +75,7 @@ func TestTryKillsAfterAnEarlyResponse(t *testing.T) {
 		code, output := tryFile(t, `
 services: {api: {command: SERVICE api `+mode+`, port: 8080}}
 load: [{request: POST /orders, body: {order: "{{id}}"}}]
-promises: [at-least-once: {topic: orders}]`, nil, "--situations", "quick", "--faults", kind, "--shrink-runs", "0")
+promises: [at-least-once: {topic: orders}]`, nil, "--situations", "replica-ends", "--faults", kind, "--shrink-runs", "0")
 		expect(t, code, output, cli.ExitFail, "should have answered only when", foundInWindow)
 	}
 }

@@ -150,7 +150,7 @@ func withHold(w *service.Window, h *hold, x timedWrite) {
 	until := faults.RequestFault{When: faults.After, Kind: faults.CommitRequest, Within: clock.Duration((time.Duration(w.At) - x.left + lead).Truncate(lead / 2))}
 	if answered := h.freed.at; h.IsRequest() { // a response is no moment, so the limit of the wait ends the hold
 		w.At, w.Kill = clock.Duration(answered+2), suddenKill(h, answered+2, faults.RequestFault{})
-		until.Within = clock.Duration(answered+2-x.left)
+		until.Within = clock.Duration(answered + 2 - x.left)
 	}
 	w.Hold = service.Round{{At: clock.Instant(x.left - 1), Action: service.SuddenHold, Class: "produce", Left: w.Kill.Left, Until: until}}
 }
