@@ -153,7 +153,7 @@ func (j *Injector) Struck(s cluster.Struck) {
 	if waits {
 		return
 	}
-	if m := f.Request; m.Missed {
+	if m := f.Request; m.Missed && len(in.Left) > 0 { // the fault of another injector has no injection
 		in.explainMissed(m)
 	}
 	if s.Skipped != "" {

@@ -1,0 +1,19 @@
+package rounds
+
+import (
+	"testing"
+
+	"trial/faults"
+	"trial/sim/cluster"
+)
+
+// A Go test has the faults of its seed beside a sudden kill.
+func TestAnInjectorIgnoresTheMissedMomentOfAnotherFault(t *testing.T) {
+	f, _ := faults.ParseFault("1s kill app-1 after commit for 1s")
+	f.Request.Missed = true
+	var j Injector
+	j.Struck(cluster.Struck{Fault: f, Nodes: []string{"app-1"}, Skipped: "its process is down already"})
+	if len(j.All()) > 0 || j.Deviation() != "" {
+		t.Errorf("%+v", j.All())
+	}
+}
