@@ -282,7 +282,7 @@ func (e *Effects) waitEnds(p promise.Kind, of Records, all []promise.Effect, pro
 	if e.c.live == nil {
 		wait.Limit, wait.Hasty = e.c.limitForGroups(), p == promise.AtMostOnce // that promise expects missing effects
 	}
-	if !complete && (p != promise.AtMostOnce || len(all) == 0) {
+	if !complete && e.c.saw.Tap.Connected() && (p != promise.AtMostOnce || len(all) == 0) {
 		wait.Assumed = e.c.assumedPace(of, all)
 		wait.Limit += wait.Assumed.Slack()
 	}

@@ -5,9 +5,7 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/faults"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
@@ -21,14 +19,9 @@ func (c *Cluster) beginRound(a attempt) {
 	}
 	c.sudden.c, c.sudden.Stage, c.sudden.Host, c.saw.Aim = c, c.stage, &c.sudden, a.window
 	if kills := xslices.Filter(a.round, service.IsSudden); len(kills) > 0 {
-		c.stage.OnFault(c.struckSuddenly)
+		c.sudden.replicas.Tap = c.saw.Tap
+		c.stage.OnFault(c.sudden.StruckSuddenly)
 		c.sudden.Schedule(0, kills)
-	}
-}
-
-func (c *Cluster) struckSuddenly(s cluster.Struck) {
-	if s.Fault.Action == faults.Kill || s.Fault.Action == faults.Hold {
-		c.sudden.Struck(s)
 	}
 }
 

@@ -45,6 +45,13 @@ func (j *Injector) keepsSudden(in *Injection, s cluster.Struck) bool {
 	return false
 }
 
+// StruckSuddenly is Struck for an injector that has only sudden faults. It ignores all others.
+func (j *Injector) StruckSuddenly(s cluster.Struck) {
+	if s.Ended || slices.Contains(j.sudden, j.injectionOf(s.Fault)) {
+		j.Struck(s)
+	}
+}
+
 // All returns the injections, with the sudden kills that have not come.
 func (j *Injector) All() []*Injection {
 	return slices.Concat(j.Injections, xslices.Filter(j.sudden, func(in *Injection) bool { return !slices.Contains(j.Injections, in) }))

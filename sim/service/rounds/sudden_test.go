@@ -13,6 +13,8 @@ func TestAnInjectorIgnoresTheMissedMomentOfAnotherFault(t *testing.T) {
 	f.Request.Missed = true
 	var j Injector
 	j.Struck(cluster.Struck{Fault: f, Nodes: []string{"app-1"}, Skipped: "its process is down already"})
+	hold, _ := faults.ParseFault("1s hold vote-answer from n1 for 1s")
+	j.StruckSuddenly(cluster.Struck{Fault: hold, Nodes: []string{"n1"}})
 	if len(j.All()) > 0 || j.Deviation() != "" {
 		t.Errorf("%+v", j.All())
 	}
