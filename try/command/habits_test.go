@@ -25,7 +25,7 @@ func (s testService) withHabit(ctx context.Context, cl *kgo.Client) {
 				s.process(cl, order)
 			}
 		}
-		if time.Since(due) > time.Second || s.is("commits") {
+		if time.Since(due) > time.Second {
 			_ = cl.CommitRecords(context.Background(), orders...)
 		}
 		count += len(orders)
@@ -46,7 +46,6 @@ func TestTryKnowsHabitsThatTheFirstRecordsHide(t *testing.T) {
 		want           string
 	}{
 		{"late-batch", "--faults,calm", cli.ExitPass, "PASS"},
-		{"late-batch commits", "--faults,calm,--within,6m", cli.ExitPass, "PASS"},
 		{"recycles", "--situations,app: a backlog after downtime", cli.ExitPass, "has ended by itself"},
 		{"pattern", newTopics, cli.ExitPass, "PASS"},
 		{"pattern one-handler", newTopics, cli.ExitFail, "warning: +the services have committed .* of the new topic"},

@@ -54,7 +54,7 @@ func (t *Tracker) Settle(thorough bool) (v verdict.Ruling) {
 		if missing > 0 && end-last > rounds.ChatterLimit && now > last+world.SettleLimit {
 			t.w.TellWait(t.awaited(true) + fmt.Sprintf("; the timeouts and the pace of the services allow %v more, and the promise within sets a limit", (end-now).Round(time.Minute)))
 		}
-		waited := now >= end && !(missing > 0 && !wait.Hasty && wait.Limit == 0 && (t.holdsBack() || slices.ContainsFunc(t.flows, t.awaitsDeadline)))
+		waited := now >= end && !(missing > 0 && !wait.Hasty && wait.Limit == 0 && t.holdsBack())
 		complete := func() bool { return missing == 0 && !thorough && (settled || now >= recovered+world.SettleLimit) }
 		if q.due(t, now, last, waited || complete()) {
 			missing = t.Update()
