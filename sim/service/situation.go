@@ -144,7 +144,7 @@ func (l *lister) advise(r rank, family Family, name, format string, args ...any)
 	l.addAs(Situation{Family: family, Name: name, rank: r, Advisory: true}, fmt.Sprintf(format, args...))
 }
 
-// vary is require for a situation with Varies. It adds none without faults.
+// vary adds a required situation, and sets Situation.Varies. It adds nothing if the round has no faults.
 func (l *lister) vary(r rank, family Family, name string, round ...string) {
 	l.addAs(Situation{Family: family, Name: name, rank: r, Varies: true}, strings.Join(round, "; "))
 }

@@ -48,7 +48,7 @@ const (
 	AfterRebalance                  // the first one after that
 )
 
-// Since returns the window with faults whose times count from a later beginning.
+// Since returns the window with begin subtracted from the times of its kill and its hold.
 func (w Window) Since(begin clock.Duration) Window {
 	w.Kill.At, w.Hold = w.Kill.At.Add(-begin), w.Hold.Shifted(-begin)
 	return w

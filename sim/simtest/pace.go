@@ -55,7 +55,7 @@ func (c *Cluster) assumedPace(of Records, effects []promise.Effect) (p promise.P
 	return p
 }
 
-// limit returns Config.Limit. Only its default follows the pace.
+// limit returns Config.Limit. The default is longer for a slow service; a limit that the test has set stays as it is.
 func (c *Cluster) limit() time.Duration {
 	if c.live != nil && c.cfg.Limit == defaultLimit+c.situation.length() {
 		return c.cfg.Limit + c.saw.Pace.Slack()

@@ -47,7 +47,7 @@ var table = []row{
 	{id: "kafkajs-frozen-broker", name: "a known bug of KafkaJS", library: regexp.MustCompile(`^(kafkajs|RoundRobinAssigner)$`), symptom: suspect.seeksMetadata, wasUnnamed: true},
 }
 
-// WasUnnamed reports whether the files of users may have entries for a problem that lack its id.
+// WasUnnamed reports whether an earlier release had no id for this problem. Its entries in trial-mistakes.yaml then lack that id.
 func WasUnnamed(id string) bool {
 	return slices.ContainsFunc(table, func(r row) bool { return r.id == id && r.wasUnnamed })
 }

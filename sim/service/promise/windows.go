@@ -13,7 +13,7 @@ import (
 	"trial/sim/service"
 )
 
-// Exposure is the part of a run in which a sudden kill can come.
+// Exposure tells Check.Windows when it may kill each machine, and what the run has done beside its Kafka requests.
 type Exposure struct {
 	// At reports whether one can end a machine at a time, and since when.
 	At func(machine string, at time.Duration) (since time.Duration, ok bool)

@@ -88,15 +88,10 @@ func (t *Tracker) judge(f *flow) verdict.Ruling {
 	return v
 }
 
-// awaitsDeadline reports whether a promise of a time still allows its missing effects.
-func (t *Tracker) awaitsDeadline(f *flow) bool {
-	acked := t.traffic.Acked[f.From]
-	return f.Kind == promise.Within && len(f.missing) > 0 && t.w.Now() < max(t.w.Calmed(), acked[len(acked)-1].At)+f.Within
-}
-
 // checkDeadline checks a promise of a time, if its deadline has passed.
 func (t *Tracker) checkDeadline(f *flow) verdict.Ruling {
-	if f.Kind != promise.Within || len(f.missing) == 0 || t.awaitsDeadline(f) {
+	acked := t.traffic.Acked[f.From]
+	if f.Kind != promise.Within || len(f.missing) == 0 || t.w.Now() < max(t.w.Calmed(), acked[len(acked)-1].At)+f.Within {
 		return verdict.Ruling{}
 	}
 	if f.Rows != nil {

@@ -61,7 +61,7 @@ func (t *Tracker) holdsBack() bool {
 		})
 }
 
-// slowerNotes follows a vain wait with an assumed pace. It returns a note if the services may still hold the records.
+// slowerNotes is called when effects are still missing before any fault. It returns a note if the services may only be slow.
 func (t *Tracker) slowerNotes(waited time.Duration) []string {
 	if t.assumedPace().Effects == 0 || t.progress > 0 && t.committedPast() {
 		return nil
