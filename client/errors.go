@@ -4,6 +4,8 @@ import (
 	"errors"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"trial/internal/xkerr"
 )
 
 // Errors of a request or a call, in addition to the errors of the connection and Kafka's error
@@ -86,7 +88,7 @@ func retriable(code int16) bool {
 	if code == codeNone {
 		return false
 	}
-	e := kerr.TypedErrorForCode(code)
+	e := xkerr.TypedErrorForCode(code)
 	return e != nil && e.Retriable || code == codeConcurrentTransactions // retriable in Kafka (ConcurrentTransactionsException), not in kerr
 }
 
@@ -129,4 +131,4 @@ func codeOf(err error) int16 {
 func Code(err error) int16 { return codeOf(err) }
 
 // kafkaError returns the error of a non-zero code.
-func kafkaError(code int16) error { return kerr.ErrorForCode(code) }
+func kafkaError(code int16) error { return xkerr.ErrorForCode(code) }

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
+	"trial/internal/xkerr"
 )
 
 // shareAcks are acknowledgements in one partition, for the broker that has locked their records.
@@ -232,7 +233,7 @@ func (k *ShareConsumer) onAcknowledged(s *shareSession, acks []*shareAcks, r *Re
 		}
 	}
 	for _, a := range acks { // the response lacks them
-		settle(a, cmp.Or(resp.ErrorCode, kerr.InvalidRecordState.Code))
+		settle(a, cmp.Or(resp.ErrorCode, xkerr.InvalidRecordState.Code))
 	}
 	if len(again) == 0 {
 		s.fails = 0

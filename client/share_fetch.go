@@ -6,11 +6,11 @@ import (
 	"math"
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
 	"trial/internal/record"
+	"trial/internal/xkerr"
 )
 
 // shareSession is the share session with one broker (ShareSessionHandler). It has one request in flight at a time.
@@ -54,7 +54,7 @@ func (k *ShareConsumer) send(s *shareSession, req kmsg.Request, done func(*Reply
 // advance sets the next epoch after a request has ended with this error.
 func (s *shareSession) advance(r *Reply, code int16) {
 	switch {
-	case r.Err != nil, code == kerr.ShareSessionNotFound.Code, code == kerr.InvalidShareSessionEpoch.Code, code == kerr.ShareSessionLimitReached.Code:
+	case r.Err != nil, code == xkerr.ShareSessionNotFound.Code, code == xkerr.InvalidShareSessionEpoch.Code, code == xkerr.ShareSessionLimitReached.Code:
 		s.epoch = sessionOpens
 	default:
 		s.epoch = s.epoch%math.MaxInt32 + 1
@@ -190,7 +190,7 @@ func (k *ShareConsumer) onFetched(s *shareSession, acks []*shareAcks, r *Reply) 
 			}
 		}
 	}
-	k.completeAll(acks, kerr.InvalidRecordState) // the response lacks them
+	k.completeAll(acks, xkerr.InvalidRecordState) // the response lacks them
 	if failed && !acquired {
 		k.backOff(s)
 	} else {

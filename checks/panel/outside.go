@@ -11,6 +11,7 @@ import (
 	"trial/checks/internal/blackbox"
 	"trial/checks/internal/whitebox/allowedloss"
 	"trial/clock"
+	"trial/internal/xkerr"
 )
 
 // CheckHistory runs the black-box checkers alone, for a cluster of which only clients have observed something. The report
@@ -62,7 +63,7 @@ func doubtRefusal(e *history.Event) {
 	if e.Outcome != history.Fail {
 		return
 	}
-	if err := kerr.TypedErrorForCode(e.Err); err != nil && (err.Retriable || err == kerr.UnknownServerError) {
+	if err := xkerr.TypedErrorForCode(e.Err); err != nil && (err.Retriable || err == kerr.UnknownServerError) {
 		e.Outcome = history.Info
 	}
 }

@@ -5,6 +5,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/xkerr"
 )
 
 type apis = []kmsg.Key
@@ -138,32 +140,32 @@ var causes = []cause{
 	{kerr.InconsistentGroupProtocol, apis{kmsg.JoinGroup, kmsg.SyncGroup}, "the members have no common protocol", otherProtocol},
 	{kerr.GroupMaxSizeReached, slices.Concat(join, heartbeat), "more members have joined than a group may have", groupFull},
 	{kerr.UnsupportedAssignor, heartbeat, "group.consumer.assignors lacks the assignor", unknownAssignor},
-	{kerr.InvalidRegularExpression, apis{kmsg.ConsumerGroupHeartbeat, kmsg.ListTransactions}, "the pattern is invalid", badPattern},
+	{xkerr.InvalidRegularExpression, apis{kmsg.ConsumerGroupHeartbeat, kmsg.ListTransactions}, "the pattern is invalid", badPattern},
 	{kerr.OffsetMetadataTooLarge, commits, "the metadata is longer than offset.metadata.max.bytes", longMetadata},
 	{kerr.NonEmptyGroup, groupRemovals, "a member has joined the group", mayHaveMembers},
 	{kerr.GroupSubscribedToTopic, apis{kmsg.OffsetDelete}, "a member has joined the group", mayHaveMembers},
-	{kerr.GroupDeletionFailed, apis{kmsg.DeleteGroups}, "it may be a share or streams group", otherGroupType},
+	{xkerr.GroupDeletionFailed, apis{kmsg.DeleteGroups}, "it may be a share or streams group", otherGroupType},
 
 	// Share groups and streams groups. The rules S and G12 follow their members and records.
 	{kerr.InvalidGroupID, ofOtherGroups, "the group id is empty", emptyGroupID},
 	{kerr.UnsupportedVersion, ofOtherGroups, "share.version or streams.version is 0, or the broker lacks the plug-in", lacksGroupType},
 	{kerr.GroupMaxSizeReached, otherBeats, "more members have joined than a group may have", otherGroupFull},
 	{kerr.NonEmptyGroup, shareResets, "a member has joined the group", mayHaveMembers},
-	{kerr.InvalidRecordState, shareSessions, "the request acknowledges records", acknowledges},
+	{xkerr.InvalidRecordState, shareSessions, "the request acknowledges records", acknowledges},
 	{kerr.InvalidRequest, shareSessions, "the request acknowledges offsets that may not be acquired", acknowledges},
-	{kerr.StreamsInvalidTopology, streamsBeat, "the request has a topology", hasTopology},
-	{kerr.StreamsInvalidTopologyEpoch, streamsBeat, "the request has a topology", hasTopology},
-	{kerr.StreamsTopologyFenced, streamsBeat, "the request has a topology", hasTopology},
+	{xkerr.StreamsInvalidTopology, streamsBeat, "the request has a topology", hasTopology},
+	{xkerr.StreamsInvalidTopologyEpoch, streamsBeat, "the request has a topology", hasTopology},
+	{xkerr.StreamsTopologyFenced, streamsBeat, "the request has a topology", hasTopology},
 	{kerr.InvalidRequest, streamsBeat, "the request has a topology or tasks, which may differ from the group's", hasTopologyOrTasks},
 	{kerr.FencedInstanceID, streamsBeat, "the request has an instance id", hasInstanceID},
 	{kerr.UnreleasedInstanceID, streamsBeat, "the request has an instance id", hasInstanceID},
-	{kerr.ShareSessionNotFound, shareSessions, "the request does not open a session", continuesSession},
-	{kerr.InvalidShareSessionEpoch, shareSessions, "another request may have used the session", notFollowed},
+	{xkerr.ShareSessionNotFound, shareSessions, "the request does not open a session", continuesSession},
+	{xkerr.InvalidShareSessionEpoch, shareSessions, "another request may have used the session", notFollowed},
 	{kerr.GroupIDNotFound, ofOtherGroups, "the group may not exist, or may have another type", notFollowed},
 	{kerr.UnknownMemberID, slices.Concat(otherBeats, ofStreams), "the sender may not be a member", notFollowed},
 	{kerr.FencedMemberEpoch, otherBeats, notCurrent, notFollowed},
 	{kerr.UnknownServerError, slices.Concat(shareSessions, shareOffsets), "a share coordinator has failed, or has no state", notFollowed},
-	{kerr.FencedStateEpoch, shareResets, "the share coordinator has the epoch of an earlier group", notFollowed},
+	{xkerr.FencedStateEpoch, shareResets, "the share coordinator has the epoch of an earlier group", notFollowed},
 
 	// Topics, configs and brokers.
 	{kerr.TopicAlreadyExists, apis{kmsg.CreateTopics}, "the topic exists", topicExists},
@@ -181,7 +183,7 @@ var causes = []cause{
 	{kerr.UnsupportedEndpointType, apis{kmsg.DescribeCluster}, "the endpoint type is unknown", badEndpointType},
 	{kerr.InvalidUpdateVersion, apis{kmsg.UpdateFeatures}, "the request changes a level, or is malformed", changesFeature},
 	{kerr.InconsistentClusterID, voters, "the request has another cluster id", otherCluster},
-	{kerr.RebootstrapRequired, apis{kmsg.ApiVersions}, "the request has another cluster id or node id", otherNode},
+	{xkerr.RebootstrapRequired, apis{kmsg.ApiVersions}, "the request has another cluster id or node id", otherNode},
 
 	// Access.
 	{kerr.TopicAuthorizationFailed, nil, byAuthorizer, authorizes},
@@ -208,11 +210,11 @@ var causes = []cause{
 	{kerr.DelegationTokenNotFound, tokenChanges, "the token does not exist", notFollowed},
 	{kerr.DelegationTokenExpired, tokenChanges, "the token has expired", notFollowed},
 	{kerr.DelegationTokenOwnerMismatch, tokenChanges, "the client may not renew the token", notFollowed},
-	{kerr.ControllerIDNotRegistered, apis{kmsg.UnregisterController}, "the controller is not registered", notFollowed},
+	{xkerr.ControllerIDNotRegistered, apis{kmsg.UnregisterController}, "the controller is not registered", notFollowed},
 	{kerr.InvalidRequest, apis{kmsg.UnregisterController}, "the controller is a voter", notFollowed},
 	{kerr.UnsupportedVersion, apis{kmsg.UnregisterController}, "metadata.version is below 4.4-IV2", notFollowed},
-	{kerr.DuplicateVoter, apis{kmsg.AddRaftVoter}, "the node is a voter", notFollowed},
-	{kerr.VoterNotFound, apis{kmsg.RemoveRaftVoter}, "the node is no voter, or the last one", notFollowed},
+	{xkerr.DuplicateVoter, apis{kmsg.AddRaftVoter}, "the node is a voter", notFollowed},
+	{xkerr.VoterNotFound, apis{kmsg.RemoveRaftVoter}, "the node is no voter, or the last one", notFollowed},
 	{kerr.InvalidRequest, voters, "the node cannot be a voter", notFollowed},
 	{kerr.UnsupportedVersion, voters, "kraft.version is 0", notFollowed},
 
@@ -227,7 +229,7 @@ var causes = []cause{
 	{kerr.InvalidCommitOffsetSize, commits, byRelease, otherEngine},
 	{kerr.InvalidReplicationFactor, apis{kmsg.Metadata}, byRelease, otherEngine},
 	{kerr.TopicAlreadyExists, apis{kmsg.Metadata}, byRelease, otherEngine},
-	{kerr.RebootstrapRequired, apis{kmsg.Metadata}, byRelease, otherEngine},
+	{xkerr.RebootstrapRequired, apis{kmsg.Metadata}, byRelease, otherEngine},
 	{kerr.InvalidTopicException, apis{kmsg.CreatePartitions, kmsg.ElectLeaders}, byRelease, otherEngine}, // ZooKeeper is deleting it
 	{kerr.ReassignmentInProgress, placements, byRelease, otherEngine},
 	{kerr.FeatureUpdateFailed, apis{kmsg.UpdateFeatures}, byRelease, otherEngine},

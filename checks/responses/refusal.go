@@ -12,6 +12,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/internal/wire"
+	"trial/internal/xkerr"
 )
 
 // subject is what an error code of a response refers to. The zero value is the whole request.
@@ -32,7 +33,7 @@ type refusal struct {
 // retriable reports whether clients send the same request again. Kafka's
 // ConcurrentTransactionsException is retriable, although package kerr says otherwise.
 func retriable(code int16) bool {
-	return code == 0 || code == kerr.ConcurrentTransactions.Code || kerr.IsRetriable(kerr.ErrorForCode(code))
+	return code == 0 || code == kerr.ConcurrentTransactions.Code || kerr.IsRetriable(xkerr.ErrorForCode(code))
 }
 
 // judge looks for the cause of an error.

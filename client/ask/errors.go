@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/client"
+	"trial/internal/xkerr"
 )
 
 // ErrEmpty reports a response without the entry that was requested.
@@ -23,7 +24,7 @@ func Refusal(code int16, message *string) error {
 	if code == 0 {
 		return nil
 	}
-	k := kerr.TypedErrorForCode(code)
+	k := xkerr.TypedErrorForCode(code)
 	if message != nil && *message != "" {
 		return brokerError{k, fmt.Sprintf("%s (%s)", k.Message, *message)}
 	}

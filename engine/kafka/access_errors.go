@@ -1,7 +1,6 @@
 package kafka
 
 import (
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/acl"
@@ -9,12 +8,13 @@ import (
 	"trial/engine/kafka/group"
 	"trial/engine/kafka/internal/share/state"
 	"trial/engine/kafka/ondemand"
+	"trial/internal/xkerr"
 )
 
 // errorResponse returns the response with which Kafka rejects a whole request
 // (AbstractRequest.getErrorResponse). Long because each API has its own types.
 func errorResponse(req kmsg.Request, code int16) kmsg.Response {
-	text := authorizationText(kerr.TypedErrorForCode(code))
+	text := authorizationText(xkerr.TypedErrorForCode(code))
 	switch req := req.(type) {
 	case *kmsg.ProduceRequest, *kmsg.OffsetCommitRequest, *kmsg.TxnOffsetCommitRequest:
 		return ondemand.Errors(req, code, true)

@@ -10,6 +10,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/internal/wire"
+	"trial/internal/xkerr"
 	"trial/internal/xslices"
 )
 
@@ -306,7 +307,7 @@ func (b *Broker) createTopics(topics []kmsg.CreateTopicsRequestTopic, r *request
 		}
 		for i := range created.Topics {
 			if t := &created.Topics[i]; t.ErrorCode != 0 {
-				b.h.Logf(engine.Info, "auto-creation of topic %s failed: %v", t.Topic, kerr.ErrorForCode(t.ErrorCode))
+				b.h.Logf(engine.Info, "auto-creation of topic %s failed: %v", t.Topic, xkerr.ErrorForCode(t.ErrorCode))
 				failed(t.Topic, *cmp.Or(t.ErrorMessage, new(wire.ErrorText(t.ErrorCode))))
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"trial/engine/kafka/internal/replica"
 	"trial/internal/record"
 	"trial/internal/timers"
+	"trial/internal/xkerr"
 )
 
 // delayedProduce is a produce request between its appends and its response.
@@ -283,7 +284,7 @@ func (op *delayedProduce) slotDone() {
 	}
 	for i := range op.slots {
 		if code := op.slots[i].out.ErrorCode; code != 0 {
-			op.r.closeConnection("produce with acks=0 failed: " + kerr.ErrorForCode(code).Error())
+			op.r.closeConnection("produce with acks=0 failed: " + xkerr.ErrorForCode(code).Error())
 			return
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"trial/engine/kafka/group"
 	"trial/engine/kafka/internal/share"
 	"trial/engine/kafka/internal/share/state"
+	"trial/internal/xkerr"
 )
 
 // shareRequest has what ShareAcknowledge and ShareFetch have in common.
@@ -44,7 +45,7 @@ func newShareRequest(r *request, id, member *string) *shareRequest {
 func (r *shareRequest) continueSession(id, member string, epoch int32) bool {
 	var code int16
 	r.session, code = r.b.shares().Continue(id, member, epoch)
-	return code == 0 || r.refuse(kerr.TypedErrorForCode(code))
+	return code == 0 || r.refuse(xkerr.TypedErrorForCode(code))
 }
 
 // part returns the entry of a partition, and adds it if necessary.

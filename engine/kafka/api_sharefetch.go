@@ -9,6 +9,7 @@ import (
 	"trial/engine/kafka/internal/frame"
 	"trial/engine/kafka/internal/share"
 	"trial/internal/timers"
+	"trial/internal/xkerr"
 )
 
 // shareFetch is a ShareFetch request. It stores its acknowledgements first, and then waits for records. Kafka
@@ -119,7 +120,7 @@ func (f *shareFetch) stopWaiting() {
 func (f *shareFetch) respond() {
 	f.stopWaiting()
 	if f.session == nil {
-		f.refuse(kerr.ShareSessionLimitReached)
+		f.refuse(xkerr.ShareSessionLimitReached)
 		return
 	}
 	if f.delayed() { // before records are acquired, because regions of files cannot wait

@@ -6,6 +6,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/control/quorum"
+	"trial/internal/xkerr"
 )
 
 // handleApiVersions answers ApiVersions 0-5 with the APIs of this listener.
@@ -58,7 +59,7 @@ func (b *Broker) validateApiVersions(l engine.ListenerID, req *kmsg.ApiVersionsR
 		req.Version >= 5 && (req.ClusterID == nil) != (req.NodeID == -1):
 		return kerr.InvalidRequest.Code
 	case l != controllerListener && req.ClusterID != nil && (*req.ClusterID != b.cfg.ClusterID || req.NodeID != b.cfg.NodeID):
-		return kerr.RebootstrapRequired.Code
+		return xkerr.RebootstrapRequired.Code
 	}
 	return 0
 }

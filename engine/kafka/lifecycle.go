@@ -13,6 +13,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/internal/timers"
+	"trial/internal/xkerr"
 )
 
 // State is the state of a broker between boot and end (BrokerState in Kafka).
@@ -149,7 +150,7 @@ func (l *lifecycle) register() {
 			return
 		}
 		if !l.registered {
-			l.lastError = cmp.Or(err, kerr.ErrorForCode(code))
+			l.lastError = cmp.Or(err, xkerr.ErrorForCode(code))
 			l.logDuplicateID(code)
 			l.logDenied(code)
 			l.failed("registration", code, err)
@@ -344,7 +345,7 @@ func (l *lifecycle) onImage() {
 // failed retries after a backoff that doubles up to the session timeout.
 func (l *lifecycle) failed(what string, code int16, err error) {
 	if err == nil {
-		err = kerr.ErrorForCode(code)
+		err = xkerr.ErrorForCode(code)
 	}
 	l.b.h.Probe("broker.lifecycle.failed")
 	l.b.h.Logf(engine.Info, "%s failed: %v", what, err)

@@ -4,13 +4,13 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/sasl"
 	"trial/internal/wire"
+	"trial/internal/xkerr"
 )
 
 // loginHost authenticates every connection that the node opens to another node (SaslClientAuthenticator). The
@@ -148,14 +148,14 @@ func (c *loginConn) advance(b *engine.Buf) error {
 	switch resp := resp.(type) {
 	case *kmsg.SASLHandshakeResponse:
 		if resp.ErrorCode != 0 {
-			return kerr.ErrorForCode(resp.ErrorCode)
+			return xkerr.ErrorForCode(resp.ErrorCode)
 		}
 	case *kmsg.SASLAuthenticateResponse:
 		if resp.ErrorCode != 0 {
 			if resp.ErrorMessage != nil {
 				return errors.New(*resp.ErrorMessage)
 			}
-			return kerr.ErrorForCode(resp.ErrorCode)
+			return xkerr.ErrorForCode(resp.ErrorCode)
 		}
 		message = resp.SASLAuthBytes
 		c.again = clock.Never

@@ -9,6 +9,7 @@ import (
 
 	"trial/engine/kafka/ondemand"
 	"trial/internal/wire"
+	"trial/internal/xkerr"
 )
 
 // DisturbedAPIs returns the keys of the APIs for which there may be rules: those that every release supports, and those that
@@ -198,7 +199,7 @@ func (r *request) failAppended(resp *kmsg.ProduceResponse, x *ondemand.Rule) {
 
 // failMetadata gives an error to topics, or to single partitions of them.
 func failMetadata(resp *kmsg.MetadataResponse, x *ondemand.Rule) {
-	if x.Error == kerr.RebootstrapRequired.Code {
+	if x.Error == xkerr.RebootstrapRequired.Code {
 		resp.ErrorCode = x.Error
 		return
 	}

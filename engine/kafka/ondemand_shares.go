@@ -7,11 +7,12 @@ import (
 
 	"trial/engine/kafka/internal/share"
 	"trial/engine/kafka/ondemand"
+	"trial/internal/xkerr"
 )
 
 // ofShareRequests are the errors that ShareFetch and ShareAcknowledge have only for the whole request.
 var ofShareRequests = []int16{
-	kerr.ShareSessionNotFound.Code, kerr.InvalidShareSessionEpoch.Code, kerr.ShareSessionLimitReached.Code,
+	xkerr.ShareSessionNotFound.Code, xkerr.InvalidShareSessionEpoch.Code, xkerr.ShareSessionLimitReached.Code,
 	kerr.GroupAuthorizationFailed.Code, kerr.UnsupportedVersion.Code,
 }
 
@@ -26,13 +27,13 @@ func (r *shareRequest) disturbShares(group string, fetched []share.TP) bool {
 	}
 	for _, x := range r.rules() {
 		covers := func(tp share.TP) bool { return r.covers(x, tp) && r.errorOnDemand(tp) == 0 }
-		matches := slices.ContainsFunc(acknowledged, covers) || x.Error != kerr.InvalidRecordState.Code && slices.ContainsFunc(fetched, covers)
+		matches := slices.ContainsFunc(acknowledged, covers) || x.Error != xkerr.InvalidRecordState.Code && slices.ContainsFunc(fetched, covers)
 		if !matches || x.Group != "" && x.Group != group || !x.Affects() {
 			continue
 		}
 		r.slowDown(x)
 		if slices.Contains(ofShareRequests, x.Error) {
-			return r.refuse(kerr.TypedErrorForCode(x.Error))
+			return r.refuse(xkerr.TypedErrorForCode(x.Error))
 		}
 		if x.Error != 0 {
 			r.disturbance.errors = append(r.disturbance.errors, x)
@@ -57,7 +58,7 @@ func (r *shareRequest) errorOnDemand(tp share.TP) int16 {
 
 // fetchErrorOnDemand is errorOnDemand for the records of the partition.
 func (r *shareRequest) fetchErrorOnDemand(tp share.TP) int16 {
-	if code := r.errorOnDemand(tp); code != kerr.InvalidRecordState.Code {
+	if code := r.errorOnDemand(tp); code != xkerr.InvalidRecordState.Code {
 		return code
 	}
 	return 0

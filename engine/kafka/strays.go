@@ -9,6 +9,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/txn"
 	"trial/internal/javahash"
+	"trial/internal/xkerr"
 )
 
 // firstReleasePartition is the partition that the first release of this engine chose for a group or a
@@ -68,6 +69,6 @@ func isMoved(req *kmsg.OffsetCommitRequest) (moved bool) {
 // does not count.
 func mayBeCommittedLater(t kmsg.OffsetCommitResponseTopic) bool {
 	return slices.ContainsFunc(t.Partitions, func(p kmsg.OffsetCommitResponseTopicPartition) bool {
-		return p.ErrorCode != kerr.UnknownTopicOrPartition.Code && kerr.IsRetriable(kerr.ErrorForCode(p.ErrorCode))
+		return p.ErrorCode != kerr.UnknownTopicOrPartition.Code && kerr.IsRetriable(xkerr.ErrorForCode(p.ErrorCode))
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/group"
 	"trial/internal/wire"
+	"trial/internal/xkerr"
 	"trial/internal/xslices"
 )
 
@@ -47,7 +48,7 @@ func handleStreamsGroupHeartbeat(r *request) {
 // refuseTopics is the response to a heartbeat whose topology has topics that the client cannot use; else nil.
 func (r *request) refuseTopics(topics []string) *kmsg.StreamsGroupHeartbeatResponse {
 	invalid := func(format string, names []string) *kmsg.StreamsGroupHeartbeatResponse {
-		return group.StreamsRefusal(kerr.StreamsInvalidTopology.Code, new(fmt.Sprintf(format, strings.Join(names, ","))))
+		return group.StreamsRefusal(xkerr.StreamsInvalidTopology.Code, new(fmt.Sprintf(format, strings.Join(names, ","))))
 	}
 	if names := xslices.Filter(topics, internalTopic); len(names) > 0 {
 		return invalid("Use of Kafka internal topics %s in a Kafka Streams topology is prohibited.", names)

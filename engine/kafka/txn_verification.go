@@ -7,6 +7,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/plog"
 	"trial/internal/record"
+	"trial/internal/xkerr"
 )
 
 // unverified is a batch that would start a transaction in its partition. It waits until
@@ -90,7 +91,7 @@ func (op *delayedProduce) refuseUnverified(s *produceSlot, topic *image.Topic, c
 		}
 		fallthrough
 	case codeNetworkException, kerr.CoordinatorLoadInProgress.Code, kerr.CoordinatorNotAvailable.Code, kerr.NotCoordinator.Code:
-		s.out.ErrorMessage = kmsg.StringPtr("Unable to verify the partition has been added to the transaction. Underlying error: " + kerr.TypedErrorForCode(code).Message)
+		s.out.ErrorMessage = kmsg.StringPtr("Unable to verify the partition has been added to the transaction. Underlying error: " + xkerr.TypedErrorForCode(code).Message)
 		code = kerr.NotEnoughReplicas.Code
 	}
 	op.refuse(s, topic, code)

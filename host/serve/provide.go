@@ -14,6 +14,7 @@ import (
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/setup"
+	"trial/internal/xkerr"
 )
 
 const (
@@ -248,7 +249,7 @@ func (r refused) Unwrap() error { return r.code }
 // refusal returns the errors in a response. Another node may have created a topic first.
 func refusal(resp kmsg.Response) (all error) {
 	add := func(what string, code int16, message *string) {
-		if err := kerr.ErrorForCode(code); err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
+		if err := xkerr.ErrorForCode(code); err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
 			r := refused{what, err.Error(), err}
 			if message != nil {
 				r.why = *message

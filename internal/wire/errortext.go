@@ -1,11 +1,15 @@
 package wire
 
-import "github.com/twmb/franz-go/pkg/kerr"
+import (
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"trial/internal/xkerr"
+)
 
 // ErrorName returns Kafka's name for an error code, such as UNKNOWN_MEMBER_ID, or "" for 0. As in Kafka, an unknown code is
 // UNKNOWN_SERVER_ERROR.
 func ErrorName(code int16) string {
-	switch e := kerr.TypedErrorForCode(code); e {
+	switch e := xkerr.TypedErrorForCode(code); e {
 	case nil:
 		return ""
 	case kerr.NotLeaderForPartition:
@@ -21,7 +25,7 @@ func ErrorText(code int16) string {
 	if text, ok := errorTexts[code]; ok {
 		return text
 	}
-	if e := kerr.TypedErrorForCode(code); e != nil {
+	if e := xkerr.TypedErrorForCode(code); e != nil {
 		return e.Description
 	}
 	return ""

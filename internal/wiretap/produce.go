@@ -9,6 +9,7 @@ import (
 
 	"trial/checks/history"
 	"trial/internal/record"
+	"trial/internal/xkerr"
 )
 
 // Batch is one attempt to send a batch of records.
@@ -78,7 +79,7 @@ func (b *Batch) Written() bool { return b.Answered > 0 && (b.Code == 0 || b.Code
 // Refused reports whether the response says that this attempt has not written the records. After the other errors a
 // leader may have appended them before it failed to replicate them.
 func (b *Batch) Refused() bool {
-	switch kerr.ErrorForCode(b.Code) {
+	switch xkerr.ErrorForCode(b.Code) {
 	case nil, kerr.DuplicateSequenceNumber, kerr.RequestTimedOut, kerr.NotEnoughReplicasAfterAppend, kerr.NotLeaderForPartition,
 		kerr.UnknownTopicOrPartition, kerr.KafkaStorageError, kerr.NetworkException, kerr.UnknownServerError:
 		return false

@@ -10,6 +10,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/internal/record"
+	"trial/internal/xkerr"
 )
 
 // shareFetch is a ShareFetch request that can acquire records.
@@ -73,7 +74,7 @@ func (s *Shares) acked(e history.ShareEvent, p sharePartition, first, last int64
 // refusals are the errors with which a broker rejects acknowledgements before it changes a record. After other errors
 // the share coordinator may have stored them.
 var refusals = []int16{
-	kerr.InvalidRecordState.Code, kerr.InvalidRequest.Code, kerr.GroupAuthorizationFailed.Code, kerr.TopicAuthorizationFailed.Code, kerr.UnknownTopicID.Code,
+	xkerr.InvalidRecordState.Code, kerr.InvalidRequest.Code, kerr.GroupAuthorizationFailed.Code, kerr.TopicAuthorizationFailed.Code, kerr.UnknownTopicID.Code,
 }
 
 // settle gives the acknowledgements and the end of the session in a request their outcome.

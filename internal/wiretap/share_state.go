@@ -6,6 +6,7 @@ import (
 
 	"trial/checks/history"
 	"trial/clock"
+	"trial/internal/xkerr"
 )
 
 // The requests of brokers to share coordinators. Each partition of a request is one event.
@@ -23,7 +24,7 @@ func (s *Shares) stateAnswer(from int, codes func(resp kmsg.Response, add func(t
 				if listed {
 					e.Outcome = history.OK
 				}
-			case kerr.FencedLeaderEpoch.Code, kerr.FencedStateEpoch.Code, kerr.InvalidRequest.Code, kerr.ClusterAuthorizationFailed.Code, kerr.CoordinatorLoadInProgress.Code:
+			case kerr.FencedLeaderEpoch.Code, xkerr.FencedStateEpoch.Code, kerr.InvalidRequest.Code, kerr.ClusterAuthorizationFailed.Code, kerr.CoordinatorLoadInProgress.Code:
 				e.Outcome = history.Fail
 			}
 		})

@@ -10,6 +10,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
+	"trial/internal/xkerr"
 )
 
 // onRegister registers a new incarnation of a broker (ClusterControlManager.registerBroker).
@@ -80,7 +81,7 @@ func (c *controller) checkRegistration(req *kmsg.BrokerRegistrationRequest, old 
 	case req.IsMigratingZkBroker:
 		return kerr.BrokerIDNotRegistered.Code
 	case req.BrokerID < 0 || !c.validDirs(req):
-		return kerr.InvalidRegistration.Code
+		return xkerr.InvalidRegistration.Code
 	}
 	for _, f := range c.workingImage.Features() {
 		if len(c.cfg.Supported) > 0 && !slices.ContainsFunc(c.cfg.Supported, func(s image.FeatureRange) bool { return s.Name == f.Name }) {

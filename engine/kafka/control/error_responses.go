@@ -3,6 +3,8 @@ package control
 import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/xkerr"
 )
 
 // Refusal returns a response with the same error for every part of the request.
@@ -52,13 +54,13 @@ func Refusal(req kmsg.Request, code int16) kmsg.Response {
 	case *kmsg.AlterClientQuotasRequest:
 		resp := r.ResponseKind().(*kmsg.AlterClientQuotasResponse)
 		for i := range r.Entries {
-			resp.Entries = append(resp.Entries, quotaResult(&r.Entries[i], &apiError{code, kerr.TypedErrorForCode(code).Description}))
+			resp.Entries = append(resp.Entries, quotaResult(&r.Entries[i], &apiError{code, xkerr.TypedErrorForCode(code).Description}))
 		}
 		return resp
 	case *kmsg.AlterUserSCRAMCredentialsRequest:
 		resp := r.ResponseKind().(*kmsg.AlterUserSCRAMCredentialsResponse)
 		for _, change := range credentialChanges(r) {
-			resp.Results = append(resp.Results, credentialResult(change.user, &apiError{code, kerr.TypedErrorForCode(code).Description}))
+			resp.Results = append(resp.Results, credentialResult(change.user, &apiError{code, xkerr.TypedErrorForCode(code).Description}))
 		}
 		return resp
 	case *kmsg.CreateDelegationTokenRequest:

@@ -8,6 +8,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/internal/timers"
+	"trial/internal/xkerr"
 )
 
 // registrar registers this node as a controller, if it is one. Before it raises a feature
@@ -54,7 +55,7 @@ func (r *registrar) registerIfNeeded() {
 	r.ch.Send(r.request(), registrationTimeout, func(resp kmsg.Response, err error) {
 		r.inFlight = false
 		if err == nil {
-			err = kerr.ErrorForCode(codeOf(resp))
+			err = xkerr.ErrorForCode(codeOf(resp))
 		}
 		if err == nil {
 			r.registered, r.failures = true, 0
@@ -111,7 +112,7 @@ func (c *controller) onUnregisterController(to Responder, req *kmsg.UnregisterCo
 	case c.workingImage.Feature(metadataVersion) < image.UnregisterControllerVersion:
 		bad = apiErrorf(kerr.UnsupportedVersion, "The current MetadataVersion is too old to support controller unregistration.")
 	case c.workingImage.Controller(req.ControllerID) == nil:
-		bad = apiErrorf(kerr.ControllerIDNotRegistered, "Controller ID %d is not currently registered.", req.ControllerID)
+		bad = apiErrorf(xkerr.ControllerIDNotRegistered, "Controller ID %d is not currently registered.", req.ControllerID)
 	default:
 		d := c.decide()
 		d.add(&image.UnregisterController{ControllerID: req.ControllerID})

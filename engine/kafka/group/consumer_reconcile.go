@@ -12,6 +12,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/group/assign"
 	"trial/engine/kafka/view"
+	"trial/internal/xkerr"
 )
 
 // regexRefreshInterval is the minimum time between two evaluations of a regular expression
@@ -43,7 +44,7 @@ func (d *draft) resolveRegex(regex, previous string) *requestError {
 		if e, ok := errors.AsType[*syntax.Error](err); ok {
 			why = string(e.Code) // the same text as that of RE2/J
 		}
-		return newRequestError(kerr.InvalidRegularExpression, "SubscribedTopicRegex `%s` is not a valid regular expression: %s.", regex, why)
+		return newRequestError(xkerr.InvalidRegularExpression, "SubscribedTopicRegex `%s` is not a valid regular expression: %s.", regex, why)
 	}
 	re := regexp.MustCompile("^(?:" + regex + ")$")
 	var topics []string

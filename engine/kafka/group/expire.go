@@ -9,6 +9,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/coord"
 	"trial/engine/kafka/view"
+	"trial/internal/xkerr"
 )
 
 // expire deletes offsets whose retention has ended, and empty groups without offsets (KIP-211,
@@ -59,7 +60,7 @@ func (c *Coordinator) removeInBackground(r removal) {
 		if c.env.Observed() {
 			c.env.Emit(view.GroupRemovalRefused{Partition: c.log.Partition()})
 		}
-		c.env.Logf(engine.Warn, "group coordinator: cannot write %d tombstones, and retries later: %v", len(r.records), kerr.ErrorForCode(code))
+		c.env.Logf(engine.Warn, "group coordinator: cannot write %d tombstones, and retries later: %v", len(r.records), xkerr.ErrorForCode(code))
 	}
 }
 

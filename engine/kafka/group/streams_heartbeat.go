@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/coord"
+	"trial/internal/xkerr"
 	"trial/internal/xslices"
 )
 
@@ -56,7 +57,7 @@ func validateStreamsJoin(req *kmsg.StreamsGroupHeartbeatRequest) *requestError {
 	for _, s := range req.Topology.Subtopologies {
 		for _, t := range s.StateChangelogTopics {
 			if t.NumPartitions != 0 {
-				return newRequestError(kerr.StreamsInvalidTopology, "Changelog topic %s must have an undefined partition count, but it is set to %d.", t.Topic, t.NumPartitions)
+				return newRequestError(xkerr.StreamsInvalidTopology, "Changelog topic %s must have an undefined partition count, but it is set to %d.", t.Topic, t.NumPartitions)
 			}
 		}
 	}

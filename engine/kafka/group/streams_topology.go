@@ -11,6 +11,7 @@ import (
 
 	"trial/engine/kafka/group/assign"
 	"trial/internal/javahash"
+	"trial/internal/xkerr"
 	"trial/internal/xslices"
 )
 
@@ -90,7 +91,7 @@ func (l *layout) wait(code int8, format string, args ...any) {
 }
 
 func (l *layout) reject(format string, args ...any) {
-	l.invalid = cmp.Or(l.invalid, newRequestError(kerr.StreamsInvalidTopology, format, args...))
+	l.invalid = cmp.Or(l.invalid, newRequestError(xkerr.StreamsInvalidTopology, format, args...))
 }
 
 // size is the number of partitions that a topic has, or else that it will have.

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine"
+	"trial/internal/xkerr"
 )
 
 // syncError is the error response to a SyncGroup.
@@ -112,7 +112,7 @@ func (c *Coordinator) writeAssignment(g *classicGroup, from []kmsg.SyncGroupRequ
 		}
 		if g.writingAssignment = false; code != 0 {
 			c.resetAssignments(g, code)
-			c.prepareRebalance(g, fmt.Sprintf("Error %v when storing group assignment during SyncGroup (member: %s).", kerr.ErrorForCode(code), g.leader))
+			c.prepareRebalance(g, fmt.Sprintf("Error %v when storing group assignment during SyncGroup (member: %s).", xkerr.ErrorForCode(code), g.leader))
 			return
 		}
 		for _, m := range g.members {

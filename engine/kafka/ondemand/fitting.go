@@ -5,12 +5,14 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/xkerr"
 )
 
 // CanGet reports whether a request has the version and the fields without which Kafka never returns an error of its API.
 func CanGet(req kmsg.Request, code int16) bool {
 	fetch, isFetch := req.(*kmsg.FetchRequest)
-	switch kerr.ErrorForCode(code) {
+	switch xkerr.ErrorForCode(code) {
 	case kerr.FetchSessionIDNotFound, kerr.InvalidFetchSessionEpoch:
 		return isFetch && fetch.SessionID != 0 && fetch.SessionEpoch > 0
 	case kerr.NotEnoughReplicas, kerr.NotEnoughReplicasAfterAppend, kerr.RequestTimedOut: // only acks=all counts or awaits replicas

@@ -7,6 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/xkerr"
 )
 
 // Describe returns the committed state of a transactional id
@@ -61,7 +63,7 @@ func List(req *kmsg.ListTransactionsRequest, all []*Coordinator) *kmsg.ListTrans
 			pattern, err = regexp.Compile("^(?:" + *p + ")$") // the pattern must match the whole name
 		}
 		if err != nil {
-			resp.ErrorCode = kerr.InvalidRegularExpression.Code
+			resp.ErrorCode = xkerr.InvalidRegularExpression.Code
 			return resp
 		}
 	}

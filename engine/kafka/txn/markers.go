@@ -6,6 +6,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/internal/xkerr"
 )
 
 // markerQueue contains the markers for the partitions that one broker leads
@@ -156,7 +157,7 @@ func (c *Coordinator) onMarkerResponse(list []txnMarkers, resp *kmsg.WriteTxnMar
 				// A newer coordinator has written to the partition and completes the transaction. This
 				// one does nothing more until it loads this partition of __transaction_state again.
 				c.env.Probe("txn.marker.outdated")
-				c.env.Logf(engine.Info, "transaction %q: the leader of %s-%d rejected the marker: %v", m.t.name, p.topic, p.id, kerr.ErrorForCode(code))
+				c.env.Logf(engine.Info, "transaction %q: the leader of %s-%d rejected the marker: %v", m.t.name, p.topic, p.id, xkerr.ErrorForCode(code))
 			case c.bugBLD20(code):
 			default: // the broker is not the leader any more, or the partition cannot be written to now
 				retry = append(retry, p)

@@ -18,6 +18,7 @@ type ImportRule struct {
 var ImportRules = []ImportRule{
 	{Of: []string{"clock"}, Why: "time is a value and knows nobody"},
 	{Of: []string{"internal/atomicfile", "internal/testcache", "sim/green", "internal/must", "internal/mutant", "internal/spell", "internal/javahash", "internal/textfile", "internal/amount", "internal/escape", "internal/lessgc", "internal/reuse", "internal/prefetch", "internal/phrase", "internal/xslices", "internal/parallel"}, Why: "words that everybody may use, using nobody"},
+	{Of: []string{xkerrPackage}, Third: []string{kerrPackage}, Why: "it completes kerr, so whoever may import kerr may import it"},
 	{Of: []string{"internal/input"}, May: []string{"internal/textfile"}, Why: "it reads files, and does not know their meaning"},
 	{Of: []string{"internal/cli"}, May: []string{"internal/atomicfile", "internal/escape", "internal/input", "internal/spell", "internal/xslices"},
 		Third: []string{"github.com/spf13", "github.com/schollz/progressbar", "golang.org/x/term"}, Why: "it serves all commands, and knows none"},
@@ -275,7 +276,7 @@ func ruleFor(pkg string) *ImportRule {
 
 func (r *ImportRule) allows(pkg, imported string) bool {
 	if own, ok := strings.CutPrefix(imported, Module+"/"); ok {
-		return own == pkg || under(own, r.May...)
+		return own == pkg || under(own, r.May...) || own == xkerrPackage && r.allows(pkg, kerrPackage)
 	}
 	if first, _, _ := strings.Cut(imported, "/"); !strings.Contains(first, ".") {
 		return true // the standard library: see Banned

@@ -53,6 +53,7 @@ func TestImportsKeepTheirDirections(t *testing.T)    { report(t, ours(t).Imports
 func TestNothingUnorderedBelowTheSeed(t *testing.T)  { report(t, ours(t).Banned()) }
 func TestPackagesSayWhatTheyAre(t *testing.T)        { report(t, ours(t).Docs()) }
 func TestCheckersReadWholeHistories(t *testing.T)    { report(t, ours(t).WholeHistories()) }
+func TestAnOlderFranzGoIsEnough(t *testing.T)        { report(t, ours(t).NewKerr()) }
 func TestFilesAndFunctionsStayReadable(t *testing.T) { report(t, ours(t).Sizes()) }
 
 func TestDocumentsNameOnlyWhatIsThere(t *testing.T) {
@@ -225,13 +226,14 @@ func Now() int64 {
 }
 `+"\nfunc long() {\n"+strings.Repeat("\tNow()\n", MaxFuncLines+2)+"}\n"+strings.Repeat("\n", MaxFileLines))
 	write("engine/kafka/kafka.go", "// Package kafka is a dummy.\n//\n// Not here: all.\npackage kafka\n")
-	write("stray/stray.go", "package stray\n")
+	write("stray/stray.go", "package stray\n\nvar kerr struct{ New int }\nvar _ = kerr.New\n")
+	write("internal/xkerr/xkerr.go", "package xkerr\n\nvar New int\n")
 	write("net/net.go", "// Package net is a dummy.\n//\n// Not here: all.\npackage net\n")
 	write("clock/clock.go", "// Package clock (internal) is a dummy.\n//\n// Not here: all.\npackage clock\n")
 	write("sim/sim.go", "package sim\n\nimport (\n\t\"runtime\"\n\t_ \"testing\"\n)\n\nvar N = runtime.NumCPU()\n")
 	write("CONTRIBUTING.md", "")
 	write("README.md", "[a](docs/gone.md) and `faults/gone.go` and `faults.Gone` and `faults.Now`, [docs](docs)\n\n    go run ./cmd/gone\n")
-	write("docs/inside/architecture.md", "`faults`, `engine/...`, `sim/...`, `net`, `clock`\n")
+	write("docs/inside/architecture.md", "`faults`, `engine/...`, `sim/...`, `net`, `clock`, `internal/...`\n")
 	tree := load(t, dir)
 	maps, err := MapRanges(dir)
 	if err != nil {
@@ -253,6 +255,7 @@ func Now() int64 {
 		"docs":      {tree.Docs(), []string{"faults: no package doc", "exported Now has no doc comment", "net: the first line", "clock: the first line"}},
 		"sizes":     {tree.Sizes(), []string{"one concept a file", "long has"}},
 		"documents": {docs, []string{"link to docs/gone.md", "`faults/gone.go`", "`faults.Gone`", "./cmd/gone", "package `stray` is not listed"}},
+		"kerr":      {tree.NewKerr(), []string{"use xkerr.New"}},
 		"maps":      {maps, []string{"range over a map"}},
 	} {
 		all := strings.Join(c.got, "\n")

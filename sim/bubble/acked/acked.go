@@ -23,9 +23,10 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/xkerr"
 )
 
 // Recorder is a kgo.Hook. Pass it to a client with kgo.WithHooks. Several clients can
@@ -156,7 +157,7 @@ func ends(ctx context.Context, cl *kgo.Client, parts map[string]map[int32]kgo.Of
 	left := map[place]int64{}
 	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
-			if err := kerr.ErrorForCode(p.ErrorCode); err != nil {
+			if err := xkerr.ErrorForCode(p.ErrorCode); err != nil {
 				return nil, fmt.Errorf("cannot read the end offset of %s-%d: %w", t.Topic, p.Partition, err)
 			}
 			if p.Offset > 0 {

@@ -10,6 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/xkerr"
 )
 
 // GroupInfo describes a consumer group or a share group.
@@ -162,5 +164,5 @@ func (c *Cluster) alterGroup(ctx context.Context, group string, configs map[stri
 	if err != nil {
 		return err
 	}
-	return kerr.ErrorForCode(resp.Resources[0].ErrorCode)
+	return xkerr.ErrorForCode(resp.Resources[0].ErrorCode)
 }

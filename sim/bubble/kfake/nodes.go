@@ -9,8 +9,9 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/xkerr"
 )
 
 // layout is what the methods have changed in a cluster, and may have to restore.
@@ -100,7 +101,7 @@ func (c *Cluster) AddNode(nodeID int32, port int) (int32, int, error) {
 		delete(c.layout.removed, id)
 	})
 	if again != nil {
-		if err := c.changeVoters(ctx, again, kerr.DuplicateVoter); err != nil {
+		if err := c.changeVoters(ctx, again, xkerr.DuplicateVoter); err != nil {
 			return nodeID, port, fmt.Errorf("kfake: adding node %d to the metadata quorum: %w", nodeID, err)
 		}
 	}

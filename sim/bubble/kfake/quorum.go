@@ -7,6 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/xkerr"
 )
 
 // The brokers are also the voters of the metadata quorum. A removed broker leaves it (KIP-853), so that the others
@@ -24,11 +26,11 @@ func (c *Cluster) leaveQuorum(ctx context.Context, id int32) (voter, error) {
 			return err
 		}
 		if len(resp.Topics) == 0 || len(resp.Topics[0].Partitions) == 0 {
-			return errors.Join(errors.New("no description of the quorum"), kerr.ErrorForCode(resp.ErrorCode))
+			return errors.Join(errors.New("no description of the quorum"), xkerr.ErrorForCode(resp.ErrorCode))
 		}
 		p := resp.Topics[0].Partitions[0]
 		if voters, nodes = p.CurrentVoters, resp.Nodes; p.ErrorCode != 0 || voters[0].ReplicaDirectoryID != [16]byte{} {
-			return kerr.ErrorForCode(p.ErrorCode)
+			return xkerr.ErrorForCode(p.ErrorCode)
 		}
 		return errors.Join(errors.New("the voters are fixed"), c.allowVoterChanges(ctx))
 	})
@@ -48,7 +50,7 @@ func (c *Cluster) leaveQuorum(ctx context.Context, id int32) (voter, error) {
 			}
 		}
 	}
-	return add, c.changeVoters(ctx, &kmsg.RemoveRaftVoterRequest{VoterID: id, VoterDirectoryID: add.VoterDirectoryID}, kerr.VoterNotFound)
+	return add, c.changeVoters(ctx, &kmsg.RemoveRaftVoterRequest{VoterID: id, VoterDirectoryID: add.VoterDirectoryID}, xkerr.VoterNotFound)
 }
 
 // allowVoterChanges raises kraft.version. Real brokers start with fixed voters.
@@ -59,7 +61,7 @@ func (c *Cluster) allowVoterChanges(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return kerr.ErrorForCode(resp.ErrorCode)
+	return xkerr.ErrorForCode(resp.ErrorCode)
 }
 
 // changeVoters repeats a request until it succeeds. The error done means that an earlier attempt had its effect.
@@ -79,6 +81,6 @@ func (c *Cluster) changeVoters(ctx context.Context, req kmsg.Request, done *kerr
 		if code == done.Code {
 			return nil
 		}
-		return kerr.ErrorForCode(code)
+		return xkerr.ErrorForCode(code)
 	})
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/xkerr"
 )
 
 // shortestLock is the shortest lock duration that Kafka allows, in milliseconds.
@@ -36,7 +38,7 @@ func (c *Cluster) findShareCoordinator(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return kerr.ErrorForCode(resp.Coordinators[0].ErrorCode)
+	return xkerr.ErrorForCode(resp.Coordinators[0].ErrorCode)
 }
 
 // shareGroupInfo returns nil if there is no share group with this name.

@@ -4,11 +4,10 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-
 	"trial/client"
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/xkerr"
 )
 
 // shareProgram is one incarnation of a ShareConsumer.
@@ -125,7 +124,7 @@ func (l *shareProgram) commitFor(a *Asked) {
 			err = results[i].Err
 		}
 		// Only this error shows that the leader has refused them. Another partition may have succeeded.
-		a.end(l.c.s.Now(), outcomeOf(err, len(results) > 1 || !errors.Is(err, kerr.InvalidRecordState)), err)
+		a.end(l.c.s.Now(), outcomeOf(err, len(results) > 1 || !errors.Is(err, xkerr.InvalidRecordState)), err)
 		l.open = slices.DeleteFunc(l.open, func(o *Asked) bool { return o == a })
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/internal/wire"
+	"trial/internal/xkerr"
 )
 
 // A run shows nothing if fewer than one in writtenShare of its records were written. With fewer
@@ -83,7 +84,7 @@ func checkWritten(h *history.History, sent int, acked int64, healed clock.Instan
 	if refused[most] > 0 {
 		s.note += fmt.Sprintf("; %d of them finally failed with %s", refused[most], cmp.Or(wire.ErrorName(most), "no error code"))
 	}
-	switch kerr.ErrorForCode(most) {
+	switch xkerr.ErrorForCode(most) {
 	case kerr.MessageTooLarge, kerr.RecordListTooLarge, kerr.InvalidRecord, kerr.InvalidTimestamp:
 		s.refused = refused[most]*2 > len(ops)
 	}

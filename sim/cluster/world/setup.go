@@ -10,6 +10,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/xkerr"
 	"trial/net/simnet"
 	"trial/sim"
 	"trial/sim/cluster/plan"
@@ -112,7 +113,7 @@ func (s *Setup) next() {
 // noteError ends the run if the controller keeps refusing the topic. Too few brokers are no reason for that, because
 // a broker may not have registered yet.
 func (s *Setup) noteError(r *client.AdminReply) {
-	if r.Code == 0 || kerr.IsRetriable(kerr.ErrorForCode(r.Code)) {
+	if r.Code == 0 || kerr.IsRetriable(xkerr.ErrorForCode(r.Code)) {
 		s.refused, s.refusals = nil, 0
 		return
 	}

@@ -11,6 +11,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/xkerr"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 )
@@ -60,7 +61,7 @@ func (r *Run) refusals() (texts []string) {
 	clients := map[string][]string{}
 	for _, q := range r.calls {
 		name := r.Recording.Name(q.From)
-		if q.Code == 0 || name == "" || slices.Contains(routineErrors, kerr.ErrorForCode(q.Code)) || r.expects(q.Result) || slices.Contains(clients[q.Result], name) {
+		if q.Code == 0 || name == "" || slices.Contains(routineErrors, xkerr.ErrorForCode(q.Code)) || r.expects(q.Result) || slices.Contains(clients[q.Result], name) {
 			continue
 		}
 		if clients[q.Result] == nil {

@@ -10,6 +10,7 @@ import (
 
 	"trial/checks/history"
 	"trial/internal/wiretap"
+	"trial/internal/xkerr"
 )
 
 // Standstill is a run that waits in vain for work of its services.
@@ -98,7 +99,7 @@ func (s suspect) lastError(apis ...kmsg.Key) (at time.Duration, err *kerr.Error)
 	for _, e := range slices.Concat(s.Tap.Errors(), s.Tap.HeartbeatErrors()) {
 		last := e.Times[len(e.Times)-1]
 		if e.Machine == s.Name && last > at && slices.ContainsFunc(apis, func(api kmsg.Key) bool { return api.Name() == e.API }) {
-			at, err = last, kerr.TypedErrorForCode(e.Code)
+			at, err = last, xkerr.TypedErrorForCode(e.Code)
 		}
 	}
 	return at, err

@@ -12,6 +12,7 @@ import (
 	"trial/internal/record"
 	"trial/internal/timers"
 	"trial/internal/wire"
+	"trial/internal/xkerr"
 )
 
 // voterRequest is a request to add or remove a voter, which the leader is processing. The
@@ -72,7 +73,7 @@ func (m *Member) onAddVoter(c Responder, req *kmsg.AddRaftVoterRequest) {
 		code, why = m.checkVoterChange("adding")
 	}
 	if code == 0 && m.voters().find(req.VoterID) != nil {
-		code, why = kerr.DuplicateVoter.Code, fmt.Sprintf("The voter id for %s is already part of the set of voters %s.", x.voter.text(), m.voters().text())
+		code, why = xkerr.DuplicateVoter.Code, fmt.Sprintf("The voter id for %s is already part of the set of voters %s.", x.voter.text(), m.voters().text())
 	}
 	if code != 0 {
 		c.Respond(x.answer(code, why))
@@ -94,7 +95,7 @@ func (m *Member) addVoter(x *voterRequest, resp kmsg.Response, err error) {
 	if err != nil || !ok || r.ErrorCode != 0 {
 		why := kerr.BrokerNotAvailable // Kafka's error for a broken connection, and for a timeout
 		if ok && r.ErrorCode != 0 {
-			why = cmp.Or(kerr.TypedErrorForCode(r.ErrorCode), kerr.UnknownServerError)
+			why = cmp.Or(xkerr.TypedErrorForCode(r.ErrorCode), kerr.UnknownServerError)
 		}
 		m.endVoterRequest(kerr.RequestTimedOut.Code, "Aborted add voter operation for since API_VERSIONS returned an error "+why.Message)
 		return
@@ -135,7 +136,7 @@ func (m *Member) onRemoveVoter(c Responder, req *kmsg.RemoveRaftVoterRequest) {
 		code, why = m.checkVoterChange("removing")
 	}
 	if v := m.voters().find(key.ID); code == 0 && (v == nil || v.ReplicaKey != key || len(m.voters()) == 1) {
-		code, why = kerr.VoterNotFound.Code, fmt.Sprintf("Cannot remove voter %s from the set of voters %s", key.text(), m.voters().text())
+		code, why = xkerr.VoterNotFound.Code, fmt.Sprintf("Cannot remove voter %s from the set of voters %s", key.text(), m.voters().text())
 	}
 	if code != 0 {
 		c.Respond(x.answer(code, why))

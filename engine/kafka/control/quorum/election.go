@@ -7,6 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/internal/xkerr"
 )
 
 // ballot is the election that a prospective or a candidate has in progress. Its voters are
@@ -235,7 +236,7 @@ func (m *Member) onVoteRequest(c Responder, req *kmsg.VoteRequest) {
 	}
 	if to := (ReplicaKey{req.VoterID, p.VoterDirectoryID}); req.Version >= 1 && to.ID >= 0 && !to.matches(m.me.ReplicaKey) && !m.bugCTL12(to, m.me.ReplicaKey) {
 		m.h.Probe("quorum.vote.replaced-disk")
-		m.sendVoteResponse(c, req, false, kerr.InvalidVoterKey.Code) // the request is for a replica on a disk that was replaced
+		m.sendVoteResponse(c, req, false, xkerr.InvalidVoterKey.Code) // the request is for a replica on a disk that was replaced
 		return
 	}
 	candidate := ReplicaKey{p.CandidateID, p.CandidateDirectoryID}

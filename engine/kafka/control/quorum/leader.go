@@ -12,6 +12,7 @@ import (
 	"trial/engine/kafka/plog"
 	"trial/internal/record"
 	"trial/internal/wire"
+	"trial/internal/xkerr"
 )
 
 // leadership is the state of a leader, with the progress of the replicas that fetch from it.
@@ -172,7 +173,7 @@ func (m *Member) appendBatch(b record.Batch) error {
 	case code == kerr.MessageTooLarge.Code || code == kerr.RecordListTooLarge.Code:
 		return ErrTooLarge
 	case code != 0:
-		return kerr.ErrorForCode(code)
+		return xkerr.ErrorForCode(code)
 	}
 	m.appending++
 	m.measureAppend(int64(b.NumRecords()))

@@ -10,6 +10,7 @@ import (
 	"trial/engine"
 	"trial/internal/timers"
 	"trial/internal/wire"
+	"trial/internal/xkerr"
 )
 
 // Responder takes the response to a request, once, in this event or a later one.
@@ -130,7 +131,7 @@ func (m *Member) onBegin(c Responder, req *kmsg.BeginQuorumEpochRequest) {
 		default:
 			m.maybeTransition(p.LeaderEpoch, p.LeaderID, addr)
 			if req.Version >= 1 && req.VoterID >= 0 && !(ReplicaKey{req.VoterID, p.VoterDirectoryID}).matches(m.me.ReplicaKey) {
-				out.ErrorCode = kerr.InvalidVoterKey.Code
+				out.ErrorCode = xkerr.InvalidVoterKey.Code
 			}
 		}
 		out.LeaderID, out.LeaderEpoch = m.Leader(), m.toldEpoch()

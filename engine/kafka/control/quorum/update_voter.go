@@ -8,6 +8,7 @@ import (
 
 	"trial/engine"
 	"trial/internal/record"
+	"trial/internal/xkerr"
 )
 
 // FeatureName is the feature that determines where the voters are stored: at level 0 in
@@ -125,7 +126,7 @@ func (m *Member) updateVoter(req *kmsg.UpdateRaftVoterRequest) int16 {
 	case !v.Levels.has(level):
 		return kerr.InvalidRequest.Code
 	case set.find(v.ID) == nil || !set.has(v.ReplicaKey):
-		return kerr.VoterNotFound.Code
+		return xkerr.VoterNotFound.Code
 	case level == 0:
 		m.leading.reportedVoters = m.leading.reportedVoters.with(v)
 	default:

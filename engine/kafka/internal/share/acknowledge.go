@@ -7,6 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/internal/share/state"
+	"trial/internal/xkerr"
 )
 
 // The types of acknowledgements. Gap is for an offset without a record.
@@ -86,7 +87,7 @@ func (s *span) begin(kind int8, settings *Settings) change {
 // checkAcks returns why a member must not make valid acknowledgements. As in Kafka, offsets below the start
 // are ignored.
 func (w *window) checkAcks(member string, acks []Ack, settings *Settings) state.Result {
-	wrongState := func(why string) state.Result { return state.Result{Code: kerr.InvalidRecordState.Code, Message: why} }
+	wrongState := func(why string) state.Result { return state.Result{Code: xkerr.InvalidRecordState.Code, Message: why} }
 	for i, a := range acks {
 		other := w.find(a.First, a.Last, func(s *span) bool { return !s.locked() || s.member != member })
 		switch {

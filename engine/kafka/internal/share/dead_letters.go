@@ -11,6 +11,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/internal/share/state"
 	"trial/engine/kafka/plog"
+	"trial/internal/xkerr"
 )
 
 // deadLetters writes a record to the dead-letter topic for each Archiving record of a partition, and then
@@ -112,7 +113,7 @@ func (d *deadLetters) send(todo []change, originals []byte, end int64) {
 			return
 		}
 		code := r.Topics[0].Partitions[0].ErrorCode
-		d.finish(b.done, kerr.ErrorForCode(code), code == kerr.NotLeaderForPartition.Code)
+		d.finish(b.done, xkerr.ErrorForCode(code), code == kerr.NotLeaderForPartition.Code)
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"trial/engine/kafka/internal/frame"
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/internal/share/state"
+	"trial/internal/xkerr"
 )
 
 // FetchArgs are the parameters of a ShareFetch request.
@@ -147,7 +148,7 @@ func (f *Fetch) Acquire() (list []Fetched, code int16) {
 		return nil, 0
 	}
 	if s.epoch != nextEpoch(f.args.Epoch) {
-		return nil, kerr.InvalidShareSessionEpoch.Code
+		return nil, xkerr.InvalidShareSessionEpoch.Code
 	}
 	f.locate()
 	for i := range f.slots {

@@ -15,6 +15,7 @@ import (
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
 	"trial/internal/timers"
+	"trial/internal/xkerr"
 )
 
 // partition is a share partition at its leader (SharePartition).
@@ -109,7 +110,7 @@ func clientCode(code int16) int16 {
 		return code
 	case kerr.NotCoordinator.Code, kerr.CoordinatorNotAvailable.Code, kerr.CoordinatorLoadInProgress.Code:
 		return kerr.CoordinatorNotAvailable.Code
-	case kerr.FencedLeaderEpoch.Code, kerr.FencedStateEpoch.Code:
+	case kerr.FencedLeaderEpoch.Code, xkerr.FencedStateEpoch.Code:
 		return kerr.NotLeaderForPartition.Code
 	}
 	return kerr.UnknownServerError.Code

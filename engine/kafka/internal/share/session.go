@@ -9,6 +9,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/internal/share/state"
 	"trial/engine/kafka/view"
+	"trial/internal/xkerr"
 	"trial/internal/xslices"
 )
 
@@ -61,9 +62,9 @@ func (m *Manager) Continue(group, member string, epoch int32) (*Session, int16) 
 	}
 	switch {
 	case epoch == OpeningEpoch, s != nil && epoch != s.epoch && epoch != ClosingEpoch:
-		return nil, kerr.InvalidShareSessionEpoch.Code
+		return nil, xkerr.InvalidShareSessionEpoch.Code
 	case s == nil:
-		return nil, kerr.ShareSessionNotFound.Code
+		return nil, xkerr.ShareSessionNotFound.Code
 	}
 	s.epoch = nextEpoch(s.epoch)
 	return s, 0

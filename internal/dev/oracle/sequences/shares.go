@@ -3,8 +3,9 @@ package sequences
 import (
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/xkerr"
 )
 
 // sharer is a share consumer of partition 0 of topic a.
@@ -101,7 +102,7 @@ func (m *sharer) advance(epoch int32, code int16) {
 	switch code {
 	case 0:
 		m.sessionEpoch = epoch + 1
-	case kerr.ShareSessionNotFound.Code, kerr.InvalidShareSessionEpoch.Code:
+	case xkerr.ShareSessionNotFound.Code, xkerr.InvalidShareSessionEpoch.Code:
 		m.sessionEpoch = 0
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/coord"
+	"trial/internal/xkerr"
 )
 
 // Env gives a coordinator access to its broker.
@@ -161,7 +162,7 @@ func (c *Coordinator) check(op *Op) Result {
 	case (reads || writes) && op.LeaderEpoch < e.fence:
 		return Failed(kerr.FencedLeaderEpoch.Code)
 	case (writes || op.API == kmsg.InitializeShareGroupState) && e != nil && op.StateEpoch < e.StateEpoch:
-		return Failed(kerr.FencedStateEpoch.Code)
+		return Failed(xkerr.FencedStateEpoch.Code)
 	case !c.env.Exists(op.Key):
 		return Failed(kerr.UnknownTopicOrPartition.Code)
 	}
