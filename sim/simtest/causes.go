@@ -33,6 +33,8 @@ func (c *Cluster) brokeAt(at time.Duration, key, title string, f *promise.Failur
 	p := verdict.Recognize(f, c.saw.Tap, at, xslices.Filter(replicas, func(r known.Replica) bool { return c.stage.Up(r.Name) }))
 	if p != nil {
 		verdict.Explain(f, p)
+	} else {
+		verdict.NameBug(f, c.saw.Tap, at, replicas)
 	}
 	c.noteMistake(key, search.MistakeOf(f, c.script.tally.families(), p))
 	if len(c.fails) == 0 {

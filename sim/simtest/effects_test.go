@@ -111,19 +111,21 @@ func TestEffectsAreComparedWithRecords(t *testing.T) {
 		want  string // of the failure; "" if there must be none
 	}{
 		{"a commit before the work loses effects", true, add, once, `^effects_test.go:\d+: charges.Once: 3 of 20 acknowledged records have no effect. The first is orders-0@7 \(key "1", value "order 7"\) \(at .*s\)
+  why: committed before its work: .*
+  right: app should have committed at most offset 7, .*
  +[\d.]+s  app sent orders-0@7 to n\d, which acknowledged it at [\d.]+s
  +[\d.]+s  app received it as a member of group payments
  +[\d.]+s  app committed offset 10, so the group does not read orders-0@7 again. At that time none of the 3 records from offset 7 on was finished
- +[\d.]+s  app began to read the partition at offset 10
-  right: app should have committed at most offset 7, .*$`},
+ +[\d.]+s  app began to read the partition at offset 10$`},
 		{"a commit after the work repeats effects", false, add, once, `^effects_test.go:\d+: charges.Once: 2 of 20 acknowledged records have more than one effect. The first is orders-0@5 .*
+  why: it was delivered twice.*
+  right: The service should have given .* no effect when it came again.*
  +[\d.]+s  app sent orders-0@5 to n\d, which acknowledged it at [\d.]+s
  +[\d.]+s  app received it as a member of group payments
  +[\d.]+s  first effect in charges
  +[\d.]+s  app began at offset 5, because no member had committed offset 6 yet
  +[\d.]+s  app received it again
- +[\d.]+s  second effect in charges
-  right: The service should have given .* no effect when it came again.*$`},
+ +[\d.]+s  second effect in charges$`},
 		{"repetitions are allowed", false, add, func(c *LiveCluster, e *Effects) { e.AtLeastOnce(c.Acked()); e.InOrderByKey(c.Acked()) }, ""},
 		{"losses are allowed", true, add, func(c *LiveCluster, e *Effects) { e.AtMostOnce(c.Acked()); e.InOrderByKey(c.Acked()) }, ""},
 		{"losses break AtLeastOnce", true, add, func(c *LiveCluster, e *Effects) { e.AtLeastOnce(c.Acked()) }, `charges.AtLeastOnce: 3 of 20 .* no effect`},
@@ -254,11 +256,12 @@ func TestAnEffectThatBrokersLost(t *testing.T) {
 		charges.Once(c.Acked("orders"))
 	})
 	says(t, o, `charges.Once: orders-0@1 \(value "lost"\) has no effect .*
+  why: not stored: .*acks=1.
+  right: app should have waited for all in-sync replicas.*
  +[\d.]+s  fault: cut (n\d) \| rest
  +[\d.]+s  app sent orders-0@1 to n\d, which acknowledged it at [\d.]+s without waiting for other replicas \(acks=1\)
  +[\d.]+s  n\d became leader of orders-0. Its log ended at offset 1, so it did not have the record
- +[\d.]+s  n\d truncated its log to offset 1, which deleted the record
-  right: app should have waited for all in-sync replicas.*$`)
+ +[\d.]+s  n\d truncated its log to offset 1, which deleted the record$`)
 	if live.found == nil || live.found.Should() != "app should have waited for all in-sync replicas (acks=all)" {
 		t.Fatalf("%+v", live.found)
 	}
@@ -289,14 +292,16 @@ func TestAnEffectRepeatedBecauseOfTheCoordinator(t *testing.T) {
 		payments(ctx, c, false, charges.Add)
 		charges.Once(c.Acked("orders"))
 	})
-	says(t, o, `charges.Once: orders-0@0 \(value "order 1"\) has more than one effect.*(
+	says(t, o, `charges.Once: orders-0@0 \(value "order 1"\) has more than one effect.*
+  why: it was delivered twice.*
+  right: The service should have given .* no effect when it came again.*
+ .*(
  .*)*
  +[\d.]+s  first effect in charges
  +[\d.]+s  fault: kill (n\d)
  +[\d.]+s  app began at offset 0, because no member had committed offset 1 yet. n\d was the coordinator of the group
  +[\d.]+s  app received it again
- +[\d.]+s  second effect in charges
-  right: The service should have given .* no effect when it came again.*$`)
+ +[\d.]+s  second effect in charges$`)
 }
 
 func TestAnEffectOfAnAbortedTransaction(t *testing.T) {
@@ -315,10 +320,11 @@ func TestAnEffectOfAnAbortedTransaction(t *testing.T) {
 		charges.Once(c.Acked("orders"))
 	})
 	says(t, o, `charges.Once: orders-0@0 \(value "commit false"\) has an effect, but its transaction was not committed .*
+  why: .* lacks isolation.level=read_committed
+  right: app should have read only committed records.*
  +[\d.]+s  app sent orders-0@0 to n\d, in a transaction that it aborted at [\d.]+s
  +[\d.]+s  app received it, so it does not read with isolation.level=read_committed
- +[\d.]+s  its effect in charges
-  right: app should have read only committed records.*$`)
+ +[\d.]+s  its effect in charges$`)
 }
 
 // says compares the failures of a run with a pattern; "" if there must be none.

@@ -38,12 +38,13 @@ func crashesOf(services []hosted) (crashes []promise.Crash) {
 // with one transactional.id or group.instance.id. It watches the services for three minutes.
 func (c *Cluster) NoEndlessRebalancing() {
 	c.rests(promise.NoEndlessRebalancing, func(services []hosted) *promise.Failure {
+		crashes := crashesOf(services)
 		defer c.own()()
 		machines := 0
 		for _, s := range services {
 			machines += len(s.Machines())
 		}
-		return c.saw.EndlessRebalancing(string(promise.NoEndlessRebalancing), c.calmed, machines)
+		return c.saw.EndlessRebalancing(string(promise.NoEndlessRebalancing), c.calmed, machines, crashes)
 	})
 }
 

@@ -24,7 +24,7 @@ func TestOneCommandAcceptsThePresentMistakesAndNoNewOne(t *testing.T) {
 	code, stdout, stderr := simrun(t, slices.Concat([]string{"try", "--keep-going", "--in=orders", "--calls=/charge",
 		"--situations=app: endpoint responds with 429,app: no such thing", "--", testBinary(), serviceFlag}, strings.Fields(service))...)
 	expect(t, code, stdout+stderr, 2, "these services have no situation")
-	try("--keep-going", service, cli.ExitFail, "1 distinct mistake")
+	try("--keep-going", service, cli.ExitFail, "result: +FAIL; ")
 	code, stdout, stderr = simrun(t, "accept", "simrun-try", "other.yaml", "later")
 	expect(t, code, stdout+stderr, 2, "other.yaml is no mistake")
 	code, stdout, stderr = simrun(t, "accept", "simrun-try", "later")

@@ -70,7 +70,7 @@ func TestTryVariesTheInput(t *testing.T) {
 		"the result of other records":      {"trusts-clocks", keyed, varied, 1, []string{"FAIL: same-result", "is missing", "with at 2h ahead: orders-"}},
 		"the result of the varied records": {"", keyed, varied + "; 2s hot-key for 1s", 0, []string{"PASS: same-result"}},
 		"an optional field": {"needs-coupon", typed + each, "--faults=brief: 1s varied-record without coupon", 1,
-			[]string{"FAIL: no-crash-loop", "varied record without coupon: orders-"}},
+			[]string{"FAIL: no-(crash-loop|endless-rebalancing)", "why: app-. has ended by itself", "varied record without coupon: orders-"}}, // the timing decides which limit comes first
 		"parts in reverse order": {"", parts, "--faults=brief: 1s reversed-parts", 0, []string{"PASS: same-result"}},
 		"a part needs the first one": {"needs-order", parts + "promises: [at-least-once: {from: retries, topic: invoices}]", "--faults=brief: 1s reversed-parts", 1,
 			[]string{"FAIL: at-least-once: retries-", "reversed-parts"}},

@@ -136,7 +136,7 @@ func TestTryChecksPromises(t *testing.T) {
 	}{
 		"a correct service":    {out + "--rounds,10,--promise,at-least-once,--promise,no-crash-loop,--promise,no-endless-rebalancing", "", cli.ExitPass, []string{"10 rounds", "PASS"}},
 		"a kind of faults":     {out + "--faults,deployments,--rounds,2", "", cli.ExitPass, []string{"PASS", "not tried: crashes, network, brokers"}},
-		"a repetition":         {out + repeat + ",--promise,once", "", cli.ExitFail, []string{"in invoices more than once", "sent invoices-", "kill app-1 before commit", "received it again", "one transaction"}},
+		"a repetition":         {out + repeat + ",--promise,once", "", cli.ExitFail, []string{"in invoices more than once", "one transaction", "sent invoices-", "kill app-1 before commit", "received it again"}},
 		"at most once":         {out + "--faults,2s kill app-1 after commit for 1s,--promise,at-most-once", "commit-first", cli.ExitPass, []string{"PASS"}},
 		"a wrong order":        {out + "--faults,2s pause app-1 for 3s,--promise,in-order-by-key", "reversed", cli.ExitFail, []string{`key "key-\d" are not in the order of the log`}},
 		"a right order":        {out + repeat + ",--promise,in-order-by-key", "", cli.ExitPass, []string{"PASS"}},
@@ -200,7 +200,7 @@ func TestTryReadsAFile(t *testing.T) {
 		code       int
 		want       []string
 	}{
-		"an early response": {apiFile, "early", cli.ExitFail, []string{`client sent request \d+ to api-1, which answered with status 200`, "fault: kill api-1", "no machine sent a record with its id to orders", "right: api-1 should have answered only"}},
+		"an early response": {apiFile, "early", cli.ExitFail, []string{"right: api-1 should have answered only", `client sent request \d+ to api-1, which answered with status 200`, "fault: kill api-1", "no machine sent a record with its id to orders"}},
 		"a late response":   {apiFile, "", cli.ExitPass, []string{"PASS: at-least-once from requests to orders"}},
 		"a sync":            {rowsFile, "sync", cli.ExitPass, []string{"PASS"}},
 		"lines and a registry": {"\ufeffservices:\r\n  app:\r\n    command: SERVICE registry\r\nschema_registry: {orders-value: order.avsc}\r\nfaults: none\r\n" +

@@ -94,7 +94,11 @@ func StepsOf(faults promise.Faults) (list []Step) {
 // StoryOf returns the story of a broken promise.
 func StoryOf(f *promise.Failure) Story {
 	steps := xslices.Map(f.Events, func(e promise.Event) Step { return Step{e.At.Microseconds(), e.Text, e.Wrong} })
-	return Story{Promise: f.Promise, Headline: f.Title(), Intro: f.Intro, Steps: steps, Should: f.Should(), Facts: f.Remarks()}
+	intro := f.Intro
+	if why := f.Why(); why != "" {
+		intro = append([]string{"Why: " + why}, intro...)
+	}
+	return Story{Promise: f.Promise, Headline: f.Title(), Intro: intro, Steps: steps, Should: f.Should(), Facts: f.Remarks()}
 }
 
 // StoryOfText returns the story of a failure of which only the printed text is known.

@@ -37,14 +37,16 @@ type row struct {
 
 var librdkafka, anyLibrary = service.Librdkafka, regexp.MustCompile(``)
 
+// RoundRobinAssigner is the own spelling of KafkaJS, and identifies a client with another id.
+var kafkaGo, kafkaJS = regexp.MustCompile(`segmentio/kafka-go`), regexp.MustCompile(`^(kafkajs|RoundRobinAssigner)$`)
+
 var table = []row{
 	{id: "librdkafka-5586", name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.gaveUpOffsetFetch, atFirstLoad: true},
 	{id: "librdkafka-5456", name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.hangsInTransaction},
 	{id: "kafka-static-leader", name: "a known weakness of Kafka", library: anyLibrary, symptom: suspect.missesNewPartition},
 	{id: "librdkafka-static-fenced", name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.fencedItself, wasUnnamed: true},
-	{id: "kafka-go-frozen-broker", name: "a known bug of kafka-go", library: regexp.MustCompile(`segmentio/kafka-go`), symptom: suspect.seeksCoordinator, wasUnnamed: true},
-	// RoundRobinAssigner is its own spelling, and identifies a client with another id.
-	{id: "kafkajs-frozen-broker", name: "a known bug of KafkaJS", library: regexp.MustCompile(`^(kafkajs|RoundRobinAssigner)$`), symptom: suspect.seeksMetadata, wasUnnamed: true},
+	{id: "kafka-go-frozen-broker", name: "a known bug of kafka-go", library: kafkaGo, symptom: suspect.seeksCoordinator, wasUnnamed: true},
+	{id: "kafkajs-frozen-broker", name: "a known bug of KafkaJS", library: kafkaJS, symptom: suspect.seeksMetadata, wasUnnamed: true},
 }
 
 // WasUnnamed reports whether an earlier release had no id for this problem. Its entries in trial-mistakes.yaml then lack that id.

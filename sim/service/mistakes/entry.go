@@ -58,6 +58,8 @@ type Entry struct {
 	// Only the mistake of a run has these. Located says that At has the cause, and is no guess.
 	Located bool  `yaml:"-"`
 	Drawn   Drawn `yaml:"-"`
+	// NewlyExplained says that the entry of an earlier release for this lost record has no cause, and may call it a standstill.
+	NewlyExplained bool `yaml:"-"`
 	// Window is that of the sudden kill of the run, or nil. Source, unless it is nil, has the situation of the run without that kill.
 	Window *service.Window `yaml:"-"`
 	Source *Entry          `yaml:"-"`
@@ -143,6 +145,9 @@ func (e Entry) identity() string {
 func (e Entry) Covers(seen Entry) bool {
 	if e.Known == "" && known.WasUnnamed(seen.Known) {
 		seen.Known = ""
+	}
+	if seen.NewlyExplained && e.Cause == "" && (!e.IsExact() || slices.ContainsFunc(seen.Situations, e.Lists) || includes(seen.Needs, e.Needs) && seen.Drawn != 0) {
+		seen.Cause, seen.Step, seen.Harm, seen.At, seen.Code = "", e.Step, e.Harm, nil, nil
 	}
 	if e.Accepted != "" && seen.Window != nil {
 		return e.acceptsWindow(seen)

@@ -38,6 +38,7 @@ func (s *recordStory) loadEvents(r Record) {
 		ofLoad := err == nil && service.IsEvent(event) && !service.Jumps(event) && !service.OfPlatform(event) && !service.IsShape(event)
 		if at := time.Duration(f.At); ofLoad && !isTold && at <= r.sent.at && r.sent.at <= at+time.Duration(event.For) {
 			s.tell(at, "the load changed: %s", f.Text)
+			s.latest().ofLoad = true
 		}
 	}
 }
@@ -58,6 +59,7 @@ func (s *recordStory) diverged(r Record) bool {
 		s.tell(e.at, "%s became leader of %s-%d. Its log ended at offset %d, so new records got the offsets of lost ones", e.node, r.Topic, r.Partition, e.offset)
 		s.trail.skipped = true
 		s.act(atDelivery, next.Machine, next.At, "%s continued at offset %d", next.Machine, next.Offset)
+		s.jump = fmt.Sprintf("%s continued at offset %d, although an election had cut the log back to offset %d", next.Machine, next.Offset, e.offset)
 		moved := s.last(next.At, func(x *ClientEvent) bool {
 			return x.Kind == history.Positioned && x.At > old.At && x.Offset != old.Offset+1
 		})

@@ -135,6 +135,7 @@ func (s *recordStory) delivered(d *delivery, subject Record) {
 	}
 	s.tellDelivery(d.ClientEvent, "%s, so it does not read with isolation.level=read_committed", what)
 	s.latest().blame("", d.Machine)
+	s.because("%s has read %s from %s, because it lacks isolation.level=read_committed", d.Machine, d.record.place(), unfinished(d.record.sent.txn))
 	s.should = advise(readsUncommitted, d.Machine, "should have read only committed records (isolation.level=read_committed)")
 	s.blameSetting(d.Machine, ReadUncommitted)
 }

@@ -36,6 +36,9 @@ type Event struct {
 	detail  bool   // it is left out if the story is too long
 	fault   *Fault // that it tells, or nil
 	leads   bool   // it comes before the other events of its time, as a fault does
+	needed  bool   // its fault is told only because the run needs it
+	ofLoad  bool   // it tells a change of the load
+	aside   bool   // it repeats the reason or other events, or has come after the loss, so a short report leaves it out
 	origin  origin
 }
 
@@ -104,7 +107,7 @@ func (s *Story) WrongEvent() Event {
 // Suspects returns the faults of the story, in order. Shrinking tries them first.
 func (s *Story) Suspects() (list Faults) {
 	for _, e := range s.Events {
-		if e.fault != nil {
+		if e.fault != nil && !e.needed {
 			list = xslices.AppendNew(list, *e.fault)
 		}
 	}

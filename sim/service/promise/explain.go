@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/internal/phrase"
+	"trial/internal/xslices"
 )
 
 // Explain returns the failure that Broken has found, with the story of its record.
@@ -51,8 +52,13 @@ func (b *Check) tell(s *recordStory) {
 // failure returns that of the check, with all that was told.
 func (s *recordStory) failure() *Failure {
 	b := s.check
-	f := &Failure{Kind: b.symptom, Promise: b.Title, Record: b.record, Headline: b.headline, Story: s.story(), Advice: s.should,
+	f := &Failure{Kind: b.symptom, Promise: b.Title, Record: b.record, Headline: b.headline, Advice: s.should,
 		check: b, group: s.group, work: s.work, trail: s.completeTrail()}
+	s.conclude(f)
+	f.Story = s.story()
+	if only := xslices.Filter(s.faults, Fault.isPlanned); len(only) == 1 && time.Duration(only[0].At) <= cmp.Or(f.WrongEvent().At, forever) {
+		f.TellNeeded(only)
+	}
 	f.Replica = cmp.Or(f.Advice.machine, f.WrongEvent().machine, f.work.machine, f.trail.Machine)
 	f.Service = ServiceOf(f.Replica)
 	return f
@@ -60,7 +66,7 @@ func (s *recordStory) failure() *Failure {
 
 // failureOf returns a failure of a machine that concerns no record.
 func (s *recordStory) failureOf(machine string, kind Symptom, promise, headline string) *Failure {
-	return &Failure{Kind: kind, Promise: promise, Service: ServiceOf(machine), Replica: machine, Headline: promise + ": " + headline, Story: s.story()}
+	return &Failure{Kind: kind, Promise: promise, Service: ServiceOf(machine), Replica: machine, Headline: promise + ": " + headline, Reason: s.why, Story: s.story()}
 }
 
 // recently is how long before a record a fault may have begun that affects it.

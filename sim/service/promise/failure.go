@@ -46,6 +46,9 @@ type Failure struct {
 	Headline string
 	// Caveats say why the service may not be to blame. They stand in the line of the headline.
 	Caveats []string
+	// Loss is "" unless a record has no effect. Reason is "" if the run shows none. Why joins them.
+	Loss   Loss
+	Reason string
 	Story
 	Advice Advice
 
@@ -54,6 +57,7 @@ type Failure struct {
 	work     work
 	trail    Trail
 	ofVaried bool // Record is a varied one
+	ofLoss
 }
 
 // Advice says what a service should have done. It is zero unless the run proves its premise.
@@ -62,7 +66,6 @@ type Advice struct {
 	Text  string
 
 	machine string // that should have done it
-	guess   string // a further sentence about a usual cause
 }
 
 // advise returns the advice for a machine, which is "" if it is not known. The format continues the sentence after its name.
@@ -70,7 +73,7 @@ func advise(cause Cause, machine, format string, args ...any) Advice {
 	return Advice{Cause: cause, machine: machine, Text: cmp.Or(machine, "The service") + " " + fmt.Sprintf(format, args...)}
 }
 
-// Text returns the headline and the story, as reports print them.
+// Text returns the headline, the cause and the whole story.
 func (f *Failure) Text() string { return f.Title() + f.Details() }
 
 // Title returns the headline with its caveats.
@@ -85,7 +88,7 @@ func (f *Failure) Title() string {
 func (f *Failure) AddCaveat(text string) { f.Caveats = append(slices.Clip(f.Caveats), text) }
 
 // Should returns the advice as reports print it, or "".
-func (f *Failure) Should() string { return f.Advice.Text + f.Advice.guess }
+func (f *Failure) Should() string { return f.Advice.Text }
 
 // Key is equal for failures that break one promise in the same way. Shrinking looks for the same key. Recorded runs and corpora
 // contain keys, so their spelling must not change.
@@ -145,14 +148,21 @@ func (f *Failure) Trail() Trail { return f.trail }
 
 // Dropped adds what the code shows about a lost record: its machine has given it up after an error.
 func (f *Failure) Dropped() {
-	f.releaseDoubt = ""
+	f.releaseDoubt, f.stalled = "", false
+	if t := f.trail; t.Release != nil && (t.Tried == 0 || f.Loss == CommittedEarly) {
+		f.Loss, f.Reason = GivenUp, fmt.Sprintf("%s met an error in its work on the record, did not try it again, and %s", t.Machine, releaseVerbs[t.Release.Via])
+	}
 	if f.Advice.Text == "" {
 		f.Advice = advise("", f.trail.Machine, "should have tried again after the error, or have written the record to a dead-letter topic, or have ended before it went on")
 	}
 }
 
-// Located leaves out the guess at the cause with which the advice ends, because the report names the code.
-func (f *Failure) Located() { f.Advice.guess = "" }
+// LeftPath adds what the code shows about a released record without any attempt: lines ran for it, and for no healthy record.
+func (f *Failure) LeftPath() {
+	if t := f.trail; t.Release != nil && t.Tried == 0 && f.Loss == GivenUp {
+		f.Reason = fmt.Sprintf("the code of %s took another path for it than for healthy records, and %s without its effect", t.Machine, releaseVerbs[t.Release.Via])
+	}
+}
 
 // Lines splits a message that may quote the output of a program into a headline and further lines, without their indentation.
 func Lines(message string) (headline string, further []string) {

@@ -40,6 +40,7 @@ func (s *recordStory) gaps(r Record) {
 			s.tell(d.At, "%s-%d was compacted below offset %d, so its offsets have gaps", d.Topic, d.Number, d.Below)
 		case action == service.Transactions && slices.ContainsFunc(s.all, hasMarker):
 			s.tell(at, "the load changed: %s. Each ends with a marker, which takes an offset and is no record", f.Text)
+			s.latest().ofLoad = true
 		}
 	}
 }

@@ -35,12 +35,8 @@ func (s *recordStory) lost(r Record) {
 	}
 	got, commit := s.last(forever, received(r)), s.next(0, passes(r))
 	if got == nil {
-		until := forever
-		if commit != nil {
-			until = commit.At
-		}
 		if !stopped {
-			s.undelivered(r, until)
+			s.undelivered(r, commit)
 		}
 		return
 	}
@@ -49,6 +45,9 @@ func (s *recordStory) lost(r Record) {
 	s.earlier(deliveries)
 	s.receipt(got, len(deliveries) > 1)
 	s.unordered(r)
+	if earlier := s.standingCommit(r, got, commit); earlier != nil {
+		got, commit, s.newlyExplained = s.last(earlier.At, received(r)), earlier, true
+	}
 	s.work = work{got.Machine, got.At, forever}
 	if commit != nil {
 		s.work.to = commit.At
@@ -58,11 +57,25 @@ func (s *recordStory) lost(r Record) {
 		return
 	}
 	s.wrote(got.Machine, got.At, min(s.work.to, s.firstEnd(got.Machine, got.At)))
-	if commit == nil {
+	isSkipped := s.skippedLater(r, got, commit)
+	switch {
+	case isSkipped:
+	case commit == nil:
 		s.kept(r, got)
-	} else {
+	default:
 		s.passed(r, got, commit)
 	}
+}
+
+// standingCommit returns the commit past a record that a process has made before it went back for a retry, if the process has then ended
+// without a later one. Otherwise it returns nil. got is the last delivery, and next the first commit after it, or nil.
+func (s *recordStory) standingCommit(r Record, got, next *ClientEvent) *ClientEvent {
+	ended := s.firstEnd(got.Machine, got.At)
+	latest := s.last(ended, func(e *ClientEvent) bool { return e.Kind == history.CommitInvoked && e.Done > 0 })
+	if ended == forever || next != nil && next.At <= ended || latest == nil || !passes(r)(latest) || s.last(latest.At, received(r)) == nil {
+		return nil
+	}
+	return latest
 }
 
 // passes matches the commits after which a group may not read a record again.
@@ -89,6 +102,7 @@ func (s *recordStory) kept(r Record, got *ClientEvent) {
 	s.thrownOut(got.Machine, got.At, forever)
 	if s.group != "" {
 		s.tell(got.At, "no member has committed an offset above %d since", r.Offset)
+		s.latest().aside = true
 	}
 	s.standsStill(got.Machine, got.At)
 	if stores := s.unreadStores(got.Machine); len(stores) > 0 {
@@ -157,11 +171,11 @@ func (s *recordStory) commitsOf(topic string) func(Record) (release, bool) {
 	}
 }
 
-// undelivered explains why no consumer has got a record.
-func (s *recordStory) undelivered(r Record, until time.Duration) {
+// undelivered explains why no consumer has got a record. commit is the first one past it, or nil.
+func (s *recordStory) undelivered(r Record, commit *ClientEvent) {
 	told := s.diverged(r) || s.missing(r)
 	if !told {
-		s.skipped(r, until)
+		s.skipped(r, commit)
 	}
 }
 
@@ -287,44 +301,6 @@ func rhythm(gaps []time.Duration) time.Duration {
 // fewestGaps is the number of times between commits that show a rhythm.
 const fewestGaps = 4
 
-// skipped explains why no member received a record.
-func (s *recordStory) skipped(r Record, until time.Duration) {
-	began := s.last(until, func(e *ClientEvent) bool { return e.Kind == history.Positioned && e.Offset > r.Offset })
-	if began == nil {
-		of := ""
-		if s.group != "" {
-			of = " as a member of group " + s.group
-		}
-		s.tell(r.At, "no consumer received it%s", of)
-		s.unread(r)
-		return
-	}
-	s.trail.skipped = true
-	own := func(f func(*ClientEvent) bool) *ClientEvent {
-		return s.last(began.At, func(e *ClientEvent) bool { return e.Machine == began.Machine && f(e) })
-	}
-	if first := s.created(r); first > 0 {
-		s.detail(first, "partition %s-%d was created", r.Topic, r.Partition)
-		if got := s.next(first, func(e *ClientEvent) bool { return e.Kind == history.Assigned }); got != nil && got.At <= began.At {
-			s.detail(got.At, "group %s assigned the new partition to %s", s.group, got.Machine)
-		}
-	}
-	looked := own(func(e *ClientEvent) bool { return e.Kind == history.GroupOffset })
-	latest := own(func(e *ClientEvent) bool {
-		return e.Kind == history.ListDone && e.Query == -1 && e.Offset == began.Offset
-	})
-	switch {
-	case looked != nil && looked.Offset < 0 && latest != nil:
-		s.act(atDelivery, began.Machine, began.At, "%s began to read the partition at its end, offset %d, because group %s had no committed offset there (auto.offset.reset=latest)", began.Machine, began.Offset, s.group)
-		s.should = advise(startsAtEnd, began.Machine, "should have begun at the first record (auto.offset.reset=earliest)")
-		s.blameSetting(began.Machine, ResetToEnd)
-	case looked != nil && looked.Offset == began.Offset:
-		s.tell(began.At, "%s began to read the partition at offset %d, the committed offset of group %s", began.Machine, began.Offset, s.group)
-	default:
-		s.tell(began.At, "%s began to read the partition at offset %d", began.Machine, began.Offset)
-	}
-}
-
 // unread tells what has happened to the last owner of a partition that nobody reads any more.
 func (s *recordStory) unread(r Record) {
 	owner := s.last(forever, func(e *ClientEvent) bool { return e.Kind == history.Assigned })
@@ -332,6 +308,7 @@ func (s *recordStory) unread(r Record) {
 		return
 	}
 	s.tell(owner.At, "%s was the last member that got %s-%d", owner.Machine, r.Topic, r.Partition)
+	s.latest().aside = true
 	s.work, s.trail.Kept = work{owner.Machine, max(owner.At, r.At-recently), forever}, true
 	s.hit(owner.Machine, max(owner.At, r.At-recently), forever)
 	s.crashed(owner.Machine, max(owner.At, r.At-recently), forever)
@@ -374,6 +351,7 @@ func (s *recordStory) lostByBrokers(r Record) bool {
 		case e.kind == becameLeader && (e.node != leader || allowed != nil && e.at > from) && !gone:
 			gone = true
 			s.tell(e.at, "%s became leader of %s-%d. Its log ended at offset %d, so it did not have the record", e.node, r.Topic, r.Partition, e.offset)
+			s.because("%s acknowledged %s, and %s became leader without it", leader, r.place(), e.node)
 			early := allowed == nil && s.early(r.sent) // acks=all does not prevent an allowed loss
 			if !early {
 				s.latest().blame(inLog, "")
@@ -381,6 +359,7 @@ func (s *recordStory) lostByBrokers(r Record) bool {
 			s.hit(leader, min(r.sent.at, e.at)-recently, e.at)
 			if allowed != nil {
 				s.tell(e.at, "Kafka allows this loss (case %s): %s", allowed.Case, allowed.Cause)
+				s.why += ": " + allowed.Cause
 			}
 		case e.kind == truncated && e.node == leader && gone && e.at >= r.sent.at:
 			s.tell(e.at, "%s truncated its log to offset %d, which deleted the record", e.node, e.offset)
@@ -431,6 +410,7 @@ func (s *recordStory) early(m *sending) bool {
 		return false
 	}
 	s.lines[i].blame(inLog, m.producer)
+	s.why += ", because " + m.producer + " had not waited for other replicas (acks=1)"
 	s.should = advise(weakAcks, m.producer, "should have waited for all in-sync replicas (acks=all)")
 	s.blameSetting(m.producer, WeakAcks)
 	return true

@@ -10,9 +10,9 @@ import (
 	"trial/internal/xslices"
 )
 
-// IgnoredHeartbeats tells the errors that the heartbeats of a machine have got again and again, since it has last been a member or
+// ignoredHeartbeats tells the errors that the heartbeats of a machine have got again and again, since it has last been a member or
 // has tried to become one.
-func IgnoredHeartbeats(tap *wiretap.Tap, machine string) []Event {
+func ignoredHeartbeats(tap *wiretap.Tap, machine string) []Event {
 	const fewest = 3
 	var s recordStory
 	for _, e := range tap.RefusedHeartbeats(machine) {
@@ -27,7 +27,7 @@ func IgnoredHeartbeats(tap *wiretap.Tap, machine string) []Event {
 func (s *recordStory) ignoredHeartbeats() {
 	for _, machine := range xslices.Union(s.check.Machines, []string{s.work.machine}) {
 		if s.trail.Kept && slices.Contains(s.w.Tap.UseOf(machine).Groups, s.group) {
-			s.lines = append(s.lines, IgnoredHeartbeats(s.w.Tap, machine)...)
+			s.lines = append(s.lines, ignoredHeartbeats(s.w.Tap, machine)...)
 		}
 	}
 }

@@ -21,7 +21,7 @@ func TestAStoryTellsAnIgnoredRebalanceAndWhichMemberWasRemoved(t *testing.T) {
 	s.w.events = append(s.w.events, brokerEvent{at: s.now, kind: removed, group: "g", member: "app-1", why: "expired"})
 	tells(t, s.broken(AtLeastOnce), "app-1 got REBALANCE_IN_PROGRESS for this and 2 later heartbeats", "removed an earlier member of app-1")
 	beat(0)
-	if told := IgnoredHeartbeats(s.w.Tap, "app-1"); len(told) > 0 {
+	if told := ignoredHeartbeats(s.w.Tap, "app-1"); len(told) > 0 {
 		t.Errorf("of a member: %v", told)
 	}
 }

@@ -52,7 +52,7 @@ func (s *recordStory) overwritten(older, newer Record, word string) {
 			} else if last != nil && x.Sent > last.Sent {
 				s.latest().blame("", x.Machine)
 				s.blameStatement(x, "the statement with the older values")
-				s.fact("%s sent the older values after %s had sent the newer ones", x.Machine, last.Machine)
+				s.because("%s sent the older values after %s had sent the newer ones", x.Machine, last.Machine)
 			}
 		}
 	}

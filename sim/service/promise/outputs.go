@@ -8,6 +8,7 @@ import (
 	"trial/checks/history"
 	"trial/internal/phrase"
 	"trial/internal/wiretap"
+	"trial/internal/xkerr"
 	"trial/internal/xslices"
 )
 
@@ -90,7 +91,8 @@ func (s *recordStory) unacknowledged(last Record, since time.Duration) {
 	} else {
 		return
 	}
-	if m.outcome != history.Fail || repeated { // no timeout helps against an error that is not retried
+	isRetriable := m.batch == nil || m.batch.Code == 0 || xkerr.TypedErrorForCode(m.batch.Code).Retriable
+	if isRetriable && (m.outcome != history.Fail || repeated) { // no timeout helps against an error that is not retried
 		s.blameSetting(m.producer, DeliveryTimeout)
 	}
 }
@@ -140,6 +142,7 @@ func (s *recordStory) txnCommit(output Record) (late bool) {
 		return false
 	}
 	s.act("", m.producer, at, "%s, although group %s had given the partition to %s at %s", text, s.group, now.Machine, When(now.At))
+	s.because("%s", s.latest().Text)
 	return true
 }
 

@@ -2,6 +2,7 @@ package promise
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -161,21 +162,25 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) (fo
 	s.work = work{got.Machine, got.At, min(second.At, first.At+recently)}
 	switch {
 	case got.record.place() != again.record.place(): // each copy has its own offset, so a commit of one does not concern the other
+		s.because("the log has it twice, as %s and %s, and each copy got an effect", got.record.place(), again.record.place())
 		s.delivered(got, Record{})
 		s.about(again.record)
 		s.delivered(again, Record{})
 		s.copied(r, all, got.record, again.record)
 	case got == again:
+		s.because("%s received it once, and made its effect twice%s", got.Machine, s.firstFailure(r, second.At))
 		s.delivered(got, r)
 		s.hit(got.Machine, got.At, second.At)
 		s.detail(got.At, "%s received it only once before the second effect", got.Machine)
 	case member != s.asMember(again.Machine):
+		s.because("%s and %s both read it, because they are not in one group", got.Machine, again.Machine)
 		s.delivered(got, r)
 		s.tellDelivery(again.ClientEvent, "it%s. The two machines are not in one group", s.asMember(again.Machine))
 	case got.shared:
 		s.delivered(got, r)
 		s.tellDelivery(again.ClientEvent, "it again (delivery %d)", again.deliveries)
 		s.redelivered(got.record, got.ClientEvent, again.ClientEvent)
+		s.because(deliveredTwice, s.latest().Text)
 		s.hit(got.Machine, got.At, again.At)
 		found.ClientEvent = again.ClientEvent
 	default:
@@ -188,14 +193,29 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) (fo
 		}
 		s.receipt(again.ClientEvent, true)
 		found = s.uncommitted(got.record, got.ClientEvent, again.ClientEvent)
+		s.because(deliveredTwice, s.latest().Text)
 		s.hit(got.Machine, got.At, again.At)
 		s.crashed(got.Machine, got.At, again.At)
 		s.thrownOut(got.Machine, got.At, again.At)
 	}
 	if got.Machine == again.Machine && first.At > again.At && !s.check.Untimed { // both effects may be of the second delivery
+		s.why = ""
 		return redelivery{}
 	}
 	return found
+}
+
+const deliveredTwice = "it was delivered twice, and got an effect each time: %s"
+
+// firstFailure returns the end of a sentence about the first attempt for a record, if that has seemed to fail before a time.
+func (s *recordStory) firstFailure(r Record, before time.Duration) string {
+	for _, w := range s.writes(r, r.ID()) {
+		if w.from < before && (w.failed || w.via == ByCall && w.status/100 != 2) {
+			w.done, w.failed = false, true
+			return fmt.Sprintf(", after a %s for %s %s", attemptNouns[w.via], r.place(), s.resultOf(w))
+		}
+	}
+	return ""
 }
 
 // copied explains why a topic has two records, a and b, for the record r.
@@ -205,8 +225,10 @@ func (s *recordStory) copied(r Record, all []*delivery, a, b Record) {
 	case x.txn.Uncommitted() || y.txn.Uncommitted():
 	case x == y:
 		s.tell(x.at, "%s sent it more than once, and the broker did not recognise the retry", x.producer)
+		s.because("%s", s.latest().Text)
 	case retried(x, y):
 		s.hit(x.broker, x.at, y.at)
+		s.because("the first send of %s was stored but %s, and its retry was stored again, because it has no sequence numbers", x.producer, x.result())
 		s.fact("the producer of %s has no idempotence", x.producer)
 		if x.timestamp == y.timestamp && s.firstEnd(x.producer, x.at) > y.at { // idempotence covers only the retries of the client library
 			s.should = advise(producerRetries, x.producer, "should have used idempotence, so that the broker recognises a retry (enable.idempotence=true)")
@@ -308,82 +330,4 @@ func startOf(began, received *ClientEvent) int64 {
 		return began.Offset
 	}
 	return received.Offset
-}
-
-// misplaced explains why two effects are in another order than their records.
-func (s *recordStory) misplaced(b *Check) {
-	to := max(b.at[0].At, b.at[1].At)
-	late := ""
-	for i, r := range []Record{b.record, *b.before} {
-		x, id := b.at[i], r.ID()
-		s.about(r)
-		got := cause(s.reaching(r, x), x, nil)
-		s.blameEffect(r, x, got, "the effect of "+r.place())
-		if got != nil {
-			if i > 0 && x.At > b.at[0].At { // an exception may have delayed this record
-				s.trail = Trail{Record: got.record, ID: id, Machine: got.Machine, From: got.At, To: x.At, Acts: s.trail.Acts}
-			}
-			if s.about(got.record); got.record.place() != r.place() {
-				s.sent(got.record)
-			}
-			r = got.record
-			s.tellDelivery(got.ClientEvent, "%s%s", r.place(), s.asMember(got.Machine))
-			s.revoked(got.Machine, got.At, x.At, "")
-			s.thrownOut(got.Machine, got.At, to)
-		}
-		if attempts := xslices.Filter(s.outputs(id), func(a Record) bool { return a.sent.at <= x.At }); slices.ContainsFunc(attempts, func(a Record) bool { return !a.acked() }) {
-			s.attempts(attempts)
-		}
-		if i > 0 {
-			s.statements(id) // surroundings tells those of the first record
-		}
-		if b.Untimed && x.record == nil {
-			continue
-		}
-		did := "effect of " + r.place()
-		if x.Machine != "" {
-			did = x.Machine + " processed " + r.place()
-			if now := s.owner(x.At); now != nil && now.Machine != x.Machine && !now.shared && s.owned(x.Machine, x.At) {
-				did += ", although it had lost the partition to " + now.Machine
-				late = x.Machine
-				s.should = advise(worksAfterLoss, x.Machine, "should have stopped its work on %s-%d when it lost the partition", r.Topic, r.Partition)
-			}
-		}
-		s.tellFrom(origin{effectLog, x.n}, x.At, "%s", did)
-		if i == 0 {
-			s.latest().blame("", x.Machine)
-		}
-	}
-	if s.shares() {
-		s.should = advise(orderInShareGroup, "", "should read as a consumer group. A share group keeps no order, also for records with the same key")
-		return
-	}
-	s.owners(min(b.at[0].At, b.at[1].At)-time.Minute, to, late)
-}
-
-// owned reports whether a machine has had the partition at or before a time.
-func (s *recordStory) owned(machine string, at time.Duration) bool {
-	return s.last(at, func(e *ClientEvent) bool { return e.Kind == history.Assigned && e.Machine == machine }) != nil
-}
-
-// owner returns the last assignment of the partition before a time, or nil.
-func (s *recordStory) owner(at time.Duration) *ClientEvent {
-	return s.last(at, func(e *ClientEvent) bool { return e.Kind == history.Assigned })
-}
-
-// owners tells which machines got the partition between two times, and the faults that hit them. If a machine worked on
-// after it had lost the partition, only its own faults matter.
-func (s *recordStory) owners(from, to time.Duration, late string) {
-	var before string
-	for _, e := range s.events {
-		if e.Kind != history.Assigned || e.At > to || e.Machine == before {
-			continue
-		}
-		if before = e.Machine; e.At >= from {
-			s.detail(e.At, "group %s assigned %s-%d to %s", s.group, e.in.Topic, e.in.Number, e.Machine)
-			if late == "" || late == e.Machine {
-				s.hit(e.Machine, from, to)
-			}
-		}
-	}
 }

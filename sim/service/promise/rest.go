@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"time"
 
+	"trial/internal/phrase"
 	"trial/internal/wiretap"
+	"trial/internal/xslices"
 )
 
 // The promises that a service comes to rest, with their names in Go.
@@ -38,18 +40,44 @@ func CrashLoop(name string, crashes []Crash, since time.Duration) *Failure {
 		byMachine[c.Machine] = append(byMachine[c.Machine], c)
 		if own := byMachine[c.Machine]; len(own) > mostCrashes {
 			var s recordStory
-			for _, c := range own {
+			for i, c := range own {
 				s.tell(c.At, "%s ended: %s", c.Machine, c.Why)
+				s.latest().aside = i > 1
 			}
+			s.why = endsByItself(own)
 			return s.failureOf(c.Machine, Crashing, name, fmt.Sprintf("%s has crashed %d times although there was no fault since %s", c.Machine, len(own), When(since)))
 		}
 	}
 	return nil
 }
 
+// endsByItself returns a sentence about the crashes of a machine.
+func endsByItself(crashes []Crash) string {
+	last := crashes[len(crashes)-1]
+	return fmt.Sprintf("%s has ended by itself %s, last at %s: %s", last.Machine, phrase.Count(len(crashes), "time"), When(last.At), last.Why)
+}
+
+// whyRebalancing gives the reason for the rebalances of a group since a time: crashes, or the way in which most members have gone.
+func (w *Witness) whyRebalancing(group string, since time.Duration, crashes []Crash) string {
+	crashes = xslices.Filter(crashes, func(c Crash) bool { return c.At >= since })
+	if n := len(crashes); n > 1 {
+		return endsByItself(xslices.Filter(crashes, func(c Crash) bool { return c.Machine == crashes[n-1].Machine }))
+	}
+	reason, most := unknownCause, 2
+	for _, x := range [][2]string{{"expired", "their sessions timed out"}, {"late", "they did not join a rebalance in time"}, {"left", "they asked to leave"}} {
+		n := xslices.Count(w.events, func(b brokerEvent) bool {
+			return b.kind == removed && "group "+b.group == group && b.at >= since && b.why == x[0]
+		})
+		if n > most {
+			reason, most = fmt.Sprintf("the group has removed %d members, because %s", n, x[1]), n
+		}
+	}
+	return reason
+}
+
 // EndlessRebalancing describes the first group that has rebalanced again and again since the faults ended, or the first id for
 // which machines have fenced each other. It returns nil if there is none. name is that of the promise.
-func (w *Witness) EndlessRebalancing(name string, since time.Duration, machines int) *Failure {
+func (w *Witness) EndlessRebalancing(name string, since time.Duration, machines int, crashes []Crash) *Failure {
 	bySubject := map[string][]wiretap.Churn{}
 	for _, c := range w.Tap.Churn() {
 		if c.At < since {
@@ -61,10 +89,11 @@ func (w *Witness) EndlessRebalancing(name string, since time.Duration, machines 
 			continue
 		}
 		head, line := "%s has rebalanced %d times", "%s has joined a new generation"
+		s := recordStory{why: w.whyRebalancing(c.Subject, since, crashes)}
 		if c.Fencing {
+			s.why = "several machines use this id, and Kafka allows it to only one"
 			head, line = "machines have fenced each other with %s, %d times", "%s has taken the id"
 		}
-		var s recordStory
 		for _, c := range own[len(own)-4:] {
 			s.tell(c.At, line, c.Machine)
 		}

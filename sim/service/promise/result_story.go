@@ -85,6 +85,9 @@ func (b *Check) tellResult(s *recordStory, words []string, missing bool) {
 	s.doubt("whether this record has caused the wrong result")
 	s.surroundings()
 	s.should = Advice{}
+	if !b.hasExcess(b.record) { // nothing ties the record to the result
+		s.why = ""
+	}
 }
 
 // hasExcess reports whether a record contains the number by which the result is wrong.
@@ -147,6 +150,7 @@ func (s *recordStory) overlap(word string, first, second update) {
 	s.hit(first.write.Machine, from, to)
 	s.hit(second.write.Machine, from, to)
 	s.work = work{second.write.Machine, from, to}
+	s.because("%s and %s have read the same value, and each has written its own update of it", first.write.Machine, second.write.Machine)
 	s.blameStatement(second.read, "the read of the value")
 	s.blameStatement(second.write, "the second update")
 	s.doubt("whether these updates explain the whole difference")
@@ -183,6 +187,7 @@ func (s *recordStory) silent(last Record) {
 	s.introduce("%s has sent no record after %s, although the load went on:", machine, When(last.At))
 	s.sent(last)
 	s.trail = Trail{Machine: machine, From: last.At, To: forever, Kept: true}
+	s.because("%s has stopped writing; %s", machine, activity(s.w.Tap, machine, s.now))
 	s.hit(machine, last.At-recently, forever)
 	s.crashed(machine, last.At, forever)
 	if b.Printed == nil {

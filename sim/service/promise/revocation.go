@@ -87,6 +87,7 @@ func (s *recordStory) blameRevocation(r Record, first Effect, again redelivery) 
 	}
 	s.revoked(e.Machine, e.At, e.At, withoutCommit(again.Offset))
 	s.latest().blame("", e.Machine)
+	s.because("it was delivered again after its effect, because %s", s.latest().Text)
 	// A crash repeats such an effect too. The change that prevents that also prevents this, so both are one mistake.
 	mistake := noFinalCommit
 	if first.record == nil {

@@ -76,7 +76,7 @@ func (s *recordStory) accepted(r Record, last attempt) {
 	if early, others := s.tooEarly(r, own, s.firstEnd(last.machine, last.at), acceptance); early {
 		s.act(atRelease, last.machine, own.at, text, last.machine, ". At that time it was not finished")
 		s.should = advise(earlyRelease, last.machine, "should have accepted %s only when it was finished%s", r.place(), habit(others, "acceptance"))
-		s.should.guess, s.trail.Release.Early = ". Without explicit acknowledgements, the next poll accepts a record", true
+		s.trail.Release.Early = true
 	} else {
 		s.act(atRelease, last.machine, own.at, text, last.machine, "")
 		if !doneBy(s.writes(r, s.check.record.ID()), own.at) {

@@ -41,11 +41,7 @@ func (s *recordStory) lastProgress(machine string) (last time.Duration) {
 			last = max(last, x.sent.at)
 		}
 	}
-	for _, x := range s.effects {
-		if x.Machine == machine {
-			last = max(last, x.At)
-		}
-	}
+	last = max(last, s.lastEffect(machine))
 	offsets := map[wiretap.Partition]int64{}
 	for _, e := range s.w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.CommitInvoked }) {
 		if e.Done > 0 && e.Machine == machine && e.Offset != offsets[e.in] {

@@ -90,7 +90,7 @@ func TestALowSumIsNotBlamedOnARepetition(t *testing.T) {
 	for _, excess := range []*big.Rat{nil, big.NewRat(5, 1)} {
 		tells(t, s.wrongSum(excess), "was received twice:", "app-2 received it again", "not known: whether this record has caused", "right: $")
 	}
-	tells(t, s.wrongSum(big.NewRat(-5, 1)), "^sum: wrong\n  not known: which input has caused this\nright: $")
+	tells(t, s.wrongSum(big.NewRat(-5, 1)), "^sum: wrong\n  why: the run does not show the cause\n  not known: which input has caused this\nright: $")
 
 	s = newScene(t, "acct", "other")
 	s.fetch("app-1", 0)
@@ -105,7 +105,7 @@ func TestUpdatesThatHaveReadTheSameValueAreTold(t *testing.T) {
 	s.redis("app-1", "+OK", "SET", "acct", "5")
 	s.redis("app-2", "+5", "GET", "acct")
 	s.redis("app-2", "+OK", "SET", "acct", "7")
-	tells(t, s.wrongSum(big.NewRat(-5, 1)), "^sum: wrong\n  not known: which input has caused this")
+	tells(t, s.wrongSum(big.NewRat(-5, 1)), "^sum: wrong\n  why: the run does not show the cause\n  not known: which input has caused this")
 	s.redis("app-1", "+7", "GET", "acct")
 	s.redis("app-2", "+7", "GET", "acct")
 	s.redis("app-1", "+OK", "SET", "acct", "12")

@@ -35,6 +35,9 @@ type recordStory struct {
 	running func(machine string) bool
 	told    Story // without its events
 	trail   Trail
+	why     string // see because
+	jump    string // how a consumer has come to a position beyond the record
+	ofLoss
 
 	byOutputID map[string]Records // see outputs
 }

@@ -223,7 +223,8 @@ func withoutNumbers(text string) string {
 }
 
 // telling selects the lines between two times that may explain a failure: those that name the record, those with words for
-// trouble, and those of a kind that the machine has not printed before. A line that names the record may be earlier.
+// trouble, and those of a kind that the machine has not printed before and that come soon.
+// A line that names the record may be earlier.
 func telling(lines []Printed, from, to time.Duration, id string) (found []*alike) {
 	word, before, kinds := wholeWord(id), map[string]bool{}, map[string]*alike{}
 	for i, l := range lines {
@@ -247,7 +248,7 @@ func telling(lines []Printed, from, to time.Duration, id string) (found []*alike
 			a.Printed, a.index, a.named, a.weight = l, i, true, a.weight+namesRecord
 		}
 	}
-	found = slices.DeleteFunc(found, func(a *alike) bool { return a.weight == 0 })
+	found = slices.DeleteFunc(found, func(a *alike) bool { return a.weight == 0 || a.weight == isUnusual && a.At-from > longIdle })
 	for _, a := range found {
 		if a.named { // the others are about other records
 			a.times = 1

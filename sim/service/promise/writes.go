@@ -26,6 +26,8 @@ type write struct {
 	refused   bool   // it got an error
 	via       Medium // 0 for a line
 	statement *wiretap.Statement
+	sending   *sending
+	status    int // of a call
 }
 
 // release is the step after which a record does not come again.
@@ -73,10 +75,10 @@ func (s *recordStory) writes(r Record, id string) (all []write) {
 	for _, x := range slices.Concat(s.outputs(id), s.forwarded(r, id)) {
 		done := x.acked() || x.sent.acks == 0
 		all = append(all, write{machine: x.sent.producer, from: x.sent.at, to: x.sent.end(), done: done, failed: !done && x.sent.outcome != history.OK,
-			refused: x.sent.outcome == history.Fail, via: BySend})
+			refused: x.sent.outcome == history.Fail, via: BySend, sending: x.sent})
 	}
 	for _, c := range s.callsFor(id) {
-		all = append(all, write{machine: c.Machine, from: c.At, to: c.At, done: c.Effect, failed: !c.Effect, refused: c.Status != 0, via: ByCall})
+		all = append(all, write{machine: c.Machine, from: c.At, to: c.At, done: c.Effect, failed: !c.Effect, refused: c.Status != 0, via: ByCall, status: c.Status})
 	}
 	for _, x := range s.statementsWith(id) {
 		w := write{machine: x.Machine, from: x.Sent, to: max(x.Sent, x.Answered), done: x.Took(), failed: x.Err != "" || x.Answered == 0 && !x.Unread,
@@ -120,9 +122,10 @@ const mostCompared = 200
 // releaseOf returns the release of another record, and false if it has none.
 func (s *recordStory) tooEarly(r Record, own release, interrupted time.Duration, releaseOf func(Record) (release, bool)) (early bool, others int) {
 	writes := s.writes(r, s.check.record.ID())
+	isReread := func(e *ClientEvent) bool { return e.Machine == own.machine && !e.shared && received(r)(e) }
 	if own.machine == "" || doneBy(writes, own.at) || len(s.unreadStores(own.machine)) > 0 {
 		return false, 0
-	} else if own.lag(writes) > 0 {
+	} else if own.lag(writes) > 0 || s.next(own.at+1, isReread) != nil {
 		return true, 0
 	} else if interrupted == forever {
 		return false, 0

@@ -56,7 +56,7 @@ func (r *Replicas) Dead(since, now time.Duration) *promise.Failure {
 			f := &promise.Failure{Kind: promise.Stopped, Promise: ReplicasWork, Subject: x.Service, Service: x.Service, Replica: x.Machine}
 			f.Headline = fmt.Sprintf("%s: %s still runs, but has not been in its group since %s. Trial has waited %v after the faults",
 				ReplicasWork, x.Machine, promise.When(r.Tap.UseOf(x.Machine).Member), (now - since).Round(time.Second))
-			f.Add(promise.IgnoredHeartbeats(r.Tap, x.Machine)...)
+			f.TellSilence(r.Tap, now)
 			f.Facts = []string{"Before the faults all replicas of " + x.Service + " were members. Another one is a member now"}
 			f.Advice.Text = x.Machine + " should have joined its group again, or have ended so that it is restarted"
 			return f

@@ -1,6 +1,9 @@
 package rounds
 
 import (
+	"slices"
+
+	"trial/checks/history"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
@@ -35,6 +38,26 @@ func Roles(stage *cluster.Stage, tap *wiretap.Tap, machines, topics []string) se
 			leader, _ := stage.Leader(topic, partition)
 			add(leader, service.Role{Name: "the leader of " + plan.PartitionName(topic, partition)})
 		}
+	}
+	return roles
+}
+
+// Owners returns the partitions that the groups have last given to each of some machines.
+func Owners(tap *wiretap.Tap, machines []string) service.Roles {
+	roles, owners := service.Roles{}, map[service.Role]string{}
+	for _, machine := range machines {
+		roles[machine] = nil
+	}
+	for e := range tap.History.All() {
+		if e.Kind != history.Assigned || !slices.Contains(machines, tap.Machine(e)) {
+			continue
+		}
+		machine, p := tap.Machine(e), tap.Partition(e)
+		role := service.Role{Name: "the owner of " + plan.PartitionName(p.Topic, int32(p.Number))}
+		if last := owners[role]; last != "" {
+			roles[last] = slices.DeleteFunc(roles[last], func(r service.Role) bool { return r == role })
+		}
+		owners[role], roles[machine] = machine, append(roles[machine], role)
 	}
 	return roles
 }

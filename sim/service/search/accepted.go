@@ -15,7 +15,7 @@ import (
 // MistakeOf returns the mistake of a failure under faults of some families. problem is nil unless it explains the failure.
 func MistakeOf(f *promise.Failure, needs []service.Family, problem *known.Problem) mistakes.Entry {
 	e := mistakes.Of(f.Mistake(needs))
-	e.Harm = f.Harm().Name()
+	e.Harm, e.NewlyExplained = f.Harm().Name(), f.IsNewlyExplained()
 	if problem != nil {
 		e.Known = cmp.Or(problem.ID, problem.Name)
 	}

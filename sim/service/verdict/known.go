@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"time"
 
 	"trial/internal/wiretap"
@@ -22,6 +23,18 @@ func Recognize(f *promise.Failure, tap *wiretap.Tap, now time.Duration, replicas
 
 // Explain gives a failure a cause that is no mistake in the code of the service.
 func Explain(f *promise.Failure, p *known.Problem) {
-	f.Facts, f.Advice = append(f.Facts, p.Evidence), promise.Advice{}
+	f.Reason, f.Advice = p.Evidence, promise.Advice{}
 	f.AddCaveat(p.Name)
+}
+
+// NameBug adds a known bug of a library to the reason of a failure, if the frames of its replica match one. The verdict stays.
+func NameBug(f *promise.Failure, tap *wiretap.Tap, now time.Duration, replicas []known.Replica) {
+	owes, waits := f.Waits()
+	blamed := known.Replica{Name: cmp.Or(owes, f.Replica)}
+	running := xslices.Find(replicas, func(r *known.Replica) bool { return r.Name == blamed.Name })
+	s := known.Standstill{Tap: tap, Now: now, Replicas: []known.Replica{*cmp.Or(running, &blamed)}}
+	bug := s.Bug(known.Symptom{Stops: waits || f.Kind == promise.Stopped || f.Kind == promise.Crashing, Unfenced: f.IsUnfenced(), Dropped: f.OnlySend()})
+	if bug != "" && f.Reason != "" {
+		f.Reason += ". " + bug
+	}
 }

@@ -49,6 +49,7 @@ type Finding struct {
 	FromSource bool // the program has no events, so Locate must find the release in its source
 	Dropped    bool // the machine has given the record up
 	ForRecord  bool // the unusual line has had the record in its variables
+	Weak       bool // the unusual line has also run without harm
 	// Guarded is the line in the function of a handler from which its exception came, or 0.
 	Guarded int
 

@@ -63,7 +63,7 @@ const jvmSources = "java|kt|scala|groovy"
 // libraries has each framework before the client that it uses.
 var libraries = []library{
 	{`^org\.springframework\.kafka\.`, jvmSources, behaviours{
-		promise.AutoCommit: does("The container of Spring Kafka commits when the listener has returned (ack-mode BATCH or RECORD)", option{"ack.mode", "batch|record|time|count", "manual"}),
+		promise.AutoCommit: does("The container of Spring Kafka commits when the listener has returned. If that returns a future or a Mono, it commits when this has ended, even with an error", option{"ack.mode", "batch|record|time|count", "manual"}),
 		promise.SkipAfterError: does("The error handler of Spring Kafka skips a record after its retries. DefaultErrorHandler makes ten attempts without a pause, unless it gets a BackOff",
 			option{`new DefaultErrorHandler`, "", ".*unlimited"}),
 	}},
@@ -75,6 +75,7 @@ var libraries = []library{
 	}},
 	{`^apache-kafka-java$`, jvmSources, behaviours{
 		promise.AutoCommit: does("The Java client commits in poll and close what earlier polls have returned (enable.auto.commit=true, the default)", autoCommit),
+		promise.ResetToEnd: does("The Java client skips to the end of a partition without a committed offset (auto.offset.reset=latest, the default)", offsetReset),
 		promise.DeliveryTimeout: does("The Java client gives a record up after delivery.timeout.ms, and reports that only to the Future and the Callback of send",
 			option{name: "delivery.timeout.ms"}),
 	}},

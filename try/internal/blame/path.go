@@ -52,7 +52,9 @@ func (x *inquiry) withPath(all []Finding) []Finding {
 		return all
 	}
 	const format = "%s left the usual path while it had the record: this line had not run for the first %d healthy records%s"
-	return append(all, pathFinding(steps, fmt.Sprintf(format, who(&steps[0].CodeEvent), c.finishedBefore(steps[0].Of), others)))
+	f := pathFinding(steps, fmt.Sprintf(format, who(&steps[0].CodeEvent), c.finishedBefore(steps[0].Of), others))
+	f.Weak = others != "" || steps[0].Of.Steps[0].At < c.CalmTo
+	return append(all, f)
 }
 
 func isAnonymous(s *program.CodeStep) bool { return s.Record == nil && s.Values == "" }

@@ -16,7 +16,7 @@ var RestKinds = []promise.Kind{promise.NoCrashLoop, promise.NoEndlessRebalancing
 func Rest(r Run, kind promise.Kind, since time.Duration) (v verdict.Ruling) {
 	var f *promise.Failure
 	if kind == promise.NoEndlessRebalancing {
-		f = r.Witness.EndlessRebalancing(spec.Name(kind), since, r.Machines)
+		f = r.Witness.EndlessRebalancing(spec.Name(kind), since, r.Machines, r.Crashes)
 	} else if !r.Spec.AllowsCrashLoops {
 		f = promise.CrashLoop(spec.Name(kind), r.Crashes, since)
 	}

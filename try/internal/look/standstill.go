@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"trial/internal/escape"
+	"trial/internal/xslices"
+	"trial/sim/program"
 	"trial/sim/program/supervisor"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
@@ -24,7 +26,7 @@ type dump struct {
 	supervisor.Dump
 	machine string
 	at      time.Duration
-	own     []string // the files of the user
+	threads []stacks.Thread
 }
 
 func (d dump) title() string {
@@ -40,7 +42,7 @@ func TakeStacks(w *world.World) Dumps {
 	case errors.As(w.Outcome().Err, &stuck) && w.Machine(stuck.Machine) != nil:
 		machines = []string{stuck.Machine}
 	case f != nil && standsStill(w, f):
-		machines = f.Machines(w.Spec)
+		machines = suspects(w, f)
 	default:
 		return nil
 	}
@@ -52,30 +54,43 @@ func StacksOf(w *world.World, machines []string, at time.Duration) (all Dumps) {
 	w.Programs.Freeze()
 	for _, name := range machines {
 		for _, d := range w.Machine(name).Stacks() {
-			all = append(all, dump{d, name, at, w.Machine(name).CodeFiles()})
+			all = append(all, dump{d, name, at, threadsOf(d, w.Machine(name))})
 		}
 	}
 	return all
 }
 
+func threadsOf(d supervisor.Dump, m *program.Machine) []stacks.Thread {
+	switch d.Runtime {
+	case supervisor.Go:
+		return stacks.OfGo(d.Text)
+	case supervisor.Agent:
+		return stacks.OfAgent(d.Text, m.CodeFiles(), m.Source)
+	}
+	return stacks.OfJVM(d.Text)
+}
+
 // standsStill reports whether a failure is that a program lives, but does not do its work.
 func standsStill(w *world.World, f *verdict.Failure) bool {
-	m := w.Machine(f.Machines(w.Spec)[0])
+	m := w.Machine(suspects(w, f)[0])
 	switch {
 	case !m.Running():
 		return false
 	case !f.Traced():
 		return f.Promise == rounds.ReplicasWork || f.Promise == "" && !f.Worked && len(m.Exits) == 0
-	case !f.Missing():
-		return false
 	}
-	if _, acted := f.WrongAct(); !acted {
-		return true
+	_, waits := f.Waits()
+	return waits
+}
+
+// suspects returns all machines, and first the one that owes the work.
+func suspects(w *world.World, f *verdict.Failure) []string {
+	all := f.Machines(w.Spec)
+	owes, _ := f.Waits()
+	if i := slices.Index(all, owes); i > 0 {
+		all[0], all[i] = all[i], all[0]
 	}
-	// A consumer may go on and commit, while its workers hang.
-	restarted := m.StartedAt() > f.Record.At
-	dropped := slices.ContainsFunc(f.InCode, func(x verdict.Finding) bool { return x.Dropped })
-	return !restarted && !dropped && f.MissingToTheEnd()
+	return all
 }
 
 // Summary returns the short form of the stacks of the first machine that has any. hide removes secrets.
@@ -84,14 +99,8 @@ func (all Dumps) Summary(hide func(string) string) (list []string) {
 		if d.machine != all[0].machine {
 			break
 		}
-		parse := stacks.OfJVM
-		if d.Runtime == supervisor.Go {
-			parse = stacks.OfGo
-		} else if d.Runtime == supervisor.Agent {
-			parse = func(text string) []stacks.Thread { return stacks.OfAgent(text, d.own) }
-		}
-		if lines := stacks.Summary(parse(hide(d.Text))); lines != nil {
-			list = append(append(list, "the threads of "+d.title()+":"), lines...)
+		if lines := stacks.Summary(d.threads); lines != nil {
+			list = append(append(list, "the threads of "+d.title()+":"), xslices.Map(lines, hide)...)
 		}
 	}
 	return list

@@ -23,7 +23,12 @@ type Breach struct {
 	Record   *BreachRecord   `json:"record,omitempty"`
 	Headline string          `json:"headline"`
 	Caveats  []string        `json:"caveats,omitempty"` // why the service may not be to blame
+	Why      string          `json:"why,omitempty"`
+	Loss     promise.Loss    `json:"loss,omitempty"`
 	Events   []Event         `json:"events"`
+	// Story has the lines that follow the cause and the code in a report, and ShortStory those of a short report.
+	Story      []string `json:"story,omitempty"`
+	ShortStory []string `json:"shortStory,omitempty"`
 }
 
 // BreachRecord is the record or the request of a failure.
@@ -43,6 +48,8 @@ type Event struct {
 
 func breachOf(f *verdict.Failure) *Breach {
 	b := &Breach{Kind: f.Kind, Promise: f.Promise, Service: f.Service, Replica: f.Replica, Headline: f.Headline, Caveats: f.Caveats, Events: []Event{}}
+	b.Why, b.Loss, b.ShortStory = f.Why(), f.Loss, f.Brief()
+	_, b.Story = promise.Lines(f.Story.Details())
 	if x := f.Record; x.Topic != "" {
 		b.Record = &BreachRecord{x.Topic, x.Partition, x.Offset, x.Key}
 	}
@@ -74,6 +81,9 @@ func (r *Report) tellError(err error) (headline, details string) {
 
 // mostRefusals is the number of refused calls that the text of a report names.
 const mostRefusals = 3
+
+// mostNeeded is the number of faults beyond which shrinking has rather reached its limit than shown that all are needed.
+const mostNeeded = 6
 
 // describeEnd says why a run has not passed. It returns the lines after the headline.
 func (r *Report) describeEnd(o *Run) (details string) {
@@ -109,6 +119,9 @@ func (r *Report) describeEnd(o *Run) (details string) {
 			details += "\n  --real-time runs programs without this limit"
 		}
 	default:
+		if r.ShrinkRuns > 0 && len(o.Faults) <= mostNeeded {
+			f.TellNeeded(o.Faults)
+		}
 		r.Broken, r.Headline, details = breachOf(f), f.Title(), f.Details()
 		r.Promise, r.Should, suspects = f.Promise, f.Should(), f.Suspect
 		r.InCode = append(findings(r.spec, f), r.InCode...)

@@ -14,6 +14,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/program"
 	"trial/sim/report/timeline"
+	"trial/sim/service/promise"
 	"trial/try/internal/blame"
 	"trial/try/internal/spec"
 	"trial/try/internal/verdict"
@@ -25,6 +26,8 @@ type Finding struct {
 	Places []Place `json:"places"`
 	// Situation is the advisory one whose warning has the finding. It is "" for the failure of the report.
 	Situation string `json:"situation,omitempty"`
+	// Aside says that the lines have only run at the same time, and are unlikely to be the cause. A short report leaves them out.
+	Aside bool `json:"aside,omitempty"`
 }
 
 // Place is a line of the user.
@@ -46,11 +49,18 @@ type Place struct {
 const contextLines, longestSource, largestFile = 3, 160, 1 << 20
 
 // findings returns those of a failure, which may be nil, with the lines of the project.
-func findings(s *spec.Spec, f *verdict.Failure) []Finding {
+func findings(s *spec.Spec, f *verdict.Failure) (list []Finding) {
 	if f == nil {
 		return nil
 	}
-	return NewSources(s).findings(f.InCode)
+	x, isExplained := NewSources(s), f.Advice.Cause != "" || f.Loss == promise.Skipped
+	for _, found := range f.InCode {
+		for _, own := range x.findings([]verdict.Finding{found}) {
+			own.Aside = found.Weak || isExplained && !found.ForRecord && len(found.Places) > 0 && found.Places[0].Role.IsOfPath()
+			list = append(list, own)
+		}
+	}
+	return list
 }
 
 func (x *Sources) findings(found []verdict.Finding) (list []Finding) {

@@ -18,10 +18,7 @@ func (r *Report) Text() string {
 	case r.Verdict == Pass:
 		return r.passText() + r.confirmationsText() + r.lastLine()
 	}
-	text := r.outcomeText()
-	if r.KeptGoing && r.Situations.Tried() > 0 {
-		text += labelled("covered", r.Situations.Covered())
-	}
+	text := r.outcomeText(true)
 	for _, x := range r.remarks() {
 		text += labelled(x.label, x.text)
 	}
@@ -31,7 +28,7 @@ func (r *Report) Text() string {
 		}
 		return r.short(flags...)
 	}
-	text += r.nextSteps(short(r.look, r.Look), short(r.debug, r.Debug), short(r.confirm, r.Confirm))
+	text += r.nextSteps(short(r.look, r.Look), short(r.debug, r.Debug), short(r.confirm, r.Confirm)) + r.filesText(true)
 	return text + r.confirmationsText() + r.othersText((*Report).Text) + r.lastLine()
 }
 
@@ -43,35 +40,33 @@ func (r *Report) FullText() string {
 			text += s.String() + "\n"
 		}
 	}
-	text += r.outcomeText() + r.details()
+	text += r.outcomeText(false) + r.details()
 	if r.Verdict == Pass || r.RealTime {
 		text += labelled("assumed", strings.Join(r.Assumptions, "; "))
 	}
-	text += r.nextSteps(r.Look, r.Debug, r.Confirm)
+	text += r.nextSteps(r.Look, r.Debug, r.Confirm) + r.filesText(false)
 	return text + r.confirmationsText() + r.othersText((*Report).FullText) + r.lastLine()
 }
 
-// outcomeText returns the line of the verdict, and for a failure its story and its faults.
-func (r *Report) outcomeText() string {
+// outcomeText returns the line of the verdict, and for a failure its cause, its code, its story and its faults.
+func (r *Report) outcomeText(isShort bool) string {
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
+	failure, output, stacks := r.failureText(isShort), r.Output, r.Stacks
+	if isShort && r.Verdict == Fail {
+		output, stacks = shortOutput(output), firstThreads(stacks)
+	}
 	switch r.Verdict {
 	case Pass:
 		line("PASS: %s%s", strings.Join(r.Promises, "; "), r.but())
 	case Interrupted:
-		line("INTERRUPTED: %s", r.Failure)
+		line("INTERRUPTED: %s", failure)
 	case Broken:
-		line("FAIL: the service does not work even without faults: %s", r.Failure)
+		line("FAIL: the service does not work even without faults: %s", failure)
 	case Stuck:
-		line("%s: %s", r.Word(), r.Failure)
+		line("%s: %s", r.Word(), failure)
 	default:
-		line("FAIL: %s", r.Failure)
-	}
-	if r.Should != "" {
-		line("  right: %s", r.Should)
-	}
-	if code := findingsText(xslices.Filter(r.InCode, func(f Finding) bool { return f.Situation == "" })); code != "" {
-		line("%s", code[1:])
+		line("FAIL: %s", failure)
 	}
 	if r.hasFailedRun() || len(r.Faults) > 0 {
 		line("%s", r.faultsHead())
@@ -79,20 +74,23 @@ func (r *Report) outcomeText() string {
 	for _, f := range r.Faults {
 		line("  %s", f)
 	}
-	if len(r.Output) > 0 {
-		line("from the output:\n%s", strings.Join(r.Output, "\n"))
+	if len(output) > 0 {
+		line("from the output:\n%s", strings.Join(output, "\n"))
 	}
-	for _, text := range r.Stacks {
+	for _, text := range stacks {
 		line("%s", text)
 	}
 	found := r.FoundBy
 	if found == nil && !r.KeptGoing {
 		found = r.Situations.With(service.Failed)
 	}
-	for _, x := range found {
-		if !x.Apart() {
-			line("found by: %s (%s)", x.Name, x.Family)
+	found = xslices.Filter(found, func(x service.Result) bool { return !x.Apart() })
+	for i, x := range found {
+		if isShort && i == mostFinders && len(found) > i+1 {
+			line("          and %d more situations", len(found)-i)
+			break
 		}
+		line("found by: %s (%s)", x.Name, x.Family)
 	}
 	return b.String()
 }
@@ -115,12 +113,26 @@ func (r *Report) details() string {
 	return text
 }
 
-// nextSteps returns the commands and the files.
+// nextSteps returns the commands.
 func (r *Report) nextSteps(look, debug, confirm string) string {
-	text := r.offersText()
-	for _, field := range [][2]string{{"rerun", r.Rerun}, {"replay", r.Replay}, {"look", look}, {"debug", debug}, {"confirm", confirm}, {"hash", r.Hash},
-		{"timeline", r.Artifacts["timeline"]}, {"output", r.Artifacts["output"]},
-		{"stacks", r.Artifacts["stacks"]}, {"page", r.Artifacts["situations"]}, {"coverage", r.Artifacts["lcov"]}} {
+	return r.offersText() + fieldsText([][2]string{{"rerun", r.Rerun}, {"replay", r.Replay}, {"look", look}, {"debug", debug}, {"confirm", confirm}})
+}
+
+// filesText returns the hash and the files. The page of a failure has its timeline, output and stacks, so a short report names only that.
+func (r *Report) filesText(isShort bool) string {
+	hash, files := r.Hash, r.Artifacts
+	if isShort && r.Verdict == Fail && files["situations"] != "" {
+		files = map[string]string{"situations": files["situations"]}
+	}
+	if isShort && r.Map != nil { // as in a pass, users compare the hashes of single runs
+		hash = ""
+	}
+	return fieldsText([][2]string{{"hash", hash}, {"timeline", files["timeline"]}, {"output", files["output"]}, {"stacks", files["stacks"]},
+		{"page", files["situations"]}, {"coverage", files["lcov"]}})
+}
+
+func fieldsText(fields [][2]string) (text string) {
+	for _, field := range fields {
 		if field[1] != "" {
 			text += labelled(field[0], field[1])
 		}

@@ -36,13 +36,20 @@ func (r *Report) remarks() []remark {
 	add("skipped", r.skippedGiven()...)
 	add("left out", r.LeftOut...)
 	add("note", xslices.Filter(r.Notes, func(text string) bool { return !slices.Contains(r.minorNotes, text) })...)
-	add("waited", r.standstillText())
+	if !r.hasFailedRun() {
+		add("waited", r.standstillText())
+	}
 	add("windows", r.windowsText())
 	if r.Verdict == Pass || r.RealTime {
 		special := xslices.Filter(r.Assumptions, func(text string) bool { return !slices.Contains(usualAssumptions, text) && text != r.settings })
 		add("assumed", strings.Join(special, "; "))
 	}
 	return list
+}
+
+// AddMinorNote adds a note that a short report leaves out.
+func (r *Report) AddMinorNote(text string) {
+	r.Notes, r.minorNotes = append(r.Notes, text), append(r.minorNotes, text)
 }
 
 func (r *Report) windowsText() string {
@@ -64,7 +71,7 @@ func (r *Report) passText() string {
 		details += ", or see " + file
 	}
 	list = append(list, remark{label: "details", text: details})
-	text := r.outcomeText() + fit(list, room)
+	text := r.outcomeText(true) + fit(list, room)
 	for _, command := range r.shortfallCommands() { // each must be copied, so it has its own line, also beyond passLines
 		text += labelled("accept", command)
 	}

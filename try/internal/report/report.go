@@ -313,6 +313,9 @@ func (r *Report) Conclude(o *Run) error {
 		r.Undone = nil
 	}
 	r.Notes = append(r.Notes, r.coverage.notesWith(o)...)
+	if o.Unrepeated != "" {
+		r.AddMinorNote(o.Unrepeated)
+	}
 	r.coverage.report(r)
 	r.writeOffers()
 	if r.options.Replays && r.RecordedOn == "" {

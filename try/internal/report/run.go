@@ -19,15 +19,17 @@ import (
 
 // Run is the input and the outcome of one run.
 type Run struct {
-	Seed      uint64
-	Schedule  service.Schedule
-	Situation *service.Situation // the source of the schedule; nil for random or given faults
-	Brief     bool
-	Archived  bool     // its programs have used archives of classes or bytecode
-	Alone     []string // the services from which Trial has taken its second replica
-	Origin    Origin   // of a failure that was shrunk
+	Seed       uint64
+	Schedule   service.Schedule
+	Situation  *service.Situation // the source of the schedule; nil for random or given faults
+	Brief      bool
+	Archived   bool     // its programs have used archives of classes or bytecode
+	Alone      []string // the services from which Trial has taken its second replica
+	Origin     Origin   // of a failure that was shrunk
+	Unrepeated string   // says that a failure was not seen without the aids of Trial, if that is no reason for doubt
 
 	Roles    service.Roles     // of the brokers, before the faults
+	Owners   []service.Roles   // likewise, of the replicas of each service
 	StandIns []service.StandIn // for the brokers that the faults of another run name
 	Tried    []service.StandIn // likewise, in an earlier run that has passed
 

@@ -18,7 +18,9 @@ type attempt struct {
 	instead func(*run) any
 	// roles are those of the brokers in the run from which the schedule comes; nil if its names of brokers hold as they are.
 	roles service.Roles
-	tried []service.StandIn // brokers that do not get the faults again
+	// owners does the same for the replicas of each service.
+	owners []service.Roles
+	tried  []service.StandIn // brokers that do not get the faults again
 
 	// depicts, unless it is nil, is the warning for whose timeline the run is repeated.
 	depicts *verdict.Failure

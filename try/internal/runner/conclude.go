@@ -124,7 +124,7 @@ func (x *executor) concludeEach(list []*search.Finding) error {
 	rep := x.rep
 	rep.KeptGoing = true
 	x.remember(x.ctx, list[0].Small, list[0].Small)
-	rep.Notes = append(rep.Notes, fmt.Sprintf("%s failed, with %s", phrase.Count(len(x.search.Found), "run"), phrase.Count(len(list), "distinct mistake")))
+	rep.AddMinorNote(fmt.Sprintf("%s failed, with %s", phrase.Count(len(x.search.Found), "run"), phrase.Count(len(list), "distinct mistake")))
 	if last := runOf(x.last()); last.Verdict() != report.Pass {
 		end := rep.EndingOf(&last.Run)
 		rep.Notes = append(rep.Notes, fmt.Sprintf("the search has ended early (%s): %s", last.Verdict(), end.Headline+end.Details))

@@ -17,7 +17,7 @@ func Repeat(ctx context.Context, s *spec.Spec, o Options, failed *report.Run) (*
 	t := newTrial(ctx, s.Alone(failed.Alone), o)
 	defer t.keepTelling()()
 	defer t.warm.release()
-	a := attempt{Attempt: search.Attempt{Purpose: search.Showing, Seed: failed.Seed, Schedule: s.Schedule}, roles: failed.Roles}
+	a := attempt{Attempt: search.Attempt{Purpose: search.Showing, Seed: failed.Seed, Schedule: s.Schedule}, roles: failed.Roles, owners: failed.Owners}
 	last := t.onValidDay(ctx, func() outcome {
 		t.prepare(ctx)
 		return t.execute(ctx, a)
@@ -45,5 +45,19 @@ func (r *run) castBrokers() {
 		var err error
 		r.a.Schedule, r.standIns, err = r.a.Schedule.Recast(r.a.roles, r.roles, r.a.tried)
 		r.w.Abort(err)
+	}
+	r.castReplicas()
+}
+
+// castReplicas does the same for the replicas, whose roles are their partitions. A sudden kill is aimed by its window instead.
+func (r *run) castReplicas() {
+	r.owners = nil
+	for i, v := range r.w.Spec.Services {
+		r.owners = append(r.owners, rounds.Owners(r.w.Witness.Tap, v.Machines()))
+		if i < len(r.a.owners) && r.a.Schedule.Sudden() == nil {
+			var err error
+			r.a.Schedule, _, err = r.a.Schedule.Recast(r.a.owners[i], r.owners[i], nil)
+			r.w.Abort(err)
+		}
 	}
 }

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
 	"trial/try/internal/report"
+	"trial/try/internal/verdict"
 )
 
 // A plain run has none of Trial's aids. The plain runs of a failure may take so much real time, and so many times as long as the run
@@ -19,7 +21,8 @@ const plainRunsTake, plainRunsFactor = 15 * time.Second, 3
 // plainSeeds is the most of these runs. A seed has another run without the aids, in which a race may end otherwise.
 const plainSeeds = 3
 
-// rechecked repeats a failed run without Trial's aids. Its failure gets a caveat unless the same mistake occurs there.
+// rechecked repeats a failed run without Trial's aids. A race may end otherwise in any other run, so a pass there is no evidence by
+// itself. The failure gets a caveat only if each seed fails with the aids, and passes the same faults without them.
 func (t *trial) rechecked(ctx context.Context, failed *search.Outcome) outcome {
 	o := *runOf(failed)
 	without := t.removableAids(&o)
@@ -29,33 +32,50 @@ func (t *trial) rechecked(ctx context.Context, failed *search.Outcome) outcome {
 	t.progress(0, "a run has failed; Trial checks whether it has caused that itself")
 	limited, cancel := context.WithTimeout(ctx, plainRunsTake+plainRunsFactor*o.took)
 	defer cancel()
-	ended, mistake := 0, t.plan.EntryOf(failed)
+	missed := false
 	for i := range uint64(plainSeeds) {
-		a := attempt{Attempt: failed.Probe(rechecking, o.Schedule)}
-		a.Seed, a.without, a.Limit = o.Seed+i, without, search.LimitedWait
-		a.Seeks = mistake.Resembles // without its place, it may look like an accepted mistake
-		if i > 0 {                  // another seed has other leaders and coordinators
-			a.roles = o.Roles
-		}
-		plain := runOf(search.Aimed(a.Attempt, func(aimed search.Attempt) *search.Outcome {
-			a.Attempt = aimed
-			return t.judged(t.execute(limited, a))
-		}))
-		isLoop := o.Failure.Kind == promise.Crashing // with the back-off of a pod, the limited wait for its records ends first
-		if ctx.Err() != nil || plain.Failure != nil && (plain.Failure.Promise == o.Failure.Promise || isLoop) {
+		plain := t.repeated(limited, failed, o.Seed+i, without)
+		if ctx.Err() != nil || failsAlike(&o, plain) {
 			return o
 		} else if plain.Interrupted || plain.Err != nil {
-			break
+			o.Unrepeated = "a run with " + without.flags() + " has not ended, so it is not known whether the failure repeats there"
+			return o
 		}
-		ended++
+		missed = missed || plain.Failure != nil || len(plain.Skipped) > len(o.Skipped)
 	}
-	if ended == 0 {
-		o.Notes = append(o.Notes, "a run with "+without.flags()+" has not ended, so it is not known whether the failure repeats there")
+	for i := uint64(1); i < plainSeeds && !missed; i++ {
+		control := t.repeated(ctx, failed, o.Seed+i, 0)
+		missed = !failsAlike(&o, control)
+	}
+	if missed {
+		o.Unrepeated = "the failure depends on the timing of its seed; runs with " + without.flags() + " have other timings, and have not shown it"
 		return o
 	}
 	o.Failure = new(*o.Failure) // the search may still have the run
-	o.Failure.AddCaveat("it has not repeated with " + without.flags() + ", so it may be a rare race or an effect of Trial")
+	o.Failure.AddCaveat(fmt.Sprintf("it has not repeated with %s in %d seeds that all fail without that, so it may be an effect of Trial", without.flags(), plainSeeds))
 	return o
+}
+
+// repeated runs the faults of a failure with a seed, and without some aids. It aims them at the same steps and roles.
+func (t *trial) repeated(ctx context.Context, failed *search.Outcome, seed uint64, without aids) *outcome {
+	o := runOf(failed)
+	a := attempt{Attempt: failed.Probe(rechecking, o.Schedule), roles: o.Roles}
+	a.Seed, a.without, a.Limit = seed, without, search.LimitedWait
+	a.Seeks = t.plan.EntryOf(failed).Resembles // without its place, it may look like an accepted mistake
+	if o.Schedule.Sudden() == nil {            // both runs for a window must have the same faults
+		a.owners = o.Owners
+	}
+	return runOf(search.Aimed(a.Attempt, func(aimed search.Attempt) *search.Outcome {
+		a.Attempt = aimed
+		return t.judged(t.execute(ctx, a))
+	}))
+}
+
+// failsAlike reports whether a second run shows a failure again. A replica that stops or crashes may first be noticed by its records.
+func failsAlike(first, second *outcome) bool {
+	stops := func(f *verdict.Failure) bool { return f.Harm() == promise.Standstill || f.Kind == promise.Crashing }
+	a, b := first.Failure, second.Failure
+	return b != nil && (a.Promise == b.Promise || a.Kind == promise.Crashing || stops(a) && stops(b))
 }
 
 // removableAids returns the aids that a run has had, and that its faults do not need.

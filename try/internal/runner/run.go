@@ -58,6 +58,7 @@ type run struct {
 	sentAtStart int
 	archives    map[string]world.Archive // of the previous releases, in the run that makes them
 	roles       service.Roles
+	owners      []service.Roles
 	standIns    []service.StandIn
 	met         search.Met
 	killed      []string
@@ -215,7 +216,7 @@ func (r *run) sumUp(o *outcome) {
 	o.Load, o.Effects, o.Result = r.traffic.Totals(), r.effects.Totals(), r.results.Comparison
 	o.Archived, o.branched, o.spareFailed = len(r.w.Archives) > 0, r.branched, r.w.Programs.SpareFailed
 	o.Alone = r.trial.alone
-	o.Schedule, o.Roles, o.StandIns, o.killed = r.a.Schedule, r.roles, r.standIns, r.killed
+	o.Schedule, o.Roles, o.Owners, o.StandIns, o.killed = r.a.Schedule, r.roles, r.owners, r.standIns, r.killed
 	if r.w.Round() > 0 && !r.w.Over() {
 		seen := r.w.Outcome().Seen
 		seen.Join(r.drawMap())

@@ -3,6 +3,7 @@ package stacks
 import (
 	"path"
 	"regexp"
+	"strconv"
 	"strings"
 )
 
@@ -15,7 +16,8 @@ var (
 )
 
 // OfAgent reads what the agents for Python and Node print, which has the form of Python's faulthandler. own has the user's files.
-func OfAgent(dump string, own []string) (threads []Thread) {
+// source returns the content of a file, or nil.
+func OfAgent(dump string, own []string, source func(file string) []byte) (threads []Thread) {
 	for line := range strings.SplitSeq(dump, "\n") {
 		if m := agentThread.FindStringSubmatch(line); m != nil && m[1] != "" {
 			threads = append(threads, Thread{Name: "thread " + m[1]})
@@ -23,6 +25,9 @@ func OfAgent(dump string, own []string) (threads []Thread) {
 			threads = append(threads, Thread{Name: m[2]})
 		} else if m := agentFrame.FindStringSubmatch(line); m != nil && threads != nil && !strings.HasPrefix(m[1], "/run/trial/") {
 			t := &threads[len(threads)-1]
+			if t.Frames == nil {
+				t.noteLock(source(m[1]), m[2])
+			}
 			t.Frames = append(t.Frames, Frame{m[3] + " (" + path.Base(m[1]) + ":" + m[2] + ")", agentOrigin(m[1], own)})
 		} else if m := agentName.FindStringSubmatch(line); m != nil {
 			for i := range threads {
@@ -33,6 +38,21 @@ func OfAgent(dump string, own []string) (threads []Thread) {
 		}
 	}
 	return threads
+}
+
+// takesLock matches a line of Python that waits for a lock. No frame shows that, because locks are native code.
+var takesLock = regexp.MustCompile(`(?i)^\s*with ([\w., ]*(?:lock|mutex)\w*):|([\w.]*(?:lock|mutex)\w*)\.(?:acquire|__enter__)\(\)`)
+
+// noteLock takes the state of a thread from its innermost line.
+func (t *Thread) noteLock(source []byte, line string) {
+	n, _ := strconv.Atoi(line) // 0 is no line
+	lines := strings.Split(string(source), "\n")
+	if n < 1 || n > len(lines) {
+		return
+	}
+	if takesLock.MatchString(lines[n-1]) {
+		t.State, t.Blocked = "waits for a lock", true
+	}
 }
 
 func agentOrigin(file string, own []string) Origin {

@@ -16,6 +16,9 @@ var (
 	jvmLocking = regexp.MustCompile(`^java\.util\.concurrent\.locks\.\S*\.lock(Interruptibly)?$`)
 )
 
+// sharedPoll is where the heartbeat thread of a healthy consumer waits for the lock of the thread that polls.
+const sharedPoll = ".ConsumerNetworkClient.pollNoWakeup"
+
 // OfJVM reads what HotSpot prints at SIGQUIT.
 func OfJVM(dump string) (threads []Thread) {
 	dump, _, _ = strings.Cut(dump, "\nJNI global ref") // the threads of a deadlock follow again
@@ -33,7 +36,7 @@ func OfJVM(dump string) (threads []Thread) {
 			t.State, t.Blocked = m[1], strings.HasPrefix(m[1], "BLOCKED")
 		} else if m := jvmFrame.FindStringSubmatch(line); m != nil {
 			t.Frames = append(t.Frames, Frame{m[1] + " (" + m[2] + ")", jvmOrigin(m[1])})
-			t.Blocked = t.Blocked || jvmLocking.MatchString(m[1])
+			t.Blocked = (t.Blocked || jvmLocking.MatchString(m[1])) && !strings.HasSuffix(m[1], sharedPoll)
 		} else if m := jvmLock.FindStringSubmatch(line); m != nil && m[1] != "locked" {
 			wanted[last] = m[2]
 		} else if m != nil && wanted[last] != m[2] { // wait() has released the monitor

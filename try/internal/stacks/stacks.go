@@ -10,6 +10,7 @@ package stacks
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -41,8 +42,8 @@ const (
 	Own
 )
 
-// A summary has so many threads, and so many frames of each.
-const mostThreads, mostFrames = 5, 4
+// A summary has so many threads, and so many frames of each, and so many more from within a library.
+const mostThreads, mostFrames, mostInner = 5, 4, 3
 
 // origin returns the most telling origin of the frames.
 func (t Thread) origin() (o Origin) {
@@ -52,31 +53,60 @@ func (t Thread) origin() (o Origin) {
 	return o
 }
 
-// weight orders the threads of a summary.
+// The weights of threads, from the least telling one on.
+const (
+	inRuntime = iota
+	inLibrary
+	awaitsWork // in the program's own code
+	inOwnCode
+	blockedInLibrary
+	inHandler // a library has called the program's own code
+	blockedInOwnCode
+	running
+)
+
+// idleCall matches the calls in which a healthy thread waits for work, or for the end of its program.
+var idleCall = regexp.MustCompile(`(?i)(^|\.)(poll\w*|consume|(fetch|read)message|get(one|many)|run(_\w+)?|\w*serve\w*|accept|selectgo|sleep|join|\(\*WaitGroup\)\.Wait) \(`)
+
+// weight orders the threads of a summary, so that the stuck one is first.
 func (t Thread) weight() int {
-	if t.Runs && t.origin() > Runtime {
-		return int(t.origin() + 2*Own)
-	} else if t.Blocked {
-		return int(t.origin() + Own)
+	own := slices.IndexFunc(t.Frames, func(f Frame) bool { return f.Origin == Own })
+	switch {
+	case t.origin() == Runtime:
+		return inRuntime
+	case t.Runs:
+		return running
+	case t.Blocked && own >= 0:
+		return blockedInOwnCode
+	case t.Blocked:
+		return blockedInLibrary
+	case own < 0:
+		return inLibrary
+	case own > 0 && idleCall.MatchString(t.Frames[own-1].Text):
+		return awaitsWork
+	case slices.ContainsFunc(t.Frames[own:], isLibrary):
+		return inHandler
 	}
-	return int(t.origin())
+	return inOwnCode
 }
 
-// depth orders the threads that are only in libraries. One that is stuck in its work has more frames than one that waits for work.
+func isLibrary(f Frame) bool { return f.Origin == Library }
+
+// depth orders threads of equal weight. One that is stuck in its work has more frames than one that waits for work.
 func (t Thread) depth() int {
-	if t.origin() != Library {
-		return 0
-	}
-	return xslices.Count(t.Frames, func(f Frame) bool { return f.Origin == Library })
+	return xslices.Count(t.Frames, func(f Frame) bool { return f.Origin != Runtime })
 }
 
-// telling returns the innermost frames of the most telling origin, after the call that they wait in.
+// telling returns the innermost frames of the most telling origin, after the call that they wait in, and where that call
+// waits within its library.
 func (t Thread) telling() []Frame {
 	origin := t.origin()
 	tells := func(f Frame) bool { return f.Origin == origin }
 	first := slices.IndexFunc(t.Frames, tells)
-	frames := slices.Concat(t.Frames[max(first-1, 0):first], xslices.Filter(t.Frames, tells))
-	return frames[:min(len(frames), mostFrames)]
+	call := max(first-1, 0)
+	inner := xslices.Filter(t.Frames[:call], isLibrary)
+	frames := slices.Concat(t.Frames[call:first], xslices.Filter(t.Frames, tells))
+	return append(inner[:min(len(inner), mostInner)], frames[:min(len(frames), mostFrames)]...)
 }
 
 // group has threads that wait at one place.
@@ -99,7 +129,7 @@ func Summary(threads []Thread) (lines []string) {
 	})
 	left := len(threads)
 	for i, g := range groups {
-		if i == mostThreads || g.weight() < min(groups[0].weight(), int(Own)) {
+		if i == mostThreads || g.weight() < min(groups[0].weight(), awaitsWork) {
 			return append(lines, "  and "+phrase.Count(left, "other thread"))
 		}
 		name := g.Name

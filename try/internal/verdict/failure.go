@@ -100,6 +100,8 @@ func (f *Failure) ExplainBy(p *known.Problem) {
 func (f *Failure) Recognize(tap *wiretap.Tap, replicas []known.Replica) {
 	if p := verdict.Recognize(&f.Failure, tap, f.At, replicas); p != nil {
 		f.ExplainBy(p)
+	} else {
+		verdict.NameBug(&f.Failure, tap, f.At, replicas)
 	}
 }
 

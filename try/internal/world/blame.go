@@ -30,9 +30,8 @@ func (w *World) blameStory(failure *promise.Failure, isFinal bool) []verdict.Fin
 	all := run.Story(trail)
 	if slices.ContainsFunc(all, func(f blame.Finding) bool { return f.Dropped }) {
 		failure.Dropped()
-	}
-	if slices.ContainsFunc(all, func(f blame.Finding) bool { return len(f.Places) == 0 || !f.Places[0].Role.IsOfPath() }) {
-		failure.Located()
+	} else if slices.ContainsFunc(all, func(f blame.Finding) bool { return f.ForRecord }) {
+		failure.LeftPath()
 	}
 	list := w.withSources(all)
 	for i, f := range list {

@@ -104,7 +104,11 @@ func (w *World) OnTrial() (names []string) {
 // the machine that had the record. Without faults it is also the output during the work on the record.
 func (w *World) excerptOf(f *promise.Failure) verdict.Excerpt {
 	machine, from, to := f.Work()
-	crashes := xslices.Filter(w.Crashes(), func(c promise.Crash) bool { return c.At >= f.Record.At })
+	until := w.Now()
+	if n := len(f.Events); n > 0 && f.WrongEvent().Wrong && f.Loss != promise.StillWaiting { // a later crash has not caused the failure
+		until = f.Events[n-1].At
+	}
+	crashes := xslices.Filter(w.Crashes(), func(c promise.Crash) bool { return f.Record.At <= c.At && c.At <= until })
 	if own := xslices.Filter(crashes, func(c promise.Crash) bool { return c.Machine == machine }); len(own) > 0 {
 		crashes = own
 	}

@@ -33,7 +33,7 @@ class TrialExtensionTest {
         first.in("orders").out("invoices").flags("--shrink-runs=0", "--jobs", "1");
         TrialFailure failure = assertThrows(TrialFailure.class, () -> first.runCommand(BILLING));
         find("(?s)^FAIL: at-least-once.*committed offset.*replay:", failure);
-        assertTrue(Files.exists(Path.of(find("timeline: (target/surefire-reports/.*)", failure).group(1))));
+        assertTrue(Files.exists(Path.of(find("page: +(target/surefire-reports/.*)", failure).group(1))));
 
         System.setProperty("trial.replay", find("TRIAL_REPLAY='(.*)' mvn test -Dtest=", failure).group(1));
         try {

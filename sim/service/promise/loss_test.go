@@ -1,0 +1,105 @@
+package promise
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// resets lets a machine find no committed offset, and ask for the end of the partition.
+func (s *scene) resets(machine string) {
+	s.exchange(machine, 7, &kmsg.OffsetFetchRequest{Group: "g"},
+		&kmsg.OffsetFetchResponse{Topics: []kmsg.OffsetFetchResponseTopic{{Topic: s.topic, Partitions: []kmsg.OffsetFetchResponseTopicPartition{{Offset: -1}}}}})
+	s.exchange(machine, 4, &kmsg.ListOffsetsRequest{Topics: []kmsg.ListOffsetsRequestTopic{{Topic: s.topic, Partitions: []kmsg.ListOffsetsRequestTopicPartition{{Timestamp: -1}}}}},
+		&kmsg.ListOffsetsResponse{Topics: []kmsg.ListOffsetsResponseTopic{{Topic: s.topic, Partitions: []kmsg.ListOffsetsResponseTopicPartition{{Offset: 1}}}}})
+}
+
+// goesOn finishes the second record.
+func (s *scene) goesOn(machine string) {
+	s.fetch(machine, 1)
+	s.write(machine, 1)
+	s.commit(machine, 2, 0)
+}
+
+func TestEachLossHasItsPlace(t *testing.T) {
+	for name, c := range map[string]struct {
+		play func(*scene)
+		want Loss
+		why  string
+	}{
+		"an election": {func(s *scene) {
+			s.w.events = append(s.w.events, brokerEvent{kind: becameLeader, at: 5 * time.Second, node: "n2", topic: "in"})
+		}, NotStored, "n2 became leader without it"},
+		"the position is committed before the first fetch": {func(s *scene) {
+			s.resets("app-1")
+			s.commit("app-1", 1, 0)
+			s.goesOn("app-1")
+		}, Skipped, "auto.offset.reset=latest"},
+		"a reset after a kill": {func(s *scene) {
+			s.fetch("app-1", 0)
+			s.fault("kill app-1 for 1s", time.Second)
+			s.resets("app-2")
+			s.goesOn("app-2")
+		}, Skipped, "app-2 began to read the partition at its end"},
+		"the offset of another partition": {func(s *scene) { s.commit("app-1", 2, 0) }, Skipped, "although no member had received"},
+		"a commit during the send": {func(s *scene) {
+			s.fetch("app-1", 0)
+			s.commit("app-1", 1, 0)
+			s.unanswered("app-1", 0)
+			s.fault("kill app-1 for 1s", time.Second)
+		}, CommittedEarly, "a fault ended its process"},
+		"a kill without any sign of work": {func(s *scene) {
+			s.fetch("app-1", 0)
+			s.commit("app-1", 1, 0)
+			s.fault("kill app-1 for 1s", time.Second)
+		}, CommittedEarly, "does not show whether"},
+		"a commit before a retry": {func(s *scene) {
+			s.fetch("app-1", 0)
+			s.unanswered("app-1", 0)
+			s.disconnect("app-1")
+			s.commit("app-1", 1, 0)
+			s.fetch("app-1", 0)
+			s.fault("kill app-1 for 1s", time.Second)
+			s.goesOn("app-2")
+		}, CommittedEarly, "a retry was still to come"},
+		"a filter": {func(s *scene) {
+			s.fetch("app-1", 0)
+			s.goesOn("app-1")
+		}, GivenUp, "kept running"},
+		"an ignored delivery": {func(s *scene) {
+			s.fetch("app-1", 0)
+			s.unanswered("app-1", 0)
+			s.disconnect("app-1")
+			s.goesOn("app-1")
+		}, LostInOutput, "got no response from n1"},
+		"a send that hangs": {func(s *scene) {
+			s.assign("app-1", false)
+			s.fetch("app-1", 0)
+			s.unanswered("app-1", 0)
+			s.now += time.Hour
+		}, StillWaiting, "app-1 has not repeated it; the process sends no requests now"},
+		"an owner that does not fetch": {func(s *scene) { s.assign("app-1", false) }, StillWaiting, "has not fetched"},
+		"no consumer":                  {func(*scene) {}, StillWaiting, "no consumer has got in-0"},
+	} {
+		s := newScene(t, "a", "b")
+		c.play(s)
+		f := s.broken(AtLeastOnce)
+		_, waits := f.Waits()
+		if f.Loss != c.want || !strings.Contains(f.Why(), c.why) || waits != (c.want == StillWaiting) || waits == (f.Harm() == SilentLoss) {
+			t.Errorf("%s: want %s with %q; the harm is %s:\n%s", name, c.want, c.why, f.Harm().Name(), f.Text())
+		}
+	}
+}
+
+func TestAStoryHasItsOnlyFaultAndNoLateChatter(t *testing.T) {
+	s := newScene(t, "a")
+	s.fault("kill n3 for 1s", time.Second)
+	s.assign("app-1", false)
+	s.check.Printed = func(string) []Printed { return []Printed{{At: 9 * time.Minute, Text: "Node 3 disconnected."}} }
+	f := s.broken(AtLeastOnce)
+	if text := f.Text(); !strings.Contains(text, "fault: kill n3") || strings.Contains(text, "disconnected") || len(f.Suspects()) > 0 {
+		t.Error(text)
+	}
+}

@@ -1,0 +1,128 @@
+package promise
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/checks/history"
+	"trial/internal/phrase"
+	"trial/internal/wire"
+	"trial/internal/wiretap"
+	"trial/internal/xslices"
+)
+
+// The frames cannot show why a process hangs. They show the step that it owes, the last error that it got, and what it still asks for.
+
+// waiting says which step a record waits for, and what the machine that owes it has last done.
+func (s *recordStory) waiting(writes []write) string {
+	r, machine := s.trail.Record, s.trail.Machine
+	partition := fmt.Sprintf("%s-%d", r.Topic, r.Partition)
+	owner, got := s.owner(forever), s.last(forever, received(r))
+	isNewOwner := owner != nil && (got == nil || owner.At > got.At && (owner.Machine != got.Machine || s.firstEnd(got.Machine, got.At) < owner.At))
+	if isNewOwner {
+		machine = owner.Machine
+	}
+	s.owes = machine
+	crashes := xslices.Filter(s.check.Crashes, func(c Crash) bool { return c.Machine == machine && c.At >= r.At })
+	switch n := len(crashes); {
+	case machine == "" && s.next(0, func(e *ClientEvent) bool { return e.Kind == history.Positioned }) == nil:
+		return "no consumer has got " + partition + ", or has asked for its records"
+	case machine == "":
+		return "no consumer has received it; " + unknownCause
+	case n > 1 && crashes[n-1].At > s.now-longestAttempt, n == 1 && !isNewOwner && got != nil && crashes[0].At >= got.At:
+		s.lines = append(s.lines, lastError(s.w.Tap, machine, crashes[n-1].At-recently)...)
+		return endsByItself(crashes)
+	case !s.running(machine):
+		return machine + " was the last one to have " + partition + ", and does not run"
+	}
+	step := machine + " received it, and no attempt to give it its effect was seen"
+	switch {
+	case isNewOwner:
+		step = fmt.Sprintf("%s got %s at %s, and has not fetched the record since", machine, partition, When(owner.At))
+	case len(writes) > 0 && lastWrite(writes).from > s.now-longIdle:
+		step = machine + " still tries: " + s.attempt(writes)
+	case len(writes) > 0 && !lastWrite(writes).failed:
+		step = s.attempt(writes) + ", and " + machine + " has not gone on"
+	case len(writes) > 0:
+		step = s.attempt(writes) + ", and " + machine + " has not repeated it"
+	}
+	if m := s.lastSend(machine); len(writes) == 0 && m != nil && m.acks != 0 && !(Record{sent: m}).acked() {
+		step += "; the last send, of another record at " + When(m.at) + ", " + m.result()
+	}
+	since := r.At // each start has harmless errors
+	if len(s.faults) > 0 {
+		since = min(since, max(time.Duration(s.faults[0].At), min(r.At, s.lastProgress(machine))-recently))
+	}
+	s.hit(machine, since, r.At)
+	s.lines = append(s.lines, lastError(s.w.Tap, machine, since)...)
+	return step + "; " + activity(s.w.Tap, machine, s.now)
+}
+
+// lastSend returns the last attempt of a machine to send any record, or nil.
+func (s *recordStory) lastSend(machine string) (last *sending) {
+	for _, x := range s.all {
+		if x.sent.producer == machine && (last == nil || x.sent.at >= last.at) {
+			last = x.sent
+		}
+	}
+	return last
+}
+
+// chores are the requests that tell nothing about the work of a client.
+var chores = []kmsg.Key{kmsg.ApiVersions, kmsg.SASLHandshake, kmsg.SASLAuthenticate, kmsg.GetTelemetrySubscriptions, kmsg.PushTelemetry}
+
+// activity says which requests a machine still sends, and which others it has sent last.
+func activity(tap *wiretap.Tap, machine string, now time.Duration) string {
+	const mostEnded = 3
+	latest := tap.UseOf(machine).Latest
+	var lasting, ended []kmsg.Key
+	for key := range kmsg.Key(kmsg.MaxKey + 1) {
+		switch at := latest[key]; {
+		case at == 0 || slices.Contains(chores, key):
+		case at > now-longIdle:
+			lasting = append(lasting, key)
+		case key != kmsg.Metadata: // a timer asks for it every few minutes
+			ended = append(ended, key)
+		}
+	}
+	text := "the process sends no requests now"
+	if len(lasting) > 0 {
+		text = "the process still sends " + phrase.List(xslices.Map(lasting, kmsg.Key.Name), "and")
+	}
+	if len(ended) == 0 {
+		return text
+	}
+	slices.SortStableFunc(ended, func(a, b kmsg.Key) int { return cmp.Compare(latest[a], latest[b]) })
+	last := xslices.Map(ended[max(len(ended)-mostEnded, 0):], func(key kmsg.Key) string { return key.Name() + " at " + When(latest[key]) })
+	return text + ", and has sent its last " + phrase.List(last, "and")
+}
+
+// lastError tells the last error that a machine has got from a broker, unless that was before a time.
+func lastError(tap *wiretap.Tap, machine string, since time.Duration) (told []Event) {
+	for _, e := range slices.Concat(tap.Errors(), tap.HeartbeatErrors()) {
+		at := e.Times[len(e.Times)-1]
+		if e.Machine == machine && at >= since && e.Code != kerr.MemberIDRequired.Code { // each first join gets that one
+			since, told = at, []Event{{At: at, Text: fmt.Sprintf("%s got its last error from a broker: %s for %s", machine, wire.ErrorName(e.Code), e.API)}}
+		}
+	}
+	return told
+}
+
+// TellSilence adds what the frames show of a replica that has left its group.
+func (f *Failure) TellSilence(tap *wiretap.Tap, now time.Duration) {
+	use := tap.UseOf(f.Replica)
+	events, did := ignoredHeartbeats(tap, f.Replica), " has not asked to join again"
+	if len(events) == 0 {
+		events = lastError(tap, f.Replica, use.Member)
+	}
+	if max(use.Latest[kmsg.JoinGroup], use.Latest[kmsg.ConsumerGroupHeartbeat], use.Latest[kmsg.StreamsGroupHeartbeat], use.Latest[kmsg.ShareGroupHeartbeat]) > use.Member {
+		did = " has not been accepted by a coordinator again"
+	}
+	f.Add(events...)
+	f.Reason = f.Replica + did + "; " + activity(tap, f.Replica, now)
+}

@@ -1,0 +1,102 @@
+package promise
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/internal/wiretap"
+	"trial/internal/xslices"
+)
+
+// Why returns the cause of a failure in one sentence from its run. It is "" if the headline says all that there is to know.
+func (f *Failure) Why() string {
+	reason := f.Reason
+	if f.Traced() {
+		reason = cmp.Or(reason, unknownCause)
+	}
+	if f.Loss != "" {
+		return lossWords[f.Loss] + ": " + reason
+	}
+	return reason
+}
+
+// Details returns the cause and the story. Each line begins with a line feed.
+func (f *Failure) Details() string { return Labelled("why", f.Why()) + f.Story.Details() }
+
+// Labelled returns a line below a headline, which begins with a line feed. It is "" without a text.
+func Labelled(label, text string) string {
+	if text == "" {
+		return ""
+	}
+	return "\n  " + label + ": " + text
+}
+
+// Waits reports whether a process owes work on the missing record, so that its threads may tell more. machine is "" if it is not known.
+func (f *Failure) Waits() (machine string, ok bool) {
+	return f.owes, f.Loss == StillWaiting || f.stalled
+}
+
+// IsNewlyExplained reports whether earlier releases have found no cause for this lost record.
+func (f *Failure) IsNewlyExplained() bool { return f.newlyExplained }
+
+// IsUnfenced reports whether a record is repeated because its client lacks KIP-447.
+func (f *Failure) IsUnfenced() bool { return f.Advice.Cause == noFencing }
+
+// OnlySend returns the batch with a lost output, if there was one attempt, and the input was released after its end. Otherwise it is nil.
+func (f *Failure) OnlySend() *wiretap.Batch { return f.onlySend }
+
+// because gives the reason of the failure. A later call replaces it, since a story goes from the symptom to its cause.
+func (s *recordStory) because(format string, args ...any) { s.why = fmt.Sprintf(format, args...) }
+
+// conclude gives a failure its reason, and sets aside the events that came too late to matter.
+func (s *recordStory) conclude(f *Failure) {
+	f.Reason = s.why
+	if !s.trail.Lost {
+		return
+	}
+	f.Loss, f.Reason = s.place()
+	f.ofLoss = s.ofLoss
+	release := s.trail.Release
+	if release == nil {
+		return
+	}
+	if all := s.outputs(s.trail.ID); len(all) == 1 && !release.Early && !all[0].acked() {
+		f.onlySend = all[0].sent.batch
+	}
+	if t := &s.trail; f.Loss == CommittedEarly && t.Ended > 0 {
+		s.hit(t.Machine, t.Ended, t.Ended)
+		s.crashed(t.Machine, t.Ended, t.Ended)
+	}
+	decided := s.decidedAt() + time.Second
+	for i, e := range s.lines {
+		s.lines[i].aside = e.aside || f.Loss != Skipped && e.At > decided && e.fault == nil && e.origin.log == noLog
+	}
+}
+
+// TellNeeded adds the faults that a failure needs to its story, unless it has them or has no events.
+func (f *Failure) TellNeeded(needed Faults) {
+	for _, x := range needed {
+		at := time.Duration(x.At)
+		isTold := func(e Event) bool {
+			return e.fault != nil && e.fault.At == x.At && e.fault.Text == x.Text || e.At == at && (e.ofLoad || e.leads)
+		}
+		if !x.isPlanned() || len(f.Events) == 0 || slices.ContainsFunc(f.Events, isTold) {
+			continue
+		}
+		text, who := x.Shown()
+		f.Add(Event{At: at, Text: strings.TrimSuffix("fault: "+text+" ("+who+")", " ()"), fault: &x, needed: true})
+	}
+}
+
+func (e Fault) isPlanned() bool { return e.Own >= 0 && !e.Implied }
+
+// Brief returns the lines of the story that lead to the failure, without their indentation.
+func (f *Failure) Brief() []string {
+	s := f.Story
+	s.Events = xslices.Filter(s.Events, func(e Event) bool { return !e.aside })
+	_, lines := Lines(s.Details())
+	return lines
+}
