@@ -42,7 +42,7 @@ func TestGoTestKeepsItsExitStatusAndOutput(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			cmd := exec.Command(os.Args[0], "test", "-v", "-tags", "a", "./x")
-			cmd.Env = append(os.Environ(), asCommand+"=1", "FAKE_GOROOT="+c.goroot, "FAKE_VERSION="+tool.Version, "PATH="+dir+":"+os.Getenv("PATH"), "XDG_CACHE_HOME="+dir, "HOME="+dir)
+			cmd.Env = append(os.Environ(), asCommand+"=1", "FAKE_GOROOT="+c.goroot, "FAKE_VERSION="+tool.Version, "PATH="+dir+":"+os.Getenv("PATH"), "TRIAL_CACHE=", "XDG_CACHE_HOME="+dir, "HOME="+dir)
 			var stdout, stderr bytes.Buffer
 			cmd.Stdout, cmd.Stderr = &stdout, &stderr
 			if _, err := cmd.StdinPipe(); err != nil { // see TestMain

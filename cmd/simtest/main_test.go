@@ -43,7 +43,7 @@ func TestItIsGoTestWithTheDeterministicRuntime(t *testing.T) {
 	} {
 		cmd := exec.Command(os.Args[0], strings.Fields(c.args)...)
 		cmd.Env = append(os.Environ(), asCommand+"=1", `FAKE_ENV={"GOROOT": "`+tool.Root+`", "GOVERSION": "`+tool.Version+`"}`,
-			"PATH="+dir+":"+os.Getenv("PATH"), "XDG_CACHE_HOME="+dir, "HOME="+dir)
+			"PATH="+dir+":"+os.Getenv("PATH"), "TRIAL_CACHE=", "XDG_CACHE_HOME="+dir, "HOME="+dir)
 		out, err := cmd.CombinedOutput()
 		if exit := (*exec.ExitError)(nil); !errors.As(err, &exit) || exit.ExitCode() != c.status || !strings.Contains(string(out), c.output) {
 			t.Errorf("simtest %s: %v, want status %d and %q:\n%s", c.args, err, c.status, c.output, out)

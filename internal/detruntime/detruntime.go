@@ -21,7 +21,6 @@ package detruntime
 
 import (
 	"embed"
-	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -49,7 +48,7 @@ type edit struct {
 // all is the count of an anchor that may occur any number of times, but at least once.
 const all = -1
 
-var edits = slices.Concat(randomEdits, timerEdits, scheduleEdits, lockEdits, processEdits, pointerEdits, poolEdits, collectorEdits, machineEdits, fileEdits, pollEdits, networkEdits)
+var edits = slices.Concat(randomEdits, timerEdits, scheduleEdits, lockEdits, processEdits, pointerEdits, poolEdits, collectorEdits, machineEdits, fileEdits, pollEdits, networkEdits, memoryEdits)
 
 //go:embed _src
 var added embed.FS
@@ -155,13 +154,4 @@ func Write(dir string, tool Toolchain, more map[string]string) (overlay string, 
 	}
 	markUsed(dir)
 	return writeOverlay(dir, replace)
-}
-
-// DefaultDir returns the directory for overlays in the user's cache directory.
-func DefaultDir() (string, error) {
-	dir, err := os.UserCacheDir()
-	if err != nil {
-		return "", errors.New("no cache directory for the patched runtime: set XDG_CACHE_HOME or HOME (" + err.Error() + ")")
-	}
-	return filepath.Join(dir, "trial", "goruntime"), nil
 }

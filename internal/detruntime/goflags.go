@@ -40,18 +40,6 @@ func TestArgs(args []string) ([]string, error) {
 // library once more. Without the flag -gcflags it has those of quickCompile. See TestArgs for the error.
 func Test(args []string) (cmd *exec.Cmd, first bool, err error) { return test(args, currentUser()) }
 
-// user is the environment of a go command.
-type user struct {
-	env      []string
-	cache    string // see DefaultDir
-	cacheErr error
-}
-
-func currentUser() user {
-	cache, err := DefaultDir()
-	return user{os.Environ(), cache, err}
-}
-
 func test(args []string, u user) (cmd *exec.Cmd, first bool, err error) {
 	p, err := prepare(args, u)
 	if err != nil {
@@ -66,6 +54,9 @@ func test(args []string, u user) (cmd *exec.Cmd, first bool, err error) {
 		for _, packages := range notInlined {
 			p.flags = append(p.flags, "-gcflags="+packages+"="+quick+" -l")
 		}
+	}
+	if p.ldflags == "" || strings.HasPrefix(p.ldflags, "-") { // go test would remove the names of package variables. Later flags have priority
+		p.flags = append(p.flags, strings.TrimSpace("-ldflags=-s=false "+p.ldflags))
 	}
 	cmd = exec.Command("go", slices.Concat([]string{"test"}, p.flags, p.rest)...)
 	if p.tool.linked() {
@@ -112,6 +103,7 @@ type prepared struct {
 	rest    []string // arguments of the user
 	vet     bool     // the user has set -vet
 	gcflags bool     // the user has set -gcflags
+	ldflags string   // of the user
 }
 
 func prepare(args []string, u user) (p prepared, err error) {
@@ -136,19 +128,21 @@ func prepare(args []string, u user) (p prepared, err error) {
 	}
 	_, p.vet = own["vet"]
 	_, p.gcflags = own["gcflags"]
+	p.ldflags = own["ldflags"]
 	var more map[string]string
 	if own["overlay"] != "" {
 		if more, err = readOverlay(own["overlay"], dir); err != nil {
 			return p, err
 		}
 	}
-	if u.cacheErr != nil {
-		return p, u.cacheErr
-	}
-	if p.tool, err = p.tool.outsideModCache(u.cache); err != nil {
+	cache, err := u.cache()
+	if err != nil {
 		return p, err
 	}
-	if p.overlay, err = Write(u.cache, p.tool, more); err != nil {
+	if p.tool, err = p.tool.outsideModCache(cache); err != nil {
+		return p, err
+	}
+	if p.overlay, err = Write(cache, p.tool, more); err != nil {
 		return p, err
 	}
 	p.flags = []string{"-tags=" + addTag(own["tags"]), "-overlay=" + p.overlay}

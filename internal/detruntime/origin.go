@@ -53,6 +53,9 @@ func findOrigin(t Twin) (*origin, error) {
 		o.dir = dir
 	} else {
 		args = o.readSettings(info.Settings)
+		if !o.begun.IsZero() {
+			args = append(args, unrecordedFlags()...)
+		}
 	}
 	flags, files := buildFlags(args)
 	o.flags = append(flags, t.Flags...)

@@ -90,6 +90,24 @@ var processEdits = []edit{
 		text:   "\t\"syscall\"\n\t_ \"unsafe\"\n)\n",
 	},
 	{
+		file:   "os/signal/signal.go",
+		why:    "a channel gets the signals of the process that calls Notify",
+		anchor: "func Notify(c chan<- os.Signal, sig ...os.Signal) {\n",
+		after:  "\tdetHook(c, sig, true)\n",
+	},
+	{
+		file:   "os/signal/signal.go",
+		why:    "Stop ends that",
+		anchor: "func Stop(c chan<- os.Signal) {\n",
+		after:  "\tdetHook(c, nil, false)\n",
+	},
+	{
+		file:   "os/signal/signal.go",
+		why:    "Reset and Ignore end that only for their own process",
+		anchor: "func cancel(sigs []os.Signal, action func(int)) {\n",
+		after:  "\tdetHook(nil, sigs, false)\n",
+	},
+	{
 		file:   "context/context.go",
 		why:    "a callback belongs to the process that registers it, also if another process cancels the context",
 		anchor: "\ta := &afterFuncCtx{\n\t\tf: f,\n\t}\n",

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 )
 
@@ -16,6 +17,7 @@ type Toolchain struct {
 	Version  string `json:"GOVERSION"`
 	Flags    string `json:"GOFLAGS"`
 	ModCache string `json:"GOMODCACHE"`
+	Cache    string `json:"GOCACHE"`
 
 	original string // what Root links to, if it is a link
 }
@@ -26,7 +28,7 @@ func FindToolchain(dir string) (Toolchain, error) { return findToolchain(dir, ni
 
 func findToolchain(dir string, env []string) (Toolchain, error) {
 	var t Toolchain
-	cmd := exec.Command("go", "env", "-json", "GOROOT", "GOVERSION", "GOFLAGS", "GOMODCACHE")
+	cmd := exec.Command("go", "env", "-json", "GOROOT", "GOVERSION", "GOFLAGS", "GOMODCACHE", "GOCACHE")
 	cmd.Dir, cmd.Env = dir, env
 	out, err := cmd.Output()
 	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
@@ -50,7 +52,7 @@ func (t Toolchain) minor() (x int) {
 // selects another Go than the installed one, the go command downloads it into the module cache, and allows
 // no overlay for files there.
 func (t Toolchain) outsideModCache(cache string) (Toolchain, error) {
-	if t.ModCache == "" || !strings.HasPrefix(t.Root, t.ModCache+string(filepath.Separator)) {
+	if below, err := filepath.Rel(t.ModCache, t.Root); err != nil || !filepath.IsLocal(below) {
 		return t, nil
 	}
 	link := filepath.Join(cache, "roots", t.Version)
@@ -59,12 +61,26 @@ func (t Toolchain) outsideModCache(cache string) (Toolchain, error) {
 			return t, err
 		}
 		os.Remove(link) // it can be there with another GOMODCACHE
-		if err := os.Symlink(t.Root, link); err != nil && !errors.Is(err, os.ErrExist) {
+		err := linkFolder(t.Root, link)
+		if to, _ := os.Readlink(link); err != nil && to != t.Root { // another process may have been quicker
 			return t, err
 		}
 	}
 	t.original, t.Root = t.Root, link
 	return t, nil
+}
+
+// linkFolder makes a link to a folder. On Windows a symbolic link needs a privilege, and a junction does not.
+func linkFolder(target, link string) error {
+	err := os.Symlink(target, link)
+	if err == nil || runtime.GOOS != "windows" {
+		return err
+	}
+	out, junctionErr := exec.Command("cmd", "/c", "mklink", "/J", link, target).CombinedOutput()
+	if junctionErr != nil {
+		return fmt.Errorf("%w; mklink /J: %s", err, strings.TrimSpace(string(out)))
+	}
+	return nil
 }
 
 func (t Toolchain) linked() bool { return t.original != "" }

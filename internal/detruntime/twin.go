@@ -45,7 +45,8 @@ var twinPath = sync.OnceValues(func() (string, error) {
 	if runtime.GOOS == "windows" {
 		name += ".exe"
 	}
-	return filepath.Join(firstUser.cache, "tests", sum, name), cmp.Or(firstUser.cacheErr, err)
+	cache, cacheErr := firstUser.cache()
+	return filepath.Join(cache, "tests", sum, name), cmp.Or(cacheErr, err)
 })
 
 func hashFile(name string) (string, error) {
@@ -96,7 +97,10 @@ func (t Twin) Build(ctx context.Context) (string, error) {
 	}
 	defer os.RemoveAll(o.scratch)
 	built := filepath.Join(o.scratch, "twin")
-	err = o.build(ctx, built, sync.OnceFunc(t.Slow))
+	err = o.findDir(ctx)
+	if err == nil {
+		err = o.build(ctx, built, sync.OnceFunc(t.Slow))
+	}
 	if err == nil {
 		err = o.verify(ctx) // it comes last, because the user may edit a file during a long build
 	}

@@ -14,7 +14,7 @@ const madvHugepage = 14
 // fill between two collections. Each run writes tens of MB of new memory, and with small pages that costs
 // a page fault or a miss in the TLB for every 4 kB. Go does not ask for huge pages itself, and most
 // distributions give them only on request. Memory that is not used stays unmapped.
-func useHugePages() {
-	_ = syscall.Madvise(make([]byte, room), madvHugepage) // without them a run is only slower
+func useHugePages(size int) {
+	_ = syscall.Madvise(make([]byte, size), madvHugepage) // without them a run is only slower
 	runtime.GC()                                          // the heap uses these addresses from now on
 }

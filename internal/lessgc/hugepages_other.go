@@ -2,4 +2,4 @@
 
 package lessgc
 
-func useHugePages() {}
+func useHugePages(size int) {}

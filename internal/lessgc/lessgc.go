@@ -24,7 +24,7 @@ const (
 // by 256 MB only. GOGC in the environment has priority.
 func Set() {
 	if os.Getenv("GOGC") == "" {
-		useHugePages()
+		useHugePages(room)
 		debug.SetGCPercent(most)
 		afterCollection(&marker{percent: most})
 	}

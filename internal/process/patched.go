@@ -63,6 +63,7 @@ func Current() uint32 {
 // Kill ends a process.
 func Kill(id uint32) (locks []string) {
 	exits.Delete(id)
+	terminations.Delete(id)
 	detKill(id)
 	fileLocks.release(id)
 	files.release(id)
@@ -102,6 +103,9 @@ func lockedAt(pcs []uintptr) string {
 		}
 	}
 }
+
+// HasOpenedFiles reports whether a process has done so.
+func HasOpenedFiles() bool { return files.end.Load()+fileLocks.end.Load() > 0 }
 
 // Pause pauses a process or lets it continue.
 func Pause(id uint32, paused bool) { detPause(id, paused) }

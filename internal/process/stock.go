@@ -67,6 +67,12 @@ func Kill(id uint32) (locks []string) { return nil }
 // forever.
 func AwaitedLocks() []string { return nil }
 
+// Terminate sends SIGTERM to the channels that a process has given to signal.Notify. If it has none yet, its first one gets the signal.
+func Terminate(id uint32) {}
+
+// HasOpenedFiles reports whether any process has opened a file, a pipe or a real socket, or has locked a file.
+func HasOpenedFiles() bool { return false }
+
 // Pause stops the goroutines and timers of a process, or lets them continue, as SIGSTOP and SIGCONT do. Time
 // goes on for the others. When the process continues, its expired timers fire.
 func Pause(id uint32, paused bool) {}

@@ -106,12 +106,20 @@ func (r *replica) pause(on bool) {
 	}
 }
 
+// askToEnd cancels the context of the process, and sends it SIGTERM.
+func (r *replica) askToEnd() {
+	if !r.stopping { // many programs give up their clean stop at a second signal
+		process.Terminate(r.proc.id)
+	}
+	r.stopping = true
+	r.proc.cancel(errStopped)
+}
+
 // stop asks the process to end. It is killed if it takes too long.
 func (r *replica) stop() {
 	p := r.proc
-	r.stopping = true
 	r.n.d.waking()
-	p.cancel(errStopped)
+	r.askToEnd()
 	r.n.d.live.At(r.n.d.now().Add(clock.Duration(guest.StopGrace)), func() {
 		if r.proc != p {
 			return

@@ -41,7 +41,7 @@ type Exit struct {
 //     resets the connections, closes the files that the process has opened, and releases its file locks. When the fault
 //     ends, a new process calls run again.
 //   - A pause stops all goroutines and timers until it ends.
-//   - A clean stop cancels ctx. The process has 30 seconds to return; after that it is killed.
+//   - A clean stop cancels ctx, and sends SIGTERM to signal.Notify. The process has 30 seconds to return; after that it is killed.
 //   - If run returns an error, the process has failed. It starts again after one second. This time doubles
 //     with each failure, up to 30 seconds, until a process has run for a minute.
 //   - os.Exit and log.Fatal end the process as a return of run does. With plain go test they end the test.

@@ -24,8 +24,7 @@ func (c *Cluster) endServices(clean bool) {
 				r.killed()
 				return
 			}
-			r.stopping = true
-			r.proc.cancel(errStopped)
+			r.askToEnd()
 		})
 	})
 	for since := time.Now(); ; time.Sleep(stopPoll) {

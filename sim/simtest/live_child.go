@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"trial/clock"
+	_ "trial/internal/lessgc" // it prepares the heap of a run
 	"trial/sim/cluster"
 	"trial/sim/service"
 )
@@ -110,10 +111,7 @@ func (r *runner) asChild(t *testing.T) {
 	if o.Test != r.name || o.Call != r.call || r.over {
 		return
 	}
-	r.over = true                // a fuzz target has further inputs
-	if os.Getenv("GOGC") == "" { // a run makes much garbage from little memory
-		debug.SetGCPercent(400)
-	}
+	r.over = true                     // a fuzz target has further inputs
 	_ = flag.Set("test.v", o.Verbose) // -test.v was set so that the output of the test is not lost
 	a, err := readPlan(filepath.Join(runDir, filePlan))
 	if err != nil {
