@@ -45,6 +45,9 @@ type Config struct {
 	// OnOverdue, if it is not nil, is called when the clean stop of a Service outlasts its grace period. If it returns true, the
 	// process is not killed. It must not wait.
 	OnOverdue func(service, machine string) (spare bool)
+	// OnEnd, if it is not nil, is called when the deterministic runtime has ended a process of a Service. called is
+	// Cluster.LastCall for that process alone. It must not wait.
+	OnEnd func(machine string, called time.Duration)
 	// OwnProcess says that the process exists only for this run, and exits before the function returns, as in simtest.Live.
 	// With plain go test, time then also passes while goroutines wait for a mutex. In return, Go's runtime may end the process
 	// with a fatal error if a timer alone makes the owner unlock that mutex.
@@ -122,7 +125,7 @@ func start(ctx context.Context, cfg Config, w *watchdog) (*Cluster, error) {
 	c := &Cluster{plan: cfg.Plan, box: newBox()}
 	c.ctx, c.cancel = context.WithCancelCause(ctx)
 	c.d = &driver{box: c.box, limit: cfg.Limit, every: cfg.every, observe: cfg.Observe, watch: w, ended: make(chan struct{}), start: time.Now()}
-	c.d.onBroken, c.d.onOverdue = c.cancel, cfg.OnOverdue
+	c.d.onBroken, c.d.onOverdue, c.d.onEnd = c.cancel, cfg.OnOverdue, cfg.OnEnd
 	var guests []cluster.Guest
 	for i, name := range cfg.Machines {
 		n := &node{c: c, d: c.d, name: name, index: i, taken: map[string]*listener{}}

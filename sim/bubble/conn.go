@@ -154,6 +154,9 @@ func (c *Conn) Write(p []byte) (int, error) {
 // cut adds bytes to the current frame, up to its end, and returns their number.
 func (c *Conn) cut(p []byte) int {
 	if c.stream {
+		if c.p != nil && c.listener == nil {
+			c.p.noteCall()
+		}
 		return c.segment(p)
 	}
 	n, frame, ok := c.splitter.Cut(p, maxFrame)

@@ -33,6 +33,8 @@ type driver struct {
 	ended     chan struct{}
 	onBroken  func(error) // called when the run has ended early
 	onOverdue func(service, machine string) bool
+	onEnd     func(machine string, called time.Duration)
+	called    atomic.Int64 // see Cluster.LastCall
 
 	news  []arrival // events for clients that are not delivered yet
 	full  []*Conn   // connections whose send buffer is full

@@ -22,6 +22,7 @@ type incarnation struct {
 	cancel context.CancelCauseFunc
 	cutOff atomic.Bool  // it has no network any more
 	ended  atomic.Int64 // when that happened
+	called atomic.Int64 // see Config.OnEnd
 
 	// Used only by the driver.
 	dead     bool // its goroutines were killed
@@ -50,6 +51,21 @@ func (p *incarnation) main() {
 		exited()
 	})
 	err = p.r.s.run(p.ctx, &Machine{n: p.r.n, p: p})
+}
+
+func (p *incarnation) noteCall() {
+	d := p.r.n.d
+	p.called.Store(int64(d.since()))
+	d.called.Store(p.called.Load())
+}
+
+// kill is process.Kill.
+func (p *incarnation) kill() (locks []string) {
+	locks = process.Kill(p.id)
+	if tell := p.r.n.d.onEnd; tell != nil {
+		tell(p.r.n.name, time.Duration(p.called.Load()))
+	}
+	return locks
 }
 
 // replica is a machine of a service. Only the driver uses it.
@@ -86,7 +102,7 @@ func (r *replica) killed() {
 	p.ended.Store(int64(r.n.d.now()))
 	if process.CanKill {
 		p.dead = true
-		r.s.locks = append(r.s.locks, process.Kill(p.id)...)
+		r.s.locks = append(r.s.locks, p.kill()...)
 		return
 	}
 	r.s.survived++
@@ -143,7 +159,7 @@ func (r *replica) exited(p *incarnation, err error) {
 	p.ended.Store(int64(r.n.d.now()))
 	p.dead = process.CanKill
 	if process.CanKill {
-		process.Kill(p.id)
+		p.kill()
 	} else {
 		p.cancel(errStopped) // for goroutines that it has left
 	}

@@ -149,6 +149,9 @@ func (c *Cluster) CallerEnded() time.Duration {
 	return 0
 }
 
+// LastCall returns when a service has last written to a simulated server that is no broker, or 0.
+func (c *Cluster) LastCall() time.Duration { return time.Duration(c.d.called.Load()) }
+
 // callingProcess returns the process of the calling goroutine, or nil.
 func (c *Cluster) callingProcess() *incarnation {
 	v, _ := c.callers.Load(process.Current())

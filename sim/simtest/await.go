@@ -142,6 +142,9 @@ func (c *Cluster) await(limit time.Duration, conds []Condition) {
 		}
 		missing = append(missing, x.what+c.progress(x))
 	}
+	c.mu.Lock()
+	c.seen.StandsStill = c.seen.StandsStill || len(c.fails) == 0
+	c.mu.Unlock()
 	c.fatal(c.where(), "timed out after %v of virtual time, waiting for: %s%s", limit, strings.Join(missing, "; "), c.restrictions())
 }
 

@@ -41,7 +41,8 @@ func (c *Cluster) brokeAt(at time.Duration, key, title string, f *promise.Failur
 		c.seen.Broken = title
 		c.seen.Told, c.seen.BrokenClaim = new(overview.StoryOf(f)), claim
 		hasEnded := slices.ContainsFunc(replicas, func(r known.Replica) bool { return r.Started > 0 })
-		if c.live != nil && hasEnded && (f.MissingToTheEnd() || f.Kind == promise.Stopped) {
+		c.seen.StandsStill = f.MissingToTheEnd() || f.Kind == promise.Stopped
+		if c.live != nil && hasEnded && c.seen.StandsStill {
 			c.seen.Shared = sharedMemory()
 		}
 	}

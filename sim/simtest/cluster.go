@@ -69,6 +69,8 @@ type Cluster struct {
 	script   script
 	seen     seen
 	outside  []string // see outcome
+	starts   int      // see outcome
+	restored []string
 	fails    []failure
 	lines    []string // written by Logf
 	sink     func(note)

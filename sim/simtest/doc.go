@@ -2,7 +2,7 @@
 // the brokers and your code. [Live] takes a service with any Kafka client that is written in Go. This one commits before its work:
 //
 //	func TestCharges(t *testing.T) {
-//		cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders"}}, Situations: simtest.LikelySituations, RandomSeeds: true}
+//		cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders"}}, Situations: simtest.LikelySituations, RandomSeeds: true, Strict: true}
 //		simtest.Live(t, cfg, func(c *simtest.LiveCluster) {
 //			shop, charges := c.Producer("shop"), c.Effects("charges")
 //			c.Service("payments", 1, func(ctx context.Context, _ *simtest.Machine) error {

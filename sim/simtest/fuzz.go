@@ -26,6 +26,8 @@ import (
 // Every input is a valid run. Its number is the seed, for latencies and Cluster.Rand. Each of its bytes adds a fault of the kind
 // that Config.Faults names, or changes one part of a fault. A failure is shrunk and stored as in Run. Without -fuzz, go test runs the
 // stored failures, Config.Seeds inputs of its own, and those in testdata/fuzz.
+//
+// A function of Live gives the fuzzer no coverage, so the instrumented build of -fuzz gains nothing. Prefer [Live] with SIM_RUNS=10m.
 func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
 	f.Helper()
 	r := newRunner(f.Name(), cfg.guided(), fn)
@@ -55,6 +57,10 @@ func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
 	}
 	if flagValue("test.fuzz") != "" {
 		f.Setenv(envFound, f.TempDir())
+		if r.live {
+			fmt.Fprintln(os.Stderr, "simtest: the runs of Live give the fuzzer no coverage. SIM_SEED=random SIM_RUNS=10m go test -timeout 0 also tries random faults "+
+				"in a test of Live, and needs no instrumented build.")
+		}
 	}
 	f.Fuzz(x.fuzzInTest)
 	x.t, x.fuzzed = f, ""

@@ -57,11 +57,15 @@ func (c *LiveCluster) Dial(network, addr string) (net.Conn, error) {
 // replicas. run is the main function of the service. Its goroutines belong to the machine. net.Dial connects
 // from there, as m does. Faults kill, stop, pause and cut off these machines as they do with brokers. A kill ends all goroutines of
 // the machine at that instant, and later run is called again. If run returns an error, it is called again after a pause; if it
-// returns nil, the machine has finished.
+// returns nil, the machine has finished. A clean stop cancels ctx, and sends SIGTERM to signal.Notify.
+//
+// Service is for code without package state, because replicas and restarts share package variables and all that run has captured. A pass
+// is INCOMPLETE if a record has survived a kill there, and a panic or a standstill that comes from package variables gives no verdict.
+// [LiveCluster.Program] and [trial/try.Test] run real processes.
 func (c *LiveCluster) Service(name string, replicas int, run func(ctx context.Context, m *Machine) error) *Service {
 	n := c.size(copiesKey+" "+name, replicas)
 	c.script.call(c.Cluster, "Service %s with %d replicas", name, n)
-	s := c.live.b.Service(name, n, c.live.overtime.follow(run))
+	s := c.live.b.Service(name, n, c.live.overtime.follow(c.followStarts(run)))
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.services = append(c.services, s)
@@ -84,6 +88,9 @@ type live struct {
 	survey   *survey
 	measured service.Pace // see measurePace
 	overtime *overtime    // nil unless the run examines a stop
+	probe    *probe
+	ends     []processEnd // the owner of the simulation uses them
+	hasFiles func() bool
 
 	counts atomic.Int64 // calls of Count
 }
@@ -148,13 +155,14 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 		cfg.OnRealDial = func(address string) { r.sink(note{Kind: noteOutside, Text: address}) }
 	}
 	c := r.cluster(a)
-	cfg.OnOverdue = c.noteOverdue
+	cfg.OnOverdue, cfg.OnEnd = c.noteOverdue, c.noteEnd
+	probe := r.newProbe(a.probe)
 	bubble.Open(t, cfg, func(_ *testing.T, b *bubble.Cluster, err error) {
 		if err != nil {
 			done(outcome{fails: []failure{{key: "config", text: err.Error()}}})
 			return
 		}
-		c.live = &live{b: b, halt: make(chan struct{}), overtime: newOvertime(a.spared)}
+		c.live = &live{b: b, halt: make(chan struct{}), overtime: newOvertime(a.spared), probe: probe, hasFiles: sync.OnceValue(hasFiles)}
 		c.live.ctx, c.live.cancel = context.WithCancel(b.Context())
 		c.rng = rand.New(&lockedSource{src: rand.NewPCG(a.plan.Seed, 1)})
 		_ = b.Do(func(s *cluster.Stage) {
@@ -196,6 +204,7 @@ func (r *runner) play(t *testing.T, c *Cluster, want string) outcome {
 				c.failed(failure{failedT, c.now(), "the test failed"}) // the message is in the output
 				break
 			}
+			c.endProbe()
 			c.ending()
 			o.survey = c.live.survey
 			if c.exit.panicked != nil {

@@ -59,6 +59,7 @@ func (r *runner) prepare(t testing.TB) {
 		twin, err := buildTwin(t)
 		if err != nil {
 			r.leaveOut(t, weakRuntime, fmt.Sprintf("the runs have Go's own runtime, because the deterministic one cannot be built: %v. %s", err, withoutRuntime+needsDialler))
+			r.unbuilt = err
 			break
 		}
 		exe, r.twin = twin, true

@@ -32,6 +32,8 @@ const (
 	fileCrash = "crash"
 	fileOut   = "output"
 	fileClock = "clock"
+
+	folderTemp = "tmp"
 )
 
 // order selects the call of Live that a process runs, and how.
@@ -41,6 +43,7 @@ type order struct {
 	artifacts
 	Clock     bool   // the function is one of Run; see compareClocks
 	Draws     []byte // see property.Case
+	Probe     *probeOrder
 	Spared    *sparedStop
 	Tolerance *tolerance
 	Window    *service.Window
@@ -117,7 +120,7 @@ func (r *runner) asChild(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a.spared, a.tolerance, a.window = o.Spared, o.Tolerance, o.Window
+	a.spared, a.tolerance, a.window, a.probe = o.Spared, o.Tolerance, o.Window, o.Probe
 	crash, notes := r.create(t, fileCrash), r.create(t, fileNotes)
 	if err := debug.SetCrashOutput(crash, debug.CrashOptions{}); err != nil {
 		t.Fatal(err)

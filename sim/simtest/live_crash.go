@@ -36,7 +36,7 @@ func (r *runner) crashed(o *outcome, at clock.Instant, output, crash, status str
 		if _, held, found := strings.Cut(what, "locks of killed processes: "); found {
 			f.text += ". Killed processes held these locks: " + held
 		}
-		o.stack = r.place(&f, g)
+		o.stack, o.blocked = r.place(&f, g), g
 		switch {
 		case r.deterministic():
 		case strings.Contains(output, "go-metrics.(*meterArbiter).tick("): // its ticker is a package variable
@@ -50,6 +50,7 @@ func (r *runner) crashed(o *outcome, at clock.Instant, output, crash, status str
 	case len(stacks) > 0:
 		at, stack := r.shorten(stacks[0].frames)
 		f.key, f.text, o.stack = "panic "+at, at+": "+what, stack
+		o.frames = stacks[0].frames
 	default:
 		f.key, f.text = "crash", what
 	}
@@ -151,6 +152,10 @@ func (g goroutine) obstacle(patience time.Duration, deterministic bool) string {
 func (g goroutine) runs() bool { return strings.HasPrefix(g.state, "runn") } // running or runnable
 
 func (g goroutine) waitsForLock() bool { return strings.HasPrefix(g.state, "sync.") }
+
+func (g goroutine) waitsForChannel() bool {
+	return strings.HasPrefix(g.state, "chan ") || strings.HasPrefix(g.state, "select")
+}
 
 // hinders reports whether a goroutine stops virtual time: it runs, or waits for something outside the bubble. With
 // the patched runtime, a goroutine that only waits for its turn is queued.

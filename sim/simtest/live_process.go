@@ -19,6 +19,7 @@ import (
 
 	"trial/internal/detruntime"
 	"trial/internal/xslices"
+	"trial/sim/simtest/internal/memory"
 )
 
 // The state of the process before TestMain and the test could change it. A process for a run starts
@@ -77,7 +78,7 @@ func (p *processes) run(a attempt, o order) outcome {
 		return notStarted(err)
 	}
 	err = errors.Join(
-		os.Mkdir(filepath.Join(dir, "tmp"), 0o777),
+		os.Mkdir(filepath.Join(dir, folderTemp), 0o777),
 		os.WriteFile(filepath.Join(dir, fileOrder), text, 0o666),
 		os.WriteFile(filepath.Join(dir, filePlan), []byte(a.text("")), 0o666),
 	)
@@ -88,7 +89,7 @@ func (p *processes) run(a attempt, o order) outcome {
 	if !p.deadline.IsZero() { // a process ends itself at the deadline, but only after the set-up of its test
 		late = time.After(time.Until(p.deadline) + reportTime/2)
 	}
-	status, err := p.start(dir, a.stop, late)
+	status, err := p.start(dir, a, late)
 	isLate := errors.Is(err, errLate)
 	if err != nil && !isLate {
 		return notStarted(err)
@@ -112,7 +113,7 @@ func notStarted(err error) outcome {
 var errLate = errors.New(tooLong)
 
 // start runs the test binary and returns its exit status, as text.
-func (p *processes) start(dir string, stop <-chan struct{}, late <-chan time.Time) (status string, err error) {
+func (p *processes) start(dir string, a attempt, late <-chan time.Time) (status string, err error) {
 	out, err := os.Create(filepath.Join(dir, fileOut))
 	if err != nil {
 		return "", err
@@ -120,7 +121,10 @@ func (p *processes) start(dir string, stop <-chan struct{}, late <-chan time.Tim
 	defer out.Close()
 	cmd := exec.Command(p.exe, childArgs(os.Args[1:], p.r.name)...)
 	cmd.Dir = firstDir
-	cmd.Env = append(firstEnv[:len(firstEnv):len(firstEnv)], envRun+"="+dir, "TMPDIR="+filepath.Join(dir, "tmp"))
+	cmd.Env = append(firstEnv[:len(firstEnv):len(firstEnv)], envRun+"="+dir, "TMPDIR="+filepath.Join(dir, folderTemp))
+	if a.probe != nil {
+		cmd.Env = append(cmd.Env, "GODEBUG="+os.Getenv("GODEBUG")+","+memory.Setting)
+	}
 	if testing.CoverMode() != "" {
 		cmd.Args, cmd.Env = slices.Insert(cmd.Args, 1, "-test.gocoverdir="+dir), append(cmd.Env, "GOCOVERDIR="+dir)
 	}
@@ -141,7 +145,7 @@ func (p *processes) start(dir string, stop <-chan struct{}, late <-chan time.Tim
 	defer close(done)
 	go func() {
 		select {
-		case <-stop:
+		case <-a.stop:
 			_ = cmd.Process.Kill()
 		case <-late:
 			isLate.Store(true)
@@ -233,7 +237,7 @@ func (r *runner) collect(a attempt, dir, status string, isLate bool) (o outcome)
 			}
 		}
 	}
-	o = outcome{fails: c.fails, script: c.script, lines: c.lines, outside: c.outside}
+	o = outcome{fails: c.fails, script: c.script, lines: c.lines, outside: c.outside, starts: c.starts, restored: c.restored}
 	o.script.skip = a.skip
 	text, _ := os.ReadFile(filepath.Join(dir, fileOut))
 	crash, _ := os.ReadFile(filepath.Join(dir, fileCrash))

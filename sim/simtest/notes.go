@@ -9,15 +9,16 @@ import (
 // note is one entry of what happens in a run: a call, a fault, a line, a failure. A run in a process of
 // its own writes its notes to a file at once, so that they survive a crash.
 type note struct {
-	Kind  noteKind
-	At    clock.Instant `json:",omitempty"`
-	Text  string        `json:",omitempty"`
-	Key   string        `json:",omitempty"` // of a failure
-	Own   int           `json:",omitempty"` // as in promise.Fault
-	Nodes []string      `json:",omitempty"`
-	Fault faultKind     `json:",omitzero"`
-	Size  int           `json:",omitempty"`
-	End   *summary      `json:",omitempty"`
+	Kind      noteKind
+	At        clock.Instant `json:",omitempty"`
+	Text      string        `json:",omitempty"`
+	Key       string        `json:",omitempty"` // of a failure
+	Own       int           `json:",omitempty"` // as in promise.Fault
+	Nodes     []string      `json:",omitempty"`
+	Fault     faultKind     `json:",omitzero"`
+	Size      int           `json:",omitempty"`
+	Variables []string      `json:",omitempty"` // that a probe has restored
+	End       *summary      `json:",omitempty"`
 }
 
 type noteKind string
@@ -31,6 +32,7 @@ const (
 	noteSuspect noteKind = "suspect" // a fault that the next failure names
 	noteSize    noteKind = "size"    // the function chooses a size that shrinking may reduce
 	noteOutside noteKind = "outside" // a connection to a real server
+	noteStart   noteKind = "start"   // of a process of a Service
 	noteCleanup noteKind = "cleanup" // the test has failed after the run, when its output had this size
 	noteEnd     noteKind = "end"     // the run is complete
 )
@@ -56,6 +58,8 @@ func (c *Cluster) apply(n note) {
 		c.fails = append(c.fails, failure{n.Key, n.At, n.Text})
 	case noteOutside:
 		c.outside = xslices.AppendNew(c.outside, n.Text)
+	case noteStart:
+		c.starts, c.restored = c.starts+1, xslices.Union(c.restored, n.Variables)
 	case noteOwn:
 		c.script.count++
 	case noteFault:

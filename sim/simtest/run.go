@@ -91,11 +91,12 @@ type runner struct {
 	syncClock func(time.Duration)
 
 	// Only for Live.
-	live  bool
-	twin  bool       // the runs have the deterministic runtime, and this process has not
-	procs *processes // nil if the runs happen in this process
-	sink  func(note)
-	clock *atomic.Int64 // gets the virtual time; may be nil
+	live    bool
+	twin    bool       // the runs have the deterministic runtime, and this process has not
+	unbuilt error      // why there is no twin, or nil
+	procs   *processes // nil if the runs happen in this process
+	sink    func(note)
+	clock   *atomic.Int64 // gets the virtual time; may be nil
 }
 
 // attempt is the input of one run, except the function.
@@ -114,6 +115,7 @@ type attempt struct {
 	pace    time.Duration   // see service.Pace.Effects
 	sizes   []size          // smaller sizes than the function chose
 	spared  *sparedStop     // nil unless the run examines a stop
+	probe   *probeOrder     // nil unless it examines shared memory
 	stop    <-chan struct{} // ends the process of the run; may be nil
 	inOrder bool            // goroutines run in the order in which they became ready
 }
@@ -143,6 +145,12 @@ type outcome struct {
 	stack   []string // of a crash
 	skipped bool     // the function called SkipNow of its testing.T
 	output  []string // what the test and its services printed
+
+	// Only for a run in a process of its own.
+	starts   int       // of the processes of Services
+	restored []string  // the package variables that its probe has restored
+	blocked  goroutine // that has stopped virtual time
+	frames   []frame   // of the panic that has ended the run
 }
 
 // seen is what a complete run tells its verdict and the search.
@@ -163,6 +171,9 @@ type seen struct {
 	Repaired   repaired
 	Draws      []byte // see property.Ending
 	Words      []uint64
+
+	Survivors, Examined []survivor // the latter are those of its probe
+	StandsStill         bool       // the first failure is work that has ceased, or a wait that has timed out
 
 	DependsOnTCP bool // see search.Outcome
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"sync"
 	"testing"
 
 	"trial/internal/escape"
@@ -34,6 +35,8 @@ type totals struct {
 	offers     mistakes.List
 	warned     []string
 	cases      map[string][]outcome // see runOrRecall
+	examined   []string             // the kinds of survivors, once for each examined run, and the subjects of their shortfalls
+	blamed     sync.Map             // see blameVariables
 	clockUse   clockUse
 	shown      overview.Evidence
 	repairs    repairTotals
@@ -56,6 +59,7 @@ func (r *runner) passed(t testing.TB, a attempt, o *outcome) {
 		r.hasServers = true
 		r.leaveOut(t, "real servers", o.realServers())
 	}
+	r.checkSurvivors(t, a, o)
 	if r.clockUse.matters {
 		r.leaveOut(t, "real clock", realClockText)
 	}

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -13,18 +14,23 @@ const (
 		"Use Cluster.Transaction or a fake in its place, or run the whole program beside its database with try.Test"
 	realClockText = "the test depends on the real clock, which simtest.Run does not simulate: time.Now, timers and the deadlines of contexts do not follow " +
 		"virtual time, and the run differs if they do. Use Cluster.Now and Process.Sleep, or simtest.Live, where package time is virtual"
-	noDiallerText = "no service has reached a broker. Without the deterministic runtime, clients must connect with m.DialContext (docs/reference/go.md)"
+	realProcessText = "Code with such state needs real processes: use try.Test, or c.Program in place of c.Service"
+	noDiallerText   = "no service has reached a broker. Without the deterministic runtime, clients must connect with m.DialContext (docs/reference/go.md)"
 )
 
-// nameUnsimulated replaces a broken promise by its cause, if that is outside the simulation. t may be nil if the runs are processes.
+// nameUnsimulated replaces a failure by its cause, if that is outside the simulation. t may be nil if the runs are processes.
 func (r *runner) nameUnsimulated(t testing.TB, a attempt, o *outcome) {
 	switch {
 	case o.key() == unsimulated || o.key() != "" && r.cfg.wants(o.fails[0].text):
 	case !r.live:
 		r.checkClock(t, a, o)
+	case o.key() == clientLock || o.key() == "":
+	case o.blocked.state != "":
+		r.blameObstacle(o)
 	case o.Broken == "":
+		r.blameVariables(a, o)
 	case o.Shared != "":
-		o.fails = []failure{{unsimulated, unknown, "there is no verdict about the service, because " + o.Shared}}
+		o.fails = noVerdict(o.Shared + ". " + realProcessText)
 	case len(o.outside) > 0:
 		a.plan.Faults, a.round = nil, nil
 		calm := r.once(t, a)
@@ -33,7 +39,24 @@ func (r *runner) nameUnsimulated(t testing.TB, a attempt, o *outcome) {
 		}
 	case o.Silent && !r.deterministic():
 		o.fails = []failure{{unsimulated, unknown, o.Broken + " was not checked: " + noDiallerText}}
+	default:
+		r.blameVariables(a, o)
 	}
+}
+
+// blameObstacle replaces the failure of a run whose virtual time has stopped, if the service may be correct.
+func (r *runner) blameObstacle(o *outcome) {
+	at, _ := r.shorten(o.blocked.frames)
+	switch {
+	case r.unbuilt != nil:
+		o.fails = noVerdict(fmt.Sprintf("virtual time has stopped at %s with Go's own runtime, and the deterministic one cannot be built: %v", at, r.unbuilt))
+	case o.blocked.waitsForChannel() && o.starts > 0:
+		o.fails = noVerdict("it waits for a channel that was made before the run, as that of a package variable is (" + at + "). Virtual time stops then. " + realProcessText)
+	}
+}
+
+func noVerdict(why string) []failure {
+	return []failure{{unsimulated, unknown, "there is no verdict about the service, because " + why}}
 }
 
 func (o *outcome) realServers() string {
@@ -41,5 +64,5 @@ func (o *outcome) realServers() string {
 }
 
 func (o *outcome) blameRealServers() []failure {
-	return []failure{{unsimulated, unknown, "there is no verdict about the service, because " + o.realServers()}}
+	return noVerdict(o.realServers())
 }

@@ -56,6 +56,7 @@ func TestPlainGoTestInAnotherModule(t *testing.T) {
 	t.Run("failures", m.failures)
 	t.Run("red stays red", m.redStaysRed)
 	t.Run("windows", m.windows)
+	t.Run("shared memory", m.sharedMemory)
 	t.Run("accepted", m.accepted)
 	t.Run("sources", m.sources)
 }
@@ -93,10 +94,11 @@ func (m module) processes(t *testing.T) {
 		{"", "CleanupOfTheRun", `process_test.go:\d+: a call is missing` + endsRed},
 		{"", "CleanupOfTheTest", `process_test.go:\d+: an unexpected call` + endsRed},
 		{"SIM_PROCESS=plain", "CleanupOfTheRun", `a call is missing` + endsRed},
-		{"PATH= XDG_CACHE_HOME=$PWD/cache HOME=$PWD/cache", "KilledLoses", `cannot be built: .*Not checked: .*have no effect` + endsRed},
+		{"PATH= TRIAL_CACHE= XDG_CACHE_HOME=$PWD/cache HOME=$PWD/cache", "KilledLoses", `cannot be built: .*Not checked: .*have no effect` + endsRed},
 		{"SIM_PROCESS=plain", "KilledHasStoredKeys", endsGreen},
 		{"SIM_PROCESS=other", "Source", `write same or plain` + endsRed},
 		{"STORE=" + keyStore(t), "RealDatabase", `no verdict about the service, because the run uses 127.0.0.1:.*try.Test\nFAIL`},
+		{"", "Signals", endsGreen},
 		{"", "SharedMutex", `no verdict about the service, because goroutines wait for a mutex .*process_test.go:\d+` + endsRed},
 		{"MODE=batcher", "Clock", `\d: the test depends on the real clock[^\n]*\nFAIL`},
 		{"MODE=batcher", "ClockInRapid", `tests: the test depends on the real clock` + endsRed},
@@ -160,8 +162,11 @@ func (m module) sources(t *testing.T) {
 			t.Error(out)
 		}
 	}
+	if tier.Is(tier.Full) { // With -exec the parent of the test is not the go command, so Linux does what other systems do.
+		m.says(t, "cd .. && cp go.mod other.mod && cp go.sum other.sum && go test -v -modfile other.mod -coverpkg ./user/relay -exec 'timeout 900' -run TestSignals ./user", endsGreen)
+	}
 	if tier.Is(tier.Full) { // This build begins with an empty cache.
-		m.says(t, "XDG_CACHE_HOME=$PWD/cache GOCACHE=$PWD/cache/go ./user.test -test.timeout 12s -test.run TestSource", `takes a while.*-timeout is too short.*`+endsGreen)
+		m.says(t, "TRIAL_CACHE=$PWD/cache GOCACHE=$PWD/cache/go ./user.test -test.timeout 12s -test.run TestSource", `takes a while.*-timeout is too short.*`+endsGreen)
 	}
 	m.says(t, "echo >>user.test; cp other.txt process_test.go; ./user.test -test.v -test.run TestSource", `does not give this test binary.*first source, release none`+hash+`.*`+endsGreen)
 }

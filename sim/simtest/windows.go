@@ -58,10 +58,13 @@ func (c *Cluster) noteWindows(b *promise.Check) {
 		return
 	}
 	machines := slices.Concat(xslices.Map(c.hosted(), hosted.Machines)...)
-	found := b.Windows(c.saw, promise.Exposure{MayHold: c.cfg.Faults.kind() != service.Crashes, Statements: c.db.committed(), At: func(machine string, at time.Duration) (time.Duration, bool) {
+	e := promise.Exposure{MayHold: c.cfg.Faults.kind() != service.Crashes, Statements: c.db.committed(), At: func(machine string, at time.Duration) (time.Duration, bool) {
 		since, ok := c.sudden.Exposed(at)
 		return since, ok && slices.Contains(machines, machine)
-	}})
+	}}
+	e.Ends = xslices.Map(c.live.ends, func(end processEnd) promise.ProcessEnd { return end.ProcessEnd })
+	e.Survived = func(s promise.Survivor) { c.noteSurvivor(b.Name, s) }
+	found := b.Windows(c.saw, e)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.seen.Windows.Join(found)

@@ -12,7 +12,7 @@ import (
 func TestEveryOrderIsCharged(t *testing.T) {
 	cfg := simtest.Config{
 		Topics:     []simtest.Topic{{Name: "orders", Partitions: 4}},
-		Situations: simtest.LikelySituations, Faults: simtest.Everywhere, RandomSeeds: true,
+		Situations: simtest.LikelySituations, Faults: simtest.Everywhere, RandomSeeds: true, Strict: true,
 	}
 	simtest.Live(t, cfg, func(c *simtest.LiveCluster) {
 		charges := c.Effects("charges")

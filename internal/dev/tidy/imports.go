@@ -229,6 +229,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"sim/bubble/kfake"}, May: []string{"sim/bubble", "sim/cluster", "host/serve", "clock", "internal/wire"}, Third: []string{"github.com/twmb/franz-go/pkg"},
 		Why: "the API of another package for both kinds of brokers, which know nothing of it"},
 	{Of: []string{"sim/simtest/internal/property"}, May: []string{"sim/service", "faults"}, Why: "both gen and simtest import it"},
+	{Of: []string{"sim/simtest/internal/memory"}, May: []string{"internal/process"}, Why: "it knows the runtime and nothing of Kafka"},
 	{Of: []string{"sim/simtest/gen"}, May: []string{"internal/process", "sim/simtest/...", "sim/service", "sim/cluster/run", "sim/cluster", "faults", "client", "client/workload", "clock"}, Third: []string{"pgregory.net/rapid"},
 		Why: "it draws; package simtest runs, and does not know rapid"},
 	{Of: []string{"cmd/simrun/internal/..."}, May: []string{"sim/green", "internal/phrase", "internal/atomicfile", "cmd/simrun/internal/planfile", "internal/input", "internal/parallel", "sim/...", "host/...", "checks", "clock", "engine/...", "internal/page", "internal/textfile", "cmd/simrun/internal/explore", "cmd/simrun/internal/metrics", "internal/clientfile", "internal/escape", "internal/xslices"},

@@ -23,6 +23,9 @@ type Exposure struct {
 	NewLines map[string][]Printed
 	// Statements are those of a database that the tap does not see.
 	Statements []*wiretap.Statement
+	// Ends are in the order of time. Survived gets the records that have outlived one of them.
+	Ends     []ProcessEnd
+	Survived func(Survivor)
 }
 
 // windowFinder compares the holds of records with their writes.
@@ -48,7 +51,10 @@ func (b *Check) Windows(w *Witness, e Exposure) service.Windows {
 	f.readCopies(sent)
 	f.readStatements(slices.Concat(w.Tap.Stores.Statements, e.Statements))
 	f.readEffects(sent)
-	return f.examine(append(f.requests(), readHolds(w.Tap, f.carriers)...))
+	holds := append(f.requests(), readHolds(w.Tap, f.carriers)...)
+	found := f.examine(holds)
+	f.findSurvivors(holds, sent)
+	return found
 }
 
 func newWindowFinder(b *Check, e Exposure) *windowFinder {

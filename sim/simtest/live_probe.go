@@ -1,0 +1,111 @@
+package simtest
+
+import (
+	"context"
+	"strings"
+	"time"
+	"unsafe"
+
+	"trial/internal/xslices"
+	"trial/sim/service/promise"
+	"trial/sim/simtest/internal/memory"
+)
+
+// probeOrder makes a run examine the memory that its processes share. Such a run only explains another one.
+type probeOrder struct {
+	Survivors []survivor      // whose holders are wanted
+	Fresh     []memory.Origin // each process begins with the first content of these package variables
+	Apart     time.Duration   // the least time between the starts of two processes
+}
+
+// probe is the state of such a run. It is nil in other runs.
+type probe struct {
+	probeOrder
+	heap      *memory.Heap
+	first     *memory.Snapshot
+	mains     []unsafe.Pointer // the closures of the services
+	nextStart time.Duration
+}
+
+func (r *runner) newProbe(o *probeOrder) *probe {
+	if o == nil {
+		return nil
+	}
+	return &probe{probeOrder: *o, heap: memory.New(r.originOf)}
+}
+
+func (r *runner) originOf(name, file string) memory.Origin {
+	f, pkg := frame{fn: name, file: file}, strings.ReplaceAll(packagePath(name), "%2e", ".")
+	switch host, _, _ := strings.Cut(pkg, "/"); {
+	case r.owns(f) && !r.isTest(f):
+		return memory.Own
+	case strings.HasPrefix(pkg, simulator+"/"):
+		return memory.Simulator
+	case strings.Contains(host, "."):
+		return memory.Library
+	}
+	return memory.Standard
+}
+
+// followStarts lets the function of a service note each of its starts, and obey the probe.
+func (c *Cluster) followStarts(run func(context.Context, *Machine) error) func(context.Context, *Machine) error {
+	p := c.live.probe
+	if p != nil {
+		p.mains = append(p.mains, *(*unsafe.Pointer)(unsafe.Pointer(&run)))
+	}
+	return func(ctx context.Context, m *Machine) error {
+		c.note(note{Kind: noteStart, Variables: p.atStart(c.Now)})
+		return run(ctx, m)
+	}
+}
+
+// atStart returns the variables that it has restored.
+func (p *probe) atStart(now func() time.Duration) []string {
+	if p == nil {
+		return nil
+	}
+	start := max(now(), p.nextStart)
+	p.nextStart = start + p.Apart
+	time.Sleep(start - now())
+	if p.first != nil {
+		return p.first.Restore()
+	}
+	p.first = p.heap.Snapshot(p.Fresh)
+	return nil
+}
+
+func (p *probe) atEnd(end promise.ProcessEnd) {
+	if p == nil {
+		return
+	}
+	var found [][]memory.Holder
+	var hasFakes bool
+	for i := range p.Survivors {
+		if s := &p.Survivors[i]; s.ProcessEnd == end {
+			if found == nil {
+				found, hasFakes = p.holders()
+			}
+			s.AtKill, s.HasFakes = found[i], hasFakes
+		}
+	}
+}
+
+// endProbe completes the survivors after the checks of the function.
+func (c *Cluster) endProbe() {
+	p := c.live.probe
+	if p == nil || len(p.Survivors) == 0 {
+		return
+	}
+	defer c.own()()
+	found, _ := p.holders()
+	for i := range p.Survivors {
+		p.Survivors[i].AtLast = found[i]
+	}
+	c.seen.Examined = p.Survivors
+}
+
+func (p *probe) holders() ([][]memory.Holder, bool) {
+	return p.heap.Holders(p.mains, xslices.Map(p.Survivors, func(s survivor) func(string) bool {
+		return func(text string) bool { return text == s.ID || text == s.Value || promise.HasID(s.ID, text) }
+	}))
+}

@@ -1,0 +1,97 @@
+package simtest
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/internal/xslices"
+	"trial/sim/service/mistakes"
+	"trial/sim/simtest/internal/memory"
+)
+
+// A real process begins with fresh package variables. So a panic or a standstill says nothing about the service if it disappears in a
+// control run that restores them at each start.
+
+// startsApart lets a process register its names before the variables are restored for the next one.
+const startsApart = 3 * time.Second
+
+// controls are the orders for these runs. The first one changes nothing for a service without package state. The last one is for
+// replicas that the loss of their own variables breaks.
+var controls = []probeOrder{
+	{Fresh: []memory.Origin{memory.Own}},
+	{Fresh: []memory.Origin{memory.Own, memory.Library}, Apart: startsApart},
+	{Fresh: []memory.Origin{memory.Library}, Apart: startsApart},
+}
+
+// blameVariables replaces a failure that comes from shared variables. It examines each key once, because another failure ends the test anyway.
+func (r *runner) blameVariables(a attempt, o *outcome) {
+	if r.procs == nil || !r.deterministic() || o.starts < 2 || o.frames == nil && !o.StandsStill || o.endsTest() || r.accepts(a, o) {
+		return
+	}
+	why, known := r.blamed.Load(o.key())
+	if !known {
+		why = r.compareWithFresh(a, o)
+		r.blamed.Store(o.key(), why)
+	}
+	if why != "" {
+		o.fails = noVerdict(why.(string))
+	}
+}
+
+// accepts reports whether the user has accepted the first failure of a run.
+func (r *runner) accepts(a attempt, o *outcome) bool {
+	return a.tolerance != nil && !slices.ContainsFunc(r.mistakesAt(o, o.key()), func(e mistakes.Entry) bool {
+		return len(a.tolerance.Mistakes.Accepting(a.tolerance.entry(e))) == 0
+	})
+}
+
+// compareWithFresh says which variables cause a failure, or "".
+func (r *runner) compareWithFresh(a attempt, o *outcome) string {
+	for _, control := range controls {
+		fresh, cures := r.cures(a, control, o.key())
+		if cures && control.Apart > 0 { // the variables of libraries also change the order of goroutines, on which a true failure may depend
+			other := a
+			other.inOrder = !a.inOrder
+			_, cures = r.cures(other, control, o.key())
+		}
+		if cures {
+			headline, _, _ := strings.Cut(o.fails[0].text, "\n")
+			return fmt.Sprintf("its replicas and restarts share package variables, such as %s. %s. This failure disappears if each process begins with fresh ones:\n  %s",
+				strings.Join(r.likeliest(fresh.restored, o.frames), ", "), realProcessText, headline)
+		} else if control.Apart > 0 && fresh.key() == o.key() {
+			break
+		}
+	}
+	return ""
+}
+
+// cures reports whether a control run gets past a failure that the same run has with shared variables.
+func (r *runner) cures(a attempt, control probeOrder, key string) (fresh outcome, ok bool) {
+	a.probe = &control
+	fresh = r.repeat(a, key)
+	if len(fresh.restored) == 0 || fresh.skipped || slices.Contains(fresh.keys(), key) {
+		return fresh, false
+	}
+	a.probe = &probeOrder{Apart: control.Apart}
+	shared := r.repeat(a, key)
+	return fresh, shared.key() == key && (fresh.Complete || fresh.key() != "" && fresh.fails[0].at > shared.fails[0].at)
+}
+
+// likeliest returns a few variables: those of the packages in the stack of a panic, and the user's own, unless there are only others.
+func (r *runner) likeliest(variables []string, stack []frame) []string {
+	const most = 4
+	var list []string
+	add := func(fits func(string) bool) {
+		list = append(list, xslices.Filter(variables, func(v string) bool { return fits(v) && !slices.Contains(list, v) })...)
+	}
+	for _, f := range stack {
+		add(func(v string) bool { return packagePath(v) == packagePath(f.fn) })
+	}
+	add(func(v string) bool { return r.originOf(v, "") == memory.Own })
+	n := min(cmp.Or(len(list), len(variables)), most)
+	return xslices.Map(append(list, variables...)[:n], path.Base)
+}

@@ -1,0 +1,115 @@
+// Package stateful is a consumer with several ways to keep records and other state.
+package stateful
+
+import (
+	"context"
+	"flag"
+	"net/http"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// Queue has the records between their commit and their work.
+type Queue interface {
+	Put(id string)
+	Take() []string
+}
+
+// Buffer is memory of the service.
+type Buffer struct{ items []string }
+
+func (b *Buffer) Put(id string) { b.items = append(b.items, id) }
+
+func (b *Buffer) Take() (all []string) {
+	all, b.items = b.items, nil
+	return all
+}
+
+// Table is a fake database outside the files of the test.
+type Table struct{ rows []string }
+
+func (t *Table) Put(id string) {
+	time.Sleep(time.Millisecond)
+	t.rows = append(t.rows, id)
+}
+
+func (t *Table) Take() (all []string) {
+	all, t.rows = t.rows, nil
+	return all
+}
+
+// Injected is set by the test.
+var Injected Queue
+
+var (
+	pointer = &Buffer{}
+	lazy    = sync.OnceValue(func() *Buffer { return new(Buffer) })
+	channel = make(chan string, 100)
+	numbers []int
+	worker  sync.Once
+	ready   = make(chan struct{})
+	history []string // harmless
+)
+
+// Run commits each record when it is in a queue.
+func Run(ctx context.Context, brokers []string, form string, q Queue, charge func(string)) error {
+	start := func(f func()) { f() }
+	switch form {
+	case "pointer":
+		q = pointer
+	case "lazy":
+		q = lazy()
+	case "injected":
+		q = Injected
+	case "worker":
+		start = worker.Do
+	case "closes":
+		close(ready)
+	case "blocks":
+		<-channel
+	case "registers":
+		time.Sleep(time.Second)
+		http.Handle("/health", http.NotFoundHandler())
+		flag.Bool("debug", false, "")
+	}
+	start(func() { go work(q, charge) })
+	cl, err := kgo.NewClient(kgo.SeedBrokers(brokers...), kgo.ConsumerGroup("app"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit(), kgo.SessionTimeout(6*time.Second))
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	for ctx.Err() == nil {
+		batch := cl.PollFetches(ctx).Records()
+		for _, r := range batch {
+			switch id := string(r.Value); form {
+			case "channel":
+				channel <- id
+			case "numbers":
+				n, _ := strconv.Atoi(id)
+				numbers = append(numbers, n)
+			default:
+				history = append(history, id)
+				q.Put(id)
+			}
+		}
+		_ = cl.CommitRecords(ctx, batch...)
+	}
+	return nil
+}
+
+func work(q Queue, charge func(string)) {
+	for range time.Tick(5 * time.Second) {
+		for _, id := range q.Take() {
+			charge(id)
+		}
+		for len(channel) > 0 {
+			charge(<-channel)
+		}
+		for ; len(numbers) > 0; numbers = numbers[1:] {
+			charge(strconv.Itoa(numbers[0]))
+		}
+	}
+}
