@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 	"unsafe"
@@ -86,6 +87,18 @@ func (p *probe) atEnd(end promise.ProcessEnd) {
 				found, hasFakes = p.holders()
 			}
 			s.AtKill, s.HasFakes = found[i], hasFakes
+		}
+	}
+}
+
+func (p *probe) atEffect(x promise.Effect) {
+	if p == nil || x.Machine == "" {
+		return
+	}
+	for i := range p.Survivors {
+		if s := &p.Survivors[i]; s.ID == x.ID && s.Done == x.At && slices.ContainsFunc(s.AtKill, func(h memory.Holder) bool { return h.OfTest && !h.Fake }) {
+			found, _ := p.holders()
+			s.Taken = !slices.ContainsFunc(found[i], func(h memory.Holder) bool { return h.OfTest })
 		}
 	}
 }

@@ -44,7 +44,7 @@ func (m module) sharedMemory(t *testing.T) {
 				tier.Need(t, tier.Full, "it varies another row")
 			}
 			defer m.forget(t)
-			m.says(t, x.env+" SIM_SEED= ./user.test -test.run TestState", x.want)
+			m.says(t, x.env+" SIM_SEED= ./user.test -test.run 'TestState$'", x.want)
 		})
 	}
 }

@@ -27,6 +27,7 @@ type survivor struct {
 
 	// The second run adds the memory that had the record at the end of its process, and at the end of the run.
 	AtKill, AtLast []memory.Holder
+	Taken          bool // no memory of the test had it at its effect, whereas a correct service leaves it in a database until then
 	HasFakes       bool
 }
 
@@ -76,7 +77,7 @@ func hasFiles() (has bool) {
 
 // inMemory reports whether a real crash would have erased the record. The holder is zero if it is not known.
 func (s survivor) inMemory() (memory.Holder, bool) {
-	others := xslices.Filter(s.AtKill, func(h memory.Holder) bool { return !h.Fake })
+	others := xslices.Filter(s.AtKill, func(h memory.Holder) bool { return !h.Fake && (!h.OfTest || s.Taken) })
 	for _, h := range others {
 		if isBuffer := h.Direct && !slices.Contains(s.AtLast, h); isBuffer { // a cache or a log keeps the record
 			return h, true

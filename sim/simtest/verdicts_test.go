@@ -98,6 +98,8 @@ func (m module) processes(t *testing.T) {
 		{"SIM_PROCESS=plain", "KilledHasStoredKeys", endsGreen},
 		{"SIM_PROCESS=other", "Source", `write same or plain` + endsRed},
 		{"STORE=" + keyStore(t), "RealDatabase", `no verdict about the service, because the run uses 127.0.0.1:.*try.Test\nFAIL`},
+		{"MODE=takes", "StateOfTheTest", `INCOMPLETE: the record "order" has survived in an object `},
+		{"", "StateOfTheTest", `^PASS`},
 		{"", "Signals", endsGreen},
 		{"", "SharedMutex", `no verdict about the service, because goroutines wait for a mutex .*process_test.go:\d+` + endsRed},
 		{"MODE=batcher", "Clock", `\d: the test depends on the real clock[^\n]*\nFAIL`},

@@ -15,13 +15,17 @@ func (f frame) isOfService() bool { return f.isOwn() && !f.isOfTest() }
 // isFake reports whether an object belongs to something that stands for a server.
 func (h *Heap) isFake(o object) bool {
 	s := o.site
-	if s == nil || !s.isDirect() {
+	if !o.ofProcess || !s.isDirect() || !o.ofTest && !s.caller().isOfTest() {
 		return false
 	}
 	test := slices.IndexFunc(s.frames, frame.isOfTest)
 	isCallback := test >= 0 && slices.ContainsFunc(s.frames[test:], frame.isOfService)
-	isLocalOfTest := !o.inStatic && s.caller().isOfTest() && !s.has("runtime.makechan")
-	return isLocalOfTest || o.ofProcess && (isCallback || h.isSlowCall(s))
+	return isCallback || h.isSlowCall(s)
+}
+
+// isLocalOfTest reports whether the code of the test has made an object that no package variable leads to.
+func (o object) isLocalOfTest() bool {
+	return !o.inStatic && o.site.isDirect() && o.site.caller().isOfTest() && !o.site.has("runtime.makechan")
 }
 
 // receiver identifies the type of a method with a pointer receiver, also for its closures. It is "" for other functions.

@@ -114,6 +114,7 @@ type object struct {
 	bytes    []byte
 	inStatic bool   // the way begins at a package variable
 	variable string // its name, or ""
+	ofTest   bool   // the test has made an object on the way
 	// site is that of the first object on the way that a process has made, or else that of this object. It is nil for static memory.
 	site      *site
 	ofProcess bool
@@ -138,6 +139,7 @@ func (w *walk) follow(from object, p unsafe.Pointer) {
 	next.bytes, w.seen[at] = bytes, true
 	if !from.ofProcess {
 		next.site, next.ofProcess = w.siteOf(stack), ofProcess
+		next.ofTest = from.ofTest || !ofProcess && slices.ContainsFunc(next.site.frames, frame.isOfTest)
 	}
 	w.todo = append(w.todo, next)
 }

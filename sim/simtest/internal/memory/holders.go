@@ -11,6 +11,8 @@ type Holder struct {
 	Line     string // of the user's code that has made it, or ""
 	// Fake says that it is meant to outlive processes. Direct says that it is a container of the user's own code.
 	Fake, Direct bool
+	// OfTest says that only the code of the test has it. It is a fake, or the buffer of a service that is written in the test.
+	OfTest bool
 }
 
 // Holders searches the strings and byte slices that package variables and roots lead to. The result has a list for each of the functions
@@ -19,13 +21,14 @@ func (h *Heap) Holders(roots []unsafe.Pointer, wanted []func(text string) bool) 
 	defer h.begin()()
 	found = make([][]Holder, len(wanted))
 	for _, o := range h.shared(roots) {
-		hasFakes = hasFakes || o.ofProcess && h.isFake(o)
+		hasFakes = hasFakes || h.isFake(o) || o.ofProcess && o.isLocalOfTest()
 		eachPointer(o.bytes, func(_ uintptr, _ unsafe.Pointer, text string) {
 			for i, matches := range wanted {
 				if text == "" || !matches(text) {
 					continue
 				}
-				x := Holder{o.variable, o.site.line(), h.isFake(o), o.site.isDirect() && (o.ofProcess || o.inStatic || o.site.has("runtime.makechan"))}
+				x := Holder{Variable: o.variable, Line: o.site.line(), Fake: h.isFake(o), OfTest: o.isLocalOfTest()}
+				x.Direct = o.site.isDirect() && (o.ofProcess || o.inStatic || o.site.has("runtime.makechan"))
 				if x.Line != "" && !slices.Contains(found[i], x) {
 					found[i] = append(found[i], x)
 				}

@@ -102,6 +102,37 @@ func TestState(t *testing.T) {
 	})
 }
 
+// The whole service is in this file, so only the order of its steps tells a database from a buffer.
+func TestStateOfTheTest(t *testing.T) {
+	simtest.Live(t, idle, func(c *simtest.LiveCluster) {
+		waiting := map[string]bool{}
+		c.Service("worker", 1, func(context.Context, *simtest.Machine) error {
+			for range time.Tick(15 * time.Second) {
+				for id := range waiting {
+					if mode == "takes" {
+						delete(waiting, id)
+					}
+					c.Effects("rows").Add(id)
+					delete(waiting, id)
+				}
+			}
+			return nil
+		})
+		c.Service("app", 1, func(ctx context.Context, _ *simtest.Machine) error {
+			cl, err := kgo.NewClient(kgo.SeedBrokers(c.Addrs()...), kgo.ConsumerGroup("app"), kgo.ConsumeTopics("orders"))
+			for err == nil && ctx.Err() == nil {
+				cl.PollFetches(ctx).EachRecord(func(r *kgo.Record) { waiting[string(r.Value)] = true })
+			}
+			return err
+		})
+		c.Producer("shop").Send("orders", "", "order")
+		time.Sleep(12 * time.Second)
+		c.Fault("kill app-1 for 1s")
+		c.Calm()
+		c.Effects("rows").AtLeastOnce(c.Acked("orders"))
+	})
+}
+
 func TestSignals(t *testing.T) {
 	simtest.Live(t, idle, func(c *simtest.LiveCluster) {
 		ended := c.Effects("ended")
