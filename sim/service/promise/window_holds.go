@@ -16,6 +16,7 @@ type hold struct {
 	got     time.Duration
 	again   time.Duration // when the machine has gone back to it or to an earlier record, or 0
 	freed   *commitStep   // nil if no release was confirmed
+	asked   bool          // the machine has sent a commit that covers it
 }
 
 // carrier is a record or a request that has ids of a check: one of its own, or a copy that a service has passed on.
@@ -95,6 +96,9 @@ func (r *holdReader) readGroups() {
 			}
 		case history.CommitInvoked:
 			asked[e.Op] = at
+			for _, h := range open[k][:below] {
+				h.asked = true
+			}
 		case history.CommitDone:
 			x, txn := release{k.machine, asked[e.Op], at}, r.tap.Txn(e)
 			if txn != nil {

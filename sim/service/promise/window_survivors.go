@@ -31,7 +31,7 @@ func (f *windowFinder) findSurvivors(holds []*hold, sent Records) {
 	for _, h := range holds {
 		end := f.endOf(h)
 		for _, id := range h.ids {
-			if end == nil || h.freed == nil || len(f.effects[id]) == 0 { // without a release the record can still come again
+			if end == nil || h.freed == nil && !h.asked || len(f.effects[id]) == 0 { // without a release the record can still come again
 				continue
 			}
 			x := f.effects[id][0]
