@@ -60,7 +60,7 @@ const (
 	ClientStarted                 // Client started or restarted
 	ClientCrashed                 // the process of Client ended; its open operations never complete
 	Dumped                        // final read: Topic, Partition, Offset, Record, LeaderEpoch, Timestamp, Label
-	DumpEnd                       // the final read of a partition ended: Topic, Partition, Offset = end. Why is empty if the read is complete, else the reason; Bad if a corrupt record stopped it
+	DumpEnd                       // the final read of a partition ended: Topic, Partition, Offset = end, Query = how much lower the latest offset was. Why is empty if the read is complete, else the reason; Bad if a corrupt record stopped it
 	DeleteInvoked                 // op, Topic, Partition, Offset: delete the records below it; -1: all committed records
 	DeleteDone                    // op, Outcome, Offset = low watermark, LeaderEpoch (the one that the client had in its metadata), Err, Query = number of attempts
 

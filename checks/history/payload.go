@@ -35,6 +35,20 @@ func HashKey(key []byte) uint64 {
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
+// mark is a first byte that no id has: a run has far fewer producer instances.
+const mark = 'T'
+
+// Marked returns an id for a payload that must not begin with a zero byte. Brokers that know a schema registry take such a value
+// for one with a schema. ParsePayload returns the original id.
+func Marked(id RecordID) RecordID { return id | mark<<56 }
+
+func unmarked(id RecordID) RecordID {
+	if id>>56 == mark {
+		return id &^ Marked(0)
+	}
+	return id
+}
+
 // AppendPayload appends the value of record id, sent to (topic, partition), to dst. The value has size
 // bytes, at least PayloadMin. The rest is padding, which depends only on the id.
 func AppendPayload(dst []byte, id RecordID, topic TopicID, partition int32, size int) []byte {
@@ -45,7 +59,7 @@ func AppendPayload(dst []byte, id RecordID, topic TopicID, partition int32, size
 	dst = binary.BigEndian.AppendUint32(dst, uint32(partition))
 	if n := size - PayloadMin; n > 0 {
 		dst = dst[:len(dst)+n]
-		pad(dst[len(dst)-n:], id)
+		pad(dst[len(dst)-n:], unmarked(id))
 	}
 	return binary.BigEndian.AppendUint32(dst, crc32.Checksum(dst[start:], castagnoli))
 }
@@ -124,7 +138,7 @@ func ParsePayload(b []byte) (id RecordID, topic TopicID, partition int32, err er
 		return 0, topic, 0, errChecksum
 	}
 	copy(topic[:], b[8:24])
-	return RecordID(binary.BigEndian.Uint64(b)), topic, int32(binary.BigEndian.Uint32(b[24:])), nil
+	return unmarked(RecordID(binary.BigEndian.Uint64(b))), topic, int32(binary.BigEndian.Uint32(b[24:])), nil
 }
 
 // Label is a checksum of a record's key and headers. A reader compares it to see whether both arrived

@@ -25,6 +25,11 @@ func TestADescribedEngineFailsOnlyByGuarantees(t *testing.T) {
 		e := &h.Events[len(h.Events)-1]
 		e.Timestamp = int64(e.At) - 1
 	}
+	dumpCorrupt := func(h *histest.H) {
+		h.Dump(at(a, 0))
+		e := &h.Events[len(h.Events)-2]
+		e.Record, e.Bad = 0, "checksum"
+	}
 	for _, c := range []struct {
 		name, kafka, described string
 		events                 func(h *histest.H)
@@ -52,6 +57,50 @@ func TestADescribedEngineFailsOnlyByGuarantees(t *testing.T) {
 			h.Sent(histest.ID(1, 3), all, 2)
 			h.Dump(histest.Slot{}, histest.Slot{}, at(histest.ID(1, 3), 0))
 		}},
+		{"a wrong offset, and a loss", "L3", "L1 L3", func(h *histest.H) {
+			h.Sent(a, all, 0)
+			h.Sent(b, all, 0)
+			h.Sent(histest.ID(1, 3), all, 0)
+			h.Dump(at(a, 0), at(b, 0))
+		}},
+		{"a wrong offset, and a loss after a delivery", "L2", "L1 L7", func(h *histest.H) {
+			h.Sent(a, all, 0)
+			h.Sent(b, all, 0)
+			h.Sent(histest.ID(1, 3), all, 0)
+			h.Deliver(1, 2, histest.ID(1, 3), 0)
+			h.Dump(at(a, 0), at(b, 0))
+		}},
+		{"a wrong offset, also with acks=1", "L10", "L1", func(h *histest.H) {
+			h.Sent(a, all, 0)
+			h.Sent(b, all, 0)
+			h.Sent(histest.ID(2, 1), histest.One, 0)
+			h.Dump(at(a, 0), at(b, 0), at(histest.ID(2, 1), 0))
+		}},
+		{"a delivery with a wrong offset", "L2", "L1", func(h *histest.H) {
+			h.Sent(a, all, 0)
+			h.Sent(b, all, 1)
+			h.Deliver(1, 0, b, 0)
+			h.Dump(at(a, 0), at(b, 0))
+		}},
+		{"a corrupt batch that is fetched again", "L6", "L9", func(h *histest.H) {
+			h.Bad(1, 0, "checksum")
+			h.Bad(1, 0, "checksum")
+		}},
+		{"a corrupt value that is processed", "G7", "L9", func(h *histest.H) {
+			member(h, 1, 1, 1)
+			h.Position(1, 0, history.WhyPolicy)
+			h.Bad(1, 0, "checksum")
+			h.Process(1, 0, 0)
+		}},
+		{"a corrupt value in the final log", "L3", "L9", func(h *histest.H) {
+			h.Sent(a, all, 0)
+			dumpCorrupt(h)
+		}},
+		{"a corrupt value, and a loss", "L3", "L3 L9", func(h *histest.H) {
+			h.Sent(a, all, 0)
+			h.Sent(b, all, 1)
+			dumpCorrupt(h)
+		}},
 		{"a wrong earliest offset", "L3", "L8", func(h *histest.H) {
 			h.Sent(a, all, 0)
 			h.Sent(b, all, 1)
@@ -67,7 +116,7 @@ func TestADescribedEngineFailsOnlyByGuarantees(t *testing.T) {
 			h.Deliver(1, 0, a, 1)
 			h.Dump(at(a, 2))
 		}},
-		{"a slow flush", "LIN", "D3", func(h *histest.H) {
+		{"a low latest offset of an unknown leader", "LIN", "D3", func(h *histest.H) {
 			h.Sent(a, all, 0)
 			h.Latest(0, 0)
 			h.Dump(at(a, 0))
@@ -127,12 +176,26 @@ func TestADescribedEngineFailsOnlyByGuarantees(t *testing.T) {
 
 func TestOnlyAnErrorOfTheRequestIsACertainRefusal(t *testing.T) {
 	for err, want := range map[*kerr.Error]history.Outcome{
-		kerr.CorruptMessage: history.Info, kerr.NotEnoughReplicas: history.Info, kerr.UnknownServerError: history.Info, kerr.ProducerFenced: history.Fail,
+		kerr.CorruptMessage: history.Info, kerr.NotEnoughReplicas: history.Fail, kerr.UnknownServerError: history.Info, kerr.ProducerFenced: history.Fail,
 	} {
-		e := history.Event{Outcome: history.Fail, Err: err.Code}
+		e := history.Event{Kind: history.SendDone, Outcome: history.Fail, Err: err.Code}
 		doubtRefusal(&e)
 		if e.Outcome != want {
 			t.Errorf("%s: outcome %d, want %d", err.Message, e.Outcome, want)
+		}
+	}
+}
+
+func TestALowLatestOffsetFailsUnlessItsLeaderMayBeDeposed(t *testing.T) {
+	h, id := histest.New(), histest.ID(1, 1)
+	h.Sent(id, histest.All, 0)
+	h.Latest(0, -1)
+	h.Dump(histest.At(id, 0))
+	for next, want := range map[int32]bool{1: true, 2: false} {
+		known := checks.KnownPartition{Epochs: []checks.LeaderEpoch{{Leader: 1}, {Epoch: 1, Leader: next}}}
+		found := CheckHistory(&h.History, checks.Allowances{Described: true, Partitions: map[checks.Part]checks.KnownPartition{histest.Part: known}}).Violations
+		if slices.ContainsFunc(found, func(v checks.Violation) bool { return v.Rule == "L8" }) != want {
+			t.Errorf("with the next leader %d: %v", next, found)
 		}
 	}
 }

@@ -58,9 +58,10 @@ func (o *Outside) addTo(a *checks.Allowances) {
 }
 
 // doubtRefusal makes the outcome of a failed operation unknown if its error does not blame the request. Kafka returns some of
-// these errors only before it writes, but another broker may return them afterwards.
+// these errors only before it writes, but another broker may return them afterwards. NOT_ENOUGH_REPLICAS is definite: the
+// protocol has another code for the time after the append, and librdkafka tells applications that the record is not persisted.
 func doubtRefusal(e *history.Event) {
-	if e.Outcome != history.Fail {
+	if e.Outcome != history.Fail || e.Kind == history.SendDone && e.Err == kerr.NotEnoughReplicas.Code {
 		return
 	}
 	if err := xkerr.TypedErrorForCode(e.Err); err != nil && (err.Retriable || err == kerr.UnknownServerError) {

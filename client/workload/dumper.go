@@ -45,8 +45,11 @@ type dumper struct {
 	topic      string
 	id         client.TopicID
 	partition  int32
-	start      int64 // -1 until the consumer has it
-	end        int64 // -1 until the leader has sent it
+	start      int64         // -1 until the consumer has it
+	end        int64         // -1 until the leader has sent it
+	goesOn     bool          // the read may pass the end; see Run.PastLatest
+	beyond     int64         // how far it has
+	movedAt    clock.Instant // when it has reached the end or passed further offsets; 0 before that
 	read       []history.Event
 	restarted  bool // the position was set a second time: the records read so far do not count
 	why        string
@@ -74,7 +77,7 @@ func (w *dumper) consume() (err error) {
 	cfg := w.consumerConfig(&w.cfg.FetchSettings)
 	cfg.ReadCommitted = w.committed
 	cfg.OnRecord, cfg.OnPosition, cfg.OnError = w.onRecord, w.onPosition, w.onError
-	if w.run.Ordinary {
+	if w.run.Ordinary || w.run.PastLatest {
 		cfg.OnFetch = w.onFetch
 	}
 	if w.k, err = client.NewConsumer(w.h, cfg); err != nil || w.numTopics() <= manyTopics {
@@ -126,7 +129,7 @@ func (w *dumper) queryEnd() {
 			w.awaitStable(o)
 			return
 		}
-		w.readTo(o)
+		w.readTo(o, true)
 	})
 }
 
@@ -142,13 +145,17 @@ func (w *dumper) awaitStable(stable client.Offset) {
 			w.after(100*clock.Millisecond, w.queryEnd)
 			return
 		}
-		w.readTo(stable)
+		w.readTo(stable, o.Offset <= stable.Offset)
 	})
 }
 
-// readTo reads the partition up to an end offset.
-func (w *dumper) readTo(end client.Offset) {
+// readTo reads the partition up to an end offset. That is the latest one, unless a transaction is open.
+func (w *dumper) readTo(end client.Offset, isLatest bool) {
+	w.goesOn, w.beyond, w.movedAt = w.run.PastLatest && isLatest, 0, 0
 	w.end, w.id = end.Offset, end.TopicID
+	if w.goesOn {
+		w.end = max(w.end, 0) // the last offset of an empty log is -1
+	}
 	w.read = w.read[:0]
 	w.k.Assign(w.topic, w.partition, client.OffsetEarliest)
 }
@@ -205,7 +212,7 @@ func (w *dumper) groupOffsets(group string, topic int, found []client.GroupOffse
 
 func (w *dumper) onFetch(f *client.Fetch) {
 	switch {
-	case !f.Done:
+	case !f.Done || f.Topic != w.topic || f.Partition != w.partition:
 	case f.Err != nil:
 		w.emptySince = 0
 	case w.emptySince == 0 || f.Offset != w.emptyAt:
@@ -216,11 +223,15 @@ func (w *dumper) onFetch(f *client.Fetch) {
 // atGap reports whether the last offsets of the log have no records. Unlike Kafka, another broker may use offsets up for a write
 // that fails. The checkers still report each acknowledged record that is missing.
 func (w *dumper) atGap() bool {
-	return w.emptySince > 0 && w.bad == "" && w.h.Now().Sub(w.emptySince) >= w.cfg.GiveUp/4
+	return w.run.Ordinary && w.emptySince > 0 && w.bad == "" && w.h.Now().Sub(w.emptySince) >= w.cfg.GiveUp/4
 }
 
 func (w *dumper) onPosition(topic string, _ client.TopicID, partition int32, offset int64, why string) {
 	if topic != w.topic || partition != w.partition || w.end < 0 {
+		return
+	}
+	if w.movedAt > 0 { // the broker has refused a fetch at the end of its log
+		w.goesOn = false
 		return
 	}
 	if why != history.WhyStart {
@@ -236,12 +247,13 @@ func (w *dumper) onRecord(r *client.Record) {
 	if r.Topic != w.topic || r.Partition != w.partition || w.start < 0 {
 		return
 	}
-	if r.Offset < w.end {
+	if w.goesOn || r.Offset < w.end && w.movedAt == 0 {
 		kind := history.Dumped
 		if w.committed {
 			kind = history.CommittedDump
 		}
 		w.read = append(w.read, Observed(kind, r))
+		w.moveTo(r.Offset + 1)
 	}
 	w.check()
 }
@@ -256,7 +268,12 @@ func (w *dumper) comparePosition() {
 	if w.finished() || w.start < 0 {
 		return
 	}
-	if at, ok := w.k.Position(w.topic, w.partition); !ok || at < w.end && !w.atGap() {
+	at, known := w.k.Position(w.topic, w.partition)
+	if known {
+		w.moveTo(at)
+	}
+	reached := w.movedAt > 0 || known && (at >= w.end || w.atGap())
+	if !reached || w.expectsMore() {
 		w.after(20*clock.Millisecond, w.comparePosition)
 		return
 	}
@@ -270,6 +287,21 @@ func (w *dumper) comparePosition() {
 		w.add(e)
 	}
 	w.finish("")
+}
+
+// moveTo follows the position of a read that may pass the end.
+func (w *dumper) moveTo(at int64) {
+	if w.goesOn && (at > w.end+w.beyond || at == w.end && w.movedAt == 0) {
+		w.beyond, w.movedAt = at-w.end, w.h.Now()
+	}
+}
+
+// expectsMore reports whether a read at or after the end waits for a fetch that brings nothing. It has all records below the
+// latest offset, so it also ends if such a fetch fails, or if writers go on.
+func (w *dumper) expectsMore() bool {
+	now := w.h.Now()
+	drained := w.emptySince > 0 && w.emptySince < now && w.emptyAt == w.end+w.beyond
+	return w.goesOn && w.movedAt > 0 && !drained && now.Sub(w.movedAt) < w.cfg.GiveUp/4 && now.Add(clock.Second) < w.limit.Host.At
 }
 
 func (w *dumper) onError(topic string, partition int32, offset int64, err error) {
@@ -307,9 +339,9 @@ func (w *dumper) finish(why string) {
 	if w.committed {
 		kind = history.CommittedDumpEnd
 	}
-	w.add(history.Event{Kind: kind, Topic: history.TopicID(w.id), Partition: w.partition, Offset: w.end, Why: why, Bad: w.bad})
+	w.add(history.Event{Kind: kind, Topic: history.TopicID(w.id), Partition: w.partition, Offset: w.end + w.beyond, Query: w.beyond, Why: why, Bad: w.bad})
 	w.next++
-	w.start, w.end, w.topic = -1, -1, ""
+	w.start, w.end, w.beyond, w.topic = -1, -1, 0, ""
 	w.after(0, w.begin)
 }
 

@@ -230,7 +230,7 @@ func (w *producer) fill(m *client.Message, id history.RecordID, topic client.Top
 	s.apply(m, id, topic, partition)
 	if !s.free {
 		size := s.valueBytes(m, bytes)
-		m.Value = history.AppendPayload(m.Value[:0], id, history.TopicID(topic), partition, size)
+		m.Value = history.AppendPayload(m.Value[:0], w.run.InValue(id), history.TopicID(topic), partition, size)
 	}
 }
 

@@ -27,6 +27,8 @@ type Run struct {
 	IDsFromNames bool
 	// Ordinary is for brokers of another design than Kafka: clients send only the kinds of requests that applications send.
 	Ordinary bool
+	// PastLatest makes the final read go on while fetches return records, for brokers whose latest offset may be too low.
+	PastLatest bool
 	// NoIdempotence is for brokers without producer ids: members of groups and admins write without idempotence.
 	NoIdempotence bool
 	// NoFetchWait makes the fetches of consumers ask for no wait. The network must then keep them from spinning.
@@ -277,4 +279,12 @@ func (p *program) jittered(d clock.Duration) clock.Duration {
 		return 1
 	}
 	return clock.Duration(p.rng.Between(int64(d)/2, int64(d)*3/2))
+}
+
+// InValue returns the id of a record as its value has it; see history.Marked.
+func (r *Run) InValue(id history.RecordID) history.RecordID {
+	if r.Ordinary {
+		return history.Marked(id)
+	}
+	return id
 }

@@ -141,9 +141,9 @@ func (w *transactor) put(topic int, partition int32, key []byte, amount int32) b
 	if key == nil {
 		special := w.choose(&w.cfg.DataSettings, true)
 		m.Key = special.key
-		special.fill(m, id, t.ID, w.cfg.RecordBytes)
+		special.fill(m, w.run.InValue(id), t.ID, w.cfg.RecordBytes)
 	} else {
-		m.Value = history.WrapPayload(nil, id, history.TopicID(t.ID), partition, strconv.AppendInt(nil, int64(amount), 10))
+		m.Value = history.WrapPayload(nil, w.run.InValue(id), history.TopicID(t.ID), partition, strconv.AppendInt(nil, int64(amount), 10))
 	}
 	w.p.Send(m, history.Event{Txn: w.txn, Amount: amount})
 	return true

@@ -14,7 +14,7 @@ func (w *worker) write(in input) {
 	m := &client.Message{Topic: t.Name, Partition: int32((int64(in.Partition) + in.offset%int64(t.Partitions)) % int64(t.Partitions)), TimestampMs: w.h.WallMs()}
 	special := w.choose(&w.cfg.DataSettings, true)
 	m.Key = special.key
-	special.fill(m, id, t.ID, w.cfg.RecordBytes)
+	special.fill(m, w.run.InValue(id), t.ID, w.cfg.RecordBytes)
 	w.unacknowledged++
 	instance := w.instance
 	m.Done = func(_ *client.Message, r client.Result) {

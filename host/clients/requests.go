@@ -25,9 +25,11 @@ func Retry(ctx context.Context, f func() error) error {
 
 // RetryAfter is Retry with another back-off.
 func RetryAfter(ctx context.Context, backoff time.Duration, f func() error) error {
+	var attempts ask.Attempts
 	for last := ErrSilent; ; {
 		err := f()
-		if ask.Final(err) {
+		final := attempts.Final(err)
+		if final {
 			return err
 		}
 		if ctx.Err() == nil {

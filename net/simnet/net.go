@@ -123,6 +123,14 @@ func (n *Net) newLink(from, to *Machine) *link {
 	return l
 }
 
+// Alias lets a second address reach a listener.
+func (n *Net) Alias(alias, addr string) {
+	target, known := n.addrs[addr]
+	if known {
+		n.addrs[alias] = target
+	}
+}
+
 // Dial starts a connection. The end has its first event later.
 func (m *Machine) Dial(addr string, at clock.Instant) *End {
 	n := m.net

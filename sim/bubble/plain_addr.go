@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"trial/sim/cluster/plan"
 )
 
 // The simulated network has only host names. Users of package net expect IP addresses, so each host has one from the
@@ -53,6 +55,11 @@ func (c *Cluster) hostOf(ip net.IP) string {
 	}
 	if names, i := c.hosts([3]byte(ip)), int(ip[3])-1; i >= 0 && i < len(names) {
 		return names[i]
+	}
+	if e := c.plan.Engine; e != nil && e.Described { // it may advertise the address that its own machine has
+		if id := plan.BrokerAt(&c.plan, ip.String()); id != 0 {
+			return plan.NodeName(id)
+		}
 	}
 	return ""
 }

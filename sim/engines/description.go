@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -49,6 +50,7 @@ type role struct {
 	Start     string            `yaml:"start"`
 	Stop      string            `yaml:"stop"`
 	Ready     string            `yaml:"ready"`
+	Port      *int              `yaml:"port"`
 	Keys      machineKeys       `yaml:",inline"`
 
 	env   []string // see Machines
@@ -68,7 +70,7 @@ func parseDescription(text, dir string) (*description, error) {
 	var wrong *yaml.TypeError
 	if errors.As(err, &wrong) {
 		return nil, fmt.Errorf("%s; the keys are kafka, metadata, logs, max_brokers, durability, services, node and zookeeper, and below the last two "+
-			"start, stop, ready, files, format and formatted; a node also has environment, env_file, image, build and user",
+			"start, stop, ready, files, format and formatted; a node also has port, environment, env_file, image, build and user",
 			unknownKey.ReplaceAllString(wrong.Errors[0], "unknown key $1"))
 	} else if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
@@ -89,9 +91,11 @@ func parseDescription(text, dir string) (*description, error) {
 	case d.Metadata == plan.FromZooKeeper && d.ZooKeeper == nil:
 		return nil, errors.New("metadata: zookeeper needs the key zookeeper, which describes its servers")
 	case !slices.Contains(plan.Durabilities, d.Durability):
-		return nil, fmt.Errorf("durability: %q is none of isr, sync, quorum, store", d.Durability)
+		return nil, fmt.Errorf("durability: %q is none of isr, sync, quorum, store, memory", d.Durability)
 	case d.ZooKeeper != nil && d.ZooKeeper.Keys.given():
 		return nil, errors.New("zookeeper: only a node has environment, env_file, image, build and user; a server that needs them can be one of the services")
+	case d.ZooKeeper != nil && d.ZooKeeper.Port != nil:
+		return nil, fmt.Errorf("zookeeper: only a node has a port; ZooKeeper must listen at %d", zooKeeperPort)
 	case d.Brokers < 0:
 		return nil, fmt.Errorf("max_brokers: %d is negative; leave it out if there is no limit", d.Brokers)
 	}
@@ -112,6 +116,8 @@ func (r *role) check(key string) (err error) {
 		return fmt.Errorf("%s: the key start is missing; it has the command of the server", key)
 	case (r.Format == "") != (r.Formatted == ""):
 		return fmt.Errorf("%s: format and formatted belong together: a command, and a file that it writes to each volume", key)
+	case r.Port != nil && (*r.Port < 1 || *r.Port > math.MaxUint16):
+		return fmt.Errorf("%s: port: %d is not from 1 to 65535; it is the port for Kafka's clients, 9092 by default", key, *r.Port)
 	case stopSignals[r.Stop] == 0:
 		return fmt.Errorf("%s: stop: %q is none of SIGTERM, SIGINT, SIGKILL", key, r.Stop)
 	case slices.ContainsFunc(slices.Collect(maps.Keys(r.Files)), func(name string) bool { return !fileName.MatchString(name) }):
@@ -126,6 +132,15 @@ func (r *role) check(key string) (err error) {
 		return nil
 	}
 	return r.checkTemplates(key)
+}
+
+// port returns the port for clients.
+func (r *role) port() uint16 {
+	if r != nil && r.Port != nil {
+		return uint16(*r.Port)
+	}
+	usual, _ := plan.Ports(nil)
+	return usual
 }
 
 func (r *role) checkTemplates(key string) error {

@@ -27,6 +27,7 @@ func TestWrongDescriptionsSayWhatIsRight(t *testing.T) {
 		node + "metadata: zookeeper":        "needs the key zookeeper",
 		node + "logs: mine":                 "neither kafka nor own",
 		node + "max_brokers: -1":            "negative",
+		"node: {start: x, port: 0}":         "not from 1 to 65535",
 		"node: {start: x, format: y}":       "belong together",
 		"node: {start: x, stop: HUP}":       "none of SIGTERM",
 		"node: {start: x, ready: '('}":      "node: ready:",

@@ -10,6 +10,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 	"trial/sim/program/supervisor"
 )
@@ -29,12 +30,12 @@ const (
 const goPanic, rustPanic = 2, 101
 
 // mayGiveUp reports whether faults explain the end of a broker with a description. A panic counts only while its services may be
-// away, where some brokers end in that way.
+// away, where some brokers end in that way. A broker with its data in memory cannot rely on a restart.
 func (b *brokers) mayGiveUp(status supervisor.Status) bool {
 	now := b.w.Now()
 	_, changes := b.live.Changes() // they include the faults that the caller of a Stage makes
 	switch {
-	case !b.w.Plan.Engine.Described || now.Add(-exitsFor) > b.faultsEnded:
+	case !b.w.Plan.Engine.Described || b.w.Plan.Engine.Promise() == plan.InMemory || now.Add(-exitsFor) > b.faultsEnded:
 		return false
 	case status.Signal != 0 || status.Code == goPanic || status.Code == rustPanic:
 		return now < b.mayPanicUntil

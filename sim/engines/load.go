@@ -94,24 +94,26 @@ func LoadWith(name string, progress io.Writer, read MachineReader) (*plan.Engine
 	}
 	d := &driver{file: name, first: first, progress: progress}
 	e.Release, e.Metadata, e.KafkaLogs, e.MaxBrokers, e.Driver = [2]int(first.version[:2]), first.Metadata, first.Logs == "kafka", first.Brokers, d
-	e.Described, e.Durability = first.java == nil, first.Durability
+	e.Described, e.Durability, e.Port = first.java == nil, first.Durability, first.Node.port()
 	if e.Metadata == plan.FromZooKeeper && !e.IsEnsemble() {
 		e.ZooKeepers = max(e.ZooKeepers, 1)
 	}
 	if e.Upgrade == "" {
-		return firstrun.Ask(e)
+		return firstrun.AskWithLogs(e, DefaultLogs)
 	}
 	switch d.upgrade, err = describe(e.Upgrade, e.ZooKeepers > 0, progress, read); {
 	case err != nil:
 		return nil, fmt.Errorf("upgrade: %w", err)
 	case d.upgrade.Metadata != first.Metadata || d.upgrade.Logs != first.Logs:
 		return nil, fmt.Errorf("upgrade: %s and %s keep their metadata or their logs in different ways, so one cannot replace the other", name, e.Upgrade)
+	case d.upgrade.Node.port() != e.Port:
+		return nil, fmt.Errorf("upgrade: the nodes of %s and %s must have the same port", name, e.Upgrade)
 	case d.upgrade.data != first.data:
 		return nil, fmt.Errorf("upgrade: the images of %s and %s must have the same VOLUME", name, e.Upgrade)
 	case !d.upgrade.version.AtLeast(e.Release[0], e.Release[1]):
 		return nil, fmt.Errorf("upgrade: %s is older than %s; name the older one first", e.Upgrade, name)
 	}
-	return firstrun.Ask(e)
+	return firstrun.AskWithLogs(e, DefaultLogs)
 }
 
 // largestDescription limits the file of a description.

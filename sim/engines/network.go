@@ -15,6 +15,7 @@ import (
 
 // protocol is program.Hosting.Protocol. Without Kafka's controllers, nodes may use all ports but that for clients in their own way.
 func (b *brokers) protocol(self, peer engine.NodeID, port uint16, dialed bool) program.Protocol {
+	clientPort, controllerPort := plan.Ports(b.w.Plan.Engine)
 	ofService := world.IsService(self) || world.IsService(peer)
 	ofClient := peer >= world.FirstClientID && !ofService
 	if port != clientPort && !ofClient && b.w.Plan.Engine.Metadata == plan.FromRequests {

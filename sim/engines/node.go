@@ -48,6 +48,7 @@ type life struct {
 func (n *node) addMachine() {
 	b, v := n.b, n.software.values(n.b.w.Plan, n.id)
 	n.files = map[string][]byte{}
+	clientPort, controllerPort := plan.Ports(b.w.Plan.Engine)
 	cfg := program.BrokerConfig{ID: n.node(), Ports: []uint16{clientPort, controllerPort}, Root: n.software.role(v).root(), Files: n.files, Listens: n.listens}
 	for _, s := range []*software{n.software, n.upgrade} {
 		for name := range s.role(v).Files {
@@ -154,7 +155,7 @@ func (n *node) run(args []string, exited func(supervisor.Status)) {
 }
 
 func (n *node) listens(port uint16) {
-	if own := int(port) == n.values.Port || port == controllerPort && !n.values.Broker; own && n.role.ready == nil && !n.ready {
+	if own := int(port) == n.values.Port || int(port) == n.values.ControllerPort && !n.values.Broker; own && n.role.ready == nil && !n.ready {
 		n.setReady()
 	}
 }

@@ -26,7 +26,7 @@ func (n *node) poll() {
 func (p *poller) send() {
 	p.n.h.SetTimer(&p.timer, p.n.h.Now().Add(p.poll.Every()))
 	if !p.conn.IsOpen() {
-		p.conn, p.waits = p.n.Local(clientPort, 19999, p.received), false
+		p.conn, p.waits = p.n.Local(uint16(p.n.values.Port), 19999, p.received), false
 	}
 	if p.conn.IsOpen() && !p.waits {
 		p.waits = true

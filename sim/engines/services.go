@@ -46,7 +46,7 @@ func (b *brokers) startServices() error {
 		}
 	}
 	var all []*program.Machine
-	err := b.programs.StartServices(s.list, s.limit, func() bool {
+	err := b.programs.StartServices(s.list, b.lead(), s.limit, func() bool {
 		all = slices.Concat(xslices.Map(s.list, (*program.Service).Machines)...)
 		return b.startFailure(all) != nil || !slices.ContainsFunc(all, b.warmsUp)
 	})
@@ -55,6 +55,16 @@ func (b *brokers) startServices() error {
 		s.machines, s.exits = all, xslices.Map(all, func(m *program.Machine) int { return len(m.Exits) })
 	}
 	return err
+}
+
+// lead returns how long before the time 0 of the plan the services start. It is 0 in the first run, which measures that.
+func (b *brokers) lead() time.Duration {
+	const margin = 2 * time.Second // other seeds have other times
+	measured := time.Duration(b.w.Plan.Engine.Offered().ServicesStart)
+	if measured == 0 {
+		return 0
+	}
+	return measured.Round(time.Second) + margin
 }
 
 func (b *brokers) warmsUp(m *program.Machine) bool {

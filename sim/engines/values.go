@@ -12,12 +12,10 @@ import (
 	"trial/sim/cluster/world"
 )
 
-// The ports of every node. The first two carry Kafka's frames.
+// The ports of a ZooKeeper server.
 const (
-	clientPort     = 9092
-	controllerPort = 9093
-	zooKeeperPort  = 2181
-	quorumPort     = 2888 // of the leader of ZooKeeper
+	zooKeeperPort = 2181
+	quorumPort    = 2888 // of the leader of ZooKeeper
 )
 
 // Values are what the templates of a description can use.
@@ -77,8 +75,9 @@ func (v Values) Since(major, minor int) bool { return v.version.AtLeast(major, m
 func valuesOf(p *plan.Plan, id int32) Values {
 	peer := func(id int32) Peer { return Peer{id, plan.NodeName(id)} }
 	node := p.Node(id)
+	clientPort, controllerPort := plan.Ports(p.Engine)
 	v := Values{
-		Peer: peer(id), Port: clientPort, ControllerPort: controllerPort, Broker: p.IsBroker(id), Controller: p.IsVoter(id), Rack: node.Rack,
+		Peer: peer(id), Port: int(clientPort), ControllerPort: int(controllerPort), Broker: p.IsBroker(id), Controller: p.IsVoter(id), Rack: node.Rack,
 		Nodes: xslices.Map(p.NodesWhere(func(int32) bool { return true }), peer), Voters: xslices.Map(p.Voters(), peer), ClusterID: world.ClusterID,
 		Config: "/run/trial", ELR: p.ELR, Txn: p.Txn, KRaft: p.KRaft, ZooKeeper: p.UsesZooKeeper(), SessionMs: p.SessionTimeout().Ms(),
 	}

@@ -130,21 +130,21 @@ func (h *host) flush() {
 	h.w.tellDrained()
 }
 
-// StartServices adds services, and runs them until ready returns true or the limit has passed. Only the time of the programs passes
-// meanwhile, so the cluster loses just some microseconds for each message. The wall clocks begin before those of the cluster, and
-// step forward to them at the end.
-func (w *World) StartServices(services []*Service, limit time.Duration, ready func() bool) error {
+// StartServices adds services, and runs them until ready returns true or the limit has passed. They begin lead before the time 0
+// of the cluster, and run at least until then. If they need longer, the time of the cluster passes, too. So no clock jumps.
+func (w *World) StartServices(services []*Service, lead, limit time.Duration, ready func() bool) error {
 	h := w.host
 	h.starts, h.busy = true, true
-	h.s.SetEpoch(h.Epoch.Add(-limit))
+	h.s.SetEpoch(h.Epoch.Add(-lead))
 	for _, s := range services {
 		w.fail(w.Add(s))
 	}
 	for w.err == nil && w.cluster.Violation() == nil && w.Now() < limit && !ready() {
 		h.runAlone(w.Now() + probeEvery)
 	}
-	h.lead = w.Now() - w.clusterTime()
-	h.s.SetEpoch(h.Epoch.Add(-h.lead))
+	h.runAlone(lead)
+	h.lead = lead
+	w.cluster.RunUntil(max(w.cluster.Now(), clock.Instant(w.Now()-lead)))
 	h.starts, h.busy = false, false
 	for _, t := range h.early {
 		w.At(t.at, t.f)

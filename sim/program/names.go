@@ -18,9 +18,7 @@ var brokerAliases = []string{"kafka", "broker"}
 var anyBroker = netip.AddrFrom4([4]byte{10, 0, 255, 1})
 
 // IPOf returns the address of a node.
-func IPOf(id engine.NodeID) netip.Addr {
-	return netip.AddrFrom4([4]byte{10, 0, byte(id >> 8), byte(id)})
-}
+func IPOf(id engine.NodeID) netip.Addr { return plan.NodeIP(int32(id)) }
 
 func (w *World) hostNames() []string {
 	if w.host != nil {

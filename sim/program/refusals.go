@@ -116,7 +116,7 @@ func (l *link) refusesCall(b []byte) bool {
 		return p.refused
 	}
 	request := methodAndPath(b)
-	if all := l.n.w.refusalsOf(faults.CallRequest, p.client, l.n.name, request); request != "" && len(all) > 0 {
+	if all := l.n.w.refusalsOf(faults.CallRequest, p.client, l.n.name, withCondition(request, b)); request != "" && len(all) > 0 {
 		r := all[0]
 		path, _, _ := strings.Cut(request, "?")
 		l.n.w.refused(r, p.client, path, r.Error)
@@ -126,6 +126,17 @@ func (l *link) refusesCall(b []byte) bool {
 		}
 	}
 	return p.refused
+}
+
+var conditionHeader = regexp.MustCompile(`(?im)^If-(None-)?Match:`)
+
+// withCondition returns the text by which faults select a call. S3 has errors that only a conditional write can get.
+func withCondition(request string, data []byte) string {
+	headers, _, _ := bytes.Cut(data, []byte("\r\n\r\n"))
+	if conditionHeader.Match(headers) {
+		return "conditional " + request
+	}
+	return request
 }
 
 // refusesResponse reports whether data of the server must not reach the client.

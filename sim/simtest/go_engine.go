@@ -29,7 +29,7 @@ type GoEngine struct {
 	// KRaft says that the nodes have Kafka's metadata quorum, replication and log files, as Trial's broker has. More faults and
 	// rules apply then. Without it, the run learns leaders and replicas only from Metadata requests.
 	KRaft bool
-	// Durability is what an acknowledgement promises: "isr" (the default), "sync", "quorum" or "store" (docs/reference/losses.md).
+	// Durability is what an acknowledgement promises: "isr" (the default), "sync", "quorum", "store" or "memory" (docs/reference/losses.md).
 	Durability string
 	// MaxBrokers is the size of the largest cluster; 0 for no limit.
 	MaxBrokers int
@@ -67,7 +67,7 @@ func (g GoEngine) Load() (*plan.Engine, error) {
 	case g.New == nil:
 		return nil, errors.New("a GoEngine needs the function New, which makes the program of a node")
 	case g.Durability != "" && !slices.Contains(plan.Durabilities, plan.Durability(g.Durability)):
-		return nil, fmt.Errorf("the durability %q is none of isr, sync, quorum, store", g.Durability)
+		return nil, fmt.Errorf("the durability %q is none of isr, sync, quorum, store, memory", g.Durability)
 	case g.MaxBrokers < 0 || g.MaxBrokers > plan.MaxBrokers:
 		return nil, fmt.Errorf("MaxBrokers is %d; 1 to %d are possible, or 0 for no limit", g.MaxBrokers, plan.MaxBrokers)
 	case !engineName.MatchString(g.Name):

@@ -31,6 +31,7 @@ func load(t *testing.T, text string) (*plan.Engine, error) {
 	if err := program.VirtualTime(); err != nil {
 		t.Skip(err)
 	}
+	t.Chdir(t.TempDir()) // for the logs of a first run that fails
 	file := filepath.Join(t.TempDir(), "broker.yaml")
 	must(0, os.WriteFile(file, []byte("max_brokers: 1\n"+strings.ReplaceAll(text, "SELF", must(os.Executable()))), 0o666))
 	return Load(file, io.Discard)
@@ -101,7 +102,7 @@ func TestFaultsBetweenABrokerAndItsService(t *testing.T) {
 
 func TestAStageCanNameAService(t *testing.T) {
 	tier.Need(t, tier.Long, "it runs a broker and its service")
-	s := run.Open(planOn(must(load(t, withJournal)), ""), run.RunOptions{})
+	s := run.Open(planOn(must(load(t, withJournal+"  port: 9093\n")), ""), run.RunOptions{})
 	defer s.Abandon()
 	const refusal = "refuse one-call at store with 429 for 1s"
 	must(0, s.RunFor(2*clock.Second))
@@ -177,7 +178,7 @@ func TestWrongServicesSayWhatIsRight(t *testing.T) {
 		"{sender: {command: sleep 1}}":           `another meaning in a plan`,
 		"{db: {command: x, previous: y}}":        `is not on trial`,
 		"{db: {command: x, depends_on: [s3]}}":   `there is no service "s3"`,
-		"{db: {command: echo no disk; exit 3}}":  `db has ended at each of its 4 starts, last with exit status 3. It has printed:\nno disk`,
+		"{db: {command: echo no disk; exit 3}}":  `db has ended at each of its 4 starts, last with exit status 3. It has printed:\nno disk\nlogs of the first run: simrun-logs`,
 		"{db: {command: sleep 999, port: 5432}}": `db is not ready after 2m0s: it must listen at port 5432`,
 		"{db: {command: sleep 999, healthcheck: {test: exit 1, interval: 1s}}}": `db is unhealthy`,
 		"{job: {command: echo no table; exit 1, restart: 'no'}}":                `the job job has failed.*\nno table`,
@@ -185,6 +186,18 @@ func TestWrongServicesSayWhatIsRight(t *testing.T) {
 		_, err := load(t, "node: {start: SELF broker}\nservices: "+services)
 		if err == nil || !regexp.MustCompile(want).MatchString(err.Error()) {
 			t.Errorf("%s: %v, want %s", services, err, want)
+		}
+	}
+}
+
+func TestTheClockOfAServiceDoesNotJump(t *testing.T) {
+	tier.Need(t, tier.Long, "it runs a broker and its service")
+	e := must(load(t, withJournal))
+	for _, e.Offer.ServicesStart = range []clock.Duration{e.Offer.ServicesStart, 40 * clock.Second} { // the second time is too short
+		r := run.Run(planOn(e, "5s pause store for 0.1s"), run.RunOptions{})
+		expect(t, r, `got 00:00:\d\d at 00:00:`)
+		if all := strings.Join(r.Logs, ""); strings.Contains(all, "has jumped") || r.Faults != 1 {
+			t.Errorf("%d faults:\n%s", r.Faults, all)
 		}
 	}
 }

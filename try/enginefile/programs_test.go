@@ -70,12 +70,16 @@ func put(text string) error {
 
 // journal takes half a minute for its first start. It prints each body with its own wall clock.
 func journal() {
+	begun := time.Now()
 	if os.Mkdir("journal", 0o777) == nil {
 		time.Sleep(30 * time.Second)
 	} else {
 		log.Print("the files are still there")
 	}
 	log.Fatal(http.ListenAndServe("store:8080", http.HandlerFunc(func(_ http.ResponseWriter, q *http.Request) {
+		if time.Since(begun.Round(0))-time.Since(begun) > 10*time.Second {
+			log.Print("the wall clock has jumped")
+		}
 		if body, err := io.ReadAll(q.Body); err == nil {
 			log.Printf("got %s at %s", body, time.Now().Format("15:04:05"))
 		}

@@ -3,6 +3,7 @@
 // # Invariants
 //
 //   - the input is a history and one value of allowances, and nothing else: no fact, no disk, no callback
+//   - on a described engine, an observation that has violated one rule is no evidence for another one
 //
 // Not here: any rule; the decision which losses are allowed (invariant, allowedloss).
 package blackbox
@@ -39,6 +40,8 @@ func Check(h *history.History, a checks.Allowances) *Report {
 	r := &Report{History: h, first: fromFirst{a.FirstOffset, h}}
 	h, a = r.first.history(h), r.first.allowances(a)
 	h = r.withoutWrongOffsets(h, &a)
+	h = r.withoutCorruptRecords(h, &a)
+	h = r.withoutRenumbered(h, &a)
 	log := partlog.Check(h, &a)
 	r.order = linear.Read(h, &a)
 	r.add(&log.Findings, r.order.Check())

@@ -8,20 +8,26 @@ import (
 	"trial/checks/internal/blackbox/partlog"
 )
 
+type copyOf struct {
+	record history.RecordID
+	offset int64
+}
+
+type place struct {
+	part   checks.Part
+	offset int64
+}
+
+func placeOf(e *history.Event, offset int64) place {
+	return place{checks.Part{Topic: e.Topic, Partition: e.Partition}, offset}
+}
+
 // withoutWrongOffsets reports each acks=all record of a described engine that clients have read, but never at
-// the offset of its acknowledgement (L1). It returns the history without these offsets. The other rules would take each one for a
-// lost record and a duplicate.
+// the offset of its acknowledgement (L1). It returns the history without the acknowledged offsets of such partitions, except
+// those that a read confirms. The other rules would take each wrong one for a lost record and a duplicate.
 func (r *Report) withoutWrongOffsets(h *history.History, a *checks.Allowances) *history.History {
 	if !a.Described || len(a.Ends) > 0 {
 		return h
-	}
-	type copyOf struct {
-		record history.RecordID
-		offset int64
-	}
-	type place struct {
-		part   checks.Part
-		offset int64
 	}
 	taken, first, idempotent := map[place]bool{}, map[checks.Part]int64{}, map[int64]bool{}
 	sent, read, readBy := map[int64]history.RecordID{}, map[copyOf]bool{}, map[history.RecordID]int64{}
@@ -42,7 +48,7 @@ func (r *Report) withoutWrongOffsets(h *history.History, a *checks.Allowances) *
 			}
 		}
 	}
-	found, wrong := &checks.Findings{Described: true}, map[int64]bool{}
+	found, wrong := &checks.Findings{Described: true}, map[checks.Part]bool{}
 	for e := range h.All() {
 		id, strong := sent[e.Op]
 		seq, seen := readBy[id]
@@ -61,7 +67,7 @@ func (r *Report) withoutWrongOffsets(h *history.History, a *checks.Allowances) *
 			continue // a second copy may have been there, before or after the final read
 		}
 		name := a.Name(part)
-		wrong[e.Seq] = true
+		wrong[part] = true
 		found.Rule("L1").As("wrong-offset").FailWith(e.Seq, e.At, []string{fmt.Sprintf("%s@%d", name, e.Offset)}, []string{partlog.Describe(there), partlog.Describe(e)},
 			"%s was acknowledged in %s with the wrong offset %d: the log has it at offset %d", id.Name(), name, e.Offset, there.Offset)
 	}
@@ -69,9 +75,20 @@ func (r *Report) withoutWrongOffsets(h *history.History, a *checks.Allowances) *
 		return h
 	}
 	r.add(found)
+	return withoutUnconfirmed(h, wrong, read)
+}
+
+// withoutUnconfirmed takes the offsets out of the acknowledgements of some partitions, unless the record was read there.
+func withoutUnconfirmed(h *history.History, parts map[checks.Part]bool, read map[copyOf]bool) *history.History {
+	sent := map[int64]history.RecordID{}
+	for e := range h.All() {
+		if e.Kind == history.SendInvoked && parts[checks.Part{Topic: e.Topic, Partition: e.Partition}] {
+			sent[e.Op] = e.Record
+		}
+	}
 	return h.Edited(func(e *history.Event) {
-		if wrong[e.Seq] {
-			e.Offset = -1
+		if e.Kind == history.SendDone && e.Offset >= 0 && sent[e.Op] != 0 && !read[copyOf{sent[e.Op], e.Offset}] {
+			e.Offset = partlog.WrongOffset
 		}
 	})
 }

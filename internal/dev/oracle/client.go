@@ -9,15 +9,17 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/wire"
+	"trial/sim/cluster/plan"
 )
 
 // The listeners of the node.
-const brokerAddr, controllerAddr = "n1:9092", "n1:9093"
+var brokerAddr, controllerAddr = plan.BrokerAddr(nil, brokerID), plan.ControllerAddr(nil, brokerID)
 
 // Client is the program that sends the requests, to either engine. The zero value is ready to use.
 type Client struct {
 	h     engine.Host
 	links map[Conn]*link
+	to    *plan.Engine // it decides the ports
 }
 
 // Boot implements engine.Program.
@@ -44,9 +46,9 @@ func (c *Client) Send(conn Conn, request []byte, done func(Outcome)) {
 		return
 	}
 	if l == nil {
-		addr := brokerAddr
+		addr := plan.BrokerAddr(c.to, brokerID)
 		if conn.Controller {
-			addr = controllerAddr
+			addr = plan.ControllerAddr(c.to, brokerID)
 		}
 		l = &link{client: c, conn: conn}
 		l.id, c.links[conn] = c.h.Dial(addr, l), l

@@ -94,6 +94,7 @@ func (r *otherReplay) run(e *plan.Engine) (ended string, err error) {
 	if err != nil {
 		return "", err
 	}
+	r.client.to = e
 	s := run.Open(p, run.RunOptions{BlackBox: true})
 	defer s.Abandon()
 	err = r.prepare(s)

@@ -27,6 +27,8 @@ type Engine struct {
 	Metadata MetadataSource
 	// KafkaLogs means that its volumes contain logs in Kafka's format.
 	KafkaLogs bool
+	// Port is that of its nodes for clients; 0 means 9092.
+	Port uint16
 	// MaxBrokers is the size of its largest cluster; 0 for no limit.
 	MaxBrokers int32
 	// ZooKeepers is the number of ZooKeeper servers that a plan gets if it has no node with roles=controller.

@@ -17,10 +17,14 @@ const (
 	Synced   Durability = "sync"   // one node has synced it
 	InQuorum Durability = "quorum" // a majority of the replicas has synced it
 	InStore  Durability = "store"  // a store outside the brokers has it
+	InMemory Durability = "memory" // one process has it, until it ends
 )
 
 // Durabilities lists the promises.
-var Durabilities = []Durability{InISR, Synced, InQuorum, InStore}
+var Durabilities = []Durability{InISR, Synced, InQuorum, InStore, InMemory}
+
+// OnOneNode reports whether a record has no second copy, so that no other node can take over.
+func (d Durability) OnOneNode() bool { return d == Synced || d == InMemory }
 
 // Promise returns the durability of any engine, also of Trial's own.
 func (e *Engine) Promise() Durability {
@@ -33,7 +37,7 @@ func (e *Engine) Promise() Durability {
 // SurvivesBlackout reports whether acknowledged records must survive a power failure of all brokers of a described engine.
 func SurvivesBlackout(p *Plan) bool {
 	if p.Engine.Promise() != InISR {
-		return true
+		return p.Engine.Promise() != InMemory
 	}
 	unsynced := func(t Topic) bool { return !p.CheckerTopic(&t).FlushEach }
 	return p.Engine != nil && p.Engine.Described && p.Brokers == 1 && !slices.ContainsFunc(p.Topics, unsynced)
@@ -43,6 +47,8 @@ func SurvivesBlackout(p *Plan) bool {
 func BeyondPromise(p *Plan, a faults.Action) (why string) {
 	e := p.Engine
 	switch {
+	case e.Promise() == InMemory && a.Downs():
+		return "with durability: memory, a broker loses all data when its process ends"
 	case e == nil || !e.Described || e.Promise() == InStore || !a.Loses() || a == faults.Replace:
 	case a == faults.LoseDisk && (e.OwnDesign() || e.Promise() != InISR):
 		return "only durability: store promises that records survive them"

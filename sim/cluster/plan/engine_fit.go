@@ -81,6 +81,9 @@ func (p *Plan) fitOffer() {
 	for i := range p.Clients {
 		p.Clients[i].fitOffer(e)
 	}
+	if key := "group.consumer.session.timeout.ms"; o.ConsumerSession > 0 && p.Setting(key) != "" { // faults and deadlines follow from it
+		p.Set(key, fmt.Sprint(o.ConsumerSession.Ms()))
+	}
 	p.Faults = slices.DeleteFunc(p.Faults, func(f faults.Fault) bool { return !Suits(p, &f) })
 }
 

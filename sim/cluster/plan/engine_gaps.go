@@ -138,6 +138,9 @@ func (p *Plan) EngineRefuses(f *faults.Fault) (why string) {
 	if p.Engine.IsEnsemble() {
 		return ensembleRefuses(f)
 	}
+	if p.Engine.Promise() == InMemory && f.Action.Downs() && slices.ContainsFunc(f.Left, func(t faults.Target) bool { return NamesBrokers(p, t) }) {
+		return BeyondPromise(p, f.Action)
+	}
 	needs := []where.Need{where.Engines.OfAction(*f).Need, needFor(f.After.Kind), needFor(f.Before.What)}
 	if f.Class != HeartbeatClass || slices.ContainsFunc(f.Left, func(t faults.Target) bool { return NamesBrokers(p, t) }) {
 		needs = append(needs, classNeeds(strings.TrimSuffix(f.Class, AnswerSuffix)))

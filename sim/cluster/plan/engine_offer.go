@@ -33,6 +33,10 @@ type Offer struct {
 	ELR, TxnV2, Epochs bool
 	// LeastSession is the shortest session timeout of a group member that was accepted.
 	LeastSession clock.Duration
+	// ConsumerSession is a time in which a silent member of a group of KIP-848 expires; 0 if the configs of a plan decide that.
+	ConsumerSession clock.Duration
+	// ServicesStart is the time that the services have taken before the brokers could start.
+	ServicesStart clock.Duration
 	// Start is the time until the first acknowledgement, and Ack the time that a later one takes.
 	Start, Ack clock.Duration
 	// Failover is the time until another node has replaced a silent leader; 0 if none has.
@@ -113,6 +117,9 @@ func Outage(p *Plan) clock.Duration { return max(p.SessionTimeout(), p.Engine.Of
 func (p *Plan) offerNotes() (notes []string) {
 	o := p.Engine.Offered()
 	lacking := slices.Clone(o.Lacking)
+	if why := BeyondPromise(p, faults.Kill); why != "" {
+		lacking = append(lacking, Lack{"restarts", why}, Lack{"disk errors", why})
+	}
 	if why := BeyondPromise(p, faults.Power); why != "" && p.Mode == Budget {
 		lacking = append(lacking, Lack{"power failures", why})
 	}

@@ -2,6 +2,7 @@ package run
 
 import (
 	"slices"
+	"strings"
 
 	"trial/checks"
 )
@@ -29,11 +30,36 @@ var consequences = map[string][]string{
 	"V7":  {"G3"},
 }
 
+// kind is a rule with the code of one of its kinds. Without a code it stands for all of them.
+type kind struct{ rule, code string }
+
+// consequencesOfKinds replace those of the rule. They are few, because the checkers do not rely on what these kinds have broken.
+var consequencesOfKinds = map[kind][]kind{
+	{"L1", "wrong-offset"}:       nil,
+	{"L8", "ends-early"}:         {{"L6", "moved-back"}},
+	{"L9", "corrupt"}:            {{"L9", "final-read-corrupt"}, {"V5", "fetch"}, {"V5", "final-read"}, {"V7", "behind"}, {"T8", ""}},
+	{"L9", "final-read-corrupt"}: {{"V5", "fetch"}, {"V5", "final-read"}, {"V7", "behind"}},
+}
+
 // followsFrom reports whether another violation of the same run explains v.
 func followsFrom(v, cause checks.Violation) bool {
 	agree := func(a, b string) bool { return a == b || a == "" || b == "" }
 	ofInput := v.Rule == "T8" // its cause may be in the partition of the output
-	return slices.Contains(consequences[cause.Rule], v.Rule) && (ofInput || agree(v.Partition, cause.Partition))
+	ofOneGroup := strings.HasPrefix(cause.Rule, "G")
+	return mayCause(cause, v) && (ofInput || agree(v.Partition, cause.Partition)) && (!ofOneGroup || agree(v.Group, cause.Group)) && !precedes(v, cause)
+}
+
+func mayCause(cause, v checks.Violation) bool {
+	if kinds, listed := consequencesOfKinds[kind{cause.Rule, cause.Code}]; listed {
+		return slices.Contains(kinds, kind{v.Rule, v.Code}) || slices.Contains(kinds, kind{v.Rule, ""})
+	}
+	return slices.Contains(consequences[cause.Rule], v.Rule)
+}
+
+// precedes reports whether clients have seen v before a record that was lost, and below it. The loss cannot explain it then.
+func precedes(v, loss checks.Violation) bool {
+	seenAtOnce := v.Rule == "L1" || v.Rule == "L4" || v.Rule == "L6"
+	return seenAtOnce && (loss.Rule == "L3" || loss.Rule == "L7") && v.At < loss.At && (v.Offset < loss.Offset || loss.Offset < 0)
 }
 
 func hasCause(v checks.Violation, list []checks.Violation) bool {

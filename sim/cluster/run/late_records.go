@@ -9,8 +9,8 @@ import (
 	"trial/sim/cluster/world"
 )
 
-// A described engine may show a record some time after it has acknowledged it, for example after a flush to its store. That is a
-// difference (D3), and no loss. These times keep the final read from taking it for one.
+// A described engine may show a record some time after it has acknowledged it, for example after a flush to its store. That is
+// no loss. These times keep the final read from taking it for one.
 const (
 	usualFlush   = 2 * clock.Second
 	slowestFlush = clock.Minute
@@ -63,8 +63,8 @@ func (r *run) stopClients() {
 	}
 }
 
-// endsEarly reports whether the final read of a partition has ended below a record that clients know, and whether
-// the one with read_committed has ended below the other.
+// endsEarly reports whether the final read of a partition has ended below a record that clients know or has passed the
+// latest offset, and whether the one with read_committed has ended below the other.
 func endsEarly(h *history.History) (short, open bool) {
 	sends, known, read := map[int64]checks.Part{}, map[checks.Part]int64{}, map[checks.Part]int64{}
 	for e := range h.All() {
@@ -78,7 +78,7 @@ func endsEarly(h *history.History) (short, open bool) {
 		case e.Kind == history.Dumped:
 			read[k] = e.Offset + 1
 		case e.Kind == history.DumpEnd && e.Why == "":
-			short = short || e.Offset < known[k]
+			short = short || e.Offset < known[k] || e.Offset-e.Query < read[k]
 		case e.Kind == history.CommittedDumpEnd && e.Why == "":
 			open = open || e.Offset < read[k]
 		}

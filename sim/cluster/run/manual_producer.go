@@ -275,7 +275,7 @@ func (l *producerProgram) send(m *Sent, t client.Topic) {
 		if shared {
 			return
 		}
-		payload := history.WrapPayload(nil, m.Record, history.TopicID(t.ID), partition, m.Value)
+		payload := history.WrapPayload(nil, l.p.node.Cluster.Workload.InValue(m.Record), history.TopicID(t.ID), partition, m.Value)
 		if tombstone := m.Key != nil && m.Value == nil; tombstone && !builtIn {
 			msg.Headers = []client.Header{{Key: history.Identity, Value: payload}}
 		} else {

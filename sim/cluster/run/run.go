@@ -120,6 +120,7 @@ type run struct {
 	watch        watch
 	avail        availabilityLog
 	inj          *faults.Injector
+	postponed    clock.Duration // see awaitSetup
 	lateRequests []checks.LateRequest
 
 	writtenBackAt clock.Instant // see writeBack
@@ -355,7 +356,7 @@ func (r *run) onExit(node engine.NodeID, inc engine.Incarnation, err error) {
 
 func (r *run) execute() {
 	r.start()
-	if r.until(clock.Instant(r.Plan.For)) {
+	if r.awaitSetup() && r.until(r.faultsEnd()) {
 		r.conclude()
 	}
 }
@@ -378,11 +379,7 @@ func (r *run) start() {
 	for _, n := range r.Plan.ClientNames() {
 		r.World.Start(r.NodeID(n))
 	}
-	var b faults.Budget
-	if r.Plan.Mode == plan.Budget {
-		b = r.Budget()
-	}
-	r.inj = faults.Apply(r.Target(), r.Plan.Faults, b, r.onFault)
+	r.schedule(r.Plan.Faults)
 	r.branch()
 }
 

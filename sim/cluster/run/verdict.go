@@ -76,7 +76,7 @@ func (r *run) decide(res *Result, report *panel.Report, whole bool) {
 	var scarce fewWritten
 	if whole && v == nil && res.Forgot == "" { // without its metadata a cluster has no topics to write to
 		res.Violations = append(res.Violations, r.unreadable()...)
-		scarce = checkWritten(r.History, int(report.Stats.Sends), res.Acked, clock.Instant(r.Plan.For))
+		scarce = checkWritten(r.History, int(report.Stats.Sends), res.Acked, r.faultsEnd())
 		if !scarce.refused && res.Shows(checks.CaseUnreadable) {
 			scarce = fewWritten{} // the run has shown why a partition accepts no records
 		}
@@ -120,6 +120,8 @@ func (r *run) decide(res *Result, report *panel.Report, whole bool) {
 	}
 	if res.Verdict == Pass && v != nil {
 		res.Notes = append(res.Notes, "an accepted failure has ended a run before its final read, so that run cannot show a lost record")
+	} else if res.Verdict == Pass && res.Accepted != nil && r.unreadable() != nil {
+		res.Notes = append(res.Notes, "an accepted failure has kept the final read from a partition, so that run cannot show a lost record there")
 	}
 }
 

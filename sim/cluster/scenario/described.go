@@ -75,6 +75,8 @@ func lacksSubject(p *plan.Plan, e *plan.Engine) string {
 	switch {
 	case p.Scenario == "compaction":
 		return e.LacksConfig(plan.CleanupPolicy)
+	case e.Promise() == plan.InMemory && slices.ContainsFunc(plan.OwnFaults(p), faults.Action.Downs):
+		return "it ends the process of a broker, which has durability: memory"
 	case p.Scenario == plan.Access:
 		return "only Trial's own engine runs with users, ACLs and quotas"
 	case p.Scenario == plan.Fleet && e.MaxBrokers > 0 && p.Brokers > e.MaxBrokers:
@@ -126,7 +128,7 @@ func withoutKafkasDesign(p *plan.Plan, o *Options) {
 	if p.Scenario == plan.Core {
 		focusCore(p, o.Engine)
 	}
-	if o.Engine.Promise() == plan.Synced {
+	if o.Engine.Promise().OnOneNode() {
 		p.Minority = plan.Minority{}
 	}
 }

@@ -25,7 +25,7 @@ var (
 		// Members with and without transactions go on working while their partitions move to others.
 		{"0s hold ONCE; 0s hold PLAIN", "0s hold PLAIN"},
 		// Another node takes over, and gets retries of what was written. Responses that are only held would arrive after the kill.
-		{"0s cut LEADER > clients for 1.5s; 0.9s kill LEADER for OUTAGE"},
+		{"0s cut LEADER > clients for 1.5s; 0.9s kill LEADER for OUTAGE", "0s cut LEADER > clients for 3s"},
 		// The hardest crash that the promise covers follows an acknowledgement. One power failure may spare all that is not synced.
 		{"ACKED: losedisk rest for WHILE", "ACKED: power rest for WHILE; AGAIN power rest for WHILE", "ACKED: power LEADER for WHILE", "ACKED: kill rest for WHILE"},
 	}
@@ -109,8 +109,24 @@ func (q *sequence) addFirst() {
 		}
 		if list != nil && q.at < clock.Instant(q.p.For) {
 			q.add(list)
+			q.makeRoom(list)
 		}
 	}
+}
+
+// makeRoom lengthens the plan for a situation in which a member waits for the broker's own session timeout. With Kafka's default,
+// that situation would leave no time for the others.
+func (q *sequence) makeRoom(list faults.Schedule) {
+	if !slices.ContainsFunc(list, func(f faults.Fault) bool { return f.Class == plan.ConsumerHeartbeatClass }) {
+		return
+	}
+	p, more := q.p, q.p.Engine.Offered().ConsumerSession
+	for i := range p.Clients {
+		if c := &p.Clients[i]; int64(c.UntilMs) >= p.For.Ms() {
+			c.UntilMs += int(more.Ms())
+		}
+	}
+	p.For += more
 }
 
 func (q *sequence) addAtServices() {

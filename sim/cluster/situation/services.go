@@ -50,6 +50,7 @@ var serviceFaults = []row{
 	{1, "a broker is paused between two writes", "WRITE: pause sender for LEASE", untargeted},
 	{1, "later writes overtake a write", "WRITE: late store-write from rest for BRIEFLY", untargeted},
 	{1, "the uploads to TARGET fail", `refuse call "PUT" at TARGET with 503 for LEASE` + thenRestart, 0},
+	{1, "the conditional writes to TARGET meet a conflict", `refuse call "conditional PUT" at TARGET with 409 for BRIEFLY`, 0},
 	{1, "a broker starts while the reads of TARGET fail", `kill VICTIM for WHILE; refuse call "GET" at TARGET with 503 for 6s`, 0},
 	{1, "a broker starts without TARGET", "kill VICTIM for WHILE; cut VICTIM | TARGET for LEASE", 0},
 	{1, "all brokers lose TARGET", "cut BROKERS | TARGET for LEASE", 0},

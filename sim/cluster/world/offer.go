@@ -21,6 +21,11 @@ import (
 func (w *Cluster) fitClients() {
 	e, o := w.Plan.Engine, w.Plan.Engine.Offered()
 	w.Workload.IDsFromNames, w.Workload.Ordinary, w.Workload.NoIdempotence = !e.HasTopicIDs(), e.OwnDesign(), e.Lacks(plan.Idempotence) != ""
+	w.Workload.PastLatest = e.Described
+	port, _ := plan.Ports(e)
+	for _, id := range w.Plan.Hosts() { // a broker may advertise its IP address
+		w.Net().Alias(fmt.Sprint(plan.NodeIP(id), ":", port), w.brokerAddr(id))
+	}
 	if e.OwnDesign() && e.Upgrade == "" {
 		for _, key := range slices.Sorted(maps.Keys(o.Versions)) {
 			w.Workload.MaxVersions = append(w.Workload.MaxVersions, client.VersionCap{Key: int16(key), Max: o.Versions[key]})

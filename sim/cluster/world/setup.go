@@ -1,6 +1,7 @@
 package world
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -120,7 +121,8 @@ func (s *Setup) noteError(r *client.AdminReply) {
 	s.refused = r.Err
 	e := s.w.Plan.Engine
 	starts := e.OwnDesign() && clock.Duration(s.w.Now()) < 2*e.Offered().Start+5*clock.Second // it may have any error until then
-	if r.Code == kerr.InvalidReplicationFactor.Code || starts {
+	mayPass := e.OwnDesign() && r.Code == kerr.UnknownServerError.Code                        // such as a failure of its store
+	if r.Code == kerr.InvalidReplicationFactor.Code || starts || mayPass {
 		return
 	}
 	if s.refusals++; s.refusals == maxRefusals {
@@ -134,6 +136,11 @@ func (s *Setup) Refusal() *sim.Violation {
 		return nil
 	}
 	return s.w.setupFailure("topic %s cannot be created as the plan declares it: %v", s.topics[s.done].Name, s.refused)
+}
+
+// Overdue returns the violation of a setup that is not finished, although no fault has begun.
+func (s *Setup) Overdue() *sim.Violation {
+	return cmp.Or(s.Refusal(), s.w.setupFailure("topic %s was not created within %v, without any fault", s.topics[s.done].Name, s.w.Now()))
 }
 
 // Unfinished returns the violation of a setup that has not created all topics, or nil.

@@ -15,8 +15,8 @@ import (
 func (w *Cluster) Needs(down []int32) (why string) {
 	up := func(id int32) bool { return !slices.Contains(down, id) }
 	switch e := w.Plan.Engine; {
-	case e.Promise() == plan.Synced:
-		return "with durability: sync, only one node has a record"
+	case e.Promise().OnOneNode():
+		return "with durability: " + string(e.Promise()) + ", only one node has a record"
 	case e.Promise() == plan.InStore && e.OwnDesign() && 2*len(down) <= int(w.Plan.Brokers): // any broker can take over
 		return ""
 	}

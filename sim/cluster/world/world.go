@@ -107,8 +107,8 @@ type Cluster struct {
 	dozing []func() // they end the delays of Doze
 }
 
-func brokerAddr(id int32) string     { return plan.NodeName(id) + clientPort }
-func controllerAddr(id int32) string { return plan.NodeName(id) + ":9093" }
+func (w *Cluster) brokerAddr(id int32) string     { return plan.BrokerAddr(w.Plan.Engine, id) }
+func (w *Cluster) controllerAddr(id int32) string { return plan.ControllerAddr(w.Plan.Engine, id) }
 
 // Disturbed reports whether any link or disk has a fault now.
 func (w *Cluster) Disturbed() bool { return w.devices.Disturbed() }
@@ -146,8 +146,9 @@ func New(p *plan.Plan, h Hooks) *Cluster {
 	w.isolation = newIsolation(w)
 	w.flipChoices = engine.NewStream(p.Seed, "world/flips")
 	w.corruptionChoices = engine.NewStream(p.Seed, "world/disks")
-	bootstrap := xslices.Map(p.Hosts(), brokerAddr)
-	w.Workload = &workload.Run{History: w.History, Bootstrap: bootstrap, Mutant: p.Mutant, Controller: func(id int32) (string, uint16) { return plan.NodeName(id), 9093 }}
+	bootstrap := xslices.Map(p.Hosts(), w.brokerAddr)
+	_, controllerPort := plan.Ports(p.Engine)
+	w.Workload = &workload.Run{History: w.History, Bootstrap: bootstrap, Mutant: p.Mutant, Controller: func(id int32) (string, uint16) { return plan.NodeName(id), controllerPort }}
 	w.Workload.Names, w.Workload.TopicConfigs = p.NameMap(), legalTopicConfigs
 	w.Workload.ZooKeeper = ensembleOf(p)
 	w.describeUsers()
@@ -195,7 +196,7 @@ func (w *Cluster) nodes(bootstrap []string) []sim.NodeSpec {
 	p := w.Plan
 	var voters []kafka.Voter
 	for _, id := range p.Voters() {
-		v := kafka.Voter{ID: id, Addr: controllerAddr(id)}
+		v := kafka.Voter{ID: id, Addr: w.controllerAddr(id)}
 		if p.KRaft > 0 {
 			v.DirectoryID = engine.NewStream(p.Seed, "world/directories/"+strconv.Itoa(int(id))).UUID()
 		}
@@ -209,7 +210,7 @@ func (w *Cluster) nodes(bootstrap []string) []sim.NodeSpec {
 			NodeID: id, ClusterID: ClusterID, Voters: voters, Settings: p.BrokerSettings(), Mutant: p.Mutant,
 			Release: p.Release(), Denials: &w.denials,
 			Features:  map[string]int16{elrFeature: boolLevel(p.ELR), plan.TxnFeature: int16(p.Txn)},
-			Listeners: kafka.Listeners{Client: brokerAddr(id), Controller: controllerAddr(id)},
+			Listeners: kafka.Listeners{Client: w.brokerAddr(id), Controller: w.controllerAddr(id)},
 		}
 		more := w.secure(&cfg)
 		w.configs = append(w.configs, cfg)
@@ -220,7 +221,7 @@ func (w *Cluster) nodes(bootstrap []string) []sim.NodeSpec {
 				}
 				return kafka.New(w.withFormattedDisk(w.withCurrentSettings(cfg)))
 			},
-			Listeners: append([]string{brokerAddr(id), controllerAddr(id)}, more...), Volumes: node.NumVolumes(),
+			Listeners: append([]string{w.brokerAddr(id), w.controllerAddr(id)}, more...), Volumes: node.NumVolumes(),
 			MaxFrame: kafka.RequestMaxBytes(p.BrokerSettings()),
 		})
 	}

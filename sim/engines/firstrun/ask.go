@@ -28,14 +28,17 @@ import (
 )
 
 // Ask returns a described engine with its Offer, and any other one as it is. An error says why no plan could work on it.
-func Ask(e *plan.Engine) (*plan.Engine, error) {
+func Ask(e *plan.Engine) (*plan.Engine, error) { return AskWithLogs(e, "") }
+
+// AskWithLogs is Ask. If the run fails or finds a broken feature, it saves the output of all machines below a folder.
+func AskWithLogs(e *plan.Engine, folder string) (*plan.Engine, error) {
 	if e == nil || !e.Described {
 		return e, nil
 	}
 	brokers := min(cmp.Or(e.MaxBrokers, plan.DefaultBrokers), plan.DefaultBrokers)
-	offer, err := askCluster(*e, brokers)
+	offer, err := askCluster(*e, brokers, folder)
 	if err != nil && brokers > 1 { // plans with one node may still work
-		offer, _ = askCluster(*e, 1) // the error of the larger cluster is reported
+		offer, _ = askCluster(*e, 1, folder) // the error of the larger cluster is reported
 		if offer != nil {
 			offer.NoCluster = fmt.Sprintf("one node works, but %d do not. Tell each node its peers, which are in {{.Nodes}}, or write max_brokers: 1. The first run has failed: %v", brokers, err)
 		}
@@ -57,6 +60,10 @@ net latency=1ms bytes.per.ms=1000000 tcp.timeout=15s
 disk latency=0.00005s sync=1ms bytes.per.ms=1000000
 set broker.heartbeat.interval.ms=400
 set broker.session.timeout.ms=1500
+set group.consumer.heartbeat.interval.ms=500
+set group.consumer.min.heartbeat.interval.ms=500
+set group.consumer.min.session.timeout.ms=500
+set group.consumer.session.timeout.ms=%[2]d
 set group.initial.rebalance.delay.ms=0
 set group.min.session.timeout.ms=500
 set offsets.topic.num.partitions=1
@@ -81,10 +88,34 @@ type session struct {
 
 	coordinator int32 // in the latest response to FindCoordinator
 	attempt     int   // of confirm, from 1; 0 outside it
+	corrupts    bool  // a batch with a wrong checksum was sent
 }
 
-func askCluster(e plan.Engine, brokers int32) (*plan.Offer, error) {
-	p, err := plan.ParsePlan(fmt.Sprintf(calmPlan, brokers))
+// askCluster returns the offer of a cluster, and saves the logs in a folder if something has failed.
+func askCluster(e plan.Engine, brokers int32, folder string) (*plan.Offer, error) {
+	s := &session{}
+	logs, err := s.run(e, brokers)
+	if err != nil && s.corrupts { // no ordinary client sends such a batch
+		s = &session{}
+		s.lack(plan.Checksums, "the broker ends when it gets a batch with a wrong checksum")
+		logs, err = s.run(e, brokers)
+	}
+	saved := ""
+	if folder != "" && logs != nil && (err != nil || s.Broken != nil) {
+		saved = saveLogs(folder, s.w.Plan, logs)
+	}
+	if err != nil {
+		return nil, errors.New(escape.Text(strings.TrimSpace(err.Error() + s.lastLines(logs) + "\n" + saved)))
+	}
+	if saved != "" {
+		s.note("%s", saved)
+	}
+	return new(s.Offer), nil
+}
+
+// run fills in the Offer. It returns the output of the machines in plan.LogNames.
+func (s *session) run(e plan.Engine, brokers int32) (logs []string, err error) {
+	p, err := plan.ParsePlan(fmt.Sprintf(calmPlan, brokers, shortConsumerSession.Ms()))
 	if err != nil {
 		return nil, err
 	}
@@ -93,25 +124,23 @@ func askCluster(e plan.Engine, brokers int32) (*plan.Offer, error) {
 	if e.Since(4, 0) {
 		p.ELR, p.Txn = true, 2
 	}
-	s := &session{w: world.New(&p, world.Hooks{OnFault: func(checks.FaultEvent) {}}), byID: map[int32]*link{}}
+	s.w, s.byID = world.New(&p, world.Hooks{OnFault: func(checks.FaultEvent) {}}), map[int32]*link{}
 	run.StartEngine(s.w)
+	err = s.ended() // the engine or a service may not work
 	if s.w.Other == nil {
-		return nil, s.ended()
-	} else if s.ended() != nil { // a service does not work
-		s.w.Other.Close()
-		return nil, errors.New(escape.Text(s.ended().Error()))
+		return nil, err
 	}
-	err = s.askAll()
-	logs := s.w.Other.Close().Logs
-	if err != nil {
-		return nil, errors.New(escape.Text(err.Error() + s.lastLines(logs)))
+	if err == nil {
+		s.ServicesStart = clock.Duration(s.w.Now())
+		s.Start = -s.ServicesStart
+		err = s.askAll()
 	}
-	return new(s.Offer), nil
+	return s.w.Other.Close().Logs, err
 }
 
 func (s *session) askAll() error {
 	s.start()
-	for _, step := range []func() error{s.askVersions, s.askBrokers, s.askTopics, s.askRecords, s.askOneCluster, s.askFeatures, s.askConfigs, s.askBatches} {
+	for _, step := range []func() error{s.askVersions, s.askBrokers, s.askTopics, s.askRecords, s.askOneCluster, s.askFeatures, s.askConsumerSession, s.askConfigs, s.askBatches} {
 		err := step()
 		err = cmp.Or(s.ended(), err)
 		if err != nil {
@@ -137,6 +166,9 @@ func (s *session) ended() error {
 // lastLines returns the end of the output of the node that has failed.
 func (s *session) lastLines(logs []string) string {
 	const most = 6
+	if s.via == nil { // no node has started
+		return ""
+	}
 	id := s.via.node
 	if v := s.w.Violation(); v != nil && v.Node < world.FirstClientID {
 		id = int32(v.Node)
@@ -156,10 +188,12 @@ const (
 
 // retry repeats an attempt until its result is final, or the time has passed.
 func (s *session) retry(limit clock.Duration, attempt func() error) error {
+	var attempts ask.Attempts
 	for begun := s.w.Now(); ; {
 		err := attempt()
 		passed := s.w.Now().Sub(begun)
-		if ask.Final(err) || passed >= limit || s.ended() != nil {
+		final := attempts.Final(err)
+		if final || passed >= limit || s.ended() != nil {
 			return err
 		}
 		s.w.RunUntil(s.w.Now().Add(100*clock.Millisecond + passed/10))
@@ -183,6 +217,10 @@ func (s *session) lack(feature, why string) {
 	if why != "" {
 		s.Lacking = append(s.Lacking, plan.Lack{What: feature, Why: why})
 	}
+}
+
+func (s *session) lacks(feature string) bool {
+	return (&plan.Engine{Offer: &s.Offer}).Lacks(feature) != ""
 }
 
 // reason returns one short line for the error of the latest request, or "" without one.

@@ -99,13 +99,14 @@ func TestPlansFitTheBroker(t *testing.T) {
 
 func TestAFullBrokerLacksNothing(t *testing.T) {
 	e := asked(t, engineWith(0, plan.InISR, unchanged))
-	if o := e.Offer; o.Lacking != nil || o.Broken != nil || o.Configs != nil || o.Notes != nil || o.NoCluster != "" || !o.TxnV2 || !o.Epochs || o.Failover < clock.Second || o.PollEvery != 0 {
+	if o := e.Offer; o.Lacking != nil || o.Broken != nil || o.Configs != nil || o.Notes != nil || o.NoCluster != "" || !o.TxnV2 || !o.Epochs || o.Failover < clock.Second || o.PollEvery != 0 || o.ConsumerSession != 0 {
 		t.Errorf("%+v", o)
 	}
 }
 
 func TestEachScenarioFitsOrSaysWhyNot(t *testing.T) {
-	all := []*plan.Engine{engineWith(1, plan.Synced, minimal), engineWith(1, plan.InISR, picky), engineWith(0, plan.InStore, unchanged)}
+	all := []*plan.Engine{engineWith(1, plan.Synced, minimal), engineWith(1, plan.InISR, picky), engineWith(0, plan.InStore, unchanged),
+		engineWith(0, plan.InMemory, unchanged)}
 	for _, e := range all {
 		e = asked(t, e)
 		for _, sc := range scenario.Scenarios {

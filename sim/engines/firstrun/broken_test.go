@@ -65,7 +65,7 @@ func TestAFeatureIsBrokenOnlyIfItIsAnnouncedAndKeepsFailing(t *testing.T) {
 			}
 		})},
 		"no short sessions": {edit: on(func(m *kmsg.JoinGroupRequest) {
-			if m.SessionTimeoutMillis < 6000 {
+			if m.SessionTimeoutMillis < 10_000 {
 				m.Group = ""
 			}
 		})},

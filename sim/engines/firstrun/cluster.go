@@ -47,7 +47,7 @@ func (s *session) askVersions() error {
 		})
 	})
 	if err != nil {
-		return fmt.Errorf("ApiVersions at %v fails for %v: %w. Each node must serve Kafka's protocol at {{.Host}}:{{.Port}}, without TLS or SASL", s.via, startsWithin, err)
+		return fmt.Errorf("ApiVersions at %v fails for %v: %w. Each node must serve Kafka's protocol at {{.Host}}:{{.Port}}, without TLS or SASL; the key port of node sets {{.Port}}", s.via, startsWithin, err)
 	}
 	if why := s.Versions.Lacks(ask.ForRecords); why != "" {
 		return errors.New(why + "; the clients need these requests of Kafka 0.11")
@@ -60,7 +60,7 @@ func (s *session) askBrokers() error {
 	formed := s.w.Now().Add(worksWithin)
 	defer func() {
 		if s.Unlisted { // plans do not wait for that
-			s.Start = -worksWithin
+			s.Start -= worksWithin
 		}
 	}()
 	return s.eachNode(func() error {
@@ -103,7 +103,7 @@ func (s *session) askOneCluster() error {
 // the timeouts of the engine are unknown. Whatever goes wrong here is for the plans to find.
 func (s *session) measureFailover() {
 	e := s.w.Plan.Engine
-	if len(s.links) == 1 || !e.OwnDesign() || e.Promise() == plan.Synced {
+	if len(s.links) == 1 || !e.OwnDesign() || e.Promise().OnOneNode() {
 		return
 	}
 	before := s.partition()

@@ -9,19 +9,19 @@ import (
 
 	"trial/client/ask"
 	"trial/clock"
-	"trial/sim/cluster/world"
 )
 
-// tryGroups finds the shortest session timeout, and sends the requests of a member.
+// usualSessions are in seconds: the default of group.min.session.timeout.ms, and the defaults of clients. A broker may fail in any
+// way below them.
+var usualSessions = []clock.Duration{6, 10, 30, 45}
+
+// tryGroups finds the shortest of the usual session timeouts, and sends the requests of a member.
 func (s *session) tryGroups() (err error) {
-	const usualLeast = 6 // the default of group.min.session.timeout.ms. A broker may fail in any way below it
-	for _, seconds := range []clock.Duration{1, 3, usualLeast, 10, 30, 45} {
-		if s.confirms() && seconds < usualLeast {
-			continue
-		}
+	for _, seconds := range usualSessions {
 		s.LeastSession = seconds * clock.Second
 		err = s.beMember(nil)
-		if !errors.Is(err, kerr.InvalidSessionTimeout) {
+		refused := s.confirms() && err != nil && s.sent == kmsg.JoinGroup // a broker may have another error for that
+		if !refused && !errors.Is(err, kerr.InvalidSessionTimeout) {
 			break
 		}
 	}
@@ -58,7 +58,7 @@ func (s *session) beMember(instance *string) error {
 func (s *session) asMember(group string, instance *string, commit func(member string, generation int32) error) error {
 	subscription := kmsg.ConsumerMemberMetadata{Topics: []string{topicName}}
 	join := &kmsg.JoinGroupRequest{
-		Group: group, InstanceID: instance, SessionTimeoutMillis: int32(s.LeastSession.Ms()), RebalanceTimeoutMillis: 5000,
+		Group: group, InstanceID: instance, SessionTimeoutMillis: int32(s.LeastSession.Ms()), RebalanceTimeoutMillis: int32(s.LeastSession.Ms()),
 		ProtocolType: "consumer", Protocols: []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: subscription.AppendTo(nil)}},
 	}
 	joined, err := ask.ToCoordinator[*kmsg.JoinGroupResponse](s.send, ask.OfGroup, group, join)
@@ -82,7 +82,7 @@ func (s *session) asMember(group string, instance *string, commit func(member st
 	}
 	attempt := func() error { return commit(joined.MemberID, joined.Generation) }
 	if s.confirms() { // the group may become stable only after the response
-		return s.insist(s.LeastSession/2, attempt)
+		return s.insist(3*clock.Second, attempt)
 	}
 	return attempt()
 }
@@ -108,20 +108,4 @@ func groupRefusal(code int16) error {
 		return nil
 	}
 	return ask.Refusal(code, nil)
-}
-
-// tryConsumerProtocol joins a group with each assignor that members of plans ask for.
-func (s *session) tryConsumerProtocol() error {
-	for _, assignor := range []string{"uniform", "range"} {
-		resp, err := ask.ToCoordinator[*kmsg.ConsumerGroupHeartbeatResponse](s.send, ask.OfGroup, assignor, &kmsg.ConsumerGroupHeartbeatRequest{
-			Group: assignor, MemberID: world.ClusterID, RebalanceTimeoutMillis: 5000, ServerAssignor: &assignor,
-			SubscribedTopicNames: []string{topicName}, Topics: []kmsg.ConsumerGroupHeartbeatRequestTopic{},
-		})
-		if err != nil {
-			return err
-		} else if resp.ErrorCode != 0 {
-			return ask.Refusal(resp.ErrorCode, resp.ErrorMessage)
-		}
-	}
-	return nil
 }

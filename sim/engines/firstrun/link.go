@@ -21,11 +21,8 @@ import (
 
 const askerID engine.NodeID = 999
 
-const (
-	clientPort = 9092
-	// respondsWithin is longer than the timeouts in the requests.
-	respondsWithin = 10 * clock.Second
-)
+// respondsWithin is longer than the timeouts in the requests.
+const respondsWithin = 10 * clock.Second
 
 var (
 	errSilent     = errors.New("there is no response")
@@ -61,7 +58,7 @@ type link struct {
 	frame  []byte
 }
 
-func (l *link) String() string { return fmt.Sprint(plan.NodeName(l.node), ":", clientPort) }
+func (l *link) String() string { return plan.BrokerAddr(l.w.Plan.Engine, l.node) }
 
 func (l *link) Opened(engine.ConnID) { l.opened = true }
 
@@ -171,11 +168,15 @@ func (s *session) sendOlder(l *link, req kmsg.Request, failure error) (kmsg.Resp
 // advertised notes the address of a broker in a response.
 func (s *session) advertised(id int32, host string, port int32) {
 	addr := fmt.Sprint(host, ":", port)
-	i := slices.IndexFunc(s.links, func(l *link) bool { return l.String() == addr })
+	own, _ := plan.Ports(s.w.Plan.Engine)
+	i := slices.IndexFunc(s.links, func(l *link) bool { return l.node == plan.BrokerAt(s.w.Plan, host) })
 	switch {
 	case i < 0:
-		s.fatal = fmt.Errorf("%s of %s advertises broker %d at %q, which clients cannot reach. Each node must advertise {{.Host}}:{{.Port}}, such as %v",
+		s.fatal = fmt.Errorf("%s of %s advertises broker %d at %q, which clients cannot reach. Each node must advertise {{.Host}}:{{.Port}}, such as %v, or its own IP address",
 			s.sent.Name(), plan.NodeName(s.via.node), id, addr, s.via)
+	case port != int32(own):
+		s.fatal = fmt.Errorf("%s of %s advertises broker %d at %q, but {{.Port}} is %d. If the broker needs that port, write port: %d below node",
+			s.sent.Name(), plan.NodeName(s.via.node), id, addr, own, port)
 	case id < 0:
 		s.fatal = fmt.Errorf("%s has the broker id %d, which clients take for no broker; give it {{.ID}}", host, id)
 	default:

@@ -150,11 +150,18 @@ func (s *session) askBatches() error {
 	if err != errSilent {
 		s.lack(plan.AcksZero, "the broker responds to such a request, or closes its connection")
 	}
+	if s.lacks(plan.Checksums) || s.ended() != nil {
+		return nil
+	}
+	s.corrupts = true
 	corrupt := s.batch(record.None)
 	corrupt[len(corrupt)-len(recordValue)/2]++
 	err = s.produce(corrupt)
 	if err == nil {
 		s.lack(plan.Checksums, "the broker accepts a batch with a wrong checksum")
+	}
+	if err == errClosed { // its process may be ending
+		s.w.RunUntil(s.w.Now().Add(clock.Second))
 	}
 	return nil
 }

@@ -55,11 +55,11 @@ func (p *Poll) Response(frame []byte) {
 }
 
 // polled handles the response of a node to a Metadata request for all topics. The engine may number its brokers in its own
-// way, so they are known by their host names.
+// way, so they are known by their hosts.
 func (o *Observer) polled(id int32, resp *kmsg.MetadataResponse) {
-	n, names, nodes := o.nodes[id], o.plan.BrokerNames(), map[int32]int32{}
+	n, nodes := o.nodes[id], map[int32]int32{}
 	for _, b := range resp.Brokers {
-		nodes[b.NodeID] = int32(slices.Index(names, b.Host) + 1)
+		nodes[b.NodeID] = plan.BrokerAt(o.plan, b.Host)
 		if nodes[b.NodeID] == id || o.plan.Engine.Offered().Unlisted {
 			o.register(n)
 		}
@@ -117,7 +117,7 @@ func (o *Observer) complete(s *state) {
 	if s.Leader != image.NoLeader {
 		s.Replicas = xslices.AppendNew(s.Replicas, s.Leader)
 	}
-	if promise := o.plan.Engine.Promise(); promise == plan.InStore || promise == plan.Synced || len(s.ISR) == 0 && s.Leader != image.NoLeader {
+	if promise := o.plan.Engine.Promise(); promise == plan.InStore || promise.OnOneNode() || len(s.ISR) == 0 && s.Leader != image.NoLeader {
 		s.ISR = s.Replicas
 	}
 }

@@ -35,7 +35,7 @@ func (t *teller) fromRequests() Story {
 		Partition: v.Partition, Offset: v.Offset, Record: v.Record, Group: v.Group,
 	}
 	if v.Rule == "L8" { // its other parts are D3
-		s.Promise = "The earliest offset never passes a record that must still exist."
+		s.Promise = "The earliest offset never passes a record that must still exist, and the latest offset is above all committed records."
 	}
 	node, from, until, end := v.Node, v.At, v.At, v.At
 	for _, q := range e.shown {

@@ -205,7 +205,8 @@ func (e *evidence) requestOf(x *history.Event) *recording.Request {
 	own := func(q *recording.Request) bool {
 		inTime := from <= q.At && q.At <= until && (from > 0 || q.Answered != 0 && q.Answered <= until)
 		inGroup := x.Group == 0 || q.Group == "" || q.Group == e.r.GroupName(x.Group)
-		return q.From == x.Client && inTime && inGroup && (q.Partition == partition || q.Partition == "")
+		otherEnd := e.v.Code == "ends-early" && isOf(q, kmsg.ListOffsets) && q.Query != -1 // the final reader asks for both
+		return q.From == x.Client && inTime && inGroup && !otherEnd && (q.Partition == partition || q.Partition == "")
 	}
 	switch x.Kind {
 	case history.SendInvoked:

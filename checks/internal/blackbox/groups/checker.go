@@ -205,7 +205,7 @@ func (c *checker) onEvent(e *history.Event) {
 	case history.Positioned:
 		c.onPositioned(e)
 	case history.Delivered:
-		if s := c.session(e.Session); s.partition != 0 && (e.Bad == "" || e.Bad == history.Misplaced) {
+		if s := c.session(e.Session); s.partition != 0 && (e.Bad == "" || e.Bad == history.Misplaced || c.a.Described && e.Offset >= s.next) { // L9 has corrupt ones
 			c.noteGap(s, e)
 			s.next = e.Offset + 1
 			c.partitions[s.partition-1].committed = e.Committed

@@ -120,33 +120,35 @@ type part struct {
 	checks.KnownPartition
 	numbered map[uint32]givenNumber // by producer instance
 
-	key        checks.Part
-	name       string
-	topic      checks.Topic
-	replaces   bool // an earlier topic had the same name
-	slots      table.Table[int64, slot]
-	maxAcked   int64 // highest offset known to be committed: by acks=all acknowledgements, deliveries and offset queries
-	ends       []end
-	cur        table.Table[int64, dumped] // final read in progress
-	curSeq     int64
-	dump       table.Table[int64, dumped]
-	dumpSeq    int64
-	dumpEnd    int64
-	dumpEndSeq int64
-	hasDump    bool
-	dumpedAt   clock.Instant
-	first      int64         // first offset of the final read
-	hidden     int64         // L8 has reported that the final read lacks the records below this offset
-	deletes    bool          // a client sent a DeleteRecords request
-	deleted    []deletion    // acknowledged deletions
-	restored   checks.Range  // deleted offsets that a leader served again
-	latest     [2][]epochMax // by isolation level: read_uncommitted, read_committed
-	earliest   []epochMax
-	byEpoch    []epochMax // second pass: highest acknowledged offset, by the leader epoch of its batch
-	weakMax    int64      // second pass: highest acks=1 offset that was acknowledged and is in the final log
-	gaps       table.Table[int, gap]
-	mustExist  []mustExist        // delivered records at whose offset another record was seen later, or whose era ended
-	keys       map[uint64][]int32 // of a compacted topic: positions in ops by key
+	key         checks.Part
+	name        string
+	topic       checks.Topic
+	replaces    bool // an earlier topic had the same name
+	slots       table.Table[int64, slot]
+	maxAcked    int64 // highest offset known to be committed: by acks=all acknowledgements, deliveries and offset queries
+	ends        []end
+	cur         table.Table[int64, dumped] // final read in progress
+	curSeq      int64
+	dump        table.Table[int64, dumped]
+	dumpSeq     int64
+	dumpEnd     int64
+	dumpEndSeq  int64
+	earlierDump int64 // dumpEndSeq of the final read before the last one; 0 without one
+	low         []lowLatest
+	hasDump     bool
+	dumpedAt    clock.Instant
+	first       int64         // first offset of the final read
+	hidden      int64         // L8 has reported that the final read lacks the records below this offset
+	deletes     bool          // a client sent a DeleteRecords request
+	deleted     []deletion    // acknowledged deletions
+	restored    checks.Range  // deleted offsets that a leader served again
+	latest      [2][]epochMax // by isolation level: read_uncommitted, read_committed
+	earliest    []epochMax
+	byEpoch     []epochMax // second pass: highest acknowledged offset, by the leader epoch of its batch
+	weakMax     int64      // second pass: highest acks=1 offset that was acknowledged and is in the final log
+	gaps        table.Table[int, gap]
+	mustExist   []mustExist        // delivered records at whose offset another record was seen later, or whose era ended
+	keys        map[uint64][]int32 // of a compacted topic: positions in ops by key
 }
 
 // end is an EraEnd with the first event that showed the new era to a client.

@@ -1,8 +1,10 @@
 package partlog
 
 import (
+	"fmt"
 	"slices"
 
+	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/internal/marks"
 )
@@ -25,6 +27,10 @@ func (c *checker) onDelivered(e *history.Event) {
 		return
 	}
 	pos := c.checkRecord(p, e)
+	if c.a.Described && e.Bad != "" { // the consumer passes a corrupt value, and fetches a corrupt batch again
+		*c.session(e.Session) = session{part: -1, next: -1, epoch: -1}
+		return
+	}
 	old := p.fromEndedEra(e)
 	if pos != 0 && !old {
 		p.detectEnd(e, pos)
@@ -47,7 +53,7 @@ func (c *checker) onDelivered(e *history.Event) {
 func (c *checker) checkRecord(p *part, e *history.Event) int32 {
 	c.r.l9.Evaluated++
 	if e.Bad != "" && !c.sentToDeletedTopic(p, e) {
-		c.r.l9.As("corrupt").FailWith(e.Seq, e.At, p.objects(e.Offset), []string{Describe(e)}, "the record read from %s at offset %d is corrupt: %s", p.name, e.Offset, e.Bad)
+		FailCorrupt(c.r.l9, p.name, e)
 		return 0
 	}
 	if e.Offset < 0 || e.Offset >= c.limit {
@@ -78,6 +84,12 @@ func (c *checker) checkRecord(p *part, e *history.Event) int32 {
 		o.first = seen
 	}
 	return pos
+}
+
+// FailCorrupt reports a read of a corrupt record as a violation of L9.
+func FailCorrupt(l9 *checks.Rule, partition string, e *history.Event) {
+	l9.As("corrupt").FailWith(e.Seq, e.At, []string{fmt.Sprintf("%s@%d", partition, e.Offset)}, []string{Describe(e)},
+		"the record read from %s at offset %d is corrupt: %s", partition, e.Offset, e.Bad)
 }
 
 // sentToDeletedTopic reports whether the record was sent to a deleted topic of the same name. Java's producer

@@ -30,7 +30,7 @@ func Describe(e *history.Event) string {
 	case history.SendAttempt:
 		return fmt.Sprintf("%ssends a request for op %d", head, e.Op)
 	case history.SendDone:
-		return fmt.Sprintf("%scompletes op %d: %s, offset %d, error %d", head, e.Op, outcome, e.Offset, e.Err)
+		return fmt.Sprintf("%scompletes op %d: %s, offset %d, error %d", head, e.Op, outcome, max(e.Offset, -1), e.Err)
 	case history.Delivered:
 		return fmt.Sprintf("%sgets %s at offset %d, leader epoch %d (session %d)", head, e.Record.Name(), e.Offset,
 			e.LeaderEpoch, e.Session)

@@ -59,7 +59,7 @@ func (c *checker) onDumpEnd(e *history.Event) {
 		if p.cur.Len() == 0 {
 			p.dumpSeq = e.Seq
 		}
-		p.dumpEndSeq = e.Seq
+		p.earlierDump, p.dumpEndSeq = p.dumpEndSeq, e.Seq
 		p.dumpedAt, p.first = e.At, c.firstOffset(p)
 		if at, known := c.started[e.Client]; known {
 			p.dumpSeq = min(p.dumpSeq, at) // the reader may have queried the log end right after its start
@@ -84,6 +84,7 @@ func (c *checker) finish() {
 				c.finishGaps(p)
 			}
 			c.finishStart(p)
+			c.finishLatest(p)
 			c.finishLogGaps(p)
 			c.finishDelivered(p)
 			c.finishOrder(p)
@@ -111,8 +112,9 @@ func (c *checker) finishSend(p *part, pos int32) {
 	rule.Evaluated++
 	at := o.acked
 	_, survived := p.survived(at, pos)
+	aboveStart := at < 0 && o.floor >= p.first && c.h.At(o.comp).Offset == WrongOffset // an earlier record still exists
 	switch {
-	case at < 0 && (o.first >= 0 || c.mayBeDeleted(p, 0, o, p.dumpedAt)):
+	case at < 0 && (o.first >= 0 || !aboveStart && c.mayBeDeleted(p, 0, o, p.dumpedAt)):
 		return // acknowledged without an offset, and either found in the log or perhaps deleted
 	case survived, 0 <= at && at < p.hidden, at < 0 && o.floor < p.hidden-1:
 		return
@@ -146,6 +148,11 @@ func (c *checker) lostAcksAll(p *part, pos int32) {
 	}
 	done := c.h.At(o.comp)
 	events := []string{c.event(o.inv), Describe(done), c.inFinalLog(p, o.acked)}
+	if done.Offset == WrongOffset {
+		c.r.l3.As("missing").FailWith(done.Seq, done.At, []string{p.name}, events[:2],
+			"%s was acknowledged with acks=all in %s, but it is not in the final log at any offset", o.id.Name(), p.name)
+		return
+	}
 	if o.acked < 0 && c.a.Described { // only Kafka means a duplicate by that
 		c.r.l3.As("missing-without-offset").FailWith(done.Seq, done.At, []string{p.name}, events,
 			"%s was acknowledged with acks=all in %s without an offset, and it is not in the final log", o.id.Name(), p.name)

@@ -18,6 +18,7 @@ type query struct {
 	offset    int64 // of a Fetch or DeleteRecords request
 	fetch     bool
 	committed bool
+	acked     int64 // part.maxAcked when it was sent
 	// The results that other queries had returned before this one was sent, by leader epoch.
 	latest      [2][]epochMax
 	earliest    []epochMax
@@ -80,7 +81,7 @@ func (c *checker) onQuery(e *history.Event) {
 	p.deletes = p.deletes || e.Kind == history.DeleteInvoked
 	c.queries[e.Op] = &query{
 		part: pi, seq: e.Seq, kind: e.Query, offset: e.Offset, fetch: e.Kind == history.FetchInvoked, committed: e.Committed,
-		latest: p.latest, earliest: p.earliest,
+		latest: p.latest, earliest: p.earliest, acked: p.maxAcked,
 	}
 }
 
@@ -96,6 +97,7 @@ func (c *checker) onResponse(e *history.Event) {
 	if c.a.Described && q.kind == -2 && !q.fetch && len(p.ends) == 0 && !c.marks.Excuse("L8", 0, p.key, marks.All) { // that needs no leader epoch
 		c.startsTooLate(p, e, q.value)
 	}
+	c.noteLatest(p, q)
 	if !c.comparable(p, q) {
 		delete(c.queries, e.Op)
 		return

@@ -1,11 +1,15 @@
 package partlog
 
 import (
+	"math"
 	"slices"
 
 	"trial/checks"
 	"trial/checks/history"
 )
+
+// WrongOffset replaces the offset of an acknowledgement that cannot be trusted. Like -1, it means that the offset is unknown.
+const WrongOffset = math.MinInt32
 
 func (c *checker) onInvoked(e *history.Event) {
 	pi := c.part(e.Topic, e.Partition)

@@ -25,6 +25,9 @@ type gap struct {
 func (c *checker) onDelivered(e *history.Event) {
 	pos := c.find(e.Record)
 	pi := c.part(e)
+	if c.a.Described && (e.Bad != "" || e.Foreign) {
+		*c.cursor(e.Session) = cursor{} // the record is unknown, but the session has not skipped its offset
+	}
 	if !e.Committed || e.Bad != "" || pos == 0 || c.records.At(pos).part != pi {
 		return
 	}

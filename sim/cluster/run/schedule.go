@@ -1,0 +1,69 @@
+package run
+
+import (
+	"fmt"
+	"slices"
+
+	"trial/clock"
+	"trial/faults"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+)
+
+// schedule makes a list the faults of the run.
+func (r *run) schedule(list faults.Schedule) {
+	var b faults.Budget
+	if r.Plan.Mode == plan.Budget || r.Plan.Engine.Promise() == plan.InMemory { // no rule could judge such a broker after a restart
+		b = r.Budget()
+	}
+	postponed := r.postponed
+	r.inj = faults.Apply(r.Target(), list, b, func(f faults.Fault, nodes []string, skipped string, ended bool) {
+		if postponed == r.postponed { // else awaitSetup has dropped this list
+			r.onFault(f, nodes, skipped, ended)
+		}
+	})
+}
+
+// setupLimit is how long faults wait for the topics. It allows for a lease that expires, and for retries after that.
+const setupLimit = 3 * clock.Minute
+
+// awaitSetup postpones all faults if a described engine does not have the topics of the plan when the first one is due. A plan
+// with a fault before plan.FaultsFrom is about the start itself, so it keeps its times. The result is false if the run is over.
+func (r *run) awaitSetup() bool {
+	if !described(r.Plan.Engine) || len(r.Plan.Faults) == 0 {
+		return true
+	}
+	first := slices.Min(xslices.Map(r.Plan.Faults, func(f faults.Fault) clock.Instant { return f.At }))
+	if first < clock.Instant(plan.FaultsFrom) || first > r.faultsEnd() {
+		return true
+	}
+	goesOn := r.until(r.Now().Add((first.Sub(r.Now()) - 1) / slice * slice)) // whole slices leave the run as it is
+	if !goesOn || r.Setup.Finished() {
+		return goesOn
+	}
+	r.inj.Quiet()
+	for limit := r.Now().Add(setupLimit); goesOn && !r.Setup.Finished(); {
+		if r.Now() >= limit {
+			r.Fail(*r.Setup.Overdue())
+			return false
+		}
+		r.postponed = (r.Now().Sub(first)/clock.Second+1)*clock.Second + plan.FaultsFrom // the clients need some time, too
+		goesOn = r.until(r.Now().Add(slice))
+	}
+	r.schedule(xslices.Map(r.Plan.Faults, func(f faults.Fault) faults.Fault {
+		f.At = f.At.Add(r.postponed)
+		return f
+	}))
+	return goesOn
+}
+
+// faultsEnd returns the end of the fault phase.
+func (r *run) faultsEnd() clock.Instant { return clock.Instant(r.Plan.For + r.postponed) }
+
+// setupNotes says why the times of the faults differ from the plan.
+func (r *run) setupNotes() []string {
+	if r.postponed == 0 || !r.Setup.Finished() {
+		return nil
+	}
+	return []string{fmt.Sprintf("the topics were created late, so all faults of a run came %v later than its plan says", r.postponed)}
+}

@@ -1,0 +1,26 @@
+package firstrun
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"trial/internal/escape"
+	"trial/sim/cluster/plan"
+)
+
+// saveLogs writes the output of each machine, and returns a line that says where. Each size of a cluster has its own folder,
+// because a run with one node follows a failed one with more.
+func saveLogs(root string, p *plan.Plan, logs []string) string {
+	dir := filepath.Join(root, fmt.Sprint("first-run-", len(p.Hosts())))
+	err := os.MkdirAll(dir, 0o755)
+	for i, name := range plan.LogNames(p) {
+		if err == nil {
+			err = os.WriteFile(filepath.Join(dir, name+".log"), []byte(escape.Text(logs[i])), 0o644)
+		}
+	}
+	if err != nil {
+		return fmt.Sprint("the logs of the first run are not saved: ", err)
+	}
+	return "logs of the first run: " + dir
+}
