@@ -26,6 +26,8 @@ export interface TrialOptions extends ProcessOptions {
   out?: string;
   /** In place of out: the path of its HTTP calls to $ENDPOINT_URL. */
   calls?: string;
+  /** The status and the body with which $ENDPOINT_URL responds, by path, as in { "/stock": "200 true" }. */
+  response?: Readonly<Record<string, Value>> | readonly string[] | string;
   /** Such as "once". The default is "at-least-once". */
   promise?: string | readonly string[];
   /** Further variables for the service. */

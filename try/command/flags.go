@@ -20,6 +20,7 @@ func (o *trialFlags) flags(f *pflag.FlagSet) {
 	f.StringSliceVar(&o.In, "in", nil, "the `topic` that the service reads; Trial sends records to it (optional if it has only one)")
 	f.StringVar(&o.Out, "out", "", "the `topic` that the service writes (optional if it has only one)")
 	f.StringVar(&o.Calls, "calls", "", "in place of --out: the effects are HTTP calls to $ENDPOINT_URL whose `path` begins with this")
+	f.StringArrayVar(&o.Responses, "response", nil, "`PATH=TEXT`, the status and the body with which $ENDPOINT_URL responds at the paths that begin with PATH, as in '/stock=200 true'")
 	f.StringVar(&o.Lines, "lines", "", "in place of --out: the effects are the lines of output that match this `regexp`")
 	f.StringSliceVar(&o.Promises, "promise", nil, "`names` of what must hold: at-least-once (the default), once, at-most-once, in-order-by-key, same-result, no-crash-loop, no-endless-rebalancing; no-crash-loop=false allows crash loops")
 	f.StringSliceVar(&o.Unless, "unless", nil, "`kinds` or families of faults under which the promises about effects need not hold, such as crashes")

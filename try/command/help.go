@@ -46,7 +46,7 @@ var tryFlagGroups = []flagGroup{
 	{"Common flags", "futures in out promise value env replicas faults strict budget verbose"},
 	{"The records that Trial sends", "key load schema rate load-command"},
 	{"What must happen to each record", "calls lines dead-letter within unless by as"},
-	{"Your service", "file port volume previous code init"},
+	{"Your service", "file port volume response previous code init"},
 	{"Kafka", "topic partitions group-config schema-registry engine"},
 	{"Which faults to try, and for how long", "situations list shard for corpus keep-going rounds seed jobs shrink-runs"},
 	{"Examine a failure (add these to its replay line, or to --recorded FILE)", "debug confirm at on exec shell exec-timeout recorded"},

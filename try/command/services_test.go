@@ -212,6 +212,8 @@ func (s testService) process(cl *kgo.Client, order *kgo.Record) {
 	switch {
 	case givenUp.Load(), s.is("inputs") && !s.accepts(order):
 		return
+	case s.is("asks-stock") && textAt(strings.TrimPrefix(os.Getenv("ENDPOINT_URL"), "http://")+"/stock") != "true":
+		return
 	case s.is("needs-all"):
 		awaitBrokers()
 	case s.is("slow"):

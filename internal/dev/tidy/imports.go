@@ -212,7 +212,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"try/internal/load"}, May: []string{"sim/green", "internal/record", "internal/wiretap", "sim/cluster/run", "try/internal/checker", "try/internal/verdict", "try/internal/exchange", "try/internal/spec", "try/internal/stores", "try/internal/world", "client", "clock", "faults", "sim/program/supervisor", "sim/cluster", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
 		Why: "it sends, and checks no promise"},
 	{Of: []string{"try/internal/effect"}, May: []string{"try/internal/checker", "try/internal/verdict", "try/internal/formula", "try/internal/load", "try/internal/spec", "try/internal/world", "clock", "faults", "internal/wiretap", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
-		Why: "it knows one run"},
+		Third: []string{"github.com/klauspost/compress/zstd"}, Why: "it knows one run"},
 	{Of: []string{"try/internal/result"}, May: []string{"sim/green", "try/internal/checker", "try/internal/verdict", "try/internal/effect", "try/internal/formula", "try/internal/load", "try/internal/result/compare", "try/internal/spec", "try/internal/stores", "try/internal/world", "clock", "faults", "internal/wiretap", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
 		Why: "it asks for other runs, and starts none"},
 	{Of: []string{"try/internal/look"}, May: []string{"try/internal/verdict", "internal/input", "try/internal/spec", "try/internal/stacks", "try/internal/world", "clock", "internal/escape", "sim/program/supervisor", "sim/cluster", "sim/report/...", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},

@@ -12,6 +12,7 @@ import (
 
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/try/internal/spec"
 )
 
 // endpoint is a server whose calls are effects. Like a payment provider, it finishes a call although its client has died, and
@@ -26,7 +27,8 @@ type endpoint struct {
 // endpointCall is a call with its target and its body, in which a story looks for the id of its record.
 type endpointCall struct {
 	promise.Call
-	path, target, body string
+	method, path string
+	content      promise.Record // see recordOf
 }
 
 // longestCall is how long a correct client may wait for a response. It is the default of Node's fetch, and is not on the wire.
@@ -35,7 +37,7 @@ const longestCall = 5 * time.Minute
 // callsFor returns the calls of a promise that have the id of a record.
 func (e *endpoint) callsFor(f *flow, id string) (list []promise.Call) {
 	for _, c := range e.calls {
-		if strings.HasPrefix(c.path, *f.Calls) && slices.Contains(f.ids(promise.Text(c.At, c.target, c.body, nil)), id) {
+		if strings.HasPrefix(c.path, *f.Calls) && slices.Contains(f.ids(c.content), id) {
 			list = append(list, c.Call)
 		}
 	}
@@ -63,32 +65,57 @@ func (e *endpoint) refuse(class, status string) (end func()) {
 func (e *endpoint) handle(from string, q *http.Request, body []byte, reply func(http.Handler)) {
 	t := e.t
 	t.w.At(t.w.Now()+t.w.Spec.Takes, func() {
-		result, call := refusal{status: http.StatusOK, afterEffect: true}, q.RequestURI+" "+string(body)
-		for _, x := range slices.Backward(e.refusals) {
-			x.call = cmp.Or(x.call, call)
-			if x.covers(call) {
-				result = *x
-			}
-		}
-		key := q.Header.Get("Idempotency-Key")
-		effect := result.afterEffect && (key == "" || !e.keys[q.URL.Path+" "+key])
-		e.calls = append(e.calls, endpointCall{promise.Call{At: t.w.Now(), Machine: from, Status: result.status, Key: key, Effect: effect}, q.URL.Path, targetOf(q),
-			string(body)})
+		response, executes := e.decide(q, body)
+		key, content := q.Header.Get("Idempotency-Key"), recordOf(t.w.Now(), q, body)
+		effect := executes && (key == "" || !e.keys[q.URL.Path+" "+key])
+		call := promise.Call{At: t.w.Now(), Machine: from, Status: response.Status, Key: key, Effect: effect}
+		e.calls = append(e.calls, endpointCall{call, q.Method, q.URL.Path, content})
 		if effect {
 			e.keys[q.URL.Path+" "+key] = true
-			t.called(from, q, body)
+			t.called(from, q.URL.Path, content)
 		}
-		if result.status == 0 {
+		if response.Status == 0 {
 			t.CallsHangUntil = t.w.Now() + longestCall
 			return
 		}
 		reply(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			w.Header().Set("Content-Type", "application/json")
-			if result.status == http.StatusTooManyRequests {
+			if kind := response.ContentType(); kind != "" {
+				w.Header().Set("Content-Type", kind)
+			}
+			if response.Status == http.StatusTooManyRequests {
 				w.Header().Set("Retry-After", "1")
 			}
-			w.WriteHeader(result.status)
-			_, _ = io.WriteString(w, fmt.Sprintf(`{"ok":%t}`, result.status == http.StatusOK))
+			w.WriteHeader(response.Status)
+			_, _ = io.WriteString(w, response.Body)
 		}))
 	})
+}
+
+// decide returns the response to a call under the present faults. No fault executes a call that its usual response refuses.
+func (e *endpoint) decide(q *http.Request, body []byte) (response spec.Response, executes bool) {
+	usual, call := e.t.w.Spec.ResponseTo(q.Method, q.URL.Path), q.RequestURI+" "+string(body)
+	response, executes = usual, usual.Accepts()
+	for _, x := range slices.Backward(e.refusals) {
+		x.call = cmp.Or(x.call, call)
+		if x.covers(call) {
+			response, executes = spec.Response{Status: x.status, Body: `{"ok":false}`}, x.afterEffect && usual.Accepts()
+		}
+	}
+	return response, executes
+}
+
+// advice continues a text about programs that have had no effect, if the response to their last call may be the reason.
+func (e *endpoint) advice() string {
+	if len(e.calls) == 0 {
+		return ""
+	}
+	s, last := e.t.w.Spec, e.calls[len(e.calls)-1]
+	text := fmt.Sprintf(". Their last call to the endpoint was %s %s", last.method, s.Hide(last.path))
+	switch response := s.ResponseTo(last.method, last.path); {
+	case response == spec.DefaultResponse:
+		return fmt.Sprintf("%s, which got %s. If they need another response, add --response '%s=200 BODY'", text, response.Body, s.Hide(last.path))
+	case !response.Accepts():
+		return fmt.Sprintf("%s, which got your status %d. Only a call with a status of 2xx is an effect", text, response.Status)
+	}
+	return text
 }

@@ -108,17 +108,21 @@ func targetOf(q *http.Request) string {
 	return target
 }
 
-func (t *Tracker) called(from string, q *http.Request, body []byte) {
+// recordOf returns a call with its target as the key, and its uncompressed body as the value.
+func recordOf(at time.Duration, q *http.Request, body []byte) promise.Record {
 	headers := map[string]string{}
 	for name, values := range q.Header {
 		headers[name], headers[strings.ToLower(name)] = values[0], values[0]
 	}
-	call := promise.Text(t.w.Now(), targetOf(q), string(body), headers)
+	return promise.Text(at, targetOf(q), inflated(string(body)), headers)
+}
+
+func (t *Tracker) called(from, path string, call promise.Record) {
 	if t.w.Spec.Promised(spec.ResultKinds...) {
 		t.Outputs.Calls = append(t.Outputs.Calls, call)
 	}
 	for _, f := range t.flows {
-		if f.Calls != nil && strings.HasPrefix(q.URL.Path, *f.Calls) {
+		if f.Calls != nil && strings.HasPrefix(path, *f.Calls) {
 			f.seen = append(f.seen, sighting{Record: call, machine: from, took: t.w.Spec.Takes})
 		}
 	}
@@ -151,7 +155,8 @@ func (f *flow) update(t *load.Traffic) (progress bool) {
 	f.tried = len(t.Tried[f.From])
 	var early []sighting
 	for _, x := range f.seen {
-		ids := f.ids(x.Record)
+		found := f.match(x.Record)
+		ids := found.ids
 		if f.From == spec.Requests && !f.known[ids[0]] && t.AwaitsIDs() && (f.Rows == nil || x.inTopic) {
 			early = append(early, x)
 			continue
@@ -162,13 +167,12 @@ func (f *flow) update(t *load.Traffic) (progress bool) {
 			f.unmatched = append(f.unmatched, x)
 		}
 		var parts []promise.Effect
-		listed := isList(x.Record, ids)
 		for i, id := range ids {
 			part := promise.Effect{ID: id, At: x.At, Machine: x.machine, Took: x.took, Keyed: x.Header("Idempotency-Key") != ""}
 			if x.inTopic {
 				part = promise.EffectOf(id, x.Record)
 			}
-			part.Mention = i > 0 && !listed && f.As.ID == nil
+			part.Mention = i > 0 && !found.listed && f.As.ID == nil
 			repeated := f.reach(part, x.end)
 			if repeated {
 				continue

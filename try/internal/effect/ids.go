@@ -12,7 +12,10 @@ import (
 // ids returns the ids of the records that have caused an effect. Without "as" the first one is that of the selector of the records,
 // the key or the value, if that is known. Those anywhere in the key and the value follow. If none is known, ids returns what the
 // effect has in their place.
-func (f *flow) ids(x promise.Record) (ids []string) {
+func (f *flow) ids(x promise.Record) []string { return f.match(x).ids }
+
+// plainIDs is ids for an effect that is no call.
+func (f *flow) plainIDs(x promise.Record) []string {
 	if id, known := f.places[promise.LetterFor(x)]; known {
 		return []string{id}
 	}
@@ -20,6 +23,11 @@ func (f *flow) ids(x promise.Record) (ids []string) {
 		return f.selected(f.As.ID(x))
 	}
 	x.Value = f.readable(x)
+	return f.idsAnywhere(x)
+}
+
+// idsAnywhere is ids without "as", for a decoded effect.
+func (f *flow) idsAnywhere(x promise.Record) (ids []string) {
 	whole := []string{f.by.ID(x), x.Key, x.Value}
 	if i := slices.IndexFunc(whole, func(id string) bool { return f.known[id] }); i >= 0 {
 		ids = append(ids, whole[i])

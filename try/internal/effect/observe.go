@@ -7,11 +7,17 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/service/promise"
 	"trial/try/internal/checker"
+	"trial/try/internal/spec"
 	"trial/try/internal/verdict"
 )
 
 // Observe returns what all checkers need to know about the run so far.
-func (t *Tracker) Observe() checker.Run { return t.w.Observe(t.traffic.EverySent) }
+func (t *Tracker) Observe() checker.Run {
+	r := t.w.Observe(t.traffic.EverySent)
+	activity := r.Activity
+	r.Activity = func(p *spec.Promise) string { return activity(p) + t.endpoint.advice() }
+	return r
+}
 
 // observeFlow returns the observations for the checkers of a flow.
 func (t *Tracker) observeFlow(f *flow) (checker.Run, checker.Flow) {

@@ -146,7 +146,7 @@ func (v value) spec(s *Spec) {
 			s.SituationsPlace = v.place()
 			v.items(func(v value) { s.Situations = append(s.Situations, v.text()) })
 		},
-		"endpoint": func(v value) { v.fields("endpoint", fields{"takes": func(v value) { s.Takes = v.duration() }}) },
+		"endpoint": func(v value) { v.endpoint(s) },
 		"kafka": func(v value) {
 			v.fields("kafka", fields{"brokers": func(v value) { s.Brokers = v.number(1, mostBrokers) }, "config": func(v value) { s.Configs = v.texts() },
 				"users":   func(v value) { v.users(s) },

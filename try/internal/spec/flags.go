@@ -33,6 +33,8 @@ type Flags struct {
 	Env, Volumes   []string
 	Code           []string
 	Previous       string
+	// Of the endpoint.
+	Responses []string
 	// Of the cluster.
 	Topics, GroupConfigs []string
 	Partitions           int
@@ -64,7 +66,7 @@ func commandOf(text string, mayBeLine bool) ([]string, error) {
 
 // Apply changes a spec that is not complete yet. A flag that the spec cannot honour is an error with its name.
 func (f *Flags) Apply(s *Spec) error {
-	for _, step := range []func(*Spec) error{f.changeServices, f.changeCluster, f.chooseLoads, f.changeLoads, f.changePromises} {
+	for _, step := range []func(*Spec) error{f.changeServices, f.changeCluster, f.changeEndpoint, f.chooseLoads, f.changeLoads, f.changePromises} {
 		err := step(s)
 		if err != nil {
 			return err

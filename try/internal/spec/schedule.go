@@ -124,7 +124,7 @@ func (s *Spec) Setting(realTime bool) *service.Setting {
 		loaded := slices.ContainsFunc(s.Loads, func(l *Load) bool { return l.Topic == t.Name })
 		x.Topics = append(x.Topics, service.Topic{Name: t.Name, Partitions: t.Partitions, Unclean: unclean, Loaded: loaded})
 	}
-	if slices.ContainsFunc(s.Promises, func(p *Promise) bool { return p.Calls != nil }) {
+	if len(s.Responses) > 0 || slices.ContainsFunc(s.Promises, func(p *Promise) bool { return p.Calls != nil }) {
 		x.Endpoint = EndpointNode
 	}
 	return x

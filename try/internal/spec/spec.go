@@ -43,6 +43,8 @@ type Spec struct {
 	SituationsPlace Place
 	// Takes is the time of a call to the endpoint.
 	Takes time.Duration
+	// Responses are those of the endpoint; see ResponseTo.
+	Responses []Response `json:",omitempty"`
 	// Registry says whether there is a schema registry, and Schemas has its first schemas.
 	Registry bool
 	Schemas  []Schema

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /** The flags of a test. A flag replaces its value from an earlier run, unless it is a list. */
 final class Flags {
     private static final Set<String> LISTS = Set.of("--in", "--promise", "--unless", "--topic", "--group-config",
-        "--env", "--volume", "--code", "--situations", "--at", "--on");
+        "--env", "--volume", "--response", "--code", "--situations", "--at", "--on");
 
     private final List<String> earlier = new ArrayList<>();
     private final List<String> latest = new ArrayList<>();

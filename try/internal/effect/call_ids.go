@@ -1,0 +1,95 @@
+package effect
+
+import (
+	"slices"
+
+	"trial/sim/service/promise"
+)
+
+const (
+	// mostLayers is how often a text is decoded. JSON in a string of JSON in a form needs three.
+	mostLayers = 4
+	// shortestInBase64 keeps out the ids that an ordinary word may have by chance, if it is read as Base64.
+	shortestInBase64 = 4
+)
+
+// match has the ids of an effect; see flow.ids and isList.
+type match struct {
+	ids    []string
+	listed bool
+}
+
+// match finds the ids of an effect. A call may have them in an encoded form. Base64 counts only in a call without other ids,
+// because a cursor or a token may name a record that the call is not for.
+func (f *flow) match(x promise.Record) match {
+	if f.Calls == nil || x.Topic != "" {
+		ids := f.plainIDs(x)
+		return match{ids, isList(x, ids)}
+	}
+	text := x
+	text.Value, _ = partsOf(x)
+	find, selector := f.idsAnywhere, f.by
+	if f.As.ID != nil {
+		text, selector = promise.Text(x.At, "", f.As.ID(x), nil), f.As
+		find = func(part promise.Record) []string { return f.selected(part.Value) }
+	}
+	m, text := f.withoutEscapes(text, find)
+	if f.known[m.ids[0]] {
+		return m
+	}
+	x.Value = formAsJSON(x)
+	field := selector.ID(x)
+	if ids := f.selected(field); field != "" && f.known[ids[0]] {
+		return match{ids, true}
+	} else if f.As.ID != nil && text.Value == "" {
+		text.Value = field
+	}
+	if inner := f.inBase64(text); inner != nil {
+		return *inner
+	}
+	return m
+}
+
+// withoutEscapes returns the ids of the layer that has most, and the last layer. Each layer counts, because dir\rec-1 only seems to
+// have an escape.
+func (f *flow) withoutEscapes(x promise.Record, find func(promise.Record) []string) (match, promise.Record) {
+	plain := find(x)
+	best := match{plain, isList(x, plain)}
+	for range mostLayers {
+		changed := decode(&x, unescaped)
+		if !changed {
+			break
+		}
+		if ids := find(x); f.known[ids[0]] && len(ids) >= len(best.ids) {
+			best = match{ids, isList(x, ids)}
+		}
+	}
+	if i := slices.Index(best.ids, plain[0]); i > 0 { // an escaped link to another record does not make the call one for that record
+		best.ids[0], best.ids[i] = best.ids[i], best.ids[0]
+	}
+	return best, x
+}
+
+// inBase64 returns the ids in the first layer of Base64 that has some, or nil.
+func (f *flow) inBase64(x promise.Record) *match {
+	for range mostLayers {
+		var m match
+		changed := decode(&x, withoutBase64)
+		if !changed {
+			break
+		}
+		m, x = f.withoutEscapes(x, f.idsAnywhere)
+		m.ids = slices.DeleteFunc(m.ids, func(id string) bool { return !f.known[id] || len(id) < shortestInBase64 })
+		if len(m.ids) > 0 {
+			return &m
+		}
+	}
+	return nil
+}
+
+// decode applies a decoder to the target and the body of a call.
+func decode(x *promise.Record, decoder func(string) string) (changed bool) {
+	key, value := x.Key, x.Value
+	x.Key, x.Value = decoder(key), decoder(value)
+	return x.Key != key || x.Value != value
+}
