@@ -3,6 +3,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"iter"
 	"os"
 	"sync/atomic"
@@ -56,7 +57,7 @@ func (p *pages) open() *os.File {
 
 // lazyCopy returns a copy of pages that never change again. A database has thousands of files, and a branch opens few of them.
 func (p *pages) lazyCopy() pages {
-	return pages{base: p.file, shelf: p.shelf, length: when(p.file == nil, p.length), sealable: p.sealable}
+	return pages{base: cmp.Or(p.file, p.base), shelf: p.shelf, length: when(p.file == nil, p.length), sealable: p.sealable}
 }
 
 // copyBase fills the new file, and keeps holes and seals.

@@ -19,6 +19,7 @@ type Snapshot struct {
 	mu        sync.Mutex
 	recording chan struct{} // is closed when the run that records has reached the branch point, or has ended
 	worlds    []*worldImage // one for each supervisor of a run; nil until they are complete
+	base      *Branch       // from which worlds were taken, or nil
 	hash      uint64
 	why       error // no further branch is made
 	runs      int
@@ -31,6 +32,8 @@ type Branch struct {
 	of          *Snapshot
 	worlds      []*worldImage // nil while it records
 	supervisors []*Supervisor
+	base        *Branch // of the run that records, or nil
+	inBase      bool    // it has not passed the point of the base
 	records     bool
 	passed      bool  // the branch point
 	spoiled     error // the run may differ from a cold one
@@ -38,15 +41,27 @@ type Branch struct {
 
 // Run calls f on a thread of its own, and waits for it. f gets nil if the snapshot has no copy. While another run records, Run
 // waits for that first. An error means that the result of f is void, and that the caller must repeat the run cold.
-func (sn *Snapshot) Run(ctx context.Context, f func(*Branch)) error {
+func (sn *Snapshot) Run(ctx context.Context, f func(*Branch)) error { return sn.RunOn(ctx, nil, f) }
+
+// RunOn is Run for a snapshot that shares its beginning with others, up to Branch.BasePoint. base may be nil.
+func (sn *Snapshot) RunOn(ctx context.Context, base *Snapshot, f func(*Branch)) error {
 	b, done := sn.begin(ctx), make(chan error)
+	if b != nil && b.records && base != nil {
+		b.base = base.begin(ctx)
+		b.inBase = b.base != nil
+	}
+	var recording []*Branch
+	for x := b; x != nil && x.records; x = x.base {
+		recording = append(recording, x)
+	}
 	go func() {
 		runtime.LockOSThread()
-		isParent := b != nil && b.records
 		f(b)
 		done <- b.end(ctx)
-		if isParent && b.worlds != nil { // the kernel kills the images when this thread ends
-			<-sn.freed
+		for _, x := range recording {
+			if x.worlds != nil { // the kernel kills the images when this thread ends
+				<-x.of.freed
+			}
 		}
 	}()
 	return <-done
@@ -71,12 +86,15 @@ func (sn *Snapshot) begin(ctx context.Context) *Branch {
 	if sn.worlds == nil {
 		sn.recording = make(chan struct{})
 	}
-	return &Branch{of: sn, worlds: sn.worlds, records: sn.worlds == nil}
+	return &Branch{of: sn, worlds: sn.worlds, base: sn.base, inBase: sn.base != nil, records: sn.worlds == nil}
 }
 
 func (b *Branch) end(ctx context.Context) error {
 	if b == nil {
 		return nil
+	}
+	if b.base != nil && b.worlds == nil {
+		b.endBase(ctx)
 	}
 	if b.records {
 		b.endRecording(0) // the next run tries again
@@ -130,6 +148,7 @@ func (sn *Snapshot) freeIfUnused() {
 	}
 	sn.worlds = nil
 	close(sn.freed)
+	_ = sn.base.end(context.Background()) // its run has reported its error
 }
 
 // join gives a new supervisor its tape.
@@ -137,11 +156,17 @@ func (b *Branch) join(s *Supervisor) {
 	if b == nil || b.passed {
 		return
 	}
+	worlds := b.worlds
+	if b.inBase {
+		worlds = b.base.worlds
+	}
 	switch i := len(b.supervisors); {
+	case b.records && b.inBase:
+		b.base.join(s)
 	case b.records:
 		s.tape = tape{mode: tapeRecords}
-	case i < len(b.worlds):
-		s.tape = tape{mode: tapeReplays, answers: b.worlds[i].answers}
+	case i < len(worlds):
+		s.tape = tape{mode: tapeReplays, answers: worlds[i].answers}
 	default:
 		s.tape = tape{mode: tapeReplays, broken: true}
 	}
@@ -209,6 +234,9 @@ func (b *Branch) endRecording(hash uint64) {
 	defer sn.mu.Unlock()
 	b.records = false
 	sn.worlds, sn.hash, sn.freed = b.worlds, hash, make(chan struct{})
+	if b.worlds != nil {
+		sn.base = b.base
+	}
 	close(sn.recording)
 	sn.recording = nil
 }

@@ -18,6 +18,14 @@ func (*Snapshot) Run(_ context.Context, f func(*Branch)) error {
 	return nil
 }
 
+// RunOn is Run.
+func (sn *Snapshot) RunOn(ctx context.Context, _ *Snapshot, f func(*Branch)) error {
+	return sn.Run(ctx, f)
+}
+
+// BasePoint does nothing.
+func (*Branch) BasePoint(uint64) error { return nil }
+
 // Ready returns false.
 func (*Snapshot) Ready() bool { return false }
 

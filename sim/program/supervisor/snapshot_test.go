@@ -27,8 +27,10 @@ type story struct {
 	dir    string
 	guest  string
 	seed   uint64
-	memory int64      // the limit of the machine
-	step   int        // before which the branch point is; 0 for the time at which the guest prints "point"
+	memory int64 // the limit of the machine
+	step   int   // before which the branch point is; 0 for the time at which the guest prints "point"
+	base   *Snapshot
+	lead   int        // the steps from the point of the base to the branch point
 	after  func(*lab) // is called at the branch point
 }
 
@@ -43,12 +45,15 @@ type ending struct {
 func (s story) play(b *Branch) (e ending) {
 	l := newLimitedLab(s.t, Config{Seed: s.seed, Shortcuts: true, Branch: b}, s.dir, s.memory)
 	defer l.Close()
-	ended, passed := false, false
+	ended, passed, based := false, false, 0
 	_, err := l.m.Start(Command{Args: self(s.guest).Args, Env: []string{"PATH=/usr/bin:/bin"}, Dir: s.dir,
 		Output: func(_ int, line string) { e.output += line + "\n" }, Exited: func(status Status) { ended, e.status = true, status }})
 	for ; err == nil && !ended && l.Next() < 2*time.Hour; e.steps++ {
 		due := s.step > 0 && e.steps >= s.step && l.Obstacle() == nil || strings.Contains(e.output, "point\n")
-		if due && !passed {
+		if due && based == 0 {
+			based, err = e.steps, b.BasePoint(0)
+		}
+		if due && !passed && err == nil && e.steps >= based+s.lead {
 			passed, err = true, b.Point(0)
 			if s.after != nil {
 				s.after(l)
@@ -67,7 +72,7 @@ func (s story) play(b *Branch) (e ending) {
 }
 
 func (s story) branch(sn *Snapshot) (e ending, void error) {
-	void = sn.Run(s.t.Context(), func(b *Branch) { e = s.play(b) })
+	void = sn.RunOn(s.t.Context(), s.base, func(b *Branch) { e = s.play(b) })
 	return e, void
 }
 
@@ -128,6 +133,30 @@ func TestBranchesKeepWhatAForkSharesOrLoses(t *testing.T) {
 	s.expect(&sn, 1, stalled)
 }
 
+func TestSnapshotsShareTheirBase(t *testing.T) {
+	tier.Need(t, tier.Normal, "it runs each program several times")
+	for _, guest := range []string{"warm", "files", "threads", "signals", "shared", "processes"} {
+		s := story{t: t, dir: newDir(t), guest: guest, base: new(Snapshot), memory: when[int64](guest == "threads", 1<<30)}
+		cold := s.play(nil)
+		s.step = when(guest != "warm", cold.steps*2/3)
+		empty := held()
+		var first, second Snapshot
+		s.expect(&first, 2, cold)
+		s.lead = when(guest != "warm", cold.steps/8)
+		s.expect(&second, 1, cold)
+		if first.base == nil || second.base == nil {
+			t.Errorf("%s: a snapshot has started the program again: %v", guest, s.base.Err())
+		}
+		s.base.Release()
+		first.Release()
+		s.expect(&second, 1, cold)
+		second.Release()
+		if end := held(); end[0] > empty[0] || end[1] > empty[1] {
+			t.Errorf("%s: %v descriptors and children, and %v before", guest, end, empty)
+		}
+	}
+}
+
 func TestShelvedFilesBranch(t *testing.T) {
 	var sn Snapshot
 	defer sn.Release()
@@ -169,11 +198,16 @@ func TestAnotherBeginningIsNoticed(t *testing.T) {
 }
 
 func TestAChangeThatACopyWouldMissMakesTheBranchVoid(t *testing.T) {
-	var sn Snapshot
-	defer sn.Release()
-	_, void := story{t: t, dir: newDir(t), guest: "private mapping"}.branch(&sn)
-	if void == nil || !strings.Contains(void.Error(), "has mapped privately") {
-		t.Error(void)
+	var alone, base, onBase Snapshot
+	defer base.Release()
+	s := story{t: t, dir: newDir(t), guest: "private mapping"}
+	for _, sn := range []*Snapshot{&alone, &onBase, &onBase} {
+		defer sn.Release()
+		_, void := s.branch(sn)
+		if void == nil || !strings.Contains(void.Error(), "has mapped privately") {
+			t.Error(void)
+		}
+		s.base = &base
 	}
 }
 

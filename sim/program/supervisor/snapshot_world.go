@@ -80,6 +80,11 @@ func (s *Supervisor) takeImage(w *worldImage) {
 	for _, number := range slices.Sorted(maps.Keys(s.contents.byNumber)) {
 		c := s.contents.byNumber[number]
 		file := &fileImage{pages: c.pages, content: number}
+		for _, p := range c.mappedBy { // they map the file of the base, which takeMappings does not know
+			if !p.ended {
+				file.mappedBy = append(file.mappedBy, slices.Index(s.living(), p))
+			}
+		}
 		w.files, c.pages = append(w.files, file), pages{}
 		if file.pages.file != nil {
 			f.byID[idOf(file.pages.file)] = file

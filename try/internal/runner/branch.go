@@ -26,6 +26,14 @@ type beginning struct {
 type warmState struct {
 	beginning
 	supervisor.Snapshot
+	// base is the world before spares are added. The states with and without them share it.
+	base *supervisor.Snapshot
+}
+
+// Release also frees the base, as soon as no other state is made from it.
+func (s *warmState) Release() {
+	s.Snapshot.Release()
+	s.base.Release()
 }
 
 // warmStates has the snapshots of a trial.
@@ -40,11 +48,15 @@ type warmStates struct {
 // spares and the wide ones count apart.
 const mostWarmStates = 2
 
-// of returns the snapshot of a beginning, which may be empty.
-func (w *warmStates) of(b beginning) *supervisor.Snapshot {
+// of returns the state of a beginning, which may be empty.
+func (w *warmStates) of(b beginning) *warmState {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	state := &warmState{beginning: b}
+	state, twin := &warmState{beginning: b, base: new(supervisor.Snapshot)}, b
+	twin.spares = !b.spares
+	if i := slices.IndexFunc(w.states, func(s *warmState) bool { return s.beginning == twin }); i >= 0 {
+		state.base = w.states[i].base
+	}
 	isAlike := func(s *warmState) bool { return s.spares == b.spares && (s.size == "") == (b.size == "") }
 	if i := slices.IndexFunc(w.states, func(s *warmState) bool { return s.beginning == b }); i >= 0 {
 		state = w.states[i]
@@ -55,7 +67,7 @@ func (w *warmStates) of(b beginning) *supervisor.Snapshot {
 		w.states = slices.Delete(w.states, oldest, oldest+1)
 	}
 	w.states = append(w.states, state)
-	return &state.Snapshot
+	return state
 }
 
 // release frees all snapshots.
@@ -107,17 +119,28 @@ func (t *trial) execute(ctx context.Context, a attempt) outcome {
 }
 
 // allFrom is all in a branch of a snapshot, or cold if that is nil.
-func (r *run) allFrom(snapshot *supervisor.Snapshot) (o outcome) {
+func (r *run) allFrom(snapshot *warmState) (o outcome) {
 	if snapshot == nil {
 		return r.all()
 	}
 	o = r.a.outcome()
-	void := snapshot.Run(r.w.Ctx, func(b *supervisor.Branch) {
+	var base *supervisor.Snapshot
+	if hasCostlyStarts(r.w.Spec) {
+		base = snapshot.base
+	}
+	void := snapshot.RunOn(r.w.Ctx, base, func(b *supervisor.Branch) {
 		r.w.Branch = b
 		o = r.all()
 	})
 	o.void = void
 	return o
+}
+
+// basePoint ends what the runs with and without spares have in common.
+func (r *run) basePoint() {
+	if !r.w.Over() {
+		r.w.Abort(r.w.Branch.BasePoint(r.w.Programs.Hash()))
+	}
 }
 
 // branchPoint ends what all runs of a seed have in common. Nothing before it may depend on the rest of the attempt.

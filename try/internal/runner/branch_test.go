@@ -53,7 +53,7 @@ func TestAVoidBranchIsRepeatedColdWithANote(t *testing.T) {
 func TestTheWarmStatesInUseAreKept(t *testing.T) {
 	var w warmStates
 	defer w.release()
-	of := func(seed uint64) *supervisor.Snapshot { return w.of(beginning{seed: seed}) }
+	of := func(seed uint64) *supervisor.Snapshot { return &w.of(beginning{seed: seed}).Snapshot }
 	got := []*supervisor.Snapshot{of(1), of(2), of(1), of(3), of(1), of(2)}
 	if got[0] != got[4] || got[1] == got[5] {
 		t.Error("seed 3 must replace seed 2, and not seed 1")

@@ -47,6 +47,7 @@ func (r *run) warmUp() *rounds.Replicas {
 	r.begin()
 	r.endIfRepeated()
 	r.judge()
+	r.basePoint()
 	r.addSpares()
 	r.w.Sleep(firstRest)
 	r.w.KeepRunning()

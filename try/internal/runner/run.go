@@ -78,7 +78,7 @@ func observe[T any](ctx context.Context, t *trial, a attempt, play func(*run) T)
 const abandonAfter = 1500 * time.Millisecond
 
 // executeFrom runs an attempt in a goroutine of its own, because the supervisor keeps its thread. A nil snapshot makes it cold.
-func (t *trial) executeFrom(ctx context.Context, a attempt, snapshot *supervisor.Snapshot) outcome {
+func (t *trial) executeFrom(ctx context.Context, a attempt, snapshot *warmState) outcome {
 	if t.spec.Brief {
 		a.Length = search.BriefRounds
 	}

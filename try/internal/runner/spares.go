@@ -11,18 +11,38 @@ import (
 	"trial/try/internal/spec"
 )
 
-// Restarts are the largest part of a trial, so most runs of a long search continue spares; see program.Machine.AddSpare. Only a pass
+// Restarts are the largest part of a trial, so most runs of a search continue spares; see program.Machine.AddSpare. Only a pass
 // counts from such a run. So each report, replay line and shrunk failure has cold restarts.
 
-const (
-	// coldRuns is the number of runs in which a service restarts cold at first. They show the mistakes that need the true time of a
-	// start. Most faulty services also fail in them, and so never pay for spares.
-	coldRuns = 4
-	// worthSpares is the number of runs with restarts that pay for a second warm state.
-	worthSpares = 10
-	// Few situations restart a replica more than sparesEach times. mostSpares bounds the memory.
-	sparesEach, mostSpares = 2, 8
-)
+// sparing says when runs get spares, and how many.
+type sparing struct {
+	// coldRuns is the number of runs in which a service restarts cold at first. Its first stop is cold, too. They show the mistakes
+	// that need the true time of a start.
+	coldRuns int
+	worth    int // the number of runs with restarts that pay for a second warm state
+	each     int // for a replica
+}
+
+// mostSpares bounds the memory.
+const mostSpares = 8
+
+// sparingOf returns the numbers for a trial. In a long list, most faulty services fail in the cold runs, and so never pay for spares.
+// Few of its situations restart a replica more than twice. Those of the quick list do so once, and are too few for four cold runs.
+func sparingOf(s *spec.Spec) sparing {
+	if !hasCostlyStarts(s) || !slices.Equal(s.Situations, service.Selection{service.QuickList}) {
+		return sparing{coldRuns: 4, worth: 10, each: 2}
+	}
+	replicas := 0
+	for _, v := range xslices.Filter(s.Services, mayHaveSpares) {
+		replicas += v.Replicas
+	}
+	return sparing{coldRuns: 1, worth: min(replicas, mostSpares) + 2, each: 1}
+}
+
+// hasCostlyStarts reports whether spares can save starts that take seconds.
+func hasCostlyStarts(s *spec.Spec) bool {
+	return slices.ContainsFunc(s.Services, func(v *spec.Service) bool { return mayHaveSpares(v) && v.IsJava() })
+}
 
 // restarting are the faults after which a program starts again. Many programs end without a permission.
 var restarting = []faults.Action{faults.Kill, faults.Stop, faults.Power, faults.Deny}
@@ -59,7 +79,7 @@ func (p *sparePlan) assign(s *spec.Spec, attempts []search.Attempt) {
 		}
 	}
 	for _, a := range chosen {
-		a.Spares = p.wanted[a.Schedule.Shape().Numbers()] >= worthSpares
+		a.Spares = p.wanted[a.Schedule.Shape().Numbers()] >= sparingOf(s).worth
 	}
 }
 
@@ -74,7 +94,7 @@ func (p *sparePlan) count(s *spec.Spec, round service.Round) bool {
 			continue
 		}
 		p.runs[v.Name]++
-		restarts, isCold = true, isCold || p.runs[v.Name] <= coldRuns
+		restarts, isCold = true, isCold || p.runs[v.Name] <= sparingOf(s).coldRuns
 		if strikes(round, v, faults.Stop) && !slices.Contains(p.stopped, v.Name) {
 			p.stopped, isCold = append(p.stopped, v.Name), true
 		}
@@ -97,7 +117,7 @@ func (r *run) addSpares() {
 	}
 	replicas := xslices.Filter(r.w.Machines, func(m *program.Machine) bool { return mayHaveSpares(r.w.Spec.Service(m.Service.Name)) })
 	slices.SortStableFunc(replicas, func(a, b *program.Machine) int { return a.Replica - b.Replica })
-	all := slices.Repeat(replicas, sparesEach)
+	all := slices.Repeat(replicas, sparingOf(r.trial.spec).each)
 	for _, m := range all[:min(len(all), mostSpares)] {
 		m.AddSpare()
 	}

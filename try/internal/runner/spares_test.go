@@ -11,7 +11,7 @@ import (
 	"trial/try/internal/spec"
 )
 
-func TestOnlyLaterRestartsOfALongListGetSpares(t *testing.T) {
+func TestOnlyLaterRestartsGetSpares(t *testing.T) {
 	s := &spec.Spec{Dir: t.TempDir(), Topics: []spec.Topic{{Name: "orders", Partitions: 1}}, Services: []*spec.Service{
 		{Name: "a", Command: []string{"sh"}}, {Name: "b", Command: []string{"sh"}}, {Name: "c", Command: []string{"sh"}, Volumes: []string{"data"}}}}
 	err := s.Complete()
@@ -19,7 +19,11 @@ func TestOnlyLaterRestartsOfALongListGetSpares(t *testing.T) {
 		t.Fatal(err)
 	}
 	faults := map[rune]string{'k': "kill a-1", 's': "stop a-2", 'p': "pause a-1", 'b': "kill b-1", 'v': "kill c-1", 'n': "kill n1"}
-	for _, want := range []string{"kkkkkkkkkk", "kkpkkKKKKKsSbnKKKKvvvvvv"} { // capitals have spares
+	for _, c := range [][3]string{ // capitals have spares
+		{"sh", "quick", "kkkkkkkkkk"}, {"java", "likely", "kkpkkKKKKKsSbnKKKKvvvvvv"}, {"java", "quick", "kKKKKpsSS"}, {"java", "quick", "kkks"},
+	} {
+		s.Services[0].Command, s.Situations = c[:1], c[1:2]
+		want := c[2]
 		var attempts []search.Attempt
 		for _, letter := range strings.ToLower(want) {
 			schedule, err := service.ParseSchedule("1s "+faults[letter]+" for 1s", s.CheckFault)
@@ -56,6 +60,19 @@ func TestARestartContinuesASpareAlsoInABranch(t *testing.T) {
 	o := *runOf(tr.newExecutor(t.Context()).search.Confirmed(t.Context(), a.Attempt))
 	if o.Failed() || !o.branched || printed(o, "jumped") != 1 || printed(o, "begins") != 3 {
 		t.Errorf("%v, %+v, branched %v, %v", o.Err, o.Failure, o.branched, o.Output)
+	}
+}
+
+func TestTheSparesOfAJVMNeedNoSecondStartOfItsReplicas(t *testing.T) {
+	tr, a := sparedTrial(t, "true java ")
+	for _, a.Spares = range []bool{false, true, true} {
+		o := tr.verified(t.Context(), a)
+		if o.Failed() || !o.branched {
+			t.Fatalf("%v, %+v, %q", o.Err, o.Failure, tr.warm.coldNotes())
+		}
+	}
+	if states := tr.warm.states; states[0].base != states[1].base || !states[0].base.Ready() {
+		t.Error("the states share no base:", states[0].base.Err())
 	}
 }
 
