@@ -4,8 +4,6 @@
 package kubeyaml
 
 import (
-	"errors"
-	"io"
 	"math"
 	"regexp"
 	"strconv"
@@ -14,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"trial/internal/textfile"
+	"trial/internal/yamlfile"
 )
 
 // Text returns the text of a file. Like kubectl it accepts bytes that are not UTF-8, as in a comment in an old code page. Files that
@@ -45,16 +44,11 @@ func Documents(text string) (docs []*yaml.Node, err error) {
 	if objects, isJSON := jsonValues(text); isJSON {
 		return objects, nil
 	}
-	for dec := yaml.NewDecoder(strings.NewReader(text)); ; {
-		var n yaml.Node
-		err := dec.Decode(&n)
-		if errors.Is(err, io.EOF) {
-			return docs, nil
-		} else if err != nil {
-			return docs, err
-		}
-		docs = append(docs, n.Content...)
+	all, err := yamlfile.Documents(text)
+	for _, doc := range all {
+		docs = append(docs, doc.Content...)
 	}
+	return docs, err
 }
 
 // Mistake says why a text is not valid YAML.
@@ -64,30 +58,17 @@ type Mistake struct {
 	Template bool // the text must be rendered
 }
 
-var yamlLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
-
-// Explain describes an error of Documents. It knows templates, and the characters that some editors and web pages insert. use is as
-// for Advice.
+// Explain describes an error of Documents. Unlike yamlfile.Explain, it knows templates. use is as for Advice.
 func Explain(text string, err error, use string) Mistake {
 	n := 0
 	for line := range strings.Lines(text) {
 		n++
-		switch indent := line[:len(line)-len(strings.TrimLeft(line, " \t\u00a0"))]; {
-		case hasAction(line) && Advice(line, use) != "":
+		if hasAction(line) && Advice(line, use) != "" {
 			return Mistake{n, Advice(line, use), true}
-		case strings.Contains(indent, "\t"):
-			return Mistake{Line: n, Reason: "there is a tab before the first word; YAML requires spaces"}
-		case strings.Contains(line, "\u00a0"):
-			return Mistake{Line: n, Reason: "there is a no-break space (U+00A0), probably copied from a web page or a word processor; YAML requires ordinary spaces"}
-		case strings.HasPrefix(line, "```"):
-			return Mistake{Line: n, Reason: "``` marks code in Markdown; remove such lines"}
 		}
 	}
-	m := Mistake{Reason: "this is not valid YAML: " + yamlLine.ReplaceAllString(err.Error(), "")}
-	if found := yamlLine.FindStringSubmatch(err.Error()); found != nil {
-		m.Line, _ = strconv.Atoi(found[1])
-	}
-	return m
+	e := yamlfile.Explain(text, err)
+	return Mistake{Line: e.Line, Reason: e.Reason}
 }
 
 var quantityForm = regexp.MustCompile(`^(\d*\.?\d+(?:[eE]\+?\d{1,2})?)(?:m|([kKMGTPE])(i?))?$`)

@@ -4,21 +4,18 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"math"
 	"regexp"
 	"slices"
 	"strings"
 	"syscall"
-	"text/template"
 
 	"go.yaml.in/yaml/v3"
 
 	"trial/internal/kafkadist"
-	"trial/internal/textfile"
+	"trial/internal/yamlfile"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/scenario"
 )
 
 // description says how to run the nodes of an engine. docs/reference/engines.md explains its keys.
@@ -60,19 +57,10 @@ type role struct {
 
 var stopSignals = map[string]syscall.Signal{"": syscall.SIGTERM, "SIGTERM": syscall.SIGTERM, "SIGINT": syscall.SIGINT, "SIGKILL": syscall.SIGKILL}
 
-var unknownKey = regexp.MustCompile(`field (\S+) not found in type engines\.(\w+)`)
-
 func parseDescription(text, dir string) (*description, error) {
 	d := &description{Kafka: "4.0", Metadata: plan.FromRequests, Logs: "own", Durability: plan.InISR, dir: dir}
-	decoder := yaml.NewDecoder(strings.NewReader(textfile.Text(text)))
-	decoder.KnownFields(true)
-	err := decoder.Decode(d)
-	var wrong *yaml.TypeError
-	if errors.As(err, &wrong) {
-		return nil, fmt.Errorf("%s; the keys are kafka, metadata, logs, max_brokers, durability, services, node and zookeeper, and below the last two "+
-			"start, stop, ready, files, format and formatted; a node also has port, environment, env_file, image, build and user",
-			unknownKey.ReplaceAllString(wrong.Errors[0], "unknown key $1"))
-	} else if err != nil && !errors.Is(err, io.EOF) {
+	_, err := yamlfile.Decode(text, d)
+	if err != nil {
 		return nil, err
 	}
 	switch d.version, err = kafkadist.ParseVersion(d.Kafka); {
@@ -164,13 +152,9 @@ type launch struct {
 
 func (r *role) render(v Values) (l launch, err error) {
 	expand := func(name, text string) string {
-		var b strings.Builder
-		t, wrong := template.New(name).Funcs(template.FuncMap{"quote": scenario.ShellWord, "join": strings.Join}).Parse(text)
-		if wrong == nil {
-			wrong = t.Execute(&b, v)
-		}
+		text, wrong := expandTemplate(name, text, v)
 		err = cmp.Or(err, wrong)
-		return b.String()
+		return text
 	}
 	command := func(name, text string) []string {
 		if r.image == nil {

@@ -1,6 +1,7 @@
 package engines
 
 import (
+	"errors"
 	"io"
 	"slices"
 	"strings"
@@ -13,10 +14,11 @@ func TestWrongDescriptionsSayWhatIsRight(t *testing.T) {
 	const node = "node: {start: x}\n"
 	for text, want := range map[string]string{
 		"":                                  "the smallest description is",
-		"- a":                               "the keys are",
+		"- a":                               "a mapping belongs here",
 		"node: {":                           "line 1",
-		node + "nodes: 3":                   "line 2: unknown key nodes",
-		"node: {strat: x}":                  "unknown key strat",
+		node + "nodes: 3":                   "line 2: the file has no field nodes",
+		"node: {strat: x}":                  "node has no field strat",
+		node + "---\nlogs: own":             "line 3: a second document",
 		"node: {stop: SIGINT}":              "start is missing",
 		"node: {start: ' '}":                "start is missing",
 		"node: {start: '{{.Rack}}'}":        "start: the command is empty for n1",
@@ -74,6 +76,15 @@ func TestNamesOfEngines(t *testing.T) {
 	} {
 		if _, err := Load(name, io.Discard); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", name, err, want)
+		}
+	}
+}
+
+func TestAnEndlessTemplateIsRefused(t *testing.T) {
+	for _, body := range []string{"", "some text"} {
+		_, err := parseDescription("node: {start: 'x {{range 2000000000}}"+body+"{{end}}'}", "/")
+		if !errors.Is(err, errEndless) {
+			t.Errorf("%q: %v", body, err)
 		}
 	}
 }

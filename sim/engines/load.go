@@ -21,6 +21,7 @@ import (
 	"strings"
 
 	"trial/internal/kafkadist"
+	"trial/internal/yamlfile"
 	"trial/sim/cluster/plan"
 	"trial/sim/engines/firstrun"
 )
@@ -116,9 +117,6 @@ func LoadWith(name string, progress io.Writer, read MachineReader) (*plan.Engine
 	return firstrun.AskWithLogs(e, DefaultLogs)
 }
 
-// largestDescription limits the file of a description.
-const largestDescription = 1 << 20
-
 func describe(name string, zooKeeper bool, progress io.Writer, read MachineReader) (*description, error) {
 	if release, alone := strings.CutPrefix(name, plan.EnsemblePrefix); alone {
 		if zooKeeper {
@@ -146,7 +144,7 @@ func describe(name string, zooKeeper bool, progress io.Writer, read MachineReade
 			return nil, err
 		}
 		return describeKafka(release, zooKeeper)
-	case info.Size() > largestDescription || !info.Mode().IsRegular():
+	case info.Size() > yamlfile.MostBytes || !info.Mode().IsRegular():
 		return nil, fmt.Errorf("%s is no description of an engine, which is a small YAML file; unpack an archive and name its folder", name)
 	}
 	text, err := os.ReadFile(name)
@@ -159,7 +157,7 @@ func describe(name string, zooKeeper bool, progress io.Writer, read MachineReade
 	}
 	d, err := parseDescription(string(text), dir)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
+		return nil, yamlfile.In(name, err)
 	} else if zooKeeper && d.Metadata != plan.FromZooKeeper {
 		return nil, fmt.Errorf("%s does not use ZooKeeper; it has metadata: %s", name, d.Metadata)
 	}

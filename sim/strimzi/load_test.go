@@ -109,7 +109,7 @@ func TestWrongFilesSayWhereAndWhy(t *testing.T) {
 		return bad
 	}
 	for _, c := range []struct{ name, text, want string }{
-		{"no YAML", "a: [", "k.yaml:1: this is not valid YAML: did not find expected node content"},
+		{"no YAML", "a: [", "k.yaml:1: this is not valid YAML: did not find expected node content; check the indentation, and put quotes around text that has ': ' or begins with {"},
 		{"a tab", "apiVersion: v1\nspec:\n\treplicas: 3\n", "k.yaml:3: there is a tab before the first word; YAML requires spaces"},
 		{"Markdown", "```yaml\nkind: Kafka\n```\n", "k.yaml:1: ``` marks code in Markdown; remove such lines"},
 		{"a no-break space", "apiVersion: v1\nkind:\u00a0Kafka\n", "k.yaml:2: there is a no-break space (U+00A0), probably copied from a web page or a word processor; YAML requires ordinary spaces"},

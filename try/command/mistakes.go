@@ -120,8 +120,13 @@ func addMistakes(cmd *cobra.Command, file string, entries ...mistakes.Entry) err
 		return err
 	}
 	var distinct []mistakes.Entry
-	for _, e := range entries { // several shards may have one mistake
-		xslices.FindOrAdd(&distinct, e, func(old *mistakes.Entry) bool { return old.ID() == e.ID() }).Join(e)
+	indexes := map[string]int{}
+	for _, e := range entries {
+		if i, isKnown := indexes[e.ID()]; isKnown { // several shards may have one mistake
+			distinct[i].Join(e)
+		} else {
+			indexes[e.ID()], distinct = len(distinct), append(distinct, e)
+		}
 	}
 	names := xslices.Map(distinct, func(e mistakes.Entry) string {
 		if e.Accepted == "" || !e.IsExact() {

@@ -255,7 +255,7 @@ func TestTryRefusesWrongInput(t *testing.T) {
 	const tail = "load: {topic: orders}\npromises: [once: {topic: invoices}]\n"
 	for file, want := range map[string]string{
 		"":                                                      "is empty",
-		"services:\n\tapp: {}":                                  "trial.yaml:2: .*spaces for indentation",
+		"services:\n\tapp: {}":                                  "trial.yaml:2: .*YAML requires spaces",
 		head + "    replica: 3\n" + tail:                        `trial.yaml:4: a service has no field replica; did you mean replicas\?`,
 		head + "    replicas: many\n" + tail:                    `trial.yaml:4: "many" is no number from 1 to 32`,
 		head + "    depends_on: [db]\n" + tail:                  `trial.yaml:4: there is no service "db"; the services are app`,

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 
 	"trial/internal/textfile"
 	"trial/internal/xslices"
+	"trial/internal/yamlfile"
 )
 
 // document is a file of mistakes as its lines. An edit changes as few of them as it can, because an encoder of YAML would move
@@ -21,7 +23,7 @@ type document struct {
 	mark  string   // of the byte order
 	lines []string // with their ends
 	end   string   // of new lines
-	root  yaml.Node
+	root  *yaml.Node
 	list  List
 	nodes []*yaml.Node // of list
 }
@@ -41,7 +43,7 @@ func parse(data string) (d document, err error) {
 	if n := len(d.lines); n > 0 && !lineEnd.MatchString(d.lines[n-1]) {
 		d.lines[n-1] += d.end
 	}
-	err = cmp.Or(decode(text, &d.list), yaml.Unmarshal([]byte(text), &d.root))
+	d.root, err = yamlfile.Decode(text, &d.list)
 	if err == nil && len(d.list) > 0 {
 		d.nodes = xslices.Filter(d.root.Content[0].Content, func(n *yaml.Node) bool { return n.ShortTag() != "!!null" })
 	}
@@ -110,6 +112,8 @@ func commentOf(line string, n *yaml.Node) (comment string) {
 	line = strings.TrimSpace(line)
 	if isComment(line) {
 		return line
+	} else if !strings.Contains(line, "#") {
+		return ""
 	}
 	all := xslices.Map(n.Content, func(child *yaml.Node) string { return commentOf(line, child) })
 	for _, text := range append(all, strings.Split(n.HeadComment+"\n"+n.LineComment+"\n"+n.FootComment, "\n")...) {
@@ -130,25 +134,25 @@ type edit struct {
 // apply makes edits that do not overlap, and keeps the comments of the replaced lines. It fails unless the result has the entries want.
 func (d document) apply(want List, edits ...edit) (document, error) {
 	slices.SortStableFunc(edits, func(a, b edit) int { return cmp.Or(a.from-b.from, a.to-b.to) })
-	text, done := d.mark, 0
+	parts, done := []string{d.mark}, 0
 	for _, e := range edits {
 		if e.from < done {
 			return d, errLayout
 		}
-		text, done = text+strings.Join(d.lines[done:e.from], ""), e.to
-		comments := xslices.Map(d.lines[e.from:e.to], func(line string) string { return commentOf(line, &d.root) })
+		parts, done = append(parts, d.lines[done:e.from]...), e.to
+		comments := xslices.Map(d.lines[e.from:e.to], func(line string) string { return commentOf(line, d.root) })
 		lines := xslices.Map(e.lines, func(line string) string { return strings.TrimSuffix(line, "\n") })
 		if len(comments) > 0 && comments[0] != "" && len(lines) > 0 {
 			lines[0], comments[0] = lines[0]+" "+comments[0], ""
 		}
 		for _, line := range append(xslices.Filter(comments, isComment), lines...) {
 			if line != "" {
-				text += strings.Repeat(" ", e.indent)
+				parts = append(parts, strings.Repeat(" ", e.indent))
 			}
-			text += line + d.end
+			parts = append(parts, line, d.end)
 		}
 	}
-	next, err := parse(text + strings.Join(d.lines[done:], ""))
+	next, err := parse(strings.Join(append(parts, d.lines[done:]...), ""))
 	if err != nil || encode(next.list) != encode(want) {
 		return d, errLayout
 	}
@@ -192,25 +196,37 @@ func (d document) indent() int {
 	return d.root.Content[0].Column - 1
 }
 
-// insert adds an entry in the order of the trials and ids. So the order does not depend on that of the commands, and two branches
+// insert adds entries in the order of the trials and ids. So the order does not depend on that of the commands, and two branches
 // seldom add at the same line.
-func (d document) insert(e Entry) (document, error) {
-	i := slices.IndexFunc(d.list, func(old Entry) bool {
-		return cmp.Or(cmp.Compare(old.Trial, e.Trial), cmp.Compare(cmp.Or(old.Label, old.ID()), e.ID())) > 0
-	})
-	at, lines := len(d.lines), render(e).lines
-	if i >= 0 {
-		at, lines = d.headOf(i), append(lines, "")
-	} else {
-		i = len(d.list)
-		if at > 0 && strings.TrimSpace(d.lines[at-1]) == "..." {
-			at--
-		}
-		if at > 0 && strings.TrimSpace(d.lines[at-1]) != "" {
-			lines = slices.Insert(lines, 0, "")
-		}
+func (d document) insert(entries List) (document, error) {
+	if len(entries) == 0 {
+		return d, nil
 	}
-	return d.applyOrRewrite(slices.Insert(slices.Clone(d.list), i, e), edit{span{at, at}, d.indent(), lines})
+	rank := func(e Entry) string { return e.Trial + "\x00" + cmp.Or(e.Label, e.ID()) }
+	slices.SortStableFunc(entries, func(a, b Entry) int { return cmp.Compare(rank(a), rank(b)) })
+	end := len(d.lines)
+	if end > 0 && strings.TrimSpace(d.lines[end-1]) == "..." {
+		end--
+	}
+	var want List
+	var edits []edit
+	i, needsGap := 0, end > 0 && strings.TrimSpace(d.lines[end-1]) != ""
+	for _, e := range entries {
+		for ; i < len(d.list) && rank(d.list[i]) <= rank(e); i++ {
+			want = append(want, d.list[i])
+		}
+		at, lines := end, render(e).lines
+		switch {
+		case i < len(d.list):
+			at, lines = d.headOf(i), append(lines, "")
+		case needsGap:
+			lines = slices.Insert(lines, 0, "")
+		default:
+			needsGap = true
+		}
+		want, edits = append(want, e), append(edits, edit{span{at, at}, d.indent(), lines})
+	}
+	return d.applyOrRewrite(append(want, d.list[i:]...), edits)
 }
 
 // headOf returns the first line of the comments about an entry. Those at the top are about the file.
@@ -227,8 +243,8 @@ func (d document) headOf(i int) int {
 }
 
 // applyOrRewrite writes all entries anew if an edit does not fit, as in a file with JSON.
-func (d document) applyOrRewrite(want List, e edit) (document, error) {
-	next, err := d.apply(want, e)
+func (d document) applyOrRewrite(want List, edits []edit) (document, error) {
+	next, err := d.apply(want, edits...)
 	if err == nil {
 		return next, nil
 	}
@@ -236,15 +252,22 @@ func (d document) applyOrRewrite(want List, e edit) (document, error) {
 	return d.apply(want, edit{all, 0, render(want...).lines})
 }
 
-// replace changes an entry. It writes the whole entry anew only if its keys do not have their own lines.
-func (d document) replace(i int, e Entry) (document, error) {
-	want := slices.Clone(d.list)
-	want[i] = e
-	next, err := d.apply(want, d.changes(i, e)...)
+// replace changes the entries that differ from want. It writes them anew only if their keys do not have their own lines.
+func (d document) replace(want List) (document, error) {
+	var ofKeys, ofEntries []edit
+	for i, e := range want {
+		if !reflect.DeepEqual(e, d.list[i]) {
+			ofKeys, ofEntries = append(ofKeys, d.changes(i, e)...), append(ofEntries, edit{d.entry(i), d.indent(), render(e).lines})
+		}
+	}
+	if len(ofEntries) == 0 {
+		return d, nil
+	}
+	next, err := d.apply(want, ofKeys...)
 	if err == nil {
 		return next, nil
 	}
-	return d.applyOrRewrite(want, edit{d.entry(i), d.indent(), render(e).lines})
+	return d.applyOrRewrite(want, ofEntries)
 }
 
 // changes returns the edits of the keys in which an entry differs from e.

@@ -2,6 +2,7 @@ package mistakes
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -9,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"trial/internal/yamlfile"
 	"trial/sim/service"
 )
 
@@ -82,5 +84,29 @@ func TestDownloadedShardsJoinTheirSituationsAndKeepAReason(t *testing.T) {
 	first := list.Accepting(dropped("unlisted unwatched"))
 	if err != nil || unread != nil || len(list) != 2 || len(first) != 1 || first[0].Accepted != "later" {
 		t.Errorf("%v, %v: %+v", err, unread, list)
+	}
+}
+
+func TestTheWorkGrowsLikeTheNumberOfEntries(t *testing.T) {
+	work := func(n int) float64 {
+		list := make(List, n)
+		for i := range list {
+			list[i] = dropped("")
+			list[i].Subject = fmt.Sprint(i)
+		}
+		return testing.AllocsPerRun(1, func() { added(t, added(t, "", list...), list...) })
+	}
+	if few, many := work(5), work(50); many > 15*few {
+		t.Errorf("%v allocations for 5 entries, and %v for 50", few, many)
+	}
+}
+
+func TestNoFileIsWrittenThatCannotBeRead(t *testing.T) {
+	e, file := dropped(""), filepath.Join(t.TempDir(), FileName)
+	e.Accepted = strings.Repeat("x", yamlfile.MostBytes)
+	err := Add(file, e)
+	_, unread := Read(file)
+	if err == nil || unread != nil {
+		t.Error(err, unread)
 	}
 }

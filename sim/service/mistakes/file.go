@@ -2,20 +2,16 @@ package mistakes
 
 import (
 	"errors"
-	"fmt"
-	"io"
 	"io/fs"
 	"os"
-	"regexp"
 	"slices"
-	"strings"
 	"time"
-
-	"go.yaml.in/yaml/v3"
 
 	"trial/internal/atomicfile"
 	"trial/internal/input"
 	"trial/internal/textfile"
+	"trial/internal/xslices"
+	"trial/internal/yamlfile"
 	"trial/sim/service"
 )
 
@@ -37,63 +33,20 @@ func read(file string) (document, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return parse(header)
 	}
-	data, err := textfile.Read(file, "a file of mistakes", textfile.MiB)
+	data, err := textfile.Read(file, "a file of mistakes", yamlfile.MostBytes)
 	if err != nil {
 		return document{}, input.Wrong(err)
 	}
 	d, err := parse(string(data))
 	if err != nil {
-		return document{}, input.Errorf("%s: %v", file, err)
+		return document{}, input.Wrong(yamlfile.In(file, err))
 	}
 	for i, e := range d.list {
 		if why := e.whyWrong(); why != "" {
-			return document{}, input.Errorf("%s: line %d: entry %d %s", file, d.nodes[i].Line, i+1, why)
+			return document{}, input.Errorf("%s:%d: entry %d %s", file, d.nodes[i].Line, i+1, why)
 		}
 	}
 	return d, nil
-}
-
-var (
-	conflictMarker = regexp.MustCompile(`(?m)^(<{7}|={7}|>{7}|\|{7})( |$)`)
-	// pasted has what editors and chats leave in a file, and YAML cannot read.
-	pasted = []struct {
-		*regexp.Regexp
-		fault string
-	}{
-		{regexp.MustCompile(`(?m)^ *\t[ \t]*[^\s#]`), "begins with a tab; YAML needs spaces"},
-		{regexp.MustCompile(`(?m)^[ -]*([\w-]+:)?\x{a0}`), "has a non-breaking space; YAML needs a plain one"},
-		{regexp.MustCompile("(?m)^```"), "has the backticks of Markdown; remove it"},
-		{regexp.MustCompile(`(?m)^ *seed: *["']`), "has a number in quotes; remove them"},
-	}
-	// goWords matches the parts of an error of the YAML package that are about Go.
-	goWords = regexp.MustCompile(` (in type|into) \S+|yaml: (unmarshal errors:\s*)?`)
-	// plainWords replaces the terms of that package.
-	plainWords = strings.NewReplacer("cannot unmarshal !!map", "unexpected keys", "cannot unmarshal !!seq", "unexpected list",
-		"cannot unmarshal !!str", "unexpected text", "cannot unmarshal !!", "unexpected ", "mapping key", "key", " not found", " is unknown")
-)
-
-func decode(text string, into any) error {
-	lineOf := func(match []int) int { return strings.Count(text[:match[0]], "\n") + 1 }
-	if at := conflictMarker.FindStringIndex(text); at != nil {
-		return fmt.Errorf("line %d has a marker of a merge conflict; keep the whole entries of both sides, and remove the markers", lineOf(at))
-	}
-	d := yaml.NewDecoder(strings.NewReader(text))
-	d.KnownFields(true)
-	err := d.Decode(into)
-	if err != nil && !errors.Is(err, io.EOF) {
-		for _, p := range pasted {
-			if at := p.FindStringIndex(text); at != nil {
-				return fmt.Errorf("line %d %s", lineOf(at), p.fault)
-			}
-		}
-		first, _, _ := strings.Cut(plainWords.Replace(goWords.ReplaceAllString(err.Error(), "")), "\n")
-		return fmt.Errorf(`%s; each entry begins with "- " and has each key once, and a text with ": " needs quotes`, first)
-	}
-	err = d.Decode(new(yaml.Node))
-	if !errors.Is(err, io.EOF) {
-		return errors.New("it has several documents; remove the line ---")
-	}
-	return nil
 }
 
 // With returns the text of a file with more entries. One for a mistake that the file has adds to the entry there.
@@ -102,24 +55,47 @@ func With(file string, entries ...Entry) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, e := range entries {
-		e = e.stored()
-		i := slices.IndexFunc(d.list, e.replaces)
-		if i < 0 {
-			d, err = d.insert(e)
-		} else {
-			d, err = d.replace(i, d.list[i].updated(e))
+	all, old := d.list.with(entries), len(d.list)
+	d, err = d.replace(all[:old])
+	if err == nil {
+		d, err = d.insert(all[old:])
+	}
+	if err != nil {
+		return nil, input.Errorf("%s has a form that simrun cannot change; write it as a list without anchors, with one key in each line", file)
+	}
+	text := d.text()
+	if len(text) > yamlfile.MostBytes {
+		return nil, input.Errorf("%s stays as it is, because it would have more than %d MiB; remove the entries of corrected mistakes, "+
+			"or give each trial its own folder", file, yamlfile.MostBytes/textfile.MiB)
+	}
+	return []byte(text), nil
+}
+
+// with returns the updated entries, and then the new ones.
+func (l List) with(entries List) List {
+	keyOf := func(e Entry) string {
+		e.Trial = ""
+		return e.identity()
+	}
+	l, keys := slices.Clone(l), xslices.Map(l, keyOf) // they spare most calls of replaces, which is slow
+	for _, e := range xslices.Map(entries, Entry.stored) {
+		i, key := 0, keyOf(e)
+		for i < len(l) && !((keys[i] == key || e.IsExact() && !l[i].IsExact()) && e.replaces(l[i])) {
+			i++
 		}
-		if err != nil {
-			return nil, input.Errorf("%s has a form that simrun cannot change; write it as a list without anchors, with one key in each line", file)
+		if i == len(l) {
+			l, keys = append(l, e), append(keys, key)
+		} else {
+			l[i] = l[i].updated(e)
+			keys[i] = keyOf(l[i])
 		}
 	}
-	return []byte(d.text()), nil
+	return l
 }
 
 // Add writes the result of With to the file. Commands that run at the same time take turns.
 func Add(file string, entries ...Entry) error {
-	const tries, pause = 300, 10 * time.Millisecond // a lock that lasts longer is left from a command that was killed
+	const tries, pause = 1500, 10 * time.Millisecond // a lock that lasts longer is left from a command that was killed
 	lock := file + ".lock"
 	for range tries {
 		err := os.Mkdir(lock, 0o777)

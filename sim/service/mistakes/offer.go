@@ -2,7 +2,6 @@ package mistakes
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -14,6 +13,7 @@ import (
 	"trial/internal/input"
 	"trial/internal/textfile"
 	"trial/internal/xslices"
+	"trial/internal/yamlfile"
 	"trial/sim/service"
 )
 
@@ -98,10 +98,15 @@ func (o Offer) Entries(reason string) List {
 }
 
 func readOffer(name string) (o Offer, err error) {
-	text, err := textfile.ReadText(name, "a file of mistakes", textfile.MiB)
-	err = errors.Join(err, decode(text, &o))
-	if err != nil || o.Entry.Kind == "" && len(o.All) == 0 {
-		return o, input.Errorf("%s is no mistake that a trial has saved; run the trial, and copy its line keep: or accept:", name)
+	const advice = "%s is no mistake that a trial has saved%s; run the trial, and copy its line keep: or accept:"
+	text, err := textfile.ReadText(name, "a file of mistakes", yamlfile.MostBytes)
+	if err == nil {
+		_, err = yamlfile.Decode(text, &o)
+	}
+	if err != nil {
+		return o, input.Errorf(advice, name, " ("+err.Error()+")")
+	} else if o.Entry.Kind == "" && len(o.All) == 0 {
+		return o, input.Errorf(advice, name, "")
 	}
 	for i, e := range o.Entries("any reason") {
 		if why := e.whyWrong(); why != "" {

@@ -20,6 +20,7 @@ import (
 	"trial/host/serve"
 	"trial/internal/textfile"
 	"trial/internal/xslices"
+	"trial/internal/yamlfile"
 	"trial/sim/cluster"
 	"trial/sim/strimzi"
 )
@@ -28,7 +29,7 @@ var composeKey, resourceKey = regexp.MustCompile(`(?m)^(services|include):`), re
 
 // IsCompose tells a Compose file from one of Strimzi.
 func IsCompose(f strimzi.File) bool {
-	if len(f.Data) > textfile.MiB {
+	if len(f.Data) > yamlfile.MostBytes {
 		return false
 	}
 	text := textfile.Text(string(f.Data))
@@ -38,14 +39,13 @@ func IsCompose(f strimzi.File) bool {
 // ReadCluster returns the brokers of a Compose file as they are written, with those of all profiles. What can change a verdict and
 // is not read is an assumption or an error. env has the variables of the shell and of .env.
 func ReadCluster(f strimzi.File, env map[string]string) (*strimzi.Cluster, error) {
-	var doc yaml.Node
-	err := yaml.Unmarshal([]byte(textfile.Text(string(f.Data))), &doc)
+	doc, err := yamlfile.Parse(string(f.Data))
 	if err != nil {
 		return nil, err
 	}
-	hideUnusedKeys(&doc)
+	hideUnusedKeys(doc)
 	var unset []string
-	o := Options{Files: []File{{f.Name, &doc}}, Env: env, Profiles: []string{"*"}, lenient: true}
+	o := Options{Files: []File{{f.Name, doc}}, Env: env, Profiles: []string{"*"}, lenient: true}
 	model, err := o.load(func(name string, _ bool) { unset = xslices.AppendNew(unset, name) })
 	if err != nil {
 		return nil, err

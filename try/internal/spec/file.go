@@ -2,10 +2,7 @@ package spec
 
 import (
 	"cmp"
-	"errors"
-	"io"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,10 +10,9 @@ import (
 
 	"trial/internal/input"
 	"trial/internal/textfile"
+	"trial/internal/yamlfile"
 	"trial/sim/service/promise"
 )
-
-const largestSpec = 1 << 20
 
 // ReadFile reads the file of a trial, or a Compose file. The caller completes the spec.
 func ReadFile(name string) (*Spec, error) {
@@ -48,7 +44,7 @@ func newReader(name string) (*reader, error) {
 
 // open returns the content of a file.
 func (r *reader) open(name string) (value, error) {
-	text, err := textfile.ReadText(name, "this file", largestSpec)
+	text, err := textfile.ReadText(name, "this file", yamlfile.MostBytes)
 	if err != nil {
 		return value{}, input.Wrong(err)
 	}
@@ -86,35 +82,14 @@ func (r *reader) finish() (*Spec, error) {
 }
 
 // onlyDocument returns the content of the one YAML document of a file that is not empty.
-func onlyDocument(name, text string) (content *yaml.Node, err error) {
-	for documents := yaml.NewDecoder(strings.NewReader(text)); ; {
-		var doc yaml.Node
-		err := documents.Decode(&doc)
-		switch {
-		case errors.Is(err, io.EOF) && content == nil:
-			return nil, input.Errorf("%s is empty; it needs services, load and promises", name)
-		case errors.Is(err, io.EOF):
-			return content, nil
-		case err != nil:
-			return nil, syntaxError(name, err)
-		case len(doc.Content) == 0 || doc.Content[0].ShortTag() == "!!null":
-		case content != nil:
-			return nil, input.Errorf("%s:%d: a second document begins here; remove the --- before it, and write all keys in one", name, doc.Content[0].Line)
-		default:
-			content = doc.Content[0]
-		}
+func onlyDocument(name, text string) (*yaml.Node, error) {
+	doc, err := yamlfile.Parse(text)
+	if err != nil {
+		return nil, input.Wrong(yamlfile.In(name, err))
+	} else if len(doc.Content) == 0 {
+		return nil, input.Errorf("%s is empty; it needs services, load and promises", name)
 	}
-}
-
-var yamlLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
-
-func syntaxError(name string, err error) error {
-	m := yamlLine.FindStringSubmatch(err.Error())
-	if m == nil {
-		return input.Errorf("%s: %v", name, err)
-	}
-	return input.Errorf("%s:%s: %s; the file must be YAML, with spaces for indentation and with quotes around text that has ': ' or begins with {",
-		name, cmp.Or(m[1], "1"), err.Error()[len(m[0]):])
+	return doc.Content[0], nil
 }
 
 func (v value) spec(s *Spec) {

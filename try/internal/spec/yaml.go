@@ -14,8 +14,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"trial/internal/phrase"
-	"trial/internal/spell"
 	"trial/internal/xslices"
+	"trial/internal/yamlfile"
 	"trial/try/internal/project"
 )
 
@@ -39,9 +39,6 @@ type entry struct {
 	value
 }
 
-// mostNodes limits how far aliases expand. A long text counts as one node for each bytesOfNode.
-const mostNodes, bytesOfNode = 1_000_000, 64
-
 // value is a node of the file.
 type value struct {
 	*yaml.Node
@@ -63,9 +60,9 @@ func (v value) child(n *yaml.Node) value {
 	if n.Kind == yaml.AliasNode {
 		v.Node = n.Alias
 	}
-	v.r.nodes += 1 + len(v.Value)/bytesOfNode
-	if v.r.nodes > mostNodes {
-		v.failf("aliases expand to more than %d values or %d MB, or to themselves", mostNodes, mostNodes*bytesOfNode/1_000_000)
+	v.r.nodes += yamlfile.Size(v.Node)
+	if v.r.nodes > yamlfile.MostValues { // in all files together, including manifests
+		v.check(yamlfile.ErrAliases)
 	}
 	return v
 }
@@ -134,7 +131,7 @@ func (v value) raw() string {
 	if text, ok := v.placeholder(); ok {
 		return text
 	} else if v.Kind != yaml.ScalarNode {
-		v.failf("a single value belongs here, not a list or a mapping; put text in quotes")
+		v.failf(yamlfile.NeedsValue)
 	} else if v.isNull() {
 		return ""
 	}
@@ -177,7 +174,7 @@ func (v value) oneOf(words ...string) string {
 func (v value) yes() bool {
 	var yes bool
 	if n := (yaml.Node{Kind: yaml.ScalarNode, Value: v.text()}); n.Decode(&yes) != nil {
-		v.failf("write true or false here")
+		v.failf(yamlfile.NeedsBool)
 	}
 	return yes
 }
@@ -208,7 +205,7 @@ func (v value) pairs(f func(key string, v value)) { v.pairsBelow(0, map[string]b
 
 func (v value) pairsBelow(depth int, hidden map[string]bool, f func(key string, v value)) {
 	if v.Kind != yaml.MappingNode && !v.isNull() || depth > 20 {
-		v.failf("a mapping belongs here, with lines such as name: value")
+		v.failf(yamlfile.NeedsMapping)
 		return
 	}
 	own := map[string]bool{}
@@ -222,7 +219,7 @@ func (v value) pairsBelow(depth int, hidden map[string]bool, f func(key string, 
 		case own[name] && v.ignored != nil:
 			f(name, x)
 		case own[name]:
-			key.failf("%s stands twice", name)
+			key.failf("%s", yamlfile.Twice(name))
 		case !hidden[name]:
 			own[name], hidden[name] = true, true
 			f(name, x)
@@ -274,10 +271,7 @@ func (v value) fields(of string, known fields) {
 			x.failf("%s has no field %s; %s", of, key, ofCompose[key])
 		default:
 			names := slices.DeleteFunc(slices.Sorted(maps.Keys(known)), func(name string) bool { return known[name] == nil })
-			if i := slices.IndexFunc(names, func(name string) bool { return spell.Distance(key, name) <= 1+len(key)/6 }); i >= 0 {
-				x.failf("%s has no field %s; did you mean %s?", of, key, names[i])
-			}
-			x.failf("%s has no field %s; it has %s", of, key, phrase.List(names, "and"))
+			x.failf("%s", yamlfile.Unknown(of, key, names))
 		}
 	})
 }
