@@ -93,7 +93,7 @@ func (c *Cluster) tolerates(b *promise.Check) (id string, ok bool) {
 	e := c.tolerance.entry(search.MistakeOf(f, needs, nil))
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return f.Record.ID(), c.seen.Met.Tolerates(c.tolerance.Mistakes, e, 1, c.tolerance.Surveys)
+	return f.Record.ID(), c.seen.Met.Tolerates(c.tolerance.Mistakes, f, e, 1, c.tolerance.Surveys)
 }
 
 // noteMistake adds the mistake of a failure with a key. The caller holds c.mu.

@@ -56,6 +56,7 @@ func (r *runner) newExecutor(t testing.TB) *executor {
 	}
 	if r.repeats() {
 		p.ShrinkRuns, p.Baseline = min(max(r.cfg.ShrinkRuns, 0), warningRuns), p.KeepGoing && kept()
+		p.OnlyEntries = p.Baseline
 	}
 	if r.cfg.realBrokers() { // go test does not see the files that their processes read
 		testcache.Avoid()

@@ -14,6 +14,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/report/overview"
 	"trial/sim/service"
+	"trial/sim/service/mistakes"
 	"trial/sim/service/promise"
 	"trial/sim/service/repairs"
 	"trial/sim/service/search"
@@ -36,6 +37,16 @@ func (c *Cluster) measureStandstill(b *promise.Check) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.seen.Stood = max(c.seen.Stood, stood)
+}
+
+// showAccepted adds the accepted mistakes of a run to the page of the test.
+func (r *runner) showAccepted(in input, met search.Met) {
+	if !kept() {
+		return
+	}
+	for _, a := range met.Accepted {
+		r.shown.AddAccepted(cmp.Or(in.name, verdict.WithoutFaults), a.Occurrence)
+	}
 }
 
 // showRun adds a run to the page of the test.
@@ -130,6 +141,13 @@ func (x *executor) writePage(t testing.TB) {
 
 func (r *runner) overview(failed bool) overview.Trial {
 	page := overview.Trial{Head: overview.Head{Title: r.name, Facts: []string{"go test"}, Verdict: "pass", Words: "PASS"}, Evidence: r.shown}
+	for _, e := range cmp.Or(r.file, new(mistakes.List)).Accepted() {
+		a := overview.Accepted{ID: e.ID(), Mistake: e.Sentence(), Place: e.Place(), Reason: e.Accepted}
+		if slices.Contains(r.accepted, a.ID) {
+			a.Runs = 1 // at least; the evidence has the runs with broken promises
+		}
+		page.Accepted = append(page.Accepted, a)
+	}
 	for _, x := range xslices.Filter(r.claims, func(x claim) bool { return x.Kind == ofPromise }) {
 		page.Account = append(page.Account, *r.account.Of(x.Name))
 	}

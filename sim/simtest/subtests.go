@@ -82,6 +82,7 @@ func (x *executor) tellRun(judged *search.Outcome) {
 	in, o := run.in, &run.outcome
 	t.Helper()
 	x.accepted = xslices.Union(x.accepted, judged.Met.IDs())
+	x.showAccepted(in, judged.Met)
 	switch {
 	case in.err != nil:
 		t.Error(escape.Text(in.err.Error()))

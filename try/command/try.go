@@ -98,7 +98,7 @@ says which record was lost, repeated or stalled, and why.`,
 	f.BoolVar(&t.KeepGoing, "keep-going", false, "go on after a failure, and report each distinct mistake once")
 	f.StringVar(&t.seed, "seed", "1", "the first `seed`")
 	f.IntVar(&t.Jobs, "jobs", runtime.GOMAXPROCS(0), "number of runs at the same time")
-	f.IntVar(&t.ShrinkRuns, "shrink-runs", tryShrinkRuns, "the largest number of runs for shrinking a failure")
+	f.IntVar(&t.ShrinkRuns, "shrink-runs", tryShrinkRuns, "the largest number of runs for shrinking a failure; give it with --keep-going to shrink each one")
 	f.BoolVar(&t.Verify, "verify", false, "repeat each run with newly started programs, and name the first difference")
 	f.BoolVar(&t.Cold, "cold", false, "start the programs for each run and each restart, not from a copy")
 	f.StringVar(&t.Recorded, "recorded", "", "repeat the failure that is saved in this `FILE` run.json, and say what differs; without --faults it supplies the flags and the command")
@@ -428,6 +428,7 @@ func (t *tryCommand) options(cmd *cobra.Command, args []string) (err error) {
 	if t.Jobs < 1 || t.ShrinkRuns < 0 || t.Patience <= 0 {
 		return input.Errorf("--jobs and --patience must be above 0, and --shrink-runs at least 0")
 	}
+	t.ShrinksAll = t.ShrinkRuns > 0 && cmd.Flags().Changed("shrink-runs")
 	t.Artifacts = t.test.folder(t.artifacts)
 	if t.KeepOutput && t.Artifacts == "" {
 		return input.Errorf("--keep-output needs a folder; leave out --artifacts, or name one")

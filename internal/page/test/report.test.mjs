@@ -28,7 +28,8 @@ const report = {
     row('pause app', 'failed'), row('tombstone', 'warned'), row('stop db', 'accepted'), row('cut db', 'unreached'), row('kill db', 'cut'), row('kill all', 'unselected')],
   stories: [{ warning: true, headline: text, rows: ['tombstone'], steps: Array.from({ length: 20 }, (_, at) => ({ at, text, wrong: at === 10 })), timeline: `</script>${markup}` },
     { headline: text, rows: ['pause app'], should: text, facts: [text], code, texts: labelled, commands: labelled, timeline: pack(run) }],
-  accepted: [{ mistake: 'lost', place: 'charge in pay.go', reason: text, runs: 1, rows: ['stop db'] }],
+  accepted: [{ mistake: 'lost', place: 'charge in pay.go', reason: text, runs: 1, rows: ['stop db'], newRows: ['stop db'], records: 7, steps: [{ at: 1, text }] },
+    { mistake: 'app crashes', reason: text, runs: 0 }],
   code: { lines: 9, linesRun: 7, handlers: 3, handlersRun: 1, neverRun: [excerpt('pay.go', 40), { title: 'Gone.java:3', line: 0, first: 0 }] },
   services: [{ name: text, in: labelled, out: labelled }],
 };
@@ -64,11 +65,22 @@ it('has counts that add up, and filters its situations', async () => {
   await done();
 });
 
+it('marks what is new beside a baseline, and folds the entries that did not occur', async () => {
+  const { page, done } = await open(browser, address);
+  await page.getByText('New failure').waitFor();
+  assert.deepEqual(await page.locator('.row:has(.new) b').allTextContents(), ['pause app', 'tombstone', 'stop db']);
+  await page.getByText('The story of one record').click();
+  const shown = await page.innerText('#findings');
+  assert.ok(shown.includes('7 records in 1 run') && !shown.includes('app crashes'), shown);
+  assert.ok((await page.innerText('.steps')).includes(markup));
+  await done();
+});
+
 it('opens the story and the timeline of a failure', async () => {
   const { page, done } = await open(browser, address), frame = page.frameLocator('iframe');
   await page.locator('.row').getByText('pause app').click();
   await frame.locator('html[data-ready]').waitFor();
-  await page.click('#steps li:first-child button');
+  await page.click('.steps li:first-child button');
   await frame.locator('#panel .now', { hasText: '7.952' }).waitFor();
   await frame.getByText('The timeline as text').click();
   await frame.locator('#table a[href^="#t=10.577"]').first().click();
@@ -82,10 +94,10 @@ it('opens the story and the timeline of a failure', async () => {
 
 it('shortens a long story, and keeps its wrong act', async () => {
   const { page, done } = await open(browser, address + '#?story=2');
-  await page.waitForSelector('#steps .act');
-  assert.equal(await page.locator('#steps .sign').count(), 11);
+  await page.waitForSelector('.steps .act');
+  assert.equal(await page.locator('.steps .sign').count(), 11);
   await page.getByText('Show all 20 steps').first().click();
-  assert.equal(await page.locator('#steps .sign').count(), 20);
+  assert.equal(await page.locator('.steps .sign').count(), 20);
   await done();
 });
 
@@ -123,17 +135,17 @@ for (const options of [{ width: 1280, colorScheme: 'light' }, { width: 360, colo
   });
 }
 
-it('merges eight excerpts and wraps a long path, so a timeline begins on its first screen', async () => {
+it('merges the excerpts of each sentence and wraps a long path, so a timeline begins on its first screen', async () => {
   const doc = { ...removedMember(), code };
   doc.story.steps[0].text = text;
   const { page, done } = await open(browser, write(dir, 'timeline.html', doc));
   await page.waitForSelector('html[data-ready]');
   assert.ok((await page.locator('#stage').boundingBox()).y < 650);
   assert.ok(await page.locator('#steps a').first().evaluate((step) => step.scrollWidth <= step.clientWidth));
-  const first = page.locator('#code figure').first();
-  assert.equal(await first.locator('[data-line]').count(), 19);
-  assert.deepEqual(await first.locator('mark').evaluateAll((marks) => marks.map((m) => m.dataset.line)), ['10', '16', '22']);
-  await page.getByText('Show 3 more excerpts').click();
-  assert.equal(await page.locator('#code figure').count(), 5);
+  const first = page.locator('#code .fact:has-text("it was caught") + figure');
+  assert.equal(await first.locator('[data-line]').count(), 13);
+  assert.deepEqual(await first.locator('mark').evaluateAll((marks) => marks.map((m) => m.dataset.line)), ['16', '22']);
+  await page.getByText('Show 5 more excerpts').click();
+  assert.equal(await page.locator('#code figure').count(), 7);
   await done();
 });

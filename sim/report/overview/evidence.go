@@ -15,6 +15,8 @@ import (
 type Evidence struct {
 	Runs    []Run   `json:"runs,omitempty"`
 	Stories []Story `json:"stories,omitempty"`
+	// Occurred has what the runs have shown of accepted mistakes.
+	Occurred []Accepted `json:"occurred,omitempty"`
 	// Planned has the names of the situations that the search has meant to try.
 	Planned []string `json:"planned,omitempty"`
 	// Handlers has the source of those that have not run. Their titles are as in billing.py:41.
@@ -59,10 +61,10 @@ func (e *Evidence) HasRoom() bool {
 	return count < mostTimelines && size < mostTimelineBytes
 }
 
-// With returns the evidence of two shards. Each may be nil.
-func (e *Evidence) With(other *Evidence) *Evidence {
+// With returns the evidence of several shards. Each may be nil.
+func (e *Evidence) With(others ...*Evidence) *Evidence {
 	sum := &Evidence{}
-	for _, part := range []*Evidence{e, other} {
+	for _, part := range append([]*Evidence{e}, others...) {
 		if part == nil {
 			continue
 		}
@@ -71,6 +73,9 @@ func (e *Evidence) With(other *Evidence) *Evidence {
 		}
 		for _, s := range part.Stories {
 			xslices.FindOrAdd(&sum.Stories, s, func(old *Story) bool { return old.Headline == s.Headline && slices.Equal(old.Rows, s.Rows) })
+		}
+		for _, a := range part.Occurred {
+			sum.joinAccepted(a)
 		}
 		sum.Planned, sum.Handlers, sum.Select = append(sum.Planned, part.Planned...), append(sum.Handlers, part.Handlers...), part.Select
 	}
@@ -91,14 +96,17 @@ func StepsOf(faults promise.Faults) (list []Step) {
 	return list
 }
 
+func stepsOfEvents(list []promise.Event) []Step {
+	return xslices.Map(list, func(e promise.Event) Step { return Step{e.At.Microseconds(), e.Text, e.Wrong} })
+}
+
 // StoryOf returns the story of a broken promise.
 func StoryOf(f *promise.Failure) Story {
-	steps := xslices.Map(f.Events, func(e promise.Event) Step { return Step{e.At.Microseconds(), e.Text, e.Wrong} })
 	intro := f.Intro
 	if why := f.Why(); why != "" {
 		intro = append([]string{"Why: " + why}, intro...)
 	}
-	return Story{Promise: f.Promise, Headline: f.Title(), Intro: intro, Steps: steps, Should: f.Should(), Facts: f.Remarks()}
+	return Story{Promise: f.Promise, Headline: f.Title(), Intro: intro, Steps: stepsOfEvents(f.Events), Should: f.Should(), Facts: f.Remarks()}
 }
 
 // StoryOfText returns the story of a failure of which only the printed text is known.

@@ -103,11 +103,17 @@ type Labelled struct {
 
 // Accepted is a mistake that the user accepts.
 type Accepted struct {
+	ID      string   `json:"id,omitempty"`
 	Mistake string   `json:"mistake"`
 	Place   string   `json:"place,omitempty"`
 	Reason  string   `json:"reason"`
 	Runs    int      `json:"runs"`
 	Rows    []string `json:"rows,omitempty"` // the names of those that have shown it
+	// NewRows are those that its entry does not list.
+	NewRows []string `json:"newRows,omitempty"`
+	// Records counts the wrong records after which the runs have gone on. Steps is the story of one record.
+	Records int    `json:"records,omitempty"`
+	Steps   []Step `json:"steps,omitempty"`
 }
 
 // Coverage says which parts of the watched code have run.

@@ -9,7 +9,6 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/service"
-	"trial/sim/service/mistakes"
 )
 
 // stateOf returns Unselected for any situation without a run.
@@ -72,7 +71,7 @@ func (t *Trial) sentence(run Run) string {
 		return cmp.Or(run.Why, "A promise was broken.")
 	case Known:
 		own := xslices.Filter(t.Accepted, func(a Accepted) bool { return slices.Contains(a.Rows, run.Name) })
-		what := cmp.Or(strings.Join(xslices.Map(own, func(a Accepted) string { return mistakes.Title(a.Mistake, a.Place) }), "; "), run.Why)
+		what := cmp.Or(strings.Join(xslices.Map(own, func(a Accepted) string { return a.Mistake }), "; "), run.Why)
 		return strings.TrimSuffix("It showed only what is accepted: "+what, ": ") + "."
 	case NotReached:
 		return "It did not happen as planned, because " + run.Why + "."

@@ -51,6 +51,7 @@ func (t Trial) HTML() ([]byte, error) {
 // Doc returns the data of the page.
 func (t Trial) Doc() *Doc {
 	t.Stories, t.Notes = t.withEveryWarning(), slices.Clip(t.Notes)
+	t.Accepted = t.withOccurrences()
 	d := &Doc{Head: t.Head, Promises: xslices.Map(t.Account, t.promise), Stories: t.Stories, Accepted: t.Accepted, Code: t.Code}
 	if len(t.Situations) > 0 {
 		d.Unit = "situation"

@@ -224,7 +224,7 @@ func (l List) AcceptingStandstill(run Entry) List {
 	})
 }
 
-// WhyNew says how the mistake of a run differs from the nearest accepted one. It is "" if none is near.
+// WhyNew says how the mistake of a run differs from a related accepted one. It is "" if there is none.
 func (l List) WhyNew(seen Entry) (why string) {
 	anywhere := seen
 	anywhere.Code = nil
@@ -233,7 +233,7 @@ func (l List) WhyNew(seen Entry) (why string) {
 		switch {
 		case !e.IsExact() && e.Covers(anywhere) && !e.Covers(seen):
 			why = begin + " only in the files after code:"
-		case !e.IsExact() || !e.Resembles(seen):
+		case !e.IsExact() || !e.isRelated(seen):
 		case e.Fits(seen) && slices.ContainsFunc(seen.Situations, e.Lists):
 			return begin + ", but this run does not show that cause"
 		case e.Fits(seen) && e.isLimited():
@@ -245,4 +245,19 @@ func (l List) WhyNew(seen Entry) (why string) {
 		}
 	}
 	return why
+}
+
+// isRelated reports whether a user may take the mistake of a run for that of an exact entry. The same symptom is not enough, and
+// neither is the same commit, which serves all records.
+func (e Entry) isRelated(seen Entry) bool {
+	isListed := slices.ContainsFunc(seen.Situations, e.Lists)
+	switch {
+	case !e.Resembles(seen):
+		return false
+	case seen.hasDecidingPlace() && hasPlaces(e.At, seen.At), isListed && e.Fits(seen):
+		return true
+	case e.Cause == "":
+		return e.Fits(seen) && e.MayOccurUnder(seen.Needs)
+	}
+	return e.Cause == seen.Cause && (isListed || e.Fits(seen))
 }

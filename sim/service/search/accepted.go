@@ -83,7 +83,7 @@ type Met struct {
 
 // Acceptance is an entry that has accepted a mistake in a round. The round is 0 for the end of a run.
 type Acceptance struct {
-	Entry mistakes.Entry
+	mistakes.Occurrence
 	Round int
 }
 
@@ -92,9 +92,10 @@ func (m *Met) IDs() []string {
 	return xslices.Union(xslices.Map(m.Accepted, func(a Acceptance) string { return a.Entry.ID() }))
 }
 
-func (m *Met) accept(entries mistakes.List, round int) {
+func (m *Met) accept(entries mistakes.List, round int, seen mistakes.Entry, f *promise.Failure) {
 	for _, e := range entries {
-		xslices.FindOrAdd(&m.Accepted, Acceptance{e, round}, func(a *Acceptance) bool { return a.Round == round && a.Entry.ID() == e.ID() })
+		isOwn := func(a *Acceptance) bool { return a.Round == round && a.Entry.ID() == e.ID() }
+		xslices.FindOrAdd(&m.Accepted, Acceptance{mistakes.Occurrence{Entry: e}, round}, isOwn).Add(seen, f)
 	}
 }
 
@@ -103,9 +104,9 @@ func (m *Met) accept(entries mistakes.List, round int) {
 func EndsRun(f *promise.Failure) bool { return f.StandsStill() && f.Harm() != promise.SilentLoss }
 
 // Tolerates reports whether a check goes on after a wrong record, so that an accepted mistake hides no other one in the same run.
-func (m *Met) Tolerates(accepted mistakes.List, seen mistakes.Entry, round int, surveys bool) bool {
+func (m *Met) Tolerates(accepted mistakes.List, f *promise.Failure, seen mistakes.Entry, round int, surveys bool) bool {
 	entries := accepted.Accepting(seen)
-	m.accept(entries, round)
+	m.accept(entries, round, seen, f)
 	if len(entries) > 0 || slices.ContainsFunc(m.Accepted, func(a Acceptance) bool { return a.Round == round && a.Entry.CoversFurther(seen) }) {
 		return true
 	}
@@ -119,7 +120,7 @@ func (m *Met) Tolerates(accepted mistakes.List, seen mistakes.Entry, round int, 
 func (s *Search) settled(o *Outcome) *Outcome {
 	if entries := s.Mistakes.Accepting(s.warningEntry(o, mistakes.Misplaced)); o.Misplaced && len(entries) > 0 {
 		o.Misplaced = false
-		o.Met.accept(entries[:1], 0)
+		o.Met.accept(entries[:1], 0, s.EntryOf(o), nil)
 	}
 	if o.Result == Fatal && o.WarnsOnly() {
 		o.Purpose = Judging
@@ -131,7 +132,7 @@ func (s *Search) settled(o *Outcome) *Outcome {
 	if slices.ContainsFunc(accepting, func(l mistakes.List) bool { return len(l) == 0 }) {
 		return s.excuse(o)
 	}
-	o.Met.accept(slices.Concat(accepting...), 0)
+	o.Met.accept(slices.Concat(accepting...), 0, s.EntryOf(o), nil)
 	o.EndAccepted, o.Excused, o.Purpose = true, !o.WarnsOnly(), Advising
 	return o
 }

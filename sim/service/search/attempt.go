@@ -23,6 +23,9 @@ type Attempt struct {
 	Window *service.Window
 	kind   windowKind
 	source *mistakes.Entry // see mistakes.Entry.Source
+	// earlier, unless it is nil, waits for the attempts before this one, and returns the mistakes so far.
+	earlier func() []sighting
+	retimed bool // see Search.retime
 
 	// Limit, unless it is 0, ends each wait for a service so long after its last progress. A slow pace adds to it.
 	Limit time.Duration

@@ -1,7 +1,6 @@
 package search
 
 import (
-	"context"
 	"fmt"
 	"slices"
 
@@ -21,16 +20,6 @@ type sighting struct {
 	hidden bool // the run has ended at another mistake
 }
 
-// survey repeats a failed attempt without stopping at a wrong record, and collects the mistakes of all such records.
-func (s *Search) survey(ctx context.Context, a Attempt) *Outcome {
-	a.Surveys = true
-	o := s.hastyFirst(ctx, a)
-	if o.failsUnderFaults() {
-		o.Met.Surveyed = append(o.Met.Surveyed, xslices.Filter(s.entriesOf(o), s.isNew)...)
-	}
-	return o
-}
-
 func (s *Search) isNew(e mistakes.Entry) bool { return len(s.Mistakes.Accepting(e)) == 0 }
 
 // sight collects the mistakes of a failed run. The search learns from its survey, so it goes on with the situations of the check.
@@ -39,20 +28,27 @@ func (s *Search) sight(o *Outcome) {
 		e.Unproven = !s.Baseline
 		s.sightings = append(s.sightings, sighting{e, o, i > 0})
 	}
+	s.sightSurvey(o)
+}
+
+// sightSurvey collects those of the survey of a run.
+func (s *Search) sightSurvey(o *Outcome) {
 	whole := o.survey
 	if whole == nil {
 		return
 	}
-	for _, e := range whole.Met.Surveyed {
+	for _, e := range s.surveyed(whole) {
 		s.sightings = append(s.sightings, sighting{e, o, true})
 	}
 	if whole.Result != Pass {
 		return
 	}
-	if whole.Situation != nil && s.Situations != nil && whole.Window == nil {
+	if whole.Situation != nil && s.Situations != nil && whole.Window == nil && !o.isOnlySurvey() {
 		s.Situations.Passed(*whole.Situation, whole.Missed, whole.Seen)
 	}
-	s.noteWindows(whole)
+	if !whole.retimed { // the check has only the windows of its own timings
+		s.noteWindows(whole)
+	}
 	s.warnOfRepairs(whole)
 }
 
@@ -78,7 +74,7 @@ func (s *Search) noteTried(o *Outcome) {
 		if o.WarnsOnly() && !s.Selection.Requires(*x) {
 			a.Purpose = Advising
 		}
-		a.Spares, a.Own = o.Spares, o.Own
+		a.Spares, a.Own, a.retimed = o.Spares, o.Own, true
 		s.attempts = append(s.attempts, a)
 	}
 }
@@ -98,7 +94,7 @@ func (s *Search) retime() {
 		s.Observer.Doing(phase)
 		s.each(s.ctx, xslices.Map(attempts, func(a Attempt) Attempt { return a.shifted(by) }), func(o *Outcome) {
 			s.Observer.Doing(phase)
-			if o.EndAccepted || !o.Failed() && !(o.Result == Interrupted && o.Unconfirmed) {
+			if o.EndAccepted || !o.Failed() && !o.isOpen() && !o.isOnlySurvey() {
 				return
 			}
 			if o.Excused || !o.WarnsOnly() {

@@ -19,13 +19,17 @@ func (s *Search) confirmed(ctx context.Context, a Attempt) (o *Outcome) {
 		o = saver.Recall(a)
 	}
 	if o == nil {
-		o = s.hastyFirst(ctx, a)
-		if saves && o.Result == Pass && len(o.Met.Accepted) == 0 {
+		if s.Baseline && saves && !a.Spares { // other executors end no wait early, and a run with spares is repeated anyway
+			o = s.surveyFirst(ctx, a)
+		} else {
+			o = s.hastyFirst(ctx, a)
+		}
+		if saves && o.Result == Pass && o.survey == nil && len(o.Met.Accepted) == 0 {
 			saver.Record(a, o)
 		}
 	}
 	o = s.settled(o)
-	if s.Baseline && !o.EndAccepted && o.failsUnderFaults() && o.MayHideOthers {
+	if s.Baseline && o.survey == nil && !o.EndAccepted && o.failsUnderFaults() && o.MayHideOthers {
 		if o.Window != nil { // its kill may have been derived again
 			a.Schedule, a.Window, a.Spares = o.Schedule, o.Window, o.Spares
 		}
@@ -41,10 +45,17 @@ func (s *Search) hastyFirst(ctx context.Context, a Attempt) *Outcome {
 	if !o.Unconfirmed || o.Result == Interrupted || len(o.Met.Accepted)+len(o.Met.Surveyed) > 0 && !o.Failed() {
 		return o
 	}
-	a = o.Attempt
+	if o.failsUnderFaults() && len(o.Further) == 0 && a.repeatsConfirmed(s.EntryOf(o)) {
+		return o
+	}
+	return s.patiently(ctx, o.Attempt, o)
+}
+
+// patiently runs an attempt with the whole waits, after a first run with short ones.
+func (s *Search) patiently(ctx context.Context, a Attempt, first *Outcome) *Outcome {
 	a.Purpose, a.Hasty, a.Branch = Showing, false, true
 	s.Observer.Doing("a record seems lost; the run is repeated with longer waits")
-	return s.confirming(ctx, a, o)
+	return s.confirming(ctx, a, first)
 }
 
 // spared repeats a run with cold restarts, unless it has passed with its spares.

@@ -5,14 +5,22 @@ import (
 	"iter"
 	"sync"
 	"sync/atomic"
+
+	"trial/internal/xslices"
 )
 
 // each runs attempts side by side until one ends the search, and calls add in their order. It returns how many of the first ones
 // have ended, or are deselected.
 func (s *Search) each(ctx context.Context, attempts []Attempt, add func(*Outcome)) (ended int) {
-	work := func(ctx context.Context, i int) *Outcome { return s.Confirmed(ctx, attempts[i]) }
+	turns := xslices.Map(attempts, func(Attempt) chan struct{} { return make(chan struct{}) })
+	work := func(ctx context.Context, i int) *Outcome {
+		a := attempts[i]
+		a.earlier = s.sightingsAt(ctx, turns[i])
+		return s.Confirmed(ctx, a)
+	}
 	isLast := func(o *Outcome) bool { return o.Failed() && !o.WarnsOnly() && !s.goesOn(o) }
 	for i, await := range inOrder(ctx, s.Jobs, len(attempts), work, isLast) {
+		close(turns[i])
 		var o *Outcome
 		run := func() {
 			o = await()

@@ -81,7 +81,8 @@ type Judgment struct {
 	ShrunkFrom *Outcome
 	ShrinkRuns int
 
-	survey *Outcome
+	survey     *Outcome
+	unrepeated bool // it has passed, although its survey has had a wrong record after the whole wait
 }
 
 // Failed reports whether the run has ended at a failure or an error.
@@ -91,6 +92,9 @@ func (o *Outcome) Failed() bool { return o.Result >= Fail }
 func (o *Outcome) Begun() service.Schedule { return o.Schedule[:min(o.Rounds, len(o.Schedule))] }
 
 func (o *Outcome) failsUnderFaults() bool { return o.Result == Fail && o.Rounds > 0 }
+
+// isOpen reports whether a failure is neither confirmed nor refuted.
+func (o *Outcome) isOpen() bool { return o.Result == Interrupted && o.Unconfirmed || o.unrepeated }
 
 // Probe returns an attempt that only tells whether a failure occurs with other faults.
 func (o *Outcome) Probe(p Purpose, schedule service.Schedule) Attempt {

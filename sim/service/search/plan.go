@@ -84,6 +84,8 @@ type Plan struct {
 	KeepGoing, Baseline bool
 	Jobs                int
 	ShrinkRuns          int
+	// OnlyEntries shrinks a failure only if its faults have several families, because an entry depends on those.
+	OnlyEntries bool
 }
 
 // Seeds are the runs with random or given faults.

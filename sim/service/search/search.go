@@ -239,6 +239,11 @@ func (s *Search) goesOn(o *Outcome) bool {
 
 // add adds a run to the coverage and to the report. An advisory one counts only if it has passed.
 func (s *Search) add(o *Outcome) {
+	if o.isOnlySurvey() { // the report has a failure of its situation
+		s.sightSurvey(o)
+		s.noteKill(o)
+		return
+	}
 	isWarning := o.WarnsOnly() && !o.EndAccepted && o.Result == Fail
 	if s.KeepGoing && o.failsUnderFaults() && !o.EndAccepted {
 		s.sight(o)
@@ -276,9 +281,9 @@ func (s *Search) add(o *Outcome) {
 	case o.Failed() || !s.interrupted:
 		s.Last, s.interrupted = o, o.Result == Interrupted
 	}
-	if isOpen := o.Result == Interrupted && o.Unconfirmed; isOpen && o.WarnsOnly() {
+	if o.isOpen() && o.WarnsOnly() {
 		s.leaveOut("unconfirmed warning", "an advisory situation seemed to fail, and there was no time to confirm or refute that")
-	} else if isOpen {
+	} else if o.isOpen() {
 		s.unrefuted = true
 	}
 	s.report(o)

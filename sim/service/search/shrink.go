@@ -14,7 +14,7 @@ func (s *Search) Shrink(ctx context.Context, o *Outcome) *Outcome {
 	if o.Key == "" || o.Result != Fail && o.Rounds > 0 || o.Schedule == nil {
 		return o
 	}
-	if o.Rounds > 0 {
+	if o.Rounds > 0 && (!s.OnlyEntries || len(o.Mistake.Needs) > 1) {
 		o = s.smallest(ctx, o)
 	}
 	if o.Purpose == Showing || ctx.Err() != nil {
@@ -22,6 +22,7 @@ func (s *Search) Shrink(ctx context.Context, o *Outcome) *Outcome {
 	}
 	a := o.Attempt
 	a.Purpose, a.Branch, a.Counts, a.Schedule = Showing, true, false, o.Begun()
+	a.Hasty = a.Hasty && !o.Unconfirmed // a run that ends a wait early has no timeline
 	s.Observer.Doing("a run has failed, and is repeated for its timeline")
 	second := s.Executor.Run(ctx, a)
 	if ctx.Err() != nil {

@@ -157,7 +157,10 @@ func (s *Search) noteKill(o *Outcome) {
 		return
 	}
 	isHeld := len(o.Window.Hold) > 0 && o.Windows.KilledAt > 0 // the hold has changed the later times
-	if o.Failed() || isHeld || time.Duration(o.Windows.KilledAt-o.Window.At).Abs() <= sameStep {
+	off := time.Duration(o.Windows.KilledAt - o.Window.At).Abs()
+	// Without its baseline such a run fails, and counts. So the check must not call its kill a miss, unless that is clear.
+	isHarmful := len(o.Met.Accepted)+len(o.Met.Surveyed) > 0 && off <= time.Millisecond
+	if o.Failed() || isHarmful || isHeld || off <= sameStep {
 		s.windowCount.Tried++
 		t.met = true
 		if o.source == nil {

@@ -14,6 +14,7 @@ import (
 	"trial/sim/report/overview"
 	"trial/sim/report/timeline"
 	"trial/sim/service"
+	"trial/sim/service/mistakes"
 	"trial/sim/service/promise"
 	"trial/sim/service/repairs"
 	"trial/try/internal/verdict"
@@ -65,6 +66,11 @@ func (r *Report) noteRun(o *Run, ifFailed overview.State) {
 		x.State, x.Why = overview.Unchecked, o.Unchecked()
 	}
 	r.evidence.AddRun(x)
+}
+
+// ShowAccepted gives the page what a run has shown of an accepted mistake.
+func (r *Report) ShowAccepted(o *Run, seen mistakes.Occurrence) {
+	r.evidence.AddAccepted(o.name(), seen)
 }
 
 // TellWarning gives the page the story of a situation whose failure is a warning. That of a shrunk run replaces the first one.

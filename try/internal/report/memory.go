@@ -53,6 +53,8 @@ type Accepted struct {
 	Mistake string `json:"mistake"`
 	Reason  string `json:"reason"`
 	Runs    int    `json:"runs"`
+	// Sentence describes the mistake in plain words. Older shards lack it.
+	Sentence string `json:"sentence,omitempty"`
 	// Place names its code, if that is known.
 	Place string `json:"place,omitempty"`
 	// Situations are those in which it has occurred in this trial.
@@ -99,7 +101,7 @@ func (o Offer) commented() string {
 // ExpectAccepted adds the accepted mistakes, which have not occurred yet.
 func (r *Report) ExpectAccepted(list mistakes.List) {
 	for _, e := range list {
-		a := Accepted{ID: e.ID(), Mistake: e.String(), Place: e.Place(), Reason: e.Accepted, situation: e.Situation}
+		a := Accepted{ID: e.ID(), Mistake: e.String(), Sentence: e.Sentence(), Place: e.Place(), Reason: e.Accepted, situation: e.Situation}
 		if e.Kind == mistakes.Incomplete {
 			a.Shortfall = e.Subject
 		}

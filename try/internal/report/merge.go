@@ -11,6 +11,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/green"
 	"trial/sim/program"
+	"trial/sim/report/overview"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 )
@@ -26,7 +27,9 @@ func Merge(shards []*Report, problems []string, verbose bool) *Report {
 		r.mergeMemory(s)
 		r.mergeWarnings(s)
 		r.mergeCoverage(s)
-		r.Page = r.Page.With(s.Page)
+	}
+	if len(shards) > 0 {
+		r.Page = r.Page.With(xslices.Map(shards, func(s *Report) *overview.Evidence { return s.Page })...)
 	}
 	r.Families, r.Pairs = r.Situations.Tallies(), r.Situations.Pairs()
 	r.Exits = r.coverage.exits

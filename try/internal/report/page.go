@@ -68,7 +68,7 @@ func (r *Report) overview(title string) overview.Trial {
 		t.Stories[i].AddCommand("Accept all", r.AcceptAll)
 	}
 	for _, a := range r.Accepted {
-		t.Accepted = append(t.Accepted, overview.Accepted{Mistake: a.Mistake, Place: a.Place, Reason: a.Reason, Runs: a.Runs, Rows: a.Situations})
+		t.Accepted = append(t.Accepted, overview.Accepted{ID: a.ID, Mistake: cmp.Or(a.Sentence, a.Mistake), Place: a.Place, Reason: a.Reason, Runs: a.Runs, Rows: a.Situations})
 	}
 	if c := r.Code; c != nil {
 		t.Code = &overview.Coverage{Lines: c.Lines, LinesRun: c.LinesRun, Handlers: c.Handlers, HandlersRun: c.HandlersRun}

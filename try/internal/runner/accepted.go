@@ -42,7 +42,7 @@ func (r *run) accepts(f *verdict.Failure) bool {
 	if r.a.Seeks != nil {
 		return !r.a.Seeks(seen)
 	}
-	return r.met.Tolerates(r.trial.o.Mistakes, seen, round, r.a.Surveys)
+	return r.met.Tolerates(r.trial.o.Mistakes, &f.Failure, seen, round, r.a.Surveys)
 }
 
 // entryOf returns the mistake of a failure that has not ended the run.

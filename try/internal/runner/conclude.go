@@ -125,6 +125,9 @@ func (x *executor) concludeEach(list []*search.Finding) error {
 	rep.KeptGoing = true
 	x.remember(x.ctx, list[0].Small, list[0].Small)
 	rep.AddMinorNote(fmt.Sprintf("%s failed, with %s", phrase.Count(len(x.search.Found), "run"), phrase.Count(len(list), "distinct mistake")))
+	if x.plan.OnlyEntries {
+		rep.Notes = append(rep.Notes, "add --shrink-runs 20 to shrink each mistake, and to repeat it without Trial's shortcuts")
+	}
 	if last := runOf(x.last()); last.Verdict() != report.Pass {
 		end := rep.EndingOf(&last.Run)
 		rep.Notes = append(rep.Notes, fmt.Sprintf("the search has ended early (%s): %s", last.Verdict(), end.Headline+end.Details))

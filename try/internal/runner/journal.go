@@ -174,6 +174,7 @@ func (x *executor) remember(ctx context.Context, found, shown *search.Outcome) {
 		e.Memo.Unfinished = ctx.Err() != nil && !errors.Is(context.Cause(ctx), search.ErrBudget)
 		maps.Copy(e.Memo.Passed, j.earlier)
 	case found.Result != search.Fail || len(runOf(shown).Failure.Caveats) > 0 || ctx.Err() != nil: // the next report must examine it again
+	case x.plan.OnlyEntries: // a baseline has not examined it
 	case slices.ContainsFunc(x.rep.Kept, report.Kept.HasFailed): // the file has it, until the user removes it there
 	default:
 		e.Memo.Failure, e.Memo.Further = new(x.plan.ShrunkEntry(found, shown)), x.search.Further != nil || x.search.FailedAgain && j.wasFurther

@@ -32,6 +32,12 @@ func (x *executor) Ran(judged *search.Outcome) {
 		x.rep.Add(&o.Run)
 	}
 	x.rep.CountAccepted(&o.Run, judged.Met.IDs())
+	for _, a := range judged.Met.Accepted {
+		if a.Round == 0 && judged.EndAccepted && o.Failure != nil {
+			a.Story = o.Failure.Events
+		}
+		x.rep.ShowAccepted(&o.Run, a.Occurrence)
+	}
 	if o.reused {
 		x.rep.Reused++
 	}

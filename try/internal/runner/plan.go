@@ -17,6 +17,7 @@ func (t *trial) newPlan() search.Plan {
 	p := search.Plan{Seed: o.FirstSeed, Selection: s.Situations, Shard: o.Shard, For: o.For, Corpus: o.Corpus, OnlyList: o.List,
 		Trial: o.Name, Mistakes: o.Mistakes, Replays: o.Replays, Reruns: o.Reruns, Hide: s.Hide, Jobs: o.Jobs,
 		KeepGoing: o.KeepGoing, Baseline: o.KeepGoing && o.Artifacts != "" && !o.RealTime && !o.Replays}
+	p.OnlyEntries = p.Baseline && !o.ShrinksAll
 	if s.Schedule != nil {
 		p.Given = spec.FaultsText(s.Schedule, s.Brief)
 		was, err := report.ReadRecord(o.Recorded)

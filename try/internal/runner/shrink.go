@@ -25,7 +25,10 @@ func (x *executor) shown(ctx context.Context, o *search.Outcome) *search.Outcome
 	if ctx.Err() != nil && x.plan.ShrinkRuns > 0 && o.Result == search.Fail && o.Rounds > 0 {
 		small.Notes = append(small.Notes, "shrinking was interrupted, so fewer faults may be enough")
 	}
-	run := x.rechecked(ctx, &small)
+	run := *runOf(&small)
+	if !x.plan.OnlyEntries || o.Rounds == 0 { // a caveat changes neither the verdict nor an entry
+		run = x.rechecked(ctx, &small)
+	}
 	if small.ShrunkFrom != nil {
 		run.Origin = report.OriginOf(x.spec, &runOf(o).Run)
 	}

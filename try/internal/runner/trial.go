@@ -33,6 +33,8 @@ type Options struct {
 	Verify     bool
 	Cold       bool // no run starts from a copy
 	ShrinkRuns int
+	// ShrinksAll says that the user has asked for shrinking, so a baseline examines each mistake as any other trial does.
+	ShrinksAll bool
 	Patience   time.Duration
 	Date       time.Time // the wall clock at the start; zero for the default
 	// Outputs are files that the caller writes. Programs see neither these nor Artifacts, so that they do not change a replay.

@@ -2,6 +2,7 @@ package shard
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -18,6 +19,8 @@ import (
 // Collection has the reports of shards.
 type Collection struct {
 	groups []group
+	// places has the index of the group for each digest so far. Most shards have the same one, and need no comparison with all others.
+	places map[[sha256.Size]byte]int
 	// Each file with the name of a report is expected to have one. So is an input with a report that was voided.
 	expected map[source]bool
 }
@@ -70,9 +73,25 @@ func (c *Collection) Take(file, line string) bool {
 		delete(c.expected, source{file, s})
 		findArtifacts(r, file)
 	}
-	own := xslices.FindOrAdd(&c.groups, nil, func(g *group) bool { return len(g.differences(group{r})) == 0 })
-	*own = append(*own, r)
+	c.add(r)
 	return true
+}
+
+// add puts a report into the first group from which it does not differ.
+func (c *Collection) add(r *report.Report) {
+	compared, _ := json.Marshal([]any{r.Part.Digest, r.Part.Checksum, r.Part.Trial, r.Part.Of}) // they have come from JSON
+	key := sha256.Sum256(compared)
+	i, isKnown := c.places[key]
+	if !isKnown {
+		i = slices.IndexFunc(c.groups, func(g group) bool { return len(g.differences(group{r})) == 0 })
+	}
+	if i < 0 {
+		i, c.groups = len(c.groups), append(c.groups, nil)
+	}
+	if c.places == nil {
+		c.places = map[[sha256.Size]byte]int{}
+	}
+	c.places[key], c.groups[i] = i, append(c.groups[i], r)
 }
 
 // IsEmpty reports whether the inputs contain no shard's report, not even a voided one.

@@ -1,4 +1,4 @@
-// Excerpts of source. Those of one file that overlap or touch become one listing.
+// Excerpts of source. Those of one fact and file that overlap or touch become one listing.
 
 import type { Code, Excerpt } from '../timeline/model.ts';
 import { add, el } from './dom.ts';
@@ -38,21 +38,30 @@ function listing({ first, lines, excerpts }: Listing): HTMLElement {
     rows.length ? el('pre', { class: 'lines', tabindex: 0 }, rows) : null);
 }
 
+/** A sentence shares its cell with its first listing, so no layout can put it above the code of another fact. */
+function cellsOf({ text, excerpts }: Code): HTMLElement[] {
+  const figures = merge(excerpts).map(listing);
+  if (!text) return figures;
+  return [el('div', {}, el('p', { class: 'fact' }, el('b', {}, 'In the code: '), stop(text)), figures.slice(0, 1)), ...figures.slice(1)];
+}
+
 /** Fills an element with facts about the code, and with their source. A button shows the listings after the first few. */
 export function showCode(to: HTMLElement, facts: Code[], most = Infinity): void {
   to.replaceChildren();
   if (!facts.length) return;
-  const figures = merge(facts.flatMap((f) => f.excerpts)).map(listing), shown = figures.slice(0, most), box = el('div', { class: 'listings' }, shown);
-  add(to, facts.map((f) => f.text && el('p', { class: 'fact' }, el('b', {}, 'In the code: '), stop(f.text))), box);
-  for (const figure of shown) { // a style may limit the height
+  const cells = facts.map(cellsOf), byRank = [...cells.flatMap((c) => c.slice(0, 1)), ...cells.flatMap((c) => c.slice(1))];
+  const later = byRank.filter((c) => c.querySelector('figcaption')).slice(most);
+  const box = el('div', { class: 'listings' }, cells.flat().filter((c) => !later.includes(c)));
+  add(to, box);
+  for (const figure of box.querySelectorAll('figure')) { // a style may limit the height
     const mark = figure.querySelector<HTMLElement>(`mark[data-line="${figure.dataset.main}"]`), lines = mark?.parentElement;
     if (lines) lines.scrollTop = mark.offsetTop - (lines.clientHeight - mark.offsetHeight) / 2;
   }
-  if (figures.length <= most) return;
+  if (!later.length) return;
   const more = el('button', { type: 'button', class: 'link', click: () => {
     to.classList.add('all');
-    add(box, figures.slice(most));
+    box.replaceChildren(...cells.flat());
     more.remove();
-  } }, `Show ${plural(figures.length - most, 'more excerpt')}`);
+  } }, `Show ${plural(later.length, 'more excerpt')}`);
   add(to, more);
 }

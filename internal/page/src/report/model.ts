@@ -88,11 +88,17 @@ export interface Labelled {
 
 /** Accepted is a mistake that the user accepts. */
 export interface Accepted {
+  id?: string;
   mistake: string;
   place?: string;
   reason: string;
   runs: number;
   rows?: string[]; // the names of those that have shown it
+  /** NewRows are those that its entry does not list. */
+  newRows?: string[];
+  /** Records counts the wrong records after which the runs have gone on. Steps is the story of one record. */
+  records?: number;
+  steps?: Step[];
 }
 
 /** Coverage says which parts of the watched code have run. */

@@ -44,7 +44,7 @@ function Line({ trial, row, route, longest }: { trial: Trial; row: Row; route: R
     <summary>
       <Sign state={row.state} />
       <span>
-        <b>{links.length ? <a href={links[0]}>{row.name}</a> : row.name}</b> {row.family && <span class="tag">{row.family}</span>}
+        <b>{links.length ? <a href={links[0]}>{row.name}</a> : row.name}</b> {trial.isNew(row) && <span class="tag new">new</span>}{row.family && <span class="tag">{row.family}</span>}
         <span class="sentence">{row.sentence}</span>
       </span>
       <span class="end">

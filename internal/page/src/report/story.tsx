@@ -57,11 +57,11 @@ export function StoryView({ trial, story, route, dark }: { trial: Trial; story: 
 }
 
 /** A long story first shows only its beginning, its wrong act and its end. */
-function Steps({ steps, jump }: { steps: Step[]; jump?: (at: number) => void }) {
+export function Steps({ steps, jump }: { steps: Step[]; jump?: (at: number) => void }) {
   const [all, setAll] = useState(false), ends = 4;
   const hidden = (i: number) => !all && steps.length > 3 * ends && i >= ends && i < steps.length - ends && !steps.slice(i - 1, i + 2).some((s) => s.wrong);
   const more = () => <li class="more"><button type="button" class="link" onClick={() => setAll(true)}>Show all {steps.length} steps</button></li>;
-  return <ol id="steps">{steps.map((s, i) => hidden(i) ? !hidden(i - 1) && more() : <li class={s.wrong ? 'act' : undefined}>
+  return <ol class="steps">{steps.map((s, i) => hidden(i) ? !hidden(i - 1) && more() : <li class={s.wrong ? 'act' : undefined}>
     <i class="sign">{i + 1}</i>
     {jump ? <button type="button" class="link" title="Show in the timeline" onClick={() => jump(s.at)}>{clock(s.at)}</button> : <time>{clock(s.at)}</time>}
     <span>{s.text}</span>

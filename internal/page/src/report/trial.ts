@@ -37,11 +37,18 @@ export class Trial {
     return this.stories.filter((s) => s.rows?.includes(row.name));
   }
 
+  /** Whether a row shows something that the baseline does not list. Without a baseline nothing is new. */
+  isNew(row: Row): boolean {
+    const { accepted } = this.doc;
+    return !!accepted && (['failed', 'warned'].includes(row.state) || accepted.some((a) => a.newRows?.includes(row.name)));
+  }
+
   /** A trial that is stuck or interrupted has a story too, which is no failure of the service. */
   kindOf(story: Story): { state: State; kind: string } {
-    if (story.warning) return { state: 'warned', kind: story.silentLoss ? 'Warning: silent loss' : 'Warning' };
+    const [warning, failure] = this.doc.accepted ? ['New warning', 'New failure'] : ['Warning', 'Failure'];
+    if (story.warning) return { state: 'warned', kind: story.silentLoss ? `${warning}: silent loss` : warning };
     const { verdict, headline } = this.doc.head;
-    return ['stuck', 'interrupted'].includes(verdict) && story.headline === headline ? { state: 'unchecked', kind: 'No verdict' } : { state: 'failed', kind: 'Failure' };
+    return ['stuck', 'interrupted'].includes(verdict) && story.headline === headline ? { state: 'unchecked', kind: 'No verdict' } : { state: 'failed', kind: failure };
   }
 
   /** The number of a story in an address. */
