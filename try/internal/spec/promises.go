@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 	"unicode"
 
@@ -256,12 +257,29 @@ func (s *Spec) IDOf(p *Promise) Selector {
 	if p.By.ID != nil {
 		return p.By
 	}
+	find := generatedIDs()
 	for _, l := range s.Loads {
 		if p.From == l.Source() && !l.OwnKeys {
-			return Selector{"{{id}} or value", func(r promise.Record) string { return cmp.Or(GeneratedID.FindString(r.Value), r.Value, r.Key) }}
+			return Selector{"{{id}} or value", func(r promise.Record) string { return cmp.Or(find(r.Value), r.Value, r.Key) }}
 		}
 	}
-	return Selector{"key", func(r promise.Record) string { return cmp.Or(r.Key, GeneratedID.FindString(r.Value), r.Value) }}
+	return Selector{"key", func(r promise.Record) string { return cmp.Or(r.Key, find(r.Value), r.Value) }}
+}
+
+// generatedIDs returns a function that finds the id in a value, and remembers it. The story of each accepted loss asks for all ids again.
+func generatedIDs() func(value string) string {
+	var mu sync.Mutex
+	ids := map[string]string{}
+	return func(value string) string {
+		mu.Lock()
+		defer mu.Unlock()
+		id, isKnown := ids[value]
+		if !isKnown {
+			id = GeneratedID.FindString(value)
+			ids[value] = id
+		}
+		return id
+	}
 }
 
 // ExceptsCrashes reports whether a kill suspends the promise.
