@@ -45,7 +45,7 @@ verdict. The options follow one record, partition or consumer group instead.`,
 			}
 			text := story.Text()
 			if about == (explainFlags{}) {
-				text = cmp.Or(failure.Stories(r), text)
+				text = cmp.Or(failure.Stories(r, false), text)
 			}
 			fmt.Fprint(cmd.OutOrStdout(), text)
 			printEngineOf(cli.NewScreen(cmd.OutOrStdout()), &r.Checked)

@@ -202,7 +202,7 @@ func (r *huntReport) Shrunk(f *hunt.Failure) {
 	}
 	r.progress.Clear()
 	if f.Report != nil {
-		o := shrunkJSON{Replay: replayOf(f), Accept: newFailureJSON(f).Accept, Logs: f.Logs, text: f.Report.Text()}
+		o := shrunkJSON{Replay: replayOf(f), Accept: newFailureJSON(f).Accept, Logs: f.Logs, text: f.Report.Brief()}
 		o.print(r.screen)
 		return
 	}

@@ -52,6 +52,7 @@ func newReplay() *cobra.Command {
 	var (
 		flags              planFlags
 		trace, until, html string
+		verbose            bool
 	)
 	cmd := &cobra.Command{
 		Use:   "replay SEED|PLAN",
@@ -73,7 +74,7 @@ func newReplay() *cobra.Command {
 				return err
 			}
 			if html != "" {
-				return replayWithPage(cmd, p, ro, closeTrace, html, args[0])
+				return replayWithPage(cmd, p, ro, closeTrace, html, args[0], verbose)
 			}
 			watch := cli.StartProgress(cmd.ErrOrStderr(), int(p.For/clock.Second), "seconds simulated")
 			now := clock.Instant(0)
@@ -86,28 +87,29 @@ func newReplay() *cobra.Command {
 			if p.For >= longRun {
 				lessgc.ForLongRuns(1)
 			}
-			res, stories := runAndTell(p, ro)
+			res, stories := runAndTell(p, ro, verbose)
 			watch.End()
 			if err := closeTrace(); err != nil {
 				return err
 			}
-			return describe(cmd.OutOrStdout(), res, stories)
+			return describe(cmd.OutOrStdout(), res, stories, verbose)
 		},
 	}
 	cmd.Flags().StringVar(&trace, "trace", "", "write the trace to `FILE`, - for standard output")
 	cmd.Flags().StringVar(&until, "until", "", "stop after the event with this `NUMBER`")
 	cmd.Flags().StringVar(&html, "html", "", "write the timeline of the run to `FILE`, a page for a browser")
+	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a failure of your own broker, also print the plan, all violations and the whole story")
 	flags.register(cmd.Flags())
 	return cmd
 }
 
 // runAndTell runs a plan. For a described engine it also returns the stories of its failures.
-func runAndTell(p plan.Plan, o run.RunOptions) (run.Result, string) {
+func runAndTell(p plan.Plan, o run.RunOptions, whole bool) (run.Result, string) {
 	if p.Engine == nil || !p.Engine.Described {
 		return run.Run(p, o), ""
 	}
 	r := recording.RunWith(p, o)
-	return r.Result, failure.Stories(r)
+	return r.Result, failure.Stories(r, whole)
 }
 
 func openTrace(ro *run.RunOptions, path string, stdout io.Writer) (func() error, error) {
@@ -126,9 +128,18 @@ func openTrace(ro *run.RunOptions, path string, stdout io.Writer) (func() error,
 	return f.Close, nil
 }
 
-// describe prints a plan and the result of its run.
-func describe(w io.Writer, r run.Result, stories string) error {
+// describe prints a plan and the result of its run. Stories replace most of that, unless it is verbose.
+func describe(w io.Writer, r run.Result, stories string, verbose bool) error {
 	out := cli.NewScreen(w)
+	if stories != "" && !verbose {
+		fmt.Fprint(out.W, stories)
+		out.Say(4, fmt.Sprintf("hash %s, %s records acknowledged; -v prints more", plan.SeedString(r.Hash), group(r.Acked)))
+		_, notes := splitNotes(r.Notes)
+		printEngineLimits(out, notes, nil)
+		printLogs(out, "", &r)
+		out.Say(4, out.Verdict(r.Sentence()))
+		return cli.ErrVerdict
+	}
 	out.Plan(r.Plan.String())
 	out.Say(4, fmt.Sprintf("\nhash %s, %s events, %v virtual", plan.SeedString(r.Hash), group(r.Events), r.Virtual))
 	out.Say(4, acknowledged(&r))

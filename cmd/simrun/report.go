@@ -134,7 +134,7 @@ func (j *jsonReport) flush() {
 func (j *jsonReport) shrink(ctx context.Context, within time.Duration, _ io.Writer) {
 	if j.held != nil {
 		j.held.All = &allSeedsJSON{Summary: j.sum}
-		shrinkFailures(ctx, &j.sum, within, func(o shrunkJSON) { j.held.All.Failures = append(j.held.All.Failures, o) })
+		shrinkFailures(ctx, &j.sum, within, func(r *failure.Report) { j.held.All.Failures = append(j.held.All.Failures, saveFailure(r)) })
 		j.flush()
 	}
 }
@@ -184,6 +184,7 @@ type textReport struct {
 	out      *cli.Screen
 	progress *cli.Progress
 	opts     scenario.Options
+	verbose  bool
 	planned  int // seeds
 	broken   []failure.Feature
 
@@ -211,6 +212,14 @@ func (r *textReport) seed(t timed) {
 	if t.Failed() {
 		r.failed++
 		r.progress.Clear()
+	}
+	switch {
+	case !t.Failed():
+	case t.Described() && t.Verdict == run.Failed && len(t.Violations) > 0 && !r.verbose: // shrink reports its kinds
+		if r.failed == 1 {
+			r.out.Say(4, "seed "+shortSeed(t.Plan.Seed)+"  "+r.out.Verdict("fail: rule "+checks.RuleTitle(t.First())))
+		}
+	default:
 		r.out.Say(4, "seed "+shortSeed(t.Plan.Seed)+"  "+r.out.Verdict(t.Sentence()))
 		verbs := []string{"replay", "explain", "shrink"}
 		if t.Described() { // this command does the other two
@@ -225,13 +234,19 @@ func (r *textReport) seed(t timed) {
 }
 
 func (r *textReport) shrink(ctx context.Context, within time.Duration, progress io.Writer) {
-	if n := r.sum.Kinds(); n > 0 {
-		if within > 0 {
-			fmt.Fprintf(progress, "simrun: shrinking %s, for up to about %v\n", kinds(n), within.Round(time.Second))
-		}
-		shrinkFailures(ctx, &r.sum, within, func(o shrunkJSON) { o.print(r.out) })
-		r.out.Say(0, "")
+	if r.sum.Kinds() == 0 {
+		return
 	}
+	fmt.Fprintf(progress, "simrun: shrinking %s; Ctrl-C prints the report at once\n", kinds(r.sum.Kinds()))
+	short := (*failure.Report).Brief
+	shrinkFailures(ctx, &r.sum, within, func(f *failure.Report) {
+		o := saveFailure(f)
+		if !r.verbose {
+			o.text, short = short(f), (*failure.Report).Head // the replay of a further kind tells its story
+		}
+		o.print(r.out)
+	})
+	r.out.Say(0, "")
 }
 
 // failures describes the number of failures for a report of progress.
@@ -337,6 +352,10 @@ func (r *textReport) printSeeds(wall time.Duration) {
 	}
 	r.out.Say(4, fmt.Sprintf("%s of %d seeds: %s brokers, scenario %s, mode %s, %v of faults each",
 		strings.Join(words, ", "), r.seeds, brokers, p.Scenario, p.Mode, p.For))
+	if !r.verbose {
+		r.printBrief()
+		return
+	}
 	if p.Engine != nil {
 		r.out.Say(4, fmt.Sprintf("  engine %s, %d rounds in all", p.Engine.Name, r.seeds*scenario.RoundsIn(p.For-p.Engine.Delay())))
 	}
@@ -366,17 +385,20 @@ func addCause(causes []lossCause, of string, lost int64, seed uint64) []lossCaus
 	return causes
 }
 
-// printLosses prints how many records were lost and why that is allowed.
-func (r *textReport) printLosses() {
+func (r *textReport) printForbiddenLosses() {
 	if r.lossy > 0 {
 		r.out.Say(4, fmt.Sprintf("  in %d of %d seeds, records were lost against rule L3", r.lossy, r.seeds))
 	}
+}
+
+// printLosses prints how many records were lost and why that is allowed.
+func (r *textReport) printLosses() {
+	r.printForbiddenLosses()
 	if len(r.losses) == 0 && r.failed+r.excused == 0 { // other rules show losses, too, and a failed run may lack its final read
 		r.out.Say(4, "  none of them was lost")
 	}
 	for _, c := range r.losses {
-		why := "allowed " + cmp.Or(checks.LossCaseOf(c.of).Allowed, "by loss case "+c.of)
-		r.out.Say(4, fmt.Sprintf("  %s in %d of %d seeds, %s", c.words(&r.total), c.seeds, r.seeds, why))
+		r.out.Say(4, fmt.Sprintf("  %s in %d of %d seeds, allowed %s", c.words(&r.total), c.seeds, r.seeds, c.why()))
 		for _, verb := range []string{"replay", "explain"} {
 			r.replay(4, verb, c.example)
 		}
@@ -400,6 +422,11 @@ func (r *textReport) printUnmarked() {
 			group(c.lost), c.of, c.seeds, r.seeds))
 		r.replay(4, "replay", c.example)
 	}
+}
+
+// why continues the word "allowed".
+func (c *lossCause) why() string {
+	return cmp.Or(checks.LossCaseOf(c.of).Allowed, "by loss case "+c.of)
 }
 
 func (c *lossCause) words(total *run.Result) string {

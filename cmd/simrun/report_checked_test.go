@@ -28,7 +28,7 @@ func TestASeedWithoutAScenarioIsStillMixed(t *testing.T) {
 }
 
 func TestTheSummaryClaimsOnlyWhatRan(t *testing.T) {
-	_, out, _ := simrun(t, "run", "--seeds", "1", "--for", "2s", "--scenario", "light")
+	_, out, _ := simrun(t, "run", "-v", "--seeds", "1", "--for", "2s", "--scenario", "light")
 	for _, want := range []string{"replication: 0 leader changes", "groups: none in these runs", "transactions: none in these runs"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("no %q in:\n%s", want, out)
@@ -39,7 +39,7 @@ func TestTheSummaryClaimsOnlyWhatRan(t *testing.T) {
 func TestTheVerdictCountsExcusesAndRulesThatCheckedNothing(t *testing.T) {
 	for want, args := range map[string][]string{
 		`checks excused by missing markers, case T: T1 \(\d+\).* rules that checked nothing: .*L11`: {"replay", "../../seeds/canary-t-marker-left-out.plan"},
-		`rules that checked nothing, with the number of such seeds: .*L11 \(2\)`:                    {"run", "--seeds", "2", "--for", "2s", "--scenario", "light"},
+		`rules that checked nothing, with the number of such seeds: .*L11 \(2\)`:                    {"run", "-v", "--seeds", "2", "--for", "2s", "--scenario", "light"},
 		`"excused":\{"R":\{.*"G6":\d+.*"checkedNothing":\["`:                                        {"run", "--first-seed", "23", "--seeds", "1", "--json"},
 	} {
 		_, out, errs := simrun(t, args...)

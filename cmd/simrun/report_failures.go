@@ -30,10 +30,9 @@ type shrunkJSON struct {
 	text string
 }
 
-// shrinkFailures shrinks each kind of failure of a described engine, and saves its files. After an interruption each one ends
-// with its best plan.
-func shrinkFailures(ctx context.Context, sum *failure.Summary, within time.Duration, done func(shrunkJSON)) {
-	sum.Shrink(failure.Options{Time: within, Stop: func() bool { return ctx.Err() != nil }, Done: func(r *failure.Report) { done(saveFailure(r)) }})
+// shrinkFailures shrinks each kind of failure of a described engine. After an interruption each one ends with its best plan.
+func shrinkFailures(ctx context.Context, sum *failure.Summary, within time.Duration, done func(*failure.Report)) {
+	sum.Shrink(failure.Options{Time: within, Stop: func() bool { return ctx.Err() != nil }, Done: done})
 }
 
 func saveFailure(r *failure.Report) shrunkJSON {

@@ -21,7 +21,7 @@ func TestTheSummaryDoesNotDenyALoss(t *testing.T) {
 		r.seed(timed{Result: res})
 		r.progress.End()
 		r.end(0)
-		if !strings.Contains(out.String(), want) || strings.Contains(out.String(), "none of them was lost") {
+		if !strings.Contains(out.String(), want) || strings.Contains(out.String(), "was lost") {
 			t.Errorf("want %q, got:\n%s", want, &out)
 		}
 	}

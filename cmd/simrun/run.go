@@ -28,12 +28,13 @@ import (
 
 // runCommand runs a range of seeds.
 type runCommand struct {
-	plan   planFlags
-	seeds  int
-	first  string
-	jobs   int
-	verify bool
-	json   bool
+	plan    planFlags
+	seeds   int
+	first   string
+	jobs    int
+	verify  bool
+	json    bool
+	verbose bool
 
 	keepsResults bool          // see maxKeptSeeds
 	limited      bool          // see eachInTime
@@ -71,6 +72,7 @@ func (r *runCommand) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	r.common(f, 125)
 	f.BoolVar(&r.verify, "verify", false, "run every seed twice and compare (default: one in 64)")
+	f.BoolVarP(&r.verbose, "verbose", "v", false, "also print the counts of the rules, a seed for each allowed loss, and the whole story of each failure")
 	r.plan.scenario = plan.Core
 	r.plan.register(f)
 }
@@ -228,7 +230,7 @@ func (r *runCommand) reporter(stdout io.Writer, watch *cli.Progress, opts scenar
 	if r.json {
 		return &jsonReport{out: stdout, progress: watch, planned: r.seeds, broken: broken}
 	}
-	return &textReport{out: cli.NewScreen(stdout), progress: watch, opts: opts, planned: r.seeds, broken: broken}
+	return &textReport{out: cli.NewScreen(stdout), progress: watch, opts: opts, verbose: r.verbose, planned: r.seeds, broken: broken}
 }
 
 // reporter receives the result of every seed, in order, and a call at the end.

@@ -56,7 +56,7 @@ simrun replay --html FILE.`,
 }
 
 // replayWithPage runs a plan, describes the result, and writes its timeline.
-func replayWithPage(cmd *cobra.Command, p plan.Plan, o run.RunOptions, closeTrace func() error, path, arg string) error {
+func replayWithPage(cmd *cobra.Command, p plan.Plan, o run.RunOptions, closeTrace func() error, path, arg string, verbose bool) error {
 	f, err := openPage(path, arg)
 	if err != nil {
 		return errors.Join(err, closeTrace())
@@ -70,7 +70,7 @@ func replayWithPage(cmd *cobra.Command, p plan.Plan, o run.RunOptions, closeTrac
 	if err := errors.Join(closeTrace(), writePage(cmd, f, rec, arg)); err != nil {
 		return err
 	}
-	err = describe(cmd.OutOrStdout(), rec.Checked, failure.Stories(rec))
+	err = describe(cmd.OutOrStdout(), rec.Checked, failure.Stories(rec, verbose), verbose)
 	fmt.Fprintf(cmd.OutOrStdout(), "timeline: %s\n", path)
 	return err
 }
@@ -118,7 +118,7 @@ func replayLine(flags *pflag.FlagSet, arg string) string {
 	}
 	line := cli.Command("simrun replay " + argument(arg))
 	flags.Visit(func(f *pflag.Flag) {
-		if f.Name == "html" || f.Name == "trace" || f.Name == "until" {
+		if f.Name == "html" || f.Name == "trace" || f.Name == "until" || f.Name == "verbose" {
 			return
 		}
 		values := []string{f.Value.String()}

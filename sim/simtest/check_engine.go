@@ -162,7 +162,10 @@ func (c *engineCheck) tell(t *testing.T, in input, res run.Result) string {
 		o.Time = min(reports.ShrinkTime, time.Until(deadline)/2)
 	}
 	report := reports.Shrink(res, o)
-	text := report.Text()
+	text := report.Brief()
+	if testing.Verbose() {
+		text = report.Text()
+	}
 	if c.mayStore(&in) && len(res.Violations) > 0 {
 		c.keep(t, &in, report.PlanFile())
 	}

@@ -21,7 +21,7 @@ func TestCheckEngineKeepsAndReplaysAFailure(t *testing.T) {
 	}
 	dir := t.TempDir()
 	out := engineCase(t, dir, "sync", "SIM_SEED=3")
-	told := regexp.MustCompile(`(?s)shrunk to.*power.*kept:.*(SIM_PLAN=\S+) go test.*left out: lost disks`).FindStringSubmatch(out)
+	told := regexp.MustCompile(`(?s)Fault: power.*shrunk to.*kept:.*(SIM_PLAN=\S+) go test.*left out: lost disks`).FindStringSubmatch(out)
 	if told == nil {
 		t.Fatal(out)
 	}

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
-	"slices"
 	"strings"
 
 	"trial/checks"
@@ -17,21 +15,13 @@ import (
 	"trial/sim/report/recording"
 )
 
-// Limits of the story of a described engine.
-const (
-	mostFaults   = 4
-	mostLogLines = 8
-	mostWarnings = 4
-	longestLine  = 300
-)
-
 // fromRequests tells a violation of a described engine. Its inside is unknown, so the story has only the faults, the requests
 // that show the violation, and the log.
 func (t *teller) fromRequests() Story {
 	v := t.v
 	e := findEvidence(t.r, v)
 	s := Story{
-		Tone: Broken, Headline: t.did, Rule: v.Rule, Name: ruleInfo(v.Rule).Name, Promise: t.promise, Did: t.did,
+		Tone: Broken, Headline: t.did, Rule: v.Rule, Name: ruleInfo(v.Rule).Name, Promise: t.promise, Did: t.did, Why: escape.Text(e.cause()),
 		Partition: v.Partition, Offset: v.Offset, Record: v.Record, Group: v.Group,
 	}
 	if v.Rule == "L8" { // its other parts are D3
@@ -43,8 +33,11 @@ func (t *teller) fromRequests() Story {
 		if t.r.Name(q.From) == "" { // a name keeps its case
 			step.Text = sentence(step.Text)
 		}
-		if q == e.deciding {
-			step.Text, step.Wrong, step.weight = "The deciding request: "+t.exchange(q)+e.remark, true, 99
+		if q == e.central && e.wrong {
+			step.Text, step.Wrong, step.weight = "The deciding request: "+t.exchange(q), true, 99
+		}
+		step.detail = q.From == finalReader && q != e.central // the violation says what it has read
+		if q == e.central {
 			node, from, until = q.To, q.At, cmp.Or(q.Answered, max(q.At, v.At))
 		}
 		s.Steps, end = append(s.Steps, step), max(end, q.At)
@@ -59,10 +52,11 @@ func (t *teller) fromRequests() Story {
 			e.since = x.At
 		}
 	}
-	s.Steps = append(s.Steps, t.faultsNear(cmp.Or(e.since, from), end)...)
-	s.Steps = append(s.Steps, Step{At: end, Node: t.node(node), Text: t.did, Partition: v.Partition, Group: v.Group, Wrong: e.deciding == nil, weight: 100})
+	s.Steps = append(s.Steps, t.faultsNear(e, cmp.Or(e.since, from), end)...)
+	s.Steps = append(s.Steps, Step{At: end, Node: t.node(node), Text: t.did, Partition: v.Partition, Group: v.Group, Wrong: !e.wrong, weight: 100, detail: true})
 	s.Steps = strongest(s.Steps, len(s.Steps))
 	s.Log = t.logOf(node, from, until, s.Steps[0].At, end)
+	s.unusual = t.unusualLines(e, &s, until)
 	return s
 }
 
@@ -94,85 +88,22 @@ func (t *teller) firstExit(end clock.Instant) *recording.Exit {
 	})
 }
 
-// faultsNear returns the faults before the end of a story that are closest to an instant. They include the next crash of a
-// broker, because only a recovery may show what a request has left on the disk.
-func (t *teller) faultsNear(at, end clock.Instant) (steps []Step) {
-	var crash []Step
-	for _, f := range t.r.Faults {
-		if f.Skipped != "" || f.Ended || f.At > end {
-			continue
-		}
-		text := f.Fault.String()
-		if slices.ContainsFunc(f.Nodes, func(n string) bool { return !strings.Contains(text, n) }) {
-			text += " (" + enumerate(f.Nodes) + ")"
-		}
-		step := Step{At: f.At, Text: "Fault: " + text + ".", weight: 60}
-		if slices.ContainsFunc(slices.Concat(crash, steps), func(s Step) bool { return s.At == step.At && s.Text == step.Text }) {
-			continue // a stop is reported for each of its nodes
-		}
-		ofBroker := slices.ContainsFunc(f.Nodes, func(n string) bool { return slices.Contains(t.r.Plan.BrokerNames(), n) })
-		if crash == nil && f.At > at && f.Fault.Action.Downs() && ofBroker {
-			crash = []Step{step}
-		} else {
-			steps = append(steps, step)
-		}
+// Brief returns the story of a described engine with the wrong act first, and with only the steps and lines of the log that may
+// matter. It keeps all faults if the failure is known to need them. known may be nil.
+func (s Story) Brief(needsAllFaults bool, known Routine) Story {
+	if s.Log == nil { // of another engine
+		return s
 	}
-	distance := func(s Step) clock.Duration { return max(s.At.Sub(at), at.Sub(s.At)) }
-	slices.SortStableFunc(steps, func(a, b Step) int { return cmp.Compare(distance(a), distance(b)) })
-	return append(crash, steps[:min(len(steps), mostFaults-len(crash))]...)
+	hidden := func(x Step) bool { return x.detail && !(x.fault && needsAllFaults) }
+	s.brief, s.moreFaults = true, xslices.Count(s.Steps, func(x Step) bool { return x.fault && hidden(x) })
+	s.Steps = xslices.Filter(s.Steps, func(x Step) bool { return !hidden(x) })
+	s.Log = xslices.Filter(s.unusual, func(l Step) bool { return !known[routineKind(l.Text)] })
+	s.Log = strongest(s.Log[:min(len(s.Log), briefLogLines)], briefLogLines)
+	return s
 }
 
-// startLines returns the first lines of a node after its next start within a time. They tell what it has recovered.
-func (t *teller) startLines(log []recording.Line, node int32, from, until clock.Instant) (lines []int) {
-	start := xslices.Find(t.r.Changes, func(c *checks.FaultEvent) bool {
-		return c.Kind == checks.Restart && c.Node == node && from < c.At && c.At < until
-	})
-	for i, l := range log {
-		if start != nil && int32(l.Node) == node && l.At >= start.At && len(lines) < mostLogLines {
-			lines = append(lines, i)
-		}
-	}
-	return lines
-}
-
-// warning matches the levels of common log formats, and the note about an error of a store. It only selects lines for the reader.
-var warning = regexp.MustCompile(`(?i)\b(warn|warning|wrn|error|fatal|panic|panicked)\b|^\* \S+ gets `)
-
-var wordWithDigit = regexp.MustCompile(`\w*\d\w*`)
-
-// kindOfLine returns a line of a log without its numbers and ids. Quoted text stays, because many formats quote the message.
-func kindOfLine(text string) string { return wordWithDigit.ReplaceAllString(text, "") }
-
-// logOf returns the lines of a node up to the end of [from, until], and the first warnings of any broker in [begin, end]. The
-// node 0 stands for all.
-func (t *teller) logOf(node int32, from, until, begin, end clock.Instant) []Step {
-	log := t.r.BrokerLog()
-	var own, warnings []int
-	var kinds []string
-	for i, l := range log {
-		if l.At <= until && (node == 0 || int32(l.Node) == node) {
-			own = append(own, i)
-		}
-		if begin <= l.At && l.At <= end && len(warnings) < mostWarnings && warning.MatchString(l.Text) && !slices.Contains(kinds, kindOfLine(l.Text)) {
-			warnings, kinds = append(warnings, i), append(kinds, kindOfLine(l.Text))
-		}
-	}
-	recent := xslices.Filter(own, func(i int) bool { return log[i].At >= from.Add(-clock.Second) })
-	if len(recent) < mostWarnings { // a quiet broker may have said why long before
-		recent = own[max(len(own)-mostWarnings, 0):]
-	}
-	first := max(len(recent)-mostLogLines, 0)
-	if i := slices.IndexFunc(recent, func(i int) bool {
-		return log[i].At >= from.Add(-clock.Ms(10)) && warning.MatchString(log[i].Text)
-	}); i >= 0 {
-		first = min(first, i) // the top of a stack says more than its end
-	}
-	lines := xslices.Union(recent[first:min(first+mostLogLines, len(recent))], warnings, t.startLines(log, node, until, end))
-	if len(lines) == 0 {
-		return []Step{{At: until, Node: t.node(node), Text: "(nothing has been printed)"}}
-	}
-	return xslices.Map(lines, func(i int) Step {
-		l := log[i]
-		return Step{At: l.At, Node: t.node(int32(l.Node)), Text: escape.Text(fmt.Sprintf("%.*s", longestLine, l.Text))}
-	})
+// Head returns a brief story with only its wrong act and its cause.
+func (s Story) Head() Story {
+	s.brief, s.Steps, s.Log, s.moreFaults = true, nil, nil, 0
+	return s
 }

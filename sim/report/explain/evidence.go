@@ -26,10 +26,12 @@ type evidence struct {
 	v   checks.Violation
 	all []recording.Request
 
-	shown    []*recording.Request
-	deciding *recording.Request // one of them; nil without any
-	remark   string             // about it
-	since    clock.Instant      // when a standstill or a transaction has begun, or a lost commit was sent; 0 if that is unknown
+	shown   []*recording.Request
+	central *recording.Request // the one that shows it best; nil without any
+	wrong   bool               // the broker has answered central wrongly, so that is the deciding request
+	why     string             // the cause; "" if it is unknown
+	done    clock.Instant      // later faults cannot have caused the violation; 0 if that is unknown
+	since   clock.Instant      // when a standstill or a transaction has begun, or a lost commit was sent; 0 if that is unknown
 }
 
 func findEvidence(r *recording.Recording, v checks.Violation) *evidence {
@@ -44,14 +46,15 @@ func findEvidence(r *recording.Recording, v checks.Violation) *evidence {
 	default:
 		e.cited()
 	}
-	if e.deciding == nil && len(e.shown) > 0 {
-		e.deciding = e.shown[len(e.shown)-1]
+	if e.central == nil && len(e.shown) > 0 {
+		e.central = e.shown[len(e.shown)-1]
 	}
+	e.findCause()
 	return e
 }
 
 // unanswered adds the last request of each API that a broker has read shortly before its end. Any of them may have ended it, so
-// only a single one is the deciding request. A fetch usually just waits, and counts only if it is the latest of all.
+// only a single one is central. A fetch usually just waits, and counts only if it is the latest of all.
 func (e *evidence) unanswered() {
 	for i := len(e.all) - 1; i >= 0 && e.all[i].At >= e.v.At.Add(-clock.Second); i-- {
 		q := &e.all[i]
@@ -61,7 +64,7 @@ func (e *evidence) unanswered() {
 		}
 	}
 	if len(e.shown) == 1 {
-		e.deciding = e.shown[0]
+		e.central = e.shown[0]
 	}
 }
 
@@ -119,7 +122,7 @@ func (e *evidence) cited() {
 		if x != nil && (v.Rule == "G6" || v.Rule == "G10") && !e.ofGroup(x) {
 			continue // it only marks the time from which the new owner has asked
 		}
-		e.deciding = cmp.Or(e.requestOf(x), e.deciding)
+		e.central = cmp.Or(e.requestOf(x), e.central)
 		if x != nil && x.Txn != 0 {
 			txns = xslices.AppendNew(txns, x.Txn)
 		}
@@ -131,9 +134,9 @@ func (e *evidence) cited() {
 	}
 	switch v.Rule {
 	case "L2":
-		e.deciding = cmp.Or(e.attempts(v.Record), e.deciding)
+		e.central = cmp.Or(e.attempts(v.Record), e.central)
 	case "L3":
-		e.sameNumbers(e.deciding)
+		e.sameNumbers(e.central)
 		e.finalRead()
 	case "L7", "L8", "L10":
 		e.finalRead()
@@ -142,7 +145,7 @@ func (e *evidence) cited() {
 			e.since = produce.At
 			e.nextEnd(produce)
 		}
-		e.deciding = cmp.Or(e.finalRead(), e.deciding)
+		e.central = cmp.Or(e.finalRead(), e.central)
 	case "G6", "G10":
 		if len(e.shown) > 0 { // the crash that has lost a commit follows it
 			e.since = e.shown[0].At
@@ -150,9 +153,9 @@ func (e *evidence) cited() {
 	case "T2":
 		e.nextEnd(e.attempts(v.Record))
 	case "T3", "G7":
-		e.deciding = cmp.Or(e.fetchOf(v.Client, v.Partition, v.Offset, v.At), e.deciding)
+		e.central = cmp.Or(e.fetchOf(v.Client, v.Partition, v.Offset, v.At), e.central)
 	case "T8":
-		e.deciding = cmp.Or(e.staleCommit(txns), e.start(), e.deciding)
+		e.central = cmp.Or(e.staleCommit(txns), e.start(), e.central)
 	}
 }
 
@@ -269,7 +272,7 @@ func (e *evidence) sameNumbers(produce *recording.Request) {
 		return same && q.At < produce.At && len(q.Records) > 0 && !slices.Contains(q.Records, produce.Records[0])
 	})
 	if earlier != nil {
-		e.remark = " An earlier batch of other records had the same producer id, epoch and sequence number."
+		e.why = "An earlier batch of other records had the same producer id, epoch and sequence number."
 	}
 }
 
@@ -286,10 +289,13 @@ func (e *evidence) nextEnd(produce *recording.Request) {
 	if end == nil {
 		return
 	}
-	e.show(func(q *recording.Request) bool {
+	successor := e.show(func(q *recording.Request) bool {
 		return follows(q) && isOf(q, kmsg.InitProducerID) && q.Txn == end.Txn && q.At < end.At
 	})
 	e.shown = xslices.AppendNew(e.shown, end)
+	if successor != nil && (e.v.Code == "aborted-visible" || e.v.Code == "aborted") {
+		e.why = "The transaction was unfinished when InitProducerID replaced its producer, but the broker does not report it as aborted."
+	}
 }
 
 // staleCommit adds the offset commits of some transactions. It returns one whose partition had a newer owner, or nil.
@@ -307,7 +313,8 @@ func (e *evidence) staleCommit(txns []int64) (stale *recording.Request) {
 		})
 		if newer != nil && newer.Client != x.Client && newer.Generation > x.Generation {
 			e.requestOf(newer)
-			stale, e.remark = q, fmt.Sprintf(" Its generation was stale: the partition had an owner in generation %d.", newer.Generation)
+			stale, e.wrong = q, succeeded(q)
+			e.why = fmt.Sprintf("An offset commit had a stale generation: the partition had an owner in generation %d.", newer.Generation)
 		}
 	}
 	return stale

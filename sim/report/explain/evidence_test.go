@@ -26,7 +26,7 @@ func TestEvidenceShowsTheRequestsThatMatter(t *testing.T) {
 		all    requests // one in each millisecond
 		events []history.Event
 		find   func(*evidence)
-		want   string // their positions, with ! for the deciding one
+		want   string // their positions, with ! for the central one
 		remark string
 	}{
 		{name: "an exit with two requests", find: (*evidence).unanswered, want: "1 2",
@@ -46,7 +46,7 @@ func TestEvidenceShowsTheRequestsThatMatter(t *testing.T) {
 		},
 			all:    requests{{API: "OffsetCommit"}, {API: "OffsetFetch"}},
 			events: []history.Event{{Seq: 1, Kind: history.CommitInvoked, Group: 2, Client: 101, At: ms(1)}, {Seq: 2, Kind: history.GroupOffset, Group: 1, Client: 101, At: ms(5)}}},
-		{name: "a truncation", find: func(e *evidence) { e.deciding = e.requestOf(&e.r.History[0]) }, want: "0! 1",
+		{name: "a truncation", find: func(e *evidence) { e.central = e.requestOf(&e.r.History[0]) }, want: "0! 1",
 			all:    requests{{API: "OffsetForLeaderEpoch"}, {API: "ListOffsets"}},
 			events: []history.Event{{Kind: history.Positioned, Why: history.WhyTruncation, Client: 101, At: ms(5)}}},
 		{name: "the commit of a successor", find: func(e *evidence) { e.nextEnd(&e.all[0]) }, want: "2 3",
@@ -66,29 +66,32 @@ func TestEvidenceShowsTheRequestsThatMatter(t *testing.T) {
 		var got []string
 		for i := range e.all {
 			if q := &e.all[i]; slices.Contains(e.shown, q) {
-				got = append(got, fmt.Sprint(i, chosen(q == e.deciding, "!", "")))
+				got = append(got, fmt.Sprint(i, chosen(q == e.central, "!", "")))
 			}
 		}
-		if strings.Join(got, " ") != c.want || !strings.Contains(e.remark, c.remark) {
-			t.Errorf("%s: %v with the remark %q, want %s", c.name, got, e.remark, c.want)
+		if strings.Join(got, " ") != c.want || !strings.Contains(e.why, c.remark) {
+			t.Errorf("%s: %v with the remark %q, want %s", c.name, got, e.why, c.want)
 		}
 	}
 }
 
 func TestAStoryHasTheCrashAfterItsRequest(t *testing.T) {
 	r := &recording.Recording{Plan: cluster.Plan{Brokers: 1}}
-	for _, text := range []string{"1s stop n1 for 1s", "1s stop n1 for 1s", "1s failsync n1 for 1s", "1s failsync n1 for 2s", "1s failsync n1 for 3s", "30s power n1 for 1s"} {
+	for _, text := range []string{"1s stop n1 for 1s", "1s stop n1 for 1s", "1s failsync n1 for 1s", "1s failsync n1 for 2s", "1s failsync n1 for 3s",
+		"2s pause n1 for 1s", "4s pause n1 for 1s", "30s power n1 for 1s"} {
 		f, err := faults.ParseFault(text)
 		if err != nil {
 			t.Fatal(err)
 		}
 		r.Faults = append(r.Faults, cluster.Struck{At: f.At, Fault: f, Nodes: []string{"n1"}})
 	}
-	steps := (&teller{r: r}).faultsNear(clock.Instant(clock.Second), clock.Never)
+	r.Changes = []checks.FaultEvent{{At: clock.Instant(30 * clock.Second), Kind: checks.PowerFail, Node: 1}}
+	steps := (&teller{r: r}).faultsNear(&evidence{r: r}, clock.Instant(clock.Second), clock.Never)
+	steps = xslices.Filter(steps, func(s Step) bool { return !s.detail })
 	count := func(word string) int {
 		return xslices.Count(steps, func(s Step) bool { return strings.Contains(s.Text, word) })
 	}
-	if len(steps) != mostFaults || count("power") != 1 || count("stop") != 1 {
+	if len(steps) != briefFaults || count("power") != 1 || count("stop") != 1 {
 		t.Errorf("%+v", steps)
 	}
 }

@@ -1,9 +1,11 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
@@ -20,8 +22,9 @@ const (
 
 // standstill adds the request that has failed most often before a violation, and the one that has told its sender where to go.
 func (e *evidence) standstill() {
-	e.deciding = e.secondOwner()
-	if e.deciding != nil {
+	e.central = e.secondOwner()
+	if e.central != nil {
+		e.why = "Two members of the group have got the same partition."
 		return
 	}
 	hasFailed := func(q *recording.Request) bool {
@@ -44,14 +47,14 @@ func (e *evidence) standstill() {
 		}
 	}
 	same := func(q *recording.Request) bool { return e.concerns(q) && failed(q) && outcome{q.API, q.Code} == most }
-	e.deciding = e.show(same)
-	if e.deciding == nil { // the responses are useless without an error, or the client has given up long before
-		e.deciding = e.show(func(q *recording.Request) bool { return e.concerns(q) && q.Answered != 0 && e.needed(q) })
+	e.central = e.show(same)
+	if e.central == nil { // the responses are useless without an error, or the client has given up long before
+		e.central = e.show(func(q *recording.Request) bool { return e.concerns(q) && q.Answered != 0 && e.needed(q) })
 		e.show(func(q *recording.Request) bool { return e.concerns(q) && q.Code != 0 && !works(q) })
 	} else {
 		e.countRepeats(same)
 	}
-	if d := e.deciding; d != nil && !isOf(d, kmsg.Metadata, kmsg.FindCoordinator) {
+	if d := e.central; d != nil && !isOf(d, kmsg.Metadata, kmsg.FindCoordinator) {
 		e.show(func(q *recording.Request) bool {
 			routes := d.Group == "" && d.Txn == "" && isOf(q, kmsg.Metadata) && q.Partition == d.Partition || d.Group+d.Txn != "" && isOf(q, kmsg.FindCoordinator)
 			return routes && q.From == d.From && q.At < d.At && q.Answered != 0
@@ -128,9 +131,15 @@ func (e *evidence) needed(q *recording.Request) bool {
 	return !isOf(q, kmsg.Heartbeat) && (q.Partition == e.v.Partition || e.v.Partition == "" || isOf(q, kmsg.SyncGroup, kmsg.Metadata) && q.Partition == "")
 }
 
-// countRepeats notes how often the deciding request has failed since the last success of its sender.
+// redirects are the errors that ask a client to get its leader, coordinator or membership again.
+var redirects = []int16{
+	kerr.NotLeaderForPartition.Code, kerr.NotCoordinator.Code, kerr.FencedLeaderEpoch.Code, kerr.UnknownLeaderEpoch.Code,
+	kerr.RebalanceInProgress.Code, kerr.UnknownMemberID.Code, kerr.IllegalGeneration.Code, kerr.MemberIDRequired.Code,
+}
+
+// countRepeats notes how often the central request has failed since the last success of its sender.
 func (e *evidence) countRepeats(same func(*recording.Request) bool) {
-	d, n := e.deciding, 0
+	d, n := e.central, 0
 	for i := len(e.all) - 1; i >= 0; i-- {
 		q := &e.all[i]
 		about := q.Partition == d.Partition && q.Topic == d.Topic || d.Topic != "" && partOf(q.Partition).topic == d.Topic
@@ -145,6 +154,8 @@ func (e *evidence) countRepeats(same func(*recording.Request) bool) {
 		}
 	}
 	if n > 1 {
-		e.remark = fmt.Sprintf(" That has happened %d times since %s.", n, instant(e.since))
+		// A broker that sends a client elsewhere may be right, and the one that has sent it here wrong.
+		e.wrong = !slices.Contains(redirects, d.Code)
+		e.why = fmt.Sprintf("%s has got %s %d times since %s.", d.API, cmp.Or(d.Result, "no response"), n, instant(e.since))
 	}
 }

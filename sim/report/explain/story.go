@@ -24,6 +24,7 @@ type Story struct {
 	Name     string // what the violation is, in a few words
 	Promise  string // what the rule guarantees, in one short sentence
 	Did      string // the wrong act; "" without a violation
+	Why      string // the cause of a violation of a described engine, or that it is unknown
 	Should   string // what would have been right instead
 	Steps    []Step // what led there, oldest first
 	Log      []Step // what a described engine has printed at the time of the wrong act
@@ -32,6 +33,10 @@ type Story struct {
 	Offset    int64  // an offset of it, or -1
 	Record    history.RecordID
 	Group     string // the consumer group that the story is about; "" without one
+
+	unusual    []Step // the lines of the log for Brief, the most important one first
+	brief      bool   // Did is told first, and is no step
+	moreFaults int    // that Brief has left out
 }
 
 // The tones of a story.
@@ -51,4 +56,6 @@ type Step struct {
 	Wrong     bool // this is the wrong act; if no step says so, it is the last one
 
 	weight int // how much the step explains
+	fault  bool
+	detail bool // Brief leaves it out
 }

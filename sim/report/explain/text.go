@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"trial/clock"
+	"trial/internal/phrase"
 	"trial/internal/xslices"
 )
 
@@ -22,8 +23,14 @@ func (s *Story) Text() string {
 	default:
 		wrap(&b, "", s.Headline)
 	}
+	if s.brief {
+		wrap(&b, "  ", s.Did)
+	}
+	if s.Why != "" {
+		wrap(&b, "  why: ", s.Why)
+	}
 	column := 0
-	for _, x := range s.Steps {
+	for _, x := range slices.Concat(s.Steps, s.Log) {
 		column = max(column, len(instant(x.At)))
 	}
 	for _, x := range s.Steps {
@@ -32,7 +39,10 @@ func (s *Story) Text() string {
 	if s.Should != "" {
 		wrap(&b, strings.Repeat(" ", column+4), "Right: "+s.Should)
 	}
-	if s.Log != nil {
+	if s.moreFaults > 0 {
+		fmt.Fprintf(&b, "  simrun replay -v shows %s.\n", phrase.Count(s.moreFaults, "further fault"))
+	}
+	if len(s.Log) > 0 {
 		b.WriteString("The log at that time:\n")
 	}
 	for _, x := range s.Log { // a line stays whole, so that a search finds it

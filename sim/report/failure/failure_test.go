@@ -77,8 +77,8 @@ func TestALossIsShrunkToldAndAccepted(t *testing.T) {
 		t.Fatalf("%d kinds of failures, want the loss without its consequences", sum.Kinds())
 	}
 	r := sum.Shrink(Options{})[0]
-	wantIn(t, r.Text(), "L3 record lost", "The deciding request: c1 sent Produce (t-0", "Response: offset", "Fault: power n1", "The final reader sent", "n1| ", "3 faults shrunk to 1")
-	if again := Stories(recording.Run(r.Plan)); again != r.Story || r.Plan.For > 20*clock.Second {
+	wantIn(t, r.Text(), "L3 record lost", "before n1 lost power", "c1 sent Produce (t-0", "Response: offset", "Fault: power n1", "The final reader sent", "n1| ", "3 faults shrunk to 1")
+	if again := Stories(recording.Run(r.Plan), true); again != r.Story || r.Plan.For > 20*clock.Second {
 		t.Errorf("the replay of %v tells:\n%s", r.Plan.For, again)
 	}
 
@@ -114,7 +114,7 @@ func TestAStandstillNamesTheRequestThatKeepsFailing(t *testing.T) {
 	})
 	rec := recording.Run(p)
 	t.Log(rec.Result.Sentence())
-	wantIn(t, Stories(rec), "V5 ", "The deciding request: c1 sent Produce", "INVALID_TIMESTAMP. That has happened", "sent Metadata")
+	wantIn(t, Stories(rec, false), "V5 ", "The deciding request: c1 sent Produce", "why: Produce has got INVALID_TIMESTAMP", "sent Metadata")
 }
 
 func TestDifferencesFailOnlyKafka(t *testing.T) {
@@ -152,7 +152,17 @@ func TestAWideOrWrongEntryIsRefused(t *testing.T) {
 func TestARecordedFailureHasItsStoryWithoutFurtherRuns(t *testing.T) {
 	var sum Summary
 	sum.AddRecorded(recording.Run(planWith(t, neverSyncs)))
-	wantIn(t, sum.Shrink(Options{Stop: func() bool { return true }})[0].Text(), "The deciding request", "not shrunk")
+	wantIn(t, sum.Shrink(Options{Stop: func() bool { return true }})[0].Text(), "c1 sent Produce", "not shrunk")
+}
+
+func TestTheFirstKindIsShrunkWithoutTime(t *testing.T) {
+	var sum Summary
+	sum.AddRecorded(recording.Run(planWith(t, neverSyncs)))
+	text := sum.Shrink(Options{Time: ShrinkTimeAfter(VerdictTime)})[0].Brief()
+	wantIn(t, text, "3 faults shrunk to 1", "why: The record", "Fault: power n1")
+	if strings.Count(text, "\n") > 17 || strings.Contains(text, "deciding") {
+		t.Errorf("the report is long, or blames a request:\n%s", text)
+	}
 }
 
 func TestAStopEndsTheRunOfASmallerPlan(t *testing.T) {

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"trial/checks"
+	"trial/clock"
 	"trial/internal/escape"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
@@ -31,7 +32,7 @@ import (
 const ShrinkTime = 80 * time.Second
 
 // VerdictTime limits one run of the default, and the wait of a hunt for a run. After a failure it limits the runs and the shrinking of
-// the default together.
+// the default together, except for the first kind of failure.
 const VerdictTime = 270 * time.Second
 
 // ShrinkTimeAfter returns the time for shrinking that runs have left of VerdictTime. It is negative if there is none.
@@ -45,6 +46,10 @@ const overtime = 20 * time.Second
 // mostRuns limits the runs for one failure. Later ones only round the times of its faults.
 const mostRuns = 40
 
+// The first kind of failure is shrunk beyond its time, until it has fewFaults. leastRuns are enough to try each round alone, and
+// to end the plan early.
+const fewFaults, leastRuns = 2, 8
+
 // Options limit the search for a smaller plan.
 type Options struct {
 	Time time.Duration // 0: ShrinkTime
@@ -54,6 +59,16 @@ type Options struct {
 
 	// ofLater is the time for later failures. A run that has begun may use it, or none would end on a slow broker.
 	ofLater time.Duration
+	first   bool // of a summary
+}
+
+// insists reports whether a search goes on although its time has ended. It has taken some runs and some time to get from one plan to
+// the best one.
+func (o Options) insists(from, best *plan.Plan, runs int, took time.Duration) bool {
+	if best.String() == from.String() {
+		return o.first && runs < leastRuns
+	}
+	return o.first && len(best.Faults) > fewFaults && took < VerdictTime
 }
 
 func (o Options) stopped() bool { return o.Stop != nil && o.Stop() }
@@ -68,9 +83,10 @@ type Report struct {
 	Runs    int      // of the search
 	Limited bool     // there may be a smaller plan
 
-	needs   []string // the kinds of faults that all its runs have had
-	smaller bool     // than the plan of its first run
-	told    bool     // Story is more than the sentence of the verdict
+	needs   []string        // the kinds of faults that all its runs have had
+	smaller bool            // than the plan of its first run
+	told    *explain.Story  // nil if Story is only the sentence of the verdict
+	routine explain.Routine // from the runs of the search without this failure
 }
 
 func newReport(res run.Result) *Report {
@@ -99,25 +115,35 @@ func (r *Report) shrink(o Options) {
 		return
 	}
 	found, lead := r.Result, r.Result.Violations[0]
-	end := time.Now().Add(cmp.Or(o.Time, ShrinkTime))
+	start := time.Now()
+	end := start.Add(cmp.Or(o.Time, ShrinkTime))
 	budget := cmp.Or(o.Runs, mostRuns)
 	var took time.Duration // by the latest run
 	var best *recording.Recording
+	smallest, runs := found.Plan, 0
+	insists := func() bool { return o.insists(&found.Plan, &smallest, runs, time.Since(start)) }
+	r.routine = explain.Routine{}
 	record := func(p plan.Plan) run.Result {
 		begun := time.Now()
 		// A smaller plan can take far longer, if the broker stands still in it. Only the run for a missing story must be complete.
 		needed := p.String() == found.Plan.String()
-		rec := recording.RunWith(p, run.RunOptions{Cancelled: func() bool { return !needed && (o.stopped() || time.Since(end) > o.ofLater+overtime) }})
-		took = time.Since(begun)
+		limit := end.Add(o.ofLater + overtime)
+		if insists() {
+			limit = begun.Add(VerdictTime)
+		}
+		rec := recording.RunWith(p, run.RunOptions{Cancelled: func() bool { return !needed && (o.stopped() || time.Now().After(limit)) }})
+		took, runs = time.Since(begun), runs+1
 		if rec.Result.Cancelled || rec.Result.Verdict == run.Stuck && !needed {
 			return run.Result{Plan: p, Verdict: run.Pass} // the larger plan stays, with its failure
 		}
 		if run.LeadWith(&rec.Result, lead) {
-			best = rec
+			best, smallest = rec, p
+		} else {
+			r.routine.Add(rec, clock.Never)
 		}
 		return rec.Result
 	}
-	stop := func() bool { return o.stopped() || time.Until(end) < took }
+	stop := func() bool { return o.stopped() || time.Until(end) < took && !insists() }
 	r.Plan, r.Result, r.Runs = cluster.ShrinkWith(found.Plan, cluster.ShrinkOptions{Budget: budget, KeepTimes: true, Stop: stop, Run: func(p plan.Plan) run.Result {
 		if p.String() == found.Plan.String() {
 			return found
@@ -126,7 +152,7 @@ func (r *Report) shrink(o Options) {
 	}})
 	r.Limited, r.smaller = r.Runs >= budget || stop(), r.Plan.String() != found.Plan.String()
 	r.keepNeeds(r.Result.FaultKinds)
-	if best == nil && (r.told || o.stopped()) {
+	if best == nil && (r.told != nil || o.stopped()) {
 		return
 	}
 	if best == nil {
@@ -141,7 +167,7 @@ func (r *Report) shrink(o Options) {
 
 func (r *Report) tell(rec *recording.Recording) {
 	story := explain.Violation(rec, r.Result.Violations[0])
-	r.Story, r.told = story.Text(), true
+	r.Story, r.told = story.Text(), &story
 }
 
 func (r *Report) keepNeeds(kinds []string) {
@@ -149,27 +175,59 @@ func (r *Report) keepNeeds(kinds []string) {
 }
 
 // Stories tells each kind of failure of a run, without those that follow from others. It is "" for other engines.
-func Stories(r *recording.Recording) string {
+// Without whole, the stories are brief.
+func Stories(r *recording.Recording, whole bool) string {
 	if !r.Result.Described() {
 		return ""
 	}
 	return strings.Join(xslices.Map(run.Causes(&r.Result), func(v checks.Violation) string {
 		story := explain.Violation(r, v)
+		if !whole {
+			story = story.Brief(false, nil)
+		}
 		return story.Text()
 	}), "\n")
 }
 
-// Text returns the story, and what is left of the plan.
+// Text returns the whole story, and what is left of the plan.
 func (r *Report) Text() string {
-	if r.Runs <= 1 || r.Limited && !r.smaller {
-		return r.Story + "The plan is not shrunk; simrun shrink can do that.\n"
+	if !r.isShrunk() {
+		return r.Story + r.shrinking()
 	}
-	text := fmt.Sprintf("%s%s shrunk to %d in %s, with %s and %v of faults", r.Story, phrase.Count(r.Faults, "fault"), len(r.Plan.Faults),
+	return r.Story + r.shrinking() + r.Plan.Faults.String()
+}
+
+// Brief returns what is wrong, why, and a short story.
+func (r *Report) Brief() string {
+	if r.told == nil {
+		return r.Text()
+	}
+	story := r.told.Brief(r.isShrunk() && (!r.Limited || len(r.Plan.Faults) <= fewFaults), r.routine)
+	return story.Text() + r.shrinking()
+}
+
+// Head returns what is wrong, and why.
+func (r *Report) Head() string {
+	if r.told == nil {
+		return r.Story
+	}
+	story := r.told.Head()
+	return story.Text()
+}
+
+func (r *Report) isShrunk() bool { return r.Runs > 1 && (r.smaller || !r.Limited) }
+
+// shrinking returns the line that says how far the plan is shrunk.
+func (r *Report) shrinking() string {
+	if !r.isShrunk() {
+		return "The plan is not shrunk; simrun shrink can do that.\n"
+	}
+	text := fmt.Sprintf("%s shrunk to %d in %s, with %s and %v of faults", phrase.Count(r.Faults, "fault"), len(r.Plan.Faults),
 		phrase.Count(r.Runs, "run"), phrase.Count(len(r.Plan.Clients), "client"), r.Plan.For)
 	if r.Limited {
 		text += "; simrun shrink may find less"
 	}
-	return text + "\n" + r.Plan.Faults.String()
+	return text + "\n"
 }
 
 // PlanFile returns the text of a file with the plan.

@@ -119,12 +119,14 @@ func (s *Summary) Kinds() int { return len(s.failures) }
 const sharedBy = 3
 
 // Shrink returns a report for each kind of failure. The time is for all of them, so the last ones may stay as they are.
+// The first one is shrunk even if that takes longer.
 func (s *Summary) Shrink(o Options) []*Report {
 	end := time.Now().Add(cmp.Or(o.Time, ShrinkTime))
 	for i, r := range s.failures {
 		o.Time = time.Until(end) / time.Duration(min(len(s.failures)-i, sharedBy))
 		o.ofLater = time.Until(end) - o.Time
-		if o.Time > 0 && !o.stopped() {
+		o.first = i == 0
+		if (o.Time > 0 || o.first) && !o.stopped() {
 			r.shrink(o)
 		}
 		if o.Done != nil {
@@ -143,6 +145,12 @@ func (s *Summary) Text() string {
 	for _, r := range s.Differences {
 		fmt.Fprintf(&b, "  %-4s %5d %6d  %s (seed %s)\n", r.Rule, r.Runs, r.Times, r.Example, r.Seed)
 	}
+	return escape.Text(b.String()) + s.AcceptedText()
+}
+
+// AcceptedText returns a line for each accepted failure.
+func (s *Summary) AcceptedText() string {
+	var b strings.Builder
 	for _, r := range s.Accepted {
 		seen := fmt.Sprintf("%s in %d of %s", phrase.Count(r.Times, "time"), r.Runs, phrase.Count(s.runs, "run"))
 		if r.Runs == 0 {

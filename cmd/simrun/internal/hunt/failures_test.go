@@ -39,7 +39,7 @@ func TestAFailureOfADescribedEngineHasItsStoryWithoutFurtherRuns(t *testing.T) {
 	if err != nil || len(h.Failures) == 0 {
 		t.Fatalf("%v, with %d failures", err, len(h.Failures))
 	}
-	if f := h.Failures[0]; f.Attempts > 1 || !strings.Contains(f.Report.Story, "The deciding request") {
+	if f := h.Failures[0]; f.Attempts > 1 || !strings.Contains(f.Report.Story, "sent Produce") {
 		t.Errorf("after %d runs:\n%s", f.Attempts, f.Report.Story)
 	}
 }

@@ -1,0 +1,113 @@
+package main
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"trial/checks"
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+	"trial/sim/cluster/run"
+)
+
+// claims are what the brief summary calls checked or not checked. A claim counts only if each of its rules has checked something.
+var claims = []struct {
+	words string
+	rules []string
+}{
+	{"losses with acks=all", []string{"L3"}},
+	{"duplicates", []string{"L2"}},
+	{"order", []string{"L4"}},
+	{"linearizability", []string{"LIN"}},
+	{"consumer groups", []string{"G5", "G6"}},
+	{"transactions", []string{"T1"}},
+	{"exactly-once", []string{"T8"}},
+	{"share groups", []string{"S1"}},
+	{"ACLs", []string{"A1"}},
+	{"recovery after faults", []string{"V5"}},
+	{"progress with a node down", []string{"V17"}},
+	{"equal replicas", []string{"C1"}},
+	{"the brokers' internal state", []string{"W1"}},
+}
+
+// printBrief prints the summary below the verdict, without -v. A failure vouches for nothing, so it lists no checks.
+func (r *textReport) printBrief() {
+	r.out.Say(4, fmt.Sprintf("  %s faults injected, %s records acknowledged; -v prints more", group(r.total.Faults), group(r.total.Acked)))
+	r.printForbiddenLosses()
+	leftOut, notes := splitNotes(r.total.Notes)
+	if r.failed == 0 {
+		r.printClaims()
+		r.printList("left out", leftOut, "; ")
+		r.printList("allowed by Kafka", r.allowed(), "; ")
+	}
+	var differences []string
+	for _, d := range r.sum.Differences {
+		differences = xslices.AppendNew(differences, strings.TrimPrefix(checks.RuleTitle(d.Rule), d.Rule+" "))
+	}
+	r.printList("differences from Kafka, which fail no run", differences, "; ")
+	printEngineLimits(r.out, notes, nil)
+	fmt.Fprint(r.out.W, r.sum.AcceptedText())
+}
+
+func (r *textReport) printList(title string, items []string, separator string) {
+	if len(items) > 0 {
+		r.out.Say(4, "  "+title+": "+strings.Join(items, separator))
+	}
+}
+
+func (r *textReport) printClaims() {
+	hidden := run.Unchecked(r.plan.Engine)
+	idle := func(rule string) bool {
+		return slices.Contains(hidden, rule) || !slices.ContainsFunc(r.total.Evaluations, func(e checks.Evaluation) bool { return e.Rule == rule && e.Evaluated > 0 })
+	}
+	var checked, unchecked []string
+	for _, c := range claims {
+		if slices.ContainsFunc(c.rules, idle) {
+			unchecked = append(unchecked, c.words)
+		} else {
+			checked = append(checked, c.words)
+		}
+	}
+	excuses := xslices.Map(slices.Sorted(maps.Keys(r.total.Excused)), func(c string) string { return weaknesses[c] })
+	if r.suspended != nil {
+		excuses = append(excuses, "damaged internal logs")
+	}
+	if len(excuses) > 0 {
+		unchecked = append(unchecked, "some rules after "+phrase.List(excuses, "and"))
+	}
+	r.printList("checked", checked, ", ")
+	r.printList("not checked", unchecked, ", ")
+}
+
+// allowed returns the losses and duplicates that fail no run.
+func (r *textReport) allowed() (list []string) {
+	for _, c := range r.losses {
+		list = append(list, phrase.Count(c.lost, "record")+" lost "+c.why())
+	}
+	if list == nil && r.excused == 0 { // an accepted failure may be a loss
+		list = []string{"losses such as those of acks=0 and acks=1, but no record was lost"}
+	}
+	for _, c := range r.duplicates {
+		list = append(list, fmt.Sprintf("%s written twice by its idempotent producer (%s)", phrase.Count(c.lost, "record"), c.of))
+	}
+	effects := xslices.Map(r.unmarked, func(c lossCause) string { return phrase.Count(c.lost, "record") + " " + c.of })
+	if len(effects) > 0 {
+		list = append(list, phrase.List(effects, "and")+", because a transaction marker was missing")
+	}
+	return list
+}
+
+// splitNotes returns the subjects of the notes "left out: SUBJECT: REASON", and the other notes. It only shortens them for the reader.
+func splitNotes(notes []string) (leftOut, others []string) {
+	for _, note := range notes {
+		if rest, is := strings.CutPrefix(note, "left out: "); is {
+			what, _, _ := strings.Cut(rest, ": ")
+			leftOut = xslices.AppendNew(leftOut, what)
+		} else {
+			others = append(others, note)
+		}
+	}
+	return leftOut, others
+}
