@@ -16,20 +16,21 @@ import (
 var claims = []struct {
 	words string
 	rules []string
+	needs func(total *run.Result) bool // if not nil, the rules also count runs that lack the subject
 }{
-	{"losses with acks=all", []string{"L3"}},
-	{"duplicates", []string{"L2"}},
-	{"order", []string{"L4"}},
-	{"linearizability", []string{"LIN"}},
-	{"consumer groups", []string{"G5", "G6"}},
-	{"transactions", []string{"T1"}},
-	{"exactly-once", []string{"T8"}},
-	{"share groups", []string{"S1"}},
-	{"ACLs", []string{"A1"}},
-	{"recovery after faults", []string{"V5"}},
-	{"progress with a node down", []string{"V17"}},
-	{"equal replicas", []string{"C1"}},
-	{"the brokers' internal state", []string{"W1"}},
+	{"losses with acks=all", []string{"L3"}, func(r *run.Result) bool { return r.Acked > r.AckedOne }},
+	{"duplicates", []string{"L2"}, nil},
+	{"order", []string{"L4"}, nil},
+	{"linearizability", []string{"LIN"}, nil},
+	{"consumer groups", []string{"G5", "G6"}, nil},
+	{"transactions", []string{"T1"}, nil},
+	{"exactly-once", []string{"T8"}, nil},
+	{"share groups", []string{"S1"}, nil},
+	{"ACLs", []string{"A1"}, nil},
+	{"recovery after faults", []string{"V5"}, func(r *run.Result) bool { return r.Faults > 0 }},
+	{"progress with a node down", []string{"V17"}, nil},
+	{"equal replicas", []string{"C1"}, nil},
+	{"the brokers' internal state", []string{"W1"}, nil},
 }
 
 // printBrief prints the summary below the verdict, without -v. A failure vouches for nothing, so it lists no checks.
@@ -64,7 +65,7 @@ func (r *textReport) printClaims() {
 	}
 	var checked, unchecked []string
 	for _, c := range claims {
-		if slices.ContainsFunc(c.rules, idle) {
+		if slices.ContainsFunc(c.rules, idle) || c.needs != nil && !c.needs(&r.total) {
 			unchecked = append(unchecked, c.words)
 		} else {
 			checked = append(checked, c.words)
@@ -87,7 +88,7 @@ func (r *textReport) allowed() (list []string) {
 		list = append(list, phrase.Count(c.lost, "record")+" lost "+c.why())
 	}
 	if list == nil && r.excused == 0 { // an accepted failure may be a loss
-		list = []string{"losses such as those of acks=0 and acks=1, but no record was lost"}
+		list = []string{"some losses, as with acks=1, but no record was lost"}
 	}
 	for _, c := range r.duplicates {
 		list = append(list, fmt.Sprintf("%s written twice by its idempotent producer (%s)", phrase.Count(c.lost, "record"), c.of))

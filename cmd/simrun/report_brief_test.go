@@ -11,19 +11,19 @@ import (
 )
 
 func TestAPassIsBriefAndClaimsOnlyWhatRan(t *testing.T) {
-	out := expectBrief(t, "run", "--seeds", "1", "--for", "2s", "--scenario", "light")
-	if !regexp.MustCompile(`checked: losses with acks=all.* not checked: .*consumer groups, transactions.* allowed by Kafka: `).MatchString(out) {
-		t.Error(out)
+	for acks, want := range map[string]string{
+		"all": `more checked: losses with acks=all.* not checked: consumer groups, transactions.*recovery after faults.* allowed by Kafka: `,
+		"1":   `not checked: losses with acks=all`,
+		"0":   `not checked: losses with acks=all`,
+	} {
+		code, out, errs := simrun(t, "run", "--seeds", "1", "--for", "2s", "--scenario", "light", "--acks", acks)
+		if code != cli.ExitPass || strings.Count(out, "\n") > 10 || regexp.MustCompile(`\b[A-Z]\d+\b`).MatchString(out) {
+			t.Errorf("status %d; want ten lines without codes of rules:\n%s%s", code, out, errs)
+		}
+		if !regexp.MustCompile(want).MatchString(strings.Join(strings.Fields(out), " ")) {
+			t.Errorf("acks=%s does not print %s:\n%s", acks, want, out)
+		}
 	}
-}
-
-// expectBrief returns the output of a pass in one line.
-func expectBrief(t *testing.T, args ...string) string {
-	code, out, errs := simrun(t, args...)
-	if code != cli.ExitPass || strings.Count(out, "\n") > 10 || regexp.MustCompile(`\b[A-Z]\d+\b`).MatchString(out) {
-		t.Errorf("status %d; want ten lines without codes of rules:\n%s%s", code, out, errs)
-	}
-	return strings.Join(strings.Fields(out), " ")
 }
 
 func TestABriefPassKeepsItsLimits(t *testing.T) {

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"trial/checks"
 	"trial/clock"
 	"trial/internal/escape"
@@ -36,7 +38,7 @@ func (t *teller) fromRequests() Story {
 		if q == e.central && e.wrong {
 			step.Text, step.Wrong, step.weight = "The deciding request: "+t.exchange(q), true, 99
 		}
-		step.detail = q.From == finalReader && q != e.central // the violation says what it has read
+		step.detail = q.From == finalReader && (q != e.central || !e.wrong && isOf(q, kmsg.ListOffsets)) // the violation says what it has read
 		if q == e.central {
 			node, from, until = q.To, q.At, cmp.Or(q.Answered, max(q.At, v.At))
 		}

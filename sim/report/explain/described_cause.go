@@ -59,6 +59,8 @@ func (e *evidence) findCause() {
 	e.wrong = e.wrong || q.Answered != 0 && isOf(q, response.apis...)
 	switch {
 	case e.why != "":
+	case e.v.Rule == "L1" && !e.wrong:
+		e.reusedOffset()
 	case e.v.Rule == "L2":
 		e.duplicate()
 	case (e.v.Rule == "L3" || e.v.Rule == "L10") && isOf(q, kmsg.Produce) && succeeded(q):
@@ -89,6 +91,14 @@ func (e *evidence) reads() []history.Event {
 	return xslices.Filter(e.r.History, func(x history.Event) bool {
 		return (x.Kind == history.Delivered || x.Kind == history.Dumped) && e.partitionOf(&x) == e.v.Partition
 	})
+}
+
+// reusedOffset tells that the central request has got an offset that an earlier response had for another record.
+func (e *evidence) reusedOffset() {
+	first, q := e.shown[0], e.central
+	if isOf(q, kmsg.Produce) && succeeded(q) && first.At < q.At {
+		e.why = fmt.Sprintf("%s acknowledged a record with an offset that was already used%s.", e.r.Name(q.To), e.ends(", after ", first.At, q.At))
+	}
 }
 
 // duplicate finds the response that has led to the second copy of a record. A broker must store a batch with new numbers, so then
