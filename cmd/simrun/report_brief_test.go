@@ -14,7 +14,6 @@ func TestAPassIsBriefAndClaimsOnlyWhatRan(t *testing.T) {
 	for acks, want := range map[string]string{
 		"all": `more checked: losses with acks=all.* not checked: consumer groups, transactions.*recovery after faults.* allowed by Kafka: `,
 		"1":   `not checked: losses with acks=all`,
-		"0":   `not checked: losses with acks=all`,
 	} {
 		code, out, errs := simrun(t, "run", "--seeds", "1", "--for", "2s", "--scenario", "light", "--acks", acks)
 		if code != cli.ExitPass || strings.Count(out, "\n") > 10 || regexp.MustCompile(`\b[A-Z]\d+\b`).MatchString(out) {

@@ -191,7 +191,7 @@ func (e *evidence) pendingOffset() {
 
 // cause returns the sentence that says why the rule is violated.
 func (e *evidence) cause() string {
-	if ruleInfo(e.v.Rule).Area == checks.AreaRun { // the violation quotes the process
+	if e.v.Rule == "EXIT" || e.v.Rule == "ASSERT" { // the violation quotes the process
 		return ""
 	}
 	return cmp.Or(e.why, "The requests do not show the cause.")

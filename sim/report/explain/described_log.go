@@ -97,8 +97,13 @@ func (known Routine) Add(r *recording.Recording, before clock.Instant) {
 	}
 }
 
+// nameInSentence matches a quoted word, such as a client id, but not the value of a field, which may be the whole message.
+var nameInSentence = regexp.MustCompile(`(\w |\()"[\w.-]*"`)
+
 // routineKind returns only the beginning of kindOfLine, because the length of its numbers decides where a long line is cut.
-func routineKind(text string) string { return fmt.Sprintf("%.*s", longestLine/2, kindOfLine(text)) }
+func routineKind(text string) string {
+	return fmt.Sprintf("%.*s", longestLine/2, kindOfLine(nameInSentence.ReplaceAllString(text, "$1")))
+}
 
 // firstFault returns the time of the first fault, or clock.Never.
 func firstFault(r *recording.Recording) clock.Instant {

@@ -53,7 +53,7 @@ func TestABriefStoryHasWhatMayMatter(t *testing.T) {
 		}
 		r.Faults = append(r.Faults, cluster.Struck{At: f.At, Fault: f, Nodes: []string{f.Left[0].Node}})
 	}
-	for i, text := range []string{"WARN no zone for c1", "ERROR no space", "WARN no zone for c2", "WARN idle"} {
+	for i, text := range []string{`WARN no zone for "worker" c1`, "ERROR no space", `WARN no zone for "lister" c2`, "WARN idle"} {
 		r.Log = append(r.Log, recording.Line{At: atSecond(i + 1), Node: 1, Text: text})
 	}
 	known := Routine{}
