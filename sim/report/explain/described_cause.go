@@ -67,7 +67,10 @@ func (e *evidence) findCause() {
 		e.loss()
 	case e.v.Rule == "T8" && isOf(q, kmsg.OffsetFetch):
 		e.pendingOffset()
+	case e.v.Rule == "L3" && q.Code == kerr.DuplicateSequenceNumber.Code:
+		e.why = e.r.Name(q.To) + " called the batch a duplicate, which a producer takes as an acknowledgement."
 	case e.wrong:
+		e.done = q.Answered
 		first := slices.MinFunc(e.shown, func(a, b *recording.Request) int { return cmp.Compare(a.At, b.At) })
 		retry := first != q && len(q.Records) > 0 && slices.Equal(first.Records, q.Records)
 		did := cmp.Or(response.did, "gave a wrong response to "+chosen(retry, "a retry of ", "")+q.API)
