@@ -37,6 +37,8 @@ type Offer struct {
 	ConsumerSession clock.Duration
 	// ServicesStart is the time that the services have taken before the brokers could start.
 	ServicesStart clock.Duration
+	// Formed is the time after which nodes that meet through a service know each other; 0 for other nodes.
+	Formed clock.Duration
 	// Start is the time until the first acknowledgement, and Ack the time that a later one takes.
 	Start, Ack clock.Duration
 	// Failover is the time until another node has replaced a silent leader; 0 if none has.

@@ -80,6 +80,10 @@ func (s *Setup) Boot(h engine.Host) {
 	}
 	s.admin = a
 	s.timer.Fire = s.next
+	if p := s.w.Plan; p.Engine.Offered().Formed > 0 && p.Scenario != "" { // the times of a written plan do not allow for it
+		h.SetTimer(&s.timer, h.Now().Add(p.Engine.Offered().Formed))
+		return
+	}
 	s.next()
 }
 
@@ -140,7 +144,7 @@ func (s *Setup) Refusal() *sim.Violation {
 
 // Overdue returns the violation of a setup that is not finished, although no fault has begun.
 func (s *Setup) Overdue() *sim.Violation {
-	return cmp.Or(s.Refusal(), s.w.setupFailure("topic %s was not created within %v, without any fault", s.topics[s.done].Name, s.w.Now()))
+	return cmp.Or(s.Refusal(), s.w.setupFailure("topic %s was not created within %v, without any fault", s.topics[s.done].Name, clock.Duration(s.w.Now())/clock.Second*clock.Second))
 }
 
 // Unfinished returns the violation of a setup that has not created all topics, or nil.

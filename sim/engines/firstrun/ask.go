@@ -140,7 +140,7 @@ func (s *session) run(e plan.Engine, brokers int32) (logs []string, err error) {
 
 func (s *session) askAll() error {
 	s.start()
-	for _, step := range []func() error{s.askVersions, s.askBrokers, s.askTopics, s.askRecords, s.askOneCluster, s.askFeatures, s.askConsumerSession, s.askConfigs, s.askBatches} {
+	for _, step := range []func() error{s.askVersions, s.askBrokers, s.awaitMembers, s.askTopics, s.askRecords, s.askOneCluster, s.askFeatures, s.askConsumerSession, s.askConfigs, s.askBatches} {
 		err := step()
 		err = cmp.Or(s.ended(), err)
 		if err != nil {

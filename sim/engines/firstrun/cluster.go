@@ -81,6 +81,17 @@ func (s *session) askBrokers() error {
 	})
 }
 
+// awaitMembers lets nodes that meet through a service finish that. An operator creates topics only afterwards, and a failure
+// before that time would keep a run from testing anything.
+func (s *session) awaitMembers() error {
+	const margin = 2 * clock.Second // other seeds have other times
+	if p := s.w.Plan; len(s.links) > 1 && p.Engine.OwnDesign() && plan.HasServices(p) && !s.Unlisted {
+		s.w.RunUntil(s.w.Now().Add(margin))
+		s.Formed = clock.Duration(s.w.Now()) - s.ServicesStart
+	}
+	return nil
+}
+
 // askOneCluster requires that a client finds the records, whichever node it asks first.
 func (s *session) askOneCluster() error {
 	err := s.eachNode(func() error { return s.insist(worksWithin, s.findRecords) })

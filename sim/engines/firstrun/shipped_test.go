@@ -166,3 +166,18 @@ func TestAZombieOutlastsTheBrokersOwnSession(t *testing.T) {
 	}
 	t.Errorf("no member expires, with a session of %v", e.Offer.ConsumerSession)
 }
+
+func TestTheTopicsWaitUntilTheClusterHasFormed(t *testing.T) {
+	e := asked(t, engineWith(1, plan.InISR, unchanged))
+	e.Offer.Formed = 4 * clock.Second
+	p, err := scenario.Draw(1, scenario.Options{Engine: e, Scenario: "calm"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := run.Open(p, run.RunOptions{})
+	defer s.Abandon()
+	err = s.Await("the topics", clock.Minute, s.Ready)
+	if err != nil || s.Now() < clock.Instant(e.Offer.Formed) {
+		t.Errorf("ready at %v: %v", s.Now(), err)
+	}
+}
