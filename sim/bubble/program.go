@@ -2,6 +2,7 @@ package bubble
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -11,18 +12,22 @@ import (
 
 	"trial/internal/process"
 	"trial/sim/program"
+	"trial/try/goprogram"
 )
 
 // Program is a program in any language that runs on machines of its own, in virtual time.
 type Program struct {
+	code
 	c       *Cluster
 	service *program.Service
 	onLine  []func(machine, line string)
 }
 
+type code = goprogram.Handle
+
 // Program starts a command on new client nodes, name-1 to name-N for N replicas, as simrun try does. It finds the brokers in
 // KAFKA_BOOTSTRAP_SERVERS and in place of {{brokers}} in its arguments. Arguments such as NAME=VALUE before the command are
-// variables. It needs Linux, and a cluster of Run or Open.
+// variables. A Go package, as in "../cmd/billing" or after "go", "run", is built once. It needs Linux, and a cluster of Run or Open.
 func (c *Cluster) Program(name string, replicas int, command ...string) (*Program, error) {
 	first := slices.IndexFunc(command, func(arg string) bool { return !strings.Contains(arg, "=") })
 	if first < 0 {
@@ -31,6 +36,14 @@ func (c *Cluster) Program(name string, replicas int, command ...string) (*Progra
 	dir, err := os.Getwd()
 	if err != nil {
 		return nil, err
+	}
+	var built goprogram.Result
+	if r, args := goprogram.OfCommand(dir, command[:first], command[first:]); r != nil {
+		built, err = c.build(*r)
+		if err != nil {
+			return nil, err
+		}
+		command = slices.Concat(command[:first], []string{built.Path}, args)
 	}
 	p := &Program{c: c, service: &program.Service{Name: name, Dir: dir, Restart: program.OnFailure}}
 	for i := range replicas {
@@ -44,6 +57,7 @@ func (c *Cluster) Program(name string, replicas int, command ...string) (*Progra
 	}
 	c.act(&err, func() {
 		if err = c.d.openPrograms(); err == nil {
+			c.d.world.AtLocalhost, p.code = c.fakeAt, goprogram.Watch(c.d.world, p.service, built)
 			err = c.d.world.Add(p.service)
 		}
 		c.mu.Lock()
@@ -51,6 +65,27 @@ func (c *Cluster) Program(name string, replicas int, command ...string) (*Progra
 		c.d.programs, c.programHosts = append(c.d.programs, p), append(c.programHosts, p.Machines()...)
 	})
 	return p, err
+}
+
+// build builds a Go package. Virtual time stands still meanwhile, so the watchdog rests.
+func (c *Cluster) build(r goprogram.Request) (built goprogram.Result, err error) {
+	c.act(&err, func() {
+		wasOff := c.d.watch.off.Swap(true)
+		defer c.d.watch.off.Store(wasOff)
+		built, err = r.Build(context.Background())
+	})
+	if built.Error != "" {
+		err = errors.New(built.Error)
+	}
+	return built, err
+}
+
+// fakeAt returns the node of the test function if that listens at a port, as an httptest.Server does. Otherwise it returns "".
+func (c *Cluster) fakeAt(port uint16) string {
+	if app := c.first().n; app.listens(fmt.Sprint(app.name, ":", port)) {
+		return app.name
+	}
+	return ""
 }
 
 // tracer is the goroutine that runs the programs while the driver waits. The supervisor locks it to its thread, which the

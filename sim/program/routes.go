@@ -130,6 +130,8 @@ func (w *World) route(asked Endpoint) Endpoint {
 		return Endpoint{w.services[i].Name, asked.Port}
 	case routed:
 		return to
+	case local && w.AtLocalhost != nil && w.AtLocalhost(asked.Port) != "":
+		return Endpoint{w.AtLocalhost(asked.Port), asked.Port}
 	case local && asked.Port == kafkaPort:
 		return Endpoint{Host: Cluster}
 	}

@@ -52,6 +52,8 @@ type World struct {
 	OnOverdue func(m *Machine, grace time.Duration) bool
 	// OnRefused, if it is not nil, gets the first statement or call of each client that a fault makes fail.
 	OnRefused func(Refused)
+	// AtLocalhost, if it is not nil, returns the node that localhost reaches at a port without a route, or "".
+	AtLocalhost func(port uint16) string
 	// OnSurge, if it is not nil, gets each machine that a rollout adds.
 	OnSurge func(m *Machine)
 	// Changes has what rollouts and probes have done, in order.
@@ -188,6 +190,11 @@ func (w *World) Run(until time.Duration) error {
 		w.fail(w.computers.run(until))
 	}
 	return w.err
+}
+
+// HasRun reports whether Run has nothing left to do for the programs up to a time. Any goroutine may ask between two calls of Run.
+func (w *World) HasRun(until time.Duration) bool {
+	return w.err == nil && w.Now() >= until && !w.due(until) && len(w.sending) == 0
 }
 
 // At calls f at a given time, when neither a program nor a node of the cluster runs.

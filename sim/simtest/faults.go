@@ -14,6 +14,7 @@ import (
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
+	"trial/try/goprogram"
 )
 
 // script records the calls of the test function. It also lists which of its faults are
@@ -30,6 +31,8 @@ type script struct {
 
 	sizes  []size // chosen so far
 	limits []size // of shrinking
+
+	unbuilt *goprogram.Request // see noteBuild
 }
 
 // size is a number that the function chose, and that shrinking can reduce: "count 2" is the second call of

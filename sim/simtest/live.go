@@ -273,7 +273,7 @@ func (o *outcome) tellEnds(s hosted, failed bool) {
 	exits := s.Exits()
 	for _, e := range exits[:min(len(exits), fewExits)] {
 		if e.Err != nil {
-			o.ends = append(o.ends, fmt.Sprintf("%s  %s ended: %v", ms(clock.Instant(e.At)), e.Machine, e.Err))
+			o.ends = append(o.ends, fmt.Sprintf("%s  %s ended: %v", ms(clock.Instant(e.At)), e.Machine, withCause(e.Err)))
 		}
 	}
 	if n := len(exits) - fewExits; n > 0 {

@@ -18,6 +18,7 @@ import (
 	_ "trial/internal/lessgc" // it prepares the heap of a run
 	"trial/sim/cluster"
 	"trial/sim/service"
+	"trial/try/goprogram"
 )
 
 // envRun names the folder of one run. Only the processes that Live starts have it. The patched runtime
@@ -44,6 +45,7 @@ type order struct {
 	Clock     bool   // the function is one of Run; see compareClocks
 	Draws     []byte // see property.Case
 	Probe     *probeOrder
+	Built     []goprogram.Result
 	Spared    *sparedStop
 	Tolerance *tolerance
 	Window    *service.Window
@@ -121,6 +123,7 @@ func (r *runner) asChild(t *testing.T) {
 		t.Fatal(err)
 	}
 	a.spared, a.tolerance, a.window, a.probe = o.Spared, o.Tolerance, o.Window, o.Probe
+	goprogram.Adopt(o.Built)
 	crash, notes := r.create(t, fileCrash), r.create(t, fileNotes)
 	if err := debug.SetCrashOutput(crash, debug.CrashOptions{}); err != nil {
 		t.Fatal(err)

@@ -16,6 +16,11 @@ type Program struct {
 // Program starts a command as a service, on the machines billing-1 to billing-3 for the name billing and three replicas. It
 // runs unmodified and in virtual time, as with simrun try, so it may be Java, Python, or Go with cgo. It needs Linux.
 //
+// The command may be a main package of Go: its folder, as in "../cmd/billing", or "go", "run" with flags. It is built once, in its own
+// module, and a failure names the lines of its code. A kill erases its package variables, unlike those of a Service.
+//
+// The program reaches the servers that the test function has started, such as an httptest.Server, at their addresses.
+//
 // The program finds the brokers in KAFKA_BOOTSTRAP_SERVERS and in place of {{brokers}} in its arguments. Arguments such as
 // NAME=VALUE before the command are variables. What it writes to files is lost at a restart.
 func (c *LiveCluster) Program(name string, replicas int, command ...string) *Program {
@@ -25,6 +30,7 @@ func (c *LiveCluster) Program(name string, replicas int, command ...string) *Pro
 	n := c.size(copiesKey+" "+name, replicas)
 	c.script.call(c.Cluster, "Program %s with %d replicas", name, n)
 	p, err := c.live.b.Program(name, n, command...)
+	c.askForBuild(err)
 	c.must(err)
 	c.watchRaces(p)
 	c.mu.Lock()

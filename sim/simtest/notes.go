@@ -4,21 +4,23 @@ import (
 	"trial/clock"
 	"trial/internal/xslices"
 	"trial/sim/service/promise"
+	"trial/try/goprogram"
 )
 
 // note is one entry of what happens in a run: a call, a fault, a line, a failure. A run in a process of
 // its own writes its notes to a file at once, so that they survive a crash.
 type note struct {
 	Kind      noteKind
-	At        clock.Instant `json:",omitempty"`
-	Text      string        `json:",omitempty"`
-	Key       string        `json:",omitempty"` // of a failure
-	Own       int           `json:",omitempty"` // as in promise.Fault
-	Nodes     []string      `json:",omitempty"`
-	Fault     faultKind     `json:",omitzero"`
-	Size      int           `json:",omitempty"`
-	Variables []string      `json:",omitempty"` // that a probe has restored
-	End       *summary      `json:",omitempty"`
+	At        clock.Instant      `json:",omitempty"`
+	Text      string             `json:",omitempty"`
+	Key       string             `json:",omitempty"` // of a failure
+	Own       int                `json:",omitempty"` // as in promise.Fault
+	Nodes     []string           `json:",omitempty"`
+	Fault     faultKind          `json:",omitzero"`
+	Size      int                `json:",omitempty"`
+	Variables []string           `json:",omitempty"` // that a probe has restored
+	End       *summary           `json:",omitempty"`
+	Build     *goprogram.Request `json:",omitempty"`
 }
 
 type noteKind string
@@ -33,6 +35,7 @@ const (
 	noteSize    noteKind = "size"    // the function chooses a size that shrinking may reduce
 	noteOutside noteKind = "outside" // a connection to a real server
 	noteStart   noteKind = "start"   // of a process of a Service
+	noteBuild   noteKind = "build"   // the run ends, because it needs a Go package that is not built
 	noteCleanup noteKind = "cleanup" // the test has failed after the run, when its output had this size
 	noteEnd     noteKind = "end"     // the run is complete
 )
@@ -60,6 +63,8 @@ func (c *Cluster) apply(n note) {
 		c.outside = xslices.AppendNew(c.outside, n.Text)
 	case noteStart:
 		c.starts, c.restored = c.starts+1, xslices.Union(c.restored, n.Variables)
+	case noteBuild:
+		c.script.unbuilt = n.Build
 	case noteOwn:
 		c.script.count++
 	case noteFault:

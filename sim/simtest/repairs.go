@@ -43,6 +43,14 @@ func (c *Cluster) noteExits(s hosted) {
 	c.seen.Repaired.Exits = append(c.seen.Repaired.Exits, exits...)
 }
 
+// withCause describes the end of a service. It adds what an exit status does not tell, such as a panic and its line.
+func withCause(err error) string {
+	if e, ok := errors.AsType[*repairs.StatusError](err); ok && e.Cause.Error != "" && e.Cause.Error != e.Status {
+		return e.Status + ", after " + e.Cause.String()
+	}
+	return err.Error()
+}
+
 // watchRaces notes the reports of Go's race detector in the output of a program. A race of a function fails the test.
 func (c *Cluster) watchRaces(p *bubble.Program) {
 	readers := map[string]*repairs.RaceReader{}

@@ -57,6 +57,7 @@ func TestPlainGoTestInAnotherModule(t *testing.T) {
 	t.Run("red stays red", m.redStaysRed)
 	t.Run("windows", m.windows)
 	t.Run("shared memory", m.sharedMemory)
+	t.Run("a Go package", m.goPackage)
 	t.Run("accepted", m.accepted)
 	t.Run("sources", m.sources)
 }

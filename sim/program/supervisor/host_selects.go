@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"cmp"
 	"debug/elf"
-	"debug/gosym"
 	"io"
 	"sync"
 	"unsafe"
@@ -50,18 +49,13 @@ func findSelect(r io.ReaderAt) []uint64 {
 	if text == nil || lines == nil {
 		return nil
 	}
-	data, _ := lines.Data() // without it the table has no functions
-	table, err := gosym.NewTable(nil, gosym.NewLineTable(data, 0))
-	if err != nil {
-		return nil
-	}
-	f := table.LookupFunc("runtime.selectgo")
-	if f == nil || f.End <= f.Entry || f.End > text.Size {
+	entry, end := findGoFunction(lines, "runtime.selectgo")
+	if end <= entry || end > text.Size {
 		return nil
 	}
 	// An external linker puts some code of C before that of Go, and a stripped file does not say how much.
 	const searched, alignment = 1 << 20, 16
-	code, base, size := make([]byte, min(searched, text.Size-f.Entry)), text.Offset+f.Entry, f.End-f.Entry
+	code, base, size := make([]byte, min(searched, text.Size-entry)), text.Offset+entry, end-entry
 	_, _ = r.ReadAt(code, int64(base)) // zeros match nothing
 	for at := uint64(0); size <= searched && at+size <= uint64(len(code)); at += alignment {
 		if !isWholeFunction(code[at : at+size]) {

@@ -15,8 +15,6 @@ import (
 	"strconv"
 	"strings"
 
-	"golang.org/x/mod/modfile"
-
 	"trial/sim/program"
 	"trial/try/internal/gobuild"
 )
@@ -29,6 +27,9 @@ const agentFolder = "_trial"
 
 // unfitFlag matches the flags that rewrite files themselves, or that would report the reads of the agent.
 var unfitFlag = regexp.MustCompile(`(?:^|\s)-?(-overlay|-cover(?:pkg|mode)|-(?:cover|race|msan|asan)(?:\s|$|=true))`)
+
+// moduleLine matches the path in a go.mod. Go tests link this package, so golang.org/x/mod would need a line in their go.sum.
+var moduleLine = regexp.MustCompile(`(?m)^\s*module[\s("]+([\w.~+-]+(?:/[\w.~+-]+)*)`)
 
 // Build returns the path of the watched program. plain is the result of p.Build. An error says why the code cannot be watched.
 func Build(ctx context.Context, p gobuild.Package, plain string, code *program.CodeSetting) (string, error) {
@@ -95,11 +96,11 @@ func overlay(ctx context.Context, p gobuild.Package, code *program.CodeSetting) 
 		goMod = filepath.Join(main.Module.Dir, "go.mod")
 	}
 	text, _ := os.ReadFile(goMod)
-	module := modfile.ModulePath(text)
-	if module == "" {
+	module := moduleLine.FindSubmatch(text)
+	if module == nil {
 		return nil, errors.New("it is in no module")
 	}
-	files, sites := map[string][]byte{}, &table{agent: module + "/" + agentFolder}
+	files, sites := map[string][]byte{}, &table{agent: string(module[1]) + "/" + agentFolder}
 	sources, err := load(packages, code)
 	if err != nil {
 		return nil, withVersions(ctx, p, err)

@@ -125,10 +125,7 @@ func (x *Sources) project(f verdict.Finding) (p blame.Project) {
 	for _, name := range f.Files {
 		file := x.Find(f.Service, name)
 		if lines := x.lines(file); lines != nil {
-			for _, n := range xslices.Filter(f.Unreached[name], func(n int) bool { return 0 < n && n <= len(lines) }) {
-				lines[n-1] = "" // it has set nothing
-			}
-			p.Loaded = append(p.Loaded, blame.File{Path: file, Lines: lines})
+			p.Load(file, lines, f.Unreached[name])
 		}
 	}
 	p.Complete = len(p.Loaded) == len(f.Files)

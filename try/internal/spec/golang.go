@@ -5,7 +5,6 @@ import (
 	"debug/buildinfo"
 	"fmt"
 	"os"
-	"regexp"
 	"runtime"
 	"strings"
 	"time"
@@ -45,9 +44,6 @@ func (v *Service) IsGoExecutable() bool {
 	return err == nil && info.Path != "" && info.Main.Sum == "" && !strings.HasSuffix(info.Path, ".test")
 }
 
-// buildVariable matches the variables of a service that are meant for the go command.
-var buildVariable = regexp.MustCompile(`^(CGO_\w+|GO(FLAGS|WORK|EXPERIMENT|TOOLCHAIN))=`)
-
 // quietBuild is how long a build may take without a message.
 const quietBuild = 3 * time.Second
 
@@ -58,8 +54,9 @@ func (s *Spec) buildGo(v *Service) error {
 	if p == nil {
 		return err
 	}
-	p.Names, p.Env = WithVariables(p.Names, []string{"PWD=" + v.Dir}), xslices.Filter(v.Env, buildVariable.MatchString)
+	p.Names, p.Env = WithVariables(p.Names, []string{"PWD=" + v.Dir}), xslices.Filter(v.Env, gobuild.IsVariable)
 	defer time.AfterFunc(quietBuild, func() { fmt.Fprintln(os.Stderr, "go builds", v.ReleaseName()) }).Stop()
+	*p = p.InOwnModule(context.Background(), v.Dir)
 	plain, err := p.Build(context.Background())
 	if err != nil {
 		return err

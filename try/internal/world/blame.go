@@ -87,12 +87,7 @@ func (w *World) failedRun() *blame.Run {
 		r.CalmFrom, r.CalmTo = w.begins[0], w.begins[1]
 	}
 	for _, m := range w.Machines {
-		use := w.Witness.Tap.UseOf(m.Name())
-		x := blame.Machine{Watched: m.Watched(), Clients: append([]string{use.Library}, use.Clients...), Groups: len(use.Groups), Started: m.StartedAt()}
-		if m.Running() {
-			x.HasThread = m.HasThread
-		}
-		r.Machines[m.Name()] = x
+		r.Machines[m.Name()] = blame.MachineOf(m, w.Witness.Tap)
 	}
 	return r
 }

@@ -1,0 +1,31 @@
+package tidy
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"golang.org/x/tools/go/packages"
+
+	"trial/internal/testkit/tier"
+)
+
+func TestTrialCompilesWithAPinnedFranzGo(t *testing.T) {
+	tier.Need(t, tier.Full, "it downloads franz-go 1.18, and type-checks Trial with it")
+	dir := t.TempDir()
+	for name, more := range map[string]string{"go.sum": "", "go.mod": "replace github.com/twmb/franz-go => github.com/twmb/franz-go v1.18.0\n"} {
+		text, err := os.ReadFile(filepath.Join(root0, name))
+		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), append(text, more...), 0o666))
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	loaded, err := packages.Load(&packages.Config{
+		Dir: root0, Env: append(os.Environ(), "CGO_ENABLED=0"), BuildFlags: []string{"-mod=mod", "-modfile=" + filepath.Join(dir, "go.mod")},
+		Mode: packages.NeedName | packages.NeedImports | packages.NeedDeps | packages.NeedTypes | packages.NeedTypesSizes | packages.NeedSyntax,
+	}, "./try", "./cmd/simrun", "./sim/simtest/...", "./sim/bubble/acked")
+	if err != nil || packages.PrintErrors(loaded) > 0 {
+		t.Errorf("Trial does not compile: %v", err)
+	}
+}

@@ -1,0 +1,83 @@
+package goprogram
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"trial/internal/wiretap"
+	"trial/sim/program"
+	"trial/sim/service/promise"
+	"trial/try/internal/blame"
+)
+
+// Handle leads to the code of a program in a run. A bubble.Program embeds one. It exports nothing, so it adds nothing to that API.
+type Handle struct {
+	world   *program.World
+	service *program.Service
+	built   Result
+}
+
+// Watch prepares a service that runs the result of a build. It must be called before World.Add.
+func Watch(w *program.World, s *program.Service, built Result) Handle {
+	if built.Path != "" && built.Unwatched == "" {
+		s.Code = &program.CodeSetting{}
+	}
+	return Handle{w, s, built}
+}
+
+func (h Handle) handle() Handle { return h }
+
+// Holder is a type that embeds a Handle.
+type Holder interface{ handle() Handle }
+
+// Explain returns the lines of a report about the code of a program. Each begins with a line feed. The world must stand still.
+func Explain(p Holder, trail promise.Trail, tap *wiretap.Tap, crashes []promise.Crash) (text string) {
+	h := p.handle()
+	if why := h.built.Unwatched; why != "" {
+		return fmt.Sprintf("\n  code: %s is not watched: %.300s", h.service.Name, strings.Join(strings.Fields(why), " "))
+	} else if h.service.Code == nil {
+		return ""
+	}
+	run := blame.Run{Events: h.world.CodeEvents(), Machines: map[string]blame.Machine{}, Crashes: crashes, Now: h.world.Now(),
+		Hide: func(text string) string { return text }}
+	machines := map[string]*program.Machine{}
+	for _, m := range h.service.Machines() {
+		machines[m.Name()], run.Machines[m.Name()] = m, blame.MachineOf(m, tap)
+	}
+	for _, f := range run.Story(trail) {
+		m := machines[f.Machine]
+		if m == nil {
+			continue
+		}
+		holds := f.Behaviour == nil || f.Locate(projectOf(m))
+		if holds {
+			text += h.describe(f)
+		}
+	}
+	return text
+}
+
+// describe names lines as go test does, by paths from the folder of the test.
+func (h Handle) describe(f blame.Finding) string {
+	text := "\n  code: " + f.Text
+	for _, p := range f.Places {
+		file, err := filepath.Rel(h.service.Dir, p.Path)
+		if err != nil {
+			file = p.Path
+		}
+		text += strings.TrimSuffix(fmt.Sprintf("\n    %s at %s:%d in %s", p.Role, file, p.Line, p.Function), " in ")
+	}
+	return text
+}
+
+// projectOf returns the lines that may have chosen a setting of a machine's client.
+func projectOf(m *program.Machine) blame.Project {
+	p, unreached := blame.Project{Others: func(func(string) bool) []blame.File { return nil }}, m.Unreached()
+	for _, name := range m.CodeFiles() {
+		text, _ := os.ReadFile(name) // no line of a missing file is named
+		p.Load(name, strings.Split(string(text), "\n"), unreached[name])
+	}
+	return p
+}
