@@ -237,8 +237,8 @@ func (d *driver) advance() {
 	now := d.now()
 	d.watch.at(d.since())
 	var err error
-	if d.world != nil && !d.world.HasRun(time.Duration(now)) { // a switch to the thread of the tracer is expensive
-		d.tracer.do(func() { err = d.world.Run(time.Duration(now)) })
+	if d.world != nil {
+		err = d.runPrograms(time.Duration(now))
 	} else {
 		err = d.live.Advance(now)
 	}

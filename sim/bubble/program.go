@@ -112,6 +112,15 @@ func (t *tracer) do(f func()) {
 	<-t.done
 }
 
+// runPrograms advances the programs and the cluster. A switch to the tracer's thread costs more than most steps of the cluster.
+func (d *driver) runPrograms(until time.Duration) (err error) {
+	reached := d.world.RunCluster(until)
+	if !reached {
+		d.tracer.do(func() { err = d.world.Run(until) })
+	}
+	return err
+}
+
 func (d *driver) closePrograms() {
 	if d.world != nil {
 		d.tracer.do(d.world.Close)

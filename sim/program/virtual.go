@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"trial/clock"
 	"trial/sim/program/supervisor"
 )
 
@@ -59,6 +60,27 @@ func (v *virtual) run(until time.Duration) error {
 		}
 	}
 	return w.sync(until)
+}
+
+// RunCluster is Run, as long as only the cluster has work. It reports whether it has reached the time; otherwise Run must go on.
+// It touches no process, so any thread may call it between two calls of Run.
+func (w *World) RunCluster(until time.Duration) bool {
+	s, ok := w.computers.(*virtual)
+	for ok && w.err == nil && len(w.queue) == 0 && !w.idle.on {
+		now := min(s.Now(), until)
+		if now == until || w.due(now) {
+			w.fail(w.live.Advance(max(clock.Instant(now), w.live.Stage().Now())))
+			if w.err != nil || len(w.queue) > 0 {
+				break
+			}
+			w.tellDrained()
+		}
+		if now == until || s.Next() <= now {
+			return now == until
+		}
+		s.AdvanceTo(min(s.Next(), until, time.Duration(w.live.NextAt())))
+	}
+	return false
 }
 
 // Next returns the time up to which Run would do nothing for the programs.

@@ -17,3 +17,6 @@ func newVirtual(*World, uint64, Config) (computers, error) { return nil, Virtual
 
 // Next returns the time up to which Run would do nothing for the programs.
 func (w *World) Next() time.Duration { return w.Now() }
+
+// RunCluster leaves all work to Run.
+func (w *World) RunCluster(time.Duration) bool { return false }

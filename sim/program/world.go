@@ -192,11 +192,6 @@ func (w *World) Run(until time.Duration) error {
 	return w.err
 }
 
-// HasRun reports whether Run has nothing left to do for the programs up to a time. Any goroutine may ask between two calls of Run.
-func (w *World) HasRun(until time.Duration) bool {
-	return w.err == nil && w.Now() >= until && !w.due(until) && len(w.sending) == 0
-}
-
 // At calls f at a given time, when neither a program nor a node of the cluster runs.
 func (w *World) At(at time.Duration, f func()) {
 	if w.host != nil {
