@@ -2,8 +2,10 @@
 // program: a main package, any command, or the services of a trial.yaml.
 //
 //	func TestNoOrderIsLost(t *testing.T) {
-//		try.Test(t, try.Trial{Package: ".", In: "orders", Out: "invoices"})
+//		try.Test(t, try.Trial{Package: "../cmd/billing", In: "orders", Out: "invoices", Flags: []string{"--strict"}})
 //	}
+//
+// Put the test into a nested module, so that Trial changes no version of the application (docs/start/go.md).
 //
 // [Test] fails the test with the story of a lost or repeated record. The line "rerun:" of that report builds the service again,
 // and repeats only the failed run. The line "replay:" repeats it with the service as it was built last, and takes flags such as

@@ -12,7 +12,7 @@ import (
 var t *testing.T // of the test around an example
 
 func ExampleTest() {
-	try.Test(t, try.Trial{Package: "./cmd/billing", In: "orders", Out: "invoices", Promises: []string{"once"}})
+	try.Test(t, try.Trial{Package: "../cmd/billing", In: "orders", Out: "invoices", Promises: []string{"once"}, Flags: []string{"--strict"}})
 }
 
 func ExampleTest_command() {

@@ -9,8 +9,8 @@ import (
 // Trial describes a service and its promises. At most one of Package, Command and File may be set. With none of them, the
 // services are those of trial.yaml, or else of the Compose file.
 type Trial struct {
-	// Package is a main package, as go build takes it: "." or "./cmd/billing". It is built with the tags of the test, and
-	// its code is watched.
+	// Package is a main package, as go build takes it: "." or "../cmd/billing". A path into another module is built there,
+	// with the versions of that module. The build has the tags of the test, and its code is watched.
 	Package string
 	// Command is any program, such as "python3" or "./billing".
 	Command string
@@ -30,7 +30,7 @@ type Trial struct {
 	// Flags are further flags of simrun try, such as "--replicas=3" or "--faults=crashes". "simrun try --help" lists them.
 	Flags []string
 
-	// Dir is the directory in which the trial runs, and at which its paths begin. The default is the current one.
+	// Dir is the directory in which the service runs, and at which all paths begin. The default is the current one.
 	Dir string
 	// Progress gets a line now and then. By default Test logs those lines, and Run drops them.
 	Progress io.Writer

@@ -2,8 +2,6 @@ package simtest_test
 
 import (
 	"fmt"
-	"os"
-	"strings"
 	"testing"
 	"time"
 
@@ -47,29 +45,4 @@ func TestOrdersBecomeBills(t *testing.T) {
 			c.Check(bills[fmt.Sprint("order ", i)] == 1, "order %d has %d bills", i, bills[fmt.Sprint("order ", i)])
 		}
 	})
-}
-
-// The package documentation contains the test of the README, which TestAUsersTests runs.
-func TestPackageDocumentationShowsWhatCompiles(t *testing.T) {
-	code, doc := function(t, "../../README.md", "TestCharges"), read(t, "doc.go")
-	if code = "//\t" + strings.ReplaceAll(strings.TrimSpace(code), "\n", "\n//\t"); !strings.Contains(doc, code) {
-		t.Errorf("doc.go does not show\n%s", code)
-	}
-}
-
-func read(t *testing.T, file string) string {
-	t.Helper()
-	b, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(b)
-}
-
-// function returns the code of a function in a file.
-func function(t *testing.T, file, name string) string {
-	t.Helper()
-	_, code, _ := strings.Cut(read(t, file), "func "+name+"(")
-	code, _, _ = strings.Cut(code, "\n}\n")
-	return "func " + name + "(" + code + "\n}\n"
 }

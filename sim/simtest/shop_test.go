@@ -26,21 +26,21 @@ func shop(t *testing.T) string {
 	must(t, os.WriteFile(filepath.Join(dir, "go.sum"), read(t, filepath.Join(root, "go.sum")), 0o666))
 	must(t, os.WriteFile(filepath.Join(dir, "shop_test.go"), read(t, "testdata/shop/shop_test.go"), 0o666))
 	const head = "package shop\nimport (\"context\"; \"github.com/twmb/franz-go/pkg/kgo\"; \"fmt\"; \"testing\"; \"time\"; \"trial/sim/simtest\")\n"
-	must(t, os.WriteFile(filepath.Join(dir, "readme_test.go"), []byte(head+readmeBlock(t, "func TestCharges")), 0o666))
+	must(t, os.WriteFile(filepath.Join(dir, "doc_test.go"), []byte(head+documentedTest(t)), 0o666))
 	return dir
 }
 
-// readmeBlock returns the block of the README that begins with a text.
-func readmeBlock(t *testing.T, start string) string {
+// documentedTest returns the test in the documentation of this package.
+func documentedTest(t *testing.T) string {
 	t.Helper()
-	return find(t, string(read(t, "../../README.md")), "(?s)\n("+start+".*?\n)```")
+	return strings.ReplaceAll(find(t, string(read(t, "doc.go")), "(?s)(func TestCharges.*?\n//\t}\n)"), "\n//", "\n")
 }
 
-func readmeResult(t *testing.T, dir string) {
-	quote := readmeBlock(t, "--- FAIL: TestCharges")
-	out, _ := sh(t, dir, find(t, quote, `(SIM_SEED=\S+)`)+" go test -run TestCharges")
-	for _, part := range regexp.MustCompile(`\n|\.\.\.`).Split(quote, -1) {
-		if !strings.Contains(out, strings.TrimSpace(part)) {
+func documentedResult(t *testing.T, dir string) {
+	out, _ := sh(t, dir, "SIM_SEED=0x2a go test -run TestCharges")
+	for _, part := range []string{"--- FAIL: TestCharges", "has no effect", "payments-1 committed offset", "fault: kill payments-1 after commit",
+		"testdata/simtest/TestCharges/0x000000000000002a.plan runs first", "replay: SIM_SEED=0x000000000000002a SIM_SHRUNK='"} {
+		if !strings.Contains(out, part) {
 			t.Errorf("the test does not print %q:\n%s", part, out)
 		}
 	}
@@ -126,9 +126,9 @@ func TestAUsersTests(t *testing.T) {
 		t.Parallel()
 		mutantReplays(t, dir)
 	})
-	t.Run("the test of the README fails as printed", func(t *testing.T) {
+	t.Run("the test of the documentation finds its mistake", func(t *testing.T) {
 		t.Parallel()
-		readmeResult(t, dir)
+		documentedResult(t, dir)
 	})
 	t.Run("services that crash", func(t *testing.T) {
 		t.Parallel()

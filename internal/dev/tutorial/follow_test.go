@@ -32,14 +32,39 @@ func TestAReaderFollows(t *testing.T) {
 		t.Fatalf("docs/start has only the pages %q", pages)
 	}
 	for _, file := range append(pages, filepath.Join(root, "README.md")) {
-		t.Run(strings.TrimSuffix(filepath.Base(file), ".md"), func(t *testing.T) { follow(t, file) })
+		t.Run(strings.TrimSuffix(filepath.Base(file), ".md"), func(t *testing.T) { newReader(t).follow(t, file, false) })
 	}
+	t.Run("application", followWithApplication)
 }
 
-func follow(t *testing.T, file string) {
-	r, page := newReader(t), string(must(os.ReadFile(file)))
+// followWithApplication follows the README in an old project with a workspace and a vendor folder, whose files must not change.
+func followWithApplication(t *testing.T) {
+	r := newReader(t)
+	for _, command := range []string{
+		"mkdir -p ../shop/cmd && cp -r " + readmeService + " ../shop/cmd/billing && cd ../shop",
+		`printf 'module shop\ngo 1.21\nrequire github.com/twmb/franz-go v1.18.1\n' >go.mod && go mod tidy && go work init . && go work vendor`,
+		`sha256sum go.* >../sums && export TRIAL_CACHE="$PWD/../cache"`,
+	} {
+		r.expect(t, step{command: command})
+	}
+	r.follow(t, filepath.Join(root, "README.md"), true)
+	r.expect(t, step{command: `sha256sum -c ../sums && go version -m "$TRIAL_CACHE"/go/*/watched-*/billing | grep 'franz-go.v1.18.1'`})
+}
+
+// ofApplication matches the section of the README that begins in the reader's project, and not in the clone.
+var ofApplication = regexp.MustCompile("(?s)## In `go test`.*?\n## ")
+
+// follow does the steps of a page in that section, or else all others.
+func (r *reader) follow(t *testing.T, file string, inApplication bool) {
+	page := string(must(os.ReadFile(file)))
+	blank := func(text string) string { return strings.Repeat("\n", len(text)) } // the quotes keep their positions
+	selected := ofApplication.ReplaceAllStringFunc(page, blank)
+	if inApplication {
+		at := ofApplication.FindStringIndex(page)
+		selected = blank(page[:at[0]]) + page[at[0]:at[1]]
+	}
 	fresh, growth, updates := page, 0, os.Getenv("UPDATE_GOLDEN") != ""
-	for i, s := range stepsOf(page) {
+	for i, s := range stepsOf(selected) {
 		switch {
 		case s.file != "":
 			r.save(filepath.Join(r.dir, s.file), s.text)
@@ -92,7 +117,7 @@ type reader struct {
 const prelude = `
 clone=$PWD
 go() {
-  [ "$PWD" = "$clone" ] || { command go "${@/#trial=..\/trial/trial=$CHECKOUT}"; return; }
+  [ "$PWD" = "$clone" ] || { command go "${@/#trial=..\/..\/trial/trial=$CHECKOUT}"; return; }
   local arg last args=()
   for arg; do
     [ "$last" != -o ] || arg=$clone/$arg
