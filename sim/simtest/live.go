@@ -270,6 +270,10 @@ const fewExits = 5
 
 // tellEnds adds what a report must say about a service.
 func (o *outcome) tellEnds(s hosted, failed bool) {
+	if p, ok := s.(*bubble.Program); ok && failed { // first, because a report has only the last lines, and must not lose a panic
+		lines := p.Output()
+		o.ends = append(o.ends, lines[max(len(lines)-fewLines, 0):]...)
+	}
 	exits := s.Exits()
 	for _, e := range exits[:min(len(exits), fewExits)] {
 		if e.Err != nil {
@@ -279,12 +283,7 @@ func (o *outcome) tellEnds(s hosted, failed bool) {
 	if n := len(exits) - fewExits; n > 0 {
 		o.ends = append(o.ends, fmt.Sprintf("%s ended %d more times", s.Name(), n))
 	}
-	switch s := s.(type) {
-	case *Service:
+	if s, ok := s.(*Service); ok {
 		o.ends = append(o.ends, s.Warnings()...)
-	case *bubble.Program:
-		if lines := s.Output(); failed {
-			o.ends = append(o.ends, lines[max(len(lines)-fewLines, 0):]...)
-		}
 	}
 }

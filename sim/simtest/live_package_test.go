@@ -13,7 +13,7 @@ func (m module) goPackage(t *testing.T) {
 	for command, want := range map[string]string{
 		"./payments correct":      endsGreen,
 		"go run ./payments queue": `no effect.*commit at payments/main.go:47 in main` + endsRed,
-		"./payments panic":        `payments-1 ended: exit status 2, after panic at main.go:20 \(no account\)` + endsRed,
+		"./payments panic":        `uncaught panic.*payments-1 ended: exit status 2, after panic at main.go:20 \(no account\)` + endsRed,
 		"go run ./missing":        `go cannot build ./missing` + endsRed,
 	} {
 		m.says(t, "SIM_SEED=fixed COMMAND='"+command+"' ./user.test -test.run TestGoPackage", want)
