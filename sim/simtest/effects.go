@@ -213,7 +213,8 @@ func (e *Effects) report(compare func() *promise.Check) {
 	if c.found == nil && found.Record.Topic != "" {
 		c.found = found
 	}
-	text := found.Title() + promise.Labelled("why", found.Why()) + promise.Labelled("right", found.Should()) + c.codeOf(found, b.Crashes) + found.Story.Details()
+	code := c.codeOf(found, b.Crashes)
+	text := found.Title() + promise.Labelled("why", found.Why()) + promise.Labelled("right", found.Should()) + code + found.Story.Details()
 	for _, f := range found.Suspects() {
 		c.note(note{Kind: noteSuspect, At: f.At, Text: f.Text})
 	}

@@ -47,11 +47,12 @@ func (p *processes) runBuilt(a attempt, o order) outcome {
 	return outcome{fails: []failure{{noProcess, 0, text}}}
 }
 
-// codeOf returns the lines of a report about the code of the Go packages. The caller owns the simulation.
+// codeOf returns the lines of a report about the code of the Go packages, which may correct the cause of a failure.
+// The caller owns the simulation.
 func (c *Cluster) codeOf(f *promise.Failure, crashes []promise.Crash) (text string) {
 	for _, s := range c.hosted() {
 		if p, ok := s.(goprogram.Holder); ok {
-			text += goprogram.Explain(p, f.Trail(), c.saw.Tap, crashes)
+			text += goprogram.Explain(p, f, c.saw.Tap, crashes)
 		}
 	}
 	return text

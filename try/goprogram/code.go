@@ -32,8 +32,9 @@ func (h Handle) handle() Handle { return h }
 // Holder is a type that embeds a Handle.
 type Holder interface{ handle() Handle }
 
-// Explain returns the lines of a report about the code of a program. Each begins with a line feed. The world must stand still.
-func Explain(p Holder, trail promise.Trail, tap *wiretap.Tap, crashes []promise.Crash) (text string) {
+// Explain returns the lines of a report about the code of a program, and corrects the cause of the failure by them.
+// Each line begins with a line feed. The world must stand still.
+func Explain(p Holder, failure *promise.Failure, tap *wiretap.Tap, crashes []promise.Crash) (text string) {
 	h := p.handle()
 	if why := h.built.Unwatched; why != "" {
 		return fmt.Sprintf("\n  code: %s is not watched: %.300s", h.service.Name, strings.Join(strings.Fields(why), " "))
@@ -46,10 +47,13 @@ func Explain(p Holder, trail promise.Trail, tap *wiretap.Tap, crashes []promise.
 	for _, m := range h.service.Machines() {
 		machines[m.Name()], run.Machines[m.Name()] = m, blame.MachineOf(m, tap)
 	}
-	for _, f := range run.Story(trail) {
+	for _, f := range run.Story(failure.Trail()) {
 		m := machines[f.Machine]
 		if m == nil {
 			continue
+		}
+		if f.Dropped {
+			failure.Dropped()
 		}
 		holds := f.Behaviour == nil || f.Locate(projectOf(m))
 		if holds {
