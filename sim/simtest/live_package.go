@@ -52,7 +52,7 @@ func (p *processes) runBuilt(a attempt, o order) outcome {
 func (c *Cluster) codeOf(f *promise.Failure, crashes []promise.Crash) (text string) {
 	for _, s := range c.hosted() {
 		if p, ok := s.(goprogram.Holder); ok {
-			text += goprogram.Explain(p, f, c.saw.Tap, crashes)
+			text += goprogram.Explain(p, f, c.saw, crashes)
 		}
 	}
 	return text

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"trial/internal/wiretap"
 	"trial/sim/program"
 	"trial/sim/service/promise"
 	"trial/try/internal/blame"
@@ -34,7 +33,7 @@ type Holder interface{ handle() Handle }
 
 // Explain returns the lines of a report about the code of a program, and corrects the cause of the failure by them.
 // Each line begins with a line feed. The world must stand still.
-func Explain(p Holder, failure *promise.Failure, tap *wiretap.Tap, crashes []promise.Crash) (text string) {
+func Explain(p Holder, failure *promise.Failure, saw *promise.Witness, crashes []promise.Crash) (text string) {
 	h := p.handle()
 	if why := h.built.Unwatched; why != "" {
 		return fmt.Sprintf("\n  code: %s is not watched: %.300s", h.service.Name, strings.Join(strings.Fields(why), " "))
@@ -45,7 +44,7 @@ func Explain(p Holder, failure *promise.Failure, tap *wiretap.Tap, crashes []pro
 		Hide: func(text string) string { return text }}
 	machines := map[string]*program.Machine{}
 	for _, m := range h.service.Machines() {
-		machines[m.Name()], run.Machines[m.Name()] = m, blame.MachineOf(m, tap)
+		machines[m.Name()], run.Machines[m.Name()] = m, blame.MachineOf(m, saw.Tap)
 	}
 	for _, f := range run.Story(failure.Trail()) {
 		m := machines[f.Machine]
