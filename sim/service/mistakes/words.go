@@ -34,6 +34,7 @@ var (
 		"not-idempotent":              "its work is not idempotent",
 		"changing-idempotency-key":    "its idempotency key changes",
 		"producer-not-idempotent":     "its producer retries without idempotence",
+		"commit-too-low":              "it commits the offset of a finished record, and not the next one",
 		"no-commit-at-revocation":     "it gives up a partition without a commit",
 		"no-transaction":              "it uses no transaction",
 		"output-outside-transaction":  "it writes outside its transaction",

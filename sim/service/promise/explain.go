@@ -51,9 +51,9 @@ func (b *Check) tell(s *recordStory) {
 
 // failure returns that of the check, with all that was told.
 func (s *recordStory) failure() *Failure {
-	b := s.check
+	b, trail := s.check, s.completeTrail()
 	f := &Failure{Kind: b.symptom, Promise: b.Title, Record: b.record, Headline: b.headline, Advice: s.should,
-		check: b, group: s.group, work: s.work, trail: s.completeTrail()}
+		check: b, group: s.group, work: s.work, trail: trail}
 	s.conclude(f)
 	f.Story = s.story()
 	if only := xslices.Filter(s.faults, Fault.isPlanned); len(only) == 1 && time.Duration(only[0].At) <= cmp.Or(f.WrongEvent().At, forever) {

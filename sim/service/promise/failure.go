@@ -148,12 +148,17 @@ func (f *Failure) Trail() Trail { return f.trail }
 
 // Dropped adds what the code shows about a lost record: its machine has given it up after an error.
 func (f *Failure) Dropped() {
+	f.MetError()
+	if f.Advice.Text == "" {
+		f.Advice = advise("", f.trail.Machine, "should have tried again after the error, or have written the record to a dead-letter topic, or have ended before it went on")
+	}
+}
+
+// MetError adds that the work on a released record has ended with an exception.
+func (f *Failure) MetError() {
 	f.releaseDoubt, f.stalled = "", false
 	if t := f.trail; t.Release != nil && (t.Tried == 0 || f.Loss == CommittedEarly) {
 		f.Loss, f.Reason = GivenUp, fmt.Sprintf("%s met an error in its work on the record, did not try it again, and %s", t.Machine, releaseVerbs[t.Release.Via])
-	}
-	if f.Advice.Text == "" {
-		f.Advice = advise("", f.trail.Machine, "should have tried again after the error, or have written the record to a dead-letter topic, or have ended before it went on")
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"trial/internal/xslices"
 )
 
 // lane is a part of a log whose order matters.
@@ -16,12 +18,12 @@ type lane struct {
 // order looks for effects that are not in the order of their records. It allows that a service goes back in the
 // log. From there on, it must not leave out a record.
 func (b *Check) order(byID map[string][]Effect) bool {
-	ids := map[string]int{}
-	for _, r := range b.Records {
+	ids, records := map[string]int{}, b.withoutRequeued(byID)
+	for _, r := range records {
 		ids[r.ID()]++
 	}
 	lanes := map[lane]Records{}
-	for _, r := range b.Records {
+	for _, r := range records {
 		if r.Key != "" && r.Offset >= 0 && ids[r.ID()] == 1 && len(byID[r.ID()]) > 0 {
 			l := lane{r.Topic, r.Partition, r.Key}
 			lanes[l] = append(lanes[l], r)
@@ -37,6 +39,25 @@ func (b *Check) order(byID map[string][]Effect) bool {
 	b.symptom = Reordered
 	b.headline = fmt.Sprintf("%s: the effects for key %q are not in the order of the log: %s", b.Title, b.record.Key, b.headline)
 	return true
+}
+
+// withoutRequeued returns the records without the copies that a consumer has written back to their topic for a retry. Such a copy must not
+// take its original out of the order.
+func (b *Check) withoutRequeued(byID map[string][]Effect) Records {
+	consumers, originals := map[string]bool{}, map[string]Record{}
+	for _, x := range b.Effects {
+		consumers[ServiceOf(x.Machine)] = true
+	}
+	isOfConsumer := func(r Record) bool { return r.sent != nil && consumers[ServiceOf(r.sent.producer)] }
+	for _, r := range b.Records {
+		if r.sent != nil && !isOfConsumer(r) {
+			originals[r.ID()] = r
+		}
+	}
+	return xslices.Filter(b.Records, func(r Record) bool {
+		first, found := originals[r.ID()]
+		return !found || !isOfConsumer(r) || r.Value != first.Value && len(byID[r.ID()]) > 1 // a further step has its own effect
+	})
 }
 
 // laneEffect is one effect of a lane.

@@ -54,7 +54,8 @@ func (s *recordStory) place() (Loss, string) {
 	case wrong.step == atRejection:
 		return GivenUp, wrong.Text
 	case t.Release != nil:
-		return s.afterRelease(writes)
+		isOfDead := func(w write) bool { return !w.done && s.firstEnd(w.machine, w.from) < t.From } // the record has come again since
+		return s.afterRelease(slices.DeleteFunc(writes, isOfDead))
 	case len(writes) > 0 && (!isReceived || s.isOvertaken()):
 		return LostInOutput, s.attempt(writes) + ", and no later attempt was seen"
 	case isReceived && s.isOvertaken():
@@ -83,6 +84,8 @@ func (s *recordStory) afterRelease(writes []write) (Loss, string) {
 	last := lastWrite(writes)
 	hadTime := t.Ended == 0 || last.to < t.Ended-lingering || slices.ContainsFunc(s.lines, func(e Event) bool { return e.step == atOutput })
 	switch {
+	case last.hasUsedKey():
+		return LostInOutput, "its call at " + When(last.from) + " had the Idempotency-Key of an earlier call for other data, so the endpoint did not execute it"
 	case s.should.Cause == noRewind:
 		return LostInOutput, "its output was in a transaction that was not committed, and " + released + " in a later one, without reading it again"
 	case last.done && last.via == ByStatement && t.Marked:
@@ -105,16 +108,22 @@ func (s *recordStory) afterRelease(writes []write) (Loss, string) {
 
 // occasion names what has directly preceded the release, or returns "".
 func (s *recordStory) occasion(writes []write) string {
-	at := s.trail.Release.At
+	r, at := s.trail.Record, s.trail.Release.At
 	for _, e := range slices.Backward(s.w.events) {
 		if owner := s.owner(at); e.kind == rebalanced && e.group == s.group && at-Heartbeats < e.at && e.at <= at && owner != nil && owner.At < e.at {
 			return " (in a rebalance)"
 		}
 	}
 	before := xslices.Filter(writes, func(w write) bool { return w.from <= at })
-	isRetried := len(before) < len(writes) || s.next(at, received(s.trail.Record)) != nil
+	isRetried := len(before) < len(writes) || s.next(at, received(r)) != nil
 	if len(before) > 0 && isRetried && lastWrite(before).failed {
 		return " (" + s.attempt(before) + ", and a retry was still to come)"
+	}
+	later := xslices.Filter(s.records, func(x Record) bool {
+		return x.Topic == r.Topic && x.Partition == r.Partition && x.Offset > r.Offset
+	})
+	if done := s.lastDone(later, at); done != "" && s.trail.Release.Early && !s.check.Untimed {
+		return " (when the later record " + done + " was finished)"
 	}
 	return ""
 }
@@ -128,11 +137,24 @@ func (s *recordStory) withoutAttempt(machine, released string) (Loss, string) {
 		return CommittedEarly, released + ", before its work was finished" + s.interruption()
 	case t.Ended > 0 && t.Ended < t.Release.At+lingering:
 		return CommittedEarly, unseen + s.interruption() + "; the run does not show whether it was still in work or had been dropped"
-	case t.Ended == 0 && s.check.missingToTheEnd() && s.lastEffect(machine) < t.From+longIdle:
+	case t.Ended == 0 && s.check.missingToTheEnd() && s.lastEffect(machine) < t.From+longIdle && s.gotFresh():
 		s.stalled = true
 		return CommittedEarly, unseen + "; " + machine + " still runs, but the later records of the partition have no effect either"
 	}
 	return GivenUp, unseen + ", although " + machine + " kept running" + s.meanwhile()
+}
+
+// gotFresh reports whether the record or a later one of its partition was delivered without a delay. A service that skips old records
+// would have finished that one.
+func (s *recordStory) gotFresh() bool {
+	r := s.trail.Record
+	return slices.ContainsFunc(s.all, func(x Record) bool {
+		if x.Topic != r.Topic || x.Partition != r.Partition || x.Offset < r.Offset {
+			return false
+		}
+		got := s.last(forever, received(x))
+		return got != nil && got.At < x.sent.at+time.Second
+	})
 }
 
 // meanwhile names what the group or a broker has done to a machine between the delivery of the record and its release.
@@ -140,6 +162,9 @@ func (s *recordStory) meanwhile() string {
 	t := &s.trail
 	if e := s.revocation(t.Machine, t.From, t.Release.At+time.Second); e != nil {
 		return "; the partition was revoked from it at " + When(e.At)
+	}
+	if age := t.From - t.Record.At; age > Heartbeats && t.Record.At > 0 {
+		return fmt.Sprintf("; the record was %v old at its delivery", age.Round(time.Second))
 	}
 	return ""
 }
@@ -153,6 +178,8 @@ func (s *recordStory) interruption() string {
 	how := "a fault ended its process"
 	if slices.ContainsFunc(s.check.Crashes, func(c Crash) bool { return c.Machine == t.Machine && c.At == t.Ended }) {
 		how = "its process ended by itself"
+	} else if s.isStop(t.Ended) {
+		how = "its process got the signal to stop"
 	}
 	return ", and " + how + " at " + When(t.Ended)
 }

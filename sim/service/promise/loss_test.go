@@ -64,6 +64,25 @@ func TestEachLossHasItsPlace(t *testing.T) {
 			s.fault("kill app-1 for 1s", time.Second)
 			s.goesOn("app-2")
 		}, CommittedEarly, "a retry was still to come"},
+		"a position in a store": {func(s *scene) {
+			s.fetch("app-1", 0)
+			s.fault("kill app-1 for 1s", time.Second)
+			s.goesOn("app-1")
+		}, Skipped, "no commit to Kafka had asked for"},
+		"a filter after the send of a dead replica": {func(s *scene) {
+			s.fetch("app-1", 0)
+			s.unanswered("app-1", 0)
+			s.fault("kill app-1 for 1s", time.Second)
+			s.now += time.Minute
+			s.fetch("app-2", 0)
+			s.commit("app-2", 1, 0)
+		}, GivenUp, "old at its delivery"},
+		"a key of another record": {func(s *scene) {
+			s.fetch("app-1", 0)
+			call := Call{At: s.now + time.Second, Machine: "app-1", Status: 200, Key: "0"}
+			s.check.Calls = func(string) []Call { return []Call{call} }
+			s.goesOn("app-1")
+		}, LostInOutput, "Idempotency-Key"},
 		"a filter": {func(s *scene) {
 			s.fetch("app-1", 0)
 			s.goesOn("app-1")

@@ -26,6 +26,7 @@ const (
 	changingKey       Cause = "changing-idempotency-key"
 	producerRetries   Cause = "producer-not-idempotent"
 	noFinalCommit     Cause = "no-commit-at-revocation"
+	lowCommit         Cause = "commit-too-low" // of the finished record, and not of the next one
 	noTransaction     Cause = "no-transaction"
 	outputOutside     Cause = "output-outside-transaction"
 	offsetsOutside    Cause = "offsets-outside-transaction"
@@ -38,7 +39,7 @@ const (
 
 // Causes has all causes. A file of mistakes may have no other one.
 var Causes = []Cause{earlyRelease, startsAtEnd, weakAcks, notDurable, noDeadLetters, missedTruncation, noRewind, reusedSequence, notIdempotent, changingKey,
-	producerRetries, noFinalCommit, noTransaction, outputOutside, offsetsOutside, writtenAgain, noFencing, readsUncommitted, worksAfterLoss, orderInShareGroup}
+	producerRetries, noFinalCommit, lowCommit, noTransaction, outputOutside, offsetsOutside, writtenAgain, noFencing, readsUncommitted, worksAfterLoss, orderInShareGroup}
 
 // IsEarlyRelease reports whether the cause is a commit, an acceptance or a response during the work.
 func (c Cause) IsEarlyRelease() bool { return c == earlyRelease }

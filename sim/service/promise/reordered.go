@@ -24,6 +24,7 @@ func (s *recordStory) misplaced(b *Check) {
 			}
 			if s.about(got.record); got.record.place() != r.place() {
 				s.sent(got.record)
+				s.latest().Text += ". That is a copy of " + r.place()
 			}
 			r = got.record
 			s.tellDelivery(got.ClientEvent, "%s%s", r.place(), s.asMember(got.Machine))

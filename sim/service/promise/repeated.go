@@ -46,7 +46,7 @@ func (s *recordStory) repeated(b *Check) {
 		}
 	}
 	s.trail.Machine, s.trail.From, s.trail.To = s.work.machine, s.work.from, second.At
-	blamed := s.blameRevocation(b.record, early, again)
+	blamed := s.blameLowCommit(b.record, again) || s.blameRevocation(b.record, early, again)
 	if !blamed {
 		s.blameEffect(b.record, second, cause(all, second, nil), "the second effect")
 	}
@@ -142,6 +142,38 @@ func (s *recordStory) againstRepetition(r Record, first, second Effect, again re
 		return advise(noFencing, first.Machine, "should have sent its member id with the offsets, so that the group refuses them after a rebalance (KIP-447)")
 	}
 	return Advice{}
+}
+
+// blameLowCommit blames the commit of a finished record's own offset, if the group never commits a higher one than it has received. It
+// reports whether it has blamed one.
+func (s *recordStory) blameLowCommit(r Record, again redelivery) bool {
+	if again.ClientEvent == nil || !again.uncommitted {
+		return false
+	}
+	commit := s.last(again.At, func(e *ClientEvent) bool { return e.Kind == history.CommitInvoked && e.Done > 0 })
+	if commit == nil || commit.Offset != again.Offset || !doneBy(s.writes(r, r.ID()), commit.release().at) {
+		return false
+	}
+	const fewest = 3
+	exact, ends := 0, map[wiretap.Partition]int64{}
+	for _, e := range s.w.ClientEvents(func(_ history.Kind, p wiretap.Partition) bool { return p.Topic == again.in.Topic }) {
+		switch end := ends[e.in]; {
+		case e.Kind == history.Delivered && ServiceOf(e.Machine) == ServiceOf(commit.Machine):
+			ends[e.in] = max(end, e.Offset+1)
+		case e.Kind != history.CommitInvoked || e.Group != s.group || end == 0:
+		case e.Offset >= end:
+			return false
+		case e.Offset == end-1:
+			exact++
+		}
+	}
+	if exact < fewest {
+		return false
+	}
+	s.act("", commit.Machine, commit.At, "%s committed offset %d after it had finished that record", commit.Machine, commit.Offset)
+	s.because("%s, but a committed offset names the next record to read", s.latest().Text)
+	s.should = advise(lowCommit, commit.Machine, "should have committed offset %d. None of its commits has passed the last record that it had received", commit.Offset+1)
+	return true
 }
 
 // usesStores reports whether a machine keeps anything outside Kafka, which a transaction of Kafka would not cover.

@@ -3,10 +3,13 @@ package promise
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/checks/history"
+	"trial/faults"
 )
 
 // skipped explains why no member received a record. commit is the first one past it, or nil.
@@ -45,8 +48,10 @@ func beyond(r Record) func(*ClientEvent) bool {
 // beyond it. It returns false if none has.
 func (s *recordStory) skippedLater(r Record, got, commit *ClientEvent) bool {
 	ended := s.firstEnd(got.Machine, got.At)
-	began := s.next(got.At, func(e *ClientEvent) bool { return e == commit || beyond(r)(e) && e.At > ended })
-	if began == nil || began.At <= ended {
+	began := s.next(got.At, func(e *ClientEvent) bool { // a new process that goes on at the old position shows that only by its records
+		return e == commit || (e.Kind == history.Positioned || e.Kind == history.Delivered) && e.Offset > r.Offset && e.At > ended
+	})
+	if began == nil || began.At <= ended || s.isStopping(began, got.Machine, ended) {
 		return false
 	}
 	looked, latest := s.lookups(began)
@@ -64,6 +69,18 @@ func (s *recordStory) skippedLater(r Record, got, commit *ClientEvent) bool {
 	s.crashed(got.Machine, got.At, ended)
 	s.jumped(r, began)
 	return true
+}
+
+// isStopping reports whether an event may still be of a process whose clean stop has begun at a time.
+func (s *recordStory) isStopping(e *ClientEvent, machine string, at time.Duration) bool {
+	return e.Machine == machine && s.isStop(at) && s.last(e.At, func(x *ClientEvent) bool {
+		return x.Machine == machine && x.At > at && (x.Kind == history.GroupOffset || x.Kind == history.ListDone)
+	}) == nil
+}
+
+// isStop reports whether a clean stop has begun at a time.
+func (s *recordStory) isStop(at time.Duration) bool {
+	return slices.ContainsFunc(s.faults, func(f Fault) bool { return time.Duration(f.At) == at && f.Action() == faults.Stop })
 }
 
 // lookups returns what a machine has learned before it took a position: the offset of its group, and the end of the partition if that

@@ -20,7 +20,9 @@ func (s *recordStory) vanished(r Record) bool {
 	ended := s.endedStores(at)
 	changed := slices.ContainsFunc(s.statementsWith(r.ID()), func(x *wiretap.Statement) bool { return x.Writes && x.Sent >= at })
 	if len(ended) > 0 && !changed {
-		s.should = Advice{Cause: notDurable, machine: ended[0], Text: phrase.List(ended, "or") + " should have kept the effect, in a volume and synced"}
+		s.should = Advice{Cause: notDurable, machine: ended[0], Text: phrase.List(ended, "or") + " should have kept the effect across its restart"}
+		s.because("its effect was in %s at %s, and was gone after %s had ended at %s", s.check.Name, When(at), ended[0], When(s.firstEnd(ended[0], at)))
+		s.doubt("whether it was outside a volume, was not synced, or was deleted at the start")
 	}
 	return true
 }

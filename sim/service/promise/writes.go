@@ -170,6 +170,9 @@ func lastWrite(writes []write) write {
 	return slices.MaxFunc(writes, func(a, b write) int { return cmp.Compare(a.from, b.from) })
 }
 
+// hasUsedKey reports whether a call has succeeded without an effect, because the endpoint knew its Idempotency-Key.
+func (w write) hasUsedKey() bool { return w.via == ByCall && !w.done && w.status/100 == 2 }
+
 // undone reports whether a rollback to a savepoint has undone an attempt that had succeeded.
 func (w write) undone() bool { return !w.failed && w.statement != nil && w.statement.UndoneBy != nil }
 

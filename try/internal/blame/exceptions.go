@@ -155,6 +155,7 @@ func (x *inquiry) released() []Finding {
 	var all []Finding
 	if e := x.exception(x.Machine, x.From, x.Release.At+promptly); e != nil && e.Kind == program.Uncaught && !x.Release.Early && x.Tried <= e.At {
 		all = append(all, x.uncaught(x.outermost(e)))
+		all[0].Failed = x.From+promptly < x.Release.At && x.Tried == 0 // a commit at the delivery has preceded the error
 	}
 	if !x.Release.Early && slices.ContainsFunc(x.Acts, func(a promise.Act) bool { return x.callOf(a) != nil }) { // the release has followed a request that failed
 		return all

@@ -69,6 +69,9 @@ func (f *Finding) Locate(p Project) bool {
 	if !f.Proven && len(lines) == 0 && b.isAutoCommit() && p.lacks(ownClient) {
 		return f.Text != "" // a framework has made the consumer, with settings that the run does not show
 	}
+	if len(f.Places) == 0 && slices.Contains(b.options, readMessage) { // that call is a line of the user
+		f.Text = ""
+	}
 	f.Text = strings.TrimPrefix(f.Text+". "+b.Text, ". ")
 	if len(lines) <= mostSettings {
 		f.Places = append(slices.Clip(f.Places), lines...)

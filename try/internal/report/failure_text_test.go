@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/try/internal/verdict"
 	"trial/try/internal/world"
@@ -23,4 +24,11 @@ func TestAFailureBeginsWithItsCauseAlsoAfterJSON(t *testing.T) {
 	if short, full := rep.outcomeText(true), rep.outcomeText(false); !strings.HasPrefix(short, want) || !strings.Contains(full, "by chance") {
 		t.Errorf("%s\n%s", short, full)
 	}
+}
+
+func TestAStrictFailureHasTheStoryOfItsWorstWarning(t *testing.T) {
+	rep := sketch(t, "")
+	rep.Situations = service.Coverage{{Result: service.Failed, Advisory: true, Why: "a waits", Story: "  why: too large", Replay: "again"}}
+	rep.ApplyStrict()
+	match(t, rep.Text(), "a waits\n  why: too large\n  Replay: again\n")
 }

@@ -19,7 +19,11 @@ func (r *Report) Text() string {
 		return r.passText() + r.confirmationsText() + r.lastLine()
 	}
 	text := r.outcomeText(true)
-	for _, x := range r.remarks() {
+	remarks := r.remarks()
+	if all := r.warnings(); r.Strict && len(all) > 0 { // the worst warning is the failure
+		remarks[0].text += all[0].details
+	}
+	for _, x := range remarks {
 		text += labelled(x.label, x.text)
 	}
 	short := func(flags []Flag, whole string) string {

@@ -15,6 +15,7 @@ import (
 type warning struct {
 	harm        promise.Harm
 	where, what string
+	details     string // its cause, its story and its replay; each line begins with a line feed
 }
 
 // Warn keeps the harm and the code of a situation whose failure is only a warning.
@@ -48,7 +49,7 @@ func (r *Report) byHarm() service.Coverage {
 // warnings returns the warnings of the report, the most harmful first.
 func (r *Report) warnings() (list []warning) {
 	for _, x := range xslices.Filter(r.Situations, service.Result.Apart) {
-		list = append(list, warning{r.harmOf(x), x.Where(), x.Why})
+		list = append(list, warning{r.harmOf(x), x.Where(), x.Why, strings.TrimSuffix("\n"+x.Story, "\n") + promise.Labelled("Replay", x.Replay)})
 	}
 	for i, text := range r.Warnings {
 		headline, _ := promise.Lines(text)
@@ -60,7 +61,7 @@ func (r *Report) warnings() (list []warning) {
 		default:
 			harm = promise.Restarts
 		}
-		list = append(list, warning{harm: harm, what: headline})
+		list = append(list, warning{harm: harm, what: headline, details: text[len(headline):]})
 	}
 	slices.SortStableFunc(list, func(a, b warning) int { return cmp.Compare(a.harm, b.harm) })
 	return list

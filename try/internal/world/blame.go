@@ -30,6 +30,8 @@ func (w *World) blameStory(failure *promise.Failure, isFinal bool) []verdict.Fin
 	all := run.Story(trail)
 	if slices.ContainsFunc(all, func(f blame.Finding) bool { return f.Dropped }) {
 		failure.Dropped()
+	} else if slices.ContainsFunc(all, func(f blame.Finding) bool { return f.Failed }) {
+		failure.MetError()
 	} else if slices.ContainsFunc(all, func(f blame.Finding) bool { return f.ForRecord }) {
 		failure.LeftPath()
 	}
