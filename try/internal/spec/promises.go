@@ -195,7 +195,9 @@ func (s *Spec) completePromise(p *Promise) error {
 		return p.Errorf("%s needs from: with a topic or %s", Name(p.Kind), Requests)
 	case p.From == Requests && !slices.Contains(sources, Requests):
 		return p.Errorf("the load has no requests; add one with service: and request:")
-	case p.From == p.Topic:
+	case p.From == p.DeadLetter:
+		return p.Errorf("each record of topic %s would be its own dead letter, so the promise checks nothing; name another topic for dead letters, or none", p.From)
+	case p.From == p.Topic || slices.Contains(p.Ends, Ending{Topic: p.From}):
 		return p.Errorf("the records and their effects are both in topic %s, so the promise checks nothing", p.From)
 	case p.Kind == promise.Within && p.Within <= 0:
 		return p.Errorf("within needs a time, such as 2m")

@@ -38,6 +38,8 @@ func TestAPromiseThatWouldCheckNothingIsRefused(t *testing.T) {
 		{"a", Promise{Kind: promise.Once}, "exactly one kind of effects"},
 		{"a", Promise{Kind: promise.Once, Topic: "b", Lines: regexp.MustCompile("x")}, "exactly one kind of effects"},
 		{"a b", Promise{Kind: promise.Once, Topic: "c"}, "needs from:"},
+		{"a", Promise{Kind: promise.Once, Topic: "b", DeadLetter: "a"}, "its own dead letter"},
+		{"a", Promise{Kind: promise.Once, Ends: []Ending{{Topic: "b"}, {Topic: "a"}}}, "checks nothing"},
 		{"a", Promise{Kind: promise.Once, Topic: "a"}, "checks nothing"},
 		{"a", Promise{Kind: promise.Once, From: Requests, Topic: "b"}, "the load has no requests"},
 		{"a", Promise{Kind: promise.Within, Topic: "b"}, "needs a time"},
