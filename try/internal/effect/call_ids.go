@@ -26,6 +26,9 @@ func (f *flow) match(x promise.Record) match {
 		ids := f.plainIDs(x)
 		return match{ids, isList(x, ids)}
 	}
+	if f.As.ID == nil {
+		x.Value = f.withoutProtobuf(x.Value)
+	}
 	text := x
 	text.Value, _ = partsOf(x)
 	find, selector := f.idsAnywhere, f.by

@@ -47,6 +47,12 @@ func TestACallHasItsIDsInEncodedForms(t *testing.T) {
 		{body: "payload=" + url.QueryEscape(b64(zipped)), want: "rec-12"},
 		{body: long[:76] + "\r\n" + long[76:], want: "rec-12"},
 		{body: `{"cursor":"` + b64("rec-1") + `","id":"rec-2"}`, want: "rec-2"},
+		{body: "\n\x05rec-12\x03EUR", want: "rec-1"}, // the tag of field 6 is the digit 2
+		{body: "\n\x05rec-12\x03%41", want: "rec-1"},
+		{body: "\n\x07\n\x05rec-1R\x07\n\x05rec-2", want: "rec-1,rec-2"},
+		{body: "\x00\x00\x00\x00\x0b\n\x07x-rec-2x\x01", want: "rec-2"},
+		{body: "\n\x06rec-12", want: "rec-12"},
+		{body: "\n " + strings.Repeat(" ", 27) + "rec-12 " + strings.Repeat("a", 32), want: "rec-12"}, // a text that is valid Protobuf
 		{body: zipped, want: "rec-12"},
 		{body: packed(zlib.NewWriter, order), want: "rec-12"},
 		{body: string(z.EncodeAll([]byte(order), nil)), want: "rec-12"},

@@ -90,11 +90,14 @@ func withoutBase64(text string) string {
 func fromBase64(word string) string {
 	data, err := base64.RawStdEncoding.Strict().DecodeString(base64Plain.Replace(word))
 	text := inflated(string(data))
-	isBinary := func(c rune) bool { return c == unicode.ReplacementChar || unicode.IsControl(c) && !unicode.IsSpace(c) }
-	if err != nil || strings.ContainsFunc(text, isBinary) {
+	if err != nil || !isText(text) {
 		return word
 	}
 	return text
+}
+
+func isText(data string) bool {
+	return !strings.ContainsFunc(data, func(c rune) bool { return c == unicode.ReplacementChar || unicode.IsControl(c) && !unicode.IsSpace(c) })
 }
 
 // partsOf returns the body of a call with its parts decoded, and their contents by name. These are nil unless it is multipart.

@@ -48,7 +48,7 @@ func (f *flow) readable(x promise.Record) string {
 	if text != "" && f.known[text] || f.mentions(nil, text) != nil {
 		return text
 	}
-	return x.Value
+	return f.withoutProtobuf(x.Value)
 }
 
 // selected returns the ids in what "as" has selected: the text itself, or those in the elements of a JSON array.
