@@ -104,12 +104,29 @@ func nextName(t testing.TB) string {
 	return name
 }
 
-// testCommand returns the command that runs only one test, in any directory of its module.
+// testCommand returns the command that runs only one test, in any directory of its project.
 func testCommand(name string) string {
 	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^") + "$"
 	pkg := startDir
 	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Path != "" {
 		pkg = strings.TrimSuffix(info.Path, ".test")
 	}
-	return escape.ShellLine(slices.Concat([]string{"go", "test"}, tagFlags(), []string{"-run", pattern, pkg}))
+	return escape.ShellLine(slices.Concat([]string{"go", "test"}, dirFlags(startDir), tagFlags(), []string{"-run", pattern, pkg}))
+}
+
+// dirFlags returns the flag that leads go test into the module of dir. A module at the root of its repository needs none, so its
+// command also works in another clone.
+func dirFlags(dir string) []string {
+	root := dir
+	has := func(name string) bool {
+		_, err := os.Stat(filepath.Join(root, name))
+		return err == nil
+	}
+	for !has("go.mod") && root != filepath.Dir(root) {
+		root = filepath.Dir(root)
+	}
+	if has(".git") {
+		return nil
+	}
+	return []string{"-C", dir}
 }

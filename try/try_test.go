@@ -1,9 +1,12 @@
 package try
 
 import (
+	"os"
+	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 )
 
@@ -55,5 +58,19 @@ func TestTheCommandOfATestSelectsOnlyThatTest(t *testing.T) {
 	got := testCommand("TestA/it's_(1)")
 	if want := ` -run '^TestA$/^it'\''s_\(1\)$' trial/try`; !strings.HasSuffix(got, want) {
 		t.Errorf("%s, want the end %s", got, want)
+	}
+}
+
+func TestTheCommandOfATestEntersANestedModule(t *testing.T) {
+	root := t.TempDir()
+	err := os.CopyFS(root, fstest.MapFS{".git": {}, "go.mod": {}, "kafkatest/go.mod": {}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	nested := filepath.Join(root, "kafkatest")
+	for dir, want := range map[string]string{root: "", filepath.Join(root, "billing"): "", nested: "-C " + nested} {
+		if got := strings.Join(dirFlags(dir), " "); got != want {
+			t.Errorf("%s has %q, want %q", dir, got, want)
+		}
 	}
 }

@@ -23,6 +23,8 @@ func goPanic(message, file string) string {
 	return message + "\n\ngoroutine 9 [running]:\npanic({0x1, 0x2})\n\t/go/src/runtime/panic.go:8 +0x1\nshop.(*T).run(0x0)\n\t" + file + ":7 +0x1d\n"
 }
 
+var inC = goPanic("SIGSEGV: segmentation violation", "_cgo_gotypes.go") + "kafka.poll(...)\n\t/mod/kafka@v1.8.2/event.go:168\n"
+
 var wrapped = traceback("/lib/sender.py", "AssertionError") + "\nDuring handling of the above exception, another exception occurred:\n\n" + traceback("app.py", "errors.KafkaError: unexpected")
 
 var handled = traceback("pool.py", "IndexError: pop from empty list") + "\nDuring handling of the above exception, another exception occurred:\n\n" +
@@ -53,6 +55,8 @@ func TestRuntimesTellDefectsFromChosenExits(t *testing.T) {
 		{inTaskGroup(traceback("app.py", "AssertionError")), "AssertionError at app.py:7", true},
 		{inTaskGroup(handled), "ConnectionError at app.py:7", false},
 		{goPanic("SIGSEGV: segmentation violation\nPC=0x4 m=0 sigcode=1\nsignal arrived during cgo execution", "/app/main.go"), "SIGSEGV at main.go:7", true},
+		{inC + "main.route()\n\t/app/router.go:111 +0x1\n", "SIGSEGV at router.go:111", true},
+		{inC, "SIGSEGV at event.go:168", true},
 		{wrapped, "AssertionError at sender.py:7", true},
 		{traceback("app.py", "OSError") + "Exception ignored in: <function __del__>\n" + traceback("c.py", "TypeError: 'NoneType' object is not callable"), "OSError", false},
 		{"Exception in thread \"main\" a.Failed: x\n\tat a.B.main(B.java:3)\nCaused by: java.lang.NullPointerException\n\tat a.C.f(C.java:7)", "java.lang.NullPointerException at C.java:7", true},

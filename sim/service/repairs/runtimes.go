@@ -1,7 +1,6 @@
 package repairs
 
 import (
-	"cmp"
 	"path"
 	"regexp"
 	"slices"
@@ -78,6 +77,8 @@ func isDefect(c Cause) bool { return defects.MatchString(shortName(c.Error) + ":
 var (
 	// ofRuntime matches the function and the file of a frame that only raises the error, or belongs to Trial's agent.
 	ofRuntime = regexp.MustCompile(`^(panic |(runtime|sync)\.|log\.\S*Panic|internal/)| node:| /run/trial/`)
+	// ofGoLibrary matches the files that cgo generates, and those of other modules.
+	ofGoLibrary = regexp.MustCompile(`(^|/)(_cgo_|vendor/)|@v\d`)
 	// goClient matches the files of Kafka's clients for Go. A panic is their form of an assertion.
 	goClient = regexp.MustCompile(`/(sarama|franz-go|(confluent-)?kafka-go)(/v\d+)?@v`)
 )
@@ -149,9 +150,16 @@ func (f format) causeOf(found map[string]string) Cause {
 	if f.reversed {
 		slices.Reverse(frames)
 	}
-	for _, x := range frames {
+	place := 0
+	if strings.HasPrefix(c.Error, "SIG") { // the stack lacks the C code, and a library's wrapper is the same for all its callers
+		place = max(slices.IndexFunc(frames, func(x map[string]string) bool { return !ofGoLibrary.MatchString(x["file"]) }),
+			slices.IndexFunc(frames, func(x map[string]string) bool { return !strings.HasPrefix(path.Base(x["file"]), "_cgo_") }), 0)
+	}
+	for i, x := range frames {
 		line := path.Base(x["file"]) + ":" + x["line"]
-		c.Line = cmp.Or(c.Line, line)
+		if i == place {
+			c.Line = line
+		}
 		if x["function"] != "" {
 			line = path.Base(x["function"]) + " (" + line + ")"
 		}
