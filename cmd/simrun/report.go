@@ -204,6 +204,7 @@ type textReport struct {
 	lossy   int // seeds that violate L3
 
 	fewest, most int32 // brokers in a plan
+	had          subjectsOfPlans
 }
 
 func (r *textReport) seed(t timed) {
@@ -224,6 +225,9 @@ func (r *textReport) seed(t timed) {
 		verbs := []string{"replay", "explain", "shrink"}
 		if t.Described() { // this command does the other two
 			verbs = verbs[:1]
+		}
+		if t.overruled { // its plan is among the logs
+			verbs = nil
 		}
 		for _, verb := range verbs {
 			r.replay(2, verb, t.Plan.Seed)
@@ -279,6 +283,7 @@ func (r *textReport) add(t *run.Result) {
 		r.total.Notes = xslices.AppendNew(r.total.Notes, note)
 	}
 	r.verdicts[t.Verdict]++
+	r.had.add(t)
 	if !t.Failed() && t.Accepted != nil {
 		r.excused++
 	}

@@ -7,8 +7,10 @@ import (
 	"strings"
 
 	"trial/checks"
+	"trial/client/workload"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
 
@@ -16,9 +18,9 @@ import (
 var claims = []struct {
 	words string
 	rules []string
-	needs func(total *run.Result) bool // if not nil, the rules also count runs that lack the subject
+	needs func(subjectsOfPlans) bool // if not nil, the rules also count runs that lack the subject
 }{
-	{"losses with acks=all", []string{"L3"}, func(r *run.Result) bool { return r.Acked > r.AckedOne }},
+	{"losses with acks=all", []string{"L3"}, func(s subjectsOfPlans) bool { return s.acksAll }},
 	{"duplicates", []string{"L2"}, nil},
 	{"order", []string{"L4"}, nil},
 	{"linearizability", []string{"LIN"}, nil},
@@ -27,10 +29,22 @@ var claims = []struct {
 	{"exactly-once", []string{"T8"}, nil},
 	{"share groups", []string{"S1"}, nil},
 	{"ACLs", []string{"A1"}, nil},
-	{"recovery after faults", []string{"V5"}, func(r *run.Result) bool { return r.Faults > 0 }},
+	{"recovery after faults", []string{"V5"}, func(s subjectsOfPlans) bool { return s.faults }},
 	{"progress with a node down", []string{"V17"}, nil},
-	{"equal replicas", []string{"C1"}, nil},
+	{"equal replicas", []string{"C1"}, func(s subjectsOfPlans) bool { return s.replicas }},
 	{"the brokers' internal state", []string{"W1"}, nil},
+}
+
+// subjectsOfPlans says what at least one run has had.
+type subjectsOfPlans struct{ acksAll, faults, replicas bool }
+
+func (s *subjectsOfPlans) add(r *run.Result) {
+	// Transactions have acks=all even with --acks 1. They do not vouch for the producers beside them.
+	producers := xslices.Filter(r.Plan.Clients, func(c plan.Client) bool { return c.Role == workload.Producer })
+	waitsForAll := len(producers) == 0 || slices.ContainsFunc(producers, func(c plan.Client) bool { return c.Acks == -1 })
+	s.acksAll = s.acksAll || waitsForAll && r.Acked > r.AckedOne
+	s.faults = s.faults || r.Faults > 0
+	s.replicas = s.replicas || slices.ContainsFunc(r.Plan.Topics, func(t plan.Topic) bool { return t.Replicas > 1 })
 }
 
 // printBrief prints the summary below the verdict, without -v. A failure vouches for nothing, so it lists no checks.
@@ -65,7 +79,7 @@ func (r *textReport) printClaims() {
 	}
 	var checked, unchecked []string
 	for _, c := range claims {
-		if slices.ContainsFunc(c.rules, idle) || c.needs != nil && !c.needs(&r.total) {
+		if slices.ContainsFunc(c.rules, idle) || c.needs != nil && !c.needs(r.had) {
 			unchecked = append(unchecked, c.words)
 		} else {
 			checked = append(checked, c.words)

@@ -36,3 +36,7 @@ func TestABriefPassKeepsItsLimits(t *testing.T) {
 		}
 	}
 }
+
+func TestAPassClaimsNothingThatItsFlagsTurnOff(t *testing.T) {
+	expectOf(t, "run --seeds 2 --for 2s --acks 1 --brokers 1", cli.ExitPass, "not checked: losses with acks=all.*equal replicas")
+}

@@ -41,6 +41,7 @@ type runCommand struct {
 	cancels      bool          // the user has not chosen the length of a run
 	used         time.Duration // by its runs, summed over all jobs
 	facts        green.Facts   // of the runs so far
+	controls     failure.Controls
 
 	cluster clusterFlags
 }
@@ -163,6 +164,9 @@ type timed struct {
 	run.Result
 	wall     time.Duration
 	recorded *recording.Recording // only of a failed run on a described engine
+
+	control   *recording.Recording // of the same plan without faults, or nil
+	overruled bool                 // the result is that of the control, so the seed does not replay it
 }
 
 // facts returns what a run of simrun run adds to the verdict.
@@ -180,6 +184,9 @@ func (t *timed) addTo(sum *failure.Summary) {
 	} else {
 		sum.Add(&t.Result)
 	}
+	if t.control != nil {
+		sum.AddControl(t.control)
+	}
 }
 
 // each runs the seeds, with up to --jobs runs at the same time, and reports the results
@@ -189,6 +196,7 @@ func (r *runCommand) each(ctx context.Context, first uint64, opts scenario.Optio
 		lessgc.ForLongRuns(min(r.seeds, parallel.Workers(r.jobs)))
 	}
 	count := func(t timed) {
+		t = r.withControl(ctx, t)
 		r.facts.Join(t.facts())
 		report(t)
 	}

@@ -116,6 +116,10 @@ func (c *engineCheck) Run(_ context.Context, a search.Attempt) *search.Outcome {
 		runPlan = run.Run
 	}
 	x.result = runPlan(x.in.plan, run.RunOptions{})
+	control, due := new(reports.Controls).For(&x.result) // each run decides alone, so that its replay has the same verdict
+	if due && !x.result.Failed() {
+		reports.Overrule(&x.result, runPlan(control, run.RunOptions{}))
+	}
 	if !x.result.Failed() {
 		o.Result = search.Pass
 	}

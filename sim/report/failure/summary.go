@@ -71,6 +71,10 @@ func (s *Summary) Add(res *run.Result) {
 			row.Following = xslices.AppendNew(row.Following, a.Rule)
 		}
 	}
+	s.addFailures(res)
+}
+
+func (s *Summary) addFailures(res *run.Result) {
 	for _, v := range run.Causes(res) {
 		s.addFailure(*res, v)
 	}
@@ -80,7 +84,11 @@ func (s *Summary) Add(res *run.Result) {
 func (s *Summary) AddRecorded(rec *recording.Recording) {
 	known := len(s.failures)
 	s.Add(&rec.Result)
-	for _, r := range s.failures[known:] {
+	s.tellFrom(known, rec)
+}
+
+func (s *Summary) tellFrom(first int, rec *recording.Recording) {
+	for _, r := range s.failures[first:] {
 		r.tell(rec)
 	}
 }
@@ -103,7 +111,7 @@ func (s *Summary) count(row *Row, v checks.Violation, res *run.Result) {
 func (s *Summary) addFailure(res run.Result, v checks.Violation) {
 	for _, r := range s.failures {
 		if run.Alike(r.Result.Violations[0], v) {
-			r.Seeds = append(r.Seeds, res.Plan.Seed)
+			r.Seeds = xslices.AppendNew(r.Seeds, res.Plan.Seed)
 			r.keepNeeds(res.FaultKinds)
 			return
 		}
