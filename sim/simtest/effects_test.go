@@ -352,6 +352,7 @@ func TestAnEffectOfTwoRecordsWithOneID(t *testing.T) {
 		charges.Once(c.Acked())
 	})
 	says(t, o, `^effects_test.go:\d+: charges.Once: orders-0@0 \(value "order 1"\) has more than one effect. The 2 records have only 1 id, .*
+  why: orders-0@0 and orders-0@1 have the same id
  +[\d.]+s  app sent orders-0@0 to n\d, which acknowledged it at [\d.]+s
  +[\d.]+s  first effect in charges
  +[\d.]+s  app sent orders-0@1 to n\d, which acknowledged it at [\d.]+s

@@ -49,6 +49,8 @@ type Failure struct {
 	// Loss is "" unless a record has no effect. Reason is "" if the run shows none. Why joins them.
 	Loss   Loss
 	Reason string
+	// NamesBug says that the reason ends with a known bug of a library.
+	NamesBug bool
 	Story
 	Advice Advice
 

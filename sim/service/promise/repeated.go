@@ -23,6 +23,9 @@ func (s *recordStory) repeated(b *Check) {
 			s.sent(r)
 		}
 	}
+	if len(own) > 1 && own[0].acked() && own[1].acked() {
+		s.because("%s and %s have the same id", own[0].place(), own[1].place())
+	}
 	// The story follows the deliveries. A zombie has the first delivery, but may have the second effect.
 	early, later := first, second
 	if isZombie(all, first, second) {

@@ -48,6 +48,14 @@ func (f *Failure) IsUnfenced() bool { return f.Advice.Cause == noFencing }
 // OnlySend returns the batch with a lost output, if there was one attempt, and the input was released after its end. Otherwise it is nil.
 func (f *Failure) OnlySend() *wiretap.Batch { return f.onlySend }
 
+// NameBug adds a sentence about a known bug of a library to the reason. Advice without a proven cause would then mislead.
+func (f *Failure) NameBug(sentence string) {
+	f.Reason, f.NamesBug = f.Reason+". "+sentence, true
+	if f.Advice.Cause == "" {
+		f.Advice.Text = ""
+	}
+}
+
 // because gives the reason of the failure. A later call replaces it, since a story goes from the symptom to its cause.
 func (s *recordStory) because(format string, args ...any) { s.why = fmt.Sprintf(format, args...) }
 

@@ -35,6 +35,6 @@ func NameBug(f *promise.Failure, tap *wiretap.Tap, now time.Duration, replicas [
 	s := known.Standstill{Tap: tap, Now: now, Replicas: []known.Replica{*cmp.Or(running, &blamed)}}
 	bug := s.Bug(known.Symptom{Stops: waits || f.Kind == promise.Stopped || f.Kind == promise.Crashing, Unfenced: f.IsUnfenced(), Dropped: f.OnlySend()})
 	if bug != "" && f.Reason != "" {
-		f.Reason += ". " + bug
+		f.NameBug(bug)
 	}
 }

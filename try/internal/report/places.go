@@ -26,7 +26,7 @@ type Finding struct {
 	Places []Place `json:"places"`
 	// Situation is the advisory one whose warning has the finding. It is "" for the failure of the report.
 	Situation string `json:"situation,omitempty"`
-	// Aside says that the lines have only run at the same time, and are unlikely to be the cause. A short report leaves them out.
+	// Aside says that the lines or the setting are unlikely to be the cause. A short report leaves them out.
 	Aside bool `json:"aside,omitempty"`
 }
 
@@ -56,7 +56,7 @@ func findings(s *spec.Spec, f *verdict.Failure) (list []Finding) {
 	x, isExplained := NewSources(s), f.Advice.Cause != "" || f.Loss == promise.Skipped
 	for _, found := range f.InCode {
 		for _, own := range x.findings([]verdict.Finding{found}) {
-			own.Aside = found.Weak || isExplained && !found.ForRecord && len(found.Places) > 0 && found.Places[0].Role.IsOfPath()
+			own.Aside = found.Weak || f.NamesBug && found.Behaviour != nil || isExplained && !found.ForRecord && len(found.Places) > 0 && found.Places[0].Role.IsOfPath()
 			list = append(list, own)
 		}
 	}
