@@ -71,6 +71,8 @@ var notRun = map[string]string{
 
 	"go run ./internal/release -local": "a step of .ci/run",
 
+	"simrun accept target/surefire-reports/trial 'present when we added the check'": "it needs the reader's project; package try/command accepts folders",
+
 	"simrun bench": "takes minutes; bench_test.go has a short one",
 	"simrun bench --engine kafka:4.4.0 --engine trial --engine trial,processes=3 --engine floor": "takes a quarter of an hour",
 	"simrun bench --bootstrap kafka:9093 --command-config client.properties":                     "package bench starts its clusters",
