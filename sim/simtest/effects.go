@@ -238,6 +238,7 @@ func (e *Effects) await(of Records, p promise.Kind) error {
 			elements, _ := promise.Elements(x.ID)
 			for _, id := range append(elements, cmp.Or(ids[x.Letter], x.ID)) {
 				delete(missing, id)
+				e.noteReached(id)
 			}
 		}
 		seen = len(all)

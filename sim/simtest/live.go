@@ -157,6 +157,9 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 	c := r.cluster(a)
 	cfg.OnOverdue, cfg.OnEnd = c.noteOverdue, c.noteEnd
 	probe := r.newProbe(a.probe)
+	if probe != nil && probe.Erasure != nil { // also a run that fails reports them
+		c.seen.Examined = probe.Survivors
+	}
 	bubble.Open(t, cfg, func(_ *testing.T, b *bubble.Cluster, err error) {
 		if err != nil {
 			done(outcome{fails: []failure{{key: "config", text: err.Error()}}})

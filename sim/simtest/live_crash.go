@@ -143,8 +143,12 @@ func (g goroutine) obstacle(patience time.Duration, deterministic bool) string {
 		return "this goroutine runs without waiting" + slow + ". If it polls the clock, a channel or a context, the deterministic runtime lets time pass"
 	case g.runs():
 		return "this goroutine runs without waiting" + slow
-	case g.waitsForLock():
+	case g.waitsForGroup():
+		return "this goroutine waits for " + outerGroupText
+	case g.waitsForLock() && !deterministic:
 		return "this goroutine waits for a lock. If its owner waits for a time, only the deterministic runtime goes on"
+	case g.waitsForLock():
+		return "this goroutine waits for a lock that a goroutine outside the simulation may hold"
 	}
 	return "this goroutine waits for something outside the simulation (" + state + "), such as a socket, or a channel that was made before the run. " + realServerText
 }
@@ -152,6 +156,8 @@ func (g goroutine) obstacle(patience time.Duration, deterministic bool) string {
 func (g goroutine) runs() bool { return strings.HasPrefix(g.state, "runn") } // running or runnable
 
 func (g goroutine) waitsForLock() bool { return strings.HasPrefix(g.state, "sync.") }
+
+func (g goroutine) waitsForGroup() bool { return strings.HasPrefix(g.state, "sync.WaitGroup") }
 
 func (g goroutine) waitsForChannel() bool {
 	return strings.HasPrefix(g.state, "chan ") || strings.HasPrefix(g.state, "select")

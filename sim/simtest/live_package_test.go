@@ -18,4 +18,5 @@ func (m module) goPackage(t *testing.T) {
 	} {
 		m.says(t, "SIM_SEED=fixed COMMAND='"+command+"' ./user.test -test.run TestGoPackage", want)
 	}
+	m.says(t, "SIM_SEED=fixed MODE=stops COMMAND='./payments stop' ./user.test -test.run TestGoPackage", `warning: .*during its stop: panic at stop.go:15`)
 }

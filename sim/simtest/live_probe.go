@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 	"unsafe"
 
@@ -17,6 +18,8 @@ type probeOrder struct {
 	Survivors []survivor      // whose holders are wanted
 	Fresh     []memory.Origin // each process begins with the first content of these package variables
 	Apart     time.Duration   // the least time between the starts of two processes
+	AtReturn  bool            // Fresh also applies when the function of a service returns, and clean stops begin one after the other
+	Erasure   *erasure        // nil unless the Survivors are erased
 }
 
 // probe is the state of such a run. It is nil in other runs.
@@ -26,6 +29,8 @@ type probe struct {
 	first     *memory.Snapshot
 	mains     []unsafe.Pointer // the closures of the services
 	nextStart time.Duration
+	nextStop  time.Duration
+	mu        sync.Mutex // for survivor.Reached
 }
 
 func (r *runner) newProbe(o *probeOrder) *probe {
@@ -56,8 +61,31 @@ func (c *Cluster) followStarts(run func(context.Context, *Machine) error) func(c
 	}
 	return func(ctx context.Context, m *Machine) error {
 		c.note(note{Kind: noteStart, Variables: p.atStart(c.Now)})
-		return run(ctx, m)
+		if p == nil || !p.AtReturn {
+			return run(ctx, m)
+		}
+		err := run(p.stopInTurn(ctx, c.Now), m)
+		c.note(note{Kind: noteReturn, Variables: p.first.Restore()})
+		return err
 	}
+}
+
+// stopInTurn returns a context that ends after ctx, when the previous stop has had its time.
+func (p *probe) stopInTurn(ctx context.Context, now func() time.Duration) context.Context {
+	later, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
+	go func() {
+		<-ctx.Done()
+		awaitTurn(&p.nextStop, now(), stopsApart)
+		cancel(context.Cause(ctx))
+	}()
+	return later
+}
+
+// awaitTurn sleeps until next, and moves that on for the following caller.
+func awaitTurn(next *time.Duration, now, apart time.Duration) {
+	turn := max(now, *next)
+	*next = turn + apart
+	time.Sleep(turn - now)
 }
 
 // atStart returns the variables that it has restored.
@@ -65,18 +93,26 @@ func (p *probe) atStart(now func() time.Duration) []string {
 	if p == nil {
 		return nil
 	}
-	start := max(now(), p.nextStart)
-	p.nextStart = start + p.Apart
-	time.Sleep(start - now())
-	if p.first != nil {
+	awaitTurn(&p.nextStart, now(), p.Apart)
+	switch {
+	case p.first == nil && p.Erasure != nil:
+		p.first = p.heap.Snapshot([]memory.Origin{memory.Own})
+	case p.first == nil:
+		p.first = p.heap.Snapshot(p.Fresh)
+	case p.Erasure == nil:
 		return p.first.Restore()
 	}
-	p.first = p.heap.Snapshot(p.Fresh)
 	return nil
 }
 
 func (p *probe) atEnd(end promise.ProcessEnd) {
 	if p == nil {
+		return
+	}
+	if p.Erasure != nil {
+		if end == p.Survivors[0].ProcessEnd {
+			p.erase()
+		}
 		return
 	}
 	var found [][]memory.Holder
@@ -92,7 +128,7 @@ func (p *probe) atEnd(end promise.ProcessEnd) {
 }
 
 func (p *probe) atEffect(x promise.Effect) {
-	if p == nil || x.Machine == "" {
+	if p == nil || p.Erasure != nil || x.Machine == "" {
 		return
 	}
 	for i := range p.Survivors {
@@ -106,7 +142,7 @@ func (p *probe) atEffect(x promise.Effect) {
 // endProbe completes the survivors after the checks of the function.
 func (c *Cluster) endProbe() {
 	p := c.live.probe
-	if p == nil || len(p.Survivors) == 0 {
+	if p == nil || p.Erasure != nil || len(p.Survivors) == 0 {
 		return
 	}
 	defer c.own()()
@@ -118,7 +154,5 @@ func (c *Cluster) endProbe() {
 }
 
 func (p *probe) holders() ([][]memory.Holder, bool) {
-	return p.heap.Holders(p.mains, xslices.Map(p.Survivors, func(s survivor) func(string) bool {
-		return func(text string) bool { return text == s.ID || text == s.Value || promise.HasID(s.ID, text) }
-	}))
+	return p.heap.Holders(p.mains, xslices.Map(p.Survivors, func(s survivor) func(string) bool { return s.isIn }))
 }

@@ -30,7 +30,11 @@ func (x *executor) Overtime(_ context.Context, a search.Attempt, index int, stop
 	}
 	in := x.inputFor(a)
 	in.spared = &sparedStop{index, stop.Idle}
-	return x.repeat(in.attempt, "").Repaired.Hanging
+	o := x.repeat(in.attempt, "")
+	if o.Repaired.Hanging != nil && o.starts > 1 && x.deterministic() {
+		x.blameVariablesForStop(in.attempt, stop, o.Repaired.Hanging)
+	}
+	return o.Repaired.Hanging
 }
 
 // overtime is the state of a run with a sparedStop. Its methods accept nil, for other runs.

@@ -35,6 +35,7 @@ const (
 	noteSize    noteKind = "size"    // the function chooses a size that shrinking may reduce
 	noteOutside noteKind = "outside" // a connection to a real server
 	noteStart   noteKind = "start"   // of a process of a Service
+	noteReturn  noteKind = "return"  // of the function of a Service, with probeOrder.AtReturn
 	noteBuild   noteKind = "build"   // the run ends, because it needs a Go package that is not built
 	noteCleanup noteKind = "cleanup" // the test has failed after the run, when its output had this size
 	noteEnd     noteKind = "end"     // the run is complete
@@ -63,6 +64,8 @@ func (c *Cluster) apply(n note) {
 		c.outside = xslices.AppendNew(c.outside, n.Text)
 	case noteStart:
 		c.starts, c.restored = c.starts+1, xslices.Union(c.restored, n.Variables)
+	case noteReturn:
+		c.restored = xslices.Union(c.restored, n.Variables)
 	case noteBuild:
 		c.script.unbuilt = n.Build
 	case noteOwn:

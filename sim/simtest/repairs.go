@@ -9,6 +9,7 @@ import (
 	"trial/sim/service"
 	"trial/sim/service/repairs"
 	"trial/sim/service/rounds"
+	"trial/try/goprogram"
 )
 
 // repaired is what a restart, a kill or the end of a fault has repaired in one run.
@@ -30,6 +31,9 @@ func (c *Cluster) noteExits(s hosted) {
 		if e.Error != "" {
 			exits = append(exits, e)
 		}
+	}
+	if p, ok := s.(*bubble.Program); ok && c.live.over.Load() { // otherwise the run only repeats a failure
+		exits = append(exits, goprogram.CrashesInStops(p)...)
 	}
 	// Simulated clients pass on errors that real ones retry. The simulation of a failed run may still go on.
 	isJudged := c.live != nil && !c.Failed()

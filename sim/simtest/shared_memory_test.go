@@ -26,6 +26,15 @@ func (m module) sharedMemory(t *testing.T) {
 		{"MODE=numbers", survived + `a package variable, or`, true},
 		{"MODE=injected QUEUE=buffer", survived + `the package variable stateful.Injected `, true},
 		{"MODE=output QUEUE=buffer", survived + `an object .*stateful.go:`, false},
+		{"MODE=ring", survived + `the package variable stateful.ring\b`, false},
+		{"MODE=ring QUEUE=file", survived + `the package variable stateful.ring\b`, true},
+		{"MODE=lazy-logs", survived + `the package variable stateful.lazy `, true},
+		{"MODE=recent", endsGreen, false},
+		{"IN=InStops MODE=closes", shared + `stateful.ready` + notKept, false},
+		{"IN=InStops MODE=closes-twice", `panic: close of closed channel.*kept: `, true},
+		{"IN=InStops MODE=group", `no verdict about the service, because it waits for a sync.WaitGroup that is a package variable`, true},
+		{"IN=InStops MODE=signals", `warning: [^\n]*no verdict about the stop of app, [^\n]*stateful.signals`, false},
+		{"IN=InStops MODE=deaf", `warning: [^\n]*the stop of app-\d at \S+ hangs`, true},
 		{"MODE=injected", endsGreen, false},
 		{"MODE=retries", endsGreen, true},
 		{"QUEUE=fake", endsGreen, true},
@@ -44,7 +53,7 @@ func (m module) sharedMemory(t *testing.T) {
 				tier.Need(t, tier.Full, "it varies another row")
 			}
 			defer m.forget(t)
-			m.says(t, x.env+" SIM_SEED= ./user.test -test.run 'TestState$'", x.want)
+			m.says(t, "export IN= "+x.env+"; SIM_SEED= ./user.test -test.run TestState$IN'$'", x.want)
 		})
 	}
 }

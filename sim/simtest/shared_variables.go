@@ -10,6 +10,7 @@ import (
 
 	"trial/internal/xslices"
 	"trial/sim/service/mistakes"
+	"trial/sim/service/repairs"
 	"trial/sim/simtest/internal/memory"
 )
 
@@ -19,10 +20,14 @@ import (
 // startsApart lets a process register its names before the variables are restored for the next one.
 const startsApart = 3 * time.Second
 
-// controls are the orders for these runs. The first one changes nothing for a service without package state. The last one is for
-// replicas that the loss of their own variables breaks.
+// stopsApart lets a process return before the next one begins its stop.
+const stopsApart = 3 * time.Second
+
+// controls are the orders for these runs. The first one changes nothing for a service without package state. The second one is for
+// variables that a stop changes. The last one is for replicas that the loss of their own variables breaks.
 var controls = []probeOrder{
 	{Fresh: []memory.Origin{memory.Own}},
+	{Fresh: []memory.Origin{memory.Own}, AtReturn: true},
 	{Fresh: []memory.Origin{memory.Own, memory.Library}, Apart: startsApart},
 	{Fresh: []memory.Origin{memory.Library}, Apart: startsApart},
 }
@@ -60,13 +65,40 @@ func (r *runner) compareWithFresh(a attempt, o *outcome) string {
 		}
 		if cures {
 			headline, _, _ := strings.Cut(o.fails[0].text, "\n")
-			return fmt.Sprintf("its replicas and restarts share package variables, such as %s. %s. This failure disappears if each process begins with fresh ones:\n  %s",
-				strings.Join(r.likeliest(fresh.restored, o.frames), ", "), realProcessText, headline)
+			return r.sharedText(fresh.restored, o.frames) + "\n  " + headline
 		} else if control.Apart > 0 && fresh.key() == o.key() {
 			break
 		}
 	}
 	return ""
+}
+
+func (r *runner) sharedText(restored []string, stack []frame) string {
+	return fmt.Sprintf("its replicas and restarts share package variables, such as %s. %s. This failure disappears if each process begins with fresh ones:",
+		strings.Join(r.likeliest(restored, stack), ", "), realProcessText)
+}
+
+// blameVariablesForStop rewords the warning about a stop that hangs only with shared variables. It stays a warning of its kind, because
+// that stop is not tested, and because a user may have accepted it.
+func (r *runner) blameVariablesForStop(a attempt, stop repairs.Stop, w *repairs.Warning) {
+	a.spared = nil
+	isOverdue := func(o outcome) bool {
+		return slices.ContainsFunc(o.Repaired.Overdue, func(s repairs.Stop) bool { return s.Machine == stop.Machine })
+	}
+	for _, apart := range []time.Duration{0, startsApart} {
+		a.probe = &probeOrder{Fresh: []memory.Origin{memory.Own}, Apart: apart}
+		fresh := r.repeat(a, "")
+		if len(fresh.restored) == 0 || !fresh.Complete || isOverdue(fresh) {
+			continue
+		}
+		a.probe = &probeOrder{Apart: apart}
+		shared := r.repeat(a, "")
+		if isOverdue(shared) {
+			w.Stack = slices.Insert(w.Stack, 0, w.Headline)
+			w.Headline = fmt.Sprintf("there is no verdict about the stop of %s, because %s", stop.Service, r.sharedText(fresh.restored, nil))
+			return
+		}
+	}
 }
 
 // cures reports whether a control run gets past a failure that the same run has with shared variables.
@@ -76,7 +108,7 @@ func (r *runner) cures(a attempt, control probeOrder, key string) (fresh outcome
 	if len(fresh.restored) == 0 || fresh.skipped || slices.Contains(fresh.keys(), key) {
 		return fresh, false
 	}
-	a.probe = &probeOrder{Apart: control.Apart}
+	a.probe = &probeOrder{Apart: control.Apart, AtReturn: control.AtReturn}
 	shared := r.repeat(a, key)
 	return fresh, shared.key() == key && (fresh.Complete || fresh.key() != "" && fresh.fails[0].at > shared.fails[0].at)
 }

@@ -29,6 +29,15 @@ type survivor struct {
 	AtKill, AtLast []memory.Holder
 	Taken          bool // no memory of the test had it at its effect, whereas a correct service leaves it in a database until then
 	HasFakes       bool
+
+	// A run with an erasure adds the memory that still had the record, and whether it has got its effect.
+	Left    []memory.Holder
+	Reached bool
+	needs   *memory.Holder // see trySuspects
+}
+
+func (s survivor) isIn(text string) bool {
+	return text == s.ID || text == s.Value || promise.HasID(s.ID, text)
 }
 
 // A correct outbox has survivors in many runs. So a run reports mostSurvivors of a kind, and a test examines mostExamined such runs.
@@ -77,6 +86,9 @@ func hasFiles() (has bool) {
 
 // inMemory reports whether a real crash would have erased the record. The holder is zero if it is not known.
 func (s survivor) inMemory() (memory.Holder, bool) {
+	if s.needs != nil {
+		return *s.needs, true
+	}
 	others := xslices.Filter(s.AtKill, func(h memory.Holder) bool { return !h.Fake && (!h.OfTest || s.Taken) })
 	for _, h := range others {
 		if isBuffer := h.Direct && !slices.Contains(s.AtLast, h); isBuffer { // a cache or a log keeps the record
@@ -104,10 +116,19 @@ func (r *runner) checkSurvivors(t testing.TB, a attempt, o *outcome) {
 			list = second.Examined
 		}
 	}
+	var ends []promise.ProcessEnd
 	for _, s := range list {
-		if holder, is := s.inMemory(); is && !slices.Contains(r.examined, s.subject()) {
-			r.examined = append(r.examined, s.subject())
-			r.leaveOut(t, s.subject(), s.text(holder))
+		ends = xslices.AppendNew(ends, s.ProcessEnd)
+	}
+	for _, end := range ends {
+		own := xslices.Filter(list, func(s survivor) bool { return s.ProcessEnd == end && !slices.Contains(r.examined, s.subject()) })
+		own = r.trySuspects(a, own)
+		for _, s := range own {
+			if holder, is := s.inMemory(); is {
+				r.examined = append(r.examined, s.subject())
+				r.leaveOut(t, s.subject(), s.text(holder))
+				break
+			}
 		}
 	}
 }
@@ -116,7 +137,9 @@ func (s survivor) subject() string { return "memory of " + promise.ServiceOf(s.M
 
 func (s survivor) text(h memory.Holder) string {
 	place := "a package variable, or an object from outside the function of the service"
-	if h.Variable != "" {
+	if h.Variable != "" && h.Line == "" {
+		place = "the package variable " + path.Base(h.Variable)
+	} else if h.Variable != "" {
 		place = fmt.Sprintf("the package variable %s (%s)", path.Base(h.Variable), h.Line)
 	} else if h.Line != "" {
 		place = fmt.Sprintf("an object that outlives the function of the service (%s)", h.Line)

@@ -15,6 +15,7 @@ const (
 	realClockText = "the test depends on the real clock, which simtest.Run does not simulate: time.Now, timers and the deadlines of contexts do not follow " +
 		"virtual time, and the run differs if they do. Use Cluster.Now and Process.Sleep, or simtest.Live, where package time is virtual"
 	realProcessText = "Code with such state needs real processes: use try.Test, or c.Program in place of c.Service"
+	outerGroupText  = "a sync.WaitGroup that is a package variable, or is used outside the run"
 	noDiallerText   = "no service has reached a broker. Without the deterministic runtime, clients must connect with m.DialContext (docs/reference/go.md)"
 )
 
@@ -50,6 +51,8 @@ func (r *runner) blameObstacle(o *outcome) {
 	switch {
 	case r.unbuilt != nil:
 		o.fails = noVerdict(fmt.Sprintf("virtual time has stopped at %s with Go's own runtime, and the deterministic one cannot be built: %v", at, r.unbuilt))
+	case o.blocked.waitsForGroup() && o.starts > 0:
+		o.fails = noVerdict("it waits for " + outerGroupText + " (" + at + "). Virtual time stops then. " + realProcessText)
 	case o.blocked.waitsForChannel() && o.starts > 0:
 		o.fails = noVerdict("it waits for a channel that was made before the run, as that of a package variable is (" + at + "). Virtual time stops then. " + realProcessText)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"trial/sim/program"
 	"trial/sim/service/promise"
+	"trial/sim/service/repairs"
 	"trial/try/internal/blame"
 )
 
@@ -30,6 +31,17 @@ func (h Handle) handle() Handle { return h }
 
 // Holder is a type that embeds a Handle.
 type Holder interface{ handle() Handle }
+
+// CrashesInStops returns the defects with which a program has ended after its stop signal. The world must stand still.
+func CrashesInStops(p Holder) (list []repairs.Exit) {
+	h := p.handle()
+	for _, e := range h.world.Endings {
+		if e.Service == h.service.Name && e.Stopping && e.Counts() {
+			list = append(list, e)
+		}
+	}
+	return list
+}
 
 // Explain returns the lines of a report about the code of a program, and corrects the cause of the failure by them.
 // Each line begins with a line feed. The world must stand still.

@@ -177,7 +177,7 @@ var ImportRules = []ImportRule{
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it asks processes and programs in Go alike, and does not know how they run"},
 	{Of: []string{"sim/engines/inprocess"}, May: []string{"sim", "sim/engines/observe", "sim/cluster/plan", "sim/cluster/world", "disk/simdisk", "engine", "engine/kafka", "engine/kafka/view", "engine/kafka/control/image"},
 		Why: "it runs state machines, and no process"},
-	{Of: []string{"try/goprogram"}, May: []string{"try/internal/blame", "try/internal/gobuild", "try/internal/gocode", "sim/program", "sim/service/promise", "internal/xslices"}, Why: "Go tests link it, so it has only the builds and the blame of a trial"},
+	{Of: []string{"try/goprogram"}, May: []string{"try/internal/blame", "try/internal/gobuild", "try/internal/gocode", "sim/program", "sim/service/promise", "sim/service/repairs", "internal/xslices"}, Why: "Go tests link it, so it has only the builds and the blame of a trial"},
 	{Of: []string{"try/enginefile"}, May: []string{"sim/engines", "sim/cluster/plan", "try/internal/spec"}, Why: "it only gives sim/engines the parser of trial.yaml"},
 	{Of: []string{"sim/simtest/realbroker"}, May: []string{"try/enginefile", "sim/engines", "sim/cluster/plan"}, Why: "it keeps sim/engines out of the tests that do not use it"},
 	{Of: []string{"sim/engines/observe"}, May: []string{"clock", "sim/cluster/plan", "checks", "checks/bytes", "client", "engine", "engine/kafka/view", "engine/kafka/control/image", "internal/wire", "internal/wiretap", "internal/xslices"},

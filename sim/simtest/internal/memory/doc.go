@@ -4,7 +4,7 @@
 //
 // # Invariants
 //
-//   - it takes no random number of the bubble and no virtual time, so the run stays the same until Snapshot.Restore
+//   - it takes no random number of the bubble and no virtual time, so the run stays the same until it restores or erases memory
 //   - it neither follows nor changes the objects of the simulator, of the runtime and of package testing
 //
 // Not here: which runs are examined, and their verdict (sim/simtest).

@@ -23,6 +23,9 @@ func (h *Heap) isFake(o object) bool {
 	return isCallback || h.isSlowCall(s)
 }
 
+// isWrittenFake reports whether a process has made an object for a fake, or for what may be one.
+func (h *Heap) isWrittenFake(o object) bool { return h.isFake(o) || o.ofProcess && o.isLocalOfTest() }
+
 // isLocalOfTest reports whether the code of the test has made an object that no package variable leads to.
 func (o object) isLocalOfTest() bool {
 	return !o.inStatic && o.site.isDirect() && o.site.caller().isOfTest() && !o.site.has("runtime.makechan")

@@ -101,6 +101,11 @@ func (s *site) isDirect() bool {
 	}).isOwn()
 }
 
+// isOfSetUp reports whether the start of a package or a function that the simulator calls has made the object. A server has not.
+func (s *site) isOfSetUp() bool {
+	return s.has("runtime.doInit") || slices.ContainsFunc(s.frames, func(f frame) bool { return f.origin == Simulator })
+}
+
 // line returns the innermost line of the user's code, or "".
 func (s *site) line() string {
 	if f := s.first(frame.isOwn); f.File != "" {

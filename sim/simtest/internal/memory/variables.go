@@ -17,6 +17,10 @@ type variable struct {
 	from, size uintptr
 }
 
+func (v variable) object() object {
+	return object{bytes: bytesAt(v.from, v.size), inStatic: true, variable: v.name}
+}
+
 // variables are sorted by their addresses.
 type variables []variable
 

@@ -22,6 +22,10 @@ func TestGoPackage(t *testing.T) {
 		c.Fault("kill payments-1 after commit for 1s")
 		shop.SendEvery(time.Second, 10, "orders", func(i int) (key, value string) { return "", fmt.Sprint(i) })
 		c.Await(shop.Settled())
+		if mode == "stops" {
+			c.Fault("stop payments-1 for 1s")
+			time.Sleep(time.Second)
+		}
 		c.Calm()
 		charges.AtLeastOnce(c.Acked("orders"))
 	})

@@ -78,7 +78,7 @@ func TestState(t *testing.T) {
 		} else if mode == "output" {
 			charges = c.Topic("bills", func(r simtest.Record) string { return r.Value[1:] })
 		}
-		c.Service("app", 1+strings.Count(mode, "registers"), func(ctx context.Context, _ *simtest.Machine) error {
+		c.Service("app", 1+strings.Count(mode, "registers")+strings.Count(mode, "logs"), func(ctx context.Context, _ *simtest.Machine) error {
 			starts++
 			q, charge := q, charges.Add
 			switch {
@@ -99,6 +99,24 @@ func TestState(t *testing.T) {
 		c.Await(shop.Settled())
 		c.Calm()
 		charges.AtLeastOnce(c.Acked("orders"))
+	})
+}
+
+func TestStateInStops(t *testing.T) {
+	cfg := idle
+	cfg.ShrinkRuns = 1
+	if mode == "group" {
+		cfg.Patience = 2 * time.Second
+	}
+	simtest.Live(t, cfg, func(c *simtest.LiveCluster) {
+		c.Service("app", 2, func(ctx context.Context, _ *simtest.Machine) error { return stateful.Idle(ctx, mode) })
+		time.Sleep(5 * time.Second)
+		c.Fault("stop app-1 for 40s")
+		if mode != "group" {
+			c.Fault("stop app-2 for 40s")
+		}
+		time.Sleep(time.Minute)
+		c.Check(true, "the stops are over")
 	})
 }
 

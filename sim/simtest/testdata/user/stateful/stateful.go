@@ -5,8 +5,10 @@ import (
 	"context"
 	"flag"
 	"net/http"
+	"os/signal"
 	"strconv"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -25,6 +27,24 @@ func (b *Buffer) Put(id string) { b.items = append(b.items, id) }
 
 func (b *Buffer) Take() (all []string) {
 	all, b.items = b.items, nil
+	return all
+}
+
+// Ring keeps an id after its work.
+type Ring struct {
+	items       [64]string
+	read, write int
+}
+
+func (r *Ring) Put(id string) {
+	r.items[r.write%len(r.items)] = id
+	r.write++
+}
+
+func (r *Ring) Take() (all []string) {
+	for ; r.read < r.write; r.read++ {
+		all = append(all, r.items[r.read%len(r.items)])
+	}
 	return all
 }
 
@@ -52,12 +72,23 @@ var (
 	worker  sync.Once
 	ready   = make(chan struct{})
 	history []string // harmless
+	recent  []string // harmless, although it drops ids as a buffer does
+	ring    Ring
+	group   sync.WaitGroup
+	signals sync.Once
 )
 
 // Run commits each record when it is in a queue.
 func Run(ctx context.Context, brokers []string, form string, q Queue, charge func(string)) error {
 	start := func(f func()) { f() }
+	log := func(string) {}
 	switch form {
+	case "ring":
+		q, log = &ring, q.Put
+	case "lazy-logs":
+		q, log = lazy(), q.Put
+	case "recent":
+		log = func(id string) { recent = append([]string{id}, recent[:min(len(recent), 4)]...) }
 	case "pointer":
 		q = pointer
 	case "lazy":
@@ -92,11 +123,35 @@ func Run(ctx context.Context, brokers []string, form string, q Queue, charge fun
 				numbers = append(numbers, n)
 			default:
 				history = append(history, id)
+				log(id)
 				q.Put(id)
 			}
 		}
 		_ = cl.CommitRecords(ctx, batch...)
 	}
+	return nil
+}
+
+// Idle only waits for its stop.
+func Idle(ctx context.Context, form string) error {
+	defer time.Sleep(time.Second)
+	switch form {
+	case "closes":
+		defer close(ready)
+	case "closes-twice":
+		defer close(ready)
+		defer close(ready)
+	case "group":
+		group.Add(1)
+		defer group.Wait()
+		defer group.Done()
+	case "signals":
+		ctx = context.Background()
+		signals.Do(func() { ctx, _ = signal.NotifyContext(ctx, syscall.SIGTERM) })
+	case "deaf":
+		ctx, history = context.Background(), append(history, form)
+	}
+	<-ctx.Done()
 	return nil
 }
 
