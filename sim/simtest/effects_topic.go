@@ -48,6 +48,7 @@ func (c *Cluster) Topic(name string, id func(Record) string) *Effects {
 
 // OrDeadLetter counts the records of a dead-letter topic as effects, too. It returns e. A letter that a broker has written for a
 // share group names its record, so id is not called for it. It counts only if the record has no other effect.
+// Each record in that topic counts, whoever has sent it, so it must not be the input.
 func (e *Effects) OrDeadLetter(topic string, id func(Record) string) *Effects {
 	e.c.script.call(e.c, "%s or dead letters in %s", e.name, topic)
 	e.read(topic, id)
