@@ -64,7 +64,13 @@ func (s *Search) spared(ctx context.Context, a Attempt) *Outcome {
 	if !a.Spares || !first.Failed() && !first.Inexact && !s.hasNewExit(first) {
 		return first
 	}
-	coldly := func(a Attempt) *Outcome { return s.confirming(ctx, a, first) }
+	coldly := func(again Attempt) *Outcome {
+		o := s.confirming(ctx, again, first)
+		if o.Result == Interrupted { // a caller with more time must begin with the spares again, or it tries only one timing
+			o.Attempt = a
+		}
+		return o
+	}
 	cold := Aimed(a, coldly)
 	if first.Result != Fail || cold.Result != Pass {
 		return cold

@@ -162,3 +162,18 @@ func TestAFailureIsConfirmedBeyondTheTimeOfALongerSearch(t *testing.T) {
 		}
 	})
 }
+
+func TestTheEndOfALongerSearchHidesNoFailureThatNeedsAnotherTiming(t *testing.T) {
+	listed := append(listOf("quick"), "calm")
+	for runs := 1; runs <= 3; runs++ {
+		synctest.Test(t, func(t *testing.T) {
+			x := &script{takes: func(string) time.Duration { return time.Second }, habit: func(name string) habit {
+				return map[bool]habit{true: works, false: losesByTiming}[slices.Contains(listed, name)]
+			}}
+			s := x.search(t.Context(), Plan{Selection: []string{"quick"}, For: time.Duration(runs)*time.Second + 1})
+			if verdictOf(s) != green.Fail {
+				t.Errorf("after %d runs: %v, %+v", runs, x.failing, s.Facts())
+			}
+		})
+	}
+}
