@@ -35,7 +35,7 @@ func HashKey(key []byte) uint64 {
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// mark is a first byte that no id has: a run has far fewer producer instances.
+// mark replaces the highest byte of a record id. That byte is always 0, because a run has few producers.
 const mark = 'T'
 
 // Marked returns an id for a payload that must not begin with a zero byte. Brokers that know a schema registry take such a value

@@ -10,7 +10,7 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// schedule makes a list the faults of the run.
+// schedule sets the faults that the run will inject.
 func (r *run) schedule(list faults.Schedule) {
 	var b faults.Budget
 	if r.Plan.Mode == plan.Budget || r.Plan.Engine.Promise() == plan.InMemory { // no rule could judge such a broker after a restart

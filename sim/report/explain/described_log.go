@@ -87,7 +87,7 @@ func quotedText(l recording.Line) string {
 // Routine has kinds of lines that brokers also print without faults.
 type Routine map[string]bool
 
-// Add adds the lines of a run before its first fault, and before a time.
+// Add marks log lines as routine if a run has printed them before both its first fault and the given time.
 func (known Routine) Add(r *recording.Recording, before clock.Instant) {
 	before = min(before, firstFault(r))
 	for _, l := range r.BrokerLog() {

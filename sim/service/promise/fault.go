@@ -59,6 +59,15 @@ func (e Fault) Shown() (text, who string) {
 	return e.Text, e.Who
 }
 
+// WithNodes returns the text of Shown, followed by its nodes in parentheses.
+func (e Fault) WithNodes() string {
+	text, who := e.Shown()
+	if who != "" {
+		text += " (" + who + ")"
+	}
+	return text
+}
+
 // Add adds a fault that has affected some nodes.
 func (s *Faults) Add(at clock.Instant, own int, text string, nodes []string) {
 	who := strings.Join(nodes, ", ")

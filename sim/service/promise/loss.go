@@ -12,7 +12,7 @@ import (
 	"trial/internal/xslices"
 )
 
-// Loss is the place at which a record without an effect has left its way. JSON has its values.
+// Loss says where a record was lost between the log and its effect. JSON has its values.
 type Loss string
 
 // The places, in the order of the way: the log, the position of a consumer, the work, and its output.
@@ -38,7 +38,7 @@ type ofLoss struct {
 // unknownCause stands where a run shows no reason.
 const unknownCause = "the run does not show the cause"
 
-// place finds the last step that the record of a lost effect has made, and says why it has made no further one. Each loss has a place.
+// place returns where the record was lost, and a sentence with the reason.
 func (s *recordStory) place() (Loss, string) {
 	t := &s.trail
 	wrong := *cmp.Or(xslices.Find(s.lines, func(e *Event) bool { return e.Wrong }), &Event{})
@@ -71,7 +71,7 @@ func (s *recordStory) isOvertaken() bool { return s.group == "" && !s.check.miss
 
 var releaseVerbs = map[Medium]string{ByCommit: "committed an offset past it", ByAcknowledgement: "accepted it", ByResponse: "answered its request"}
 
-// afterRelease is place for a record that does not come again.
+// afterRelease classifies the loss of a record that was committed or acknowledged.
 func (s *recordStory) afterRelease(writes []write) (Loss, string) {
 	t := &s.trail
 	machine := cmp.Or(t.Release.Machine, "the service")
@@ -109,8 +109,9 @@ func (s *recordStory) afterRelease(writes []write) (Loss, string) {
 // occasion names what has directly preceded the release, or returns "".
 func (s *recordStory) occasion(writes []write) string {
 	r, at := s.trail.Record, s.trail.Release.At
-	for _, e := range slices.Backward(s.w.events) {
-		if owner := s.owner(at); e.kind == rebalanced && e.group == s.group && at-Heartbeats < e.at && e.at <= at && owner != nil && owner.At < e.at {
+	owner := s.owner(at)
+	for _, e := range s.w.events {
+		if e.kind == rebalanced && e.group == s.group && at-Heartbeats < e.at && e.at <= at && owner != nil && owner.At < e.at {
 			return " (in a rebalance)"
 		}
 	}
@@ -128,7 +129,7 @@ func (s *recordStory) occasion(writes []write) string {
 	return ""
 }
 
-// withoutAttempt is afterRelease for a record on which no work was seen.
+// withoutAttempt classifies such a loss if no send, call or statement for the record was seen.
 func (s *recordStory) withoutAttempt(machine, released string) (Loss, string) {
 	t := &s.trail
 	unseen := released + ", and no attempt to give it its effect was seen"
@@ -157,7 +158,7 @@ func (s *recordStory) gotFresh() bool {
 	})
 }
 
-// meanwhile names what the group or a broker has done to a machine between the delivery of the record and its release.
+// meanwhile returns a clause about a revocation during the work on the record, or about its late delivery, or "".
 func (s *recordStory) meanwhile() string {
 	t := &s.trail
 	if e := s.revocation(t.Machine, t.From, t.Release.At+time.Second); e != nil {

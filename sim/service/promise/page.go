@@ -171,11 +171,7 @@ func (p *Page) story(rec *recording.Recording) explain.Story {
 	s.Name = "the test reported this" // the page writes it at the last step, below the headline
 	faults := p.Faults
 	for _, e := range faults[max(0, len(faults)-mostSteps):] {
-		text, who := e.Shown()
-		if who != "" {
-			text += " (" + who + ")"
-		}
-		s.Steps = append(s.Steps, explain.Step{At: e.At, Text: "fault: " + text})
+		s.Steps = append(s.Steps, explain.Step{At: e.At, Text: "fault: " + e.WithNodes()})
 	}
 	s.Steps = append(s.Steps, explain.Step{At: p.At, Text: first, Wrong: true})
 	slices.SortStableFunc(s.Steps, func(a, b explain.Step) int { return cmp.Compare(a.At, b.At) })

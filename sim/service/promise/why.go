@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"trial/internal/wiretap"
@@ -94,8 +93,7 @@ func (f *Failure) TellNeeded(needed Faults) {
 		if !x.isPlanned() || len(f.Events) == 0 || slices.ContainsFunc(f.Events, isTold) {
 			continue
 		}
-		text, who := x.Shown()
-		f.Add(Event{At: at, Text: strings.TrimSuffix("fault: "+text+" ("+who+")", " ()"), fault: &x, needed: true})
+		f.Add(Event{At: at, Text: "fault: " + x.WithNodes(), fault: &x, needed: true})
 	}
 }
 

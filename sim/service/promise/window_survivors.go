@@ -54,7 +54,7 @@ func (f *windowFinder) endOf(h *hold) *ProcessEnd {
 	return xslices.Find(f.Ends, func(e *ProcessEnd) bool { return e.Machine == h.machine && e.At >= h.got })
 }
 
-// takesOver reports whether another hold of the same id explains an effect that has come after the end of h.
+// takesOver reports whether another delivery of the same id can have caused the effect x, after the process of h has ended.
 func (f *windowFinder) takesOver(other, h *hold, x timedWrite) bool {
 	if other.carrier != h.carrier && other.got > h.got { // a later copy from this service has come from memory, too
 		return other.sent == nil || other.sent.at <= f.endOf(h).At || ServiceOf(other.sent.producer) != ServiceOf(h.machine)

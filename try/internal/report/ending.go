@@ -145,11 +145,7 @@ func (r *Report) describeEnd(o *Run) (details string) {
 		if f.Implied {
 			continue
 		}
-		text, who := f.Shown()
-		if who != "" {
-			text += " (" + who + ")"
-		}
-		r.Faults = append(r.Faults, promise.When(time.Duration(f.At))+"  "+text)
+		r.Faults = append(r.Faults, promise.When(time.Duration(f.At))+"  "+f.WithNodes())
 	}
 	return details
 }

@@ -39,7 +39,7 @@ func sparingOf(s *spec.Spec) sparing {
 	return sparing{coldRuns: 1, worth: min(replicas, mostSpares) + 2, each: 1}
 }
 
-// hasCostlyStarts reports whether spares can save starts that take seconds.
+// hasCostlyStarts reports whether a service runs on a JVM, which takes seconds to start, and may be prestarted.
 func hasCostlyStarts(s *spec.Spec) bool {
 	return slices.ContainsFunc(s.Services, func(v *spec.Service) bool { return mayHaveSpares(v) && v.IsJava() })
 }

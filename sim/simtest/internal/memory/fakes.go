@@ -48,7 +48,7 @@ type habits struct {
 	active map[string]bool
 }
 
-// isSlowCall reports whether a method has made the object that takes time as a request does, and whose type only answers calls.
+// isSlowCall reports whether the allocating method looks like a fake store: it sleeps, and its type does no background work.
 func (h *Heap) isSlowCall(s *site) bool {
 	receiver := s.caller().receiver()
 	if receiver == "" {

@@ -30,7 +30,7 @@ func (b *Buffer) Take() (all []string) {
 	return all
 }
 
-// Ring keeps an id after its work.
+// Ring is a buffer that still holds an id after it has been flushed.
 type Ring struct {
 	items       [64]string
 	read, write int
