@@ -5,7 +5,7 @@ packages_dir="$scratch/the packages"
 # built_packages comes before the other steps. It only links what earlier steps have compiled.
 built_packages() {
   cp -r packages "$packages_dir" &&
-    go run ./internal/release -local -packages python,npm,ci -o "$packages_dir/dist" &&
+    go run ./tools/release -local -packages python,npm,ci -o "$packages_dir/dist" &&
     go build -o "$packages_dir" ./examples/programs/billing ./examples/programs/billing/fixed
 }
 

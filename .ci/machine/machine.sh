@@ -84,9 +84,9 @@ guest_go() { GOARCH=$arch CGO_ENABLED=0 go "$@"; }
 # add_trial puts the checks, simrun and Trial's image into $root/work. The arguments are flags for the image.
 add_trial() {
   guest_go build -o "$root/work/bin/" ./cmd/simrun
-  guest_go -C internal/image build -o "$scratch/$arch/" ./toolbox
+  guest_go -C tools/image build -o "$scratch/$arch/" ./toolbox
   cp "$root/work/bin/simrun" "$scratch/$arch"
-  go -C internal/image run . -o "$scratch/image" -platforms "linux/$arch" -built "$scratch" "$@"
+  go -C tools/image run . -o "$scratch/image" -platforms "linux/$arch" -built "$scratch" "$@"
   cp "$scratch/image/trial-linux-$arch.tar" .ci/machine/check "$here/checks.sh" "$root/work"
 }
 

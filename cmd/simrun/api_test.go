@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/cmd/simrun/internal/bench"
-	"trial/internal/dev/api"
 	"trial/sim/cluster/scenario"
+	"trial/tools/api"
 )
 
 // Commands and flags must not disappear, because users have them in scripts.

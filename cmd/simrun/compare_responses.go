@@ -9,11 +9,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/internal/cli"
-	"trial/internal/dev/oracle"
 	"trial/internal/input"
 	"trial/internal/parallel"
 	"trial/internal/phrase"
 	"trial/sim/cluster/plan"
+	"trial/sim/oracle"
 )
 
 // responses compares the responses of one engine with the recordings of Apache Kafka.

@@ -50,7 +50,7 @@ func useContainer(t *testing.T, use func(addr string), args ...string) (string, 
 	return out.String(), <-ended
 }
 
-// The module internal/image tests the command in the image, with clients.
+// The module tools/image tests the command in the image, with clients.
 func TestContainerStartsFromVariablesAndKeepsItsData(t *testing.T) {
 	data, config := t.TempDir(), filepath.Join(t.TempDir(), "server.properties")
 	if err := os.WriteFile(config, []byte("broker.id=9\nlisteners=PLAINTEXT://127.0.0.1:0\n"), 0o644); err != nil {

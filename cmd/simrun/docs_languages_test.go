@@ -29,7 +29,7 @@ func TestExamplesWithTestcontainers(t *testing.T) {
 	}
 }
 
-// Only Rust and .NET start the process themselves. The other languages have a package of Trial, which internal/release tests.
+// Only Rust and .NET start the process themselves. The other languages have a package of Trial, which tools/release tests.
 func TestTheExampleInRustStartsAProcess(t *testing.T) {
 	tier.Part(t, "languages", "it needs Cargo")
 	installSimrun(t)

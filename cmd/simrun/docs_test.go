@@ -37,7 +37,7 @@ import (
 //   - "go test" runs in the repository, everything else in a temporary directory with
 //     its files, so that plans and traces are written there;
 //   - commands in expensive run only in the full tier, commands in notRun never;
-//   - blocks of the languages sh and console are left to package internal/dev/tutorial.
+//   - blocks of the languages sh and console are left to package tests/platforms/tutorial.
 //
 // UPDATE_GOLDEN=1 updates the quoted output in the docs if only numbers differ. Times,
 // counts and offsets change with every change of the engine.
@@ -58,18 +58,18 @@ var notRun = map[string]string{
 	"simrun run --cluster docker-compose.yml --engine kafka:2.8.2":                        "TestFilesWithZooKeeperRunOnApacheKafka has such a file",
 	"simrun ctl list":  "TestCtlControlsARunningCluster has a cluster",
 	"simrun ctl clear": "TestCtlControlsARunningCluster has a cluster",
-	"go run ./internal/release -module example.test/kafka/trial -version v0.2.0 -o /tmp/release": "the command has tests of its own",
-	"go test -tags full,mutants ./seeds":                                                     "a part of .ci/full",
-	"cd examples/raftkv && go test ./...":                                                    "package trialrun runs it",
-	"cd examples/raftkv && go run example.com/raftkv/cmd/raftkv -bug send-before-sync":       "the command has a test of its own",
-	"go run ./internal/site -o site":                                                         "compiles everything for WebAssembly; TestPlayInABrowser does it",
-	"simrun play":                                                                            "it ends with Ctrl-C; the page has tests of its own",
-	"cd examples/services/payments && go test":                                               "package simtest has a test for the services of examples",
-	"simrun serve --config /opt/kafka/config/server.properties":                              "it needs an installation of Kafka; package host/serve tests such files",
-	"SIM_PUBLISH=1 go test -tags mutants -timeout 2h -run TestFirstDetections ./sim/cluster": "takes an hour and rewrites the measurements",
-	"SIM_PUBLISH=1 go test -tags mutants -timeout 4h -run TestPublish ./sim/cluster":         "takes hours and rewrites the measurements",
+	"go run ./tools/release -module example.test/kafka/trial -version v0.2.0 -o /tmp/release": "the command has tests of its own",
+	"go test -tags full,mutants ./seeds":                                                      "a part of .ci/full",
+	"cd examples/raftkv && go test ./...":                                                     "package trialrun runs it",
+	"cd examples/raftkv && go run example.com/raftkv/cmd/raftkv -bug send-before-sync":        "the command has a test of its own",
+	"go run ./tools/site -o site":                                                             "compiles everything for WebAssembly; TestPlayInABrowser does it",
+	"simrun play":                                                                             "it ends with Ctrl-C; the page has tests of its own",
+	"cd examples/services/payments && go test":                                                "package simtest has a test for the services of examples",
+	"simrun serve --config /opt/kafka/config/server.properties":                               "it needs an installation of Kafka; package host/serve tests such files",
+	"SIM_PUBLISH=1 go test -tags mutants -timeout 2h -run TestFirstDetections ./sim/cluster":  "takes an hour and rewrites the measurements",
+	"SIM_PUBLISH=1 go test -tags mutants -timeout 4h -run TestPublish ./sim/cluster":          "takes hours and rewrites the measurements",
 
-	"go run ./internal/release -local": "a step of .ci/run",
+	"go run ./tools/release -local": "a step of .ci/run",
 
 	"simrun accept target/surefire-reports/trial 'present when we added the check'": "it needs the reader's project; package try/command accepts folders",
 

@@ -27,7 +27,7 @@ func TestPlayInABrowser(t *testing.T) {
 	})
 	t.Run("static", func(t *testing.T) {
 		dir := t.TempDir()
-		if out, err := exec.Command("go", "run", "trial/internal/site", "-o", dir).CombinedOutput(); err != nil {
+		if out, err := exec.Command("go", "run", "trial/tools/site", "-o", dir).CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
 		static := httptest.NewServer(http.FileServer(http.Dir(dir)))

@@ -6,7 +6,7 @@
 //   - a config from a variable or from the mounted file is never replaced by a default
 //   - errors and warnings contain names of variables and files, and never a password
 //
-// Not here: checks of the configs and the start of the node (host/serve), the image (internal/image).
+// Not here: checks of the configs and the start of the node (host/serve), the image (tools/image).
 package kafkaenv
 
 import (

@@ -12,7 +12,7 @@
 //	if !mutant.Enabled || p.mutant != mutant.REP04 { return false }
 //
 // If a value is wrong instead of a decision, the function gets the correct value and returns it unless
-// the mutant is active. A test in internal/dev/tidy checks the form.
+// the mutant is active. A test in tools/tidy checks the form.
 //
 // A binary without the build tag mutants does not contain the bug at all. Configurations have the id
 // as a string.

@@ -1,4 +1,4 @@
-<!-- Compiles and tests the extension. internal/release packs its classes, and writes the POMs that users get. -->
+<!-- Compiles and tests the extension. tools/release packs its classes, and writes the POMs that users get. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>trial</groupId>

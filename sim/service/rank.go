@@ -30,7 +30,7 @@ func (s Situation) Likely() bool { return s.rank.level < rare.level }
 // place puts a likely situation at the head of the list. The zero value is no place.
 type place int
 
-// These situations run first, ordered by the mistakes that they find for their cost. internal/dev/scoreboard measures that.
+// These situations run first, ordered by the mistakes that they find for their cost. tools/scoreboard measures that.
 const (
 	killAfterCommit place = iota + 1
 	killBeforeSend

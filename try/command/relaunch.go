@@ -28,7 +28,7 @@ import (
 const (
 	// runInVariable names the image in which simrun try runs a project of images, on any system.
 	runInVariable = "TRIAL_RUN_IN"
-	// localImage is the name that internal/image gives by default. It is never pulled, because a stranger may have it in a registry.
+	// localImage is the name that tools/image gives by default. It is never pulled, because a stranger may have it in a registry.
 	localImage = "trial:4.3.0"
 )
 

@@ -10,10 +10,10 @@ import (
 	"path/filepath"
 	"testing"
 
-	"trial/internal/dev/oracle"
-	"trial/internal/dev/oracle/sequences"
 	"trial/internal/testkit/tier"
 	"trial/sim/engines"
+	"trial/sim/oracle"
+	"trial/sim/oracle/sequences"
 )
 
 // Apache Kafka and Trial must send equal responses to generated requests, after equal delays.

@@ -1,0 +1,293 @@
+package tidy
+
+import (
+	"strconv"
+	"strings"
+)
+
+// ImportRule defines the imports that are allowed for a set of packages.
+type ImportRule struct {
+	Of    []string // packages to which the rule applies
+	May   []string // packages of this module that they may import, in addition to each other
+	Third []string // third-party prefixes they may import
+	Why   string
+}
+
+// ImportRules define the import directions. For each package the first rule that matches is used. A
+// package without a rule is an error.
+var ImportRules = []ImportRule{
+	{Of: []string{"clock"}, Why: "time is a value and knows nobody"},
+	{Of: []string{"internal/atomicfile", "internal/testcache", "sim/green", "internal/must", "internal/mutant", "internal/spell", "internal/javahash", "internal/textfile", "internal/amount", "internal/escape", "internal/lessgc", "internal/reuse", "internal/prefetch", "internal/phrase", "internal/xslices", "internal/parallel"}, Why: "words that everybody may use, using nobody"},
+	{Of: []string{xkerrPackage}, Third: []string{kerrPackage}, Why: "it completes kerr, so whoever may import kerr may import it"},
+	{Of: []string{"internal/input"}, May: []string{"internal/textfile"}, Why: "it reads files, and does not know their meaning"},
+	{Of: []string{"internal/cli"}, May: []string{"internal/atomicfile", "internal/escape", "internal/input", "internal/spell", "internal/xslices"},
+		Third: []string{"github.com/spf13", "github.com/schollz/progressbar", "golang.org/x/term"}, Why: "it serves all commands, and knows none"},
+	{Of: []string{"disk/spill"}, Why: "only released names"},
+	{Of: []string{"internal/table"}, May: []string{"internal/prefetch"}, Why: "it stores rows, and knows nothing of their meaning"},
+	{Of: []string{"tools/api"}, Third: []string{"golang.org/x/tools/go/packages"}, Why: "it reads compiled packages and uses none"},
+	{Of: []string{"internal/detruntime"}, May: []string{"internal/atomicfile"}, Why: "it edits the source of Go and knows nothing of what runs on it"},
+	{Of: []string{"internal/timers"}, May: []string{"engine"}, Why: "a table for engine, clients and simulator, which knows none of them"},
+	{Of: []string{"internal/page"}, Why: "it holds files for a browser; what they show comes as bytes"},
+	{Of: []string{"internal/testkit/pagetest"}, May: []string{"internal/testkit/tier"}, Why: "it starts browser tests, and knows nothing of what they test"},
+	{Of: []string{"internal/process"}, Why: "it knows the runtime and nothing of what runs in the processes"},
+	{Of: []string{"sim/program/supervisor"}, May: []string{"sim/program/rdtsc", "engine", "disk/simdisk", "clock", "clock/virtual"}, Third: []string{"golang.org/x/sys", "golang.org/x/net/dns/dnsmessage"}, Why: "it knows Linux and the simulated disk, and neither Kafka nor the simulator"},
+	{Of: []string{"sim/program/supervisor/conformance"}, Why: "tests alone, which compare the supervisor with Linux"},
+	{Of: []string{"sim/program/rdtsc"}, Why: "it reads a file, and knows no process"},
+	{Of: []string{"sim/program/classfile"}, Why: "it turns bytes into bytes"},
+	{Of: []string{"sim/program/jvmcode"}, May: []string{"sim/program/classfile"}, Why: "it reads and rewrites classes, and does not know how a JVM runs"},
+	{Of: []string{"internal/yamlfile"}, May: []string{"internal/phrase", "internal/spell", "internal/textfile"}, Third: []string{"go.yaml.in/yaml/v3"}, Why: "it parses files, and knows no key"},
+	{Of: []string{"internal/kubeyaml"}, May: []string{"internal/yamlfile", "internal/textfile"}, Third: []string{"go.yaml.in/yaml/v3"}, Why: "it parses files, and knows no kind of resource"},
+	{Of: []string{"internal/tlsend"}, Why: "it turns bytes into bytes"},
+	{Of: []string{"tools/mutation/planted"}, Why: "every package of a mutated engine imports it"},
+	{Of: []string{"tools/mutation/runner"}, May: []string{"tools/mutation/planted", "sim/oracle", "internal/lessgc", "sim/cluster/plan", "sim/cluster/run", "sim/cluster/scenario"}, Why: "it is compiled for each sample, so it has only what a run needs"},
+	{Of: []string{"sim/oracle"}, May: []string{"sim", "sim/cluster/plan", "sim/cluster/run", "sim/cluster/world", "net/simnet", "disk/simdisk", "engine", "engine/kafka", "engine/kafka/view", "client/requests", "clock", "internal/record", "internal/record/codec", "internal/wire", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg", "github.com/klauspost/compress"}, Why: "a replay needs one broker, and judges no guarantee"},
+	{Of: []string{"sim/oracle/sequences"}, May: []string{"sim/oracle", "sim/cluster/plan", "sim/cluster/run", "sim/cluster/world", "engine/kafka/control/image", "checks", "client/requests", "client/workload", "clock", "internal/record", "internal/wire", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it sends requests to any engine, and compares nothing"},
+	{Of: []string{"tools/mutation"}, May: []string{"tools/mutation/planted", "internal/xslices"}, Third: []string{"golang.org/x/tools/go/packages"}, Why: "it reads the engine as source, and runs it in other processes"},
+	{Of: []string{"tools/release/binary"}, Why: "it runs the go command"},
+	{Of: []string{"tools/release/pack"}, Why: "it writes archives of given files"},
+	{Of: []string{"tools/release"}, May: []string{"tools/release/binary", "tools/release/pack"}, Third: []string{"golang.org/x/mod"}, Why: "it handles this module as files"},
+	{Of: []string{"tools/tidy"}, May: []string{"tools/api"}, Third: []string{"golang.org/x/tools/go/packages"}, Why: "the rules must not depend on what they rule"},
+	{Of: []string{"internal/freeport"}, Why: "it finds ports, and starts no server"},
+	{Of: []string{"internal/kafkadist"}, Why: "it finds jars and JDKs, and starts no broker"},
+	{Of: []string{"internal/testkit/tier"}, May: []string{"internal/kafkadist"}, Why: "it selects tests, and knows nothing of what they test"},
+	{Of: []string{"tools/scoreboard"}, Why: "it reads the JSON of any release of simrun"},
+	{Of: []string{"tests/platforms/tutorial"}, Why: "its tests use the command and the packages as a reader of the manual does"},
+	{Of: []string{"internal/testkit/faultyhost"}, Third: []string{"golang.org/x/sys"}, Why: "it starts a test again, and knows nothing of what it tests"},
+	{Of: []string{"internal/testkit/golden"}, Why: "stories know nobody's commands: whoever has a world brings them"},
+	{Of: []string{"engine"}, May: []string{"clock"}, Why: "the contract stands alone, so that any engine can be plugged in"},
+	{Of: []string{"internal/testkit/echo", "internal/testkit/enginetest"}, May: []string{"engine", "clock", "internal/testkit/echo", "internal/must"}, Third: []string{"github.com/google/go-cmp", "go.uber.org/goleak"},
+		Why: "programs that prove the contract must not know a host"},
+	{Of: []string{"engine/kafka/view"}, Why: "facts are values"},
+	{Of: []string{"engine/kafka/..."}, May: []string{"internal/prefetch", "engine", "clock", "internal/must", "internal/mutant", "internal/spell", "internal/javahash", "internal/record", "internal/record/codec", "internal/timers", "internal/wire", "internal/xslices", "engine/kafka/..."},
+		Third: []string{"github.com/twmb/franz-go/pkg", "github.com/xdg-go/scram"}, Why: "the engine is a function of its events: never sim, host, net, disk, faults, checks, client"},
+	{Of: []string{"internal/record"}, May: []string{"internal/record/codec"}, Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "a format, no behaviour"},
+	{Of: []string{"internal/record/codec"}, May: []string{"internal/reuse"}, Third: []string{"github.com/klauspost/compress", "github.com/pierrec/lz4"}, Why: "bytes to bytes: it knows no batch"},
+	{Of: []string{"internal/wire"}, May: []string{"internal/record"}, Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "framing and encoding only"},
+	{Of: []string{"internal/wire/shapegen"}, Third: []string{"github.com/twmb/franz-go/pkg/kmsg"}, Why: "a generator reads kmsg and writes source; nothing imports it"},
+	{Of: []string{"internal/wiretap"}, May: []string{"checks/history", "clock", "internal/record", "internal/wire"}, Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it sees frames only, not clients or brokers"},
+	{Of: []string{"client/workload"}, May: []string{"engine", "clock", "checks/history", "internal/record", "internal/record/codec", "internal/wire", "internal/must", "internal/mutant", "internal/javahash", "internal/timers", "client/...", "engine/kafka/setup", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "as the clients; package setup only turns users, ACLs and quotas into requests"},
+	{Of: []string{"client/ask"}, May: []string{"client", "internal/phrase", "internal/xslices"}, Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it knows requests, and neither sockets nor the simulator"},
+	{Of: []string{"client/zookeeper"}, May: []string{"engine", "clock", "checks/znodes", "internal/timers"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kbin"}, Why: "it talks to any release of ZooKeeper by wire"},
+	{Of: []string{"client/..."}, May: []string{"engine", "clock", "checks/history", "internal/record", "internal/record/codec", "internal/wire", "internal/must", "internal/mutant", "internal/javahash", "internal/timers", "client/..."},
+		Third: []string{"github.com/twmb/franz-go/pkg", "github.com/xdg-go/scram"}, Why: "clients talk to any broker by wire, never to our engine's insides"},
+	{Of: []string{"checks/history"}, May: []string{"internal/prefetch", "clock", "disk/spill", "internal/table"}, Why: "what was observed is independent of who observed it"},
+	{Of: blackBox, May: append([]string{"checks", "checks/history", "clock", "internal/table"}, blackBox...), Third: []string{"github.com/anishathalye/porcupine"},
+		Why: "black-box checkers get a history and checks.Allowances, and know no engine, fact or disk"},
+	{Of: []string{"checks/internal/whitebox/invariant"}, May: []string{"internal/prefetch", "engine", "engine/kafka/view", "clock", "checks", "checks/...", "internal/javahash", "internal/table", "internal/timers", "internal/xslices"},
+		Why: "white-box judges see facts and views, not the engine"},
+	{Of: []string{"checks/internal/whitebox/allowedloss", "checks/internal/whitebox/background", "checks/panel"}, May: []string{"engine", "engine/kafka/view", "clock", "checks", "checks/...", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "for another engine they get the facts that the network and the disks show"},
+	{Of: []string{"checks/internal/model/traffic", "checks/internal/model/fencing", "checks/internal/model/membership", "checks/internal/model/modeltest"},
+		May:   []string{"engine", "engine/kafka/view", "clock", "checks", "checks/bytes", "checks/internal/model/...", "checks/internal/pace", "internal/javahash", "internal/record", "internal/timers", "internal/wire", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "reference models read requests, records and facts, and no code that decides"},
+	{Of: []string{"checks/responses"}, May: []string{"internal/phrase", "checks/internal/model/traffic", "engine", "engine/kafka/view", "engine/kafka/control/image", "engine/kafka/control/configs", "clock", "checks", "checks/internal/pace", "internal/javahash", "internal/record", "internal/wire", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it reads frames, the metadata and the definitions of configs, and no handler of a request"},
+	{Of: []string{"checks/internal/model/isr"}, May: []string{"engine", "engine/kafka/view", "clock", "checks", "checks/internal/pace", "internal/timers", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kerr"}, Why: "a model shares no code with the engine, and no state with other checkers"},
+	{Of: []string{"checks/znodes"}, May: []string{"clock", "checks", "internal/xslices"}, Third: []string{"github.com/anishathalye/porcupine"}, Why: "it knows ZooKeeper only by its responses"},
+	{Of: []string{"checks/access"}, May: []string{"engine", "engine/kafka/view", "clock", "checks", "internal/xslices"}, Why: "it decides from metadata records, without the authorizer of the engine"},
+	{Of: []string{"checks", "checks/..."}, May: []string{"internal/phrase", "internal/reuse", "clock", "checks", "checks/...", "engine", "internal/table", "internal/timers", "internal/xslices"}, Third: []string{"github.com/klauspost/compress", "github.com/pierrec/lz4"},
+		Why: "judges know histories and bytes, with decoders of their own, so that a codec bug shows"},
+	{Of: []string{"faults"}, May: []string{"clock", "engine", "internal/xslices"}, Why: "faults find the leader through a small interface, never through a Kafka type"},
+	{Of: []string{"clock/virtual"}, May: []string{"clock", "internal/must"}, Why: "the timeline knows instants and tasks, not who set them"},
+	{Of: []string{"clock/real"}, May: []string{"clock"}, Why: "the machine's clock is the real host's"},
+	{Of: []string{"net/simnet", "disk/simdisk"}, May: []string{"internal/prefetch", "clock", "clock/virtual", "engine", "internal/must", "internal/reuse"}, Why: "simulated devices know the contract and the timeline"},
+	{Of: []string{"internal/testkit/disktest"}, May: []string{"engine", "clock"}, Third: []string{"github.com/google/go-cmp"}, Why: "one suite for every disk"},
+	{Of: []string{"net/tcpnet", "disk/osdisk"}, May: []string{"clock", "engine", "internal/must"}, Third: []string{"golang.org/x/sys"},
+		Why: "the real edge knows the contract and the operating system"},
+	{Of: []string{"sim"}, May: []string{"engine", "clock", "clock/virtual", "net/simnet", "disk/simdisk", "faults", "internal/must"}, Why: "the simulator is engine-neutral: programs and judges arrive by interface"},
+	{Of: []string{"sim/testhost"}, May: []string{"internal/lessgc", "sim", "engine", "clock", "net/simnet", "disk/simdisk"}, Why: "tests of every engine and client use it"},
+	{Of: []string{"sim/climate"}, May: []string{"engine", "clock", "net/simnet", "disk/simdisk"}, Why: "what plans of every system have in common, and nothing else of them"},
+	{Of: []string{"sim/inject"}, May: []string{"sim", "faults", "engine", "clock", "disk/simdisk"}, Why: "it serves the runners of every system"},
+	{Of: []string{"sim/trialrun"}, May: []string{"internal/textfile", "sim", "sim/climate", "sim/inject", "engine", "clock", "faults", "net/simnet", "disk/simdisk", "internal/xslices"}, Why: "engine-neutral as sim is, and all that it shows another module can import"},
+	{Of: []string{"host"}, May: []string{"engine", "clock", "clock/real", "net/tcpnet", "disk/osdisk", "internal/must"}, Third: []string{"golang.org/x/sys"},
+		Why: "the real host is engine-neutral"},
+	{Of: []string{"sim/cluster/where"}, May: []string{"faults"}, Why: "it is a table that plans, runs and searches read"},
+	{Of: []string{"sim/cluster/plan"}, May: []string{"sim/cluster/where", "client/ask", "internal/phrase", "internal/javahash", "sim/climate", "faults", "engine/kafka", "engine/kafka/setup", "engine/kafka/plog/format", "engine/kafka/control/configs", "engine/kafka/control/image", "client", "client/workload", "checks", "clock", "internal/mutant", "internal/spell", "internal/textfile", "internal/timers", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kmsg"}, Why: "a plan is a value: it knows neither how it was generated nor how it is run"},
+	{Of: []string{"sim/cluster/situation"}, May: []string{"sim/cluster/plan", "faults", "engine", "client/workload", "clock", "internal/must", "internal/xslices"},
+		Why: "it chooses faults for brokers, and runs nothing"},
+	{Of: []string{"sim/cluster/scenario"}, May: []string{"client/ask", "internal/escape", "sim/cluster/situation", "internal/must", "sim/assume", "sim/service", "sim/cluster/plan", "sim/climate", "faults", "engine", "engine/kafka", "engine/kafka/setup", "engine/kafka/control/configs", "client", "client/workload", "clock", "internal/mutant", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kmsg"}, Why: "scenarios generate plans and run nothing"},
+	{Of: []string{"sim/cluster/world"}, May: []string{"client/ask", "client/zookeeper", "sim/cluster/plan", "sim", "sim/inject", "faults", "engine", "engine/kafka/...", "client", "client/workload", "checks", "checks/...", "clock", "disk/simdisk", "net/simnet", "internal/must", "internal/wire", "internal/record", "internal/javahash", "internal/timers", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "the simulated cluster does not know the run that it is part of"},
+	{Of: []string{"sim/cluster/internal/audit"}, May: []string{"internal/wiretap", "sim/cluster/plan", "sim/cluster/world", "sim", "engine", "engine/kafka/view", "engine/kafka/ondemand", "checks/access", "clock", "internal/record", "internal/wire", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it reads frames, and not the engine's table of permissions"},
+	{Of: []string{"sim/cluster/run"}, May: []string{"sim/cluster/where", "client/zookeeper", "internal/wiretap", "sim/cluster/internal/audit", "internal/reuse", "internal/table", "sim/cluster/plan", "sim/cluster/world", "sim", "faults", "engine", "engine/kafka/...", "client", "client/workload", "checks", "checks/...", "clock", "disk/simdisk", "internal/wire", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "a run takes any plan, whatever scenario it comes from"},
+	{Of: []string{"cmd/simrun/internal/explore"}, May: []string{"internal/phrase", "sim/cluster/situation", "checks/bytes", "client/workload", "sim/cluster/plan", "sim/cluster/scenario", "sim/cluster/run", "sim/cluster/world", "sim", "faults", "engine", "engine/kafka/view", "checks", "clock"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it chooses plans and observes runs; others run them, and keep files"},
+	{Of: []string{"sim/cluster"}, May: []string{"sim/cluster/...", "faults", "engine", "engine/...", "client/...", "checks", "checks/...", "clock", "internal/mutant", "internal/must", "internal/record", "internal/textfile", "internal/wire", "net/simnet", "disk/simdisk", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "the one place where Kafka meets the simulator"},
+	{Of: []string{"sim/report/recording"}, May: []string{"sim/cluster/plan", "sim", "sim/cluster", "engine", "engine/kafka/view", "client/workload", "checks", "checks/bytes", "checks/history", "clock", "internal/record", "internal/wire", "internal/wiretap", "internal/phrase", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it keeps what happened, and knows nothing of who asks"},
+	{Of: []string{"sim/report/explain"}, May: []string{"faults", "client/workload", "internal/escape", "sim/cluster/world", "internal/wire", "sim/report/recording", "sim/cluster", "engine", "engine/kafka/view", "checks", "checks/history", "clock", "internal/xslices", "internal/phrase"}, Third: []string{"github.com/twmb/franz-go/pkg"},
+		Why: "it makes sentences from a recording, and knows nothing of who prints them"},
+	{Of: []string{"cmd/simrun/internal/matrix"}, May: []string{"sim/assume", "sim/strimzi", "sim/cluster", "client/workload", "internal/xslices", "sim/cluster/plan", "internal/phrase"}, Why: "combinations of settings are clusters that it asks others about"},
+	{Of: []string{"cmd/simrun/internal/sizing"}, May: []string{"internal/amount", "sim/assume", "sim/cluster", "client/workload", "checks/history", "engine", "engine/kafka/view", "clock"}, Why: "it computes, and runs a plan to check the result"},
+	{Of: []string{"try/internal/formats"}, May: []string{"internal/phrase", "internal/textfile", "internal/xslices"},
+		Third: []string{"github.com/twmb/avro", "github.com/twmb/franz-go/pkg/sr", "github.com/bufbuild/protocompile", "google.golang.org/protobuf", "github.com/santhosh-tekuri/jsonschema/v6"}, Why: "each format has its own library"},
+	{Of: []string{"try/internal/digest"}, May: []string{"internal/xslices"}, Why: "it reads files, and knows nothing of a run"},
+	{Of: []string{"try/internal/exchange"}, Why: "it reads bytes"},
+	{Of: []string{"try/internal/gobuild", "try/internal/gocode/agent"}, Why: "the tests and the programs of users compile them"},
+	{Of: []string{"try/internal/gocode"}, May: []string{"try/internal/gobuild", "sim/program"}, Why: "it builds a program, and runs none"},
+	{Of: []string{"try/internal/relaunch"}, Why: "it starts a container, and knows nothing of a trial"},
+	{Of: []string{"try/internal/oci"}, May: []string{"sim/green", "sim/program/supervisor"}, Third: []string{"github.com/google/go-containerregistry", "github.com/klauspost/compress/zstd", "github.com/compose-spec/compose-go/v2/types", "github.com/moby/patternmatcher"}, Why: "it turns images into the files of machines, and runs none"},
+	{Of: []string{"try/internal/result/compare", "try/internal/stores"}, Why: "they know rows, and nothing of a run"},
+	{Of: []string{"try/internal/formula"}, May: []string{"try/internal/result/compare"}, Third: []string{"github.com/expr-lang/expr"}, Why: "it evaluates expressions about rows"},
+	{Of: []string{"try/internal/stacks"}, May: []string{"sim/program/jvmcode", "internal/phrase", "internal/xslices"}, Why: "it reads text"},
+	{Of: []string{"sim/assume"}, May: []string{"internal/phrase"}, Why: "plain values that every answer may use"},
+	{Of: []string{"sim/report/failure"}, May: []string{"clock", "sim/report/recording", "sim/report/explain", "sim/cluster", "sim/cluster/plan", "sim/cluster/run", "sim/service", "sim/service/mistakes", "sim/service/promise", "checks", "internal/escape", "internal/input", "internal/phrase", "internal/xslices"},
+		Why: "the command and Go tests share it, so it loads no engine and prints nothing"},
+	{Of: []string{"sim/report/why"}, May: []string{"sim/report/recording", "sim/report/explain", "sim/cluster", "clock", "internal/xslices"}, Why: "it runs plans again and compares results; others print them"},
+	{Of: []string{"sim/learn/stories"}, May: []string{"sim/cluster/run", "sim/cluster/world", "sim/cluster", "sim/cluster/plan", "sim/learn/play", "sim/report/recording", "client", "engine/kafka/view", "engine/kafka/control/configs", "checks/history", "clock", "internal/spell", "internal/xslices", "internal/phrase"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it describes runs and counts what happened in them; others print and control them"},
+	{Of: []string{"sim/learn/play"}, May: []string{"internal/wiretap", "sim", "sim/cluster/...", "engine", "engine/kafka/view", "checks", "checks/history", "client/workload", "clock", "internal/record", "internal/wire", "internal/xslices", "internal/phrase"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it shows a run and adds lines to its plan; its host drives it"},
+	{Of: []string{"sim/report/timeline"}, May: []string{"internal/wiretap", "sim/report/recording", "sim/report/explain", "sim/cluster", "engine", "engine/kafka/view", "client/workload", "checks", "checks/history", "clock", "internal/page", "internal/xslices"}, Why: "it makes the data of a page from a recording, and knows nothing of who opens it"},
+	{Of: []string{"sim/report/overview"}, May: []string{"sim/report/timeline", "sim/service", "sim/service/mistakes", "sim/service/promise", "sim/service/verdict", "internal/escape", "internal/page", "internal/phrase", "internal/xslices"}, Why: "trials and Go tests share their page, so it knows neither"},
+	{Of: []string{"tools/site"}, May: []string{"internal/page"}, Why: "it writes files, and the Go command builds the simulator"},
+	{Of: []string{"tools/site/worker"}, May: []string{"sim/learn/play", "sim/learn/stories", "sim/report/recording", "sim/report/timeline", "clock"}, Why: "a host of the session, as simrun play is"},
+	{Of: []string{"sim/strimzi"}, May: []string{"sim/assume", "internal/amount", "internal/kubeyaml", "internal/spell", "internal/textfile", "sim/cluster", "sim/cluster/plan", "faults", "engine", "engine/kafka/...", "client/workload", "clock", "internal/xslices", "internal/phrase"}, Third: []string{"go.yaml.in/yaml/v3", "github.com/twmb/franz-go/pkg"},
+		Why: "a description of a cluster becomes plans; running them is others' work"},
+	{Of: []string{"host/internal/tlsconf/tlstest"}, Why: "it makes certificates and knows nothing of their use"},
+	{Of: []string{"host/internal/tlsconf"}, May: []string{"internal/textfile"}, Third: []string{"github.com/pavlo-v-chernykh/keystore-go", "software.sslmate.com/src/go-pkcs12", "github.com/youmark/pkcs8"}, Why: "it knows certificates and configs, neither brokers nor their host"},
+	{Of: []string{"internal/testkit/oauthtest"}, Third: []string{"github.com/go-jose/go-jose"}, Why: "it issues tokens and knows nothing of their use"},
+	{Of: []string{"host/internal/oauth"}, May: []string{"engine/kafka/sasl", "host/internal/tlsconf", "internal/textfile"}, Third: []string{"github.com/go-jose/go-jose"},
+		Why: "it knows tokens and identity providers, neither brokers nor their host"},
+	{Of: []string{"internal/kafkaenv"}, May: []string{"engine/kafka/control/configs", "engine/kafka/sasl", "internal/clientfile", "internal/configfile", "internal/textfile", "internal/xslices"}, Why: "it translates variables to configs, and starts nothing"},
+	{Of: []string{"internal/configfile"}, May: []string{"internal/textfile"}, Third: []string{"github.com/magiconair/properties"}, Why: "it reads files and variables, and knows no config of a broker"},
+	{Of: []string{"internal/clientfile"}, Why: "it formats text, and knows nothing of clusters"},
+	{Of: []string{"host/internal/monitor"}, May: []string{"engine/kafka/...", "internal/record"}, Why: "it reads brokers, and knows neither HTTP nor faults"},
+	{Of: []string{"cmd/simrun/internal/metrics"}, May: []string{"host/serve", "engine/kafka/...", "clock"}, Third: []string{"github.com/prometheus"}, Why: "it reads a running cluster, which needs no Prometheus without it"},
+	{Of: []string{"host/serve"}, May: []string{"internal/atomicfile", "internal/mutant", "internal/clientfile", "internal/configfile", "host/internal/oauth", "host/internal/monitor", "internal/textfile", "host", "host/internal/tlsconf", "net/tcpnet", "engine", "engine/kafka/...", "clock", "faults", "internal/spell", "internal/wire"}, Third: []string{"github.com/twmb/franz-go/pkg", "golang.org/x/sys/windows"},
+		Why: "the one place where Kafka meets the real host"},
+	{Of: []string{"host/clients"}, May: []string{"client/ask", "internal/textfile", "host", "host/internal/tlsconf", "internal/configfile", "internal/wire", "client", "client/workload", "checks/history", "engine", "engine/kafka/sasl", "clock"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it talks to any broker by wire; of the engine it uses only the parser of JAAS"},
+	{Of: []string{"cmd/simrun/internal/check"}, May: []string{"client/ask", "internal/textfile", "internal/input", "host/clients", "client", "client/workload", "checks", "checks/history", "checks/panel", "clock", "sim/assume", "sim/report/timeline", "internal/escape", "internal/phrase", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it knows a cluster only by its responses"},
+	{Of: []string{"cmd/simrun/internal/bench"}, May: []string{"client/ask", "internal/input", "host/clients", "client", "checks/history", "clock", "engine", "internal/amount", "internal/freeport", "internal/kafkadist", "internal/phrase", "internal/record", "internal/textfile"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kmsg", "github.com/HdrHistogram", "golang.org/x/sys/unix"}, Why: "every broker is another process, Trial's own too"},
+	{Of: []string{"host/internal/interop", "host/internal/interop/secure"}, Why: "tests alone, which run the whole"},
+	{Of: []string{"sim/engines/firstrun"}, May: []string{"sim", "sim/cluster/plan", "sim/cluster/run", "sim/cluster/world", "checks", "client", "clock", "engine", "client/ask", "internal/escape", "internal/phrase", "internal/record", "internal/wire", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it asks processes and programs in Go alike, and does not know how they run"},
+	{Of: []string{"sim/engines/inprocess"}, May: []string{"sim", "sim/engines/observe", "sim/cluster/plan", "sim/cluster/world", "disk/simdisk", "engine", "engine/kafka", "engine/kafka/view", "engine/kafka/control/image"},
+		Why: "it runs state machines, and no process"},
+	{Of: []string{"try/goprogram"}, May: []string{"try/internal/blame", "try/internal/gobuild", "try/internal/gocode", "sim/program", "sim/service/promise", "sim/service/repairs", "internal/xslices"}, Why: "Go tests link it, so it has only the builds and the blame of a trial"},
+	{Of: []string{"try/enginefile"}, May: []string{"sim/engines", "sim/cluster/plan", "try/internal/spec"}, Why: "it only gives sim/engines the parser of trial.yaml"},
+	{Of: []string{"sim/simtest/realbroker"}, May: []string{"try/enginefile", "sim/engines", "sim/cluster/plan"}, Why: "it keeps sim/engines out of the tests that do not use it"},
+	{Of: []string{"sim/engines/observe"}, May: []string{"clock", "sim/cluster/plan", "checks", "checks/bytes", "client", "engine", "engine/kafka/view", "engine/kafka/control/image", "internal/wire", "internal/wiretap", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kmsg", "github.com/twmb/franz-go/pkg/kbin"}, Why: "it reads frames and disks, and knows no process"},
+	{Of: []string{"sim/guest"}, May: []string{"sim", "sim/cluster/run", "sim/cluster/world", "engine", "faults", "sim/program/supervisor", "internal/wiretap"},
+		Third: []string{"golang.org/x/net/http2/hpack"}, Why: "one layer of links for functions, programs and other brokers: it does not know how they run"},
+	{Of: []string{"sim/engines"}, May: []string{"internal/yamlfile", "internal/atomicfile", "sim/engines/firstrun", "sim/program", "faults", "internal/wiretap", "disk/simdisk", "sim/guest", "sim", "sim/engines/observe", "sim/cluster/...", "clock", "engine", "engine/kafka/view", "engine/kafka/control/image", "internal/kafkadist", "internal/phrase", "sim/program/supervisor", "internal/textfile", "internal/wire", "internal/xslices"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kmsg", "github.com/twmb/franz-go/pkg/kbin", "go.yaml.in/yaml/v3"}, Why: "processes as the brokers of a run: it chooses no fault and has no checker"},
+	{Of: []string{"sim/program"}, May: []string{"internal/escape", "sim/cluster/plan", "internal/phrase", "sim/service/known", "sim/service/repairs", "sim/program/jvmcode", "engine/kafka/sasl", "engine/kafka/view", "sim/guest", "sim/program/supervisor", "internal/tlsend", "internal/wire", "internal/wiretap", "sim/cluster", "sim/cluster/run", "sim/cluster/world", "faults", "engine", "clock"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kerr", "github.com/twmb/franz-go/pkg/kmsg", "golang.org/x/net/http2", "golang.org/x/sys"}, Why: "programs as guests of a run: it chooses no fault and checks nothing"},
+	{Of: []string{"sim/service/repairs"}, May: []string{"internal/phrase", "internal/xslices"}, Why: "it judges exits and stops, and runs nothing"},
+	{Of: []string{"sim/service/covering"}, May: []string{"engine"}, Why: "it knows only numbers"},
+	{Of: []string{"sim/service"}, May: []string{"sim/cluster/where", "sim/green", "sim/service/covering", "internal/must", "internal/phrase", "internal/xslices", "sim/cluster/plan", "faults", "engine", "clock"}, Why: "it chooses faults for services, and runs nothing"},
+	{Of: []string{"sim/service/known"}, May: []string{"sim/service", "checks/history", "internal/wiretap"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kerr", "github.com/twmb/franz-go/pkg/kmsg"}, Why: "it recognizes a problem only by frames"},
+	{Of: []string{"sim/service/verdict"}, May: []string{"sim/green", "internal/wiretap", "internal/xslices", "sim/service/known", "sim/service/promise"}, Why: "trials and Go tests share it, so it knows neither"},
+	{Of: []string{"sim/service/rounds"}, May: []string{"checks/history", "engine/kafka/ondemand", "sim/cluster/world", "sim/service/known", "sim/service/repairs", "sim", "engine", "sim/cluster/where", "engine/kafka/control/configs", "net/simnet", "internal/wiretap", "internal/xslices", "sim/service", "sim/service/promise", "sim/cluster", "sim/cluster/plan", "sim/cluster/run", "faults", "clock"},
+		Third: []string{"github.com/twmb/franz-go/pkg/kerr", "github.com/twmb/franz-go/pkg/kmsg"}, Why: "programs and Go tests share it, so it does not know how services run"},
+	{Of: []string{"sim/service/promise"}, May: []string{"sim/service", "internal/phrase", "internal/xslices", "internal/wire", "internal/wiretap", "sim/cluster", "sim/cluster/plan", "sim/cluster/run", "sim/report/...", "checks", "checks/history", "client", "engine", "engine/kafka/view", "faults", "clock"},
+		Third: []string{kerrPackage, "github.com/twmb/franz-go/pkg/kmsg"}, Why: "it reads what happened, and does not know how services run"},
+	{Of: []string{"try/internal/project"}, May: []string{"internal/yamlfile", "internal/kafkaenv", "sim/strimzi", "sim/cluster", "clock", "host/serve", "engine/kafka/control/configs", "internal/phrase", "internal/textfile", "internal/xslices"},
+		Third: []string{"go.yaml.in/yaml/v3", "github.com/compose-spec/compose-go/v2", "github.com/sirupsen/logrus", "github.com/spf13/pflag", "mvdan.cc/sh/v3"}, Why: "it reads a project, and does not know how services run"},
+	{Of: []string{"try/internal/spec"}, May: []string{"internal/yamlfile", "sim/green", "try/internal/digest", "try/internal/gobuild", "try/internal/gocode", "internal/wiretap", "net/simnet", "try/internal/formats", "try/internal/formula", "internal/input", "try/internal/oci", "try/internal/project", "try/internal/result/compare", "clock", "faults", "internal/escape", "internal/kafkadist", "internal/kubeyaml", "internal/spell", "sim/program/supervisor", "internal/textfile", "internal/wire", "sim/cluster/...", "sim/engines", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
+		Third: []string{"go.yaml.in/yaml/v3", "github.com/compose-spec/compose-go/v2", "golang.org/x/net/http/httpguts", "mvdan.cc/sh/v3/syntax"}, Why: "it describes a trial, and runs nothing"},
+	{Of: []string{"try/internal/blame"}, May: []string{"internal/wiretap", "internal/xslices", "sim/program", "sim/service/promise"}, Why: "it reads the events of a run that has ended"},
+	{Of: []string{"sim/service/search"}, May: []string{"sim/cluster/where", "clock", "faults", "internal/atomicfile", "sim/green", "internal/phrase", "internal/textfile", "internal/xslices", "sim/service/..."}, Why: "it knows runs only through its executor"},
+	{Of: []string{"sim/service/mistakes"}, May: []string{"internal/yamlfile", "faults", "sim/green", "internal/phrase", "internal/atomicfile", "internal/input", "internal/textfile", "internal/xslices", "sim/service/..."}, Third: []string{"go.yaml.in/yaml/v3"}, Why: "it only reads and writes a file"},
+	{Of: []string{"try/internal/shard"}, May: []string{"sim/green", "internal/atomicfile", "try/internal/report", "internal/phrase", "internal/xslices", "sim/service/..."}, Why: "it only merges reports"},
+	{Of: []string{"try/internal/verdict"}, May: []string{"sim/green", "internal/wiretap", "try/internal/blame", "try/internal/spec", "internal/xslices", "sim/program/supervisor", "sim/service/..."}, Why: "it has only values"},
+	{Of: []string{"try/internal/checker"}, May: []string{"sim/green", "checks", "sim/cluster", "try/internal/formula", "try/internal/result/compare", "try/internal/spec", "try/internal/verdict", "internal/phrase", "internal/xslices", "sim/service/..."},
+		Why: "it judges observations, and reaches no world and no program"},
+	{Of: []string{"try/internal/world"}, May: []string{"internal/input", "internal/wiretap", "try/internal/checker", "try/internal/verdict", "try/internal/blame", "try/internal/project", "try/internal/formats", "try/internal/spec", "try/internal/stores", "checks", "clock", "engine", "engine/kafka", "faults", "sim/program/supervisor", "sim", "sim/cluster/...", "sim/report/...", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
+		Third: []string{"github.com/twmb/franz-go/pkg/kmsg"}, Why: "it runs machines, and knows neither the load nor its effects"},
+	{Of: []string{"try/internal/load"}, May: []string{"sim/green", "internal/record", "internal/wiretap", "sim/cluster/run", "try/internal/checker", "try/internal/verdict", "try/internal/exchange", "try/internal/spec", "try/internal/stores", "try/internal/world", "client", "clock", "faults", "sim/program/supervisor", "sim/cluster", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
+		Why: "it sends, and checks no promise"},
+	{Of: []string{"try/internal/effect"}, May: []string{"try/internal/checker", "try/internal/verdict", "try/internal/formula", "try/internal/load", "try/internal/spec", "try/internal/world", "clock", "faults", "internal/wiretap", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
+		Third: []string{"github.com/klauspost/compress/zstd", "google.golang.org/protobuf/encoding/protowire"}, Why: "it knows one run"},
+	{Of: []string{"try/internal/result"}, May: []string{"sim/green", "try/internal/checker", "try/internal/verdict", "try/internal/effect", "try/internal/formula", "try/internal/load", "try/internal/result/compare", "try/internal/spec", "try/internal/stores", "try/internal/world", "clock", "faults", "internal/wiretap", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
+		Why: "it asks for other runs, and starts none"},
+	{Of: []string{"try/internal/look"}, May: []string{"try/internal/verdict", "internal/input", "try/internal/spec", "try/internal/stacks", "try/internal/world", "clock", "internal/escape", "sim/program/supervisor", "sim/cluster", "sim/report/...", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
+		Why: "it gets a world at a moment"},
+	{Of: []string{"try/internal/debugger"}, May: []string{"internal/input", "sim/program/supervisor", "sim/program", "sim/service/promise"},
+		Why: "it knows one machine and the protocols of debuggers, and no verdict"},
+	{Of: []string{"try/internal/report"}, May: []string{"sim/green", "try/internal/digest", "sim/service/mistakes", "try/internal/verdict", "try/internal/blame", "try/internal/debugger", "internal/textfile", "try/internal/effect", "internal/input", "try/internal/load", "try/internal/look", "try/internal/result/...", "try/internal/spec", "try/internal/world", "clock", "engine/kafka/control/configs", "internal/escape", "internal/page", "sim/program/supervisor", "sim/cluster/...", "sim/report/...", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
+		Why: "it reads runs that have ended"},
+	{Of: []string{"try/internal/runner"}, May: []string{"sim/green", "try/internal/digest", "internal/atomicfile", "internal/wiretap", "sim/service/mistakes", "internal/textfile", "try/internal/verdict", "try/internal/debugger", "try/internal/effect", "internal/input", "try/internal/load", "try/internal/look", "try/internal/report", "try/internal/result", "try/internal/spec", "try/internal/world", "clock", "faults", "internal/kafkadist", "sim/program/supervisor", "internal/wire", "sim/cluster/...", "sim/report/...", "internal/phrase", "internal/xslices", "sim/program", "sim/service/promise", "sim/service/..."},
+		Why: "it chooses the runs; others describe, play and report them"},
+	{Of: []string{"examples/programs/...", "examples/projects", "examples/mistakes/..."}, May: []string{"examples/mistakes/internal/kit"}, Third: []string{"github.com/twmb/franz-go/pkg/kgo"}, Why: "a service on trial knows nothing of Trial"},
+	{Of: []string{"sim/bubble"}, May: []string{"try/goprogram", "sim/service/repairs", "sim/guest", "internal/tlsend", "sim/program", "internal/reuse", "internal/escape", "internal/wiretap", "sim/cluster/plan", "sim/cluster/run", "sim/cluster/world", "sim/cluster", "engine", "clock", "internal/process"}, Why: "a user's client in the simulator: a driver at the real edge, with goroutines, locks and the bubble's clock; the client itself is the user's"},
+	{Of: []string{"sim/bubble/acked"}, Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "a hook of one client, which knows nothing of where it runs"},
+	{Of: []string{"sim/bubble/kfake"}, May: []string{"sim/bubble", "sim/cluster", "host/serve", "clock", "internal/wire"}, Third: []string{"github.com/twmb/franz-go/pkg"},
+		Why: "the API of another package for both kinds of brokers, which know nothing of it"},
+	{Of: []string{"sim/simtest/internal/property"}, May: []string{"sim/service", "faults"}, Why: "both gen and simtest import it"},
+	{Of: []string{"sim/simtest/internal/memory"}, May: []string{"internal/process"}, Why: "it knows the runtime and nothing of Kafka"},
+	{Of: []string{"sim/simtest/gen"}, May: []string{"internal/process", "sim/simtest/...", "sim/service", "sim/cluster/run", "sim/cluster", "faults", "client", "client/workload", "clock"}, Third: []string{"pgregory.net/rapid"},
+		Why: "it draws; package simtest runs, and does not know rapid"},
+	{Of: []string{"cmd/simrun/internal/..."}, May: []string{"sim/green", "internal/phrase", "internal/atomicfile", "cmd/simrun/internal/planfile", "internal/input", "internal/parallel", "sim/...", "host/...", "checks", "clock", "engine/...", "internal/page", "internal/textfile", "cmd/simrun/internal/explore", "cmd/simrun/internal/metrics", "internal/clientfile", "internal/escape", "internal/xslices"},
+		Third: []string{"software.sslmate.com/src/go-pkcs12"}, Why: "the work of the commands, without their flags"},
+	{Of: []string{"try"}, May: []string{"internal/testcache", "try/internal/gobuild", "internal/escape", "cmd/simrun"}, Why: "it starts simrun as a program, so the tests of users compile quickly"},
+	{Of: []string{"try/command"}, May: []string{"sim/green", "internal/atomicfile", "try/internal/...", "sim/...", "clock", "faults", "internal/cli", "internal/escape", "internal/input", "internal/lessgc", "internal/parallel", "internal/phrase", "internal/textfile", "internal/xslices"},
+		Third: []string{"github.com/spf13", "golang.org/x/sys", "golang.org/x/term"}, Why: "it reads flags and prints"},
+	{Of: []string{"cmd/simtest"}, May: []string{"internal/detruntime", "internal/escape"}, Why: "it must compile quickly"},
+	{Of: []string{"cmd/...", "seeds", "examples/...", "sim/simtest"}, May: []string{"internal/testcache", "sim/green", "cmd/simrun/internal/...", "sim/oracle", "try/command", "try/enginefile", "try/goprogram", "internal/cli", "internal/input", "internal/kafkaenv", "internal/parallel", "sim/...", "sim", "host", "host/...", "faults", "clock", "checks/...", "checks", "client/...", "engine/...", "engine", "internal/amount", "internal/detruntime", "internal/escape", "internal/lessgc", "internal/mutant", "internal/page", "internal/testkit/pagetest", "internal/phrase", "internal/process", "internal/reuse", "internal/spell", "internal/textfile", "internal/wire", "internal/wiretap", "internal/configfile", "internal/xslices"},
+		Third: []string{"github.com/spf13", "github.com/prometheus", "github.com/schollz/progressbar", "golang.org/x/sys", "golang.org/x/term", "github.com/twmb/franz-go/pkg/kmsg", "pgregory.net/rapid"}, Why: "faces use the whole"},
+}
+
+var blackBox = []string{"checks/internal/marks", "checks/internal/blackbox", "checks/internal/blackbox/partlog", "checks/internal/blackbox/linear", "checks/internal/blackbox/txns", "checks/internal/blackbox/groups", "checks/internal/blackbox/shares", "checks/internal/blackbox/removal"}
+
+// Imports reports imports that no rule allows.
+func (t *Tree) Imports() []string {
+	var bad []string
+	for _, f := range t.Files {
+		if f.Test {
+			continue
+		}
+		rule := ruleFor(f.Pkg)
+		if rule == nil {
+			bad = append(bad, f.Path+": no import rule covers package "+f.Pkg+"; add one with its reason to tools/tidy/imports.go")
+			continue
+		}
+		for _, im := range f.AST.Imports {
+			p, _ := strconv.Unquote(im.Path.Value)
+			if !rule.allows(f.Pkg, p) {
+				bad = append(bad, t.Pos(im)+": "+f.Pkg+" must not import "+p+": "+rule.Why)
+			}
+		}
+	}
+	return bad
+}
+
+func ruleFor(pkg string) *ImportRule {
+	for i := range ImportRules {
+		if under(pkg, ImportRules[i].Of...) {
+			return &ImportRules[i]
+		}
+	}
+	return nil
+}
+
+func (r *ImportRule) allows(pkg, imported string) bool {
+	if own, ok := strings.CutPrefix(imported, Module+"/"); ok {
+		return own == pkg || under(own, r.May...) || own == xkerrPackage && r.allows(pkg, kerrPackage)
+	}
+	if first, _, _ := strings.Cut(imported, "/"); !strings.Contains(first, ".") {
+		return true // the standard library: see Banned
+	}
+	for _, third := range r.Third {
+		if strings.HasPrefix(imported, third) {
+			return true
+		}
+	}
+	return false
+}
