@@ -28,7 +28,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"internal/detruntime"}, May: []string{"internal/atomicfile"}, Why: "it edits the source of Go and knows nothing of what runs on it"},
 	{Of: []string{"internal/timers"}, May: []string{"engine"}, Why: "a table for engine, clients and simulator, which knows none of them"},
 	{Of: []string{"internal/page"}, Why: "it holds files for a browser; what they show comes as bytes"},
-	{Of: []string{"internal/testkit/pagetest"}, May: []string{"internal/testkit/tier"}, Why: "it starts browser tests, and knows nothing of what they test"},
+	{Of: []string{"internal/testkit/pagetest"}, Why: "it unpacks the data of any page"},
 	{Of: []string{"internal/process"}, Why: "it knows the runtime and nothing of what runs in the processes"},
 	{Of: []string{"sim/program/supervisor"}, May: []string{"sim/program/rdtsc", "engine", "disk/simdisk", "clock", "clock/virtual"}, Third: []string{"golang.org/x/sys", "golang.org/x/net/dns/dnsmessage"}, Why: "it knows Linux and the simulated disk, and neither Kafka nor the simulator"},
 	{Of: []string{"sim/program/supervisor/conformance"}, Why: "tests alone, which compare the supervisor with Linux"},

@@ -1,3 +1,3 @@
-// The tests of both pages that simrun serves, in one browser. TestPlayInABrowser in cmd/simrun starts their servers.
+// The tests of both pages that simrun serves, in one browser. tests/platforms/browsers starts their servers.
 import './live.test.mjs';
 import './cluster/served.test.mjs';

@@ -1,3 +1,6 @@
+// Package pagetest reads the data of a page for tests.
+//
+// Not here: tests in a browser (tests/platforms/browsers).
 package pagetest
 
 import (

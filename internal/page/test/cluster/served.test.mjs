@@ -1,4 +1,4 @@
-// The page of simrun serve in a browser, with a real cluster. Run: go test ./cmd/simrun -run TestPlayInABrowser
+// The page of simrun serve in a browser, with a real cluster. Run: go test -C tests ./platforms/browsers -run TestPlayInABrowser
 // That test starts the cluster, writes its data and sets CLUSTER to the address of the page.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';

@@ -1,13 +1,11 @@
-package main
+package browsers
 
 import (
+	"encoding/json"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"trial/cmd/simrun/internal/control"
-	"trial/host/serve"
 )
 
 // openClusterPage starts a cluster with the data that the browser tests of its page expect, and returns the address of
@@ -19,10 +17,10 @@ func openClusterPage(t *testing.T) string {
 			t.Fatal(err)
 		}
 	}
-	c, err := serve.Start(t.Context(), serve.Config{Settings: map[string]string{"offsets.topic.num.partitions": "1"}})
-	must(err)
-	t.Cleanup(c.KillAll)
-	cl, err := kgo.NewClient(kgo.SeedBrokers(c.Addrs()...), kgo.DefaultProduceTopic("orders"))
+	line := startSimrun(t, "serve", "--json", "--listen", "127.0.0.1:0", "--metrics", "127.0.0.1:0", "--set", "offsets.topic.num.partitions=1")
+	var addresses struct{ BootstrapServers, Metrics string }
+	must(json.Unmarshal([]byte(line), &addresses))
+	cl, err := kgo.NewClient(kgo.SeedBrokers(addresses.BootstrapServers), kgo.DefaultProduceTopic("orders"))
 	must(err)
 	defer cl.Close()
 	admin := kadm.NewClient(cl)
@@ -35,9 +33,5 @@ func openClusterPage(t *testing.T) string {
 	}
 	must(cl.ProduceSync(t.Context(), records...).FirstErr())
 	must(admin.CommitAllOffsets(t.Context(), markup, kadm.OffsetsList{{Topic: "orders", At: 5, LeaderEpoch: -1}}.Offsets()))
-	m, err := control.Listen("127.0.0.1:0")
-	must(err)
-	t.Cleanup(m.Close)
-	m.Attach(c, false)
-	return "http://" + m.Addr() + "/"
+	return "http://" + addresses.Metrics + "/"
 }

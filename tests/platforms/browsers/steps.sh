@@ -1,0 +1,3 @@
+# shellcheck shell=bash
+step debian chromium chromium || return
+step typed_pages
