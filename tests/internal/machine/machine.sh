@@ -76,7 +76,7 @@ new_root() {
   echo 'root:x:0:0::/root:/bin/sh' >"$root/etc/passwd"
   echo 'root:x:0:' >"$root/etc/group"
   echo '127.0.0.1 localhost' >"$root/etc/hosts"
-  cp .ci/machine/init "$root"
+  cp tests/internal/machine/init "$root"
 }
 
 guest_go() { GOARCH=$arch CGO_ENABLED=0 go "$@"; }
@@ -87,7 +87,7 @@ add_trial() {
   guest_go -C tools/image build -o "$scratch/$arch/" ./toolbox
   cp "$root/work/bin/simrun" "$scratch/$arch"
   go -C tools/image run . -o "$scratch/image" -platforms "linux/$arch" -built "$scratch" "$@"
-  cp "$scratch/image/trial-linux-$arch.tar" .ci/machine/check "$here/checks.sh" "$root/work"
+  cp "$scratch/image/trial-linux-$arch.tar" tests/internal/machine/check "$here/checks.sh" "$root/work"
 }
 
 # add_base adds an image of BusyBox with the tag $1. Its layer is not compressed, so in Docker's containerd store a build on it has
