@@ -63,7 +63,7 @@ func (c *Cluster) withoutTolerated(compare func() *promise.Check) func() *promis
 	exempt, crashes := map[string]bool{}, crashesOf(c.hosted())
 	rest := func() *promise.Check {
 		b := compare()
-		b.Records = xslices.Filter(b.Records, func(r Record) bool { return !exempt[r.ID()] })
+		b.Records = xslices.Filter(b.Records, func(r promise.Record) bool { return !exempt[r.ID()] })
 		b.Effects = xslices.Filter(b.Effects, func(e promise.Effect) bool { return !exempt[e.ID] })
 		b.Crashes, b.Unknown = crashes, b.Unknown || len(exempt) > 0 // an effect may stand for several records
 		return b

@@ -10,6 +10,8 @@ import (
 // User is a user of the cluster, with its password. Its mechanism is for simulated clients: "PLAIN", "SCRAM-SHA-256" (the
 // default) or "SCRAM-SHA-512". Other clients may choose any of these. A user with the mechanism "OAUTHBEARER" or "TLS" has a token or
 // a certificate instead.
+//
+// Its fields are Name, Password and Mechanism. Its method: String, which includes the password.
 type User = cluster.User
 
 // RunAs makes the simulated clients with these names log in as a user. Call it before it starts them. Without it a

@@ -8,17 +8,15 @@ import (
 	"trial/sim/service/promise"
 )
 
-// Records is a list of records that brokers acknowledged, in the order of acknowledgement. Use it like any
-// slice. Its method By selects the ids that checks compare with those of effects; the default is the value.
-type Records = promise.Records
-
 // Acked returns the records of the topics that brokers have acknowledged so far; without arguments those of
 // all topics. The acknowledgement counts when it has arrived at the producer, and for a transaction when its
 // commit was acknowledged. So no client needs a hook. Record.At is the time of the acknowledgement.
-func (c *Cluster) Acked(topics ...string) Records {
+func (c *Cluster) Acked(topics ...string) Records { return recordsOf(c.acked(topics...)) }
+
+func (c *Cluster) acked(topics ...string) promise.Records {
 	defer c.own()()
 	wanted := func(topic string) bool { return len(topics) == 0 || slices.Contains(topics, topic) }
-	var out Records
+	var out promise.Records
 	for _, b := range c.saw.Tap.AckedBatches() {
 		if wanted(b.Topic) {
 			out = append(out, promise.OfBatch(b)...)
@@ -34,11 +32,11 @@ func (c *Cluster) Acked(topics ...string) Records {
 		}
 	}
 	for _, t := range topics {
-		if c.Partitions(t) == 0 && !slices.ContainsFunc(out, func(r Record) bool { return r.Topic == t }) {
+		if c.Partitions(t) == 0 && !slices.ContainsFunc(out, func(r promise.Record) bool { return r.Topic == t }) {
 			c.misuse("Acked: there is no topic %s", t)
 		}
 	}
-	slices.SortStableFunc(out, func(a, b Record) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(out, func(a, b promise.Record) int { return cmp.Compare(a.At, b.At) })
 	return out
 }
 
@@ -51,9 +49,9 @@ func (c *Cluster) untapped() []*Producer {
 }
 
 // everySent returns all records that any client has tried to send, with each attempt.
-func (c *Cluster) everySent() Records { return append(c.saw.Sent(), sentBy(c.untapped())...) }
+func (c *Cluster) everySent() promise.Records { return append(c.saw.Sent(), sentBy(c.untapped())...) }
 
-func sentBy(producers []*Producer) (out Records) {
+func sentBy(producers []*Producer) (out promise.Records) {
 	for _, p := range producers {
 		for _, s := range p.sent {
 			out = append(out, simulated(p, s))
@@ -62,6 +60,6 @@ func sentBy(producers []*Producer) (out Records) {
 	return out
 }
 
-func simulated(p *Producer, s *Sent) Record {
+func simulated(p *Producer, s *Sent) promise.Record {
 	return promise.OfProducer(p.p.Name(), p.required, s.at, s.s, s.txn.state())
 }

@@ -11,7 +11,6 @@ import (
 	"trial/clock"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
-	"trial/sim/service/promise"
 )
 
 // Producer sends records. It has the defaults of Kafka's producer: acks=all,
@@ -231,10 +230,6 @@ func (s *Sent) Offset() int64 {
 	defer s.c.own()()
 	return s.s.Offset
 }
-
-// Record is one record that was delivered to a consumer, or that Cluster.Acked returns. It has the fields Topic, Partition,
-// Offset (-1 if it is not known), Key, Value and At (the virtual time of the delivery or of the acknowledgement).
-type Record = promise.Record
 
 // Consumer reads partitions. After a kill and a restart it reads them again from the
 // start.

@@ -1,5 +1,13 @@
 // Package simtest runs your Kafka code beside a simulated cluster inside go test, in virtual time. Faults crash, pause and cut off
-// the brokers and your code. [Live] takes a service with any Kafka client that is written in Go. This one commits before its work:
+// the brokers and your code. Most tests need only these entries:
+//
+//   - [Live] runs a test of a service with any Kafka client that is written in Go. [Config] has its topics and faults.
+//   - [LiveCluster] starts your code, as a Service or a Program. Its Producer sends the input, Await waits, and Calm ends the faults.
+//   - [Records] are the input that [Cluster.Acked] returns. [Records.By] selects their ids: [Value], [Key], [Header] or [Field].
+//   - [Effects] are what your code has done: Add, Taking, OrDeadLetter and Count. Their promises are AtLeastOnce, AtMostOnce, Once,
+//     InOrderByKey and Within.
+//
+// This service commits before its work:
 //
 //	func TestCharges(t *testing.T) {
 //		cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders"}}, Situations: simtest.LikelySituations, RandomSeeds: true, Strict: true}
@@ -23,15 +31,19 @@
 //		})
 //	}
 //
-// [Effects] has the promises AtMostOnce, AtLeastOnce and Once, and [Cluster.Topic] applies them to the records of a topic. A promise
-// that could not have failed fails the test. [Cluster.Transaction] stands for a database. Other languages and clients that use cgo,
-// such as confluent-kafka-go, run as a [Program].
+// [Cluster.Topic] applies the promises to the records of a topic. A promise that could not have failed fails the test.
+// [Cluster.Transaction] stands for a database. Other languages and clients that use cgo, such as confluent-kafka-go, run as a [Program].
 //
 // # Simulated clients
 //
 // [Run] needs no client library and no second build. [Cluster.Service] runs a sketch of your code on simulated clients, which follow
 // Kafka's Java clients (docs/reference/go.md). All checkers of Trial run as well. The test function can also drive clients itself,
-// such as a [Producer], a [GroupConsumer] or a [ShareConsumer], and inject faults with [Cluster.Fault].
+// such as a [Producer], a [GroupConsumer] or a [ShareConsumer], and inject faults with [Cluster.Fault]. These functions only
+// configure such clients, so a test of your own client needs none of them:
+//
+//   - producers: [Acks]
+//   - group consumers: [Earliest], [ReadCommitted], [ManualCommit], [ManualPoll], [NewProtocol], [StaticMember], [Assignor]
+//   - share consumers: [Explicit], [Implicit], [RecordLimit], [Handler]
 //
 // # Seeds and failures
 //

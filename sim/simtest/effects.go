@@ -96,45 +96,45 @@ func (e *Effects) all() []promise.Effect {
 // Once reports a failure unless each record has exactly one effect. Two records with the same id must have
 // one effect together. Records whose outcome is unknown to the producer may have an effect or none. An
 // effect without a record is a failure, and so is one of a transaction that was not committed.
-func (e *Effects) Once(of Records) { e.check(promise.Once, of) }
+func (e *Effects) Once(of Records) { e.check(promise.Once, of.inner()) }
 
 // AtLeastOnce reports a failure if a record has no effect.
-func (e *Effects) AtLeastOnce(of Records) { e.check(promise.AtLeastOnce, of) }
+func (e *Effects) AtLeastOnce(of Records) { e.check(promise.AtLeastOnce, of.inner()) }
 
 // AtMostOnce reports a failure if a record has more than one effect, or an effect has no record.
-func (e *Effects) AtMostOnce(of Records) { e.check(promise.AtMostOnce, of) }
+func (e *Effects) AtMostOnce(of Records) { e.check(promise.AtMostOnce, of.inner()) }
 
 // InOrderByKey reports a failure if the effects of records of a partition with the same key are not in the order of
 // the log. After a failure, a service may go back and repeat effects, but then it must repeat all of them in order:
 // otherwise an old value can replace a new one. Records without a key have no order, and records without an effect do
 // not count.
-func (e *Effects) InOrderByKey(of Records) { e.check(promise.InOrderByKey, of) }
+func (e *Effects) InOrderByKey(of Records) { e.check(promise.InOrderByKey, of.inner()) }
 
 // Within reports a failure if a record has no effect at the time d after Calm, or after the acknowledgement of the last
 // record if that was later. It waits until then at most.
 func (e *Effects) Within(d time.Duration, of Records) {
 	e.c.script.call(e.c, "%s.Within %v of %d records", e.name, d, len(of))
-	from := e.c.calmed
+	records, from := of.inner(), e.c.calmed
 	for _, r := range of {
 		from = max(from, r.At)
 	}
 	late := func() bool {
 		defer e.c.own()()
-		return e.compare(promise.Within, of).Broken() || len(e.all()) == 0
+		return e.compare(promise.Within, records).Broken() || len(e.all()) == 0
 	}
 	for e.c.Now() < from+d && late() {
 		e.c.judge(e.c.runFor(min(step, from+d-e.c.Now())))
 	}
 	e.report(func() *promise.Check {
 		e.c.timed, e.c.allowed = true, max(e.c.allowed, d)
-		b := e.compare(promise.Within, of)
+		b := e.compare(promise.Within, records)
 		b.Effects = slices.DeleteFunc(slices.Clone(b.Effects), func(x promise.Effect) bool { return x.At > from+d })
 		b.Late = fmt.Sprintf(" %v after the faults", d)
 		return b
 	})
 }
 
-func (e *Effects) check(p promise.Kind, of Records) {
+func (e *Effects) check(p promise.Kind, of promise.Records) {
 	e.c.script.call(e.c, "%s.%s of %d records", e.name, p, len(of))
 	e.c.outsideServices(string(p))
 	e.c.awaitSituation()
@@ -144,7 +144,7 @@ func (e *Effects) check(p promise.Kind, of Records) {
 	e.report(func() *promise.Check { return e.compare(p, of) })
 }
 
-func (e *Effects) compare(p promise.Kind, of Records) *promise.Check {
+func (e *Effects) compare(p promise.Kind, of promise.Records) *promise.Check {
 	b := &promise.Check{
 		Name: e.name, Title: e.name + "." + string(p), Kind: p, Records: e.c.withoutVaried(of), Effects: e.counted(of), Others: len(e.c.stage.Plan().Clients) > 0,
 		Sent:       e.c.everySent,
@@ -154,8 +154,8 @@ func (e *Effects) compare(p promise.Kind, of Records) *promise.Check {
 		b.HowToMatch = fmt.Sprintf("The id of a record is its value, unless Acked(%q).By(func(r simtest.Record) string) selects another one", of[0].Topic)
 	}
 	if t := e.topic; t != nil {
-		b.Output, b.IDs = t.name, func(r Record) []string {
-			id := t.id(r)
+		b.Output, b.IDs = t.name, func(r promise.Record) []string {
+			id := t.id(Record(r))
 			elements, _ := promise.Elements(id)
 			return append(elements, id)
 		}
@@ -226,7 +226,7 @@ const step = 250 * time.Millisecond
 
 // await waits until every record has an effect or nothing changes anymore, and then for repetitions. It has a limit
 // that counts from the last record that got its effect. The error says why the run has ended.
-func (e *Effects) await(of Records, p promise.Kind) error {
+func (e *Effects) await(of promise.Records, p promise.Kind) error {
 	missing, ids := map[string]bool{}, map[string]string{}
 	for _, r := range of {
 		missing[r.ID()], ids[promise.Place(r)] = true, r.ID()
@@ -266,13 +266,13 @@ func (e *Effects) await(of Records, p promise.Kind) error {
 }
 
 // holdsBack is promise.Witness.HoldsBack, unless the test limits its waits.
-func (e *Effects) holdsBack(of Records, missing map[string]bool) bool {
+func (e *Effects) holdsBack(of promise.Records, missing map[string]bool) bool {
 	defer e.c.own()()
 	return e.c.limitForEffects(false) == 0 && e.c.saw.HoldsBack(of, missing)
 }
 
 // waitEnds returns when the wait for effects ends, unless more happens.
-func (e *Effects) waitEnds(p promise.Kind, of Records, all []promise.Effect, progress time.Duration, complete bool) time.Duration {
+func (e *Effects) waitEnds(p promise.Kind, of promise.Records, all []promise.Effect, progress time.Duration, complete bool) time.Duration {
 	defer e.c.own()()
 	for _, r := range e.readers {
 		r.Refresh()

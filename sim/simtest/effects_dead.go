@@ -48,17 +48,19 @@ func (e *Effects) withoutDead(counts func(deadEffect) bool) (list []promise.Effe
 
 // counted returns the effects for a comparison. A dead process may also have stored a key in the user's own database, for which a
 // correct successor skips the record. So its effect counts if the record was delivered again, and has no other one.
-func (e *Effects) counted(of Records) []promise.Effect {
+func (e *Effects) counted(of promise.Records) []promise.Effect {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	living := e.withoutDead(nil)
 	return e.withoutDead(func(d deadEffect) bool {
 		hasOther := slices.ContainsFunc(living, func(x promise.Effect) bool { return x.ID == d.id })
-		return !hasOther && slices.ContainsFunc(of, func(r Record) bool { return r.ID() == d.id && (r.IsRequest() || e.c.deliveredAfter(r, d.ended)) })
+		return !hasOther && slices.ContainsFunc(of, func(r promise.Record) bool {
+			return r.ID() == d.id && (r.IsRequest() || e.c.deliveredAfter(r, d.ended))
+		})
 	})
 }
 
-func (c *Cluster) deliveredAfter(r Record, at time.Duration) bool {
+func (c *Cluster) deliveredAfter(r promise.Record, at time.Duration) bool {
 	tap := c.saw.Tap
 	for x := range tap.History.All() {
 		if x.Kind == history.Delivered && x.Offset == r.Offset && time.Duration(x.At) > at && tap.Partition(x) == (wiretap.Partition{Topic: r.Topic, Number: r.Partition}) {

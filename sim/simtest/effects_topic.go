@@ -9,19 +9,6 @@ import (
 	"trial/sim/service/promise"
 )
 
-// Key selects the key of a record as its id, for Records.By and Cluster.Topic.
-func Key(r Record) string { return promise.Key(r) }
-
-// Value selects the value of a record as its id.
-func Value(r Record) string { return promise.Value(r) }
-
-// Header selects a header of a record as its id.
-func Header(key string) func(Record) string { return promise.Header(key) }
-
-// Field selects a field of a record's value as its id. The value is JSON, and the path has names and indexes between dots, as in
-// "order.items.0.id".
-func Field(path string) func(Record) string { return promise.Field(path) }
-
 // topicEffects says which records are effects.
 type topicEffects struct {
 	name string
@@ -62,14 +49,14 @@ func (e *Effects) read(topic string, id func(Record) string) {
 	for n := 2; c.stage.Up(name); n++ {
 		name = fmt.Sprint("reader-", n, "-", strings.ReplaceAll(topic, ".", "-"))
 	}
-	r, err := promise.NewReader(c.stage, name, func(r Record) {
+	r, err := promise.NewReader(c.stage, name, func(r promise.Record) {
 		e.mu.Lock()
 		defer e.mu.Unlock()
 		if place := promise.LetterFor(r); place != "" {
 			e.log.AddRecord(place, r)
 			return
 		}
-		e.log.AddRecord(id(r), r)
+		e.log.AddRecord(id(Record(r)), r)
 	})
 	c.must(err)
 	r.Add(topic)
@@ -94,7 +81,7 @@ func (q *Requests) Add(id string, status int) {
 	defer q.mu.Unlock()
 	if now := q.c.Now(); status/100 == 2 {
 		r := promise.Request{Number: len(q.accepted), From: "the test", Key: id, Body: id, Sent: now, Answered: now, Status: status}
-		q.accepted = append(q.accepted, r.Record())
+		q.accepted = append(q.accepted, Record(r.Record()))
 	}
 }
 

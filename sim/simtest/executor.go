@@ -221,7 +221,8 @@ func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
 	} else if !o.AsPlanned {
 		o.Missed = "its faults meet no work any more; delete it, or restore its load"
 	}
-	// The runs of a test that was written for Go's own runtime may differ, so that is only a shortfall of its pass.
+	// Two runs of one seed that differ end the test, with one exception: a pass in the second build only becomes INCOMPLETE. Its author
+	// has run plain go test, and has not asked for runs that repeat.
 	switch isUnsteady := run.differs != "" && (key != "" || !x.twin); {
 	case key == timedOut:
 		o.Result = search.Interrupted

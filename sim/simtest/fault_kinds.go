@@ -7,6 +7,13 @@ import (
 )
 
 // Faults selects the random faults of a run. A test of your own code usually wants Everywhere.
+//
+//	NoFaults     the default: only Config.Situations and the function inject faults
+//	Everywhere   your code and the brokers fail, within Kafka's guarantees
+//	Deployments, Crashes, Network, Brokers
+//	             one part of Everywhere
+//	Unbounded    also faults after which Kafka may lose records
+//	Budget, All  in Live the same as Everywhere; in Run they end no client of the test function
 type Faults string
 
 // Everywhere crashes, restarts, pauses and cuts off brokers and services, also between the work of a service and its commit. It

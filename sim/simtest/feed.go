@@ -27,7 +27,7 @@ type feed struct {
 type pair struct{ key, value string }
 
 // harmlessEvents returns service.Map.Events.
-func (c *Cluster) harmlessEvents(acked Records) []faults.Action {
+func (c *Cluster) harmlessEvents(acked promise.Records) []faults.Action {
 	if len(c.feeds) == 0 {
 		return nil
 	}
@@ -42,8 +42,8 @@ func (c *Cluster) harmlessEvents(acked Records) []faults.Action {
 	})
 }
 
-func (f *feed) repeatsKeys(acked Records) bool {
-	keys := xslices.Map(xslices.Filter(acked, func(r Record) bool { return r.Topic == f.topic }), Key)
+func (f *feed) repeatsKeys(acked promise.Records) bool {
+	keys := xslices.Map(xslices.Filter(acked, func(r promise.Record) bool { return r.Topic == f.topic }), promise.Key)
 	slices.Sort(keys)
 	return len(slices.Compact(keys)) < len(keys)
 }
@@ -91,12 +91,12 @@ type varied struct {
 }
 
 // withoutVaried returns the records that the checks of effects cover.
-func (c *Cluster) withoutVaried(all Records) Records {
+func (c *Cluster) withoutVaried(all promise.Records) promise.Records {
 	s := c.situation
 	if s == nil {
 		return all
 	}
-	return xslices.Filter(all, func(r Record) bool {
+	return xslices.Filter(all, func(r promise.Record) bool {
 		return !slices.ContainsFunc(s.varied, func(v varied) bool {
 			x := v.sent.s
 			return x.Topic == r.Topic && int(x.Partition) == r.Partition && x.Offset == r.Offset

@@ -13,8 +13,8 @@ import (
 	"trial/sim/cluster/run"
 )
 
-// GroupConfig is the configuration of a GroupConsumer, with the defaults of Java's consumer. Functions such as Earliest
-// change it, and so can your own. Its main fields:
+// GroupConfig is the configuration of a GroupConsumer, with the defaults of Java's consumer. [Earliest], [ReadCommitted],
+// [ManualCommit], [ManualPoll], [NewProtocol], [StaticMember] and [Assignor] change it, and so can your own functions. Its main fields:
 //
 //	Topics                             the subscribed topics
 //	Protocol                           group.protocol: classic, or client.ConsumerProtocol
@@ -32,6 +32,8 @@ import (
 //
 // Times are of the type clock.Duration, as in 6 * clock.Second. The other fields are those of client.GroupConfig, and
 // in Consumer those of client.ConsumerConfig.
+//
+// Its method: Validate, which returns an error for a wrong field of [client.GroupConfig].
 type GroupConfig = cluster.GroupConsumerConfig
 
 // Earliest sets auto.offset.reset=earliest: a group without committed offsets starts at the

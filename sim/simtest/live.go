@@ -18,9 +18,24 @@ import (
 )
 
 // Machine is a node of the simulated network on which clients or services run.
+//
+// Its methods, from [bubble.Machine]:
+//
+//	Name()                           the host name, such as payments-1
+//	Dial(network, addr)              connects to a broker or to another machine
+//	DialContext(ctx, network, addr)  the same, with a context
+//	Listen(network, addr)            opens a port for other machines
 type Machine = bubble.Machine
 
 // Service is a program that runs on machines of its own; see LiveCluster.Service.
+//
+// Its methods, from [bubble.Service]:
+//
+//	Name()      the name of the service
+//	Machines()  the names of its machines
+//	Exits()     the processes that have ended by themselves, with their errors
+//	Stopping()  the machines that were asked to stop, and still run
+//	Warnings()  how its faults have differed from those of a real process
 type Service = bubble.Service
 
 // LiveFunction is the type of a test function of Live. If it returns an error, the run
@@ -29,9 +44,19 @@ type LiveFunction interface {
 	func(*LiveCluster) | func(*LiveCluster) error
 }
 
-// LiveCluster is the simulated cluster of one run of Live. It has the methods of Cluster,
-// and connects Kafka clients that need no changes. All goroutines of the test and of its
-// services can use it. Their clocks, timers and deadlines use virtual time.
+// LiveCluster is the simulated cluster of one run of Live. It connects Kafka clients that need no changes. All goroutines of the test
+// and of its services can use it. Their clocks, timers and deadlines use virtual time.
+//
+// Its methods, from [Cluster]:
+//
+//	promises    Acked, Effects, Topic, Transaction, NoCrashLoop, NoEndlessRebalancing
+//	time        Await, AwaitWithin, Holds, RunFor, Now
+//	faults      Calm, Fault, Kill, PowerFail, Stop, Start, Pause, Resume, Cut, Heal
+//	clients     Producer, TransactionalProducer, Consumer, GroupConsumer, ShareConsumer
+//	assertions  Check, Must, Error, Errorf, Fatal, Fatalf, FailNow, Failed, Logf, Helper
+//	state       Leader, ISR, Controller, Partitions, HighWatermark, Stage, Seed, Rand
+//	admin       CreateTopic, DeleteTopic, CreatePartitions, SetTopicConfig, SetGroupConfig
+//	access      RunAs, SetUser, RemoveUser, AddACL, RemoveACL, SetQuota, RemoveQuota
 type LiveCluster struct {
 	*Cluster
 }

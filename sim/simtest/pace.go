@@ -41,7 +41,7 @@ func (c *Cluster) measurePace(b *promise.Check) {
 
 // assumedPace returns the pace that a wait for missing effects allows in a run without faults, if the services may still hold the
 // records. It ends before the limit of the run.
-func (c *Cluster) assumedPace(of Records, effects []promise.Effect) (p promise.Pace) {
+func (c *Cluster) assumedPace(of promise.Records, effects []promise.Effect) (p promise.Pace) {
 	if c.live == nil || c.situation != nil || c.cfg.Limit != defaultLimit || c.hasHadFaults() || c.Now() > 3*promise.LongestPace {
 		return p
 	}

@@ -14,10 +14,14 @@ import (
 )
 
 // ShareConfig is the configuration of a ShareConsumer, with Kafka's names and the defaults of Java's share consumer.
-// Functions such as Explicit change it. The configs of its group are in Config.Groups.
+// [Explicit], [Implicit], [RecordLimit] and [Handler] change it. The configs of its group are in Config.Groups.
+//
+// Its method: Validate, which returns an error for a wrong field of [client.ShareConfig].
 type ShareConfig = cluster.ShareConsumerConfig
 
-// Acknowledgement says what a share consumer has done with a record.
+// Acknowledgement says what a share consumer has done with a record: [Accept], [Release], [Reject] or [Renew].
+//
+// Its method: String.
 type Acknowledgement = client.Acknowledgement
 
 // The acknowledgements.
@@ -49,6 +53,8 @@ func Handler(d time.Duration, f func(ShareRecord) Acknowledgement) func(*ShareCo
 }
 
 // ShareRecord is a record that a share consumer has acquired.
+//
+// Its methods, from [Record]: ID, Header, Producer, IsRequest, String.
 type ShareRecord struct {
 	Record
 	// Deliveries is 1 for the first delivery. After a change of the leader a count may repeat.

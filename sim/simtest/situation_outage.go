@@ -144,9 +144,9 @@ func (w *outageWatch) seemsDone() bool {
 	for _, s := range w.services() {
 		all.Reads, all.Writes = append(all.Reads, s.Reads...), append(all.Writes, s.Writes...)
 	}
-	acked := c.Acked()
-	input := xslices.Filter(acked, func(r Record) bool { return slices.Contains(all.Reads, r.Topic) })
-	effects := xslices.Count(acked, func(r Record) bool { return slices.Contains(all.Writes, r.Topic) })
+	acked := c.acked()
+	input := xslices.Filter(acked, func(r promise.Record) bool { return slices.Contains(all.Reads, r.Topic) })
+	effects := xslices.Count(acked, func(r promise.Record) bool { return slices.Contains(all.Writes, r.Topic) })
 	c.mu.Lock()
 	logs := c.effects
 	c.mu.Unlock()

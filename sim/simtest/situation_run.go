@@ -190,7 +190,7 @@ func (c *Cluster) endSituation() {
 	if s != nil {
 		s.checkReplicas()
 	}
-	acked := c.Acked()
+	acked := c.acked()
 	defer c.own()()
 	c.live.survey = c.surveyOf(acked)
 	c.live.survey.Pace = c.live.measured
@@ -221,12 +221,12 @@ func (s *situation) checkReplicas() {
 // warmUp is enough for a group to form, and to commit its first offsets.
 const warmUp = 10 * time.Second
 
-func (c *Cluster) surveyOf(acked Records) *survey {
+func (c *Cluster) surveyOf(acked promise.Records) *survey {
 	x, records := &survey{Timed: c.timed}, 0
 	if len(acked) > 0 {
 		first, last := acked[0], acked[len(acked)-1]
 		x.Healthy = (first.At + min(warmUp, (last.At-first.At)/3)).Round(time.Millisecond)
-		records = xslices.Count(acked, func(r Record) bool { return r.Topic == first.Topic })
+		records = xslices.Count(acked, func(r promise.Record) bool { return r.Topic == first.Topic })
 	}
 	x.Events = c.harmlessEvents(acked)
 	for _, v := range c.hosted() {
