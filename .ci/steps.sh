@@ -2,11 +2,6 @@
 # The settings and the steps that .ci/run and .ci/full share. A missing tool fails its step.
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-# The turn selects the shares of wide sweeps, and some seeds. One commit with one turn always runs the same tests.
-export SIM_TURN=${SIM_TURN:-1}
-[[ $SIM_TURN =~ ^[1-9][0-9]{0,8}$ ]] || { echo "SIM_TURN=$SIM_TURN: use a number from 1 to 999999999" >&2; exit 2; }
-echo "SIM_TURN=$SIM_TURN"
-
 # Simulated runs and static analysis make much garbage from little memory. Collected less
 # often, they take a tenth to a fifth less of the processor.
 export GOGC=${GOGC:-400}
@@ -19,7 +14,7 @@ quick='-dwarf=false -d=gcstart=1024 -c=1'
 export GOFLAGS="${GOFLAGS:-} -vet=off -ldflags=-w '-gcflags=all=$quick'"
 GOFLAGS+=' -timeout=30m' # on a slow machine the largest package can need more than Go's ten minutes
 for packages in github.com/twmb/franz-go/pkg/kgo github.com/twmb/franz-go/pkg/kadm github.com/IBM/sarama \
-  trial/{cmd,host,try}/... trial/sim/{engines,learn,program,service,report,strimzi}/...; do
+  trial/{cmd,host,tests,tools,try}/... trial/sim/{engines,learn,program,service,report,strimzi}/...; do
   GOFLAGS+=" '-gcflags=$packages=$quick -l'"
 done
 
@@ -69,7 +64,7 @@ awaited() {
 
 # finish prints the time of each step, and exits with 1 if one has failed. Otherwise the status is $1, or 0.
 finish() {
-  printf '\n%s%5d s %5d CPU s  in all, with SIM_TURN=%d\n' "$summary" "$SECONDS" "$cpu" "$SIM_TURN"
+  printf '\n%s%5d s %5d CPU s  in all\n' "$summary" "$SECONDS" "$cpu"
   exit $((failed > 0 ? 1 : ${1:-0}))
 }
 
@@ -129,33 +124,8 @@ linted_python() {
 # shellcheck source=packages.sh
 . .ci/packages.sh
 
-# mutant_files lists the test files that do more in a binary with mutants.
-mutant_files() {
-  grep -rlE '^//go:build.*mutants|mutant\.Enabled' --include='*_test.go' --exclude-dir=testdata --exclude-dir=tidy ./*
-}
-
 # The real clock, disk, network and server have goroutines, so their tests also run with the race detector.
 edge='./clock/real ./disk/osdisk ./net/tcpnet ./host ./host/serve'
 
-# build_on_32_bits builds the command with the compiler flags $1. Go's runtime always needs the optimizer: without
-# inlining a goroutine can be preempted inside a write barrier on 386, which corrupts memory.
-build_on_32_bits() {
-  local flags=() # without any, the tests on 32 bits share the build
-  [ -z "$1" ] || flags=(-gcflags="all=$quick $1" -gcflags="runtime=$quick" -gcflags="internal/...=$quick")
-  GOARCH=386 go build "${flags[@]}" -o "$scratch/simrun-32" ./cmd/simrun
-}
-
-# same_on_32_bits compares $1 seeds of each mode on 64 and on 32 bits. --json has the trace hash, the verdict and every
-# count, and wallMs, which is the machine's. $2 are flags of the compiler.
-same_on_32_bits() {
-  local arch mode
-  go build -o "$scratch/simrun-64" ./cmd/simrun || return
-  build_on_32_bits "${2:-}" || return
-  for arch in 64 32; do
-    for mode in budget unbounded; do
-      "$scratch/simrun-$arch" run --mode "$mode" --seeds "$1" --json
-    done | sed 's/"wallMs":[0-9]*,//' >"$scratch/runs-$arch"
-  done
-  [ "$(wc -l <"$scratch/runs-32")" = $((2 * $1)) ] || { echo "the 32-bit command has not run all seeds" >&2; return 1; }
-  diff "$scratch/runs-64" "$scratch/runs-32" && echo "$((2 * $1)) runs, equal"
-}
+# shellcheck disable=SC2086
+with_race_detector() { CGO_ENABLED=1 go test -race "$@" $edge; }

@@ -57,6 +57,10 @@ func (t Table) Write(root string) error {
 	if err != nil {
 		return err
 	}
+	return t.write(root, origin)
+}
+
+func (t Table) write(root, origin string) error {
 	before, _, after, err := split(root, t.Name)
 	if err != nil {
 		return err

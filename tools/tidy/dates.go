@@ -7,30 +7,32 @@ import (
 	"go/types"
 	"io/fs"
 	"os"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
 )
 
-const whyNoDate = ": the date must select no test and no seed, or a commit can turn red overnight; use SIM_TURN or tier.Turn"
+const whyNoDate = ": the date must select no test and no seed, or a commit can turn red overnight; use detect.FreshSeed"
 
 var (
 	// scriptFolders have the scripts and workflows that start tests.
-	scriptFolders = []string{".ci", ".github", "packages/ci"}
+	scriptFolders = []string{".ci", ".github", "packages/ci", "tests/detection", "tests/platforms"}
+	scriptTypes   = []string{"", ".sh", ".yml", ".yaml"}
 	readsDate     = regexp.MustCompile("(^|[(`;|&]|run:)\\s*date($|[\\s)`])|EPOCHSECONDS|EPOCHREALTIME|%\\([^)]*\\)T")
 	calendarParts = []string{"Date", "Year", "Month", "ISOWeek", "Day", "YearDay", "Weekday", "Hour"}
 )
 
 // Dates reports scripts of CI that read the date, and tests that choose by it. A test may read the clock for a deadline or a
-// timestamp. The rule does not follow the time through variables, so package tier may not read it at all.
+// timestamp. The rule does not follow the time through variables, so package detect may not read it at all.
 func (t *Tree) Dates() ([]string, error) {
 	var bad []string
 	for _, f := range t.Files {
-		if !f.Test && !under(f.Pkg, "internal/testkit/...") {
+		if !f.Test && !under(f.Pkg, "internal/testkit/...", "tests/...") {
 			continue
 		}
 		ast.Inspect(f.AST, func(n ast.Node) bool {
-			found := choosesByClock(n) || f.Pkg == "internal/testkit/tier" && callOf(n, "time", "Now") != nil
+			found := choosesByClock(n) || f.Pkg == "tests/internal/detect" && callOf(n, "time", "Now") != nil
 			if found {
 				bad = append(bad, t.Pos(n)+whyNoDate)
 			}
@@ -40,7 +42,7 @@ func (t *Tree) Dates() ([]string, error) {
 	files := os.DirFS(t.Root)
 	for _, folder := range scriptFolders {
 		err := fs.WalkDir(files, folder, func(name string, d fs.DirEntry, err error) error {
-			if err != nil || d.IsDir() || strings.HasSuffix(name, ".md") {
+			if err != nil || d.IsDir() || !slices.Contains(scriptTypes, path.Ext(name)) {
 				return err
 			}
 			text, err := fs.ReadFile(files, name)

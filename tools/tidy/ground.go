@@ -5,22 +5,32 @@ import (
 	"strings"
 )
 
-// top are the packages that put the parts together, and the tools of Trial's developers. The tool tools/site keeps
-// its path, because users run it.
-var top = []string{"cmd/...", "try/...", "sim/...", "host/...", "examples/...", "seeds", "internal/dev/...", "internal/testkit/...", "tools/site/..."}
+// floors say which packages must not import which, whatever ImportRules allow.
+var floors = []struct {
+	of, not []string // without of, the rule is for the whole product
+	why     string
+}{
+	{[]string{"internal/..."}, []string{"cmd/...", "try/...", "sim/...", "host/...", "examples/...", "seeds"}, "a tool belongs to tools, and a suite to tests"},
+	{nil, forDevelopers, "the product imports no tool and no suite"},
+}
 
-// Ground reports the packages of internal that import the top, whatever ImportRules allow. Any package may use the ground.
+// forDevelopers are the packages that are no part of the product.
+var forDevelopers = []string{"tools/...", "tests/..."}
+
+// Ground reports imports of a higher floor. The lowest floor is internal, and the highest has the tools and the suites.
 func (t *Tree) Ground() []string {
 	var bad []string
 	for _, f := range t.Files {
-		if f.Test || !under(f.Pkg, "internal/...") || under(f.Pkg, top...) {
+		if f.Test || under(f.Pkg, forDevelopers...) {
 			continue
 		}
 		for _, im := range f.AST.Imports {
 			path, _ := strconv.Unquote(im.Path.Value)
 			own, isOwn := strings.CutPrefix(path, Module+"/")
-			if isOwn && under(own, top...) {
-				bad = append(bad, t.Pos(im)+": "+f.Pkg+" must not import "+own+"; a tool belongs to internal/dev, and a helper of tests to internal/testkit")
+			for _, floor := range floors {
+				if isOwn && under(own, floor.not...) && (floor.of == nil || under(f.Pkg, floor.of...)) {
+					bad = append(bad, t.Pos(im)+": "+f.Pkg+" must not import "+own+"; "+floor.why)
+				}
 			}
 		}
 	}

@@ -51,9 +51,10 @@ var ImportRules = []ImportRule{
 	{Of: []string{"tools/tidy"}, May: []string{"tools/api"}, Third: []string{"golang.org/x/tools/go/packages"}, Why: "the rules must not depend on what they rule"},
 	{Of: []string{"internal/freeport"}, Why: "it finds ports, and starts no server"},
 	{Of: []string{"internal/kafkadist"}, Why: "it finds jars and JDKs, and starts no broker"},
-	{Of: []string{"internal/testkit/tier"}, May: []string{"internal/kafkadist"}, Why: "it selects tests, and knows nothing of what they test"},
-	{Of: []string{"tools/scoreboard"}, Why: "it reads the JSON of any release of simrun"},
-	{Of: []string{"tests/platforms/tutorial"}, Why: "its tests use the command and the packages as a reader of the manual does"},
+	{Of: []string{"internal/testkit/sweep"}, Why: "it knows nothing of what the seeds test"},
+	{Of: []string{"internal/moved", "internal/release", "internal/site", "internal/image", "internal/dev/..."}, May: []string{"internal/moved"}, Why: "released paths only start their tools"},
+	{Of: []string{"tools/evidence"}, May: []string{"internal/atomicfile"}, Why: "it writes tables, and measures nothing"},
+	{Of: []string{"tools/scoreboard/..."}, May: []string{"tools/scoreboard/board"}, Why: "it reads the JSON of any release of simrun"},
 	{Of: []string{"internal/testkit/faultyhost"}, Third: []string{"golang.org/x/sys"}, Why: "it starts a test again, and knows nothing of what it tests"},
 	{Of: []string{"internal/testkit/golden"}, Why: "stories know nobody's commands: whoever has a world brings them"},
 	{Of: []string{"engine"}, May: []string{"clock"}, Why: "the contract stands alone, so that any engine can be plugged in"},
@@ -250,7 +251,7 @@ var blackBox = []string{"checks/internal/marks", "checks/internal/blackbox", "ch
 func (t *Tree) Imports() []string {
 	var bad []string
 	for _, f := range t.Files {
-		if f.Test {
+		if f.Test || under(f.Pkg, "tests/...") {
 			continue
 		}
 		rule := ruleFor(f.Pkg)

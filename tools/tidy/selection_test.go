@@ -41,8 +41,8 @@ func checkRule(t *testing.T, rule func(*Tree) ([]string, error), texts map[strin
 func TestTheDateSelectsNoTest(t *testing.T) {
 	checkRule(t, (*Tree).Dates, map[string]string{
 		".ci/full":                   "apt-get update # the date is no input\nseed=$(date +%j) # wrong\nturn=$((EPOCHSECONDS % 3)) # wrong",
-		".github/workflows/ci.yml":   "- run: date +SIM_TURN=%j >>$GITHUB_ENV # wrong",
-		"internal/testkit/tier/a.go": "package tier\nvar now = time.Now() // wrong",
+		".github/workflows/ci.yml":   "- run: date +SIM_SEED=%j >>$GITHUB_ENV # wrong",
+		"tests/internal/detect/a.go": "package detect\nvar now = time.Now() // wrong",
 		"a/a_test.go": `package a
 func f() {
 	seed, deadline := 1, time.Now().Add(time.Hour)
@@ -55,22 +55,15 @@ func f() {
 	})
 }
 
-func TestEachTestHasAPartThatRunsIt(t *testing.T) {
-	checkRule(t, (*Tree).Parts, map[string]string{
-		".ci/full": "part_race() {\n  step go test\n}\npart_kafka() {\n  step declared_tests kafka 1h\n}\n",
-		"a/a_test.go": strings.ReplaceAll(`package a
-func TestTwice(t *testing.T) {
-	PART(t, "kafka", "")
-	PART(t, "kafka", "") // wrong
-}
-func TestPartWithoutDeclaredTests(t *testing.T) {
-	PART(t, "race", "") // wrong
-}
-func TestSubtest(t *testing.T) {
-	t.Run("", func(t *testing.T) { PART(t, "kafka", "") }) // wrong
-}
-func helper(t *testing.T) {
-	PART(t, "kafka", "") // wrong
-}`, "PART", "tier.Part"), // .ci/full must not take these lines for declarations.
+func TestItsFolderSelectsEachTest(t *testing.T) {
+	const builds = "package a\nfunc TestA(t *testing.T) { exec.Command(\"go\", \"build\") }"
+	checkRule(t, (*Tree).Suites, map[string]string{
+		"tests/go.mod":                 "",
+		"tests/e2e/a/a_test.go":        "//go:build linux\n\n" + builds,
+		"tests/e2e/a/b_test.go":        "//go:build linux || wrong\n\npackage a",
+		"tests/e2e/a/c_test.go":        "package a\nvar brief = testing.Short() // wrong",
+		"tests/detection/a_test.go":    builds + " // wrong",
+		"tests/benchmarks/a/a_test.go": builds + " // wrong\nfunc BenchmarkA(b *testing.B) {}",
+		"a/a_test.go":                  builds + " // wrong\nvar c = exec.CommandContext(ctx, \"go\") // wrong\nvar d = exec.Command(\"sh\")",
 	})
 }

@@ -20,6 +20,7 @@ const (
 // reports package docs that lack the line "Not here:" or are wrong about "(internal)".
 func (t *Tree) Docs() []string {
 	docs := map[string]string{}
+	commands := map[string]bool{}
 	var pkgs []string
 	var bad []string
 	for _, f := range t.Files {
@@ -30,6 +31,7 @@ func (t *Tree) Docs() []string {
 			pkgs = append(pkgs, f.Pkg)
 			docs[f.Pkg] = ""
 		}
+		commands[f.Pkg] = f.AST.Name.Name == "main"
 		if f.AST.Doc != nil {
 			docs[f.Pkg] += f.AST.Doc.Text()
 		}
@@ -40,6 +42,7 @@ func (t *Tree) Docs() []string {
 		switch d := docs[p]; {
 		case d == "":
 			bad = append(bad, p+": no package doc: say what it holds, its invariants, and what is not here")
+		case commands[p], under(p, "tests/..."): // no user can import them
 		case !strings.Contains(d, "Not here:") && !strings.HasPrefix(p, "cmd/") && !strings.HasPrefix(p, "examples/"):
 			bad = append(bad, p+`: the package doc lacks its "Not here:" line`)
 		case strings.Contains(strings.SplitN(d, "\n", 2)[0], " (internal) ") != onlyForTrial(p):

@@ -41,7 +41,7 @@ type Tree struct {
 	Files []*File
 }
 
-// Load parses every Go file below root, including tests. It skips nested modules,
+// Load parses every Go file below root, including tests. It skips nested modules but that of the suites,
 // and the directories that the go command or git ignores.
 func Load(root string) (*Tree, error) {
 	t := &Tree{Root: root, Fset: token.NewFileSet()}
@@ -53,7 +53,7 @@ func Load(root string) (*Tree, error) {
 		rel = filepath.ToSlash(rel)
 		if d.IsDir() {
 			name := d.Name()
-			if rel != "." && (strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_") || name == "testdata" || name == "vendor" || nestedModule(p) || t.ignores(rel)) {
+			if rel != "." && (strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_") || name == "testdata" || name == "vendor" || nestedModule(p) && rel != "tests" || t.ignores(rel)) {
 				return filepath.SkipDir
 			}
 			return nil

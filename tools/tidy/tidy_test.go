@@ -7,10 +7,6 @@ import (
 	"sync"
 	"testing"
 	"testing/fstest"
-
-	"trial/internal/testkit/tier"
-
-	"golang.org/x/tools/go/packages"
 )
 
 func load(t *testing.T, root string) *Tree {
@@ -64,129 +60,6 @@ func TestDocumentsNameOnlyWhatIsThere(t *testing.T) {
 	report(t, bad)
 }
 
-func TestMapOrderReachesNothing(t *testing.T) {
-	tier.Need(t, tier.Long, "it type-checks the whole module")
-	bad, err := MapRanges(root0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	report(t, bad)
-}
-
-// Other modules must be able to import everything that an engine needs.
-func TestNoInternalTypeIsShownOutside(t *testing.T) {
-	tier.Need(t, tier.Long, "it type-checks the whole module")
-	bad, err := Exposed(root0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	report(t, bad)
-}
-
-func TestShownInternalTypesAreNoticed(t *testing.T) {
-	tier.Need(t, tier.Normal, "it starts the go command")
-	dir := t.TempDir()
-	for path, text := range map[string]string{
-		"go.mod":               "module trial\n\ngo 1.26\n",
-		"internal/secret/s.go": "package secret\n\ntype Key struct{}\n\ntype Name = string\n",
-		"shop/shop.go": `package shop
-
-import "trial/internal/secret"
-
-type Door struct {
-	Locks []secret.Key
-	spare secret.Key
-	Plain int
-}
-
-func (d *Door) Open(with map[string]*secret.Key) error { _ = d.spare; return nil }
-
-func (d *Door) close(with secret.Key) {}
-
-type Seller interface{ Sell(n int) (secret.Key, error) }
-
-type All[T any] struct{ Of T }
-
-func Box() All[secret.Key] { return All[secret.Key]{} }
-
-func Count() int { return len([]secret.Key{}) }
-`,
-	} {
-		full := filepath.Join(dir, path)
-		if err := os.MkdirAll(filepath.Dir(full), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(full, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	bad, err := Exposed(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	all := strings.Join(bad, "\n")
-	want := []string{"shop.Door.Locks", "shop.Door.Open", "shop.Seller.Sell", "shop.Box"}
-	for _, w := range want {
-		if !strings.Contains(all, "shop/shop.go:") || !strings.Contains(all, ": "+w+" shows the internal type trial/internal/secret.Key") {
-			t.Errorf("nobody said %q", w)
-		}
-	}
-	if len(bad) != len(want) {
-		t.Errorf("%d reports, want %d:\n%s", len(bad), len(want), all)
-	}
-}
-
-// All packages except for realEdge must build without an operating system, because the simulator
-// should run in a browser. The types of all packages are checked from source, which takes a
-// fraction of the time of a build.
-func TestAllButTheRealEdgeBuildsForWasm(t *testing.T) {
-	tier.Need(t, tier.Long, "it reads the module and all that it needs")
-	tree := ours(t)
-	var pkgs []string
-	seen := map[string]bool{}
-	for _, f := range tree.Files {
-		if f.Test || seen[f.Pkg] || under(f.Pkg, realEdge...) {
-			continue
-		}
-		seen[f.Pkg] = true
-		pkgs = append(pkgs, "./"+f.Pkg)
-	}
-	found, err := wrongForWasm(root0, pkgs...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, e := range found {
-		t.Error(e)
-	}
-	dir := t.TempDir()
-	for name, text := range map[string]string{"go.mod": "module edge\n", "edge.go": "package edge\n\nimport \"syscall\"\n\nvar _ = syscall.EpollCreate\n"} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if found, err = wrongForWasm(dir, "."); err != nil || len(found) != 1 || !strings.Contains(found[0], "EpollCreate") {
-		t.Errorf("a package that needs Linux: %q, %v", found, err)
-	}
-}
-
-// wrongForWasm lists the reasons why packages or their dependencies cannot be built for wasm.
-func wrongForWasm(root string, pkgs ...string) (found []string, err error) {
-	loaded, err := packages.Load(&packages.Config{
-		Dir: root, Env: append(os.Environ(), "GOOS=js", "GOARCH=wasm", "CGO_ENABLED=0"),
-		Mode: packages.NeedName | packages.NeedFiles | packages.NeedCompiledGoFiles | packages.NeedImports | packages.NeedDeps |
-			packages.NeedTypes | packages.NeedTypesSizes | packages.NeedSyntax,
-	}, pkgs...)
-	packages.Visit(loaded, nil, func(p *packages.Package) {
-		for _, e := range p.Errors {
-			found = append(found, e.Error())
-		}
-	})
-	return found, err
-}
-
-// realEdge are the packages that need sockets, files and processes.
-var realEdge = []string{"host", "host/...", "clock/real", "net/tcpnet", "disk/osdisk", "cmd/...", "try/...", "internal/cli", "tools/tidy", "tools/release", "examples/..."}
-
 // Each rule must report a violation at least once.
 func TestRulesNoticeViolations(t *testing.T) {
 	dir := t.TempDir()
@@ -218,10 +91,6 @@ func Now() int64 {
 	c <- 1
 	_ = 1.5
 	_ = "%p"
-	m := map[int]int{}
-	for k := range m {
-		return int64(k)
-	}
 	return time.Now().Unix()
 }
 `+"\nfunc long() {\n"+strings.Repeat("\tNow()\n", MaxFuncLines+2)+"}\n"+strings.Repeat("\n", MaxFileLines))
@@ -235,10 +104,6 @@ func Now() int64 {
 	write("README.md", "[a](docs/gone.md) and `faults/gone.go` and `faults.Gone` and `faults.Now`, [docs](docs)\n\n    go run ./cmd/gone\n")
 	write("docs/inside/architecture.md", "`faults`, `engine/...`, `sim/...`, `net`, `clock`, `internal/...`\n")
 	tree := load(t, dir)
-	maps, err := MapRanges(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
 	docs, err := tree.Documents()
 	if err != nil {
 		t.Fatal(err)
@@ -256,7 +121,6 @@ func Now() int64 {
 		"sizes":     {tree.Sizes(), []string{"one concept a file", "long has"}},
 		"documents": {docs, []string{"link to docs/gone.md", "`faults/gone.go`", "`faults.Gone`", "./cmd/gone", "package `stray` is not listed"}},
 		"kerr":      {tree.NewKerr(), []string{"use xkerr.New"}},
-		"maps":      {maps, []string{"range over a map"}},
 	} {
 		all := strings.Join(c.got, "\n")
 		for _, w := range c.want {

@@ -1,6 +1,6 @@
 //go:build unix
 
-package main
+package board
 
 import (
 	"os"
@@ -88,6 +88,32 @@ func TestWrongTables(t *testing.T) {
 		out, status := board(t, "-run", "lib", root)
 		if status != 2 || !strings.Contains(out, want) {
 			t.Errorf("%q: status %d, want 2 and %q in %s", table, status, want, out)
+		}
+	}
+}
+
+func TestScoreReturnsOneRow(t *testing.T) {
+	for twin, decided := range map[string]bool{passing: true, notWorking: false} {
+		root := printing(t, hanging, twin)
+		writeTable(t, root, "lib-hang-2||||||first|other\n"+hangRow)
+		r, err := Score(t.Context(), "/bin/sh", root, "lib-hang", "")
+		if err != nil || r.Set != "open" || r.Situation != "cut" || r.Decided != decided || (r.Mistake == "found") != decided {
+			t.Errorf("with the twin %s: %+v, %v", twin, r, err)
+		}
+	}
+}
+
+func TestEachFixedBugHasItsServiceAndItsRow(t *testing.T) {
+	const fixes = "../../../examples/fixes"
+	services, err := findServices([]string{fixes})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range services {
+		_, noRow := Documented(fixes, s.name)
+		_, noService := os.Stat(filepath.Join(fixes, s.bug.source))
+		if noRow != nil || noService != nil {
+			t.Error(noRow, noService)
 		}
 	}
 }

@@ -1,4 +1,5 @@
-package tidy
+// Package pinned shows that Trial compiles with the oldest franz-go that a user may pin. Run it after a new use of franz-go.
+package pinned
 
 import (
 	"errors"
@@ -8,21 +9,20 @@ import (
 
 	"golang.org/x/tools/go/packages"
 
-	"trial/internal/testkit/tier"
+	"trial/tests/internal/suite"
 )
 
 func TestTrialCompilesWithAPinnedFranzGo(t *testing.T) {
-	tier.Need(t, tier.Full, "it downloads franz-go 1.18, and type-checks Trial with it")
 	dir := t.TempDir()
 	for name, more := range map[string]string{"go.sum": "", "go.mod": "replace github.com/twmb/franz-go => github.com/twmb/franz-go v1.18.0\n"} {
-		text, err := os.ReadFile(filepath.Join(root0, name))
+		text, err := os.ReadFile(suite.Path(name))
 		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), append(text, more...), 0o666))
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
 	loaded, err := packages.Load(&packages.Config{
-		Dir: root0, Env: append(os.Environ(), "CGO_ENABLED=0"), BuildFlags: []string{"-mod=mod", "-modfile=" + filepath.Join(dir, "go.mod")},
+		Dir: suite.Path(), Env: append(os.Environ(), "CGO_ENABLED=0"), BuildFlags: []string{"-mod=mod", "-modfile=" + filepath.Join(dir, "go.mod")},
 		Mode: packages.NeedName | packages.NeedImports | packages.NeedDeps | packages.NeedTypes | packages.NeedTypesSizes | packages.NeedSyntax,
 	}, "./try", "./cmd/simrun", "./sim/simtest/...", "./sim/bubble/acked")
 	if err != nil || packages.PrintErrors(loaded) > 0 {

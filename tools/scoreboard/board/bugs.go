@@ -1,7 +1,8 @@
-package main
+package board
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -66,6 +67,20 @@ func parseBug(line string) (name string, b *bug, err error) {
 	}
 	source, _, _ := strings.Cut(cells[serviceColumn], " ")
 	return name, &bug{set: cells[setColumn], symptom: symptom, source: source, setup: cells[:setColumn]}, nil
+}
+
+// Documented returns the result that the README of a folder has for a bug. That is the first word of its last column.
+func Documented(folder, name string) (string, error) {
+	file := filepath.Join(folder, "README.md")
+	page, err := os.ReadFile(file)
+	if err != nil {
+		return "", err
+	}
+	match := regexp.MustCompile("(?m)^\\| `" + regexp.QuoteMeta(name) + "` .*\\| (\\w+)[^|]*\\|\r?$").FindSubmatch(page)
+	if match == nil {
+		return "", fmt.Errorf("%s has no row with a result for %s", file, name)
+	}
+	return string(match[1]), nil
 }
 
 // shownBy returns the first complaint of a report that has the symptom.

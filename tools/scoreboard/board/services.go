@@ -1,4 +1,4 @@
-package main
+package board
 
 import (
 	"crypto/sha256"

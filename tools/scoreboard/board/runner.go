@@ -1,4 +1,4 @@
-package main
+package board
 
 import (
 	"bytes"
@@ -45,11 +45,7 @@ type runner struct {
 	simrun, setup string
 }
 
-func newRunner(ctx context.Context, o options, scratch string) (*runner, error) {
-	simrun, err := findSimrun(ctx, scratch)
-	if err != nil {
-		return nil, err
-	}
+func newRunner(o options, simrun string) (*runner, error) {
 	program, err := os.ReadFile(simrun)
 	if err == nil && o.out != "" {
 		err = os.MkdirAll(o.out, 0o777)

@@ -1,6 +1,6 @@
 //go:build unix
 
-package main
+package board
 
 import (
 	"os"
@@ -40,7 +40,7 @@ func printing(t *testing.T, faulty, twin string) string {
 
 func board(t *testing.T, args ...string) (string, int) {
 	var out strings.Builder
-	status := run(t.Context(), args, &out, &out)
+	status := Run(t.Context(), args, &out, &out)
 	return out.String(), status
 }
 

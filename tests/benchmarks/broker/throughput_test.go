@@ -1,0 +1,71 @@
+// Package broker measures Trial's broker in real time. It needs an idle computer, Java and Maven.
+package broker
+
+import (
+	"encoding/json"
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"trial/tests/internal/suite"
+	"trial/tools/evidence"
+)
+
+const benchFlags = "--engine kafka:4.4.0 --engine trial --engine trial,processes=3 --rounds 7 " +
+	"--workloads acks-all,raw-produce,raw-acks-all,raw-fetch,both,partitions,latency"
+
+// shown are the metrics of the table. One with workloads is shown only for those.
+var shown = map[string]struct {
+	title     string
+	unit      float64
+	workloads []string
+}{
+	"recordsPerSecond":           {"thousand records a second", 1e3, nil},
+	"brokerCpuSecondsPerMillion": {"CPU seconds for a million", 1, []string{"acks-all", "raw-fetch"}},
+	"memoryBytes":                {"memory in MB", 1e6, []string{"acks-all"}},
+	"writableMs":                 {"ms until all are writable", 1, []string{"partitions"}},
+	"p50Ms":                      {"median in ms", 1, nil},
+	"p99Ms":                      {"99th percentile in ms", 1, nil},
+}
+
+func BenchmarkThroughput(b *testing.B) {
+	args := append([]string{"bench", "--json", "--artifacts", ""}, strings.Fields(benchFlags)...)
+	output := suite.Must(b, exec.Command(suite.Simrun(b), args...))
+	var result struct {
+		Rows []struct {
+			Workload, Metric string
+			Cells            []struct{ Median, Ratio float64 }
+		}
+	}
+	err := json.Unmarshal([]byte(output), &result)
+	if err != nil {
+		b.Fatal(err)
+	}
+	table := evidence.Table{Name: "throughput", Command: "go test -C tests -timeout 1h -bench Throughput ./benchmarks/broker"}
+	table.Add("workload", "Kafka 4.4.0", "Trial", "Trial in three processes", "Trial ÷ Kafka")
+	for _, row := range result.Rows {
+		metric, ok := shown[row.Metric]
+		if !ok || metric.workloads != nil && !slices.Contains(metric.workloads, row.Workload) {
+			continue
+		}
+		if len(row.Cells) != 3 {
+			b.Fatalf("a target lacks %s of %s", row.Metric, row.Workload)
+		}
+		median := func(i int) string { return rounded(row.Cells[i].Median / metric.unit) }
+		table.Add("`"+row.Workload+"`, "+metric.title, median(0), median(1), median(2), rounded(row.Cells[1].Ratio))
+	}
+	err = table.Write(suite.Path())
+	if err != nil {
+		b.Fatal(err)
+	}
+}
+
+// rounded has three digits, or all digits before the point.
+func rounded(x float64) string {
+	if x >= 100 {
+		return fmt.Sprintf("%.0f", x)
+	}
+	return fmt.Sprintf("%.3g", x)
+}

@@ -1,0 +1,3 @@
+# shellcheck shell=bash
+# Trial's container image. Run this after a change of tools/image or of simrun serve.
+step go -C tools/image test -count=1 ./...

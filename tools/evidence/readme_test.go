@@ -1,0 +1,82 @@
+package evidence
+
+import (
+	"fmt"
+	"math"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+const root = "../.."
+
+func cell(t *testing.T, table, row, column string) string {
+	text, err := Cell(root, table, row, column)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return text
+}
+
+func number(t *testing.T, table, row, column string) float64 {
+	n, err := strconv.ParseFloat(cell(t, table, row, column), 64)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return n
+}
+
+// figures returns what the README must say, by the tables of the evidence.
+func figures(t *testing.T) []string {
+	minutes := func(command string) float64 { return number(t, "readme", command, "CPU seconds") / 60 }
+	pass := func(language string) float64 { return number(t, "programs", language, "pass of the correction") }
+	return []string{
+		fmt.Sprintf("correct service, in about %.0f CPU minutes", minutes("the README's first command")),
+		fmt.Sprintf("unit tests, in about %.0f CPU minutes", minutes("the README's second command")),
+		fmt.Sprintf("[%.1f times]", number(t, "throughput", "`acks-all`, thousand records a second", "Trial ÷ Kafka")),
+		fmt.Sprintf("[%s real bugs]", cell(t, "fixes", "`held-out`", "the default finds")),
+		fmt.Sprintf(", %s of them as warnings", cell(t, "fixes", "`held-out`", "of these as warnings")),
+		fmt.Sprintf("[up to %.0f CPU seconds]", 30*math.Ceil(max(pass("Go"), pass("Python"))/30)),
+	}
+}
+
+var (
+	codeBlock = regexp.MustCompile("(?s)```.*?```")
+	anyFigure = regexp.MustCompile(`[\d.,]*\d ?(%|times|of \d+|(CPU )?(second|minute|hour)s?)`)
+)
+
+// differences lists the figures that a README lacks, and those that no table has.
+func differences(readme string, figures []string) (list []string) {
+	text := strings.Join(strings.Fields(codeBlock.ReplaceAllString(readme, "")), " ")
+	for _, figure := range figures {
+		if !strings.Contains(text, figure) {
+			list = append(list, "by the evidence it must say: "+figure)
+		}
+		text = strings.ReplaceAll(text, figure, "")
+	}
+	for _, other := range anyFigure.FindAllString(text, -1) {
+		list = append(list, "no table gives: "+other)
+	}
+	return list
+}
+
+func TestTheReadmeHasTheFiguresOfTheEvidence(t *testing.T) {
+	readme, err := os.ReadFile(root + "/README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, difference := range differences(string(readme), figures(t)) {
+		t.Error("README.md:", difference)
+	}
+}
+
+func TestAnotherFigureIsNoticed(t *testing.T) {
+	got := differences("It is [2\ntimes] as fast, and finds [4 of 8].\n```\nin 5 seconds\n```", []string{"[2 times]", "[3 of 8]"})
+	want := []string{"by the evidence it must say: [3 of 8]", "no table gives: 4 of 8"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
