@@ -68,8 +68,9 @@ func (t *Tree) unknown(doc, line string, exported map[string][]string) []string 
 		}
 	}
 	own, _, _ := strings.Cut(line, " -- ") // the command of a user follows
+	inSuites := strings.Contains(line, "-C tests ")
 	for _, m := range dotPath.FindAllStringSubmatch(own, -1) {
-		if p := strings.TrimSuffix(m[1], "..."); p != builtCommand && !t.has(p) {
+		if p := strings.TrimSuffix(m[1], "..."); p != builtCommand && !t.has(p) && !(inSuites && t.has(path.Join("tests", p))) {
 			bad = append(bad, m[1]+": no such path")
 		}
 	}
