@@ -7,16 +7,13 @@ import (
 	"errors"
 	"net"
 	"os"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"trial/engine"
-	"trial/host/internal/tlsconf/tlstest"
 	"trial/internal/freeport"
 	"trial/internal/testkit/enginetest"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/tlstest"
 )
 
 // mutual is a TLS with one certificate for servers and clients.
@@ -62,17 +59,10 @@ func (h encryptingHost) Dial(addr string, handler engine.ConnHandler) engine.Con
 	return h.Host.(engine.Encryption).DialEncrypted(addr, 0, handler)
 }
 
-// quick are the tests of the suite that use connections and take little time.
-var quick = []string{"FramesSentBeforeOpenedArriveInOrder", "CloseSendsWhatWasQueued", "CloseBeforeOpenedTellsNothing", "WindowOfOneMutes", "PartsJoinBuffersAndRegions",
-	"RegionThatCannotBeReadEndsTheConnection", "ExitEndsTheIncarnation", "KillIsSeenByPeers"}
-
 // Programs do not notice the encryption.
 func TestPassesTheSuiteOfProgramsWithTLS(t *testing.T) {
 	m := newMutual(t)
 	enginetest.Run(t, func(t *testing.T, spec enginetest.Spec) enginetest.Harness {
-		if _, name, _ := strings.Cut(t.Name(), "/"); !slices.Contains(quick, name) {
-			tier.Need(t, tier.Full, "it is not a quick test of connections")
-		}
 		h := newHarness(t, spec).(*harness)
 		for _, s := range h.specs {
 			inner := s.Factory

@@ -15,7 +15,6 @@ import (
 
 	"trial/host/serve"
 	"trial/internal/freeport"
-	"trial/internal/testkit/tier"
 )
 
 // startLog starts and ends a cluster. It returns the log and the error of the start.
@@ -109,7 +108,6 @@ func TestUsersThatDoNotExistAreLogged(t *testing.T) {
 }
 
 func TestSecuredDataWithoutSecurityIsLogged(t *testing.T) {
-	tier.Need(t, tier.Normal, "it starts eight clusters on disk")
 	t.Parallel()
 	users, acls := []serve.User{{Name: "alice", Password: "a"}}, []string{"allow alice read topic a"}
 	const noLogin, noACLs, open = "without authentication", "without an authorizer", "the same data without security"

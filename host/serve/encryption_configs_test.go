@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/host/internal/tlsconf/tlstest"
 	"trial/host/serve"
+	"trial/internal/testkit/tlstest"
 )
 
 // reconfigured is a node whose stores a client changes.

@@ -17,8 +17,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/host/internal/tlsconf/tlstest"
 	"trial/host/serve"
+	"trial/internal/testkit/tlstest"
 )
 
 // encrypted has the files of a cluster whose nodes authenticate each other with certificates. Clients may have one.

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"trial/host/serve"
+	"trial/internal/testkit/servetest"
 )
 
 // fingerprint describes the names, times and contents of a directory, and sets the permission to write.
@@ -60,7 +61,7 @@ func TestClustersStartFromACopy(t *testing.T) {
 						return
 					}
 					defer c.KillAll()
-					if !inSync(t, c) {
+					if !servetest.InSync(t, c) {
 						t.Error("the replicas have not caught up")
 					}
 					if err := produceAs(t, c.Addrs(), "t"); err != nil {

@@ -13,7 +13,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/host/serve"
-	"trial/internal/testkit/tier"
 )
 
 // The brokers keep running, whatever arrives on a socket.
@@ -33,11 +32,7 @@ func TestGarbageEndsItsConnectionOnly(t *testing.T) {
 			}
 		}
 	}
-	conns := 300
-	if !tier.Is(tier.Long) {
-		conns = 50
-	}
-	for range conns {
+	for range 300 {
 		sendStream(t, addr, garbage(rng, requests))
 	}
 	if err := cl.ProduceSync(t.Context(), kgo.StringRecord("still there")).FirstErr(); err != nil {
@@ -100,10 +95,7 @@ func sendStream(t *testing.T, addr string, stream []byte) {
 func TestThousandsOfConnectionsOpenAndClose(t *testing.T) {
 	t.Parallel()
 	c := start(t, serve.Config{Brokers: 1})
-	total := 10_000
-	if !tier.Is(tier.Long) {
-		total = 1000
-	}
+	const total = 10_000
 	var wg sync.WaitGroup
 	for k := range 8 {
 		wg.Go(func() {

@@ -17,8 +17,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka"
-	"trial/host/internal/tlsconf/tlstest"
 	"trial/host/serve"
+	"trial/internal/testkit/tlstest"
 )
 
 // replicated is a topic whose records need the connections between three brokers.

@@ -16,6 +16,7 @@ import (
 
 	"trial/host/serve"
 	"trial/internal/testkit/oauthtest"
+	"trial/internal/testkit/servetest"
 )
 
 // wantRights checks a permission that the broker decides, and one that the controller decides from an envelope.
@@ -71,7 +72,7 @@ func TestTheNameOfTheNodesGivesNoRights(t *testing.T) {
 		}
 		wantRights(t, c, "SASL", "a PLAIN user with the name "+name, false, as(name, "other"))
 		certified := c.ClientTLS()
-		certified.Certificates = []tls.Certificate{sure(tls.LoadX509KeyPair(filepath.Join(cfg.TLS, name+".pem"), filepath.Join(cfg.TLS, name+".key")))}
+		certified.Certificates = []tls.Certificate{servetest.Must(tls.LoadX509KeyPair(filepath.Join(cfg.TLS, name+".pem"), filepath.Join(cfg.TLS, name+".key")))}
 		wantRights(t, c, "SSL", "a certificate with the name "+name, false, kgo.DialTLSConfig(certified))
 		wantRights(t, c, "SASL", "a super user", true, as("admin", "a"))
 		if name == "broker" {

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/host/serve"
+	"trial/internal/testkit/servetest"
 )
 
 // transact writes records in a transaction, to the partitions in turn, and ends it.
@@ -81,7 +82,7 @@ func (r *reader) awaitValues(values ...string) {
 // gets an error.
 func TestFranzCommitsAndAborts(t *testing.T) {
 	t.Parallel()
-	cfg := serve.Config{Brokers: 3, Data: t.TempDir(), Settings: fastFailureDetection}
+	cfg := serve.Config{Brokers: 3, Data: t.TempDir(), Settings: servetest.FastFailureDetection}
 	c := start(t, cfg)
 	create(t, client(t, c), "t", 2, 3)
 	producer := func(id string) *kgo.Client {

@@ -9,7 +9,7 @@
 //   - the engine gets Kafka's topic ids and member ids, so results that depend on their hashes are compared, too
 //   - a difference is a failure unless the table of deviations has its reason
 //
-// Not here: the choice of requests (sequences), and running Kafka (host/internal/interop).
+// Not here: the choice of requests (tests/internal/sequences), and running Kafka (tests/platforms/kafka/interop).
 package oracle
 
 import (

@@ -37,8 +37,8 @@ var builtImage = sync.OnceValues(func() (v1.Image, error) {
 
 func newContainer(t *testing.T, env ...string) *sandbox {
 	t.Helper()
-	if testing.Short() || os.Geteuid() != 0 {
-		t.Skip("builds the image, and needs root for chroot")
+	if os.Geteuid() != 0 {
+		t.Skip("it needs root for chroot")
 	}
 	img, err := builtImage()
 	check(t, err)

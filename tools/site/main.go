@@ -47,7 +47,11 @@ func write(dir string) error {
 	if err != nil {
 		return err
 	}
-	script, err := workerScript()
+	root, err := exec.Command("go", "env", "GOROOT").Output()
+	if err != nil {
+		return fmt.Errorf("go env GOROOT: %w", err)
+	}
+	script, err := workerScript(strings.TrimSpace(string(root)))
 	if err != nil {
 		return err
 	}
@@ -73,12 +77,8 @@ func indexPage() ([]byte, error) {
 }
 
 // workerScript returns the script of the worker, with the one of the Go installation that builds the simulator.
-func workerScript() ([]byte, error) {
-	root, err := exec.Command("go", "env", "GOROOT").Output()
-	if err != nil {
-		return nil, fmt.Errorf("go env GOROOT: %w", err)
-	}
-	support, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(root)), "lib/wasm/wasm_exec.js"))
+func workerScript(goroot string) ([]byte, error) {
+	support, err := os.ReadFile(filepath.Join(goroot, "lib/wasm/wasm_exec.js"))
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	gobuild "go/build"
 	"testing"
 )
 
@@ -11,7 +12,7 @@ func TestTheFilesOfTheSiteBelongTogether(t *testing.T) {
 	if err != nil || !bytes.Contains(index, []byte(`data-worker="session.js"`)) {
 		t.Errorf("index.html: %v", err)
 	}
-	script, err := workerScript()
+	script, err := workerScript(gobuild.Default.GOROOT)
 	if err != nil || !bytes.Contains(script, []byte("class")) || !bytes.Contains(script, []byte("session.wasm.gz")) {
 		t.Errorf("session.js: %v", err)
 	}

@@ -15,7 +15,6 @@ import (
 	"trial/engine/kafka"
 	"trial/host/clients"
 	"trial/host/serve"
-	"trial/internal/testkit/tier"
 )
 
 // pool ends the test after an error of its clients.
@@ -53,7 +52,6 @@ func (c pool) await(what string, cond func() bool) {
 // The workloads run against brokers on real sockets and files, and the checkers get nothing from the brokers. A leader
 // is cut off from its followers and killed, so it takes records with acks=1 with it.
 func TestRealBrokersAreJudgedByTheHistoryAlone(t *testing.T) {
-	tier.Need(t, tier.Normal, "waits for a failover in real time")
 	cluster := serve.StartTest(t, serve.Config{
 		Brokers: 3, Topics: []serve.Topic{{Name: "t", Partitions: 3, Replicas: 3}, {Name: "u", Partitions: 3, Replicas: 3}},
 		Settings: map[string]string{

@@ -17,7 +17,7 @@ import (
 	"github.com/youmark/pkcs8"
 	"software.sslmate.com/src/go-pkcs12"
 
-	"trial/host/internal/tlsconf/tlstest"
+	"trial/internal/testkit/tlstest"
 )
 
 // with returns options with Kafka's defaults and the given configs.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/host/internal/tlsconf/tlstest"
+	"trial/internal/testkit/tlstest"
 )
 
 // dynamic returns configs with the prefix of the listener.

@@ -11,7 +11,7 @@ import (
 
 // kafkaAnswers contains the results of Kafka 4.4.0 for values around the bounds of each config
 // and for other spellings. The first line of a block names the configs that have the same
-// results. host/internal/interop generates the file from Kafka's jars.
+// results. tests/platforms/kafka/interop generates the file from Kafka's jars.
 //
 //go:embed testdata/answers.txt
 var kafkaAnswers string
