@@ -153,6 +153,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"tools/site/worker"}, May: []string{"sim/learn/play", "sim/learn/stories", "sim/report/recording", "sim/report/timeline", "clock"}, Why: "a host of the session, as simrun play is"},
 	{Of: []string{"sim/strimzi"}, May: []string{"sim/assume", "internal/amount", "internal/kubeyaml", "internal/spell", "internal/textfile", "sim/cluster", "sim/cluster/plan", "faults", "engine", "engine/kafka/...", "client/workload", "clock", "internal/xslices", "internal/phrase"}, Third: []string{"go.yaml.in/yaml/v3", "github.com/twmb/franz-go/pkg"},
 		Why: "a description of a cluster becomes plans; running them is others' work"},
+	{Of: []string{"internal/testkit/servetest"}, May: []string{"engine/kafka"}, Third: []string{"github.com/twmb/franz-go", "go.uber.org/goleak"}, Why: "it uses a cluster that the test has started"},
 	{Of: []string{"internal/testkit/tlstest"}, Why: "it makes certificates and knows nothing of their use"},
 	{Of: []string{"host/internal/tlsconf"}, May: []string{"internal/textfile"}, Third: []string{"github.com/pavlo-v-chernykh/keystore-go", "software.sslmate.com/src/go-pkcs12", "github.com/youmark/pkcs8"}, Why: "it knows certificates and configs, neither brokers nor their host"},
 	{Of: []string{"internal/testkit/oauthtest"}, Third: []string{"github.com/go-jose/go-jose"}, Why: "it issues tokens and knows nothing of their use"},
