@@ -1,12 +1,9 @@
 package engines
 
 import (
-	"io"
 	"testing"
 
-	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/run"
 )
 
 func planWith(t *testing.T, length, faults string) plan.Plan {
@@ -43,25 +40,5 @@ func TestPlansShareACopyOnlyIfTheyBeginAlike(t *testing.T) {
 		if (first == second) != c.shares {
 			t.Errorf("want %+v", c)
 		}
-	}
-}
-
-func TestASeriesOnApacheKafkaHasTheResultsOfColdRuns(t *testing.T) {
-	tier.Part(t, "kafka", "it starts Apache Kafka")
-	e, err := Load("kafka:4.4.0", io.Discard)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var s Series
-	defer s.Close()
-	for _, p := range []plan.Plan{planWith(t, "7s", "4s pause n1 for 1s\n6s pause n1 for 1s"), planWith(t, "7s", "5s power n1 for 1s"), planWith(t, "5s", "")} {
-		p.SetEngine(e)
-		branch, cold := s.Run(p), run.Run(p, run.RunOptions{})
-		if branch.Hash != cold.Hash || branch.Verdict != cold.Verdict || cold.Acked == 0 {
-			t.Errorf("%v: %x %s, cold %x %s", p.Faults, branch.Hash, branch.Sentence(), cold.Hash, cold.Sentence())
-		}
-	}
-	if shared, why := s.Shared(); shared != 2 || why != nil {
-		t.Errorf("%d runs have started from the copy: %v", shared, why)
 	}
 }

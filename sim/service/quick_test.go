@@ -8,7 +8,6 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/faults"
-	"trial/internal/testkit/tier"
 	"trial/internal/xslices"
 )
 
@@ -29,7 +28,6 @@ func drawPlain(t *rapid.T, name string) Service {
 }
 
 func TestADependencyAddsToTheQuickListAndDisplacesNothing(t *testing.T) {
-	tier.Need(t, tier.Normal, "it makes hundreds of lists")
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s, m := shop(AllFaults)

@@ -49,6 +49,20 @@ func Run(t *testing.T, c Call, test func()) {
 	}
 }
 
+// SameWithoutTrap expects one result on this computer and on one without the trap of the counter.
+func SameWithoutTrap(t *testing.T, run func() string) {
+	const variable = "RESULT_ON_THIS_COMPUTER"
+	got := run()
+	if os.Getenv(variable) == "" {
+		t.Setenv(variable, got)
+	}
+	Run(t, CounterTrap(), func() {
+		if want := os.Getenv(variable); got != want {
+			t.Errorf("without the trap:\n%s\nwant:\n%s", got, want)
+		}
+	})
+}
+
 // disable gives this thread a seccomp filter that answers the call with the error number 0.
 func (c Call) disable() error {
 	const load, equal = unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, unix.BPF_JMP | unix.BPF_JEQ

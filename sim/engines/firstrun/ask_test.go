@@ -13,7 +13,6 @@ import (
 	"trial/client/ask"
 	"trial/clock"
 	"trial/engine/kafka"
-	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -155,7 +154,6 @@ func TestABrokerThatCannotWorkSaysWhy(t *testing.T) {
 }
 
 func TestThePromiseDecidesTheVerdict(t *testing.T) {
-	tier.Need(t, tier.Full, "some runs wait for a deadline")
 	for _, x := range []struct {
 		promise  plan.Durability
 		brokers  int32

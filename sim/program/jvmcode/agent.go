@@ -11,7 +11,7 @@ import (
 
 // Agent is the jar for the option -javaagent. After a change of its source, this command builds it:
 //
-//	UPDATE_GOLDEN=1 go test -tags full -run TestAgentIsUpToDate ./sim/program/jvmcode
+//	UPDATE_GOLDEN=1 go test -C tests -run TestAgentIsUpToDate ./platforms/runtimes
 //
 //go:embed agent.jar
 var Agent []byte

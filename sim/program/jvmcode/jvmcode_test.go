@@ -5,30 +5,15 @@ import (
 	"bytes"
 	"encoding/binary"
 	"io/fs"
-	"maps"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
 
+	"trial/internal/testkit/jartest"
 	"trial/sim/program/classfile"
 )
-
-func jarOf(t *testing.T, files map[string][]byte) []byte {
-	t.Helper()
-	var out bytes.Buffer
-	w := zip.NewWriter(&out)
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		f, err := w.CreateHeader(&zip.FileHeader{Name: name})
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, _ = f.Write(files[name])
-	}
-	_ = w.Close()
-	return out.Bytes()
-}
 
 func agentClass(t testing.TB, name string) []byte {
 	t.Helper()
@@ -87,13 +72,13 @@ func TestFind(t *testing.T) {
 		}
 		return files
 	}
-	jar := func(manifest string, names ...string) []byte { return jarOf(t, classes("", manifest, names...)) }
+	jar := func(manifest string, names ...string) []byte { return jartest.Of(t, classes("", manifest, names...)) }
 	const main, other, kafka, unknown = "com/shop/billing/app/Main", "com/shop/billing/Tax", "org/apache/kafka/Client", "net/else/Tool"
 	boot := classes("BOOT-INF/classes/", "Main-Class: org.springframework.boot.loader.JarLauncher\r\nStart-Class: com.shop.bil\r\n ling.app.Main\r\n", main, "extra/X")
 	boot["BOOT-INF/lib/module.jar"], boot["BOOT-INF/lib/tool.jar"] = jar("", other), jar("", unknown)
 	machine := fstest.MapFS{}
 	for name, data := range map[string][]byte{
-		"app/boot.jar": jarOf(t, boot), "app/shaded.jar": jar("Main-Class: com.shop.billing.app.Main\n", main, other, kafka, unknown, "com/shop/billing/shaded/x/Y"),
+		"app/boot.jar": jartest.Of(t, boot), "app/shaded.jar": jar("Main-Class: com.shop.billing.app.Main\n", main, other, kafka, unknown, "com/shop/billing/shaded/x/Y"),
 		"app/thin.jar": jar("Main-Class: Main\nClass-Path: lib/tool.jar missing.jar thin.jar\n", "Main", "util/Ids"), "app/lib/tool.jar": jar("", unknown),
 		"app/kafka.jar": jar("", kafka), "app/broken.jar": []byte("no jar"), "app/classes/a/B.class": classNamed(t, "a/B"), "app/classes/a/Bad.class": {1},
 		"q/quarkus-run.jar": jar("Main-Class: " + quarkusLauncher), "q/app/shop.jar": jar("", main), "mods/shop.jar": jar("", main),

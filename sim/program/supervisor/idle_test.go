@@ -5,8 +5,6 @@ package supervisor
 import (
 	"testing"
 	"time"
-
-	"trial/internal/testkit/tier"
 )
 
 // idleThread returns a thread without a real one, on a machine that has had no news for some time.
@@ -135,7 +133,6 @@ func TestProgressEndsTheDelayOfALoop(t *testing.T) {
 }
 
 func TestEmptyLoopsOfAShellLetTheTimePass(t *testing.T) {
-	tier.Need(t, tier.Long, "it makes 150,000 calls")
 	for name, loop := range map[string]string{"without calls": "while :; do :; done", "with calls without time": "while [ ! -f /none ]; do :; done"} {
 		l := newLab(t, Config{Shortcuts: true, Patience: time.Minute}, newDir(t))
 		l.m.cfg.Leeway = func() Leeway { return Leeway{Late: 4 * time.Second} }

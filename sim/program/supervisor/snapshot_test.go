@@ -18,7 +18,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 )
 
 // story is a run of a guest with a branch point.
@@ -91,13 +91,10 @@ func (s story) expect(sn *Snapshot, branches int, want ending) {
 }
 
 func TestABranchFromAnyStepEqualsItsColdRun(t *testing.T) {
-	tier.Need(t, tier.Long, "it runs each program several times")
-	names := []string{"files", "tcp", "processes", "signals", "shared", "threads", "locks", "copies", "queued", "robust", "spin"}
-	if tier.Is(tier.Full) {
-		names = append(names, "unix", "descriptors", "host files", "contents", "proc", "pipes", "named pipes", "sigio", "inotify", "jobs",
-			"orphans", "pidfd", "semaphores", "counter", "programs", "ancillary", "polls", "epolls")
-	}
-	points := tier.Pick(1, 2, 8)
+	names := []string{"files", "tcp", "processes", "signals", "shared", "threads", "locks", "copies", "queued", "robust", "spin",
+		"unix", "descriptors", "host files", "contents", "proc", "pipes", "named pipes", "sigio", "inotify", "jobs",
+		"orphans", "pidfd", "semaphores", "counter", "programs", "ancillary", "polls", "epolls"}
+	points := sweep.Runs(t, 1)
 	for _, guest := range names {
 		s := story{t: t, dir: newDir(t), guest: guest}
 		cold := s.play(nil)
@@ -134,7 +131,6 @@ func TestBranchesKeepWhatAForkSharesOrLoses(t *testing.T) {
 }
 
 func TestSnapshotsShareTheirBase(t *testing.T) {
-	tier.Need(t, tier.Normal, "it runs each program several times")
 	for _, guest := range []string{"warm", "files", "threads", "signals", "shared", "processes"} {
 		s := story{t: t, dir: newDir(t), guest: guest, base: new(Snapshot), memory: when[int64](guest == "threads", 1<<30)}
 		cold := s.play(nil)

@@ -71,7 +71,7 @@ func TestRowsAreComplete(t *testing.T) {
 // A test of others that passes only natively is a fault, unless a row explains it.
 func TestEachKnownDifferenceFromLinuxHasARow(t *testing.T) {
 	_, rows := tables()
-	for _, file := range ok(filepath.Glob("conformance/testdata/differences/*.txt")) {
+	for _, file := range ok(filepath.Glob("testdata/differences/*.txt")) {
 		for line := range strings.Lines(string(ok(os.ReadFile(file)))) {
 			name := strings.Fields(line)[1]
 			if !slices.ContainsFunc(slices.Concat(rows...), func(r row) bool { return r.note != "" && slices.Contains(strings.Fields(r.names), name) }) {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/program/supervisor"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
@@ -117,9 +116,6 @@ func (t *trial) newRun(ctx context.Context, a attempt) *run {
 	r := &run{w: world.New(ctx, c), trial: t, a: a}
 	if len(t.o.Mistakes.Accepted()) > 0 || a.Surveys || a.Seeks != nil {
 		r.w.Tolerates, r.sources = r.accepts, report.NewSources(t.spec)
-	}
-	if t.trace != nil {
-		r.w.Trace = func(e supervisor.Event) { t.trace(r, e) }
 	}
 	return r
 }

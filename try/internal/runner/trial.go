@@ -84,8 +84,6 @@ type trial struct {
 	notes     []string
 	unwatched bool        // see unwatchedIfBroken
 	plan      search.Plan // without the runs; see planRuns
-	// trace, if it is not nil, gets the system calls of all runs.
-	trace func(*run, supervisor.Event)
 
 	// See aloneIfRepeated for these. The lists have names of services.
 	watchesReplicas  atomic.Bool

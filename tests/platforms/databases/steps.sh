@@ -1,0 +1,9 @@
+# shellcheck shell=bash
+step debian mvn maven
+step debian javac default-jdk-headless
+step debian pg_ctlcluster postgresql
+step debian redis-server redis-server
+step debian sqlite3 sqlite3
+step on_path mysqld mysql-server mysql-client
+step on_path mongod mongodb
+step on_path mongoexport mongo-tools
