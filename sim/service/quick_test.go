@@ -8,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/faults"
+	"trial/internal/testkit/sweep"
 	"trial/internal/xslices"
 )
 
@@ -28,7 +29,7 @@ func drawPlain(t *rapid.T, name string) Service {
 }
 
 func TestADependencyAddsToTheQuickListAndDisplacesNothing(t *testing.T) {
-	t.Parallel()
+	sweep.Checks(t, 10)
 	rapid.Check(t, func(t *rapid.T) {
 		s, m := shop(AllFaults)
 		deployed := s.Deployed

@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"trial/internal/testkit/sweep"
 	"trial/internal/xslices"
 	"trial/sim/green"
 	"trial/sim/service"
@@ -88,6 +89,7 @@ func TestRedStaysRed(t *testing.T) {
 			t.Fatalf("verdict %v, reasons %q, %+v", v, reasons, all[0].Facts())
 		}
 	}
+	sweep.Checks(t, 30)
 	rapid.Check(t, func(t *rapid.T) { rapid.SyncTest(t, property) })
 }
 

@@ -68,10 +68,11 @@ func TestAStageCanNameAService(t *testing.T) {
 }
 
 func TestOnlyFaultsExcuseTheEndOfABroker(t *testing.T) {
-	e := example.Must(leasebroker.Load(t, strings.Replace(withJournal, "SELF broker", "SELF broker & sleep 45; exit 2", 1)))
+	// The broker must outlive its first run, which waits for the end of a consumer's session.
+	e := example.Must(leasebroker.Load(t, strings.Replace(withJournal, "SELF broker", "SELF broker & sleep 100; exit 2", 1)))
 	for fault, want := range map[string]string{"": "EXIT", "3s cut n1 | c1 for 1s": "EXIT", "3s cut n1 | store for 1s": "pass"} {
 		p := leasebroker.Plan(e, fault)
-		p.For = 46 * clock.Second
+		p.For = 101 * clock.Second
 		if r := run.Run(p, run.RunOptions{}); r.First() != want {
 			t.Errorf("with %q: %s", fault, r.Sentence())
 		}

@@ -11,23 +11,23 @@ import (
 )
 
 func TestEachLanguageFailsWithItsMistakeAndPassesWithout(t *testing.T) {
-	for _, c := range []struct{ language, situation string }{
-		{"Go", "app: kill after commit"},
-		{"Python", "app: kill before send"},
-		{"Node", "app: kill after commit"},
-		{"Java", "app: kill before send"},
+	for _, c := range []struct{ language, situation, file string }{
+		{"Go", "app: kill before send", "main.go"},
+		{"Python", "app: kill before send", "billing.py"},
+		{"Node", "app: kill after commit", "payments.mjs"},
+		{"Java", "app: kill before send", "Billing.java"},
 	} {
 		t.Run(c.language, func(t *testing.T) {
 			t.Parallel()
-			const flags = "--artifacts '' --shrink-runs 0 "
+			const flags = "--replicas 1 --artifacts '' --shrink-runs 0 "
 			x := xslices.Find(example.Services, func(s *example.Service) bool { return s.Name == c.language })
 			dir := x.Build(t)
 			r := example.Try(t, dir, flags+example.Situations(c.situation)+x.Faulty)
 			if r.Verdict != "fail" || !strings.Contains(r.Failure, x.Failure) || r.FoundBy() != c.situation {
 				t.Errorf("the mistake must give %q in %q", x.Failure, c.situation)
 			}
-			if r.Code.LinesRun == 0 {
-				t.Error("the code was not watched")
+			if !strings.Contains(r.Text, " "+c.file+":") {
+				t.Errorf("the report must name a line of %s", c.file)
 			}
 			example.MustPassIn(t, dir, c.situation, flags+x.Fixed)
 		})

@@ -22,7 +22,7 @@ type Result struct {
 		Checks                     map[string]int
 	}
 	Situations []struct{ Name, Faults, Result, Why string }
-	Code       struct{ Lines, LinesRun int }
+	Code       struct{ Lines int }
 	Part       struct {
 		Digest struct{ Given map[string]string }
 	}
