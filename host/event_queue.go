@@ -108,6 +108,11 @@ func (in *eventQueue) close() {
 	events := in.events
 	in.events, in.closed = nil, true
 	in.mu.Unlock()
+	closeSockets(events)
+}
+
+// closeSockets closes the new connections in events that will not be delivered.
+func closeSockets(events []event) {
 	for _, e := range events {
 		if nc, ok := e.x.(net.Conn); ok {
 			nc.Close()

@@ -43,6 +43,7 @@ func (m *engineHost) alive() bool { return !m.exited && m.failed == nil && !m.no
 
 func (m *engineHost) loop() (replaced bool) {
 	var batch, local []event
+	defer func() { closeSockets(batch) }() // the node can end in the middle of a batch
 	for m.alive() {
 		batch = m.in.take(batch)
 		m.counts.batches++

@@ -360,7 +360,8 @@ func TestPanicEndsItsNodeOnly(t *testing.T) {
 			if ended, _ := n.Exited(); ended {
 				t.Error("a crash counts as an exit")
 			}
-			if _, err := peer.Read(make([]byte, 1)); err == nil {
+			_, err = peer.Read(make([]byte, 1))
+			if err == nil || errors.Is(err, os.ErrDeadlineExceeded) {
 				t.Error("the connection is open")
 			}
 			if err := n.Do(func() {}); !errors.Is(err, ErrEnded) {
