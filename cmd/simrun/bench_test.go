@@ -4,47 +4,12 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"regexp"
-	"runtime"
 	"strings"
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/printed"
 )
-
-func TestBenchMeasuresItsOwnProcessesAndSizeTakesTheCosts(t *testing.T) {
-	tier.Need(t, tier.Long, "starts seven processes")
-	t.Setenv(asCommand, "1")
-	data, artifacts := t.TempDir(), t.TempDir()
-	code, out, errs := simrun(t, "bench", "--engine", "trial", "--engine", os.Args[0]+",processes=3,name=other", "--engine", "floor",
-		"--workloads", "acks-all,large-batches,raw-acks-all", "--for", "20ms", "--rounds", "1", "--warm", "0s", "--data", data, "--artifacts", artifacts)
-	if code != cli.ExitPass || !regexp.MustCompile(`(?m)^raw-acks-all: .*\n  trial .*\n  other .*\n  floor `).MatchString(out) ||
-		runtime.GOOS == "linux" && !regexp.MustCompile(`(?m)^  floor( +[\d.]+){6}$`).MatchString(out) {
-		t.Fatalf("exit %d\n%s%s", code, out, errs)
-	}
-	if left, _ := os.ReadDir(data); len(left) > 0 {
-		t.Errorf("these files are left: %v", left)
-	}
-	saved, _ := filepath.Glob(filepath.Join(artifacts, "*", "result.*"))
-	if len(saved) != 2 {
-		t.Fatalf("saved: %v", saved)
-	}
-	if _, again, _ := simrun(t, "bench", saved[1]); again == "" || !strings.HasPrefix(out, again) {
-		t.Errorf("the saved result prints\n%s", again)
-	}
-	simrun(t, "bench", saved[1], "--artifacts", artifacts) // it has the same start
-	if all, _ := filepath.Glob(filepath.Join(artifacts, "*", "result.json")); len(all) != 2 {
-		t.Errorf("a second result of the same second has no folder of its own: %v", all)
-	}
-	size := []string{"size", "--write", "1MB/s", "--no-simulation", "--costs", saved[1], "--costs-of"}
-	if _, out, errs := simrun(t, append(size, "other")...); !strings.Contains(unbroken(out), "those of other in simrun bench") {
-		t.Errorf("size prints\n%s%s", out, errs)
-	}
-	if code, _, errs := simrun(t, append(size, "floor")...); code != cli.ExitUsage || !strings.Contains(unbroken(errs), "its clusters are: trial, other") {
-		t.Errorf("size with the floor: exit %d, %s", code, errs)
-	}
-}
 
 // A running cluster has no CPU times. These three brokers wrote 30 MB in a second, so each core of a broker adds 100 s for a GB.
 func TestSizeCountsAllCoresOfARunningClusterAsBusy(t *testing.T) {
@@ -58,7 +23,7 @@ func TestSizeCountsAllCoresOfARunningClusterAsBusy(t *testing.T) {
 	size := []string{"size", "--write", "1MB/s", "--no-simulation", "--cores", "8", "--costs", file}
 	for flags, want := range map[string]string{"": "800 s for each GB", "--costs-cores 2": "200 s for each GB"} {
 		_, out, errs := simrun(t, append(size, strings.Fields(flags)...)...)
-		if text := unbroken(out); !strings.Contains(text, want) || !strings.Contains(text, "The processor time is only an upper bound") {
+		if text := printed.Unbroken(out); !strings.Contains(text, want) || !strings.Contains(text, "The processor time is only an upper bound") {
 			t.Errorf("with %q, want %q and the bound:\n%s%s", flags, want, out, errs)
 		}
 	}
@@ -96,17 +61,8 @@ func TestBenchExplainsWrongInput(t *testing.T) {
 		"--engine trial --set log.segment.bytes=much": "log.segment.bytes",
 		"bench_test.go":                               "is no JSON result",
 	} {
-		if code, _, errs := simrun(t, append([]string{"bench"}, strings.Fields(args)...)...); code != cli.ExitUsage || !strings.Contains(unbroken(errs), want) {
+		if code, _, errs := simrun(t, append([]string{"bench"}, strings.Fields(args)...)...); code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errs), want) {
 			t.Errorf("%s: exit %d, %s", args, code, errs)
 		}
-	}
-}
-
-func TestBenchRunsOnApacheKafka(t *testing.T) {
-	tier.Part(t, "kafka", "it runs Apache Kafka")
-	code, out, errs := simrun(t, "bench", "--engine", "kafka:4.4.0", "--workloads", "acks-all,raw-fetch,transactions-100,latency",
-		"--for", "200ms", "--rounds", "1", "--warm", "0s", "--artifacts", "")
-	if code != cli.ExitPass || strings.Count(out, "\n  kafka:4.4.0 ") != 7 {
-		t.Fatalf("exit %d\n%s%s", code, out, errs)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/printed"
 )
 
 func TestCheckOfASavedHistory(t *testing.T) {
@@ -38,7 +39,7 @@ func TestCheckRejectsWrongInput(t *testing.T) {
 		"--workloads streams":                 "known are records, groups, transactions",
 		"--bootstrap 127.0.0.1:0":             "is no address",
 	} {
-		if code, _, errOut := simrun(t, append([]string{"check"}, strings.Fields(args)...)...); code != cli.ExitUsage || !strings.Contains(unbroken(errOut), want) {
+		if code, _, errOut := simrun(t, append([]string{"check"}, strings.Fields(args)...)...); code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errOut), want) {
 			t.Errorf("check %s: exit code %d, want %q in: %s", args, code, want, errOut)
 		}
 	}
@@ -47,5 +48,5 @@ func TestCheckRejectsWrongInput(t *testing.T) {
 func TestAUsageErrorOfCheckReplacesTheJUnitFile(t *testing.T) {
 	file := fileWith(t, "an earlier pass")
 	code, _, _ := simrun(t, "check", "--junit", file, "--workloads", "none")
-	expect(t, code, readText(t, file), cli.ExitUsage, "<error ", "has no result", "known are records")
+	printed.Expect(t, code, readText(t, file), cli.ExitUsage, "<error ", "has no result", "known are records")
 }

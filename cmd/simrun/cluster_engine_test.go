@@ -1,19 +1,15 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
-	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/printed"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/engines"
 	"trial/sim/learn/stories"
 	"trial/sim/strimzi"
 )
@@ -48,7 +44,7 @@ func describeOn(text string, e *plan.Engine) string {
 			out += fmt.Sprint(" ", p.String(), c.Assumptions(q))
 		}
 	}
-	return unbroken(out)
+	return printed.Unbroken(out)
 }
 
 func TestFilesBecomePlansForAnEngine(t *testing.T) {
@@ -119,7 +115,7 @@ func TestFilesAndStoriesNameTheEngineThatTheyNeed(t *testing.T) {
 		"story acks --engine kafka:3.9.0":                                   "only the stories about ZooKeeper",
 		"story zookeeper-session --engine trial":                            "needs Apache Kafka with ZooKeeper",
 	} {
-		if code, _, errs := simrun(t, strings.Fields(args)...); code != cli.ExitUsage || !strings.Contains(unbroken(errs), want) {
+		if code, _, errs := simrun(t, strings.Fields(args)...); code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errs), want) {
 			t.Errorf("simrun %s: exit %d, %s; want %q", args, code, errs, want)
 		}
 	}
@@ -142,54 +138,5 @@ func TestAnEmptiedZooKeeperIsALossAlthoughClientsContinue(t *testing.T) {
 		if a := c.Judge(q, []run.Result{{Plan: p, Verdict: run.Pass, Emptied: []string{node}}}); err != nil || a.Word != want {
 			t.Errorf("with an empty %s: %v, %s: %s", node, err, a.Word, a.Reason)
 		}
-	}
-}
-
-func releaseWithZooKeeper(t *testing.T, name string) *plan.Engine {
-	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" && runtime.GOARCH != "arm64" {
-		t.Skip("other engines need Linux on amd64 or arm64")
-	}
-	e, err := engines.Load(withZooKeeper(name), t.Output())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return e
-}
-
-func TestZooKeeperStoriesHold(t *testing.T) {
-	tier.Part(t, "kafka", "it starts Apache Kafka")
-	for _, s := range stories.OnZooKeeper() {
-		t.Run(s.Name, func(t *testing.T) {
-			s, err := s.On(releaseWithZooKeeper(t, s.Engine))
-			if err != nil {
-				t.Fatal(err)
-			}
-			a := s.Run(s.Plan()).Answer
-			t.Log(a.Table, a.Sentences())
-			for i, c := range a.Claims {
-				if !c.Holds {
-					t.Errorf("claim %d has no evidence: %s", i+1, c.Text)
-				}
-			}
-		})
-	}
-}
-
-func TestFilesWithZooKeeperRunOnApacheKafka(t *testing.T) {
-	tier.Part(t, "kafka", "it starts Apache Kafka")
-	for _, c := range []struct{ file, engine, question, verdict string }{
-		{oldStrimzi, "kafka:3.9.0", "node-restart-controller", "survives"}, {oldCompose, "kafka:2.1.1", "pod-restart-leader", "loses"},
-	} {
-		t.Run(c.verdict, func(t *testing.T) {
-			e := releaseWithZooKeeper(t, c.engine)
-			_, out, errs := simrun(t, "run", "--cluster", c.file, "--engine", c.engine, "--only", c.question, "--json", "-o", t.TempDir())
-			var a answerJSON
-			err := json.Unmarshal([]byte(out), &a)
-			_, noLog := os.Stat(filepath.Join(a.Logs, "n1.log"))
-			if err != nil || a.Verdict != c.verdict || a.Runs != 1 || a.Engine != e.Name || a.Unchecked == nil || !strings.Contains(a.Replay, c.engine) || (noLog == nil) != (a.Lost > 0) ||
-				strings.Contains(a.Reason, "ephemeral") != (a.Lost > 0) {
-				t.Errorf("%v\n%s%s", err, out, errs)
-			}
-		})
 	}
 }

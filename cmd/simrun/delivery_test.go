@@ -6,11 +6,9 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/tier"
 )
 
 func TestDeliveryCountsAndKeepsThePlan(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
 	dir := t.TempDir()
 	code, out, stderr := simrun(t, "delivery", "--json", "--seeds", "2", "--only", "at-least-once/consumer-cut-off", "-o", dir)
 	var row deliveryJSON

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"trial/internal/freeport"
+	"trial/internal/testkit/fleet"
 )
 
 // BenchmarkElections kills one of three brokers, each in its own process, and waits until
@@ -37,12 +38,12 @@ func benchElections(b *testing.B, partitions int) {
 	for range b.N {
 		victim, controller := e.victim()
 		began := time.Now()
-		e.f.kill(victim)
+		e.f.Kill(victim)
 		e.await("led", func() bool { return e.sum(leaders) == partitions })
 		led := time.Now()
 		killed += led.Sub(began)
 		fenced += led.Sub(e.fencedAt(controller, victim))
-		e.f.start(victim)
+		e.f.Start(victim)
 		e.await("whole", e.allInSync)
 		back += time.Since(led)
 	}
@@ -58,25 +59,26 @@ func benchElections(b *testing.B, partitions int) {
 // electionBench is a cluster of three processes in which each broker has n partitions.
 type electionBench struct {
 	b     *testing.B
-	f     *fleet
+	f     *fleet.Fleet
 	n     int
 	addrs []string // addresses of the metrics, by node, from 1
 }
 
 func newElectionBench(b *testing.B, n int) *electionBench {
-	e := &electionBench{b: b, f: newFleet(b, 3, fastFailureDetection...), n: n, addrs: append([]string{""}, freeport.Addrs(b, 3)...)}
+	b.Setenv(asCommand, "1")
+	e := &electionBench{b: b, f: fleet.New(b, os.Args[0], 3, fleet.FastFailureDetection...), n: n, addrs: append([]string{""}, freeport.Addrs(b, 3)...)}
 	for _, addr := range e.addrs {
-		e.f.own = append(e.f.own, "--metrics="+addr)
+		e.f.Own = append(e.f.Own, "--metrics="+addr)
 	}
 	for node := 1; node <= 3; node++ {
-		e.f.start(node)
+		e.f.Start(node)
 	}
-	e.f.await(b.Context(), 1, 2, 3)
+	e.f.Await(b.Context(), 1, 2, 3)
 	return e
 }
 
 func (e *electionBench) create() {
-	adm := kadm.NewClient(fleetClient(e.b, e.f))
+	adm := kadm.NewClient(e.f.Client())
 	for left, k := e.n, 0; left > 0; k++ { // at most 1,000 partitions per request
 		size := min(left, 1000)
 		r, err := adm.CreateTopic(e.b.Context(), int32(size), 3, nil, fmt.Sprint("t", k))
@@ -125,7 +127,7 @@ func (e *electionBench) get(node int, path string) io.ReadCloser {
 	return resp.Body
 }
 
-var patient = http.Client{Timeout: waitLimit}
+var patient = http.Client{Timeout: fleet.WaitLimit}
 
 func (e *electionBench) sum(name string) (n int) {
 	for node := 1; node <= 3; node++ {
@@ -177,7 +179,7 @@ func (e *electionBench) victim() (node, controller int) {
 // fencedAt returns the time of the controller's last log entry that says that the broker was
 // fenced.
 func (e *electionBench) fencedAt(controller, node int) (at time.Time) {
-	log, err := os.ReadFile(e.f.log(controller))
+	log, err := os.ReadFile(e.f.Log(controller))
 	if err != nil {
 		e.b.Fatal(err)
 	}

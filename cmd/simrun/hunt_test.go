@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/printed"
 )
 
 // A hunt without --scenario runs the stored plans of all scenarios that must pass.
@@ -29,7 +29,6 @@ func TestHuntOpensTheCorpusOfOtherScenarios(t *testing.T) {
 
 // A hunt with the failure of an earlier one, a plan of the user and a damaged file.
 func TestHuntContinuesFromItsCorpus(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
 	dir := t.TempDir()
 	known, err := os.ReadFile("../../seeds/kip-890-version-1.plan") // fails without any mutant
 	if err != nil {
@@ -44,16 +43,16 @@ func TestHuntContinuesFromItsCorpus(t *testing.T) {
 	}
 	args := []string{"hunt", "--corpus", dir, "--virtual", "4s", "--scenario", "calm,kip-890", "--unreached", "--seeds"}
 	code, out, errs := simrun(t, append(args, "5")...)
-	if code != cli.ExitFail || !strings.Contains(unbroken(out), "1 kind of failure in 5 runs.") || !strings.Contains(out, "1 time T2: ") || !strings.Contains(out, "T2-known.plan") {
+	if code != cli.ExitFail || !strings.Contains(printed.Unbroken(out), "1 kind of failure in 5 runs.") || !strings.Contains(out, "1 time T2: ") || !strings.Contains(out, "T2-known.plan") {
 		t.Fatalf("exit %d:\n%s%s", code, out, errs)
 	}
-	if !strings.Contains(unbroken(out), "has no such plans, so a checker may be wrong") {
+	if !strings.Contains(printed.Unbroken(out), "has no such plans, so a checker may be wrong") {
 		t.Errorf("the tier is missing:\n%s", out)
 	}
 	if text, err := os.ReadFile(damaged); err != nil || string(text) != "plan 1\nbrokers many\n" || !strings.Contains(errs, "damaged.plan is skipped: line 2: brokers") {
 		t.Errorf("a damaged file must be named and stay as it is: %v\n%s", err, errs)
 	}
-	if !strings.Contains(out, "never reached") || !strings.Contains(unbroken(out), "plog: ") {
+	if !strings.Contains(out, "never reached") || !strings.Contains(printed.Unbroken(out), "plog: ") {
 		t.Errorf("what was never reached is missing:\n%s", out)
 	}
 	_, out, errs = simrun(t, append(args, "2", "--json")...)
@@ -65,7 +64,7 @@ func TestHuntContinuesFromItsCorpus(t *testing.T) {
 	if err := os.WriteFile(part, []byte(out), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if _, merged, _ := simrun(t, "collect", part); !strings.Contains(unbroken(merged), "has no such plans") {
+	if _, merged, _ := simrun(t, "collect", part); !strings.Contains(printed.Unbroken(merged), "has no such plans") {
 		t.Errorf("collect drops the tier:\n%s", merged)
 	}
 	var s summaryJSON
@@ -93,7 +92,7 @@ func TestHuntRejectsFlags(t *testing.T) {
 		"--seeds 1 --mutant REP1": "did you mean REP-01?",
 	} {
 		code, _, errs := simrun(t, append([]string{"hunt"}, strings.Fields(args)...)...)
-		if code != cli.ExitUsage || !strings.Contains(unbroken(errs), want) || !strings.Contains(errs, "Run 'simrun hunt --help'") {
+		if code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errs), want) || !strings.Contains(errs, "Run 'simrun hunt --help'") {
 			t.Errorf("%s: exit %d: %s", args, code, errs)
 		}
 	}
@@ -101,7 +100,7 @@ func TestHuntRejectsFlags(t *testing.T) {
 
 func TestAGuidedHuntRunsNewSeeds(t *testing.T) {
 	code, out, errs := simrun(t, "hunt", "--guided", "--scenario", "calm", "--virtual", "1s", "--seeds", "10", "--jobs", "1")
-	if code != cli.ExitPass || !strings.Contains(unbroken(out), "0 of 10 seeds failed") {
+	if code != cli.ExitPass || !strings.Contains(printed.Unbroken(out), "0 of 10 seeds failed") {
 		t.Errorf("exit %d:\n%s%s", code, out, errs)
 	}
 }

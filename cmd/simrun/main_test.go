@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"io"
+	"log"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -11,7 +12,9 @@ import (
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/lessgc"
 	"trial/internal/mutant"
+	"trial/internal/testkit/printed"
 	"trial/try/command"
 )
 
@@ -21,9 +24,6 @@ func simrun(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	code = execute(args, &out, &err)
 	return code, out.String(), err.String()
 }
-
-// unbroken returns a text in one line.
-func unbroken(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 func TestWrongUsageExitsTwoAndShowsAValidForm(t *testing.T) {
 	dir := t.TempDir()
@@ -99,7 +99,7 @@ func TestWrongUsageExitsTwoAndShowsAValidForm(t *testing.T) {
 		{[]string{"serve", "--cluster-id", "my cluster"}, "letters, digits"},
 	} {
 		code, out, errs := simrun(t, c.args...)
-		if code != cli.ExitUsage || !strings.Contains(unbroken(errs), c.want) {
+		if code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errs), c.want) {
 			t.Errorf("simrun %s: exit %d, want %d with %q; it said %s%s", strings.Join(c.args, " "), code, cli.ExitUsage, c.want, out, errs)
 		}
 	}
@@ -136,7 +136,7 @@ func TestMutantsNeedTheirBuildTag(t *testing.T) {
 		t.Skip("this binary carries them")
 	}
 	code, out, errs := simrun(t, "run", "--seeds", "1", "--mutant", mutant.REP01)
-	if code != cli.ExitUsage || !strings.Contains(unbroken(errs), "-tags mutants") || out != "" {
+	if code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errs), "-tags mutants") || out != "" {
 		t.Errorf("exit %d, want %d with how to build it; it said %s%s", code, cli.ExitUsage, out, errs)
 	}
 }
@@ -230,4 +230,28 @@ func TestPlanFilesAreNotTakenForSeedsOrFlags(t *testing.T) {
 
 func execute(args []string, stdout, stderr io.Writer) int {
 	return cli.Execute(newRoot(), command.WithWhyTry(args), stdout, stderr)
+}
+
+func fatal[T any](v T, err error) T {
+	if err != nil {
+		log.Fatal(err)
+	}
+	return v
+}
+
+// If this environment variable is set, the test binary runs as the simrun command.
+const asCommand = "SIMRUN_TEST_IS_COMMAND"
+
+// TestMain lets tests start simrun processes without building the command. Such a process
+// ends when its parent process ends for any reason, because its standard input is closed.
+func TestMain(m *testing.M) {
+	if os.Getenv(asCommand) == "" {
+		lessgc.Set()
+		os.Exit(m.Run())
+	}
+	go func() {
+		_, _ = io.Copy(io.Discard, os.Stdin)
+		os.Exit(cli.ExitFail)
+	}()
+	main()
 }

@@ -6,14 +6,12 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )
 
 // A search in Go prints replay lines, so the command must draw the same plan from them.
 func TestReplayLinesDrawTheSamePlan(t *testing.T) {
-	tier.Need(t, tier.Long, "it draws many plans")
 	grown := 0
 	for _, o := range []scenario.Options{{}, {Brokers: 3}, {Brokers: 4, Mode: plan.Unbounded}, {Scenario: "transactions"}, {Scenario: "groups", Acks: "1"}} {
 		for seed := range uint64(40) {

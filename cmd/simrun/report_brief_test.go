@@ -7,6 +7,7 @@ import (
 
 	"trial/checks"
 	"trial/internal/cli"
+	"trial/internal/testkit/printed"
 	"trial/sim/cluster/run"
 )
 
@@ -38,5 +39,6 @@ func TestABriefPassKeepsItsLimits(t *testing.T) {
 }
 
 func TestAPassClaimsNothingThatItsFlagsTurnOff(t *testing.T) {
-	expectOf(t, "run --seeds 2 --for 2s --acks 1 --brokers 1", cli.ExitPass, "not checked: losses with acks=all.*equal replicas")
+	code, out, errs := simrun(t, strings.Fields("run --seeds 2 --for 2s --acks 1 --brokers 1")...)
+	printed.Expect(t, code, printed.Unbroken(out+errs), cli.ExitPass, "not checked: losses with acks=all.*equal replicas")
 }

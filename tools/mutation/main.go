@@ -43,14 +43,16 @@ type options struct {
 	mutants, seeds int
 	packages       string
 	out, retry     string
-
-	runner     string // the command that gets the mutants
-	recordings string // matches the files that the runner can replay
-	patience   time.Duration
 }
 
+const (
+	runner     = "./tools/mutation/runner"         // the command that gets the mutants
+	recordings = "sim/oracle/testdata/*.recording" // the files that the runner can replay
+	patience   = 20 * time.Second
+)
+
 func main() {
-	o := options{runner: "./tools/mutation/runner", recordings: "sim/oracle/testdata/*.recording", patience: 20 * time.Second}
+	var o options
 	flag.Uint64Var(&o.seed, "seed", 0, "chooses the mutants, and is the first seed of the hunt (default: a new one)")
 	flag.IntVar(&o.mutants, "mutants", 200, "number of mutants")
 	flag.IntVar(&o.seeds, "seeds", 200, "number of seeds of the hunt")
@@ -94,11 +96,11 @@ func measure(ctx context.Context, o options, stdout, log io.Writer) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	binary, err := build(ctx, root, o.runner, dir, h.Mutants)
+	binary, err := build(ctx, root, runner, dir, h.Mutants)
 	if err != nil {
 		return err
 	}
-	workers := newPool(binary, runtime.GOMAXPROCS(0), o.patience)
+	workers := newPool(binary, runtime.GOMAXPROCS(0), patience)
 	defer workers.close()
 	h.run = func(order planted.Order) (planted.Outcome, error) { return workers.run(ctx, order) }
 	for i := 0; i < o.seeds && err == nil; i += batchSize {
@@ -106,7 +108,7 @@ func measure(ctx context.Context, o options, stdout, log io.Writer) error {
 			err = errors.Join(err, writeJSON(o.out, h))
 		}
 	}
-	if o.recordings != "" && err == nil {
+	if err == nil {
 		detected, changing := count(h.Mutants)
 		fmt.Fprintf(stdout, "the hunt alone has detected %d of the %d mutants that changed a value in it\n", detected, changing)
 		err = replayAll(h, root, o)
@@ -119,7 +121,7 @@ func measure(ctx context.Context, o options, stdout, log io.Writer) error {
 }
 
 func replayAll(h *hunt, root string, o options) error {
-	files, err := fs.Glob(os.DirFS(root), o.recordings)
+	files, err := fs.Glob(os.DirFS(root), recordings)
 	for i := 0; i < len(files) && err == nil; i++ {
 		err = h.replay(i)
 	}

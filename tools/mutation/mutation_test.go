@@ -1,15 +1,13 @@
 package main
 
 import (
+	"fmt"
 	"io"
 	"math"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
-	"trial/internal/testkit/tier"
 	"trial/tools/mutation/planted"
 )
 
@@ -18,51 +16,6 @@ func contains(t *testing.T, text string, parts ...string) {
 	for _, part := range parts {
 		if !strings.Contains(text, part) {
 			t.Errorf("no %q in:\n%s", part, text)
-		}
-	}
-}
-
-func TestMutantsWithKnownFates(t *testing.T) {
-	tier.Need(t, tier.Full, "it builds two binaries and waits for a hang")
-	const toy = "./tools/mutation/testdata/toy"
-	o := options{seed: 1, mutants: 100, seeds: 3, packages: toy, runner: toy + "/runner", patience: 5 * time.Second,
-		out: filepath.Join(t.TempDir(), "out.json")}
-	var out strings.Builder
-	if err := measure(t.Context(), o, &out, &out); err != nil {
-		t.Fatal(err)
-	}
-	survivor := "survived    2x tools/mutation/testdata/toy/account.go:18 Pay: drop a.Payments++"
-	contains(t, out.String(), "8 of 11 possible", "seed 1 fails without a mutant: false alarm\n  replay 1", survivor,
-		"drop a.Balance -= n\n  wrong balance", "use > in a.Balance >= 0\n  wrong answer", "crash: panic: runtime error",
-		"drop n--\n  crash: more than 16 MiB", "drop done = true\n  hang",
-		"no change      tools/mutation/testdata/toy/account.go:16", "detected: 5 of 6, 83 %")
-
-	out.Reset()
-	o.retry = o.out
-	if err := measure(t.Context(), o, &out, &out); err != nil {
-		t.Fatal(err)
-	}
-	contains(t, out.String(), survivor, "mutants:  3,", "detected: 0 of 1")
-}
-
-func TestMutantsOfTheEngineCompileAndPassWhenOff(t *testing.T) {
-	tier.Need(t, tier.Full, "it compiles the engine")
-	root, err := filepath.Abs("../..")
-	if err != nil {
-		t.Fatal(err)
-	}
-	all, err := population(root, []string{"./engine/kafka/..."})
-	if err != nil {
-		t.Fatal(err)
-	}
-	var w worker
-	if w.binary, err = build(t.Context(), root, "./tools/mutation/runner", t.TempDir(), draw(all, 1, planted.Max)); err != nil {
-		t.Fatal(err)
-	}
-	defer w.stop()
-	for seed := range uint64(3) {
-		if out, err := w.run(t.Context(), planted.Order{Seed: seed + 1}, longestRun); err != nil || out.Failure != "" || len(out.Changed) < planted.Max/10 {
-			t.Errorf("%s: error %v, failure %q, %d mutants would change a value", out.Replay, err, out.Failure, len(out.Changed))
 		}
 	}
 }
@@ -119,20 +72,6 @@ func TestConfidenceInterval(t *testing.T) {
 	}
 }
 
-func TestBadInput(t *testing.T) {
-	tier.Need(t, tier.Normal, "it starts the go command")
-	for want, o := range map[string]options{
-		"-mutants must be":           {seeds: 1},
-		"not a file that -out":       {seeds: 1, mutants: 1, retry: "main.go"},
-		"nowhere":                    {seeds: 1, mutants: 1, packages: "./nowhere"},
-		"utf8 is not in this module": {seeds: 1, mutants: 1, packages: "unicode/utf8"},
-	} {
-		if err := measure(t.Context(), o, io.Discard, io.Discard); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("error %v, want %q", err, want)
-		}
-	}
-}
-
 func TestARecordingTriesTheSurvivors(t *testing.T) {
 	var log strings.Builder
 	h := &hunt{log: &log, Mutants: []*mutant{{Runs: 1, Failure: "by the hunt"}, {}, {}, {}}}
@@ -148,4 +87,12 @@ func TestARecordingTriesTheSurvivors(t *testing.T) {
 		t.Errorf("%d of %d are detected: %v", detected, changing, err)
 	}
 	contains(t, log.String(), "recording 2", "another response")
+}
+
+// tests/platforms/toolchain/mutation has the errors that need the go command.
+func TestBadInput(t *testing.T) {
+	err := measure(t.Context(), options{seeds: 1}, io.Discard, io.Discard)
+	contains(t, fmt.Sprint(err), "-mutants must be")
+	_, err = choose(".", options{retry: "main.go"}, io.Discard)
+	contains(t, fmt.Sprint(err), "not a file that -out")
 }

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"trial/tools/release/releasetest"
 )
 
 // releases runs the command in a repository.
@@ -47,21 +49,22 @@ func TestWhatTheGoCommandRefusesIsRefusedWithAReason(t *testing.T) {
 }
 
 func TestAReleaseHasTheCommittedFilesUnderItsOwnPath(t *testing.T) {
-	src := repository(t, small)
-	write(t, src, map[string]string{"sim/new.go": "package sim\n", "NOTICE": "changed\n"})
+	src := releasetest.Repository(t, releasetest.Small)
+	releasetest.Write(t, src, map[string]string{"sim/new.go": "package sim\n", "NOTICE": "changed\n"})
 	out := t.TempDir()
 	said, err := releases(t, src, "-module", "example.test/team/small", "-version", "v0.2.0", "-o", out, "-platforms", "none")
 	if err != nil || !strings.Contains(said, "only committed files") {
 		t.Fatalf("%v: %s", err, said)
 	}
 	repo := filepath.Join(out, "repository")
-	files := strings.Fields(mustGit(t, repo, "ls-files"))
-	if len(files) != len(small) {
+	files := strings.Fields(releasetest.Git(t, repo, "ls-files"))
+	if len(files) != len(releasetest.Small) {
 		t.Errorf("released are %q", files)
 	}
 	want := strings.NewReplacer(
 		"module small\n", "module example.test/team/small\n",
 		"module small/sim/client\n", "module example.test/team/small/sim/client\n",
+		"module small/tests\n", "module example.test/team/small/tests\n",
 		`module small\n`, `module example.test/team/small\n`,
 		"require small ", "require example.test/team/small ",
 		"replace small ", "replace example.test/team/small ",
@@ -72,7 +75,7 @@ func TestAReleaseHasTheCommittedFilesUnderItsOwnPath(t *testing.T) {
 		"is small/", "is example.test/team/small/",
 		"example.test/kafka/trial/cmd/simrun@v0.1.0", "example.test/team/small/cmd/simrun@v0.2.0",
 	)
-	for name, text := range small {
+	for name, text := range releasetest.Small {
 		got, err := os.ReadFile(filepath.Join(repo, name))
 		if err != nil || string(got) != want.Replace(text) {
 			t.Errorf("%s: %v\n%s\nwant\n%s", name, err, got, want.Replace(text))
@@ -82,24 +85,24 @@ func TestAReleaseHasTheCommittedFilesUnderItsOwnPath(t *testing.T) {
 
 // The address of a release may already have a repository.
 func TestAReleaseIsAddedToAClone(t *testing.T) {
-	src, out := repository(t, small), t.TempDir()
+	src, out := releasetest.Repository(t, releasetest.Small), t.TempDir()
 	repo := filepath.Join(out, "repository")
 	release := func(version string) error {
 		_, err := releases(t, src, "-module", "example.test/small", "-version", version, "-o", out, "-platforms", "none")
 		return err
 	}
 	change := func(text string) {
-		write(t, src, map[string]string{"NOTICE": text})
-		mustGit(t, src, "-c", "user.name=A", "-c", "user.email=a@example.com", "commit", "-qam", text)
+		releasetest.Write(t, src, map[string]string{"NOTICE": text})
+		releasetest.Git(t, src, "-c", "user.name=A", "-c", "user.email=a@example.com", "commit", "-qam", text)
 	}
-	log := func() string { return mustGit(t, repo, "log", "--format=%s") }
+	log := func() string { return releasetest.Git(t, repo, "log", "--format=%s") }
 	for _, text := range []string{"a draft", "the release"} {
 		change(text)
 		if err := release("v0.1.0"); err != nil || log() != "Release v0.1.0" {
 			t.Fatalf("%s: %v, the log is %s", text, err, log())
 		}
 	}
-	mustGit(t, repo, "tag", "v0.1.0")
+	releasetest.Git(t, repo, "tag", "v0.1.0")
 	change("more")
 	if err := release("v0.1.0"); err == nil || !strings.Contains(err.Error(), "choose the next one") {
 		t.Errorf("a published version was replaced: %v", err)
@@ -110,11 +113,11 @@ func TestAReleaseIsAddedToAClone(t *testing.T) {
 	if list, _ := os.ReadFile(filepath.Join(out, "proxy/example.test/small/@v/list")); string(list) != "v0.1.0\nv0.2.0\n" {
 		t.Errorf("the proxy lists %q", list)
 	}
-	write(t, repo, map[string]string{"go.mod": "module example.test/other\n"})
+	releasetest.Write(t, repo, map[string]string{"go.mod": "module example.test/other\n"})
 	if err := release("v0.3.0"); err == nil || !strings.Contains(err.Error(), "not committed") {
 		t.Errorf("changes were overwritten: %v", err)
 	}
-	mustGit(t, repo, "-c", "user.name=A", "-c", "user.email=a@example.com", "commit", "-qam", "other")
+	releasetest.Git(t, repo, "-c", "user.name=A", "-c", "user.email=a@example.com", "commit", "-qam", "other")
 	if err := release("v0.3.0"); err == nil || !strings.Contains(err.Error(), "has the module example.test/other") {
 		t.Errorf("another module was overwritten: %v", err)
 	}
@@ -129,5 +132,13 @@ func TestANestedModuleRequiresTheMajorVersionOfTheRelease(t *testing.T) {
 	got := string(r.rename("nested/go.mod", []byte("module nested\n\nrequire small v0.0.0\n")))
 	if want := "module nested\n\nrequire example.test/small/v2 v2.0.0\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestNamesFollowFromTheModule(t *testing.T) {
+	r := &release{module: "git.example.test/team/trial.git/v2", version: "v2.1.0"}
+	r.nameAfterModule()
+	if r.names.MavenGroup != "test.example.git.team.trial" || r.names.Downloads != "https://git.example.test/team/trial/releases/download/v2.1.0" {
+		t.Errorf("%+v", r.names)
 	}
 }

@@ -43,7 +43,7 @@ func newRenamer(files []file, to, version string) (*renamer, error) {
 	}
 	old := regexp.QuoteMeta(from)
 	return &renamer{
-		packages:  regexp.MustCompile(`(^|[^\w./-]|\\[nt])` + old + `/(` + strings.Join(packageDirs(files), "|") + `)\b`),
+		packages:  regexp.MustCompile(`(^|[^\w./-]|\\[nt])` + old + `/(` + strings.Join(packageDirs(files, from), "|") + `)\b`),
 		modFile:   regexp.MustCompile(`(?m)((?:\b|\\[nt])(?:module|require|replace)[ =])` + old + `([^\w./-]|$)`),
 		required:  regexp.MustCompile(`(?m)^(\s+)` + old + `( v\d| =>)`),
 		installed: regexp.MustCompile(regexp.QuoteMeta(address) + `(/[\w/]*)?@v\d+\.\d+\.\d+[\w.-]*`),
@@ -52,11 +52,12 @@ func newRenamer(files []file, to, version string) (*renamer, error) {
 	}, nil
 }
 
-// packageDirs lists the top-level directories with packages of the module.
-func packageDirs(files []file) []string {
+// packageDirs lists the top-level directories with packages whose paths begin with that of the module. A nested module counts
+// if it has such a path.
+func packageDirs(files []file, module string) []string {
 	var nested, dirs []string
 	for _, f := range files {
-		if dir, name := path.Split(f.path); name == "go.mod" && dir != "" {
+		if dir, name := path.Split(f.path); name == "go.mod" && dir != "" && modfile.ModulePath(f.data) != path.Join(module, dir) {
 			nested = append(nested, dir)
 		}
 	}

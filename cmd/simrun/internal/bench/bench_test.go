@@ -17,7 +17,6 @@ import (
 
 	"trial/engine/kafka"
 	"trial/host/serve"
-	"trial/internal/testkit/tier"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -31,7 +30,6 @@ func must(t *testing.T, err error) {
 
 // running returns a cluster of one broker, and the options of a very short benchmark of it.
 func running(t *testing.T) (*serve.Cluster, Options) {
-	tier.Need(t, tier.Normal, "measures a broker in real time")
 	c := serve.StartTest(t, serve.Config{Settings: map[string]string{"transaction.state.log.num.partitions": "1"}})
 	o := DefaultOptions()
 	o.Bootstrap, o.For, o.Warm, o.Rounds, o.Partitions, o.Disk, o.Data = c.Addrs(), 20*time.Millisecond, 0, 1, 10, 1e6, t.TempDir()

@@ -116,3 +116,28 @@ func TestALostRecordStaysUnreadWithoutLag(t *testing.T) {
 		t.Errorf("%+v", r.Counts)
 	}
 }
+
+// A kill need not cause lag, because it stops the writers of a partition together with its readers. So this history has
+// readers that get nothing.
+func TestUnreadRecordsAreLag(t *testing.T) {
+	s, err := Read(formatOne)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lag := func() int64 {
+		r, err := s.Judge("", "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r.LongestLagMs
+	}
+	usual := lag()
+	s.history = s.history.Edited(func(e *history.Event) {
+		if e.Kind == history.Delivered {
+			e.Kind = history.AdminDone
+		}
+	})
+	if got, run := lag(), s.Stopped.Sub(s.Began).Ms(); got <= usual || got < run/2 {
+		t.Errorf("a run of %d ms has %d ms of lag with deliveries, and %d without", run, usual, got)
+	}
+}

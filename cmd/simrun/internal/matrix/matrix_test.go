@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/tier"
 	"trial/sim/cluster"
 )
 
@@ -115,7 +114,6 @@ func cell(t *testing.T, fault string, given ...cluster.Setting) Cell {
 }
 
 func TestReasonsComeFromTheRun(t *testing.T) {
-	tier.Need(t, tier.Normal, "it runs cells")
 	set := func(key, value string) cluster.Setting { return cluster.Setting{Key: key, Value: value} }
 	for want, c := range map[string]Cell{
 		"one replica":               cell(t, "restart", set("acks", "1"), set(replicas, "1")),

@@ -16,7 +16,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/host/serve"
-	"trial/internal/testkit/tier"
 )
 
 // samples are the values of a scrape by their names and labels, as the text format has them.
@@ -133,7 +132,6 @@ func TestValuesOfOneBroker(t *testing.T) {
 }
 
 func TestValuesWhenABrokerStops(t *testing.T) {
-	tier.Need(t, tier.Normal, "three real brokers start")
 	c, _ := used(t, 3, "g")
 	const topic = ` topic="t"`
 	want := map[string]float64{

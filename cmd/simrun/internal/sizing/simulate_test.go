@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 )
 
 // anySize returns the answer for a random input. ok is false if no cluster is large enough.
@@ -23,7 +23,7 @@ func anySize(seed uint64) (s Size, ok bool) {
 }
 
 func TestTheModelOfAnyInputIsWithinTheLimits(t *testing.T) {
-	for seed := range uint64(tier.Runs(t, 40, 200, 5000)) {
+	for seed := range uint64(sweep.Runs(t, 200)) {
 		s, ok := anySize(seed)
 		if !ok {
 			continue
@@ -55,8 +55,7 @@ func TestTheModelFollowsTheInput(t *testing.T) {
 
 // The computation leaves reserves, so the simulation must not contradict it.
 func TestTheSimulationCarriesWhatWasComputed(t *testing.T) {
-	tier.Need(t, tier.Long, "it simulates clusters")
-	for _, seed := range tier.Sweep(t, 0, 1, 150) {
+	for seed := range uint64(sweep.Runs(t, 1)) {
 		seed += 25 // from here on the first inputs use their disks up to the limit
 		s, ok := anySize(seed)
 		if !ok {
@@ -78,7 +77,6 @@ func TestTheSimulationCarriesWhatWasComputed(t *testing.T) {
 }
 
 func TestTheReasonOfAProblemComesFromRuns(t *testing.T) {
-	tier.Need(t, tier.Long, "it simulates clusters")
 	for want, change := range map[string]func(*Size){
 		"(--disk-speed)": func(s *Size) { s.Machine.DiskSpeed = 100e3 },
 		"(--link)":       func(s *Size) { s.Machine.Link = 100e3 },

@@ -1,0 +1,84 @@
+# A hunt in 100000 parts. Each part has seeds of its own and prints JSON lines.
+#   job=$(kubectl create -f hunt.yaml -o jsonpath='{.metadata.name}')
+#   kubectl wait job/$job --for=jsonpath='{.status.conditions[0].type}' --timeout=-1s
+#   kubectl logs -l batch.kubernetes.io/job-name=$job --tail=-1 --ignore-errors | simrun collect -
+apiVersion: batch/v1
+kind: Job
+metadata:
+  generateName: simrun-hunt-
+  labels:
+    app.kubernetes.io/name: simrun-hunt
+spec:
+  completionMode: Indexed
+  completions: 100000
+  parallelism: 100
+  backoffLimitPerIndex: 3
+  podFailurePolicy:
+    rules:
+      # A node was drained: the part runs again.
+      - action: Ignore
+        onPodConditions:
+          - type: DisruptionTarget
+      # Exit status 1: the part has found a failure. 2: it has crashed, and its log says where.
+      # 3: it has no verdict, as after too short a time.
+      # Another attempt would end in the same way. The other parts continue.
+      - action: FailIndex
+        onExitCodes:
+          containerName: simrun
+          operator: In
+          values: [1, 2, 3]
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: simrun-hunt
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      topologySpreadConstraints: # use all machines
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: simrun-hunt
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        fsGroup: 65532
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: simrun
+          image: "simrun:1" # must contain simrun on its PATH
+          command: ["simrun"]
+          args:
+            - "hunt"
+            - "--json"
+            - "--shard=$(JOB_COMPLETION_INDEX)/100000"
+            - "--set=a=\"$$(b)\""
+            - "--corpus=/corpus"
+          env:
+            - name: TMPDIR
+              value: /tmp
+          resources:
+            requests:
+              cpu: "8"
+              memory: 4096Mi
+            limits:
+              memory: 8192Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: tmp
+              mountPath: /tmp
+            - name: corpus
+              mountPath: /corpus
+      volumes:
+        - name: tmp
+          emptyDir: {}
+        - name: corpus # all parts write to it, so it needs the access mode ReadWriteMany
+          persistentVolumeClaim:
+            claimName: "corpus"

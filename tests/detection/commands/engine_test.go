@@ -1,0 +1,74 @@
+package commands
+
+import (
+	"strings"
+	"testing"
+
+	"trial/internal/cli"
+	"trial/internal/mutant"
+	"trial/tests/internal/detect"
+	"trial/tests/internal/simruntest"
+	"trial/tests/internal/suite"
+)
+
+// The description says nothing of the design of the broker, so only what clients see can show a mutant.
+func TestAnUnknownBrokerFailsOnlyWithMutants(t *testing.T) {
+	detect.Resume(t)
+	t.Parallel()
+	f := simruntest.WithEngines(t, suite.Build(t, "cmd/simrun", "mutants"))
+	f.Expect("run --engine polled.yaml --rounds 2 --seeds 1", cli.ExitPass, "1 pass", `[1-9]\d* faults injected`)
+	const line = "replay 1 --scenario core --rounds 2 --engine "
+	f.Expect(line+"single.yaml", cli.ExitPass)
+	for id, rule := range map[string]string{mutant.TXN08: "T2", mutant.TXN09: "T2", mutant.TXN12: "G5", mutant.TXN07: "T2", mutant.IDM01: "L[24]"} {
+		text := strings.Replace(f.Read("single.yaml"), "start: ", "start: SIM_MUTANT="+id+" exec ", 1)
+		f.Write(id+".yaml", text)
+		f.Expect(line+id+".yaml", cli.ExitFail, "rule "+rule)
+	}
+}
+
+// The run waits for a deadline.
+func TestEngineThatStartsEmptyIsReported(t *testing.T) {
+	detect.Resume(t)
+	t.Parallel()
+	f := simruntest.WithEngines(t, suite.Simrun(t))
+	f.Expect("replay one.plan --engine empty.yaml", cli.ExitFail, "rule V3", "t-0")
+}
+
+func TestEngineWithoutFailoverIsReported(t *testing.T) {
+	detect.Resume(t)
+	t.Parallel()
+	f := simruntest.WithEngines(t, suite.Simrun(t))
+	calm, _, _ := strings.Cut(f.Read("three.plan"), "faults")
+	waits := f.Read("polled.yaml") + "      broker.session.timeout.ms=3600000\n"
+	f.Write("waits.yaml", waits)
+	f.Write("minority.plan", calm+"minority pause leader of t-0\nfaults\n")
+	f.Expect("replay minority.plan --engine polled.yaml", cli.ExitPass)
+	f.Expect("replay minority.plan --engine waits.yaml", cli.ExitFail, "rule V17", "is paused", "no produce request")
+}
+
+func TestEngineHuntDerivesSituationsInBranches(t *testing.T) {
+	detect.Resume(t)
+	t.Parallel()
+	f := simruntest.WithEngines(t, suite.Simrun(t))
+	f.Expect("hunt --engine serve.yaml --rounds 1 --seeds 3 --jobs 1", cli.ExitPass,
+		"No failure in 3 runs", `[1-9]\d* of \d+: a fault at a request of a client .*end-txn`, "2 runs started from a copy")
+}
+
+func TestAQuorumMustSyncBeforeItAcknowledges(t *testing.T) {
+	detect.Resume(t)
+	t.Parallel()
+	f := simruntest.WithEngines(t, suite.Simrun(t))
+	text := "durability: quorum\n" + f.Read("polled.yaml")
+	f.Write("lazy.yaml", text)
+	f.Write("syncs.yaml", text+"      log.flush.interval.messages=1\n")
+	const line = " --scenario core --rounds 1 --engine "
+	f.Expect("replay 3"+line+"syncs.yaml", cli.ExitPass, "power rest")
+	for _, seed := range []string{"3", "6", "9", "12"} { // they begin with power failures, which may spare the data of the next leader
+		_, stdout, _ := f.Shell("simrun replay " + seed + line + "lazy.yaml")
+		if strings.Contains(stdout, "L3 record lost") {
+			t.Log("seed", seed, "loses a record")
+			return
+		}
+	}
+	t.Error("no seed loses a record without syncs")
+}

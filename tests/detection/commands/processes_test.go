@@ -1,0 +1,42 @@
+package commands
+
+import (
+	"os"
+	"strconv"
+	"testing"
+
+	"trial/internal/testkit/fleet"
+	"trial/tests/internal/detect"
+	"trial/tests/internal/suite"
+	"trial/tools/evidence"
+)
+
+// envNumber reads a number from the environment.
+func envNumber(t *testing.T, name string, otherwise uint64) uint64 {
+	t.Helper()
+	text := os.Getenv(name)
+	if text == "" {
+		return otherwise
+	}
+	n, err := strconv.ParseUint(text, 0, 64)
+	if err != nil {
+		t.Fatalf("%s: %v", name, err)
+	}
+	return n
+}
+
+// SIM_KILLS sets the number of kills, and SIM_SEED selects brokers and times.
+func TestNothingIsLostWhenProcessesAreKilled(t *testing.T) {
+	t.Parallel()
+	kills, seed := int(envNumber(t, "SIM_KILLS", 25)), envNumber(t, "SIM_SEED", detect.FreshSeed(t))
+	t.Logf("SIM_SEED=%#x SIM_KILLS=%d", seed, kills)
+	acked, whole := detect.Rows(t, []string{"three brokers"}, func(t *testing.T, _ int) int64 {
+		return fleet.Storm(t, suite.Simrun(t), kills, seed)
+	})
+	if whole {
+		table := evidence.Table{Name: "killed-processes"}
+		table.Add("kills", "acknowledged records, all in the log once and in order")
+		table.Add(kills, *acked[0])
+		detect.Publish(t, table)
+	}
+}

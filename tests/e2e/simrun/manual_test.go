@@ -1,0 +1,39 @@
+// Package simrun tests the built command: the manual, the files and commands of releases, described engines, killed brokers,
+// and that no time limit turns a failure into a pass.
+package simrun
+
+import (
+	"os/exec"
+	"testing"
+
+	"trial/internal/testkit/printed"
+	"trial/tests/internal/reader"
+	"trial/tests/internal/simruntest"
+	"trial/tests/internal/suite"
+)
+
+func TestDocumentedCommandsPrintTheQuotedOutput(t *testing.T) {
+	t.Parallel()
+	reader.RunCommands(t, reader.EndToEnd, suite.Simrun(t))
+}
+
+// tests/platforms/tutorial has the whole trial, and the other pages.
+func TestAReaderFollowsTheREADME(t *testing.T) {
+	simruntest.NeedVirtualTime(t)
+	t.Parallel()
+	r := reader.New(t)
+	r.Quick = true
+	r.HasBuilt(t, suite.Simrun(t))
+	r.Follow(t, suite.Path("README.md"))
+}
+
+// Released manuals have these paths. tests/platforms/packages has internal/image, whose tool is a module of its own.
+func TestReleasedPathsReachTheirTools(t *testing.T) {
+	t.Parallel()
+	for folder, usage := range map[string]string{
+		"release": "-module PATH", "site": "write the site", "dev/scoreboard": "flags of simrun try", "dev/mutation": "number of mutants",
+	} {
+		code, stdout, stderr := simruntest.Timed(t, exec.Command("go", "-C", suite.Path(), "run", "./internal/"+folder, "-h"))
+		printed.Expect(t, code, stdout+stderr, 0, usage)
+	}
+}

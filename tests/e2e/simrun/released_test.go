@@ -1,0 +1,155 @@
+package simrun
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"trial/internal/testkit/printed"
+	"trial/tests/internal/simruntest"
+	"trial/tests/internal/suite"
+)
+
+// Each folder of testdata/released has files that a release has read or written. Its commands.txt has command lines, many of
+// them printed by that release. The lines after a command say what must stay:
+//
+//	$ COMMAND    a line for sh
+//	exit N       its exit status
+//	json FILE    its output has each field of FILE with the same type, and the same verdict
+//	TEXT         its output has this text, after the text of the line before
+//
+// Hashes and times may change, so no line has them. Never write the files of a release again. With RELEASED_SIMRUN set to the
+// command of a release, the test runs that command, which shows that new lines are true of it.
+type releasedCommand struct {
+	line, json string
+	number     int // of the line in commands.txt
+	exit       int
+	texts      []string
+}
+
+func readReleasedCommands(file string) (list []*releasedCommand) {
+	var c *releasedCommand
+	for i, line := range strings.Split(string(simruntest.Must(os.ReadFile(file))), "\n") {
+		switch word, rest, _ := strings.Cut(line, " "); {
+		case word == "" || word == "#":
+		case word == "$":
+			c = &releasedCommand{line: rest, number: i + 1}
+			list = append(list, c)
+		case word == "exit":
+			c.exit = simruntest.Must(strconv.Atoi(rest))
+		case word == "json":
+			c.json = rest
+		default:
+			c.texts = append(c.texts, line)
+		}
+	}
+	return list
+}
+
+func TestFilesAndCommandsOfReleasesGiveTheirVerdicts(t *testing.T) {
+	simruntest.NeedVirtualTime(t)
+	t.Parallel()
+	simrun := cmp.Or(os.Getenv("RELEASED_SIMRUN"), suite.Simrun(t))
+	programs := map[string]string{
+		"app": simruntest.App(t), "billing": suite.Build(t, "examples/programs/billing"), "shipping": suite.Build(t, "examples/programs/shipping"),
+	}
+	files := simruntest.Must(filepath.Glob("testdata/released/*/commands.txt"))
+	if len(files) == 0 {
+		t.Fatal("testdata/released has no commands")
+	}
+	for _, file := range files {
+		release := filepath.Dir(file)
+		for _, c := range readReleasedCommands(file) {
+			t.Run(fmt.Sprintf("%s/line-%d", filepath.Base(release), c.number), func(t *testing.T) {
+				t.Parallel()
+				f := simruntest.NewFolder(t, simrun)
+				f.Copy(release)
+				for name, program := range programs {
+					f.Link(name, program)
+					f.Link(filepath.Join(f.Bin, name), program)
+				}
+				c.check(t, f)
+			})
+		}
+	}
+}
+
+func (c *releasedCommand) check(t *testing.T, f *simruntest.Folder) {
+	code, stdout, stderr := f.Shell(c.line)
+	var faults []string
+	if code != c.exit {
+		faults = append(faults, fmt.Sprintf("the exit status is %d, not %d", code, c.exit))
+	}
+	rest := printed.Unbroken(stdout)
+	for _, text := range c.texts {
+		_, after, found := strings.Cut(rest, printed.Unbroken(text))
+		if !found {
+			faults = append(faults, "this text is missing: "+text)
+			continue
+		}
+		rest = after
+	}
+	if c.json != "" {
+		var was, now any
+		simruntest.Must(0, json.Unmarshal([]byte(f.Read(c.json)), &was))
+		if err := json.Unmarshal([]byte(stdout), &now); err != nil {
+			faults = append(faults, err.Error())
+		}
+		faults = append(faults, lostFields("", was, now)...)
+	}
+	if len(faults) > 0 {
+		t.Errorf("$ %s\n%s\nIt prints:\n%s%s", c.line, strings.Join(faults, "\n"), printed.Tail(stdout), printed.Tail(stderr))
+	}
+}
+
+// The values of verdictFields must stay. The keys of countFields depend on the run.
+var (
+	verdictFields = []string{".verdict", ".promise", ".promises[]", ".realTime", ".runs[].failed", ".format"}
+	countFields   = []string{".runs[].checks", ".checks", ".probes"}
+)
+
+// lostFields says which fields of the JSON value was are missing in now, or have changed. Of a list it compares the first element.
+func lostFields(path string, was, now any) (lost []string) {
+	if was != nil && reflect.TypeOf(was) != reflect.TypeOf(now) || slices.Contains(verdictFields, path) && was != now {
+		return []string{fmt.Sprintf("the field %s was %v, and is %v", path, was, now)}
+	}
+	switch was := was.(type) {
+	case map[string]any:
+		if slices.Contains(countFields, path) {
+			return nil
+		}
+		for _, key := range slices.Sorted(maps.Keys(was)) {
+			lost = append(lost, lostFields(path+"."+key, was[key], now.(map[string]any)[key])...)
+		}
+	case []any:
+		if len(was) > 0 {
+			lost = lostFields(path+"[]", was[0], append(now.([]any), nil)[0])
+		}
+	}
+	return lost
+}
+
+func TestLostFieldsOfJSONAreNamed(t *testing.T) {
+	const was = `{"verdict":"fail","seed":1,"runs":[{"hash":"0x1","checks":{"L1":3}}]}`
+	for now, want := range map[string]string{
+		`{"verdict":"fail","seed":2,"runs":[{"hash":"0x2","checks":{}}],"new":1}`: "",
+		`{"verdict":"pass","seed":1,"runs":[{"hash":"0x1","checks":{}}]}`:         "the field .verdict was fail, and is pass",
+		`{"verdict":"fail","seed":"0x1","runs":[{"hash":"0x1","checks":{}}]}`:     "the field .seed was 1, and is 0x1",
+		`{"verdict":"fail","seed":1,"runs":[{"checks":{}}]}`:                      "the field .runs[].hash was 0x1, and is <nil>",
+	} {
+		var a, b any
+		simruntest.Must(0, json.Unmarshal([]byte(was), &a))
+		simruntest.Must(0, json.Unmarshal([]byte(now), &b))
+		if got := strings.Join(lostFields("", a, b), "\n"); got != want {
+			t.Errorf("%s: %q, want %q", now, got, want)
+		}
+	}
+}

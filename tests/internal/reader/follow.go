@@ -1,0 +1,201 @@
+package reader
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"trial/tests/internal/simruntest"
+	"trial/tests/internal/suite"
+)
+
+// allTests is the only command of a page that does not run here. It is a step of .ci/run.
+const allTests = "go test ./..."
+
+const tryCommand = "simrun try "
+
+// FollowWithApplication follows the README in an old project with a workspace and a vendor folder, whose files must not change.
+func FollowWithApplication(t *testing.T) {
+	r := New(t)
+	for _, command := range []string{
+		"mkdir -p ../shop/cmd && cp -r " + readmeService + " ../shop/cmd/billing && cd ../shop",
+		`printf 'module shop\ngo 1.21\nrequire github.com/twmb/franz-go v1.18.1\n' >go.mod && go mod tidy && go work init . && go work vendor`,
+		`sha256sum go.* >../sums && export TRIAL_CACHE="$PWD/../cache"`,
+	} {
+		r.expect(t, step{command: command})
+	}
+	r.follow(t, suite.Path("README.md"), true)
+	r.expect(t, step{command: `sha256sum -c ../sums && go version -m "$TRIAL_CACHE"/go/*/watched-*/billing | grep 'franz-go.v1.18.1'`})
+}
+
+// ofApplication matches the section of the README that begins in the reader's project, and not in the clone.
+var ofApplication = regexp.MustCompile("(?s)## In `go test`.*?\n## ")
+
+// Follow does the steps of a page that begin in the clone. The commands with a report are the subtests failure, test, pass and quick.
+func (r *Reader) Follow(t *testing.T, file string) { r.follow(t, file, false) }
+
+// follow does the steps of a page in that section, or else all others.
+func (r *Reader) follow(t *testing.T, file string, inApplication bool) {
+	page := string(simruntest.Must(os.ReadFile(file)))
+	blank := func(text string) string { return strings.Repeat("\n", len(text)) } // the quotes keep their positions
+	selected := ofApplication.ReplaceAllStringFunc(page, blank)
+	if inApplication {
+		at := ofApplication.FindStringIndex(page)
+		selected = blank(page[:at[0]]) + page[at[0]:at[1]]
+	}
+	fresh, growth, updates := page, 0, os.Getenv("UPDATE_GOLDEN") != ""
+	for _, s := range stepsOf(selected) {
+		switch {
+		case s.file != "":
+			r.save(filepath.Join(r.dir, s.file), s.text)
+		case s.command == "":
+			r.change(t, s)
+		case s.command == allTests:
+		case r.Quick && !s.fails && strings.Contains(s.command, tryCommand):
+			t.Run("quick", func(t *testing.T) { r.expectQuickPass(t, s) })
+		case s.quote == "" && !s.fails:
+			r.expect(t, s)
+		default:
+			t.Run(subtest(s), func(t *testing.T) {
+				output := r.expect(t, s)
+				if s.quote != "" && updates {
+					quote, at := requoted(s.quote, r.asPrinted(output)), s.at+growth
+					fresh, growth = fresh[:at]+quote+fresh[at+len(s.quote):], growth+len(quote)-len(s.quote)
+					simruntest.Must(0, os.WriteFile(file, []byte(fresh), 0o666))
+				} else if parts := missing(s.quote, output); len(parts) > 0 {
+					t.Errorf("%s does not print %q:\n%s", s.command, parts, output)
+				}
+			})
+		}
+	}
+}
+
+func subtest(s step) string {
+	switch {
+	case s.quote == "":
+		return "test"
+	case s.fails:
+		return "failure"
+	}
+	return "pass"
+}
+
+// Reader has a shell, which begins in a folder that stands for the clone.
+type Reader struct {
+	Quick bool // a trial that must pass has only the quick list of situations
+
+	in        io.Writer
+	out       *bufio.Reader
+	home, dir string   // the parent of the clone, and the current folder of the shell
+	saved     []string // files
+}
+
+// prelude lets go commands read the checkout in place of the clone, so that they share its build cache and write nothing into it.
+const prelude = `
+clone=$PWD
+go() {
+  [ "$PWD" = "$clone" ] || { command go "${@/#trial=..\/..\/trial/trial=$CHECKOUT}"; return; }
+  local arg last args=()
+  for arg; do
+    [ "$last" != -o ] || arg=$clone/$arg
+    args+=("$arg") last=$arg
+  done
+  command go -C "$CHECKOUT" "${args[@]}"
+}
+`
+
+// mavenRepository replaces the user's, which must get no artifact of a test.
+var mavenRepository = filepath.Join(simruntest.Must(os.UserCacheDir()), "trial", "test-repository")
+
+// readmeService is the only package that the clone has, because simrun builds it there.
+const readmeService = "examples/programs/billing/fixed"
+
+// New returns a Reader whose shell ends with the test.
+func New(t *testing.T) *Reader {
+	r := &Reader{home: t.TempDir()}
+	r.dir = filepath.Join(r.home, "trial")
+	bin := filepath.Join(r.home, "bin")
+	simruntest.Must(0, os.CopyFS(filepath.Join(r.dir, readmeService), os.DirFS(suite.Path(readmeService))))
+	for _, file := range []string{"go.mod", "go.sum"} {
+		simruntest.Must(0, os.WriteFile(filepath.Join(r.dir, file), simruntest.Must(os.ReadFile(suite.Path(file))), 0o666))
+	}
+	shell := exec.Command(suite.Tool(t, "bash"))
+	shell.Dir = r.dir
+	shell.Env = append(shell.Environ(), "CHECKOUT="+suite.Path(), "GOBIN="+bin, "PATH="+bin+":"+os.Getenv("PATH"),
+		"MAVEN_OPTS="+os.Getenv("MAVEN_OPTS")+" -Dmaven.repo.local="+mavenRepository, "GRADLE_OPTS="+os.Getenv("GRADLE_OPTS")+" -Dorg.gradle.daemon=false",
+		"TRIAL_SIMRUN=", "TRIAL_REPLAY=", "TRIAL_SUMMARY=")
+	in := simruntest.Must(shell.StdinPipe())
+	r.in, r.out = in, bufio.NewReader(simruntest.Must(shell.StdoutPipe()))
+	simruntest.Must(0, shell.Start())
+	t.Cleanup(func() {
+		in.Close()
+		_ = shell.Wait() // its status is that of the last command
+	})
+	simruntest.Must(io.WriteString(in, prelude))
+	return r
+}
+
+// HasBuilt puts a copy of simrun into the clone. If it is up to date, the reader's go build need not link it again.
+func (r *Reader) HasBuilt(t *testing.T, simrun string) {
+	r.expect(t, step{command: "cp '" + simrun + `' simrun && export GOFLAGS="$GOFLAGS -buildvcs=false"`})
+}
+
+// expect runs the command of a step, checks its status, and returns its output.
+func (r *Reader) expect(t *testing.T, s step) string {
+	begun, log := time.Now(), filepath.Join(r.home, "output")
+	command := strings.ReplaceAll(s.command, "~/.m2/repository", "'"+mavenRepository+"'")
+	simruntest.Must(fmt.Fprintf(r.in, "{ %s\n} </dev/null >'%s' 2>&1; echo \"$? $PWD\"\n", command, log))
+	status, dir, _ := strings.Cut(strings.TrimSpace(simruntest.Must(r.out.ReadString('\n'))), " ")
+	r.dir = dir
+	output := string(simruntest.Must(os.ReadFile(log)))
+	if s.fails && (status != "1" || !strings.Contains(output, "FAIL: at-least-once")) || !s.fails && status != "0" {
+		t.Fatalf("%s has the status %s, and must fail: %t\n%s", s.command, status, s.fails, output)
+	}
+	if !s.fails && strings.Contains(output, "warning:  ") {
+		t.Errorf("%s: a corrected service has a warning", s.command)
+	}
+	t.Logf("%.0f s: %s\n%s", time.Since(begun).Seconds(), s.command, output)
+	return output
+}
+
+// ofWholeList matches the lines of a quoted pass that report on situations outside the quick list.
+var ofWholeList = regexp.MustCompile(`(?m)^(note|waited): .*\n`)
+
+// expectQuickPass tries only the quick list, which has the situations that find the mistakes of the pages.
+func (r *Reader) expectQuickPass(t *testing.T, s step) {
+	s.command = strings.Replace(s.command, tryCommand, tryCommand+"--situations quick ", 1)
+	parts := missing(ofWholeList.ReplaceAllString(s.quote, ""), r.expect(t, s))
+	if len(parts) > 0 {
+		t.Errorf("%s does not print %q", s.command, parts)
+	}
+}
+
+// asPrinted gives the paths in an output the home folder of a reader.
+func (r *Reader) asPrinted(output string) string {
+	return strings.ReplaceAll(output, r.home, "/home/you")
+}
+
+func (r *Reader) save(file, text string) {
+	simruntest.Must(0, os.WriteFile(file, []byte(text), 0o666))
+	if !slices.Contains(r.saved, file) {
+		r.saved = append(r.saved, file)
+	}
+}
+
+func (r *Reader) change(t *testing.T, s step) {
+	for _, file := range r.saved {
+		if text := string(simruntest.Must(os.ReadFile(file))); strings.Count(text, s.old) == 1 {
+			r.save(file, strings.Replace(text, s.old, s.new, 1))
+			return
+		}
+	}
+	t.Fatalf("no saved file has these lines exactly once:\n%s", s.old)
+}
