@@ -9,7 +9,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 	"trial/sim"
 	"trial/sim/testhost"
 )
@@ -83,7 +83,7 @@ func (s *simulated) finished() bool {
 // TestWorkloadAgainstTheRealBrokers runs clients against three brokers. One broker at a time is
 // killed, isolated or paused.
 func TestWorkloadAgainstTheRealBrokers(t *testing.T) {
-	seeds := uint64(tier.Runs(t, 1, 1, 4))
+	seeds := uint64(sweep.Runs(t, 1))
 	for seed := uint64(1); seed <= seeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			a, b := clusterRun(t, seed), clusterRun(t, seed)

@@ -8,13 +8,13 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 )
 
 // Five producers write transactions, two of them with the same transactional id, while brokers
 // crash, are paused and are isolated. The final read must return only complete transactions.
 func TestTransactionsAgainstTheRealBrokers(t *testing.T) {
-	seeds := uint64(tier.Runs(t, 1, 1, 4))
+	seeds := uint64(sweep.Runs(t, 1))
 	for seed := range seeds {
 		for _, version := range []int16{1, 2} {
 			t.Run(fmt.Sprintf("%d, transaction.version %d", seed, version), func(t *testing.T) { transactions(t, seed, version) })

@@ -15,6 +15,7 @@ import (
 
 	"trial/checks"
 	"trial/internal/xslices"
+	"trial/seeds/expect"
 	"trial/sim/cluster"
 )
 
@@ -85,47 +86,7 @@ var rows = xslices.Map(checks.LossCases(), func(c checks.LossCase) string { retu
 
 // Run runs the plan twice and returns an error if the result is not as expected. A plan
 // with a mutant needs a binary that is built with mutants.
-func (f *File) Run() error { return f.run(cluster.RunOptions{}) }
-
-func (f *File) run(o cluster.RunOptions) error { return f.compare(cluster.Verify(f.Plan, o)) }
-
-// compare returns an error if the result of the plan is not as expected.
-func (f *File) compare(r cluster.Result) error {
-	if got := r.First(); !slices.Contains(f.Expect, got) {
-		return fmt.Errorf("%s\nfirst was %s, want %s", r.Sentence(), got, strings.Join(f.Expect, " or "))
-	}
-	for _, c := range f.Loses {
-		if !r.Shows(c) {
-			return fmt.Errorf("loss case %s did not occur; other cases: %s. Does the simulator now generate milder faults? If the change is intended, find another plan (docs/inside/broker-failures.md)",
-				c, listed(shown(&r)))
-		}
-	}
-	for _, p := range f.Reaches {
-		if !r.Reached(p) {
-			var names []string
-			for _, q := range r.Probes {
-				names = append(names, q.Name)
-			}
-			return fmt.Errorf("probe %s was not reached; other probes: %s. Does the simulator now generate milder faults? If the change is intended, find another plan (docs/inside/broker-failures.md)",
-				p, listed(names))
-		}
-	}
-	return nil
-}
-
-func shown(r *cluster.Result) []string {
-	var list []string
-	for _, c := range rows {
-		if r.Shows(c) {
-			list = append(list, c)
-		}
-	}
-	return list
-}
-
-func listed(names []string) string {
-	if len(names) == 0 {
-		return "none"
-	}
-	return strings.Join(names, ", ")
+func (f *File) Run() error {
+	r := cluster.Verify(f.Plan, cluster.RunOptions{})
+	return expect.Result(&r, f.Expect, f.Loses, f.Reaches)
 }

@@ -1,4 +1,4 @@
-package seeds
+package seeds_test
 
 import (
 	"os"
@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"trial/tools/storedplans"
 )
 
 // unguardedFile lists the plans that only have to pass. The list may only get shorter.
@@ -24,17 +26,18 @@ var (
 
 // After a change of timing, a plan may pass without reaching its bug. So it needs a guard: a unit test or a probe.
 func TestEachPlanGuardsItsFix(t *testing.T) {
-	plans, exempt := stored(t), strings.Fields(read(t, unguardedFile))
+	plans, exempt := storedplans.OfTrial(t), strings.Fields(read(t, unguardedFile))
 	if len(exempt) > maxUnguarded {
 		t.Errorf("%s has grown; give a new plan a unit test or a probe (README.md)", unguardedFile)
 	}
 	for _, name := range exempt {
-		if !slices.Contains(plans, name) || strings.HasPrefix(name, "engine/") {
+		exists := slices.ContainsFunc(plans, func(p storedplans.Plan) bool { return p.Path == name })
+		if !exists || strings.HasPrefix(name, "engine/") {
 			t.Errorf("%s: remove %s, which is missing or a plan of the engine", unguardedFile, name)
 		}
 	}
-	for _, name := range plans {
-		text := read(t, name)
+	for _, p := range plans {
+		name, text := p.Path, p.Text
 		tests := testLine.FindAllStringSubmatch(text, -1)
 		for _, m := range tests {
 			if !testExists(t, m[1]) {
@@ -66,7 +69,8 @@ func testExists(t *testing.T, reference string) bool {
 
 func TestOnlyAnExistingTestIsAGuard(t *testing.T) {
 	for reference, want := range map[string]bool{
-		"seeds TestCorpus": true, "seeds TestCorp": false, "clock TestCorpus": false, "seeds stored": false, "TestCorpus": false,
+		"seeds TestASampleOfPlans": true, "seeds TestASample": false, "clock TestASampleOfPlans": false,
+		"seeds read": false, "TestASampleOfPlans": false,
 	} {
 		if got := testExists(t, reference); got != want {
 			t.Errorf("%q exists: %v, want %v", reference, got, want)

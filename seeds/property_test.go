@@ -12,14 +12,14 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/clock"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 	"trial/sim/cluster"
 	"trial/sim/simtest/gen"
 )
 
-// drawnChecks is the number of generated plans in the full tier. -rapid.checks=1000 runs more, and
+// drawnChecks is the number of generated plans. -rapid.checks=1000 runs more, -rapid.seed=2 others, and
 // -rapid.failfile=FILE repeats one that rapid has shrunk.
-const drawnChecks = 25
+const drawnChecks = 4
 
 // passes is the property that is tested: every generated plan can be printed and parsed
 // back, gives the same result in two runs, and violates no rule.
@@ -40,12 +40,12 @@ func passes(t *rapid.T) {
 func TestDrawnPlansBreakNoRule(t *testing.T) {
 	checks := flag.Lookup("rapid.checks")
 	if was := checks.Value.String(); was == checks.DefValue {
-		_ = checks.Value.Set(strconv.Itoa(tier.Pick(3, 10, drawnChecks)))
+		_ = checks.Value.Set(strconv.Itoa(sweep.Runs(t, drawnChecks)))
 		defer func() { _ = checks.Value.Set(was) }()
 	}
 	// Use the same plans every time, unless the user asks for others. So a failure in
 	// CI can be repeated locally.
-	if seed := flag.Lookup("rapid.seed"); seed.Value.String() == seed.DefValue && os.Getenv("SIM_RUNS") == "" {
+	if seed := flag.Lookup("rapid.seed"); seed.Value.String() == seed.DefValue {
 		_ = seed.Value.Set("1")
 		defer func() { _ = seed.Value.Set(seed.DefValue) }()
 	}

@@ -1,96 +1,61 @@
-package seeds
+package seeds_test
 
 import (
-	"flag"
 	"hash/crc32"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
-	"trial/internal/mutant"
-	"trial/internal/testkit/tier"
+	"trial/seeds"
+	"trial/seeds/expect"
 	"trial/sim/cluster"
-	"trial/sim/cluster/plan"
+	"trial/tools/storedplans"
 )
 
-// otherEngines are the folders with plans that do not run on Trial's engine.
-var otherEngines = []string{"kafka", "zookeeper"}
-
-// stored returns the paths of all plans for Trial's engine.
-func stored(t *testing.T) []string {
-	t.Helper()
-	var files []string
-	err := fs.WalkDir(os.DirFS("."), ".", func(name string, _ fs.DirEntry, err error) error {
-		if slices.Contains(otherEngines, name) {
-			return fs.SkipDir
-		}
-		if strings.HasSuffix(name, ".plan") {
-			files = append(files, name)
-		}
-		return err
+// tests/e2e/plans runs all plans. The name decides which ones run here, so a new plan does not change the sample.
+func TestASampleOfPlans(t *testing.T) {
+	const oneIn = 60
+	sample := slices.DeleteFunc(storedplans.WithoutMutants(t), func(p storedplans.Plan) bool {
+		return crc32.ChecksumIEEE([]byte(p.Name()))%oneIn != 0
 	})
-	if err != nil || len(files) == 0 {
-		t.Fatalf("found %d plans: %v", len(files), err)
+	if len(sample) == 0 {
+		t.Fatal("the sample is empty")
 	}
-	return files
-}
-
-// sampled reports whether a plan runs in this tier. The name decides, so a new plan does not change the sample.
-func sampled(name string) bool {
-	const oneIn = 30
-	return tier.Is(tier.Long) || crc32.ChecksumIEEE([]byte(filepath.Base(name)))%oneIn == 0
-}
-
-// The full tier runs every plan twice, and the long tier once. The others run a sample, the plans that a pattern of -run
-// names, and in a binary with mutants all plans that need them.
-func TestCorpus(t *testing.T) {
-	named := strings.Contains(flag.Lookup("test.run").Value.String(), "/")
-	requests := apis{seen: map[int16]plan.Senders{}}
-	t.Cleanup(func() { requests.check(t) })
-	for _, name := range stored(t) {
-		t.Run(strings.TrimSuffix(filepath.Base(name), ".plan"), func(t *testing.T) {
+	for _, p := range sample {
+		t.Run(p.Name(), func(t *testing.T) {
 			t.Parallel()
-			text := read(t, name)
-			needsMutants := strings.Contains(text, "\nmutant")
-			if !mutant.Enabled && needsMutants {
-				t.Skip("needs the planted bugs: go test -tags mutants ./seeds")
-			}
-			f, err := Parse(text)
-			if err != nil {
-				t.Fatalf("seeds/%s: %v", name, err)
-			}
-			if !needsMutants && !named && !sampled(name) {
-				tier.Need(t, tier.Long, "it is not in the sample")
-			}
-			o := requests.options(t, &f.Plan)
-			if !tier.Is(tier.Full) {
-				err = f.compare(cluster.Run(f.Plan, o))
-			} else {
-				err = f.run(o)
-			}
-			if err != nil {
-				t.Errorf("%v\nreplay: simrun replay seeds/%s", err, name)
-			}
+			p.Check(t, cluster.Run)
 		})
+	}
+}
+
+func TestPlansOfOtherEnginesAreValid(t *testing.T) {
+	for _, folder := range storedplans.OtherEngines {
+		for _, p := range storedplans.WithPrefix(t, folder+"/") {
+			if p.Parse(t).Plan.Engine == nil {
+				t.Errorf("%s names no engine", p.Path)
+			}
+		}
+	}
+}
+
+func TestOurEngineHasTheLossesOfApacheKafka(t *testing.T) {
+	for _, p := range storedplans.WithPrefix(t, "kafka/loss-") {
+		f := p.Parse(t)
+		f.Plan.Engine = nil
+		r := cluster.Run(f.Plan, cluster.RunOptions{})
+		err := expect.Result(&r, f.Expect, f.Loses, f.Reaches)
+		if err != nil {
+			t.Errorf("%v\nreplay: simrun replay seeds/%s --engine trial", err, p.Path)
+		}
 	}
 }
 
 // A coverage plan must exist for every loss case that the checkers only count.
 func TestCanariesCoverTheLedger(t *testing.T) {
 	seen := map[string]bool{}
-	for _, name := range stored(t) {
-		text := read(t, name)
-		if strings.Contains(text, "\nmutant") {
-			continue // this plan can be parsed only in a binary with mutants
-		}
-		f, err := Parse(text)
-		if err != nil {
-			t.Fatalf("seeds/%s: %v", name, err)
-		}
-		for _, c := range f.Loses {
+	for _, p := range storedplans.WithoutMutants(t) {
+		for _, c := range p.Parse(t).Loses {
 			seen[c] = true
 		}
 	}
@@ -119,7 +84,7 @@ func TestTheRunnerSaysWhatIsWrong(t *testing.T) {
 		{"# A story.\n# expect pass\n" + minimal, "first was empty, want pass"},
 		{"# A story.\n# expect empty\n" + minimal, ""},
 	} {
-		f, err := Parse(c.text)
+		f, err := seeds.Parse(c.text)
 		if err == nil {
 			err = f.Run()
 		}
@@ -131,7 +96,7 @@ func TestTheRunnerSaysWhatIsWrong(t *testing.T) {
 	for directive, want := range map[string]string{
 		"loses B": "loss case B did not occur; other cases: none", "reaches no.such": "probe no.such was not reached; other probes:",
 	} {
-		f, err := Parse(strings.Replace(calm, "%s", directive, 1))
+		f, err := seeds.Parse(strings.Replace(calm, "%s", directive, 1))
 		if err == nil {
 			err = f.Run()
 		}

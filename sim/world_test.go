@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"os"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -15,7 +13,7 @@ import (
 	"trial/internal/must"
 	"trial/internal/testkit/echo"
 	"trial/internal/testkit/enginetest"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 	"trial/sim"
 )
 
@@ -153,14 +151,14 @@ func (s *storm) finish(t *testing.T) {
 }
 
 func TestNothingIsLostInAStormOfKills(t *testing.T) {
-	for seed := range seeds(12) {
+	for seed := range uint64(sweep.Runs(t, 3)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { newStorm(seed, false, nil).finish(t) })
 	}
 }
 
 func TestSyncedDataSurvivesPowerFailures(t *testing.T) {
 	losses := 0
-	for seed := range seeds(12) {
+	for seed := range uint64(sweep.Runs(t, 3)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			s := newStorm(1000+seed, true, nil)
 			s.finish(t)
@@ -186,18 +184,9 @@ func TestStormFindsAServerThatDoesNotSync(t *testing.T) {
 	t.Error("50 storms and nobody noticed")
 }
 
-// seeds returns the number of seeds for a test: SIM_RUNS if it is set, else n, or fewer
-// below the full tier.
-func seeds(n uint64) uint64 {
-	if runs, err := strconv.ParseUint(os.Getenv("SIM_RUNS"), 10, 64); err == nil {
-		return runs
-	}
-	return tier.Pick(n/4, max(2, n/4), n)
-}
-
 func TestEqualOptionsGiveEqualRuns(t *testing.T) {
 	hashes := map[uint64]uint64{}
-	for seed := range seeds(5) {
+	for seed := range uint64(sweep.Runs(t, 2)) {
 		a, b := newStorm(seed, true, nil), newStorm(seed, true, nil)
 		if d := sim.Lockstep(a.World, b.World, stormEnd); d != nil {
 			t.Fatalf("seed %d: %v", seed, d)

@@ -8,6 +8,7 @@ import (
 
 	"trial/engine/kafka/group/assign"
 	"trial/engine/kafka/view"
+	"trial/internal/testkit/sweep"
 	"trial/internal/xslices"
 )
 
@@ -57,7 +58,7 @@ func TestTheAssignorsKeepTheirPromises(t *testing.T) {
 	named := func(list []assign.Partition) []view.TP {
 		return xslices.Map(list, func(p assign.Partition) view.TP { return view.TP{Topic: string(p.Topic[:1]), Partition: p.Index} })
 	}
-	for round := range 9000 {
+	for round := range sweep.Runs(t, 900) {
 		sizes = map[string]int32{"a": 1 + r.Int32N(9), "b": 1 + r.Int32N(3), "c": 1 + r.Int32N(9)}
 		subscriptions := [][]string{{"a", "b"}, {"a"}, {"b", "c"}, {"a", "b", "c"}}[:1+r.IntN(4)]
 		var target map[string][]assign.Partition

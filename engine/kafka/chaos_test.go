@@ -11,6 +11,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/view"
+	"trial/internal/testkit/sweep"
 )
 
 // TestKillsAndNetworkPartitionsLoseNoAcknowledgedRecord runs a cluster through random
@@ -18,10 +19,7 @@ import (
 // records are produced with acks=all. Then it heals the cluster and reads
 // everything back.
 func TestKillsAndNetworkPartitionsLoseNoAcknowledgedRecord(t *testing.T) {
-	seeds := 20
-	if testing.Short() {
-		seeds = 4
-	}
+	seeds := sweep.Runs(t, 4)
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { chaos(t, uint64(seed)) })
 	}

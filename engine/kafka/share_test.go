@@ -20,7 +20,7 @@ import (
 	"trial/engine/kafka/ondemand"
 	"trial/engine/kafka/view"
 	"trial/internal/record"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 	"trial/internal/wire"
 )
 
@@ -408,7 +408,7 @@ func TestShareGroupsWriteDeadLetters(t *testing.T) {
 func TestShareRequestsWithExtremeValues(t *testing.T) {
 	q, random := newQueue(t, "a b c d e f g h i"), engine.NewStream(1, "requests")
 	number := func() int64 { return fuzzNumbers[random.Pick(len(fuzzNumbers))] }
-	for i := range int32(tier.Pick(50, 100, 2000)) {
+	for i := range int32(sweep.Runs(t, 100)) {
 		q.reset(2+i, number())
 		q.broker(1).shareState().Write(q.key, state.State{StateEpoch: 2 + i, Batches: []state.Batch{
 			{First: number(), Last: number(), Status: state.Status(number()), Deliveries: int16(number())},
@@ -431,7 +431,7 @@ func TestShareGroupsSurviveFailovers(t *testing.T) {
 	if a, b := shareWithFaults(t, 0), shareWithFaults(t, 0); a != b {
 		t.Errorf("one seed, two runs: %x and %x", a, b)
 	}
-	for seed := range tier.Pick[uint64](0, 2, 100) {
+	for seed := range uint64(sweep.Runs(t, 1)) {
 		t.Run(fmt.Sprint(seed+1), func(t *testing.T) { shareWithFaults(t, seed+1) })
 	}
 }

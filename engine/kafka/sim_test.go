@@ -9,6 +9,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
+	"trial/internal/testkit/sweep"
 	"trial/sim/testhost"
 )
 
@@ -52,10 +53,7 @@ func TestTheSimulatedClusterServesWithinAHundredMilliseconds(t *testing.T) {
 // At the end all replicas must have every acknowledged record, and two runs with
 // the same seed must be equal.
 func TestASimulatedClusterSurvivesPowerFailures(t *testing.T) {
-	seeds := 10
-	if testing.Short() {
-		seeds = 2
-	}
+	seeds := sweep.Runs(t, 2)
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			a, b := runWithFaults(t, uint64(seed)), runWithFaults(t, uint64(seed))

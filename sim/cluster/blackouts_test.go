@@ -27,7 +27,7 @@ func TestPowerFailures(t *testing.T) {
 	t.Parallel()
 	const each = 10 // average number of power failures in a run, at least
 	var runs, blackouts, synced, syncedAcked, otherAcked, otherLost, recovered int64
-	for _, seed := range seeds(t, 12) {
+	for _, seed := range seeds(t, 2) {
 		o := Options{Scenario: "blackouts", Mode: Unbounded, For: 15 * clock.Second}
 		p, err := Draw(seed, o)
 		if err != nil {

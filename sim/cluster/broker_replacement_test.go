@@ -1,18 +1,13 @@
 package cluster
 
-import (
-	"testing"
-
-	"trial/internal/testkit/tier"
-)
+import "testing"
 
 // Brokers join, leave and are replaced during the fault phase without a violation.
 func TestFleetsChange(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
 	t.Parallel()
 	left, dead := 0, 0
 	for _, mode := range []Mode{Budget, Unbounded} {
-		for _, seed := range seeds(t, 6) {
+		for _, seed := range seeds(t, 3) {
 			p, err := Draw(seed, Options{Scenario: Fleet, Mode: mode})
 			if err != nil {
 				t.Fatal(err)

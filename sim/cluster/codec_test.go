@@ -39,7 +39,7 @@ func TestEveryCodecPasses(t *testing.T) {
 				if p, err = ParsePlan(p.String()); err != nil {
 					t.Fatal(err)
 				}
-				r := verify(p)
+				r := Verify(p, RunOptions{})
 				if r.Failed() {
 					t.Errorf("%s to %s: %s\n%s", name, typ, r.Sentence(), p)
 				}
@@ -59,9 +59,6 @@ func TestEveryCodecPasses(t *testing.T) {
 				}
 			}
 		})
-		if testing.Short() && i == 2 {
-			break
-		}
 	}
 }
 

@@ -1,28 +1,34 @@
 package cluster
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"trial/clock"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/scenario"
 )
 
 // Each delivery guarantee holds under every fault of the table.
 func TestWhatDeliveryIsWorth(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
 	t.Parallel()
 	lost, twice := map[string]int64{}, map[string]int64{}
+	var basic, others []DeliveryCase
 	for _, c := range DeliveryCases() {
-		if !tier.Is(tier.Full) && !strings.HasSuffix(c.Key, "/nothing") && !strings.HasSuffix(c.Key, "/consumer-killed") {
-			continue
+		if strings.HasSuffix(c.Key, "/nothing") || strings.HasSuffix(c.Key, "/consumer-killed") {
+			basic = append(basic, c)
+		} else {
+			others = append(others, c)
 		}
+	}
+	cases := slices.Concat(basic, others) // the basic ones already show the price of each guarantee
+	for _, c := range cases[:min(len(cases), sweep.Runs(t, len(basic)))] {
 		p, err := c.Draw(1)
 		if err != nil {
 			t.Fatalf("%s: %v", c.Key, err)
 		}
-		if !tier.Is(tier.Full) && strings.HasSuffix(c.Key, "/nothing") {
+		if strings.HasSuffix(c.Key, "/nothing") {
 			p.For = 15 * clock.Second
 			for i := range p.Clients {
 				p.Clients[i].UntilMs = min(p.Clients[i].UntilMs, int(p.For.Ms()))

@@ -6,7 +6,6 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/testkit/tier"
 )
 
 // runFaults runs seed 1 of the scenario calm with the given faults.
@@ -31,7 +30,6 @@ func runFaults(t *testing.T, o Options, schedule string, change func(p *Plan)) (
 // Every disk fault has its described effect, and the cluster recovers from those that corrupt
 // nothing.
 func TestFaultsOfDisksStrike(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
 	t.Parallel()
 	two := func(p *Plan) { p.Nodes = []Node{{ID: 2, Volumes: 2}} }
 	for _, c := range []struct {
@@ -123,10 +121,8 @@ func TestDamageNeedsCopiesElsewhere(t *testing.T) {
 
 // The seed determines which bytes are corrupted and which writes are misdirected.
 func TestDamageIsTheSameEachTime(t *testing.T) {
-	tier.Need(t, tier.Long, "it repeats its runs")
 	t.Parallel()
-	seeds := uint64(4)
-	for seed := uint64(1); seed <= seeds; seed++ {
+	for _, seed := range seeds(t, 2) {
 		p, err := Draw(seed, Options{Scenario: "disks", Mode: Unbounded, For: 10 * clock.Second})
 		if err != nil {
 			t.Fatal(err)

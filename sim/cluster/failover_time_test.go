@@ -6,13 +6,11 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/testkit/tier"
 )
 
 // After a leader was killed, its partition gets a new leader within the bounds that follow from the
 // timeouts (docs/reference/rules.md).
 func TestAPartitionHasALeaderAgainInTime(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
 	t.Parallel()
 	for _, timeouts := range [][2]int64{{0, 0}, {9000, 2000}, {6000, 500}, {2000, 1000}, {2000, 50}, {12_000, 6000}} {
 		var set []Setting
@@ -20,7 +18,7 @@ func TestAPartitionHasALeaderAgainInTime(t *testing.T) {
 			set = []Setting{{Key: "broker.session.timeout.ms", Value: strconv.FormatInt(timeouts[0], 10)}, {Key: "broker.heartbeat.interval.ms", Value: strconv.FormatInt(timeouts[1], 10)}}
 		}
 		measured := 0
-		for _, seed := range seeds(t, 8) {
+		for _, seed := range seeds(t, 1) {
 			p, err := Draw(seed, Options{Scenario: Failover, Set: set})
 			if err != nil {
 				t.Fatal(err)

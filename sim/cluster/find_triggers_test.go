@@ -12,7 +12,6 @@ import (
 	"trial/engine/kafka/view"
 	"trial/faults"
 	"trial/internal/mutant"
-	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
@@ -82,7 +81,6 @@ func TestAnchoredFaultsStrikeBetweenTwoEvents(t *testing.T) {
 // A run with triggers is reproducible: a second run has the same hash, also with a trace and with
 // other checkers.
 func TestAnchoredRunsAreDeterministic(t *testing.T) {
-	tier.Need(t, tier.Long, "it repeats its runs")
 	p := anchoredPlan(t, Unbounded, `
 		after 40 leader appends of t-0, before its high watermark moves: kill leader of t-0 for 2s
 		when t-0 has no leader: power n1 for 1s
@@ -228,7 +226,6 @@ func fails(t *testing.T, plans []Plan, rule string) int {
 // A plan with triggers also fails with other latencies. A plan with fixed times of faults fails only
 // with some latencies.
 func TestAnchoredPlansOutliveLatencies(t *testing.T) {
-	tier.Need(t, tier.Long, "it repeats failing plans with many latencies")
 	t.Parallel()
 	if !mutant.Enabled {
 		t.Skip("needs the planted bugs: go test -tags mutants ./sim/cluster")

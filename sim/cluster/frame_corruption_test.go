@@ -10,7 +10,7 @@ import (
 func TestFlippedRecordsAreRefused(t *testing.T) {
 	t.Parallel()
 	var corrupt, struck int64
-	for _, seed := range seeds(t, 4) {
+	for _, seed := range seeds(t, 2) {
 		p, err := Draw(seed, Options{Scenario: "calm"})
 		if err != nil {
 			t.Fatal(err)

@@ -6,12 +6,10 @@ import (
 
 	"trial/client"
 	"trial/client/workload"
-	"trial/internal/testkit/tier"
 )
 
 // Plans have groups with the classic protocol, with the new one, and with both. Their text reads back.
 func TestPlansNameTheProtocolOfGroups(t *testing.T) {
-	tier.Need(t, tier.Long, "it draws many plans")
 	kinds := map[string]int{}
 	for seed := range uint64(100) {
 		for _, sc := range []string{"transactions", "pipelines"} {

@@ -10,13 +10,12 @@ import (
 
 	"trial/client/workload"
 	"trial/faults"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 )
 
 func TestPlansPrintAndParseBack(t *testing.T) {
-	tier.Need(t, tier.Long, "it draws many plans")
 	t.Parallel()
-	for seed := uint64(0); seed < 50; seed++ {
+	for seed := range uint64(sweep.Runs(t, 6)) {
 		for _, sc := range Scenarios {
 			o := Options{Scenario: sc.Name, Mode: [...]Mode{Budget, Unbounded}[seed%2]}
 			want, err := Draw(seed, o)
@@ -30,9 +29,6 @@ func TestPlansPrintAndParseBack(t *testing.T) {
 			if !reflect.DeepEqual(want, got) {
 				t.Fatalf("seed %d, scenario %s: a plan does not read back as printed (-want +got):\n%s", seed, sc.Name, cmp.Diff(want, got))
 			}
-		}
-		if !tier.Is(tier.Full) && seed > 10 {
-			break
 		}
 	}
 }
@@ -105,7 +101,7 @@ func TestOverridesReachThePlan(t *testing.T) {
 }
 
 func TestSchedulesOfSmallClustersNameOnlyTheirNodes(t *testing.T) {
-	for seed := uint64(0); seed < 50; seed++ {
+	for seed := range uint64(sweep.Runs(t, 6)) {
 		p, err := Draw(seed, Options{Brokers: 1 + int32(seed%3), Mode: Unbounded})
 		if err != nil {
 			t.Fatal(err)

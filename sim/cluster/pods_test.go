@@ -54,13 +54,13 @@ func TestPodsComeAndGoWithoutFalseAlarms(t *testing.T) {
 	t.Parallel()
 	emptied, forgot := 0, 0
 	for _, mode := range []Mode{Budget, Unbounded} {
-		for _, seed := range seeds(t, 6) {
+		for _, seed := range seeds(t, 1) {
 			p := podPlan(t, seed, mode)
 			again, err := ParsePlan(p.String())
 			if err != nil {
 				t.Fatalf("seed %s: the plan does not read back: %v\n%s", SeedString(seed), err, p)
 			}
-			r := verify(again)
+			r := Verify(again, RunOptions{})
 			if r.Failed() {
 				t.Errorf("%s seed %s: %s\n%s", mode, SeedString(seed), r.Sentence(), p)
 			}

@@ -1,15 +1,10 @@
 package cluster
 
-import (
-	"testing"
-
-	"trial/internal/testkit/tier"
-)
+import "testing"
 
 // With racks, consumers read from followers, also while leaders fail. Some fetch sessions are rejected
 // because the cache is full. The rules L7 and W6 are checked.
 func TestConsumersReadNearTheirRack(t *testing.T) {
-	tier.Need(t, tier.Long, "it runs several seeds")
 	var runs int
 	var sent, read, lost, refused int64
 	for seed := uint64(1); runs < 3; seed++ {

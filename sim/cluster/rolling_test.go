@@ -8,7 +8,6 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/testkit/tier"
 )
 
 // rolled runs a rolling restart in a cluster without other faults. It returns the restarted nodes, and
@@ -58,7 +57,7 @@ func tooFew(r *Result) (n int64) {
 // three replicas and min.insync.replicas=2, no write is rejected, and no record is lost.
 func TestARollStallsNoWrite(t *testing.T) {
 	t.Parallel()
-	for _, seed := range seeds(t, 6) {
+	for _, seed := range seeds(t, 2) {
 		r, restarted, done := rolled(t, seed, "2")
 		if r.Failed() || r.Lost > 0 || tooFew(&r) > 0 || restarted != 3 || !done {
 			t.Errorf("seed %s: %s; %d lost, NOT_ENOUGH_REPLICAS %d times, %d nodes restarted, done %v", SeedString(seed), r.Sentence(), r.Lost, tooFew(&r), restarted, done)
@@ -79,7 +78,6 @@ func TestARollThatCannotSpareAnybodyGoesOn(t *testing.T) {
 // One in eight plans of the scenario mixed has a rolling restart, and all of the scenario rolling. Their
 // text reads back.
 func TestPlansHaveRolls(t *testing.T) {
-	tier.Need(t, tier.Long, "it draws hundreds of plans")
 	t.Parallel()
 	for scenario, want := range map[string][2]int{Mixed: {20, 60}, Rolling: {300, 300}} { // unordered: the cases are alone
 		with := 0

@@ -3,15 +3,13 @@ package cluster
 import (
 	"os"
 	"slices"
-	"strconv"
 	"testing"
 
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 )
 
-// seeds returns the seeds of a test: all in the full tier, half of them in the long one, and otherwise one. SIM_RUNS sets
-// their number, and SIM_SEED selects a single one.
-func seeds(t *testing.T, full int) []uint64 {
+// seeds returns the first seeds of a sweep. SIM_SEED replays a single one.
+func seeds(t *testing.T, few int) []uint64 {
 	t.Helper()
 	if s := os.Getenv("SIM_SEED"); s != "" {
 		seed, err := ParseSeed(s)
@@ -20,49 +18,31 @@ func seeds(t *testing.T, full int) []uint64 {
 		}
 		return []uint64{seed}
 	}
-	n, first := 1, uint64(1)
-	if tier.Is(tier.Long) {
-		n = tier.Pick(1, full/2, full)
-	}
-	if s := os.Getenv("SIM_RUNS"); s != "" {
-		runs, err := strconv.Atoi(s)
-		if err != nil || runs < 1 {
-			t.Fatalf("SIM_RUNS=%q is not a number of runs", s)
-		}
-		n, first = runs, 1_000_000
-	}
-	out := make([]uint64, n)
+	out := make([]uint64, sweep.Runs(t, few))
 	for i := range out {
-		out[i] = first + uint64(i)
+		out[i] = 1 + uint64(i)
 	}
 	return out
-}
-
-// verify is Verify, with one run instead of two below the full tier.
-func verify(p Plan) Result {
-	if !tier.Is(tier.Full) {
-		return Run(p, RunOptions{})
-	}
-	return Verify(p, RunOptions{})
 }
 
 // The correct engine violates no rule, in either mode, and two runs of a seed have the same hash. The
 // median run has acknowledged records, leader changes and ISR changes.
 func TestCorrectEnginePasses(t *testing.T) {
 	t.Parallel()
+	const few = 10
 	evaluated := map[string]int64{}
 	var names []string
 	var runs, acked, elections, isr int
 	for _, mode := range []Mode{Budget, Unbounded} {
 		t.Run(string(mode), func(t *testing.T) {
-			for i, seed := range seeds(t, 40) {
+			for i, seed := range seeds(t, few) {
 				o := Options{Mode: mode}
 				p, err := Draw(seed, o)
 				if err != nil {
 					t.Fatal(err)
 				}
 				run := Run
-				if i < 3 || tier.Is(tier.Full) {
+				if i < 2 || i >= few { // a wide sweep has time for second runs
 					run = Verify
 				}
 				r := run(p, RunOptions{})
@@ -83,7 +63,7 @@ func TestCorrectEnginePasses(t *testing.T) {
 			}
 		})
 	}
-	if !tier.Is(tier.Long) || os.Getenv("SIM_SEED") != "" {
+	if os.Getenv("SIM_SEED") != "" {
 		return
 	}
 	unused := func(rule string) bool { return evaluated[rule] == 0 && rule != "G12" } // sim/bubble runs streams groups
@@ -109,7 +89,7 @@ func TestCorrectEnginePasses(t *testing.T) {
 // Without faults no record is lost, duplicated or reordered.
 func TestCalmRunsAreExact(t *testing.T) {
 	t.Parallel()
-	for _, seed := range seeds(t, 10) {
+	for _, seed := range seeds(t, 2) {
 		p, err := Draw(seed, Options{Scenario: "calm", For: 10_000_000_000, Acks: "all"})
 		if err != nil {
 			t.Fatal(err)

@@ -6,12 +6,10 @@ import (
 
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/testkit/tier"
 )
 
 // The option Services only adds faults. They name services, and are about as many as the other faults.
 func TestFaultsForServicesAreAdded(t *testing.T) {
-	tier.Need(t, tier.Long, "it draws many plans")
 	ofServices, others := 0, 0
 	seen := map[faults.Action]int{}
 	together, withBroker, long := 0, 0, 0

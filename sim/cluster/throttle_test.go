@@ -1,17 +1,13 @@
 package cluster
 
-import (
-	"testing"
-
-	"trial/internal/testkit/tier"
-)
+import "testing"
 
 // Reassignments are throttled in one of two plans, at the leader and at the follower. After the fault
 // phase all replicas are in sync, because the throttle was removed.
 func TestThrottlesAreFeltAndLifted(t *testing.T) {
 	t.Parallel()
 	felt := map[string]int{}
-	for _, seed := range seeds(t, 8) {
+	for _, seed := range seeds(t, 4) {
 		p, err := Draw(seed, Options{Scenario: "reassignment"})
 		if err != nil {
 			t.Fatal(err)
@@ -27,7 +23,7 @@ func TestThrottlesAreFeltAndLifted(t *testing.T) {
 			}
 		}
 	}
-	if len(felt) < 2 && tier.Is(tier.Long) { // two runs may not have both
+	if len(felt) < 2 {
 		t.Errorf("throttles that held somebody back, by runs: %v", felt)
 	}
 	with := 0

@@ -14,7 +14,7 @@ import (
 // third one is deleted. Clients write to the new partitions, and only deleted records are lost.
 func TestTopicsChangeUnderLoad(t *testing.T) {
 	t.Parallel()
-	for _, seed := range seeds(t, 4) {
+	for _, seed := range seeds(t, 2) {
 		p, err := Draw(seed, Options{Scenario: "calm", Acks: "all", For: 30 * clock.Second, Topics: []Topic{
 			{Name: "orders", Partitions: 2, Replicas: 3, Configs: []Setting{{Key: plan.MinISR, Value: "2"}}},
 			{Name: "old", Partitions: 2, Replicas: 3, Until: clock.Instant(12 * clock.Second)},

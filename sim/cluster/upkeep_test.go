@@ -5,17 +5,15 @@ import (
 	"testing"
 
 	"trial/client/workload"
-	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
 )
 
 // No rule is violated when an admin workload elects leaders, sets min.insync.replicas and adds
 // partitions.
 func TestUpkeepBreaksNothing(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
 	t.Parallel()
 	for _, mode := range []Mode{Budget, Unbounded} {
-		for _, seed := range seeds(t, 6) {
+		for _, seed := range seeds(t, 1) {
 			p, err := Draw(seed, Options{Scenario: Upkeep, Mode: mode})
 			if err != nil {
 				t.Fatal(err)

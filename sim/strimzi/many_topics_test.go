@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/tier"
 	"trial/sim/cluster"
 )
 
@@ -43,7 +42,6 @@ func runFirst(t testing.TB, c *Cluster) (Question, cluster.Result) {
 
 // With many topics each is written less often. One topic with a single replica must still decide the verdict.
 func TestOneWeakTopicAmongManyIsFound(t *testing.T) {
-	tier.Need(t, tier.Full, "it simulates 300 topics")
 	c := manyTopics(t, 300)
 	for i := range 3 { // so that the broker that fails is likely to have one of them
 		c.Topics[100*i].Replicas = 1

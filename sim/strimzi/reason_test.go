@@ -5,12 +5,10 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/testkit/tier"
 	"trial/sim/cluster"
 )
 
 func TestInternalTopicsShowInTheVerdict(t *testing.T) {
-	tier.Need(t, tier.Normal, "runs five clusters")
 	for _, x := range []struct {
 		config, key string
 		want        Word
@@ -30,7 +28,6 @@ func TestInternalTopicsShowInTheVerdict(t *testing.T) {
 }
 
 func TestAPodWithoutAGracePeriodCostsASessionTimeout(t *testing.T) {
-	tier.Need(t, tier.Normal, "runs two clusters")
 	for grace, killed := range map[string]bool{"0": true, "600": false} { // unordered: separate cases
 		c := filesOf(t, "    config: {min.insync.replicas: 2}\n    template: {pod: {terminationGracePeriodSeconds: "+grace+"}}\n", threeNodes, topicOf("t", "replicas: 3"))
 		if a := ask(t, c, "pod-restart-leader", 1); a.Word != Survives || (a.Write.Length() > 5*clock.Second) != killed {
@@ -41,7 +38,6 @@ func TestAPodWithoutAGracePeriodCostsASessionTimeout(t *testing.T) {
 
 // An unclean election loses records only if the new leader lacks some.
 func TestUncleanElectionsInInternalTopics(t *testing.T) {
-	tier.Need(t, tier.Normal, "runs two clusters")
 	c := filesOf(t, "    config: {unclean.leader.election.enable: true}\n", threeNodes, topicOf("t", "replicas: 3, config: {min.insync.replicas: 2, unclean.leader.election.enable: false}"))
 	if a := ask(t, c, "pod-restart-leader-lagging", 1); a.Word != Loses || !strings.Contains(a.Reason, "without the records (lost: the committed offsets in __consumer_offsets)") {
 		t.Errorf("%s (%s)", a.Word, a.Reason)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 	"trial/sim/cluster"
 )
 
@@ -37,7 +37,6 @@ func ask(t *testing.T, c *Cluster, key string, seeds uint64) Answer {
 
 // The same faults on two clusters that differ only in the type of their volumes.
 func TestEphemeralAndPersistentAreToldApart(t *testing.T) {
-	tier.Need(t, tier.Long, "it runs a dozen clusters")
 	for _, c := range []struct {
 		question, topic      string
 		persistent, emptied  Word
@@ -59,7 +58,7 @@ func TestEphemeralAndPersistentAreToldApart(t *testing.T) {
 					shop.Topics = []cluster.Topic{topic}
 				}
 			}
-			a := ask(t, shop, c.question, tier.Pick[uint64](0, 1, 2))
+			a := ask(t, shop, c.question, uint64(sweep.Runs(t, 1)))
 			if a.Word != v.want || !strings.Contains(a.Reason, v.why) || (a.Word == Loses) != (a.Lost > 0) {
 				t.Errorf("%s of %s, %s: %s (%s), lost %d of %d; want %s (%s)", v.file, c.topic, c.question, a.Word, a.Reason, a.Lost, a.Acked, v.want, v.why)
 			}
@@ -117,7 +116,6 @@ func TestAKilledProcessKeepsItsEphemeralVolumes(t *testing.T) {
 // If brokers know their zones, replicas are spread over them. If not, one zone may have
 // two of three replicas.
 func TestRacksDecideWhatAZoneLossBlocks(t *testing.T) {
-	tier.Need(t, tier.Long, "it runs six clusters")
 	six := load(t, "six.yaml")
 	six.Topics = []cluster.Topic{{Name: "orders", Partitions: 12, Replicas: 3}}
 	six.Set("min.insync.replicas", "2")

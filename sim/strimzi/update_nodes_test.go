@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/tier"
 	"trial/sim/cluster"
 )
 
@@ -61,7 +60,6 @@ func TestAnUpgradeLeavesEligibleLeaderReplicasOff(t *testing.T) {
 }
 
 func TestAScaleDownThatLeavesReplicasDoesNotSurvive(t *testing.T) {
-	tier.Need(t, tier.Normal, "runs three clusters")
 	for _, x := range []struct {
 		skips          bool
 		replicas, more string

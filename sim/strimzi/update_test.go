@@ -8,7 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 	"trial/sim/cluster"
 )
 
@@ -82,7 +82,6 @@ func TestUpdateRefusesWhatTheOperatorDoes(t *testing.T) {
 // A rolling restart must not lose or block partitions with three replicas. The same holds for the
 // removal of an empty broker.
 func TestUpdatesAreSurvived(t *testing.T) {
-	tier.Need(t, tier.Long, "it runs several clusters")
 	for _, c := range []struct{ name, from, to string }{{"grows", "shop-persistent.yaml", "shop-update.yaml"}, {"shrinks", "shop-update.yaml", "shop-persistent.yaml"}} {
 		from, to := load(t, c.from), load(t, c.to)
 		from.Topics = []cluster.Topic{{Name: "orders", Partitions: 6, Replicas: 3}}
@@ -93,7 +92,7 @@ func TestUpdatesAreSurvived(t *testing.T) {
 			t.Fatal(err)
 		}
 		var runs []cluster.Result
-		for seed := uint64(1); seed <= tier.Pick[uint64](0, 1, 2); seed++ {
+		for seed := uint64(1); seed <= uint64(sweep.Runs(t, 1)); seed++ {
 			p, err := from.Plan(ch.Question(), seed, 3)
 			if err != nil {
 				t.Fatal(err)
@@ -112,7 +111,6 @@ func TestUpdatesAreSurvived(t *testing.T) {
 // Topics are created, extended, reconfigured and deleted while clients work. No partition may
 // block, and the new partitions must receive records.
 func TestUpdatesOfTopicsAreSurvived(t *testing.T) {
-	tier.Need(t, tier.Long, "it runs several clusters")
 	shop, ch, err := change(t, func(c *Cluster) {
 		c.Topics = []cluster.Topic{{Name: "orders", Partitions: 9, Replicas: 3, Configs: c.Topics[0].Configs}, {Name: "returns", Partitions: 3, Replicas: 3}}
 		c.Topics[0].Configs = append(c.Topics[0].Configs, cluster.Setting{Key: "segment.ms", Value: "600000"})

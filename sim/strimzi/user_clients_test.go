@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/tier"
 	"trial/sim/cluster"
 )
 
@@ -64,9 +63,6 @@ func TestAnUpdateChangesPermissions(t *testing.T) {
 		}
 		if err != nil {
 			t.Fatal(err)
-		}
-		if x.rolls && !tier.Is(tier.Full) {
-			continue // a rolling restart takes two seconds
 		}
 		a := x.from.Judge(ch.Question(), []cluster.Result{cluster.Run(p, ch.Question().RunOptions(&p))})
 		got := textsOf(a.Restricted)

@@ -10,7 +10,7 @@ var floors = []struct {
 	of, not []string // without of, the rule is for the whole product
 	why     string
 }{
-	{[]string{"internal/..."}, []string{"cmd/...", "try/...", "sim/...", "host/...", "examples/...", "seeds"}, "a tool belongs to tools, and a suite to tests"},
+	{[]string{"internal/..."}, []string{"cmd/...", "try/...", "sim/...", "host/...", "examples/...", "seeds/..."}, "a tool belongs to tools, and a suite to tests"},
 	{nil, forDevelopers, "the product imports no tool and no suite"},
 }
 

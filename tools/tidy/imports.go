@@ -51,6 +51,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"internal/testkit/sweep"}, Why: "it knows nothing of what the seeds test"},
 	{Of: []string{"internal/moved", "internal/release", "internal/site", "internal/image", "internal/dev/..."}, May: []string{"internal/moved"}, Why: "released paths only start their tools"},
 	{Of: []string{"tools/evidence"}, May: []string{"internal/atomicfile"}, Why: "it writes tables, and measures nothing"},
+	{Of: []string{"tools/storedplans"}, May: []string{"seeds/...", "sim/cluster"}, Why: "it reads and runs stored plans for tests"},
 	{Of: []string{"tools/scoreboard/..."}, May: []string{"tools/scoreboard/board"}, Why: "it reads the JSON of any release of simrun"},
 	{Of: []string{"internal/testkit/faultyhost"}, Third: []string{"golang.org/x/sys"}, Why: "it starts a test again, and knows nothing of what it tests"},
 	{Of: []string{"internal/testkit/jartest"}, Why: "it writes an archive, and knows no class"},
@@ -239,7 +240,8 @@ var ImportRules = []ImportRule{
 	{Of: []string{"try/command"}, May: []string{"sim/green", "internal/atomicfile", "try/internal/...", "sim/...", "clock", "faults", "internal/cli", "internal/escape", "internal/input", "internal/lessgc", "internal/parallel", "internal/phrase", "internal/textfile", "internal/xslices"},
 		Third: []string{"github.com/spf13", "golang.org/x/sys", "golang.org/x/term"}, Why: "it reads flags and prints"},
 	{Of: []string{"cmd/simtest"}, May: []string{"internal/detruntime", "internal/escape"}, Why: "it must compile quickly"},
-	{Of: []string{"cmd/...", "seeds", "examples/...", "sim/simtest"}, May: []string{"internal/testcache", "sim/green", "cmd/simrun/internal/...", "sim/oracle", "try/command", "try/enginefile", "try/goprogram", "internal/cli", "internal/input", "internal/kafkaenv", "internal/parallel", "sim/...", "sim", "host", "host/...", "faults", "clock", "checks/...", "checks", "client/...", "engine/...", "engine", "internal/amount", "internal/detruntime", "internal/escape", "internal/lessgc", "internal/mutant", "internal/page", "internal/testkit/pagetest", "internal/phrase", "internal/process", "internal/reuse", "internal/spell", "internal/textfile", "internal/wire", "internal/wiretap", "internal/configfile", "internal/xslices"},
+	{Of: []string{"seeds/..."}, May: []string{"seeds/expect", "checks", "sim/cluster", "internal/xslices"}, Why: "a stored plan needs only a run and its result"},
+	{Of: []string{"cmd/...", "examples/...", "sim/simtest"}, May: []string{"internal/testcache", "sim/green", "cmd/simrun/internal/...", "sim/oracle", "try/command", "try/enginefile", "try/goprogram", "internal/cli", "internal/input", "internal/kafkaenv", "internal/parallel", "sim/...", "sim", "host", "host/...", "faults", "clock", "checks/...", "checks", "client/...", "engine/...", "engine", "internal/amount", "internal/detruntime", "internal/escape", "internal/lessgc", "internal/mutant", "internal/page", "internal/testkit/pagetest", "internal/phrase", "internal/process", "internal/reuse", "internal/spell", "internal/textfile", "internal/wire", "internal/wiretap", "internal/configfile", "internal/xslices"},
 		Third: []string{"github.com/spf13", "github.com/prometheus", "github.com/schollz/progressbar", "golang.org/x/sys", "golang.org/x/term", "github.com/twmb/franz-go/pkg/kmsg", "pgregory.net/rapid"}, Why: "faces use the whole"},
 }
 

@@ -11,6 +11,7 @@ import (
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
+	"trial/internal/testkit/sweep"
 )
 
 func TestAFreshClusterHasAControllerWithin100ms(t *testing.T) {
@@ -240,10 +241,7 @@ func runStorm(t *testing.T, seed uint64, voters int, opts ...option) *testWorld 
 }
 
 func TestQuorumUnderFaults(t *testing.T) {
-	seeds := uint64(60)
-	if testing.Short() {
-		seeds = 10
-	}
+	seeds := uint64(sweep.Runs(t, 10))
 	elections := 0
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

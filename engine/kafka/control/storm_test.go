@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"trial/clock"
+	"trial/internal/testkit/sweep"
 )
 
 func brokerStorm(t *testing.T, seed uint64, opts ...option) *testWorld {
@@ -21,10 +22,7 @@ func brokerStorm(t *testing.T, seed uint64, opts ...option) *testWorld {
 }
 
 func TestBrokersRecoverAfterFaults(t *testing.T) {
-	seeds := uint64(40)
-	if testing.Short() {
-		seeds = 6
-	}
+	seeds := uint64(sweep.Runs(t, 6))
 	changes, fetched, cleaned := 0, 0, 0
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/view"
+	"trial/internal/testkit/sweep"
 )
 
 // namedVoters is a batch with a voters record.
@@ -255,10 +256,7 @@ func TestAnUncommittedVoterSetIsRolledBack(t *testing.T) {
 }
 
 func TestVoterChangesUnderFaults(t *testing.T) {
-	seeds, changed := uint64(60), 0
-	if testing.Short() {
-		seeds = 10
-	}
+	seeds, changed := uint64(sweep.Runs(t, 10)), 0
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			w := newWorld(t, seed, 3, 5, false, withDirs(true)).start()

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -13,9 +13,10 @@ import (
 
 // A required refusal is checked only if such a request arrives. With -v the test prints the counts.
 func TestDefaultSeedsMeetEachFence(t *testing.T) {
-	tier.Need(t, tier.Full, "it runs the default seeds")
+	const defaultSeeds = 125
+	runs := min(defaultSeeds, sweep.Runs(t, 4))
 	met := map[string]int{}
-	for seed := range uint64(125) {
+	for seed := range uint64(runs) {
 		p, err := scenario.Draw(seed+1, scenario.Options{Scenario: plan.Core})
 		if err != nil {
 			t.Fatal(err)
@@ -38,7 +39,8 @@ func TestDefaultSeedsMeetEachFence(t *testing.T) {
 		"stale member epoch": consumer, "future member epoch": consumer, "stale member id": members, "stale instance id": members,
 	} {
 		for _, api := range apis {
-			if met[api+" with a "+value] == 0 {
+			common := api == "Fetch" && value == "stale leader epoch" // some others occur only twice in all default seeds
+			if met[api+" with a "+value] == 0 && (common || runs == defaultSeeds) {
 				t.Errorf("no %s has a %s", api, value)
 			}
 		}

@@ -10,7 +10,7 @@ import (
 
 	"trial/clock"
 	"trial/internal/testkit/golden"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
 )
 
@@ -31,9 +31,9 @@ func TestStories(t *testing.T) {
 
 // The output contains only guaranteed results, so it does not depend on seed and latencies.
 func TestStoriesReadTheSameInOtherClimates(t *testing.T) {
-	tier.Need(t, tier.Full, "it repeats every story")
 	t.Parallel()
-	for _, c := range otherConditions() {
+	others := otherConditions()
+	for _, c := range others[:min(len(others), sweep.Runs(t, 1))] {
 		t.Run(plan.SeedString(c.seed), func(t *testing.T) {
 			golden.Check(t, stories, func(*testing.T) golden.World { return &play{conditions: c} })
 		})

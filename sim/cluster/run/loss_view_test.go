@@ -8,7 +8,6 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 	"trial/sim/cluster/world"
@@ -42,7 +41,6 @@ func TestALossExcusesOnlyTheGroupsThatItCanBlock(t *testing.T) {
 
 // The members of all groups stand still after the faults. V7 must report that also if an election has lost records.
 func TestGroupsAreCheckedAfterAnAllowedLoss(t *testing.T) {
-	tier.Need(t, tier.Normal, "it searches for a run with a loss")
 	t.Parallel()
 	unclean := []plan.Setting{{Key: "unclean.leader.election.enable", Value: "true"}, {Key: plan.MinISR, Value: "1"}}
 	for seed := range uint64(40) {

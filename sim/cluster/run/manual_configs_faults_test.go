@@ -6,7 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )
@@ -22,7 +22,7 @@ var extremeRows = []fieldRow{
 
 // No combination of accepted values makes the checkers report a correct cluster.
 func TestFieldsRaiseNoFalseAlarmUnderFaults(t *testing.T) {
-	for _, seed := range tier.Sweep(t, 5, 10, 500) {
+	for seed := range uint64(sweep.Runs(t, len(clientKinds))) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			p, err := scenario.Draw(seed, scenario.Options{Brokers: 3, Mode: plan.Budget, For: 20 * clock.Second, NoClients: true,
 				Topics: []plan.Topic{{Name: "orders", Partitions: 2, Replicas: 3}, {Name: "bills", Partitions: 1, Replicas: 3}}})

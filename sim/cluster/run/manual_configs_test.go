@@ -10,7 +10,6 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/internal/record/codec"
-	"trial/internal/testkit/tier"
 )
 
 // fieldRow is a value for a field of a configuration. Unless it is refused, it must change what the client sends or what
@@ -204,7 +203,6 @@ var clientKinds = []clientKind{
 }
 
 func TestEachFieldHasAnEffectOrIsRefused(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
 	for _, kind := range clientKinds {
 		without := map[string]*fieldRun{}
 		for _, row := range kind.rows {

@@ -6,11 +6,9 @@ import (
 	"testing"
 
 	"trial/engine/kafka/control/configs"
-	"trial/internal/testkit/tier"
 )
 
 func TestEveryEffectiveConfigIsDrawnOrExcluded(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
 	plans, err := crossedPlans()
 	if err != nil {
 		t.Fatal(err)

@@ -7,7 +7,6 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
 )
 
@@ -34,7 +33,6 @@ func TestPlansOfCoreWithGroupsHaveTransactionsAndStallAMember(t *testing.T) {
 }
 
 func TestEachSubjectFitsTheOptions(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
 	for _, o := range []Options{
 		{Brokers: 1}, {Brokers: 2}, {Brokers: 7}, {For: clock.Second}, {For: 5 * clock.Minute}, {Mode: plan.Unbounded, Acks: "0"},
 		{NoClients: true}, {Set: []plan.Setting{{Key: plan.TxnFeature, Value: "1"}}},

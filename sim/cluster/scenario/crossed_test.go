@@ -9,7 +9,6 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/faults"
-	"trial/internal/testkit/tier"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
@@ -87,7 +86,6 @@ var rarePairs = map[[2]string]string{
 }
 
 func TestEveryPairOfFeaturesMeets(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
 	plans, err := crossedPlans()
 	if err != nil {
 		t.Fatal(err)

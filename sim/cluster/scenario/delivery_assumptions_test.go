@@ -4,12 +4,12 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 )
 
 func TestDeliveryPlansAreAsAssumed(t *testing.T) {
 	cases := DeliveryCases()
-	for seed := range uint64(tier.Runs(t, 70, 200, 2000)) {
+	for seed := range uint64(sweep.Runs(t, len(cases))) {
 		p, err := cases[int(seed)%len(cases)].Draw(seed)
 		if err != nil || p.For != 30*clock.Second {
 			t.Fatalf("%v\n%v", err, &p)

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"trial/engine"
-	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/situation"
 )
@@ -14,7 +13,6 @@ import (
 var zooKeeperAlone = &plan.Engine{Name: "zookeeper:3.9.2", Release: [2]int{3, 9}, Metadata: plan.FromZooKeeper, Driver: true}
 
 func TestPlansOfAnEnsembleAreValidAndParse(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
 	for _, name := range ensembleScenarios {
 		for seed := range uint64(15) {
 			servers := int32(1 + seed%5)

@@ -4,12 +4,10 @@ import (
 	"testing"
 
 	"trial/faults"
-	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
 )
 
 func TestTheGateIsWhatCoreDraws(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
 	g := NewGate()
 	for seed := uint64(900_000); seed < 900_100; seed++ {
 		p, err := Draw(seed, Options{Scenario: plan.Core})

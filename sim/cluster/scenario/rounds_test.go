@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"trial/faults"
-	"trial/internal/testkit/tier"
 	"trial/sim/cluster/plan"
 )
 
@@ -18,7 +17,6 @@ var (
 )
 
 func TestGeneratedPlansFitTheirEngine(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
 	for _, e := range []*plan.Engine{newest, middle, oldest} {
 		hitsServer := false
 		for _, sc := range Scenarios {

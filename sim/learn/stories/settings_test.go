@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
@@ -69,7 +69,7 @@ func TestEverySettingOfClientsIsTried(t *testing.T) {
 
 // Each of these settings once made a story say something that its run had not shown.
 func TestAStorySaysWhatASettingDid(t *testing.T) {
-	for i, c := range []struct{ story, set, says, not string }{
+	for _, c := range []struct{ story, set, says, not string }{
 		{"acks", "topic=other", "refused: topic", ""},
 		{"offset-reset", "group.id=one", "refused: group.id", ""},
 		{"send", "rate=100000", "refused: the producers would send", ""},
@@ -93,9 +93,6 @@ func TestAStorySaysWhatASettingDid(t *testing.T) {
 		{"two-consumers", "time=20ms", "waited with one consumer", "fell behind"},
 		{"nearest-replica", "replica.selector.class=", "all consumers read from the leader", "in the same rack"},
 	} {
-		if i > 5 && !tier.Is(tier.Normal) {
-			break
-		}
 		if _, text := told(c.story, c.set); !strings.Contains(text, c.says) || c.not != "" && strings.Contains(text, c.not) {
 			t.Errorf("%s with %s must say %q, and not %q:\n%s", c.story, c.set, c.says, c.not, text)
 		}
@@ -113,15 +110,12 @@ var (
 
 // The checks here use the result of the run and the settings, and not the evidence of the stories.
 func TestEveryStoryWithEverySetting(t *testing.T) {
-	tier.Need(t, tier.Normal, "it runs stories")
-	const sample = 149 // a prime, so that the sample has different settings
-	step := tier.Pick(0, sample, 1)
-	for i := 0; i < len(all)*len(tried); i += step {
+	const step = 1009 // a large prime, so that a few runs have different stories and settings, and enough runs have each pair
+	pairs := len(all) * len(tried)
+	for n := range min(pairs, sweep.Runs(t, 12)) {
+		i := n * step % pairs
 		s, set := all[i/len(tried)], tried[i%len(tried)]
 		t.Run(s.Name+"/"+set, func(t *testing.T) {
-			if i%sample != 0 {
-				tier.Rotate(t, i, 7)
-			}
 			t.Parallel()
 			r, text := told(s.Name, set)
 			t.Log(text)

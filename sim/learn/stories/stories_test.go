@@ -7,19 +7,18 @@ import (
 
 	"trial/clock"
 	"trial/internal/lessgc"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 	"trial/sim/cluster"
 	"trial/sim/learn/play"
 )
 
 func init() { lessgc.Set() }
 
-// What a story teaches must not depend on the seed or on the latency of the network. SIM_RUNS is the number of seeds.
+// What a story teaches must not depend on the seed or on the latency of the network.
 func TestEveryStoryHoldsWithOtherSeedsAndLatencies(t *testing.T) {
-	tier.Need(t, tier.Long, "it runs every story")
-	seeds := tier.Sweep(t, 0, 1, 8)
+	seeds := uint64(sweep.Runs(t, 1))
 	for k, s := range All() {
-		for _, seed := range seeds {
+		for seed := range seeds {
 			t.Run(s.Name, func(t *testing.T) {
 				t.Parallel()
 				p, err := s.PlanWith(uint64(k)+2+seed, nil)

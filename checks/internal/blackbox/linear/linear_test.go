@@ -421,7 +421,7 @@ func TestAllChecksAgreeWithAFullEnumeration(t *testing.T) {
 			bad++
 		}
 	})
-	if (good == 0 || bad == 0) && !testing.Short() { // about one in ten is invalid: -short generates too few
+	if good == 0 || bad == 0 { // about one in ten is invalid
 		t.Errorf("%d valid and %d invalid histories: the test proves nothing", good, bad)
 	}
 }
@@ -489,7 +489,7 @@ func TestAllChecksAgreeOnDeliveries(t *testing.T) {
 			bad++
 		}
 	})
-	if (good == 0 || bad == 0) && !testing.Short() { // about one in ten is invalid: -short generates too few
+	if good == 0 || bad == 0 { // about one in ten is invalid
 		t.Errorf("%d valid and %d invalid histories: the test proves nothing", good, bad)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"trial/disk/simdisk"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 )
 
 // recordChecker is a checker for properties that all replicas must have at all times.
@@ -346,7 +346,7 @@ func (j *recordChecker) end(c *cluster) {
 	}
 }
 
-func propertySeeds(t testing.TB) int { return tier.Runs(t, 60, 60, 600) }
+func propertySeeds(t testing.TB) int { return sweep.Runs(t, 60) }
 
 func TestAcknowledgedRecordsSurviveCleanElections(t *testing.T) {
 	acked := 0

@@ -1,24 +1,21 @@
-//go:build linux && (amd64 || arm64)
-
-package seeds
+package plans
 
 import (
 	"io"
 	"testing"
 
-	"trial/internal/testkit/tier"
 	"trial/sim/cluster"
 	"trial/sim/cluster/scenario"
 	"trial/sim/engines"
+	"trial/tests/internal/planrun"
+	"trial/tools/storedplans"
 )
 
 func TestPlansOnZooKeeper(t *testing.T) {
-	tier.Part(t, "kafka", "it starts ZooKeeper")
-	runPlans(t, "zookeeper", func(r *cluster.Result) bool { return r.Acked > 0 })
+	planrun.OnZooKeeper(t, storedplans.WithPrefix(t, "zookeeper/"))
 }
 
 func TestRoundsOnZooKeeperPassAndRepeat(t *testing.T) {
-	tier.Part(t, "kafka", "it starts ZooKeeper")
 	e, err := engines.Load("zookeeper:3.9.2", io.Discard)
 	if err != nil {
 		t.Fatal(err)

@@ -1,4 +1,4 @@
-package seeds
+package plans
 
 import (
 	"encoding/binary"

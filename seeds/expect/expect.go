@@ -1,0 +1,55 @@
+// Package expect (internal) compares a run with the lines of its stored plan. The suites use it for runs with other options
+// or engines than [trial/seeds.File.Run] has.
+//
+// Not here: the format of the file (seeds).
+package expect
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"trial/checks"
+	"trial/sim/cluster"
+)
+
+// Result returns an error unless the run has one of the accepted results, all these loss cases and all these probes.
+func Result(r *cluster.Result, accepted, loses, reaches []string) error {
+	if got := r.First(); !slices.Contains(accepted, got) {
+		return fmt.Errorf("%s\nfirst was %s, want %s", r.Sentence(), got, strings.Join(accepted, " or "))
+	}
+	for _, c := range loses {
+		if !r.Shows(c) {
+			return fmt.Errorf("loss case %s did not occur; other cases: %s. Does the simulator now generate milder faults? If the change is intended, find another plan (docs/inside/broker-failures.md)",
+				c, listed(shown(r)))
+		}
+	}
+	for _, p := range reaches {
+		if !r.Reached(p) {
+			var names []string
+			for _, q := range r.Probes {
+				names = append(names, q.Name)
+			}
+			return fmt.Errorf("probe %s was not reached; other probes: %s. Does the simulator now generate milder faults? If the change is intended, find another plan (docs/inside/broker-failures.md)",
+				p, listed(names))
+		}
+	}
+	return nil
+}
+
+func shown(r *cluster.Result) []string {
+	var list []string
+	for _, c := range checks.LossCases() {
+		if r.Shows(c.Name) {
+			list = append(list, c.Name)
+		}
+	}
+	return list
+}
+
+func listed(names []string) string {
+	if len(names) == 0 {
+		return "none"
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,44 @@
+package mutants
+
+import (
+	"testing"
+
+	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/tools/evidence"
+)
+
+// defaultSeeds is the number of seeds of simrun run.
+const defaultSeeds = 125
+
+// BenchmarkDefaultRun counts the mutants for which simrun run --mutant ID fails.
+func BenchmarkDefaultRun(b *testing.B) {
+	found, whole := each(b, firstFailure)
+	if !whole {
+		return
+	}
+	table := evidence.Table{Name: "default-run"}
+	table.Add("seeds", "mutants found")
+	for _, limit := range []uint64{10, defaultSeeds} {
+		table.Add(limit, share(found, func(seed uint64) bool { return seed != 0 && seed <= limit }))
+	}
+	publish(b, table)
+}
+
+// firstFailure returns the first default seed that fails only with the mutant, or 0.
+func firstFailure(b *testing.B, q *cluster.Quarry) uint64 {
+	for seed := uint64(1); seed <= defaultSeeds; seed++ {
+		p := draw(b, seed, cluster.Options{Scenario: plan.Core, Mutant: q.ID})
+		r := cluster.Run(p, cluster.RunOptions{})
+		if !r.Failed() {
+			continue
+		}
+		p.Mutant = ""
+		r = cluster.Run(p, cluster.RunOptions{})
+		if r.Failed() {
+			b.Fatalf("not even the correct engine passes seed %d: %s", seed, r.Sentence())
+		}
+		return seed
+	}
+	return 0
+}

@@ -1,0 +1,74 @@
+// Package mutants measures how often and by which rules Trial finds the mutants. The rates take hours. A benchmark writes its
+// table into the evidence only after it has measured all mutants:
+//
+//	go test -C tests -tags mutants -timeout 0 -bench Rates ./benchmarks/mutants
+//	go test -C tests -tags mutants -bench Rates/REP-01 ./benchmarks/mutants
+package mutants
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+
+	"trial/internal/lessgc"
+	"trial/internal/mutant"
+	"trial/internal/xslices"
+	"trial/sim/cluster"
+	"trial/tests/internal/suite"
+	"trial/tools/evidence"
+)
+
+func init() { lessgc.Set() }
+
+func command(b *testing.B) string {
+	return "go test -C tests -tags mutants -timeout 0 -bench " + strings.TrimPrefix(b.Name(), "Benchmark") + " ./benchmarks/mutants"
+}
+
+// each measures each mutant in a benchmark of its own. whole reports that all have run, and that none has failed.
+func each[T any](b *testing.B, measure func(*testing.B, *cluster.Quarry) T) (results []T, whole bool) {
+	if !mutant.Enabled {
+		b.Fatal("this benchmark needs the mutants: " + command(b))
+	}
+	for _, q := range cluster.Quarries {
+		var once sync.Once // a measurement counts seeds and not time, so a repetition has the same result
+		b.Run(q.ID, func(b *testing.B) {
+			once.Do(func() {
+				result := measure(b, &q)
+				results = append(results, result)
+				b.Logf("%+v", result)
+			})
+			b.ReportMetric(0, "ns/op")
+		})
+	}
+	return results, len(results) == len(cluster.Quarries) && !b.Failed()
+}
+
+func publish(b *testing.B, table evidence.Table) {
+	table.Command = command(b)
+	err := table.Write(suite.Path())
+	if err != nil {
+		b.Fatal(err)
+	}
+}
+
+// share returns a text such as "3 of 5".
+func share[T any](list []T, counts func(T) bool) string {
+	return fmt.Sprintf("%d of %d", xslices.Count(list, counts), len(list))
+}
+
+func draw(b *testing.B, seed uint64, o cluster.Options) cluster.Plan {
+	p, err := cluster.Draw(seed, o)
+	if err != nil {
+		b.Fatal(err)
+	}
+	return p
+}
+
+func hunt(b *testing.B, q *cluster.Quarry, first uint64, limit int, o cluster.HuntOptions) cluster.Hunted {
+	h, err := cluster.Hunt(q.ID, first, limit, o)
+	if err != nil {
+		b.Fatal(err)
+	}
+	return h
+}

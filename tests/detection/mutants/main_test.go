@@ -1,0 +1,39 @@
+// Package mutants shows that Trial finds the bugs that the tag mutants plants: in unit tests, with stored plans, and by a search
+// of seeds. tests/benchmarks/mutants measures how often.
+package mutants
+
+import (
+	"fmt"
+	"os"
+	"testing"
+
+	"trial/internal/lessgc"
+	"trial/internal/mutant"
+	"trial/internal/xslices"
+	"trial/sim/cluster"
+	"trial/tests/internal/detect"
+	"trial/tools/storedplans"
+)
+
+func TestMain(m *testing.M) {
+	if !mutant.Enabled {
+		fmt.Fprintln(os.Stderr, "these tests need the mutants: run .ci/full mutants, or go test -C tests -tags mutants -timeout 1h ./detection/mutants")
+		os.Exit(1)
+	}
+	lessgc.Set()
+	m.Run()
+}
+
+func TestPlansOfMutants(t *testing.T) {
+	plans := xslices.Filter(storedplans.OfTrial(t), storedplans.Plan.HasMutant)
+	if len(plans) == 0 {
+		t.Fatal("no stored plan has a mutant")
+	}
+	for _, p := range plans {
+		t.Run(p.Name(), func(t *testing.T) {
+			detect.Resume(t)
+			t.Parallel()
+			p.Check(t, cluster.Verify)
+		})
+	}
+}

@@ -1,0 +1,148 @@
+package mutants
+
+import (
+	"fmt"
+	"math"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"trial/internal/xslices"
+	"trial/sim/cluster"
+	"trial/tests/internal/detect"
+	"trial/tools/evidence"
+)
+
+// Each search begins with the same seeds, so their count of detections compares between releases. The seeds of searchesFile were
+// chosen because they find their mutants.
+const (
+	firstSeed    = 5001
+	commonSeeds  = 20
+	searchesFile = "testdata/searches.txt"
+)
+
+// seedRange is a part of a search.
+type seedRange struct {
+	first uint64
+	limit int
+}
+
+func TestPlantedBugsAreFound(t *testing.T) {
+	further := furtherSeeds(t)
+	ids := xslices.Map(cluster.Quarries, func(q cluster.Quarry) string { return q.ID })
+	found, whole := detect.Rows(t, ids, func(t *testing.T, i int) uint64 {
+		q := &cluster.Quarries[i]
+		seed := search(t, q, further[q.ID])
+		if seed != 0 && slices.Equal(q.Rules, []string{"V17"}) {
+			showsOnlyWhileAMinorityIsDown(t, q, seed)
+		}
+		return seed
+	})
+	if whole {
+		detect.Publish(t, summary(found))
+	}
+}
+
+// search returns a seed that finds the mutant, or 0 for one that is recorded as missed.
+func search(t *testing.T, q *cluster.Quarry, further seedRange) uint64 {
+	seed := hunt(t, q, seedRange{firstSeed, commonSeeds})
+	if further.limit == 0 && seed != 0 {
+		t.Errorf("seed %d finds it now; remove its line from %s", seed, searchesFile)
+	}
+	if further.limit == 0 || seed != 0 {
+		return seed
+	}
+	seed = hunt(t, q, further)
+	if seed == 0 {
+		t.Fatalf("not found in %d seeds from %d on; have the faults or a checker become weaker?", further.limit, further.first)
+	}
+	if seed > further.first+commonSeeds {
+		t.Logf("this line in %s saves time: %s %d %d", searchesFile, q.ID, seed, further.limit)
+	}
+	return seed
+}
+
+// hunt returns the first seed of a range that finds the mutant, or 0.
+func hunt(t *testing.T, q *cluster.Quarry, r seedRange) uint64 {
+	h, err := cluster.Hunt(q.ID, r.first, r.limit, cluster.HuntOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, x := range h.Trials {
+		switch {
+		case x.Found:
+			t.Logf("seed %d: %v", x.Seed, x.Rules)
+			return x.Seed
+		case x.Other:
+			t.Logf("seed %d: %s came first, which its spec does not expect", x.Seed, x.First)
+		case x.Dirty && q.Scenario != "kip-890": // this scenario violates guarantees without a mutant, too
+			t.Errorf("not even the correct engine passes seed %d\nreplay: %s", x.Seed,
+				cluster.ReplayLine("replay", x.Seed, cluster.Options{Scenario: q.Scenario, Mode: x.Mode}))
+		}
+	}
+	return 0
+}
+
+// showsOnlyWhileAMinorityIsDown requires that a seed which finds the mutant passes without that phase.
+func showsOnlyWhileAMinorityIsDown(t *testing.T, q *cluster.Quarry, seed uint64) {
+	p, err := cluster.Draw(seed, q.Options(seed))
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.Minority = cluster.Minority{}
+	r := cluster.Run(p, cluster.RunOptions{})
+	if r.Failed() {
+		t.Errorf("seed %d without its minority: %s", seed, r.Sentence())
+	}
+}
+
+// furtherSeeds returns for each mutant the seeds that follow the common ones. A missed mutant has none.
+func furtherSeeds(t *testing.T) map[string]seedRange {
+	text, err := os.ReadFile(searchesFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	byID := map[string]seedRange{}
+	for _, q := range cluster.Quarries {
+		byID[q.ID] = seedRange{firstSeed + commonSeeds, cluster.Within}
+	}
+	for line := range strings.Lines(string(text)) {
+		id, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
+		if id == "" || id == "#" {
+			continue
+		}
+		var r seedRange
+		_, err := fmt.Sscan(rest, &r.first, &r.limit)
+		valid := rest == "missed" || err == nil && r.first >= firstSeed+commonSeeds && r.limit > 0
+		if _, known := byID[id]; !known || !valid {
+			t.Fatalf("%s: %q needs the id of a mutant, and then missed or a seed from %d on with a limit", searchesFile, line, firstSeed+commonSeeds)
+		}
+		byID[id] = r
+	}
+	return byID
+}
+
+// summary returns the table for the results of search, which are in the order of the specs.
+func summary(found []*uint64) evidence.Table {
+	below := func(end uint64) string {
+		n := xslices.Count(found, func(seed *uint64) bool { return *seed != 0 && *seed < end })
+		return fmt.Sprintf("%d of %d", n, len(found))
+	}
+	table := evidence.Table{Name: "mutants"}
+	table.Add("what", "result")
+	table.Add("mutants that a search finds", below(math.MaxUint64))
+	table.Add(fmt.Sprintf("mutants that %d seeds find", commonSeeds), below(firstSeed+commonSeeds))
+	table.Add("mutants that the first seed finds", below(firstSeed+1))
+	for i, q := range cluster.Quarries {
+		if *found[i] != 0 {
+			continue
+		}
+		reason := "the reason is not known"
+		if q.Lacks != "" {
+			reason = "seeds lack " + q.Lacks
+		}
+		table.Add("**not found:** "+q.ID+", "+q.What, reason)
+	}
+	return table
+}

@@ -1,0 +1,3 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2034
+tags=mutants
