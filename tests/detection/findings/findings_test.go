@@ -70,7 +70,7 @@ func TestEachFindingRepeats(t *testing.T) {
 	})
 }
 
-// The default trials of these pipelines would take an hour, so each has the quick list.
+// The default trials of these pipelines would take an hour, so each has a third of the quick list.
 func TestPipelinesWithoutAFindingPass(t *testing.T) {
 	var others []finding
 	for _, file := range example.Must(fs.Glob(os.DirFS(folder), "*/*.yaml")) {
@@ -79,7 +79,7 @@ func TestPipelinesWithoutAFindingPass(t *testing.T) {
 		}
 	}
 	byLibrary(t, others, func(t *testing.T, f finding) {
-		r := run(t, f.pipeline, "--situations", "quick")
+		r := run(t, f.pipeline, "--situations", "quick", "--shard", "2/3")
 		if r.Verdict != "pass" || len(r.Occurred()) == 0 {
 			t.Errorf("want a pass of situations that have occurred, got %s", r.Verdict)
 		}

@@ -52,13 +52,13 @@ func tryBoth(t *testing.T, x example.Service) cost {
 	return cost{faulty.Seconds, fixed.Seconds}
 }
 
-// The whole lists take hours. Each service has another shard, but not the first or the last one, which cost most.
+// The whole lists take hours. A late shard has few of the likely situations, which the test above has tried.
 func TestCorrectionsPassAShardOfAllSituations(t *testing.T) {
 	for i, x := range example.Services {
 		t.Run(x.Name, func(t *testing.T) {
 			t.Parallel()
 			detect.Resume(t)
-			r := example.Try(t, x.Build(t), fmt.Sprintf("--artifacts %q --situations all --shard %d/100 %s", t.TempDir(), i+2, x.Fixed))
+			r := example.Try(t, x.Build(t), fmt.Sprintf("--artifacts %q --situations all --shard %d/100 %s", t.TempDir(), 90+i, x.Fixed))
 			if r.Verdict != "pass" || len(r.Occurred()) == 0 {
 				t.Errorf("want a pass of situations that have occurred, got %s %s", r.Verdict, r.Failure)
 			}

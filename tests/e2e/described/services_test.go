@@ -68,9 +68,9 @@ func TestAStageCanNameAService(t *testing.T) {
 }
 
 func TestOnlyFaultsExcuseTheEndOfABroker(t *testing.T) {
-	// The broker must outlive its first run, which waits for the end of a consumer's session.
+	// The broker must outlive its first run, which waits for the end of a consumer's session. A fault excuses it for a minute.
 	e := example.Must(leasebroker.Load(t, strings.Replace(withJournal, "SELF broker", "SELF broker & sleep 100; exit 2", 1)))
-	for fault, want := range map[string]string{"": "EXIT", "3s cut n1 | c1 for 1s": "EXIT", "3s cut n1 | store for 1s": "pass"} {
+	for fault, want := range map[string]string{"": "EXIT", "58s cut n1 | c1 for 1s": "EXIT", "58s cut n1 | store for 1s": "pass"} {
 		p := leasebroker.Plan(e, fault)
 		p.For = 101 * clock.Second
 		if r := run.Run(p, run.RunOptions{}); r.First() != want {

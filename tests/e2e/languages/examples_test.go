@@ -14,7 +14,7 @@ func TestEachLanguageFailsWithItsMistakeAndPassesWithout(t *testing.T) {
 	for _, c := range []struct{ language, situation, file string }{
 		{"Go", "app: kill before send", "main.go"},
 		{"Python", "app: kill before send", "billing.py"},
-		{"Node", "app: kill after commit", "payments.mjs"},
+		{"Node", "app: kill before call to endpoint", "payments.mjs"},
 		{"Java", "app: kill before send", "Billing.java"},
 	} {
 		t.Run(c.language, func(t *testing.T) {
