@@ -1,15 +1,9 @@
 package command
 
 import (
-	"encoding/json"
-	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
-
-	"trial/internal/cli"
-	"trial/internal/testkit/tier"
 )
 
 func TestEachTestHasASafeFolderOfItsOwn(t *testing.T) {
@@ -21,46 +15,6 @@ func TestEachTestHasASafeFolderOfItsOwn(t *testing.T) {
 		}
 		seen[id] = true
 	}
-}
-
-func TestOneVariableRepeatsTheFailureOfATest(t *testing.T) {
-	tier.Need(t, tier.Long, "it runs processes for seconds")
-	needVirtualTime(t)
-	dir := t.TempDir()
-	t.Setenv(summaryVariable, filepath.Join(dir, "summary.md"))
-	run := func(test, faults, service string) (int, reportJSON) {
-		code, stdout, stderr := simrun(t, "try", "--in=orders", "--out=invoices", "--json", "--shrink-runs=0", "--artifacts", dir,
-			"--test", test, "--test-command=make test", "--faults", faults, "--", testBinary(), serviceFlag, service)
-		var r reportJSON
-		if err := json.Unmarshal([]byte(stdout), &r); err != nil {
-			t.Fatalf("%v: %s", err, stderr)
-		}
-		return code, r
-	}
-	code, first := run("billing", "all", "commit-first")
-	m := regexp.MustCompile(`rerun: +TRIAL_REPLAY='(.*)' make test`).FindStringSubmatch(first.Text)
-	if code != cli.ExitFail || m == nil {
-		t.Fatalf("exit code %d:\n%s", code, first.Text)
-	}
-	folder := (&frameworkTest{name: "billing"}).folder(dir)
-	if saved := string(fatal(os.ReadFile(filepath.Join(folder, "report.txt")))); saved != first.Text {
-		t.Errorf("report.txt has\n%s", saved)
-	}
-	t.Setenv(replayVariable, m[1])
-	t.Setenv("PYTEST_XDIST_WORKER", "gw1")
-	code, again := run("billing", "none", "commit-first")
-	expect(t, code, again.Text, cli.ExitFail, "bit for bit", first.Hash)
-	code, other := run("shipping", "none", "commit-first")
-	expect(t, code, other.Text, cli.ExitPass, "names another test")
-	code, corrected := run("billing", "none", "")
-	expect(t, code, corrected.Text, cli.ExitPass, "INCOMPLETE", "limited the trial to one run")
-
-	t.Setenv(replayVariable, "7")
-	code, _, stderr := simrun(t, "try", "--test=billing")
-	expect(t, code, stderr, cli.ExitUsage, "TEST:SEED:FAULTS")
-	simrun(t, "try", "--inn")
-	summary := string(fatal(os.ReadFile(filepath.Join(dir, "summary.md"))))
-	expect(t, 0, summary, 0, "### Trial: FAIL", "billing", "replay:", "### Trial: PASS", "shipping", "### Trial: ERROR", "TEST:SEED", "### Trial: ERROR", "--inn")
 }
 
 func TestTextCannotLeaveItsBlockInASummary(t *testing.T) {

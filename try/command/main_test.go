@@ -5,17 +5,19 @@ package command
 import (
 	"bytes"
 	"os"
-	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 
 	"trial/internal/cli"
 	"trial/internal/lessgc"
+	"trial/internal/testkit/testapp"
+	"trial/internal/testkit/trytest"
 )
 
+// TestMain makes the test binary a service, too. Only tests that interrupt a trial at a chosen step run it; tests/e2e/try has the others.
 func TestMain(m *testing.M) {
+	testapp.RunIfAsked()
 	lessgc.Set()
 	os.Exit(m.Run())
 }
@@ -27,18 +29,6 @@ func simrun(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	return code, out.String(), err.String()
 }
 
-// unbroken returns a text in one line.
-func unbroken(text string) string { return strings.Join(strings.Fields(text), " ") }
-
-func readText(t *testing.T, path ...string) string {
-	t.Helper()
-	data, err := os.ReadFile(filepath.Join(path...))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(data)
-}
-
 // newRoot returns a simrun that has only the commands of this package.
 func newRoot() *cobra.Command {
 	root := &cobra.Command{Use: "simrun", SilenceErrors: true, SilenceUsage: true}
@@ -47,4 +37,18 @@ func newRoot() *cobra.Command {
 	why.AddCommand(WhyTry())
 	root.AddCommand(Try(), Keep(), Accept(), why)
 	return root
+}
+
+func testBinary() string { return trytest.Must(os.Executable()) }
+
+// tryService runs simrun try with the arguments of trytest.ServiceArgs.
+func tryService(t *testing.T, flags, words string) (code int, output string) {
+	code, stdout, stderr := simrun(t, trytest.ServiceArgs(testBinary(), flags, words)...)
+	return code, stdout + stderr
+}
+
+// tryFile runs simrun try with the arguments of trytest.FileArgs.
+func tryFile(t *testing.T, text string, files map[string]string, flags ...string) (code int, output string) {
+	code, stdout, stderr := simrun(t, trytest.FileArgs(t, testBinary(), text, files, flags...)...)
+	return code, stdout + stderr
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/trytest"
 )
 
 func TestNoValueOfAFlagIsDroppedSilently(t *testing.T) {
@@ -29,29 +30,8 @@ func TestNoValueOfAFlagIsDroppedSilently(t *testing.T) {
 		var out bytes.Buffer
 		cli.Execute(cmd, strings.Split(args, ","), &out, &out)
 		fmt.Fprintf(&out, "faults <%s> %v", x.faults, x.dropped)
-		if !strings.Contains(unbroken(out.String()), want) {
+		if !strings.Contains(trytest.Unbroken(out.String()), want) {
 			t.Errorf("%s: want %q in %s", args, want, &out)
 		}
 	}
-}
-
-func TestAReplacedSettingMakesAPassIncomplete(t *testing.T) {
-	needVirtualTime(t)
-	t.Parallel()
-	code, output := tryService(t, "--out,invoices,--faults,none,--replicas,3,--replicas,1", "")
-	expect(t, code, output, cli.ExitPass, "INCOMPLETE", "--replicas has got 2 values")
-}
-
-func TestAnAcceptedShortfallPassesStrictAndHidesNoOther(t *testing.T) {
-	needVirtualTime(t)
-	t.Chdir(t.TempDir())
-	const flags = "--out,invoices,--strict,--artifacts,files,--faults,none,--replicas,3,--replicas,1"
-	code, output := tryService(t, flags, "")
-	expect(t, code, output, cli.ExitFail, "--strict: INCOMPLETE", "accept: .* accept files.mistakes")
-	code, stdout, stderr := simrun(t, "accept", "files", "our script adds it")
-	expect(t, code, stdout+stderr, cli.ExitPass, "incomplete values of --replicas")
-	code, output = tryService(t, flags, "")
-	expect(t, code, output, cli.ExitPass, "accepted: .*our script adds it", "result: +PASS;")
-	code, output = tryService(t, flags+",--seed,1,--seed,2", "")
-	expect(t, code, output, cli.ExitFail, "--strict: INCOMPLETE: --seed")
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// The scripts run beside real servers in TestTryReadsDatabases of try/command.
+// The scripts run beside real servers in TestTryReadsDatabases of tests/platforms/databases/try.
 
 func TestAServerIsKnownByItsProgram(t *testing.T) {
 	if _, found := Server([]string{"/usr/bin/psql"}, []string{"psql", "-U", "postgres"}, 0); found {

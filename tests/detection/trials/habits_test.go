@@ -1,0 +1,18 @@
+package trials_test
+
+import (
+	"testing"
+
+	"trial/internal/cli"
+	"trial/internal/testkit/trytest"
+	"trial/tests/internal/detect"
+	"trial/tests/internal/trials"
+)
+
+func TestAServiceMayEndAfterANumberOfRecords(t *testing.T) {
+	detect.Resume(t)
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	code, output := trials.Service(t, "--strict,--out,invoices,--shrink-runs,0,--situations,app: a backlog after downtime", "habit recycles")
+	trytest.Expect(t, code, output, cli.ExitPass, "has ended by itself")
+}

@@ -1,0 +1,28 @@
+package trials_test
+
+import (
+	"testing"
+
+	"trial/internal/cli"
+	"trial/internal/testkit/trytest"
+	"trial/tests/internal/detect"
+	"trial/tests/internal/trials"
+)
+
+func tryPassing(t *testing.T, promise string, flags ...string) (code int, output string) {
+	return trials.TryPassingAt(t, "bank-1", promise, flags...)
+}
+
+func TestACallBetweenServicesFailsBeforeOrAfterItsEffect(t *testing.T) {
+	detect.Resume(t)
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	code, output := tryPassing(t, "once", "--faults", `brief: 1s refuse call "POST /charge" at bank-1 with 503 for 1s; 1s refuse call at shop-1 with 503 for 1s`)
+	trytest.Expect(t, code, output, cli.ExitPass, "of 2 given faults, 1 did not happen", "at shop-1 .* no such statement or call came")
+	code, output = tryPassing(t, "once", "--faults", "brief: 1s refuse call-answer at bank-1 with 504 for 1s")
+	trytest.Expect(t, code, output, cli.ExitFail, "more than one effect")
+	code, output = tryPassing(t, "at-least-once", "--faults", "brief: 1s refuse one-call at bank-1 with 502 for 2s")
+	trytest.Expect(t, code, output, cli.ExitFail, "caught at app.py:17", `fault: refuse "POST /charge" of shop-1 at bank-1 with 502`)
+	code, output = tryPassing(t, "at-least-once", "--situations", "shop: POST /charge fails before the handler at app.py:17")
+	trytest.Expect(t, code, output, cli.ExitFail, "caught at app.py:17")
+}

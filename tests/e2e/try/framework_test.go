@@ -1,0 +1,53 @@
+package try
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"trial/internal/cli"
+	"trial/internal/testkit/testapp"
+	"trial/internal/testkit/trytest"
+	"trial/tests/internal/trials"
+)
+
+func TestOneVariableRepeatsTheFailureOfATest(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	dir := t.TempDir()
+	t.Setenv("TRIAL_SUMMARY", filepath.Join(dir, "summary.md"))
+	run := func(test, faults, service string) (int, trials.Report) {
+		code, stdout, stderr := trials.Simrun(t, "try", "--in=orders", "--out=invoices", "--json", "--shrink-runs=0", "--artifacts", dir,
+			"--test", test, "--test-command=make test", "--faults", faults, "--", trials.App(t), testapp.Service, service)
+		var r trials.Report
+		if err := json.Unmarshal([]byte(stdout), &r); err != nil {
+			t.Fatalf("%v: %s", err, stderr)
+		}
+		return code, r
+	}
+	code, first := run("billing", "all", "commit-first")
+	m := regexp.MustCompile(`rerun: +TRIAL_REPLAY='(.*)' make test`).FindStringSubmatch(first.Text)
+	if code != cli.ExitFail || m == nil {
+		t.Fatalf("exit code %d:\n%s", code, first.Text)
+	}
+	id, _, _ := strings.Cut(m[1], ":")
+	if saved := trytest.ReadText(t, dir, id, "report.txt"); saved != first.Text {
+		t.Errorf("report.txt has\n%s", saved)
+	}
+	t.Setenv("TRIAL_REPLAY", m[1])
+	t.Setenv("PYTEST_XDIST_WORKER", "gw1")
+	code, again := run("billing", "none", "commit-first")
+	trytest.Expect(t, code, again.Text, cli.ExitFail, "bit for bit", first.Hash)
+	code, other := run("shipping", "none", "commit-first")
+	trytest.Expect(t, code, other.Text, cli.ExitPass, "names another test")
+	code, corrected := run("billing", "none", "")
+	trytest.Expect(t, code, corrected.Text, cli.ExitPass, "INCOMPLETE", "limited the trial to one run")
+
+	t.Setenv("TRIAL_REPLAY", "7")
+	code, _, stderr := trials.Simrun(t, "try", "--test=billing")
+	trytest.Expect(t, code, stderr, cli.ExitUsage, "TEST:SEED:FAULTS")
+	trials.Simrun(t, "try", "--inn")
+	summary := trytest.ReadText(t, dir, "summary.md")
+	trytest.Expect(t, 0, summary, 0, "### Trial: FAIL", "billing", "replay:", "### Trial: PASS", "shipping", "### Trial: ERROR", "TEST:SEED", "### Trial: ERROR", "--inn")
+}

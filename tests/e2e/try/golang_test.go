@@ -1,0 +1,101 @@
+package try
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"trial/internal/cli"
+	"trial/internal/testkit/trytest"
+	"trial/tests/internal/trials"
+)
+
+// goService accepts each order, and calls the endpoint for it. Its argument is a further mistake.
+const goService = `package main
+
+import ("bytes"; "fmt"; "io"; "log"; "net/http"; "os")
+
+type refusal struct{ status string }
+
+func (r refusal) Error() string { os.Exit(9); return "" } // the agent must not call it
+
+func post(order []byte) error {
+	r, err := http.Post(os.Getenv("ENDPOINT_URL")+"/charge", "text/plain", bytes.NewReader(order))
+	if err != nil {
+		return fmt.Errorf("post: %w", err)
+	}
+	r.Body.Close()
+	if r.StatusCode != 200 {
+		return refusal{r.Status}
+	}
+	return nil
+}
+
+func charge(order []byte) error {
+	if err := post(order); err != nil {
+		return err
+	}
+	return nil
+}
+
+func main() {
+	switch _, err := os.Open("missing"); {
+	case os.Args[1] == "panics":
+		panic("no database")
+	case os.Args[1] == "exits" && err != nil:
+		log.Fatal(err)
+	}
+	http.ListenAndServe(":8080", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		order, _ := io.ReadAll(r.Body)
+		if os.Args[1] == "skips" && bytes.Contains(order, []byte("7")) {
+			return
+		}
+		if err := charge(order); err != nil {
+			log.Print("not charged")
+		}
+	}))
+}
+`
+
+func TestTheCodeOfAGoPackageIsWatched(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Setenv("TRIAL_CACHE", t.TempDir())
+	dir, artifacts := t.TempDir(), t.TempDir()
+	write := func(name, text string) { trytest.Must(0, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666)) }
+	write("go.mod", "module shop\ngo 1.16\n")
+	write("main.go", goService)
+	var flags []string
+	try := func(command, faults string, want int, patterns ...string) string {
+		t.Helper()
+		write("trial.yaml", trials.OrdersTrial(command))
+		code, stdout, stderr := trials.Simrun(t, slices.Concat([]string{"try", "-v", dir + "/trial.yaml", "--artifacts", artifacts, "--shrink-runs=0", "--faults", faults}, flags)...)
+		trytest.Expect(t, code, stdout+stderr, want, patterns...)
+		return stdout
+	}
+	const refusal = "brief: 1s refuse call at endpoint with 503 for 1s"
+	try(". works", "brief: 1s kill app-1 before line main.go:14 for 1s", cli.ExitPass, `0 of 4 handlers ran; never: main.go:12, main.go:23, main.go:33, main.go:41`, "result: +PASS")
+	try(". skips", "none", cli.ExitFail, "ran for it, and for no healthy record\n    main.go:38 in main.func: return\n      because of main.go:37")
+	try(". panics", "none", cli.ExitFail, `uncaught panic ended the process of app-1 \(no database\)\n    raised at main.go:31 in main`)
+	try(". exits", "none", cli.ExitFail, `fs.PathError ended the process of app-1 \(open missing`, "raised at main.go:29 in main")
+	first := try("go run . works", refusal, cli.ExitFail, `caught main.refusal, and did not try the record again \(503`, "caught at main.go:41 in main.func",
+		"raised at main.go:22 in charge", "called from main.go:40", "left the usual path", "main.go:16 in post")
+
+	t.Setenv("TRIAL_CACHE", filepath.Join(t.TempDir(), "the cache of another computer"))
+	flags = []string{"--verify", "--recorded", regexp.MustCompile(`--recorded (\S+)`).FindStringSubmatch(first)[1]}
+	try("go run . works", refusal, cli.ExitFail, "bit for bit")
+	flags = []string{"--code=off"}
+	if output := try(". works", refusal, cli.ExitFail); strings.Contains(output, "code:") {
+		t.Errorf("the code is watched:\n%s", output)
+	}
+	flags = nil
+	trytest.Must(exec.Command("go", "-C", dir, "build").Output())
+	try("./shop works", "none", cli.ExitPass, "name its Go package")
+	write("more.go", "package main\nvar _trial_ int")
+	try(". works", "none", cli.ExitPass, "the code of app is not watched: go cannot build")
+	write("more.go", "package main\nfunc f() { unused := `` \n return }")
+	try(". works", "none", cli.ExitUsage, "more.go:2:12: declared and not used")
+}

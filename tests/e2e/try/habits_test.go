@@ -1,0 +1,30 @@
+package try
+
+import (
+	"testing"
+
+	"trial/internal/cli"
+	"trial/internal/testkit/trytest"
+	"trial/tests/internal/trials"
+)
+
+func TestTryKnowsHabitsThatTheFirstRecordsHide(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	const newTopics = "--situations,app: similar topics are created before a restart"
+	for _, x := range []struct {
+		service, flags string
+		code           int
+		want           string
+	}{
+		{"late-batch", "--faults,calm", cli.ExitPass, "PASS"},
+		{"pattern", newTopics, cli.ExitPass, "PASS"},
+		{"pattern one-handler", newTopics, cli.ExitFail, "warning: +the services have committed .* of the new topic"},
+	} {
+		t.Run(x.service, func(t *testing.T) {
+			t.Parallel()
+			code, output := trials.Service(t, "--strict,--out,invoices,--shrink-runs,0,"+x.flags, "habit "+x.service)
+			trytest.Expect(t, code, output, x.code, x.want)
+		})
+	}
+}

@@ -1,0 +1,35 @@
+package try
+
+import (
+	"strings"
+	"testing"
+
+	"trial/internal/cli"
+	"trial/internal/testkit/trytest"
+	"trial/tests/internal/trials"
+)
+
+// The service has a session of six seconds, and drops all records after it has expired.
+func TestTryExpiresNoSessionOfAnIdleService(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	code, output := trials.Service(t, "--out,invoices,--verify,--faults,brief: 1s silence for 300s", "one-session")
+	trytest.Expect(t, code, output, cli.ExitPass, "PASS")
+}
+
+func TestTrySaysThatAFailureNeedsTheShortcuts(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	const flags = "--out,invoices,--replicas,1,--faults,brief: 1s silence for 60s"
+	code, output := trials.Service(t, flags, "impatient")
+	trytest.Expect(t, code, output, cli.ExitFail, "FAIL: [^\n]*not in invoices[^\n]*has not repeated with --no-shortcuts")
+	code, output = trials.Service(t, flags+",--no-shortcuts", "impatient")
+	trytest.Expect(t, code, output, cli.ExitPass, "PASS")
+
+	code, output = trials.Service(t, "--out,invoices,--no-shortcuts,--faults,1s kill app-1 after commit for 1s", "commit-first")
+	trytest.Expect(t, code, output, cli.ExitFail, "replay: [^\n]* --no-shortcuts ")
+	code, output = trials.Service(t, "--out,invoices,--faults,1s kill app-1 after commit for 1s", "commit-first")
+	if code != cli.ExitFail || strings.Contains(output, "shortcuts") {
+		t.Errorf("exit code %d:\n%s", code, output)
+	}
+}
