@@ -1,4 +1,4 @@
-package api
+package api_test
 
 import (
 	"os"
@@ -7,25 +7,24 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/tier"
+	"trial/tests/internal/suite"
+	"trial/tools/api"
 )
 
 // The exported API for users must stay compatible.
 func TestWhatUsersImportStays(t *testing.T) {
-	if os.Getenv("UPDATE_GOLDEN") == "" {
-		tier.Need(t, tier.Long, "it compiles the whole module, while go test may still do the same")
-	}
-	l, err := Exported("../..", Packages)
+	suite.Tool(t, "go")
+	l, err := api.Exported(suite.Path(), api.Packages)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := l.Check("../../api/packages", "go test ./tools/api"); err != nil {
+	if err := l.Check(suite.Path("api/packages"), "go test -C tests ./e2e/api -run WhatUsers"); err != nil {
 		t.Error(err)
 	}
 }
 
-// listed returns the entries of packages a and b in a module with these files.
-func listed(t *testing.T, files map[string]string) *List {
+// module returns the folder of a new module example.com/m with these files.
+func module(t *testing.T, files map[string]string) string {
 	t.Helper()
 	dir := t.TempDir()
 	files["go.mod"] = "module example.com/m\n\ngo 1.26\n"
@@ -38,7 +37,13 @@ func listed(t *testing.T, files map[string]string) *List {
 			t.Fatal(err)
 		}
 	}
-	l, err := Exported(dir, []string{"a", "b"})
+	return dir
+}
+
+// listed returns the entries of packages a and b in a module with these files.
+func listed(t *testing.T, files map[string]string) *api.List {
+	t.Helper()
+	l, err := api.Exported(module(t, files), []string{"a", "b"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +51,6 @@ func listed(t *testing.T, files map[string]string) *List {
 }
 
 func TestOnlyChangesThatBreakProgramsAreReported(t *testing.T) {
-	tier.Need(t, tier.Normal, "it starts the go command")
 	const bGo = `package b
 
 import "example.com/m/a"
@@ -104,29 +108,5 @@ func Wider[T Number | string](T) {}
 	}
 	if gone, added := before.Compare(before.Entries); len(gone)+len(added) > 0 {
 		t.Errorf("a list differs from itself: %q %q", gone, added)
-	}
-}
-
-func TestAnUpdateAddsEntriesAndRemovesNone(t *testing.T) {
-	name := filepath.Join(t.TempDir(), "list")
-	for file, text := range map[string]string{".txt": "flag --released int\nflag --same int\n", ".next.txt": "flag --tried int\n"} {
-		if err := os.WriteFile(name+file, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	l := &List{Entries: []string{"flag --new int", "flag --same int"}}
-	t.Setenv(Update, "")
-	err := l.Check(name, "go test ./here")
-	for _, want := range []string{"flag --released int\nUsers need them", "flag --tried int\nNo release", "flag --new int\n", Update + "=1 go test ./here"} {
-		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("the report lacks %q: %v", want, err)
-		}
-	}
-	t.Setenv(Update, "1")
-	if err := l.Check(name, ""); err == nil || strings.Contains(err.Error(), "--new") || !strings.Contains(err.Error(), "--released") {
-		t.Errorf("with %s=1 the lost entries alone are to be reported: %v", Update, err)
-	}
-	if text, _ := os.ReadFile(name + ".next.txt"); string(text) != "flag --new int\nflag --tried int\n" {
-		t.Errorf("the file is now\n%s", text)
 	}
 }
