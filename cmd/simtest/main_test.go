@@ -2,14 +2,13 @@ package main
 
 import (
 	"errors"
+	"go/build"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
-
-	"trial/internal/detruntime"
 )
 
 const asCommand = "SIMTEST_AS_COMMAND"
@@ -25,10 +24,6 @@ func TestItIsGoTestWithTheDeterministicRuntime(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("needs a shell")
 	}
-	tool, err := detruntime.FindToolchain("")
-	if err != nil {
-		t.Fatal(err)
-	}
 	dir := t.TempDir()
 	fakeGo := "#!/bin/sh\n[ \"$1\" = env ] && exec echo \"$FAKE_ENV\"\necho \"go $*\"\nexit 7\n"
 	if err := os.WriteFile(filepath.Join(dir, "go"), []byte(fakeGo), 0o700); err != nil {
@@ -42,7 +37,7 @@ func TestItIsGoTestWithTheDeterministicRuntime(t *testing.T) {
 		{"./x -tags", "simtest: the flag -tags needs a value", 2},
 	} {
 		cmd := exec.Command(os.Args[0], strings.Fields(c.args)...)
-		cmd.Env = append(os.Environ(), asCommand+"=1", `FAKE_ENV={"GOROOT": "`+tool.Root+`", "GOVERSION": "`+tool.Version+`"}`,
+		cmd.Env = append(os.Environ(), asCommand+"=1", `FAKE_ENV={"GOROOT": "`+build.Default.GOROOT+`", "GOVERSION": "`+runtime.Version()+`"}`,
 			"PATH="+dir+":"+os.Getenv("PATH"), "TRIAL_CACHE=", "XDG_CACHE_HOME="+dir, "HOME="+dir)
 		out, err := cmd.CombinedOutput()
 		if exit := (*exec.ExitError)(nil); !errors.As(err, &exit) || exit.ExitCode() != c.status || !strings.Contains(string(out), c.output) {

@@ -50,11 +50,7 @@ func TestTheStoreSurvives(t *testing.T) {
 		}
 		return
 	}
-	runs := uint64(300)
-	if testing.Short() {
-		runs = 30
-	}
-	runs, _ = number(t, "SIM_RUNS", runs)
+	runs, _ := number(t, "SIM_RUNS", 300)
 	first, one := number(t, "SIM_SEED", 1)
 	if one {
 		runs = 1

@@ -38,11 +38,7 @@ func (p probes) add(r *trialrun.Result) {
 func TestTheStoreSurvives(t *testing.T) {
 	t.Parallel()
 	sys := System(false)
-	runs := uint64(60)
-	if testing.Short() {
-		runs = 20
-	}
-	runs, _ = number(t, "SIM_RUNS", runs)
+	runs, _ := number(t, "SIM_RUNS", 60)
 	first, one := number(t, "SIM_SEED", 1)
 	if one {
 		runs = 1
@@ -92,9 +88,6 @@ func TestPlantedBugsAreFoundAndShrunk(t *testing.T) {
 		{LoseSnapshots, trialrun.RuleRest, false, 200, 0},
 	} {
 		t.Run(string(c.bug), func(t *testing.T) {
-			if testing.Short() && c.seeds > 10 {
-				t.Skip("needs many seeds")
-			}
 			sys := System(c.blackBox)
 			h, err := sys.Hunt(1, c.seeds, trialrun.HuntOptions{Options: trialrun.Options{Mutant: string(c.bug)}})
 			if err != nil {

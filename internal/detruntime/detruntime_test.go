@@ -2,36 +2,22 @@ package detruntime
 
 import (
 	"errors"
+	"go/build"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
 )
 
-func installed(t *testing.T) Toolchain {
-	t.Helper()
-	tool, err := FindToolchain("")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return tool
-}
+// installed is the Go that has built this test.
+var installed = Toolchain{Root: build.Default.GOROOT, Version: runtime.Version()}
 
-// This test fails if the source of the installed Go lacks the anchor of an edit. GO_VERSIONS="1.26.0 1.27.5" also
-// checks other versions, which the go command downloads.
+// This test fails if the source of the installed Go lacks the anchor of an edit. GOTOOLCHAIN=go1.27.5 checks another version,
+// which the go command downloads.
 func TestEveryEditFitsTheInstalledGo(t *testing.T) {
-	t.Run("installed", editsFit)
-	for _, v := range strings.Fields(os.Getenv("GO_VERSIONS")) {
-		t.Run(v, func(t *testing.T) {
-			t.Setenv("GOTOOLCHAIN", "go"+v)
-			editsFit(t)
-		})
-	}
-}
-
-func editsFit(t *testing.T) {
-	tool := installed(t)
+	tool := installed
 	files, err := Patch(tool)
 	if err != nil {
 		t.Fatalf("%s: %v", tool.Version, err)
@@ -50,7 +36,7 @@ func editsFit(t *testing.T) {
 }
 
 func TestAnotherGoSourceIsReported(t *testing.T) {
-	tool := installed(t)
+	tool := installed
 	tool.Root = sourceWithout(t, tool, "func (p *Pool) Get() any {")
 	dir := t.TempDir()
 	_, err := Write(dir, tool, nil)
@@ -93,7 +79,7 @@ func sourceWithout(t *testing.T, tool Toolchain, text string) string {
 }
 
 func TestOverlayIsWrittenOnceAndRepaired(t *testing.T) {
-	tool, dir := installed(t), t.TempDir()
+	tool, dir := installed, t.TempDir()
 	overlay, err := Write(dir, tool, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -125,7 +111,7 @@ func TestOverlayIsWrittenOnceAndRepaired(t *testing.T) {
 }
 
 func TestUnusedRuntimesAreRemoved(t *testing.T) {
-	tool, dir := installed(t), t.TempDir()
+	tool, dir := installed, t.TempDir()
 	overlay, err := Write(dir, tool, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -152,5 +138,11 @@ func TestUnusedRuntimesAreRemoved(t *testing.T) {
 	info, err := os.Stat(filepath.Join(filepath.Dir(overlay), usedFile))
 	if err != nil || time.Since(info.ModTime()) > time.Minute {
 		t.Errorf("the runtime in use is not marked: %v", err)
+	}
+}
+
+func TestAnUnknownCompilerGetsOnlyCommonFlags(t *testing.T) {
+	if flags := quickCompile(Toolchain{Root: t.TempDir()}, 16); flags != "-dwarf=false" {
+		t.Errorf("an unknown compiler on many cores gets %q", flags)
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/testkit/tier"
 	"trial/sim/bubble"
 )
 
@@ -211,7 +210,6 @@ func TestDeadlinesPassAtTheirInstant(t *testing.T) {
 }
 
 func TestWritersWaitWhileTheBrokerTakesNothing(t *testing.T) {
-	tier.Need(t, tier.Long, "it fills the buffers of a connection")
 	inBubble(t, func(t *testing.T, c *bubble.Cluster) {
 		conn := dial(t, c, "n1:9092")
 		defer conn.Close()

@@ -1,3 +1,5 @@
+//go:build detruntime
+
 package bubble_test
 
 import (
@@ -13,28 +15,17 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/internal/detruntime"
-	"trial/internal/process"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
 )
 
 // Correct clients of every kind violate no rule, whatever the faults lose and whatever removes their records.
+// franz-go holds a mutex while it waits for a producer id, which stops the time of Go's own runtime. So tests/detection/gotests
+// builds and runs this test.
 func TestRulesForExternalClientsAcceptCorrectRuns(t *testing.T) {
-	tier.Need(t, tier.Full, "it compiles the standard library")
-	if !process.CanKill { // franz-go holds a mutex while it waits for a producer id, which stops the time of Go's own runtime
-		cmd, _, err := detruntime.Test([]string{"-vet=off", "-tags", "full", "-count=1", "-run", "^" + t.Name() + "$", "."})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Errorf("%v\n%s", err, out)
-		}
-		return
-	}
 	scenarios := []string{"elections", "power", "compaction", "disks", "mixed", "blackouts"}
-	for _, seed := range tier.Sweep(t, 0, 0, 120) {
+	for seed := range uint64(sweep.Runs(t, 30)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			p, err := bubble.Draw(seed+1, cluster.Options{Scenario: scenarios[seed%6], Mode: cluster.Unbounded, For: 20 * clock.Second})
 			if err != nil {

@@ -1,3 +1,5 @@
+//go:build detruntime
+
 package bubble_test
 
 import (
@@ -13,7 +15,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/testkit/tier"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
 )
@@ -21,7 +22,6 @@ import (
 // Three unmodified members of a group with default settings are killed and paused while records arrive. Each
 // record must be read. TestOneSeedIsOneRunInEveryProcess compares the logged hashes.
 func TestMembersOfAGroupAreKilledAndPaused(t *testing.T) {
-	tier.Need(t, tier.Full, "it is a part of TestOneSeedIsOneRunInEveryProcess")
 	for _, seed := range seeds(t) {
 		trace := fnv.New64a()
 		p := quick(t, seed)

@@ -11,7 +11,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/testkit/tier"
+	"trial/internal/process"
+	"trial/internal/testkit/sweep"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
 )
@@ -22,7 +23,7 @@ type storm func(t *testing.T, c *bubble.Cluster, rng *rand.Rand)
 // seeds returns the seeds of a storm test; SIM_RUNS sets their number.
 func seeds(t *testing.T) []uint64 {
 	var out []uint64
-	for seed := range tier.Runs(t, 1, 2, 4) {
+	for seed := range sweep.Runs(t, 1) {
 		out = append(out, uint64(seed+1))
 	}
 	return out
@@ -33,7 +34,10 @@ func seeds(t *testing.T) []uint64 {
 func testStorm(t *testing.T, weather storm) {
 	for _, seed := range seeds(t) {
 		t.Run(cluster.SeedString(seed), func(t *testing.T) {
-			hashes := make([]uint64, tier.Pick(1, 1, 2))
+			hashes := make([]uint64, 1)
+			if process.CanKill { // a second run in one process must also be the same in all processes
+				hashes = append(hashes, 0)
+			}
 			for i := range hashes {
 				wall := time.Now()
 				w := &work{sent: map[uint64]at{}}
@@ -159,7 +163,6 @@ func (w *work) consume(t *testing.T, c *bubble.Cluster, k *kgo.Client, produced 
 }
 
 func TestNothingIsLostOrDoubledWhileBrokersAreKilled(t *testing.T) {
-	tier.Need(t, tier.Long, "it runs many seeds")
 	testStorm(t, func(t *testing.T, c *bubble.Cluster, rng *rand.Rand) {
 		kills := 0
 		for c.Now() < 3*time.Minute {

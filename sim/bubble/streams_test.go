@@ -15,14 +15,14 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
 )
 
 // Members of a streams group come and go, hang and commit late, during the faults of a plan. Rule G12 must follow them.
 func TestTheTasksOfAStreamsGroupViolateNoRule(t *testing.T) {
-	for _, seed := range tier.Sweep(t, 1, 2, 60) {
+	for seed := range uint64(sweep.Runs(t, 2)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			p, err := bubble.Draw(seed, cluster.Options{Scenario: "elections"})
 			if err != nil {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"trial/client"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 )
 
 type partitionsByMember = map[string][]client.TopicPartition
@@ -84,7 +84,7 @@ func TestTheStoryBlamesTheAssignorOfAService(t *testing.T) {
 }
 
 func TestACorrectAssignorPassesUnderFaults(t *testing.T) {
-	cfg := Config{Topics: []Topic{{Name: "orders", Partitions: 6}}, Faults: Budget, Seeds: tier.Runs(t, 1, 2, 100)}
+	cfg := Config{Topics: []Topic{{Name: "orders", Partitions: 6}}, Faults: Budget, Seeds: sweep.Runs(t, 2)}
 	Run(t, cfg, func(c *Cluster) {
 		cooperative := c.Rand().IntN(2) == 0
 		var last *GroupConsumer

@@ -7,12 +7,10 @@ import (
 	"time"
 
 	"trial/engine"
-	"trial/internal/testkit/tier"
 	"trial/sim/simtest"
 )
 
 func TestCheckEngineFailsUntilABrokenFeatureIsAccepted(t *testing.T) {
-	tier.Need(t, tier.Normal, "it runs a failing test in a process")
 	cfg := simtest.Config{FaultsFor: 5 * time.Second, Engine: simtest.GoEngine{MaxBrokers: 1, New: func(n simtest.Node) engine.Program {
 		n.Settings["offsets.topic.replication.factor"] = "3"
 		return n.TrialBroker()

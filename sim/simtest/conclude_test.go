@@ -1,12 +1,11 @@
 package simtest
 
 import (
-	"fmt"
+	"context"
 	"testing"
 	"time"
 
-	"trial/internal/testkit/tier"
-	"trial/sim/cluster"
+	"trial/sim/service/search"
 )
 
 func TestOneSeedWithoutTrafficFailsNoTest(t *testing.T) {
@@ -29,34 +28,6 @@ func TestARunWithoutFaultsTellsAnEmptyTestFromAnUnluckyOne(t *testing.T) {
 	})
 	cfg.WantFailure = "tests nothing"
 	Run(t, cfg, func(*Cluster) {})
-}
-
-func TestTheDefaultFindsARelayWithWeakAcks(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
-	cfg := Config{Topics: []Topic{{Name: "orders"}, {Name: "bills", Partitions: 3}}, Faults: Everywhere, Seeds: 1, WantFailure: "(acks=1)"}
-	cfg.Plan = func(p *cluster.Plan) { p.Faults = nil }
-	for partition := range 3 {
-		Run(t, cfg, func(c *Cluster) {
-			c.Service("relay", 1, func(p *Process) error {
-				in, out := p.GroupConsumer("relay", "orders", Earliest, ManualCommit), p.Producer(Acks("1"))
-				for {
-					for _, r := range in.Poll(time.Second) {
-						sent := out.SendTo("bills", partition, r.Key, r.Value)
-						c.Await(out.Settled())
-						if !sent.Acked() {
-							return sent.Err()
-						}
-					}
-					in.Commit()
-				}
-			})
-			shop := c.Producer("shop")
-			shop.SendEvery(100*time.Millisecond, 100, "orders", func(i int) (string, string) { return "", fmt.Sprint(i) })
-			c.Await(shop.Settled())
-			c.Calm()
-			c.Topic("bills", Value).AtLeastOnce(c.Acked("orders"))
-		})
-	}
 }
 
 // A static member that restarts does not notice a new partition.
@@ -82,4 +53,29 @@ func TestAKnownProblemIsNamed(t *testing.T) {
 		return nil
 	})
 	says(t, o, `a known weakness of Kafka(?s).*the new partition orders-1 has no owner`)
+}
+
+// ending records how a test ends.
+type ending struct {
+	testing.TB
+	failed, skipped bool
+}
+
+func (e *ending) Error(...any) { e.failed = true }
+func (e *ending) Skip(...any)  { e.skipped = true }
+func (e *ending) Failed() bool { return e.failed }
+
+func TestASkippedRunDoesNotExcuseTheOthers(t *testing.T) {
+	ctx, cancel := context.WithCancelCause(t.Context())
+	cancel(search.ErrBudget)
+	for left := range 2 { // seeds that the timeout keeps from running
+		e := &ending{TB: t}
+		x := newRunner(t.Name(), Config{Topics: orders}, func(*Cluster) {}).newExecutor(e)
+		x.skipped, x.search.Seeds = 1, search.Seeds{Count: left, Least: left, Draw: func(int) search.Attempt { return search.Attempt{} }}
+		x.search.Run(ctx)
+		x.conclude()
+		if e.failed != (left > 0) || e.skipped == e.failed {
+			t.Errorf("%d seeds left: failed %v, skipped %v", left, e.failed, e.skipped)
+		}
+	}
 }

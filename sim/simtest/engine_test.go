@@ -14,19 +14,9 @@ import (
 	"trial/sim/simtest"
 )
 
-var wrapped = simtest.GoEngine{New: simtest.Node.TrialBroker, KRaft: true}
+var shopTopics = []simtest.Topic{{Name: "orders", Partitions: 4}, {Name: "bills"}}
 
-func TestAServicePassesOnAGoEngine(t *testing.T) {
-	for name, kraft := range map[string]bool{"kraft": true, "polled": false} {
-		t.Run(name, func(t *testing.T) {
-			cfg := shopConfig
-			cfg.Seeds, cfg.Engine = 1, simtest.GoEngine{New: simtest.Node.TrialBroker, KRaft: kraft}
-			simtest.Run(t, cfg, func(c *simtest.Cluster) {
-				variant{protocol: classic}.charging(c, chargeFirst).AtLeastOnce(sendOrders(c))
-			})
-		})
-	}
-}
+var wrapped = simtest.GoEngine{New: simtest.Node.TrialBroker, KRaft: true}
 
 // hasty is a broker with a bug: it treats acks=all as acks=1.
 type hasty struct{ engine.Program }
@@ -69,7 +59,7 @@ func writeToALoneLeader(c *simtest.Cluster) {
 
 func TestTheRulesFindABugOfAGoEngine(t *testing.T) {
 	for _, kraft := range []bool{true, false} {
-		cfg := simtest.Config{Topics: shopConfig.Topics, Seeds: 1, Engine: simtest.GoEngine{New: simtest.Node.TrialBroker, KRaft: kraft}}
+		cfg := simtest.Config{Topics: shopTopics, Seeds: 1, Engine: simtest.GoEngine{New: simtest.Node.TrialBroker, KRaft: kraft}}
 		simtest.Run(t, cfg, writeToALoneLeader)
 		cfg.Engine, cfg.WantFailure = simtest.GoEngine{New: newHasty, KRaft: kraft}, "rule L"
 		simtest.Run(t, cfg, writeToALoneLeader)
@@ -84,7 +74,7 @@ func TestANodeKnowsItsCluster(t *testing.T) {
 		}
 		return n.TrialBroker()
 	}}
-	simtest.Run(t, simtest.Config{Topics: shopConfig.Topics, Seeds: 1, Idle: true, Engine: e, Set: map[string]string{"num.partitions": "7"}}, func(*simtest.Cluster) {})
+	simtest.Run(t, simtest.Config{Topics: shopTopics, Seeds: 1, Idle: true, Engine: e, Set: map[string]string{"num.partitions": "7"}}, func(*simtest.Cluster) {})
 	if second.Addr != "n2:9092" || len(second.Peers) != 3 || second.Peers[2].ControllerAddr != "n3:9093" || second.Settings["num.partitions"] != "7" {
 		t.Errorf("%+v", second)
 	}
@@ -110,7 +100,7 @@ func engineCase(t *testing.T, dir, name string, env ...string) string {
 
 func TestAFailureOnAGoEngineReplays(t *testing.T) {
 	if name := os.Getenv(envEngineCase); name != "" {
-		cfg := simtest.Config{Topics: shopConfig.Topics, Seeds: 1, ShrinkRuns: 2}
+		cfg := simtest.Config{Topics: shopTopics, Seeds: 1, ShrinkRuns: 2}
 		if name == "hasty" {
 			cfg.Engine = simtest.GoEngine{Name: name, New: newHasty, KRaft: true}
 		}
@@ -155,7 +145,7 @@ func TestWhatAnEngineCannotDoIsRefused(t *testing.T) {
 		"needs simtest.Run":        {Engine: wrapped, Situations: simtest.LikelySituations},
 	}
 	cfg, isCase := cases[os.Getenv(envEngineCase)]
-	cfg.Topics, cfg.Seeds, cfg.ShrinkRuns = shopConfig.Topics, 1, -1
+	cfg.Topics, cfg.Seeds, cfg.ShrinkRuns = shopTopics, 1, -1
 	switch {
 	case cfg.Situations != "":
 		simtest.Live(t, cfg, func(*simtest.LiveCluster) {})

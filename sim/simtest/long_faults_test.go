@@ -10,8 +10,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"trial/internal/testkit/tier"
 )
 
 // impatientRelay gives up a send after seven minutes. Its habit says what it does then.
@@ -55,6 +53,7 @@ func underLongFault(habit, given string) func(*LiveCluster) {
 	}
 }
 
+// tests/detection/gotests has two longer cases.
 func TestLongFaultsAreJudgedAsForPrograms(t *testing.T) {
 	const envHabit, envGiven = "SERVICE_HABIT", "GIVEN_FAULT"
 	if habit := os.Getenv(envHabit); habit != "" {
@@ -64,27 +63,20 @@ func TestLongFaultsAreJudgedAsForPrograms(t *testing.T) {
 	const held = "situation 12s hold produce from app-1 for 308s until give-up within 30m"
 	const standstill = `has no effect while one broker is away.*\nFAIL`
 	for _, c := range []struct {
-		isMain                     bool
 		habit, given, shrunk, want string
 	}{
-		{true, "drops", "", held, `AtLeastOnce: .*is not in invoices.*\nFAIL`},
-		{true, "exits", "", held, `sent after 7 minutes, calm after 7\n.*\nPASS`},
-		{true, "needs n1", "kill n1 for 90m", "calm", standstill},
-		{true, "needs n1", "kill n1 for 6m", "calm", standstill},
-		{true, "correct", "kill n1 for 90m", "calm", `calm after 1\n.*\nPASS`},
-		{true, "correct", "stall app-1 for 1s", "calm", `INCOMPLETE: [^\n]*can have no effect: .*only a program.*\nPASS`},
-		{true, "correct", "kill app-1 after call for 1s", "calm", `INCOMPLETE: [^\n]*has not come.*\nPASS`},
-		{true, "correct", "kill app-1 after fetch for 1s", "calm", `hash \w+\n=== NAME[^\n]*\n +long_faults_test.go:\d+: 1 run passed`},
-		{false, "correct", "", held, `calm after 30\n.*\nPASS`},
-		{false, "correct", "", "situation 12s silence for 3660s", `calm after 61\n.*\nPASS`},
-		{false, "needs n1", "", "12s kill n1 for 20m", standstill},
-		{false, "needs n1", "kill n1 for 2m", "calm", `calm after 0\n.*\nPASS`},
-		{false, "needs n1", "kill n1, n2 for 90m", "calm", `calm after [0-2]\n`},
+		{"drops", "", held, `AtLeastOnce: .*is not in invoices.*\nFAIL`},
+		{"exits", "", held, `sent after 7 minutes, calm after 7\n.*\nPASS`},
+		{"needs n1", "kill n1 for 90m", "calm", standstill},
+		{"needs n1", "kill n1 for 6m", "calm", standstill},
+		{"correct", "kill n1 for 90m", "calm", `calm after 1\n.*\nPASS`},
+		{"correct", "stall app-1 for 1s", "calm", `INCOMPLETE: [^\n]*can have no effect: .*only a program.*\nPASS`},
+		{"correct", "kill app-1 after call for 1s", "calm", `INCOMPLETE: [^\n]*has not come.*\nPASS`},
+		{"correct", "kill app-1 after fetch for 1s", "calm", `hash \w+\n=== NAME[^\n]*\n +long_faults_test.go:\d+: 1 run passed`},
+		{"needs n1", "", "12s kill n1 for 20m", standstill},
+		{"needs n1", "kill n1 for 2m", "calm", `calm after 0\n.*\nPASS`},
+		{"needs n1", "kill n1, n2 for 90m", "calm", `calm after [0-2]\n`},
 	} {
-		tier.Need(t, tier.Long, "it takes seconds")
-		if !c.isMain {
-			tier.Need(t, tier.Full, "the further cases vary the first ones")
-		}
 		cmd := exec.Command(os.Args[0], "-test.v", "-test.run="+exactly(t.Name()))
 		cmd.Env = append(os.Environ(), envHabit+"="+c.habit, envGiven+"="+c.given, envSeed+"=1", envShrunk+"="+c.shrunk)
 		out, _ := cmd.CombinedOutput() // the output has the verdict

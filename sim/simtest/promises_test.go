@@ -14,7 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/faults"
-	"trial/internal/testkit/tier"
 )
 
 // With the argument copierFlag the test binary is a program that copies orders to invoices.
@@ -48,7 +47,6 @@ func placeOrders(c *LiveCluster, n int) {
 }
 
 func TestAProgramIsAService(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
 	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" && runtime.GOARCH != "arm64" {
 		t.Skip("programs need Linux on amd64 or arm64")
 	}

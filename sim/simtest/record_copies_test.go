@@ -10,8 +10,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"trial/internal/testkit/tier"
 )
 
 // consume reads a topic from its start for two seconds.
@@ -37,7 +35,6 @@ func bill(c *LiveCluster, value string, ends ...func(*TransactionalProducer) *Op
 }
 
 func TestAStoryHasEveryStepThatExplainsTheFailure(t *testing.T) {
-	tier.Need(t, tier.Normal, "it has nine runs")
 	abort, commit := (*TransactionalProducer).Abort, (*TransactionalProducer).Commit
 	committed := kgo.FetchIsolationLevel(kgo.ReadCommitted())
 	for _, x := range []struct {

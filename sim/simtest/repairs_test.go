@@ -11,8 +11,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"trial/internal/testkit/tier"
 )
 
 // awaitFirstBroker is the mistake of a service that needs one certain broker.
@@ -91,7 +89,6 @@ func TestLiveTellsWhatItRepairs(t *testing.T) {
 		Live(t, Config{Topics: topics, Situations: "lasting"}, withHabit(habit))
 		return
 	}
-	tier.Need(t, tier.Long, "it takes seconds")
 	const dead, stop = "12s kill n1 for 90m", "12s stop app-1 for 1s"
 	for _, c := range []struct{ habit, faults, want, not string }{
 		{"correct", dead, `\nPASS`, "warning: 0x"},

@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"trial/internal/testkit/tier"
 )
 
 func TestTheReplayLineHasTheShrunkAttempt(t *testing.T) {
@@ -42,7 +40,6 @@ func TestTheReplayLineHasTheShrunkAttempt(t *testing.T) {
 }
 
 func TestShrinkingSaysThatItHasReachedALimit(t *testing.T) {
-	tier.Need(t, tier.Normal, "it runs a cluster several times")
 	for want, cfg := range map[string]Config{"2 runs (Config.ShrinkRuns)": {ShrinkRuns: 2}, "1s of virtual time (Config.ShrinkTime)": {ShrinkTime: time.Second}, "": {}} {
 		cfg.Topics, cfg.services = orders, true
 		r, a, o := try(t, cfg, needsBoth)
@@ -55,4 +52,12 @@ func TestShrinkingSaysThatItHasReachedALimit(t *testing.T) {
 func shrinkRun(t *testing.T, r *runner, a attempt, o outcome) (attempt, shrinking) {
 	x, in := r.newExecutor(t), input{attempt: a}
 	return x.shrink(x.judged(in.planned(), &ran{in: in, outcome: o}))
+}
+
+func TestAReplayHasThePace(t *testing.T) {
+	var a attempt
+	err := a.applyPart(attempt{pace: 2 * time.Minute}.shrunk(), nil)
+	if err != nil || a.pace != 2*time.Minute || a.applyPart("pace -1s", nil) == nil {
+		t.Errorf("%v, %v", a.pace, err)
+	}
 }

@@ -97,7 +97,7 @@ func shortfalls(o outcome) (text string) {
 	return text
 }
 
-// These tests do not pay for a second build. Those in other modules do.
+// These tests do not pay for a second build. Those of tests/e2e/gotest do.
 func init() { os.Setenv(envProcess, plainProcess) }
 
 func send(c *Cluster) {
@@ -351,3 +351,10 @@ func TestChangesOfAProducersConfig(t *testing.T) {
 }
 
 func withError(fn any) func(*Cluster) error { return newRunner("", Config{}, fn).fn }
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"trial/internal/testkit/tier"
 )
 
 // subscriber charges the orders of all topics that match a pattern. check follows its promise.
@@ -37,7 +35,6 @@ func subscriber(check func(c *LiveCluster, starts int)) func(*LiveCluster) {
 }
 
 func TestLiveHasTheWideClusterAndNewTopics(t *testing.T) {
-	tier.Need(t, tier.Long, "it takes seconds")
 	const stop, found = "payments: clean stop after fetch", "it has occurred"
 	for _, row := range []struct {
 		name, situation, want string

@@ -26,7 +26,7 @@ func TestFailuresAreFoundAndShrunk(t *testing.T) {
 	s := pingPong(nil, func(_ *trialrun.Plan, _ *trialrun.Cast, w *watcher) { w.fault = needsTwo })
 	s.Actions = []faults.Action{faults.Kill, faults.Power, faults.Cut}
 	var heard int
-	h, err := s.Hunt(1, 200, trialrun.HuntOptions{Options: trialrun.Options{For: 20 * clock.Second}, Each: func(*trialrun.Result) { heard++ }})
+	h, err := s.Hunt(1, 200, trialrun.HuntOptions{Options: trialrun.Options{For: 5 * clock.Second}, Each: func(*trialrun.Result) { heard++ }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +56,7 @@ func TestFailuresAreFoundAndShrunk(t *testing.T) {
 func TestShrinkingKeepsToItsBudget(t *testing.T) {
 	s := pingPong(nil, func(_ *trialrun.Plan, _ *trialrun.Cast, w *watcher) { w.fault = needsTwo })
 	s.Actions = []faults.Action{faults.Kill, faults.Power, faults.Cut}
-	h, err := s.Hunt(1, 200, trialrun.HuntOptions{Options: trialrun.Options{For: 20 * clock.Second}})
+	h, err := s.Hunt(1, 200, trialrun.HuntOptions{Options: trialrun.Options{For: 5 * clock.Second}})
 	if err != nil {
 		t.Fatal(err)
 	}

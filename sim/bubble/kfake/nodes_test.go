@@ -11,7 +11,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/internal/testkit/tier"
 	"trial/sim/bubble/kfake"
 )
 
@@ -23,7 +22,7 @@ type fixture struct {
 	written int64
 }
 
-// inBoth runs f with simulated brokers, and in the full tier with real ones.
+// inBoth runs f with simulated brokers, and with real ones.
 func inBoth(t *testing.T, brokers int, f func(*fixture)) {
 	run := func(t *testing.T, dial []kgo.Opt, opts ...kfake.Opt) {
 		x := &fixture{Cluster: newCluster(t, append(opts, kfake.NumBrokers(brokers), kfake.SeedTopics(1, "t"))...), t: t, dial: dial}
@@ -38,7 +37,6 @@ func inBoth(t *testing.T, brokers int, f func(*fixture)) {
 		})
 	})
 	t.Run(fmt.Sprintf("%d real", brokers), func(t *testing.T) {
-		tier.Need(t, tier.Full, "real brokers stop and start")
 		t.Parallel()
 		run(t, nil)
 	})

@@ -8,7 +8,7 @@ import (
 	"trial/checks/history"
 	"trial/client/workload"
 	"trial/faults"
-	"trial/internal/testkit/tier"
+	"trial/internal/testkit/sweep"
 	"trial/sim/cluster"
 )
 
@@ -53,12 +53,12 @@ func TestStalledHeartbeatsEndSessions(t *testing.T) {
 }
 
 func TestGeneratedPlansPass(t *testing.T) {
-	for _, seed := range tier.Sweep(t, 2, 6, 500) {
+	for seed := range sweep.Runs(t, 4) {
 		lossless, o := seed%2 == 0, Options{}
 		if lossless {
 			o = Options{Mode: cluster.Budget, Acked: true}
 		}
-		p := Plan(o).Example(int(seed))
+		p := Plan(o).Example(seed)
 		if r := cluster.Run(p, cluster.RunOptions{}); r.Failed() || lossless && r.Lost > 0 {
 			t.Errorf("example %d: %s, %d records lost\n%s", seed, r.Sentence(), r.Lost, p)
 		}

@@ -1,0 +1,59 @@
+package gotests
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"trial/tests/internal/detect"
+	"trial/tests/internal/usertest"
+)
+
+// A failure of a service with its own client is shrunk, and the printed line gives it
+// again in another process.
+func TestAFailureOfAServiceIsShrunkAndReplays(t *testing.T) {
+	t.Parallel()
+	detect.Resume(t)
+	m := usertest.Write(t, t.TempDir())
+	out := m.Fails(t, "go test -run '^TestEarlyCommits$' .") // about one seed in twenty fails
+	told := usertest.Story(t, out)
+	if !strings.Contains(told, "paid.AtLeastOnce: ") || !regexp.MustCompile(`(?m) shrunk to [1-3] in \d+ runs:$`).MatchString(told) {
+		t.Fatalf("it says:\n%s", out)
+	}
+	line := usertest.Find(t, out, `replay: (SIM_SEED=0x[0-9a-f]{16} .* test -run '\^TestEarlyCommits\$' example\.com/shop/user)\n`)
+	m.Replays(t, line, told)
+}
+
+func TestAMutantIsFoundAndReplays(t *testing.T) {
+	t.Parallel()
+	detect.Resume(t)
+	m := usertest.Write(t, t.TempDir())
+	out := m.Fails(t, "go test -o mutants.test -tags mutants -run '^TestPlantedBug$' .")
+	told := usertest.Story(t, out)
+	usertest.Find(t, told, `^rule ([A-Z]+\d*) [a-z ]+: `)
+	usertest.Find(t, told, `(?m)(shrunk to [1-4] in \d+ runs:)$`)
+	replay := usertest.Find(t, out, `replay: (SIM_SEED=\S+ SIM_SHRUNK='.+' go test -tags mutants -run \S+ example\.com/shop/user)\n`)
+	m.Replays(t, usertest.WithBinary(t, "mutants.test", replay), told)
+}
+
+func failureReplays(t *testing.T, m usertest.Folder) {
+	out := m.Fails(t, "./user.test -test.artifacts -test.outputdir \"$PWD\" -test.run '^TestOrders$'")
+	told := usertest.Story(t, out)
+	usertest.Find(t, told, `^(shop_test\.go:\d+: timed out after 1m0s of virtual time, waiting for: all acknowledged records of shop delivered to audit \(\d+ are missing\))`)
+	usertest.Find(t, told, `(records are lost, as the configuration permits: .* record \d+/\d+ \(value "order \d+"\))`)
+	usertest.Find(t, told, `\n\s+\d+\.\d{3}s  (.* sent record \d+/\d+ to n\d, the leader of orders-\d \(acks=1\))`)
+	usertest.Find(t, told, `(?m)(shrunk to [1-3] in \d+ runs:)$`)
+	replay := usertest.Find(t, out, `replay: (SIM_SEED=0x[0-9a-f]{16} SIM_SHRUNK='.+' go test -run '\^TestOrders\$' example\.com/shop/user)\n`)
+	m.Replays(t, replay, told)
+	for _, file := range []string{usertest.Find(t, out, `SIM_PLAN=(\S+\.plan)`), usertest.Find(t, out, `trace:\s+(\S+\.trace)`)} {
+		if st, err := os.Stat(file); err != nil || st.Size() == 0 {
+			t.Errorf("%s was not kept: %v", file, err)
+		}
+	}
+	fromPlan := m.Run(t, usertest.WithBinary(t, "user.test", usertest.Find(t, out, `or:\s+(SIM_PLAN=.*)`)))
+	verdict, _, _ := strings.Cut(told, "\n")
+	if !fromPlan.Failed || !strings.Contains(fromPlan.Output, verdict) {
+		t.Errorf("the plan came to\n%s\ninstead of %s", fromPlan.Output, verdict)
+	}
+}

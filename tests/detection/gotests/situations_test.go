@@ -1,0 +1,44 @@
+package gotests
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"testing"
+
+	"trial/sim/report/overview"
+	"trial/sim/simtest"
+	"trial/tests/internal/detect"
+	"trial/tests/internal/sketches"
+	"trial/tests/internal/suite"
+	"trial/tests/internal/usertest"
+)
+
+func TestACorrectServicePassesItsSituations(t *testing.T) {
+	const envCase = "SITUATIONS_CASE"
+	if situations := os.Getenv(envCase); situations != "" {
+		simtest.Live(t, simtest.Config{Topics: sketches.Orders, Situations: situations}, sketches.Skipper(false))
+		return
+	}
+	t.Parallel()
+	detect.Resume(t)
+	usertest.Temp(t).Again(t, envCase+"=load").Match(t, usertest.EndsGreen)
+	out := usertest.Temp(t).AgainWithArtifacts(t, envCase+"="+simtest.LikelySituations).Output
+	if !regexp.MustCompile(`(?s)map: +payments reads orders.*covered: +\d\d of.*odd input: after one tombstone.*\nPASS`).MatchString(out) {
+		t.Error(out)
+	}
+	d := usertest.CheckPage(t, out, "pass", overview.Warned)
+	if !slices.ContainsFunc(d.Rows, func(r overview.Row) bool { return r.Standstill > 500_000 }) {
+		t.Error("no record has waited for a restart")
+	}
+}
+
+// These are the longest cases of TestLongFaultsAreJudgedAsForPrograms in sim/simtest, which has their service.
+func TestACorrectServiceOutlastsTheLongestFaults(t *testing.T) {
+	t.Parallel()
+	detect.Resume(t)
+	for fault, minutes := range map[string]string{"hold produce from app-1 for 308s until give-up within 30m": "30", "silence for 3660s": "61"} {
+		root := usertest.Folder{Dir: suite.Path(), Env: []string{"SERVICE_HABIT=correct", "SIM_SEED=1", "SIM_SHRUNK=situation 12s " + fault}}
+		root.Says(t, goTest+"-run TestLongFaultsAreJudgedAsForPrograms ./sim/simtest", `calm after `+minutes+`\n.*\nPASS`)
+	}
+}

@@ -1,0 +1,132 @@
+package gotest
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"trial/sim/simtest"
+	"trial/tests/internal/sketches"
+	"trial/tests/internal/usertest"
+)
+
+// envCase makes the test binary play the test of a user. Its words select the code and the config.
+const envCase = "USER_CASE"
+
+func usersTest() (simtest.Config, func(*simtest.Cluster)) {
+	has := func(word string) bool { return slices.Contains(strings.Fields(os.Getenv(envCase)), word) }
+	cfg := sketches.Config
+	cfg.RandomSeeds, cfg.ShrinkRuns = has("random"), 10
+	if has("useless") {
+		cfg.Faults = simtest.NoFaults
+	}
+	if has("wanted") {
+		cfg.WantFailure = "AtMostOnce"
+	}
+	if has("refunds") {
+		cfg.Topics = append(slices.Clip(cfg.Topics), simtest.Topic{Name: "refunds"})
+	}
+	return cfg, func(c *simtest.Cluster) {
+		c.Check(!has("refunds") || c.Partitions("refunds") == 1, "the new topic is missing")
+		if has("calm") {
+			c.Calm()
+		}
+		if has("typo") {
+			c.Fault("kil n1 for 1s")
+		}
+		sketches.Mistakes[1].Test(sketches.Variant{Wrong: has("wrong")}, c)
+		if has("useless") {
+			c.Fault("kill payments-1 before send for 1s")
+			c.Effects("chrages").AtMostOnce(c.Acked("orders"))
+		}
+	}
+}
+
+// user runs the calling test again as that of a user, in a folder of its own.
+type user struct {
+	testing.TB
+	dir string
+}
+
+func newUser(t *testing.T) (u user, isUser bool) {
+	if os.Getenv(envCase) != "" {
+		cfg, body := usersTest()
+		simtest.Run(t, cfg, body)
+		return u, true
+	}
+	return user{t, t.TempDir()}, false
+}
+
+// run returns the groups of a pattern that the output must have.
+func (u user) run(words, pattern string, env ...string) []string {
+	u.Helper()
+	return usertest.Folder{Dir: u.dir}.Again(u.TB, append(env, envCase+"="+words)...).Match(u.TB, pattern)
+}
+
+func (u user) stored() []string {
+	files, _ := filepath.Glob(filepath.Join(u.dir, "testdata", "simtest", "*", "*"))
+	return files
+}
+
+func TestAFailureStaysATest(t *testing.T) {
+	u, isUser := newUser(t)
+	if isUser {
+		return
+	}
+	m := u.run("wrong", `(charges.AtMostOnce: [^\n]*).*kept:   testdata\S+(0x\w+.plan) .*replay: (SIM_SEED=\S+) SIM_SHRUNK='(.*?)'`)
+	failure, first := regexp.QuoteMeta(m[1]), `^=== RUN +\w+\n=== RUN +\w+/`+m[2]
+	u.run("wrong", failure, m[3], "SIM_SHRUNK="+m[4])
+	u.run("wrong random", first+`\n[^\n]*`+failure)
+	u.run("right refunds", first+`.*\nPASS\n`, "SIM_RUNS=1")
+	if len(u.stored()) != 1 {
+		t.Fatalf("stored: %v", u.stored())
+	}
+	if err := os.WriteFile(u.stored()[0], []byte("<<<<<<< HEAD\n"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	u.run("right", `correct or delete testdata.*line 1.*\nFAIL\n`, "SIM_RUNS=1")
+}
+
+func TestOnlyUnexpectedFailuresAreStored(t *testing.T) {
+	u, isUser := newUser(t)
+	if isUser {
+		return
+	}
+	u.run("right", `2 runs passed, with \d+ faults \(clients: \d+ [a-z]+.*; brokers: \d+ .*\nPASS\n`, "SIM_RUNS=2")
+	u.run("wrong wanted", `the wanted failure: .*\nPASS\n`)
+	u.run("right wanted", `no failure with "AtMostOnce" in 1 run.*\nFAIL\n`, "SIM_RUNS=1")
+	u.run("wrong calm", `no fault has hit a client in 10 runs.*\nFAIL\n`, "SIM_RUNS=10")
+	u.run("calm useless", `before send for 1s" had nothing to check, because the trigger .* has not come.*chrages.AtMostOnce" had nothing to check, because it has seen no effect`, "SIM_RUNS=1")
+	u.run("typo", `"kil".*\nFAIL\n`, "SIM_RUNS=1")
+	if files, _ := os.ReadDir(u.dir); len(files) > 0 {
+		t.Errorf("the test has written %v", files)
+	}
+}
+
+func TestFreshSeeds(t *testing.T) {
+	u, isUser := newUser(t)
+	if isUser {
+		return
+	}
+	seed := func(words string, env ...string) string {
+		return u.run("calm "+words, `--- \w+: \w+/(0x\w+)`, append(env, "SIM_RUNS=1ms")...)[1]
+	}
+	all := []string{seed(""), seed("random"), seed("random"), seed("", "SIM_SEED=random")}
+	if pinned := seed("random", "SIM_SEED=fixed"); pinned != all[0] || len(slices.Compact(slices.Sorted(slices.Values(all)))) != len(all) {
+		t.Errorf("by name, fresh three times: %v; pinned: %s", all, pinned)
+	}
+	u.run("calm", `a time such as 5m`, "SIM_RUNS=soon")
+}
+
+func FuzzFirstInputsFindAMistake(f *testing.F) {
+	if os.Getenv(envCase) != "" {
+		cfg, body := usersTest()
+		simtest.Fuzz(f, cfg, body)
+		return
+	}
+	user{f, f.TempDir()}.run("wrong", `charges.AtMostOnce: .*shrunk to 1 .*replay: go test [^\n]*/\^seed#\d+\$'`)
+	f.Fuzz(func(*testing.T, bool) {}) // package testing requires the call
+}

@@ -1,0 +1,2 @@
+# shellcheck shell=bash
+step debian cc gcc # for the race detector
