@@ -61,7 +61,7 @@ var allowedImports = []allowedImport{
 
 // suites are the packages that may import testing outside of test files: they have tests for other
 // packages to run.
-var suites = []string{"try", "internal/testkit/...", "tests/...", "tools/storedplans", "sim/simtest", "sim/simtest/gen", "sim/simtest/internal/property", "sim/testhost", "sim/bubble"}
+var suites = []string{"try", "internal/testkit/...", "tests/...", "tools/storedplans", "tools/release/releasetest", "sim/simtest", "sim/simtest/gen", "sim/simtest/internal/property", "sim/testhost", "sim/bubble"}
 
 // Banned reports code that would break determinism.
 func (t *Tree) Banned() []string {

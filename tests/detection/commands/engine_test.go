@@ -1,11 +1,13 @@
 package commands
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
 	"trial/internal/cli"
 	"trial/internal/mutant"
+	"trial/internal/testkit/printed"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"
@@ -71,4 +73,13 @@ func TestAQuorumMustSyncBeforeItAcknowledges(t *testing.T) {
 		}
 	}
 	t.Error("no seed loses a record without syncs")
+}
+
+func TestEngineHuntKeepsPlanAndLogs(t *testing.T) {
+	detect.Resume(t)
+	t.Parallel()
+	f := simruntest.WithEngines(t, suite.Simrun(t))
+	part := f.Expect("hunt --engine loses.yaml --virtual 6s --seeds 1 --scenario failover,access --corpus c --shard 0/1 --json", cli.ExitFail, "scenario .* is skipped")
+	report := f.Expect("collect -o plans "+f.Write("part.jsonl", part), cli.ExitFail, "of failure", "engine loses.yaml; rules", "W1", "replay plans/.* --engine loses.yaml")
+	printed.Expect(t, 0, f.Read(regexp.MustCompile(`c/engine-\S+-logs`).FindString(report)+"/n1.log"), 0, "serving")
 }

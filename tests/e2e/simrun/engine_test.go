@@ -81,14 +81,6 @@ func TestEngineRefusals(t *testing.T) {
 	f.Expect("hunt --manifest --engine /in/the/image --rounds 3", cli.ExitPass, "amd64", "--engine=/in/the/image", "--rounds=3", "4096Mi")
 }
 
-func TestEngineHuntKeepsPlanAndLogs(t *testing.T) {
-	t.Parallel()
-	f := simruntest.WithEngines(t, suite.Simrun(t))
-	part := f.Expect("hunt --engine loses.yaml --virtual 6s --seeds 1 --scenario failover,access --corpus c --shard 0/1 --json", cli.ExitFail, "scenario .* is skipped")
-	report := f.Expect("collect -o plans "+f.Write("part.jsonl", part), cli.ExitFail, "of failure", "engine loses.yaml; rules", "W1", "replay plans/.* --engine loses.yaml")
-	printed.Expect(t, 0, f.Read(regexp.MustCompile(`c/engine-\S+-logs`).FindString(report)+"/n1.log"), 0, "serving")
-}
-
 func TestEngineWithServices(t *testing.T) {
 	t.Parallel()
 	f := simruntest.WithEngines(t, suite.Simrun(t))

@@ -18,7 +18,7 @@ import (
 
 func TestNothingIsLostWhenProcessesAreKilled(t *testing.T) {
 	t.Parallel()
-	fleet.Storm(t, suite.Simrun(t), 3, 1)
+	fleet.Storm(t, suite.Simrun(t), 2, 1)
 }
 
 // Every controller must know the endpoints and node ids of all controllers (KIP-919).

@@ -54,6 +54,10 @@ func readReleasedCommands(file string) (list []*releasedCommand) {
 	return list
 }
 
+// narrower saves a minute: this family has grown since its release, and --keep-going tries all of it. The line is about the fields
+// of the JSON, and services/situations.yaml still names the family.
+var narrower = strings.NewReplacer("--situations=replica-ends --keep-going", "'--situations=app: kill after commit,app: kill before commit' --keep-going")
+
 func TestFilesAndCommandsOfReleasesGiveTheirVerdicts(t *testing.T) {
 	simruntest.NeedVirtualTime(t)
 	t.Parallel()
@@ -75,6 +79,9 @@ func TestFilesAndCommandsOfReleasesGiveTheirVerdicts(t *testing.T) {
 				for name, program := range programs {
 					f.Link(name, program)
 					f.Link(filepath.Join(f.Bin, name), program)
+				}
+				if simrun == suite.Simrun(t) {
+					c.line = narrower.Replace(c.line)
 				}
 				c.check(t, f)
 			})

@@ -10,10 +10,10 @@ import (
 	"trial/tests/internal/suite"
 )
 
-// Each command in notRun and searches must still be in the docs.
+// Each command in notRun and benchmarks must still be in the docs.
 func TestSkippedCommandsAreInTheDocs(t *testing.T) {
 	left := map[string]bool{}
-	for _, list := range []map[string]string{notRun, searches} {
+	for _, list := range []map[string]string{notRun, benchmarks} {
 		for cmd := range list {
 			left[cmd] = true
 		}

@@ -12,7 +12,7 @@ type Suite string
 // The folders that call RunCommands.
 const (
 	EndToEnd  Suite = "tests/e2e/simrun"
-	Detection Suite = "tests/detection/commands"     // commands with mutants, and searches
+	Detection Suite = "tests/detection/commands"     // commands with mutants, and benchmarks
 	Kafka     Suite = "tests/platforms/kafka/simrun" // kcat, and the scripts of Apache Kafka
 )
 
@@ -45,14 +45,14 @@ var notRun = map[string]string{
 	"simrun bench --bootstrap kafka:9093 --command-config client.properties":                     "package bench starts its clusters",
 }
 
-// searches lists the commands without mutants that belong to Detection.
-var searches = map[string]string{
+// benchmarks lists the commands without mutants that belong to Detection.
+var benchmarks = map[string]string{
 	"go test ./cmd/simrun -run xxx -bench Elections -benchtime 3x": "10,000 partitions",
 	"go test ./sim/cluster -run xxx -bench Failover":               "a thousand partitions",
 }
 
 var (
-	ofSuites  = regexp.MustCompile(`go test -C tests |\.ci/full|SIM_PUBLISH|-tags full`)
+	ofSuites  = regexp.MustCompile(`go test -C tests |\.ci/full`)
 	ofMutants = regexp.MustCompile(`mutant|rep-01`)
 )
 
@@ -71,7 +71,7 @@ func (c quoted) suite() Suite {
 	switch {
 	case strings.HasPrefix(c.cmd, "kcat "), strings.HasPrefix(c.cmd, "kafka-"):
 		return Kafka
-	case ofMutants.MatchString(c.cmd), searches[c.cmd] != "":
+	case ofMutants.MatchString(c.cmd), benchmarks[c.cmd] != "":
 		return Detection
 	}
 	return EndToEnd

@@ -7,13 +7,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"testing"
 
 	"trial/internal/cli"
 	"trial/internal/testkit/manual"
 	"trial/internal/testkit/printed"
 	"trial/internal/testkit/sweep"
+	"trial/tests/internal/example"
 	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"
 	"trial/try/command"
@@ -22,8 +22,7 @@ import (
 // The servers of the recipes must be in PATH. SIM_RUNS sets the number of generated rounds.
 func TestTrialsOfTheManualPass(t *testing.T) {
 	simruntest.NeedVirtualTime(t)
-	postgres, _ := filepath.Glob("/usr/lib/postgresql/*/bin")
-	t.Setenv("PATH", strings.Join(append(postgres, os.Getenv("PATH")), ":"))
+	t.Setenv("PATH", example.PathWithPostgres())
 	folders := t.TempDir()
 	for _, m := range manual.Trials(t, suite.Path()) {
 		t.Run(m.Name, func(t *testing.T) {
