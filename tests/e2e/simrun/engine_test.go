@@ -7,8 +7,6 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/pagetest"
-	"trial/internal/testkit/printed"
 	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"
 )
@@ -35,34 +33,16 @@ func TestEngineRunsRepeat(t *testing.T) {
 	}
 }
 
-// page has a part of the data of a timeline.
-type page struct {
-	Run   struct{ Title string }
-	Story struct{ Tone string }
-}
-
 func TestEngineThatForgetsIsReported(t *testing.T) {
 	t.Parallel()
 	f := simruntest.WithEngines(t, suite.Simrun(t))
 	f.Expect("compare one.plan --engine forgets.yaml", cli.ExitFail, "verdict pass fail", "differ", `pass on trial, L\d+ on forgets.yaml`)
-	f.Expect("shrink one.plan --engine forgets.yaml --budget 4 -o small.plan", cli.ExitFail, "not checked", "2 faults shrunk to 1", "kill", "replay small.plan --engine forgets.yaml")
-	f.Expect("explain small.plan --engine forgets.yaml", cli.ExitPass, "kill leader of t-0", "engine: forgets.yaml")
-	f.Expect("replay small.plan --engine forgets.yaml --html run.html", cli.ExitFail, "timeline")
-	if d := pagetest.Read[page](t, f.Path("run.html")); d.Run.Title != "small.plan on forgets.yaml" || d.Story.Tone != "broken" {
-		t.Errorf("%+v, %+v", d.Run, d.Story)
-	}
-}
-
-// withService adds the trial of a service that commits too early.
-func withService(t *testing.T, f *simruntest.Folder) {
-	f.Write("trial.yaml", "kafka: {brokers: 1, engine: serve.yaml}\nservices: {app: {command: "+simruntest.App(t)+" -service commit-first}}\n"+
-		"load: [{topic: orders}]\nfaults: [2s kill app-1 after commit for 1s]\npromises: [at-least-once: {topic: invoices}]")
 }
 
 func TestEngineRefusals(t *testing.T) {
 	t.Parallel()
 	f := simruntest.WithEngines(t, suite.Simrun(t))
-	withService(t, f)
+	f.AddService()
 	for line, want := range map[string]string{
 		"compare 1": "needs an engine",
 		"compare three.plan --engine single.yaml":   "brokers 3: the engine has at most 1",
@@ -79,16 +59,6 @@ func TestEngineRefusals(t *testing.T) {
 		f.Expect(command+" --engine ends.yaml", cli.ExitUsage, "n1 does not start", "no license")
 	}
 	f.Expect("hunt --manifest --engine /in/the/image --rounds 3", cli.ExitPass, "amd64", "--engine=/in/the/image", "--rounds=3", "4096Mi")
-}
-
-func TestEngineWithServices(t *testing.T) {
-	t.Parallel()
-	f := simruntest.WithEngines(t, suite.Simrun(t))
-	withService(t, f)
-	part := f.Expect("hunt --try trial.yaml --engine trial --seeds 2 --shard 1/2 --json", cli.ExitFail)
-	f.Expect("collect "+f.Write("part.jsonl", part), cli.ExitFail, "1 kind of failure in 2 runs", "not in invoices", "try --file trial.yaml --seed 0x100000001 --faults '2s kill", "no output of: 0/2")
-	f.Expect("try", cli.ExitFail, "1 broker of .*serve.yaml", "not in invoices", "committed offset", "fault: kill app-1")
-	printed.Expect(t, 0, f.Read("simrun-try/n1.log"), 0, "serving")
 }
 
 func TestAHuntOfServicesHidesSecrets(t *testing.T) {

@@ -45,3 +45,9 @@ func WithEngines(t *testing.T, simrun string) *Folder {
 	}
 	return f
 }
+
+// AddService adds the trial of a service that commits too early.
+func (f *Folder) AddService() {
+	f.Write("trial.yaml", "kafka: {brokers: 1, engine: serve.yaml}\nservices: {app: {command: "+App(f.t)+" -service commit-first}}\n"+
+		"load: [{topic: orders}]\nfaults: [2s kill app-1 after commit for 1s]\npromises: [at-least-once: {topic: invoices}]")
+}
