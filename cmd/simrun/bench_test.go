@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 )
 
 // A running cluster has no CPU times. These three brokers wrote 30 MB in a second, so each core of a broker adds 100 s for a GB.
@@ -23,7 +23,7 @@ func TestSizeCountsAllCoresOfARunningClusterAsBusy(t *testing.T) {
 	size := []string{"size", "--write", "1MB/s", "--no-simulation", "--cores", "8", "--costs", file}
 	for flags, want := range map[string]string{"": "800 s for each GB", "--costs-cores 2": "200 s for each GB"} {
 		_, out, errs := simrun(t, append(size, strings.Fields(flags)...)...)
-		if text := printed.Unbroken(out); !strings.Contains(text, want) || !strings.Contains(text, "The processor time is only an upper bound") {
+		if text := trytest.Unbroken(out); !strings.Contains(text, want) || !strings.Contains(text, "The processor time is only an upper bound") {
 			t.Errorf("with %q, want %q and the bound:\n%s%s", flags, want, out, errs)
 		}
 	}
@@ -61,7 +61,7 @@ func TestBenchExplainsWrongInput(t *testing.T) {
 		"--engine trial --set log.segment.bytes=much": "log.segment.bytes",
 		"bench_test.go":                               "is no JSON result",
 	} {
-		if code, _, errs := simrun(t, append([]string{"bench"}, strings.Fields(args)...)...); code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errs), want) {
+		if code, _, errs := simrun(t, append([]string{"bench"}, strings.Fields(args)...)...); code != cli.ExitUsage || !strings.Contains(trytest.Unbroken(errs), want) {
 			t.Errorf("%s: exit %d, %s", args, code, errs)
 		}
 	}

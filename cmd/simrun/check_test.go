@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 )
 
 func TestCheckOfASavedHistory(t *testing.T) {
@@ -39,7 +39,7 @@ func TestCheckRejectsWrongInput(t *testing.T) {
 		"--workloads streams":                 "known are records, groups, transactions",
 		"--bootstrap 127.0.0.1:0":             "is no address",
 	} {
-		if code, _, errOut := simrun(t, append([]string{"check"}, strings.Fields(args)...)...); code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errOut), want) {
+		if code, _, errOut := simrun(t, append([]string{"check"}, strings.Fields(args)...)...); code != cli.ExitUsage || !strings.Contains(trytest.Unbroken(errOut), want) {
 			t.Errorf("check %s: exit code %d, want %q in: %s", args, code, want, errOut)
 		}
 	}
@@ -48,5 +48,5 @@ func TestCheckRejectsWrongInput(t *testing.T) {
 func TestAUsageErrorOfCheckReplacesTheJUnitFile(t *testing.T) {
 	file := fileWith(t, "an earlier pass")
 	code, _, _ := simrun(t, "check", "--junit", file, "--workloads", "none")
-	printed.Expect(t, code, readText(t, file), cli.ExitUsage, "<error ", "has no result", "known are records")
+	trytest.Expect(t, code, readText(t, file), cli.ExitUsage, "<error ", "has no result", "known are records")
 }

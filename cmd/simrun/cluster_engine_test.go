@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/learn/stories"
@@ -44,7 +44,7 @@ func describeOn(text string, e *plan.Engine) string {
 			out += fmt.Sprint(" ", p.String(), c.Assumptions(q))
 		}
 	}
-	return printed.Unbroken(out)
+	return trytest.Unbroken(out)
 }
 
 func TestFilesBecomePlansForAnEngine(t *testing.T) {
@@ -100,7 +100,7 @@ func TestFilesBecomePlansForAnEngine(t *testing.T) {
 func TestAClusterHasTheVariablesOfDotEnv(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for dotEnv, want := range map[string]string{"TRIAL_NODES=3": "k-1 to 3", "TRIAL_NODES='3": ".env:1: "} {
-		fatal(0, os.WriteFile(".env", []byte(dotEnv), 0o600))
+		trytest.Must(0, os.WriteFile(".env", []byte(dotEnv), 0o600))
 		if got := describeOn("services: {k: {image: apache/kafka, scale: $TRIAL_NODES}}", unstarted(3, 9, plan.FromKRaft)); !strings.Contains(got, want) {
 			t.Errorf("%s: want %s in\n%s", dotEnv, want, got)
 		}
@@ -115,7 +115,7 @@ func TestFilesAndStoriesNameTheEngineThatTheyNeed(t *testing.T) {
 		"story acks --engine kafka:3.9.0":                                   "only the stories about ZooKeeper",
 		"story zookeeper-session --engine trial":                            "needs Apache Kafka with ZooKeeper",
 	} {
-		if code, _, errs := simrun(t, strings.Fields(args)...); code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errs), want) {
+		if code, _, errs := simrun(t, strings.Fields(args)...); code != cli.ExitUsage || !strings.Contains(trytest.Unbroken(errs), want) {
 			t.Errorf("simrun %s: exit %d, %s; want %q", args, code, errs, want)
 		}
 	}

@@ -22,7 +22,7 @@ import (
 	"trial/host/serve"
 	"trial/internal/cli"
 	"trial/internal/testkit/oauthtest"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 )
 
 const secureShop = "../../sim/strimzi/testdata/shop-secure.yaml"
@@ -169,7 +169,7 @@ func TestServeRejectsWrongClusterOptions(t *testing.T) {
 		"--secrets: mkdir":                        {"--cluster", secureShop, "--secrets", secureShop},
 	} {
 		code, out, errs := simrun(t, append([]string{"serve", "--listen", "127.0.0.1:0"}, args...)...)
-		if code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errs), want) {
+		if code != cli.ExitUsage || !strings.Contains(trytest.Unbroken(errs), want) {
 			t.Errorf("serve %s: exit %d, want %d with %q; it said %s%s", args, code, cli.ExitUsage, want, out, errs)
 		}
 	}

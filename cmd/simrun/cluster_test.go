@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 )
 
 // tiny writes a file for a cluster with one node, which has both roles and the given storage.
@@ -48,7 +48,7 @@ func TestClusterVerdictsAndExitCodes(t *testing.T) {
 		"n1 is tiny-all-0: broker and controller, 1 volume, persistent", "ignored, no effect on a verdict: spec.entityOperator",
 		"pod restart, a leader blocks", "has one replica: while its node is down it has no leader",
 	} {
-		if !strings.Contains(printed.Unbroken(out), want) {
+		if !strings.Contains(trytest.Unbroken(out), want) {
 			t.Errorf("the output lacks %q:\n%s", want, out)
 		}
 	}
@@ -152,7 +152,7 @@ func TestWrongClusterFilesExitTwo(t *testing.T) {
 		{[]string{"--cluster", good, "--update", tiny(t, "{type: ephemeral}")}, "the operator does not change the type of volumes"},
 	} {
 		code, out, errs := simrun(t, append([]string{"run"}, c.args...)...)
-		if code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errs), c.want) {
+		if code != cli.ExitUsage || !strings.Contains(trytest.Unbroken(errs), c.want) {
 			t.Errorf("simrun run %s: exit %d, want %d with %q; it said %s%s", strings.Join(c.args, " "), code, cli.ExitUsage, c.want, out, errs)
 		}
 	}
@@ -183,7 +183,7 @@ func TestAssumptionsAndDisksAreInTextAndJSON(t *testing.T) {
 	args := []string{"run", "--cluster", tiny(t, persistentClaim), "--only", "node-loss-leader,disk-space", "--seeds", "1"}
 	_, out, errs := simrun(t, args...)
 	for _, want := range []string{"Assumed: All topics have the defaults", "Persistent volumes outlive", "Assumed (1):", "disk space depends: volume 0 of tiny-all-0 (1.07 GB)"} {
-		if !strings.Contains(printed.Unbroken(out), want) {
+		if !strings.Contains(trytest.Unbroken(out), want) {
 			t.Errorf("the output lacks %q:\n%s%s", want, out, errs)
 		}
 	}

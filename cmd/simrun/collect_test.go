@@ -11,7 +11,7 @@ import (
 
 	"trial/cmd/simrun/internal/hunt"
 	"trial/internal/cli"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 )
 
 // Three parts of five: one ran twice because it was killed in the middle of a line, one has not ended.
@@ -58,7 +58,7 @@ func TestCollectMergesParts(t *testing.T) {
 	if code, _, errs := simrun(t, "replay", got.Failures[0].File, "--for", "1s"); code == cli.ExitUsage {
 		t.Errorf("the plan cannot be replayed: %s", errs)
 	}
-	if code, text, _ := simrun(t, "collect", dir); code != cli.ExitFail || !strings.Contains(printed.Unbroken(text), "2 of 5 seeds failed. With a confidence of 95 %, at most 100 % of all seeds fail.") {
+	if code, text, _ := simrun(t, "collect", dir); code != cli.ExitFail || !strings.Contains(trytest.Unbroken(text), "2 of 5 seeds failed. With a confidence of 95 %, at most 100 % of all seeds fail.") {
 		t.Errorf("exit %d\n%s", code, text)
 	}
 }
@@ -76,7 +76,7 @@ func TestCollectNamesWhatItLacks(t *testing.T) {
 	dir := t.TempDir()
 	code, out, errs := simrun(t, "collect", name, "-o", dir)
 	for _, want := range []string{"fail: rule W6 3 runs failed in this way", "needs another simrun: line 2: later", "replay: simrun replay", "the lines of 19 runs are missing"} {
-		if code != cli.ExitFail || !strings.Contains(printed.Unbroken(out), want) {
+		if code != cli.ExitFail || !strings.Contains(trytest.Unbroken(out), want) {
 			t.Errorf("exit %d, no %q:\n%s%s", code, want, out, errs)
 		}
 	}
@@ -165,7 +165,7 @@ func TestAnIncompleteHuntIsNoSuccess(t *testing.T) {
 		for _, text := range c.files {
 			args = append(args, fileWith(t, text))
 		}
-		if code, out, errs := simrun(t, args...); code != c.code || !strings.Contains(printed.Unbroken(out+errs), c.want) {
+		if code, out, errs := simrun(t, args...); code != c.code || !strings.Contains(trytest.Unbroken(out+errs), c.want) {
 			t.Errorf("%q: exit %d, want %d and %q:\n%s%s", c.files, code, c.code, c.want, out, errs)
 		}
 	}

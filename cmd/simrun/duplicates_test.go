@@ -6,7 +6,7 @@ import (
 
 	"trial/checks"
 	"trial/internal/cli"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
@@ -41,7 +41,7 @@ func TestTheSummaryNamesTransactionsWithoutAMarker(t *testing.T) {
 	const why = "allowed because Kafka writes no transaction marker to a partition without a leader, and compacts markers that a follower still needs replay: simrun replay 0x1"
 	want := "read_committed consumers: 5 records were delivered although aborted in 2 of 3 seeds, " + why +
 		" read_committed consumers: 9 records were held back in 1 of 3 seeds, " + why
-	if printed.Unbroken(out.String()) != want {
+	if trytest.Unbroken(out.String()) != want {
 		t.Errorf("it says %q, want %q", out.String(), want)
 	}
 }
@@ -50,7 +50,7 @@ func TestTheSummaryNamesTheCommandThatExplainsALoss(t *testing.T) {
 	var out strings.Builder
 	r := textReport{out: cli.NewScreen(&out), seeds: 2, losses: addCause(nil, "B", 3, 0x12d)}
 	r.printLosses()
-	if s := printed.Unbroken(out.String()); !strings.Contains(s, "allowed by acks=1 replay: ") || !strings.Contains(s, "simrun explain 0x12d") {
+	if s := trytest.Unbroken(out.String()); !strings.Contains(s, "allowed by acks=1 replay: ") || !strings.Contains(s, "simrun explain 0x12d") {
 		t.Errorf("it prints\n%s", out.String())
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 )
 
 // A hunt without --scenario runs the stored plans of all scenarios that must pass.
@@ -43,16 +43,16 @@ func TestHuntContinuesFromItsCorpus(t *testing.T) {
 	}
 	args := []string{"hunt", "--corpus", dir, "--virtual", "4s", "--scenario", "calm,kip-890", "--unreached", "--seeds"}
 	code, out, errs := simrun(t, append(args, "5")...)
-	if code != cli.ExitFail || !strings.Contains(printed.Unbroken(out), "1 kind of failure in 5 runs.") || !strings.Contains(out, "1 time T2: ") || !strings.Contains(out, "T2-known.plan") {
+	if code != cli.ExitFail || !strings.Contains(trytest.Unbroken(out), "1 kind of failure in 5 runs.") || !strings.Contains(out, "1 time T2: ") || !strings.Contains(out, "T2-known.plan") {
 		t.Fatalf("exit %d:\n%s%s", code, out, errs)
 	}
-	if !strings.Contains(printed.Unbroken(out), "has no such plans, so a checker may be wrong") {
+	if !strings.Contains(trytest.Unbroken(out), "has no such plans, so a checker may be wrong") {
 		t.Errorf("the tier is missing:\n%s", out)
 	}
 	if text, err := os.ReadFile(damaged); err != nil || string(text) != "plan 1\nbrokers many\n" || !strings.Contains(errs, "damaged.plan is skipped: line 2: brokers") {
 		t.Errorf("a damaged file must be named and stay as it is: %v\n%s", err, errs)
 	}
-	if !strings.Contains(out, "never reached") || !strings.Contains(printed.Unbroken(out), "plog: ") {
+	if !strings.Contains(out, "never reached") || !strings.Contains(trytest.Unbroken(out), "plog: ") {
 		t.Errorf("what was never reached is missing:\n%s", out)
 	}
 	_, out, errs = simrun(t, append(args, "2", "--json")...)
@@ -64,7 +64,7 @@ func TestHuntContinuesFromItsCorpus(t *testing.T) {
 	if err := os.WriteFile(part, []byte(out), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if _, merged, _ := simrun(t, "collect", part); !strings.Contains(printed.Unbroken(merged), "has no such plans") {
+	if _, merged, _ := simrun(t, "collect", part); !strings.Contains(trytest.Unbroken(merged), "has no such plans") {
 		t.Errorf("collect drops the tier:\n%s", merged)
 	}
 	var s summaryJSON
@@ -92,7 +92,7 @@ func TestHuntRejectsFlags(t *testing.T) {
 		"--seeds 1 --mutant REP1": "did you mean REP-01?",
 	} {
 		code, _, errs := simrun(t, append([]string{"hunt"}, strings.Fields(args)...)...)
-		if code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errs), want) || !strings.Contains(errs, "Run 'simrun hunt --help'") {
+		if code != cli.ExitUsage || !strings.Contains(trytest.Unbroken(errs), want) || !strings.Contains(errs, "Run 'simrun hunt --help'") {
 			t.Errorf("%s: exit %d: %s", args, code, errs)
 		}
 	}
@@ -100,7 +100,7 @@ func TestHuntRejectsFlags(t *testing.T) {
 
 func TestAGuidedHuntRunsNewSeeds(t *testing.T) {
 	code, out, errs := simrun(t, "hunt", "--guided", "--scenario", "calm", "--virtual", "1s", "--seeds", "10", "--jobs", "1")
-	if code != cli.ExitPass || !strings.Contains(printed.Unbroken(out), "0 of 10 seeds failed") {
+	if code != cli.ExitPass || !strings.Contains(trytest.Unbroken(out), "0 of 10 seeds failed") {
 		t.Errorf("exit %d:\n%s%s", code, out, errs)
 	}
 }

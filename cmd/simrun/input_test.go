@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 )
 
 // fileWith returns the name of a new file.
@@ -58,7 +58,7 @@ func TestInputAboveTheLimitsIsRefused(t *testing.T) {
 		{[]string{"replay", fileWith(t, smallPlan+"client c producer headers=2000000000\n")}, "headers=2000000000: the limit is 10000"},
 		{[]string{"replay", fileWith(t, smallPlan+"client c worker output=7\n")}, "with topics=1, input is at most 1"},
 	} {
-		if code, _, errs := simrun(t, c.args...); code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errs), c.want) {
+		if code, _, errs := simrun(t, c.args...); code != cli.ExitUsage || !strings.Contains(trytest.Unbroken(errs), c.want) {
 			t.Errorf("%q: exit %d, want %q:\n%.300s", c.args, code, c.want, errs)
 		}
 	}

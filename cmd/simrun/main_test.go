@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"io"
-	"log"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -14,7 +13,7 @@ import (
 	"trial/internal/cli"
 	"trial/internal/lessgc"
 	"trial/internal/mutant"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 	"trial/try/command"
 )
 
@@ -99,7 +98,7 @@ func TestWrongUsageExitsTwoAndShowsAValidForm(t *testing.T) {
 		{[]string{"serve", "--cluster-id", "my cluster"}, "letters, digits"},
 	} {
 		code, out, errs := simrun(t, c.args...)
-		if code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errs), c.want) {
+		if code != cli.ExitUsage || !strings.Contains(trytest.Unbroken(errs), c.want) {
 			t.Errorf("simrun %s: exit %d, want %d with %q; it said %s%s", strings.Join(c.args, " "), code, cli.ExitUsage, c.want, out, errs)
 		}
 	}
@@ -136,7 +135,7 @@ func TestMutantsNeedTheirBuildTag(t *testing.T) {
 		t.Skip("this binary carries them")
 	}
 	code, out, errs := simrun(t, "run", "--seeds", "1", "--mutant", mutant.REP01)
-	if code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errs), "-tags mutants") || out != "" {
+	if code != cli.ExitUsage || !strings.Contains(trytest.Unbroken(errs), "-tags mutants") || out != "" {
 		t.Errorf("exit %d, want %d with how to build it; it said %s%s", code, cli.ExitUsage, out, errs)
 	}
 }
@@ -230,13 +229,6 @@ func TestPlanFilesAreNotTakenForSeedsOrFlags(t *testing.T) {
 
 func execute(args []string, stdout, stderr io.Writer) int {
 	return cli.Execute(newRoot(), command.WithWhyTry(args), stdout, stderr)
-}
-
-func fatal[T any](v T, err error) T {
-	if err != nil {
-		log.Fatal(err)
-	}
-	return v
 }
 
 // If this environment variable is set, the test binary runs as the simrun command.

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/internal/testkit/manual"
+	"trial/internal/testkit/trytest"
 	"trial/try/command"
 )
 
@@ -22,9 +23,9 @@ func TestTrialsOfTheManualAreValid(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, s := range trial.Services { // unit tests have no servers
-				s.Command[0] = fatal(os.Executable())
+				s.Command[0] = trytest.Must(os.Executable())
 				if s.HealthCommand != nil {
-					s.HealthCommand[0] = fatal(os.Executable())
+					s.HealthCommand[0] = trytest.Must(os.Executable())
 				}
 			}
 			if err := trial.Complete(); err != nil || len(trial.Notes) > 0 {

@@ -7,7 +7,7 @@ import (
 
 	"trial/checks"
 	"trial/internal/cli"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 	"trial/sim/cluster/run"
 )
 
@@ -40,5 +40,5 @@ func TestABriefPassKeepsItsLimits(t *testing.T) {
 
 func TestAPassClaimsNothingThatItsFlagsTurnOff(t *testing.T) {
 	code, out, errs := simrun(t, strings.Fields("run --seeds 2 --for 2s --acks 1 --brokers 1")...)
-	printed.Expect(t, code, printed.Unbroken(out+errs), cli.ExitPass, "not checked: losses with acks=all.*equal replicas")
+	trytest.Expect(t, code, trytest.Unbroken(out+errs), cli.ExitPass, "not checked: losses with acks=all.*equal replicas")
 }

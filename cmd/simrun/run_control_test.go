@@ -7,6 +7,7 @@ import (
 	"trial/checks"
 	"trial/engine"
 	"trial/engine/kafka"
+	"trial/internal/testkit/trytest"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/engines/inprocess"
@@ -16,7 +17,7 @@ import (
 
 // planOfBrokerWith has a power failure of a broker that does not sync, and that has further settings.
 func planOfBrokerWith(settings map[string]string) plan.Plan {
-	p := fatal(plan.ParsePlan(`plan 1
+	p := trytest.Must(plan.ParsePlan(`plan 1
 mode unbounded
 for 6s
 brokers 1
@@ -51,8 +52,8 @@ func TestAnEntryWithNeedsAcceptsNoFailureThatNeedsNoFault(t *testing.T) {
 		first.addTo(&sum)
 		allNeed := true
 		for _, report := range sum.Shrink(failure.Options{Stop: func() bool { return true }}) {
-			entry, _, err := mistakes.ReadOffer(fatal(report.Offer("logs")))
-			fatal(0, err)
+			entry, _, err := mistakes.ReadOffer(trytest.Must(report.Offer("logs")))
+			trytest.Must(0, err)
 			allNeed = allNeed && len(entry.Needs) > 0
 			p.Engine.Accepted = append(p.Engine.Accepted, checks.Acceptance{Rule: string(entry.Kind), Kind: entry.Subject, Needs: []string{"power"}})
 		}

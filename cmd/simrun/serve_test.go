@@ -21,7 +21,7 @@ import (
 	"trial/host/serve"
 	"trial/internal/cli"
 	"trial/internal/freeport"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 )
 
 // serve reports the same addresses on standard output and in its file, and removes the file at its end.
@@ -126,7 +126,7 @@ func TestErrorsOfTheFlagsForTheStart(t *testing.T) {
 		"no such file":          {"--ready-file", filepath.Join(dir, "missing", "ready")},
 	} {
 		code, _, errs := simrun(t, append([]string{"serve", "--listen", "127.0.0.1:0"}, args...)...)
-		if code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errs), want) || strings.Contains(errs, "hunter2") {
+		if code != cli.ExitUsage || !strings.Contains(trytest.Unbroken(errs), want) || strings.Contains(errs, "hunter2") {
 			t.Errorf("%v: exit code %d: %s", args, code, errs)
 		}
 	}
@@ -175,7 +175,7 @@ func TestAnAttachedBrokerEndsWithItsInput(t *testing.T) {
 	cmd.SetOut(stdout)
 	cmd.SetErr(io.Discard)
 	go func() { stdout.CloseWithError(cmd.ExecuteContext(t.Context())) }()
-	printed.Expect(t, 0, fatal(bufio.NewReader(lines).ReadString('\n')), 0, "serving")
+	trytest.Expect(t, 0, trytest.Must(bufio.NewReader(lines).ReadString('\n')), 0, "serving")
 	parent.Close()
 	if _, err := io.ReadAll(lines); err != nil {
 		t.Error(err)

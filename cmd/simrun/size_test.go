@@ -7,7 +7,7 @@ import (
 
 	"trial/cmd/simrun/internal/sizing"
 	"trial/internal/cli"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 )
 
 func TestSizeTakesRatesAsPeopleKnowThem(t *testing.T) {
@@ -19,7 +19,7 @@ func TestSizeTakesRatesAsPeopleKnowThem(t *testing.T) {
 		"--write 100MB/s --consumer 10KB/s --groups 1": "above its limit: replicas per broker",
 	} {
 		code, out, errs := simrun(t, append([]string{"size", "--no-simulation"}, strings.Fields(args)...)...)
-		if code != cli.ExitPass || !strings.Contains(printed.Unbroken(out), want) || printed.TooWide(out) != "" {
+		if code != cli.ExitPass || !strings.Contains(trytest.Unbroken(out), want) || tooWide(out) != "" {
 			t.Errorf("%s: exit %d, want %q\n%s%s", args, code, want, out, errs)
 		}
 	}
@@ -35,7 +35,7 @@ func TestSizeStatesItsAssumptionsEverywhere(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	for _, a := range got.Assumptions {
-		if !strings.Contains(printed.Unbroken(text), a.Text) || !strings.Contains(printed.Unbroken(help), a.Text) {
+		if !strings.Contains(trytest.Unbroken(text), a.Text) || !strings.Contains(trytest.Unbroken(help), a.Text) {
 			t.Errorf("the output or the help lacks: %s", a.Text)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 	"trial/sim/learn/stories"
 )
 
@@ -17,8 +17,8 @@ func TestStoriesPrintTheirAnswers(t *testing.T) {
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
 			code, out, errs := simrun(t, "story", s.Name)
-			if code != cli.ExitPass || errs != "" || printed.TooWide(out) != "" {
-				t.Fatalf("exit %d, too wide: %q\n%s", code, printed.TooWide(out), errs)
+			if code != cli.ExitPass || errs != "" || tooWide(out) != "" {
+				t.Fatalf("exit %d, too wide: %q\n%s", code, tooWide(out), errs)
 			}
 			file := filepath.Join("testdata", "stories", s.Name+".txt")
 			if os.Getenv("UPDATE_GOLDEN") != "" {
@@ -37,10 +37,10 @@ func TestStoriesPrintTheirAnswers(t *testing.T) {
 // The numbers come from the run: another setting gives another answer. The plan can be replayed, also with its captions.
 func TestAStoryTakesSettings(t *testing.T) {
 	_, out, _ := simrun(t, "story", "offset-reset", "--set", "auto.offset.reset=earliest", "--seed", "7")
-	if !strings.Contains(printed.Unbroken(out), "search earliest 150 150 0 - audit got all records") {
+	if !strings.Contains(trytest.Unbroken(out), "search earliest 150 150 0 - audit got all records") {
 		t.Errorf("with earliest, it prints\n%s", out)
 	}
-	if _, out, _ := simrun(t, "story", "slow-handler", "--set", "max.poll.records=40"); !strings.Contains(printed.Unbroken(out), "c1 was still processing 40 records") {
+	if _, out, _ := simrun(t, "story", "slow-handler", "--set", "max.poll.records=40"); !strings.Contains(trytest.Unbroken(out), "c1 was still processing 40 records") {
 		t.Errorf("with max.poll.records=40, it prints\n%s", out)
 	}
 	code, text, errs := simrun(t, "story", "offset-reset", "--plan")
@@ -56,7 +56,7 @@ func TestAStoryTakesSettings(t *testing.T) {
 		{"batches --set auto.offset.reset=latest", "no client with this setting"}, {"acks --seed x", "--seed"}, {"slow-handler --set max.pol.records=10", "did you mean max.poll.records?"}, {"slow-handler --set max.poll.records=ten", "--set: c1: max.poll.records=ten: it must be a whole number"},
 		{"acks --html no/such/folder/a.html", "does not exist"},
 	} {
-		if code, _, errs := simrun(t, append([]string{"story"}, strings.Fields(c.args)...)...); code != cli.ExitUsage || !strings.Contains(printed.Unbroken(errs), c.want) {
+		if code, _, errs := simrun(t, append([]string{"story"}, strings.Fields(c.args)...)...); code != cli.ExitUsage || !strings.Contains(trytest.Unbroken(errs), c.want) {
 			t.Errorf("simrun story %s: exit %d, %s; want %q", c.args, code, errs, c.want)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 )
 
 func TestReplayAndShowWriteATimeline(t *testing.T) {
@@ -50,7 +50,7 @@ func TestWrongNamesOfPages(t *testing.T) {
 		{"-", "needs a file"},
 		{file, "would overwrite the plan"},
 	} {
-		if code, _, stderr := simrun(t, "replay", file, "--html", c.html); code != cli.ExitUsage || !strings.Contains(printed.Unbroken(stderr), c.want) {
+		if code, _, stderr := simrun(t, "replay", file, "--html", c.html); code != cli.ExitUsage || !strings.Contains(trytest.Unbroken(stderr), c.want) {
 			t.Errorf("--html %s: exit status %d, %s", c.html, code, stderr)
 		}
 	}

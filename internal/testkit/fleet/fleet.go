@@ -19,7 +19,7 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/freeport"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 )
 
 // ControllerPort is the distance from the port of a peer to that of its controller.
@@ -55,7 +55,7 @@ func New(t testing.TB, program string, n int, args ...string) *Fleet {
 			}
 			if t.Failed() && node > 0 {
 				log, _ := os.ReadFile(f.Log(node))
-				t.Logf("node %d said\n%s", node, printed.Tail(string(log)))
+				t.Logf("node %d said\n%s", node, trytest.Tail(string(log)))
 			}
 		}
 	})

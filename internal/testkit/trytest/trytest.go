@@ -35,6 +35,15 @@ func NeedVirtualTime(t *testing.T) {
 	}
 }
 
+// Tail returns the end of a long text.
+func Tail(s string) string {
+	const most = 6000
+	if len(s) > most {
+		return "...\n" + s[len(s)-most:]
+	}
+	return s
+}
+
 // Expect checks an exit code, and that the output matches the patterns in their order.
 func Expect(t *testing.T, code int, output string, wantCode int, patterns ...string) {
 	t.Helper()

@@ -13,8 +13,8 @@ import (
 
 	"trial/host/serve"
 	"trial/internal/testkit/fleet"
-	"trial/internal/testkit/printed"
 	"trial/internal/testkit/sweep"
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"
@@ -59,12 +59,12 @@ func checkUnderFaults(t *testing.T, settings map[string]string, seed uint64) []b
 	cmd := f.Command(t.Context(), "exec simrun check --json --for 17s --wait 30s --rate 40 --command-config "+file+" --bootstrap "+strings.Join(c.Addrs(), ","))
 	var output bytes.Buffer
 	cmd.Stdout = &output
-	lines := bufio.NewScanner(simruntest.Must(cmd.StderrPipe()))
-	simruntest.Must(0, cmd.Start())
+	lines := bufio.NewScanner(trytest.Must(cmd.StderrPipe()))
+	trytest.Must(0, cmd.Start())
 	notes, injected := "", false
 	for lines.Scan() {
 		notes += lines.Text() + "\n"
-		m := asksForFaults.FindStringSubmatch(printed.Unbroken(notes))
+		m := asksForFaults.FindStringSubmatch(trytest.Unbroken(notes))
 		if m == nil || injected {
 			continue
 		}

@@ -8,7 +8,7 @@ import (
 	"trial/internal/cli"
 	"trial/internal/mutant"
 	"trial/internal/testkit/pagetest"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"
@@ -82,7 +82,7 @@ func TestEngineHuntKeepsPlanAndLogs(t *testing.T) {
 	f := simruntest.WithEngines(t, suite.Simrun(t))
 	part := f.Expect("hunt --engine loses.yaml --virtual 6s --seeds 1 --scenario failover,access --corpus c --shard 0/1 --json", cli.ExitFail, "scenario .* is skipped")
 	report := f.Expect("collect -o plans "+f.Write("part.jsonl", part), cli.ExitFail, "of failure", "engine loses.yaml; rules", "W1", "replay plans/.* --engine loses.yaml")
-	printed.Expect(t, 0, f.Read(regexp.MustCompile(`c/engine-\S+-logs`).FindString(report)+"/n1.log"), 0, "serving")
+	trytest.Expect(t, 0, f.Read(regexp.MustCompile(`c/engine-\S+-logs`).FindString(report)+"/n1.log"), 0, "serving")
 }
 
 func TestEngineWithServices(t *testing.T) {
@@ -93,7 +93,7 @@ func TestEngineWithServices(t *testing.T) {
 	part := f.Expect("hunt --try trial.yaml --engine trial --seeds 2 --shard 1/2 --json", cli.ExitFail)
 	f.Expect("collect "+f.Write("part.jsonl", part), cli.ExitFail, "1 kind of failure in 2 runs", "not in invoices", "try --file trial.yaml --seed 0x100000001 --faults '2s kill", "no output of: 0/2")
 	f.Expect("try", cli.ExitFail, "1 broker of .*serve.yaml", "not in invoices", "committed offset", "fault: kill app-1")
-	printed.Expect(t, 0, f.Read("simrun-try/n1.log"), 0, "serving")
+	trytest.Expect(t, 0, f.Read("simrun-try/n1.log"), 0, "serving")
 }
 
 // page has a part of the data of a timeline.

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"
 )
@@ -24,11 +25,11 @@ func TestEngineRunsRepeat(t *testing.T) {
 	}
 	err := json.Unmarshal([]byte(f.Expect("compare three.plan --json --engine serve.yaml --engine serve.yaml --engine polled.yaml", cli.ExitPass)), &c)
 	if err != nil || !c.Agree || c.Sides[0].Hash != c.Sides[1].Hash {
-		t.Fatalf("%v: %s", err, simruntest.Must(json.Marshal(c)))
+		t.Fatalf("%v: %s", err, trytest.Must(json.Marshal(c)))
 	}
 	for _, s := range c.Sides {
 		if s.Faults != 2 || s.Blackouts != 1 || s.Acked < 20 || s.NoWrites["t-0"].Ms < 500 || !strings.Contains(f.Read(s.Logs+"/n1.log"), "serving") {
-			t.Errorf("%s", simruntest.Must(json.Marshal(s)))
+			t.Errorf("%s", trytest.Must(json.Marshal(s)))
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"os/exec"
 	"testing"
 
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/reader"
 	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"
@@ -19,7 +19,7 @@ func TestDocumentedCommandsPrintTheQuotedOutput(t *testing.T) {
 
 // tests/platforms/tutorial has the whole trial, and the other pages.
 func TestAReaderFollowsTheREADME(t *testing.T) {
-	simruntest.NeedVirtualTime(t)
+	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	r := reader.New(t)
 	r.Quick = true
@@ -34,6 +34,6 @@ func TestReleasedPathsReachTheirTools(t *testing.T) {
 		"release": "-module PATH", "site": "write the site", "dev/scoreboard": "flags of simrun try", "dev/mutation": "number of mutants",
 	} {
 		code, stdout, stderr := simruntest.Timed(t, exec.Command("go", "-C", suite.Path(), "run", "./internal/"+folder, "-h"))
-		printed.Expect(t, code, stdout+stderr, 0, usage)
+		trytest.Expect(t, code, stdout+stderr, 0, usage)
 	}
 }

@@ -13,9 +13,10 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"
+	"trial/tests/internal/trials"
 )
 
 // Each folder of testdata/released has files that a release has read or written. Its commands.txt has command lines, many of
@@ -37,14 +38,14 @@ type releasedCommand struct {
 
 func readReleasedCommands(file string) (list []*releasedCommand) {
 	var c *releasedCommand
-	for i, line := range strings.Split(string(simruntest.Must(os.ReadFile(file))), "\n") {
+	for i, line := range strings.Split(string(trytest.Must(os.ReadFile(file))), "\n") {
 		switch word, rest, _ := strings.Cut(line, " "); {
 		case word == "" || word == "#":
 		case word == "$":
 			c = &releasedCommand{line: rest, number: i + 1}
 			list = append(list, c)
 		case word == "exit":
-			c.exit = simruntest.Must(strconv.Atoi(rest))
+			c.exit = trytest.Must(strconv.Atoi(rest))
 		case word == "json":
 			c.json = rest
 		default:
@@ -59,13 +60,13 @@ func readReleasedCommands(file string) (list []*releasedCommand) {
 var narrower = strings.NewReplacer("--situations=replica-ends --keep-going", "'--situations=app: kill after commit,app: kill before commit' --keep-going")
 
 func TestFilesAndCommandsOfReleasesGiveTheirVerdicts(t *testing.T) {
-	simruntest.NeedVirtualTime(t)
+	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	simrun := cmp.Or(os.Getenv("RELEASED_SIMRUN"), suite.Simrun(t))
 	programs := map[string]string{
-		"app": simruntest.App(t), "billing": suite.Build(t, "examples/programs/billing"), "shipping": suite.Build(t, "examples/programs/shipping"),
+		"app": trials.App(t), "billing": suite.Build(t, "examples/programs/billing"), "shipping": suite.Build(t, "examples/programs/shipping"),
 	}
-	files := simruntest.Must(filepath.Glob("testdata/released/*/commands.txt"))
+	files := trytest.Must(filepath.Glob("testdata/released/*/commands.txt"))
 	if len(files) == 0 {
 		t.Fatal("testdata/released has no commands")
 	}
@@ -95,9 +96,9 @@ func (c *releasedCommand) check(t *testing.T, f *simruntest.Folder) {
 	if code != c.exit {
 		faults = append(faults, fmt.Sprintf("the exit status is %d, not %d", code, c.exit))
 	}
-	rest := printed.Unbroken(stdout)
+	rest := trytest.Unbroken(stdout)
 	for _, text := range c.texts {
-		_, after, found := strings.Cut(rest, printed.Unbroken(text))
+		_, after, found := strings.Cut(rest, trytest.Unbroken(text))
 		if !found {
 			faults = append(faults, "this text is missing: "+text)
 			continue
@@ -106,14 +107,14 @@ func (c *releasedCommand) check(t *testing.T, f *simruntest.Folder) {
 	}
 	if c.json != "" {
 		var was, now any
-		simruntest.Must(0, json.Unmarshal([]byte(f.Read(c.json)), &was))
+		trytest.Must(0, json.Unmarshal([]byte(f.Read(c.json)), &was))
 		if err := json.Unmarshal([]byte(stdout), &now); err != nil {
 			faults = append(faults, err.Error())
 		}
 		faults = append(faults, lostFields("", was, now)...)
 	}
 	if len(faults) > 0 {
-		t.Errorf("$ %s\n%s\nIt prints:\n%s%s", c.line, strings.Join(faults, "\n"), printed.Tail(stdout), printed.Tail(stderr))
+		t.Errorf("$ %s\n%s\nIt prints:\n%s%s", c.line, strings.Join(faults, "\n"), trytest.Tail(stdout), trytest.Tail(stderr))
 	}
 }
 
@@ -153,8 +154,8 @@ func TestLostFieldsOfJSONAreNamed(t *testing.T) {
 		`{"verdict":"fail","seed":1,"runs":[{"checks":{}}]}`:                      "the field .runs[].hash was 0x1, and is <nil>",
 	} {
 		var a, b any
-		simruntest.Must(0, json.Unmarshal([]byte(was), &a))
-		simruntest.Must(0, json.Unmarshal([]byte(now), &b))
+		trytest.Must(0, json.Unmarshal([]byte(was), &a))
+		trytest.Must(0, json.Unmarshal([]byte(now), &b))
 		if got := strings.Join(lostFields("", a, b), "\n"); got != want {
 			t.Errorf("%s: %q, want %q", now, got, want)
 		}

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"trial/internal/testkit/manual"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"
 )
@@ -60,7 +60,7 @@ func newWorkspace(t *testing.T, simrun string) workspace {
 	w := workspace{simruntest.NewFolder(t, simrun)}
 	list, _ := exec.Command("git", "-C", suite.Path(), "ls-files", "--others", "--ignored", "--exclude-standard", "--directory").Output() // an archive has no git
 	ignored := strings.Split(string(list), "\n")
-	for _, e := range simruntest.Must(os.ReadDir(suite.Path())) {
+	for _, e := range trytest.Must(os.ReadDir(suite.Path())) {
 		if !slices.Contains(ignored, e.Name()) && !slices.Contains(ignored, e.Name()+"/") {
 			w.Link(e.Name(), suite.Path(e.Name()))
 		}
@@ -161,12 +161,12 @@ func (w workspace) try(t *testing.T, c quoted) {
 	code, out, _ := simruntest.Timed(t, cmd)
 	text := c.asQuoted(out)
 	if want := c.status(); code != want {
-		t.Errorf("%s:%d: %s\nexits %d, want %d; it says\n%s", c.doc, c.line, c.cmd, code, want, printed.Tail(text))
+		t.Errorf("%s:%d: %s\nexits %d, want %d; it says\n%s", c.doc, c.line, c.cmd, code, want, trytest.Tail(text))
 	}
 	if os.Getenv("UPDATE_GOLDEN") != "" {
 		c.output = c.update(t, text)
 	}
 	if missing := unlike(c.output, text); missing != "" {
-		t.Errorf("%s:%d: %s\ndoes not print, or not there:\n%s\nIt prints:\n%s", c.doc, c.line, c.cmd, missing, printed.Tail(text))
+		t.Errorf("%s:%d: %s\ndoes not print, or not there:\n%s\nIt prints:\n%s", c.doc, c.line, c.cmd, missing, trytest.Tail(text))
 	}
 }

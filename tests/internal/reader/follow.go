@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/tests/internal/simruntest"
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/suite"
 )
 
@@ -44,7 +44,7 @@ func (r *Reader) Follow(t *testing.T, file string) { r.follow(t, file, false) }
 
 // follow does the steps of a page in that section, or else all others.
 func (r *Reader) follow(t *testing.T, file string, inApplication bool) {
-	page := string(simruntest.Must(os.ReadFile(file)))
+	page := string(trytest.Must(os.ReadFile(file)))
 	blank := func(text string) string { return strings.Repeat("\n", len(text)) } // the quotes keep their positions
 	selected := ofApplication.ReplaceAllStringFunc(page, blank)
 	if inApplication {
@@ -69,7 +69,7 @@ func (r *Reader) follow(t *testing.T, file string, inApplication bool) {
 				if s.quote != "" && updates {
 					quote, at := requoted(s.quote, r.asPrinted(output)), s.at+growth
 					fresh, growth = fresh[:at]+quote+fresh[at+len(s.quote):], growth+len(quote)-len(s.quote)
-					simruntest.Must(0, os.WriteFile(file, []byte(fresh), 0o666))
+					trytest.Must(0, os.WriteFile(file, []byte(fresh), 0o666))
 				} else if parts := missing(s.quote, output); len(parts) > 0 {
 					t.Errorf("%s does not print %q:\n%s", s.command, parts, output)
 				}
@@ -113,7 +113,7 @@ go() {
 `
 
 // mavenRepository replaces the user's, which must get no artifact of a test.
-var mavenRepository = filepath.Join(simruntest.Must(os.UserCacheDir()), "trial", "test-repository")
+var mavenRepository = filepath.Join(trytest.Must(os.UserCacheDir()), "trial", "test-repository")
 
 // readmeService is the only package that the clone has, because simrun builds it there.
 const readmeService = "examples/programs/billing/fixed"
@@ -123,23 +123,23 @@ func New(t *testing.T) *Reader {
 	r := &Reader{home: t.TempDir()}
 	r.dir = filepath.Join(r.home, "trial")
 	bin := filepath.Join(r.home, "bin")
-	simruntest.Must(0, os.CopyFS(filepath.Join(r.dir, readmeService), os.DirFS(suite.Path(readmeService))))
+	trytest.Must(0, os.CopyFS(filepath.Join(r.dir, readmeService), os.DirFS(suite.Path(readmeService))))
 	for _, file := range []string{"go.mod", "go.sum"} {
-		simruntest.Must(0, os.WriteFile(filepath.Join(r.dir, file), simruntest.Must(os.ReadFile(suite.Path(file))), 0o666))
+		trytest.Must(0, os.WriteFile(filepath.Join(r.dir, file), trytest.Must(os.ReadFile(suite.Path(file))), 0o666))
 	}
 	shell := exec.Command(suite.Tool(t, "bash"))
 	shell.Dir = r.dir
 	shell.Env = append(shell.Environ(), "CHECKOUT="+suite.Path(), "GOBIN="+bin, "PATH="+bin+":"+os.Getenv("PATH"),
 		"MAVEN_OPTS="+os.Getenv("MAVEN_OPTS")+" -Dmaven.repo.local="+mavenRepository, "GRADLE_OPTS="+os.Getenv("GRADLE_OPTS")+" -Dorg.gradle.daemon=false",
 		"TRIAL_SIMRUN=", "TRIAL_REPLAY=", "TRIAL_SUMMARY=")
-	in := simruntest.Must(shell.StdinPipe())
-	r.in, r.out = in, bufio.NewReader(simruntest.Must(shell.StdoutPipe()))
-	simruntest.Must(0, shell.Start())
+	in := trytest.Must(shell.StdinPipe())
+	r.in, r.out = in, bufio.NewReader(trytest.Must(shell.StdoutPipe()))
+	trytest.Must(0, shell.Start())
 	t.Cleanup(func() {
 		in.Close()
 		_ = shell.Wait() // its status is that of the last command
 	})
-	simruntest.Must(io.WriteString(in, prelude))
+	trytest.Must(io.WriteString(in, prelude))
 	return r
 }
 
@@ -152,10 +152,10 @@ func (r *Reader) HasBuilt(t *testing.T, simrun string) {
 func (r *Reader) expect(t *testing.T, s step) string {
 	begun, log := time.Now(), filepath.Join(r.home, "output")
 	command := strings.ReplaceAll(s.command, "~/.m2/repository", "'"+mavenRepository+"'")
-	simruntest.Must(fmt.Fprintf(r.in, "{ %s\n} </dev/null >'%s' 2>&1; echo \"$? $PWD\"\n", command, log))
-	status, dir, _ := strings.Cut(strings.TrimSpace(simruntest.Must(r.out.ReadString('\n'))), " ")
+	trytest.Must(fmt.Fprintf(r.in, "{ %s\n} </dev/null >'%s' 2>&1; echo \"$? $PWD\"\n", command, log))
+	status, dir, _ := strings.Cut(strings.TrimSpace(trytest.Must(r.out.ReadString('\n'))), " ")
 	r.dir = dir
-	output := string(simruntest.Must(os.ReadFile(log)))
+	output := string(trytest.Must(os.ReadFile(log)))
 	if s.fails && (status != "1" || !strings.Contains(output, "FAIL: at-least-once")) || !s.fails && status != "0" {
 		t.Fatalf("%s has the status %s, and must fail: %t\n%s", s.command, status, s.fails, output)
 	}
@@ -184,7 +184,7 @@ func (r *Reader) asPrinted(output string) string {
 }
 
 func (r *Reader) save(file, text string) {
-	simruntest.Must(0, os.WriteFile(file, []byte(text), 0o666))
+	trytest.Must(0, os.WriteFile(file, []byte(text), 0o666))
 	if !slices.Contains(r.saved, file) {
 		r.saved = append(r.saved, file)
 	}
@@ -192,7 +192,7 @@ func (r *Reader) save(file, text string) {
 
 func (r *Reader) change(t *testing.T, s step) {
 	for _, file := range r.saved {
-		if text := string(simruntest.Must(os.ReadFile(file))); strings.Count(text, s.old) == 1 {
+		if text := string(trytest.Must(os.ReadFile(file))); strings.Count(text, s.old) == 1 {
 			r.save(file, strings.Replace(text, s.old, s.new, 1))
 			return
 		}

@@ -11,7 +11,7 @@ import (
 
 	"trial/internal/freeport"
 	"trial/internal/testkit/fleet"
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/suite"
 )
 
@@ -38,7 +38,7 @@ func (w workspace) serve(t *testing.T, brokers, clients []quoted) {
 		said := make([]byte, 4096)
 		n, _ := s.out.Read(said)
 		if !strings.HasPrefix(string(said[:n]), "serving 127.0.0.1:") {
-			t.Errorf("%s:%d: %s\nsays %q\n%s", s.doc, s.line, s.cmd, said[:n], printed.Tail(s.errs.String()))
+			t.Errorf("%s:%d: %s\nsays %q\n%s", s.doc, s.line, s.cmd, said[:n], trytest.Tail(s.errs.String()))
 		}
 	}
 	for _, k := range clients {
@@ -53,7 +53,7 @@ func (w workspace) serve(t *testing.T, brokers, clients []quoted) {
 	}
 	for _, s := range running {
 		if err := s.process.Wait(); err != nil {
-			t.Errorf("%s:%d: %s\nends with %v on SIGTERM\n%s", s.doc, s.line, s.cmd, err, printed.Tail(s.errs.String()))
+			t.Errorf("%s:%d: %s\nends with %v on SIGTERM\n%s", s.doc, s.line, s.cmd, err, trytest.Tail(s.errs.String()))
 		}
 	}
 }

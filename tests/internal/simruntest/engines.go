@@ -4,7 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/suite"
+	"trial/tests/internal/trials"
 )
 
 const enginePlan = `plan 1
@@ -27,7 +29,7 @@ faults
 
 // WithEngines returns a folder with plans, and with descriptions of correct and faulty engines. Their nodes run simrun serve.
 func WithEngines(t *testing.T, simrun string) *Folder {
-	NeedVirtualTime(t)
+	trytest.NeedVirtualTime(t)
 	f := NewFolder(t, simrun)
 	serve := f.Read(suite.Path("examples/engines/serve.yaml"))
 	polled := strings.NewReplacer("metadata: kraft", "metadata: requests", "logs: kafka", "logs: own").Replace(serve)
@@ -48,6 +50,6 @@ func WithEngines(t *testing.T, simrun string) *Folder {
 
 // AddService adds the trial of a service that commits too early.
 func (f *Folder) AddService() {
-	f.Write("trial.yaml", "kafka: {brokers: 1, engine: serve.yaml}\nservices: {app: {command: "+App(f.t)+" -service commit-first}}\n"+
+	f.Write("trial.yaml", "kafka: {brokers: 1, engine: serve.yaml}\nservices: {app: {command: "+trials.App(f.t)+" -service commit-first}}\n"+
 		"load: [{topic: orders}]\nfaults: [2s kill app-1 after commit for 1s]\npromises: [at-least-once: {topic: invoices}]")
 }

@@ -1,3 +1,6 @@
+// Package simruntest runs the built simrun for the suites: in a shell, on described engines, and in the surroundings of a trial.
+//
+// Not here: the commands of the manual (reader).
 package simruntest
 
 import (
@@ -7,7 +10,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/suite"
 )
 
@@ -22,7 +25,7 @@ type Folder struct {
 // NewFolder returns an empty folder, in which the given program is simrun.
 func NewFolder(t *testing.T, simrun string) *Folder {
 	bin := t.TempDir()
-	Must(0, os.Symlink(simrun, filepath.Join(bin, "simrun")))
+	trytest.Must(0, os.Symlink(simrun, filepath.Join(bin, "simrun")))
 	return &Folder{Dir: t.TempDir(), Bin: bin, Env: append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH")), t: t}
 }
 
@@ -46,15 +49,15 @@ func (f *Folder) Read(name string) string {
 
 // Write saves a file, and returns its name.
 func (f *Folder) Write(name, text string) string {
-	Must(0, os.WriteFile(f.Path(name), []byte(text), 0o666))
+	trytest.Must(0, os.WriteFile(f.Path(name), []byte(text), 0o666))
 	return name
 }
 
 // Link gives a file from elsewhere a name in the folder.
-func (f *Folder) Link(name, file string) { Must(0, os.Symlink(file, f.Path(name))) }
+func (f *Folder) Link(name, file string) { trytest.Must(0, os.Symlink(file, f.Path(name))) }
 
 // Copy adds the files of another folder.
-func (f *Folder) Copy(from string) { Must(0, os.CopyFS(f.Dir, os.DirFS(from))) }
+func (f *Folder) Copy(from string) { trytest.Must(0, os.CopyFS(f.Dir, os.DirFS(from))) }
 
 // Command returns a shell that will run a line.
 func (f *Folder) Command(ctx context.Context, line string) *exec.Cmd {
@@ -73,7 +76,7 @@ func (f *Folder) Shell(line string) (code int, stdout, stderr string) {
 func (f *Folder) Expect(line string, wantCode int, patterns ...string) string {
 	f.t.Helper()
 	code, stdout, stderr := f.Shell("simrun " + line)
-	printed.Expect(f.t, code, printed.Unbroken(stdout+stderr), wantCode, patterns...)
+	trytest.Expect(f.t, code, trytest.Unbroken(stdout+stderr), wantCode, patterns...)
 	return stdout
 }
 
@@ -84,5 +87,13 @@ func RunExample(t *testing.T, language, passed, line string) {
 	f.Copy(suite.Path("examples/languages", language))
 	f.Env = append(f.Env, "TMPDIR="+t.TempDir()) // for the data of killed brokers
 	code, stdout, stderr := f.Shell(line)
-	printed.Expect(t, code, stdout+stderr, 0, passed)
+	trytest.Expect(t, code, stdout+stderr, 0, passed)
+}
+
+// Timed is suite.Run, and logs the processor time.
+func Timed(t *testing.T, cmd *exec.Cmd) (code int, stdout, stderr string) {
+	t.Helper()
+	code, stdout, stderr = suite.Run(t, cmd)
+	t.Logf("%5.1f CPU s  %s", (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds(), cmd.Args[1:])
+	return code, stdout, stderr
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/suite"
 )
 
@@ -52,7 +53,7 @@ func (s Surrounding) Check(t *testing.T) {
 // WithBothServices calls run in two folders with a trial.yaml. The service billing commits too early and must fail. Its
 // correction must pass.
 func WithBothServices(t *testing.T, mayLack int, run func(f *Folder) (status int, output string)) {
-	NeedVirtualTime(t)
+	trytest.NeedVirtualTime(t)
 	for service, want := range map[string]int{"billing": cli.ExitFail, "billing/fixed": cli.ExitPass} {
 		f := NewFolder(t, suite.Simrun(t))
 		f.Link("app", suite.Build(t, "examples/programs/"+service))

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/testkit/printed"
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/suite"
 )
 
@@ -27,7 +27,7 @@ func release(t *testing.T, dir string, args ...string) {
 // Released manuals have this command.
 func TestTheReleasedPathOfImageReachesItsTool(t *testing.T) {
 	code, stdout, stderr := suite.Run(t, exec.Command("go", "-C", suite.Path("internal/image"), "run", ".", "-h"))
-	printed.Expect(t, code, stdout+stderr, 0, "-platforms", "-tag")
+	trytest.Expect(t, code, stdout+stderr, 0, "-platforms", "-tag")
 }
 
 // Maven has a repository of its own, so that the user's gets no artifact of a test.

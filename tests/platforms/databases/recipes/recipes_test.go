@@ -11,17 +11,17 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/testkit/manual"
-	"trial/internal/testkit/printed"
 	"trial/internal/testkit/sweep"
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/example"
-	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"
+	"trial/tests/internal/trials"
 	"trial/try/command"
 )
 
 // The servers of the recipes must be in PATH. SIM_RUNS sets the number of generated rounds.
 func TestTrialsOfTheManualPass(t *testing.T) {
-	simruntest.NeedVirtualTime(t)
+	trytest.NeedVirtualTime(t)
 	t.Setenv("PATH", example.PathWithPostgres())
 	folders := t.TempDir()
 	for _, m := range manual.Trials(t, suite.Path()) {
@@ -29,7 +29,7 @@ func TestTrialsOfTheManualPass(t *testing.T) {
 			folder, line := m.Example(t)
 			dir := filepath.Join(folders, folder)
 			if !exists(dir) {
-				simruntest.Must(0, os.CopyFS(dir, os.DirFS(suite.Path("examples/programs", folder))))
+				trytest.Must(0, os.CopyFS(dir, os.DirFS(suite.Path("examples/programs", folder))))
 				build := exec.CommandContext(t.Context(), "sh", "-c", line)
 				build.Dir = dir
 				if out, err := build.CombinedOutput(); err != nil {
@@ -42,15 +42,15 @@ func TestTrialsOfTheManualPass(t *testing.T) {
 				runs = append(runs, []string{"--faults", "0s power db for 1s / 5s power db for 1s / 5s kill db for 1s / 5s stop db for 1s"})
 			}
 			for _, flags := range runs {
-				code, stdout, stderr := simruntest.Run(t, append([]string{"try", file, "--artifacts", "", "--shrink-runs", "0"}, flags...)...)
-				printed.Expect(t, code, stdout+stderr, cli.ExitPass, "PASS")
+				code, stdout, stderr := trials.Simrun(t, append([]string{"try", file, "--artifacts", "", "--shrink-runs", "0"}, flags...)...)
+				trytest.Expect(t, code, stdout+stderr, cli.ExitPass, "PASS")
 			}
 		})
 	}
 }
 
 func hasDatabase(file string) bool {
-	for _, s := range simruntest.Must(command.ReadFile(file)).Services {
+	for _, s := range trytest.Must(command.ReadFile(file)).Services {
 		if s.Name == "db" {
 			return true
 		}

@@ -11,6 +11,7 @@ import (
 	"trial/tests/internal/reader"
 	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"
+	"trial/tests/internal/trials"
 )
 
 func TestDocumentedCommandsPrintTheQuotedOutput(t *testing.T) {
@@ -18,7 +19,7 @@ func TestDocumentedCommandsPrintTheQuotedOutput(t *testing.T) {
 }
 
 func TestBenchRunsOnApacheKafka(t *testing.T) {
-	code, out, errs := simruntest.Run(t, "bench", "--engine", "kafka:4.4.0", "--workloads", "acks-all,raw-fetch,transactions-100,latency",
+	code, out, errs := trials.Simrun(t, "bench", "--engine", "kafka:4.4.0", "--workloads", "acks-all,raw-fetch,transactions-100,latency",
 		"--for", "200ms", "--rounds", "1", "--warm", "0s", "--artifacts", "")
 	if code != cli.ExitPass || strings.Count(out, "\n  kafka:4.4.0 ") != 7 {
 		t.Fatalf("exit %d\n%s%s", code, out, errs)
@@ -30,5 +31,5 @@ func TestEngineKfake(t *testing.T) {
 	f := simruntest.WithEngines(t, suite.Simrun(t))
 	f.Link(filepath.Join(f.Bin, "kfake"), suite.Build(t, "examples/engines/kfake"))
 	f.Expect("compare one.plan --engine kfake.yaml", cli.ExitPass, "faults injected 2 2", "agree")
-	f.Expect("try --in orders --out invoices --engine kfake.yaml --faults crashes --rounds 2 -- "+simruntest.App(t)+" -service", cli.ExitPass, "1 broker of kfake.yaml", "2 rounds", "PASS")
+	f.Expect("try --in orders --out invoices --engine kfake.yaml --faults crashes --rounds 2 -- "+trials.App(t)+" -service", cli.ExitPass, "1 broker of kfake.yaml", "2 rounds", "PASS")
 }

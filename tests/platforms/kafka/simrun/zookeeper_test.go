@@ -7,15 +7,16 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/testkit/trytest"
 	"trial/sim/cluster/plan"
 	"trial/sim/engines"
 	"trial/sim/learn/stories"
-	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"
+	"trial/tests/internal/trials"
 )
 
 func releaseWithZooKeeper(t *testing.T, name string) *plan.Engine {
-	simruntest.NeedVirtualTime(t)
+	trytest.NeedVirtualTime(t)
 	if !strings.Contains(name, ",zookeeper") {
 		name += ",zookeeper"
 	}
@@ -50,7 +51,7 @@ func TestFilesWithZooKeeperRunOnApacheKafka(t *testing.T) {
 	} {
 		t.Run(c.verdict, func(t *testing.T) {
 			e := releaseWithZooKeeper(t, c.engine)
-			_, out, errs := simruntest.Run(t, "run", "--cluster", suite.Path("cmd/simrun/testdata/zookeeper", c.file), "--engine", c.engine, "--only", c.question, "--json", "-o", t.TempDir())
+			_, out, errs := trials.Simrun(t, "run", "--cluster", suite.Path("cmd/simrun/testdata/zookeeper", c.file), "--engine", c.engine, "--only", c.question, "--json", "-o", t.TempDir())
 			var a struct {
 				Verdict, Engine, Replay, Reason, Logs string
 				Runs, Lost                            int

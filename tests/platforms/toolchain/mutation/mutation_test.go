@@ -13,8 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/testkit/printed"
-	"trial/tests/internal/simruntest"
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/suite"
 	"trial/tools/mutation/planted"
 )
@@ -29,16 +28,16 @@ func expect(t *testing.T, cmd *exec.Cmd, status int, parts ...string) {
 	t.Helper()
 	code, stdout, stderr := suite.Run(t, cmd)
 	for _, part := range parts {
-		printed.Expect(t, code, stdout+stderr, status, regexp.QuoteMeta(part))
+		trytest.Expect(t, code, stdout+stderr, status, regexp.QuoteMeta(part))
 	}
 }
 
 // The folder testdata stands for the project, with a toy in place of the engine.
 func TestMutantsWithKnownFates(t *testing.T) {
 	dir := t.TempDir()
-	simruntest.Must(0, os.CopyFS(dir, os.DirFS("testdata")))
-	simruntest.Must(0, os.CopyFS(filepath.Join(dir, "tools/mutation/planted"), os.DirFS(suite.Path("tools/mutation/planted"))))
-	simruntest.Must(0, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module trial\n\ngo 1.26\n"), 0o666))
+	trytest.Must(0, os.CopyFS(dir, os.DirFS("testdata")))
+	trytest.Must(0, os.CopyFS(filepath.Join(dir, "tools/mutation/planted"), os.DirFS(suite.Path("tools/mutation/planted"))))
+	trytest.Must(0, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module trial\n\ngo 1.26\n"), 0o666))
 	args := strings.Fields("-seed 1 -mutants 100 -seeds 3 -packages ./toy -out out.json")
 	const survivor = "survived    2x toy/account.go:18 Pay: drop a.Payments++"
 	expect(t, tool(t, dir, args...), 0, "8 of 11 possible", "seed 1 fails without a mutant: false alarm\n  replay 1", survivor,
@@ -65,12 +64,12 @@ exit 1
 func TestMutantsOfTheEngineCompileAndPassWhenOff(t *testing.T) {
 	dir := t.TempDir()
 	runner := exec.CommandContext(t.Context(), filepath.Join(dir, "runner"))
-	simruntest.Must(0, os.WriteFile(filepath.Join(dir, "go"), []byte(keepingGo), 0o700))
+	trytest.Must(0, os.WriteFile(filepath.Join(dir, "go"), []byte(keepingGo), 0o700))
 	plant := tool(t, suite.Path(), "-seed", "1", "-mutants", fmt.Sprint(planted.Max))
 	plant.Env = append(plant.Environ(), "PATH="+dir+":"+os.Getenv("PATH"), "REAL_GO="+suite.Tool(t, "go"), "KEPT="+runner.Path)
 	expect(t, plant, 1, "the runner is kept")
 
-	orders, outcomes := json.NewEncoder(simruntest.Must(runner.StdinPipe())), json.NewDecoder(simruntest.Must(runner.StdoutPipe()))
+	orders, outcomes := json.NewEncoder(trytest.Must(runner.StdinPipe())), json.NewDecoder(trytest.Must(runner.StdoutPipe()))
 	runner.Stderr = t.Output()
 	err := runner.Start()
 	if err != nil {
