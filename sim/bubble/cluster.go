@@ -170,6 +170,9 @@ func (c *Cluster) finish() (res Result) {
 			}
 		}
 		c.d.watch.rest()
+		for _, s := range c.d.services {
+			s.over = true // Finish starts the nodes that are down, and a new process would find no cluster
+		}
 		res.Result = c.d.live.Finish()
 		res.Stats = c.d.stats
 		c.d.quit = true

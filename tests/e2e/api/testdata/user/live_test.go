@@ -2,6 +2,7 @@ package shop
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -132,5 +133,19 @@ func TestAProgramStarts(t *testing.T) {
 	simtest.Live(t, idle(), func(c *simtest.LiveCluster) {
 		lines := c.Program("greeter", 2, "/bin/sh", "-c", "echo hello {{brokers}}; exec sleep 1000").Lines(`hello (\S+)`)
 		c.Await(simtest.That("two greetings", func() bool { return lines.Count(c.Addrs()[0]) == 2 }))
+	})
+}
+
+// The final checks start each node that is down. A process that began then would find no broker, and its assertions would fail.
+func TestNoServiceStartsAfterTheRun(t *testing.T) {
+	cfg := idle()
+	cfg.Seeds = 20 // the order of goroutines decides whether that process runs
+	simtest.Live(t, cfg, func(c *simtest.LiveCluster) {
+		app := c.Service("app", 1, func(_ context.Context, m *simtest.Machine) error {
+			_, err := m.Dial("tcp", c.Addrs()[0])
+			c.Must(err)
+			return errors.New("no database")
+		})
+		c.Await(simtest.That("a crash", func() bool { return len(app.Exits()) > 0 }))
 	})
 }
