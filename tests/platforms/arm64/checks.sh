@@ -8,7 +8,12 @@ check_supervisor() {
   supervisor.test -test.timeout 30m
 }
 
-check_hardware() { supervisor.test -test.run 'TestNothingComesFromTheHardware|TestABranchKeepsTheHiddenRegister'; }
+check_hardware() {
+  for test in TestNothingComesFromTheHardware TestABranchKeepsTheHiddenRegister; do
+    exits 0 supervisor.test -test.v -test.run "^$test\$"
+    shows "^--- PASS: $test "
+  done
+}
 
 replays() {
   shows 'in virtual time' '^FAIL: at-least-once'
