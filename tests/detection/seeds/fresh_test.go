@@ -62,7 +62,7 @@ func runBatch(t *testing.T, command string, first uint64) time.Duration {
 			t.Fatalf("%v: %s", err, line)
 		}
 		if r.Verdict != "pass" {
-			t.Errorf("%s: %s\nrepeat: simrun %s --first-seed %s --seeds 1 --verify", r.Verdict, r.Reason, command, r.Seed)
+			t.Errorf("%s\nrepeat: simrun %s --first-seed %s --seeds 1 --verify", r.Reason, command, r.Seed)
 		}
 		ran++
 	}

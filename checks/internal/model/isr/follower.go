@@ -24,7 +24,7 @@ type follower struct {
 	leaderEnd   int64 // at that fetch
 	fetchedAt   clock.Instant
 	caughtUpAt  clock.Instant // it has all that the leader had then
-	behindSince clock.Instant // when the log last grew beyond its offset
+	behindSince clock.Instant // when its offset last ceased to be the log end
 	dropped     bool          // since that fetch the leader has proposed its removal, so no unreported fetch keeps it caught up
 }
 
@@ -51,6 +51,9 @@ func (l *leader) onFetch(fetch *view.FollowerFetched) {
 		f.caughtUpAt = max(f.caughtUpAt, f.fetchedAt)
 	}
 	moved := f.offset != fetch.Offset
+	if moved && f.offset == l.end { // a delayed fetch, or a follower that has lost records
+		f.behindSince = l.now
+	}
 	f.offset, f.brokerEpoch, f.leaderEnd, f.fetchedAt = fetch.Offset, fetch.BrokerEpoch, l.end, l.now
 	f.dropped = false
 	l.oweExpansion(f)

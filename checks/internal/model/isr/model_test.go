@@ -162,6 +162,8 @@ func TestDecisions(t *testing.T) {
 		{"V12", "no removal of a member that fetches in vain", lagging + "wait 9; fetch 3 5; wait 8"},
 		{"V12", "no removal without a fetch", "lead 1 2 3; fetch 2 5; wait 17"},
 		{"", "the first record after a long time", three + "wait 60; end 6; wait 4"},
+		{"", "a lower offset after a long time", three + "wait 60; fetch 3 0; wait 4"},
+		{"V12", "no removal after a lower offset", three + "wait 60; fetch 3 0; wait 4; fetch 3 1; wait 2"},
 		{"", "a skipped check", lagging + "wait 14; skip; wait 4"},
 		{"", "a late result", shrinking + "wait 60; error 55; wait 4"},
 		{"", "a paused leader", lagging + "pause; wait 60; resume"},
