@@ -28,13 +28,13 @@ func TestUnitTestsWithMutants(t *testing.T) {
 
 var testFunction = regexp.MustCompile(`(?m)^func (Test\w+)\(\w+ \*testing\.T\)`)
 
-// onlyWithoutTag is the test that skips in a binary with mutants.
-const onlyWithoutTag = "TestMutantsNeedTheirBuildTag"
+// onlyWithoutTag is the file that asks for the tag only to skip a test.
+const onlyWithoutTag = "cmd/simrun/main_test.go"
 
 // testsThatDiffer returns, by package, the unit tests of all files that need the tag or ask for it.
 func testsThatDiffer(t *testing.T) map[string][]string {
 	files, err := evidence.Git(suite.Path(), "grep", "--untracked", "-lE", `^//go:build.*[ (]mutants|mutant\.Enabled`,
-		"--", "*_test.go", ":!tests", ":!tools", ":!*/testdata/*")
+		"--", "*_test.go", ":!tests", ":!tools", ":!*/testdata/*", ":!"+onlyWithoutTag)
 	if err != nil { // also if no file matches
 		t.Fatal(err)
 	}
@@ -46,9 +46,7 @@ func testsThatDiffer(t *testing.T) map[string][]string {
 		}
 		folder := "./" + path.Dir(file)
 		for _, m := range testFunction.FindAllStringSubmatch(string(source), -1) {
-			if m[1] != onlyWithoutTag {
-				byPackage[folder] = append(byPackage[folder], m[1])
-			}
+			byPackage[folder] = append(byPackage[folder], m[1])
 		}
 	}
 	return byPackage
