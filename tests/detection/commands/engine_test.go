@@ -20,12 +20,16 @@ func TestAnUnknownBrokerFailsOnlyWithMutants(t *testing.T) {
 	t.Parallel()
 	f := simruntest.WithEngines(t, suite.Build(t, "cmd/simrun", "mutants"))
 	f.Expect("run --engine polled.yaml --rounds 2 --seeds 1", cli.ExitPass, "1 pass", `[1-9]\d* faults injected`)
-	const line = "replay 1 --scenario core --rounds 2 --engine "
-	f.Expect(line+"single.yaml", cli.ExitPass)
-	for id, rule := range map[string]string{mutant.TXN08: "T2", mutant.TXN09: "T2", mutant.TXN12: "G5", mutant.TXN07: "T2", mutant.IDM01: "L[24]"} {
-		text := strings.Replace(f.Read("single.yaml"), "start: ", "start: SIM_MUTANT="+id+" exec ", 1)
-		f.Write(id+".yaml", text)
-		f.Expect(line+id+".yaml", cli.ExitFail, "rule "+rule)
+	for seed, rules := range map[string]map[string]string{
+		"1": {mutant.TXN08: "T2", mutant.TXN09: "T2", mutant.TXN12: "G5", mutant.TXN07: "T2"},
+		"2": {mutant.IDM01: "L[24]"}, // an idempotent producer must repeat a batch that the broker has stored
+	} {
+		line := "replay " + seed + " --scenario core --rounds 2 --engine "
+		f.Expect(line+"single.yaml", cli.ExitPass)
+		for id, rule := range rules {
+			text := strings.Replace(f.Read("single.yaml"), "start: ", "start: SIM_MUTANT="+id+" exec ", 1)
+			f.Expect(line+f.Write(id+".yaml", text), cli.ExitFail, "rule "+rule)
+		}
 	}
 }
 
