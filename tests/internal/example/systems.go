@@ -12,11 +12,12 @@ type System struct {
 	Name          string
 	folder, build string
 	file          string   // the name or the text of its trial file
-	Targets       []string // of faults
+	Targets       []string // patterns for the targets of faults
 	Branches      int      // how many a test compares with cold runs
 }
 
 const (
+	broker   = `(n\d|leader)`
 	ofOrders = "\nload: {topic: orders}\npromises:\n  - at-least-once: "
 	invoices = ofOrders + "{topic: invoices}"
 	inPython = "services: {app: {command: venv/bin/python billing_fixed.py}}" + invoices
@@ -48,16 +49,16 @@ const withPostgres = `services:
 
 // Systems has one system for each kind of program that a branch must copy.
 var Systems = []System{
-	{"Python", "python", requirements, inPython, []string{"app-1", "n1"}, 8},
-	{"Asyncio", "python", requirements + " aiokafka==0.15.0", "services: {app: {command: venv/bin/python billing_asyncio.py}}" + invoices, []string{"app-1"}, 2},
-	{"Java", "java", Maven, "services: {app: {command: java -cp 'target/*' BillingFixed}}" + invoices, []string{"app-1", "n1"}, 8},
-	{"PostgreSQL", "python", requirements + " 'psycopg[binary]'", withPostgres, []string{"db", "app-1"}, 8},
-	{"ApacheKafka", "python", requirements, inPython + "\nkafka: {engine: 'kafka:4.4.0'}", []string{"n1", "app-1"}, 2},
-	{"Node", "node", Npm, "services: {app: {command: node payments-fixed.mjs}}" + ofOrders + "{calls: /charge}", []string{"app-1"}, 2},
-	{"RocksDB", "streams", Maven, "services: {app: {command: java -cp 'target/*' TotalsFixed, volumes: [state]}}" + ofOrders + "{topic: totals}", []string{"app-1"}, 2},
+	{"Python", "python", requirements, inPython, []string{"app", broker}, 8},
+	{"Asyncio", "python", requirements + " aiokafka==0.15.0", "services: {app: {command: venv/bin/python billing_asyncio.py}}" + invoices, []string{"app"}, 2},
+	{"Java", "java", Maven, "services: {app: {command: java -cp 'target/*' BillingFixed}}" + invoices, []string{"app", broker}, 8},
+	{"PostgreSQL", "python", requirements + " 'psycopg[binary]'", withPostgres, []string{"db", "app"}, 8},
+	{"ApacheKafka", "python", requirements, inPython + "\nkafka: {engine: 'kafka:4.4.0'}", []string{broker, "app"}, 2},
+	{"Node", "node", Npm, "services: {app: {command: node payments-fixed.mjs}}" + ofOrders + "{calls: /charge}", []string{"app"}, 2},
+	{"RocksDB", "streams", Maven, "services: {app: {command: java -cp 'target/*' TotalsFixed, volumes: [state]}}" + ofOrders + "{topic: totals}", []string{"app"}, 2},
 	{"Spring", "spring", Maven, "fixed.yaml", []string{"db"}, 2},
 	{"Redis", "stores", requirements, "redis.yaml", []string{"redis"}, 2},
-	{"SQLite", "stores", requirements, "sqlite.yaml", []string{"app-1"}, 2},
+	{"SQLite", "stores", requirements, "sqlite.yaml", []string{"app"}, 2},
 }
 
 // Build returns a folder whose trial.yaml describes the system.

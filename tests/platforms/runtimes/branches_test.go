@@ -19,7 +19,7 @@ func situationsFor(t *testing.T, x example.System, dir string) (names []string) 
 			t.Fatalf("want %d situations, got %q", count, names)
 		}
 		action, target := actions[i/len(x.Targets)%len(actions)], x.Targets[i%len(x.Targets)]
-		alone := regexp.MustCompile(`^\S+ ` + action + " " + target + `\b[^;]*$`)
+		alone := regexp.MustCompile(`^\S+ ` + action + " " + target + `\b[^;]* for \d\d?s$`)
 		for _, s := range list {
 			if alone.MatchString(s.Faults) && !slices.Contains(names, s.Name) {
 				t.Logf("%s: %s", s.Name, s.Faults)

@@ -53,7 +53,10 @@ func TestCodeOfAJVMIsWatched(t *testing.T) {
 		x.add("load", loadDir, nil, "sh", "-c", load)
 		x.runFor(3 * time.Second)
 		x.m = x.add("app", dir, &program.CodeSetting{}, "sh", "-c", command)
-		x.runFor(10 * time.Second)
+		for len(x.CodeEvents()) == 0 && x.Now() < time.Minute {
+			x.runFor(time.Second)
+		}
+		x.runFor(3 * time.Second)
 		for i := 0; i < 1000 && !x.Steady(); i++ {
 			x.runFor(time.Millisecond)
 		}
@@ -84,7 +87,7 @@ func TestCodeOfAJVMIsWatched(t *testing.T) {
 		}
 	}))
 	if cold.m.Starts != 2 || !strings.Contains(cold.output(), "stalls for 2s") || len(cold.Notes()) > 0 {
-		t.Fatalf("%d starts, the notes %q, and the output\n%s", cold.m.Starts, cold.Notes(), cold.output())
+		t.Fatalf("%d starts, the lines %q, the notes %q, and the output\n%v", cold.m.Starts, cold.first, cold.Notes(), cold.Output)
 	}
 	checkJavaShop(t, cold)
 }

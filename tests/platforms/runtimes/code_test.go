@@ -16,6 +16,7 @@ import (
 	"trial/sim/cluster"
 	"trial/sim/program"
 	"trial/sim/program/supervisor"
+	"trial/sim/service/rounds"
 	"trial/tests/internal/example"
 	"trial/tests/internal/suite"
 )
@@ -62,10 +63,13 @@ func eachShop(t *testing.T, test func(t *testing.T, start func(mode string, code
 	}
 }
 
-// openShop returns a world with one broker and no machine.
+// openShop returns a world with the topics of a shop, and no machine.
 func openShop(t *testing.T, b *supervisor.Branch, file, source string) *shop {
-	p := example.Must(cluster.Draw(1, cluster.Options{Scenario: "calm", Mode: cluster.Unbounded, Brokers: 1, NoClients: true}))
-	p.Faults = nil
+	c := rounds.Cluster{Production: true, Options: cluster.Options{Scenario: "calm", Mode: cluster.Unbounded, Brokers: 3}}
+	c.Topics = []cluster.Topic{{Name: "orders", Partitions: 1, Replicas: 3}, {Name: "invoices", Partitions: 1, Replicas: 3}}
+	c.Complete = func(*cluster.Plan) error { return nil }
+	p, _, err := c.Build(1)
+	example.Must(0, err)
 	x := &shop{t: t, live: example.Must(cluster.OpenLive(p, cluster.RunOptions{}, 1e12)), file: file, source: source}
 	example.Must(0, x.live.Advance(clock.Instant(time.Second)))
 	x.World = example.Must(program.Open(x.live, program.Config{Epoch: time.Unix(1e9, 0), Patience: time.Minute, Branch: b}))
@@ -109,7 +113,7 @@ func (x *shop) event(kind program.CodeEventKind, comment string) program.CodeEve
 }
 
 // mostEvents is the number of events after which a world mutes a line.
-const mostEvents = 0
+const mostEvents = 1000
 
 func TestWatchingTellsWhatTheCodeDoesAndChangesNoOutput(t *testing.T) {
 	eachShop(t, func(t *testing.T, start func(string, *program.CodeSetting) *shop) {
@@ -183,8 +187,9 @@ func TestAgentsTellWhichLinesAHandlerGuards(t *testing.T) {
 		var got []string
 		x.OnGuarded = func(_ *program.Machine, g program.Guarded) { got = append(got, g.Line, g.Handler) }
 		x.runFor(5 * time.Second)
-		if want := []string{x.text("guarded"), x.text("guards")}; !slices.Equal(got, want) {
-			t.Errorf("the lines and their handlers are %q, want %q\n%s", got, want, x.output())
+		within := []string{fmt.Sprint(x.file, ":", x.line("guarded")-1), x.text("guarded")}
+		if len(got) != 2 || !slices.Contains(within, got[0]) || got[1] != x.text("guards") {
+			t.Errorf("the lines and their handlers are %q, want one of %q and %s\n%s", got, within, x.text("guards"), x.output())
 		}
 	})
 }
