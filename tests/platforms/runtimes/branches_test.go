@@ -13,13 +13,14 @@ import (
 // situationsFor returns situations that strike the targets of a system in turn, each with another action if the list has one.
 func situationsFor(t *testing.T, x example.System, dir string) (names []string) {
 	list, count := example.Try(t, dir, "--situations all --list").Situations, sweep.Runs(t, x.Branches)
+	const wide = `0s start-with \d+ brokers; 0s start-with \d+ partitions; ` // runs of other shapes are no branches
 	actions := []string{"power", "pause", "stop", "kill"}
 	for i := 0; len(names) < count; i++ {
 		if i == len(list) {
 			t.Fatalf("want %d situations, got %q", count, names)
 		}
 		action, target := actions[i/len(x.Targets)%len(actions)], x.Targets[i%len(x.Targets)]
-		alone := regexp.MustCompile(`^\S+ ` + action + " " + target + `\b[^;]* for \d\d?s$`)
+		alone := regexp.MustCompile(`^(` + wide + `)?\S+ ` + action + " " + target + `\b[^;]* for \d\d?s$`)
 		for _, s := range list {
 			if alone.MatchString(s.Faults) && !slices.Contains(names, s.Name) {
 				t.Logf("%s: %s", s.Name, s.Faults)
