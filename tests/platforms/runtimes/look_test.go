@@ -21,7 +21,7 @@ func TestToolsLookIntoPostgreSQLAndAJVM(t *testing.T) {
 
 func TestAJVMThatStandsStillShowsItsStacks(t *testing.T) {
 	out, _ := example.Shell(t, example.Build(t, "examples/programs/java", example.Maven), "exec simrun try --in other --out invoices --topic orders --replicas 1 --faults none -- java -cp 'target/*' Billing")
-	if !regexp.MustCompile(`"main": .*\n.*KafkaConsumer.poll .*\n +Billing.main \(Billing.java:\d+\)`).MatchString(out) {
+	if !regexp.MustCompile(`"main": .*\n( +org\.apache\.kafka\..*\n){0,3}.*KafkaConsumer.poll .*\n +Billing.main \(Billing.java:\d+\)`).MatchString(out) {
 		t.Error(out)
 	}
 }
