@@ -13,7 +13,7 @@
 //
 // A Service runs the user's program on machines of its own. Faults kill, pause and restart its
 // processes as they do with brokers. Most tests use this package through simtest.Live
-// (docs/guide/services.md). example_test.go has a test that uses it directly.
+// (docs/guide/go-tests.md). example_test.go has a test that uses it directly.
 //
 // # Plans and faults
 //

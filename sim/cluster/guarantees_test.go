@@ -19,25 +19,36 @@ import (
 	"trial/internal/xslices"
 )
 
-const guarantees = "../../docs/reference/rules.md"
+const (
+	guarantees    = "../../docs/reference/rules.md"
+	excusedChecks = "../../docs/inside/excused-checks.md"
+)
 
-// The tables of docs/reference/rules.md are generated from checks.Rules. UPDATE_GOLDEN=1 writes them.
+// The tables of rules in both pages are generated from checks.Rules. UPDATE_GOLDEN=1 writes them.
 func TestGuaranteesAreGenerated(t *testing.T) {
-	text, err := os.ReadFile(guarantees)
+	checkRuleTables(t, guarantees)
+	checkRuleTables(t, excusedChecks)
+}
+
+func checkRuleTables(t *testing.T, page string) {
+	text, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
 	}
 	want, missing := withTables(string(text))
-	if len(missing) > 0 {
+	if page == excusedChecks && !strings.Contains(want, "<!-- rules: needs -->") {
+		t.Errorf("%s lacks the line <!-- rules: needs -->", page)
+	}
+	if page == guarantees && len(missing) > 0 {
 		t.Errorf("no place for the rules of %v: a line <!-- rules: AREA --> is missing", missing)
 	}
 	if want == string(text) {
 		return
 	}
 	if os.Getenv("UPDATE_GOLDEN") == "" {
-		t.Fatalf("%s differs from the table of rules; UPDATE_GOLDEN=1 go test ./sim/cluster writes it", guarantees)
+		t.Fatalf("%s differs from the table of rules; UPDATE_GOLDEN=1 go test ./sim/cluster writes it", page)
 	}
-	if err := os.WriteFile(guarantees, []byte(want), 0o644); err != nil {
+	if err := os.WriteFile(page, []byte(want), 0o644); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -27,7 +27,8 @@ type Framing uint8
 
 // The framings.
 const (
-	// Kafka has only Data. Each is one request or response, so that faults and checkers can read it.
+	// Kafka puts one whole request or response into each frame, so that faults and checkers can read it. All its messages
+	// are of the kind Data.
 	Kafka Framing = iota
 	// Segments are for any protocol between clients.
 	Segments

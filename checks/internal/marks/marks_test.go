@@ -12,13 +12,13 @@ import (
 )
 
 func TestTheManualHasTheTable(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/losses.md")
+	page, err := os.ReadFile("../../../docs/inside/excused-checks.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, r := range table {
 		if row := fmt.Sprintf("| %s | %s | %s |", r.name, r.lossCase, strings.Join(r.rules, ", ")); !strings.Contains(string(page), row) {
-			t.Errorf("losses.md lacks the row %s", row)
+			t.Errorf("excused-checks.md lacks the row %s", row)
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 // Kind is an effect of one of Kafka's weaknesses.
 type Kind uint8
 
-// The kinds. docs/reference/losses.md describes their ranges.
+// The kinds. docs/inside/excused-checks.md describes their ranges.
 const (
 	MissingMarker    Kind = iota // records of transactions that share a marker, or have none
 	UncertainOutputs             // inputs of a group whose outputs are such records, or wait behind them

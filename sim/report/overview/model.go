@@ -72,7 +72,7 @@ type Row struct {
 // Story tells a failure or a warning.
 type Story struct {
 	Warning bool `json:"warning,omitempty"`
-	// Repeats says that another story has the same mistake, so only its rows lead to this one.
+	// Repeats is set if another story shows the same mistake. The list of findings then omits this one; its Rows still link to it.
 	Repeats    bool            `json:"repeats,omitempty"`
 	SilentLoss bool            `json:"silentLoss,omitempty"`
 	Rows       []string        `json:"rows,omitempty"` // the names of those that have shown it

@@ -454,7 +454,9 @@ func (c *Checker) checkRemaining(n int, l *logModel, r *replica, found []view.Ba
 			k++
 		}
 		switch o := l.origin(b); {
-		case b.Base < r.start, k < len(found) && found[k] == b, o == nil:
+		case b.Base < r.start: // the batch begins below the log start offset, so it may be deleted
+		case k < len(found) && found[k] == b: // the disk has the batch
+		case o == nil: // the checker does not know the batch, so it cannot tell whether compaction may remove it
 		case b.Last >= end:
 			c.r.w17.Fail(-1, c.now, l.where(b.Last), "n%d %s %s without the batch %s, the last one: a replica built from this log would assign its offsets again",
 				c.id(n), what, l.name, show(b))

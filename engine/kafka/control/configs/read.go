@@ -12,7 +12,7 @@ import (
 
 // kafkaTable contains Kafka 4.4.0's configs, one per line. Its columns are separated by tabs:
 // kind, name, type, default, validator, update mode of a broker config, whether it is internal,
-// synonyms, documentation. host/internal/interop generates it from Kafka's jars.
+// synonyms, documentation. tests/platforms/kafka/interop generates it from Kafka's jars.
 //
 //go:embed kafka.txt
 var kafkaTable string

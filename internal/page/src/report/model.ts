@@ -57,7 +57,7 @@ export interface Row {
 /** Story tells a failure or a warning. */
 export interface Story {
   warning?: boolean;
-  /** Repeats says that another story has the same mistake, so only its rows lead to this one. */
+  /** Repeats is set if another story shows the same mistake. The list of findings then omits this one; its Rows still link to it. */
   repeats?: boolean;
   silentLoss?: boolean;
   rows?: string[]; // the names of those that have shown it
