@@ -115,7 +115,7 @@ linted_python() {
   local bin=$scratch/python/bin
   python_tools &&
     "$bin/ruff" check --no-cache . &&
-    "$bin/mypy" --strict --ignore-missing-imports --cache-dir /dev/null examples/programs examples/projects examples/findings sim/program/supervisor/conformance/testdata/driver.py sim/program/agents &&
+    "$bin/mypy" --strict --ignore-missing-imports --cache-dir /dev/null examples/programs examples/projects examples/findings tests/platforms/{linux/testdata/driver.py,databases/testdata} sim/program/agents &&
     "$bin/mypy" --strict --ignore-missing-imports --cache-dir /dev/null try/internal/debugger examples/mistakes &&
     # These services extend classes of libraries that are not installed.
     "$bin/mypy" --strict --ignore-missing-imports --allow-subclassing-any --cache-dir /dev/null examples/fixes

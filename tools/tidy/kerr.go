@@ -27,7 +27,7 @@ func (t *Tree) NewKerr() (bad []string) {
 		}
 	}
 	for _, f := range t.Files {
-		if f.Test || under(f.Pkg, xkerrPackage, "examples/...") {
+		if f.Test || under(f.Pkg, xkerrPackage, "examples/...", "tests/...") {
 			continue
 		}
 		for n := range ast.Preorder(f.AST) {

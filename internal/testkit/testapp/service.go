@@ -89,7 +89,8 @@ func (s testService) client() *kgo.Client {
 	return fatal(kgo.NewClient(opts...))
 }
 
-func (s testService) run() {
+// begin does what a service does before it consumes, or instead. It reports whether the service has finished.
+func (s testService) begin() bool {
 	switch {
 	case s.is("fails"):
 		log.Fatal("\x1b[31mno database")
@@ -116,10 +117,10 @@ func (s testService) run() {
 	case s.is("rows"):
 		text, _ := os.ReadFile("data/rows")
 		fmt.Print(string(text))
-		return
+		return true
 	case s.is("get"):
 		fmt.Print(textAt(s[1]))
-		return
+		return true
 	case s.is("counter"):
 		var n atomic.Int64
 		serveText(func(path string) string { return fmt.Sprintln(n.Add(int64(strings.Count(path, "add")))) })
@@ -129,6 +130,14 @@ func (s testService) run() {
 		if resp := fatal(http.Get(os.Getenv("SCHEMA_REGISTRY_URL") + "/subjects/orders-value/versions/1")); resp.StatusCode != http.StatusOK {
 			log.Fatal(resp.Status)
 		}
+	}
+	return false
+}
+
+func (s testService) run() {
+	finished := s.begin()
+	if finished {
+		return
 	}
 	cl := s.client()
 	defer cl.Close()

@@ -1,4 +1,4 @@
-// Package releasetest has a small repository for the tests of a release.
+// Package releasetest (internal) has a small repository for the tests of a release.
 //
 // Not here: the release itself (tools/release).
 package releasetest
