@@ -124,8 +124,5 @@ linted_python() {
 # shellcheck source=packages.sh
 . .ci/packages.sh
 
-# The real clock, disk, network and server have goroutines, so their tests also run with the race detector.
-edge='./clock/real ./disk/osdisk ./net/tcpnet ./host ./host/serve'
-
-# shellcheck disable=SC2086
-with_race_detector() { CGO_ENABLED=1 go test -race "$@" $edge; }
+# The real clock, disk, network and host have goroutines, so their tests also run with the race detector.
+with_race_detector() { CGO_ENABLED=1 go test -race "$@" ./clock/real ./disk/osdisk ./net/tcpnet ./host; }

@@ -62,7 +62,9 @@ func BenchmarkReadme(b *testing.B) {
 }
 
 // suiteStep matches the steps that run a suite, in the summary of .ci/run.
-var suiteStep = regexp.MustCompile(`(?m)^ *(\d+) s +(\d+) CPU s +ok +(go test .*)$`)
+var suiteStep = regexp.MustCompile(`(?m)^ *(\d+) s +(\d+) CPU s +ok +go test (\S+)`)
+
+var suiteNames = map[string]string{"./...": "the unit suite", "-C": "the end-to-end suite"}
 
 // The caches of downloads are empty, too.
 func BenchmarkCI(b *testing.B) {
@@ -72,7 +74,7 @@ func BenchmarkCI(b *testing.B) {
 	output := c.measure("`.ci/run`", ".ci/run")
 	b.Log(output)
 	for _, step := range suiteStep.FindAllStringSubmatch(output, -1) {
-		c.table.Add("of that, `"+step[3]+"`", step[1], step[2])
+		c.table.Add("of that, "+suiteNames[step[3]]+" with its builds", step[1], step[2])
 	}
 	c.publish()
 }

@@ -1,4 +1,5 @@
 # shellcheck shell=bash
-# The race detector, repeatedly. .ci/run has one such run. Run this after a change of the goroutines at the real edge.
+# The whole real server with the race detector, which needs another build of the engine. Run this after a change of host/serve.
 step debian cc gcc
-step with_race_detector -count=3
+step with_race_detector ./host/serve
+step env CGO_ENABLED=1 go test -C tests -race -count=1 ./e2e/serve
