@@ -38,3 +38,17 @@ func TestOnlyAPaceBeyondTheLimitIsAShortfall(t *testing.T) {
 		t.Error("the limit is not a quarter of an hour")
 	}
 }
+
+func TestDenseRoundsFollowThePace(t *testing.T) {
+	rounds := func(p Pace) (all Schedule) {
+		s, m := shop(AllFaults)
+		m.SetPace(p)
+		for _, x := range (&Search{Setting: s, Map: m, Seed: 1}).dense().listed {
+			all = append(all, x.Round)
+		}
+		return all
+	}
+	if slow := rounds(Pace{Effects: 2 * clock.Minute}).String(); slow == rounds(Pace{}).String() {
+		t.Errorf("no fault waits for the service: %s", slow)
+	}
+}

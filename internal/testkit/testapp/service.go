@@ -114,6 +114,8 @@ func (s testService) begin() bool {
 				}
 			}
 		}()
+	case s.is("dials"):
+		go giveUpAtAFailedDial()
 	case s.is("rows"):
 		text, _ := os.ReadFile("data/rows")
 		fmt.Print(string(text))
@@ -309,6 +311,19 @@ func awaitBrokers() {
 		}
 		_ = conn.Close()
 		left = left[1:]
+	}
+}
+
+// giveUpAtAFailedDial connects to the first broker again and again, without a timeout of its own.
+func giveUpAtAFailedDial() {
+	first, _, _ := strings.Cut(os.Getenv("KAFKA_BOOTSTRAP_SERVERS"), ",")
+	for ; ; time.Sleep(5 * time.Second) {
+		conn, err := net.Dial("tcp", first)
+		if err != nil {
+			givenUp.Store(true)
+			return
+		}
+		_ = conn.Close()
 	}
 }
 

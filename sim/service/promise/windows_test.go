@@ -46,6 +46,24 @@ func TestARareLineGivesTheWindowOfItsRecordAKind(t *testing.T) {
 	}
 }
 
+// Other code may commit at a revoke, so a kill in the window of a usual commit says nothing about it.
+func TestCommitsAroundARebalanceHaveTheirOwnWindows(t *testing.T) {
+	s := newScene(t, "a", "b", "c")
+	s.assign("app-1", false)
+	for offset := range int64(3) {
+		s.fetch("app-1", offset)
+		s.commit("app-1", offset+1, 0)
+		s.write("app-1", offset)
+	}
+	s.leave("app-1")
+	b := Check{Kind: AtLeastOnce, Records: s.w.Sent()[:3].By(Key), Effects: s.out.Effects, Sent: s.w.Sent, Output: "out",
+		IDs: func(r Record) []string { return []string{r.Key} }}
+	found := b.Windows(s.w, Exposure{At: func(string, time.Duration) (time.Duration, bool) { return 0, true }}).Longest
+	if len(found) != 3 || found[0].Edge != service.AfterRebalance || found[2].Edge != service.BeforeRebalance {
+		t.Errorf("%+v", found)
+	}
+}
+
 func TestIDsAreFoundAsWords(t *testing.T) {
 	s := idSet{has: map[string]bool{}}
 	for _, id := range []string{"rec-1", "rec-12", "rec-2", "7"} {

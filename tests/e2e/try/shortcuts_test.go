@@ -33,3 +33,18 @@ func TestTrySaysThatAFailureNeedsTheShortcuts(t *testing.T) {
 		t.Errorf("exit code %d:\n%s", code, output)
 	}
 }
+
+// In a run without the shortcuts, another replica may own the only partition.
+func TestALossAmongIdleReplicasRepeatsWithoutTheShortcuts(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	const flags = "--out,invoices,--replicas,5,--partitions,1,--shrink-runs,0,--situations,app: kill after commit,--seed,"
+	var all string
+	for _, seed := range []string{"1", "2", "6"} { // the kill of a seed may wait for an idle replica
+		_, output := trials.Service(t, flags+seed, "commit-first")
+		all += output
+	}
+	if !strings.Contains(all, "FAIL: at-least-once") || strings.Contains(all, "effect of Trial") || strings.Contains(all, "timing of its seed") {
+		t.Error(all)
+	}
+}

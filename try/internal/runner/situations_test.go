@@ -53,6 +53,32 @@ func TestEventsChangeTheLoad(t *testing.T) {
 	}
 }
 
+// A service that ignores a failed delivery may lose only a record that is alone in its batch.
+func TestTheLoadSendsSingleRecords(t *testing.T) {
+	t.Parallel()
+	r := stand{faults: "brief: 0s single-records for 9s; 3s deny write to app-1 for 4s"}.run(t)
+	from := r.w.Began(1) + 3*time.Second
+	times := xslices.Filter(r.traffic.Times, func(at time.Duration) bool { return from <= at && at < from+4*time.Second })
+	if len(times) != 2 || times[1]-times[0] < time.Duration(service.SingleGap) {
+		t.Errorf("the refusal at %v meets records at %v", from, times)
+	}
+}
+
+// A client may leave a frozen broker only when its metadata is five minutes old.
+func TestALateRecoveryIsOnlyAWarning(t *testing.T) {
+	t.Parallel()
+	work := func(key string) ([]string, time.Duration) {
+		if key == "rec-40" {
+			return []string{key}, 6 * time.Minute
+		}
+		return []string{key}, 0
+	}
+	o := stand{faults: "brief: 1s pause n2 for 90m", work: work}.run(t).ended
+	if warning := o.Effects.Standstill.Warning; o.Failed() || !strings.Contains(warning, "and then went on") {
+		t.Errorf("the warning is %q, and the failure %+v", warning, o.Failure)
+	}
+}
+
 func TestOnlyHarmlessEventsAreGenerated(t *testing.T) {
 	for name, c := range map[string]struct {
 		stand

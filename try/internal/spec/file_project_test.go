@@ -108,6 +108,7 @@ func TestProjectRefusesWrongKeys(t *testing.T) {
 		"services: {kafka: {replicas: 2}}": "trial.yaml:2: Trial replaces the service kafka",
 		"services: {db: {replica: 2}}":     "trial.yaml:2: a service has no field replica",
 		"services: {db: {working_dir: x}}": "working_dir needs a command",
+		"leave_out:\u00a0[db]":             "trial.yaml:2: there is a no-break space",
 	} {
 		enterShop(t, trial)
 		_, err := ReadFile("trial.yaml")

@@ -1,0 +1,23 @@
+package simtest
+
+import (
+	"fmt"
+	"testing"
+	"time"
+)
+
+// A service that ignores a failed delivery may lose only a record that is alone in its batch.
+func TestAFeedSendsSingleRecords(t *testing.T) {
+	t.Setenv(envSeed, "1")
+	t.Setenv(envShrunk, "situation 12s single-records for 9s")
+	Live(t, Config{Topics: []Topic{{Name: "orders"}}}, func(c *LiveCluster) {
+		shop := c.Producer("shop")
+		shop.SendEvery(200*time.Millisecond, 150, "orders", func(i int) (key, value string) { return "", fmt.Sprint("order ", i) })
+		time.Sleep(13*time.Second - c.Now())
+		before := len(c.Acked("orders"))
+		time.Sleep(6 * time.Second)
+		sent := len(c.Acked("orders")) - before
+		c.Check(sent == 3, "%d records in six seconds, want 3", sent)
+		c.Await(shop.Settled())
+	})
+}

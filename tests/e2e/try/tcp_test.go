@@ -1,0 +1,20 @@
+package try
+
+import (
+	"testing"
+
+	"trial/internal/cli"
+	"trial/internal/testkit/trytest"
+	"trial/tests/internal/trials"
+)
+
+// A replay that passes is repeated with the short timeouts, which the failure of an earlier release may need.
+func TestACutHasTheTimeoutsOfLinuxAndItsReplayAlsoShortOnes(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	const flags = "--out,invoices,--replicas,1,--shrink-runs,0,--faults,brief: 1s cut app-1 | n1 for 90s"
+	code, output := trials.Service(t, flags, "dials")
+	trytest.Expect(t, code, output, cli.ExitPass, "PASS")
+	code, output = trials.Service(t, flags+",--seed,1", "dials")
+	trytest.Expect(t, code, output, cli.ExitFail, "not in invoices", "short-tcp-timeouts")
+}
