@@ -45,7 +45,7 @@ func figures(t *testing.T) []string {
 
 var (
 	codeBlock = regexp.MustCompile("(?s)```.*?```")
-	anyFigure = regexp.MustCompile(`[\d.,]*\d ?(%|times|of \d+|(CPU )?(second|minute|hour)s?)`)
+	anyFigure = regexp.MustCompile(`[\d.,]*\d ?(%|×|(x|m?s|[kMG]B|times|cores|(out )?of \d+|(CPU )?(second|minute|hour)s?)\b)`)
 )
 
 // differences lists the figures that a README lacks, and those that no table has.
@@ -74,8 +74,8 @@ func TestTheReadmeHasTheFiguresOfTheEvidence(t *testing.T) {
 }
 
 func TestAnotherFigureIsNoticed(t *testing.T) {
-	got := differences("It is [2\ntimes] as fast, and finds [4 of 8].\n```\nin 5 seconds\n```", []string{"[2 times]", "[3 of 8]"})
-	want := []string{"by the evidence it must say: [3 of 8]", "no table gives: 4 of 8"}
+	got := differences("It is [2\ntimes] as fast with 2 timestamps, 50x in 5 ms, and finds [4 of 8].\n```\nin 5 seconds\n```", []string{"[2 times]", "[3 of 8]"})
+	want := []string{"by the evidence it must say: [3 of 8]", "no table gives: 50x", "no table gives: 5 ms", "no table gives: 4 of 8"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -3,8 +3,8 @@
 //
 // # Invariants
 //
-//   - a result serves only the same sources, the same Go, the same simrun and the same variables SIM_*
-//   - a test that has failed, was skipped or has run only some of its subtests leaves no result
+//   - a result serves only the same sources, Go, simrun, number of cores and variables SIM_*
+//   - a test leaves no result if it has failed or was skipped, or if -run or -skip has selected among its subtests
 //
 // Not here: the format of a table (tools/evidence).
 package detect
@@ -13,7 +13,6 @@ import (
 	"encoding/json"
 	"flag"
 	"os"
-	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -42,6 +41,9 @@ func Rows[T any](t *testing.T, names []string, run func(t *testing.T, i int) T) 
 		t.Run(names[i], func(t *testing.T) {
 			row := new(T)
 			t.Cleanup(func() {
+				if t.Skipped() {
+					t.Error("a row must not skip, because its table would silently stay as it is")
+				}
 				if isPass(t) {
 					rows[i] = row
 					passed.Add(1)
@@ -81,7 +83,7 @@ func Publish(t *testing.T, table evidence.Table) {
 		t.Logf("the evidence stays as it is, because of %s", strings.Join(variables, " "))
 		return
 	}
-	table.Command = ".ci/full " + filepath.Base(folder)
+	table.Command = ".ci/full " + part()
 	err := table.Write(suite.Path())
 	if err != nil {
 		t.Fatal(err)
@@ -101,6 +103,10 @@ func restore(t *testing.T, value any) bool {
 	}
 	t.Cleanup(func() {
 		if !isPass(t) {
+			return
+		}
+		if !hasSameSources(t) {
+			t.Error("the sources have changed during this test, so its result does not count; run it again")
 			return
 		}
 		data, err := json.Marshal(value)

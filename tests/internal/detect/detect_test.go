@@ -19,7 +19,7 @@ const failingVariable = "FAILING_ROW"
 func TestOnlyAWholePassIsResumed(t *testing.T) {
 	failing, isChild := os.LookupEnv(failingVariable)
 	if isChild {
-		ownSum = func() ([]byte, error) { return []byte(os.Getenv("SOURCES")), nil }
+		presentSum = func() ([]byte, error) { return []byte(os.Getenv("SOURCES")), nil }
 		threeRows(t, failing)
 		return
 	}
@@ -30,6 +30,7 @@ func TestOnlyAWholePassIsResumed(t *testing.T) {
 		{"", failingVariable + "=b", "b c false"},
 		{"", "", "b true abc"},
 		{"", "", ""},
+		{"", "SOURCES=edited", "a b c false"},
 		{"", "SIM_RUNS=17", "a b c true abc"},
 		{"", "SOURCES=other", "a b c true abc"},
 	} {
@@ -49,6 +50,9 @@ func threeRows(t *testing.T, failing string) {
 	names := []string{"a", "b", "c"}
 	rows, whole := Rows(t, names, func(t *testing.T, i int) string {
 		fmt.Println(">", names[i])
+		if os.Getenv("SOURCES") == "edited" {
+			os.Setenv("SOURCES", "new")
+		}
 		if names[i] == failing {
 			t.Fatal("as asked")
 		}
@@ -79,5 +83,13 @@ func TestWhichFilesAreSources(t *testing.T) {
 		if bytes.Equal(before, sum()) == isSource {
 			t.Errorf("%s must change the checksum: %t", name, isSource)
 		}
+	}
+}
+
+func TestANestedPackageBelongsToItsPart(t *testing.T) {
+	defer func(own string) { folder = own }(folder)
+	folder = "/trial/tests/detection/seeds/wide"
+	if part() != "seeds" {
+		t.Errorf("the part is %q", part())
 	}
 }

@@ -42,7 +42,7 @@ func Folder(t *testing.T) string {
 	if cacheErr != nil {
 		t.Fatal(cacheErr)
 	}
-	key := sha256.Sum256(fmt.Appendf(nil, "%x %x %s %q", sourceSum(t), simrunSum(), runtime.Version(), variables))
+	key := sha256.Sum256(fmt.Appendf(nil, "%x %x %s %d %q", sourceSum(t), simrunSum(), runtime.Version(), runtime.NumCPU(), variables))
 	path := filepath.Join(cache, "detection", fmt.Sprintf("%s-%x", filepath.Base(folder), key[:8]))
 	err := os.MkdirAll(path, 0o777)
 	if err != nil {
@@ -61,12 +61,27 @@ var simrunSum = sync.OnceValue(func() [sha256.Size]byte {
 	return sha256.Sum256(program)
 })
 
-var ownSum = sync.OnceValues(func() ([]byte, error) {
+// part is the folder of tests/detection that has this package.
+func part() string {
+	_, below, _ := strings.Cut(filepath.ToSlash(folder), "/tests/detection/")
+	name, _, _ := strings.Cut(below, "/")
+	return name
+}
+
+var presentSum = func() ([]byte, error) {
 	if folderErr != nil {
 		return nil, folderErr
 	}
-	return checksum(suite.Path(), "tests/detection/"+filepath.Base(folder))
-})
+	return checksum(suite.Path(), "tests/detection/"+part())
+}
+
+var ownSum = sync.OnceValues(func() ([]byte, error) { return presentSum() })
+
+// hasSameSources reports whether the sources are still those of the first test.
+func hasSameSources(t *testing.T) bool {
+	sum, err := presentSum()
+	return err == nil && slices.Equal(sum, sourceSum(t))
+}
 
 func sourceSum(t *testing.T) []byte {
 	t.Helper()
