@@ -110,7 +110,7 @@ python_tools() {
     "$scratch/python/bin/pip" install -q --disable-pip-version-check ruff==0.17.8 mypy==2.5.0 -r examples/programs/python/requirements.txt
 }
 
-# The Python of examples and tests. python_package checks the types of the pytest plug-in.
+# The Python of examples and tests. linted_packages checks the types of the pytest plug-in.
 linted_python() {
   local bin=$scratch/python/bin
   python_tools &&
