@@ -120,8 +120,12 @@ func (b *Check) foreign() bool {
 		return false
 	}
 	uncommitted := map[string]Record{} // by id
+	firstOf := map[string]int{}        // by topic, because joined lists can have different ids
+	for at, r := range slices.Backward(b.Records) {
+		firstOf[r.Topic] = at
+	}
 	for _, r := range b.Sent() {
-		id, ok := foreignID(r, b.Records[0])
+		id, ok := foreignID(r, b.Records[firstOf[r.Topic]])
 		switch {
 		case !ok || known[id]:
 		case r.sent.txn.Uncommitted():

@@ -140,3 +140,23 @@ func TestAFaultOfSeveralNodesIsOneLine(t *testing.T) {
 		t.Errorf("%+v, %q, %q", all, text, who)
 	}
 }
+
+func TestAnIDCanBuildOnTheEarlierOne(t *testing.T) {
+	one := Records{{Key: "k", Value: "v"}}
+	both := append(one.By(Key), one...).By(func(r Record) string { return r.ID() + "!" })
+	if both[0].ID() != "k!" || both[1].ID() != "v!" {
+		t.Errorf("the ids are %q and %q", both[0].ID(), both[1].ID())
+	}
+}
+
+func TestAnOmittedRecordHasTheIDOfItsTopic(t *testing.T) {
+	for effects, isStray := range map[string]bool{"abc": false, "abx": true} {
+		b := checkOf(Once, "a", effects)
+		refunds := Records{{Topic: "refunds", Key: "b", sent: &sending{}}, {Topic: "refunds", Key: "c", Value: "x", sent: &sending{}}}
+		b.Records, b.Sent = append(b.Records, refunds[:1].By(Key)...), func() Records { return refunds }
+		got := b.foreign()
+		if got != isStray {
+			t.Errorf("one of the effects %s is stray: %t", effects, got)
+		}
+	}
+}

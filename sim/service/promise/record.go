@@ -34,22 +34,30 @@ type Records []Record
 // By returns the same records with another id. Checks such as Effects.Once compare the ids of the records
 // with those of the effects. The default id of a record is its value.
 func (rs Records) By(id func(Record) string) Records {
-	out, by := slices.Clone(rs), &naming{id}
+	out, by := slices.Clone(rs), &naming{id: id}
 	for i := range out {
+		if by.earlier != out[i].by {
+			by = &naming{id, out[i].by}
+		}
 		out[i].by = by
 	}
 	return out
 }
 
 // naming says what identifies a record.
-type naming struct{ id func(Record) string }
+type naming struct {
+	id      func(Record) string
+	earlier *naming // it answers if id calls Record.ID
+}
 
 // ID returns the id of the record; see Records.By.
 func (r Record) ID() string {
 	if r.by == nil {
 		return r.Value
 	}
-	return r.by.id(r)
+	id := r.by.id
+	r.by = r.by.earlier
+	return id(r)
 }
 
 // sending says how a record was sent. Record stays comparable with it.
