@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// Runs returns the number in SIM_RUNS, or usual without that variable.
+// Runs returns the number in SIM_RUNS, or the argument usual if SIM_RUNS is not set.
 func Runs(t testing.TB, usual int) int {
 	t.Helper()
 	text := os.Getenv("SIM_RUNS")

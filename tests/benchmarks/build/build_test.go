@@ -14,7 +14,7 @@ import (
 	"trial/tools/evidence"
 )
 
-// clone is a new clone with empty caches of builds.
+// clone is a temporary checkout of the project, with empty build caches.
 type clone struct {
 	b           *testing.B
 	dir, caches string
@@ -37,7 +37,7 @@ func (c *clone) measure(name, line string) string {
 	cmd.Dir, cmd.Env = c.dir, c.env
 	begun := time.Now()
 	output := suite.Must(c.b, cmd)
-	cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	cpu := suite.CPU(cmd)
 	c.table.Add(name, int(time.Since(begun).Seconds()), int(cpu.Seconds()))
 	return output
 }

@@ -69,5 +69,5 @@ func runBatch(t *testing.T, command string, first uint64) time.Duration {
 	if status != 0 || ran != batchSeeds {
 		t.Errorf("%v: exit status %d after %d of %d seeds\n%s", cmd, status, ran, batchSeeds, stderr)
 	}
-	return cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	return suite.CPU(cmd)
 }

@@ -42,7 +42,7 @@ func startDebugRun(t *testing.T, faults string) *debugRun {
 	return &debugRun{t, bufio.NewScanner(output), keys, cmd}
 }
 
-// await returns the first group of the next line that matches.
+// await waits for a line of output that matches the pattern, and returns its first submatch.
 func (r *debugRun) await(pattern string) string {
 	r.Helper()
 	for r.lines.Scan() {

@@ -64,7 +64,7 @@ func Shell(t testing.TB, dir, command string) (string, error) {
 	return stdout, nil
 }
 
-// Build copies a folder of the project, runs a command in the copy, and returns its path.
+// Build copies a folder of the project, runs a command in the copy, and returns the copy's path.
 func Build(t testing.TB, folder, command string) string {
 	t.Helper()
 	dir := t.TempDir()

@@ -44,7 +44,7 @@ func ResultOf(t testing.TB, cmd *exec.Cmd) (r Result) {
 	if err != nil {
 		t.Fatalf("%v: exit status %d, %v\n%s%s", cmd, status, err, stdout, stderr)
 	}
-	r.Seconds = (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
+	r.Seconds = suite.CPU(cmd).Seconds()
 	t.Logf("%v takes %.1f CPU seconds:\n%s%s", cmd, r.Seconds, stderr, r.Text)
 	return r
 }

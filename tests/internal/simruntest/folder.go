@@ -94,6 +94,6 @@ func RunExample(t *testing.T, language, passed, line string) {
 func Timed(t *testing.T, cmd *exec.Cmd) (code int, stdout, stderr string) {
 	t.Helper()
 	code, stdout, stderr = suite.Run(t, cmd)
-	t.Logf("%5.1f CPU s  %s", (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds(), cmd.Args[1:])
+	t.Logf("%5.1f CPU s  %s", suite.CPU(cmd).Seconds(), cmd.Args[1:])
 	return code, stdout, stderr
 }

@@ -11,7 +11,7 @@ import (
 	"trial/sim/simtest"
 )
 
-// Skipper charges orders with franz-go. A careless one begins at the end of the topic after a restart.
+// Skipper is a consumer on franz-go. If careless is set, it begins at the end of the topic after a restart.
 func Skipper(careless bool) func(*simtest.LiveCluster) {
 	return func(c *simtest.LiveCluster) {
 		charges := c.Effects("charges")

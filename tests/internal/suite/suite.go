@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"testing"
+	"time"
 
 	"trial/internal/testcache"
 )
@@ -56,4 +57,9 @@ func Must(t testing.TB, cmd *exec.Cmd) string {
 		t.Fatalf("%v: exit status %d\n%s%s", cmd, status, stdout, stderr)
 	}
 	return stdout
+}
+
+// CPU returns the CPU time of a command that has ended, with that of its children.
+func CPU(cmd *exec.Cmd) time.Duration {
+	return cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 }

@@ -35,7 +35,7 @@ func Simrun(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
 	cmd := Command(t, args...)
 	code, stdout, stderr = suite.Run(t, cmd)
-	t.Logf("%.2f CPU s: %.200q", (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds(), cmd.Args)
+	t.Logf("%.2f CPU s: %.200q", suite.CPU(cmd).Seconds(), cmd.Args)
 	return code, stdout, stderr
 }
 

@@ -49,7 +49,7 @@ func (f Folder) Run(t testing.TB, line string) Result {
 	cmd.Dir = f.Dir
 	cmd.Env = slices.Concat(cmd.Environ(), []string{"GOWORK=off", "SIM_SEED=", "SIM_SHRUNK=", "SIM_RUNS=", "SIM_PLAN=", "SIM_PROCESS="}, f.Env)
 	status, output, syntaxError := suite.Run(t, cmd)
-	r := Result{output + syntaxError, status != 0, cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()}
+	r := Result{output + syntaxError, status != 0, suite.CPU(cmd)}
 	t.Logf("%.1f CPU s: %s", r.CPU.Seconds(), line)
 	if !r.Failed && strings.Contains(r.Output, "no tests to run") {
 		t.Fatalf("the command selects no test:\n%s", r.Output)

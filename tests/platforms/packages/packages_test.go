@@ -137,7 +137,7 @@ func (p project) expect(t *testing.T, script string, status int, pattern string,
 	if cmd.ProcessState.ExitCode() != status || match == nil {
 		t.Fatalf("%s: %v, want status %d and %q:\n%s", script, err, status, pattern, out)
 	}
-	cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	cpu := suite.CPU(cmd)
 	t.Logf("%.0f s, %.0f CPU s: %s\n%s", time.Since(begun).Seconds(), cpu.Seconds(), script, out)
 	return match
 }

@@ -52,7 +52,7 @@ func (l *ledger) note(group, event, value string) {
 	}
 }
 
-// least returns for how many records the slowest group has an event.
+// least counts each group's records that have this event, and returns the lowest count.
 func (l *ledger) least(event string) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
