@@ -77,12 +77,22 @@ func (s *idSet) in(texts ...string) (ids []string) {
 
 // readCopies finds the records that services have passed on to other topics.
 func (f *windowFinder) readCopies(sent Records) {
+	var firsts Records // of each topic, because joined lists can have different ids
+	for _, r := range f.Records {
+		if !slices.ContainsFunc(firsts, func(first Record) bool { return first.Topic == r.Topic }) {
+			firsts = append(firsts, r)
+		}
+	}
 	for _, r := range sent {
 		if r.Topic == f.Output || r.sent.batch == nil || !r.acked() || f.carriers[placeOf(r)] != nil {
 			continue
 		}
-		selected, _ := foreignID(r, f.Records[0])
-		ids := xslices.Union(f.ids.in(selected, r.Key, r.Value))
+		var texts []string
+		for _, first := range firsts {
+			selected, _ := foreignID(r, first)
+			texts = append(texts, selected)
+		}
+		ids := xslices.Union(f.ids.in(append(texts, r.Key, r.Value)...))
 		for _, id := range ids {
 			f.copies[id] = append(f.copies[id], writeOf(r))
 		}

@@ -64,6 +64,16 @@ func TestCommitsAroundARebalanceHaveTheirOwnWindows(t *testing.T) {
 	}
 }
 
+func TestACopyIsFoundByTheIDOfEachJoinedList(t *testing.T) {
+	s := newScene(t, "a")
+	refunds := Records{{Topic: "refunds", Key: "a"}}.By(func(r Record) string { return "refund of " + r.Key })
+	f := newWindowFinder(&Check{Records: append(Records{{Topic: "sales", Value: "x"}}, refunds...)}, Exposure{})
+	f.readCopies(s.w.Sent())
+	if len(f.copies["refund of a"]) != 1 {
+		t.Errorf("the copies are %v", f.copies)
+	}
+}
+
 func TestIDsAreFoundAsWords(t *testing.T) {
 	s := idSet{has: map[string]bool{}}
 	for _, id := range []string{"rec-1", "rec-12", "rec-2", "7"} {
