@@ -39,6 +39,8 @@ type Tree struct {
 	Root  string
 	Fset  *token.FileSet
 	Files []*File
+
+	nested []string // the folders of the modules that Load has skipped
 }
 
 // Load parses every Go file below root, including tests. It skips nested modules but that of the suites,
@@ -53,7 +55,11 @@ func Load(root string) (*Tree, error) {
 		rel = filepath.ToSlash(rel)
 		if d.IsDir() {
 			name := d.Name()
-			if rel != "." && (strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_") || name == "testdata" || name == "vendor" || nestedModule(p) && rel != "tests" || t.ignores(rel)) {
+			if rel != "." && (strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_") || name == "testdata" || name == "vendor" || t.ignores(rel)) {
+				return filepath.SkipDir
+			}
+			if rel != "." && rel != "tests" && nestedModule(p) {
+				t.nested = append(t.nested, rel)
 				return filepath.SkipDir
 			}
 			return nil
