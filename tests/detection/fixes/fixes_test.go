@@ -13,29 +13,17 @@ import (
 
 var examples = suite.Path("examples/fixes")
 
-// cutAfter limits the trial of a bug that the README calls "cut", because its whole trial takes too long.
-const cutAfter = "3m"
-
-// expected returns the documented result of a bug, and the flags that it was measured with.
-func expected(t *testing.T, name string) (result string, flags []string) {
-	result, err := board.Documented(examples, name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if result == "cut" {
-		return "missed", []string{"--budget", cutAfter}
-	}
-	return result, nil
-}
+// flags limit the trials that take too long. The README calls their result "cut".
+var flags = map[string][]string{"kafkapython-selector": {"--budget", "3m"}}
 
 func TestTheBoardOfFixedBugs(t *testing.T) {
 	names, err := board.Names(examples)
 	if err != nil {
 		t.Fatal(err)
 	}
+	// The board reuses a report of the same simrun and service, so a corrected symptom needs no new trial.
 	rows, whole := detect.Rows(t, names, func(t *testing.T, i int) board.Result {
-		_, flags := expected(t, names[i])
-		r, err := board.Score(t.Context(), suite.Simrun(t), examples, names[i], detect.Folder(t), flags...)
+		r, err := board.Score(t.Context(), suite.Simrun(t), examples, names[i], detect.Reports(t), flags[names[i]]...)
 		t.Log(r.Text)
 		if err != nil {
 			t.Fatal(err)
@@ -47,10 +35,13 @@ func TestTheBoardOfFixedBugs(t *testing.T) {
 	})
 	// A changed result is still a measurement, so it is stored and published.
 	for i, r := range rows {
-		want, _ := expected(t, names[i])
+		want, err := board.Documented(examples, names[i])
+		if err != nil {
+			t.Fatal(err)
+		}
 		if r != nil && r.Mistake != want && (isFind(want) || isFind(r.Mistake)) {
 			t.Errorf("examples/fixes/README.md has %q for this bug. Find the cause in %s/%s.*.json, and correct Trial or the page:\n%s",
-				want, detect.Folder(t), names[i], r.Text)
+				want, detect.Reports(t), names[i], r.Text)
 		}
 	}
 	if whole {

@@ -3,7 +3,7 @@
 //
 // # Invariants
 //
-//   - a result serves only the same sources, Go, simrun, number of cores and variables SIM_*
+//   - a result serves only the same sources, Go, simrun, number of cores, GOFLAGS, GOGC and variables SIM_*
 //   - a test leaves no result if it has failed or was skipped, or if -run or -skip has selected among its subtests
 //
 // Not here: the format of a table (tools/evidence).

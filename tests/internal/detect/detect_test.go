@@ -32,6 +32,7 @@ func TestOnlyAWholePassIsResumed(t *testing.T) {
 		{"", "", ""},
 		{"", "SOURCES=edited", "a b c false"},
 		{"", "SIM_RUNS=17", "a b c true abc"},
+		{"", "GOGC=17", "a b c true abc"},
 		{"", "SOURCES=other", "a b c true abc"},
 	} {
 		cmd := exec.Command(os.Args[0], "-test.parallel=1", "-test.run="+t.Name()+c.subtests)

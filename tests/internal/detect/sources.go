@@ -24,6 +24,7 @@ var (
 	folder, folderErr = os.Getwd()
 	cache, cacheErr   = kafkadist.CacheDir()
 	givenSimrun       = os.Getenv("TRIAL_SIMRUN")
+	goSettings        = []string{os.Getenv("GOFLAGS"), os.Getenv("GOGC")} // they change CPU times
 	variables         = slices.DeleteFunc(slices.Sorted(slices.Values(os.Environ())), func(v string) bool {
 		return !strings.HasPrefix(v, "SIM_") && !strings.HasPrefix(v, "TRIAL_SIMRUN=")
 	})
@@ -35,14 +36,19 @@ func FreshSeed(t *testing.T) uint64 {
 	return 1_000_000 + uint64(binary.BigEndian.Uint32(sourceSum(t)))
 }
 
-// Folder returns the folder of this package's results. A test can keep reports there.
-func Folder(t *testing.T) string {
+// Reports returns a folder for this part that outlasts a change of the sources. The test must know when a file there is outdated.
+func Reports(t *testing.T) string {
+	t.Helper()
+	return filepath.Join(filepath.Dir(resultFolder(t)), part())
+}
+
+func resultFolder(t *testing.T) string {
 	t.Helper()
 	testcache.Avoid()
 	if cacheErr != nil {
 		t.Fatal(cacheErr)
 	}
-	key := sha256.Sum256(fmt.Appendf(nil, "%x %x %s %d %q", sourceSum(t), simrunSum(), runtime.Version(), runtime.NumCPU(), variables))
+	key := sha256.Sum256(fmt.Appendf(nil, "%x %x %s %q %d %q", sourceSum(t), simrunSum(), runtime.Version(), goSettings, runtime.NumCPU(), variables))
 	path := filepath.Join(cache, "detection", fmt.Sprintf("%s-%x", filepath.Base(folder), key[:8]))
 	err := os.MkdirAll(path, 0o777)
 	if err != nil {
@@ -53,7 +59,7 @@ func Folder(t *testing.T) string {
 
 func resultFile(t *testing.T) string {
 	t.Helper()
-	return filepath.Join(Folder(t), url.QueryEscape(t.Name())+".json")
+	return filepath.Join(resultFolder(t), url.QueryEscape(t.Name())+".json")
 }
 
 var simrunSum = sync.OnceValue(func() [sha256.Size]byte {
