@@ -11,7 +11,10 @@ import (
 	"testing"
 )
 
-const root = "../.."
+const (
+	root    = "../.."
+	acksAll = "`acks-all`, thousand records a second"
+)
 
 func cell(t *testing.T, table, row, column string) string {
 	text, err := Cell(root, table, row, column)
@@ -36,7 +39,7 @@ func figures(t *testing.T) []string {
 	return []string{
 		fmt.Sprintf("correct service, in about %.0f CPU minutes", minutes("the README's first command")),
 		fmt.Sprintf("unit tests, in about %.0f CPU minutes", minutes("the README's second command")),
-		fmt.Sprintf("[%.1f times]", number(t, "throughput", "`acks-all`, thousand records a second", "Trial ÷ Kafka")),
+		fmt.Sprintf("[%.1f times]", number(t, "throughput", acksAll, "Trial ÷ Kafka")),
 		fmt.Sprintf("[%s real bugs]", cell(t, "fixes", "`held-out`", "the default finds")),
 		fmt.Sprintf(", %s of them as warnings", cell(t, "fixes", "`held-out`", "of these as warnings")),
 		fmt.Sprintf("[up to %.0f CPU seconds]", 30*math.Ceil(max(pass("Go"), pass("Python"))/30)),
@@ -70,6 +73,10 @@ func TestTheReadmeHasTheFiguresOfTheEvidence(t *testing.T) {
 	}
 	for _, difference := range differences(string(readme), figures(t)) {
 		t.Error("README.md:", difference)
+	}
+	compared := regexp.MustCompile(`as\s+Kafka\s+([\d.]+\d)`).FindSubmatch(readme)
+	if compared == nil || number(t, "throughput", acksAll, "Kafka "+string(compared[1])) <= 0 {
+		t.Error("README.md must name the release of Kafka whose throughput was measured")
 	}
 }
 
