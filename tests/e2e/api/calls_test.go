@@ -15,7 +15,7 @@ import (
 )
 
 // uncalled returns the entries of a library that no test of the module in dir reaches. output is that of go test -v there. A test
-// counts only if it has passed, and none of its subtests was skipped.
+// counts only if it has passed, none of its subtests was skipped, and no variable of the environment can end it early.
 func uncalled(t *testing.T, dir, library, output string, entries []entry) []entry {
 	t.Helper()
 	const mode = packages.NeedName | packages.NeedTypes | packages.NeedSyntax | packages.NeedTypesInfo
@@ -27,29 +27,65 @@ func uncalled(t *testing.T, dir, library, output string, entries []entry) []entr
 		if len(p.Errors) > 0 {
 			t.Fatal(p.Errors)
 		}
-		bodies := bodiesOf(p)
-		for f := range bodies {
+		sources, output := sourcesOf(p), outputOf(p, output)
+		for f := range sources {
 			if !strings.Contains(output, "\n--- PASS: "+f.Name()+" ") || regexp.MustCompile(`--- SKIP: `+f.Name()+`\b`).MatchString(output) {
 				continue
 			}
-			r := &reach{pkg: p, bodies: bodies, used: map[use]bool{}}
-			r.function(f)
+			r := &reach{pkg: p, sources: sources, used: map[use]bool{}}
+			r.object(f)
+			if r.readsEnvironment {
+				continue
+			}
 			entries = slices.DeleteFunc(entries, func(e entry) bool { return r.calls(library, e) })
 		}
 	}
 	return entries
 }
 
-func bodiesOf(p *packages.Package) map[types.Object]*ast.BlockStmt {
-	bodies := map[types.Object]*ast.BlockStmt{}
+// outputOf returns the lines of one package, because two packages can have a test of the same name.
+func outputOf(p *packages.Package, output string) string {
+	before, _, found := strings.Cut(output, "\nok  \t"+strings.TrimSuffix(p.PkgPath, "_test")+"\t")
+	if !found {
+		return ""
+	}
+	return before[max(0, strings.LastIndex(before, "\nok  \t")):]
+}
+
+// sourcesOf returns the code that a use of a name reaches: the body of a function, or the first value of a variable.
+func sourcesOf(p *packages.Package) map[types.Object]ast.Node {
+	sources := map[types.Object]ast.Node{}
 	for _, file := range p.Syntax {
-		for _, decl := range file.Decls {
-			if f, ok := decl.(*ast.FuncDecl); ok {
-				bodies[p.TypesInfo.Defs[f.Name]] = f.Body
+		for n := range ast.Preorder(file) {
+			if f, ok := n.(*ast.FuncDecl); ok {
+				sources[p.TypesInfo.Defs[f.Name]] = &ast.FuncLit{Type: f.Type, Body: f.Body}
+			}
+			name, value := stored(p, n)
+			if variable := p.TypesInfo.Defs[name]; variable != nil {
+				sources[variable] = value
 			}
 		}
 	}
-	return bodies
+	return sources
+}
+
+// stored returns the parts of a statement that only names or discards a value, such as "f := func() {}" or "_ = f".
+func stored(p *packages.Package, n ast.Node) (name *ast.Ident, value ast.Expr) {
+	var values []ast.Expr
+	switch n := n.(type) {
+	case *ast.ValueSpec:
+		name, values = n.Names[0], n.Values
+	case *ast.AssignStmt:
+		name, _ = n.Lhs[0].(*ast.Ident)
+		values = n.Rhs
+	}
+	if name == nil || len(values) != 1 || p.TypesInfo.Uses[name] != nil {
+		return nil, nil
+	}
+	if _, isCall := values[0].(*ast.CallExpr); isCall {
+		return nil, nil
+	}
+	return name, values[0]
 }
 
 // use is a function, or a method or field with the type on which the code selects it.
@@ -60,9 +96,10 @@ type use struct {
 
 // reach collects what one test uses. A function that the test passes on, such as simtest.Earliest, counts as called.
 type reach struct {
-	pkg    *packages.Package
-	bodies map[types.Object]*ast.BlockStmt
-	used   map[use]bool
+	pkg              *packages.Package
+	sources          map[types.Object]ast.Node
+	used             map[use]bool
+	readsEnvironment bool
 }
 
 func (r *reach) calls(library string, e entry) bool {
@@ -92,11 +129,11 @@ func named(t types.Type) types.Type {
 	return types.Unalias(t)
 }
 
-func (r *reach) function(f types.Object) {
-	isNew := !r.used[use{nil, f}]
-	r.used[use{nil, f}] = true
-	if isNew && r.bodies[f] != nil {
-		r.body(r.bodies[f])
+func (r *reach) object(o types.Object) {
+	isNew := !r.used[use{nil, o}]
+	r.used[use{nil, o}] = true
+	if isNew && r.sources[o] != nil {
+		ast.Inspect(r.sources[o], r.node)
 	}
 }
 
@@ -130,23 +167,27 @@ func (r *reach) node(n ast.Node) (enter bool) {
 	case *ast.FuncLit:
 		r.body(n.Body)
 		return false
-	case *ast.AssignStmt: // "_ = f" does not call f
-		_, isCall := n.Rhs[0].(*ast.CallExpr)
-		return isCall || types.ExprString(n.Lhs[0]) != "_"
+	case *ast.AssignStmt, *ast.ValueSpec:
+		name, _ := stored(r.pkg, n)
+		return name == nil
 	case *ast.SelectorExpr:
 		if s := r.pkg.TypesInfo.Selections[n]; s != nil {
 			r.used[use{named(s.Recv()), s.Obj()}] = true
 		}
 	case *ast.Ident:
-		if f, ok := r.pkg.TypesInfo.Uses[n].(*types.Func); ok {
-			r.function(f.Origin())
+		switch o := r.pkg.TypesInfo.Uses[n].(type) {
+		case *types.Func:
+			r.readsEnvironment = r.readsEnvironment || o.FullName() == "os.Getenv" || o.FullName() == "os.LookupEnv"
+			r.object(o.Origin())
+		case *types.Var:
+			r.object(o)
 		}
 	}
 	return true
 }
 
 func TestOnlyCallsThatATestReachesCount(t *testing.T) {
-	const dead = "Absent InUnusedHelper AfterReturn UnderFalse Discarded Skipped InSkippedSubtest BehindTag"
+	const dead = "Absent InUnusedHelper AfterReturn UnderFalse Discarded Skipped InSkippedSubtest BehindTag InUnusedClosure Declared Guarded InNamesake"
 	library := "package lib\nimport \"strings\"\ntype Text = strings.Builder\ntype In struct{}\ntype Out struct{ In }\nfunc (In) A() {}\nfunc (In) B() {}\n"
 	list := `pkg lib, type Text = strings.Builder
 pkg strings, method (*Builder) Len() int
@@ -155,15 +196,18 @@ pkg lib, method (In) B()
 pkg lib, method (Out) A()
 pkg lib, method (Out) B()
 `
-	for name := range strings.FieldsSeq("Direct InHelper Passed " + dead) {
+	for name := range strings.FieldsSeq("Direct InHelper Passed InTable InClosure " + dead) {
 		library += "func " + name + "() {}\n"
 		list += "pkg lib, func " + name + "()\n"
 	}
 	const head = "package m\nimport (\"testing\"; \"example.com/m/lib\")\n"
 	dir := module(t, map[string]string{
-		"lib/lib.go":  library,
-		"tag_test.go": "//go:build never\n\n" + head + "func TestTag(*testing.T) { lib.BehindTag() }",
+		"lib/lib.go":     library,
+		"tag_test.go":    "//go:build never\n\n" + head + "func TestTag(*testing.T) { lib.BehindTag() }",
+		"other/plain.go": head + "func TestCalls(*testing.T) { lib.InNamesake() }",
+		"env_test.go":    head + "import \"os\"\nfunc TestEnv(*testing.T) { if os.Getenv(\"SLOW\") == \"\" { return }; lib.Guarded() }",
 		"m_test.go": head + `
+var table = []func(){lib.InTable}
 func helper(in lib.In) { lib.InHelper(); in.A() }
 func unused() { lib.InUnusedHelper() }
 func TestCalls(t *testing.T) {
@@ -171,7 +215,13 @@ func TestCalls(t *testing.T) {
 	helper(lib.Out{}.In)
 	t.Cleanup(lib.Passed)
 	new(lib.Text).Len()
+	table[0]()
+	called := func() { lib.InClosure() }
+	called()
+	idle := func() { lib.InUnusedClosure() }
+	_ = idle
 	_ = lib.Discarded
+	var _ = lib.Declared
 	if false { lib.UnderFalse() }
 	return
 	lib.AfterReturn()
