@@ -28,7 +28,7 @@ func TestTheBoardOfFixedBugs(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !r.Decided {
+		if !r.Decided && !r.Cut { // a cut trial counts as a miss
 			t.Error("a trial has no verdict")
 		}
 		return r

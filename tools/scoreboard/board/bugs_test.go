@@ -117,3 +117,14 @@ func TestEachFixedBugHasItsServiceAndItsRow(t *testing.T) {
 		}
 	}
 }
+
+func TestScoreTellsACutTrialFromAStuckOne(t *testing.T) {
+	for report, isCut := range map[string]bool{`{"verdict":"stuck","budgetEnded":true}`: true, `{"verdict":"stuck"}`: false} {
+		root := printing(t, report, passing)
+		writeTable(t, root, hangRow)
+		r, err := Score(t.Context(), "/bin/sh", root, "lib-hang", "")
+		if err != nil || r.Decided || r.Cut != isCut {
+			t.Errorf("%s: %+v, %v", report, r, err)
+		}
+	}
+}

@@ -13,6 +13,7 @@ type Result struct {
 	Situation            string // that has shown the mistake
 	Seconds, TwinSeconds float64
 	Decided              bool   // each of its trials has a verdict
+	Cut                  bool   // --budget has ended the trial of the mistake
 	Text                 string // as the command prints it
 }
 
@@ -53,7 +54,7 @@ func (r row) result() Result {
 	mistake, at := r.mistake()
 	result := Result{
 		Mistake: string(mistake), Twin: string(r.correction()), Situation: at.situation, Seconds: r.faulty.Seconds,
-		Decided: mistake != noVerdict && r.correction() != noVerdict, Text: text.String(),
+		Decided: mistake != noVerdict && r.correction() != noVerdict, Cut: r.faulty.report.BudgetEnded, Text: text.String(),
 	}
 	if r.bug != nil {
 		result.Set = r.bug.set
