@@ -77,7 +77,7 @@ func TestWhichFilesAreSources(t *testing.T) {
 	}
 	for name, isSource := range map[string]bool{
 		"engine/a.go": true, "examples/a.py": true, "tests/go.mod": true, "tests/internal/a/a.go": true, "tests/detection/own/a.txt": true,
-		"examples/README.md": false, "docs/a.csv": false, "tests/detection/owner/a.go": false,
+		"examples/README.md": false, "docs/a.csv": false, "tests/detection/owner/a.go": false, "tests/detection/own/testdata/simtest/a.plan": false,
 	} {
 		before := sum()
 		suite.Must(t, exec.Command("install", "-D", os.DevNull, filepath.Join(root, name)))

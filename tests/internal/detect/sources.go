@@ -107,7 +107,8 @@ func checksum(root, own string) ([]byte, error) {
 	sum := sha256.New()
 	for _, name := range slices.Sorted(strings.SplitSeq(list, "\x00")) {
 		inSuite := strings.HasPrefix(name, "tests/") && strings.Count(name, "/") > 1 && !strings.HasPrefix(name, "tests/internal/")
-		if inSuite && !strings.HasPrefix(name, own+"/") {
+		isKept := strings.HasPrefix(name, own+"/testdata/simtest/") // a failed test writes there, which must not void the others
+		if isKept || inSuite && !strings.HasPrefix(name, own+"/") {
 			continue
 		}
 		data, err := os.ReadFile(filepath.Join(root, name))
