@@ -20,7 +20,6 @@ import (
 
 // eachMistake searches each mistake or its correction with each group protocol. It returns the numbers of seeds that have run.
 func eachMistake(t *testing.T, wrong bool) (seeds []*int, whole bool) {
-	t.Chdir(t.TempDir()) // for the failures that a test keeps
 	protocols := []client.Protocol{client.ClassicProtocol, client.ConsumerProtocol}
 	var names []string
 	for _, m := range sketches.Mistakes {

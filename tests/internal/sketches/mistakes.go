@@ -37,38 +37,45 @@ func SendOrders(c *simtest.Cluster) simtest.Records {
 }
 
 // charging starts a consumer that handles each poll with a function, which charges its orders and commits.
-func (v Variant) charging(c *simtest.Cluster, handle func(charge func(), commit func() bool)) *simtest.Effects {
+func (v Variant) charging(c *simtest.Cluster, handle func(charge func(), commit func() error) error) *simtest.Effects {
 	charges := c.Effects("charges")
 	c.Service("payments", 2, func(p *simtest.Process) error {
 		in := v.orders(p)
 		for {
 			batch := in.Poll(time.Second)
-			handle(func() {
+			err := handle(func() {
 				for _, r := range batch {
 					charges.Add(r.Value)
 				}
-			}, func() bool { return in.Commit().OK() })
+			}, func() error { return in.Commit().Err() })
+			if err != nil {
+				return err
+			}
 		}
 	})
 	return charges
 }
 
-func commitFirst(charge func(), commit func() bool) {
-	committed := commit()
-	if committed {
+// commitFirst ends the member after a failed commit. That request may still reach the coordinator, and would undo later commits.
+func commitFirst(charge func(), commit func() error) error {
+	err := commit()
+	if err == nil {
 		charge()
 	}
+	return err
 }
 
-func chargeFirst(charge func(), commit func() bool) {
+func chargeFirst(charge func(), commit func() error) error {
 	charge()
 	commit()
+	return nil
 }
 
 // chargeAnyway does not notice that the group has removed the member.
-func chargeAnyway(charge func(), commit func() bool) {
+func chargeAnyway(charge func(), commit func() error) error {
 	commit()
 	charge()
+	return nil
 }
 
 func choose[T any](v Variant, wrong, right T) T {
