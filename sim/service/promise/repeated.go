@@ -305,6 +305,17 @@ func (s *recordStory) did(x Effect, name, which string) {
 	s.tellFrom(origin{effectLog, x.n}, x.At, "%s%s effect in %s", by, which, name)
 }
 
+// lateCommit names an unconfirmed commit of an offset, which the coordinator may have handled after a newer one.
+func (s *recordStory) lateCommit(offset int64, newer *ClientEvent) string {
+	late := s.last(newer.At, func(e *ClientEvent) bool {
+		return e.Kind == history.CommitInvoked && e.Offset == offset && e.Done == 0 && e.Err == 0 && e.Txn == nil
+	})
+	if late == nil || newer.Txn != nil {
+		return ""
+	}
+	return fmt.Sprintf(". An earlier commit of offset %d by %s got no response, and may have taken effect after that", offset, late.Machine)
+}
+
 // uncommitted explains why a record was read again: no offset above it was committed.
 func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery {
 	began := s.last(again.At, func(e *ClientEvent) bool { return e.Kind == history.Positioned && e.Machine == again.Machine })
@@ -342,7 +353,8 @@ func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery 
 		s.tell(tried.At, "%s tried to commit offset %d, and the group refused it: %s", tried.Machine, tried.Offset, wire.ErrorName(tried.Err))
 	case 0 < tried.Done && tried.Done <= known:
 		found.uncommitted = false
-		s.tell(until, "%s began at offset %d, although %s had committed offset %d at %s", again.Machine, startOf(began, again), tried.Machine, tried.Offset, When(tried.release().at))
+		start := startOf(began, again)
+		s.tell(until, "%s began at offset %d, although %s had committed offset %d at %s%s", again.Machine, start, tried.Machine, tried.Offset, When(tried.release().at), s.lateCommit(start, tried))
 	case tried.Txn != nil && tried.Txn.State != wiretap.TxnCommitted:
 		s.tell(tried.At, "%s sent offset %d in %s", tried.Machine, tried.Offset, unfinished(tried.Txn))
 	case tried.Txn != nil:

@@ -122,6 +122,13 @@ func TestARepetitionShowsWhyTheOffsetWasNotCommitted(t *testing.T) {
 		"the group refused it: ILLEGAL_GENERATION":   func(s *scene) { s.commit("app-1", 2, kerr.IllegalGeneration.Code) },
 		"although app-1 had committed offset 2":      func(s *scene) { s.commit("app-1", 2, 0) },
 		"app-1 received it again.*fault: stop app-1": func(s *scene) { s.fetch("app-1", 1); s.fault("stop app-1 for 1s", time.Second) },
+		"although .* An earlier commit of offset 1 by app-1 got no response": func(s *scene) {
+			s.silent = true
+			s.commit("app-1", 1, 0)
+			s.silent = false
+			s.disconnect("app-1")
+			s.commit("app-1", 2, 0)
+		},
 	} {
 		s := started(t)
 		s.fetch("app-1", 1)
