@@ -124,7 +124,9 @@ func (x *executor) inputFor(a search.Attempt) input {
 	} else if len(a.Schedule) > 0 {
 		in.round = a.Schedule[0]
 	}
-	in.window = a.Window
+	if !x.search.Replays { // see withWindow
+		in.window = a.Window
+	}
 	in.pace = max(in.pace, x.base.pace)
 	if a.Situation != nil {
 		in.name, in.twice = a.Situation.Name, a.Situation.Name == x.first

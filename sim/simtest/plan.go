@@ -62,7 +62,7 @@ func (x *executor) planReplayOrKept() {
 	in.twice, x.drawsFaults = true, in.byNumber || x.seeds.single && !replays
 	if replays {
 		p.Replays, p.Given, p.Baseline = true, in.shrunk(), false
-		p.Seeds = search.Seeds{Count: 1, Least: 1, Draw: func(int) search.Attempt { return in.planned() }}
+		p.Seeds = search.Seeds{Count: 1, Least: 1, Draw: func(int) search.Attempt { return x.withWindow(in).planned() }}
 	} else if !x.seeds.single && !x.cfg.selection().HasOnlyNames() {
 		p.Kept = x.keptFailures()
 	}

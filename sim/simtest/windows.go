@@ -80,3 +80,17 @@ func (x *executor) windowsOf(a search.Attempt, run *ran) service.Windows {
 	}
 	return all
 }
+
+// withWindow gives a replay the window of its sudden kill. Only the run without that kill shows that the work went on after the
+// commit. The search does not get the window, because an accepted mistake would then cover more than its listed situations.
+func (x *executor) withWindow(in input) input {
+	kill := service.Schedule{in.round}.Sudden()
+	if kill == nil || x.procs == nil || !x.repeats() { // a debugger must see only the run that fails
+		return in
+	}
+	plain := in
+	plain.round = in.round.Announced()
+	windows := x.Run(x.ctx, plain.planned()).Windows.Longest
+	in.window = xslices.Find(windows, func(w *service.Window) bool { return service.WithTime(w.Kill) == service.WithTime(*kill) })
+	return in
+}

@@ -34,7 +34,7 @@ func redStaysRed(t *testing.T, m usertest.Folder) {
 // Only the commit of one record comes too early, so no listed kill meets it.
 func windows(t *testing.T, m usertest.Folder) {
 	replay := m.Says(t, usertest.QuickList+"MAILER=seldom"+usertest.Mailer, usertest.InWindow+`replay: (SIM_SEED=\S+ SIM_SHRUNK='[^']*sudden-kill[^']*')`+usertest.EndsRed)[1]
-	m.Says(t, replay+" MAILER=seldom"+usertest.Mailer, usertest.LostMail)
+	m.Says(t, replay+" MAILER=seldom"+usertest.Mailer, usertest.LostEarly+usertest.EndsRed)
 }
 
 func accepted(t *testing.T, m usertest.Folder) {

@@ -15,7 +15,8 @@ const (
 	QuickList  = "SIM_SEED=fixed SITUATIONS=quick "
 	SingleKill = "SIM_SEED=fixed SITUATIONS='app: kill after commit' "
 	LostMail   = `surroundings_test.go:\d+: surroundings_test.go:\d+: [^\n]*no effect` + EndsRed
-	InWindow   = `kill_in_a_window.*no effect.*should have committed at most offset.*`
+	LostEarly  = `surroundings_test.go:\d+: surroundings_test.go:\d+: [^\n]*no effect.*should have committed at most offset.*`
+	InWindow   = `kill_in_a_window.*` + LostEarly
 )
 
 // Record runs a test that must fail, and makes its mistakes the only accepted ones, until t ends.
