@@ -14,8 +14,9 @@ const (
 	Mailer     = " ./user.test -test.run TestMailer"
 	QuickList  = "SIM_SEED=fixed SITUATIONS=quick "
 	SingleKill = "SIM_SEED=fixed SITUATIONS='app: kill after commit' "
-	LostMail   = `surroundings_test.go:\d+: surroundings_test.go:\d+: [^\n]*no effect` + EndsRed
-	LostEarly  = `surroundings_test.go:\d+: surroundings_test.go:\d+: [^\n]*no effect.*should have committed at most offset.*`
+	noEffect   = `surroundings_test.go:\d+: surroundings_test.go:\d+: [^\n]*no effect`
+	LostMail   = noEffect + EndsRed
+	LostEarly  = noEffect + `.*should have committed at most offset.*`
 	InWindow   = `kill_in_a_window.*` + LostEarly
 )
 
