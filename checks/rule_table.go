@@ -362,6 +362,8 @@ var ruleTable = []RuleInfo{
 		Promise: "A broker or a simulated client panicked, or an assertion in it failed (`internal/must`)"},
 	{Code: "BUDGET", Name: "losses that the faults must not cause", Area: AreaRun, Class: Guarantee,
 		Promise: "In budget mode, records that were acknowledged with acks=all were lost, by a loss case that the faults of this mode must not cause"},
+	{Code: "LOSS", Name: "acknowledged records lost", Area: AreaRun, Class: Guarantee,
+		Promise: "In lossless mode, acknowledged records were lost, although the configuration may allow that"},
 	{Code: "SETUP", Name: "topic not created as declared", Area: AreaRun, Class: Guarantee,
 		Promise: "The cluster refused a topic of the plan, or a client created it first. The run says nothing about the plan"},
 	{Code: "EXIT", Name: "broker ends or cannot start", Area: AreaRun, Class: Guarantee,

@@ -60,6 +60,21 @@ type Budget interface {
 	Allow(a Action, node string) (ok bool, why string)
 }
 
+// Model is an optional interface of a Budget that lets any delay overlap a crash.
+type Model interface {
+	// Mode returns the name of the mode that has this budget.
+	Mode() string
+}
+
+// refusal returns the reason for a fault that a budget has rejected.
+func refusal(b Budget, why string) string {
+	mode := "budget"
+	if m, ok := b.(Model); ok {
+		mode = m.Mode()
+	}
+	return "not allowed in " + mode + " mode: " + why
+}
+
 // Log is called for each fault when it is injected, is skipped or ends. For a fault with a trigger,
 // f.At is the time of the injection.
 type Log func(f Fault, nodes []string, skipped string, ended bool)
@@ -272,7 +287,7 @@ func (in *Injector) injectIntoNode(f Fault, v victim) bool {
 	}
 	if in.budget != nil {
 		if ok, why := in.budget.Allow(f.Action, n); !ok {
-			in.skip(f, []string{n}, "not allowed in budget mode: "+why)
+			in.skip(f, []string{n}, refusal(in.budget, why))
 			return false
 		}
 	}
@@ -380,7 +395,7 @@ func (in *Injector) injectIntoLinks(f Fault, left, right []string) {
 	if in.budget != nil {
 		for _, n := range slices.Concat(left, right) {
 			if ok, why := in.budget.Allow(f.Action, n); !ok {
-				in.skip(f, []string{n}, "not allowed in budget mode: "+why)
+				in.skip(f, []string{n}, refusal(in.budget, why))
 				return
 			}
 		}

@@ -95,7 +95,7 @@ func (a *fileWait) skip() {
 	a.stop()
 	why := "no such operation occurred"
 	if a.why != "" {
-		why = "not allowed in budget mode: " + a.why
+		why = refusal(a.in.budget, a.why)
 	}
 	a.in.skip(a.f, []string{a.v.node}, why)
 }

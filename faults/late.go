@@ -207,8 +207,9 @@ func (l *late) forbidden(node string) string {
 	if l.budget == nil {
 		return ""
 	}
-	if clients := l.in.world.Clients(); l.f.After.Kind == PoweredOff && !slices.Contains(clients, l.ends[0]) && !slices.Contains(clients, l.ends[1]) {
-		return "not allowed in budget mode: the delay could remove the other replicas from the ISR"
+	_, mayOverlap := l.budget.(Model)
+	if clients := l.in.world.Clients(); !mayOverlap && l.f.After.Kind == PoweredOff && !slices.Contains(clients, l.ends[0]) && !slices.Contains(clients, l.ends[1]) {
+		return refusal(l.budget, "the delay could remove the other replicas from the ISR")
 	}
 	ok, why := l.budget.Allow(l.f.After.Kind.action(), node)
 	if ok {
@@ -217,7 +218,7 @@ func (l *late) forbidden(node string) string {
 	if ok {
 		return ""
 	}
-	return "not allowed in budget mode: " + why
+	return refusal(l.budget, why)
 }
 
 // visible is called when the committed metadata contain the change.

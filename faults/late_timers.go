@@ -124,7 +124,7 @@ func (a *timerWait) skip() {
 	a.stop()
 	why := "no such timer was due"
 	if a.why != "" {
-		why = "not allowed in budget mode: " + a.why
+		why = refusal(a.in.budget, a.why)
 	}
 	a.in.skip(a.f, []string{a.node}, why)
 }

@@ -7,7 +7,7 @@ import "trial/sim/cluster/plan"
 // valid. Its main fields:
 //
 //	Seed                 decides the remaining choices, such as the delay of each message
-//	Mode                 Budget or Unbounded: which faults are allowed
+//	Mode                 Budget, Lossless or Unbounded: which faults are allowed
 //	For                  the duration of the fault phase, in virtual time
 //	Brokers, Nodes       the number of the nodes n1, n2 ..., and those that differ from the default
 //	Settings, Updates    broker configs by Kafka's names, and changes during the run
@@ -32,7 +32,7 @@ type Plan = plan.Plan
 // its Nodes goes down if the cluster tolerates that together with those before it.
 type Minority = plan.Minority
 
-// Mode limits the faults of a run. It is Budget or Unbounded.
+// Mode limits the faults of a run. It is Budget, Lossless or Unbounded.
 type Mode = plan.Mode
 
 // Node describes a node of a Plan that differs from the default: its ID, Roles, Rack, Zone, Volumes and Storage. It is
@@ -83,6 +83,7 @@ type HoldClass = plan.HoldClass
 // The values of Mode.
 const (
 	Budget    = plan.Budget    // only faults that each record with acks=all must survive
+	Lossless  = plan.Lossless  // any delays and one crash at a time, whatever the configs are; a lost record fails the run
 	Unbounded = plan.Unbounded // all faults, and the checkers compute which losses the configs allow
 )
 

@@ -16,13 +16,14 @@ import "trial/sim/cluster/run"
 //	Acked, SentZero      the records acknowledged with acks=1 or all, and those sent with acks=0
 //	Delivered            the records that consumers have received
 //	Lost, Losses         how many records of Acked and of SentZero are lost as the configs allow, and why
+//	Margin, Risks        how close a record came to being lost, and the settings that allow a loss (RunOptions.Margin)
 //	Duplicated           the duplicates that the configs allow
 //	Faults, Skipped      the faults that were injected, and those that were not
 //	Handled              what the first group with outputs has lost or processed twice
 //	Outages              how long each partition could not be written or read
 //	Virtual, Events      the length of the run
 //
-// A loss that Kafka allows, as with acks=1, does not fail a run. To forbid it, check Lost, too.
+// A loss that Kafka allows, as with acks=1, does not fail a run. To forbid it, check Lost, or use the mode Lossless.
 type Result = run.Result
 
 // Verdict is the result of a run in one word, such as Pass or Failed.
@@ -36,6 +37,13 @@ type LossLine = run.LossLine
 
 // PartitionLoss is an allowed loss of committed records in a Partition of a Topic, with its Case.
 type PartitionLoss = run.PartitionLoss
+
+// Margin has the fewest Copies of an acknowledged record on brokers that could become leader, and the Broker whose power failure
+// At that time is most likely to lose it.
+type Margin = run.Margin
+
+// Risk is a Setting of some Topics with which one failed broker can lose acknowledged records, with its Effect and its Fix.
+type Risk = run.Risk
 
 // Probe is a rare situation, with its Name and the number of Hits in a run.
 type Probe = run.Probe

@@ -63,7 +63,7 @@ func (p *Plan) addPromise(t *checks.Topic) {
 	e := p.Engine
 	t.FlushEach = t.FlushEach || e.Promise() != InISR
 	// The budget allows no fault that could explain a loss. Only actions and the caller of a plan without clients can exceed it.
-	withinBudget := p.Mode == Budget && len(p.Clients) > 0 && len(p.Actions) == 0 && !t.Unclean && !t.MinISRChanges
+	withinBudget := p.Mode != Unbounded && len(p.Clients) > 0 && len(p.Actions) == 0 && !t.Unclean && !t.MinISRChanges
 	t.Lossless = e.Promise() == InStore || e.OwnDesign() && withinBudget
 	t.TimeTypeChanges = t.TimeTypeChanges || e.Lacks(CreateTimes) != "" || t.AppendTime && e.OwnDesign()
 }

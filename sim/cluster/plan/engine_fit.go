@@ -146,7 +146,7 @@ func Suits(p *Plan, f *faults.Fault) bool {
 		return false
 	case f.After.Kind == faults.PartitionsAdded && e.Lacks(AddedPartitions) != "":
 		return false
-	case (p.Mode == Budget || f.Action == faults.LoseDisk) && slices.ContainsFunc(all, broker) && BeyondPromise(p, f.Action) != "":
+	case (p.Mode != Unbounded || f.Action == faults.LoseDisk) && slices.ContainsFunc(all, broker) && BeyondPromise(p, f.Action) != "":
 		return false
 	}
 	class := xslices.Find(HoldClasses, func(c *HoldClass) bool { return c.Name == strings.TrimSuffix(f.Class, AnswerSuffix) })

@@ -122,7 +122,7 @@ func (p *Plan) offerNotes() (notes []string) {
 	if why := BeyondPromise(p, faults.Kill); why != "" {
 		lacking = append(lacking, Lack{"restarts", why}, Lack{"disk errors", why})
 	}
-	if why := BeyondPromise(p, faults.Power); why != "" && p.Mode == Budget {
+	if why := BeyondPromise(p, faults.Power); why != "" && p.Mode != Unbounded {
 		lacking = append(lacking, Lack{"power failures", why})
 	}
 	if why := BeyondPromise(p, faults.LoseDisk); why != "" && !slices.ContainsFunc(p.Faults, func(f faults.Fault) bool { return f.Action == faults.LoseDisk }) {

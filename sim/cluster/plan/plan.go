@@ -20,6 +20,9 @@ const (
 	Budget Mode = "budget"
 	// Unbounded allows all faults. The checkers compute which losses the configuration permits.
 	Unbounded Mode = "unbounded"
+	// Lossless allows the same faults whatever the configuration is: any delay, pause, network partition and clean shutdown, and
+	// the crash of one broker at a time, which may lose its unsynced data. A lost acknowledged record fails the run.
+	Lossless Mode = "lossless"
 )
 
 // Plan contains everything that a run depends on. A seed is valid for one commit only, while a plan

@@ -50,6 +50,9 @@ func (p *Plan) MinISR(topic string) int {
 // TxnFeature is the feature that defines how producers start and end transactions (KIP-890).
 const TxnFeature = "transaction.version"
 
+// ELRFeature is the feature that enables eligible leader replicas (KIP-966). New clusters have it since Kafka 4.1.
+const ELRFeature = "eligible.leader.replicas.version"
+
 // SettingOr returns the number in a broker config, or def if it is not set.
 func (p *Plan) SettingOr(key string, def int64) int64 {
 	if n, err := strconv.ParseInt(p.Setting(key), 10, 64); err == nil {

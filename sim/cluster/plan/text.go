@@ -338,8 +338,8 @@ func (c *Client) line() string {
 // ParseMode parses a mode.
 func ParseMode(s string) (Mode, error) {
 	switch m := Mode(s); m {
-	case Budget, Unbounded:
+	case Budget, Lossless, Unbounded:
 		return m, nil
 	}
-	return "", fmt.Errorf("mode %q is neither %s nor %s", s, Budget, Unbounded)
+	return "", fmt.Errorf("mode %q is none of %s, %s, %s", s, Budget, Lossless, Unbounded)
 }

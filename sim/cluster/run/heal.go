@@ -58,6 +58,7 @@ func (r *run) awaitFirstRecord() bool {
 func (r *run) heal() {
 	r.restartUntil = slices.Repeat([]clock.Instant{r.Now().Add(lateFailures)}, int(r.Plan.Brokers))
 	r.stayed, r.undone = r.Operator.End(), r.Operator.Undone()
+	r.margin.endFaults()
 	r.inj.Heal()
 	for _, id := range r.Operator.Left {
 		r.restartNode(id)

@@ -85,6 +85,14 @@ type Result struct {
 	Restricted    []Restriction // clients that were denied or throttled
 	Recoveries    []Recovery    // times without a leader after crashes of leaders, in the order of their end
 
+	// Margin is how close the run came to losing an acknowledged record. It needs RunOptions.Margin and Trial's own engine.
+	Margin Margin
+	// Risks are the settings with which one failed broker can lose acknowledged records. They are found together with Margin.
+	Risks []Risk
+	// OutsideModel says that committed records were lost in mode lossless after a crash of the plan had overlapped another one,
+	// such as one of the caller. That loss does not fail the run.
+	OutsideModel bool
+
 	// Shares is the history of share groups, as brokers have received and answered the requests of all clients.
 	Shares []history.ShareEvent
 }

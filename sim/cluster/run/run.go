@@ -49,6 +49,8 @@ type RunOptions struct {
 	OutagesOfWorkload bool
 	// Commits names clients of actions: members of groups, and producers with a transactional id. Result.Commits has their outages.
 	Commits []string
+	// Margin measures Result.Margin. Mode lossless always does.
+	Margin bool
 	// OnFact is called for every fact, after the checkers.
 	OnFact func(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact)
 	// OnMetadata is called once for each committed change of a partition or a broker, after OnFact of the first node
@@ -119,6 +121,7 @@ type run struct {
 	inspection   inspection
 	watch        watch
 	avail        availabilityLog
+	margin       *marginWatch // nil if it is not measured
 	inj          *faults.Injector
 	postponed    clock.Duration // see awaitSetup
 	lateRequests []checks.LateRequest
@@ -212,6 +215,9 @@ func newRun(p plan.Plan, o RunOptions) *run {
 		r.observeFromOutside(&p, &hooks)
 	}
 	r.Cluster = world.New(&p, hooks)
+	if (o.Margin || p.Mode == plan.Lossless) && p.Engine == nil {
+		r.margin = newMarginWatch(r.Cluster)
+	}
 	if o.unpacked > 0 {
 		history.Pack(r.History, o.unpacked)
 	}
@@ -255,6 +261,7 @@ func (r *run) onFaultEvent(e checks.FaultEvent) {
 		}
 	}
 	r.failovers.fault(&e, r.Committed.Partitions)
+	r.margin.updateAll()
 	if r.o.OnChange != nil {
 		r.o.OnChange(e)
 	}
@@ -293,6 +300,7 @@ func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnatio
 	}
 	r.inspectFact(node, f)
 	r.failovers.fact(at, f)
+	r.margin.onFact(int32(node), f)
 	r.Triggers.OnFact(node, f)
 	if _, offline := f.(view.VolumeOffline); offline {
 		r.Limping[node-1] = inc
@@ -311,6 +319,7 @@ func (r *run) onMetadata(at clock.Instant, node engine.NodeID, was, now engine.F
 		r.tap.AddTopic(p.Topic, history.TopicID(p.ID))
 	}
 	r.counts.add(was, now)
+	r.margin.onMetadata(now)
 	r.Triggers.OnMetadata(was, now)
 	if r.o.OnMetadata != nil {
 		r.o.OnMetadata(at, node, was, now)
@@ -322,6 +331,7 @@ func (r *run) onLentFact(at clock.Instant, node engine.NodeID, inc engine.Incarn
 	r.panel.OnFact(at, node, inc, f.Fact)
 	r.responses.OnBatchFact(int32(node), f.Fact)
 	r.Triggers.OnLentFact(node, f)
+	r.margin.onFact(int32(node), f.Fact)
 	if r.o.OnFact != nil {
 		r.o.OnFact(at, node, inc, f.Copy())
 	}

@@ -13,7 +13,7 @@ import (
 // schedule sets the faults that the run will inject.
 func (r *run) schedule(list faults.Schedule) {
 	var b faults.Budget
-	if r.Plan.Mode == plan.Budget || r.Plan.Engine.Promise() == plan.InMemory { // no rule could judge such a broker after a restart
+	if r.Plan.Mode != plan.Unbounded || r.Plan.Engine.Promise() == plan.InMemory { // no rule could judge such a broker after a restart
 		b = r.Budget()
 	}
 	postponed := r.postponed

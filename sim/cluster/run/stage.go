@@ -390,7 +390,7 @@ func (s *Stage) each(what, of string, f func(t world.Target, node string)) error
 // not violate the rule BUDGET.
 func (s *Stage) checkBudget(a faults.Action, target string) {
 	nodes, err := s.Resolve(target)
-	if err != nil {
+	if err != nil || s.run.Plan.Mode == plan.Lossless { // that budget would take the fault for one of the plan
 		return
 	}
 	for _, n := range nodes {

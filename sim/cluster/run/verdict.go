@@ -63,6 +63,9 @@ func (r *run) result() Result {
 	r.avail.addStates(res.Commits)
 	res.addAllowed(report)
 	res.Excused = report.Excused
+	if r.margin != nil {
+		res.Margin, res.Risks = r.margin.result(), r.risks(&res)
+	}
 	if !r.outsideBudget {
 		res.checkBudget(r.Now())
 	}
@@ -87,6 +90,7 @@ func (r *run) decide(res *Result, report *panel.Report, whole bool) {
 		res.Violations = nil // V5 only repeats that no send succeeds
 	}
 	res.Violations = append(res.Violations, r.responses.Findings().Violations()...) // last: often a symptom of the others
+	r.checkLossless(res)
 	res.setDifferencesAside()
 	v = cmp.Or(v, r.setupFailure(res))
 	if v != nil {

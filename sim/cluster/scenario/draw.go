@@ -127,6 +127,12 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 		sc.maybe(withTableConfigs, &p, drawConfigs)
 		fitStart(&p)
 	}
+	if p.Mode == plan.Lossless {
+		keepGuarantees(&p, &o)
+		if !sc.calm && sc.ownFaults == nil {
+			drawSmallISR(&p, engine.NewStream(seed, "plan/small-isr"))
+		}
+	}
 	if o.Services {
 		service.DrawInto(&p, service.AllFaults)
 	}
@@ -226,7 +232,7 @@ func growBatches(p *plan.Plan) {
 
 func drawTiming(p *plan.Plan, s *engine.Stream) {
 	p.Buggify = s.Chance(3, 4)
-	p.ELR = s.Chance(2, 3)
+	p.ELR = s.Chance(2, 3) || p.Mode == plan.Lossless
 	p.Net, p.Disk = climate.DrawNet(s), climate.DrawDisk(s)
 	p.Linger = s.Chance(1, 10)
 }
@@ -339,6 +345,9 @@ func drawClients(p *plan.Plan, s *engine.Stream) {
 			c.Idempotent = 0
 		default:
 			c.Acks, c.Idempotent = int(s.N(2)), 0
+		}
+		if p.Mode == plan.Lossless {
+			c.Acks, c.Idempotent = -1, 1
 		}
 	}
 	for range 2 {

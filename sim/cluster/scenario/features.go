@@ -1,6 +1,8 @@
 package scenario
 
 import (
+	"slices"
+
 	"trial/engine"
 	"trial/sim/cluster/plan"
 )
@@ -82,6 +84,10 @@ func (sc *Scenario) maybe(f feature, p *plan.Plan, add func(*plan.Plan, *engine.
 	in, named := sc.odds[f]
 	if !named {
 		in = usualOdds[f]
+	}
+	isAsked := in == always && p.Scenario != plan.Core // the scenario is about it
+	if p.Mode == plan.Lossless && slices.Contains(notLossless, f) && !isAsked {
+		return
 	}
 	if s := engine.NewStream(p.Seed, "plan/"+string(f)); in == always || in != never && s.Chance(1, in) {
 		add(p, s)

@@ -74,6 +74,13 @@ func override(p *plan.Plan, o Options) error {
 			p.Txn = n
 			continue
 		}
+		if kv.Key == plan.ELRFeature {
+			if kv.Value != "0" && kv.Value != "1" {
+				return fmt.Errorf("%s = %q: must be 1 (on) or 0 (off)", kv.Key, kv.Value)
+			}
+			p.ELR = kv.Value == "1"
+			continue
+		}
 		def := configs.Topic(kv.Key)
 		ofTopics := def != nil && kafka.Validate(map[string]string{kv.Key: kv.Value}) != nil && kv.Key != plan.MinISR && kv.Key != plan.UncleanElection
 		if ofTopics { // a topic config that brokers do not have under this name

@@ -22,8 +22,14 @@ type budget struct{ w *Cluster }
 
 var _ faults.Budget = budget{}
 
-// Budget returns the fault budget of the cluster.
-func (w *Cluster) Budget() faults.Budget { return budget{w} }
+// Budget returns the fault budget of the cluster. An engine that does not replicate as Kafka does has only one, which follows
+// from its promise.
+func (w *Cluster) Budget() faults.Budget {
+	if e := w.Plan.Engine; w.Plan.Mode == plan.Lossless && e.Promise() == plan.InISR && !e.OwnDesign() && !e.IsEnsemble() {
+		return oneCrash{w}
+	}
+	return budget{w}
+}
 
 // Allow implements faults.Budget.
 func (b budget) Allow(a faults.Action, node string) (bool, string) {
@@ -54,7 +60,7 @@ func (b budget) Allow(a faults.Action, node string) (bool, string) {
 	}
 	loses := a.Loses()
 	if a == faults.Replace { // the process stops cleanly or is killed, so only ephemeral volumes are lost
-		loses = slices.Contains(b.w.Plan.Node(int32(id)).Storage, plan.Ephemeral)
+		loses = b.w.hasEphemeralVolume(id)
 	}
 	if loses || a.Damages() || len(b.w.corruptLogs) > 0 && a.Downs() {
 		if ok, why := b.mayLose(id); !ok {
@@ -71,7 +77,7 @@ func (b budget) Allow(a faults.Action, node string) (bool, string) {
 func (b budget) withinPromise(a faults.Action, id engine.NodeID) (bool, string) {
 	p := b.w.Plan
 	switch newPod := a == faults.Replace || a == faults.Lose; {
-	case a != faults.LoseDisk && !(newPod && slices.Contains(p.Node(int32(id)).Storage, plan.Ephemeral)):
+	case a != faults.LoseDisk && !(newPod && b.w.hasEphemeralVolume(id)):
 	case p.Engine.Promise() != plan.InStore:
 		return false, "only durability: store promises that records survive a lost disk"
 	case !p.Engine.OwnDesign() && p.IsVoter(int32(id)):

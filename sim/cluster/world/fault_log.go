@@ -40,10 +40,14 @@ func (l *FaultLog) Note(node, peer engine.NodeID, what string) {
 }
 
 // Kill reports the end of a process.
-func (l *FaultLog) Kill(node engine.NodeID) { l.Emit(l.event(checks.Kill, node, 0, "kill")) }
+func (l *FaultLog) Kill(node engine.NodeID) {
+	l.w.noteCrash(node)
+	l.Emit(l.event(checks.Kill, node, 0, "kill"))
+}
 
 // Exit reports a process that has ended with an error. It counts as killed.
 func (l *FaultLog) Exit(node engine.NodeID, err error) {
+	l.w.noteCrash(node)
 	e := l.event(checks.Kill, node, 0, "kill")
 	e.Damaged = errors.Is(err, plog.ErrDamaged)
 	l.Emit(e)
@@ -73,6 +77,7 @@ func (l *FaultLog) before(node engine.NodeID) {
 
 // power reports a power failure and the data that it removed.
 func (l *FaultLog) power(node engine.NodeID, losses []sim.DiskLoss) {
+	l.w.noteCrash(node)
 	e := l.event(checks.PowerFail, node, 0, "power failure")
 	for _, d := range losses {
 		for _, f := range d.Files {

@@ -51,27 +51,28 @@ func (w *Cluster) registered() []registeredPartition {
 	return out
 }
 
-// refreshLossy clears the mark of nodes that are in every ISR again, because they have all
-// committed records. The current incarnation of the node must be registered. Before that, the ISR
-// can still refer to the previous incarnation.
+// refreshLossy clears the mark of nodes that are back in sync.
 func (w *Cluster) refreshLossy() {
-	if !slices.Contains(w.lossy, true) {
-		return
-	}
-	parts := w.registered()
-	im := w.NewestImage()
 	for i := range w.lossy {
-		id := int32(i + 1)
-		if !w.lossy[i] || !w.Running(engine.NodeID(id)) || w.broken(engine.NodeID(id)) {
-			continue
-		}
-		if w.Plan.IsBroker(id) && !w.Serves(im, id) {
-			continue
-		}
-		w.lossy[i] = slices.ContainsFunc(parts, func(p registeredPartition) bool {
-			return slices.Contains(p.replicas, id) && !slices.Contains(p.isr, id)
-		})
+		w.lossy[i] = w.lossy[i] && !w.backInSync(int32(i+1))
 	}
+}
+
+// backInSync reports whether a node is in every ISR, and so has all committed records. Its current
+// incarnation must be registered. Before that, the ISR can still refer to the previous one.
+func (w *Cluster) backInSync(id int32) bool {
+	if !w.Running(engine.NodeID(id)) || w.broken(engine.NodeID(id)) {
+		return false
+	}
+	im := w.NewestImage()
+	for _, t := range im.Topics() {
+		for _, p := range t.Partitions {
+			if slices.Contains(p.Replicas, id) && !slices.Contains(p.ISR, id) {
+				return false
+			}
+		}
+	}
+	return !w.Plan.IsBroker(id) || w.Serves(im, id)
 }
 
 // Serves reports whether the current incarnation of a broker is registered and unfenced. Before

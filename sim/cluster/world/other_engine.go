@@ -131,7 +131,7 @@ func (w *Cluster) VoterEmptied() bool {
 // MayHaveLostMetadata reports whether the quorum may have replaced metadata that it had committed.
 func (w *Cluster) MayHaveLostMetadata() bool {
 	e := w.Plan.Engine
-	return w.Plan.Mode != plan.Budget && w.VoterEmptied() && !(e.OwnDesign() && e.Promise() == plan.InStore)
+	return w.Plan.Mode == plan.Unbounded && w.VoterEmptied() && !(e.OwnDesign() && e.Promise() == plan.InStore)
 }
 
 // brokerProcess returns a node of another engine, or nil.

@@ -136,7 +136,7 @@ func (t Target) mayRestartBroker(id int32) bool {
 // came back with empty volumes. These are new directories, and the controller elects no replica in
 // a directory that it does not know. It may not get to know the directory in time (KIP-858).
 func (w *Cluster) MayBeOffline(p *image.Partition) bool {
-	if w.Plan.Engine.Promise() != plan.InISR || w.Plan.Engine.OwnDesign() && w.Plan.Mode == plan.Budget {
+	if w.Plan.Engine.Promise() != plan.InISR || w.Plan.Engine.OwnDesign() && w.Plan.Mode != plan.Unbounded {
 		return false
 	}
 	if p.Leader < 0 && len(p.ISR)+len(p.ELR)+len(p.LastKnownELR) == 0 && w.Plan.Setting(configs.KeptLastLeader) != "true" {

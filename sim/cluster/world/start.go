@@ -43,7 +43,7 @@ func (w *Cluster) bootstrapRecords(epochMs int64) []byte {
 		}
 	}
 	if w.Plan.ELR {
-		add(&image.FeatureLevel{Name: elrFeature, Level: 1})
+		add(&image.FeatureLevel{Name: plan.ELRFeature, Level: 1})
 	}
 	if w.Plan.Txn > 0 {
 		add(&image.FeatureLevel{Name: plan.TxnFeature, Level: int16(w.Plan.Txn)})
@@ -53,7 +53,7 @@ func (w *Cluster) bootstrapRecords(epochMs int64) []byte {
 		add(&image.RegisterBroker{
 			BrokerID: id, IncarnationID: w.startID("incarnation" + plan.NodeName(id)), BrokerEpoch: int64(id), LogDirs: []image.UUID{w.startID("directory" + plan.NodeName(id))},
 			Endpoints: []image.Endpoint{{Name: "PLAINTEXT", Host: plan.NodeName(id), Port: 9092}},
-			Features:  []image.FeatureRange{{Name: "metadata.version", Min: 23, Max: 30}, {Name: elrFeature, Max: 1}, {Name: "group.version", Max: 1}, {Name: plan.TxnFeature, Max: 2}},
+			Features:  []image.FeatureRange{{Name: "metadata.version", Min: 23, Max: 30}, {Name: plan.ELRFeature, Max: 1}, {Name: "group.version", Max: 1}, {Name: plan.TxnFeature, Max: 2}},
 		})
 	}
 	for _, t := range w.startTopics() {

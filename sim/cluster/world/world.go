@@ -63,6 +63,7 @@ type Cluster struct {
 	Emptied       []bool               // broker index -> it was restarted with empty volumes
 	failing       []bool               // broker index -> its next append or sync will fail, which ends its process
 	lossy         []bool               // broker index -> it lost data, and its replicas are not all back in sync
+	crashes       crashes              // see oneCrash
 	alone         []view.ISRProposed   // proposals of leaders to be the only in-sync replica, see OnISRProposed
 	disks         [][]diskState        // broker index, volume -> lasting faults
 	Limping       []engine.Incarnation // broker index -> the latest incarnation that continued without a failed volume
@@ -209,7 +210,7 @@ func (w *Cluster) nodes(bootstrap []string) []sim.NodeSpec {
 			ControllerOnly: node.Roles == plan.ControllerOnly, Rack: node.Rack,
 			NodeID: id, ClusterID: ClusterID, Voters: voters, Settings: p.BrokerSettings(), Mutant: p.Mutant,
 			Release: p.Release(), Denials: &w.denials,
-			Features:  map[string]int16{elrFeature: boolLevel(p.ELR), plan.TxnFeature: int16(p.Txn)},
+			Features:  map[string]int16{plan.ELRFeature: boolLevel(p.ELR), plan.TxnFeature: int16(p.Txn)},
 			Listeners: kafka.Listeners{Client: w.brokerAddr(id), Controller: w.controllerAddr(id)},
 		}
 		more := w.secure(&cfg)
@@ -279,9 +280,6 @@ func (w *Cluster) withFormattedDisk(cfg kafka.Config) kafka.Config {
 	cfg.BootstrapServers, cfg.Voters = xslices.Map(cfg.Voters, func(v kafka.Voter) string { return v.Addr }), nil
 	return cfg
 }
-
-// elrFeature is enabled on new Kafka clusters since 4.1.
-const elrFeature = "eligible.leader.replicas.version"
 
 func boolLevel(on bool) int16 {
 	if on {

@@ -81,7 +81,7 @@ func (s *session) askLevels() {
 	}
 	for _, f := range resp.FinalizedFeatures {
 		s.TxnV2 = s.TxnV2 || f.Name == plan.TxnFeature && f.MaxVersionLevel >= 2 && s.Versions.Has(kmsg.EndTxn, 5)
-		s.ELR = s.ELR || f.Name == "eligible.leader.replicas.version" && f.MaxVersionLevel >= 1
+		s.ELR = s.ELR || f.Name == plan.ELRFeature && f.MaxVersionLevel >= 1
 	}
 }
 

@@ -169,5 +169,6 @@ var allTerms = map[string]terms{
 
 	"ASSERT": {"No program stops by itself.", "The program should have handled this case."},
 	"SETUP":  {"A run has the topics that its plan declares.", "The plan should declare a topic that this cluster can have."},
+	"LOSS":   {"One failed broker loses no acknowledged record.", "The record should still be there."},
 	"BUDGET": {"The faults of budget mode lose no record that was acknowledged with acks=all.", "The record should still be there."},
 }

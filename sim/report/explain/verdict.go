@@ -8,6 +8,7 @@ import (
 	"trial/checks"
 	"trial/engine/kafka/view"
 	"trial/internal/phrase"
+	"trial/sim/cluster/run"
 	"trial/sim/report/recording"
 )
 
@@ -24,6 +25,11 @@ func Verdict(r *recording.Recording) Story {
 	case r.Plan.Engine.IsEnsemble() && r.Result.Note == "":
 		return ensembleStory(r)
 	case len(r.Result.Violations) > 0:
+		if r.Result.Violations[0].Rule == run.LossRule {
+			if s, ok := allowedLoss(r); ok {
+				return s
+			}
+		}
 		return Violation(r, r.Result.Violations[0])
 	case r.Result.Note == "" && r.Result.Accepted != nil:
 		return Violation(r, r.Result.Accepted[0].Violation)

@@ -8,6 +8,7 @@ import (
 	"trial/net/simnet"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scenario"
 )
 
 // Cluster describes the brokers beside which services run. What it does not name has Kafka's default, except that the internal topics
@@ -28,9 +29,6 @@ type Cluster struct {
 	Complete func(*cluster.Plan) error
 }
 
-// weighty are the configs that change Kafka's guarantees. A producer whose id expires while it still retries writes duplicates.
-var weighty = []string{plan.UncleanElection, "log.flush.interval.messages", "producer.id.expiration.ms"}
-
 // Build returns the plan of a seed, and where it differs from Kafka's defaults although the user has not asked for that.
 func (c Cluster) Build(seed uint64) (cluster.Plan, Differences, error) {
 	p, err := c.draw(seed)
@@ -38,7 +36,7 @@ func (c Cluster) Build(seed uint64) (cluster.Plan, Differences, error) {
 		return p, nil, err
 	}
 	for _, d := range DifferencesOf(&p) {
-		if !c.names(d) && (!c.Random || d.Topic == "" && slices.Contains(weighty, d.Key)) {
+		if !c.names(d) && (!c.Random || d.Topic == "" && scenario.ChangesGuarantees(d.Key)) {
 			d.Reset(&p)
 		}
 	}

@@ -65,7 +65,7 @@ func DifferencesOf(p *cluster.Plan) (all Differences) {
 	}
 	all = append(all, Difference{"", plan.TxnFeature, strconv.Itoa(p.Txn), "2", func(p *cluster.Plan) { p.Txn = 2 }})
 	if !p.ELR {
-		all = append(all, Difference{"", "eligible.leader.replicas.version", "0", "1", func(p *cluster.Plan) { p.ELR = true }})
+		all = append(all, Difference{"", plan.ELRFeature, "0", "1", func(p *cluster.Plan) { p.ELR = true }})
 	}
 	var racks []string
 	for _, n := range p.Nodes {

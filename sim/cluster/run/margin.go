@@ -1,0 +1,229 @@
+package run
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/view"
+	"trial/faults"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/world"
+)
+
+// Margin is how close a run came to losing an acknowledged record.
+type Margin struct {
+	// Copies is the smallest number of brokers that had an acknowledged record and could become its leader: members of the ISR
+	// and eligible leader replicas. The recovery from a crash does not count. It is 0 if no record was acknowledged.
+	Copies int
+	// Broker had such a record at the time At, when a power failure was most likely to lose it. Broker is "" if no fault of the
+	// plan could have come then.
+	Broker string
+	At     clock.Instant
+}
+
+// aimedFor is how long an aimed power failure lasts. Any time will do, because the next registration tells the controller of it.
+const aimedFor = clock.Second
+
+// Aim returns the plan of a run with a power failure at its margin. The new run is the same up to that fault, so the budget of
+// mode lossless allows it. Aim returns false if there is no such instant.
+func Aim(p plan.Plan, m Margin) (plan.Plan, bool) {
+	if m.Broker == "" {
+		return p, false
+	}
+	power := faults.Fault{At: m.At, Action: faults.Power, Left: []faults.Target{{Node: m.Broker}}, For: aimedFor}
+	p.Faults = append(slices.Clone(p.Faults), power).Sorted()
+	return p, true
+}
+
+// marginWatch measures the margin. It follows only the newest acknowledged record of each partition, because a replica that has
+// this one has the older ones, too. A nil watch does nothing.
+type marginWatch struct {
+	w      *world.Cluster
+	parts  []*watchedPartition
+	index  map[view.TP]*watchedPartition
+	fewest int
+	best   window
+	healed bool // the faults of the plan have ended
+}
+
+// logEnd is the end of a log or of a batch, with the leader epoch there.
+type logEnd struct {
+	epoch int32
+	end   int64
+}
+
+func (p logEnd) reaches(q logEnd) bool { return p.epoch >= q.epoch && p.end >= q.end }
+
+type watchedPartition struct {
+	state   view.PartitionRegistered
+	logs    []logEnd // by node id
+	acked   logEnd
+	acksOne bool // a record was acknowledged with acks=1
+	open    window
+}
+
+// exposure is the state of a partition's newest acknowledged record.
+type exposure struct {
+	copies int   // 0 if the state does not count
+	isr    int   // its size
+	broker int32 // a running one with a copy, the leader if possible; 0 if there is none
+}
+
+// window is a time in which the exposure does not change.
+type window struct {
+	exposure
+	from, until clock.Instant
+}
+
+// riskier prefers fewer copies, then a smaller ISR, and then a longer time, in which the acknowledgement reaches its producer.
+func (w window) riskier(than window) bool {
+	return than.copies == 0 || cmp.Or(w.copies-than.copies, w.isr-than.isr, cmp.Compare(than.until-than.from, w.until-w.from)) < 0
+}
+
+func newMarginWatch(w *world.Cluster) *marginWatch {
+	return &marginWatch{w: w, index: map[view.TP]*watchedPartition{}}
+}
+
+func (m *marginWatch) onMetadata(fact engine.Fact) {
+	if m == nil {
+		return
+	}
+	if f, ok := fact.(view.PartitionRegistered); ok && !strings.HasPrefix(f.Topic, "__") {
+		if m.index[f.TP] == nil {
+			m.index[f.TP] = &watchedPartition{logs: make([]logEnd, m.w.Plan.Brokers+1)}
+			m.parts = append(m.parts, m.index[f.TP])
+		}
+		m.index[f.TP].state = f
+	}
+	m.updateAll() // any change may end a recovery
+}
+
+func (m *marginWatch) onFact(node int32, fact engine.Fact) {
+	if m == nil {
+		return
+	}
+	switch f := fact.(type) {
+	case *view.Appended:
+		m.logEnds(f.TP, node, logEnd{f.LeaderEpoch, f.Last + 1})
+	case view.Truncated:
+		m.logEnds(f.TP, node, logEnd{lastEpoch(f.Epochs), f.End})
+	case view.LogOpened:
+		m.logEnds(f.TP, node, logEnd{lastEpoch(f.Epochs), f.End})
+	case *view.ProduceAcked:
+		if p := m.index[f.TP]; p != nil && f.Acks != 0 {
+			p.acksOne = p.acksOne || f.Acks == 1
+			if at := (logEnd{f.Batch.LeaderEpoch, f.Batch.Last + 1}); cmp.Or(cmp.Compare(at.epoch, p.acked.epoch), cmp.Compare(at.end, p.acked.end)) > 0 {
+				p.acked = at
+				m.update(p)
+			}
+		}
+	}
+}
+
+func lastEpoch(epochs []view.EpochStart) int32 {
+	if len(epochs) == 0 {
+		return -1
+	}
+	return epochs[len(epochs)-1].Epoch
+}
+
+func (m *marginWatch) logEnds(tp view.TP, node int32, at logEnd) {
+	if p := m.index[tp]; p != nil {
+		p.logs[node] = at
+		m.update(p)
+	}
+}
+
+func (m *marginWatch) updateAll() {
+	if m == nil {
+		return
+	}
+	for _, p := range m.parts {
+		m.update(p)
+	}
+}
+
+func (m *marginWatch) update(p *watchedPartition) {
+	if now := m.exposure(p); now != p.open.exposure {
+		m.close(p)
+		p.open.exposure = now
+	}
+}
+
+func (m *marginWatch) exposure(p *watchedPartition) (e exposure) {
+	if p.acked.end == 0 || p.state.Removed || m.w.Crashed(0) != 0 {
+		return e
+	}
+	for _, electable := range [...][]int32{p.state.ISR, p.state.ELR} {
+		for _, id := range electable {
+			if !p.logs[id].reaches(p.acked) {
+				continue
+			}
+			e.copies++
+			if (e.broker == 0 || id == p.state.Leader) && m.w.Running(engine.NodeID(id)) {
+				e.broker = id
+			}
+		}
+	}
+	e.isr = len(p.state.ISR)
+	return e
+}
+
+// close books the open window of a partition, and begins the next one.
+func (m *marginWatch) close(p *watchedPartition) {
+	w := p.open
+	w.until, p.open.from = m.w.Now(), m.w.Now()
+	if w.copies == 0 || w.until == w.from { // the facts of one event come one by one
+		return
+	}
+	m.fewest = min(cmp.Or(m.fewest, w.copies), w.copies)
+	w.until = min(w.until, clock.Instant(m.w.Plan.For))
+	if !m.healed && w.broker != 0 && w.until-w.from > 1 && w.riskier(m.best) {
+		m.best = w
+	}
+}
+
+// endFaults notes that no fault of the plan can come any more.
+func (m *marginWatch) endFaults() {
+	if m == nil {
+		return
+	}
+	for _, p := range m.parts {
+		m.close(p)
+	}
+	m.healed = true
+}
+
+func (m *marginWatch) result() Margin {
+	m.endFaults()
+	if m.best.copies == 0 {
+		return Margin{Copies: m.fewest}
+	}
+	return Margin{m.fewest, plan.NodeName(m.best.broker), m.best.middle()}
+}
+
+// middle returns a time near the middle of the window that is short to write.
+func (w window) middle() clock.Instant {
+	unit := clock.Instant(100 * clock.Millisecond)
+	for unit > 1 && 4*unit > w.until-w.from {
+		unit /= 10
+	}
+	return (w.from + w.until) / 2 / unit * unit
+}
+
+// ackedTopics returns the topics with acknowledged records, and those among them with acks=1.
+func (m *marginWatch) ackedTopics() (all, acksOne []string) {
+	for _, p := range m.parts {
+		if p.acked.end > 0 {
+			all = xslices.AppendNew(all, p.state.Topic)
+		}
+		if p.acksOne {
+			acksOne = xslices.AppendNew(acksOne, p.state.Topic)
+		}
+	}
+	return all, acksOne
+}

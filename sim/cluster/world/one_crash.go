@@ -1,0 +1,92 @@
+package world
+
+import (
+	"slices"
+
+	"trial/engine"
+	"trial/faults"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+)
+
+// oneCrash is the fault budget of mode lossless. It never looks at a config, so an unsafe configuration gets the same faults as a
+// safe one. Anything may be delayed, paused, partitioned or shut down cleanly. One node may crash, and no other one until it is
+// back in sync. A kill counts although it loses no data: the controller cannot tell it from a power failure, and drops the broker
+// from the eligible leader replicas.
+type oneCrash struct{ w *Cluster }
+
+var _ faults.Model = oneCrash{}
+
+// Mode implements faults.Model.
+func (oneCrash) Mode() string { return string(plan.Lossless) }
+
+// Allow implements faults.Budget.
+func (b oneCrash) Allow(a faults.Action, node string) (bool, string) {
+	w, id := b.w, b.w.NodeID(node)
+	if id >= FirstClientID {
+		return true, ""
+	}
+	if why := plan.BeyondPromise(w.Plan, a); why != "" {
+		return false, why
+	}
+	if a.Damages() || (a == faults.Replace || a == faults.Lose) && w.hasEphemeralVolume(id) {
+		return false, "it destroys synced data"
+	}
+	if !a.Downs() || a == faults.Stop || a == faults.Replace {
+		return true, ""
+	}
+	if other := w.Crashed(id); other != 0 {
+		return false, w.NodeName(other) + " has crashed, or is about to, and is not back in sync"
+	}
+	w.crashes.granted = id
+	return true, ""
+}
+
+// crashes follows the unclean shutdowns of brokers and controllers.
+type crashes struct {
+	pending    []engine.NodeID // have crashed, and are not back in sync
+	granted    engine.NodeID   // the latest node that oneCrash has allowed to crash, until it is back in sync
+	overlapped bool            // that node and another one were pending at the same time
+}
+
+func (w *Cluster) noteCrash(id engine.NodeID) {
+	if id >= FirstClientID {
+		return
+	}
+	c := &w.crashes
+	w.refreshCrashes()
+	c.pending = xslices.AppendNew(c.pending, id)
+	c.overlapped = c.overlapped || len(c.pending) > 1 && slices.Contains(c.pending, c.granted)
+}
+
+func (w *Cluster) refreshCrashes() {
+	c := &w.crashes
+	c.pending = slices.DeleteFunc(c.pending, func(id engine.NodeID) bool {
+		back := w.backInSync(int32(id))
+		if back && id == c.granted {
+			c.granted = 0
+		}
+		return back
+	})
+}
+
+// Crashed returns a node, other than except, that has crashed and is not back in sync, or whose disk is about to end its process.
+// It returns 0 if there is none.
+func (w *Cluster) Crashed(except engine.NodeID) engine.NodeID {
+	w.refreshCrashes()
+	for id := engine.NodeID(1); int32(id) <= w.Plan.Brokers; id++ {
+		limps := w.Limping[id-1] != 0 && w.Limping[id-1] == w.Incarnation(id)
+		if id != except && (slices.Contains(w.crashes.pending, id) || w.failing[id-1] || limps) {
+			return id
+		}
+	}
+	return 0
+}
+
+// CrashesOverlapped reports whether a crash that the budget of mode lossless has allowed has overlapped another one. The budget
+// cannot prevent that if the caller of a Stage injects the other one, or if a process ends by itself.
+func (w *Cluster) CrashesOverlapped() bool { return w.crashes.overlapped }
+
+func (w *Cluster) hasEphemeralVolume(id engine.NodeID) bool {
+	return slices.Contains(w.Plan.Node(int32(id)).Storage, plan.Ephemeral)
+}
