@@ -53,6 +53,13 @@ func (c Choices) fault(x form, choice Choice) faults.Fault {
 	if x.kind == Brokers {
 		f.Left = []faults.Target{{Node: plan.NodeName(1 + int32(choice.Target)%c.p.Brokers)}}
 	}
+	if c.shrinksISR(x) && choice.Skip > 0 { // a fault of brokers has no other use for Skip, and stored inputs have 0 there
+		spared := f.Left[0].Node
+		f.Left = xslices.Map(slices.DeleteFunc(c.p.BrokerNames(), func(n string) bool { return n == spared }), target)
+		if x.action == faults.Hold {
+			f.For += c.p.SessionTimeout()
+		}
+	}
 	if x.action == faults.Cut || x.action == faults.Reset {
 		f.Right = []faults.Target{{Node: faults.Rest}}
 	}
@@ -63,6 +70,11 @@ func (c Choices) fault(x form, choice Choice) faults.Fault {
 		f.At, f.Request.Skip = clock.Instant(tenths(early(choice.At, c.p.For.Ms()))), int(early(choice.Skip, mostSkipped))
 	}
 	return f
+}
+
+// shrinksISR reports whether a form can hit all brokers but one, which takes them out of the ISR without a crash.
+func (c Choices) shrinksISR(x form) bool {
+	return c.p.Mode == plan.Lossless && c.p.Brokers > 1 && x.kind == Brokers && (x.action == faults.Stop || x.action == faults.Hold)
 }
 
 // Draw returns the faults of services for the seed of the plan.
@@ -110,6 +122,12 @@ func (c Choices) FirstInputs(n int) [][]byte {
 	inputs := make([][]byte, n)
 	for i := range each * n {
 		inputs[i%n] = append(inputs[i%n], byte(i%(choiceParts*Grades)))
+	}
+	set := func(part, grade int) byte { return byte((choiceParts+part)*Grades + grade%Grades) }
+	for form, x := range c.forms {
+		for i := form % 2; i < n && c.shrinksISR(x); i += 2 {
+			inputs[i] = append(inputs[i], byte(form), set(0, i), set(1, 1), set(2, 4+i%8), set(3, Grades/2))
+		}
 	}
 	return inputs
 }

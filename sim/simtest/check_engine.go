@@ -170,7 +170,7 @@ func (c *engineCheck) tell(t *testing.T, in input, res run.Result) string {
 	if testing.Verbose() {
 		text = report.Text()
 	}
-	if c.mayStore(&in) && len(res.Violations) > 0 {
+	if c.mayStore(&in, false) && len(res.Violations) > 0 {
 		c.keep(t, &in, report.PlanFile())
 	}
 	if in.stored != "" {

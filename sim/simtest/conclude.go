@@ -9,6 +9,7 @@ import (
 	"trial/internal/escape"
 	"trial/internal/testcache"
 	"trial/internal/xslices"
+	"trial/sim/cluster"
 	"trial/sim/green"
 	"trial/sim/service/verdict"
 )
@@ -177,6 +178,9 @@ func (r *runner) complaints(t testing.TB) (list []string) {
 	if meantForClients && r.passes >= verdict.EnoughRounds && len(r.occurred.of(ofClients)) == 0 {
 		add("faults of clients", fmt.Sprintf("no fault has hit a client in %d runs, so they do not test what Config.Faults names: "+
 			"start a Service and send it records before Calm, or write simtest.Brokers", r.passes), !r.live && r.drawn == nil) // only their faults wait for work
+	}
+	if risks := r.durability.risks; len(risks) > 0 && r.cfg.cluster().Mode == cluster.Lossless {
+		add("unsafe settings", "no run has lost a record, but more seeds may: "+listRisks(risks), false)
 	}
 	if n := len(r.incomplete); n > 0 {
 		add(weakRuntime, fmt.Sprintf("not checked: %d of %s, which only the deterministic runtime can complete:\n  %s", n, count(n+r.passes, "run"), strings.Join(r.incomplete, "\n  ")), n > r.passes)

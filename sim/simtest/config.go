@@ -24,10 +24,11 @@ type Config struct {
 	Brokers int // 3, and 8 in some Situations; each of the first five is also a controller
 	Topics  []Topic
 	Groups  []Group
-	// Set holds configs of brokers, or of all topics, by Kafka's names. Without RandomConfigs all other configs have Kafka's
-	// defaults, except that the topics of the coordinators have 3 partitions instead of 50, that a share group begins at the
-	// first record unless it has a share.auto.offset.reset, and that Run sets metadata.max.idle.interval.ms=0 and
-	// trial.transaction.markers.awaited=true (docs/reference/go.md).
+	// Set holds configs of brokers, or of all topics, by Kafka's names, and the features eligible.leader.replicas.version and
+	// transaction.version. Without RandomConfigs all other configs have Kafka's defaults, except that the topics of the
+	// coordinators have 3 partitions instead of 50, that a share group begins at the first record unless it has a
+	// share.auto.offset.reset, and that Run sets metadata.max.idle.interval.ms=0 and trial.transaction.markers.awaited=true
+	// (docs/reference/go.md).
 	Set map[string]string
 	// RandomConfigs lets the seed choose timeouts, segment sizes, racks and other settings that Set does not name, but none that
 	// weakens a guarantee of Kafka. Some values are far from those of real clusters, and a client library may fail with them.
@@ -59,8 +60,10 @@ type Config struct {
 	// KeepGoing goes on after a failure, so that one command accepts all present mistakes. It stores no failure in testdata.
 	KeepGoing bool
 
-	// Lossless makes the test fail also when acknowledged records are lost in a way
-	// that the configuration allows, such as acks=1 and a leader that crashes.
+	// Lossless fails the test if the brokers lose an acknowledged record, even if the configuration allows that, as acks=1 and
+	// min.insync.replicas=1 do. The broker faults of Everywhere, Brokers and Budget then no longer depend on the configuration:
+	// anything may be delayed, paused, partitioned or shut down cleanly, and one broker at a time may crash and lose its unsynced
+	// data. A run that passes is repeated with a power failure at the instant when a record has the fewest copies.
 	Lossless bool
 	// Idle allows a run in which no record was acknowledged or delivered. Without it
 	// a test with only such runs fails, because it tests nothing.
@@ -72,12 +75,17 @@ type Config struct {
 	Seeds int
 	// SeedsFor replaces Seeds: seeds run for so much real time. Three of them run on any computer.
 	SeedsFor time.Duration
-	// WantFailure shows that a test finds a known mistake. The test passes at the first failure that contains this text, such as
-	// "AtLeastOnce", and fails without one.
+	// Parallel lets Run use all cores, with the same results. The function must then not change variables outside itself, because
+	// several runs call it at the same time. Live always uses all cores.
+	Parallel bool
+	// WantFailure shows that a test finds a known bug. The test passes at the first failure that contains this text, such as
+	// "AtLeastOnce", and fails without one. If random faults have caused it, its plan is stored, and runs first from then on.
 	WantFailure string
 
-	ShrinkRuns int           // 100; maximum number of runs for shrinking
-	ShrinkTime time.Duration // 4 h, or 2 h where Seeds is 20; maximum sum of the virtual time of these runs
+	// ShrinkRuns and ShrinkTime limit the runs of shrinking, and the sum of their virtual time. Without either, shrinking goes on
+	// until no single fault can be removed; on real brokers it makes 5 runs.
+	ShrinkRuns int
+	ShrinkTime time.Duration
 	Limit      time.Duration // 5 min, or 15 min for consumer groups; how long Await waits, in virtual time
 	// Patience is how long services may compute, or wait for something outside the simulation, while virtual
 	// time stands still; 10 s of real time. On a busy machine those of Live may compute up to six times as long.
@@ -88,6 +96,7 @@ type Config struct {
 	Plan func(p *cluster.Plan)
 
 	openBrokers bool     // the test has not set Brokers
+	minimizes   bool     // it has set no limit of shrinking; the defaults then limit only the search for milder faults
 	services    bool     // set by Live
 	scenarios   []string // set by CheckEngine
 }
@@ -123,6 +132,7 @@ func (c Config) withDefaults() Config {
 		def(&c.Brokers, min(int(e.MaxBrokers), cluster.DefaultBrokers))
 	}
 	def(&c.Brokers, cluster.DefaultBrokers)
+	c.minimizes = c.ShrinkRuns == 0 && c.ShrinkTime == 0 && !c.realBrokers()
 	seeds, shrinkTime := 10, 4*time.Hour
 	if c.hitsSimulatedClients() { // a seed has only a few of their many kinds of faults, and one of these is mostly enough
 		seeds, shrinkTime = 20, 2*time.Hour
@@ -266,6 +276,8 @@ func (c Config) cluster() rounds.Cluster {
 		x.Scenario = "calm"
 	} else if c.Faults == Unbounded {
 		x.Mode = cluster.Unbounded
+	} else if c.Lossless {
+		x.Mode = cluster.Lossless
 	}
 	if c.hitsSimulatedClients() && !c.RandomConfigs {
 		x.Defaults["metadata.max.idle.interval.ms"] = "0" // no client sees these records, and most of such a run is a wait for a session
@@ -292,9 +304,4 @@ func settings(m map[string]string) []cluster.Setting {
 		out = append(out, cluster.Setting{Key: k, Value: m[k]})
 	}
 	return out
-}
-
-// wants reports whether the text is that of the failure which the test expects.
-func (c Config) wants(text string) bool {
-	return c.WantFailure != "" && strings.Contains(text, c.WantFailure)
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -26,6 +27,7 @@ type executor struct {
 	ctx    context.Context
 	search *search.Search
 	t      testing.TB // the subtest of the run that is being reported, or else the test
+	root   testing.TB // the test
 
 	base    input          // of the first seed
 	start   clock.Duration // of each situation in its run
@@ -49,10 +51,12 @@ const warningRuns = 20
 
 func (r *runner) newExecutor(t testing.TB) *executor {
 	t.Helper()
-	x := &executor{runner: r, ctx: context.Background(), t: t}
+	x := &executor{runner: r, ctx: context.Background(), t: t, root: t}
 	p := search.Plan{Trial: r.trialName(), Mistakes: r.mistakes(t), Jobs: 1, KeepGoing: r.cfg.KeepGoing && r.cfg.WantFailure == ""}
 	if r.procs != nil && !selectsSubtests(t) {
 		p.Jobs = cap(slots)
+	} else if r.isParallel() && !selectsSubtests(t) {
+		p.Jobs = runtime.GOMAXPROCS(0)
 	}
 	if r.repeats() {
 		p.ShrinkRuns, p.Baseline = min(max(r.cfg.ShrinkRuns, 0), warningRuns), p.KeepGoing && kept()
@@ -63,6 +67,11 @@ func (r *runner) newExecutor(t testing.TB) *executor {
 	}
 	x.search = &search.Search{Plan: p, Executor: x, Observer: x}
 	return x
+}
+
+// isParallel reports whether several runs of Run may happen in this process at the same time.
+func (r *runner) isParallel() bool {
+	return r.cfg.Parallel && !r.live && r.drawn == nil && !r.cfg.realBrokers()
 }
 
 // ran is a run with its input.
@@ -106,7 +115,7 @@ func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map
 // Parse implements search.Executor. The faults are a value of SIM_SHRUNK.
 func (x *executor) Parse(seed uint64, faults string) (search.Attempt, error) {
 	in := x.inputOf(seed)
-	in.final = true
+	in.final, in.given = true, true
 	if in.err == nil {
 		in.err = in.applyShrunk(faults)
 	}
@@ -144,23 +153,21 @@ func (x *executor) Run(ctx context.Context, a search.Attempt) *search.Outcome {
 		return &search.Outcome{Attempt: a, Result: search.Fatal, Run: run}
 	}
 	isNeedless := func() bool { return errors.Is(context.Cause(ctx), context.Canceled) } // at the -timeout a run tells where it was
-	own, stop := run.in.attempt, make(chan struct{})
-	own.stop = stop
+	stop := make(chan struct{})
 	defer context.AfterFunc(ctx, func() {
 		if isNeedless() {
 			close(stop)
 		}
 	})()
-	switch {
-	case ctx.Err() != nil:
+	if ctx.Err() != nil {
 		return &search.Outcome{Attempt: a, Run: run}
-	case x.live && x.procs == nil:
-		run.outcome = x.here(x.t.(*testing.T), own, x.files(x.t, a.Seed, own.variables()))
-		x.nameUnsimulated(x.t, own, &run.outcome)
-	case a.Counts && !a.Surveys:
-		x.runAndCompare(run, own)
-	default:
-		run.outcome = x.repeat(own, run.in.want)
+	}
+	x.execute(a, run, stop)
+	if next, ok := x.followUp(run); ok && len(a.Schedule) == 0 && !isNeedless() {
+		x.execute(a, next, stop)
+		if run.takeFollowUp(&next.outcome, !run.in.given) {
+			run = next
+		}
 	}
 	if isNeedless() {
 		return &search.Outcome{Attempt: a, Run: run}
@@ -174,15 +181,29 @@ func (x *executor) Run(ctx context.Context, a search.Attempt) *search.Outcome {
 	return o
 }
 
-// runAndCompare makes a run, and a second one that must be the same. Live repeats only the failures and a few passes.
+// execute gives an input its outcome.
+func (x *executor) execute(a search.Attempt, run *ran, stop <-chan struct{}) {
+	own := run.in.attempt
+	own.stop = stop
+	switch {
+	case x.live && x.procs == nil:
+		run.outcome = x.here(x.t.(*testing.T), own, x.files(x.t, a.Seed, own.variables()))
+		x.nameUnsimulated(x.t, own, &run.outcome)
+	case a.Counts && !a.Surveys:
+		x.runAndCompare(run, own)
+	default:
+		run.outcome = x.repeat(own, run.in.want)
+	}
+}
+
+// runAndCompare makes a run. It repeats each failure and a few passes, and the second run must be the same.
 func (x *executor) runAndCompare(run *ran, a attempt) {
-	var t testing.TB // runs in other processes need none, and the subtest may change meanwhile
 	if x.live {
 		run.outcome = x.exec(a, x.firstFiles(run.in), "")
 	} else {
-		t, run.outcome = x.t, x.run(a, nil, "")
+		run.outcome = x.run(a, nil, "")
 	}
-	if x.repeats() && (!x.live || run.in.twice || run.key() != "") && !run.endsTest() {
+	if x.repeats() && (run.in.twice || run.key() != "") && !run.endsTest() {
 		second := x.repeat(a, "")
 		if second.key() != timedOut { // the first run has its result
 			run.differs = differ(&run.outcome, &second)
@@ -191,9 +212,9 @@ func (x *executor) runAndCompare(run *ran, a attempt) {
 			run.outcome = second
 		}
 	}
-	if run.differs == "" {
-		x.nameUnsimulated(t, a, &run.outcome)
-	} else if run.key() != "" && len(run.outside) > 0 {
+	if run.differs == "" && (run.in.twice || run.key() != "" || !x.isParallel()) { // see checkClock
+		x.nameUnsimulated(x.root, a, &run.outcome) // the subtest may change meanwhile
+	} else if run.differs != "" && run.key() != "" && len(run.outside) > 0 {
 		run.fails, run.differs = run.blameRealServers(), ""
 	}
 }
@@ -246,5 +267,5 @@ func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
 // reportsEachSeed is true for a test with fixed seeds, and without services on simulated clients.
 func (x *executor) reportsEachSeed(run *ran) bool {
 	isOpen := x.seeds.fresh || x.cfg.RandomSeeds || x.seeds.time > 0 || x.inline && x.live
-	return !isOpen && run.Machines == 0 && len(run.in.round) == 0 && !run.in.final && !run.endsTest() && !x.cfg.wants(run.fails[0].text)
+	return !isOpen && run.Machines == 0 && len(run.in.round) == 0 && !run.in.final && !run.endsTest() && !x.cfg.isWanted(&run.outcome)
 }

@@ -20,7 +20,7 @@ type failure struct {
 // String returns the text with the time after its first line.
 func (f failure) String() string {
 	first, rest, long := strings.Cut(f.text, "\n")
-	if f.at != unknown {
+	if f.at != unknown && f.key != losslessKey { // a loss shows only in the final read
 		first += " (at " + ms(f.at) + ")"
 	}
 	if long {

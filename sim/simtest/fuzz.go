@@ -75,6 +75,7 @@ func (r *runner) decode(t *testing.T, seed uint64, choices []byte) input {
 	p, err := r.cfg.guidedPlan(seed, func(from service.Choices) faults.Schedule { return from.Decode(choices) })
 	in := input{attempt: attempt{plan: p}, name: path.Base(t.Name()), err: err}
 	in.must(t)
+	in.twice, in.aims = !r.live && isSampled(r.passes), true
 	return in
 }
 
@@ -108,7 +109,7 @@ func (x *executor) fuzzInWorker(t *testing.T, seed uint64, choices []byte) {
 	if r.procs != nil {
 		r.procs.deadline = time.Now().Add(fuzzerPatience)
 	}
-	o := r.once(t, in.attempt)
+	o := r.onceAimed(t, &in.attempt, func() {})
 	switch o.key() {
 	case clientLock:
 	case timedOut:

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"cmp"
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -17,11 +18,12 @@ type input struct {
 	attempt
 	name   string
 	replay string // the environment variables that select it; "" for those that list its faults
+	given  bool   // its faults are those of a replay line
 	final  bool   // it is neither shrunk nor stored again
 	stored string // its file in testdata, if it has one
 	err    error
 	want   string // the key of a failure that ends the run at once
-	twice  bool   // a run of Live is repeated although it has passed
+	twice  bool   // it is repeated although it has passed
 }
 
 func (in *input) must(t *testing.T) {
@@ -73,12 +75,12 @@ func (r *runner) replayed(t testing.TB) (in input, replays bool) {
 	if in.err == nil {
 		in.err = in.applyShrunk(shrunk)
 	}
-	in.final = true
+	in.final, in.given = true, true
 	return in, true
 }
 
 // String tells inputs apart for the search.
-func (in input) String() string { return in.text("") }
+func (in input) String() string { return fmt.Sprint(in.text(""), in.aims) }
 
 // planned returns the input as the search has it.
 func (in input) planned() search.Attempt {

@@ -174,6 +174,7 @@ func (s *lockedSource) Uint64() uint64 {
 func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, files artifacts, want string, done func(outcome)) {
 	a.plan, a.round = a.shapedPlan(), a.round.WithoutShape()
 	rec := files.record(&opts)
+	opts.Margin = true
 	cfg := bubble.Config{Plan: a.plan, Options: opts, Patience: r.cfg.Patience, Clock: r.clock, InOrder: a.inOrder, OwnProcess: runDir != ""}
 	cfg.Limit = time.Hour + 2*lengthOf(a.round) + 16*a.pace // for the faults, and for a wait that times out after them
 	if r.sink != nil {

@@ -87,7 +87,7 @@ func (x *executor) planRuns() {
 	p.MayKill = x.live && x.repeats() && (len(p.Selection) > 0 || x.cfg.mayKill() && !s.single)
 	p.Seeds = search.Seeds{Count: s.count, Least: s.count, For: s.time, Draw: func(i int) search.Attempt {
 		in := x.inputOf(s.seed(i))
-		in.twice = i == 0
+		in.twice, in.aims = i == 0 || !x.live && isSampled(i), true
 		return in.planned()
 	}}
 	if len(p.Selection) == 0 {
@@ -101,6 +101,9 @@ func (x *executor) planRuns() {
 		p.Seeds = search.Seeds{}
 	}
 }
+
+// isSampled reports whether the seed with an index runs twice, to check that the test is deterministic.
+func isSampled(i int) bool { return i < 2 || i%10 == 0 }
 
 // selectsSubtests reports whether -run or -skip may leave out runs of a test. Then none may begin ahead of its subtest.
 func selectsSubtests(t testing.TB) bool {

@@ -1,7 +1,6 @@
 package simtest
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -60,13 +59,13 @@ func (a attempt) choices() (lines []string) {
 	if a.inOrder {
 		lines = append(lines, orderLine)
 	}
-	if a.needs != nil {
-		lines = append(lines, needsKey+" "+cmp.Or(strings.Join(a.needs, " "), noSetting))
+	if len(a.needs) > 0 {
+		lines = append(lines, needsKey+" "+strings.Join(a.needs, " "))
 	}
 	return lines
 }
 
-// noSetting stands for an empty list after needsKey.
+// noSetting stands for an empty list after needsKey. Only earlier releases write it.
 const noSetting = "no-setting"
 
 // parseChoice reads a line of choices. It returns false for other lines.

@@ -62,7 +62,7 @@ func (r *runner) checkCases(t testing.TB, took time.Duration) {
 // mostEmptyCases without any other one show that a property has no records. rapid would try a thousand.
 const mostEmptyCases = 100
 
-// runCase runs a case of rapid. It runs only once, because rapid does not repeat the draws of the function.
+// runCase runs a case of rapid.
 func runCase(c property.Case) (property.Outcome, error) {
 	r := runnerOf(&c)
 	p, err := r.cfg.guidedPlan(c.Seed, c.Faults)
@@ -84,6 +84,7 @@ func runCase(c property.Case) (property.Outcome, error) {
 	r.prepare(c.Test)
 	a := attempt{plan: p}
 	o := r.runOrRecall(a)
+	r.progress.afterCase(r.name, &o)
 	return r.judgeCase(a, &o), nil
 }
 
@@ -96,7 +97,11 @@ func (r *runner) runOrRecall(a attempt) outcome {
 			return o
 		}
 	}
-	o := r.once(c.Test, a)
+	rewind := func() {} // a function in another process leaves the draws of this one as they are
+	if a.aims = r.live || c.Mark != nil; a.aims && !r.live {
+		rewind = c.Mark()
+	}
+	o := r.onceAimed(c.Test, &a, rewind)
 	r.nameUnsimulated(c.Test, a, &o)
 	if repeats && o.Draws != nil && !o.skipped {
 		r.cases[key] = append(r.cases[key], o)

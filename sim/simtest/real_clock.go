@@ -13,18 +13,21 @@ import (
 	"trial/internal/reuse"
 )
 
-// clockUse is what is known about the real clock in a test of Run.
+// clockUse is what is known about the real clock in a test of Run. Parallel runs do not use it.
 type clockUse struct {
 	afterPass, afterFailure bool // the clocks were compared then
-	matters                 bool // the run differs with a virtual clock
-	decides                 bool // so does its verdict
+	decides                 bool // the verdict differs with a virtual clock
 }
 
 // checkClock compares the clocks for the first failure of a test with services, and for its first pass if their source has a use of
 // the clock. That needs another process, because a bubble ends a program whose variables keep its timers or channels.
+// Of parallel runs any may end first, so it compares the clocks for each one that it gets.
 func (r *runner) checkClock(t testing.TB, a attempt, o *outcome) {
 	t.Helper()
 	use := &r.clockUse
+	if r.isParallel() {
+		use = &clockUse{}
+	}
 	failed, compared := o.key() != "", &use.afterPass
 	if failed {
 		compared = &use.afterFailure
@@ -35,8 +38,8 @@ func (r *runner) checkClock(t testing.TB, a attempt, o *outcome) {
 		p := r.newProcesses(t, exe)
 		p.deadline = time.Now().Add(2 * r.cfg.Patience)
 		other := p.run(a, order{Clock: true, Want: o.key()})
-		use.matters = other.key() == unsimulated
-		use.decides = use.matters && (failed || other.Broken != "")
+		o.usesClock = other.key() == unsimulated
+		use.decides = o.usesClock && (failed || other.Broken != "")
 	}
 	*compared = true
 	if use.decides {

@@ -109,6 +109,7 @@ type attempt struct {
 	round     service.Round // of a situation
 	byNumber  bool          // a replay line has selected faults of the seed by their numbers
 	tolerance *tolerance    // nil if each wrong record fails the run
+	aims      bool          // a pass may be repeated with a power failure; see aimed
 
 	// Only for Live.
 	window  *service.Window // see search.Attempt
@@ -134,6 +135,8 @@ type outcome struct {
 	effects  int
 	mains    []any // the functions of its services
 	panicked any
+	// usesClock says that the run has passed, but differs with a virtual clock.
+	usesClock bool
 
 	// Only for Live.
 	live    bool
@@ -169,6 +172,7 @@ type seen struct {
 	Silent     bool   // no service has sent a request to a broker
 	LostWrites []lostWrites
 	Repaired   repaired
+	Durability durability
 	Draws      []byte // see property.Ending
 	Words      []uint64
 
@@ -233,6 +237,7 @@ func (r *runner) runWith(a attempt, trace io.Writer, files artifacts, want strin
 	go func() {
 		opts := cluster.RunOptions{Trace: trace}
 		rec := files.record(&opts)
+		opts.Margin = true
 		c := r.cluster(a)
 		c.open(a, opts)
 		plays := len(c.fails) == 0 && c.stage.Err() == nil
@@ -384,9 +389,11 @@ func (c *Cluster) verdict(r *cluster.Result) {
 	if len(c.fails) > 0 && r.Reached("txn.marker.left.out") {
 		c.line("a known weakness of Kafka may be the cause: a partition without a leader got no marker of a transaction. Set %s=true to exclude it", markersAwaited)
 	}
+	c.seen.Durability = durability{Margin: r.Margin, Risks: r.Risks, Lost: r.Lost > 0 || len(r.LossesIn) > 0}
+	onlyLost := r.First() == run.LossRule
 	switch {
 	case r.Verdict == cluster.Empty:
-	case len(r.Violations) > 0:
+	case len(r.Violations) > 0 && !onlyLost:
 		v := r.Violations[0]
 		f := failure{v.Rule, v.At, fmt.Sprintf("rule %s: %s", checks.RuleTitle(v.Rule), c.named(v.Reason))}
 		if v.Rule == panicRule && c.cfg.Engine != nil {
@@ -398,14 +405,10 @@ func (c *Cluster) verdict(r *cluster.Result) {
 			i = len(c.fails)
 		}
 		c.fails = slices.Insert(c.fails, i, f)
-	case r.Failed():
+	case r.Failed() && !onlyLost:
 		c.fails = append(c.fails, failure{string(r.Verdict), at, string(r.Verdict) + ": " + r.Note})
-	case r.Lost > 0 && (c.cfg.Lossless || len(c.fails) > 0): // a loss may be the reason why the function failed
-		why := ""
-		if len(r.Losses) > 0 {
-			why = ": " + c.named(r.Losses[0].Sentence)
-		}
-		c.fails = append(c.fails, failure{"lossless", at, fmt.Sprintf("%d acknowledged records are lost, as the configuration permits%s", r.Lost, why)})
+	default:
+		c.judgeLosses(r)
 	}
 }
 

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/xslices"
 	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/service/rounds"
 )
 
@@ -37,7 +39,10 @@ func (s *shrinker) needs() (names []string) {
 		}
 	}
 	names = []string{}
-	check(s.r.cfg.differences(&s.best.plan))
+	// The default of min.insync.replicas allows losses of its own, which would hide that this one needs another setting.
+	all, isMinISR := s.r.cfg.differences(&s.best.plan), func(d rounds.Difference) bool { return d.Key == plan.MinISR }
+	check(slices.DeleteFunc(slices.Clone(all), isMinISR))
+	check(xslices.Filter(all, isMinISR))
 	return names
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"trial/faults"
 	"trial/internal/xslices"
+	"trial/sim/cluster"
 	"trial/sim/service"
 	"trial/sim/service/search"
 )
@@ -37,28 +38,56 @@ func (x *executor) shrinkFirst(in *input, found *search.Outcome) shrinking {
 func (x *executor) shrink(found *search.Outcome) (attempt, shrinking) {
 	run := ranOf(found)
 	s := &shrinker{r: x.runner, found: found, own: run.script.count, best: run.in.attempt}
+	var how shrinking
+	var progress shrinkProgress
+	progress.begin()
 	reduce := func(limit search.Cost, passes func()) {
 		from := s.best
 		x.search.Reduce(x.ctx, found, limit, func(k *search.Shrinker) {
 			s.Shrinker, s.best = k, from
 			passes()
+			progress.tell(x.name, how.runs+k.Used.Runs, len(s.best.plan.Faults)+len(s.best.round)+s.own-len(s.best.skip))
 		})
 	}
-	reduce(search.Cost{Runs: x.cfg.ShrinkRuns, Virtual: x.cfg.ShrinkTime}, func() { s.passes(&run.outcome) })
-	small, how := s.best, shrinking{runs: s.Used.Runs}
-	const reached = "shrinking has reached its limit of %v: a smaller plan may fail, too\n"
-	if s.Reached && s.Used.Runs >= s.Limit.Runs {
-		how.note = fmt.Sprintf(reached, count(s.Limit.Runs, "run")+" (Config.ShrinkRuns)")
-	} else if s.Reached {
-		how.note = fmt.Sprintf(reached, s.Limit.Virtual.String()+" of virtual time (Config.ShrinkTime)")
+	unlimited := search.Cost{Runs: math.MaxInt, Virtual: math.MaxInt64}
+	minimize := func() {
+		if x.cfg.minimizes && !s.Interrupted {
+			reduce(unlimited, s.singles)
+			how.runs += s.Used.Runs
+		}
 	}
+	// Without some faults a record has the fewest copies at another time, so each candidate gets its own power failure.
+	aims := run.Durability.Lost && s.best.plan.Mode == cluster.Lossless
+	s.best.aims = aims
+	reduce(search.Cost{Runs: x.cfg.ShrinkRuns, Virtual: x.cfg.ShrinkTime}, func() { s.passes(&run.outcome) })
+	how = shrinking{s.Used.Runs, s.limitNote()}
+	minimize()
+	if aims && !s.Interrupted {
+		s.best = ranOf(x.Run(x.ctx, s.candidate(s.best))).in.attempt
+		s.best.aims, s.Interrupted = false, x.ctx.Err() != nil
+		minimize()
+	}
+	small := s.best
 	if !x.cfg.realBrokers() && !s.Interrupted { // the runs of real brokers take too long for this
-		reduce(search.Cost{Runs: math.MaxInt, Virtual: math.MaxInt64}, func() { small.needs = s.needs() })
+		s.best.aims = aims
+		reduce(unlimited, func() { small.needs = s.needs() })
 	}
 	if s.Interrupted {
 		return run.in.attempt, shrinking{-1, "the -timeout of go test has ended the shrinking\n"}
 	}
 	return small, how
+}
+
+// limitNote returns the line for a limit of the Config that has ended the shrinking, or "".
+func (s *shrinker) limitNote() string {
+	const reached = "shrinking has reached its limit of %v: a smaller plan may fail, too\n"
+	switch {
+	case !s.Reached || s.r.cfg.minimizes:
+		return ""
+	case s.Used.Runs >= s.Limit.Runs:
+		return fmt.Sprintf(reached, count(s.Limit.Runs, "run")+" (Config.ShrinkRuns)")
+	}
+	return fmt.Sprintf(reached, s.Limit.Virtual.String()+" of virtual time (Config.ShrinkTime)")
 }
 
 // shrinker has the passes for the inputs that only a Go test has.
@@ -167,6 +196,20 @@ func (s *shrinker) drawn() {
 		a.plan.Faults = slices.Clone(f)
 		return s.try(a)
 	})
+}
+
+// singles removes faults one at a time, until none can be removed.
+func (s *shrinker) singles() {
+	for removed := true; removed; {
+		before := len(s.best.plan.Faults) - len(s.best.skip)
+		for i := len(s.best.plan.Faults) - 1; i >= 0; i-- {
+			a := s.best
+			a.plan.Faults = slices.Delete(slices.Clone(a.plan.Faults), i, i+1)
+			s.try(a)
+		}
+		s.called()
+		removed = len(s.best.plan.Faults)-len(s.best.skip) < before
+	}
 }
 
 // order lets goroutines run first come, first served.

@@ -59,6 +59,7 @@ func (r *runner) storedInputs() (all []input) {
 		}
 		in := input{name: f.Name(), final: true, twice: true, stored: filepath.Join(r.storeDir(), f.Name())}
 		in.attempt, in.err = r.readStored(filepath.Join(firstDir, in.stored))
+		in.aims = true
 		if in.err != nil {
 			in.err = fmt.Errorf("a stored failure cannot run; correct or delete %s: %w", in.stored, in.err)
 		}
@@ -120,34 +121,38 @@ func (r *runner) readStored(file string) (attempt, error) {
 		err = r.cfg.adopt(&a.plan)
 		return a, err
 	}
-	stored := a.plan.Faults
+	stored, mode := a.plan.Faults, a.plan.Mode
 	a.plan, err = r.cfg.plan(a.plan.Seed)
 	if err != nil {
 		return a, err
 	}
 	a.plan.Faults, a.needs = stored, nil
+	if mode == cluster.Budget && a.plan.Mode == cluster.Lossless { // the other budget may skip a fault that the failure needs
+		a.plan.Mode = mode
+	}
 	return a, a.plan.Validate()
 }
 
-// store writes a failure to testdata, unless it was expected or would not repeat.
+// store writes a failure to testdata, unless it would not repeat.
 func (r *runner) store(t testing.TB, in *input, o *outcome) {
 	t.Helper()
-	if !r.mayStore(in) || r.fuzzed != "" || !r.repeats() || o.endsTest() || strings.HasPrefix(o.key(), misuseKey) {
+	if !r.mayStore(in, r.cfg.isWanted(o)) || r.fuzzed != "" || !r.repeats() || o.endsTest() || strings.HasPrefix(o.key(), misuseKey) {
 		return
 	}
 	a := in.attempt
 	if len(a.skip) > 0 { // the corrected function may wait for the effects of its own faults
 		a.skip = nil
 		again := r.repeat(a, o.key())
-		if again.key() != o.key() {
+		if again.key() != o.key() || r.cfg.isWanted(o) != r.cfg.isWanted(&again) {
 			a = in.attempt
 		}
 	}
 	r.keep(t, in, a.text(escape.Text(r.name+" has failed with this seed and these faults, and runs them first.\nThe cluster then comes from its Config.")))
 }
 
-func (r *runner) mayStore(in *input) bool {
-	expected := r.cfg.WantFailure != "" || r.cfg.Mutant != "" || r.cfg.KeepGoing
+// mayStore reports whether the config lets a failure be stored. With WantFailure, another failure would hide the wanted one.
+func (r *runner) mayStore(in *input, isWanted bool) bool {
+	expected := r.cfg.WantFailure != "" && !isWanted || r.cfg.Mutant != "" || r.cfg.KeepGoing
 	return !in.final && !expected && !r.seeds.pinned
 }
 

@@ -147,10 +147,8 @@ func (x *executor) tellPass(judged *search.Outcome) {
 func (x *executor) failed(judged *search.Outcome) {
 	t, in, o := x.t, ranOf(judged).in, &ranOf(judged).outcome
 	t.Helper()
-	if x.cfg.wants(o.fails[0].text) {
-		t.Log("the wanted failure: ", escape.Text(o.fails[0].String()))
-		x.showRun(in, o, overview.Known)
-		x.found = true
+	if x.cfg.isWanted(o) {
+		x.tellWanted(judged)
 		return
 	}
 	if judged.Result == search.Fatal {

@@ -40,6 +40,8 @@ type totals struct {
 	clockUse   clockUse
 	shown      overview.Evidence
 	repairs    repairTotals
+	durability durabilityTotals
+	progress   shrinkProgress // of rapid
 }
 
 // passed notes a run without a failure.
@@ -59,8 +61,9 @@ func (r *runner) passed(t testing.TB, a attempt, o *outcome) {
 		r.hasServers = true
 		r.leaveOut(t, "real servers", o.realServers())
 	}
+	r.durability.add(o.Durability)
 	r.checkSurvivors(t, a, o)
-	if r.clockUse.matters {
+	if o.usesClock {
 		r.leaveOut(t, "real clock", realClockText)
 	}
 }
@@ -113,7 +116,7 @@ func (r *runner) passText() string {
 			text += fmt.Sprintf("\nchecked: %s, on %s", p.Promise, count(p.Records.Checked, "record"))
 		}
 	}
-	return text + r.acceptedText() + r.repairs.text() + "\nassumed: a pass is no proof; " + r.assumedSettings()
+	return text + r.durabilityText() + r.acceptedText() + r.repairs.text() + "\nassumed: a pass is no proof; " + r.assumedSettings()
 }
 
 // assumedSettings says how the cluster of the first pass differs from Kafka's defaults.

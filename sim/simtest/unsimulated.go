@@ -22,7 +22,7 @@ const (
 // nameUnsimulated replaces a failure by its cause, if that is outside the simulation. t may be nil if the runs are processes.
 func (r *runner) nameUnsimulated(t testing.TB, a attempt, o *outcome) {
 	switch {
-	case o.key() == unsimulated || o.key() != "" && r.cfg.wants(o.fails[0].text):
+	case o.key() == unsimulated || r.cfg.isWanted(o):
 	case !r.live:
 		r.checkClock(t, a, o)
 	case o.key() == clientLock || o.key() == "":

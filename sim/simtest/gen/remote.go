@@ -58,6 +58,7 @@ func newCase(t *rapid.T) (c property.Case, ended func(property.Outcome)) {
 		test.Cleanup(func() { tests.Delete(test) })
 	}
 	p := stored.(*progress)
+	c.Mark = s.mark
 	ok := p.enter(t, s)
 	if ok {
 		c.Draws, _ = json.Marshal(p.place) // it has only numbers
@@ -126,7 +127,7 @@ func (p *progress) approach(t *rapid.T, c *property.Case, draws []byte) (skipped
 		c.Precedes = true
 		return want.Earlier[len(p.Earlier)]
 	default:
-		c.Wanted, c.Mark = true, s.mark
+		c.Wanted = true
 		c.Begin = func(live bool) {
 			if live {
 				install(t, test, start{Words: s.ahead()}).Persist = true

@@ -168,10 +168,11 @@ func (s stream) take(drawn recording) {
 
 // mark returns a function that lets the following draws come again.
 func (s stream) mark() (rewind func()) {
+	recorded := *s.recording // rapid must not see the draws twice
 	if s.words != nil {
 		words := *s.words
-		return func() { *s.words = words }
+		return func() { *s.words, *s.recording = words, recorded }
 	}
 	g := *s.random
-	return func() { *s.random = g }
+	return func() { *s.random, *s.recording = g, recorded }
 }

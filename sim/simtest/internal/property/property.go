@@ -35,7 +35,7 @@ type Case struct {
 	// Begin and End enclose the run there. End gets the panic of the function, or nil.
 	Begin func(live bool)
 	End   func(panicked any) Ending
-	// Mark returns a function that lets the following draws come again.
+	// Mark, unless it is nil, returns a function that lets the following draws come again.
 	Mark func() (rewind func())
 }
 

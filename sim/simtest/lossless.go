@@ -1,0 +1,150 @@
+package simtest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"trial/clock"
+	"trial/internal/xslices"
+	"trial/sim/cluster"
+	"trial/sim/cluster/run"
+)
+
+// losslessKey is the key of a run in which the brokers have lost records as their configuration allows.
+const losslessKey = "lossless"
+
+// durability is what a run shows about the safety of its acknowledged records.
+type durability struct {
+	Margin cluster.Margin
+	Risks  []cluster.Risk
+	Lost   bool // records of clients or of coordinators
+	Aimed  bool // the run has also passed with a power failure at its margin
+}
+
+// judgeLosses fails a run that has violated no rule, but has lost records. Without Config.Lossless it reports them only as a
+// possible cause of another failure.
+func (c *Cluster) judgeLosses(r *cluster.Result) {
+	text := ""
+	switch hasFailed := len(c.fails) > 0; {
+	case r.OutsideModel:
+		c.fails, c.seen.Claims, c.seen.Broken = nil, nil, ""
+		c.line("this run is not checked: a crash that the test has injected overlapped a random one, and Kafka may then lose records")
+		return
+	case r.Lost > 0 && (c.cfg.Lossless || hasFailed || r.First() == run.LossRule):
+		text = fmt.Sprintf("%d acknowledged records are lost, as the configuration permits", r.Lost)
+		if len(r.Losses) > 0 {
+			text += ": " + c.named(r.Losses[0].Sentence)
+		}
+	case len(r.LossesIn) > 0 && hasFailed && c.cfg.Lossless && strings.HasPrefix(r.LossesIn[0].Topic, "__"):
+		text = "the brokers have lost records of " + r.LossesIn[0].Topic + ", as the configuration permits"
+	default:
+		return
+	}
+	for _, risk := range r.Risks {
+		text += "\n  unsafe: " + risk.String()
+	}
+	loss, i := failure{losslessKey, clock.Instant(r.Virtual), text}, len(c.fails)
+	if c.cfg.Lossless && r.Lost > 0 && c.seen.Broken != "" { // a check of outputs cannot hold without these records
+		i = 0
+	}
+	c.fails = slices.Insert(c.fails, i, loss)
+}
+
+// followsLoss reports whether the failure with an index is a check of outputs in a run that has lost their input.
+func (o *outcome) followsLoss(i int) bool { return i == 1 && o.key() == losslessKey && o.Broken != "" }
+
+// aimed returns an attempt that has passed with a power failure at its margin. One crash cannot lose a record that a safe
+// configuration keeps on two brokers, so only a sample of these runs is repeated.
+func (r *runner) aimed(a attempt, o *outcome, isSample bool) (attempt, bool) {
+	d := o.Durability
+	isDue := isSample || d.Margin.Copies == 1 || len(d.Risks) > 0
+	if !a.aims || !isDue || a.plan.Mode != cluster.Lossless || o.key() != "" || o.skipped || !r.repeats() {
+		return a, false
+	}
+	var ok bool
+	a.plan, ok = run.Aim(a.plan, d.Margin)
+	a.aims = false
+	return a, ok
+}
+
+// followUp returns the run that must pass, too, after one that has passed.
+func (x *executor) followUp(first *ran) (next *ran, ok bool) {
+	in := first.in
+	in.twice = false
+	if in.given && in.plan.Mode == cluster.Lossless && first.key() == "" {
+		in.plan.Mode = cluster.Budget // released replay lines of such tests have that budget, and do not say so
+		return &ran{in: in}, first.differs == ""
+	}
+	in.attempt, ok = x.aimed(in.attempt, &first.outcome, first.in.twice)
+	return &ran{in: in}, ok && first.differs == ""
+}
+
+// takeFollowUp reports whether the run that has followed a pass replaces it. Otherwise it adds that run to the pass.
+func (o *outcome) takeFollowUp(next *outcome, isAimed bool) (replaces bool) {
+	if next.key() != "" {
+		return next.key() != clientLock
+	}
+	if m := next.Durability.Margin; isAimed && m.Copies > 0 {
+		o.Durability.Aimed, o.Durability.Margin.Copies = true, min(o.Durability.Margin.Copies, m.Copies)
+	}
+	return false
+}
+
+// onceAimed is once for rapid and the fuzzer. If the aimed power failure fails the run, it is added to the attempt. rewind comes
+// before that run.
+func (r *runner) onceAimed(t testing.TB, a *attempt, rewind func()) outcome {
+	o := r.once(t, *a)
+	aimed, ok := r.aimed(*a, &o, false)
+	if !ok {
+		return o
+	}
+	rewind()
+	if next := r.once(t, aimed); o.takeFollowUp(&next, true) {
+		*a = aimed
+		return next
+	}
+	return o
+}
+
+// durabilityTotals sums up the runs that have passed.
+type durabilityTotals struct {
+	copies int // the fewest; 0 if they are not known
+	aimed  int // runs
+	risks  []cluster.Risk
+}
+
+func (t *durabilityTotals) add(d durability) {
+	if n := d.Margin.Copies; n > 0 {
+		t.copies = min(cmp.Or(t.copies, n), n)
+	}
+	if d.Aimed {
+		t.aimed++
+	}
+	for _, risk := range d.Risks {
+		if !slices.ContainsFunc(t.risks, func(known cluster.Risk) bool { return known.Setting == risk.Setting }) {
+			t.risks = append(t.risks, risk)
+		}
+	}
+}
+
+// durabilityText returns the lines of a pass about its margin, and about the losses that its configuration allows.
+func (r *runner) durabilityText() (text string) {
+	t := &r.durability
+	if r.cfg.Lossless && t.copies > 0 {
+		text = "\nmargin:  every acknowledged record was on at least " + count(t.copies, "broker") + " that could become leader, except while one recovered from a crash"
+		if t.aimed > 0 {
+			text += fmt.Sprintf("\naimed:   %d of these runs also passed with a power failure when a record had the fewest copies", t.aimed)
+		}
+	}
+	if len(t.risks) > 0 && r.cfg.cluster().Mode != cluster.Lossless {
+		text += "\nnote:    one broker failure can lose acknowledged records (Config.Lossless with broker faults tests that): " + listRisks(t.risks)
+	}
+	return text
+}
+
+func listRisks(risks []cluster.Risk) string {
+	return strings.Join(xslices.Map(risks, cluster.Risk.String), ". ")
+}

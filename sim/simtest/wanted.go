@@ -1,0 +1,49 @@
+package simtest
+
+import (
+	"strings"
+
+	"trial/internal/escape"
+	"trial/sim/report/overview"
+	"trial/sim/service/search"
+)
+
+// wants reports whether the text is that of the failure which the test expects.
+func (c Config) wants(text string) bool {
+	return c.WantFailure != "" && strings.Contains(text, c.WantFailure)
+}
+
+// isWanted reports whether a run has that failure. A loss and the check that it fails are one failure, in either order.
+func (c Config) isWanted(o *outcome) bool {
+	for i, f := range o.fails {
+		if (i == 0 || f.key == losslessKey || o.followsLoss(i)) && c.wants(f.text) {
+			return true
+		}
+	}
+	return false
+}
+
+// tellWanted ends the test with the failure that it expects. If random faults have caused that, it is shrunk and stored, so that
+// the test no longer depends on its seeds.
+func (x *executor) tellWanted(judged *search.Outcome) {
+	t, in, o := x.t, ranOf(judged).in, &ranOf(judged).outcome
+	t.Helper()
+	x.found = true
+	x.showRun(in, o, overview.Known)
+	isRandom := len(in.plan.Faults) > 0 && len(in.round) == 0 && x.cfg.Engine == nil && x.cfg.scenarios == nil
+	if isRandom && judged.Result == search.Fail && x.mayStore(&in, true) && x.repeats() && !o.endsTest() {
+		small := in
+		x.shrinkFirst(&small, judged)
+		if again := x.repeat(small.attempt, ""); x.cfg.isWanted(&again) {
+			in, o = small, &again
+		}
+		if len(in.plan.Faults) > 0 {
+			x.store(t, &in, o)
+		}
+	}
+	text := "the wanted failure: " + o.fails[0].String() + "\n"
+	if in.stored != "" {
+		text += "kept:   " + in.stored + " runs first; commit it with the test\n"
+	}
+	t.Log(escape.Text(text + "replay: " + x.replayLine(in)))
+}
