@@ -121,6 +121,7 @@ func (r *Rule) fail(v Violation, format string, args ...any) {
 		return
 	}
 	r.Failed++
+	r.of.anyFailed = true
 	byKind := r.of != nil && r.of.Described
 	if len(r.kept) >= keepPerRule && !byKind {
 		return
@@ -167,6 +168,8 @@ type Findings struct {
 
 	rules []*Rule
 	logs  LogStates
+	// anyFailed saves Fails the search through the rules. A run asks after each event.
+	anyFailed bool
 }
 
 // Rule returns the rule with that name and registers it on first use. A registered rule that is never
@@ -216,7 +219,7 @@ func (f *Findings) Failed() bool {
 
 // Fails reports whether a violation fails the run. A difference of a described engine does not.
 func (f *Findings) Fails() bool {
-	return slices.ContainsFunc(f.rules, func(r *Rule) bool { return r.Failed > 0 && (!f.Described || ClassOf(r.Name) == Guarantee) })
+	return f.anyFailed && slices.ContainsFunc(f.rules, func(r *Rule) bool { return r.Failed > 0 && (!f.Described || ClassOf(r.Name) == Guarantee) })
 }
 
 // Violations returns the kept violations, ordered by time and then by rule.

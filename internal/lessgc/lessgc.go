@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"sync"
 	"sync/atomic"
 )
 
@@ -30,6 +31,40 @@ func Set() {
 	}
 }
 
+// usual is Go's default percentage.
+const usual = 100
+
+// borrowed counts the callers of Borrow, which share one marker.
+var borrowed struct {
+	sync.Mutex
+	callers int
+	ended   *bool // of that marker; nil if the program has a setting of its own
+}
+
+// Borrow is Set for a library, until it calls the result. It leaves a setting of the program as it is.
+func Borrow() (restore func()) {
+	borrowed.Lock()
+	defer borrowed.Unlock()
+	if borrowed.callers++; borrowed.callers == 1 && os.Getenv("GOGC") == "" && read("/gc/gogc:percent") == usual {
+		borrowed.ended = new(false)
+		(&marker{percent: usual, ended: borrowed.ended}).follow()
+	}
+	return func() {
+		borrowed.Lock()
+		defer borrowed.Unlock()
+		if borrowed.callers--; borrowed.callers == 0 && borrowed.ended != nil {
+			*borrowed.ended, borrowed.ended = true, nil
+			debug.SetGCPercent(usual)
+		}
+	}
+}
+
+func read(metric string) uint64 {
+	sample := []metrics.Sample{{Name: metric}}
+	metrics.Read(sample)
+	return sample[0].Value.Uint64()
+}
+
 // longRoom is room for each long run. Such a run has about 100 MB of live data.
 const longRoom = 96 << 20
 
@@ -43,16 +78,26 @@ func ForLongRuns(n int) { longRuns.Store(int64(n)) }
 // marker is unreachable, so its finalizer runs after each collection.
 type marker struct {
 	percent int
-	_       *byte // without a pointer it would share its memory with other tiny objects, which may stay reachable
+	ended   *bool // nil after Set. Without a pointer, a marker would share its memory with other tiny objects, which may stay reachable
 }
 
 func afterCollection(m *marker) { runtime.SetFinalizer(m, (*marker).adjust) }
 
-// adjust sets the percentage for the live data that the last collection has found.
 func (m *marker) adjust() {
-	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	metrics.Read(live)
-	if p := percentFor(live[0].Value.Uint64()); p != m.percent {
+	borrowed.Lock()
+	defer borrowed.Unlock()
+	if m.ended == nil || !*m.ended {
+		m.follow()
+	}
+}
+
+// follow sets the percentage for the live data that the last collection has found. A library never makes collections more frequent.
+func (m *marker) follow() {
+	p := percentFor(read("/gc/heap/live:bytes"))
+	if m.ended != nil {
+		p = max(p, usual)
+	}
+	if p != m.percent {
 		m.percent = p
 		debug.SetGCPercent(p)
 	}

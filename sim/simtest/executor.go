@@ -71,7 +71,7 @@ func (r *runner) newExecutor(t testing.TB) *executor {
 
 // isParallel reports whether several runs of Run may happen in this process at the same time.
 func (r *runner) isParallel() bool {
-	return r.cfg.Parallel && !r.live && r.drawn == nil && !r.cfg.realBrokers()
+	return r.cfg.Parallel && !r.live && !r.cfg.realBrokers()
 }
 
 // ran is a run with its input.
@@ -213,7 +213,11 @@ func (x *executor) runAndCompare(run *ran, a attempt) {
 		}
 	}
 	if run.differs == "" && (run.in.twice || run.key() != "" || !x.isParallel()) { // see checkClock
-		x.nameUnsimulated(x.root, a, &run.outcome) // the subtest may change meanwhile
+		t := x.root // with several jobs the subtest may change meanwhile
+		if x.search.Jobs == 1 {
+			t = x.t
+		}
+		x.nameUnsimulated(t, a, &run.outcome)
 	} else if run.differs != "" && run.key() != "" && len(run.outside) > 0 {
 		run.fails, run.differs = run.blameRealServers(), ""
 	}

@@ -181,6 +181,7 @@ func (c Config) choices(p *cluster.Plan) service.Choices {
 
 // guided returns the config for rapid and the fuzzer. Their faults replace the situations.
 func (c Config) guided() Config {
+	c.Parallel = false // they choose one run at a time
 	if c.Situations != "" {
 		c.Faults, c.Situations = cmp.Or(c.Faults, Everywhere), ""
 	}

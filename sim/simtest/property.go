@@ -102,6 +102,10 @@ func (r *runner) runOrRecall(a attempt) outcome {
 		rewind = c.Mark()
 	}
 	o := r.onceAimed(c.Test, &a, rewind)
+	if o.key() == losslessKey && c.Mark != nil && !r.live { // only a recorded run has a story
+		rewind()
+		o.story = r.runWith(a, nil, artifacts{Story: true}, "").story
+	}
 	r.nameUnsimulated(c.Test, a, &o)
 	if repeats && o.Draws != nil && !o.skipped {
 		r.cases[key] = append(r.cases[key], o)

@@ -18,6 +18,7 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/internal/escape"
+	"trial/internal/lessgc"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 	"trial/sim/report/overview"
@@ -44,6 +45,7 @@ func Run[F Function](t *testing.T, cfg Config, fn F) {
 		r.asChild(t)
 		return
 	}
+	defer lessgc.Borrow()()
 	r.newExecutor(t).test()
 }
 
