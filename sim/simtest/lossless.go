@@ -31,7 +31,7 @@ func (c *Cluster) judgeLosses(r *cluster.Result) {
 	switch hasFailed := len(c.fails) > 0; {
 	case r.OutsideModel:
 		c.fails, c.seen.Claims, c.seen.Broken = nil, nil, ""
-		c.line("this run is not checked: a crash that the test has injected overlapped a random one, and Kafka may then lose records")
+		c.line("this run is not checked: a random crash overlapped another unclean shutdown, such as one of the test, and Kafka may then lose records")
 		return
 	case r.Lost > 0 && (c.cfg.Lossless || hasFailed || r.First() == run.LossRule):
 		text = fmt.Sprintf("%d acknowledged records are lost, as the configuration permits", r.Lost)

@@ -344,6 +344,8 @@ func (r *run) onExit(node engine.NodeID, inc engine.Incarnation, err error) {
 		r.o.OnExit(r.Now(), node, err)
 	}
 	if err == nil {
+		r.NoteShutdown(node)
+		r.margin.updateAll()
 		return
 	}
 	r.inspectError(node, err)

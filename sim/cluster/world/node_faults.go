@@ -109,6 +109,9 @@ func (t Target) Start(node string) {
 	if h := t.manualClient(id); h != nil && h.Closed || t.Draining && id >= FirstClientID && !IsService(id) {
 		return
 	}
+	if !t.Running(id) {
+		t.NoteShutdown(id)
+	}
 	if t.World.Start(id) {
 		t.isolation.restart(id)
 		t.FaultLog.restart(id)

@@ -1,9 +1,11 @@
 package world
 
 import (
+	"encoding/json"
 	"slices"
 
 	"trial/engine"
+	"trial/engine/kafka/plog/format"
 	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
@@ -59,6 +61,23 @@ func (w *Cluster) noteCrash(id engine.NodeID) {
 	c.overlapped = c.overlapped || len(c.pending) > 1 && slices.Contains(c.pending, c.granted)
 }
 
+// NoteShutdown is called for a node whose process has ended without an error, and again before it starts. The controller takes
+// that for a crash unless each volume has the marker of a clean shutdown with the epoch of the latest registration. A disk error
+// can prevent the marker, and so can a registration whose response never came.
+func (w *Cluster) NoteShutdown(id engine.NodeID) {
+	registered, ok := w.Committed.brokers[int32(id)]
+	if !ok || w.Other != nil || w.Plan.Mode != plan.Lossless {
+		return
+	}
+	for v := range w.Volumes(id) {
+		var marker struct{ BrokerEpoch int64 }
+		data, err := w.Volume(id, engine.VolumeID(v)).ReadFile(format.CleanShutdown)
+		if err != nil || json.Unmarshal(data, &marker) != nil || marker.BrokerEpoch != registered.Epoch {
+			w.noteCrash(id)
+		}
+	}
+}
+
 func (w *Cluster) refreshCrashes() {
 	c := &w.crashes
 	c.pending = slices.DeleteFunc(c.pending, func(id engine.NodeID) bool {
@@ -84,7 +103,7 @@ func (w *Cluster) Crashed(except engine.NodeID) engine.NodeID {
 }
 
 // CrashesOverlapped reports whether a crash that the budget of mode lossless has allowed has overlapped another one. The budget
-// cannot prevent that if the caller of a Stage injects the other one, or if a process ends by itself.
+// cannot prevent that if the caller of a Stage injects the other one, or if a clean shutdown fails.
 func (w *Cluster) CrashesOverlapped() bool { return w.crashes.overlapped }
 
 func (w *Cluster) hasEphemeralVolume(id engine.NodeID) bool {
