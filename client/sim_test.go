@@ -83,8 +83,7 @@ func (s *simulated) finished() bool {
 // TestWorkloadAgainstTheRealBrokers runs clients against three brokers. One broker at a time is
 // killed, isolated or paused.
 func TestWorkloadAgainstTheRealBrokers(t *testing.T) {
-	seeds := uint64(sweep.Runs(t, 1))
-	for seed := uint64(1); seed <= seeds; seed++ {
+	for _, seed := range sweep.Seeds(t, 1, 1) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			a, b := clusterRun(t, seed), clusterRun(t, seed)
 			if a != b {
@@ -134,7 +133,7 @@ func clusterRun(t *testing.T, seed uint64) uint64 {
 	if len(got.ends) != 4 || got.dumped < got.ok/2 {
 		t.Errorf("the dump is not whole: %v, %d records", got.ends, got.dumped)
 	}
-	if got.ok < 1500 || got.kinds[history.Delivered] < 1500 || got.kinds[history.ListDone] < 20 || got.kinds[history.AdminDone] < 10 {
+	if sweep.Fixed() && (got.ok < 1500 || got.kinds[history.Delivered] < 1500 || got.kinds[history.ListDone] < 20 || got.kinds[history.AdminDone] < 10) {
 		t.Errorf("too little happened: %d acknowledged, %d failed, %d unknown, %v", got.ok, got.fail, got.info, got.kinds)
 	}
 	checkAcksAll(t, s.run.History, got)

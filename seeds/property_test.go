@@ -38,11 +38,7 @@ func passes(t *rapid.T) {
 }
 
 func TestDrawnPlansBreakNoRule(t *testing.T) {
-	checks := flag.Lookup("rapid.checks")
-	if was := checks.Value.String(); was == checks.DefValue {
-		_ = checks.Value.Set(strconv.Itoa(sweep.Runs(t, drawnChecks)))
-		defer func() { _ = checks.Value.Set(was) }()
-	}
+	sweep.Checks(t, drawnChecks)
 	// Use the same plans every time, unless the user asks for others. So a failure in
 	// CI can be repeated locally.
 	if seed := flag.Lookup("rapid.seed"); seed.Value.String() == seed.DefValue {

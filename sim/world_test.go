@@ -151,21 +151,21 @@ func (s *storm) finish(t *testing.T) {
 }
 
 func TestNothingIsLostInAStormOfKills(t *testing.T) {
-	for seed := range uint64(sweep.Runs(t, 3)) {
+	for _, seed := range sweep.Seeds(t, 0, 3) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { newStorm(seed, false, nil).finish(t) })
 	}
 }
 
 func TestSyncedDataSurvivesPowerFailures(t *testing.T) {
 	losses := 0
-	for seed := range uint64(sweep.Runs(t, 3)) {
+	for _, seed := range sweep.Seeds(t, 1000, 3) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			s := newStorm(1000+seed, true, nil)
+			s := newStorm(seed, true, nil)
 			s.finish(t)
 			losses += len(s.Losses())
 		})
 	}
-	if losses == 0 {
+	if sweep.Fixed() && losses == 0 {
 		t.Error("no power failure lost anything")
 	}
 }
@@ -186,7 +186,7 @@ func TestStormFindsAServerThatDoesNotSync(t *testing.T) {
 
 func TestEqualOptionsGiveEqualRuns(t *testing.T) {
 	hashes := map[uint64]uint64{}
-	for seed := range uint64(sweep.Runs(t, 2)) {
+	for _, seed := range sweep.Seeds(t, 0, 2) {
 		a, b := newStorm(seed, true, nil), newStorm(seed, true, nil)
 		if d := sim.Lockstep(a.World, b.World, stormEnd); d != nil {
 			t.Fatalf("seed %d: %v", seed, d)

@@ -44,7 +44,7 @@ func TestFlawsOfAssignments(t *testing.T) {
 
 // The results of uniform and range are those of Kafka, so this also shows that the rule asks for no more than Kafka does.
 func TestTheAssignorsKeepTheirPromises(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 2))
+	r := rand.New(rand.NewPCG(sweep.Seed(t, 1), 2))
 	sizes := map[string]int32{}
 	offered := func(name string) (list []assign.Partition) {
 		for i := range sizes[name] {

@@ -19,9 +19,8 @@ import (
 // records are produced with acks=all. Then it heals the cluster and reads
 // everything back.
 func TestKillsAndNetworkPartitionsLoseNoAcknowledgedRecord(t *testing.T) {
-	seeds := sweep.Runs(t, 4)
-	for seed := range seeds {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { chaos(t, uint64(seed)) })
+	for _, seed := range sweep.Seeds(t, 0, 4) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { chaos(t, seed) })
 	}
 }
 
@@ -82,7 +81,7 @@ func chaos(t *testing.T, seed uint64) {
 			t.Errorf("%s was acknowledged and is gone", v)
 		}
 	}
-	if len(acked) < 10 {
+	if sweep.Fixed() && len(acked) < 10 {
 		t.Errorf("only %d records were acknowledged", len(acked))
 	}
 	for _, b := range c.brokers[1:] {

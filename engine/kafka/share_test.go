@@ -406,7 +406,7 @@ func TestShareGroupsWriteDeadLetters(t *testing.T) {
 
 // The requests have a valid session, so their extreme values reach the share partition and the coordinator.
 func TestShareRequestsWithExtremeValues(t *testing.T) {
-	q, random := newQueue(t, "a b c d e f g h i"), engine.NewStream(1, "requests")
+	q, random := newQueue(t, "a b c d e f g h i"), engine.NewStream(sweep.Seed(t, 1), "requests")
 	number := func() int64 { return fuzzNumbers[random.Pick(len(fuzzNumbers))] }
 	for i := range int32(sweep.Runs(t, 100)) {
 		q.reset(2+i, number())
@@ -431,8 +431,8 @@ func TestShareGroupsSurviveFailovers(t *testing.T) {
 	if a, b := shareWithFaults(t, 0), shareWithFaults(t, 0); a != b {
 		t.Errorf("one seed, two runs: %x and %x", a, b)
 	}
-	for seed := range uint64(sweep.Runs(t, 1)) {
-		t.Run(fmt.Sprint(seed+1), func(t *testing.T) { shareWithFaults(t, seed+1) })
+	for _, seed := range sweep.Seeds(t, 1, 1) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { shareWithFaults(t, seed) })
 	}
 }
 
@@ -516,7 +516,7 @@ func shareWithFaults(t *testing.T, seed uint64) uint64 {
 			t.Errorf("offset %d was skipped", offset)
 		}
 	}
-	if c.Run(5 * clock.Second); c.broker(1).parts.get(stateTopic().ID, 0).log.Start() == 0 {
+	if c.Run(5 * clock.Second); sweep.Fixed() && c.broker(1).parts.get(stateTopic().ID, 0).log.Start() == 0 {
 		t.Error("the log of the share coordinator was not pruned")
 	}
 	return c.Hash()

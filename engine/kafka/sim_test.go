@@ -53,10 +53,9 @@ func TestTheSimulatedClusterServesWithinAHundredMilliseconds(t *testing.T) {
 // At the end all replicas must have every acknowledged record, and two runs with
 // the same seed must be equal.
 func TestASimulatedClusterSurvivesPowerFailures(t *testing.T) {
-	seeds := sweep.Runs(t, 2)
-	for seed := range seeds {
+	for _, seed := range sweep.Seeds(t, 0, 2) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			a, b := runWithFaults(t, uint64(seed)), runWithFaults(t, uint64(seed))
+			a, b := runWithFaults(t, seed), runWithFaults(t, seed)
 			if a != b {
 				t.Errorf("one seed, two runs: %x and %x", a, b)
 			}
@@ -117,7 +116,7 @@ func runWithFaults(t *testing.T, seed uint64) uint64 {
 			t.Errorf("%s was acknowledged and is gone; read %v", v, got)
 		}
 	}
-	if len(acked) < 8 {
+	if sweep.Fixed() && len(acked) < 8 {
 		t.Errorf("only %d records were acknowledged", len(acked))
 	}
 	for _, b := range s.brokers[1:] {

@@ -25,7 +25,7 @@ import (
 // builds and runs this test.
 func TestRulesForExternalClientsAcceptCorrectRuns(t *testing.T) {
 	scenarios := []string{"elections", "power", "compaction", "disks", "mixed", "blackouts"}
-	for seed := range uint64(sweep.Runs(t, 30)) {
+	for _, seed := range sweep.Seeds(t, 0, 30) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			p, err := bubble.Draw(seed+1, cluster.Options{Scenario: scenarios[seed%6], Mode: cluster.Unbounded, For: 20 * clock.Second})
 			if err != nil {

@@ -33,6 +33,8 @@ func quick(t *testing.T, seed uint64) cluster.Plan {
 	}
 	p.Topics[0].Partitions = 3
 	p.Faults = nil
+	// franz-go closes its zstd decoders in finalizers. With Go's own runtime those run outside the bubble, which is a fatal error.
+	p.Topics[0].Configs = slices.DeleteFunc(p.Topics[0].Configs, func(s cluster.Setting) bool { return s.Key == "compression.type" && s.Value == "zstd" })
 	return p
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"trial/internal/testkit/sweep"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
 )
@@ -22,7 +23,7 @@ import (
 // Three unmodified members of a group with default settings are killed and paused while records arrive. Each
 // record must be read. TestOneSeedIsOneRunInEveryProcess compares the logged hashes.
 func TestMembersOfAGroupAreKilledAndPaused(t *testing.T) {
-	for _, seed := range seeds(t) {
+	for _, seed := range sweep.Seeds(t, 1, 1) {
 		trace := fnv.New64a()
 		p := quick(t, seed)
 		p.Topics[0].Partitions = 6

@@ -19,7 +19,7 @@ import (
 // No rule checks share groups, but the other rules must accept what brokers do for them: retries, the deletion of
 // old states, and dead letters.
 func TestAShareConsumerViolatesNoRule(t *testing.T) {
-	for seed := range uint64(sweep.Runs(t, 1)) {
+	for _, seed := range sweep.Seeds(t, 0, 1) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			p := quick(t, seed)
 			p.Kafka, p.For, p.Topics[0].Configs = "4.4", 10*clock.Minute, nil

@@ -22,7 +22,7 @@ import (
 
 // Members of a streams group come and go, hang and commit late, during the faults of a plan. Rule G12 must follow them.
 func TestTheTasksOfAStreamsGroupViolateNoRule(t *testing.T) {
-	for seed := range uint64(sweep.Runs(t, 2)) {
+	for _, seed := range sweep.Seeds(t, 0, 2) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			p, err := bubble.Draw(seed, cluster.Options{Scenario: "elections"})
 			if err != nil {
@@ -46,7 +46,7 @@ func TestTheTasksOfAStreamsGroupViolateNoRule(t *testing.T) {
 				threads.Wait()
 			})
 			i := slices.IndexFunc(res.Evaluations, func(e checks.Evaluation) bool { return e.Rule == "G12" })
-			if t.Log(res.Evaluations[i]); res.Verdict != cluster.Pass || res.Evaluations[i].Evaluated == 0 {
+			if t.Log(res.Evaluations[i]); res.Verdict != cluster.Pass || sweep.Fixed() && res.Evaluations[i].Evaluated == 0 {
 				t.Error(res.Sentence())
 			}
 		})

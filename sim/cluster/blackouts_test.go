@@ -6,6 +6,7 @@ import (
 
 	"trial/client/workload"
 	"trial/clock"
+	"trial/internal/testkit/sweep"
 )
 
 // syncsFirst reports whether all in-sync replicas sync a record before the producer gets its
@@ -27,7 +28,7 @@ func TestPowerFailures(t *testing.T) {
 	t.Parallel()
 	const each = 10 // average number of power failures in a run, at least
 	var runs, blackouts, synced, syncedAcked, otherAcked, otherLost, recovered int64
-	for _, seed := range seeds(t, 2) {
+	for _, seed := range sweep.Seeds(t, 1, 2) {
 		o := Options{Scenario: "blackouts", Mode: Unbounded, For: 15 * clock.Second}
 		p, err := Draw(seed, o)
 		if err != nil {
@@ -56,7 +57,7 @@ func TestPowerFailures(t *testing.T) {
 	}
 	t.Logf("%d power failures in %d runs, %d recoveries compared; %d records were synced before they were acknowledged, in %d runs, and none is missing; of %d others the configuration allowed %d to be lost",
 		blackouts, runs, recovered, syncedAcked, synced, otherAcked, otherLost)
-	if blackouts < each*runs || synced == 0 || syncedAcked == 0 || recovered == 0 {
+	if sweep.Fixed() && (blackouts < each*runs || synced == 0 || syncedAcked == 0 || recovered == 0) {
 		t.Error("too little happened to mean anything, for " + strconv.FormatInt(runs, 10) + " runs")
 	}
 }

@@ -1,13 +1,17 @@
 package cluster
 
-import "testing"
+import (
+	"testing"
+
+	"trial/internal/testkit/sweep"
+)
 
 // Brokers join, leave and are replaced during the fault phase without a violation.
 func TestFleetsChange(t *testing.T) {
 	t.Parallel()
 	left, dead := 0, 0
 	for _, mode := range []Mode{Budget, Unbounded} {
-		for _, seed := range seeds(t, 3) {
+		for _, seed := range sweep.Seeds(t, 1, 3) {
 			p, err := Draw(seed, Options{Scenario: Fleet, Mode: mode})
 			if err != nil {
 				t.Fatal(err)
@@ -30,7 +34,7 @@ func TestFleetsChange(t *testing.T) {
 		}
 	}
 	t.Logf("in %d runs the broker left, in %d it was to be dead before", left, dead)
-	if left == 0 || dead == 0 {
+	if sweep.Fixed() && (left == 0 || dead == 0) {
 		t.Errorf("in %d runs the broker left, in %d it was to be dead before", left, dead)
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/testkit/sweep"
 )
 
 // runFaults runs seed 1 of the scenario calm with the given faults.
@@ -122,7 +123,7 @@ func TestDamageNeedsCopiesElsewhere(t *testing.T) {
 // The seed determines which bytes are corrupted and which writes are misdirected.
 func TestDamageIsTheSameEachTime(t *testing.T) {
 	t.Parallel()
-	for _, seed := range seeds(t, 2) {
+	for _, seed := range sweep.Seeds(t, 1, 2) {
 		p, err := Draw(seed, Options{Scenario: "disks", Mode: Unbounded, For: 10 * clock.Second})
 		if err != nil {
 			t.Fatal(err)

@@ -15,7 +15,7 @@ import (
 
 func TestPlansPrintAndParseBack(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(sweep.Runs(t, 6)) {
+	for _, seed := range sweep.Seeds(t, 0, 6) {
 		for _, sc := range Scenarios {
 			o := Options{Scenario: sc.Name, Mode: [...]Mode{Budget, Unbounded}[seed%2]}
 			want, err := Draw(seed, o)
@@ -101,7 +101,7 @@ func TestOverridesReachThePlan(t *testing.T) {
 }
 
 func TestSchedulesOfSmallClustersNameOnlyTheirNodes(t *testing.T) {
-	for seed := range uint64(sweep.Runs(t, 6)) {
+	for _, seed := range sweep.Seeds(t, 0, 6) {
 		p, err := Draw(seed, Options{Brokers: 1 + int32(seed%3), Mode: Unbounded})
 		if err != nil {
 			t.Fatal(err)

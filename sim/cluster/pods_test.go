@@ -8,6 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/testkit/sweep"
 )
 
 // podPlan changes a generated plan: nodes have separate or combined roles, racks, and several
@@ -54,7 +55,7 @@ func TestPodsComeAndGoWithoutFalseAlarms(t *testing.T) {
 	t.Parallel()
 	emptied, forgot := 0, 0
 	for _, mode := range []Mode{Budget, Unbounded} {
-		for _, seed := range seeds(t, 1) {
+		for _, seed := range sweep.Seeds(t, 1, 1) {
 			p := podPlan(t, seed, mode)
 			again, err := ParsePlan(p.String())
 			if err != nil {
@@ -74,7 +75,7 @@ func TestPodsComeAndGoWithoutFalseAlarms(t *testing.T) {
 		}
 	}
 	t.Logf("%d pods came back with empty volumes, %d clusters forgot their metadata", emptied, forgot)
-	if emptied == 0 {
+	if sweep.Fixed() && emptied == 0 {
 		t.Error("no volume was ever emptied")
 	}
 }

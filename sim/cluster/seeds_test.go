@@ -1,29 +1,11 @@
 package cluster
 
 import (
-	"os"
 	"slices"
 	"testing"
 
 	"trial/internal/testkit/sweep"
 )
-
-// seeds returns the first seeds of a sweep. SIM_SEED replays a single one.
-func seeds(t *testing.T, few int) []uint64 {
-	t.Helper()
-	if s := os.Getenv("SIM_SEED"); s != "" {
-		seed, err := ParseSeed(s)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return []uint64{seed}
-	}
-	out := make([]uint64, sweep.Runs(t, few))
-	for i := range out {
-		out[i] = 1 + uint64(i)
-	}
-	return out
-}
 
 // The correct engine violates no rule, in either mode, and two runs of a seed have the same hash. The
 // median run has acknowledged records, leader changes and ISR changes.
@@ -35,20 +17,19 @@ func TestCorrectEnginePasses(t *testing.T) {
 	var runs, acked, elections, isr int
 	for _, mode := range []Mode{Budget, Unbounded} {
 		t.Run(string(mode), func(t *testing.T) {
-			for i, seed := range seeds(t, few) {
+			for i, seed := range sweep.Seeds(t, 1, few) {
 				o := Options{Mode: mode}
 				p, err := Draw(seed, o)
 				if err != nil {
 					t.Fatal(err)
 				}
 				run := Run
-				if i < 2 || i >= few { // a wide sweep has time for second runs
+				if i < 2 || i >= few || !sweep.Fixed() { // wide and random sweeps have time for second runs
 					run = Verify
 				}
 				r := run(p, RunOptions{})
 				if r.Failed() {
-					t.Errorf("seed %s: %s\nreplay: %s\nor:     SIM_SEED=%s go test ./sim/cluster -run TestCorrectEnginePasses/%s",
-						SeedString(seed), r.Sentence(), ReplayLine("replay", seed, o), SeedString(seed), mode)
+					t.Errorf("seed %s: %s\nreplay: %s", SeedString(seed), r.Sentence(), ReplayLine("replay", seed, o))
 				}
 				runs++
 				acked += min(1, int(r.Acked/200))
@@ -63,7 +44,7 @@ func TestCorrectEnginePasses(t *testing.T) {
 			}
 		})
 	}
-	if os.Getenv("SIM_SEED") != "" {
+	if !sweep.Fixed() {
 		return
 	}
 	unused := func(rule string) bool { return evaluated[rule] == 0 && rule != "G12" } // sim/bubble runs streams groups
@@ -89,16 +70,17 @@ func TestCorrectEnginePasses(t *testing.T) {
 // Without faults no record is lost, duplicated or reordered.
 func TestCalmRunsAreExact(t *testing.T) {
 	t.Parallel()
-	for _, seed := range seeds(t, 2) {
+	for _, seed := range sweep.Seeds(t, 1, 2) {
 		p, err := Draw(seed, Options{Scenario: "calm", For: 10_000_000_000, Acks: "all"})
 		if err != nil {
 			t.Fatal(err)
 		}
 		r := Run(p, RunOptions{})
-		if r.Failed() || r.Lost != 0 || r.Duplicated != 0 || r.Faults != 0 {
+		// With other seeds, a producer without idempotence may retry a record even without faults.
+		if r.Failed() || r.Lost != 0 || sweep.Fixed() && r.Duplicated != 0 || r.Faults != 0 {
 			t.Errorf("seed %s: %s; %d lost, %d duplicated, %d faults", SeedString(seed), r.Sentence(), r.Lost, r.Duplicated, r.Faults)
 		}
-		if r.Acked < 100 {
+		if sweep.Fixed() && r.Acked < 100 {
 			t.Errorf("seed %s: only %d records acknowledged", SeedString(seed), r.Acked)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"trial/client/workload"
+	"trial/internal/testkit/sweep"
 	"trial/sim/cluster/plan"
 )
 
@@ -13,7 +14,7 @@ import (
 func TestUpkeepBreaksNothing(t *testing.T) {
 	t.Parallel()
 	for _, mode := range []Mode{Budget, Unbounded} {
-		for _, seed := range seeds(t, 1) {
+		for _, seed := range sweep.Seeds(t, 1, 1) {
 			p, err := Draw(seed, Options{Scenario: Upkeep, Mode: mode})
 			if err != nil {
 				t.Fatal(err)

@@ -11,14 +11,14 @@ import (
 )
 
 // ask simulates one question with a few seeds.
-func ask(t *testing.T, c *Cluster, key string, seeds uint64) Answer {
+func ask(t *testing.T, c *Cluster, key string, seeds ...uint64) Answer {
 	t.Helper()
 	for _, q := range c.Questions(3) {
 		if q.Key != key {
 			continue
 		}
 		var runs []cluster.Result
-		for seed := uint64(1); seed <= seeds; seed++ {
+		for _, seed := range seeds {
 			p, err := c.Plan(q, seed, 3)
 			if err != nil {
 				t.Fatal(err)
@@ -58,7 +58,7 @@ func TestEphemeralAndPersistentAreToldApart(t *testing.T) {
 					shop.Topics = []cluster.Topic{topic}
 				}
 			}
-			a := ask(t, shop, c.question, uint64(sweep.Runs(t, 1)))
+			a := ask(t, shop, c.question, sweep.Seeds(t, 1, 1)...)
 			if a.Word != v.want || !strings.Contains(a.Reason, v.why) || (a.Word == Loses) != (a.Lost > 0) {
 				t.Errorf("%s of %s, %s: %s (%s), lost %d of %d; want %s (%s)", v.file, c.topic, c.question, a.Word, a.Reason, a.Lost, a.Acked, v.want, v.why)
 			}

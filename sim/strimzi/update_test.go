@@ -92,7 +92,7 @@ func TestUpdatesAreSurvived(t *testing.T) {
 			t.Fatal(err)
 		}
 		var runs []cluster.Result
-		for seed := uint64(1); seed <= uint64(sweep.Runs(t, 1)); seed++ {
+		for _, seed := range sweep.Seeds(t, 1, 1) {
 			p, err := from.Plan(ch.Question(), seed, 3)
 			if err != nil {
 				t.Fatal(err)

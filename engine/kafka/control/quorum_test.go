@@ -241,9 +241,9 @@ func runStorm(t *testing.T, seed uint64, voters int, opts ...option) *testWorld 
 }
 
 func TestQuorumUnderFaults(t *testing.T) {
-	seeds := uint64(sweep.Runs(t, 10))
+	seeds := sweep.Seeds(t, 0, 10)
 	elections := 0
-	for seed := range seeds {
+	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			w := runStorm(t, seed, []int{3, 4, 5}[seed%3])
 			// V1: ten times the longest election timeout, and a fetch timeout.
@@ -264,8 +264,8 @@ func TestQuorumUnderFaults(t *testing.T) {
 			elections += len(w.rules.leaders)
 		})
 	}
-	if elections < int(seeds)*2 {
-		t.Errorf("only %d elections in %d storms: the test shows little", elections, seeds)
+	if sweep.Fixed() && elections < len(seeds)*2 {
+		t.Errorf("only %d elections in %d storms: the test shows little", elections, len(seeds))
 	}
 }
 

@@ -22,9 +22,9 @@ func brokerStorm(t *testing.T, seed uint64, opts ...option) *testWorld {
 }
 
 func TestBrokersRecoverAfterFaults(t *testing.T) {
-	seeds := uint64(sweep.Runs(t, 6))
+	seeds := sweep.Seeds(t, 0, 6)
 	changes, fetched, cleaned := 0, 0, 0
-	for seed := range seeds {
+	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			w := brokerStorm(t, seed, func(c *Config) {
 				c.ELR = seed%2 == 1
@@ -54,10 +54,13 @@ func TestBrokersRecoverAfterFaults(t *testing.T) {
 			cleaned += w.Probe("quorum.log.cleaned")
 		})
 	}
-	if changes < int(seeds)*5 {
-		t.Errorf("%d ISR changes in %d storms: the test shows little", changes, seeds)
+	if !sweep.Fixed() {
+		return
 	}
-	if fetched == 0 || cleaned < int(seeds) {
-		t.Errorf("%d snapshots were fetched, and logs were cleaned %d times in %d storms", fetched, cleaned, seeds)
+	if changes < len(seeds)*5 {
+		t.Errorf("%d ISR changes in %d storms: the test shows little", changes, len(seeds))
+	}
+	if fetched == 0 || cleaned < len(seeds) {
+		t.Errorf("%d snapshots were fetched, and logs were cleaned %d times in %d storms", fetched, cleaned, len(seeds))
 	}
 }

@@ -256,8 +256,8 @@ func TestAnUncommittedVoterSetIsRolledBack(t *testing.T) {
 }
 
 func TestVoterChangesUnderFaults(t *testing.T) {
-	seeds, changed := uint64(sweep.Runs(t, 10)), 0
-	for seed := range seeds {
+	seeds, changed := sweep.Seeds(t, 0, 10), 0
+	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			w := newWorld(t, seed, 3, 5, false, withDirs(true)).start()
 			rng := w.rng
@@ -286,8 +286,8 @@ func TestVoterChangesUnderFaults(t *testing.T) {
 			w.rules.check()
 		})
 	}
-	if changed < int(seeds) {
-		t.Errorf("only %d changes in %d storms: the test shows little", changed, seeds)
+	if sweep.Fixed() && changed < len(seeds) {
+		t.Errorf("only %d changes in %d storms: the test shows little", changed, len(seeds))
 	}
 }
 

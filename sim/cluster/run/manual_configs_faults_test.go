@@ -22,7 +22,7 @@ var extremeRows = []fieldRow{
 
 // No combination of accepted values makes the checkers report a correct cluster.
 func TestFieldsRaiseNoFalseAlarmUnderFaults(t *testing.T) {
-	for seed := range uint64(sweep.Runs(t, len(clientKinds))) {
+	for _, seed := range sweep.Seeds(t, 0, len(clientKinds)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			p, err := scenario.Draw(seed, scenario.Options{Brokers: 3, Mode: plan.Budget, For: 20 * clock.Second, NoClients: true,
 				Topics: []plan.Topic{{Name: "orders", Partitions: 2, Replicas: 3}, {Name: "bills", Partitions: 1, Replicas: 3}}})
@@ -30,7 +30,7 @@ func TestFieldsRaiseNoFalseAlarmUnderFaults(t *testing.T) {
 			p.ServeShareGroups()
 			p.Set("offsets.topic.num.partitions", "1")
 			p.Set("transaction.state.log.num.partitions", "1")
-			kind, draw := clientKinds[int(seed)%len(clientKinds)], engine.NewStream(seed, "fields")
+			kind, draw := clientKinds[seed%uint64(len(clientKinds))], engine.NewStream(seed, "fields")
 			meets := []string{"", cutOff, "kill subject for 2s", "pause subject for 10s", "stop subject for 1s"}
 			for refused := true; refused; refused = err != nil {
 				var set []fields

@@ -9,7 +9,7 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-func setupPlan(seed int, lines string) string {
+func setupPlan(seed uint64, lines string) string {
 	return strings.Replace(fmt.Sprintf(sessionPlan, seed, lines), "for 12s", "for 5s", 1)
 }
 
@@ -24,7 +24,7 @@ func TestClientsGetTheDeclaredTopic(t *testing.T) {
 		{"changed at once", "orders", "do 0s extend orders partitions=6\ndo 0s producer shop topic=orders rate=10\n", 6},
 		{"of an action", "more", "do 3s create more partitions=2 replicas=3\ndo 3s producer shop topic=more rate=10\n", 2},
 	} {
-		for seed := range sweep.Runs(t, 3) {
+		for _, seed := range sweep.Seeds(t, 0, 3) {
 			p := parsed(t, setupPlan(seed, c.lines))
 			s := Open(p, RunOptions{})
 			ok(t, s.RunTo(5e9))

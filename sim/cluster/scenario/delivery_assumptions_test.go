@@ -9,8 +9,8 @@ import (
 
 func TestDeliveryPlansAreAsAssumed(t *testing.T) {
 	cases := DeliveryCases()
-	for seed := range uint64(sweep.Runs(t, len(cases))) {
-		p, err := cases[int(seed)%len(cases)].Draw(seed)
+	for _, seed := range sweep.Seeds(t, 0, len(cases)) {
+		p, err := cases[seed%uint64(len(cases))].Draw(seed)
 		if err != nil || p.For != 30*clock.Second {
 			t.Fatalf("%v\n%v", err, &p)
 		}

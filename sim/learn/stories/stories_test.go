@@ -16,20 +16,20 @@ func init() { lessgc.Set() }
 
 // What a story teaches must not depend on the seed or on the latency of the network.
 func TestEveryStoryHoldsWithOtherSeedsAndLatencies(t *testing.T) {
-	seeds := uint64(sweep.Runs(t, 1))
+	seeds := sweep.Seeds(t, 0, 1)
 	for k, s := range All() {
-		for seed := range seeds {
+		for _, seed := range seeds {
 			t.Run(s.Name, func(t *testing.T) {
 				t.Parallel()
 				p, err := s.PlanWith(uint64(k)+2+seed, nil)
 				if err != nil {
 					t.Fatal(err)
 				}
-				half := []clock.Duration{1, 2, 4, 6}[(k+int(seed))%4]
+				half := []clock.Duration{1, 2, 4, 6}[(uint64(k)+seed)%4]
 				p.Net.Latency, p.Net.Jitter = p.Net.Latency*half/2, p.Net.Jitter*half/2
 				for _, c := range s.Run(p).Answer.Claims {
 					if !c.Holds {
-						t.Errorf("seed %d, latency %v: %s", p.Seed, p.Net.Latency, c.Text)
+						t.Errorf("seed %d (plan seed %d), latency %v: %s", seed, p.Seed, p.Net.Latency, c.Text)
 					}
 				}
 			})

@@ -23,7 +23,7 @@ import (
 // The faults overlap, and go on during the final read. A kill loses no data, so only unclean elections may lose records.
 func TestFaultsGiveNoFalseAlarm(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(sweep.Runs(t, 4)) {
+	for _, seed := range sweep.Seeds(t, 0, 4) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			detect.Resume(t)
 			t.Parallel()

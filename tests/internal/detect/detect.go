@@ -5,6 +5,7 @@
 //
 //   - a result serves only the same sources, Go, simrun, number of cores, GOFLAGS, GOGC and variables SIM_*
 //   - a test leaves no result if it has failed or was skipped, or if -run or -skip has selected among its subtests
+//   - with SIM_SEED=random every test runs, and leaves no result
 //
 // Not here: the format of a table (tools/evidence).
 package detect
@@ -13,6 +14,7 @@ import (
 	"encoding/json"
 	"flag"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -94,6 +96,9 @@ func Publish(t *testing.T, table evidence.Table) {
 func restore(t *testing.T, value any) bool {
 	t.Helper()
 	file := resultFile(t)
+	if slices.Contains(variables, "SIM_SEED=random") {
+		return false
+	}
 	data, err := os.ReadFile(file)
 	if err == nil {
 		err = json.Unmarshal(data, value)

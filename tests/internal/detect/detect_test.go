@@ -32,6 +32,8 @@ func TestOnlyAWholePassIsResumed(t *testing.T) {
 		{"", "", ""},
 		{"", "SOURCES=edited", "a b c false"},
 		{"", "SIM_RUNS=17", "a b c true abc"},
+		{"", "SIM_SEED=random", "a b c true abc"},
+		{"", "SIM_SEED=random", "a b c true abc"},
 		{"", "GOGC=17", "a b c true abc"},
 		{"", "SOURCES=other", "a b c true abc"},
 	} {

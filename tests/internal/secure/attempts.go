@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -19,6 +18,7 @@ import (
 
 	"trial/engine/kafka/control/image"
 	"trial/internal/testkit/servetest"
+	"trial/internal/testkit/sweep"
 	"trial/internal/testkit/tlstest"
 )
 
@@ -208,9 +208,7 @@ func (g *generator) fails(a *attempt, f flaw) {
 // WrongAttempts generates n attempts, and makes each twice: wrong in one respect, and then right. Only the right ones may
 // succeed and have an effect. SIM_SEED replaces the seed.
 func WrongAttempts(t *testing.T, seed uint64, n int) {
-	if text := os.Getenv("SIM_SEED"); text != "" {
-		seed = servetest.Must(strconv.ParseUint(text, 10, 64))
-	}
+	seed = sweep.Seed(t, seed)
 	t.Logf("SIM_SEED=%d", seed)
 	g, flaws := newGenerator(t, seed), allFlaws()
 	want, counts := map[string][]string{}, map[string]int{}

@@ -23,7 +23,7 @@ func anySize(seed uint64) (s Size, ok bool) {
 }
 
 func TestTheModelOfAnyInputIsWithinTheLimits(t *testing.T) {
-	for seed := range uint64(sweep.Runs(t, 200)) {
+	for _, seed := range sweep.Seeds(t, 0, 200) {
 		s, ok := anySize(seed)
 		if !ok {
 			continue
@@ -55,8 +55,7 @@ func TestTheModelFollowsTheInput(t *testing.T) {
 
 // The computation leaves reserves, so the simulation must not contradict it.
 func TestTheSimulationCarriesWhatWasComputed(t *testing.T) {
-	for seed := range uint64(sweep.Runs(t, 1)) {
-		seed += 25 // from here on the first inputs use their disks up to the limit
+	for _, seed := range sweep.Seeds(t, 25, 1) { // from 25 on, the first inputs use their disks up to the limit
 		s, ok := anySize(seed)
 		if !ok {
 			continue

@@ -7,6 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/internal/mutant"
+	"trial/internal/testkit/sweep"
 	"trial/sim/testhost"
 )
 
@@ -19,7 +20,7 @@ func TestMutantsAreFound(t *testing.T) {
 		mutant.REP05, mutant.REP12, mutant.REP13, mutant.REP14,
 	} {
 		t.Run(id, func(t *testing.T) {
-			for seed := range uint64(max(4000, propertySeeds(t))) {
+			for seed := range uint64(max(4000, sweep.Runs(t, 4000))) {
 				if j := findMutant(t, seed, id); j != "" {
 					t.Logf("seed %d: %s", seed, j)
 					return

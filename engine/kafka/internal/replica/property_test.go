@@ -346,18 +346,16 @@ func (j *recordChecker) end(c *cluster) {
 	}
 }
 
-func propertySeeds(t testing.TB) int { return sweep.Runs(t, 60) }
-
 func TestAcknowledgedRecordsSurviveCleanElections(t *testing.T) {
-	acked := 0
-	for seed := range uint64(propertySeeds(t)) {
+	seeds, acked := sweep.Seeds(t, 0, 60), 0
+	for _, seed := range seeds {
 		j := chaos(t, seed, "")
 		if j.failed != "" {
 			t.Fatalf("seed %d: %s", seed, j.failed)
 		}
 		acked += len(j.acked)
 	}
-	if acked < 10*propertySeeds(t) {
+	if sweep.Fixed() && acked < 10*len(seeds) {
 		t.Fatalf("only %d batches were acknowledged: this proves nothing", acked)
 	}
 }
