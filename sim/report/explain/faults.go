@@ -18,10 +18,7 @@ func (t *teller) fault(weight int, node int32, since, until clock.Instant, forma
 		return false
 	}
 	if i, text := t.lastFault(node, since, until); i >= 0 {
-		if !slices.Contains(t.faults, i) {
-			t.faults = append(t.faults, i)
-			t.tell(weight, t.r.Changes[i].At, node, "%s%s%s", t.client(node), text, fmt.Sprintf(format, args...))
-		}
+		t.tellFault(weight, i, node, text+fmt.Sprintf(format, args...))
 		return true
 	}
 	for _, x := range slices.Backward(t.r.Exits) {
@@ -33,12 +30,34 @@ func (t *teller) fault(weight int, node int32, since, until clock.Instant, forma
 	return false
 }
 
+// tellFault adds the change with an index once. text follows the name of the node.
+func (t *teller) tellFault(weight, i int, node int32, text string) {
+	if slices.Contains(t.faults, i) {
+		return
+	}
+	t.faults = append(t.faults, i)
+	e := &t.r.Changes[i]
+	late := t.lateFault(e)
+	if late != nil && e.Kind != checks.Slow {
+		t.tellHeld(weight-1, late)
+	}
+	t.tell(weight, e.At, node, "%s%s", t.client(node), text)
+	if late != nil {
+		t.tellAfterHold(weight, late)
+	}
+}
+
 // lastFault returns the last fault that hit a node in [since, until], as an index of Changes and in words, or -1.
 func (t *teller) lastFault(node int32, since, until clock.Instant) (int, string) {
 	for i := len(t.r.Changes) - 1; i >= 0; i-- {
 		e := &t.r.Changes[i]
 		if e.At > until || e.At < since || e.Node != node && (e.Kind != checks.Cut || e.Peer != node) {
 			continue
+		}
+		if late := t.lateFault(e); late != nil && e.Kind == checks.Slow {
+			if k := t.crashOf(late); k >= 0 && t.r.Changes[k].Node == node { // that explains more than the held message
+				return k, t.words(&t.r.Changes[k], node)
+			}
 		}
 		if text := t.words(e, node); text != "" {
 			return i, text
@@ -88,6 +107,9 @@ func (t *teller) words(e *checks.FaultEvent, node int32) string {
 	case checks.Slow:
 		if e.Hit != "" {
 			return " had slow disk operations, first " + e.Hit
+		}
+		if late := t.lateFault(e); late != nil {
+			return heldMessage(late) + " was held"
 		}
 		if strings.HasPrefix(e.Text, "sent ") || e.Timer != 0 { // a late message or late timers
 			return " " + e.Text

@@ -70,7 +70,7 @@ func (t *teller) observed() {
 		t.move(l.gone)
 	}
 	if missing := t.v.Rule == "L3" || t.v.Rule == "L7"; missing && l.deletedAt > t.at && t.r.Plan.Engine != nil { // no rule has checked the deletion itself
-		l.unsynced(l.leaderAt(l.deletedAt), l.deletedAt)
+		l.unsynced(9, l.leaderAt(l.deletedAt), l.deletedAt)
 		t.move(l.deletedAt)
 	}
 	t.faults = l.faults

@@ -43,6 +43,7 @@ type life struct {
 	gone   clock.Instant  // when a log without it replaced that of its leader; 0 if it stayed
 	next   int32          // the first later leader without it; 0 if there is none
 
+	crashed   bool // its leader came back from a crash without it
 	deleted   bool // by retention or DeleteRecords
 	deletedAt clock.Instant
 }
@@ -105,11 +106,22 @@ func follow(r *recording.Recording, id history.RecordID) *life {
 	return l
 }
 
-// appended returns the first batch with an offset that a leader appended after the record was sent.
+// appended returns the batch in which a leader appended the record at an offset. Around an election two leaders may use that
+// offset, so it prefers the request that was acknowledged with it.
 func (l *life) appended(offset int64) (view.Appended, clock.Instant, int32) {
-	return earliest(l.r.Facts, func(_ int32, a *view.Appended) bool {
+	has := func(a *view.Appended) bool {
 		return a.AsLeader && a.Base <= offset && offset <= a.Last && l.part.is(&a.TP)
-	}, l.sent.At)
+	}
+	requests := l.attempts()
+	for _, q := range slices.Backward(requests) { // a retry that is recognized as a duplicate appends nothing
+		a, at, node := earliest(l.r.Facts, func(node int32, a *view.Appended) bool {
+			return node == q.To && has(a) && a.Base+int64(slices.Index(q.Records, l.id)) == offset
+		}, q.At)
+		if at >= 0 && (q.Answered == 0 || at <= q.Answered) {
+			return a, at, node
+		}
+	}
+	return earliest(l.r.Facts, func(_ int32, a *view.Appended) bool { return has(a) }, l.sent.At)
 }
 
 // unanswered finds where a record with acks=0 was appended: by the broker that got its request, at that time.
@@ -132,32 +144,36 @@ func (l *life) produced() {
 			continue
 		}
 		switch {
+		case l.sent.Acks != 0 && q.Result == "":
+			l.tell(6, q.At, q.From, "%s sent %s to n%d (%s), and got no response", who, l.name(), q.To, acks)
 		case l.sent.Acks != 0:
-			l.tell(6, q.At, q.From, "%s sent %s to n%d (%s), which answered: %s", who, l.id.Name(), q.To, acks, orNothing(q.Result))
+			l.tell(6, q.At, q.From, "%s sent %s to n%d (%s), which answered: %s", who, l.name(), q.To, acks, q.Result)
 		case l.r.Plan.Engine != nil: // nothing shows what its broker did with the request
-			l.tell(6, q.At, q.From, "%s sent %s to n%d (%s)", who, l.id.Name(), q.To, acks)
+			l.tell(6, q.At, q.From, "%s sent %s to n%d (%s)", who, l.name(), q.To, acks)
 			l.fault(6, q.To, q.At, q.At+clock.Instant(clock.Second), "")
 		case l.leaderAt(q.At) != q.To:
-			l.tell(6, q.At, q.From, "%s sent %s to n%d (%s). n%d was not the leader of %s and dropped it", who, l.id.Name(), q.To, acks, q.To, l.part.name)
+			l.tell(6, q.At, q.From, "%s sent %s to n%d (%s). n%d was not the leader of %s and dropped it", who, l.name(), q.To, acks, q.To, l.part.name)
 		case !l.leads(q.To, q.At):
-			l.tell(6, q.At, q.From, "%s sent %s to n%d (%s). n%d did not know yet that it was the leader of %s, and dropped it", who, l.id.Name(), q.To, acks, q.To, l.part.name)
+			l.tell(6, q.At, q.From, "%s sent %s to n%d (%s). n%d did not know yet that it was the leader of %s, and dropped it", who, l.name(), q.To, acks, q.To, l.part.name)
 		default:
-			l.tell(6, q.At, q.From, "%s sent %s to n%d, the leader of %s (%s)", who, l.id.Name(), q.To, l.part.name, acks)
+			l.tell(6, q.At, q.From, "%s sent %s to n%d, the leader of %s (%s)", who, l.name(), q.To, l.part.name, acks)
 			l.fault(6, q.To, q.At, q.At+clock.Instant(clock.Second), " before it had written the record")
 		}
 	}
 	switch {
+	case l.leader != 0 && l.r.Plan.Engine == nil && l.leaderAt(l.added) != l.leader:
+		l.tell(10, l.added, l.leader, "%s sent %s to n%d, which still acted as the leader of %s (%s). n%d appended it at offset %d", who, l.name(), l.leader, l.part.name, acks, l.leader, l.offset)
 	case l.leader != 0:
-		l.tell(10, l.added, l.leader, "%s sent %s to n%d, the leader of %s (%s). n%d appended it at offset %d", who, l.id.Name(), l.leader, l.part.name, acks, l.leader, l.offset)
+		l.tell(10, l.added, l.leader, "%s sent %s to n%d, the leader of %s (%s). n%d appended it at offset %d", who, l.name(), l.leader, l.part.name, acks, l.leader, l.offset)
 	case len(requests) == 0:
-		l.tell(10, l.sent.At, l.sent.Client, "%s wanted to send %s to %s (%s), but no request with it arrived at a broker", who, l.id.Name(), l.part.name, acks)
+		l.tell(10, l.sent.At, l.sent.Client, "%s wanted to send %s to %s (%s), but no request with it arrived at a broker", who, l.name(), l.part.name, acks)
 	}
 	switch {
 	case l.sent.Acks == 0:
 	case l.done == nil:
-		l.tell(9, l.sent.At, l.sent.Client, "%s handed %s to its producer, and never got a result", who, l.id.Name())
+		l.tell(9, l.sent.At, l.sent.Client, "%s handed %s to its producer, and never got a result", who, l.name())
 	case l.done.Outcome == history.OK:
-		l.tell(9, l.done.At, l.sent.Client, "%s got the answer that it is written%s", who, l.copies())
+		l.tell(10, l.done.At, l.sent.Client, "%s got the acknowledgement%s%s", who, l.acknowledger(), l.copies())
 	default:
 		l.tell(9, l.done.At, l.sent.Client, "%s reported an error to its application: %s", who, cmp.Or(wire.ErrorName(l.done.Err), "no error code"))
 	}
@@ -187,6 +203,36 @@ func (l *life) leads(node int32, at clock.Instant) bool {
 	return since >= 0 && since <= at
 }
 
+// acknowledger names the broker that acknowledged the record, if a response shows it.
+func (l *life) acknowledger() string {
+	for _, q := range slices.Backward(l.attempts()) {
+		if q.Answered == l.done.At && q.Code == 0 {
+			return fmt.Sprintf(" from n%d", q.To)
+		}
+	}
+	return ""
+}
+
+// name returns the record as its reader knows it: by its place and content in a test, and otherwise by its id.
+func (l *life) name() string {
+	content, isOfTest := l.r.Contents[l.id]
+	switch {
+	case !isOfTest:
+		return l.id.Name()
+	case l.offset < 0:
+		return "a record for " + l.part.name + content
+	}
+	return fmt.Sprintf("%s@%d%s", l.part.name, l.offset, content)
+}
+
+// other names a record that has taken the offset of this one.
+func (l *life) other(id history.RecordID) string {
+	if l.r.Contents == nil {
+		return id.Name()
+	}
+	return "another record" + l.r.Contents[id]
+}
+
 // copies says who had the record when it was acknowledged.
 func (l *life) copies() string {
 	if l.leader == 0 {
@@ -194,9 +240,9 @@ func (l *life) copies() string {
 	}
 	has := l.holders(l.done.At)
 	if len(has) == 1 {
-		return fmt.Sprintf(". At that time only n%d had it", l.leader)
+		return fmt.Sprintf(". Only n%d had written the record by then", l.leader)
 	}
-	return fmt.Sprintf(". At that time %s had it", brokers(has))
+	return fmt.Sprintf(". By then %s had written the record", brokers(has))
 }
 
 // holders returns the replicas that have appended the record until a time, sorted.
@@ -207,7 +253,7 @@ func (l *life) holders(until clock.Instant) []int32 {
 		if f.At > until {
 			break
 		}
-		if a, ok := f.Fact.(view.Appended); ok && !a.AsLeader && f.At >= l.added && a.Base <= l.offset && l.offset <= a.Last && l.part.is(&a.TP) && !slices.Contains(has, int32(f.Node)) {
+		if a, ok := f.Fact.(view.Appended); ok && f.At >= l.added && l.isCopy(&a) && !slices.Contains(has, int32(f.Node)) {
 			has = append(has, int32(f.Node))
 		}
 	}

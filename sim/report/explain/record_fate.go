@@ -19,43 +19,102 @@ func (l *life) replicated() {
 		l.nextCrash()
 		return
 	}
+	has := []int32{l.leader}
 	for i := range l.r.Facts {
 		x := &l.r.Facts[i]
+		node := int32(x.Node)
+		if f, ok := x.Fact.(view.BecameLeader); ok && l.part.is(&f.TP) && f.Start <= l.offset && l.next == 0 && (x.At > l.added || f.LeaderEpoch > l.epoch) {
+			l.electedWithout(x.At, node, fmt.Sprintf("Its log ended at offset %d, so it did not have the record", f.Start))
+		}
 		if x.At < l.added {
 			continue
 		}
+		had := slices.Index(has, node)
 		switch f := x.Fact.(type) {
-		case view.BecameLeader:
-			if l.part.is(&f.TP) && f.Start <= l.offset {
-				l.next = cmp.Or(l.next, int32(x.Node))
-				l.gone = cmp.Or(l.gone, x.At)
-				if !l.fault(9, l.leader, l.added, l.ledUntil(x.At), ". It was the leader of %s", l.part.name) {
-					l.fault(9, l.leader, since(l.added), l.added, ". It was the leader of %s", l.part.name) // a cut that still lasted
-				}
-				l.tell(10, x.At, int32(x.Node), "n%d became the leader of %s. Its log ended at offset %d, so it did not have the record", x.Node, l.part.name, f.Start)
+		case view.Appended:
+			if l.isCopy(&f) {
+				has = xslices.AppendNew(has, node)
 			}
 		case view.Truncated:
-			if l.part.is(&f.TP) && f.To <= l.offset && l.offset < f.End {
-				l.tell(8, x.At, int32(x.Node), "n%d truncated its log to offset %d, which deleted the record", x.Node, f.To)
+			if l.part.is(&f.TP) && f.To <= l.offset && l.offset < f.End && had >= 0 {
+				has = slices.Delete(has, had, had+1)
+				l.overwritten(x.At)
+				l.tell(7, x.At, node, "n%d truncated its log to offset %d, which deleted the record", node, f.To)
 			}
 		case view.LogStartMoved:
 			if l.part.is(&f.TP) && f.From <= l.offset && l.offset < f.To && !l.deleted && l.gone == 0 {
 				l.deleted, l.deletedAt = true, x.At
-				l.tell(8, x.At, int32(x.Node), "n%d deleted the records below offset %d (retention or DeleteRecords)", x.Node, f.To)
+				l.tell(8, x.At, node, "n%d deleted the records below offset %d (retention or DeleteRecords)", node, f.To)
 			}
 		case view.LogOpened:
-			if l.part.is(&f.TP) && f.End <= l.offset && int32(x.Node) == l.leader {
-				l.gone = cmp.Or(l.gone, x.At)
-				if !l.unsynced(l.leader, x.At) {
-					l.fault(9, l.leader, l.added, x.At, "")
-				}
-				l.tell(9, x.At, l.leader, "n%d restarted. Its log of %s ended at offset %d, without the record", x.Node, l.part.name, f.End)
+			if l.part.is(&f.TP) && f.End <= l.offset && had >= 0 {
+				has = slices.Delete(has, had, had+1)
+				l.openedWithout(x.At, node, f.End)
 			}
 		}
 	}
-	hw, at, _ := earliest(l.r.Facts, func(_ int32, f *view.HWMoved) bool { return f.Leader && f.To > l.offset && l.part.is(&f.TP) }, l.added)
+	l.shrunk()
+	hw, at, node := earliest(l.r.Facts, func(_ int32, f *view.HWMoved) bool { return f.Leader && f.To > l.offset && l.part.is(&f.TP) }, l.added)
 	if at >= 0 && (l.gone == 0 || at < l.gone) {
-		l.tell(7, at, l.leader, "The high watermark of %s reached %d: the record was committed", l.part.name, hw.To)
+		l.tell(6, at, node, "The high watermark of %s reached %d: the record was committed", l.part.name, hw.To)
+	}
+}
+
+// isCopy reports whether a batch that a follower appended contains the record. Another epoch can have another record at its offset.
+func (l *life) isCopy(a *view.Appended) bool {
+	return !a.AsLeader && a.LeaderEpoch == l.epoch && a.Base <= l.offset && l.offset <= a.Last && l.part.is(&a.TP)
+}
+
+// overwritten adds the leader that made a replica truncate a lost record at a time, if its log was long enough to hide the loss.
+func (l *life) overwritten(at clock.Instant) {
+	if l.next != 0 || l.r.Plan.Engine != nil || !l.lost() {
+		return
+	}
+	f, elected, node := latest(factsUntil(l.r.Facts, at), func(_ int32, f *view.BecameLeader) bool { return l.part.is(&f.TP) })
+	if node != 0 && f.LeaderEpoch > l.epoch {
+		l.electedWithout(elected, node, fmt.Sprintf("Its log had another record at offset %d", l.offset))
+	}
+}
+
+// electedWithout adds the first leader without the record, and the fault of the previous one. log describes its log.
+func (l *life) electedWithout(at clock.Instant, node int32, log string) {
+	l.next, l.gone = node, cmp.Or(l.gone, at)
+	if !l.crashed && !l.fault(9, l.leader, l.added, l.ledUntil(at), ". It was the leader of %s", l.part.name) {
+		l.fault(9, l.leader, since(l.added), l.added, ". It was the leader of %s", l.part.name) // a cut that still lasted
+	}
+	l.tell(10, at, node, "n%d became the leader of %s. %s", node, l.part.name, log)
+}
+
+// openedWithout adds the start of a replica that had the record and lost it, and the fault before that.
+func (l *life) openedWithout(at clock.Instant, node int32, end int64) {
+	weight := 9
+	if l.next != 0 && node != l.leader { // the record was gone before
+		weight = 5
+	}
+	if node == l.leader {
+		l.gone, l.crashed = cmp.Or(l.gone, at), true
+	}
+	if !l.unsynced(weight, node, at) {
+		l.fault(weight, node, l.added, at, "")
+	}
+	l.tell(weight-1, at, node, "n%d recovered its log of %s. It ended at offset %d, without the record", node, l.part.name, end)
+}
+
+// shrunk adds when the ISR shrank to the leader of a lost record, if it stayed so until that leader failed.
+func (l *life) shrunk() {
+	var alone *isrChange
+	for _, c := range l.isrChanges() {
+		if c.at >= l.gone || c.at > l.added && c.leader != l.leader {
+			break
+		}
+		if !slices.Equal(c.isr, []int32{l.leader}) {
+			alone = nil
+		} else if len(c.left) > 0 {
+			alone = &c
+		}
+	}
+	if alone != nil {
+		l.tell(9, alone.at, l.leader, "The ISR of %s shrank to n%d alone", l.part.name, l.leader)
 	}
 }
 
@@ -93,20 +152,17 @@ func (l *life) copied() {
 		}
 		if a, at, node := l.appended(e.Offset); at >= 0 {
 			again := chosen(at > l.added, " again", "")
-			l.tell(10, at, node, "n%d appended %s%s at offset %d, with sequence %d and producer epoch %d", node, l.id.Name(), again, e.Offset, a.Producer.First, a.Producer.Epoch)
+			l.tell(10, at, node, "n%d appended %s%s at offset %d, with sequence %d and producer epoch %d", node, l.name(), again, e.Offset, a.Producer.First, a.Producer.Epoch)
 		}
 	}
 }
 
 // unsynced adds the power failure, until a time, that cost a broker the end of its log.
-func (l *life) unsynced(node int32, until clock.Instant) bool {
+func (l *life) unsynced(weight int, node int32, until clock.Instant) bool {
 	for i := len(l.r.Changes) - 1; i >= 0; i-- {
 		e := &l.r.Changes[i]
 		if e.Node == node && (e.Kind == checks.PowerFail || e.Kind == checks.Wipe) && e.At >= l.added && e.At <= until {
-			if !slices.Contains(l.faults, i) {
-				l.faults = append(l.faults, i)
-				l.tell(9, e.At, e.Node, "%s%s", l.client(e.Node), l.words(e, e.Node))
-			}
+			l.tellFault(weight, i, node, l.words(e, node))
 			return true
 		}
 	}
@@ -126,20 +182,22 @@ func earliest[F any](facts []fact, ok func(node int32, f *F) bool, from clock.In
 // read tells who received and who processed the record, and what its offset has at the end.
 func (l *life) read() {
 	var got []string
-	first := clock.Instant(0)
+	var first *history.Event
 	for i := range l.r.History {
 		e := &l.r.History[i]
 		switch {
 		case e.Kind == history.Delivered && e.Record == l.id:
-			got, first = xslices.AppendNew(got, l.client(e.Client)), cmp.Or(first, e.At)
+			got, first = xslices.AppendNew(got, l.client(e.Client)), cmp.Or(first, e)
 		case e.Kind == history.Processed && e.Record == l.id:
 			l.tell(7, e.At, e.Client, "%s processed it, as a member of %s", l.client(e.Client), l.r.GroupName(e.Group))
 		case e.Kind == history.Dumped && e.Offset == l.offset && e.Record != l.id && l.holds(e):
-			l.tell(9, e.At, 0, "At the end, offset %d of %s has %s", l.offset, l.part.name, e.Record.Name())
+			l.tell(5, e.At, 0, "At the end, offset %d of %s has %s", l.offset, l.part.name, l.other(e.Record))
 		}
 	}
-	if len(got) > 0 {
-		l.tell(6, first, 0, "%s received it", enumerate(got))
+	if len(got) == 1 {
+		l.tell(6, first.At, first.Client, "%s received it", got[0])
+	} else if len(got) > 1 {
+		l.tell(6, first.At, first.Client, "%s received it, and later %s did", got[0], enumerate(got[1:]))
 	}
 }
 
@@ -167,6 +225,11 @@ func (l *life) lost() bool {
 	return complete && !there && !l.deleted && l.done != nil && l.done.Outcome == history.OK
 }
 
+// isCounted reports whether the checkers name the record as an example of a loss.
+func (l *life) isCounted() bool {
+	return slices.ContainsFunc(l.r.Result.Losses, func(x cluster.LossLine) bool { return x.First == l.id })
+}
+
 // fate says in one sentence what became of the record, and why that is allowed.
 func (l *life) fate() string {
 	there, complete := l.final()
@@ -179,7 +242,7 @@ func (l *life) fate() string {
 		return fmt.Sprintf("%s was deleted from %s by retention or DeleteRecords.", name, l.part.name)
 	case l.done != nil && l.done.Outcome == history.Fail:
 		return fmt.Sprintf("%s was refused and is in no log.", name)
-	case complete && !l.seesLogs() && !slices.ContainsFunc(l.r.Result.Losses, func(x cluster.LossLine) bool { return x.First == l.id }):
+	case complete && !l.seesLogs() && !l.isCounted():
 		return fmt.Sprintf("%s is not in the final log of %s. The run cannot read the logs of this engine, so it does not know why.", name, l.part.name)
 	case complete && l.sent.Acks == 0:
 		return fmt.Sprintf("%s was lost. acks=0 allows that: the producer does not wait for an answer.", name)
@@ -191,15 +254,21 @@ func (l *life) fate() string {
 	return fmt.Sprintf("%s was sent to %s. The run ended before the log was read.", name, l.part.name)
 }
 
-// small names the reason why one copy was enough for an acknowledgement.
-func (l *life) small() string {
+// ack returns the acknowledgement of the record by its leader, if the run shows one.
+func (l *life) ack() (view.ProduceAcked, bool) {
 	if l.r.Plan.Engine != nil { // its responses show neither the ISR nor the config
-		return ""
+		return view.ProduceAcked{}, false
 	}
 	a, at, _ := earliest(l.r.Facts, func(_ int32, f *view.ProduceAcked) bool {
 		return l.part.is(&f.TP) && f.Batch.Base <= l.offset && l.offset <= f.Batch.Last
 	}, l.added)
-	if at < 0 || len(a.MaximalISR) > 1 {
+	return a, at >= 0
+}
+
+// small names the reason why one copy was enough for an acknowledgement.
+func (l *life) small() string {
+	a, acked := l.ack()
+	if !acked || len(a.MaximalISR) > 1 {
 		return ""
 	}
 	return fmt.Sprintf(". min.insync.replicas=%d allows that: only n%d was in the ISR and had to have it", a.MinISR, l.leader)

@@ -20,8 +20,7 @@ func (l *life) allowedBy() *checks.Loss {
 	return nil
 }
 
-// why returns the setting or the faults that allow the loss of an acknowledged record, as the end of a sentence. It
-// adds the power failures that removed copies to the steps.
+// why returns the setting or the faults that allow the loss of an acknowledged record, as the end of a sentence.
 func (l *life) why() string {
 	x := l.allowedBy()
 	if x == nil {
@@ -33,7 +32,6 @@ func (l *life) why() string {
 		switch {
 		case c.Lost.From <= l.offset && l.offset < c.Lost.To && c.End <= l.offset:
 			failed, onlyPower = append(failed, c.Node), onlyPower && c.By == checks.PowerFail
-			l.unsynced(c.Node, x.At)
 		case l.offset < c.End, c.Node == l.leader && l.offset >= x.Committed: // a deposed leader has committed it
 			kept = append(kept, c.Node)
 		}
@@ -43,11 +41,27 @@ func (l *life) why() string {
 		return fmt.Sprintf(". unclean.leader.election.enable=true allows that: n%d became the leader without the record, although %s had it", x.Leader, brokers(kept))
 	case l.sent.Acks < 0 && small != "":
 		return small
+	case onlyPower && slices.Contains(failed, x.Leader) && len(kept) > 0 && l.lastReplicaSetting(x) != "":
+		return fmt.Sprintf(". %s: brokers acknowledge records before they are flushed to disk, and n%d, the last in-sync replica, lost power before the flush. It became the leader again although %s still had the record",
+			l.lastReplicaSetting(x), x.Leader, brokers(kept))
 	case len(failed) > 0 && onlyPower:
 		then := chosen(len(kept) > 0, fmt.Sprintf(". Then n%d became the leader without the record", x.Leader), "")
 		return fmt.Sprintf(". Kafka allows that: it acknowledges records before they are flushed to disk, and %s lost power before the flush%s", brokers(failed), then)
 	}
 	return fmt.Sprintf(". Kafka allows that (case %s): %s", x.Case, x.Cause)
+}
+
+// lastReplicaSetting names the setting that let the last in-sync replica lead again after it had lost data, or returns "".
+func (l *life) lastReplicaSetting(x *checks.Loss) string {
+	a, acked := l.ack()
+	switch {
+	case x.Case != checks.CaseLastInSync && x.Case != checks.CaseLastKnownLeader && x.Case != checks.CaseMinISROne:
+	case acked && a.MinISR == 1:
+		return "min.insync.replicas=1 allows that"
+	case x.Case == checks.CaseLastInSync:
+		return "Kafka allows that while eligible leader replicas (ELR) are off"
+	}
+	return ""
 }
 
 // whyUncommitted is why for a record whose loss no election has allowed.

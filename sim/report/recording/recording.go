@@ -42,6 +42,10 @@ type Recording struct {
 	Nodes  map[int32]string
 	Groups map[int32]string
 
+	// Contents has the keys and values of a test's records, as in ` (value "order 7")`. With it, stories name a record by its
+	// partition and offset instead of its id.
+	Contents map[history.RecordID]string
+
 	frames  frames
 	clients []cluster.Client // started by actions
 	names   names
