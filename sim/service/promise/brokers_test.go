@@ -19,7 +19,7 @@ func TestALossByBrokersIsNotBlamedOnTheService(t *testing.T) {
 		"fault: power n1.*n2 became leader of in-0. Its log ended at offset 1.*n1 truncated its log to offset 1": func(s *scene) {
 			s.fault("power n1 for 1s", time.Second)
 			s.fact("n2", view.BecameLeader{TP: view.TP{Topic: "in"}, Start: 1})
-			s.fact("n1", view.Truncated{TP: view.TP{Topic: "in"}, To: 1})
+			s.fact("n1", view.Truncated{TP: view.TP{Topic: "in"}, To: 1, End: 2})
 		},
 		"n1 deleted the records below offset 2": func(s *scene) { s.fact("n1", view.LogStartMoved{TP: view.TP{Topic: "in"}, To: 2}) },
 	} {

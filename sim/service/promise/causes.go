@@ -63,9 +63,14 @@ func (s *recordStory) diverged(r Record) bool {
 		moved := s.last(next.At, func(x *ClientEvent) bool {
 			return x.Kind == history.Positioned && x.At > old.At && x.Offset != old.Offset+1
 		})
-		if next.Machine == old.Machine && moved == nil { // its client knew the leader epoch of its position
-			s.should = Advice{Cause: missedTruncation, machine: next.Machine,
-				Text: fmt.Sprintf("The client of %s should have noticed the truncation, and have gone back to offset %d (KIP-320)", next.Machine, e.offset)}
+		if next.Machine == old.Machine && moved == nil {
+			s.should = Advice{Cause: missedTruncation, machine: next.Machine} // stored baselines have this cause, with or without the advice
+		}
+		restarted := s.next(old.At, func(x *ClientEvent) bool { return x.Kind == history.GroupOffset && x.At <= next.At }) != nil
+		if s.should.Cause == missedTruncation && !restarted { // its client knew the leader epoch of its position
+			s.should.Text = fmt.Sprintf("The client of %s should have noticed the truncation, and have gone back to offset %d (KIP-320)", next.Machine, e.offset)
+		} else {
+			s.blameReuse(r, e)
 		}
 		return true
 	}

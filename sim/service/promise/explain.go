@@ -36,6 +36,11 @@ func (b *Check) tell(s *recordStory) {
 	for i, x := range b.at {
 		b.at[i] = b.Effects[slices.IndexFunc(b.Effects, func(y Effect) bool { return y.n == x.n && y.ID == x.ID })]
 	}
+	byTime := func(x, y Effect) int { return cmp.Compare(x.At, y.At) }
+	if b.before == nil && !slices.IsSortedFunc(b.at, byTime) { // a reader gets the outputs of several partitions in any order
+		slices.SortStableFunc(b.at, byTime)
+		s.newlyExplained = true
+	}
 	switch s.effects = b.Effects; {
 	case len(b.at) == 1:
 		s.dirty(b)
@@ -53,7 +58,7 @@ func (b *Check) tell(s *recordStory) {
 func (s *recordStory) failure() *Failure {
 	b, trail := s.check, s.completeTrail()
 	f := &Failure{Kind: b.symptom, Promise: b.Title, Record: b.record, Headline: b.headline, Advice: s.should,
-		check: b, group: s.group, work: s.work, trail: trail}
+		check: b, group: s.group, work: s.work, trail: trail, steps: s.w.compounds.steps}
 	s.conclude(f)
 	f.Story = s.story()
 	if only := xslices.Filter(s.faults, Fault.isPlanned); len(only) == 1 && time.Duration(only[0].At) <= cmp.Or(f.WrongEvent().At, forever) {

@@ -58,7 +58,8 @@ type Failure struct {
 	group    string // of the service
 	work     work
 	trail    Trail
-	ofVaried bool // Record is a varied one
+	steps    FaultSteps // of the run
+	ofVaried bool       // Record is a varied one
 	ofLoss
 }
 

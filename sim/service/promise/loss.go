@@ -17,16 +17,18 @@ type Loss string
 
 // The places, in the order of the way: the log, the position of a consumer, the work, and its output.
 const (
-	NotStored      Loss = "not-stored"
-	Skipped        Loss = "skipped"
-	CommittedEarly Loss = "committed-before-work"
-	GivenUp        Loss = "given-up"
-	LostInOutput   Loss = "lost-in-output"
-	StillWaiting   Loss = "still-waiting"
+	NotStored       Loss = "not-stored"
+	AfterBrokerLoss Loss = "skipped-after-broker-loss"
+	Skipped         Loss = "skipped"
+	CommittedEarly  Loss = "committed-before-work"
+	GivenUp         Loss = "given-up"
+	LostInOutput    Loss = "lost-in-output"
+	StillWaiting    Loss = "still-waiting"
 )
 
-var lossWords = map[Loss]string{NotStored: "not stored", Skipped: "skipped by a position", CommittedEarly: "committed before its work",
-	GivenUp: "given up", LostInOutput: "lost in the output", StillWaiting: "still waiting"}
+var lossWords = map[Loss]string{NotStored: "not stored", AfterBrokerLoss: "skipped after a loss in the brokers", Skipped: "skipped by a position",
+	CommittedEarly: "committed before its work",
+	GivenUp:        "given up", LostInOutput: "lost in the output", StillWaiting: "still waiting"}
 
 // ofLoss has what a story finds out about a loss beside its place. The methods of Failure in why.go explain the fields.
 type ofLoss struct {
@@ -45,8 +47,10 @@ func (s *recordStory) place() (Loss, string) {
 	writes := s.writes(t.Record, t.ID)
 	isReceived := t.Record.IsRequest() || s.next(0, received(t.Record)) != nil
 	switch {
-	case wrong.step == inLog && !isReceived:
+	case wrong.step == inLog && (!isReceived || s.gone):
 		return NotStored, cmp.Or(s.why, wrong.Text)
+	case s.reuse != "":
+		return AfterBrokerLoss, s.reuse
 	case t.Release == nil && (wrong.step == inLog || wrong.step == inStore || wrong.step == atOutput && !t.Kept):
 		return LostInOutput, cmp.Or(s.why, wrong.Text)
 	case t.skipped || s.jump != "":

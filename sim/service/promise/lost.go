@@ -1,12 +1,10 @@
 package promise
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
-	"trial/checks"
 	"trial/checks/history"
 	"trial/internal/phrase"
 	"trial/internal/wiretap"
@@ -67,10 +65,13 @@ func (s *recordStory) lost(r Record) {
 	}
 }
 
-// standingCommit returns the commit past a record that a process has made before it went back for a retry, if the process has then ended
-// without a later one. Otherwise it returns nil. got is the last delivery, and next the first commit after it, or nil.
+// standingCommit returns the commit past a record from before its last delivery got, if the receiver has then ended without a later
+// one, or the group has returned that offset. Otherwise it returns nil. next is the first commit after got, or nil.
 func (s *recordStory) standingCommit(r Record, got, next *ClientEvent) *ClientEvent {
 	ended := s.firstEnd(got.Machine, got.At)
+	if resumed := s.next(got.At, func(e *ClientEvent) bool { return e.Kind == history.GroupOffset && e.Offset > r.Offset }); resumed != nil && next == nil {
+		ended = min(ended, resumed.At)
+	}
 	latest := s.last(ended, func(e *ClientEvent) bool { return e.Kind == history.CommitInvoked && e.Done > 0 })
 	if ended == forever || next != nil && next.At <= ended || latest == nil || !passes(r)(latest) || s.last(latest.At, received(r)) == nil {
 		return nil
@@ -173,7 +174,7 @@ func (s *recordStory) commitsOf(topic string) func(Record) (release, bool) {
 
 // undelivered explains why no consumer has got a record. commit is the first one past it, or nil.
 func (s *recordStory) undelivered(r Record, commit *ClientEvent) {
-	told := s.diverged(r) || s.missing(r)
+	told := s.diverged(r) || s.reused(r) || s.missing(r)
 	if !told {
 		s.skipped(r, commit)
 	}
@@ -333,87 +334,6 @@ func (s *recordStory) created(r Record) time.Duration {
 		return 0
 	}
 	return own
-}
-
-// lostByBrokers explains why a record is not in the log anymore. It returns false if it is there, or if a
-// consumer had received it before.
-func (s *recordStory) lostByBrokers(r Record) bool {
-	if s.next(0, received(r)) != nil || r.sent == nil || r.Offset < 0 {
-		return false
-	}
-	leader, from := s.writer(r)
-	gone := false
-	for _, e := range s.w.events {
-		if e.topic != r.Topic || e.partition != r.Partition || e.at < from || e.offset > r.Offset && e.kind != deleted {
-			continue
-		}
-		switch allowed := s.allowedAt(e.at, r); {
-		case e.kind == becameLeader && (e.node != leader || allowed != nil && e.at > from) && !gone:
-			gone = true
-			s.tell(e.at, "%s became leader of %s-%d. Its log ended at offset %d, so it did not have the record", e.node, r.Topic, r.Partition, e.offset)
-			s.because("%s acknowledged %s, and %s became leader without it", leader, r.place(), e.node)
-			early := allowed == nil && s.early(r.sent) // acks=all does not prevent an allowed loss
-			if !early {
-				s.latest().blame(inLog, "")
-			}
-			s.hit(leader, min(r.sent.at, e.at)-recently, e.at)
-			if allowed != nil {
-				s.tell(e.at, "Kafka allows this loss (case %s): %s", allowed.Case, allowed.Cause)
-				s.why += ": " + allowed.Cause
-			}
-		case e.kind == truncated && e.node == leader && gone && e.at >= r.sent.at:
-			s.tell(e.at, "%s truncated its log to offset %d, which deleted the record", e.node, e.offset)
-			return true
-		case e.kind == deleted && e.offset > r.Offset && !gone && e.at >= r.sent.at:
-			s.act(inLog, "", e.at, "%s deleted the records below offset %d (retention or DeleteRecords)", e.node, e.offset)
-			return true
-		}
-	}
-	return gone
-}
-
-// allowedAt returns the decision of an election at this time to allow the loss of a committed record, or nil.
-func (s *recordStory) allowedAt(at time.Duration, r Record) *checks.Loss {
-	for i := range s.losses {
-		if l := &s.losses[i]; time.Duration(l.At) == at && l.Offset <= r.Offset && r.Offset < l.Committed && l.Name == fmt.Sprintf("%s-%d", r.Topic, r.Partition) {
-			return l
-		}
-	}
-	return nil
-}
-
-// writer returns the broker that appended a record, and when it had become leader. It may not have known that another
-// broker was elected since.
-func (s *recordStory) writer(r Record) (leader string, since time.Duration) {
-	led, last := map[string]time.Duration{}, ""
-	for _, e := range s.w.events {
-		switch {
-		case e.topic != r.Topic || e.partition != r.Partition || e.offset > r.Offset:
-		case e.kind == becameLeader && e.at <= r.sent.answered:
-			led[e.node], last = e.at, e.node
-		case e.kind == truncated && e.at >= r.sent.at && led[e.node] > 0:
-			leader = cmp.Or(leader, e.node)
-		}
-	}
-	if r.sent.acks == -1 && led[last] > r.sent.at { // the record has waited for that election
-		leader = last
-	}
-	leader = cmp.Or(r.sent.broker, leader, last)
-	return leader, cmp.Or(led[leader], r.sent.at)
-}
-
-// early marks the acknowledgement of a lost record as the wrong act, if its producer did not wait for other replicas. It
-// returns false if that was not the reason.
-func (s *recordStory) early(m *sending) bool {
-	i := slices.IndexFunc(s.lines, func(e Event) bool { return e.At == m.at && e.fault == nil && e.origin.log != deliveryLog })
-	if i < 0 || m.acks != 1 {
-		return false
-	}
-	s.lines[i].blame(inLog, m.producer)
-	s.why += ", because " + m.producer + " had not waited for other replicas (acks=1)"
-	s.should = advise(weakAcks, m.producer, "should have waited for all in-sync replicas (acks=all)")
-	s.blameSetting(m.producer, WeakAcks)
-	return true
 }
 
 // dirty explains the effect of a record whose transaction was not committed.

@@ -24,7 +24,8 @@ type Page struct {
 	Headline      string
 	At            clock.Instant
 	Faults        Faults
-	Sent          Records // by any client
+	Steps         FaultSteps // of the compound ones
+	Sent          Records    // by any client
 
 	// Only of a run with guests.
 	Witness  *Witness
@@ -171,7 +172,9 @@ func (p *Page) story(rec *recording.Recording) explain.Story {
 	s.Name = "the test reported this" // the page writes it at the last step, below the headline
 	faults := p.Faults
 	for _, e := range faults[max(0, len(faults)-mostSteps):] {
-		s.Steps = append(s.Steps, explain.Step{At: e.At, Text: "fault: " + e.WithNodes()})
+		for _, x := range p.Steps.Shown(e) {
+			s.Steps = append(s.Steps, explain.Step{At: x.At, Text: "fault: " + x.Text})
+		}
 	}
 	s.Steps = append(s.Steps, explain.Step{At: p.At, Text: first, Wrong: true})
 	slices.SortStableFunc(s.Steps, func(a, b explain.Step) int { return cmp.Compare(a.At, b.At) })

@@ -49,7 +49,7 @@ func (s *recordStory) repeated(b *Check) {
 		}
 	}
 	s.trail.Machine, s.trail.From, s.trail.To = s.work.machine, s.work.from, second.At
-	blamed := s.blameLowCommit(b.record, again) || s.blameRevocation(b.record, early, again)
+	blamed := again.brokerLoss != "" || s.blameLowCommit(b.record, again) || s.blameRevocation(b.record, early, again)
 	if !blamed {
 		s.blameEffect(b.record, second, cause(all, second, nil), "the second effect")
 	}
@@ -68,8 +68,11 @@ func (s *recordStory) repeated(b *Check) {
 		late = secondLate
 	}
 	written := slices.DeleteFunc(own, func(r Record) bool { return r.sent.outcome != history.OK })
-	if s.should.Text == "" && len(written) == 1 && b.record.Offset >= 0 {
+	if again.brokerLoss != "" {
+		s.because("%s, so the group read the record again", again.brokerLoss)
+	} else if s.should.Text == "" && len(written) == 1 && b.record.Offset >= 0 {
 		s.should = s.againstRepetition(b.record, early, later, again, late)
+		s.blameLateOffsets(b.record, early, later, again)
 	}
 }
 
@@ -87,6 +90,7 @@ type redelivery struct {
 	*ClientEvent
 	lookup      *ClientEvent // the response with the committed offset from which the machine began, or nil
 	revocation  *ClientEvent // of the partition from the first receiver, if that could have committed and has not tried to
+	brokerLoss  string       // how a loss in the brokers made the group go back, or ""
 	uncommitted bool         // no offset above the record was committed by then
 }
 
@@ -127,8 +131,8 @@ func (s *recordStory) againstRepetition(r Record, first, second Effect, again re
 		s.blameSetting(who, NoTransactions)
 		return advise(noTransaction, who, "should have written its output and its offsets in one transaction")
 	case txn == nil:
-	case offset == nil && s.last(forever, func(e *ClientEvent) bool { return e.Txn != nil }) == nil && again.uncommitted:
-		return advise(offsetsOutside, first.Machine, "should have added its offsets to the transaction of its output (sendOffsetsToTransaction)")
+	case offset == nil && !s.sendsOffsets() && again.uncommitted:
+		return advise(offsetsOutside, first.Machine, addOffsets)
 	case offset == nil && again.uncommitted:
 		return advise(offsetsOutside, first.Machine, "should have committed offset %d together with the first output, which was committed without it", r.Offset+1)
 	case offset == nil:
@@ -319,6 +323,9 @@ func (s *recordStory) lateCommit(offset int64, newer *ClientEvent) string {
 // uncommitted explains why a record was read again: no offset above it was committed.
 func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery {
 	began := s.last(again.At, func(e *ClientEvent) bool { return e.Kind == history.Positioned && e.Machine == again.Machine })
+	if reason := s.lostPosition(r, got, began); reason != "" {
+		return redelivery{ClientEvent: again, brokerLoss: reason}
+	}
 	until := again.At
 	if began != nil {
 		until = began.At
@@ -353,6 +360,9 @@ func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery 
 		s.tell(tried.At, "%s tried to commit offset %d, and the group refused it: %s", tried.Machine, tried.Offset, wire.ErrorName(tried.Err))
 	case 0 < tried.Done && tried.Done <= known:
 		found.uncommitted = false
+		if found.brokerLoss = s.lostCommit(tried, found.lookup); found.brokerLoss != "" {
+			break
+		}
 		start := startOf(began, again)
 		s.tell(until, "%s began at offset %d, although %s had committed offset %d at %s%s", again.Machine, start, tried.Machine, tried.Offset, When(tried.release().at), s.lateCommit(start, tried))
 	case tried.Txn != nil && tried.Txn.State != wiretap.TxnCommitted:

@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks"
 	"trial/clock"
 	"trial/internal/record"
 	"trial/internal/wire"
@@ -32,7 +33,8 @@ type scene struct {
 	epoch  int16 // of the transactional producer; 0 without transactions
 	frames int32
 	stores map[string]*wiretap.StoreConn // by machine
-	silent bool                          // brokers do not respond
+	losses []checks.Loss
+	silent bool // brokers do not respond
 
 	anonymous bool // transactions send their offsets without a member id
 }
@@ -193,7 +195,7 @@ func (s *scene) broken(kind Kind) *Failure {
 }
 
 func (s *scene) explain(b *Check) *Failure {
-	return b.explain(&recordStory{w: s.w, faults: s.faults, all: b.Sent(), check: b, now: s.now, running: func(string) bool { return true }})
+	return b.explain(&recordStory{w: s.w, faults: s.faults, losses: s.losses, all: b.Sent(), check: b, now: s.now, running: func(string) bool { return true }})
 }
 
 // tells requires that a story and its advice match patterns in this order.

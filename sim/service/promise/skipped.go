@@ -10,6 +10,7 @@ import (
 
 	"trial/checks/history"
 	"trial/faults"
+	"trial/internal/wiretap"
 )
 
 // skipped explains why no member received a record. commit is the first one past it, or nil.
@@ -99,7 +100,13 @@ func (s *recordStory) lookups(began *ClientEvent) (committed, latest *ClientEven
 func (s *recordStory) jumped(r Record, began *ClientEvent) {
 	looked, latest := s.lookups(began)
 	isCommit := began.Kind == history.CommitInvoked
+	if looked != nil && latest != nil {
+		confirmed := s.last(looked.At, func(e *ClientEvent) bool { return e.Kind == history.CommitInvoked && e.Done > 0 })
+		s.reuse = s.lostCommit(confirmed, looked)
+	}
 	switch {
+	case s.reuse != "":
+		s.act(atDelivery, "", began.At, "%s began to read the partition at its end, offset %d (auto.offset.reset=latest)", began.Machine, began.Offset)
 	case looked != nil && looked.Offset < 0 && latest != nil:
 		s.act(atDelivery, began.Machine, began.At, "%s began to read the partition at its end, offset %d, because group %s had no committed offset there (auto.offset.reset=latest)", began.Machine, began.Offset, s.group)
 		s.should = advise(startsAtEnd, began.Machine, "should have begun at the first record (auto.offset.reset=earliest)")
@@ -121,13 +128,18 @@ func (s *recordStory) jumped(r Record, began *ClientEvent) {
 
 // beforeReset returns the end of a sentence about a jump to the end of a partition. looked may be nil.
 func (s *recordStory) beforeReset(looked, latest *ClientEvent) string {
-	for _, e := range s.w.Tap.Errors() {
-		if e.Machine == latest.Machine && e.Code == kerr.OffsetOutOfRange.Code && e.Within(latest.At-recently, latest.At) {
-			return ", as auto.offset.reset=latest does: a fetch had got OFFSET_OUT_OF_RANGE"
-		}
+	if s.gotOutOfRange(latest) {
+		return ", as auto.offset.reset=latest does: a fetch had got OFFSET_OUT_OF_RANGE"
 	}
 	if looked == nil {
 		return "; it had got no offset from a group"
 	}
 	return fmt.Sprintf(", although group %s had committed offset %d", s.group, looked.Offset)
+}
+
+// gotOutOfRange reports whether a fetch got OFFSET_OUT_OF_RANGE shortly before another event of its machine.
+func (s *recordStory) gotOutOfRange(next *ClientEvent) bool {
+	return slices.ContainsFunc(s.w.Tap.Errors(), func(e wiretap.ErrorSeries) bool {
+		return e.Machine == next.Machine && e.Code == kerr.OffsetOutOfRange.Code && e.Within(next.At-recently, next.At)
+	})
 }

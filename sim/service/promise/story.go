@@ -10,6 +10,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/faults"
 	"trial/internal/phrase"
 	"trial/internal/wire"
 	"trial/internal/wiretap"
@@ -37,6 +38,8 @@ type recordStory struct {
 	trail   Trail
 	why     string // see because
 	jump    string // how a consumer has come to a position beyond the record
+	reuse   string // how the brokers' loss of other records or of a commit made the group skip the record
+	gone    bool   // the brokers lost the record itself
 	ofLoss
 
 	byOutputID map[string]Records // see outputs
@@ -260,7 +263,15 @@ func wholeWord(text string) *regexp.Regexp {
 func (s *recordStory) hit(machine string, from, to time.Duration) (told int) {
 	word := wholeWord(machine)
 	for _, f := range s.faults {
-		if at := time.Duration(f.At); f.Own >= 0 && from <= at && at <= to && word.MatchString(f.Text+" "+f.Who) {
+		at, steps := time.Duration(f.At), s.w.compounds.steps.Of(f)
+		isNamed := f.Own >= 0 && from <= at && at <= to && word.MatchString(f.Text+" "+f.Who)
+		downs := func(x FaultStep) bool {
+			return x.Downs && x.Node == machine && from <= time.Duration(x.At) && time.Duration(x.At) <= to
+		}
+		if len(steps) > 0 && (isNamed || slices.ContainsFunc(steps, downs)) {
+			s.tellSteps(f, steps, machine, told > 1)
+			told++
+		} else if isNamed {
 			text, _ := f.Shown()
 			if !word.MatchString(text) {
 				text += " (" + machine + ")"
@@ -276,6 +287,16 @@ func (s *recordStory) hit(machine string, from, to time.Duration) (told int) {
 		}
 	}
 	return told
+}
+
+// tellSteps tells a compound fault. Of a rolling restart it tells only the part of one machine.
+func (s *recordStory) tellSteps(f Fault, steps FaultSteps, machine string, isDetail bool) {
+	for _, x := range steps {
+		if f.Action() != faults.Roll || x.Node == machine || x.Node == "" {
+			s.tell(time.Duration(x.At), "fault: %s", x.Text)
+			s.latest().fault, s.latest().detail = &f, isDetail || x.Ends
+		}
+	}
 }
 
 // mostDeliveries is the number of a record's earlier deliveries that a story tells one by one.
@@ -300,7 +321,10 @@ func (s *recordStory) earlier(all []*ClientEvent) {
 }
 
 func (s *recordStory) receipt(got *ClientEvent, again bool) {
-	if again {
+	isSame := func(e *ClientEvent) bool {
+		return e.Kind == history.Delivered && e.Offset == got.Offset && e.Label == got.Label
+	}
+	if first := s.next(0, isSame); again && first != nil && first.index != got.index {
 		s.tellDelivery(got, "it again")
 	} else {
 		s.tellDelivery(got, "it%s", s.asMember(got.Machine))

@@ -262,7 +262,7 @@ func TestAFatalErrorIsToldAmongTimeouts(t *testing.T) {
 }
 
 func TestAFaultOfSeveralMachinesIsToldOnce(t *testing.T) {
-	s := &recordStory{faults: Faults{{At: 1, Text: "cut n1 | clients", Who: "n1, app-1, db"}}}
+	s := &recordStory{w: &Witness{}, faults: Faults{{At: 1, Text: "cut n1 | clients", Who: "n1, app-1, db"}}}
 	s.hit("app-1", 0, 9)
 	s.hit("db", 0, 9)
 	if len(s.lines) != 1 {

@@ -38,7 +38,7 @@ func (f *Failure) Waits() (machine string, ok bool) {
 	return f.owes, f.Loss == StillWaiting || f.stalled
 }
 
-// IsNewlyExplained reports whether earlier releases have found no cause for this lost record.
+// IsNewlyExplained reports whether earlier releases have found no cause for this failure.
 func (f *Failure) IsNewlyExplained() bool { return f.newlyExplained }
 
 // IsUnfenced reports whether a record is repeated because its client lacks KIP-447.
@@ -60,12 +60,13 @@ func (s *recordStory) because(format string, args ...any) { s.why = fmt.Sprintf(
 
 // conclude gives a failure its reason, and sets aside the events that came too late to matter.
 func (s *recordStory) conclude(f *Failure) {
-	f.Reason = s.why
+	f.Reason, f.newlyExplained = s.why, s.newlyExplained
 	if !s.trail.Lost {
 		return
 	}
 	f.Loss, f.Reason = s.place()
 	f.ofLoss = s.ofLoss
+	s.blameEarlyOffsets(f)
 	release := s.trail.Release
 	if release == nil {
 		return
@@ -93,7 +94,9 @@ func (f *Failure) TellNeeded(needed Faults) {
 		if !x.isPlanned() || len(f.Events) == 0 || slices.ContainsFunc(f.Events, isTold) {
 			continue
 		}
-		f.Add(Event{At: at, Text: "fault: " + x.WithNodes(), fault: &x, needed: true})
+		for _, step := range f.steps.Shown(x) {
+			f.Add(Event{At: time.Duration(step.At), Text: "fault: " + step.Text, fault: &x, needed: true})
+		}
 	}
 }
 

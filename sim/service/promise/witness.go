@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
@@ -29,11 +30,14 @@ type Witness struct {
 	stage  *cluster.Stage
 	engine *plan.Engine // nil for Trial's own
 	events []brokerEvent
+	// dataLosses are the faults that can remove records from a log: power failures and emptied volumes.
+	dataLosses []brokerEvent
 	expiry
-	groups   map[string]groupState
-	shares   sharing
-	spans    []span        // of the faults that end by themselves
-	lastMove time.Duration // when a group changed last
+	compounds compounds
+	groups    map[string]groupState
+	shares    sharing
+	spans     []span        // of the faults that end by themselves
+	lastMove  time.Duration // when a group changed last
 }
 
 // Watch starts to follow a run with guests.
@@ -42,7 +46,24 @@ func Watch(s *cluster.Stage) *Witness {
 	w.Tap.KeepBatches = true
 	s.OnFact(w.fact)
 	s.OnFault(w.struck)
+	w.watchFaultLog()
 	return w
+}
+
+// watchFaultLog follows what faults do to the nodes.
+func (w *Witness) watchFaultLog() {
+	c := run.ClusterOf(w.stage)
+	w.compounds = compounds{brokers: c.Plan.BrokerNames(), resolve: w.stage.Resolve}
+	w.stage.OnFault(w.compounds.struck)
+	emit := c.FaultLog.Emit
+	c.FaultLog.Emit = func(e checks.FaultEvent) {
+		emit(e)
+		node := c.NodeName(engine.NodeID(e.Node))
+		w.compounds.changed(&e, node)
+		if e.Kind == checks.PowerFail || e.Kind == checks.Wipe {
+			w.dataLosses = append(w.dataLosses, brokerEvent{at: time.Duration(e.At), node: node})
+		}
+	}
 }
 
 // Sent returns all records that guests have tried to send, with each attempt.
@@ -101,6 +122,7 @@ type brokerEvent struct {
 	topic     string
 	partition int
 	offset    int64
+	end       int64 // of the log before a truncation
 	group     string
 	member    string
 	why       string
@@ -111,6 +133,7 @@ type brokerEventKind uint8
 const (
 	becameLeader brokerEventKind = iota // offset: its log end
 	truncated                           // offset: the new log end
+	opened                              // offset: the log end after a start
 	deleted                             // offset: the new log start
 	removed                             // why a group removed a member
 	rebalanced                          // a group began to wait for its members
@@ -129,7 +152,9 @@ func (w *Witness) fact(at clock.Instant, node string, f engine.Fact) {
 	case view.BecameLeader:
 		e.kind, e.topic, e.partition, e.offset = becameLeader, f.Topic, int(f.Partition), f.Start
 	case view.Truncated:
-		e.kind, e.topic, e.partition, e.offset = truncated, f.Topic, int(f.Partition), f.To
+		e.kind, e.topic, e.partition, e.offset, e.end = truncated, f.Topic, int(f.Partition), f.To, f.End
+	case view.LogOpened:
+		e.kind, e.topic, e.partition, e.offset = opened, f.Topic, int(f.Partition), f.End
 	case view.LogStartMoved:
 		e.kind, e.topic, e.partition, e.offset = deleted, f.Topic, int(f.Partition), f.To
 	case view.GroupRebalanceStarted:

@@ -1,0 +1,116 @@
+package promise
+
+import (
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/checks"
+	"trial/clock"
+	"trial/engine/kafka/view"
+)
+
+// elect makes a broker the leader of in-0, with a log that ends at an offset.
+func (s *scene) elect(node string, end int64) {
+	s.fact(node, view.BecameLeader{TP: view.TP{Topic: "in"}, Start: end})
+}
+
+func TestALossByBrokersIsNotBlamedOnACorrectConsumer(t *testing.T) {
+	for name, play := range map[string]func(*scene){
+		"killed before its work, and the offset is reused": func(s *scene) {
+			s.fetch("app-1", 1)
+			s.elect("n2", 1)
+			s.fault("kill app-1 for 1s", time.Second)
+			s.fetchWith("app-2", 1, s.holding(1, "later"))
+			s.commit("app-2", 2, 0)
+		},
+		"the same leader comes back without it": func(s *scene) {
+			s.elect("n1", 1)
+			s.fetchWith("app-1", 1, s.holding(1, "later"))
+			s.commit("app-1", 2, 0)
+		},
+		"the new leader has another record there": func(s *scene) {
+			s.elect("n2", 5)
+			s.fact("n1", view.Truncated{TP: view.TP{Topic: "in"}, To: 1, End: 2})
+			s.fetchWith("app-1", 1, s.holding(1, "later"))
+			s.commit("app-1", 2, 0)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := started(t)
+			play(s)
+			f := s.broken(AtLeastOnce)
+			tells(t, f, "why: not stored: the brokers lost", "right: $")
+			if !f.IsNewlyExplained() {
+				t.Error("a released baseline entry would not match")
+			}
+		})
+	}
+}
+
+func TestACommitWithoutWorkIsBlamedDespiteALaterLoss(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	s.commit("app-1", 2, 0)
+	s.elect("n2", 1)
+	if f := s.broken(AtLeastOnce); f.Loss == NotStored {
+		t.Error(f.Text())
+	}
+}
+
+func TestARecordAtAReusedOffsetIsNotBlamedOnTheNextOwner(t *testing.T) {
+	s := newScene(t, "a")
+	s.fetch("app-1", 0)
+	s.fetchWith("app-1", 1, s.holding(1, "lost"))
+	s.commit("app-1", 2, 0)
+	s.elect("n1", 1)
+	s.keys = append(s.keys, "b")
+	s.produce("load", "in", "b")
+	s.write("app-1", 0)
+	tells(t, s.broken(AtLeastOnce), "why: skipped after a loss in the brokers: the brokers lost the records of in-0 from offset 1", "right: $")
+	s.assign("app-2", false)
+	s.fetchWith("app-2", 2, s.holding(2, "later"))
+	tells(t, s.broken(AtLeastOnce), "why: skipped after a loss in the brokers", "app-2 continued at offset 2", "right: $")
+}
+
+func TestALostOutputIsALossOfTheBrokersAlthoughItWasRead(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	s.produce("app-1", "out", "b")
+	s.commit("app-1", 2, 0)
+	s.topic = "out"
+	s.fetchWith("app-1", 1, s.holding(1, "b"))
+	s.fact("n2", view.BecameLeader{TP: view.TP{Topic: "out"}, Start: 1})
+	tells(t, s.broken(AtLeastOnce), "why: lost in the output: the brokers lost it", "right: $")
+}
+
+func TestALostCommitIsNotBlamedOnTheProcessor(t *testing.T) {
+	s := started(t)
+	s.epoch = 1
+	s.fetch("app-1", 1)
+	s.write("app-1", 1)
+	s.endTxn("app-1", 2)
+	s.now += time.Second
+	s.losses = []checks.Loss{{Name: checks.GroupTopic + "-0", At: clock.Instant(s.now), Leader: 2, Committed: 9}}
+	s.epoch = 2
+	s.assign("app-2", true)
+	s.fetch("app-2", 1)
+	s.write("app-2", 1)
+	s.endTxn("app-2", 2)
+	tells(t, s.broken(Once), "why: the brokers lost records of __consumer_offsets", "n2 became leader of __consumer_offsets-0", "returned offset 0", "right: $")
+}
+
+func TestAResetAfterALossIsNotBlamedOnTheProcessor(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	s.write("app-1", 1)
+	s.fetchWith("app-1", 2, s.holding(2, "lost"))
+	s.commit("app-1", 3, 0)
+	s.elect("n2", 2)
+	s.fetchWith("app-1", 3, kmsg.FetchResponseTopicPartition{ErrorCode: kerr.OffsetOutOfRange.Code})
+	s.fetch("app-1", 1)
+	s.write("app-1", 1)
+	tells(t, s.broken(Once), "why: the brokers lost the records of in-0 from offset 2", "after OFFSET_OUT_OF_RANGE", "right: $")
+}

@@ -1,0 +1,35 @@
+package promise
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestARepeatedOutputNamesOffsetsOutsideTheTransaction(t *testing.T) {
+	for _, isInside := range []bool{false, true} {
+		s := started(t)
+		for i, machine := range []string{"app-1", "app-2"} {
+			s.epoch = int16(i + 1)
+			s.assign(machine, true)
+			s.fetch(machine, 1)
+			s.write(machine, 1)
+			s.endTxn(machine, map[bool]int64{true: int64(i + 1), false: -1}[isInside])
+		}
+		s.commit("app-2", 2, 0)
+		f := s.broken(Once)
+		if strings.Contains(f.Text(), "outside the transaction") == isInside {
+			t.Errorf("with offsets in the transaction: %v\n%s", isInside, f.Text())
+		}
+	}
+}
+
+func TestOutputsAreToldInTheOrderOfTheirSends(t *testing.T) {
+	s := started(t)
+	for range 2 {
+		s.fetch("app-1", 1)
+		s.write("app-1", 1)
+	}
+	slices.Reverse(s.out.Effects) // as a reader of several partitions may get them
+	tells(t, s.broken(Once), "why: it was delivered twice", "app-1 received it as", "sent out-0@1", "app-1 received it again", "sent out-0@2")
+}
