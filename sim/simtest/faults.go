@@ -1,9 +1,11 @@
 package simtest
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"trial/clock"
@@ -25,6 +27,7 @@ type script struct {
 	count int   // faults of the function so far
 	own   int   // number of the fault of the function that is being injected now, or 0
 	story promise.Faults
+	steps promise.FaultSteps // of the compound faults in story
 	tally tally
 	// suspects are the faults that the first failure names.
 	suspects promise.Faults
@@ -44,6 +47,43 @@ type size struct {
 
 func (s *script) call(c *Cluster, format string, args ...any) {
 	c.note(note{Kind: noteCall, Text: c.now().String() + " " + fmt.Sprintf(format, args...)})
+}
+
+// faultList returns one line for each fault, in the order of the run. A compound fault gets one line for each step.
+func (s *script) faultList() string {
+	type line struct {
+		at           clock.Instant
+		text, remark string
+	}
+	var lines []line
+	for _, f := range s.story {
+		steps := s.steps.Of(f)
+		if len(steps) == 0 {
+			text, who := f.Shown()
+			lines = append(lines, line{f.At, text, who})
+		}
+		for i, x := range steps {
+			l := line{at: x.At, text: x.Text}
+			if len(steps) > 1 {
+				l.remark = fmt.Sprintf("step %d of %d", i+1, len(steps))
+			}
+			lines = append(lines, l)
+		}
+	}
+	slices.SortStableFunc(lines, func(a, b line) int { return cmp.Compare(a.at, b.at) })
+	width, wide := 0, 0
+	for _, l := range lines {
+		width, wide = max(width, len(ms(l.at))), max(wide, len(l.text))
+	}
+	var b strings.Builder
+	for _, l := range lines {
+		text := fmt.Sprintf("  %-*s  %-*s", width, ms(l.at), wide, l.text)
+		if l.remark != "" {
+			text += "  (" + l.remark + ")"
+		}
+		b.WriteString(strings.TrimRight(text, " ") + "\n")
+	}
+	return b.String()
 }
 
 // tell notes that a fault has begun.
@@ -71,6 +111,7 @@ func (c *Cluster) struck(f cluster.Struck) {
 	if f.Skipped == "" && !f.Ended {
 		c.noteKill(f)
 		c.tell(f.At, c.script.own, promise.TextOf(c.clientFaults.occurred(f.Fault)), f.Nodes, f.Fault)
+		c.saw.FollowSteps(func(x promise.FaultStep) { c.note(note{Kind: noteStep, Step: &x}) })
 		c.db.disconnect(f)
 		c.followGiven(f)
 		c.adaptTimeouts(f.Fault)

@@ -17,6 +17,7 @@ type note struct {
 	Own       int                `json:",omitempty"` // as in promise.Fault
 	Nodes     []string           `json:",omitempty"`
 	Fault     faultKind          `json:",omitzero"`
+	Step      *promise.FaultStep `json:",omitempty"`
 	Size      int                `json:",omitempty"`
 	Variables []string           `json:",omitempty"` // that a probe has restored
 	End       *summary           `json:",omitempty"`
@@ -31,6 +32,7 @@ const (
 	noteFail    noteKind = "fail"    // a failure
 	noteOwn     noteKind = "own"     // the function injects its next fault, unless shrinking leaves it out
 	noteFault   noteKind = "fault"   // a fault starts or ends
+	noteStep    noteKind = "step"    // of a compound fault
 	noteSuspect noteKind = "suspect" // a fault that the next failure names
 	noteSize    noteKind = "size"    // the function chooses a size that shrinking may reduce
 	noteOutside noteKind = "outside" // a connection to a real server
@@ -76,6 +78,8 @@ func (c *Cluster) apply(n note) {
 		if n.Own >= 0 && len(c.script.story) > known {
 			c.script.tally = append(c.script.tally, n.Fault)
 		}
+	case noteStep:
+		c.script.steps = append(c.script.steps, *n.Step)
 	case noteSuspect:
 		if len(c.fails) == 0 {
 			c.script.suspects = append(c.script.suspects, promise.Fault{At: n.At, Text: n.Text})

@@ -82,10 +82,19 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	for _, l := range o.stack {
 		b.WriteString("  " + l + "\n")
 	}
-	for _, f := range o.fails[1:] {
-		fmt.Fprintf(&b, "and %v\n", f)
+	if o.key() == losslessKey {
+		b.WriteString(o.story)
 	}
-	b.WriteString(o.story)
+	for i, f := range o.fails[1:] {
+		if o.followsLoss(i + 1) {
+			fmt.Fprintf(&b, "and %s fails, too\n", o.BrokenClaim)
+		} else {
+			fmt.Fprintf(&b, "and %v\n", f)
+		}
+	}
+	if o.key() != losslessKey {
+		b.WriteString(o.story)
+	}
 	if len(o.outside) > 0 {
 		b.WriteString("note:   " + o.realServers() + "\n")
 	}
@@ -210,20 +219,7 @@ func (o *outcome) faults(before, used int) string {
 	default:
 		fmt.Fprintf(&b, "%s shrunk to %d in %s:\n", count(before, "fault"), n, count(used, "run"))
 	}
-	width, wide := 0, 0
-	for _, e := range o.script.story {
-		text, _ := e.Shown()
-		width, wide = max(width, len(ms(e.At))), max(wide, len(text))
-	}
-	for _, e := range o.script.story {
-		text, who := e.Shown()
-		line := fmt.Sprintf("  %-*s  %-*s", width, ms(e.At), wide, text)
-		if who != "" {
-			line += "  (" + who + ")"
-		}
-		b.WriteString(strings.TrimRight(line, " ") + "\n")
-	}
-	return b.String()
+	return b.String() + o.script.faultList()
 }
 
 // reduced says which sizes shrinking has made smaller.

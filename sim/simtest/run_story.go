@@ -4,31 +4,74 @@ import (
 	"slices"
 	"strings"
 
+	"trial/checks/history"
 	"trial/sim/report/explain"
 	"trial/sim/report/recording"
 	"trial/sim/service/promise"
 )
 
-// mostStoryLines is the number of lines with which a failure of Run tells what happened.
-const mostStoryLines = 6
+// The most lines with which a failure of Run tells what led to a violation, and how a record was lost.
+const (
+	mostStoryLines = 6
+	mostLossLines  = 10
+)
 
 // runStory tells what led to the violation of a rule, or how a record was lost within what the configuration allows.
-func runStory(o *outcome, rec *recording.Recording) string {
+func (c *Cluster) runStory(o *outcome, rec *recording.Recording) string {
 	v := rec.Result.Violations
 	rule := len(v) > 0 && v[0].Rule != panicRule && slices.ContainsFunc(o.fails, func(f failure) bool { return f.key == v[0].Rule })
-	lost := rec.Result.Lost > 0 && slices.ContainsFunc(o.fails, func(f failure) bool { return f.key == "lossless" })
-	if !rule && !lost {
+	lost := slices.IndexFunc(o.fails, func(f failure) bool { return f.key == losslessKey })
+	if !rule && (lost < 0 || rec.Result.Lost == 0) {
 		return ""
 	}
+	if !rule {
+		if loss, ok := c.lossToTell(rec, lost == 0); ok {
+			o.fails[lost].text = c.withExample(o.fails[lost].text, rec, loss, lost == 0)
+			return storyText(loss.Story, mostLossLines)
+		}
+	}
 	s := explain.Verdict(rec)
-	n := mostStoryLines
-	if s.Should != "" {
-		n--
+	s.Why = ""
+	return storyText(s, mostStoryLines)
+}
+
+// storyText returns a story in at most n lines.
+func storyText(s explain.Story, n int) string {
+	why, right := promise.Labelled("why", s.Why), promise.Labelled("right", strings.TrimSuffix(s.Should, "."))
+	s = s.Short(n - strings.Count(why+right, "\n"))
+	return strings.TrimPrefix(why+promise.Steps(s.Steps)+right, "\n") + "\n"
+}
+
+// lossToTell returns the first lost record. If the report begins with a failed check, it prefers the record which that names.
+func (c *Cluster) lossToTell(rec *recording.Recording, leadsReport bool) (explain.Loss, bool) {
+	rec.Contents = map[history.RecordID]string{}
+	var named history.RecordID
+	for _, p := range c.producers {
+		for _, s := range p.sent {
+			rec.Contents[s.s.Record] = promise.Content(s.Key, s.Value)
+			if r := simulated(p, s); c.found != nil && promise.Place(r) == promise.Place(c.found.Record) && r.Value == c.found.Record.Value {
+				named = s.s.Record
+			}
+		}
 	}
-	s = s.Short(n)
-	text := strings.TrimPrefix(promise.Steps(s.Steps), "\n")
-	if s.Should != "" {
-		text += "\n  right: " + strings.TrimSuffix(s.Should, ".")
+	if named != 0 && !leadsReport {
+		if loss, ok := explain.LossOf(rec, named); ok {
+			return loss, true
+		}
 	}
-	return text + "\n"
+	return explain.FirstLoss(rec)
+}
+
+// withExample replaces the checker's example in the text of a loss by the record of the story.
+func (c *Cluster) withExample(text string, rec *recording.Recording, loss explain.Loss, leadsReport bool) string {
+	if len(rec.Result.Losses) == 0 {
+		return text
+	}
+	sentence := c.named(rec.Result.Losses[0].Sentence)
+	reason, _, _ := strings.Cut(sentence, "; first: ")
+	which := ". One of them is "
+	if loss.IsFirst && leadsReport {
+		which = ". The first is "
+	}
+	return strings.Replace(text, sentence, reason+which+loss.Name+", sent by "+loss.Producer, 1)
 }

@@ -174,8 +174,8 @@ func TestPermittedLossesFailLosslessTests(t *testing.T) {
 		t.Errorf("with Lossless: %v", o.fails)
 	}
 	o = r.runWith(a, nil, artifacts{Story: true}, "")
-	for _, want := range []string{"p sent record ", "(acks=1)", " was cut off from ", " became the leader of orders-0. Its log ended at offset 0, so it did not have the record"} {
-		if !strings.Contains(o.story, want) || strings.Count(o.story, "\n") > mostStoryLines {
+	for _, want := range []string{"p sent orders-0@0 ", "(acks=1)", " was cut off from ", " became the leader of orders-0. Its log ended at offset 0, so it did not have the record"} {
+		if !strings.Contains(o.story, want) || strings.Count(o.story, "\n") > mostLossLines {
 			t.Errorf("the report does not say %q, or is too long:\n%s", want, o.story)
 		}
 	}

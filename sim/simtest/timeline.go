@@ -63,7 +63,7 @@ func (r *recorder) write(c *Cluster, p cluster.Plan, o *outcome) {
 	r.rec.Plan, r.rec.Result, r.rec.Checked = p, o.result, o.result
 	promise.AddNames(r.rec, c.stage)
 	if r.Story {
-		o.story = runStory(o, r.rec)
+		o.story = c.runStory(o, r.rec)
 	}
 	if r.Page == "" {
 		return
@@ -114,7 +114,7 @@ func (r *recorder) page(c *Cluster, o *outcome) *promise.Page {
 	f := o.fails[0]
 	first, _, _ := strings.Cut(f.text, "\n")
 	p := &promise.Page{Title: r.Title, Replay: r.Replay, Key: f.key, Sentence: f.String(), Headline: sourceLine.ReplaceAllString(first, ""),
-		At: f.at, Faults: o.struck(), Sent: c.everySent(), Services: map[string]string{}}
+		At: f.at, Faults: o.struck(), Steps: o.script.steps, Sent: c.everySent(), Services: map[string]string{}}
 	// The clients of Run have two histories, with different ids of records. The rules read their own, and the promises that of the tap.
 	if c.live == nil && c.found == nil {
 		p.Sent = sentBy(c.producers)

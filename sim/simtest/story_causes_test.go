@@ -1,0 +1,88 @@
+package simtest
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// hasInOrder requires that a report matches patterns in this order.
+func hasInOrder(t *testing.T, report string, patterns ...string) {
+	t.Helper()
+	if !regexp.MustCompile("(?s)" + strings.Join(patterns, ".*")).MatchString(report) {
+		t.Errorf("want %q in:\n%s", patterns, report)
+	}
+}
+
+func TestOffsetsOutsideTheTransactionAreTheCause(t *testing.T) {
+	const cause = "why: [^\n]*offsets were committed outside the transaction"
+	for name, program := range map[string]func(*Cluster){
+		"after":          txnProcessor(afterTxn, "kill billing-1 after commit for 1s"),
+		"after, KIP-848": txnProcessor(afterTxn, "kill billing-2 after commit for 1s", NewProtocol),
+		"before":         txnProcessor(beforeTxn, "kill billing-1 after commit for 1s"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			o, _ := runTold(t, storyConfig(NoFaults, "2"), 1, program)
+			hasInOrder(t, reportOf(o), cause, "right: [^\n]*sendOffsetsToTransaction", "received it as a member")
+		})
+	}
+}
+
+func TestALosslessFailureNamesOneRecordByItsPlace(t *testing.T) {
+	cfg := storyConfig(NoFaults, "2")
+	cfg.Lossless = true
+	o, _ := runTold(t, cfg, 1, crashAtFirstAck(effectWorker("1", false)))
+	text := o.fails[0].text + "\n" + o.story
+	hasInOrder(t, text, `The first is orders-\d@0 \(value "order \d"\), sent by shop`, "why: the brokers", `n\d lost power`, `Only n\d had written`, "did not have the record")
+	if names := slices.Compact(firstRecord.FindAllString(text, -1)); len(names) != 1 || regexp.MustCompile(`record \d+/\d+`).MatchString(text) {
+		t.Errorf("the report names %q, or an internal id:\n%s", names, text)
+	}
+}
+
+func TestALossWithOneInSyncReplicaNamesTheSetting(t *testing.T) {
+	cfg := Config{Topics: []Topic{{Name: "orders"}}, Lossless: true, Set: map[string]string{"min.insync.replicas": "1", "replica.lag.time.max.ms": "2000"}}
+	o, _ := runTold(t, cfg, 1, func(c *Cluster) {
+		c.Producer("shop").SendEvery(200*time.Millisecond, 50, "orders", func(int) (string, string) { return "", "order" })
+		c.RunFor(time.Second)
+		leader := c.Leader("orders", 0)
+		for _, n := range c.ISR("orders", 0) {
+			if n != leader {
+				c.Fault("hold replication from " + n + " for 10s")
+			}
+		}
+		c.RunFor(7 * time.Second)
+		c.Fault("power " + leader + " for 1s")
+		c.RunFor(2 * time.Second)
+		c.Calm()
+	})
+	hasInOrder(t, o.story, "why: [^\n]*min.insync.replicas=1 allows that", `ISR of orders-0 shrank to n\d alone`, "lost power", "without the record", "became the leader")
+}
+
+func TestACompoundFaultIsListedAsItsSteps(t *testing.T) {
+	for fault, steps := range map[string][]string{
+		"late produce-answer from rest after power of sender by 0.003s for 8s": {
+			`n\d's Produce response to shop is held`, `n\d loses power`, `n\d restarts`, `response to shop is released`},
+		"late produce from shop after retry for 2s":       {`shop's Produce request to n\d is held`, "shop loses its connection", "is released"},
+		"kill n2 before broker-heartbeat timer for 1s":    {"n2 is killed just before the broker-heartbeat timer of n2 fired", "n2 restarts"},
+		"power n2 after append of log for 1s":             {`n2 loses power just after the append to \S+`, "n2 restarts"},
+		"latetimer broker-heartbeat of n2 by 0.1s for 1s": {"n2's broker-heartbeat timers begin to fire up to 0.1s late", "on time again"},
+		"replace n2 for 1s":                               {"n2 begins a clean shutdown", "n2 restarts"},
+		"roll n1, n2 for 0.5s":                            {"rolling restart of n1 and n2", "begins a clean shutdown", "restarts", "begins a clean shutdown", "restarts"},
+	} {
+		t.Run(strings.Fields(fault)[0], func(t *testing.T) {
+			o, _ := runTold(t, storyConfig(NoFaults, "2"), 1, func(c *Cluster) {
+				shop := c.Producer("shop")
+				c.Fault(fault)
+				shop.Send("orders", "", "order")
+				c.RunFor(20 * time.Second)
+			})
+			list := o.faults(1, 0)
+			hasInOrder(t, list, append([]string{"^1 fault:"}, steps...)...)
+			if strings.Contains(list, fault) {
+				t.Errorf("the list has the fault syntax:\n%s", list)
+			}
+		})
+	}
+}
