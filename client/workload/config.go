@@ -254,6 +254,11 @@ var fields = func() (list []field) {
 	return list
 }()
 
+// promiseNames are the values of Config.Promise in a plan. Parse also accepts their numbers.
+var promiseNames = []string{
+	AtLeastOnce: "at-least-once", AtMostOnce: "at-most-once", ExactlyOnce: "exactly-once", AutoCommit: "auto-commit", AutoCommitAsync: "auto-commit-async",
+}
+
 // String returns the role and every setting that differs from the role's default, in the form that
 // Parse reads: "producer rate=50 acks=1".
 func (c Config) String() string {
@@ -262,8 +267,12 @@ func (c Config) String() string {
 	b.WriteString(c.Role.String())
 	mine, theirs := c.Fields(), d.Fields()
 	for i := range mine {
-		if *mine[i].Value != *theirs[i].Value {
-			fmt.Fprintf(&b, " %s=%d", mine[i].Name, *mine[i].Value)
+		switch v := *mine[i].Value; {
+		case v == *theirs[i].Value:
+		case mine[i].Value == &c.Promise && v >= 0 && v < len(promiseNames):
+			b.WriteString(" promise=" + promiseNames[v])
+		default:
+			fmt.Fprintf(&b, " %s=%d", mine[i].Name, v)
 		}
 	}
 	if c.Codec != d.Codec {
@@ -313,6 +322,14 @@ func (c *Config) set(word string) error {
 			return fmt.Errorf("protocol=%s: must be classic or consumer", value)
 		}
 		return nil
+	case "promise":
+		if i := slices.Index(promiseNames, value); i >= 0 {
+			c.Promise = i
+			return nil
+		}
+		if _, err := strconv.Atoi(value); err != nil {
+			return fmt.Errorf("promise=%s: must be one of %s", value, strings.Join(promiseNames, ", "))
+		}
 	case "difficult":
 		var err error
 		c.Difficult, err = ParseDifficult(value)
@@ -353,7 +370,7 @@ func (c *Config) Validate() error {
 		return fmt.Errorf("input=%d output=%d: with topics=%d, input is at most %[3]d and output is below that", c.Input, c.Output, c.Topics)
 	}
 	if c.Role == Sharer && c.Output > 0 && (c.Input == 0 || c.Input > c.Output || c.Output >= c.Topics || c.Promise > AtMostOnce) {
-		return fmt.Errorf("input=%d output=%d promise=%d: a sharer writes to a topic after its inputs and below topics=%d, with promise 0 or 1", c.Input, c.Output, c.Promise, c.Topics)
+		return fmt.Errorf("input=%d output=%d promise=%d: a sharer writes to a topic after its inputs and below topics=%d, with promise at-least-once or at-most-once", c.Input, c.Output, c.Promise, c.Topics)
 	}
 	if c.Explicit == 0 && c.Releases|c.Rejects|c.Renews|c.Poison != 0 {
 		return fmt.Errorf("releases, rejects, renews and poison need explicit=1: without it a share consumer accepts each record")

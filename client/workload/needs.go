@@ -40,7 +40,7 @@ func (c Config) Needs() (list []Need) {
 		{c.Role == Producer && c.Numbers() && c.FirstSequence != 0, Need{2, 5, false, "first.sequence", func(c *Config) { c.FirstSequence = 0 }}},
 		{c.Transacts() && c.Renewal != 0, Need{2, 5, false, "renewal (of the producer epoch)", func(c *Config) { c.Renewal = 0 }}},
 		// KIP-447: older coordinators neither fence a member's transaction nor wait for its offsets.
-		{worker && c.Transacts(), Need{2, 5, false, "promise=2 (exactly once)", func(c *Config) { c.Promise = AtLeastOnce }}},
+		{worker && c.Transacts(), Need{2, 5, false, "promise=exactly-once", func(c *Config) { c.Promise = AtLeastOnce }}},
 		{keeper && c.Transacts(), Need{2, 5, false, "txn.id (offsets in transactions)", func(c *Config) { c.TxnID = 0 }}},
 		// KIP-734.
 		{c.Role == Lister && c.ByTime != 0, Need{3, 0, false, "by.time (the largest timestamp)", func(c *Config) { c.ByTime = 0 }}},

@@ -44,7 +44,7 @@ func (p Plan) String() string {
 	line("elr", strconv.FormatBool(p.ELR))
 	line("linger", strconv.FormatBool(p.Linger))
 	if p.Inspect {
-		line("inspect", "true")
+		line("inspect", "true  # also check the in-memory state of the brokers")
 	}
 	if p.Rest {
 		line("rest", "true")
@@ -202,6 +202,9 @@ func (p *Plan) parseLine(key string, rest []string) (err error) {
 		return p.parseUser(rest)
 	case "client":
 		return p.parseClient(rest)
+	}
+	if len(rest) > 1 && strings.HasPrefix(rest[1], "#") {
+		rest = rest[:1]
 	}
 	if len(rest) != 1 {
 		return fmt.Errorf("one value expected, not %d", len(rest))
