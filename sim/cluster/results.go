@@ -42,6 +42,10 @@ type PartitionLoss = run.PartitionLoss
 // At that time is most likely to lose it.
 type Margin = run.Margin
 
+// Exposure is the time between From and Until in which the newest acknowledged record of a Partition has some Copies on brokers that
+// could become leader, such as Broker, and the ISR has a size. It is Sent if it is on its way to a follower.
+type Exposure = run.Exposure
+
 // Risk is a Setting of some Topics with which one failed broker can lose acknowledged records, with its Effect and its Fix.
 type Risk = run.Risk
 

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"math"
 	"slices"
 
 	"trial/client/workload"
@@ -16,6 +17,7 @@ const ShrinkBudget = 500
 // ShrinkOptions are the options of ShrinkWith.
 type ShrinkOptions struct {
 	Budget    int                       // largest number of runs
+	Minimal   bool                      // go on beyond Budget, until no single fault can be removed
 	KeepTimes bool                      // faults keep their times and get no triggers
 	Progress  func(used int, best Plan) // if not nil, called after every run
 	Stop      func() bool               // if not nil, the search ends when it returns true, with the best plan so far
@@ -36,7 +38,7 @@ func Shrink(p Plan, budget int, progress func(used int, best Plan)) (Plan, Resul
 
 // ShrinkWith is Shrink with options. It first removes and simplifies faults, then removes clients,
 // difficult data and planned changes, shortens the run, and tries the faults again. At the end it looks for
-// triggers.
+// triggers. For a loss in mode lossless, each candidate that passes is repeated with an aimed power failure.
 func ShrinkWith(p Plan, o ShrinkOptions) (Plan, Result, int) {
 	s := &shrinker{budget: o.Budget, progress: o.Progress, best: p.Clone(), showing: o.Showing, stop: o.Stop, runner: o.Run}
 	s.result = s.run(p)
@@ -45,6 +47,7 @@ func ShrinkWith(p Plan, o ShrinkOptions) (Plan, Result, int) {
 		return s.best, s.result, 1
 	}
 	s.used = 1
+	s.aims = s.rule == run.LossRule && p.Engine == nil
 	if s.result.Described() && len(s.result.Violations) > 0 {
 		s.cheapen()
 	} else if p.Engine != nil {
@@ -61,8 +64,14 @@ func ShrinkWith(p Plan, o ShrinkOptions) (Plan, Result, int) {
 	s.changes()
 	s.time()
 	s.faults()
+	if s.aims {
+		s.keepAimed(o.Minimal)
+	}
 	if !o.KeepTimes {
 		s.addTriggers()
+	}
+	if o.Minimal {
+		s.singles()
 	}
 	return s.best, s.result, s.used
 }
@@ -77,7 +86,8 @@ type shrinker struct {
 	showing  func(*Result) bool
 	stop     func() bool
 	runner   func(Plan) Result
-	steady   int // number of disturbances with which the best plan still fails
+	steady   int  // number of disturbances with which the best plan still fails
+	aims     bool // candidates get an aimed power failure, which is in result.Plan but not in best
 }
 
 // same reports whether a result has what the search must keep: the rule that was violated first, or
@@ -93,6 +103,13 @@ func (s *shrinker) same(r *Result) bool {
 }
 
 func (s *shrinker) run(p Plan) Result {
+	if s.aims { // without some faults or clients, a record has the fewest copies at another time
+		return run.WithAim(p, s.runOnce)
+	}
+	return s.runOnce(p)
+}
+
+func (s *shrinker) runOnce(p Plan) Result {
 	if s.runner != nil {
 		return s.runner(p)
 	}
@@ -135,7 +152,7 @@ func (s *shrinker) try(p Plan) bool {
 	return ok
 }
 
-func (s *shrinker) faults() { s.faultsWithin(s.budget - s.used) }
+func (s *shrinker) faults() { s.faultsWithin(max(0, s.budget-s.used)) }
 
 func (s *shrinker) faultsWithin(runs int) {
 	faults.Shrink(s.best.Faults, runs, func(f faults.Schedule) bool {
@@ -143,6 +160,28 @@ func (s *shrinker) faultsWithin(runs int) {
 		p.Faults = slices.Clone(f)
 		return s.try(p)
 	})
+}
+
+// keepAimed makes the aimed power failure a part of the best plan, and shrinks that like any other.
+func (s *shrinker) keepAimed(minimal bool) {
+	if minimal {
+		s.singles()
+	}
+	s.best, s.aims = s.result.Plan.Clone(), false
+	s.faults()
+	s.time()
+}
+
+// singles removes faults one at a time, until none can be removed. The budget does not limit it.
+func (s *shrinker) singles() {
+	defer func(budget int) { s.budget = budget }(s.budget)
+	s.budget = math.MaxInt
+	for before := -1; before != len(s.best.Faults); {
+		before = len(s.best.Faults)
+		for i := before - 1; i >= 0; i-- {
+			s.edit(func(p *Plan) { p.Faults = slices.Delete(p.Faults, i, i+1) })
+		}
+	}
 }
 
 // clients removes clients that no fault names, one by one.

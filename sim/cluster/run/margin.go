@@ -2,6 +2,7 @@ package run
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 
@@ -23,6 +24,16 @@ type Margin struct {
 	// plan could have come then.
 	Broker string
 	At     clock.Instant
+}
+
+// Exposure is a time in which the newest acknowledged record of a partition is on a constant number of brokers that could become
+// its leader.
+type Exposure struct {
+	Partition   string // such as orders-0
+	Broker      string // a running one with a copy, the leader if possible
+	Copies, ISR int    // ISR is its size
+	Sent        bool   // the record is on its way to a follower, which gets it even if the leader fails
+	From, Until clock.Instant
 }
 
 // aimedFor is how long an aimed power failure lasts. Any time will do, because the next registration tells the controller of it.
@@ -47,7 +58,8 @@ type marginWatch struct {
 	index  map[view.TP]*watchedPartition
 	fewest int
 	best   window
-	healed bool // the faults of the plan have ended
+	healed bool           // the faults of the plan have ended
+	report func(Exposure) // may be nil
 }
 
 // logEnd is the end of a log or of a batch, with the leader epoch there.
@@ -62,7 +74,8 @@ type watchedPartition struct {
 	state   view.PartitionRegistered
 	logs    []logEnd // by node id
 	acked   logEnd
-	acksOne bool // a record was acknowledged with acks=1
+	served  int64 // the end of the latest records that a leader has sent to a follower
+	acksOne bool  // a record was acknowledged with acks=1
 	open    window
 }
 
@@ -70,7 +83,10 @@ type watchedPartition struct {
 type exposure struct {
 	copies int   // 0 if the state does not count
 	isr    int   // its size
+	sent   int   // 1 if the record is on its way to a follower, which then gets it even if the leader fails
 	broker int32 // a running one with a copy, the leader if possible; 0 if there is none
+
+	recovering bool // from a crash, so it does not count for the margin
 }
 
 // window is a time in which the exposure does not change.
@@ -79,13 +95,13 @@ type window struct {
 	from, until clock.Instant
 }
 
-// riskier prefers fewer copies, then a smaller ISR, and then a longer time, in which the acknowledgement reaches its producer.
+// riskier prefers fewer copies, then a smaller ISR, then a record that has not left its leader, and then a longer time.
 func (w window) riskier(than window) bool {
-	return than.copies == 0 || cmp.Or(w.copies-than.copies, w.isr-than.isr, cmp.Compare(than.until-than.from, w.until-w.from)) < 0
+	return than.copies == 0 || cmp.Or(w.copies-than.copies, w.isr-than.isr, w.sent-than.sent, cmp.Compare(than.until-than.from, w.until-w.from)) < 0
 }
 
-func newMarginWatch(w *world.Cluster) *marginWatch {
-	return &marginWatch{w: w, index: map[view.TP]*watchedPartition{}}
+func newMarginWatch(w *world.Cluster, report func(Exposure)) *marginWatch {
+	return &marginWatch{w: w, report: report, index: map[view.TP]*watchedPartition{}}
 }
 
 func (m *marginWatch) onMetadata(fact engine.Fact) {
@@ -110,9 +126,14 @@ func (m *marginWatch) onFact(node int32, fact engine.Fact) {
 	case *view.Appended:
 		m.logEnds(f.TP, node, logEnd{f.LeaderEpoch, f.Last + 1})
 	case view.Truncated:
-		m.logEnds(f.TP, node, logEnd{lastEpoch(f.Epochs), f.End})
+		m.logEnds(f.TP, node, logEnd{lastEpoch(f.Epochs), f.To})
 	case view.LogOpened:
 		m.logEnds(f.TP, node, logEnd{lastEpoch(f.Epochs), f.End})
+	case *view.FetchServed:
+		if p := m.index[f.TP]; p != nil && f.Follower >= 0 && f.End > f.From && (f.End > p.served || p.served > f.LEO) {
+			p.served = f.End
+			m.update(p)
+		}
 	case *view.ProduceAcked:
 		if p := m.index[f.TP]; p != nil && f.Acks != 0 {
 			p.acksOne = p.acksOne || f.Acks == 1
@@ -124,9 +145,10 @@ func (m *marginWatch) onFact(node int32, fact engine.Fact) {
 	}
 }
 
+// lastEpoch returns the epoch at the end of a log. An empty log matches any, because the records before its start are deleted, not lost.
 func lastEpoch(epochs []view.EpochStart) int32 {
 	if len(epochs) == 0 {
-		return -1
+		return math.MaxInt32
 	}
 	return epochs[len(epochs)-1].Epoch
 }
@@ -155,9 +177,10 @@ func (m *marginWatch) update(p *watchedPartition) {
 }
 
 func (m *marginWatch) exposure(p *watchedPartition) (e exposure) {
-	if p.acked.end == 0 || p.state.Removed || m.w.Crashed(0) != 0 {
+	if p.acked.end == 0 || p.state.Removed {
 		return e
 	}
+	e.recovering = m.w.Crashed(0) != 0
 	for _, electable := range [...][]int32{p.state.ISR, p.state.ELR} {
 		for _, id := range electable {
 			if !p.logs[id].reaches(p.acked) {
@@ -169,7 +192,9 @@ func (m *marginWatch) exposure(p *watchedPartition) (e exposure) {
 			}
 		}
 	}
-	e.isr = len(p.state.ISR)
+	if e.isr = len(p.state.ISR); e.copies < e.isr && p.served >= p.acked.end {
+		e.sent = 1
+	}
 	return e
 }
 
@@ -178,6 +203,12 @@ func (m *marginWatch) close(p *watchedPartition) {
 	w := p.open
 	w.until, p.open.from = m.w.Now(), m.w.Now()
 	if w.copies == 0 || w.until == w.from { // the facts of one event come one by one
+		return
+	}
+	if m.report != nil && w.broker != 0 {
+		m.report(Exposure{plan.PartitionName(p.state.Topic, p.state.Partition), plan.NodeName(w.broker), w.copies, w.isr, w.sent > 0, w.from, w.until})
+	}
+	if w.recovering {
 		return
 	}
 	m.fewest = min(cmp.Or(m.fewest, w.copies), w.copies)

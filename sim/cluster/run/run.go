@@ -51,6 +51,8 @@ type RunOptions struct {
 	Commits []string
 	// Margin measures Result.Margin. Mode lossless always does.
 	Margin bool
+	// OnExposure is called at the end of each Exposure, also during the recovery from a crash. It needs Margin.
+	OnExposure func(Exposure)
 	// OnFact is called for every fact, after the checkers.
 	OnFact func(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact)
 	// OnMetadata is called once for each committed change of a partition or a broker, after OnFact of the first node
@@ -216,7 +218,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 	}
 	r.Cluster = world.New(&p, hooks)
 	if (o.Margin || p.Mode == plan.Lossless) && p.Engine == nil {
-		r.margin = newMarginWatch(r.Cluster)
+		r.margin = newMarginWatch(r.Cluster, o.OnExposure)
 	}
 	if o.unpacked > 0 {
 		history.Pack(r.History, o.unpacked)
