@@ -243,7 +243,7 @@ func (t *clusterTrial) run(ctx context.Context) error {
 	}
 	var answers []strimzi.Answer
 	t.announce()
-	results := t.results(ctx)
+	results, aimed := t.results(ctx)
 	whole := len(results) == len(t.questions)*t.seeds
 	if !whole { // after an interrupt, leave out questions without a result for every seed
 		t.questions = t.questions[:len(results)/t.seeds]
@@ -251,6 +251,7 @@ func (t *clusterTrial) run(ctx context.Context) error {
 	for i, q := range t.questions {
 		runs := results[i*t.seeds : (i+1)*t.seeds]
 		answers = append(answers, t.c.Judge(q, runs))
+		answers[i].Aimed = aimed[i]
 		t.keepEngine(&answers[i], runs)
 	}
 	if t.disks && t.change != nil {
@@ -283,22 +284,30 @@ func (t *clusterTrial) run(ctx context.Context) error {
 	return nil
 }
 
-// results runs every question with every seed, with up to --jobs runs at the same time.
-func (t *clusterTrial) results(ctx context.Context) []run.Result {
-	out := make([]run.Result, 0, len(t.questions)*t.seeds)
+// results runs every question with every seed, with up to --jobs runs at the same time. It also returns the number of aimed
+// repeats of each question.
+func (t *clusterTrial) results(ctx context.Context) (out []run.Result, aimed []int) {
+	type seedResult struct {
+		worst run.Result
+		aimed int
+	}
+	out, aimed = make([]run.Result, 0, len(t.questions)*t.seeds), make([]int, len(t.questions))
 	watch := cli.StartProgress(t.errs, cap(out), "runs")
 	defer watch.End()
-	parallel.InOrder(ctx, cap(out), t.jobs, func(i int) run.Result {
-		p, err := t.c.Plan(t.questions[i/t.seeds], t.first+uint64(i%t.seeds), t.cluster.zones)
+	parallel.InOrder(ctx, cap(out), t.jobs, func(i int) (r seedResult) {
+		q := t.questions[i/t.seeds]
+		p, err := t.c.Plan(q, t.first+uint64(i%t.seeds), t.cluster.zones)
 		if err != nil { // choose has checked the plan of the first seed; other seeds only change values that are always valid
-			return run.Result{Plan: p, Verdict: run.Failed, Note: err.Error()}
+			return seedResult{worst: run.Result{Plan: p, Verdict: run.Failed, Note: err.Error()}}
 		}
-		return run.Run(p, t.questions[i/t.seeds].RunOptions(&p))
-	}, func(r run.Result) {
-		out = append(out, r)
+		r.worst, r.aimed = t.c.Run(q, p)
+		return r
+	}, func(r seedResult) {
+		aimed[len(out)/t.seeds] += r.aimed
+		out = append(out, r.worst)
 		watch.Set(len(out), "")
 	})
-	return out
+	return out, aimed
 }
 
 // replay returns the command that repeats the worst run of a question.

@@ -79,8 +79,12 @@ func (t *clusterTrial) print(answers []strimzi.Answer, replays []string) {
 	}
 	refilled := 0
 	var restricted []strimzi.Restriction
+	var aimed []int // of the questions that the cluster survives
 	for i := range answers {
 		a := &answers[i]
+		if a.Word == strimzi.Survives {
+			aimed = append(aimed, a.Aimed)
+		}
 		restricted = strimzi.MergeRestrictions(restricted, a.Restricted)
 		switch {
 		case a.Runs == 0:
@@ -104,7 +108,8 @@ func (t *clusterTrial) print(answers []strimzi.Answer, replays []string) {
 	if len(t.questions) > 0 {
 		t.out.Say(0, fmt.Sprintf("Lost: records acknowledged with acks=all, or commits of groups and transactions, in the worst of %s per row. "+
 			"No writes, no reads: the longest time without them; + means until the end of the run. A cluster blocks if clients wait longer than %v, "+
-			"the maximum time of a failover with its timeouts; nodes are down for longer than that.", times(t.seeds, "seed"), t.c.Failover()))
+			"the maximum time of a failover with its timeouts; nodes are down for longer than that.", times(t.seeds, "seed"), t.c.Failover())+
+			runsBehind(string(strimzi.Survives), t.seeds, aimed))
 		t.out.Say(0, "Not tried: a power failure of all nodes at once (see simrun matrix --faults power).")
 		t.sayEngine()
 	}
@@ -199,6 +204,7 @@ type answerJSON struct {
 	Name       string           `json:"name"`
 	Verdict    string           `json:"verdict"`
 	Runs       int              `json:"runs"`
+	Aimed      int              `json:"aimedRuns"` // in addition to Runs
 	Lost       int64            `json:"lost"`
 	Acked      int64            `json:"acked"`
 	NoWriteMs  int64            `json:"noWriteMs"`
@@ -233,7 +239,7 @@ func (t *clusterTrial) printJSON(answers []strimzi.Answer, replays []string) {
 			restricted = append(restricted, restrictedJSON{r.User, r.Client, r.Errors, r.Throttled.Ms()})
 		}
 		b, _ := json.Marshal(answerJSON{ // cannot fail: the struct has only strings and integers
-			Cluster: t.c.Name, Question: a.Question.Key, Name: a.Question.Name, Verdict: string(a.Word), Runs: a.Runs, Lost: a.Lost, Acked: a.Acked,
+			Cluster: t.c.Name, Question: a.Question.Key, Name: a.Question.Name, Verdict: string(a.Word), Runs: a.Runs, Aimed: a.Aimed, Lost: a.Lost, Acked: a.Acked,
 			NoWriteMs: a.Write.Length().Ms(), NoReadMs: a.Read.Length().Ms(), Reason: a.Reason,
 			Seed: plan.SeedString(a.Plan.Seed), Replay: replays[i], Restricted: restricted, Warnings: warnings, Assumptions: a.Assumptions,
 			engineJSON: t.onEngine[a.Question.Key],

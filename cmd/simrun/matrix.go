@@ -38,7 +38,7 @@ type matrixCommand struct {
 	todo    []matrix.Cell // those whose fault can happen
 }
 
-// matrixSeeds is the default number of runs of a cell.
+// matrixSeeds is the default number of seeds of a cell.
 const matrixSeeds = 3
 
 // alwaysVary are the settings that differ between the rows without --set and --vary.
@@ -55,6 +55,9 @@ with one kind of fault at a time. Each cell is the worst of its runs:
   safe    no record was lost, and the cluster continued without the failed node
   blocks  a partition could not be written or read until the node returned
   loses   acknowledged records were lost; with acks=0, records that were sent
+
+A seed that loses nothing runs again, with the fault at the instant when an
+acknowledged record has the fewest copies.
 
 With --set and --acks it shows one row: your settings. Settings that are not given
 have Kafka's defaults, except for three replicas.
@@ -208,15 +211,18 @@ func (m *matrixCommand) check() (err error) {
 // cell runs all seeds of a cell.
 func (m *matrixCommand) cell(r matrix.Row, f *matrix.Fault) matrix.Cell {
 	var runs []run.Result
+	aimed := 0
 	for i := range m.seeds {
 		p, err := matrix.PlanOn(m.engine, r, f, m.start+uint64(i))
 		if err != nil {
 			runs = append(runs, run.Result{Plan: p, Verdict: run.Failed, Note: err.Error()})
 			continue
 		}
-		runs = append(runs, run.Run(p, matrix.Options(f, &p)))
+		worst, repeats := matrix.Run(r, f, p)
+		runs, aimed = append(runs, worst), aimed+repeats
 	}
 	c := matrix.Judge(r, f, runs)
+	c.Aimed = aimed
 	if worst := xslices.Find(runs, func(r *run.Result) bool { return r.Plan.Seed == c.Plan.Seed }); worst != nil && worst.Logs != nil && c.Verdict != matrix.Safe {
 		if dir, err := saveLogs(defaultLogs, worst); err == nil {
 			c.Logs = dir
@@ -299,10 +305,29 @@ func (m *matrixCommand) print(out *cli.Screen, t *matrix.Table, cells []matrix.C
 	case t.Empty():
 		out.Say(9, "-        cannot happen: a partition has no follower")
 	}
-	out.Say(0, fmt.Sprintf("\nEach cell is the worst of %s.", times(m.seeds, "seed")))
+	safe := xslices.Filter(cells, func(c matrix.Cell) bool { return c.Verdict == matrix.Safe })
+	out.Say(0, fmt.Sprintf("\nEach cell is the worst of %s.", times(m.seeds, "seed"))+
+		runsBehind(matrix.Safe, m.seeds, xslices.Map(safe, func(c matrix.Cell) int { return c.Aimed })))
 	out.Say(0, "\n"+assumptionsText("Assumptions, and [the columns that depend on them]:", t.Assumptions, out.Width))
 	printEngineLimits(out, nil, run.Unchecked(m.engine))
 	m.printReasons(out, cells)
+}
+
+// runsBehind says, after a space, how many runs stand behind a good verdict. aimed has the repeats of each result with that verdict.
+func runsBehind(verdict string, seeds int, aimed []int) string {
+	if len(aimed) == 0 {
+		return ""
+	}
+	least, most := seeds+slices.Min(aimed), seeds+slices.Max(aimed)
+	runs := times(most, "run")
+	if least < most {
+		runs = fmt.Sprintf("%d to %s", least, runs)
+	}
+	text := fmt.Sprintf(" %q means no loss in %s, which is not a proof.", verdict, runs)
+	if most > seeds {
+		text += " They include repeats with the fault at the instant when a record has the fewest copies."
+	}
+	return text
 }
 
 // printReasons prints an example of each reason why cells are not safe.
@@ -360,6 +385,7 @@ type cellJSON struct {
 	Verdict  string            `json:"verdict"`
 	Seeds    int               `json:"seeds"`
 	NotSafe  int               `json:"notSafe"`
+	Aimed    int               `json:"aimedRuns"` // in addition to one run for each seed
 	Lost     int64             `json:"lost"`
 	Sent     int64             `json:"sent"`
 	BlockMs  int64             `json:"blockMs"`
@@ -378,7 +404,7 @@ func printCells(w io.Writer, cells []matrix.Cell) {
 	e.SetEscapeHTML(false)
 	for i := range cells {
 		c := &cells[i]
-		o := cellJSON{map[string]string{}, c.Fault.Key, c.Verdict, c.Seeds, c.Bad, c.Lost, c.Sent, c.BlockMs, c.Reason, c.Plan.String(), c.Assumptions(), run.Unchecked(c.Plan.Engine), c.Logs}
+		o := cellJSON{map[string]string{}, c.Fault.Key, c.Verdict, c.Seeds, c.Bad, c.Aimed, c.Lost, c.Sent, c.BlockMs, c.Reason, c.Plan.String(), c.Assumptions(), run.Unchecked(c.Plan.Engine), c.Logs}
 		for _, s := range c.Row {
 			o.Settings[s.Key] = s.Value
 		}

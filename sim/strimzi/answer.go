@@ -27,7 +27,8 @@ var words = []Word{Survives, Blocks, Loses, Broken}
 // Answer is the result of all runs of one question: that of the worst run.
 type Answer struct {
 	Question Question
-	Runs     int
+	Runs     int // one for each seed
+	Aimed    int // further runs with an aimed fault, see Cluster.Run; Judge leaves it to the caller
 	Word     Word
 	Lost     int64
 	Acked    int64

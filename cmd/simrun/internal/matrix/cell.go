@@ -59,8 +59,9 @@ type Cell struct {
 	Row     Row
 	Fault   *Fault
 	Verdict string
-	Seeds   int // number of runs
-	Bad     int // number of runs that were not safe
+	Seeds   int
+	Bad     int // number of seeds that were not safe
+	Aimed   int // number of further runs, with an aimed fault
 	Lost    int64
 	Sent    int64 // acknowledged records of the same run; with acks=0, records that were sent
 	BlockMs int64 // the longest time without writes or reads
@@ -69,8 +70,13 @@ type Cell struct {
 	Logs    string       // the directory with its logs on another engine, if the caller has saved them
 }
 
-// Options returns the options for a run of a cell.
-func Options(f *Fault, p *cluster.Plan) cluster.RunOptions { return f.question.RunOptions(p) }
+// Runs returns the number of runs behind the verdict.
+func (c *Cell) Runs() int { return c.Seeds + c.Aimed }
+
+// Run runs the plan of a cell for one seed, as strimzi.Cluster.Run does.
+func Run(r Row, f *Fault, p cluster.Plan) (worst cluster.Result, aimed int) {
+	return r.cluster().Run(f.question, p)
+}
 
 // Judge returns the cell for the results of its runs.
 func Judge(r Row, f *Fault, runs []cluster.Result) Cell {

@@ -110,7 +110,8 @@ func cell(t *testing.T, fault string, given ...cluster.Setting) Cell {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Judge(rows[0], f, []cluster.Result{cluster.Run(p, Options(f, &p))})
+	r, _ := Run(rows[0], f, p)
+	return Judge(rows[0], f, []cluster.Result{r})
 }
 
 func TestReasonsComeFromTheRun(t *testing.T) {
@@ -123,6 +124,26 @@ func TestReasonsComeFromTheRun(t *testing.T) {
 	} {
 		if c.Verdict != Loses || !strings.Contains(c.Reason, want) {
 			t.Errorf("%v, %s: %s: %s; want %q", c.Row, c.Fault.Key, c.Verdict, c.Reason, want)
+		}
+	}
+}
+
+// At a random time these faults lose a record of acks=1 in fewer than one of 20 seeds.
+func TestAimedFaultsFindRareLosses(t *testing.T) {
+	for _, fault := range []string{"restart", "away", "again", "pod", "roll"} {
+		c := cell(t, fault, cluster.Setting{Key: "acks", Value: "1"}, cluster.Setting{Key: minISR, Value: "2"})
+		if c.Verdict != Loses {
+			t.Errorf("%s with acks=1: %s", fault, c.Verdict)
+		}
+		if fault == "roll" { // too long to repeat
+			continue
+		}
+		saved, err := cluster.ParsePlan(c.Plan.String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r := cluster.Run(saved, cluster.RunOptions{}); r.Lost != c.Lost {
+			t.Errorf("%s: the plan of the cell loses %d records, not %d", fault, r.Lost, c.Lost)
 		}
 	}
 }
@@ -162,7 +183,7 @@ func TestPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	page := b.String()
-	if strings.Contains(page, "<script") || strings.Contains(page, "a <b>") || strings.Count(page, "<section") != 3 || strings.Count(page, "(ELR) are on") != 4 || !strings.Contains(page, "1 of 3 runs not safe. 5 of 9 records lost.") {
+	if strings.Contains(page, "<script") || strings.Contains(page, "a <b>") || strings.Count(page, "<section") != 3 || strings.Count(page, "(ELR) are on") != 4 || !strings.Contains(page, "1 of 3 seeds not safe. 5 of 9 records lost.") {
 		t.Error(page)
 	}
 }

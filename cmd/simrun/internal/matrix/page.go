@@ -16,7 +16,7 @@ var pageText string
 
 var page = template.Must(template.New("page").Funcs(template.FuncMap{
 	"join":  strings.Join,
-	"times": func(n int) string { return phrase.Count(n, "run") },
+	"count": phrase.Count[int],
 }).Parse(pageText))
 
 // WritePage writes the cells as a page for a browser. It needs no other file. The cells are those of Table.
