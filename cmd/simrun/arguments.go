@@ -2,7 +2,10 @@ package main
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
+
+	"github.com/spf13/pflag"
 
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
@@ -24,4 +27,22 @@ func planArg(file string) string {
 		file = "." + string(filepath.Separator) + file
 	}
 	return scenario.ShellWord(file)
+}
+
+// flagWords returns the flags of the command line as a user types them, each after a space.
+func flagWords(flags *pflag.FlagSet, without ...string) (line string) {
+	flags.Visit(func(f *pflag.Flag) {
+		switch list, isList := f.Value.(pflag.SliceValue); {
+		case slices.Contains(without, f.Name):
+		case isList:
+			line += repeated("--"+f.Name, list.GetSlice())
+		case f.NoOptDefVal == "":
+			line += repeated("--"+f.Name, []string{f.Value.String()})
+		case f.NoOptDefVal == f.Value.String():
+			line += " --" + f.Name
+		default:
+			line += " --" + f.Name + "=" + f.Value.String()
+		}
+	})
+	return line
 }

@@ -80,14 +80,14 @@ func printEngineLimits(s *cli.Screen, notes, unchecked []string) {
 	}
 }
 
-// defaultLogs is the directory for the artifacts of runs on other engines.
+// defaultLogs is the directory for the plans and logs of failed runs.
 const defaultLogs = engines.DefaultLogs
 
-// saveLogs writes the plan of a run on another engine and the output of its nodes. It returns their directory.
+// saveLogs writes the plan of a run, and on another engine the output of its nodes. It returns their directory.
 func saveLogs(root string, r *run.Result) (string, error) {
 	dir := filepath.Join(root, fmt.Sprintf("%#x-%08x", r.Plan.Seed, uint32(r.Hash)))
 	if err := failure.WriteLogs(dir, r); err != nil {
-		return "", fmt.Errorf("the logs of the nodes are not saved: %w", err)
+		return "", fmt.Errorf("the plan and the logs are not saved: %w", err)
 	}
 	return dir, nil
 }

@@ -72,7 +72,7 @@ Kafka. If --for ends earlier, there is no verdict, and the exit status is 3.`,
 	f.StringVar(&h.corpus, "corpus", "", "`directory` for plans that reached something new, and for failures")
 	f.StringSliceVar(&h.scenarios, "scenario", []string{plan.All}, "`names` of scenarios (see simrun scenarios); with --engine the default is situations")
 	f.StringVar(&h.plan.duration, "virtual", plan.DefaultFor.String(), "virtual `time` of the fault phase of new plans")
-	f.StringVar(&h.plan.mode, "mode", "", "budget or unbounded (default: half of the seeds each; unbounded for situations)")
+	f.StringVar(&h.plan.mode, "mode", "", "budget, lossless or unbounded, as in simrun run (default: budget and unbounded for half of the seeds each; unbounded for situations)")
 	h.plan.registerBrokers(f)
 	h.plan.registerEngine(f)
 	h.plan.forFlag = f.Lookup("virtual")

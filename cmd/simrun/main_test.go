@@ -50,7 +50,8 @@ func TestWrongUsageExitsTwoAndShowsAValidForm(t *testing.T) {
 		{[]string{"run", "--for", "99h"}, "at most"},
 		{[]string{"run", "--brokers", "0"}, "at least 1"},
 		{[]string{"run", "--brokers", "77"}, "a cluster has 1 to"},
-		{[]string{"run", "--mode", "wild"}, "neither budget nor unbounded"},
+		{[]string{"run", "--mode", "wild"}, "none of budget, lossless, unbounded"},
+		{[]string{"run", "--mode", "lossless", "--engine", "kafka:4.4.0"}, "needs Trial's own engine"},
 		{[]string{"run", "--scenario", "none"}, "known are mixed"},
 		{[]string{"run", "--acks", "2"}, "none of 0, 1, all"},
 		{[]string{"run", "--set", "min.insync.replicas"}, "config=value"},
@@ -107,17 +108,17 @@ func TestWrongUsageExitsTwoAndShowsAValidForm(t *testing.T) {
 // Flags must change a plan file in the same way as a plan that is generated from a
 // seed.
 func TestFlagsChangeAPlanFile(t *testing.T) {
-	_, text, _ := simrun(t, "replay", "7", "--for", "5s", "--scenario", "calm")
+	_, text, _ := simrun(t, "replay", "-v", "7", "--for", "5s", "--scenario", "calm")
 	text = text[:strings.Index(text, "\nhash")]
 	saved := filepath.Join(t.TempDir(), "saved by an editor.plan")
 	if err := os.WriteFile(saved, []byte("\xef\xbb\xbf"+strings.ReplaceAll(text, "\n", "\r\n")), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	code, out, errs := simrun(t, "replay", saved, "--set", "min.insync.replicas=1", "--acks", "1", "--for", "4s")
+	code, out, errs := simrun(t, "replay", "-v", saved, "--set", "min.insync.replicas=1", "--acks", "1", "--for", "4s")
 	if code != cli.ExitPass || !strings.Contains(out, "min.insync.replicas=1") || !strings.Contains(out, "acks=1") || !strings.Contains(out, "for      4s") {
 		t.Errorf("exit %d\n%s%s", code, out, errs)
 	}
-	if _, again, _ := simrun(t, "replay", saved); !strings.HasPrefix(again, text) {
+	if _, again, _ := simrun(t, "replay", "-v", saved); !strings.HasPrefix(again, text) {
 		t.Errorf("without flags the plan has changed:\n%s\nwant\n%s", again, text)
 	}
 }
@@ -183,7 +184,7 @@ func TestSummaryAndReplayAgree(t *testing.T) {
 		t.Fatalf("exit %d:\n%s%s", code, out, errs)
 	}
 	trace := filepath.Join(t.TempDir(), "trace")
-	code, out, errs = simrun(t, "replay", "1", "--for", "5s", "--scenario", "calm", "--trace", trace)
+	code, out, errs = simrun(t, "replay", "-v", "1", "--for", "5s", "--scenario", "calm", "--trace", trace)
 	if code != cli.ExitPass || !strings.HasSuffix(strings.TrimSpace(out), "pass") {
 		t.Fatalf("exit %d:\n%s%s", code, out, errs)
 	}
@@ -195,7 +196,7 @@ func TestSummaryAndReplayAgree(t *testing.T) {
 	if err := os.WriteFile(plan, []byte(out[:strings.Index(out, "\nhash")]), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	_, again, _ := simrun(t, "replay", plan)
+	_, again, _ := simrun(t, "replay", "-v", plan)
 	if again != out {
 		t.Errorf("the printed plan replays differently:\n%s\nthen\n%s", out, again)
 	}

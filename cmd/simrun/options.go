@@ -69,7 +69,7 @@ func (p *planFlags) register(f *pflag.FlagSet) {
 	f.StringVar(&p.duration, "for", plan.DefaultFor.String(), "virtual `time` of the fault phase, as in 30s or 2m")
 	p.registerBrokers(f)
 	p.registerEngine(f)
-	f.StringVar(&p.mode, "mode", string(plan.Budget), "budget: only faults that Kafka's guarantees must survive; unbounded: any")
+	f.StringVar(&p.mode, "mode", string(plan.Budget), "budget: only faults that these configs must survive; lossless: any delays and one crash at a time, and a lost record fails; unbounded: any faults")
 	f.StringVar(&p.scenario, "scenario", cmp.Or(p.scenario, plan.Mixed), "`name` of a scenario (see simrun scenarios)")
 	f.StringArrayVar(&p.set, "set", nil, "topic or broker config as `config=value`, by Kafka's name; repeatable")
 	f.StringVar(&p.acks, "acks", "", "acks of every producer: 0, 1 or all (default: chosen by the seed)")
@@ -94,6 +94,10 @@ func (p *planFlags) options() (scenario.Options, error) {
 	}
 	if o.Set, err = parseSet(p.set); err != nil {
 		return o, err
+	}
+	if mode == plan.Lossless && engines.IsOther(p.engine) {
+		return o, usagef("--mode lossless needs Trial's own engine, because it reads the state of the brokers to aim a power failure; " +
+			"to confirm a loss on another engine, replay its plan file with --engine")
 	}
 	err = p.addEngine(&o)
 	return o, err

@@ -11,10 +11,8 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/cmd/simrun/internal/planfile"
 	"trial/engine"
 	"trial/internal/cli"
-	"trial/internal/input"
 	"trial/internal/lessgc"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -22,31 +20,6 @@ import (
 	"trial/sim/report/failure"
 	"trial/sim/report/recording"
 )
-
-// loadPlan returns the plan of a seed or of a plan file, with the options applied. The
-// argument "-" reads a plan from standard input.
-func loadPlan(cmd *cobra.Command, arg string, flags *planFlags) (plan.Plan, error) {
-	if seed, err := plan.ParseSeed(arg); err == nil {
-		opts, err := flags.options()
-		if err != nil {
-			return plan.Plan{}, err
-		}
-		p, err := scenario.Draw(seed, opts)
-		if err != nil {
-			return p, input.Wrong(err)
-		}
-		return p, nil
-	}
-	text, err := planfile.Read(cmd.InOrStdin(), arg)
-	if err != nil {
-		return plan.Plan{}, usagef("%q is neither a seed nor a readable plan file: %w", arg, err)
-	}
-	p, err := plan.ParseFor(text, flags.engine)
-	if err != nil {
-		return p, usagef("%s: %w", arg, err)
-	}
-	return p, flags.override(cmd.Flags(), &p, arg)
-}
 
 func newReplay() *cobra.Command {
 	var (
@@ -57,7 +30,12 @@ func newReplay() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "replay SEED|PLAN",
 		Short: "Run one seed or plan again, with its trace",
-		Args:  oneArg("a seed or a plan file"),
+		Long: `replay runs a seed or a plan file, and prints the result. A seed needs the flags
+of its run, and its scenario: the default is mixed here, but core in simrun run.
+With -v the output begins with the plan, up to the first empty line.`,
+		Example: `  simrun replay 0x2a --scenario core
+  simrun replay 0x2a --scenario core -v | sed '/^$/q' > 0x2a.plan`,
+		Args: oneArg("a seed or a plan file"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			p, err := loadPlan(cmd, args[0], &flags)
 			if err != nil {
@@ -98,7 +76,7 @@ func newReplay() *cobra.Command {
 	cmd.Flags().StringVar(&trace, "trace", "", "write the trace to `FILE`, - for standard output")
 	cmd.Flags().StringVar(&until, "until", "", "stop after the event with this `NUMBER`")
 	cmd.Flags().StringVar(&html, "html", "", "write the timeline of the run to `FILE`, a page for a browser")
-	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a failure of your own broker, also print the plan, all violations and the whole story")
+	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "also print the plan; for a failure of your own broker, all violations and the whole story")
 	flags.register(cmd.Flags())
 	return cmd
 }
@@ -128,7 +106,7 @@ func openTrace(ro *run.RunOptions, path string, stdout io.Writer) (func() error,
 	return f.Close, nil
 }
 
-// describe prints a plan and the result of its run. Stories replace most of that, unless it is verbose.
+// describe prints the result of a run, after its plan if it is verbose. Otherwise stories replace most of the result.
 func describe(w io.Writer, r run.Result, stories string, verbose bool) error {
 	out := cli.NewScreen(w)
 	if stories != "" && !verbose {
@@ -140,8 +118,14 @@ func describe(w io.Writer, r run.Result, stories string, verbose bool) error {
 		out.Say(4, out.Verdict(r.Sentence()))
 		return cli.ErrVerdict
 	}
-	out.Plan(r.Plan.String())
-	out.Say(4, fmt.Sprintf("\nhash %s, %s events, %v virtual", plan.SeedString(r.Hash), group(r.Events), r.Virtual))
+	if verbose {
+		out.Plan(r.Plan.String() + "\n")
+	} else {
+		p := &r.Plan
+		out.Say(4, fmt.Sprintf("%s\nseed %s, scenario %s, mode %s, %s; -v prints the plan",
+			out.Verdict(headline(&r)), shortSeed(p.Seed), p.Scenario, p.Mode, times(len(p.Faults), "fault")))
+	}
+	out.Say(4, fmt.Sprintf("hash %s, %s events, %v virtual", plan.SeedString(r.Hash), group(r.Events), r.Virtual))
 	out.Say(4, acknowledged(&r))
 	for _, x := range r.Restricted {
 		out.Say(8, "    "+x.String())
@@ -168,6 +152,11 @@ func describe(w io.Writer, r run.Result, stories string, verbose bool) error {
 	printEngineLimits(out, r.Notes, r.Unchecked)
 	printDifferences(out, &r)
 	printLogs(out, "", &r)
+	if r.Plan.Mode == plan.Lossless {
+		var d durability
+		d.add(&r)
+		d.print(out, "", r.Failed())
+	}
 	for _, v := range r.Violations {
 		out.Say(4, fmt.Sprintf("%s at %v: %s", checks.RuleTitle(v.Rule), v.At, v.Reason))
 		for _, e := range v.Events {

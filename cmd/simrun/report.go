@@ -67,6 +67,10 @@ type seedJSON struct {
 
 	Allowed map[string]int64 `json:"allowed,omitempty"` // lost, duplicated or reordered records that are allowed, by loss case
 
+	// Only in mode lossless. Margin is the fewest brokers that had an acknowledged record and could become leader.
+	Margin int          `json:"margin,omitempty"`
+	Unsafe []unsafeJSON `json:"unsafe,omitempty"`
+
 	Probes map[string]int64 `json:"probes"` // the rare situations that the run reached, with the number of times
 
 	// Only with another engine. Logs is the directory with the logs of a failed run.
@@ -146,6 +150,7 @@ func newSeedJSON(t *timed) seedJSON {
 		Lost: t.Lost, Duplicated: t.Duplicated, Faults: t.Faults, Blackouts: t.Blackouts,
 		Scenario: t.Plan.Scenario, Activity: t.Activity, Suspended: t.LogStates.Suspended(), Summary: failure.Of(&t.Result),
 		Excused: t.Excused, CheckedNothing: checkedNothing(&t.Result),
+		Margin: t.Margin.Copies, Unsafe: xslices.Map(t.Risks, func(r run.Risk) unsafeJSON { return unsafeJSON(r) }),
 	}
 	for _, a := range t.Allowed {
 		if o.Allowed == nil {
@@ -203,6 +208,10 @@ type textReport struct {
 	excused int // seeds that pass with accepted failures
 	lossy   int // seeds that violate L3
 
+	durability durability   // only in mode lossless
+	firsts     []run.Result // on Trial's own engine, the first failure of each rule
+	further    int          // its other failures
+
 	fewest, most int32 // brokers in a plan
 	had          subjectsOfPlans
 }
@@ -216,11 +225,14 @@ func (r *textReport) seed(t timed) {
 	}
 	switch {
 	case !t.Failed():
+	case t.Plan.Engine == nil && !r.verbose:
+		r.printFailedSeed(&t.Result)
 	case t.Described() && t.Verdict == run.Failed && len(t.Violations) > 0 && !r.verbose: // shrink reports its kinds
 		if r.failed == 1 {
 			r.out.Say(4, "seed "+shortSeed(t.Plan.Seed)+"  "+r.out.Verdict("fail: rule "+checks.RuleTitle(t.First())))
 		}
 	default:
+		r.keepFirst(&t.Result)
 		r.out.Say(4, "seed "+shortSeed(t.Plan.Seed)+"  "+r.out.Verdict(t.Sentence()))
 		verbs := []string{"replay", "explain", "shrink"}
 		if t.Described() { // this command does the other two
@@ -238,6 +250,7 @@ func (r *textReport) seed(t timed) {
 }
 
 func (r *textReport) shrink(ctx context.Context, within time.Duration, progress io.Writer) {
+	r.explainFirsts(ctx, progress)
 	if r.sum.Kinds() == 0 {
 		return
 	}
@@ -284,6 +297,7 @@ func (r *textReport) add(t *run.Result) {
 	}
 	r.verdicts[t.Verdict]++
 	r.had.add(t)
+	r.durability.add(t)
 	if !t.Failed() && t.Accepted != nil {
 		r.excused++
 	}
@@ -369,6 +383,7 @@ func (r *textReport) printSeeds(wall time.Duration) {
 	r.printChecked()
 	r.out.Say(4, fmt.Sprintf("  %s records acknowledged, %s delivered; %s power failures of brokers", group(total.Acked), group(total.Delivered), group(total.Blackouts)))
 	r.printLosses()
+	r.printLossless()
 	r.printDuplicates()
 	r.printUnmarked()
 	printEngineLimits(r.out, total.Notes, run.Unchecked(p.Engine))
@@ -396,17 +411,37 @@ func (r *textReport) printForbiddenLosses() {
 	}
 }
 
+// lostNothing reports whether the runs show that no record was lost. Other rules show losses, too, and a failed run may lack its final read.
+func (r *textReport) lostNothing() bool { return len(r.losses) == 0 && r.failed+r.excused == 0 }
+
 // printLosses prints how many records were lost and why that is allowed.
 func (r *textReport) printLosses() {
 	r.printForbiddenLosses()
-	if len(r.losses) == 0 && r.failed+r.excused == 0 { // other rules show losses, too, and a failed run may lack its final read
+	if r.lostNothing() {
 		r.out.Say(4, "  none of them was lost")
+	}
+	if r.plan.Mode == plan.Lossless && r.failed > 0 { // these losses are not allowed
+		return
 	}
 	for _, c := range r.losses {
 		r.out.Say(4, fmt.Sprintf("  %s in %d of %d seeds, allowed %s", c.words(&r.total), c.seeds, r.seeds, c.why()))
 		for _, verb := range []string{"replay", "explain"} {
 			r.replay(4, verb, c.example)
 		}
+	}
+}
+
+// printLossless prints what mode lossless has found, or that it would fail the losses of these runs.
+func (r *textReport) printLossless() {
+	switch {
+	case r.plan.Mode == plan.Lossless:
+		d := r.durability
+		if loss := xslices.Find(r.firsts, func(f *run.Result) bool { return f.First() == run.LossRule }); loss != nil {
+			d = d.without(loss.Risks) // its report has them
+		}
+		d.print(r.out, "  ", r.failed > 0)
+	case len(r.losses) > 0 && r.plan.Engine == nil:
+		r.out.Say(4, "  with --mode lossless, a lost record fails the run")
 	}
 }
 

@@ -55,8 +55,9 @@ func (r *textReport) printBrief() {
 	if r.failed == 0 {
 		r.printClaims()
 		r.printList("left out", leftOut, "; ")
-		r.printList("allowed by Kafka", r.allowed(), "; ")
+		r.printAllowed()
 	}
+	r.printLossless()
 	var differences []string
 	for _, d := range r.sum.Differences {
 		differences = xslices.AppendNew(differences, strings.TrimPrefix(checks.RuleTitle(d.Rule), d.Rule+" "))
@@ -96,22 +97,27 @@ func (r *textReport) printClaims() {
 	r.printList("not checked", unchecked, ", ")
 }
 
-// allowed returns the losses and duplicates that fail no run.
-func (r *textReport) allowed() (list []string) {
+// printAllowed prints the losses and duplicates that fail no run.
+func (r *textReport) printAllowed() {
+	if r.lostNothing() {
+		r.out.Say(4, "  no acknowledged record was lost")
+	}
 	for _, c := range r.losses {
-		list = append(list, phrase.Count(c.lost, "record")+" lost "+c.why())
+		r.out.Say(4, fmt.Sprintf("  allowed by Kafka: %s lost %s, in %s", phrase.Count(c.lost, "record"), c.why(), phrase.Count(c.seeds, "seed")))
+		r.replay(4, "replay", c.example)
 	}
-	if list == nil && r.excused == 0 { // an accepted failure may be a loss
-		list = []string{"some losses, as with acks=1, but no record was lost"}
-	}
-	for _, c := range r.duplicates {
-		list = append(list, fmt.Sprintf("%s written twice by its idempotent producer (%s)", phrase.Count(c.lost, "record"), c.of))
-	}
+	weak := xslices.Map(r.duplicates, func(c lossCause) string {
+		return fmt.Sprintf("%s written twice by an idempotent producer (%s)", phrase.Count(c.lost, "record"), c.of)
+	})
 	effects := xslices.Map(r.unmarked, func(c lossCause) string { return phrase.Count(c.lost, "record") + " " + c.of })
 	if len(effects) > 0 {
-		list = append(list, phrase.List(effects, "and")+", because a transaction marker was missing")
+		weak = append(weak, phrase.List(effects, "and")+", because Kafka can drop a transaction marker")
 	}
-	return list
+	if r.plan.Engine == nil {
+		r.printList("real weaknesses of Kafka, which Trial imitates", weak, "; ")
+	} else {
+		r.printList("known weaknesses of Kafka", weak, "; ")
+	}
 }
 
 // splitNotes returns the subjects of the notes "left out: SUBJECT: REASON", and the other notes. It only shortens them for the reader.

@@ -13,7 +13,7 @@ import (
 
 func TestAPassIsBriefAndClaimsOnlyWhatRan(t *testing.T) {
 	for acks, want := range map[string]string{
-		"all": `more checked: losses with acks=all.* not checked: consumer groups, transactions.*recovery after faults.* allowed by Kafka: `,
+		"all": `more checked: losses with acks=all.* not checked: consumer groups, transactions.*recovery after faults.* no acknowledged record was lost`,
 		"1":   `not checked: losses with acks=all`,
 	} {
 		code, out, errs := simrun(t, "run", "--seeds", "1", "--for", "2s", "--scenario", "light", "--acks", acks)

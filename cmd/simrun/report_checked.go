@@ -66,7 +66,7 @@ func checkedNothing(r *run.Result) (rules []string) {
 }
 
 var weaknesses = map[string]string{
-	checks.CaseDeletedTopic: "deleted or recreated topics", checks.CaseRestoredRecords: "restored records", checks.CaseMissingMarker: "missing markers",
+	checks.CaseDeletedTopic: "deleted or recreated topics", checks.CaseRestoredRecords: "restored records", checks.CaseMissingMarker: "missing transaction markers",
 }
 
 // printExcused prints a line for each weakness of Kafka that has excused checks.
@@ -74,9 +74,9 @@ func printExcused(out *cli.Screen, indent string, excused checks.Excused) {
 	for _, c := range slices.Sorted(maps.Keys(excused)) {
 		var counts []string
 		for _, rule := range slices.SortedFunc(maps.Keys(excused[c]), checks.CompareRules) {
-			counts = append(counts, fmt.Sprintf("%s (%s)", rule, group(excused[c][rule])))
+			counts = append(counts, fmt.Sprintf("%s (%s)", checks.RuleTitle(rule), group(excused[c][rule])))
 		}
-		out.Say(2*len(indent), fmt.Sprintf("%schecks excused by %s, case %s: %s", indent, weaknesses[c], c, strings.Join(counts, ", ")))
+		out.Say(2*len(indent), fmt.Sprintf("%schecks waived after %s, a known weakness of Kafka (loss case %s): %s", indent, weaknesses[c], c, strings.Join(counts, "; ")))
 	}
 }
 

@@ -53,7 +53,12 @@ func newRun() *cobra.Command {
 		Short: "Test brokers under faults, and check Kafka's guarantees",
 		Long: `run expands each seed into a plan, runs it, and checks the result. The default
 scenario has replication, consumer groups with stalled heartbeats, and
-transactions. With the default flags, a failure is a bug in Trial.
+transactions. With the default flags, a failure is a bug in Trial. The first
+failure of each rule is shrunk and explained.
+
+--mode lossless tests whether your settings can lose acknowledged records. Nodes
+are delayed, partitioned and shut down, and one at a time may crash. A seed that
+passes runs again with a power failure when a record has the fewest copies.
 
 --engine tests another broker. The default then has 2 seeds on Apache Kafka,
 and 10 on a broker from your own description. Such a broker also fails if it
@@ -61,6 +66,8 @@ announces a feature that does not work.
 
 Exit status: 0 if every seed passed, 1 for any other verdict, 2 for wrong usage,
 3 for no verdict, because a run has reached its limit of real time.`,
+		Example: `  simrun run
+  simrun run --mode lossless --acks all --set min.insync.replicas=1`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return r.run(cmd) },
 	}
@@ -73,7 +80,7 @@ func (r *runCommand) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	r.common(f, 125)
 	f.BoolVar(&r.verify, "verify", false, "run every seed twice and compare (default: one in 64)")
-	f.BoolVarP(&r.verbose, "verbose", "v", false, "also print the counts of the rules, a seed for each allowed loss, and the whole story of each failure")
+	f.BoolVarP(&r.verbose, "verbose", "v", false, "also print the counts of the rules, each failed seed with its commands, and the whole story of each failure")
 	r.plan.scenario = plan.Core
 	r.plan.register(f)
 }
@@ -221,12 +228,11 @@ func (r *runCommand) one(seed uint64, opts scenario.Options, i int, limit time.D
 	if tells {
 		o = rec.Options()
 	}
-	if r.verify || i%verifyOneIn == 0 && opts.Engine == nil {
-		rec.Result = run.Verify(p, o)
-	} else {
-		o.Cancelled = func() bool { return limit != 0 && time.Since(start) > limit }
-		rec.Result = run.Run(p, o)
+	once := run.Verify
+	if !r.verify && (i%verifyOneIn != 0 || opts.Engine != nil) {
+		once, o.Cancelled = run.Run, func() bool { return limit != 0 && time.Since(start) > limit }
 	}
+	rec.Result = run.WithAim(p, func(p plan.Plan) run.Result { return once(p, o) })
 	t := timed{Result: rec.Result, wall: time.Since(start)}
 	if tells && t.Failed() {
 		t.recorded = rec
@@ -244,7 +250,7 @@ func (r *runCommand) reporter(stdout io.Writer, watch *cli.Progress, opts scenar
 // reporter receives the result of every seed, in order, and a call at the end.
 type reporter interface {
 	seed(timed)
-	// shrink reports each kind of failure of a described engine, after the last seed.
+	// shrink reports each kind of failure, after the last seed. The time limits only those of a described engine.
 	shrink(ctx context.Context, within time.Duration, progress io.Writer)
 	end(wall time.Duration)
 }

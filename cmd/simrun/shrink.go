@@ -32,6 +32,7 @@ file for seeds/: what failed, in one sentence, a place for a description, and
 the expected result. With --loses or --reaches it shrinks a plan that passes and
 shows a rare case.
 
+It ends when no single fault can be removed, unless --budget limits it.
 On another engine the defaults are --keep-times and --budget ` + fmt.Sprint(hunt.EngineShrinkBudget) + ".",
 		Args: oneArg("a seed or a plan file"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -42,15 +43,19 @@ On another engine the defaults are --keep-times and --budget ` + fmt.Sprint(hunt
 			if err != nil {
 				return err
 			}
-			if f := cmd.Flags(); p.Engine != nil {
+			f := cmd.Flags()
+			if p.Engine != nil {
 				if keepTimes = keepTimes || !f.Changed("keep-times"); !f.Changed("budget") {
 					budget = hunt.EngineShrinkBudget
 				}
 			}
 			ctx, stop := cli.Interruptible(cmd)
 			defer stop()
-			watch := cli.StartProgress(cmd.ErrOrStderr(), budget, "runs at most")
-			o := cluster.ShrinkOptions{Budget: budget, KeepTimes: keepTimes, Stop: func() bool { return ctx.Err() != nil }}
+			watch := cli.StartProgress(cmd.ErrOrStderr(), 0, "runs")
+			o := cluster.ShrinkOptions{Budget: budget, Minimal: p.Engine == nil && !f.Changed("budget"), KeepTimes: keepTimes, Stop: func() bool { return ctx.Err() != nil }}
+			if !o.Minimal {
+				watch.Expect(budget)
+			}
 			var series engines.Series
 			defer series.Close()
 			if cold {
@@ -73,7 +78,7 @@ On another engine the defaults are --keep-times and --budget ` + fmt.Sprint(hunt
 		},
 	}
 	cmd.Flags().StringVarP(&out, "output", "o", "", "write the shrunk plan to `FILE`")
-	cmd.Flags().IntVar(&budget, "budget", cluster.ShrinkBudget, "maximum number of candidate runs")
+	cmd.Flags().IntVar(&budget, "budget", cluster.ShrinkBudget, "maximum number of candidate runs; without this flag, single faults are removed beyond it")
 	cmd.Flags().BoolVar(&keepTimes, "keep-times", false, "keep the times of the faults: no triggers such as \"after 3 acks of t-0\"")
 	cmd.Flags().BoolVar(&cold, "cold", false, "start the brokers of another engine for each run, not from a copy")
 	cmd.Flags().StringVar(&show.row, "loses", "", "shrink a plan that passes and shows this loss `CASE`, as in C2")
@@ -156,7 +161,7 @@ func shrink(w *cli.Screen, p plan.Plan, o cluster.ShrinkOptions, show shrinkGoal
 
 // printLimit says if the search has used all its runs.
 func printLimit(w *cli.Screen, used int, o cluster.ShrinkOptions) {
-	if used >= o.Budget {
+	if used >= o.Budget && !o.Minimal {
 		w.Say(4, fmt.Sprintf("shrinking has reached its limit (--budget %d): there may be a smaller plan", o.Budget))
 	}
 }

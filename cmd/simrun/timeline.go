@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -14,7 +13,6 @@ import (
 	"trial/internal/phrase"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/cluster/scenario"
 	"trial/sim/report/failure"
 	"trial/sim/report/recording"
 	"trial/sim/report/timeline"
@@ -116,18 +114,5 @@ func replayLine(flags *pflag.FlagSet, arg string) string {
 	if arg == "-" {
 		arg = "run.plan"
 	}
-	line := cli.Command("simrun replay " + argument(arg))
-	flags.Visit(func(f *pflag.Flag) {
-		if f.Name == "html" || f.Name == "trace" || f.Name == "until" || f.Name == "verbose" {
-			return
-		}
-		values := []string{f.Value.String()}
-		if list, ok := f.Value.(pflag.SliceValue); ok {
-			values = list.GetSlice()
-		}
-		for _, v := range values {
-			line += " --" + f.Name + " " + scenario.ShellWord(v)
-		}
-	})
-	return strings.TrimSpace(line)
+	return cli.Command("simrun replay "+argument(arg)) + flagWords(flags, "html", "trace", "until", "verbose")
 }

@@ -8,6 +8,7 @@ import (
 
 	"trial/checks"
 	"trial/cmd/simrun/internal/explore"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/situation"
 	"trial/sim/engines"
@@ -170,6 +171,11 @@ func (h *Hunt) nextPlan(ctx context.Context) (func(context.Context) *outcome, er
 			o.result = h.series.RunWith(t.Plan, observe)
 		} else {
 			o.result = run.Run(t.Plan, observe())
+		}
+		if aimed, ok := run.Aim(t.Plan, o.result.Margin); ok && t.Plan.Mode == plan.Lossless && !o.result.Failed() {
+			if res := run.Run(aimed, run.RunOptions{}); res.Failed() {
+				o.trial.Plan, o.result = aimed, res
+			}
 		}
 		if o.recorded != nil {
 			o.recorded.Result = o.result

@@ -1,0 +1,106 @@
+package main
+
+import (
+	"encoding/json"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"trial/checks"
+	"trial/internal/cli"
+	"trial/internal/testkit/trytest"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
+)
+
+// calmLossless is a seed whose only fault is the aimed one.
+const calmLossless = " --scenario calm --for 3s --mode lossless"
+
+func TestALosslessPassStatesItsMargin(t *testing.T) {
+	code, out, errs := simrun(t, strings.Fields("run --seeds 1"+calmLossless)...)
+	trytest.Expect(t, code, trytest.Unbroken(out+errs), cli.ExitPass, "1 pass of 1", "1 faults? injected", "margin: .* at least [23] brokers")
+}
+
+func TestReplayOfALosslessSeedHasTheAimedFault(t *testing.T) {
+	code, out, errs := simrun(t, strings.Fields("run --seeds 1 --json --acks 1"+calmLossless)...)
+	var got seedJSON
+	if err := json.Unmarshal([]byte(out), &got); err != nil {
+		t.Fatal(err, errs)
+	}
+	if code != cli.ExitFail || got.Blackouts != 1 || got.Margin != 1 || len(got.Unsafe) != 1 || got.Unsafe[0].Fix != "acks=all" {
+		t.Errorf("exit %d: %s", code, out)
+	}
+	code, out, _ = simrun(t, strings.Fields("replay 1 --acks 1"+calmLossless)...)
+	trytest.Expect(t, code, out, cli.ExitFail, `^fail: rule LOSS`, got.Hash)
+}
+
+func TestAHuntAimsInModeLossless(t *testing.T) {
+	code, out, errs := simrun(t, strings.Fields("hunt --seeds 1 --acks 1 --scenario calm --virtual 3s --mode lossless")...)
+	trytest.Expect(t, code, out+errs, cli.ExitFail, "LOSS")
+}
+
+func TestAFailureIsShrunkAndExplained(t *testing.T) {
+	t.Chdir(t.TempDir())
+	code, out, errs := simrun(t, strings.Fields("run --seeds 1 --scenario acks-one --for 5s --mode lossless --acks 1")...)
+	trytest.Expect(t, code, out+errs, cli.ExitFail, `Record \S+ was acknowledged with acks=1`, `faults to [12]:`, "unsafe: acks=1", "needs: ")
+	file := regexp.MustCompile(`replay (\S+\.plan)`).FindStringSubmatch(out)
+	if file == nil {
+		t.Fatalf("no plan file in:\n%s", out)
+	}
+	code, out, _ = simrun(t, "replay", file[1])
+	trytest.Expect(t, code, out, cli.ExitFail, "^fail: rule LOSS")
+}
+
+func TestManyFailedSeedsTakeFewLines(t *testing.T) {
+	var out strings.Builder
+	r := textReport{out: cli.NewScreen(&out), progress: cli.StartProgress(io.Discard, 0, "")}
+	defer r.progress.End()
+	for seed := range uint64(100) {
+		rule := []string{"L3", "W13"}[seed/99]
+		r.seed(timed{Result: run.Result{Plan: plan.Plan{Seed: seed}, Verdict: run.Failed, Violations: []checks.Violation{{Rule: rule}}}})
+	}
+	if strings.Count(out.String(), "\n") > 10 || len(r.firsts) != 2 || !strings.Contains(out.String(), "replay 0x63") {
+		t.Errorf("%d failures are kept:\n%s", len(r.firsts), &out)
+	}
+}
+
+func TestALossNamesTheSettingsThatItNeeds(t *testing.T) {
+	p, err := plan.ParsePlan(`plan 1
+mode lossless
+for 12s
+brokers 3
+elr false
+net latency=1ms bytes.per.ms=100000 tcp.timeout=10s
+disk sync=2ms bytes.per.ms=500000
+set fetch.max.bytes=30000
+topic t partitions=1 replicas=3 min.insync.replicas=2
+client c1 producer rate=10
+faults
+  3s stop follower of t-0 for 3s
+  4s stop follower of t-0 for 2s
+  5s power leader of t-0 for 1s
+`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	res := run.Run(p, run.RunOptions{})
+	got := neededSettings(&res, func() bool { return false })
+	if res.First() != run.LossRule || !slices.Equal(got, []string{plan.ELRFeature + "=0"}) {
+		t.Fatalf("%s needs %v", res.Sentence(), got)
+	}
+	if err := scenario.Override(&p, scenario.Options{Set: trytest.Must(parseSet(got))}); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestAnAllowedLossShowsItsSeedAndTheModeThatFailsIt(t *testing.T) {
+	var out strings.Builder
+	r := textReport{out: cli.NewScreen(&out)}
+	r.add(&run.Result{Plan: plan.Plan{Seed: 0x2a, Mode: plan.Budget}, Verdict: run.Pass, Losses: []run.LossLine{{Case: checks.CaseAcksOne, Lost: 3}},
+		Allowed: []checks.Allowed{{Case: checks.CaseMissingMarker, What: "delivered although aborted", Count: 8}}})
+	r.end(0)
+	trytest.Expect(t, 0, trytest.Unbroken(out.String()), 0, "3 records lost by acks=1", "replay 0x2a", "Trial imitates: 8 records", "--mode lossless")
+}
