@@ -53,6 +53,17 @@ const TxnFeature = "transaction.version"
 // ELRFeature is the feature that enables eligible leader replicas (KIP-966). New clusters have it since Kafka 4.1.
 const ELRFeature = "eligible.leader.replicas.version"
 
+// ChangesGuarantees reports whether a config of brokers, or a feature, changes what Kafka guarantees.
+func ChangesGuarantees(key string) bool {
+	switch key {
+	case ELRFeature, TxnFeature, UncleanElection, "log.flush.interval.messages":
+		return true
+	case "producer.id.expiration.ms": // a producer whose id expires while it still retries writes duplicates
+		return true
+	}
+	return false
+}
+
 // SettingOr returns the number in a broker config, or def if it is not set.
 func (p *Plan) SettingOr(key string, def int64) int64 {
 	if n, err := strconv.ParseInt(p.Setting(key), 10, 64); err == nil {

@@ -234,11 +234,13 @@ func (m *marginWatch) result() Margin {
 	if m.best.copies == 0 {
 		return Margin{Copies: m.fewest}
 	}
-	return Margin{m.fewest, plan.NodeName(m.best.broker), m.best.middle()}
+	return Margin{m.fewest, plan.NodeName(m.best.broker), m.best.instant()}
 }
 
-// middle returns a time near the middle of the window that is short to write.
-func (w window) middle() clock.Instant {
+// instant returns a time in the window that is short to write. It is early in a long one, so that the faults which have opened the
+// window last until the next election.
+func (w window) instant() clock.Instant {
+	w.until = min(w.until, w.from.Add(2*clock.Second))
 	unit := clock.Instant(100 * clock.Millisecond)
 	for unit > 1 && 4*unit > w.until-w.from {
 		unit /= 10

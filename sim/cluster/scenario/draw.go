@@ -127,12 +127,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 		sc.maybe(withTableConfigs, &p, drawConfigs)
 		fitStart(&p)
 	}
-	if p.Mode == plan.Lossless {
-		keepGuarantees(&p, &o)
-		if !sc.calm && sc.ownFaults == nil {
-			drawSmallISR(&p, engine.NewStream(seed, "plan/small-isr"))
-		}
-	}
+	fitLossless(&p, sc, &o)
 	if o.Services {
 		service.DrawInto(&p, service.AllFaults)
 	}

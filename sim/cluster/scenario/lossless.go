@@ -10,27 +10,27 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// ChangesGuarantees reports whether a config of brokers, or a feature, changes what Kafka guarantees.
-func ChangesGuarantees(key string) bool {
-	switch key {
-	case plan.ELRFeature, plan.TxnFeature, plan.UncleanElection, "log.flush.interval.messages":
-		return true
-	case producerExpiration: // a producer whose id expires while it still retries writes duplicates
-		return true
-	}
-	return false
-}
-
 // notLossless are the features that no seed chooses in mode lossless. They delete topics, remove replicas, or change configs, and
 // Kafka may then lose records whatever the user has set.
 var notLossless = []feature{withChurn, withRecreation, withReassignments, withUpkeep, withConfigChanges, withTableConfigs}
+
+// fitLossless adapts a generated plan to the mode lossless.
+func fitLossless(p *plan.Plan, sc *Scenario, o *Options) {
+	if p.Mode != plan.Lossless {
+		return
+	}
+	keepGuarantees(p, o)
+	if !sc.calm && sc.ownFaults == nil {
+		drawSmallISR(p, engine.NewStream(p.Seed, "plan/small-isr"))
+	}
+}
 
 // keepGuarantees removes the configs with which the seed would change a guarantee. The topics of the coordinators become as safe
 // as a generated topic.
 func keepGuarantees(p *plan.Plan, o *Options) {
 	mutant, _ := FindQuarry(o.Mutant)
 	p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool {
-		return ChangesGuarantees(s.Key) && plan.ConfigValue(o.Set, s.Key) == "" && (mutant == nil || mutant.Needs != s.Key)
+		return plan.ChangesGuarantees(s.Key) && plan.ConfigValue(o.Set, s.Key) == "" && (mutant == nil || mutant.Needs != s.Key)
 	})
 	if len(o.Topics) == 0 && p.Setting(plan.MinISR) == "" {
 		p.Set(plan.MinISR, strconv.Itoa(int(min(2, p.Brokers))))

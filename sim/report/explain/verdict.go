@@ -8,7 +8,6 @@ import (
 	"trial/checks"
 	"trial/engine/kafka/view"
 	"trial/internal/phrase"
-	"trial/sim/cluster/run"
 	"trial/sim/report/recording"
 )
 
@@ -25,7 +24,7 @@ func Verdict(r *recording.Recording) Story {
 	case r.Plan.Engine.IsEnsemble() && r.Result.Note == "":
 		return ensembleStory(r)
 	case len(r.Result.Violations) > 0:
-		if r.Result.Violations[0].Rule == run.LossRule {
+		if r.Result.Violations[0].Rule == "LOSS" {
 			if s, ok := allowedLoss(r); ok {
 				return s
 			}

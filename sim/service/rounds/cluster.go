@@ -8,7 +8,6 @@ import (
 	"trial/net/simnet"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/scenario"
 )
 
 // Cluster describes the brokers beside which services run. What it does not name has Kafka's default, except that the internal topics
@@ -36,7 +35,7 @@ func (c Cluster) Build(seed uint64) (cluster.Plan, Differences, error) {
 		return p, nil, err
 	}
 	for _, d := range DifferencesOf(&p) {
-		if !c.names(d) && (!c.Random || d.Topic == "" && scenario.ChangesGuarantees(d.Key)) {
+		if !c.names(d) && (!c.Random || d.Topic == "" && plan.ChangesGuarantees(d.Key)) {
 			d.Reset(&p)
 		}
 	}

@@ -1,0 +1,133 @@
+package cluster
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"trial/client/workload"
+	"trial/internal/testkit/sweep"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+)
+
+func losslessPlan(t *testing.T, elr bool, topic, producer, faults string) Plan {
+	t.Helper()
+	p, err := ParsePlan(fmt.Sprintf(`plan 1
+seed 0x2c
+mode lossless
+for 30s
+brokers 3
+elr %t
+net latency=1ms jitter=1ms bytes.per.ms=100000 tcp.timeout=10s
+disk sync=2ms bytes.per.ms=500000
+set broker.heartbeat.interval.ms=500
+set broker.session.timeout.ms=3000
+set replica.lag.time.max.ms=2000
+topic t partitions=1 %s
+do 1s producer shop topic=t rate=10 %s
+faults
+%s
+`, elr, topic, producer, faults))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+const safeTopic = "replicas=3 min.insync.replicas=2"
+
+func TestTheAimedPowerFailureSeparatesSafeFromUnsafe(t *testing.T) {
+	const lag = "4s hold replication from rest for 10s"
+	for _, x := range []struct {
+		elr             bool
+		topic, producer string
+		copies          int
+		risk            string // "" if no record may be lost
+	}{
+		{true, safeTopic, "acks=all", 2, ""},
+		{true, "replicas=2 min.insync.replicas=2", "acks=all", 2, ""},
+		{true, "replicas=3 flush.messages=1", "acks=all", 1, ""},
+		{false, safeTopic, "acks=all", 1, "eligible.leader.replicas.version=0"},
+		{true, "replicas=3", "acks=all", 1, "min.insync.replicas=1"},
+		{true, "replicas=1", "acks=all", 1, "replication factor 1"},
+		{true, safeTopic, "acks=1 enable.idempotence=false", 1, "acks=1"},
+	} {
+		p := losslessPlan(t, x.elr, x.topic, x.producer, lag)
+		losses := 0
+		for p.Seed = 1; p.Seed <= 3; p.Seed++ { // a power failure may spare all unsynced data
+			r := run.Aimed(p)
+			if r.First() == run.LossRule {
+				losses++
+			} else if r.Failed() {
+				t.Errorf("%+v: %s", x, r.Sentence())
+			}
+			risks := strings.Join(xslices.Map(r.Risks, func(r Risk) string { return r.Setting }), " ")
+			if r.Margin.Copies != x.copies || risks != x.risk || r.Blackouts != 1 {
+				t.Errorf("%+v: margin %+v, %d power failures, risks %q", x, r.Margin, r.Blackouts, risks)
+			}
+		}
+		if (losses > 0) != (x.risk != "") {
+			t.Errorf("%+v: %d of 3 seeds lose records", x, losses)
+		}
+	}
+}
+
+// A killed broker leaves the ELR, so a power failure beside it loses the records of a safe configuration.
+func TestOnlyOneBrokerCrashesAtATime(t *testing.T) {
+	p := losslessPlan(t, true, safeTopic, "acks=all", `4.09s kill n3 for 3.51s
+4.63s hold replication from rest for 11.17s
+7.80s kill leader of t-0 for 0.76s
+9.12s power n2 for 2.45s`)
+	if r := Run(p, RunOptions{}); r.Failed() || r.Lost > 0 || r.Faults != 3 || r.Blackouts != 1 {
+		t.Errorf("%s: %d records lost, %d faults, %d power failures", r.Sentence(), r.Lost, r.Faults, r.Blackouts)
+	}
+	p.Mode = Unbounded
+	if r := Run(p, RunOptions{}); r.Lost == 0 {
+		t.Error("without the model these faults lose no record, so they test nothing")
+	}
+}
+
+func TestAFailedShutdownCountsAsACrash(t *testing.T) {
+	const stops = "4s stop n2 for 8s\n6s stop n3 for 5s\n9s power n1 for 1s\n"
+	clean := Run(losslessPlan(t, true, safeTopic, "acks=all", stops), RunOptions{})
+	failed := Run(losslessPlan(t, true, safeTopic, "acks=all", stops+"6s failsync log of n3 for 2s\n5s hold registration from n3 for 9s"), RunOptions{})
+	if clean.Failed() || failed.Failed() || failed.Lost > 0 || clean.Blackouts != 1 || failed.Blackouts != 0 {
+		t.Errorf("after a clean shutdown: %s, %d power failures; after a failed one: %s, %d", clean.Sentence(), clean.Blackouts, failed.Sentence(), failed.Blackouts)
+	}
+}
+
+func TestMeasuringTheMarginChangesNoRun(t *testing.T) {
+	p, err := Draw(3, Options{For: DefaultFor / 3})
+	if err != nil {
+		t.Fatal(err)
+	}
+	plain, measured := Run(p, RunOptions{}), Run(p, RunOptions{Margin: true})
+	if plain.Hash != measured.Hash || plain.Margin.Copies != 0 || measured.Margin.Copies == 0 {
+		t.Errorf("hashes %#x and %#x, margins %+v and %+v", plain.Hash, measured.Hash, plain.Margin, measured.Margin)
+	}
+}
+
+func TestLosslessSeedsWeakenNothingAndIgnoreTheConfiguration(t *testing.T) {
+	unsafe := []Setting{{Key: plan.MinISR, Value: "1"}, {Key: plan.ELRFeature, Value: "0"}, {Key: plan.UncleanElection, Value: "true"}}
+	for _, seed := range sweep.Seeds(t, 1, 100) {
+		p, err := Draw(seed, Options{Scenario: plan.Core, Mode: Lossless})
+		if err != nil {
+			t.Fatal(err)
+		}
+		weakClient := func(c Client) bool { return c.Role == workload.Producer && c.Acks != -1 || c.Upkeep != 0 }
+		weakTopic := func(x Topic) bool { return p.MinISR(x.Name) < 2 }
+		weakSetting := func(s Setting) bool { return plan.ChangesGuarantees(s.Key) }
+		if !p.ELR || slices.ContainsFunc(p.Clients, weakClient) || slices.ContainsFunc(p.Topics, weakTopic) || slices.ContainsFunc(p.Settings, weakSetting) {
+			t.Fatalf("the seed weakens a guarantee:\n%v", p)
+		}
+		o := Options{Mode: Lossless, NoClients: true, Set: []Setting{{Key: plan.MinISR, Value: "2"}}}
+		safe, _ := Draw(seed, o)
+		o.Set = unsafe
+		if other, err := Draw(seed, o); err != nil || other.ELR || other.Faults.String() != safe.Faults.String() {
+			t.Fatalf("%v: an unsafe configuration gets\n%v\ninstead of\n%v", err, other, safe.Faults)
+		}
+	}
+}
