@@ -180,7 +180,7 @@ func (r *runner) complaints(t testing.TB) (list []string) {
 			"start a Service and send it records before Calm, or write simtest.Brokers", r.passes), !r.live && r.drawn == nil) // only their faults wait for work
 	}
 	if risks := r.durability.risks; len(risks) > 0 && r.cfg.cluster().Mode == cluster.Lossless {
-		add("unsafe settings", "no run has lost a record, but more seeds may: "+listRisks(risks), false)
+		add("unsafe settings", "no acknowledged record was lost, but these settings allow it: "+listRisks(risks), false)
 	}
 	if n := len(r.incomplete); n > 0 {
 		add(weakRuntime, fmt.Sprintf("not checked: %d of %s, which only the deterministic runtime can complete:\n  %s", n, count(n+r.passes, "run"), strings.Join(r.incomplete, "\n  ")), n > r.passes)

@@ -45,6 +45,11 @@
 //   - group consumers: [Earliest], [ReadCommitted], [ManualCommit], [ManualPoll], [NewProtocol], [StaticMember], [Assignor]
 //   - share consumers: [Explicit], [Implicit], [RecordLimit], [Handler]
 //
+// # Acks and the ISR
+//
+// With Config.Lossless, a lost acknowledged record fails the test, and the broker faults do not depend on the configuration. So
+// acks=1 and min.insync.replicas=1 fail, and a pass states how many brokers had each record. docs/start/cluster.md has examples.
+//
 // # Seeds and failures
 //
 // Every seed is a subtest, and gives the same run each time. With -v, a pass counts the faults that have
@@ -75,8 +80,8 @@
 //   - a run depends only on the seed and the function; for Live this needs the deterministic runtime
 //   - the function runs again for every seed, every repetition and every step of
 //     shrinking, so it must create all its state itself
-//   - shrinking keeps only plans that show the same mistake; runs and virtual
-//     time limit it, so every machine gives the same result
+//   - shrinking keeps only plans that show the same mistake; neither real time nor the
+//     number of cores changes its result
 //
 // Not here: the order of runs (sim/service/search), the run itself (sim/cluster), the rules (checks), generated plans for
 // property tests (sim/simtest/gen).

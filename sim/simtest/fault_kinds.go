@@ -19,6 +19,7 @@ type Faults string
 // Everywhere crashes, restarts, pauses and cuts off brokers and services, also between the work of a service and its commit. It
 // stalls heartbeats, and lets some sends and transactions of services fail. Kafka's guarantees must survive all of that. In a test
 // of Run without a service, it hits the group members and the transactional producers in the same way. In Live it is Budget.
+// Config.Lossless also allows the broker faults that only a safe configuration survives.
 const Everywhere Faults = "everywhere"
 
 // The parts of Everywhere. They have the meaning of --faults in simrun try.

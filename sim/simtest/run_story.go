@@ -62,13 +62,17 @@ func (c *Cluster) lossToTell(rec *recording.Recording, leadsReport bool) (explai
 	return explain.FirstLoss(rec)
 }
 
-// withExample replaces the checker's example in the text of a loss by the record of the story.
+// withExample replaces the checker's example in the text of a loss by the record of the story. If the story has a cause, that
+// replaces the checker's general reason.
 func (c *Cluster) withExample(text string, rec *recording.Recording, loss explain.Loss, leadsReport bool) string {
 	if len(rec.Result.Losses) == 0 {
 		return text
 	}
-	sentence := c.named(rec.Result.Losses[0].Sentence)
+	sentence := ": " + c.named(rec.Result.Losses[0].Sentence)
 	reason, _, _ := strings.Cut(sentence, "; first: ")
+	if loss.Story.Why != "" {
+		reason = ""
+	}
 	which := ". One of them is "
 	if loss.IsFirst && leadsReport {
 		which = ". The first is "

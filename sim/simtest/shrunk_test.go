@@ -13,7 +13,7 @@ func TestTheReplayLineHasTheShrunkAttempt(t *testing.T) {
 	milder := p.Faults[9]
 	milder.At++
 	for _, a := range []attempt{
-		{needs: []string{}},
+		{},
 		{skip: []int{1, 3}, sizes: []size{{"count 2", 10}, {"replicas payments", 1}}, inOrder: true, needs: []string{"a.b", "orders:c"}},
 	} {
 		for _, kept := range []int{0, 2, 9} {
@@ -22,14 +22,14 @@ func TestTheReplayLineHasTheShrunkAttempt(t *testing.T) {
 			a.plan.Faults[kept] = milder
 			text, b := a.shrunk(), attempt{plan: p}
 			must(t, b.applyShrunk(text))
-			if b.text("") != a.text("") || b.needs == nil || strings.Contains(text, keepKey) {
+			if b.text("") != a.text("") || !slices.Equal(b.needs, a.needs) || strings.Contains(text, keepKey) {
 				t.Errorf("%q gives\n%s\ninstead of\n%s", text, b.text(""), a.text(""))
 			}
 		}
 	}
 	old := attempt{plan: p}
-	must(t, old.applyShrunk("keep 2-4"))
-	if old.plan.Faults.String() != p.Faults[1:4].String() || !old.byNumber {
+	must(t, old.applyShrunk("needs no-setting; keep 2-4"))
+	if old.needs == nil || len(old.needs) > 0 || old.plan.Faults.String() != p.Faults[1:4].String() || !old.byNumber {
 		t.Errorf("the line of an earlier release gives %v", old.plan.Faults)
 	}
 	for _, wrong := range []string{"keep 1-9999", "keep 0-1", "keep x", "1s explode n1", "replicas 1", "1s kill n9 for 1s"} {

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"strings"
+	"testing"
 
 	"trial/internal/escape"
 	"trial/sim/report/overview"
@@ -30,7 +31,7 @@ func (x *executor) tellWanted(judged *search.Outcome) {
 	t.Helper()
 	x.found = true
 	x.showRun(in, o, overview.Known)
-	isRandom := len(in.plan.Faults) > 0 && len(in.round) == 0 && x.cfg.Engine == nil && x.cfg.scenarios == nil
+	isRandom := len(in.plan.Faults) > 0 && len(in.round) == 0 && x.cfg.Plan == nil && x.cfg.Engine == nil && x.cfg.scenarios == nil
 	if isRandom && judged.Result == search.Fail && x.mayStore(&in, true) && x.repeats() && !o.endsTest() {
 		small := in
 		x.shrinkFirst(&small, judged)
@@ -41,7 +42,10 @@ func (x *executor) tellWanted(judged *search.Outcome) {
 			x.store(t, &in, o)
 		}
 	}
-	text := "the wanted failure: " + o.fails[0].String() + "\n"
+	if o.key() == losslessKey && !x.live && testing.Verbose() { // only a recorded run has a story
+		o.story = x.runWith(in.attempt, nil, artifacts{Story: true}, "").story
+	}
+	text := "the wanted failure: " + x.describe(in.attempt, o, o, shrinking{})
 	if in.stored != "" {
 		text += "kept:   " + in.stored + " runs first; commit it with the test\n"
 	}

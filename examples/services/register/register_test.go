@@ -104,5 +104,6 @@ func TestRegister(t *testing.T) {
 func TestStaleReadsAreFound(t *testing.T) {
 	stale := cfg
 	stale.WantFailure, stale.Seeds = "not linearizable", 50
+	stale.KeepGoing = true // store no failure, so that the seeds must find it each time
 	simtest.Live(t, stale, func(c *simtest.LiveCluster) { linearizable(c, true) })
 }

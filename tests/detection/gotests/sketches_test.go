@@ -30,7 +30,7 @@ func eachMistake(t *testing.T, wrong bool) (seeds []*int, whole bool) {
 	return detect.Rows(t, names, func(t *testing.T, i int) int {
 		m, cfg, seen := sketches.Mistakes[i/2], sketches.Config, map[uint64]bool{}
 		if wrong {
-			cfg.WantFailure = m.Failure
+			cfg.WantFailure, cfg.KeepGoing = m.Failure, true // a stored failure would replace the search
 		}
 		simtest.Run(t, cfg, func(c *simtest.Cluster) {
 			seen[c.Seed()] = true

@@ -14,7 +14,7 @@ import (
 func TestFaultsHitAServiceWhileItSleeps(t *testing.T) {
 	t.Setenv("SIM_RUNS", "20")
 	cfg := sketches.Config
-	cfg.WantFailure = "twice"
+	cfg.WantFailure, cfg.KeepGoing = "twice", true // a stored failure would replace the search
 	simtest.Run(t, cfg, func(c *simtest.Cluster) {
 		charged := map[string]bool{}
 		c.Service("payments", 2, func(p *simtest.Process) error {

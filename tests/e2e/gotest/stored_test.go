@@ -90,13 +90,25 @@ func TestAFailureStaysATest(t *testing.T) {
 	u.run("right", `correct or delete testdata.*line 1.*\nFAIL\n`, "SIM_RUNS=1")
 }
 
-func TestOnlyUnexpectedFailuresAreStored(t *testing.T) {
+func TestAWantedFailureRunsFirstFromThenOn(t *testing.T) {
+	u, isUser := newUser(t)
+	if isUser {
+		return
+	}
+	m := u.run("wrong wanted", `the wanted failure: .*kept:   testdata\S+(0x\w+.plan) .*\nPASS\n`)
+	u.run("wrong wanted random", `^=== RUN +\w+\n=== RUN +\w+/`+m[1]+`\n[^\n]*the wanted failure: .*\nPASS\n`)
+	if len(u.stored()) != 1 {
+		t.Errorf("stored: %v", u.stored())
+	}
+}
+
+func TestPassesAndMisusesStoreNothing(t *testing.T) {
 	u, isUser := newUser(t)
 	if isUser {
 		return
 	}
 	u.run("right", `2 runs passed, with \d+ faults \(clients: \d+ [a-z]+.*; brokers: \d+ .*\nPASS\n`, "SIM_RUNS=2")
-	u.run("wrong wanted", `the wanted failure: .*\nPASS\n`)
+	u.run("wrong wanted", `the wanted failure: .*\nPASS\n`, "SIM_SEED=fixed")
 	u.run("right wanted", `no failure with "AtMostOnce" in 1 run.*\nFAIL\n`, "SIM_RUNS=1")
 	u.run("wrong calm", `no fault has hit a client in 10 runs.*\nFAIL\n`, "SIM_RUNS=10")
 	u.run("calm useless", `before send for 1s" had nothing to check, because the trigger .* has not come.*chrages.AtMostOnce" had nothing to check, because it has seen no effect`, "SIM_RUNS=1")

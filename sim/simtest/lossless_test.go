@@ -1,0 +1,180 @@
+package simtest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"trial/faults"
+	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/service"
+	"trial/sim/service/search"
+)
+
+func lossless(set ...string) Config {
+	cfg := Config{Topics: []Topic{{Name: "orders"}}, Set: map[string]string{plan.MinISR: "2"}, Faults: Everywhere, Lossless: true}
+	for i := 0; i < len(set); i += 2 {
+		cfg.Set[set[i]] = set[i+1]
+	}
+	return cfg
+}
+
+func produce(acks string) func(*Cluster) {
+	return func(c *Cluster) {
+		shop := c.Producer("shop", Acks(acks))
+		shop.SendEvery(500*time.Millisecond, 40, "orders", func(i int) (key, value string) { return "", fmt.Sprint(i) })
+		c.Await(shop.Settled())
+	}
+}
+
+// firstFailure runs seeds as Run does, and returns the first one that fails.
+func firstFailure(t *testing.T, cfg Config, fn func(*Cluster)) (*executor, *search.Outcome) {
+	t.Helper()
+	x := newRunner(t.Name(), cfg, fn).newExecutor(t)
+	for seed := range uint64(20) {
+		in := x.inputOf(seed)
+		in.aims = true
+		if o := x.Run(x.ctx, in.planned()); o.Failed() {
+			return x, o
+		}
+	}
+	t.Fatal("20 seeds pass")
+	return nil, nil
+}
+
+func TestUnsafeSettingsLoseRecordsWithFewFaults(t *testing.T) {
+	for _, row := range []struct {
+		risk  string
+		cfg   Config
+		acks  string
+		needs []string
+		most  int // faults
+	}{
+		{"acks=1", lossless(), "1", []string{}, 2},
+		{"min.insync.replicas=1", lossless(plan.MinISR, "1"), "all", []string{}, 4},
+		{plan.ELRFeature + "=0", lossless(plan.ELRFeature, "0"), "all", []string{plan.ELRFeature}, 4},
+	} {
+		t.Run(row.risk, func(t *testing.T) {
+			x, found := firstFailure(t, row.cfg, produce(row.acks))
+			small, how := x.shrink(found)
+			o := x.run(small, nil, "")
+			if o.key() != losslessKey || len(o.Durability.Risks) != 1 || o.Durability.Risks[0].Setting != row.risk || how.note != "" {
+				t.Fatalf("failures %v, risks %v, %+v", o.fails, o.Durability.Risks, how)
+			}
+			if diff := cmp.Diff(row.needs, small.needs); diff != "" || len(small.plan.Faults) > row.most {
+				t.Errorf("settings: %s\nfaults:\n%v", diff, small.plan.Faults)
+			}
+			for i, f := range small.plan.Faults {
+				less := small
+				less.plan.Faults = slices.Delete(slices.Clone(small.plan.Faults), i, i+1)
+				if o := x.run(less, nil, ""); o.key() == losslessKey {
+					t.Errorf("it also fails without %v", f)
+				}
+			}
+		})
+	}
+}
+
+func TestAPassStatesItsMarginOrTheLossesThatItAllows(t *testing.T) {
+	pass := func(cfg Config) durabilityTotals {
+		cfg.Seeds = 2
+		r := newRunner(t.Name(), cfg, produce("all"))
+		r.newExecutor(t).test()
+		return r.durability
+	}
+	if got := pass(lossless()); got.copies < 2 || got.aimed != 2 || got.risks != nil {
+		t.Errorf("a safe configuration has %+v", got)
+	}
+	budget := lossless(plan.MinISR, "1")
+	budget.Lossless = false
+	if got := pass(budget); got.aimed != 0 || len(got.risks) != 1 || got.risks[0].Fix != "min.insync.replicas=2" {
+		t.Errorf("without Lossless, an unsafe configuration has %+v", got)
+	}
+}
+
+func TestNoSeedTurnsOffAFeature(t *testing.T) {
+	for seed := range uint64(60) {
+		p, err := Config{Topics: orders, Faults: []Faults{NoFaults, Budget, Unbounded}[seed%3]}.withDefaults().plan(seed)
+		if err != nil || !p.ELR || p.Txn != 2 || slices.ContainsFunc(p.Settings, func(s cluster.Setting) bool { return plan.ChangesGuarantees(s.Key) }) {
+			t.Fatalf("%v:\n%v", err, p)
+		}
+	}
+}
+
+// The test kills the eligible replica while the leader is down, so the leader returns without its records.
+func TestACrashOfTheTestBesideARandomOneIsNoFalseAlarm(t *testing.T) {
+	run := func(drawn string, own ...string) outcome {
+		cfg := lossless()
+		cfg.Plan = func(p *cluster.Plan) {
+			p.Seed = 1
+			p.Faults, _ = faults.Parse("4s stop n2 for 25s\n6s hold replication from n3 for 25s\n" + drawn)
+		}
+		_, _, o := try(t, cfg, func(c *Cluster) error {
+			shop := c.Producer("shop")
+			shop.SendEvery(50*time.Millisecond, 100, "orders", func(i int) (key, value string) { return "", fmt.Sprint(i) })
+			c.RunFor(8*time.Second - c.Now())
+			for _, f := range own {
+				c.Fault(f)
+			}
+			c.RunFor(time.Minute)
+			return nil
+		})
+		return o
+	}
+	const power, other = "power n1 for 1s", "power n3 for 1s"
+	if o := run("7.9s "+power, other); o.key() != "" || !o.result.OutsideModel {
+		t.Errorf("with one random crash: %v, %d records lost", o.fails, o.result.Lost)
+	}
+	if o := run("", power, other); o.key() != losslessKey {
+		t.Errorf("with both crashes from the test: %v, %d records lost", o.fails, o.result.Lost)
+	}
+}
+
+func TestTheFuzzersFirstInputsShrinkTheISR(t *testing.T) {
+	r := newRunner(t.Name(), lossless(plan.MinISR, "1").guided(), produce("all"))
+	first, err := r.cfg.plan(0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for seed, input := range r.cfg.choices(&first).FirstInputs(r.cfg.Seeds) {
+		p, _ := r.cfg.guidedPlan(uint64(seed), func(from service.Choices) faults.Schedule { return from.Decode(input) })
+		if o := r.onceAimed(t, &attempt{plan: p, aims: true}, func() {}); o.key() == losslessKey {
+			return
+		}
+	}
+	t.Error("no input loses a record with min.insync.replicas=1")
+}
+
+func TestParallelSeedsGiveTheSameResultsAndRepeatASample(t *testing.T) {
+	results := func(parallel bool) (runs map[uint64]int, text string) {
+		var mu sync.Mutex
+		runs = map[uint64]int{}
+		r := newRunner("TestParallel", Config{Topics: orders, Faults: Brokers, Seeds: 12, Parallel: parallel}, func(c *Cluster) {
+			mu.Lock()
+			runs[c.Seed()]++
+			mu.Unlock()
+			send(c)
+			c.RunFor(5 * time.Second)
+		})
+		x := r.newExecutor(t)
+		if parallel {
+			x.search.Jobs = 3
+		}
+		x.test()
+		return runs, r.passText()
+	}
+	runs, text := results(false)
+	total := 0
+	for _, n := range runs {
+		total += n
+	}
+	if again, other := results(true); !cmp.Equal(runs, again) || text != other || total != 12+3 || !strings.HasPrefix(text, "12 runs passed") {
+		t.Errorf("one job: %v\n%s\nthree jobs: %v\n%s", runs, text, again, other)
+	}
+}
