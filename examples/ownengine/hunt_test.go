@@ -1,6 +1,7 @@
 package ownengine
 
 import (
+	"math/rand/v2"
 	"os"
 	"slices"
 	"strconv"
@@ -9,13 +10,16 @@ import (
 	"trial/sim/trialrun"
 )
 
-// number reads a number from the environment: SIM_SEED repeats one seed, and SIM_RUNS
-// sets the number of seeds.
+// number reads a number from the environment: SIM_SEED repeats one seed or is "random",
+// and SIM_RUNS sets the number of seeds.
 func number(t *testing.T, name string, otherwise uint64) (n uint64, set bool) {
 	t.Helper()
 	text := os.Getenv(name)
-	if text == "" {
+	switch text {
+	case "", "fixed":
 		return otherwise, false
+	case "random":
+		return rand.Uint64(), false
 	}
 	n, err := strconv.ParseUint(text, 0, 64)
 	if err != nil {

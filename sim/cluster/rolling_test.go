@@ -11,9 +11,9 @@ import (
 	"trial/internal/testkit/sweep"
 )
 
-// rolled runs a rolling restart in a cluster without other faults. It returns the restarted nodes, and
-// whether the rolling restart has completed.
-func rolled(t *testing.T, seed uint64, minISR string) (r Result, restarted int, done bool) {
+// rolled runs a rolling restart in a cluster without other faults. It returns the restarted nodes, the writes
+// that were rejected because of too few replicas, and whether the rolling restart has completed.
+func rolled(t *testing.T, seed uint64, minISR string) (r Result, restarted, tooFew int, done bool) {
 	t.Helper()
 	p, err := Draw(seed, Options{Scenario: "calm", Acks: "all", For: 30 * clock.Second, Set: []Setting{{Key: "min.insync.replicas", Value: minISR}}})
 	if err != nil {
@@ -27,6 +27,11 @@ func rolled(t *testing.T, seed uint64, minISR string) (r Result, restarted int, 
 	lives := map[engine.NodeID]engine.Incarnation{}
 	s := Open(p, RunOptions{
 		OnFact: func(_ clock.Instant, node engine.NodeID, inc engine.Incarnation, _ engine.Fact) { lives[node] = inc },
+		OnProbe: func(at clock.Instant, _ engine.NodeID, name string) {
+			if at >= f.At && strings.HasPrefix(name, "replica.produce.too-few") { // a cluster may also reject writes while it starts
+				tooFew++
+			}
+		},
 	})
 	s.OnFault(func(f Struck) {
 		done = done || f.Ended
@@ -41,17 +46,7 @@ func rolled(t *testing.T, seed uint64, minISR string) (r Result, restarted int, 
 			restarted++
 		}
 	}
-	return r, restarted, done
-}
-
-// tooFew counts the writes with acks=all that were rejected because of too few replicas.
-func tooFew(r *Result) (n int64) {
-	for _, p := range r.Probes {
-		if strings.HasPrefix(p.Name, "replica.produce.too-few") {
-			n += p.Hits
-		}
-	}
-	return n
+	return r, restarted, tooFew, done
 }
 
 // A rolling restart waits while the next restart would make a partition unavailable for acks=all. With
@@ -59,10 +54,9 @@ func tooFew(r *Result) (n int64) {
 func TestARollStallsNoWrite(t *testing.T) {
 	t.Parallel()
 	for _, seed := range sweep.Seeds(t, 1, 2) {
-		r, restarted, done := rolled(t, seed, "2")
-		// About one random seed in six rejects some writes.
-		if r.Failed() || r.Lost > 0 || sweep.Fixed() && tooFew(&r) > 0 || restarted != 3 || !done {
-			t.Errorf("seed %s: %s; %d lost, NOT_ENOUGH_REPLICAS %d times, %d nodes restarted, done %v", SeedString(seed), r.Sentence(), r.Lost, tooFew(&r), restarted, done)
+		r, restarted, tooFew, done := rolled(t, seed, "2")
+		if r.Failed() || r.Lost > 0 || tooFew > 0 || restarted != 3 || !done {
+			t.Errorf("seed %s: %s; %d lost, NOT_ENOUGH_REPLICAS %d times, %d nodes restarted, done %v", SeedString(seed), r.Sentence(), r.Lost, tooFew, restarted, done)
 		}
 	}
 }
@@ -71,9 +65,9 @@ func TestARollStallsNoWrite(t *testing.T) {
 // are rejected during a restart.
 func TestARollThatCannotSpareAnybodyGoesOn(t *testing.T) {
 	t.Parallel()
-	r, restarted, done := rolled(t, 1, "3")
-	if r.Failed() || r.Lost > 0 || tooFew(&r) == 0 || restarted != 3 || !done {
-		t.Errorf("%s; %d lost, NOT_ENOUGH_REPLICAS %d times, %d nodes restarted, done %v", r.Sentence(), r.Lost, tooFew(&r), restarted, done)
+	r, restarted, tooFew, done := rolled(t, 1, "3")
+	if r.Failed() || r.Lost > 0 || tooFew == 0 || restarted != 3 || !done {
+		t.Errorf("%s; %d lost, NOT_ENOUGH_REPLICAS %d times, %d nodes restarted, done %v", r.Sentence(), r.Lost, tooFew, restarted, done)
 	}
 }
 
