@@ -37,7 +37,7 @@ func TestTheGuideQuotesTheExamples(t *testing.T) {
 	}
 	_, code, _ := strings.Cut(read("billing_test.go"), ")\n\n")
 	for part := range strings.SplitSeq(code, "\n\n") {
-		if !strings.Contains(read("../../docs/guide/go-tests.md"), part) {
+		if !strings.Contains(read("../../docs/guide/go-tests.md")+read("../../docs/guide/seeds.md"), part) {
 			t.Errorf("the guide does not show\n%s", part)
 		}
 	}

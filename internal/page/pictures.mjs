@@ -27,9 +27,9 @@ async function failure(name, args, cwd, page, route = '', size = {}) {
 /** The failure of a broker that the manual follows to its cause. */
 const timeline = () => failure('timeline', ['replay', 'seeds/rep-01-truncates-to-its-high-watermark.plan', '--html', run], root, run);
 
-/** The failure of the service in the README. */
+/** The failure of the service in the first test in Python. */
 function service() {
-  writeFileSync(join(dir, 'billing.py'), /```python\n(.*?)```/s.exec(readFileSync(join(root, 'README.md'), 'utf8'))[1]);
+  writeFileSync(join(dir, 'billing.py'), /```python\n(.*?)```/s.exec(readFileSync(join(root, 'docs/start/python.md'), 'utf8'))[1]);
   execFileSync('python3', ['-m', 'venv', join(dir, 'venv')], { stdio: 'inherit' });
   execFileSync(join(dir, 'venv/bin/pip'), ['install', '-q', '-r', join(root, 'examples/programs/python/requirements.txt')], { stdio: 'inherit' });
   const args = ['try', '--in', 'orders', '--out', 'invoices', '--', 'venv/bin/python', 'billing.py'];

@@ -37,7 +37,7 @@ func figures(t *testing.T) []string {
 	minutes := func(command string) float64 { return number(t, "readme", command, "CPU seconds") / 60 }
 	pass := func(language string) float64 { return number(t, "programs", language, "pass of the correction") }
 	return []string{
-		fmt.Sprintf("correct service, in about %.0f CPU minutes", minutes("the README's first command")),
+		fmt.Sprintf("under faults, in about %.0f CPU minutes", minutes("the README's first command")),
 		fmt.Sprintf("unit tests, in about %.0f CPU minutes", minutes("the README's second command")),
 		fmt.Sprintf("[%.1f times]", number(t, "throughput", acksAll, "Trial ÷ Kafka")),
 		fmt.Sprintf("[%s real bugs]", cell(t, "fixes", "`held-out`", "the default finds")),

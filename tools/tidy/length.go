@@ -8,7 +8,7 @@ import (
 )
 
 // mostReadmeWords are counted as wc -w does.
-const mostReadmeWords = 950
+const mostReadmeWords = 900
 
 // ReadmeLength reports a README that has grown beyond its limit.
 func (t *Tree) ReadmeLength() ([]string, error) {

@@ -12,6 +12,8 @@
 //
 //	UPDATE_GOLDEN=1 .ci/full tutorial
 //
+// The failure of a test on simulated clients, which begins with "--- FAIL", is compared as a whole, and its replay line is run.
+//
 // A quote that ends with a line "..." is cut after the line with the label of its last line, or else after "result:". One that begins
 // with its verdict has only the story and the lines with its labels. A command that succeeds must print no warning.
 //

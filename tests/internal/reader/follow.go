@@ -20,24 +20,27 @@ import (
 // allTests is the only command of a page that does not run here. It is a step of .ci/run.
 const allTests = "go test ./..."
 
+// randomSeeds begins the command of the README that tries many fresh seeds.
+const randomSeeds = "SIM_SEED=random SIM_RUNS=1000"
+
 const tryCommand = "simrun try "
 
-// FollowWithApplication follows the README in an old project with a workspace and a vendor folder, whose files must not change.
+// FollowWithApplication follows the last section of docs/start/go.md in an old project with a workspace and a vendor folder, whose files must not change.
 func FollowWithApplication(t *testing.T) {
 	r := New(t)
 	for _, command := range []string{
-		"mkdir -p ../shop/cmd && cp -r " + readmeService + " ../shop/cmd/billing && cd ../shop",
+		"mkdir -p ../shop/cmd && cp -r " + readmeService + "/fixed ../shop/cmd/billing && cd ../shop",
 		`printf 'module shop\ngo 1.21\nrequire github.com/twmb/franz-go v1.18.1\n' >go.mod && go mod tidy && go work init . && go work vendor`,
 		`sha256sum go.* >../sums && export TRIAL_CACHE="$PWD/../cache"`,
 	} {
 		r.expect(t, step{command: command})
 	}
-	r.follow(t, suite.Path("README.md"), true)
+	r.follow(t, suite.Path("docs/start/go.md"), true)
 	r.expect(t, step{command: `sha256sum -c ../sums && go version -m "$TRIAL_CACHE"/go/*/watched-*/billing | grep 'franz-go.v1.18.1'`})
 }
 
-// ofApplication matches the section of the README that begins in the reader's project, and not in the clone.
-var ofApplication = regexp.MustCompile("(?s)## In `go test`.*?\n## ")
+// ofApplication matches the section of docs/start/go.md that begins in the reader's project, and not in the clone.
+var ofApplication = regexp.MustCompile("(?s)## Your own application.*?\n## ")
 
 // Follow does the steps of a page that begin in the clone. The commands with a report are the subtests failure, test, pass and quick.
 func (r *Reader) Follow(t *testing.T, file string) { r.follow(t, file, false) }
@@ -59,8 +62,14 @@ func (r *Reader) follow(t *testing.T, file string, inApplication bool) {
 		case s.command == "":
 			r.change(t, s)
 		case s.command == allTests:
+		case r.Quick && strings.Contains(s.command, randomSeeds): // a failure of CI must repeat
+			r.expect(t, step{command: strings.Replace(s.command, randomSeeds, "SIM_SEED=fixed SIM_RUNS=3", 1)})
 		case r.Quick && !s.fails && strings.Contains(s.command, tryCommand):
 			t.Run("quick", func(t *testing.T) { r.expectQuickPass(t, s) })
+		case r.Quick && fuzzing.MatchString(s.command):
+			r.expect(t, step{command: fuzzing.ReplaceAllString(s.command, "-run $1")})
+		case strings.HasPrefix(s.quote, goFailure):
+			t.Run("replay", func(t *testing.T) { r.expectGoFailure(t, s, file) })
 		case s.quote == "" && !s.fails:
 			r.expect(t, s)
 		default:
@@ -78,6 +87,31 @@ func (r *Reader) follow(t *testing.T, file string, inApplication bool) {
 	}
 }
 
+// fuzzing matches the flags that make go test compile all packages again, for coverage.
+var fuzzing = regexp.MustCompile(`-fuzz (\w+) -fuzztime \w+`)
+
+// goFailure begins the output of a failed test of simtest.Run.
+const goFailure = "--- FAIL: "
+
+var replayLine = regexp.MustCompile(`replay: (.*)`)
+
+// expectGoFailure compares a whole quote, because simulated clients do the same on every computer. Its replay line must repeat the
+// lines before the list of faults.
+func (r *Reader) expectGoFailure(t *testing.T, s step, file string) {
+	output := shrinkProgress.ReplaceAllString(r.expect(t, s), "")
+	if os.Getenv("UPDATE_GOLDEN") != "" {
+		s.quote = quoted{doc: trytest.Must(filepath.Rel(suite.Path(), file)), cmd: s.command, output: s.quote}.update(t, output)
+	}
+	if part := unlike(s.quote, output); part != "" {
+		t.Fatalf("%s does not print, or not there:\n%s\nIt prints:\n%s", s.command, part, output)
+	}
+	s.command = replayLine.FindStringSubmatch(s.quote)[1]
+	story := goStory.FindStringSubmatch(output)[1]
+	if again := r.expect(t, s); !strings.Contains(again, story) {
+		t.Errorf("%s does not print\n%s\nIt prints:\n%s", s.command, story, again)
+	}
+}
+
 func subtest(s step) string {
 	switch {
 	case s.quote == "":
@@ -90,7 +124,7 @@ func subtest(s step) string {
 
 // Reader has a shell, which begins in a folder that stands for the clone.
 type Reader struct {
-	Quick bool // a trial that must pass has only the quick list of situations
+	Quick bool // a trial that must pass has only the quick list of situations, and a fuzz test only its first inputs
 
 	in        io.Writer
 	out       *bufio.Reader
@@ -102,6 +136,7 @@ type Reader struct {
 const prelude = `
 clone=$PWD
 go() {
+  set -- "${@/#trial=$clone/trial=$CHECKOUT}"
   [ "$PWD" = "$clone" ] || { command go "${@/#trial=..\/..\/trial/trial=$CHECKOUT}"; return; }
   local arg last args=()
   for arg; do
@@ -115,8 +150,8 @@ go() {
 // mavenRepository replaces the user's, which must get no artifact of a test.
 var mavenRepository = filepath.Join(trytest.Must(os.UserCacheDir()), "trial", "test-repository")
 
-// readmeService is the only package that the clone has, because simrun builds it there.
-const readmeService = "examples/programs/billing/fixed"
+// readmeService is the only folder that the clone has, because simrun builds its packages there.
+const readmeService = "examples/programs/billing"
 
 // New returns a Reader whose shell ends with the test.
 func New(t *testing.T) *Reader {
@@ -131,7 +166,7 @@ func New(t *testing.T) *Reader {
 	shell.Dir = r.dir
 	shell.Env = append(shell.Environ(), "CHECKOUT="+suite.Path(), "GOBIN="+bin, "PATH="+bin+":"+os.Getenv("PATH"),
 		"MAVEN_OPTS="+os.Getenv("MAVEN_OPTS")+" -Dmaven.repo.local="+mavenRepository, "GRADLE_OPTS="+os.Getenv("GRADLE_OPTS")+" -Dorg.gradle.daemon=false",
-		"TRIAL_SIMRUN=", "TRIAL_REPLAY=", "TRIAL_SUMMARY=")
+		"TRIAL_SIMRUN=", "TRIAL_REPLAY=", "TRIAL_SUMMARY=", "SIM_SEED=", "SIM_RUNS=")
 	in := trytest.Must(shell.StdinPipe())
 	r.in, r.out = in, bufio.NewReader(trytest.Must(shell.StdoutPipe()))
 	trytest.Must(0, shell.Start())
@@ -143,9 +178,10 @@ func New(t *testing.T) *Reader {
 	return r
 }
 
-// HasBuilt puts a copy of simrun into the clone. If it is up to date, the reader's go build need not link it again.
+// HasBuilt puts a copy of simrun into the clone. If it is up to date, the reader's go build need not link it again. rapid gets a few
+// fixed cases.
 func (r *Reader) HasBuilt(t *testing.T, simrun string) {
-	r.expect(t, step{command: "cp '" + simrun + `' simrun && export GOFLAGS="$GOFLAGS -buildvcs=false"`})
+	r.expect(t, step{command: "cp '" + simrun + `' simrun && export GOFLAGS="$GOFLAGS -buildvcs=false" RAPID_SEED=1 RAPID_CHECKS=10`})
 }
 
 // expect runs the command of a step, checks its status, and returns its output.
@@ -156,7 +192,7 @@ func (r *Reader) expect(t *testing.T, s step) string {
 	status, dir, _ := strings.Cut(strings.TrimSpace(trytest.Must(r.out.ReadString('\n'))), " ")
 	r.dir = dir
 	output := string(trytest.Must(os.ReadFile(log)))
-	if s.fails && (status != "1" || !strings.Contains(output, "FAIL: at-least-once")) || !s.fails && status != "0" {
+	if s.fails && (status != "1" || !strings.Contains(output, "FAIL: at-least-once") && !strings.HasPrefix(s.quote, goFailure)) || !s.fails && status != "0" {
 		t.Fatalf("%s has the status %s, and must fail: %t\n%s", s.command, status, s.fails, output)
 	}
 	if !s.fails && strings.Contains(output, "warning:  ") {

@@ -66,16 +66,18 @@ func sessionOf(text string, at int) (steps []step) {
 		}
 		last := &steps[len(steps)-1]
 		last.quote += line
-		last.fails = last.fails || strings.HasPrefix(line, "FAIL: ")
+		last.fails = last.fails || strings.HasPrefix(line, "FAIL: ") || strings.HasPrefix(line, goFailure)
 	}
 	return steps
 }
 
 var (
-	progress    = regexp.MustCompile(`(?m)^simrun: \d+ .* after \d.*\n`)
-	verdictLine = regexp.MustCompile(`(?m)^( *)(?:PASS|FAIL): `)
-	label       = regexp.MustCompile(`(?m)^ *[a-z][a-z ]*:`)
-	stable      = regexp.MustCompile(`(?m)^PASS: .*\n|^FAIL: [a-z-]+|^1 fault:|` + label.String() + `|\w+\.(py|mjs|java|go):\d+`)
+	progress       = regexp.MustCompile(`(?m)^simrun: \d+ .* after \d.*\n`)
+	shrinkProgress = regexp.MustCompile(`(?m)^simtest: .* shrinking, .*\n`)
+	goStory        = regexp.MustCompile(`(?s)(_test\.go:\d+: .*?)\n +\d+ faults? `)
+	verdictLine    = regexp.MustCompile(`(?m)^( *)(?:PASS|FAIL): `)
+	label          = regexp.MustCompile(`(?m)^ *[a-z][a-z ]*:`)
+	stable         = regexp.MustCompile(`(?m)^PASS: .*\n|^FAIL: [a-z-]+|^1 fault:|` + label.String() + `|\w+\.(py|mjs|java|go):\d+`)
 )
 
 // missing returns the stable parts of a quote that the output lacks. A note may depend on the timing of one run.

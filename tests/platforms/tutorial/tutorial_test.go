@@ -14,7 +14,7 @@ import (
 // -skip '//pass' leaves out the quoted passes, which take most of the time.
 func TestAReaderFollows(t *testing.T) {
 	pages, err := filepath.Glob(suite.Path("docs/start/*.md"))
-	if err != nil || len(pages) < 4 {
+	if err != nil || len(pages) < 5 {
 		t.Fatalf("docs/start has only the pages %q: %v", pages, err)
 	}
 	for _, file := range append(pages, suite.Path("README.md")) {

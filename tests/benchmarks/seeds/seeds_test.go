@@ -1,0 +1,55 @@
+// Package seeds measures how many seeds a second simtest.Run tries, beside a release. It needs an idle computer.
+package seeds
+
+import (
+	"fmt"
+	"os/exec"
+	"regexp"
+	"slices"
+	"testing"
+	"time"
+
+	"trial/tests/internal/suite"
+	"trial/tests/internal/usertest"
+	"trial/tools/evidence"
+)
+
+const (
+	release = "f086df7b" // the last one that ran each seed twice, on one core
+	seeds   = 200
+	rounds  = 3
+)
+
+var realTime = regexp.MustCompile(`\(\d+\.\d+s\)`)
+
+func BenchmarkSeeds(b *testing.B) {
+	for name, value := range map[string]string{"GOFLAGS": "", "GOGC": "", "SIM_SEED": "fixed", "SIM_RUNS": fmt.Sprint(seeds)} { // as a user has them
+		b.Setenv(name, value)
+	}
+	old := b.TempDir()
+	suite.Must(b, exec.Command("sh", "-c", `git -C "$0" archive `+release+` | tar -x -C "$1"`, suite.Path(), old))
+	table := evidence.Table{Name: "seeds-a-second", Command: "go test -C tests -timeout 1h -bench Seeds ./benchmarks/seeds"}
+	table.Add("seeds a second", "`"+release+"`", "now", "now, with `Parallel`", "`Parallel` ÷ `"+release+"`")
+	for _, field := range []string{"Lossless: true", "Lossless: false"} {
+		build := func(trial, fields string) string { return usertest.BuildReadmeTest(b, trial, "Lossless: true", fields) }
+		binaries := []string{build(old, field), build(suite.Path(), field), build(suite.Path(), field+", Parallel: true")}
+		var rates [3][]float64
+		var outputs [3]string
+		for range rounds {
+			for i, binary := range binaries {
+				begun := time.Now()
+				outputs[i] = realTime.ReplaceAllString(suite.Must(b, exec.Command(binary, "-test.v")), "")
+				rates[i] = append(rates[i], seeds/time.Since(begun).Seconds())
+			}
+		}
+		if outputs[1] != outputs[2] {
+			b.Errorf("one core and all cores give different results:\n%s\n%s", outputs[1], outputs[2])
+		}
+		median := func(i int) float64 { return slices.Sorted(slices.Values(rates[i]))[rounds/2] }
+		text := func(x float64) string { return fmt.Sprintf("%.1f", x) }
+		table.Add("`"+field+"`", text(median(0)), text(median(1)), text(median(2)), text(median(2)/median(0)))
+	}
+	if err := table.Write(suite.Path()); err != nil {
+		b.Fatal(err)
+	}
+}
