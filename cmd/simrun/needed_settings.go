@@ -48,17 +48,26 @@ func (s *settingSearch) reset(configs rounds.Differences, same func(*run.Result)
 	for _, d := range configs {
 		d.Reset(&p)
 	}
-	if p.Validate() == nil {
-		if res := run.Aimed(p); same(&res) {
-			s.best = p
-			return nil
-		}
+	if p.Validate() == nil && failsWith(p, same) {
+		s.best = p
+		return nil
 	}
 	if len(configs) == 1 {
 		return configs
 	}
 	half := len(configs) / 2
 	return slices.Concat(s.reset(configs[:half], same), s.reset(configs[half:], same))
+}
+
+// failsWith reports whether a plan fails. Other configs change the timing, so in mode lossless an aimed power failure may also
+// take the place of the last fault.
+func failsWith(p plan.Plan, same func(*run.Result) bool) bool {
+	res := run.Aimed(p)
+	if n := len(p.Faults); !same(&res) && p.Mode == plan.Lossless && n > 0 {
+		p.Faults = p.Faults[:n-1]
+		res = run.Aimed(p)
+	}
+	return same(&res)
 }
 
 func (s *settingSearch) hasSameRule(r *run.Result) bool { return r.First() == s.failed.First() }

@@ -164,6 +164,7 @@ func (s *shrinker) faultsWithin(runs int) {
 
 // keepAimed makes the aimed power failure a part of the best plan, and shrinks that like any other.
 func (s *shrinker) keepAimed(minimal bool) {
+	s.clients() // an aim can miss, and the shorter plan has other ones
 	if minimal {
 		s.singles()
 	}

@@ -69,7 +69,7 @@ func TestAQuorumMustSyncBeforeItAcknowledges(t *testing.T) {
 	f.Write("lazy.yaml", text)
 	f.Write("syncs.yaml", text+"      log.flush.interval.messages=1\n")
 	const line = " --scenario core --rounds 1 --engine "
-	f.Expect("replay 3"+line+"syncs.yaml", cli.ExitPass, "power rest")
+	f.Expect("replay -v 3"+line+"syncs.yaml", cli.ExitPass, "power rest")
 	for _, seed := range []string{"3", "6", "9", "12"} { // they begin with power failures, which may spare the data of the next leader
 		_, stdout, _ := f.Shell("simrun replay " + seed + line + "lazy.yaml")
 		if strings.Contains(stdout, "L3 record lost") {
