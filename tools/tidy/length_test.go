@@ -17,7 +17,7 @@ func TestTheReadmeStaysShort(t *testing.T) {
 }
 
 func TestOneWordTooManyIsReported(t *testing.T) {
-	for words, want := range map[int][]string{mostReadmeWords: nil, mostReadmeWords + 1: {"README.md has 951 words, and may have 950: cut 1"}} {
+	for words, want := range map[int][]string{mostReadmeWords: nil, mostReadmeWords + 1: {"README.md has 901 words, and may have 900: cut 1"}} {
 		tree := &Tree{Root: t.TempDir()}
 		err := os.WriteFile(filepath.Join(tree.Root, "README.md"), []byte(strings.Repeat("word\n", words)), 0o666)
 		if err != nil {
