@@ -113,14 +113,14 @@ func TestMeasuringTheMarginChangesNoRun(t *testing.T) {
 func TestLosslessSeedsWeakenNothingAndIgnoreTheConfiguration(t *testing.T) {
 	unsafe := []Setting{{Key: plan.MinISR, Value: "1"}, {Key: plan.ELRFeature, Value: "0"}, {Key: plan.UncleanElection, Value: "true"}}
 	for _, seed := range sweep.Seeds(t, 1, 100) {
-		p, err := Draw(seed, Options{Scenario: plan.Core, Mode: Lossless})
+		p, err := Draw(seed, Options{Scenario: []string{plan.Core, plan.All}[seed%2], Mode: Lossless})
 		if err != nil {
 			t.Fatal(err)
 		}
-		weakClient := func(c Client) bool { return c.Role == workload.Producer && c.Acks != -1 || c.Upkeep != 0 }
+		weakClient := func(c Client) bool { return c.Role == workload.Producer && c.Acks != -1 || c.Upkeep != 0 || c.Role == workload.Requester }
 		weakTopic := func(x Topic) bool { return p.MinISR(x.Name) < 2 }
 		weakSetting := func(s Setting) bool { return plan.ChangesGuarantees(s.Key) }
-		if !p.ELR || slices.ContainsFunc(p.Clients, weakClient) || slices.ContainsFunc(p.Topics, weakTopic) || slices.ContainsFunc(p.Settings, weakSetting) {
+		if !p.ELR || p.Setting(plan.MinISR) != "2" || slices.ContainsFunc(p.Clients, weakClient) || slices.ContainsFunc(p.Topics, weakTopic) || slices.ContainsFunc(p.Settings, weakSetting) {
 			t.Fatalf("the seed weakens a guarantee:\n%v", p)
 		}
 		o := Options{Mode: Lossless, NoClients: true, Set: []Setting{{Key: plan.MinISR, Value: "2"}}}
@@ -128,6 +128,19 @@ func TestLosslessSeedsWeakenNothingAndIgnoreTheConfiguration(t *testing.T) {
 		o.Set = unsafe
 		if other, err := Draw(seed, o); err != nil || other.ELR || other.Faults.String() != safe.Faults.String() {
 			t.Fatalf("%v: an unsafe configuration gets\n%v\ninstead of\n%v", err, other, safe.Faults)
+		}
+	}
+}
+
+// These seeds have followers that truncate their logs, which must not count as missing copies.
+func TestASafeConfigurationKeepsTwoCopies(t *testing.T) {
+	for _, seed := range sweep.Seeds(t, 0x1c, 3) {
+		p, err := Draw(seed, Options{Scenario: plan.Core, Mode: Lossless})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r := run.Aimed(p); r.Failed() || r.Margin.Copies == 1 || r.Risks != nil {
+			t.Errorf("seed %#x: %s, with %d copies and the risks %v", seed, r.Sentence(), r.Margin.Copies, r.Risks)
 		}
 	}
 }

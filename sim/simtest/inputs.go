@@ -16,14 +16,15 @@ import (
 // input is the input of a subtest: the plan of a seed, or a plan file.
 type input struct {
 	attempt
-	name   string
-	replay string // the environment variables that select it; "" for those that list its faults
-	given  bool   // its faults are those of a replay line
-	final  bool   // it is neither shrunk nor stored again
-	stored string // its file in testdata, if it has one
-	err    error
-	want   string // the key of a failure that ends the run at once
-	twice  bool   // it is repeated although it has passed
+	name      string
+	replay    string // the environment variables that select it; "" for those that list its faults
+	given     bool   // its faults are those of a replay line
+	final     bool   // it is neither shrunk nor stored again
+	stored    string // its file in testdata, if it has one
+	isVariant bool   // of that file; see aimAgain
+	err       error
+	want      string // the key of a failure that ends the run at once
+	twice     bool   // it is repeated although it has passed
 }
 
 func (in *input) must(t *testing.T) {

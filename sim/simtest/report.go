@@ -48,7 +48,9 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 	}
 	var b strings.Builder
 	b.WriteString(r.describe(a, o, was, how))
-	if in.stored != "" {
+	if in.isVariant {
+		b.WriteString("from:   " + in.stored + " passes, but these other faults for its seed do not\n")
+	} else if in.stored != "" {
 		b.WriteString(keptLine(in.stored))
 	}
 	b.WriteString("replay: " + r.line(replay))

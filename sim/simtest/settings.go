@@ -57,7 +57,7 @@ func (r *runner) settings(a attempt) string {
 	if a.needs != nil {
 		all = slices.DeleteFunc(all, func(s rounds.Difference) bool { return !slices.Contains(a.needs, s.Name()) })
 		if len(all) == 0 {
-			return "it also fails with Kafka's default settings\n"
+			return "it also fails with Kafka's default broker and topic configs\n"
 		}
 		head = fmt.Sprintf("this run needs %s other than Kafka's default:\n", count(len(all), "setting"))
 	}

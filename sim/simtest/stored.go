@@ -101,7 +101,7 @@ func (r *runner) aimAgain(stored input, now *survey) (list []input) {
 	}
 	for _, v := range variants {
 		in := stored
-		in.twice = false
+		in.twice, in.final, in.isVariant = false, false, true // it may find another failure, which deserves shrinking
 		in.name, in.round, in.plan.Faults = fmt.Sprintf("%s aimed %d", stored.name, len(list)+1), v[0], faults.Schedule(v[1])
 		if in.plan.Validate() == nil {
 			list = append(list, in)
@@ -147,13 +147,13 @@ func (r *runner) store(t testing.TB, in *input, o *outcome) {
 			a = in.attempt
 		}
 	}
-	r.keep(t, in, a.text(escape.Text(r.name+" has failed with this seed and these faults, and runs them first.\nThe cluster then comes from its Config.")))
+	r.keep(t, in, a.text(escape.Text(r.name+" has failed with this seed and these faults, and runs them first.\nIt ignores the settings below, and takes those of its current Config.")))
 }
 
 // mayStore reports whether the config lets a failure be stored. With WantFailure, another failure would hide the wanted one.
 func (r *runner) mayStore(in *input, isWanted bool) bool {
 	expected := r.cfg.WantFailure != "" && !isWanted || r.cfg.Mutant != "" || r.cfg.KeepGoing
-	return !in.final && !expected && !r.seeds.pinned
+	return !in.final && in.stored == "" && !expected && !r.seeds.pinned
 }
 
 func keptLine(file string) string {

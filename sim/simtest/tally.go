@@ -73,7 +73,7 @@ func (t tally) String() string {
 	if len(t) == 0 {
 		return "0 faults"
 	}
-	return fmt.Sprintf("%d faults (%s)", len(t), strings.Join(sides, "; "))
+	return fmt.Sprintf("%s (%s)", count(len(t), "fault"), strings.Join(sides, "; "))
 }
 
 func (t tally) families() []service.Family {

@@ -85,7 +85,7 @@ func (sc *Scenario) maybe(f feature, p *plan.Plan, add func(*plan.Plan, *engine.
 	if !named {
 		in = usualOdds[f]
 	}
-	isAsked := in == always && p.Scenario != plan.Core // the scenario is about it
+	isAsked := in == always && p.Scenario != plan.Core && p.Scenario != plan.All // the scenario is about it
 	if p.Mode == plan.Lossless && slices.Contains(notLossless, f) && !isAsked {
 		return
 	}

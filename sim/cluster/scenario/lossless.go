@@ -32,7 +32,7 @@ func keepGuarantees(p *plan.Plan, o *Options) {
 	p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool {
 		return plan.ChangesGuarantees(s.Key) && plan.ConfigValue(o.Set, s.Key) == "" && (mutant == nil || mutant.Needs != s.Key)
 	})
-	if len(o.Topics) == 0 && p.Setting(plan.MinISR) == "" {
+	if len(o.Topics) == 0 && plan.ConfigValue(o.Set, plan.MinISR) == "" {
 		p.Set(plan.MinISR, strconv.Itoa(int(min(2, p.Brokers))))
 	}
 }

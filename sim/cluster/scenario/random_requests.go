@@ -10,6 +10,9 @@ import (
 
 // addRequester adds a client that sends random requests of every API.
 func addRequester(p *plan.Plan, s *engine.Stream) {
+	if p.Mode == plan.Lossless { // it creates topics with Kafka's defaults, and writes with any acks
+		return
+	}
 	if !p.Transacts() {
 		coordinatorSettings(p, s)
 	}
