@@ -207,6 +207,16 @@ func (p *Panel) Deadlines() (d liveness.Deadlines, healed bool) {
 	return p.progress.Deadlines(), true
 }
 
+// ChangeTopic changes what the rules assume of a topic from now on. Config.Later must return a later topic with the change, too.
+func (p *Panel) ChangeTopic(name string, change func(*checks.Topic)) {
+	for i := range p.cfg.Topics { // the checkers share this list
+		if t := &p.cfg.Topics[i]; t.Name == name {
+			change(t)
+		}
+	}
+	p.invariants.ChangeTopic(name, change)
+}
+
 // Failed reports whether a white-box rule was violated: the run can stop.
 func (p *Panel) Failed() bool {
 	return slices.ContainsFunc(p.immediate(), (*checks.Findings).Fails)

@@ -93,9 +93,14 @@ func TestOnlyOneBrokerCrashesAtATime(t *testing.T) {
 func TestAFailedShutdownCountsAsACrash(t *testing.T) {
 	const stops = "4s stop n2 for 8s\n6s stop n3 for 5s\n9s power n1 for 1s\n"
 	clean := Run(losslessPlan(t, true, safeTopic, "acks=all", stops), RunOptions{})
-	failed := Run(losslessPlan(t, true, safeTopic, "acks=all", stops+"6s failsync log of n3 for 2s\n5s hold registration from n3 for 9s"), RunOptions{})
-	if clean.Failed() || failed.Failed() || failed.Lost > 0 || clean.Blackouts != 1 || failed.Blackouts != 0 {
-		t.Errorf("after a clean shutdown: %s, %d power failures; after a failed one: %s, %d", clean.Sentence(), clean.Blackouts, failed.Sentence(), failed.Blackouts)
+	if clean.Failed() || clean.Blackouts != 1 {
+		t.Errorf("after a clean shutdown: %s, %d power failures", clean.Sentence(), clean.Blackouts)
+	}
+	for _, file := range []string{"log", "recovery-point-offset-checkpoint"} { // only the first one prevents the marker
+		r := Run(losslessPlan(t, true, safeTopic, "acks=all", stops+"5s hold registration from n3 for 9s\n6s failsync "+file+" of n3 for 2s"), RunOptions{})
+		if r.Failed() || r.Lost > 0 || r.Blackouts != 0 {
+			t.Errorf("after a failed sync of %s: %s, %d power failures", file, r.Sentence(), r.Blackouts)
+		}
 	}
 }
 
@@ -117,7 +122,9 @@ func TestLosslessSeedsWeakenNothingAndIgnoreTheConfiguration(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		weakClient := func(c Client) bool { return c.Role == workload.Producer && c.Acks != -1 || c.Upkeep != 0 || c.Role == workload.Requester }
+		weakClient := func(c Client) bool {
+			return c.Role == workload.Producer && c.Acks != -1 || c.Upkeep != 0 || c.Role == workload.Requester
+		}
 		weakTopic := func(x Topic) bool { return p.MinISR(x.Name) < 2 }
 		weakSetting := func(s Setting) bool { return plan.ChangesGuarantees(s.Key) }
 		if !p.ELR || p.Setting(plan.MinISR) != "2" || slices.ContainsFunc(p.Clients, weakClient) || slices.ContainsFunc(p.Topics, weakTopic) || slices.ContainsFunc(p.Settings, weakSetting) {
@@ -142,5 +149,12 @@ func TestASafeConfigurationKeepsTwoCopies(t *testing.T) {
 		if r := run.Aimed(p); r.Failed() || r.Margin.Copies == 1 || r.Risks != nil {
 			t.Errorf("seed %#x: %s, with %d copies and the risks %v", seed, r.Sentence(), r.Margin.Copies, r.Risks)
 		}
+	}
+}
+
+func TestGeneratedTopicsGetTheReplicationFactorOfALosslessRun(t *testing.T) {
+	p, err := Draw(2, Options{Scenario: plan.Core, Mode: Lossless, Set: []Setting{{Key: "default.replication.factor", Value: "1"}}})
+	if err != nil || slices.ContainsFunc(p.Topics, func(x Topic) bool { return x.Replicas != 1 }) {
+		t.Errorf("%v: %+v", err, p.Topics)
 	}
 }

@@ -240,7 +240,7 @@ func (c *Cluster) CreatePartitions(topic string, count int) error {
 }
 
 // SetTopicConfig sets a config of a topic and waits for the result. The value ""
-// restores the default.
+// restores the default. The checkers do not follow a change of cleanup.policy, or a shorter retention.
 func (c *Cluster) SetTopicConfig(topic, key, value string) error {
 	c.script.call(c, "SetTopicConfig %s %s=%s", topic, key, value)
 	return c.ask(func(a *cluster.Admin) *cluster.Asked { return a.SetTopicConfig(topic, key, value) })

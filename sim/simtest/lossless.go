@@ -44,7 +44,11 @@ func (c *Cluster) judgeLosses(r *cluster.Result) {
 		return
 	}
 	for _, risk := range r.Risks {
-		text += "\n  unsafe: " + risk.String()
+		if run.Allows(risk, r) { // WantFailure must not match the others
+			text += "\n  unsafe: " + risk.String()
+		} else {
+			c.line("also unsafe, but not the cause of this loss: %v", risk)
+		}
 	}
 	loss, i := failure{losslessKey, clock.Instant(r.Virtual), text}, len(c.fails)
 	if c.cfg.Lossless && r.Lost > 0 && c.seen.Broken != "" { // a check of outputs cannot hold without these records
@@ -114,6 +118,8 @@ type durabilityTotals struct {
 	copies int // the fewest; 0 if they are not known
 	aimed  int // runs
 	risks  []cluster.Risk
+	// internal are the topics of coordinators that have lost records, such as committed offsets. Lossless does not cover those.
+	internal []string
 }
 
 func (t *durabilityTotals) add(d durability) {
@@ -124,7 +130,10 @@ func (t *durabilityTotals) add(d durability) {
 		t.aimed++
 	}
 	for _, risk := range d.Risks {
-		if !slices.ContainsFunc(t.risks, func(known cluster.Risk) bool { return known.Setting == risk.Setting }) {
+		internal := xslices.Filter(risk.Topics, func(name string) bool { return strings.HasPrefix(name, "__") })
+		if len(internal) > 0 && len(internal) == len(risk.Topics) {
+			t.internal = xslices.Union(t.internal, internal)
+		} else if !slices.ContainsFunc(t.risks, func(known cluster.Risk) bool { return known.Setting == risk.Setting }) {
 			t.risks = append(t.risks, risk)
 		}
 	}
@@ -141,6 +150,9 @@ func (r *runner) durabilityText() (text string) {
 	}
 	if len(t.risks) > 0 && r.cfg.cluster().Mode != cluster.Lossless {
 		text += "\nnote:    one broker failure can lose acknowledged records (Config.Lossless with broker faults tests that): " + listRisks(t.risks)
+	}
+	if len(t.internal) > 0 {
+		text += "\nnote:    the brokers lost records of " + strings.Join(t.internal, " and ") + ", which only Config.Set protects, and no setting of a Topic"
 	}
 	return text
 }

@@ -178,3 +178,61 @@ func TestParallelSeedsGiveTheSameResultsAndRepeatASample(t *testing.T) {
 		t.Errorf("one job: %v\n%s\nthree jobs: %v\n%s", runs, text, again, other)
 	}
 }
+
+func TestALaterChangeOfTheTopicHidesNothing(t *testing.T) {
+	_, found := firstFailure(t, lossless(plan.MinISR, "1"), func(c *Cluster) {
+		produce("all")(c)
+		c.Calm()
+		c.Must(c.DeleteTopic("orders"))
+	})
+	if o := ranOf(found); o.key() != losslessKey || len(o.Durability.Risks) != 1 {
+		t.Errorf("with a deleted topic: %v, risks %v", o.fails, o.Durability.Risks)
+	}
+	_, _, o := try(t, Config{Topics: []Topic{{Name: "orders"}}}, func(c *Cluster) error {
+		send(c)
+		return c.SetTopicConfig("orders", plan.MinISR, "2")
+	})
+	if o.key() != "" || len(o.Durability.Risks) != 1 {
+		t.Errorf("with a raised min.insync.replicas: %v, risks %v", o.fails, o.Durability.Risks)
+	}
+}
+
+func TestTheCheckersFollowALoweredMinISR(t *testing.T) {
+	Run(t, Config{Topics: []Topic{{Name: "orders", Set: map[string]string{plan.MinISR: "3"}}}, Seeds: 1}, func(c *Cluster) {
+		c.Must(c.SetTopicConfig("orders", plan.MinISR, "2"))
+		c.Stop("follower of orders-0")
+		c.RunFor(2 * time.Second)
+		send(c)
+	})
+}
+
+func TestOnlyTheCauseOfALossIsWanted(t *testing.T) {
+	x, found := firstFailure(t, lossless(plan.ELRFeature, "0"), func(c *Cluster) {
+		shop := c.Producer("shop", Acks("1"))
+		shop.Send("orders", "", "order")
+		c.Await(shop.Settled())
+	})
+	for text, want := range map[string]bool{"acks=1": true, plan.ELRFeature: false} {
+		if x.cfg.WantFailure = text; x.cfg.isWanted(&ranOf(found).outcome) != want {
+			t.Errorf("%q is wanted: %t, in %v", text, !want, ranOf(found).fails)
+		}
+	}
+}
+
+func TestLostCommitsAloneAreNoUnsafeSetting(t *testing.T) {
+	var sum durabilityTotals
+	sum.add(durability{Risks: []cluster.Risk{{Setting: "min.insync.replicas=1", Topics: []string{"__consumer_offsets"}}}})
+	if sum.risks != nil || len(sum.internal) != 1 {
+		t.Errorf("%+v", sum)
+	}
+}
+
+func TestTheOnlyReplicaIsNotBlamedOnMinISR(t *testing.T) {
+	cfg := lossless()
+	cfg.Topics[0].Replicas = 1
+	x, found := firstFailure(t, cfg, produce("all"))
+	story := x.runWith(ranOf(found).in.attempt, nil, artifacts{Story: true}, "").story
+	if !strings.Contains(story, "replication factor of 1") || strings.Contains(story, plan.MinISR) {
+		t.Error(story)
+	}
+}

@@ -31,6 +31,9 @@ func (c *Cluster) runStory(o *outcome, rec *recording.Recording) string {
 		}
 	}
 	s := explain.Verdict(rec)
+	if !rule && len(s.Steps) == 0 { // the topic of the loss is deleted
+		return ""
+	}
 	s.Why = ""
 	return storyText(s, mostStoryLines)
 }

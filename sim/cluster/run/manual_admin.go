@@ -95,11 +95,11 @@ func (a *Admin) CreatePartitions(topic string, count int32) *Asked {
 	return a.ask("widen "+topic, func(c *client.Admin, done func(client.AdminReply)) { c.CreatePartitions(topic, count, done) })
 }
 
-// SetTopicConfig sets a topic config. An empty value restores the default. The checkers use the
-// configs from the creation of the topic. So do not change min.insync.replicas,
-// unclean.leader.election.enable, flush.messages or cleanup.policy here, and do not reduce the
-// retention.
+// SetTopicConfig sets a topic config. An empty value restores the default. After a change of min.insync.replicas,
+// unclean.leader.election.enable or flush.messages, the checkers allow what the old or the new value allows. They keep the other
+// configs from the creation of the topic, so do not change cleanup.policy here, and do not reduce the retention.
 func (a *Admin) SetTopicConfig(topic, key, value string) *Asked {
+	a.s.expectConfig(topic, key, value)
 	change := client.ConfigChange{Name: key, Value: value, Delete: value == ""}
 	return a.ask("alter "+topic, func(c *client.Admin, done func(client.AdminReply)) {
 		c.AlterConfigs(client.ResourceTopic, topic, []client.ConfigChange{change}, done)

@@ -10,7 +10,6 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/faults"
-	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
@@ -60,6 +59,8 @@ type marginWatch struct {
 	best   window
 	healed bool           // the faults of the plan have ended
 	report func(Exposure) // may be nil
+	open   bool           // clients of the caller may create topics
+	risks  riskList
 }
 
 // logEnd is the end of a log or of a batch, with the leader epoch there.
@@ -71,12 +72,20 @@ type logEnd struct {
 func (p logEnd) reaches(q logEnd) bool { return p.epoch >= q.epoch && p.end >= q.end }
 
 type watchedPartition struct {
-	state   view.PartitionRegistered
-	logs    []logEnd // by node id
-	acked   logEnd
-	served  int64 // the end of the latest records that a leader has sent to a follower
-	acksOne bool  // a record was acknowledged with acks=1
-	open    window
+	state  view.PartitionRegistered
+	logs   []logEnd // by node id
+	acked  logEnd
+	served int64 // the end of the latest records that a leader has sent to a follower
+	rated  int64 // the metadata offset at which its settings were last checked for risks
+	gap    gap
+	open   window
+}
+
+// gap has acknowledged offsets that a new leader has lacked.
+type gap struct {
+	leader   int32
+	from, to int64
+	certain  bool // after a crash, a broker may lead its old epoch for a while without harm
 }
 
 // exposure is the state of a partition's newest acknowledged record.
@@ -100,15 +109,20 @@ func (w window) riskier(than window) bool {
 	return than.copies == 0 || cmp.Or(w.copies-than.copies, w.isr-than.isr, w.sent-than.sent, cmp.Compare(than.until-than.from, w.until-w.from)) < 0
 }
 
-func newMarginWatch(w *world.Cluster, report func(Exposure)) *marginWatch {
-	return &marginWatch{w: w, report: report, index: map[view.TP]*watchedPartition{}}
+func newMarginWatch(w *world.Cluster, o RunOptions) *marginWatch {
+	return &marginWatch{w: w, report: o.OnExposure, open: o.spare > 0, index: map[view.TP]*watchedPartition{}}
+}
+
+// follows reports whether a topic is the user's. Coordinators and some generated clients have their own.
+func (m *marginWatch) follows(topic string) bool {
+	return m.open && !strings.HasPrefix(topic, "__") || slices.ContainsFunc(m.w.Plan.Topics, func(t plan.Topic) bool { return t.Name == topic })
 }
 
 func (m *marginWatch) onMetadata(fact engine.Fact) {
 	if m == nil {
 		return
 	}
-	if f, ok := fact.(view.PartitionRegistered); ok && !strings.HasPrefix(f.Topic, "__") {
+	if f, ok := fact.(view.PartitionRegistered); ok && m.follows(f.Topic) {
 		if m.index[f.TP] == nil {
 			m.index[f.TP] = &watchedPartition{logs: make([]logEnd, m.w.Plan.Brokers+1)}
 			m.parts = append(m.parts, m.index[f.TP])
@@ -129,6 +143,10 @@ func (m *marginWatch) onFact(node int32, fact engine.Fact) {
 		m.logEnds(f.TP, node, logEnd{lastEpoch(f.Epochs), f.To})
 	case view.LogOpened:
 		m.logEnds(f.TP, node, logEnd{lastEpoch(f.Epochs), f.End})
+	case view.BecameLeader:
+		if p := m.index[f.TP]; p != nil && !p.gap.certain && f.LeaderEpoch > p.acked.epoch && f.Start < p.acked.end {
+			p.gap = gap{node, f.Start, p.acked.end, m.w.Crashed(0) != engine.NodeID(node)}
+		}
 	case *view.FetchServed:
 		if p := m.index[f.TP]; p != nil && f.Follower >= 0 && f.End > f.From && (f.End > p.served || p.served > f.LEO) {
 			p.served = f.End
@@ -136,7 +154,11 @@ func (m *marginWatch) onFact(node int32, fact engine.Fact) {
 		}
 	case *view.ProduceAcked:
 		if p := m.index[f.TP]; p != nil && f.Acks != 0 {
-			p.acksOne = p.acksOne || f.Acks == 1
+			m.risks.add(f.Acks == 1, riskAcksOne)
+			if im := m.w.NewestImage(); im.Offset() != p.rated {
+				p.rated = im.Offset()
+				m.risks.addTopic(m.w, im, f.Topic)
+			}
 			if at := (logEnd{f.Batch.LeaderEpoch, f.Batch.Last + 1}); cmp.Or(cmp.Compare(at.epoch, p.acked.epoch), cmp.Compare(at.end, p.acked.end)) > 0 {
 				p.acked = at
 				m.update(p)
@@ -246,17 +268,4 @@ func (w window) instant() clock.Instant {
 		unit /= 10
 	}
 	return (w.from + w.until) / 2 / unit * unit
-}
-
-// ackedTopics returns the topics with acknowledged records, and those among them with acks=1.
-func (m *marginWatch) ackedTopics() (all, acksOne []string) {
-	for _, p := range m.parts {
-		if p.acked.end > 0 {
-			all = xslices.AppendNew(all, p.state.Topic)
-		}
-		if p.acksOne {
-			acksOne = xslices.AppendNew(acksOne, p.state.Topic)
-		}
-	}
-	return all, acksOne
 }

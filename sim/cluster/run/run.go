@@ -218,7 +218,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 	}
 	r.Cluster = world.New(&p, hooks)
 	if (o.Margin || p.Mode == plan.Lossless) && p.Engine == nil {
-		r.margin = newMarginWatch(r.Cluster, o.OnExposure)
+		r.margin = newMarginWatch(r.Cluster, o)
 	}
 	if o.unpacked > 0 {
 		history.Pack(r.History, o.unpacked)

@@ -63,11 +63,11 @@ func (r *run) result() Result {
 	r.avail.addStates(res.Commits)
 	res.addAllowed(report)
 	res.Excused = report.Excused
-	if r.margin != nil {
-		res.Margin, res.Risks = r.margin.result(), r.risks(&res)
-	}
 	if !r.outsideBudget {
 		res.checkBudget(r.Now())
+	}
+	if r.margin != nil {
+		r.margin.addTo(&res)
 	}
 	r.decide(&res, report, whole)
 	return res

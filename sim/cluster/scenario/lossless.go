@@ -26,14 +26,22 @@ func fitLossless(p *plan.Plan, sc *Scenario, o *Options) {
 }
 
 // keepGuarantees removes the configs with which the seed would change a guarantee. The topics of the coordinators become as safe
-// as a generated topic.
+// as a generated topic, and generated topics get the replication factor that the user has set.
 func keepGuarantees(p *plan.Plan, o *Options) {
 	mutant, _ := FindQuarry(o.Mutant)
 	p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool {
 		return plan.ChangesGuarantees(s.Key) && plan.ConfigValue(o.Set, s.Key) == "" && (mutant == nil || mutant.Needs != s.Key)
 	})
-	if len(o.Topics) == 0 && plan.ConfigValue(o.Set, plan.MinISR) == "" {
+	if len(o.Topics) > 0 {
+		return
+	}
+	if plan.ConfigValue(o.Set, plan.MinISR) == "" {
 		p.Set(plan.MinISR, strconv.Itoa(int(min(2, p.Brokers))))
+	}
+	if n, err := strconv.ParseInt(plan.ConfigValue(o.Set, "default.replication.factor"), 10, 32); err == nil {
+		for i := range p.Topics {
+			p.Topics[i].Replicas = int32(n)
+		}
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/xslices"
 )
 
 var (
@@ -43,7 +44,9 @@ func (t Target) FailNext(node string, vs faults.Volumes, what faults.Action) {
 
 func (t Target) setFailing(id engine.NodeID, on bool) {
 	if i := int(id) - 1; i < len(t.failing) {
-		t.failing[i] = on
+		if t.failing[i] = on; on {
+			t.crashes.diskFaults = xslices.AppendNew(t.crashes.diskFaults, process{id, t.Incarnation(id)})
+		}
 	}
 }
 

@@ -48,7 +48,13 @@ func (b oneCrash) Allow(a faults.Action, node string) (bool, string) {
 type crashes struct {
 	pending    []engine.NodeID // have crashed, and are not back in sync
 	granted    engine.NodeID   // the latest node that oneCrash has allowed to crash, until it is back in sync
+	diskFaults []process       // that have had a failing disk
 	overlapped bool            // that node and another one were pending at the same time
+}
+
+type process struct {
+	node        engine.NodeID
+	incarnation engine.Incarnation
 }
 
 func (w *Cluster) noteCrash(id engine.NodeID) {
@@ -62,12 +68,15 @@ func (w *Cluster) noteCrash(id engine.NodeID) {
 }
 
 // NoteShutdown is called for a node whose process has ended without an error, and again before it starts. The controller takes
-// that for a crash unless each volume has the marker of a clean shutdown with the epoch of the latest registration. A disk error
-// can prevent the marker, and so can a registration whose response never came.
+// that for a crash unless each volume has the marker of a clean shutdown with the epoch of the latest registration. A registration
+// whose response never came leaves an older epoch. After a disk error the broker may not write the marker, or not trust it.
 func (w *Cluster) NoteShutdown(id engine.NodeID) {
 	registered, ok := w.Committed.brokers[int32(id)]
 	if !ok || w.Other != nil || w.Plan.Mode != plan.Lossless {
 		return
+	}
+	if slices.Contains(w.crashes.diskFaults, process{id, w.Incarnation(id)}) {
+		w.noteCrash(id)
 	}
 	for v := range w.Volumes(id) {
 		var marker struct{ BrokerEpoch int64 }

@@ -271,5 +271,14 @@ func (l *life) small() string {
 	if !acked || len(a.MaximalISR) > 1 {
 		return ""
 	}
+	if l.hasOneReplica() {
+		return fmt.Sprintf(". A replication factor of 1 allows that: only n%d had to have it", l.leader)
+	}
 	return fmt.Sprintf(". min.insync.replicas=%d allows that: only n%d was in the ISR and had to have it", a.MinISR, l.leader)
+}
+
+// hasOneReplica reports whether the partition has never had a second replica. Its min.insync.replicas then has no effect.
+func (l *life) hasOneReplica() bool {
+	_, at, _ := earliest(l.r.Facts, func(_ int32, f *view.PartitionRegistered) bool { return l.part.is(&f.TP) && len(f.Replicas) > 1 }, 0)
+	return at < 0
 }

@@ -56,6 +56,8 @@ func (l *life) lastReplicaSetting(x *checks.Loss) string {
 	a, acked := l.ack()
 	switch {
 	case x.Case != checks.CaseLastInSync && x.Case != checks.CaseLastKnownLeader && x.Case != checks.CaseMinISROne:
+	case l.hasOneReplica():
+		return "A replication factor of 1 allows that"
 	case acked && a.MinISR == 1:
 		return "min.insync.replicas=1 allows that"
 	case x.Case == checks.CaseLastInSync:

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"trial/checks"
 	"trial/engine/kafka/view"
 )
 
@@ -234,6 +235,15 @@ func (c *Checker) onConfigsUsed(n int, f *view.TopicConfigsUsed) {
 			c.r.w24.Fail(-1, c.now, []string{f.Topic}, "n%d uses %s=%d for %s-%d, but the metadata below offset %d, which it has applied, and its static configs result in %d",
 				c.id(n), view.TopicConfigNames[i], f.Values[i], f.Topic, f.Partition, f.Offset, want[i])
 			return
+		}
+	}
+}
+
+// ChangeTopic applies a change to what the partitions of a topic have copied from the config of the checkers.
+func (c *Checker) ChangeTopic(name string, change func(*checks.Topic)) {
+	for _, p := range c.parts {
+		if p.topic.Name == name {
+			change(&p.topic)
 		}
 	}
 }

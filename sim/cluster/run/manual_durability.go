@@ -1,0 +1,34 @@
+package run
+
+import (
+	"trial/checks"
+	"trial/sim/cluster/plan"
+)
+
+// expectConfig tells the checkers and the budget that a topic config is about to change, if it decides which records may be lost.
+// The request may take effect at any time, or never, so both values count from now on.
+func (s *Stage) expectConfig(topic, key, value string) {
+	next := plan.Topic{Name: topic}
+	if value != "" {
+		next.Configs = []plan.Setting{{Key: key, Value: value}}
+	}
+	then := s.run.Plan.CheckerTopic(&next)
+	var change func(*checks.Topic)
+	switch key {
+	case plan.MinISR:
+		change = func(t *checks.Topic) { t.MinISR, t.MinISRChanges = min(t.MinISR, then.MinISR), true }
+	case plan.UncleanElection:
+		change = func(t *checks.Topic) { t.Unclean = t.Unclean || then.Unclean }
+	case "flush.messages":
+		change = func(t *checks.Topic) { t.FlushEach = t.FlushEach && then.FlushEach }
+	default:
+		return
+	}
+	s.run.panel.ChangeTopic(topic, change)
+	for i := range s.createdTopics {
+		if t := &s.createdTopics[i]; t.Name == topic {
+			change(t)
+		}
+	}
+	s.run.outsideBudget = true // the budget relies on the configs of the plan
+}

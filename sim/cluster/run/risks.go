@@ -1,0 +1,78 @@
+package run
+
+import (
+	"slices"
+	"strings"
+
+	"trial/checks"
+	"trial/engine/kafka/control/configs"
+	"trial/engine/kafka/control/image"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/world"
+)
+
+// Risk is a setting with which one failed broker can lose acknowledged records.
+type Risk struct {
+	Setting string   // such as min.insync.replicas=1
+	Topics  []string // that have it; nil for a setting of producers or of the cluster
+	Effect  string   // continues the setting to a sentence
+	Fix     string   // the safe setting
+}
+
+// String returns the risk and its fix as a sentence.
+func (r Risk) String() string {
+	on := ""
+	if r.Topics != nil {
+		on = " (" + strings.Join(r.Topics, ", ") + ")"
+	}
+	return r.Setting + on + " " + r.Effect + "; use " + r.Fix
+}
+
+var (
+	riskAcksZero = Risk{Setting: "acks=0", Effect: "waits for no broker", Fix: "acks=all"}
+	riskAcksOne  = Risk{Setting: "acks=1", Effect: "waits only for the leader", Fix: "acks=all"}
+	riskReplicas = Risk{Setting: "replication factor 1", Effect: "keeps the only copy in memory until it is synced", Fix: "3 replicas and " + plan.MinISR + "=2"}
+	riskMinISR   = Risk{Setting: plan.MinISR + "=1", Effect: "is Kafka's default, and lets the ISR shrink to the leader", Fix: plan.MinISR + "=2"}
+	riskELR      = Risk{Setting: plan.ELRFeature + "=0", Effect: "lets the last in-sync replica lead again after it has lost data", Fix: plan.ELRFeature + "=1"}
+	riskUnclean  = Risk{Setting: plan.UncleanElection + "=true", Effect: "lets a replica lead that lacks records", Fix: plan.UncleanElection + "=false"}
+)
+
+// Allows reports whether a risk allows one of the losses of a result.
+func Allows(risk Risk, r *Result) bool {
+	cases := []string{checks.CaseLastInSync, checks.CaseLastKnownLeader, checks.CaseMinISROne, checks.CaseAllUnsynced}
+	switch risk.Setting {
+	case riskAcksZero.Setting:
+		cases = []string{checks.CaseAcksZero}
+	case riskAcksOne.Setting:
+		cases = []string{checks.CaseAcksOne}
+	case riskUnclean.Setting:
+		cases = []string{checks.CaseUncleanElection}
+	}
+	return slices.ContainsFunc(r.Losses, func(l LossLine) bool { return slices.Contains(cases, l.Case) }) ||
+		slices.ContainsFunc(r.LossesIn, func(l PartitionLoss) bool { return slices.Contains(cases, l.Case) })
+}
+
+// riskList has one entry for each setting.
+type riskList []Risk
+
+func (list *riskList) add(applies bool, risk Risk, topics ...string) {
+	if applies {
+		known := xslices.FindOrAdd((*[]Risk)(list), risk, func(x *Risk) bool { return x.Setting == risk.Setting })
+		known.Topics = xslices.Union(known.Topics, topics)
+	}
+}
+
+// addTopic adds the unsafe settings that a topic has now.
+func (list *riskList) addTopic(w *world.Cluster, im *image.Image, name string) {
+	t := im.Topic(name)
+	if t == nil {
+		return
+	}
+	look := configs.Lookup{Image: im, Node: -1, Static: w.Plan.SettingsAt(w.Now())}
+	single, unsynced := len(t.Partitions[0].Replicas) == 1, look.Int(name, "flush.messages") != 1
+	list.add(unsynced && single, riskReplicas, name)
+	list.add(unsynced && !single && look.Int(name, plan.MinISR) == 1, riskMinISR, name)
+	list.add(unsynced && !single && !w.Plan.ELR, riskELR)
+	list.add(!single && look.Bool(name, plan.UncleanElection), riskUnclean, name)
+}
