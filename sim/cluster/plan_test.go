@@ -47,7 +47,7 @@ func TestParsePlanSaysWhatIsWrongAndWhere(t *testing.T) {
 		{"plan     1\n", "", "a plan begins with the line"},
 		{"brokers  3", "brokers  0", "a cluster has 1 to"},
 		{"brokers  3", "brokers  many", "line 6: brokers"},
-		{"mode     budget", "mode     reckless", "neither budget nor unbounded"},
+		{"mode     budget", "mode     reckless", "none of budget, lossless, unbounded"},
 		{"buggify", "bugify", "line 7: bugify: unknown key"},
 		{"client   c1 producer", "client   c1 dancer", "role \"dancer\""},
 		{"rate=", "acks=7 rate=", "must be -1 (all), 0 or 1"},

@@ -40,7 +40,7 @@ func TestAnAllowedLossNamesTheConfiguration(t *testing.T) {
 	if s.Tone != Allowed || s.Record == 0 || s.Partition == "" {
 		t.Errorf("%+v", s)
 	}
-	mustTell(t, s, "min.insync.replicas=1", "lost power", "appended it at offset")
+	mustTell(t, s, "A replication factor of 1 allows that", "lost power", "appended it at offset")
 }
 
 // The reason of a loss comes from the replicas that had the record, not from acks alone.
