@@ -40,3 +40,14 @@ func TestReplayLinesDrawTheSamePlan(t *testing.T) {
 		t.Error("no seed has added brokers, so the test shows nothing")
 	}
 }
+
+// Without the flag, replay would warn that a printed line may be another run.
+func TestAReplayLineNamesTheDefaultScenarioOfReplay(t *testing.T) {
+	var flags planFlags
+	set := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.register(set)
+	line := scenario.ReplayLine("replay", 1, scenario.Options{Scenario: plan.Mixed})
+	if err := set.Parse(strings.Fields(line)[3:]); err != nil || !set.Changed("scenario") {
+		t.Errorf("%s names no scenario (%v)", line, err)
+	}
+}

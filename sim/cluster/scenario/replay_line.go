@@ -16,7 +16,7 @@ func ShellWord(s string) string { return escape.ShellWord(s) }
 func ReplayLine(verb string, seed uint64, o Options) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "simrun %s %#x", verb, seed)
-	if o.Scenario != "" && o.Scenario != plan.Mixed {
+	if o.Scenario != "" { // also a default, because run and replay have different ones
 		b.WriteString(" --scenario " + o.Scenario)
 	}
 	if o.Mode != "" && o.Mode != plan.Budget {
