@@ -137,7 +137,7 @@ func (s *recordStory) reused(r Record) bool {
 		if e.kind != becameLeader || e.topic != r.Topic || e.partition != r.Partition || e.offset > r.Offset || e.at > r.sent.end() {
 			continue
 		}
-		old := s.last(e.at, func(x *ClientEvent) bool { return x.Kind == history.Delivered && x.Offset >= e.offset })
+		old := s.lastLostDelivery(e)
 		if old == nil {
 			continue
 		}
@@ -158,6 +158,11 @@ func (s *recordStory) reused(r Record) bool {
 		return true
 	}
 	return false
+}
+
+// lastLostDelivery returns the last delivery, before the election e, of an offset that the new leader does not have, or nil.
+func (s *recordStory) lastLostDelivery(e brokerEvent) *ClientEvent {
+	return s.last(e.at, func(x *ClientEvent) bool { return x.Kind == history.Delivered && x.Offset >= e.offset })
 }
 
 // wasOutOfRange reports whether a consumer took its position from the end of the log, because an earlier one had become invalid
@@ -219,7 +224,7 @@ func (s *recordStory) lostPosition(r Record, got, began *ClientEvent) string {
 		if e.kind != becameLeader || e.topic != r.Topic || e.partition != r.Partition || e.at < got.At || e.at > began.At {
 			continue
 		}
-		if old := s.last(e.at, func(x *ClientEvent) bool { return x.Kind == history.Delivered && x.Offset >= e.offset }); old != nil {
+		if old := s.lastLostDelivery(e); old != nil {
 			s.tell(old.At, "%s had read the partition up to offset %d", old.Machine, old.Offset)
 			s.tell(e.at, "%s became leader of %s-%d. Its log ended at offset %d", e.node, r.Topic, r.Partition, e.offset)
 			s.tell(began.At, "%s went back to offset %d after OFFSET_OUT_OF_RANGE (auto.offset.reset)", began.Machine, began.Offset)
