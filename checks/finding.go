@@ -168,7 +168,7 @@ type Findings struct {
 
 	rules []*Rule
 	logs  LogStates
-	// anyFailed saves Fails the search through the rules. A run asks after each event.
+	// anyFailed is the fast path of Fails, which is called after every event.
 	anyFailed bool
 }
 

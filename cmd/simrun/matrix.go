@@ -313,7 +313,7 @@ func (m *matrixCommand) print(out *cli.Screen, t *matrix.Table, cells []matrix.C
 	m.printReasons(out, cells)
 }
 
-// runsBehind says, after a space, how many runs stand behind a good verdict. aimed has the repeats of each result with that verdict.
+// runsBehind returns a sentence, with a leading space, on how many runs support a verdict. aimed has the reruns of each such result.
 func runsBehind(verdict string, seeds int, aimed []int) string {
 	if len(aimed) == 0 {
 		return ""

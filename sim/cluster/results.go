@@ -38,15 +38,16 @@ type LossLine = run.LossLine
 // PartitionLoss is an allowed loss of committed records in a Partition of a Topic, with its Case.
 type PartitionLoss = run.PartitionLoss
 
-// Margin has the fewest Copies of an acknowledged record on brokers that could become leader, and the Broker whose power failure
-// At that time is most likely to lose it.
+// Margin is how close a run came to losing an acknowledged record. Copies is the smallest number of brokers that had such a record
+// and could become leader. A power failure of Broker at the time At is the most likely to lose it.
 type Margin = run.Margin
 
-// Exposure is the time between From and Until in which the newest acknowledged record of a Partition has some Copies on brokers that
-// could become leader, such as Broker, and the ISR has a size. It is Sent if it is on its way to a follower.
+// Exposure is an interval, From to Until, in which the newest acknowledged record of a Partition is on the same number of brokers
+// that could become leader. Copies is that number, Broker is one of them, and ISR is the size of the ISR. Sent means that the record
+// is in flight to a follower.
 type Exposure = run.Exposure
 
-// Risk is a Setting of some Topics with which one failed broker can lose acknowledged records, with its Effect and its Fix.
+// Risk is a Setting that lets one broker failure lose acknowledged records. Topics have it, Effect explains it, and Fix is the safe value.
 type Risk = run.Risk
 
 // Probe is a rare situation, with its Name and the number of Hits in a run.

@@ -173,7 +173,7 @@ func (s *shrinker) keepAimed(minimal bool) {
 	s.time()
 }
 
-// singles removes faults one at a time, until none can be removed. The budget does not limit it.
+// singles removes faults one at a time until the plan is 1-minimal. It ignores ShrinkOptions.Budget.
 func (s *shrinker) singles() {
 	defer func(budget int) { s.budget = budget }(s.budget)
 	s.budget = math.MaxInt

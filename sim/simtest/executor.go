@@ -181,7 +181,7 @@ func (x *executor) Run(ctx context.Context, a search.Attempt) *search.Outcome {
 	return o
 }
 
-// execute gives an input its outcome.
+// execute runs an input and sets its outcome.
 func (x *executor) execute(a search.Attempt, run *ran, stop <-chan struct{}) {
 	own := run.in.attempt
 	own.stop = stop
@@ -196,7 +196,7 @@ func (x *executor) execute(a search.Attempt, run *ran, stop <-chan struct{}) {
 	}
 }
 
-// runAndCompare makes a run. It repeats each failure and a few passes, and the second run must be the same.
+// runAndCompare runs an attempt. To check determinism, it reruns every failure and a sample of the passes, and compares the results.
 func (x *executor) runAndCompare(run *ran, a attempt) {
 	if x.live {
 		run.outcome = x.exec(a, x.firstFiles(run.in), "")

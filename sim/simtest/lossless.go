@@ -60,8 +60,8 @@ func (c *Cluster) judgeLosses(r *cluster.Result) {
 // followsLoss reports whether the failure with an index is a check of outputs in a run that has lost their input.
 func (o *outcome) followsLoss(i int) bool { return i == 1 && o.key() == losslessKey && o.Broken != "" }
 
-// aimed returns an attempt that has passed with a power failure at its margin. One crash cannot lose a record that a safe
-// configuration keeps on two brokers, so only a sample of these runs is repeated.
+// aimed adds a power failure to an attempt that has passed, at the instant when a record had the fewest copies. One crash cannot lose
+// a record that a safe configuration keeps on two brokers, so it does that only for a sample of such runs.
 func (r *runner) aimed(a attempt, o *outcome, isSample bool) (attempt, bool) {
 	d := o.Durability
 	isDue := isSample || d.Margin.Copies == 1 || len(d.Risks) > 0

@@ -10,7 +10,7 @@ import (
 	"trial/sim/service/promise"
 )
 
-// The most lines with which a failure of Run tells what led to a violation, and how a record was lost.
+// The maximum number of event lines in a failure report of Run: for a violated rule, and for a lost record.
 const (
 	mostStoryLines = 6
 	mostLossLines  = 10

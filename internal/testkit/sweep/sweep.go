@@ -81,7 +81,7 @@ func count(t testing.TB, usual int) int {
 	return Runs(t, usual)
 }
 
-// start returns the first seed of a sweep, and logs a replay command if t fails. runs is that command's SIM_RUNS, or "" for none.
+// start returns the first seed to run, and logs a replay command if t fails. That command sets SIM_RUNS to runs, unless runs is empty.
 func start(t testing.TB, usual uint64, runs string) uint64 {
 	t.Helper()
 	first, variables := usual, envSeed+"="+fixedWord // a number would turn off the assertions behind Fixed

@@ -63,7 +63,7 @@ type marginWatch struct {
 	risks  riskList
 }
 
-// logEnd is the end of a log or of a batch, with the leader epoch there.
+// logEnd is the end offset of a log or a batch, and the leader epoch of its last record.
 type logEnd struct {
 	epoch int32
 	end   int64
@@ -81,7 +81,7 @@ type watchedPartition struct {
 	open   window
 }
 
-// gap has acknowledged offsets that a new leader has lacked.
+// gap is a range of acknowledged offsets that a newly elected leader did not have.
 type gap struct {
 	leader   int32
 	from, to int64
@@ -220,7 +220,7 @@ func (m *marginWatch) exposure(p *watchedPartition) (e exposure) {
 	return e
 }
 
-// close books the open window of a partition, and begins the next one.
+// close ends the current window of a partition, counts it for the margin, and starts the next one.
 func (m *marginWatch) close(p *watchedPartition) {
 	w := p.open
 	w.until, p.open.from = m.w.Now(), m.w.Now()

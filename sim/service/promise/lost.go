@@ -65,8 +65,9 @@ func (s *recordStory) lost(r Record) {
 	}
 }
 
-// standingCommit returns the commit past a record from before its last delivery got, if the receiver has then ended without a later
-// one, or the group has returned that offset. Otherwise it returns nil. next is the first commit after got, or nil.
+// standingCommit returns a commit that had already passed the record before its last delivery, got. The commit must have stayed in
+// effect: the consumer exited without committing again, or an OffsetFetch returned that offset. Otherwise the result is nil. next is
+// the first commit after got, or nil.
 func (s *recordStory) standingCommit(r Record, got, next *ClientEvent) *ClientEvent {
 	ended := s.firstEnd(got.Machine, got.At)
 	if resumed := s.next(got.At, func(e *ClientEvent) bool { return e.Kind == history.GroupOffset && e.Offset > r.Offset }); resumed != nil && next == nil {
