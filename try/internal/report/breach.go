@@ -1,0 +1,51 @@
+package report
+
+import (
+	"trial/sim/service/promise"
+	"trial/try/internal/verdict"
+)
+
+// Breach is a failure as JSON has it.
+type Breach struct {
+	Kind     promise.Symptom `json:"kind"`
+	Promise  string          `json:"promise,omitempty"`
+	Service  string          `json:"service,omitempty"`
+	Replica  string          `json:"replica,omitempty"`
+	Record   *BreachRecord   `json:"record,omitempty"`
+	Headline string          `json:"headline"`
+	Caveats  []string        `json:"caveats,omitempty"` // why the service may not be to blame
+	Why      string          `json:"why,omitempty"`
+	Loss     promise.Loss    `json:"loss,omitempty"`
+	Events   []Event         `json:"events"`
+	// Story has the lines that follow the cause and the code in a report, and ShortStory those of a short report.
+	Story      []string `json:"story,omitempty"`
+	ShortStory []string `json:"shortStory,omitempty"`
+}
+
+// BreachRecord is the record or the request of a failure.
+type BreachRecord struct {
+	Topic     string `json:"topic"`
+	Partition int    `json:"partition"`
+	Offset    int64  `json:"offset"`
+	Key       string `json:"key"`
+}
+
+// Event is a line of a story.
+type Event struct {
+	AtMs  int64  `json:"atMs"`
+	Text  string `json:"text"`
+	Wrong bool   `json:"wrong,omitempty"`
+}
+
+func breachOf(f *verdict.Failure) *Breach {
+	b := &Breach{Kind: f.Kind, Promise: f.Promise, Service: f.Service, Replica: f.Replica, Headline: f.Headline, Caveats: f.Caveats, Events: []Event{}}
+	b.Why, b.Loss, b.ShortStory = f.Why(), f.Loss, f.Brief()
+	_, b.Story = promise.Lines(f.Story.Details())
+	if x := f.Record; x.Topic != "" {
+		b.Record = &BreachRecord{x.Topic, x.Partition, x.Offset, x.Key}
+	}
+	for _, e := range f.Events {
+		b.Events = append(b.Events, Event{e.At.Milliseconds(), e.Text, e.Wrong})
+	}
+	return b
+}
