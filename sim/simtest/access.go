@@ -14,8 +14,9 @@ import (
 // Its fields are Name, Password and Mechanism. Its method: String, which includes the password.
 type User = cluster.User
 
-// RunAs makes the simulated clients with these names log in as a user. Call it before it starts them. Without it a
-// client logs in as the user with its own name. In a cluster with ACLs every client needs a user; the super user is "trial".
+// RunAs makes the named simulated clients authenticate as user. Call it before you start them. By default, a client
+// authenticates as the user with the client's own name. In a cluster with ACLs, every client needs a user; the super
+// user is "trial".
 func (c *Cluster) RunAs(user string, clients ...string) {
 	defer c.own()()
 	c.script.call(c, "RunAs %s %v", user, clients)
@@ -31,13 +32,14 @@ func (c *Cluster) RemoveACL(acl string) error {
 	return c.change("RemoveACL", acl, (*cluster.Admin).RemoveACL)
 }
 
-// SetUser creates a user of SCRAM, or changes its password, and waits for the result. Simulated clients that are created
+// SetUser creates a SCRAM user, or changes its password, and waits for the result. Simulated clients that are created
 // later use this password.
 func (c *Cluster) SetUser(name, password string) error {
 	return c.change("SetUser", name, func(a *cluster.Admin, name string) *cluster.Asked { return a.SetUser(name, password) })
 }
 
-// RemoveUser removes the SCRAM credentials of a user and waits for the result. Its open sessions continue.
+// RemoveUser removes a user's SCRAM credentials and waits for the result. Open sessions continue. PLAIN passwords keep
+// working, because Kafka reads them from a JAAS file.
 func (c *Cluster) RemoveUser(name string) error {
 	return c.change("RemoveUser", name, (*cluster.Admin).RemoveUser)
 }
@@ -47,7 +49,7 @@ func (c *Cluster) SetQuota(quota string) error {
 	return c.change("SetQuota", quota, (*cluster.Admin).SetQuota)
 }
 
-// RemoveQuota removes the quotas that a text of SetQuota names, and waits for the result.
+// RemoveQuota removes quotas, written as for SetQuota, and waits for the result.
 func (c *Cluster) RemoveQuota(quota string) error {
 	return c.change("RemoveQuota", quota, (*cluster.Admin).RemoveQuota)
 }
@@ -57,8 +59,11 @@ func (c *Cluster) change(method, text string, do func(*cluster.Admin, string) *c
 	return c.ask(func(a *cluster.Admin) *cluster.Asked { return do(a, text) })
 }
 
-// TLSConfig returns the configuration of a client that speaks TLS to the brokers. Every address of a broker accepts TLS. If
-// user is not empty, the client has a certificate with this name, which authenticates it at TLSAddrs.
+// TLSConfig returns a TLS client configuration for the brokers, which accept TLS on every address. If user isn't empty,
+// it includes a client certificate with that name, which authenticates the client at TLSAddrs.
+//
+// TLS terminates on the client's own machine, so the simulated network carries plain text and the handshake takes no
+// virtual time. SASL nonces and salts come from the seed; in your own clients, only with the deterministic runtime.
 func (c *LiveCluster) TLSConfig(user string) *tls.Config { return c.live.b.TLSConfig(user) }
 
 // TLSAddrs returns the addresses at which brokers authenticate clients by their certificates instead of SASL. They exist

@@ -8,9 +8,10 @@ import (
 	"trial/sim/service/promise"
 )
 
-// Acked returns the records of the topics that brokers have acknowledged so far; without arguments those of
-// all topics. The acknowledgement counts when it has arrived at the producer, and for a transaction when its
-// commit was acknowledged. So no client needs a hook. Record.At is the time of the acknowledgement.
+// Acked returns the records that brokers have acknowledged so far in the given topics, or in all topics if none is
+// given. It observes the simulated network, so it works with any client. A record counts once its acknowledgement
+// reaches the producer; a transactional record counts once the commit is acknowledged. Record.At is the time of the
+// acknowledgement.
 func (c *Cluster) Acked(topics ...string) Records { return recordsOf(c.acked(topics...)) }
 
 func (c *Cluster) acked(topics ...string) promise.Records {

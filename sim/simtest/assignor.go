@@ -2,9 +2,9 @@ package simtest
 
 import "trial/client"
 
-// Assignor returns a change for GroupConsumer that gives it your own assignor. All members of the group need it, and the
-// classic protocol. They revoke all partitions before each rebalance, unless GroupConfig.Cooperative is set. This one
-// is for members with the same topics:
+// Assignor is a group consumer option that installs a custom partition assignor. Every member of the group must use it,
+// with the classic protocol. Rebalances are eager unless GroupConfig.Cooperative is set. This round-robin assignor
+// assumes that all members subscribe to the same topics:
 //
 //	simtest.Assignor(func(members []client.Subscriber, partitions []client.TopicPartition) map[string][]client.TopicPartition {
 //		given := map[string][]client.TopicPartition{}
@@ -15,8 +15,9 @@ import "trial/client"
 //		return given
 //	})
 //
-// The test fails at once if f leaves out a partition, assigns one twice, invents one, or gives one to a member that has
-// not subscribed to its topic. f must not wait, and its result must not depend on the order of a map.
+// The test fails immediately if f panics, omits a partition (rule G3), assigns one twice (G2), or assigns one that
+// doesn't exist or that the member didn't subscribe to (G1). f must not block or depend on map iteration order. In Live
+// it must not call the cluster or its clients, except to report a failure.
 func Assignor(f client.AssignFunc) func(*GroupConfig) {
 	return func(cfg *GroupConfig) { cfg.Assign = f }
 }

@@ -11,7 +11,7 @@ import (
 	"trial/sim/service/rounds"
 )
 
-// Condition is a condition that Await can wait for.
+// Condition is something that [Cluster.Await] can wait for. Creating a condition doesn't wait.
 type Condition struct {
 	what  string
 	yours bool // the condition is code of the test, which may wait
@@ -20,13 +20,12 @@ type Condition struct {
 	state func(c *Cluster) string // progress so far, for the failure message; may be nil
 }
 
-// That returns a condition of your own. what describes it in words, as in "the cart is
-// empty".
+// That returns a custom condition. what describes it in failure messages, as in "the cart is empty".
 func That(what string, holds func() bool) Condition {
 	return Condition{what: what, yours: true, holds: func(*Cluster) bool { return holds() }}
 }
 
-// LeaderElected waits until a partition has a leader.
+// LeaderElected holds when the partition has a leader.
 func LeaderElected(topic string, partition int) Condition {
 	return Condition{
 		what:  fmt.Sprintf("a leader of %s-%d", topic, partition),
@@ -34,7 +33,7 @@ func LeaderElected(topic string, partition int) Condition {
 	}
 }
 
-// LeaderIsNot waits until another node leads the partition.
+// LeaderIsNot holds when a node other than the given one leads the partition.
 func LeaderIsNot(node, topic string, partition int) Condition {
 	return Condition{
 		what:  fmt.Sprintf("a leader of %s-%d other than %s", topic, partition, node),
@@ -42,8 +41,8 @@ func LeaderIsNot(node, topic string, partition int) Condition {
 	}
 }
 
-// ISRFull waits until all replicas of all partitions of the topics are in sync. Without
-// arguments it waits for all topics of the config.
+// ISRFull holds when all replicas of the given topics are in sync. Without arguments, it covers all topics in the
+// Config.
 func ISRFull(topics ...string) Condition {
 	short := func(c *Cluster) string {
 		names := topics
@@ -71,7 +70,7 @@ func ISRFull(topics ...string) Condition {
 	}
 }
 
-// Up waits until the processes of the nodes are running.
+// Up holds when the nodes' processes are running.
 func Up(nodes ...string) Condition {
 	return Condition{
 		what: strings.Join(nodes, ", ") + " up",
@@ -81,9 +80,8 @@ func Up(nodes ...string) Condition {
 	}
 }
 
-// Await lets virtual time pass until all conditions are true at the same time. It
-// checks them after every step of the world. After Config.Limit the test fails and
-// reports the conditions that were not true.
+// Await advances virtual time until all conditions hold at once. It checks them after every simulation step. If
+// Config.Limit passes first, the test fails and lists the conditions that were false.
 func (c *Cluster) Await(conds ...Condition) {
 	limit := c.limit()
 	if slices.ContainsFunc(conds, func(x Condition) bool { return x.group }) || c.clientFaults.begun {
@@ -118,7 +116,8 @@ const groupLimit = 15 * time.Minute
 // Holds reports whether all conditions are true now.
 func (c *Cluster) Holds(conds ...Condition) bool { return c.hold(conds) }
 
-// AwaitWithin is Await with its own limit. A situation adds the time for which its fault may wait until a service gives up.
+// AwaitWithin is like [Cluster.Await], with its own time limit. In a fault scenario with a long outage, the limit is
+// extended by the time that the outage may last.
 func (c *Cluster) AwaitWithin(limit time.Duration, conds ...Condition) {
 	c.await(limit+c.situation.patience(), conds)
 }

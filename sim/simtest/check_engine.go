@@ -20,16 +20,22 @@ import (
 	"trial/sim/service/search"
 )
 
-// CheckEngine tests a broker. It runs the generated plans of simrun run on cfg.Engine, with their own topics, clients and faults:
+// CheckEngine tests a broker implementation. It runs the generated plans of "simrun run", which bring their own topics,
+// clients and faults, on cfg.Engine:
 //
 //	simtest.CheckEngine(t, simtest.Config{Engine: realbroker.Engine("broker.yaml")})
 //
-// Each invocation has fresh seeds, 3 by default. Each seed chooses one of the scenarios; the default is core. The first failure
-// is shrunk, told, and stored in testdata, from where it runs first. SIM_SEED, SIM_RUNS and SIM_PLAN work as for Run.
-// A feature that the broker announces, and that does not work, fails the test, too.
+// Each invocation uses fresh seeds, three by default. Each seed picks one of the given scenarios, such as "core" (the
+// default) or "power". The first failure ends the test. It is shrunk, explained, and saved in testdata/simtest, and
+// later invocations run it first. SIM_SEED, SIM_RUNS and SIM_PLAN work as they do for [Run]. The test also fails if the
+// broker advertises a feature that doesn't work, except when replaying with SIM_PLAN.
 //
-// It reads these fields of Config: Engine, Brokers, Set, Faults (Budget or Unbounded), FaultsFor, Seeds, SeedsFor, WantFailure,
-// ShrinkRuns and Plan.
+// Known failures are read from trial-mistakes.yaml next to the engine description, or next to the test for a
+// [GoEngine]. The -v flag prints the broker's differences from Kafka, what was skipped, and a failure's full event
+// history. The -artifacts flag keeps the nodes' output and a file for "simrun accept".
+//
+// CheckEngine reads these Config fields: Engine, Brokers, Set, Faults (Budget or Unbounded), FaultsFor, Seeds,
+// SeedsFor, WantFailure, ShrinkRuns and Plan.
 func CheckEngine(t *testing.T, cfg Config, scenarios ...string) {
 	t.Helper()
 	e, err := cfg.engineToCheck()

@@ -13,8 +13,8 @@ import (
 	"trial/sim/cluster/run"
 )
 
-// Producer sends records. It has the defaults of Kafka's producer: acks=all,
-// idempotence, and retries for two minutes.
+// Producer is a simulated producer. It uses the Java producer's defaults: acks=all, idempotence, and retries for two
+// minutes.
 type Producer struct {
 	c    *Cluster
 	p    *cluster.Producer
@@ -42,8 +42,12 @@ type Sent struct {
 	txn               *transaction  // nil without a transaction
 }
 
-// Producer starts a producer on its own node, which faults can name. The optional
-// functions change its configuration; see Acks.
+// Producer starts a producer on its own node, which faults can target by name. Options change its
+// client.ProducerConfig: use [Acks] or your own function. The test prints a note if you set a field that can have no
+// effect. In Run, each record carries 32 extra bytes for the checkers, which count towards size limits.
+//
+// For a custom partitioner, set cfg.Partitioner = client.PartitionerFunc(f). f must not block. The test fails if f
+// panics or returns a partition that doesn't exist.
 func (c *Cluster) Producer(name string, change ...func(*client.ProducerConfig)) *Producer {
 	defer c.own()()
 	c.script.call(c, "Producer %s", name)
@@ -56,8 +60,7 @@ func (c *Cluster) Producer(name string, change ...func(*client.ProducerConfig)) 
 	return made
 }
 
-// Acks returns a change for Producer that sets acks to "all", "1" or "0". With the last
-// two, the producer is not idempotent.
+// Acks is a producer option that sets acks to "all", "1" or "0". The last two also disable idempotence.
 func Acks(acks string) func(*client.ProducerConfig) {
 	return func(cfg *client.ProducerConfig) {
 		switch acks {
@@ -73,9 +76,8 @@ func Acks(acks string) func(*client.ProducerConfig) {
 	}
 }
 
-// Send queues a record and returns at once. The result is updated as virtual time
-// passes. The key selects the partition; with an empty key the partitions are used in
-// turn.
+// Send queues a record and returns at once. The result is updated as virtual time passes. The key selects the
+// partition; records with an empty key are distributed round-robin.
 func (p *Producer) Send(topic, key, value string) *Sent {
 	return p.SendTo(topic, -1, key, value)
 }
@@ -107,8 +109,8 @@ func keyBytes(key string) []byte {
 	return []byte(key)
 }
 
-// SendEvery sends n records at a fixed interval, the first one at once, while the
-// function continues. record returns the key and value of record i, counted from 0.
+// SendEvery sends n records at a fixed interval in the background, starting now. record returns the key and value of
+// record i, counting from 0.
 func (p *Producer) SendEvery(every time.Duration, n int, topic string, record func(i int) (key, value string)) {
 	records := make([]pair, n)
 	sum := crc32.NewIEEE()
@@ -128,7 +130,7 @@ func (p *Producer) SendEvery(every time.Duration, n int, topic string, record fu
 	p.c.script.call(p.c, "%s sends %d records to %s, one every %v, sum %08x", p.p.Name(), n, topic, every, sum.Sum32())
 }
 
-// Close waits until the records that were sent have their outcomes, and ends the producer. Later records are refused.
+// Close waits until every sent record has an outcome, and then closes the producer. Later sends fail.
 func (p *Producer) Close() { p.c.closeClient(p.name(), "producer", p.p) }
 
 // closeClient waits until a client is closed. A second call has no effect.
@@ -168,7 +170,7 @@ func (p *Producer) AckedRecords() []*Sent {
 	return out
 }
 
-// Acked waits until n records are acknowledged.
+// Acked holds once n records have been acknowledged.
 func (p *Producer) Acked(n int) Condition {
 	return Condition{
 		what:  fmt.Sprintf("%d records of %s acknowledged", n, p.p.Name()),
@@ -177,7 +179,7 @@ func (p *Producer) Acked(n int) Condition {
 	}
 }
 
-// Settled waits until every record was sent and has an outcome.
+// Settled holds once every record has been sent and is acknowledged, rejected or of unknown outcome.
 func (p *Producer) Settled() Condition {
 	return Condition{
 		what:  "a result for every record of " + p.p.Name(),
@@ -186,8 +188,7 @@ func (p *Producer) Settled() Condition {
 	}
 }
 
-// Done reports whether the record has its final outcome: acknowledged, refused or
-// unknown.
+// Done reports whether the record has its final outcome: acknowledged, rejected (see Refused) or unknown.
 func (s *Sent) Done() bool {
 	defer s.c.own()()
 	return s.s.Done()
@@ -231,15 +232,15 @@ func (s *Sent) Offset() int64 {
 	return s.s.Offset
 }
 
-// Consumer reads partitions. After a kill and a restart it reads them again from the
-// start.
+// Consumer is a simulated consumer without a group. After a kill and restart, it reads its partitions from the
+// beginning again.
 type Consumer struct {
 	c *Cluster
 	k *cluster.Consumer
 }
 
-// Consumer starts a consumer on its own node, which faults can name. It reads all
-// partitions of the topics from the start.
+// Consumer starts a consumer that belongs to no group, and reads all partitions of the topics from the beginning. It
+// runs on its own node, which faults can target by name.
 func (c *Cluster) Consumer(name string, topics ...string) *Consumer {
 	defer c.own()()
 	c.script.call(c, "Consumer %s of %v", name, topics)
@@ -258,8 +259,8 @@ func (c *Cluster) Consumer(name string, topics ...string) *Consumer {
 	return &Consumer{c: c, k: k}
 }
 
-// Seek sets the next offset that the consumer reads from a partition. The partition may
-// be a new one for this consumer.
+// Seek sets the next offset that the consumer reads from a partition. The consumer need not be reading that partition
+// yet.
 func (k *Consumer) Seek(topic string, partition int, offset int64) {
 	defer k.c.own()()
 	k.c.script.call(k.c, "%s seeks %s-%d@%d", k.k.Name(), topic, partition, offset)
@@ -284,7 +285,7 @@ func deliveredRecords(rs []cluster.Record) []Record {
 	return out
 }
 
-// Delivered waits until n records were delivered to the consumer.
+// Delivered holds once n records have been delivered to the consumer.
 func (k *Consumer) Delivered(n int) Condition {
 	return Condition{
 		what:  fmt.Sprintf("%d records delivered to %s", n, k.k.Name()),
@@ -293,8 +294,7 @@ func (k *Consumer) Delivered(n int) Condition {
 	}
 }
 
-// HasAllOf waits until the consumer has every record that was acknowledged to a
-// producer.
+// HasAllOf holds once the consumer has received every record that was acknowledged to p.
 func (k *Consumer) HasAllOf(p *Producer) Condition {
 	type place struct {
 		topic, value string

@@ -15,13 +15,12 @@ import (
 	"trial/sim/service/rounds"
 )
 
-// Cluster is the simulated cluster of one run. The test function of Run and its services must not use it from
-// other goroutines. Time is virtual and advances only in RunFor, in Await and in methods that
-// are documented to wait. In a run of Live, all goroutines can use it, and time also advances
-// while they sleep or wait for each other.
+// Cluster is the simulated cluster for one run. In [Run], use it only from the test function and its services, never
+// from other goroutines. Time is virtual, and advances only in RunFor, Await and other methods that are documented to
+// wait. In [Live], any goroutine can use the cluster, and time also advances while all goroutines are blocked.
 //
-// It has the methods of testing.T that assertion libraries need, so that
-// require.Equal(c, want, got) works. Such failures are shrunk and replayed like others.
+// Cluster implements the testing.T methods that assertion libraries need, so require.Equal(c, want, got) works. Such
+// failures are shrunk and replayed like any other.
 type Cluster struct {
 	cfg        Config
 	seed       uint64
@@ -90,7 +89,7 @@ type exit struct {
 // Seed is the seed of the run.
 func (c *Cluster) Seed() uint64 { return c.seed }
 
-// Rand returns random numbers that depend only on the seed, for choices in the test.
+// Rand returns a random number generator that depends only on the seed. Use it for the test's own random choices.
 func (c *Cluster) Rand() *rand.Rand { return c.rng }
 
 // Now returns the virtual time since the start of the simulation.
@@ -239,8 +238,8 @@ func (c *Cluster) CreatePartitions(topic string, count int) error {
 	return c.ask(func(a *cluster.Admin) *cluster.Asked { return a.CreatePartitions(topic, int32(count)) })
 }
 
-// SetTopicConfig sets a config of a topic and waits for the result. The value ""
-// restores the default. The checkers do not follow a change of cleanup.policy, or a shorter retention.
+// SetTopicConfig sets a config of a topic and waits for the result. The value "" restores the default. The checkers
+// don't account for a changed cleanup.policy or a shortened retention.
 func (c *Cluster) SetTopicConfig(topic, key, value string) error {
 	c.script.call(c, "SetTopicConfig %s %s=%s", topic, key, value)
 	return c.ask(func(a *cluster.Admin) *cluster.Asked { return a.SetTopicConfig(topic, key, value) })

@@ -18,79 +18,85 @@ import (
 	"trial/sim/service/rounds"
 )
 
-// Config describes the cluster and the run of a test. Only Topics is required. The
-// comments name the defaults of the other fields.
+// Config describes a test's cluster, faults and seeds. Only Topics is required.
 type Config struct {
-	Brokers int // 3, and 8 in some Situations; each of the first five is also a controller
+	Brokers int // default 3 (8 in some fault scenarios); the first five are also controllers
 	Topics  []Topic
 	Groups  []Group
-	// Set holds configs of brokers, or of all topics, by Kafka's names, and the features eligible.leader.replicas.version and
-	// transaction.version. Without RandomConfigs all other configs have Kafka's defaults, except that the topics of the
-	// coordinators have 3 partitions instead of 50, that a share group begins at the first record unless it has a
-	// share.auto.offset.reset, and that Run sets metadata.max.idle.interval.ms=0 and trial.transaction.markers.awaited=true
-	// (docs/reference/go.md).
+	// Set holds broker configs and topic defaults under Kafka's names. It also accepts the features
+	// eligible.leader.replicas.version and transaction.version. Everything else uses Kafka's defaults, except for
+	// RandomConfigs and a few settings that docs/reference/go.md lists, such as 3 partitions instead of 50 for the
+	// internal topics.
 	Set map[string]string
-	// RandomConfigs lets the seed choose timeouts, segment sizes, racks and other settings that Set does not name, but none that
-	// weakens a guarantee of Kafka. Some values are far from those of real clusters, and a client library may fail with them.
-	// Run always does so with NoFaults, Brokers, Budget and Unbounded.
+	// RandomConfigs lets the seed choose timeouts, segment sizes, racks and other settings that aren't in Set. It never
+	// weakens a Kafka guarantee, but some values are unrealistic and may break a client library. Run always randomizes
+	// configs with NoFaults, Brokers, Budget and Unbounded.
 	RandomConfigs bool
 
-	// Engine runs a test of Run on other brokers than Trial's own: a GoEngine, or realbroker.Engine("kafka:4.4.0").
+	// Engine replaces Trial's brokers in Run, with a GoEngine or realbroker.Engine("kafka:4.4.0").
 	Engine Engine
 
-	// Users, ACLs and Quotas exist when the function starts (docs/reference/go.md). With a user or an ACL, clients must
-	// authenticate. With an ACL, they may do only what ACLs allow.
+	// Users, ACLs and Quotas are created before the test function starts (docs/reference/go.md). If there is any user
+	// or ACL, clients must authenticate. If there is any ACL, clients may do only what the ACLs allow.
 	Users  []User
 	ACLs   []string // as in "allow alice read,write topic orders"
 	Quotas []string // as in "user alice producer_byte_rate=1048576"
 
-	// Faults selects random faults, in addition to those that the function injects. Everywhere hits brokers and your code.
+	// Faults selects random faults, in addition to those that the test function injects. Everywhere hits both the
+	// brokers and your code.
 	Faults Faults
-	// FaultsFor is the duration of the random faults, from the start of the simulation;
-	// 30 s, or a minute in Live, because a group may need 45 s to replace a dead member.
+	// FaultsFor is how long random faults are injected, from the start of the simulation. The default is 30s, or a
+	// minute in Live, because a group may need 45s to replace a dead member.
 	FaultsFor time.Duration
 
-	// Situations makes Live try the situations of simrun try, each as a subtest: LikelySituations, AllSituations, "quick", or
-	// names of families and situations with commas. A kind in Faults limits them. The seeds of Faults follow, unless that is NoFaults.
+	// Situations makes Live run the fault scenarios of "simrun try", each as a subtest. Set it to LikelySituations,
+	// AllSituations, "quick", or a comma-separated list of scenario and family names. If Faults names one kind of
+	// fault, only scenarios of that kind run. Seeds with random faults follow the required scenarios, unless Faults is
+	// NoFaults. See LiveCluster for how scenarios affect a test.
 	Situations string
 
-	// Strict fails the test also on a warning and on INCOMPLETE, which go test ./... does not show. A mistake, a warning or a shortfall
-	// that trial-mistakes.yaml in the folder of the package accepts fails no test; go test -artifacts prints the command that adds it.
+	// Strict also fails the test on warnings and on an INCOMPLETE pass, both of which go test ./... hides. Failures,
+	// warnings and coverage gaps that are in the baseline (trial-mistakes.yaml in the package directory) never fail a
+	// test. go test -artifacts prints the command that adds them to it.
 	Strict bool
-	// KeepGoing goes on after a failure, so that one command accepts all present mistakes. It stores no failure in testdata.
+	// KeepGoing continues after a failure, so that one command can add all current failures to the baseline. No
+	// regression cases are saved in testdata.
 	KeepGoing bool
 
-	// Lossless fails the test if the brokers lose an acknowledged record, even if the configuration allows that, as acks=1 and
-	// min.insync.replicas=1 do. The broker faults of Everywhere, Brokers and Budget then no longer depend on the configuration:
-	// anything may be delayed, paused, partitioned or shut down cleanly, and one broker at a time may crash and lose its unsynced
-	// data. A run that passes is repeated with a power failure at the instant when a record has the fewest copies.
+	// Lossless fails the test if the brokers lose an acknowledged record, even if the configuration allows the loss, as
+	// acks=1 and min.insync.replicas=1 do. Everywhere, Brokers and Budget then inject the same broker faults for every
+	// configuration: anything may be delayed, paused, partitioned or shut down gracefully, and one broker at a time may
+	// crash and lose its unsynced data. Passing runs are repeated with a power failure at the instant when a record has
+	// the fewest copies.
 	Lossless bool
-	// Idle allows a run in which no record was acknowledged or delivered. Without it
-	// a test with only such runs fails, because it tests nothing.
+	// Idle allows runs in which no record is acknowledged or delivered. By default a test fails if all its runs are
+	// like that, because it tested nothing.
 	Idle bool
 
-	// RandomSeeds draws fresh seeds in each invocation. Without it the seeds follow from the name of the test.
+	// RandomSeeds uses fresh seeds in each invocation. By default the seeds are derived from the test name.
 	RandomSeeds bool
-	// Seeds is the number of seeds, unless SIM_RUNS is set: 10, or 20 in Run with Everywhere, Crashes, Deployments or Network.
+	// Seeds is the number of seeds; SIM_RUNS overrides it. The default is 10, or 20 in Run with Everywhere, Crashes,
+	// Deployments or Network.
 	Seeds int
-	// SeedsFor replaces Seeds: seeds run for so much real time. Three of them run on any computer.
+	// SeedsFor runs seeds for this much real time instead of a fixed number. At least three seeds run.
 	SeedsFor time.Duration
-	// Parallel lets Run use all cores, with the same results. The function must then not change variables outside itself, because
-	// several runs call it at the same time. Live always uses all cores.
+	// Parallel lets Run use all cores, with the same results. The test function is then called concurrently, so it must
+	// not modify outside variables. Live always uses all cores.
 	Parallel bool
-	// WantFailure shows that a test finds a known bug. The test passes at the first failure that contains this text, such as
-	// "AtLeastOnce", and fails without one. If random faults have caused it, its plan is stored, and runs first from then on.
+	// WantFailure marks a test that is expected to find a known bug. The test passes at the first failure that contains
+	// this text, such as "AtLeastOnce", and fails if there is none. If random faults caused the failure, its plan is
+	// saved and runs first from then on.
 	WantFailure string
 
-	// ShrinkRuns and ShrinkTime limit the runs of shrinking, and the sum of their virtual time. Without either, shrinking goes on
-	// until no single fault can be removed; on real brokers it makes 5 runs.
+	// ShrinkRuns and ShrinkTime limit the number of runs spent on shrinking, and their total virtual time. By default,
+	// shrinking continues until no single fault can be removed; on real brokers it stops after 5 runs.
 	ShrinkRuns int
 	ShrinkTime time.Duration
-	Limit      time.Duration // 5 min, or 15 min for consumer groups; how long Await waits, in virtual time
-	// Patience is how long services may compute, or wait for something outside the simulation, while virtual
-	// time stands still; 10 s of real time. On a busy machine those of Live may compute up to six times as long.
+	Limit      time.Duration // how long Await waits, in virtual time; default 5m, or 15m for consumer groups
+	// Patience is how long, in real time, a service may compute or block outside the simulation while virtual time is
+	// stopped. The default is 10s. On a busy machine, Live allows a computation up to six times as long.
 	Patience time.Duration
-	// Mutant enables a mutant, in a test binary that is built with the tag mutants.
+	// Mutant enables one of the deliberate bugs in Trial's broker. It requires the build tag mutants.
 	Mutant string
 	// Plan, if set, can change the plan of each seed before it runs.
 	Plan func(p *cluster.Plan)
@@ -101,15 +107,15 @@ type Config struct {
 	scenarios   []string // set by CheckEngine
 }
 
-// Topic is a topic that exists when the function starts.
+// Topic is a topic that is created before the test function starts.
 type Topic struct {
 	Name       string
-	Partitions int               // 1, and 30 in some Situations unless a topic sets it
-	Replicas   int               // 3, or the number of brokers if that is less
+	Partitions int               // default 1 (30 in some fault scenarios, unless any topic sets it)
+	Replicas   int               // default 3, or the number of brokers if that is smaller
 	Set        map[string]string // topic configs by Kafka's names
 }
 
-// Group has configs that the brokers store for a group when the function starts. A group without such configs needs none.
+// Group sets group configs on the brokers before the test function starts. Groups that use the defaults need no entry.
 type Group struct {
 	Name string
 	// Set holds group configs by Kafka's names, such as share.delivery.count.limit. If errors.deadletterqueue.topic.name names
@@ -180,7 +186,7 @@ func (c Config) check() error {
 	return nil
 }
 
-// The lists for Config.Situations.
+// Values for Config.Situations: the fault scenarios most likely to find a bug, or all of them.
 const (
 	LikelySituations = service.LikelyList
 	AllSituations    = service.WholeList

@@ -16,11 +16,12 @@ import (
 	"trial/sim/cluster/run"
 )
 
-// ErrUnknownOutcome is the error of a transaction that may have been committed or not.
+// ErrUnknownOutcome is returned by [Cluster.Transaction] when the transaction may or may not have committed.
 var ErrUnknownOutcome = errors.New("the connection to the database broke, so the outcome of the transaction is unknown")
 
-// Transaction runs f as a transaction of the run's database, which has string keys and survives all faults. The call takes the time d.
-// The keys and the effects of tx happen together, or not at all if f returns an error. This is an idempotent consumer:
+// Transaction runs f in a transaction on the run's simulated database, a string key-value store that survives all
+// faults. The call takes d. The writes and side effects made through tx are applied atomically, or not at all if f
+// returns an error. This consumer deduplicates its orders:
 //
 //	err := c.Transaction(ctx, 10*time.Millisecond, func(tx *simtest.Tx) error {
 //		if _, done := tx.Get(order); !done {
@@ -30,9 +31,11 @@ var ErrUnknownOutcome = errors.New("the connection to the database broke, so the
 //		return nil
 //	})
 //
-// Transactions are serializable and hold no lock. If f waits, and another transaction changes a key that it has read, f runs again.
-// Faults aim at the moments "before call" and "after call". After a cut or a reset between a machine and the rest, its next two
-// transactions that write return ErrUnknownOutcome; only the second of them is committed. The end of ctx can also hide a commit.
+// Transactions are serializable and take no locks. If f blocks and another transaction changes a key that f read, f
+// runs again. Faults can strike at the injection points "before call" and "after call". After a network partition or
+// connection reset between a machine and the rest of the network, that machine's next two write transactions return
+// [ErrUnknownOutcome]; only the second one commits. A transaction may also have committed if ctx ends during the call.
+// In Run, pass context.Background().
 func (c *Cluster) Transaction(ctx context.Context, d time.Duration, f func(tx *Tx) error) error {
 	machine := c.atCall(faults.Before)
 	err := c.sleep(ctx, d/2)
@@ -52,7 +55,8 @@ func (c *Cluster) Transaction(ctx context.Context, d time.Duration, f func(tx *T
 	return err
 }
 
-// Tx is a transaction of Cluster.Transaction. Only its function may use it.
+// Tx is an open transaction on the simulated database. It is valid only inside the function passed to
+// [Cluster.Transaction].
 type Tx struct {
 	db            *database
 	read, written map[string]*string // nil stands for a missing key
@@ -87,7 +91,7 @@ func (tx *Tx) Set(key, value string) { tx.written[key] = &value }
 // Delete removes a key.
 func (tx *Tx) Delete(key string) { tx.written[key] = nil }
 
-// Add is Effects.Add as a part of the transaction.
+// Add records a side effect, like [Effects.Add], if the transaction commits.
 func (tx *Tx) Add(effects *Effects, id string) {
 	tx.effects = append(tx.effects, pendingEffect{effects, id})
 }

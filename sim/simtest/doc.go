@@ -1,13 +1,16 @@
-// Package simtest runs your Kafka code beside a simulated cluster inside go test, in virtual time. Faults crash, pause and cut off
-// the brokers and your code. Most tests need only these entries:
+// Package simtest tests Kafka code against a simulated cluster, inside go test and in virtual time. It injects crashes,
+// pauses and network partitions into the brokers and your service, and checks for lost and duplicated records. Most
+// tests need only these names:
 //
-//   - [Live] runs a test of a service with any Kafka client that is written in Go. [Config] has its topics and faults.
-//   - [LiveCluster] starts your code, as a Service or a Program. Its Producer sends the input, Await waits, and Calm ends the faults.
-//   - [Records] are the input that [Cluster.Acked] returns. [Records.By] selects their ids: [Value], [Key], [Header] or [Field].
-//   - [Effects] are what your code has done: Add, Taking, OrDeadLetter and Count. Their promises are AtLeastOnce, AtMostOnce, Once,
-//     InOrderByKey and Within.
+//   - [Live] runs a test of a service that uses any pure-Go Kafka client. [Config] sets the topics and faults.
+//   - [LiveCluster] starts your code (Service or Program), sends input (Producer), waits (Await) and ends the faults
+//     (Calm).
+//   - [Cluster.Acked] returns the acknowledged input. [Records.By] selects the record id: [Value], [Key], [Header] or
+//     [Field].
+//   - [Effects] records your service's side effects, and checks a guarantee: AtLeastOnce, AtMostOnce, Once,
+//     InOrderByKey or Within.
 //
-// This service commits before its work:
+// This test fails, because the service commits offsets before it processes the records:
 //
 //	func TestCharges(t *testing.T) {
 //		cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders"}}, Situations: simtest.LikelySituations, RandomSeeds: true, Strict: true}
@@ -31,58 +34,60 @@
 //		})
 //	}
 //
-// [Cluster.Topic] applies the promises to the records of a topic. A promise that could not have failed fails the test.
-// [Cluster.Transaction] stands for a database. Other languages and clients that use cgo, such as confluent-kafka-go, run as a [Program].
+// To check an output topic, use [Cluster.Topic]. [Cluster.Transaction] simulates a database. Services in other
+// languages, or with a cgo client such as confluent-kafka-go, run through [LiveCluster.Program]. docs/guide/go-tests.md
+// is the guide.
 //
 // # Simulated clients
 //
-// [Run] needs no client library and no second build. [Cluster.Service] runs a sketch of your code on simulated clients, which follow
-// Kafka's Java clients (docs/reference/go.md). All checkers of Trial run as well. The test function can also drive clients itself,
-// such as a [Producer], a [GroupConsumer] or a [ShareConsumer], and inject faults with [Cluster.Fault]. These functions only
-// configure such clients, so a test of your own client needs none of them:
+// [Run] needs no client library and no second build. Use it to test cluster settings, or to prototype a service
+// ([Cluster.Service]) on simulated clients that behave like Kafka's Java clients; [Process] lists the differences. The
+// test function can also drive a [Producer], [GroupConsumer] or [ShareConsumer] directly, and inject faults with
+// [Cluster.Fault]. These options apply only to simulated clients:
 //
 //   - producers: [Acks]
-//   - group consumers: [Earliest], [ReadCommitted], [ManualCommit], [ManualPoll], [NewProtocol], [StaticMember], [Assignor]
+//   - group consumers: [Earliest], [ReadCommitted], [ManualCommit], [ManualPoll], [NewProtocol], [StaticMember],
+//     [Assignor]
 //   - share consumers: [Explicit], [Implicit], [RecordLimit], [Handler]
 //
 // # Acks and the ISR
 //
-// With Config.Lossless, a lost acknowledged record fails the test, and the broker faults do not depend on the configuration. So
-// acks=1 and min.insync.replicas=1 fail, and a pass states how many brokers had each record. docs/start/cluster.md has examples.
+// With Config.Lossless, the test fails if the brokers lose an acknowledged record. That exposes unsafe settings such as
+// acks=1 and min.insync.replicas=1. See docs/start/cluster.md for examples.
 //
 // # Seeds and failures
 //
-// Every seed is a subtest, and gives the same run each time. With -v, a pass counts the faults that have
-// occurred. A failure prints the story of a record, the few faults that it needs, and the command that replays it. Its plan goes to
-// testdata/simtest, and later runs try it first. A test fails if the -timeout keeps it from its least work. Config.Strict fails it also
-// on warnings, unless trial-mistakes.yaml accepts them.
+// Each seed is a subtest, and always produces the same run. A failure prints the affected record's event history, the
+// minimal set of faults, and a command that reproduces it. The failing plan is saved in testdata/simtest as a
+// regression case, which later invocations run first. Environment variables select the seeds:
 //
 //	SIM_SEED=0x2a    one seed
-//	SIM_SEED=random  fresh seeds, as with Config.RandomSeeds
-//	SIM_SEED=fixed   the seeds that follow from the name of the test; no failure is stored
-//	SIM_RUNS=1000    so many seeds, or with SIM_RUNS=5m seeds for that time; -short runs three
-//	SIM_PLAN=FILE    the plan file of a failure
-//	SIM_SHRUNK       in a replay line: the faults, in place of those of the seed
+//	SIM_SEED=random  fresh seeds, like Config.RandomSeeds
+//	SIM_SEED=fixed   the default seeds, derived from the test name; failures are not saved
+//	SIM_RUNS=1000    the number of seeds, or a duration such as 5m; -short runs three
+//	SIM_PLAN=FILE    run a saved plan
+//	SIM_SHRUNK       set by replay commands: the faults to inject instead of the seed's
+//
+// With -v, a passing test prints the faults it injected. A test fails with NO VERDICT if -timeout cuts its required
+// runs short. Config.Strict also fails it on warnings.
 //
 // # Properties and fuzzing
 //
-// [Fuzz] makes the same function a fuzz target. [trial/sim/simtest/gen.Run] runs it under rapid, with draws of your own or as a
-// state machine.
+// [Fuzz] turns the same test function into a fuzz target. Package trial/sim/simtest/gen runs it under rapid, as a
+// property or a state machine.
 //
 // # Other engines
 //
-// [CheckEngine] tests a broker itself, with generated plans.
-// Config.Engine runs a test of Run on a broker that you write in Go ([GoEngine]), or on Apache Kafka (package
-// trial/sim/simtest/realbroker).
+// Config.Engine runs a [Run] test on a broker written in Go ([GoEngine]), or on Apache Kafka (package
+// trial/sim/simtest/realbroker). [CheckEngine] tests such a broker itself.
 //
 // # Invariants
 //
-//   - a run depends only on the seed and the function; for Live this needs the deterministic runtime
-//   - the function runs again for every seed, every repetition and every step of
-//     shrinking, so it must create all its state itself
-//   - shrinking keeps only plans that show the same mistake; neither real time nor the
-//     number of cores changes its result
+//   - a run depends only on the seed and the test function; in Live, this requires the deterministic runtime
+//   - the test function is called again for every seed, repetition and shrinking step, so it must create all of its own
+//     state
+//   - shrinking keeps only plans that show the same bug; real time and the number of cores don't affect its result
 //
-// Not here: the order of runs (sim/service/search), the run itself (sim/cluster), the rules (checks), generated plans for
-// property tests (sim/simtest/gen).
+// Not here: the order of runs (sim/service/search), the run itself (sim/cluster), the invariant checkers (checks), plan
+// generators for property tests (sim/simtest/gen).
 package simtest

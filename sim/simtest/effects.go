@@ -13,11 +13,16 @@ import (
 	"trial/sim/service/rounds"
 )
 
-// Effects records what a service did to the outside world: charges, messages, rows in a database. Its checks
-// compare this with the records that brokers acknowledged.
+// Effects records a service's side effects, such as charges, messages or database rows. Its checks match them by id
+// with the records that the brokers acknowledged:
 //
-// Each check waits until every record has its effect, or until nothing changes anymore, and then for late
-// repetitions. So call it after Calm.
+//	charges := c.Effects("charges")
+//	// in the service: charges.Add(string(order.Value))
+//	c.Calm()
+//	charges.AtLeastOnce(c.Acked("orders"))
+//
+// Each check waits until every record has its effect or progress stops, and then a little longer for late duplicates.
+// So call it after Calm. A check that had nothing to compare in any run fails the test.
 type Effects struct {
 	c    *Cluster
 	name string
@@ -30,7 +35,7 @@ type Effects struct {
 	readers []*promise.Reader
 }
 
-// Effects returns the effects with this name. It is empty at first.
+// Effects returns the side-effect recorder with this name, and creates it on first use.
 func (c *Cluster) Effects(name string) *Effects {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -42,8 +47,8 @@ func (c *Cluster) Effects(name string) *Effects {
 	return c.effects[i]
 }
 
-// Add records one effect. id says which record caused it: the value of the record, or what Records.By
-// selects. In Live, all goroutines may call it. In Run, a fault may hit a service just before or just after the effect.
+// Add records one side effect. id identifies the record that caused it: the record's value, or whatever [Records.By]
+// selects. In Live, any goroutine may call Add. In Run, a fault may hit the service just before or after the effect.
 func (e *Effects) Add(id string) {
 	switch t := e.c.thread; {
 	case e.c.live != nil:
@@ -63,8 +68,8 @@ func (e *Effects) add(id, machine string) {
 	e.log.Add(promise.Effect{ID: id, At: e.c.Now(), Machine: machine})
 }
 
-// Taking returns a function that records an effect after a time d, as a call of a slow server does. If ctx ends
-// before, the function returns its error, and the effect does not happen.
+// Taking returns a function that simulates a call to a slow server: it waits for d, and then records the effect. If ctx
+// ends first, the function returns the context's error and records nothing.
 func (e *Effects) Taking(d time.Duration) func(ctx context.Context, id string) error {
 	return func(ctx context.Context, id string) error {
 		err := e.c.sleep(ctx, d)
@@ -93,25 +98,24 @@ func (e *Effects) all() []promise.Effect {
 	return e.withoutDead(nil)
 }
 
-// Once reports a failure unless each record has exactly one effect. Two records with the same id must have
-// one effect together. Records whose outcome is unknown to the producer may have an effect or none. An
-// effect without a record is a failure, and so is one of a transaction that was not committed.
+// Once fails the test unless each record produced exactly one effect. Records that share an id must produce one effect
+// in total. A record whose outcome is unknown to its producer may produce one effect or none. An effect also fails the
+// test if it matches no record, or a record from an uncommitted transaction.
 func (e *Effects) Once(of Records) { e.check(promise.Once, of.inner()) }
 
-// AtLeastOnce reports a failure if a record has no effect.
+// AtLeastOnce fails the test if a record produced no effect.
 func (e *Effects) AtLeastOnce(of Records) { e.check(promise.AtLeastOnce, of.inner()) }
 
-// AtMostOnce reports a failure if a record has more than one effect, or an effect has no record.
+// AtMostOnce fails the test if a record produced more than one effect, or if an effect matches no record.
 func (e *Effects) AtMostOnce(of Records) { e.check(promise.AtMostOnce, of.inner()) }
 
-// InOrderByKey reports a failure if the effects of records of a partition with the same key are not in the order of
-// the log. After a failure, a service may go back and repeat effects, but then it must repeat all of them in order:
-// otherwise an old value can replace a new one. Records without a key have no order, and records without an effect do
-// not count.
+// InOrderByKey fails the test if records with the same key and partition were processed out of log order. After a
+// fault, a service may rewind and repeat effects, but it must then repeat all later ones in order too; otherwise an old
+// value could overwrite a newer one. Records without a key or without an effect are ignored.
 func (e *Effects) InOrderByKey(of Records) { e.check(promise.InOrderByKey, of.inner()) }
 
-// Within reports a failure if a record has no effect at the time d after Calm, or after the acknowledgement of the last
-// record if that was later. It waits until then at most.
+// Within fails the test if a record still has no effect d after Calm, or d after the last acknowledgement if that came
+// later. It waits no longer than that.
 func (e *Effects) Within(d time.Duration, of Records) {
 	e.c.script.call(e.c, "%s.Within %v of %d records", e.name, d, len(of))
 	records, from := of.inner(), e.c.calmed

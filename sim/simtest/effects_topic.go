@@ -15,13 +15,14 @@ type topicEffects struct {
 	id   func(Record) string
 }
 
-// Topic returns the records of a topic as effects, as a consumer with isolation.level=read_committed gets them. id says which
-// record has caused one. This requires each order once among the invoices:
+// Topic treats the records in an output topic as side effects, reading them with isolation.level=read_committed. For
+// each output record, id returns the id of the input record that caused it. This requires exactly one invoice per
+// order:
 //
 //	c.Topic("invoices", simtest.Field("order")).Once(c.Acked("orders").By(simtest.Key))
 //
-// An id that is a JSON array, such as ["a","b"], makes the record an effect of each element, unless a record has that id itself.
-// The consumer runs on the node reader-TOPIC, with - in place of dots.
+// If the id is a JSON array, such as ["a","b"], the output counts for each element, unless an input record has that
+// very id. The reader runs on the node reader-TOPIC, with dots in the topic name replaced by dashes.
 func (c *Cluster) Topic(name string, id func(Record) string) *Effects {
 	c.script.call(c, "Topic %s", name)
 	e := &Effects{c: c, name: name}
@@ -33,9 +34,10 @@ func (c *Cluster) Topic(name string, id func(Record) string) *Effects {
 	return e
 }
 
-// OrDeadLetter counts the records of a dead-letter topic as effects, too. It returns e. A letter that a broker has written for a
-// share group names its record, so id is not called for it. It counts only if the record has no other effect.
-// Each record in that topic counts, whoever has sent it, so it must not be the input.
+// OrDeadLetter also counts the records in a dead-letter topic as effects, and returns e. Every record in that topic
+// counts, whoever produced it, so it must not be the input topic. A dead letter that a broker wrote for a share group
+// already identifies its source record, so id isn't called for it. Such a letter counts only if the record produced no
+// other effect.
 func (e *Effects) OrDeadLetter(topic string, id func(Record) string) *Effects {
 	e.c.script.call(e.c, "%s or dead letters in %s", e.name, topic)
 	e.read(topic, id)
@@ -71,7 +73,7 @@ type Requests struct {
 	accepted Records
 }
 
-// Requests returns an empty list of requests.
+// Requests returns a new, empty recorder for requests to a service.
 func (c *LiveCluster) Requests() *Requests { return &Requests{c: c.Cluster} }
 
 // Add records the status of a response that has just arrived. id is the key and the value of the request's record. All
@@ -85,8 +87,8 @@ func (q *Requests) Add(id string, status int) {
 	}
 }
 
-// Accepted returns the requests that got a status of 2xx, as records. Use it with AtLeastOnce: other requests may have an
-// effect, too.
+// Accepted returns the requests that got a 2xx status, as records. Check them with AtLeastOnce, because failed requests
+// may have had an effect too.
 func (q *Requests) Accepted() Records {
 	q.mu.Lock()
 	defer q.mu.Unlock()

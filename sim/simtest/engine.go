@@ -13,11 +13,21 @@ import (
 	"trial/sim/engines/inprocess"
 )
 
-// Engine replaces Trial's brokers in Run: a [GoEngine], or Apache Kafka from package trial/sim/simtest/realbroker.
+// Engine replaces Trial's brokers in [Run]. Use a [GoEngine], or Apache Kafka from package
+// trial/sim/simtest/realbroker. Live doesn't accept an engine; use "simrun try --engine" instead.
 //
-// The run sees only the frames and the disks of such brokers. It checks your promises and the rules that need no more; -v and
-// each failure name the other rules. Random faults that the engine cannot have are left out. A written fault or a field of Config
-// that it cannot have fails the test.
+// Trial sees only the network traffic and disks of such brokers, so:
+//
+//   - It checks your guarantees, and the invariants that need nothing more. Failures and -v list the unchecked
+//     invariants.
+//   - It skips random faults that the engine doesn't support, such as injected request errors and late timers. The test
+//     fails if it injects such a fault itself, or configures users, ACLs, quotas or a mutant.
+//   - Without log files in Kafka's format (GoEngine.KRaft), it can't tell which losses are allowed when several brokers
+//     lose power. With the durability "isr" it then rejects Unbounded, and may report such a loss after faults that you
+//     inject.
+//
+// As in Kafka, a share group on another engine starts at the end of a topic unless share.auto.offset.reset is set.
+// Replay commands, SIM_PLAN and regression cases run on the engine in the Config; a file never selects an engine.
 type Engine interface {
 	// Load returns the engine for a plan, or nil for Trial's own. A test need not call it.
 	Load() (*plan.Engine, error)

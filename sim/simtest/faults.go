@@ -157,14 +157,28 @@ func (c *Cluster) noteKill(f cluster.Struck) {
 	}
 }
 
-// Fault injects a fault now, which ends by itself: "kill leader of orders-0 for 3s", "cut n3 | rest for 5s", "pause controller
-// for 2s". "hold heartbeat from payments-1 for 60s" stalls the heartbeats of a group member, in any protocol, or those of a broker.
-// Targets are nodes (n1, or the name of a client) or roles. With a trigger, "after 3
-// acks of orders-0: kill leader of orders-0 for 2s", the fault starts when the trigger
-// occurs. With a moment, "kill payments-1 after commit for 1s", it starts at such a request, or after six seconds without one.
-// For a service on simulated clients, "before call" and "after call" are the moments around Effects.Add and Process.Sleep.
+// Fault injects a fault that ends on its own. docs/reference/faults.md describes the syntax:
 //
-// A fault that can never apply fails the test. Fault returns false if no node has the role at the moment, or if it is down.
+//	c.Fault("kill leader of orders-0 for 3s")
+//	c.Fault("cut n3 | rest for 5s")                   // a network partition
+//	c.Fault("pause controller for 2s")
+//	c.Fault("hold heartbeat from payments-1 for 60s") // a group member (either protocol) or a broker
+//
+// A target is a node (n1, or a client's name) or a role. The fault starts now, unless it names a trigger or an
+// injection point:
+//
+//	c.Fault("after 3 acks of orders-0: kill leader of orders-0 for 2s")
+//	c.Fault("kill payments-1 after commit for 1s") // at the next commit, or after 6s without one
+//
+// For a service on simulated clients, the injection points "before call" and "after call" surround [Effects.Add],
+// [Process.Sleep] and [Cluster.Transaction]. "hold heartbeat" delays the whole connection, so a commit queued behind a
+// heartbeat waits until it is retried. As in Kafka, a commit that arrives renews a classic member's session. "pause"
+// stops heartbeats, commits and code.
+//
+// Fault returns false if no node currently holds the role, or if that node is down. A fault that can never apply fails
+// the test. In Run, so does a trigger that never fires in ten or more seeds, or in any number of seeds without random
+// faults. In Live, a pass is INCOMPLETE if the fault can't be applied to a function, or if its trigger or injection
+// point never occurs.
 func (c *Cluster) Fault(line string) bool {
 	c.checkWritten(func() error { return c.checkFault(line) })
 	return c.strike(line, func() error { return c.stage.Fault(line) })
@@ -186,8 +200,7 @@ func (c *Cluster) checkWritten(check func() error) {
 	})
 }
 
-// Kill ends the processes of a target. Data that their operating systems have accepted
-// is kept. The processes stay down until Start.
+// Kill kills the target's processes, which stay down until Start. Data already handed to the operating system survives.
 func (c *Cluster) Kill(target string) bool {
 	return c.strikeNow(faults.Kill, target, c.stage.Kill)
 }
@@ -198,8 +211,7 @@ func (c *Cluster) PowerFail(target string) bool {
 	return c.strikeNow(faults.Power, target, c.stage.PowerFail)
 }
 
-// Stop requests a clean shutdown of the processes of a target. They stay down until
-// Start.
+// Stop shuts the target's processes down gracefully. They stay down until Start.
 func (c *Cluster) Stop(target string) bool {
 	return c.strikeNow(faults.Stop, target, c.stage.Stop)
 }
@@ -209,7 +221,7 @@ func (c *Cluster) Pause(target string) bool {
 	return c.strikeNow(faults.Pause, target, c.stage.Pause)
 }
 
-// Cut drops all traffic between two sides until Heal: c.Cut("n3", "rest").
+// Cut starts a network partition between two sides, as in c.Cut("n3", "rest"). It lasts until Heal.
 func (c *Cluster) Cut(a, b string) bool {
 	line := "cut " + a + " | " + b
 	at, nodes := c.now(), slices.Concat(c.find(a), c.find(b))
@@ -223,7 +235,7 @@ func (c *Cluster) Cut(a, b string) bool {
 	})
 }
 
-// Start starts the processes of a target again, with the same disks and addresses.
+// Start restarts the target's processes, with the same disks and addresses.
 func (c *Cluster) Start(target string) bool { return c.undo("start "+target, target, c.stage.Start) }
 
 // Resume ends a Pause.
@@ -231,15 +243,22 @@ func (c *Cluster) Resume(target string) bool {
 	return c.undo("resume "+target, target, c.stage.Resume)
 }
 
-// Heal ends a Cut.
+// Heal ends a network partition that Cut started.
 func (c *Cluster) Heal(a, b string) bool {
 	return c.undo("heal "+a+" | "+b, a, func(string) error { return c.stage.Heal(a, b) })
 }
 
-// Calm ends every fault, cancels the remaining random faults, restarts stopped nodes
-// and waits until all replicas of all topics are in sync. The faults of a situation take their whole time first.
-// In Run, so do the random faults of services, which go on until the services rest. In Live, a fault that keeps one broker or
-// replica away for many minutes lasts until the checks of effects can tell whether the services work under it.
+// Calm ends fault injection and waits for the cluster to recover. It ends all active faults, cancels the remaining
+// random ones, restarts stopped nodes, and waits until all replicas are in sync. Call it before you check a guarantee.
+//
+// Some faults finish first:
+//
+//   - A fault scenario (Config.Situations) runs to its end.
+//   - In Run, random faults keep hitting services until the services are idle.
+//   - In Live, a long outage of one broker or service instance, such as c.Fault("kill n1 for 90m"), lasts until the
+//     services have worked for a minute after the failover, or have stalled beyond the limit. Calm doesn't wait for
+//     this while a second fault is active, or after a call without a duration, such as Kill or Cut. To require progress
+//     in those cases, check the effects before Calm.
 func (c *Cluster) Calm() {
 	c.script.call(c, "Calm")
 	c.outsideServices("Calm")

@@ -19,15 +19,17 @@ import (
 	"trial/sim/service/verdict"
 )
 
-// Fuzz makes the function of a test of Run or Live a target of Go's fuzzer, which then chooses the seed and the faults:
+// Fuzz turns a [Run] or [Live] test function into a target for Go's fuzzer, which then chooses the seed and the faults:
 //
 //	func FuzzPayments(f *testing.F) { simtest.Fuzz(f, cfg, payments) }
 //
-// Every input is a valid run. Its number is the seed, for latencies and Cluster.Rand. Each of its bytes adds a fault of the kind
-// that Config.Faults names, or changes one part of a fault. A failure is shrunk and stored as in Run. Without -fuzz, go test runs the
-// stored failures, Config.Seeds inputs of its own, and those in testdata/fuzz.
+// Every fuzz input is a valid run. The input's number is the seed for latencies and [Cluster.Rand]. Each input byte
+// adds or modifies a fault of the kind selected by Config.Faults. A run gets at most eight faults and no disk faults,
+// and Config.Situations is ignored. Failures are shrunk and saved as in Run. Without -fuzz, go test runs the saved
+// failures, Config.Seeds built-in inputs, and the inputs in testdata/fuzz.
 //
-// A function of Live gives the fuzzer no coverage, so the instrumented build of -fuzz gains nothing. Prefer [Live] with SIM_RUNS=10m.
+// A Live function runs in a child process, so the fuzzer gets no coverage feedback from it. The fuzzer also allows only
+// eight seconds per run, and warns about slower ones. Prefer Live with Config.RandomSeeds and SIM_RUNS=10m.
 func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
 	f.Helper()
 	r := newRunner(f.Name(), cfg.guided(), fn)

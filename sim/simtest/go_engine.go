@@ -16,26 +16,27 @@ import (
 	"trial/sim/engines/inprocess"
 )
 
-// GoEngine is a broker that is written in Go: an engine.Program that speaks the protocol of Kafka 4.4, or the part of it that
-// it announces in ApiVersions. A short first run asks it what it offers, and writes and reads a record. It works on every system.
-// This one wraps Trial's own broker:
+// GoEngine plugs in a broker written in Go, on any operating system. The broker is an engine.Program that speaks the
+// Kafka 4.4 protocol, or the subset that it advertises in ApiVersions. Trial first probes its features in a short run
+// that writes and reads one record. This example wraps Trial's own broker:
 //
 //	cfg.Engine = simtest.GoEngine{KRaft: true, New: func(n simtest.Node) engine.Program { return wrapper{n.TrialBroker()} }}
 type GoEngine struct {
-	Name string // one word for reports and plans; "go"
-	// New makes the program for one start of a node. That program must get its time, random numbers, network and disks from its
-	// engine.Host, and share no state with others.
+	Name string // one word, used in reports and plans; default "go"
+	// New creates the program each time a node starts. The program must get its time, random numbers, network and disks
+	// from its engine.Host, and must not share state with other nodes.
 	New func(Node) engine.Program
-	// KRaft says that the nodes have Kafka's metadata quorum, replication and log files, as Trial's broker has. More faults and
-	// rules apply then. Without it, the run learns leaders and replicas only from Metadata requests.
+	// KRaft declares that the nodes use Kafka's metadata quorum, replication and log format, as Trial's broker does.
+	// That enables more faults and invariants. Otherwise Trial learns leaders and replicas only from Metadata requests.
 	KRaft bool
-	// Durability is what an acknowledgement promises: "isr" (the default), "sync", "quorum", "store" or "memory" (docs/reference/losses.md).
+	// Durability is what an acknowledgement guarantees: "isr" (the default), "sync", "quorum", "store" or "memory"
+	// (docs/reference/losses.md).
 	Durability string
-	// MaxBrokers is the size of the largest cluster; 0 for no limit.
+	// MaxBrokers is the largest supported cluster size; 0 means no limit.
 	MaxBrokers int
 }
 
-// Node is what a broker of a GoEngine knows at its start.
+// Node is the configuration that a [GoEngine] broker receives when it starts.
 type Node struct {
 	Peer
 	ClusterID string
@@ -49,8 +50,8 @@ type Node struct {
 // Peer is a node of the cluster, with addresses for engine.Host.Dial.
 type Peer struct {
 	ID             int32  // from 1
-	Addr           string // of listener 0, for clients: n1:9092
-	ControllerAddr string // of listener 1, for other nodes: n1:9093
+	Addr           string // listener 0, for clients: n1:9092
+	ControllerAddr string // listener 1, for other nodes: n1:9093
 }
 
 // TrialBroker returns Trial's own broker for this node, with n.Settings.

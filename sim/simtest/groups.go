@@ -13,8 +13,9 @@ import (
 	"trial/sim/cluster/run"
 )
 
-// GroupConfig is the configuration of a GroupConsumer, with the defaults of Java's consumer. [Earliest], [ReadCommitted],
-// [ManualCommit], [ManualPoll], [NewProtocol], [StaticMember] and [Assignor] change it, and so can your own functions. Its main fields:
+// GroupConfig is the configuration of a GroupConsumer, with the defaults of Java's consumer. [Earliest],
+// [ReadCommitted], [ManualCommit], [ManualPoll], [NewProtocol], [StaticMember] and [Assignor] change it, and so can
+// your own option functions. Its main fields:
 //
 //	Topics                             the subscribed topics
 //	Protocol                           group.protocol: classic, or client.ConsumerProtocol
@@ -25,15 +26,20 @@ import (
 //	ManualPoll                         you poll; otherwise the consumer polls all the time
 //	Assignor                           one of Kafka's, such as client.CooperativeSticky
 //	Assign, Cooperative                your own assignor, a client.AssignFunc
-//	OnAssigned, OnRevoked, OnLost      optional; the last two must call their argument "then"
+//	OnAssigned, OnRevoked, OnLost      optional; see below
 //	Consumer.AutoOffsetReset           auto.offset.reset, latest
 //	Consumer.ReadCommitted             isolation.level
 //	Consumer.MaxPollRecords            max.poll.records, 500
 //
-// Times are of the type clock.Duration, as in 6 * clock.Second. The other fields are those of client.GroupConfig, and
-// in Consumer those of client.ConsumerConfig.
+// Durations use clock.Duration, as in 6 * clock.Second. The remaining fields come from client.GroupConfig, and those
+// under Consumer from client.ConsumerConfig.
 //
-// Its method: Validate, which returns an error for a wrong field of [client.GroupConfig].
+// The callbacks run inside the client, so they must not block. In "Live" they must not call the cluster or its clients,
+// except to report a failure. OnRevoked and OnLost hold up the member until they call their argument "then". In "Run",
+// OnRevoked can call GroupConsumer.Commit and "then" in turn: the member keeps its partitions until the commit
+// finishes. The fields "CheckCRCs" and "IDsFromNames" keep their defaults, because the checkers need them.
+//
+// Its method: Validate, which returns an error for an invalid field of [client.GroupConfig].
 type GroupConfig = cluster.GroupConsumerConfig
 
 // Earliest sets auto.offset.reset=earliest: a group without committed offsets starts at the
@@ -48,8 +54,8 @@ func ReadCommitted(cfg *GroupConfig) { cfg.Consumer.ReadCommitted = true }
 // GroupConsumer.Commit or TransactionalProducer.SendOffsets.
 func ManualCommit(cfg *GroupConfig) { cfg.AutoCommit = false }
 
-// ManualPoll makes the function poll, as a program that uses KafkaConsumer does. Without it,
-// the consumer polls all the time, and a record counts as processed when it is delivered.
+// ManualPoll makes your code responsible for calling Poll, as with Java's KafkaConsumer. Without it, the consumer polls
+// continuously, and a record counts as processed once it is delivered.
 func ManualPoll(cfg *GroupConfig) { cfg.ManualPoll = true }
 
 // NewProtocol sets group.protocol=consumer (KIP-848). The default is classic.
@@ -61,8 +67,9 @@ func StaticMember(id string) func(*GroupConfig) {
 	return func(cfg *GroupConfig) { cfg.InstanceID = id }
 }
 
-// GroupConsumer is a member of a consumer group. After a kill and a restart it joins again
-// and continues at the committed offsets.
+// GroupConsumer is a simulated consumer group member. After a kill and restart, it rejoins and resumes from the
+// committed offsets. As in Kafka, a member whose request is lost in a power failure rejoins after 5 minutes. [Process]
+// compares it with Java's consumer.
 type GroupConsumer struct {
 	c *Cluster
 	g *cluster.GroupConsumer
@@ -71,9 +78,9 @@ type GroupConsumer struct {
 	closed  bool
 }
 
-// GroupConsumer starts a member of a group on its own node, which faults can name. It reads
-// the topic together with the other members. The optional functions change its configuration,
-// such as Earliest; GroupConfig.Topics takes more topics.
+// GroupConsumer starts a consumer group member that subscribes to topic. It runs on its own node, which faults can
+// target by name. Options such as [Earliest] change its configuration; set GroupConfig.Topics to subscribe to more
+// topics.
 func (c *Cluster) GroupConsumer(name, group, topic string, change ...func(*GroupConfig)) *GroupConsumer {
 	defer c.own()()
 	c.script.call(c, "GroupConsumer %s of group %s, topic %s", name, group, topic)
@@ -107,23 +114,22 @@ func (c *Cluster) checkSession(name string, cfg *GroupConfig) {
 	}
 }
 
-// Name returns the name of the consumer's node, which faults can name.
+// Name returns the name of the consumer's node, which faults can target.
 func (g *GroupConsumer) Name() string { return g.g.Name() }
 
-// Records returns the records that were delivered so far, in order of delivery, also those
-// before a restart. A record that was delivered again is there again. With ManualPoll, these
-// are the records that Poll has returned.
+// Records returns all records delivered so far in delivery order, including redeliveries and records from before a
+// restart. With ManualPoll, these are the records that Poll returned.
 func (g *GroupConsumer) Records() []Record {
 	defer g.c.own()()
 	return deliveredRecords(g.g.Records())
 }
 
-// Poll returns new records. It waits until there are some, for at most the timeout. As in
-// Kafka, a rebalance revokes partitions only during a poll. A consumer that does not poll for
-// max.poll.interval.ms leaves its group until the next poll. Poll needs ManualPoll.
+// Poll waits up to timeout for new records, and returns them. Outside a service, it requires [ManualPoll]. As in Kafka,
+// a rebalance revokes partitions only during a poll, and a consumer that doesn't poll for max.poll.interval.ms leaves
+// its group until the next poll. A service's consumer joins its group in its first Poll.
 //
-// Where Java's poll throws, Poll returns no records, and Err has the error. A service that polls on although its consumer has left
-// the group permanently crashes with that error. The consumer of a service joins its group in its first Poll.
+// Where Java's poll would throw, Poll returns no records and Err returns the error. If a service keeps polling after a
+// fatal error, it crashes with that error.
 func (g *GroupConsumer) Poll(timeout time.Duration) []Record {
 	c := g.c
 	c.thread.atPoll()
@@ -161,24 +167,25 @@ func (g *GroupConsumer) startPoll(timeout time.Duration) *cluster.Polled {
 	return p
 }
 
-// Commit commits the offsets after the records that Records returns now (commitSync), or the positions of a later
-// SeekToCommitted. A service waits for the result. The test function does not; see Operation.
+// Commit commits the offsets of all records delivered so far, like commitSync. After SeekToCommitted, it commits the
+// positions of that seek. In a service, Commit blocks until it has a result. In the test function it returns
+// immediately; see [Operation].
 func (g *GroupConsumer) Commit() *Operation {
 	defer g.c.own()()
 	g.c.script.call(g.c, "%s commits", g.g.Name())
 	return g.c.operation(g.g.Commit())
 }
 
-// SeekToCommitted makes the consumer continue at its committed offsets, so that it gets the
-// records after them again. A program does this after it has aborted a transaction.
+// SeekToCommitted rewinds the consumer to its committed offsets, so that uncommitted records are delivered again. Call
+// it after aborting a transaction.
 func (g *GroupConsumer) SeekToCommitted() *Operation {
 	defer g.c.own()()
 	g.c.script.call(g.c, "%s seeks to its committed offsets", g.g.Name())
 	return g.c.operation(g.g.SeekToCommitted())
 }
 
-// Restart replaces the consumer by a new one with the same settings, as a program does after
-// an error that it cannot handle. The process continues.
+// Restart replaces the consumer with a new one that has the same settings, as an application does after a fatal error.
+// The process keeps running.
 func (g *GroupConsumer) Restart() {
 	defer g.c.own()()
 	g.c.script.call(g.c, "%s creates a new consumer", g.g.Name())
@@ -186,16 +193,17 @@ func (g *GroupConsumer) Restart() {
 	g.g.Restart()
 }
 
-// Close revokes the partitions and leaves the group. It waits for that, for at most 30 seconds. With automatic commits it first
-// commits all records that Poll has returned, processed or not. A deferred Close is Java's try-with-resources.
+// Close revokes the consumer's partitions and leaves the group, waiting at most 30 seconds. With auto-commit, it first
+// commits every record that Poll returned, processed or not. A deferred Close corresponds to Java's try-with-resources.
 func (g *GroupConsumer) Close() {
 	g.c.closeClient(g.g.Name(), "consumer", g.g)
 	defer g.c.own()()
 	g.closed = true
 }
 
-// Err returns why the consumer has left its group permanently, such as FENCED_INSTANCE_ID. Otherwise it returns the error of the
-// latest Poll, such as TOPIC_AUTHORIZATION_FAILED or CORRUPT_MESSAGE, after which the consumer can poll again. Otherwise it is nil.
+// Err returns the fatal error that made the consumer leave its group, such as FENCED_INSTANCE_ID. If there is none, it
+// returns the latest Poll's error, such as TOPIC_AUTHORIZATION_FAILED or CORRUPT_MESSAGE, after which the consumer can
+// poll again. Otherwise it returns nil.
 func (g *GroupConsumer) Err() error {
 	defer g.c.own()()
 	return cmp.Or(g.g.Err(), g.pollErr)
@@ -213,9 +221,9 @@ func (g *GroupConsumer) Assignment() []string {
 	return parts
 }
 
-// GroupStable waits until the running members of the group are in the same generation, and
-// each partition of their topics has exactly one owner. A service cannot poll while it waits, so after
-// this call in a service its consumer joins and takes partitions without Poll.
+// GroupStable holds when the group's running members are in the same generation, and each subscribed partition has
+// exactly one owner. A service can't poll while it waits, so once a service calls GroupStable, its consumer joins and
+// takes partitions without Poll.
 func (g *GroupConsumer) GroupStable() Condition {
 	if g.c.thread != nil {
 		defer g.c.own()()
@@ -236,7 +244,7 @@ func (g *GroupConsumer) GroupStable() Condition {
 	}
 }
 
-// Delivered waits until n records were delivered to this consumer.
+// Delivered holds once n records have been delivered to this consumer.
 func (g *GroupConsumer) Delivered(n int) Condition {
 	return Condition{
 		group: true,
@@ -246,8 +254,8 @@ func (g *GroupConsumer) Delivered(n int) Condition {
 	}
 }
 
-// Sender is a Producer or a TransactionalProducer. Of the latter, only the records of
-// committed transactions count.
+// Sender is a [Producer] or a [TransactionalProducer]. For a transactional producer, only records in committed
+// transactions count.
 type Sender interface {
 	name() string
 	acks() int // changes whenever written does
@@ -278,8 +286,7 @@ func missingOf(p Sender, news func(got func(*cluster.Record))) func() int {
 	}
 }
 
-// HasAllOf waits until the members of the group together have every record that was
-// acknowledged to a producer.
+// HasAllOf holds once the group as a whole has received every record that was acknowledged to p.
 func (g *GroupConsumer) HasAllOf(p Sender) Condition {
 	next := map[string]int{}
 	missing := missingOf(p, func(got func(*cluster.Record)) {

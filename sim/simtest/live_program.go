@@ -7,22 +7,29 @@ import (
 	"trial/sim/bubble"
 )
 
-// Program is a program in any language that runs on machines of its own; see LiveCluster.Program.
+// Program is a running external program; see [LiveCluster.Program].
 type Program struct {
 	c *LiveCluster
 	p *bubble.Program
 }
 
-// Program starts a command as a service, on the machines billing-1 to billing-3 for the name billing and three replicas. It
-// runs unmodified and in virtual time, as with simrun try, so it may be Java, Python, or Go with cgo. It needs Linux.
+// Program runs a command as a service, in real processes and virtual time, as "simrun try" does. The program needs no
+// changes, and may be written in Java, Python or Go with cgo. It requires Linux. This starts two instances, billing-1
+// and billing-2:
 //
-// The command may be a main package of Go: its folder, as in "../cmd/billing", or "go", "run" with flags. It is built once, in its own
-// module, and a failure names the lines of its code. A kill erases its package variables, unlike those of a Service.
+//	c.Program("billing", 2, "BANK_URL="+bank.URL, "../cmd/billing", "-brokers={{brokers}}")
 //
-// The program reaches the servers that the test function has started, such as an httptest.Server, at their addresses.
+// Leading NAME=VALUE arguments set environment variables. The broker addresses replace {{brokers}} in the arguments,
+// and are also in KAFKA_BOOTSTRAP_SERVERS.
 //
-// The program finds the brokers in KAFKA_BOOTSTRAP_SERVERS and in place of {{brokers}} in its arguments. Arguments such as
-// NAME=VALUE before the command are variables. What it writes to files is lost at a restart.
+// For a Go main package, pass its directory, or "go", "run" followed by build flags and the directory. The package is
+// built once, in its own module, and failures point to its source lines. Unlike with a Service, a kill resets its
+// package variables.
+//
+// The program starts in the test's directory. With the deterministic runtime, it can reach servers that the test
+// function started, such as an httptest.Server, at their own addresses. Files that it writes are lost on restart. After
+// a panic it is restarted, and the report shows the panic and its line. Exit status 0 means that the instance has
+// finished.
 func (c *LiveCluster) Program(name string, replicas int, command ...string) *Program {
 	if runDir == "" { // see prepare
 		testcache.Avoid()
@@ -39,8 +46,8 @@ func (c *LiveCluster) Program(name string, replicas int, command ...string) *Pro
 	return &Program{c, p}
 }
 
-// Lines returns the lines of the program's output that match a regular expression from now on, as effects. The id of an effect
-// is the first group of the expression, or else the line.
+// Lines treats each output line that matches the regular expression as a side effect, from now on. The effect's id is
+// the first capture group, or the whole line if there is none.
 func (p *Program) Lines(pattern string) *Effects {
 	re, err := regexp.Compile(pattern)
 	p.c.must(err)

@@ -16,7 +16,7 @@ import (
 //	At          time.Duration  the virtual time of the delivery or of the acknowledgement
 type Record promise.Record
 
-// ID returns the id that promises compare with those of effects: the value, or what [Records.By] has selected.
+// ID returns the id by which checks match the record with its effects: the value, or whatever [Records.By] selected.
 func (r Record) ID() string { return promise.Record(r).ID() }
 
 // Header returns the value of a header, or "" if the record has none with this key. Records that simulated consumers return have
@@ -26,18 +26,18 @@ func (r Record) Header(key string) string { return promise.Record(r).Header(key)
 // Producer returns the machine that sent an acknowledged record. It is "" for a record that a simulated consumer returns.
 func (r Record) Producer() string { return promise.Record(r).Producer() }
 
-// IsRequest reports whether the record stands for a request of [Requests.Accepted].
+// IsRequest reports whether the record represents a request returned by [Requests.Accepted].
 func (r Record) IsRequest() bool { return promise.Record(r).IsRequest() }
 
 // String names the record as reports do: orders-0@7 (key "k", value "v").
 func (r Record) String() string { return promise.Record(r).String() }
 
-// Records is a list of records that brokers acknowledged, in the order of acknowledgement. Use it like any slice, for example to
-// leave records out or to join two lists.
+// Records is a list of records that brokers acknowledged, in the order of acknowledgement. It is an ordinary slice, so
+// you can filter or concatenate lists.
 type Records []Record
 
-// By returns the same records with other ids. Promises such as [Effects.Once] compare the ids of the records with those of the
-// effects. The default is [Value]; id may also be [Key], a [Header], a [Field] or a function of your own:
+// By returns the same records with different ids. Checks such as [Effects.Once] match records and effects by id. The
+// default is [Value]; id can also be [Key], a [Header], a [Field] or your own function:
 //
 //	charges.Once(c.Acked("orders").By(simtest.Field("order.id")))
 func (rs Records) By(id func(Record) string) Records {
@@ -56,17 +56,17 @@ func recordsOf(rs promise.Records) Records {
 	return xslices.Map(rs, func(r promise.Record) Record { return Record(r) })
 }
 
-// Key selects the key of a record as its id, for Records.By and Cluster.Topic.
+// Key uses the record's key as its id. Pass it to [Records.By] or [Cluster.Topic].
 func Key(r Record) string { return promise.Key(promise.Record(r)) }
 
-// Value selects the value of a record as its id.
+// Value uses the record's value as its id. This is the default.
 func Value(r Record) string { return promise.Value(promise.Record(r)) }
 
-// Header selects a header of a record as its id.
+// Header uses the value of a record header as the record id.
 func Header(key string) func(Record) string { return selector(promise.Header(key)) }
 
-// Field selects a field of a record's value as its id. The value is JSON, and the path has names and indexes between dots, as in
-// "order.items.0.id".
+// Field uses a field of the record's JSON value as the record id. The path consists of names and array indexes
+// separated by dots, as in "order.items.0.id".
 func Field(path string) func(Record) string { return selector(promise.Field(path)) }
 
 func selector(id func(promise.Record) string) func(Record) string {

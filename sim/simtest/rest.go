@@ -14,7 +14,8 @@ type hosted interface {
 	Exits() []bubble.Exit
 }
 
-// NoCrashLoop reports a failure if a machine crashes again and again after Calm. It watches the services for three minutes.
+// NoCrashLoop watches the services for three virtual minutes, and fails the test if an instance keeps crashing after
+// Calm.
 func (c *Cluster) NoCrashLoop() {
 	c.book(claimOf(ofPromise, c.where()+": NoCrashLoop", len(c.hosted()) > 0, "the test has no service; start one before"))
 	c.rests(promise.NoCrashLoop, func(services []hosted) *promise.Failure {
@@ -34,8 +35,8 @@ func crashesOf(services []hosted) (crashes []promise.Crash) {
 	return crashes
 }
 
-// NoEndlessRebalancing reports a failure if a group rebalances again and again after Calm, or if machines keep fencing each other
-// with one transactional.id or group.instance.id. It watches the services for three minutes.
+// NoEndlessRebalancing watches the services for three virtual minutes. It fails the test if, after Calm, a group keeps
+// rebalancing, or instances that share a transactional.id or group.instance.id keep fencing each other.
 func (c *Cluster) NoEndlessRebalancing() {
 	c.rests(promise.NoEndlessRebalancing, func(services []hosted) *promise.Failure {
 		crashes := crashesOf(services)

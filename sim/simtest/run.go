@@ -34,9 +34,9 @@ type Function interface {
 	func(*Cluster) | func(*Cluster) error
 }
 
-// Run calls the function with a new cluster for every seed. Each seed is a subtest with
-// the seed as its name. The package documentation describes the output of a failure and
-// the environment variables that select seeds.
+// Run calls fn once for each seed, each time with a new cluster. Each seed is a subtest named after the seed. fn uses
+// simulated clients; to test code that uses a real client library, call [Live]. The package documentation describes
+// failure reports and the environment variables that select seeds.
 func Run[F Function](t *testing.T, cfg Config, fn F) {
 	t.Helper()
 	r := newRunner(t.Name(), cfg, fn)

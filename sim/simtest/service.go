@@ -12,17 +12,25 @@ import (
 	"trial/sim/guest"
 )
 
-// Service runs your code on simulated clients, on machines of its own: payments-1 to payments-3 for the name payments and
-// three replicas. main is the main function of a process. It creates its clients with p, and usually polls in an endless loop.
+// Service runs your code on simulated clients. Each instance gets its own machine: Service("payments", 3, main) starts
+// payments-1 to payments-3. main is the process's main function. It creates its clients through p, and usually polls in
+// an endless loop.
 //
-// Faults hit these machines, also between two calls of main. A kill ends main where it is, without its deferred calls. A
-// restart calls main again, so its variables are lost; state that must survive, such as a database, belongs outside main. No fault
-// comes between two steps without such a call, so use Cluster.Transaction, or give each access a Process.Sleep. A
-// clean stop ends main in Poll, runs its deferred calls and closes its clients. If main returns an error, the process
-// crashes and starts again; only a deferred Close closes a client then. If it returns nil, the machine has finished.
+// Faults hit these machines too:
 //
-// The replicas and the test function take turns, so they need no locks. main must start no goroutine, and must wait only in
-// the methods of this package.
+//   - A kill ends main immediately, without running its deferred calls. The restart calls main again, so keep state
+//     that must survive, such as a database, outside main.
+//   - A graceful shutdown ends main in Poll, like Java's wakeup. It runs the deferred calls and closes the clients.
+//   - If main returns an error, the process crashes and restarts. Only a deferred Close closes a client in that case.
+//     If main returns nil, the instance has finished.
+//
+// A fault can only strike while main is calling into this package. To let one fall between two accesses to your own
+// state, use [Cluster.Transaction], or call [Process.Sleep] at each access. Most random faults wait for an injection
+// point until Calm: a "call" (Effects.Add, Process.Sleep or Transaction), or a "commit" that covers a new record. In a
+// plan, their times are relative to the start of the first service.
+//
+// The instances and the test function take turns, so they need no locks. main must not start goroutines, and may block
+// only in this package's methods.
 func (c *Cluster) Service(name string, replicas int, main func(p *Process) error) {
 	c.outsideServices("Service")
 	if c.live != nil {
@@ -60,16 +68,32 @@ type replica struct {
 	backOff guest.BackOff
 }
 
-// Process is one life of a replica of Cluster.Service. Its clients end with it. As in Java, their methods Commit, SendOffsets,
-// Abort and SeekToCommitted wait for their result, and Send does not.
+// Process is one instance of a [Cluster.Service], from its start until it exits or is killed. Its clients end with it.
+// It has no share consumer.
+//
+// The clients behave like Kafka's Java clients; Trial's tests run the same scripts against them and kafka-clients
+// 4.4.0. For example, Commit, SendOffsets, Abort and SeekToCommitted block, and Send doesn't. A consumer joins in its
+// first Poll, and takes new partitions and calls OnAssigned only during a Poll.
+//
+// They differ from Java's in these ways:
+//
+//   - Errors are values. A service that ignores Err behaves like one that catches the exception and polls again.
+//   - If a join, heartbeat or offset fetch is not authorized, the member is dead until Restart, as after
+//     FENCED_INSTANCE_ID. Another Poll crashes the service without running its deferred calls. A failed seek restarts
+//     the consumer.
+//   - After its first Poll, a consumer also fetches between polls, and rejoins there if it has nothing to revoke. It
+//     calls OnLost as soon as max.poll.interval.ms expires.
+//   - A consumer started by the test function joins immediately, and its Poll reports an error only after the timeout.
+//   - A producer doesn't retry between a timeout and your repeated call. A commit's max.block.ms starts once all its
+//     records have an outcome.
 type Process struct{ t *thread }
 
-// Name returns the name of the machine, such as payments-1. It stays the same after a restart, so it suits a transactional.id
-// and StaticMember.
+// Name returns the name of the machine, such as payments-1. It stays the same after a restart, so you can use it as a
+// transactional.id or with [StaticMember].
 func (p *Process) Name() string { return p.t.replica.name }
 
-// Sleep lets virtual time pass, as slow work or a call of a database does. The heartbeats of the process continue. Faults aim at
-// its beginning and its end, as they do at Effects.Add.
+// Sleep advances virtual time to simulate slow work or a database call. The process keeps sending heartbeats. Faults
+// can strike just before and after the sleep, as with [Effects.Add].
 func (p *Process) Sleep(d time.Duration) {
 	p.needTurn()
 	p.t.atEffect(faults.Before)

@@ -14,28 +14,30 @@ import (
 )
 
 // ShareConfig is the configuration of a ShareConsumer, with Kafka's names and the defaults of Java's share consumer.
-// [Explicit], [Implicit], [RecordLimit] and [Handler] change it. The configs of its group are in Config.Groups.
+// [Explicit], [Implicit], [RecordLimit] and [Handler] change it. Group-level configs go in Config.Groups.
 //
 // Its method: Validate, which returns an error for a wrong field of [client.ShareConfig].
 type ShareConfig = cluster.ShareConsumerConfig
 
-// Acknowledgement says what a share consumer has done with a record: [Accept], [Release], [Reject] or [Renew].
+// Acknowledgement is a share consumer's verdict on a record: [Accept], [Release], [Reject] or [Renew].
 //
 // Its method: String.
 type Acknowledgement = client.Acknowledgement
 
-// The acknowledgements.
+// The ways in which a share consumer can acknowledge a record.
 const (
-	Accept  = client.Accept  // the record is processed
+	Accept  = client.Accept  // the record was processed
 	Release = client.Release // the group delivers it again, up to share.delivery.count.limit
 	Reject  = client.Reject  // the group archives it
-	Renew   = client.Renew   // its lock starts again, and a later poll returns it again
+	Renew   = client.Renew   // its lock is extended, and a later poll returns it again
 )
 
-// Explicit makes the function poll, with share.acknowledgement.mode=explicit: it must acknowledge each record before the next poll.
+// Explicit is a share consumer option that sets share.acknowledgement.mode=explicit. Your code calls Poll, and must
+// acknowledge each record before the next poll.
 func Explicit(cfg *ShareConfig) { cfg.ManualPoll, cfg.Explicit = true, true }
 
-// Implicit makes the function poll, with share.acknowledgement.mode=implicit: a poll or a commit accepts the records of the last poll.
+// Implicit is a share consumer option that sets share.acknowledgement.mode=implicit. Your code calls Poll, and each
+// poll or commit accepts the records from the previous poll.
 func Implicit(cfg *ShareConfig) { cfg.ManualPoll, cfg.Explicit = true, false }
 
 // RecordLimit sets share.acquire.mode=record_limit and max.poll.records, so that the consumer holds at most n records.
@@ -43,8 +45,8 @@ func RecordLimit(n int) func(*ShareConfig) {
 	return func(cfg *ShareConfig) { cfg.RecordLimit, cfg.MaxPollRecords = true, n }
 }
 
-// Handler gives work to a consumer that polls by itself. Each record takes the time d, and then f returns its acknowledgement.
-// f must not wait, and must not use the cluster.
+// Handler is a share consumer option that simulates processing in a consumer that polls automatically. Each record
+// takes d, and f then returns its acknowledgement. f must not block or use the cluster.
 func Handler(d time.Duration, f func(ShareRecord) Acknowledgement) func(*ShareConfig) {
 	return func(cfg *ShareConfig) {
 		cfg.Explicit, cfg.WorkTime = true, clock.Duration(d)
@@ -57,7 +59,7 @@ func Handler(d time.Duration, f func(ShareRecord) Acknowledgement) func(*ShareCo
 // Its methods, from [Record]: ID, Header, Producer, IsRequest, String.
 type ShareRecord struct {
 	Record
-	// Deliveries is 1 for the first delivery. After a change of the leader a count may repeat.
+	// Deliveries is the delivery count, starting at 1. A count may repeat after a leader change.
 	Deliveries int
 
 	held *cluster.ShareRecord
@@ -74,15 +76,16 @@ func sharedRecords(all []cluster.ShareRecord) (out []ShareRecord) {
 	return out
 }
 
-// ShareConsumer is a member of a share group (KIP-932). After a kill the group delivers its records again, and after a restart
-// it is a new member.
+// ShareConsumer is a simulated share group member (KIP-932). If it is killed, the group redelivers the records it held,
+// and it restarts as a new member.
 type ShareConsumer struct {
 	c *Cluster
 	s *cluster.ShareConsumer
 }
 
-// ShareConsumer starts a member of a share group on its own node, which faults can name. It polls all the time and accepts each
-// record, unless an optional function such as Handler or Explicit changes that. ShareConfig.Topics takes more topics.
+// ShareConsumer starts a share group member on its own node, which faults can target by name. By default it polls
+// continuously and accepts every record; options such as [Handler] and [Explicit] change that. Set ShareConfig.Topics
+// to subscribe to more topics.
 func (c *Cluster) ShareConsumer(name, group, topic string, change ...func(*ShareConfig)) *ShareConsumer {
 	defer c.own()()
 	c.script.call(c, "ShareConsumer %s of group %s, topic %s", name, group, topic)
@@ -141,8 +144,8 @@ func (s *ShareConsumer) needPolls(method string) {
 	}
 }
 
-// Acknowledge sets the result of a record of the last poll; the next Poll or Commit sends it. It needs Explicit. It does nothing
-// if the process that had the record has ended.
+// Acknowledge sets the result for a record from the last poll; the next Poll or Commit sends it. It requires
+// [Explicit]. It does nothing if the process that acquired the record has exited.
 func (s *ShareConsumer) Acknowledge(r ShareRecord, how Acknowledgement) {
 	defer s.c.own()()
 	s.needPolls("Acknowledge")
@@ -170,14 +173,16 @@ func (s *ShareConsumer) Err() error {
 	return s.s.Err()
 }
 
-// Assignment returns the partitions from which the consumer fetches, such as orders-0. Other members may have them, too.
+// Assignment returns the partitions from which the consumer fetches, such as orders-0. Other members may be assigned
+// the same partitions.
 func (s *ShareConsumer) Assignment() []string {
 	defer s.c.own()()
 	parts, _ := s.s.Assignment()
 	return parts
 }
 
-// GroupStable waits until each running member of the group has partitions, and each partition of their topics has a member.
+// GroupStable holds when every running member is assigned partitions, and every subscribed partition is assigned to a
+// member.
 func (s *ShareConsumer) GroupStable() Condition {
 	wrong := func(c *Cluster) string {
 		var read []string
@@ -206,7 +211,7 @@ func (s *ShareConsumer) GroupStable() Condition {
 	}
 }
 
-// Delivered waits until n records were delivered to this consumer.
+// Delivered holds once n records have been delivered to this consumer.
 func (s *ShareConsumer) Delivered(n int) Condition {
 	return Condition{
 		group: true,
@@ -216,7 +221,7 @@ func (s *ShareConsumer) Delivered(n int) Condition {
 	}
 }
 
-// HasAllOf waits until the members of the group together have received every record that was acknowledged to a producer.
+// HasAllOf holds once the group as a whole has received every record that was acknowledged to p.
 func (s *ShareConsumer) HasAllOf(p Sender) Condition {
 	next := map[string]int{}
 	missing := missingOf(p, func(got func(*cluster.Record)) {
@@ -236,7 +241,7 @@ func (s *ShareConsumer) HasAllOf(p Sender) Condition {
 	}
 }
 
-// Drained waits until the group has accepted or archived every committed record of the consumer's topics.
+// Drained holds once the group has accepted or archived every committed record in the consumer's topics.
 func (s *ShareConsumer) Drained() Condition {
 	open := func(c *Cluster) string {
 		for _, t := range s.s.Topics() {

@@ -13,14 +13,15 @@ import (
 	"trial/sim/cluster"
 )
 
-// Operation is a call of a client that takes time, such as a commit. In a Service the call waits, so the operation
-// has its result at once. In the test function it gets its result as virtual time passes; wait with Await(op.Settled()).
+// Operation is the result of a client call that takes time, such as a commit. In a service, the call blocks, so the
+// result is available as soon as it returns. In the test function, the call returns immediately; wait with
+// c.Await(op.Settled()).
 type Operation struct {
 	c *Cluster
 	a *cluster.Asked
 }
 
-// Settled waits until the operation has a result.
+// Settled holds once the operation has a result.
 func (o *Operation) Settled() Condition {
 	return Condition{what: "a result of the " + o.a.What, holds: func(*Cluster) bool { return o.a.Done() }}
 }
@@ -97,8 +98,8 @@ func (x *transaction) state() *wiretap.Txn {
 	return &wiretap.Txn{State: wiretap.TxnOpen}
 }
 
-// TransactionalProducer starts a transactional producer on its own node, which faults can
-// name. The optional functions change its configuration.
+// TransactionalProducer starts a transactional producer on its own node, which faults can target by name. Options
+// change its configuration, as for [Cluster.Producer].
 func (c *Cluster) TransactionalProducer(name, transactionalID string, change ...func(*client.ProducerConfig)) *TransactionalProducer {
 	defer c.own()()
 	c.script.call(c, "TransactionalProducer %s with transactional.id %s", name, transactionalID)
@@ -111,8 +112,8 @@ func (c *Cluster) TransactionalProducer(name, transactionalID string, change ...
 	return &TransactionalProducer{p: p, t: t}
 }
 
-// Begin begins a transaction. The previous one must have ended. All errors of Kafka, such as
-// that of a fenced producer, are results of the following operations.
+// Begin starts a transaction. The previous one must have ended. Kafka errors, such as a fenced producer, are reported
+// by the operations that follow.
 func (t *TransactionalProducer) Begin() {
 	defer t.p.c.own()()
 	t.p.c.script.call(t.p.c, "%s begins a transaction", t.name())
@@ -139,11 +140,9 @@ func (t *TransactionalProducer) Send(topic, key, value string) *Sent {
 	return m
 }
 
-// SendOffsets adds the offsets after the records that the consumer has received to the open
-// transaction (sendOffsetsToTransaction). They are committed with it. The consumer needs
-// ManualCommit, and should have ManualPoll: the offsets are then those of the records that Poll
-// has returned. If the consumer was killed or has lost its partitions since then, the commit
-// fails.
+// SendOffsets adds the consumer's current offsets to the open transaction, like sendOffsetsToTransaction. The consumer
+// must use [ManualCommit]. It should also use [ManualPoll], so that the offsets cover only the records that Poll
+// returned. If the consumer has since been killed or lost its partitions, the commit fails.
 func (t *TransactionalProducer) SendOffsets(of *GroupConsumer) *Operation {
 	defer t.p.c.own()()
 	t.p.c.script.call(t.p.c, "%s sends the offsets of %s", t.name(), of.g.Name())
@@ -152,13 +151,13 @@ func (t *TransactionalProducer) SendOffsets(of *GroupConsumer) *Operation {
 	return t.p.c.operation(a)
 }
 
-// Commit commits the open transaction. If that fails, the transaction is still open or its
-// result is unknown: call Abort, or Restart, which is right after every error. After a timeout
-// (kerr.RequestTimedOut) you may call Commit again, as in Java, but Abort fails.
+// Commit commits the open transaction. If it fails, the transaction is still open or its outcome is unknown: call
+// Abort, or Restart, which is safe after any error. As in Java, after a timeout (kerr.RequestTimedOut) you can retry
+// Commit, but Abort fails.
 func (t *TransactionalProducer) Commit() *Operation { return t.end("Commit", true) }
 
-// Abort aborts the open transaction. It fails after an error that needs a new producer, such as a commit without a response.
-// Call Restart then, or return the error from the service. An Abort that has timed out may be repeated.
+// Abort aborts the open transaction. It fails after an error that requires a new producer, such as a commit that got no
+// response. In that case call Restart, or return the error from the service. You can retry an Abort that timed out.
 func (t *TransactionalProducer) Abort() *Operation { return t.end("Abort", false) }
 
 func (t *TransactionalProducer) end(call string, commit bool) *Operation {
@@ -181,8 +180,8 @@ func (t *TransactionalProducer) end(call string, commit bool) *Operation {
 	return t.p.c.operation(a)
 }
 
-// Restart replaces the producer by a new one with the same settings, as a program does after
-// an error that it cannot handle. The new producer ends the open transaction.
+// Restart replaces the producer with a new one that has the same settings, as an application does after a fatal error.
+// The new producer ends the open transaction.
 func (t *TransactionalProducer) Restart() {
 	defer t.p.c.own()()
 	t.p.c.script.call(t.p.c, "%s creates a new producer", t.name())
