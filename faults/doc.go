@@ -59,6 +59,95 @@
 // acknowledges also moves the high watermark.) If durations follow the last event of the trigger and E
 // happens during them, the fault is skipped. A fault whose trigger does not occur is skipped, too.
 //
+// # Edge cases
+//
+// docs/reference/faults.md shows each fault with an example. These are the details that it leaves out.
+//
+// Targets and classes. The number in "service 2" wraps around. An unknown message class is an error. "peer-answer" comes
+// from the side that accepted the connection. A file with a temporary name, or one that awaits deletion, belongs to the
+// same kind as the file itself. Text with spaces or a slash needs double quotes.
+//
+// Broker disks. rot and misdirect choose only places where a reader can detect the corruption. A broker that stops because
+// of a disk fault restarts when the fault ends. A fault on a file kind or a timer class starts with the next such operation
+// or timer, and its duration counts from there. It is skipped if there is none before all faults end.
+//
+// Clock skew. On a broker, a later clock fault replaces an earlier one. The checkers tolerate the largest skew in the plan,
+// so a larger one that a test injects during the run is skipped. In simrun try, skew applies only to services, needs virtual
+// time, is at most 24 hours, and survives a restart. A wait for an absolute time follows the step, as on Linux. A step can
+// delay a client like a pause, so clock faults belong to the kind "crashes".
+//
+// Rolling restarts. roll stops the next node when the previous one is ready. For a broker it also waits until no partition
+// would reject acks=all, ignoring partitions with no more replicas than min.insync.replicas. For a controller it waits until
+// a majority of the others has caught up. The active controller goes last.
+//
+// Errors at a broker ("refuse ... at"). The request has no effect, except that produce gets REQUEST_TIMED_OUT and
+// NOT_ENOUGH_REPLICAS_AFTER_APPEND after the append. The classes api-versions, describe-log-dirs and replication can't be
+// refused. The class fetch covers consumers and followers, and only followers get OFFSET_OUT_OF_RANGE. The fault ends with the
+// broker's process.
+//
+// Errors for a service ("refuse ... from"). The fault survives a restart of the service, but not of the broker. A request gets
+// only errors that its fields allow: replication errors need acks=all, and NOT_COORDINATOR needs a transactional id.
+// UNKNOWN_TOPIC_ID hits every partition of the topic. "refuse fetch of TOPIC" can also name brokers, which then lag in that
+// topic. A "one-" fault longer than 20s only waits that long for its request, and the round ends soon after the request. The
+// wait restarts if another such fault fires in its second half, so a service that exits on each error still gets them all. No
+// fault scenario adds a throttle time. deny survives broker restarts; Go tests with users, ACLs or quotas use RemoveACL and
+// RemoveUser instead.
+//
+// Database and HTTP errors. They spare the workload, probes, dependencies, and programs that never restart. A statement fails
+// only if it could really get that error: deadlock hits writes, locking reads and COMMIT; read-only hits writes and locking
+// reads; disk-full hits writes; conflict also hits COMMIT, and in Redis only EXEC after WATCH; the other errors hit reads and
+// writes. "any" picks a common error. BEGIN, ROLLBACK, DDL and pings never fail. A Lua script gets the errors of the first write
+// that it passes to redis.call, and counts as a read if Trial never saw its source. An HTTP error closes the connection, as
+// a proxy would. Clients get five minutes to notice no-response. Fault scenarios only warn for conflict, and for 429 or 500
+// from your own service.
+//
+// Service volumes. A fault survives a restart, and is reported at the first operation that it affects; without one, it wasn't
+// injected. During fulldisk, a write that partly fits is short, preallocated space stays writable, and deleting frees
+// nothing. After failsync the data stays readable, but a power failure loses every page that wasn't written again. Memory-mapped
+// files lose nothing.
+//
+// Injection points. Simulated plan clients have none. "after timeout" needs a wait of at least 0.2s. "after give-up" also fires
+// after 3,000 calls, connections and log lines, to keep the run fast; the output of simtest.Live functions doesn't count.
+// "before line" matches the end of a path, and stall then freezes exactly that thread, which in Node is the event loop.
+// "until" works with kill, power, stop, pause, cut, clog, slow, refuse, deny, and a hold of a program's requests; "for" then
+// sets a minimum duration. Such a hold ends with a connection reset, so the held requests never arrive.
+//
+// Late messages. The message arrives once the change is in the committed metadata, plus the delay after "by", and at the latest
+// when the fault ends. Later messages on its connection wait, too. Without "after" it is only delayed. As with TCP, it still
+// arrives if its sender exited, and is lost if its receiver exited. A restarted node is down for 0.1s, and after a crash it
+// registers only when its old session has expired. create-partitions adds a partition to each topic (up to four), create-topics
+// adds a topic (up to two), and alter-configs changes index.interval.bytes.
+//
+// Backing services. A store-write is a statement that changes data or commits, an HTTP PUT, POST, PATCH or DELETE, or a gRPC
+// call whose name doesn't look like a read (Get, Range). Trial can't see writes in TLS, in other protocols, or inside a gRPC
+// stream. "conditional PUT" matches If-Match and If-None-Match. A store keeps all its files, even after power. Brokers accept
+// stall and the injection points call, request, statement, output and timeout. Generated plans restart only stores with
+// volumes, and spare those with "faults: false" (sim/cluster/situation/services.go).
+//
+// Workload events. With a single workload, distinct keys and no same-result guarantee, half of a burst goes to partition 0.
+// Without a continuous topic workload, a burst adds 100 requests a second to each request workload without keys. After
+// add-partitions, records go to all partitions in turn. The topics from add-topics get every second record, unless keys repeat
+// or a guarantee concerns order, a deadline or a whole result; in Go tests they stay empty. oversized-record fills
+// max.message.bytes, up to 16 MiB, and is 1.04 MB in Go tests. varied-record takes a path (items.0.price), a placeholder
+// ({{ms}}) or (timestamp), and "in" selects a workload by topic or by quoted request. If the first round starts with
+// roll-forward, services run their previous release until then. After a brief round Trial checks the guarantees, sends a last
+// batch to see whether the services still work, and checks again.
+//
+// Time jumps. The first jump waits until the services are idle; then all clocks and {{time}} jump every eight seconds. Fault
+// times, reports and --at don't count the jumps. Members stay in their groups, brokers close no idle connection or SASL session,
+// and rdtsc doesn't jump. A database request in flight may time out. While a thread catches up on periodic work, as Java's
+// scheduleAtFixedRate does, missing output gives no verdict. A record that retention or compaction removes before a commit passed
+// it doesn't count as lost. same-result ignores what a jump or skew changes by itself, such as a date, so only other guarantees
+// catch a bug that needs nothing but a jump. Go tests can't jump, because testing/synctest can't skip a timer.
+//
+// TCP timeouts. A tcp.timeout from Config.Plan applies to all runs. Keepalive closes a connection only while no data is
+// unacknowledged. Go test functions have neither keepalive nor socket options. If a regression case or replay with a network
+// partition or power failure passes, Trial reruns it with short-tcp-timeouts, so failures that need those still reproduce.
+//
+// Trigger timing. Committed metadata counts when the first broker applies it, and "leads" when the leader itself takes over.
+// Without "of", a message may come from any node but a client. simrun shrink replaces a time by a trigger if the failure is then
+// at least as frequent in three runs with other latencies, and lengthens the fault phase by 50 %.
+//
 // # Invariants
 //
 //   - Parse(s.String()) equals s
