@@ -23,12 +23,14 @@ var (
 	dotPath  = regexp.MustCompile(`(?:^|\s)(\./[\w./-]+)`)
 	pathLike = regexp.MustCompile(`^[\w.-]+(/[\w.-]+)*/?$`)
 	nameLike = regexp.MustCompile(`^([a-z]\w*)\.([A-Z]\w*)$`)
+
+	codeBlock   = regexp.MustCompile("(?ms)^ *```.*?^ *```")
+	heading     = regexp.MustCompile(`(?m)^#{1,6} (.*)$`)
+	notInAnchor = regexp.MustCompile(`[^\pL\pN _-]`)
 )
 
-// Documents reports files, directories, packages and exported names (such as `sim.World`) that
-// README.md and the documents below docs mention, and that do not exist. It also reports packages
-// that are missing in the map of packages, except for internal directories below a package.
-func (t *Tree) Documents() ([]string, error) {
+// pages lists the README, CONTRIBUTING.md and the documents below docs.
+func (t *Tree) pages() ([]string, error) {
 	docs := []string{"README.md", "CONTRIBUTING.md"}
 	err := filepath.WalkDir(filepath.Join(t.Root, "docs"), func(p string, d fs.DirEntry, err error) error {
 		rel, _ := filepath.Rel(t.Root, p)
@@ -37,6 +39,14 @@ func (t *Tree) Documents() ([]string, error) {
 		}
 		return err
 	})
+	return docs, err
+}
+
+// Documents reports files, headings, directories, packages and exported names (such as `sim.World`) that
+// README.md and the documents below docs mention, and that do not exist. It also reports packages
+// that are missing in the map of packages, except for internal directories below a package.
+func (t *Tree) Documents() ([]string, error) {
+	docs, err := t.pages()
 	if err != nil {
 		return nil, err
 	}
@@ -63,8 +73,8 @@ func (t *Tree) Documents() ([]string, error) {
 func (t *Tree) unknown(doc, line string, exported map[string][]string) []string {
 	var bad []string
 	for _, m := range mdLink.FindAllStringSubmatch(line, -1) {
-		if to, _, _ := strings.Cut(m[1], "#"); to != "" && !strings.Contains(to, "://") && !t.has(path.Join(path.Dir(doc), to)) {
-			bad = append(bad, "link to "+m[1]+": no such file")
+		if why := t.brokenLink(doc, m[1]); why != "" {
+			bad = append(bad, "link to "+m[1]+": "+why)
 		}
 	}
 	own, _, _ := strings.Cut(line, " -- ") // the command of a user follows
@@ -86,6 +96,47 @@ func (t *Tree) unknown(doc, line string, exported map[string][]string) []string 
 		}
 	}
 	return bad
+}
+
+// brokenLink says why a link in a document leads nowhere, or returns "".
+func (t *Tree) brokenLink(doc, link string) string {
+	if strings.Contains(link, "://") {
+		return ""
+	}
+	target := doc
+	file, anchor, _ := strings.Cut(link, "#")
+	if file != "" {
+		target = path.Join(path.Dir(doc), file)
+	}
+	if !t.has(target) {
+		return "no such file"
+	}
+	if anchor == "" || !strings.HasSuffix(target, ".md") {
+		return ""
+	}
+	text, err := os.ReadFile(filepath.Join(t.Root, target))
+	if err != nil {
+		return err.Error()
+	}
+	if !slices.Contains(anchors(string(text)), anchor) {
+		return "no such heading"
+	}
+	return ""
+}
+
+// anchors returns the anchors that GitHub gives the headings of a page. It numbers repeated headings from the second one on.
+func anchors(page string) []string {
+	var list []string
+	seen := map[string]int{}
+	for _, m := range heading.FindAllStringSubmatch(codeBlock.ReplaceAllString(page, ""), -1) {
+		title := strings.ToLower(strings.TrimSpace(mdLink.ReplaceAllString(m[1], "")))
+		anchor := strings.ReplaceAll(notInAnchor.ReplaceAllString(title, ""), " ", "-")
+		if seen[anchor]++; seen[anchor] > 1 {
+			anchor += "-" + itoa(seen[anchor]-1)
+		}
+		list = append(list, anchor)
+	}
+	return list
 }
 
 // has reports whether the project has a path. What git ignores does not count, because only some checkouts have it.

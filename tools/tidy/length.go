@@ -2,19 +2,39 @@ package tidy
 
 import (
 	"fmt"
-	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 )
 
-// mostReadmeWords are counted as wc -w does.
-const mostReadmeWords = 900
+// Words are counted as wc -w does.
+const (
+	mostReadmeWords = 900
+	mostPageWords   = 3500
+)
 
-// ReadmeLength reports a README that has grown beyond its limit.
-func (t *Tree) ReadmeLength() ([]string, error) {
-	text, err := fs.ReadFile(os.DirFS(t.Root), "README.md")
-	if words := len(strings.Fields(string(text))); words > mostReadmeWords {
-		return []string{fmt.Sprintf("README.md has %d words, and may have %d: cut %d", words, mostReadmeWords, words-mostReadmeWords)}, nil
+// ruleCatalogue is generated from the table of rules, so it grows with that table.
+const ruleCatalogue = "docs/reference/rules.md"
+
+// Lengths reports the pages of the manual that have grown beyond their limit.
+func (t *Tree) Lengths() ([]string, error) {
+	pages, err := t.pages()
+	if err != nil {
+		return nil, err
 	}
-	return nil, err
+	var bad []string
+	for _, page := range pages {
+		text, err := os.ReadFile(filepath.Join(t.Root, page))
+		if err != nil {
+			return nil, err
+		}
+		most := mostPageWords
+		if page == "README.md" {
+			most = mostReadmeWords
+		}
+		if words := len(strings.Fields(string(text))); words > most && page != ruleCatalogue {
+			bad = append(bad, fmt.Sprintf("%s has %d words, and may have %d: cut %d", page, words, most, words-most))
+		}
+	}
+	return bad, nil
 }

@@ -2,14 +2,14 @@ package tidy
 
 import (
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
-func TestTheReadmeStaysShort(t *testing.T) {
-	bad, err := ours(t).ReadmeLength()
+func TestPagesStayShort(t *testing.T) {
+	bad, err := ours(t).Lengths()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -17,15 +17,27 @@ func TestTheReadmeStaysShort(t *testing.T) {
 }
 
 func TestOneWordTooManyIsReported(t *testing.T) {
-	for words, want := range map[int][]string{mostReadmeWords: nil, mostReadmeWords + 1: {"README.md has 901 words, and may have 900: cut 1"}} {
+	for extra, want := range map[int][]string{0: nil, 1: {
+		"README.md has 901 words, and may have 900: cut 1",
+		"CONTRIBUTING.md has 3501 words, and may have 3500: cut 1",
+		"docs/guide/a.md has 3501 words, and may have 3500: cut 1",
+	}} {
+		page := func(words int) *fstest.MapFile {
+			return &fstest.MapFile{Data: []byte(strings.Repeat("word\n", words+extra))}
+		}
 		tree := &Tree{Root: t.TempDir()}
-		err := os.WriteFile(filepath.Join(tree.Root, "README.md"), []byte(strings.Repeat("word\n", words)), 0o666)
+		err := os.CopyFS(tree.Root, fstest.MapFS{
+			"README.md":       page(mostReadmeWords),
+			"CONTRIBUTING.md": page(mostPageWords),
+			"docs/guide/a.md": page(mostPageWords),
+			ruleCatalogue:     page(2 * mostPageWords),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
-		bad, err := tree.ReadmeLength()
+		bad, err := tree.Lengths()
 		if err != nil || !slices.Equal(bad, want) {
-			t.Errorf("%d words: %q, %v; want %q", words, bad, err, want)
+			t.Errorf("%d words too many: %q, %v; want %q", extra, bad, err, want)
 		}
 	}
 }
