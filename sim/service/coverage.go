@@ -14,6 +14,7 @@ import (
 type Result struct {
 	Family Family `json:"family"`
 	Name   string `json:"name"`
+	Title  string `json:"title"` // see Title
 	Faults string `json:"faults"`
 	Result string `json:"result"`
 	// Service is the one that it was listed for. Fault and Step are those of a single fault at a step.
@@ -51,7 +52,7 @@ func (r Result) Apart() bool { return r.Replay != "" }
 
 // Where names the situation in a warning.
 func (r Result) Where() string {
-	where := r.Name
+	where := Title(r.Name)
 	if slices.Contains(events, faults.Action(r.Name)) {
 		where = "after one " + strings.ReplaceAll(r.Name, "-", " ")
 	}
@@ -89,9 +90,9 @@ func (c Coverage) Gap() string {
 	}
 	switch {
 	case c.Tried() == 0:
-		return "no situation was tried, because none of those selected fits the services"
+		return "no fault scenario ran, because none of the selected scenarios applies to these services"
 	case len(c.With(Occurred))+len(c.With(Unchecked))+len(c.With(Accepted)) == 0:
-		return fmt.Sprintf("no situation has occurred, of %d that were tried", c.Tried())
+		return fmt.Sprintf("%s ran, but none happened as planned", phrase.Count(c.Tried(), "fault scenario"))
 	}
 	return ""
 }
@@ -131,12 +132,12 @@ func (c Coverage) Covered() string {
 		others += fmt.Sprintf("; %d did not happen as planned", n)
 	}
 	if n := len(c.With(Accepted)); n > 0 {
-		others += fmt.Sprintf("; %d showed an accepted mistake", n)
+		others += fmt.Sprintf("; %d hit an accepted failure", n)
 	}
 	if n := len(c.With(Unchecked)); n > 0 {
-		others += fmt.Sprintf("; in %d no promise could be checked", n)
+		others += fmt.Sprintf("; in %d no guarantee could be checked", n)
 	}
-	return fmt.Sprintf("%d of %d situations occurred and passed (%s)%s", len(c.With(Occurred)), c.Tried(), strings.Join(families, ", "), others)
+	return fmt.Sprintf("%d of %d fault scenarios happened as planned and passed (%s)%s", len(c.With(Occurred)), c.Tried(), strings.Join(families, ", "), others)
 }
 
 // Text names so many situations that were not reached, and has the stories of so many warnings.
@@ -149,29 +150,29 @@ func (c Coverage) Text(m *Map, option func(name string) string) string {
 		fmt.Fprintf(&b, "%-9s %s\n", head+":", fmt.Sprintf(format, args...))
 	}
 	for _, s := range m.Services {
-		line("map", "%v", s)
+		line("service", "%v", s)
 	}
 	if c.Tried() > 0 {
 		line("covered", "%s", c.Covered())
 	}
 	if pairs := c.Pairs(); pairs != nil {
-		line("dense", "%v pairs of conditions occurred and passed", pairs)
+		line("dense", "%v pairs of conditions were tested together and passed", pairs)
 	}
 	if aimed := xslices.Count(c, func(r Result) bool { return r.Aimed }); aimed > 0 {
-		line("aimed", "%d of these situations aim at handlers that had not run, or at what the services did only under faults", aimed)
+		line("targeted", "%d of these scenarios target error handlers or recovery code", aimed)
 	}
 	for _, r := range xslices.Filter(c, func(r Result) bool { return r.Outlasted != "" && !r.Aimed }) {
-		line("waited", "%s: %s", r.Name, r.Outlasted)
+		line("waited", "%s: %s", Title(r.Name), r.Outlasted)
 	}
 	missed := xslices.Filter(c.With(NotReached), func(r Result) bool { return !r.Aimed })
 	for _, r := range missed[:min(len(missed), mostMissed)] {
-		line("never reached", "%s, because %s", r.Name, r.Why)
+		line("never reached", "%s, because %s", Title(r.Name), r.Why)
 	}
 	if len(missed) > mostMissed {
 		line("never reached", "%d more", len(missed)-mostMissed)
 	}
 	if n := len(c.With(NotTried)); n > 0 {
-		line("not tried", "%d more; %s tries them", n, option(WholeList))
+		line("not tried", "%d more scenarios; run them with %s", n, option(WholeList))
 	}
 	if text := m.NotSimulated(); text != "" {
 		line("not simulated", "%s", text)
@@ -192,5 +193,5 @@ func (m *Map) NotSimulated() string {
 	if len(names) == 0 {
 		return ""
 	}
-	return "errors of single statements or calls at " + phrase.List(names, "and") + ": the connections are encrypted, or have another protocol"
+	return "errors for individual statements or calls to " + phrase.List(names, "and") + ", because the connections are encrypted or use an unsupported protocol"
 }

@@ -116,7 +116,7 @@ func ParseEntry(line string) (faults.Fault, error) {
 	case err != nil || at < 0 || lasts && f.For <= 0 || !lasts && len(words) > 2 || f.Action == AddReplica && f.Left == nil:
 		return f, fmt.Errorf("fault %q: write it as in: 2s %s%s", line, f.Action, example)
 	case (f.Action == Burst || f.Action == HotKey) && f.For > LongestBurst:
-		return f, fmt.Errorf("fault %q: a %s lasts at most %v", line, f.Action, LongestBurst)
+		return f, fmt.Errorf("fault %q: a %s can last at most %v", line, f.Action, LongestBurst)
 	}
 	return f, nil
 }

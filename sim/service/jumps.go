@@ -51,9 +51,9 @@ func parseJumps(line string, words []string) (faults.Fault, error) {
 	case err != nil || at < 0 || !fits:
 		return f, fmt.Errorf("fault %q: write it as in: 2s %s %s", line, f.Action, strings.Join(example, " "))
 	case f.For < shortestJumps:
-		return f, fmt.Errorf("fault %q: it lasts at least %v, because programs and brokers need time after each jump", line, shortestJumps)
+		return f, fmt.Errorf("fault %q: it must last at least %v, because programs and brokers need time after each jump", line, shortestJumps)
 	case f.By > farthestJumps:
-		return f, fmt.Errorf("fault %q: the clocks can gain at most %dh", line, farthestJumps/clock.Hour)
+		return f, fmt.Errorf("fault %q: the clocks can jump ahead by at most %dh", line, farthestJumps/clock.Hour)
 	}
 	return f, nil
 }

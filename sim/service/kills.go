@@ -28,7 +28,7 @@ func (k Kills) Shortfalls() (list []green.Shortfall) {
 	for _, name := range k.Planned {
 		if !slices.Contains(k.Met, name) && (name != AnyService || len(k.Met) == 0) {
 			list = append(list, green.Shortfall{Subject: "kills of " + name,
-				Text: "no kill has met a step of " + name + ", such as a commit or a send, so a commit that comes too early would pass"})
+				Text: "no kill hit " + name + " at a commit, send or other injection point, so a premature commit would go undetected"})
 		}
 	}
 	return list

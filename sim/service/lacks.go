@@ -58,12 +58,12 @@ func (s *Search) lack(f faults.Fault) string {
 	name := where.Of(s.Setting.Executor, f.Action).Name
 	switch isEvent := slices.Contains(events, f.Action); {
 	case isEvent && len(s.Map.Events) == 0:
-		name = "events of a load without SendEvery"
+		name = "input variations (they need SendEvery)"
 	case isEvent && !slices.Contains(s.Map.Events, f.Action):
 	case IsEvent(f) || s.Setting.Possible == nil || s.Setting.Possible(f):
 		name = ""
 	case Stays(f):
-		name = "faults that stay"
+		name = "sustained outages"
 	}
 	return cmp.Or(s.Setting.gap(f).Name, name)
 }

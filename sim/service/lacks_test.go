@@ -46,8 +46,8 @@ func TestLacksNamesOnlyWhatIsSelected(t *testing.T) {
 		searchIn(where.VirtualTime, WholeList):  "",
 		searchIn(where.Live, string(PeerFails)): "",
 		searchIn(where.Live, LikelyList):        "clock changes, faults at lines of code, other loads, other numbers of replicas or partitions, retention and thread stalls",
-		unloaded:                                "events of a load without SendEvery, other loads and retention",
-		ownFaults:                               "faults that stay and frozen replicas",
+		unloaded:                                "input variations (they need SendEvery), other loads and retention",
+		ownFaults:                               "frozen replicas and sustained outages",
 	} {
 		if got := s.Lacks(); got != want {
 			t.Errorf("%v lacks %q, want %q", s.Selection, got, want)

@@ -41,10 +41,10 @@ func (s *Search) learn(run *observed) {
 func (s *Setting) whyOutlasted(b Behaviour) string {
 	minutes := int64(Patience / clock.Minute)
 	if where.Of(s.Executor, faults.NamedRequest).Need != where.Nothing { // it shows no reactions
-		return fmt.Sprintf("the service did not give up its work within %d minutes", minutes)
+		return fmt.Sprintf("the service did not skip the record, leave its group or exit within %d minutes", minutes)
 	}
 	if slices.ContainsFunc(b.Reactions, func(r Reaction) bool { return r.At < b.Ended && r.Class != "metadata" }) {
-		return fmt.Sprintf("the service reacted, but did not give up its work within %d minutes", minutes)
+		return fmt.Sprintf("the service reacted to the fault, but did not skip the record, leave its group or exit within %d minutes", minutes)
 	}
-	return fmt.Sprintf("the service never reacted within %d minutes", minutes)
+	return fmt.Sprintf("the service did not react to the fault within %d minutes", minutes)
 }

@@ -136,9 +136,9 @@ func (s Service) String() string {
 		add("writes", s.Writes)
 	}
 	add("calls", xslices.Map(s.Peers, func(p Peer) string { return p.Name }))
-	add("keeps", s.Volumes)
+	add("stores files in", s.Volumes)
 	if len(parts) == 0 {
-		return s.Name + " talks to nobody"
+		return s.Name + " made no Kafka request or call"
 	}
 	return fmt.Sprint(s.Name, " ", strings.Join(parts, "; "))
 }

@@ -15,9 +15,9 @@ import (
 // incidental matches the parts of a name that a harmless edit changes: line numbers, and brokers, whose roles follow from names.
 var incidental = regexp.MustCompile(`:\d+\b|\bn\d+\b`)
 
-// MeansSame reports whether two names of situations differ only in line numbers and brokers.
+// MeansSame reports whether two names or titles of situations differ only in line numbers and brokers.
 func MeansSame(a, b string) bool {
-	return incidental.ReplaceAllString(a, "#") == incidental.ReplaceAllString(b, "#")
+	return incidental.ReplaceAllString(storedName(a), "#") == incidental.ReplaceAllString(storedName(b), "#")
 }
 
 // like returns the situations whose names differ from one only in incidental parts. That with the same name is the first.
@@ -40,8 +40,9 @@ func (s *Search) expected(secondTry bool) []Situation {
 	return s.Setting.Situations(&m, s.Seed, secondTry)
 }
 
-// Named returns the listed situations that a name may mean today.
+// Named returns the listed situations that a name or a title may mean today.
 func (s *Search) Named(name string, secondTry bool) []Situation {
+	name = storedName(name)
 	if strings.HasPrefix(name, densePrefix) {
 		seed := s.Seed
 		if secondTry {
@@ -134,13 +135,14 @@ func IsName(word string) bool {
 	return strings.Contains(strings.TrimSpace(word), " ") || slices.Contains(events, faults.Action(word))
 }
 
-// Names returns the words that name single situations, without the family that a report prints after a name.
+// Names returns the words that name single situations, without the family that a report prints after a name. It turns a title
+// into the stored name.
 func (s Selection) Names() []string {
 	return xslices.Map(xslices.Filter(s, IsName), func(name string) string {
 		for _, f := range Families {
 			name = strings.TrimSuffix(strings.TrimSpace(name), " ("+string(f)+")")
 		}
-		return name
+		return storedName(name)
 	})
 }
 

@@ -39,9 +39,9 @@ func WithMargin(d clock.Duration) clock.Duration { return d + d/8/clock.Second*c
 func (p Pace) Notes() []string {
 	switch {
 	case p.Effects > 0:
-		return []string{fmt.Sprintf("without faults a record waits up to %v for its effect, so faults and checks wait longer", p.Effects)}
+		return []string{fmt.Sprintf("even without faults, a record takes up to %v to produce its output, so Trial extends its faults and timeouts", p.Effects)}
 	case p.Commits > 0:
-		return []string{fmt.Sprintf("without faults a record waits up to %v for its commit, so faults wait longer for commits", p.Commits)}
+		return []string{fmt.Sprintf("even without faults, a record takes up to %v to be committed, so Trial waits longer for commits", p.Commits)}
 	}
 	return nil
 }
@@ -52,7 +52,7 @@ func (p Pace) Shortfalls() []green.Shortfall {
 	if slowest <= followedPace {
 		return nil
 	}
-	const format = "the services write or commit only once in %v, and faults wait only about %d minutes for that; give them a shorter interval for the test"
+	const format = "the services write or commit only every %v, but faults wait at most about %d minutes for that; shorten the interval for the test"
 	return []green.Shortfall{{Subject: "pace", Text: fmt.Sprintf(format, slowest, LongestPace/clock.Minute)}}
 }
 

@@ -91,7 +91,7 @@ func TestASearchReportsReactionsAndAimsAtNone(t *testing.T) {
 	if got := s.Map.Services[0].Reactions; len(aimed) > 0 || !slices.Contains(got, "line a.py:8") {
 		t.Errorf("the map has %q, and the search aims %q", got, names(aimed))
 	}
-	if text := s.Coverage.Text(s.Map, strings.ToUpper); !strings.Contains(text, "app: db is away for minutes: the service never reacted within 30 minutes") {
+	if text := s.Coverage.Text(s.Map, strings.ToUpper); !strings.Contains(text, "app: db unavailable for minutes: the service did not react to the fault within 30 minutes") {
 		t.Error(text)
 	}
 }

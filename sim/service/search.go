@@ -25,7 +25,7 @@ func (s Selection) Check() error {
 	known := append([]string{QuickList, LikelyList, WholeList}, xslices.Map(Families, func(f Family) string { return string(f) })...)
 	for _, word := range s {
 		if !slices.Contains(known, word) {
-			return fmt.Errorf("there is no list or family %q; write %s", word, phrase.List(known, "or"))
+			return fmt.Errorf("unknown scenario list or family %q; use %s", word, phrase.List(known, "or"))
 		}
 	}
 	return nil
@@ -185,8 +185,8 @@ func (s *Search) admit(all []Situation) (selected []Situation) {
 		if s.Coverage.Of(x) != nil {
 			continue
 		}
-		s.Coverage = append(s.Coverage, Result{Family: x.Family, Name: x.Name, Faults: x.Faults().String(), Result: NotTried, Service: x.Service, Fault: x.Fault, Step: x.Step,
-			Advisory: !s.Selection.Requires(x), Aimed: x.aimed, Values: s.listedIngredients(x)})
+		s.Coverage = append(s.Coverage, Result{Family: x.Family, Name: x.Name, Title: Title(x.Name), Faults: x.Faults().String(), Result: NotTried,
+			Service: x.Service, Fault: x.Fault, Step: x.Step, Advisory: !s.Selection.Requires(x), Aimed: x.aimed, Values: s.listedIngredients(x)})
 		if s.Selection.has(x) || x.aimed {
 			selected = append(selected, x)
 		}

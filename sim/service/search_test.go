@@ -45,8 +45,8 @@ func TestASearchInWhichNothingOccurredHasAGap(t *testing.T) {
 		Coverage
 		want string
 	}{
-		{Coverage{{Family: Ends, Result: NotTried}}, "no situation was tried, because none of those selected fits the services"},
-		{Coverage{missed, missed, odd}, "no situation has occurred, of 2 that were tried"},
+		{Coverage{{Family: Ends, Result: NotTried}}, "no fault scenario ran, because none of the selected scenarios applies to these services"},
+		{Coverage{missed, missed, odd}, "2 fault scenarios ran, but none happened as planned"},
 		{Coverage{missed, {Family: Pairs, Result: Occurred}}, ""},
 		{Coverage{odd}, ""},
 	} {
@@ -91,7 +91,7 @@ func TestASituationWithoutACheckedPromiseHasNotPassed(t *testing.T) {
 	s.admit([]Situation{x})
 	s.Passed(x, "", nil)
 	s.Unchecked(x, "suspended")
-	if text := s.Coverage.Text(s.Map, nil); !strings.Contains(text, "0 of 1 situations occurred and passed (replica-ends 0 of 1); in 1 no promise") {
+	if text := s.Coverage.Text(s.Map, nil); !strings.Contains(text, "0 of 1 fault scenarios happened as planned and passed (replica-ends 0 of 1); in 1 no guarantee") {
 		t.Error(text)
 	}
 }

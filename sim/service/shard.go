@@ -20,7 +20,7 @@ func ParseShard(text string) (Shard, error) {
 	n, err1 := strconv.Atoi(first)
 	of, err2 := strconv.Atoi(second)
 	if err1 != nil || err2 != nil || of < 1 || of > mostShards || n < 0 || n > of {
-		return Shard{}, fmt.Errorf("write the number of the shard and that of all shards, as in 1/4 to 4/4; there may be %d", mostShards)
+		return Shard{}, fmt.Errorf("expected INDEX/TOTAL, such as 1/4 to 4/4, with at most %d shards", mostShards)
 	}
 	return Shard{(n+of-1)%of + 1, of}, nil
 }

@@ -32,5 +32,5 @@ func (l LongestStandstill) String() string {
 	if l.Seconds == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the longest standstill while one broker or replica was away took %ds (%s)", l.Seconds, l.Situation)
+	return fmt.Sprintf("the longest consumer stall while one broker or instance was unavailable lasted %ds (%s)", l.Seconds, Title(l.Situation))
 }

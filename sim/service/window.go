@@ -1,7 +1,6 @@
 package service
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -103,15 +102,26 @@ func (c *WindowCount) Join(other WindowCount) {
 func (c WindowCount) String() string {
 	var parts []string
 	if c.Commits+c.Seen > 0 {
-		parts = append(parts, fmt.Sprintf("%s checked, %s seen, %d tried", phrase.Count(c.Commits, "commit"), phrase.Count(c.Seen, "window"), c.Tried))
+		parts = append(parts, phrase.Count(c.Commits, "commit")+" checked"+c.kills())
 	}
 	if c.UntriedKinds > 0 {
-		parts = append(parts, phrase.Count(c.UntriedKinds, "kind")+" of windows had no kill")
+		parts = append(parts, phrase.Count(c.UntriedKinds, "kind")+" of crash window not tested")
 	}
 	if len(c.Untimed) > 0 {
-		parts = append(parts, "not checked for effects without a time: "+phrase.List(c.Untimed, "and"))
+		parts = append(parts, "not checked for outputs whose write time is unknown: "+phrase.List(c.Untimed, "and"))
 	}
 	return strings.Join(parts, "; ")
+}
+
+// kills leaves out the number of windows. One code path opens a window for each record, so a few kills can cover thousands of them.
+func (c WindowCount) kills() string {
+	switch {
+	case c.Seen == 0:
+		return ", no crash window found"
+	case c.Tried == 0:
+		return ", crash windows found but not tested"
+	}
+	return ", crash windows tested with " + phrase.Count(c.Tried, "kill")
 }
 
 // Windows is what one run has shown.

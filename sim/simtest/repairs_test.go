@@ -92,7 +92,7 @@ func TestLiveTellsWhatItRepairs(t *testing.T) {
 	const dead, stop = "12s kill n1 for 90m", "12s stop app-1 for 1s"
 	for _, c := range []struct{ habit, faults, want, not string }{
 		{"correct", dead, `\nPASS`, "warning: 0x"},
-		{"correct", "12s kill app-1 after fetch for 90m", `waited: the longest standstill .* took \d\ds.*\nPASS`, "warning: 0x"},
+		{"correct", "12s kill app-1 after fetch for 90m", `waited: the longest consumer stall .* lasted \d\ds.*\nPASS`, "warning: 0x"},
 		{"needs n1", dead, `has no effect while one broker is away.*n1 is still away.*\nFAIL`, "bootstrap"},
 		{"recovers late", dead, `warning: .*stood still for 5m.* and then went on.*\nPASS`, "no effect"},
 		{"one address", "11s stop app-1, app-2 for 15s; situation " + dead, `warning: .*single bootstrap address.*\nPASS`, "no effect"},

@@ -51,7 +51,7 @@ func (t *tryCommand) checkScope(f *pflag.FlagSet, begun time.Time) (err error) {
 func (t *tryCommand) printList(cmd *cobra.Command, rep *report.Report) error {
 	var b strings.Builder
 	for _, x := range rep.Situations {
-		fmt.Fprintf(&b, "%s (%s)\n", x.Name, x.Family)
+		fmt.Fprintf(&b, "%s (%s)\n", service.Title(x.Name), x.Family)
 	}
 	if t.json {
 		return json.NewEncoder(cmd.OutOrStdout()).Encode(reportJSON{Report: rep, Text: b.String()})

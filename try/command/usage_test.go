@@ -178,7 +178,7 @@ func TestTryRefusesWrongFlags(t *testing.T) {
 		{"--group-config,g:share.delivery.count.limit=20", "group g: share.delivery.count.limit must be"},
 		{"--group-config,g:errors.deadletterqueue.topic.name=dead", "dlq.dead"},
 		{"--unless,pairs", `"pairs" is no kind or family of single faults`},
-		{"--situations,pears", `no list or family "pears"; write quick, likely, all, replica-ends`},
+		{"--situations,pears", `family "pears"; use quick, likely, all, replica-ends`},
 		{"--situations,all," + kill, "situations have their own faults"},
 		{"--faults,1s refuse call at endpoint with 200 for 1s", "a status from 400 to 599"},
 		{"--faults,brief: 0s start-alone app; 1s kill app-2 for 1s", "app-2"},

@@ -56,7 +56,7 @@ func properties(t *testing.T, m usertest.Folder) {
 }
 
 func windows(t *testing.T, m usertest.Folder) {
-	m.Says(t, usertest.QuickList+"MAILER='strict outbox'"+usertest.Mailer+" -test.v", `windows: \d+ commits checked, \d+ windows seen, [1-9] tried\n.*`+usertest.EndsGreen)
+	m.Says(t, usertest.QuickList+"MAILER='strict outbox'"+usertest.Mailer+" -test.v", `windows: \d+ commits checked, crash windows tested with [1-9] kills?\n.*`+usertest.EndsGreen)
 	m.Says(t, usertest.QuickList+"MAILER='seldom outbox'"+usertest.Mailer, usertest.InWindow+usertest.EndsRed)
 	m.Says(t, usertest.QuickList+"SIM_SEED= MAILER=seldom"+usertest.Mailer, `kept: `+usertest.EndsRed)
 	m.Says(t, "SIM_SEED= MAILER='seldom outbox'"+usertest.Mailer, `FAIL: \S+\.plan.*no effect`+usertest.EndsRed)
@@ -64,7 +64,7 @@ func windows(t *testing.T, m usertest.Folder) {
 }
 
 func accepted(t *testing.T, m usertest.Folder) {
-	m.Accept(t, usertest.QuickList+"MAILER='strict never-commits'", `INCOMPLETE: no kill has met a step`)
+	m.Accept(t, usertest.QuickList+"MAILER='strict never-commits'", `INCOMPLETE: no kill hit .* at a commit`)
 	const warns = "SIM_SEED=fixed SITUATIONS=likely MAILER=strict" + usertest.Mailer + "/^tombstone"
 	m.Record(t, warns, `Config.Strict: 1 new warning`)
 	m.Says(t, warns, usertest.EndsGreen)

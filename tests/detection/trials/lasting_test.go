@@ -20,7 +20,7 @@ func TestTrialJudgesWhileAFaultLasts(t *testing.T) {
 		want, not       string
 	}{
 		"a correct service":    {"", dead, cli.ExitPass, `records, [12]m\d+s of virtual time`, "warning"},
-		"a replica stays dead": {"", "1s kill app-1 after fetch for 90m", cli.ExitPass, "waited: +the longest standstill", "warning"},
+		"a replica stays dead": {"", "1s kill app-1 after fetch for 90m", cli.ExitPass, "waited: +the longest consumer stall", "warning"},
 		"a standstill":         {"needs-all", dead, cli.ExitFail, "not in invoices while one broker is away.*n1 is still away", "bootstrap"},
 		"a short outage":       {"needs-all", "1s kill n1 for 70s", cli.ExitPass, `waited: .* took [5-7]\ds`, "warning"},
 		"two brokers":          {"needs-all", "1s kill n1 for 5m; 1s kill n2 for 5m", cli.ExitPass, "PASS", "waited"},

@@ -16,5 +16,5 @@ func TestALongFaultLastsUntilTheServiceGivesUp(t *testing.T) {
 	code, output := trials.TryReacting(t, "tires", "--situations", "peer-refuses")
 	trytest.Expect(t, code, output, cli.ExitFail, `for 128s until give-up of app-1 within 1800s \(it ended at 2\d\d\.`, "found by: app: endpoint responds with 503 for minutes")
 	code, output = trials.TryReacting(t, "", "--situations", "peer-refuses")
-	trytest.Expect(t, code, output, cli.ExitPass, "waited: +app: endpoint responds with 503 for minutes: the service reacted, but did not give up its work within 30 minutes")
+	trytest.Expect(t, code, output, cli.ExitPass, "waited: +app: endpoint responds with 503 for minutes: the service reacted to the fault, but did not skip .* within 30 minutes")
 }

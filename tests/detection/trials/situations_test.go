@@ -25,7 +25,7 @@ func TestTryFamiliesOfSituations(t *testing.T) {
 		want           []string
 	}{
 		"a correct service": {"--out,invoices,--situations,sequences", "", 0,
-			[]string{"PASS", "map: +app reads orders; is in group g; writes invoices", `covered: +19 of 19 situations occurred and passed \(sequences 19 of 19\)`, "not tried:"}},
+			[]string{"PASS", "service: +app reads orders; is in group g; writes invoices", `covered: +19 of 19 fault scenarios happened as planned and passed \(sequences 19 of 19\)`, "not tried:"}},
 		// The service sends no idempotency key. That is one mistake, whether a lost response or a refused commit repeats the call.
 		"two mistakes": {"--calls,/charge,--promise,once,--situations,peer-refuses,--keep-going", "call checks-status ignores-429", 1,
 			[]string{"FAIL: once", "no effect", "with 429", "covered:", "with 2 distinct mistakes", "replay: ", "Mistake 2 of 2:", "more than one effect", "refuse call-answer", "found by: [^\n]*after the effect", "replay: "}},

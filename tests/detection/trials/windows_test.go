@@ -14,7 +14,7 @@ func TestAPassCountsItsWindows(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	code, output := trials.Service(t, "--calls,/,--promise,once,--situations,quick,--faults,crashes", "call keyed")
-	trytest.Expect(t, code, output, cli.ExitPass, `windows: +\d+ commits checked, \d+ windows seen, [1-4] tried\n`)
+	trytest.Expect(t, code, output, cli.ExitPass, `windows: +\d+ commits checked, crash windows tested with [1-4] kills?\n`)
 }
 
 func TestTryKillsInTheWindowsOfOtherEffects(t *testing.T) {

@@ -275,7 +275,7 @@ func TestAPassWithoutASituationThatOccurredIsIncomplete(t *testing.T) {
 	made := sketch(t, "all")
 	made.Map, made.Situations = &service.Map{}, service.Coverage{{Family: service.Ends, Name: "kill", Result: service.NotReached}}
 	rep, _ := concluded(t, made, Run{})
-	match(t, rep.Text(), "PASS: [^\n]*INCOMPLETE: no situation has occurred")
+	match(t, rep.Text(), "PASS: [^\n]*INCOMPLETE: [^\n]*none happened as planned")
 }
 
 func TestAPassNamesWhatTheDescriptionLacks(t *testing.T) {
