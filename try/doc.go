@@ -1,24 +1,26 @@
-// Package try runs a service beside a simulated Kafka cluster, under faults, from a Go test. The service is an unmodified
-// program: a main package, any command, or the services of a trial.yaml. [Test] takes a [Trial], and most tests need nothing else:
+// Package try runs "simrun try" from a Go test. It runs your unmodified service against a simulated Kafka cluster,
+// injects faults, and checks for lost and duplicated records. The service can be a main package, any command, or the
+// services in a trial.yaml. Most tests only need to pass a [Trial] to [Test]:
 //
 //	func TestNoOrderIsLost(t *testing.T) {
 //		try.Test(t, try.Trial{Package: "../cmd/billing", In: "orders", Out: "invoices", Flags: []string{"--strict"}})
 //	}
 //
-// Put the test into a nested module, so that Trial changes no version of the application (docs/start/go.md).
+// Put the test in a nested module, so that Trial's dependencies don't change your application's (docs/start/go.md). To
+// inspect the [Result] yourself instead of failing a test, call [Run].
 //
-// [Test] fails the test with the story of a lost or repeated record. The line "rerun:" of that report builds the service again,
-// and repeats only the failed run. The line "replay:" repeats it with the service as it was built last, and takes flags such as
-// --shell. [Run] returns the [Result] as a value. All other types are parts of that.
+// On failure, Test prints the affected record's event history and two commands. "rerun:" rebuilds the service and
+// repeats only the failed run. "replay:" repeats that run with the last build, and accepts flags such as --shell. On
+// Linux the service runs in virtual time, so failures reproduce exactly.
 //
-// A trial is that of the command "simrun try". Nothing needs to be installed: the first call builds simrun from the version of
-// Trial in your go.mod, which takes about two minutes. The programs stay in the folder "go" of $TRIAL_CACHE, by default
-// ~/.cache/trial. $TRIAL_SIMRUN names another simrun. On Linux the service runs in virtual time, so a failure repeats exactly.
+// There is nothing to install. The first call builds simrun from the Trial version in your go.mod, which takes about
+// two minutes. Binaries are cached in $TRIAL_CACHE/go; $TRIAL_CACHE defaults to ~/.cache/trial. Set $TRIAL_SIMRUN to
+// use another simrun binary.
 //
 // # Invariants
 //
-//   - a trial has its own process, so parallel tests, -race and -cover do not change it
-//   - that process ends with the test at the latest
+//   - each call runs in its own process, so parallel tests, -race and -cover don't affect it
+//   - that process never outlives the test
 //
-// Not here: services as functions in the process of the test (sim/simtest).
+// Not here: services that run as functions inside the test process (sim/simtest).
 package try

@@ -7,63 +7,63 @@ import (
 	"time"
 )
 
-// Verdict is the outcome of a trial.
+// Verdict is the outcome of a test run.
 type Verdict string
 
 // The verdicts.
 const (
-	Pass       Verdict = "pass"       // each promise was checked and kept
-	Incomplete Verdict = "incomplete" // nothing has failed, but a part of what was asked was not checked
-	Fail       Verdict = "fail"       // the service has broken a promise, or --strict forbids a warning or a shortfall
+	Pass       Verdict = "pass"       // every guarantee was checked and held
+	Incomplete Verdict = "incomplete" // nothing failed, but some of the requested checks didn't happen
+	Fail       Verdict = "fail"       // a guarantee was violated, or --strict rejects a warning or coverage gap
 	Broken     Verdict = "broken"     // the service does not work, even without faults
 )
 
-// Result is the verdict of a trial, with its reasons.
+// Result is the verdict of a test run, with its reasons.
 type Result struct {
 	Verdict Verdict
 	// Text is the report that simrun try prints.
 	Text string
-	// Shortfalls say why the verdict is Incomplete.
+	// Shortfalls lists the coverage gaps that made the verdict Incomplete.
 	Shortfalls []string
-	// Accounts say how far each promise was checked.
+	// Accounts reports how thoroughly each guarantee was checked.
 	Accounts []Account
 	// Failure is nil unless the verdict is Fail or Broken.
 	Failure *Failure
-	// Artifacts are the paths of the files of a failure, by names such as "timeline" and "output". They begin at Trial.Dir.
+	// Artifacts maps names such as "timeline" and "output" to a failure's files. Paths are relative to Trial.Dir.
 	Artifacts map[string]string
 	// JSON is the whole output of simrun try --json.
 	JSON json.RawMessage
 }
 
-// Account says in how many rounds of faults, and on how many records, a promise was checked.
+// Account reports how thoroughly one guarantee was checked: in how many rounds of faults, and on how many records.
 type Account struct {
 	Promise string
-	// Rounds has their numbers by status: "checked", "partly", "suspended", "unreadable", "empty" or "broken".
+	// Rounds counts the rounds by status: "checked", "partly", "suspended", "unreadable", "empty" or "broken".
 	Rounds  map[string]int
 	Records Counts
 }
 
-// Counts divides the acknowledged records.
+// Counts breaks down the acknowledged records by whether they were checked.
 type Counts struct {
 	Checked    int
-	Suspended  int // under faults for which the promise need not hold
-	Unreadable int // Trial could not read the effects
+	Suspended  int // covered by faults under which the guarantee need not hold
+	Unreadable int // Trial could not read their outputs
 }
 
-// Failure is a broken promise, or the reason why a service does not work.
+// Failure describes a violated guarantee, or why the service doesn't work at all.
 type Failure struct {
 	Kind     string // such as "lost" or "repeated"
 	Promise  string
 	Service  string
-	Replica  string  // such as "app-1"; "" if no single one is to blame
+	Replica  string  // the service instance, such as "app-1"; "" if no single one is to blame
 	Record   *Record // nil if the failure is not about one record
 	Headline string
-	Events   []Event // in the order of their times
-	// Replay is a line for a shell that repeats the run.
+	Events   []Event // in chronological order
+	// Replay is a shell command that reproduces the run.
 	Replay string
 }
 
-// Record identifies a record of Kafka.
+// Record identifies a Kafka record.
 type Record struct {
 	Topic     string
 	Partition int
@@ -71,11 +71,11 @@ type Record struct {
 	Key       string
 }
 
-// Event is a step in the story of a failure.
+// Event is one step in a failure's event history.
 type Event struct {
 	At    time.Duration // since the start of the run
 	Text  string
-	Wrong bool // the mistake is here
+	Wrong bool // this is the step that went wrong
 }
 
 // parseResult reads the output of simrun try --json. A report without a verdict about the service is an error.

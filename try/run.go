@@ -18,9 +18,9 @@ import (
 // stopTime is longer than simrun's own limit for a clean stop.
 const stopTime = 40 * time.Second
 
-// Run tries a service, and returns the result for any verdict. An error means that there is no verdict: the input is wrong,
-// the simulation cannot continue, the --budget is too short, or ctx has ended. The files of a failure are in the folder simrun-try,
-// so trials that run at the same time each need the flag --artifacts.
+// Run tests a service and returns the result, whatever the verdict. An error means that there is no verdict: the input
+// is invalid, the simulation can't continue, --budget is too short, or ctx ended. A failure's files go to the directory
+// simrun-try, so give concurrent calls different --artifacts flags.
 func Run(ctx context.Context, trial Trial) (*Result, error) {
 	result, err := run(ctx, trial)
 	if err != nil {

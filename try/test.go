@@ -18,12 +18,12 @@ import (
 	"trial/internal/escape"
 )
 
-// Test tries a service. It ends the test with the report, unless the verdict is Pass or Incomplete. An incomplete trial prints
-// a warning; the flag --strict forbids it.
+// Test tests a service. Unless the verdict is Pass or Incomplete, it fails the test with the report and stops it. An
+// Incomplete verdict prints a warning; with the flag --strict, it fails.
 //
-// The report and the files of a failure are in a folder for the test, below simrun-try. With go test -artifacts, the page of
-// the trial is among the artifacts of the test, too. The trial stops shortly before the -timeout of go test, and says how far it has
-// come. go test never takes the result from its cache.
+// The report and a failure's files go to a per-test directory under simrun-try. With go test -artifacts, the HTML
+// report is also saved as a test artifact. The run stops shortly before go test's -timeout, and reports how far it got.
+// go test never caches the result.
 func Test(t testing.TB, trial Trial) *Result {
 	t.Helper()
 	ctx, cancel := beforeTimeout(t)

@@ -6,33 +6,35 @@ import (
 	"slices"
 )
 
-// Trial describes a service and its promises. At most one of Package, Command and File may be set. With none of them, the
-// services are those of trial.yaml, or else of the Compose file.
+// Trial describes a service and the guarantees to check. Set at most one of Package, Command and File. If none is set,
+// the services come from trial.yaml, or else from the Compose file.
 type Trial struct {
-	// Package is a main package, as go build takes it: "." or "../cmd/billing". A path into another module is built there,
-	// with the versions of that module. The build has the tags of the test, and its code is watched.
+	// Package is a main package, as passed to go build: "." or "../cmd/billing". A package in another module is built
+	// with that module's dependency versions. The build uses the test's build tags, and the code is instrumented.
 	Package string
 	// Command is any program, such as "python3" or "./billing".
 	Command string
-	// Args are the arguments of Package or Command. {{brokers}} stands for the addresses of the brokers, which are also in
+	// Args are the arguments for Package or Command. {{brokers}} expands to the broker addresses, which are also in
 	// $KAFKA_BOOTSTRAP_SERVERS.
 	Args []string
-	// File is a trial.yaml or a Compose file. The fields below change its values.
+	// File is a trial.yaml or a Compose file. The fields below override its values.
 	File string
 
-	// In is the topic to which Trial sends records, and Out the topic in which each must have its effect. For a program with
-	// one topic of each kind, short runs find them.
+	// In is the topic that Trial sends input records to. Out is the topic in which each record's output must appear. If
+	// a program uses one topic of each kind, Trial can detect them in short probe runs.
 	In, Out string
-	// Promises are names such as "once" or "in-order-by-key". The default for a program is "at-least-once".
+	// Promises are the guarantees to check, such as "once" or "in-order-by-key". The default for a program is
+	// "at-least-once".
 	Promises []string
-	// Env has variables for the service, as NAME=VALUE. It also has those of this process.
+	// Env adds NAME=VALUE variables to the environment that the service inherits from this process.
 	Env []string
 	// Flags are further flags of simrun try, such as "--replicas=3" or "--faults=crashes". "simrun try --help" lists them.
 	Flags []string
 
-	// Dir is the directory in which the service runs, and at which all paths begin. The default is the current one.
+	// Dir is the service's working directory, and the base for all relative paths. The default is the current
+	// directory.
 	Dir string
-	// Progress gets a line now and then. By default Test logs those lines, and Run drops them.
+	// Progress receives occasional progress lines. By default, Test logs them and Run discards them.
 	Progress io.Writer
 }
 

@@ -36,16 +36,16 @@ type Config struct {
 	// InOrder makes simrun test run goroutines in the order in which they became ready. Without it,
 	// the seed also determines their order.
 	InOrder bool
-	// Clock, if it is not nil, always has the virtual time since the start, in nanoseconds.
+	// Clock, if it is not nil, is kept set to the virtual time since the start, in nanoseconds.
 	Clock *atomic.Int64
 	// Observe sees the frames between your clients and the brokers, if it is not nil.
 	Observe Observer
 	// OnRealDial, if it is not nil, is called when net.Dialer leaves the simulation. It needs the deterministic runtime.
 	OnRealDial func(address string)
-	// OnOverdue, if it is not nil, is called when the clean stop of a Service outlasts its grace period. If it returns true, the
-	// process is not killed. It must not wait.
+	// OnOverdue, if it is not nil, is called when a Service's graceful shutdown outlasts its grace period. If it
+	// returns true, the process is not killed. It must not wait.
 	OnOverdue func(service, machine string) (spare bool)
-	// OnEnd, if it is not nil, is called when the deterministic runtime has ended a process of a Service. called is
+	// OnEnd, if it is not nil, is called when the deterministic runtime terminates a Service's process. called is
 	// Cluster.LastCall for that process alone. It must not wait.
 	OnEnd func(machine string, called time.Duration)
 	// OwnProcess says that the process exists only for this run, and exits before the function returns, as in simtest.Live.
@@ -216,7 +216,7 @@ func (c *Cluster) Context() context.Context { return c.ctx }
 // Now returns the virtual time since the start, as in plans and traces.
 func (c *Cluster) Now() time.Duration { return c.d.since() }
 
-// Machine returns the client node with a name of Config.Machines, or a machine of a service.
+// Machine returns the named client node: one from Config.Machines, or one of a service's machines.
 func (c *Cluster) Machine(name string) *Machine {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -246,10 +246,9 @@ func (c *Cluster) DialContext(ctx context.Context, network, to string) (net.Conn
 // Dial connects from the first client node; see Machine.Dial.
 func (c *Cluster) Dial(network, to string) (net.Conn, error) { return c.first().Dial(network, to) }
 
-// Kill ends the process of a broker and returns its name. The broker is given by name
-// or by role ("n2", "leader of t-0", "controller"). It stays down until Start or Heal.
-// Kill returns an error if the broker is already down, or if no node has the role at
-// the moment.
+// Kill kills a broker and returns its name. The broker is given by name or by role ("n2", "leader of t-0",
+// "controller"). It stays down until Start or Heal. Kill returns an error if the broker is already down, or if no node
+// currently holds the role.
 func (c *Cluster) Kill(who string) (node string, err error) {
 	c.act(&err, func() {
 		node, err = c.d.live.Kill(who)
@@ -276,8 +275,8 @@ func (c *Cluster) Resolve(who string) (node string, err error) {
 	return node, err
 }
 
-// Heal ends every fault now and cancels the remaining faults of the plan. The cluster
-// needs time to recover, as long as its timeouts.
+// Heal ends every fault now and cancels the remaining faults of the plan. Recovery can take as long as the cluster's
+// timeouts.
 func (c *Cluster) Heal() (err error) {
 	c.act(&err, func() { err = c.d.live.Calm() })
 	return err

@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// Join starts a cluster in the synctest bubble of the caller, and waits until the topics of the plan exist.
-// In contrast to Run, the bubble belongs to the test: it may contain several clusters, and the test may call
-// synctest.Wait. No checker runs at the end. The caller must call Close before the bubble ends. InOrder of the config
-// has no effect. With go test, virtual time stops for good while goroutines of a client wait for a mutex whose owner
-// waits for a response; simrun test avoids this.
+// Join starts a cluster in the synctest bubble of the caller, and waits until the topics of the plan exist. Unlike with
+// Run, the bubble belongs to the test: it may contain several clusters, and the test may call synctest.Wait. No checker
+// runs at the end. The caller must call Close before the bubble ends. Config.InOrder has no effect. With go test,
+// virtual time stops for good while goroutines of a client wait for a mutex whose owner waits for a response; simrun
+// test avoids this.
 func Join(cfg Config) (*Cluster, error) {
 	w := newWatchdog(cfg.Clock)
 	c, err := start(context.Background(), cfg, w)
@@ -25,8 +25,8 @@ func Join(cfg Config) (*Cluster, error) {
 	return c, nil
 }
 
-// Close ends a cluster of Join and all connections to it. It returns the violated rule if the run has ended
-// early.
+// Close shuts down a cluster started by [Join], and closes all connections to it. If a violated rule ended the run
+// early, Close returns it.
 func (c *Cluster) Close() error {
 	err := c.Err()
 	if errors.Is(err, errClosed) {

@@ -8,11 +8,11 @@ import (
 	"trial/engine"
 )
 
-// Machine is a node of the simulated network on which clients or a service run. Faults name it like a
-// client of the plan: "cut app | n1 for 5s".
+// Machine is a node in the simulated network that runs clients or a service. Faults target it by name, as in "cut app |
+// n1 for 5s".
 //
-// The function of a Service gets a Machine of its own for each process. When the process has ended, this
-// Machine has no network any more. A Machine from Cluster.Machine works whenever the node runs.
+// Each process of a Service gets its own Machine, which loses its network access when that process ends. A Machine from
+// [Cluster.Machine] works whenever the node is up.
 type Machine struct {
 	n *node
 	p *incarnation // nil for programs of the test function

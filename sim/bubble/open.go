@@ -10,9 +10,8 @@ import (
 	"trial/sim/cluster"
 )
 
-// Open starts the cluster inside a synctest bubble and calls f. In contrast to Run, it does not wait for the
-// topics, and f ends the run itself with Finish. err is not nil if the config is not valid.
-// Package sim/simtest uses it.
+// Open starts the cluster inside a synctest bubble and calls f. Unlike Run, it does not wait for the topics, and f ends
+// the run itself with Finish. err is not nil if the config is not valid. Package sim/simtest uses it.
 func Open(t *testing.T, cfg Config, f func(t *testing.T, c *Cluster, err error)) {
 	t.Helper()
 	if cfg.Patience == 0 {
@@ -37,14 +36,14 @@ func Open(t *testing.T, cfg Config, f func(t *testing.T, c *Cluster, err error))
 // returned (sarama). When the test function has returned, the bubble's clock stops.
 const closing = 10 * time.Second
 
-// StopServices ends all faults and stops all services cleanly. Finish does not do this, since the process can exit
-// after it.
+// StopServices ends all faults and shuts all services down gracefully. Finish does not do this, since the process can
+// exit after it.
 func (c *Cluster) StopServices() { c.endServices(true) }
 
 // Finish ends the fault phase and runs the checkers. After that no broker responds.
 func (c *Cluster) Finish() Result { return c.finish() }
 
-// Err returns why the run has ended early, or nil.
+// Err returns the reason why the run ended early, or nil.
 func (c *Cluster) Err() error {
 	if c.ctx.Err() == nil {
 		return nil
@@ -66,8 +65,8 @@ func (c *Cluster) Do(f func(s *cluster.Stage)) error {
 	return nil
 }
 
-// Enter gives the simulation to the calling goroutine until it calls leave. In between, it must not wait
-// for anything, and must not wake other goroutines. Calls can be nested.
+// Enter gives the calling goroutine exclusive access to the simulation until it calls leave. In between, it must not
+// block or wake other goroutines. Calls can be nested.
 func (c *Cluster) Enter() (leave func(), err error) {
 	if c.d.entered.Load() { // no other goroutine runs now, so the caller itself has entered
 		return func() {}, nil

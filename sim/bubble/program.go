@@ -15,7 +15,7 @@ import (
 	"trial/try/goprogram"
 )
 
-// Program is a program in any language that runs on machines of its own, in virtual time.
+// Program is an external program, in any language, that runs on its own machines in virtual time.
 type Program struct {
 	code
 	c       *Cluster
@@ -25,9 +25,10 @@ type Program struct {
 
 type code = goprogram.Handle
 
-// Program starts a command on new client nodes, name-1 to name-N for N replicas, as simrun try does. It finds the brokers in
-// KAFKA_BOOTSTRAP_SERVERS and in place of {{brokers}} in its arguments. Arguments such as NAME=VALUE before the command are
-// variables. A Go package, as in "../cmd/billing" or after "go", "run", is built once. It needs Linux, and a cluster of Run or Open.
+// Program starts a command on new client nodes, name-1 to name-N for N instances, as simrun try does. It finds the
+// brokers in KAFKA_BOOTSTRAP_SERVERS and in place of {{brokers}} in its arguments. Arguments such as NAME=VALUE before
+// the command set environment variables. A Go package, as in "../cmd/billing" or after "go", "run", is built once.
+// Program requires Linux, and a cluster started by Run or Open.
 func (c *Cluster) Program(name string, replicas int, command ...string) (*Program, error) {
 	first := slices.IndexFunc(command, func(arg string) bool { return !strings.Contains(arg, "=") })
 	if first < 0 {
@@ -184,7 +185,7 @@ func (p *Program) Output() (lines []string) {
 	return lines
 }
 
-// Exits returns the processes that ended by themselves.
+// Exits returns the processes that exited on their own.
 func (p *Program) Exits() (exits []Exit) {
 	p.c.read(func() {
 		for _, m := range p.service.Machines() {

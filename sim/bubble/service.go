@@ -9,8 +9,8 @@ import (
 	"trial/sim/cluster"
 )
 
-// Service is a program of the user that runs on machines of its own. Faults end, pause and restart
-// it as they do with brokers.
+// Service is a function that runs as processes on its own machines. Faults kill, pause and restart it, as they do
+// brokers.
 type Service struct {
 	c    *Cluster
 	name string
@@ -24,38 +24,36 @@ type Service struct {
 	locks    []string // that killed processes held
 }
 
-// Exit is the end of a process that no fault has caused.
+// Exit records that a process exited on its own, not because of a fault.
 type Exit struct {
 	At      time.Duration // virtual time since the start
 	Machine string
 	Err     error // result of the service's function
 }
 
-// Service starts run on new client nodes, name-1 to name-N for N replicas, each in a process of its own.
-// The process consists of the goroutine that calls run and of all goroutines that these start. It is
-// possible to start services at any time before the function of Run returns.
+// Service runs a function as a service on new client nodes, name-1 to name-N for N instances. Each instance is a
+// simulated process, made up of the goroutine that calls run and all goroutines started from it. You can start services
+// at any time before the function passed to Run returns.
 //
-// The life of a node is the life of its process:
+//   - A kill or power failure ends all the process's goroutines immediately, without running deferred calls. It resets
+//     the process's connections, closes its files and releases its file locks. When the fault ends, a new process calls
+//     run again.
+//   - A pause stops all its goroutines and timers.
+//   - A graceful shutdown cancels ctx and delivers SIGTERM to signal.Notify. The process is killed if it doesn't return
+//     within 30 seconds.
+//   - If run returns an error, the process restarts after one second. The delay doubles with each failure, up to 30
+//     seconds, until a process stays up for a minute.
+//   - os.Exit and log.Fatal end the process as if run had returned. With plain go test, they end the test.
+//   - If run returns nil without being shut down, the instance has finished.
 //
-//   - A kill or a power failure ends all goroutines at that instant, without their deferred functions. It
-//     resets the connections, closes the files that the process has opened, and releases its file locks. When the fault
-//     ends, a new process calls run again.
-//   - A pause stops all goroutines and timers until it ends.
-//   - A clean stop cancels ctx, and sends SIGTERM to signal.Notify. The process has 30 seconds to return; after that it is killed.
-//   - If run returns an error, the process has failed. It starts again after one second. This time doubles
-//     with each failure, up to 30 seconds, until a process has run for a minute.
-//   - os.Exit and log.Fatal end the process as a return of run does. With plain go test they end the test.
-//   - If run returns nil although no fault has stopped it, the work of this machine is done.
+// Keep state that must survive a crash outside run, in the test's variables. run connects through m, and must not use m
+// after returning. With simrun test, net.Dial and net.Listen use m automatically. A panic ends the test as usual.
 //
-// State that must survive a crash belongs outside of run, in variables of the test. run connects through m,
-// and must not use m after it has returned. With simrun test, net.Dial and net.Listen use m by themselves. A panic ends
-// the test as usual.
+// Only the deterministic runtime (simtest.Live, simrun test) can kill or pause goroutines. Without it, a kill cancels
+// ctx and permanently disconnects the process, and the new process starts alongside the old goroutines.
+// [Service.Warnings] reports this.
 //
-// Go itself cannot end or pause goroutines; the deterministic runtime of simtest.Live and simrun test can. Without it a kill cancels ctx and
-// takes away the network of the process for good. The new process starts beside the old goroutines.
-// Service.Warnings reports this.
-//
-// Service panics if the name of a machine is in use or not valid.
+// Service panics if a machine name is invalid or already in use.
 func (c *Cluster) Service(name string, replicas int, run func(ctx context.Context, m *Machine) error) *Service {
 	s := &Service{c: c, name: name, run: run}
 	var err error
@@ -98,13 +96,13 @@ func (s *Service) Machines() []string {
 	return names
 }
 
-// Exits returns the processes that ended by themselves: run returned, or called runtime.Goexit.
+// Exits returns the processes that exited on their own: run returned, or called runtime.Goexit.
 func (s *Service) Exits() (exits []Exit) {
 	s.c.read(func() { exits = append(exits, s.exits...) })
 	return exits
 }
 
-// Stopping returns the machines whose processes were asked to stop, and still run.
+// Stopping returns the machines whose processes are still shutting down.
 func (s *Service) Stopping() (machines []string) {
 	s.c.read(func() {
 		for _, r := range s.replicas {
@@ -116,8 +114,8 @@ func (s *Service) Stopping() (machines []string) {
 	return machines
 }
 
-// Warnings returns one line for each way in which faults of this service were not like the crash of a real
-// process. Reports should contain them.
+// Warnings returns one line for each way in which this service's faults differed from a real process crash. Include
+// them in reports.
 func (s *Service) Warnings() (lines []string) {
 	s.c.read(func() {
 		if s.survived > 0 {
@@ -133,7 +131,7 @@ func (s *Service) Warnings() (lines []string) {
 	return lines
 }
 
-// Caller returns the machine whose service has started the calling goroutine. It is empty for other goroutines.
+// Caller returns the machine whose service started the calling goroutine, or "" for any other goroutine.
 func (c *Cluster) Caller() string {
 	if p := c.callingProcess(); p != nil {
 		return p.r.n.name
@@ -141,7 +139,8 @@ func (c *Cluster) Caller() string {
 	return ""
 }
 
-// CallerEnded returns when the process of the calling goroutine has ended, or 0. Only Go's own runtime lets such a goroutine run.
+// CallerEnded returns the time at which the calling goroutine's process was terminated, or 0 if it is alive. Only the
+// standard Go runtime lets a goroutine outlive its process.
 func (c *Cluster) CallerEnded() time.Duration {
 	if p := c.callingProcess(); p != nil {
 		return time.Duration(p.ended.Load())
@@ -149,7 +148,7 @@ func (c *Cluster) CallerEnded() time.Duration {
 	return 0
 }
 
-// LastCall returns when a service has last written to a simulated server that is no broker, or 0.
+// LastCall returns the last time that a service wrote to a simulated server other than a broker, or 0.
 func (c *Cluster) LastCall() time.Duration { return time.Duration(c.d.called.Load()) }
 
 // callingProcess returns the process of the calling goroutine, or nil.

@@ -89,9 +89,9 @@ func (c *tlsConn) Close() error {
 	return c.Conn.Close()
 }
 
-// TLSConfig returns the configuration of a client that speaks TLS to the brokers. Every address of a broker accepts TLS
-// on connections that are made after the first call. If user is not empty, the client has a certificate with this
-// name, which authenticates it at the addresses of TLSAddrs.
+// TLSConfig returns a TLS client configuration for the brokers. After the first call, every broker address accepts TLS
+// on new connections. If user isn't empty, the configuration includes a client certificate with that name, which
+// authenticates the client at TLSAddrs.
 func (c *Cluster) TLSConfig(user string) *tls.Config {
 	if c.authority.Load() == nil {
 		c.authority.CompareAndSwap(nil, tlsend.NewAuthority(c.plan.Seed, append(c.plan.BrokerNames(), loopback)))

@@ -1,28 +1,40 @@
-// Package trialrun tests any engine in the simulator, as sim/cluster does for Kafka. The engine may
-// be in another module.
+// Package trialrun tests your own distributed system in Trial's simulator, as sim/cluster does for Kafka. The system
+// needn't have anything to do with Kafka, and may live in another module. This runs 300 seeds and shrinks a failure:
 //
-// A System describes the engine: the numbers of servers and clients, their programs, the checkers,
-// the parameters that a seed may change, and how to find the target of "leader of x". System.Draw
-// generates a Plan from a seed, with a timing profile, parameters and a schedule of faults.
-// System.Run executes a plan and returns the verdict. A run has these phases: faults, the end of
-// all faults, a limited time in which clients must make progress, the shutdown of the clients, and
-// a limited time until the servers are idle. Then the checkers run for the last time. System.Verify
-// runs a plan twice and compares, System.Hunt runs many seeds, and System.Shrink looks for a
-// smaller plan that violates the same rule.
+//	sys := &trialrun.System{Name: "quorum", Servers: 3, Clients: 3, For: 15 * clock.Second, New: newCast}
+//	h, err := sys.Hunt(1, 300, trialrun.HuntOptions{})
+//	if err != nil {
+//		t.Fatal(err)
+//	}
+//	for _, r := range h.Failed {
+//		small, _, _ := sys.Shrink(r.Plan, trialrun.ShrinkBudget, nil)
+//		t.Errorf("%s\n%s", r.Sentence(), small)
+//	}
 //
-// Package sim/cluster does not use this package: stored seeds depend on the text of Kafka's plans
-// and on the hashes of Kafka's runs, so changes here must not affect them.
+// A [System] describes what to test. Its New function returns a [Cast]: the server and client programs, written against
+// package engine, and the checkers for one run. See examples/ownengine for a complete system.
+//
+// [System.Draw] generates a [Plan] from a seed: a timing profile, parameter values and a fault schedule. [System.Run]
+// executes a plan, and [System.Verify] runs it twice to detect nondeterminism. A run goes through these phases:
+//
+//  1. Faults are injected.
+//  2. All faults end, and the clients must make progress within a time limit.
+//  3. The clients shut down, and the servers must become idle within a time limit.
+//  4. The checkers run their final checks.
+//
+// Package sim/cluster doesn't use this package. Its stored seeds depend on the text of its plans and the hashes of its
+// runs, which changes here must not affect.
 //
 // # Invariants
 //
-//   - a run depends on its plan and its System alone: equal plans give equal trace
-//     hashes, or the verdict is nondeterministic
-//   - the text of a plan is complete, and reads back as the same plan
+//   - a run depends only on its plan and its System: equal plans give equal trace hashes, or the verdict is
+//     nondeterministic
+//   - a plan's text is complete, and parses back to the same plan
 //   - System.New creates new programs and checkers for every run; runs share nothing
 //   - checkers do not change the run: the hash is final before they are called at the end
-//   - nothing here depends on the kind of engine, and no exported signature needs a
-//     package that another module cannot import
+//   - nothing here depends on the kind of engine, and no exported signature needs a package that another module cannot
+//     import
 //
-// Not here: the simulated world (sim), the faults (faults), Kafka (sim/cluster), flags, files and
-// environment variables (the caller's test).
+// Not here: the simulated world (sim), the faults (faults), Kafka (sim/cluster), flags, files and environment variables
+// (the caller's test).
 package trialrun

@@ -10,7 +10,7 @@ import (
 	"trial/sim/climate"
 )
 
-// Options are fixed parts of a plan. The seed determines the rest. Zero values fix nothing.
+// Options pin parts of a plan; the seed determines the rest. Zero values pin nothing.
 type Options struct {
 	For              clock.Duration
 	Servers, Clients int

@@ -11,8 +11,8 @@ type HuntOptions struct {
 	Options
 	// All continues after the first failure, to the last seed.
 	All bool
-	// VerifyOneIn is the interval of seeds that are run twice to compare the results. The first
-	// seed always is. 0 means 64, and 1 means every seed.
+	// VerifyOneIn runs every n-th seed twice to detect nondeterminism, always including the first. 0 means 64, and 1
+	// means every seed.
 	VerifyOneIn int
 	// Each, if not nil, is called after every run.
 	Each func(r *Result)

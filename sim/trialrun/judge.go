@@ -41,14 +41,14 @@ type FaultEvent struct {
 	Node, Peer engine.NodeID
 	// Lost is the data that was lost in a power failure.
 	Lost []sim.DiskLoss
-	// Err is the error with which a process ended by itself.
+	// Err is the error that the process exited with.
 	Err error
 }
 
-// Events of nodes that are not faults.
+// Node events that are not faults.
 const (
-	Start faults.Action = "start" // the next incarnation starts
-	Exit  faults.Action = "exit"  // the process has ended by itself
+	Start faults.Action = "start" // the node's process starts or restarts
+	Exit  faults.Action = "exit"  // the process exited on its own
 	Heal  faults.Action = "heal"  // all faults have ended; Node is 0
 )
 
@@ -72,12 +72,12 @@ type Violation struct {
 
 func (v *Violation) String() string { return fmt.Sprintf("rule %s at %v: %s", v.Rule, v.At, v.Reason) }
 
-// Rules that a run checks by itself.
+// Built-in rules, which every run checks.
 const (
 	// RuleAssert: a program panicked.
 	RuleAssert = "ASSERT"
-	// RuleLiveness: Cast.Progress still returned a missing result at the deadline, or a client did
-	// not stop in time.
+	// RuleLiveness: Cast.Progress still reported missing progress at the deadline, or a client did not shut down in
+	// time.
 	RuleLiveness = "LIVENESS"
 	// RuleRest: Cast.Rest still returned a reason at the deadline.
 	RuleRest = "REST"
@@ -100,7 +100,7 @@ type Findings struct {
 // keepMost is the number of violations of one rule that are stored. All are counted.
 const keepMost = 20
 
-// Hold counts one check of a rule. If ok is false, it records a violation at the current time.
+// Hold asserts that a rule holds, and counts the check. If ok is false, it records a violation at the current time.
 func (f *Findings) Hold(rule string, ok bool, format string, args ...any) {
 	e := f.evaluation(rule)
 	e.Evaluated++

@@ -18,7 +18,7 @@ type Plan struct {
 	Servers  int
 	Clients  int
 	Buggify  bool
-	Mutant   string // the enabled mutant, or ""
+	Mutant   string // the deliberate bug to enable, or ""
 	Knobs    []Setting
 	Net      Net
 	Disk     Disk

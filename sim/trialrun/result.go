@@ -25,7 +25,7 @@ type Result struct {
 	Hash       uint64
 	Verdict    Verdict
 	Violations []Violation
-	Note       string // reason of the verdicts stuck, empty and nondeterministic
+	Note       string // explains the verdicts stuck, empty and nondeterministic
 
 	Events      uint64
 	Virtual     clock.Duration

@@ -10,11 +10,10 @@ import (
 // ShrinkBudget is a number of runs that is enough for most failures.
 const ShrinkBudget = 500
 
-// Shrink looks for the smallest plan that violates the same rule first as p does. It removes and
-// simplifies faults, then removes clients, shortens the run, sets parameters to their defaults, and
-// tries the faults again. It makes at most budget runs. It returns the smallest plan, its result
-// and the number of runs; if that is budget, there may be a smaller plan. If p passes or no smaller
-// plan fails, the plan is p. progress, if not nil, is called after every run.
+// Shrink looks for the smallest plan whose first violated rule is the same as p's. It removes and simplifies faults,
+// removes clients, shortens the run, resets knobs to their defaults, and then tries the faults again. It returns the
+// smallest plan, that plan's result, and the number of runs used. If it used the whole budget of runs, a smaller plan
+// may exist. If p passes or no smaller plan fails, it returns p. progress, if not nil, is called after every run.
 func (s *System) Shrink(p Plan, budget int, progress func(used int, best Plan)) (Plan, Result, int) {
 	sh := &shrinker{sys: s, budget: budget, progress: progress, best: p.Clone(), used: 1}
 	sh.result = s.Run(p, RunOptions{})

@@ -19,20 +19,19 @@ type System struct {
 	Name string
 	// Servers and Clients are the default numbers of nodes.
 	Servers, Clients int
-	// For is the default duration of the fault phase. Liveness is the time after the fault phase in
-	// which all clients must make progress, and again the time until the servers are idle. 0 means
-	// a minute. It depends on the timeouts of the engine.
+	// For is the default duration of the fault phase. Liveness is the time limit for the clients to make progress
+	// afterwards, and again for the servers to become idle; 0 means a minute. Choose it to fit your system's timeouts.
 	For, Liveness clock.Duration
 	// Knobs are parameters that a seed may change.
 	Knobs []Knob
-	// Mutants are the names that Plan.Mutant may have.
+	// Mutants are the names of the deliberate bugs that Plan.Mutant can enable.
 	Mutants []string
 
 	// Groups have a leader and followers, so that faults can name "leader of x". Each name is one
 	// word. Resolve returns the node that currently has the role faults.Leader or faults.Follower.
 	Groups  []string
 	Resolve func(w *sim.World, p *Plan, role, of string) (engine.NodeID, bool)
-	// Actions are the faults of generated plans. Empty means all faults that the system supports.
+	// Actions are the fault types used in generated plans. Empty means all faults that the system supports.
 	Actions []faults.Action
 	// Classes are the kinds of frames that a hold fault can name. Class returns the kind of a
 	// frame, or "".
@@ -53,22 +52,22 @@ type System struct {
 
 // Cast contains the programs and checkers of one run.
 type Cast struct {
-	// Servers are n1, n2 and so on, with the ids of ServerID. Clients are c1, c2 and so on, with
-	// the ids of ClientID. Their numbers must be those of the plan.
+	// Servers are n1, n2 and so on (see ServerID). Clients are c1, c2 and so on (see ClientID). Their counts must match
+	// the plan.
 	Servers, Clients []Node
 	Judges           []Judge
-	// Progress returns what is still missing after the fault phase, or "". For example, each client
-	// must have received a response since then. It is called every 100 ms of virtual time. After
-	// the deadline the rule LIVENESS is violated.
+	// Progress describes the progress that is still missing after the fault phase, or returns "". For example, it may
+	// require that every client received a response since then. It is called every 100 ms of virtual time. If progress
+	// is still missing at the deadline, the rule LIVENESS is violated.
 	Progress func(w *sim.World) string
-	// Rest does the same after the clients have ended. For example, all replicas must be equal.
-	// After the deadline the rule REST is violated.
+	// Rest is like Progress, but is called after the clients exit. For example, it may require equal replicas. If it
+	// still returns a reason at the deadline, the rule REST is violated.
 	Rest func(w *sim.World) string
 }
 
 // Node is a simulated machine with its program.
 type Node struct {
-	// New creates the program for one incarnation.
+	// New creates the program each time the node starts.
 	New func() engine.Program
 	// Listeners are the addresses of listeners 0, 1 ..., such as "n1:7000".
 	Listeners []string
@@ -79,9 +78,8 @@ type Node struct {
 	MaxFrame int
 }
 
-// Knob is an integer parameter. In one of four plans it has the value Default, else a random value
-// from Min to Max. Every parameter has a random stream of its own, so a new one does not change
-// other parts of a plan.
+// Knob is an integer parameter that the seed chooses. One plan in four uses Default; the others use a random value from
+// Min to Max. Each knob has its own random stream, so adding one doesn't change the rest of a plan.
 type Knob struct {
 	Name              string
 	Default, Min, Max int64

@@ -11,7 +11,7 @@ import (
 	"trial/sim/climate"
 )
 
-// Limits of a plan. They prevent endless runs that are caused by a typing error.
+// Upper limits for a plan, so that a typo can't cause an endless run.
 const (
 	MaxFor     = 24 * clock.Hour
 	MaxServers = 50

@@ -1,16 +1,18 @@
-// Package acked provides a franz-go hook that records every acknowledged record of a
-// producer, and compares these records with the logs at the end.
+// Package acked checks that a franz-go producer's acknowledged records are really in the log. A hook records each
+// acknowledgement, and Check reads the partitions back at the end of the test:
+//
+//	rec := acked.NewRecorder()
+//	cl, err := kgo.NewClient(kgo.SeedBrokers(addrs...), kgo.WithHooks(rec))
+//	// produce, inject faults, and let the cluster recover
+//	err = rec.Check(ctx, kgo.SeedBrokers(addrs...))
 //
 // # Invariants
 //
-//   - a record counts as acknowledged when the client has reported success to the
-//     application
-//   - Check reads every partition from its first record to the end offset that its
-//     leader returns, so it compares what any consumer would read
+//   - a record counts as acknowledged once the client reports success to the application
+//   - Check reads every partition from its first record to the leader's end offset, so it sees what any consumer would
 //
-// Not here: unacknowledged records, which may be in the log or not; acks other than
-// all, for which Kafka guarantees nothing; duplicates, because only the application can
-// tell them from records that were sent twice on purpose.
+// Not here: unacknowledged records, which may or may not be in the log; acks other than all, for which Kafka guarantees
+// nothing; duplicates, because only the application can tell them from records that were sent twice on purpose.
 package acked
 
 import (

@@ -160,7 +160,7 @@ func (c *Cluster) Simulation() *bubble.Cluster {
 	return nil
 }
 
-// Close ends the cluster and all connections. It panics if the brokers have violated one of Trial's rules.
+// Close shuts down the cluster and closes all connections. It panics if the brokers violated one of Trial's invariants.
 func (c *Cluster) Close() {
 	c.closing.Do(func() {
 		close(c.closed)

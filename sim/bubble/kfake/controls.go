@@ -39,16 +39,16 @@ func (c *Cluster) Control(fn func(kmsg.Request) (kmsg.Response, error, bool)) { 
 // requests if key is -1. It is called when the request has left the client, before the simulated network.
 //
 // If fn returns true, the broker does not receive the request. The client gets the response. An error closes the
-// connection, and without response and error the client waits in vain. The function is then removed, unless it has
-// called KeepControl. If fn returns false, the next function for this key is called, then those for all requests,
-// and at last the broker gets the request, with the changes that fn has made.
+// connection, and if both are nil the client gets no response. The function is then removed, unless it has called
+// KeepControl. If fn returns false, the next function for this key is called, then those for all requests, and finally
+// the broker gets the request, with the changes that fn has made.
 func (c *Cluster) ControlKey(key int16, fn func(kmsg.Request) (kmsg.Response, error, bool)) {
 	c.controls.mu.Lock()
 	defer c.controls.mu.Unlock()
 	c.controls.all = append(c.controls.all, &control{key: key, fn: fn})
 }
 
-// KeepControl keeps the running control function, although it handles a request.
+// KeepControl keeps the running control function installed even if it handles the request.
 func (c *Cluster) KeepControl() { c.controls.update(func(x *control) { x.keep = true }) }
 
 // DropControl removes the running control function when it returns. It has priority over KeepControl.
@@ -62,7 +62,8 @@ func (c *controls) update(f func(*control)) {
 	}
 }
 
-// CurrentNode returns the id of the broker for which the running control function has a request, otherwise -1.
+// CurrentNode returns the id of the broker whose request the running control function is handling, or -1 outside a
+// control function.
 func (c *Cluster) CurrentNode() int32 {
 	c.controls.mu.Lock()
 	defer c.controls.mu.Unlock()

@@ -10,11 +10,11 @@ import (
 )
 
 // Fault answers matching requests with an error. All fields that are set must match. If a request has several
-// partitions, groups or other entities, only those that match get the error, and the broker handles the rest.
-// After a control function has answered a request, faults do not see it.
+// partitions, groups or other entities, only those that match get the error, and the broker handles the rest. After a
+// control function has answered a request, faults do not see it.
 //
-// The broker does not see what gets an error. REQUEST_TIMED_OUT and NOT_ENOUGH_REPLICAS_AFTER_APPEND are
-// exceptions: the broker does the work, and the client gets the error nevertheless.
+// The failed parts never reach the broker. REQUEST_TIMED_OUT and NOT_ENOUGH_REPLICAS_AFTER_APPEND are exceptions: the
+// broker does the work, and the client gets the error nevertheless.
 type Fault struct {
 	Keys  []kmsg.Key // nil: all requests
 	Nodes []int32    // nil: all brokers
@@ -32,7 +32,7 @@ type Fault struct {
 
 	// When selects requests by their content. It must not block.
 	When func(kmsg.Request) bool
-	// Observe counts the requests without an error for them.
+	// Observe only counts matching requests, without failing them.
 	Observe bool
 }
 

@@ -18,7 +18,7 @@ import (
 type GroupInfo struct {
 	Group   string
 	State   string        // Empty, Stable and so on
-	Epoch   int32         // group epoch; 0 for a classic group, because Kafka does not tell its generation
+	Epoch   int32         // group epoch; 0 for a classic group, because Kafka doesn't report its generation
 	Members []GroupMember // sorted by id
 	Commits map[string]map[int32]GroupCommit
 }
@@ -28,7 +28,7 @@ type GroupCommit struct {
 	Offset      int64
 	LeaderEpoch int32
 	Metadata    string
-	At          time.Time // always zero, because Kafka does not tell this time
+	At          time.Time // always zero, because Kafka doesn't report the commit time
 }
 
 // GroupMember is a member of a group.

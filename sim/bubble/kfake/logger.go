@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// Logger receives the lines of a cluster.
+// Logger receives a cluster's log lines.
 type Logger interface {
 	Logf(level LogLevel, format string, args ...any)
 }
 
-// LogLevel is the importance of a line.
+// LogLevel is a log line's severity.
 type LogLevel int8
 
 // The levels, from none to all lines.

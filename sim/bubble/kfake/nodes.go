@@ -47,7 +47,7 @@ func (c *Cluster) known(nodeID int32) error {
 }
 
 // RemoveNode removes a broker as an administrator does: its replicas move to the other brokers, it leaves the metadata
-// quorum, and it stops cleanly. The last broker cannot be removed.
+// quorum, and it shuts down gracefully. The last broker cannot be removed.
 func (c *Cluster) RemoveNode(nodeID int32) error {
 	if err := c.known(nodeID); err != nil {
 		return err
@@ -77,8 +77,8 @@ func (c *Cluster) RemoveNode(nodeID int32) error {
 	return c.listed(ctx, id, false)
 }
 
-// AddNode starts a broker that RemoveNode has removed, on its old port. It becomes a replica of the partitions that
-// lack one since then. Other brokers cannot be added.
+// AddNode restarts a broker that RemoveNode removed, on its old port. It becomes a replica of the partitions that have
+// been short of one since then. New brokers can't be added.
 func (c *Cluster) AddNode(nodeID int32, port int) (int32, int, error) {
 	ctx, cancel := c.limit()
 	defer cancel()

@@ -15,16 +15,16 @@ func refuse(reason string) Opt {
 
 const noSecurity = ": this package has no authentication and no ACLs; use the users and ACLs of simtest.Config or serve.Config"
 
-// EnableSASL is not possible.
+// EnableSASL is unsupported, and makes NewCluster fail.
 func EnableSASL() Opt { return refuse("EnableSASL" + noSecurity) }
 
-// Superuser is not possible.
+// Superuser is unsupported, and makes NewCluster fail.
 func Superuser(method, user, pass string) Opt { return refuse("Superuser" + noSecurity) }
 
-// User is not possible.
+// User is unsupported, and makes NewCluster fail.
 func User(method, user, pass string, acls ...ACL) Opt { return refuse("User" + noSecurity) }
 
-// EnableACLs is not possible.
+// EnableACLs is unsupported, and makes NewCluster fail.
 func EnableACLs() Opt { return refuse("EnableACLs" + noSecurity) }
 
 // ACL is an argument of User.
@@ -38,12 +38,12 @@ type ACL struct {
 	Host      string
 }
 
-// BlackholeProduce is not possible.
+// BlackholeProduce is unsupported, and makes NewCluster fail.
 func BlackholeProduce() Opt {
 	return refuse("BlackholeProduce: Trial's brokers store what they acknowledge; answer produce requests in a control function (ControlKey)")
 }
 
-// SyntheticFetch is not possible.
+// SyntheticFetch is unsupported, and makes NewCluster fail.
 func SyntheticFetch(SyntheticBatch) Opt {
 	return refuse("SyntheticFetch: Trial's brokers return the records of their log; answer fetch requests in a control function (ControlKey)")
 }

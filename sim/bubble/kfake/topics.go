@@ -149,12 +149,12 @@ func (c *Cluster) PartitionInfos(topic string) []*PartitionInfo {
 	return infos
 }
 
-// Compact is not possible: brokers compact logs by themselves.
+// Compact is unsupported: the brokers compact logs on their own schedule.
 func (c *Cluster) Compact() {
 	panic("kfake: Compact: brokers compact logs by themselves; set configs such as log.cleaner.backoff.ms and segment.ms, and wait, which takes no real time in a synctest bubble")
 }
 
-// ApplyRetention is not possible: brokers delete old segments by themselves.
+// ApplyRetention is unsupported: the brokers delete old segments on their own schedule.
 func (c *Cluster) ApplyRetention() {
 	panic("kfake: ApplyRetention: brokers delete old segments every log.retention.check.interval.ms; set it and wait, which takes no real time in a synctest bubble")
 }

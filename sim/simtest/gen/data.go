@@ -6,12 +6,12 @@ import (
 	"trial/client/workload"
 )
 
-// Key generates keys of records: null, any bytes, or one of those that the clients of simulated runs use
-// with difficult=keys. Some of these have equal hashes, or look like keys of Kafka's internal topics.
+// Key generates record keys: null, arbitrary bytes, or one of the edge cases that simulated clients send with
+// difficult=keys. Those include hash collisions, and keys that look like those in Kafka's internal topics.
 func Key() *rapid.Generator[[]byte] { return data(workload.DifficultKeyList()) }
 
-// Value generates values of records: null, any bytes, or one of those of difficult=values, such as a
-// complete record batch.
+// Value generates record values: null, arbitrary bytes, or one of the edge cases that simulated clients send with
+// difficult=values, such as a complete record batch.
 func Value() *rapid.Generator[[]byte] { return data(workload.DifficultValueList()) }
 
 func data(hard [][]byte) *rapid.Generator[[]byte] {

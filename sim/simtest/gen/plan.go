@@ -19,9 +19,10 @@ type Options struct {
 	Acked bool
 }
 
-// Plan generates a complete plan: everything that a run depends on. It has producers and consumers. Most plans also have
-// transactions, and groups of either protocol that process records at least once, at most once or exactly once. Faults hit
-// brokers, links and disks. They also crash, pause and cut consumers, and stall heartbeats for longer than a session.
+// Plan generates a complete plan: everything that a run depends on. Every plan includes producers and consumers. Most
+// also include transactions, and groups of either protocol that process records at least once, at most once or exactly
+// once. Faults hit brokers, links and disks. They also crash, pause and partition consumers, and stall heartbeats for
+// longer than a session.
 func Plan(o Options) *rapid.Generator[cluster.Plan] {
 	if o.For == 0 {
 		o.For = 10 * clock.Second

@@ -14,13 +14,18 @@ import (
 	"trial/sim/simtest/internal/property"
 )
 
-// Run runs the function of a simtest.Run or simtest.Live once, as a part of a property:
+// Run runs a simtest.Run or simtest.Live test function once, as part of a rapid property:
 //
 //	rapid.Check(t, func(t *rapid.T) { gen.Run(t, cfg, payments) })
 //
-// rapid draws the seed, and faults of the kind that Config.Faults names. The function may draw from t, too. rapid shrinks all
-// these draws together, and stores a failure in testdata/rapid. A run without any record is skipped, unless Config.Idle is set.
-// A function of Live has a process of its own, in which the property draws the same values again.
+// rapid draws the seed, and up to eight faults of the kind selected by Config.Faults. It draws no disk faults, and
+// Config.Situations is ignored. The function may draw its own values from t. rapid shrinks all draws together, and
+// saves a failure in testdata/rapid. A run without any records is skipped, unless Config.Idle is set.
+//
+// A Live function runs in a child process, which repeats the draws through rapid's private fields. If your rapid
+// version lacks those fields, the test fails and says so. Draw only in the test function's goroutine. rapid.MakeFuzz
+// doesn't work with -fuzz there. Shrinking a drawn number takes about a hundred runs, so for Live functions
+// -rapid.shrinktime defaults to two minutes.
 func Run[F simtest.Function | simtest.LiveFunction](t *rapid.T, cfg simtest.Config, fn F) {
 	t.Helper()
 	draw := func(from service.Choices) faults.Schedule {
@@ -75,15 +80,16 @@ func choice(from service.Choices) *rapid.Generator[faults.Fault] {
 	})
 }
 
-// Actions returns a state machine for rapid's T.Repeat, inside the function of Run. Add or replace actions as you like.
+// Actions returns state machine actions for rapid's T.Repeat. Call it inside the function passed to [Run]. Add or
+// replace actions as you like.
 //
 //   - "send" sends some records with new values to the topic
 //   - "poll" lets a member poll, which needs simtest.ManualPoll
 //   - "commit" commits what a member has polled
-//   - "fault" kills, stops, pauses or cuts off a member or a broker, or stalls its heartbeats
+//   - "fault" kills, shuts down, pauses or partitions a member or a broker, or stalls its heartbeats
 //   - "wait" lets time pass
 //
-// Without members there are no polls and commits, and the faults hit the services of the test in their place.
+// Without members there are no polls and commits, and the faults hit the test's services instead.
 func Actions(c *simtest.Cluster, producer *simtest.Producer, topic string, members ...*simtest.GroupConsumer) map[string]func(*rapid.T) {
 	member := func(t *rapid.T) *simtest.GroupConsumer {
 		return members[rapid.IntRange(0, len(members)-1).Draw(t, "member")]

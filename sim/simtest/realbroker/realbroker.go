@@ -1,16 +1,18 @@
-// Package realbroker runs a test of simtest.Run on Apache Kafka, or on another broker that is a program:
+// Package realbroker runs a simtest.Run test on Apache Kafka, or on another external broker program:
 //
 //	cfg.Engine = realbroker.Engine("kafka:4.4.0")
 //
-// The brokers run in virtual time, with simulated networks and disks, so a seed still gives one run. That needs Linux on amd64
-// or arm64. Apache Kafka also needs Java, and Maven for its download. A seed takes about a CPU minute. So Config.Seeds is 1 by
-// default, Config.ShrinkRuns is 5, the brokers get fewer random faults, and simtest.Fuzz refuses these engines.
+// The brokers run in virtual time, with simulated networks and disks, so a seed still reproduces its run. This requires
+// Linux on amd64 or arm64. Apache Kafka also requires Java, and Maven to download it.
+//
+// A seed takes about one CPU minute. So Config.Seeds defaults to 1 and Config.ShrinkRuns to 5, the brokers get fewer
+// random faults, and simtest.Fuzz rejects these engines.
 //
 // # Invariants
 //
-//   - only the test names the engine, so a plan file never starts a program
+//   - only the test selects the engine, so a plan file never starts a program
 //
-// Not here: engines that are written in Go (simtest.GoEngine), the processes (sim/engines).
+// Not here: engines written in Go (simtest.GoEngine), process management (sim/engines).
 package realbroker
 
 import (
@@ -22,9 +24,9 @@ import (
 	"trial/try/enginefile"
 )
 
-// Engine is a value for simtest.Config.Engine. It is a name that --engine of simrun takes: kafka:VERSION, a folder with Apache
-// Kafka, or a file with a description, each with its options (docs/guide/real-brokers.md). "trial" and "" are Trial's own
-// engine, so the name can come from a variable of the environment.
+// Engine is a value for simtest.Config.Engine. It takes the same values and options as simrun's --engine flag:
+// kafka:VERSION, an Apache Kafka directory, or an engine description file (docs/guide/engines.md). "trial" and ""
+// select Trial's own engine, so you can read the value from an environment variable.
 type Engine string
 
 // loaders has a function for each Engine, which loads it once.
