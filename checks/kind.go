@@ -14,8 +14,8 @@ type RuleKind struct {
 	code string
 }
 
-// As gives the next violation a code that tells it from other kinds of the rule. Users' files of mistakes have the codes of
-// guarantees, so these must never change.
+// As gives the next violation a code that distinguishes it from other violations of the same rule. Users' baselines store
+// the codes of guarantees, so those codes must never change.
 func (r *Rule) As(code string) RuleKind { return RuleKind{r, code} }
 
 // Fail is Rule.Fail for this kind.

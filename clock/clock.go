@@ -1,16 +1,16 @@
-// Package clock has types for time: an Instant on a timeline and a Duration between two of them.
-// Both are integers in nanoseconds.
+// Package clock defines the time types that simulated and real hosts share. An [Instant] is a point on a timeline, and
+// a [Duration] is the time between two instants. Both are integer nanoseconds:
 //
-// The package does not read any clock. Package clock/virtual has the simulated timeline, package
-// clock/real the clock of the operating system.
+//	deadline := h.Now().Add(250 * clock.Millisecond) // h is an engine.Host
+//
+// The package reads no clock. Package clock/virtual provides simulated time, and clock/real the system clock.
 //
 // # Invariants
 //
 //   - all arithmetic uses integers, so that results are equal on every architecture
 //   - the zero Instant is the start of the timeline
 //
-// Not here: Kafka timestamps (milliseconds since 1970, data carried by
-// records), timers (package engine).
+// Not here: Kafka timestamps (milliseconds since 1970, carried by records), timers (package engine).
 package clock
 
 import (

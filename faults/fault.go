@@ -166,8 +166,8 @@ type Fault struct {
 	Topic   string       // of Deny and Refuse: the only topic that it concerns, if any. Refuse may name a partition
 	Text    string       // of Refuse: selects the statements or calls, if not all
 	Detail  string       // of an event of a service's load: the words after the action
-	// Until is a moment of a client that the fault awaits from its beginning. The fault ends when that moment or the limit of the
-	// wait has come, and For has passed. For may be zero then. The log of its end has its true duration as For.
+	// Until is an injection point that ends the fault, once For has also passed; For may then be zero. The fault also ends
+	// if the wait for that point times out. When the end is logged, For is the actual duration.
 	Until RequestFault
 }
 

@@ -42,10 +42,10 @@ func Operations() []Operation {
 	return []Operation{ToAppend, ToSync, ToRead, ToCreate, ToRename, ToDelete, ToTruncate, ToDirSync}
 }
 
-// Moment is the moment of an operation at which a node fails.
+// Moment says when a fault strikes relative to an operation, such as before or after it.
 type Moment string
 
-// The moments.
+// The values of Moment.
 const (
 	Before  Moment = "before"  // the operation has no effect
 	After   Moment = "after"   // it has taken effect, and its program does not know that yet

@@ -11,7 +11,7 @@ import (
 	"trial/clock"
 )
 
-// RequestKind is a kind of moments in the work of a service.
+// RequestKind is a kind of injection point in a service, such as a commit.
 type RequestKind string
 
 // The steps: kinds of requests around which what a client has done and what the brokers know differ most.
@@ -31,7 +31,7 @@ const (
 	LinePrinted   RequestKind = "output"    // the program has printed a line that contains Text
 	LineReached   RequestKind = "line"      // a thread is at a line of the user's code, as in billing.py:41
 	TimedOut      RequestKind = "timeout"   // the program has closed a connection on which it waited for Text: a request, or a node
-	Exited        RequestKind = "exit"      // the program has ended by itself
+	Exited        RequestKind = "exit"      // the program exited on its own
 	GaveUp        RequestKind = "give-up"   // the program no longer waits with its work: it commits past it, leaves its group, or exits
 )
 
@@ -59,23 +59,23 @@ func (k RequestKind) IsStep() bool {
 	return known && s.only == "" && s.example == ""
 }
 
-// RequestFault is a moment in the work of an external client, with which a fault begins or ends, as in "kill app-1 after commit
-// for 1s". Before means before the request leaves the machine. After means that its response has arrived, and the client
-// does not have it yet.
+// RequestFault is an injection point in an external client, at which a fault starts or ends, as in "kill app-1 after
+// commit for 1s". Before means before the request leaves the machine. After means that the response has reached the
+// machine, but not yet the client.
 type RequestFault struct {
-	When Moment // "" for a fault without such a moment
+	When Moment // "" for a fault without an injection point
 	Kind RequestKind
-	Peer string // of a call: the node that gets it; "" for any
-	Skip int    // so many such moments pass first; "before call 3" skips two
-	// Within is how long the fault waits for the moment; 0 for RequestWait.
+	Peer string // for a call, the node that receives it; "" for any
+	Skip int    // how many matches to let pass first; "before call 3" skips two
+	// Within is how long the fault waits for the injection point; 0 for RequestWait.
 	Within clock.Duration
-	// Missed is set in the log of a fault that has begun or ended after that time, without its moment.
+	// Missed is set in the log if the fault started or ended because that wait timed out.
 	Missed bool
-	Text   string // selects the moments of a kind that is no step
+	Text   string // narrows the match, for kinds that are not processing steps
 	Of     string // the machine; "" for the first target of the fault
 }
 
-// RequestWait is how long a fault waits for its moment by default. A client may never have one.
+// RequestWait is how long a fault waits for its injection point by default, since a client may never reach it.
 const RequestWait = 6 * clock.Second
 
 var bareText = regexp.MustCompile(`^[\w.:@$-]+$`)
@@ -110,13 +110,13 @@ func (r RequestFault) asEnd() string {
 	return r.String()
 }
 
-// Limit returns how long a fault waits for this moment.
+// Limit returns how long a fault waits for this injection point.
 func (r RequestFault) Limit() clock.Duration { return cmp.Or(r.Within, RequestWait) }
 
 // waits reports whether the fault has a moment that it has not missed.
 func (r RequestFault) waits() bool { return r.When != "" && !r.Missed }
 
-// Matches reports whether a moment that has occurred, with its whole text, is one of those that r selects.
+// Matches reports whether r selects an injection point that was reached, given with its full text.
 func (r RequestFault) Matches(occurred RequestFault) bool {
 	if r.When != occurred.When || r.Kind != occurred.Kind || r.Peer != "" && r.Peer != occurred.Peer {
 		return false

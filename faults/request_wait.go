@@ -42,12 +42,12 @@ func (in *Injector) endRequestWait(a *requestWait, now clock.Instant, missed boo
 	}
 }
 
-// AwaitsRequest reports whether a fault waits for a moment of a node.
+// AwaitsRequest reports whether a fault is waiting for an injection point on a node.
 func (in *Injector) AwaitsRequest(node string) bool {
 	return slices.ContainsFunc(in.requestWaits, func(a *requestWait) bool { return a.node == node })
 }
 
-// Awaited returns the moments of a node for which faults wait.
+// Awaited returns the injection points on a node that faults are waiting for.
 func (in *Injector) Awaited(node string) (list []RequestFault) {
 	for _, a := range in.requestWaits {
 		if a.node == node {
@@ -60,8 +60,8 @@ func (in *Injector) Awaited(node string) (list []RequestFault) {
 // finishing is the time after the beginning of a fault in which commits may still be for earlier work.
 const finishing = 10 * clock.Second
 
-// Reached begins and ends the faults that wait for this moment of a node. A step begins only the first one, so that equal faults
-// hit one step after the other.
+// Reached starts and ends the faults that wait for this injection point on a node. A processing step starts only the
+// first of them, so that identical faults hit consecutive steps.
 func (in *Injector) Reached(now clock.Instant, node string, moment RequestFault) {
 	begun := false
 	for _, a := range slices.Clone(in.requestWaits) {

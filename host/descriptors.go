@@ -30,7 +30,7 @@ func shareOf(descriptors int) share {
 	return share{files: files, sockets: max(descriptors-files-reservedDescriptors, 16)}
 }
 
-// DescriptorsEach returns the share of each node when a process runs several.
+// DescriptorsEach returns how many file descriptors each node may use when this process runs the given number of nodes.
 func DescriptorsEach(nodes int) int { return osdisk.Descriptors() / max(nodes, 1) }
 
 // manyFiles logs that the limit for files was reached.

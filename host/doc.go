@@ -1,22 +1,31 @@
-// Package host runs programs of package engine in a real process. Each node has one event loop.
-// Sockets (net/tcpnet), files (disk/osdisk) and long computations run on other goroutines, which
-// send their results back in batches. The loop itself does small writes, unless the disk is slow.
+// Package host runs an engine.Program on real sockets, files and clocks. The same program runs unchanged in the
+// simulator. To run Trial's Kafka brokers, use package host/serve instead.
 //
-// A Node is one incarnation. A Group is a set of nodes that can be killed and started again with
-// the same addresses and the same data.
+//	n, err := host.Start(host.Spec{
+//		ID:        1,
+//		Factory:   newProgram,
+//		Listeners: []host.Listener{{Addr: "127.0.0.1:0"}},
+//		Volumes:   []string{dir},
+//	})
+//	...
+//	fmt.Println(n.Addr(0))
+//	err = n.Stop(ctx)
+//
+// A [Node] is one incarnation of a program, from its start until it exits. A [Group] is a set of nodes that can be
+// killed and restarted with the same addresses and data.
+//
+// Each node runs one event loop. Socket I/O (net/tcpnet), file I/O (disk/osdisk) and long computations run on other
+// goroutines, which send their results back in batches. The loop performs small writes itself, unless the disk is slow.
 //
 // # Invariants
 //
-//   - a program is called from one goroutine, one event at a time, and no host
-//     method calls it back before returning; if a write blocks that goroutine, another
-//     one takes its place
+//   - a program is called from one goroutine, one event at a time, and no host method calls it back before returning;
+//     if a write blocks that goroutine, another one takes its place
 //   - Now is fixed during an event
-//   - after a node has ended, nothing of it remains: no goroutine, no open socket, no open
-//     file, no event
-//   - a panic of a program ends only its own node
+//   - a node that has exited leaves nothing behind: no goroutine, open socket, open file or event
+//   - a panic in a program ends only its own node
+//   - frames that are waiting for the request window when a connection closes are delivered before Closed, so a
+//     producer with acks=0 can send and then close
 //
-// If a connection is closed while frames wait for the request window, the program gets them before
-// Closed. So a producer with acks=0 can send and close.
-//
-// Not here: wire formats, disk layouts, the work of a program.
+// Not here: wire formats, disk layouts, the programs themselves.
 package host

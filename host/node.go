@@ -14,7 +14,7 @@ import (
 // ErrKilled is the result of Wait for a node that was killed.
 var ErrKilled = errors.New("node was killed")
 
-// ErrEnded is returned by calls on a node that has ended.
+// ErrEnded is returned by calls on a node that is no longer running.
 var ErrEnded = errors.New("node has ended")
 
 // Crash is the error of a node whose program panicked.
@@ -31,8 +31,8 @@ func (c *Crash) Unwrap() error {
 	return err
 }
 
-// Node is one incarnation of a node. Any goroutine may call its methods, except for the program
-// itself.
+// Node is one incarnation of a node, from its start until it exits. Any goroutine may call its methods, except the
+// program's own.
 type Node struct {
 	m      *engineHost
 	booted chan struct{}
@@ -63,8 +63,8 @@ func Start(spec Spec) (*Node, error) {
 // Addr returns the address of a listener, with the actual port.
 func (n *Node) Addr(l engine.ListenerID) string { return n.m.listeners[l].addr }
 
-// Stop requests a clean shutdown of the program and waits for it. If ctx ends first, Stop kills the
-// node and returns the error of ctx.
+// Stop requests a graceful shutdown and waits for it. If ctx ends first, Stop kills the node and returns the error of
+// ctx.
 func (n *Node) Stop(ctx context.Context) error {
 	n.m.in.post(event{kind: evStop})
 	n.Resume()
@@ -77,16 +77,15 @@ func (n *Node) Stop(ctx context.Context) error {
 	}
 }
 
-// AskStop requests a clean shutdown of the program and does not wait.
+// AskStop requests a graceful shutdown, without waiting for it.
 func (n *Node) AskStop() {
 	n.m.in.post(event{kind: evStop})
 	n.Resume()
 }
 
-// Kill ends the node as a kill of its process would. The program gets no more events, connections
-// are reset, nothing is synced, and writes that the operating system has not accepted are lost.
-// Kill waits for the current event of the program. When it returns, nothing of the node runs any
-// more.
+// Kill terminates the node as SIGKILL would. The program gets no more events, connections are reset, nothing is synced,
+// and writes that the operating system has not accepted are lost. Kill waits for the current event of the program. When
+// it returns, nothing of the node runs any more.
 func (n *Node) Kill() {
 	n.killed.Store(true)
 	n.Resume()
@@ -104,7 +103,7 @@ func (n *Node) Wait() error {
 // Done is closed when the node has ended.
 func (n *Node) Done() <-chan struct{} { return n.done }
 
-// Exited reports whether the node has ended by Host.Exit, with the error that it was given.
+// Exited reports whether the program exited by calling Host.Exit, and returns the error that it passed.
 func (n *Node) Exited() (bool, error) {
 	select {
 	case <-n.done:
@@ -134,7 +133,7 @@ func (n *Node) Do(f func()) error {
 	}
 }
 
-// Stats has the counters of a node.
+// Stats holds a node's counters.
 type Stats struct {
 	Events    int64 // delivered to the program
 	Batches   int64 // batches of events from other goroutines
@@ -153,7 +152,7 @@ func (n *Node) Stats() Stats {
 	}
 }
 
-// Probes returns how often the program reached each probe.
+// Probes returns how often the program reached each probe (a coverage counter for a rare case).
 func (n *Node) Probes() map[string]int64 {
 	n.m.probeMu.Lock()
 	defer n.m.probeMu.Unlock()

@@ -88,8 +88,8 @@ func (n *Node) postFunc(f func()) error {
 	return nil
 }
 
-// Cut ends the connections that the node has opened to some addresses. New ones fail until the next
-// call. Without addresses the node can reach all others again.
+// Cut simulates a network partition. It closes the node's outgoing connections to the given addresses, and new ones
+// fail until the next call. Call it without addresses to heal the partition.
 func (n *Node) Cut(addrs ...string) { n.setCut(cut{addrs: addrs}) }
 
 // CutExcept is like Cut for all addresses except the given ones.

@@ -14,7 +14,7 @@ import (
 // Spec is the configuration of a node.
 type Spec struct {
 	ID engine.NodeID
-	// Factory makes the program of one incarnation.
+	// Factory creates the program each time the node starts.
 	Factory func() engine.Program
 	// Listeners are numbered from 0.
 	Listeners []Listener
@@ -32,11 +32,11 @@ type Spec struct {
 	Incarnation engine.Incarnation
 	// Seed fixes the random streams, for tests; 0: a random seed.
 	Seed uint64
-	// Limits has the limits for memory and time; zero fields get defaults.
+	// Limits sets memory and time limits; zero fields use the defaults.
 	Limits Limits
 	// Logger gets the log lines of the program and of the host; nil drops them.
 	Logger *slog.Logger
-	// Facts is called with the facts of the program, from its event loop; nil: facts are dropped.
+	// Facts receives the events that the program reports to checkers, on its event loop. If nil, they are dropped.
 	Facts func(engine.NodeID, engine.Fact)
 }
 
@@ -50,7 +50,8 @@ type Listener struct {
 	// TLS encrypts the connections of the listener; nil: they are not encrypted. For engine.Encryption it also encrypts
 	// connections to other nodes.
 	TLS TLS
-	// Hold delays the listener: connections wait in the queue of the system until it is closed. nil: no delay.
+	// Hold delays accepting connections: they wait in the kernel's backlog until this channel is closed. nil means no
+	// delay.
 	Hold <-chan struct{}
 }
 
@@ -73,15 +74,15 @@ type TLS interface {
 // Limits are the resource limits of a node.
 type Limits struct {
 	tcpnet.Options
-	// DiskWorkers is the number of goroutines per volume; 32.
+	// DiskWorkers is the number of goroutines per volume; the default is 32.
 	DiskWorkers int
-	// Workers is the number of goroutines for offloaded jobs; one per CPU.
+	// Workers is the number of goroutines for offloaded jobs; the default is one per CPU.
 	Workers int
 	// Descriptors is the number of descriptors that the node may use for files and sockets. It is
 	// the node's share of the limit of the process (ulimit -n). Zero: all of them.
 	Descriptors int
-	// Handshake limits the time for the TLS handshake of an accepted connection; 30 s.
+	// Handshake limits the time for the TLS handshake of an accepted connection; the default is 30s.
 	Handshake time.Duration
-	// ExitGrace limits how long a node continues to send queued frames after a clean shutdown; 1 s.
+	// ExitGrace limits how long a node continues to send queued frames after a graceful shutdown; the default is 1s.
 	ExitGrace time.Duration
 }

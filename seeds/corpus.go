@@ -1,8 +1,14 @@
-// Package seeds is the collection of stored plans. Each file has a description, a plan
-// and the expected result. A plan of a fixed bug stays here as a regression test. Files
-// store the plan, because a seed generates the same plan only in one commit. A coverage
-// plan (canary-*) passes and must reach a rare case. It fails when changes of the
-// simulator make this case too rare. README.md describes the folders and how to write a file.
+// Package seeds holds Trial's regression cases: plan files, each with a description and an expected result. You can use
+// the same format for your own plans:
+//
+//	f, err := seeds.Parse(text)
+//	if err == nil {
+//		err = f.Run() // fails unless the run gives the expected result
+//	}
+//
+// The files store whole plans, because a seed generates the same plan only within one commit. A plan that found a bug
+// stays here after the fix. A coverage plan (canary-*) must pass and reach a rare case, so it fails if a simulator
+// change makes that case too rare. README.md describes the directories and how to write a file.
 //
 // Not here: how plans are generated and run (sim/cluster).
 package seeds
@@ -21,8 +27,8 @@ import (
 
 // File is one stored plan with its expected result.
 type File struct {
-	Story   string   // the first line: the failure or the rare case, in one sentence
-	Expect  []string // accepted results: rules, one of which must be the first violation, or the verdict pass
+	Story   string   // the first line: a one-sentence description of the failure or rare case
+	Expect  []string // "pass", or the rules of which one must be violated first
 	Loses   []string // loss cases that must occur
 	Reaches []string // probes that must be reached
 	Plan    cluster.Plan
@@ -84,8 +90,8 @@ func Parse(text string) (File, error) {
 // rows are the loss cases of docs/reference/losses.md.
 var rows = xslices.Map(checks.LossCases(), func(c checks.LossCase) string { return c.Name })
 
-// Run runs the plan twice and returns an error if the result is not as expected. A plan
-// with a mutant needs a binary that is built with mutants.
+// Run runs the plan twice and returns an error if the result is not as expected. A plan with a mutant needs a binary
+// built with the tag mutants.
 func (f *File) Run() error {
 	r := cluster.Verify(f.Plan, cluster.RunOptions{})
 	return expect.Result(&r, f.Expect, f.Loses, f.Reaches)

@@ -1,12 +1,12 @@
-// Package history stores what clients observed. A history is one append-only list of events. Every
-// operation has an invocation, and a completion if it completed.
+// Package history records what clients observed during a run, as input for the checkers. A [History] is an append-only
+// list of events: for example, [SendInvoked] when a send starts, and another event if it completes. [History.All] reads it.
 //
 // # Invariants
 //
 //   - Seq has no gaps. Checkers order events by Seq, because two events may have the same virtual time
 //   - ids are dense integers; topics are identified by topic id, never by name
 //   - packing changes no event (Pack)
-//   - a history has values only, no references to the simulation
+//   - a history contains only values, and no references to the simulation
 //
 // Not here: rules (the other packages below checks).
 package history

@@ -22,9 +22,8 @@ var (
 	errNotKafka   = errors.New("the port is open, but its program is no Kafka broker, or closes the connection")
 )
 
-// Await waits until a broker of another process responds at an address. It needs no credentials, whatever
-// the listener requires. It tries without TLS first, unless onlyTLS is set. When ctx ends, it returns
-// the reason of the last attempt.
+// Await waits until a broker in another process responds at an address. It needs no credentials, whatever the listener
+// requires. It tries without TLS first, unless onlyTLS is set. When ctx ends, it returns the last attempt's error.
 func Await(ctx context.Context, addr string, onlyTLS bool) (why error) {
 	for {
 		err := probeBroker(ctx, addr, onlyTLS)

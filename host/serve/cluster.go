@@ -32,10 +32,9 @@ type Cluster struct {
 	providers providers
 }
 
-// Start binds the ports, opens the directories, starts every broker and waits until all of them
-// serve and know each other, and have the topics, users, ACLs and quotas of cfg. The error names the
-// port or directory that is not available, or the broker that does not start. After an error nothing
-// is running. ctx limits the time of the start; it does not end the cluster later.
+// Start starts a cluster. It returns once all brokers are serving, know each other, and have the topics, users, ACLs
+// and quotas from cfg. On error nothing is left running, and the error names the unavailable port or directory, or the
+// broker that failed to start. ctx limits only the startup; cancelling it later doesn't stop the cluster.
 func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
 	if err := cfg.resolve(); err != nil {
 		return nil, err
@@ -254,7 +253,7 @@ func (c *Cluster) node(id int32) (*host.Node, error) {
 	return nil, fmt.Errorf("no broker %d; there are %v", id, c.IDs())
 }
 
-// Kill ends a broker as a kill of its process would.
+// Kill terminates a broker as SIGKILL would.
 func (c *Cluster) Kill(id int32) error {
 	n, err := c.node(id)
 	if err == nil {
@@ -263,8 +262,8 @@ func (c *Cluster) Kill(id int32) error {
 	return err
 }
 
-// StopNode stops a broker cleanly (controlled shutdown, then its logs are closed) and waits for it.
-// If ctx ends first, the broker is killed.
+// StopNode shuts a broker down gracefully (controlled shutdown, then its logs are closed) and waits for it. If ctx ends
+// first, the broker is killed.
 func (c *Cluster) StopNode(ctx context.Context, id int32) error {
 	n, err := c.node(id)
 	if err != nil {
@@ -273,7 +272,8 @@ func (c *Cluster) StopNode(ctx context.Context, id int32) error {
 	return n.Stop(ctx)
 }
 
-// StartNode starts a broker that has ended, with the same address and data. AwaitFaults waits until it serves.
+// StartNode restarts a stopped or killed broker, with the same address and data. Use AwaitFaults to wait until it is
+// serving.
 func (c *Cluster) StartNode(id int32) error {
 	if _, err := c.node(id); err != nil {
 		return err
@@ -307,7 +307,7 @@ func (c *Cluster) Running(id int32) bool {
 	}
 }
 
-// Wait waits until a broker has ended and returns the reason: nil after a clean shutdown.
+// Wait waits until a broker exits and returns the reason, or nil after a graceful shutdown.
 func (c *Cluster) Wait(id int32) error {
 	n, err := c.node(id)
 	if err != nil {
@@ -316,7 +316,7 @@ func (c *Cluster) Wait(id int32) error {
 	return n.Wait()
 }
 
-// Do runs f with the broker as an event of its event loop.
+// Do runs f on the broker's event loop.
 func (c *Cluster) Do(id int32, f func(*kafka.Broker)) error {
 	n, err := c.node(id)
 	if err != nil {
@@ -325,8 +325,8 @@ func (c *Cluster) Do(id int32, f func(*kafka.Broker)) error {
 	return n.Do(func() { f(c.programs[c.indexOf(id)].Load()) })
 }
 
-// Stop stops every broker cleanly and releases ports and directories. If ctx ends first, Stop kills
-// the remaining brokers and returns an error.
+// Stop shuts every broker down gracefully, and releases ports and directories. If ctx ends first, Stop kills the
+// remaining brokers and returns an error.
 func (c *Cluster) Stop(ctx context.Context) error {
 	c.control.close()
 	err := c.group.Stop(ctx)
@@ -335,7 +335,7 @@ func (c *Cluster) Stop(ctx context.Context) error {
 	return err
 }
 
-// KillAll ends every broker as a kill of the process would, and releases ports and directories.
+// KillAll terminates every broker as SIGKILL would, and releases the ports and directories.
 func (c *Cluster) KillAll() {
 	c.control.close()
 	c.group.Kill()

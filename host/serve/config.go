@@ -33,10 +33,10 @@ type Config struct {
 	// directory of the node that this file names; log directories of Apache Kafka work in this way.
 	// Empty: a temporary directory, which is not synced and is removed at the end.
 	Data string
-	// From is a data directory in the form of Data. The cluster starts with a copy of it, and From
-	// stays unchanged. If Data has this copy from an earlier start, nothing is copied.
+	// From is a data directory in the form of Data. The cluster starts with a copy of it, and From stays unchanged. If
+	// Data already contains the copy from an earlier start, nothing is copied.
 	From string
-	// Racks has the rack of each broker, or is empty.
+	// Racks lists each broker's rack, or is empty.
 	Racks []string
 	// Peers are all nodes of a cluster in which each node is a separate process. This process then
 	// runs only the node with the id Node. The default of Listen is the address of this node in
@@ -52,10 +52,10 @@ type Config struct {
 	// have the addresses of broker 1, or of the first peer. With config.providers, values here and in
 	// Own may have placeholders, such as ${env:NAME} and ${file:PATH:KEY}.
 	Settings map[string]string
-	// Own has the configs of one node from its server.properties, including its identity and its
-	// addresses. Then Brokers, Peers, Racks and Listen must be empty, and Data has its log.dirs.
+	// Own holds one node's complete server.properties, including its identity and addresses. Brokers, Peers, Racks and
+	// Listen must then be empty, and Data must contain its log.dirs.
 	Own map[string]string
-	// Standalone says that no other node joins the node of Own. With an authorizer it then needs no
+	// Standalone declares that the node configured by Own is the whole cluster. With an authorizer it then needs no
 	// entry for itself in super.users, like the brokers of a cluster in one process.
 	Standalone bool
 
@@ -93,8 +93,7 @@ type Config struct {
 
 	// Logger gets the log lines for administrators; nil drops them.
 	Logger *slog.Logger
-	// Facts is called with the facts of all nodes, each from the event loop of its node; nil: facts
-	// are dropped.
+	// Facts receives the events that nodes report to checkers, each on its node's event loop. If nil, they are dropped.
 	Facts func(engine.NodeID, engine.Fact)
 
 	identity  *identity  // identity and addresses from Own; nil without Own

@@ -13,7 +13,8 @@ import (
 	"trial/engine/kafka/ondemand"
 )
 
-// Rule disturbs requests of clients that match all its conditions. Conditions without a value match everything.
+// Rule injects an error, a delay or throttling into client requests that match all its conditions. Empty conditions
+// match everything.
 type Rule struct {
 	API        string  `json:"api"` // Kafka's name, as in Produce
 	Topic      string  `json:"topic,omitempty"`
@@ -34,7 +35,7 @@ type Rule struct {
 	Seed        uint64  `json:"seed,omitempty"`
 }
 
-// RuleState is a rule of a cluster.
+// RuleState is an installed rule, with the number of requests that it has affected.
 type RuleState struct {
 	ID int `json:"id"`
 	Rule
@@ -132,7 +133,7 @@ func (c *Cluster) addRule(r Rule) (RuleState, error) {
 	return a.state, nil
 }
 
-// Rules returns all rules, also those that affect no further request.
+// Rules returns all rules, including those that are used up.
 func (c *Cluster) Rules() []RuleState {
 	c.control.mu.Lock()
 	defer c.control.mu.Unlock()

@@ -37,16 +37,16 @@ func (a *activeFault) downs(id int32) bool {
 	return a.Action.Downs() && !a.ending && slices.Contains(a.left, id)
 }
 
-// Inject injects faults in the words of a fault schedule, one a line. A line without a time begins at once, and one
-// without a duration ends with resume or restart:
+// Inject runs a fault schedule, with one fault per line. A line without a time starts immediately. A fault without a
+// duration lasts until a resume or restart line:
 //
 //	kill leader of orders-0 for 3s
 //	pause n2
 //	5s resume n2
 //
-// Kill, stop, pause, cut and slow are possible. Inject checks all lines first. It returns when the faults without a
-// time have begun. If brokers run in separate processes, a schedule with times affects only the broker of this process,
-// so that all processes can run the same one.
+// The supported faults are kill, stop, pause, cut and slow. Inject validates all lines first, and returns once the
+// immediate faults have started. If the brokers run in separate processes, a schedule with times affects only this
+// process's broker, so every process can run the same schedule.
 func (c *Cluster) Inject(schedule string) error {
 	list, err := c.parseSchedule(schedule)
 	if err != nil {
@@ -258,7 +258,7 @@ func isClosed(c chan struct{}) bool {
 	}
 }
 
-// Heal cancels the faults that have not begun, and ends all others. Rules stay.
+// Heal cancels pending faults and ends active ones. Rules added by Fail, Delay and Throttle remain.
 func (c *Cluster) Heal() error {
 	c.control.mu.Lock()
 	c.control.heals++
@@ -330,14 +330,14 @@ func (c *Cluster) faultRules(id int32) (list []*ondemand.Rule) {
 	return list
 }
 
-// Down reports whether a broker is down because of a fault that Inject has begun.
+// Down reports whether a broker is down because of a fault from Inject.
 func (c *Cluster) Down(id int32) bool {
 	c.control.mu.Lock()
 	defer c.control.mu.Unlock()
 	return slices.ContainsFunc(c.control.faults, func(a *activeFault) bool { return a.Action.Downs() && slices.Contains(a.left, id) })
 }
 
-// Faults returns the active faults that Inject has begun, in the words of a fault schedule.
+// Faults returns the active faults from Inject, in fault schedule syntax.
 func (c *Cluster) Faults() []string {
 	c.control.mu.Lock()
 	defer c.control.mu.Unlock()

@@ -194,8 +194,8 @@ func (c *Cluster) scheduled() (list faults.Schedule, running bool) {
 	return list.Sorted(), len(c.control.timers) > 0
 }
 
-// AwaitFaults waits until all faults of Inject have begun, those with a duration have ended, and the brokers that
-// were started again serve.
+// AwaitFaults waits until all faults passed to Inject have started, those with a duration have ended, and restarted
+// brokers are serving again.
 func (c *Cluster) AwaitFaults(ctx context.Context) error {
 	poll := time.NewTicker(faultsPoll)
 	defer poll.Stop()

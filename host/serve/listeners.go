@@ -225,8 +225,7 @@ type Listener struct {
 	Address  string `json:"address"`  // as advertised
 }
 
-// Listeners returns the listeners for clients, broker by broker. The first one of a broker has its
-// address in Addrs.
+// Listeners returns the listeners for clients, broker by broker. Each broker's first listener is the one in Addrs.
 func (c *Cluster) Listeners() (list []Listener) {
 	for _, p := range c.nodes {
 		for _, l := range p.listeners() {

@@ -43,9 +43,9 @@ func withoutIdentity(set map[string]string) map[string]string {
 	return out
 }
 
-// UseProperties sets the content of a server.properties. With Brokers or Peers only its settings
-// are used, for all brokers. Its listeners then count only if they have security, or if there are
-// several for clients. Settings override the file.
+// UseProperties applies the contents of a server.properties file. With Brokers or Peers, only its settings are used,
+// for all brokers. Its listeners are then ignored, unless they use security or there are several client listeners.
+// Config.Settings overrides the file.
 func (c *Config) UseProperties(set map[string]string) {
 	if c.Brokers == 0 && len(c.Peers) == 0 {
 		c.Own = set

@@ -18,8 +18,7 @@ const (
 	readyPoll  = time.Millisecond
 )
 
-// ErrEnded is wrapped in the error of Start if a broker has started and then ended. In this case
-// the Config was valid.
+// ErrEnded is wrapped in Start's error if a broker started and then exited. The Config itself was valid in that case.
 var ErrEnded = errors.New("stopped before it was ready")
 
 // poll waits until check lists nothing that is missing, or returns an error.

@@ -13,9 +13,8 @@ import (
 	"trial/engine/kafka/setup"
 )
 
-// Remove deletes the SCRAM credentials of users, ACLs and quotas, and waits until the brokers of this
-// process know it. ACLs and quotas are texts as in Config; the values of quotas do not matter. What the
-// cluster does not have is skipped.
+// Remove deletes users' SCRAM credentials, ACLs and quotas, and waits until this process's brokers have applied the
+// change. Write ACLs and quotas as in Config; quota values are ignored. Entries that don't exist are skipped.
 func (c *Cluster) Remove(ctx context.Context, users, acls, quotas []string) error {
 	var gone setup.Setup
 	var errs []error

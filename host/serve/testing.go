@@ -15,9 +15,9 @@ type TB interface {
 // testStopLimit is the time limit for the clean shutdown at the end of a test.
 const testStopLimit = 30 * time.Second
 
-// StartTest starts a cluster for a test, and ends it after the test. If the cluster does not start,
-// the test fails. Brokers with Config.Data are shut down cleanly, so that the directory can be the
-// Config.From of other tests. Others are killed, which is faster.
+// StartTest starts a cluster and stops it when the test ends. It fails the test if the cluster doesn't start. With
+// Config.Data, the brokers shut down gracefully, so that other tests can use the directory as Config.From. Otherwise
+// they are killed, which is faster.
 func StartTest(t TB, cfg Config) *Cluster {
 	t.Helper()
 	c, err := Start(context.Background(), cfg)

@@ -17,7 +17,7 @@ import (
 	"trial/internal/wire"
 )
 
-// Topic is a topic that exists when a cluster has started.
+// Topic is a topic to create at startup.
 type Topic struct {
 	Name string
 	// Partitions and Replicas are the number of partitions and the replication factor. Zero: the

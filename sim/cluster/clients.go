@@ -2,12 +2,12 @@ package cluster
 
 import "trial/sim/cluster/run"
 
-// Producer is a producer that you control, from Stage.Producer. Its method Send returns at once. The methods Open and
-// Acked count the records without a result and the acknowledged ones. After a restart it has a new producer id.
+// Producer is a producer that you control, from Stage.Producer. Its method Send returns immediately. Open counts the
+// pending records, and Acked the acknowledged ones. It gets a new producer id after a restart.
 type Producer = run.Producer
 
-// Sent is a record of a Producer. It gets its result while virtual time passes: Done reports whether it has one, and OK
-// whether it was acknowledged. Then it has a Partition and an Offset, or else an Err.
+// Sent is a record passed to a Producer. It completes as virtual time advances. Done reports whether it has completed,
+// and OK whether it was acknowledged. On success Partition and Offset are set, and otherwise Err.
 type Sent = run.Sent
 
 // TransactionalProducer is a producer with a transactional.id, from Stage.TransactionalProducer. A transaction consists
@@ -27,7 +27,7 @@ type Record = run.Record
 //	Records, Poll            return all records so far, and ask for more
 //	Commit, SeekToCommitted  commit the offsets after them, and go back to the committed ones
 //	Assignment, Stable       return its partitions, and whether each partition has one owner
-//	Err                      tells why it has left its group permanently
+//	Err                      returns the fatal error that made it leave its group
 type GroupConsumer = run.GroupConsumer
 
 // GroupConsumerConfig is the configuration of a GroupConsumer, with the defaults of Java's consumer. Its main fields:
@@ -46,15 +46,15 @@ type GroupConsumer = run.GroupConsumer
 //	Consumer.ReadCommitted             isolation.level
 //	Consumer.MaxPollRecords            max.poll.records, 500
 //
-// Times are of the type clock.Duration, as in 6 * clock.Second. The other fields are those of client.GroupConfig, and
-// in Consumer those of client.ConsumerConfig.
+// Durations use clock.Duration, as in 6 * clock.Second. The remaining fields come from client.GroupConfig, and those
+// under Consumer from client.ConsumerConfig.
 type GroupConsumerConfig = run.GroupConsumerConfig
 
-// Polled is a call of GroupConsumer.Poll. It has its Records when it is Done.
+// Polled is a pending call to GroupConsumer.Poll. Records is set once it is Done.
 type Polled = run.Polled
 
-// ShareConsumer is a member of a share group, from Stage.ShareConsumer. It processes its Records by itself, or you use
-// Poll, Acknowledge and Commit. After a restart it is a new member.
+// ShareConsumer is a member of a share group, from Stage.ShareConsumer. It either processes its Records automatically,
+// or you call Poll, Acknowledge and Commit. After a restart it is a new member.
 type ShareConsumer = run.ShareConsumer
 
 // ShareConsumerConfig is the configuration of a ShareConsumer. With ManualPoll you poll. Otherwise each record takes
@@ -65,15 +65,15 @@ type ShareConsumerConfig = run.ShareConsumerConfig
 // ShareRecord is a Record that a ShareConsumer has acquired, with the number of its Deliveries.
 type ShareRecord = run.ShareRecord
 
-// SharePolled is a call of ShareConsumer.Poll. It has its Records or an Err when it is Done.
+// SharePolled is a pending call to ShareConsumer.Poll. Records or Err is set once it is Done.
 type SharePolled = run.SharePolled
 
 // Admin is an admin client, from Stage.Admin. Its methods, such as CreateTopic, DeleteTopic, CreatePartitions,
 // SetTopicConfig, DeleteRecords and AddACL, return an Asked.
 type Admin = run.Admin
 
-// Asked is an operation of a client, such as a commit. It gets its result while virtual time passes: Done reports
-// whether it has one, OK whether it has succeeded, and Err why not.
+// Asked is a pending client operation, such as a commit. It completes as virtual time advances. Done reports whether it
+// has completed, OK whether it succeeded, and Err why it failed.
 type Asked = run.Asked
 
 // Positions for Consumer.Assign. Any offset is possible, too.
@@ -85,6 +85,6 @@ const (
 // Errors of the clients of a Stage.
 var (
 	ErrDown       = run.ErrDown       // the client's process is not running
-	ErrCrashed    = run.ErrCrashed    // it ended before the response arrived
+	ErrCrashed    = run.ErrCrashed    // the client crashed before the response arrived
 	ErrNotInGroup = run.ErrNotInGroup // the consumer was removed from its group, or has not joined yet
 )

@@ -1,24 +1,32 @@
-// Package cluster runs a simulated Kafka cluster with clients, faults and checkers. To test your own code, begin with
-// package simtest, which is built on it.
+// Package cluster runs a simulated Kafka cluster with generated clients, faults and invariant checkers. Use it to test
+// Kafka configurations or the broker itself. To test your own code, start with package simtest, which is built on it.
+//
+//	plan, err := cluster.Draw(seed, cluster.Options{Acks: "all", For: 10 * clock.Second})
+//	if err != nil {
+//		t.Fatal(err)
+//	}
+//	if r := cluster.Run(plan, cluster.RunOptions{}); r.Failed() {
+//		t.Error(r.Sentence())
+//	}
 //
 // A [Plan] is everything that a run depends on: brokers, configs, topics, clients and faults. [Draw] generates one from
-// a seed, and package simtest/gen with rapid. [Run] executes a plan and returns a [Result], which has the verdict of
-// the checkers and counts acknowledged, lost and duplicated records. [Open] returns a [Stage] instead: a run in which
-// you start clients, inject faults and let time pass.
+// a seed; package simtest/gen generates one with rapid. [Run] executes a plan. Its [Result] contains the checkers'
+// verdict, and counts acknowledged, lost and duplicated records. To drive a run step by step instead, call [Open] and
+// use the [Stage] to start clients, inject faults and advance time.
 //
-// [Shrink] finds a smaller plan that violates the same rule. [Hunt] runs seeds with a mutant until a checker reports
-// it.
+// [Shrink] reduces a failing plan to a smaller one that violates the same rule (invariant). [Hunt] tests the checkers:
+// it enables a mutant, which is a deliberate bug in the broker, and runs seeds until a checker detects it.
 //
-// Most types are aliases, whose comments name their main fields and methods. Import only this package, because its
-// names stay compatible.
+// Most types are aliases for types in subpackages, and their comments list the main fields and methods. Import only
+// this package, because only its names stay compatible between releases.
 //
 // # Invariants
 //
-//   - a run depends on its plan alone: equal plans give equal trace hashes
-//   - the text of a plan is complete, and reads back as the same plan
-//   - a loss of committed records is allowed only if the plan, the fault log and the bytes that the
-//     simulated disks lost explain it; the facts of the engine show which records a new leader lacks
+//   - a run depends only on its plan: equal plans give equal trace hashes
+//   - a plan's text is complete, and parses back to the same plan
+//   - losing committed records is allowed only if the plan, the fault log and the bytes that the simulated disks lost
+//     explain it; the events that the engine reports show which records a new leader lacks
 //
-// Not here: plans, scenarios, clusters and runs (the packages below), the simulator (sim), the
+// Not here: the implementation of plans, scenarios, clusters and runs (the subpackages), the simulator (sim), the
 // engine (engine/kafka), the rules (checks), flags and reports (cmd/simrun).
 package cluster

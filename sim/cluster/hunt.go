@@ -36,7 +36,7 @@ type cleanKey struct {
 	blackBox bool
 }
 
-// Trial is the result of one seed.
+// Trial is the result of one seed in a [Hunt].
 type Trial struct {
 	Seed    uint64
 	Mode    Mode

@@ -9,13 +9,13 @@ import "trial/sim/cluster/plan"
 //	Seed                 decides the remaining choices, such as the delay of each message
 //	Mode                 Budget, Lossless or Unbounded: which faults are allowed
 //	For                  the duration of the fault phase, in virtual time
-//	Brokers, Nodes       the number of the nodes n1, n2 ..., and those that differ from the default
+//	Brokers, Nodes       the number of nodes (n1, n2 ...), and per-node overrides
 //	Settings, Updates    broker configs by Kafka's names, and changes during the run
 //	Topics               the topics, which exist before the clients start
-//	Clients              producers, consumers and members of groups that run by themselves
+//	Clients              generated producers, consumers and group members
 //	Faults               the schedule, as in "3s kill leader of t-0 for 2s"
-//	Minority             nodes that stay down afterwards, while the clients must go on
-//	Actions              what a person does during the run
+//	Minority             nodes that stay down afterwards, while the clients must make progress
+//	Actions              manual steps during the run
 //	Net, Disk            the timing of links and disks
 //	Users, ACLs, Quotas  security
 //	Engine               nil for Trial's own
@@ -28,8 +28,9 @@ import "trial/sim/cluster/plan"
 //	Clone         returns a copy that can be changed
 type Plan = plan.Plan
 
-// Minority is a fault of a Plan that stays until the clients have made progress. Its Action is kill, stop, pause or cut. Each of
-// its Nodes goes down if the cluster tolerates that together with those before it.
+// Minority is a sustained outage in a Plan, which lasts until the clients have made progress. Its Action is kill, stop,
+// pause or cut. Its Nodes are taken down in order, each only if the cluster can tolerate that in addition to the
+// earlier ones.
 type Minority = plan.Minority
 
 // Mode limits the faults of a run. It is Budget, Lossless or Unbounded.
@@ -50,34 +51,36 @@ type Setting = plan.Setting
 // the times From and Until; 0 means the start and the end of the run.
 type Topic = plan.Topic
 
-// Client is a client of a Plan, which runs by itself. It has a Name for faults, a Role such as producer, consumer,
-// worker (a member of a group) or transactor, and the settings of that role, such as Rate, Acks, Group and Protocol.
+// Client is a generated client in a Plan, which runs without being driven by a test. Faults target it by Name. Its Role
+// is producer, consumer, worker (a group member), transactor or similar, with settings such as Rate, Acks, Group and
+// Protocol.
 type Client = plan.Client
 
 // User is a user of the cluster, with a Name, a Password and the Mechanism by which its clients authenticate.
 type User = plan.User
 
-// Net is the timing of the links, such as their Latency, Jitter and BytesPerMs.
+// Net is the network's timing profile, such as Latency, Jitter and BytesPerMs.
 type Net = plan.Net
 
-// Disk is the timing of the disks, such as their Latency, Jitter and the time of a Sync.
+// Disk is the disks' timing profile, such as Latency, Jitter and the duration of a Sync.
 type Disk = plan.Disk
 
 // Update changes a Setting at the time At, for one Topic or else for all brokers.
 type Update = plan.Update
 
-// Action is something that a person does at the time At, such as "send shop orders key=a value=hello". It has a Verb,
-// its Args, and settings in With. It comes from ParseAction.
+// Action is a manual step that runs at the time At, such as "send shop orders key=a value=hello". It consists of a
+// Verb, its Args, and the settings in With. Create one with ParseAction.
 type Action = plan.Action
 
-// Load is what a Producer sends by itself: a number of Records to a Topic, at the interval Every, with the Keys in
-// turn.
+// Load is the workload that a Producer sends automatically: a number of Records to a Topic, at the interval Every,
+// cycling through Keys.
 type Load = plan.Load
 
-// Work is what a consumer of an Action does with a poll: the Time for each record, and when to Commit.
+// Work describes how a consumer started by an Action processes a poll: the Time per record, and when to Commit.
 type Work = plan.Work
 
-// HoldClass is a kind of request that a fault can delay. It has its Name in faults, and its Key in Kafka's protocol.
+// HoldClass is a kind of request that a hold fault can delay. Name is its name in the fault syntax, and Key its key in
+// Kafka's protocol.
 type HoldClass = plan.HoldClass
 
 // The values of Mode.
@@ -122,7 +125,7 @@ const (
 	Failover = plan.Failover
 )
 
-// What faults can name.
+// The names that faults can refer to.
 var (
 	// HoldClasses are the kinds of requests that a fault can delay.
 	HoldClasses = plan.HoldClasses

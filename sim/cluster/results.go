@@ -2,24 +2,24 @@ package cluster
 
 import "trial/sim/cluster/run"
 
-// Result is what the checkers have found in a run. It comes from Run or Stage.Finish. Its main methods:
+// Result is the outcome of a run. It comes from Run or Stage.Finish. Its main methods:
 //
 //	Failed    reports whether the verdict is anything but Pass
 //	Sentence  returns the verdict with its reason, for the message of a test
 //	Rules     returns the codes of the violated rules, such as "L1"
-//	Reached   reports whether a rare situation has occurred (a Probe)
+//	Reached   reports whether the run reached a rare case (a Probe)
 //
 // Its main fields:
 //
 //	Verdict, Violations  the result in one word, and each violated rule with its time and reason
 //	Plan, Hash           the plan that repeats the run, and the hash of its events
 //	Acked, SentZero      the records acknowledged with acks=1 or all, and those sent with acks=0
-//	Delivered            the records that consumers have received
-//	Lost, Losses         how many records of Acked and of SentZero are lost as the configs allow, and why
+//	Delivered            the records that consumers received
+//	Lost, Losses         how many of those sent records were lost in ways that the configs allow, and why
 //	Margin, Risks        how close a record came to being lost, and the settings that allow a loss (RunOptions.Margin)
 //	Duplicated           the duplicates that the configs allow
 //	Faults, Skipped      the faults that were injected, and those that were not
-//	Handled              what the first group with outputs has lost or processed twice
+//	Handled              the records that the first group with outputs lost or processed twice
 //	Outages              how long each partition could not be written or read
 //	Virtual, Events      the length of the run
 //
@@ -29,7 +29,8 @@ type Result = run.Result
 // Verdict is the result of a run in one word, such as Pass or Failed.
 type Verdict = run.Verdict
 
-// Handled counts the input Records of a group, and those whose output is Lost, is there Twice, or is Late.
+// Handled counts the Records that a group processed, and how many of them produced no output (Lost), duplicate outputs
+// (Twice) or an out-of-order output (Late).
 type Handled = run.Handled
 
 // LossLine describes an allowed loss: its Case, a Sentence, and how many records are Lost.
@@ -38,26 +39,29 @@ type LossLine = run.LossLine
 // PartitionLoss is an allowed loss of committed records in a Partition of a Topic, with its Case.
 type PartitionLoss = run.PartitionLoss
 
-// Margin is how close a run came to losing an acknowledged record. Copies is the smallest number of brokers that had such a record
-// and could become leader. A power failure of Broker at the time At is the most likely to lose it.
+// Margin measures how close a run came to losing an acknowledged record. Copies is the smallest number of brokers that
+// stored such a record and could become leader. A power failure of Broker at the time At is the most likely to lose it.
 type Margin = run.Margin
 
-// Exposure is an interval, From to Until, in which the newest acknowledged record of a Partition is on the same number of brokers
-// that could become leader. Copies is that number, Broker is one of them, and ISR is the size of the ISR. Sent means that the record
-// is in flight to a follower.
+// Exposure is an interval (From, Until) during which the newest acknowledged record in a Partition is stored on a
+// constant number of brokers that could become leader. Copies is that number, Broker is one of those brokers, and ISR
+// is the size of the ISR. Sent means that the record is in flight to a follower.
 type Exposure = run.Exposure
 
-// Risk is a Setting that lets one broker failure lose acknowledged records. Topics have it, Effect explains it, and Fix is the safe value.
+// Risk is a Setting that lets a single broker failure lose acknowledged records. Topics lists the affected topics,
+// Effect explains the risk, and Fix is the safe value.
 type Risk = run.Risk
 
-// Probe is a rare situation, with its Name and the number of Hits in a run.
+// Probe is a coverage counter for a rare case in the code. Name identifies it, and Hits counts how often a run reached
+// it.
 type Probe = run.Probe
 
-// Outage has the longest Span in which clients could not Write to a Partition of a Topic, and the longest in which they
-// could not Read.
+// Outage records the longest write outage (Write) and the longest read outage (Read) for a Partition of a Topic, each
+// as a Span.
 type Outage = run.Outage
 
-// Span is the virtual time between From and To, with its Length. It is Open if it had not ended at the end of the run.
+// Span is an interval of virtual time, with From, To and Length. Open means that it was still going on when the run
+// ended.
 type Span = run.Span
 
 // Availability is the state of a partition during an Outage: its Leader and Replicas, and those that are Running and
@@ -67,7 +71,7 @@ type Availability = run.Availability
 // Recovery is the time between From and To in which a Partition of a Topic had no running leader after a crash.
 type Recovery = run.Recovery
 
-// Restriction describes a Client that brokers have denied with Errors, or have Throttled.
+// Restriction describes a Client that the brokers denied (Errors) or Throttled.
 type Restriction = run.Restriction
 
 // The values of Verdict.

@@ -2,7 +2,7 @@ package cluster
 
 import "trial/sim/cluster/scenario"
 
-// Options fix parts of the plan that Draw generates. The seed determines the rest. The main fields:
+// Options pin parts of the plan that Draw generates. The seed determines the rest. The main fields:
 //
 //	Scenario     the name of one of the Scenarios
 //	Mode, For    which faults are allowed, and for how long
@@ -12,18 +12,18 @@ import "trial/sim/cluster/scenario"
 //	NoClients    leaves out the generated clients, for a Stage with your own
 type Options = scenario.Options
 
-// Scenario is a kind of plan, with a Name for Options and a description in Doc.
+// Scenario is a family of generated plans. Pass its Name in Options; Doc describes it.
 type Scenario = scenario.Scenario
 
-// DeliveryCase is a way to consume (its Promise) that Meets one kind of fault repeatedly. Its method Draw generates a
-// plan.
+// DeliveryCase pairs a delivery guarantee (Promise) with one kind of fault (Meets), which is injected repeatedly. Its
+// method Draw generates a plan.
 type DeliveryCase = scenario.DeliveryCase
 
-// Quarry describes a mutant, which is a bug that can be planted: its ID, What it does, the Rules that should detect it,
-// and its Difficulty.
+// Quarry describes a mutant, a deliberate bug that can be enabled in the broker. Its fields include an ID, a
+// description (What), the Rules that should detect it, and its Difficulty.
 type Quarry = scenario.Quarry
 
-// AddedRule is a further rule that may detect a Quarry.
+// AddedRule is an additional rule that may detect a mutant (a Quarry).
 type AddedRule = scenario.AddedRule
 
 // Difficulty is the expected number of seeds until a mutant is detected: Easy, Medium or Hard.
@@ -33,7 +33,7 @@ type Difficulty = scenario.Difficulty
 const (
 	Easy   = scenario.Easy   // up to about 20 seeds
 	Medium = scenario.Medium // up to about 1,000
-	Hard   = scenario.Hard   // more, or a scenario of its own
+	Hard   = scenario.Hard   // more, or it needs a dedicated scenario
 )
 
 // The values of DeliveryCase.Promise for consumers that commit automatically.
@@ -42,7 +42,7 @@ const (
 	AutoCommitAsync = scenario.AutoCommitAsync
 )
 
-// The catalogues.
+// The catalogues of mutants and scenarios.
 var (
 	Quarries  = scenario.Quarries  // all mutants
 	Scenarios = scenario.Scenarios // all scenarios, the default of Draw first

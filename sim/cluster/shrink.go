@@ -36,9 +36,10 @@ func Shrink(p Plan, budget int, progress func(used int, best Plan)) (Plan, Resul
 	return ShrinkWith(p, ShrinkOptions{Budget: budget, Progress: progress})
 }
 
-// ShrinkWith is Shrink with options. It first removes and simplifies faults, then removes clients,
-// difficult data and planned changes, shortens the run, and tries the faults again. At the end it looks for
-// triggers. For a loss in mode lossless, each candidate that passes is repeated with an aimed power failure.
+// ShrinkWith is Shrink with options. It first removes and simplifies faults, then removes clients, edge-case data and
+// planned changes, shortens the run, and tries the faults again. At the end it looks for triggers. For a loss in mode
+// lossless, each candidate that passes is repeated with a power failure at the instant when a record has the fewest
+// copies.
 func ShrinkWith(p Plan, o ShrinkOptions) (Plan, Result, int) {
 	s := &shrinker{budget: o.Budget, progress: o.Progress, best: p.Clone(), showing: o.Showing, stop: o.Stop, runner: o.Run}
 	s.result = s.run(p)

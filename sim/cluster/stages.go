@@ -5,9 +5,9 @@ import (
 	"trial/sim/cluster/world"
 )
 
-// Stage is a run that you control step by step. It comes from Open, and has the same cluster and checkers as Run.
-// Virtual time passes only while you wait. It is for one goroutine, and the same calls give the same run. Package
-// simtest adds seeds, shrinking and reports to it. Its main methods:
+// Stage is a run that you control step by step. Open creates it, with the same cluster and checkers as Run. Virtual
+// time passes only while you wait. Use it from one goroutine; the same calls always give the same run. Package simtest
+// adds seeds, shrinking and reports to it. Its main methods:
 //
 //	AwaitReady                              waits until the topics have leaders and are in sync
 //	RunFor, Await                           let time pass; they return an error if a rule is violated
@@ -16,7 +16,7 @@ import (
 //	Fault                                   injects a fault, as in "kill leader of t-0 for 2s"
 //	Kill, Stop, PowerFail, Pause, Cut       inject faults without an end
 //	Start, Resume, Heal, Calm               end one of them, or all
-//	Now, Leader, ISR, Controller, Up        tell the state of the cluster
+//	Now, Leader, ISR, Controller, Up        return the state of the cluster
 //	Finish                                  ends all faults, runs the last checks and returns the Result
 type Stage = run.Stage
 
@@ -28,7 +28,7 @@ type Stage = run.Stage
 //	OnHistory, OnFault  are called for what clients observe, and for each fault
 type RunOptions = run.RunOptions
 
-// Branch gives a run another Future from the time At on. Before that time the run is the same.
+// Branch forks a run at the time At. The run is identical until then, and Future selects its random choices afterwards.
 type Branch = run.Branch
 
 // Live is a Stage with guests, which are nodes for external clients. It comes from OpenLive. Its caller uses Advance to
@@ -38,14 +38,14 @@ type Live = run.Live
 // LimitError is the error of Stage.Await if the condition What was not met within the Limit.
 type LimitError = run.LimitError
 
-// NoTargetError tells Why a valid Fault had no effect: no node has the role at the moment, or the node is in that state
-// already.
+// NoTargetError reports that a valid Fault had no effect. Why gives the reason: no node currently holds the role, or
+// the node is already in that state.
 type NoTargetError = run.NoTargetError
 
-// Struck reports that a Fault has hit some Nodes, was Skipped or has Ended.
+// Struck reports that a Fault hit some Nodes, was Skipped, or Ended.
 type Struck = run.Struck
 
-// Acted reports that an Action was executed, with its error in Err.
+// Acted reports that an Action was executed. Err is its error, if any.
 type Acted = run.Acted
 
 // TopicState is a topic as the controller has committed it: its Name, ID, Configs and Partitions.
@@ -57,11 +57,11 @@ type PartitionState = run.PartitionState
 // ReplicaState is a replica on a running Node, with the offsets Start, HW (the high watermark) and End.
 type ReplicaState = run.ReplicaState
 
-// MemberState is what a member of a Group knows: its Generation, and the partitions that it Owns.
+// MemberState is one member's view of its Group: its Generation, and the partitions that it Owns.
 type MemberState = run.MemberState
 
 // PartitionOffset is an Offset in a Partition of a Topic.
 type PartitionOffset = run.PartitionOffset
 
-// Guest is a node of a Live run that is not in the plan. It has a Name, and a Program for an external client.
+// Guest is an extra node in a Live run, outside the plan. Name identifies it, and its Program hosts an external client.
 type Guest = world.Guest

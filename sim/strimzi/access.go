@@ -142,7 +142,7 @@ func (l *Listener) Describe() string {
 	return words + ", no authentication"
 }
 
-// Access describes for the user who may write and read each topic, and the quotas.
+// Access describes, for display, who may write and read each topic, and the quotas.
 func (c *Cluster) Access() (out []string) {
 	if !c.Secured() {
 		return nil
@@ -184,8 +184,8 @@ func limitWords(limits []setup.Limit) string {
 	return strings.Join(xslices.Map(limits, func(l setup.Limit) string { return l.Name + "=" + strconv.FormatFloat(l.Value, 'f', -1, 64) }), " ")
 }
 
-// Warnings lists what Kubernetes accepts in the files, but is probably not meant: a user that cannot
-// log in, ACLs that do not suffice or match nothing, security that has no meaning here.
+// Warnings lists things that Kubernetes accepts but that are probably mistakes: a user that can't log in, ACLs that are
+// insufficient or match nothing, and security settings that have no effect.
 func (c *Cluster) Warnings() []string {
 	out := slices.Clone(c.Notes)
 	auth := c.authorizer()

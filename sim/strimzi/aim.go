@@ -21,9 +21,10 @@ const (
 	mostAims      = 8
 )
 
-// Run runs the plan of a question. If nothing is lost, it repeats the run with the question's fault at the instant when an
-// acknowledged record has the fewest copies on brokers that could become leader. It returns the first result, unless a repeat
-// has lost records or violated a rule, and the number of repeats. Updates and other engines get no repeats.
+// Run runs a scenario's plan. If no record is lost, it repeats the run with the fault moved to the instant when an
+// acknowledged record has the fewest copies on brokers that could become leader. It returns the first run's result,
+// unless a repeat lost records or violated a rule, and the number of repeats. Updates and runs on other engines aren't
+// repeated.
 func (c *Cluster) Run(q Question, p cluster.Plan) (r cluster.Result, aimed int) {
 	if p.Engine != nil || q.change != nil {
 		return cluster.Run(p, q.RunOptions(&p)), 0

@@ -11,10 +11,10 @@ import (
 	"trial/sim/cluster"
 )
 
-// Word is the verdict on a scenario, in one word.
+// Word is the one-word verdict for a scenario.
 type Word string
 
-// The words, from best to worst.
+// The verdicts, from best to worst.
 const (
 	Survives Word = "survives" // no acknowledged record was lost, and the cluster recovered by itself
 	Blocks   Word = "blocks"   // clients could not write, read or commit until the node returned, or an update did not complete
@@ -24,11 +24,11 @@ const (
 
 var words = []Word{Survives, Blocks, Loses, Broken}
 
-// Answer is the result of all runs of one question: that of the worst run.
+// Answer is the verdict for one scenario, taken from the worst of its runs.
 type Answer struct {
 	Question Question
 	Runs     int // one for each seed
-	Aimed    int // further runs with an aimed fault, see Cluster.Run; Judge leaves it to the caller
+	Aimed    int // extra runs with a targeted fault (see Cluster.Run); the caller sets it, not Judge
 	Word     Word
 	Lost     int64
 	Acked    int64
@@ -36,7 +36,7 @@ type Answer struct {
 	Read     cluster.Span // the longest time in which a partition could not be read
 	Reason   string       // "" if there is nothing to explain
 	Plan     cluster.Plan // plan of the worst run
-	// LostZooKeeper means that ZooKeeper has lost all its data. Then the answer has no counts and times.
+	// LostZooKeeper means that ZooKeeper lost all its data. The counts and times are then unset.
 	LostZooKeeper bool
 	// Restricted lists the clients of users that were denied or throttled, in any of the runs.
 	Restricted []Restriction
@@ -44,7 +44,7 @@ type Answer struct {
 	Assumptions []Assumption
 }
 
-// Judge returns the worst result of the runs of a question.
+// Judge returns the verdict for a scenario, based on the worst of its runs.
 func (c *Cluster) Judge(q Question, runs []cluster.Result) Answer {
 	worst := Answer{}
 	var restricted []Restriction

@@ -93,7 +93,7 @@ var (
 
 const checkELR = "check eligible.leader.replicas.version with kafka-features.sh describe, and use --elr="
 
-// Assumptions returns the statements on which the verdict on a question depends.
+// Assumptions returns the assumptions behind the verdict for a scenario.
 func (c *Cluster) Assumptions(q Question) []Assumption {
 	all := slices.Concat(c.assumedOf(q), c.assumed)
 	if q.change != nil {

@@ -13,7 +13,7 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// The verdicts on the question about disks.
+// The verdicts of JudgeDisks.
 const (
 	Fits    Word = "fits"    // retention keeps every volume below its size
 	Fills   Word = "fills"   // a volume gets full
@@ -22,12 +22,12 @@ const (
 
 const diskKey = "disk-space"
 
-// DiskQuestion returns the question whether a disk will fill. It is not one of Questions, because JudgeDisks computes the
-// answer without a run.
+// DiskQuestion returns the check for disks filling up. [Cluster.Questions] doesn't include it, because JudgeDisks
+// computes the answer without a run.
 func DiskQuestion() Question { return Question{Key: diskKey, Name: "disk space"} }
 
-// WriteRate is what producers write to a topic, after compression. Without a topic it is the sum for all topics that have no
-// rate of their own.
+// WriteRate is the rate at which producers write to a topic, after compression. With an empty Topic, it is the total
+// for all topics that have no rate of their own.
 type WriteRate struct {
 	Topic          string
 	BytesPerSecond float64
@@ -204,7 +204,8 @@ func threshold(full func(float64) bool) float64 {
 // trickle is a rate in bytes a second that fills only logs without a time limit.
 const trickle = 1e-6
 
-// JudgeDisks computes whether a volume of a broker gets full, from the sizes of the volumes, retention, segments and rates.
+// JudgeDisks computes whether any broker volume will fill up, from the volume sizes, retention settings, segment sizes
+// and write rates.
 func (c *Cluster) JudgeDisks(rates []WriteRate, zones int) Answer {
 	topics := c.storedTopics(rates)
 	var disks []*disk

@@ -24,8 +24,8 @@ func (c *Cluster) HasZooKeeper() bool { return c.zooKeeper }
 // onZooKeeper reports whether the simulated cluster runs ZooKeeper. Trial's own engine never does.
 func (c *Cluster) onZooKeeper() bool { return c.zooKeeper && c.engine != nil }
 
-// SetEngine makes the plans run on a loaded engine. Call it once, after Set and SetELR. What the engine does not get of the
-// files becomes an assumption.
+// SetEngine makes the plans run on a loaded engine. Call it once, after Set and SetELR. Settings in the files that
+// can't be passed to the engine become assumptions.
 func (c *Cluster) SetEngine(e *plan.Engine) error {
 	switch uses := e.Metadata == plan.FromZooKeeper; {
 	case uses && !c.zooKeeper:

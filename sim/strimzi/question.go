@@ -96,7 +96,7 @@ func (c *Cluster) Questions(zones int) []Question {
 	)
 }
 
-// PowerFailure returns the scenario that the power of all nodes fails at once. It is not one of Questions.
+// PowerFailure returns the scenario in which all nodes lose power at once. [Cluster.Questions] doesn't include it.
 func PowerFailure() Question {
 	return Question{Key: "power-failure", Name: "power failure of all nodes at once", All: true, machines: true,
 		happens: func(d *draw) string { return "power " + strings.Join(d.all, ", ") }}
@@ -124,7 +124,7 @@ func (c *Cluster) Failover() clock.Duration {
 // away is the time that a failed node stays down.
 func (c *Cluster) away() clock.Duration { return c.Failover() + awayLonger }
 
-// Plan returns the plan that simulates a question with a seed.
+// Plan returns the plan that simulates a scenario with the given seed.
 func (c *Cluster) Plan(q Question, seed uint64, zones int) (cluster.Plan, error) {
 	p := cluster.Plan{Seed: seed, Scenario: cluster.Mixed, Mode: cluster.Unbounded, ELR: c.ELR, Settings: slices.Clone(c.Settings)}
 	if c.engine == nil && c.metadata == (version{4, 4}) {
@@ -210,8 +210,8 @@ func (c *Cluster) node(m *Member) cluster.Node {
 	return n
 }
 
-// MaxPartitions is the maximum number of simulated partitions. Of topics with more,
-// only the first partitions are simulated, because the others behave the same.
+// MaxPartitions is the maximum number of simulated partitions. For larger topics, only the first partitions are
+// simulated, because the others behave the same.
 const MaxPartitions = 60
 
 // topics returns the topics of the files, or one topic with Kafka's defaults.

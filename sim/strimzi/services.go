@@ -12,7 +12,7 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// Composition is a cluster of containers, as a file of Docker Compose describes it.
+// Composition is a cluster of containers, as described by a Docker Compose file.
 type Composition struct {
 	Name, Version string
 	ZooKeeper     bool // the services with only the role controller are ZooKeeper servers
@@ -22,7 +22,7 @@ type Composition struct {
 	Notes         []string
 }
 
-// Service is a group of equal containers.
+// Service is a Compose service: a group of identical containers.
 type Service struct {
 	Name     string
 	Replicas int

@@ -24,7 +24,7 @@ type Change struct {
 	Topics  []TopicChange
 	// Rolls is true if the nodes must be restarted, one after the other.
 	Rolls bool
-	// Access describes the changes of listeners, users, ACLs and quotas, and what follows from them.
+	// Access describes changes to listeners, users, ACLs and quotas, and their consequences.
 	Access []string
 
 	to *Cluster // after the change
@@ -91,7 +91,7 @@ func (c *Cluster) Update(to *Cluster, zones int) (*Change, error) {
 	return ch, nil
 }
 
-// Nothing reports whether the files need no change of the cluster.
+// Nothing reports whether the new files leave the cluster unchanged.
 func (ch *Change) Nothing() bool {
 	return len(ch.Configs)+len(ch.Added)+len(ch.Removed)+len(ch.Topics)+len(ch.Access)+len(ch.kept)+len(ch.others) == 0 && !ch.Rolls
 }
@@ -240,7 +240,7 @@ func unset(value string) string {
 	return value
 }
 
-// Question returns the question whether the cluster survives the change.
+// Question returns the scenario that applies this change to the running cluster.
 func (ch *Change) Question() Question {
 	return Question{Key: "update", Name: "update", change: ch}
 }

@@ -65,7 +65,7 @@ func (ch *Change) compareAccess(c, files *Cluster) {
 	}
 }
 
-// Warnings returns the warnings that the cluster has after the change, and did not have before it.
+// Warnings returns the warnings that the change introduces.
 func (ch *Change) Warnings(before *Cluster) []string {
 	if ch.to == nil {
 		return nil

@@ -21,7 +21,7 @@ type File struct {
 	Data []byte
 }
 
-// Error is one mistake in a file.
+// Error is a problem at one line of a file.
 type Error struct {
 	File   string
 	Line   int
