@@ -29,11 +29,11 @@ container images.
 
 A file describes several services, such as yours and its database
 (docs/guide/programs.md). Flags change its values. Without arguments, try reads
-trial.yaml, or else the Compose file of the project (docs/guide/projects.md).
+trial.yaml, or else the Compose file of the project (docs/guide/compose.md).
 
 The report of a failure has the commands that repeat it, open a shell in it, or
 attach a debugger to it (docs/guide/failures.md). simrun accept lets a check
-pass in spite of a mistake that you know (docs/guide/packages.md).
+pass in spite of a mistake that you know (docs/guide/ci.md).
 
 The exit code is 0 for a pass, 1 for a failure, 2 for wrong input, 3 if the
 simulation cannot continue, and 130 after an interrupt.`

@@ -76,7 +76,7 @@ func (r *Release) number() string { return strings.TrimPrefix(r.Version, "v") }
 
 // readme returns the text for the page of a package in its registry.
 func (r *Release) readme() string {
-	text := "# Trial\n\n" + summary + ".\n\nThe manual is `docs/guide/packages.md` in Trial's repository"
+	text := "# Trial\n\n" + summary + ".\n\nThe manual is `docs/guide/ci.md` in Trial's repository"
 	if r.Homepage != "" {
 		text += ", <" + r.Homepage + ">"
 	}
