@@ -31,5 +31,24 @@
 //     the exceptions are syncs, and calls that wait for a Disk
 //   - the kernel kills all programs when the thread that called New ends
 //
+// # Differences that users may notice
+//
+//   - A signal handler runs when its thread returns from a system call.
+//   - In a network partition, a dial fails after 127 s, and unacknowledged data after 925 s.
+//   - Many programs probe calls such as io_uring_setup and work without them. A rejected call is blamed only if the
+//     process fails right after it.
+//   - Docker's default seccomp profile fails some calls before Trial sees them. Trial rejects them on a host too, so a
+//     seed gives the same run in both places. In a container they produce no notes.
+//   - If the kernel can't trap the time counter, Trial rewrites rdtsc in programs and libraries, but not in code
+//     generated at run time.
+//   - On amd64, a Go thread yields after 10,000 select statements without a system call. On arm64, such a loop counts
+//     as computation.
+//   - amd64 needs Linux 4.17 for the flags of the seccomp filter, and arm64 needs 6.12 to trap the time counter.
+//   - On arm64, programs see only the features that Apple's processors share with Neoverse N1: no SVE, hardware random
+//     numbers or pointer authentication. Code for Armv8.0 can see a weak compare-and-swap fail after a host interrupt,
+//     which --verify detects.
+//   - Most hosts can't trap cpuid. Trial hides AVX-512 from glibc, the JVM, OpenSSL and .NET through variables, but
+//     programs still see the vendor, the cache sizes and other features. Go programs see all of them.
+//
 // Not here: the network between machines, restarts and faults (sim/program).
 package supervisor
