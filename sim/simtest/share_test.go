@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
-// docs/guide/go-tests.md links to this test.
+// docs/reference/go.md links to this test.
 func TestAPoisonRecordBecomesADeadLetter(t *testing.T) {
 	cfg := Config{Topics: []Topic{{Name: "jobs", Partitions: 2}, {Name: "dlq.jobs"}}, Seeds: 2, Groups: []Group{{Name: "workers", Set: map[string]string{
 		"share.delivery.count.limit": "3", "errors.deadletterqueue.topic.name": "dlq.jobs", "errors.deadletterqueue.copy.record.enable": "true",
