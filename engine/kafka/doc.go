@@ -8,6 +8,79 @@
 // request that has to wait (a produce for replicas, a fetch for bytes) is a small struct
 // with a timer.
 //
+// # Differences from Apache Kafka
+//
+// docs/reference/kafka.md lists the differences that users are likely to meet. These are the remaining ones, and the
+// details.
+//
+// File contents:
+//
+//   - bootstrap.checkpoint is read but never written. meta.properties has no timestamp comment. Checkpoint files list
+//     partitions by name.
+//   - The metadata log isn't deleted below a snapshot if it contains Kafka records that Trial only stores.
+//   - A producer snapshot carries extra data after the part that Kafka reads: the last five batches of each producer
+//     (Kafka: one), and transactions with uncommitted markers. After a restart Trial also keeps producers whose records
+//     were all deleted.
+//   - Compaction keeps an idempotent producer's last five batches without their records, and the first batch of each
+//     leader epoch, so a broker that copies the log can detect retries and epoch starts.
+//   - After an interrupted compaction the indexes are rebuilt. Kafka uses their .swap files.
+//   - After a failed sync, the files .sync-failed and .rewrite make the next start rewrite all unsynced data, because
+//     the page cache may show data that isn't on disk. Kafka ignores both files.
+//   - kafka-dump-log.sh prints the same complaints as for Kafka's own files, such as "non-consecutive" for a later
+//     segment.
+//
+// Metadata quorum:
+//
+//   - appliedOffset in quorum-state (always 0 in Kafka) is the end of the committed, durable metadata. A controller
+//     with less after corruption can't be elected until it catches up, and a single controller doesn't start.
+//   - With dynamic voters (KIP-853), quorum-state also lists them in lastVoters. Addresses in controller.quorum.voters
+//     override those in the log, but aren't written there, because the data may be a copy.
+//   - A voter that is being removed can be elected until the removal commits. In Kafka it can't, so removing one of two
+//     voters can leave the quorum leaderless for good.
+//   - A feature upgrade waits until every voter has registered, also with dynamic voters. UnregisterController needs
+//     metadata.version 4.4-IV2.
+//   - Without an authorizer, quotas and authentication, brokers forward requests without an Envelope.
+//   - A broker reports cordoned.log.dirs only if the list is or was non-empty.
+//
+// Recovery:
+//
+//   - A leader with a corrupt batch leaves the ISR and copies the segment from another replica. If no other replica can
+//     lead, it behaves as in Kafka.
+//   - A follower also copies the whole log again if its compacted log is truncated.
+//   - A log start offset from the checkpoint is used only if leader-epoch-checkpoint starts there, too. A damaged
+//     auxiliary file never removes or hides records: the broker logs a warning and rewrites it.
+//   - As in Kafka, a damaged quorum-state, meta.properties or partition.metadata stops the start, consumers skip a
+//     missing segment, and a missing .kafka_cleanshutdown means an unclean shutdown. A partition with one replica may
+//     then stay offline until an unclean election.
+//   - The start fails if a voter's directory is missing or in use, if metadata.version is outside 4.0 to 4.4, or if the
+//     log contains records from a newer Kafka. Quotas in existing data always apply.
+//
+// Configs:
+//
+//   - Kafka writes a record for an unchanged broker config so that brokers reload files; Trial doesn't. The JWKS
+//     exception ignores sasl.oauthbearer.allow.unverified.audience and .issuer. listener.security.protocol.map is
+//     static, and the only logger is root.
+//   - With trial.await.topic.changes, an unresponsive broker adds half a second to a topic change, up to five seconds
+//     in total. Metadata requests that create a topic return its partitions, the first FindCoordinator returns the
+//     coordinator, followers fetch new partitions at once, and a login waits up to 100 ms for a new SCRAM user or
+//     delegation token. The setting is off in simulations.
+//   - trial.produce.pipelining doesn't apply with acks=0, client quotas or faults on demand. Neither it nor
+//     trial.log.creation.batched changes when a record is acknowledged or synced. Only some plans of the scenario "all"
+//     enable them.
+//   - With trial.share.from.earliest, DescribeConfigs still shows latest.
+//   - Cancelling the reassignment of a leaderless partition needs an original replica in the ELR.
+//
+// As in Kafka, a streams group can't change its topology or subscribe by pattern, only an empty group can change its
+// protocol, and a member that loses the response with its new tasks gets them only with their next change.
+//
+// Resources and platforms:
+//
+//   - Records above 4 MiB uncompressed are validated as a stream, so a small batch can't use much memory. Brokers in
+//     one process share the descriptor limit.
+//   - On Windows a log directory goes offline if another process blocks a rename for 10s, and topics named like devices
+//     (aux.log) stay offline. A replica move into a directory that collides by case is cancelled. "go test -tags
+//     portable ./disk/osdisk" runs the disk suite on Linux with these platforms' restrictions.
+//
 // # Invariants
 //
 //   - a connection has one request in progress; responses leave in order

@@ -1,6 +1,20 @@
 // Package marks says where a weakness of Kafka excuses a rule: missing markers (loss case T), restored records (S), and
 // topics that are deleted and created again (R).
 //
+// # Ranges
+//
+// The comments of the kinds give their ranges, with these refinements:
+//
+//   - MissingMarker covers the whole partition for V5, V7 and W17. After a missing marker in __consumer_offsets, no
+//     consumer has to reach the end of its partition until the marker arrives.
+//   - UncertainOffsets runs from the group's previous commit to the commit whose marker is missing. For G3 it covers
+//     the whole group.
+//   - Restored runs to the end of the deleted records that reappeared. If they differ from the committed ones, an era
+//     ends for the log, linearizability and share group rules in that partition.
+//   - Deleted only lets a consumer move back under L6.
+//   - Recreated runs to the highest offset that the group had reached when a member last reset its position, or last
+//     used an assignment from the deleted topic.
+//
 // # Invariants
 //
 //   - a mark excuses only the rules of its row in the table, and only in its partition, group and range

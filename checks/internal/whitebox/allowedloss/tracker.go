@@ -2,6 +2,54 @@
 // metadata (case M), records that damage hides, and records of partitions that cannot be read at the end. It uses the
 // fault log and the metadata log, decoded from the bytes on the disks.
 //
+// # Exact conditions of the loss cases
+//
+// docs/reference/losses.md summarizes the cases. This package and package invariant decide them as follows.
+//
+//   - C2: replicas leave the ELR by a crash, a corrupt log or a reassignment. If min.insync.replicas changed, its
+//     lowest value counts, and replicas that were eligible until then count as having left. A reassignment may also
+//     have emptied the last known leader.
+//   - F: a replica truncates its log where it finds the corruption. Until then, a consumer may read the corrupt batch;
+//     a leader may not know the epoch of its first batch, so followers keep other records there; a batch with a corrupt
+//     base offset looks intact at another offset; and a coordinator, which verifies no checksum, can load any state,
+//     which makes its log untrusted.
+//   - G: DeleteRecords was requested (after its response, only a leader from outside the ISR can bring the records
+//     back); or the records are older than retention.ms, or later ones may reach retention.bytes; or in a compacted log
+//     a later record with the same key existed for min.compaction.lag.ms, and for a tombstone delete.retention.ms
+//     passed, too.
+//   - H: besides the listed causes, a delayed request after producer expiry is enough. So is a replica that started
+//     copying the log after the first copy was removed, and later leads; this includes the leader's own copy in another
+//     log directory.
+//   - I: a non-idempotent producer resent the first record, or sent it to an earlier leader that later leads again.
+//     After new sequence numbers, the record is also in the log before the second one (KAFKA-14034), or the log held no
+//     earlier batch of that producer (KAFKA-14359). In a transaction that can only abort, the Java producer can also
+//     report another record's offset.
+//   - M: the controllers' volumes were emptied or corrupted. In a dynamic quorum half the voters are enough. Leader
+//     epochs are then reused, so responses are no longer compared by epoch.
+//   - Q: no run lists it, because it only limits the progress rules. It applies if only an unclean election can help
+//     (U); if all ISR and ELR members came back with empty volumes (KIP-858); or if the leader's log is corrupt and no
+//     other replica holds the later records (F). In a coordinator's partition, transactions may stay open and groups
+//     may not rebalance. V13 is skipped while the leader can't commit its records.
+//   - R: KIP-848 assigns partitions by topic id, but clients fetch and commit by name. The deleted partition's owner
+//     can therefore briefly read the new one, and G5 accepts its commits until it revokes the partition.
+//   - S: the records can be an older leader's uncommitted ones, because a follower doesn't truncate below its leader's
+//     log start offset, and their tombstones may be gone. A follower also keeps divergent records there if compaction
+//     removed the start of the next leader epoch.
+//   - T: the coordinator treats a leaderless partition as deleted
+//     (TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue). A batch verified before the end may even open the
+//     transaction later. A follower that missed a compacted marker may, as leader, accept the next transaction without
+//     asking the coordinator; W17 then stops checking compaction in that partition.
+//   - U: see ConfigurationControlManager.createClearElrRecordsAsNeeded in Kafka.
+//   - W: it also applies if no replica may lead the partition and no replica's log contains the records.
+//
+// In a compacted log, losing records that had replaced earlier ones can leave a state that never existed. For share
+// groups, S9 ignores a partition whose state was deleted late, and a group fenced by a leftover epoch. After retention
+// or an allowed loss in __share_group_state, S8 and S9 are skipped.
+//
+// On other engines, any producer may have expired if producer.id.expiration.ms is set. A leader with ZooKeeper can lose
+// records and keep its epoch, so responses are then not compared by epoch. With "durability: memory", a process that
+// exits violates EXIT.
+//
 // # Invariants
 //
 //   - no fact of an engine is used, because facts describe no single metadata log after case M

@@ -1,0 +1,41 @@
+package service
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"trial/faults"
+)
+
+var (
+	exampleTable = regexp.MustCompile(`(?m)^\| (?:fault|event) \|.*\n\|---.*\n((?:\|.*\n)+)`)
+	codeSpan     = regexp.MustCompile("`([^`]+)`")
+)
+
+func TestTheReferenceShowsAValidExampleOfEachFaultAndEvent(t *testing.T) {
+	page, err := os.ReadFile("../../docs/reference/faults.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	shown := []faults.Action{faults.Late} // its examples are in a code block
+	for _, table := range exampleTable.FindAllStringSubmatch(string(page), -1) {
+		for row := range strings.Lines(table[1]) {
+			examples, _, _ := strings.Cut(row, " | ")
+			for _, span := range codeSpan.FindAllStringSubmatch(examples, -1) {
+				f, err := ParseEntry("0s " + strings.ReplaceAll(span[1], `\|`, "|"))
+				if err != nil {
+					t.Error(err)
+				}
+				shown = append(shown, f.Action)
+			}
+		}
+	}
+	for _, action := range slices.Concat(faults.Actions(), Events()) {
+		if !slices.Contains(shown, action) {
+			t.Errorf("docs/reference/faults.md shows no example of %s", action)
+		}
+	}
+}
