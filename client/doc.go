@@ -14,6 +14,21 @@
 // Callbacks run in later events, never inside the call that caused them. Each client keeps its own connections, API
 // versions and metadata in a [Cluster].
 //
+// # Weaknesses shared with the Java clients
+//
+// docs/reference/kafka.md lists them. For consumers they come from Kafka's Metadata.partitionMetadataIfCurrent,
+// AbstractStickyAssignor, ConsumerCoordinator.onLeaderElected, UniformHomogeneousAssignmentBuilder,
+// GroupMetadataManager.consumerGroupHeartbeat and classicGroupSync, and ConsumerGroup.fromClassicGroup, which ignores
+// partitions that a cooperative member has yet to revoke.
+//
+// Clients return to bootstrap.servers when Java's do (metadata.recovery.strategy=rebootstrap), and then accept metadata
+// with lower leader epochs. A consumer then waits for metadata with the leader epoch of its position, where Java's
+// would ask the outdated leader and apply auto.offset.reset. After a topic is recreated, metadata replaces a leader
+// that a response named (KIP-951), where Java's clients keep the old leader until the new topic reaches its epoch.
+//
+// Producers with one transactional.id must use the same transaction version. Otherwise the coordinator may mistake a
+// fenced producer's abort for a retry, and respond with its successor's epoch.
+//
 // # Invariants
 //
 //   - a connection's responses are matched in request order; a mismatch closes it
