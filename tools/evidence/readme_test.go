@@ -35,15 +35,30 @@ func number(t *testing.T, table, row, column string) float64 {
 // figures returns what the README must say, by the tables of the evidence.
 func figures(t *testing.T) []string {
 	minutes := func(command string) float64 { return number(t, "readme", command, "CPU seconds") / 60 }
-	pass := func(language string) float64 { return number(t, "programs", language, "pass of the correction") }
+	pass := func(service string) float64 { return number(t, "programs", service, "fix passes") / 60 }
+	small := slices.Concat([]float64{pass("Go"), pass("Python")}, smallPasses(t))
+	large := []float64{pass("Node"), pass("Java"), pass("Java with a share group"), pass("Kafka Streams"), pass("Spring Boot with PostgreSQL")}
 	return []string{
 		fmt.Sprintf("under faults, in about %.0f CPU minutes", minutes("the README's first command")),
 		fmt.Sprintf("unit tests, in about %.0f CPU minutes", minutes("the README's second command")),
 		fmt.Sprintf("[%.1f times]", number(t, "throughput", acksAll, "Trial ÷ Kafka")),
-		fmt.Sprintf("[%s real bugs]", cell(t, "fixes", "`held-out`", "the default finds")),
-		fmt.Sprintf(", %s of them as warnings", cell(t, "fixes", "`held-out`", "of these as warnings")),
-		fmt.Sprintf("[up to %.0f CPU seconds]", 30*math.Ceil(max(pass("Go"), pass("Python"))/30)),
+		fmt.Sprintf("[%s real bugs]", cell(t, "fixes", "`held-out`", "found")),
+		fmt.Sprintf(", %s of them only as warnings", cell(t, "fixes", "`held-out`", "only as warnings")),
+		fmt.Sprintf("[%.1f–%.0f CPU minutes]", slices.Min(small), math.Ceil(slices.Max(small))),
+		fmt.Sprintf("%.0f–%.0f for Node and the JVM", math.Floor(slices.Min(large)), math.Ceil(slices.Max(large))),
 	}
+}
+
+// smallPasses returns the CPU minutes in which each small Go or Python service passes.
+func smallPasses(t *testing.T) (minutes []float64) {
+	_, table, _, err := split(root, "mistakes")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, row := range regexp.MustCompile("(?m)^\\| (`.*?`) ").FindAllStringSubmatch(table, -1) {
+		minutes = append(minutes, number(t, "mistakes", row[1], "fix passes")/60)
+	}
+	return minutes
 }
 
 var (

@@ -4,6 +4,28 @@
 //
 //	go run ./tools/release -module example.test/kafka/trial -version v0.2.0 -o DIR
 //
+// # Publishing
+//
+//   - repository: run "git tag v0.2.0", then push the branch and the tag. If the address already has a release, clone
+//     it to DIR/repository first; the command adds a commit and never changes a tag. From version 2 on, the module path
+//     ends with the major version, as in example.test/kafka/trial/v2.
+//   - proxy: serve the files, or set GOPROXY=file://DIR/proxy.
+//   - archives: upload them. They cover Linux, macOS and Windows on amd64 and arm64; -platforms builds fewer.
+//   - image (with -image): use docker load and docker push for one platform. For both, copy the OCI layout with "skopeo
+//     copy --all", or run the builder with -push in the tagged repository.
+//   - python (-python-name, default trial-kafka): one wheel per platform; use twine upload.
+//   - npm (-npm-name, default trial-kafka): run "npm publish FILE", platform packages first. With one platform there is
+//     a single package.
+//   - maven (-maven-group): serve the repository, or run "mvn deploy:deploy-file" with each POM. The POM of trial-junit
+//     selects trial-simrun-OS-ARCH. Maven Central would also require signatures, Javadoc, and the developers and source
+//     address in each POM.
+//   - ci (-downloads, default HOMEPAGE/releases/download/VERSION): push the folder "action" as a repository and tag it.
+//     It and gitlab-ci.yml contain the addresses and checksums of the archives.
+//
+// The Maven group and -homepage default to values derived from -module. Whatever the package names, code imports
+// trial_kafka in Python and trial.junit in Java. A -local build uses your compiler flags and build cache, so its simrun
+// may need your C library.
+//
 // # Invariants
 //
 //   - only committed files are released

@@ -1,4 +1,11 @@
 // Package broker measures Trial's broker in real time. It needs an idle computer, Java and Maven.
+//
+// Each figure is the median of seven 1.5-second measurements of simrun bench, which differ by up to a quarter. The
+// workload acks-all has one idempotent producer. Outside the raw workloads, the client takes up to half of the CPU
+// time.
+//
+// simrun size assumes Trial's CPU time with acks=all and two followers: 0.32 ms per batch and 3.2 s per GB (AMD EPYC,
+// 874b587e). A replica needs 7 to 10 kB of memory (go test ./cmd/simrun -bench Elections, d8905c16).
 package broker
 
 import (

@@ -53,7 +53,7 @@ func BenchmarkRates(b *testing.B) {
 	found := xslices.Filter(rates, func(r rate) bool { return r.found > 0 })
 	table := evidence.Table{Name: "mutant-rates"}
 	table.Add("what", "result")
-	table.Add("found mutants that the rules for client histories find alone", share(found, func(r rate) bool { return r.blackFound > 0 }))
+	table.Add("mutants found by black-box rules alone", share(found, func(r rate) bool { return r.blackFound > 0 }))
 	table.Add(fmt.Sprintf("failing schedules that shrink to 5 faults or fewer within %d runs", cluster.ShrinkBudget), share(found, rate.shrinksWell))
 	publish(b, table)
 	writeRates(b, rates)

@@ -1,4 +1,8 @@
 // Package seeds measures how many seeds a second simtest.Run tries, beside a release. It needs an idle computer.
+//
+// It runs the README's test on 200 fixed seeds, with and without Lossless, and reports the median of three alternating
+// runs. With Lossless the release injects other faults, and aims no power failure. The output must be the same with and
+// without Parallel.
 package seeds
 
 import (
@@ -29,7 +33,7 @@ func BenchmarkSeeds(b *testing.B) {
 	old := b.TempDir()
 	suite.Must(b, exec.Command("sh", "-c", `git -C "$0" archive `+release+` | tar -x -C "$1"`, suite.Path(), old))
 	table := evidence.Table{Name: "seeds-a-second", Command: "go test -C tests -timeout 1h -bench Seeds ./benchmarks/seeds"}
-	table.Add("seeds a second", "`"+release+"`", "now", "now, with `Parallel`", "`Parallel` ÷ `"+release+"`")
+	table.Add("seeds/s", "`"+release+"`", "now", "now, with `Parallel`", "`Parallel` ÷ `"+release+"`")
 	for _, field := range []string{"Lossless: true", "Lossless: false"} {
 		build := func(trial, fields string) string { return usertest.BuildReadmeTest(b, trial, "Lossless: true", fields) }
 		binaries := []string{build(old, field), build(suite.Path(), field), build(suite.Path(), field+", Parallel: true")}

@@ -35,7 +35,7 @@ func TestNothingIsLostWhenProcessesAreKilled(t *testing.T) {
 	})
 	if whole {
 		table := evidence.Table{Name: "killed-processes"}
-		table.Add("kills", "acknowledged records, all in the log once and in order")
+		table.Add("kills", "acknowledged records, none lost, duplicated or reordered")
 		table.Add(kills, *acked[0])
 		detect.Publish(t, table)
 	}

@@ -1,4 +1,16 @@
 // Package fixes runs the default trial for each real bug of examples/fixes, and compares the result with that of its README.
+//
+// Each bug gets one run with one seed, and the times include the builds. A failure or warning counts if it shows the
+// bug's symptom, and the fixed release runs the same fault scenario without it.
+//
+// These remarks are model-labelled, and date from d3e6ab57:
+//
+//   - The misses probably need a particular thread order, a throttled response or a stricter guarantee, or another bug
+//     hides them.
+//   - The symptom patterns of franzgo-poll, sarama-order, sarama-stranded and spring-rollback were widened after
+//     reading their reports.
+//   - With some timings, a crash window shows another failure in Kafka Streams 3.7.1. It is probably KAFKA-18943, and
+//     isn't confirmed on Apache Kafka.
 package fixes
 
 import (
@@ -53,7 +65,7 @@ func isFind(result string) bool { return result == "found" || result == "warned"
 
 func bySet(rows []*board.Result) evidence.Table {
 	table := evidence.Table{Name: "fixes"}
-	table.Add("set", "was Trial tuned on it?", "the default finds", "of these as warnings", "CPU seconds")
+	table.Add("set", "used for tuning", "found", "only as warnings", "CPU seconds")
 	for _, set := range []struct{ name, tuned string }{{"held-out", "no"}, {"open", "yes, on some"}, {"first", "yes"}} {
 		results, all, seconds := map[string]int{}, 0, 0.0
 		for _, r := range rows {

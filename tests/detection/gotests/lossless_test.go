@@ -62,7 +62,7 @@ func TestTheReadmeTestSeparatesSafeFromUnsafe(t *testing.T) {
 		return
 	}
 	table := evidence.Table{Name: "lossless"}
-	table.Add("configuration", "sets that fail", "faults after shrinking, median", "most")
+	table.Add("configuration", "failing sets", "median faults after shrinking", "maximum")
 	for i, faults := range rows {
 		if n := len(*faults); n > 0 {
 			table.Add("`"+names[i]+"`", fmt.Sprint(n, " of ", seedSets), slices.Sorted(slices.Values(*faults))[n/2], slices.Max(*faults))

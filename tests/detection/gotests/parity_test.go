@@ -43,10 +43,10 @@ var clientMistakes = []struct{ name, promise, load, peer string }{
 
 // searches are the four searches of each mistake. want matches the output.
 var searches = []struct{ kind, as, title, want string }{
-	{"Mistake", "function", "fails as a function", `replay: .*--- FAIL: TestMistake/`},
-	{"Mistake", "program", "fails as a program", `(^|\n)FAIL: .*\nstatus 1\n`},
-	{"Correction", "function", "its correction passes as a function", `--- PASS: TestCorrection/.*` + usertest.EndsGreen},
-	{"Correction", "program", "passes as a program", `(^|\n)PASS.*\nstatus 0\n`},
+	{"Mistake", "function", "found in-process", `replay: .*--- FAIL: TestMistake/`},
+	{"Mistake", "program", "found as program", `(^|\n)FAIL: .*\nstatus 1\n`},
+	{"Correction", "function", "fix passes in-process", `--- PASS: TestCorrection/.*` + usertest.EndsGreen},
+	{"Correction", "program", "fix passes as program", `(^|\n)PASS.*\nstatus 0\n`},
 }
 
 // The services of examples/services/clients run as functions and as programs, each time with the likely situations.
@@ -91,7 +91,7 @@ func searchFunction(t *testing.T, user usertest.Folder, name, want string) time.
 }
 
 func clientsTable(times []*time.Duration) evidence.Table {
-	titles := []string{"mistake"}
+	titles := []string{"bug"}
 	for _, s := range searches {
 		titles = append(titles, s.title)
 	}

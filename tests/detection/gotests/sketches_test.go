@@ -46,7 +46,7 @@ func TestRandomFaultsFindEachMistake(t *testing.T) {
 		return
 	}
 	table := evidence.Table{Name: "go-simulated-clients"}
-	table.Add("mistake", "seeds until it fails, classic protocol", "consumer protocol")
+	table.Add("bug", "seeds to failure: classic protocol", "consumer protocol")
 	for i, m := range sketches.Mistakes {
 		table.Add(m.Name, *seeds[2*i], *seeds[2*i+1])
 	}

@@ -38,9 +38,9 @@ func TestTheBoardOfTheExamples(t *testing.T) {
 		return
 	}
 	table := evidence.Table{Name: "mistakes"}
-	table.Add("service", "its mistake is found by", "CPU seconds", "its correction passes in CPU seconds")
+	table.Add("service", "bug found", "fix passes")
 	for i, r := range rows {
-		table.Add("`"+names[i]+"`", r.Situation, math.Ceil(r.Seconds), math.Ceil(r.TwinSeconds))
+		table.Add("`"+names[i]+"`", math.Ceil(r.Seconds), math.Ceil(r.TwinSeconds))
 	}
 	detect.Publish(t, table)
 }

@@ -131,14 +131,14 @@ func summary(found []*uint64) evidence.Table {
 	}
 	table := evidence.Table{Name: "mutants"}
 	table.Add("what", "result")
-	table.Add("mutants that a search finds", below(math.MaxUint64))
-	table.Add(fmt.Sprintf("mutants that %d seeds find", commonSeeds), below(firstSeed+commonSeeds))
-	table.Add("mutants that the first seed finds", below(firstSeed+1))
+	table.Add("found at all", below(math.MaxUint64))
+	table.Add(fmt.Sprintf("found within %d seeds", commonSeeds), below(firstSeed+commonSeeds))
+	table.Add("found by the first seed", below(firstSeed+1))
 	for i, q := range cluster.Quarries {
 		if *found[i] != 0 {
 			continue
 		}
-		reason := "the reason is not known"
+		reason := "reason unknown"
 		if q.Lacks != "" {
 			reason = "seeds lack " + q.Lacks
 		}

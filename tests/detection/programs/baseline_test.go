@@ -215,9 +215,9 @@ func TestABaselineFailsNewMistakesAndPassesHarmlessEdits(t *testing.T) {
 	}
 	table := evidence.Table{Name: "baseline"}
 	table.Add("change after the baseline", "result")
-	table.Add("a new mistake: old records are skipped; a second handler drops records; an early commit or a start at the end",
+	table.Add("a new bug",
 		fmt.Sprintf("%d of %[1]d fail", sum.Mistakes))
-	table.Add("a harmless edit: a renamed file; new log lines; slower work with other arguments in the guarded call",
+	table.Add("a harmless edit",
 		fmt.Sprintf("%d of %[1]d pass", sum.Edits))
 	detect.Publish(t, table)
 }

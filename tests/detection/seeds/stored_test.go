@@ -30,10 +30,10 @@ func storedFailures(t *testing.T) evidence.Table {
 	table.Add("cause", "folder", "stored failures")
 	all := 0
 	for _, c := range []struct{ folder, cause string }{
-		{"checkers", "a false alarm of a checker"},
-		{"engine", "a bug of the engine"},
-		{"simulator", "a bug of the simulator"},
-		{"clients", "a bug of the simulated clients"},
+		{"checkers", "false alarm"},
+		{"engine", "engine bug"},
+		{"simulator", "simulator bug"},
+		{"clients", "simulated client bug"},
 	} {
 		n := len(storedplans.WithPrefix(t, c.folder+"/"))
 		table.Add(c.cause, "`seeds/"+c.folder+"`", n)
