@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// docs/reference/faults.md describes every action and every role, and its example can be parsed.
+// docs/reference/faults.md describes every action and every role, and its examples can be parsed.
 func TestTheDocumentDescribesEveryActionAndRole(t *testing.T) {
 	page, err := os.ReadFile("../docs/reference/faults.md")
 	if err != nil {
@@ -28,7 +28,7 @@ func TestTheDocumentDescribesEveryActionAndRole(t *testing.T) {
 			t.Errorf("docs/reference/faults.md does not name the operation %s", op)
 		}
 	}
-	for range 2 { // the examples at the start and for kinds of files
+	for range max(2, strings.Count(text, "```")/2) {
 		_, text, _ = strings.Cut(text, "```\n")
 		var example string
 		example, text, _ = strings.Cut(text, "```")
