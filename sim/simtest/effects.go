@@ -218,7 +218,7 @@ func (e *Effects) report(compare func() *promise.Check) {
 		c.found = found
 	}
 	code := c.codeOf(found, b.Crashes)
-	text := found.Title() + promise.Labelled("why", found.Why()) + promise.Labelled("right", found.Should()) + code + found.Story.Details()
+	text := found.Title() + promise.Labelled("cause", found.Why()) + promise.Labelled("fix", found.Should()) + code + found.Story.Details()
 	for _, f := range found.Suspects() {
 		c.note(note{Kind: noteSuspect, At: f.At, Text: f.Text})
 	}

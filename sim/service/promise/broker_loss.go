@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"trial/checks"
 	"trial/checks/history"
 	"trial/internal/xslices"
@@ -27,7 +29,8 @@ func (s *recordStory) lostByBrokers(r Record) bool {
 		switch {
 		case e.topic != r.Topic || e.partition != r.Partition || e.at < since:
 		case e.kind == deleted && e.offset > r.Offset && e.at >= r.sent.at && got == nil:
-			s.act(inLog, "", e.at, "%s deleted the records below offset %d (retention or DeleteRecords)", e.node, e.offset)
+			s.act(inLog, "", e.at, e.data(EvDeleted), "%s deleted the records below offset %d", e.node, e.offset)
+			s.because(whyDeleted, "retention or DeleteRecords removed %s before any consumer read it", r.place())
 			return true
 		case e.kind == becameLeader && (e.offset <= r.Offset && (e.node != leader || e.at > since) || s.overwrites(e, r, leader)):
 			if got != nil && s.releasedAnyway(r, got, e.at) {
@@ -80,14 +83,14 @@ func (s *recordStory) electedWithout(r Record, leader string, e brokerEvent, got
 	allowed := s.allowedAt(e.at, r)
 	s.gone = r.Topic != s.check.Output
 	if e.offset <= r.Offset {
-		s.tell(e.at, "%s became leader of %s-%d. Its log ended at offset %d, so it did not have the record", e.node, r.Topic, r.Partition, e.offset)
+		s.tell(e.at, e.data(EvElected), "%s became leader of %s-%d. Its log ended at offset %d, so it did not have the record", e.node, r.Topic, r.Partition, e.offset)
 	} else {
-		s.tell(e.at, "%s became leader of %s-%d. Its log had another record at offset %d", e.node, r.Topic, r.Partition, r.Offset)
+		s.tell(e.at, e.data(EvElected), "%s became leader of %s-%d. Its log had another record at offset %d", e.node, r.Topic, r.Partition, r.Offset)
 	}
 	if e.node == leader {
-		s.because("the brokers lost %s: %s acknowledged it, and no longer had it when it became leader again", r.place(), leader)
+		s.because(whyBrokerLoss, "the brokers lost %s: %s acknowledged it, and no longer had it when it became leader again", r.place(), leader)
 	} else {
-		s.because("the brokers lost it: %s acknowledged %s, and %s became leader without it", leader, r.place(), e.node)
+		s.because(whyBrokerLoss, "the brokers lost it: %s acknowledged %s, and %s became leader without it", leader, r.place(), e.node)
 	}
 	if early := allowed == nil && got == nil && s.early(r.sent); !early { // acks=all does not prevent an allowed loss
 		s.latest().blame(inLog, "")
@@ -95,19 +98,20 @@ func (s *recordStory) electedWithout(r Record, leader string, e brokerEvent, got
 	s.hit(leader, min(r.sent.at, e.at)-recently, e.at)
 	s.wiped(e.node, r, e.at)
 	if allowed != nil {
-		s.tell(e.at, "Kafka allows this loss (case %s): %s", allowed.Case, allowed.Cause)
-		s.why += ": " + allowed.Cause
+		s.tell(e.at, EvAllowedLoss.by("").outcome(string(allowed.Case)), "Kafka allows this loss (case %s): %s", allowed.Case, allowed.Cause)
+		s.why.text += ": " + allowed.Cause
+		s.latest().aside = true
 	}
 	if got != nil && s.gone {
 		s.receipt(got, false)
 		s.hit(got.Machine, got.At, s.firstEnd(got.Machine, got.At))
 		s.crashed(got.Machine, got.At, forever)
 		if s.group != "" && !got.shared {
-			s.fact("group %s had not committed past the record when the brokers lost it", s.group)
+			s.fact(factNotCommitted, "group %s had not committed past the record when the brokers lost it", s.group)
 		}
 	}
 	if x := s.truncation(leader, r, e.at); x != nil {
-		s.tell(x.at, "%s truncated its log to offset %d, which deleted the record", x.node, x.offset)
+		s.tell(x.at, x.data(EvTruncated), "%s truncated its log to offset %d, which deleted the record", x.node, x.offset)
 	}
 }
 
@@ -147,12 +151,12 @@ func (s *recordStory) reused(r Record) bool {
 		if old.Offset < r.Offset && (next == nil || !s.wasOutOfRange(next, e.at)) {
 			continue
 		}
-		s.tell(old.At, "%s had read the partition up to offset %d", old.Machine, old.Offset)
-		s.tell(e.at, "%s became leader of %s-%d. Its log ended at offset %d, so new records got the offsets of lost ones", e.node, r.Topic, r.Partition, e.offset)
+		s.tell(old.At, EvReadUpTo.of(old), "%s had read the partition up to offset %d", old.Machine, old.Offset)
+		s.tell(e.at, e.data(EvElected), "%s became leader of %s-%d. Its log ended at offset %d, so new records got the offsets of lost ones", e.node, r.Topic, r.Partition, e.offset)
 		s.latest().blame(atDelivery, "")
 		s.blameReuse(r, e)
 		if next != nil {
-			s.tell(next.At, "%s continued at offset %d", next.Machine, next.Offset)
+			s.tell(next.At, EvPositioned.of(next), "%s continued at offset %d", next.Machine, next.Offset)
 		}
 		s.trail.skipped, s.newlyExplained = true, true
 		return true
@@ -174,64 +178,67 @@ func (s *recordStory) wasOutOfRange(began *ClientEvent, since time.Duration) boo
 
 // blameReuse gives the election e as the reason why the group did not read a later record.
 func (s *recordStory) blameReuse(r Record, e brokerEvent) {
-	s.reuse = fmt.Sprintf("the brokers lost the records of %s-%d from offset %d on when %s became leader, and the group had already read past that offset",
+	s.reuse = reasonf(whyOffsetReused, "the brokers lost the records of %s-%d from offset %d on when %s became leader, and the group had already read past that offset",
 		r.Topic, r.Partition, e.offset, e.node)
 	lost := r
 	lost.Offset = e.offset
 	if allowed := s.allowedAt(e.at, lost); allowed != nil {
-		s.tell(e.at, "Kafka allows this loss (case %s): %s", allowed.Case, allowed.Cause)
-		s.reuse += ": " + allowed.Cause
+		s.tell(e.at, EvAllowedLoss.by("").outcome(string(allowed.Case)), "Kafka allows this loss (case %s): %s", allowed.Case, allowed.Cause)
+		s.reuse.text += ": " + allowed.Cause
+		s.latest().aside = true
 	}
 }
 
 // lostCommit tells how the brokers lost a confirmed commit, if a lookup of the group's offset then returned a lower one. It returns
-// the reason, or "" if the run does not show such a loss. Both events may be nil.
-func (s *recordStory) lostCommit(commit, lookup *ClientEvent) string {
+// the reason, which is zero if the run does not show such a loss. Both events may be nil.
+func (s *recordStory) lostCommit(commit, lookup *ClientEvent) reason {
 	if commit == nil || lookup == nil || commit.Done == 0 || commit.Done > lookup.At || lookup.Offset >= commit.Offset {
-		return ""
+		return reason{}
 	}
 	if s.next(commit.At+1, func(e *ClientEvent) bool {
 		return e.Kind == history.CommitInvoked && e.Err == 0 && e.Offset == lookup.Offset && e.At <= lookup.At
 	}) != nil {
-		return "" // a member went back
+		return reason{} // a member went back
 	}
 	losses := xslices.Filter(s.losses, func(l checks.Loss) bool {
 		at := time.Duration(l.At)
 		return strings.HasPrefix(l.Name, checks.GroupTopic+"-") && l.Offset < l.Committed && commit.At < at && at <= lookup.At
 	})
 	if len(losses) == 0 {
-		return ""
+		return reason{}
 	}
-	s.tell(commit.release().at, "%s committed offset %d", commit.Machine, commit.Offset)
+	s.tell(commit.release().at, EvCommitted.of(commit), "%s committed offset %d", commit.Machine, commit.Offset)
 	for _, l := range losses[:min(len(losses), mostLosses)] { // one of them is the partition of the group
-		s.tell(time.Duration(l.At), "n%d became leader of %s without committed records (case %s): %s", l.Leader, l.Name, l.Case, l.Cause)
+		d := EvElected.by(fmt.Sprint("n", l.Leader)).offset(l.Offset).outcome(string(l.Case))
+		d.Topic = checks.GroupTopic
+		s.tell(time.Duration(l.At), d, "n%d became leader of %s without committed records (case %s): %s", l.Leader, l.Name, l.Case, l.Cause)
 	}
 	returned := fmt.Sprint("offset ", lookup.Offset)
 	if lookup.Offset < 0 {
 		returned = "no offset"
 	}
-	s.tell(lookup.At, "%s asked for the committed offset, and the coordinator returned %s", lookup.Machine, returned)
-	return fmt.Sprintf("the brokers lost records of %s, and with them the commit of offset %d by %s", checks.GroupTopic, commit.Offset, commit.Machine)
+	s.tell(lookup.At, EvLookup.of(lookup), "%s asked for the committed offset, and the coordinator returned %s", lookup.Machine, returned)
+	return reasonf(whyLostCommit, "the brokers lost records of %s, and with them the commit of offset %d by %s", checks.GroupTopic, commit.Offset, commit.Machine)
 }
 
 // lostPosition tells the election after which a consumer had to go back, because the log no longer reached its position. It returns
-// the reason, or "" if the run does not show that. began is the fetch with which it went back after the delivery got, or nil.
-func (s *recordStory) lostPosition(r Record, got, began *ClientEvent) string {
+// the reason, which is zero if the run does not show that. began is the fetch with which it went back after the delivery got, or nil.
+func (s *recordStory) lostPosition(r Record, got, began *ClientEvent) reason {
 	if began == nil || began.At < got.At || !s.gotOutOfRange(began) {
-		return ""
+		return reason{}
 	}
 	for _, e := range slices.Backward(s.w.events) {
 		if e.kind != becameLeader || e.topic != r.Topic || e.partition != r.Partition || e.at < got.At || e.at > began.At {
 			continue
 		}
 		if old := s.lastLostDelivery(e); old != nil {
-			s.tell(old.At, "%s had read the partition up to offset %d", old.Machine, old.Offset)
-			s.tell(e.at, "%s became leader of %s-%d. Its log ended at offset %d", e.node, r.Topic, r.Partition, e.offset)
-			s.tell(began.At, "%s went back to offset %d after OFFSET_OUT_OF_RANGE (auto.offset.reset)", began.Machine, began.Offset)
-			return fmt.Sprintf("the brokers lost the records of %s-%d from offset %d on, which left the group's position beyond the end of the log", r.Topic, r.Partition, e.offset)
+			s.tell(old.At, EvReadUpTo.of(old), "%s had read the partition up to offset %d", old.Machine, old.Offset)
+			s.tell(e.at, e.data(EvElected), "%s became leader of %s-%d. Its log ended at offset %d", e.node, r.Topic, r.Partition, e.offset)
+			s.tell(began.At, EvPositioned.of(began).failing(kerr.OffsetOutOfRange.Message), "%s went back to offset %d after OFFSET_OUT_OF_RANGE (auto.offset.reset)", began.Machine, began.Offset)
+			return reasonf(whyLostPosition, "the brokers lost the records of %s-%d from offset %d on, which left the group's position beyond the end of the log", r.Topic, r.Partition, e.offset)
 		}
 	}
-	return ""
+	return reason{}
 }
 
 // mostLosses is the number of losses in the offsets topic that a story tells.
@@ -275,8 +282,8 @@ func (s *recordStory) early(m *sending) bool {
 		return false
 	}
 	s.lines[i].blame(inLog, m.producer)
-	s.why += ", because " + m.producer + " had not waited for other replicas (acks=1)"
-	s.should = advise(weakAcks, m.producer, "should have waited for all in-sync replicas (acks=all)")
+	s.because(whyAcks1, "%s, because %s had not waited for other replicas (acks=1)", s.why.text, m.producer)
+	s.should = advise(weakAcks, m.producer, "set acks=all on the producer")
 	s.blameSetting(m.producer, WeakAcks)
 	return true
 }

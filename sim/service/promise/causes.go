@@ -1,7 +1,6 @@
 package promise
 
 import (
-	"fmt"
 	"time"
 
 	"trial/checks/history"
@@ -20,14 +19,14 @@ func (s *recordStory) unordered(r Record) {
 	for _, x := range others {
 		s.sent(x)
 		if got := s.deliveries(Records{x}); len(got) > 0 {
-			s.tellDelivery(got[0].ClientEvent, "%s", x.place())
+			s.tellDelivery(got[0].ClientEvent, x.place(), "")
 		}
 	}
 	keys := ""
 	if r.Key == "" && others[0].Key == "" {
 		keys = " have no key, and"
 	}
-	s.fact("%v and %v have the same id. They%s are in different partitions, so Kafka keeps no order between them", r, others[0], keys)
+	s.fact(factUnordered, "%v and %v have the same id. They%s are in different partitions, so Kafka keeps no order between them", r, others[0], keys)
 }
 
 // loadEvents tells the events of the load during which the record was sent.
@@ -37,7 +36,7 @@ func (s *recordStory) loadEvents(r Record) {
 		isTold := event.Action == service.VariedRecord || event.Action == service.Transactions // by TellVaried and gaps
 		ofLoad := err == nil && service.IsEvent(event) && !service.Jumps(event) && !service.OfPlatform(event) && !service.IsShape(event)
 		if at := time.Duration(f.At); ofLoad && !isTold && at <= r.sent.at && r.sent.at <= at+time.Duration(event.For) {
-			s.tell(at, "the load changed: %s", f.Text)
+			s.tell(at, f.data(EvWorkload, ""), "the workload changed: %s", f.Text)
 			s.latest().ofLoad = true
 		}
 	}
@@ -55,11 +54,11 @@ func (s *recordStory) diverged(r Record) bool {
 		if old == nil || next == nil || next.Offset <= r.Offset {
 			continue
 		}
-		s.tell(old.At, "%s had read the partition up to offset %d", old.Machine, old.Offset)
-		s.tell(e.at, "%s became leader of %s-%d. Its log ended at offset %d, so new records got the offsets of lost ones", e.node, r.Topic, r.Partition, e.offset)
+		s.tell(old.At, EvReadUpTo.of(old), "%s had read the partition up to offset %d", old.Machine, old.Offset)
+		s.tell(e.at, e.data(EvElected), "%s became leader of %s-%d. Its log ended at offset %d, so new records got the offsets of lost ones", e.node, r.Topic, r.Partition, e.offset)
 		s.trail.skipped = true
-		s.act(atDelivery, next.Machine, next.At, "%s continued at offset %d", next.Machine, next.Offset)
-		s.jump = fmt.Sprintf("%s continued at offset %d, although an election had cut the log back to offset %d", next.Machine, next.Offset, e.offset)
+		s.act(atDelivery, next.Machine, next.At, EvPositioned.of(next), "%s continued at offset %d", next.Machine, next.Offset)
+		s.jump = reasonf(whyMissedTruncation, "%s kept its position although a leader election had truncated the log to offset %d", next.Machine, e.offset)
 		moved := s.last(next.At, func(x *ClientEvent) bool {
 			return x.Kind == history.Positioned && x.At > old.At && x.Offset != old.Offset+1
 		})
@@ -68,7 +67,7 @@ func (s *recordStory) diverged(r Record) bool {
 		}
 		restarted := s.next(old.At, func(x *ClientEvent) bool { return x.Kind == history.GroupOffset && x.At <= next.At }) != nil
 		if s.should.Cause == missedTruncation && !restarted { // its client knew the leader epoch of its position
-			s.should.Text = fmt.Sprintf("The client of %s should have noticed the truncation, and have gone back to offset %d (KIP-320)", next.Machine, e.offset)
+			s.should = advise(missedTruncation, next.Machine, "use a client that detects log truncation (KIP-320)")
 		} else {
 			s.blameReuse(r, e)
 		}

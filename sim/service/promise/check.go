@@ -75,6 +75,8 @@ type Check struct {
 
 	symptom  Symptom
 	headline string
+
+	affected, checked int // records
 }
 
 // missing reports whether the record of the failure has no effect.
@@ -184,7 +186,7 @@ func (b *Check) count(symptom Symptom, one, many string, wrong func(n int) bool,
 	if bad == 0 {
 		return false
 	}
-	b.symptom = symptom
+	b.symptom, b.affected, b.checked = symptom, bad, len(ids)
 	b.headline = fmt.Sprintf("%s: %v %s", b.Title, b.record, one)
 	if what := "acknowledged records"; bad > 1 {
 		if b.record.IsRequest() {

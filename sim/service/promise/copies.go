@@ -130,13 +130,14 @@ func (s *recordStory) delivered(d *delivery, subject Record) {
 		s.sent(d.record)
 	}
 	if !d.record.sent.txn.Uncommitted() || d.Committed {
-		s.tellDelivery(d.ClientEvent, "%s%s", what, s.asMember(d.Machine))
+		s.tellDelivery(d.ClientEvent, what, s.asMember(d.Machine))
 		return
 	}
-	s.tellDelivery(d.ClientEvent, "%s, so it does not read with isolation.level=read_committed", what)
+	s.tellDelivery(d.ClientEvent, what, " (uncommitted)")
 	s.latest().blame("", d.Machine)
-	s.because("%s has read %s from %s, because it lacks isolation.level=read_committed", d.Machine, d.record.place(), unfinished(d.record.sent.txn))
-	s.should = advise(readsUncommitted, d.Machine, "should have read only committed records (isolation.level=read_committed)")
+	s.latest().Data = s.latest().within(d.record.sent.txn)
+	s.because(whyReadUncommitted, "%s read %s from %s", d.Machine, d.record.place(), unfinished(d.record.sent.txn))
+	s.should = advise(readsUncommitted, d.Machine, "set isolation.level=read_committed")
 	s.blameSetting(d.Machine, ReadUncommitted)
 }
 
@@ -174,7 +175,7 @@ func (s *recordStory) follow(r Record) (last Record, stopped bool) {
 		}
 		next := later[i]
 		if got := cause(s.deliveries(Records{r}), Effect{At: next.sent.at, Machine: next.sent.producer}, nil); got != nil {
-			s.detail(got.At, "%s received %s", got.Machine, r.place())
+			s.detail(got.At, EvConsumed.of(got.ClientEvent), "%s consumed %s", got.Machine, r.place())
 		}
 		s.sent(next)
 		r, s.records = next, nil

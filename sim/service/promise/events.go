@@ -3,6 +3,7 @@ package promise
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -22,7 +23,8 @@ type Story struct {
 	Doubts []string // what the run does not show
 	Also   []string // further things that are wrong
 
-	releaseDoubt string // the doubt that the code can settle
+	releaseDoubt string          // the doubt that the code can settle
+	codes        map[string]Code // of Facts and Doubts, by their texts
 }
 
 // Event is something that has happened in a run.
@@ -30,6 +32,7 @@ type Event struct {
 	At    time.Duration
 	Text  string
 	Wrong bool // what the service did wrong, or where the record was lost
+	Data
 
 	step    Step   // of a wrong event that has lost the record
 	machine string // that has done a wrong event; "" for the brokers
@@ -148,6 +151,29 @@ func (s *Story) Remarks() []string {
 		}
 	}
 	return append(lines, xslices.Map(s.Also, func(text string) string { return "also " + text })...)
+}
+
+// Remark is a fact or a doubt.
+type Remark struct {
+	Code Code   `json:"code,omitempty"`
+	Text string `json:"text"`
+}
+
+// Coded returns the facts and the doubts with their codes. Those that other packages added have none.
+func (s *Story) Coded() (facts, doubts []Remark) {
+	coded := func(text string) Remark { return Remark{s.codes[text], text} }
+	if s.releaseDoubt != "" {
+		doubts = []Remark{{doubtInFlight, s.releaseDoubt}}
+	}
+	return xslices.Map(s.Facts, coded), append(doubts, xslices.Map(s.Doubts, coded)...)
+}
+
+// remark notes the code of a fact or a doubt, and returns its text. Copies of the story keep their codes.
+func (s *Story) remark(code Code, format string, args ...any) string {
+	text, codes := fmt.Sprintf(format, args...), map[string]Code{}
+	maps.Copy(codes, s.codes)
+	codes[text], s.codes = code, codes
+	return text
 }
 
 // When formats a time of a run, to the millisecond.

@@ -111,10 +111,10 @@ func (s *recordStory) clocks() {
 		}
 		at, end := time.Duration(f.At), f.At.Add(entry.For)
 		if service.SetsClock(entry) {
-			s.tell(at, "fault: %s", f.Text)
+			s.tell(at, f.data(EvFault, ""), "%s", faultLabel+f.Text)
 		} else {
 			jumps := run.JumpsOf(s.w.stage)
-			s.tell(at, "no record was sent until %s, and all clocks jumped by %s%s", When(time.Duration(end)), longTime(jumps.Until(end)-jumps.Until(f.At)),
+			s.tell(at, f.data(EvClockJump, ""), "no record was sent until %s, and all clocks jumped by %s%s", When(time.Duration(end)), longTime(jumps.Until(end)-jumps.Until(f.At)),
 				map[bool]string{true: ", to the last second of a month"}[entry.Action == service.MonthEnd])
 		}
 		s.latest().fault = &f
@@ -143,16 +143,16 @@ func (s *recordStory) expired() {
 	in := s.events[0].in
 	for _, x := range s.w.expiredOffsets {
 		if x.group == s.group && slices.ContainsFunc(x.partitions, func(p view.TP) bool { return p.Topic == in.Topic && int(p.Partition) == in.Number }) {
-			s.tell(x.at, "the offset of group %s for %s-%d expired, and %s deleted it (offsets.retention.minutes)", x.group, in.Topic, in.Number, x.node)
+			s.tell(x.at, EvExpired.by(x.node).group(x.group).in(in.Topic, in.Number), "the offset of group %s for %s-%d expired, and %s deleted it (offsets.retention.minutes)", x.group, in.Topic, in.Number, x.node)
 			break
 		}
 	}
 	if ids := s.w.expiredIDs; len(ids) > 0 {
-		s.tell(ids[0].at, "the transactional id %q expired, and %s deleted it (transactional.id.expiration.ms)", ids[0].id, ids[0].node)
+		s.tell(ids[0].at, EvExpired.by(ids[0].node), "the transactional id %q expired, and %s deleted it (transactional.id.expiration.ms)", ids[0].id, ids[0].node)
 	}
 	d := xslices.Find(s.w.deletions, func(d *Deletion) bool { return d.Partition == in && !d.Compaction })
 	jumps := func(f Fault) bool { return service.Jumps(faults.Fault{Action: f.Action()}) }
 	if d != nil && slices.ContainsFunc(s.faults, jumps) {
-		s.detail(d.At, "the records of %s-%d below offset %d were deleted (retention or DeleteRecords)", in.Topic, in.Number, d.Below)
+		s.detail(d.At, EvDeleted.by("").in(in.Topic, in.Number).offset(d.Below), "the records of %s-%d below offset %d were deleted (retention or DeleteRecords)", in.Topic, in.Number, d.Below)
 	}
 }

@@ -15,14 +15,14 @@ func (b *Check) Explain(w *Witness, faults Faults) *Failure { return b.explain(b
 func (b *Check) explain(s *recordStory) *Failure {
 	if b.symptom == Unmatched {
 		r := b.Records[0]
-		s.fact("an effect: %q", b.Effects[0].ID)
-		s.fact("a record:  %q of %v", r.ID(), r)
+		s.fact(factSampleEffect, "an effect: %q", b.Effects[0].ID)
+		s.fact(factSampleRecord, "a record:  %q of %v", r.ID(), r)
 	} else if b.record.Topic != "" {
 		s.records = b.Records
 		b.tell(s)
 	}
 	if n := s.w.Tap.Undecoded(); n > 0 {
-		s.fact("%s of clients could not be decoded, so records may be missing here", phrase.Count(n, "frame"))
+		s.fact(factUndecoded, "%s of clients could not be decoded, so records may be missing here", phrase.Count(n, "frame"))
 	}
 	return s.failure()
 }
@@ -58,6 +58,7 @@ func (b *Check) tell(s *recordStory) {
 func (s *recordStory) failure() *Failure {
 	b, trail := s.check, s.completeTrail()
 	f := &Failure{Kind: b.symptom, Promise: b.Title, Record: b.record, Headline: b.headline, Advice: s.should,
+		Affected: b.affected, Checked: b.checked,
 		check: b, group: s.group, work: s.work, trail: trail, steps: s.w.compounds.steps}
 	s.conclude(f)
 	f.Story = s.story()
@@ -71,7 +72,7 @@ func (s *recordStory) failure() *Failure {
 
 // failureOf returns a failure of a machine that concerns no record.
 func (s *recordStory) failureOf(machine string, kind Symptom, promise, headline string) *Failure {
-	return &Failure{Kind: kind, Promise: promise, Service: ServiceOf(machine), Replica: machine, Headline: promise + ": " + headline, Reason: s.why, Story: s.story()}
+	return &Failure{Kind: kind, Promise: promise, Service: ServiceOf(machine), Replica: machine, Headline: promise + ": " + headline, Reason: s.why.text, Code: s.why.code, Story: s.story()}
 }
 
 // recently is how long before a record a fault may have begun that affects it.
@@ -98,14 +99,14 @@ func (s *recordStory) unanswered(r Record) {
 	if r.isTransaction() || doneBy(s.writes(r, id), own.at) {
 		stored := s.stored(id)
 		if !stored && !s.hasAct() {
-			s.act(atRelease, server, accepted.At, "%s", accepted.Text)
+			s.act(atRelease, server, accepted.At, accepted.Data, "%s", accepted.Text)
 		}
 		return
 	}
-	s.act(atRelease, server, accepted.At, "%s", accepted.Text)
+	s.act(atRelease, server, accepted.At, accepted.Data, "%s", accepted.Text)
 	if early, others := s.tooEarly(r, own, s.firstEnd(server, r.sent.at), answer); early {
 		s.trail.Release.Early = true
-		s.should = advise(earlyRelease, server, "should have answered only when its work was durable%s", habit(others, "response"))
+		s.should, s.inFlight = evident(earlyRelease, server), others
 	} else {
 		s.doubtRelease(cmp.Or(server, "the service"), "response")
 	}

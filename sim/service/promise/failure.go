@@ -46,9 +46,15 @@ type Failure struct {
 	Headline string
 	// Caveats say why the service may not be to blame. They stand in the line of the headline.
 	Caveats []string
-	// Loss is "" unless a record has no effect. Reason is "" if the run shows none. Why joins them.
-	Loss   Loss
+	// Loss is "" unless a record has no effect.
+	Loss Loss
+	// Reason is the cause in words, and Code identifies it. Both are "" unless the run establishes one.
 	Reason string
+	Code   Code
+	// Expected and Actual are the values that the promise compared, or "".
+	Expected, Actual string
+	// Affected is the number of records that break a promise about effects, out of Checked. Both are 0 for other failures.
+	Affected, Checked int
 	// NamesBug says that the reason ends with a known bug of a library.
 	NamesBug bool
 	Story
@@ -63,17 +69,23 @@ type Failure struct {
 	ofLoss
 }
 
-// Advice says what a service should have done. It is zero unless the run proves its premise.
+// Advice says how to fix a service. It is zero unless the run proves its premise.
 type Advice struct {
-	Cause Cause // "" if several mistakes get this advice
-	Text  string
+	Cause Cause  // "" if several mistakes get this advice
+	Text  string // "" if it would add nothing to the reason
 
-	machine string // that should have done it
+	machine string // that should have acted otherwise
+	settled bool   // the story has found its mistake, so no later guess may replace it
 }
 
-// advise returns the advice for a machine, which is "" if it is not known. The format continues the sentence after its name.
+// advise returns the advice for a machine, which is "" if it is not known.
 func advise(cause Cause, machine, format string, args ...any) Advice {
-	return Advice{Cause: cause, machine: machine, Text: cmp.Or(machine, "The service") + " " + fmt.Sprintf(format, args...)}
+	return Advice{Cause: cause, machine: machine, Text: fmt.Sprintf(format, args...), settled: true}
+}
+
+// evident returns the advice for a mistake whose reason already says what to change.
+func evident(cause Cause, machine string) Advice {
+	return Advice{Cause: cause, machine: machine, settled: true}
 }
 
 // Text returns the headline, the cause and the whole story.
@@ -152,8 +164,8 @@ func (f *Failure) Trail() Trail { return f.trail }
 // Dropped adds what the code shows about a lost record: its machine has given it up after an error.
 func (f *Failure) Dropped() {
 	f.MetError()
-	if f.Advice.Text == "" {
-		f.Advice = advise("", f.trail.Machine, "should have tried again after the error, or have written the record to a dead-letter topic, or have ended before it went on")
+	if !f.Advice.settled {
+		f.Advice = advise("", f.trail.Machine, "retry after the error, send the record to a dead-letter topic, or exit without committing")
 	}
 }
 
@@ -161,14 +173,15 @@ func (f *Failure) Dropped() {
 func (f *Failure) MetError() {
 	f.releaseDoubt, f.stalled = "", false
 	if t := f.trail; t.Release != nil && (t.Tried == 0 || f.Loss == CommittedEarly) {
-		f.Loss, f.Reason = GivenUp, fmt.Sprintf("%s met an error in its work on the record, did not try it again, and %s", t.Machine, releaseVerbs[t.Release.Via])
+		f.Loss = GivenUp
+		f.because(reasonf(whyErrorThenCommit, "%s hit an error while processing the record, did not retry, and %s", t.Machine, releaseVerbs[t.Release.Via]))
 	}
 }
 
 // LeftPath adds what the code shows about a released record without any attempt: lines ran for it, and for no healthy record.
 func (f *Failure) LeftPath() {
-	if t := f.trail; t.Release != nil && t.Tried == 0 && f.Loss == GivenUp {
-		f.Reason = fmt.Sprintf("the code of %s took another path for it than for healthy records, and %s without its effect", t.Machine, releaseVerbs[t.Release.Via])
+	if t := f.trail; t.Release != nil && t.Tried == 0 && f.Loss == GivenUp && f.Code == whyNoOutput {
+		f.because(reasonf(whyOtherPath, "%s took a different code path for this record than for healthy ones, and %s", t.Machine, releaseVerbs[t.Release.Via]))
 	}
 }
 

@@ -35,11 +35,11 @@ func (s *recordStory) gaps(r Record) {
 		hasMarker := func(x Record) bool { return x.Topic == r.Topic && x.Partition == r.Partition && x.sent.txn != nil }
 		switch {
 		case action == service.DeleteRecords && d != nil:
-			s.tell(d.At, "the records of %s-%d below offset %d were deleted, as by retention", d.Topic, d.Number, d.Below)
+			s.tell(d.At, EvDeleted.by("").in(d.Topic, d.Number).offset(d.Below), "the records of %s-%d below offset %d were deleted, as by retention", d.Topic, d.Number, d.Below)
 		case action == service.Compaction && d != nil:
-			s.tell(d.At, "%s-%d was compacted below offset %d, so its offsets have gaps", d.Topic, d.Number, d.Below)
+			s.tell(d.At, EvCompacted.by("").in(d.Topic, d.Number).offset(d.Below), "%s-%d was compacted below offset %d, so its offsets have gaps", d.Topic, d.Number, d.Below)
 		case action == service.Transactions && slices.ContainsFunc(s.all, hasMarker):
-			s.tell(at, "the load changed: %s. Each ends with a marker, which takes an offset and is no record", f.Text)
+			s.tell(at, f.data(EvWorkload, ""), "the workload changed: %s. Each transaction marker takes up an offset", f.Text)
 			s.latest().ofLoad = true
 		}
 	}

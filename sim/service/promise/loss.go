@@ -26,10 +26,6 @@ const (
 	StillWaiting    Loss = "still-waiting"
 )
 
-var lossWords = map[Loss]string{NotStored: "not stored", AfterBrokerLoss: "skipped after a loss in the brokers", Skipped: "skipped by a position",
-	CommittedEarly: "committed before its work",
-	GivenUp:        "given up", LostInOutput: "lost in the output", StillWaiting: "still waiting"}
-
 // ofLoss has what a story finds out about a loss beside its place. The methods of Failure in why.go explain the fields.
 type ofLoss struct {
 	owes                    string
@@ -37,35 +33,34 @@ type ofLoss struct {
 	onlySend                *wiretap.Batch
 }
 
-// unknownCause stands where a run shows no reason.
-const unknownCause = "the run does not show the cause"
-
-// place returns where the record was lost, and a sentence with the reason.
-func (s *recordStory) place() (Loss, string) {
+// place returns where the record was lost, and the reason if the run establishes one.
+func (s *recordStory) place() (Loss, reason) {
 	t := &s.trail
 	wrong := *cmp.Or(xslices.Find(s.lines, func(e *Event) bool { return e.Wrong }), &Event{})
 	writes := s.writes(t.Record, t.ID)
 	isReceived := t.Record.IsRequest() || s.next(0, received(t.Record)) != nil
 	switch {
 	case wrong.step == inLog && (!isReceived || s.gone):
-		return NotStored, cmp.Or(s.why, wrong.Text)
-	case s.reuse != "":
+		return NotStored, s.why
+	case s.reuse.isKnown():
 		return AfterBrokerLoss, s.reuse
+	case t.Release == nil && wrong.Kind == EvNotRetried && !t.Kept:
+		return LostInOutput, s.notRetried(writes, "")
 	case t.Release == nil && (wrong.step == inLog || wrong.step == inStore || wrong.step == atOutput && !t.Kept):
-		return LostInOutput, cmp.Or(s.why, wrong.Text)
-	case t.skipped || s.jump != "":
-		return Skipped, cmp.Or(s.jump, wrong.Text)
+		return LostInOutput, cmp.Or(s.why, s.marked)
+	case t.skipped || s.jump.isKnown():
+		return Skipped, s.jump
 	case wrong.step == atRejection:
-		return GivenUp, wrong.Text
+		return GivenUp, s.why
 	case t.Release != nil:
 		isOfDead := func(w write) bool { return !w.done && s.firstEnd(w.machine, w.from) < t.From } // the record has come again since
 		return s.afterRelease(slices.DeleteFunc(writes, isOfDead))
 	case len(writes) > 0 && (!isReceived || s.isOvertaken()):
-		return LostInOutput, s.attempt(writes) + ", and no later attempt was seen"
+		return LostInOutput, s.notRetried(writes, "")
 	case isReceived && s.isOvertaken():
-		return GivenUp, fmt.Sprintf("%s received it and went on with later records, and no attempt for it was seen; %s", t.Machine, unknownCause)
+		return GivenUp, reason{}
 	case wrong.step == atDelivery:
-		return StillWaiting, wrong.Text
+		return StillWaiting, s.why
 	}
 	return StillWaiting, s.waiting(writes)
 }
@@ -73,41 +68,82 @@ func (s *recordStory) place() (Loss, string) {
 // isOvertaken reports whether a consumer without a group has finished later records. No commit shows that it has left one behind.
 func (s *recordStory) isOvertaken() bool { return s.group == "" && !s.check.missingToTheEnd() }
 
-var releaseVerbs = map[Medium]string{ByCommit: "committed an offset past it", ByAcknowledgement: "accepted it", ByResponse: "answered its request"}
+var (
+	releaseVerbs = map[Medium]string{ByCommit: "committed past the record", ByAcknowledgement: "accepted the record", ByResponse: "answered the request"}
+	earlyWords   = map[Medium]string{ByCommit: "committed before its work on the record was done",
+		ByAcknowledgement: "accepted the record before its work on it was done", ByResponse: "answered the request before its work on it was durable"}
+	releaseNouns = map[Medium]string{ByCommit: "commit", ByAcknowledgement: "acceptance", ByResponse: "response"}
+)
 
 // afterRelease classifies the loss of a record that was committed or acknowledged.
-func (s *recordStory) afterRelease(writes []write) (Loss, string) {
+func (s *recordStory) afterRelease(writes []write) (Loss, reason) {
 	t := &s.trail
-	machine := cmp.Or(t.Release.Machine, "the service")
-	released := fmt.Sprintf("%s %s at %s", machine, releaseVerbs[t.Release.Via], When(t.Release.At)) + s.occasion(writes)
+	machine, verb := cmp.Or(t.Release.Machine, "the service"), releaseVerbs[t.Release.Via]
 	if t.Record.isTransaction() {
-		return LostInOutput, "its SQL was committed, and has not led to the effect; " + unknownCause
+		return LostInOutput, reason{}
 	} else if len(writes) == 0 {
-		return s.withoutAttempt(machine, released)
+		return s.withoutAttempt(machine)
 	}
 	last := lastWrite(writes)
 	hadTime := t.Ended == 0 || last.to < t.Ended-lingering || slices.ContainsFunc(s.lines, func(e Event) bool { return e.step == atOutput })
 	switch {
 	case last.hasUsedKey():
-		return LostInOutput, "its call at " + When(last.from) + " had the Idempotency-Key of an earlier call for other data, so the endpoint did not execute it"
+		return LostInOutput, reasonf(whyKeyReused, "the call at %s had the Idempotency-Key of an earlier call for other data, so the endpoint did not execute it", When(last.from))
 	case s.should.Cause == noRewind:
-		return LostInOutput, "its output was in a transaction that was not committed, and " + released + " in a later one, without reading it again"
+		return LostInOutput, reasonf(whyNoRewind, "the output was in a transaction that was not committed, and %s %s in a later one, without reading it again", machine, verb)
 	case last.done && last.via == ByStatement && t.Marked:
-		return GivenUp, "a statement stored or passed it before it had its effect, and nothing gave it that effect afterwards"
+		return GivenUp, s.marked
 	case last.sending != nil && last.sending.acks == 0:
-		return LostInOutput, s.attempt(writes) + ", so its loss went unnoticed, and " + released
+		return LostInOutput, reasonf(whyAcks0, "%s sent the output with acks=0, so its loss went unnoticed, and %s %s", last.machine, machine, verb)
 	case t.Release.Early && (!hadTime || !last.failed):
-		return CommittedEarly, released + " while its work still went on" + s.interruption()
-	case last.done:
-		return LostInOutput, s.attempt(writes) + " and " + released + ", but the effect is missing; " + unknownCause
+		return CommittedEarly, s.releasedEarly(machine, writes)
+	case last.done: // what succeeded was not the missing effect, or something undid it
+		return LostInOutput, reason{}
 	case last.via == BySend && t.Release.Early:
-		return LostInOutput, released + " without waiting for the result of its output; " + s.attempt(writes) + ", and was not repeated"
+		return LostInOutput, reasonf(whyCommitBeforeAck, "%s %s without waiting for the output's ack; %s and was not retried", machine, verb, s.attempt(writes))
 	case last.via == BySend:
-		return LostInOutput, s.attempt(writes) + "; it was not repeated, and yet " + released
+		return LostInOutput, s.notRetried(writes, machine+" "+verb)
 	case !hadTime && last.to >= t.Release.At:
-		return CommittedEarly, released + "; " + s.attempt(writes) + s.interruption()
+		return CommittedEarly, s.releasedEarly(machine, writes)
 	}
-	return GivenUp, s.attempt(writes) + "; it was not repeated, and yet " + released
+	return GivenUp, s.notRetried(writes, machine+" "+verb)
+}
+
+// notRetried returns the reason for a loss after a last attempt that failed. released says what followed, or is "". A read, or a write
+// that changed nothing, was no such attempt: the service may have been right to go on.
+func (s *recordStory) notRetried(writes []write, released string) reason {
+	last, code := lastWrite(writes), whyAttemptDropped
+	if x := last.statement; last.done || x != nil && !last.failed && !isRolledBack(x) {
+		return reason{}
+	} else if last.via == BySend {
+		code = whySendDropped
+	}
+	if released != "" {
+		released = ", but " + released + " anyway"
+	}
+	return reasonf(code, "%s and was not retried%s", s.attempt(writes), released)
+}
+
+// isRolledBack reports whether a statement changed data, and the database undid that.
+func isRolledBack(x *wiretap.Statement) bool {
+	return x.Writes && x.Changed != 0 && !x.Declined && (x.UndoneBy != nil || x.Txn != nil && x.Txn.Ended > 0 && !x.Txn.Committed)
+}
+
+// releasedEarly returns the reason for a loss after a release during the work.
+func (s *recordStory) releasedEarly(machine string, writes []write) reason {
+	t := &s.trail
+	text := machine + " " + earlyWords[t.Release.Via] + s.occasion(writes)
+	if t.Ended > 0 && t.Machine == t.Release.Machine {
+		text += ", and then " + s.howEnded(t.Machine, t.Ended)
+	} else if t.Ended > 0 {
+		text += ", and " + t.Machine + " " + s.howEnded(t.Machine, t.Ended)
+	} else {
+		s.meanwhile()
+	}
+	if s.inFlight > 0 {
+		text += fmt.Sprintf(". Work on %s also continued after the %s", phrase.Count(s.inFlight, "other record"), releaseNouns[t.Release.Via])
+	}
+	return reason{whyEarlyCommit, text}
 }
 
 // occasion names what has directly preceded the release, or returns "".
@@ -124,29 +160,35 @@ func (s *recordStory) occasion(writes []write) string {
 	if len(before) > 0 && isRetried && lastWrite(before).failed {
 		return " (" + s.attempt(before) + ", and a retry was still to come)"
 	}
-	later := xslices.Filter(s.records, func(x Record) bool {
-		return x.Topic == r.Topic && x.Partition == r.Partition && x.Offset > r.Offset
-	})
-	if done := s.lastDone(later, at); done != "" && s.trail.Release.Early && !s.check.Untimed {
-		return " (when the later record " + done + " was finished)"
-	}
 	return ""
 }
 
 // withoutAttempt classifies such a loss if no send, call or statement for the record was seen.
-func (s *recordStory) withoutAttempt(machine, released string) (Loss, string) {
+func (s *recordStory) withoutAttempt(machine string) (Loss, reason) {
 	t := &s.trail
-	unseen := released + ", and no attempt to give it its effect was seen"
+	unseen := fmt.Sprintf("%s %s without attempting its %s", machine, releaseVerbs[t.Release.Via], s.effectNoun())
 	switch {
 	case t.Release.Early:
-		return CommittedEarly, released + ", before its work was finished" + s.interruption()
-	case t.Ended > 0 && t.Ended < t.Release.At+lingering:
-		return CommittedEarly, unseen + s.interruption() + "; the run does not show whether it was still in work or had been dropped"
+		return CommittedEarly, s.releasedEarly(machine, nil)
+	case t.Ended > 0 && t.Ended < t.Release.At+lingering: // the record may have been in flight, or dropped
+		return CommittedEarly, reason{}
 	case t.Ended == 0 && s.check.missingToTheEnd() && s.lastEffect(machine) < t.From+longIdle && s.gotFresh():
 		s.stalled = true
-		return CommittedEarly, unseen + "; " + machine + " still runs, but the later records of the partition have no effect either"
+		return CommittedEarly, reasonf(whyCommitThenStall, "%s; it is still running, but processed no later record of the partition either", unseen)
 	}
-	return GivenUp, unseen + ", although " + machine + " kept running" + s.meanwhile()
+	s.meanwhile()
+	if s.check.Output == "" && s.check.Untimed && len(s.unreadStores(machine)) > 0 { // Trial does not see its attempts
+		return GivenUp, reason{}
+	}
+	return GivenUp, reasonf(whyNoOutput, "%s, and kept running", unseen)
+}
+
+// effectNoun names what a record should have led to.
+func (s *recordStory) effectNoun() string {
+	if s.check.Output != "" {
+		return "output"
+	}
+	return "side effect"
 }
 
 // gotFresh reports whether the record or a later one of its partition was delivered without a delay. A service that skips old records
@@ -162,31 +204,24 @@ func (s *recordStory) gotFresh() bool {
 	})
 }
 
-// meanwhile returns a clause about a revocation during the work on the record, or about its late delivery, or "".
-func (s *recordStory) meanwhile() string {
+// meanwhile tells a revocation during the work on the record, or its late delivery. Neither need be the cause.
+func (s *recordStory) meanwhile() {
 	t := &s.trail
 	if e := s.revocation(t.Machine, t.From, t.Release.At+time.Second); e != nil {
-		return "; the partition was revoked from it at " + When(e.At)
+		s.fact(factRevoked, "the partition was revoked from %s at %s", t.Machine, When(e.At))
+	} else if age := t.From - t.Record.At; age > Heartbeats && t.Record.At > 0 {
+		s.fact(factOld, "the record was %v old at its delivery", age.Round(time.Second))
 	}
-	if age := t.From - t.Record.At; age > Heartbeats && t.Record.At > 0 {
-		return fmt.Sprintf("; the record was %v old at its delivery", age.Round(time.Second))
-	}
-	return ""
 }
 
-// interruption returns the end of a sentence about the end of the program that had the record, or "".
-func (s *recordStory) interruption() string {
-	t := &s.trail
-	if t.Ended == 0 {
-		return s.meanwhile()
+// howEnded says how the process of a machine ended at a time.
+func (s *recordStory) howEnded(machine string, at time.Duration) string {
+	if slices.ContainsFunc(s.check.Crashes, func(c Crash) bool { return c.Machine == machine && c.At == at }) {
+		return "exited"
+	} else if s.isStop(at) {
+		return "was told to shut down"
 	}
-	how := "a fault ended its process"
-	if slices.ContainsFunc(s.check.Crashes, func(c Crash) bool { return c.Machine == t.Machine && c.At == t.Ended }) {
-		how = "its process ended by itself"
-	} else if s.isStop(t.Ended) {
-		how = "its process got the signal to stop"
-	}
-	return ", and " + how + " at " + When(t.Ended)
+	return "was killed"
 }
 
 var attemptNouns = map[Medium]string{BySend: "send", ByCall: "call", ByStatement: "statement", 0: "effect"}
@@ -194,9 +229,13 @@ var attemptNouns = map[Medium]string{BySend: "send", ByCall: "call", ByStatement
 // attempt describes the last one of some attempts to give a record its effect.
 func (s *recordStory) attempt(writes []write) string {
 	last := lastWrite(writes)
-	subject := "its " + attemptNouns[last.via]
-	if n := xslices.Count(writes, func(w write) bool { return w.via == last.via }); n > 1 {
-		subject = "the last of its " + phrase.Count(n, attemptNouns[last.via])
+	noun, to := attemptNouns[last.via], ""
+	if last.via == BySend {
+		to = " to " + last.topic
+	}
+	subject := "the " + noun + to
+	if n := xslices.Count(writes, func(w write) bool { return w.via == last.via && w.topic == last.topic }); n > 1 {
+		subject = "the last of " + phrase.Count(n, noun) + to
 	}
 	return subject + " at " + When(last.from) + " " + s.resultOf(last)
 }
@@ -212,9 +251,11 @@ func (s *recordStory) resultOf(w write) string {
 	case w.statement != nil && w.statement.Err != "":
 		return "failed (" + s.shorten(w.statement.Err, longestError) + ")"
 	case w.status != 0:
-		return fmt.Sprint("got the status ", w.status)
+		return fmt.Sprint("got HTTP ", w.status)
 	case w.failed:
 		return "got no response"
+	case w.statement != nil && isRolledBack(w.statement):
+		return "was rolled back"
 	}
 	return "left no committed change"
 }

@@ -100,15 +100,15 @@ func (s *recordStory) kept(r Record, got *ClientEvent) {
 	s.trail.Kept = true
 	s.hit(got.Machine, got.At, forever)
 	s.crashed(got.Machine, got.At, forever)
-	s.revoked(got.Machine, got.At, forever, "")
+	s.revoked(got.Machine, got.At, forever)
 	s.thrownOut(got.Machine, got.At, forever)
 	if s.group != "" {
-		s.tell(got.At, "no member has committed an offset above %d since", r.Offset)
+		s.tell(got.At, EvNotCommitted.by("").group(s.group).record(r), "no member has committed an offset above %d since", r.Offset)
 		s.latest().aside = true
 	}
 	s.standsStill(got.Machine, got.At)
 	if stores := s.unreadStores(got.Machine); len(stores) > 0 {
-		s.doubt("what %s has kept of it in %s", got.Machine, phrase.List(stores, "or"))
+		s.doubt(doubtStored, "what %s stored for the record in %s", got.Machine, phrase.List(stores, "or"))
 	}
 }
 
@@ -121,40 +121,38 @@ func (s *recordStory) passed(r Record, got, commit *ClientEvent) {
 	}
 	s.hit(commit.Machine, got.At, end)
 	s.crashed(commit.Machine, got.At, end)
-	did := fmt.Sprintf("%s committed offset %d", commit.Machine, commit.Offset)
+	did, d := fmt.Sprintf("%s committed offset %d", commit.Machine, commit.Offset), EvCommitted.of(commit)
 	isStored := slices.ContainsFunc(s.statementsWith(id), func(x *wiretap.Statement) bool { return x.Took() && x.Txn.Ended <= own.at })
 	if commit.Done == 0 && (next == nil || next.Offset < commit.Offset) {
 		did = fmt.Sprintf("%s sent a commit of offset %d, and did not learn the result", commit.Machine, commit.Offset)
-	} else if !isStored {
-		did += fmt.Sprintf(", so the group does not read %s again", r.place())
 	}
 	release := s.blameCommit(got, commit)
 	s.trail.Machine, s.trail.From, s.trail.To, release.Blamed = got.Machine, got.At, commit.At, !isStored
 	if isStored {
-		s.tell(own.at, "%s", did) // the statements tell what has become of it
+		s.tell(own.at, d, "%s", did) // the statements tell what has become of it
 		s.stored(id)
 		return
 	}
 	interrupted := min(end, s.firstEnd(commit.Machine, got.At))
 	if s.aborted(id, got, commit, interrupted) {
-		s.act(atRelease, commit.Machine, own.at, "%s. That was in a later transaction", did)
-		s.should = advise(noRewind, commit.Machine, "should have gone back to its committed offsets, because the transaction with the output of %s was not committed", r.place())
+		s.act(atRelease, commit.Machine, own.at, d, "%s in a later transaction", did)
+		s.should = advise(noRewind, commit.Machine, "after an abort, seek back to the committed offsets before consuming more")
 	} else if last, ok := s.abandoned(r, commit.Machine, got.At, interrupted); ok {
 		release.Blamed = false
-		s.act(atRelease, commit.Machine, own.at, "%s%s", did, s.doneAtTheEnd(r, commit))
+		s.act(atRelease, commit.Machine, own.at, d, "%s%s", did, s.doneAtTheEnd(r, commit))
 		s.ranOn(last)
 	} else if early, others := s.tooEarly(r, own, interrupted, s.commitsOf(r.Topic)); early {
 		release.Early = true
-		s.act(atRelease, commit.Machine, own.at, "%s%s", did, s.doneAt(r, commit)+s.regular(commit))
-		s.should = advise(earlyRelease, commit.Machine, "should have committed at most offset %d, because %s was not finished%s", r.Offset, r.place(), habit(others, "commit"))
+		s.act(atRelease, commit.Machine, own.at, d, "%s%s", did, s.doneAt(r, commit)+s.regular(commit))
+		s.should, s.inFlight = evident(earlyRelease, commit.Machine), others
 	} else {
-		s.act(atRelease, commit.Machine, own.at, "%s%s", did, s.doneAtTheEnd(r, commit))
+		s.act(atRelease, commit.Machine, own.at, d, "%s%s", did, s.doneAtTheEnd(r, commit))
 		if !doneBy(s.writes(r, id), own.at) {
 			s.doubtRelease(got.Machine, "commit")
 		}
 	}
-	if next != nil && (next.Offset == commit.Offset || s.should.Text != "") {
-		s.tell(next.At, "%s began to read the partition at offset %d", next.Machine, next.Offset)
+	if next != nil && (next.Offset == commit.Offset || s.should.settled) {
+		s.tell(next.At, EvPositioned.of(next), "%s resumed at offset %d", next.Machine, next.Offset)
 	}
 	s.revokedAtCommit(got, commit, next)
 	s.thrownOut(commit.Machine, got.At, end)
@@ -202,20 +200,24 @@ func (s *recordStory) missing(r Record) bool {
 		if held == nil || held.Offset > r.Offset || s.next(0, beyond) != nil {
 			return false
 		}
-		s.act(atDelivery, held.Machine, max(held.At, r.At), "%s waits for the end of a transaction that is open at offset %d (isolation.level=read_committed)", held.Machine, held.Offset)
+		s.act(atDelivery, held.Machine, max(held.At, r.At), EvBlocked.of(held), "%s is blocked at offset %d", held.Machine, held.Offset)
+		s.because(whyOpenTransaction, "%s waits for the end of a transaction that is open at offset %d (isolation.level=read_committed)", held.Machine, held.Offset)
 		return true
 	}
 	began := s.last(over.At, func(e *ClientEvent) bool { return e.Kind == history.Positioned && e.Machine == over.Machine })
 	if began == nil || began.Offset > r.Offset || r.Offset < 0 {
 		return false
 	}
-	why := ""
+	s.act(inLog, "", over.At, EvNotInLog.of(over).offset(r.Offset), "%s read past offset %d without receiving it", over.Machine, r.Offset)
+	s.because(whyNotInLog, "the record was no longer in the log when %s fetched its offset", over.Machine)
+	isCompacted := slices.ContainsFunc(s.w.deletions, func(d Deletion) bool {
+		return d.Compaction && d.At <= over.At && d.Topic == r.Topic && d.Number == r.Partition && r.Offset < d.Below
+	})
 	if i := slices.IndexFunc(s.all, func(x Record) bool {
 		return x.Topic == r.Topic && x.Partition == r.Partition && x.Key == r.Key && x.Offset > r.Offset && x.sent.at < over.At
-	}); i >= 0 && r.Key != "" && over.Offset > r.Offset {
-		why = fmt.Sprintf(". Compaction removes it, because %s has the same key", s.all[i].place())
+	}); i >= 0 && isCompacted {
+		s.why.text += fmt.Sprintf(". Compaction removed it, because %s has the same key", s.all[i].place())
 	}
-	s.act(inLog, "", over.At, "%s read past offset %d, but the log did not have the record anymore%s", over.Machine, r.Offset, why)
 	return true
 }
 
@@ -243,11 +245,11 @@ func (s *recordStory) doneAt(r Record, commit *ClientEvent) string {
 	all := s.covered(r, commit)
 	switch done := s.lastDone(all, commit.At); {
 	case len(all) <= 1 || s.check.Untimed:
-		return ". At that time it was not finished"
+		return ""
 	case done != "":
-		return fmt.Sprintf(". At that time %s was not finished, but %s was", r.place(), done)
+		return fmt.Sprintf(" (the later record %s was done)", done)
 	}
-	return fmt.Sprintf(". At that time none of the %d records from offset %d on was finished", len(all), r.Offset)
+	return fmt.Sprintf(" (none of the %d records from offset %d on was done)", len(all), r.Offset)
 }
 
 // doneAtTheEnd says whether the later records that a commit has passed have their effects.
@@ -257,9 +259,9 @@ func (s *recordStory) doneAtTheEnd(r Record, commit *ClientEvent) string {
 	case len(all) <= 1:
 		return ""
 	case done != "":
-		return fmt.Sprintf(". The later record %s has its effect", done)
+		return fmt.Sprintf(" (the later record %s was processed)", done)
 	}
-	return fmt.Sprintf(". None of the %d records from offset %d on has an effect", len(all), r.Offset)
+	return fmt.Sprintf(" (none of the %d records from offset %d on was processed)", len(all), r.Offset)
 }
 
 // regular says how often a machine commits, if it does so at regular times. The frames do not show whether
@@ -277,7 +279,7 @@ func (s *recordStory) regular(commit *ClientEvent) string {
 		last = e.At
 	}
 	if every := rhythm(gaps); every > 0 {
-		return fmt.Sprintf(". It commits every %v", every)
+		return fmt.Sprintf("; it commits every %v", every)
 	}
 	return ""
 }
@@ -309,7 +311,7 @@ func (s *recordStory) unread(r Record) {
 	if owner == nil {
 		return
 	}
-	s.tell(owner.At, "%s was the last member that got %s-%d", owner.Machine, r.Topic, r.Partition)
+	s.tell(owner.At, EvAssigned.of(owner), "%s was the last member to be assigned %s-%d", owner.Machine, r.Topic, r.Partition)
 	s.latest().aside = true
 	s.work, s.trail.Kept = work{owner.Machine, max(owner.At, r.At-recently), forever}, true
 	s.hit(owner.Machine, max(owner.At, r.At-recently), forever)
@@ -317,7 +319,7 @@ func (s *recordStory) unread(r Record) {
 	s.thrownOut(owner.Machine, owner.At, forever)
 	s.standsStill(owner.Machine, r.At)
 	if g := s.w.groups[s.group]; g.rebalancing > 0 && len(g.members) > 0 {
-		s.tell(g.rebalancing, "group %s began a rebalance, which has not ended", s.group)
+		s.tell(g.rebalancing, EvRebalance.by("").group(s.group), "group %s began a rebalance, which never finished", s.group)
 	}
 }
 

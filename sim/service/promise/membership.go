@@ -17,7 +17,7 @@ func ignoredHeartbeats(tap *wiretap.Tap, machine string) []Event {
 	var s recordStory
 	for _, e := range tap.RefusedHeartbeats(machine) {
 		if n := len(e.Times); n >= fewest {
-			s.tell(e.Times[0], "%s got %s for this and %d later heartbeats, and did not join its group again", machine, wire.ErrorName(e.Code), n-1)
+			s.tell(e.Times[0], errorData(e, n), "%s got %s for this and %d later heartbeats, and did not join its group again", machine, wire.ErrorName(e.Code), n-1)
 		}
 	}
 	return s.lines

@@ -35,14 +35,14 @@ func KilledByBacklog(kills []Crash, all Faults) *Failure {
 		switch {
 		case at < begun-lingering || at > first.At:
 		case service.IsEvent(faults.Fault{Action: f.Action()}):
-			s.tell(at, "the load changed: %s", f.Text)
+			s.tell(at, f.data(EvWorkload, ""), "the workload changed: %s", f.Text)
 		default:
-			s.tell(at, "fault: %s", f.Text)
+			s.tell(at, f.data(EvFault, ""), "%s", faultLabel+f.Text)
 		}
 	}
-	s.tell(first.At, "%s ended: %s", first.Machine, first.Why)
+	s.exited(first)
 	if n := len(kills) - 1; n > 0 {
-		s.tell(kills[n].At, "it had been killed there %s", phrase.Count(n, "more time"))
+		s.tell(kills[n].At, repeats(n, EvExited), "it had been killed there %s", phrase.Count(n, "more time"))
 	}
 	return s.failureOf(first.Machine, OutOfMemory, WithinMemory, first.Machine+" was killed at its memory limit after a burst of large records")
 }

@@ -35,7 +35,7 @@ func (s *recordStory) overwritten(older, newer Record, word string) {
 	for i, r := range []Record{newer, older} {
 		s.sent(r)
 		for _, d := range s.deliveries(Records{r}) {
-			s.tellDelivery(d.ClientEvent, "%s", r.place())
+			s.tellDelivery(d.ClientEvent, r.place(), "")
 			s.hit(d.Machine, d.At, forever)
 			s.work = work{d.Machine, d.At, forever}
 			b.at = append(b.at, Effect{At: d.At, Machine: d.Machine})
@@ -52,7 +52,7 @@ func (s *recordStory) overwritten(older, newer Record, word string) {
 			} else if last != nil && x.Sent > last.Sent {
 				s.latest().blame("", x.Machine)
 				s.blameStatement(x, "the statement with the older values")
-				s.because("%s sent the older values after %s had sent the newer ones", x.Machine, last.Machine)
+				s.because(whyStaleOverwrite, "%s overwrote the row with older values after %s had written the newer ones", x.Machine, last.Machine)
 			}
 		}
 	}

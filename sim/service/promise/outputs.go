@@ -1,6 +1,7 @@
 package promise
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -27,8 +28,10 @@ func (s *recordStory) written(r Record) bool {
 	last := attempts[len(attempts)-1]
 	s.attempts(attempts)
 	if last.acked() && last.sent.batch != nil && last.sent.batch.Reused() {
-		s.act(atOutput, last.sent.producer, last.sent.answered, "%s used the sequence number of this batch for other records, too. A broker acknowledges both batches, and stores only the first", last.sent.producer)
-		s.should = Advice{Cause: reusedSequence, Text: "the client library of " + last.sent.producer + " should have given each batch its own sequence numbers"}
+		who := last.sent.producer
+		s.act(atOutput, who, last.sent.answered, EvReusedSequence.by(who).record(last), "%s had already used this batch's sequence number", who)
+		s.because(whyReusedSequence, "%s's client library gave two batches the same sequence number. A broker acknowledges both batches, and stores only the first", who)
+		s.should = evident(reusedSequence, "")
 		return true
 	}
 	if !last.acked() {
@@ -45,7 +48,7 @@ func (s *recordStory) attempts(all Records) {
 	last := len(all) - 1
 	s.sent(all[0])
 	if last > 1 {
-		s.tell(all[1].sent.at, "%s followed, until %s", phrase.Count(last-1, "more attempt"), When(all[last-1].sent.at))
+		s.tell(all[1].sent.at, repeats(last-1, EvProduced), "%s followed, until %s", phrase.Count(last-1, "more attempt"), When(all[last-1].sent.at))
 	}
 	s.sent(all[last])
 }
@@ -55,12 +58,12 @@ func (s *recordStory) unwritten() {
 	if s.check.Output == "" {
 		return
 	}
-	s.fact("no machine sent a record with its id to %s", s.check.Output)
+	s.fact(factNoOutput, "no machine sent a record with its id to %s", s.check.Output)
 	w := s.work
 	for _, x := range s.all {
 		if m := x.sent; x.Topic == s.check.Output && m.producer == w.machine && m.outcome != history.OK && m.at <= min(w.to, w.from+recently) && m.end() >= w.from && m.acks != 0 {
 			s.sent(x)
-			s.latest().Text += ". That is the output of another record"
+			s.latest().Text += ", for another record"
 			s.during(m.broker, m.at, m.at)
 			return
 		}
@@ -85,9 +88,9 @@ func (s *recordStory) unacknowledged(last Record, since time.Duration) {
 		return x.Topic == last.Topic && x.Partition == last.Partition && x.sent.producer == m.producer && x.acked() && m.end() <= x.sent.at && x.sent.at < ended
 	})
 	if i >= 0 {
-		s.act(atOutput, m.producer, s.all[i].sent.at, "%s had given that output up: without a restart it went on with %s, and never sent the output again", m.producer, s.all[i].place())
+		s.act(atOutput, m.producer, s.all[i].sent.at, EvNotRetried.by(m.producer).record(s.all[i]), "%s moved on to %s without resending that output", m.producer, s.all[i].place())
 	} else if ended == forever && m.end() != forever && (!repeated || m.end()+recently < s.now) { // or else it may still be trying
-		s.act(atOutput, m.producer, m.end(), "%s never sent that output again, although no fault or crash ended it", m.producer)
+		s.act(atOutput, m.producer, m.end(), EvNotRetried.by(m.producer), "%s kept running, and never sent that output again", m.producer)
 	} else {
 		return
 	}
@@ -109,7 +112,7 @@ func (s *recordStory) aborted(id string, got, commit *ClientEvent, end time.Dura
 		return false
 	}
 	if m.txn.State == wiretap.TxnAborted {
-		s.tell(m.txn.Ended, "%s aborted the transaction of that output", m.producer)
+		s.tell(m.txn.Ended, EvTxnEnd.by(m.producer).within(m.txn), "%s aborted the transaction of that output", m.producer)
 	}
 	return true
 }
@@ -121,7 +124,7 @@ func (s *recordStory) openTxn(m *sending) {
 	}
 	coordinator, _, _ := strings.Cut(m.txn.Coordinator, ":")
 	if coordinator != "" && s.during(coordinator, m.at, max(m.at, m.txn.Asked)) {
-		s.fact("%s was the last transaction coordinator that %s had used before this transaction", coordinator, m.producer)
+		s.fact(factCoordinator, "%s was the last transaction coordinator that %s had used before this transaction", coordinator, m.producer)
 	}
 }
 
@@ -136,13 +139,13 @@ func (s *recordStory) txnCommit(output Record) (late bool) {
 	if m.txn.State != wiretap.TxnCommitted {
 		at, text = m.txn.Asked, m.producer+" asked to commit the transaction of "+output.place()+", and did not learn the result"
 	}
-	now := s.owner(m.txn.Asked)
+	now, d := s.owner(m.txn.Asked), EvTxnEnd.by(m.producer).record(output).within(m.txn)
 	if !s.owned(m.producer, m.at) || now.Machine == m.producer || now.shared {
-		s.tell(at, "%s", text)
+		s.tell(at, d, "%s", text)
 		return false
 	}
-	s.act("", m.producer, at, "%s, although group %s had given the partition to %s at %s", text, s.group, now.Machine, When(now.At))
-	s.because("%s", s.latest().Text)
+	s.act("", m.producer, at, d, "%s", text)
+	s.because(whyZombieCommit, "%s committed its transaction although group %s had given the partition to %s at %s", m.producer, s.group, now.Machine, When(now.At))
 	return true
 }
 
@@ -167,38 +170,35 @@ func (s *recordStory) calls(r Record) {
 	all := s.callsFor(r.ID())
 	effects, failed := xslices.Filter(all, func(c Call) bool { return c.Effect }), xslices.Filter(all, func(c Call) bool { return c.Status/100 != 2 })
 	switch repeated := len(effects) > 1 && s.check.symptom == Repeated; {
-	case repeated && effects[0].Key == "" && effects[1].Key == "" && s.should.Text == "":
-		s.should = advise(notIdempotent, effects[1].Machine, "should have sent one Idempotency-Key in all calls for %s, but they have none", r.place())
+	case repeated && effects[0].Key == "" && effects[1].Key == "" && !s.should.settled:
+		s.should = advise(notIdempotent, effects[1].Machine, "send the same Idempotency-Key with every call for a record; the calls for %s had none", r.place())
 	case repeated && effects[0].Key != effects[1].Key:
-		s.should = advise(changingKey, effects[1].Machine, "should have sent the same Idempotency-Key in each call for %s, but the keys differ", r.place())
+		s.should = advise(changingKey, effects[1].Machine, "send the same Idempotency-Key with every call for a record; the calls for %s had different keys", r.place())
 	}
 	if last := len(failed) - 1; last >= 0 {
 		s.failedCall(failed[0])
 		if last > 1 {
-			s.tell(failed[1].At, "%s failed, until %s", phrase.Count(last-1, "more call"), When(failed[last-1].At))
+			s.tell(failed[1].At, repeats(last-1, EvCall), "%s failed, until %s", phrase.Count(last-1, "more call"), When(failed[last-1].At))
 		}
 		s.failedCall(failed[last])
 	}
 	switch {
 	case s.check.Calls == nil || !s.check.missing() || len(effects) > 0:
 	case len(all) == 0:
-		s.fact("the endpoint got no call for it")
+		s.fact(factNoCall, "the endpoint got no call for it")
 	default:
-		s.fact("the endpoint got no call for it after %s", When(all[len(all)-1].At))
+		s.fact(factNoLaterCall, "the endpoint got no call for it after %s", When(all[len(all)-1].At))
 	}
 }
 
 func (s *recordStory) failedCall(c Call) {
-	did := "refused the call"
+	d := Data{Kind: EvCall, Machine: c.Machine, Status: c.Status, Executed: c.Effect, Outcome: noResponse}
+	result := "no response"
+	if c.Status != 0 {
+		result, d.Outcome = fmt.Sprint("HTTP ", c.Status), rejected
+	}
 	if c.Effect {
-		did = "executed the call, but responded"
+		result += ", although the call was executed"
 	}
-	switch {
-	case c.Status != 0:
-		s.tell(c.At, "%s called the endpoint for it, which %s with status %d", c.Machine, did, c.Status)
-	case c.Effect:
-		s.tell(c.At, "%s called the endpoint for it, which executed the call, but never responded", c.Machine)
-	default:
-		s.tell(c.At, "%s called the endpoint for it, which never responded", c.Machine)
-	}
+	s.tell(c.At, d, "%s called the endpoint and got %s", c.Machine, result)
 }

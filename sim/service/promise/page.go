@@ -173,7 +173,7 @@ func (p *Page) story(rec *recording.Recording) explain.Story {
 	faults := p.Faults
 	for _, e := range faults[max(0, len(faults)-mostSteps):] {
 		for _, x := range p.Steps.Shown(e) {
-			s.Steps = append(s.Steps, explain.Step{At: x.At, Text: "fault: " + x.Text})
+			s.Steps = append(s.Steps, explain.Step{At: x.At, Text: faultLabel + x.Text})
 		}
 	}
 	s.Steps = append(s.Steps, explain.Step{At: p.At, Text: first, Wrong: true})

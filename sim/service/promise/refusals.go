@@ -39,7 +39,7 @@ func (s *recordStory) refusals(w work) {
 			if x.AfterItsEffect(q.Error) {
 				text += ", after the request had its effect"
 			}
-			s.tell(at, "%s", text)
+			s.tell(at, Data{Kind: EvInjected, Machine: x.Client, Peer: q.Broker, API: fmt.Sprint(x.API), Error: fmt.Sprint(q.Error), Topic: x.Fault.Topic, Executed: x.AfterItsEffect(q.Error)}, "%s", text)
 			break
 		}
 	}

@@ -24,11 +24,11 @@ func (s *recordStory) misplaced(b *Check) {
 			}
 			if s.about(got.record); got.record.place() != r.place() {
 				s.sent(got.record)
-				s.latest().Text += ". That is a copy of " + r.place()
+				s.latest().Text += ", a copy of " + r.place()
 			}
 			r = got.record
-			s.tellDelivery(got.ClientEvent, "%s%s", r.place(), s.asMember(got.Machine))
-			s.revoked(got.Machine, got.At, x.At, "")
+			s.tellDelivery(got.ClientEvent, r.place(), s.asMember(got.Machine))
+			s.revoked(got.Machine, got.At, x.At)
 			s.thrownOut(got.Machine, got.At, to)
 		}
 		if attempts := xslices.Filter(s.outputs(id), func(a Record) bool { return a.sent.at <= x.At }); slices.ContainsFunc(attempts, func(a Record) bool { return !a.acked() }) {
@@ -44,20 +44,19 @@ func (s *recordStory) misplaced(b *Check) {
 		if x.Machine != "" {
 			did = x.Machine + " processed " + r.place()
 			if now := s.owner(x.At); now != nil && now.Machine != x.Machine && !now.shared && s.owned(x.Machine, x.At) {
-				did += ", although it had lost the partition to " + now.Machine
 				late = x.Machine
-				s.because("%s", did)
-				s.should = advise(worksAfterLoss, x.Machine, "should have stopped its work on %s-%d when it lost the partition", r.Topic, r.Partition)
+				s.because(whyLateWork, "%s, although it had lost the partition to %s", did, now.Machine)
+				s.should = advise(worksAfterLoss, x.Machine, "stop processing a partition's records when it is revoked or lost")
 			}
 		}
-		s.tellFrom(origin{effectLog, x.n}, x.At, "%s", did)
+		s.tellFrom(origin{effectLog, x.n}, x.At, EvProcessed.by(x.Machine).record(r), "%s", did)
 		if i == 0 {
 			s.latest().blame("", x.Machine)
 		}
 	}
 	if s.shares() {
-		s.because("a share group gives the records of one key to its members in any order")
-		s.should = advise(orderInShareGroup, "", "should read as a consumer group. A share group keeps no order, also for records with the same key")
+		s.because(whyShareOrder, "a share group delivers records in any order, even those with the same key")
+		s.should = advise(orderInShareGroup, "", "use a consumer group")
 		return
 	}
 	s.owners(min(b.at[0].At, b.at[1].At)-time.Minute, to, late)
@@ -68,12 +67,14 @@ func (s *recordStory) overtaken(b *Check) {
 	early, other := b.record, *b.before
 	switch failed := s.firstFailure(other, b.at[1].At); {
 	case early.Offset < other.Offset:
-		s.because("%s got an effect after the later record %s%s", early.place(), other.place(), s.firstFailure(early, b.at[0].At))
+		if own := s.firstFailure(early, b.at[0].At); own != "" {
+			s.because(whyRetryOvertaken, "%s overtook the retry of %s%s", other.place(), early.place(), own)
+		}
 	case b.at[1].n < b.at[0].n: // the record between them has had its effect earlier
 	case failed != "":
-		s.because("%s overtook the retry of %s%s", early.place(), other.place(), failed)
+		s.because(whyRetryOvertaken, "%s overtook the retry of %s%s", early.place(), other.place(), failed)
 	case b.at[0].Machine != "" && b.at[0].Machine == b.at[1].Machine:
-		s.because("%s itself made the effect of %s before that of %s, for which no attempt had failed", b.at[0].Machine, early.place(), other.place())
+		s.because(whyOutOfOrder, "%s processed %s before %s, although no attempt had failed", b.at[0].Machine, early.place(), other.place())
 	}
 }
 
@@ -96,7 +97,7 @@ func (s *recordStory) owners(from, to time.Duration, late string) {
 			continue
 		}
 		if before = e.Machine; e.At >= from {
-			s.detail(e.At, "group %s assigned %s-%d to %s", s.group, e.in.Topic, e.in.Number, e.Machine)
+			s.detail(e.At, EvAssigned.of(e), "group %s assigned %s-%d to %s", s.group, e.in.Topic, e.in.Number, e.Machine)
 			if late == "" || late == e.Machine {
 				s.hit(e.Machine, from, to)
 			}

@@ -24,7 +24,7 @@ func (s *recordStory) repeated(b *Check) {
 		}
 	}
 	if len(own) > 1 && own[0].acked() && own[1].acked() {
-		s.because("%s and %s have the same id", own[0].place(), own[1].place())
+		s.because(whySameID, "%s and %s have the same id", own[0].place(), own[1].place())
 	}
 	// The story follows the deliveries. A zombie has the first delivery, but may have the second effect.
 	early, later := first, second
@@ -49,13 +49,13 @@ func (s *recordStory) repeated(b *Check) {
 		}
 	}
 	s.trail.Machine, s.trail.From, s.trail.To = s.work.machine, s.work.from, second.At
-	blamed := again.brokerLoss != "" || s.blameLowCommit(b.record, again) || s.blameRevocation(b.record, early, again)
+	blamed := again.brokerLoss.isKnown() || s.blameLowCommit(b.record, again) || s.blameRevocation(b.record, early, again)
 	if !blamed {
 		s.blameEffect(b.record, second, cause(all, second, nil), "the second effect")
 	}
 	late := first.record != nil && s.txnCommit(*first.record)
 	if b.Untimed && second.record == nil {
-		s.tell(second.At, "the %s have it %d times", b.Name, len(b.at))
+		s.tell(second.At, EvProcessed.by("").count(len(b.at)), "the %s have it %d times", b.Name, len(b.at))
 	} else {
 		s.did(first, b.Name, "first") // after a delivery at the same time
 		s.did(second, b.Name, "second")
@@ -68,9 +68,9 @@ func (s *recordStory) repeated(b *Check) {
 		late = secondLate
 	}
 	written := slices.DeleteFunc(own, func(r Record) bool { return r.sent.outcome != history.OK })
-	if again.brokerLoss != "" {
-		s.because("%s, so the group read the record again", again.brokerLoss)
-	} else if s.should.Text == "" && len(written) == 1 && b.record.Offset >= 0 {
+	if again.brokerLoss.isKnown() {
+		s.because(again.brokerLoss.code, "%s, so the group read the record again", again.brokerLoss.text)
+	} else if !s.should.settled && len(written) == 1 && b.record.Offset >= 0 {
 		s.should = s.againstRepetition(b.record, early, later, again, late)
 		s.blameLateOffsets(b.record, early, later, again)
 	}
@@ -90,7 +90,7 @@ type redelivery struct {
 	*ClientEvent
 	lookup      *ClientEvent // the response with the committed offset from which the machine began, or nil
 	revocation  *ClientEvent // of the partition from the first receiver, if that could have committed and has not tried to
-	brokerLoss  string       // how a loss in the brokers made the group go back, or ""
+	brokerLoss  reason       // how a loss in the brokers made the group go back, if one did
 	uncommitted bool         // no offset above the record was committed by then
 }
 
@@ -112,44 +112,46 @@ func (s *recordStory) againstRepetition(r Record, first, second Effect, again re
 	}
 	if first.record == nil || second.record == nil {
 		if overtaken && again.ClientEvent != nil {
-			return advise(notIdempotent, who, "should have given %s no effect, because %s had given it one in the meantime", r.place(), second.Machine)
+			return advise(notIdempotent, who, deduplicate+"; %s had processed %s in the meantime", second.Machine, r.place())
 		}
 		if again.ClientEvent == nil || !doneBy(s.writes(r, r.ID()), again.At) {
 			return Advice{}
 		}
-		return advise(notIdempotent, who, "should have given %s no effect when it came again, because it had one already", r.place())
+		return advise(notIdempotent, who, deduplicate)
 	}
 	txn, other := first.record.sent.txn, second.record.sent.txn
 	offset := s.last(forever, func(e *ClientEvent) bool { return txn != nil && e.Txn == txn && e.Offset > r.Offset && e.Err == 0 })
 	switch {
 	case (txn == nil) != (other == nil):
-		return advise(outputOutside, "", "should have written all its output in its transactions, but one of the two records was in none")
+		return advise(outputOutside, "", "produce all output in transactions; one of the two records was outside any")
 	case txn != nil && txn == other:
-		return advise(writtenAgain, who, "should have written the output once. Both records are in the same transaction")
+		return advise(writtenAgain, who, "produce the output once; both records are in the same transaction")
 	case again.ClientEvent == nil || again.shared || s.group == "":
 	case txn == nil && again.uncommitted && !s.usesStores(who):
 		s.blameSetting(who, NoTransactions)
-		return advise(noTransaction, who, "should have written its output and its offsets in one transaction")
+		return advise(noTransaction, who, "write the output and the offsets in one transaction")
 	case txn == nil:
 	case offset == nil && !s.sendsOffsets() && again.uncommitted:
 		return advise(offsetsOutside, first.Machine, addOffsets)
 	case offset == nil && again.uncommitted:
-		return advise(offsetsOutside, first.Machine, "should have committed offset %d together with the first output, which was committed without it", r.Offset+1)
+		return advise(offsetsOutside, first.Machine, "commit offset %d in the same transaction as the output; the first transaction lacked it", r.Offset+1)
 	case offset == nil:
 	case late && !again.uncommitted && again.lookup != nil && again.lookup.Offset <= r.Offset: // the response was on its way during the commit
 		if offset.Why == "" && !again.lookup.Committed {
-			return Advice{Cause: noFencing, Text: "The client should have sent its member id with the offsets, and have asked for stable offsets (KIP-447)"}
+			return advise(noFencing, "", "use a client that sends its member id with transactional offsets, and fetches stable offsets (KIP-447)")
 		}
 	case txn.State == wiretap.TxnCommitted && !again.uncommitted:
-		return advise(writtenAgain, who, "should not have written the output for %s again, because the first one was committed together with its offset", r.place())
+		return advise(writtenAgain, who, "resume from the committed offset; the first output for %s was committed together with it", r.place())
 	case again.lookup == nil:
 	case offset.At < again.lookup.At && !again.lookup.Committed:
-		return advise(noFencing, again.Machine, "should have waited for the offsets of the open transaction, but its client did not ask for stable offsets (KIP-447)")
+		return advise(noFencing, again.Machine, "use a client that fetches stable offsets, so that it waits for open transactions (KIP-447)")
 	case late && offset.At > again.lookup.At && offset.Why == "":
-		return advise(noFencing, first.Machine, "should have sent its member id with the offsets, so that the group refuses them after a rebalance (KIP-447)")
+		return advise(noFencing, first.Machine, "send the member id with transactional offsets, so that the group fences a former owner (KIP-447)")
 	}
 	return Advice{}
 }
+
+const deduplicate = "make the side effect idempotent, for example by deduplicating on the record's id"
 
 // blameLowCommit blames the commit of a finished record's own offset, if the group never commits a higher one than it has received. It
 // reports whether it has blamed one.
@@ -177,9 +179,9 @@ func (s *recordStory) blameLowCommit(r Record, again redelivery) bool {
 	if exact < fewest {
 		return false
 	}
-	s.act("", commit.Machine, commit.At, "%s committed offset %d after it had finished that record", commit.Machine, commit.Offset)
-	s.because("%s, but a committed offset names the next record to read", s.latest().Text)
-	s.should = advise(lowCommit, commit.Machine, "should have committed offset %d. None of its commits has passed the last record that it had received", commit.Offset+1)
+	s.act("", commit.Machine, commit.At, EvCommitted.of(commit), "%s committed offset %d", commit.Machine, commit.Offset)
+	s.because(whyLowCommit, "%s commits the offset of the record that it just processed, but a committed offset names the next record to read", commit.Machine)
+	s.should = advise(lowCommit, commit.Machine, "commit the record's offset plus 1, here %d", commit.Offset+1)
 	return true
 }
 
@@ -201,25 +203,25 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) (fo
 	s.work = work{got.Machine, got.At, min(second.At, first.At+recently)}
 	switch {
 	case got.record.place() != again.record.place(): // each copy has its own offset, so a commit of one does not concern the other
-		s.because("the log has it twice, as %s and %s, and each copy got an effect", got.record.place(), again.record.place())
+		s.because(whyTwoCopies, "the log has the record twice, as %s and %s, and each copy was processed", got.record.place(), again.record.place())
 		s.delivered(got, Record{})
 		s.about(again.record)
 		s.delivered(again, Record{})
 		s.copied(r, all, got.record, again.record)
 	case got == again:
-		s.because("%s received it once, and made its effect twice%s", got.Machine, s.firstFailure(r, second.At))
+		s.because(whyTwicePerDelivery, "%s consumed the record once, but processed it twice%s", got.Machine, s.firstFailure(r, second.At))
 		s.delivered(got, r)
 		s.hit(got.Machine, got.At, second.At)
-		s.detail(got.At, "%s received it only once before the second effect", got.Machine)
+		s.detail(got.At, EvConsumedOnce.by(got.Machine), "%s received it only once before the second effect", got.Machine)
+		s.latest().aside = true
 	case member != s.asMember(again.Machine):
-		s.because("%s and %s both read it, because they are not in one group", got.Machine, again.Machine)
+		s.because(whySeparateGroups, "%s and %s both consumed the record, because they are not in the same consumer group", got.Machine, again.Machine)
 		s.delivered(got, r)
-		s.tellDelivery(again.ClientEvent, "it%s. The two machines are not in one group", s.asMember(again.Machine))
+		s.tellDelivery(again.ClientEvent, "it", s.asMember(again.Machine))
 	case got.shared:
 		s.delivered(got, r)
-		s.tellDelivery(again.ClientEvent, "it again (delivery %d)", again.deliveries)
+		s.tellRedelivery(again.ClientEvent, fmt.Sprintf(" (delivery %d)", again.deliveries))
 		s.redelivered(got.record, got.ClientEvent, again.ClientEvent)
-		s.because(deliveredTwice, s.latest().Text)
 		s.hit(got.Machine, got.At, again.At)
 		found.ClientEvent = again.ClientEvent
 	default:
@@ -232,19 +234,19 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) (fo
 		}
 		s.receipt(again.ClientEvent, true)
 		found = s.uncommitted(got.record, got.ClientEvent, again.ClientEvent)
-		s.because(deliveredTwice, s.latest().Text)
 		s.hit(got.Machine, got.At, again.At)
 		s.crashed(got.Machine, got.At, again.At)
 		s.thrownOut(got.Machine, got.At, again.At)
 	}
 	if got.Machine == again.Machine && first.At > again.At && !s.check.Untimed { // both effects may be of the second delivery
-		s.why = ""
+		s.why = reason{}
 		return redelivery{}
 	}
 	return found
 }
 
-const deliveredTwice = "it was delivered twice, and got an effect each time: %s"
+// redelivered begins the reason for a duplicate.
+const redelivered = "the record was redelivered and processed twice: "
 
 // firstFailure returns the end of a sentence about the first attempt for a record, if that has seemed to fail before a time.
 func (s *recordStory) firstFailure(r Record, before time.Duration) string {
@@ -263,14 +265,14 @@ func (s *recordStory) copied(r Record, all []*delivery, a, b Record) {
 	switch {
 	case x.txn.Uncommitted() || y.txn.Uncommitted():
 	case x == y:
-		s.tell(x.at, "%s sent it more than once, and the broker did not recognise the retry", x.producer)
-		s.because("%s", s.latest().Text)
+		s.tell(x.at, repeats(int(x.attempts)-1, EvProduced), "%s sent it more than once", x.producer)
+		s.because(whyRetryStored, "%s retried its send, and the broker did not recognise the retry", x.producer)
 	case retried(x, y):
 		s.hit(x.broker, x.at, y.at)
-		s.because("the first send of %s was stored but %s, and its retry was stored again, because it has no sequence numbers", x.producer, x.result())
-		s.fact("the producer of %s has no idempotence", x.producer)
+		s.because(whyNoIdempotence, "%s's first send was stored but %s; the retry was stored too, because the producer is not idempotent", x.producer, x.result())
+		s.fact(factNoIdempotence, "the producer of %s has no idempotence", x.producer)
 		if x.timestamp == y.timestamp && s.firstEnd(x.producer, x.at) > y.at { // idempotence covers only the retries of the client library
-			s.should = advise(producerRetries, x.producer, "should have used idempotence, so that the broker recognises a retry (enable.idempotence=true)")
+			s.should = advise(producerRetries, x.producer, "set enable.idempotence=true")
 			s.blameSetting(x.producer, NoIdempotence)
 		}
 	case a.Topic != r.Topic: // a service has passed the record on twice
@@ -290,7 +292,7 @@ func (s *recordStory) unrelated(r Record, x Effect) {
 	if x.Machine == "" {
 		return
 	}
-	s.detail(x.At, "%s had not received %s", x.Machine, r.place())
+	s.detail(x.At, EvNotConsumed.by(x.Machine).record(r), "%s had not received %s", x.Machine, r.place())
 	uncommitted := slices.DeleteFunc(slices.Clone(s.all), func(r Record) bool { return !r.sent.txn.Uncommitted() })
 	if got := cause(s.deliveries(uncommitted), x, nil); got != nil {
 		s.delivered(got, r)
@@ -306,25 +308,25 @@ func (s *recordStory) did(x Effect, name, which string) {
 	if x.Machine != "" {
 		by = x.Machine + " processed it: "
 	}
-	s.tellFrom(origin{effectLog, x.n}, x.At, "%s%s effect in %s", by, which, name)
+	s.tellFrom(origin{effectLog, x.n}, x.At, EvProcessed.by(x.Machine).again(which == "second"), "%s%s effect in %s", by, which, name)
 }
 
-// lateCommit names an unconfirmed commit of an offset, which the coordinator may have handled after a newer one.
-func (s *recordStory) lateCommit(offset int64, newer *ClientEvent) string {
+// lateCommit tells an unconfirmed commit of an offset, which the coordinator may have handled after a newer one.
+func (s *recordStory) lateCommit(offset int64, newer *ClientEvent) {
 	late := s.last(newer.At, func(e *ClientEvent) bool {
 		return e.Kind == history.CommitInvoked && e.Offset == offset && e.Done == 0 && e.Err == 0 && e.Txn == nil
 	})
-	if late == nil || newer.Txn != nil {
-		return ""
+	if late != nil && newer.Txn == nil {
+		s.tell(late.At, EvCommitted.of(late), "%s sent a commit of offset %d, and received no response", late.Machine, offset)
 	}
-	return fmt.Sprintf(". An earlier commit of offset %d by %s got no response, and may have taken effect after that", offset, late.Machine)
 }
 
 // uncommitted explains why a record was read again: no offset above it was committed.
 func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery {
 	began := s.last(again.At, func(e *ClientEvent) bool { return e.Kind == history.Positioned && e.Machine == again.Machine })
-	if reason := s.lostPosition(r, got, began); reason != "" {
-		return redelivery{ClientEvent: again, brokerLoss: reason}
+	if why := s.lostPosition(r, got, began); why.isKnown() {
+		s.why = why
+		return redelivery{ClientEvent: again, brokerLoss: why}
 	}
 	until := again.At
 	if began != nil {
@@ -332,7 +334,7 @@ func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery 
 	}
 	why := ""
 	if c := s.w.Tap.Coordinator(s.group, got.At); c != "" && s.hit(c, got.At, until) > 0 { // without its coordinator a group cannot commit
-		why = ". " + c + " was the coordinator of the group"
+		why = "; a fault had hit the group's coordinator, " + c
 	}
 	looked := s.last(until, func(e *ClientEvent) bool { return e.Kind == history.GroupOffset && e.Machine == again.Machine })
 	found, known := redelivery{ClientEvent: again, uncommitted: true}, until // known is when the machine learned where to begin
@@ -344,40 +346,54 @@ func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery 
 	}
 	tried := cmp.Or(s.last(known, func(e *ClientEvent) bool { return past(e) && 0 < e.Done && e.Done <= known }), s.last(known, past))
 	if tried != nil {
-		s.revoked(got.Machine, got.At, again.At, "")
+		s.revoked(got.Machine, got.At, again.At)
+	}
+	start := startOf(began, again)
+	resumed := func() {
+		s.tell(until, EvPositioned.of(again).offset(start), "%s resumed at offset %d", again.Machine, start)
 	}
 	switch {
 	case tried == nil && (s.group == "" || got.Machine == again.Machine && looked != nil && looked.At < got.At):
 		found.uncommitted = false
-		s.tell(until, "%s went back to offset %d without asking a group for the offset", again.Machine, startOf(began, again))
+		resumed()
+		s.because(whyRewound, redelivered+"%s went back to offset %d without asking a group for the offset", again.Machine, start)
 	case tried == nil:
-		revocation := s.revoked(got.Machine, got.At, again.At, withoutCommit(r.Offset))
+		revocation := s.revoked(got.Machine, got.At, again.At)
 		if s.couldCommit(got.Machine, got.At, again.At) {
 			found.revocation = revocation
 		}
-		s.tell(until, "%s began at offset %d, because no member had committed offset %d yet%s", again.Machine, startOf(began, again), r.Offset+1, why)
+		resumed()
+		s.because(whyUncommitted, redelivered+"no member had committed offset %d yet%s", r.Offset+1, why)
 	case tried.Err != 0:
-		s.tell(tried.At, "%s tried to commit offset %d, and the group refused it: %s", tried.Machine, tried.Offset, wire.ErrorName(tried.Err))
+		s.tell(tried.At, EvCommitted.of(tried), "%s tried to commit offset %d, and the group refused it: %s", tried.Machine, tried.Offset, wire.ErrorName(tried.Err))
+		s.because(whyCommitRejected, redelivered+"the offset commit was rejected")
 	case 0 < tried.Done && tried.Done <= known:
 		found.uncommitted = false
-		if found.brokerLoss = s.lostCommit(tried, found.lookup); found.brokerLoss != "" {
+		if found.brokerLoss = s.lostCommit(tried, found.lookup); found.brokerLoss.isKnown() {
+			s.why = found.brokerLoss
 			break
 		}
-		start := startOf(began, again)
-		s.tell(until, "%s began at offset %d, although %s had committed offset %d at %s%s", again.Machine, start, tried.Machine, tried.Offset, When(tried.release().at), s.lateCommit(start, tried))
+		resumed()
+		s.because(whyCommitIgnored, redelivered+"%s went back, although %s had committed offset %d at %s", again.Machine, tried.Machine, tried.Offset, When(tried.release().at))
+		s.lateCommit(start, tried)
 	case tried.Txn != nil && tried.Txn.State != wiretap.TxnCommitted:
-		s.tell(tried.At, "%s sent offset %d in %s", tried.Machine, tried.Offset, unfinished(tried.Txn))
+		s.tell(tried.At, EvCommitted.of(tried), "%s sent offset %d in %s", tried.Machine, tried.Offset, unfinished(tried.Txn))
+		s.because(whyTransactionFailed, redelivered+"the transaction with its offset was not confirmed")
 	case tried.Txn != nil:
-		s.tell(tried.At, "%s added offset %d to its transaction", tried.Machine, tried.Offset)
-		state := "before the commit of that transaction was confirmed"
+		s.tell(tried.At, EvCommitted.of(tried), "%s added offset %d to its transaction", tried.Machine, tried.Offset)
+		state := "before the commit of %s's transaction was confirmed"
 		if tried.Txn.Asked > until {
-			state = "while that transaction was open"
+			state = "while %s's transaction was open"
 		}
-		s.tell(until, "%s began at offset %d, %s", again.Machine, startOf(began, again), state)
+		resumed()
+		s.because(whyTransactionOpen, redelivered+"%s started "+state, again.Machine, tried.Machine)
 	case tried.Done > 0:
-		s.tell(tried.At, "%s sent a commit of offset %d, which was confirmed only at %s", tried.Machine, tried.Offset, When(tried.Done))
+		s.tell(tried.At, EvCommitted.of(tried), "%s sent a commit of offset %d, which was confirmed only at %s", tried.Machine, tried.Offset, When(tried.Done))
+		s.because(whyCommitLate, redelivered+"%s started before the offset commit was confirmed", again.Machine)
 	default:
-		s.tell(tried.At, "%s sent a commit of offset %d to the coordinator (%s), and received no response", tried.Machine, tried.Offset, s.w.Tap.Coordinator(s.group, tried.At))
+		coordinator := s.w.Tap.Coordinator(s.group, tried.At)
+		s.tell(tried.At, EvCommitted.of(tried).to(coordinator), "%s sent a commit of offset %d to the coordinator (%s), and received no response", tried.Machine, tried.Offset, coordinator)
+		s.because(whyCommitUnanswered, redelivered+"the offset commit got no response")
 	}
 	return found
 }

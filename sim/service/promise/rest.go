@@ -41,7 +41,7 @@ func CrashLoop(name string, crashes []Crash, since time.Duration) *Failure {
 		if own := byMachine[c.Machine]; len(own) > mostCrashes {
 			var s recordStory
 			for i, c := range own {
-				s.tell(c.At, "%s ended: %s", c.Machine, c.Why)
+				s.exited(c)
 				s.latest().aside = i > 1
 			}
 			s.why = endsByItself(own)
@@ -52,27 +52,27 @@ func CrashLoop(name string, crashes []Crash, since time.Duration) *Failure {
 }
 
 // endsByItself returns a sentence about the crashes of a machine.
-func endsByItself(crashes []Crash) string {
+func endsByItself(crashes []Crash) reason {
 	last := crashes[len(crashes)-1]
-	return fmt.Sprintf("%s has ended by itself %s, last at %s: %s", last.Machine, phrase.Count(len(crashes), "time"), When(last.At), last.Why)
+	return reasonf(whyExits, "%s exited %s, last at %s: %s", last.Machine, phrase.Count(len(crashes), "time"), When(last.At), last.Why)
 }
 
 // whyRebalancing gives the reason for the rebalances of a group since a time: crashes, or the way in which most members have gone.
-func (w *Witness) whyRebalancing(group string, since time.Duration, crashes []Crash) string {
+func (w *Witness) whyRebalancing(group string, since time.Duration, crashes []Crash) reason {
 	crashes = xslices.Filter(crashes, func(c Crash) bool { return c.At >= since })
 	if n := len(crashes); n > 1 {
 		return endsByItself(xslices.Filter(crashes, func(c Crash) bool { return c.Machine == crashes[n-1].Machine }))
 	}
-	reason, most := unknownCause, 2
+	why, most := reason{}, 2
 	for _, x := range [][2]string{{"expired", "their sessions timed out"}, {"late", "they did not join a rebalance in time"}, {"left", "they asked to leave"}} {
 		n := xslices.Count(w.events, func(b brokerEvent) bool {
 			return b.kind == removed && "group "+b.group == group && b.at >= since && b.why == x[0]
 		})
 		if n > most {
-			reason, most = fmt.Sprintf("the group has removed %d members, because %s", n, x[1]), n
+			why, most = reasonf(whyMembersRemoved, "the group removed %d members, because %s", n, x[1]), n
 		}
 	}
-	return reason
+	return why
 }
 
 // EndlessRebalancing describes the first group that has rebalanced again and again since the faults ended, or the first id for
@@ -88,18 +88,18 @@ func (w *Witness) EndlessRebalancing(name string, since time.Duration, machines 
 		if c.Fencing && len(own) <= mostFencings || !c.Fencing && len(own) <= mostRebalances+2*machines {
 			continue
 		}
-		head, line := "%s has rebalanced %d times", "%s has joined a new generation"
+		head, line, kind := "%s has rebalanced %d times", "%s joined a new generation", EvJoined
 		s := recordStory{why: w.whyRebalancing(c.Subject, since, crashes)}
 		if c.Fencing {
-			s.why = "several machines use this id, and Kafka allows it to only one"
-			head, line = "machines have fenced each other with %s, %d times", "%s has taken the id"
+			s.because(whySharedID, "several instances use this id, but Kafka allows only one at a time")
+			head, line, kind = "machines have fenced each other with %s, %d times", "%s took over the id", EvFenced
 		}
 		for _, c := range own[len(own)-4:] {
-			s.tell(c.At, line, c.Machine)
+			s.tell(c.At, kind.by(c.Machine), line, c.Machine)
 		}
 		for _, b := range w.events {
 			if b.kind == removed && "group "+b.group == c.Subject && b.at >= own[len(own)-3].At && b.at <= c.At {
-				s.detail(b.at, "group %s removed the member %s: %s", b.group, b.member, b.why)
+				s.detail(b.at, EvRemoved.by("").group(b.group).outcome(b.why), "group %s removed the member %s: %s", b.group, b.member, b.why)
 			}
 		}
 		return s.failureOf(c.Machine, Rebalancing, name, fmt.Sprintf(head+", although there was no fault since %s", c.Subject, len(own), When(since)))

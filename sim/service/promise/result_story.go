@@ -79,14 +79,13 @@ func (b *Check) tellResult(s *recordStory, words []string, missing bool) {
 	case related != nil && near != nil:
 		s.nearFault(near, word)
 	default:
-		s.doubt("which input has caused this")
 		return
 	}
-	s.doubt("whether this record has caused the wrong result")
+	s.doubt(doubtRecord, "whether this record caused the wrong result")
 	s.surroundings()
 	s.should = Advice{}
 	if !b.hasExcess(b.record) { // nothing ties the record to the result
-		s.why = ""
+		s.why = reason{}
 	}
 }
 
@@ -102,7 +101,7 @@ func (b *Check) hasExcess(r Record) bool {
 func (s *recordStory) suspect(r Record, what string) {
 	s.check.record = r
 	if s.check.hasExcess(r) {
-		what += ". It contains the number by which the result is wrong"
+		what += ", and contains the amount by which the result is off"
 	}
 	s.introduce("%v %s:", r, what)
 }
@@ -120,13 +119,13 @@ func (s *recordStory) receivedTwice(got, again *delivery) {
 
 func (s *recordStory) nearFault(got *delivery, word string) {
 	r := got.record
-	s.suspect(r, "has "+word+", and was received near a fault")
+	s.suspect(r, "mentions "+word+", and was consumed close to a fault")
 	s.check.at = []Effect{{At: got.At, Machine: got.Machine}}
 	s.about(r)
 	s.delivered(got, Record{})
 	s.work = work{got.Machine, got.At, got.At + recently}
 	if commit := s.next(got.At, passes(r)); commit != nil && commit.Done > 0 {
-		s.tell(commit.release().at, "%s committed offset %d", commit.Machine, commit.Offset)
+		s.tell(commit.release().at, EvCommitted.of(commit), "%s committed offset %d", commit.Machine, commit.Offset)
 	}
 	if attempts := s.outputs(r.ID()); len(attempts) > 0 {
 		s.attempts(attempts)
@@ -137,7 +136,7 @@ func (s *recordStory) nearFault(got *delivery, word string) {
 
 // overlap tells two updates of a database that have begun with the same values.
 func (s *recordStory) overlap(word string, first, second update) {
-	s.introduce("Two updates with %s have read the same value, each before the other was committed:", word)
+	s.introduce("Two concurrent updates of %s:", word)
 	for _, u := range []update{first, second} {
 		s.statement(u.read, word)
 		s.statement(u.write, word)
@@ -150,10 +149,10 @@ func (s *recordStory) overlap(word string, first, second update) {
 	s.hit(first.write.Machine, from, to)
 	s.hit(second.write.Machine, from, to)
 	s.work = work{second.write.Machine, from, to}
-	s.because("%s and %s have read the same value, and each has written its own update of it", first.write.Machine, second.write.Machine)
+	s.because(whyLostUpdate, "lost update: %s and %s read the same value, and each then wrote its own result", first.write.Machine, second.write.Machine)
 	s.blameStatement(second.read, "the read of the value")
 	s.blameStatement(second.write, "the second update")
-	s.doubt("whether these updates explain the whole difference")
+	s.doubt(doubtUpdates, "whether these updates explain the whole difference")
 }
 
 // firstSilent looks for writers of the topics in Lacking that stopped sending long before the load ended. It returns the last
@@ -184,10 +183,10 @@ func (s *recordStory) silent(last Record) {
 	last.At = last.sent.at
 	b, machine := s.check, last.Producer()
 	b.record, b.at = last, []Effect{{At: last.At, Machine: machine}}
-	s.introduce("%s has sent no record after %s, although the load went on:", machine, When(last.At))
+	s.introduce("The last record that %s produced:", machine)
 	s.sent(last)
 	s.trail = Trail{Machine: machine, From: last.At, To: forever, Kept: true}
-	s.because("%s has stopped writing; %s", machine, activity(s.w.Tap, machine, s.now))
+	s.because(whyNotProducing, "%s stopped producing at %s, although input kept arriving; %s", machine, When(last.At), activity(s.w.Tap, machine, s.now))
 	s.hit(machine, last.At-recently, forever)
 	s.crashed(machine, last.At, forever)
 	if b.Printed == nil {

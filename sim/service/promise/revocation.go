@@ -1,7 +1,6 @@
 package promise
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -29,10 +28,10 @@ func (s *recordStory) revocation(machine string, from, to time.Duration) *Client
 }
 
 // revoked tells the revocation of the partition between two times. It returns nil without one.
-func (s *recordStory) revoked(machine string, from, to time.Duration, how string) *ClientEvent {
+func (s *recordStory) revoked(machine string, from, to time.Duration) *ClientEvent {
 	e := s.revocation(machine, from, to)
 	if e != nil {
-		s.tell(e.At, "%s-%d was revoked from %s%s", e.in.Topic, e.in.Number, machine, how)
+		s.tell(e.At, EvRevoked.of(e), "%s-%d was revoked from %s", e.in.Topic, e.in.Number, machine)
 	}
 	return e
 }
@@ -43,14 +42,14 @@ func (s *recordStory) revokedAtCommit(got, commit, next *ClientEvent) {
 	if next == nil {
 		return
 	}
-	revocation := s.revoked(commit.Machine, got.At, min(next.At, commit.At+Heartbeats), "")
+	revocation := s.revoked(commit.Machine, got.At, min(next.At, commit.At+Heartbeats))
 	if revocation == nil || s.firstEnd(commit.Machine, got.At) < revocation.At {
 		return
 	}
 	for _, e := range slices.Backward(s.w.events) {
 		if e.kind == rebalanced && e.group == s.group && max(got.At, commit.At-Heartbeats) < e.at && e.at <= commit.At {
 			s.during(next.Machine, e.at, e.at)
-			s.tell(e.at, "group %s began a rebalance", s.group)
+			s.tell(e.at, EvRebalance.by("").group(s.group), "group %s began a rebalance", s.group)
 			return
 		}
 	}
@@ -82,12 +81,12 @@ func (s *recordStory) couldCommit(machine string, from, to time.Duration) bool {
 func (s *recordStory) blameRevocation(r Record, first Effect, again redelivery) bool {
 	e := again.revocation
 	inTransaction := first.record != nil && first.record.sent.txn != nil // that should have had the offset
-	if e == nil || inTransaction || s.should.Text != "" || !doneBy(s.writes(r, r.ID()), again.At) {
+	if e == nil || inTransaction || s.should.settled || !doneBy(s.writes(r, r.ID()), again.At) {
 		return false
 	}
-	s.revoked(e.Machine, e.At, e.At, withoutCommit(again.Offset))
+	s.revoked(e.Machine, e.At, e.At)
 	s.latest().blame("", e.Machine)
-	s.because("it was delivered again after its effect, because %s", s.latest().Text)
+	s.because(whyRevoked, redelivered+"%s gave up the partition without committing offset %d", e.Machine, again.Offset+1)
 	// A crash repeats such an effect too. The change that prevents that also prevents this, so both are one mistake.
 	mistake := noFinalCommit
 	if first.record == nil {
@@ -95,10 +94,6 @@ func (s *recordStory) blameRevocation(r Record, first Effect, again redelivery) 
 	} else if !s.usesStores(e.Machine) {
 		mistake = noTransaction
 	}
-	s.should = advise(mistake, e.Machine, "should have finished its work and committed offset %d before it gave up %s-%d", again.Offset+1, e.in.Topic, e.in.Number)
+	s.should = advise(mistake, e.Machine, "finish in-flight records and commit their offsets before giving up a partition")
 	return true
-}
-
-func withoutCommit(offset int64) string {
-	return fmt.Sprintf(", which gave it up without committing offset %d", offset+1)
 }

@@ -26,18 +26,18 @@ func (s *recordStory) skipped(r Record, commit *ClientEvent) {
 		if s.group != "" {
 			of = " as a member of group " + s.group
 		}
-		s.tell(r.At, "no consumer received it%s", of)
+		s.tell(r.At, EvNotConsumed.by("").group(s.group).record(r), "no consumer received it%s", of)
 		s.unread(r)
 		return
 	}
 	s.trail.skipped, s.newlyExplained = true, began == commit
 	if first := s.created(r); first > 0 {
-		s.detail(first, "partition %s-%d was created", r.Topic, r.Partition)
+		s.detail(first, EvCreated.by("").in(r.Topic, r.Partition), "partition %s-%d was created", r.Topic, r.Partition)
 		if got := s.next(first, func(e *ClientEvent) bool { return e.Kind == history.Assigned }); got != nil && got.At <= began.At {
-			s.detail(got.At, "group %s assigned the new partition to %s", s.group, got.Machine)
+			s.detail(got.At, EvAssigned.of(got), "group %s assigned the new partition to %s", s.group, got.Machine)
 		}
 	}
-	s.jumped(r, began)
+	s.jumped(began)
 }
 
 // beyond matches the fetches that begin after a record.
@@ -61,14 +61,14 @@ func (s *recordStory) skippedLater(r Record, got, commit *ClientEvent) bool {
 		return false
 	}
 	if !isReset { // the service keeps its position elsewhere, so the rest of the story tells what it has stored
-		s.jump = fmt.Sprintf("the process of %s ended at %s before the record had its effect, and %s then began at offset %d, which no commit to Kafka had asked for",
+		s.jump = reasonf(whyRestartedPast, "%s stopped at %s before it had processed the record, and %s then started at offset %d, which was never committed to Kafka",
 			got.Machine, When(ended), began.Machine, began.Offset)
 		return false
 	}
 	s.trail.skipped, s.newlyExplained, s.work.to = true, true, ended
 	s.hit(got.Machine, got.At, ended)
 	s.crashed(got.Machine, got.At, ended)
-	s.jumped(r, began)
+	s.jumped(began)
 	return true
 }
 
@@ -97,42 +97,47 @@ func (s *recordStory) lookups(began *ClientEvent) (committed, latest *ClientEven
 }
 
 // jumped tells the fetch or the commit with which a machine has taken a position beyond a record, and where that came from.
-func (s *recordStory) jumped(r Record, began *ClientEvent) {
+func (s *recordStory) jumped(began *ClientEvent) {
 	looked, latest := s.lookups(began)
 	isCommit := began.Kind == history.CommitInvoked
 	if looked != nil && latest != nil {
 		confirmed := s.last(looked.At, func(e *ClientEvent) bool { return e.Kind == history.CommitInvoked && e.Done > 0 })
 		s.reuse = s.lostCommit(confirmed, looked)
 	}
-	switch {
-	case s.reuse != "":
-		s.act(atDelivery, "", began.At, "%s began to read the partition at its end, offset %d (auto.offset.reset=latest)", began.Machine, began.Offset)
-	case looked != nil && looked.Offset < 0 && latest != nil:
-		s.act(atDelivery, began.Machine, began.At, "%s began to read the partition at its end, offset %d, because group %s had no committed offset there (auto.offset.reset=latest)", began.Machine, began.Offset, s.group)
-		s.should = advise(startsAtEnd, began.Machine, "should have begun at the first record (auto.offset.reset=earliest)")
-		s.blameSetting(began.Machine, ResetToEnd)
-	case looked != nil && looked.Offset == began.Offset:
-		s.tell(began.At, "%s began to read the partition at offset %d, the committed offset of group %s", began.Machine, began.Offset, s.group)
-	case latest != nil:
-		s.tell(began.At, "%s began to read the partition at offset %d, after it had asked for its end%s", began.Machine, began.Offset, s.beforeReset(looked, latest))
-	case isCommit:
-		s.tell(began.At, "%s committed offset %d of %s-%d, although no member had received the record", began.Machine, began.Offset, r.Topic, r.Partition)
-	default:
-		s.tell(began.At, "%s began to read the partition at offset %d, which it has taken neither from a group nor from the end of the partition", began.Machine, began.Offset)
+	who, d := began.Machine, EvPositioned.of(began)
+	if !isCommit || latest != nil || looked != nil && looked.Offset == began.Offset {
+		s.tell(began.At, d, "%s started reading at offset %d", who, began.Offset)
 	}
-	s.jump = s.latest().Text
-	if isCommit && latest != nil {
-		s.tell(began.At, "%s committed offset %d, so the group does not read %s", began.Machine, began.Offset, r.place())
+	switch {
+	case s.reuse.isKnown():
+		s.latest().blame(atDelivery, "")
+		s.reuse.text += ", so " + who + " started at the end of the partition (auto.offset.reset=latest)"
+	case looked != nil && looked.Offset < 0 && latest != nil:
+		s.latest().blame(atDelivery, who)
+		s.jump = reasonf(whyResetToLatest, "group %s had no committed offset, so %s started at the end of the partition (auto.offset.reset=latest)", s.group, who)
+		s.should = advise(startsAtEnd, who, "set auto.offset.reset=earliest")
+		s.blameSetting(who, ResetToEnd)
+	case looked != nil && looked.Offset == began.Offset: // the run does not show who committed it
+		s.latest().Text += ", the committed offset of group " + s.group
+	case latest != nil:
+		s.jump = reasonf(whyJumpToEnd, "%s jumped to the end of the partition%s", who, s.beforeReset(looked, latest))
+	case isCommit:
+		s.jump = reasonf(whyCommittedUnread, "%s committed past the record, although no member had received it", who)
+	default:
+		s.jump = reasonf(whyJump, "%s skipped ahead to an offset that is neither the group's committed offset nor the end of the partition", who)
+	}
+	if isCommit {
+		s.tell(began.At, EvCommitted.of(began), "%s committed offset %d", who, began.Offset)
 	}
 }
 
 // beforeReset returns the end of a sentence about a jump to the end of a partition. looked may be nil.
 func (s *recordStory) beforeReset(looked, latest *ClientEvent) string {
 	if s.gotOutOfRange(latest) {
-		return ", as auto.offset.reset=latest does: a fetch had got OFFSET_OUT_OF_RANGE"
+		return " after a fetch returned OFFSET_OUT_OF_RANGE, as auto.offset.reset=latest does"
 	}
 	if looked == nil {
-		return "; it had got no offset from a group"
+		return " without asking a group for its offset"
 	}
 	return fmt.Sprintf(", although group %s had committed offset %d", s.group, looked.Offset)
 }

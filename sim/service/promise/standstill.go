@@ -31,7 +31,7 @@ func (s *recordStory) standsStill(machine string, since time.Duration) {
 	if slices.ContainsFunc(s.check.Crashes, func(c Crash) bool { return c.Machine == machine && c.At >= since }) { // it only runs again
 		return
 	}
-	s.fact("%s still runs at %s, but has sent no record and committed no new offset since %s", machine, When(s.now), When(last))
+	s.fact(factNoProgress, "%s still runs at %s, but has sent no record and committed no new offset since %s", machine, When(s.now), When(last))
 }
 
 // lastProgress returns when a machine has last sent a record, committed a new offset or had an effect; 0 if it never has.

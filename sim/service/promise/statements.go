@@ -57,7 +57,7 @@ func (s *recordStory) statements(id string) {
 	if left := len(all) - mostStatements; left > 1 {
 		const first = mostStatements / 2
 		shown = slices.Concat(all[:first], all[first+left:])
-		s.tell(all[first].Sent, "%s had %s, until %s", phrase.Count(left, "more statement"), id, When(all[first+left-1].Sent))
+		s.tell(all[first].Sent, repeats(left, EvStatement), "%s mentioned %s, until %s", phrase.Count(left, "more statement"), id, When(all[first+left-1].Sent))
 	}
 	for i, x := range shown {
 		s.statement(x, id)
@@ -91,20 +91,22 @@ func (s *recordStory) otherWrites(x *wiretap.Statement, told []*wiretap.Statemen
 const longestStatement, longestValue, mostValues = 200, 40, 6
 
 func (s *recordStory) statement(x *wiretap.Statement, id string) {
-	text := fmt.Sprintf("%s sent to %s: %s", x.Machine, x.Server, s.shorten(strings.Join(strings.Fields(x.Text), " "), longestStatement))
+	d := s.statementData(EvStatement, x)
+	d.Args, d.Rows, d.Count = s.values(x.Args, id), s.values(x.Values, id), int(max(x.Changed, 0))
+	text := fmt.Sprintf("%s sent to %s: %s", x.Machine, x.Server, d.Statement)
 	if len(x.Args) > 0 {
-		text += " with " + s.values(x.Args, id)
+		text += " with (" + strings.Join(d.Args, ", ") + ")"
 	}
 	switch {
 	case x.Unread:
 	case x.Answered == 0:
 		text += "; no response arrived"
 	case x.Err != "":
-		text += "; it failed: " + s.shorten(x.Err, longestStatement)
+		text += "; it failed: " + d.Error
 	case x.Declined:
 		text += "; it changed nothing, because its condition was false"
 	case len(x.Values) > 0:
-		text += "; it returned " + s.values(x.Values, id)
+		text += "; it returned (" + strings.Join(d.Rows, ", ") + ")"
 	case x.Changed >= 0:
 		text += "; it changed " + phrase.Count(x.Changed, "row")
 	case !x.Writes || !x.Txn.Explicit:
@@ -113,7 +115,22 @@ func (s *recordStory) statement(x *wiretap.Statement, id string) {
 	if x.Took() && x.Changed > 0 && !x.Txn.Explicit {
 		text += ", and was committed"
 	}
-	s.tellFrom(s.originOf(x), x.Sent, "%s", text)
+	s.tellFrom(s.originOf(x), x.Sent, d, "%s", text)
+}
+
+func (s *recordStory) statementData(k EventKind, x *wiretap.Statement) Data {
+	d := k.by(x.Machine).to(x.Server).failing(s.shorten(x.Err, longestStatement))
+	d.Statement, d.Writes, d.Executed = s.shorten(strings.Join(strings.Fields(x.Text), " "), longestStatement), x.Writes, x.Took()
+	switch {
+	case x.Unread:
+	case x.Answered == 0:
+		d.Outcome = noResponse
+	case x.Err != "":
+		d.Outcome = rejected
+	default:
+		d.Outcome = succeeded
+	}
+	return d
 }
 
 func (s *recordStory) originOf(x *wiretap.Statement) origin {
@@ -123,13 +140,13 @@ func (s *recordStory) originOf(x *wiretap.Statement) origin {
 // undone tells the rollback to a savepoint that has undone a statement, if there is one.
 func (s *recordStory) undone(x *wiretap.Statement) {
 	if by := x.UndoneBy; by != nil {
-		text := s.shorten(strings.Join(strings.Fields(by.Text), " "), longestStatement)
-		s.tellFrom(s.originOf(by), by.Sent, "%s sent to %s: %s; that rolled back its writes since the savepoint", by.Machine, by.Server, text)
+		d := s.statementData(EvDBRollback, by)
+		s.tellFrom(s.originOf(by), by.Sent, d, "%s sent to %s: %s; that rolled back its writes since the savepoint", by.Machine, by.Server, d.Statement)
 	}
 }
 
 // values formats parameters or results. Of many it shows the first ones, or those from the id on.
-func (s *recordStory) values(all []string, id string) string {
+func (s *recordStory) values(all []string, id string) []string {
 	from := 0
 	if i := slices.IndexFunc(all, func(v string) bool { return HasID(id, v) }); i >= mostValues {
 		from = i
@@ -148,7 +165,7 @@ func (s *recordStory) values(all []string, id string) string {
 	if to < len(all) {
 		list = append(list, "...")
 	}
-	return "(" + strings.Join(list, ", ") + ")"
+	return list
 }
 
 var commitStatement = regexp.MustCompile(`(?i)^\s*(commit|end|exec)\b`)
@@ -160,13 +177,13 @@ func (s *recordStory) storeTxnEnd(of *wiretap.Statement) {
 	case !of.Writes || x == nil || x.Last.Unread || !x.Explicit && (x.Committed || of.Err != ""):
 	case of.UndoneBy != nil: // the end of the transaction does not concern it
 	case x.Committed:
-		s.tell(x.Ended, "%s committed the transaction of %s", of.Server, of.Machine)
+		s.tell(x.Ended, EvDBCommit.by(of.Machine).to(of.Server).outcome(succeeded), "%s committed %s's transaction", of.Server, of.Machine)
 	case x.Ended > 0:
-		s.tell(x.Ended, "%s rolled back the transaction of %s", of.Server, of.Machine)
+		s.tell(x.Ended, EvDBRollback.by(of.Machine).to(of.Server), "%s rolled back %s's transaction", of.Server, of.Machine)
 	case x.Last.Answered == 0 && commitStatement.MatchString(x.Last.Text):
-		s.tell(x.Last.Sent, "%s asked %s to commit the transaction; no response arrived", of.Machine, of.Server)
+		s.tell(x.Last.Sent, EvDBCommit.by(of.Machine).to(of.Server).outcome(noResponse), "%s asked %s to commit the transaction; no response arrived", of.Machine, of.Server)
 	default:
-		s.tell(cmp.Or(x.Last.Answered, x.Last.Sent), "%s never asked %s to commit this transaction", of.Machine, of.Server)
+		s.tell(cmp.Or(x.Last.Answered, x.Last.Sent), EvDBOpen.by(of.Machine).to(of.Server), "%s never asked %s to commit this transaction", of.Machine, of.Server)
 	}
 }
 
@@ -191,9 +208,13 @@ func (s *recordStory) stored(id string) bool {
 	if i := lastIndex(all, interrupted); i >= 0 && !s.trail.Marked && !s.check.Untimed && s.cameAgain(all[i]) {
 		s.blameStatement(all[i], "the statement that stored "+id+" before the record had its effect")
 		s.trail.Marked = true
+		if i == lastIndex(all, (*wiretap.Statement).Took) { // otherwise the work on the record went on
+			s.marked = reasonf(whyMarkedEarly, "%s committed a database write for the record and %s before the %s existed; nothing made up for it afterwards",
+				all[i].Machine, s.howEnded(all[i].Machine, s.firstEnd(all[i].Machine, all[i].Sent)), s.effectNoun())
+		}
 	}
 	if !s.w.Tap.Stores.Partial {
-		s.fact("no statement after that of %s had %s in its text, parameters or result", When(last.Sent), id)
+		s.fact(factNoStatement, "no statement after %s mentions %s in its text, parameters or result", When(last.Sent), id)
 	}
 	return true
 }
@@ -231,6 +252,7 @@ func (s *recordStory) readers(insert *wiretap.Statement) {
 			s.blameStatement(reads[i], "the read that did not return the committed row")
 			s.latest().blame(inStore, reads[i].Machine)
 			s.trail.Marked = true
+			s.marked = reasonf(whyRowSkipped, "%s read other rows while the insert was still uncommitted, and never read this row afterwards", reads[i].Machine)
 		}
 	}
 }

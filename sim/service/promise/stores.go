@@ -16,13 +16,13 @@ func (s *recordStory) vanished(r Record) bool {
 	if !seen {
 		return false
 	}
-	s.act(inStore, "", at, "its effect was in %s, and later it was gone", s.check.Name)
+	s.act(inStore, "", at, EvVanished.by(""), "its effect was in %s, and later it was gone", s.check.Name)
 	ended := s.endedStores(at)
 	changed := slices.ContainsFunc(s.statementsWith(r.ID()), func(x *wiretap.Statement) bool { return x.Writes && x.Sent >= at })
 	if len(ended) > 0 && !changed {
-		s.should = Advice{Cause: notDurable, machine: ended[0], Text: phrase.List(ended, "or") + " should have kept the effect across its restart"}
-		s.because("its effect was in %s at %s, and was gone after %s had ended at %s", s.check.Name, When(at), ended[0], When(s.firstEnd(ended[0], at)))
-		s.doubt("whether it was outside a volume, was not synced, or was deleted at the start")
+		s.should = evident(notDurable, ended[0])
+		s.because(whyStoreLoss, "the side effect was in %s at %s, and was gone after %s went down at %s", s.check.Name, When(at), ended[0], When(s.firstEnd(ended[0], at)))
+		s.doubt(doubtHowLost, "whether it was outside a volume, was not synced, or was deleted at the start")
 	}
 	return true
 }
@@ -31,8 +31,8 @@ func (s *recordStory) vanished(r Record) bool {
 func (s *recordStory) doubtStores(r Record) {
 	ended := s.endedStores(r.At)
 	power := slices.ContainsFunc(s.lines, func(e Event) bool { return e.fault != nil && e.fault.Action() == faults.Power })
-	if len(ended) > 0 && power && s.should.Text == "" {
-		s.doubt("whether %s had the effect, and lost it in the power failure", phrase.List(ended, "or"))
+	if len(ended) > 0 && power && !s.should.settled {
+		s.doubt(doubtPower, "whether %s had the effect, and lost it in the power failure", phrase.List(ended, "or"))
 		if e := xslices.Find(s.lines, func(e *Event) bool { return e.step == atRelease }); e != nil {
 			e.step = atReleaseOrInStore
 		}
@@ -71,5 +71,5 @@ func (s *recordStory) wrote(machine string, from, to time.Duration) {
 	if last := writes[len(writes)-1].At; When(last) != When(writes[0].At) {
 		until = ", until " + When(last)
 	}
-	s.tell(writes[0].At, "%s wrote to its volume%s: %s", machine, until, phrase.List(files, "and"))
+	s.tell(writes[0].At, Data{Kind: EvFileWrite, Machine: machine, Args: files}, "%s wrote to its volume%s: %s", machine, until, phrase.List(files, "and"))
 }

@@ -36,11 +36,14 @@ type recordStory struct {
 	running func(machine string) bool
 	told    Story // without its events
 	trail   Trail
-	why     string // see because
-	jump    string // how a consumer has come to a position beyond the record
-	reuse   string // how the brokers' loss of other records or of a commit made the group skip the record
+	why     reason // see because
+	jump    reason // how a consumer has come to a position beyond the record
+	reuse   reason // how the brokers' loss of other records or of a commit made the group skip the record
+	marked  reason // how a statement made the service skip the record
 	gone    bool   // the brokers lost the record itself
 	ofLoss
+
+	inFlight int // the number of other records whose work went on after their release
 
 	byOutputID map[string]Records // see outputs
 }
@@ -48,13 +51,13 @@ type recordStory struct {
 // longest is the number of lines from which a story leaves out details.
 const longest = 9
 
-func (s *recordStory) tell(at time.Duration, format string, args ...any) {
-	s.tellFrom(origin{}, at, format, args...)
+func (s *recordStory) tell(at time.Duration, d Data, format string, args ...any) {
+	s.tellFrom(origin{}, at, d, format, args...)
 }
 
 // tellFrom tells an event of a log. An event that was told before is told once, and stays wrong if it was.
-func (s *recordStory) tellFrom(from origin, at time.Duration, format string, args ...any) {
-	e := Event{At: at, Text: fmt.Sprintf(format, args...), origin: from}
+func (s *recordStory) tellFrom(from origin, at time.Duration, d Data, format string, args ...any) {
+	e := Event{At: at, Text: fmt.Sprintf(format, args...), Data: d, origin: from}
 	if i := slices.IndexFunc(s.lines, func(x Event) bool { return x.At == at && x.Text == e.Text && x.origin == from }); i >= 0 {
 		e = s.lines[i]
 		e.detail = false
@@ -63,9 +66,14 @@ func (s *recordStory) tellFrom(from origin, at time.Duration, format string, arg
 	s.lines = append(s.lines, e)
 }
 
-// tellDelivery tells that a machine has received something.
-func (s *recordStory) tellDelivery(got *ClientEvent, format string, args ...any) {
-	s.tellFrom(origin{deliveryLog, got.index}, got.At, "%s received %s", got.Machine, fmt.Sprintf(format, args...))
+// tellDelivery tells that a machine has received a record. what names it, and detail may follow.
+func (s *recordStory) tellDelivery(got *ClientEvent, what, detail string) {
+	s.tellFrom(origin{deliveryLog, got.index}, got.At, EvConsumed.of(got).group(s.groupOf(got.Machine)), "%s consumed %s%s", got.Machine, what, detail)
+}
+
+// tellRedelivery tells that a machine has received the record of the story again.
+func (s *recordStory) tellRedelivery(got *ClientEvent, detail string) {
+	s.tellFrom(origin{deliveryLog, got.index}, got.At, EvConsumed.of(got).group(s.groupOf(got.Machine)).again(true), "%s received it again%s", got.Machine, detail)
 }
 
 // latest returns the event that was told last.
@@ -75,8 +83,8 @@ func (s *recordStory) latest() *Event { return &s.lines[len(s.lines)-1] }
 func (e *Event) blame(step Step, machine string) { e.Wrong, e.step, e.machine = true, step, machine }
 
 // act tells the wrong act of the story.
-func (s *recordStory) act(step Step, machine string, at time.Duration, format string, args ...any) {
-	s.tell(at, format, args...)
+func (s *recordStory) act(step Step, machine string, at time.Duration, d Data, format string, args ...any) {
+	s.tell(at, d, format, args...)
 	s.latest().blame(step, machine)
 }
 
@@ -90,17 +98,17 @@ func (s *recordStory) introduce(format string, args ...any) {
 }
 
 // fact tells what is true of the whole run.
-func (s *recordStory) fact(format string, args ...any) {
-	s.told.Facts = xslices.AppendNew(s.told.Facts, fmt.Sprintf(format, args...))
+func (s *recordStory) fact(code Code, format string, args ...any) {
+	s.told.Facts = xslices.AppendNew(s.told.Facts, s.told.remark(code, format, args...))
 }
 
 // doubt tells what the run does not show.
-func (s *recordStory) doubt(format string, args ...any) {
-	s.told.Doubts = xslices.AppendNew(s.told.Doubts, fmt.Sprintf(format, args...))
+func (s *recordStory) doubt(code Code, format string, args ...any) {
+	s.told.Doubts = xslices.AppendNew(s.told.Doubts, s.told.remark(code, format, args...))
 }
 
-func (s *recordStory) detail(at time.Duration, format string, args ...any) {
-	s.tell(at, format, args...)
+func (s *recordStory) detail(at time.Duration, d Data, format string, args ...any) {
+	s.tell(at, d, format, args...)
 	s.latest().detail = true
 }
 
@@ -160,14 +168,23 @@ func inGroup(e *ClientEvent) bool {
 	return e.Kind == history.Assigned || e.Kind == history.CommitInvoked || e.shared
 }
 
-// asMember names the group for which a machine reads the partition.
-func (s *recordStory) asMember(machine string) string {
-	for _, e := range s.events {
-		if e.Machine == machine && e.Group != "" && (inGroup(e) || e.Group == s.group) {
-			return " as a member of " + map[bool]string{true: "share "}[e.shared] + "group " + e.Group
-		}
+// membership returns an event that shows the group for which a machine reads the partition, or an empty one.
+func (s *recordStory) membership(machine string) *ClientEvent {
+	isOwn := func(e *ClientEvent) bool {
+		return e.Machine == machine && e.Group != "" && (inGroup(e) || e.Group == s.group)
 	}
-	return ""
+	return cmp.Or(s.next(0, isOwn), &ClientEvent{})
+}
+
+func (s *recordStory) groupOf(machine string) string { return s.membership(machine).Group }
+
+// asMember names that group in parentheses, or returns "".
+func (s *recordStory) asMember(machine string) string {
+	e := s.membership(machine)
+	if e.Group == "" {
+		return ""
+	}
+	return " (" + map[bool]string{true: "share "}[e.shared] + "group " + e.Group + ")"
 }
 
 // last returns the last event before a time for which f is true, or nil.
@@ -207,19 +224,23 @@ func (s *recordStory) sent(r Record) {
 		return
 	}
 	if r.isTransaction() {
-		s.tell(m.answered, "%s committed the SQL of %s", m.broker, r.place())
+		s.tell(m.answered, r.data(), "%s committed the SQL of %s", m.broker, r.place())
 		return
 	} else if r.IsRequest() && m.status == 0 {
-		s.tell(m.answered, "%s reported that %s was acknowledged", m.producer, r.place())
+		s.tell(m.answered, r.data(), "%s reported that %s was acknowledged", m.producer, r.place())
 		return
 	}
 	if r.IsRequest() {
-		s.tell(m.at, "%s sent %s to %s, which answered with status %d at %s", m.producer, r.place(), cmp.Or(m.broker, "the service"), m.status, When(m.answered))
+		s.tell(m.at, r.data(), "%s sent %s to %s, which answered with status %d at %s", m.producer, r.place(), cmp.Or(m.broker, "the service"), m.status, When(m.answered))
 		return
 	}
-	what, acked, refused := fmt.Sprintf("%s sent %s", m.producer, r.place()), ", which was acknowledged at ", ", which was refused: "
+	what, refused, by := fmt.Sprintf("%s sent %s", m.producer, r.place()), ", which was refused: ", ""
 	if m.broker != "" {
-		what, acked, refused = what+" to "+m.broker, ", which acknowledged it at ", ", which refused it: "
+		what, refused, by = what+" to "+m.broker, ", which refused it: ", " by "+m.broker
+	}
+	produced := m.producer + " produced " + r.place()
+	if m.producer == loadMachine {
+		produced = r.place() + " produced"
 	}
 	switch {
 	case m.outcome == history.Fail:
@@ -227,20 +248,23 @@ func (s *recordStory) sent(r Record) {
 	case m.txn != nil && m.txn.State != wiretap.TxnCommitted:
 		what += ", in " + unfinished(m.txn)
 	case m.txn != nil && m.outcome == history.OK:
-		what += ", in a transaction"
+		what = produced + " in a transaction"
 	case m.acks == 0:
 		what += ", and did not ask for a response (acks=0)"
 	case m.outcome == history.OK && m.acks == 1:
-		what += acked + When(m.answered) + " without waiting for other replicas (acks=1)"
+		what = produced + " (acked" + by + " at " + When(m.answered) + " with acks=1)"
 	case m.outcome == history.OK:
-		what += acked + When(m.answered)
+		what = produced + " (acked" + by + " at " + When(m.answered) + ")"
 	case m.err != "":
 		what += ", and did not learn whether it was written: " + m.err
 	default:
 		what += ", and received no response"
 	}
-	s.tell(m.at, "%s", what)
+	s.tell(m.at, r.data(), "%s", what)
 }
+
+// loadMachine is the name of the workload's producer.
+const loadMachine = "load"
 
 // unfinished describes a transaction whose commit was not acknowledged.
 func unfinished(x *wiretap.Txn) string {
@@ -276,11 +300,11 @@ func (s *recordStory) hit(machine string, from, to time.Duration) (told int) {
 			if !word.MatchString(text) {
 				text += " (" + machine + ")"
 			}
-			text = "fault: " + text
+			text = faultLabel + text
 			if i := slices.IndexFunc(s.lines, func(e Event) bool { return e.fault != nil && *e.fault == f }); i >= 0 { // for another machine
 				text = s.lines[i].Text
 			}
-			s.tell(at, "%s", text)
+			s.tell(at, f.data(EvFault, machine), "%s", text)
 			s.latest().fault = &f
 			s.latest().detail = told > 1 // the report of the failure has all faults
 			told++
@@ -293,7 +317,7 @@ func (s *recordStory) hit(machine string, from, to time.Duration) (told int) {
 func (s *recordStory) tellSteps(f Fault, steps FaultSteps, machine string, isDetail bool) {
 	for _, x := range steps {
 		if f.Action() != faults.Roll || x.Node == machine || x.Node == "" {
-			s.tell(time.Duration(x.At), "fault: %s", x.Text)
+			s.tell(time.Duration(x.At), f.data(EvFault, x.Node), "%s", faultLabel+x.Text)
 			s.latest().fault, s.latest().detail = &f, isDetail || x.Ends
 		}
 	}
@@ -308,7 +332,7 @@ func (s *recordStory) earlier(all []*ClientEvent) {
 	last := len(all) - 1
 	for i, got := range all[:last] {
 		if i == mostDeliveries {
-			s.tell(got.At, "it was delivered %s, until %s", phrase.Count(last-i, "more time"), When(all[last-1].At))
+			s.tell(got.At, repeats(last-i, EvConsumed), "it was delivered %s, until %s", phrase.Count(last-i, "more time"), When(all[last-1].At))
 			break
 		}
 		s.receipt(got, i > 0)
@@ -325,9 +349,9 @@ func (s *recordStory) receipt(got *ClientEvent, again bool) {
 		return e.Kind == history.Delivered && e.Offset == got.Offset && e.Label == got.Label
 	}
 	if first := s.next(0, isSame); again && first != nil && first.index != got.index {
-		s.tellDelivery(got, "it again")
+		s.tellRedelivery(got, "")
 	} else {
-		s.tellDelivery(got, "it%s", s.asMember(got.Machine))
+		s.tellDelivery(got, "it", s.asMember(got.Machine))
 	}
 }
 
@@ -344,13 +368,13 @@ func (s *recordStory) thrownOut(machine string, from, to time.Duration) {
 		if s.isReplaced(machine, b.member, b.at) {
 			who = "an earlier member of " + machine
 		}
-		switch b.why {
+		switch d := EvRemoved.by(machine).group(s.group).outcome(b.why); b.why {
 		case "expired":
-			s.tell(b.at, "group %s removed %s, because its session timed out", s.group, who)
+			s.tell(b.at, d, "group %s removed %s, because its session timed out", s.group, who)
 		case "late":
-			s.tell(b.at, "group %s removed %s, because it did not join the rebalance in time", s.group, who)
+			s.tell(b.at, d, "group %s removed %s, because it did not join the rebalance in time", s.group, who)
 		case "left":
-			s.detail(b.at, "%s left group %s", who, s.group)
+			s.detail(b.at, d, "%s left group %s", who, s.group)
 		}
 	}
 }

@@ -61,8 +61,8 @@ func (s *recordStory) surroundings() {
 	for _, e := range s.events {
 		machines = xslices.AppendNew(machines, e.Machine)
 	}
-	if at, text := repeatedError(s.w.Tap.Errors(), machines, r.At); text != "" {
-		s.tell(at, "%s", text)
+	if e := repeatedError(s.w.Tap.Errors(), machines, r.At); e.Text != "" {
+		s.tell(e.At, e.Data, "%s", e.Text)
 	}
 }
 
@@ -98,9 +98,13 @@ func (s *recordStory) lastsUntil(f Fault, until time.Duration) bool {
 func (s *recordStory) crashed(machine string, from, to time.Duration) bool {
 	i := slices.IndexFunc(s.check.Crashes, func(c Crash) bool { return c.Machine == machine && from <= c.At && c.At <= to })
 	if i >= 0 {
-		s.tell(s.check.Crashes[i].At, "%s ended: %s", machine, s.check.Crashes[i].Why)
+		s.exited(s.check.Crashes[i])
 	}
 	return i >= 0
+}
+
+func (s *recordStory) exited(c Crash) {
+	s.tell(c.At, EvExited.by(c.Machine).failing(c.Why), "%s exited: %s", c.Machine, c.Why)
 }
 
 // The report of a record has at most mostPrinted lines of output, each with at most longestPrinted bytes.
@@ -166,7 +170,8 @@ func (s *recordStory) quote(machine string, l *alike) {
 	if l.times > 1 {
 		times = fmt.Sprintf(" %d lines like this", l.times)
 	}
-	s.tellFrom(origin{outputLog, l.index}, l.At, "%s printed%s: %s", machine, times, s.shorten(l.Text, longestPrinted))
+	d := Data{Kind: EvOutput, Machine: machine, Line: s.shorten(l.Text, longestPrinted), Count: l.times}
+	s.tellFrom(origin{outputLog, l.index}, l.At, d, "%s printed%s: %s", machine, times, d.Line)
 }
 
 // isMessage reports whether a line of output is neither empty nor indented, as those of a stack trace are.
@@ -264,18 +269,22 @@ const fewestErrors = 30
 // RepeatedError returns a sentence about the error that one of some machines has got most often from brokers since a time; "" if
 // none has come again and again.
 func (w *Witness) RepeatedError(machines []string, since time.Duration) string {
-	_, text := repeatedError(w.Tap.Errors(), machines, since)
-	return text
+	return repeatedError(w.Tap.Errors(), machines, since).Text
 }
 
-func repeatedError(all []wiretap.ErrorSeries, machines []string, since time.Duration) (first time.Duration, text string) {
+func repeatedError(all []wiretap.ErrorSeries, machines []string, since time.Duration) (told Event) {
 	most := fewestErrors - 1
 	for _, e := range all {
 		i, _ := slices.BinarySearch(e.Times, since)
 		if times := e.Times[i:]; len(times) > most && slices.Contains(machines, e.Machine) {
-			most, first = len(times), times[0]
-			text = fmt.Sprintf("%s got the error %s in %d responses to %s, the last at %s", e.Machine, wire.ErrorName(e.Code), most, e.API, When(times[most-1]))
+			most = len(times)
+			told.At, told.Data = times[0], errorData(e, most)
+			told.Text = fmt.Sprintf("%s got the error %s in %d responses to %s, the last at %s", e.Machine, wire.ErrorName(e.Code), most, e.API, When(times[most-1]))
 		}
 	}
-	return first, text
+	return told
+}
+
+func errorData(e wiretap.ErrorSeries, n int) Data {
+	return Data{Kind: EvError, Machine: e.Machine, API: fmt.Sprint(e.API), Error: wire.ErrorName(e.Code), Count: n}
 }

@@ -198,7 +198,7 @@ func (s *recordStory) blameLastWrite() {
 	if last.failed && noticed && !t.Marked && last.machine == t.Machine && last.from >= t.From {
 		what := failedWrites[last.via]
 		if last.hasUsedKey() {
-			what, s.should = "the call", advise(s.should.Cause, last.machine, "should have given each record its own Idempotency-Key")
+			what, s.should = "the call", advise(s.should.Cause, last.machine, "give each record its own Idempotency-Key")
 		}
 		s.blameWrite(last, t.Record, t.ID, t.From, what)
 		t.Acts[len(t.Acts)-1].Refused = last.refused || gaveUp

@@ -11,7 +11,7 @@ import (
 // transaction it repeats outputs, and with the commit before it loses them.
 
 // addOffsets is the advice for such a processor.
-const addOffsets = "should have added its offsets to the transaction of its output (sendOffsetsToTransaction)"
+const addOffsets = "commit the offsets in the output's transaction (sendOffsetsToTransaction)"
 
 // groupCommits returns the commits of the story's group, for all partitions.
 func (s *recordStory) groupCommits() []*ClientEvent {
@@ -39,10 +39,10 @@ func (s *recordStory) blameLateOffsets(r Record, first, second Effect, again red
 	}
 	if again.ClientEvent == nil || !again.uncommitted && (again.lookup == nil || again.lookup.Offset > r.Offset) {
 		// The record did not come again because of the group's offset, so offsets in the transaction may not have helped.
-		s.fact("the offsets of group %s were committed outside the transactions, so neither of the two included offset %d", s.group, r.Offset+1)
+		s.fact(factOffsetsOutside, "the offsets of group %s were committed outside the transactions, so neither of the two included offset %d", s.group, r.Offset+1)
 		return
 	}
-	s.because("the offsets were committed outside the transaction, so %s was committed without offset %d; %s", first.record.place(), r.Offset+1, s.why)
+	s.because(whyOffsetsOutside, "the offsets were committed outside the transaction, so %s was committed without offset %d, and the input was processed again", first.record.place(), r.Offset+1)
 	if s.should.Cause == "" {
 		s.should, s.newlyExplained = advise(offsetsOutside, first.Machine, addOffsets), true
 	}
@@ -59,14 +59,18 @@ func (s *recordStory) blameEarlyOffsets(f *Failure) {
 	if n := len(outputs); !hasTransactions || n > 0 && outputs[n-1].acked() {
 		return
 	}
-	f.Reason += "; the offsets were committed outside the transaction"
 	if len(outputs) == 0 && f.Loss != CommittedEarly { // the service may have dropped the record
+		s.fact(factOffsetsOutside, "the offsets were committed outside the transaction")
 		return
 	}
-	f.Reason += ", so they took effect without the output"
-	if f.Advice.Text == "" {
-		f.Advice = advise(f.Advice.Cause, release.Machine, addOffsets)
+	const outside = "the offsets were committed outside the transaction, so they took effect without the output"
+	if f.Reason == "" {
+		f.because(reason{whyOffsetsOutside, outside})
 	} else {
-		f.Advice.Text += ". It " + addOffsets
+		f.because(reason{whyOffsetsOutside, outside + ": " + f.Reason})
 	}
+	if !f.Advice.settled {
+		f.Advice = evident(f.Advice.Cause, release.Machine)
+	}
+	f.Advice.Text = addOffsets
 }

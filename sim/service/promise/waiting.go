@@ -19,7 +19,7 @@ import (
 // The frames cannot show why a process hangs. They show the step that it owes, the last error that it got, and what it still asks for.
 
 // waiting says which step a record waits for, and what the machine that owes it has last done.
-func (s *recordStory) waiting(writes []write) string {
+func (s *recordStory) waiting(writes []write) reason {
 	r, machine := s.trail.Record, s.trail.Machine
 	partition := fmt.Sprintf("%s-%d", r.Topic, r.Partition)
 	owner, got := s.owner(forever), s.last(forever, received(r))
@@ -31,28 +31,28 @@ func (s *recordStory) waiting(writes []write) string {
 	crashes := xslices.Filter(s.check.Crashes, func(c Crash) bool { return c.Machine == machine && c.At >= r.At })
 	switch n := len(crashes); {
 	case machine == "" && s.next(0, func(e *ClientEvent) bool { return e.Kind == history.Positioned }) == nil:
-		return "no consumer has got " + partition + ", or has asked for its records"
+		return reasonf(whyNoConsumer, "no consumer was assigned %s or fetched from it", partition)
 	case machine == "":
-		return "no consumer has received it; " + unknownCause
+		return reason{}
 	case n > 1 && crashes[n-1].At > s.now-longestAttempt, n == 1 && !isNewOwner && got != nil && crashes[0].At >= got.At:
 		s.lines = append(s.lines, lastError(s.w.Tap, machine, crashes[n-1].At-recently)...)
 		return endsByItself(crashes)
 	case !s.running(machine):
-		return machine + " was the last one to have " + partition + ", and does not run"
+		return reasonf(whyDown, "%s was the last owner of %s, and is not running", machine, partition)
 	}
-	step := machine + " received it, and no attempt to give it its effect was seen"
+	why := reasonf(whyStalled, "%s consumed the record, but Trial saw no attempt to process it", machine)
 	switch {
 	case isNewOwner:
-		step = fmt.Sprintf("%s got %s at %s, and has not fetched the record since", machine, partition, When(owner.At))
+		why = reasonf(whyNotFetching, "%s was assigned %s at %s, but never fetched the record", machine, partition, When(owner.At))
 	case len(writes) > 0 && lastWrite(writes).from > s.now-longIdle:
-		step = machine + " still tries: " + s.attempt(writes)
+		why = reasonf(whyRetrying, "%s is still retrying: %s", machine, s.attempt(writes))
 	case len(writes) > 0 && !lastWrite(writes).failed:
-		step = s.attempt(writes) + ", and " + machine + " has not gone on"
+		why.text = machine + " stalled on the record: " + s.attempt(writes)
 	case len(writes) > 0:
-		step = s.attempt(writes) + ", and " + machine + " has not repeated it"
+		why.text = machine + " stalled without retrying: " + s.attempt(writes)
 	}
 	if m := s.lastSend(machine); len(writes) == 0 && m != nil && m.acks != 0 && !(Record{sent: m}).acked() {
-		step += "; the last send, of another record at " + When(m.at) + ", " + m.result()
+		why.text += "; its last send, for another record at " + When(m.at) + ", " + m.result()
 	}
 	since := r.At // each start has harmless errors
 	if len(s.faults) > 0 {
@@ -60,7 +60,8 @@ func (s *recordStory) waiting(writes []write) string {
 	}
 	s.hit(machine, since, r.At)
 	s.lines = append(s.lines, lastError(s.w.Tap, machine, since)...)
-	return step + "; " + activity(s.w.Tap, machine, s.now)
+	why.text += "; " + activity(s.w.Tap, machine, s.now)
+	return why
 }
 
 // lastSend returns the last attempt of a machine to send any record, or nil.
@@ -99,7 +100,7 @@ func activity(tap *wiretap.Tap, machine string, now time.Duration) string {
 	}
 	slices.SortStableFunc(ended, func(a, b kmsg.Key) int { return cmp.Compare(latest[a], latest[b]) })
 	last := xslices.Map(ended[max(len(ended)-mostEnded, 0):], func(key kmsg.Key) string { return key.Name() + " at " + When(latest[key]) })
-	return text + ", and has sent its last " + phrase.List(last, "and")
+	return text + ", and sent its last " + phrase.List(last, "and")
 }
 
 // lastError tells the last error that a machine has got from a broker, unless that was before a time.
@@ -107,7 +108,7 @@ func lastError(tap *wiretap.Tap, machine string, since time.Duration) (told []Ev
 	for _, e := range slices.Concat(tap.Errors(), tap.HeartbeatErrors()) {
 		at := e.Times[len(e.Times)-1]
 		if e.Machine == machine && at >= since && e.Code != kerr.MemberIDRequired.Code { // each first join gets that one
-			since, told = at, []Event{{At: at, Text: fmt.Sprintf("%s got its last error from a broker: %s for %s", machine, wire.ErrorName(e.Code), e.API)}}
+			since, told = at, []Event{{At: at, Data: errorData(e, 0), Text: fmt.Sprintf("%s got its last error from a broker: %s for %s", machine, wire.ErrorName(e.Code), e.API)}}
 		}
 	}
 	return told
@@ -116,13 +117,13 @@ func lastError(tap *wiretap.Tap, machine string, since time.Duration) (told []Ev
 // TellSilence adds what the frames show of a replica that has left its group.
 func (f *Failure) TellSilence(tap *wiretap.Tap, now time.Duration) {
 	use := tap.UseOf(f.Replica)
-	events, did := ignoredHeartbeats(tap, f.Replica), " has not asked to join again"
+	events, code, did := ignoredHeartbeats(tap, f.Replica), whyNoRejoin, "never asked to rejoin its group"
 	if len(events) == 0 {
 		events = lastError(tap, f.Replica, use.Member)
 	}
 	if max(use.Latest[kmsg.JoinGroup], use.Latest[kmsg.ConsumerGroupHeartbeat], use.Latest[kmsg.StreamsGroupHeartbeat], use.Latest[kmsg.ShareGroupHeartbeat]) > use.Member {
-		did = " has not been accepted by a coordinator again"
+		code, did = whyRejoinFails, "asked to rejoin its group, but no coordinator accepted it"
 	}
 	f.Add(events...)
-	f.Reason = f.Replica + did + "; " + activity(tap, f.Replica, now)
+	f.because(reasonf(code, "%s %s; %s", f.Replica, did, activity(tap, f.Replica, now)))
 }

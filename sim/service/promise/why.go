@@ -1,29 +1,18 @@
 package promise
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"trial/internal/wiretap"
-	"trial/internal/xslices"
 )
 
-// Why returns the cause of a failure in one sentence from its run. It is "" if the headline says all that there is to know.
-func (f *Failure) Why() string {
-	reason := f.Reason
-	if f.Traced() {
-		reason = cmp.Or(reason, unknownCause)
-	}
-	if f.Loss != "" {
-		return lossWords[f.Loss] + ": " + reason
-	}
-	return reason
-}
+// Why returns the cause of a failure. It is "" unless the events of the run establish one.
+func (f *Failure) Why() string { return f.Reason }
 
 // Details returns the cause and the story. Each line begins with a line feed.
-func (f *Failure) Details() string { return Labelled("why", f.Why()) + f.Story.Details() }
+func (f *Failure) Details() string { return Labelled("cause", f.Why()) + f.Story.Details() }
 
 // Labelled returns a line below a headline, which begins with a line feed. It is "" without a text.
 func Labelled(label, text string) string {
@@ -55,16 +44,35 @@ func (f *Failure) NameBug(sentence string) {
 	}
 }
 
+// reason is a cause that the run establishes. It is zero if there is none.
+type reason struct {
+	code Code
+	text string
+}
+
+func reasonf(code Code, format string, args ...any) reason {
+	return reason{code, fmt.Sprintf(format, args...)}
+}
+
+func (r reason) isKnown() bool { return r.code != "" }
+
+func (f *Failure) because(r reason) { f.Code, f.Reason = r.code, r.text }
+
 // because gives the reason of the failure. A later call replaces it, since a story goes from the symptom to its cause.
-func (s *recordStory) because(format string, args ...any) { s.why = fmt.Sprintf(format, args...) }
+func (s *recordStory) because(code Code, format string, args ...any) {
+	s.why = reasonf(code, format, args...)
+}
 
 // conclude gives a failure its reason, and sets aside the events that came too late to matter.
 func (s *recordStory) conclude(f *Failure) {
-	f.Reason, f.newlyExplained = s.why, s.newlyExplained
+	f.because(s.why)
+	f.newlyExplained = s.newlyExplained
 	if !s.trail.Lost {
 		return
 	}
-	f.Loss, f.Reason = s.place()
+	loss, why := s.place()
+	f.because(why)
+	f.Loss = loss
 	f.ofLoss = s.ofLoss
 	s.blameEarlyOffsets(f)
 	release := s.trail.Release
@@ -95,17 +103,9 @@ func (f *Failure) TellNeeded(needed Faults) {
 			continue
 		}
 		for _, step := range f.steps.Shown(x) {
-			f.Add(Event{At: time.Duration(step.At), Text: "fault: " + step.Text, fault: &x, needed: true})
+			f.Add(Event{At: time.Duration(step.At), Text: faultLabel + step.Text, Data: x.data(EvFault, step.Node), fault: &x, needed: true})
 		}
 	}
 }
 
 func (e Fault) isPlanned() bool { return e.Own >= 0 && !e.Implied }
-
-// Brief returns the lines of the story that lead to the failure, without their indentation.
-func (f *Failure) Brief() []string {
-	s := f.Story
-	s.Events = xslices.Filter(s.Events, func(e Event) bool { return !e.aside })
-	_, lines := Lines(s.Details())
-	return lines
-}

@@ -27,7 +27,8 @@ type write struct {
 	via       Medium // 0 for a line
 	statement *wiretap.Statement
 	sending   *sending
-	status    int // of a call
+	topic     string // of a send
+	status    int    // of a call
 }
 
 // release is the step after which a record does not come again.
@@ -75,7 +76,7 @@ func (s *recordStory) writes(r Record, id string) (all []write) {
 	for _, x := range slices.Concat(s.outputs(id), s.forwarded(r, id)) {
 		done := x.acked() || x.sent.acks == 0
 		all = append(all, write{machine: x.sent.producer, from: x.sent.at, to: x.sent.end(), done: done, failed: !done && x.sent.outcome != history.OK,
-			refused: x.sent.outcome == history.Fail, via: BySend, sending: x.sent})
+			refused: x.sent.outcome == history.Fail, via: BySend, sending: x.sent, topic: x.Topic})
 	}
 	for _, c := range s.callsFor(id) {
 		all = append(all, write{machine: c.Machine, from: c.At, to: c.At, done: c.Effect, failed: !c.Effect, refused: c.Status != 0, via: ByCall, status: c.Status})
@@ -163,7 +164,7 @@ func (s *recordStory) ranOn(last write) {
 		s.undone(last.statement)
 		s.latest().blame(inStore, last.machine)
 	}
-	s.fact("%s kept running after its attempt at %s, and no later one was seen", last.machine, When(last.from))
+	s.fact(factKeptRunning, "%s kept running after its attempt at %s, and no later one was seen", last.machine, When(last.from))
 }
 
 func lastWrite(writes []write) write {
@@ -189,14 +190,6 @@ func (s *recordStory) neighbours(r Record) (near Records) {
 	}
 	slices.SortStableFunc(near, func(a, b Record) int { return cmp.Compare((a.At - r.At).Abs(), (b.At - r.At).Abs()) })
 	return near[:min(len(near), mostCompared)]
-}
-
-// habit returns the end of an advice that rests on other records.
-func habit(others int, release string) string {
-	if others == 0 {
-		return ""
-	}
-	return ". The work on " + phrase.Count(others, "other record") + " also went on after the " + release
 }
 
 // unreadStores returns the volumes and databases of a machine in which it may have kept a record unseen.

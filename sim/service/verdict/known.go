@@ -23,7 +23,7 @@ func Recognize(f *promise.Failure, tap *wiretap.Tap, now time.Duration, replicas
 
 // Explain gives a failure a cause that is no mistake in the code of the service.
 func Explain(f *promise.Failure, p *known.Problem) {
-	f.Reason, f.Advice = p.Evidence, promise.Advice{}
+	f.Reason, f.Code, f.Advice = p.Evidence, promise.KnownProblem, promise.Advice{}
 	f.AddCaveat(p.Name)
 }
 

@@ -160,6 +160,7 @@ func (c Compared) failure(r Run, p *spec.Promise, inputs promise.Records, stores
 	b.Got, b.Want = d.Changes()
 	f := b.ExplainResult(r.Witness, r.Faults, d.Text(r.Spec.Hide), d.Words(), d.How == compare.Missing)
 	f.Subject, f.Also = fmt.Sprint(d.Part, " ", d.How), append(f.Also, also...)
+	f.Expected, f.Actual = d.Values(r.Spec.Hide)
 	return verdict.Ruling{Failure: verdict.OfPromise(p, f), Notes: []string{"if this rightly depends on order or on a timeout, write " + ignoring(ignore)}}
 }
 

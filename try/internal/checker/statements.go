@@ -65,7 +65,9 @@ func Statement(r Run, p *spec.Promise, seen Result) (verdict.Ruling, *Objection)
 func (o *Objection) Failure(r Run, p *spec.Promise, inputs promise.Records) *verdict.Failure {
 	b := r.resultCheck(p.Kind, inputs)
 	b.Excess = o.Excess
-	return verdict.OfPromise(p, b.ExplainResult(r.Witness, r.Faults, o.Text, o.Words, false))
+	f := b.ExplainResult(r.Witness, r.Faults, o.Text, o.Words, false)
+	f.Expected, f.Actual = o.Expected, o.Actual
+	return verdict.OfPromise(p, f)
 }
 
 // resultCheck returns a check that is ready for ExplainResult.
@@ -96,6 +98,8 @@ type Objection struct {
 	Text   string
 	Words  []string // by which its record can be found
 	Excess *big.Rat // by how much a total is too high; nil for other objections
+	// Expected and Actual are the values that were compared, or "".
+	Expected, Actual string
 }
 
 // object returns nil if a statement holds now.
@@ -125,7 +129,8 @@ func (s *statement) object() *Objection {
 		s.abort(wrongFormula(s.spec, s.p, x, err))
 		if !holds && err == nil {
 			content := s.spec.Hide(strings.TrimSpace(x.Key + " " + x.Value))
-			return &Objection{fmt.Sprintf("%s is false in %s for %.300s", s.p.Each.Text, s.p.In, content), compare.Words(content), nil}
+			return s.withOperands(&Objection{Text: fmt.Sprintf("%s is false in %s for %.300s", s.p.Each.Text, s.p.In, content), Words: compare.Words(content)},
+				s.p.Each.Text, s.p.Each.Operands(itemOf(x)))
 		}
 	}
 	return nil
@@ -134,14 +139,15 @@ func (s *statement) object() *Objection {
 func (s *statement) objectToWhole() *Objection {
 	read, items := map[string][]formula.Item{}, 0
 	s.used = len(s.Inputs) > 0
-	holds, err := s.p.Whole.Holds(formula.World{Inputs: xslices.Map(s.Inputs, itemOf), Items: func(name string) []formula.Item {
+	world := formula.World{Inputs: xslices.Map(s.Inputs, itemOf), Items: func(name string) []formula.Item {
 		if _, known := read[name]; !known {
 			read[name] = xslices.Map(s.items(name), itemOf)
 			items += len(read[name])
 			s.used = items > 0
 		}
 		return read[name]
-	}})
+	}}
+	holds, err := s.p.Whole.Holds(world)
 	if err != nil {
 		s.used = false
 		s.abort(s.p.Errorf("%s", s.spec.Hide(err.Error())))
@@ -153,7 +159,16 @@ func (s *statement) objectToWhole() *Objection {
 	for _, name := range slices.Sorted(maps.Keys(read)) {
 		sizes = append(sizes, phrase.Count(len(read[name]), "item")+" in "+name)
 	}
-	return &Objection{Text: fmt.Sprintf("%s is false, with %s", s.p.Whole.Text, phrase.List(sizes, "and"))}
+	return s.withOperands(&Objection{Text: fmt.Sprintf("%s is false, with %s", s.p.Whole.Text, phrase.List(sizes, "and"))}, s.p.Whole.Text, s.p.Whole.Operands(world))
+}
+
+// withOperands adds the values that made an expression false.
+func (s *statement) withOperands(o *Objection, expression string, operands []formula.Operand) *Objection {
+	if len(operands) > 0 {
+		o.Expected = expression
+		o.Actual = strings.Join(xslices.Map(operands, func(x formula.Operand) string { return fmt.Sprintf("%s = %.200s", x.Text, s.spec.Hide(x.Value)) }), ", ")
+	}
+	return o
 }
 
 // items returns the calls with a path, the records that services have written to a topic, or the rows of a table.
@@ -191,9 +206,11 @@ func (s *statement) objectToTotals() *Objection {
 			have := slices.Concat(s.Topics, slices.Sorted(maps.Keys(s.Tables())))
 			return &Objection{Text: fmt.Sprintf("%s has nothing. The services have written to %s", s.p.In, cmp.Or(phrase.List(have, "and"), "no topic or table"))}
 		case total == nil:
-			return &Objection{fmt.Sprintf("%s is not in %s, but its inputs give %v", key, s.p.In, want[key]), compare.Words(key), want[key].Excess(new(big.Rat))}
+			return &Objection{Text: fmt.Sprintf("%s is not in %s, but its inputs give %v", key, s.p.In, want[key]), Words: compare.Words(key),
+				Excess: want[key].Excess(new(big.Rat)), Expected: fmt.Sprint(want[key]), Actual: "missing"}
 		default:
-			return &Objection{fmt.Sprintf("%s has %s in %s, but its inputs give %v", key, formula.Decimal(total), s.p.In, want[key]), compare.Words(key), want[key].Excess(total)}
+			return &Objection{Text: fmt.Sprintf("%s has %s in %s, but its inputs give %v", key, formula.Decimal(total), s.p.In, want[key]), Words: compare.Words(key),
+				Excess: want[key].Excess(total), Expected: fmt.Sprint(want[key]), Actual: formula.Decimal(total)}
 		}
 	}
 	return nil

@@ -71,7 +71,7 @@ func (t *Tracker) WatchLiveness(name string, d time.Duration, report func(verdic
 				failure := stopped(t.w.Machine(c.Machine), string(service.WatchLiveness), "at %s %s %s", promise.When(c.At), c.Machine, c.Text)
 				for _, f := range t.w.Faults() {
 					if f.Action() != service.WatchLiveness && time.Duration(f.At) >= t.w.Began(t.w.Round()) {
-						failure.Add(promise.Event{At: time.Duration(f.At), Text: "fault: " + f.Text})
+						failure.Add(promise.FaultEvent(f))
 					}
 				}
 				report(replicaFails(failure))

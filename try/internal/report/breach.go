@@ -14,9 +14,23 @@ type Breach struct {
 	Record   *BreachRecord   `json:"record,omitempty"`
 	Headline string          `json:"headline"`
 	Caveats  []string        `json:"caveats,omitempty"` // why the service may not be to blame
-	Why      string          `json:"why,omitempty"`
-	Loss     promise.Loss    `json:"loss,omitempty"`
-	Events   []Event         `json:"events"`
+	// Why is the cause in words, and Code identifies it. Both are omitted unless the run establishes one.
+	Why  string       `json:"why,omitempty"`
+	Code promise.Code `json:"code,omitempty"`
+	// Cause is the class of bug that baselines compare.
+	Cause    promise.Cause `json:"cause,omitempty"`
+	NamesBug bool          `json:"namesBug,omitempty"` // Why ends with a known bug of a library
+	Loss     promise.Loss  `json:"loss,omitempty"`
+	// Expected and Actual are the values that the guarantee compared.
+	Expected string `json:"expected,omitempty"`
+	Actual   string `json:"actual,omitempty"`
+	// Affected records out of Checked ones break the guarantee.
+	Affected int `json:"affected,omitempty"`
+	Checked  int `json:"checked,omitempty"`
+
+	Events []Event          `json:"events"`
+	Facts  []promise.Remark `json:"facts,omitempty"`
+	Doubts []promise.Remark `json:"doubts,omitempty"`
 	// Story has the lines that follow the cause and the code in a report, and ShortStory those of a short report.
 	Story      []string `json:"story,omitempty"`
 	ShortStory []string `json:"shortStory,omitempty"`
@@ -35,17 +49,21 @@ type Event struct {
 	AtMs  int64  `json:"atMs"`
 	Text  string `json:"text"`
 	Wrong bool   `json:"wrong,omitempty"`
+	promise.Data
 }
 
 func breachOf(f *verdict.Failure) *Breach {
 	b := &Breach{Kind: f.Kind, Promise: f.Promise, Service: f.Service, Replica: f.Replica, Headline: f.Headline, Caveats: f.Caveats, Events: []Event{}}
 	b.Why, b.Loss, b.ShortStory = f.Why(), f.Loss, f.Brief()
+	b.Code, b.Cause, b.NamesBug = f.Code, f.Advice.Cause, f.NamesBug
+	b.Expected, b.Actual, b.Affected, b.Checked = f.Expected, f.Actual, f.Affected, f.Checked
+	b.Facts, b.Doubts = f.Coded()
 	_, b.Story = promise.Lines(f.Story.Details())
 	if x := f.Record; x.Topic != "" {
 		b.Record = &BreachRecord{x.Topic, x.Partition, x.Offset, x.Key}
 	}
 	for _, e := range f.Events {
-		b.Events = append(b.Events, Event{e.At.Milliseconds(), e.Text, e.Wrong})
+		b.Events = append(b.Events, Event{e.At.Milliseconds(), e.Text, e.Wrong, e.Data})
 	}
 	return b
 }

@@ -98,6 +98,6 @@ func (w *World) platformEvents(f *verdict.Failure) []promise.Event {
 		lines[0].machines = slices.Insert(lines[0].machines, 0, c.Machine)
 	}
 	return xslices.Map(lines, func(l line) promise.Event {
-		return promise.Event{At: l.At, Text: phrase.List(l.machines, "and") + " " + l.Text}
+		return promise.Event{At: l.At, Data: promise.Data{Kind: promise.EvPlatform, Machine: l.machines[0]}, Text: phrase.List(l.machines, "and") + " " + l.Text}
 	})
 }

@@ -1,10 +1,13 @@
 package compare
 
 import (
+	"cmp"
 	"fmt"
 	"math/big"
 	"slices"
 	"strings"
+
+	"trial/internal/phrase"
 )
 
 // How is the way in which a row differs.
@@ -148,29 +151,41 @@ func differing(a, b Row, fields []string) []string {
 	return slices.DeleteFunc(slices.Clone(fields), func(f string) bool { return a[f].masked == b[f].masked })
 }
 
+// show lists some fields of a row. hide removes secrets from a value.
+func (d Difference) show(r Row, fields []string, named bool, hide func(string) string) string {
+	const most = 4
+	var parts []string
+	for _, f := range fields {
+		c, has := r[f]
+		switch {
+		case len(parts) == most:
+		case has && named:
+			parts = append(parts, strings.Replace(f, KeyField, "key", 1)+" "+c.shown(hide))
+		case has:
+			parts = append(parts, c.shown(hide))
+		case slices.Contains(d.Fields, f):
+			parts = append(parts, "no "+f)
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+func (d Difference) noun() string {
+	return cmp.Or(map[Kind]string{Table: "row", Calls: "call"}[d.Part.Kind], "record")
+}
+
+// Values returns what differs, without faults and with them: the changed fields, or else the number of such rows.
+func (d Difference) Values(hide func(string) string) (expected, actual string) {
+	if d.How == Changed {
+		return d.show(d.Was, d.Fields, true, hide), d.show(d.Row, d.Fields, true, hide)
+	}
+	return phrase.Count(d.alike[1], "such "+d.noun()), phrase.Count(d.alike[0], "such "+d.noun())
+}
+
 // Text returns the difference as a sentence. hide removes secrets from a value.
 func (d Difference) Text(hide func(string) string) string {
-	show := func(r Row, fields []string, named bool) string {
-		const most = 4
-		var parts []string
-		for _, f := range fields {
-			c, has := r[f]
-			switch {
-			case len(parts) == most:
-			case has && named:
-				parts = append(parts, strings.Replace(f, KeyField, "key", 1)+" "+c.shown(hide))
-			case has:
-				parts = append(parts, c.shown(hide))
-			case slices.Contains(d.Fields, f):
-				parts = append(parts, "no "+f)
-			}
-		}
-		return strings.Join(parts, ", ")
-	}
-	noun := "record"
-	if other, ok := map[Kind]string{Table: "row", Calls: "call"}[d.Part.Kind]; ok {
-		noun = other
-	}
+	show := func(r Row, fields []string, named bool) string { return d.show(r, fields, named, hide) }
+	noun := d.noun()
 	subject := "a " + noun
 	same := slices.DeleteFunc(slices.Clone(d.compared), func(f string) bool { return slices.Contains(d.Fields, f) })
 	if name := show(d.Row, same, true); name != "" {
