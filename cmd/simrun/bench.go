@@ -35,20 +35,36 @@ func newBench() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bench [flags] [RESULT]",
 		Short: "Measure throughput, latency, CPU time and memory of clusters",
-		Long: `bench measures clusters in real time, and verifies the records that it has
-written. It starts three brokers on this machine for each --engine, or uses a
-running cluster with topics of its own, which it removes. Several targets run in
-turn, and ratios are to the first one. The default is trial and floor.
+		Long: `bench measures clusters in real time, then reads back and verifies every record.
+It starts three local brokers for each --engine, or uses the running cluster at
+--bootstrap. Each workload runs on every target in turn, and ratios are relative
+to the first target. The default targets are trial and floor.
 
-The floor is no broker. It only receives, checks, appends and passes on the
-bytes of the raw workloads, so it shows the limit of this machine.
+floor is a baseline, not a broker. It only receives, checks, appends and
+forwards the bytes of the raw workloads, so it shows this machine's upper limit.
 
-bench saves its result as JSON and as a page with plots. With such a JSON file
-as its argument it only prints the result again. The exit code is 1 if a
-measurement has failed.
+The clients are Trial's own, with linger.ms=5. Latency is measured from the time
+a record was due, so a stall counts for every record it delays. Consumers read
+from the page cache. Broker CPU time includes the followers. CPU time and memory
+are measured only on Linux with --engine. A measurement that gets an error or a
+wrong record reports no figures.
 
-Unless a workload says otherwise, it has 6 partitions with 3 replicas, acks=1,
-records of 100 bytes and batches of 16 KiB:
+Started brokers use their default configs, but delete files after 100 ms. Apache
+Kafka must be 3.3 or later, and gets the JVM options of its start script unless
+KAFKA_HEAP_OPTS or KAFKA_JVM_PERFORMANCE_OPTS is set.
+
+Each measurement creates and deletes its own topic. A running cluster keeps the
+files for log.segment.delete.delay.ms, so it needs disk space for a minute of
+writes. The user must be allowed to create, write, read and delete topics, and
+to use a transactional id, all under --prefix.
+
+bench saves the result as an HTML page with plots, and as JSON: "samples" lists
+each measurement, "rows" holds the table, and field names include their unit.
+Pass that JSON file as the argument to print the result again. The exit status
+is 1 if a measurement failed.
+
+Unless stated otherwise, a workload uses 6 partitions with 3 replicas, acks=1,
+100-byte records and 16 KiB batches:
 ` + workloads.String(),
 		Example: `  simrun bench
   simrun bench --engine kafka:4.4.0 --engine trial --engine trial,processes=3
@@ -60,19 +76,19 @@ records of 100 bytes and batches of 16 KiB:
 	f.SortFlags = false
 	f.StringArrayVar(&b.Engines, "engine", nil, "start and measure `ENGINE`: trial, floor, kafka:VERSION, a folder with Apache Kafka, or the path of another simrun; add ,processes=3 or ,name=NAME; repeatable")
 	f.StringSliceVar(&b.Bootstrap, "bootstrap", nil, "measure the running cluster with these brokers, as `HOST:PORT`")
-	f.StringVar(&b.config, "command-config", "", "a `FILE` with client properties for TLS and SASL, of Java or librdkafka")
-	f.StringSliceVar(&b.Workloads, "workloads", nil, "the `names` of the workloads (default: all)")
+	f.StringVar(&b.config, "command-config", "", "Java or librdkafka client properties `FILE`, for TLS and SASL")
+	f.StringSliceVar(&b.Workloads, "workloads", nil, "workload `names` (default: all)")
 	f.Var(cli.TimeFlag(&b.For), "for", "how long a measurement runs; latency runs twice and growth four times as long")
 	f.IntVar(&b.Rounds, "rounds", b.Rounds, "measurements of each workload on each target")
 	f.Var(cli.TimeFlag(&b.Warm), "warm", "how long each target runs workloads before the first measurement (default 3m for Apache Kafka, else 2s or less)")
 	f.Lookup("warm").DefValue = ""
-	f.IntVar(&b.Rate, "rate", b.Rate, "records a second of the workload latency")
-	f.IntVar(&b.Partitions, "partitions", b.Partitions, "partitions of the workload partitions")
-	f.StringVar(&b.disk, "disk", "2GB", "a measurement ends early when it has written this `size`, with all replicas")
-	f.StringVar(&b.Data, "data", "", "the `folder` on whose disk the brokers write (default: the temporary one)")
-	f.StringArrayVar(&b.Set, "set", nil, "a config of the started brokers as `NAME=VALUE`; repeatable")
-	f.StringArrayVar(&b.topicConfigs, "topic-config", nil, "a config of the topics as `NAME=VALUE`, such as min.insync.replicas=2; repeatable")
-	f.StringVar(&b.Prefix, "prefix", b.Prefix, "the `text` with which the names of topics begin, before a random part")
+	f.IntVar(&b.Rate, "rate", b.Rate, "records per second in the latency workload")
+	f.IntVar(&b.Partitions, "partitions", b.Partitions, "partition count in the partitions workload")
+	f.StringVar(&b.disk, "disk", "2GB", "stop a measurement early after it writes this `size`, counting all replicas")
+	f.StringVar(&b.Data, "data", "", "`folder` for the brokers' data (default: the temporary directory)")
+	f.StringArrayVar(&b.Set, "set", nil, "broker config for --engine as `NAME=VALUE`; repeatable")
+	f.StringArrayVar(&b.topicConfigs, "topic-config", nil, "topic config as `NAME=VALUE`, such as min.insync.replicas=2; repeatable")
+	f.StringVar(&b.Prefix, "prefix", b.Prefix, "`prefix` of the topic names; a random suffix is added")
 	f.Var(cli.TimeFlag(&b.Wait), "wait", "how long to wait for a cluster that does not respond")
 	f.StringVar(&b.artifacts, "artifacts", "simrun-bench", "the `folder` for the JSON and the page; \"\" for none")
 	f.BoolVar(&b.json, "json", false, "print the result as JSON")
@@ -122,11 +138,11 @@ func (b *benchCommand) run(cmd *cobra.Command, args []string) (err error) {
 func (b *benchCommand) options(cmd *cobra.Command) (err error) {
 	switch {
 	case b.config != "" && len(b.Bootstrap) == 0:
-		return usagef("--command-config needs --bootstrap: the brokers of --engine have no TLS and no SASL")
+		return usagef("--command-config needs --bootstrap: the brokers of --engine use neither TLS nor SASL")
 	case cmd.Flags().Changed("bootstrap") && len(b.Bootstrap) == 0:
 		return usagef("--bootstrap is empty; write HOST:PORT, as in localhost:9092")
 	case len(b.Bootstrap) > 0 && len(b.Engines) == 0 && (b.Set != nil || b.Data != ""):
-		return usagef("--set and --data are for the brokers of --engine; for a running cluster there is --topic-config")
+		return usagef("--set and --data are for the brokers of --engine; for a running cluster, use --topic-config")
 	case cmd.Flags().Changed("warm") && b.Warm < 0:
 		return usagef("--warm must not be negative")
 	}

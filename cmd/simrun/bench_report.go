@@ -37,7 +37,7 @@ func printBenchmark(s *cli.Screen, r *bench.Result) {
 	printFigures(s, times)
 	s.Say(0, "")
 	if slices.ContainsFunc(r.Rows, func(row bench.Row) bool { return row.Metric == bench.BrokerCPU }) {
-		s.Say(0, "CPU s/M is the CPU time of all brokers for a million records.")
+		s.Say(0, "CPU s/M is the CPU time of all brokers per million records.")
 	}
 	for _, note := range r.Notes() {
 		s.Say(0, note)

@@ -45,7 +45,7 @@ func TestBenchExplainsWrongInput(t *testing.T) {
 		}
 	}()
 	for args, want := range map[string]string{
-		"--workloads fast":                            "known are one-replica, ",
+		"--workloads fast":                            "choose from one-replica, ",
 		"--engine redpanda":                           "write trial, floor, kafka:VERSION",
 		"--engine kafka:2.8":                          "Kafka 3.3 or later",
 		"--engine trial,processes=2":                  "processes=1, processes=3",
@@ -59,7 +59,7 @@ func TestBenchExplainsWrongInput(t *testing.T) {
 		"--command-config c":                          "needs --bootstrap",
 		"--data bench_test.go":                        "--data: ",
 		"--engine trial --set log.segment.bytes=much": "log.segment.bytes",
-		"bench_test.go":                               "is no JSON result",
+		"bench_test.go":                               "is not a JSON result",
 	} {
 		if code, _, errs := simrun(t, append([]string{"bench"}, strings.Fields(args)...)...); code != cli.ExitUsage || !strings.Contains(trytest.Unbroken(errs), want) {
 			t.Errorf("%s: exit %d, %s", args, code, errs)

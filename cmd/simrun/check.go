@@ -32,16 +32,27 @@ func newCheck() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check [flags] {--bootstrap HOST:PORT | HISTORY}",
 		Short: "Check a running cluster while you inject faults",
-		Long: `check writes and reads records, with consumer groups and transactions, on a
-cluster that is already running. You inject the faults. At the end it reads
-everything again, and checks what its clients saw against Kafka's guarantees.
+		Long: `check runs producers, consumer groups and transactions against a running
+cluster while you inject faults. At the end it reads all records again, and
+checks the clients' history against Kafka's guarantees. It measures progress,
+but doesn't fail on it.
 
-It creates topics and groups of its own, and removes them, also after Ctrl-C.
-Its transactional ids cannot be removed; they expire. It saves the history and a
-timeline. With a saved history as its argument it needs no cluster.
+It creates its own topics and groups and deletes them, even after Ctrl-C. Its
+transactional ids can't be deleted; they expire. It saves the history and a
+timeline. Pass a saved history as the argument to check it without a cluster.
 
-The exit code is 0 for a pass, 1 for a violated rule or a loss, 2 if the check
-cannot start, and 3 for no verdict, as when the cluster is down at the end.`,
+The brokers must support the requests of Kafka 0.11, or 2.5 for transactions.
+The report lists any skipped workloads and rules. Topics get up to three
+replicas and the cluster's default configs, and these configs decide which
+losses are allowed. A check writes at most a million plain records.
+
+--command-config supports TLS with PEM, JKS or PKCS12, and SASL with PLAIN or
+SCRAM. The user needs these ACLs for --prefix: Create, Write, Read,
+DescribeConfigs and Delete on topics, Read and Delete on groups, and Write on
+transactional ids. --workloads records needs only the topic ACLs.
+
+Exit status: 0 for a pass, 1 for a violated rule or lost records, 2 if the check
+can't start, and 3 for no verdict, such as when the cluster is down at the end.`,
 		Example: `  simrun check --bootstrap localhost:9092 --for 5m
   simrun check --bootstrap kafka:9093 --command-config client.properties
   simrun check simrun-check/5f3a9c1e/history.jsonl.gz`,
@@ -50,16 +61,16 @@ cannot start, and 3 for no verdict, as when the cluster is down at the end.`,
 	f := cmd.Flags()
 	f.SortFlags = false
 	f.StringSliceVar(&c.Bootstrap, "bootstrap", nil, "the `HOST:PORT` of one or more brokers")
-	f.StringVar(&c.config, "command-config", "", "a `FILE` with client properties for TLS and SASL, of Java or librdkafka")
+	f.StringVar(&c.config, "command-config", "", "Java or librdkafka client properties `FILE`, for TLS and SASL")
 	f.Var(cli.TimeFlag(&c.For), "for", "how long the workloads run")
 	f.Var(cli.TimeFlag(&c.Wait), "wait", "how long to wait for the cluster, at the start and at the end")
-	f.StringSliceVar(&c.Workloads, "workloads", check.Workloads, "the `names` of the workloads")
+	f.StringSliceVar(&c.Workloads, "workloads", check.Workloads, "workload `names`")
 	f.StringVar(&c.Acks, "acks", "all", "acks of the plain producers: `all` or 1")
-	f.IntVar(&c.Rate, "rate", 100, "plain records a second; groups and transactions each copy them")
-	f.StringVar(&c.Prefix, "prefix", "simrun-check-", "the `text` with which names begin, before a random part")
+	f.IntVar(&c.Rate, "rate", 100, "plain records per second; the group and transaction workloads each copy these records")
+	f.StringVar(&c.Prefix, "prefix", "simrun-check-", "`prefix` of topic names, group ids and transactional ids; a random suffix is added")
 	f.IntVar(&c.Partitions, "partitions", 0, "partitions of each topic (default: one for each broker, from 3 to 12)")
 	f.IntVar(&c.Replicas, "replicas", 0, "replication factor (default 3, or the number of brokers)")
-	f.StringArrayVar(&c.topicConfigs, "topic-config", nil, "a config of the topics as `NAME=VALUE`, such as min.insync.replicas=2; repeatable")
+	f.StringArrayVar(&c.topicConfigs, "topic-config", nil, "topic config as `NAME=VALUE`, such as min.insync.replicas=2; repeatable")
 	f.StringVar(&c.Artifacts, "artifacts", "simrun-check", "the `folder` for the history and the timeline; \"\" for none")
 	f.BoolVar(&c.json, "json", false, "print the result as JSON")
 	c.junit.Add(cmd)
@@ -140,7 +151,7 @@ func readCommandConfig(notes *cli.Screen, file string) (p clients.Properties, er
 		return p, usagef("--command-config: %v", err)
 	}
 	if len(p.Ignored) > 0 {
-		notes.Say(2, fmt.Sprintf("simrun: without effect in %s: %s", file, strings.Join(p.Ignored, ", ")))
+		notes.Say(2, fmt.Sprintf("simrun: ignored properties in %s: %s", file, strings.Join(p.Ignored, ", ")))
 	}
 	return p, nil
 }

@@ -36,7 +36,7 @@ func TestCheckRejectsWrongInput(t *testing.T) {
 		"--for 1m history.jsonl.gz":           "--for is for a running cluster",
 		"--topic-config compact":              "write NAME=VALUE",
 		"--command-config missing.properties": "--command-config: open missing.properties",
-		"--workloads streams":                 "known are records, groups, transactions",
+		"--workloads streams":                 "choose from records, groups, transactions",
 		"--bootstrap 127.0.0.1:0":             "is no address",
 	} {
 		if code, _, errOut := simrun(t, append([]string{"check"}, strings.Fields(args)...)...); code != cli.ExitUsage || !strings.Contains(trytest.Unbroken(errOut), want) {
@@ -48,5 +48,5 @@ func TestCheckRejectsWrongInput(t *testing.T) {
 func TestAUsageErrorOfCheckReplacesTheJUnitFile(t *testing.T) {
 	file := fileWith(t, "an earlier pass")
 	code, _, _ := simrun(t, "check", "--junit", file, "--workloads", "none")
-	trytest.Expect(t, code, readText(t, file), cli.ExitUsage, "<error ", "has no result", "known are records")
+	trytest.Expect(t, code, readText(t, file), cli.ExitUsage, "<error ", "has no result", "choose from records")
 }

@@ -45,13 +45,13 @@ const (
 
 func (c *clusterFlags) register(f *pflag.FlagSet) {
 	f.StringArrayVar(&c.files, "cluster", nil, "Strimzi `file` or folder (Kafka, KafkaNodePool, KafkaTopic, KafkaUser), a Compose file with --engine, or - for standard input: test which failures the cluster survives; repeatable")
-	f.StringArrayVar(&c.update, "update", nil, "with --cluster: Strimzi `file` that replaces those of the running cluster: test whether the cluster survives the update; repeatable")
-	f.StringSliceVar(&c.topics, "topics", nil, "with --cluster: more `topics`, as name:partitions:replicas")
+	f.StringArrayVar(&c.update, "update", nil, "with --cluster: changed Strimzi `file`: test whether the cluster survives a live update to it; repeatable")
+	f.StringSliceVar(&c.topics, "topics", nil, "with --cluster: additional `topics`, as name:partitions:replicas")
 	f.IntVar(&c.zones, "zones", clusterZones, "with --cluster: zones that the pods are spread over, unless the files pin them or name more; 1 for none")
 	f.BoolVar(&c.elr, "elr", false, "with --cluster: whether the cluster has eligible leader replicas; use --elr=false if it was created before Kafka 4.1 (default: by its version)")
-	f.StringSliceVar(&c.write, "write", nil, "with --cluster: write `rates` for the question disk-space, as in orders=5MB/s for a topic, or 20MB/s for all others")
-	f.StringSliceVar(&c.only, "only", nil, "with --cluster: only these `questions`, as in rolling-update,zone-loss-a or shop/rolling-update")
-	f.StringVarP(&c.output, "output", "o", "", "with --cluster: write the worst plan of each question into `directory`")
+	f.StringSliceVar(&c.write, "write", nil, "with --cluster: write `rates` for the disk-space check, as in orders=5MB/s for a topic, or 20MB/s for all others")
+	f.StringSliceVar(&c.only, "only", nil, "with --cluster: run only these fault `scenarios`, as in rolling-update,zone-loss-a or shop/rolling-update")
+	f.StringVarP(&c.output, "output", "o", "", "with --cluster: write the worst plan of each fault scenario into `directory`")
 }
 
 // notWithCluster are options that are not allowed with --cluster, because the files and
@@ -210,7 +210,7 @@ func (r *runCommand) choose(trials []*clusterTrial) error {
 	}
 	for _, k := range r.cluster.only {
 		if !used[k] {
-			return usagef("--only %s: known are %s", k, strings.Join(keys, ", "))
+			return usagef("--only %s: choose from %s", k, strings.Join(keys, ", "))
 		}
 	}
 	for _, t := range trials {

@@ -35,7 +35,7 @@ func (f *clusterFlags) readClusters(files []strimzi.File) ([]*strimzi.Cluster, e
 	case f.engine == "":
 		return nil, fmt.Errorf("%s is a Compose file, which runs only on Apache Kafka; add its release, as in --engine kafka:3.9.0", files[i].Name)
 	case len(f.update) > 0 || f.zones != clusterZones:
-		return nil, fmt.Errorf("%s is a Compose file; --update and --zones need the files of Strimzi", files[i].Name)
+		return nil, fmt.Errorf("%s is a Compose file; --update and --zones need Strimzi files", files[i].Name)
 	}
 	return command.ComposeClusters(files[i])
 }
@@ -47,7 +47,7 @@ func (f *clusterFlags) setEngine(c *strimzi.Cluster) error {
 	case name == "":
 		return nil
 	case strings.Contains(name, ",zookeeper"):
-		return usagef("--engine: with --cluster the files decide about ZooKeeper; remove the option zookeeper")
+		return usagef("--engine: with --cluster, the files determine whether ZooKeeper is used; remove the zookeeper option")
 	case c.HasZooKeeper():
 		name, about = withZooKeeper(name), "the cluster "+c.Name+" has ZooKeeper: "
 	}
@@ -64,7 +64,7 @@ func (f *clusterFlags) setEngine(c *strimzi.Cluster) error {
 // announce says how long the runs on another engine take.
 func (t *clusterTrial) announce() {
 	if t.cluster.engine != "" && len(t.questions) > 0 {
-		cli.NewScreen(t.errs).Say(0, fmt.Sprintf("%s with %s of %s. With Apache Kafka, each takes one to several minutes of a processor. --only selects questions.",
+		cli.NewScreen(t.errs).Say(0, fmt.Sprintf("%s with %s of %s. With Apache Kafka, each takes one to several CPU minutes. Use --only to run fewer fault scenarios.",
 			times(len(t.questions)*t.seeds, "run"), times(len(t.c.Members(t.cluster.zones)), "node"), t.cluster.engine))
 	}
 }

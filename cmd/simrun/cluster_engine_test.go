@@ -111,7 +111,7 @@ func TestFilesAndStoriesNameTheEngineThatTheyNeed(t *testing.T) {
 	for args, want := range map[string]string{
 		"run --cluster " + oldCompose:                                       "as in --engine kafka:",
 		"run --cluster " + oldStrimzi + " --engine kafka:4.4.0":             "the cluster shop has ZooKeeper",
-		"run --cluster " + oldStrimzi + " --engine kafka:3.9.0,zookeeper=3": "the files decide",
+		"run --cluster " + oldStrimzi + " --engine kafka:3.9.0,zookeeper=3": "the files determine",
 		"story acks --engine kafka:3.9.0":                                   "only the stories about ZooKeeper",
 		"story zookeeper-session --engine trial":                            "needs Apache Kafka with ZooKeeper",
 	} {

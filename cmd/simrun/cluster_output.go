@@ -30,7 +30,7 @@ func (t *clusterTrial) head() {
 		t.out.Say(4, "  simulated with fewer partitions: "+s)
 	}
 	if len(t.c.Topics) == 0 {
-		t.out.Say(4, "  no KafkaTopic: a topic test with num.partitions (3 if not set) and default.replication.factor")
+		t.out.Say(4, "  no KafkaTopic in the files: using a topic named test, with num.partitions (3 if not set) and default.replication.factor")
 	}
 	if t.c.Secured() {
 		for _, l := range t.c.Listeners {
@@ -106,11 +106,11 @@ func (t *clusterTrial) print(answers []strimzi.Answer, replays []string) {
 		t.out.Say(0, fmt.Sprintf("In %s that the cluster survives, pods restarted with empty ephemeral volumes and copied their data from other replicas.", times(refilled, "scenario")))
 	}
 	if len(t.questions) > 0 {
-		t.out.Say(0, fmt.Sprintf("Lost: records acknowledged with acks=all, or commits of groups and transactions, in the worst of %s per row. "+
-			"No writes, no reads: the longest time without them; + means until the end of the run. A cluster blocks if clients wait longer than %v, "+
-			"the maximum time of a failover with its timeouts; nodes are down for longer than that.", times(t.seeds, "seed"), t.c.Failover())+
+		t.out.Say(0, fmt.Sprintf("Each row shows the worst of %s.\nLost: records acknowledged with acks=all, or committed offsets and transactions.\n"+
+			"No writes, no reads: the longest outage that clients saw; + means until the end of the run.\n"+
+			"A cluster blocks if clients wait longer than %v, the longest failover that its timeouts allow. Failed nodes stay down longer than that.", times(t.seeds, "seed"), t.c.Failover())+
 			runsBehind(string(strimzi.Survives), t.seeds, aimed))
-		t.out.Say(0, "Not tried: a power failure of all nodes at once (see simrun matrix --faults power).")
+		t.out.Say(0, "Not tested: a power failure of all nodes at once (see simrun matrix --faults power).")
 		t.sayEngine()
 	}
 }

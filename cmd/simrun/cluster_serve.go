@@ -65,7 +65,7 @@ func (s *strimziServe) started(ctx context.Context, cmd *cobra.Command, c *serve
 	}
 	out := cli.NewScreen(cmd.ErrOrStderr())
 	pods := xslices.Map(o.Brokers, func(m strimzi.Member) string { return m.Pod })
-	out.Say(4, fmt.Sprintf("cluster %s: the brokers %s have the ids from 1", o.Cluster.Name, strings.Join(pods, ", ")))
+	out.Say(4, fmt.Sprintf("cluster %s: brokers %s are numbered from 1", o.Cluster.Name, strings.Join(pods, ", ")))
 	for i := range o.Listeners {
 		l := &o.Listeners[i]
 		fmt.Fprintf(out.W, "  listener %s (%s): %s\n", l.Name, l.Describe(), strings.Join(c.AddrsOf(operator.KafkaName(l)), ","))

@@ -23,16 +23,17 @@ func newCollect() *cobra.Command {
 	var output string
 	cmd := &cobra.Command{
 		Use:   "collect FILE|FOLDER|- ...",
-		Short: "Merge the shards of a trial or a hunt into one report",
-		Long: `collect reads what "simrun hunt --json" and "simrun run --json" have printed, on any
-number of machines, and prints one report: the failures by rule, the quickest to
-find first, each with its smallest plan. Lines of other programs are skipped, and
-so are the prefixes of kubectl logs --prefix. Exit status: 1 if a run has failed,
-or if a part is missing or incomplete; 3 if a part lacks its least work.
+		Short: "Merge the shards of simrun try or a hunt into one report",
+		Long: `collect merges the output of "simrun hunt --json" and "simrun run --json" from
+any number of machines into one report. It groups failures by rule, lists the
+fastest found first, and shows the smallest plan for each. It ignores lines from
+other programs and the prefixes of kubectl logs --prefix. Exit status: 1 if a
+run failed or a shard is missing or incomplete; 3 if a shard didn't finish its
+required runs.
 
-For "simrun try --shard" it reads the folders of artifacts, or the output of --json,
-and gives the report of the whole trial. It fails if a shard is missing, or has
-run other code or settings, and names what differs.`,
+For "simrun try --shard" it reads the artifact folders or the --json output, and
+prints the report for the whole test. It fails if a shard is missing or ran with
+different code or settings, and says what differs.`,
 		Example: `  kubectl logs -l batch.kubernetes.io/job-name=simrun-hunt-x7b2f --tail=-1 \
     --ignore-errors | simrun collect -
   simrun collect shard-*.jsonl -o failures
@@ -48,7 +49,7 @@ run other code or settings, and names what differs.`,
 			r, err := hunt.Collect(args, cmd.InOrStdin(), shards)
 			if err == nil && !shards.IsEmpty() {
 				if r != nil {
-					return usagef("these are shards of simrun try; collect them apart from hunts")
+					return usagef("these are shards of simrun try; collect them separately from hunts")
 				}
 				return shards.Print(cmd.OutOrStdout())
 			}
@@ -68,15 +69,15 @@ run other code or settings, and names what differs.`,
 		},
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
-	cmd.Flags().StringVarP(&output, "output", "o", "", "write the plan of each failure into `directory`, or the page of a trial (default: simrun-try/collected)")
-	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a trial, also print what was covered and assumed")
+	cmd.Flags().StringVarP(&output, "output", "o", "", "write the plan of each failure into `directory`, or the HTML report of simrun try (default: simrun-try/collected)")
+	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for simrun try, also print coverage and assumptions")
 	return cmd
 }
 
 func printCollected(out *cli.Screen, r *hunt.Report) {
 	where := ""
 	if n := r.Shards; n > 0 {
-		where = " in " + times(n, "part")
+		where = " in " + times(n, "shard")
 	}
 	if !r.Complete() {
 		where += ", but the hunt is incomplete"
@@ -86,7 +87,7 @@ func printCollected(out *cli.Screen, r *hunt.Report) {
 	for _, name := range slices.Sorted(maps.Keys(r.Engines)) {
 		line := "engine " + name
 		if rules := r.Engines[name]; len(rules) > 0 {
-			line += "; rules that no run on it has checked: " + phrase.Ranges(rules)
+			line += "; rules not checked on it: " + phrase.Ranges(rules)
 		}
 		out.Say(4, line)
 	}
@@ -97,7 +98,7 @@ func printCollected(out *cli.Screen, r *hunt.Report) {
 			out.Say(4, "  "+tierText(f.Tier))
 		}
 		if f.Problem != "" {
-			out.Say(4, "  The plan needs another simrun: "+f.Problem)
+			out.Say(4, "  The plan needs a different simrun build: "+f.Problem)
 		}
 		switch {
 		case f.Try != nil:
@@ -108,35 +109,35 @@ func printCollected(out *cli.Screen, r *hunt.Report) {
 			out.Plan(f.Plan)
 		}
 		if f.Logs != "" {
-			out.Say(4, "  logs, where the part ran: "+f.Logs)
+			out.Say(4, "  logs, on the shard's machine: "+f.Logs)
 		}
 	}
 	if r.Summaries > 0 {
 		out.Say(0, fmt.Sprintf("\n%.0f CPU seconds", r.CPUSeconds))
 	}
 	if n := r.AbsentRuns; n > 0 {
-		out.Say(4, fmt.Sprintf("incomplete: the lines of %s are missing, so that failures may be missing, too. Was the beginning of a log deleted?", times(n, "run")))
+		out.Say(4, fmt.Sprintf("incomplete: the output of %s is missing, and may include failures. Was the start of a log rotated away?", times(n, "run")))
 	}
 	if len(r.Unfinished) > 0 {
-		out.Say(4, "did not end: "+strings.Join(r.Unfinished, ", "))
+		out.Say(4, "did not finish: "+strings.Join(r.Unfinished, ", "))
 	}
 	if len(r.Missing) > 0 {
-		out.Say(4, "no output of: "+strings.Join(r.Missing, ", "))
+		out.Say(4, "no output from: "+strings.Join(r.Missing, ", "))
 	}
 	if n := len(r.Unreached); r.Summaries > 0 && n > 0 {
-		out.Say(4, fmt.Sprintf("%s that no part has reached (--json lists them)", times(n, "rare situation")))
+		out.Say(4, fmt.Sprintf("%s not reached by any shard (--json lists them)", times(n, "rare code path")))
 	}
 	if r.Skipped > 0 {
-		out.Say(4, times(r.Skipped, "line")+" skipped that did not come from simrun, or were cut off")
+		out.Say(4, times(r.Skipped, "line")+" skipped (not simrun output, or truncated)")
 	}
 }
 
 // boundText says how many seeds failed, and how many can fail at most.
 func boundText(failed, seeds int) string {
 	if seeds == 0 {
-		return "No new seed has run."
+		return "No new seeds ran."
 	}
-	return fmt.Sprintf("%s of %s failed. With a confidence of 95 %%, at most %s %% of all seeds fail.", group(int64(failed)), times(seeds, "seed"), percent(hunt.UpperBound(failed, seeds)))
+	return fmt.Sprintf("%s of %s failed. With 95 %% confidence, at most %s %% of all seeds fail.", group(int64(failed)), times(seeds, "seed"), percent(hunt.UpperBound(failed, seeds)))
 }
 
 // capital begins a sentence.

@@ -58,7 +58,7 @@ func TestCollectMergesParts(t *testing.T) {
 	if code, _, errs := simrun(t, "replay", got.Failures[0].File, "--for", "1s"); code == cli.ExitUsage {
 		t.Errorf("the plan cannot be replayed: %s", errs)
 	}
-	if code, text, _ := simrun(t, "collect", dir); code != cli.ExitFail || !strings.Contains(trytest.Unbroken(text), "2 of 5 seeds failed. With a confidence of 95 %, at most 100 % of all seeds fail.") {
+	if code, text, _ := simrun(t, "collect", dir); code != cli.ExitFail || !strings.Contains(trytest.Unbroken(text), "2 of 5 seeds failed. With 95 % confidence, at most 100 % of all seeds fail.") {
 		t.Errorf("exit %d\n%s", code, text)
 	}
 }
@@ -75,7 +75,7 @@ func TestCollectNamesWhatItLacks(t *testing.T) {
 	}
 	dir := t.TempDir()
 	code, out, errs := simrun(t, "collect", name, "-o", dir)
-	for _, want := range []string{"fail: rule W6 3 runs failed in this way", "needs another simrun: line 2: later", "replay: simrun replay", "the lines of 19 runs are missing"} {
+	for _, want := range []string{"fail: rule W6 3 runs failed in this way", "needs a different simrun build: line 2: later", "replay: simrun replay", "the output of 19 runs is missing"} {
 		if code != cli.ExitFail || !strings.Contains(trytest.Unbroken(out), want) {
 			t.Errorf("exit %d, no %q:\n%s%s", code, want, out, errs)
 		}
@@ -138,25 +138,25 @@ func TestAnIncompleteHuntIsNoSuccess(t *testing.T) {
 		code  int
 		want  string
 	}{
-		{[]string{start + pass + summary}, cli.ExitPass, "No failure in 1 run in 1 part."},
-		{[]string{start + pass + stopped, start + pass + summary, start + pass}, cli.ExitPass, "No failure in 1 run in 1 part."},
+		{[]string{start + pass + summary}, cli.ExitPass, "No failure in 1 run in 1 shard."},
+		{[]string{start + pass + stopped, start + pass + summary, start + pass}, cli.ExitPass, "No failure in 1 run in 1 shard."},
 		{[]string{alone(pass)}, cli.ExitPass, "No failure in 1 run."},
-		{[]string{start}, cli.ExitFail, "did not end: 0/1"},
+		{[]string{start}, cli.ExitFail, "did not finish: 0/1"},
 		{[]string{start + pass + stopped}, cli.ExitFail, "but the hunt is incomplete"},
-		{[]string{strings.ReplaceAll(start+pass+summary, "0/1", "0/2"), ""}, cli.ExitFail, "no output of: 1/2"},
-		{[]string{summary}, cli.ExitFail, "the lines of 1 run are missing"},
+		{[]string{strings.ReplaceAll(start+pass+summary, "0/1", "0/2"), ""}, cli.ExitFail, "no output from: 1/2"},
+		{[]string{summary}, cli.ExitFail, "the output of 1 run is missing"},
 		{[]string{strings.Replace(summary, "}", `,"kinds":{"W6 one":2}}`, 1)}, cli.ExitFail, "fail: W6 one 2 runs failed"},
-		{[]string{alone(pass + stopped)}, cli.ExitFail, "did not end:"},
-		{[]string{alone(pass + pass[:40])}, cli.ExitFail, "did not end:"},
-		{[]string{alone(pass), ""}, cli.ExitFail, "no output of:"},
+		{[]string{alone(pass + stopped)}, cli.ExitFail, "did not finish:"},
+		{[]string{alone(pass + pass[:40])}, cli.ExitFail, "did not finish:"},
+		{[]string{alone(pass), ""}, cli.ExitFail, "no output from:"},
 		{[]string{start + pass + short}, cli.ExitStuck, "no verdict: 0/1: too few runs"},
 		{[]string{start + pass + short, start + pass + summary, start + pass + short}, cli.ExitPass, "No failure"},
 		{[]string{start + strings.Replace(summary, ":1", ":0", 1)}, cli.ExitStuck, "no run has ended"},
 		{[]string{`{"type":"start"}`}, cli.ExitStuck, "has no run"},
-		{[]string{alone(pass + stopped + pass + summary)}, cli.ExitFail, "did not end:"},
-		{[]string{alone(with(pass, `"hunt":true`))}, cli.ExitFail, "did not end:"},
+		{[]string{alone(pass + stopped + pass + summary)}, cli.ExitFail, "did not finish:"},
+		{[]string{alone(with(pass, `"hunt":true`))}, cli.ExitFail, "did not finish:"},
 		{[]string{alone(with(pass, `"hunt":true`) + summary)}, cli.ExitPass, "No failure"},
-		{[]string{alone(with(pass, `"left":1`))}, cli.ExitFail, "did not end:"},
+		{[]string{alone(with(pass, `"left":1`))}, cli.ExitFail, "did not finish:"},
 		{[]string{alone(with(pass, `"left":1`) + pass)}, cli.ExitPass, "No failure"},
 		{[]string{alone(with(strings.Replace(pass, "pass", "stuck", 1), `"undone":["too slow"]`))}, cli.ExitStuck, "too slow"},
 		{[]string{alone(pass + strings.Replace(pass, "pass", "nondeterministic", 1))}, cli.ExitFail, "nondeterministic"},

@@ -29,16 +29,25 @@ func newCompare() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "compare [SEED|PLAN]",
 		Short: "Run one plan on two engines, and show both results",
-		Long: `compare runs one plan on each engine, and shows the verdicts, the lost and repeated
-records, and the times without writes side by side. The plan of a seed has only
-what all engines can run.
+		Long: `compare runs one plan on each engine, and shows the verdicts, lost and duplicated
+records, and write outages side by side. A plan generated from a seed uses only
+features that all the engines support.
 
-The engines agree if they have the same verdict, and the same cases of lost
-records. Numbers, times and duplicates depend on chance. Exit status: 0 if
-they agree and pass, 1 if not, 2 for wrong usage.
-Without a seed or a plan, it sends recorded requests to one engine, and lists the
-responses that differ from those of Apache Kafka. Those are no failures: the
-status is 1 only if the broker ends.`,
+The engines agree if their verdicts and loss cases match. Counts, times and
+duplicates vary by chance, because one seed elects different leaders and tears
+different writes on each engine. Exit status: 0 if the engines agree and pass,
+1 if not, 2 for a usage error.
+
+Without a seed or plan, compare sends about 16,000 recorded requests to one node
+of the engine, and lists the responses that differ from Apache Kafka 4.4. Each
+row is a response field or a pair of error codes; --json adds an example
+request. Differences aren't failures: the status is 1 only if the broker exits.
+
+Recorded ids are replaced with those your broker assigned, and a request is sent
+in another version if that keeps its meaning. The output counts the requests
+that weren't compared, by reason. The recording used short timeouts, which your
+broker gets in {{.Settings}}. If it ignores them, responses also differ wherever
+one of those timeouts expired.`,
 		Example: `  simrun compare --engine broker.yaml
   simrun compare loses.plan --engine kafka:4.4.0
   simrun compare 7 --engine kafka:3.9.0,zookeeper=3 --engine kafka:4.4.0`,

@@ -116,7 +116,7 @@ func (s stallJSON) String() string {
 	case s.Ms == 0:
 		return "-"
 	case s.Open:
-		return text + ", not ended"
+		return text + ", until the end"
 	}
 	return text
 }
@@ -156,7 +156,7 @@ func (c *comparison) print(out *cli.Screen) {
 		}
 	}
 	if c.Agree {
-		out.Say(0, "\nThe engines agree in the verdict and in the cases of losses.")
+		out.Say(0, "\nThe engines agree on the verdict and the loss cases.")
 		return
 	}
 	out.Say(0, "\nThe engines differ in this run:")

@@ -81,7 +81,7 @@ func printResponses(s *cli.Screen, t *oracle.Table) {
 		}
 		fmt.Fprintf(s.W, "  %5d  %-32s  %-28.70s  %.70s\n", r.Times, strings.TrimPrefix(r.Field, "Topics.Partitions."), r.Kafka, r.Engine)
 	}
-	s.Say(4, fmt.Sprintf("\n%s of %s recorded requests compared: %s responses differ from those of Apache Kafka, in %s. --json has a request for each.",
+	s.Say(4, fmt.Sprintf("\n%s of %s recorded requests compared: %s responses differ from those of Apache Kafka, in %s. --json includes an example request for each.",
 		group(int64(t.Compared)), group(int64(t.Requests)), group(int64(t.Differing)), phrase.Count(len(t.Rows), "way")))
 	s.Say(0, "not compared:")
 	for _, x := range t.NotCompared {
@@ -91,9 +91,9 @@ func printResponses(s *cli.Screen, t *oracle.Table) {
 		}
 		s.Say(6, line)
 	}
-	s.Say(6, "  error messages, the fields beside an error, ids, addresses, lists of configs and of APIs")
-	s.Say(4, "note: Kafka had short times for rebalances, sessions and the expiry of offsets. A broker that does not take them from {{.Settings}} differs there.")
+	s.Say(6, "  error messages, the fields beside an error, ids, addresses, config lists and API lists")
+	s.Say(4, "note: Kafka was recorded with short rebalance, session and offset expiry timeouts. Expect differences if your broker doesn't read them from {{.Settings}}.")
 	for _, why := range t.Ended {
-		s.Say(4, s.Verdict("fail: the broker has ended: "+why))
+		s.Say(4, s.Verdict("fail: the broker exited: "+why))
 	}
 }

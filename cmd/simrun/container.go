@@ -23,13 +23,14 @@ func newContainer() *cobra.Command {
 	var config string
 	cmd := &cobra.Command{
 		Use:   "container",
-		Short: "Run one Kafka node that environment variables describe",
-		Long: `container is the command of the container image. It starts one node as the images
-apache/kafka and confluentinc/cp-kafka do: KAFKA_NUM_PARTITIONS=3 sets the config
-num.partitions, and CLUSTER_ID the id of the cluster. Without roles and a quorum the
-node is a cluster of its own, and clients connect to localhost:9092.
+		Short: "Run one Kafka node configured by environment variables",
+		Long: `container is the entry point of Trial's container image. It starts one node the
+way apache/kafka and confluentinc/cp-kafka do: KAFKA_NUM_PARTITIONS=3 sets
+num.partitions, and CLUSTER_ID sets the cluster id. Without process.roles and a
+quorum it runs a single-node cluster, and clients connect to localhost:9092.
 
-Further variables are flags of simrun serve. Semicolons or lines separate items:
+These variables set simrun serve flags. Separate items with semicolons. If an
+item contains a semicolon, or a password a comma, end each item with a newline:
 
   SIMRUN_TOPICS       --topic       orders:12;payments
   SIMRUN_USERS        --user        alice:secret;bob:hunter2
@@ -41,9 +42,69 @@ Further variables are flags of simrun serve. Semicolons or lines separate items:
   SIMRUN_METRICS      --metrics     :9404
   SIMRUN_REMOTE_CTL   --remote-ctl  true
 
-SIMRUN_DATA is the default of log.dirs. SIMRUN_SECRET is the secret of the nodes.
-SIMRUN_CTL_TOKEN is a token that requests to the port of SIMRUN_METRICS need.
-The variables of bitnami/kafka work too, such as KAFKA_CLIENT_USERS.`,
+SIMRUN_DATA is the default for log.dirs. SIMRUN_SECRET is the shared secret with
+which nodes authenticate each other. SIMRUN_CTL_TOKEN is a token that requests
+to the SIMRUN_METRICS port must carry.
+
+TLS and SASL variables, as in apache/kafka:
+
+  KAFKA_SSL_KEYSTORE_FILENAME, KAFKA_SSL_TRUSTSTORE_FILENAME
+      stores in /etc/kafka/secrets
+  KAFKA_SSL_KEYSTORE_CREDENTIALS, KAFKA_SSL_KEY_CREDENTIALS,
+  KAFKA_SSL_TRUSTSTORE_CREDENTIALS
+      password files in that directory. A missing file is an error only if
+      KAFKA_ADVERTISED_LISTENERS contains SSL://, and for the trust store only
+      with KAFKA_SSL_CLIENT_AUTH
+  KAFKA_OPTS=-Djava.security.auth.login.config=FILE
+      JAAS file for mechanisms without sasl.jaas.config. Its section is
+      KafkaServer or LISTENER.KafkaServer, with the listener in lower case
+
+Variables and paths of bitnami/kafka (init scripts and *_COMMAND are not run):
+
+  KAFKA_CFG_NUM_PARTITIONS=3
+      sets num.partitions; internal topics then default to one replica
+  KAFKA_CLIENT_USERS, KAFKA_CLIENT_PASSWORDS
+      PLAIN and SCRAM users, reset at every start. If no variable or JAAS
+      config defines users, the login is "user" with password "bitnami"
+  KAFKA_INTER_BROKER_USER, KAFKA_INTER_BROKER_PASSWORD,
+  KAFKA_CONTROLLER_USER, KAFKA_CONTROLLER_PASSWORD
+      node logins. Append _FILE to any user or password variable to read a file
+  /bitnami/kafka/config, /opt/bitnami/kafka/config
+      kafka_jaas.conf and server.properties. Unlike in Bitnami's image,
+      variables override server.properties
+  certs in that directory
+      kafka.keystore.jks and kafka.truststore.jks. With KAFKA_TLS_TYPE=PEM:
+      kafka.keystore.pem, kafka.keystore.key and kafka.truststore.pem
+  KAFKA_CERTIFICATE_PASSWORD, KAFKA_TLS_TRUSTSTORE_FILE
+      the password of those files, and an alternative trust store
+  KAFKA_TLS_CLIENT_AUTH, KAFKA_TLS_NAME_CLIENT_AUTH
+      ssl.client.auth (default required), for all listeners or for NAME
+  KAFKA_INITIAL_CONTROLLERS
+      a static quorum
+  a volume at /bitnami or /bitnami/kafka
+      data goes to /bitnami/kafka/data. To reuse data written by Bitnami's
+      image, run as user 1001
+
+Commands in the image, besides simrun:
+
+  run, configure, ensure, launch, bash-config
+      in /etc/kafka/docker and /etc/confluent/docker; configure writes no
+      properties file
+  sh, bash
+      mvdan.cc/sh with /dev/tcp; no kill, signal traps or descriptors above 2
+  cat chmod cp cut env grep hostname ls mkdir mv nc rm sed sleep touch
+      common options only
+  kafka-topics
+      --list and --create
+  kafka-broker-api-versions, kafka-cluster cluster-id
+      for health checks
+  kafka-configs, kafka-storage
+      SCRAM passwords; random-uuid and format
+  zookeeper-server-start
+      only opens the port
+
+The kafka-* commands need a PLAINTEXT listener. They are also in /opt/kafka/bin,
+with the suffix .sh.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			node, err := containerNode(config, cmd.Flags().Changed("config"))

@@ -21,15 +21,34 @@ func newCtl() *cobra.Command {
 	c := &ctlCommand{}
 	cmd := &cobra.Command{
 		Use:   "ctl",
-		Short: "Make requests fail and brokers stop in a running cluster",
-		Long: `ctl controls a cluster that simrun serve --metrics runs. Requests of clients get
-errors or late responses, and brokers fail as in a fault schedule:
+		Short: "Inject request errors and broker faults into a running cluster",
+		Long: `ctl injects faults into a cluster started with simrun serve --metrics. It can
+fail or delay client requests, and kill, pause or partition brokers:
 
   simrun serve --brokers 3 --topic orders:3:3 --metrics 127.0.0.1:9404
   simrun ctl fail Produce --error NOT_LEADER_OR_FOLLOWER --times 2
   simrun ctl delay Fetch --by 300ms
   simrun ctl kill leader of orders-0 for 5s
-  simrun ctl run --seed 7 --for 1m`,
+  simrun ctl run --seed 7 --for 1m
+
+fail, delay and throttle each add a rule. --times counts across all brokers. A
+new rule also applies to fetches that are already waiting, and --topic also
+matches a metadata request for all topics. Requests between brokers match only
+with --client, as in broker-1-fetcher-0. Rules can't match ApiVersions, SASL or
+streams group requests. Clients that use transaction version 2 (KIP-890) send
+neither AddPartitionsToTxn nor AddOffsetsToTxn.
+
+The error code goes where Kafka puts it: on the partition, topic, group or whole
+response. Other parts of the request succeed. With acks=0, an error closes the
+connection. Old request versions get INVALID_PRODUCER_EPOCH instead of
+PRODUCER_FENCED. A ShareFetch error fails a partition's acknowledgements and
+fetch, starting with the next request. INVALID_RECORD_STATE fails only the
+acknowledgements, and their records stay acquired until the locks expire.
+
+A delayed fetch returns the records that exist after the delay. Delays of
+pipelined requests add up, and clear sends delayed responses at once. throttle
+sets the response's throttle time, and the broker stops reading from the
+connection for that long.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 && slices.Contains(faults.Actions(), faults.Action(args[0])) {
 				return nil
@@ -40,12 +59,12 @@ errors or late responses, and brokers fail as in a fault schedule:
 			if len(args) > 0 {
 				return c.Inject(strings.Join(args, " ")) // a fault of simulated clusters: the error says so
 			}
-			return usagef("ctl needs a command; known are %s", strings.Join(subcommands(cmd), ", "))
+			return usagef("ctl needs a command; choose from %s", strings.Join(subcommands(cmd), ", "))
 		},
 	}
-	cmd.PersistentFlags().StringVar(&c.At, "at", "127.0.0.1:9404", "`address` of --metrics of the cluster")
-	cmd.PersistentFlags().StringVar(&c.TokenFile, "token-file", "", "`file` with the token, if the cluster has --ctl-token-file (default: $"+control.TokenVariable+")")
-	cmd.AddCommand(c.rule("fail", "Give requests an error"), c.rule("delay", "Send responses later"), c.rule("throttle", "Add a throttle time to responses, as a quota does"))
+	cmd.PersistentFlags().StringVar(&c.At, "at", "127.0.0.1:9404", "the cluster's --metrics `address`")
+	cmd.PersistentFlags().StringVar(&c.TokenFile, "token-file", "", "token `file`, if the cluster was started with --ctl-token-file (default: $"+control.TokenVariable+")")
+	cmd.AddCommand(c.rule("fail", "Fail requests with an error code"), c.rule("delay", "Delay responses"), c.rule("throttle", "Add a throttle time to responses, as a quota does"))
 	cmd.AddCommand(&cobra.Command{Use: "list", Short: "Show rules, faults and brokers", Args: noArgs, RunE: func(cmd *cobra.Command, _ []string) error { return c.list(cmd.OutOrStdout()) }})
 	cmd.AddCommand(&cobra.Command{Use: "clear [RULE]...", Short: "Remove rules: all, or those with these numbers", RunE: func(_ *cobra.Command, args []string) error { return c.Clear(args) }})
 	cmd.AddCommand(c.runCommand(), c.scheduleCommand())
@@ -54,14 +73,14 @@ errors or late responses, and brokers fail as in a fault schedule:
 	}
 	cmd.AddCommand(&cobra.Command{Use: "heal", Short: "End all faults, and cancel those that have not begun", Args: noArgs, RunE: func(*cobra.Command, []string) error { return c.Heal() }})
 	for _, x := range [][2]string{
-		{"kill BROKER [for 3s]", "End a broker as kill -9 does"},
-		{"stop BROKER [for 3s]", "Shut a broker down cleanly"},
+		{"kill BROKER [for 3s]", "Kill a broker, like kill -9"},
+		{"stop BROKER [for 3s]", "Shut a broker down gracefully"},
 		{"start BROKER", "Start a broker that is down"},
 		{"restart BROKER", "Start a broker, or stop and start it"},
 		{"pause BROKER [for 3s]", "Suspend a broker; its connections stay open"},
-		{"cut BROKER [for 3s]", "Separate a broker from the other brokers"},
+		{"cut BROKER [for 3s]", "Partition a broker from the other brokers"},
 		{"slow BROKER by 20ms [for 3s]", "Delay all responses of a broker"},
-		{"resume BROKER", "End the faults of a broker"},
+		{"resume BROKER", "End all faults on a broker"},
 	} {
 		cmd.AddCommand(&cobra.Command{Use: x[0], Short: x[1], Long: x[1] + ".\nBROKER is an id, \"leader of orders-0\", \"follower of orders-0\" or \"controller\".", RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -92,7 +111,7 @@ func (c *ctlCommand) rule(name, short string) *cobra.Command {
 	needs := "by"
 	if name == "fail" {
 		needs = "error"
-		f.StringVar(&r.Error, "error", "", "Kafka's name of the `error`, as in NOT_LEADER_OR_FOLLOWER")
+		f.StringVar(&r.Error, "error", "", "Kafka `error` name, as in NOT_LEADER_OR_FOLLOWER")
 	} else {
 		f.StringVar(&by, "by", "", "`duration`, as in 300ms")
 	}

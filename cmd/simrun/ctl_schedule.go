@@ -51,8 +51,8 @@ func (c *ctlCommand) runCommand() *cobra.Command {
 	var wait bool
 	cmd := &cobra.Command{
 		Use: "run [FILE]", Short: "Inject the faults of a schedule from a file or a seed",
-		Long: `run injects the faults of a schedule. FILE has one on each line, as in
-"2.1s kill n2 for 3s"; - is the standard input. With --seed run generates the
+		Long: `run injects the faults of a schedule. FILE lists one fault per line, as in
+"2.1s kill n2 for 3s"; - is standard input. With --seed, run generates the
 schedule and prints it. simrun ctl heal ends a schedule early.`,
 	}
 	f := cmd.Flags()

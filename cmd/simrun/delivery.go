@@ -31,17 +31,17 @@ func newDelivery() *cobra.Command {
 	d := &deliveryCommand{}
 	cmd := &cobra.Command{
 		Use:   "delivery",
-		Short: "Count the records that each delivery guarantee loses and repeats",
-		Long: `delivery runs a consumer group that writes one output record for each input
-record, with each of the three delivery guarantees and one kind of fault at a
-time. Two more ways to consume use a share group. It counts the results for the
-records that the group had processed:
+		Short: "Count the records that each delivery guarantee loses and duplicates",
+		Long: `delivery runs a consumer group that writes one output record per input record.
+It tests each of the three delivery guarantees under one kind of fault at a
+time, and also auto-commit and share groups. Of the records that the group
+processed, it counts:
 
-  lost   no output record was written for the record
-  twice  more than one output record was written for it
-  late   it was first processed after a later record of its partition
+  lost   no output record was written
+  twice  more than one output record was written
+  late   first processed after a later record of the same partition
 
-The seed is that of the worst run. Exit status: 1 if a guarantee was violated.
+The seed column names the worst run. Exit status: 1 if a guarantee was violated.
 
 ` + assumptionsText("Assumptions, and [the rows that depend on them]:", scenario.DeliveryAssumptions(scenario.DeliveryCases()...), cli.LineWidth),
 		Args: noArgs,
@@ -157,7 +157,7 @@ func (d *deliveryCommand) keep(r *deliveryRow) error {
 }
 
 func (d *deliveryCommand) print(out *cli.Screen, rows []deliveryRow) {
-	table := [][]string{{"promise", "what happens", "records", "lost", "twice", "late", "seed"}}
+	table := [][]string{{"guarantee", "what happens", "records", "lost", "twice", "late", "seed"}}
 	for i := range rows {
 		r := &rows[i]
 		seed := ""
@@ -174,7 +174,7 @@ func (d *deliveryCommand) print(out *cli.Screen, rows []deliveryRow) {
 	}
 	out.Say(0, "\n"+assumptionsText("Assumptions, and [the rows that depend on them]:", scenario.DeliveryAssumptions(d.cases[:len(rows)]...), out.Width))
 	k := max(slices.IndexFunc(rows, func(r deliveryRow) bool { return r.cost > 0 }), 0)
-	out.Say(0, fmt.Sprintf("\n%s per row. To run one seed of a row again and write its plan into plans:", times(d.seeds, "seed")))
+	out.Say(0, fmt.Sprintf("\n%s per row. To rerun one seed of a row and save its plan in the folder plans:", times(d.seeds, "seed")))
 	out.Command(2, "replay", cli.Command(fmt.Sprintf("simrun delivery --only %s --seeds 1 --first-seed %#x -o plans", rows[k].Key, rows[k].worst.Plan.Seed)))
 }
 

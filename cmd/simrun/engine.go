@@ -36,7 +36,7 @@ func engineOfPlan(p *plan.Plan, flag, file string) (string, error) {
 	case engines.IsRelease(p.Engine.Name) || p.Engine.Name == engines.Own:
 		return p.Engine.Name, nil
 	}
-	return "", usagef("%s names the engine %q. A plan starts no program by itself: name that engine or another one with --engine", file, p.Engine.Name)
+	return "", usagef("%s names the engine %q. For safety, a plan file can't start a program: pass that engine or another one with --engine", file, p.Engine.Name)
 }
 
 // engineFlag returns the flag for an engine after a space; "" for Trial's own.

@@ -28,9 +28,10 @@ func newExplain() *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "explain SEED|PLAN",
-		Short: "Tell in a few sentences what happened in a run",
-		Long: `explain runs a seed or a plan and tells in at most twenty lines what led to its
-verdict. The options follow one record, partition or consumer group instead.`,
+		Short: "Explain in a few sentences what happened in a run",
+		Long: `explain runs a seed or a plan, and prints the events that led to its verdict in
+at most twenty lines. --record, --partition and --group follow one record,
+partition or consumer group instead.`,
 		Example: `  simrun explain 0x2a
   simrun explain failure.plan --record 1/33`,
 		Args: oneArg("a seed or a plan file"),
@@ -62,10 +63,10 @@ verdict. The options follow one record, partition or consumer group instead.`,
 // story runs the plan and returns the selected story. A name that does not exist is a usage error.
 func (f *explainFlags) story(cmd *cobra.Command, p plan.Plan) (s explain.Story, r *recording.Recording, err error) {
 	if f.group != "" && p.Engine != nil {
-		return s, nil, usagef("--group: the coordinators of %s do not show their state; simrun show has what each member owned and committed", p.Engine.Name)
+		return s, nil, usagef("--group: the coordinators of %s do not show their state; simrun show displays what each member owned and committed", p.Engine.Name)
 	}
 	if f.record != "" && f.partition+f.group != "" || f.partition != "" && f.group != "" {
-		return s, nil, usagef("explain tells one story: choose --record, --partition or --group")
+		return s, nil, usagef("explain follows one thing at a time: choose --record, --partition or --group")
 	}
 	var record history.RecordID
 	if f.record != "" {

@@ -39,6 +39,6 @@ func printOverview(w io.Writer, root *cobra.Command) {
 	}
 	fmt.Fprint(w, `
 Usage: simrun COMMAND [flags]. "simrun COMMAND --help" explains a command.
-The default command is run. For Strimzi files, see its flag --cluster.
+The default command is run. For Strimzi files, see its --cluster flag.
 `)
 }

@@ -47,43 +47,44 @@ func newHunt() *cobra.Command {
 	h := &huntCommand{}
 	cmd := &cobra.Command{
 		Use:   "hunt",
-		Short: "Search for failures for a time, and keep what was found",
-		Long: `hunt runs new seeds. It prints each new failure with its plan, shrinks it at the
-end, and says how much no run has tested. With --corpus a later hunt continues
-where this one has ended.
+		Short: "Search for failures for a set time, and save what it finds",
+		Long: `hunt keeps running new seeds until its time is up. It prints each new failure
+with its plan, shrinks the failures at the end, and reports what no run covered.
+With --corpus, a later hunt resumes where this one stopped.
 
-It tests Trial's own broker, and not Apache Kafka itself. Plans with share groups
-have the features of Kafka 4.4, and the others those of 4.3. With --engine it
-tests other brokers: each run starts from a copy of a warm cluster, with faults
-at the requests that earlier runs have shown. With --try it tests your services.
+By default it tests Trial's own broker, not Apache Kafka. Plans with share groups
+use Kafka 4.4 features, and all others 4.3. --engine tests other brokers: each
+run starts from a snapshot of a warmed-up cluster, and injects faults at the
+requests seen in earlier runs. --try tests your services.
 
-A hunt of brokers needs the failures of its corpus and 10 runs, or 2 runs on Apache
-Kafka. If --for ends earlier, there is no verdict, and the exit status is 3.`,
+To pass, a broker hunt must rerun the failures in its corpus and finish 10 runs
+(2 on Apache Kafka or ZooKeeper). If --for expires first, there is no verdict,
+and the exit status is 3.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return h.run(cmd) },
 	}
 	f := cmd.Flags()
 	h.time = defaultHunt
-	f.Var(cli.TimeFlag(&h.time), "for", "`time` for the hunt, as in 30s, 2h or 3d; a fifth of it is for shrinking if something fails")
-	f.IntVar(&h.seeds, "seeds", 0, "number of runs, in place of a time")
+	f.Var(cli.TimeFlag(&h.time), "for", "`time` limit, as in 30s, 2h or 3d; a fifth of it goes to shrinking if something fails")
+	f.IntVar(&h.seeds, "seeds", 0, "number of runs, instead of --for")
 	f.StringVar(&h.first, "first-seed", "1", "first `seed`, decimal or 0x…; \"random\" chooses one")
 	f.IntVar(&h.jobs, "jobs", runtime.GOMAXPROCS(0), "number of parallel runs")
 	f.BoolVar(&h.json, "json", false, "print JSON, one object per line")
-	f.StringVar(&h.corpus, "corpus", "", "`directory` for plans that reached something new, and for failures")
-	f.StringSliceVar(&h.scenarios, "scenario", []string{plan.All}, "`names` of scenarios (see simrun scenarios); with --engine the default is situations")
-	f.StringVar(&h.plan.duration, "virtual", plan.DefaultFor.String(), "virtual `time` of the fault phase of new plans")
-	f.StringVar(&h.plan.mode, "mode", "", "budget, lossless or unbounded, as in simrun run (default: budget and unbounded for half of the seeds each; unbounded for situations)")
+	f.StringVar(&h.corpus, "corpus", "", "`directory` that stores failures, and plans that reached new coverage")
+	f.StringSliceVar(&h.scenarios, "scenario", []string{plan.All}, "scenario `names` (see simrun scenarios); with --engine the default is \"situations\"")
+	f.StringVar(&h.plan.duration, "virtual", plan.DefaultFor.String(), "virtual `time` during which each new plan injects faults")
+	f.StringVar(&h.plan.mode, "mode", "", "budget, lossless or unbounded, as in simrun run (default: budget and unbounded for half of the seeds each; unbounded in the scenario \"situations\")")
 	h.plan.registerBrokers(f)
 	h.plan.registerEngine(f)
 	h.plan.forFlag = f.Lookup("virtual")
-	f.Lookup("rounds").Usage = fmt.Sprintf("with --engine: rounds of faults in each run, in place of --virtual (default %d, and %d with other scenarios than situations)",
+	f.Lookup("rounds").Usage = fmt.Sprintf("with --engine: rounds of faults in each run, instead of --virtual (default %d in the scenario \"situations\", otherwise %d)",
 		situationRounds, scenario.DefaultRounds)
-	f.StringVar(&h.service, "try", "", "test the services of this `FILE` of simrun try")
-	f.StringArrayVar(&h.plan.set, "set", nil, "topic or broker config as `config=value`, by Kafka's name; repeatable")
+	f.StringVar(&h.service, "try", "", "test the services in this simrun try `FILE`, such as trial.yaml")
+	f.StringArrayVar(&h.plan.set, "set", nil, "Kafka topic or broker config as `config=value`; repeatable")
 	f.StringVar(&h.plan.acks, "acks", "", "acks of every producer: 0, 1 or all (default: chosen by the seed)")
 	f.StringVar(&h.plan.mutant, "mutant", "", "`ID` of a mutant, a historical bug (needs a binary built with -tags mutants)")
-	f.BoolVar(&h.unreached, "unreached", false, "at the end, list the rare situations and the rules that no run has tested")
-	f.Bool("guided", false, "has no effect; accepted for the scripts of earlier releases")
+	f.BoolVar(&h.unreached, "unreached", false, "at the end, list the rare code paths and rules that no run covered")
+	f.Bool("guided", false, "no effect; accepted for backward compatibility")
 	h.shards.register(f)
 	return cmd
 }
@@ -185,11 +186,11 @@ func scenariosOf(names []string) ([]string, error) {
 	all := xslices.Map(scenario.Scenarios, func(s scenario.Scenario) string { return s.Name })
 	for _, n := range names {
 		if !slices.Contains(all, n) {
-			return nil, usagef("--scenario %q%s; known are %s", n, cli.DidYouMean(n, all), strings.Join(all, ", "))
+			return nil, usagef("--scenario %q%s; choose from %s", n, cli.DidYouMean(n, all), strings.Join(all, ", "))
 		}
 	}
 	if len(names) == 0 {
-		return nil, usagef("--scenario needs a name; known are %s", strings.Join(all, ", "))
+		return nil, usagef("--scenario needs a name; choose from %s", strings.Join(all, ", "))
 	}
 	return names, nil
 }

@@ -131,7 +131,7 @@ func (r *huntReport) Ran(t *explore.Trial, res *run.Result, wall time.Duration, 
 func (r *huntReport) Progress() {
 	h := r.hunt
 	done := h.Runs
-	note := fmt.Sprintf("%d features, %d plans kept", h.Search.Features(), len(h.Search.Kept()))
+	note := fmt.Sprintf("%d coverage points, %d plans kept", h.Search.Features(), len(h.Search.Kept()))
 	if r.seeds == 0 {
 		done = int(min(time.Since(h.Start), r.time) / time.Second)
 		note = fmt.Sprintf("%d runs, %s", h.Runs, note)
@@ -207,13 +207,13 @@ func (r *huntReport) Shrunk(f *hunt.Failure) {
 		return
 	}
 	if f.Shrunk == nil {
-		r.screen.Say(4, fmt.Sprintf("%s: its plan passes when it runs again, so the run is not deterministic", f.Rule))
+		r.screen.Say(4, fmt.Sprintf("%s: the plan passed on a rerun, so the run is not deterministic", f.Rule))
 		return
 	}
 	r.screen.Say(4, fmt.Sprintf("%s: %d faults shrunk to %d in %d runs", f.Rule, len(f.Plan.Faults), len(f.Shrunk.Faults), f.Attempts))
 	r.screen.Plan(faultLines(f.Shrunk))
 	if f.Limited {
-		r.screen.Say(4, "shrinking has reached its limit: simrun shrink may find a smaller plan")
+		r.screen.Say(4, "shrinking reached its limit: simrun shrink may find a smaller plan")
 	}
 	r.screen.Command(2, "replay", replayOf(f))
 }
@@ -264,7 +264,7 @@ func (r *huntReport) summary(interrupted bool) {
 	}
 	for _, f := range h.Failures {
 		if f.Fixed {
-			w.Say(4, fmt.Sprintf("  %s passes now: the failure is corrected, or it needs another plan", f.File))
+			w.Say(4, fmt.Sprintf("  %s passes now: the bug is fixed, or needs another plan to reproduce", f.File))
 			continue
 		}
 		what := f.Rule + ": " + strings.TrimPrefix(f.Kind, f.Rule+" ")
@@ -283,7 +283,7 @@ func (r *huntReport) summary(interrupted bool) {
 	fmt.Fprint(w.W, h.Summary.Text())
 	w.Say(0, "")
 	if h.Before > 0 {
-		w.Say(0, fmt.Sprintf("The hunt continued from %s of earlier hunts.", times(h.Before, "plan")))
+		w.Say(0, fmt.Sprintf("The hunt resumed from %s saved by earlier hunts.", times(h.Before, "plan")))
 	}
 	if covered != nil {
 		r.covered(covered)
@@ -294,14 +294,14 @@ func (r *huntReport) summary(interrupted bool) {
 // tierText says how far a failure can be trusted.
 func tierText(t *hunt.Tier) string {
 	if t.Gate {
-		return "The default run has such plans, so this is a bug."
+		return "The default simrun run covers plans like this one, so this is a bug."
 	}
 	const named = 4
 	list := t.Outside
 	if len(list) > named {
 		list = append(list[:named:named], fmt.Sprintf("%d more", len(list)-named))
 	}
-	return "The default run has no such plans, so a checker may be wrong. The plan has " + phrase.List(list, "and") + "."
+	return "The default simrun run covers no plans like this one, so a checker may be wrong. Unlike the default plans, this one includes " + phrase.List(list, "and") + "."
 }
 
 // untested says how much no run has tested.
@@ -311,14 +311,14 @@ func (r *huntReport) untested(probes []explore.Probe, rules []checks.RuleInfo) {
 		return
 	}
 	if r.engine != "" {
-		w.Say(4, fmt.Sprintf("Rules that no run on %s has checked: %s", r.engine, phrase.Ranges(xslices.Map(rules, func(x checks.RuleInfo) string { return x.Code }))))
+		w.Say(4, fmt.Sprintf("Rules not checked on %s: %s", r.engine, phrase.Ranges(xslices.Map(rules, func(x checks.RuleInfo) string { return x.Code }))))
 		return
 	}
 	all := xslices.Count(checks.Rules(), func(x checks.RuleInfo) bool { return run.Applies(x, nil) })
-	text := fmt.Sprintf("Not tested: %d of %s, %d of %s.", len(probes), times(len(explore.Probes()), "rare situation"), len(rules), times(all, "rule"))
+	text := fmt.Sprintf("Not tested: %d of %s, %d of %s.", len(probes), times(len(explore.Probes()), "rare code path"), len(rules), times(all, "rule"))
 	groups := slices.ContainsFunc(rules, func(x checks.RuleInfo) bool { return x.Code[0] == 'T' || x.Code[0] == 'G' })
 	if groups && r.hunt.Search.Covered() == nil && !slices.Contains(r.scenarios, plan.All) {
-		text += " With --scenario all the hunt also has transactions and consumer groups (rules T and G)."
+		text += " With --scenario all the hunt also covers transactions and consumer groups (rules T and G)."
 	}
 	if !r.unreached {
 		w.Say(0, text+" --unreached lists them.")
@@ -335,7 +335,7 @@ const describedProbes = 30
 func (r *huntReport) list(probes []explore.Probe, rules []checks.RuleInfo) {
 	w := r.screen
 	if len(probes) > 0 {
-		w.Say(4, "\nrare situations of the engine and the clients that were never reached:")
+		w.Say(4, "\nrare code paths in the engine and clients that no run reached:")
 	}
 	for i := 0; i < len(probes); {
 		if len(probes) <= describedProbes {
@@ -352,7 +352,7 @@ func (r *huntReport) list(probes []explore.Probe, rules []checks.RuleInfo) {
 	}
 	if len(rules) > 0 {
 		codes := xslices.Map(rules, func(x checks.RuleInfo) string { return x.Code })
-		w.Say(2, "\nrules that no run has checked: "+strings.Join(codes, ", "))
+		w.Say(2, "\nrules that no run checked: "+strings.Join(codes, ", "))
 	}
 }
 

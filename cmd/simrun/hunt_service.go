@@ -19,7 +19,7 @@ import (
 func checkServiceFlags(f *pflag.FlagSet) error {
 	for _, name := range []string{"scenario", "virtual", "rounds", "mode", "brokers", "set", "acks", "mutant", "unreached"} {
 		if f.Changed(name) {
-			return usagef("--%s has no effect with --try: the file describes the cluster, the load and the faults", name)
+			return usagef("--%s has no effect with --try: the file describes the cluster, the workload and the faults", name)
 		}
 	}
 	return nil

@@ -22,10 +22,10 @@ type shardFlags struct {
 }
 
 func (s *shardFlags) register(f *pflag.FlagSet) {
-	f.StringVar(&s.shard, "shard", "", "run one `part` of a hunt on several machines, as in 3/200, counted from 0; each part has seeds of its own")
-	f.BoolVar(&s.manifest, "manifest", false, "print a Kubernetes Job that runs this hunt in --completions parts, and run nothing")
-	f.IntVar(&s.job.Completions, "completions", 10, "with --manifest: number of parts; each uses one core, or as many as --jobs")
-	f.IntVar(&s.job.Parallelism, "parallelism", 0, "with --manifest: parts that run at the same time (default: all)")
+	f.StringVar(&s.shard, "shard", "", "run one `shard` of a distributed hunt, as in 3/200, counted from 0; each shard uses different seeds")
+	f.BoolVar(&s.manifest, "manifest", false, "print a Kubernetes Job that runs this hunt in --completions shards, instead of running it")
+	f.IntVar(&s.job.Completions, "completions", 10, "with --manifest: number of shards; each uses one core, or as many as --jobs")
+	f.IntVar(&s.job.Parallelism, "parallelism", 0, "with --manifest: shards that run at the same time (default: all)")
 	f.StringVar(&s.job.Image, "image", "simrun:latest", "with --manifest: container `image` that contains simrun")
 	f.StringVar(&s.job.PullSecret, "pull-secret", "", "with --manifest: `name` of the Secret with the credentials for --image and for the images of services")
 	f.StringVar(&s.job.Claim, "claim", "simrun-corpus", "with --manifest and --corpus: PersistentVolumeClaim for the corpus")
@@ -43,9 +43,9 @@ func (s *shardFlags) parse(f *pflag.FlagSet) (err error) {
 	}
 	switch {
 	case s.manifest && s.shard != "":
-		return usagef("--shard and --manifest: give one of them; the Job tells each part its --shard")
+		return usagef("--shard and --manifest: give one of them; the Job gives each pod its --shard")
 	case f.Changed("claim") && !f.Changed("corpus"):
-		return usagef("--claim needs --corpus: without it the parts store nothing")
+		return usagef("--claim needs --corpus: without it the shards store nothing")
 	}
 	if s.shard == "" {
 		return nil

@@ -51,7 +51,7 @@ func (h *huntCommand) preferSituations(flags *pflag.FlagSet, o *explore.Options)
 // covered prints which situations have occurred.
 func (r *huntReport) covered(sum *situation.Summary) {
 	w := r.screen
-	w.Say(0, "Situations that occurred, of those that follow from the runs so far:")
+	w.Say(0, "Fault scenarios that occurred, out of those derived from the runs so far:")
 	for _, f := range sum.Families {
 		text := fmt.Sprintf("  %d of %d: %s", len(f.Occurred), f.Known, f.Family)
 		if f.Steps != nil {
@@ -70,14 +70,14 @@ func (r *huntReport) covered(sum *situation.Summary) {
 	}
 	runs := xslices.Map(sum.Work, func(x situation.WorkSummary) string { return fmt.Sprintf("%s %d", x.Work, x.Runs) })
 	if len(runs) > 0 {
-		w.Say(4, "Runs that showed "+strings.Join(runs, ", ")+".")
+		w.Say(4, "Runs by activity: "+strings.Join(runs, ", ")+".")
 	}
 	branches, why := r.hunt.Branches()
 	if branches > 0 {
-		w.Say(4, capital(times(branches, "run"))+" started from a copy of a warm cluster.")
+		w.Say(4, capital(times(branches, "run"))+" started from a snapshot of a warmed-up cluster.")
 	}
 	if why != nil {
-		w.Say(4, "Some runs had to start their brokers: "+why.Error())
+		w.Say(4, "Some runs could not use the snapshot: "+why.Error())
 	}
 }
 

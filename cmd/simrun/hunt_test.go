@@ -46,13 +46,13 @@ func TestHuntContinuesFromItsCorpus(t *testing.T) {
 	if code != cli.ExitFail || !strings.Contains(trytest.Unbroken(out), "1 kind of failure in 5 runs.") || !strings.Contains(out, "1 time T2: ") || !strings.Contains(out, "T2-known.plan") {
 		t.Fatalf("exit %d:\n%s%s", code, out, errs)
 	}
-	if !strings.Contains(trytest.Unbroken(out), "has no such plans, so a checker may be wrong") {
+	if !strings.Contains(trytest.Unbroken(out), "covers no plans like this one, so a checker may be wrong") {
 		t.Errorf("the tier is missing:\n%s", out)
 	}
 	if text, err := os.ReadFile(damaged); err != nil || string(text) != "plan 1\nbrokers many\n" || !strings.Contains(errs, "damaged.plan is skipped: line 2: brokers") {
 		t.Errorf("a damaged file must be named and stay as it is: %v\n%s", err, errs)
 	}
-	if !strings.Contains(out, "never reached") || !strings.Contains(trytest.Unbroken(out), "plog: ") {
+	if !strings.Contains(out, "that no run reached") || !strings.Contains(trytest.Unbroken(out), "plog: ") {
 		t.Errorf("what was never reached is missing:\n%s", out)
 	}
 	_, out, errs = simrun(t, append(args, "2", "--json")...)
@@ -64,7 +64,7 @@ func TestHuntContinuesFromItsCorpus(t *testing.T) {
 	if err := os.WriteFile(part, []byte(out), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if _, merged, _ := simrun(t, "collect", part); !strings.Contains(trytest.Unbroken(merged), "has no such plans") {
+	if _, merged, _ := simrun(t, "collect", part); !strings.Contains(trytest.Unbroken(merged), "covers no plans like this one") {
 		t.Errorf("collect drops the tier:\n%s", merged)
 	}
 	var s summaryJSON

@@ -1,8 +1,6 @@
 // This setting lets the seed choose the random bytes of TLS to simulated brokers (internal/tlsend).
 //go:debug cryptocustomrand=1
 
-// Command simrun tests services beside a simulated Kafka cluster, and that cluster itself: it runs seeds, and replays and
-// shrinks failures. It also serves ordinary clients with the same engine, on sockets and files.
 package main
 
 import (
@@ -35,7 +33,7 @@ func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "simrun",
 		Short: "Test your service and Kafka under faults",
-		Long: `Trial finds where a Kafka service or broker loses, repeats or stalls records,
+		Long: `Trial finds where a Kafka service or broker loses, duplicates or stalls records,
 and replays the failure. Your service runs unmodified, in any language:
 
   simrun try --in orders --out invoices -- java -jar billing.jar`,
@@ -106,7 +104,7 @@ func noArgs(cmd *cobra.Command, args []string) error {
 	}
 	if cmd.HasSubCommands() {
 		known := subcommands(cmd)
-		return usagef("unknown command %q%s; known are %s", args[0], cli.DidYouMean(args[0], known), strings.Join(known, ", "))
+		return usagef("unknown command %q%s; choose from %s", args[0], cli.DidYouMean(args[0], known), strings.Join(known, ", "))
 	}
 	if _, err := plan.ParseSeed(args[0]); err == nil && cmd.Name() == "run" {
 		return usagef("%s takes no argument, got %q; to run one seed: simrun replay %s", cmd.CommandPath(), args, args[0])

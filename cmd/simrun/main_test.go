@@ -34,7 +34,7 @@ func TestWrongUsageExitsTwoAndShowsAValidForm(t *testing.T) {
 		args []string
 		want string
 	}{
-		{[]string{"rum"}, "did you mean run?; known are accept, bench,"},
+		{[]string{"rum"}, "did you mean run?; choose from accept, bench,"},
 		{[]string{"run", "extra"}, "takes no argument"},
 		{[]string{"run", "0x135"}, "simrun replay 0x135"},
 		{[]string{"run", "--seeds", "0"}, "at least one seed"},
@@ -61,10 +61,10 @@ func TestWrongUsageExitsTwoAndShowsAValidForm(t *testing.T) {
 		{[]string{"run", "--jobs", "0"}, "at least one run"},
 		{[]string{"run", "--mutant", "REP-99"}, "did you mean REP-"},
 		{[]string{"delivery", "--seeds", "0"}, "at least one seed"},
-		{[]string{"delivery", "--only", "twice"}, "known are at-most-once/nothing"},
+		{[]string{"delivery", "--only", "twice"}, "choose from at-most-once/nothing"},
 		{[]string{"why", "3", "--futures", "1"}, "at least two"},
-		{[]string{"matrix", "--vary", "nothing"}, "known are all, acks"},
-		{[]string{"matrix", "--faults", "fire"}, "known are restart"},
+		{[]string{"matrix", "--vary", "nothing"}, "choose from all, acks"},
+		{[]string{"matrix", "--faults", "fire"}, "choose from restart"},
 		{[]string{"matrix", "--acks", "7"}, "0, 1 or all"},
 		{[]string{"matrix", "--set", "no.such.key=1"}, "no.such.key"},
 		{[]string{"matrix", "--set", "default.replication.factor=1", "--faults", "lag"}, "needs a follower"},

@@ -56,11 +56,11 @@ with one kind of fault at a time. Each cell is the worst of its runs:
   blocks  a partition could not be written or read until the node returned
   loses   acknowledged records were lost; with acks=0, records that were sent
 
-A seed that loses nothing runs again, with the fault at the instant when an
+A seed that loses nothing is rerun with the fault timed for the instant when an
 acknowledged record has the fewest copies.
 
-With --set and --acks it shows one row: your settings. Settings that are not given
-have Kafka's defaults, except for three replicas.
+With --set and --acks it shows one row: your settings. Other settings use Kafka's
+defaults, except that the replication factor is 3.
 
 ` + assumptionsText("Assumptions with these defaults, and [the columns that depend on them]:", matrix.Assumptions([]matrix.Row{matrix.Default()}, matrix.Faults()), cli.LineWidth),
 		Example: `  simrun matrix
@@ -79,7 +79,7 @@ have Kafka's defaults, except for three replicas.
 	f.StringSliceVar(&m.faults, "faults", nil, "only these `columns`, as in restart,power")
 	f.StringVar(&m.html, "html", "", "write the table to `FILE`, a page for a browser")
 	f.StringVarP(&m.output, "output", "o", "", "write a plan for each cell that is not safe into `directory`")
-	f.IntVar(&m.shrink, "shrink", 0, "with -o and --html: make each of these plans smaller, with up to this `number` of runs")
+	f.IntVar(&m.shrink, "shrink", 0, "with -o and --html: shrink each saved plan, using up to this `number` of runs")
 	return cmd
 }
 
@@ -172,7 +172,7 @@ func (m *matrixCommand) check() (err error) {
 	}
 	for _, v := range vary {
 		if !slices.Contains(names, v) {
-			return usagef("--vary %s: known are all, %s", v, strings.Join(names, ", "))
+			return usagef("--vary %s: choose from all, %s", v, strings.Join(names, ", "))
 		}
 	}
 	if m.rows, err = matrix.Rows(vary, given); err != nil {
@@ -325,7 +325,7 @@ func runsBehind(verdict string, seeds int, aimed []int) string {
 	}
 	text := fmt.Sprintf(" %q means no loss in %s, which is not a proof.", verdict, runs)
 	if most > seeds {
-		text += " They include repeats with the fault at the instant when a record has the fewest copies."
+		text += " These include reruns with the fault timed for when a record has the fewest copies."
 	}
 	return text
 }

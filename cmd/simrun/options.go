@@ -42,7 +42,7 @@ func (p *planFlags) registerEngine(f *pflag.FlagSet) {
 	if f.Lookup("engine") == nil { // compare takes several
 		f.StringVar(&p.engine, "engine", "", engines.FlagUsage)
 	}
-	f.IntVar(&p.rounds, "rounds", 0, fmt.Sprintf("with --engine: rounds of faults in each seed, in place of --for (default %d; %d for a description)", scenario.DefaultRounds, scenario.DescribedRounds))
+	f.IntVar(&p.rounds, "rounds", 0, fmt.Sprintf("with --engine: rounds of faults in each seed, instead of --for (default %d; %d for a broker described in YAML)", scenario.DefaultRounds, scenario.DescribedRounds))
 	p.forFlag = f.Lookup("for")
 }
 
@@ -66,12 +66,12 @@ func (p *planFlags) addEngine(o *scenario.Options) (err error) {
 
 // register adds the flags. A scenario that is already set is the default.
 func (p *planFlags) register(f *pflag.FlagSet) {
-	f.StringVar(&p.duration, "for", plan.DefaultFor.String(), "virtual `time` of the fault phase, as in 30s or 2m")
+	f.StringVar(&p.duration, "for", plan.DefaultFor.String(), "virtual `time` during which faults are injected, as in 30s or 2m")
 	p.registerBrokers(f)
 	p.registerEngine(f)
-	f.StringVar(&p.mode, "mode", string(plan.Budget), "budget: only faults that these configs must survive; lossless: any delays and one crash at a time, and a lost record fails; unbounded: any faults")
+	f.StringVar(&p.mode, "mode", string(plan.Budget), "budget: only faults that these configs must survive; lossless: any delays and one crash at a time, and any lost record fails the run; unbounded: any faults")
 	f.StringVar(&p.scenario, "scenario", cmp.Or(p.scenario, plan.Mixed), "`name` of a scenario (see simrun scenarios)")
-	f.StringArrayVar(&p.set, "set", nil, "topic or broker config as `config=value`, by Kafka's name; repeatable")
+	f.StringArrayVar(&p.set, "set", nil, "Kafka topic or broker config as `config=value`; repeatable")
 	f.StringVar(&p.acks, "acks", "", "acks of every producer: 0, 1 or all (default: chosen by the seed)")
 	f.StringVar(&p.mutant, "mutant", "", "`ID` of a mutant, a historical bug (needs a binary built with -tags mutants)")
 }
@@ -96,7 +96,7 @@ func (p *planFlags) options() (scenario.Options, error) {
 		return o, err
 	}
 	if mode == plan.Lossless && engines.IsOther(p.engine) {
-		return o, usagef("--mode lossless needs Trial's own engine, because it reads the state of the brokers to aim a power failure; " +
+		return o, usagef("--mode lossless needs Trial's own engine, because it reads the state of the brokers to time a power failure; " +
 			"to confirm a loss on another engine, replay its plan file with --engine")
 	}
 	err = p.addEngine(&o)
@@ -152,7 +152,7 @@ func pick[T any](flag string, named []string, all []T, key func(T) string) ([]T,
 	keys := xslices.Map(all, key)
 	for _, k := range named {
 		if !slices.Contains(keys, k) {
-			return nil, usagef("%s %s: known are %s", flag, k, strings.Join(keys, ", "))
+			return nil, usagef("%s %s: choose from %s", flag, k, strings.Join(keys, ", "))
 		}
 	}
 	return xslices.Filter(all, func(x T) bool { return len(named) == 0 || slices.Contains(named, key(x)) }), nil

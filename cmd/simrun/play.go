@@ -31,12 +31,17 @@ func newPlay() *cobra.Command {
 		Short: "Watch and control a simulated cluster in the browser",
 		Long: `play runs a simulated cluster and shows it in the browser: brokers with their
 partitions, producers, consumers, and the records between them. You can send
-records, add and remove clients, kill, pause and cut off brokers, change the
+records, add and remove clients, kill, pause and partition brokers, change the
 speed, and go back in time.
 
-Without an argument it starts a running cluster; a story from the menu of the
-page starts with a question. A plan file continues a saved session. The page is
-only for this computer. Ctrl-C ends the session.`,
+Without an argument it starts a running cluster. Pass a story name, or pick one
+in the page's menu, to start from that lesson. Pass a plan file to resume a saved
+session. The same seed and actions always produce the same events. By default
+only this computer can reach the page. Ctrl-C ends the session.
+
+The page runs Trial's real engine, with timings chosen so that you can watch
+them: a request takes 15 ms, a dead broker is fenced after 3 s instead of 9, and
+a share consumer holds its records for 10 s instead of 30.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 1 {
 				return usagef("%s takes one argument, a story or a plan file, got %d", cmd.CommandPath(), len(args))
@@ -112,7 +117,7 @@ func servePlay(cmd *cobra.Command, s *play.Session, listen, save string, open bo
 	go func() { served <- web.Serve(l) }()
 	warnBeyondLoopback(cmd.ErrOrStderr(), l.Addr().(*net.TCPAddr))
 	address := pageAddress(l.Addr().(*net.TCPAddr))
-	fmt.Fprintf(cmd.OutOrStdout(), "The cluster is at %s\nIts time passes while the page is open. Ctrl-C ends it.\n", address)
+	fmt.Fprintf(cmd.OutOrStdout(), "The cluster is at %s\nIts clock runs while the page is open. Press Ctrl-C to stop.\n", address)
 	if open {
 		openBrowser(address)
 	}

@@ -30,9 +30,27 @@ func newReplay() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "replay SEED|PLAN",
 		Short: "Run one seed or plan again, with its trace",
-		Long: `replay runs a seed or a plan file, and prints the result. A seed needs the flags
-of its run, and its scenario: the default is mixed here, but core in simrun run.
-With -v the output begins with the plan, up to the first empty line.`,
+		Long: `replay runs a seed or a plan file, and prints the result. To reproduce a seed,
+pass the same flags as the original run, including --scenario: it defaults to
+mixed here, but to core in simrun run. With -v the output starts with the plan,
+up to the first empty line.
+
+--trace writes one line per event. In it, client c1 is n101, and nodes from n900
+up create the topics and do the final read. Typical lines:
+
+  fault: kill leader of t-1 for 0.1s on [n2]
+      a fault begins. Also "fault ends", "fault skipped", and "anchor:" when a
+      trigger fires
+  n3 fact lead {...}
+      an event that the engine reports to the checkers. The prefix meta- means
+      the metadata log; "broker" and "partition" are applied metadata records
+  n1 log broker 2 is fenced
+      a line from the broker's own log
+  n1 frame c12 len=95 sum=... #N
+      a request or response arrived on connection 12. --until N stops the run
+      soon after this event
+  n2 disk sync 29 pos=0 n=0 ok #N
+      a disk operation on file 29 completed`,
 		Example: `  simrun replay 0x2a --scenario core
   simrun replay 0x2a --scenario core -v | sed '/^$/q' > 0x2a.plan`,
 		Args: oneArg("a seed or a plan file"),
@@ -76,7 +94,7 @@ With -v the output begins with the plan, up to the first empty line.`,
 	cmd.Flags().StringVar(&trace, "trace", "", "write the trace to `FILE`, - for standard output")
 	cmd.Flags().StringVar(&until, "until", "", "stop after the event with this `NUMBER`")
 	cmd.Flags().StringVar(&html, "html", "", "write the timeline of the run to `FILE`, a page for a browser")
-	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "also print the plan; for a failure of your own broker, all violations and the whole story")
+	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "also print the plan; for a failure of your own broker, all violations and the full event history")
 	flags.register(cmd.Flags())
 	return cmd
 }

@@ -347,7 +347,7 @@ func (r *textReport) end(wall time.Duration) {
 
 func (r *textReport) printSeeds(wall time.Duration) {
 	if r.seeds == 0 {
-		r.out.Say(0, "no seed has ended")
+		r.out.Say(0, "no seed finished")
 		return
 	}
 	total := &r.total
@@ -407,7 +407,7 @@ func addCause(causes []lossCause, of string, lost int64, seed uint64) []lossCaus
 
 func (r *textReport) printForbiddenLosses() {
 	if r.lossy > 0 {
-		r.out.Say(4, fmt.Sprintf("  in %d of %d seeds, records were lost against rule L3", r.lossy, r.seeds))
+		r.out.Say(4, fmt.Sprintf("  in %d of %d seeds, records were lost in violation of rule L3", r.lossy, r.seeds))
 	}
 }
 

@@ -62,7 +62,7 @@ func (r *textReport) printBrief() {
 	for _, d := range r.sum.Differences {
 		differences = xslices.AppendNew(differences, strings.TrimPrefix(checks.RuleTitle(d.Rule), d.Rule+" "))
 	}
-	r.printList("differences from Kafka, which fail no run", differences, "; ")
+	r.printList("differences from Kafka (not failures)", differences, "; ")
 	printEngineLimits(r.out, notes, nil)
 	fmt.Fprint(r.out.W, r.sum.AcceptedText())
 }
@@ -113,10 +113,12 @@ func (r *textReport) printAllowed() {
 	if len(effects) > 0 {
 		weak = append(weak, phrase.List(effects, "and")+", because Kafka can drop a transaction marker")
 	}
+	title := "known Kafka weakness"
 	if r.plan.Engine == nil {
-		r.printList("real weaknesses of Kafka, which Trial imitates", weak, "; ")
-	} else {
-		r.printList("known weaknesses of Kafka", weak, "; ")
+		title += ", reproduced by Trial"
+	}
+	for _, finding := range weak {
+		r.out.Say(4, "  "+title+": "+finding)
 	}
 }
 

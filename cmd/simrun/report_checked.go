@@ -28,7 +28,7 @@ var subjects = []subject{
 		if a.Rebalances+a.OffsetCommits == 0 {
 			return ""
 		}
-		return fmt.Sprintf("%s rebalances, %s stalls of heartbeats, %s committed offsets", group(a.Rebalances), group(a.StalledHeartbeats), group(a.OffsetCommits))
+		return fmt.Sprintf("%s rebalances, %s heartbeat stalls, %s committed offsets", group(a.Rebalances), group(a.StalledHeartbeats), group(a.OffsetCommits))
 	}},
 	{"transactions", []checks.Area{checks.AreaTransactions}, func(r *run.Result) string {
 		a := &r.Activity
@@ -98,7 +98,7 @@ func (r *textReport) printChecked() {
 	}
 	if idle != nil {
 		slices.SortFunc(idle, checks.CompareRules)
-		r.out.Say(4, "  rules that checked nothing, with the number of such seeds: "+strings.Join(idle, ", "))
+		r.out.Say(4, "  rules that checked nothing (and in how many seeds): "+strings.Join(idle, ", "))
 	}
 	for _, c := range r.suspended {
 		r.out.Say(4, fmt.Sprintf("  in %d of %d seeds, some rules ended early because faults had damaged an internal log", c.seeds, r.seeds))

@@ -13,8 +13,8 @@ import (
 func TestTheSummaryDoesNotDenyALoss(t *testing.T) {
 	lost := checks.Violation{Rule: "L3"}
 	for want, res := range map[string]run.Result{
-		"records were lost against rule L3": {Verdict: run.Failed, Violations: []checks.Violation{lost}},
-		"1 pass (1 with accepted failures)": {Verdict: run.Pass, Accepted: []run.Accepted{{Violation: lost}}},
+		"records were lost in violation of rule L3": {Verdict: run.Failed, Violations: []checks.Violation{lost}},
+		"1 pass (1 with accepted failures)":         {Verdict: run.Pass, Accepted: []run.Accepted{{Violation: lost}}},
 	} {
 		var out strings.Builder
 		r := textReport{out: cli.NewScreen(&out), progress: cli.StartProgress(io.Discard, 1, "seeds")}

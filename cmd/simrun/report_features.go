@@ -30,6 +30,6 @@ func printFeatures(s *cli.Screen, list []failure.Feature) {
 		}
 	}
 	if len(list) > 0 {
-		s.Say(0, "The runs leave out such features. Correct the broker or its description, remove the requests from ApiVersions, or accept each failure.")
+		s.Say(0, "The runs skip broken features. Fix the broker or its description, remove the requests from ApiVersions, or accept each failure.")
 	}
 }

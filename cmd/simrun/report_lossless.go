@@ -41,7 +41,7 @@ func (d *durability) add(r *run.Result) {
 func (d durability) print(out *cli.Screen, indent string, failed bool) {
 	say := func(text string) { out.Say(4, indent+text) }
 	if d.copies > 0 && !failed {
-		say(fmt.Sprintf("margin: every acknowledged record was on at least %s that could become leader, except during the recovery from a crash", times(d.copies, "broker")))
+		say(fmt.Sprintf("margin: every acknowledged record was on at least %s that could become leader, except during crash recovery", times(d.copies, "broker")))
 	}
 	if d.outside > 0 {
 		say(fmt.Sprintf("note: losses do not count in %s in which two crashes overlapped", times(d.outside, "run")))

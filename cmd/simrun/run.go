@@ -51,21 +51,24 @@ func newRun() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run",
 		Short: "Test brokers under faults, and check Kafka's guarantees",
-		Long: `run expands each seed into a plan, runs it, and checks the result. The default
-scenario has replication, consumer groups with stalled heartbeats, and
-transactions. With the default flags, a failure is a bug in Trial. The first
-failure of each rule is shrunk and explained.
+		Long: `run generates a plan (a cluster, clients and faults) from each seed, runs it, and
+checks Kafka's guarantees. The default scenario covers replication, consumer
+groups with stalled heartbeats, and transactions. With the default flags, a
+failure is a bug in Trial. The first failure of each rule is shrunk and
+explained.
 
 --mode lossless tests whether your settings can lose acknowledged records. Nodes
-are delayed, partitioned and shut down, and one at a time may crash. A seed that
-passes runs again with a power failure when a record has the fewest copies.
+are delayed, partitioned and shut down, and one at a time may crash. A passing
+seed is rerun with a power failure timed for when a record has the fewest copies.
 
---engine tests another broker. The default then has 2 seeds on Apache Kafka,
-and 10 on a broker from your own description. Such a broker also fails if it
-announces a feature that does not work.
+--cluster tests which failures the cluster in your Strimzi files survives.
 
-Exit status: 0 if every seed passed, 1 for any other verdict, 2 for wrong usage,
-3 for no verdict, because a run has reached its limit of real time.`,
+--engine tests another broker. The default is then 2 seeds on Apache Kafka, and
+10 on a broker that you describe in YAML. Such a broker also fails if it
+advertises a feature that doesn't work.
+
+Exit status: 0 if every seed passed, 1 for any other verdict, 2 for a usage
+error, 3 for no verdict because a run hit its wall-clock limit.`,
 		Example: `  simrun run
   simrun run --mode lossless --acks all --set min.insync.replicas=1`,
 		Args: noArgs,
@@ -79,8 +82,8 @@ Exit status: 0 if every seed passed, 1 for any other verdict, 2 for wrong usage,
 func (r *runCommand) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	r.common(f, 125)
-	f.BoolVar(&r.verify, "verify", false, "run every seed twice and compare (default: one in 64)")
-	f.BoolVarP(&r.verbose, "verbose", "v", false, "also print the counts of the rules, each failed seed with its commands, and the whole story of each failure")
+	f.BoolVar(&r.verify, "verify", false, "run every seed twice to check determinism (default: one in 64)")
+	f.BoolVarP(&r.verbose, "verbose", "v", false, "also print per-rule counts, every failed seed with its commands, and the full event history of each failure")
 	r.plan.scenario = plan.Core
 	r.plan.register(f)
 }

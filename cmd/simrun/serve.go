@@ -58,25 +58,36 @@ func newServe() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "serve",
 		Short: "Serve ordinary Kafka clients on real sockets and files",
-		Long: `serve runs Trial's brokers on sockets, in this process: broker k listens on the
-port of --listen plus k - 1. SIGINT and SIGTERM shut it down cleanly. It prints
-one line when the brokers serve and have their topics, users, ACLs and quotas:
+		Long: `serve runs Trial's brokers on real sockets, in this process. Broker k listens on
+the --listen port plus k - 1. SIGINT and SIGTERM shut it down gracefully. It
+prints one line once the brokers are up and their topics, users, ACLs and quotas
+exist:
 
   simrun serve --brokers 3 --topic orders:12:3 --user alice:secret --json
 
-With --peers each broker is a process of its own, on this machine or on others.
-All get the same list of addresses, and --node says which one a process is:
+With --peers, each broker is a separate process, on this machine or on others.
+Give all of them the same address list, and each its own --node:
 
   simrun serve --node 1 --peers kafka1:9092,kafka2:9092,kafka3:9092 --data DIR
   simrun serve --node 2 --peers kafka1:9092,kafka2:9092,kafka3:9092 --data DIR
   simrun serve --node 3 --peers kafka1:9092,kafka2:9092,kafka3:9092 --data DIR
 
-Clients receive these addresses. The controller in a broker listens on the port
-plus 1000, or on the one after a slash, as in kafka1:9092/9093. The first three
-form the metadata quorum and their addresses make the cluster id; the list may
-grow at its end. A broker serves when a majority of these three runs.
-With the same secret in --secret-file or SIMRUN_SECRET the nodes authenticate
-each other; each then also listens on its port plus 2000.`,
+These addresses are advertised to clients. The k-th address is node k; write
+other ids as 0@kafka0:9092. Each controller listens on its broker's port plus
+1000, or on the port after a slash, as in kafka1:9092/9093. A peer with a host
+name listens on all interfaces; behind NAT, add --listen 0.0.0.0:9092.
+
+The first three peers form the metadata quorum, and the cluster id is derived
+from their addresses. You can append peers later. A broker serves once a
+majority of the quorum is up, and exits with 1 after a minute without one
+(initial.broker.registration.timeout.ms). It waits up to two minutes for enough
+brokers to create a --topic. It refuses to start if its data or its peers belong
+to another cluster, or if its address isn't on this machine.
+
+Listener configs must use this peer's port or the first peer's. In the second
+case all ports shift by the difference between the two, so the nodes can share
+one file. With the same secret in --secret-file or SIMRUN_SECRET, the nodes
+authenticate each other, and each also listens on its port plus 2000.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return s.run(cmd) },
 	}
@@ -88,21 +99,21 @@ each other; each then also listens on its port plus 2000.`,
 func (s *serveCommand) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.IntVar(&s.cfg.Brokers, "brokers", 0, "brokers in the cluster (default: those of --data, or 1)")
-	f.StringVar(&s.peers, "peers", "", "`addresses` of all brokers, of which this process is one, as in kafka1:9092,kafka2:9092,kafka3:9092")
+	f.StringVar(&s.peers, "peers", "", "`addresses` of all brokers, including this one, as in kafka1:9092,kafka2:9092,kafka3:9092")
 	f.Int32Var(&s.cfg.Node, "node", 0, "which of --peers this process is, from 1")
-	f.StringVar(&s.cfg.ClusterID, "cluster-id", "", "`id` of the cluster (default: that of --data; for new data made from --peers, or random)")
+	f.StringVar(&s.cfg.ClusterID, "cluster-id", "", "cluster `id` (default: the one in --data, else derived from --peers, else random)")
 	f.StringVar(&s.cfg.Listen, "listen", defaultAddress, "`address` of broker 1; with --peers the address to listen on, if it differs from the one in --peers")
 	f.StringVar(&s.cfg.Advertise, "advertise", "", "`host` that clients connect to, without a port (default: that of --listen)")
 	f.StringSliceVar(&s.data, "data", nil, "data `directory` (default: a temporary one); several, as in d1,d2, are log directories of each broker; log directories of Apache Kafka's brokers are served as they are")
 	f.StringVar(&s.cfg.From, "from", "", "start with a copy of this data `directory`, which stays unchanged")
-	f.IntVar(&s.cfg.PortStep, "port-step", 0, "difference between the ports of one broker and those of the next (default 1)")
+	f.IntVar(&s.cfg.PortStep, "port-step", 0, "port offset from one broker to the next (default 1)")
 	f.StringSliceVar(&s.cfg.Racks, "racks", nil, "rack of each broker, as in r1,r2,r3")
-	f.StringArrayVar(&s.set, "set", nil, "broker config as `config=value`, by Kafka's name; repeatable")
-	f.StringVar(&s.config, "config", "", "server.properties `file` of a Kafka node, to start; --set, --listen and --data override it; with --brokers or --peers it has settings for all")
+	f.StringArrayVar(&s.set, "set", nil, "Kafka broker config as `config=value`; repeatable")
+	f.StringVar(&s.config, "config", "", "start the node in this server.properties `file`; --set, --listen and --data override it; with --brokers or --peers its configs apply to all brokers")
 	f.StringVar(&s.logLevel, "log-level", "info", "debug, info, warn or error")
 	f.StringVar(&s.metrics, "metrics", "", "serve a web page, Prometheus metrics, pprof and simrun ctl on `address`")
 	f.BoolVar(&s.remote, "remote-ctl", false, "accept simrun ctl from other machines, too; they can stop the brokers and read all records, without login or ACLs")
-	f.StringVar(&s.token, "ctl-token-file", "", "`file` with a token that requests to --metrics need, except /ready; a missing file gets a random one (default: $"+control.TokenVariable+")")
+	f.StringVar(&s.token, "ctl-token-file", "", "`file` with a token that all requests to --metrics except /ready must carry; created with a random token if missing (default: $"+control.TokenVariable+")")
 	s.contents.register(f, &s.cfg)
 	s.announce.register(f)
 	s.strimzi.register(f)
@@ -253,7 +264,7 @@ func (s *serveCommand) wait(ctx context.Context, cmd *cobra.Command, c *serve.Cl
 				}
 			}
 			if err != nil {
-				fmt.Fprintf(cmd.ErrOrStderr(), "simrun: broker %d ended: %v\n", id, err)
+				fmt.Fprintf(cmd.ErrOrStderr(), "simrun: broker %d exited: %v\n", id, err)
 			}
 		})
 	}

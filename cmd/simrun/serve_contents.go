@@ -23,7 +23,7 @@ func (s *serveContents) register(f *pflag.FlagSet, cfg *serve.Config) {
 	f.StringArrayVar(&cfg.Quotas, "quota", nil, "set a `quota`, as in 'user alice producer_byte_rate=1048576'; repeatable")
 	f.StringVar(&cfg.TLS, "tls", "", "encrypt with the certificate authority in `directory`, which is created if it is missing; writes client.properties there")
 	f.StringArrayVar(&cfg.TLSClients, "tls-client", nil, "with --tls: also write a certificate and properties for the client `name`; repeatable")
-	f.StringVar(&s.secretFile, "secret-file", "", "`file` with the secret by which nodes in separate processes authenticate each other (default: $"+secretVariable+")")
+	f.StringVar(&s.secretFile, "secret-file", "", "`file` with the shared secret with which nodes in separate processes authenticate each other (default: $"+secretVariable+")")
 }
 
 // apply parses the flags into cfg.

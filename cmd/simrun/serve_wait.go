@@ -24,9 +24,9 @@ func newWait() *cobra.Command {
 		Use:   "wait [ADDRESS...]",
 		Short: "Wait until brokers are ready",
 		Long: `wait returns as soon as a broker responds at each address (default: ` + defaultAddress + `).
-A broker of simrun serve responds only when it has its topics, users, ACLs and
-quotas. wait needs no password and no certificate, whatever the listener
-requires. The exit status is 1 after the timeout, so it also is a health check.`,
+A broker of simrun serve responds only once its topics, users, ACLs and quotas
+exist. wait needs no password and no certificate, whatever the listener
+requires. The exit status is 1 after the timeout, so it works as a health check.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			addrs, err := waitAddresses(args)
 			if err != nil {

@@ -27,12 +27,12 @@ func newShrink() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "shrink SEED|PLAN",
 		Short: "Find the smallest plan that violates the same rule",
-		Long: `shrink finds the smallest plan that violates the same rule. With -o it writes a
-file for seeds/: what failed, in one sentence, a place for a description, and
-the expected result. With --loses or --reaches it shrinks a plan that passes and
-shows a rare case.
+		Long: `shrink finds the smallest plan that violates the same rule. -o saves it as a
+regression case for seeds/, with a one-sentence summary, room for a description,
+and the expected result. With --loses or --reaches it shrinks a passing plan,
+and preserves that loss case or rare code path.
 
-It ends when no single fault can be removed, unless --budget limits it.
+It stops when no single fault can be removed, or when --budget runs out.
 On another engine the defaults are --keep-times and --budget ` + fmt.Sprint(hunt.EngineShrinkBudget) + ".",
 		Args: oneArg("a seed or a plan file"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -69,7 +69,7 @@ On another engine the defaults are --keep-times and --budget ` + fmt.Sprint(hunt
 			}
 			err = shrink(cli.NewScreen(cmd.OutOrStdout()), p, o, show, out, watch.End)
 			if shared, why := series.Shared(); why != nil {
-				fmt.Fprintf(cmd.ErrOrStderr(), "only %d of the runs have started from a copy of the brokers: %v\n", shared, why)
+				fmt.Fprintf(cmd.ErrOrStderr(), "only %d of the runs started from a snapshot of the brokers: %v\n", shared, why)
 			}
 			if ctx.Err() != nil && (err == nil || errors.Is(err, cli.ErrVerdict)) {
 				return cli.ErrInterrupted
@@ -80,9 +80,9 @@ On another engine the defaults are --keep-times and --budget ` + fmt.Sprint(hunt
 	cmd.Flags().StringVarP(&out, "output", "o", "", "write the shrunk plan to `FILE`")
 	cmd.Flags().IntVar(&budget, "budget", cluster.ShrinkBudget, "maximum number of candidate runs; without this flag, single faults are removed beyond it")
 	cmd.Flags().BoolVar(&keepTimes, "keep-times", false, "keep the times of the faults: no triggers such as \"after 3 acks of t-0\"")
-	cmd.Flags().BoolVar(&cold, "cold", false, "start the brokers of another engine for each run, not from a copy")
+	cmd.Flags().BoolVar(&cold, "cold", false, "with --engine: start the brokers afresh for each run, not from a snapshot")
 	cmd.Flags().StringVar(&show.row, "loses", "", "shrink a plan that passes and shows this loss `CASE`, as in C2")
-	cmd.Flags().StringVar(&show.probe, "reaches", "", "shrink a plan that passes and reaches this `PROBE`")
+	cmd.Flags().StringVar(&show.probe, "reaches", "", "shrink a plan that passes and reaches this `PROBE`, a rare code path (see simrun hunt --unreached)")
 	flags.register(cmd.Flags())
 	return cmd
 }
@@ -162,7 +162,7 @@ func shrink(w *cli.Screen, p plan.Plan, o cluster.ShrinkOptions, show shrinkGoal
 // printLimit says if the search has used all its runs.
 func printLimit(w *cli.Screen, used int, o cluster.ShrinkOptions) {
 	if used >= o.Budget && !o.Minimal {
-		w.Say(4, fmt.Sprintf("shrinking has reached its limit (--budget %d): there may be a smaller plan", o.Budget))
+		w.Say(4, fmt.Sprintf("shrinking reached its limit (--budget %d): there may be a smaller plan", o.Budget))
 	}
 }
 

@@ -33,7 +33,7 @@ func TestShrinkWritesAFileOfTheCorpus(t *testing.T) {
 
 	canary := "../../seeds/canary-c3-only-holder-lost.plan"
 	code, said, errs := simrun(t, "shrink", canary, "--loses", "C3", "--keep-times", "--budget", "5", "-o", out)
-	if code != cli.ExitPass || !strings.Contains(said, "the plan still passes and shows loss case C3") || !strings.Contains(said, "has reached its limit (--budget 5)") {
+	if code != cli.ExitPass || !strings.Contains(said, "the plan still passes and shows loss case C3") || !strings.Contains(said, "shrinking reached its limit (--budget 5)") {
 		t.Fatalf("exit %d\n%s%s", code, said, errs)
 	}
 	if f = corpusFile(t, out); !slices.Equal(f.Loses, []string{"C3"}) || !strings.Contains(f.Story, "committed records were lost") {

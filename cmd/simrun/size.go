@@ -31,13 +31,18 @@ func newSize() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "size",
 		Short: "Compute how many partitions, brokers and disks a load needs",
-		Long: `size computes the smallest cluster that carries the peak of a load, also while one
-broker is down, and names the resource that limits it. Then it simulates this
-cluster and lets a broker fail. It scales a large cluster down, and says how.
+		Long: `size computes the smallest cluster that handles your peak load, even with one
+broker down, and names the limiting resource. It then simulates that cluster,
+scaled down to at most 9 brokers, and kills a broker. The exit status is 1 if
+records wait a second or more, or if the consumers keep falling behind.
 
-A rate counts bytes as they are stored, after compression, or records of the size
---record: 50MB/s, 2TB/day, 5000records/s, 20Mrecords/day. Every size needs a unit:
-1KB is 1,000 bytes, 1KiB is 1,024, 10Gbit/s is 1.25GB/s.
+--costs takes the CPU cost from a simrun bench result that includes the
+workloads acks-all and large-batches. For a running cluster that is only an
+upper bound, because all its cores count as busy.
+
+Give a rate in stored bytes, after compression, or in records of size --record:
+50MB/s, 2TB/day, 5000records/s, 20Mrecords/day. Every size needs a unit: 1KB is
+1,000 bytes, 1KiB is 1,024, 10Gbit/s is 1.25GB/s.
 
 ` + assumptionsText("Assumptions with the default flags, and [what depends on them]:", defaults.Assumptions(), cli.LineWidth),
 		Example: `  simrun size --write 1GB/s --consumer 50MB/s --record 1KB --retention 7d
@@ -48,12 +53,12 @@ A rate counts bytes as they are stored, after compression, or records of the siz
 		RunE: func(cmd *cobra.Command, _ []string) error { return s.run(cmd) },
 	}
 	f := cmd.Flags()
-	f.StringVar(&s.write, "write", "", "what all producers write on average, as in `50MB/s`, 2TB/day or 5000records/s")
-	f.StringVar(&s.peak, "peak", "", "what they write at the busiest time: a `rate`, or a multiple such as 3x")
+	f.StringVar(&s.write, "write", "", "average total write rate, as in `50MB/s`, 2TB/day or 5000records/s")
+	f.StringVar(&s.peak, "peak", "", "peak write `rate`, or a multiple such as 3x")
 	f.StringVar(&s.peakFor, "peak-for", "1h", "how long a peak lasts")
 	f.IntVar(&s.groups, "groups", defaults.Groups, "consumer groups that read everything")
-	f.StringVar(&s.consumer, "consumer", "50MB/s", "what one consumer can process: a rate, or the time for a record, as in 200ms")
-	f.StringVar(&s.producer, "producer", "", "what one partition should take at most, if its keys or your producers limit it")
+	f.StringVar(&s.consumer, "consumer", "50MB/s", "throughput of one consumer: a rate, or the time per record, as in 200ms")
+	f.StringVar(&s.producer, "producer", "", "maximum write rate per partition, if its keys or your producers limit it")
 	f.StringVar(&s.record, "record", "1KB", "size of a record")
 	f.StringVar(&s.batch, "batch", "16KiB", "average size of a record batch (the producers' metric batch-size-avg)")
 	f.StringVar(&s.retention, "retention", "7d", "how long records are kept")
@@ -61,14 +66,14 @@ A rate counts bytes as they are stored, after compression, or records of the siz
 	f.StringVar(&s.segmentTime, "segment-time", "7d", "time after which a segment is closed (segment.ms)")
 	f.IntVar(&s.replicas, "replicas", defaults.Replicas, "replicas of each partition")
 	f.StringVar(&s.disk, "disk", "4TB", "size of a disk")
-	f.StringVar(&s.diskSpeed, "disk-speed", "250MB/s", "what a disk writes")
-	f.IntVar(&s.maxDisks, "max-disks", 12, "disks that a broker can have")
+	f.StringVar(&s.diskSpeed, "disk-speed", "250MB/s", "write throughput of a disk")
+	f.IntVar(&s.maxDisks, "max-disks", 12, "maximum disks per broker")
 	f.StringVar(&s.link, "link", "10Gbit/s", "network link of a broker")
 	f.IntVar(&s.cores, "cores", 16, "processor cores of a broker")
 	f.StringVar(&s.costs, "costs", "", "take the processor time from this JSON `result` of simrun bench")
 	f.IntVar(&s.measuredCores, "costs-cores", 0, "the cores of a broker of the running cluster in --costs (default: --cores)")
 	f.StringVar(&s.target, "costs-of", "", "the `name` of the target in --costs (default: the first one)")
-	f.IntVar(&s.now, "partitions", 0, "partitions that the topic has today: show what more of them would do to keys")
+	f.IntVar(&s.now, "partitions", 0, "current partition count, to show how many keys would move")
 	f.BoolVar(&s.only, "no-simulation", false, "only compute")
 	f.BoolVar(&s.json, "json", false, "print JSON")
 	return cmd
@@ -82,7 +87,7 @@ func (s *sizeCommand) size() (sizing.Size, error) {
 	l := sizing.Load{Groups: s.groups, Replicas: s.replicas, Retention: amount.DefaultRetention()}
 	m := sizing.Machine{MaxDisks: s.maxDisks, Cores: s.cores}
 	if s.write == "" {
-		return sizing.Size{}, usagef("size needs --write: what all producers write, as in --write 50MB/s")
+		return sizing.Size{}, usagef("size needs --write, the total write rate, as in --write 50MB/s")
 	}
 	rate := func(text string) (float64, error) { return amount.ParseRate(text, l.Record) }
 	speed := func(text string) (float64, error) { return amount.ParseRate(text, 0) }

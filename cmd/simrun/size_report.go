@@ -28,7 +28,7 @@ func (s *sizeCommand) print(out *cli.Screen, z *sizing.Size, sim *sizing.Simulat
 	}
 	out.Table(table)
 	if z.Load.Replicas > 1 {
-		out.Say(0, "\nThe busiest broker and its busiest disk, also while another broker is down:")
+		out.Say(0, "\nThe busiest broker and its busiest disk, with another broker down:")
 	} else {
 		out.Say(0, "\nThe busiest broker and its busiest disk:")
 	}
@@ -57,7 +57,7 @@ func sizeHeadline(z *sizing.Size, sim *sizing.Simulated) string {
 	case l.Replicas == 1:
 		return fmt.Sprintf("%s carry %s, but only while all brokers run: each partition has one replica.", cluster, load)
 	}
-	return fmt.Sprintf("%s carry %s, also while one broker is down.", cluster, load)
+	return fmt.Sprintf("%s carry %s, even with one broker down.", cluster, load)
 }
 
 // bothRates writes a rate in bytes and in records.
@@ -74,16 +74,16 @@ func whyPartitions(z *sizing.Size) string {
 		need = fmt.Sprintf("the consumers of a group need %s", group(int64(z.ForConsumers)))
 	}
 	if z.Crowded {
-		return "so many that the load spreads evenly over disks and brokers; " + need
+		return "enough to spread the load evenly over disks and brokers; " + need
 	}
-	return "a multiple of the brokers; " + need
+	return "a multiple of the broker count; " + need
 }
 
 func limitedBy(z *sizing.Size) string {
 	if z.Limit == sizing.LimitReplicas {
-		return "the least for this number of replicas"
+		return "the minimum for this replication factor"
 	}
-	return "with fewer, this is above its limit: " + z.Limit
+	return "limited by " + z.Limit
 }
 
 // printMoved says how many keys get another partition if the topic gets more partitions.
@@ -99,7 +99,7 @@ func (s *sizeCommand) printMoved(out *cli.Screen, z *sizing.Size) {
 	if to != 2*from {
 		text += fmt.Sprintf("; from %d to %d, %.0f %%", from, 2*from, 100*sizing.Moved(from, 2*from))
 	}
-	out.Say(0, "\nMore partitions later change the partition of keys, and so the order of their records: "+text+". Start with enough.")
+	out.Say(0, "\nAdding partitions later moves keys to other partitions, which breaks per-key ordering: "+text+". Start with enough.")
 }
 
 // printFailure says what the failure of a broker costs.

@@ -12,11 +12,11 @@ import (
 
 func TestSizeTakesRatesAsPeopleKnowThem(t *testing.T) {
 	for args, want := range map[string]string{
-		"--write 5000records/s --record 200B":          "carry 1 MB/s (5000 records/s), also while",
+		"--write 5000records/s --record 200B":          "carry 1 MB/s (5000 records/s), even with",
 		"--write 864GB/day --peak 3x":                  "10 MB/s (10000 records/s) with peaks of 30 MB/s",
 		"--write 100/s --peak 400/s --consumer 2s":     "consumers 801 in each group",
 		"--write 10MB/s --replicas 1":                  "only while all brokers run",
-		"--write 100MB/s --consumer 10KB/s --groups 1": "above its limit: replicas per broker",
+		"--write 100MB/s --consumer 10KB/s --groups 1": "limited by replicas per broker",
 	} {
 		code, out, errs := simrun(t, append([]string{"size", "--no-simulation"}, strings.Fields(args)...)...)
 		if code != cli.ExitPass || !strings.Contains(trytest.Unbroken(out), want) || tooWide(out) != "" {

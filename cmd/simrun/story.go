@@ -32,14 +32,17 @@ func newStory() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "story [NAME]",
 		Short: "Answer a question about Kafka with a short run",
-		Long: `story runs a small cluster and answers a question about Kafka from what happened
-in it. Without a name it lists the stories.
+		Long: `story answers a question about Kafka by running a small cluster and describing
+what happened. Without a name it lists the stories. Clients use Kafka's defaults
+unless the story says otherwise.
 
-With --set, a story explains only what its run shows. Otherwise it says what
-happened, or refuses the setting.
+--set changes a setting, and may change the answer. If the run no longer
+supports the story's explanation, story only reports what happened, or rejects
+the setting.
 
-The stories about ZooKeeper run Apache Kafka itself. They need Linux
-with ptrace, a JDK, and Maven for the first download.`,
+The ZooKeeper stories run Apache Kafka itself. They need Linux with ptrace, a
+JDK, and Maven for the first download. zookeeper-consumer runs Kafka 1.1.1,
+which needs JDK 8.`,
 		Example: "  simrun story\n  simrun story acks\n  simrun story acks --set acks=1\n  simrun story acks --html acks.html",
 		Args:    cobra.MaximumNArgs(1),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
@@ -53,14 +56,14 @@ with ptrace, a JDK, and Maven for the first download.`,
 			}
 			story := stories.Find(args[0])
 			if story == nil {
-				return usagef("there is no story %q%s; known are %s", args[0], cli.DidYouMean(args[0], storyNames()), strings.Join(storyNames(), ", "))
+				return usagef("there is no story %q%s; choose from %s", args[0], cli.DidYouMean(args[0], storyNames()), strings.Join(storyNames(), ", "))
 			}
 			return s.run(cmd, out, story)
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&s.seed, "seed", fmt.Sprint(stories.DefaultSeed), "`seed` of the run: another one has other latencies")
-	f.StringArrayVar(&s.set, "set", nil, "setting of the clients, the topics or the brokers as `config=value`, by Kafka's name; repeatable")
+	f.StringVar(&s.seed, "seed", fmt.Sprint(stories.DefaultSeed), "`seed` of the run; another seed gives different latencies")
+	f.StringArrayVar(&s.set, "set", nil, "Kafka client, topic or broker config as `config=value`; repeatable")
 	f.StringVar(&s.html, "html", "", "write the timeline of the run to `FILE`, a page for a browser")
 	f.StringVar(&s.engine, "engine", "", "run a story about ZooKeeper on `ENGINE`: kafka:VERSION or a folder with Apache Kafka (default: by the story)")
 	f.BoolVar(&s.plan, "plan", false, "print the plan of the run instead, for simrun replay")

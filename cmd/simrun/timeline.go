@@ -24,7 +24,7 @@ func newShow() *cobra.Command {
 		Use:   "show SEED|PLAN",
 		Short: "Show the timeline of one run in the browser",
 		Long: `show runs a seed or a plan and opens its timeline in the browser: who led when,
-which nodes were down or cut off, what clients sent and received, and what led
+which nodes were down or partitioned, what clients sent and received, and what led
 to a failure. It prints the path of the page, a temporary file. To keep it:
 simrun replay --html FILE.`,
 		Args: oneArg("a seed or a plan file"),

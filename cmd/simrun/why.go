@@ -24,15 +24,16 @@ func newWhy() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "why SEED|PLAN",
 		Short: "Find the moment after which a failure was inevitable",
-		Long: `why runs a failing seed or plan again and again. Up to some time each run is the
-same; then it has other latencies and other random choices, and in half of these
-futures no more faults begin. The first time after which every future fails in
-the same way is the moment that decided. why prints what happened there.
+		Long: `why finds the point in a failing run after which the failure was inevitable. It
+reruns the seed or plan many times. Each rerun (a "future") is identical up to
+some time, and then uses different latencies and random choices. Half of the
+futures inject no further faults. why prints the earliest time after which every
+future violates the same rule first, and what happened at that time.
 
-Shrink the plan first (simrun shrink): a small plan gives a quick and clear answer.
-As there, a run fails in the same way if it violates the same rule first.
+Shrink the plan first (simrun shrink): a small plan gives a faster and clearer
+answer.
 
-For a service, take the replay line of simrun try, and write why in place of try.`,
+For a service, take the replay line of simrun try and replace "try" with "why".`,
 		Example: `  simrun why failure.plan
   simrun why 0x2a --futures 32
   simrun why --seed 1 --faults '3s kill app-1 for 1s' trial.yaml`,
@@ -75,7 +76,7 @@ For a service, take the replay line of simrun try, and write why in place of try
 			return cli.ErrVerdict
 		},
 	}
-	cmd.Flags().IntVar(&futures, "futures", why.Futures, "futures to try for each time")
+	cmd.Flags().IntVar(&futures, "futures", why.Futures, "reruns to try from each point in time")
 	flags.register(cmd.Flags())
 	cmd.AddCommand(command.WhyTry())
 	return cmd

@@ -58,7 +58,7 @@ func TestEngineHuntDerivesSituationsInBranches(t *testing.T) {
 	t.Parallel()
 	f := simruntest.WithEngines(t, suite.Simrun(t))
 	f.Expect("hunt --engine serve.yaml --rounds 1 --seeds 3 --jobs 1", cli.ExitPass,
-		"No failure in 3 runs", `[1-9]\d* of \d+: a fault at a request of a client .*end-txn`, "2 runs started from a copy")
+		"No failure in 3 runs", `[1-9]\d* of \d+: a fault at a request of a client .*end-txn`, "2 runs started from a snapshot")
 }
 
 func TestAQuorumMustSyncBeforeItAcknowledges(t *testing.T) {
@@ -95,7 +95,7 @@ func TestEngineWithServices(t *testing.T) {
 	f := simruntest.WithEngines(t, suite.Simrun(t))
 	f.AddService()
 	part := f.Expect("hunt --try trial.yaml --engine trial --seeds 2 --shard 1/2 --json", cli.ExitFail)
-	f.Expect("collect "+f.Write("part.jsonl", part), cli.ExitFail, "1 kind of failure in 2 runs", "not in invoices", "try --file trial.yaml --seed 0x100000001 --faults '2s kill", "no output of: 0/2")
+	f.Expect("collect "+f.Write("part.jsonl", part), cli.ExitFail, "1 kind of failure in 2 runs", "not in invoices", "try --file trial.yaml --seed 0x100000001 --faults '2s kill", "no output from: 0/2")
 	f.Expect("try", cli.ExitFail, "1 broker of .*serve.yaml", "not in invoices", "committed offset", "fault: kill app-1")
 	trytest.Expect(t, 0, f.Read("simrun-try/n1.log"), 0, "serving")
 }

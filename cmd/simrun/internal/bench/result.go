@@ -203,9 +203,9 @@ func Read(path string) (*Result, error) {
 	}
 	r := &Result{}
 	if err := json.Unmarshal([]byte(text), r); err != nil {
-		return nil, fmt.Errorf("%s is no JSON result of simrun bench: %w", path, err)
+		return nil, fmt.Errorf("%s is not a JSON result of simrun bench: %w", path, err)
 	} else if r.Format == 0 || len(r.Targets) == 0 {
-		return nil, fmt.Errorf("%s is no JSON result of simrun bench: it lacks the format or the targets", path)
+		return nil, fmt.Errorf("%s is not a JSON result of simrun bench: it lacks the format or the targets", path)
 	} else if r.Format != format {
 		return nil, fmt.Errorf("%s has format %d, which needs a newer simrun", path, r.Format)
 	}

@@ -67,7 +67,7 @@ func parseTargets(o *Options, workloads []*Workload) (list []*target, err error)
 		if err != nil {
 			return nil, fmt.Errorf("--engine %q: %w", text, err)
 		} else if !slices.ContainsFunc(workloads, t.runs) {
-			return nil, errors.New("--engine floor has only the workloads raw-produce and raw-acks-all; add one to --workloads")
+			return nil, errors.New("--engine floor supports only the workloads raw-produce and raw-acks-all; add one to --workloads")
 		}
 		list = append(list, t)
 	}
@@ -103,7 +103,7 @@ func parseEngine(text string, o *Options) (t *target, err error) {
 		case m[1] == "name" && nameForm.MatchString(m[2]):
 			t.Name = m[2]
 		default:
-			return nil, fmt.Errorf("%q is no option; there are processes=1, processes=3, and name=NAME with up to 20 letters, digits, dots and hyphens", m[0][1:])
+			return nil, fmt.Errorf("unknown option %q; use processes=1, processes=3, and name=NAME with up to 20 letters, digits, dots and hyphens", m[0][1:])
 		}
 	}
 	name := text
@@ -134,7 +134,7 @@ func parseEngine(text string, o *Options) (t *target, err error) {
 		return nil, err
 	}
 	if t.Kind != kindTrial && t.Processes == 1 {
-		return nil, errors.New("only Trial can have all brokers in one process")
+		return nil, errors.New("only Trial can run all brokers in one process")
 	} else if t.Kind != kindTrial {
 		t.Processes = brokers
 	} else if t.Processes == brokers {

@@ -109,7 +109,7 @@ func choose(names []string) ([]*Workload, error) {
 	}
 	for _, name := range names {
 		if !slices.Contains(known, name) {
-			return nil, fmt.Errorf("--workloads has %q; known are %s", name, strings.Join(known, ", "))
+			return nil, fmt.Errorf("--workloads: unknown workload %q; choose from %s", name, strings.Join(known, ", "))
 		}
 	}
 	return slices.DeleteFunc(all, func(w *Workload) bool { return !slices.Contains(names, w.Name) }), nil

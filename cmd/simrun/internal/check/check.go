@@ -65,7 +65,7 @@ func (o *Options) validate() error {
 	}
 	for _, w := range o.Workloads {
 		if !slices.Contains(Workloads, w) {
-			return fmt.Errorf("--workloads has %q; known are %s", w, strings.Join(Workloads, ", "))
+			return fmt.Errorf("--workloads: unknown workload %q; choose from %s", w, strings.Join(Workloads, ", "))
 		}
 	}
 	switch {
@@ -210,7 +210,7 @@ func (s *session) run(ctx context.Context) error {
 	if err := s.load(ctx); err != nil {
 		return err
 	}
-	s.Say("The workloads end, and the final read follows.")
+	s.Say("Stopping the workloads, then reading all records back.")
 	s.saved.Stopped = s.now()
 	s.stop(min(s.Wait, 5*time.Second))
 	s.saved.Ended = s.now()

@@ -99,8 +99,8 @@ func (r *Report) Text() string {
 	list("What ran:", []string{
 		fmt.Sprintf("%s for %.0f s on %s; acks=%s, %s.", phrase.List(r.Workloads, "and"), r.Seconds, phrase.Count(r.Brokers, "broker"), r.Acks, r.Topics[0].settings()),
 		fmt.Sprintf("%s acknowledged, %s and %s committed.", phrase.Count(r.Acked, "record"), phrase.Count(r.Commits, "offset"), phrase.Count(r.Transactions, "transaction")),
-		fmt.Sprintf("%s of leaders, %s without metadata. At most %.1f s without an acknowledgement, and %.1f s of lag.",
-			phrase.Count(r.Elections, "change"), phrase.Count(r.Outages, "time"), float64(r.LongestSilenceMs)/1000, float64(r.LongestLagMs)/1000),
+		fmt.Sprintf("%s, %s. Longest gap between acknowledgements: %.1f s. Longest lag: %.1f s.",
+			phrase.Count(r.Elections, "leader change"), phrase.Count(r.Outages, "metadata outage"), float64(r.LongestSilenceMs)/1000, float64(r.LongestLagMs)/1000),
 		"Rules: " + strings.Join(xslices.Map(r.Rules, func(r Rule) string { return r.Code }), " "),
 	})
 	list("Left out:", xslices.Map(r.LeftOut, LeftOut.String))

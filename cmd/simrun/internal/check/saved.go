@@ -164,7 +164,7 @@ func read(file *bufio.Reader) (s *Saved, err error) {
 	if err = in.Decode(s); s.Format > format {
 		return nil, fmt.Errorf("it has format %d, and this version of simrun reads format %d: use a newer one", s.Format, format)
 	} else if err != nil || s.Format != format || !s.plausible() {
-		return nil, errors.New("it is no history of simrun check, such as simrun-check/ID/history.jsonl.gz")
+		return nil, errors.New("it is not a history saved by simrun check, such as simrun-check/ID/history.jsonl.gz")
 	}
 	history.Pack(s.history, 1<<14)
 	for last := clock.Instant(0); ; {

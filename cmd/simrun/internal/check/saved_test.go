@@ -84,11 +84,11 @@ func TestWrongFilesAreRejected(t *testing.T) {
 	all, _ := io.ReadAll(z)
 	text := string(all)
 	for content, want := range map[string]string{
-		"":                             "no history of simrun check",
+		"":                             "not a history saved by simrun check",
 		string(packed[:len(packed)/2]): "damaged after",
 		text[:strings.LastIndex(text, `{"kind"`)]:                   "damaged after",
 		strings.Replace(text, `"format":1`, `"format":2`, 1):        "use a newer one",
-		strings.Replace(text, `"id":"`, `"id":"../`, 1):             "no history of simrun check",
+		strings.Replace(text, `"id":"`, `"id":"../`, 1):             "not a history saved by simrun check",
 		strings.Replace(text, `"op":1,`, `"op":99999999999999,`, 1): "is damaged",
 		strings.Replace(text, `"send-done"`, `"sent"`, 1):           "is damaged",
 	} {

@@ -70,7 +70,7 @@ func (c *Client) Clear(ids []string) error {
 	}
 	for _, id := range ids {
 		if _, err := strconv.Atoi(id); err != nil {
-			return input.Errorf("%q is not the number of a rule; simrun ctl list shows them", id)
+			return input.Errorf("%q is not a rule number; simrun ctl list shows them", id)
 		}
 		if err := c.call(http.MethodDelete, "rules/"+id, nil, nil); err != nil {
 			return err
@@ -150,7 +150,7 @@ func (c *Client) call(method, path string, in, out any) error {
 	}
 	req, err := http.NewRequest(method, "http://"+strings.TrimSuffix(strings.TrimPrefix(c.At, "http://"), "/")+"/ctl/"+path, bytes.NewReader(body))
 	if err != nil {
-		return input.Errorf("--at %q is no address; write host:port, as in 127.0.0.1:9404", c.At)
+		return input.Errorf("--at %q is not an address; write host:port, as in 127.0.0.1:9404", c.At)
 	}
 	token, err := input.Secret("--token-file", c.TokenFile, TokenVariable)
 	if err != nil {
@@ -172,7 +172,7 @@ func (c *Client) call(method, path string, in, out any) error {
 	case resp.StatusCode != http.StatusOK && json.Unmarshal(text, &failed) == nil && failed.Error != "":
 		return input.Wrong(errors.New(failed.Error))
 	case resp.StatusCode != http.StatusOK:
-		return fmt.Errorf("%s is no cluster of simrun serve: %s", c.At, resp.Status)
+		return fmt.Errorf("%s is not a simrun serve cluster: %s", c.At, resp.Status)
 	case out == nil:
 		return nil
 	}

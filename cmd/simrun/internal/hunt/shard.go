@@ -23,7 +23,7 @@ func ParseShard(text string) (int, error) {
 	index, err1 := strconv.Atoi(first)
 	of, err2 := strconv.Atoi(second)
 	if err1 != nil || err2 != nil || of > maxShards || index < 0 || index >= of {
-		return 0, input.Errorf("--shard %q: write the number of the part and that of all parts, as in 0/20 to 19/20", text)
+		return 0, input.Errorf("--shard %q: write the shard index and the shard count, as in 0/20 to 19/20", text)
 	}
 	return index, nil
 }
@@ -56,7 +56,7 @@ func (j Job) Write(w io.Writer) error {
 		return input.Errorf("--completions %d: must be 1 to %d", j.Completions, maxShards)
 	}
 	if j.Parallelism < 0 {
-		return input.Errorf("--parallelism %d: at least one part must run", j.Parallelism)
+		return input.Errorf("--parallelism %d: at least one shard must run", j.Parallelism)
 	}
 	v := struct {
 		Job

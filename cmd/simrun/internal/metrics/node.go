@@ -55,7 +55,7 @@ func (s *scrape) node(n *node) {
 	})
 	put(s, "kafka_network_requestmetrics_requests_total", l, m.Requests, "Requests of all APIs.")
 	put(s, "kafka_server_socket_server_metrics_failed_authentication_total", l, m.FailedAuthentications, "Failed logins at all listeners.")
-	put(s, "trial_refused_requests_total", l, m.RefusedFrames, "Requests that ended their connection.")
+	put(s, "trial_refused_requests_total", l, m.RefusedFrames, "Requests that caused the broker to close the connection.")
 	for listener, open := range n.connections {
 		put(s, "kafka_server_socket_server_metrics_connection_count", l.and("listener", listener), open, "Open connections.")
 	}
@@ -114,7 +114,7 @@ func (s *scrape) broker(l labels, m *kafka.Metrics) {
 	put(s, topicMetrics+"replicationbytesin_total", l, m.ReplicationBytesIn, "Bytes from leaders.")
 	put(s, topicMetrics+"replicationbytesout_total", l, m.ReplicationBytesOut, "Bytes of records sent to followers.")
 	put(s, "kafka_server_replicafetchermanager_failedpartitionscount", l, m.FailedPartitions, "Partitions that are no longer fetched after an error.")
-	put(s, "kafka_server_delayedoperationpurgatory_purgatorysize", l.and("delayedOperation", "Fetch"), m.DelayedFetches, "Requests that wait.")
+	put(s, "kafka_server_delayedoperationpurgatory_purgatorysize", l.and("delayedOperation", "Fetch"), m.DelayedFetches, "Requests waiting in the purgatory.")
 	put(s, "kafka_log_logmanager_offlinelogdirectorycount", l, m.OfflineLogDirectoryCount, "Log directories that are offline.")
 	put(s, "kafka_log_logcleanermanager_uncleanable_partitions_count", l, m.UncleanablePartitions, "Logs that cannot be compacted.")
 	put(s, "trial_compactions_total", l, m.CleanerRounds, "Compactions of logs.")

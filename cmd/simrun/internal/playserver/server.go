@@ -176,7 +176,7 @@ func (p *Server) command(w http.ResponseWriter, r *http.Request) {
 	in := json.NewDecoder(io.LimitReader(r.Body, maxCommand))
 	in.DisallowUnknownFields()
 	if err := in.Decode(&c); err != nil {
-		http.Error(w, "this is no command: "+err.Error()+`; write, for example: {"do": "kill n1"}`, http.StatusBadRequest)
+		http.Error(w, "not a command: "+err.Error()+`; write, for example: {"do": "kill n1"}`, http.StatusBadRequest)
 		return
 	}
 	if !p.do(func() { p.session.Do(c) }) {
