@@ -20,7 +20,7 @@ func Result(r *cluster.Result, accepted, loses, reaches []string) error {
 	}
 	for _, c := range loses {
 		if !r.Shows(c) {
-			return fmt.Errorf("loss case %s did not occur; other cases: %s. Does the simulator now generate milder faults? If the change is intended, find another plan (docs/inside/broker-failures.md)",
+			return fmt.Errorf("loss case %s did not occur; other cases: %s. Does the simulator now generate milder faults? If the change is intended, find another plan (seeds/README.md)",
 				c, listed(shown(r)))
 		}
 	}
@@ -30,7 +30,7 @@ func Result(r *cluster.Result, accepted, loses, reaches []string) error {
 			for _, q := range r.Probes {
 				names = append(names, q.Name)
 			}
-			return fmt.Errorf("probe %s was not reached; other probes: %s. Does the simulator now generate milder faults? If the change is intended, find another plan (docs/inside/broker-failures.md)",
+			return fmt.Errorf("probe %s was not reached; other probes: %s. Does the simulator now generate milder faults? If the change is intended, find another plan (seeds/README.md)",
 				p, listed(names))
 		}
 	}

@@ -1,14 +1,3 @@
-// Package engines (internal) runs other brokers than Trial's own as the nodes of a simulated cluster: releases of Apache Kafka,
-// and any program that has a description. The nodes and their services are machines of sim/program. Their connections are those of
-// net/simnet and their volumes those of disk/simdisk, so faults treat them as they treat Trial's brokers.
-//
-// # Invariants
-//
-//   - a run depends only on its plan and on the files of the engine; the caches have what a run would make itself
-//   - the processes run in events of the cluster's timeline, so every caller of a run drives them, too
-//   - the goroutine that opens a run stays on its thread, and must also end the run
-//
-// Not here: what a plan needs of an engine (sim/cluster/plan), what the run learns of the brokers (observe).
 package engines
 
 import (

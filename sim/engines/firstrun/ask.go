@@ -1,12 +1,3 @@
-// Package firstrun (internal) asks a described engine what it offers, in a short run before all others. Plans then use only that.
-//
-// # Invariants
-//
-//   - the run has a fixed seed, so one engine always gives the same plan.Offer, and a seed the same plan
-//   - it checks no guarantee: it fails only if no plan could work
-//   - a feature that is announced and fails is in Offer.Broken, unless Kafka can refuse it in the same way when it is turned off
-//
-// Not here: what a plan does without a feature (sim/cluster/plan), the requests that simrun check sends, too (client/ask).
 package firstrun
 
 import (

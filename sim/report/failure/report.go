@@ -1,12 +1,3 @@
-// Package failure (internal) reports on the runs of a described engine: its differences from Kafka, the failures that its author
-// has accepted, and a shrunk plan with a story for each other kind of failure. The command and Go tests share it.
-//
-// # Invariants
-//
-//   - a shrunk plan has the kind of failure of its run, and its story is that of its replay
-//   - the real time limits only how far a plan is shrunk; it changes no verdict
-//
-// Not here: which rules fail a run (checks), the steps of a story (sim/report/explain).
 package failure
 
 import (
