@@ -96,7 +96,7 @@ func parseResult(output []byte) (*Result, error) {
 	}
 	err := json.Unmarshal(output, &report)
 	if err != nil {
-		return nil, fmt.Errorf("simrun has printed no report: %w", err)
+		return nil, fmt.Errorf("simrun printed no report: %w", err)
 	}
 	r := &Result{Verdict: report.Verdict, Text: report.Text, Shortfalls: report.Shortfalls, Accounts: report.Account, Artifacts: report.Artifacts, JSON: output}
 	switch r.Verdict {
@@ -112,7 +112,7 @@ func parseResult(output []byte) (*Result, error) {
 			r.Failure.Events = append(r.Failure.Events, e.Event)
 		}
 	default:
-		return nil, fmt.Errorf("the trial has no verdict:\n%s", cmp.Or(r.Text, string(output)))
+		return nil, fmt.Errorf("simrun try reached no verdict:\n%s", cmp.Or(r.Text, string(output)))
 	}
 	return r, nil
 }

@@ -63,11 +63,11 @@ func keepPage(t testing.TB, name, dir, page string) {
 		err = os.WriteFile(filepath.Join(t.ArtifactDir(), "situations"+number+".html"), html, 0o666)
 	}
 	if err != nil {
-		t.Errorf("the page of the trial cannot be kept: %v", err)
+		t.Errorf("cannot save the HTML report: %v", err)
 	}
 }
 
-var errTimeout = errors.New("the time of go test is nearly over; give it more, as in -timeout 30m")
+var errTimeout = errors.New("go test is about to time out; raise its limit, as in -timeout 30m")
 
 // beforeTimeout returns a context that leaves time for a report before go test panics.
 func beforeTimeout(t testing.TB) (context.Context, context.CancelFunc) {

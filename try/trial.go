@@ -43,9 +43,9 @@ func (t Trial) check() error {
 	case t.Package != "" && t.Command != "", isProgram && t.File != "":
 		return errors.New("set only one of Package, Command and File")
 	case !isProgram && len(t.Args) > 0:
-		return errors.New("the Args need a Package or a Command; flags of simrun try belong to Flags")
+		return errors.New("Args requires Package or Command; put flags for simrun try in Flags")
 	case slices.Contains(t.Flags, "--"):
-		return errors.New("the Flags have --; the program belongs to Command, and its arguments to Args")
+		return errors.New("Flags must not contain --; put the program in Command and its arguments in Args")
 	}
 	return nil
 }

@@ -23,7 +23,7 @@ const (
 )
 
 // Twice returns the message for a repeated key.
-func Twice(key string) string { return key + " stands twice" }
+func Twice(key string) string { return key + " appears twice" }
 
 // Unknown returns the message for a key that a mapping cannot have. of names that mapping.
 func Unknown(of, key string, known []string) string {

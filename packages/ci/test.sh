@@ -45,5 +45,5 @@ INPUT_NAME=second expect 0 'only shard 2/2' "--shard 2/2 $shard"
 INPUT_COLLECT=simrun-try expect 0 'Trial: PASS' ''
 test -s "$(sed -n 's/^artifacts=//p' outputs)/situations.html"
 INPUT_NAME=second INPUT_SIMRUN='' expect 2 checksum "--shard 0/2 $shard"
-INPUT_COLLECT=simrun-try expect 1 'no result of shard 2/2' ''
+INPUT_COLLECT=simrun-try expect 1 'no result for shard 2/2' ''
 echo 'the Action has passed'

@@ -52,7 +52,7 @@ class Simrun {
    * @param {Options} options
    */
   constructor(command, args, { cwd, signal, log = (text) => process.stderr.write(text) }) {
-    if (signal?.aborted) throw new TrialError("simrun was stopped before its start", { cause: signal.reason });
+    if (signal?.aborted) throw new TrialError("simrun was stopped before it started", { cause: signal.reason });
     const stop = () => this.stop();
     this.#child = spawn(simrunPath(), [command, "--attached", "--json", ...args], { cwd });
     this.#child.on("error", (error) => {
@@ -103,7 +103,7 @@ class Simrun {
   /** Returns the error of a command that has ended. */
   error() {
     const status = this.#child.exitCode ?? this.#child.signalCode;
-    return new TrialError(`${this.#said}(simrun has ended with status ${status})`);
+    return new TrialError(`${this.#said}(simrun exited with status ${status})`);
   }
 }
 

@@ -80,7 +80,7 @@ func (r *runner) showFailure(in input, o *outcome, state overview.State, timelin
 	r.showRun(in, o, state)
 	s := overview.StoryOfText(o.fails[0].text + "\n" + o.story)
 	if told := o.Told; told != nil && strings.Contains(s.Headline, told.Headline) { // the function may have failed before its promise did
-		s.Intro, s.Steps, s.Should, s.Facts, s.Texts = told.Intro, told.Steps, told.Should, told.Facts, nil
+		s.Cause, s.Intro, s.Steps, s.Should, s.Facts, s.Texts = told.Cause, told.Intro, told.Steps, told.Should, told.Facts, nil
 	}
 	s.Warning, s.Rows, s.Promise = state == overview.Warned, []string{cmp.Or(in.name, verdict.WithoutFaults)}, o.BrokenClaim
 	s.AddText("Further failures", xslices.Map(o.fails[1:], failure.String)...)

@@ -32,7 +32,7 @@ type confirmFlag struct {
 }
 
 func (c *confirmFlag) add(f *pflag.FlagSet) {
-	f.DurationVar(&c.longest, "confirm", 0, "repeat the failure of a replay line beside Apache Kafka, and with ordinary processes in real time unless that takes longer than this `time`")
+	f.DurationVar(&c.longest, "confirm", 0, "reproduce a failure against Apache Kafka, and then in real time unless that would take longer than this `time`")
 	f.Lookup("confirm").NoOptDefVal = "30m"
 }
 
@@ -42,11 +42,11 @@ func (c *confirmFlag) check(f *pflag.FlagSet, trial *spec.Spec) error {
 	switch other := firstGiven(f, "at", "keep-going"); {
 	case !c.wanted:
 	case c.longest < 0:
-		return input.Errorf("--confirm=%v: the longest time of the run in real time cannot be negative; --confirm=0 leaves that run out", c.longest)
+		return input.Errorf("--confirm=%v: the time limit cannot be negative; --confirm=0 skips the real-time run", c.longest)
 	case other != "":
-		return input.Errorf("--confirm repeats the failure of one whole run; leave out --%s", other)
+		return input.Errorf("--confirm reproduces one complete run; leave out --%s", other)
 	case trial.Schedule == nil && len(trial.Kinds) > 0:
-		return input.Errorf("--confirm needs the flags of one run: take the replay line of a report, or give faults as in --faults '3s kill %s for 1s'", trial.MachineNames()[0])
+		return input.Errorf("--confirm needs a specific run: add it to the replay: command of a report, or give faults as in --faults '3s kill %s for 1s'", trial.MachineNames()[0])
 	}
 	return nil
 }
@@ -82,7 +82,7 @@ func (t *tryCommand) confirmFailure(ctx context.Context, cmd *cobra.Command, arg
 		var err error
 		switch {
 		case failed == nil:
-			err = errors.New("the replay has passed, so there is no failure to confirm")
+			err = errors.New("the replay passed, so there is no failure to confirm")
 		case ctx.Err() == nil:
 			fmt.Fprintf(cmd.ErrOrStderr(), "%s: %s\n", before.Where, before.Result)
 			other, err = t.repeat(ctx, cmd, args, failed, c)
@@ -113,7 +113,7 @@ func (t *tryCommand) repeat(ctx context.Context, cmd *cobra.Command, args []stri
 	if err != nil {
 		return nil, err
 	}
-	folder, plan := "simulation", "the run begins"
+	folder, plan := "simulation", "starting"
 	if c.RealTime {
 		takes := failed.Virtual.Round(time.Second)
 		if err := t.checkRealTime(trial, failed, takes); err != nil {
@@ -123,7 +123,7 @@ func (t *tryCommand) repeat(ctx context.Context, cmd *cobra.Command, args []stri
 		if failed.Rounds < len(failed.Schedule) {
 			plan += ", or longer if it needs its later rounds"
 		}
-		plan += ". Its ordinary processes can reach your network and change your files"
+		plan += ". It is not sandboxed, so it can reach your network and change your files"
 	} else if trial.OtherEngine() {
 		folder = "kafka"
 	}
@@ -145,7 +145,7 @@ func (t *tryCommand) repeat(ctx context.Context, cmd *cobra.Command, args []stri
 // checkRealTime returns why a failure is not repeated in real time, or nil.
 func (t *tryCommand) checkRealTime(trial *spec.Spec, failed *report.Run, takes time.Duration) error {
 	if trial.ComposeFiles != nil {
-		return errors.New("the host names of a Compose file need virtual time")
+		return errors.New("Compose host names work only in virtual time")
 	} else if err := cmp.Or(trial.CheckRealTime(), failed.Fixed.CheckRealTime()); err != nil {
 		return err
 	} else if takes > t.confirm.longest {

@@ -34,7 +34,7 @@ func (l *lookFlags) debugging(cmd *cobra.Command, args []string) (*debugger.Opti
 	if other := firstGiven(cmd.Flags(), "exec", "shell", "exec-timeout", "verify", "keep-going", "confirm"); other != "" {
 		return nil, input.Errorf("--debug attaches a debugger to one run; leave out --%s", other)
 	} else if len(l.at) > 1 || len(l.on) > 1 {
-		return nil, input.Errorf("--debug attaches a debugger to one machine at one moment, as in --on app-1 --at 12.345s")
+		return nil, input.Errorf("--debug attaches a debugger to one machine at one point in time, as in --on app-1 --at 12.345s")
 	}
 	o := &debugger.Options{Port: debugger.UsualPort}
 	if l.debug != usualPort {
@@ -56,7 +56,7 @@ func (l *lookFlags) debugging(cmd *cobra.Command, args []string) (*debugger.Opti
 		if err != nil {
 			return nil, input.Errorf("--at: %v", err)
 		} else if at == look.End {
-			return nil, input.Errorf("--debug needs a moment before the end, as in --at 12.345s; without --at the debugger attaches at the start")
+			return nil, input.Errorf("--debug needs a time before the end of the run, as in --at 12.345s; without --at the debugger attaches at the start")
 		}
 		o.At = time.Duration(at)
 	}
@@ -84,7 +84,7 @@ func (t *tryCommand) runTrial(ctx context.Context, cmd *cobra.Command, d *debugg
 	}
 	return runner.Debug(ctx, t.trial, t.Options, *d, func(found *report.Report) {
 		status.Above(func() {
-			fmt.Fprintf(out, "%s\nThis run is now repeated for the debugger.\n", found.ForTerminal().Text())
+			fmt.Fprintf(out, "%s\nReplaying this run for the debugger.\n", found.ForTerminal().Text())
 		})
 	})
 }

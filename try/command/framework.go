@@ -29,8 +29,8 @@ type frameworkTest struct {
 }
 
 func (f *frameworkTest) flags(set *pflag.FlagSet) {
-	set.StringVar(&f.name, "test", "", "the `name` of the test that runs this trial: it gets its own folder in --artifacts, and $"+replayVariable+" repeats its failure")
-	set.StringVar(&f.command, "test-command", "", "the `command` that runs only that test, for the report")
+	set.StringVar(&f.name, "test", "", "`name` of the calling test, for test frameworks: it gets its own folder in --artifacts, and $"+replayVariable+" can replay its failure")
+	set.StringVar(&f.command, "test-command", "", "`command` that reruns only the test named by --test; the report prints it")
 }
 
 var notInTestID = regexp.MustCompile(`[^A-Za-z0-9_]+`)
@@ -76,7 +76,7 @@ func (t *tryCommand) joinTest(replay string) error {
 	id, run, _ := strings.Cut(replay, ":")
 	seed, faults, _ := strings.Cut(run, ":")
 	if _, err := plan.ParseSeed(seed); err != nil || faults == "" {
-		return input.Errorf("%s=%q is not TEST:SEED:FAULTS; copy the value from the line rerun: of a failure", replayVariable, replay)
+		return input.Errorf("%s=%q is not TEST:SEED:FAULTS; copy the value from the rerun: line of a failure", replayVariable, replay)
 	}
 	if id != t.test.id() {
 		return nil
@@ -95,9 +95,9 @@ func (f *frameworkTest) conclude(rep *report.Report) {
 	switch {
 	case f.name == "":
 	case f.replayed && rep.Verdict == report.Pass:
-		rep.LeaveOut(green.Shortfall{Subject: replayVariable, Text: replayVariable + " has limited the trial to one run"})
+		rep.LeaveOut(green.Shortfall{Subject: replayVariable, Text: replayVariable + " limited this test to one run"})
 	case !f.replayed && os.Getenv(replayVariable) != "":
-		rep.Notes = append(rep.Notes, replayVariable+" names another test than "+f.id()+", so this one was tried as usual")
+		rep.Notes = append(rep.Notes, replayVariable+" names a test other than "+f.id()+", so this test ran as usual")
 	}
 }
 

@@ -13,30 +13,32 @@ import (
 const tryExamples = `  simrun try --in orders --out invoices -- java -jar billing.jar
   simrun try --in orders --out invoices --promise once -- go run ./cmd/billing
 
-  # A required check in CI: it fails on warnings, too, and ends in 3 minutes.
+  # A required check in CI: it also fails on warnings, and ends within 3 minutes.
   simrun try --strict --budget 3m --in orders --out invoices -- python app.py
-  # Or divide it among four jobs, and merge their folders in a last job.
+  # Or split it across four jobs, and merge their results in a final job.
   simrun try --strict --shard 1/4 --artifacts shards/1 trial.yaml
   simrun collect shards`
 
-const tryDetails = `The service finds the brokers in KAFKA_BOOTSTRAP_SERVERS and
-SPRING_KAFKA_BOOTSTRAP_SERVERS, in place of {{brokers}} in its command, and at
-localhost:9092. It has your environment and reads your files.
+const tryDetails = `Trial passes the broker addresses in KAFKA_BOOTSTRAP_SERVERS and
+SPRING_KAFKA_BOOTSTRAP_SERVERS, and substitutes them for {{brokers}} in the
+command; localhost:9092 also works. The service inherits your environment and
+can read your files.
 
-On Linux the service runs in virtual time: a failure repeats exactly, and none
-of your files change. Elsewhere it runs in real time, unless all services are
-container images.
+On Linux the service runs in virtual time: a failure reproduces exactly, and
+none of your files change. On other systems it runs in real time, unless all
+services are container images.
 
-A file describes several services, such as yours and its database
-(docs/guide/programs.md). Flags change its values. Without arguments, try reads
-trial.yaml, or else the Compose file of the project (docs/guide/compose.md).
+To test several services, such as yours and its database, describe them in a
+FILE (docs/reference/trial-file.md). Flags override its values. Without
+arguments, try reads trial.yaml, or else the project's Compose file
+(docs/guide/compose.md).
 
-The report of a failure has the commands that repeat it, open a shell in it, or
-attach a debugger to it (docs/guide/failures.md). simrun accept lets a check
-pass in spite of a mistake that you know (docs/guide/ci.md).
+A failure report includes the command that replays it; -v adds those that open a
+shell or attach a debugger (docs/guide/failures.md). simrun accept adds a known
+failure to the baseline, so that the check passes (docs/guide/ci.md).
 
-The exit code is 0 for a pass, 1 for a failure, 2 for wrong input, 3 if the
-simulation cannot continue, and 130 after an interrupt.`
+Exit status: 0 for a pass, 1 for a failure, 2 for invalid input, 3 for no
+verdict (the test could not finish), and 130 after an interrupt.`
 
 // flagGroup has the flags for one task, in the order of the help.
 type flagGroup struct{ title, names string }
@@ -44,12 +46,12 @@ type flagGroup struct{ title, names string }
 // tryFlagGroups has each flag of simrun try and of simrun why try.
 var tryFlagGroups = []flagGroup{
 	{"Common flags", "futures in out promise value env replicas faults strict budget verbose"},
-	{"The records that Trial sends", "key load schema rate load-command"},
-	{"What must happen to each record", "calls lines dead-letter within unless by as"},
+	{"Input records", "key load schema rate load-command"},
+	{"Outputs and guarantees", "calls lines dead-letter within unless by as"},
 	{"Your service", "file port volume response previous code init"},
 	{"Kafka", "topic partitions group-config schema-registry engine"},
-	{"Which faults to try, and for how long", "situations list shard for corpus keep-going rounds seed jobs shrink-runs"},
-	{"Examine a failure (add these to its replay line, or to --recorded FILE)", "debug confirm at on exec shell exec-timeout recorded"},
+	{"Fault scenarios and test duration", "situations list shard for corpus keep-going rounds seed jobs shrink-runs"},
+	{"Debug a failure (add these to its replay: command, or to --recorded FILE)", "debug confirm at on exec shell exec-timeout recorded"},
 	{"Results, CI and test frameworks", "artifacts keep-output json junit summary test test-command attached help"},
 	{"The simulation", "real-time date patience no-shortcuts verify cold"},
 }

@@ -26,15 +26,15 @@ func (t *tryCommand) writeDraft(ctx context.Context, cmd *cobra.Command, args []
 	}
 	switch {
 	case exists(defaultTrial):
-		return input.Errorf("%s exists already; move it away to get a new one", defaultTrial)
+		return input.Errorf("%s already exists; move or delete it to generate a new one", defaultTrial)
 	case len(files) == 0 || cmd.ArgsLenAtDash() >= 0:
-		return input.Errorf("--init needs a Compose file; run it beside one, or name it, as in: simrun try --init deploy/compose.yaml")
+		return input.Errorf("--init needs a Compose file; run it in that file's folder, or name the file, as in: simrun try --init deploy/compose.yaml")
 	case t.RealTime:
 		return input.Errorf("--init needs virtual time; leave out --real-time")
 	}
 	unwritten := slices.DeleteFunc(append([]string{"faults", "rounds", "situations", "engine"}, t.trialFlags.names...), func(name string) bool { return name == "load-command" })
 	if name := firstGiven(cmd.Flags(), unwritten...); name != "" {
-		return input.Errorf("--init does not write --%s into the file; leave it out, and give it to the trial", name)
+		return input.Errorf("--init does not write --%s into the file; leave it out here, and pass it when you run the test", name)
 	}
 	trial, err := spec.ReadProject(files...)
 	if err != nil {
@@ -59,7 +59,7 @@ func (t *tryCommand) writeDraft(ctx context.Context, cmd *cobra.Command, args []
 	out := cmd.OutOrStdout()
 	fmt.Fprint(out, trial.DescribeProject())
 	if early != nil {
-		fmt.Fprintf(out, "the first run has not shown what all services do: %s\n", strings.TrimSpace(early.Error()))
+		fmt.Fprintf(out, "the first run did not show what every service reads and writes: %s\n", strings.TrimSpace(early.Error()))
 	}
 	fmt.Fprintf(out, "wrote %s; follow its comments, and then run: %s\n", defaultTrial, t.Line.Command)
 	return nil

@@ -33,12 +33,12 @@ type lookFlags struct {
 var lookFlagNames = []string{"at", "on", "exec", "shell", "exec-timeout", "debug"}
 
 func (l *lookFlags) flags(f *pflag.FlagSet) {
-	f.StringSliceVar(&l.at, "at", nil, "stop a replay at these `moments` for --exec, --shell or --debug: times of the report such as 12.345s, or end")
-	f.StringSliceVar(&l.on, "on", nil, "the `machines` or services for --exec or --shell (default: all), or the replica for --debug")
-	f.StringVar(&l.exec, "exec", "", "run this shell `command` at each moment, and exit with its status")
-	f.BoolVar(&l.shell, "shell", false, "open a shell at the moment")
-	f.DurationVar(&l.limit, "exec-timeout", time.Minute, "the virtual time after which such a command is killed")
-	f.StringVar(&l.debug, "debug", "", "let a replica of the failure wait for the debugger of Java, Node or Python, at its usual `PORT` or this one")
+	f.StringSliceVar(&l.at, "at", nil, "pause a replay at these `times` for --exec, --shell or --debug: timestamps from the report, such as 12.345s, or end")
+	f.StringSliceVar(&l.on, "on", nil, "the `machines` or services for --exec or --shell (default: all), or the instance for --debug")
+	f.StringVar(&l.exec, "exec", "", "run this shell `command` at each --at time, and exit with its status")
+	f.BoolVar(&l.shell, "shell", false, "open a shell in the paused run at the --at time")
+	f.DurationVar(&l.limit, "exec-timeout", time.Minute, "kill a command of --exec or --shell after this much virtual time")
+	f.StringVar(&l.debug, "debug", "", "replay a failure and wait for a Java, Node or Python debugger to attach, on its default `PORT` or this one")
 	f.Lookup("debug").NoOptDefVal = usualPort
 }
 
@@ -48,14 +48,14 @@ func (l *lookFlags) question(f *pflag.FlagSet) (*look.Question, error) {
 	case given == "" || l.debugs():
 		return nil, nil
 	case len(l.at) == 0:
-		return nil, input.Errorf("--%s needs a moment, as in --at 12.345s or --at end", given)
+		return nil, input.Errorf("--%s needs a point in time, as in --at 12.345s or --at end", given)
 	case l.shell == (strings.TrimSpace(l.exec) != ""):
 		return nil, input.Errorf("--at needs either --exec with a command, or --shell, or --debug")
 	case l.limit <= 0 || l.limit > 24*time.Hour:
 		return nil, input.Errorf("--exec-timeout must be above 0, and at most 24h")
 	}
 	if other := firstGiven(f, "verify", "junit", "summary", "attached", "situations", "list", "budget", "shard", "strict", "rounds", "keep-going"); other != "" {
-		return nil, input.Errorf("--at looks at one run and gives no verdict; leave out --%s", other)
+		return nil, input.Errorf("--at inspects one run and gives no verdict; leave out --%s", other)
 	}
 	q := &look.Question{On: l.on, Command: strings.TrimSpace(l.exec), Limit: l.limit}
 	for _, text := range l.at {
@@ -123,8 +123,8 @@ type commandJSON struct {
 }
 
 var stateRemarks = map[string]string{
-	look.Paused: " (paused; it responds to the command all the same)",
-	look.Down:   " (down: its program does not run, and it has kept only its volumes)",
+	look.Paused: " (paused; the command still runs)",
+	look.Down:   " (down: its program is not running, and only its volumes remain)",
 }
 
 func (p *answerPrinter) begin(a *look.Answer) (stdout, stderr io.Writer) {

@@ -23,20 +23,20 @@ import (
 func Keep() *cobra.Command {
 	return &cobra.Command{
 		Use:   "keep FILE",
-		Short: "Make a failure of try a regression test",
-		Long: `keep adds a mistake to ` + mistakes.FileName + `, which you commit. Each later trial
-tries its situation first, with a few timings, and must pass there. The report
-of a failure prints this command.`,
+		Short: "Save a failure of simrun try as a regression case",
+		Long: `keep adds a regression case to ` + mistakes.FileName + `, which you commit. From then
+on, simrun try runs that failure's scenario first, with several timings, and
+fails if the bug is back. simrun try -v prints the keep command for a failure.`,
 		Example: "  simrun keep simrun-try/mistakes/5c1e0a77.yaml",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) != 1 {
-				return input.Errorf("keep needs one file; copy the line keep: of a failure")
+				return input.Errorf("keep needs one file; copy the keep: command that simrun try -v prints for a failure")
 			}
 			e, file, err := mistakes.ReadOffer(args[0])
 			if err != nil {
 				return err
 			} else if e.FailsNoRun() {
-				return input.Errorf("this warning breaks no promise, so it cannot be kept; try --strict fails on it")
+				return input.Errorf("this warning violates no guarantee, so it cannot be a regression case; use simrun try --strict to fail on it")
 			}
 			return addMistakes(cmd, file, e)
 		},
@@ -47,22 +47,22 @@ of a failure prints this command.`,
 func Accept() *cobra.Command {
 	return &cobra.Command{
 		Use:   "accept FILE... REASON",
-		Short: "Let try or a broker pass in spite of known mistakes",
-		Long: `accept adds mistakes and your reason to ` + mistakes.FileName + `, which you commit.
-The report of a failure prints this command, and try --strict prints it for each
-warning. A trial that is INCOMPLETE prints it for each part that it has left out.
-For the description of a broker, run and hunt print it.
+		Short: "Add known failures to the baseline, so that a check passes",
+		Long: `accept adds known failures and your reason to the baseline, ` + mistakes.FileName + `,
+which you commit. Copy the accept: command from a report. simrun try prints one
+for each failure and coverage gap (INCOMPLETE), and with --strict for each
+warning. simrun run and hunt print one when they test an engine description.
 
-To accept all present mistakes, run try with --keep-going, and give accept its
-folder of artifacts, or the folders of all shards.
+To accept all current failures, run simrun try --keep-going, and pass accept the
+artifacts folder, or the folders of all shards.
 
-An entry lists the situations in which its mistake occurs. A failure in another
-situation fails the trial, unless the run proves the same cause at the same call
-of the same function. An early commit has no such exception, because one commit
-serves all work that the code puts off. Another harm, cause or place fails the
-trial in any situation.`,
+A baseline entry lists the fault scenarios in which its failure occurs. The same
+failure in another scenario still fails the test, unless the run proves the same
+cause at the same call in the same function. That exception does not apply to a
+premature commit, because one commit can cover any work that the code defers.
+A different symptom, cause or code location always fails the test.`,
 		Example: `  simrun accept simrun-try 'present when we added the check'
-  simrun accept simrun-try/mistakes/5c1e0a77.yaml 'a bug of the client'`,
+  simrun accept simrun-try/mistakes/5c1e0a77.yaml 'known bug in the client library'`,
 		RunE: accept,
 	}
 }
@@ -74,7 +74,7 @@ func accept(cmd *cobra.Command, args []string) error {
 	}
 	reason := strings.ToValidUTF8(strings.TrimSpace(strings.Join(args[n:], " ")), "?")
 	if !mistakes.IsReason(reason) {
-		return input.Errorf("copy the line accept: of a report, and write in place of %s why the mistake may stay", mistakes.ReasonPlaceholder)
+		return input.Errorf("accept needs a file and a reason; copy the accept: command from a report, and replace %s with why the failure is acceptable", mistakes.ReasonPlaceholder)
 	}
 	var files, gaps []string
 	entries := map[string]mistakes.List{}
@@ -91,7 +91,7 @@ func accept(cmd *cobra.Command, args []string) error {
 		}
 	}
 	if len(files) == 0 {
-		return input.Errorf("no trial has left a new mistake in %s; run simrun try --keep-going, and then the accept command that it prints last", strings.Join(args[:n], ", "))
+		return input.Errorf("there are no new failures in %s; run simrun try --keep-going, and then the accept command that it prints last", strings.Join(args[:n], ", "))
 	}
 	for _, file := range files {
 		err := addMistakes(cmd, file, entries[file]...)
@@ -132,11 +132,11 @@ func addMistakes(cmd *cobra.Command, file string, entries ...mistakes.Entry) err
 		if e.Accepted == "" || !e.IsExact() {
 			return escape.Text(e.Title())
 		}
-		return escape.Text(e.Title()) + ", in " + phrase.Count(len(e.Situations), "situation")
+		return escape.Text(e.Title()) + ", in " + phrase.Count(len(e.Situations), "scenario")
 	})
 	what, list := names[0], ""
 	if len(names) > 1 {
-		what, list = fmt.Sprint("these ", len(names), " mistakes"), "\n  "+strings.Join(names, "\n  ")
+		what, list = fmt.Sprint("these ", len(names), " failures"), "\n  "+strings.Join(names, "\n  ")
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "%s now %ss %s; commit that file%s\n", file, cmd.Name(), what, list)
 	return nil
@@ -178,7 +178,7 @@ func readMistakes(trial *spec.Spec, name string, o *runner.Options) error {
 	o.Name, o.Mistakes = name, all.For(name)
 	o.Others = xslices.Filter(all, func(e mistakes.Entry) bool { return e.Trial != "" && e.Trial != name })
 	if len(all) > 0 && len(o.Mistakes) == 0 {
-		trial.Notes = append(trial.Notes, fmt.Sprintf("no kept or accepted mistake is for this trial; if it was %q before, %s", all[0].Trial, mistakes.Repair(name)))
+		trial.Notes = append(trial.Notes, fmt.Sprintf("no baseline entry or regression case belongs to this test; if it used to be named %q, %s", all[0].Trial, mistakes.Repair(name)))
 	}
 	return err
 }

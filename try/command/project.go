@@ -23,7 +23,7 @@ func readTrial(name string) (*spec.Spec, error) {
 	if files := spec.ComposeFiles(); name == "" && len(files) > 0 {
 		return spec.ReadProject(files...)
 	}
-	return nil, input.Errorf("there is no %s; give a file, such as one of Compose, or a command as in: simrun try --in orders --out invoices -- java -jar billing.jar", file)
+	return nil, input.Errorf("there is no %s; name a trial or Compose file, or give a command as in: simrun try --in orders --out invoices -- java -jar billing.jar", file)
 }
 
 // IsCompose reports whether a file of --cluster is a Compose file.

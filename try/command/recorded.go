@@ -24,18 +24,18 @@ func (t *tryCommand) takeRecorded(f *pflag.FlagSet, args []string) ([]string, er
 	case (err != nil || record.Line == nil) && hasTrial: // the report says that it cannot compare the runs
 		return args, nil
 	case err != nil:
-		return nil, input.Errorf("--recorded: %v. Each trial replaces the files of the last one; the replay line of a failure works without them", err)
+		return nil, input.Errorf("--recorded: %v. Each simrun try run overwrites the previous artifacts; the replay: command of a failure works without them", err)
 	case record.Line == nil && exists(defaultTrial):
 		return args, nil
 	case record.Line == nil:
-		return nil, input.Errorf("--recorded: %s has no command line; take the replay line of its failure", t.Recorded)
+		return nil, input.Errorf("--recorded: %s contains no command line; use the failure's replay: command", t.Recorded)
 	}
 	saved := record.Line
 	for _, name := range saved.Withheld {
 		if name == report.WithheldArgs && !hasTrial {
-			return nil, input.Errorf("--recorded: %s lacks the command, which may have a secret; give it as the replay line does", t.Recorded)
+			return nil, input.Errorf("--recorded: %s omits the command because it may contain a secret; pass it as in the replay: command", t.Recorded)
 		} else if name != report.WithheldArgs && !f.Changed(name) {
-			return nil, input.Errorf("--recorded: %s lacks --%s, which may have a secret; give it as the replay line does", t.Recorded, name)
+			return nil, input.Errorf("--recorded: %s omits --%s because it may contain a secret; pass it as in the replay: command", t.Recorded, name)
 		}
 	}
 	if hasTrial {
@@ -57,7 +57,7 @@ func (t *tryCommand) takeFlags(f *pflag.FlagSet, record report.Record) error {
 	flags := map[string][]string{"seed": {strconv.FormatUint(record.Seed, 10)}, "faults": {record.Faults}}
 	for name, values := range record.Line.Flags {
 		if !slices.Contains(t.replayed, name) {
-			return input.Errorf("--%s is no flag of a replay line", name)
+			return input.Errorf("--%s is not allowed in a replay command", name)
 		}
 		flags[name] = values
 	}

@@ -12,11 +12,11 @@ import (
 func TestASavedRunThatLacksSomethingIsRefused(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "run.json")
 	for text, want := range map[string]string{
-		`{`:                                 "the replay line of a failure works without",
-		`{}`:                                "has no command line",
-		`{"line": {"withheld": ["--"]}}`:    "lacks the command",
-		`{"line": {"withheld": ["value"]}}`: "lacks --value",
-		`{"line": {"flags": {"exec": ["true"]}}}`:     "--exec is no flag of a replay line",
+		`{`:                                 "the replay: command of a failure works without",
+		`{}`:                                "no command line",
+		`{"line": {"withheld": ["--"]}}`:    "omits the command",
+		`{"line": {"withheld": ["value"]}}`: "omits --value",
+		`{"line": {"flags": {"exec": ["true"]}}}`:     "--exec is not allowed in a replay command",
 		`{"line": {"flags": {"replicas": ["many"]}}}`: "many.*--replicas",
 	} {
 		trytest.Must(0, os.WriteFile(file, []byte(text), 0o666))

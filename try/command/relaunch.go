@@ -62,7 +62,7 @@ func (t *tryCommand) projectToRelaunch(cmd *cobra.Command, args []string) *spec.
 // relaunch gets the images of a trial here, where the engines and the credentials are, and runs the command in Trial's image.
 func (t *tryCommand) relaunch(ctx context.Context, cmd *cobra.Command, args []string, trial *spec.Spec) error {
 	if t.look.debugs() {
-		return input.Errorf("--debug needs Linux without %s: this trial would run in a container, whose ports a debugger cannot reach", runInVariable)
+		return input.Errorf("--debug needs Linux without %s: this test would run in a container, whose ports a debugger cannot reach", runInVariable)
 	}
 	l, err := cli.UnlessInterrupted(ctx, func() (*relaunch.Launch, error) { return t.launch(ctx, cmd.Flags(), args, trial) })
 	if errors.Is(err, cli.ErrInterrupted) {
@@ -70,7 +70,7 @@ func (t *tryCommand) relaunch(ctx context.Context, cmd *cobra.Command, args []st
 	} else if err != nil {
 		return err
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "for virtual time, %s runs this trial in the image %s\n", l.Engine, l.Image)
+	fmt.Fprintf(cmd.ErrOrStderr(), "for virtual time, %s runs this test in the image %s\n", l.Engine, l.Image)
 	var stdin io.Reader
 	stdout := cmd.OutOrStdout()
 	if t.look.shell {
@@ -104,7 +104,7 @@ func (t *tryCommand) launch(ctx context.Context, flags *pflag.FlagSet, args []st
 	image := cmp.Or(os.Getenv(runInVariable), releaseImage, localImage)
 	engine, err := oci.FindEngine(ctx, os.Getenv("TRIAL_CONTAINER_ENGINE"), image, image != localImage)
 	if err != nil {
-		return nil, input.Errorf("a project of images runs in Trial's own image, but %v. Services with a command in place of an image need no container", err)
+		return nil, input.Errorf("services given as images need Trial's own container image here, but %v. Services given as commands need no container", err)
 	}
 	t.hideOutputs(trial)
 	images, cache, err := trial.HandOverImages()

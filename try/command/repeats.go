@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	severalPromises = "write several promises in a trial.yaml"
-	severalLoads    = "write several loads in a trial.yaml"
-	severalTrials   = "run a trial for each"
+	severalPromises = "list several guarantees under promises: in a trial.yaml"
+	severalLoads    = "list several workloads under load: in a trial.yaml"
+	severalTrials   = "run simrun try once for each"
 )
 
 // neverReplaced are the flags whose second value may be meant as a further thing to try. Each has the way to get that.
@@ -39,7 +39,7 @@ func (t *tryCommand) settleRepeats(cmd *cobra.Command) (err error) {
 				return err
 			}
 		case neverReplaced[r.Name] != "":
-			return input.Errorf("--%s takes one value, and has got %d; give one, or %s", r.Name, len(r.Values), neverReplaced[r.Name])
+			return input.Errorf("--%s takes one value, but got %d; give one, or %s", r.Name, len(r.Values), neverReplaced[r.Name])
 		default:
 			fmt.Fprintln(cmd.ErrOrStderr(), "simrun: warning:", r)
 			if !slices.Contains(withoutBearing, r.Name) {

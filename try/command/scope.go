@@ -17,10 +17,10 @@ import (
 
 // scopeFlags adds the flags that say how much of a trial runs, and what its pass requires.
 func (t *tryCommand) scopeFlags(f *pflag.FlagSet) {
-	f.BoolVar(&t.List, "list", false, "print the names of the selected situations, after one run without faults")
-	f.Var(cli.TimeFlag(&t.Budget), "budget", "end within this `time`, as in 3m, with the most promising situations first; there is no verdict (status 3) without the kept failures and the quick list")
-	f.StringVar(&t.shard, "shard", "", "try one `part` of the situations, as in 1/4 to 4/4; simrun collect gives the verdict of all")
-	f.BoolVar(&t.strict, "strict", false, "fail also on a warning and on INCOMPLETE, unless you have accepted it")
+	f.BoolVar(&t.List, "list", false, "list the selected fault scenarios; this takes one fault-free run")
+	f.Var(cli.TimeFlag(&t.Budget), "budget", "finish within this `time`, as in 3m, running the most promising scenarios first. Exits with 3 (no verdict) if the regression cases and the quick scenarios don't fit")
+	f.StringVar(&t.shard, "shard", "", "run one `part` of the fault scenarios, as in 1/4 to 4/4; simrun collect merges the results")
+	f.BoolVar(&t.strict, "strict", false, "also fail on warnings and coverage gaps (INCOMPLETE), unless the baseline accepts them")
 }
 
 // checkScope checks these flags for a command that has begun at a time. The replay of a test ignores the shard of that test.
@@ -33,11 +33,11 @@ func (t *tryCommand) checkScope(f *pflag.FlagSet, begun time.Time) (err error) {
 	t.Deadline = begun.Add(t.Budget)
 	switch isShard := f.Changed("shard"); {
 	case t.Budget > 0 && t.confirm.wanted:
-		return input.Errorf("--budget does not limit --confirm, which has its own time, as in --confirm=5m")
+		return input.Errorf("--budget does not limit --confirm, which takes its own time limit, as in --confirm=5m")
 	case t.test.replayed:
 		t.List = false
 	case (isShard || t.List) && len(t.trial.Situations) == 0:
-		return input.Errorf("--%s is about situations, so it needs virtual time, and neither rounds nor given faults", firstGiven(f, "shard", "list"))
+		return input.Errorf("--%s applies to fault scenarios, so it needs virtual time, and cannot be combined with --rounds or explicit faults", firstGiven(f, "shard", "list"))
 	case isShard:
 		t.Shard, err = service.ParseShard(t.shard)
 		if err != nil {

@@ -21,7 +21,7 @@ func TestNamesOfSituationsMayHaveCommasAndQuotes(t *testing.T) {
 
 func TestWrongLimitsAreRefused(t *testing.T) {
 	trytest.NeedVirtualTime(t)
-	for flags, want := range map[string]string{"--shard=5/4": "1/4 to 4/4", "--shard=": "1/4 to 4/4", "--budget=0s": "above 0", "--list,--rounds=1": "--list is about situations"} {
+	for flags, want := range map[string]string{"--shard=5/4": "1/4 to 4/4", "--shard=": "1/4 to 4/4", "--budget=0s": "above 0", "--list,--rounds=1": "--list applies to fault scenarios"} {
 		code, output := tryService(t, "--out,invoices,"+flags, "")
 		trytest.Expect(t, code, output, cli.ExitUsage, want)
 	}

@@ -56,7 +56,7 @@ func voidShard(args []string) error {
 	for _, value := range valuesOf(args, "--shard") {
 		err := shard.Void(test.folder(root), value)
 		if err != nil {
-			return cmp.Or(notOfRoot(root), input.Errorf("--artifacts needs a folder for the report of the shard: %v", err))
+			return cmp.Or(notOfRoot(root), input.Errorf("--artifacts needs a folder for the shard's report: %v", err))
 		}
 	}
 	return nil
@@ -135,10 +135,10 @@ func (s *Shards) Print(out io.Writer) (err error) {
 		var b strings.Builder
 		loss := ""
 		for i, t := range all.Trials {
-			fmt.Fprintf(&b, "Trial %d of %d: %s\n%s\n", i+1, n, cmp.Or(t.Trial, "not known"), t.Text())
+			fmt.Fprintf(&b, "Test %d of %d: %s\n%s\n", i+1, n, cmp.Or(t.Trial, "unknown"), t.Text())
 			loss = cmp.Or(loss, t.SilentLoss())
 		}
-		all.Text = fmt.Sprintf("%sresult:   %s%s; %d of %d trials passed\n", &b, word, loss, passed, n)
+		all.Text = fmt.Sprintf("%sresult:   %s%s; %d of %d tests passed\n", &b, word, loss, passed, n)
 	}
 	all.Text = escape.Text(all.Text)
 	if s.JSON {
@@ -164,7 +164,7 @@ func (s *Shards) writePages(trials []shard.Trial) (unwritten error) {
 	for i, t := range trials {
 		err := t.WriteMerged(s.folder(i), cmp.Or(t.Trial, "simrun collect"))
 		if err != nil {
-			t.Notes = append(t.Notes, "the page cannot be written: "+err.Error())
+			t.Notes = append(t.Notes, "cannot write the HTML report: "+err.Error())
 		}
 		if err != nil && s.Output != "" {
 			unwritten = input.Errorf("-o needs a folder: %v", err)

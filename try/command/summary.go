@@ -28,7 +28,7 @@ type jobSummary struct {
 
 // add gives a command the flag. An error before the report is a result, too.
 func (s *jobSummary) add(cmd *cobra.Command, test *frameworkTest) {
-	cmd.Flags().StringVar(&s.name, "summary", "", "append the result as Markdown to this `FILE`, the summary of a CI job (default: $"+summaryVariable+")")
+	cmd.Flags().StringVar(&s.name, "summary", "", "append the result as Markdown to this `FILE`, such as a CI job summary (default: $"+summaryVariable+")")
 	run, explain := cmd.RunE, cmd.FlagErrorFunc()
 	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return s.end(test.name, explain(cmd, err)) })
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -68,9 +68,9 @@ func Try() *cobra.Command {
 func (t *tryCommand) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "try [flags] {-- COMMAND... | FILE}",
-		Short: "Test a program in any language under faults",
-		Long: `try runs your service beside a simulated Kafka cluster, and injects faults. It
-says which record was lost, repeated or stalled, and why.`,
+		Short: "Test a service in any language with fault injection",
+		Long: `try runs your service against a simulated Kafka cluster and injects faults. It
+reports which record was lost, duplicated or stalled, and the events behind it.`,
 		Example: tryExamples,
 		PreRunE: func(*cobra.Command, []string) error { return relaunch.BecomeUser() },
 		RunE:    t.run,
@@ -78,33 +78,33 @@ says which record was lost, repeated or stalled, and why.`,
 	f := cmd.Flags()
 	f.SortFlags = false
 	t.trialFlags.flags(f)
-	f.StringVarP(&t.file, "file", "f", "", "the `FILE` that describes the trial")
+	f.StringVarP(&t.file, "file", "f", "", "trial.yaml or Compose `FILE` that describes the services")
 	f.StringVar(&t.engine, "engine", "", engines.FlagUsage)
-	f.BoolVar(&t.RealTime, "real-time", false, "run ordinary processes in real time, as on systems other than Linux")
-	f.DurationVar(&t.Patience, "patience", tryPatience, "how long a thread may compute without a system call")
-	f.BoolVar(&t.NoShortcuts, "no-shortcuts", false, "give each wait of a program its exact length, and slow down no loop; this takes longer")
-	f.StringVar(&t.date, "date", "", "the `day` on which the virtual clock starts (default 2026-01-01)")
-	f.StringVar(&t.artifacts, "artifacts", tryArtifacts, "the `folder` for the timeline and the output of a failure; \"\" for none")
-	f.BoolVar(&t.KeepOutput, "keep-output", false, "save the output of the last run in that folder also after a pass")
+	f.BoolVar(&t.RealTime, "real-time", false, "run the service as ordinary processes in real time, as on systems other than Linux; runs are then not exactly reproducible")
+	f.DurationVar(&t.Patience, "patience", tryPatience, "CPU time that a thread may use without making a system call")
+	f.BoolVar(&t.NoShortcuts, "no-shortcuts", false, "don't lengthen short waits or slow down busy loops to skip idle time; exact, but slower")
+	f.StringVar(&t.date, "date", "", "start `date` of the virtual clock (default 2026-01-01)")
+	f.StringVar(&t.artifacts, "artifacts", tryArtifacts, "`folder` for the HTML report, and for a failure's timeline and logs; \"\" for none")
+	f.BoolVar(&t.KeepOutput, "keep-output", false, "save the last run's logs in the --artifacts folder even after a pass")
 	f.VisitAll(func(f *pflag.Flag) { t.replayed = append(t.replayed, f.Name) }) // the flags so far describe the trial, and the others the search
 	t.replayed = append(t.replayed, "test")
-	f.BoolVar(&t.init, "init", false, "write a first trial.yaml from the Compose file and a short run")
-	f.StringVar(&t.faults, "faults", "", "`kinds` of faults: deployments, crashes, network, brokers, all (the default) or none; or the faults of one run, as in '3s kill app-1 for 1s'. Repeat the flag to add more")
-	f.IntVar(&t.rounds, "rounds", 0, "in place of situations, try so many rounds of random faults, ten for each seed (in real time the default is 4)")
-	f.Var(nameList{&t.situations}, "situations", "the `list` of situations to try, each a few faults at chosen moments: quick, likely (the default), all, families such as pairs, or the name after \"found by:\"")
+	f.BoolVar(&t.init, "init", false, "generate a starter trial.yaml from the Compose file and a short run")
+	f.StringVar(&t.faults, "faults", "", "`kinds` of faults to inject: deployments, crashes, network, brokers, all (the default) or none; or an explicit schedule for one run, as in '3s kill app-1 for 1s'. Repeatable")
+	f.IntVar(&t.rounds, "rounds", 0, "run this many rounds of random faults instead of fault scenarios, ten per seed (default in real time: 4)")
+	f.Var(nameList{&t.situations}, "situations", "fault `scenarios` to run: quick, likely (the default), all, a family such as pairs, or a scenario's name from a report or --list")
 	t.scopeFlags(f)
-	f.Var(cli.TimeFlag(&t.For), "for", "search on for this `time` after the situations, as in 10m or 8h")
-	f.StringVar(&t.Corpus, "corpus", "", "with --for: the `folder` that keeps the most useful runs for the next search")
-	f.BoolVar(&t.KeepGoing, "keep-going", false, "go on after a failure, and report each distinct mistake once")
-	f.StringVar(&t.seed, "seed", "1", "the first `seed`")
-	f.IntVar(&t.Jobs, "jobs", runtime.GOMAXPROCS(0), "number of runs at the same time")
-	f.IntVar(&t.ShrinkRuns, "shrink-runs", tryShrinkRuns, "the largest number of runs for shrinking a failure; give it with --keep-going to shrink each one")
-	f.BoolVar(&t.Verify, "verify", false, "repeat each run with newly started programs, and name the first difference")
-	f.BoolVar(&t.Cold, "cold", false, "start the programs for each run and each restart, not from a copy")
-	f.StringVar(&t.Recorded, "recorded", "", "repeat the failure that is saved in this `FILE` run.json, and say what differs; without --faults it supplies the flags and the command")
+	f.Var(cli.TimeFlag(&t.For), "for", "after the fault scenarios, keep searching for this `time`, as in 10m or 8h")
+	f.StringVar(&t.Corpus, "corpus", "", "with --for: `folder` in which to save the most useful runs, so that the next search builds on them")
+	f.BoolVar(&t.KeepGoing, "keep-going", false, "continue after a failure, and report each distinct bug once")
+	f.StringVar(&t.seed, "seed", "1", "`seed` for fault timing and thread scheduling")
+	f.IntVar(&t.Jobs, "jobs", runtime.GOMAXPROCS(0), "number of parallel runs")
+	f.IntVar(&t.ShrinkRuns, "shrink-runs", tryShrinkRuns, "maximum number of runs for shrinking a failure to the faults that it needs; with --keep-going, set it to shrink every failure")
+	f.BoolVar(&t.Verify, "verify", false, "check determinism: repeat each run with freshly started programs, and report the first difference")
+	f.BoolVar(&t.Cold, "cold", false, "start the programs from scratch for each run and restart, instead of from a snapshot")
+	f.StringVar(&t.Recorded, "recorded", "", "replay the failure saved in this run.json `FILE`, and report what has changed since; without --faults, it also supplies the flags and the command")
 	t.confirm.add(f)
 	t.look.flags(f)
-	f.BoolVarP(&t.Verbose, "verbose", "v", false, "also print what was covered and assumed, and the story and the replay line of each warning")
+	f.BoolVarP(&t.Verbose, "verbose", "v", false, "also print coverage, assumptions, debugging commands, and each warning's event history and replay command")
 	f.BoolVar(&t.json, "json", false, "print the result as JSON")
 	t.junit.Add(cmd)
 	t.summary.add(cmd, &t.test)
@@ -161,7 +161,7 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	t.noteUnusedRounds(rounds)
 	if t.RealTime && trial.ComposeFiles != nil {
-		return input.Errorf("the host names of a Compose file need virtual time: %v", cmp.Or(why, errors.New("leave out --real-time")))
+		return input.Errorf("Compose host names work only in virtual time: %v", cmp.Or(why, errors.New("leave out --real-time")))
 	}
 	err = cmp.Or(t.checkOutputs(), t.checkSearch(), t.checkScope(cmd.Flags(), started))
 	if err != nil {
@@ -187,7 +187,7 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 // noteUnusedRounds says if --rounds is not the number of rounds that the trial has.
 func (t *tryCommand) noteUnusedRounds(rounds int) {
 	if t.rounds > 0 && t.rounds != rounds && !t.test.replayed {
-		t.trial.Notes = append(t.trial.Notes, fmt.Sprintf("--rounds %d has no effect, because it counts only rounds of generated faults", t.rounds))
+		t.trial.Notes = append(t.trial.Notes, fmt.Sprintf("--rounds %d has no effect, because it applies only to random faults", t.rounds))
 	}
 }
 
@@ -195,7 +195,7 @@ func (t *tryCommand) noteUnusedRounds(rounds int) {
 func (t *tryCommand) noteFallback(why error) {
 	if why != nil && t.trial.Rounds > 0 {
 		t.dropped = append(t.dropped, green.Shortfall{Subject: "virtual time",
-			Text: "this computer has no virtual time, and real time finds fewer mistakes; give --real-time if that is enough"})
+			Text: "virtual time is unavailable on this computer, and real time finds fewer bugs; pass --real-time to accept that"})
 	}
 }
 
@@ -214,7 +214,7 @@ func (t *tryCommand) announce(cmd *cobra.Command, why error) {
 		text += fmt.Sprintln(why)
 	}
 	if t.RealTime {
-		text += "The faults follow the seed, but the run does not repeat exactly. A round takes up to some minutes.\n"
+		text += "The seed determines the faults, but the run is not exactly reproducible. Each round can take a few minutes.\n"
 	}
 	fmt.Fprint(out, text)
 	t.Printed += strings.Count(text, "\n")
@@ -222,7 +222,7 @@ func (t *tryCommand) announce(cmd *cobra.Command, why error) {
 
 // showProgress begins to report the progress of the trial. The caller ends that.
 func (t *tryCommand) showProgress(cmd *cobra.Command, rounds int) *cli.Progress {
-	status := cli.StartStatus(cmd.ErrOrStderr(), rounds, map[bool]string{true: "situations", false: "rounds"}[len(t.trial.Situations) > 0])
+	status := cli.StartStatus(cmd.ErrOrStderr(), rounds, map[bool]string{true: "scenarios", false: "rounds"}[len(t.trial.Situations) > 0])
 	t.Expect = status.Expect
 	t.Progress = func(rounds int, doing string) {
 		status.Set(rounds, "")
@@ -235,14 +235,14 @@ func (t *tryCommand) showProgress(cmd *cobra.Command, rounds int) *cli.Progress 
 func (t *tryCommand) checkSearch() error {
 	switch {
 	case t.Verify && t.RealTime:
-		return input.Errorf("--verify needs virtual time: a run in real time does not repeat")
+		return input.Errorf("--verify needs virtual time: a real-time run is not deterministic")
 	case t.test.replayed:
 	case t.For < 0:
 		return input.Errorf("--for must be above 0, as in --for 10m")
 	case t.For > 0 && len(t.trial.Situations) == 0:
-		return input.Errorf("--for goes on after the situations, so it needs virtual time, and neither rounds nor given faults")
+		return input.Errorf("--for continues after the fault scenarios, so it needs virtual time, and cannot be combined with --rounds or explicit faults")
 	case t.Corpus != "" && t.For == 0:
-		return input.Errorf("--corpus keeps the runs of a search, so it needs a time, as in --for 10m")
+		return input.Errorf("--corpus saves the runs of a longer search, so it needs --for, as in --for 10m")
 	case t.Corpus != "":
 		if err := search.CheckCorpus(t.Corpus); err != nil {
 			return input.Errorf("--corpus needs a folder: %v", err)
@@ -299,7 +299,7 @@ func (t *tryCommand) findTopics(ctx context.Context, cmd *cobra.Command, args []
 	}
 	show("topic", found.Other...)
 	t.In, t.Out, t.Topics = found.In, found.Out, append(t.Topics, found.Other...)
-	fmt.Fprintf(cmd.ErrOrStderr(), "short runs have shown the topics: %s\n", escape.ShellLine(flags))
+	fmt.Fprintf(cmd.ErrOrStderr(), "detected topics: %s\n", escape.ShellLine(flags))
 	t.Printed++
 	return nil
 }
@@ -387,7 +387,7 @@ func (t *tryCommand) spec(cmd *cobra.Command, args []string) (trial *spec.Spec, 
 		return nil, err
 	}
 	if cmd.Flags().Changed("rounds") && (t.rounds < 1 || t.rounds > spec.MostRounds) {
-		return nil, input.Errorf("--rounds must be from 1 to %d; --faults none runs without any", spec.MostRounds)
+		return nil, input.Errorf("--rounds must be from 1 to %d; use --faults none for a fault-free run", spec.MostRounds)
 	}
 	if len(t.situations) > 0 { // flags replace the choice of a file
 		trial.Situations, trial.SituationsPlace, trial.Rounds = t.situations, "--situations", 0
@@ -422,7 +422,7 @@ func (t *tryCommand) options(cmd *cobra.Command, args []string) (err error) {
 	}
 	if t.date != "" {
 		if t.Date, err = time.Parse(time.DateOnly, t.date); err != nil || t.Date.Year() < 1971 || t.Date.Year() > 2099 {
-			return input.Errorf("--date %q is no day from 1971 to 2099; write one such as 2027-03-01", t.date)
+			return input.Errorf("--date %q is not a date from 1971 to 2099; write one such as 2027-03-01", t.date)
 		}
 	}
 	if t.Jobs < 1 || t.ShrinkRuns < 0 || t.Patience <= 0 {

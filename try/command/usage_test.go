@@ -54,9 +54,9 @@ func TestDebuggingSaysWhatIsWrong(t *testing.T) {
 	for flags, want := range map[string]string{
 		"--debug=70000":            "give a port from 1 to 65535",
 		"--debug 5005":             "write the port as --debug=5005",
-		"--debug --at end":         "needs a moment before the end",
+		"--debug --at end":         "needs a time before the end",
 		"--debug --on n1":          "which are app-1",
-		"--debug --on app-1,app-2": "one machine at one moment",
+		"--debug --on app-1,app-2": "one machine at one point in time",
 		"--debug --at 1s --shell":  "leave out --shell",
 		"--debug --real-time":      "needs virtual time",
 		fmt.Sprint("--debug=", taken.Addr().(*net.TCPAddr).Port): "give another port",
@@ -71,9 +71,9 @@ func TestLookingSaysWhatIsWrong(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	for _, c := range []struct{ flags, want string }{
-		{"--exec,true", "needs a moment"},
+		{"--exec,true", "needs a point in time"},
 		{"--at,1s", "either --exec"},
-		{"--at,12,--shell", "is no moment"},
+		{"--at,12,--shell", "is not a point in time"},
 		{"--at,1s,--shell", "one machine"},
 		{"--at,1s,--shell,--on,n1", `app-1\s+and\s+app-2`},
 		{"--at,1s,--exec,true,--faults,all", "replay line"},
@@ -87,7 +87,7 @@ func TestLookingSaysWhatIsWrong(t *testing.T) {
 func TestTheFlagsOfASearchNeedSituations(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
-	for flags, want := range map[string]string{"--for 1m --rounds 2": "neither rounds nor given faults", "--corpus c": "needs a time", "--for -1s": "above 0"} {
+	for flags, want := range map[string]string{"--for 1m --rounds 2": "cannot be combined with --rounds or explicit faults", "--corpus c": "needs --for", "--for -1s": "above 0"} {
 		code, output := tryService(t, "--calls,/charge,"+strings.ReplaceAll(flags, " ", ","), "")
 		trytest.Expect(t, code, output, cli.ExitUsage, want)
 	}
@@ -102,7 +102,7 @@ load: {service: shop, request: POST /orders, body: {id: "{{id}}"}}
 promises: [once: {calls: /charge}]`
 	for fault, want := range map[string]string{
 		"statement at bank-1 with dedlock": "write deadlock, timeout", "statement at n1 with any": "bank-1 or shop-1", "statement from shop-1 with any": `after "at"`,
-		"call at bank-1 with 200": "from 400 to 599", `call "/x" at endpoint with 503`: "does not select", `produce "x" at n1 with any`: "have a text",
+		"call at bank-1 with 200": "from 400 to 599", `call "/x" at endpoint with 503`: "cannot filter calls", `produce "x" at n1 with any`: "have a text",
 	} {
 		code, output := tryFile(t, file, nil, "--faults", "1s refuse "+fault+" for 1s")
 		trytest.Expect(t, code, output, cli.ExitUsage, want)
@@ -111,7 +111,7 @@ promises: [once: {calls: /charge}]`
 
 func TestTryRefusesWrongPromisesAboutResults(t *testing.T) {
 	for promises, want := range map[string]string{
-		"same-result, same-result":              "stands twice",
+		"same-result, same-result":              "appears twice",
 		"same-result: {ignor: a}":               "did you mean ignore",
 		"same-result: {rows: ls}":               "belong together",
 		"sum: {in: a}":                          "sum needs of: and in:",
@@ -120,7 +120,7 @@ func TestTryRefusesWrongPromisesAboutResults(t *testing.T) {
 		"always: value > 0":                     "unknown name value",
 		"judge":                                 "judge needs a command",
 		"once: {topic: a, where: amount > 0}":   "unknown name amount",
-		"once: {ends: [{where: value.n == 1}]}": "an end needs a topic",
+		"once: {ends: [{where: value.n == 1}]}": "ends needs a topic",
 	} {
 		code, output := tryFile(t, trytest.ResultFile("", "load: {topic: orders}", promises), nil)
 		trytest.Expect(t, code, output, cli.ExitUsage, "trial.yaml:5", strings.ReplaceAll(want, " ", `\s+`))
@@ -136,17 +136,17 @@ func TestTryRefusesWrongInput(t *testing.T) {
 		"":                                                      "is empty",
 		"services:\n\tapp: {}":                                  "trial.yaml:2: .*YAML requires spaces",
 		head + "    replica: 3\n" + tail:                        `trial.yaml:4: a service has no field replica; did you mean replicas\?`,
-		head + "    replicas: many\n" + tail:                    `trial.yaml:4: "many" is no number from 1 to 32`,
+		head + "    replicas: many\n" + tail:                    `trial.yaml:4: "many" is not a number from 1 to 32`,
 		head + "    depends_on: [db]\n" + tail:                  `trial.yaml:4: there is no service "db"; the services are app`,
 		head + "    depends_on: [app]\n" + tail:                 "depend on each other: app > app",
 		head + "    volumes: [state.db]\n" + tail:               "must be a directory",
 		head + "    environment: {A: {{broker}}}\n" + tail:      `no placeholder \{\{broker\}\} here; there are \{\{brokers\}\}`,
-		head + "    command: x\n" + tail:                        "trial.yaml:4: command stands twice",
-		head + "load: {topic: orders}\npromises: [twice]":       `trial.yaml:5: there is no promise "twice"; write at-least-once`,
-		head + "load: {topic: orders}\npromises: [once]":        "trial.yaml:5: once needs exactly one kind of effects",
+		head + "    command: x\n" + tail:                        "trial.yaml:4: command appears twice",
+		head + "load: {topic: orders}\npromises: [twice]":       `trial.yaml:5: unknown guarantee "twice"; use at-least-once`,
+		head + "load: {topic: orders}\npromises: [once]":        "trial.yaml:5: once needs exactly one kind of output",
 		head + strings.Replace(tail, "orders", "a b", 1):        "trial.yaml:4: .*a b",
-		head + strings.Replace(tail, "}", ", file: bad}", 1):    "bad:2: the line is no JSON",
-		head + tail + "faults: crash":                           `trial.yaml:6: there is no kind of faults "crash"`,
+		head + strings.Replace(tail, "}", ", file: bad}", 1):    "bad:2: the line is not JSON",
+		head + tail + "faults: crash":                           `trial.yaml:6: unknown fault kind "crash"`,
 		head + tail + "faults: 1s kill ap-1 for 1s":             "trial.yaml:6: .*ap-1",
 		head + tail + "kafka: {release: 4.5}":                   "must be 4.3 or 4.4",
 		head + tail + "kafka: {config: {num.partitions: many}}": "num.partitions",
@@ -172,17 +172,17 @@ func TestTryRefusesWrongFlags(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	const kill = "--faults,1s kill app-1 for 1s"
 	for _, c := range []struct{ flags, want string }{
-		{"--confirm", "--confirm needs the flags of one run"},
+		{"--confirm", "--confirm needs a specific run"},
 		{kill + ",--replicas,1,--confirm,--at,1s,--shell", "leave out --at"},
 		{"--group-config,share.delivery.count.limit=2", "write the group, a colon"},
 		{"--group-config,g:share.delivery.count.limit=20", "group g: share.delivery.count.limit must be"},
 		{"--group-config,g:errors.deadletterqueue.topic.name=dead", "dlq.dead"},
-		{"--unless,pairs", `"pairs" is no kind or family of single faults`},
+		{"--unless,pairs", `"pairs" is not a kind or family of single faults`},
 		{"--situations,pears", `family "pears"; use quick, likely, all, replica-ends`},
-		{"--situations,all," + kill, "situations have their own faults"},
+		{"--situations,all," + kill, "scenarios bring their own faults"},
 		{"--faults,1s refuse call at endpoint with 200 for 1s", "a status from 400 to 599"},
 		{"--faults,brief: 0s start-alone app; 1s kill app-2 for 1s", "app-2"},
-		{"--faults,brief: 1s refuse fetch from n1 with any for 1s", "name brokers with at"},
+		{"--faults,brief: 1s refuse fetch from n1 with any for 1s", `use "at" for brokers`},
 		{"--faults,brief: 1s refuse fetch of orders-9 from app-1 with any for 1s", "there is no partition orders-9"},
 		{"--faults,1s deny write to n1 for 5s", "can lose a permission"},
 	} {

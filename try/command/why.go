@@ -31,15 +31,19 @@ func WhyTry() *cobra.Command {
 	t, futures := &tryCommand{}, 0
 	cmd := &cobra.Command{
 		Use:   "try [flags] {-- COMMAND... | FILE}",
-		Short: "Find that moment for the failure of a service",
-		Long: `This form of why takes the replay line of simrun try. Write why in place of try,
-or before it. The futures also have other orders of threads. A future fails in
-the same way if it breaks the same promise in the same way, with any record.`,
+		Short: "Find when a failure of simrun try became inevitable",
+		Long: `why try replays a failure of simrun try up to some point in time, and then runs
+several alternative continuations ("futures") with different thread scheduling.
+It reports the first point after which they all violate the same guarantee in
+the same way, with any record.
+
+Take the replay: command from the report, and replace "try" with "why" or
+"why try".`,
 		Example: `  simrun why --seed 1 --faults '3s kill app-1 for 1s' trial.yaml`,
 		RunE:    func(cmd *cobra.Command, args []string) error { return t.why(cmd, args, futures) },
 	}
 	cmd.Flags().SortFlags = false
-	cmd.Flags().IntVar(&futures, "futures", serviceFutures, "futures to try for each time")
+	cmd.Flags().IntVar(&futures, "futures", serviceFutures, "number of alternative continuations to run from each point in time")
 	t.command().Flags().VisitAll(func(f *pflag.Flag) {
 		if !slices.Contains(notForWhy, f.Name) {
 			f.Hidden = f.Hidden || slices.Contains(hiddenInWhy, f.Name)
@@ -115,14 +119,14 @@ func printCause(out *cli.Screen, c *runner.Cause) {
 	rep, turn := c.Report.ForTerminal(), &c.Turn
 	fmt.Fprintf(out.W, "FAIL: %s\n%s\n", rep.Failure, rep.Remarks())
 	if turn.After.At == 0 {
-		out.Say(0, turn.FromTheStart()+" The cause is in the code, or in the load.")
+		out.Say(0, turn.FromTheStart()+" The cause is in the code or in the workload.")
 		return
 	}
 	out.Say(0, turn.InevitableAfter())
 	if n := len(c.Events); n > 0 && c.Events[0].At > turn.Before.At {
 		fmt.Fprintf(out.W, "\nAt that time:%s\n", promise.Steps(c.Events))
 	} else if n > 0 {
-		fmt.Fprintf(out.W, "\nThe last events until then:%s\n", promise.Steps(c.Events))
+		fmt.Fprintf(out.W, "\nThe last events before that:%s\n", promise.Steps(c.Events))
 	}
 	out.Say(4, "\n"+turn.Tallies())
 	fmt.Fprintf(out.W, "\nlook: %s\n", rep.Look)

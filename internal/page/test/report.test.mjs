@@ -16,19 +16,19 @@ const code = [{ text: markup, excerpts: [excerpt('pay.go', 22), excerpt('db.go',
   { text: 'it was caught', excerpts: [excerpt('pay.go', 16), excerpt('pay.go', 22), excerpt('a.go', 9), excerpt('b.go', 9)] }];
 
 /** @type {(name: string, state: string, more?: object) => import('../src/report/model.ts').Row} */
-const row = (name, state, more) => ({ name, state, family: 'pairs', sentence: text, planned: text, command: `simrun try --situations '${name}'`, ...more });
+const row = (name, state, more) => ({ name: `stored ${name}`, title: name, state, family: 'pairs', sentence: text, planned: text, command: `simrun try --situations '${name}'`, ...more });
 const run = removedMember(), labelled = [{ label: 'Label', text }];
 
 /** @type {import('../src/report/model.ts').Doc} */
 const report = {
   head: { title: text, verdict: 'fail', words: 'FAIL', headline: text, shortfalls: [text] },
   promises: [{ text, state: 'failed', checked: '9 records checked' }],
-  unit: 'situation', unnamed: 2, viewer: built('timeline'), notes: labelled,
+  unit: 'scenario', unnamed: 2, viewer: built('timeline'), notes: labelled,
   rows: [row('kill app', 'passed', { standstill: 40e6, family: 'replica-ends', service: text, fault: 'kill', step: markup }), row(text, 'passed', { standstill: 10e6 }),
     row('pause app', 'failed'), row('tombstone', 'warned'), row('stop db', 'accepted'), row('cut db', 'unreached'), row('kill db', 'cut'), row('kill all', 'unselected')],
-  stories: [{ warning: true, headline: text, rows: ['tombstone'], steps: Array.from({ length: 20 }, (_, at) => ({ at, text, wrong: at === 10 })), timeline: `</script>${markup}` },
-    { headline: text, rows: ['pause app'], should: text, facts: [text], code, texts: labelled, commands: labelled, timeline: pack(run) }],
-  accepted: [{ mistake: 'lost', place: 'charge in pay.go', reason: text, runs: 1, rows: ['stop db'], newRows: ['stop db'], records: 7, steps: [{ at: 1, text }] },
+  stories: [{ warning: true, headline: text, rows: ['stored tombstone'], steps: Array.from({ length: 20 }, (_, at) => ({ at, text, wrong: at === 10 })), timeline: `</script>${markup}` },
+    { headline: text, rows: ['stored pause app'], cause: text, should: text, facts: [text], code, texts: labelled, commands: labelled, timeline: pack(run) }],
+  accepted: [{ mistake: 'lost', place: 'charge in pay.go', reason: text, runs: 1, rows: ['stored stop db'], newRows: ['stored stop db'], records: 7, steps: [{ at: 1, text }] },
     { mistake: 'app crashes', reason: text, runs: 0 }],
   code: { lines: 9, linesRun: 7, handlers: 3, handlersRun: 1, neverRun: [excerpt('pay.go', 40), { title: 'Gone.java:3', line: 0, first: 0 }] },
   services: [{ name: text, in: labelled, out: labelled }],
@@ -49,7 +49,7 @@ const lists = (page, ...names) => page.waitForFunction((want) => [...document.qu
 it('has counts that add up, and filters its situations', async () => {
   const { page, done } = await open(browser, address);
   await page.getByText('charge in pay.go').waitFor();
-  assert.deepEqual(await page.locator('#counts a').allTextContents(), ['9 situations', '2 passed', '1 failed', '1 warned', '1 accepted', '1 not reached', '3 cut by the time budget']);
+  assert.deepEqual(await page.locator('#counts a').allTextContents(), ['9 scenarios', '2 passed', '1 failed', '1 warned', '1 accepted', '1 not reached', '3 out of time budget']);
   await page.fill('#search', 'KILL');
   await lists(page, 'kill app', 'kill db');
   await page.selectOption('#family', 'pairs');
@@ -60,7 +60,7 @@ it('has counts that add up, and filters its situations', async () => {
   await page.click('[data-state=warned]');
   await lists(page, 'tombstone');
   await page.goBack();
-  await page.getByText('1 further situation').click();
+  await page.getByText('1 other scenario').click();
   await lists(page, 'kill all');
   await done();
 });
@@ -69,7 +69,7 @@ it('marks what is new beside a baseline, and folds the entries that did not occu
   const { page, done } = await open(browser, address);
   await page.getByText('New failure').waitFor();
   assert.deepEqual(await page.locator('.row:has(.new) b').allTextContents(), ['pause app', 'tombstone', 'stop db']);
-  await page.getByText('The story of one record').click();
+  await page.getByText('Event history of one record').click();
   const shown = await page.innerText('#findings');
   assert.ok(shown.includes('7 records in 1 run') && !shown.includes('app crashes'), shown);
   assert.ok((await page.innerText('.steps')).includes(markup));
@@ -80,6 +80,7 @@ it('opens the story and the timeline of a failure', async () => {
   const { page, done } = await open(browser, address), frame = page.frameLocator('iframe');
   await page.locator('.row').getByText('pause app').click();
   await frame.locator('html[data-ready]').waitFor();
+  assert.deepEqual(await page.locator('#told b').allTextContents(), ['cause:', 'fix:', 'at:', 'Label']);
   await page.click('.steps li:first-child button');
   await frame.locator('#panel .now', { hasText: '7.952' }).waitFor();
   await frame.getByText('The timeline as text').click();
@@ -96,7 +97,7 @@ it('shortens a long story, and keeps its wrong act', async () => {
   const { page, done } = await open(browser, address + '#?story=2');
   await page.waitForSelector('.steps .act');
   assert.equal(await page.locator('.steps .sign').count(), 11);
-  await page.getByText('Show all 20 steps').first().click();
+  await page.getByText('Show all 20 events').first().click();
   assert.equal(await page.locator('.steps .sign').count(), 20);
   await done();
 });
@@ -108,7 +109,7 @@ it('draws standstills to scale, and marks the handlers that never ran', async ()
   assert.equal(Math.round(10 * long / short), 40);
   await page.click('#chart a');
   assert.equal(await page.innerText('.row[open] b'), 'kill app');
-  await page.getByText('Handlers that never ran').click();
+  await page.getByText('Untested error handlers').click();
   assert.equal(await page.getAttribute('#handlers mark', 'data-line'), '40');
   assert.deepEqual(await page.locator('#handlers figcaption').allTextContents(), ['pay.go:40', 'Gone.java:3']);
   await done();
@@ -119,7 +120,7 @@ for (const options of [{ width: 1280, colorScheme: 'light' }, { width: 360, colo
     const { page, done } = await open(browser, address, options), loaded = [];
     page.on('request', (r) => loaded.push(r.url()));
     page.on('console', (m) => loaded.push(m.text())); // a request that the policy of the page has blocked
-    const views = { 'row=kill+app': '.command', 'tab=standstill': '#chart', 'tab=handlers': '#handlers', 'tab=services': '.map', 'tab=notes': '#notes', 'story=2': '#story:not(:has(iframe))', 'story=1': 'iframe' };
+    const views = { 'row=stored+kill+app': '.command', 'tab=standstill': '#chart', 'tab=handlers': '#handlers', 'tab=services': '.map', 'tab=notes': '#notes', 'story=2': '#story:not(:has(iframe))', 'story=1': 'iframe' };
     for (const [route, selector] of Object.entries(views)) {
       await page.goto(`${address}#?${route}`);
       await page.waitForSelector(selector);

@@ -47,7 +47,7 @@ describe('timeline', () => {
 
   it('tells the cause without a click', async () => {
     const t = await timeline(browser, address);
-    assert.match(await t.text('#verdict'), /Rule G5 is broken/);
+    assert.match(await t.text('#verdict'), /Rule G5 is violated/);
     assert.match(await t.text('#headline'), /n3 accepted offset 17/);
     assert.match(await t.text('#steps li:last-child'), /accepts it[\s\S]*refused it with UNKNOWN_MEMBER_ID/);
     assert.equal(await t.now(), '10.577000 s');

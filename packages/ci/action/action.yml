@@ -1,5 +1,5 @@
 name: Trial
-description: Test a service beside a simulated Kafka cluster, under faults
+description: Test a service against a simulated Kafka cluster with fault injection
 inputs:
   args:
     description: >-
@@ -7,23 +7,23 @@ inputs:
       The default is trial.yaml, or else the Compose file.
     default: ""
   collect:
-    description: In place of a trial, give the verdict of the shards whose artifacts are in this folder.
+    description: Instead of running a test, merge the results of the shards whose artifacts are in this folder.
     default: ""
   name:
-    description: The name of the trial and of its artifact. Each trial of a workflow run needs its own.
+    description: The name of the test and its artifact. It must be unique within a workflow run.
     default: trial
   working-directory:
-    description: The directory in which the trial runs.
+    description: The directory in which the test runs.
     default: .
   simrun:
-    description: The program to use, in place of a download of the release.
+    description: The simrun binary to use instead of downloading the release.
     default: ""
 outputs:
   status:
     description: The exit status of simrun try. 0 is a pass, 1 a failure, and any other one no verdict.
     value: ${{ steps.try.outputs.status }}
   artifacts:
-    description: The folder with the report, its replay line, the timeline and the JUnit file.
+    description: The folder with the report, its replay command, the timeline and the JUnit file.
     value: ${{ steps.try.outputs.artifacts }}
 runs:
   using: composite

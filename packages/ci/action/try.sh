@@ -20,8 +20,8 @@ download() {
     fail "This copy of the Action has no simrun for $RUNNER_OS-$RUNNER_ARCH. Name the program in the input simrun."
   read -r _ sum address <<<"$line"
   curl --fail --silent --show-error --location --retry 3 --output "$work/archive" "$address" ||
-    fail "The download of simrun has failed."
-  [ "$(sha256 <"$work/archive")" = "$sum" ] || fail "The archive of simrun does not have the checksum of the release."
+    fail "Downloading simrun failed."
+  [ "$(sha256 <"$work/archive")" = "$sum" ] || fail "The simrun archive does not match the release's checksum."
   case $address in
   *.zip) unzip -q "$work/archive" -d "$work" ;;
   *) tar -xzf "$work/archive" -C "$work" ;;

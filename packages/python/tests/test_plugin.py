@@ -36,7 +36,7 @@ def test_a_failure_has_its_story_and_repeats(pytester: pytest.Pytester, monkeypa
     first = pytester.runpytest_subprocess("--junitxml=my reports/junit.xml")
     first.assert_outcomes(failed=1)
     first.stdout.fnmatch_lines(["*FAIL: at-least-once*", "*committed offset*", "*replay:*"])
-    first.stderr.fnmatch_lines(["2 replicas of app*"])
+    first.stderr.fnmatch_lines(["2 instances of app*"])
     assert list(pytester.path.glob("my reports/simrun-try/test_it*/timeline.html"))
 
     rerun = re.search(r"TRIAL_REPLAY='(.*)' pytest (\S+)", first.stdout.str())

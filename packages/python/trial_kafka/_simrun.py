@@ -118,4 +118,4 @@ class Simrun:
 
     def error(self) -> TrialError:
         """Return the error of a command that has ended."""
-        return TrialError(f"{''.join(self._said)}(simrun has ended with status {self._process.returncode})")
+        return TrialError(f"{''.join(self._said)}(simrun exited with status {self._process.returncode})")

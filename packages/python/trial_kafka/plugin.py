@@ -16,7 +16,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.getgroup("trial").addoption(
         "--trial-artifacts",
         metavar="DIR",
-        help="the folder for the files of trials (default: simrun-try beside --junitxml, or in the rootdir)",
+        help="folder for Trial's reports and logs (default: simrun-try next to --junitxml, or in the rootdir)",
     )
 
 

@@ -102,11 +102,7 @@ func stepsOfEvents(list []promise.Event) []Step {
 
 // StoryOf returns the story of a broken promise.
 func StoryOf(f *promise.Failure) Story {
-	intro := f.Intro
-	if why := f.Why(); why != "" {
-		intro = append([]string{"Why: " + why}, intro...)
-	}
-	return Story{Promise: f.Promise, Headline: f.Title(), Intro: intro, Steps: stepsOfEvents(f.Events), Should: f.Should(), Facts: f.Remarks()}
+	return Story{Promise: f.Promise, Headline: f.Title(), Cause: f.Why(), Intro: f.Intro, Steps: stepsOfEvents(f.Events), Should: f.Should(), Facts: f.Remarks()}
 }
 
 // StoryOfText returns the story of a failure of which only the printed text is known.

@@ -6,7 +6,7 @@ import "trial/sim/report/timeline"
 type Doc struct {
 	Head     Head      `json:"head"`
 	Promises []Promise `json:"promises,omitempty"`
-	Unit     string    `json:"unit"` // what a row is: a situation, or a run
+	Unit     string    `json:"unit"` // what a row is: a scenario, or a run
 	Rows     []Row     `json:"rows,omitempty"`
 	// Unnamed counts the situations that the budget has cut before any run could name them.
 	Unnamed  int        `json:"unnamed,omitempty"`
@@ -54,7 +54,8 @@ const (
 
 // Row is a situation, or a run of a trial without situations.
 type Row struct {
-	Name     string `json:"name"`
+	Name     string `json:"name"`  // links and stories refer to a row by it
+	Title    string `json:"title"` // what the page displays
 	Family   string `json:"family,omitempty"`
 	State    State  `json:"state"`
 	Sentence string `json:"sentence"`
@@ -78,6 +79,7 @@ type Story struct {
 	Rows       []string        `json:"rows,omitempty"` // the names of those that have shown it
 	Promise    string          `json:"promise,omitempty"`
 	Headline   string          `json:"headline"`
+	Cause      string          `json:"cause,omitempty"`
 	Intro      []string        `json:"intro,omitempty"`
 	Steps      []Step          `json:"steps,omitempty"`
 	Should     string          `json:"should,omitempty"`

@@ -37,13 +37,13 @@ func (t *Trial) situationRows() (rows []Row, unnamed int) {
 		}
 		run.Command = cmp.Or(x.Replay, run.Command)
 		if run.Command == "" && t.Select[0] != "" {
-			run.Command = strings.TrimSpace(t.Select[0] + " " + escape.ShellLine([]string{x.Name}) + " " + t.Select[1])
+			run.Command = strings.TrimSpace(t.Select[0] + " " + escape.ShellLine([]string{service.Title(x.Name)}) + " " + t.Select[1])
 		}
 		row := t.rowOf(run)
 		if x.Outlasted != "" {
 			row.Sentence += " Note: " + x.Outlasted + "."
 		}
-		row.Family, row.Planned, row.Service, row.Fault, row.Step = string(x.Family), x.Faults, x.Service, x.Fault, x.Step
+		row.Family, row.Planned, row.Service, row.Fault, row.Step = string(x.Family), x.Faults, x.Service, service.Title(x.Fault), x.Step
 		rows = append(rows, row)
 	}
 	return rows, unnamed
@@ -52,7 +52,7 @@ func (t *Trial) situationRows() (rows []Row, unnamed int) {
 func (t *Trial) runRows() []Row { return xslices.Map(t.Runs, t.rowOf) }
 
 func (t *Trial) rowOf(run Run) Row {
-	row := Row{Name: run.Name, State: run.State, Sentence: t.sentence(run), Faults: run.Faults, Command: run.Command}
+	row := Row{Name: run.Name, Title: service.Title(run.Name), State: run.State, Sentence: t.sentence(run), Faults: run.Faults, Command: run.Command}
 	if run.State != Failed && run.State != Warned { // a lost record may wait for ever
 		row.Standstill = run.Standstill.Microseconds()
 	}
@@ -68,27 +68,27 @@ func (t *Trial) sentence(run Run) string {
 		if s := xslices.Find(t.Stories, func(s *Story) bool { return slices.Contains(s.Rows, run.Name) }); s != nil && (len(s.Rows) == 1 || run.Why == "") {
 			return s.Headline // it is that of the shrunk run
 		}
-		return cmp.Or(run.Why, "A promise was broken.")
+		return cmp.Or(run.Why, "A guarantee was violated.")
 	case Known:
 		own := xslices.Filter(t.Accepted, func(a Accepted) bool { return slices.Contains(a.Rows, run.Name) })
 		what := cmp.Or(strings.Join(xslices.Map(own, func(a Accepted) string { return a.Mistake }), "; "), run.Why)
-		return strings.TrimSuffix("It showed only what is accepted: "+what, ": ") + "."
+		return strings.TrimSuffix("Only accepted failures occurred: "+what, ": ") + "."
 	case NotReached:
-		return "It did not happen as planned, because " + run.Why + "."
+		return "The faults did not happen as planned, because " + run.Why + "."
 	case Unchecked:
-		return "No promise was checked: " + run.Why + "."
+		return "No guarantee was checked: " + run.Why + "."
 	case Cut:
-		return "The time budget ended before this situation had a result."
+		return "The time budget ran out before this scenario finished."
 	case NotRun:
-		return "The trial ended before this situation had a result."
+		return "The test ended before this scenario finished."
 	}
-	return "This trial did not select it."
+	return "This scenario was not selected."
 }
 
 func (run Run) passSentence() string {
-	text := "No promise was broken"
+	text := "No guarantee was violated"
 	if run.Checked > 0 {
-		text = "The promises held for " + phrase.Count(run.Checked, "record")
+		text = "The guarantees held for " + phrase.Count(run.Checked, "record")
 	}
 	const mostNamed = 2
 	names := xslices.Map(run.Faults[:min(len(run.Faults), mostNamed)], func(s Step) string { return "“" + s.Text + "”" })
@@ -99,7 +99,7 @@ func (run Run) passSentence() string {
 		text += " after " + phrase.List(names, "and")
 	}
 	if run.Exits > 0 {
-		text += "; a program ended by itself " + phrase.Count(run.Exits, "time")
+		text += "; a program exited on its own " + phrase.Count(run.Exits, "time")
 	}
 	return text + "."
 }

@@ -54,16 +54,16 @@ func (t Trial) Doc() *Doc {
 	t.Accepted = t.withOccurrences()
 	d := &Doc{Head: t.Head, Promises: xslices.Map(t.Account, t.promise), Stories: t.Stories, Accepted: t.Accepted, Code: t.Code}
 	if len(t.Situations) > 0 {
-		d.Unit = "situation"
+		d.Unit = "scenario"
 		d.Rows, d.Unnamed = t.situationRows()
 	} else {
 		d.Unit, d.Rows = "run", t.runRows()
 	}
 	if len(t.Runs) >= mostRuns {
-		t.Note("Left out", fmt.Sprintf("after the first %d runs, this page has only those that have not passed", mostRuns))
+		t.Note("Omitted", fmt.Sprintf("after the first %d runs, this page lists only those that did not pass", mostRuns))
 	}
 	if pairs := t.Situations.Pairs(); pairs != nil {
-		t.Note("Combinations", fmt.Sprintf("%v pairs of conditions occurred and passed", pairs))
+		t.Note("Combinations", fmt.Sprintf("%v pairs of conditions were tested together and passed", pairs))
 	}
 	if t.Map != nil {
 		d.Services = xslices.Map(t.Map.Services, serviceOf)
@@ -121,7 +121,7 @@ func (t *Trial) promise(a verdict.PromiseAccount) Promise {
 
 // breaches says where a promise was broken. The state is "" if it never was.
 func (t *Trial) breaches(a verdict.PromiseAccount) (State, string) {
-	words := "broken"
+	words := "violated"
 	if n := a.Rounds[verdict.Broken]; n > 0 {
 		words += " in " + phrase.Count(n, "round")
 	}
@@ -135,13 +135,13 @@ func (t *Trial) breaches(a verdict.PromiseAccount) (State, string) {
 	case has(Failed) || slices.ContainsFunc(t.Stories, func(s Story) bool { return !s.Warning && s.Promise == a.Promise }):
 		return Failed, words
 	case has(Warned) && has(Known):
-		return Warned, words + ", as a warning or an accepted mistake"
+		return Warned, words + ", as a warning or an accepted failure"
 	case has(Warned) || slices.ContainsFunc(t.Stories, func(s Story) bool { return s.Promise == a.Promise }):
 		return Warned, words + ", as a warning"
 	case a.Rounds[verdict.Broken] == 0:
 		return "", ""
 	case slices.ContainsFunc(t.Accepted, func(x Accepted) bool { return x.Runs > 0 }):
-		return Known, words + ", by an accepted mistake"
+		return Known, words + ", as an accepted failure"
 	}
 	return Warned, words
 }
@@ -156,5 +156,5 @@ func serviceOf(s service.Service) Service {
 	}
 	peers := xslices.Map(s.Peers, func(p service.Peer) string { return p.Name })
 	return Service{s.Name, s.Machines, slices.Concat(as("reads topic", s.Reads), as("in group", s.Groups)),
-		slices.Concat(as(writes, s.Writes), as("calls", peers), as("keeps volume", s.Volumes))}
+		slices.Concat(as(writes, s.Writes), as("calls", peers), as("uses volume", s.Volumes))}
 }

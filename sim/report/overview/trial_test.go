@@ -2,6 +2,7 @@ package overview
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -39,11 +40,11 @@ func TestEachSituationHasOneState(t *testing.T) {
 func TestEachSituationHasASentenceAndACommand(t *testing.T) {
 	d := sample().Doc()
 	for i, want := range map[int]string{
-		0: "The promises held for 9 records after “kill app-1”. again",
+		0: "The guarantees held for 9 records after “kill app-1”. again",
 		1: "lost replay",
-		2: "It showed only what is accepted: an early commit. simrun try --situations stop -- app",
-		3: "It did not happen as planned, because it calls nobody. simrun try --situations call -- app",
-		5: `This trial did not select it. simrun try --situations 'it'\''s late' -- app`,
+		2: "Only accepted failures occurred: an early commit. simrun try --situations stop -- app",
+		3: "The faults did not happen as planned, because it calls nobody. simrun try --situations call -- app",
+		5: `This scenario was not selected. simrun try --situations 'it'\''s late' -- app`,
 	} {
 		if got := d.Rows[i].Sentence + " " + d.Rows[i].Command; got != want {
 			t.Errorf("got %s, want %s", got, want)
@@ -73,5 +74,15 @@ func TestAPassOfAnotherShardHidesNoFailure(t *testing.T) {
 	sum := (*Evidence)(nil).With(failed).With(failed).With(nil).With(new(sample().Evidence))
 	if len(sum.Runs) != 1 || sum.Runs[0].State != Failed || len(sum.Stories) != 1 || len(sum.Planned) != 1 {
 		t.Errorf("%+v", sum)
+	}
+}
+
+func TestARowDisplaysTheTitleOfItsScenario(t *testing.T) {
+	const name = "app: clean stop after fetch"
+	trial := sample()
+	trial.Situations = service.Coverage{{Name: name, Fault: "clean stop", Result: service.NotTried}}
+	got := trial.Doc().Rows[0]
+	if got.Name != name || got.Title != "app: graceful shutdown after fetch" || got.Fault != "graceful shutdown" || !strings.Contains(got.Command, got.Title) {
+		t.Errorf("%+v", got)
 	}
 }

@@ -72,7 +72,7 @@ func TestTheRunStandsStillAtABreakpoint(t *testing.T) {
 	c := trytest.Must(net.Dial("tcp", address))
 	defer c.Close()
 	fmt.Fprint(c, testapp.JDWPHandshake)
-	r.await("a debugger has attached")
+	r.await("a debugger attached")
 	_, _ = io.CopyN(io.Discard, c, int64(len(testapp.JDWPHandshake)))
 	read := func() []byte {
 		_, data, err := testapp.ReadPacket(c)
@@ -92,12 +92,12 @@ func TestTheRunStandsStillAtABreakpoint(t *testing.T) {
 	r.await("app-1 has stopped")
 	later := ask(testapp.JDWPClock)
 	slept := ask(testapp.JDWPSleep)
-	r.await("a request of the debugger has waited")
+	r.await("a debugger request had to wait")
 	if (stop-start).Round(time.Second) != 5*time.Second || later != stop || (slept-stop).Round(100*time.Millisecond) != 200*time.Millisecond {
 		t.Errorf("after the start the clock has shown %v, %v and %v", stop-start, later-start, slept-start)
 	}
 	testapp.WritePacket(c, 0, 0x0b03, 0, 0, 0, 0, 0, 0, 0, 1) // resumes the thread
-	r.await("app-1 has restarted and waits for a debugger at " + address)
+	r.await("app-1 restarted and waits for a debugger at " + address)
 	fmt.Fprintln(r.keys)
 	r.await("FAIL: at-least-once")
 	r.await("the same failure has occurred with the debugger")
@@ -124,7 +124,7 @@ func TestDebuggingSaysWhatIsWrongInItsRun(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	for flags, want := range map[string]string{
-		"--debug":         "app-1 has run no JVM, Node or Python",
+		"--debug":         "app-1 ran no JVM, Node or Python",
 		"--debug,--at,1h": "the run ends at",
 	} {
 		code, output := trials.Service(t, "--out,invoices,--replicas,1,--faults,none,"+flags, "")

@@ -40,9 +40,9 @@ func TestOneVariableRepeatsTheFailureOfATest(t *testing.T) {
 	code, again := run("billing", "none", "commit-first")
 	trytest.Expect(t, code, again.Text, cli.ExitFail, "bit for bit", first.Hash)
 	code, other := run("shipping", "none", "commit-first")
-	trytest.Expect(t, code, other.Text, cli.ExitPass, "names another test")
+	trytest.Expect(t, code, other.Text, cli.ExitPass, "names a test other than")
 	code, corrected := run("billing", "none", "")
-	trytest.Expect(t, code, corrected.Text, cli.ExitPass, "INCOMPLETE", "limited the trial to one run")
+	trytest.Expect(t, code, corrected.Text, cli.ExitPass, "INCOMPLETE", "limited this test to one run")
 
 	t.Setenv("TRIAL_REPLAY", "7")
 	code, _, stderr := trials.Simrun(t, "try", "--test=billing")

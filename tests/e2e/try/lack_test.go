@@ -26,7 +26,7 @@ func TestAProgramThatTheLoadLacksIsAnErrorOfTheSetUp(t *testing.T) {
 		{"bash smoke", "until a=$(n0n 2>&1); do sleep 1; done", cli.ExitUsage, lacks},
 		{"sh smoke", "command -v n0n || exit 1", cli.ExitUsage, lacks},
 		{"bash smoke", trials.PostOrder + "echo | n0n | grep a", cli.ExitUsage, lacks},
-		{"bash smoke", "n0n\n" + trials.PostOrder, cli.ExitPass, "finds no n0n on this computer, and goes on"},
+		{"bash smoke", "n0n\n" + trials.PostOrder, cli.ExitPass, "cannot find n0n on this computer, and continues"},
 		{"bash smoke", "command -v n0n\n" + strings.Replace(trials.PostOrder, "8080", "8090", 1), cli.ExitFail, "has sent nothing"},
 	} {
 		code, output := trials.File(t, `

@@ -29,13 +29,13 @@ promises: [%s]`
 	}{
 		"an early commit":          {"90s early", least, after, 1, []string{"FAIL: at-least-once", "after commit within", "--replicas 1"}},
 		"a rare commit":            {"90s writes-at-once", once, before, 1, []string{"FAIL: once", "for its commit"}},
-		"by count or time":         {"2m counts", least, restart, 0, []string{"PASS", "for its effect"}},
+		"by count or time":         {"2m counts", least, restart, 0, []string{"PASS", "to produce its output"}},
 		"no false repetition":      {"1s", once, "--faults=none", 0, []string{"PASS", "app is tested with one replica"}},
 		"the user's replicas stay": {"1s, replicas: 2", once, "--faults=none", 1, []string{"FAIL: once"}},
 		"so do those with faults":  {"1s", once, "--faults=1s kill app-2 for 1s", 1, []string{"FAIL: once"}},
 		"the user's deadline":      {"2m, replicas: 1", least, "--within=10s", 1, []string{"10s after"}},
 		"a slow result":            {"2m, replicas: 1", "same-result", restart, 0, []string{"PASS", "topic invoices"}},
-		"beyond the limit":         {"20m, replicas: 1", least, restart, 0, []string{"INCOMPLETE", "only once in 120"}},
+		"beyond the limit":         {"20m, replicas: 1", least, restart, 0, []string{"INCOMPLETE", "only every 120"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

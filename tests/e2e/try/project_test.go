@@ -49,7 +49,7 @@ func TestTryDraftsAndRunsAProject(t *testing.T) {
 	trytest.Must(0, os.WriteFile("compose.yaml", []byte(project), 0o666))
 	try(cli.ExitUsage, "--faults=none", "no load")
 	try(0, "--init", "simulated cluster: events, topics\n", "topics: invoices, orders\n", "registry: schemas\n", "interfaces: ui\n", "of the file\nwrote trial.yaml")
-	try(cli.ExitUsage, "--init", "exists already")
+	try(cli.ExitUsage, "--init", "already exists")
 
 	draft := trytest.ReadText(t, "trial.yaml")
 	trytest.Expect(t, 0, draft, 0, `include: \[compose.yaml\]`, "billing:\n    # It reads orders.")

@@ -47,7 +47,7 @@ func TestTryFindsTheTopics(t *testing.T) {
 		code           int
 		want           []string
 	}{
-		"both":            {"--faults none", "one-topic", 0, []string{"PASS: at-least-once from orders to invoices", "shown the topics: --in orders --out invoices"}},
+		"both":            {"--faults none", "one-topic", 0, []string{"PASS: at-least-once from orders to invoices", "detected topics: --in orders --out invoices"}},
 		"in a replay":     {"--faults none --promise in-order-by-key --rate 200", "one-topic reversed", 1, []string{"replay: .*--in orders --out invoices"}},
 		"only the input":  {"--faults none --calls /charge", "one-topic call", 0, []string{"PASS: at-least-once from orders to calls"}},
 		"two inputs":      {"--faults none", "", 2, []string{`--in: the service reads orders and retries; name the topic`}},

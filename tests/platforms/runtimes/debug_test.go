@@ -120,13 +120,13 @@ func TestJdbStopsInTheFailure(t *testing.T) {
 	jdb.ask(fmt.Sprint("clear Billing:", line), "Removed")
 	jdb.ask("resume", "disconnected")
 
-	run.await("has restarted and")
+	run.await("restarted and")
 	jdb = converse(t, dir, "jdb -attach "+run.address())
 	jdb.await(`main\[1\]`)
 	jdb.ask("stop in Billing.main", "Deferring")
 	jdb.ask("run", `Breakpoint hit: .*Billing.main`)
 	fmt.Fprintln(jdb.in, "exit")
-	run.await("the debugger has detached")
+	run.await("the debugger detached")
 	run.failsAgain("not in invoices")
 }
 
@@ -142,8 +142,8 @@ func TestNodeInspectStopsInTheFailure(t *testing.T) {
 	node.ask("exec String(message.key)", `'rec-\d+'\s+debug> `)
 	node.ask(fmt.Sprintf("cb('payments.mjs', %d)", line), "debug> ")
 	fmt.Fprintln(node.in, "cont")
-	run.await("has restarted and waits")
-	run.ask("", "the run goes on")
+	run.await("restarted and waits")
+	run.ask("", "the run resumes")
 	run.failsAgain("no effect")
 }
 
@@ -241,7 +241,7 @@ func TestDebugpyStopsInTheFailure(t *testing.T) {
 				dap.stoppedAt(file, next)
 			}
 			conn.Close() // as a debugger that crashes
-			run.await("the debugger has detached")
+			run.await("the debugger detached")
 			run.await(c.end)
 		})
 	}

@@ -86,7 +86,7 @@ func TestAnotherModuleTriesItsService(t *testing.T) {
 	expect("go test -artifacts -run TestIncomplete && find _artifacts -type f", 0, "_artifacts/.*/situations.html")
 	expect("go test -run TestValue", 0, "fail lost app app-1 orders true\npass at-least-once.* true")
 	expect("go test -run TestIncomplete", 0, "warning: TestIncomplete is INCOMPLETE")
-	expect("go test -run 'TestWrong|TestNoMain|TestElsewhere'", 1, "no kind of faults.*not one main package.*no database")
+	expect("go test -run 'TestWrong|TestNoMain|TestElsewhere'", 1, "unknown fault kind.*not one main package.*no database")
 	expect(`ls -l --full-time "$TRIAL_CACHE"/go/* >before && go test -cover -run TestIncomplete && ls -l --full-time "$TRIAL_CACHE"/go/* | diff before -`, 0, "")
 	expect("go test -run TestLong -timeout 15s", 1, "-timeout 30m.*INTERRUPTED")
 	expect("go test -run TestIncomplete . && echo mistake >>billing/main.go && go test -run TestIncomplete .", 1, "^ok.*syntax error")

@@ -26,7 +26,7 @@ type protocol interface {
 // The limits of a message, and of its header.
 const longestMessage, longestHeader = 1 << 30, 64 << 10
 
-var errProtocol = errors.New("the bytes are no message of the protocol")
+var errProtocol = errors.New("the data is not a valid protocol message")
 
 // headerLength returns the length of a header as HTTP and DAP have it, or 0 if it is not complete.
 func headerLength(b []byte) (int, error) {

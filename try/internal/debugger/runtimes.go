@@ -67,7 +67,7 @@ var runtimes = []*runtime{{
 	},
 	read: newInspector, release: releaseNode,
 }, {
-	programs: regexp.MustCompile(`^(python|pypy)[\d.]*[a-z]?$`), protocol: "debugpy", port: 5678, attach: "VS Code, or another client of DAP", hasPaths: true,
+	programs: regexp.MustCompile(`^(python|pypy)[\d.]*[a-z]?$`), protocol: "debugpy", port: 5678, attach: "VS Code, or another DAP client", hasPaths: true,
 	own: regexp.MustCompile(`\x00debugpy\x00`),
 	missing: "Install debugpy in the environment or the image of the service (pip install debugpy). " +
 		"Python must also read the variable PYTHONPATH, so leave out -E, -I and -S",
@@ -153,7 +153,7 @@ func (f Finder) Prepare(m *program.Machine, c *supervisor.Command) {
 func (f Finder) Target(machine string) (Target, error) {
 	t, found := f[machine]
 	if !found {
-		return t, input.Errorf("--debug: %s has run no JVM, Node or Python, and only these can be debugged; --on chooses another machine", machine)
+		return t, input.Errorf("--debug: %s ran no JVM, Node or Python process, and only these can be debugged; --on chooses another machine", machine)
 	} else if t.runtime.own.MatchString(t.options) {
 		return t, input.Errorf("--debug: %s starts %s itself; leave out that option, because Trial adds its own", machine, t.runtime.protocol)
 	}

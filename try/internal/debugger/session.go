@@ -122,7 +122,7 @@ func (s *Session) opened(x supervisor.Socket) {
 	isAgent, p := x.Accept != nil && x.Addr.Addr() == agentHost, &process{Socket: x, suspended: s.suspends}
 	switch {
 	case !isAgent && s.target.is(x) && x.Accept == nil && len(s.known) == 0:
-		s.err = input.Errorf("--debug: %s has not started in %s on %s. %s", s.target.runtime.protocol, path.Base(x.Program), s.target.Machine, s.target.runtime.missing)
+		s.err = input.Errorf("--debug: %s did not start in %s on %s. %s", s.target.runtime.protocol, path.Base(x.Program), s.target.Machine, s.target.runtime.missing)
 	case !isAgent || s.known[x.PID]:
 	case s.target.is(x) && (s.process == nil || s.process.Ended()):
 		s.forgetEnded()
@@ -185,7 +185,7 @@ func (s *Session) passOn() (passed bool) {
 		passed = l.passOn() || passed
 		if l.ready && !l.closed && s.process != nil && !s.process.ready {
 			s.process.ready, s.process.suspended, s.attached = true, false, true
-			s.say("a debugger has attached to %s", s.target.Machine)
+			s.say("a debugger attached to %s", s.target.Machine)
 		}
 	}
 	s.stirred = s.stirred || passed
@@ -236,7 +236,7 @@ func (s *Session) runAlone(stands func() bool) {
 // tidy removes the connections and the process that have ended, and releases the processes that wait in vain.
 func (s *Session) tidy() {
 	if slices.ContainsFunc(s.links, func(l *link) bool { return l.detached }) {
-		s.leave("the debugger has detached")
+		s.leave("the debugger detached")
 	}
 	for _, l := range slices.Clone(s.links) {
 		if l.closed || l.gone && l.protocol == nil {
@@ -257,7 +257,7 @@ func (s *Session) tidy() {
 func (s *Session) forgetEnded() {
 	if p := s.process; p != nil && p.Ended() {
 		if p.ready && !s.left {
-			s.say("%s has ended at %s", s.target.Machine, s.now())
+			s.say("%s exited at %s", s.target.Machine, s.now())
 		}
 		s.process = nil
 	}
@@ -290,7 +290,7 @@ func (s *Session) leave(why string) {
 	if !s.left {
 		s.left = true
 		_ = s.port.Close()
-		s.say("%s, so the run goes on from %s", why, s.now())
+		s.say("%s, so the run resumes from %s", why, s.now())
 	}
 }
 
@@ -309,15 +309,15 @@ func (s *Session) invite() {
 	s.process.asked, s.stirred = time.Now(), true
 	s.waits++
 	r, address := s.target.runtime, s.port.Addr().String()
-	text := fmt.Sprintf("%s %swaits for a debugger at %s (%s), and the run stands still at %s\n  attach %s",
-		s.target.Machine, choose(s.waits > 1, "has restarted and ", ""), address, r.protocol, s.now(), strings.ReplaceAll(r.attach, "ADDRESS", address))
+	text := fmt.Sprintf("%s %swaits for a debugger at %s (%s), and the run is paused at %s\n  attach %s",
+		s.target.Machine, choose(s.waits > 1, "restarted and ", ""), address, r.protocol, s.now(), strings.ReplaceAll(r.attach, "ADDRESS", address))
 	if s.folder != "" {
 		text += "\n  the program runs in " + s.folder + " of its image: map that folder to your sources (remoteRoot)"
 	}
 	if s.Typed {
-		text += "\n  press Enter to go on without a debugger"
+		text += "\n  press Enter to continue without a debugger"
 	} else if s.waits > 1 {
-		text += "\n  without a debugger, the run goes on in a minute"
+		text += "\n  without a debugger, the run resumes in a minute"
 	}
 	s.Say(text)
 }
@@ -350,11 +350,11 @@ func (s *Session) deliver() {
 		case message != nil && l.agent != nil:
 			l.agent.Data(message)
 		case err != nil:
-			s.say("a client of the port does not speak the protocol of %s, so its connection is closed", s.target.runtime.protocol)
+			s.say("a client on the debug port does not speak the protocol of %s, so its connection is closed", s.target.runtime.protocol)
 			fallthrough
 		case message != nil || l.gone:
 			if l.ready && !l.ending {
-				s.leave("the debugger has detached")
+				s.leave("the debugger detached")
 			}
 			s.drop(l)
 		default:
@@ -379,12 +379,12 @@ func (s *Session) lends() bool {
 	case waits && lent < longestLoan:
 		return true
 	case waits:
-		s.say("a request of the debugger still waits after %v of virtual time; the run stands still again, at %s", longestLoan, s.now())
+		s.say("a debugger request is still pending after %v of virtual time; the run is paused again, at %s", longestLoan, s.now())
 		for _, l := range s.links {
 			clear(l.pending)
 		}
 	case lent >= time.Millisecond:
-		s.say("a request of the debugger has waited, so the run has gone on to %s", s.now())
+		s.say("a debugger request had to wait, so the run advanced to %s", s.now())
 	}
 	s.loan, s.noticed = 0, s.machine.Now()
 	return false
@@ -404,7 +404,7 @@ func (s *Session) await() {
 		s.take(a)
 	case <-notice:
 		s.noticed = s.machine.Now()
-		s.say("%s has stopped, and the run stands still at %s", s.target.Machine, s.now())
+		s.say("%s stopped, and the run is paused at %s", s.target.Machine, s.now())
 	case <-limit:
 		s.giveUp()
 	case _, isLine := <-s.Lines:
@@ -422,5 +422,5 @@ func (s *Session) giveUp() {
 	for _, l := range slices.Clone(s.links) {
 		s.drop(l)
 	}
-	s.leave("no debugger has attached")
+	s.leave("no debugger attached")
 }

@@ -39,7 +39,7 @@ func (s *Schema) readAvro() error {
 		_, err = avro.Parse(s.text)
 	}
 	if err != nil {
-		return fmt.Errorf("it is no Avro schema: %w", err)
+		return fmt.Errorf("it is not an Avro schema: %w", err)
 	}
 	raw, err := parseJSON(s.text)
 	p := avroParser{named: map[string]*avroType{}, err: err}

@@ -75,12 +75,12 @@ func TestWrongTemplates(t *testing.T) {
 
 func TestWrongSchemas(t *testing.T) {
 	for name, c := range map[string][2]string{
-		"endless.avsc": {`{"type":"record","name":"A","fields":[{"name":"a","type":"A"}]}`, "no end"},
-		"text.avsc":    {"order", "no Avro schema"},
+		"endless.avsc": {`{"type":"record","name":"A","fields":[{"name":"a","type":"A"}]}`, "recurses forever"},
+		"text.avsc":    {"order", "not an Avro schema"},
 		"deep.json":    {strings.Repeat(`{"items":`, 9000) + "{}" + strings.Repeat("}", 9000), "500 levels"},
 		"number.json":  {`{"minimum":1e900000}`, "1e900000"},
 		"refers.json":  {`{"$ref":"other.json"}`, "must be one file"},
-		"lacks.proto":  {`syntax = "proto3"; import "no/such.proto";`, "neither beside"},
+		"lacks.proto":  {`syntax = "proto3"; import "no/such.proto";`, "no/such.proto is neither in"},
 	} {
 		file := filepath.Join(t.TempDir(), name)
 		err := os.WriteFile(file, []byte(c[0]), 0o666)

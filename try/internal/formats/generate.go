@@ -47,7 +47,7 @@ type generator struct {
 const fullDepth, mostDepth, mostValues, mostBytes = 4, 100, 1_000_000, 16 << 20
 
 var (
-	errEndless  = errors.New("the record is nested too deeply, or its schema has no end; a type that contains itself needs an alternative, such as null")
+	errEndless  = errors.New("the record is nested too deeply, or its schema recurses forever; a type that contains itself needs an alternative, such as null")
 	errTooLarge = errors.New("a record would have more than a million values or 16 MiB")
 )
 

@@ -25,7 +25,7 @@ func (oneFile) Load(string) (any, error) {
 func (s *Schema) readJSON() error {
 	const location = "file:///schema.json"
 	if err := checkJSON(s.text); err != nil {
-		return fmt.Errorf("it is no JSON: %w", err)
+		return fmt.Errorf("it is not JSON: %w", err)
 	}
 	raw, _ := parseJSON(s.text)
 	c := jsonschema.NewCompiler()

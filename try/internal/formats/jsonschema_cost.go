@@ -8,7 +8,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
 
-var errCostly = errors.New("its references apply more than a million schemas to one record, or have no end")
+var errCostly = errors.New("its references apply more than a million schemas to one record, or recurse forever")
 
 // validate validates a value, unless that takes too long. The library applies a schema again for each reference to it, so
 // forty lines of oneOf can take years.

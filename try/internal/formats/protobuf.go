@@ -65,7 +65,7 @@ func findAbove(dir, name string) (string, error) {
 	case !errors.Is(err, os.ErrNotExist):
 		return text, err
 	case filepath.Dir(dir) == dir:
-		return "", fmt.Errorf("the import %s is neither beside the schema nor in a directory above it", name)
+		return "", fmt.Errorf("the import %s is neither in the schema's directory nor in a parent directory", name)
 	}
 	return findAbove(filepath.Dir(dir), name)
 }

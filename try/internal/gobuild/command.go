@@ -51,7 +51,7 @@ func ofGoRun(dir string, words []string) (*Package, []string, error) {
 		return nil, nil, errors.New("go run needs a package, as in: go run ./cmd/billing")
 	}
 	if first := words[0]; strings.Contains(first, "@") && !strings.HasPrefix(first, ".") && !filepath.IsAbs(first) {
-		return nil, nil, fmt.Errorf("%s is no package of your module; build it with go install, and name the result", first)
+		return nil, nil, fmt.Errorf("%s is not a package of your module; build it with go install, and name the result", first)
 	}
 	n := 1
 	for isGoFile(words[0]) && n < len(words) && isGoFile(words[n]) {

@@ -136,13 +136,13 @@ func (t *Traffic) startQueued(c *commander) {
 		},
 		Exited: func(status supervisor.Status) {
 			x.status = status
-			t.endExecution(c, x, !status.OK(), fmt.Sprint("has ended with ", status))
+			t.endExecution(c, x, !status.OK(), fmt.Sprint("ended with ", status))
 		},
 	})
 	c.targets = nil
 	t.w.At(t.w.Now()+c.timeout(), func() {
 		x.expired = x.result == unitPending
-		t.endExecution(c, x, true, fmt.Sprint("has not ended within ", c.timeout()))
+		t.endExecution(c, x, true, fmt.Sprint("did not exit within ", c.timeout()))
 	})
 }
 

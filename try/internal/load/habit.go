@@ -66,7 +66,7 @@ func (h Habit) resultOf(x *execution, realTime bool) unitResult {
 
 // Study tries each command, and returns their habits by load.
 func (t *Traffic) Study() map[int]Habit {
-	t.w.Enter("the load command is tried")
+	t.w.Enter("testing the load command")
 	habits := map[int]Habit{}
 	for _, c := range t.commanders {
 		habits[c.load] = t.habitOf(c)
@@ -223,7 +223,7 @@ func (t *Traffic) AwaitsSingle() bool {
 func (c *commander) notes() []string {
 	notes := []string{c.Moved(), c.aboutHabit()}
 	if programs := c.habit.Lack.Programs; len(programs) > 0 {
-		notes = append(notes, c.Lacks(programs)+", and goes on without that")
+		notes = append(notes, c.Lacks(programs)+", and continues without it")
 	}
 	return xslices.Filter(notes, func(text string) bool { return text != "" })
 }
@@ -232,9 +232,9 @@ func (c *commander) notes() []string {
 func (c *commander) aboutHabit() string {
 	switch {
 	case c.habit.Single && c.Repeat != spec.Never:
-		return "the load command runs only once in each run, because a second execution failed or caused nothing new. It meets more faults with new ids, such as $TRIAL_ID"
+		return "the load command runs only once per run, because a second execution failed or changed nothing. To test it under more faults, use fresh ids such as $TRIAL_ID"
 	case c.habit.alone && c.habit.Known:
-		return "the executions of the load command follow one another, because they failed side by side"
+		return "the load command runs sequentially, because concurrent executions failed"
 	}
 	return ""
 }

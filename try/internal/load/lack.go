@@ -22,7 +22,7 @@ func (t *Traffic) endFutile(c *commander) {
 		return
 	}
 	if x := c.running[0]; len(x.lookups.Missing(futileAttempts)) > 0 && !x.hasDialled {
-		t.endExecution(c, x, true, "lacks a program")
+		t.endExecution(c, x, true, "cannot find a program")
 	}
 }
 

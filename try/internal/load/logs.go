@@ -21,7 +21,7 @@ func (t *Traffic) administer(in *rounds.Injection, allows func(*spec.Load) bool,
 		for _, asked := range change(admin, topic) {
 			t.w.At(t.w.Now()+2*time.Second, func() {
 				if !asked.OK() {
-					in.Explain("the brokers have not confirmed %q after two seconds", asked.What)
+					in.Explain("the brokers did not confirm %q within two seconds", asked.What)
 				}
 			})
 		}

@@ -194,7 +194,7 @@ func (s *sequence) objection(resp world.Response) error {
 	}
 	for _, p := range s.step().Until {
 		if got, want := p.From(resp.Header, resp.Body), s.fill(p.Text, asItIs); got == "" || got != want && spec.PartOf(got).Text != want {
-			return fmt.Errorf("%s has not become %s", cmp.Or(p.Field, p.Header, "the body"), p.Text)
+			return fmt.Errorf("%s did not become %s", cmp.Or(p.Field, p.Header, "the body"), p.Text)
 		}
 	}
 	return nil
@@ -291,5 +291,5 @@ func (s *sequence) sendSQL(step *spec.Load) {
 		ended = true
 	}
 	m.TryExec(store.Statement(step.Database, sql), end)
-	t.w.At(t.w.Now()+world.LongestQuery, func() { end(nil, fmt.Errorf("the statement has not ended within %v", world.LongestQuery)) })
+	t.w.At(t.w.Now()+world.LongestQuery, func() { end(nil, fmt.Errorf("the statement did not finish within %v", world.LongestQuery)) })
 }

@@ -140,7 +140,7 @@ func (t *Traffic) SendRemainder(check func()) bool {
 			break
 		}
 		t.inRemainder, sent, span = true, true, min(span, RoundLoad)
-		t.w.Enter(fmt.Sprintf("the rest of the load, %s so far", phrase.Count(t.Sent, "record")))
+		t.w.Enter(fmt.Sprintf("sending the rest of the workload, %s so far", phrase.Count(t.Sent, "record")))
 		t.SendLoad(t.w.Now()+span, left)
 		t.w.Sleep(span)
 		check()

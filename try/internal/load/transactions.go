@@ -75,7 +75,7 @@ func (t *Traffic) beginTransactions(in *rounds.Injection) {
 	}
 	t.w.At(t.w.Now()+max(time.Duration(in.For), firstTransaction), func() {
 		if !x.ready {
-			in.Explain("the brokers have not let the load begin a transaction")
+			in.Explain("the workload's producer could not begin a transaction")
 		}
 	})
 	if !x.ticking {

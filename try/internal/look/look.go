@@ -57,14 +57,14 @@ func (q *Question) Machines(s *spec.Spec) (machines []string, err error) {
 		} else if slices.Contains(all, name) {
 			machines = append(machines, name)
 		} else {
-			return nil, input.Errorf("--on %s: commands run on the machines of services, which are %s", name, phrase.List(all, "and"))
+			return nil, input.Errorf("--on %s: commands run on the services' machines, which are %s", name, phrase.List(all, "and"))
 		}
 	}
 	if len(q.On) == 0 {
 		machines = all
 	}
 	if q.Command == "" && (len(machines) > 1 || len(q.At) > 1) {
-		return nil, input.Errorf("--shell opens at one moment on one machine, as in --at %v --on %s; --exec takes several", q.At[0], machines[0])
+		return nil, input.Errorf("--shell opens at one point in time on one machine, as in --at %v --on %s; --exec takes several", q.At[0], machines[0])
 	}
 	return machines, s.CheckPlaceholders("--exec", q.Command)
 }
@@ -77,7 +77,7 @@ func (q *Question) Ask(w *world.World, at Moment, machines, notes []string) (sta
 		when = promise.When(w.Now())
 	}
 	answers := xslices.Map(machines, func(name string) *Answer { return &Answer{At: when, Machine: name, State: stateOf(w, name)} })
-	w.Enter("the command runs")
+	w.Enter("running the command")
 	w.Programs.Freeze()
 	for _, x := range answers {
 		if w.Ctx.Err() != nil {
@@ -116,10 +116,10 @@ func (q *Question) visit(w *world.World, x *Answer, out *redactedOutput) int {
 	}
 	v := program.Visit{Args: w.Spec.Expand(m, []string{shell, "-c", q.Command}), Output: out.write, Limit: q.Limit, Typed: q.Prompt}
 	v.Expired = func() {
-		note("the command was killed after %v (--exec-timeout). It may have waited for a program that stands still", q.Limit)
+		note("the command was killed after %v (--exec-timeout). It may have waited for a paused program", q.Limit)
 	}
 	v.Unblocked = func(machines []string) {
-		note("the command has got no response, so the threads that were at work on %s have continued", phrase.List(machines, "and"))
+		note("the command got no response, so Trial resumed the busy threads on %s", phrase.List(machines, "and"))
 	}
 	if q.Command == "" {
 		v.Args = []string{shell}

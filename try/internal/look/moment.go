@@ -27,7 +27,7 @@ func ParseMoment(text string) (Moment, error) {
 	d, err := time.ParseDuration(text)
 	switch {
 	case err != nil || d < 0 || d > time.Duration(End)-time.Second:
-		return 0, fmt.Errorf("%q is no moment; write a time of the report such as 12.345s, or %s", text, endWord)
+		return 0, fmt.Errorf("%q is not a point in time; write a timestamp from the report, such as 12.345s, or %s", text, endWord)
 	case d%time.Millisecond == 0:
 		d += time.Millisecond - 1
 	}

@@ -45,9 +45,9 @@ func IsFolder(context string) bool { return !remoteContext.MatchString(context) 
 func (s *Store) Build(ctx context.Context, b Build, title, tag string, outputs []string) (*Image, error) {
 	i := slices.IndexFunc(s.engines, func(e engine) bool { return e.works(ctx) })
 	if i < 0 && tag != "" {
-		fmt.Fprintf(s.Progress, "no container engine can build %s, so it runs %s\n", title, tag)
+		fmt.Fprintf(s.Progress, "no container engine can build %s, so Trial runs %s\n", title, tag)
 		if s.Engine != noEngine {
-			s.doubt("build of "+title, "%s was not built, and %s may have other code", title, tag)
+			s.doubt("build of "+title, "%s was not built, and %s may contain different code", title, tag)
 		}
 		return s.Get(ctx, tag, "")
 	} else if i < 0 {
@@ -64,7 +64,7 @@ func (s *Store) Build(ctx context.Context, b Build, title, tag string, outputs [
 	}
 	id, has := e.find(ctx, tag)
 	if !has {
-		return nil, fmt.Errorf("%s has built %s, but does not have it; choose a builder that loads its images", e.name, tag)
+		return nil, fmt.Errorf("%s built %s, but did not store the image; choose a builder that loads its images", e.name, tag)
 	}
 	im, err := s.fromEngine(ctx, e, title, id)
 	for _, name := range append([]string{tag}, b.more().Tags...) {
@@ -123,7 +123,7 @@ func (x *builder) make(ctx context.Context, b Build, tag string) error {
 // addSteps appends a build after those that it needs.
 func (x *builder) addSteps(steps []step, b Build, tag string) (_ []step, err error) {
 	if info, err := os.Stat(b.Context); IsFolder(b.Context) && (err != nil || !info.IsDir()) {
-		return nil, fmt.Errorf("the context %s of its build is no directory", b.Context)
+		return nil, fmt.Errorf("the context %s of its build is not a directory", b.Context)
 	}
 	for _, name := range slices.Sorted(maps.Keys(b.more().Services)) {
 		base := *b.More.Services[name]

@@ -57,7 +57,7 @@ func FindEngine(ctx context.Context, choice, image string, pull bool) (string, e
 	if err != nil {
 		return "", err
 	} else if strings.HasPrefix(image, "-") {
-		return "", fmt.Errorf("%q is no name of an image", image)
+		return "", fmt.Errorf("%q is not an image name", image)
 	}
 	var reasons []string
 	for _, e := range chosen {

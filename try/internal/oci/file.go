@@ -50,7 +50,7 @@ func (s *Store) fromFile(f File, title, key string) (*Image, error) {
 
 func openRegular(name string) (*os.File, error) {
 	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() {
-		return nil, fmt.Errorf("%s is no regular file; save the archive in one", name)
+		return nil, fmt.Errorf("%s is not a regular file; save the archive in one", name)
 	}
 	return os.Open(name)
 }
@@ -155,7 +155,7 @@ func mayRun(d v1.Descriptor) bool { return d.Platform == nil || d.Platform.Satis
 func (files saved) resolve(d v1.Descriptor, seen map[v1.Hash]bool) (source, error) {
 	const mostManifests = 100
 	if seen[d.Digest] || len(seen) == mostManifests {
-		return source{}, errors.New("it is damaged: its indexes do not end")
+		return source{}, errors.New("it is damaged: its indexes are nested endlessly")
 	}
 	seen[d.Digest] = true
 	var m struct {

@@ -117,7 +117,7 @@ func TestBadImagesAreRefused(t *testing.T) {
 	changed[512]++
 	for want, im := range map[string]v1.Image{
 		"leads out of the image":          imageOf(tarOf("a/../../b=1")),
-		"no file of the image":            imageOf(tarOf("a=>../../b")),
+		"not a file in the image":            imageOf(tarOf("a=>../../b")),
 		"is in no directory":              imageOf(tarOf("loop->loop", "loop/a=1")),
 		"damaged: unexpected EOF":         imageOf(tarOf("a=12345")[:514]),
 		"content has the digest":          forged,
@@ -190,7 +190,7 @@ func TestARegistryWithCredentials(t *testing.T) {
 	_, err = s.Get(t.Context(), "db:2", "")
 	expectError(t, err, "does not have it")
 	_, err = s.Get(t.Context(), "--help", "")
-	expectError(t, err, "no name of an image")
+	expectError(t, err, "not an image name")
 
 	digest := ok(s.Get(t.Context(), "db:1", "")).Digest
 	push("2")

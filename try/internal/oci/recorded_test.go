@@ -117,7 +117,7 @@ func TestOnlyTheSameImageReplacesTheCopyOfAnEngine(t *testing.T) {
 	s.Pull = ""
 	_, err := s.Get(t.Context(), "plain:1", "")
 	expectError(t, err, "no space left")
-	expectError(t, err, "has another one with this name")
+	expectError(t, err, "has a different image with this name")
 
 	index := ok(layout.ImageIndexFromPath(writeFiles(t.TempDir(), recordedFiles(t, "plain"))))
 	ok(0, remote.Write(tag, ok(index.Image(ok(index.IndexManifest()).Manifests[0].Digest))))
@@ -157,7 +157,7 @@ func TestAStoppedEngineMayHaveANewerImage(t *testing.T) {
 	ok(s.Get(t.Context(), "db:1", ""))
 	ok(s.Get(t.Context(), "plain:1", ""))
 	ok(s.Build(t.Context(), Build{Context: dir}, "app", "db:1", nil))
-	if len(s.Doubts) != 2 || !strings.Contains(s.Doubts[0].Text, "may have another plain:1") || !strings.Contains(s.Doubts[1].Text, "app was not built") {
+	if len(s.Doubts) != 2 || !strings.Contains(s.Doubts[0].Text, "may have a different plain:1") || !strings.Contains(s.Doubts[1].Text, "app was not built") {
 		t.Errorf("%q", s.Doubts)
 	}
 }

@@ -15,13 +15,13 @@ import (
 func (s *Store) locate(reference string) (name.Reference, error) {
 	ref, err := name.ParseReference(reference)
 	if err != nil || reference[0] == '-' {
-		return nil, errors.New("that is no name of an image; write one such as postgres:17, oci:DIR or docker-archive:FILE")
+		return nil, errors.New("that is not an image name; write one such as postgres:17, oci:DIR or docker-archive:FILE")
 	} else if s.Mirror == "" {
 		return ref, nil
 	}
 	repository, err := name.NewRepository(s.Mirror+"/"+ref.Context().RepositoryStr(), name.StrictValidation)
 	if err != nil {
-		return nil, fmt.Errorf("the mirror %q is no registry; write HOST:PORT or HOST/PATH", s.Mirror)
+		return nil, fmt.Errorf("the mirror %q is not a registry; write HOST:PORT or HOST/PATH", s.Mirror)
 	} else if _, pinned := ref.(name.Digest); pinned {
 		return repository.Digest(ref.Identifier()), nil
 	}
@@ -35,7 +35,7 @@ func describe(ctx context.Context, ref name.Reference) (*remote.Descriptor, erro
 	if refusal, ok := errors.AsType[*transport.Error](err); ok {
 		switch refusal.StatusCode {
 		case http.StatusUnauthorized, http.StatusForbidden:
-			return nil, fmt.Errorf("%s refuses it; check its name, or log in with: docker login %[1]s", registry)
+			return nil, fmt.Errorf("%s denied access; check its name, or log in with: docker login %[1]s", registry)
 		case http.StatusNotFound:
 			return nil, fmt.Errorf("%s does not have it; check its name and tag", registry)
 		}
@@ -74,7 +74,7 @@ func (s *Store) pull(ctx context.Context, title string, ref name.Reference, want
 	if err != nil {
 		return nil, err
 	} else if want != nil && !want.matches(id.String(), found.Digest.String()) {
-		return nil, fmt.Errorf("%s has another one with this name", registry)
+		return nil, fmt.Errorf("%s has a different image with this name", registry)
 	}
 	return s.add(im, title, ref.Name(), found.Digest.String())
 }

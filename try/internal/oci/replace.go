@@ -98,7 +98,7 @@ func (s *Store) doubtStopped(ctx context.Context, passed []engine, reference str
 		case e.works(ctx):
 			_ = os.Remove(s.lastSeenPath(e, reference))
 		default:
-			s.doubt("lookup of the image "+reference, "%s does not respond, and may have another %s than the one that ran", e.name, reference)
+			s.doubt("lookup of the image "+reference, "%s does not respond, and may have a different %s from the one that ran", e.name, reference)
 		}
 	}
 }

@@ -46,7 +46,7 @@ func (im *Image) put(e entry) error {
 	if e.HardLink != "" {
 		f = im.exactly(e.HardLink)
 		if f == nil || f.Entries != nil {
-			return fmt.Errorf("it is damaged: %q is a link to %q, which is no file of the image", e.Path, e.HardLink)
+			return fmt.Errorf("it is damaged: %q is a link to %q, which is not a file in the image", e.Path, e.HardLink)
 		}
 	}
 	if e.Path == "/" || f.Mode&kindBits == 0 {

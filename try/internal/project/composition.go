@@ -165,7 +165,7 @@ func (s *Service) addNodeTo(x *strimzi.Composition, n node) error {
 	zooKeeper := n.zooKeeper || n.ZooKeeper
 	for _, other := range x.Services {
 		if zooKeeper != x.ZooKeeper {
-			return fmt.Errorf("of it and %s, one is for ZooKeeper and one for KRaft; the file must have one cluster", other.Name)
+			return fmt.Errorf("it and %s differ: one uses ZooKeeper and the other KRaft; the file must have one cluster", other.Name)
 		} else if separate(quorumOf(node.Configs), quorumOf(other.Configs)) {
 			return fmt.Errorf("it and %s connect to different servers for their metadata; the file must have one cluster", other.Name)
 		}

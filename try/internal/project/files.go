@@ -104,7 +104,7 @@ func (dir endlessFiles) Accept(path string) bool {
 
 // Load implements loader.ResourceLoader.
 func (endlessFiles) Load(_ context.Context, path string) (string, error) {
-	return "", fmt.Errorf("%s is no Compose file, which is a regular file of at most 16 MiB", path)
+	return "", fmt.Errorf("%s cannot be a Compose file: it must be a regular file of at most 16 MiB", path)
 }
 
 // Dir implements loader.ResourceLoader.

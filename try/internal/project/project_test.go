@@ -112,7 +112,7 @@ services:
 	want := []string{
 		"app:2[api api.example app back shop] map[8000:80] map[A: B:b TAG:2]", "[inner] [9094]",
 		"replaced by the simulated cluster: kafka", "with the configs: auto.create.topics.enable=false", "without: log.segment.bytes=1000 (not valid in Kafka 4), ssl.key.password",
-		"left out as you ask: web", "left out by their profiles: debug", "not simulated: deploy.resources.limits.cpus (app), privileged (app)",
+		"left out by leave_out: web", "left out by their profiles: debug", "not simulated: deploy.resources.limits.cpus (app), privileged (app)",
 		"variables that are not set: UNSET",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

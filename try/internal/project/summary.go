@@ -35,7 +35,7 @@ func (p *Project) Summary() []Line {
 		{"replaced by Trial's schema registry", names(Registry)},
 		{"left out as user interfaces", names(Interface)},
 		{"left out as telemetry", names(Telemetry)},
-		{"left out as you ask", names(Unwanted)},
+		{"left out by leave_out", names(Unwanted)},
 		{"left out by their profiles", p.model.DisabledServiceNames()},
 		{"not simulated", p.notSimulated()},
 		{"variables that are not set", p.Unset},
@@ -64,7 +64,7 @@ func (p *Project) notSimulated() (list []string) {
 		list = append(list, key+" ("+strings.Join(services[key], ", ")+")")
 	}
 	if len(p.model.Networks) > 1 {
-		list = append(list, "the separation of networks")
+		list = append(list, "network isolation")
 	}
 	return list
 }
@@ -124,7 +124,7 @@ func (p *Project) unreadValues(s *Service) (list []string) {
 		declared := p.model.Volumes[v.Source]
 		add(isSocket(v.Source), "mounted sockets")
 		add(!slices.Contains([]string{types.VolumeTypeBind, types.VolumeTypeVolume, types.VolumeTypeTmpfs}, v.Type), "volumes of the type "+v.Type)
-		add(v.ReadOnly && !isSocket(v.Source), "the refusal of writes to read-only volumes")
+		add(v.ReadOnly && !isSocket(v.Source), "write protection of read-only volumes")
 		add(v.Volume != nil && v.Volume.NoCopy, "volume.nocopy")
 		add(v.Volume != nil && v.Volume.Subpath != "", "volume.subpath")
 		add(bool(declared.External) || len(declared.DriverOpts) > 0 || cmp.Or(declared.Driver, "local") != "local", "the content of the volume "+v.Source)

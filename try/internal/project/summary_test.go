@@ -14,7 +14,7 @@ func TestWhatIsAcceptedIsSimulatedOrNamed(t *testing.T) {
 		"volumes: [{type: tmpfs, target: /a, tmpfs: {size: 1m}}]":                               "the option size of tmpfs (x)",
 		"volumes: [{type: image, source: i, target: /a}]":                                       "volumes of the type image (x)",
 		"volumes: [{type: volume, source: v, target: /a, volume: {nocopy: true, subpath: b}}]":  "volume.nocopy (x), volume.subpath (x)",
-		"volumes: ['./a:/a:ro']":                                                                "the refusal of writes to read-only volumes (x)",
+		"volumes: ['./a:/a:ro']":                                                                "write protection of read-only volumes (x)",
 		"volumes: ['filled:/a']":                                                                "the content of the volume filled (x)",
 		"pull_policy: always, domainname: d, deploy: {mode: global}":                            "deploy.mode (x), domainname (x), pull_policy (x)",
 		"extra_hosts: ['host.docker.internal:192.0.2.1']":                                       "extra_hosts (x)",

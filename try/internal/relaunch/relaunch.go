@@ -80,7 +80,7 @@ func (l Launch) Run(ctx context.Context, stdin io.Reader, stdout, stderr io.Writ
 	const ofEngine, killed = 125, 137
 	switch status = cmd.ProcessState.ExitCode(); status {
 	case -1, ofEngine:
-		return 0, fmt.Errorf("%s has not run the image %s: %w", l.Engine, l.Image, err)
+		return 0, fmt.Errorf("%s could not run the image %s: %w", l.Engine, l.Image, err)
 	case killed:
 		return 0, fmt.Errorf("the container was killed; give the virtual machine of %s more memory, or try fewer --jobs", l.Engine)
 	}

@@ -59,7 +59,7 @@ func TestTheStatusIsThatOfSimrun(t *testing.T) {
 	for script, want := range map[string]string{
 		"exit 1":                            "1 <nil>",
 		"echo started; read line; exit 130": "130 <nil>",
-		"exit 125":                          "has not run the image",
+		"exit 125":                          "could not run the image",
 		"exit 137":                          "more memory",
 	} {
 		ctx, cancel := context.WithCancel(t.Context())

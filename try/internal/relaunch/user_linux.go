@@ -71,7 +71,7 @@ func CheckNotOfRoot(paths ...string) error {
 	const write = 2
 	for _, name := range paths {
 		if ownerOf(name) == 0 && syscall.Access(name, write) == syscall.EACCES {
-			return fmt.Errorf("%s belongs to root, so Trial cannot write there. If a container has left it, move it away, or take it back with sudo chown -R %d:%d",
+			return fmt.Errorf("%s belongs to root, so Trial cannot write there. If a container created it, move it away, or take it back with sudo chown -R %d:%d",
 				name, os.Geteuid(), os.Getegid())
 		}
 	}

@@ -152,7 +152,7 @@ type Trial struct {
 }
 
 // unfinished is what a report says from the start of its shard to the end.
-const unfinished = "the shard has ended with an error, was killed, or is still running"
+const unfinished = "the shard exited with an error, was killed, or is still running"
 
 // Trials merges the reports.
 func (c *Collection) Trials(verbose bool) (list []Trial) {
@@ -184,7 +184,7 @@ func (c *Collection) Trials(verbose bool) (list []Trial) {
 }
 
 func (s source) problem() string {
-	return fmt.Sprintf("%s has no result of shard %v: %s", s.file, s.Shard, unfinished)
+	return fmt.Sprintf("%s has no result for shard %v: %s", s.file, s.Shard, unfinished)
 }
 
 // explainByOthers looks for the missing shards in other groups that are not complete either, the most similar first. It removes
@@ -220,7 +220,7 @@ func (t *Trial) explainByComplete(own group, all []group) []string {
 	if len(complete) == 0 {
 		return nil
 	}
-	return []string{t.differ(own.nearest(complete), own) + "; if its report is from an earlier trial, remove it"}
+	return []string{t.differ(own.nearest(complete), own) + "; if its report is from an earlier run, remove it"}
 }
 
 func (g group) nearest(others []group) group {

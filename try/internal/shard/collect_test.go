@@ -31,13 +31,13 @@ func TestATrialPassesOnlyWithAllItsShards(t *testing.T) {
 		"pass,1,a pass,1,a":                    "shard 2/2 is missing",
 		"pass,1,a pass,2,b":                    "FAIL: shard 2/2 differs from shard 1/2 in app.py",
 		"pass,1,a fail,2,b":                    "no pass in shard 2/2",
-		"pass,1,a pass,2,a pass,2,b":           "in app.py; if its report is from an earlier trial",
+		"pass,1,a pass,2,a pass,2,b":           "in app.py; if its report is from an earlier run",
 		"pass,1,old pass,2,older":              "their flags, files",
 		"pass,1,old pass,2,a":                  "the version of Trial",
 		"pass,1,a interrupted,2,a":             "no pass in shard 2/2",
 		"pass,1,a stuck,2,a":                   "no pass in shard 2/2",
 		"pass,1,a pass,2,a fail,1,a":           "no pass in shard 1/2",
-		"pass,1,a pass,2,a interrupted,1,void": "log has no result of shard 1/2",
+		"pass,1,a pass,2,a interrupted,1,void": "log has no result for shard 1/2",
 	} {
 		var c Collection
 		for shard := range strings.FieldsSeq(shards) {

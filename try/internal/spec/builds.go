@@ -23,7 +23,7 @@ func composedBuild(p *project.Project, service string, known map[string]*Build) 
 	if b, begun := known[service]; b != nil {
 		return b, nil
 	} else if begun {
-		return nil, fmt.Errorf("the build of %s needs its own image; remove a service from additional_contexts", service)
+		return nil, fmt.Errorf("the build of %s depends on its own image; remove a service from additional_contexts", service)
 	}
 	known[service] = nil
 	c := p.Build(service)

@@ -41,7 +41,7 @@ func TestABuildHasWhatItsKeysName(t *testing.T) {
 		t.Errorf("the first build is that of %s: %+v", first.Name, first.Container.Build)
 	}
 	_, err = readShop(t, `services: {app: {build: {additional_contexts: {b: "service:app"}}}}`)
-	if !strings.Contains(fmt.Sprint(err), "needs its own image") {
+	if !strings.Contains(fmt.Sprint(err), "depends on its own image") {
 		t.Error(err)
 	}
 }

@@ -18,7 +18,7 @@ var codeOff, codeOn = []string{"off", "false", "no"}, []string{"on", "true", "ye
 func (v value) code() []string {
 	v.items(func(v value) {
 		if strings.HasPrefix(v.Tag, "!") && !strings.HasPrefix(v.Tag, "!!") {
-			v.failf(`YAML takes %s for a tag; put it in quotes`, v.Tag)
+			v.failf(`YAML reads %s as a tag; put it in quotes`, v.Tag)
 		}
 	})
 	patterns := v.list()
@@ -33,7 +33,7 @@ func checkCode(patterns []string) error {
 		case slices.Contains(codeOff, p) && len(patterns) > 1:
 			return errors.New(p + " must stand alone; !NAME leaves out a folder or a package")
 		case err != nil || strings.Trim(p, "! ") == "":
-			return fmt.Errorf("%q names no code; write a folder or a package, as in src/billing or com.shop, or off", p)
+			return fmt.Errorf("%q is not a code location; write a folder or a package, as in src/billing or com.shop, or off", p)
 		}
 	}
 	return nil

@@ -19,7 +19,7 @@ func SplitCommand(line string) (args []string, err error) {
 	return splitCommand(line, func(script string) string { return script })
 }
 
-var errOpenQuote = errors.New("a quote of the command is not closed")
+var errOpenQuote = errors.New("the command has an unclosed quote")
 
 // splitCommand lets edit complete a script.
 func splitCommand(line string, edit func(script string) string) (args []string, err error) {

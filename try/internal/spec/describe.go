@@ -17,7 +17,7 @@ func (s *Spec) Describe() string {
 	for _, v := range s.Services {
 		services = append(services, v.Name)
 		if !v.Single && !v.RunsAlone() {
-			services[len(services)-1] = phrase.Count(v.Replicas, "replica") + " of " + v.Name
+			services[len(services)-1] = phrase.Count(v.Replicas, "instance") + " of " + v.Name
 		}
 		if v.Previous != nil {
 			services[len(services)-1] += " (in two releases)"
@@ -25,13 +25,13 @@ func (s *Spec) Describe() string {
 	}
 	faults := "no faults"
 	if s.Schedule != nil {
-		faults = phrase.Count(s.Schedule.Count(), "given fault")
+		faults = phrase.Count(s.Schedule.Count(), "explicit fault")
 	} else if len(s.Situations) > 0 {
-		faults = "situations (" + strings.Join(s.Situations, ", ") + ")"
+		faults = "fault scenarios (" + strings.Join(s.Situations, ", ") + ")"
 	} else if len(s.Kinds) > 0 {
-		faults = phrase.Count(s.Rounds, "round") + " of faults (" + strings.Join(s.Kinds, ", ") + ")"
+		faults = phrase.Count(s.Rounds, "round") + " of random faults (" + strings.Join(s.Kinds, ", ") + ")"
 	}
-	return fmt.Sprintf("%s beside %s, %s", phrase.List(services, "and"), phrase.Count(s.Brokers, "broker")+s.OfEngine(), faults)
+	return fmt.Sprintf("%s with %s, %s", phrase.List(services, "and"), phrase.Count(s.Brokers, "broker")+s.OfEngine(), faults)
 }
 
 // DescribeProject returns lines about what has become of the services of the Compose files, or "" without such files.
@@ -44,11 +44,11 @@ func (s *Spec) DescribeProject() string {
 	}
 	serves := func(v *Service) bool { return !s.isJob(v) && (v.Single || v.isServer()) }
 	lines := []project.Line{
-		line("on trial", func(v *Service) bool { return !serves(v) && !s.isJob(v) }),
+		line("under test", func(v *Service) bool { return !serves(v) && !s.isJob(v) }),
 		line("dependencies", func(v *Service) bool { return serves(v) && !v.Fragile }),
-		line("dependencies that faults cut off but do not crash", func(v *Service) bool { return serves(v) && v.Fragile }),
+		line("dependencies with network faults but no crashes", func(v *Service) bool { return serves(v) && v.Fragile }),
 		line("jobs", s.isJob),
-		line("with a command of this computer", func(v *Service) bool { return v.Container == nil }),
+		line("run as local commands", func(v *Service) bool { return v.Container == nil }),
 	}
 	if len(lines[0].Items) == 0 {
 		lines[0].Items = []string{"none; add your own services to a trial.yaml, which simrun try --init writes"}
@@ -61,7 +61,7 @@ func (s *Spec) DescribeProject() string {
 		}
 	}
 	if old := s.Project.Cluster.OldRelease; old != "" && !s.OtherEngine() {
-		fmt.Fprintf(&b, "  the brokers are of Kafka 4, which disconnects some old clients; --engine kafka:%s has the release of the file\n", old)
+		fmt.Fprintf(&b, "  the simulated brokers follow Kafka 4, which rejects some old clients; --engine kafka:%s runs the version in your Compose file\n", old)
 	}
 	return s.Redaction.Text(b.String())
 }
@@ -72,7 +72,7 @@ func (s *Spec) ProjectAssumptions() (list []string) {
 		return nil
 	}
 	if n := s.Project.Cluster.Brokers; n > 0 && n < project.FewestBrokers && s.Brokers > n {
-		list = append(list, "in production the topics are replicated, unlike those of the Compose file")
+		list = append(list, "in production the topics are replicated, unlike in the Compose file")
 	}
 	if slices.ContainsFunc(s.Services, func(v *Service) bool { return v.MayComplete }) {
 		list = append(list, "a service that exits is restarted")

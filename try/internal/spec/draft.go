@@ -22,9 +22,9 @@ type draft struct {
 // Draft returns a first trial.yaml for a project after Survey. command is that of the load, or nil.
 func (s *Spec) Draft(seen service.Map, command []string) string {
 	d := &draft{spec: s, seen: seen}
-	d.linef("# The file of simrun try. docs/reference/trial-file.md describes its keys.")
+	d.linef("# Configuration for simrun try. docs/reference/trial-file.md describes its keys.")
 	d.linef("include: %s", yamlList(s.ComposeFiles))
-	d.linef("# leave_out: []  # services that the load does not need")
+	d.linef("# leave_out: []  # services that the test does not need")
 	d.services()
 	d.load(command)
 	d.promises()
@@ -47,7 +47,7 @@ func yamlWord(word string) string {
 }
 
 func (d *draft) services() {
-	d.linef("\n# Give each service the replicas that it has in production. A command of this computer can replace its image.")
+	d.linef("\n# Set replicas to the number of instances in production. Add command: to run a local build instead of the image.")
 	d.linef("services:")
 	for _, v := range d.spec.Services {
 		if v.Composed == nil || v.Composed.Role != project.Own || v.Job {
@@ -60,7 +60,7 @@ func (d *draft) services() {
 		d.fact("calls", xslices.Map(m.Peers, func(p service.Peer) string { return p.Name }))
 		d.linef("    replicas: %d", v.Replicas)
 	}
-	d.linef("  # another: {command: java -jar another.jar}  # one that the Compose file lacks")
+	d.linef("  # another: {command: java -jar another.jar}  # a service that is not in the Compose file")
 }
 
 func (d *draft) fact(verb string, names []string) {
@@ -90,7 +90,7 @@ func (d *draft) load(command []string) {
 	if !slices.ContainsFunc(d.spec.Loads, func(l *Load) bool { return l.Topic == ProbeIn }) {
 		return // x-trial has one
 	}
-	d.linef("\n# Fill in at least one load, with input that your services accept.")
+	d.linef("\n# Fill in at least one workload, with input that your services accept.")
 	d.linef("load:\n  # - command: ./smoke-test.sh")
 	in, _ := d.ends()
 	for _, topic := range in {
@@ -104,7 +104,7 @@ func (d *draft) load(command []string) {
 }
 
 func (d *draft) promises() {
-	d.linef("\n# Without promises, faults must not change the result: the output topics and the databases.")
+	d.linef("\n# The guarantees to check. By default, the output topics and databases must end up the same as in a fault-free run.")
 	d.linef("# promises:\n#   - same-result: {ignore: []}  # fields that may depend on order or on timeouts")
 	_, out := d.ends()
 	for _, topic := range out {

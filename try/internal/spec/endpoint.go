@@ -81,9 +81,9 @@ var methods = strings.Fields("GET HEAD POST PUT PATCH DELETE OPTIONS TRACE CONNE
 func (s *Spec) addResponse(calls, response string) error {
 	to, with := responseCalls.FindStringSubmatch(calls), responseText.FindStringSubmatch(response)
 	if to == nil {
-		return fmt.Errorf("%q selects no calls; write the beginning of a path without a query, as in /stock or GET /items/*/price", calls)
+		return fmt.Errorf("%q matches no calls; write a path prefix without a query, as in /stock or GET /items/*/price", calls)
 	} else if to[1] != "" && !slices.Contains(methods, to[1]) {
-		return fmt.Errorf("%s is no known method of HTTP; write one such as GET, POST or PUT, or only the path for all methods", to[1])
+		return fmt.Errorf("%s is not a known HTTP method; write one such as GET, POST or PUT, or only the path for all methods", to[1])
 	} else if with == nil {
 		return errors.New("a response needs a status of 2xx, 4xx or 5xx, which a body may follow, as in 200 true")
 	}

@@ -47,9 +47,9 @@ func TestACallGetsTheResponseThatFitsBest(t *testing.T) {
 
 func TestAWrongResponseIsRefused(t *testing.T) {
 	for text, want := range map[string]string{
-		"/a": "as in '/stock=200 true'", "a=200": "beginning of a path", "/a?b=c=200": "without a query", "/a/{id}=200": "/items/*/price",
+		"/a": "as in '/stock=200 true'", "a=200": "path prefix", "/a?b=c=200": "without a query", "/a/{id}=200": "/items/*/price",
 		"/a=true": "needs a status", "/a=302": "needs a status", "/a=2000": "needs a status", "/a=204 x": "no body", "/%=200": "%25",
-		"PSOT /a=500": "no known method",
+		"PSOT /a=500": "not a known HTTP method",
 	} {
 		err := (&Flags{Responses: []string{text}}).changeEndpoint(new(Spec))
 		if err == nil || !strings.Contains(err.Error(), want) {

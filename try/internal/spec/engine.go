@@ -61,7 +61,7 @@ func (s *Spec) putOnEngine(p *cluster.Plan) error {
 func (s *Spec) checkFaultsOnEngine() error {
 	for _, f := range slices.Concat(s.Schedule...) {
 		if why := s.engineRefuses(f); why != "" {
-			return s.FaultsPlace.Errorf("the engine %s cannot have the fault %q: %s", s.Engine, f.String(), why)
+			return s.FaultsPlace.Errorf("the engine %s does not support the fault %q: %s", s.Engine, f.String(), why)
 		}
 	}
 	return nil

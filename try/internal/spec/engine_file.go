@@ -63,7 +63,7 @@ var nodeValue = regexp.MustCompile(`\{\{\s*\.(Data|Host|Port|Config)\s*\}\}`)
 func (v value) engineService(name string) {
 	for _, key := range []string{"previous", "strategy", "code"} {
 		if x := v.get(key); x.given() {
-			x.failf("a service of an engine is not on trial, so it has no %s; leave that out", key)
+			x.failf("an engine's supporting service is not under test, so it does not take %s; leave that out", key)
 		}
 	}
 	if slices.Contains([]string{faults.Sender, faults.Receiver, faults.Zone, "volume", "node"}, name) {
@@ -71,7 +71,7 @@ func (v value) engineService(name string) {
 	}
 	s := v.service(name)
 	if found := nodeValue.FindString(strings.Join(slices.Concat(s.Command, s.Env, s.Volumes, s.HealthCommand, s.ReadyCommand), " ")); found != "" {
-		v.failf("only a node has %s. The host name of a service is its name, and its files can be anywhere, as with volumes: [data]", found)
+		v.failf("only a node can use %s. A service's host name is its name, and its files can be anywhere, as with volumes: [data]", found)
 	}
 	s.Code = codeOff[:1]
 	v.r.services, v.r.spec.Services = append(v.r.services, entry{name, v}), append(v.r.spec.Services, s)

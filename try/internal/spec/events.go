@@ -26,11 +26,11 @@ func (s *Spec) whyNotEvent(event faults.Action) string {
 	case event == service.VariedRecord: // see ChangeFor
 		return ""
 	case event == service.HotKey:
-		return needs(s.CanHaveHotKey, "a load with keys: and a single template")
+		return needs(s.CanHaveHotKey, "a workload with keys: and a single template")
 	case event == service.ConcurrentCopies:
-		return needs((*Load).CanCopy, "a load of single records or writing requests that has no end and no entity")
+		return needs((*Load).CanCopy, "an unbounded workload of single records or write requests, without entity:")
 	case event == service.ReversedParts:
-		return needs(s.CanReverse, "loads with the same entity:")
+		return needs(s.CanReverse, "workloads with the same entity:")
 	case service.Jumps(faults.Fault{Action: event}):
 		if s.OtherEngine() {
 			return where.Of(where.Engines, event).Need.String()
@@ -38,17 +38,17 @@ func (s *Spec) whyNotEvent(event faults.Action) string {
 	case event == service.Silence || event == service.SingleRecords || event == service.AddReplica || event == service.EndLoad || event == service.ShortTCPTimeouts:
 		return ""
 	case event == service.EndHalfLoad && !slices.ContainsFunc(s.Loads, (*Load).RepeatsKeys):
-		return "it needs a load without an end whose keys repeat, as with keys: 10"
+		return "it needs an unbounded workload whose keys repeat, as with keys: 10"
 	case event == service.EndHalfLoad:
 	case event == service.Burst && slices.ContainsFunc(s.Loads, func(l *Load) bool { return s.BurstRate(l) > 0 }):
 	case !slices.ContainsFunc(s.Loads, (*Load).IsEndless):
-		return "it needs a load for a topic that has no end; write {{id}} into the records of a file"
+		return "it needs an unbounded workload for a topic; to repeat the records of a file, put {{id}} in them"
 	case event == service.AbortedRecord:
-		return needs((*Load).CanAbort, "a load with aborts: true")
+		return needs((*Load).CanAbort, "a workload with aborts: true")
 	case event == service.DeleteRecords:
-		return needs(s.CanExpire, "a load whose topic has cleanup.policy=delete and a limited retention")
+		return needs(s.CanExpire, "a workload whose topic has cleanup.policy=delete and a limited retention")
 	case event == service.Compaction:
-		return needs(s.CanCompact, "a load whose keys repeat, for a topic with cleanup.policy=compact")
+		return needs(s.CanCompact, "a workload whose keys repeat, for a topic with cleanup.policy=compact")
 	case event == service.LargeRecords || event == service.OversizedRecord:
 		if !slices.ContainsFunc(s.Loads, s.CanPad) {
 			return "it needs records whose value is a JSON object, and is not their id"

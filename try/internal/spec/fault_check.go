@@ -51,7 +51,7 @@ func (s *Spec) CheckFault(line string, f faults.Fault) error {
 		return s.checkSudden(line, f)
 	}
 	if slices.ContainsFunc(f.Machines(), func(ts []faults.Target) bool { return len(ts) != 1 || !slices.Contains(s.MachineNames(), ts[0].Node) }) {
-		return fmt.Errorf("fault %q: its first target must be one of the machines %s, or its moment must name one, as in: kill n1 before send of %s for 3s",
+		return fmt.Errorf("fault %q: its first target must be one of the machines %s, or its injection point must name one, as in: kill n1 before send of %s for 3s",
 			line, phrase.List(s.MachineNames(), "or"), s.MachineNames()[0])
 	}
 	if err := cmp.Or(faults.Check(one, brokers, clients), faults.CheckAnchors(one, brokers, append(clients, LoadNode, ReaderNode), partitions),
@@ -97,7 +97,7 @@ func (s *Spec) checkEvent(line string, f faults.Fault) error {
 	}
 	if f.Action == service.AddReplica {
 		if v := s.Service(f.Left[0].Node); v == nil || v.Single {
-			why = "it needs the name of a service with replicas, as in: add-replica " + s.Services[len(s.Services)-1].Name
+			why = "it needs the name of a service that can have several instances, as in: add-replica " + s.Services[len(s.Services)-1].Name
 		}
 	}
 	if f.At.Add(f.For) > clock.Instant(service.LongestRound) {
@@ -126,16 +126,16 @@ func (s *Spec) checkAction(f faults.Fault) error {
 	case f.At.Add(f.Longest()+f.Request.Within) > clock.Instant(service.LongestRound):
 		return errors.New(roundTooLong)
 	case service.SetsClock(f) && slices.ContainsFunc(f.Left, func(t faults.Target) bool { return !slices.Contains(machines, t.Node) }):
-		return errors.New("only the clock of a service's machine can be wrong, such as that of " + machines[0] + "; --date chooses the day for all")
+		return errors.New("clock faults apply only to a service's machine, such as " + machines[0] + "; --date sets the date for all machines")
 	case service.SetsClock(f) && f.By > largestClockError:
 		return errors.New("a clock can be wrong by at most 24h")
 	case f.Action == faults.Deny && slices.ContainsFunc(f.Left, func(t faults.Target) bool { return t.Node != faults.Service && !slices.Contains(machines, t.Node) }):
-		return errors.New("only the machine of a service can lose a permission, as in: deny write to " + machines[len(machines)-1] + " for 60s")
+		return errors.New("only a service's machine can lose a permission, as in: deny write to " + machines[len(machines)-1] + " for 60s")
 	case len(f.Left) == 1 && slices.Equal(f.Left, f.Right):
 		return errors.New("the two sides are the same; name two nodes, as in: cut " + machines[0] + " | rest for 5s")
 	case guest != nil && !atEndpoint(f) && f.Right == nil && where.VirtualTime.OfTarget(f).Need != where.Nothing:
-		return fmt.Errorf("it can hit only a broker, such as n1, and not %v. The machine of a service can have kill, power, stop, pause, stall, deny, clockahead, clockback, "+
-			"the faults of links, such as cut, and some of disks, such as fulldisk, failappend and failsync", guest)
+		return fmt.Errorf("it can hit only a broker, such as n1, and not %v. A service's machine supports kill, power, stop, pause, stall, deny, clockahead, clockback, "+
+			"network faults such as cut, and some disk faults, such as fulldisk, failappend and failsync", guest)
 	}
 	return nil
 }
@@ -150,7 +150,7 @@ func (s *Spec) checkClientRefusal(f faults.Fault) error {
 		isFollower := plan.MayRefuseFollowers(f) && !s.isGuest(t)
 		return t.Node != faults.Service && !slices.Contains(s.MachineNames(), t.Node) && !isFollower
 	}):
-		return errors.New("from names the machines of services; name brokers with at, as in: refuse produce at n1 with any for 3s")
+		return errors.New("\"from\" takes a service's machines; use \"at\" for brokers, as in: refuse produce at n1 with any for 3s")
 	case err != nil || slices.ContainsFunc(s.Topics, func(t Topic) bool { return t.Name == f.Topic }):
 		return err
 	}
@@ -214,7 +214,7 @@ func checkClass(f faults.Fault) error {
 	}
 	known := append(xslices.Map(plan.HoldClasses, func(c plan.HoldClass) string { return c.Name }), plan.ReplicationClass, plan.QuorumFetchClass)
 	if f.Class != "" && !slices.Contains(known, strings.TrimSuffix(f.Class, "-answer")) {
-		return fmt.Errorf("there is no class of messages %q; write a request such as produce, fetch or offset-commit, or its responses, as in produce-answer", f.Class)
+		return fmt.Errorf("unknown request type %q; write a request such as produce, fetch or offset-commit, or its responses, as in produce-answer", f.Class)
 	}
 	return nil
 }
@@ -225,7 +225,7 @@ func (s *Spec) CheckRealTime() error {
 		return all[0].Errorf("service %s has an image, and images need virtual time", all[0].Name)
 	}
 	if len(s.Situations) > 0 {
-		return s.SituationsPlace.Errorf("situations need virtual time, because some take many minutes")
+		return s.SituationsPlace.Errorf("fault scenarios need virtual time, because some take many minutes")
 	}
 	for _, f := range slices.Concat(s.Schedule...) {
 		if g := where.RealTime.OfFault(service.ForCluster(f), service.IsEvent(f) || slices.ContainsFunc(f.Left, s.isGuest)); g.Need != where.Nothing {
@@ -238,7 +238,7 @@ func (s *Spec) CheckRealTime() error {
 // checkEndpointRefusal checks the class and the error of a refuse at the endpoint.
 func checkEndpointRefusal(class, status string) error {
 	if n, _ := strconv.Atoi(status); !slices.Contains(service.CallClasses, class) || (n < 400 || n > 599) && status != service.NoResponse {
-		return fmt.Errorf("the endpoint refuses %s with a status from 400 to 599 or with %s, as in: refuse call at endpoint with 503 for 3s", phrase.List(service.CallClasses, "or"), service.NoResponse)
+		return fmt.Errorf("the endpoint can fail %s with a status from 400 to 599 or with %s, as in: refuse call at endpoint with 503 for 3s", phrase.List(service.CallClasses, "or"), service.NoResponse)
 	}
 	return nil
 }

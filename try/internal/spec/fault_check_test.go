@@ -32,7 +32,7 @@ func TestAFaultThatCannotHappenIsRefused(t *testing.T) {
 		"1s kill zone a for 1s":                                 "no zones",
 		"1s cut app-1 | leader of orders-4 for 1s":              "the last one of the topic is orders-3",
 		"1s kill follower of alone-0 for 1s":                    "has no follower",
-		"1s hold prodcue from app-1 for 1s":                     "no class of messages",
+		"1s hold prodcue from app-1 for 1s":                     "unknown request type",
 		"1s refuse produce at n1 with NO_SUCH_ERROR for 1s":     "NO_SUCH_ERROR",
 		"1s failsync letters of n1 for 1s":                      "no kind of file",
 		"when n4 leads orders-0: kill n1 for 1s":                "n4",

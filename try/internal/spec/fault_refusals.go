@@ -15,7 +15,7 @@ func atPrograms(f faults.Fault) bool { return plan.RefusesCalls(f) && !atEndpoin
 func (s *Spec) checkProgramRefusal(f faults.Fault) error {
 	switch {
 	case atEndpoint(f) && f.Text != "":
-		return errors.New("the endpoint does not select calls by a text; write: refuse call at endpoint with 503 for 3s")
+		return errors.New("faults at the endpoint cannot filter calls by text; write: refuse call at endpoint with 503 for 3s")
 	case !plan.RefusesCalls(f) || atEndpoint(f) && !f.RefusesClient():
 		return nil
 	}

@@ -24,7 +24,7 @@ func (s *Service) readCommand(entrypoint, command value) {
 			v.check(checkScript(line))
 			s.Command, s.shellStays = []string{"sh", "-c", v.r.spec.variables.withDotEnv(script)}, stays
 		case isScript(line) && strings.ContainsAny(line, ";&|<>"):
-			v.failf("no shell runs entrypoint and command together; write a list, as in [sh, -c, 'a && b']")
+			v.failf("entrypoint and command are combined without a shell; write a list, as in [sh, -c, 'a && b']")
 		default:
 			s.Command = append(s.Command, v.words(s)...)
 		}
@@ -79,7 +79,7 @@ func (v value) words(s *Service) []string {
 // notePattern says so if a shell would replace a word by the names of files.
 func (v value) notePattern(word string, s *Service) {
 	if files, _ := filepath.Glob(filepath.Join(v.r.spec.path(s.Dir), word)); len(files) > 0 && strings.ContainsAny(word, "*?") {
-		v.notef("no shell expands %s, as in Compose; begin the command with exec if one should", word)
+		v.notef("%s is not expanded, because the command runs without a shell, as in Compose; begin the command with exec to use one", word)
 	}
 }
 

@@ -22,8 +22,8 @@ func TestFilesWithoutAnEndAreRefusedByTheirNames(t *testing.T) {
 		{aliases + "load: {topic: orders, value: *a60}", "", "aliases expand"},
 		{included, "services: {app: {image: a, env_file: /dev/zero}}", "/dev/zero: it is too large"},
 		{included, "services: {app: {image: a, env_file: a.env}}", "a.env:38: the variables expand"},
-		{included, "services: {app: {extends: {file: /dev/zero, service: a}}}", "/dev/zero is no Compose file"},
-		{included, "include: [/dev/zero]", "/dev/zero is no Compose file"},
+		{included, "services: {app: {extends: {file: /dev/zero, service: a}}}", "/dev/zero cannot be a Compose file"},
+		{included, "include: [/dev/zero]", "/dev/zero cannot be a Compose file"},
 		{included, "include: [compose.yaml]", "cycle"},
 	} {
 		files := []string{"compose.yaml", c.compose, "a.env", doubling}

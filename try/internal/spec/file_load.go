@@ -43,7 +43,7 @@ func (v value) pick(selector, text string) Pick {
 	case what == "header" && name != "":
 		return Pick{Text: text, Header: name}
 	case selector != "body":
-		v.failf("%q selects nothing of a response; write body, header NAME or field PATH, as in \"field order.id\"", selector)
+		v.failf("%q is not a part of a response; write body, header NAME or field PATH, as in \"field order.id\"", selector)
 	}
 	return Pick{Text: text}
 }
@@ -81,14 +81,14 @@ func (v value) load() *Load {
 			v.literal = true
 			l.Acked = v.text()
 			if re := v.pattern(); re != nil && re.NumSubexp() == 0 {
-				v.failf("acked needs a group for the id, as in 'created order (\\S+)'")
+				v.failf("acked needs a capture group for the id, as in 'created order (\\S+)'")
 			}
 		},
 		"keys": func(v value) { l.Keys = v.number(1, 100_000) },
 		"rate": func(v value) {
 			var err error
 			if l.Rate, err = strconv.ParseFloat(strings.TrimSuffix(v.text(), "/s"), 64); err != nil || !(l.Rate > 0) {
-				v.failf("%q is no rate; write the number in a second, such as 10", v.text())
+				v.failf("%q is not a rate; write a number per second, such as 10", v.text())
 			}
 		},
 	})

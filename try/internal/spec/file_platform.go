@@ -136,7 +136,7 @@ func (v value) handlers(a *program.Action, s *Service, kinds ...program.ActionKi
 				x.failf("%s needs a port", kind)
 			case isTLS:
 				a.Kind = program.TCPAction
-				x.notef("a request with HTTPS is not simulated; it succeeds if port %d takes a connection", a.Port)
+				x.notef("HTTPS probes are not simulated; this one succeeds if port %d accepts a connection", a.Port)
 			}
 		}
 	}
@@ -157,7 +157,7 @@ func (v value) urlPath() string {
 	path := "/" + strings.TrimLeft(v.text(), "/")
 	v.checkRendered()
 	if _, err := url.Parse(path); err != nil {
-		v.failf("%q is no path of a URL", v.text())
+		v.failf("%q is not a URL path", v.text())
 	}
 	return path
 }
@@ -168,7 +168,7 @@ func (v value) httpHeaders() http.Header {
 		var name, text string
 		v.fields("a header", fields{"name": func(v value) { name = v.text() }, "value": func(v value) { text = v.text() }})
 		if !httpguts.ValidHeaderFieldName(name) {
-			v.failf("%q is no name of a header", name)
+			v.failf("%q is not a header name", name)
 		}
 		headers.Add(name, text)
 	})
@@ -217,7 +217,7 @@ func (v value) share() Share {
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 0 || n > 10_000 {
 		v.checkRendered()
-		v.failf("%q is no number of replicas; write one such as 1 or 25%%", v.text())
+		v.failf("%q is not a number of instances; write one such as 1 or 25%%", v.text())
 	}
 	return Share{n, percent}
 }

@@ -89,7 +89,7 @@ func (r *reader) include(name string) {
 	}
 	x := root.get(project.Extension)
 	if nested := x.get("include"); nested.given() {
-		nested.failf("%s cannot include files; use the include of Compose, at the top of the file", project.Extension)
+		nested.failf("%s cannot include files; use Compose's include: at the top of the file", project.Extension)
 	} else if x.given() {
 		x.spec(r.spec)
 	}
@@ -162,7 +162,7 @@ func (r *reader) addService(e entry) {
 	case c == nil && (s.Project == nil || !s.Project.Disabled(e.name)):
 		s.Services = append(s.Services, e.service(e.name))
 	case c != nil && c.Role != project.Unwanted:
-		e.failf("Trial replaces the service %s; its keys kafka and schema_registry change what stands in its place", e.name)
+		e.failf("Trial replaces the service %s; configure the replacement with the keys kafka and schema_registry", e.name)
 	}
 }
 
@@ -177,7 +177,7 @@ func (s *Service) change(v value) {
 		s.Command, s.Dir, s.shellStays = c.Command, c.Dir, c.shellStays
 		s.Fragile = s.Fragile || s.Composed != nil && s.Composed.Role == project.Database && c.Volumes == nil
 	case c.Dir != "":
-		v.failf("working_dir needs a command or an image beside it")
+		v.failf("working_dir needs a command or an image in the same service")
 	}
 	s.Env, s.Volumes = assignments(types.NewMapping(slices.Concat(s.Env, c.Env))), append(s.Volumes, c.Volumes...)
 	s.Replicas, s.StopSignal, s.Grace = cmp.Or(c.Replicas, s.Replicas), cmp.Or(c.StopSignal, s.StopSignal), cmp.Or(c.Grace, s.Grace)

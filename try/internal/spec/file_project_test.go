@@ -88,7 +88,7 @@ services: {db: {<<: *host, volumes: [data]}, cache: *host, migrate: *host, shop.
 	if orders, invoices := s.Topics[0], s.Topics[1]; s.Brokers != 3 || orders.Partitions != 2 || orders.Replicas != 3 || invoices.Partitions != 3 {
 		t.Errorf("%d brokers have %+v", s.Brokers, s.Topics)
 	}
-	for _, want := range []string{"on trial: shop-api, worker, audit\n", "do not crash: cache\n", "jobs: migrate\n", "simulated cluster: kafka\n", "--engine kafka:2.8.1 "} {
+	for _, want := range []string{"under test: shop-api, worker, audit\n", "no crashes: cache\n", "jobs: migrate\n", "simulated cluster: kafka\n", "--engine kafka:2.8.1 "} {
 		if got := s.DescribeProject(); !strings.Contains(got, want) {
 			t.Errorf("%q is not in\n%s", want, got)
 		}

@@ -23,7 +23,7 @@ func (v value) promise(name string) *Promise {
 		return p
 	case !HasEffects(kind):
 		if !v.isNull() && !v.yes() {
-			v.failf("leave %s out in place of false", name)
+			v.failf("omit %s instead of setting it to false", name)
 		}
 		return p
 	case kind == promise.Within && v.Kind == yaml.ScalarNode && !v.isNull():
@@ -47,19 +47,19 @@ func (v value) promise(name string) *Promise {
 		"rows":   func(v value) { p.Rows = v.command() },
 		"calls": func(v value) {
 			if p.Calls = new(v.text()); !strings.HasPrefix(*p.Calls, "/") {
-				v.failf("calls needs the beginning of a path, such as /charge, or / for all calls")
+				v.failf("calls needs a path prefix, such as /charge, or / for all calls")
 			}
 		},
 	}
 	if kind == promise.Within {
 		known["time"] = func(v value) { p.Within = v.duration() }
 	}
-	v.fields(fmt.Sprint("the promise ", Name(kind)), known)
+	v.fields(fmt.Sprint("the guarantee ", Name(kind)), known)
 	return p
 }
 
 func (v value) sameResult(p *Promise) {
-	v.fields("the promise same-result", fields{
+	v.fields("the guarantee same-result", fields{
 		"ignore": func(v value) { v.items(func(v value) { p.Rules.Ignore = append(p.Rules.Ignore, v.raw()) }) },
 		"once":   func(v value) { p.Rules.Once = v.yes() },
 		"unless": func(v value) { v.items(func(v value) { p.Unless = append(p.Unless, v.text()) }) },
@@ -81,10 +81,10 @@ func (v value) ending() (e Ending) {
 	if v.Kind == yaml.ScalarNode {
 		e.Topic = v.text()
 	} else {
-		v.fields("an end", fields{"topic": func(v value) { e.Topic = v.text() }, "where": formulaField(&e.Where)})
+		v.fields("an entry of ends", fields{"topic": func(v value) { e.Topic = v.text() }, "where": formulaField(&e.Where)})
 	}
 	if e.Topic == "" {
-		v.failf("an end needs a topic, as in ends: [shipped, cancelled]")
+		v.failf("each entry of ends needs a topic, as in ends: [shipped, cancelled]")
 	}
 	return e
 }
@@ -109,5 +109,5 @@ func (v value) statement(p *Promise) {
 	if p.Kind == Sum {
 		known["of"] = formulaField(&p.Amount)
 	}
-	v.fields("the promise "+Name(p.Kind), known)
+	v.fields("the guarantee "+Name(p.Kind), known)
 }

@@ -82,7 +82,7 @@ func (v value) restart() (policy program.Restart, most int) {
 	case text == types.RestartPolicyOnFailure || text == types.RestartPolicyNo:
 		return program.Restart(text), most
 	}
-	v.failf(`%q is not possible here; write "no", always, unless-stopped, on-failure, or a limit as in on-failure:3`, v.text())
+	v.failf(`%q is not valid here; write "no", always, unless-stopped, on-failure, or a limit as in on-failure:3`, v.text())
 	return "", 0
 }
 
@@ -136,7 +136,7 @@ func (v value) healthTest(s *Service) []string {
 	case len(test) > 1 && test[0] == "CMD-SHELL":
 		return append([]string{"sh", "-c"}, test[1:]...)
 	default:
-		v.failf("a test is a line for the shell, or a list that begins with CMD, CMD-SHELL or NONE, as in [CMD, redis-cli, ping]")
+		v.failf("a healthcheck test is a shell command, or a list that begins with CMD, CMD-SHELL or NONE, as in [CMD, redis-cli, ping]")
 	}
 	return nil
 }

@@ -161,7 +161,7 @@ func TestSurprisesOfComposeGetANote(t *testing.T) {
 	for keys, want := range map[string]string{
 		"command: app $NO":                        `trial.yaml:3: \$NO is empty, because it is neither`,
 		"command: app $OWN\nenvironment: [OWN=1]": `trial.yaml:3: \$OWN is empty, .* \$\$OWN`,
-		"command: java -jar target/*.jar":         `trial.yaml:3: no shell expands target/\*.jar`,
+		"command: java -jar target/*.jar":         `trial.yaml:3: target/\*.jar is not expanded`,
 	} {
 		if _, notes := readService(t, keys, "target/app.jar", ""); len(notes) != 1 || !regexp.MustCompile(want).MatchString(notes[0]) {
 			t.Errorf("%s: %q", keys, notes)
@@ -203,24 +203,24 @@ volumes: [data, /var/a, "name:/var/b:rw", "./new:/var/c", ./conf:conf:ro, ./conf
 func TestWrongKeysOfAServiceNameTheirLine(t *testing.T) {
 	for keys, want := range map[string]string{
 		"command: app ${NO:?name the shop}":    "3: required variable NO is missing a value: name the shop; set it",
-		"port: 1\nenvironment:\n  A: ${B":      `5: a \$\{ begins no variable`,
-		"command: app 'open":                   "3: a quote of the command is not closed",
+		"port: 1\nenvironment:\n  A: ${B":      `5: invalid variable reference after \$\{`,
+		"command: app 'open":                   "3: the command has an unclosed quote",
 		"command: app http://x/?a=1&b=2":       "3: an & would end the command",
-		"entrypoint: sh -c\ncommand: a && b":   "4: no shell runs entrypoint and command together",
+		"entrypoint: sh -c\ncommand: a && b":   "4: entrypoint and command are combined without a shell",
 		"env_file: no.env":                     "3: the env_file no.env does not exist",
 		"env_file: bad.env":                    `3: .*bad.env:2: unterminated quoted value; write`,
 		"environment:\n  - A=b: c":             "4: the variable A has a colon",
-		"healthcheck: {test: [ping]}":          "3: a test is a line for the shell, or a list that begins with CMD",
+		"healthcheck: {test: [ping]}":          "3: a healthcheck test is a shell command, or a list that begins with CMD",
 		"healthcheck: {interval: 1s}":          "3: the healthcheck has no test",
-		"healthcheck: {test: a, interval: 10}": `3: "10" is no time`,
+		"healthcheck: {test: a, interval: 10}": `3: "10" is not a duration`,
 		"restart: always:3":                    "3: .* on-failure:3",
 		"restart: on-failure:x":                "3: .* on-failure:3",
 		"stop_signal: SIGNOPE":                 `3: this system has no signal "SIGNOPE"`,
-		"depends_on: {db: {condition: up}}":    `3: "up" is not possible here; write service_started`,
+		"depends_on: {db: {condition: up}}":    `3: "up" is not valid here; write service_started`,
 		"volumes: ['.:/app']":                  "3: Trial cannot mount . at /app",
 		"volumes: ['./bad.env:/etc/a:ro']":     "3: Trial cannot mount ./bad.env at /etc/a",
 		"volumes: ['name:/data:ro']":           "3: the volume /data would stay empty",
-		"volumes: [{type: tmpfs, target: /t}]": `3: "tmpfs" is not possible here`,
+		"volumes: [{type: tmpfs, target: /t}]": `3: "tmpfs" is not valid here`,
 	} {
 		_, err := readTrial(t, withService(keys), "bad.env", "A=1\nPASSWORD=\"hunter2\n")
 		if err == nil || !regexp.MustCompile("trial.yaml:"+want).MatchString(err.Error()) || strings.Contains(err.Error(), "hunter2") {

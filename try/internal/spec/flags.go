@@ -104,9 +104,9 @@ func (f *Flags) changeServices(s *Spec) error {
 	}{{"--replicas", f.Replicas != 0, false}, {"--env", f.Env != nil, false}, {"--port", f.Port != 0, true}, {"--volume", f.Volumes != nil, true},
 		{"--previous", f.Previous != "", true}, {"--code", f.Code != nil, false}} {
 		if x.given && len(own) == 0 {
-			return x.flag.Errorf("the file has only dependencies and jobs; write the value there, for the service that you mean")
+			return x.flag.Errorf("the file has only dependencies and jobs; set the value in the file, on the service that you mean")
 		} else if x.given && x.forOne && len(own) > 1 {
-			return x.flag.Errorf("%s are on trial; write the value in the file, for the service that you mean", names)
+			return x.flag.Errorf("%s are under test; set the value in the file, on the service that you mean", names)
 		}
 	}
 	for _, dir := range f.Volumes {
@@ -199,7 +199,7 @@ func (f *Flags) chooseLoads(s *Spec) error {
 		} else if len(old) <= 1 {
 			all = append(all, p.forEach(f.In)...)
 		} else {
-			s.Notes = append(s.Notes, fmt.Sprintf("--in leaves out the load of %q, so that promise is not checked", p))
+			s.Notes = append(s.Notes, fmt.Sprintf("--in excludes the input of %q, so that guarantee is not checked", p))
 		}
 	}
 	s.Promises = all
@@ -239,7 +239,7 @@ func (f *Flags) changeLoads(s *Spec) error {
 	case flag == "":
 		return nil
 	case len(f.In) == 0 && (len(s.Loads) != 1 || s.Loads[0].Topic+s.Loads[0].Request == ""):
-		return flag.Errorf("it describes the records of one load; name its topic with --in, or write the value in the file")
+		return flag.Errorf("it applies to a single workload; select one by its topic with --in, or set the value in the file")
 	}
 	for _, l := range s.Loads {
 		l.Key, l.ValueFormat.File = cmp.Or(f.Key, l.Key), cmp.Or(s.fromHere(f.Schema), l.ValueFormat.File)

@@ -23,7 +23,7 @@ func (f *Flags) changePromises(s *Spec) error {
 	var models []*Promise
 	for _, p := range xslices.Filter(s.Promises, (*Promise).hasTarget) {
 		if flag := firstSet("--out", f.Out, "--calls", f.Calls, "--lines", f.Lines); flag != "" && len(models) > 0 && p.EffectsKey() != models[0].EffectsKey() {
-			return flag.Errorf("the promises of the file have several effects, %s and %s; change the one that you mean there", models[0].Target(), p.Target())
+			return flag.Errorf("the file's guarantees check several outputs, %s and %s; change the one that you mean in the file", models[0].Target(), p.Target())
 		}
 		xslices.FindOrAdd(&models, p, func(m **Promise) bool {
 			return (*m).From == p.From && (*m).EffectsKey() == p.EffectsKey() && (*m).Where == p.Where
@@ -66,7 +66,7 @@ func (f *Flags) parseKinds(s *Spec) (kinds []promise.Kind, err error) {
 		case err != nil:
 			return nil, Place("--promise").Errorf("%v", err)
 		case off && kind != promise.NoCrashLoop:
-			return nil, Place("--promise").Errorf("leave %s out in place of false", name)
+			return nil, Place("--promise").Errorf("omit %s instead of setting it to false", name)
 		case off:
 			s.AllowsCrashLoops = true
 			s.Promises = slices.DeleteFunc(s.Promises, func(p *Promise) bool { return p.Kind == kind })
@@ -137,10 +137,10 @@ func (f *Flags) changeKeys(s *Spec, like *Promise) error {
 		flag = "--within"
 	}
 	if flag != "" && s.isOfFile() && !slices.ContainsFunc(s.Promises, (*Promise).hasTarget) {
-		return flag.Errorf("it belongs to a promise about the effects of each record, and the trial has none; name the effects, as with --out invoices")
+		return flag.Errorf("it needs a per-record guarantee such as at-least-once, and there is none; name an output, as with --out invoices")
 	}
 	if f.Unless != nil && s.isOfFile() && !slices.ContainsFunc(s.Promises, func(p *Promise) bool { return HasEffects(p.Kind) || p.Kind == SameResult }) {
-		return Place("--unless").Errorf("it belongs to same-result and to the promises about the effects of each record, and the trial has none of these")
+		return Place("--unless").Errorf("it needs same-result or a per-record guarantee such as at-least-once, and there is neither")
 	}
 	for _, p := range s.Promises {
 		if p.Kind == promise.Within {

@@ -70,13 +70,13 @@ func TestFlagsChangeTheValuesOfAFileOrAreRefusedByName(t *testing.T) {
 		{whole, Flags{Promises: []string{"no-crash-loop=false"}}, `to invoices loops=true`},
 		{loaded + "promises: [no-crash-loop: false]", Flags{}, `same-result loops=true`},
 		{loaded, Flags{Promises: []string{"no-endless-rebalancing"}, Unless: []string{"brokers"}}, `same-result unless brokers; no-endless-rebalancing`},
-		{two, Flags{In: []string{"x"}, Value: "w"}, `port 0; load x w at 10; .*; once from x to p; --in leaves out the load of "once from y to q"`},
-		{loaded, Flags{By: "value"}, `^--by: it belongs to a promise about the effects`},
+		{two, Flags{In: []string{"x"}, Value: "w"}, `port 0; load x w at 10; .*; once from x to p; --in excludes the input of "once from y to q"`},
+		{loaded, Flags{By: "value"}, `^--by: it needs a per-record guarantee`},
 		{loaded, Flags{Within: time.Minute}, `^--within: `},
-		{two, Flags{Out: "z"}, `^--out: .*several effects, p and q`},
-		{two, Flags{Value: "w"}, `^--value: .*name its topic with --in`},
-		{two, Flags{Port: 80}, `^--port: a and b are on trial`},
-		{whole, Flags{Promises: []string{"once=false"}}, `^--promise: leave once out`},
+		{two, Flags{Out: "z"}, `^--out: .*several outputs, p and q`},
+		{two, Flags{Value: "w"}, `^--value: .*its topic with --in`},
+		{two, Flags{Port: 80}, `^--port: a and b are under test`},
+		{whole, Flags{Promises: []string{"once=false"}}, `^--promise: omit once `},
 	} {
 		if got := changed(t, c.file, c.Flags); !regexp.MustCompile(c.want).MatchString(got) {
 			t.Errorf("%+v:\n%s\nwant %s", c.Flags, got, c.want)

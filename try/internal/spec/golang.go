@@ -67,7 +67,7 @@ func (s *Spec) buildGo(v *Service) error {
 	}
 	if err != nil {
 		watched = plain
-		s.Notes = append(s.Notes, fmt.Sprintf("the code of %s is not watched: %.300s", v.ReleaseName(), strings.Join(strings.Fields(err.Error()), " ")))
+		s.Notes = append(s.Notes, fmt.Sprintf("the code of %s is not instrumented: %.300s", v.ReleaseName(), strings.Join(strings.Fields(err.Error()), " ")))
 	}
 	v.built = &builtCommands{append([]string{plain}, args...), append([]string{watched}, args...), *p}
 	return nil

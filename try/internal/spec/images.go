@@ -227,7 +227,7 @@ func (s *Spec) completeMounts(v *Service) error {
 		case err != nil:
 			return v.Errorf("service %s cannot mount %s: %v", v.Name, m.Source, err)
 		case !info.IsDir() && !info.Mode().IsRegular():
-			s.Notes = append(s.Notes, fmt.Sprintf("%s does not get %s: sockets and devices lead out of the simulation", v.Name, m.Source))
+			s.Notes = append(s.Notes, fmt.Sprintf("%s does not get %s: sockets and devices would bypass the simulation", v.Name, m.Source))
 			continue
 		case info.IsDir() && !m.ReadOnly:
 			v.Volumes = xslices.AppendNew(v.Volumes, m.Target)

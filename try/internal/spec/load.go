@@ -124,7 +124,7 @@ var (
 
 func (s *Spec) completeLoads() error {
 	if len(s.Loads) == 0 && s.isOfFile() { // the flags of a command always give a load
-		return input.Errorf("the trial has no load; give --in orders or --load-command ./smoke-test.sh, or add one to the file, as in: load: [{topic: orders}]")
+		return input.Errorf("there is no workload; give --in orders or --load-command ./smoke-test.sh, or add one to the file, as in: load: [{topic: orders}]")
 	}
 	for _, l := range s.Loads {
 		l.makeStep()
@@ -133,7 +133,7 @@ func (s *Spec) completeLoads() error {
 		}
 		l.OwnRate, l.Rate = l.Rate != 0, cmp.Or(l.Rate, l.defaultRate())
 		if !(l.Rate >= 0.1 && l.Rate <= mostRate) {
-			return l.Errorf("the rate must be from 0.1 to %d in a second", mostRate)
+			return l.Errorf("the rate must be from 0.1 to %d per second", mostRate)
 		}
 		if l.Keys == 0 && l.Key == "" && l.File == "" && s.Promised(promise.InOrderByKey) && s.Leader(l) == nil {
 			l.Keys = orderedKeys
@@ -163,19 +163,19 @@ func (s *Spec) completeContent(l *Load) (err error) {
 	l.Request = Placeholder.ReplaceAllString(l.Request, "{{$1}}")
 	switch kinds := []bool{l.Topic != "", l.Request != "", l.SQL != "", l.Steps != nil, l.IsCommand()}; {
 	case xslices.Count(kinds, func(b bool) bool { return b }) != 1:
-		return l.Errorf("a load needs either topic: or request:, or else sql:, steps: or command:")
+		return l.Errorf("a workload needs either topic: or request:, or else sql:, steps: or command:")
 	case l.Request != "" && !requestLine.MatchString(l.Request):
-		return l.Errorf("%q is no request; write a method and a path, as in POST /orders", l.Request)
+		return l.Errorf("%q is not a request; write a method and a path, as in POST /orders", l.Request)
 	case l.Aborts && l.Topic == "":
-		return l.Errorf("aborts: belongs to a topic:")
+		return l.Errorf("aborts: requires topic:")
 	case l.File != "" && l.Value != "":
-		return l.Errorf("a load has either a value or a file")
+		return l.Errorf("a workload takes either value: or file:, not both")
 	case l.Topic+l.Request == "" && (l.File+l.Value != "" || l.Headers != nil):
-		return l.Errorf("value:, body:, headers: and file: belong to a topic: or a request:")
+		return l.Errorf("value:, body:, headers: and file: require topic: or request:")
 	case l.IsCommand():
 		err = s.completeCommand(l)
 	case l.Dir+l.Acked != "" || l.Env != nil || l.Repeat != 0 || l.Concurrency != 0 || l.Timeout != 0 && l.Until == nil:
-		return l.Errorf("working_dir:, environment:, acked:, repeat: and concurrency: belong to a command:, and timeout: to that or to until:")
+		return l.Errorf("working_dir:, environment:, acked:, repeat: and concurrency: require command:, and timeout: requires command: or until:")
 	case l.SQL != "":
 		err = s.completeSQL(l)
 	case l.Request != "":
@@ -266,7 +266,7 @@ func (l *Load) parse(text string, like Template) error {
 		l.Templates = append(l.Templates, t)
 	}
 	if len(l.Templates) == 0 {
-		return l.Errorf("%s has no records; write one JSON value in each line", l.File)
+		return l.Errorf("%s has no records; write one JSON value per line", l.File)
 	} else if len(l.Templates) == 1 && strings.HasPrefix(strings.TrimSpace(text), "[") {
 		remark(Place(l.File+":1"), "the list is sent as the value of one record. For a record from each element, convert the file with jq -c '.[]'")
 	}

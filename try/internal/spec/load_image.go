@@ -166,22 +166,22 @@ func (l *Load) Lacks(programs []string) string {
 		place = "in Trial's image"
 	}
 	if len(programs) == 0 {
-		return fmt.Sprintf("the load command has ended with exit status %d, so it lacks a program %s", supervisor.NotFound, place)
+		return fmt.Sprintf("the load command exited with status %d, so a program is missing %s", supervisor.NotFound, place)
 	}
-	return fmt.Sprintf("the load command finds no %s %s", strings.Join(programs, " and no "), place)
+	return fmt.Sprintf("the load command cannot find %s %s", phrase.List(programs, "or"), place)
 }
 
 // LackError returns the error for a command that lacks programs, with the remedy and the last lines of its output.
 func (s *Spec) LackError(l *Load, programs, output []string) error {
-	remedy := "Install that, or run"
+	remedy := "Install it, or run"
 	if l.In == nil && Relaunched() {
-		remedy = "Add that to the image of a service, or run"
+		remedy = "Add it to a service's image, or run"
 	}
-	example := "NAME}. That service of the Compose file may be in a profile that does not run"
+	example := "NAME}. That Compose service may be in an inactive profile"
 	if v := s.betterImage(l, programs); v != nil {
 		example = v.Name + "}"
 	}
-	text := fmt.Sprintf("%s. %s the load in an image of the project that has it; in trial.yaml write load: {command: ..., service: %s", l.Lacks(programs), remedy, example)
+	text := fmt.Sprintf("%s. %s the command in a service image that includes it; in trial.yaml write load: {command: ..., service: %s", l.Lacks(programs), remedy, example)
 	return l.Errorf("%s", s.Hide(strings.Join(append([]string{text}, output...), "\n  ")))
 }
 

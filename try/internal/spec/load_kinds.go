@@ -25,7 +25,7 @@ func (s *Spec) completeCommand(l *Load) error {
 	}
 	l.Dir = dir
 	if name := filepath.Base(l.Command[0]); slices.Contains([]string{"docker", "docker-compose", "podman"}, name) {
-		return l.Errorf("a trial has no %s, but it runs a load in the image of a service itself; in trial.yaml write load: {command: ..., service: NAME}", name)
+		return l.Errorf("%s is not available in the simulation, but Trial can run the load command in a service's image; in trial.yaml write load: {command: ..., service: NAME}", name)
 	}
 	err = s.placeCommand(l)
 	if err != nil {
@@ -59,12 +59,12 @@ func (s *Spec) completeEntity(l *Load) error {
 	case l.Entity != "" && l.IsCommand():
 		return l.Errorf("a command cannot share an entity; let it send all parts")
 	case l.Entity != "" && xslices.Count(s.Loads, func(o *Load) bool { return o.Entity == l.Entity }) == 1:
-		return l.Errorf("no other load has the entity %q; give the same one to all loads that share their ids", l.Entity)
+		return l.Errorf("no other workload has the entity %q; give the same one to all workloads that share their ids", l.Entity)
 	case first == nil && l.After != 0:
-		return l.Errorf("after: needs an earlier load with the same entity:")
+		return l.Errorf("after: needs an earlier workload with the same entity:")
 	case first == nil:
 	case l.Rate != 0 && l.Rate != first.Rate, l.Keys != 0 && l.Keys != first.Keys, l.File != "":
-		return l.Errorf("only the first load of the entity %q can choose rate:, keys: and file:", l.Entity)
+		return l.Errorf("only the first workload of the entity %q can choose rate:, keys: and file:", l.Entity)
 	default:
 		l.Rate, l.Keys = first.Rate, first.Keys
 	}

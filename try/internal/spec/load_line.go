@@ -32,7 +32,7 @@ const (
 // have meant it otherwise.
 func parseLine(line string, like Template) (t Template, remark string, err error) {
 	if err := json.Unmarshal([]byte(masked(line)), new(json.RawMessage)); err != nil {
-		return like, "", fmt.Errorf(`the line is no JSON (%v); write one value in each line, or {"key": ..., "value": ..., "headers": {...}}. `+
+		return like, "", fmt.Errorf(`the line is not JSON (%v); write one value per line, or {"key": ..., "value": ..., "headers": {...}}. `+
 			`jq -c puts each value in one line, and jq -c '.[]' each element of a list`, err)
 	}
 	var fields members
@@ -47,7 +47,7 @@ func parseLine(line string, like Template) (t Template, remark string, err error
 		like.Value = TextPart(line)
 		return like, remark, nil
 	case !utf8.ValidString(line):
-		return like, "", errors.New(`the line is no UTF-8; save the file as UTF-8, or write bytes as "key_base64" and "value_base64"`)
+		return like, "", errors.New(`the line is not UTF-8; save the file as UTF-8, or write bytes as "key_base64" and "value_base64"`)
 	}
 	t, err = fields.record(like)
 	return t, remark, err
@@ -155,9 +155,9 @@ func (ms members) meaning() (isRecord bool, remark string, err error) {
 	case unknown == "" && dumped:
 		return true, "a line describes a record, of which only the key, the headers and the value are sent, and not its topic, partition, offset or time", nil
 	case unknown == "" || dumped || ms.hasAny("headers"):
-		return false, "", fmt.Errorf("it has %s beside the fields of a record", cmp.Or(unknown, extra))
+		return false, "", fmt.Errorf("it has %s in addition to the fields of a record", cmp.Or(unknown, extra))
 	case hasKey:
-		return false, fmt.Sprintf(`the whole line is sent as the value, because it has %s beside "key" and "value". %s. %s`, unknown, asValue, asRecord), nil
+		return false, fmt.Sprintf(`the whole line is sent as the value, because it has %s in addition to "key" and "value". %s. %s`, unknown, asValue, asRecord), nil
 	}
 	return false, "", nil
 }
@@ -166,7 +166,7 @@ func (ms members) meaning() (isRecord bool, remark string, err error) {
 func (ms members) record(like Template) (t Template, err error) {
 	for i, m := range ms {
 		if ms[:i].hasAny(m.name) {
-			return t, fmt.Errorf("%q stands twice", m.name)
+			return t, fmt.Errorf("%q appears twice", m.name)
 		}
 	}
 	if t.Key, err = ms.part("key", like.Key); err != nil {
@@ -201,7 +201,7 @@ func (ms members) part(name string, otherwise Part) (Part, error) {
 	}
 	data, err := base64.StdEncoding.DecodeString(PartOf(encoded).Text)
 	if err != nil || encoded[0] != '"' {
-		return Part{}, fmt.Errorf(`%s_base64 is no base64; write a string with padding and without placeholders, such as "AAE="`, name)
+		return Part{}, fmt.Errorf(`%s_base64 is not valid base64; write a string with padding and without placeholders, such as "AAE="`, name)
 	}
 	return Part{Text: string(data), binary: true}, nil
 }
@@ -217,7 +217,7 @@ func PartOf(text string) Part {
 	return TextPart(text)
 }
 
-var errHeaders = errors.New(`"headers" is not clear; write {"trace": "t1"}, [{"key": "trace", "value": "t1"}], or names and values in turn, as in ["trace", "t1"]`)
+var errHeaders = errors.New(`"headers" has an unknown format; write {"trace": "t1"}, [{"key": "trace", "value": "t1"}], or names and values in turn, as in ["trace", "t1"]`)
 
 // parseHeaders reads an object, a list of objects or of pairs, or the list of names and values that kcat prints.
 func parseHeaders(text string) (list []Header, err error) {

@@ -54,20 +54,20 @@ func (s *Spec) completeSteps(l *Load) error {
 		step.Keys, step.Service, step.taken = l.Keys, cmp.Or(step.Service, l.Service), slices.Clone(l.taken)
 		switch {
 		case step.Once && (i > 0 && !l.Steps[i-1].Once || i == len(l.Steps)-1):
-			return step.Errorf("steps with once: come first, and at least one other step follows them")
+			return step.Errorf("steps with once: must come first, followed by at least one other step")
 		case step.Until != nil && !step.Reads():
 			return step.Errorf("until: repeats its step, so that must be a GET request")
 		case step.Take != nil && step.Topic != "":
 			return step.Errorf("take: needs the response to a request, or the output of sql:")
 		case step.File != "":
-			return step.Errorf("file: does not go with sql:, take: or status:")
+			return step.Errorf("file: cannot be combined with sql:, take: or status:")
 		}
 		if err := s.completeContent(step); err != nil {
 			return err
 		}
 		for _, p := range step.Take {
 			if !takenName.MatchString(p.Text) || slices.Contains(loadPlaceholders, p.Text) {
-				return step.Errorf("%q cannot be the name of a value; choose a word that is no placeholder yet, such as order", p.Text)
+				return step.Errorf("%q cannot be the name of a value; choose a word that is not already a placeholder, such as order", p.Text)
 			}
 			l.taken = append(l.taken, p.Text, p.Text+AsJSON)
 		}

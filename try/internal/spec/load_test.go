@@ -88,25 +88,25 @@ func TestALineDescribesARecord(t *testing.T) {
 func TestAnUnclearLineIsRefusedWithItsCause(t *testing.T) {
 	const both = `To send the whole line as the value, write {"value": LINE}. To describe a record`
 	for line, want := range map[string]string{
-		`{"timestamp":1767225600,"value":21.5}`:         `it has "timestamp" beside the fields of a record. ` + both,
-		`{"topic":"home/temp","value":21.5}`:            `it has "topic" beside`,
-		`{"key":"k","value":1,"partition":2}`:           `it has "partition" beside`,
-		`{"key":"k","value":1,"headers":{},"note":"x"}`: `it has "note" beside`,
-		`{"value_base64":"AA==","schema":1}`:            `it has "schema" beside`,
+		`{"timestamp":1767225600,"value":21.5}`:         `it has "timestamp" in addition to the fields of a record. ` + both,
+		`{"topic":"home/temp","value":21.5}`:            `it has "topic" in addition to`,
+		`{"key":"k","value":1,"partition":2}`:           `it has "partition" in addition to`,
+		`{"key":"k","value":1,"headers":{},"note":"x"}`: `it has "note" in addition to`,
+		`{"value_base64":"AA==","schema":1}`:            `it has "schema" in addition to`,
 		`{"Key":"a1","Value":"big"}`:                    "with capital letters. " + both,
 		`{"key":"k","headers":{}}`:                      `a tombstone has "value": null`,
-		`{"value":1,"value":2}`:                         `"value" stands twice`,
+		`{"value":1,"value":2}`:                         `"value" appears twice`,
 		`{"value":1,"value_base64":"AA=="}`:             "write one of them",
-		`{"key_base64":"{{id}}","value":1}`:             "key_base64 is no base64",
-		`{"value_base64":1234}`:                         "value_base64 is no base64",
-		`{"value":1,"headers":["a=1","b=2"]}`:           `"headers" is not clear`,
-		`{"value":1,"headers":["a"]}`:                   `"headers" is not clear`,
-		`{"value":1,"headers":"a:1"}`:                   `"headers" is not clear`,
-		`{"value":1,"headers":[{"a":"1"}]}`:             `"headers" is not clear`,
-		`{"value":1,"headers":[1,2]}`:                   `"headers" is not clear`,
-		"{\"value\":\"Ren\xe9\"}":                       "no UTF-8",
-		`{"n":{{number}}}`:                              "no JSON",
-		`{"a":1} {"a":2}`:                               "no JSON",
+		`{"key_base64":"{{id}}","value":1}`:             "key_base64 is not valid base64",
+		`{"value_base64":1234}`:                         "value_base64 is not valid base64",
+		`{"value":1,"headers":["a=1","b=2"]}`:           `"headers" has an unknown format`,
+		`{"value":1,"headers":["a"]}`:                   `"headers" has an unknown format`,
+		`{"value":1,"headers":"a:1"}`:                   `"headers" has an unknown format`,
+		`{"value":1,"headers":[{"a":"1"}]}`:             `"headers" has an unknown format`,
+		`{"value":1,"headers":[1,2]}`:                   `"headers" has an unknown format`,
+		"{\"value\":\"Ren\xe9\"}":                       "not UTF-8",
+		`{"n":{{number}}}`:                              "not JSON",
+		`{"a":1} {"a":2}`:                               "not JSON",
 		`{`:                                             "jq -c",
 	} {
 		if _, err := loadOf(t, "{}\n\n"+line); err == nil || !strings.HasPrefix(err.Error(), "load.jsonl:3: ") || !strings.Contains(err.Error(), want) {
@@ -117,7 +117,7 @@ func TestAnUnclearLineIsRefusedWithItsCause(t *testing.T) {
 
 func TestALineThatAUserMayMeanOtherwiseGetsOneRemark(t *testing.T) {
 	for text, want := range map[string]string{
-		strings.Repeat(`{"key":"k","value":1,"unit":"C"}`+"\n", 2): `load.jsonl:1: the whole line is sent as the value, because it has "unit" beside`,
+		strings.Repeat(`{"key":"k","value":1,"unit":"C"}`+"\n", 2): `load.jsonl:1: the whole line is sent as the value, because it has "unit" in addition to`,
 		`{"key":"k","value":1,"offset":3}`:                         "not its topic, partition, offset or time",
 		"1\n" + `{"text":"Dear {{name}}"}`:                         "load.jsonl:2: {{name}} is sent as it is",
 		`[{"a":1},{"a":2}]`:                                        "the list is sent as the value of one record",

@@ -41,7 +41,7 @@ func (v value) manifest(s *Service, own func(key string) value) {
 	m.read(workload, resources)
 	s.Manifest = v.r.spec.path(file)
 	if len(ignored) > 0 {
-		workload.notef("of the %s %s, Trial does not simulate %s", kind, name, phrase.List(ignored, "and"))
+		workload.notef("in the %s %s, Trial does not simulate %s", kind, name, phrase.List(ignored, "and"))
 	}
 }
 
@@ -256,7 +256,7 @@ func (m *manifestReader) readContainer(v value) {
 	s := m.s
 	s.namedPorts = map[string]int{}
 	limits := func(v value) {
-		v.fields("limits", fields{"memory": m.memory, "cpu": func(v value) { v.ignore("the limit of the CPU") }})
+		v.fields("limits", fields{"memory": m.memory, "cpu": func(v value) { v.ignore("the CPU limit") }})
 	}
 	known := fields{
 		"resources": func(v value) { v.fields("resources", fields{"limits": limits, "requests": nil}) },
@@ -284,7 +284,7 @@ func (m *manifestReader) memory(v value) {
 	v.checkRendered()
 	bytes := kubeyaml.Quantity(v.raw())
 	if v.raw() != "0" && (bytes < LeastMemoryLimit || bytes > 1<<60) {
-		v.failf("%q is no quantity of at least 6Mi; write one such as 256Mi or 1.5Gi", v.raw())
+		v.failf("%q is not a quantity of at least 6Mi; write one such as 256Mi or 1.5Gi", v.raw())
 	}
 	m.s.MemoryLimit = int64(bytes)
 }

@@ -21,7 +21,7 @@ func (v value) memoryLimit(s *Service) {
 	var n types.UnitBytes
 	switch err := n.DecodeMapstructure(text); {
 	case err != nil || n != 0 && n < LeastMemoryLimit:
-		v.failf("%q is no size of at least 6m; write one with its unit, such as 256m or 1.5g", v.text())
+		v.failf("%q is not a size of at least 6m; write one with its unit, such as 256m or 1.5g", v.text())
 	case s.MemoryLimit != 0 && s.MemoryLimit != int64(n):
 		v.failf("mem_limit and deploy.resources.limits.memory differ; keep one of them")
 	}
@@ -30,7 +30,7 @@ func (v value) memoryLimit(s *Service) {
 
 // resources reads deploy.resources. Reservations only choose a host.
 func (v value) resources(s *Service) {
-	notSimulated := func(v value) { v.notef("of the limits of a service, only that of memory is simulated") }
+	notSimulated := func(v value) { v.notef("the memory limit is the only resource limit that Trial simulates") }
 	v.fields("resources", fields{
 		"limits": func(v value) {
 			v.fields("limits", fields{"memory": func(v value) { v.memoryLimit(s) }, "cpus": notSimulated, "pids": notSimulated})

@@ -100,7 +100,7 @@ func (s *Spec) completePlatform() error {
 			return err
 		}
 		if v.RolloutStrategy().Overlaps && len(v.Volumes) > 0 && !v.Single {
-			s.Notes = append(s.Notes, fmt.Sprintf("%s: maxSurge is not simulated, and old and new pods do not overlap, because each replica of %s has its own volumes", v.Place, v.Name))
+			s.Notes = append(s.Notes, fmt.Sprintf("%s: maxSurge is not simulated, and old and new pods do not overlap, because each instance of %s has its own volumes", v.Place, v.Name))
 		}
 	}
 	return nil
@@ -109,7 +109,7 @@ func (s *Spec) completePlatform() error {
 func (v *Service) completeProbes() error {
 	for _, key := range v.byHealth {
 		if v.HealthCommand == nil {
-			return v.Errorf("the %s of service %s is its healthcheck, but it has none", key, v.Name)
+			return v.Errorf("the %s of service %s refers to its healthcheck, but it has none", key, v.Name)
 		}
 		*v.probe(key) = v.Health.AsProbe(v.HealthCommand)
 	}
@@ -120,7 +120,7 @@ func (v *Service) completeProbes() error {
 			continue
 		}
 		if err := v.findProgram(a.Command); err != nil {
-			return v.Errorf("a probe or the preStop of service %s: %v. Give the service that key with another command, or with false", v.Name, err)
+			return v.Errorf("a probe or the preStop of service %s: %v. Override that key on the service with another command, or with false", v.Name, err)
 		}
 	}
 	return nil
@@ -166,7 +166,7 @@ func (s *Spec) whyNotOnPlatform(f faults.Fault) string {
 		case f.Action == service.WatchLiveness && v.Probes.Liveness == nil:
 			return v.Name + " has no livenessProbe"
 		case f.Action == service.RollHalfway && (v.Replicas < 2 || v.RolloutStrategy().Recreate):
-			return v.Name + " needs at least two replicas, and a strategy other than Recreate"
+			return v.Name + " needs at least two instances, and a strategy other than Recreate"
 		case (f.Action == service.RollBack || f.Action == service.RollHalfway) && v.Previous == nil:
 			return v.Name + " has no previous release; " + name
 		case service.IsRollout(f) && v.Job:

@@ -71,7 +71,7 @@ func ParseKind(name string) (promise.Kind, error) {
 	if i := slices.IndexFunc(Kinds, func(k promise.Kind) bool { return strings.EqualFold(string(k), plain) }); i >= 0 {
 		return Kinds[i], nil
 	}
-	return "", fmt.Errorf("there is no promise %q; write %s", name, phrase.List(xslices.Map(Kinds, Name), "or"))
+	return "", fmt.Errorf("unknown guarantee %q; use %s", name, phrase.List(xslices.Map(Kinds, Name), "or"))
 }
 
 // Selector selects the id of a record or of an effect. The zero value is the default.
@@ -90,7 +90,7 @@ func ParseSelector(text string) (Selector, error) {
 		"key": promise.Key, "value": promise.Value, "header": promise.Header(name), "field": promise.Field(strings.TrimPrefix(name, "$.")),
 	}[what]
 	if id == nil || (name == "") != (what == "key" || what == "value") {
-		return Selector{}, fmt.Errorf("%q selects no id; write key, value, header NAME or field PATH, as in \"field order.id\"", text)
+		return Selector{}, fmt.Errorf("%q is not an id location; write key, value, header NAME or field PATH, as in \"field order.id\"", text)
 	}
 	return Selector{strings.TrimSpace(what + " " + name), id}, nil
 }
@@ -160,7 +160,7 @@ func (s *Spec) completePromises() error {
 			}
 		}
 		if len(all) == known {
-			return p.Errorf("within needs effects: add another promise, or give it a topic")
+			return p.Errorf("within needs an output to wait for: add another guarantee, or give it a topic")
 		}
 	}
 	s.Promises = all
@@ -190,15 +190,15 @@ func (s *Spec) completePromise(p *Promise) error {
 	}
 	switch n := xslices.Count([]bool{p.Topic != "", p.Ends != nil, p.Calls != nil, p.Lines != nil, p.Rows != nil}, func(b bool) bool { return b }); {
 	case n != 1:
-		return p.Errorf("%s needs exactly one kind of effects: topic, calls, lines, rows or ends", Name(p.Kind))
+		return p.Errorf("%s needs exactly one kind of output: topic, calls, lines, rows or ends", Name(p.Kind))
 	case p.From == "":
 		return p.Errorf("%s needs from: with a topic or %s", Name(p.Kind), Requests)
 	case p.From == Requests && !slices.Contains(sources, Requests):
-		return p.Errorf("the load has no requests; add one with service: and request:")
+		return p.Errorf("the workload has no requests; add one with service: and request:")
 	case p.From == p.DeadLetter:
-		return p.Errorf("each record of topic %s would be its own dead letter, so the promise checks nothing; name another topic for dead letters, or none", p.From)
+		return p.Errorf("each record of topic %s would be its own dead letter, so the guarantee checks nothing; name another topic for dead letters, or none", p.From)
 	case p.From == p.Topic || slices.Contains(p.Ends, Ending{Topic: p.From}):
-		return p.Errorf("the records and their effects are both in topic %s, so the promise checks nothing", p.From)
+		return p.Errorf("the input and the output are both in topic %s, so the guarantee checks nothing", p.From)
 	case p.Kind == promise.Within && p.Within <= 0:
 		return p.Errorf("within needs a time, such as 2m")
 	case p.Kind == promise.InOrderByKey && p.From == Requests:
@@ -243,7 +243,7 @@ var exceptions = []string{
 func (p *Promise) checkUnless() error {
 	for _, word := range p.Unless {
 		if !slices.Contains(exceptions, word) {
-			return p.Errorf("unless: %q is no kind or family of single faults; write %s", word, phrase.List(exceptions, "or"))
+			return p.Errorf("unless: %q is not a kind or family of single faults; write %s", word, phrase.List(exceptions, "or"))
 		}
 	}
 	return nil

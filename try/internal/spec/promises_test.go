@@ -35,15 +35,15 @@ func TestAPromiseThatWouldCheckNothingIsRefused(t *testing.T) {
 		p      Promise
 		want   string
 	}{
-		{"a", Promise{Kind: promise.Once}, "exactly one kind of effects"},
-		{"a", Promise{Kind: promise.Once, Topic: "b", Lines: regexp.MustCompile("x")}, "exactly one kind of effects"},
+		{"a", Promise{Kind: promise.Once}, "exactly one kind of output"},
+		{"a", Promise{Kind: promise.Once, Topic: "b", Lines: regexp.MustCompile("x")}, "exactly one kind of output"},
 		{"a b", Promise{Kind: promise.Once, Topic: "c"}, "needs from:"},
 		{"a", Promise{Kind: promise.Once, Topic: "b", DeadLetter: "a"}, "its own dead letter"},
 		{"a", Promise{Kind: promise.Once, Ends: []Ending{{Topic: "b"}, {Topic: "a"}}}, "checks nothing"},
 		{"a", Promise{Kind: promise.Once, Topic: "a"}, "checks nothing"},
-		{"a", Promise{Kind: promise.Once, From: Requests, Topic: "b"}, "the load has no requests"},
+		{"a", Promise{Kind: promise.Once, From: Requests, Topic: "b"}, "the workload has no requests"},
 		{"a", Promise{Kind: promise.Within, Topic: "b"}, "needs a time"},
-		{"a", Promise{Kind: promise.Within, Within: time.Second}, "within needs effects"},
+		{"a", Promise{Kind: promise.Within, Within: time.Second}, "within needs an output"},
 		{"a", Promise{Kind: promise.Once, Rows: []string{"psql"}}, "rows needs on:"},
 		{"a", Promise{Kind: promise.Once, Rows: []string{"psql"}, On: "bd"}, `no service "bd"`},
 	} {

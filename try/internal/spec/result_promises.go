@@ -31,14 +31,14 @@ func (s *Spec) addDefaultPromise() {
 	named := slices.ContainsFunc(s.Promises, func(p *Promise) bool { return HasEffects(p.Kind) || IsAboutResult(p.Kind) })
 	isProject := slices.ContainsFunc(s.Loads, (*Load).IsCommand) || slices.ContainsFunc(s.Services, func(v *Service) bool { return v.Container != nil })
 	if len(s.Promises) == 0 && len(s.Loads) > 0 || !named && isProject {
-		s.Promises = append(s.Promises, &Promise{Place: "the default promise", Kind: SameResult})
+		s.Promises = append(s.Promises, &Promise{Place: "the default guarantee", Kind: SameResult})
 	}
 }
 
 func (s *Spec) completeResultPromise(p *Promise) error {
 	switch {
 	case p.Kind == SameResult && p != s.SameResult():
-		return p.Errorf("same-result stands twice; write all its keys in one")
+		return p.Errorf("same-result appears twice; put all its keys in one entry")
 	case p.Kind == Judge && p.Command == nil:
 		return p.Errorf("judge needs a command in a file, as in: promises: [judge: python3 check.py]")
 	case p.Kind == Invariant && p.Whole == nil && (p.Each == nil || p.In == ""):
@@ -92,7 +92,7 @@ func (p *Promise) aboutResult() string {
 func (s *Spec) checkResultsInRealTime() error {
 	for _, p := range s.Promises {
 		if IsAboutResult(p.Kind) {
-			return p.Errorf("%s needs virtual time; in real time name the effects, as in: promises: [at-least-once: {topic: invoices}]", Name(p.Kind))
+			return p.Errorf("%s needs virtual time; in real time name an output, as in: promises: [at-least-once: {topic: invoices}]", Name(p.Kind))
 		}
 	}
 	return nil

@@ -52,14 +52,14 @@ func JoinFaults(values []string) (string, error) {
 	case kinds == nil:
 		return prefix + strings.Join(rounds, " / "), nil
 	}
-	return "", input.Errorf("one --faults has the kind %q, and another the faults of one run; give one of the two", kinds[0])
+	return "", input.Errorf("--faults is given both the kind %q and an explicit schedule; give one of the two", kinds[0])
 }
 
 func (s *Spec) completeFaults() error {
 	if words := kindsIn(s.Faults); words != nil {
 		for _, word := range words {
 			if !slices.Contains(kindWords, word) {
-				return s.FaultsPlace.Errorf("there is no kind of faults %q; write %s, or faults such as \"3s kill %s for 1s\"",
+				return s.FaultsPlace.Errorf("unknown fault kind %q; use %s, or faults such as \"3s kill %s for 1s\"",
 					word, phrase.List(kindWords, "or"), s.Services[len(s.Services)-1].Machines()[0])
 			}
 		}
@@ -69,7 +69,7 @@ func (s *Spec) completeFaults() error {
 	text, brief := strings.CutPrefix(strings.TrimSpace(s.Faults), BriefPrefix)
 	schedule, err := s.ParseSchedule(text)
 	if err == nil && len(schedule[1:].Shape()) > 0 {
-		return s.FaultsPlace.Errorf("%s and %s hold for the whole run, so write them in the first round", service.StartWith, service.StartAlone)
+		return s.FaultsPlace.Errorf("%s and %s apply to the whole run, so write them in the first round", service.StartWith, service.StartAlone)
 	}
 	if err != nil {
 		return s.FaultsPlace.Errorf("%v", err)
@@ -149,9 +149,9 @@ func (s *Spec) completeSituations() error {
 	switch {
 	case len(s.Situations) == 0:
 	case len(s.Kinds) == 0:
-		return s.SituationsPlace.Errorf("situations have their own faults, so the faults may only be kinds, such as crashes")
+		return s.SituationsPlace.Errorf("fault scenarios bring their own faults, so they can be combined only with fault kinds, such as crashes")
 	case s.Rounds > 0:
-		return s.SituationsPlace.Errorf("each situation is one round, so leave out the number of rounds")
+		return s.SituationsPlace.Errorf("each fault scenario is one round, so leave out the number of rounds")
 	}
 	return nil
 }

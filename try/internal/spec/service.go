@@ -102,9 +102,9 @@ func (s *Spec) completeServices() error {
 		}
 		names = append(names, v.Machines()...)
 		if len(names) > mostMachines {
-			return v.Errorf("the services have more than %d replicas together", mostMachines)
+			return v.Errorf("the services have more than %d instances in total", mostMachines)
 		} else if len(xslices.Union(names)) < len(names) {
-			return v.Errorf("a machine of service %s has the name of another one", v.Name)
+			return v.Errorf("an instance of service %s has the same name as another machine", v.Name)
 		}
 	}
 	s.Services = ordered
@@ -179,7 +179,7 @@ func (s *Spec) completeService(v *Service) error {
 	case len(v.Command) == 0:
 		return v.Errorf("service %s has no command; add one, as in: command: java -jar billing.jar", v.Name)
 	case v.Replicas > mostMachines:
-		return v.Errorf("a service may have at most %d replicas", mostMachines)
+		return v.Errorf("a service may have at most %d instances", mostMachines)
 	case v.Container != nil: // the rest is about files of the host
 		return nil
 	}
@@ -226,7 +226,7 @@ func (v *Service) programOf(args []string) (string, error) {
 func (s *Spec) NoteShells() {
 	for _, v := range s.Services {
 		if v.shellStays && !v.Job {
-			s.Notes = append(s.Notes, fmt.Sprintf("%s: the script of %s does not end with one command, so the signal of a clean stop reaches only its shell", v.Place, v.Name))
+			s.Notes = append(s.Notes, fmt.Sprintf("%s: the script of %s does not end with a single command, so the shutdown signal reaches only its shell", v.Place, v.Name))
 		}
 	}
 }
@@ -234,7 +234,7 @@ func (s *Spec) NoteShells() {
 // builders are commands that would build the program again at each start, or start it outside the simulation.
 var builders = []struct{ begins, instead string }{
 	{"go run", "build it with go build, and name the result"},
-	{"sh -c exec go run", "write go run without the syntax of a shell, so that Trial builds the package"},
+	{"sh -c exec go run", "write go run without shell syntax, so that Trial builds the package"},
 	{"cargo run", "build it with cargo build, and name the file in target"},
 	{"dotnet run", "build it with dotnet build, and write dotnet with the name of the .dll"},
 	{"mvn", "build it with mvn package, and write java -jar"},

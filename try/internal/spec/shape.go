@@ -42,7 +42,7 @@ func (s *Spec) whyNotShape(f faults.Fault) string {
 		return ""
 	}
 	if v := s.Service(f.Left[0].Node); v == nil || v.Single || v.Composed != nil {
-		return "it needs the name of a service with replicas that is not from a Compose file"
+		return "it needs the name of a service that can have several instances and is not from a Compose file"
 	}
 	return ""
 }

@@ -88,7 +88,7 @@ func (vs *variables) parse(file, text string, lookup dotenv.LookupFn) (map[strin
 	for n, line := range strings.Split(text, "\n") {
 		for _, m := range bareVariable.FindAllStringSubmatch(line, -1) {
 			if _, own := values[m[1]+m[2]]; !own && slices.Contains(missing, m[1]+m[2]) {
-				vs.notes = xslices.AppendNew(vs.notes, fmt.Sprintf("%s:%d: a $ begins a variable that is not set, so it is empty; for a dollar sign put the value in single quotes", file, n+1))
+				vs.notes = xslices.AppendNew(vs.notes, fmt.Sprintf("%s:%d: a $ refers to an unset variable, which expands to nothing; for a dollar sign put the value in single quotes", file, n+1))
 			}
 		}
 	}
@@ -147,7 +147,7 @@ func (vs *variables) interpolate(text string, late []string) (result string, uns
 func explainTemplate(err error) error {
 	switch {
 	case errors.As(err, new(*interpolation.InvalidTemplateError)):
-		return errors.New("a ${ begins no variable; write ${NAME}, ${NAME:-default} or ${NAME:?message}, or $$ for a dollar sign")
+		return errors.New("invalid variable reference after ${; write ${NAME}, ${NAME:-default} or ${NAME:?message}, or $$ for a dollar sign")
 	case errors.As(err, new(*interpolation.MissingRequiredError)):
 		return fmt.Errorf("%w; set it in your environment or in .env", err)
 	}

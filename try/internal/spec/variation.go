@@ -72,11 +72,11 @@ func (s *Spec) ChangeFor(v service.Variation) (*Change, error) {
 	}
 	switch {
 	case labels == nil:
-		return nil, errors.New("a command makes its own records; it needs a load with topic:, request:, steps: or sql: in its place")
+		return nil, errors.New("a load command generates its own records; use a workload with topic:, request:, steps: or sql: instead")
 	case v.In != "" && !slices.Contains(labels, v.In):
-		return nil, fmt.Errorf("there is no load for %q; write %s", v.In, phrase.List(xslices.Map(labels, Quoted), "or"))
+		return nil, fmt.Errorf("there is no workload for %q; write %s", v.In, phrase.List(xslices.Map(labels, Quoted), "or"))
 	}
-	return nil, fmt.Errorf("the load has no field %s; it has %s", v.Field, cmp.Or(phrase.List(names[:min(len(names), 20)], "and"), "none that can be varied"))
+	return nil, fmt.Errorf("the workload has no field %s; it has %s", v.Field, cmp.Or(phrase.List(names[:min(len(names), 20)], "and"), "none that can be varied"))
 }
 
 // names returns what can be varied in the record of a change.
@@ -155,7 +155,7 @@ func (s *Spec) completeChange(c *Change) error {
 	_, isTime := shifted(f.text(), 0)
 	switch {
 	case c.Shift != 0 && (c.path != nil && !isTime || c.Field == "{{random}}"):
-		return fmt.Errorf("%s is no time; give it a value, as in: with %[1]s=0", c.Field)
+		return fmt.Errorf("%s is not a timestamp; give it a value, as in: with %[1]s=0", c.Field)
 	case c.path == nil && c.Shift == 0 && c.Value == "":
 		return fmt.Errorf("a placeholder cannot be absent; give it a value, as in: with %s=0", c.Field)
 	case c.Part.ValueFormat.schema == nil:

@@ -82,9 +82,9 @@ func TestAVariationChangesOnlyItsField(t *testing.T) {
 		`with list.0.a="a;/b"`: `{"z":"rec-1","at":"2026-01-01T00:00:00.000Z","ms":"1767225600000","list":[{"a":"a;/b"},{"a":2}]}`,
 		"without at":           `{"z":"rec-1","ms":"1767225600000","list":[{"a":1},{"a":2}]}`,
 		"with {{ms}}=7":        `{"z":"rec-1","at":"2026-01-01T00:00:00.000Z","ms":"7","list":[{"a":1},{"a":2}]}`,
-		"without note":         "the load has no field note; it has (timestamp), at, list",
-		"with z 1h late":       "z is no time",
-		"in u without at":      `there is no load for "u"; write "t"`,
+		"without note":         "the workload has no field note; it has (timestamp), at, list",
+		"with z 1h late":       "z is not a timestamp",
+		"in u without at":      `there is no workload for "u"; write "t"`,
 	} {
 		s := withLoad(t, load)
 		schedule, err := service.ParseSchedule("1s varied-record "+how, s.CheckFault)

@@ -118,7 +118,7 @@ func (v value) interpolate(text string, late []string, s *Service) string {
 	v.check(err)
 	for _, name := range unset {
 		if s != nil && slices.ContainsFunc(s.Env, func(x string) bool { return strings.HasPrefix(x, name+"=") }) {
-			v.notef("$%s is empty, because it comes from your environment or .env, as in Compose; sh -c 'exec app $$%[1]s' gets that of the service", name)
+			v.notef("$%s is empty, because it comes from your environment or .env, as in Compose; sh -c 'exec app $$%[1]s' reads the service's own variable", name)
 		} else {
 			v.notef("$%s is empty, because it is neither in your environment nor in .env; $$ is a dollar sign", name)
 		}
@@ -142,7 +142,7 @@ func (v value) number(least, most int) int {
 	n, err := strconv.Atoi(v.text())
 	if err != nil || n < least || n > most {
 		v.checkRendered()
-		v.failf("%q is no number from %d to %d", v.text(), least, most)
+		v.failf("%q is not a number from %d to %d", v.text(), least, most)
 	}
 	return n
 }
@@ -150,7 +150,7 @@ func (v value) number(least, most int) int {
 func (v value) duration() time.Duration {
 	d, err := time.ParseDuration(v.text())
 	if err != nil || d <= 0 || d > 24*time.Hour {
-		v.failf("%q is no time of up to a day; write one with its unit, such as 200ms, 30s or 2m", v.text())
+		v.failf("%q is not a duration of up to a day; write one with its unit, such as 200ms, 30s or 2m", v.text())
 	}
 	return d
 }
@@ -159,14 +159,14 @@ func (v value) duration() time.Duration {
 func (v value) composeDuration() time.Duration {
 	var d types.Duration
 	if d.DecodeMapstructure(v.text()) != nil || d < 0 || time.Duration(d) > 24*time.Hour {
-		v.failf("%q is no time of up to a day; write one with its unit, such as 200ms, 30s or 1m30s", v.text())
+		v.failf("%q is not a duration of up to a day; write one with its unit, such as 200ms, 30s or 1m30s", v.text())
 	}
 	return time.Duration(d)
 }
 
 func (v value) oneOf(words ...string) string {
 	if !slices.Contains(words, v.text()) {
-		v.failf("%q is not possible here; write %s", v.text(), phrase.List(words, "or"))
+		v.failf("%q is not valid here; write %s", v.text(), phrase.List(words, "or"))
 	}
 	return v.text()
 }
@@ -252,7 +252,7 @@ type fields map[string]func(value)
 
 // ofCompose has advice for fields of Compose that mean nothing here.
 var ofCompose = map[string]string{
-	"ports": "write the one at which the service listens, as in port: 8080",
+	"ports": "give the port on which the service listens, as in port: 8080",
 }
 
 // fields reads a mapping. Names may have - in place of _, and those that begin with x- are for anchors.

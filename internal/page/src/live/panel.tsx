@@ -22,7 +22,7 @@ function mood({ session }: Page): string {
   const now = session.state!;
   if (now.busy) return now.busy + ' …';
   if (session.shown !== now) return 'as it was seen';
-  if (now.over) return 'the run has ended';
+  if (now.over) return 'the run is over';
   if (!now.speed) return now.at < now.end ? 'went back, paused' : 'paused';
   return now.pace && now.pace < now.speed * .7 ? `live, at ${now.pace.toFixed(2)}×: this computer is not faster` : 'live';
 }

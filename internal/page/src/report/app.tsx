@@ -34,8 +34,8 @@ function Tabs({ trial, route, replace }: { trial: Trial; route: Route; replace: 
   const { unit, code, services, notes } = trial.doc;
   const tabs = [
     { id: '', name: capital(unit) + 's', count: trial.total, view: <Rows trial={trial} route={route} replace={replace} /> },
-    { id: 'standstill', name: 'Standstill', view: trial.rows.some((r) => r.standstill) && <Standstill trial={trial} /> },
-    { id: 'handlers', name: 'Handlers that never ran', count: code?.neverRun?.length ?? 0, view: code && <Handlers code={code} /> },
+    { id: 'standstill', name: 'Consumer stalls', view: trial.rows.some((r) => r.standstill) && <Standstill trial={trial} /> },
+    { id: 'handlers', name: 'Untested error handlers', count: code?.neverRun?.length ?? 0, view: code && <Handlers code={code} /> },
     { id: 'services', name: 'Services', view: services && <Services trial={trial} /> },
     { id: 'notes', name: 'Notes and assumptions', count: notes?.length, view: notes && <Notes notes={notes} /> },
   ].filter((t) => t.view);

@@ -4,7 +4,7 @@
 export interface Doc {
   head: Head;
   promises?: Promise[];
-  unit: string; // what a row is: a situation, or a run
+  unit: string; // what a row is: a scenario, or a run
   rows?: Row[];
   /** Unnamed counts the situations that the budget has cut before any run could name them. */
   unnamed?: number;
@@ -39,7 +39,8 @@ export type State = string;
 
 /** Row is a situation, or a run of a trial without situations. */
 export interface Row {
-  name: string;
+  name: string; // links and stories refer to a row by it
+  title: string; // what the page displays
   family?: string;
   state: State;
   sentence: string;
@@ -63,6 +64,7 @@ export interface Story {
   rows?: string[]; // the names of those that have shown it
   promise?: string;
   headline: string;
+  cause?: string;
   intro?: string[];
   steps?: Step[];
   should?: string;

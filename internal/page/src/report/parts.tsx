@@ -2,6 +2,7 @@
 
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { showCode } from '../lib/code.ts';
+import { stop } from '../lib/text.ts';
 import type { Code } from '../timeline/model.ts';
 import type { State } from './model.ts';
 import { address } from './route.ts';
@@ -14,6 +15,11 @@ export function Sign({ state }: { state: State }) {
 /** A headline, in which the quoted value of a record stands back. */
 export function Headline({ text }: { text: string }) {
   return <>{text.split(/(`[^`]+`)/).map((part, i) => i % 2 ? <code class="value">{part}</code> : part)}</>;
+}
+
+/** A sentence under the label that the terminal gives it. */
+export function Field({ label, text }: { label: string; text?: string }) {
+  return text ? <p class="field"><b>{label}:</b> {stop(text)}</p> : null;
 }
 
 export function Command({ text }: { text: string }) {
@@ -37,11 +43,15 @@ export function Source({ facts, most }: { facts: Code[]; most?: number }) {
   return <div class="source" ref={box} />;
 }
 
-/** Names of situations, each with a link to its row. */
+/** The titles of scenarios, each with a link to its row. */
 export function RowLinks({ trial, names }: { trial: Trial; names: string[] }) {
   const [most, setMost] = useState(3);
+  const link = (name: string) => {
+    const row = trial.rows.find((r) => r.name === name);
+    return row ? <a href={address({ row: name })}>{row.title}</a> : name;
+  };
   return <>
-    {names.slice(0, most).map((name, i) => <>{i > 0 && ' · '}{trial.rows.some((r) => r.name === name) ? <a href={address({ row: name })}>{name}</a> : name}</>)}
+    {names.slice(0, most).map((name, i) => <>{i > 0 && ' · '}{link(name)}</>)}
     {names.length > most && <> · <button type="button" class="link" onClick={() => setMost(Infinity)}>{names.length - most} more</button></>}
   </>;
 }

@@ -24,11 +24,11 @@ export function Rows({ trial, route, replace }: { trial: Trial; route: Route; re
         {families.map((f) => <option value={f}>{f}</option>)}
       </select>}
     </div>
-    <p id="columns"><span role="status">{plural(rows.length, unit)}</span>{longest > 0 && <span>Longest standstill</span>}</p>
+    <p id="columns"><span role="status">{plural(rows.length, unit)}</span>{longest > 0 && <span>Longest consumer stall</span>}</p>
     <div id="rows">{rows.map((r) => <Line key={r.name} trial={trial} row={r} route={route} longest={longest} />)}</div>
     {!rows.length && trial.rows.length > 0 && <p class="soft">No {unit} matches. <a href={address({})}>Clear the filters</a></p>}
-    {unnamed && (route.state || 'cut') === 'cut' && <p class="soft">The time budget also cut {plural(unnamed, unit)} that later runs would have chosen.</p>}
-    {others > 0 && <p class="soft">This trial did not select <a href={address({ ...route, row: '', state: 'unselected' })}>{plural(others, 'further situation')}</a>.</p>}
+    {unnamed && (route.state || 'cut') === 'cut' && <p class="soft">The time budget also excluded {plural(unnamed, unit)} that would have been derived from later runs.</p>}
+    {others > 0 && <p class="soft">This test did not select <a href={address({ ...route, row: '', state: 'unselected' })}>{plural(others, 'other scenario')}</a>.</p>}
   </>;
 }
 
@@ -44,17 +44,17 @@ function Line({ trial, row, route, longest }: { trial: Trial; row: Row; route: R
     <summary>
       <Sign state={row.state} />
       <span>
-        <b>{links.length ? <a href={links[0]}>{row.name}</a> : row.name}</b> {trial.isNew(row) && <span class="tag new">new</span>}{row.family && <span class="tag">{row.family}</span>}
+        <b>{links.length ? <a href={links[0]}>{row.title}</a> : row.title}</b> {trial.isNew(row) && <span class="tag new">new</span>}{row.family && <span class="tag">{row.family}</span>}
         <span class="sentence">{row.sentence}</span>
       </span>
       <span class="end">
         {row.standstill && <span class="stood"><span class="track"><i style={{ width: `${100 * row.standstill / longest}%` }} /></span>{duration(row.standstill)}</span>}
-        {stories.map((s, i) => <a href={links[i]}>{row.state === 'passed' ? 'Warning' : s.timeline ? 'Story and timeline' : 'Story'} →</a>)}
+        {stories.map((s, i) => <a href={links[i]}>{row.state === 'passed' ? 'Warning' : s.timeline ? 'Events and timeline' : 'Events'} →</a>)}
       </span>
     </summary>
     {open && <dl class="fields">
-      {row.planned && <><dt>Planned</dt><dd><code>{row.planned}</code></dd></>}
-      {row.faults && <><dt>Happened</dt><dd>{row.faults.map((f) => <div><time>{clock(f.at)}</time> {f.text}</div>)}</dd></>}
+      {row.planned && <><dt>Planned faults</dt><dd><code>{row.planned}</code></dd></>}
+      {row.faults && <><dt>Injected faults</dt><dd>{row.faults.map((f) => <div><time>{clock(f.at)}</time> {f.text}</div>)}</dd></>}
       {row.command && <><dt>Command</dt><dd><Command text={row.command} /></dd></>}
     </dl>}
   </details>;

@@ -17,7 +17,7 @@ function Grid({ rows }: { rows: Row[] }) {
   const faults = [...new Set(rows.map((r) => r.fault))], steps = [...new Set(rows.map((r) => r.step))];
   const cell = (r?: Row) => r && <a href={address({ state: r.state, row: r.name })}><Sign state={r.state} /></a>;
   return rows.length ? <div class="grid"><table>
-    <caption>Single faults at each step. An empty circle has had no run.</caption>
+    <caption>Single faults by injection point. An empty circle means that the scenario did not run.</caption>
     <thead><tr><td />{faults.map((f) => <th scope="col">{f}</th>)}</tr></thead>
     <tbody>{steps.map((step) => <tr><th scope="row">{step}</th>{faults.map((f) => <td>{cell(rows.find((r) => r.step === step && r.fault === f))}</td>)}</tr>)}</tbody>
   </table></div> : null;

@@ -2,11 +2,11 @@
 
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { unpack } from '../lib/load.ts';
-import { clock, stop } from '../lib/text.ts';
+import { clock } from '../lib/text.ts';
 import type { Order } from '../timeline/embedded.ts';
 import type { Doc } from '../timeline/model.ts';
 import type { Step, Story } from './model.ts';
-import { Command, Headline, RowLinks, Sign, Source } from './parts.tsx';
+import { Command, Field, Headline, RowLinks, Sign, Source } from './parts.tsx';
 import { address, type Route } from './route.ts';
 import type { Trial } from './trial.ts';
 
@@ -28,7 +28,7 @@ export function StoryView({ trial, story, route, dark }: { trial: Trial; story: 
   const index = trial.stories.indexOf(story), { state, kind } = trial.kindOf(story), [replay, ...commands] = story.commands ?? [];
   const neighbour = (by: number, text: string) => trial.stories[index + by] && <a href={address({ ...route, story: trial.numberOf(trial.stories[index + by]) })}>{text}</a>;
   return <main id="story">
-    <nav aria-label="Stories"><a href={address({ ...route, story: '' })}>← Report</a>{neighbour(-1, 'Previous')}{neighbour(1, 'Next')}</nav>
+    <nav aria-label="Failures and warnings"><a href={address({ ...route, story: '' })}>← Report</a>{neighbour(-1, 'Previous')}{neighbour(1, 'Next')}</nav>
     <p id="result" class={state}>
       <Sign state={state} />{kind}
       {story.rows && <span>in the {trial.doc.unit}{story.rows.length > 1 && 's'} <RowLinks trial={trial} names={story.rows} /></span>}
@@ -36,15 +36,16 @@ export function StoryView({ trial, story, route, dark }: { trial: Trial; story: 
     <h1 class={story.headline.length > 150 ? 'long' : undefined}><Headline text={story.headline} /></h1>
     <div id="told">
       <div>
+        <Field label="cause" text={story.cause} />
+        <Field label="fix" text={story.should} />
         {story.intro?.map((text) => <p class="remark">{text}</p>)}
         <Steps steps={steps} jump={data ? jump : undefined} />
         {story.facts?.map((text) => <p class="remark">{text}</p>)}
-        {story.should && <p class="should"><Sign state="passed" /><span>{stop(story.should)}</span></p>}
       </div>
       <div>
-        {story.code && <Source facts={story.code} most={2} />}
+        {story.code && <><b>at:</b><Source facts={story.code} most={2} /></>}
         {replay && <><b>{replay.label}</b><Command text={replay.text} /></>}
-        {replay && !data && <p class="soft">This page has no timeline of this run.</p>}
+        {replay && !data && <p class="soft">This report does not include a timeline for this run.</p>}
       </div>
     </div>
     {data && <><h2>Timeline</h2><iframe ref={frame} title="Timeline" style={{ height: `${height + 1}px` }} srcdoc={trial.doc.viewer!.replace(/\/\*DATA\*\//, data)} /></>}
@@ -60,7 +61,7 @@ export function StoryView({ trial, story, route, dark }: { trial: Trial; story: 
 export function Steps({ steps, jump }: { steps: Step[]; jump?: (at: number) => void }) {
   const [all, setAll] = useState(false), ends = 4;
   const hidden = (i: number) => !all && steps.length > 3 * ends && i >= ends && i < steps.length - ends && !steps.slice(i - 1, i + 2).some((s) => s.wrong);
-  const more = () => <li class="more"><button type="button" class="link" onClick={() => setAll(true)}>Show all {steps.length} steps</button></li>;
+  const more = () => <li class="more"><button type="button" class="link" onClick={() => setAll(true)}>Show all {steps.length} events</button></li>;
   return <ol class="steps">{steps.map((s, i) => hidden(i) ? !hidden(i - 1) && more() : <li class={s.wrong ? 'act' : undefined}>
     <i class="sign">{i + 1}</i>
     {jump ? <button type="button" class="link" title="Show in the timeline" onClick={() => jump(s.at)}>{clock(s.at)}</button> : <time>{clock(s.at)}</time>}

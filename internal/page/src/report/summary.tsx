@@ -14,7 +14,7 @@ export function Summary({ trial, route }: { trial: Trial; route: Route }) {
     <p id="result" class={state}><Sign state={state} />{head.words}</p>
     <h1 class={text.length > 150 ? 'long' : undefined}><Headline text={text} /></h1>
     {head.shortfalls?.map((s) => <p class="shortfall"><b>Incomplete:</b> {stop(s)}</p>)}
-    <ul id="promises" aria-label="Promises">{promises?.map((p) => <li><Sign state={p.state} /><b>{p.text}</b><span>{p.checked}</span></li>)}</ul>
+    <ul id="promises" aria-label="Guarantees">{promises?.map((p) => <li><Sign state={p.state} /><b>{p.text}</b><span>{p.checked}</span></li>)}</ul>
     {trial.total > 0 && <Counts trial={trial} route={route} />}
   </header>;
 }
@@ -24,8 +24,8 @@ function headline(trial: Trial): string {
   const warnings = stories.filter((s) => s.warning).length, known = accepted.filter((a) => a.runs).length, cut = trial.count('cut');
   if (stories.length - warnings > 1 && trial.count('failed')) return `${number(trial.count('failed'))} of ${plural(trial.total, unit)} failed`;
   if (head.headline) return head.headline;
-  const but = listed([warnings ? plural(warnings, 'warning') : '', known ? plural(known, 'accepted mistake') : ''].filter(Boolean));
-  return `${number(trial.count('passed'))} of ${plural(trial.total, unit)} passed${but && ', with ' + but}${cut ? `; the time budget cut ${number(cut)}` : ''}`;
+  const but = listed([warnings ? plural(warnings, 'warning') : '', known ? plural(known, 'accepted failure') : ''].filter(Boolean));
+  return `${number(trial.count('passed'))} of ${plural(trial.total, unit)} passed${but && ', with ' + but}${cut ? `; ${number(cut)} did not fit the time budget` : ''}`;
 }
 
 function Counts({ trial, route }: { trial: Trial; route: Route }) {

@@ -7,7 +7,7 @@ import { Source } from './parts.tsx';
 export function Handlers({ code }: { code: Coverage }) {
   return <div id="handlers">
     <p class="about">
-      {code.handlers ? <><b>{number(code.handlersRun)} of {plural(code.handlers, 'error handler')}</b> ran</> : 'The watched code has no error handlers'},
+      {code.handlers ? <><b>{number(code.handlersRun)} of {plural(code.handlers, 'error handler')}</b> ran</> : 'The instrumented code has no error handlers'},
       and {number(code.linesRun)} of {plural(code.lines, 'line')} ran. {code.neverRun && 'No run reached the marked handlers, so the verdict says nothing about them.'}
     </p>
     {code.neverRun && <Source facts={[{ text: '', excerpts: code.neverRun }]} most={60} />}

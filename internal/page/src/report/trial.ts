@@ -10,7 +10,7 @@ export const states: Record<State, { words: string; sign: string; rank: number; 
   accepted: { words: 'accepted', sign: '≈', rank: 2 },
   unreached: { words: 'not reached', sign: '–', rank: 3 },
   unchecked: { words: 'not checked', sign: '?', rank: 4, rare: true },
-  cut: { words: 'cut by the time budget', sign: '', rank: 6 },
+  cut: { words: 'out of time budget', sign: '', rank: 6 },
   unrun: { words: 'not run', sign: '', rank: 7, rare: true },
   unselected: { words: 'not selected', sign: '', rank: 8, rare: true },
 };
@@ -62,7 +62,7 @@ export class Trial {
     return this.rows.filter((r) => {
       if ((state ? r.state !== state : r.state === 'unselected') || (family && r.family !== family)) return false;
       const told = this.storiesOf(r).flatMap((s) => [s.headline, ...(s.code ?? []).flatMap((c) => c.excerpts.map((x) => x.title))]);
-      const text = [r.name, r.family, r.sentence, r.planned, states[r.state].words, ...told].join('\n').toLowerCase();
+      const text = [r.title, r.name, r.family, r.sentence, r.planned, states[r.state].words, ...told].join('\n').toLowerCase();
       return words.every((word) => text.includes(word));
     });
   }

@@ -83,7 +83,7 @@ function groups(run: Run, add: Add): void {
   for (const g of run.doc.groups) {
     for (const x of g.generations ?? []) add(x.stable || x.t, 'group', `${g.name}: generation ${x.n} with ${run.names(x.members ?? []) || 'no member'}`);
     for (const x of g.gone ?? []) {
-      const why = x.s === 'expired' ? 'its session has ended' : x.s;
+      const why = x.s === 'expired' ? 'its session expired' : x.s;
       if (x.s === 'replaced') add(x.t, 'group', `the old member id of ${run.name(x.n)} is removed from ${g.name}`, { node: x.n });
       else add(x.t, 'group', `${x.n < 0 ? 'a member' : run.name(x.n)} is removed from ${g.name}${why ? ': ' + why : ''}`, { node: x.n });
     }

@@ -25,7 +25,7 @@ export function tellGap(run: Run): void {
   const twice = run.reads.again.reduce((n, i) => n + run.reads.count[i], 0);
   Object.assign(story, {
     partition: gap.part, group: gap.group, at: gap.until,
-    headline: `${story.headline} Nobody of ${group} read ${part} for ${duration(gap.until - gap.from)}${twice ? `, and ${number(twice)} records were processed twice` : ''}.`,
+    headline: `${story.headline} No member of ${group} read ${part} for ${duration(gap.until - gap.from)}${twice ? `, and ${number(twice)} records were processed twice` : ''}.`,
     steps: [
       { at: gap.from, text: run.life(gap.before, gap.from) === lives.down ? `${who} is down. It read ${part}.` : `${who} stops reading ${part}.`, node: gap.before, partition: gap.part, group: gap.group, lane: 'group' },
       { at: gap.until, text: `${run.name(gap.after)} goes on with ${part}. ${number(came)} records had come in the meantime.`, node: gap.after, partition: gap.part, group: gap.group, lane: 'group' },

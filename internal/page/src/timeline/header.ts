@@ -15,7 +15,7 @@ export function header(run: Run): void {
   add(byId('facts'), [seed, plural(run.brokers.length, 'broker'), plural(r.events, 'event')].filter(Boolean).join('  ·  '), r.replay && '  ·  ', r.replay && el('a', { href: '#repeat', title: r.replay }, 'repeat this run'));
   const verdict = byId('verdict');
   const promised = story.promise && ` ${story.rule ? 'Kafka guarantees' : 'Expected'}: ${stop(story.promise)}`;
-  if (story.tone === 'broken') add(verdict, el('b', {}, story.rule ? `✕ Rule ${story.rule} is broken` : '✕ The test failed'), '.', promised);
+  if (story.tone === 'broken') add(verdict, el('b', {}, story.rule ? `✕ Rule ${story.rule} is violated` : '✕ The test failed'), '.', promised);
   else if (story.tone === 'allowed') add(verdict, el('b', { class: 'allowed' }, '△ No rule is broken'), ', but the configuration allowed a loss.');
   else if (story.tone === 'open') add(verdict, el('b', { class: 'allowed' }, '? No verdict'), '.');
   else add(verdict, el('b', { class: 'kept' }, '✓ No rule is broken'), '.');

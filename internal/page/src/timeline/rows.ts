@@ -187,7 +187,7 @@ export function drawGutter(pen: Pen, view: View, r: Row, gutter: number, width: 
   if (r.kind === 'producer' && !small) producerNotes(pen, run, r, right);
   if (r.kind === 'member') {
     pen.text('commits', right, r.y + 19, tone.soft, font(10), 'right');
-    if (acts(run, r.node)) pen.text('effects', right, r.y + 30, tone.soft, font(10), 'right');
+    if (acts(run, r.node)) pen.text('outputs', right, r.y + 30, tone.soft, font(10), 'right');
     if (transacts(run, r.node)) pen.text('transactions', right, r.y + r.h - 5, tone.soft, font(10), 'right');
   }
 }

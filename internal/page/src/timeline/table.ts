@@ -23,7 +23,7 @@ export function table(view: View, events: Event[], rows = first): void {
     doc.requests.length ? grid(['Instant', 'Request and response', 'Fields'], doc.requests.map((q) => [el('a', { href: jump(q.t) }, clock(q.t, 6)), requestWords(run, q), q.s]), doc.requests.map((q) => q.wrong === true)) : null,
     run.sent.t.length ? el('h2', {}, 'What producers sent') : null,
     run.sent.t.length && grid(['Producer', 'Partition', 'Sent', 'Acknowledged', 'Lost after that', 'Lost offsets'], sends(view)),
-    doc.effects.length ? fold(`${plural(doc.effects.length, 'effect')} of services`, lines(view, doc.effects)) : null,
+    doc.effects.length ? fold(`${plural(doc.effects.length, 'service output')}`, lines(view, doc.effects)) : null,
     doc.violations.length ? fold(`${plural(doc.violations.length, 'violation')} that checkers reported`, el('ol', {}, doc.violations.map((v) => el('li', {}, `${v.rule} at ${clock(v.at, 6)}: ${v.reason}`)))) : null,
     doc.allowed.length ? fold('Losses that the configuration allows', el('ul', {}, doc.allowed.map((s) => el('li', {}, s)))) : null,
     doc.output ? fold(`${plural(doc.output.length, 'line')} that programs printed`, lines(view, doc.output)) : null,

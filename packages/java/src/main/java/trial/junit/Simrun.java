@@ -86,7 +86,7 @@ final class Simrun {
             throw new TrialException("simrun was stopped", e);
         } catch (ExecutionException | IllegalArgumentException e) {
             stop();
-            throw new TrialException("simrun has printed no JSON", e);
+            throw new TrialException("simrun printed no JSON", e);
         }
     }
 
@@ -114,6 +114,6 @@ final class Simrun {
 
     /** Returns the error of a command that has ended. */
     TrialException error() {
-        return new TrialException(said + "(simrun has ended with status " + process.exitValue() + ")");
+        return new TrialException(said + "(simrun exited with status " + process.exitValue() + ")");
     }
 }

@@ -75,7 +75,7 @@ public final class Trial {
         // A shard starts in any case, so that its failure replaces its earlier report.
         if (!Files.isRegularFile(jar) && !flags.has("--shard")) {
             throw new TrialException("there is no " + jar.toAbsolutePath()
-                + "; build it before this test, as Maven does for Failsafe's tests, or try the main class");
+                + "; build it before this test, as Maven does for Failsafe tests, or test the main class instead");
         }
         return runJava(List.of("-jar", jar.toString()), args);
     }
