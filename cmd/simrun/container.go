@@ -19,15 +19,14 @@ import (
 	"trial/internal/textfile"
 )
 
-func newContainer() *cobra.Command {
-	var config string
-	cmd := &cobra.Command{
-		Use:   "container",
-		Short: "Run one Kafka node configured by environment variables",
-		Long: `container is the entry point of Trial's container image. It starts one node the
+const containerHelp = `container is the entry point of Trial's container image. It starts one node the
 way apache/kafka and confluentinc/cp-kafka do: KAFKA_NUM_PARTITIONS=3 sets
 num.partitions, and CLUSTER_ID sets the cluster id. Without process.roles and a
 quorum it runs a single-node cluster, and clients connect to localhost:9092.
+
+A single node needs no entry in super.users, and uses StandardAuthorizer if you
+configure AclAuthorizer. Without listeners, a node listens on the ports of
+advertised.listeners. A listener without a host advertises the container's name.
 
 These variables set simrun serve flags. Separate items with semicolons. If an
 item contains a semicolon, or a password a comma, end each item with a newline:
@@ -104,8 +103,15 @@ Commands in the image, besides simrun:
       only opens the port
 
 The kafka-* commands need a PLAINTEXT listener. They are also in /opt/kafka/bin,
-with the suffix .sh.`,
-		Args: noArgs,
+with the suffix .sh.`
+
+func newContainer() *cobra.Command {
+	var config string
+	cmd := &cobra.Command{
+		Use:   "container",
+		Short: "Run one Kafka node configured by environment variables",
+		Long:  containerHelp,
+		Args:  noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			node, err := containerNode(config, cmd.Flags().Changed("config"))
 			if err != nil {

@@ -17,12 +17,7 @@ import (
 // ctlCommand controls a cluster that simrun serve runs.
 type ctlCommand struct{ control.Client }
 
-func newCtl() *cobra.Command {
-	c := &ctlCommand{}
-	cmd := &cobra.Command{
-		Use:   "ctl",
-		Short: "Inject request errors and broker faults into a running cluster",
-		Long: `ctl injects faults into a cluster started with simrun serve --metrics. It can
+const ctlHelp = `ctl injects faults into a cluster started with simrun serve --metrics. It can
 fail or delay client requests, and kill, pause or partition brokers:
 
   simrun serve --brokers 3 --topic orders:3:3 --metrics 127.0.0.1:9404
@@ -48,7 +43,14 @@ acknowledgements, and their records stay acquired until the locks expire.
 A delayed fetch returns the records that exist after the delay. Delays of
 pipelined requests add up, and clear sends delayed responses at once. throttle
 sets the response's throttle time, and the broker stops reading from the
-connection for that long.`,
+connection for that long.`
+
+func newCtl() *cobra.Command {
+	c := &ctlCommand{}
+	cmd := &cobra.Command{
+		Use:   "ctl",
+		Short: "Inject request errors and broker faults into a running cluster",
+		Long:  ctlHelp,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 && slices.Contains(faults.Actions(), faults.Action(args[0])) {
 				return nil

@@ -21,16 +21,7 @@ import (
 	"trial/sim/report/recording"
 )
 
-func newReplay() *cobra.Command {
-	var (
-		flags              planFlags
-		trace, until, html string
-		verbose            bool
-	)
-	cmd := &cobra.Command{
-		Use:   "replay SEED|PLAN",
-		Short: "Run one seed or plan again, with its trace",
-		Long: `replay runs a seed or a plan file, and prints the result. To reproduce a seed,
+const replayHelp = `replay runs a seed or a plan file, and prints the result. To reproduce a seed,
 pass the same flags as the original run, including --scenario: it defaults to
 mixed here, but to core in simrun run. With -v the output starts with the plan,
 up to the first empty line.
@@ -50,7 +41,18 @@ up create the topics and do the final read. Typical lines:
       a request or response arrived on connection 12. --until N stops the run
       soon after this event
   n2 disk sync 29 pos=0 n=0 ok #N
-      a disk operation on file 29 completed`,
+      a disk operation on file 29 completed`
+
+func newReplay() *cobra.Command {
+	var (
+		flags              planFlags
+		trace, until, html string
+		verbose            bool
+	)
+	cmd := &cobra.Command{
+		Use:   "replay SEED|PLAN",
+		Short: "Run one seed or plan again, with its trace",
+		Long:  replayHelp,
 		Example: `  simrun replay 0x2a --scenario core
   simrun replay 0x2a --scenario core -v | sed '/^$/q' > 0x2a.plan`,
 		Args: oneArg("a seed or a plan file"),
