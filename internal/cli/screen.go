@@ -43,6 +43,16 @@ func NewScreen(w io.Writer) *Screen {
 	return s
 }
 
+// Columns returns the width of the terminal that an output of Execute writes to. It is 0 for a file or a pipe.
+func Columns(w io.Writer) int {
+	f := terminalOf(w)
+	if f == nil {
+		return 0
+	}
+	columns, _, _ := term.GetSize(int(f.Fd())) // 0 after an error
+	return columns
+}
+
 // terminalOf returns the terminal that an output of Execute writes to, or nil if there is none.
 func terminalOf(w io.Writer) *os.File {
 	if e, ok := w.(*escape.Writer); ok {

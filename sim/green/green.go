@@ -15,7 +15,9 @@ import "slices"
 type Shortfall struct {
 	// Subject identifies it in a file of mistakes. It has no count, time or line number, and must not change between releases.
 	Subject string `json:"subject"`
-	Text    string `json:"text"`
+	// Code identifies its kind in JSON, and must not change either. Shards of earlier releases lack it.
+	Code string `json:"code,omitempty"`
+	Text string `json:"text"`
 }
 
 // Facts is all that a verdict depends on. Accepted mistakes and shortfalls are not among them.

@@ -3,7 +3,7 @@ package green
 import "testing"
 
 func TestDecide(t *testing.T) {
-	undone, short := []string{"3 seeds"}, []Shortfall{{"kills", "no kill"}}
+	undone, short := []string{"3 seeds"}, []Shortfall{{Subject: "kills", Text: "no kill"}}
 	for _, c := range []struct {
 		Facts
 		want Verdict

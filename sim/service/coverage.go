@@ -140,8 +140,8 @@ func (c Coverage) Covered() string {
 	return fmt.Sprintf("%d of %d fault scenarios happened as planned and passed (%s)%s", len(c.With(Occurred)), c.Tried(), strings.Join(families, ", "), others)
 }
 
-// Text names so many situations that were not reached, and has the stories of so many warnings.
-const mostMissed, mostStories = 5, 5
+// Text names so many situations that were not reached.
+const mostMissed = 5
 
 // Text says in a few lines what was covered. option returns how the user selects a list or a family.
 func (c Coverage) Text(m *Map, option func(name string) string) string {
@@ -177,8 +177,15 @@ func (c Coverage) Text(m *Map, option func(name string) string) string {
 	if text := m.NotSimulated(); text != "" {
 		line("not simulated", "%s", text)
 	}
+	return b.String()
+}
+
+// WarningsText returns the warnings, each with its replay, and the first ones with their events. option is as for Text.
+func (c Coverage) WarningsText(option func(name string) string) string {
+	const mostStories = 5
+	var b strings.Builder
 	for i, r := range xslices.Filter(c, Result.Apart) {
-		line("warning", "%s: %s", r.Where(), r.Why)
+		fmt.Fprintf(&b, "warning:  %s: %s\n", r.Where(), r.Why)
 		if r.Story != "" && i < mostStories {
 			b.WriteString(r.Story + "\n")
 		}

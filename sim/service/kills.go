@@ -27,7 +27,7 @@ func (k *Kills) Join(other Kills) {
 func (k Kills) Shortfalls() (list []green.Shortfall) {
 	for _, name := range k.Planned {
 		if !slices.Contains(k.Met, name) && (name != AnyService || len(k.Met) == 0) {
-			list = append(list, green.Shortfall{Subject: "kills of " + name,
+			list = append(list, green.Shortfall{Code: "no-kill", Subject: "kills of " + name,
 				Text: "no kill hit " + name + " at a commit, send or other injection point, so a premature commit would go undetected"})
 		}
 	}

@@ -53,7 +53,7 @@ func (p Pace) Shortfalls() []green.Shortfall {
 		return nil
 	}
 	const format = "the services write or commit only every %v, but faults wait at most about %d minutes for that; shorten the interval for the test"
-	return []green.Shortfall{{Subject: "pace", Text: fmt.Sprintf(format, slowest, LongestPace/clock.Minute)}}
+	return []green.Shortfall{{Code: "too-slow", Subject: "pace", Text: fmt.Sprintf(format, slowest, LongestPace/clock.Minute)}}
 }
 
 // Classes of requests and permissions that a service needs only when it writes, or when it commits.

@@ -58,7 +58,8 @@ func (x *executor) decide() {
 		}
 	}
 	if e := s.Situations; e != nil && !f.Failed && !x.found {
-		text := e.Coverage.Text(e.Map, func(name string) string { return fmt.Sprintf("Situations: %q", name) })
+		option := func(name string) string { return fmt.Sprintf("Situations: %q", name) }
+		text := e.Coverage.WarningsText(option) + e.Coverage.Text(e.Map, option)
 		if lacks := e.Lacks(); lacks != "" {
 			text += "not simulated: " + lacks + "; try.Test has them\n"
 		}

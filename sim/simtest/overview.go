@@ -12,6 +12,7 @@ import (
 
 	"trial/faults"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/report/overview"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
@@ -165,7 +166,7 @@ func (r *runner) overview(failed bool) overview.Trial {
 	case len(r.facts.Shortfalls) > 0:
 		page.Words, page.Shortfalls = "PASS (INCOMPLETE)", r.shortfalls()
 	}
-	page.Note("Notes", r.repairs.exits.Notes(len(r.repairs.exits))...)
+	page.Note("Notes", xslices.Map(r.repairs.exits.Notes(), func(n green.Note) string { return n.Text })...)
 	page.Note("Assumed", "a pass is no proof")
 	if r.passes > 0 {
 		page.Note("Assumed", r.assumedSettings())

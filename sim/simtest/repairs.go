@@ -89,8 +89,8 @@ func (x *repairTotals) add(run string, own repaired) {
 
 // text returns the lines of a pass, each after a line break.
 func (x *repairTotals) text() (text string) {
-	for _, note := range x.exits.Notes(len(x.exits)) {
-		text += "\nnote: " + note
+	for _, note := range x.exits.Notes() {
+		text += "\nnote: " + note.Text
 	}
 	if x.overdue > 0 {
 		text += "\nnote: " + count(x.overdue, "clean stop") + " outlasted the grace period, and ended with a kill"

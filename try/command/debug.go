@@ -84,7 +84,7 @@ func (t *tryCommand) runTrial(ctx context.Context, cmd *cobra.Command, d *debugg
 	}
 	return runner.Debug(ctx, t.trial, t.Options, *d, func(found *report.Report) {
 		status.Above(func() {
-			fmt.Fprintf(out, "%s\nReplaying this run for the debugger.\n", found.ForTerminal().Text())
+			fmt.Fprintf(out, "%s\nReplaying this run for the debugger.\n", found.ForTerminal(cli.Columns(out)).Text())
 		})
 	})
 }

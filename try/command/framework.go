@@ -95,9 +95,9 @@ func (f *frameworkTest) conclude(rep *report.Report) {
 	switch {
 	case f.name == "":
 	case f.replayed && rep.Verdict == report.Pass:
-		rep.LeaveOut(green.Shortfall{Subject: replayVariable, Text: replayVariable + " limited this test to one run"})
+		rep.LeaveOut(green.Shortfall{Code: "replay", Subject: replayVariable, Text: replayVariable + " limited this test to one run"})
 	case !f.replayed && os.Getenv(replayVariable) != "":
-		rep.Notes = append(rep.Notes, replayVariable+" names a test other than "+f.id()+", so this test ran as usual")
+		rep.Notes = append(rep.Notes, green.Notef("replay-ignored", "%s names a test other than %s, so this test ran as usual", replayVariable, f.id()))
 	}
 }
 
@@ -117,7 +117,7 @@ func (f *frameworkTest) save(rep *report.Report, dir string) {
 		err = saveAnnotations(filepath.Join(dir, "annotations.txt"), rep.Annotations())
 	}
 	if err != nil {
-		rep.Notes = append(rep.Notes, "the report cannot be saved: "+err.Error())
+		rep.Notes = append(rep.Notes, green.Notef("write-failed", "cannot save the report: %v", err))
 	}
 }
 
@@ -137,4 +137,6 @@ type reportJSON struct {
 	Text string `json:"text"`
 }
 
-func newReportJSON(r *report.Report) reportJSON { return reportJSON{r, escape.Text(r.Text())} }
+func newReportJSON(r *report.Report) reportJSON {
+	return reportJSON{r.Published(), escape.Text(r.Text())}
+}

@@ -92,7 +92,7 @@ func HuntReplay(file, engine, seed, faults string) string {
 
 // HuntNotes says what the runs have left out, and where an interrupt has found the hunt.
 func HuntNotes(r *report.Report) string {
-	text := r.Remarks()
+	text := r.RemarksText()
 	for _, a := range r.Accepted {
 		if a.Runs > 0 {
 			text += fmt.Sprintln("accepted:", a)

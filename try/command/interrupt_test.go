@@ -8,6 +8,8 @@ import (
 
 	"trial/internal/testkit/testapp"
 	"trial/internal/testkit/trytest"
+	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service"
 	"trial/try/internal/report"
 	"trial/try/internal/runner"
@@ -81,11 +83,11 @@ func interruptedAt(t *testing.T, text string, shard service.Shard) *report.Repor
 func TestAnInterruptKeepsAVerdictThatIsKnown(t *testing.T) {
 	t.Parallel()
 	r := interruptedAt(t, "the first run", service.Shard{})
-	trytest.Expect(t, 0, r.Text(), 0, "^INTERRUPTED: 0 rounds have passed")
+	trytest.Expect(t, 0, r.Text(), 0, "^INTERRUPTED: 0 rounds")
 	r = interruptedAt(t, "tombstone", service.Shard{Number: 1, Of: 1000}) // it has one required situation, and the odd records
-	trytest.Expect(t, 0, r.Text(), 0, "^(seed[^\n]*\n)*PASS: at-least-once from orders to invoices\n", "interrupted after its verdict was known")
-	if strings.Count(strings.Join(r.Notes, "\n"), "was interrupted") != 1 {
-		t.Errorf("want one note about the interrupt: %q", r.Notes)
+	trytest.Expect(t, 0, r.Text(), 0, "^(seed[^\n]*\n)*PASS: at-least-once from orders to invoices\n")
+	if xslices.Count(r.Notes, func(n green.Note) bool { return n.Code == "interrupted" }) != 1 {
+		t.Errorf("want one note about the interrupt: %v", r.Notes)
 	}
 	if r.RoundsPassed != r.Rounds {
 		t.Errorf("%d of %d rounds", r.RoundsPassed, r.Rounds)

@@ -43,7 +43,7 @@ func (t *tryCommand) settleRepeats(cmd *cobra.Command) (err error) {
 		default:
 			fmt.Fprintln(cmd.ErrOrStderr(), "simrun: warning:", r)
 			if !slices.Contains(withoutBearing, r.Name) {
-				t.dropped = append(t.dropped, green.Shortfall{Subject: "values of --" + r.Name, Text: r.String()})
+				t.dropped = append(t.dropped, green.Shortfall{Code: "flag-repeated", Subject: "values of --" + r.Name, Text: r.String()})
 			}
 		}
 	}

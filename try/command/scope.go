@@ -54,7 +54,7 @@ func (t *tryCommand) printList(cmd *cobra.Command, rep *report.Report) error {
 		fmt.Fprintf(&b, "%s (%s)\n", service.Title(x.Name), x.Family)
 	}
 	if t.json {
-		return json.NewEncoder(cmd.OutOrStdout()).Encode(reportJSON{Report: rep, Text: b.String()})
+		return json.NewEncoder(cmd.OutOrStdout()).Encode(reportJSON{Report: rep.Published(), Text: b.String()})
 	}
 	_, err := fmt.Fprint(cmd.OutOrStdout(), b.String())
 	return err

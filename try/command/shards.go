@@ -18,6 +18,7 @@ import (
 	"trial/internal/escape"
 	"trial/internal/input"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service/mistakes"
 	"trial/try/internal/report"
 	"trial/try/internal/shard"
@@ -142,6 +143,9 @@ func (s *Shards) Print(out io.Writer) (err error) {
 	}
 	all.Text = escape.Text(all.Text)
 	if s.JSON {
+		for i, t := range all.Trials {
+			all.Trials[i].Report = t.Published()
+		}
 		err = json.NewEncoder(out).Encode(all)
 	} else {
 		_, err = fmt.Fprint(out, all.Text)
@@ -164,7 +168,7 @@ func (s *Shards) writePages(trials []shard.Trial) (unwritten error) {
 	for i, t := range trials {
 		err := t.WriteMerged(s.folder(i), cmp.Or(t.Trial, "simrun collect"))
 		if err != nil {
-			t.Notes = append(t.Notes, "cannot write the HTML report: "+err.Error())
+			t.Notes = append(t.Notes, green.Notef("write-failed", "cannot write the HTML report: %v", err))
 		}
 		if err != nil && s.Output != "" {
 			unwritten = input.Errorf("-o needs a folder: %v", err)

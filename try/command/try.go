@@ -194,7 +194,7 @@ func (t *tryCommand) noteUnusedRounds(rounds int) {
 // noteFallback makes a pass incomplete if its faults run in real time, and the user has not asked for that.
 func (t *tryCommand) noteFallback(why error) {
 	if why != nil && t.trial.Rounds > 0 {
-		t.dropped = append(t.dropped, green.Shortfall{Subject: "virtual time",
+		t.dropped = append(t.dropped, green.Shortfall{Code: "no-virtual-time", Subject: "virtual time",
 			Text: "virtual time is unavailable on this computer, and real time finds fewer bugs; pass --real-time to accept that"})
 	}
 }
@@ -217,7 +217,6 @@ func (t *tryCommand) announce(cmd *cobra.Command, why error) {
 		text += "The seed determines the faults, but the run is not exactly reproducible. Each round can take a few minutes.\n"
 	}
 	fmt.Fprint(out, text)
-	t.Printed += strings.Count(text, "\n")
 }
 
 // showProgress begins to report the progress of the trial. The caller ends that.
@@ -300,7 +299,6 @@ func (t *tryCommand) findTopics(ctx context.Context, cmd *cobra.Command, args []
 	show("topic", found.Other...)
 	t.In, t.Out, t.Topics = found.In, found.Out, append(t.Topics, found.Other...)
 	fmt.Fprintf(cmd.ErrOrStderr(), "detected topics: %s\n", escape.ShellLine(flags))
-	t.Printed++
 	return nil
 }
 
@@ -346,7 +344,7 @@ func (t *tryCommand) print(cmd *cobra.Command, rep *report.Report, took time.Dur
 		out.SetEscapeHTML(false)
 		err = out.Encode(newReportJSON(rep))
 	} else {
-		_, err = fmt.Fprint(cmd.OutOrStdout(), rep.ForTerminal().Text())
+		_, err = fmt.Fprint(cmd.OutOrStdout(), rep.ForTerminal(cli.Columns(cmd.OutOrStdout())).Text())
 	}
 	return cmp.Or(unsaved, unshared, statusOfReport(rep), err)
 }

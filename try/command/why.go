@@ -99,14 +99,14 @@ func (t *tryCommand) why(cmd *cobra.Command, args []string, futures int) error {
 	switch {
 	case ctx.Err() != nil:
 		if err == nil && cause.Report.Verdict != report.Interrupted { // only the cause is not known
-			fmt.Fprint(out.W, cause.Report.ForTerminal().Text())
+			fmt.Fprint(out.W, cause.Report.ForTerminal(cli.Columns(cmd.OutOrStdout())).Text())
 		}
 		return cli.ErrInterrupted
 	case err != nil:
 		return err
 	case cause.Report.Verdict == report.Pass:
 		out.Say(0, out.Verdict("pass: no failure to explain"))
-		fmt.Fprint(out.W, cause.Report.Remarks())
+		fmt.Fprint(out.W, cause.Report.RemarksText())
 	case cause.Report.Verdict == report.Stuck:
 		fmt.Fprint(out.W, cause.Report.Text())
 	default:
@@ -116,8 +116,8 @@ func (t *tryCommand) why(cmd *cobra.Command, args []string, futures int) error {
 }
 
 func printCause(out *cli.Screen, c *runner.Cause) {
-	rep, turn := c.Report.ForTerminal(), &c.Turn
-	fmt.Fprintf(out.W, "FAIL: %s\n%s\n", rep.Failure, rep.Remarks())
+	rep, turn := c.Report.ForTerminal(out.Width), &c.Turn
+	fmt.Fprintf(out.W, "FAIL: %s\n%s\n", rep.Failure, rep.RemarksText())
 	if turn.After.At == 0 {
 		out.Say(0, turn.FromTheStart()+" The cause is in the code or in the workload.")
 		return

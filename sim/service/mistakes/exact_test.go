@@ -164,7 +164,7 @@ func TestAcceptingAnEarlyCommitAgain(t *testing.T) {
 		}
 		l, err := Read(file)
 		if err != nil || len(l) != 1 || len(l[0].Situations) != 2 || fmt.Sprint(l[0].Under) != c.under || len(l.Notes()) != c.notes {
-			t.Errorf("want %s: %v %q\n%s", c.under, err, l.Notes(), encode(l))
+			t.Errorf("want %s: %v %v\n%s", c.under, err, l.Notes(), encode(l))
 		}
 	}
 }

@@ -1,10 +1,9 @@
 package mistakes
 
 import (
-	"fmt"
-
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/green"
 )
 
 // IsWide reports whether an entry accepts a broken promise by the rules of earlier releases, which may hide other mistakes.
@@ -18,14 +17,14 @@ func (e Entry) isWideEarlyCommit() bool {
 }
 
 // Notes returns a note for each kind of accepted entries that keep the wider rules of an earlier release.
-func (l List) Notes() (notes []string) {
+func (l List) Notes() (notes []green.Note) {
 	add := func(isOld func(Entry) bool, noun, risk string) {
 		if n := xslices.Count(l, isOld); n > 0 {
-			notes = append(notes, fmt.Sprintf("%s accepts %s %s; to make such an entry exact, remove it, run the trial with --keep-going, "+
-				"and then the accept command that it prints last", FileName, phrase.Count(n, noun), risk))
+			notes = append(notes, green.Notef("old-baseline", "%s accepts %s %s; to tighten such an entry, remove it, rerun with --keep-going, "+
+				"and run the last accept command in the report", FileName, phrase.Count(n, noun), risk))
 		}
 	}
-	add(Entry.IsWide, "mistake", "without situations:, which may hide new ones")
-	add(Entry.isWideEarlyCommit, "early commit", "without under:, which may hide new losses in other situations")
+	add(Entry.IsWide, "failure", "without a situations: list, which may hide new bugs")
+	add(Entry.isWideEarlyCommit, "early commit", "without an under: list, which may hide new losses in other scenarios")
 	return notes
 }

@@ -50,6 +50,11 @@ func FileOf(artifacts string, e Entry) string {
 	return filepath.Join(artifacts, offersFolder, e.ID()+".yaml")
 }
 
+// FileOfGroup returns the name of an offer with several mistakes that share a warning, of which e is the first.
+func FileOfGroup(artifacts string, e Entry) string {
+	return filepath.Join(artifacts, offersFolder, e.ID()+"-group.yaml")
+}
+
 // WriteOffer saves an entry of the trial in dir below a folder of artifacts, and returns the name of its file.
 func WriteOffer(artifacts, dir string, e Entry) (string, error) {
 	file := FileOf(artifacts, e)

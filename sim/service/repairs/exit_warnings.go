@@ -38,22 +38,22 @@ func (e Exit) warning(kind Kind, subject, headline string) Warning {
 func (e Exit) crash() Warning {
 	when := "at " + seconds(e.At)
 	if e.Stopping {
-		when += ", during its stop"
+		when += ", during graceful shutdown"
 	}
 	return e.warning(Crash, e.errorOfFile(), fmt.Sprintf("%s crashed %s: %v", e.Machine, when, e.Cause))
 }
 
 func (e Exit) race() Warning {
-	return e.warning(DataRace, e.Error, fmt.Sprintf("Go's race detector has found a data race in %s at %s: %s", e.Machine, seconds(e.At), e.Message))
+	return e.warning(DataRace, e.Error, fmt.Sprintf("Go's race detector found a data race in %s at %s: %s", e.Machine, seconds(e.At), e.Message))
 }
 
 func (e Exit) needless() Warning {
 	const mostFaults = 4
 	c := e.Cause
 	c.Message = e.words()
-	w := e.warning(NeedlessExit, e.subject(), fmt.Sprintf("%s ended at %s under a fault that Kafka's clients normally survive: %v", e.Machine, seconds(e.At), c))
+	w := e.warning(NeedlessExit, e.subject(), fmt.Sprintf("%s exited at %s during a transient fault, instead of retrying or continuing: %v", e.Machine, seconds(e.At), c))
 	earlier := max(len(e.Under)-mostFaults, 0)
-	under := "under: " + strings.Join(e.Under[earlier:], "; ")
+	under := "faults: " + strings.Join(e.Under[earlier:], "; ")
 	if earlier > 0 {
 		under += ", and " + phrase.Count(earlier, "earlier fault")
 	}
@@ -61,6 +61,7 @@ func (e Exit) needless() Warning {
 	for _, line := range e.LastWords {
 		w.Stack = append(w.Stack, e.Machine+" | "+line)
 	}
+	w.Stack = append(w.Stack, "Many client libraries return an error after only a few retries. The service must then retry or continue.")
 	return w
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/green"
 )
 
 // Exit is the end of a program that Trial has not killed, or a report of its race detector.
@@ -98,19 +99,31 @@ func (t *Tally) Merge(other Tally) {
 	}
 }
 
-// Notes returns a sentence for each service, which names its most frequent causes.
-func (t Tally) Notes(mostCauses int) []string {
-	services := xslices.Union(xslices.Map(t, func(c Count) string { return c.Service }))
-	return xslices.Map(services, func(name string) string {
-		own, total := xslices.Filter(t, func(c Count) bool { return c.Service == name }), 0
-		for _, c := range own {
-			total += c.Times
-		}
+// ExitsNote is the code of the notes that count exits.
+const ExitsNote = "exits"
+
+// Total returns the number of exits.
+func (t Tally) Total() (n int) {
+	for _, c := range t {
+		n += c.Times
+	}
+	return n
+}
+
+// Notes returns a note for each service, with its most frequent error. Each other error gets a note for verbose reports.
+func (t Tally) Notes() (list []green.Note) {
+	for _, name := range xslices.Union(xslices.Map(t, func(c Count) string { return c.Service })) {
+		own := xslices.Filter(t, func(c Count) bool { return c.Service == name })
 		slices.SortStableFunc(own, func(a, b Count) int { return cmp.Compare(b.Times, a.Times) })
-		causes := xslices.Map(own[:min(len(own), mostCauses)], func(c Count) string { return fmt.Sprint(c.Times, " with ", c.Cause) })
-		if len(own) > mostCauses {
-			causes = append(causes, phrase.Count(len(own)-mostCauses, "other error"))
+		note := green.Notef(ExitsNote, "%s exited %s", name, phrase.Count(Tally(own).Total(), "time"))
+		if len(own) > 1 {
+			note.Text += fmt.Sprintf(" with %d different errors, %s", len(own), phrase.Count(own[0].Times, "time"))
 		}
-		return fmt.Sprintf("%s has ended by itself %s: %s", name, phrase.Count(total, "time"), strings.Join(causes, "; "))
-	})
+		note.Text += fmt.Sprint(" with ", own[0].Cause)
+		list = append(list, note)
+		for _, c := range own[1:] {
+			list = append(list, green.Detailf(ExitsNote, "%s exited %s with %v", name, phrase.Count(c.Times, "time"), c.Cause))
+		}
+	}
+	return list
 }

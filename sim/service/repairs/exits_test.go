@@ -1,8 +1,12 @@
 package repairs
 
 import (
+	"regexp"
 	"slices"
 	"testing"
+
+	"trial/internal/xslices"
+	"trial/sim/green"
 )
 
 func TestExitsAreCountedByErrorAndLine(t *testing.T) {
@@ -12,9 +16,15 @@ func TestExitsAreCountedByErrorAndLine(t *testing.T) {
 	var all Tally
 	all.Add("first", []Exit{exit("a.py:1", ""), exit("", "n1 is away"), exit("", "no disk"), {Service: "app", Stopping: true}})
 	all.Add("second", []Exit{exit("", "n2 is away"), exit("a.py:2", "")})
-	want := []string{"app has ended by itself 5 times: 2 with E (n1 is away); 1 with E at a.py:1; 2 other errors"}
-	if got := all.Notes(2); !slices.Equal(got, want) {
-		t.Errorf("%q", got)
+	if got := xslices.Map(all, func(c Count) int { return c.Times }); !slices.Equal(got, []int{1, 2, 1, 1}) || all.Total() != 5 {
+		t.Errorf("%+v", all)
+	}
+	notes := all.Notes()
+	if verbose := xslices.Map(notes, func(n green.Note) bool { return n.Verbose }); !slices.Equal(verbose, []bool{false, true, true, true}) {
+		t.Fatalf("want one note for the service, and a verbose one for each rarer error: %v", notes)
+	}
+	if !regexp.MustCompile(`^app\D+5\D+4\D+2\D+n1 is away`).MatchString(notes[0].Text) {
+		t.Errorf("want the total, the number of errors, and the most frequent one: %s", notes[0].Text)
 	}
 }
 

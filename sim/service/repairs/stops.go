@@ -46,8 +46,8 @@ func (o Overtime) Judge(s Stop) *Warning {
 	if s.Idle {
 		waits := o.waitsForPeer(limit)
 		if waits {
-			const format = "the stop of %s at %s hangs while a peer is away, although no record had come for a while: " +
-				"without the kill after its grace period, it still runs %v later, and ends only when that peer is back"
+			const format = "%s hangs in its graceful shutdown at %s while a broker or other peer is unavailable, although it was idle: " +
+				"unless killed, it is still running %v later, and exits only when that peer returns"
 			return &Warning{Kind: HangingStop, At: s.Began, Service: s.Service, Subject: ForPeer, Headline: fmt.Sprintf(format, s.Machine, seconds(s.Began), limit)}
 		}
 	}
@@ -57,7 +57,7 @@ func (o Overtime) Judge(s Stop) *Warning {
 	if ended {
 		return nil
 	}
-	const format = "the stop of %s at %s hangs: without the kill after its grace period, it still runs %v after all faults have ended"
+	const format = "%s hangs in its graceful shutdown at %s: unless killed, it is still running %v after all faults ended"
 	return &Warning{Kind: HangingStop, At: s.Began, Service: s.Service, Headline: fmt.Sprintf(format, s.Machine, seconds(s.Began), limit)}
 }
 

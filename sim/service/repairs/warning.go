@@ -40,10 +40,13 @@ func Standstills(subject, headline string) []Warning {
 	return []Warning{{Kind: Standstill, Subject: subject, Headline: headline}}
 }
 
+// ReplayLabel begins the last line of Text.
+const ReplayLabel = "Replay: "
+
 // Text returns the warning of a run with a name, which may be "", and with a replay line.
 func (w Warning) Text(run, replay string) string {
 	headline := strings.TrimPrefix(run+": "+w.Headline, ": ")
-	return strings.Join(slices.Concat([]string{headline}, w.Stack, []string{"Replay: " + replay}), "\n  ")
+	return strings.Join(slices.Concat([]string{headline}, w.Stack, []string{ReplayLabel + replay}), "\n  ")
 }
 
 func seconds(at time.Duration) string {

@@ -120,11 +120,11 @@ func (s *Search) mayHaveEscaped(a Attempt, g mistakes.Group) bool {
 func (s *Search) OfferGap(keepGoing, budget string) string {
 	switch {
 	case s.isOutOfTime():
-		return fmt.Sprintf("the time budget has ended the trial, so a check that gets further may fail; run it with %s and without %s, and accept again", keepGoing, budget)
+		return fmt.Sprintf("the time budget ran out, so a later run that gets further may still fail; rerun with %s and without %s, and accept again", keepGoing, budget)
 	case s.HasEnded() && !s.KeepGoing && s.Given == "":
-		return "the trial has ended at its first failure, so other situations may still fail; with " + keepGoing + " one command accepts all present mistakes"
+		return "the run stopped at its first failure, so other scenarios may still fail; use " + keepGoing + " to find and accept all current failures at once"
 	case s.KeepGoing && (s.HasEnded() || s.LeftOut > 0):
-		return "the trial has ended early, so other situations may still fail; run it to its end, and accept again"
+		return "the run stopped early, so other scenarios may still fail; let it finish, and accept again"
 	}
 	return ""
 }

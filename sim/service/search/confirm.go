@@ -3,6 +3,8 @@ package search
 import (
 	"context"
 	"slices"
+
+	"trial/sim/green"
 )
 
 // Confirmed runs an attempt, and repeats a failure that short waits or spares may have caused. Several goroutines may call it.
@@ -54,7 +56,7 @@ func (s *Search) hastyFirst(ctx context.Context, a Attempt) *Outcome {
 // patiently runs an attempt with the whole waits, after a first run with short ones.
 func (s *Search) patiently(ctx context.Context, a Attempt, first *Outcome) *Outcome {
 	a.Purpose, a.Hasty, a.Branch = Showing, false, true
-	s.Observer.Doing("a record seems lost; the run is repeated with longer waits")
+	s.Observer.Doing("a record appears lost; rerunning with longer timeouts")
 	return s.confirming(ctx, a, first)
 }
 
@@ -82,7 +84,7 @@ func (s *Search) spared(ctx context.Context, a Attempt) *Outcome {
 		}
 	}
 	if !first.Unconfirmed {
-		cold.Notes = append(cold.Notes, "a failure has not repeated with cold restarts, so it may be a rare race or an effect of the processes that Trial starts in advance; --cold turns them off")
+		cold.Notes = append(cold.Notes, green.Notef("not-reproduced-cold", "a failure did not reproduce with cold restarts: it is a rare race, or Trial's prestarted processes caused it; --cold disables them"))
 	}
 	return cold
 }

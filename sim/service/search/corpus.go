@@ -12,6 +12,7 @@ import (
 	"trial/internal/atomicfile"
 	"trial/internal/phrase"
 	"trial/internal/textfile"
+	"trial/sim/green"
 	"trial/sim/service"
 )
 
@@ -74,13 +75,13 @@ func (c *corpus) write(prefix, what string, round service.Round) {
 	c.err = cmp.Or(c.err, err)
 }
 
-func (c *corpus) notes() (list []string) {
+func (c *corpus) notes() (list []green.Note) {
 	if c.unfit > 0 {
-		list = append(list, fmt.Sprintf("the search has left out %s of the corpus, with faults that this trial cannot have", phrase.Count(c.unfit, "file")))
+		list = append(list, green.Notef("corpus-skipped", "skipped %s in the corpus, whose faults do not apply to these services", phrase.Count(c.unfit, "file")))
 	}
 	if c.err != nil {
 		first, _, _ := strings.Cut(c.err.Error(), "\n")
-		list = append(list, "the corpus is not complete: "+first)
+		list = append(list, green.Notef("write-failed", "the corpus is incomplete: %s", first))
 	}
 	return list
 }

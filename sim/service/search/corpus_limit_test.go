@@ -19,6 +19,6 @@ func TestALargeFileOfACorpusIsLeftOut(t *testing.T) {
 	}
 	rounds := c.read(new(script).Parse)
 	if len(rounds) != 1 || len(c.notes()) != 1 {
-		t.Errorf("%v, with the notes %q", rounds, c.notes())
+		t.Errorf("%v, with the notes %v", rounds, c.notes())
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"trial/sim/green"
 	"trial/sim/service"
 )
 
@@ -77,7 +78,7 @@ func (h *Hunt) learn(o *Outcome) {
 }
 
 // Notes says what the corpus lacks.
-func (h *Hunt) Notes() []string { return h.corpus.notes() }
+func (h *Hunt) Notes() []green.Note { return h.corpus.notes() }
 
 // goOn searches until Plan.For has passed. The order of its runs depends only on the seed, the corpus and the number of jobs.
 func (s *Search) goOn() {
@@ -87,7 +88,7 @@ func (s *Search) goOn() {
 	ctx, cancel := context.WithTimeout(s.ctx, s.For)
 	defer cancel()
 	for s.tryWindows(); ctx.Err() == nil && !s.HasEnded(); s.tryWindows() {
-		s.Observer.Doing(fmt.Sprintf("the search goes on for %v", (s.For - time.Since(begun)).Round(time.Second)))
+		s.Observer.Doing(fmt.Sprintf("searching for another %v", (s.For - time.Since(begun)).Round(time.Second)))
 		attempts := make([]Attempt, 6*max(s.Jobs, 1))
 		for i := range attempts {
 			attempts[i] = h.Next()
@@ -97,7 +98,7 @@ func (s *Search) goOn() {
 	s.Further.Seconds, s.Further.NewReactions = time.Since(begun).Round(time.Second).Seconds(), s.Situations.Map.Reactions()-known
 	s.Further.Triples, s.Notes = s.Situations.Triples(), append(s.Notes, h.Notes()...)
 	if s.ctx.Err() != nil && !s.isOutOfTime() {
-		s.Notes = append(s.Notes, "the search was interrupted before the end of its time")
+		s.Notes = append(s.Notes, green.Notef("interrupted", "the search was interrupted before the time given with --for was up"))
 	}
 }
 

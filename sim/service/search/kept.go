@@ -50,14 +50,14 @@ func (s *Search) tryKept() {
 		case s.HasEnded() || s.Deselected > deselected:
 			result = service.NotTried
 		case s.Situations == nil && k.Stored == nil:
-			result, why = service.NotTried, "was not tried, because it needs situations, and so virtual time"
+			result, why = service.NotTried, "was not run, because fault scenarios need virtual time"
 		case k.Moot == "" && r.occurred:
 			result = service.Occurred
 		default:
-			why = "can no longer occur, because " + r.whyMissed()
+			why = "can no longer be triggered, because " + r.whyMissed()
 		}
 		if name := cmp.Or(k.Situation, k.String()); why != "" {
-			s.leaveOut("kept failure "+name, "the kept failure %q %s", name, why)
+			s.leaveOut("regression-case-untested", "kept failure "+name, "regression case %q %s", name, why)
 		}
 		if !s.interrupted {
 			s.keptDone++
@@ -84,7 +84,7 @@ func (s *Search) tryNamed() {
 			s.Situations.Admit(*r.passed.Situation)
 			s.notePassed(r.passed)
 			if !r.occurred && !r.hasStruck {
-				s.leaveOut("situation "+name, "the situation %q has not occurred, because %s", name, r.whyMissed())
+				s.leaveOut("scenario-not-triggered", "situation "+name, "scenario %q was not triggered, because %s", name, r.whyMissed())
 			}
 		}
 		s.namedDone++
@@ -111,7 +111,7 @@ func (s *Search) tryLast() {
 	}
 	defer s.Observer.Doing("")
 	for _, a := range attempts {
-		s.Observer.Doing("the last failure runs first")
+		s.Observer.Doing("rerunning the last failure first")
 		a.Purpose = Showing
 		o := s.settled(s.aimed(s.ctx, a))
 		if o.Result == Fail && !o.WarnsOnly() {

@@ -3,6 +3,7 @@ package search
 import (
 	"time"
 
+	"trial/sim/green"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
 	"trial/sim/service/repairs"
@@ -75,7 +76,7 @@ type Judgment struct {
 	EndAccepted bool // its failure is an accepted mistake
 	Recurs      bool // an earlier trial has shrunk its failure
 	Minor       bool // it has passed, and a report only counts it
-	Notes       []string
+	Notes       []green.Note
 
 	// These are set by Shrink. ShrunkFrom is nil if no fault could be removed.
 	ShrunkFrom *Outcome

@@ -168,9 +168,9 @@ func (r *retrial) whyMissed() string {
 	case r.Moot != "":
 		return r.Moot
 	case r.masked:
-		return "another mistake ends its runs"
+		return "another bug ends its runs first"
 	case r.passed != nil:
 		return cmp.Or(r.passed.Missed, r.passed.Unchecked)
 	}
-	return "the services do not reach its situation"
+	return "the services never reach its injection point"
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service"
 	"trial/sim/service/repairs"
 )
@@ -28,7 +29,7 @@ type Search struct {
 	Offers []Offer
 	// AsPlanned has the names of the situations that have had all their faults, and have checked a promise.
 	AsPlanned []string
-	Notes     []string
+	Notes     []green.Note
 	Kills     service.Kills
 	// Misnamed is a name in the selection that no situation has, or "".
 	Misnamed string
@@ -282,7 +283,7 @@ func (s *Search) add(o *Outcome) {
 		s.Last, s.interrupted = o, o.Result == Interrupted
 	}
 	if o.isOpen() && o.WarnsOnly() {
-		s.leaveOut("unconfirmed warning", "an advisory situation seemed to fail, and there was no time to confirm or refute that")
+		s.leaveOut("warning-unconfirmed", "unconfirmed warning", "a scenario appeared to cause a warning, and there was no time to confirm it")
 	} else if o.isOpen() {
 		s.unrefuted = true
 	}

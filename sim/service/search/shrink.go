@@ -6,6 +6,7 @@ import (
 	"math"
 	"time"
 
+	"trial/sim/green"
 	"trial/sim/service"
 )
 
@@ -23,12 +24,12 @@ func (s *Search) Shrink(ctx context.Context, o *Outcome) *Outcome {
 	a := o.Attempt
 	a.Purpose, a.Branch, a.Counts, a.Schedule = Showing, true, false, o.Begun()
 	a.Hasty = a.Hasty && !o.Unconfirmed // a run that ends a wait early has no timeline
-	s.Observer.Doing("a run has failed, and is repeated for its timeline")
+	s.Observer.Doing("a run failed; rerunning it to record a timeline")
 	second := s.Executor.Run(ctx, a)
 	if ctx.Err() != nil {
 		return o
 	} else if !failsLike(o, second) {
-		o.Notes = append(o.Notes, "the failure has not repeated in a second run; --verify names the first difference")
+		o.Notes = append(o.Notes, green.Notef("flaky", "the failure did not reproduce in a second run; --verify finds the first difference"))
 		return o
 	}
 	second.ShrinkRuns = o.ShrinkRuns
@@ -42,7 +43,7 @@ func (s *Search) smallest(ctx context.Context, o *Outcome) *Outcome {
 	if k.Best == nil {
 		return o
 	}
-	s.Observer.Doing("the shrunk failure runs again")
+	s.Observer.Doing("rerunning the shrunk failure")
 	a := o.With(Showing, k.Best.Schedule)
 	a.Branch, a.Window = true, k.Best.Window
 	if o.WarnsOnly() {
@@ -109,7 +110,7 @@ func (s *Search) Reduce(ctx context.Context, found *Outcome, limit Cost, passes 
 		}
 		before := len(known)
 		work := func(ctx context.Context, i int) *Outcome {
-			s.Observer.Doing(fmt.Sprintf("a run has failed; shrinking tries run %d", before+i+1))
+			s.Observer.Doing(fmt.Sprintf("a run failed; shrinking its faults (run %d)", before+i+1))
 			return s.aimed(ctx, k.next[i])
 		}
 		for i, await := range inOrder(ctx, s.Jobs, len(k.next), work, func(o *Outcome) bool { return s.keepsMistake(found, o) }) {

@@ -7,6 +7,7 @@ import (
 
 	"trial/internal/xslices"
 	"trial/sim/cluster/where"
+	"trial/sim/green"
 	"trial/sim/service"
 )
 
@@ -67,7 +68,7 @@ func (s *Search) Unfit() string {
 	if o == nil || o.Result == Pass || o.Result == Interrupted {
 		return ""
 	}
-	return "a run without faults does not pass with " + o.Schedule.Shape().Numbers() + ", so the situations have the usual size; Trial keeps the numbers that you set"
+	return "the fault-free run fails with " + o.Schedule.Shape().Numbers() + ", so all scenarios used the default cluster size; set these numbers yourself, and Trial will not vary them"
 }
 
 // reportUnfit also warns of that run, except in a Go test, whose function may rely on the documented defaults of its config.
@@ -76,7 +77,7 @@ func (s *Search) reportUnfit() {
 	if note == "" {
 		return
 	}
-	s.Notes = append(s.Notes, note)
+	s.Notes = append(s.Notes, green.Note{Code: "large-cluster-failed", Text: note})
 	if s.Situations.Setting.Executor != where.Live && !s.HasEnded() {
 		s.add(s.wide.calm)
 	}

@@ -127,7 +127,7 @@ func (s *Search) tryWindows() {
 		if len(planned) == 0 || s.HasEnded() {
 			continue
 		}
-		s.Observer.Doing("kills in the windows that the runs have shown")
+		s.Observer.Doing("killing instances inside the crash windows found so far")
 		ended := s.Try(xslices.Map(planned, func(t *windowTrial) Attempt { return t.attempt() })...)
 		for _, t := range planned[:ended] {
 			t.next, t.isLeast, t.tries = nil, false, t.tries+1

@@ -13,7 +13,7 @@ import (
 )
 
 // ErrBudget is the cause of a context whose time has ended. The search then has a verdict if its least work is done.
-var ErrBudget = errors.New("the time budget has ended")
+var ErrBudget = errors.New("the time budget ran out")
 
 // Work says how far a search has come. Its zero value has done nothing, so a path that forgets to count gives no pass.
 type Work struct {
@@ -56,13 +56,13 @@ func (s *Search) WasInterrupted() bool { return s.interrupted && !s.hasFailed() 
 func (s *Search) Facts() green.Facts {
 	f := green.Facts{Failed: s.hasFailed() || len(s.Found) > 0, Shortfalls: slices.Clone(s.shortfalls)}
 	if s.Deselected == 0 && slices.ContainsFunc(s.windows, windowTrial.isOpen) {
-		f.Shortfalls = append(f.Shortfalls, green.Shortfall{Subject: "windows", Text: "a run has shown a window in which a kill may break a promise, and no kill has met it"})
+		f.Shortfalls = append(f.Shortfalls, green.Shortfall{Code: "crash-window-untested", Subject: "windows", Text: "a crash at one point of a run could violate a guarantee, but no injected kill hit that point"})
 	}
 	if s.unrefuted {
-		f.Undone = append(f.Undone, "a run seemed to fail, and there was no time to confirm or refute that")
+		f.Undone = append(f.Undone, "a run appeared to fail, and there was no time to confirm it")
 	}
 	if left := s.undone(); len(left) > 0 {
-		f.Undone = append(f.Undone, "a pass also needs "+phrase.List(left, "and"))
+		f.Undone = append(f.Undone, "still required for a pass: "+phrase.List(left, "and"))
 	} else if s.WasInterrupted() {
 		f.Undone = append(f.Undone, "the search was interrupted")
 	}
@@ -72,7 +72,7 @@ func (s *Search) Facts() green.Facts {
 // undone names the parts of the least work that have not run to their end.
 func (s *Search) undone() []string {
 	if n := xslices.Count(s.windows, func(t windowTrial) bool { return t.isLeast }); n > 0 {
-		return append(s.undoneRuns(), "a kill in "+phrase.Count(n, "window"))
+		return append(s.undoneRuns(), "a kill in "+phrase.Count(n, "crash window"))
 	}
 	return s.undoneRuns()
 }
@@ -84,17 +84,17 @@ func (s *Search) undoneRuns() (list []string) {
 		}
 	}
 	if s.Calm != nil && (s.calm == nil || s.calm.Result == Interrupted) {
-		list = append(list, "the run without faults")
+		list = append(list, "the fault-free run")
 	}
-	add(len(s.kept())-s.keptDone, "kept failure", "")
+	add(len(s.kept())-s.keptDone, "regression case", "")
 	if len(s.Selection) > 0 && !s.listed {
-		return append(list, "the situations")
+		return append(list, "the fault scenarios")
 	}
-	add(len(s.named())-s.namedDone, "named situation", "")
+	add(len(s.named())-s.namedDone, "named scenario", "")
 	left := xslices.Filter(s.list, func(x service.Situation) bool { return !s.ended[x.Name] })
-	add(xslices.Count(left, service.Situation.Quick), "situation", " of the quick list")
+	add(xslices.Count(left, service.Situation.Quick), "quick scenario", "")
 	if s.isCutShort() { // a whole search leaves out the dense rounds whose odd records have failed alone
-		add(xslices.Count(left, func(x service.Situation) bool { return !x.Quick() && slices.Contains(s.Selection, string(x.Family)) }), "situation", " of the selected families")
+		add(xslices.Count(left, func(x service.Situation) bool { return !x.Quick() && slices.Contains(s.Selection, string(x.Family)) }), "scenario", " from the selected families")
 	}
 	if s.Given != "" {
 		add(s.Seeds.Least-s.seedsDone, "run", " with the given faults")
@@ -114,8 +114,8 @@ func (s *Search) noteEnded(a Attempt) {
 	s.ended[a.Situation.Name] = true
 }
 
-func (s *Search) leaveOut(subject, format string, args ...any) {
-	s.shortfalls = xslices.AppendNew(s.shortfalls, green.Shortfall{Subject: subject, Text: fmt.Sprintf(format, args...)})
+func (s *Search) leaveOut(code, subject, format string, args ...any) {
+	s.shortfalls = xslices.AppendNew(s.shortfalls, green.Shortfall{Code: code, Subject: subject, Text: fmt.Sprintf(format, args...)})
 }
 
 func (s *Search) selectsKills() bool {

@@ -22,12 +22,12 @@ func TestTheShortfallsFollowFromTheRounds(t *testing.T) {
 		{[]verdict.Status{verdict.Checked}, "", true},
 		{[]verdict.Status{""}, "had nothing to check", true},
 		{[]verdict.Status{verdict.Checked, ""}, "had nothing to check under faults", true},
-		{[]verdict.Status{verdict.Checked, verdict.Broken}, "was broken in each round that checked it", true},
+		{[]verdict.Status{verdict.Checked, verdict.Broken}, "violated in every round that checked it", true},
 		{[]verdict.Status{verdict.Checked, verdict.Broken, verdict.Checked}, "", false},
-		{[]verdict.Status{verdict.Checked, verdict.Suspended}, "checked only without faults", true},
-		{[]verdict.Status{verdict.Checked, verdict.Suspended, verdict.Checked}, "checked in 1 of 2 rounds, and suspended in 1", false},
+		{[]verdict.Status{verdict.Checked, verdict.Suspended}, "only without faults, because every round had a fault that it exempts", true},
+		{[]verdict.Status{verdict.Checked, verdict.Suspended, verdict.Checked}, "checked in 1 of 2 rounds; 1 had a fault that it exempts", false},
 		{[]verdict.Status{verdict.Checked, verdict.Unreadable, verdict.Checked}, "could not be checked", false},
-		{[]verdict.Status{verdict.Checked, verdict.Partly}, "compared as a whole", false},
+		{[]verdict.Status{verdict.Checked, verdict.Partly}, "compare the whole result", false},
 	} {
 		var run verdict.Ruling[*failure]
 		for n, s := range c.rounds {

@@ -3,8 +3,11 @@ package verdict
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"trial/internal/xslices"
+	"trial/sim/green"
+	"trial/sim/service"
 )
 
 // Notes keeps the notes of runs, each with the first run that has had it.
@@ -14,16 +17,16 @@ type Notes struct {
 }
 
 type note struct {
-	Text string `json:"text"`
+	green.Note
 	Run  string `json:"run"`
 	Runs int    `json:"runs"` // that have had it
 }
 
 // Add adds the notes of a run with a name.
-func (n *Notes) Add(run string, texts []string) {
+func (n *Notes) Add(run string, notes []green.Note) {
 	n.Runs++
-	for _, text := range texts {
-		xslices.FindOrAdd(&n.List, note{Text: text, Run: run}, func(x *note) bool { return x.Text == text }).Runs++
+	for _, own := range notes {
+		xslices.FindOrAdd(&n.List, note{Note: own, Run: run}, func(x *note) bool { return x.Text == own.Text }).Runs++
 	}
 }
 
@@ -31,7 +34,7 @@ func (n *Notes) Add(run string, texts []string) {
 func (n *Notes) Merge(other Notes) {
 	n.Runs += other.Runs - min(n.Runs, other.Runs, 1)
 	for _, x := range other.List {
-		sum := xslices.FindOrAdd(&n.List, note{Text: x.Text, Run: x.Run}, func(old *note) bool { return old.Text == x.Text })
+		sum := xslices.FindOrAdd(&n.List, note{Note: x.Note, Run: x.Run}, func(old *note) bool { return old.Text == x.Text })
 		if sum.Runs > 0 && x.Run == WithoutFaults {
 			x.Runs--
 		}
@@ -40,24 +43,30 @@ func (n *Notes) Merge(other Notes) {
 }
 
 // OfAll returns the notes for a report about all runs. One that does not hold for each run names its own.
-func (n *Notes) OfAll() []string {
-	return xslices.Map(n.List, func(x note) string {
+func (n *Notes) OfAll() []green.Note {
+	return xslices.Map(n.List, func(x note) green.Note {
 		switch {
 		case x.Runs >= n.Runs:
-			return x.Text
 		case x.Runs > 1:
-			return fmt.Sprintf("in %d runs (first: %s): %s", x.Runs, x.Run, x.Text)
+			x.Text += fmt.Sprintf(" (%d runs, first: %s)", x.Runs, service.Title(x.Run))
+		default:
+			x.Text += fmt.Sprintf(" (1 run: %s)", service.Title(x.Run))
 		}
-		return fmt.Sprintf("in one run (%s): %s", x.Run, x.Text)
+		return x.Note
 	})
 }
 
-// Beside returns the notes for a report about one run: its own, and then those of other runs, which say so.
-func (n *Notes) Beside(own []string) []string {
+// Covers reports whether a text is one of the notes, as OfAll of any release has printed it.
+func (n *Notes) Covers(text string) bool {
+	return slices.ContainsFunc(n.List, func(x note) bool { return strings.Contains(text, x.Text) })
+}
+
+// Beside returns the notes for a report about one run: its own, and then those of other runs, which only a verbose report prints.
+func (n *Notes) Beside(own []green.Note) []green.Note {
 	list := slices.Clone(own)
 	for _, x := range n.List {
-		if !slices.Contains(own, x.Text) {
-			list = append(list, fmt.Sprintf("in another run (%s): %s", x.Run, x.Text))
+		if !slices.Contains(own, x.Note) {
+			list = append(list, green.Detailf(x.Code, "%s (in another run: %s)", x.Text, service.Title(x.Run)))
 		}
 	}
 	return list

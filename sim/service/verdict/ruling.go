@@ -28,7 +28,7 @@ type Ruling[F Failure] struct {
 	Err     error // there is no verdict about the service
 	// Unconfirmed says that a wait has ended early, so only a run without haste can confirm a failure.
 	Unconfirmed bool
-	Notes       []string
+	Notes       []green.Note
 	Gaps        []green.Shortfall // they make a pass incomplete
 	Account     []Round
 }
@@ -56,8 +56,8 @@ func (r *Ruling[F]) Add(later Ruling[F]) {
 		r.Failure, r.Err = later.Failure, later.Err
 	}
 	r.Unconfirmed = r.Unconfirmed || later.Unconfirmed
-	for _, text := range later.Notes {
-		r.Notes = xslices.AppendNew(r.Notes, text)
+	for _, note := range later.Notes {
+		r.Notes = xslices.AppendNew(r.Notes, note)
 	}
 	for _, gap := range later.Gaps {
 		r.Gaps = xslices.AppendNew(r.Gaps, gap)

@@ -51,7 +51,7 @@ func (p *PromiseAccount) Shortfalls(rounds int) (list []green.Shortfall) {
 		extent = "and never checked as a whole"
 	}
 	add := func(s Status, text string) {
-		list = append(list, green.Shortfall{Subject: fmt.Sprintf("check of %s, %s %s", p.Promise, s, extent), Text: text})
+		list = append(list, green.Shortfall{Code: "guarantee-" + string(s), Subject: fmt.Sprintf("check of %s, %s %s", p.Promise, s, extent), Text: text})
 	}
 	why := ""
 	if e := first(Empty); e != nil && e.Why != "" {
@@ -62,14 +62,14 @@ func (p *PromiseAccount) Shortfalls(rounds int) (list []green.Shortfall) {
 	}
 	switch {
 	case rounds > 0 && p.Rounds[Suspended] == rounds:
-		add(Suspended, fmt.Sprintf("each round had an exception of %q, so it was checked only without faults", p.Promise))
+		add(Suspended, fmt.Sprintf("%q was checked only without faults, because every round had a fault that it exempts", p.Promise))
 	case p.Rounds[Suspended] > 0:
-		add(Suspended, fmt.Sprintf("%q was checked in %d of %d rounds, and suspended in %d", p.Promise, held, rounds, p.Rounds[Suspended]))
+		add(Suspended, fmt.Sprintf("%q was checked in %d of %d rounds; %d had a fault that it exempts", p.Promise, held, rounds, p.Rounds[Suspended]))
 	case len(list) > 0: // its subject has the extent, which is all that the other cases say
 	case held > 0 && p.Rounds[Checked] == 0:
-		add(Partly, "no result with faults was compared as a whole")
+		add(Partly, "no run with faults could compare the whole result")
 	case held == 0 && p.Rounds[Broken] > 0: // by an accepted mistake
-		add(Broken, fmt.Sprintf("%q was broken in each round that checked it", p.Promise))
+		add(Broken, fmt.Sprintf("%q was violated in every round that checked it", p.Promise))
 	case first(Checked) == nil:
 		add(Empty, fmt.Sprintf("%q had nothing to check%s", p.Promise, why))
 	case !p.Shown(rounds):

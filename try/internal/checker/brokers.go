@@ -7,6 +7,7 @@ import (
 
 	"trial/checks"
 	"trial/sim/cluster"
+	"trial/sim/green"
 	"trial/sim/service/known"
 	"trial/sim/service/promise"
 	"trial/try/internal/verdict"
@@ -19,7 +20,7 @@ import (
 // in them or in their checkers, so the services keep their verdict.
 func Brokers(ruling verdict.Ruling, res *cluster.Result, round int, cutShort bool) verdict.Ruling {
 	isOwn := res.Plan.Engine == nil
-	ruling.Notes = append(ruling.Notes, res.Notes...)
+	ruling.Notes = append(ruling.Notes, green.Note{Code: "brokers"}.Each(res.Notes...)...)
 	if res.Verdict == cluster.Stuck && ruling.Failure == nil && (cutShort || !isOwn) { // the service has no verdict then
 		ruling.Err = errors.New(res.Note)
 	}
@@ -37,7 +38,7 @@ func Brokers(ruling verdict.Ruling, res *cluster.Result, round int, cutShort boo
 		broken.ExplainBy(&known.Problem{Name: faultOfTrial, Evidence: "Trial's own brokers cannot go on, so this run has no verdict about the service"})
 		ruling.Failure = broken
 	default:
-		ruling.Notes = append(ruling.Notes, faultOfTrial+", and not of the service: its own brokers have broken "+text)
+		ruling.Notes = append(ruling.Notes, green.Notef("trial-bug", "%s, and not of the service: Trial's own brokers violated %s", faultOfTrial, text))
 		if ruling.Failure != nil {
 			ruling.Failure.AddCaveat("it may follow from " + faultOfTrial + ", whose brokers have broken rule " + v.Rule)
 		}

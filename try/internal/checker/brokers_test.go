@@ -16,7 +16,7 @@ func TestARuleOfTrialsOwnBrokersDoesNotFailAService(t *testing.T) {
 		return Brokers(verdict.Ruling{Failure: f}, &cluster.Result{Plan: cluster.Plan{Engine: engine}, Verdict: cluster.Failed, Violations: []checks.Violation{{Rule: "V12"}}}, 1, cutShort)
 	}
 	lost := func() *verdict.Failure { return &verdict.Failure{Failure: promise.Failure{Kind: promise.Lost}} }
-	if o := after(nil, nil, false); o.Failed() || len(o.Notes) != 1 || !strings.Contains(o.Notes[0], faultOfTrial) {
+	if o := after(nil, nil, false); o.Failed() || len(o.Notes) != 1 || o.Notes[0].Code != "trial-bug" {
 		t.Errorf("a pass: %+v", o)
 	}
 	if f := after(nil, lost(), false).Failure; f.Kind != promise.Lost || f.OfSimulation() || !strings.Contains(f.Text(), faultOfTrial) {

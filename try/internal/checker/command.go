@@ -54,15 +54,15 @@ func CommandWorks(r Run, c Command) verdict.Ruling {
 
 // CommandPasses judges the exit statuses of a command. Faults may fail a test, but one that fails without them vouches for nothing.
 func CommandPasses(c Command) verdict.Ruling {
-	red := []green.Shortfall{{Subject: fmt.Sprint("load command ", c.Number), Text: "the load command fails even without faults"}}
+	red := []green.Shortfall{{Code: "load-command-fails", Subject: fmt.Sprint("load command ", c.Number), Text: "the load command fails even without faults"}}
 	failed := xslices.Find(c.Executions, func(x *Execution) bool { return x.Failed })
 	switch {
 	case failed != nil && failed.Round == 0:
-		return verdict.Ruling{Gaps: red, Notes: []string{failed.Ending + ", even without faults; --keep-output saves its output"}}
+		return verdict.Ruling{Gaps: red, Notes: []green.Note{green.Notef("load-command-fails", "%s, even without faults; --keep-output saves its output", failed.Ending)}}
 	case c.FailedAlone:
 		return verdict.Ruling{Gaps: red}
 	case failed != nil:
-		return verdict.Ruling{Notes: []string{"the load command has failed under faults, which breaks no promise"}}
+		return verdict.Ruling{Notes: []green.Note{green.Detailf("load-command-failed", "the load command failed under faults, which violates no guarantee")}}
 	}
 	return verdict.Ruling{}
 }

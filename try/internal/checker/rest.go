@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service/promise"
 	"trial/try/internal/spec"
 	"trial/try/internal/verdict"
@@ -30,7 +31,7 @@ func Rest(r Run, kind promise.Kind, since time.Duration) (v verdict.Ruling) {
 		f.Facts = append(f.Facts, repeated)
 	}
 	if kind == promise.NoCrashLoop && !r.Spec.Promised(kind) {
-		v.Notes = []string{"each trial checks for crash loops; no-crash-loop: false in the promises of a file, or --promise no-crash-loop=false, turns that off"}
+		v.Notes = []green.Note{green.Notef("crash-loop-check", "crash loops fail by default; to allow them, pass --promise no-crash-loop=false, or add no-crash-loop: false under promises:")}
 	}
 	v.Failure = verdict.OfReplica(f)
 	return v

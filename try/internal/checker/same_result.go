@@ -124,7 +124,7 @@ func (c Compared) Ruling(r Run, p *spec.Promise, inputs promise.Records, stores 
 		v.Account = append(v.Account, r.Book(p, round, inputs, c.Status, c.Why))
 	}
 	for _, name := range c.Doubts {
-		v.Gaps = append(v.Gaps, green.Shortfall{Subject: "comparison of " + name,
+		v.Gaps = append(v.Gaps, green.Shortfall{Code: "not-compared", Subject: "comparison of " + name,
 			Text: fmt.Sprintf("%s differs under faults, but may be generated or count the work; if so, write %s", name, ignoring([]string{name}))})
 	}
 	return v
@@ -161,7 +161,7 @@ func (c Compared) failure(r Run, p *spec.Promise, inputs promise.Records, stores
 	f := b.ExplainResult(r.Witness, r.Faults, d.Text(r.Spec.Hide), d.Words(), d.How == compare.Missing)
 	f.Subject, f.Also = fmt.Sprint(d.Part, " ", d.How), append(f.Also, also...)
 	f.Expected, f.Actual = d.Values(r.Spec.Hide)
-	return verdict.Ruling{Failure: verdict.OfPromise(p, f), Notes: []string{"if this rightly depends on order or on a timeout, write " + ignoring(ignore)}}
+	return verdict.Ruling{Failure: verdict.OfPromise(p, f), Notes: []green.Note{green.Notef("may-ignore", "if this value is allowed to depend on ordering or timeouts, write %s", ignoring(ignore))}}
 }
 
 // Sample is a run without faults that has sent a load of its own.
@@ -184,7 +184,7 @@ func Comparable(r Run, p *spec.Promise, s Sample) (v verdict.Ruling) {
 		v = notWorking(r.OnTrial, "there is no result to compare: no record in a topic, no call of the endpoint, and no row in a database. %s",
 			r.Activity(&spec.Promise{From: r.Spec.Loads[0].Source()}))
 	case len(s.Model.Compare(s.Before, s.After)) == 0:
-		v.Gaps = []green.Shortfall{{Subject: "effect of the load", Text: "after its first records the load changes nothing that is compared"}}
+		v.Gaps = []green.Shortfall{{Code: "input-changes-nothing", Subject: "effect of the load", Text: "after its first records the load changes nothing that is compared"}}
 	default:
 		v.Gaps = s.Standstill
 	}
@@ -195,7 +195,7 @@ func Comparable(r Run, p *spec.Promise, s Sample) (v verdict.Ruling) {
 		}
 		if !slices.ContainsFunc(scopes, means) && r.Spec.Service(name) == nil {
 			parts := xslices.Union(xslices.Map(scopes, func(s compare.Scope) string { return s.Part.Name }))
-			v.Notes = append(v.Notes, fmt.Sprintf("%s: ignore: %s names nothing in the result without faults, which has %s", p.Place, name, phrase.List(parts, "and")))
+			v.Notes = append(v.Notes, green.Notef("ignore-unmatched", "%s: ignore: %s matches nothing in the fault-free result, which consists of %s", p.Place, name, phrase.List(parts, "and")))
 		}
 	}
 	return v

@@ -11,6 +11,7 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service/promise"
 	"trial/try/internal/formula"
 	"trial/try/internal/result/compare"
@@ -107,7 +108,7 @@ func (s *statement) object() *Objection {
 	switch {
 	case (s.p.Kind == spec.Judge || s.p.Whole != nil) && slices.ContainsFunc(s.Inputs, s.HasExpired):
 		s.why = "retention had deleted inputs"
-		s.ruling.Notes = []string{fmt.Sprintf("%v was not checked where %s", s.p, s.why)}
+		s.ruling.Notes = []green.Note{green.Notef("expression-skipped", "%v was not checked where %s", s.p, s.why)}
 		return nil
 	case s.p.Whole != nil && s.HasOptional && inputsWord.MatchString(s.p.Whole.Text):
 		s.why = "the services may skip some inputs"

@@ -1,11 +1,11 @@
 package effect
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service/promise"
 )
 
@@ -62,11 +62,11 @@ func (t *Tracker) holdsBack() bool {
 }
 
 // slowerNotes is called when effects are still missing before any fault. It returns a note if the services may only be slow.
-func (t *Tracker) slowerNotes(waited time.Duration) []string {
+func (t *Tracker) slowerNotes(waited time.Duration) []green.Note {
 	if t.assumedPace().Effects == 0 || t.progress > 0 && t.committedPast() {
 		return nil
 	}
-	const format = "Trial has waited %v for effects without any fault. If the services write more rarely, or only full batches, " +
-		"give them an interval of at most %d minutes for the test"
-	return []string{fmt.Sprintf(format, waited.Round(time.Minute), promise.LongestPace/time.Minute)}
+	const format = "Trial waited %v for outputs in the fault-free run. If the services flush less often, or only write full batches, " +
+		"set a flush interval of at most %d minutes for the test"
+	return []green.Note{green.Notef("maybe-slow", format, waited.Round(time.Minute), promise.LongestPace/time.Minute)}
 }

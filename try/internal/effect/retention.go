@@ -79,5 +79,5 @@ func (e *expiry) note(faults promise.Faults) string {
 		return ""
 	}
 	topics := xslices.Union(xslices.Map(e.records, func(x promise.Record) string { return x.Topic }))
-	return "during faults, compaction or retention has deleted records of " + phrase.List(topics, "and") + " that no commit had passed; they do not count as lost"
+	return "during faults, compaction or retention deleted records in " + phrase.List(topics, "and") + " before their offsets were committed; they do not count as lost"
 }

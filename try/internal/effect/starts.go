@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/try/internal/verdict"
 	"trial/try/internal/world"
@@ -29,7 +30,7 @@ func (t *Tracker) AwaitReady() (v verdict.Ruling) {
 	}
 	for _, m := range t.w.Machines {
 		if health, _ := m.Health(); health == program.Unhealthy && !v.Failed() && !t.w.Over() {
-			v.Notes = append(v.Notes, m.Trouble())
+			v.Notes = append(v.Notes, green.Note{Code: "unhealthy", Text: m.Trouble()})
 		}
 	}
 	return v
@@ -50,7 +51,7 @@ func (t *Tracker) CheckStarts(working bool) (v verdict.Ruling) {
 		switch {
 		case n == 0:
 		case m.Failed() && (working || t.w.Programs.IsOptional(s)):
-			v.Notes = append(v.Notes, m.Trouble())
+			v.Notes = append(v.Notes, green.Note{Code: "unhealthy", Text: m.Trouble()})
 		case m.Failed():
 			v.Failure = verdict.NotWorking([]string{m.Name()}, "%s", m.Trouble())
 			return v

@@ -225,7 +225,7 @@ func (c *commander) notes() []string {
 	if programs := c.habit.Lack.Programs; len(programs) > 0 {
 		notes = append(notes, c.Lacks(programs)+", and continues without it")
 	}
-	return xslices.Filter(notes, func(text string) bool { return text != "" })
+	return notes
 }
 
 // aboutHabit says what limits the load of a command, or "".

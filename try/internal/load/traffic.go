@@ -171,7 +171,7 @@ func (t *Traffic) Totals() Totals {
 func (t *Traffic) Ruling() verdict.Ruling {
 	v := verdict.Ruling{Gaps: slices.Clone(t.failedReads)}
 	for i, c := range t.Commands() {
-		v.Notes = append(v.Notes, t.commanders[i].notes()...)
+		v.Notes = append(v.Notes, green.Note{Code: "load-command"}.Each(t.commanders[i].notes()...)...)
 		v.Add(checker.CommandPasses(c))
 	}
 	return v

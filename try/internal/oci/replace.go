@@ -77,7 +77,7 @@ func (s *Store) replace(ctx context.Context, title string, ref name.Reference, w
 
 // doubt adds to Store.Doubts.
 func (s *Store) doubt(subject, format string, args ...any) {
-	s.Doubts = append(s.Doubts, green.Shortfall{Subject: subject,
+	s.Doubts = append(s.Doubts, green.Shortfall{Code: "image-replaced", Subject: subject,
 		Text: fmt.Sprintf(format, args...) + "; start the engine, or set TRIAL_CONTAINER_ENGINE=none"})
 }
 

@@ -18,6 +18,7 @@ import (
 	"trial/clock"
 	"trial/internal/escape"
 	"trial/internal/page"
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/report/overview"
 	"trial/sim/report/timeline"
@@ -63,7 +64,7 @@ func (r *Report) writeArtifacts(o *Run) {
 		err = r.writeTo(dir, o)
 	}
 	if err != nil {
-		r.Notes = append(r.Notes, "the files of the run cannot be written: "+err.Error())
+		r.Notes = append(r.Notes, green.Notef(writeFailed, "cannot write the files of this run: %v", err))
 	}
 }
 

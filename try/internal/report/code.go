@@ -10,6 +10,7 @@ import (
 
 	"trial/internal/escape"
 	"trial/internal/phrase"
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/try/internal/spec"
 )
@@ -49,11 +50,14 @@ func (r *Report) addCode(c program.Coverage) {
 	}
 }
 
+// notInstrumented is the code of the notes about a service whose lines Trial cannot see.
+const notInstrumented = "not-instrumented"
+
 // noteGoExecutables says how the code of a Go program gets watched.
 func (r *Report) noteGoExecutables() {
 	for _, v := range r.spec.Services {
 		if _, wanted := r.coverage.code[v.Name]; wanted && v.IsGoExecutable() {
-			r.Notes = append(r.Notes, "the code of "+v.Name+" is not watched: name its Go package in place of the executable, as in go run ./cmd/app")
+			r.Notes = append(r.Notes, green.Notef(notInstrumented, "%s is not instrumented, so failures show no source lines; run its Go package instead of the binary, as in go run ./cmd/app", v.Name))
 			return
 		}
 	}
@@ -61,11 +65,9 @@ func (r *Report) noteGoExecutables() {
 
 // noteUnwatched adds a note. It is only a detail if no program has a runtime with an agent, because the user can change nothing then.
 func (r *Report) noteUnwatched(v *spec.Service) {
-	note := "the code of " + v.Name + " is not watched: its runtime has not loaded an agent, or --code must name its folders or packages"
+	note := green.Notef(notInstrumented, "%s is not instrumented: its runtime did not load Trial's agent, or --code must name its folders or packages", v.Name)
+	note.Verbose = len(v.Code) == 0 && v.Container == nil && !r.coverage.hasRuntime
 	r.Notes = append(r.Notes, note)
-	if len(v.Code) == 0 && v.Container == nil && !r.coverage.hasRuntime {
-		r.minorNotes = append(r.minorNotes, note)
-	}
 }
 
 // summarize returns the counts of some files, and their LCOV. It has each handler also as a branch, which tools show on a line that has run.
@@ -102,21 +104,21 @@ func summarize(files map[string]program.FileCoverage) (*Code, []byte) {
 // mostHandlers is the number of handlers that the text of a report names.
 const mostHandlers = 12
 
-// text returns the line of Report.Text.
+// text returns the summary for a verbose report.
 func (c *Code) text() string {
 	if c == nil {
 		return ""
 	}
-	text := fmt.Sprintf("code:     %d of %s ran; ", c.LinesRun, phrase.Count(c.Lines, "line"))
+	text := fmt.Sprintf("%d of %s ran; ", c.LinesRun, phrase.Count(c.Lines, "line"))
 	if c.Handlers == 0 {
-		return text + "it has no error handlers\n"
+		return text + "there are no error handlers"
 	}
-	text += fmt.Sprintf("%d of %s ran", c.HandlersRun, phrase.Count(c.Handlers, "handler"))
+	text += fmt.Sprintf("%d of %s ran", c.HandlersRun, phrase.Count(c.Handlers, "error handler"))
 	if n := len(c.NeverRun); n > 0 {
-		text += "; never: " + escape.Text(strings.Join(c.NeverRun[:min(n, mostHandlers)], ", "))
+		text += "; never ran: " + escape.Text(strings.Join(c.NeverRun[:min(n, mostHandlers)], ", "))
 	}
 	if more := len(c.NeverRun) - mostHandlers; more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
 	}
-	return text + "\n"
+	return text
 }

@@ -59,14 +59,14 @@ func (r *Report) ConfirmedBy(other *Report, c *Confirmation) {
 	case other.Verdict == Pass:
 		c.Result = DidNotOccur
 	case other.Verdict == Broken || now.Rounds == 0 && was.Rounds > 0:
-		c.Result, c.Why = NotTried, "the service fails there before the faults: "+headline
+		c.Result, c.Why = NotTried, "the service fails there even without faults: "+headline
 	case now.Kind() == was.Kind():
 		c.Result, c.Why = OccurredAgain, headline
 	default:
-		c.Result, c.Why = DidNotOccur, "the run has failed in another way: "+headline
+		c.Result, c.Why = DidNotOccur, "the run failed differently: "+headline
 	}
 	for _, s := range now.Tried {
-		c.Differences = append(c.Differences, "a first run has passed, in which "+s.Remark())
+		c.Differences = append(c.Differences, "a first run passed, in which "+s.Remark())
 	}
 	for _, s := range now.StandIns {
 		if text := s.Remark(); text != "" {
@@ -124,7 +124,7 @@ func (r *Report) confirmationsText() string {
 		}
 	}
 	if slices.ContainsFunc(r.Confirmations, func(c Confirmation) bool { return c.Result == DidNotOccur }) && r.Verdict == Fail {
-		b.WriteString("  Each setting has its own timing, so a failure that needs a race may not occur there.\n")
+		b.WriteString("  Each environment has its own timing, so a failure that depends on a race may not reproduce there.\n")
 	}
 	return b.String()
 }

@@ -52,7 +52,7 @@ func (c *coverage) add(o *Run) {
 	}
 	notes := o.notes()
 	if !c.hasStrays {
-		notes, c.hasStrays = slices.Concat(o.Effects.StrayNotes, notes), len(o.Effects.StrayNotes) > 0
+		notes, c.hasStrays = slices.Concat(o.strayNotes(), notes), len(o.Effects.StrayNotes) > 0
 	}
 	c.notes.Add(o.name(), notes)
 	c.results.add(o.Result)
@@ -63,10 +63,10 @@ func (c *coverage) add(o *Run) {
 		c.loads[k] = load.LoadCount{Sent: max(c.loads[k].Sent, n.Sent), InRounds: max(c.loads[k].InRounds, n.InRounds)}
 	}
 	if o.Load.Refused > 0 && len(o.Faults) == 0 && c.refused == nil {
-		text := fmt.Sprintf("%d of %s were not accepted even without faults, so no promise covers them; the last result: %s",
+		text := fmt.Sprintf("%d of %s were rejected even without faults, so no guarantee covers them; the last response: %s",
 			o.Load.Refused, phrase.Count(o.Load.Records, "record"), o.Load.Refusal)
 		c.refused = xslices.Map(o.Load.RefusedBy, func(name string) green.Shortfall {
-			return green.Shortfall{Subject: "load of " + name + ", refused without faults", Text: text}
+			return green.Shortfall{Code: "input-rejected", Subject: "load of " + name + ", refused without faults", Text: text}
 		})
 	}
 }
@@ -85,12 +85,13 @@ func (c *coverage) addLimits(notes []string) {
 }
 
 // notesWith returns the notes of a report that ends with a run. A failure is about that run alone.
-func (c *coverage) notesWith(last *Run) []string {
+func (c *coverage) notesWith(last *Run) []green.Note {
 	c.addLimits(last.Limits)
+	limit := green.Note{Code: "not-simulated"}
 	if last.Verdict() == Pass {
-		return slices.Concat(c.notes.OfAll(), c.limits)
+		return slices.Concat(c.notes.OfAll(), limit.Each(c.limits...))
 	}
-	return slices.Concat(c.notes.Beside(slices.Concat(last.Effects.StrayNotes, last.notes())), last.Limits)
+	return slices.Concat(c.notes.Beside(slices.Concat(last.strayNotes(), last.notes())), limit.Each(last.Limits...))
 }
 
 // report adds the coverage to a report that has its verdict.
@@ -102,18 +103,18 @@ func (c *coverage) report(rep *Report) {
 		about := c.aboutGiven()
 		for _, f := range c.skipped {
 			how := map[bool]string{true: "changed", false: "skipped"}[f.Happened]
-			rep.LeaveOut(green.Shortfall{Subject: fmt.Sprintf("fault %s, %s in round %d", f.Fault, how, f.Round), Text: about})
+			rep.LeaveOut(green.Shortfall{Code: "fault-skipped", Subject: fmt.Sprintf("fault %s, %s in round %d", f.Fault, how, f.Round), Text: about})
 		}
 	case rep.Map != nil && rep.Verdict == Pass && rep.Part == nil:
 		rep.judgeSituations()
 	case rep.Map != nil: // the situations say what was not reached
 	case text != "":
-		rep.Notes = append(rep.Notes, fmt.Sprintf("of %s, %s. The first, in seed %d: %v", phrase.Count(c.faults, "generated fault"), text, c.skipped[0].Seed, c.skipped[0]))
+		rep.Notes = append(rep.Notes, green.Detailf("fault-skipped", "of %s, %s; the first, in seed %d: %v", phrase.Count(c.faults, "generated fault"), text, c.skipped[0].Seed, c.skipped[0]))
 		if xslices.Count(c.skipped, func(f world.SkippedFault) bool { return !f.Happened }) >= c.faults {
-			rep.LeaveOut(green.Shortfall{Subject: "generated faults, of which none happens", Text: "no generated fault has happened"})
+			rep.LeaveOut(green.Shortfall{Code: "no-faults", Subject: "generated faults, of which none happens", Text: "none of the generated faults was injected"})
 		}
 	case rep.Verdict == Pass && c.faults == 0 && rep.RoundsPassed > 0 && s.Schedule == nil:
-		rep.LeaveOut(green.Shortfall{Subject: "generated faults", Text: "no fault was generated, because no machine may have faults of these kinds"})
+		rep.LeaveOut(green.Shortfall{Code: "no-faults", Subject: "generated faults", Text: "no fault was generated, because the selected kinds of faults apply to no machine"})
 	}
 	rep.noteGoExecutables()
 	if rep.Verdict != Pass {
@@ -144,10 +145,10 @@ func (c *coverage) aboutFaults() string {
 	var parts []string
 	otherwise := xslices.Count(c.skipped, func(f world.SkippedFault) bool { return f.Happened })
 	if n := len(c.skipped) - otherwise; n > 0 {
-		parts = append(parts, fmt.Sprint(n, " did not happen"))
+		parts = append(parts, fmt.Sprint(n, " could not be injected"))
 	}
 	if otherwise > 0 {
-		parts = append(parts, fmt.Sprint(otherwise, " happened in another way"))
+		parts = append(parts, fmt.Sprint(otherwise, " had to be injected differently"))
 	}
 	return phrase.List(parts, "and")
 }
@@ -159,14 +160,14 @@ func (r *Report) judgeSituations() {
 		subject = "situations, of which none fits"
 	}
 	if gap := r.Situations.Gap(); gap != "" {
-		r.LeaveOut(green.Shortfall{Subject: subject, Text: gap})
+		r.LeaveOut(green.Shortfall{Code: "no-scenarios", Subject: subject, Text: gap})
 	}
 }
 
 // judgeLoad says what was left out of a file. Another shard may send more of it.
 func (r *Report) judgeLoad(l LoadFile, hasRounds bool) {
 	if l.Sent < l.Lines && r.Part == nil {
-		r.LeaveOut(green.Shortfall{Subject: "lines of " + filepath.Base(l.File), Text: l.shortfall()})
+		r.LeaveOut(green.Shortfall{Code: "input-unsent", Subject: "lines of " + filepath.Base(l.File), Text: l.shortfall()})
 	}
 	if hasRounds && l.InRounds < l.Lines {
 		r.Assumptions = xslices.AppendNew(r.Assumptions, l.assumption())
@@ -182,5 +183,5 @@ func (l LoadFile) shortfall() string {
 }
 
 func (l LoadFile) assumption() string {
-	return fmt.Sprintf("the lines of %s after the first %d meet no faults, unless the rate is higher", l.File, l.InRounds)
+	return fmt.Sprintf("only the first %[2]d lines of %[1]s were sent during faults; a higher rate sends more", l.File, l.InRounds)
 }

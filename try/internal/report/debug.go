@@ -45,22 +45,22 @@ func (r *Report) Debugged(o, plain *Run, recorded string) {
 	}
 	record, _ := ReadRecord(recorded) // without it the plain run is the reference
 	want := cmp.Or(record.Origin.Kind, r.spec.Hide(plain.Kind()))
-	r.Notes = append(r.Notes, ChangesSinceRecord(r.spec, recorded, plain.Files)...)
+	r.Notes = append(r.Notes, green.Note{Code: replayDiffers}.Each(ChangesSinceRecord(r.spec, recorded, plain.Files)...)...)
 	var note string
 	switch got := r.spec.Hide(o.Kind()); {
 	case o.Interrupted || want == "" && got == "":
 		return
 	case want == "":
-		note = "this run passes without the debugger, so the debugger has caused the failure or changed the timing"
+		note = "this run passes without the debugger, so the debugger caused the failure or changed the timing"
 	case got == want:
-		r.OccurredAgain, note = new(true), "the same failure has occurred with the debugger"
+		r.OccurredAgain, note = new(true), "the same failure reproduced with the debugger"
 	case got == "" && !plain.Failed():
-		r.OccurredAgain, note = new(false), "the recorded failure has not occurred, neither with the debugger nor without it"
+		r.OccurredAgain, note = new(false), "the recorded failure did not reproduce, with or without the debugger"
 	case got == "":
-		r.OccurredAgain, note = new(false), "the failure has not occurred with the debugger, which changes the order of threads; another --at may show it"
-		r.LeaveOut(green.Shortfall{Subject: "replay with a debugger", Text: "the failure has not occurred with the debugger"})
+		r.OccurredAgain, note = new(false), "the failure did not reproduce with the debugger, which changes the order of threads; another --at may show it"
+		r.LeaveOut(green.Shortfall{Code: "not-reproduced", Subject: "replay with a debugger", Text: "the failure did not reproduce with the debugger"})
 	default:
-		r.OccurredAgain, note = new(false), "the failure has not occurred with the debugger; the run has failed in another way"
+		r.OccurredAgain, note = new(false), "the failure did not reproduce with the debugger; the run failed differently"
 	}
-	r.Notes = slices.Insert(r.Notes, 0, note)
+	r.Notes = slices.Insert(r.Notes, 0, green.Note{Code: "debugger", Text: note})
 }

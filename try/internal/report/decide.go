@@ -29,7 +29,7 @@ func (r *Report) isUndone() bool { return r.Verdict == Stuck && len(r.Undone) > 
 // ApplyStrict makes a pass with a warning or a shortfall a failure. Nothing may be added to the report after it.
 func (r *Report) ApplyStrict() {
 	if r.Unwarned {
-		r.LeaveUndone("the trial was interrupted before the situations that give warnings, which --strict needs")
+		r.LeaveUndone("interrupted before the scenarios that can give warnings, which --strict requires")
 	}
 	r.isStrict = true
 	r.decide()
@@ -59,14 +59,14 @@ func (r *Report) decide() {
 	switch f := r.Facts(); green.Decide(f) {
 	case green.None:
 		r.Verdict, r.Headline, r.Shortfalls = Stuck, f.Undone[0], nil
-		r.Failure = strings.Join(slices.Concat(f.Undone, []string{"remedy: " + r.remedy()}), "\n  ")
+		r.Failure = strings.Join(slices.Concat(f.Undone, []string{"to get a verdict: " + r.remedy()}), "\n  ")
 	case green.FailStrict:
 		var reasons []string
 		if f.Warnings > 0 {
-			reasons = append(reasons, phrase.Count(f.Warnings, "new warning"))
+			reasons = append(reasons, phrase.Count(len(r.warningGroups()), "new warning"))
 		}
 		if len(f.Shortfalls) > 0 {
-			reasons = append(reasons, "INCOMPLETE: "+strings.Join(r.Shortfalls, "; "))
+			reasons = append(reasons, "INCOMPLETE: "+phrase.Count(len(r.Shortfalls), "coverage gap"))
 		}
 		r.Verdict, r.Strict, r.Headline = Fail, true, "--strict: "+strings.Join(reasons, "; ")
 		r.Failure, r.Broken = r.Headline, &Breach{Kind: "strict", Headline: r.Headline, Events: []Event{}}
@@ -77,13 +77,13 @@ func (r *Report) decide() {
 func (r *Report) remedy() string {
 	switch isMerged := r.spec == nil; {
 	case isMerged && r.lacksTime:
-		return "run the shards again with a larger --budget, or use more shards"
+		return "rerun the shards with a larger --budget, or use more shards"
 	case isMerged:
-		return "run these shards again, and let them end by themselves"
+		return "rerun these shards, and let them finish"
 	case r.BudgetEnded:
-		return "give the trial a larger --budget"
+		return "raise --budget"
 	}
-	return "run the trial again, and let it end by itself"
+	return "run the test again, and let it finish"
 }
 
 // Word returns the verdict as a text has it.

@@ -45,12 +45,12 @@ func (r *Report) describeEnd(o *Run) (details string) {
 	var endless *program.OutputError
 	switch f := o.Failure; {
 	case o.Interrupted:
-		r.Headline = fmt.Sprintf("%d of %s have passed", r.RoundsPassed, phrase.Count(r.Rounds, "round"))
+		r.Headline = fmt.Sprintf("%d of %s passed so far", r.RoundsPassed, phrase.Count(r.Rounds, "round"))
 		if r.Rounds == 0 {
-			r.Headline = phrase.Count(r.RoundsPassed, "round") + " have passed"
+			r.Headline = phrase.Count(r.RoundsPassed, "round") + " passed so far"
 		}
 		if o.Where != "" {
-			details = "\n  at the end: " + o.Where
+			details = "\n  interrupted at: " + o.Where
 		}
 		suspects = lastSpeaker(o.Output)
 		if o.Busy != "" && !slices.Contains(suspects, o.Busy) {
@@ -64,9 +64,9 @@ func (r *Report) describeEnd(o *Run) (details string) {
 		suspects = lastSpeaker(o.Output)
 	case len(f.Refusals) > 0:
 		r.Refused, suspects = xslices.Map(f.Refusals, supervisor.Refusal.String), xslices.AppendNew(slices.Clip(f.Suspect), f.Refusals[0].Machine)
-		r.Headline = "the simulation has refused a call, so there is no verdict about the service: " + r.Refused[0]
+		r.Headline = "the service made a system call that the simulation does not support, so there is no verdict: " + r.Refused[0]
 		for _, call := range r.Refused[1:min(len(r.Refused), mostRefusals)] {
-			details += "\n  also refused: " + call
+			details += "\n  also unsupported: " + call
 		}
 		details += "\n  after that: " + f.Text()
 		if r.spec.ComposeFiles == nil && len(r.spec.RecordImages()) == 0 {

@@ -127,11 +127,7 @@ func (r *Report) story() overview.Story {
 		s.Code = pageCode(r.spec, r.last.Failure)
 	}
 	s.Headline, s.Promise, s.Should = r.Headline, r.Promise, r.Should
-	found := r.FoundBy
-	if found == nil && !r.KeptGoing {
-		found = slices.DeleteFunc(r.Situations.With(service.Failed), service.Result.Apart)
-	}
-	s.Rows = xslices.Map(found, func(x service.Result) string { return x.Name })
+	s.Rows = xslices.Map(r.foundBy(), func(x service.Result) string { return x.Name })
 	for _, x := range r.evidence.Runs {
 		if len(r.Situations) == 0 && !r.KeptGoing && x.State == overview.Failed {
 			s.Rows = []string{x.Name}
@@ -146,10 +142,7 @@ func (r *Report) story() overview.Story {
 		label, whole string
 		flags        []Flag
 	}{{"Open a shell", r.Look, r.look}, {"Debug", r.Debug, r.debug}, {"Confirm", r.Confirm, r.confirm}} {
-		if r.saved && x.flags != nil {
-			x.whole = r.short(x.flags...)
-		}
-		s.AddCommand(x.label, x.whole)
+		s.AddCommand(x.label, r.shortest(x.flags, x.whole))
 	}
 	for _, o := range xslices.Filter(r.Offers, func(o Offer) bool { return !o.Warning }) {
 		s.AddCommand("Keep", o.Keep)

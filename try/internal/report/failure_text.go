@@ -1,30 +1,95 @@
 package report
 
 import (
+	"cmp"
+	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
+	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/service"
 	"trial/sim/service/promise"
 )
 
-// A short report of a failure has at most so many situations that have found it, lines of output, and bytes in each of these. It begins no
-// further thread after mostStackLines.
-const mostFinders, mostOutput, longestOutput, mostStackLines = 3, 5, 300, 8
+// A short report of a failure has at most so many faults, lines of output, and bytes in each of these. It begins no further thread
+// after mostStackLines.
+const mostFaults, mostOutput, longestOutput, mostStackLines = 6, 5, 300, 8
 
-// failureText returns what has broken, why, the advice, the code and the story.
-func (r *Report) failureText(isShort bool) string {
-	own := xslices.Filter(r.InCode, func(f Finding) bool { return f.Situation == "" && !(isShort && f.Aside) })
-	code := promise.Labelled("right", r.Should) + findingsText(own)
-	b := r.Broken
-	if b == nil || b.Why == "" { // it has no story of a record, or is from an older shard
-		return r.Failure + code
+// printFailure prints what has broken, the cause, the code and the events, each once. The first line begins with a prefix.
+func (r *Report) printFailure(p *printer, prefix string, isShort bool) {
+	headline, story := promise.Lines(r.Failure)
+	b := cmp.Or(r.Broken, &Breach{})
+	if b.Why != "" || len(b.Story) > 0 { // an error, and the failure of an older shard, have only their text
+		headline, story = r.Headline, b.Story
+		if isShort {
+			story = b.ShortStory
+		}
 	}
-	story := promise.Story{Intro: b.Story}
-	if isShort {
-		story.Intro = b.ShortStory
+	p.wrap(len("FAIL: "), prefix+headline)
+	p.prose("expected", b.Expected)
+	p.prose("actual", b.Actual)
+	p.prose("cause", b.Why)
+	p.prose("fix", r.Should)
+	for _, f := range xslices.Filter(r.InCode, func(f Finding) bool { return f.Situation == "" && !(isShort && f.Aside) }) {
+		printFinding(p, f)
 	}
-	return r.Headline + promise.Labelled("why", b.Why) + code + story.Details()
+	p.history(story...)
+	if hasFaultEvents := len(b.Events) > 0; len(r.Faults) > 0 && !(isShort && (hasFaultEvents || len(r.Faults) > mostFaults)) {
+		p.verbatim("faults:")
+		p.history(r.Faults...)
+	}
+	output, stacks := r.Output, r.Stacks
+	if isShort && r.Verdict == Fail {
+		output, stacks = shortOutput(output), firstThreads(stacks)
+	}
+	if len(output) > 0 {
+		p.verbatim("last output:")
+	}
+	p.verbatim(slices.Concat(output, stacks)...)
+	if found := r.foundBy(); !isShort {
+		p.prose("found by", xslices.Map(found, func(x service.Result) string { return fmt.Sprintf("%s (%s)", service.Title(x.Name), x.Family) })...)
+	} else if r.hasFailedRun() && (r.took == nil || r.KeptGoing) { // otherwise the result says it
+		p.prose("found by", r.originText())
+	}
+}
+
+// printFinding prints the lines of a finding first, so that editors and people find them at once.
+func printFinding(p *printer, f Finding) {
+	if len(f.Places) == 0 {
+		p.prose("code", f.Text)
+		return
+	}
+	indent := strings.Repeat(" ", labelWidth)
+	for i, place := range f.Places {
+		if text := strings.TrimSuffix(place.title()+": "+place.Source, ": "); i == 0 {
+			p.command("at", text)
+		} else {
+			p.verbatim(indent + text)
+		}
+	}
+	if f.Text != "" {
+		p.wrap(labelWidth, indent+f.Text)
+	}
+}
+
+// originText names the scenario of a failure, and counts its faults.
+func (r *Report) originText() string {
+	var parts []string
+	if found := r.foundBy(); len(found) > 0 {
+		parts = append(parts, `scenario "`+service.Title(found[0].Name)+`"`)
+		if len(found) > 1 {
+			parts[0] += fmt.Sprintf(" and %d more", len(found)-1)
+		}
+	}
+	faults := phrase.Count(len(r.Faults), "fault")
+	if len(r.Faults) == 0 {
+		faults = "fails without any fault"
+	} else if r.ShrinkRuns > 0 && len(r.Faults) < r.Before {
+		faults = fmt.Sprintf("shrunk from %d to %s", r.Before, faults)
+	}
+	return strings.Join(append(parts, faults), ", ")
 }
 
 var digitsAndSpace = regexp.MustCompile(`[\d\s]+`)

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/sim/green"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/try/internal/verdict"
@@ -19,10 +20,32 @@ func TestAFailureBeginsWithItsCauseAlsoAfterJSON(t *testing.T) {
 	made.ShrinkRuns = 3
 	rep, _ := concluded(t, made, ended(world.Outcome{Faults: promise.Faults{{Text: "kill n1"}}, Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: f}}}))
 	rep.InCode = []Finding{{Text: "the setting"}, {Text: "by chance", Aside: true}}
-	const want = "FAIL: a is lost\n  why: skipped by a position: it began at the end\n  right: begin earlier\n  code: the setting\n" +
-		"  0.000s  fault: kill n1\n  1.000s  load sent a\n1 fault:\n"
-	if short, full := rep.outcomeText(true), rep.outcomeText(false); !strings.HasPrefix(short, want) || !strings.Contains(full, "by chance") {
+	want := "FAIL: a is lost\ncause:    " + f.Why() + "\nfix:      begin earlier\ncode:     the setting\n"
+	if short, full := rep.Text(), rep.FullText(); !strings.HasPrefix(short, want) || strings.Contains(short, "by chance") || !strings.Contains(full, "by chance") {
 		t.Errorf("%s\n%s", short, full)
+	}
+	if history, _, _ := strings.Cut(rep.Text(), "replay:"); strings.Count(history, "kill n1") != 1 || !strings.Contains(history, "1.000s  load sent a") {
+		t.Errorf("want the events, with the fault once:\n%s", history)
+	}
+}
+
+func TestProseWrapsOnATerminalAndCommandsDoNot(t *testing.T) {
+	long := strings.TrimSpace(strings.Repeat("word ", 30))
+	rep := &Report{Verdict: Fail, Headline: long, Replay: "simrun " + long, Notes: []green.Note{{Text: long}},
+		Broken: &Breach{Why: long, Story: []string{"1.000s  " + long}, ShortStory: []string{"1.000s  " + long}},
+		InCode: []Finding{{Text: long, Places: []Place{{File: "a.py", Line: 1, Source: long}}}}, Offers: []Offer{{Accept: "simrun " + long}}}
+	const prose, whole = 5, 3
+	if text := rep.Text(); strings.Count(text, long) != prose+whole {
+		t.Errorf("a pipe gets each finding in one line:\n%s", text)
+	}
+	text := rep.ForTerminal(60).Text()
+	for line := range strings.Lines(text) {
+		if len(line) > 61 && !strings.Contains(line, long) {
+			t.Errorf("too long: %s", line)
+		}
+	}
+	if strings.Count(text, long) != whole || strings.Count(text, "word") != 30*(prose+whole) {
+		t.Errorf("want the commands and the source whole, and no word lost:\n%s", text)
 	}
 }
 

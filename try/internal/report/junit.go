@@ -44,7 +44,7 @@ func (r *Report) WriteJUnit(w io.Writer, took time.Duration) error {
 	const name = "simrun try"
 	headline := escape.Text(r.Headline)
 	if r.Verdict == Interrupted {
-		headline = "the trial was interrupted: " + headline
+		headline = "interrupted: " + headline
 	}
 	problem := &junitProblem{headline, escape.Text(r.Text())}
 	suite := junitSuite{Name: name, Time: fmt.Sprintf("%.3f", took.Seconds()), Out: escape.Text(r.FullText())}
@@ -53,7 +53,7 @@ func (r *Report) WriteJUnit(w io.Writer, took time.Duration) error {
 		if p == r.Promise {
 			c.Failure, suite.Failures = problem, suite.Failures+1
 		} else if r.Verdict != Pass && !r.Strict {
-			c.Skipped, suite.Skipped = &junitProblem{Message: "the trial has ended early"}, suite.Skipped+1
+			c.Skipped, suite.Skipped = &junitProblem{Message: "the test stopped early"}, suite.Skipped+1
 		} else if i < len(r.Account) && !r.Account[i].Shown(r.RoundsPassed) {
 			c.Skipped, suite.Skipped = &junitProblem{Message: "it was not checked"}, suite.Skipped+1
 		}
@@ -65,19 +65,19 @@ func (r *Report) WriteJUnit(w io.Writer, took time.Duration) error {
 	if c := (junitCase{Name: cmp.Or(r.Promise, "the services run"), Class: name}); r.Verdict == Stuck || r.Verdict == Interrupted {
 		c.Error = problem
 		if r.isUndone() {
-			c.Name = "the work for a verdict is done"
+			c.Name = "all required runs finished"
 		}
 		suite.Cases, suite.Errors = append(suite.Cases, c), 1
 	} else if r.Verdict != Pass && suite.Failures == 0 {
 		c.Failure = problem
 		if r.Strict {
-			c.Name = "no new warning, and nothing incomplete"
+			c.Name = "no new warnings or coverage gaps"
 		}
 		suite.Cases, suite.Failures = append(suite.Cases, c), 1
 	}
 	for i, other := range r.Others {
 		headline := escape.Text(other.Headline)
-		c := junitCase{Name: fmt.Sprintf("%s (mistake %d)", other.Promise, i+2), Class: name, Failure: &junitProblem{headline, escape.Text(other.Text())}}
+		c := junitCase{Name: fmt.Sprintf("%s (failure %d)", other.Promise, i+2), Class: name, Failure: &junitProblem{headline, escape.Text(other.Text())}}
 		suite.Cases, suite.Failures = append(suite.Cases, c), suite.Failures+1
 	}
 	suite.addFamilies(r, name)
@@ -98,7 +98,7 @@ func (s *junitSuite) skip(r *Report, class string) {
 		if text == r.coverage.aboutGiven() {
 			text += ": " + strings.Join(r.skippedGiven(), "; ")
 		}
-		c := junitCase{Name: fmt.Sprintf("all is tried as asked (%d)", i+1), Class: class, Skipped: &junitProblem{Message: escape.Text(text)}}
+		c := junitCase{Name: fmt.Sprintf("coverage gap %d", i+1), Class: class, Skipped: &junitProblem{Message: escape.Text(text)}}
 		s.Cases, s.Skipped = append(s.Cases, c), s.Skipped+1
 	}
 }
@@ -110,10 +110,10 @@ func (s *junitSuite) addFamilies(r *Report, class string) {
 		if own.Tried() == 0 {
 			continue
 		}
-		c, failed := junitCase{Name: "situations: " + string(f), Class: class}, own.With(service.Failed)
+		c, failed := junitCase{Name: "fault scenarios: " + string(f), Class: class}, own.With(service.Failed)
 		var problems []string
 		for _, x := range slices.Concat(failed, own.With(service.NotReached), own.With(service.Unchecked)) {
-			problems = append(problems, strings.TrimSuffix(fmt.Sprintf("%s: %s: %s", x.Name, x.Result, x.Why), ": "))
+			problems = append(problems, strings.TrimSuffix(fmt.Sprintf("%s: %s: %s", service.Title(x.Name), x.Result, x.Why), ": "))
 		}
 		problem := &junitProblem{Message: escape.Text(strings.Join(problems, "; "))}
 		switch {

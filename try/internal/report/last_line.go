@@ -13,20 +13,28 @@ import (
 // End says that the report is that of a whole trial, which has taken so long. Its text then ends with the verdict.
 func (r *Report) End(took time.Duration) { r.took = &took }
 
-// lastLine has the verdict, the counts and the time. It has a label, so that scripts find one line PASS or FAIL for each result.
-func (r *Report) lastLine() string {
-	if r.took == nil {
-		return ""
-	}
+// resultText has the verdict, the counts and the time. Its line has a label, so that scripts find one line PASS or FAIL for each result.
+func (r *Report) resultText() string {
 	precision := time.Second
 	if *r.took < 10*time.Second {
 		precision /= 10
 	}
 	parts := r.counts()
-	if *r.took > 0 || r.Verdict == Interrupted { // the reports of older shards have no time
-		parts = append(parts, fmt.Sprint("in ", r.took.Round(precision)))
+	if r.hasFailedRun() && !r.KeptGoing {
+		parts = []string{r.originText()}
 	}
-	return r.acceptAllText() + labelled("result", r.verdictWords()+"; "+strings.Join(parts, ", "))
+	if *r.took > 0 || r.Verdict == Interrupted { // the reports of older shards have no time
+		parts = append(parts, fmt.Sprint("took ", r.took.Round(precision)))
+	}
+	return r.verdictWords() + "; " + strings.Join(parts, ", ")
+}
+
+// incomplete returns the words that follow a pass with coverage gaps, or "".
+func (r *Report) incomplete() string {
+	if len(r.Shortfalls) == 0 {
+		return ""
+	}
+	return " (INCOMPLETE: " + phrase.Count(len(r.Shortfalls), "coverage gap") + ")"
 }
 
 func (r *Report) verdictWords() string {
@@ -35,7 +43,7 @@ func (r *Report) verdictWords() string {
 	case r.Verdict == Broken:
 		text = "FAIL without faults"
 	case len(r.Others) > 0:
-		text += " with " + phrase.Count(len(r.Others)+1, "mistake")
+		text += " with " + phrase.Count(len(r.Others)+1, "failure")
 	case r.Broken != nil && len(r.Broken.Caveats) > 0:
 		text += " [" + strings.Join(r.Broken.Caveats, "; ") + "]"
 	case len(r.Shortfalls) > 0:
@@ -47,7 +55,7 @@ func (r *Report) verdictWords() string {
 // SilentLoss returns the words that follow a verdict if a warning is about the loss of ordinary records, or "".
 func (r *Report) SilentLoss() (text string) {
 	if losses := xslices.Filter(r.warnings(), warning.isSilentLoss); len(losses) > 0 {
-		where := losses[0].where
+		where := losses[0].where()
 		if len(losses) > 1 {
 			where += fmt.Sprintf(", and %d more", len(losses)-1)
 		}
@@ -65,22 +73,23 @@ func (r *Report) counts() (list []string) {
 	}
 	count := func(n int, what string) { add(n, fmt.Sprint(n, " ", what)) }
 	if all := r.Situations; all.Tried() > 0 {
-		list = append(list, fmt.Sprintf("%d of %s passed", len(all.With(service.Occurred)), phrase.Count(all.Tried(), "situation")))
+		list = append(list, fmt.Sprintf("%d of %s passed", len(all.With(service.Occurred)), phrase.Count(all.Tried(), "fault scenario")))
 		count(len(all.With(service.Failed))-xslices.Count(all, service.Result.Apart), "failed")
-		count(len(all.With(service.NotReached)), "not reached")
+		count(len(all.With(service.NotReached)), "not triggered")
 		count(len(all.With(service.Unchecked)), "not checked")
 		count(len(all.With(service.Accepted)), "accepted")
 	} else {
-		add(r.Rounds, fmt.Sprintf("%d of %s passed", r.RoundsPassed, phrase.Count(r.Rounds, "round")))
+		add(r.Rounds, fmt.Sprintf("%d of %s passed", r.RoundsPassed, phrase.Count(r.Rounds, "fault round")))
 	}
-	add(r.Untried, phrase.Count(r.Untried, "planned situation")+" not tried within the time budget")
+	add(r.Untried, phrase.Count(r.Untried, "scenario")+" skipped for lack of time")
 	if r.BudgetEnded && r.Untried == 0 {
-		list = append(list, "the rest beyond the time budget")
+		list = append(list, "the rest skipped for lack of time")
 	}
-	warnings := len(r.warnings())
+	warnings := len(r.warningGroups())
 	add(warnings, phrase.Count(warnings, "warning"))
+	add(r.Exits.Total(), phrase.Count(r.Exits.Total(), "service exit"))
 	if r.Search != nil {
-		add(r.Search.Runs, phrase.Count(r.Search.Runs, "further run"))
+		add(r.Search.Runs, phrase.Count(r.Search.Runs, "more run"))
 	}
 	if r.Verdict == Pass || len(list) == 0 {
 		records := 0

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service/promise"
 	"trial/try/internal/look"
 	"trial/try/internal/spec"
@@ -132,9 +133,10 @@ func (r *Report) LookAt(at time.Duration, o *Run) {
 	r.Look = r.replay.with(r.look).Text(r.spec)
 }
 
-// ForTerminal returns a copy of the report whose lines have the values of variables, except the secret ones.
-func (r Report) ForTerminal() *Report {
-	r.Others = xslices.Map(r.Others, (*Report).ForTerminal)
+// ForTerminal returns a copy of the report whose commands have the values of variables, except the secret ones. Its text wraps at
+// so many columns, or not at all for 0.
+func (r Report) ForTerminal(columns int) *Report {
+	r.columns, r.Others = columns, xslices.Map(r.Others, func(other *Report) *Report { return other.ForTerminal(columns) })
 	if r.replay == nil {
 		return &r
 	}
@@ -150,7 +152,7 @@ func (r Report) ForTerminal() *Report {
 	}
 	for _, f := range r.replay.Flags {
 		if f.hidesValue(true) {
-			r.Notes = append(slices.Clip(r.Notes), "the replay takes "+f.variable()+" from your environment, because it may be a secret")
+			r.Notes = append(slices.Clip(r.Notes), green.Notef("secret-withheld", "the replay command reads %s from your environment, because it may be a secret", f.variable()))
 		}
 	}
 	return &r

@@ -12,6 +12,8 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
+	"trial/sim/service/promise"
+	"trial/sim/service/repairs"
 )
 
 // Memory is the part of a report about earlier trials, and about the limits of this one.
@@ -68,16 +70,17 @@ type Accepted struct {
 }
 
 func (a Accepted) String() string {
-	switch text := mistakes.Title(a.Mistake, a.Place) + ": " + strings.Join(strings.Fields(a.Reason), " "); {
+	text := mistakes.Title(cmp.Or(a.Sentence, a.Mistake), a.Place)
+	reason := "; reason: " + strings.Join(strings.Fields(a.Reason), " ")
+	switch {
 	case a.Runs > 0 && a.Shortfall != "":
-		return text
+		return text + reason
 	case a.Runs > 0:
-		return fmt.Sprintf("in %s, %s", phrase.Count(a.Runs, "run"), text)
+		return text + " (seen in " + phrase.Count(a.Runs, "run") + ")" + reason
 	case a.Passed:
-		return "did not occur in these runs, which include the situation that found it: " + text
-	default:
-		return "did not occur in these runs: " + text
+		return text + " (did not occur, even in the scenario that first found it)" + reason
 	}
+	return text + " (did not occur in these runs)" + reason
 }
 
 // Offer has the commands that add a mistake to the file of the trial.
@@ -89,12 +92,13 @@ type Offer struct {
 	// ID tells the mistakes of shards apart. Other reports lack it.
 	ID string `json:"id,omitempty"`
 
-	entry mistakes.Entry
+	entry    mistakes.Entry
+	together string // the command that also accepts the other offers of its warning, or ""
 }
 
 // commented returns the command that accepts a warning, with a comment that names it.
 func (o Offer) commented() string {
-	about := cmp.Or(o.entry.Known, strings.Join(o.entry.Situations, ", "), o.Mistake)
+	about := cmp.Or(o.entry.Known, strings.Join(xslices.Map(o.entry.Situations, service.Title), ", "), o.Mistake)
 	return o.Accept + "  # " + strings.Join(strings.Fields(about), " ")
 }
 
@@ -174,13 +178,6 @@ func (r *Report) saveAll(all mistakes.Offer, shard service.Shard) string {
 	return file
 }
 
-func (r *Report) acceptAllText() string {
-	if r.AcceptAll == "" {
-		return ""
-	}
-	return labelled("accept", r.AcceptAll+"  # all mistakes and warnings of this trial")
-}
-
 // simrun returns a command line of the program that runs the trial.
 func (r *Report) simrun(args ...string) string {
 	return strings.TrimSuffix(r.options.Line.Command, " try") + " " + escape.ShellLine(args)
@@ -201,59 +198,83 @@ func (r *Report) writeOffers() {
 			o.Keep = r.simrun("keep", file)
 		}
 	}
+	r.joinExitOffers()
 }
 
-// memoryRemarks returns the lines of a report about its Memory.
-func (r *Report) memoryRemarks() []remark {
-	list := []remark{{label: "tried", text: r.triedText()}, {label: "kept", text: keptText(r.Kept)}}
+// printMemory prints what a report says about its Memory.
+func (r *Report) printMemory(p *printer) {
+	p.prose("kept", keptText(r.Kept))
 	for _, a := range r.Accepted {
 		a.Passed = a.Passed && r.Part == nil // another shard may have it
 		if a.Runs > 0 || r.Verdict == Pass || r.Strict {
-			list = append(list, remark{label: acceptedLabel, text: a.String()})
+			p.prose("accepted", a.String())
 		}
 	}
-	return xslices.Filter(list, func(x remark) bool { return x.text != "" })
+	p.prose("ran", r.triedTexts()...)
 }
 
-// offersText returns the commands for the mistake of a failure, or else for those of the warnings.
-func (r *Report) offersText() (text string) {
+// printOffers prints the commands for the mistake of a failure, or else for those of the warnings. A short pass has only those for its
+// shortfalls.
+func (r *Report) printOffers(p *printer, isShort bool) {
+	var printed []string
 	for _, o := range r.Offers {
 		switch {
-		case !o.Warning && !slices.ContainsFunc(r.Kept, Kept.HasFailed):
-			text += labelled("keep", o.Keep) + labelled("accept", o.Accept)
 		case !o.Warning:
-			text += labelled("accept", o.Accept)
-		case r.Strict || r.Verdict == Pass:
-			text += labelled("accept", o.commented())
+			p.command("accept", o.Accept)
+			if !isShort && !slices.ContainsFunc(r.Kept, Kept.HasFailed) {
+				p.command("keep", o.Keep)
+			}
+		case !r.Strict && (r.Verdict != Pass || isShort && o.entry.Kind != mistakes.Incomplete):
+		case !isShort || o.together == "":
+			p.command("accept", o.commented())
+		case !slices.Contains(printed, o.together):
+			p.command("accept", o.together)
+			printed = append(printed, o.together)
 		}
 	}
-	return text
 }
 
-func (r *Report) triedText() string {
-	var parts []string
+// joinExitOffers gives the exits of a service, which share a warning, one command that accepts them all.
+func (r *Report) joinExitOffers() {
+	for i, o := range r.Offers {
+		isAlike := func(x Offer) bool {
+			return x.Warning && x.entry.Kind == promise.Symptom(repairs.NeedlessExit) && x.entry.Service == o.entry.Service
+		}
+		alike := xslices.Filter(r.Offers, isAlike)
+		if !isAlike(o) || len(alike) < 2 {
+			continue
+		}
+		file := mistakes.FileOfGroup(r.options.Artifacts, alike[0].entry)
+		all := mistakes.Offer{Folder: r.spec.Dir, Gap: r.OfferGap, All: xslices.Map(alike, func(x Offer) mistakes.Entry { return x.entry })}
+		if all.Write(file) == nil { // otherwise each keeps its own command
+			r.Offers[i].together = fmt.Sprintf("%s  # %d kinds of exits of %s", r.simrun("accept", file, mistakes.ReasonPlaceholder), len(alike), o.entry.Service)
+		}
+	}
+}
+
+func (r *Report) triedTexts() (list []string) {
 	if r.FailedAgain {
-		parts = append(parts, "the last failure first, and it is still there")
+		list = append(list, "the previous failure first, and it still fails")
 	}
 	if r.Part != nil {
-		parts = append(parts, fmt.Sprintf("only shard %v, and simrun collect gives the verdict of all", r.Part.Shard))
+		list = append(list, fmt.Sprintf("only shard %v; simrun collect gives the verdict for all shards", r.Part.Shard))
 	}
 	if r.BudgetEnded {
-		parts = append(parts, "only "+phrase.Count(xslices.Count(r.Runs, func(s Summary) bool { return !s.Interrupted }), "run")+", until the time budget ended")
+		list = append(list, "only "+phrase.Count(xslices.Count(r.Runs, func(s Summary) bool { return !s.Interrupted }), "run")+" before the time budget ran out")
 	}
 	if r.Reused > 0 {
-		parts = append(parts, phrase.Count(r.Reused, "run")+" reused from the last trial, because no file, variable or flag has changed")
+		list = append(list, phrase.Count(r.Reused, "run")+" reused from the previous test, because no file, variable or flag changed")
 	}
-	return strings.Join(parts, "; ")
+	return list
 }
 
 // keptText says in one line what has become of the kept mistakes. It is "" if none was tried.
 func keptText(list []Kept) string {
 	if i := slices.IndexFunc(list, Kept.HasFailed); i >= 0 {
-		return "the situation of " + list[i].Mistake + " fails"
+		return "the regression case for " + list[i].Mistake + " fails again"
 	} else if !slices.ContainsFunc(list, func(k Kept) bool { return k.Result != service.NotTried }) {
 		return ""
 	}
 	passed := xslices.Count(list, func(k Kept) bool { return k.Result == service.Occurred })
-	return fmt.Sprintf("%d of %s passed", passed, phrase.Count(len(list), "earlier failure"))
+	return fmt.Sprintf("%d of %s passed", passed, phrase.Count(len(list), "regression case"))
 }

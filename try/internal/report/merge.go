@@ -14,14 +14,16 @@ import (
 	"trial/sim/report/overview"
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/sim/service/repairs"
 )
 
 // Merge returns the report of a whole trial from those of its shards, as JSON has them. problems are sentences about shards that are
 // missing or unfit; with any, the trial cannot pass. The result has no spec.
 func Merge(shards []*Report, problems []string, verbose bool) *Report {
 	r := &Report{Verdict: Pass, options: Options{Verbose: verbose}, took: new(time.Duration), lines: map[string]program.FileCoverage{},
-		Harms: map[string]promise.Harm{}}
+		Harms: map[string]promise.Harm{}, causes: map[string]cause{}}
 	for _, s := range shards {
+		s.readNotes()
 		r.mergeRuns(s)
 		r.mergeSituations(s)
 		r.mergeMemory(s)
@@ -116,6 +118,7 @@ func (r *Report) mergeWarnings(s *Report) {
 		return f.Situation != "" && !isKnown
 	})...)
 	maps.Copy(r.Harms, s.Harms)
+	maps.Copy(r.causes, s.Part.Values.Causes)
 	for _, o := range xslices.Filter(s.Offers, func(o Offer) bool { return o.Warning }) {
 		xslices.FindOrAdd(&r.Offers, o, func(old *Offer) bool { return old.Accept == o.Accept })
 	}
@@ -124,7 +127,7 @@ func (r *Report) mergeWarnings(s *Report) {
 // mergeCoverage takes the values of a shard, and those of its sentences that concludeMerged does not make again.
 func (r *Report) mergeCoverage(s *Report) {
 	v := s.Part.Values
-	derived := slices.Concat(v.Notes.OfAll(), s.Exits.Notes(briefExits), s.Exits.Notes(len(s.Exits)), s.uncompared(v.SameResult))
+	derived := s.uncompared(v.SameResult)
 	for _, p := range s.Account { // an older shard has judged its own account
 		derived = append(derived, p.Shortfall(s.RoundsPassed))
 	}
@@ -143,8 +146,13 @@ func (r *Report) mergeCoverage(s *Report) {
 	for _, text := range joined(nil, s.Shortfalls, derived...) { // an older shard has no subjects
 		r.account.LeaveOut(green.Shortfall{Text: text})
 	}
-	r.Assumptions, r.settings, r.minorNotes = joined(r.Assumptions, s.Assumptions, derived...), v.Settings, joined(r.minorNotes, v.MinorNotes)
-	r.Notes, r.LeftOut = joined(r.Notes, s.Notes, derived...), joined(r.LeftOut, s.LeftOut, derived...)
+	r.Assumptions, r.quiet = joined(r.Assumptions, s.Assumptions, derived...), joined(r.quiet, append(v.MinorNotes, v.Settings))
+	r.LeftOut = joined(r.LeftOut, s.LeftOut, derived...)
+	for _, n := range s.Notes {
+		if n.Code != repairs.ExitsNote && !v.Notes.Covers(n.Text) {
+			r.Notes = xslices.AppendNew(r.Notes, n)
+		}
+	}
 	r.Compared, r.Undescribed = joined(r.Compared, s.Compared), joined(r.Undescribed, s.Undescribed)
 	r.kills.Join(v.Kills)
 	r.Windows.Join(s.Windows)
@@ -227,7 +235,7 @@ const ofShards = "shards"
 
 func (r *Report) addProblems(problems []string) {
 	if r.Verdict != Pass {
-		r.Notes = slices.Concat(problems, r.Notes)
+		r.Notes = slices.Concat(green.Note{Code: ofShards}.Each(problems...), r.Notes)
 	} else if len(problems) > 0 {
 		r.Verdict, r.Headline, r.Failure = Fail, problems[0], strings.Join(problems, "\n  ")
 		r.Broken = &Breach{Kind: ofShards, Headline: r.Headline, Events: []Event{}}
@@ -240,9 +248,9 @@ func (r *Report) mergeUndone(shards []*Report) {
 	for _, s := range shards {
 		switch {
 		case s.Verdict == Interrupted:
-			undone = append(undone, fmt.Sprintf("no pass in shard %v, which was interrupted: %s", s.Part.Shard, s.Headline))
+			undone = append(undone, fmt.Sprintf("shard %v was interrupted: %s", s.Part.Shard, s.Headline))
 		case !s.HasPassedRuns():
-			undone = append(undone, fmt.Sprint("no pass in shard ", s.Part.Shard))
+			undone = append(undone, fmt.Sprint("shard ", s.Part.Shard, " did not pass"))
 		}
 		for _, text := range s.UndoneOfPart() {
 			undone, r.lacksTime = append(undone, fmt.Sprintf("shard %v: %s", s.Part.Shard, text)), r.lacksTime || s.BudgetEnded
@@ -250,12 +258,12 @@ func (r *Report) mergeUndone(shards []*Report) {
 	}
 	// An older shard does not say so if its budget has ended before its first round, and it has had none of the quick list.
 	if r.Verdict == Pass && len(undone) == 0 && r.BudgetEnded && r.account.Passed+r.Situations.Tried() == 0 {
-		undone, r.lacksTime = []string{"the time budget has ended before the faults were tried"}, true
+		undone, r.lacksTime = []string{"the time budget ran out before any fault was injected"}, true
 	}
 	if r.Verdict == Pass {
 		r.Undone = undone
 	} else {
-		r.Notes = slices.Concat(undone, r.Notes)
+		r.Notes = slices.Concat(green.Note{Code: ofShards}.Each(undone...), r.Notes)
 	}
 }
 

@@ -17,11 +17,11 @@ func TestShardsShareTheirWarningsAndAddUpTheirCounts(t *testing.T) {
 		r := &Report{Verdict: Pass, Warnings: []string{warning}}
 		r.Part = &Part{Values: partValues{Lines: map[string]packedLines{"a.py": pack(lines)}, Repairs: map[int]repairs.Warning{0: {Kind: repairs.Crash}}}}
 		r.noteExits(repairs.Tally{{Service: "app", Cause: repairs.Cause{Error: "KeyError"}, Times: handled}})
-		return r
+		return r.Published()
 	}
 	r := Merge([]*Report{shard(1, "a crash at 1s"), shard(2, "a crash at 2s")}, nil, false)
 	if !slices.Equal(r.Code.NeverRun, []string{"a.py:3"}) || len(r.Warnings) != 1 ||
-		!slices.Equal(r.Notes, []string{"app has ended by itself 3 times: 3 with KeyError"}) {
+		r.Exits.Total() != 3 || !slices.Equal(r.Notes, r.Exits.Notes()) {
 		t.Error(r.FullText())
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/report/overview"
 	"trial/sim/report/timeline"
 	"trial/sim/service"
@@ -36,7 +37,7 @@ func (r *Report) WritePage(title string) {
 		err = r.addArtifact(dir, situationsFile, html)
 	}
 	if err != nil {
-		r.Notes = append(r.Notes, "the page cannot be written: "+err.Error())
+		r.Notes = append(r.Notes, green.Notef(writeFailed, "cannot write the HTML report: %v", err))
 	}
 }
 
@@ -131,18 +132,18 @@ func (r *Report) failures() []*Report {
 }
 
 func (r *Report) addPageNotes(t *overview.Trial) {
-	t.Note("Tried", r.triedText())
-	t.Note("Kept failures", keptText(r.Kept))
-	t.Note("Accept a shortfall", r.shortfallCommands()...)
+	t.Note("Ran", r.triedTexts()...)
+	t.Note("Regression cases", keptText(r.Kept))
+	t.Note("Accept a coverage gap", r.shortfallCommands()...)
 	t.Note("Skipped", r.skippedGiven()...)
 	t.Note("Compared", strings.Join(r.Compared, ", "))
-	t.Note("Left out", r.LeftOut...)
-	t.Note("Notes", r.Notes...)
-	t.Note("Waited", r.standstillText())
+	t.Note("Not compared", r.LeftOut...)
+	t.Note("Notes", noteTexts(r.Notes)...)
+	t.Note("Longest stall", r.standstillText())
 	if s := r.Search; s != nil {
-		t.Note("Searched", phrase.Count(s.Runs, "further run")+" after the situations")
+		t.Note("Searched", phrase.Count(s.Runs, "more run")+" after the fault scenarios")
 	}
 	t.Note("Confirmation", strings.TrimSpace(r.confirmationsText()))
-	t.Note("Not described", r.Undescribed...)
+	t.Note("Not configured", r.Undescribed...)
 	t.Note("Assumed", r.Assumptions...)
 }

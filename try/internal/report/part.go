@@ -31,10 +31,12 @@ type Part struct {
 
 // partValues are the values behind the sentences of a report. Merge makes the sentences of the whole trial from them.
 type partValues struct {
-	Took       time.Duration           `json:"took,omitempty"`
-	Notes      verdict.Notes           `json:"notes,omitzero"`
+	Took  time.Duration `json:"took,omitempty"`
+	Notes verdict.Notes `json:"notes,omitzero"`
+	// MinorNotes are the assumptions that a short report leaves out. Earlier releases have listed such notes here, and one assumption in Settings.
 	MinorNotes []string                `json:"minorNotes,omitempty"`
 	Settings   string                  `json:"settings,omitempty"`
+	Causes     map[string]cause        `json:"causes,omitempty"`
 	Repairs    map[int]repairs.Warning `json:"repairs,omitempty"` // by their indexes in Warnings
 	Lines      map[string]packedLines  `json:"lines,omitempty"`
 	FoundBy    []service.Coverage      `json:"foundBy,omitempty"` // of the report, and of each of Others
@@ -106,7 +108,7 @@ func (r *Report) EndPart(strict bool) {
 	for name, lines := range r.lines {
 		v.Lines[name] = pack(lines)
 	}
-	v.Notes, v.MinorNotes, v.Settings, v.Kills = r.coverage.notes, r.minorNotes, r.settings, r.kills
+	v.Notes, v.MinorNotes, v.Causes, v.Kills = r.coverage.notes, r.quiet, r.causes, r.kills
 	v.Gaps, v.Home = r.account.Gaps(), mistakes.HomeOf(r.spec.Dir)
 	v.Repairs = map[int]repairs.Warning{}
 	for k, i := range r.ofRepairs {
@@ -126,6 +128,9 @@ func (r *Report) EndPart(strict bool) {
 
 // olderUndone matches the shortfalls in which earlier releases have stored undone work. Their reports have no value for it.
 var olderUndone = regexp.MustCompile(`^the (time )?budget has ended |^the trial was interrupted before |, because the trial has ended before$`)
+
+// olderExits matches the note in which earlier releases have counted the exits of a shard.
+var olderExits = regexp.MustCompile(`^\S+ has ended by itself `)
 
 // UndoneOfPart returns the undone work of a shard, also if an earlier release has called it a pass.
 func (r *Report) UndoneOfPart() []string {

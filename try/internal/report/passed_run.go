@@ -26,7 +26,8 @@ type PassedRun struct {
 	Faults                  promise.Faults
 	Skipped                 []world.SkippedFault
 	Seen                    *service.Map
-	Notes, Limits           []string
+	Notes                   []green.Note
+	Limits                  []string
 	Gaps                    []green.Shortfall
 	Account                 []passedRound
 	Checks                  map[string]int64

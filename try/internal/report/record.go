@@ -14,6 +14,7 @@ import (
 
 	"trial/internal/textfile"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/program/supervisor"
 	"trial/try/internal/spec"
 )
@@ -78,16 +79,21 @@ func newRecord(s *spec.Spec, o *Run) *Record {
 // mostDifferences is the number of files or variables that a comparison names.
 const mostDifferences = 8
 
-// compare returns sentences that say whether a run is the recorded one, and what differs.
-func (r *Report) compare(o *Run) []string {
+// replayDiffers is the code of the notes that say how a replay differs from the recorded run.
+const replayDiffers = "replay-differs"
+
+// compare returns notes that say whether a run is the recorded one, and what differs.
+func (r *Report) compare(o *Run) []green.Note {
 	was, err := ReadRecord(r.options.Recorded)
+	differs := green.Note{Code: replayDiffers}
 	switch {
 	case err != nil:
-		return []string{fmt.Sprintf("this run cannot be compared with the recorded one: %v", err)}
+		return []green.Note{green.Notef("replay-not-compared", "this run cannot be compared with the recorded one: %v", err)}
 	case was.Seed != o.Seed || was.Faults != spec.FaultsText(r.spec.Schedule, r.spec.Brief):
-		return []string{fmt.Sprintf("%s is the record of other faults, so this run is not compared with it", r.options.Recorded)}
+		return []green.Note{green.Notef("replay-not-compared", "%s records a run with different faults, so this run is not compared with it", r.options.Recorded)}
 	case was.Hash == hashText(o.Hash):
-		return append([]string{"this run is the recorded one, bit for bit"}, spec.CompareImages(was.Images, r.spec.RecordImages())...)
+		same := green.Notef("replay-identical", "this run is identical to the recorded one, bit for bit")
+		return append([]green.Note{same}, differs.Each(spec.CompareImages(was.Images, r.spec.RecordImages())...)...)
 	}
 	now := newRecord(r.spec, o)
 	now.Environment = r.spec.RecordVariables(was.Format)
@@ -96,7 +102,7 @@ func (r *Report) compare(o *Run) []string {
 			was.Files[name] = sum
 		}
 	}
-	lines := []string{fmt.Sprintf("this run has the same faults as the recorded one, but the hash %s in place of %s", now.Hash, was.Hash)}
+	lines := []string{fmt.Sprintf("this run has the same faults as the recorded one, but its trace hash is %s instead of %s", now.Hash, was.Hash)}
 	for _, name := range differing(was.Host, now.Host) {
 		lines = append(lines, fmt.Sprintf("%s was %s, and is %s", name, cmp.Or(was.Host[name], "none"), cmp.Or(now.Host[name], "none")))
 	}
@@ -108,13 +114,13 @@ func (r *Report) compare(o *Run) []string {
 			names = append(names[:mostDifferences], fmt.Sprintf("and %d more", n-mostDifferences))
 		}
 		if len(names) > 0 {
-			lines = append(lines, []string{"these files differ: ", "only one of the runs has read these files: ", "these variables differ: "}[i]+strings.Join(names, ", "))
+			lines = append(lines, []string{"these files differ: ", "only one of the runs read these files: ", "these variables differ: "}[i]+strings.Join(names, ", "))
 		}
 	}
 	if len(lines) == 1 {
-		lines = append(lines, "no recorded file or variable differs; a secret, the command line or the file of the trial may, and --verify finds other causes")
+		lines = append(lines, "no recorded file or variable differs; check secrets, the command line and trial.yaml, or use --verify to find other causes")
 	}
-	return lines
+	return differs.Each(lines...)
 }
 
 // differing returns the keys whose values differ.
@@ -162,6 +168,6 @@ func ChangesSinceRecord(s *spec.Spec, recorded string, files []string) []string 
 	if len(changed) == 0 {
 		return nil
 	}
-	note := "this run may differ from the recorded one, because these have changed: " + strings.Join(changed[:min(len(changed), mostDifferences)], ", ")
+	note := "this run may differ from the recorded one, because these changed: " + strings.Join(changed[:min(len(changed), mostDifferences)], ", ")
 	return []string{s.Hide(note)}
 }

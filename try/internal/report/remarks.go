@@ -1,109 +1,118 @@
 package report
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 
 	"trial/internal/xslices"
+	"trial/sim/green"
+	"trial/sim/service/promise"
+	"trial/sim/service/repairs"
 )
 
-// passLines is the most lines that a trial prints for a pass, unless it is verbose.
-const passLines = 8
+// writeFailed is the code of the notes about a file that Trial could not write.
+const writeFailed = "write-failed"
 
-// acceptedLabel begins the line of an accepted mistake. Each has its own, also beyond passLines.
-const acceptedLabel = "accepted"
+// Level says how a remark affects the verdict. It is also the label of its line.
+type Level string
 
-// remark is a line of a short report.
-type remark struct {
-	label, text string
-	brief       string // replaces the text in a line that several remarks share; "" for the text
+// The levels. With --strict, a warning or a gap fails the trial.
+const (
+	WarningLevel Level = "warning"
+	GapLevel     Level = "gap"
+	NoteLevel    Level = "note"
+)
+
+// Remark is a warning, a coverage gap or a note, as JSON has it. Programs decide by its level and code, because its text may change.
+type Remark struct {
+	Level Level `json:"level"`
+	green.Note
+	// Subject tells the gaps or the warnings with one code apart, as in the baseline file.
+	Subject string `json:"subject,omitempty"`
+
+	// Only a warning has the other fields, and only if its run shows them.
+	Service  string        `json:"service,omitempty"`
+	Cause    promise.Cause `json:"cause,omitempty"`
+	Harm     string        `json:"harm,omitempty"`
+	At       string        `json:"at,omitempty"` // the line that has raised an error, as in billing.py:12
+	Scenario string        `json:"scenario,omitempty"`
+	// Group is equal for the warnings that share a line in a short report. It counts from 1.
+	Group   int      `json:"group,omitempty"`
+	Details []string `json:"details,omitempty"`
+	Replay  string   `json:"replay,omitempty"`
 }
 
-func labelled(label, text string) string { return fmt.Sprintf("%-9s %s\n", label+":", text) }
-
-// remarks returns what limits the verdict or casts doubt on it, the most important first.
-func (r *Report) remarks() []remark {
-	list := append(xslices.Map(r.warnings(), warning.remark), r.memoryRemarks()...)
-	add := func(label string, texts ...string) {
-		for _, text := range texts {
-			if text != "" {
-				list = append(list, remark{label: label, text: text})
-			}
+// Published returns a copy of the report with the fields that only its JSON has.
+func (r Report) Published() *Report {
+	r.NoteTexts, r.Remarks = noteTexts(r.Notes), nil
+	for i, group := range r.warningGroups() {
+		for _, w := range group {
+			r.Remarks = append(r.Remarks, w.remark(i+1))
 		}
 	}
-	add("skipped", r.skippedGiven()...)
-	add("left out", r.LeftOut...)
-	add("note", xslices.Filter(r.Notes, func(text string) bool { return !slices.Contains(r.minorNotes, text) })...)
-	if !r.hasFailedRun() {
-		add("waited", r.standstillText())
+	for _, s := range r.unaccepted {
+		r.Remarks = append(r.Remarks, Remark{Level: GapLevel, Note: green.Note{Code: s.Code, Text: s.Text}, Subject: s.Subject})
 	}
-	add("windows", r.windowsText())
+	for _, n := range r.Notes {
+		r.Remarks = append(r.Remarks, Remark{Level: NoteLevel, Note: n})
+	}
+	r.Others, r.Confirmations = xslices.Map(r.Others, (*Report).Published), slices.Clone(r.Confirmations)
+	for i, c := range r.Confirmations {
+		if c.Report != nil {
+			r.Confirmations[i].Report = c.Report.Published()
+		}
+	}
+	return &r
+}
+
+// readNotes restores the notes of a shard and of its other failures from their JSON. Those of earlier releases get no code.
+func (r *Report) readNotes() {
+	for _, own := range append([]*Report{r}, r.Others...) {
+		own.Notes = xslices.Map(own.NoteTexts, func(text string) green.Note {
+			if x := xslices.Find(own.Remarks, func(x *Remark) bool { return x.Level == NoteLevel && x.Text == text }); x != nil {
+				return x.Note
+			} else if olderExits.MatchString(text) {
+				return green.Note{Code: repairs.ExitsNote, Text: text}
+			}
+			return green.Note{Text: text, Verbose: slices.Contains(r.Part.Values.MinorNotes, text)}
+		})
+	}
+}
+
+func noteTexts(notes []green.Note) []string {
+	return xslices.Map(notes, func(n green.Note) string { return n.Text })
+}
+
+// printRemarks prints what limits the verdict or casts doubt on it, the most important first.
+func (r *Report) printRemarks(p *printer, isShort bool) {
+	r.printWarnings(p, isShort)
+	p.prose(string(GapLevel), r.Shortfalls...)
+	p.prose("skipped", r.skippedGiven()...)
+	r.printMemory(p)
+	p.prose("not compared", r.LeftOut...)
+	r.printNotes(p, isShort)
 	if r.Verdict == Pass || r.RealTime {
-		special := xslices.Filter(r.Assumptions, func(text string) bool { return !slices.Contains(usualAssumptions, text) && text != r.settings })
-		add("assumed", strings.Join(special, "; "))
+		p.prose("assumed", xslices.Filter(r.Assumptions, func(text string) bool { return !slices.Contains(r.quiet, text) })...)
+	}
+}
+
+func (r *Report) printNotes(p *printer, isShort bool) {
+	p.prose(string(NoteLevel), noteTexts(xslices.Filter(r.Notes, func(n green.Note) bool { return !isShort || !n.Verbose }))...)
+}
+
+// RemarksText returns the lines of FullText with the warnings, the given faults that were skipped, and the notes.
+func (r *Report) RemarksText() string {
+	p := &printer{columns: r.columns}
+	r.printWarnings(p, false)
+	p.prose("skipped", r.skippedGiven()...)
+	r.printNotes(p, false)
+	return p.String()
+}
+
+func (r *Report) skippedGiven() (list []string) {
+	for _, f := range r.SkippedFaults {
+		if f.Given {
+			list = xslices.AppendNew(list, f.String()) // each seed of a hunt has the same faults
+		}
 	}
 	return list
-}
-
-// AddMinorNote adds a note that a short report leaves out.
-func (r *Report) AddMinorNote(text string) {
-	r.Notes, r.minorNotes = append(r.Notes, text), append(r.minorNotes, text)
-}
-
-func (r *Report) windowsText() string {
-	if r.Verdict != Pass {
-		return ""
-	}
-	return r.Windows.String()
-}
-
-// passText returns a pass without its last line. A trial of one run has the hash of that run, so that users can compare it.
-func (r *Report) passText() string {
-	const firstAndLast = 2
-	room, list := max(passLines-firstAndLast-r.options.Printed, 1), r.remarks()
-	details := "add -v"
-	if r.options.Rerun != nil { // the command of a test has a -v of its own
-		details += " to the flags of the trial"
-	}
-	if file := cmp.Or(r.Artifacts["situations"], r.Artifacts["output"]); file != "" {
-		details += ", or see " + file
-	}
-	list = append(list, remark{label: "details", text: details})
-	text := r.outcomeText(true) + fit(list, room)
-	for _, command := range r.shortfallCommands() { // each must be copied, so it has its own line, also beyond passLines
-		text += labelled("accept", command)
-	}
-	if r.Map == nil && len(r.Runs) == 1 && len(list) < room {
-		return r.Runs[0].String() + "\n" + text
-	}
-	return text
-}
-
-// fit prints remarks in so many lines. It drops none: the last ones of a label share a line, and then those of several labels.
-func fit(list []remark, room int) string {
-	lines := slices.Collect(slices.Chunk(list, 1))
-	isAccepted := func(line []remark) bool { return line[0].label == acceptedLabel }
-	room += max(xslices.Count(lines, isAccepted)-1, 0)
-	for _, mixed := range []bool{false, true} {
-		for i := len(lines) - 1; i > 0 && len(lines) > room; i-- {
-			if (mixed || lines[i][0].label == lines[i-1][0].label) && !slices.ContainsFunc(lines[i-1:i+1], isAccepted) {
-				lines = slices.Replace(lines, i-1, i+1, slices.Concat(lines[i-1], lines[i]))
-			}
-		}
-	}
-	return strings.Join(xslices.Map(lines, sharedLine), "")
-}
-
-func sharedLine(list []remark) string {
-	text := list[0].text
-	for i, x := range list[1:] {
-		text += " | "
-		if x.label != list[i].label {
-			text += x.label + ": "
-		}
-		text += cmp.Or(x.brief, x.text)
-	}
-	return labelled(list[0].label, strings.Join(xslices.Map(strings.Split(text, "\n"), strings.TrimSpace), " "))
 }

@@ -2,19 +2,23 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/sim/service/repairs"
 	"trial/try/internal/world"
 )
 
 // warned returns a pass with a warning for each harm.
 func warned(harms ...promise.Harm) *Report {
-	r := &Report{Verdict: Pass, Promises: []string{"once"}, Map: &service.Map{}, Harms: map[string]promise.Harm{}, Assumptions: usualAssumptions,
+	r := &Report{Verdict: Pass, Promises: []string{"once"}, Map: &service.Map{}, Harms: map[string]promise.Harm{}, Assumptions: []string{ownBrokers}, quiet: []string{ownBrokers},
 		Situations: service.Coverage{{Name: "a", Result: service.Occurred}, {Name: "b", Result: service.Unchecked}, {Name: "c", Result: service.NotTried}}}
 	for i, harm := range harms {
 		name := fmt.Sprint("w", i)
@@ -31,8 +35,7 @@ func TestASilentLossComesFirstAndIsInTheLastLine(t *testing.T) {
 warning:  SILENT LOSS: w1: headline
 warning:  w2: headline
 warning:  w0: headline
-details:  add -v
-result:   PASS, with a SILENT LOSS of ordinary records (w1); 1 of 5 situations passed, 1 not checked, 3 warnings, 0 records checked, in 41s
+result:   PASS, with a SILENT LOSS of ordinary records (w1); 1 of 5 fault scenarios passed, 1 not checked, 3 warnings, 0 records checked, took 41s
 `
 	if r.Text() != want {
 		t.Errorf("got\n%swant\n%s", r.Text(), want)
@@ -42,36 +45,50 @@ result:   PASS, with a SILENT LOSS of ordinary records (w1); 1 of 5 situations p
 	match(t, warned(promise.OddLoss, promise.Standstill).Text(), `\nresult:   PASS; `)
 }
 
-func TestAPassHasEightLinesAndDropsNothing(t *testing.T) {
-	for n := range 40 {
-		many, printed := n/4, n%4+1
-		r := warned(make([]promise.Harm, many)...)
-		r.options.Printed = printed
-		var wanted []string
-		for i := range many {
-			r.Notes, r.LeftOut = append(r.Notes, fmt.Sprint("two\n  lines", i)), append(r.LeftOut, fmt.Sprint("column", i))
-			wanted = append(wanted, fmt.Sprint("w", i), fmt.Sprint("two lines", i), fmt.Sprint("column", i))
-		}
-		for _, text := range wanted {
-			match(t, r.Text(), text)
-		}
-		if lines := printed + strings.Count(r.Text(), "\n"); lines > 8 {
-			t.Errorf("%d lines:\n%s", lines, r.Text())
-		}
+func TestEachFindingHasItsOwnLine(t *testing.T) {
+	const many = 9
+	r := warned(make([]promise.Harm, many)...)
+	for i := range many {
+		r.Notes = append(r.Notes, green.Notef("a", "advice %d", i), green.Detailf("b", "detail %d", i))
+		r.LeftOut, r.Shortfalls = append(r.LeftOut, fmt.Sprint("column ", i)), append(r.Shortfalls, fmt.Sprint("hole ", i))
+	}
+	for i := range many {
+		match(t, r.Text(), fmt.Sprintf(`(?s)\nwarning: [^\n]*w%d: headline\n.*gap: +hole %[1]d\n.*: column %[1]d\n.*note: +advice %[1]d\n`, i))
+		match(t, r.FullText(), fmt.Sprintf(`\nnote: +detail %d\n`, i))
+	}
+	if strings.Contains(r.Text(), "detail") {
+		t.Errorf("a short report has a note that the user cannot act on:\n%s", r.Text())
+	}
+}
+
+func TestWarningsWithOneCauseShareALine(t *testing.T) {
+	r := warned(promise.Restarts, promise.Restarts, promise.Restarts, promise.Restarts)
+	r.causes = map[string]cause{"w0": {Service: "app", Raised: "a.py:12"}, "w1": {Service: "app", Raised: "a.py:12"}, "w2": {Service: "app", Raised: "a.py:13"}}
+	for _, w := range []repairs.Warning{{Kind: repairs.Crash, Service: "app", Line: "a.py:13"}, {Kind: repairs.NeedlessExit, Service: "app", Subject: "timeout"},
+		{Kind: repairs.NeedlessExit, Service: "app", Subject: "no leader"}, {Kind: repairs.NeedlessExit, Service: "other"}} {
+		r.addRepair(w)
+		r.Warnings = append(r.Warnings, w.Text("", "again"))
+	}
+	groups := xslices.Map(r.Published().Remarks, func(x Remark) int { return x.Group })
+	if want := []int{1, 1, 2, 2, 3, 4, 4, 5}; !slices.Equal(groups, want) {
+		t.Errorf("groups %v, want %v", groups, want)
+	}
+	if short, full := strings.Count(r.Text(), "\nwarning:"), strings.Count(r.FullText(), "\nwarning:"); short != 5 || full != 8 {
+		t.Errorf("%d lines, and %d with -v:\n%s", short, full, r.Text())
 	}
 }
 
 func TestEachTrialEndsWithItsVerdict(t *testing.T) {
 	for want, r := range map[string]*Report{
-		`PASS \(INCOMPLETE\); 2 of 2 rounds passed`: {Verdict: Pass, Shortfalls: []string{"a gap"}, Rounds: 2, RoundsPassed: 2},
-		`FAIL with 2 mistakes; `:                    {Verdict: Fail, Others: []*Report{{Verdict: Fail}}},
-		`FAIL \[a doubt\]; `:                        {Verdict: Fail, Broken: &Breach{Caveats: []string{"a doubt"}}},
-		`FAIL without faults; `:                     {Verdict: Broken},
-		`STUCK; `:                                   {Verdict: Stuck},
-		`INTERRUPTED; `:                             NotStarted(),
+		`PASS \(INCOMPLETE\); 2 of 2 fault rounds passed`: {Verdict: Pass, Shortfalls: []string{"a gap"}, Rounds: 2, RoundsPassed: 2},
+		`FAIL with 2 failures; `:                          {Verdict: Fail, Others: []*Report{{Verdict: Fail}}},
+		`FAIL \[a doubt\]; `:                              {Verdict: Fail, Broken: &Breach{Caveats: []string{"a doubt"}}},
+		`FAIL without faults; `:                           {Verdict: Broken},
+		`STUCK; `:                                         {Verdict: Stuck},
+		`INTERRUPTED; `:                                   NotStarted(),
 	} {
 		r.End(1230 * time.Millisecond)
-		match(t, r.Text(), `\nresult:   `+want+`[^\n]*, in 1.2s\n$`)
+		match(t, r.Text(), `\nresult:   `+want+`[^\n]*, took 1.2s\n$`)
 	}
 }
 
@@ -79,8 +96,8 @@ func TestUnwatchedCodeIsADetailWithoutARuntime(t *testing.T) {
 	for file, shown := range map[string]bool{"/srv/billing": false, "/usr/bin/python3": true} {
 		r := sketch(t, "none")
 		concluded(t, r, ended(world.Outcome{Code: program.Coverage{"app": nil}, Files: []string{file}}))
-		match(t, r.FullText(), "is not watched")
-		if strings.Contains(r.Text(), "is not watched") != shown {
+		match(t, r.FullText(), "is not instrumented")
+		if strings.Contains(r.Text(), "is not instrumented") != shown {
 			t.Errorf("with %s:\n%s", file, r.Text())
 		}
 	}
@@ -89,14 +106,14 @@ func TestUnwatchedCodeIsADetailWithoutARuntime(t *testing.T) {
 func TestAPassClaimsOnlyWhatWasTried(t *testing.T) {
 	r := warned()
 	r.BudgetEnded, r.Untried, r.Accepted = true, 56, []Accepted{{Passed: true}}
-	match(t, r.Text(), `accepted: did not occur in these runs, which include`)
-	match(t, r.Text(), `result: .*, 56 planned situations not tried within the time budget, 0 records`)
+	match(t, r.Text(), `accepted: .*did not occur, even in the scenario`)
+	match(t, r.Text(), `result: .*, 56 scenarios skipped for lack of time, 0 records`)
 }
 
 func TestEachAcceptedMistakeHasALineWithItsPlace(t *testing.T) {
 	r := warned()
-	for range passLines {
+	for range 8 {
 		r.Accepted = append(r.Accepted, Accepted{Mistake: "a loss", Place: "charge in pay.py", Reason: "later", Runs: 1})
 	}
-	match(t, r.Text(), `(accepted: in 1 run, a loss at charge in pay.py: later\n){8}`)
+	match(t, r.Text(), `(accepted: a loss at charge in pay.py .seen in 1 run.; reason: later\n){8}`)
 }

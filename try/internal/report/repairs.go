@@ -1,6 +1,9 @@
 package report
 
 import (
+	"slices"
+
+	"trial/sim/service"
 	"trial/sim/service/repairs"
 )
 
@@ -8,7 +11,7 @@ import (
 func (r *Report) WarnOfRepair(o *Run, w repairs.Warning) {
 	isNew := r.addRepair(w)
 	if isNew {
-		r.warnOfPassed(o, w.Text(o.Summary().Situation, r.options.Line.Of(o).Text(r.spec)), w.At, w.Stack)
+		r.warnOfPassed(o, w.Text(service.Title(o.Summary().Situation), r.options.Line.Of(o).Text(r.spec)), w.At, w.Stack)
 	}
 }
 
@@ -21,14 +24,7 @@ func (r *Report) addRepair(w repairs.Warning) bool {
 	return isNew
 }
 
-// briefExits is the number of causes of exits that a short report names.
-const briefExits = 2
-
-// noteExits counts the exits of the runs in a pass.
+// noteExits counts the exits of the runs in a pass. They are its first notes, because a restart hides each of them from the checks.
 func (r *Report) noteExits(all repairs.Tally) {
-	most := briefExits
-	if r.options.Verbose {
-		most = len(all)
-	}
-	r.Exits, r.Notes = all, append(r.Notes, all.Notes(most)...)
+	r.Exits, r.Notes = all, slices.Concat(all.Notes(), r.Notes)
 }

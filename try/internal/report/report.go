@@ -127,8 +127,11 @@ type Report struct {
 	Exits repairs.Tally `json:"exits,omitempty"`
 
 	// Warnings are about records in wrong places, crashes, and stops that hang. Those of advisory situations are in Situations.
-	Warnings    []string `json:"warnings,omitempty"`
-	Notes       []string `json:"notes,omitempty"`
+	Warnings []string     `json:"warnings,omitempty"`
+	Notes    []green.Note `json:"-"`
+	// Published sets these two. Remarks has each warning, coverage gap and note with its code.
+	NoteTexts   []string `json:"notes,omitempty"`
+	Remarks     []Remark `json:"remarks,omitempty"`
 	Assumptions []string `json:"assumptions"`
 
 	// Page is what simrun collect needs for its page. Only the report of a shard has it.
@@ -142,10 +145,11 @@ type Report struct {
 	isStrict             bool              // see ApplyStrict
 	lacksTime            bool              // the budget of a merged shard has left work undone
 	home                 string            // see partValues.Home
-	settings             string            // the assumption about them, which is not in a short report
 	coverage             coverage
 	evidence             evidence
-	minorNotes           []string // those of Notes that a short report leaves out
+	quiet                []string         // the assumptions that a short report leaves out
+	causes               map[string]cause // of the warnings in Situations, by their names
+	columns              int              // see ForTerminal
 	repairs              repairs.Told
 	ofRepairs            []int // their indexes in Warnings
 	lcov                 []byte
@@ -168,8 +172,6 @@ type Options struct {
 	NoShortcuts bool
 	// Verbose makes Text return FullText.
 	Verbose bool
-	// Printed is the number of lines that the user has got before the report.
-	Printed int
 	// Artifacts is the folder for the files of a run that fails or is interrupted; "" for none.
 	Artifacts string
 	// KeepOutput saves the output of the last run also if the trial passes.
@@ -191,14 +193,16 @@ const LeastRoundRecords = 50
 
 // The assumptions of a default trial.
 const (
-	ownBrokers    = "the brokers are Trial's, and a pass is no proof"
-	freeComputing = "computing takes no time"
+	ownBrokers    = "the brokers are Trial's own, and a pass does not prove that the service is correct"
+	freeComputing = "CPU work takes no virtual time"
 	slowHost      = "idle programs wake late and busy loops slow down, as on a slow host"
-	clockJumps    = "days pass as jumps of all clocks"
+	clockJumps    = "long periods are simulated by moving all clocks forward at once"
 )
 
-// usualAssumptions are not in a short report.
-var usualAssumptions = []string{ownBrokers, freeComputing, slowHost, clockJumps}
+// assumeQuietly adds assumptions that hold for every trial, or that the user has asked for. A short report leaves them out.
+func (r *Report) assumeQuietly(texts ...string) {
+	r.Assumptions, r.quiet = joined(r.Assumptions, texts), joined(r.quiet, texts)
+}
 
 // New returns a report without runs. The caller adds them, and ends with Conclude.
 func New(s *spec.Spec, o Options) *Report {
@@ -210,41 +214,42 @@ func New(s *spec.Spec, o Options) *Report {
 	if len(s.Situations) > 0 { // the first run decides their number
 		rep.Rounds = 0
 	}
-	rep.Assumptions = []string{ownBrokers}
-	rep.Assumptions = append(rep.Assumptions, s.ProjectAssumptions()...)
-	if s.LoadedEngine != nil {
-		rep.Engine, rep.Assumptions[0] = s.Engine, "the brokers are those"+s.OfEngine()+", and a pass is no proof"
-		rep.Assumptions = append(rep.Assumptions, "these rules are not checked: "+phrase.Ranges(clusterrun.Unchecked(s.LoadedEngine)))
-	}
-	if o.RealTime {
-		rep.Assumptions = append(rep.Assumptions, "the faults follow the seed, but the run does not repeat exactly", "a power failure is only a kill")
+	if s.LoadedEngine == nil {
+		rep.assumeQuietly(ownBrokers)
 	} else {
-		rep.Assumptions = append(rep.Assumptions, freeComputing)
-		if !o.NoShortcuts {
-			rep.Assumptions = append(rep.Assumptions, slowHost)
-		}
+		rep.Engine = s.Engine
+		rep.assumeQuietly("the brokers are those"+s.OfEngine()+", and a pass does not prove that the service is correct",
+			"these broker invariants are not checked: "+phrase.Ranges(clusterrun.Unchecked(s.LoadedEngine)))
+	}
+	rep.Assumptions = append(rep.Assumptions, s.ProjectAssumptions()...)
+	switch {
+	case o.RealTime:
+		rep.assumeQuietly("the seed determines the faults, but the run is not exactly reproducible", "a power failure is only a kill")
+	case o.NoShortcuts:
+		rep.assumeQuietly(freeComputing)
+	default:
+		rep.assumeQuietly(freeComputing, slowHost)
 	}
 	if left := xslices.Filter(service.FaultKinds, func(k string) bool { return k != service.AllFaults && !s.Setting(false).Has(k) }); s.Schedule == nil && len(left) > 0 {
-		rep.Assumptions = append(rep.Assumptions, "not tried: "+strings.Join(left, ", "))
+		rep.Assumptions = append(rep.Assumptions, "these kinds of faults were not injected: "+strings.Join(left, ", "))
 	}
 	if s.AllowsCrashLoops {
-		rep.Assumptions = append(rep.Assumptions, "crash loops are allowed")
+		rep.assumeQuietly("crash loops are allowed")
 	}
 	for _, l := range s.Loads {
 		if l.Finite && l.Size() < LeastRoundRecords {
-			rep.Assumptions = append(rep.Assumptions, fmt.Sprintf("%s has only %s, so faults may miss them; with {{id}} in them they repeat", l.File, phrase.Count(l.Size(), "record")))
+			rep.Assumptions = append(rep.Assumptions, fmt.Sprintf("%s has only %s, so faults may miss them; put {{id}} in them, and Trial sends them repeatedly", l.File, phrase.Count(l.Size(), "record")))
 		}
 	}
 	if differences := s.Differences(); len(differences) > 0 {
-		rep.settings = differences.Assumption()
-		rep.Assumptions = append(rep.Assumptions, rep.settings)
+		rep.assumeQuietly(differences.Assumption())
 	}
 	return rep
 }
 
 // NotStarted returns the report of a trial that was interrupted before its first run.
 func NotStarted() *Report {
-	return &Report{Verdict: Interrupted, Headline: "no run has begun", Failure: "no run has begun", Promises: []string{}, Runs: []Summary{}, Assumptions: []string{}}
+	return &Report{Verdict: Interrupted, Headline: "no run had started", Failure: "no run had started", Promises: []string{}, Runs: []Summary{}, Assumptions: []string{}}
 }
 
 // Add adds a run.
@@ -256,11 +261,11 @@ func (r *Report) Add(o *Run) {
 	r.addStandstill(o)
 	if len(r.Warnings) == len(r.repairs) { // the first run that has any is enough
 		for _, text := range o.Effects.Misplaced {
-			r.warnOfPassed(o, text+"\n  Replay: "+r.options.Line.Of(o).Text(r.spec), 0, nil)
+			r.warnOfPassed(o, text+"\n  "+repairs.ReplayLabel+r.options.Line.Of(o).Text(r.spec), 0, nil)
 		}
 	}
 	if o.Jumps {
-		r.Assumptions = xslices.AppendNew(r.Assumptions, clockJumps)
+		r.assumeQuietly(clockJumps)
 	}
 }
 
@@ -292,7 +297,7 @@ func (r *Report) AddWarning(o *Run) {
 
 // noteShareGroups adds what a report must say about the share groups of a run.
 func (r *Report) noteShareGroups(o *Run) {
-	const earliest = "a share group without the group config share.auto.offset.reset begins at the first record; Kafka's default is latest"
+	const earliest = "share groups start at the earliest offset here, while Kafka's default is latest; set the group config share.auto.offset.reset to choose"
 	chosen := slices.ContainsFunc(r.spec.Groups, func(g spec.Group) bool { return g.Configs["share.auto.offset.reset"] != "" })
 	if o.Shares && !chosen && r.spec.LoadedEngine == nil && r.spec.Configs[configs.ShareFromEarliest] != "false" {
 		r.Assumptions = xslices.AppendNew(r.Assumptions, earliest)
@@ -300,7 +305,7 @@ func (r *Report) noteShareGroups(o *Run) {
 }
 
 // onlyReplayed is the shortfall of a replay. After any change of a program the same faults hit other moments, and may miss its mistake.
-const onlyReplayed = "a replay tries only one timing of its faults; run the whole trial to try a correction"
+const onlyReplayed = "a replay tests only one timing of its faults; to verify a fix, run the whole test again"
 
 // Conclude completes a report with the last run. An error means that the spec is wrong.
 func (r *Report) Conclude(o *Run) error {
@@ -314,12 +319,12 @@ func (r *Report) Conclude(o *Run) error {
 	}
 	r.Notes = append(r.Notes, r.coverage.notesWith(o)...)
 	if o.Unrepeated != "" {
-		r.AddMinorNote(o.Unrepeated)
+		r.Notes = append(r.Notes, green.Note{Code: "timing-dependent", Text: o.Unrepeated, Verbose: true})
 	}
 	r.coverage.report(r)
 	r.writeOffers()
 	if r.options.Replays && r.RecordedOn == "" {
-		r.LeaveOut(green.Shortfall{Subject: "replay", Text: onlyReplayed})
+		r.LeaveOut(green.Shortfall{Code: "replay", Subject: "replay", Text: onlyReplayed})
 	}
 	r.readAccount()
 	if r.options.Recorded != "" && !r.options.RealTime && !o.Interrupted && r.RecordedOn == "" {
@@ -357,6 +362,9 @@ func (r *Report) hideSecrets() {
 	data, _ := json.Marshal(r)
 	if safe := r.spec.Redaction.JSON(data); !bytes.Equal(safe, data) {
 		_ = json.Unmarshal(safe, r)
+	}
+	for i, n := range r.Notes {
+		r.Notes[i].Text = r.spec.Hide(n.Text)
 	}
 	r.Verdict, r.Replay, r.Look, r.Debug, r.Confirm, r.Artifacts = verdict, replay, shell, debug, confirm, artifacts
 }

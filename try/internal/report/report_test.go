@@ -13,6 +13,7 @@ import (
 
 	"trial/internal/escape"
 	"trial/internal/input"
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/program/supervisor"
 	"trial/sim/service"
@@ -203,19 +204,19 @@ func TestAPassSaysHowMuchOfALoadWasSent(t *testing.T) {
 }
 
 func TestEachNoteBelongsToItsRun(t *testing.T) {
-	first := Run{Outcome: world.Outcome{Limits: []string{"not simulated: a; b", "port 9092 is taken"}, Ruling: verdict.Ruling{Notes: []string{"once", "killed"}}}, Effects: effect.Totals{StrayNotes: []string{"3 strays"}}}
-	last := Run{Outcome: world.Outcome{Limits: []string{"not simulated: b; c", "refused: d", "port 9092 is taken"}, Ruling: verdict.Ruling{Notes: []string{"once", "last"}}}, Effects: effect.Totals{StrayNotes: []string{"4 strays"}}}
+	first := Run{Outcome: world.Outcome{Limits: []string{"not simulated: a; b", "port 9092 is taken"}, Ruling: verdict.Ruling{Notes: green.Note{}.Each("once", "killed")}}, Effects: effect.Totals{StrayNotes: []string{"3 strays"}}}
+	last := Run{Outcome: world.Outcome{Limits: []string{"not simulated: b; c", "refused: d", "port 9092 is taken"}, Ruling: verdict.Ruling{Notes: green.Note{}.Each("once", "last")}}, Effects: effect.Totals{StrayNotes: []string{"4 strays"}}}
 	first.Situation = &service.Situation{Name: "stop"}
 	failed, interrupted := last, last
 	failed.Failure, interrupted.Interrupted = &verdict.Failure{Failure: promise.Failure{Promise: keptPromise}}, true
 	for _, o := range []Run{last, failed, interrupted} {
 		rep, _ := concluded(t, sketch(t, "none"), first, o)
-		want := []string{"4 strays", "once", "last", "in another run (stop): 3 strays", "in another run (stop): killed", "not simulated: b; c", "refused: d", "port 9092 is taken"}
+		want := []string{"4 strays", "once", "last", "3 strays (in another run: stop)", "killed (in another run: stop)", "not simulated: b; c", "refused: d", "port 9092 is taken"}
 		if rep.Verdict == Pass {
-			want = []string{"in one run (stop): 3 strays", "once", "in one run (stop): killed", "in one run (without faults): last", "not simulated: a; b; c", "port 9092 is taken", "refused: d"}
+			want = []string{"3 strays (1 run: stop)", "once", "killed (1 run: stop)", "last (1 run: without faults)", "not simulated: a; b; c", "port 9092 is taken", "refused: d"}
 		}
-		if !slices.Equal(rep.Notes, want) {
-			t.Errorf("%s: %q, want %q", rep.Verdict, rep.Notes, want)
+		if got := noteTexts(rep.Notes); !slices.Equal(got, want) {
+			t.Errorf("%s: %q, want %q", rep.Verdict, got, want)
 		}
 	}
 }

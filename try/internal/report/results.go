@@ -38,7 +38,7 @@ func (all *comparisons) report(rep *Report) {
 		}
 		rep.Compared = append(rep.Compared, s.Part.String())
 		if text := leftOutOf(s); text != "" {
-			rep.LeftOut = append(rep.LeftOut, fmt.Sprintf("of %v: %s", s.Part, text))
+			rep.LeftOut = append(rep.LeftOut, fmt.Sprintf("in %v: %s", s.Part, text))
 		}
 	}
 	rep.LeftOut = append(rep.LeftOut, all.Unknown...)
@@ -58,10 +58,10 @@ func (r *Report) uncompared(name string) (list []string) {
 	}
 	rounds := phrase.Count(r.RoundsPassed, "round")
 	if n := p.Rounds[verdict.Partly]; n > 0 {
-		list = append(list, fmt.Sprintf("in %d of %s, all that inputs with an unknown outcome may have changed", n, rounds))
+		list = append(list, fmt.Sprintf("in %d of %s, values that unacknowledged inputs may have changed", n, rounds))
 	}
 	if n := p.Rounds[verdict.Suspended]; n > 0 {
-		list = append(list, fmt.Sprintf("%d of %s, because of unless", n, rounds))
+		list = append(list, fmt.Sprintf("%d of %s, which had faults listed in unless", n, rounds))
 	}
 	return list
 }
@@ -69,7 +69,7 @@ func (r *Report) uncompared(name string) (list []string) {
 // reportCalls says that the calls between services on trial are no part of the result.
 func (all *comparisons) reportCalls(rep *Report, s *spec.Spec) {
 	if len(all.Scopes) > 0 && xslices.Count(s.Services, func(v *spec.Service) bool { return !v.Single }) > 1 {
-		rep.LeftOut = append(rep.LeftOut, "calls between the services, and what they only print or keep in memory")
+		rep.LeftOut = append(rep.LeftOut, "calls between the services, log output and in-memory state")
 	}
 }
 
@@ -79,7 +79,7 @@ func leftOutOf(s compare.Scope) string {
 		parts = append(parts, someOf(s.LeftOut))
 	}
 	if len(s.Masked) > 0 {
-		parts = append(parts, "times and generated ids in "+someOf(s.Masked))
+		parts = append(parts, "timestamps and generated ids in "+someOf(s.Masked))
 	}
 	if s.Uncounted {
 		parts = append(parts, "the number of entries")

@@ -6,6 +6,7 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/try/internal/effect"
@@ -128,6 +129,10 @@ func (o *Run) listedAs() string {
 }
 
 // notes returns those of the run, except the ones about strays.
-func (o *Run) notes() []string {
-	return xslices.Filter(slices.Concat(o.Notes, []string{o.Effects.Excused, o.Effects.Expired}), func(text string) bool { return text != "" })
+func (o *Run) notes() []green.Note {
+	return slices.Concat(o.Notes, green.Note{Code: "records-excused"}.Each(o.Effects.Excused), green.Note{Code: "records-expired"}.Each(o.Effects.Expired))
+}
+
+func (o *Run) strayNotes() []green.Note {
+	return green.Note{Code: "unmatched-outputs"}.Each(o.Effects.StrayNotes...)
 }

@@ -59,11 +59,11 @@ func (l Line) isSaved(s *spec.Spec) bool {
 	return err == nil && was.Seed == l.Seed && was.Faults == l.Faults && reflect.DeepEqual(was.Line, l.saved(s))
 }
 
-// short returns the command that does what the replay line does with further flags. Without a saved run it only names these flags.
-func (r *Report) short(flags ...Flag) string {
+// shortest returns the command that does what the replay line does with further flags. whole is that command without a saved run.
+func (r *Report) shortest(flags []Flag, whole string) string {
 	l := r.replay
-	if !r.saved {
-		return "add " + r.spec.ShellLine(wordsOf(flags, r.onTerminal)) + " to the flags of the replay line"
+	if !r.saved || flags == nil { // a merged report has only the whole commands
+		return whole
 	}
 	saved := l.saved(r.spec)
 	lacking := xslices.Filter(l.Flags, func(f Flag) bool {

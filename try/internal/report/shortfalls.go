@@ -2,6 +2,7 @@ package report
 
 import (
 	"slices"
+
 	"trial/internal/xslices"
 	"trial/sim/green"
 	"trial/sim/service"
@@ -33,7 +34,7 @@ func (r *Report) readAccount() {
 		all = append(r.account.Shortfalls(), r.kills.Shortfalls()...)
 	}
 	for _, s := range all {
-		r.unaccepted = append(r.unaccepted, green.Shortfall{Subject: r.hide(s.Subject), Text: r.hide(s.Text)})
+		r.unaccepted = append(r.unaccepted, green.Shortfall{Code: s.Code, Subject: r.hide(s.Subject), Text: r.hide(s.Text)})
 	}
 	for i, a := range r.Accepted {
 		if a.Shortfall != "" {
@@ -70,7 +71,7 @@ func (r *Report) offerShortfalls(trial, folder string) (offered mistakes.List) {
 		e := mistakes.OfShortfall(trial, s)
 		file, err := mistakes.WriteOffer(r.options.Artifacts, folder, e)
 		if err != nil {
-			r.Notes = append(r.Notes, "the file for simrun accept cannot be written: "+err.Error())
+			r.Notes = append(r.Notes, green.Notef(writeFailed, "cannot write the file for simrun accept: %v", err))
 			break
 		}
 		r.Offers = slices.DeleteFunc(r.Offers, func(ofShard Offer) bool { return ofShard.ID == e.ID() })

@@ -2,77 +2,174 @@ package report
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
+	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service"
+	"trial/sim/service/mistakes"
 	"trial/sim/service/promise"
 	"trial/sim/service/repairs"
+	"trial/try/internal/blame"
 )
 
 // warning is a failure that does not fail the trial.
 type warning struct {
-	harm        promise.Harm
-	where, what string
-	details     string // its cause, its story and its replay; each line begins with a line feed
+	cause
+	harm      promise.Harm
+	situation *service.Result // nil unless an advisory situation has failed
+	headline  string
+	details   []string
+	replay    string
 }
 
-// Warn keeps the harm and the code of a situation whose failure is only a warning.
+// cause is what a run shows about the origin of a warning.
+type cause struct {
+	Code    string        `json:"code"` // a promise.Symptom or a repairs.Kind
+	Service string        `json:"service,omitempty"`
+	Subject string        `json:"subject,omitempty"`
+	Proven  promise.Cause `json:"proven,omitempty"`
+	Known   string        `json:"known,omitempty"`  // the problem of a library or of Kafka
+	Raised  string        `json:"raised,omitempty"` // the line of an error, as in billing.py:12
+}
+
+// Warn keeps the harm, the cause and the code of a situation whose failure is only a warning.
 func (r *Report) Warn(o *Run) {
-	if o.Failure == nil {
+	f := o.Failure
+	if f == nil {
 		return
 	}
 	if r.Harms == nil {
-		r.Harms = map[string]promise.Harm{}
+		r.Harms, r.causes = map[string]promise.Harm{}, map[string]cause{}
 	}
-	r.Harms[r.spec.Hide(o.Situation.Name)] = o.Failure.Harm()
-	for _, f := range findings(r.spec, o.Failure) {
-		f.Situation = o.Situation.Name
-		r.InCode = append(r.InCode, f)
+	c := cause{Code: string(f.Kind), Service: f.Service, Subject: r.hide(f.Subject), Proven: f.Advice.Cause}
+	if f.Known != nil {
+		c.Known = f.Known.Name
 	}
-}
-
-func (r *Report) harmOf(x service.Result) promise.Harm {
-	harm, known := r.Harms[x.Name]
-	if !known {
-		return promise.NoHarmShown
+	for _, found := range findings(r.spec, f) {
+		found.Situation = o.Situation.Name
+		r.InCode = append(r.InCode, found)
+		if p := xslices.Find(found.Places, func(p *Place) bool { return p.Role == blame.Exception }); p != nil && !found.Aside {
+			c.Raised = cmp.Or(c.Raised, fmt.Sprint(p.short, ":", p.Line))
+		}
 	}
-	return harm
-}
-
-// byHarm returns the situations, with the worst warning first.
-func (r *Report) byHarm() service.Coverage {
-	return slices.SortedStableFunc(slices.Values(r.Situations), func(a, b service.Result) int { return cmp.Compare(r.harmOf(a), r.harmOf(b)) })
+	name := r.hide(o.Situation.Name)
+	r.Harms[name], r.causes[name] = f.Harm(), c
 }
 
 // warnings returns the warnings of the report, the most harmful first.
 func (r *Report) warnings() (list []warning) {
 	for _, x := range xslices.Filter(r.Situations, service.Result.Apart) {
-		list = append(list, warning{r.harmOf(x), x.Where(), x.Why, strings.TrimSuffix("\n"+x.Story, "\n") + promise.Labelled("Replay", x.Replay)})
+		w := warning{cause: r.causes[x.Name], harm: promise.NoHarmShown, situation: &x, headline: x.Why, replay: x.Replay}
+		if harm, known := r.Harms[x.Name]; known {
+			w.harm = harm
+		}
+		_, w.details = promise.Lines(strings.TrimSuffix("\n"+x.Story, "\n"))
+		list = append(list, w)
 	}
 	for i, text := range r.Warnings {
-		headline, _ := promise.Lines(text)
-		harm := promise.WrongEffect
-		switch k := slices.Index(r.ofRepairs, i); {
-		case k < 0:
-		case r.repairs[k].Kind == repairs.Standstill:
-			harm = promise.Standstill
-		default:
-			harm = promise.Restarts
+		w := warning{cause: cause{Code: string(mistakes.Misplaced)}, harm: promise.WrongEffect}
+		text, w.replay, _ = strings.Cut(text, "\n  "+repairs.ReplayLabel)
+		w.headline, w.details = promise.Lines(text)
+		if k := slices.Index(r.ofRepairs, i); k >= 0 {
+			x := r.repairs[k]
+			w.cause, w.harm = cause{Code: string(x.Kind), Service: x.Service, Subject: r.hide(x.Subject), Raised: x.Line}, promise.Restarts
+			if x.Kind == repairs.Standstill {
+				w.harm = promise.Standstill
+			}
 		}
-		list = append(list, warning{harm: harm, what: headline, details: text[len(headline):]})
+		list = append(list, w)
 	}
 	slices.SortStableFunc(list, func(a, b warning) int { return cmp.Compare(a.harm, b.harm) })
 	return list
 }
 
+// sharesCause reports whether the runs of two warnings show that one change of a service may remove both.
+func (w warning) sharesCause(other warning) bool {
+	const exit = string(repairs.NeedlessExit)
+	switch {
+	case w.Known != "" || other.Known != "":
+		return w.Known == other.Known
+	case w.Service != other.Service:
+		return false
+	case w.Code == exit && other.Code == exit: // the service gives up after an error, whichever that is
+		return true
+	case w.Proven != "" || other.Proven != "":
+		return w.Proven == other.Proven && w.Code == other.Code
+	}
+	return w.Raised != "" && w.Raised == other.Raised
+}
+
+// warningGroups returns the warnings by their causes. The most harmful one leads each group, and its group comes first.
+func (r *Report) warningGroups() (groups [][]warning) {
+	for _, w := range r.warnings() {
+		own := xslices.FindOrAdd(&groups, nil, func(g *[]warning) bool { return (*g)[0].sharesCause(w) })
+		*own = append(*own, w)
+	}
+	return groups
+}
+
 func (w warning) isSilentLoss() bool { return w.harm == promise.SilentLoss }
 
-func (w warning) remark() remark {
-	mark := ""
-	if w.isSilentLoss() {
-		mark = "SILENT LOSS: "
+// where names the situation of the warning, or is "".
+func (w warning) where() string {
+	if w.situation == nil {
+		return ""
 	}
-	return remark{"warning", mark + strings.TrimPrefix(w.where+": "+w.what, ": "), mark + cmp.Or(w.where, w.what)}
+	return w.situation.Where()
+}
+
+func (w warning) text() string {
+	text := strings.TrimPrefix(w.where()+": "+w.headline, ": ")
+	if w.isSilentLoss() {
+		return "SILENT LOSS: " + text
+	}
+	return text
+}
+
+func (w warning) remark(group int) Remark {
+	x := Remark{Level: WarningLevel, Note: green.Note{Code: w.Code, Text: w.text()}, Subject: w.Subject, Service: w.Service, Cause: w.Proven,
+		Harm: w.harm.Name(), At: w.Raised, Group: group, Details: w.details, Replay: w.replay}
+	if w.situation != nil {
+		x.Scenario = w.situation.Name
+	}
+	return x
+}
+
+// printWarnings prints a line for each cause. A verbose report has each warning with its events and its replay, and so has the worst
+// one if it fails the trial.
+func (r *Report) printWarnings(p *printer, isShort bool) {
+	for i, group := range r.warningGroups() {
+		if !isShort {
+			for _, w := range group {
+				p.prose(string(WarningLevel), w.text())
+				w.printDetails(p)
+				if w.situation != nil {
+					p.history("--situations " + string(w.situation.Family) + " makes this a failure")
+				}
+			}
+			continue
+		}
+		w, text := group[0], group[0].text()
+		if w.situation != nil && w.Raised != "" {
+			text += "; error at " + w.Raised
+		}
+		if len(group) > 1 {
+			text += " (and " + phrase.Count(len(group)-1, "similar case") + ")"
+		}
+		p.prose(string(WarningLevel), text)
+		if i == 0 && r.Strict {
+			w.printDetails(p)
+		}
+	}
+}
+
+func (w warning) printDetails(p *printer) {
+	p.history(w.details...)
+	if w.replay != "" {
+		p.verbatim("  " + repairs.ReplayLabel + w.replay)
+	}
 }

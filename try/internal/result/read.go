@@ -103,7 +103,7 @@ type reading struct {
 func (x reading) unreadServices() []string { return slices.Sorted(maps.Keys(x.unread)) }
 
 func unreadDatabase(service, why string) green.Shortfall {
-	return green.Shortfall{Subject: "reading of the database of " + service, Text: fmt.Sprintf("the database of %s was not read (%s)", service, why)}
+	return green.Shortfall{Code: "database-unread", Subject: "reading of the database of " + service, Text: fmt.Sprintf("the database of %s was not read (%s)", service, why)}
 }
 
 // gaps returns a shortfall for each database that was not read, unless a promise ignores it.

@@ -111,7 +111,7 @@ func (c *comparer) learnReleases() error {
 		c.releases = append(c.releases, x.last().Result)
 	}
 	c.model = compare.Learn(c.promise.Rules, c.base.origins, c.base.results, c.releases)
-	c.ruling.Notes = append(c.ruling.Notes, "after a rollout, same-result compares only what both releases write alike")
+	c.ruling.Notes = append(c.ruling.Notes, green.Notef("rollout-compared", "after a rollout, same-result compares only the values on which both releases agree"))
 	return nil
 }
 

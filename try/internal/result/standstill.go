@@ -73,11 +73,11 @@ func (c *Reader) findStandstill(before lag, rest time.Duration) (s standstill) {
 func (x *Reference) standsStill(model *compare.Model) (list []green.Shortfall) {
 	const consequence = " even without faults, so a service may stand still in both runs that are compared"
 	for _, group := range slices.Sorted(maps.Keys(x.uncommitted)) {
-		list = append(list, green.Shortfall{Subject: "commits of group " + group,
+		list = append(list, green.Shortfall{Code: "commits-missing", Subject: "commits of group " + group,
 			Text: fmt.Sprintf("group %s does not commit all records of %s%s", group, x.uncommitted[group], consequence)})
 	}
 	if x.further != nil && len(model.Compare(x.further.Result, x.last().Result)) == 0 {
-		list = append(list, green.Shortfall{Subject: "effect of further input", Text: "further input changes nothing that is compared" + consequence})
+		list = append(list, green.Shortfall{Code: "input-changes-nothing", Subject: "effect of further input", Text: "further input changes nothing that is compared" + consequence})
 	}
 	return list
 }

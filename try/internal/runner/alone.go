@@ -3,9 +3,9 @@ package runner
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
+	"trial/sim/green"
 	"trial/sim/service/rounds"
 	"trial/sim/service/search"
 	"trial/try/internal/report"
@@ -102,7 +102,7 @@ func (t *trial) chooseReplicas(ctx context.Context, names []string) {
 		t.o.Line.Flags = append(slices.Clone(t.o.Line.Flags), report.Flag{Name: "replicas", Value: "1"})
 	}
 	for _, name := range names {
-		t.notes = append(t.notes, fmt.Sprintf("%s is tested with one replica, because a second one gets all records too, which would hide losses; "+
+		t.notes = append(t.notes, green.Notef("single-instance", "%s runs as one instance, because a second one would receive every record too and hide losses; "+
 			"--replicas 2 keeps both", name))
 	}
 }

@@ -84,7 +84,7 @@ func (w *warmStates) noteCold(why error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if why != nil {
-		w.notes = xslices.AppendNew(w.notes, "runs have started cold, which takes longer, because the programs cannot be copied: "+why.Error())
+		w.notes = xslices.AppendNew(w.notes, "each run restarted the services, which is slower, because Trial cannot snapshot them: "+why.Error())
 	}
 }
 

@@ -46,7 +46,7 @@ func TestAVoidBranchIsRepeatedColdWithANote(t *testing.T) {
 	tr.execute(t.Context(), a)
 	tr.spec.Topics[0].Partitions++ // the beginning differs now
 	o := tr.verified(t.Context(), a)
-	if o.branched || tr.branches() || o.Err != nil || o.Rounds != 1 || len(tr.warm.coldNotes()) != 1 || !strings.Contains(tr.warm.coldNotes()[0], "started cold") {
+	if o.branched || tr.branches() || o.Err != nil || o.Rounds != 1 || len(tr.warm.coldNotes()) != 1 || !strings.Contains(tr.warm.coldNotes()[0], "cannot snapshot") {
 		t.Errorf("branched %v, %d rounds, %v, %q", o.branched, o.Rounds, o.Err, tr.warm.coldNotes())
 	}
 }

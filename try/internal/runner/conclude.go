@@ -22,7 +22,7 @@ func (t *trial) findFailure(ctx context.Context) (*report.Report, outcome, error
 	t.adapted(ctx, play)
 	s, rep, last := x.search, x.rep, x.last()
 	if s.Misnamed != "" {
-		return rep, outcome{}, t.spec.SituationsPlace.Errorf("these services have no situation %q; --situations all --list prints the names", s.Misnamed)
+		return rep, outcome{}, t.spec.SituationsPlace.Errorf("there is no scenario %q for these services; --situations all --list prints the names", s.Misnamed)
 	}
 	rep.OfferGap = s.OfferGap("--keep-going", "--budget")
 	if !t.o.Replays && !t.o.List {
@@ -33,7 +33,7 @@ func (t *trial) findFailure(ctx context.Context) (*report.Report, outcome, error
 		return rep, *runOf(last), x.concludeEach(list)
 	}
 	if t.o.KeepGoing && last.Result == search.Fail {
-		rep.Notes = append(rep.Notes, "a failure without faults cannot be accepted, because each situation begins with that run; correct it, or change the load or the promise")
+		rep.Notes = append(rep.Notes, green.Notef("not-acceptable", "a failure without faults cannot be accepted, because every scenario starts from that run; fix it, or change the workload or the guarantee"))
 	}
 	offer(rep, true, s.Offers...)
 	small := x.shrink(ctx, rep, last)
@@ -57,7 +57,7 @@ func (x *executor) play() {
 		for _, listed := range s.Situations.List() {
 			rep.Situations = append(rep.Situations, *s.Situations.Coverage.Of(listed))
 		}
-		rep.LeaveOut(green.Shortfall{Subject: "--list", Text: "--list tries no situation"})
+		rep.LeaveOut(green.Shortfall{Code: "list-only", Subject: "--list", Text: "--list runs no scenario"})
 		return
 	}
 	if e := s.Situations; e != nil && len(s.Selection) > 0 {
@@ -81,12 +81,12 @@ func (x *executor) tellWork() {
 	rep.Untried, rep.BudgetEnded = s.BudgetEnded()
 	rep.Unwarned = s.LeftOut > 0 && !rep.BudgetEnded
 	if rep.Unwarned {
-		rep.Notes = append(rep.Notes, "the trial was interrupted after its verdict was known, and has left out "+phrase.Count(s.LeftOut, "advisory situation"))
+		rep.Notes = append(rep.Notes, green.Notef("interrupted", "interrupted after the verdict was known; skipped %s that can only give warnings", phrase.Count(s.LeftOut, "scenario")))
 	}
 	facts := s.Facts()
 	for _, text := range facts.Undone {
 		if rep.BudgetEnded {
-			text = "the time budget has ended: " + text
+			text = "the time budget ran out; " + text
 		}
 		rep.LeaveUndone(text)
 	}
@@ -104,7 +104,7 @@ func (x *executor) last() *search.Outcome {
 	switch hasCalm := s.Calm != nil; {
 	case x.rep.BudgetEnded && hasCalm && x.first.Result == search.Interrupted:
 		o = *runOf(x.first)
-		o.Interrupted, o.Err = false, fmt.Errorf("the time budget of %v has ended in the first run, which has no faults; give more time", x.o.Budget)
+		o.Interrupted, o.Err = false, fmt.Errorf("the time budget of %v ran out during the fault-free run; raise --budget", x.o.Budget)
 	case x.rep.BudgetEnded && hasCalm:
 		return x.first
 	case x.rep.BudgetEnded:
@@ -124,13 +124,13 @@ func (x *executor) concludeEach(list []*search.Finding) error {
 	rep := x.rep
 	rep.KeptGoing = true
 	x.remember(x.ctx, list[0].Small, list[0].Small)
-	rep.AddMinorNote(fmt.Sprintf("%s failed, with %s", phrase.Count(len(x.search.Found), "run"), phrase.Count(len(list), "distinct mistake")))
+	rep.Notes = append(rep.Notes, green.Detailf("failure-count", "%s failed, with %s", phrase.Count(len(x.search.Found), "run"), phrase.Count(len(list), "distinct bug")))
 	if x.plan.OnlyEntries {
-		rep.Notes = append(rep.Notes, "add --shrink-runs 20 to shrink each mistake, and to repeat it without Trial's shortcuts")
+		rep.Notes = append(rep.Notes, green.Notef("not-shrunk", "add --shrink-runs 20 to shrink each failure and to confirm it with exact timing"))
 	}
 	if last := runOf(x.last()); last.Verdict() != report.Pass {
 		end := rep.EndingOf(&last.Run)
-		rep.Notes = append(rep.Notes, fmt.Sprintf("the search has ended early (%s): %s", last.Verdict(), end.Headline+end.Details))
+		rep.Notes = append(rep.Notes, green.Notef("ended-early", "the search stopped early (%s): %s", last.Verdict(), end.Headline+end.Details))
 	}
 	for i, f := range list {
 		own := rep
@@ -140,7 +140,7 @@ func (x *executor) concludeEach(list []*search.Finding) error {
 		own.OfferGap, own.FoundBy = rep.OfferGap, f.FoundBy
 		tellShrinking(own, f.Found, f.Small)
 		if f.Hidden {
-			own.Notes = append(own.Notes, "another mistake comes first in this situation; the replay may show that one until it is accepted or corrected")
+			own.Notes = append(own.Notes, green.Notef("hidden-by-other", "another bug strikes first in this scenario; the replay may show that one until you fix or accept it"))
 		}
 		if !x.o.Replays {
 			offer(own, false, f.Offer)

@@ -9,6 +9,7 @@ import (
 
 	"trial/internal/input"
 	"trial/internal/phrase"
+	"trial/sim/green"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
@@ -40,7 +41,7 @@ func Debug(ctx context.Context, s *spec.Spec, o Options, d debugger.Options, fou
 		if err != nil || ctx.Err() != nil {
 			return rep, err
 		} else if !last.Failed() {
-			rep.Notes = append(rep.Notes, "no run has failed, so none has waited for a debugger; with --faults none, a run without faults does")
+			rep.Notes = append(rep.Notes, green.Notef("nothing-to-debug", "no run failed, so none waited for a debugger; use --faults none to debug a fault-free run"))
 			return rep, nil
 		}
 		found(rep)
@@ -53,7 +54,7 @@ func Debug(ctx context.Context, s *spec.Spec, o Options, d debugger.Options, fou
 		if isReplay {
 			t.prepare(ctx)
 		}
-		t.progress(0, "the run is repeated without a debugger first")
+		t.progress(0, "replaying without a debugger first")
 		return t.execute(ctx, a)
 	})
 	if plain.Interrupted || plain.Virtual == 0 {
@@ -87,7 +88,7 @@ func Debug(ctx context.Context, s *spec.Spec, o Options, d debugger.Options, fou
 	}
 	rep.Debugged(&debugged.Run, &plain.Run, o.Recorded)
 	if !session.Attached() && !debugged.Interrupted {
-		rep.Notes = append(rep.Notes, "no debugger has attached to "+target.Machine)
+		rep.Notes = append(rep.Notes, green.Notef("debugger-not-attached", "no debugger attached to %s", target.Machine))
 	}
 	return rep, nil
 }
@@ -102,7 +103,7 @@ func (t *trial) rehearse(ctx context.Context, a attempt, plain *outcome, target 
 	if plain.Failure == nil {
 		return a, ""
 	}
-	t.progress(0, "the run is rehearsed with the agent of the debugger")
+	t.progress(0, "checking that the failure reproduces with the debug agent loaded")
 	for i := range uint64(debugSeeds) {
 		other := a
 		other.Seed, other.debugger = a.Seed+i, debugger.NewRehearsal(target, *at)
@@ -121,11 +122,11 @@ func (t *trial) rehearse(ctx context.Context, a attempt, plain *outcome, target 
 			changes = append(changes, "the failure comes earlier, so --at is moved to "+promise.When(*at))
 		}
 		if changes != nil {
-			note = "with the agent of the debugger, " + phrase.List(changes, "and")
+			note = "with the debug agent loaded, " + phrase.List(changes, "and")
 		}
 		return other, note
 	}
-	return a, fmt.Sprintf("the failure may not occur now: the agent of the debugger changes the timing, and none of %d seeds has failed with that agent", debugSeeds)
+	return a, fmt.Sprintf("the failure may not reproduce: the debug agent changes the timing, and none of %d seeds failed with it", debugSeeds)
 }
 
 func (t *trial) reportOf(o outcome) (*report.Report, error) {

@@ -83,8 +83,8 @@ func (t *trial) judged(o outcome) *search.Outcome {
 func runOf(x *search.Outcome) *outcome {
 	o := x.Run.(*outcome)
 	o.Situation = x.Situation
-	for _, text := range x.Notes {
-		o.Notes = xslices.AppendNew(o.Notes, text)
+	for _, note := range x.Notes {
+		o.Notes = xslices.AppendNew(o.Notes, note)
 	}
 	if !x.Misplaced {
 		o.Effects.Misplaced = nil

@@ -8,6 +8,7 @@ import (
 
 	"trial/internal/phrase"
 	"trial/sim/green"
+	"trial/sim/service"
 	"trial/sim/service/search"
 	"trial/try/internal/report"
 	"trial/try/internal/spec"
@@ -39,7 +40,7 @@ func (x *executor) replayForeign() {
 	x.rep.RecordedOn = from.Architecture
 	how := "with the given faults"
 	if attempts := x.attemptsLike(from); !x.search.Last.Failed() && len(attempts) > 0 {
-		x.progress(0, "the given faults have passed on this processor; the situation of the failure follows")
+		x.progress(0, "the given faults passed on this architecture; trying the original scenario")
 		x.rep.Rounds += len(attempts) * len(attempts[0].Schedule)
 		x.search.Try(attempts...)
 		if x.search.Last.Failed() {
@@ -53,9 +54,9 @@ func (x *executor) replayForeign() {
 
 func whereFound(from report.Origin) string {
 	if from.Situation == "" {
-		return "under the faults that have found it"
+		return "with the faults that found it"
 	}
-	return fmt.Sprintf("in its situation (%s)", from.Situation)
+	return fmt.Sprintf("in its scenario (%s)", service.Title(from.Situation))
 }
 
 // attemptsLike returns the runs with the faults of an origin, except the one that the replay line describes.
@@ -74,21 +75,21 @@ func (t *trial) attemptsLike(from report.Origin) (attempts []search.Attempt) {
 }
 
 func (t *trial) noteRecurrence(rep *report.Report, from report.Origin, last *outcome, how string) {
-	text := fmt.Sprintf("the recorded failure is from %s, and a seed has another run on %s", from.Architecture, runtime.GOARCH)
+	text := fmt.Sprintf("the failure was recorded on %s, and the same seed gives a different run on %s", from.Architecture, runtime.GOARCH)
 	switch {
 	case last.Interrupted:
 	case !last.Failed():
 		rep.OccurredAgain = new(false)
-		rep.LeaveOut(green.Shortfall{Subject: "replay from " + from.Architecture, Text: "the run from " + from.Architecture + " cannot be repeated exactly"})
-		text += "; it has not occurred again " + how
+		rep.LeaveOut(green.Shortfall{Code: "other-architecture", Subject: "replay from " + from.Architecture, Text: "the run from " + from.Architecture + " cannot be reproduced exactly"})
+		text += "; it did not reproduce " + how
 	case from.Kind == "":
-		text += "; its record is too old to tell whether this failure " + how + " is the same"
+		text += "; the recording is too old to tell whether this failure " + how + " is the same"
 	case from.Kind == report.OriginOf(t.spec, &last.Run).Kind:
 		rep.OccurredAgain = new(true)
-		text += "; it has occurred again " + how
+		text += "; it reproduced " + how
 	default:
 		rep.OccurredAgain = new(false)
-		text += "; it has not occurred again, but the run " + how + " has failed in another way"
+		text += "; it did not reproduce, but the run " + how + " failed differently"
 	}
-	rep.Notes = slices.Insert(rep.Notes, 0, text)
+	rep.Notes = slices.Insert(rep.Notes, 0, green.Note{Code: "other-architecture", Text: text})
 }

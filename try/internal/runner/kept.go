@@ -21,14 +21,14 @@ func (t *trial) kept(rep *report.Report) (list []search.Kept) {
 		return nil
 	}
 	for _, e := range xslices.Filter(t.o.Others.Kept(), t.isStray) {
-		rep.LeaveOut(green.Shortfall{Subject: "kept failures of " + e.Trial,
-			Text: fmt.Sprintf("kept failures of this service were not tried, because they are for the trial %q; %s", e.Trial, mistakes.Repair(t.o.Name))})
+		rep.LeaveOut(green.Shortfall{Code: "regression-case-untested", Subject: "kept failures of " + e.Trial,
+			Text: fmt.Sprintf("regression cases for this service were not run, because they belong to the test %q; %s", e.Trial, mistakes.Repair(t.o.Name))})
 	}
 	for _, e := range t.o.Mistakes.Kept() {
 		if !t.lacksPromise(e) {
 			list = append(list, search.Kept{Entry: e})
 		} else if t.o.Rerun == nil { // tests of one service often differ only in their promises
-			list = append(list, search.Kept{Entry: e, Moot: "the trial does not have its promise"})
+			list = append(list, search.Kept{Entry: e, Moot: "this test does not check its guarantee"})
 		}
 	}
 	return list

@@ -1,13 +1,13 @@
 package runner
 
 import (
-	"fmt"
 	"slices"
 	"sync"
 	"time"
 
 	"trial/clock"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/rounds"
@@ -23,7 +23,7 @@ import (
 type measuredPace struct {
 	service.Pace
 	seen  *service.Map // with the steps that come late; nil if the run has failed
-	notes []string
+	notes []green.Note
 }
 
 // keptPace has that result for a trial.
@@ -40,7 +40,7 @@ func (r *run) adoptPace() {
 	m := r.pace()
 	r.w.Witness.Pace = promise.Pace{Effects: time.Duration(m.Effects)} // a replay does not measure the commits
 	if r.w.Spec.Rounds > 0 {
-		r.w.Accept(verdict.Ruling{Notes: append(m.Notes(), m.notes...), Gaps: m.Shortfalls()})
+		r.w.Accept(verdict.Ruling{Notes: append(green.Note{Code: "slow-service", Verbose: true}.Each(m.Notes()...), m.notes...), Gaps: m.Shortfalls()})
 	}
 	if seen := r.w.Outcome().Seen; len(r.a.Schedule) == 0 && m.Pace != (service.Pace{}) {
 		if m.seen != nil {
@@ -135,13 +135,13 @@ func (r *run) measurePace() *measuredPace {
 	if r.w.Over() {
 		return m
 	}
-	r.w.Enter("a run without faults, for the pace of the services")
+	r.w.Enter("measuring the processing delay without faults")
 	effects, commits, commitsCome := r.measureEffects(), time.Duration(0), true
 	if r.trial.drawsFaults() || r.hasOnlyResults() {
 		commits, commitsCome = r.measureCommits()
 	}
 	if !commitsCome {
-		m.notes = []string{fmt.Sprintf("a service reads offsets of a group, but has committed none for %v without faults, so no fault waits for its commit", longestTurn)}
+		m.notes = []green.Note{green.Notef("no-commits", "a service fetches its group's offsets but committed none in %v without faults, so no fault is injected at a commit", longestTurn)}
 	}
 	if usualRest := time.Minute + firstRest; r.hasOnlyResults() && commits > usualRest { // other calls may hide its writes
 		effects = max(effects, commits)

@@ -29,7 +29,7 @@ func (t *trial) rechecked(ctx context.Context, failed *search.Outcome) outcome {
 	if o.Failure == nil || o.Failure.Known != nil || o.Verdict() == report.Stuck || without == 0 || ctx.Err() != nil {
 		return o
 	}
-	t.progress(0, "a run has failed; Trial checks whether it has caused that itself")
+	t.progress(0, "a run failed; checking that the simulation did not cause it")
 	limited, cancel := context.WithTimeout(ctx, plainRunsTake+plainRunsFactor*o.took)
 	defer cancel()
 	missed := false
@@ -38,7 +38,7 @@ func (t *trial) rechecked(ctx context.Context, failed *search.Outcome) outcome {
 		if ctx.Err() != nil || failsAlike(&o, plain) {
 			return o
 		} else if plain.Interrupted || plain.Err != nil {
-			o.Unrepeated = "a run with " + without.flags() + " has not ended, so it is not known whether the failure repeats there"
+			o.Unrepeated = "a run with " + without.flags() + " did not finish, so it is unknown whether the failure reproduces that way"
 			return o
 		}
 		missed = missed || plain.Failure != nil || len(plain.Skipped) > len(o.Skipped)
@@ -48,11 +48,11 @@ func (t *trial) rechecked(ctx context.Context, failed *search.Outcome) outcome {
 		missed = !failsAlike(&o, control)
 	}
 	if missed {
-		o.Unrepeated = "the failure depends on the timing of its seed; runs with " + without.flags() + " have other timings, and have not shown it"
+		o.Unrepeated = "the failure depends on the timing of its seed; runs with " + without.flags() + " have different timing and did not reproduce it"
 		return o
 	}
 	o.Failure = new(*o.Failure) // the search may still have the run
-	o.Failure.AddCaveat(fmt.Sprintf("it has not repeated with %s in %d seeds that all fail without that, so it may be an effect of Trial", without.flags(), plainSeeds))
+	o.Failure.AddCaveat(fmt.Sprintf("it did not reproduce with %s in %d seeds that fail otherwise, so Trial itself may have caused it", without.flags(), plainSeeds))
 	return o
 }
 

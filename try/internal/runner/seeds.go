@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"trial/sim/green"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
 	"trial/try/internal/report"
@@ -99,9 +100,9 @@ func (s *Seeds) Choose(ctx context.Context, seed uint64) func(context.Context) S
 		}
 		o := *runOf(judged)
 		if judged.EndAccepted {
-			o.Notes, o.Failure = append(o.Notes, "some runs have ended early, at an accepted mistake"), nil
+			o.Notes, o.Failure = append(o.Notes, green.Notef("ended-at-accepted", "some runs stopped early at an accepted failure")), nil
 		} else if judged.Excused { // a hunt has no warnings
-			o.Notes, o.Failure = append(o.Notes, "some runs have ended early, at "+o.Failure.Known.Name+"; simrun try --for shows such runs"), nil
+			o.Notes, o.Failure = append(o.Notes, green.Notef("ended-at-known-problem", "some runs stopped early at %s; simrun try --for shows such runs", o.Failure.Known.Name)), nil
 		}
 		x := SeedRun{o.Summary(), huntVerdict(&o), false, o, judged}
 		x.Seed = seed

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/x509"
 	"encoding/pem"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/program/supervisor"
 	"trial/sim/service"
@@ -81,7 +81,7 @@ type trial struct {
 	archiving outcome                  // the run that has made them
 	habits    map[int]load.Habit       // by load
 	perSeed   int                      // rounds
-	notes     []string
+	notes     []green.Note
 	unwatched bool        // see unwatchedIfBroken
 	plan      search.Plan // without the runs; see planRuns
 
@@ -177,7 +177,8 @@ func (t *trial) newReport() *report.Report { return report.New(t.spec, t.o.Optio
 
 // conclude completes a report with its last run, and with the notes of the trial.
 func (t *trial) conclude(rep *report.Report, last outcome) error {
-	rep.Notes = slices.Concat(rep.Notes, t.hostNotes(), t.notes, t.warm.coldNotes())
+	rep.Notes = slices.Concat(rep.Notes, green.Note{Code: "host-limit"}.Each(t.hostNotes()...), t.notes,
+		green.Note{Code: "cold-start"}.Each(t.warm.coldNotes()...))
 	return rep.Conclude(&last.Run)
 }
 
@@ -199,13 +200,13 @@ func (t *trial) onValidDay(ctx context.Context, play func() outcome) outcome {
 		return o
 	}
 	t.epoch, t.archives = date, nil
-	t.notes = append(t.notes, fmt.Sprintf("the clock starts at %s, because the certificate %s is not valid before", date.Format(time.DateTime), certificate))
+	t.notes = append(t.notes, green.Detailf("clock-moved", "the virtual clock starts at %s, because the certificate %s is not valid earlier", date.Format(time.DateTime), certificate))
 	return play()
 }
 
 // prepare studies the load commands, and makes the archives. If that fails or is interrupted, so does the next run.
 func (t *trial) prepare(ctx context.Context) {
-	t.progress(0, "the first run has no faults")
+	t.progress(0, "running without faults first")
 	t.pace.measuredPace = nil
 	t.studyCommands(ctx)
 	if t.archives == nil && !t.o.RealTime && t.spec.Rounds > 0 && slices.ContainsFunc(t.spec.Services, (*spec.Service).NeedsArchive) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"trial/sim/green"
 	"trial/sim/service/search"
 	"trial/try/internal/report"
 )
@@ -14,7 +15,7 @@ func (t *trial) unwatchedIfBroken(ctx context.Context, play func() outcome) outc
 	if v := o.Verdict(); v != report.Broken && v != report.Stuck || o.Rounds > 0 || len(o.Code) == 0 || ctx.Err() != nil {
 		return o
 	}
-	t.progress(0, "the first run is repeated without watching the code")
+	t.progress(0, "repeating the first run without instrumentation")
 	plain := t.execute(ctx, attempt{Attempt: search.Attempt{Seed: t.o.FirstSeed}, without: agents})
 	if plain.Verdict() != report.Pass {
 		return o
@@ -22,6 +23,6 @@ func (t *trial) unwatchedIfBroken(ctx context.Context, play func() outcome) outc
 	t.warm.release()
 	t.unwatched = true
 	t.o.Line.Flags = append(slices.DeleteFunc(slices.Clone(t.o.Line.Flags), func(f report.Flag) bool { return f.Name == "code" }), report.Flag{Name: "code", Value: "off"})
-	t.notes = append(t.notes, "no code is watched, because the services work only without Trial's agents; --code off saves the first attempt")
+	t.notes = append(t.notes, green.Notef("not-instrumented", "no code is instrumented, because the services fail with Trial's instrumentation; --code off skips that attempt"))
 	return play()
 }

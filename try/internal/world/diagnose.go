@@ -14,6 +14,7 @@ import (
 	"trial/engine/kafka"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/program/supervisor"
 	"trial/sim/service/promise"
@@ -166,8 +167,8 @@ func (w *World) noteLostFiles() {
 			}
 		}
 		if len(lost) > 0 {
-			w.note(fmt.Sprintf("at a restart %s has lost what it had written outside its volumes, as a container does: %s. "+
-				"If it needs that, and keeps it in production, name the directory as a volume",
+			w.note(green.Notef("files-lost", "on restart, %s lost the files that it wrote outside its volumes, as a container would: %s. "+
+				"If they persist in production, declare their directory as a volume",
 				m.Name(), strings.Join(lost[:min(len(lost), 3)], ", ")))
 			return
 		}
@@ -181,7 +182,7 @@ func (w *World) noteOldClients() {
 	}
 	for _, machine := range w.OnTrial() {
 		if old := removedVersions(w.Witness.Tap.UseOf(machine).Oldest); len(old) > 0 {
-			w.note(fmt.Sprintf("%s has sent %s, which Kafka 4 answers by closing the connection (KIP-896). "+
+			w.note(green.Notef("client-too-old", "%s sent %s, which Kafka 4 rejects by closing the connection (KIP-896). "+
 				"Update its client, or try older brokers, as with --engine kafka:3.9.0", machine, phrase.List(old, "and")))
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"trial/engine"
 	"trial/faults"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/service"
 	"trial/sim/service/promise"
@@ -27,9 +28,9 @@ type SkippedFault struct {
 }
 
 func (s SkippedFault) String() string {
-	what := "did not happen"
+	what := "was not injected"
 	if s.Happened {
-		what = "happened in another way"
+		what = "was injected differently"
 	}
 	return fmt.Sprintf("'%s' of round %d %s: %s", s.Fault, s.Round, what, s.Why)
 }
@@ -102,7 +103,7 @@ func (w *World) overdue(m *program.Machine, grace time.Duration) (runsOn bool) {
 	s := m.Service
 	text := fmt.Sprintf("%s %s, because it has not ended within its grace period of %v", faults.Kill, m.Name(), grace)
 	w.outcome.Faults = append(w.outcome.Faults, promise.Fault{At: clock.Instant(w.Now()), Text: text, Implied: true})
-	w.note(fmt.Sprintf("%s has not ended within %v after %s, so it was killed; that counts as a crash", s.Name, grace, s.StopSignal.Name))
+	w.note(green.Notef("grace-period-exceeded", "%s did not exit within %v of %s and was killed, which counts as a crash", s.Name, grace, s.StopSignal.Name))
 	w.classify(faults.Fault{Action: faults.Kill}, m.Name())
 	return runsOn
 }

@@ -3,6 +3,7 @@ package world
 import (
 	"slices"
 
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/try/internal/project"
 	"trial/try/internal/spec"
@@ -46,7 +47,7 @@ func (w *World) KeepRunning() {
 			w.Services[v.Name].Restart = program.Always
 		}
 		if w.HasCompleted(v) {
-			w.note(v.Name + " has ended with status 0 before the faults, so it counts as a job")
+			w.note(green.Notef("treated-as-job", "%s exited with status 0 before any fault, so Trial treats it as a one-off job", v.Name))
 		}
 	}
 }

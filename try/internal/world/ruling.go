@@ -6,6 +6,7 @@ import (
 
 	"trial/internal/input"
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/service/promise"
 	"trial/try/internal/checker"
@@ -66,12 +67,12 @@ func (w *World) AbortIfLacking(m *program.Machine, command string, err error) {
 // Outcome returns a copy of the outcome so far.
 func (w *World) Outcome() Outcome { return w.outcome }
 
-func (w *World) note(text string) { w.outcome.Notes = xslices.AppendNew(w.outcome.Notes, text) }
+func (w *World) note(n green.Note) { w.outcome.Notes = xslices.AppendNew(w.outcome.Notes, n) }
 
 // failWithStory ends the run with the failure of a promise. An effect that a jump of the clocks may have delayed gives no verdict.
 func (w *World) failWithStory(f verdict.Failure) {
 	if err := w.Programs.CatchingUp(); err != nil && f.Missing() {
-		w.Abort(fmt.Errorf("effects are missing, but there is no verdict about the service: %w", err))
+		w.Abort(fmt.Errorf("outputs are missing, but Trial cannot tell whether the service is at fault: %w", err))
 		return
 	}
 	f.Round = w.Round()

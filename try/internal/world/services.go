@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/program/supervisor"
 	"trial/sim/service"
@@ -18,7 +19,7 @@ const StartLimit = 5 * time.Minute
 
 // AddServices adds the machines of all services.
 func (w *World) AddServices() error {
-	w.outcome.Notes = append(w.outcome.Notes, w.Spec.Notes...)
+	w.outcome.Notes = append(w.outcome.Notes, green.Note{Code: "config"}.Each(w.Spec.Notes...)...)
 	if p := w.Spec.Project; p != nil {
 		w.Programs.SetDomains(p.Networks())
 	}
