@@ -3,6 +3,8 @@ package kafka
 import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/wire"
 )
 
 // offsetTopics has the accessors for the topics and partitions of an offset response.
@@ -93,5 +95,10 @@ func (r *request) respondToTxnCommit(resp *kmsg.TxnOffsetCommitResponse) {
 		},
 		code: func(p *kmsg.TxnOffsetCommitResponseTopicPartition) int16 { return p.ErrorCode },
 	}.sort(resp.Topics)
+	for _, t := range resp.Topics {
+		for i, p := range t.Partitions {
+			t.Partitions[i].ErrorCode = wire.CodeFor(kmsg.TxnOffsetCommit, r.hdr.Version, p.ErrorCode)
+		}
+	}
 	r.Respond(resp)
 }

@@ -13,5 +13,8 @@ func CodeFor(key kmsg.Key, version, code int16) int16 {
 	if code == kerr.ProducerFenced.Code && version < fencedSince[key] {
 		return kerr.InvalidProducerEpoch.Code
 	}
+	if code == kerr.CoordinatorLoadInProgress.Code && key == kmsg.TxnOffsetCommit && version < 2 { // older clients fail on it
+		return kerr.CoordinatorNotAvailable.Code
+	}
 	return code
 }

@@ -37,7 +37,7 @@ type Use struct {
 	EmptyHeartbeat time.Duration // when it has last sent one with a group.instance.id, but without a member id
 	// Discovers says that it may subscribe to a pattern: it has sent one, or has asked for all topics before it has named one that it reads.
 	Discovers bool
-	// Samples has its latest Produce, Fetch and ListOffsets with a topic. Their versions and fields decide which errors it can get.
+	// Samples has its latest Produce, Fetch, ListOffsets and TxnOffsetCommit. Their versions and fields decide which errors it can get.
 	Samples map[kmsg.Key]kmsg.Request
 
 	namedFirst []string // Names before its first request for all topics; nil without such a request
@@ -170,6 +170,8 @@ func (t *Tap) noteUse(c *conn, request kmsg.Request) {
 		if req.TransactionalID != nil {
 			u.Transaction, u.TxnCoordinator = longer(u.Transaction, req.TransactionTimeoutMillis), c.broker
 		}
+	case *kmsg.TxnOffsetCommitRequest:
+		u.Samples[kmsg.TxnOffsetCommit] = req
 	case *kmsg.EndTxnRequest:
 		u.TxnCoordinator = c.broker
 	case *kmsg.ConsumerGroupHeartbeatRequest:

@@ -6,11 +6,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/internal/wire"
 	"trial/internal/xkerr"
 )
 
 // CanGet reports whether a request has the version and the fields without which Kafka never returns an error of its API.
 func CanGet(req kmsg.Request, code int16) bool {
+	if wire.CodeFor(kmsg.Key(req.Key()), req.GetVersion(), code) != code {
+		return false
+	}
 	fetch, isFetch := req.(*kmsg.FetchRequest)
 	switch xkerr.ErrorForCode(code) {
 	case kerr.FetchSessionIDNotFound, kerr.InvalidFetchSessionEpoch:

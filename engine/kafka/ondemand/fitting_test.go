@@ -46,3 +46,15 @@ func TestErrorsOfReplicasAndCoordinatorsNeedARequestThatUsesThem(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOldVersionCannotGetAnErrorThatKafkaReplaces(t *testing.T) {
+	for version := range int16(4) {
+		commit, end := &kmsg.TxnOffsetCommitRequest{Version: version}, &kmsg.EndTxnRequest{Version: version}
+		if ondemand.CanGet(commit, kerr.CoordinatorLoadInProgress.Code) != (version >= 2) || !ondemand.CanGet(commit, kerr.CoordinatorNotAvailable.Code) {
+			t.Errorf("TxnOffsetCommit v%d", version)
+		}
+		if ondemand.CanGet(end, kerr.ProducerFenced.Code) != (version >= 2) || !ondemand.CanGet(end, kerr.CoordinatorLoadInProgress.Code) {
+			t.Errorf("EndTxn v%d", version)
+		}
+	}
+}
