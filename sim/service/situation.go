@@ -51,7 +51,9 @@ type Situation struct {
 	// Further says that it is from Search.Next. The coverage has such a situation only if it fails.
 	Further bool
 	// Varies says that it only varies what other situations have. Files of mistakes from earlier releases cannot list it.
-	Varies      bool
+	Varies bool
+	// Provokes is the id of a known problem that every user of a library meets here, or "". That failure is only a note.
+	Provokes    string
 	rank        rank
 	aimed       bool // at a reaction or a handler
 	quick       bool

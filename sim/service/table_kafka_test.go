@@ -107,12 +107,12 @@ func TestTheShortListHasEachRetriableErrorOfEachRequest(t *testing.T) {
 	}
 }
 
-func TestOnlyTheWholeListProvokesTheKnownBugOfLibrdkafka(t *testing.T) {
-	for library, want := range map[string]bool{"confluent-kafka-python": false, javaLibrary: true} {
+func TestTheDefaultListHasEachOffsetFetchErrorForEachLibrary(t *testing.T) {
+	for _, library := range []string{"confluent-kafka-python", javaLibrary} {
 		s, m := shop(AllFaults)
 		m.Services[0].Requests, m.Services[0].Library = starting, library
 		rows := like(s.Situations(m, 1, false), m.Services[0].Name+": each retriable error for offset-fetch at its restart")
-		if len(rows) != 1 || rows[0].Likely() != want {
+		if len(rows) != 1 || !rows[0].Likely() || rows[0].Provokes != OffsetFetchStall {
 			t.Errorf("%s: %+v", library, rows)
 		}
 	}

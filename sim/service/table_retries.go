@@ -17,6 +17,9 @@ import (
 // Librdkafka matches the names that this library and its bindings tell the brokers.
 var Librdkafka = regexp.MustCompile(`rdkafka|^confluent-kafka`)
 
+// OffsetFetchStall identifies the known bug of librdkafka after which a consumer never fetches its offsets. Baselines store it.
+const OffsetFetchStall = "librdkafka-5586"
+
 // afterFaults has the classes of requests that most services send only after a fault.
 var afterFaults = []string{"leave-group", "offset-for-leader-epoch"}
 
@@ -52,9 +55,9 @@ func (l *lister) eachRetriableError() {
 	opening := l.classes([]string{"fetch", "share-fetch", "consumer-group-heartbeat", "share-group-heartbeat"})
 	add("single errors for its work and its restart",
 		slices.Concat(l.firstErrors(l.working(), plan.AfterEffect), atStart, l.everyError(opening, 6900*clock.Millisecond, 0, plan.Retriable)), "6s stop {A} for 1s")
-	// A known bug of librdkafka would fail the strict check of each correct service, so only the whole list has these errors for it.
 	if refusals := l.everyError(offsets, 0, 0, plan.Retriable); len(refusals) > 0 {
-		l.vary(rankIf(!Librdkafka.MatchString(l.of.Library)), Refusals, "each retriable error for offset-fetch at its restart", append(refusals, restartOfA)...)
+		x := Situation{Family: Refusals, Name: "each retriable error for offset-fetch at its restart", rank: likely, Varies: true, Provokes: OffsetFetchStall}
+		l.addAs(x, strings.Join(append(refusals, restartOfA), "; "))
 	}
 	if l.of.ListsOffsets || len(l.of.Groups) == 0 {
 		add("an error for list-offsets at its restart", l.everyError(l.classes([]string{"list-offsets"}), 0, 0, plan.Retriable), restartOfA)

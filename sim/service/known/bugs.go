@@ -15,52 +15,83 @@ import (
 
 // Symptom is what the story of a failure has found.
 type Symptom struct {
-	Stops    bool           // a replica waits, or ends again and again
-	Unfenced bool           // the transaction of an earlier owner of a partition was committed
-	Dropped  *wiretap.Batch // the only attempt to send an output, whose input was committed afterwards; may be nil
+	Stops     bool           // a replica waits, or ends again and again
+	Unfenced  bool           // the transaction of an earlier owner of a partition was committed
+	Dropped   *wiretap.Batch // the only attempt to send an output, whose input was committed afterwards; may be nil
+	AbortedIn string         // the topic of an aborted record that has an effect, or ""
+	RetriedBy string         // the machine whose retry of a send was stored twice, or ""
 }
 
-type bug struct {
+// Bug is a known bug or limitation of a library.
+type Bug struct {
+	Text string
+	// Unavoidable says that the usual advice for the symptom does not work with this library.
+	Unavoidable bool
+
 	library *regexp.Regexp
 	fits    func(suspect, Symptom) bool
-	text    string // begins with the name of the library
+}
+
+// matching returns a bug whose text begins with the name of the library.
+func matching(library *regexp.Regexp, fits func(suspect, Symptom) bool, text string) Bug {
+	return Bug{Text: "This matches a known bug in " + text, library: library, fits: fits}
 }
 
 var aiokafka, platformatic = regexp.MustCompile(`^(aiokafka|faststream|faust)`), regexp.MustCompile(`platformatic`)
 
-var bugs = []bug{
-	{aiokafka, suspect.isUnfenced, "aiokafka, which lacks KIP-447 (its issue 844)"},
-	{kafkaJS, suspect.isUnfenced, "KafkaJS, which lacks KIP-447"},
-	{aiokafka, keepsGetting(kmsg.Produce, kerr.OutOfOrderSequenceNumber, 3), "aiokafka, which does not take back the sequence numbers of a failed batch (its issue 1017)"},
-	{kafkaJS, suspect.dropsPartOfSend, "KafkaJS, whose retry of a send skips each broker that has responded, even if a partition has moved there"},
-	{regexp.MustCompile(`^kafka-python`), suspect.dropsTxnRequest, "kafka-python, which drops a transactional request if it cannot connect to the coordinator"},
-	{platformatic, keepsGetting(kmsg.InitProducerID, kerr.ProducerFenced, 1), "@platformatic/kafka, whose new producer sends 0 in place of -1 as its id and epoch"},
-	{platformatic, suspect.owesOffsets, "@platformatic/kafka, which sends TxnOffsetCommit only to the coordinator that it knew at the fetch"},
+var bugs = []Bug{
+	matching(aiokafka, suspect.isUnfenced, "aiokafka, which does not implement KIP-447 (aiokafka issue 844)"),
+	matching(kafkaJS, suspect.isUnfenced, "KafkaJS, which does not implement KIP-447"),
+	matching(aiokafka, keepsGetting(kmsg.Produce, 3, kerr.OutOfOrderSequenceNumber),
+		"aiokafka, which does not reset its sequence numbers after a failed batch (aiokafka issue 1017)"),
+	matching(kafkaJS, suspect.dropsPartOfSend, "KafkaJS: a retried send skips brokers that already responded, even if a partition moved to one of them"),
+	matching(kafkaJS, keepsGetting(kmsg.TxnOffsetCommit, 1, kerr.CoordinatorLoadInProgress, kerr.CoordinatorNotAvailable, kerr.NotCoordinator),
+		"KafkaJS 2.2.4: sendOffsets throws on a retriable coordinator error instead of retrying"),
+	matching(regexp.MustCompile(`^kafka-python`), suspect.dropsTxnRequest, "kafka-python, which drops a transactional request if it cannot connect to the coordinator"),
+	matching(platformatic, keepsGetting(kmsg.InitProducerID, 1, kerr.ProducerFenced), "@platformatic/kafka, whose new producer sends 0 instead of -1 as its ID and epoch"),
+	matching(platformatic, suspect.owesOffsets, "@platformatic/kafka, which sends TxnOffsetCommit to the old coordinator after the coordinator moves"),
+	{library: kafkaGo, fits: suspect.readsAborted, Unavoidable: true,
+		Text: "No kafka-go setting prevents this: kafka-go returns aborted records even with ReadCommitted (kafka-go issue 1332)"},
+	{library: kafkaGo, fits: suspect.repeatsSend, Unavoidable: true, Text: "No kafka-go setting makes retries safe: it has no idempotent producer"},
 }
 
-// Bug returns a sentence about the known bug of a library that has the frames of a failure, or "".
-func (s *Standstill) Bug(symptom Symptom) string {
+// Bug returns the known bug of a library that has the frames of a failure, or nil.
+func (s *Standstill) Bug(symptom Symptom) *Bug {
 	for _, replica := range s.Replicas {
 		x := suspect{s, replica, s.Tap.UseOf(replica.Name)}
 		for _, b := range bugs {
 			if (row{library: b.library}).concerns(x.use) && b.fits(x, symptom) {
-				return "These requests match a known bug of " + b.text
+				return &b
 			}
 		}
 	}
-	return ""
+	return nil
 }
+
+// usesOnlyKafkaGo relies on kafka-go sending no software name, which the other clients for Go do.
+func usesOnlyKafkaGo(u wiretap.Use) bool { return row{library: kafkaGo}.concerns(u) && u.Library == "" }
+
+// readsAborted requires that no other library may have read the record.
+func (s suspect) readsAborted(x Symptom) bool {
+	return x.AbortedIn != "" && slices.Contains(s.use.Reads, x.AbortedIn) && !slices.ContainsFunc(s.Replicas, func(r Replica) bool {
+		u := s.Tap.UseOf(r.Name)
+		return slices.Contains(u.Reads, x.AbortedIn) && !usesOnlyKafkaGo(u)
+	})
+}
+
+func (s suspect) repeatsSend(x Symptom) bool { return x.RetriedBy == s.Name && usesOnlyKafkaGo(s.use) }
 
 // isUnfenced needs the version of TxnOffsetCommit that has no field for the member.
 func (s suspect) isUnfenced(x Symptom) bool {
 	return x.Unfenced && s.use.Oldest[kmsg.TxnOffsetCommit] < 3
 }
 
-// keepsGetting returns the symptom of a replica whose last request of an API has got an error, which has come at least so often.
-func keepsGetting(api kmsg.Key, err *kerr.Error, fewest int) func(suspect, Symptom) bool {
+// keepsGetting returns the symptom of a replica whose last request of an API has got one of some errors, which has come at least so often.
+func keepsGetting(api kmsg.Key, fewest int, errs ...*kerr.Error) func(suspect, Symptom) bool {
 	return func(s suspect, x Symptom) bool {
 		return x.Stops && slices.ContainsFunc(s.Tap.Errors(), func(e wiretap.ErrorSeries) bool {
-			return e.Machine == s.Name && e.API == api.Name() && e.Code == err.Code && len(e.Times) >= fewest && e.Within(s.use.Latest[api]-time.Second, s.Now)
+			isListed := slices.ContainsFunc(errs, func(err *kerr.Error) bool { return err.Code == e.Code })
+			return e.Machine == s.Name && e.API == api.Name() && isListed && len(e.Times) >= fewest && e.Within(s.use.Latest[api]-time.Second, s.Now)
 		})
 	}
 }

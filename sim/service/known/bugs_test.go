@@ -1,6 +1,13 @@
 package known
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/wire"
+	"trial/internal/wiretap"
+)
 
 func TestABugIsNamedOnlyWithItsLibraryAndItsFrames(t *testing.T) {
 	stops := Symptom{Stops: true}
@@ -16,9 +23,31 @@ func TestABugIsNamedOnlyWithItsLibraryAndItsFrames(t *testing.T) {
 		{"platformatic-kafka", "gets-1 adds sends ends", stops, false},
 		{"kafka-python", "ends seeks adds asks", stops, true},
 		{"kafka-python", "ends adds asks", stops, false},
+		{"kafkajs", "adds moved", stops, true},
+		{"kafkajs", "adds moved adds adds sends", stops, false},
+		{"kafkajs", "adds moved", Symptom{}, false},
+		{"kgo", "adds moved", stops, false},
 	} {
-		if got := play(c.library, c.steps).Bug(c.symptom); (got != "") != c.isNamed {
-			t.Errorf("%+v: %q", c, got)
+		if got := play(c.library, c.steps).Bug(c.symptom); (got != nil) != c.isNamed {
+			t.Errorf("%+v: %+v", c, got)
+		}
+	}
+}
+
+func TestKafkaGoIsBlamedOnlyWithoutAnotherLibrary(t *testing.T) {
+	for _, symptom := range []Symptom{{AbortedIn: "in"}, {RetriedBy: "app-1"}} {
+		s := &Standstill{Tap: wiretap.New(), Replicas: []Replica{{Name: "app-1"}}}
+		s.Tap.Opened(1, 1, "app-1", "n1:9092")
+		send := func(req kmsg.Request) {
+			s.Tap.Sent(0, 1, wire.AppendRequest(nil, req, 1, new("app (github.com/segmentio/kafka-go)")))
+		}
+		send(&kmsg.FetchRequest{Version: 4, Topics: []kmsg.FetchRequestTopic{{Topic: "in"}}})
+		if b := s.Bug(symptom); b == nil || !b.Unavoidable || s.Bug(Symptom{AbortedIn: "other", RetriedBy: "app-2"}) != nil {
+			t.Errorf("%+v: %+v", symptom, b)
+		}
+		send(&kmsg.ApiVersionsRequest{Version: 3, ClientSoftwareName: "sarama"})
+		if b := s.Bug(symptom); b != nil {
+			t.Errorf("%+v beside sarama: %+v", symptom, b)
 		}
 	}
 }

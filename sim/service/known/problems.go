@@ -27,6 +27,7 @@ type Problem struct {
 type row struct {
 	id, name string
 	library  *regexp.Regexp
+	summary  string // for a note; only a problem that a situation provokes needs one
 	// symptom returns the evidence, or "" if the replica does not show the problem.
 	symptom func(suspect) string
 	// atFirstLoad says that the first load of a coordinator can cause it, without any fault.
@@ -41,7 +42,8 @@ var librdkafka, anyLibrary = service.Librdkafka, regexp.MustCompile(``)
 var kafkaGo, kafkaJS = regexp.MustCompile(`segmentio/kafka-go`), regexp.MustCompile(`^(kafkajs|RoundRobinAssigner)$`)
 
 var table = []row{
-	{id: "librdkafka-5586", name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.gaveUpOffsetFetch, atFirstLoad: true},
+	{id: service.OffsetFetchStall, name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.gaveUpOffsetFetch, atFirstLoad: true,
+		summary: "the consumer stalled because librdkafka does not retry a failed OffsetFetch (librdkafka issue 5586). As a workaround, exit when poll returns that error"},
 	{id: "librdkafka-5456", name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.hangsInTransaction},
 	{id: "kafka-static-leader", name: "a known weakness of Kafka", library: anyLibrary, symptom: suspect.missesNewPartition},
 	{id: "librdkafka-static-fenced", name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.fencedItself, wasUnnamed: true},
@@ -70,6 +72,9 @@ func NameOf(id string) string {
 	return ""
 }
 
+// SummaryOf describes a problem that a situation provokes (see service.Situation.Provokes), and its workaround.
+func SummaryOf(id string) string { return table[slices.Index(IDs(), id)].summary }
+
 func (r row) concerns(u wiretap.Use) bool {
 	return r.library.MatchString(u.Library) || slices.ContainsFunc(u.Clients, r.library.MatchString)
 }
@@ -88,8 +93,8 @@ func (s suspect) gaveUpOffsetFetch() string {
 	if at <= s.Started || !err.Retriable || hasRecovered {
 		return ""
 	}
-	return fmt.Sprintf("%s got %s for an OffsetFetch at %.3fs. librdkafka does not repeat that request, and does not read its partitions "+
-		"(its issue 5586). A service can exit when poll returns this error", s.Name, err.Message, at.Seconds())
+	return fmt.Sprintf("%s got %s for an OffsetFetch at %.3fs. librdkafka does not retry that request, so the consumer stalls "+
+		"(librdkafka issue 5586). As a workaround, exit when poll returns this error", s.Name, err.Message, at.Seconds())
 }
 
 // longSilence is longer than the pauses between the retries of a client.
@@ -105,8 +110,8 @@ func (s suspect) hangsInTransaction() string {
 	if !isOpen || !owesOffsets || s.Now < max(added, sent)+longSilence {
 		return ""
 	}
-	return fmt.Sprintf("%s began to add offsets to a transaction at %.3fs, and has stopped before their commit. "+
-		"send_offsets_to_transaction of librdkafka can wait for ever after the loss of a coordinator (its issue 5456). A liveness probe can end that",
+	return fmt.Sprintf("%s sent AddOffsetsToTxn at %.3fs, but never committed the offsets. librdkafka's send_offsets_to_transaction "+
+		"can block forever after a coordinator fails (librdkafka issue 5456). As a workaround, use a liveness probe",
 		s.Name, added.Seconds())
 }
 
@@ -125,8 +130,8 @@ func (s suspect) missesNewPartition() string {
 	if !hadOthers {
 		return ""
 	}
-	return fmt.Sprintf("the new partition %s-%d has no owner. %s is a static member (group.instance.id), so its restart has caused no rebalance, "+
-		"and a restarted leader of a group does not see that a partition is new. The next rebalance assigns it", s.Partition.Topic, s.Partition.Number, s.Name)
+	return fmt.Sprintf("the new partition %s-%d has no owner. %s is a static member (group.instance.id), so its restart triggered no rebalance, "+
+		"and a restarted group leader cannot tell that a partition is new. The next rebalance assigns it", s.Partition.Topic, s.Partition.Number, s.Name)
 }
 
 // fencedItself needs the empty member id, because two replicas with one group.instance.id get the same error by their own mistake.
@@ -135,8 +140,8 @@ func (s suspect) fencedItself() string {
 	if sent := s.use.EmptyHeartbeat; sent <= s.Started || at < sent || err != kerr.FencedInstanceID || s.use.Latest[kmsg.Heartbeat] > at {
 		return ""
 	}
-	return fmt.Sprintf("%s is a static member, and sent a heartbeat without its member id at %.3fs, as librdkafka does after its own session timeout. "+
-		"The response %s is fatal for the consumer. A service can exit when poll returns a fatal error", s.Name, s.use.EmptyHeartbeat.Seconds(), err.Message)
+	return fmt.Sprintf("%s is a static member, and sent a heartbeat without its member id at %.3fs, as librdkafka does after a local session timeout. "+
+		"The response, %s, is fatal for the consumer. As a workaround, exit when poll returns a fatal error", s.Name, s.use.EmptyHeartbeat.Seconds(), err.Message)
 }
 
 // asksInVain describes how the replica keeps sending a request to a broker that responds to nothing, and adds a cause. It returns ""
@@ -146,18 +151,18 @@ func (s suspect) asksInVain(api kmsg.Key, cause string) string {
 	for _, x := range s.use.Silences {
 		lasts := (x.Ended == 0 || x.Ended >= s.Now) && x.Last > max(s.Started, s.Now-longestPause)
 		if x.API == api && lasts && x.Requests >= leastRequests && x.First < s.Now-longestPause {
-			return fmt.Sprintf("%s has sent %d %s requests to %s since %.3fs, without any response. %s", s.Name, x.Requests, api.Name(), x.Broker, x.First.Seconds(), cause)
+			return fmt.Sprintf("%s sent %d %s requests to %s from %.3fs on, and got no response. %s", s.Name, x.Requests, api.Name(), x.Broker, x.First.Seconds(), cause)
 		}
 	}
 	return ""
 }
 
 func (s suspect) seeksCoordinator() string {
-	return s.asksInVain(kmsg.FindCoordinator, "kafka-go always asks the first address that accepts a connection, as that of a frozen broker does")
+	return s.asksInVain(kmsg.FindCoordinator, "kafka-go always asks the first address that accepts a connection, and a frozen broker still accepts them")
 }
 
 func (s suspect) seeksMetadata() string {
-	return s.asksInVain(kmsg.Metadata, "KafkaJS prefers a broker to which it is connected, and keeps that connection after a timeout. A liveness probe can end that")
+	return s.asksInVain(kmsg.Metadata, "KafkaJS prefers a connected broker, and keeps the connection after a timeout. As a workaround, use a liveness probe")
 }
 
 // ForcesExit reports whether a machine has got an error within a span after which its library reads no more. An exit is the remedy that

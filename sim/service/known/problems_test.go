@@ -66,6 +66,9 @@ func play(library, steps string) *Standstill {
 			call(1, &kmsg.AddOffsetsToTxnRequest{Group: "g"}, &kmsg.AddOffsetsToTxnResponse{ErrorCode: kerr.ProducerFenced.Code})
 		case "sends":
 			call(1, &kmsg.TxnOffsetCommitRequest{Group: "g"}, nil)
+		case "moved":
+			call(1, &kmsg.TxnOffsetCommitRequest{Group: "g"}, &kmsg.TxnOffsetCommitResponse{Topics: []kmsg.TxnOffsetCommitResponseTopic{
+				{Topic: "in", Partitions: []kmsg.TxnOffsetCommitResponseTopicPartition{{ErrorCode: kerr.NotCoordinator.Code}}}}})
 		case "ends":
 			call(1, &kmsg.EndTxnRequest{}, nil)
 		default:

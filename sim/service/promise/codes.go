@@ -54,7 +54,7 @@ const (
 	whyMembersRemoved  Code = "members-removed"   // the group keeps removing members
 	whySharedID        Code = "shared-id"         // several instances use one transactional.id or group.instance.id
 
-	// KnownProblem is a problem in a library, in Kafka or in Trial. A caveat names it.
+	// KnownProblem is a problem in a library, in Kafka or in Trial. A caveat or the reason names it.
 	KnownProblem Code = "known-problem"
 )
 

@@ -3,6 +3,7 @@ package promise
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"trial/internal/wiretap"
@@ -38,7 +39,7 @@ func (f *Failure) OnlySend() *wiretap.Batch { return f.onlySend }
 
 // NameBug adds a sentence about a known bug of a library to the reason. Advice without a proven cause would then mislead.
 func (f *Failure) NameBug(sentence string) {
-	f.Reason, f.NamesBug = f.Reason+". "+sentence, true
+	f.Reason, f.NamesBug = strings.TrimPrefix(f.Reason+". "+sentence, ". "), true
 	if f.Advice.Cause == "" {
 		f.Advice.Text = ""
 	}

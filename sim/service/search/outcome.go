@@ -75,7 +75,7 @@ type Judgment struct {
 	Excused     bool // it was required until it failed
 	EndAccepted bool // its failure is an accepted mistake
 	Recurs      bool // an earlier trial has shrunk its failure
-	Minor       bool // it has passed, and a report only counts it
+	Minor       bool // it has passed or is only a note, and a report only counts it
 	Notes       []green.Note
 
 	// These are set by Shrink. ShrunkFrom is nil if no fault could be removed.

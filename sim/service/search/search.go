@@ -245,6 +245,10 @@ func (s *Search) add(o *Outcome) {
 		s.noteKill(o)
 		return
 	}
+	if o.isProvoked() {
+		s.noteProvoked(o)
+		return
+	}
 	isWarning := o.WarnsOnly() && !o.EndAccepted && o.Result == Fail
 	if s.KeepGoing && o.failsUnderFaults() && !o.EndAccepted {
 		s.sight(o)

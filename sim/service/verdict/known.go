@@ -33,8 +33,26 @@ func NameBug(f *promise.Failure, tap *wiretap.Tap, now time.Duration, replicas [
 	blamed := known.Replica{Name: cmp.Or(owes, f.Replica)}
 	running := xslices.Find(replicas, func(r *known.Replica) bool { return r.Name == blamed.Name })
 	s := known.Standstill{Tap: tap, Now: now, Replicas: []known.Replica{*cmp.Or(running, &blamed)}}
-	bug := s.Bug(known.Symptom{Stops: waits || f.Kind == promise.Stopped || f.Kind == promise.Crashing, Unfenced: f.IsUnfenced(), Dropped: f.OnlySend()})
-	if bug != "" && f.Reason != "" {
-		f.NameBug(bug)
+	symptom := known.Symptom{Stops: waits || f.Kind == promise.Stopped || f.Kind == promise.Crashing, Unfenced: f.IsUnfenced(), Dropped: f.OnlySend()}
+	if t := f.Trail(); t.Setting == promise.NoIdempotence {
+		symptom.RetriedBy = t.SetOn
 	}
+	if f.Kind == promise.Uncommitted {
+		symptom.AbortedIn = f.Record.Topic
+		if blamed.Name == "" { // the history has no delivery of an aborted record to a read_committed consumer
+			s.Replicas = replicas
+		}
+	}
+	bug := s.Bug(symptom)
+	if bug == nil {
+		return
+	}
+	if bug.Unavoidable {
+		f.Advice.Text = ""                 // its cause stays, because baselines store it
+		if f.Kind == promise.Uncommitted { // the usual reason blames the isolation level
+			f.Code, f.Reason = promise.KnownProblem, cmp.Or(blamed.Name, "the service")+" consumed a record from a transaction that was never committed"
+		}
+	}
+	f.NameBug(bug.Text)
+	f.Code = cmp.Or(f.Code, promise.KnownProblem)
 }
