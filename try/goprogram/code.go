@@ -67,8 +67,8 @@ func Explain(p Holder, failure *promise.Failure, saw *promise.Witness, crashes [
 			failure.Dropped()
 		}
 		holds := f.Behaviour == nil || f.Locate(projectOf(m))
-		if holds {
-			text += h.describe(f)
+		if shown, isShown := f.Shown(); holds && isShown {
+			text += h.describe(shown)
 		}
 	}
 	return text

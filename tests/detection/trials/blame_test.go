@@ -29,6 +29,6 @@ func TestAFailureShowsWhereItsRecordLeftTheUsualPath(t *testing.T) {
 		"app.py": strings.Replace(trials.SwallowingService, "def charge(order):\n", "def charge(order):\n    if b'7' in order:\n        return\n", 1)}
 	for command, want := range map[string]string{python + " app.py": "app.py:5 .* because of app.py:4", suite.Tool(t, "node") + " app.js": "app.js:3 .* because of app.js:2"} {
 		code, output := trials.File(t, trials.OrdersTrial(command), files, "--faults", "none")
-		trytest.Expect(t, code, output, cli.ExitFail, "this line ran for it, and for no healthy record\n    "+want)
+		trytest.Expect(t, code, output, cli.ExitFail, "ran this line for the failing record, but for no successful one\n    "+want)
 	}
 }

@@ -79,10 +79,10 @@ func TestTheCodeOfAGoPackageIsWatched(t *testing.T) {
 	const refusal = "brief: 1s refuse call at endpoint with 503 for 1s"
 	try(". works", "brief: 1s kill app-1 before line main.go:14 for 1s", cli.ExitPass, `0 of 4 handlers ran; never: main.go:12, main.go:23, main.go:33, main.go:41`, "result: +PASS")
 	try(". skips", "none", cli.ExitFail, "ran for it, and for no healthy record\n    main.go:38 in main.func: return\n      because of main.go:37")
-	try(". panics", "none", cli.ExitFail, `uncaught panic ended the process of app-1 \(no database\)\n    raised at main.go:31 in main`)
-	try(". exits", "none", cli.ExitFail, `fs.PathError ended the process of app-1 \(open missing`, "raised at main.go:29 in main")
-	first := try("go run . works", refusal, cli.ExitFail, `caught main.refusal, and did not try the record again \(503`, "caught at main.go:41 in main.func",
-		"raised at main.go:22 in charge", "called from main.go:40", "left the usual path", "main.go:16 in post")
+	try(". panics", "none", cli.ExitFail, `uncaught panic crashed app-1 \(no database\)\n    raised at main.go:31 in main`)
+	try(". exits", "none", cli.ExitFail, `fs.PathError crashed app-1 \(open missing`, "raised at main.go:29 in main")
+	first := try("go run . works", refusal, cli.ExitFail, `caught main.refusal and did not retry the record \(503`, "caught at main.go:41 in main.func",
+		"raised at main.go:22 in charge", "called from main.go:40", "ran this line", "main.go:16 in post")
 
 	t.Setenv("TRIAL_CACHE", filepath.Join(t.TempDir(), "the cache of another computer"))
 	flags = []string{"--verify", "--recorded", regexp.MustCompile(`--recorded (\S+)`).FindStringSubmatch(first)[1]}

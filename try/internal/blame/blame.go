@@ -41,6 +41,7 @@ type Place struct {
 // Finding is a fact about the code of a machine, with its lines.
 type Finding struct {
 	Machine string
+	Code    string // stable; that of the advice if the text has any
 	Text    string
 	Places  []Place
 	// Behaviour, unless it is nil, is what a library does by its settings. The source may contradict it unless it is Proven.
@@ -54,7 +55,8 @@ type Finding struct {
 	// Guarded is the line in the function of a handler from which its exception came, or 0.
 	Guarded int
 
-	groups int // see Machine
+	groups    int // see Machine
+	isAdvised bool
 }
 
 // Machine is what a run knows about the programs of a machine.
@@ -111,7 +113,7 @@ func (x *inquiry) causes() (all []Finding) {
 		if e != nil && len(e.Frames) == 0 {
 			library = e.Library
 		} else if e != nil && !shows(all, e.Frames[0]) {
-			all = append(all, Finding{Machine: a.Machine, Text: a.What + " came from here", Places: places(roles[a.Via], e.Frames),
+			all = append(all, Finding{Machine: a.Machine, Code: "request", Text: a.What + " came from here", Places: places(roles[a.Via], e.Frames),
 				Dropped: a.Refused && t.Release != nil && !t.Release.Early && x.ranOn(a.At)})
 		}
 	}

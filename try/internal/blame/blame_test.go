@@ -71,11 +71,16 @@ func describe(all []Finding, project Project) (places, text string) {
 			continue
 		}
 		text += f.Text
-		for _, p := range f.Places {
-			places += fmt.Sprint(" ", p.Role, ":", p.Line)
-		}
+		places = strings.TrimSpace(places + " " + placesOf(f))
 	}
-	return strings.TrimSpace(places), text
+	return places, text
+}
+
+func placesOf(f Finding) (places string) {
+	for _, p := range f.Places {
+		places += fmt.Sprint(" ", p.Role, ":", p.Line)
+	}
+	return strings.TrimSpace(places)
 }
 
 func TestOnlyLinesWithEvidenceAreNamed(t *testing.T) {
@@ -99,10 +104,10 @@ func TestOnlyLinesWithEvidenceAreNamed(t *testing.T) {
 		{"it tries again", committed, "", func(s *scene) { s.catch(21, 5, 7); s.trail.Tried = 22 * time.Second; commit(s) }},
 		{"the commit was early", committed, "", func(s *scene) { s.catch(21, 5, 7); s.trail.Release.Early = true; commit(s) }},
 		{"a commit has failed", committed, "", func(s *scene) { s.call(21, 9, 7, "consumer.commit"); s.catch(21, 10, 7); commit(s) }},
-		{"a kill before the retry", "", "enable.auto.offset.store", func(s *scene) { s.catch(29, 5, 7); s.trail.Ended = 31 * time.Second }},
+		{"a kill before the retry", "", "came from a library", func(s *scene) { s.catch(29, 5, 7); s.trail.Ended = 31 * time.Second }},
 		{"a kill after the commit", swallowed, "", func(s *scene) { s.catch(29, 5, 7); commit(s); s.trail.Ended = 31 * time.Second }},
 		{"offsets in a transaction", "", "^$", func(s *scene) { s.trail.Release.InTransaction = true }},
-		{"a database commits", "", "no line of your code", func(s *scene) { s.call(30, 9, 7, "c.commit").Receiver = "sqlite3.Connection" }},
+		{"a database commits", "", "came from a library", func(s *scene) { s.call(30, 9, 7, "c.commit").Receiver = "sqlite3.Connection" }},
 		{"an unknown framework commits", "", `^the commit came from other\.Loop\W*$`, func(s *scene) {
 			e := s.call(30, 9, -1, "KafkaConsumer.commitAsync")
 			e.Frames, e.Library = nil, "other.Loop"
@@ -114,7 +119,7 @@ func TestOnlyLinesWithEvidenceAreNamed(t *testing.T) {
 			s.add(19, 9, -1, event{Kind: program.Muted, Until: 21 * time.Second})
 		}},
 		{"not watched", "", "^$", func(s *scene) { s.Machines["app-1"] = Machine{} }},
-		{"a container skips", "exception:4", "DefaultErrorHandler", func(s *scene) { s.escape(21, 4, 7, "call").Library = "org.springframework.kafka.listener.X" }},
+		{"a container skips", "exception:4", "propagated from your code", func(s *scene) { s.escape(21, 4, 7, "call").Library = "org.springframework.kafka.listener.X" }},
 		{"a call is refused", "call:3", "", func(s *scene) {
 			s.call(21, 3, 7, "http.post")
 			s.call(21, 2, 8, "http.post")
@@ -128,7 +133,7 @@ func TestOnlyLinesWithEvidenceAreNamed(t *testing.T) {
 			commit(s)
 		}},
 		{"a repetition names no handler", "exception:4", "", func(s *scene) { s.trail.Lost, s.trail.Release = false, nil; s.catch(21, 5, 7) }},
-		{"an earlier record is retried for ever", swallowed, "after 9 times for orders-0@6", func(s *scene) {
+		{"an earlier record is retried for ever", swallowed, "retrying orders-0@6: it caught OSError 10 times", func(s *scene) {
 			s.trail.Release, s.trail.Kept = nil, true
 			for i := range 10 {
 				s.catch(21+i, 5, 6)
@@ -198,10 +203,11 @@ func TestASettingIsFoundInEachSpelling(t *testing.T) {
 }
 
 func TestTheDefaultsOfAClientAreNotBlamedBelowAFramework(t *testing.T) {
-	for source, blamed := range map[string]bool{`Consumer(settings)`: true, `Stream.from_kafka("orders")`: false} {
+	for source, blamed := range map[string]bool{`confluent_kafka.Consumer(settings)`: true, `Stream.from_kafka("orders")`: false} {
 		s := newScene()
+		s.trail.Release.Early = true
 		_, text := describe(s.Story(s.trail), Project{Loaded: []File{{"app", []string{source}}}})
-		if !strings.Contains(text, "no line of your code") || strings.Contains(text, "enable.auto.commit") != blamed {
+		if !strings.Contains(text, "came from a library") || strings.Contains(text, "enable.auto.commit") != blamed {
 			t.Errorf("%s: %q", source, text)
 		}
 	}
@@ -211,8 +217,8 @@ func TestEachOptionIsFoundWithItsWrongValue(t *testing.T) {
 	example := strings.NewReplacer(".*", "", "(", "", ")", "")
 	alternatives := regexp.MustCompile(`\|[^)]*`)
 	for _, l := range append(libraries, library{behaviours: standard}) {
-		for _, b := range l.behaviours {
-			for _, o := range b.options {
+		for _, options := range l.behaviours {
+			for _, o := range options {
 				line := example.Replace(alternatives.ReplaceAllString(o.name, "") + ": " + alternatives.ReplaceAllString(o.wrong, ""))
 				if wrong, _, _ := o.search([]File{{"app", []string{line}}}); len(wrong) != 1 {
 					t.Errorf("%q is not found", line)

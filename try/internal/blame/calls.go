@@ -173,6 +173,16 @@ var releaseWords = map[promise.Medium]struct {
 	setting promise.Setting
 }{promise.ByCommit: {"commit", promise.AutoCommit}, promise.ByAcknowledgement: {"acknowledgement", promise.ImplicitAcknowledgement}}
 
+// releaseBehaviour returns how a library commits or acknowledges by itself, or nil. Its advice is to wait for the work, which helps
+// only if the run shows that the work was still going on.
+func (x *inquiry) releaseBehaviour(s promise.Setting, class string) *Behaviour {
+	b := x.behaviour(x.Release.Machine, s, class)
+	if b != nil && !x.Release.Early {
+		b.advice = nil
+	}
+	return b
+}
+
 // release says where the commit or the acknowledgement of a lost record came from.
 func (x *inquiry) release() []Finding {
 	machine := x.Release.Machine
@@ -180,29 +190,29 @@ func (x *inquiry) release() []Finding {
 	if m := x.Machines[machine]; !known || !x.Release.Blamed || !m.Watched && (!m.Compiled || x.Release.InTransaction) {
 		return nil
 	} else if !m.Watched {
-		return []Finding{{Machine: machine, Behaviour: x.behaviour(machine, words.setting, ""), FromSource: true, groups: m.Groups}}
+		return []Finding{{Machine: machine, Behaviour: x.releaseBehaviour(words.setting, ""), FromSource: true, groups: m.Groups}}
 	}
 	e, role, asked := x.releaseCall()
-	f := Finding{Machine: machine, Text: "no line of your code asked for the " + words.noun}
+	f := Finding{Machine: machine, Code: "library-commit", Text: "the " + words.noun + " came from a library, not from your code"}
 	switch {
 	case e != nil && role == Acknowledgement:
-		f.Text, f.Places = who(e)+" marked "+x.marked(e)+" as finished", places(role, e.Frames)
+		f.Code, f.Text, f.Places = "mark", who(e)+" marked "+x.marked(e)+" as processed", places(role, e.Frames)
 	case e != nil && len(e.Frames) > 0:
-		f.Text, f.Places = "the "+words.noun+" came from here", places(role, e.Frames)
+		f.Code, f.Text, f.Places = "commit", "the "+words.noun+" came from here", places(role, e.Frames)
 	case x.Release.InTransaction && (e == nil || e.Library == ""): // no client adds offsets to a transaction by itself
 		return nil
 	case e != nil:
-		f.Behaviour, f.Proven = x.behaviour(machine, words.setting, e.Library), true
+		f.Behaviour, f.Proven = x.releaseBehaviour(words.setting, e.Library), true
 		if e.Library != "" && f.Behaviour.isAutoCommit() { // the table lacks the framework that has called the client
 			f.Text, f.Behaviour = "the "+words.noun+" came from "+e.Library, nil
 		}
 	case asked:
 		return nil
 	default:
-		f.Behaviour = x.behaviour(machine, words.setting, "")
+		f.Behaviour = x.releaseBehaviour(words.setting, "")
 		closed := last(x.between(machine, max(x.From, x.Release.At-promptly), x.Release.At), func(e *program.CodeEvent) bool { return callsKafka(e, closes) })
 		if closed != nil && kafkaType.MatchString(closed.Receiver+closed.Call) && !strings.Contains(strings.ToLower(closed.Receiver+closed.Call), "producer") {
-			f.Text, f.Places = "the "+words.noun+" came when the consumer was closed here", places(Commit, closed.Frames)
+			f.Code, f.Text, f.Places = "commit-on-close", "the "+words.noun+" was sent when the consumer was closed here", places(Commit, closed.Frames)
 		}
 	}
 	return []Finding{f}

@@ -99,17 +99,17 @@ func (f *Finding) locateRelease(p Project) bool {
 	case !p.Complete:
 		return false
 	case implicit && (manual || len(marked)+len(committed) > 0):
-		f.Text = "your source commits in more than one way, and the run does not show which one it took"
+		f.Code, f.Text = "source-several-commits", "your source commits in more than one way, and the run does not show which one sent this commit"
 	case implicit:
-		f.Text = "your source has no separate commit"
+		f.Code, f.Text = "source-no-commit", "your source contains no explicit commit"
 	case f.groups > 1 && len(marked)+len(committed) > 0: // the line may belong to another consumer
 		return false
 	case len(marked) == 1 && !manual:
-		f.Text, f.Places, f.Behaviour = "this line of your source can mark records as finished", marked, nil
+		f.Code, f.Text, f.Places, f.Behaviour = "source-mark", "this is the only line in your source that marks records as processed", marked, nil
 	case len(marked) == 0 && len(committed) == 1 && manual:
-		f.Text, f.Places, f.Behaviour = "this line of your source can commit offsets", committed, nil
+		f.Code, f.Text, f.Places, f.Behaviour = "source-commit", "this is the only line in your source that commits offsets", committed, nil
 	case len(marked)+len(committed) == 0 && !manual:
-		f.Text = "no line of your source commits or acknowledges"
+		f.Code, f.Text = "source-no-commit", "your source contains no explicit commit or acknowledgement"
 	default:
 		return false
 	}

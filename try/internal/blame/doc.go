@@ -7,6 +7,7 @@
 //   - a handler is named only if nothing tried the record again, and if it does not run for healthy records, too
 //   - if several lines may have made a request, none is named
 //   - of watched code, no line is named that has not run
+//   - advice needs evidence from the run, and a test in which following it makes the replay pass
 //   - no text has the value of a variable
 //
 // Not here: which step of a story is wrong (sim/service/promise), how code is watched (sim/program), the files of the project (report).

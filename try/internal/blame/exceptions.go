@@ -144,7 +144,7 @@ func (x *inquiry) released() []Finding {
 	switch {
 	case e == nil || x.Release.Early:
 	case e.Kind == program.Caught && x.gaveUp(e):
-		f := x.caught(e, "caught %s, and did not try the record again")
+		f := x.caught(e, "swallowed-exception", "caught %s and did not retry the record")
 		f.Dropped = true
 		return []Finding{f}
 	case e.Kind == program.Uncaught && e.Ends == "call" && x.gaveUp(e):
@@ -178,7 +178,7 @@ func (x *inquiry) kept() []Finding {
 	case e == nil || x.Tried > e.At+longestBackOff:
 		return nil
 	case e.Kind == program.Caught:
-		return []Finding{x.caught(e, "caught %s, the last exception that the record met")}
+		return []Finding{x.caught(e, "last-exception", "caught %s, the last exception for this record")}
 	default:
 		return []Finding{x.uncaught(x.outermost(e))}
 	}
@@ -205,7 +205,7 @@ func (x *inquiry) retriesForever() []Finding {
 		return nil
 	}
 	place := strings.ReplaceAll(fmt.Sprintf("%s-%d@%d", e.Record.Topic, e.Record.Partition, e.Record.Offset), "%", "%%")
-	return []Finding{x.caught(e, fmt.Sprintf("caught %%s again, after %d times for %s", times-1, place))}
+	return []Finding{x.caught(e, "endless-retry", fmt.Sprintf("was still retrying %s: it caught %%s %d times", place, times))}
 }
 
 // met tells where a repeated, late or wrong record has met an exception. Its handler may be right to try again.
@@ -217,7 +217,7 @@ func (x *inquiry) met() []Finding {
 	if e == nil || len(origin(e)) == 0 {
 		return nil
 	}
-	return []Finding{{Machine: e.Machine, Text: fmt.Sprintf("%s got %s during its work on the record%s", who(e), e.Error.Type, x.message(e)), Places: places(Exception, origin(e))}}
+	return []Finding{{Machine: e.Machine, Code: "exception", Text: fmt.Sprintf("%s got %s while processing the record%s", who(e), e.Error.Type, x.message(e)), Places: places(Exception, origin(e))}}
 }
 
 // Stopped returns why a machine crashes again and again, or runs without its consumer.
@@ -253,7 +253,7 @@ func (x *inquiry) deadThread(machine string) []Finding {
 	if e == nil {
 		return nil
 	} else if e.Kind == program.Caught {
-		return []Finding{x.caught(e, "caught %s, and then its thread ended")}
+		return []Finding{x.caught(e, "thread-exit", "caught %s, and then the thread exited")}
 	}
 	return []Finding{x.uncaught(e)}
 }
@@ -285,8 +285,8 @@ func (x *inquiry) crash(machine string, since time.Duration) []Finding {
 	case !repeats || x.routine(e) || len(origin(e)) == 0:
 		return nil
 	}
-	text := fmt.Sprintf("%s got %s before it ended, as before its previous crash%s", who(e), e.Error.Type, x.message(e))
-	return []Finding{{Machine: machine, Text: text, Places: places(Exception, origin(e))}}
+	text := fmt.Sprintf("%s got %s and exited, as in its previous crash%s", who(e), e.Error.Type, x.message(e))
+	return []Finding{{Machine: machine, Code: "crash-loop", Text: text, Places: places(Exception, origin(e))}}
 }
 
 // outermost returns the event in which an uncaught exception has ended its process, if there is one.
@@ -298,9 +298,9 @@ func (x *inquiry) outermost(e *program.CodeEvent) *program.CodeEvent {
 }
 
 // caught returns a finding with a handler and the origin of its exception. format gets the type of the exception.
-func (x *inquiry) caught(e *program.CodeEvent, format string) Finding {
+func (x *inquiry) caught(e *program.CodeEvent, code, format string) Finding {
 	raised := xslices.Filter(places(Exception, origin(e)), func(p Place) bool { return !sameLine(p.CodeFrame, e.Place) })
-	return Finding{Machine: e.Machine, Text: who(e) + " " + fmt.Sprintf(format, e.Error.Type) + x.message(e), Places: append([]Place{{e.Place, Handler}}, raised...),
+	return Finding{Machine: e.Machine, Code: code, Text: who(e) + " " + fmt.Sprintf(format, e.Error.Type) + x.message(e), Places: append([]Place{{e.Place, Handler}}, raised...),
 		Guarded: guardedLine(e)}
 }
 
@@ -316,11 +316,12 @@ func guardedLine(e *program.CodeEvent) int {
 }
 
 // endings say what an uncaught exception has done.
-var endings = map[string]string{"process": "ended the process of %s", "thread": "ended a thread of %s", "task": "ended a task of %s", "call": "left the code of %s"}
+var endings = map[string]string{"process": "crashed %s", "thread": "killed a thread in %s", "task": "killed a task in %s", "call": "propagated from your code in %s"}
 
 func (x *inquiry) uncaught(e *program.CodeEvent) Finding {
 	did := fmt.Sprintf(cmp.Or(endings[e.Ends], endings["call"]), e.Machine)
-	return Finding{Machine: e.Machine, Text: fmt.Sprintf("at %s an uncaught %s %s%s", promise.When(e.At), e.Error.Type, did, x.message(e)), Places: places(Exception, origin(e))}
+	return Finding{Machine: e.Machine, Code: "uncaught-exception",
+		Text: fmt.Sprintf("at %s an uncaught %s %s%s", promise.When(e.At), e.Error.Type, did, x.message(e)), Places: places(Exception, origin(e))}
 }
 
 // message returns that of an exception in one line, as the end of a sentence.

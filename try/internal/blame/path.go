@@ -33,11 +33,11 @@ func (x *inquiry) withPath(all []Finding) []Finding {
 	isExplained := slices.ContainsFunc(all, func(f Finding) bool { return f.Dropped })
 	if steps := c.unusual(c.isForRecord); steps != nil {
 		first := steps[0]
-		others := "and for no healthy record"
+		others := "but for no successful one"
 		if first.Of.Cut || slices.ContainsFunc(first.Of.Steps, isAnonymous) {
-			others = "and is not known to have run for a healthy record"
+			others = "and was not seen to run for a successful one"
 		}
-		f := pathFinding(steps, fmt.Sprintf("at %s the record left the usual path in %s: this line ran for it, %s", promise.When(first.At), first.Machine, others))
+		f := pathFinding(steps, "line-for-record", who(&first.CodeEvent)+" ran this line for the failing record, "+others)
 		f.ForRecord = true
 		if isExplained {
 			return append(all, f)
@@ -46,21 +46,21 @@ func (x *inquiry) withPath(all []Finding) []Finding {
 	}
 	steps, others := c.unusual(c.isMeanwhile), ""
 	if steps == nil && len(all) == 0 { // the line may do harm only together with a fault that the healthy records have escaped
-		steps, others = briefly(xslices.Filter(c.Steps, c.isMeanwhile)), ", but it ran for other healthy ones"
+		steps, others = briefly(xslices.Filter(c.Steps, c.isMeanwhile)), ", but it did for others"
 	}
 	if steps == nil || isExplained {
 		return all
 	}
-	const format = "%s left the usual path while it had the record: this line had not run for the first %d healthy records%s"
-	f := pathFinding(steps, fmt.Sprintf(format, who(&steps[0].CodeEvent), c.finishedBefore(steps[0].Of), others))
+	const format = "%s ran this line while it held the record. The line did not run for the first %d successful records%s"
+	f := pathFinding(steps, "line-during-record", fmt.Sprintf(format, who(&steps[0].CodeEvent), c.finishedBefore(steps[0].Of), others))
 	f.Weak = others != "" || steps[0].Of.Steps[0].At < c.CalmTo
 	return append(all, f)
 }
 
 func isAnonymous(s *program.CodeStep) bool { return s.Record == nil && s.Values == "" }
 
-func pathFinding(steps []*program.CodeStep, text string) Finding {
-	f, role := Finding{Machine: steps[0].Machine, Text: text}, Unusual
+func pathFinding(steps []*program.CodeStep, code, text string) Finding {
+	f, role := Finding{Machine: steps[0].Machine, Code: code, Text: text}, Unusual
 	for _, s := range steps {
 		f.Places, role = append(f.Places, Place{s.Place, role}), Further
 	}
@@ -148,9 +148,9 @@ func (r *Run) lastDetour(machine string) []Finding {
 	}
 	end := steps[len(steps)-1]
 	steps = briefly(xslices.Filter(steps, func(s *program.CodeStep) bool { return s.Thread == end.Thread && s.At+promptly > end.At }))
-	did := "last left the usual path"
+	did := "ran this line"
 	if end.Of.Cut {
-		did = "left the usual path again and again"
+		did = "ran this line repeatedly"
 	}
-	return []Finding{pathFinding(steps, who(&steps[0].CodeEvent)+" "+did+": this line did not run before the faults")}
+	return []Finding{pathFinding(steps, "line-after-faults", who(&steps[0].CodeEvent)+" "+did+". It never ran before the faults")}
 }

@@ -28,24 +28,24 @@ func TestThePathOfARecordIsComparedWithThoseOfHealthyRecords(t *testing.T) {
 		name, places, text string
 		play               func(*scene)
 	}{
-		{"alone", "unusual:5 further:6", "for no healthy record", func(s *scene) { s.step(21, 5, 7); s.step(21, 6, 7); s.step(22, 5, 8) }},
-		{"shared retry", "unusual:6", "for no healthy record", func(s *scene) { s.step(21, 5, 7); s.step(21, 6, 7); s.step(22, 5, 2) }},
+		{"alone", "unusual:5 further:6", "for no successful one", func(s *scene) { s.step(21, 5, 7); s.step(21, 6, 7); s.step(22, 5, 8) }},
+		{"shared retry", "unusual:6", "for no successful one", func(s *scene) { s.step(21, 5, 7); s.step(21, 6, 7); s.step(22, 5, 2) }},
 		{"long", "unusual:1 further:4 further:6 further:9", "", func(s *scene) {
 			for _, line := range []int{1, 2, 3, 4, 20, 6, 20, 8, 9} {
 				s.step(21, line, 7)
 			}
 		}},
-		{"only shared", "unusual:5", "but it ran for other healthy", func(s *scene) { s.step(21, 5, 7); s.step(22, 5, 2) }},
-		{"not all steps", "unusual:5", "not known", func(s *scene) { s.step(21, 5, 7).Of.Cut = true }},
+		{"only shared", "unusual:5", "but it did for others", func(s *scene) { s.step(21, 5, 7); s.step(22, 5, 2) }},
+		{"not all steps", "unusual:5", "not seen to run", func(s *scene) { s.step(21, 5, 7).Of.Cut = true }},
 		{"frequent from the start", "", "^$", func(s *scene) { s.step(1, 5, -1); s.step(21, 5, 7).Of.Cut = true }},
-		{"no variables", "unusual:5", "while it had the record.* 7 healthy", func(s *scene) { s.step(21, 5, -1) }},
+		{"no variables", "unusual:5", "while it held the record.* 7 successful", func(s *scene) { s.step(21, 5, -1) }},
 		{"a line of the start", "", "^$", func(s *scene) { s.step(21, 5, -1).Of.AtStart = true }},
-		{"mixed batch", "unusual:5", "while it had the record", func(s *scene) { s.step(21, 5, -1).Values = "rec-6 rec-7" }},
+		{"mixed batch", "unusual:5", "while it held the record", func(s *scene) { s.step(21, 5, -1).Values = "rec-6 rec-7" }},
 		{"outside its work", "", "^$", func(s *scene) { s.step(19, 5, -1); s.step(31, 6, 7) }},
 		{"after a restart", "", "^$", func(s *scene) { s.step(25, 5, -1); s.trail.Ended = 24 * time.Second }},
 		{"other machine", "", "^$", func(s *scene) { s.step(21, 5, -1).Machine = "app-2" }},
 		{"nothing healthy", "", "^$", func(s *scene) { s.step(21, 5, 7); s.trail.Healthy = func() []promise.Healthy { return nil } }},
-		{"standstill", "unusual:6", "last left", func(s *scene) { s.step(12, 5, 2); s.step(15, 6, 3); s.trail.Release, s.trail.Kept = nil, true }},
+		{"standstill", "unusual:6", "ran this line\\. It never", func(s *scene) { s.step(12, 5, 2); s.step(15, 6, 3); s.trail.Release, s.trail.Kept = nil, true }},
 	} {
 		s := newScene()
 		s.trail.Release.Blamed = false

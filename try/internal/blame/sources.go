@@ -25,6 +25,7 @@ type Project struct {
 var (
 	configFile = regexp.MustCompile(`\.(properties|ya?ml|conf|toml|ini|env)$|(^|/)(appsettings|config)[\w.]*\.json$`)
 	comment    = regexp.MustCompile(`^\s*(#|//|/\*|\*|import\b|from\b.*\bimport\b)`)
+	remark     = regexp.MustCompile(`^\s*(#\s|//|/\*|\*)`)
 	usesKafka  = regexp.MustCompile(`(?i)kafka|consum|subscri|faust|kgo|sarama`)
 	ownClient  = regexp.MustCompile(`(?i)consumer`)
 )
@@ -32,6 +33,13 @@ var (
 // lacks reports whether the service has loaded files, and no line of them matches.
 func (p Project) lacks(pattern *regexp.Regexp) bool {
 	return len(p.Loaded) > 0 && !slices.ContainsFunc(p.Loaded, func(x File) bool { return slices.ContainsFunc(x.Lines, pattern.MatchString) })
+}
+
+// hasCode reports whether a loaded file matches without its comments. The pattern may span lines.
+func (p Project) hasCode(pattern *regexp.Regexp) bool {
+	return slices.ContainsFunc(p.Loaded, func(x File) bool {
+		return pattern.MatchString(strings.Join(slices.DeleteFunc(slices.Clone(x.Lines), remark.MatchString), "\n"))
+	})
 }
 
 // IsComment reports whether a line is a comment or an import.
@@ -43,8 +51,8 @@ func IsConfig(path string) bool { return configFile.MatchString(path) }
 // mostSettings is the number of lines that a report names for a behaviour.
 const mostSettings = 2
 
-// Locate adds the behaviour of a library to the text of a finding, and the lines with its settings to the places. It returns false if
-// the finding rests on code that is not watched.
+// Locate adds the lines with the settings of a library to the places of a finding, and the advice that fits to its text. It returns
+// false if the finding rests on code that is not watched. Baselines depend on the result and the places; reports use Shown.
 func (f *Finding) Locate(p Project) bool {
 	if f.FromSource && !f.locateRelease(p) {
 		return false
@@ -69,10 +77,13 @@ func (f *Finding) Locate(p Project) bool {
 	if !f.Proven && len(lines) == 0 && b.isAutoCommit() && p.lacks(ownClient) {
 		return f.Text != "" // a framework has made the consumer, with settings that the run does not show
 	}
-	if len(f.Places) == 0 && slices.Contains(b.options, readMessage) { // that call is a line of the user
+	f.isAdvised = !prevented && b.advice.fits(p)
+	if len(f.Places) == 0 && slices.Contains(b.options, readMessage) && (f.isAdvised || !f.FromSource) { // that call is a line of the user
 		f.Text = ""
 	}
-	f.Text = strings.TrimPrefix(f.Text+". "+b.Text, ". ")
+	if f.isAdvised {
+		f.Code, f.Text = b.advice.code, strings.TrimPrefix(f.Text+". "+b.advice.text, ". ")
+	}
 	if len(lines) <= mostSettings {
 		f.Places = append(slices.Clip(f.Places), lines...)
 	}

@@ -68,8 +68,8 @@ func (x *Sources) placesOf(f verdict.Finding) []Place {
 	key := fmt.Sprintln(f.Service, f.Places, f.Behaviour, f.Proven, f.FromSource)
 	places, ok := x.blamed[key]
 	if !ok {
-		for _, found := range x.findings([]verdict.Finding{f}) {
-			places = found.Places
+		if x.locate(&f) {
+			places = x.places(f)
 		}
 		x.blamed[key] = places
 	}

@@ -22,6 +22,8 @@ import (
 
 // Finding is a fact about the user's code or a library that belongs to a failure.
 type Finding struct {
+	// Code identifies the kind of finding, or the advice in its text. Unlike the text, it does not change between releases.
+	Code   string  `json:"code,omitempty"`
 	Text   string  `json:"text"`
 	Places []Place `json:"places"`
 	// Situation is the advisory one whose warning has the finding. It is "" for the failure of the report.
@@ -55,22 +57,25 @@ func findings(s *spec.Spec, f *verdict.Failure) (list []Finding) {
 	}
 	x, isExplained := NewSources(s), f.Advice.Cause != "" || f.Loss == promise.Skipped
 	for _, found := range f.InCode {
-		for _, own := range x.findings([]verdict.Finding{found}) {
-			own.Aside = found.Weak || f.NamesBug && found.Behaviour != nil || isExplained && !found.ForRecord && len(found.Places) > 0 && found.Places[0].Role.IsOfPath()
-			list = append(list, own)
+		isAside := found.Weak || f.NamesBug && found.Behaviour != nil || isExplained && !found.ForRecord && len(found.Places) > 0 && found.Places[0].Role.IsOfPath()
+		holds := x.locate(&found)
+		shown, isShown := found.Shown()
+		if holds && isShown {
+			found.Finding = shown
+			list = append(list, Finding{Code: found.Code, Text: found.Text, Places: x.places(found), Aside: isAside})
 		}
 	}
 	return list
 }
 
-func (x *Sources) findings(found []verdict.Finding) (list []Finding) {
-	for _, f := range found {
-		if f.Behaviour != nil && !f.Locate(x.project(f)) {
-			continue
-		}
-		list = append(list, Finding{Text: f.Text, Places: append([]Place{}, xslices.Map(x.withCondition(f), func(p blame.Place) Place { return x.place(f, p) })...)})
-	}
-	return list
+// locate completes a finding from the source. It returns false if the source contradicts it.
+func (x *Sources) locate(f *verdict.Finding) bool {
+	return f.Behaviour == nil || f.Locate(x.project(*f))
+}
+
+// places returns the lines of a finding with their source. The result is never nil.
+func (x *Sources) places(f verdict.Finding) []Place {
+	return append([]Place{}, xslices.Map(x.withCondition(f), func(p blame.Place) Place { return x.place(f, p) })...)
 }
 
 // condition matches a line that chooses whether its block runs.
