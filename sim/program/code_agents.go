@@ -91,7 +91,7 @@ func (m *Machine) agentPrefixes() (prefixes []supervisor.Prefix) {
 			a.prefix.Refuses = func(machine fs.FS, program string, args, env []string) bool {
 				why := a.whyNot(machine, program, args, env)
 				if why != "" {
-					m.addProblem(path.Base(program) + " is not watched: " + why)
+					m.addProblem(path.Base(program) + " is not instrumented: " + why)
 				}
 				return why != ""
 			}

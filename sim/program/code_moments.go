@@ -112,7 +112,7 @@ func (m *Machine) CheckLine(text string) error {
 	case found:
 		return nil
 	case len(all) == 0:
-		return fmt.Errorf("the code of %s is not watched, so its lines are no moments; --code names its folders or packages", s.Name)
+		return fmt.Errorf("%s is not instrumented, so faults cannot be injected at its lines; --code names its folders or packages", s.Name)
 	case len(lines) == 0:
 		var names []string
 		for _, p := range all[:min(len(all), mostNamed)] {

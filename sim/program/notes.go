@@ -24,10 +24,10 @@ type supervised interface {
 func (w *World) Notes() []string {
 	notes := slices.Clone(w.notes)
 	if _, _, refused := w.computers.report(); len(refused) > 0 {
-		notes = append(notes, "a program got an error, because the simulation does not have: "+strings.Join(refused, "; "))
+		notes = append(notes, "a program got an error, because the simulation does not support: "+strings.Join(refused, "; "))
 	}
 	if s, ok := w.computers.(supervised); ok && len(s.Ignored()) > 0 {
-		notes = append(notes, "a program uses a feature that is accepted, but not simulated: "+strings.Join(s.Ignored(), "; "))
+		notes = append(notes, "a program uses a feature that the simulation accepts but ignores: "+strings.Join(s.Ignored(), "; "))
 	}
 	return notes
 }

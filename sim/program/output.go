@@ -55,8 +55,8 @@ type OutputError struct {
 }
 
 func (e *OutputError) Error() string {
-	return fmt.Sprintf("%s has printed more than %s within a minute (at %.3fs), which is the limit of a machine. A program may print in an endless loop; "+
-		"if not, lower the level of its log", e.Machine, e.Limit, e.At.Seconds())
+	return fmt.Sprintf("%s exceeded the output limit of %s a minute (at %.3fs). It may be printing in an endless loop; "+
+		"if not, lower its log level", e.Machine, e.Limit, e.At.Seconds())
 }
 
 // Lines returns a copy of Output. Any goroutine may call it.

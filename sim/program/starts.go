@@ -16,7 +16,7 @@ func (m *Machine) EndsAtEachStart() string {
 	switch s, n := m.Service, len(m.Exits); {
 	case m.done || s.MostRestarts > 0:
 	case s.Job && n >= mostAttempts, !s.Job && n >= mostStarts && m.failsAlone():
-		return fmt.Sprintf("%s has ended at each of its %d starts, last with %v", m.name, n, m.Exits[n-1])
+		return fmt.Sprintf("%s exited after each of its %d starts, most recently with %v", m.name, n, m.Exits[n-1])
 	}
 	return ""
 }
@@ -62,7 +62,7 @@ func (m *Machine) Trouble() string {
 	case m.Service.Job && n == 1:
 		return fmt.Sprintf("the job %s has failed: %v", m.Name(), m.Exits[0].Status)
 	default:
-		return fmt.Sprintf("%s has ended with %v after %s, and its restart policy allows no more", m.Name(), m.Exits[n-1], phrase.Count(m.Starts, "start"))
+		return fmt.Sprintf("%s exited with %v after %s, and its restart policy allows no more", m.Name(), m.Exits[n-1], phrase.Count(m.Starts, "start"))
 	}
 }
 

@@ -35,19 +35,19 @@ func (e Entry) isOfBroker() bool {
 func (e Entry) whyWrong() string {
 	switch {
 	case e.Kind == "":
-		return "lacks its kind; simrun keep and simrun accept write whole entries"
+		return "has no kind:; let simrun keep or simrun accept write the entry"
 	case e.Kind == Incomplete && (e.Subject == "" || e.Accepted == ""):
-		return "is about a shortfall, so it needs a subject: and a reason after accepted:; remove it, or copy the line accept: of the report"
+		return "is about a coverage gap, so it needs a subject: and a reason after accepted:; remove it, or run the accept: command from the report"
 	case e.Code.hasUnknownRole():
 		return "has a wrong code:, which needs files after one of " + strings.Join(roles, ", ")
 	case e.Accepted == "" && e.Situation == "" && e.Faults == "":
-		return "needs a reason after accepted:, or a situation after found-by:"
+		return "needs a reason after accepted:, or a scenario after found-by:"
 	case e.Accepted != "" && !IsReason(e.Accepted):
-		return "needs a reason after accepted:; without that line the mistake is kept"
+		return "needs a reason after accepted:; without that line it is a regression case"
 	case e.isOfBroker():
 		return ""
 	case e.Label != "" && !e.FailsNoRun() && (e.Faults == "" || !e.IsExact()):
-		return "lacks its faults: or its harm:, as after a merge that has cut it; restore it, or remove it and accept the mistake again"
+		return "lacks its faults: or its harm:, perhaps after a bad merge; restore it, or remove it and accept the failure again"
 	}
 	problem := e.Known
 	if strings.Contains(problem, " ") { // earlier releases have written a sentence

@@ -195,7 +195,7 @@ func (l List) For(trial string) List {
 
 // Repair says how the entries of another trial come to hold for this one.
 func Repair(trial string) string {
-	return fmt.Sprintf("write %q after trial: in %s, or remove that line to use an entry in all trials", trial, FileName)
+	return fmt.Sprintf("write %q after trial: in %s, or remove that line to apply the entry to all tests", trial, FileName)
 }
 
 // Kept returns the mistakes that must not occur.
@@ -237,11 +237,11 @@ func (l List) WhyNew(seen Entry) (why string) {
 		case e.Fits(seen) && slices.ContainsFunc(seen.Situations, e.Lists):
 			return begin + ", but this run does not show that cause"
 		case e.Fits(seen) && e.isLimited():
-			why = begin + ", but not in this situation; the code may now put off more work than before"
+			why = begin + ", but not in this scenario; the code may now defer more work than before"
 		case e.Fits(seen):
-			why = begin + ", but not in this situation, and the run does not prove the same cause at the same place"
+			why = begin + ", but not in this scenario, and this run does not prove the same cause at the same line"
 		case why == "":
-			why = begin + ", but this run shows another harm, cause or place"
+			why = begin + ", but this run shows a different impact, cause or line"
 		}
 	}
 	return why

@@ -33,7 +33,7 @@ func read(file string) (document, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return parse(header)
 	}
-	data, err := textfile.Read(file, "a file of mistakes", yamlfile.MostBytes)
+	data, err := textfile.Read(file, "a baseline file", yamlfile.MostBytes)
 	if err != nil {
 		return document{}, input.Wrong(err)
 	}
@@ -65,8 +65,8 @@ func With(file string, entries ...Entry) ([]byte, error) {
 	}
 	text := d.text()
 	if len(text) > yamlfile.MostBytes {
-		return nil, input.Errorf("%s stays as it is, because it would have more than %d MiB; remove the entries of corrected mistakes, "+
-			"or give each trial its own folder", file, yamlfile.MostBytes/textfile.MiB)
+		return nil, input.Errorf("%s was not changed, because it would exceed %d MiB; remove the entries for fixed bugs, "+
+			"or give each test its own folder", file, yamlfile.MostBytes/textfile.MiB)
 	}
 	return []byte(text), nil
 }

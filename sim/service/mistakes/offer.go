@@ -103,8 +103,8 @@ func (o Offer) Entries(reason string) List {
 }
 
 func readOffer(name string) (o Offer, err error) {
-	const advice = "%s is no mistake that a trial has saved%s; run the trial, and copy its line keep: or accept:"
-	text, err := textfile.ReadText(name, "a file of mistakes", yamlfile.MostBytes)
+	const advice = "%s is not a failure saved by simrun try%s; run the test with -v, and copy its keep: or accept: command"
+	text, err := textfile.ReadText(name, "a baseline file", yamlfile.MostBytes)
 	if err == nil {
 		_, err = yamlfile.Decode(text, &o)
 	}
@@ -130,7 +130,7 @@ func readOffer(name string) (o Offer, err error) {
 func ReadOffer(name string) (e Entry, file string, err error) {
 	o, err := readOffer(name)
 	if err == nil && len(o.All) > 0 {
-		err = input.Errorf("%s has all mistakes of a trial; copy the line keep: of one failure", name)
+		err = input.Errorf("%s lists several failures; run the test with -v, and copy the keep: command of one of them", name)
 	}
 	return o.Entry, o.File(), err
 }

@@ -14,27 +14,27 @@ import (
 // These tables say what the values in a file mean. Each text continues a sentence whose subject is a service.
 var (
 	kindWords = map[promise.Symptom]string{
-		"lost": "loses records", "repeated": "repeats effects", "reordered": "changes the order of records",
-		"uncommitted": "processes uncommitted records", "stray": "has effects that belong to no record", "unmatched": "has no effect that belongs to a record",
+		"lost": "loses records", "repeated": "duplicates outputs", "reordered": "reorders records",
+		"uncommitted": "processes uncommitted records", "stray": "has outputs that match no input", "unmatched": "has no output that matches an input",
 		"wrong-result": "gives a wrong result", "crashing": "keeps crashing", "rebalancing": "keeps rebalancing", "out-of-memory": "runs out of memory",
-		"stopped": "stops working", "not-working": "fails a check", "broken-rule": "meets a bug of the brokers",
-		Misplaced: "writes to a wrong topic or partition", Incomplete: "is not checked completely", "crash": "crashes",
-		"hanging-stop": "hangs when it should stop", "standstill": "stands still for too long", "exit": "exits without need", "data-race": "has a data race",
+		"stopped": "stops working", "not-working": "fails a check", "broken-rule": "hits a broker bug",
+		Misplaced: "writes to a wrong topic or partition", Incomplete: "has a coverage gap", "crash": "crashes",
+		"hanging-stop": "hangs during graceful shutdown", "standstill": "stalls for too long", "exit": "exits during transient faults", "data-race": "has a data race",
 	}
 	causeWords = map[promise.Cause]string{
-		Dropped:                       "it gives them up after an error",
+		Dropped:                       "it drops them after an error",
 		"early-release":               "it commits or acknowledges before the work is done",
 		"starts-at-end":               "it starts at the end of a partition",
 		"weak-acks":                   "it does not wait for all replicas",
 		"not-durable":                 "its store has not written them to disk",
 		"no-dead-letters":             "its share group has no dead-letter topic",
 		"missed-truncation":           "it does not notice a truncated log",
-		"no-rewind":                   "it does not read again after a failed transaction",
+		"no-rewind":                   "it does not rewind after a failed transaction",
 		"reused-sequence":             "its producer uses a sequence number twice",
 		"not-idempotent":              "its work is not idempotent",
 		"changing-idempotency-key":    "its idempotency key changes",
 		"producer-not-idempotent":     "its producer retries without idempotence",
-		"commit-too-low":              "it commits the offset of a finished record, and not the next one",
+		"commit-too-low":              "it commits the offset of the processed record instead of the next one",
 		"no-commit-at-revocation":     "it gives up a partition without a commit",
 		"no-transaction":              "it uses no transaction",
 		"output-outside-transaction":  "it writes outside its transaction",
@@ -46,8 +46,8 @@ var (
 		"order-in-share-group":        "a share group keeps no order",
 	}
 	familyWords = map[service.Family]string{
-		service.Ends: "a replica ends", service.PeerFails: "a peer or the network fails", service.Refusals: "a request is refused",
-		service.Load: "the load changes", service.Operations: "partitions, topics or replicas are added", service.OddInput: "a record is unusual",
+		service.Ends: "an instance stops", service.PeerFails: "a broker, a dependency or the network fails", service.Refusals: "a request gets an error",
+		service.Load: "the workload changes", service.Operations: "partitions, topics or instances are added", service.OddInput: "a record is unusual",
 		service.Time: "clocks jump or records expire", service.Releases: "a release is rolled out", service.Probes: "its liveness is probed",
 		service.Shapes: "the cluster has another size",
 	}

@@ -31,9 +31,9 @@ func failover(stage *cluster.Stage, services []service.Service, broker string) (
 			switch n := len(x.Replicas); {
 			case !slices.Contains(x.Replicas, broker):
 			case n == 1:
-				return false, obstacle{"one replica of a topic", fmt.Sprintf("topic %s has one replica, so it is not available while one broker is away", t.Name)}
+				return false, obstacle{"one replica of a topic", fmt.Sprintf("topic %s has one replica, so it is unavailable while one broker is down", t.Name)}
 			case n <= least:
-				return false, obstacle{plan.MinISR, fmt.Sprintf("topic %s has %d replicas and %s=%d, so it takes no records while one broker is away",
+				return false, obstacle{plan.MinISR, fmt.Sprintf("topic %s has %d replicas and %s=%d, so it rejects writes while one broker is down",
 					t.Name, n, plan.MinISR, least)}
 			}
 			done = done && x.Leader != "" && !slices.Contains(x.ISR, broker) && len(x.ISR) >= min(least, len(x.Replicas))
@@ -48,8 +48,8 @@ func (o *Outage) singleAddress() obstacle {
 	for _, s := range o.Services() {
 		knowsOthers := slices.ContainsFunc(s.Machines, func(machine string) bool { return !o.asksOnlyAbsent(machine) })
 		if !knowsOthers {
-			return obstacle{"the bootstrap address of " + s.Name, fmt.Sprintf("%s stands still while %s is away, and has asked no other broker for metadata since its start. "+
-				"It seems to have a single bootstrap address, or its client uses only the first one", s.Name, o.node)}
+			return obstacle{"the bootstrap address of " + s.Name, fmt.Sprintf("%s stalls while %s is down, and has not asked any other broker for metadata since it started. "+
+				"Check that its client uses more than one bootstrap address", s.Name, o.node)}
 		}
 	}
 	return obstacle{}

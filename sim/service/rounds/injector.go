@@ -178,7 +178,7 @@ func (j *Injector) Follow(s cluster.Struck) {
 func (in *Injection) explainMissed(m faults.RequestFault) {
 	machine, limit := in.MachineOf(m)[0], m.Limit()
 	m.Within, m.Of = 0, ""
-	in.Explain("%v had no moment %q within %v", machine, m, limit)
+	in.Explain("%v did not reach the injection point %q within %v", machine, m, limit)
 }
 
 // ended notes the end of a fault that has waited for a moment. A service that never gives up has survived its fault.
@@ -211,7 +211,7 @@ func (j *Injector) hit(in *Injection, s cluster.Struck) {
 	in.nodes = append(in.nodes, s.Nodes...)
 	in.open = f.Until.When != ""
 	if f.RefusesClient() {
-		in.Expect(func() bool { return j.hasRefused(in) }, "the refusal of "+f.Class+" met no request")
+		in.Expect(func() bool { return j.hasRefused(in) }, "no "+f.Class+" request came while the error was armed")
 	}
 	if in.met != nil {
 		return

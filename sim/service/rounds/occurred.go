@@ -27,7 +27,7 @@ func WorkOn(records promise.Records, effects []promise.Effect) []Work {
 // Reason returns why a fault has not happened as it is written, or "". If the run is not complete, one that still waits has none.
 func (in *Injection) Reason(complete bool) string {
 	if complete && !in.decided() {
-		return "what it waits for did not occur until the end of the round"
+		return "its trigger did not fire before the round ended"
 	}
 	if complete && len(in.Why) == 0 && !in.Happened() {
 		return in.whyUnmet
@@ -40,7 +40,7 @@ func (in *Injection) Reason(complete bool) string {
 func (j *Injector) Missed(work []Work) string {
 	why := j.Deviation()
 	if why == "" && !slices.ContainsFunc(j.ofLastRound(), func(in *Injection) bool { return len(in.Hits) > 0 && in.meets(work) }) {
-		return "no record was unfinished at that moment"
+		return "no record was in flight at that point"
 	}
 	return why
 }

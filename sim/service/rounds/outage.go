@@ -132,7 +132,7 @@ func (o *Outage) awaitFailover(now time.Duration) {
 		o.served = now
 	case now > o.alone+longestFailover && service.Stays(o.fault.Fault):
 		o.hopeless = true
-		o.fault.Explain("Kafka has not failed over within %v", longestFailover)
+		o.fault.Explain("Kafka did not fail over within %v", longestFailover)
 	}
 }
 

@@ -61,8 +61,8 @@ func (o *Outage) warnOfShortFault() {
 		return
 	}
 	o.Subject = strings.TrimSpace(o.While())
-	o.Warning = fmt.Sprintf("records stood still for %v, until %s was back, although Kafka worked without it. "+
-		"The timeouts of the clients allow %v, so only a longer fault can fail", o.stood.Round(time.Second), o.node, o.limitAtEnd())
+	o.Warning = fmt.Sprintf("processing stalled for %v until %s returned, although the cluster was available without it. "+
+		"The clients' timeouts allow %v, so only a longer outage would be a failure", o.stood.Round(time.Second), o.node, o.limitAtEnd())
 }
 
 // warnOfLateRecovery tells of a standstill that has ended by itself, if it has lasted longer than expected after the failover.
@@ -71,6 +71,6 @@ func (o *Outage) warnOfLateRecovery(stood time.Duration) {
 		return
 	}
 	o.Subject = strings.TrimSpace(o.While())
-	o.Warning = fmt.Sprintf("records stood still for %v while %s was away, although Kafka worked without it, and then went on. The timeouts of the "+
-		"clients explain %v. A client may have waited until its metadata was old, or until TCP gave up", stood.Round(time.Second), o.node, o.expected())
+	o.Warning = fmt.Sprintf("processing stalled for %v while %s was down, although the cluster was available without it. The clients' timeouts "+
+		"explain only %v", stood.Round(time.Second), o.node, o.expected())
 }

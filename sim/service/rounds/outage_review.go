@@ -44,7 +44,7 @@ func (e Ended) Review(b *promise.Check, allowed time.Duration) (service.Standsti
 	effects := b.Timed()
 	hasTime := func(x promise.Effect) bool { return x.At < e.at || slices.Contains(e.machines, x.Machine) }
 	if !slices.ContainsFunc(effects, hasTime) { // the test may copy them from a store at its end
-		o.fault.Explain("all effects were noted after the fault, so their times tell nothing")
+		o.fault.Explain("the test recorded all outputs after the fault, so their times are unknown")
 		return service.Standstill{}, nil
 	}
 	work := WorkOn(b.Records, effects)
@@ -56,7 +56,7 @@ func (e Ended) Review(b *promise.Check, allowed time.Duration) (service.Standsti
 	switch {
 	case open < 0:
 	case o.served == 0 || e.at-max(since, o.served) < o.Limit():
-		o.fault.Explain("records still waited when the fault ended, but not for long enough for a verdict")
+		o.fault.Explain("records were still waiting when the fault ended, but not for long enough for a verdict")
 		if o.stood = e.at - max(since, o.served); o.served > 0 && o.stood >= o.expected() {
 			o.warnOfShortFault()
 		}

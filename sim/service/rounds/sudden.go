@@ -26,7 +26,7 @@ func (j *Injector) scheduleSudden(in *Injection) {
 
 func (j *Injector) strikeSudden(in *Injection) {
 	if len(j.shields)%2 == 1 || j.quiet || in.Place.Round != j.round {
-		in.Explain("the run did not wait for effects at that time")
+		in.Explain("the run was not waiting for outputs at that time")
 		return
 	}
 	in.passed = true

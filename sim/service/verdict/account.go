@@ -161,5 +161,5 @@ func (r Ruling[F]) Unchecked() string {
 	if slices.ContainsFunc(rounds, func(x Round) bool { return x.Status.Held() }) {
 		return ""
 	}
-	return cmp.Or(append(xslices.Map(rounds, func(x Round) string { return x.Why }), "no promise had anything to check")...)
+	return cmp.Or(append(xslices.Map(rounds, func(x Round) string { return x.Why }), "no guarantee had anything to check")...)
 }

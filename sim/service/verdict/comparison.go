@@ -20,9 +20,9 @@ type Reason = string
 
 // The reasons of a Comparison.
 const (
-	NoEffect Reason = "it has seen no effect"
-	EqualIDs Reason = "the ids of its records repeat, so earlier effects hide a loss"
-	NoOrder  Reason = "no two of its records have one key and different ids"
+	NoEffect Reason = "it saw no output"
+	EqualIDs Reason = "the ids of its records repeat, so earlier outputs would hide a loss"
+	NoOrder  Reason = "no two of its records share a key and differ in their ids"
 )
 
 // Round returns the account of the comparison, without its promise and its number. A record counts as checked only if a wrong

@@ -115,7 +115,7 @@ func (e *endpoint) advice() string {
 	case response == spec.DefaultResponse:
 		return fmt.Sprintf("%s, which got %s. If they need another response, add --response '%s=200 BODY'", text, response.Body, s.Hide(last.path))
 	case !response.Accepts():
-		return fmt.Sprintf("%s, which got your status %d. Only a call with a status of 2xx is an effect", text, response.Status)
+		return fmt.Sprintf("%s, which got your status %d. Only calls that get a 2xx status count as outputs", text, response.Status)
 	}
 	return text
 }

@@ -93,8 +93,8 @@ func (t *Tracker) keepLine(f *flow, l program.Line, text string) {
 	if f.printed <= mostLineBytes {
 		f.seen = append(f.seen, sighting{Record: promise.Text(l.At, "", text, nil), machine: l.Machine})
 	} else if !t.w.Over() {
-		t.w.Abort(fmt.Errorf("the lines that match %q have more than %d MiB (at %s), which is the limit of a promise. %s may print in an endless loop; "+
-			"if not, select the id with a group, as in 'billed (\\S+)'", f.Lines, mostLineBytes>>20, promise.When(l.At), l.Machine))
+		t.w.Abort(fmt.Errorf("the lines that match %q exceed the limit of %d MiB (at %s). %s may be printing in an endless loop; "+
+			"if not, capture only the id with a regexp group, as in 'billed (\\S+)'", f.Lines, mostLineBytes>>20, promise.When(l.At), l.Machine))
 		t.w.Programs.Interrupt()
 	}
 }
@@ -225,12 +225,12 @@ func (t *Tracker) rows(f *flow) (rows []string, err error) {
 			return nil, fmt.Errorf("%s is not ready", m.Name())
 		}
 		done := false
-		t.w.TellWait("waits for the rows of " + f.Rows[0])
+		t.w.TellWait("waiting for rows from " + f.Rows[0])
 		m.Exec(t.w.Spec.Expand(m, f.Rows), func(lines []string, failed error) { rows, err, done = append(rows, lines...), failed, true })
 		if !t.w.Await(world.LongestQuery, func() bool { return done }) {
-			return nil, fmt.Errorf("%s has not ended within %v", f.Rows[0], world.LongestQuery)
+			return nil, fmt.Errorf("%s did not finish within %v", f.Rows[0], world.LongestQuery)
 		} else if err != nil {
-			t.w.AbortIfLacking(m, "the command of rows", err)
+			t.w.AbortIfLacking(m, "its rows command", err)
 			return nil, err
 		}
 	}

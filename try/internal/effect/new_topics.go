@@ -47,7 +47,7 @@ func (t *Tracker) ignoredTopics() []string {
 				return t.w.Machine(x.Producer()) != nil && slices.Contains(f.undecided[topic], f.ids(x)[0])
 			}
 			if len(gone) > 0 && len(f.undecided[topic]) > 0 && f.needsEffects() && !slices.ContainsFunc(t.traffic.EverySent(), isCopy) {
-				return []string{fmt.Sprintf("the services have committed %s of the new topic %s, but none has reached %s or another topic",
+				return []string{fmt.Sprintf("the services committed %s from the new topic %s, but none reached %s or any other topic",
 					phrase.Count(len(gone), "record"), topic, f.Target())}
 			}
 		}

@@ -27,7 +27,7 @@ func (t *Tracker) AwaitRollout() (v verdict.Ruling) {
 		crashes := xslices.Count(m.Exits, func(e program.Exit) bool { return e.At >= since })
 		return m.Failed() || crashes >= mostRolloutCrashes || t.w.Now() > max(last, t.w.Calmed())+world.StepTime(m)+world.StartLimit
 	}
-	t.w.TellWait("waits until the rollout has ended")
+	t.w.TellWait("waiting for the rollout to finish")
 	defer t.w.TellWait("")
 	for !t.w.Over() {
 		m, last := t.w.Programs.Rolling()
@@ -92,7 +92,7 @@ func (t *Tracker) CheckAvailable() (v verdict.Ruling) {
 		withdrawn := func() []*program.Machine {
 			return xslices.Filter(s.Machines(), func(m *program.Machine) bool { return m.Withdrawn() && !m.Done() })
 		}
-		t.w.TellWait("waits until " + described.Name + " passes its readiness probe")
+		t.w.TellWait("waiting for " + described.Name + " to pass its readiness probe")
 		passed := t.w.Await(world.StartLimit+described.Probes.Longest(), func() bool { return len(s.Machines())-len(withdrawn()) >= len(s.Names) })
 		t.w.TellWait("")
 		if !passed && !t.w.Over() {
@@ -110,7 +110,7 @@ func (t *Tracker) CheckReplicas(replicas *rounds.Replicas) (v verdict.Ruling) {
 	if t.w.Waiting.Hasty() {
 		limit = world.SettleLimit
 	}
-	t.w.TellWait("waits until each replica is in its group again")
+	t.w.TellWait("waiting for every instance to rejoin its group")
 	t.w.Await(limit+t.w.Witness.Pace.Slack(), func() bool { return len(replicas.Silent(began)) == 0 })
 	t.w.TellWait("")
 	dead := replicas.Dead(began, t.w.Now())

@@ -33,7 +33,7 @@ func (t *Tracker) WatchCrashes() (v verdict.Ruling) {
 	if t.w.Spec.AllowsCrashLoops || t.lastCrash() < t.w.Began(0) {
 		return v
 	}
-	t.w.TellWait("watches for further crashes")
+	t.w.TellWait("watching for more crashes")
 	limit := longestBacklog + promise.RestTime
 	if slices.ContainsFunc(t.w.Spec.Services, (*spec.Service).IsPod) {
 		limit += podCrashes

@@ -52,7 +52,7 @@ func (t *Tracker) Settle(thorough bool) (v verdict.Ruling) {
 		wait.Hasty = wait.Hasty || early
 		last, end := wait.End(now, missing == 0)
 		if missing > 0 && end-last > rounds.ChatterLimit && now > last+world.SettleLimit {
-			t.w.TellWait(t.awaited(true) + fmt.Sprintf("; the timeouts and the pace of the services allow %v more, and the promise within sets a limit", (end-now).Round(time.Minute)))
+			t.w.TellWait(t.awaited(true) + fmt.Sprintf("; client timeouts and the processing delay allow %v more (--within sets a limit)", (end-now).Round(time.Minute)))
 		}
 		waited := now >= end && !(missing > 0 && !wait.Hasty && wait.Limit == 0 && t.holdsBack())
 		complete := func() bool { return missing == 0 && !thorough && (settled || now >= recovered+world.SettleLimit) }
@@ -101,13 +101,13 @@ func (t *Tracker) awaited(recovered bool) string {
 	case !recovered && !t.w.Ready():
 		return "" // publish names the machine
 	case !recovered:
-		return "waits until the brokers have recovered"
+		return "waiting for the brokers to recover"
 	case open > 0:
-		return "waits for " + phrase.Count(open, "response") + " to the load"
+		return "waiting for " + phrase.Count(open, "response") + " to the workload"
 	case len(missing) > 0:
-		return "waits for " + phrase.List(missing, "and")
+		return "waiting for " + phrase.List(missing, "and")
 	}
-	return "waits until the groups are at rest"
+	return "waiting for the consumer groups to stabilize"
 }
 
 // tolerates reports whether all missing effects are allowed.

@@ -32,7 +32,7 @@ func (t *Tracker) strays() (total int, notes []string) {
 			verb = "belongs"
 		}
 		total += len(own)
-		notes = append(notes, fmt.Sprintf("%s in %s %s to no record that was sent. The first is at %s of seed %d%s", phrase.Count(len(own), "effect"), f.Target(), verb,
+		notes = append(notes, fmt.Sprintf("%s in %s %s to no input record. The first is at %s with seed %d%s", phrase.Count(len(own), "output"), f.Target(), verb,
 			promise.When(x.At), t.w.Seed, promise.Content(t.w.Spec.Hide(x.Key), t.w.Spec.Hide(x.Value))))
 	}
 	return total, notes

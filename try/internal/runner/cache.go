@@ -112,7 +112,7 @@ func (t *trial) makeArchives(ctx context.Context) (map[string]world.Archive, out
 	e, o := observe(ctx, t, attempt{Attempt: search.Attempt{Purpose: archiving, Seed: 1}}, func(r *run) cacheEntry {
 		r.begin()
 		r.playSingle()
-		r.w.Enter("the programs are prepared for faster starts")
+		r.w.Enter("preparing the services for faster starts")
 		archives := r.w.CollectArchives(r.w.Spec.Services)
 		maps.Copy(archives, r.archives)
 		return cacheEntry{Host: r.w.Programs.HostView(), Archives: archives}

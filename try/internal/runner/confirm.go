@@ -25,7 +25,7 @@ func Repeat(ctx context.Context, s *spec.Spec, o Options, failed *report.Run) (*
 	// The coordinators of one broker may be on two here, and it is not known which of them the failure needs.
 	a.tried = xslices.Filter(last.StandIns, service.StandIn.LacksCoordinator)
 	if len(a.tried) > 0 && last.Verdict() == report.Pass && !o.RealTime {
-		t.progress(0, "the faults now hit the other coordinator")
+		t.progress(0, "retrying with the faults aimed at the other coordinator")
 		last = t.execute(ctx, a)
 		last.Tried = a.tried
 	}

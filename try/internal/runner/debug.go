@@ -60,7 +60,7 @@ func Debug(ctx context.Context, s *spec.Spec, o Options, d debugger.Options, fou
 	if plain.Interrupted || plain.Virtual == 0 {
 		return t.reportOf(plain)
 	} else if d.At >= plain.Virtual {
-		return nil, input.Errorf("--at %s: the run ends at %s; give an earlier moment", promise.When(d.At), promise.When(plain.Virtual))
+		return nil, input.Errorf("--at %s: the run ends at %s; give an earlier time", promise.When(d.At), promise.When(plain.Virtual))
 	}
 	target, err := finder.Target(suspect(s, &plain, machines))
 	if err != nil {

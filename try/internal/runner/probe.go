@@ -36,7 +36,7 @@ type probed struct {
 
 // probe starts the services, sends the first records, and returns what they have done. It checks nothing.
 func (r *run) probe() probed {
-	r.w.Enter("the topics of the service are looked for")
+	r.w.Enter("detecting the topics of the service")
 	r.w.Accept(r.effects.AwaitReady())
 	r.w.Accept(r.effects.AwaitProject())
 	r.w.Await(probeLimit, func() bool { return len(r.topicsSeen().named) > 0 })
@@ -142,11 +142,11 @@ func probeOf(ctx context.Context, s *spec.Spec, o Options) (probed, error) {
 func (p *prober) doubt(flag spec.Place, verb string, candidates []string) error {
 	const example = "as in: simrun try --in orders --out invoices -- COMMAND"
 	if len(candidates) > 0 {
-		return flag.Errorf("the service %s %s; name the topic to try, %s", verb, phrase.List(candidates, "and"), example)
+		return flag.Errorf("the service %s %s; name the topic to test, %s", verb, phrase.List(candidates, "and"), example)
 	} else if p.ended != nil {
-		return flag.Errorf("a short run has not shown which topic the service %s; name it, %s\nThat run has ended early: %v", verb, example, p.ended)
+		return flag.Errorf("cannot detect which topic the service %s; name it, %s\nThe detection run stopped early: %v", verb, example, p.ended)
 	}
-	return flag.Errorf("a short run has not shown which topic the service %s; name it, %s", verb, example)
+	return flag.Errorf("cannot detect which topic the service %s; name it, %s", verb, example)
 }
 
 // studyCommands learns the habits of all commands. If that fails, the next run fails too, and reports why.

@@ -44,5 +44,5 @@ func (r *run) expectRefusal(in *rounds.Injection, f faults.Fault) {
 	}
 	isOwn := func(x program.Refused) bool { return x.Fault.At == f.At && x.Fault.String() == f.String() }
 	in.Expect(func() bool { return slices.ContainsFunc(r.w.Refused, isOwn) },
-		"no such statement or call came that can get this error; Trial reads only PostgreSQL, MySQL, Redis and HTTP/1 without TLS")
+		"the services made no matching statement or call; Trial reads only PostgreSQL, MySQL, Redis and HTTP/1 without TLS")
 }

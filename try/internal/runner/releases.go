@@ -36,7 +36,7 @@ func (r *run) upgrade() {
 }
 
 func (r *run) changeReleases() {
-	r.w.Enter("the new releases start")
+	r.w.Enter("starting the new releases")
 	members := xslices.Filter(r.w.Machines, func(m *program.Machine) bool {
 		last := r.w.Witness.Tap.UseOf(m.Name()).Member
 		return last > 0 && last > r.w.Now()-promise.Heartbeats
@@ -51,7 +51,7 @@ func (r *run) changeReleases() {
 	r.w.Programs.Roll(list...)
 	r.w.Accept(r.effects.AwaitRollout())
 	r.w.AwaitLiveness()
-	r.w.TellWait("waits until they are in their groups again")
+	r.w.TellWait("waiting for them to rejoin their groups")
 	r.w.Await(joinLimit, func() bool {
 		absent := func(m *program.Machine) bool { return r.w.Witness.Tap.UseOf(m.Name()).Member <= m.StartedAt() }
 		return r.w.Witness.Settled(r.w.Now()) && !slices.ContainsFunc(members, absent)
@@ -94,7 +94,7 @@ func (r *run) causeOnPlatform(in *rounds.Injection) {
 	m, _ := r.w.Programs.Rolling()
 	differs := func(m *program.Machine) bool { return m.Service.Previous == nil || m.OnPrevious() != back }
 	if m == nil && !slices.ContainsFunc(list, func(x program.Rollout) bool { return slices.ContainsFunc(x.Machines, differs) }) {
-		in.Explain("the services have that release already")
+		in.Explain("the services already run that release")
 		return
 	}
 	r.w.Roll(list)

@@ -34,7 +34,7 @@ func (x *executor) Overtime(ctx context.Context, a search.Attempt, index int, st
 func (t *trial) inOvertime(ctx context.Context, a search.Attempt, index int, stop repairs.Stop, judge func(repairs.Overtime, repairs.Stop) *repairs.Warning) *repairs.Warning {
 	found, _ := observe(ctx, t, attempt{Attempt: a}, func(r *run) (w *repairs.Warning) {
 		r.w.Reprieve = &world.Reprieve{Index: index, Take: func(s repairs.Stop) {
-			r.w.Enter("the stop of " + s.Machine + " goes on without its kill")
+			r.w.Enter("letting " + s.Machine + " continue its shutdown without a kill")
 			stop.Began, stop.Service, stop.Machine = s.Began, s.Service, s.Machine
 			w = judge(r.overtime(stop), stop)
 			if r.w.Over() {

@@ -24,7 +24,7 @@ import (
 // checkReplay returns an error unless a trial is one run that repeats. who needs that.
 func checkReplay(s *spec.Spec, o Options, who string) error {
 	if o.RealTime {
-		return input.Errorf("%s needs virtual time: a run in real time does not repeat", who)
+		return input.Errorf("%s needs virtual time: a run in real time is not reproducible", who)
 	} else if s.Schedule == nil && len(s.Kinds) > 0 {
 		return input.Errorf("%s needs the flags of one run: take the replay line of a report, or give --faults none, or faults as in --faults '3s kill %s for 1s'",
 			who, s.MachineNames()[0])
@@ -69,7 +69,7 @@ func Ask(ctx context.Context, s *spec.Spec, o Options, q look.Question) (status 
 	t.prepare(ctx)
 	machines = xslices.Filter(machines, func(name string) bool { return slices.Contains(t.spec.MachineNames(), name) })
 	if len(machines) == 0 {
-		return 0, input.Errorf("--on: this service is tested with one replica; name its first machine")
+		return 0, input.Errorf("--on: this service runs as a single instance; name that one")
 	}
 	a := &asker{trial: t, q: q, machines: machines, dated: !o.Date.IsZero()}
 	for _, at := range q.At {
@@ -107,7 +107,7 @@ func (a *asker) askAt(ctx context.Context, at look.Moment) error {
 	before := a.status
 	x.onVoid = func() {
 		if answered {
-			a.q.Note("a copy of the programs was not exact, so the command runs again")
+			a.q.Note("the snapshot of the services was inexact, so the command runs again")
 		}
 		a.status, answered = before, false
 	}
@@ -122,11 +122,11 @@ func (a *asker) askAt(ctx context.Context, at look.Moment) error {
 	case errors.As(o.Err, new(input.Error)):
 		return o.Err
 	case o.Err != nil:
-		return input.Errorf("--at %v: give a moment before %s, where the simulation cannot continue: %s", at, promise.When(o.Virtual), a.spec.Hide(o.Err.Error()))
+		return input.Errorf("--at %v: give a time before %s, where the simulation cannot continue: %s", at, promise.When(o.Virtual), a.spec.Hide(o.Err.Error()))
 	case at == look.End:
-		return input.Errorf("--at %v: give a moment before %s, where a violated rule has ended the cluster", at, promise.When(o.Virtual))
+		return input.Errorf("--at %v: give a time before %s, where a violated broker invariant ended the run", at, promise.When(o.Virtual))
 	}
-	return input.Errorf("--at %v: the run ends at %s; give an earlier moment, or %v", at, promise.When(o.Virtual), look.End)
+	return input.Errorf("--at %v: the run ends at %s; give an earlier time, or %v", at, promise.When(o.Virtual), look.End)
 }
 
 // mayBePostponed reports whether only a whole run tells the day of the replay; see onValidDay.

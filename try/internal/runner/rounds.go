@@ -33,7 +33,7 @@ func (r *run) begin() {
 }
 
 func (r *run) firstRecords() {
-	r.w.Enter("the first records")
+	r.w.Enter("sending the first records")
 	r.enterPhase(service.Working)
 	r.atStart, r.sentAtStart = r.usage(), r.traffic.Sent
 	r.traffic.SendLoad(r.w.Now()+firstLoad, firstShare)
@@ -118,14 +118,14 @@ func (r *run) playRemainder() {
 }
 
 func (r *run) lastChecks(replicas *rounds.Replicas) {
-	r.w.Enter("the last checks")
+	r.w.Enter("running the final checks")
 	r.w.Accept(r.effects.AwaitRollout())
 	if len(r.w.Faults()) > 0 {
 		r.w.Accept(r.effects.CheckAvailable())
 		r.w.Accept(r.effects.CheckReplicas(replicas))
 	}
 	if r.w.Spec.Promised(promise.NoCrashLoop, promise.NoEndlessRebalancing) {
-		r.w.TellWait("watches for crashes and rebalances")
+		r.w.TellWait("watching for crashes and rebalances")
 		r.w.Await(promise.RestTime, func() bool {
 			r.w.Accept(r.effects.CheckRest())
 			return r.a.Length == search.BriefRounds && r.w.Rests()
@@ -141,10 +141,10 @@ func (r *run) lastChecks(replicas *rounds.Replicas) {
 
 // start waits until the services are ready and read all their input. With auto.offset.reset=latest they would skip earlier records.
 func (r *run) start() {
-	r.w.Enter("the services start")
+	r.w.Enter("starting the services")
 	r.w.Accept(r.effects.AwaitReady())
 	r.w.Accept(r.effects.AwaitProject())
-	r.w.TellWait("waits until they read their topics")
+	r.w.TellWait("waiting for them to consume their topics")
 	if slices.ContainsFunc(r.w.Spec.Loads, (*spec.Load).IsCommand) { // their topics are not known
 		r.w.Sleep(load.CommandRest)
 	}

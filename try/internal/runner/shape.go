@@ -25,6 +25,6 @@ func (o *outcome) blameShape() {
 		return
 	}
 	o.Rounds = len(o.Schedule)
-	o.Failure.ExplainBy(&known.Problem{Name: "it may rely on its numbers of partitions and replicas",
-		Evidence: "it fails before any fault with " + o.Schedule.Shape().String() + ". Trial keeps the numbers that you give with --partitions, --replicas and kafka: {brokers: 3}"})
+	o.Failure.ExplainBy(&known.Problem{Name: "the service may depend on its partition or instance count",
+		Evidence: "it fails before any fault with " + o.Schedule.Shape().String() + ". Trial does not vary the numbers that you set with --partitions, --replicas and kafka: {brokers: 3}"})
 }

@@ -88,12 +88,12 @@ func (t *trial) verified(ctx context.Context, a attempt) outcome {
 		text += fmt.Sprintf(":\n  in the first, %v\n  in the second, %v", differs[0], differs[1])
 	}
 	if first.branched {
-		text += "\nThe first run is a branch, and the second is cold. With --cold both are cold."
+		text += "\nThe first run started from a snapshot, and the second from scratch. With --cold, both start from scratch."
 	}
-	cause := "A program may use the instruction rdrand, or a file of this computer that has changed"
+	cause := "A program may be using the rdrand instruction, or reading a file that changed between the runs"
 	if notes := t.hostNotes(); len(notes) > 0 {
 		cause = "The cause may be that " + strings.Join(notes, ". Also ")
 	}
-	first.Failure, first.Err = nil, fmt.Errorf("%s\n%s. The runs have ended at %s and %s", text, cause, promise.When(first.Virtual), promise.When(second.Virtual))
+	first.Failure, first.Err = nil, fmt.Errorf("%s\n%s. The runs ended at %s and %s", text, cause, promise.When(first.Virtual), promise.When(second.Virtual))
 	return first
 }

@@ -7,7 +7,7 @@ import (
 
 // CheckBrokers ends the cluster, and hands its result to the checker.
 func (w *World) CheckBrokers() {
-	w.Enter("the rules of the brokers are checked")
+	w.Enter("checking broker invariants")
 	cutShort := w.Stage.Err() != nil
 	w.Recording.Result = w.Live.Finish()
 	o, res := &w.outcome, &w.Recording.Result

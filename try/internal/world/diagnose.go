@@ -137,21 +137,21 @@ func (w *World) farthest(f *spec.Promise) string {
 	}
 	switch waiting := w.Machines[len(w.Machines)-1].Waiting(); {
 	case !w.Witness.Tap.Connected():
-		text := fmt.Sprintf("No program has connected to a broker. The address is in %s and in {{brokers}}, and localhost:9092 works, too", program.BrokerVariables[0])
+		text := fmt.Sprintf("No service connected to a broker. Read the address from %s, pass it with {{brokers}}, or use localhost:9092", program.BrokerVariables[0])
 		if len(waiting) > 0 {
 			text += ". These threads wait without a timeout: " + strings.Join(xslices.Union(waiting), ", ")
 		}
 		return text
 	case w.Witness.Unread(f.From):
-		return "The programs have connected to the brokers, but do not read all partitions of " + f.From
+		return "The services connected to the brokers, but do not consume all partitions of " + f.From
 	case slices.Contains(written, f.Topic):
-		return "The programs have sent records to " + f.Topic + ", but a read_committed consumer has got none of them"
+		return "The services produced to " + f.Topic + ", but a read_committed consumer received none of these records"
 	case len(written) > 0:
-		return "The programs have written to " + phrase.List(written, "and")
+		return "The services produced to " + phrase.List(written, "and")
 	case !slices.ContainsFunc(w.Spec.Loads, (*spec.Load).HasDefaultValues):
-		return "The programs have written to no topic"
+		return "The services produced to no topic"
 	}
-	return "The programs have written to no topic. If they need other records than Trial's default, describe them with --value or --load"
+	return "The services produced to no topic. If they need input in another format, describe it with --value or --load"
 }
 
 // unimportant matches the files that no program keeps its state in.

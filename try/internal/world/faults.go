@@ -32,7 +32,7 @@ func (s SkippedFault) String() string {
 	if s.Happened {
 		what = "was injected differently"
 	}
-	return fmt.Sprintf("'%s' of round %d %s: %s", s.Fault, s.Round, what, s.Why)
+	return fmt.Sprintf("fault '%s' in round %d %s: %s", s.Fault, s.Round, what, s.Why)
 }
 
 // skippedFaults returns the faults that have not happened as they are written. If the run is not complete, those that still wait do not count.
@@ -101,7 +101,7 @@ func (w *World) classify(f faults.Fault, node string) {
 func (w *World) overdue(m *program.Machine, grace time.Duration) (runsOn bool) {
 	runsOn = w.noteOverdue(m, grace)
 	s := m.Service
-	text := fmt.Sprintf("%s %s, because it has not ended within its grace period of %v", faults.Kill, m.Name(), grace)
+	text := fmt.Sprintf("%s %s, because it did not exit within its grace period of %v", faults.Kill, m.Name(), grace)
 	w.outcome.Faults = append(w.outcome.Faults, promise.Fault{At: clock.Instant(w.Now()), Text: text, Implied: true})
 	w.note(green.Notef("grace-period-exceeded", "%s did not exit within %v of %s and was killed, which counts as a crash", s.Name, grace, s.StopSignal.Name))
 	w.classify(faults.Fault{Action: faults.Kill}, m.Name())
@@ -112,7 +112,7 @@ func (w *World) overdue(m *program.Machine, grace time.Duration) (runsOn bool) {
 func (w *World) refused(x program.Refused) {
 	text := fmt.Sprintf("%s %q of %s at %s with %s", faults.Refuse, w.Spec.Hide(x.Request), x.Client, x.Server, x.Error)
 	if x.Fault.Class == service.CallAnswer {
-		text += ", after its effect"
+		text += ", after it took effect"
 	}
 	w.Refused = append(w.Refused, x)
 	w.outcome.Faults = append(w.outcome.Faults, promise.Fault{At: w.Stage.Now(), Text: text, Implied: true})

@@ -5,6 +5,6 @@ func (w *World) framingDoubts() []string {
 	if w.outcome.Rounds > 0 || !w.Spec.HasFraming() || w.registry == nil || w.registry.Asked || !w.Witness.Tap.Connected() {
 		return nil
 	}
-	return []string{"the records have the framing of a schema registry, but no program has asked the registry. " +
-		"If they read plain Protobuf, Avro or JSON, add --schema-registry=false, or schema_registry: false in the file"}
+	return []string{"the input uses the Schema Registry wire format, but no service queried the registry. " +
+		"If they read plain Protobuf, Avro or JSON, add --schema-registry=false, or schema_registry: false in trial.yaml"}
 }

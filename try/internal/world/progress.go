@@ -60,7 +60,7 @@ func (w *World) publish() {
 		d.at = time.Duration(w.Stage.Now())
 	}
 	if i := slices.IndexFunc(w.Machines, (*program.Machine).Starting); i >= 0 && d.waits == "" && !w.Injector.Waits() && d.at >= w.Injector.Until {
-		d.waits = "waits for " + w.Machines[i].Name() + " (" + w.Machines[i].NotReady() + ")"
+		d.waits = "waiting for " + w.Machines[i].Name() + " (" + w.Machines[i].NotReady() + ")"
 	}
 	s := &w.status
 	s.mu.Lock()
@@ -117,7 +117,7 @@ func describe(seed uint64, d doing, a supervisor.Activity, realTime, stuck bool)
 	if !stuck {
 		return text
 	}
-	text += " (virtual time stands still"
+	text += " (virtual time is not advancing"
 	if !strings.HasPrefix(name, a.Thread) { // Linux shortens the names of threads
 		text += ", thread " + a.Thread
 	}

@@ -124,9 +124,9 @@ func (w *World) OutputOf(m *program.Machine, command []string) ([]string, error)
 		return nil, fmt.Errorf("%s is not ready", m.Name())
 	}
 	var lines []string
-	done, err := false, fmt.Errorf("%s has not ended within %v", command[0], LongestQuery)
+	done, err := false, fmt.Errorf("%s did not finish within %v", command[0], LongestQuery)
 	m.TryExec(command, func(printed []string, failed error) { lines, err, done = printed, failed, true })
-	w.waits = "reads the database of " + m.Name()
+	w.waits = "reading the database of " + m.Name()
 	w.Await(LongestQuery, func() bool { return done })
 	w.waits = ""
 	return lines, err

@@ -99,7 +99,7 @@ func New(ctx context.Context, c Config) *World {
 		c.Epoch = time.Now().Add(-formingTakes)
 	}
 	r := &World{Config: c, Ctx: ctx, Services: map[string]*program.Service{}, lastRoundWith: map[string]int{}}
-	r.Enter("the brokers start")
+	r.Enter("starting the brokers")
 	return r
 }
 
