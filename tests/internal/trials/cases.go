@@ -102,8 +102,7 @@ func TryPod(t *testing.T, keys, promise string, flags ...string) (code int, outp
 // TryReacting tries the service that retries its calls.
 func TryReacting(t *testing.T, service string, flags ...string) (code int, output string) {
 	args := append([]string{"try", "-v", "--jobs=1", "--in", "orders", "--calls", "/charge", "--replicas", "1", "--artifacts", "", "--shrink-runs", "0", "--within", "2m", "--code", "off"}, flags...)
-	code, stdout, stderr := Simrun(t, append(append(args, "--", App(t), testapp.Reacting), strings.Fields(service)...)...)
-	return code, stdout + stderr
+	return JSON(t, append(append(args, "--", App(t), testapp.Reacting), strings.Fields(service)...)...)
 }
 
 // passingService passes each order on to a URL, and tries again after an error. Only its handler for the status 502 is wrong.
@@ -148,8 +147,8 @@ promises:
 	return File(t, file, map[string]string{"app.py": passingService}, append(flags, "--shrink-runs", "0")...)
 }
 
-// FoundInWindow is the pattern of a failure that a kill in a window has found.
-const FoundInWindow = `found by: \w+: kill in a window`
+// FoundInWindow is the pattern for [trytest.ExpectJSON] of a failure that a kill in a crash window found. It matches the stored name.
+const FoundInWindow = `runs: [{failed: true, situation: '~^\w+: kill in a window'}]`
 
 // Repeating is a fault after which a consumer gets records again.
 const Repeating = "brief: 1s kill app-1 before commit for 1s"
@@ -158,16 +157,18 @@ const Repeating = "brief: 1s kill app-1 before commit for 1s"
 const FewKeys = "load: {topic: orders, keys: 5}"
 
 // ExpectWindow checks that a kill in a window finds a mistake that the service makes for one record, and that its faults replay it.
+// want is a pattern for [trytest.ExpectJSON].
 func ExpectWindow(t *testing.T, words, flags, faults, want string) {
 	t.Helper()
 	code, output := Service(t, flags+",--situations,quick,--shrink-runs,2,--faults,"+faults, "seldom "+words)
-	trytest.Expect(t, code, output, cli.ExitFail, want)
-	found := regexp.MustCompile(`(?s)` + FoundInWindow + `.*?--faults '([^']*)'.*(hash: +\w+)`).FindStringSubmatch(output)
-	if found == nil {
-		t.Fatal(output)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, want, FoundInWindow)
+	r := Read(t, output)
+	found := regexp.MustCompile(`--faults '([^']*)'`).FindStringSubmatch(r.Replay)
+	if found == nil || r.Hash == "" {
+		t.Fatal(r.Text)
 	}
 	code, output = Service(t, flags+",--faults,"+found[1], "seldom "+words)
-	trytest.Expect(t, code, output, cli.ExitFail, found[2])
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "hash: '"+r.Hash+"'")
 }
 
 // AllInvoices is the promise that no order is lost.

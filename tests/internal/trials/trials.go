@@ -10,6 +10,7 @@ package trials
 import (
 	"encoding/json"
 	"os/exec"
+	"slices"
 	"testing"
 
 	"trial/internal/testkit/trytest"
@@ -39,18 +40,33 @@ func Simrun(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	return code, stdout, stderr
 }
 
-// Service runs simrun try with the arguments of [trytest.ServiceArgs].
-func Service(t *testing.T, flags, words string) (code int, output string) {
+// JSON runs a command of simrun with --json, for [trytest.ExpectJSON]. The output is stdout and then stderr, which has usage errors.
+func JSON(t *testing.T, args ...string) (code int, output string) {
 	t.Helper()
-	code, stdout, stderr := Simrun(t, trytest.ServiceArgs(App(t), flags, words)...)
+	if !slices.Contains(args, "--json") {
+		args = slices.Concat(args[:1], []string{"--json"}, args[1:])
+	}
+	code, stdout, stderr := Simrun(t, args...)
 	return code, stdout + stderr
 }
 
-// File runs simrun try with the arguments of [trytest.FileArgs].
+// Read returns the report in an output of [JSON].
+func Read(t *testing.T, output string) (r Report) {
+	t.Helper()
+	trytest.ReadJSON(t, output, &r)
+	return r
+}
+
+// Service is [JSON] with the arguments of [trytest.ServiceArgs].
+func Service(t *testing.T, flags, words string) (code int, output string) {
+	t.Helper()
+	return JSON(t, trytest.ServiceArgs(App(t), flags, words)...)
+}
+
+// File is [JSON] with the arguments of [trytest.FileArgs].
 func File(t *testing.T, text string, files map[string]string, flags ...string) (code int, output string) {
 	t.Helper()
-	code, stdout, stderr := Simrun(t, trytest.FileArgs(t, App(t), text, files, flags...)...)
-	return code, stdout + stderr
+	return JSON(t, trytest.FileArgs(t, App(t), text, files, flags...)...)
 }
 
 // Collect merges the shards in some folders. It returns the text of all trials, and the report of the first one.
@@ -74,10 +90,11 @@ type Report struct {
 	Hash, Replay, Confirm, Engine      string
 	RealTime, FailedAgain, BudgetEnded bool
 	Reused, Untried                    int
-	Notes, Stacks                      []string
+	Notes, Stacks, Faults, Output      []string
+	Remarks                            []struct{ Level, Code, Subject, Text, Replay string }
 	Runs, Account                      []any
 	Artifacts                          map[string]string
-	Broken                             struct{ Kind string }
+	Broken                             struct{ Kind, Code string }
 	Kept                               []struct{ Result string }
 	Offers                             []struct{ Keep, Accept string } `json:"mistakes"`
 	Confirmations                      []struct {
