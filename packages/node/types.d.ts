@@ -12,48 +12,48 @@ interface ProcessOptions {
   [flag: string]: Flag | AbortSignal;
 }
 
-/** What to try, and the flags of `simrun try`. The default is trial.yaml, or else the Compose file. */
+/** What to test, and the flags of `simrun try`. The default is trial.yaml, or else the Compose file. */
 export interface TrialOptions extends ProcessOptions {
   /** A script, or all arguments, for the Node of the test. */
   node?: string | readonly string[];
   /** Any program with its arguments. */
   command?: readonly string[];
-  /** A file that describes the trial. */
+  /** A trial.yaml or Compose file that describes the services. */
   file?: string;
   /** The topics that the service reads. */
   in?: string | readonly string[];
   /** The topic that the service writes. */
   out?: string;
-  /** In place of out: the path of its HTTP calls to $ENDPOINT_URL. */
+  /** Instead of out: the path prefix of the service's HTTP calls to $ENDPOINT_URL. */
   calls?: string;
   /** The status and the body with which $ENDPOINT_URL responds, by path, as in { "/stock": "200 true" }. */
   response?: Readonly<Record<string, Value>> | readonly string[] | string;
-  /** Such as "once". The default is "at-least-once". */
+  /** The guarantees to check, such as "once". The default is "at-least-once". */
   promise?: string | readonly string[];
-  /** Further variables for the service. */
+  /** Additional environment variables for the service. */
   env?: Readonly<Record<string, Value>> | readonly string[];
-  /** Fails also on a warning that is not accepted, and on an incomplete pass. */
+  /** Also fails on warnings and coverage gaps, unless the baseline accepts them. */
   strict?: boolean;
-  /** The time within which the trial ends, such as "3m". */
+  /** The time limit for the whole test, such as "3m". */
   budget?: string;
-  /** One part of the situations, such as "1/4". `simrun collect` gives the verdict of all. */
+  /** One part of the fault scenarios, such as "1/4". `simrun collect` merges the results. */
   shard?: string;
-  /** Lets a replica of the failure wait for a debugger, at the usual port or at this one. */
+  /** Replays the failure and waits for a debugger, on the default port or this one. */
   debug?: boolean | number;
   /** The folder for the files of all tests. The default is simrun-try. */
   artifacts?: string;
-  /** The name of the trial's folder and in TRIAL_REPLAY. The default follows from the other options. */
+  /** Names the test's artifacts folder, and the test in TRIAL_REPLAY. The default is derived from the other options. */
   test?: string;
 }
 
 /** The JSON of `simrun try --json`. */
 export interface Report {
   verdict: "pass" | "fail" | "broken" | "stuck" | "interrupted";
-  /** The report for people. */
+  /** The human-readable report. */
   text: string;
-  /** The command of simrun that repeats a failure. */
+  /** The simrun command that reproduces a failure. */
   replay?: string;
-  /** What a pass has left out. */
+  /** Coverage gaps: what a passing test did not check. */
   shortfalls?: string[];
   /** Paths by name, such as timeline. */
   artifacts?: Record<string, string>;
@@ -82,16 +82,16 @@ export interface Broker {
   stop(): Promise<void>;
 }
 
-/** The service has broken a promise, or does not work. The message has the story and the replay line. */
+/** The service violated a guarantee or doesn't work. The message includes the events and the replay command. */
 export class TrialFailure extends Error {
   constructor(report: Report);
   readonly report: Report;
 }
 
-/** There is no verdict, or no broker: the input is wrong, or the trial was stopped, is stuck or lacks time. */
+/** No verdict, or no broker: the input is invalid, or the test was stopped, got stuck or ran out of time. */
 export class TrialError extends Error {}
 
-/** Tries a service under faults. It resolves with a pass, and rejects with a TrialFailure or a TrialError. */
+/** Tests a service with fault injection. It resolves with a pass, and rejects with a TrialFailure or a TrialError. */
 export function trial(options?: TrialOptions): Promise<Report>;
 
 /** Starts brokers on free ports. It resolves when they serve and have their topics. */

@@ -13,7 +13,7 @@ import (
 const tryExamples = `  simrun try --in orders --out invoices -- java -jar billing.jar
   simrun try --in orders --out invoices --promise once -- go run ./cmd/billing
 
-  # A required check in CI: it also fails on warnings, and ends within 3 minutes.
+  # A required check in CI: warnings fail too, and it ends within 3 minutes.
   simrun try --strict --budget 3m --in orders --out invoices -- python app.py
   # Or split it across four jobs, and merge their results in a final job.
   simrun try --strict --shard 1/4 --artifacts shards/1 trial.yaml

@@ -62,7 +62,7 @@ cause at the same call in the same function. That exception does not apply to a
 premature commit, because one commit can cover any work that the code defers.
 A different symptom, cause or code location always fails the test.`,
 		Example: `  simrun accept simrun-try 'present when we added the check'
-  simrun accept simrun-try/mistakes/5c1e0a77.yaml 'known bug in the client library'`,
+  simrun accept simrun-try/mistakes/5c1e0a77.yaml 'known client bug'`,
 		RunE: accept,
 	}
 }

@@ -80,7 +80,7 @@ it('opens the story and the timeline of a failure', async () => {
   const { page, done } = await open(browser, address), frame = page.frameLocator('iframe');
   await page.locator('.row').getByText('pause app').click();
   await frame.locator('html[data-ready]').waitFor();
-  assert.deepEqual(await page.locator('#told b').allTextContents(), ['cause:', 'fix:', 'at:', 'Label']);
+  assert.deepEqual(await page.locator('.field b').allTextContents(), ['cause:', 'fix:']);
   await page.click('.steps li:first-child button');
   await frame.locator('#panel .now', { hasText: '7.952' }).waitFor();
   await frame.getByText('The timeline as text').click();

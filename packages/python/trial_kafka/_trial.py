@@ -15,7 +15,7 @@ Report = dict[str, Any]
 
 
 class TrialFailure(AssertionError):
-    """The service has broken a promise, or does not work. The message has the story and the replay line."""
+    """The service violated a guarantee or doesn't work. The message includes the events and the replay command."""
 
     def __init__(self, report: Report) -> None:
         super().__init__(report)
@@ -26,11 +26,11 @@ class TrialFailure(AssertionError):
 
 
 class IncompleteTrial(UserWarning):
-    """A trial has passed, but has left out a part of what was asked."""
+    """The test passed with a coverage gap: it did not check everything that was requested."""
 
 
 class Trial:
-    """The trials of the test with this name. All further keywords are the flags of `simrun try`.
+    """Runs `simrun try` for the test with this name. All other keyword arguments become its flags.
 
     Each method returns the report of a pass, and raises TrialFailure or TrialError otherwise.
     """
@@ -42,15 +42,15 @@ class Trial:
         self._count = 0
 
     def python(self, *args: Word, cwd: Word | None = None, **flags: Flag) -> Report:
-        """Try a script, or "-m" and a module, with the interpreter and the installed packages of the test."""
+        """Test a script, or "-m" and a module, with the interpreter and the installed packages of the test."""
         return self._run(["--", sys.executable, *args], cwd, flags)
 
     def command(self, program: Word, *args: Word, cwd: Word | None = None, **flags: Flag) -> Report:
-        """Try any program."""
+        """Test any program."""
         return self._run(["--", program, *args], cwd, flags)
 
     def file(self, path: Word | None = None, *, cwd: Word | None = None, **flags: Flag) -> Report:
-        """Try the services of a file. The default is trial.yaml, or else the Compose file."""
+        """Test the services described in a file. The default is trial.yaml, or else the Compose file."""
         return self._run([], cwd, {"file": path, **flags})
 
     def _begin_debugging(self) -> Callable[[str], None]:

@@ -26,7 +26,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 @pytest.fixture
 def trial(request: pytest.FixtureRequest) -> Iterator[Trial]:
-    """Try a service under faults, as in trial.python("billing.py", in_="orders", out="invoices")."""
+    """Test a service with fault injection, as in trial.python("billing.py", in_="orders", out="invoices")."""
     config = request.config
     if hasattr(config, "cache"):
         # pytest would make this folder after the first failure, and the service would see other files in the replay.

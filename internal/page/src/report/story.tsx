@@ -43,7 +43,7 @@ export function StoryView({ trial, story, route, dark }: { trial: Trial; story: 
         {story.facts?.map((text) => <p class="remark">{text}</p>)}
       </div>
       <div>
-        {story.code && <><b>at:</b><Source facts={story.code} most={2} /></>}
+        {story.code && <Source facts={story.code} most={2} />}
         {replay && <><b>{replay.label}</b><Command text={replay.text} /></>}
         {replay && !data && <p class="soft">This report does not include a timeline for this run.</p>}
       </div>

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Tries a service under faults, as in {@code trial.in("orders").out("invoices").run(Billing.class)}.
+ * Tests a service with fault injection, as in {@code trial.in("orders").out("invoices").run(Billing.class)}.
  *
  * <p>The methods that run it return the JSON of {@code simrun try --json} after a pass. Otherwise they throw a
- * {@link TrialFailure} or a {@link TrialException}. Settings stay for further runs of the same test.
+ * {@link TrialFailure} or a {@link TrialException}. Settings carry over to later runs in the same test.
  */
 public final class Trial {
     private final String name;
@@ -38,12 +38,12 @@ public final class Trial {
         return this;
     }
 
-    /** Adds a promise, such as {@code once}. The default is {@code at-least-once}. */
+    /** Adds a guarantee to check, such as {@code once}. The default is {@code at-least-once}. */
     public Trial promise(String promise) {
         return flags("--promise=" + promise);
     }
 
-    /** Gives the service a variable. The value may have placeholders such as <code>{{brokers}}</code>. */
+    /** Sets an environment variable. The value can use placeholders such as <code>{{brokers}}</code>. */
     public Trial env(String variable, String value) {
         return flags("--env=" + variable + "=" + value);
     }
@@ -60,17 +60,17 @@ public final class Trial {
         return this;
     }
 
-    /** Tries a main class, with the JDK and the class path of the test. */
+    /** Tests a main class, with the JDK and the class path of the test. */
     public Map<String, Object> run(Class<?> main, String... args) {
         return run(main.getName(), args);
     }
 
-    /** Tries a main class by its name, such as Kotlin's {@code shop.BillingKt}. */
+    /** Tests a main class by its name, such as Kotlin's {@code shop.BillingKt}. */
     public Map<String, Object> run(String main, String... args) {
         return runJava(List.of("@" + ClassPath.argumentFile(), main), args);
     }
 
-    /** Tries an executable jar, with the JDK of the test. */
+    /** Tests an executable jar, with the JDK of the test. */
     public Map<String, Object> runJar(Path jar, String... args) {
         // A shard starts in any case, so that its failure replaces its earlier report.
         if (!Files.isRegularFile(jar) && !flags.has("--shard")) {
@@ -80,14 +80,14 @@ public final class Trial {
         return runJava(List.of("-jar", jar.toString()), args);
     }
 
-    /** Tries any program. */
+    /** Tests any program. */
     public Map<String, Object> runCommand(String... command) {
         List<String> subject = new ArrayList<>(List.of("--"));
         subject.addAll(List.of(command));
         return execute(subject);
     }
 
-    /** Tries the services of a trial.yaml or of a Compose file. */
+    /** Tests the services of a trial.yaml or of a Compose file. */
     public Map<String, Object> runFile(Path file) {
         return execute(List.of("--file=" + file));
     }

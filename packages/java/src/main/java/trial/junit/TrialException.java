@@ -1,6 +1,6 @@
 package trial.junit;
 
-/** There is no verdict, or no broker: the input is wrong, or the trial was stopped, is stuck or lacks time. */
+/** No verdict, or no broker: the input is invalid, or the test was stopped, got stuck or ran out of time. */
 public final class TrialException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

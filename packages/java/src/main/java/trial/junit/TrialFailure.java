@@ -2,7 +2,7 @@ package trial.junit;
 
 import java.util.Map;
 
-/** The service has broken a promise, or does not work. The message has the story and the replay line. */
+/** The service violated a guarantee or doesn't work. The message includes the events and the replay command. */
 public final class TrialFailure extends AssertionError {
     private static final long serialVersionUID = 1;
 
