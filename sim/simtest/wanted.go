@@ -6,12 +6,13 @@ import (
 
 	"trial/internal/escape"
 	"trial/sim/report/overview"
+	"trial/sim/service/promise"
 	"trial/sim/service/search"
 )
 
-// wants reports whether the text is that of the failure which the test expects.
+// wants reports whether the text is that of the failure which the test expects, in today's words or in those of an earlier release.
 func (c Config) wants(text string) bool {
-	return c.WantFailure != "" && strings.Contains(text, c.WantFailure)
+	return c.WantFailure != "" && strings.Contains(promise.WithReleasedWording(text), c.WantFailure)
 }
 
 // isWanted reports whether a run has that failure. A loss and the check that it fails are one failure, in either order.

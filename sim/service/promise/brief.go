@@ -13,22 +13,27 @@ const briefEvents = 6
 func (f *Failure) Brief() []string {
 	s := f.Story
 	s.Events, s.releaseDoubt = f.briefEvents(), ""
-	s.Facts = xslices.Filter(s.Facts, func(text string) bool { return f.Reason == "" || !slices.Contains(evidence, s.codes[text]) })
+	s.Facts = xslices.Filter(s.Facts, func(text string) bool {
+		code := s.codes[text]
+		return code == "" || f.Reason == "" && code != factMoreVaried || code == factUndecoded || code == factUnordered || code == factOld
+	})
 	_, lines := Lines(s.Details())
 	return lines
 }
-
-// evidence has the facts that only support a reason.
-var evidence = []Code{factNoOutput, factNoCall, factNoLaterCall, factNoStatement, factKeptRunning, factNoProgress, factNotCommitted, factNoIdempotence, factMoreVaried}
 
 // briefEvents drops minor events, the least telling first, until few are left. The way of the record, its commits, the writes to a
 // database and the injected faults always stay.
 func (f *Failure) briefEvents() []Event {
 	events := xslices.Filter(f.Events, func(e Event) bool { return !e.aside })
+	var lastDelivery Event
+	if i := lastIndex(events, func(e Event) bool { return e.Kind == EvConsumed }); i >= 0 {
+		lastDelivery = events[i]
+	}
 	isMinor := []func(Event) bool{
 		func(e Event) bool { return e.Kind == EvFault && e.fault != nil && e.fault.Implied },
 		func(e Event) bool { return e.detail && e.Kind != EvFault },
 		func(e Event) bool { return e.Kind == EvPositioned && f.Loss != Skipped && f.Loss != AfterBrokerLoss },
+		func(e Event) bool { return e.Kind == EvConsumed && e.Again && e.At < lastDelivery.At && f.Missing() },
 		func(e Event) bool { return e.Kind == EvRetries || e.Kind == EvRebalance || e.Kind == EvTruncated },
 		func(e Event) bool { return e.Kind == EvOutput && f.Reason != "" },
 		func(e Event) bool { return e.Kind == EvRemoved || e.Kind == EvRevoked },

@@ -42,8 +42,8 @@ func TestALossByBrokersIsNotBlamedOnACorrectConsumer(t *testing.T) {
 			s := started(t)
 			play(s)
 			f := s.broken(AtLeastOnce)
-			tells(t, f, "why: not stored: the brokers lost", "right: $")
-			if !f.IsNewlyExplained() {
+			tells(t, f, "why broker-lost-record", noFix)
+			if f.Loss != NotStored || !f.IsNewlyExplained() {
 				t.Error("a released baseline entry would not match")
 			}
 		})
@@ -69,10 +69,10 @@ func TestARecordAtAReusedOffsetIsNotBlamedOnTheNextOwner(t *testing.T) {
 	s.keys = append(s.keys, "b")
 	s.produce("load", "in", "b")
 	s.write("app-1", 0)
-	tells(t, s.broken(AtLeastOnce), "why: skipped after a loss in the brokers: the brokers lost the records of in-0 from offset 1", "right: $")
+	tells(t, s.broken(AtLeastOnce), "why offset-reused: [^\n]*in-0 from offset 1", noFix)
 	s.assign("app-2", false)
 	s.fetchWith("app-2", 2, s.holding(2, "later"))
-	tells(t, s.broken(AtLeastOnce), "why: skipped after a loss in the brokers", "app-2 continued at offset 2", "right: $")
+	tells(t, s.broken(AtLeastOnce), "why offset-reused", "positioned app-2 in-0@2", noFix)
 }
 
 func TestALostOutputIsALossOfTheBrokersAlthoughItWasRead(t *testing.T) {
@@ -83,7 +83,11 @@ func TestALostOutputIsALossOfTheBrokersAlthoughItWasRead(t *testing.T) {
 	s.topic = "out"
 	s.fetchWith("app-1", 1, s.holding(1, "b"))
 	s.fact("n2", view.BecameLeader{TP: view.TP{Topic: "out"}, Start: 1})
-	tells(t, s.broken(AtLeastOnce), "why: lost in the output: the brokers lost it", "right: $")
+	f := s.broken(AtLeastOnce)
+	tells(t, f, "why broker-lost-record", noFix)
+	if f.Loss != LostInOutput {
+		t.Error(f.Loss)
+	}
 }
 
 func TestALostCommitIsNotBlamedOnTheProcessor(t *testing.T) {
@@ -99,7 +103,7 @@ func TestALostCommitIsNotBlamedOnTheProcessor(t *testing.T) {
 	s.fetch("app-2", 1)
 	s.write("app-2", 1)
 	s.endTxn("app-2", 2)
-	tells(t, s.broken(Once), "why: the brokers lost records of __consumer_offsets", "n2 became leader of __consumer_offsets-0", "returned offset 0", "right: $")
+	tells(t, s.broken(Once), "why broker-lost-commit", "leader-elected n2 __consumer_offsets", "offset-fetch app-2 in-0@0", noFix)
 }
 
 func TestAResetAfterALossIsNotBlamedOnTheProcessor(t *testing.T) {
@@ -112,5 +116,5 @@ func TestAResetAfterALossIsNotBlamedOnTheProcessor(t *testing.T) {
 	s.fetchWith("app-1", 3, kmsg.FetchResponseTopicPartition{ErrorCode: kerr.OffsetOutOfRange.Code})
 	s.fetch("app-1", 1)
 	s.write("app-1", 1)
-	tells(t, s.broken(Once), "why: the brokers lost the records of in-0 from offset 2", "after OFFSET_OUT_OF_RANGE", "right: $")
+	tells(t, s.broken(Once), "why broker-lost-position: [^\n]*in-0 from offset 2", "positioned app-1 in-0@1 OFFSET_OUT_OF_RANGE", noFix)
 }

@@ -16,16 +16,16 @@ func (s *scene) fact(node string, f engine.Fact) {
 
 func TestALossByBrokersIsNotBlamedOnTheService(t *testing.T) {
 	for want, lose := range map[string]func(*scene){
-		"fault: power n1.*n2 became leader of in-0. Its log ended at offset 1.*n1 truncated its log to offset 1": func(s *scene) {
+		"fault power n1.*leader-elected n2 in-0@1.*truncated n1 in-0@1": func(s *scene) {
 			s.fault("power n1 for 1s", time.Second)
 			s.fact("n2", view.BecameLeader{TP: view.TP{Topic: "in"}, Start: 1})
 			s.fact("n1", view.Truncated{TP: view.TP{Topic: "in"}, To: 1, End: 2})
 		},
-		"n1 deleted the records below offset 2": func(s *scene) { s.fact("n1", view.LogStartMoved{TP: view.TP{Topic: "in"}, To: 2}) },
+		"why deleted-before-read.*deleted n1 in-0@2": func(s *scene) { s.fact("n1", view.LogStartMoved{TP: view.TP{Topic: "in"}, To: 2}) },
 	} {
 		s := started(t)
 		lose(s)
-		tells(t, s.broken(AtLeastOnce), want, "right: $")
+		tells(t, s.broken(AtLeastOnce), want, noFix)
 	}
 }
 
@@ -33,7 +33,7 @@ func TestANewLeaderThatHasTheRecordIsNoLoss(t *testing.T) {
 	s := started(t)
 	s.fact("n2", view.BecameLeader{TP: view.TP{Topic: "in"}, Start: 2})
 	s.fact("n1", view.Truncated{TP: view.TP{Topic: "other"}, To: 0})
-	tells(t, s.broken(AtLeastOnce), "no consumer received it as a member of group g\nright: $")
+	tells(t, s.broken(AtLeastOnce), "no cause", "not-consumed in-0@1 g"+noFix)
 }
 
 func TestALostOutputIsNotBlamedOnTheCommit(t *testing.T) {
@@ -42,11 +42,11 @@ func TestALostOutputIsNotBlamedOnTheCommit(t *testing.T) {
 	s.produce("app-1", "out", "b")
 	s.commit("app-1", 2, 0)
 	s.fact("n2", view.BecameLeader{TP: view.TP{Topic: "out"}, Start: 1})
-	tells(t, s.broken(AtLeastOnce), "app-1 sent out-0@1", "n2 became leader of out-0", "right: $")
+	tells(t, s.broken(AtLeastOnce), "produced app-1 n1 out-0@1", "leader-elected n2 out-0", noFix)
 }
 
 func TestAGroupThatRemovesAMemberIsTold(t *testing.T) {
-	for why, want := range map[string]string{"expired": "because its session timed out", "late": "did not join the rebalance in time", "left": "left group g"} {
+	for why, want := range map[string]string{"expired": "member-removed app-1 g expired", "late": "member-removed app-1 g late", "left": "member-removed app-1 g left"} {
 		s := started(t)
 		s.fetch("app-1", 1)
 		s.write("app-1", 1)
@@ -54,7 +54,7 @@ func TestAGroupThatRemovesAMemberIsTold(t *testing.T) {
 		s.fetch("app-2", 1)
 		s.write("app-2", 1)
 		s.commit("app-2", 2, 0)
-		tells(t, s.broken(Once), want, "app-2 received it again")
+		tells(t, s.broken(Once), want, "consumed app-2 in-0@\\d( g)? again")
 	}
 }
 
@@ -64,12 +64,12 @@ func TestARecordIsFollowedToItsRetryTopic(t *testing.T) {
 	s.fetch("app-1", 1)
 	s.produce("app-1", "retry", "b")
 	s.commit("app-1", 2, 0)
-	tells(t, s.broken(AtLeastOnce), "app-1 committed offset 2") // nobody reads that topic
+	tells(t, s.broken(AtLeastOnce), "no cause", "committed app-1 in-0@2") // nobody reads that topic
 
 	s.topic = "retry"
 	s.fetchWith("app-1", 0, s.holding(0, "b"))
 	s.commit("app-1", 1, 0)
-	tells(t, s.broken(AtLeastOnce), "app-1 sent retry-0@0", "does not read retry-0@0 again")
+	tells(t, s.broken(AtLeastOnce), "produced app-1 n1 retry-0@0", "committed app-1 retry-0@1")
 }
 
 func TestAConsumerThatMissesATruncationIsNamed(t *testing.T) {
@@ -82,5 +82,5 @@ func TestAConsumerThatMissesATruncationIsNamed(t *testing.T) {
 	s.write("app-1", 0)
 	s.fetchWith("app-1", 2, s.holding(2, "later"))
 	s.fact("n2", view.Truncated{TP: view.TP{Topic: "in"}, To: 1})
-	tells(t, s.broken(AtLeastOnce), "up to offset 1", "n1 became leader", "continued at offset 2", "gone back to offset 1")
+	tells(t, s.broken(AtLeastOnce), "why missed-truncation: [^\n]*offset 1", "read-up-to app-1 in-0@1", "leader-elected n1", "positioned app-1 in-0@2", "fix missed-truncation app-1: [^\n]*KIP-320")
 }

@@ -11,9 +11,9 @@ func TestTheCallsOfARecordAreTold(t *testing.T) {
 	s.fetch("app-1", 1)
 	called := s.now + 2*time.Millisecond
 	s.commit("app-1", 2, 0)
-	for status, want := range map[int]string{503: "refused the call with status 503", 0: "never responded"} {
+	for status, want := range map[int]string{503: "call app-1 rejected 503", 0: "call app-1 no-response"} {
 		s.check.Calls = func(string) []Call { return []Call{{At: called, Machine: "app-1", Status: status}} }
-		tells(t, s.broken(AtLeastOnce), "fault: hold produce", want, "the endpoint got no call for it after", "right: $")
+		tells(t, s.broken(AtLeastOnce), "fault hold produce", want, "fact no-later-call", noFix)
 	}
 
 	s.write("app-1", 1)
@@ -21,7 +21,7 @@ func TestTheCallsOfARecordAreTold(t *testing.T) {
 	s.check.Calls = func(string) []Call {
 		return []Call{{Machine: "app-1", Status: 200, Key: "x", Effect: true}, {Machine: "app-1", Status: 200, Key: "y", Effect: true}}
 	}
-	tells(t, s.broken(Once), "right: app-1 should have sent the same Idempotency-Key")
+	tells(t, s.broken(Once), "fix changing-idempotency-key app-1")
 }
 
 func TestACommitDuringARebalanceIsNamed(t *testing.T) {
@@ -35,6 +35,6 @@ func TestACommitDuringARebalanceIsNamed(t *testing.T) {
 		s.assign(next, false)
 		s.commit(next, 2, 0)
 		s.fetchWith(next, 2, s.holding(2, "c"))
-		tells(t, s.broken(AtLeastOnce), "began a rebalance", "committed offset 2", "in-0 was revoked from app-1", "right: $")
+		tells(t, s.broken(AtLeastOnce), "\nrebalance g", "committed app-1 in-0@2", "revoked app-1 in-0", noFix)
 	}
 }

@@ -59,6 +59,9 @@ type Check struct {
 	Excess *big.Rat
 	// Got and Want are the words of the fields that differ in a wrong result: with faults, and without them.
 	Got, Want []string
+	// Table has the wrong row, or is "". RowKey has the words that identify a missing row, if the result has another version of it.
+	Table  string
+	RowKey []string
 
 	Others  bool   // records are sent that Sent does not have
 	Unknown bool   // an effect may belong to no record

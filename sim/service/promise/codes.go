@@ -92,7 +92,7 @@ const (
 	whyStaleOverwrite Code = "stale-overwrite"            // an older record's values were written after a newer one's
 )
 
-// Facts hold for the whole run.
+// Facts hold for the whole run. A fact can also have the code of a cause, if it explains a redelivery or a jump but not the failure.
 const (
 	factNoOutput       Code = "no-output"               // no record with the id was sent to the output topic
 	factNoCall         Code = "no-call"                 // the endpoint got no call for the record

@@ -2,6 +2,7 @@ package promise
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"trial/checks/history"
@@ -160,7 +161,8 @@ func (s *recordStory) follow(r Record) (last Record, stopped bool) {
 		read[e.in.Topic] = true
 		retried[e.in.Topic] = retried[e.in.Topic] || working[e.Machine]
 	}
-	for seen := map[string]bool{s.check.Output: true}; r.sent != nil; {
+	seen := map[string]bool{s.check.Output: true}
+	for r.sent != nil {
 		if seen[r.Topic] = true; r.Topic == source {
 			read = retried
 		}
@@ -171,7 +173,8 @@ func (s *recordStory) follow(r Record) (last Record, stopped bool) {
 		i := slices.IndexFunc(later, func(x Record) bool { return x.Topic == later[0].Topic && x.acked() })
 		if i < 0 {
 			s.sent(later[0])
-			return r, true
+			stopped = true
+			break
 		}
 		next := later[i]
 		if got := cause(s.deliveries(Records{r}), Effect{At: next.sent.at, Machine: next.sent.producer}, nil); got != nil {
@@ -180,7 +183,15 @@ func (s *recordStory) follow(r Record) (last Record, stopped bool) {
 		s.sent(next)
 		r, s.records = next, nil
 	}
-	return r, false
+	if s.focus != nil && r.sent != nil {
+		s.focus.path = maps.Clone(read)
+		maps.Copy(s.focus.path, seen)
+		delete(s.focus.path, s.check.Output)
+		if !stopped {
+			r = s.requeued(r, copies)
+		}
+	}
+	return r, stopped
 }
 
 // source returns the topic whose records cause the effects for the records of a topic; "" if no effect shows it.

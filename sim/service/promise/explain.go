@@ -13,18 +13,20 @@ import (
 func (b *Check) Explain(w *Witness, faults Faults) *Failure { return b.explain(b.newStory(w, faults)) }
 
 func (b *Check) explain(s *recordStory) *Failure {
+	s.records = b.Records
+	blank := *s
 	if b.symptom == Unmatched {
 		r := b.Records[0]
 		s.fact(factSampleEffect, "an effect: %q", b.Effects[0].ID)
 		s.fact(factSampleRecord, "a record:  %q of %v", r.ID(), r)
 	} else if b.record.Topic != "" {
-		s.records = b.Records
 		b.tell(s)
 	}
+	f := s.closer(s.failure(), blank, nil)
 	if n := s.w.Tap.Undecoded(); n > 0 {
-		s.fact(factUndecoded, "%s of clients could not be decoded, so records may be missing here", phrase.Count(n, "frame"))
+		f.Facts = append(f.Facts, f.remark(factUndecoded, "%s of clients could not be decoded, so records may be missing here", phrase.Count(n, "frame")))
 	}
-	return s.failure()
+	return f
 }
 
 func (b *Check) newStory(w *Witness, faults Faults) *recordStory {
@@ -61,6 +63,11 @@ func (s *recordStory) failure() *Failure {
 		Affected: b.affected, Checked: b.checked,
 		check: b, group: s.group, work: s.work, trail: trail, steps: s.w.compounds.steps}
 	s.conclude(f)
+	for _, minor := range []reason{s.redelivery, s.jump} {
+		if minor.isKnown() && minor.code != f.Code {
+			s.fact(minor.code, "%s", minor.text)
+		}
+	}
 	f.Story = s.story()
 	if only := xslices.Filter(s.faults, Fault.isPlanned); len(only) == 1 && time.Duration(only[0].At) <= cmp.Or(f.WrongEvent().At, forever) {
 		f.TellNeeded(only)

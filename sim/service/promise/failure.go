@@ -59,13 +59,17 @@ type Failure struct {
 	NamesBug bool
 	Story
 	Advice Advice
+	// CodeIsAside says that Trail is about another record or copy than the story, so its code explains nothing.
+	CodeIsAside bool
 
-	check    *Check // that has found it, or nil
-	group    string // of the service
-	work     work
-	trail    Trail
-	steps    FaultSteps // of the run
-	ofVaried bool       // Record is a varied one
+	check     *Check // that has found it, or nil
+	group     string // of the service
+	work      work
+	trail     Trail
+	steps     FaultSteps // of the run
+	ofVaried  bool       // Record is a varied one
+	firstStep *Step      // see retell
+	isRefuted bool
 	ofLoss
 }
 
@@ -149,7 +153,7 @@ func (f *Failure) MissingToTheEnd() bool { return f.Missing() && f.check.missing
 
 // StandsStill reports whether the service has not got past the missing record.
 func (f *Failure) StandsStill() bool {
-	step := f.WrongEvent().step
+	step := f.step()
 	return f.Kind == Lost && (step == "" || step == atDelivery) && f.MissingToTheEnd()
 }
 
@@ -164,13 +168,20 @@ func (f *Failure) Trail() Trail { return f.trail }
 // Dropped adds what the code shows about a lost record: its machine has given it up after an error.
 func (f *Failure) Dropped() {
 	f.MetError()
-	if !f.Advice.settled {
+	switch {
+	case f.Advice.settled:
+	case f.CodeIsAside, f.cutShort:
+		f.Advice.Cause = ""
+	default:
 		f.Advice = advise("", f.trail.Machine, "retry after the error, send the record to a dead-letter topic, or exit without committing")
 	}
 }
 
 // MetError adds that the work on a released record has ended with an exception.
 func (f *Failure) MetError() {
+	if f.CodeIsAside || f.cutShort {
+		return
+	}
 	f.releaseDoubt, f.stalled = "", false
 	if t := f.trail; t.Release != nil && (t.Tried == 0 || f.Loss == CommittedEarly) {
 		f.Loss = GivenUp
@@ -180,7 +191,7 @@ func (f *Failure) MetError() {
 
 // LeftPath adds what the code shows about a released record without any attempt: lines ran for it, and for no healthy record.
 func (f *Failure) LeftPath() {
-	if t := f.trail; t.Release != nil && t.Tried == 0 && f.Loss == GivenUp && f.Code == whyNoOutput {
+	if t := f.trail; t.Release != nil && t.Tried == 0 && f.Loss == GivenUp && f.Code == whyNoOutput && !f.CodeIsAside {
 		f.because(reasonf(whyOtherPath, "%s took a different code path for this record than for healthy ones, and %s", t.Machine, releaseVerbs[t.Release.Via]))
 	}
 }

@@ -35,7 +35,7 @@ func (f *Failure) Harm() Harm {
 // isGone reports whether the record has no effect, and nothing will deliver it again.
 func (f *Failure) isGone() bool {
 	onlyLate := f.check != nil && f.check.Kind == Within
-	step := f.WrongEvent().step
+	step := f.step()
 	destroyed := step != "" && step != atDelivery
 	return f.Missing() && !onlyLate && !f.trail.Kept && (f.trail.Release != nil || f.trail.skipped || destroyed)
 }

@@ -30,6 +30,7 @@ const (
 type ofLoss struct {
 	owes                    string
 	stalled, newlyExplained bool
+	cutShort                bool // a fault ended the process soon after the release, so a retry may have been under way
 	onlySend                *wiretap.Batch
 }
 
@@ -79,6 +80,7 @@ var (
 func (s *recordStory) afterRelease(writes []write) (Loss, reason) {
 	t := &s.trail
 	machine, verb := cmp.Or(t.Release.Machine, "the service"), releaseVerbs[t.Release.Via]
+	s.cutShort = t.Ended >= t.Release.At && t.Ended < t.Release.At+recently && s.howEnded(t.Machine, t.Ended) == killed
 	if t.Record.isTransaction() {
 		return LostInOutput, reason{}
 	} else if len(writes) == 0 {
@@ -134,7 +136,7 @@ func (s *recordStory) releasedEarly(machine string, writes []write) reason {
 	t := &s.trail
 	text := machine + " " + earlyWords[t.Release.Via] + s.occasion(writes)
 	if t.Ended > 0 && t.Machine == t.Release.Machine {
-		text += ", and then " + s.howEnded(t.Machine, t.Ended)
+		text += ", and " + s.howEnded(t.Machine, t.Ended)
 	} else if t.Ended > 0 {
 		text += ", and " + t.Machine + " " + s.howEnded(t.Machine, t.Ended)
 	} else {
@@ -157,7 +159,9 @@ func (s *recordStory) occasion(writes []write) string {
 	}
 	before := xslices.Filter(writes, func(w write) bool { return w.from <= at })
 	isRetried := len(before) < len(writes) || s.next(at, received(r)) != nil
-	if len(before) > 0 && isRetried && lastWrite(before).failed {
+	if len(before) > 0 && lastWrite(before).via == BySend && lastWrite(before).to > at {
+		return " (the send to " + lastWrite(before).topic + " was not acknowledged yet)"
+	} else if len(before) > 0 && isRetried && lastWrite(before).failed {
 		return " (" + s.attempt(before) + ", and a retry was still to come)"
 	}
 	return ""
@@ -166,7 +170,10 @@ func (s *recordStory) occasion(writes []write) string {
 // withoutAttempt classifies such a loss if no send, call or statement for the record was seen.
 func (s *recordStory) withoutAttempt(machine string) (Loss, reason) {
 	t := &s.trail
-	unseen := fmt.Sprintf("%s %s without attempting its %s", machine, releaseVerbs[t.Release.Via], s.effectNoun())
+	unseen := machine + " " + releaseVerbs[t.Release.Via] + s.occasion(nil) + " without attempting its side effect"
+	if s.check.Output != "" {
+		unseen = machine + " " + releaseVerbs[t.Release.Via] + s.occasion(nil) + " without sending the missing output"
+	}
 	switch {
 	case t.Release.Early:
 		return CommittedEarly, s.releasedEarly(machine, nil)
@@ -221,8 +228,10 @@ func (s *recordStory) howEnded(machine string, at time.Duration) string {
 	} else if s.isStop(at) {
 		return "was told to shut down"
 	}
-	return "was killed"
+	return killed
 }
+
+const killed = "was killed"
 
 var attemptNouns = map[Medium]string{BySend: "send", ByCall: "call", ByStatement: "statement", 0: "effect"}
 

@@ -23,90 +23,94 @@ func (s *scene) goesOn(machine string) {
 	s.commit(machine, 2, 0)
 }
 
+// losses has a scene for each way to lose a record, with its place and a pattern for its outline.
+var losses = map[string]struct {
+	play func(*scene)
+	want Loss
+	why  string
+}{
+	"an election": {func(s *scene) {
+		s.w.events = append(s.w.events, brokerEvent{kind: becameLeader, at: 5 * time.Second, node: "n2", topic: "in"})
+	}, NotStored, "why broker-lost-record: [^\n]*n2"},
+	"the position is committed before the first fetch": {func(s *scene) {
+		s.resets("app-1")
+		s.commit("app-1", 1, 0)
+		s.goesOn("app-1")
+	}, Skipped, "why reset-to-latest"},
+	"a reset after a kill": {func(s *scene) {
+		s.fetch("app-1", 0)
+		s.fault("kill app-1 for 1s", time.Second)
+		s.resets("app-2")
+		s.goesOn("app-2")
+	}, Skipped, "why reset-to-latest: [^\n]*app-2"},
+	"the offset of another partition": {func(s *scene) { s.commit("app-1", 2, 0) }, Skipped, "why committed-unread"},
+	"a commit during the send": {func(s *scene) {
+		s.fetch("app-1", 0)
+		s.commit("app-1", 1, 0)
+		s.unanswered("app-1", 0)
+		s.fault("kill app-1 for 1s", time.Second)
+	}, CommittedEarly, "why commit-before-work: [^\n]*killed"},
+	"a kill without any sign of work": {func(s *scene) {
+		s.fetch("app-1", 0)
+		s.commit("app-1", 1, 0)
+		s.fault("kill app-1 for 1s", time.Second)
+	}, CommittedEarly, "no cause.*doubt in-flight-or-dropped"},
+	"a commit before a retry": {func(s *scene) {
+		s.fetch("app-1", 0)
+		s.unanswered("app-1", 0)
+		s.disconnect("app-1")
+		s.commit("app-1", 1, 0)
+		s.fetch("app-1", 0)
+		s.fault("kill app-1 for 1s", time.Second)
+		s.goesOn("app-2")
+	}, CommittedEarly, "why commit-before-work: [^\n]*retry"},
+	"a position in a store": {func(s *scene) {
+		s.fetch("app-1", 0)
+		s.fault("kill app-1 for 1s", time.Second)
+		s.goesOn("app-1")
+	}, Skipped, "why restarted-past-record"},
+	"a filter after the send of a dead replica": {func(s *scene) {
+		s.fetch("app-1", 0)
+		s.unanswered("app-1", 0)
+		s.fault("kill app-1 for 1s", time.Second)
+		s.now += time.Minute
+		s.fetch("app-2", 0)
+		s.commit("app-2", 1, 0)
+	}, GivenUp, "why commit-without-output.*fact delivered-late"},
+	"a key of another record": {func(s *scene) {
+		s.fetch("app-1", 0)
+		call := Call{At: s.now + time.Second, Machine: "app-1", Status: 200, Key: "0"}
+		s.check.Calls = func(string) []Call { return []Call{call} }
+		s.goesOn("app-1")
+	}, LostInOutput, "why idempotency-key-reused"},
+	"a filter": {func(s *scene) {
+		s.fetch("app-1", 0)
+		s.goesOn("app-1")
+	}, GivenUp, "why commit-without-output"},
+	"an ignored delivery": {func(s *scene) {
+		s.fetch("app-1", 0)
+		s.unanswered("app-1", 0)
+		s.disconnect("app-1")
+		s.goesOn("app-1")
+	}, LostInOutput, "why send-not-retried.*n1 out-0@-1 no-response"},
+	"a send that hangs": {func(s *scene) {
+		s.assign("app-1", false)
+		s.fetch("app-1", 0)
+		s.unanswered("app-1", 0)
+		s.now += time.Hour
+	}, StillWaiting, "why stalled: app-1[^\n]*no requests"},
+	"an owner that does not fetch": {func(s *scene) { s.assign("app-1", false) }, StillWaiting, "why not-fetching"},
+	"no consumer":                  {func(*scene) {}, StillWaiting, "why no-consumer: [^\n]*in-0"},
+}
+
 func TestEachLossHasItsPlace(t *testing.T) {
-	for name, c := range map[string]struct {
-		play func(*scene)
-		want Loss
-		why  string
-	}{
-		"an election": {func(s *scene) {
-			s.w.events = append(s.w.events, brokerEvent{kind: becameLeader, at: 5 * time.Second, node: "n2", topic: "in"})
-		}, NotStored, "n2 became leader without it"},
-		"the position is committed before the first fetch": {func(s *scene) {
-			s.resets("app-1")
-			s.commit("app-1", 1, 0)
-			s.goesOn("app-1")
-		}, Skipped, "auto.offset.reset=latest"},
-		"a reset after a kill": {func(s *scene) {
-			s.fetch("app-1", 0)
-			s.fault("kill app-1 for 1s", time.Second)
-			s.resets("app-2")
-			s.goesOn("app-2")
-		}, Skipped, "app-2 began to read the partition at its end"},
-		"the offset of another partition": {func(s *scene) { s.commit("app-1", 2, 0) }, Skipped, "although no member had received"},
-		"a commit during the send": {func(s *scene) {
-			s.fetch("app-1", 0)
-			s.commit("app-1", 1, 0)
-			s.unanswered("app-1", 0)
-			s.fault("kill app-1 for 1s", time.Second)
-		}, CommittedEarly, "a fault ended its process"},
-		"a kill without any sign of work": {func(s *scene) {
-			s.fetch("app-1", 0)
-			s.commit("app-1", 1, 0)
-			s.fault("kill app-1 for 1s", time.Second)
-		}, CommittedEarly, "does not show whether"},
-		"a commit before a retry": {func(s *scene) {
-			s.fetch("app-1", 0)
-			s.unanswered("app-1", 0)
-			s.disconnect("app-1")
-			s.commit("app-1", 1, 0)
-			s.fetch("app-1", 0)
-			s.fault("kill app-1 for 1s", time.Second)
-			s.goesOn("app-2")
-		}, CommittedEarly, "a retry was still to come"},
-		"a position in a store": {func(s *scene) {
-			s.fetch("app-1", 0)
-			s.fault("kill app-1 for 1s", time.Second)
-			s.goesOn("app-1")
-		}, Skipped, "no commit to Kafka had asked for"},
-		"a filter after the send of a dead replica": {func(s *scene) {
-			s.fetch("app-1", 0)
-			s.unanswered("app-1", 0)
-			s.fault("kill app-1 for 1s", time.Second)
-			s.now += time.Minute
-			s.fetch("app-2", 0)
-			s.commit("app-2", 1, 0)
-		}, GivenUp, "old at its delivery"},
-		"a key of another record": {func(s *scene) {
-			s.fetch("app-1", 0)
-			call := Call{At: s.now + time.Second, Machine: "app-1", Status: 200, Key: "0"}
-			s.check.Calls = func(string) []Call { return []Call{call} }
-			s.goesOn("app-1")
-		}, LostInOutput, "Idempotency-Key"},
-		"a filter": {func(s *scene) {
-			s.fetch("app-1", 0)
-			s.goesOn("app-1")
-		}, GivenUp, "kept running"},
-		"an ignored delivery": {func(s *scene) {
-			s.fetch("app-1", 0)
-			s.unanswered("app-1", 0)
-			s.disconnect("app-1")
-			s.goesOn("app-1")
-		}, LostInOutput, "got no response from n1"},
-		"a send that hangs": {func(s *scene) {
-			s.assign("app-1", false)
-			s.fetch("app-1", 0)
-			s.unanswered("app-1", 0)
-			s.now += time.Hour
-		}, StillWaiting, "app-1 has not repeated it; the process sends no requests now"},
-		"an owner that does not fetch": {func(s *scene) { s.assign("app-1", false) }, StillWaiting, "has not fetched"},
-		"no consumer":                  {func(*scene) {}, StillWaiting, "no consumer has got in-0"},
-	} {
+	for name, c := range losses {
 		s := newScene(t, "a", "b")
 		c.play(s)
 		f := s.broken(AtLeastOnce)
 		_, waits := f.Waits()
-		if f.Loss != c.want || !strings.Contains(f.Why(), c.why) || waits != (c.want == StillWaiting) || waits == (f.Harm() == SilentLoss) {
+		tells(t, f, c.why)
+		if f.Loss != c.want || waits != (c.want == StillWaiting) || waits == (f.Harm() == SilentLoss) {
 			t.Errorf("%s: want %s with %q; the harm is %s:\n%s", name, c.want, c.why, f.Harm().Name(), f.Text())
 		}
 	}
@@ -118,7 +122,7 @@ func TestAStoryHasItsOnlyFaultAndNoLateChatter(t *testing.T) {
 	s.assign("app-1", false)
 	s.check.Printed = func(string) []Printed { return []Printed{{At: 9 * time.Minute, Text: "Node 3 disconnected."}} }
 	f := s.broken(AtLeastOnce)
-	if text := f.Text(); !strings.Contains(text, "fault: kill n3") || strings.Contains(text, "disconnected") || len(f.Suspects()) > 0 {
+	if text := f.Text(); !strings.Contains(outline(f), "fault kill n3") || strings.Contains(text, "disconnected") || len(f.Suspects()) > 0 {
 		t.Error(text)
 	}
 }

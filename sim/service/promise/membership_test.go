@@ -1,6 +1,7 @@
 package promise
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -19,7 +20,10 @@ func TestAStoryTellsAnIgnoredRebalanceAndWhichMemberWasRemoved(t *testing.T) {
 		beat(kerr.RebalanceInProgress.Code)
 	}
 	s.w.events = append(s.w.events, brokerEvent{at: s.now, kind: removed, group: "g", member: "app-1", why: "expired"})
-	tells(t, s.broken(AtLeastOnce), "app-1 got REBALANCE_IN_PROGRESS for this and 2 later heartbeats", "removed an earlier member of app-1")
+	tells(t, s.broken(AtLeastOnce), "error app-1 Heartbeat REBALANCE_IN_PROGRESS x3", "member-removed app-1 g expired")
+	if text := s.broken(AtLeastOnce).Text(); !strings.Contains(text, "an earlier member of app-1") {
+		t.Error(text)
+	}
 	beat(0)
 	if told := ignoredHeartbeats(s.w.Tap, "app-1"); len(told) > 0 {
 		t.Errorf("of a member: %v", told)

@@ -86,7 +86,7 @@ func (f *Failure) Mistake(needs []service.Family) Mistake {
 		m.Subject = f.Subject
 	}
 	if f.Missing() {
-		m.Step = f.WrongEvent().step
+		m.Step = f.step()
 	}
 	return m
 }

@@ -52,8 +52,11 @@ func (s *recordStory) overwritten(older, newer Record, word string) {
 			} else if last != nil && x.Sent > last.Sent {
 				s.latest().blame("", x.Machine)
 				s.blameStatement(x, "the statement with the older values")
-				s.because(whyStaleOverwrite, "%s overwrote the row with older values after %s had written the newer ones", x.Machine, last.Machine)
+				if x.Took() && last.Took() {
+					s.because(whyStaleOverwrite, "%s overwrote the row with older values after %s had written the newer ones", x.Machine, last.Machine)
+				}
 			}
+			s.storeTxnEnd(x)
 		}
 	}
 }

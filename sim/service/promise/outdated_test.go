@@ -17,7 +17,7 @@ func TestAResultWithOlderValuesTellsBothRecords(t *testing.T) {
 		b := &Check{Title: "same-result", Records: s.w.Sent()[:len(s.keys)], Untimed: true, Got: []string{got}, Want: []string{want}}
 		return b.explainResult(&recordStory{w: s.w, faults: s.faults, all: s.w.Sent(), check: b}, "wrong", []string{"acct"}, false)
 	}
-	tells(t, story("old", "new"), "why: app-1 sent the older values after app-2 had sent the newer ones", "The result has the values of in-0@0", "fault: pause app-1")
+	tells(t, story("old", "new"), "why stale-overwrite: app-1 [^\n]* app-2", "The result has the values of in-0@0", "fault pause app-1")
 	if text := story("new", "old").Text(); strings.Contains(text, "has the values") {
 		t.Errorf("the last input cannot be outdated:\n%s", text)
 	}

@@ -20,6 +20,7 @@ func (s *recordStory) written(r Record) bool {
 	if others := s.forwarded(r, id); len(others) > 0 {
 		s.sent(others[len(others)-1])
 	}
+	s.siblings(r, id)
 	attempts := s.outputs(id)
 	if len(attempts) == 0 {
 		s.unwritten()
@@ -58,7 +59,11 @@ func (s *recordStory) unwritten() {
 	if s.check.Output == "" {
 		return
 	}
-	s.fact(factNoOutput, "no machine sent a record with its id to %s", s.check.Output)
+	what := "a record with its id"
+	if s.focus != nil && len(s.focus.marks) > 0 {
+		what += " and " + phrase.List(xslices.Union(s.focus.marks), "and")
+	}
+	s.fact(factNoOutput, "no machine sent %s to %s", what, s.check.Output)
 	w := s.work
 	for _, x := range s.all {
 		if m := x.sent; x.Topic == s.check.Output && m.producer == w.machine && m.outcome != history.OK && m.at <= min(w.to, w.from+recently) && m.end() >= w.from && m.acks != 0 {

@@ -8,8 +8,8 @@ import (
 
 func omits(t *testing.T, b *Failure, text string) {
 	t.Helper()
-	if strings.Contains(b.Text(), text) {
-		t.Errorf("%q is in:\n%s", text, b.Text())
+	if strings.Contains(outline(b), text) {
+		t.Errorf("%q is in:\n%s", text, outline(b))
 	}
 }
 
@@ -27,9 +27,9 @@ func TestAProducerThatGoesOnHasGivenItsOutputUp(t *testing.T) {
 		s.fetch("app-1", 1)
 		s.write("app-1", 1)
 		if b := s.broken(AtLeastOnce); restarts {
-			omits(t, b, "given")
+			omits(t, b, "not-retried")
 		} else {
-			tells(t, b, "received no response", "2 more attempts followed", "received no response", "app-1 had given that output up: without a restart it went on with out-0@")
+			tells(t, b, "out-0@-1 no-response", "repeats produced x2", "out-0@-1 no-response", "\nnot-retried app-1 out-0@")
 		}
 	}
 }
@@ -38,23 +38,23 @@ func TestAnOutputThatWaitsBehindAnotherIsTold(t *testing.T) {
 	s := newScene(t, "a", "b")
 	s.unanswered("app-1", 1)
 	s.fetch("app-1", 0)
-	tells(t, s.broken(AtLeastOnce), "received no response. That is the output of another record", "no machine sent a record with its id")
+	tells(t, s.broken(AtLeastOnce), "produced app-1 n1 out-0@-1 no-response", "fact no-output")
 }
 
 func TestAReplicaThatLivesButStandsStillIsTold(t *testing.T) {
 	s := started(t)
 	s.fetch("app-1", 1)
-	omits(t, s.broken(AtLeastOnce), "still runs")
+	omits(t, s.broken(AtLeastOnce), "no-progress")
 	s.now += time.Minute
 	s.commit("app-1", 1, 0)
-	tells(t, s.broken(AtLeastOnce), "app-1 still runs at 67.000s, but has sent no record and committed no new offset since 5.000s")
+	tells(t, s.broken(AtLeastOnce), "fact no-progress: app-1 [^\n]*67.000s[^\n]* 5.000s")
 	s.produce("app-1", "out", "other")
 	s.now += time.Minute
-	omits(t, s.broken(AtLeastOnce), "still runs")
+	omits(t, s.broken(AtLeastOnce), "no-progress")
 }
 
 func TestTheLateCommitOfAZombieIsTold(t *testing.T) {
-	for want, stable := range map[string]bool{"right: app-2 should have waited for the offsets of the open transaction": false, "right: $": true} {
+	for want, stable := range map[string]bool{"fix no-fencing app-2: [^\n]*stable offsets": false, noFix: true} {
 		s := started(t)
 		s.assign("app-1", stable)
 		s.fetch("app-1", 1)
@@ -69,8 +69,8 @@ func TestTheLateCommitOfAZombieIsTold(t *testing.T) {
 		s.endTxn("app-2", 2)
 		s.epoch = 1
 		s.endTxn("app-1", -1)
-		tells(t, s.broken(Once), "app-1 added offset 2 to its transaction", "fault: pause app-1", "app-2 began at offset 1, while that transaction was open",
-			"app-2 committed the transaction of out-0@2\n", "app-1 committed the transaction of out-0@1, although group g had given the partition to app-2", want)
+		tells(t, s.broken(Once), "why commit-after-reassignment: app-1 [^\n]*group g[^\n]* app-2", "committed app-1 in-0@2 g ok committed", "fault pause app-1", "positioned app-2 in-0@1",
+			"transaction app-2 out-0@2 committed", "transaction app-1 out-0@1 committed", "fact redelivered-transaction-open", want)
 	}
 }
 
@@ -89,7 +89,7 @@ func TestAMemberThatGotAnOutdatedOffsetIsNotBlamed(t *testing.T) {
 	s.epoch = 2
 	s.write("app-2", 1)
 	s.endTxn("app-2", 2)
-	tells(t, s.broken(Once), "although app-1 had committed offset 2 at "+committed, "right: The client should have sent its member id")
+	tells(t, s.broken(Once), "redelivered-despite-commit: [^\n]*app-1 [^\n]*offset 2 at "+committed, "fix no-fencing: [^\n]*member id")
 }
 
 func TestAZombieThatWritesLastIsToldFirst(t *testing.T) {
@@ -105,7 +105,7 @@ func TestAZombieThatWritesLastIsToldFirst(t *testing.T) {
 		s.write(machine, 1)
 		s.endTxn(machine, 2)
 	}
-	tells(t, s.broken(Once), "app-1 received it as", "fault: pause app-1", "app-2 received it again", "right: app-1 should have sent its member id")
+	tells(t, s.broken(Once), "consumed app-1 in-0@1 g\n", "fault pause app-1", "consumed app-2 in-0@\\d( g)? again", "fix no-fencing app-1: [^\n]*member id")
 }
 
 func TestTwoOutputsOfOneDeliveryNeedNoTransaction(t *testing.T) {
@@ -113,7 +113,7 @@ func TestTwoOutputsOfOneDeliveryNeedNoTransaction(t *testing.T) {
 	s.fetch("app-1", 1)
 	s.write("app-1", 1)
 	s.write("app-1", 1)
-	tells(t, s.broken(Once), "received it only once", "right: $")
+	tells(t, s.broken(Once), "why processed-twice", "consumed-once app-1", noFix)
 }
 
 func TestAProducerThatStillTriesHasNotGivenUp(t *testing.T) {
@@ -123,7 +123,7 @@ func TestAProducerThatStillTriesHasNotGivenUp(t *testing.T) {
 		s.unanswered("app-1", 1)
 		s.disconnect("app-1")
 	}
-	omits(t, s.broken(AtLeastOnce), "never sent")
+	omits(t, s.broken(AtLeastOnce), "not-retried")
 	s.now += time.Minute
-	tells(t, s.broken(AtLeastOnce), "never sent that output again")
+	tells(t, s.broken(AtLeastOnce), "\nnot-retried app-1\n")
 }

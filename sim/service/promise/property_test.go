@@ -21,7 +21,7 @@ type play struct {
 	printed  map[string][]Printed
 }
 
-// happening is an entry of a journal. Its pattern matches the sentences that may tell it, in which "it" is the record at offset.
+// happening is an entry of a journal. Its pattern matches the outlines of the events that may tell it, in a story about the record at offset.
 type happening struct {
 	at      time.Duration
 	offset  int64
@@ -62,30 +62,30 @@ func (p *play) make(m move) {
 		}
 	case "commit":
 		p.commit(who, n+1, 0)
-		p.note(p.now, anyRecord, `%s committed offset %d\b|%[1]s sent a commit of offset %d\b`, who, n+1)
+		p.note(p.now, anyRecord, `committed %s in-0@%d\b`, who, n+1)
 	case "assign":
 		p.assign(who, false)
-		p.note(p.now-time.Second+latency, anyRecord, "group g assigned in-0 to %s|%[1]s was the last member that got in-0", who)
+		p.note(p.now-time.Second+latency, anyRecord, "assigned %s in-0", who)
 	case "leave":
 		p.leave(who)
-		p.note(p.now, anyRecord, "in-0 was revoked from %s", who)
+		p.note(p.now, anyRecord, "revoked %s in-0", who)
 	case "kill":
 		p.fault("kill "+who+" for 1s", time.Second)
-		p.note(p.now, anyRecord, "fault: kill %s", who)
+		p.note(p.now, anyRecord, "fault kill %s", who)
 	case "crash":
 		p.now += time.Second
 		p.check.Crashes = append(p.check.Crashes, Crash{p.now, who, "exit status 1"})
-		p.note(p.now, anyRecord, "%s ended: exit status 1", who)
+		p.note(p.now, anyRecord, "exited %s exit status 1", who)
 	case "print":
 		p.now += time.Second
 		for _, n := range m.Numbers {
 			line := []string{"hello", "an error", "an error in in-0@1"}[n]
 			p.printed[who] = append(p.printed[who], Printed{p.now, line})
-			p.note(p.now, anyRecord, "%s printed[^:]*: %s$", who, line)
+			p.note(p.now, anyRecord, `output %s( x\d+)? %s$`, who, line)
 		}
 	case "store":
 		p.redis(who, "+OK", "SET", fmt.Sprint("in-0@", n), "1")
-		p.note(p.now, anyRecord, `%s sent to db: SET with \(in-0@%d,|\d+ more statements had in-0@%[2]d`, who, n)
+		p.note(p.now, anyRecord, "statement %s db SET in-0@%d,|repeats statement", who, n)
 	}
 	if m.Kind != "fetch" && m.Kind != "work" { // work may follow these at the same instant
 		p.now += time.Second
@@ -99,16 +99,16 @@ func (p *play) fetchFrom(who string, from int64) {
 		batches.RecordBatches = append(batches.RecordBatches, p.batch(n, "k", 0)...)
 	}
 	p.fetchWith(who, from, batches)
-	p.note(p.now, anyRecord, `%s (began|went back).* offset %d\b`, who, from)
+	p.note(p.now, anyRecord, `positioned %s in-0@%d\b`, who, from)
 	p.now += latency
 	for n := from; n < playedRecords; n++ {
 		again := ""
 		if slices.Contains(slices.Concat(p.received["app-1"], p.received["app-2"]), n) {
-			again = "| again"
+			again = "( again)?"
 		}
 		p.received[who] = append(p.received[who], n)
-		p.note(p.now, anyRecord, "%s received in-0@%d", who, n)
-		p.note(p.now, n, `%s received it($|\.| as a member%s)|it was delivered`, who, again)
+		p.note(p.now, anyRecord, "consumed %s in-0@%d( g)?%s$", who, n, again)
+		p.note(p.now, n, "repeats consumed")
 	}
 }
 
@@ -121,24 +121,24 @@ func (p *play) work(who string, n int64) {
 		p.produce(who, "out", id)
 		sent := p.w.Sent()
 		p.out.AddRecord(id, sent[len(sent)-1])
-		p.note(p.now, n, "%s sent out-0@%d ", who, p.ends["out"]-1)
+		p.note(p.now, n, "produced %s n1 out-0@%d ", who, p.ends["out"]-1)
 	default:
 		p.out.Add(Effect{ID: id, At: p.now, Machine: who})
-		p.note(p.now, n, "%s processed it", who)
+		p.note(p.now, n, "processed %s( again)?$", who)
 	}
-	p.note(p.now, anyRecord, "%s processed %s", who, id)
+	p.note(p.now, anyRecord, "processed %s %s", who, id)
 }
 
-// absence matches the sentences about what has not happened. They stand at the time of an event.
-var absence = regexp.MustCompile(`^no (member|consumer) |received it only once`)
+// absence matches the events about what has not happened. They stand at the time of an event.
+var absence = regexp.MustCompile(`^(not-committed|not-consumed|consumed-once)`)
 
 // requireTrue requires that the events of a failure are in the journal, in its order.
 func (p *play) requireTrue(f *Failure, seed int) {
 	rest := p.journal
 	for _, e := range f.Events {
 		i := slices.IndexFunc(rest, func(h happening) bool {
-			return h.at == e.At && (absence.MatchString(e.Text) ||
-				(h.offset == anyRecord || h.offset == f.Record.Offset) && regexp.MustCompile("^("+h.pattern+")").MatchString(e.Text))
+			return h.at == e.At && (absence.MatchString(outlineOf(e.Data)) ||
+				(h.offset == anyRecord || h.offset == f.Record.Offset) && regexp.MustCompile("^("+h.pattern+")").MatchString(outlineOf(e.Data)))
 		})
 		if i < 0 {
 			p.t.Fatalf("seed %d: the run does not have %q at this place:\n%s\n%v", seed, e.Text, f.Text(), p.journal)
@@ -147,32 +147,39 @@ func (p *play) requireTrue(f *Failure, seed int) {
 	}
 }
 
+// failuresOf plays a generated run, and calls a function for each promise that it breaks.
+func failuresOf(t *testing.T, seed int, broken func(*play, Kind, *Failure)) {
+	p := &play{scene: newScene(t, slices.Repeat([]string{"k"}, playedRecords)...), toTopic: seed%2 == 0, received: map[string][]int64{}, printed: map[string][]Printed{}}
+	for n := range playedRecords {
+		p.note(time.Duration(n+1)*time.Second, anyRecord, "produced load n1 in-0@%d ", n)
+	}
+	for _, m := range moves.Example(seed) {
+		p.make(m)
+	}
+	for _, kind := range []Kind{AtLeastOnce, AtMostOnce, InOrderByKey} {
+		b := p.check
+		b.Kind, b.Records, b.Effects, b.Sent = kind, p.w.Sent()[:playedRecords].By(Place), p.out.Effects, p.w.Sent
+		b.Printed = func(machine string) []Printed { return p.printed[machine] }
+		if p.toTopic {
+			b.Output, b.IDs = "out", func(r Record) []string { return []string{r.Key} }
+		}
+		if b.Broken() {
+			broken(p, kind, p.explain(&b))
+		}
+	}
+}
+
 func TestEachEventOfAStoryIsInTheRunInThatOrder(t *testing.T) {
 	const seeds = 300
 	seen := map[Symptom]int{}
 	for seed := range seeds {
-		p := &play{scene: newScene(t, slices.Repeat([]string{"k"}, playedRecords)...), toTopic: seed%2 == 0, received: map[string][]int64{}, printed: map[string][]Printed{}}
-		for n := range playedRecords {
-			sent := time.Duration(n+1) * time.Second
-			p.note(sent, anyRecord, "load sent in-0@%d ", n)
-			p.note(sent+latency, anyRecord, "n1 acknowledged in-0@%d", n)
-		}
-		for _, m := range moves.Example(seed) {
-			p.make(m)
-		}
-		for _, kind := range []Kind{AtLeastOnce, AtMostOnce, InOrderByKey} {
-			b := p.check
-			b.Kind, b.Records, b.Effects, b.Sent = kind, p.w.Sent()[:playedRecords].By(Place), p.out.Effects, p.w.Sent
-			b.Printed = func(machine string) []Printed { return p.printed[machine] }
-			if p.toTopic {
-				b.Output, b.IDs = "out", func(r Record) []string { return []string{r.Key} }
+		failuresOf(t, seed, func(p *play, _ Kind, f *Failure) {
+			p.requireTrue(f, seed)
+			seen[f.Kind] += len(f.Events)
+			if (f.Code == "") != (f.Why() == "") {
+				t.Errorf("seed %d: the code is %q, and the cause %q", seed, f.Code, f.Why())
 			}
-			if b.Broken() {
-				f := p.explain(&b)
-				p.requireTrue(f, seed)
-				seen[f.Kind] += len(f.Events)
-			}
-		}
+		})
 	}
 	for _, kind := range []Symptom{Lost, Repeated, Reordered} {
 		if seen[kind] < seeds {

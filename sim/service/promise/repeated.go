@@ -239,7 +239,9 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) (fo
 		s.thrownOut(got.Machine, got.At, again.At)
 	}
 	if got.Machine == again.Machine && first.At > again.At && !s.check.Untimed { // both effects may be of the second delivery
-		s.why = reason{}
+		if got != again || first.Machine != again.Machine {
+			s.why = reason{}
+		}
 		return redelivery{}
 	}
 	return found
@@ -247,6 +249,12 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) (fo
 
 // redelivered begins the reason for a duplicate.
 const redelivered = "the record was redelivered and processed twice: "
+
+// cameAgainBecause gives the reason for a redelivery as that of the failure. If another one replaces it, it stays as a fact.
+func (s *recordStory) cameAgainBecause(code Code, format string, args ...any) {
+	s.because(code, redelivered+format, args...)
+	s.redelivery = reasonf(code, "the record was redelivered: "+format, args...)
+}
 
 // firstFailure returns the end of a sentence about the first attempt for a record, if that has seemed to fail before a time.
 func (s *recordStory) firstFailure(r Record, before time.Duration) string {
@@ -356,17 +364,17 @@ func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery 
 	case tried == nil && (s.group == "" || got.Machine == again.Machine && looked != nil && looked.At < got.At):
 		found.uncommitted = false
 		resumed()
-		s.because(whyRewound, redelivered+"%s went back to offset %d without asking a group for the offset", again.Machine, start)
+		s.cameAgainBecause(whyRewound, "%s went back to offset %d without asking a group for the offset", again.Machine, start)
 	case tried == nil:
 		revocation := s.revoked(got.Machine, got.At, again.At)
 		if s.couldCommit(got.Machine, got.At, again.At) {
 			found.revocation = revocation
 		}
 		resumed()
-		s.because(whyUncommitted, redelivered+"no member had committed offset %d yet%s", r.Offset+1, why)
+		s.cameAgainBecause(whyUncommitted, "no member had committed offset %d yet%s", r.Offset+1, why)
 	case tried.Err != 0:
 		s.tell(tried.At, EvCommitted.of(tried), "%s tried to commit offset %d, and the group refused it: %s", tried.Machine, tried.Offset, wire.ErrorName(tried.Err))
-		s.because(whyCommitRejected, redelivered+"the offset commit was rejected")
+		s.cameAgainBecause(whyCommitRejected, "the offset commit was rejected")
 	case 0 < tried.Done && tried.Done <= known:
 		found.uncommitted = false
 		if found.brokerLoss = s.lostCommit(tried, found.lookup); found.brokerLoss.isKnown() {
@@ -374,11 +382,11 @@ func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery 
 			break
 		}
 		resumed()
-		s.because(whyCommitIgnored, redelivered+"%s went back, although %s had committed offset %d at %s", again.Machine, tried.Machine, tried.Offset, When(tried.release().at))
+		s.cameAgainBecause(whyCommitIgnored, "%s went back, although %s had committed offset %d at %s", again.Machine, tried.Machine, tried.Offset, When(tried.release().at))
 		s.lateCommit(start, tried)
 	case tried.Txn != nil && tried.Txn.State != wiretap.TxnCommitted:
 		s.tell(tried.At, EvCommitted.of(tried), "%s sent offset %d in %s", tried.Machine, tried.Offset, unfinished(tried.Txn))
-		s.because(whyTransactionFailed, redelivered+"the transaction with its offset was not confirmed")
+		s.cameAgainBecause(whyTransactionFailed, "the transaction with its offset was not confirmed")
 	case tried.Txn != nil:
 		s.tell(tried.At, EvCommitted.of(tried), "%s added offset %d to its transaction", tried.Machine, tried.Offset)
 		state := "before the commit of %s's transaction was confirmed"
@@ -386,14 +394,14 @@ func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery 
 			state = "while %s's transaction was open"
 		}
 		resumed()
-		s.because(whyTransactionOpen, redelivered+"%s started "+state, again.Machine, tried.Machine)
+		s.cameAgainBecause(whyTransactionOpen, "%s started "+state, again.Machine, tried.Machine)
 	case tried.Done > 0:
 		s.tell(tried.At, EvCommitted.of(tried), "%s sent a commit of offset %d, which was confirmed only at %s", tried.Machine, tried.Offset, When(tried.Done))
-		s.because(whyCommitLate, redelivered+"%s started before the offset commit was confirmed", again.Machine)
+		s.cameAgainBecause(whyCommitLate, "%s started before the offset commit was confirmed", again.Machine)
 	default:
 		coordinator := s.w.Tap.Coordinator(s.group, tried.At)
 		s.tell(tried.At, EvCommitted.of(tried).to(coordinator), "%s sent a commit of offset %d to the coordinator (%s), and received no response", tried.Machine, tried.Offset, coordinator)
-		s.because(whyCommitUnanswered, redelivered+"the offset commit got no response")
+		s.cameAgainBecause(whyCommitUnanswered, "the offset commit got no response")
 	}
 	return found
 }

@@ -24,8 +24,21 @@ func (b *Check) ExplainResult(w *Witness, faults Faults, what string, words []st
 func (b *Check) explainResult(s *recordStory, what string, words []string, missing bool) *Failure {
 	b.symptom = WrongResult
 	b.headline, s.told.Intro = Lines(b.Title + ": " + what)
+	blank, unused := *s, *b
 	b.tellResult(s, words, missing)
-	return s.failure()
+	f := s.failure()
+	switch {
+	case b.RowKey != nil:
+		blank.check = &unused
+		unused.tellResult(&blank, b.RowKey, false)
+	case s.instead != nil:
+		blank.check = &unused
+		unused.IDs = b.IDs
+		s.instead(&blank)
+	default:
+		return s.closer(f, blank, words)
+	}
+	return f.retell(blank.failure())
 }
 
 func (b *Check) tellResult(s *recordStory, words []string, missing bool) {
@@ -58,8 +71,9 @@ func (b *Check) tellResult(s *recordStory, words []string, missing bool) {
 	if related != nil {
 		candidates = related
 	}
-	if older, newer, found := b.outdated(word); found && related != nil {
+	if older, newer, found := b.outdated(word); found && related != nil && !missing {
 		s.overwritten(older, newer, word)
+		s.row(word)
 		return
 	}
 	all := s.deliveries(candidates)
@@ -73,19 +87,28 @@ func (b *Check) tellResult(s *recordStory, words []string, missing bool) {
 	switch near := cmp.Or(nearestToFault(single(exact), s.faults), nearestToFault(single(all), s.faults)); {
 	case overlap && !(repeats && b.hasExcess(got.record)):
 		s.overlap(word, first, second)
+		s.row(word)
 		return
 	case repeats:
 		s.receivedTwice(got, again)
 	case related != nil && near != nil:
 		s.nearFault(near, word)
-	default:
+	}
+	if own := b.onlyExcess(exact); own != nil && !b.hasExcess(b.record) {
+		s.instead = func(s *recordStory) { s.deliveredWithExcess(own, word) }
+	}
+	if b.record.Topic == "" {
+		s.row(word)
 		return
 	}
-	s.doubt(doubtRecord, "whether this record caused the wrong result")
 	s.surroundings()
 	s.should = Advice{}
-	if !b.hasExcess(b.record) { // nothing ties the record to the result
+	applied := s.row(word)
+	if !b.hasExcess(b.record) || applied == 1 { // nothing ties the record to the result, or it was applied only once
 		s.why = reason{}
+	}
+	if !s.why.isKnown() || applied < 2 {
+		s.doubt(doubtRecord, "whether this record caused the wrong result")
 	}
 }
 

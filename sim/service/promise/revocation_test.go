@@ -30,11 +30,11 @@ func TestARevocationIsBlamedOnlyIfTheReplicaCouldHaveCommitted(t *testing.T) {
 		s.fetch("app-2", 1)
 		s.write("app-2", 1)
 		f := s.broken(Once)
-		tells(t, f, "in-0 was revoked from app-1", "app-2 received it again")
+		tells(t, f, "revoked app-1 in-0", "consumed app-2 in-0@\\d( g)? again")
 		replica, advice := "app-2", "in one transaction"
 		if c.blamed {
-			tells(t, f, "without committing offset 2")
-			replica, advice = "app-1", "before it gave up in-0"
+			tells(t, f, "why redelivered-after-revocation: [^\n]*offset 2")
+			replica, advice = "app-1", "before giving up"
 		}
 		if f.Replica != replica || !strings.Contains(f.Advice.Text, advice) || f.Advice.Cause != noTransaction || f.Service != "app" {
 			t.Errorf("%s: %s is blamed with %+v", name, f.Replica, f.Advice)
@@ -55,7 +55,7 @@ func TestARevocationIsNoSecondMistakeBesideAMissingKey(t *testing.T) {
 	}
 	s.check.Calls = func(string) []Call { return calls }
 	f := s.broken(Once)
-	if !strings.Contains(f.Advice.Text, "before it gave up in-0") || f.Advice.Cause != notIdempotent {
+	if !strings.Contains(f.Advice.Text, "before giving up") || f.Advice.Cause != notIdempotent {
 		t.Errorf("%+v", f.Advice)
 	}
 }
@@ -69,5 +69,5 @@ func TestAZombieIsToldInTheOrderOfTheDeliveries(t *testing.T) {
 	s.fetch("app-2", 1)
 	s.out.Add(Effect{ID: "b", At: s.now + time.Second, Machine: "app-2"})
 	s.out.Add(Effect{ID: "b", At: s.now + 2*time.Second, Machine: "app-1"})
-	tells(t, s.broken(Once), "app-1 received it as", "fault: pause app-1", "removed app-1", "app-2 received it again", "app-2 processed", "app-1 processed", "right: app-1")
+	tells(t, s.broken(Once), "consumed app-1 in-0@1 g\n", "fault pause app-1", "member-removed app-1", "consumed app-2 in-0@\\d( g)? again", "processed app-2", "processed app-1", "fix not-idempotent app-1")
 }

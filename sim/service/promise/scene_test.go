@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"trial/internal/record"
 	"trial/internal/wire"
 	"trial/internal/wiretap"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 )
 
@@ -198,10 +200,50 @@ func (s *scene) explain(b *Check) *Failure {
 	return b.explain(&recordStory{w: s.w, faults: s.faults, losses: s.losses, all: b.Sent(), check: b, now: s.now, running: func(string) bool { return true }})
 }
 
-// tells requires that a story and its advice match patterns in this order.
+// outline returns the codes, kinds and values of a failure, one item a line, so that tests do not depend on its wording.
+func outline(f *Failure) string {
+	lines := []string{f.Headline, "no cause"}
+	if f.Code != "" || f.Why() != "" {
+		lines[1] = fmt.Sprintf("why %s: %s", f.Code, f.Why())
+	}
+	lines = slices.Concat(lines, f.Intro, xslices.Map(f.Events, func(e Event) string { return outlineOf(e.Data) }))
+	facts, doubts := f.Coded()
+	for _, x := range facts {
+		lines = append(lines, fmt.Sprintf("fact %s: %s", x.Code, x.Text))
+	}
+	for _, x := range doubts {
+		lines = append(lines, fmt.Sprintf("doubt %s: %s", x.Code, x.Text))
+	}
+	if f.Should() == "" && (!f.Advice.settled || f.isRefuted) {
+		return strings.Join(append(lines, "no fix"), "\n")
+	}
+	return strings.Join(append(lines, joinWords("fix", string(f.Advice.Cause), f.Advice.machine)+": "+f.Should()), "\n")
+}
+
+// outlineOf returns the kind of an event, and then the values that it has.
+func outlineOf(d Data) string {
+	if d.Fault != "" {
+		return string(d.Kind) + " " + d.Fault
+	}
+	place := d.Topic
+	if d.Partition != nil {
+		place += fmt.Sprint("-", *d.Partition)
+	}
+	if d.Offset != nil {
+		place += fmt.Sprint("@", *d.Offset)
+	}
+	only := func(has bool, value any) string { return map[bool]string{true: fmt.Sprint(value)}[has] }
+	return joinWords(string(d.Kind), string(d.Of), d.Machine, d.Peer, place, d.Group, only(d.Again, "again"), d.Statement, strings.Join(d.Args, ","),
+		only(d.Rows != nil, "="+strings.Join(d.Rows, ",")), d.Outcome, d.Transaction, d.API, d.Error, only(d.Status != 0, d.Status), only(d.Count != 0, fmt.Sprint("x", d.Count)), d.Line)
+}
+
+// noFix matches the end of an outline in which nobody is blamed.
+const noFix = "\nno fix$"
+
+// tells requires that the outline of a failure matches patterns in this order.
 func tells(t *testing.T, b *Failure, patterns ...string) {
 	t.Helper()
-	if text := b.Text() + "\nright: " + b.Should(); !regexp.MustCompile("(?s)" + strings.Join(patterns, ".*")).MatchString(text) {
+	if text := outline(b); !regexp.MustCompile("(?s)" + strings.Join(patterns, ".*")).MatchString(text) {
 		t.Errorf("want %q in:\n%s", patterns, text)
 	}
 }

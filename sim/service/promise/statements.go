@@ -68,8 +68,7 @@ func (s *recordStory) statements(id string) {
 			s.latest().blame(inStore, x.Machine)
 		}
 		for _, other := range s.otherWrites(x, all) {
-			s.statement(other, id)
-			s.undone(other)
+			s.write(other, id)
 		}
 		s.storeTxnEnd(x)
 	}
@@ -168,7 +167,7 @@ func (s *recordStory) values(all []string, id string) []string {
 	return list
 }
 
-var commitStatement = regexp.MustCompile(`(?i)^\s*(commit|end|exec)\b`)
+var commitStatement = regexp.MustCompile(`(?i)(^|;)\s*(commit|end|exec)\b`)
 
 // storeTxnEnd tells how the transaction of a statement that writes has ended, unless its response says so.
 func (s *recordStory) storeTxnEnd(of *wiretap.Statement) {
@@ -183,7 +182,8 @@ func (s *recordStory) storeTxnEnd(of *wiretap.Statement) {
 	case x.Last.Answered == 0 && commitStatement.MatchString(x.Last.Text):
 		s.tell(x.Last.Sent, EvDBCommit.by(of.Machine).to(of.Server).outcome(noResponse), "%s asked %s to commit the transaction; no response arrived", of.Machine, of.Server)
 	default:
-		s.tell(cmp.Or(x.Last.Answered, x.Last.Sent), EvDBOpen.by(of.Machine).to(of.Server), "%s never asked %s to commit this transaction", of.Machine, of.Server)
+		first := xslices.Find(s.w.Tap.Stores.Statements, func(y **wiretap.Statement) bool { return (*y).Txn == x && (*y).Writes })
+		s.tell(cmp.Or(x.Last.Answered, x.Last.Sent), EvDBOpen.by(of.Machine).to(of.Server), "%s never asked %s to commit its writes since %s", of.Machine, of.Server, When((*cmp.Or(first, &of)).Sent))
 	}
 }
 

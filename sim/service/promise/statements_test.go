@@ -32,8 +32,8 @@ func TestTheStatementsOfALostRecordAreTold(t *testing.T) {
 	s.fault("kill relay-1 for 1s", time.Second)
 	s.check.Hide = strings.NewReplacer("hunter2", "[hidden]").Replace
 	b := s.broken(AtLeastOnce)
-	tells(t, b, `app-1 sent to db: RPUSH with \(outbox, b, \[hidden\]\)\n`, "db committed the transaction of app-1", "app-1 committed offset 2",
-		`relay-1 sent to db: LPOP with \(outbox\); it returned \(b\)`, "fault: kill relay-1", "no statement after that of 12.000s had b in its text, parameters or result\nright: $")
+	tells(t, b, `statement app-1 db RPUSH outbox,b,\[hidden\] ok\n`, "db-commit app-1 db ok", "committed app-1 in-0@2",
+		"statement relay-1 db LPOP outbox =b", "fault kill relay-1", "fact no-later-statement: [^\n]*12.000s[^\n]* b [^\n]*"+noFix)
 	omits(t, b, "other")
 	for _, step := range b.Steps() {
 		if step.Wrong != strings.Contains(step.Text, "LPOP") {
@@ -41,21 +41,21 @@ func TestTheStatementsOfALostRecordAreTold(t *testing.T) {
 		}
 	}
 	s.w.Tap.Stores.Partial = true
-	omits(t, s.broken(AtLeastOnce), "no statement after")
+	omits(t, s.broken(AtLeastOnce), "no-later-statement")
 }
 
 func TestTheEndOfADatabasesTransactionIsTold(t *testing.T) {
 	for want, end := range map[string][]string{
-		"db rolled back the transaction of app-1":                       {"+OK", "DISCARD"},
-		"app-1 asked db to commit the transaction; no response arrived": {"", "EXEC"},
-		"app-1 never asked db to commit this transaction":               {"+QUEUED", "PING"},
+		"db-rollback app-1 db":           {"+OK", "DISCARD"},
+		"db-commit app-1 db no-response": {"", "EXEC"},
+		"db-open app-1 db":               {"+QUEUED", "PING"},
 	} {
 		s := started(t)
 		s.fetch("app-1", 1)
 		s.redis("app-1", "+OK", "MULTI")
 		s.redis("app-1", "+QUEUED", "SET", "b", "1")
 		s.redis("app-1", end[0], end[1])
-		tells(t, s.broken(AtLeastOnce), "SET with", want)
+		tells(t, s.broken(AtLeastOnce), "db SET b,1", want)
 	}
 }
 
@@ -72,8 +72,9 @@ func TestTheReadersThatHaveMissedARowAreTold(t *testing.T) {
 	s.now += time.Minute
 	s.commit("app-1", 2, 0)
 	b := s.broken(AtLeastOnce)
-	tells(t, b, "insert into outbox", `with \(1\); it returned \(c\)`, "db committed the transaction", `with \(3\); it returned nothing`)
-	omits(t, b, "other")
+	tells(t, b, "insert into outbox", `\? 1 =c`, "db-commit", `\? 3 ok`)
+	tells(t, b, "why row-skipped-by-reader: relay-1")
+	omits(t, b, "from other")
 }
 
 // wrongSum explains a sum for the key "acct" that is too high by excess, or too low if excess is negative.
@@ -88,15 +89,15 @@ func TestALowSumIsNotBlamedOnARepetition(t *testing.T) {
 	s.fault("kill app-1 for 1s", time.Second)
 	s.fetch("app-2", 0)
 	for _, excess := range []*big.Rat{nil, big.NewRat(5, 1)} {
-		tells(t, s.wrongSum(excess), "was received twice:", "app-2 received it again", "not known: whether this record has caused", "right: $")
+		tells(t, s.wrongSum(excess), "was received twice:", "consumed app-2 in-0@\\d( g)? again", "doubt record-is-cause", noFix)
 	}
-	tells(t, s.wrongSum(big.NewRat(-5, 1)), "^sum: wrong\n  why: the run does not show the cause\n  not known: which input has caused this\nright: $")
+	tells(t, s.wrongSum(big.NewRat(-5, 1)), "^sum: wrong\nno cause"+noFix)
 
 	s = newScene(t, "acct", "other")
 	s.fetch("app-1", 0)
 	s.commit("app-1", 1, 0)
 	s.fault("kill app-1 for 1s", time.Second)
-	tells(t, s.wrongSum(big.NewRat(-5, 1)), "has acct, and was received near a fault", "committed offset 1", "fault: kill", "not known: whether this record has caused")
+	tells(t, s.wrongSum(big.NewRat(-5, 1)), "no cause", "in-0@0", "committed app-1 in-0@1", "fault kill", "doubt record-is-cause")
 }
 
 func TestUpdatesThatHaveReadTheSameValueAreTold(t *testing.T) {
@@ -105,12 +106,12 @@ func TestUpdatesThatHaveReadTheSameValueAreTold(t *testing.T) {
 	s.redis("app-1", "+OK", "SET", "acct", "5")
 	s.redis("app-2", "+5", "GET", "acct")
 	s.redis("app-2", "+OK", "SET", "acct", "7")
-	tells(t, s.wrongSum(big.NewRat(-5, 1)), "^sum: wrong\n  why: the run does not show the cause\n  not known: which input has caused this")
+	tells(t, s.wrongSum(big.NewRat(-5, 1)), "^sum: wrong\nno cause"+noFix)
 	s.redis("app-1", "+7", "GET", "acct")
 	s.redis("app-2", "+7", "GET", "acct")
 	s.redis("app-1", "+OK", "SET", "acct", "12")
 	s.redis("app-2", "+OK", "SET", "acct", "8")
-	tells(t, s.wrongSum(big.NewRat(-5, 1)), "Two updates with acct have read the same value", `app-1 .*returned \(7\)`, `app-2 .*returned \(7\)`, "acct, 12", "acct, 8", "right: $")
+	tells(t, s.wrongSum(big.NewRat(-5, 1)), "why lost-update", "app-1 db GET acct =7", "app-2 db GET acct =7", "acct,12", "acct,8", noFix)
 }
 
 func TestARecordWithTheAmountOfTheDifferenceIsKnown(t *testing.T) {

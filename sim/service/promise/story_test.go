@@ -35,8 +35,8 @@ func TestARedeliveryThatIsSkippedShowsTheFirstAttempt(t *testing.T) {
 	s.fetch("app-2", 1)
 	s.commit("app-2", 2, 0)
 	b := s.broken(AtLeastOnce)
-	tells(t, b, "app-1 received it as", "fault: kill app-1 before send", "app-2 received it again", "app-2 committed offset 2",
-		"no machine sent a record with its id to out", "not known: whether app-2 was still working on it", "right: $")
+	tells(t, b, "consumed app-1 in-0@1 g\n", "fault kill app-1 before send", "consumed app-2 in-0@\\d( g)? again", "committed app-2 in-0@2",
+		"fact no-output", "doubt in-flight-or-dropped: whether app-2", noFix)
 	suspects(t, b, "kill app-1 before send for 1s")
 }
 
@@ -47,8 +47,8 @@ func TestManyDeliveriesAreCounted(t *testing.T) {
 		s.check.Crashes = append(s.check.Crashes, Crash{s.now + time.Second/2, "app-1", "exit status 1"})
 	}
 	b := s.broken(AtLeastOnce)
-	tells(t, b, "received it as", "app-1 ended: exit status 1", "received it again", "it was delivered 14 more times", "received it again", "no member has committed an offset above 1")
-	if n := strings.Count(b.Text(), "received it"); n+14 != 20 {
+	tells(t, b, "consumed app-1 in-0@1 g\n", "exited app-1 exit status 1", "consumed app-1 in-0@1 g again", "repeats consumed x14", "consumed app-1 in-0@1 g again", "not-committed in-0@1")
+	if n := strings.Count(outline(b), "\nconsumed "); n+14 != 20 {
 		t.Errorf("%d deliveries are told:\n%s", n, b.Text())
 	}
 }
@@ -68,7 +68,7 @@ func TestALossShowsTheDependencyAndWhatTheServiceSaid(t *testing.T) {
 	s.check.Printed = func(string) []Printed { return lines }
 	s.check.Hide = strings.NewReplacer("hunter2", "[hidden]").Replace
 	b := s.broken(AtLeastOnce)
-	tells(t, b, "fault: stop db for 30s", "app-1 received it", `app-1 printed: not stored: \[hidden\] is refused\n[^\n]*committed offset 2`)
+	tells(t, b, "fault stop db for 30s", "consumed app-1 in-0@1", `output app-1 x1 not stored: \[hidden\] is refused\ncommitted app-1 in-0@2`)
 	suspects(t, b, "stop db for 30s")
 	if n := strings.Count(b.Text(), "printed"); n != 1 {
 		t.Errorf("%d lines of output:\n%s", n, b.Text())
@@ -110,7 +110,7 @@ func TestAnErrorThatRepeatsIsTold(t *testing.T) {
 		}
 		s.fetchWith("app-1", 1, kmsg.FetchResponseTopicPartition{ErrorCode: kerr.FencedLeaderEpoch.Code})
 	}
-	tells(t, s.broken(AtLeastOnce), "no consumer received it", "app-1 got the error FENCED_LEADER_EPOCH in 30 responses to Fetch")
+	tells(t, s.broken(AtLeastOnce), "not-consumed", "error app-1 Fetch FENCED_LEADER_EPOCH x30")
 	if text := s.w.RepeatedError([]string{"app-2"}, 0) + s.w.RepeatedError([]string{"app-1"}, s.now-time.Second); text != "" {
 		t.Errorf("of another machine or time: %s", text)
 	}
@@ -118,11 +118,11 @@ func TestAnErrorThatRepeatsIsTold(t *testing.T) {
 
 func TestARepetitionShowsWhyTheOffsetWasNotCommitted(t *testing.T) {
 	for want, between := range map[string]func(*scene){
-		"because no member had committed offset 2":   func(s *scene) { s.fault("kill app-1 for 1s", time.Second) },
-		"the group refused it: ILLEGAL_GENERATION":   func(s *scene) { s.commit("app-1", 2, kerr.IllegalGeneration.Code) },
-		"although app-1 had committed offset 2":      func(s *scene) { s.commit("app-1", 2, 0) },
-		"app-1 received it again.*fault: stop app-1": func(s *scene) { s.fetch("app-1", 1); s.fault("stop app-1 for 1s", time.Second) },
-		"although .* An earlier commit of offset 1 by app-1 got no response": func(s *scene) {
+		"why redelivered-uncommitted: [^\n]*offset 2":                           func(s *scene) { s.fault("kill app-1 for 1s", time.Second) },
+		"why redelivered-commit-rejected.*in-0@2 g rejected ILLEGAL_GENERATION": func(s *scene) { s.commit("app-1", 2, kerr.IllegalGeneration.Code) },
+		"why redelivered-despite-commit: [^\n]*app-1 [^\n]*offset 2":            func(s *scene) { s.commit("app-1", 2, 0) },
+		"consumed app-1 in-0@1 g again.*fault stop app-1":                       func(s *scene) { s.fetch("app-1", 1); s.fault("stop app-1 for 1s", time.Second) },
+		"why redelivered-despite-commit.*committed app-1 in-0@1 g no-response": func(s *scene) {
 			s.silent = true
 			s.commit("app-1", 1, 0)
 			s.silent = false
@@ -138,11 +138,12 @@ func TestARepetitionShowsWhyTheOffsetWasNotCommitted(t *testing.T) {
 		s.write("app-2", 1)
 		s.commit("app-2", 2, 0)
 		b := s.broken(Once)
-		right := "right: app-2 should have written its output and its offsets in one transaction"
-		if strings.HasPrefix(want, "although") { // a transaction would have committed the same offset
-			right = "right: $"
+		right := "fix no-transaction app-2"
+		if strings.Contains(want, "despite") { // a transaction would have committed the same offset
+			right = noFix
 		}
-		tells(t, b, "more than once", "app-1 received it", want, "app-2 received it again", "app-2 sent out-0@2", right)
+		tells(t, b, "consumed app-1 in-0@1", "consumed app-2")
+		tells(t, b, "more than once", want, "consumed app-2 in-0@\\d( g)? again", "produced app-2 n1 out-0@2", right)
 	}
 }
 
@@ -151,9 +152,9 @@ func TestAServiceWithTransactionsIsNotToldToUseOne(t *testing.T) {
 		first, second int64 // the offsets in the two transactions
 		want          string
 	}{
-		{-1, -1, "app-1 should have added its offsets to the transaction"},
-		{1, 2, "app-1 should have committed offset 2 together with the first output"},
-		{2, 2, "app-1 should not have written the output for in-0@1 again"},
+		{-1, -1, "offsets-outside-transaction app-1: [^\n]*sendOffsetsToTransaction"},
+		{1, 2, "offsets-outside-transaction app-1: commit offset 2"},
+		{2, 2, "written-again app-1: [^\n]*in-0@1"},
 	} {
 		s := started(t)
 		for i, offset := range []int64{c.first, c.second} {
@@ -162,7 +163,7 @@ func TestAServiceWithTransactionsIsNotToldToUseOne(t *testing.T) {
 			s.write("app-1", 1)
 			s.endTxn("app-1", offset)
 		}
-		tells(t, s.broken(Once), "right: "+c.want)
+		tells(t, s.broken(Once), "fix "+c.want)
 	}
 	s := started(t)
 	s.epoch = 1
@@ -170,7 +171,7 @@ func TestAServiceWithTransactionsIsNotToldToUseOne(t *testing.T) {
 	s.write("app-1", 1)
 	s.write("app-1", 1)
 	s.endTxn("app-1", 2)
-	tells(t, s.broken(Once), "received it only once", "right: .*in the same transaction")
+	tells(t, s.broken(Once), "why processed-twice", "consumed-once app-1", "fix written-again app-1: [^\n]*same transaction")
 }
 
 func TestAnEffectThatAStoreHasLostIsNotBlamedOnTheCommit(t *testing.T) {
@@ -180,13 +181,13 @@ func TestAnEffectThatAStoreHasLostIsNotBlamedOnTheCommit(t *testing.T) {
 	seen := s.now
 	s.check.Stores = []string{"db"}
 	s.fault("kill db for 1s", time.Second)
-	tells(t, s.broken(AtLeastOnce), "fault: kill db", "skipped it\nright: $")
+	tells(t, s.broken(AtLeastOnce), "fault kill db", "doubt in-flight-or-dropped: [^\n]*"+noFix)
 	s.fault("power db for 1s", time.Second)
-	tells(t, s.broken(AtLeastOnce), "fault: power db", "not known: whether db had the effect, and lost it in the power failure", "right: $")
+	tells(t, s.broken(AtLeastOnce), "fault power db", "doubt lost-in-power-failure: whether db", noFix)
 	s.check.LastSeen = map[string]time.Duration{"b": seen}
-	tells(t, s.broken(AtLeastOnce), "later it was gone", "right: db should have kept the effect")
+	tells(t, s.broken(AtLeastOnce), "why store-lost-side-effect", "vanished", "fix not-durable db")
 	s.redis("app-2", ":1", "DEL", "row:b")
-	tells(t, s.broken(AtLeastOnce), "later it was gone", `app-2 sent to db: DEL with \(row:b\)`, "right: $")
+	tells(t, s.broken(AtLeastOnce), "no cause", "vanished", "statement app-2 db DEL row:b", noFix)
 }
 
 func TestARecordThatNobodyGotShowsWhereTheReaderBegan(t *testing.T) {
@@ -196,7 +197,7 @@ func TestARecordThatNobodyGotShowsWhereTheReaderBegan(t *testing.T) {
 	s.fetch("app-1", 2)
 	s.write("app-1", 2)
 	s.commit("app-1", 3, 0)
-	tells(t, s.broken(AtLeastOnce), `in-0@1 \(key "b"`, "load sent in-0@1", "app-1 .* offset [12]")
+	tells(t, s.broken(AtLeastOnce), `in-0@1 \(key "b"`, "produced load n1 in-0@1", "(positioned|not-in-log) app-1 in-0@[12]")
 }
 
 func TestAnOutputThatWasNotCommittedIsTold(t *testing.T) {
@@ -205,7 +206,7 @@ func TestAnOutputThatWasNotCommittedIsTold(t *testing.T) {
 	s.epoch = 1
 	s.produce("app-1", "out", "b")
 	s.commit("app-1", 2, 0)
-	tells(t, s.broken(AtLeastOnce), "app-1 sent out-0@1 to n1, in a transaction that was not committed", "app-1 committed offset 2")
+	tells(t, s.broken(AtLeastOnce), "produced app-1 n1 out-0@1 ok open", "committed app-1 in-0@2")
 }
 
 func TestAWrongOrderNamesTheRecordThatCameTooEarly(t *testing.T) {
@@ -220,7 +221,7 @@ func TestAWrongOrderNamesTheRecordThatCameTooEarly(t *testing.T) {
 		t.Fatal("the order is accepted")
 	}
 	f := b.explain(&recordStory{w: s.w, records: b.Records, all: s.w.Sent(), check: b})
-	tells(t, f, "in-0@1 came before in-0@0", "app-1 processed in-0@1", "app-1 processed in-0@0", "right: $")
+	tells(t, f, "in-0@1 came before in-0@0", "processed app-1 in-0@1", "processed app-1 in-0@0", noFix)
 }
 
 func TestAWrongResultNamesTheServiceThatHasFallenSilent(t *testing.T) {
@@ -236,7 +237,7 @@ func TestAWrongResultNamesTheServiceThatHasFallenSilent(t *testing.T) {
 	}
 	story := &recordStory{w: s.w, faults: s.faults, all: s.w.Sent(), check: b}
 	story.silent(last)
-	tells(t, story.failure(), "app-1 has sent no record after", "fault: stop app-1", "printed: error: the task has failed")
+	tells(t, story.failure(), "why stopped-producing: app-1", "fault stop app-1", "output app-1 x1 error: the task has failed")
 
 	s.write("app-2", 1)
 	_, found = b.firstSilent(s.w.Sent())

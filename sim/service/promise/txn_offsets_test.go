@@ -18,7 +18,7 @@ func TestARepeatedOutputNamesOffsetsOutsideTheTransaction(t *testing.T) {
 		}
 		s.commit("app-2", 2, 0)
 		f := s.broken(Once)
-		if strings.Contains(f.Text(), "outside the transaction") == isInside {
+		if (f.Code == whyOffsetsOutside || strings.Contains(outline(f), "fact offsets-outside")) == isInside {
 			t.Errorf("with offsets in the transaction: %v\n%s", isInside, f.Text())
 		}
 	}
@@ -31,5 +31,5 @@ func TestOutputsAreToldInTheOrderOfTheirSends(t *testing.T) {
 		s.write("app-1", 1)
 	}
 	slices.Reverse(s.out.Effects) // as a reader of several partitions may get them
-	tells(t, s.broken(Once), "why: it was delivered twice", "app-1 received it as", "sent out-0@1", "app-1 received it again", "sent out-0@2")
+	tells(t, s.broken(Once), "why redelivered-", "consumed app-1 in-0@1 g\n", "produced app-1 n1 out-0@1", "consumed app-1 in-0@1 g again", "produced app-1 n1 out-0@2")
 }

@@ -53,7 +53,7 @@ func (s *recordStory) outputs(id string) Records {
 	if s.byOutputID == nil {
 		s.byOutputID = map[string]Records{}
 		for _, x := range s.all {
-			if x.Topic != s.check.Output {
+			if x.Topic != s.check.Output || s.isSibling(x) {
 				continue
 			}
 			for _, id := range s.check.IDs(x) {
@@ -67,7 +67,8 @@ func (s *recordStory) outputs(id string) Records {
 // forwarded returns the attempts to pass the record r, which has an id, on to another topic than that of the effects.
 func (s *recordStory) forwarded(r Record, id string) Records {
 	return xslices.Filter(s.all, func(x Record) bool {
-		return x.Topic != r.Topic && x.Topic != s.check.Output && r.sent != nil && x.sent.at >= r.sent.at && HasID(id, x.Key, x.Value)
+		isLater := x.Topic != s.check.Output && r.sent != nil && x.sent.at >= r.sent.at && HasID(id, x.Key, x.Value)
+		return isLater && (x.Topic != r.Topic || s.isRequeued(x, r)) && !s.isBeside(x)
 	})
 }
 
@@ -93,6 +94,9 @@ func (s *recordStory) writes(r Record, id string) (all []write) {
 		if x.ID == id && x.record == nil && !s.check.Untimed {
 			all = append(all, write{machine: x.Machine, from: x.At, to: x.At, done: true})
 		}
+	}
+	if s.focus != nil && r.sent != nil && !r.IsRequest() { // earlier ones were for earlier copies
+		return slices.DeleteFunc(all, func(w write) bool { return w.from <= r.sent.at })
 	}
 	return all
 }

@@ -1,7 +1,6 @@
 package promise
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -20,25 +19,24 @@ func hasty(t *testing.T) *scene {
 	return s
 }
 
-const undecided = "not known: whether app-1 was still working on it at the commit"
+const undecided = "doubt in-flight-or-dropped: whether app-1"
 
 func TestAMissingEffectDoesNotBlameTheCommit(t *testing.T) {
 	s := started(t)
 	s.fetch("app-1", 1)
 	s.commit("app-1", 2, 0)
 	s.fault("kill app-1 after commit for 1s", time.Second)
-	tells(t, s.broken(AtLeastOnce), "committed offset 2, so the group does not read in-0@1 again\n", "no machine sent a record with its id to out", undecided, "right: $")
+	tells(t, s.broken(AtLeastOnce), "no cause", "committed app-1 in-0@2 g ok\n", "fact no-output", undecided, noFix)
 }
 
 func TestCommitsBeforeTheWorkAreBlamedIfThatIsInterrupted(t *testing.T) {
 	s := hasty(t)
 	unproven := s.broken(AtLeastOnce)
-	tells(t, unproven, undecided, "right: $")
+	tells(t, unproven, undecided, noFix)
 	s.fault("kill app-1 after commit for 1s", time.Second)
 	s.fault("kill app-10 for 1s", time.Second)
 	b := s.broken(AtLeastOnce)
-	tells(t, b, "app-1 received it as a member of group g", "committed offset 2.*it was not finished",
-		"right: app-1 should have committed at most offset 1.*The work on 1 other record also went on after the commit")
+	tells(t, b, "why commit-before-work: [^\n]* 1 other record", "consumed app-1 in-0@1 g\n", "committed app-1 in-0@2", "fix early-release app-1")
 	suspects(t, b, "kill app-1 after commit for 1s")
 	if x, y := b.Mistake(nil), unproven.Mistake(nil); !x.Explains(y) || !y.Explains(x) {
 		t.Errorf("the proof makes it another mistake: %q and %q", x, y)
@@ -47,11 +45,11 @@ func TestCommitsBeforeTheWorkAreBlamedIfThatIsInterrupted(t *testing.T) {
 	s = hasty(t)
 	s.now += time.Minute // the work would have ended long before
 	s.fault("kill app-1 for 1s", time.Second)
-	tells(t, s.broken(AtLeastOnce), undecided, "right: $")
+	tells(t, s.broken(AtLeastOnce), undecided, noFix)
 }
 
 func TestACommitIsBlamedWhileTheOutputIsInFlight(t *testing.T) {
-	for want, closes := range map[string]bool{"right: app-1 should have committed at most offset 1, because in-0@1 was not finished$": false, "right: $": true} {
+	for want, closes := range map[string]bool{"fix early-release app-1": false, noFix: true} {
 		s := started(t)
 		s.fetch("app-1", 1)
 		s.unanswered("app-1", 1)
@@ -59,7 +57,7 @@ func TestACommitIsBlamedWhileTheOutputIsInFlight(t *testing.T) {
 			s.disconnect("app-1")
 		}
 		s.commit("app-1", 2, 0)
-		tells(t, s.broken(AtLeastOnce), "and received no response", want)
+		tells(t, s.broken(AtLeastOnce), "out-0@-1 no-response", want)
 	}
 }
 
@@ -70,7 +68,7 @@ func TestACommitIsNotBlamedIfTheRecordMayBeStored(t *testing.T) {
 	s.check.Wrote = func(string) []Printed {
 		return []Printed{{0, "old"}, {s.now - 1500*time.Millisecond, "state/1"}, {s.now, "later"}}
 	}
-	tells(t, s.broken(AtLeastOnce), "app-1 wrote to its volume: state/1\n", "or had kept it in its volume\nright: $")
+	tells(t, s.broken(AtLeastOnce), "file-write app-1 state/1\n", "doubt in-flight-or-dropped: [^\n]*its volume"+noFix)
 }
 
 func TestACommitWithoutAResponseIsNotCalledCommitted(t *testing.T) {
@@ -78,7 +76,7 @@ func TestACommitWithoutAResponseIsNotCalledCommitted(t *testing.T) {
 	s.fetch("app-1", 1)
 	s.silent = true
 	s.commit("app-1", 2, 0)
-	tells(t, s.broken(AtLeastOnce), "app-1 sent a commit of offset 2, and did not learn the result\n")
+	tells(t, s.broken(AtLeastOnce), "committed app-1 in-0@2 g no-response\n")
 }
 
 func TestAResponseIsBlamedOnlyIfTheWorkWentOn(t *testing.T) {
@@ -90,10 +88,10 @@ func TestAResponseIsBlamedOnlyIfTheWorkWentOn(t *testing.T) {
 		return b.explain(&recordStory{w: s.w, faults: s.faults, records: b.Records, all: s.w.Sent()[2:], check: b})
 	}
 	s.fault("kill api-1 for 1s", time.Second)
-	tells(t, lost(), "client sent request 7 to api-2, which answered with status 202", "not known: whether api-2 was still working on it at the response", "right: $")
+	tells(t, lost(), "request client api-2 @7 202", "doubt in-flight-or-dropped: whether api-2", noFix)
 	s.unanswered("api-2", 1)
 	s.fault("kill api-2 for 1s", time.Second)
-	tells(t, lost(), "right: api-2 should have answered only when its work was durable")
+	tells(t, lost(), "why commit-before-work", "fix early-release api-2")
 	suspects(t, lost(), "kill api-2 for 1s")
 }
 
@@ -108,7 +106,7 @@ func TestAnErrorAfterAnAutomaticCommitIsToldAndTheCommitIsNotBlamed(t *testing.T
 	}
 	s.now += time.Minute
 	f := s.broken(AtLeastOnce)
-	tells(t, f, "committed offset 2", "never responded", "printed: store failed", "kept running", "right: $")
+	tells(t, f, "committed app-1 in-0@2", "call app-1 no-response", "output app-1 store failed", "fact kept-running", noFix)
 	omits(t, f, "error")
 	if f.Trail().Release.Blamed {
 		t.Error("the commit is blamed")
@@ -116,10 +114,19 @@ func TestAnErrorAfterAnAutomaticCommitIsToldAndTheCommitIsNotBlamed(t *testing.T
 }
 
 func TestTheCodeSettlesTheDoubtAboutARelease(t *testing.T) {
-	f := hasty(t).broken(AtLeastOnce)
+	s := hasty(t)
+	f := s.broken(AtLeastOnce)
 	f.Dropped()
 	omits(t, f, undecided)
-	tells(t, f, "right: app-1 should have tried again")
+	tells(t, f, "why error-then-commit", "fix app-1: retry")
+
+	s = started(t)
+	s.fetch("app-1", 1)
+	s.commit("app-1", 2, 0)
+	s.fault("kill app-1 before send for 1s", time.Second) // it may have been about to requeue the record
+	f = s.broken(AtLeastOnce)
+	f.Dropped()
+	tells(t, f, "no cause", undecided, noFix)
 }
 
 func TestARollbackToASavepointIsTheWrongEvent(t *testing.T) {
@@ -132,9 +139,9 @@ func TestARollbackToASavepointIsTheWrongEvent(t *testing.T) {
 	s.w.Tap.Stores.Statements = []*wiretap.Statement{insert, rollback}
 	s.commit("app-1", 2, 0)
 	f := s.broken(AtLeastOnce)
-	tells(t, f, "insert b", "ROLLBACK TO x", "committed offset 2")
-	omits(t, f, "db committed")
-	if e := f.WrongEvent(); !strings.Contains(e.Text, "savepoint") {
+	tells(t, f, "insert b", "db-rollback app-1 db ROLLBACK TO x", "committed app-1 in-0@2")
+	omits(t, f, "db-commit")
+	if e := f.WrongEvent(); e.Kind != EvDBRollback {
 		t.Errorf("the wrong event is %q", e.Text)
 	}
 }

@@ -158,6 +158,13 @@ func (c Compared) failure(r Run, p *spec.Promise, inputs promise.Records, stores
 	}
 	b.Excess = d.Excess()
 	b.Got, b.Want = d.Changes()
+	if d.Part.Kind == compare.Table {
+		b.Table = tableName(d.Part.Name)
+	}
+	if now, isReplaced := d.Replaced(); isReplaced {
+		b.RowKey = now.Words()
+		b.Got, b.Want = now.Changes()
+	}
 	f := b.ExplainResult(r.Witness, r.Faults, d.Text(r.Spec.Hide), d.Words(), d.How == compare.Missing)
 	f.Subject, f.Also = fmt.Sprint(d.Part, " ", d.How), append(f.Also, also...)
 	f.Expected, f.Actual = d.Values(r.Spec.Hide)

@@ -56,16 +56,22 @@ func Statement(r Run, p *spec.Promise, seen Result) (verdict.Ruling, *Objection)
 	} else if s.used {
 		status = verdict.Checked
 	}
+	if found != nil && !slices.Contains(s.Topics, p.In) && !strings.HasPrefix(p.In, "/") {
+		found.table = tableName(p.In)
+	}
 	if found == nil && s.ruling.Err == nil {
 		s.ruling.Account = []verdict.Round{r.Book(p, r.Round(), seen.Inputs, status, s.why)}
 	}
 	return s.ruling, found
 }
 
+// tableName returns the name of a table without its service, database and schema.
+func tableName(full string) string { return full[strings.LastIndex(full, ".")+1:] }
+
 // Failure returns the failure of a promise whose objection has lasted.
 func (o *Objection) Failure(r Run, p *spec.Promise, inputs promise.Records) *verdict.Failure {
 	b := r.resultCheck(p.Kind, inputs)
-	b.Excess = o.Excess
+	b.Excess, b.Table = o.Excess, o.table
 	f := b.ExplainResult(r.Witness, r.Faults, o.Text, o.Words, false)
 	f.Expected, f.Actual = o.Expected, o.Actual
 	return verdict.OfPromise(p, f)
@@ -101,6 +107,8 @@ type Objection struct {
 	Excess *big.Rat // by how much a total is too high; nil for other objections
 	// Expected and Actual are the values that were compared, or "".
 	Expected, Actual string
+
+	table string // that has the wrong row, or ""
 }
 
 // object returns nil if a statement holds now.

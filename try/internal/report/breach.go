@@ -55,7 +55,7 @@ type Event struct {
 func breachOf(f *verdict.Failure) *Breach {
 	b := &Breach{Kind: f.Kind, Promise: f.Promise, Service: f.Service, Replica: f.Replica, Headline: f.Headline, Caveats: f.Caveats, Events: []Event{}}
 	b.Why, b.Loss, b.ShortStory = f.Why(), f.Loss, f.Brief()
-	b.Code, b.Cause, b.NamesBug = f.Code, f.Advice.Cause, f.NamesBug
+	b.Code, b.Cause, b.NamesBug = f.Code, f.ProvenCause(), f.NamesBug
 	b.Expected, b.Actual, b.Affected, b.Checked = f.Expected, f.Actual, f.Affected, f.Checked
 	b.Facts, b.Doubts = f.Coded()
 	_, b.Story = promise.Lines(f.Story.Details())

@@ -3,6 +3,7 @@ package compare
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math/big"
 	"slices"
 	"strings"
@@ -30,6 +31,7 @@ type Difference struct {
 	// Fields are those that have Changed.
 	Fields []string
 
+	instead     Row // another version of a Missing row, or nil
 	compared    []string
 	alike, rows [2]int // with faults, and without
 }
@@ -81,6 +83,8 @@ func (m *Model) differ(p Part, got, want []Row, fields []string, exact bool) []D
 		if now != nil && (len(novel) > 0 || len(got) == len(want)) {
 			d.How, d.Row, d.Was, d.Fields = Changed, now, d.Row, differing(now, d.Row, fields)
 			d.preferLast(got, want)
+		} else if p.Kind == Table {
+			d.instead = otherVersion(d.Row, got, want, novel, fields)
 		}
 	case exact && len(novel) > 0:
 		d.How, d.Row = Added, novel[0]
@@ -123,6 +127,29 @@ func rarest(rows, others []Row, fields []string) Row {
 		}
 	}
 	return rows[slices.Index(scores, slices.Max(scores))]
+}
+
+// otherVersion returns the candidate with the same value as a row in a column that may be the key, or nil. Such a column has the same
+// values in both results, each once.
+func otherVersion(row Row, got, want, candidates []Row, fields []string) Row {
+	for _, f := range fields {
+		values := frequencies(want, f)
+		i := slices.IndexFunc(candidates, func(r Row) bool { return r[f].raw == row[f].raw })
+		if i >= 0 && len(values) == len(want) && maps.Equal(values, frequencies(got, f)) {
+			return candidates[i]
+		}
+	}
+	return nil
+}
+
+// Replaced returns a Missing row as a Changed one, if the result has another version of it. Reports show that form. How stays Missing,
+// because baselines have it.
+func (d Difference) Replaced() (changed Difference, ok bool) {
+	if d.instead == nil {
+		return d, false
+	}
+	d.How, d.Row, d.Was, d.Fields, d.instead = Changed, d.instead, d.Row, differing(d.instead, d.Row, d.compared), nil
+	return d, true
 }
 
 // sameEntity returns the candidate that has the value by which a row is known among all, or nil.
@@ -176,7 +203,7 @@ func (d Difference) noun() string {
 
 // Values returns what differs, without faults and with them: the changed fields, or else the number of such rows.
 func (d Difference) Values(hide func(string) string) (expected, actual string) {
-	if d.How == Changed {
+	if d, _ = d.Replaced(); d.How == Changed {
 		return d.show(d.Was, d.Fields, true, hide), d.show(d.Row, d.Fields, true, hide)
 	}
 	return phrase.Count(d.alike[1], "such "+d.noun()), phrase.Count(d.alike[0], "such "+d.noun())
@@ -184,6 +211,7 @@ func (d Difference) Values(hide func(string) string) (expected, actual string) {
 
 // Text returns the difference as a sentence. hide removes secrets from a value.
 func (d Difference) Text(hide func(string) string) string {
+	d, _ = d.Replaced()
 	show := func(r Row, fields []string, named bool) string { return d.show(r, fields, named, hide) }
 	noun := d.noun()
 	subject := "a " + noun

@@ -1,0 +1,195 @@
+package promise
+
+import (
+	"math/big"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"trial/internal/wiretap"
+)
+
+// requeues returns a scene in which each call for record b fails, and app-1 has moved it to the topic retry twice.
+func requeues(t *testing.T) (s *scene, call func()) {
+	s = started(t)
+	s.w.Tap.AddTopic("retry", [16]byte{3})
+	var calls []Call
+	s.check.Calls = func(string) []Call { return calls }
+	call = func() {
+		s.now += time.Second
+		calls = append(calls, Call{At: s.now, Machine: "app-1", Status: 503})
+	}
+	s.fetch("app-1", 1)
+	call()
+	s.produce("app-1", "retry", "b")
+	s.commit("app-1", 2, 0)
+	s.topic = "retry"
+	s.fetchWith("app-1", 0, s.holding(0, "b"))
+	call()
+	s.produce("app-1", "retry", "b")
+	s.commit("app-1", 1, 0)
+	s.fetchWith("app-1", 1, s.holding(1, "b"))
+	return s, call
+}
+
+func TestTheLastRetryCopyIsFollowed(t *testing.T) {
+	s, call := requeues(t)
+	call()
+	s.commit("app-1", 2, 0)
+	f := s.broken(AtLeastOnce)
+	tells(t, f, "why attempt-not-retried", "produced app-1 n1 retry-0@1", "consumed app-1 retry-0@1", "call app-1 rejected 503", "committed app-1 retry-0@2", noFix)
+	omits(t, f, "committed app-1 retry-0@1")
+	if m := f.Mistake(nil); m.Cause != earlyRelease || m.Step != atRelease || f.ProvenCause() != "" || !f.CodeIsAside {
+		t.Errorf("stored baselines have an early release, which reports must not show: %+v, %q", m, f.ProvenCause())
+	}
+}
+
+func TestACallForAnEarlierCopyIsNoAttemptForTheLastOne(t *testing.T) {
+	s, _ := requeues(t)
+	s.commit("app-1", 2, 0)
+	s.now += time.Hour
+	tells(t, s.broken(AtLeastOnce), "why commit-(without-output|then-stall)", "committed app-1 retry-0@2")
+}
+
+func TestTheMissingOutputOfSeveralIsFollowed(t *testing.T) {
+	s := newScene(t, "a1", "b1")
+	for offset, id := range s.keys {
+		s.fetch("app-1", int64(offset))
+		s.produce("app-1", "out", id+" bolt")
+		s.commit("app-1", int64(offset+1), 0)
+		if offset == 0 {
+			s.produce("app-1", "out", id+" nut")
+		}
+	}
+	s.fault("kill app-1 after commit for 1s", time.Second)
+	missing := func(words ...string) *Failure {
+		b := &Check{Title: "same-result", Records: s.w.Sent()[:2], Untimed: true, Output: "out"}
+		return b.explainResult(&recordStory{w: s.w, faults: s.faults, all: s.w.Sent(), check: b}, "wrong", words, true)
+	}
+	f := missing("b1", "nut")
+	tells(t, f, "why commit-before-work", "produced app-1 n1 out-0@2 ok", "committed app-1 in-0@2", "fact no-output: [^\n]*nut")
+	if m := f.Mistake(nil); f.Loss != CommittedEarly || m.Cause != "" || m.Step != atRelease {
+		t.Errorf("%s, %+v", f.Loss, m)
+	}
+	tells(t, missing("b1", "unheard"), "no cause", noFix)
+}
+
+func TestAnAuditRecordIsNotTheMissingOutput(t *testing.T) {
+	s := newScene(t, "a", "b")
+	s.w.Tap.AddTopic("audit", [16]byte{3})
+	for offset, id := range s.keys {
+		s.fetch("app-1", int64(offset))
+		s.produce("app-1", "audit", id)
+		s.commit("app-1", int64(offset+1), 0)
+		if offset == 0 {
+			s.write("app-1", 0)
+		}
+	}
+	s.fault("kill app-1 after commit for 1s", time.Second)
+	tells(t, s.broken(AtLeastOnce), "why commit-before-work", "produced app-1 n1 audit-0@1")
+}
+
+// sql sends writes to db in one transaction, and commits it or leaves it open.
+func (s *scene) sql(machine string, commits bool, texts ...string) {
+	txn := &wiretap.StoreTxn{Explicit: true, Committed: commits}
+	for _, text := range texts {
+		s.now += time.Second
+		txn.Last = &wiretap.Statement{Machine: machine, Server: "db", Sent: s.now, Answered: s.now, Text: text, Writes: !strings.HasPrefix(text, "select"), Changed: 1, Txn: txn}
+		s.w.Tap.Stores.Statements = append(s.w.Tap.Stores.Statements, txn.Last)
+	}
+	if commits {
+		s.now += time.Second
+		txn.Ended = s.now
+	}
+}
+
+// wrongRow explains a wrong row of the table balances. The value of each record is its key.
+func (s *scene) wrongRow(b Check, missing bool, words ...string) *Failure {
+	all := s.w.Sent()
+	for i := range all {
+		all[i].Value = all[i].Key
+	}
+	b.Title, b.Records, b.Untimed, b.Table = "sum", slices.Clone(all[:len(s.keys)]), true, "balances"
+	return b.explainResult(&recordStory{w: s.w, faults: s.faults, all: all, check: &b, running: func(string) bool { return true }}, "wrong", words, missing)
+}
+
+func TestEachCommitOfAWrongRowIsTold(t *testing.T) {
+	s := newScene(t, "r1 acct 90", "r2 acct 7", "r3 other", "r4 other")
+	s.fetch("app-1", 0)
+	s.sql("app-1", true, "select seen r1", "update balances add 90 to acct")
+	s.sql("app-1", false, "insert seen r1")
+	s.fault("kill app-1 for 1s", time.Second)
+	s.fetch("app-2", 0)
+	s.sql("app-2", true, "update balances add 90 to acct")
+	s.sql("app-2", true, "update balances add 7 to acct")
+	s.sql("app-2", true, "update others set acct")
+	f := s.wrongRow(Check{Excess: big.NewRat(90, 1)}, false, "acct")
+	tells(t, f, "why redelivered-", "add 90 to acct ok x1\ndb-commit app-1", "insert seen r1 ok x1\ndb-open app-1", "again", "add 90 to acct ok x1\ndb-commit app-2", "add 7 to acct ok x1\ndb-commit app-2")
+	omits(t, f, "doubt")
+	omits(t, f, "others")
+	if brief := strings.Join(f.Brief(), "\n"); strings.Count(brief, "db committed") != 3 {
+		t.Errorf("a short report lacks a commit:\n%s", brief)
+	}
+}
+
+func TestARedeliveryThatWasAppliedOnceIsNoCause(t *testing.T) {
+	s := newScene(t, "r1 acct 90", "r2 other")
+	s.fetch("app-1", 0)
+	s.sql("app-1", false, "update balances add 90 to acct")
+	s.fetch("app-2", 0)
+	s.sql("app-2", true, "update balances add 90 to acct")
+	tells(t, s.wrongRow(Check{Excess: big.NewRat(90, 1)}, false, "acct"), "no cause", "doubt record-is-cause")
+}
+
+func TestTheRecordWithTheMissingAmountIsToldInsteadOfOneNearAFault(t *testing.T) {
+	s := newScene(t, "r1 acct 5", "r2 acct 90", "r3 other", "r4 other")
+	s.fetch("app-1", 0)
+	s.fetch("app-1", 1)
+	s.sql("app-1", true, "insert seen r2")
+	s.fault("kill app-1 for 1s", time.Second)
+	s.fetch("app-2", 1)
+	f := s.wrongRow(Check{Excess: big.NewRat(-90, 1)}, false, "acct")
+	tells(t, f, "no cause", "consumed app-1 in-0@1", "insert seen r2", "db-commit app-1", "consumed app-2 in-0@1 again")
+	omits(t, f, "in-0@0")
+}
+
+func TestARowThatWasOverwrittenShowsTheOverwritingStatement(t *testing.T) {
+	s := newScene(t, "old acct", "new acct", "r3 other", "r4 other")
+	s.fetch("app-1", 0)
+	s.fetch("app-2", 1)
+	s.sql("app-2", true, "update balances set new for acct")
+	s.commit("app-2", 2, 0)
+	s.sql("app-1", true, "update balances set old for acct")
+	f := s.wrongRow(Check{RowKey: []string{"acct"}, Got: []string{"old"}, Want: []string{"new"}}, true, "new", "acct")
+	tells(t, f, "why stale-overwrite: app-1", "set new for acct ok x1\ndb-commit app-2", "set old for acct ok x1\ndb-commit app-1")
+	if was := s.wrongRow(Check{}, true, "new", "acct").Mistake(nil); f.Mistake(nil).String() != was.String() {
+		t.Errorf("%v does not match the stored %v", f.Mistake(nil), was)
+	}
+}
+
+func TestAReadIsNoAttemptThatNeedsARetry(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	s.redis("app-1", ":1", "EXISTS", "seen:b")
+	s.commit("app-1", 2, 0)
+	tells(t, s.broken(AtLeastOnce), "no cause", "EXISTS seen:b", noFix)
+}
+
+func TestAShortReportKeepsTheWayOfTheRecord(t *testing.T) {
+	s := started(t)
+	for range 4 {
+		s.fetch("app-1", 1)
+	}
+	s.commit("app-1", 2, 0)
+	s.unanswered("app-1", 1)
+	s.fault("kill app-1 for 1s", time.Second)
+	f := s.broken(AtLeastOnce)
+	var kinds []EventKind
+	for _, e := range f.briefEvents() {
+		kinds = append(kinds, e.Kind)
+	}
+	if want := []EventKind{EvProduced, EvConsumed, EvConsumed, EvCommitted, EvProduced, EvFault}; !slices.Equal(kinds, want) || len(f.Brief()) != len(want) {
+		t.Errorf("%v:\n%s", kinds, strings.Join(f.Brief(), "\n"))
+	}
+}
