@@ -3,6 +3,7 @@ package search
 import (
 	"trial/internal/xslices"
 	"trial/sim/green"
+	"trial/sim/service"
 	"trial/sim/service/known"
 )
 
@@ -15,7 +16,7 @@ func (o *Outcome) isProvoked() bool {
 // noteProvoked adds such a run as a note. Its situation counts as unchecked, and it is neither shrunk nor offered for the baseline.
 func (s *Search) noteProvoked(o *Outcome) {
 	x, why := *o.Situation, known.SummaryOf(o.Mistake.Known)
-	s.Notes = xslices.AppendNew(s.Notes, green.Notef("library-bug", "scenario %q: %s", x.Name, why))
+	s.Notes = xslices.AppendNew(s.Notes, green.Notef("library-bug", "scenario %q: %s", service.Title(x.Name), why))
 	s.Situations.Passed(x, "", nil)
 	s.Situations.Unchecked(x, why)
 	s.Rounds -= len(o.Schedule)
