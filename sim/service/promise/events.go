@@ -159,13 +159,23 @@ type Remark struct {
 	Text string `json:"text"`
 }
 
-// Coded returns the facts and the doubts with their codes. Those that other packages added have none.
+// Coded returns the facts and the doubts with their codes. Those that were appended directly have none.
 func (s *Story) Coded() (facts, doubts []Remark) {
 	coded := func(text string) Remark { return Remark{s.codes[text], text} }
 	if s.releaseDoubt != "" {
 		doubts = []Remark{{doubtInFlight, s.releaseDoubt}}
 	}
 	return xslices.Map(s.Facts, coded), append(doubts, xslices.Map(s.Doubts, coded)...)
+}
+
+// AddFact adds to Facts, with a code for JSON.
+func (s *Story) AddFact(code Code, format string, args ...any) {
+	s.Facts = append(s.Facts, s.remark(code, format, args...))
+}
+
+// AddDoubt adds to Doubts, with a code for JSON.
+func (s *Story) AddDoubt(code Code, text string) {
+	s.Doubts = append(s.Doubts, s.remark(code, "%s", text))
 }
 
 // remark notes the code of a fact or a doubt, and returns its text. Copies of the story keep their codes.

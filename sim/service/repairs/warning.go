@@ -28,6 +28,8 @@ type Warning struct {
 	Headline      string
 	At            time.Duration // of the crash or of the stop; 0 for a standstill
 	Stack         []string
+	// Scenario is the name of the fault scenario whose run gave the warning, or "".
+	Scenario string `json:",omitempty"`
 	// AsCrash is the subject of the crash for which earlier releases have taken an exit, or "".
 	AsCrash string `json:"-"`
 }

@@ -35,6 +35,8 @@ type Remark struct {
 	Harm     string        `json:"harm,omitempty"`
 	At       string        `json:"at,omitempty"` // the line that has raised an error, as in billing.py:12
 	Scenario string        `json:"scenario,omitempty"`
+	// Facts has the cause and the facts of a failed advisory scenario, with the same codes as in Breach.
+	Facts []promise.Remark `json:"facts,omitempty"`
 	// Group is equal for the warnings that share a line in a short report. It counts from 1.
 	Group   int      `json:"group,omitempty"`
 	Details []string `json:"details,omitempty"`

@@ -9,9 +9,10 @@ import (
 
 // WarnOfRepair adds a warning of a run that has passed, unless an earlier run has shown the same bug.
 func (r *Report) WarnOfRepair(o *Run, w repairs.Warning) {
+	w.Scenario = o.Summary().Situation
 	isNew := r.addRepair(w)
 	if isNew {
-		r.warnOfPassed(o, w.Text(service.Title(o.Summary().Situation), r.options.Line.Of(o).Text(r.spec)), w.At, w.Stack)
+		r.warnOfPassed(o, w.Text(service.Title(w.Scenario), r.options.Line.Of(o).Text(r.spec)), w.At, w.Stack)
 	}
 }
 

@@ -21,6 +21,7 @@ type warning struct {
 	cause
 	harm      promise.Harm
 	situation *service.Result // nil unless an advisory situation has failed
+	scenario  string          // the name of its run, or ""
 	headline  string
 	details   []string
 	replay    string
@@ -34,6 +35,8 @@ type cause struct {
 	Proven  promise.Cause `json:"proven,omitempty"`
 	Known   string        `json:"known,omitempty"`  // the problem of a library or of Kafka
 	Raised  string        `json:"raised,omitempty"` // the line of an error, as in billing.py:12
+	// Facts has the coded cause and facts of an advisory situation's failure.
+	Facts []promise.Remark `json:"facts,omitempty"`
 }
 
 // Warn keeps the harm, the cause and the code of a situation whose failure is only a warning.
@@ -46,6 +49,12 @@ func (r *Report) Warn(o *Run) {
 		r.Harms, r.causes = map[string]promise.Harm{}, map[string]cause{}
 	}
 	c := cause{Code: string(f.Kind), Service: f.Service, Subject: r.hide(f.Subject), Proven: f.Advice.Cause}
+	facts, _ := f.Coded()
+	for _, x := range append([]promise.Remark{{Code: f.Code, Text: f.Why()}}, facts...) {
+		if x.Code != "" {
+			c.Facts = append(c.Facts, promise.Remark{Code: x.Code, Text: r.hide(x.Text)})
+		}
+	}
 	if f.Known != nil {
 		c.Known = f.Known.Name
 	}
@@ -63,7 +72,7 @@ func (r *Report) Warn(o *Run) {
 // warnings returns the warnings of the report, the most harmful first.
 func (r *Report) warnings() (list []warning) {
 	for _, x := range xslices.Filter(r.Situations, service.Result.Apart) {
-		w := warning{cause: r.causes[x.Name], harm: promise.NoHarmShown, situation: &x, headline: x.Why, replay: x.Replay}
+		w := warning{cause: r.causes[x.Name], harm: promise.NoHarmShown, situation: &x, scenario: x.Name, headline: x.Why, replay: x.Replay}
 		if harm, known := r.Harms[x.Name]; known {
 			w.harm = harm
 		}
@@ -77,6 +86,7 @@ func (r *Report) warnings() (list []warning) {
 		if k := slices.Index(r.ofRepairs, i); k >= 0 {
 			x := r.repairs[k]
 			w.cause, w.harm = cause{Code: string(x.Kind), Service: x.Service, Subject: r.hide(x.Subject), Raised: x.Line}, promise.Restarts
+			w.scenario = r.hide(x.Scenario)
 			if x.Kind == repairs.Standstill {
 				w.harm = promise.Standstill
 			}
@@ -131,12 +141,8 @@ func (w warning) text() string {
 }
 
 func (w warning) remark(group int) Remark {
-	x := Remark{Level: WarningLevel, Note: green.Note{Code: w.Code, Text: w.text()}, Subject: w.Subject, Service: w.Service, Cause: w.Proven,
-		Harm: w.harm.Name(), At: w.Raised, Group: group, Details: w.details, Replay: w.replay}
-	if w.situation != nil {
-		x.Scenario = w.situation.Name
-	}
-	return x
+	return Remark{Level: WarningLevel, Note: green.Note{Code: w.Code, Text: w.text()}, Subject: w.Subject, Service: w.Service, Cause: w.Proven,
+		Harm: w.harm.Name(), At: w.Raised, Scenario: w.scenario, Facts: w.Facts, Group: group, Details: w.details, Replay: w.replay}
 }
 
 // printWarnings prints a line for each cause. A verbose report has each warning with its events and its replay, and so has the worst
