@@ -34,7 +34,7 @@ func TestAnInterruptedTrialLeavesItsOutput(t *testing.T) {
 	}
 	trytest.Must(runner.Prepare(trial, &o))
 	r := trytest.Must(runner.Run(ctx, trial, o))
-	trytest.Expect(t, 0, r.Text(), 0, "^INTERRUPTED: 0 of 20 rounds have passed", `at 1\.\ds of virtual time`, "is busy", `app-1 \| warming up`)
+	trytest.Expect(t, 0, r.Text(), 0, "^INTERRUPTED: 0 of 20 rounds", `at 1\.\ds of virtual time`, "is busy", `app-1 \| warming up`)
 	trytest.Expect(t, 0, trytest.ReadText(t, dir, "output.log"), 0, "warming up")
 }
 
@@ -82,7 +82,7 @@ func interruptedAt(t *testing.T, text string, shard service.Shard) *report.Repor
 
 func TestAnInterruptKeepsAVerdictThatIsKnown(t *testing.T) {
 	t.Parallel()
-	r := interruptedAt(t, "the first run", service.Shard{})
+	r := interruptedAt(t, "without faults first", service.Shard{})
 	trytest.Expect(t, 0, r.Text(), 0, "^INTERRUPTED: 0 rounds")
 	r = interruptedAt(t, "tombstone", service.Shard{Number: 1, Of: 1000}) // it has one required situation, and the odd records
 	trytest.Expect(t, 0, r.Text(), 0, "^(seed[^\n]*\n)*PASS: at-least-once from orders to invoices\n")

@@ -20,7 +20,7 @@ func TestNoValueOfAFlagIsDroppedSilently(t *testing.T) {
 		"--faults=1s a,--faults=none":                "give one of the two",
 		"--out=a,--out=b":                            "--out takes one value",
 		"-f,a,--file=b":                              "--file takes one value",
-		"--seed=1,--seed=2":                          "[{values of --seed --seed has got 2 values",
+		"--seed=1,--seed=2":                          "[{values of --seed flag-repeated ",
 		"--jobs=1,--jobs=2":                          "only the last one counts faults <> []",
 		"--in=a,--in=b,--out=c,--out=c,--,x,--out=d": "faults <> []",
 	} {

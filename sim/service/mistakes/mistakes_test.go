@@ -68,7 +68,7 @@ func TestAWrongFileIsRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"- {kind: lost, acepted: x}":            "acepted",
 		"- {kind: lost, code: {x: [a]}}":        "setting",
-		"- {accepted: all}":                     "lacks its kind",
+		"- {accepted: all}":                     "has no kind:",
 		"- {kind: lost, accepted: false}":       "needs a reason",
 		"- {kind: lost}":                        "found-by",
 		"[]\n---\n[]":                           "a second document",

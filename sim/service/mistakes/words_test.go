@@ -18,7 +18,7 @@ func TestEachMistakeHasASentence(t *testing.T) {
 			t.Error("causeWords lacks", cause)
 		}
 	}
-	if got := dropped("no-cause refusal").Sentence(); got != "app loses records when a request is refused" {
+	if got := dropped("no-cause refusal").Sentence(); got != "app loses records when a request gets an error" {
 		t.Error(got)
 	}
 }

@@ -92,7 +92,7 @@ func TestEffectsWithoutARecordAreCounted(t *testing.T) {
 	r.wrote("out", "rec-1", "refund-rec-2", "ghost", "rec-3", "rec-4")
 	r.missed()
 	n, notes := r.strays()
-	if n != 3 || len(notes) != 1 || !strings.HasPrefix(notes[0], "3 effects in out belong to no record") || !strings.Contains(notes[0], `key "ghost"`) {
+	if n != 3 || len(notes) != 1 || !strings.HasPrefix(notes[0], "3 outputs in out ") || !strings.Contains(notes[0], `key "ghost"`) {
 		t.Errorf("%d: %q", n, notes)
 	}
 	r.w.Spec.Loads = append(r.w.Spec.Loads, &spec.Load{Topic: "without-promise"})

@@ -33,7 +33,7 @@ func TestProseWrapsOnATerminalAndCommandsDoNot(t *testing.T) {
 	long := strings.TrimSpace(strings.Repeat("word ", 30))
 	rep := &Report{Verdict: Fail, Headline: long, Replay: "simrun " + long, Notes: []green.Note{{Text: long}},
 		Broken: &Breach{Why: long, Story: []string{"1.000s  " + long}, ShortStory: []string{"1.000s  " + long}},
-		InCode: []Finding{{Text: long, Places: []Place{{File: "a.py", Line: 1, Source: long}}}}, Offers: []Offer{{Accept: "simrun " + long}}}
+		InCode: []Finding{{Text: long, Places: []Place{{File: "a.py", Line: 1, Source: long}}}}, Memory: Memory{Offers: []Offer{{Accept: "simrun " + long}}}}
 	const prose, whole = 5, 3
 	if text := rep.Text(); strings.Count(text, long) != prose+whole {
 		t.Errorf("a pipe gets each finding in one line:\n%s", text)

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"trial/sim/green"
@@ -32,8 +33,8 @@ func TestAReplayWithTheSameHashNamesAChangedImage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []string{"this run is the recorded one, bit for bit", "the image of app was sha256:01, and is none"}
-	if got := New(s, Options{Recorded: file}).compare(run); !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	got := New(s, Options{Recorded: file}).compare(run)
+	if len(got) != 2 || got[0].Code != "replay-identical" || got[1].Code != replayDiffers || !strings.Contains(got[1].Text, "app was sha256:01") {
+		t.Errorf("want an identical run with another image: %v", got)
 	}
 }

@@ -131,6 +131,7 @@ func (r *Report) mergeCoverage(s *Report) {
 	for _, p := range s.Account { // an older shard has judged its own account
 		derived = append(derived, p.Shortfall(s.RoundsPassed))
 	}
+	derived = append(derived, xslices.Filter(slices.Concat(s.Shortfalls, s.LeftOut, s.Assumptions), olderDerived.MatchString)...)
 	for i, l := range s.LoadFiles {
 		derived = append(derived, l.shortfall(), l.assumption())
 		if i == len(r.LoadFiles) {

@@ -132,6 +132,10 @@ var olderUndone = regexp.MustCompile(`^the (time )?budget has ended |^the trial 
 // olderExits matches the note in which earlier releases have counted the exits of a shard.
 var olderExits = regexp.MustCompile(`^\S+ has ended by itself `)
 
+// olderDerived matches the sentences that earlier releases have made from the values of one shard, and that have other words now.
+var olderDerived = regexp.MustCompile(`was broken in each round that checked it$|^each round had an exception of | rounds, and suspended in \d+$|` +
+	`^no result with faults was compared|had nothing to check|unknown outcome may have changed$|, because of unless$|meet no faults, unless the rate is higher$`)
+
 // UndoneOfPart returns the undone work of a shard, also if an earlier release has called it a pass.
 func (r *Report) UndoneOfPart() []string {
 	return slices.Concat(r.Undone, xslices.Filter(r.Shortfalls, olderUndone.MatchString))

@@ -69,7 +69,7 @@ func TestARecordConfirmsNoGuess(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Setenv("INNOCENT", "hunter3")
-	if lines := tr.compare(o); len(lines) != 2 || lines[1] != "these variables differ: INNOCENT" {
+	if lines := noteTexts(tr.compare(o)); len(lines) != 2 || lines[1] != "these variables differ: INNOCENT" {
 		t.Errorf("beside a record of format 1: %q", lines)
 	}
 }

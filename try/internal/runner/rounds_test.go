@@ -153,7 +153,7 @@ func TestAFurtherEffectIsCountedAndBreaksNoPromise(t *testing.T) {
 	if o.Failed() || o.Effects.Strays != 1 {
 		t.Fatalf("%+v, %d strays", o.Failure, o.Effects.Strays)
 	}
-	match(t, o.Effects.StrayNotes[0], `^1 effect in invoices belongs to no record.*key "ghost"`)
+	match(t, o.Effects.StrayNotes[0], `^1 output in invoices .*key "ghost"`)
 }
 
 func TestEachLineOfAFileIsSentOnce(t *testing.T) {
@@ -194,11 +194,11 @@ func TestEachFaultHappensOrHasAReason(t *testing.T) {
 		t.Errorf("%q, want %q", happened, want)
 	}
 	want := []string{
-		"round 1 happened in another way: app-1: its process is down already",
-		"round 1 did not happen: app-2: it is paused already",
-		`round 2 happened in another way: app-1 had no moment "after commit" within 6s`,
-		"round 2 did not happen: app-2: its program was idle",
-		"round 2 did not happen",
+		"round 1 was injected differently: app-1: its process is down already",
+		"round 1 was not injected: app-2: it is paused already",
+		`round 2 was injected differently: app-1 did not reach the injection point "after commit" within 6s`,
+		"round 2 was not injected: app-2: its program was idle",
+		"round 2 was not injected",
 	}
 	if !slices.EqualFunc(r.ended.Skipped, want, func(f world.SkippedFault, text string) bool { return f.Given && strings.Contains(f.String(), text) }) {
 		t.Errorf("%q", xslices.Map(r.ended.Skipped, world.SkippedFault.String))

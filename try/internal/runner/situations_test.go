@@ -74,7 +74,7 @@ func TestALateRecoveryIsOnlyAWarning(t *testing.T) {
 		return []string{key}, 0
 	}
 	o := stand{faults: "brief: 1s pause n2 for 90m", work: work}.run(t).ended
-	if warning := o.Effects.Standstill.Warning; o.Failed() || !strings.Contains(warning, "and then went on") {
+	if warning := o.Effects.Standstill.Warning; o.Failed() || !strings.Contains(warning, "while n2 was down") {
 		t.Errorf("the warning is %q, and the failure %+v", warning, o.Failure)
 	}
 }
@@ -108,9 +108,9 @@ func TestARoundCountsOnlyIfItsFaultsHaveMetRecords(t *testing.T) {
 	t.Parallel()
 	for want, s := range map[string]stand{
 		"": {faults: "brief: 1s kill app-1 for 1s"},
-		`app-1 had no moment "after commit" within 9s`:   {faults: "brief: 1s kill app-1 after commit within 9s for 1s"},
-		"no record was unfinished at that moment":        {faults: "15s kill app-1 for 0.1s", lines: 5},
-		"the services sent no such request in that time": {faults: "brief: 1s refuse call at endpoint with 503 for 1s"},
+		`app-1 did not reach the injection point "after commit" within 9s`: {faults: "brief: 1s kill app-1 after commit within 9s for 1s"},
+		"no record was in flight at that point":                            {faults: "15s kill app-1 for 0.1s", lines: 5},
+		"the services sent no such request in that time":                   {faults: "brief: 1s refuse call at endpoint with 503 for 1s"},
 	} {
 		if got := s.run(t).ended.missed; got != want {
 			t.Errorf("%s: %q, want %q", s.faults, got, want)

@@ -25,18 +25,18 @@ func TestATrialPassesOnlyWithAllItsShards(t *testing.T) {
 	parts := map[string]string{"old": `"checksum":"1"`, "older": `"checksum":"2"`, "void": `"checksum":""`,
 		"a": `"checksum":"1","digest":{"read":{"app.py":"aa"}}`, "b": `"checksum":"1","digest":{"read":{"app.py":"bb"}}`}
 	for shards, want := range map[string]string{
-		"pass,1,a pass,2,a":                    "PASS; 2 of 2 situations",
-		"pass,1,old pass,2,old":                "PASS; 2 of 2 situations",
-		"pass,1,a pass,1,b pass,2,b pass,2,a":  "PASS; 2 of 2 situations",
+		"pass,1,a pass,2,a":                    "PASS; 2 of 2 fault scenarios",
+		"pass,1,old pass,2,old":                "PASS; 2 of 2 fault scenarios",
+		"pass,1,a pass,1,b pass,2,b pass,2,a":  "PASS; 2 of 2 fault scenarios",
 		"pass,1,a pass,1,a":                    "shard 2/2 is missing",
 		"pass,1,a pass,2,b":                    "FAIL: shard 2/2 differs from shard 1/2 in app.py",
-		"pass,1,a fail,2,b":                    "no pass in shard 2/2",
+		"pass,1,a fail,2,b":                    "shard 2/2 did not pass",
 		"pass,1,a pass,2,a pass,2,b":           "in app.py; if its report is from an earlier run",
 		"pass,1,old pass,2,older":              "their flags, files",
 		"pass,1,old pass,2,a":                  "the version of Trial",
-		"pass,1,a interrupted,2,a":             "no pass in shard 2/2",
-		"pass,1,a stuck,2,a":                   "no pass in shard 2/2",
-		"pass,1,a pass,2,a fail,1,a":           "no pass in shard 1/2",
+		"pass,1,a interrupted,2,a":             "shard 2/2 was interrupted",
+		"pass,1,a stuck,2,a":                   "shard 2/2 did not pass",
+		"pass,1,a pass,2,a fail,1,a":           "shard 1/2 did not pass",
 		"pass,1,a pass,2,a interrupted,1,void": "log has no result for shard 1/2",
 	} {
 		var c Collection
@@ -78,9 +78,9 @@ func TestOnlyTheWholeIsIncomplete(t *testing.T) {
 		"account":[{"promise":"p","rounds":{%[3]q:1},"entries":[{"situation":"s%[1]d","status":%[3]q,"rounds":1}]}]}`
 	const judged = `{"verdict":"fail","strict":true,"shortfalls":["\"p\" was broken in each round that checked it"],` // as older shards have done
 	for want, second := range map[string]string{
-		"PASS":                       fmt.Sprintf(line, 2, 9, "checked"),
-		"only the first 5 of the 9":  fmt.Sprintf(line, 2, 5, "checked"),
-		`INCOMPLETE: "p" was broken`: fmt.Sprintf(line, 2, 9, "broken"),
+		"PASS":                      fmt.Sprintf(line, 2, 9, "checked"),
+		"only the first 5 of the 9": fmt.Sprintf(line, 2, 5, "checked"),
+		"1 coverage gap\ngap:      \"p\" was violated": fmt.Sprintf(line, 2, 9, "broken"),
 	} {
 		var c Collection
 		c.Take("log", judged+fmt.Sprintf(line, 1, 3, "broken")[1:])

@@ -29,7 +29,7 @@ func TestFaultsThatHaveNotHappenedAsWrittenAreListed(t *testing.T) {
 	if early := w.skippedFaults(false); !slices.Equal(early, want) {
 		t.Errorf("%+v, want %+v", early, want)
 	}
-	if all := w.skippedFaults(true); len(all) != 3 || all[1].Happened || !strings.Contains(all[1].Why, "did not occur") {
+	if all := w.skippedFaults(true); len(all) != 3 || all[1].Happened || !strings.Contains(all[1].Why, "did not fire") {
 		t.Errorf("a complete run must also list the fault that still waits: %+v", all)
 	}
 }

@@ -34,7 +34,7 @@ func TestProgressSaysWhereARunIs(t *testing.T) {
 	if got, want := describe(4, d, java, false, false), "seed 4 at 70.1s of virtual time, round 2; java on app-1 is busy"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
-	if got, want := describe(4, d, java, false, true), "is busy (virtual time stands still, thread main, last call read)"; !strings.HasSuffix(got, want) {
+	if got, want := describe(4, d, java, false, true), "is busy (virtual time is not advancing, thread main, last call read)"; !strings.HasSuffix(got, want) {
 		t.Errorf("%q, want the end %q", got, want)
 	}
 }
