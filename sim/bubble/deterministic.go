@@ -15,7 +15,7 @@ func follow(seed uint64, inOrder bool) {
 // replay says how to get a failed run again.
 func replay() string {
 	if process.CanKill {
-		return "simrun test gives this run again for the same test and plan"
+		return "simrun test reproduces this run from the same test and plan"
 	}
-	return "go test may give another run each time; with simrun test, the same test and plan always give the same run"
+	return "runs may differ under go test; under simrun test, the same test and plan always reproduce the same run"
 }

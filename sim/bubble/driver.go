@@ -69,7 +69,7 @@ func (s *Stats) warning() string {
 	if s.Ahead < time.Second {
 		return ""
 	}
-	return fmt.Sprintf("the clocks of all clients stood still for %v, because goroutines waited for a mutex whose owner waited for a response; with simrun test they continue", s.Ahead.Round(time.Millisecond))
+	return fmt.Sprintf("the clients' clocks stopped for %v, because goroutines waited for a mutex whose holder was waiting for a response; simrun test avoids this", s.Ahead.Round(time.Millisecond))
 }
 
 // arrival is an event for a client: of a connection, of a listener or of a service.

@@ -180,20 +180,6 @@ func (c Coverage) Text(m *Map, option func(name string) string) string {
 	return b.String()
 }
 
-// WarningsText returns the warnings, each with its replay, and the first ones with their events. option is as for Text.
-func (c Coverage) WarningsText(option func(name string) string) string {
-	const mostStories = 5
-	var b strings.Builder
-	for i, r := range xslices.Filter(c, Result.Apart) {
-		fmt.Fprintf(&b, "warning:  %s: %s\n", r.Where(), r.Why)
-		if r.Story != "" && i < mostStories {
-			b.WriteString(r.Story + "\n")
-		}
-		fmt.Fprintf(&b, "  %s makes this a failure. Replay: %s\n", option(string(r.Family)), r.Replay)
-	}
-	return b.String()
-}
-
 // NotSimulated says which faults the peers of the services cannot have, or is "".
 func (m *Map) NotSimulated() string {
 	names := m.unreadPeers()

@@ -207,7 +207,7 @@ func (x *executor) writeOffers() {
 		if o.Kind != "" {
 			x.offer(o.Entry)
 		} else if kept() {
-			t.Log("note:   a failure of a testing.T cannot be accepted; report it with the cluster, as in c.Errorf or require.Equal(c, ...)")
+			t.Log("note:   a failure reported to a testing.T cannot be accepted; report it to the cluster, as in c.Errorf or require.Equal(c, ...)")
 		}
 		if o.WhyNew != "" {
 			t.Log("note:   " + escape.Text(o.WhyNew))
@@ -222,7 +222,7 @@ func (x *executor) writeOffers() {
 		o.Folder, o.Gap = firstDir, s.OfferGap("Config.KeepGoing", "-timeout")
 		err := o.Write(file)
 		if err != nil {
-			t.Errorf("the file for simrun accept cannot be written: %v", err)
+			t.Errorf("cannot write the file for simrun accept: %v", err)
 			return
 		}
 		t.Logf("accept: simrun accept %s %s  # %s", cluster.ShellWord(file), mistakes.ReasonPlaceholder, escape.Text(strings.Join(strings.Fields(about), " ")))
@@ -230,7 +230,7 @@ func (x *executor) writeOffers() {
 	for _, e := range x.offers {
 		write(mistakes.FileOf(dir, e), e.Title(), mistakes.Offer{Entry: e})
 	}
-	write(mistakes.FileOfAll(dir, service.Shard{}), "all mistakes and warnings of this test", mistakes.Offer{All: x.offers})
+	write(mistakes.FileOfAll(dir, service.Shard{}), "all failures and warnings of this test", mistakes.Offer{All: x.offers})
 }
 
 // acceptedText returns the lines of a pass about the accepted entries, each after a line break.

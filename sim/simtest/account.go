@@ -59,7 +59,7 @@ func (c *Cluster) bookTraffic(has bool, lack string) {
 
 // remedies continue the reasons of package verdict.
 var remedies = map[verdict.Reason]string{
-	verdict.NoEffect: ", so it tests nothing; give the service the Effects with this name, or remove the promise",
+	verdict.NoEffect: ", so it tests nothing; pass this Effects to the service, or remove the check",
 	verdict.EqualIDs: "; send a different value in each record, or select another id with Acked(...).By(...)",
 	verdict.NoOrder:  "; send several different values with each key",
 }
@@ -76,7 +76,7 @@ func (c *Cluster) bookPromise(b *promise.Check, excused promise.Records) {
 		x := verdict.Comparison{Check: b, Excused: excused, WithoutIDs: withoutIDs}.Round()
 		c.book(claim{ofPromise, verdict.Name(name), x.Status, x.Why + remedies[x.Why], x.Records})
 	} else if !c.cfg.Idle {
-		why := b.Title + " compares with no record, so it checks nothing: no record was acknowledged. If this can happen, set Config.Idle"
+		why := b.Title + " checked nothing, because no record was acknowledged. If that is expected, set Config.Idle"
 		c.book(claimOf(ofPromise, name, false, why+b.Explain(c.saw, nil).Details()))
 	}
 }

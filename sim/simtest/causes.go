@@ -7,7 +7,6 @@ import (
 
 	"trial/faults"
 	"trial/internal/xslices"
-	"trial/sim/report/overview"
 	"trial/sim/service/known"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
@@ -39,7 +38,7 @@ func (c *Cluster) brokeAt(at time.Duration, key, title string, f *promise.Failur
 	c.noteMistake(key, search.MistakeOf(f, c.script.tally.families(), p))
 	if len(c.fails) == 0 {
 		c.seen.Broken = title
-		c.seen.Told, c.seen.BrokenClaim = new(overview.StoryOf(f)), claim
+		c.seen.BrokenClaim = claim
 		hasEnded := slices.ContainsFunc(replicas, func(r known.Replica) bool { return r.Started > 0 })
 		c.seen.StandsStill = f.MissingToTheEnd() || f.Kind == promise.Stopped
 		if c.live != nil && hasEnded && c.seen.StandsStill {

@@ -63,7 +63,7 @@ func CheckEngine(t *testing.T, cfg Config, scenarios ...string) {
 	c.found = cfg.reportFeatures(t, e) || c.found
 	t.Log(escape.Text(c.summary.Text() + engineLimits(e, c.notes)))
 	if cfg.WantFailure != "" && !c.found && !t.Failed() {
-		t.Errorf("Config.WantFailure: no run has a failure with %q", cfg.WantFailure)
+		t.Errorf("Config.WantFailure: no run failed with %q", cfg.WantFailure)
 	}
 }
 
@@ -75,7 +75,7 @@ func (c Config) engineToCheck() (*plan.Engine, error) {
 	case len(c.Topics)+len(c.Groups)+len(c.Users)+len(c.ACLs)+len(c.Quotas) > 0 || c.Mutant != "" || c.Lossless:
 		return nil, errors.New("CheckEngine generates its topics and clients; Topics, Groups, Users, ACLs, Quotas, Mutant and Lossless need simtest.Run")
 	case c.Faults != NoFaults && c.Faults != Budget && c.Faults != Unbounded:
-		return nil, fmt.Errorf("faults %q: in CheckEngine the scenarios choose the faults; write simtest.Unbounded, or nothing", c.Faults)
+		return nil, fmt.Errorf("faults %q: CheckEngine chooses its own faults; use simtest.Unbounded, or leave Faults empty", c.Faults)
 	}
 	e, err := c.engine()
 	if e == nil {
@@ -185,13 +185,13 @@ func (c *engineCheck) tell(t *testing.T, in input, res run.Result) string {
 	}
 	text += "replay: " + c.line(cmp.Or(in.replay, seedVariable(in.plan.Seed)))
 	if !kept() {
-		return text + "\n        (add -artifacts to keep the output of the nodes, and a file for simrun accept)"
+		return text + "\nhint:   add -artifacts for the nodes' logs, and a command that accepts this as a known failure"
 	}
 	dir := t.ArtifactDir()
 	offer, err := report.Offer(dir)
 	err = cmp.Or(err, reports.WriteLogs(dir, &report.Result))
 	if err != nil {
-		t.Errorf("the artifacts cannot be written: %v", err)
+		t.Errorf("cannot write the artifacts: %v", err)
 	}
 	if offer != "" {
 		text += "\naccept: simrun accept " + cluster.ShellWord(offer) + " REASON"

@@ -30,11 +30,11 @@ func (c Config) reportFeatures(t *testing.T, e *plan.Engine) (wanted bool) {
 // offerFeature saves the file for simrun accept, and returns the line about it.
 func offerFeature(t *testing.T, f reports.Feature) string {
 	if !kept() {
-		return "(add -artifacts to keep a file for simrun accept)"
+		return "hint:   add -artifacts for a command that accepts this as a known failure"
 	}
 	file, err := f.Offer(t.ArtifactDir())
 	if err != nil {
-		return "the artifacts cannot be written: " + err.Error()
+		return "cannot write the artifacts: " + err.Error()
 	}
 	return "accept: simrun accept " + cluster.ShellWord(file) + " REASON"
 }

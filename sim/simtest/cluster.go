@@ -131,7 +131,7 @@ func (c *Cluster) runFor(d time.Duration) error {
 // step runs the simulation for the function of Run.
 func (c *Cluster) step(advance func() error) error {
 	if c.stepping {
-		c.fatal(c.where(), "a callback of a client or a condition of a service cannot wait, because it is part of an event")
+		c.fatal(c.where(), "a client callback or a service's condition must not block, because it runs inside a simulation event")
 	}
 	c.stepping = true
 	err := advance()

@@ -18,6 +18,7 @@ import (
 func (x *executor) conclude() {
 	t := x.t
 	t.Helper()
+	x.printWarnings(t)
 	isSkipped := x.skipped > 0 && x.passes == 0 && !x.search.HasEnded()
 	if !t.Failed() && !x.found && !isSkipped {
 		x.decide()
@@ -25,7 +26,7 @@ func (x *executor) conclude() {
 	x.writeOffers()
 	x.writePage(t)
 	if isSkipped && !t.Failed() && !x.found {
-		t.Skip("each run was skipped")
+		t.Skip("every run was skipped")
 	}
 }
 
@@ -46,47 +47,43 @@ func (x *executor) decide() {
 	case v == green.Fail:
 		t.Fail()
 	case v == green.None:
-		x.fail("NO VERDICT after " + count(x.passes, "run") + ": " + strings.Join(f.Undone, "; ") + x.remedy())
+		x.fail(noVerdictKind, "", "NO VERDICT after "+count(x.passes, "run")+": "+strings.Join(f.Undone, "; ")+x.remedy())
 	case x.cfg.WantFailure != "" && x.passes > 0:
-		t.Errorf("Config.WantFailure: no failure with %q in %s, with %v", x.cfg.WantFailure, count(x.passes, "run"), x.occurred)
+		t.Errorf("Config.WantFailure: no run failed with %q (%s, with %v)", x.cfg.WantFailure, count(x.passes, "run"), x.occurred)
 	case v == green.FailStrict:
-		x.fail("Config.Strict: " + x.strictText(f))
+		x.fail(strictKind, "", "Config.Strict: "+x.strictText(f))
 	case x.passes > 0:
 		t.Log(escape.Text(x.passText()))
-		if counts := s.Windows().String(); counts != "" {
-			t.Log("windows: " + escape.Text(counts))
-		}
-	}
-	if e := s.Situations; e != nil && !f.Failed && !x.found {
-		option := func(name string) string { return fmt.Sprintf("Situations: %q", name) }
-		text := e.Coverage.WarningsText(option) + e.Coverage.Text(e.Map, option)
-		if lacks := e.Lacks(); lacks != "" {
-			text += "not simulated: " + lacks + "; try.Test has them\n"
-		}
-		t.Log("\n" + escape.Text(text))
 	}
 }
 
-func (x *executor) fail(text string) {
+// The kinds of failures that belong to no run, in the data of the HTML report.
+const (
+	noVerdictKind = "no-verdict"
+	strictKind    = "strict"
+	uncheckedKind = "nothing-checked"
+)
+
+func (x *executor) fail(kind, subject, text string) {
 	x.t.Helper()
-	x.showText(text, false)
+	x.showFinding(text, kind, subject, false)
 	x.t.Error(escape.Text(text))
 }
 
 func (x *executor) remedy() string {
 	if !x.search.HasEnded() && x.search.LeftOut+len(x.facts.Undone) == 0 {
-		return "\nremedy: the run without faults must pass and check its promises"
+		return "\nfix: make the fault-free run pass, and check at least one guarantee in it"
 	}
-	return "\nremedy: raise -timeout, as in go test -timeout 30m; it includes the build for Live, and all earlier tests of the package\n" + x.lastWords
+	return "\nfix: raise -timeout, as in go test -timeout 30m; it also covers Live's rebuild and all earlier tests in the package\n" + x.lastWords
 }
 
 func (x *executor) strictText(f green.Facts) string {
 	reasons := xslices.Map(x.shortfalls(), func(text string) string { return "INCOMPLETE: " + text })
-	if f.Warnings > 0 {
-		reasons = append(reasons, count(f.Warnings, "new warning")+"; -v has the stories and the replay lines")
+	if groups := groupWarnings(x.warnings); len(groups) > 0 {
+		reasons = append(reasons, count(len(groups), "new warning")+"; go test -v shows all in full. The worst is:\n"+groups[0][0].text())
 	}
 	if !kept() && len(x.offers)+f.Warnings > 0 {
-		reasons = append(reasons, "(add -artifacts to get the command that accepts this)")
+		reasons = append(reasons, "hint: add -artifacts for a command that accepts this")
 	}
 	return strings.Join(reasons, "\n")
 }
@@ -101,31 +98,31 @@ func (x *executor) complain(shortfalls []green.Shortfall) {
 	complaints := x.complaints(t)
 	if _, ended := s.BudgetEnded(); ended {
 		testcache.Avoid()
-		x.leaveOut(t, "timeout", "the -timeout of go test has ended the test after "+count(x.passes, "run")+"; raise -timeout for the others")
+		x.leaveOut(t, "timeout", "go test's -timeout stopped the test after "+count(x.passes, "run")+"; raise -timeout to run the rest")
 	}
 	if s.Deselected > 0 && x.selected == 0 {
 		none := green.Shortfall{Text: "-run and -skip select none of the runs"} // no entry accepts it; the pattern may be for another test
 		x.facts.Shortfalls = append(x.facts.Shortfalls, none)
-		x.warn(t, "INCOMPLETE: "+none.Text)
+		x.warnOfGap(t, none)
 	} else if s.Deselected == 0 {
 		shortfalls = append(shortfalls, s.Kills.Shortfalls()...)
 		if e := s.Situations; e != nil && e.Coverage.Gap() != "" && !s.Selection.HasOnlyNames() {
-			complaints = append(complaints, e.Coverage.Gap()+": start a service, and send records for some seconds, as with SendEvery")
+			complaints = append(complaints, green.Shortfall{Text: e.Coverage.Gap() + ": start a service, and send records for several seconds, as with SendEvery"})
 		}
 	}
 	if x.skipped > x.passes {
-		x.leaveOut(t, "skipped runs", "the test has skipped "+count(x.skipped, "run"))
+		x.leaveOut(t, "skipped runs", "the test skipped "+count(x.skipped, "run"))
 	}
 	for _, shortfall := range shortfalls {
 		x.leaveOut(t, shortfall.Subject, shortfall.Text)
 	}
-	if i := slices.IndexFunc(complaints, x.cfg.wants); i >= 0 {
-		t.Log("the wanted failure: ", escape.Text(complaints[i]))
+	if i := slices.IndexFunc(complaints, func(c green.Shortfall) bool { return x.cfg.wants(c.Text) }); i >= 0 {
+		t.Log("the wanted failure: ", escape.Text(complaints[i].Text))
 		x.found = true
 		return
 	}
-	for _, text := range complaints {
-		x.fail(text)
+	for _, c := range complaints {
+		x.fail(uncheckedKind, c.Subject, c.Text)
 	}
 }
 
@@ -150,12 +147,12 @@ func (x *executor) runWithoutFaults() {
 }
 
 // complaints says why runs without a failure are no pass. What faults or chance may explain is a shortfall.
-func (r *runner) complaints(t testing.TB) (list []string) {
+func (r *runner) complaints(t testing.TB) (list []green.Shortfall) {
 	t.Helper()
 	add := func(subject, text string, certain bool) {
 		t.Helper()
 		if certain {
-			list = append(list, text)
+			list = append(list, green.Shortfall{Subject: subject, Text: text})
 		} else if text != "" {
 			r.leaveOut(t, subject, text)
 		}
@@ -168,7 +165,7 @@ func (r *runner) complaints(t testing.TB) (list []string) {
 			add("fault "+name, text, false)
 		case x.Kind == ofFault && (r.live || !certain || r.seeds.single):
 		case text == "" && n.Unreadable > 2*n.Checked:
-			add("ids of "+name, fmt.Sprintf("%q has checked only %d of %d records, because the others have no id of their own", x.Name, n.Checked, n.Checked+n.Unreadable), false)
+			add("ids of "+name, fmt.Sprintf("%q checked only %d of %d records, because the others have no unique id", x.Name, n.Checked, n.Checked+n.Unreadable), false)
 		case r.drawn != nil: // rapid has no run without faults on demand, and one case may have drawn no work
 			add("checks of "+name, text, r.passes > 1 && (certain || p.Rounds[x.Status] == r.passes && !x.Status.Held()))
 		default:
@@ -177,14 +174,14 @@ func (r *runner) complaints(t testing.TB) (list []string) {
 	}
 	meantForClients := r.hasTargets && r.cfg.Faults.hitsServices() || r.cfg.Faults.sparesBrokers()
 	if meantForClients && r.passes >= verdict.EnoughRounds && len(r.occurred.of(ofClients)) == 0 {
-		add("faults of clients", fmt.Sprintf("no fault has hit a client in %d runs, so they do not test what Config.Faults names: "+
-			"start a Service and send it records before Calm, or write simtest.Brokers", r.passes), !r.live && r.drawn == nil) // only their faults wait for work
+		add("faults of clients", fmt.Sprintf("no fault hit a client in %d runs, so Config.Faults was not tested: "+
+			"start a Service and send it records before Calm, or use simtest.Brokers", r.passes), !r.live && r.drawn == nil) // only their faults wait for work
 	}
 	if risks := r.durability.risks; len(risks) > 0 && r.cfg.cluster().Mode == cluster.Lossless {
 		add("unsafe settings", "no acknowledged record was lost, but these settings allow it: "+listRisks(risks), false)
 	}
 	if n := len(r.incomplete); n > 0 {
-		add(weakRuntime, fmt.Sprintf("not checked: %d of %s, which only the deterministic runtime can complete:\n  %s", n, count(n+r.passes, "run"), strings.Join(r.incomplete, "\n  ")), n > r.passes)
+		add(weakRuntime, fmt.Sprintf("not checked: %d of %s, which only the deterministic runtime can finish:\n  %s", n, count(n+r.passes, "run"), strings.Join(r.incomplete, "\n  ")), n > r.passes)
 	}
 	return list
 }

@@ -172,9 +172,9 @@ func (c Config) check() error {
 	case len(c.Topics) == 0 && c.scenarios == nil:
 		return errors.New(`the config has no topic; add one, as in: Topics: []simtest.Topic{{Name: "orders", Partitions: 3}}`)
 	case c.Situations != "" && !c.services:
-		return errors.New("situations need simtest.Live; in Run, write Faults: simtest.Everywhere")
+		return errors.New("Config.Situations (fault scenarios) needs simtest.Live; in Run, set Faults: simtest.Everywhere")
 	case !c.Faults.known():
-		return fmt.Errorf("faults %q: write simtest.Everywhere, simtest.Budget or simtest.Unbounded, or a kind such as simtest.Crashes", c.Faults)
+		return fmt.Errorf("faults %q: use simtest.Everywhere, simtest.Budget or simtest.Unbounded, or a kind such as simtest.Crashes", c.Faults)
 	case c.Seeds < 0 || min(c.SeedsFor, c.FaultsFor, c.Limit, c.Patience) < 0:
 		return errors.New("the fields Seeds, SeedsFor, FaultsFor, Limit and Patience must not be negative; 0 is their default")
 	case c.Seeds > 0 && c.SeedsFor > 0:
@@ -203,7 +203,7 @@ func (c Config) selection() service.Selection {
 func (c Config) checkGuided(tool, flag string) error {
 	switch {
 	case c.WantFailure != "":
-		return fmt.Errorf("WantFailure needs simtest.Run or simtest.Live, because %s ends at any failure", tool)
+		return fmt.Errorf("WantFailure needs simtest.Run or simtest.Live, because %s stops at the first failure", tool)
 	case c.SeedsFor != 0:
 		return fmt.Errorf("SeedsFor needs simtest.Run or simtest.Live; for %s, use %s", tool, flag)
 	}

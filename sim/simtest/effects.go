@@ -218,11 +218,10 @@ func (e *Effects) report(compare func() *promise.Check) {
 		c.found = found
 	}
 	code := c.codeOf(found, b.Crashes)
-	text := found.Title() + promise.Labelled("cause", found.Why()) + promise.Labelled("fix", found.Should()) + code + found.Story.Details()
 	for _, f := range found.Suspects() {
 		c.note(note{Kind: noteSuspect, At: f.At, Text: f.Text})
 	}
-	c.failed(failure{found.Key() + " " + where, c.now(), where + ": " + text})
+	c.violate(found.Key()+" "+where, where+": ", found, code)
 }
 
 // step is the time between two checks for missing effects.

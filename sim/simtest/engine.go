@@ -50,7 +50,7 @@ func (c Config) engine() (*plan.Engine, error) {
 	case err != nil:
 		return nil, fmt.Errorf("Config.Engine: %w", err)
 	case e != nil && !e.KafkaLogs && e.Promise() == plan.InISR && c.Faults == Unbounded:
-		return nil, fmt.Errorf("Config.Engine: only log files in Kafka's format show which losses Unbounded allows, and the engine %s has none; write simtest.Budget", e.Name)
+		return nil, fmt.Errorf("Config.Engine: only log files in Kafka's format show which losses Unbounded allows, and the engine %s has none; use simtest.Budget", e.Name)
 	case e.IsEnsemble():
 		return nil, fmt.Errorf("Config.Engine: %s has no brokers; for Kafka with ZooKeeper, write kafka:3.9.0,zookeeper=3", e.Name)
 	}
@@ -109,7 +109,7 @@ func engineLimits(e *plan.Engine, notes []string) string {
 		return ""
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "engine: %s, on which these rules are not checked: %s\n", e.Name, phrase.Ranges(run.Unchecked(e)))
+	fmt.Fprintf(&b, "engine: %s, on which these invariants are not checked: %s\n", e.Name, phrase.Ranges(run.Unchecked(e)))
 	for _, note := range notes {
 		b.WriteString("note:   " + note + "\n")
 	}

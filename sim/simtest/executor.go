@@ -120,7 +120,7 @@ func (x *executor) Parse(seed uint64, faults string) (search.Attempt, error) {
 		in.err = in.applyShrunk(faults)
 	}
 	if in.err != nil {
-		in.err = fmt.Errorf("a kept failure cannot run; correct or remove it in %s: %w", mistakes.FileName, in.err)
+		in.err = fmt.Errorf("cannot run a regression case; fix or remove its entry in %s: %w", mistakes.FileName, in.err)
 	}
 	return in.planned(), in.err
 }
@@ -246,7 +246,7 @@ func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
 	if s := run.survey; s != nil && a.Situation != nil {
 		o.Seen.Services, o.Seen.Outlasted, o.Missed, o.AsPlanned, o.Misplaced = s.Services, s.Outlasted, s.Missed, !s.Deviates, len(s.Misplaced) > 0
 	} else if !o.AsPlanned {
-		o.Missed = "its faults meet no work any more; delete it, or restore its load"
+		o.Missed = "its faults no longer interrupt any work; delete it, or restore its workload"
 	}
 	// Two runs of one seed that differ end the test, with one exception: a pass in the second build only becomes INCOMPLETE. Its author
 	// has run plain go test, and has not asked for runs that repeat.

@@ -50,13 +50,13 @@ func (s *script) call(c *Cluster, format string, args ...any) {
 }
 
 // faultList returns one line for each fault, in the order of the run. A compound fault gets one line for each step.
-func (s *script) faultList() string {
+func (s *script) faultList(list promise.Faults) string {
 	type line struct {
 		at           clock.Instant
 		text, remark string
 	}
 	var lines []line
-	for _, f := range s.story {
+	for _, f := range list {
 		steps := s.steps.Of(f)
 		if len(steps) == 0 {
 			text, who := f.Shown()
@@ -127,7 +127,7 @@ func (c *Cluster) struck(f cluster.Struck) {
 	}
 }
 
-const neverCame = "the trigger or the moment of this fault has not come, so it tests nothing; correct or remove it"
+const neverCame = "this fault's trigger or injection point never occurred, so it tests nothing; fix or remove it"
 
 func waits(f faults.Fault) bool {
 	return f.Anchored() || f.Request.When != "" && !service.HitsService(f)

@@ -60,8 +60,8 @@ func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
 	if flagValue("test.fuzz") != "" {
 		f.Setenv(envFound, f.TempDir())
 		if r.live {
-			fmt.Fprintln(os.Stderr, "simtest: the runs of Live give the fuzzer no coverage. SIM_SEED=random SIM_RUNS=10m go test -timeout 0 also tries random faults "+
-				"in a test of Live, and needs no instrumented build.")
+			fmt.Fprintln(os.Stderr, "simtest: the fuzzer gets no coverage feedback from a *LiveCluster function. To try random faults without the instrumented build, "+
+				"call simtest.Live and run: SIM_SEED=random SIM_RUNS=10m go test -timeout 0")
 		}
 	}
 	f.Fuzz(x.fuzzInTest)
@@ -92,7 +92,7 @@ func (x *executor) fuzzInTest(t *testing.T, seed uint64, choices []byte) {
 		x.inline = true
 	}
 	if x.search.HasEnded() || x.search.Replays {
-		t.Skip("an earlier run has ended the test")
+		t.Skip("an earlier run ended the test")
 	}
 	x.fuzzed = t.Name()
 	in := x.decode(t, seed, choices)
@@ -124,7 +124,7 @@ func (x *executor) fuzzInWorker(t *testing.T, seed uint64, choices []byte) {
 		}
 	default:
 		r.leave(t, in, &o, planSuffix)
-		t.Error("a run has failed; its report follows")
+		t.Error("a run failed; its report follows")
 	}
 }
 
@@ -164,7 +164,7 @@ func (x *executor) reportFound(f *testing.F) {
 		x.failed(x.judged(in.planned(), &ran{in: in, outcome: o}))
 	} else if len(failed) > 0 {
 		text, _ := os.ReadFile(filepath.Join(dir, name))
-		f.Errorf("the failure does not repeat:\n%s", escape.Text(string(text)))
+		f.Errorf("cannot reproduce this failure:\n%s", escape.Text(string(text)))
 	}
 }
 

@@ -70,7 +70,7 @@ func (r *runner) replayed(t testing.TB) (in input, replays bool) {
 	if shrunk == "" {
 		return in, false
 	} else if !r.seeds.single {
-		t.Fatalf("%s needs the %s of the same replay line", envShrunk, envSeed)
+		t.Fatalf("%s needs the %s from the same replay command", envShrunk, envSeed)
 	}
 	in = r.inputOf(r.seeds.seed(0))
 	if in.err == nil {

@@ -413,11 +413,11 @@ func (o *outcome) tellEnds(s hosted, failed bool) {
 	exits := s.Exits()
 	for _, e := range exits[:min(len(exits), fewExits)] {
 		if e.Err != nil {
-			o.ends = append(o.ends, fmt.Sprintf("%s  %s ended: %v", ms(clock.Instant(e.At)), e.Machine, withCause(e.Err)))
+			o.ends = append(o.ends, fmt.Sprintf("%s  %s exited: %v", ms(clock.Instant(e.At)), e.Machine, withCause(e.Err)))
 		}
 	}
 	if n := len(exits) - fewExits; n > 0 {
-		o.ends = append(o.ends, fmt.Sprintf("%s ended %d more times", s.Name(), n))
+		o.ends = append(o.ends, fmt.Sprintf("%s exited %d more times", s.Name(), n))
 	}
 	if s, ok := s.(*Service); ok {
 		o.ends = append(o.ends, s.Warnings()...)

@@ -32,8 +32,8 @@ const (
 // deterministic reports whether a seed gives the same run in every process.
 func (r *runner) deterministic() bool { return process.CanKill || r.twin }
 
-const withoutRuntime = "Not checked: a pause stops no goroutine, and a killed process loses only its network and its Effects. " +
-	"A failure neither shrinks nor replays exactly"
+const withoutRuntime = "Pauses and kills do not stop goroutines (a killed process loses only its network and its Effects), " +
+	"and failures are neither shrunk nor replayed exactly"
 
 // weakRuntime is the subject of that shortfall.
 const weakRuntime = "deterministic runtime"
@@ -48,17 +48,17 @@ func (r *runner) prepare(t testing.TB) {
 	case !r.live || r.cfg.check() != nil: // a wrong config must not wait for the build
 		return
 	case word != "" && word != sameProcess && word != plainProcess:
-		t.Fatalf("%s=%q: write %s or %s, or leave it empty", envProcess, word, sameProcess, plainProcess)
+		t.Fatalf("%s=%q: use %s or %s, or leave it empty", envProcess, word, sameProcess, plainProcess)
 	case err != nil || word == sameProcess || debugged():
 		r.prepareHere(t)
 		return
 	case process.CanKill:
 	case word == plainProcess:
-		r.leaveOut(t, weakRuntime, envProcess+"=plain selects Go's own runtime. "+withoutRuntime+needsDialler)
+		r.leaveOut(t, weakRuntime, envProcess+"=plain selects the standard Go runtime. "+withoutRuntime+needsDialler)
 	default:
 		twin, err := buildTwin(t)
 		if err != nil {
-			r.leaveOut(t, weakRuntime, fmt.Sprintf("the runs have Go's own runtime, because the deterministic one cannot be built: %v. %s", err, withoutRuntime+needsDialler))
+			r.leaveOut(t, weakRuntime, fmt.Sprintf("the test used the standard Go runtime, because the deterministic one cannot be built: %v. %s", err, withoutRuntime+needsDialler))
 			r.unbuilt = err
 			break
 		}
@@ -74,7 +74,7 @@ func (r *runner) prepareHere(t testing.TB) {
 	if process.CanKill {
 		return
 	}
-	text := "the runs happen in the process of the test, with Go's own runtime. " + withoutRuntime
+	text := "the runs share the test's process, and use the standard Go runtime. " + withoutRuntime
 	redirected := debugged() && process.RedirectDials()
 	if !redirected {
 		text += needsDialler

@@ -196,7 +196,7 @@ func (r *runner) create(t *testing.T, name string) *os.File {
 }
 
 // tooLong is the message of tooSlow.
-const tooLong = "the -timeout of go test has ended this run before it had a result: raise -timeout, or run fewer seeds"
+const tooLong = "go test's -timeout interrupted this run: raise -timeout, or run fewer seeds"
 
 // tooSlow ends the process with the stacks of all goroutines.
 func tooSlow() {

@@ -53,7 +53,7 @@ func (c *Cluster) cleanUp(cleanups []func()) {
 		select {
 		case <-done:
 		case <-time.After(c.cfg.Limit):
-			c.failed(failure{"cleanup", c.now(), fmt.Sprintf("a cleanup of the test has not returned within %v of virtual time", c.cfg.Limit)})
+			c.failed(failure{"cleanup", c.now(), fmt.Sprintf("a test cleanup did not return within %v of virtual time", c.cfg.Limit)})
 		}
 	}
 }

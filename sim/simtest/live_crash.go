@@ -23,7 +23,7 @@ func (r *runner) crashed(o *outcome, at clock.Instant, output, crash, status str
 	case !r.deterministic() && lostCount.MatchString(output):
 		f.key, f.text = clientLock, lockText
 	case crash == "":
-		f.key, f.text = status, "the process ended with "+status+": the test or a service called os.Exit or log.Fatal"
+		f.key, f.text = status, "the test process exited with "+status+": the test or a service called os.Exit or log.Fatal"
 		if len(o.script.calls) == 0 && strings.Contains(output, "\nPASS\n") {
 			f.key, f.text = noProcess, noTests(status)
 		}
@@ -40,7 +40,7 @@ func (r *runner) crashed(o *outcome, at clock.Instant, output, crash, status str
 		switch {
 		case r.deterministic():
 		case strings.Contains(output, "go-metrics.(*meterArbiter).tick("): // its ticker is a package variable
-			f.key, f.text = clientLock, "the metrics of a client, such as sarama, wait for real time. Set metrics.UseNilMetrics = true of go-metrics in an init function"
+			f.key, f.text = clientLock, "the metrics of a client, such as sarama, wait for real time. Set go-metrics' metrics.UseNilMetrics = true in an init function"
 		case f.key == frozenKey && g.waitsForLock():
 			f.key, f.text = clientLock, lockText
 		}
@@ -60,7 +60,7 @@ func (r *runner) crashed(o *outcome, at clock.Instant, output, crash, status str
 // clientLock is the key of a run that only the patched runtime can continue. It says nothing about the user's code.
 const clientLock = "client lock"
 
-const lockText = "a goroutine has waited for a mutex whose owner waited for a time"
+const lockText = "a goroutine waited for a mutex whose holder was waiting for a timer"
 
 // lostCount matches how Go's runtime ends such a run: it counts too few goroutines, or the clock has advanced while one
 // was running. See bubble.Config.OwnProcess.
@@ -146,7 +146,7 @@ func (g goroutine) obstacle(patience time.Duration, deterministic bool) string {
 	case g.waitsForGroup():
 		return "this goroutine waits for " + outerGroupText
 	case g.waitsForLock() && !deterministic:
-		return "this goroutine waits for a lock. If its owner waits for a time, only the deterministic runtime goes on"
+		return "this goroutine waits for a lock. If its holder is waiting for a timer, only the deterministic runtime can continue"
 	case g.waitsForLock():
 		return "this goroutine waits for a lock that a goroutine outside the simulation may hold"
 	}

@@ -11,6 +11,9 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"trial/internal/xslices"
+	"trial/sim/green"
 )
 
 // franz-go holds a mutex while it joins a group, also between two attempts, and its automatic commit waits for that mutex.
@@ -76,8 +79,8 @@ func TestATestWithMostlyUncheckedRunsIsNoPass(t *testing.T) {
 	for passes, fails := range map[int]bool{0: true, 1: true, 2: false} {
 		r := &runner{totals: &totals{passes: passes, incomplete: []string{"first", "second"}}}
 		complaints := r.complaints(t)
-		if (len(complaints) > 0) != fails || !strings.HasSuffix(append(complaints, r.warned...)[0], "complete:\n  first\n  second") {
-			t.Errorf("%d passes: warnings %q, errors %q", passes, r.warned, complaints)
+		if (len(complaints) > 0) != fails || !strings.HasSuffix(append(xslices.Map(complaints, func(s green.Shortfall) string { return s.Text }), r.warned...)[0], ":\n  first\n  second") {
+			t.Errorf("%d passes: warnings %q, errors %v", passes, r.warned, complaints)
 		}
 	}
 }

@@ -43,7 +43,7 @@ func (p *processes) runBuilt(a attempt, o order) outcome {
 			return outcome{fails: []failure{{noProcess, 0, built.Error}}}
 		}
 	}
-	text := fmt.Sprintf("Program has got %d different Go packages or flags; give it the same ones in each run", mostBuilds)
+	text := fmt.Sprintf("Program was given %d different Go packages or flags; give it the same ones in each run", mostBuilds)
 	return outcome{fails: []failure{{noProcess, 0, text}}}
 }
 

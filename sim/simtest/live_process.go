@@ -106,7 +106,7 @@ const noProcess = "process"
 
 // notStarted reports that a run could not be started. This is no failure of the test's code.
 func notStarted(err error) outcome {
-	return outcome{fails: []failure{{noProcess, 0, "the process for a run cannot be started: " + err.Error() + "; SIM_PROCESS=same runs everything in the process of the test"}}}
+	return outcome{fails: []failure{{noProcess, 0, "cannot start the child process for a run: " + err.Error() + "; SIM_PROCESS=same runs everything in the test's own process"}}}
 }
 
 // errLate says that a process was killed after its deadline.
@@ -280,5 +280,5 @@ func keepCounters(dir string) {
 }
 
 func noTests(status string) string {
-	return fmt.Sprintf("the process for a run ended (%s) before it reached this call of Live: does the test reach it only at times?", status)
+	return fmt.Sprintf("the child process for a run exited (%s) before it reached this call of Live: does the test call Live conditionally?", status)
 }

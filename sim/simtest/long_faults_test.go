@@ -71,7 +71,7 @@ func TestLongFaultsAreJudgedAsForPrograms(t *testing.T) {
 		{"needs n1", "kill n1 for 6m", "calm", standstill},
 		{"correct", "kill n1 for 90m", "calm", `calm after 1\n.*\nPASS`},
 		{"correct", "stall app-1 for 1s", "calm", `INCOMPLETE: [^\n]*can have no effect: .*only a program.*\nPASS`},
-		{"correct", "kill app-1 after call for 1s", "calm", `INCOMPLETE: [^\n]*has not come.*\nPASS`},
+		{"correct", "kill app-1 after call for 1s", "calm", `INCOMPLETE: [^\n]*after call for 1s[^\n]* never occurred.*\nPASS`},
 		{"correct", "kill app-1 after fetch for 1s", "calm", `hash \w+\n=== NAME[^\n]*\n +long_faults_test.go:\d+: 1 run passed`},
 		{"needs n1", "", "12s kill n1 for 20m", standstill},
 		{"needs n1", "kill n1 for 2m", "calm", `calm after 0\n.*\nPASS`},

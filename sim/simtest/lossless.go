@@ -143,16 +143,13 @@ func (t *durabilityTotals) add(d durability) {
 func (r *runner) durabilityText() (text string) {
 	t := &r.durability
 	if r.cfg.Lossless && t.copies > 0 {
-		text = "\nmargin:  every acknowledged record was on at least " + count(t.copies, "broker") + " that could become leader, except while one recovered from a crash"
-		if t.aimed > 0 {
-			text += fmt.Sprintf("\naimed:   %d of these runs also passed with a power failure when a record had the fewest copies", t.aimed)
-		}
+		text = "\nmargin: every acknowledged record was on at least " + count(t.copies, "broker") + " that could become leader, except during crash recovery"
 	}
 	if len(t.risks) > 0 && r.cfg.cluster().Mode != cluster.Lossless {
-		text += "\nnote:    one broker failure can lose acknowledged records (Config.Lossless with broker faults tests that): " + listRisks(t.risks)
+		text += "\nnote: one broker failure can lose acknowledged records (Config.Lossless with broker faults tests that): " + listRisks(t.risks)
 	}
 	if len(t.internal) > 0 {
-		text += "\nnote:    the brokers lost records of " + strings.Join(t.internal, " and ") + ", which only Config.Set protects, and no setting of a Topic"
+		text += "\nnote: the brokers lost records of " + strings.Join(t.internal, " and ") + "; Topic settings do not apply to internal topics, so use Config.Set"
 	}
 	return text
 }

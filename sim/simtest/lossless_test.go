@@ -167,7 +167,7 @@ func TestParallelSeedsGiveTheSameResultsAndRepeatASample(t *testing.T) {
 			x.search.Jobs = 3
 		}
 		x.test()
-		return runs, r.passText()
+		return runs, x.passText()
 	}
 	runs, text := results(false)
 	total := 0

@@ -12,7 +12,6 @@ import (
 
 	"trial/faults"
 	"trial/internal/xslices"
-	"trial/sim/green"
 	"trial/sim/report/overview"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
@@ -82,6 +81,9 @@ func (r *runner) showFailure(in input, o *outcome, state overview.State, timelin
 	s := overview.StoryOfText(o.fails[0].text + "\n" + o.story)
 	if told := o.Told; told != nil && strings.Contains(s.Headline, told.Headline) { // the function may have failed before its promise did
 		s.Cause, s.Intro, s.Steps, s.Should, s.Facts, s.Texts = told.Cause, told.Intro, told.Steps, told.Should, told.Facts, nil
+		s.Kind, s.Subject, s.CauseCode = told.Kind, told.Subject, told.CauseCode
+	} else {
+		s.Kind, s.Subject = string(promise.NotWorking), o.key()
 	}
 	s.Warning, s.Rows, s.Promise = state == overview.Warned, []string{cmp.Or(in.name, verdict.WithoutFaults)}, o.BrokenClaim
 	s.AddText("Further failures", xslices.Map(o.fails[1:], failure.String)...)
@@ -108,10 +110,10 @@ func (r *runner) showWarning(t testing.TB, in input, o *outcome) {
 	r.showFailure(in, o, overview.Warned, cmp.Or(o.files.Page, files.Page))
 }
 
-// showText adds a failure or a warning that has only a text.
-func (r *runner) showText(text string, isWarning bool) {
+// showFinding adds a failure or a warning that has no events.
+func (r *runner) showFinding(text, kind, subject string, isWarning bool) {
 	s := overview.StoryOfText(text)
-	s.Warning = isWarning
+	s.Kind, s.Subject, s.Warning = kind, subject, isWarning
 	r.shown.Stories = append(r.shown.Stories, s)
 }
 
@@ -122,6 +124,9 @@ func (x *executor) writePage(t testing.TB) {
 		return
 	}
 	page := x.overview(t.Failed())
+	for _, n := range x.notes() {
+		page.Notes = append(page.Notes, overview.Labelled{Label: "Notes", Text: n.Text, Code: n.Code})
+	}
 	if x.search.Situations != nil {
 		x.addSituations(&page)
 	}
@@ -134,10 +139,10 @@ func (x *executor) writePage(t testing.TB) {
 		err = os.WriteFile(file, html, 0o666)
 	}
 	if err != nil {
-		t.Errorf("the page of the test cannot be written: %v", err)
+		t.Errorf("cannot write the HTML report: %v", err)
 		return
 	}
-	t.Log("page: " + file)
+	t.Log("report: " + file)
 }
 
 func (r *runner) overview(failed bool) overview.Trial {
@@ -160,14 +165,13 @@ func (r *runner) overview(failed bool) overview.Trial {
 	switch first := xslices.Find(page.Stories, func(s *overview.Story) bool { return !s.Warning }); {
 	case failed:
 		page.Verdict, page.Words = "fail", "FAIL"
-		page.Headline = cmp.Or(first, &overview.Story{Headline: "The test has failed; the output of go test says why"}).Headline
+		page.Headline = cmp.Or(first, &overview.Story{Headline: "The test failed; see go test's output"}).Headline
 	case r.found:
-		page.Headline = fmt.Sprintf("The test has found the failure that it wants: %q", r.cfg.WantFailure)
+		page.Headline = fmt.Sprintf("The test found the failure that Config.WantFailure expects: %q", r.cfg.WantFailure)
 	case len(r.facts.Shortfalls) > 0:
 		page.Words, page.Shortfalls = "PASS (INCOMPLETE)", r.shortfalls()
 	}
-	page.Note("Notes", xslices.Map(r.repairs.exits.Notes(), func(n green.Note) string { return n.Text })...)
-	page.Note("Assumed", "a pass is no proof")
+	page.Note("Assumed", "a pass does not prove that there are no bugs")
 	if r.passes > 0 {
 		page.Note("Assumed", r.assumedSettings())
 	}
@@ -178,9 +182,6 @@ func (r *runner) overview(failed bool) overview.Trial {
 func (x *executor) addSituations(page *overview.Trial) {
 	s := x.search.Situations
 	page.Map, page.Situations = s.Map, s.Coverage
-	if lacks := s.Lacks(); lacks != "" {
-		page.Note("Assumed", "not simulated: "+lacks)
-	}
 	page.Planned = xslices.Map(s.Selected(), func(listed service.Situation) string { return listed.Name })
 	for _, listed := range s.Coverage.With(service.NotTried) {
 		rounds, err := service.ParseSchedule(listed.Faults, func(string, faults.Fault) error { return nil })

@@ -35,18 +35,18 @@ func (x *executor) test() {
 		x.tryLostWrites()
 	})
 	if s.Misnamed != "" {
-		t.Fatalf("Config.Situations: these services have no situation %q; go test -v prints the names with simtest.AllSituations", s.Misnamed)
+		t.Fatalf("Config.Situations: no fault scenario %q applies to these services; to list the names, use simtest.AllSituations and go test -v", s.Misnamed)
 	}
 	hasManySeeds := x.passes >= verdict.EnoughRounds && (s.Seeds.Count >= verdict.EnoughRounds || s.Seeds.For > 0)
 	if x.cfg.mayKill() && hasManySeeds && x.hasServices && s.Situations == nil {
 		s.ExpectKill()
 	}
 	if note := s.Unfit(); note != "" {
-		t.Log("note:   " + note)
+		t.Log("note: " + note)
 	}
 	x.conclude()
 	if x.drawsFaults && !t.Failed() && !x.found {
-		x.printWarning(t, "a seed of another version of Trial or of the test may draw other faults, so this pass proves no correction; run the whole test")
+		x.printWarning(t, "this pass does not prove a fix, because SIM_SEED selects different faults after Trial or the test changes; run the whole test")
 	}
 }
 
@@ -78,7 +78,7 @@ func (x *executor) planRuns() {
 	p, s := &x.search.Plan, x.seeds
 	x.t.Helper()
 	if end := deadline(x.t); !end.IsZero() && s.time > 0 && s.time > time.Until(end)+time.Duration(buildTime.Load()) {
-		x.t.Fatalf("seeds for %v would outlast the -timeout of go test; add -timeout 0", s.time)
+		x.t.Fatalf("running seeds for %v would exceed go test's -timeout; add -timeout 0", s.time)
 	}
 	if s.time > 0 {
 		s.count = shortSeeds

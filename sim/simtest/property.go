@@ -38,7 +38,9 @@ func runnerOf(c *property.Case) *runner {
 		c.Test.Cleanup(func() {
 			properties.Delete(c.Test)
 			if r.emptyCases == r.passes && r.passes > 1 { // rapid has failed the test, without the reason
-				c.Test.Log(escape.Text(strings.Join(r.complaints(c.Test), "\n")))
+				for _, complaint := range r.complaints(c.Test) {
+					c.Test.Log(escape.Text(complaint.Text))
+				}
 			}
 			r.checkCases(c.Test, time.Since(begun))
 			r.newExecutor(c.Test).conclude()
@@ -55,7 +57,7 @@ func (r *runner) checkCases(t testing.TB, took time.Duration) {
 	}
 	end, least := deadline(t), min(asked, verdict.EnoughRounds)
 	if r.passes < least && !end.IsZero() && time.Until(end) < 6*took/time.Duration(max(r.passes, 1)) {
-		r.facts.Undone = append(r.facts.Undone, "a pass needs "+count(least, "case")+" of rapid")
+		r.facts.Undone = append(r.facts.Undone, "a pass needs "+count(least, "rapid case"))
 	}
 }
 
@@ -72,7 +74,7 @@ func runCase(c property.Case) (property.Outcome, error) {
 	case err != nil:
 		return property.Outcome{}, err
 	case r.live && (!isTest || c.Draws == nil || isFuzzWorker()):
-		return property.Outcome{}, errors.New("a function of Live needs rapid.Check with a *testing.T, in the version of rapid that Trial requires; for the fuzzer, use simtest.Fuzz")
+		return property.Outcome{}, errors.New("a function that takes a *LiveCluster needs rapid.Check with a *testing.T, and the rapid version in Trial's go.mod; to fuzz it, use simtest.Fuzz")
 	case c.Wanted:
 		c.Begin(r.live)
 		r.asChild(t)
@@ -125,7 +127,7 @@ func (r *runner) judgeCase(a attempt, o *outcome) property.Outcome {
 	case o.key() == "":
 		r.passed(r.drawn.Test, a, o)
 		r.showRun(input{name: fmt.Sprint("case ", r.passes)}, o, overview.Passed)
-		r.repairs.add("a case of rapid", o.Repaired)
+		r.repairs.add("a rapid case", o.Repaired)
 		out.Text, out.Empty = o.passText(), o.lacksRecords()
 		if out.Empty {
 			r.emptyCases++

@@ -6,6 +6,7 @@ import (
 
 	"trial/internal/xslices"
 	"trial/sim/bubble"
+	"trial/sim/green"
 	"trial/sim/service"
 	"trial/sim/service/repairs"
 	"trial/sim/service/rounds"
@@ -87,16 +88,11 @@ func (x *repairTotals) add(run string, own repaired) {
 	x.overdue += len(own.Overdue)
 }
 
-// text returns the lines of a pass, each after a line break.
-func (x *repairTotals) text() (text string) {
-	for _, note := range x.exits.Notes() {
-		text += "\nnote: " + note.Text
-	}
+// notes returns the notes of a pass.
+func (x *repairTotals) notes() []green.Note {
+	list := x.exits.Notes()
 	if x.overdue > 0 {
-		text += "\nnote: " + count(x.overdue, "clean stop") + " outlasted the grace period, and ended with a kill"
+		list = append(list, green.Notef("overdue-shutdowns", "%s exceeded the grace period and ended in a kill", count(x.overdue, "graceful shutdown")))
 	}
-	if longest := x.longest.String(); longest != "" {
-		text += "\nwaited: " + longest
-	}
-	return text
+	return append(list, green.Detailf("longest-stall", "").Each(x.longest.String())...)
 }

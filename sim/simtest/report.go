@@ -17,6 +17,7 @@ import (
 
 	"trial/internal/detruntime"
 	"trial/internal/escape"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/report/overview"
 	"trial/sim/service/promise"
@@ -33,7 +34,7 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 		files := r.files(t, a.plan.Seed, replay)
 		again, err := r.traced(a, files)
 		if err != nil {
-			t.Errorf("the trace cannot be written: %v", err)
+			t.Errorf("cannot write the trace: %v", err)
 		}
 		if kept() && again.key() != "" && !exists(files.Page) { // its process has crashed
 			f := again.fails[0]
@@ -43,29 +44,29 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 		if again.key() == was.key() {
 			o = &again
 		} else if again.key() != timedOut { // this must not happen; if it does, report the failure that was really found
-			t.Errorf("the shrunk run failed with %q instead of %q", again.key(), was.key())
+			t.Errorf("internal error: the shrunk run failed with %q instead of %q", again.key(), was.key())
 		}
 	}
 	var b strings.Builder
 	b.WriteString(r.describe(a, o, was, how))
 	if in.isVariant {
-		b.WriteString("from:   " + in.stored + " passes, but these other faults for its seed do not\n")
+		b.WriteString("from:   the regression case " + in.stored + " passes, but this variant of its faults fails\n")
 	} else if in.stored != "" {
 		b.WriteString(keptLine(in.stored))
 	}
 	b.WriteString("replay: " + r.line(replay))
 	if r.live && !r.deterministic() {
-		b.WriteString("\n        Without the deterministic runtime, this command has the same faults, but the clients may do something else.")
+		b.WriteString("\nnote:   without the deterministic runtime, the replay injects the same faults, but the clients may behave differently")
 	}
 	story := escape.Text(b.String())
 	if err := os.WriteFile(name+".plan", []byte(a.text(story)), 0o666); err != nil {
-		t.Errorf("the plan cannot be written: %v", err)
+		t.Errorf("cannot write the plan: %v", err)
 	}
 	if err := r.keepOutput(name, o); err != nil {
-		t.Errorf("the output cannot be written: %v", err)
+		t.Errorf("cannot write the output: %v", err)
 	}
 	if !kept() {
-		t.Errorf("%s\n        (add -artifacts to keep the plan, the trace and a timeline for the browser, and to get the command that accepts a mistake)", story)
+		t.Errorf("%s\nhint:   add -artifacts for an HTML report, the trace, and a command that accepts this as a known failure", story)
 		return o
 	}
 	r.showFailure(in, o, overview.Failed, filepath.Join(filepath.Dir(name), pageName))
@@ -80,7 +81,7 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 // describe returns what has failed in an outcome, and under which faults. was is the outcome before shrinking.
 func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%v\n", o.fails[0])
+	fmt.Fprintf(&b, "%v\n", o.briefOf(o.fails[0]))
 	for _, l := range o.stack {
 		b.WriteString("  " + l + "\n")
 	}
@@ -89,9 +90,9 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	}
 	for i, f := range o.fails[1:] {
 		if o.followsLoss(i + 1) {
-			fmt.Fprintf(&b, "and %s fails, too\n", o.BrokenClaim)
+			fmt.Fprintf(&b, "also:   %s fails on the lost records\n", o.BrokenClaim)
 		} else {
-			fmt.Fprintf(&b, "and %v\n", f)
+			fmt.Fprintf(&b, "also:   %v\n", o.briefOf(f))
 		}
 	}
 	if o.key() != losslessKey {
@@ -101,11 +102,11 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 		b.WriteString("note:   " + o.realServers() + "\n")
 	}
 	b.WriteString(o.access())
-	b.WriteString(o.faults(len(was.struck()), how.runs))
+	b.WriteString(o.faultsExcept(len(was.struck()), how.runs, o.faultsInEvents()))
 	b.WriteString(o.reduced(a.sizes))
 	b.WriteString(how.note)
 	if numbers := a.round.Numbers(); numbers != "" {
-		b.WriteString("with " + numbers + "; Trial keeps the numbers that the Config sets\n")
+		b.WriteString("config: this run used " + numbers + "; to prevent that, set these numbers in the Config\n")
 	}
 	b.WriteString(r.settings(a))
 	b.WriteString(engineLimits(a.plan.Engine, o.result.Notes))
@@ -202,26 +203,36 @@ func (o *outcome) struck() promise.Faults {
 	return out
 }
 
-// faults formats the fault schedule of a failure. used is shrinking.runs.
-func (o *outcome) faults(before, used int) string {
-	var b strings.Builder
-	switch n := len(o.struck()); {
-	case n == 0 && before == 0:
-		return "without any fault\n"
-	case used <= 0 && n > fewFaults && o.live && (!o.repeats || o.endsTest()) && !testing.Verbose():
-		return count(n, "fault") + "; go test -v lists them\n"
-	case used < 0 && n > fewFaults && !(o.live && testing.Verbose()):
-		return count(n, "fault") + ", not shrunk: the replay line lists them, and shrinks them without SIM_SHRUNK\n"
-	case used <= 0:
-		fmt.Fprintf(&b, "%s:\n", count(n, "fault"))
-	case n >= before && o.live && n > fewFaults && !testing.Verbose():
-		return fmt.Sprintf("%s; in %s, no smaller plan was found that fails in the same way. -v lists the faults\n", count(n, "fault"), count(used, "run"))
-	case n == 0:
-		return fmt.Sprintf("%s shrunk to none in %s: it fails without any fault, too\n", count(before, "fault"), count(used, "run"))
-	default:
-		fmt.Fprintf(&b, "%s shrunk to %d in %s:\n", count(before, "fault"), n, count(used, "run"))
+// faults counts and lists the faults of a failure. used is shrinking.runs.
+func (o *outcome) faults(before, used int) string { return o.faultsExcept(before, used, nil) }
+
+// faultsExcept is faults, but does not list those that are shown already.
+func (o *outcome) faultsExcept(before, used int, shown promise.Faults) string {
+	n := len(o.struck())
+	if n == 0 && (before == 0 || used <= 0) {
+		return "0 faults injected\n"
 	}
-	return b.String() + o.script.faultList()
+	head := count(n, "fault") + " injected"
+	if used > 0 && n < before {
+		head += fmt.Sprintf(" (shrunk from %d in %s)", before, count(used, "run"))
+	}
+	others := xslices.Filter(o.script.story, func(f promise.Fault) bool {
+		return !slices.ContainsFunc(shown, func(s promise.Fault) bool { return s.At == f.At && s.Text == f.Text })
+	})
+	left := xslices.Count(others, func(f promise.Fault) bool { return f.Own >= 0 })
+	switch isLong := n > fewFaults && !(o.live && testing.Verbose()); {
+	case left == 0:
+		return head + "\n"
+	case isLong && o.live && used <= 0 && (!o.repeats || o.endsTest()):
+		return head + "; go test -v lists them\n"
+	case isLong && used < 0:
+		return head + ", not shrunk; the replay command lists them, and shrinks them if you remove SIM_SHRUNK\n"
+	case isLong && o.live && used > 0 && n >= before:
+		return fmt.Sprintf("%s; shrinking removed none in %s, and go test -v lists them\n", head, count(used, "run"))
+	case left < n:
+		head += "; not shown above"
+	}
+	return head + ":\n" + o.script.faultList(others)
 }
 
 // reduced says which sizes shrinking has made smaller.
@@ -233,7 +244,7 @@ func (o *outcome) reduced(sizes []size) string {
 			continue
 		}
 		if name, ok := strings.CutPrefix(z.what, copiesKey+" "); ok {
-			all = append(all, fmt.Sprintf("%s of %s instead of %d", count(sizes[i].n, "replica"), name, z.n))
+			all = append(all, fmt.Sprintf("%s of %s instead of %d", count(sizes[i].n, "instance"), name, z.n))
 		} else {
 			all = append(all, fmt.Sprintf("Count(%d) = %d", z.n, sizes[i].n))
 		}
@@ -241,7 +252,7 @@ func (o *outcome) reduced(sizes []size) string {
 	if len(all) == 0 {
 		return ""
 	}
-	return "it also fails with " + strings.Join(all, ", ") + "\n"
+	return "shrunk: the replay uses " + strings.Join(all, ", ") + "\n"
 }
 
 // fewFaults is the number of faults that are printed even if they were not shrunk.

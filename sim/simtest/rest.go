@@ -17,7 +17,7 @@ type hosted interface {
 // NoCrashLoop watches the services for three virtual minutes, and fails the test if an instance keeps crashing after
 // Calm.
 func (c *Cluster) NoCrashLoop() {
-	c.book(claimOf(ofPromise, c.where()+": NoCrashLoop", len(c.hosted()) > 0, "the test has no service; start one before"))
+	c.book(claimOf(ofPromise, c.where()+": NoCrashLoop", len(c.hosted()) > 0, "the test runs no service; start one first"))
 	c.rests(promise.NoCrashLoop, func(services []hosted) *promise.Failure {
 		return promise.CrashLoop(string(promise.NoCrashLoop), crashesOf(services), c.calmed)
 	})
@@ -55,7 +55,7 @@ func (c *Cluster) rests(kind promise.Kind, broken func([]hosted) *promise.Failur
 	c.script.call(c, "%s", kind)
 	for end := max(c.calmed+promise.RestTime, c.Now()); ; c.judge(c.runFor(time.Second)) {
 		if f := broken(c.hosted()); f != nil {
-			c.failed(failure{string(kind) + " " + where, c.now(), where + ": " + f.Text()})
+			c.violate(string(kind)+" "+where, where+": ", f, "")
 			return
 		} else if c.Now() >= end {
 			return

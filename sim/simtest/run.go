@@ -167,6 +167,7 @@ type seen struct {
 	// Broken is the promise that the first failure has broken, or "".
 	Broken     string
 	Mistakes   map[string][]mistakes.Entry // by the keys of their failures
+	Briefs     map[string]brief            // by the texts of their failures
 	Met        search.Met
 	Killed     []string // see search.Outcome
 	Windows    service.Windows
@@ -370,7 +371,7 @@ func (c *Cluster) panicked(p any) {
 	c.exit.panicked, c.exit.at, c.exit.trace = p, c.where(), debug.Stack()
 }
 
-const failNowText = "the function called FailNow of a testing.T; call Fatalf of the Cluster instead, so that the failure can be shrunk and replayed"
+const failNowText = "the function called FailNow on a testing.T; call Cluster.Fatalf instead, so that the failure can be shrunk and replayed"
 
 // panicRule is violated by a program that panics.
 const panicRule = "ASSERT"
@@ -428,7 +429,7 @@ func (c *Cluster) nothingWritten() string {
 	if failed == 0 {
 		return "send records, or set Config.Idle"
 	}
-	return fmt.Sprintf("%d of %d records have failed, the last one with %v", failed, sent, why)
+	return fmt.Sprintf("%d of %d records failed, the last one with %v", failed, sent, why)
 }
 
 // differ describes the difference between two runs of one attempt, or returns "".

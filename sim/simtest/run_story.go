@@ -40,9 +40,9 @@ func (c *Cluster) runStory(o *outcome, rec *recording.Recording) string {
 
 // storyText returns a story in at most n lines.
 func storyText(s explain.Story, n int) string {
-	why, right := promise.Labelled("why", s.Why), promise.Labelled("right", strings.TrimSuffix(s.Should, "."))
-	s = s.Short(n - strings.Count(why+right, "\n"))
-	return strings.TrimPrefix(why+promise.Steps(s.Steps)+right, "\n") + "\n"
+	cause, fix := promise.Labelled("cause", s.Why), promise.Labelled("fix", strings.TrimSuffix(s.Should, "."))
+	s = s.Short(n - strings.Count(cause+fix, "\n"))
+	return strings.TrimPrefix(cause+promise.Steps(s.Steps)+fix, "\n") + "\n"
 }
 
 // lossToTell returns the first lost record. If the report begins with a failed check, it prefers the record which that names.

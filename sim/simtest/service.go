@@ -34,9 +34,9 @@ import (
 func (c *Cluster) Service(name string, replicas int, main func(p *Process) error) {
 	c.outsideServices("Service")
 	if c.live != nil {
-		c.misuse("a service on simulated clients needs simtest.Run; in Live, call Service of the LiveCluster")
+		c.misuse("a service on simulated clients needs simtest.Run; in Live, call LiveCluster.Service")
 	} else if replicas < 1 {
-		c.misuse("service %s has %d replicas; it needs at least one", name, replicas)
+		c.misuse("service %s has %d instances; it needs at least one", name, replicas)
 	}
 	c.script.call(c, "Service %s with %d replicas", name, replicas)
 	s := &simulatedService{name: name, main: main}

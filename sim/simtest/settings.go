@@ -1,7 +1,6 @@
 package simtest
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -46,25 +45,16 @@ func (s *shrinker) needs() (names []string) {
 	return names
 }
 
-// settings describes the settings of a failed attempt. If it is not known which of them the failure needs, Live lists
-// all. Run always has many, and lists none.
+// settings lists the non-default settings that a failure needs. If those are not known, Live lists all. Run always has many, and
+// lists none.
 func (r *runner) settings(a attempt) string {
-	all := r.cfg.differences(&a.plan)
+	all, head := r.cfg.differences(&a.plan), "config: this run used "
+	if a.needs != nil {
+		all = slices.DeleteFunc(all, func(s rounds.Difference) bool { return !slices.Contains(a.needs, s.Name()) })
+		head = "config: the failure needs "
+	}
 	if len(all) == 0 || a.needs == nil && !r.live {
 		return ""
 	}
-	head := fmt.Sprintf("with %s other than Kafka's default:\n", count(len(all), "setting"))
-	if a.needs != nil {
-		all = slices.DeleteFunc(all, func(s rounds.Difference) bool { return !slices.Contains(a.needs, s.Name()) })
-		if len(all) == 0 {
-			return "it also fails with Kafka's default broker and topic configs\n"
-		}
-		head = fmt.Sprintf("this run needs %s other than Kafka's default:\n", count(len(all), "setting"))
-	}
-	var b strings.Builder
-	b.WriteString(head)
-	for _, s := range all {
-		b.WriteString("  " + s.String() + "\n")
-	}
-	return b.String()
+	return head + strings.Join(xslices.Map(all, rounds.Difference.String), ", ") + "\n"
 }

@@ -97,7 +97,7 @@ func (c *Cluster) ShareConsumer(name, group, topic string, change ...func(*Share
 			}
 		}
 		if cfg.ManualPoll && cfg.Handle != nil {
-			c.fatal(c.where(), "share consumer %s: a Handler is for a consumer that polls by itself; leave out Explicit and Implicit", name)
+			c.fatal(c.where(), "share consumer %s: a Handler needs a consumer that polls automatically; remove Explicit and Implicit", name)
 		}
 	})...)
 	c.must(err)
@@ -140,7 +140,7 @@ func (s *ShareConsumer) startPoll(timeout time.Duration) *cluster.SharePolled {
 
 func (s *ShareConsumer) needPolls(method string) {
 	if !s.s.ManualPoll() {
-		s.c.fatal(s.c.where(), "%s polls and acknowledges by itself; %s needs simtest.Explicit or simtest.Implicit", s.s.Name(), method)
+		s.c.fatal(s.c.where(), "%s polls and acknowledges automatically; %s needs simtest.Explicit or simtest.Implicit", s.s.Name(), method)
 	}
 }
 

@@ -74,7 +74,7 @@ func (r *runner) compareWithFresh(a attempt, o *outcome) string {
 }
 
 func (r *runner) sharedText(restored []string, stack []frame) string {
-	return fmt.Sprintf("its replicas and restarts share package variables, such as %s. %s. This failure disappears if each process begins with fresh ones:",
+	return fmt.Sprintf("its instances and restarts share package variables, such as %s. %s. This failure disappears if each process starts with fresh variables:",
 		strings.Join(r.likeliest(restored, stack), ", "), realProcessText)
 }
 
@@ -95,7 +95,7 @@ func (r *runner) blameVariablesForStop(a attempt, stop repairs.Stop, w *repairs.
 		shared := r.repeat(a, "")
 		if isOverdue(shared) {
 			w.Stack = slices.Insert(w.Stack, 0, w.Headline)
-			w.Headline = fmt.Sprintf("there is no verdict about the stop of %s, because %s", stop.Service, r.sharedText(fresh.restored, nil))
+			w.Headline = fmt.Sprintf("the graceful shutdown of %s could not be tested, because %s", stop.Service, r.sharedText(fresh.restored, nil))
 			return
 		}
 	}

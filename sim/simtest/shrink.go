@@ -73,14 +73,14 @@ func (x *executor) shrink(found *search.Outcome) (attempt, shrinking) {
 		reduce(unlimited, func() { small.needs = s.needs() })
 	}
 	if s.Interrupted {
-		return run.in.attempt, shrinking{-1, "the -timeout of go test has ended the shrinking\n"}
+		return run.in.attempt, shrinking{-1, "note:   go test's -timeout interrupted shrinking\n"}
 	}
 	return small, how
 }
 
 // limitNote returns the line for a limit of the Config that has ended the shrinking, or "".
 func (s *shrinker) limitNote() string {
-	const reached = "shrinking has reached its limit of %v: a smaller plan may fail, too\n"
+	const reached = "note:   shrinking stopped at its limit of %v; fewer faults may fail, too\n"
 	switch {
 	case !s.Reached || s.r.cfg.minimizes:
 		return ""

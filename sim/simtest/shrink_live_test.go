@@ -43,7 +43,7 @@ func TestLikelyFaultsAreTriedFirst(t *testing.T) {
 func TestReducedSizesAreReported(t *testing.T) {
 	o := &outcome{}
 	o.script.sizes = []size{{"replicas payments", 3}, {"count 1", 400}, {"count 2", 5}}
-	want := "it also fails with 1 replica of payments instead of 3, Count(400) = 50\n"
+	want := "shrunk: the replay uses 1 instance of payments instead of 3, Count(400) = 50\n"
 	if got := o.reduced([]size{{"count 1", 50}, {"replicas payments", 1}}); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

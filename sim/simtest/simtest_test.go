@@ -120,7 +120,7 @@ func TestWhatCountsAsAFailure(t *testing.T) {
 		{"a check", calm, func(c *Cluster) error { send(c); c.Check(false, "bad"); return nil }, `: bad`},
 		{"a returned error", calm, func(c *Cluster) error { send(c); return errors.New("oh") }, `^the function returned: oh`},
 		{"a panic", calm, func(c *Cluster) error { send(c); var none []int; return fmt.Errorf("%d", none[c.Seed()%7]) }, `^simtest_test.go:\d+: panic: runtime error: index out of range`},
-		{"FailNow of a testing.T", calm, func(c *Cluster) error { send(c); (&testing.T{}).SkipNow(); return nil }, `FailNow of a testing.T`},
+		{"FailNow of a testing.T", calm, func(c *Cluster) error { send(c); (&testing.T{}).SkipNow(); return nil }, `testing\.T.*Fatalf`},
 		{"waiting in vain", calm, func(c *Cluster) error {
 			send(c)
 			c.AwaitWithin(time.Second, c.Producer("q").Acked(3), ISRFull())
@@ -137,7 +137,7 @@ func TestWhatCountsAsAFailure(t *testing.T) {
 			p.Send("bills", "", "v")
 			c.Await(p.Settled())
 			return nil
-		}, `the run tests nothing: 1 of 1 records have failed, the last one with the topic or partition is not in the cluster`},
+		}, `1 of 1 .* the topic or partition is not in the cluster`},
 		{"doing nothing, if allowed", Config{Topics: orders, Idle: true}, func(c *Cluster) error { return nil }, ""},
 	} {
 		t.Run(x.name, func(t *testing.T) {
@@ -230,7 +230,7 @@ func TestShrinkingLeavesOutTheFunctionsFaultsAndThePlans(t *testing.T) {
 	}
 	again := r.run(small, nil, "")
 	told := again.faults(9, used)
-	if len(again.struck()) != 2 || !strings.Contains(told, "kill leader of orders-0 for 1s  (n") || !strings.Contains(told, "9 faults shrunk to 2 in") {
+	if len(again.struck()) != 2 || !strings.Contains(told, "kill leader of orders-0 for 1s  (n") || !strings.Contains(told, "2 faults injected (shrunk from 9 in") {
 		t.Errorf("it tells:\n%s", told)
 	}
 }

@@ -175,7 +175,7 @@ func (c *Cluster) reviewOutage(compare func() *promise.Check) {
 		c.noteStandstill(standstill)
 		if f != nil {
 			c.brokeAt(outage.At(), f.Key()+" "+c.where(), b.Title, f, crashes)
-			c.failed(failure{f.Key() + " " + c.where(), c.now(), c.where() + ": " + f.Text()})
+			c.violate(f.Key()+" "+c.where(), c.where()+": ", f, "")
 			return
 		}
 	}

@@ -134,12 +134,12 @@ func (s *situation) Cause(in *rounds.Injection) {
 	}
 	feeds := xslices.Filter(s.c.feeds, func(f *feed) bool { return len(f.left) > 0 })
 	if len(feeds) == 0 {
-		in.Explain("no load of SendEvery could have this event")
+		in.Explain("no SendEvery workload was running that this event could change")
 		return
 	}
 	v := service.VariationOf(in.Fault)
 	if in.Action == service.VariedRecord && v.Field != service.Timestamp {
-		in.Explain("the test owns the values of its records, so only %s can vary", service.Timestamp)
+		in.Explain("the test chooses its own record values, so Trial can vary only %s", service.Timestamp)
 		return
 	}
 	for _, f := range feeds {
@@ -214,7 +214,7 @@ func (s *situation) checkReplicas() {
 	defer c.own()()
 	if f := s.replicas.Dead(began, c.Now()); f != nil {
 		c.broke(f.Key(), "the membership of "+f.Replica, f, crashes)
-		c.failed(failure{f.Key(), c.now(), f.Text()})
+		c.violate(f.Key(), "", f, "")
 	}
 }
 

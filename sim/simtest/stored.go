@@ -51,7 +51,7 @@ func (r *runner) storeDir() string {
 func (r *runner) storedInputs() (all []input) {
 	files, err := os.ReadDir(filepath.Join(firstDir, r.storeDir()))
 	if errors.Is(err, fs.ErrPermission) { // most tests have no such folder
-		return []input{{name: "testdata", err: fmt.Errorf("the stored failures cannot be read: %w", err)}}
+		return []input{{name: "testdata", err: fmt.Errorf("cannot read the regression cases: %w", err)}}
 	}
 	for _, f := range files {
 		if !strings.HasSuffix(f.Name(), planSuffix) || strings.HasPrefix(f.Name(), ".") {
@@ -61,7 +61,7 @@ func (r *runner) storedInputs() (all []input) {
 		in.attempt, in.err = r.readStored(filepath.Join(firstDir, in.stored))
 		in.aims = true
 		if in.err != nil {
-			in.err = fmt.Errorf("a stored failure cannot run; correct or delete %s: %w", in.stored, in.err)
+			in.err = fmt.Errorf("cannot run the regression case %s; fix or delete it: %w", in.stored, in.err)
 		}
 		all = append(all, in)
 	}
@@ -147,7 +147,7 @@ func (r *runner) store(t testing.TB, in *input, o *outcome) {
 			a = in.attempt
 		}
 	}
-	r.keep(t, in, a.text(escape.Text(r.name+" has failed with this seed and these faults, and runs them first.\nIt ignores the settings below, and takes those of its current Config.")))
+	r.keep(t, in, a.text(escape.Text(r.name+" failed with this seed and these faults, and now runs them first as a regression case.\nThe test ignores the settings below, and uses its current Config.")))
 }
 
 // mayStore reports whether the config lets a failure be stored. With WantFailure, another failure would hide the wanted one.
@@ -157,7 +157,7 @@ func (r *runner) mayStore(in *input, isWanted bool) bool {
 }
 
 func keptLine(file string) string {
-	return "kept:   " + file + " runs first; commit it with the correction\n"
+	return "kept:   " + file + " is a regression case; commit it with the fix\n"
 }
 
 // keep writes the file of a stored failure.
@@ -167,7 +167,7 @@ func (r *runner) keep(t testing.TB, in *input, text string) {
 	err := os.MkdirAll(filepath.Join(firstDir, r.storeDir()), 0o777)
 	err = cmp.Or(err, os.WriteFile(filepath.Join(firstDir, file), []byte(text), 0o666))
 	if err != nil {
-		t.Logf("the failure cannot be stored: %v", err)
+		t.Logf("cannot save the regression case: %v", err)
 		return
 	}
 	in.stored = file

@@ -79,7 +79,7 @@ func TestACompoundFaultIsListedAsItsSteps(t *testing.T) {
 				c.RunFor(20 * time.Second)
 			})
 			list := o.faults(1, 0)
-			hasInOrder(t, list, append([]string{"^1 fault:"}, steps...)...)
+			hasInOrder(t, list, append([]string{"^1 fault"}, steps...)...)
 			if strings.Contains(list, fault) {
 				t.Errorf("the list has the fault syntax:\n%s", list)
 			}

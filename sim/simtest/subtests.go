@@ -12,6 +12,7 @@ import (
 	"trial/sim/report/overview"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
+	"trial/sim/service/promise"
 	"trial/sim/service/repairs"
 	"trial/sim/service/search"
 )
@@ -104,19 +105,21 @@ func (x *executor) tellRun(judged *search.Outcome) {
 	case o.key() == clientLock:
 		x.showRun(in, o, overview.Unchecked)
 		x.incomplete = append(x.incomplete, in.name+": "+o.fails[0].String())
-		x.skip = fmt.Sprintf("not checked, because Go's own runtime cannot complete this run: %v\nreplay: %s", o.fails[0], x.replayLine(in))
+		x.skip = fmt.Sprintf("not checked, because the standard Go runtime cannot finish this run: %v\nreplay: %s", o.fails[0], x.replayLine(in))
 	case judged.EndAccepted:
 		if judged.Excused && !o.Complete {
-			x.leaveOut(t, "checks after "+judged.Mistake.Subject, "an accepted failure ends the function, so its later checks do not run; use Errorf in place of Fatalf, or accept this too")
+			x.leaveOut(t, "checks after "+judged.Mistake.Subject, "an accepted failure aborts the test function, so its later checks do not run; use Errorf instead of Fatalf, or accept this gap too")
 		}
 		x.showRun(in, o, overview.Known)
-		x.skip = fmt.Sprintf("%s accepts this: %v", mistakes.FileName, o.fails[0])
+		x.skip = fmt.Sprintf("%s accepts this failure: %v", mistakes.FileName, o.briefOf(o.fails[0]))
 	case judged.WarnsOnly():
-		headline, _, replay := x.Explain(judged)
-		x.facts.Warnings++
-		x.printWarning(t, in.name+": "+headline)
+		w := x.warningOfFailure(judged)
+		x.addWarning(w)
 		x.showWarning(t, in, o)
-		x.skip = fmt.Sprintf("a correct service need not survive this: %v\nreplay: %s", o.fails[0], replay)
+		x.skip = "only a warning, because a correct service may fail here too: " + w.text()
+		if s := judged.Situation; s != nil {
+			x.skip += fmt.Sprintf("\nhint:   Config.Situations = %q makes this a failure", s.Family)
+		}
 	default:
 		x.failed(judged)
 	}
@@ -138,8 +141,10 @@ func (x *executor) tellPass(judged *search.Outcome) {
 	x.repairs.add(in.name, o.Repaired)
 	x.hasServices = x.hasServices || o.Services > 0
 	if judged.Misplaced && !x.misplaced {
-		x.misplaced, x.facts.Warnings = true, x.facts.Warnings+1
-		x.warn(t, strings.Join(o.survey.Misplaced, "\n")+"\n  Replay: "+x.replayLine(in))
+		w := warning{cause: search.WarningCause{Code: string(mistakes.Misplaced)}, harm: promise.WrongEffect, run: in.name, replay: x.replayLine(in)}
+		w.headline, w.details = promise.Lines(strings.Join(o.survey.Misplaced, "\n"))
+		x.misplaced = true
+		x.tellWarning(t, w)
 	}
 }
 
@@ -172,10 +177,9 @@ func (x *executor) Repaired(judged *search.Outcome, warnings []repairs.Warning, 
 	for _, w := range warnings {
 		in, isNew := ranOf(judged).in, x.repairs.told.Add(w)
 		if isNew {
-			x.facts.Warnings++
 			x.later(func() {
 				x.t.Helper()
-				x.warn(x.t, w.Text(in.name, x.replayLine(in)))
+				x.tellWarning(x.t, x.warningOfRepair(in, w))
 			})
 		}
 	}

@@ -136,15 +136,15 @@ func (r *runner) checkSurvivors(t testing.TB, a attempt, o *outcome) {
 func (s survivor) subject() string { return "memory of " + promise.ServiceOf(s.Machine) }
 
 func (s survivor) text(h memory.Holder) string {
-	place := "a package variable, or an object from outside the function of the service"
+	place := "a package variable, or an object created outside the service function"
 	if h.Variable != "" && h.Line == "" {
 		place = "the package variable " + path.Base(h.Variable)
 	} else if h.Variable != "" {
 		place = fmt.Sprintf("the package variable %s (%s)", path.Base(h.Variable), h.Line)
 	} else if h.Line != "" {
-		place = fmt.Sprintf("an object that outlives the function of the service (%s)", h.Line)
+		place = fmt.Sprintf("an object that outlives the service function (%s)", h.Line)
 	}
-	return fmt.Sprintf("the record %.60q has survived in %s. A real crash would lose it: %s ended at %s, and the record reached %s at %s without a new delivery. "+
+	return fmt.Sprintf("the record %.60q survived in %s, but a real crash would lose it: %s stopped at %s, and the record reached %s at %s without being redelivered. "+
 		"%s. If that memory is a fake database, see \"Shared memory\" in docs/reference/go.md",
 		s.ID, place, s.Machine, ms(clock.Instant(s.At)), s.Effects, ms(clock.Instant(s.Done)), realProcessText)
 }

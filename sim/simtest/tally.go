@@ -26,7 +26,7 @@ type side string
 const (
 	ofClients side = "clients"
 	ofBrokers side = "brokers"
-	ofLoad    side = "the load"
+	ofLoad    side = "workload"
 )
 
 func (c *Cluster) kindOf(f faults.Fault, nodes []string) faultKind {

@@ -87,7 +87,7 @@ func (t *thread) Continue() {
 	c.followClock()
 	back := t.giveTurn()
 	if !back {
-		c.failed(failure{frozenKey, c.now(), fmt.Sprintf("virtual time has stopped: %s has not waited in a method of simtest for %v of real time. "+
+		c.failed(failure{frozenKey, c.now(), fmt.Sprintf("virtual time has stopped: %s did not call a blocking simtest method for %v of real time. "+
 			"A service must not wait for a channel, a lock or time.Sleep; use Process.Sleep or Await. If it is only slow, raise Config.Patience", t.replica.name, c.cfg.Patience)})
 		c.stop()
 	}

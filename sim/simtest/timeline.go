@@ -73,7 +73,7 @@ func (r *recorder) write(c *Cluster, p cluster.Plan, o *outcome) {
 		err = cmp.Or(r.page(c, o).Write(f, r.rec), f.Close())
 	}
 	if err != nil {
-		o.lines = append(o.lines, fmt.Sprintf("the timeline cannot be written: %v", err))
+		o.lines = append(o.lines, fmt.Sprintf("cannot write the timeline: %v", err))
 	}
 }
 

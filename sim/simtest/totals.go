@@ -2,16 +2,15 @@ package simtest
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"sync"
 	"testing"
 
-	"trial/internal/escape"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/green"
 	"trial/sim/report/overview"
+	"trial/sim/service"
 	"trial/sim/service/mistakes"
 	"trial/sim/service/verdict"
 )
@@ -33,7 +32,8 @@ type totals struct {
 	file       *mistakes.List // see mistakes
 	accepted   []string       // the ids of the entries that were needed
 	offers     mistakes.List
-	warned     []string
+	warnings   []warning
+	warned     []string             // the lines that were printed
 	cases      map[string][]outcome // see runOrRecall
 	examined   []string             // the kinds of survivors, once for each examined run, and the subjects of their shortfalls
 	blamed     sync.Map             // see blameVariables
@@ -68,27 +68,14 @@ func (r *runner) passed(t testing.TB, a attempt, o *outcome) {
 	}
 }
 
-// warn prints a line once, and adds it to the page.
-func (r *runner) warn(t testing.TB, text string) {
+// warnOfGap prints a coverage gap once, and adds it to the page.
+func (r *runner) warnOfGap(t testing.TB, s green.Shortfall) {
 	t.Helper()
+	text := "INCOMPLETE: " + s.Text
 	if !slices.Contains(r.warned, text) {
-		r.showText(text, true)
+		r.showFinding(text, string(mistakes.Incomplete), s.Subject, true)
 	}
 	r.printWarning(t, text)
-}
-
-// printWarning prints a line once. Without -v, go test drops the log of a test that passes.
-func (r *runner) printWarning(t testing.TB, text string) {
-	t.Helper()
-	if slices.Contains(r.warned, text) {
-		return
-	}
-	r.warned = append(r.warned, text)
-	if testing.Verbose() {
-		t.Log("warning: " + escape.Text(text))
-	} else {
-		fmt.Fprintf(os.Stderr, "warning: %s: %s\n", r.name, escape.Text(text))
-	}
 }
 
 // leaveOut makes a pass incomplete, unless the user has accepted that.
@@ -101,22 +88,42 @@ func (r *runner) leaveOut(t testing.TB, subject, text string) {
 	}
 	r.facts.Shortfalls = xslices.AppendNew(r.facts.Shortfalls, s)
 	r.offer(mistakes.OfShortfall(r.trialName(), s))
-	r.warn(t, "INCOMPLETE: "+text)
+	r.warnOfGap(t, s)
 }
 
 func (r *runner) shortfalls() []string {
 	return xslices.Map(r.facts.Shortfalls, func(s green.Shortfall) string { return s.Text })
 }
 
-// passText says what a pass has checked, and what it assumes.
-func (r *runner) passText() string {
-	text := fmt.Sprintf("%s passed, with %v", count(r.passes, "run"), r.occurred)
-	for _, p := range r.account.Promises {
+// passText says what a pass has checked, and what it assumes. Notes that the user cannot act on are left to the HTML report.
+func (x *executor) passText() string {
+	text := count(x.passes, "run") + " passed"
+	if e := x.search.Situations; e != nil {
+		text += " (" + count(len(e.Coverage.With(service.Occurred)), "fault scenario") + ")"
+	}
+	text += fmt.Sprint(", with ", x.occurred)
+	for _, p := range x.account.Promises {
 		if p.Records.Checked > 0 {
 			text += fmt.Sprintf("\nchecked: %s, on %s", p.Promise, count(p.Records.Checked, "record"))
 		}
 	}
-	return text + r.durabilityText() + r.acceptedText() + r.repairs.text() + "\nassumed: a pass is no proof; " + r.assumedSettings()
+	text += x.durabilityText() + x.acceptedText()
+	for _, n := range xslices.Filter(x.notes(), func(n green.Note) bool { return !n.Verbose }) {
+		text += "\nnote: " + n.Text
+	}
+	return text + "\nassumed: " + x.assumedSettings()
+}
+
+// notes returns the remarks on the runs that passed.
+func (x *executor) notes() []green.Note {
+	list := append(x.repairs.notes(), green.Detailf("windows", "").Each(x.search.Windows().String())...)
+	if n := x.durability.aimed; n > 0 {
+		list = append(list, green.Detailf("aimed-power-failures", "%s also passed with a power failure at the instant when a record had the fewest copies", count(n, "run")))
+	}
+	if e := x.search.Situations; e != nil && e.Lacks() != "" {
+		list = append(list, green.Notef("not-simulated", "not simulated: %s; use try.Test for these", e.Lacks()))
+	}
+	return list
 }
 
 // assumedSettings says how the cluster of the first pass differs from Kafka's defaults.
@@ -124,5 +131,5 @@ func (r *runner) assumedSettings() string {
 	cfg := r.cfg
 	cfg.Plan = nil // the user knows those changes, and may count the calls
 	_, differences, _ := cfg.build(r.firstSeed, func(*cluster.Plan) {})
-	return fmt.Sprintf("with the seed %s, %s", cluster.SeedString(r.firstSeed), differences.Assumption())
+	return fmt.Sprintf("%s (seed %s)", differences.Assumption(), cluster.SeedString(r.firstSeed))
 }

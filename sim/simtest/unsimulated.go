@@ -10,13 +10,13 @@ import (
 const unsimulated = "not simulated"
 
 const (
-	realServerText = "A real database or another real server is not simulated: all runs share its data, and virtual time stops while it has not responded. " +
+	realServerText = "A real database or another real server is not simulated: all runs share its data, and virtual time stops until it responds. " +
 		"Use Cluster.Transaction or a fake in its place, or run the whole program beside its database with try.Test"
 	realClockText = "the test depends on the real clock, which simtest.Run does not simulate: time.Now, timers and the deadlines of contexts do not follow " +
 		"virtual time, and the run differs if they do. Use Cluster.Now and Process.Sleep, or simtest.Live, where package time is virtual"
 	realProcessText = "Code with such state needs real processes: use try.Test, or c.Program in place of c.Service"
 	outerGroupText  = "a sync.WaitGroup that is a package variable, or is used outside the run"
-	noDiallerText   = "no service has reached a broker. Without the deterministic runtime, clients must connect with m.DialContext (docs/reference/go.md)"
+	noDiallerText   = "no service reached a broker. Without the deterministic runtime, clients must connect with m.DialContext (docs/reference/go.md)"
 )
 
 // nameUnsimulated replaces a failure by its cause, if that is outside the simulation. t may be nil if the runs are processes.
@@ -50,16 +50,16 @@ func (r *runner) blameObstacle(o *outcome) {
 	at, _ := r.shorten(o.blocked.frames)
 	switch {
 	case r.unbuilt != nil:
-		o.fails = noVerdict(fmt.Sprintf("virtual time has stopped at %s with Go's own runtime, and the deterministic one cannot be built: %v", at, r.unbuilt))
+		o.fails = noVerdict(fmt.Sprintf("virtual time has stopped at %s with the standard Go runtime, and the deterministic one cannot be built: %v", at, r.unbuilt))
 	case o.blocked.waitsForGroup() && o.starts > 0:
 		o.fails = noVerdict("it waits for " + outerGroupText + " (" + at + "). Virtual time stops then. " + realProcessText)
 	case o.blocked.waitsForChannel() && o.starts > 0:
-		o.fails = noVerdict("it waits for a channel that was made before the run, as that of a package variable is (" + at + "). Virtual time stops then. " + realProcessText)
+		o.fails = noVerdict("it waits for a channel that was created before the run, such as a package variable (" + at + "). Virtual time stops then. " + realProcessText)
 	}
 }
 
 func noVerdict(why string) []failure {
-	return []failure{{unsimulated, unknown, "there is no verdict about the service, because " + why}}
+	return []failure{{unsimulated, unknown, "NO VERDICT about the service, because " + why}}
 }
 
 func (o *outcome) realServers() string {

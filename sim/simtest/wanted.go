@@ -12,7 +12,7 @@ import (
 
 // wants reports whether the text is that of the failure which the test expects, in today's words or in those of an earlier release.
 func (c Config) wants(text string) bool {
-	return c.WantFailure != "" && strings.Contains(promise.WithReleasedWording(text), c.WantFailure)
+	return c.WantFailure != "" && strings.Contains(promise.WithReleasedWording(text)+"\n"+releasedWording.Replace(text), c.WantFailure)
 }
 
 // isWanted reports whether a run has that failure. A loss and the check that it fails are one failure, in either order.

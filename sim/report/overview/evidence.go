@@ -97,12 +97,13 @@ func StepsOf(faults promise.Faults) (list []Step) {
 }
 
 func stepsOfEvents(list []promise.Event) []Step {
-	return xslices.Map(list, func(e promise.Event) Step { return Step{e.At.Microseconds(), e.Text, e.Wrong} })
+	return xslices.Map(list, func(e promise.Event) Step { return Step{e.At.Microseconds(), e.Text, e.Wrong, e.Kind, e.Machine} })
 }
 
 // StoryOf returns the story of a broken promise.
 func StoryOf(f *promise.Failure) Story {
-	return Story{Promise: f.Promise, Headline: f.Title(), Cause: f.Why(), Intro: f.Intro, Steps: stepsOfEvents(f.Events), Should: f.Should(), Facts: f.Remarks()}
+	return Story{Promise: f.Promise, Headline: f.Title(), Cause: f.Why(), Intro: f.Intro, Steps: stepsOfEvents(f.Events), Should: f.Should(), Facts: f.Remarks(),
+		Kind: string(f.Kind), Subject: f.Subject, CauseCode: f.Code}
 }
 
 // StoryOfText returns the story of a failure of which only the printed text is known.
@@ -116,14 +117,14 @@ func StoryOfText(text string) Story {
 // AddText adds some lines, unless they are empty.
 func (s *Story) AddText(label string, lines ...string) {
 	if text := strings.Trim(strings.Join(lines, "\n"), "\n"); text != "" {
-		s.Texts = append(s.Texts, Labelled{label, text})
+		s.Texts = append(s.Texts, Labelled{Label: label, Text: text})
 	}
 }
 
 // AddCommand adds a command, unless it is empty.
 func (s *Story) AddCommand(label, command string) {
 	if command != "" {
-		s.Commands = append(s.Commands, Labelled{label, command})
+		s.Commands = append(s.Commands, Labelled{Label: label, Text: command})
 	}
 }
 

@@ -1,6 +1,9 @@
 package overview
 
-import "trial/sim/report/timeline"
+import (
+	"trial/sim/report/timeline"
+	"trial/sim/service/promise"
+)
 
 // Doc is the data of the page.
 type Doc struct {
@@ -88,6 +91,11 @@ type Story struct {
 	Texts      []Labelled      `json:"texts,omitempty"` // whose lines matter, such as output and stacks
 	Commands   []Labelled      `json:"commands,omitempty"`
 	Timeline   string          `json:"timeline,omitempty"` // the data of a timeline page, as that page has it
+
+	// Kind and Subject are as in a baseline entry, and CauseCode identifies Cause. Unlike the texts, they survive a new wording.
+	Kind      string       `json:"kind,omitempty"`
+	Subject   string       `json:"subject,omitempty"`
+	CauseCode promise.Code `json:"causeCode,omitempty"`
 }
 
 // Step is an event of a run.
@@ -95,12 +103,16 @@ type Step struct {
 	At    int64  `json:"at"` // in microseconds
 	Text  string `json:"text"`
 	Wrong bool   `json:"wrong,omitempty"`
+	// Kind and Machine are set for the events of a violated guarantee.
+	Kind    promise.EventKind `json:"kind,omitempty"`
+	Machine string            `json:"machine,omitempty"`
 }
 
 // Labelled is a text with its heading.
 type Labelled struct {
 	Label string `json:"label"`
 	Text  string `json:"text"`
+	Code  string `json:"code,omitempty"` // of a green.Note
 }
 
 // Accepted is a mistake that the user accepts.

@@ -32,7 +32,7 @@ type Trial struct {
 func (t *Trial) Note(label string, texts ...string) {
 	for _, text := range texts {
 		if text != "" {
-			t.Notes = append(t.Notes, Labelled{label, text})
+			t.Notes = append(t.Notes, Labelled{Label: label, Text: text})
 		}
 	}
 }
@@ -148,7 +148,7 @@ func (t *Trial) breaches(a verdict.PromiseAccount) (State, string) {
 
 func serviceOf(s service.Service) Service {
 	as := func(label string, names []string) []Labelled {
-		return xslices.Map(names, func(name string) Labelled { return Labelled{label, name} })
+		return xslices.Map(names, func(name string) Labelled { return Labelled{Label: label, Text: name} })
 	}
 	writes := "writes topic"
 	if s.Transactional {

@@ -4,12 +4,13 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"trial/internal/xslices"
+	"trial/sim/report/overview"
 	"trial/sim/simtest"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/sketches"
@@ -56,10 +57,10 @@ func TestAServiceMayDropALateRecordButNotThoseAfterOneThatIsAhead(t *testing.T) 
 	}
 	t.Parallel()
 	detect.Resume(t)
-	for name, want := range map[string]string{"trusting": "the load sent a varied record with (timestamp) ", "correct": "odd-input 8 of 8"} {
-		r := usertest.Temp(t).Again(t, envCase+"="+name)
-		if !strings.Contains(r.Output, want) || r.Failed == (name == "correct") {
-			t.Errorf("%s: %s", name, r.Output)
-		}
+	usertest.Temp(t).AgainWithArtifacts(t, envCase+"=trusting").Expect(t, usertest.Lost.After("varied").Saying(`\(timestamp\)`))
+	r := usertest.Temp(t).AgainWithArtifacts(t, envCase+"=correct")
+	r.Expect(t, usertest.Pass)
+	if n := xslices.Count(r.Page(t).Rows, func(x overview.Row) bool { return x.Family == "odd-input" && x.State == overview.Passed }); n != 8 {
+		t.Errorf("%d scenarios passed, want 8:\n%s", n, r.Output)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"os/exec"
 	"regexp"
 	"slices"
-	"strconv"
 	"testing"
 
 	"trial/tests/internal/detect"
@@ -21,10 +20,7 @@ const (
 	seedSets     = 20
 )
 
-var (
-	unsafeSetting = regexp.MustCompile(`unsafe: (\S+)`)
-	shrunkTo      = regexp.MustCompile(`faults? shrunk to (\d+)`)
-)
+var unsafeSetting = regexp.MustCompile(`unsafe: (\S+)`)
 
 func TestTheReadmeTestSeparatesSafeFromUnsafe(t *testing.T) {
 	names := []string{"safe", noELR + "=0", "min.insync.replicas=1", "acks=1"}
@@ -39,14 +35,13 @@ func TestTheReadmeTestSeparatesSafeFromUnsafe(t *testing.T) {
 		}
 		for range seedSets {
 			output, passes := run(20)
-			named, shrunk := unsafeSetting.FindAllStringSubmatch(output, -1), shrunkTo.FindStringSubmatch(output)
+			named := unsafeSetting.FindAllStringSubmatch(output, -1)
 			switch {
 			case passes:
-			case len(named) != 1 || named[0][1] != names[i] || shrunk == nil:
+			case len(named) != 1 || named[0][1] != names[i]:
 				t.Errorf("a failure has another cause:\n%s", output)
 			default:
-				n, _ := strconv.Atoi(shrunk[1]) // it has only digits
-				faults = append(faults, n)
+				faults = append(faults, usertest.ShrunkFaults(t, output))
 			}
 		}
 		if i > 0 && len(faults) < seedSets-1 {

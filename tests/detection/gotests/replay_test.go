@@ -2,7 +2,6 @@ package gotests
 
 import (
 	"os"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -18,11 +17,16 @@ func TestAFailureOfAServiceIsShrunkAndReplays(t *testing.T) {
 	m := usertest.Write(t, t.TempDir())
 	out := m.Fails(t, "go test -run '^TestEarlyCommits$' .") // about one seed in twenty fails
 	told := usertest.Story(t, out)
-	if !strings.Contains(told, "paid.AtLeastOnce: ") || !regexp.MustCompile(`(?m) shrunk to [1-3] in \d+ runs:$`).MatchString(told) {
+	if !strings.Contains(told, "paid.AtLeastOnce: ") || !isShrunk(t, out, 3) {
 		t.Fatalf("it says:\n%s", out)
 	}
 	line := usertest.Find(t, out, `replay: (SIM_SEED=0x[0-9a-f]{16} .* test -run '\^TestEarlyCommits\$' example\.com/shop/user)\n`)
 	m.Replays(t, line, told)
+}
+
+func isShrunk(t *testing.T, output string, mostFaults int) bool {
+	n := usertest.ShrunkFaults(t, output)
+	return 1 <= n && n <= mostFaults
 }
 
 func TestAMutantIsFoundAndReplays(t *testing.T) {
@@ -32,7 +36,9 @@ func TestAMutantIsFoundAndReplays(t *testing.T) {
 	out := m.Fails(t, "go test -o mutants.test -tags mutants -run '^TestPlantedBug$' .")
 	told := usertest.Story(t, out)
 	usertest.Find(t, told, `^rule ([A-Z]+\d*) [a-z ]+: `)
-	usertest.Find(t, told, `(?m)(shrunk to [1-4] in \d+ runs:)$`)
+	if !isShrunk(t, out, 4) {
+		t.Error(out)
+	}
 	replay := usertest.Find(t, out, `replay: (SIM_SEED=\S+ SIM_SHRUNK='.+' go test -tags mutants -run \S+ example\.com/shop/user)\n`)
 	m.Replays(t, usertest.WithBinary(t, "mutants.test", replay), told)
 }
@@ -43,7 +49,9 @@ func failureReplays(t *testing.T, m usertest.Folder) {
 	usertest.Find(t, told, `^(shop_test\.go:\d+: timed out after 1m0s of virtual time, waiting for: all acknowledged records of shop delivered to audit \(\d+ are missing\))`)
 	usertest.Find(t, told, `(records are lost, as the configuration permits: .* record \d+/\d+ \(value "order \d+"\))`)
 	usertest.Find(t, told, `\n\s+\d+\.\d{3}s  (.* sent record \d+/\d+ to n\d, the leader of orders-\d \(acks=1\))`)
-	usertest.Find(t, told, `(?m)(shrunk to [1-3] in \d+ runs:)$`)
+	if !isShrunk(t, out, 3) {
+		t.Error(out)
+	}
 	replay := usertest.Find(t, out, `replay: (SIM_SEED=0x[0-9a-f]{16} SIM_SHRUNK='.+' go test -run '\^TestOrders\$' example\.com/shop/user)\n`)
 	m.Replays(t, replay, told)
 	for _, file := range []string{usertest.Find(t, out, `SIM_PLAN=(\S+\.plan)`), usertest.Find(t, out, `trace:\s+(\S+\.trace)`)} {

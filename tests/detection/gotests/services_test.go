@@ -34,24 +34,25 @@ import (
 	"testing"
 
 	"trial/internal/testkit/sweep"
+	"trial/sim/service/promise"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/suite"
 	"trial/tests/internal/usertest"
 	"trial/tools/evidence"
 )
 
-// faulty are the services of examples/services, with the part of the failure that names the mistake.
-var faulty = map[string]string{
-	"payments":   `committed offset \d+, so the group does not read .* again. At that time (it was not finished|none of the \d+ records)`,
-	"invoices":   `committed offset \d+, so the group does not read .* again. At that time none of the \d+ records`,
-	"thumbnails": `committed offset \d+, so the group does not read .* again. At that time .* was not finished, but .* was`,
-	"stock":      `updates.InOrderByKey: `,
-	"checkout":   `without waiting for other replicas \(acks=1\)`,
-	"bookings":   `accounts.Once: .* more than one effect`,
-	"outbox":     `from outbox-\d comes after .* from outbox-\d`,
-	"reports":    `reports.InOrderByKey: `,
-	"shipping":   `accepted it, so the group does not deliver it again. At that time it was not finished`,
-	"alerts":     `because group alerts had no committed offset there \(auto.offset.reset=latest\)`,
+// faulty are the services of examples/services, with the failure that shows the mistake.
+var faulty = map[string]usertest.Want{
+	"payments":   usertest.Lost.Because("commit-before-work"),
+	"invoices":   usertest.Lost.Because("commit-before-work|commit-before-ack"),
+	"thumbnails": usertest.Lost.Because("commit-before-work"),
+	"stock":      usertest.Failure(promise.Reordered).Saying(`updates.InOrderByKey: `),
+	"checkout":   usertest.Lost.Because("acks-1"),
+	"bookings":   usertest.Repeated.Saying(`accounts.Once: `),
+	"outbox":     usertest.Fail.Saying(`(?-s:from outbox-\d comes after .* from outbox-\d)`),
+	"reports":    usertest.Failure(promise.Reordered).Saying(`reports.InOrderByKey: `),
+	"shipping":   usertest.Lost.Because("commit-before-work"),
+	"alerts":     usertest.Lost.Because("reset-to-latest").Saying(`group alerts`),
 }
 
 const goTest = "go test -mod=readonly -vet=off -count=1 -timeout=1h -v "
@@ -67,8 +68,9 @@ type runs struct{ Mistake, Correction int }
 // tryService requires that the test of a service names its mistake, and that its correction passes.
 func tryService(t *testing.T, name, variables string) runs {
 	m := examples(t)
-	wrong := m.Run(t, variables+" "+goTest+"./"+name)
-	wrong.Match(t, `(?-s:`+faulty[name]+`).*\nFAIL\texample.com/services/`+name+`\t`)
+	wrong := m.RunWithArtifacts(t, variables+" "+goTest+"./"+name, t.TempDir())
+	wrong.Expect(t, faulty[name])
+	wrong.Match(t, `\nFAIL\texample.com/services/`+name+`\t`)
 	before, _, _ := strings.Cut(wrong.Output, "    --- FAIL: ")
 	right := m.Passes(t, variables+" "+goTest+"./"+name+"/fixed")
 	const passedRun = "    --- PASS: "

@@ -2,10 +2,10 @@ package gotests
 
 import (
 	"os"
-	"regexp"
 	"slices"
 	"testing"
 
+	"trial/internal/xslices"
 	"trial/sim/report/overview"
 	"trial/sim/simtest"
 	"trial/tests/internal/detect"
@@ -23,11 +23,13 @@ func TestACorrectServicePassesItsSituations(t *testing.T) {
 	t.Parallel()
 	detect.Resume(t)
 	usertest.Temp(t).Again(t, envCase+"=load").Match(t, usertest.EndsGreen)
-	out := usertest.Temp(t).AgainWithArtifacts(t, envCase+"="+simtest.LikelySituations).Output
-	if !regexp.MustCompile(`(?s)map: +payments reads orders.*covered: +\d\d of.*odd input: after one tombstone.*\nPASS`).MatchString(out) {
-		t.Error(out)
+	r := usertest.Temp(t).AgainWithArtifacts(t, envCase+"="+simtest.LikelySituations)
+	r.Expect(t, usertest.Pass.Saying(`warning: [^\n]*tombstone`))
+	d := usertest.CheckPage(t, r, "pass", overview.Warned)
+	passed := xslices.Count(d.Rows, func(r overview.Row) bool { return r.State == overview.Passed })
+	if passed < 10 || len(d.Services) != 1 || d.Services[0].Name != "payments" || d.Services[0].In[0].Text != "orders" {
+		t.Errorf("%d scenarios passed, with the services %+v", passed, d.Services)
 	}
-	d := usertest.CheckPage(t, out, "pass", overview.Warned)
 	if !slices.ContainsFunc(d.Rows, func(r overview.Row) bool { return r.Standstill > 500_000 }) {
 		t.Error("no record has waited for a restart")
 	}

@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"testing"
 
+	"trial/sim/service/repairs"
 	"trial/tests/internal/usertest"
 )
 
@@ -11,13 +12,13 @@ func goPackage(t *testing.T, m usertest.Folder) {
 	if runtime.GOOS != "linux" {
 		t.Skip("programs need Linux")
 	}
-	for command, want := range map[string]string{
-		"./payments correct":      usertest.EndsGreen,
-		"go run ./payments queue": `no effect.*commit at payments/main.go:47 in main` + usertest.EndsRed,
-		"./payments panic":        `uncaught panic.*payments-1 ended: exit status 2, after panic at main.go:20 \(no account\)` + usertest.EndsRed,
-		"go run ./missing":        `go cannot build ./missing` + usertest.EndsRed,
+	for command, want := range map[string]usertest.Want{
+		"./payments correct":      usertest.Pass,
+		"go run ./payments queue": usertest.Lost.Saying(`commit[^\n]* payments/main.go:47 in main`),
+		"./payments panic":        usertest.Fail.Saying(`uncaught panic.*log: [^\n]*payments-1 [^\n]*exit status 2[^\n]*panic at main.go:20 \(no account\)`),
+		"go run ./missing":        usertest.Fail.Saying(`build \./missing`),
 	} {
-		m.Says(t, "SIM_SEED=fixed COMMAND='"+command+"' ./user.test -test.run TestGoPackage", want)
+		m.Expect(t, "SIM_SEED=fixed COMMAND='"+command+"' ./user.test -test.run TestGoPackage", want)
 	}
-	m.Says(t, "SIM_SEED=fixed MODE=stops COMMAND='./payments stop' ./user.test -test.run TestGoPackage", `warning: .*during its stop: panic at stop.go:15`)
+	m.Expect(t, "SIM_SEED=fixed MODE=stops COMMAND='./payments stop' ./user.test -test.run TestGoPackage", usertest.Warning(repairs.Crash).Saying(`warning: [^\n]*shutdown[^\n]*panic at stop.go:15`))
 }

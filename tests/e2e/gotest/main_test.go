@@ -34,7 +34,7 @@ func module(t *testing.T) usertest.Folder {
 		usertest.Must(t, err)
 		shared.root = root
 		shared.folder = usertest.Write(t, root)
-		shared.first = shared.folder.Run(t, "SIM_SEED=0x2a go test -timeout 30m -o user.test -run TestCharges")
+		shared.first = shared.folder.RunWithArtifacts(t, "SIM_SEED=0x2a go test -timeout 30m -o user.test -run TestCharges", root)
 		shared.folder.Forget(t)
 		// With one core no run begins in vain, and without GOGC a run has its cheaper heap.
 		shared.folder.Env = append(shared.folder.Env, "GOMAXPROCS=1", "GOGC=")

@@ -7,23 +7,34 @@ import (
 	"trial/tests/internal/usertest"
 )
 
+// With noToolchain, Live cannot make its second build, and reports goNotFound.
+const (
+	noToolchain = "PATH= TRIAL_CACHE= XDG_CACHE_HOME=$PWD/cache HOME=$PWD/cache"
+	goNotFound  = `executable file not found`
+)
+
 // A service with an early commit is green in no surroundings, and its correction is red only with a remedy.
 func redStaysRed(t *testing.T, m usertest.Folder) {
-	const noVerdict = `NO VERDICT after 0 runs.*remedy: raise -timeout` + usertest.EndsRed
-	for _, x := range []struct{ line, faulty, correct string }{
-		{usertest.QuickList + "GOMAXPROCS=2" + usertest.Mailer + " -test.v", usertest.LostMail, `covered: .*` + usertest.EndsGreen},
-		{usertest.SingleKill + "GOMAXPROCS=1" + usertest.Mailer + " -test.short", usertest.LostMail, usertest.EndsGreen},
-		{usertest.QuickList + usertest.Mailer + "/after_commit", usertest.LostMail, usertest.EndsGreen},
-		{usertest.QuickList + usertest.Mailer + "/nothing", `select none of the runs` + usertest.EndsRed, `select none of the runs` + usertest.EndsRed},
-		{usertest.SingleKill + "SIM_PROCESS=plain" + usertest.Mailer, usertest.EndsRed, `Config.Strict: INCOMPLETE: .*Go's own runtime` + usertest.EndsRed},
-		{usertest.SingleKill + "PATH= TRIAL_CACHE= XDG_CACHE_HOME=$PWD/cache HOME=$PWD/cache" + usertest.Mailer, usertest.EndsRed, `Config.Strict: INCOMPLETE: .*cannot be built` + usertest.EndsRed},
+	noVerdict, pass := usertest.Fail.Saying(`NO VERDICT after 0 runs.*fix: [^\n]*-timeout`), usertest.Pass
+	noneSelected := usertest.Fail.Saying(`INCOMPLETE: -run and -skip`)
+	weakRuntime := usertest.Gap("^deterministic runtime$").Red()
+	for _, x := range []struct {
+		line            string
+		faulty, correct usertest.Want
+	}{
+		{usertest.QuickList + "GOMAXPROCS=2" + usertest.Mailer + " -test.v", usertest.LostMail, pass.Saying(`--- PASS: TestMailer/app:_kill_after_commit`)},
+		{usertest.SingleKill + "GOMAXPROCS=1" + usertest.Mailer + " -test.short", usertest.LostMail, pass},
+		{usertest.QuickList + usertest.Mailer + "/after_commit", usertest.LostMail, pass},
+		{usertest.QuickList + usertest.Mailer + "/nothing", noneSelected, noneSelected},
+		{usertest.SingleKill + "SIM_PROCESS=plain" + usertest.Mailer, usertest.Fail, weakRuntime.Saying(`Config.Strict: INCOMPLETE: SIM_PROCESS=plain`)},
+		{usertest.SingleKill + noToolchain + usertest.Mailer, usertest.Fail, weakRuntime.Saying(`Config.Strict: INCOMPLETE: [^\n]*` + goNotFound)},
 		{usertest.QuickList + usertest.Mailer + "'|TestEarlierTest' -test.timeout 2s", noVerdict, noVerdict},
 	} {
-		m.Says(t, "MAILER='strict early' "+x.line, x.faulty)
-		m.Says(t, "MAILER=strict "+x.line, x.correct)
+		m.Expect(t, "MAILER='strict early' "+x.line, x.faulty)
+		m.Expect(t, "MAILER=strict "+x.line, x.correct)
 	}
-	m.Says(t, "MAILER=slow-set-up"+usertest.Mailer+" -test.timeout 3s", noVerdict)
-	m.Says(t, "SIM_SEED=7"+usertest.Mailer, `may draw other faults.*`+usertest.EndsGreen)
+	m.Expect(t, "MAILER=slow-set-up"+usertest.Mailer+" -test.timeout 3s", noVerdict)
+	m.Expect(t, "SIM_SEED=7"+usertest.Mailer, pass.Saying(`warning: [^\n]*SIM_SEED`))
 	// go test caches no result without this log of its inputs.
 	m.Says(t, usertest.Mailer+" -test.testlogfile=inputs.log; test -e inputs.log || echo no log", `PASS\nno log`)
 	if runtime.GOOS == "linux" {
@@ -33,17 +44,17 @@ func redStaysRed(t *testing.T, m usertest.Folder) {
 
 // Only the commit of one record comes too early, so no listed kill meets it.
 func windows(t *testing.T, m usertest.Folder) {
-	replay := m.Says(t, usertest.QuickList+"MAILER=seldom"+usertest.Mailer, usertest.InWindow+`replay: (SIM_SEED=\S+ SIM_SHRUNK='[^']*sudden-kill[^']*')`+usertest.EndsRed)[1]
-	m.Says(t, replay+" MAILER=seldom"+usertest.Mailer, usertest.LostEarly+usertest.EndsRed)
+	replay := m.Expect(t, usertest.QuickList+"MAILER=seldom"+usertest.Mailer, usertest.InWindow)[1]
+	m.Expect(t, replay+" MAILER=seldom"+usertest.Mailer, usertest.LostEarly)
 }
 
 func accepted(t *testing.T, m usertest.Folder) {
-	m.Accept(t, usertest.SingleKill+"SIM_SEED= MAILER='strict early'", `no effect.*kept: `)
-	m.Says(t, usertest.SingleKill+"MAILER='early repeats'"+usertest.Mailer, `more than one effect`+usertest.EndsRed)
-	m.Says(t, usertest.SingleKill+"SITUATIONS='app: power failure after commit' MAILER=early"+usertest.Mailer, `no effect.*but not in this situation`+usertest.EndsRed)
+	m.Accept(t, usertest.SingleKill+"SIM_SEED= MAILER='strict early'", usertest.Lost.Saying(`kept: `))
+	m.Expect(t, usertest.SingleKill+"MAILER='early repeats'"+usertest.Mailer, usertest.Repeated)
+	m.Expect(t, usertest.SingleKill+"SITUATIONS='app: power failure after commit' MAILER=early"+usertest.Mailer, usertest.Lost.Saying(`note: [^\n]*trial-mistakes.yaml`))
 
 	const seeds = " SIM_SEED=fixed ./user.test -test.run TestSeeds"
-	m.Record(t, seeds, `it is wrong`)
-	m.Says(t, seeds, usertest.EndsGreen)
-	m.Says(t, "MAILER=always"+seeds, `without_faults.*it is wrong`+usertest.EndsRed)
+	m.Record(t, seeds, usertest.Fail.Saying(`it is wrong`))
+	m.Expect(t, seeds, usertest.Pass)
+	m.Expect(t, "MAILER=always"+seeds, usertest.Fail.Saying(`without_faults.*it is wrong`))
 }

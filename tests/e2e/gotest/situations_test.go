@@ -2,7 +2,6 @@ package gotest
 
 import (
 	"os"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -18,15 +17,12 @@ func TestSituationsFindAMistake(t *testing.T) {
 		simtest.Live(t, simtest.Config{Topics: sketches.Orders, Situations: simtest.LikelySituations}, sketches.Skipper(true))
 		return
 	}
-	run := func(variables ...string) string { return usertest.Temp(t).AgainWithArtifacts(t, variables...).Output }
-	out := run(envCase + "=careless")
-	replay := regexp.MustCompile(`replay: (SIM_SEED=\S+) SIM_SHRUNK='(situation [^']+)'`).FindStringSubmatch(out)
-	if replay == nil || !strings.Contains(out, "have no effect") {
-		t.Fatal(out)
-	}
-	usertest.CheckPage(t, out, "fail", overview.Failed)
-	out = run(envCase+"=careless", replay[1], "SIM_SHRUNK="+replay[2])
-	if !strings.Contains(out, "have no effect") || strings.Contains(out, "without_faults") {
-		t.Errorf("the replay: %s", out)
+	run := func(variables ...string) usertest.Result { return usertest.Temp(t).AgainWithArtifacts(t, variables...) }
+	r := run(envCase + "=careless")
+	replay := r.Expect(t, usertest.Lost.Saying(`replay: (SIM_SEED=\S+) SIM_SHRUNK='(situation [^']+)'`))
+	usertest.CheckPage(t, r, "fail", overview.Failed)
+	r = run(envCase+"=careless", replay[1], "SIM_SHRUNK="+replay[2])
+	if r.Expect(t, usertest.Lost); strings.Contains(r.Output, "without_faults") {
+		t.Errorf("the replay: %s", r.Output)
 	}
 }

@@ -32,6 +32,7 @@ func TestFaultsHitAServiceWhileItSleeps(t *testing.T) {
 	})
 }
 
+// The texts are those of an earlier release, which WantFailure must still match.
 func TestReportsHaveTheDecisiveEvent(t *testing.T) {
 	for _, x := range []struct {
 		mistake     int

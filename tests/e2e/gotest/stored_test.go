@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"trial/sim/report/overview"
+	"trial/sim/service/verdict"
 	"trial/sim/simtest"
 	"trial/tests/internal/sketches"
 	"trial/tests/internal/usertest"
@@ -66,6 +68,14 @@ func (u user) run(words, pattern string, env ...string) []string {
 	return usertest.Folder{Dir: u.dir}.Again(u.TB, append(env, envCase+"="+words)...).Match(u.TB, pattern)
 }
 
+// expect is run for a result with a finding.
+func (u user) expect(words string, want usertest.Want, env ...string) usertest.Result {
+	u.Helper()
+	r := usertest.Folder{Dir: u.dir}.AgainWithArtifacts(u.TB, append(env, envCase+"="+words)...)
+	r.Expect(u.TB, want)
+	return r
+}
+
 func (u user) stored() []string {
 	files, _ := filepath.Glob(filepath.Join(u.dir, "testdata", "simtest", "*", "*"))
 	return files
@@ -87,7 +97,7 @@ func TestAFailureStaysATest(t *testing.T) {
 	if err := os.WriteFile(u.stored()[0], []byte("<<<<<<< HEAD\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	u.run("right", `correct or delete testdata.*line 1.*\nFAIL\n`, "SIM_RUNS=1")
+	u.run("right", `testdata\S+\.plan[^\n]*line 1.*\nFAIL\n`, "SIM_RUNS=1")
 }
 
 func TestAWantedFailureRunsFirstFromThenOn(t *testing.T) {
@@ -107,15 +117,25 @@ func TestPassesAndMisusesStoreNothing(t *testing.T) {
 	if isUser {
 		return
 	}
-	u.run("right", `2 runs passed, with \d+ faults \(clients: \d+ [a-z]+.*; brokers: \d+ .*\nPASS\n`, "SIM_RUNS=2")
+	rows := u.expect("right", usertest.Pass, "SIM_RUNS=2").Page(t).Rows
+	if len(rows) != 2 || !hasFault(rows, ` payments-\d`) || !hasFault(rows, `\bn\d`) {
+		t.Errorf("want two runs, with faults of services and of brokers: %+v", rows)
+	}
 	u.run("wrong wanted", `the wanted failure: .*\nPASS\n`, "SIM_SEED=fixed")
-	u.run("right wanted", `no failure with "AtMostOnce" in 1 run.*\nFAIL\n`, "SIM_RUNS=1")
-	u.run("wrong calm", `no fault has hit a client in 10 runs.*\nFAIL\n`, "SIM_RUNS=10")
-	u.run("calm useless", `before send for 1s" had nothing to check, because the trigger .* has not come.*chrages.AtMostOnce" had nothing to check, because it has seen no effect`, "SIM_RUNS=1")
+	u.run("right wanted", `Config.WantFailure: [^\n]*"AtMostOnce"[^\n]*\b1 run.*\nFAIL\n`, "SIM_RUNS=1")
+	u.expect("wrong calm", usertest.NothingChecked("^faults of clients$").Saying(`\b10 runs`), "SIM_RUNS=10")
+	useless := u.expect("calm useless", usertest.NothingChecked("before send for 1s$"), "SIM_RUNS=1")
+	useless.Expect(t, usertest.NothingChecked("chrages.AtMostOnce$").Saying(`chrages.AtMostOnce[^\n]*`+verdict.NoEffect))
 	u.run("typo", `"kil".*\nFAIL\n`, "SIM_RUNS=1")
 	if files, _ := os.ReadDir(u.dir); len(files) > 0 {
 		t.Errorf("the test has written %v", files)
 	}
+}
+
+func hasFault(rows []overview.Row, pattern string) bool {
+	return slices.ContainsFunc(rows, func(r overview.Row) bool {
+		return slices.ContainsFunc(r.Faults, func(f overview.Step) bool { return regexp.MustCompile(pattern).MatchString(f.Text) })
+	})
 }
 
 func TestFreshSeeds(t *testing.T) {
@@ -130,7 +150,7 @@ func TestFreshSeeds(t *testing.T) {
 	if pinned := seed("random", "SIM_SEED=fixed"); pinned != all[0] || len(slices.Compact(slices.Sorted(slices.Values(all)))) != len(all) {
 		t.Errorf("by name, fresh three times: %v; pinned: %s", all, pinned)
 	}
-	u.run("calm", `a time such as 5m`, "SIM_RUNS=soon")
+	u.run("calm", `SIM_RUNS="soon"`+usertest.EndsRed, "SIM_RUNS=soon")
 }
 
 func FuzzFirstInputsFindAMistake(f *testing.F) {
@@ -139,6 +159,6 @@ func FuzzFirstInputsFindAMistake(f *testing.F) {
 		simtest.Fuzz(f, cfg, body)
 		return
 	}
-	user{f, f.TempDir()}.run("wrong", `charges.AtMostOnce: .*shrunk to 1 .*replay: go test [^\n]*/\^seed#\d+\$'`)
+	user{f, f.TempDir()}.run("wrong", `charges.AtMostOnce: .*\n +1 fault .*replay: go test [^\n]*/\^seed#\d+\$'`)
 	f.Fuzz(func(*testing.T, bool) {}) // package testing requires the call
 }

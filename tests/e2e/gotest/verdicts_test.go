@@ -32,29 +32,33 @@ func oneVerdict(t *testing.T, m usertest.Folder) {
 
 func processes(t *testing.T, m usertest.Folder) {
 	fixtures := t.TempDir()
-	for _, x := range []struct{ env, test, want string }{
-		{"", "CleanupsPass", `^(simtest: building this test [^\n]*\n)?PASS\n$`},
-		{"", "CleanupOfTheRun", `process_test.go:\d+: a call is missing` + usertest.EndsRed},
-		{"", "CleanupOfTheTest", `process_test.go:\d+: an unexpected call` + usertest.EndsRed},
-		{"SIM_PROCESS=plain", "CleanupOfTheRun", `a call is missing` + usertest.EndsRed},
-		{"PATH= TRIAL_CACHE= XDG_CACHE_HOME=$PWD/cache HOME=$PWD/cache", "KilledLoses", `cannot be built: .*Not checked: .*have no effect` + usertest.EndsRed},
-		{"SIM_PROCESS=plain", "KilledHasStoredKeys", usertest.EndsGreen},
-		{"SIM_PROCESS=other", "Source", `write same or plain` + usertest.EndsRed},
-		{"STORE=" + keyStore(t), "RealDatabase", `no verdict about the service, because the run uses 127.0.0.1:.*try.Test\nFAIL`},
-		{"MODE=takes", "StateOfTheTest", `INCOMPLETE: the record "order" has survived in an object `},
-		{"", "StateOfTheTest", `^PASS`},
-		{"", "Signals", usertest.EndsGreen},
-		{"", "SharedMutex", `no verdict about the service, because goroutines wait for a mutex .*process_test.go:\d+` + usertest.EndsRed},
-		{"MODE=batcher", "Clock", `\d: the test depends on the real clock[^\n]*\nFAIL`},
-		{"MODE=batcher", "ClockInRapid", `tests: the test depends on the real clock` + usertest.EndsRed},
-		{"MODE=timeout", "Clock", `the test depends on the real clock` + usertest.EndsRed},
-		{"MODE=loses", "Clock", `has no effect` + usertest.EndsRed},
+	pass, fail := usertest.Pass, usertest.Fail
+	for _, x := range []struct {
+		env, test string
+		want      usertest.Want
+	}{
+		{"", "CleanupsPass", pass.Saying(`^(simtest: [^\n]*\n)?PASS\n$`)},
+		{"", "CleanupOfTheRun", fail.Saying(`process_test.go:\d+: a call is missing`)},
+		{"", "CleanupOfTheTest", fail.Saying(`process_test.go:\d+: an unexpected call`)},
+		{"SIM_PROCESS=plain", "CleanupOfTheRun", fail.Saying(`a call is missing`)},
+		{noToolchain, "KilledLoses", usertest.Lost.Saying(`INCOMPLETE: [^\n]*` + goNotFound)},
+		{"SIM_PROCESS=plain", "KilledHasStoredKeys", pass},
+		{"SIM_PROCESS=other", "Source", fail.Saying(`SIM_PROCESS="other"[^\n]* same or plain`)},
+		{"STORE=" + keyStore(t), "RealDatabase", fail.Saying(`NO VERDICT[^\n]* 127.0.0.1:.*try.Test\nFAIL`)},
+		{"MODE=takes", "StateOfTheTest", usertest.Gap("^memory of ").Saying(`INCOMPLETE: [^\n]*"order"[^\n]* \(state_test.go:\d+\)`)},
+		{"", "StateOfTheTest", pass.Saying(`^PASS`)},
+		{"", "Signals", pass},
+		{"", "SharedMutex", fail.Saying(`NO VERDICT[^\n]* mutex .*process_test.go:\d+`)},
+		{"MODE=batcher", "Clock", fail.Saying(`\d: [^\n]*time\.Now[^\n]*\nFAIL`)},
+		{"MODE=batcher", "ClockInRapid", fail.Saying(`tests: [^\n]*time\.Now`)},
+		{"MODE=timeout", "Clock", fail.Saying(`time\.Now`)},
+		{"MODE=loses", "Clock", usertest.Lost},
 	} {
 		t.Run(x.test, func(t *testing.T) {
-			m.Says(t, fmt.Sprintf("%s FIXTURES=%s SIM_SEED=fixed ./user.test -rapid.shrinktime=0 -test.run '^Test%s$'", x.env, fixtures, x.test), x.want)
+			m.Expect(t, fmt.Sprintf("%s FIXTURES=%s SIM_SEED=fixed ./user.test -rapid.shrinktime=0 -test.run '^Test%s$'", x.env, fixtures, x.test), x.want)
 		})
 	}
-	m.Says(t, "./user.test -test.v -rapid.checks=2 -test.run ExitInRapid", `app has ended by itself .*file already closed.*`+usertest.EndsGreen)
+	m.Expect(t, "./user.test -test.v -rapid.checks=2 -test.run ExitInRapid", pass.Saying(`note: app [^\n]*file already closed`))
 	if left, _ := os.ReadDir(fixtures); len(left) > 0 {
 		t.Errorf("%d processes have not ended TestMain", len(left))
 	}
@@ -86,5 +90,4 @@ func failures(t *testing.T, m usertest.Folder) {
 	m.Says(t, usertest.EarlyRelay+found[2]+" ./user.test -test.run TestLive", regexp.QuoteMeta(found[1]))
 	m.Says(t, usertest.EarlyRelay+"./user.test -test.run TestLive", `FAIL: TestLive/0x\w+.plan .*`+regexp.QuoteMeta(found[1]))
 	m.Says(t, usertest.CorrectRelay+"./user.test -test.v -test.run TestLive", `PASS: TestLive/0x\w+.plan_aimed_1 .*`+usertest.EndsGreen)
-
 }

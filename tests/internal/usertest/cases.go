@@ -19,17 +19,20 @@ const (
 	CorrectRelay = withIDs + "MODE=correct PROMISE=at-least-once "
 )
 
-// Verdict is a relay with a promise, and a pattern for the output of its test.
-type Verdict struct{ name, env, want string }
+// Verdict is a relay with a promise, and the result of its test.
+type Verdict struct {
+	name, env string
+	want      Want
+}
 
 // Verdicts begins with the correct relay and the faulty one. In the other rows the promise checks nothing.
 var Verdicts = []Verdict{
-	{"correct", CorrectRelay, `not Kafka's defaults: .*offsets.topic.num.partitions=3.*` + EndsGreen},
-	{"commit before work", EarlyRelay, `not in bills.*committed offset` + EndsRed},
-	{"equal ids", CorrectRelay + `VALUE='{"id":"one"}' `, verdict.EqualIDs + EndsRed},
-	{"empty ids", CorrectRelay + "FIELD=ID ", `(ids of its records are empty|no field ID)` + EndsRed},
-	{"order without a repeated key", CorrectRelay + "PROMISE=in-order-by-key ", verdict.NoOrder + EndsRed},
-	{"no effect", withIDs + "MODE=mute PROMISE=at-most-once ", `(has seen no effect|none of \d+ records from orders has reached bills)` + EndsRed},
+	{"correct", CorrectRelay, Pass.Saying(`assumed: .*offsets.topic.num.partitions=3`)},
+	{"commit before work", EarlyRelay, Lost.After("consumed", "committed").Saying(`orders-\d@\d+[^\n]* bills| bills[^\n]*orders-\d@\d+`)},
+	{"equal ids", CorrectRelay + `VALUE='{"id":"one"}' `, Fail.Saying(verdict.EqualIDs)},
+	{"empty ids", CorrectRelay + "FIELD=ID ", Fail.Saying(`Field, Header or Key|field ID`)},
+	{"order without a repeated key", CorrectRelay + "PROMISE=in-order-by-key ", Fail.Saying(verdict.NoOrder)},
+	{"no effect", withIDs + "MODE=mute PROMISE=at-most-once ", Fail.Saying(verdict.NoEffect + `|\d+ records from orders [^\n]*bills`)},
 }
 
 // Ways are the tests that run a relay: with Run, Live, rapid, the fuzzer and try.
@@ -48,26 +51,29 @@ func (f Folder) OneVerdict(t *testing.T, rows []Verdict, ways ...string) {
 					f.Passes(t, "test -x relay.bin || go build -o relay.bin ./cmd")
 					env += `RELAY="$PWD/relay.bin" TRIAL_SIMRUN=` + escape.ShellWord(suite.Simrun(t))
 				}
-				f.Says(t, env+" SIM_SEED=fixed ./user.test -test.v -rapid.seed=1 -rapid.nofailfile -rapid.shrinktime=0 -test.run "+way, row.want)
+				f.Expect(t, env+" SIM_SEED=fixed ./user.test -test.v -rapid.seed=1 -rapid.nofailfile -rapid.shrinktime=0 -test.run "+way, row.want)
 			})
 		}
 	}
 }
 
-// These are parts of the reports about shared memory.
-const (
-	Survived = `Config.Strict: INCOMPLETE: the record "\d+" has survived in `
-	Shared   = `no verdict about the service, because its replicas and restarts share package variables, such as [^\n]*`
-	NotKept  = `[^\n]*try.Test[^\n]*\n[^\n]*\nFAIL`
-)
+// Survived wants a strict test that fails because a record survived a kill in memory. holder is a pattern for that memory.
+func Survived(holder string) Want {
+	return Gap("^memory of app$").Red().Saying(`Config.Strict: INCOMPLETE: [^\n]*"\d+"[^\n]*` + holder)
+}
+
+// Shared wants a test without a verdict, which blames a package variable and stores no regression case.
+func Shared(variable string) Want {
+	return Fail.Saying(`NO VERDICT[^\n]*` + variable + `[^\n]*try.Test[^\n]*\n[^\n]*\nFAIL`)
+}
 
 // State has a subtest for the service of state_test.go that the variables select.
-func (f Folder) State(t *testing.T, env, want string) {
+func (f Folder) State(t *testing.T, env string, want Want) {
 	f.Subtest(t, env, func(t *testing.T, f Folder) {
 		if runtime.GOOS != "linux" {
 			t.Skip("only ELF files give the names of variables")
 		}
-		f.Says(t, "export IN= "+env+"; ./user.test -test.run TestState$IN'$'", want)
+		f.Expect(t, "export IN= "+env+"; ./user.test -test.run TestState$IN'$'", want)
 	})
 }
 

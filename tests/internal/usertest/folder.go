@@ -40,6 +40,8 @@ type Result struct {
 	Output string
 	Failed bool
 	CPU    time.Duration
+
+	artifacts string // the folder in which the test kept them, or ""
 }
 
 // Run runs a command line as a user would paste it.
@@ -49,7 +51,7 @@ func (f Folder) Run(t testing.TB, line string) Result {
 	cmd.Dir = f.Dir
 	cmd.Env = slices.Concat(cmd.Environ(), []string{"GOWORK=off", "SIM_SEED=", "SIM_SHRUNK=", "SIM_RUNS=", "SIM_PLAN=", "SIM_PROCESS="}, f.Env)
 	status, output, syntaxError := suite.Run(t, cmd)
-	r := Result{output + syntaxError, status != 0, suite.CPU(cmd)}
+	r := Result{Output: output + syntaxError, Failed: status != 0, CPU: suite.CPU(cmd)}
 	t.Logf("%.1f CPU s: %s", r.CPU.Seconds(), line)
 	if !r.Failed && strings.Contains(r.Output, "no tests to run") {
 		t.Fatalf("the command selects no test:\n%s", r.Output)
@@ -100,20 +102,20 @@ func (f Folder) Fails(t testing.TB, line string) string {
 // there, so it needs no second build.
 func (f Folder) Again(t testing.TB, variables ...string) Result {
 	t.Helper()
-	return f.again(t, variables)
+	return f.Run(t, again(t, variables))
 }
 
 // AgainWithArtifacts is Again with the flag -artifacts.
 func (f Folder) AgainWithArtifacts(t testing.TB, variables ...string) Result {
 	t.Helper()
-	return f.again(t, variables, "-test.artifacts", "-test.outputdir="+f.Dir)
+	return f.RunWithArtifacts(t, again(t, variables), t.TempDir())
 }
 
-func (f Folder) again(t testing.TB, variables []string, flags ...string) Result {
+func again(t testing.TB, variables []string) (line string) {
 	t.Helper()
 	exe, err := os.Executable()
 	Must(t, err)
-	return f.Run(t, escape.ShellLine(slices.Concat([]string{"env", "SIM_PROCESS=plain"}, variables, []string{exe, "-test.v", "-test.run=^" + t.Name() + "$"}, flags)))
+	return escape.ShellLine(slices.Concat([]string{"env", "SIM_PROCESS=plain"}, variables, []string{exe, "-test.v", "-test.run=^" + t.Name() + "$"}))
 }
 
 // Forget removes the failures that tests have kept.

@@ -9,31 +9,38 @@ import (
 	"trial/sim/service/mistakes"
 )
 
-// These are parts of the command lines of TestMailer, and of its reports.
+// These are parts of the command lines of TestMailer.
 const (
 	Mailer     = " ./user.test -test.run TestMailer"
 	QuickList  = "SIM_SEED=fixed SITUATIONS=quick "
 	SingleKill = "SIM_SEED=fixed SITUATIONS='app: kill after commit' "
-	noEffect   = `surroundings_test.go:\d+: surroundings_test.go:\d+: [^\n]*no effect`
-	LostMail   = noEffect + EndsRed
-	LostEarly  = noEffect + `.*should have committed at most offset.*`
-	InWindow   = `kill_in_a_window.*` + LostEarly
+)
+
+const mailerCheck = `surroundings_test.go:\d+: surroundings_test.go:\d+: mails\.`
+
+// These are the results of TestMailer with an early commit.
+var (
+	LostMail  = Lost.Saying(mailerCheck)
+	LostEarly = LostMail.Because("commit-before-work").After("consumed", "committed", "fault")
+	InWindow  = LostEarly.Saying(`kill_in_a_window.*` + mailerCheck + `.*replay: (SIM_SEED=\S+ SIM_SHRUNK='[^']*sudden-kill[^']*')`)
 )
 
 // Record runs a test that must fail, and makes its mistakes the only accepted ones, until t ends.
-func (f Folder) Record(t *testing.T, line, want string) {
+func (f Folder) Record(t *testing.T, line string, want Want) {
 	t.Helper()
 	forget := func() { Must(t, os.RemoveAll(filepath.Join(f.Dir, mistakes.FileName))) }
 	forget()
 	t.Cleanup(forget)
-	file := f.Says(t, line+" -test.artifacts -test.outputdir "+t.TempDir(), want+`.*simrun accept (\S+all.yaml) `+EndsRed)[1]
+	r := f.RunWithArtifacts(t, line, t.TempDir())
+	r.Expect(t, want)
+	file := r.Match(t, `accept: simrun accept (\S+all.yaml) `+EndsRed)[1]
 	offers, err := mistakes.ReadOffers(strings.Trim(file, "'"))
 	Must(t, err)
 	Must(t, mistakes.Add(offers[0].File(), offers[0].Entries("it is known")...))
 }
 
 // Accept requires that TestMailer fails with some variables, and passes once its mistakes are accepted.
-func (f Folder) Accept(t *testing.T, variables, want string) {
+func (f Folder) Accept(t *testing.T, variables string, want Want) {
 	t.Helper()
 	f.Record(t, variables+Mailer, want)
 	f.Says(t, variables+Mailer+" -test.v", `accepted: [^\n]*it is known.*`+EndsGreen)

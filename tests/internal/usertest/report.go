@@ -3,7 +3,7 @@ package usertest
 import (
 	"regexp"
 	"slices"
-	"strings"
+	"strconv"
 	"testing"
 
 	"trial/internal/testkit/pagetest"
@@ -33,9 +33,16 @@ func (f Folder) Replays(t testing.TB, line, story string) {
 
 // replayed returns the report of a shrunk failure as its replay line prints it: without the lines about shrinking and storing.
 func replayed(told string) string {
-	told = regexp.MustCompile(`\n\s*shrinking has reached .*|\n\s*kept: .*`).ReplaceAllString(told, "")
-	told = regexp.MustCompile(`\d+ faults? shrunk to 1 in \d+ runs:`).ReplaceAllString(told, "1 fault:")
-	return regexp.MustCompile(`\d+ faults shrunk to (\d+) in \d+ runs:`).ReplaceAllString(told, "$1 faults:")
+	return regexp.MustCompile(`\n\s*note: .*Config\.Shrink.*|\n\s*kept: .*| \(shrunk from .*?\)`).ReplaceAllString(told, "")
+}
+
+// ShrunkFaults returns the number of faults in the first failure of an output.
+func ShrunkFaults(t testing.TB, output string) int {
+	t.Helper()
+	Find(t, output, `replay: .*(SIM_SHRUNK=)`)
+	n, err := strconv.Atoi(Find(t, output, `\n +(\d+) faults? `))
+	Must(t, err)
+	return n
 }
 
 // WithBinary returns a command line that runs an existing test binary in place of go test. Linking takes most of the time of go test.
@@ -49,11 +56,9 @@ func WithBinary(t testing.TB, binary, line string) string {
 }
 
 // CheckPage returns the page that the output of a test names. Its promise and the row of its first story must have a state.
-func CheckPage(t *testing.T, out, verdict string, state overview.State) overview.Doc {
+func CheckPage(t *testing.T, r Result, verdict string, state overview.State) overview.Doc {
 	t.Helper()
-	_, file, _ := strings.Cut(out, " page: ")
-	file, _, _ = strings.Cut(file, "\n")
-	d := pagetest.Read[overview.Doc](t, file)
+	d := pagetest.Read[overview.Doc](t, Find(t, r.Output, ` report: (.*)`))
 	d.Stories = slices.DeleteFunc(d.Stories, func(s overview.Story) bool { return s.Rows == nil }) // as the warning about the runtime
 	if d.Head.Verdict != verdict || len(d.Stories) == 0 || len(d.Promises) != 1 || d.Promises[0].State != state {
 		t.Fatalf("the page has %+v, %+v and %d stories", d.Head, d.Promises, len(d.Stories))

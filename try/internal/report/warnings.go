@@ -13,6 +13,7 @@ import (
 	"trial/sim/service/mistakes"
 	"trial/sim/service/promise"
 	"trial/sim/service/repairs"
+	"trial/sim/service/search"
 	"trial/try/internal/blame"
 )
 
@@ -29,12 +30,7 @@ type warning struct {
 
 // cause is what a run shows about the origin of a warning.
 type cause struct {
-	Code    string        `json:"code"` // a promise.Symptom or a repairs.Kind
-	Service string        `json:"service,omitempty"`
-	Subject string        `json:"subject,omitempty"`
-	Proven  promise.Cause `json:"proven,omitempty"`
-	Known   string        `json:"known,omitempty"`  // the problem of a library or of Kafka
-	Raised  string        `json:"raised,omitempty"` // the line of an error, as in billing.py:12
+	search.WarningCause
 	// Facts has the coded cause and facts of an advisory situation's failure.
 	Facts []promise.Remark `json:"facts,omitempty"`
 }
@@ -48,7 +44,7 @@ func (r *Report) Warn(o *Run) {
 	if r.Harms == nil {
 		r.Harms, r.causes = map[string]promise.Harm{}, map[string]cause{}
 	}
-	c := cause{Code: string(f.Kind), Service: f.Service, Subject: r.hide(f.Subject), Proven: f.Advice.Cause}
+	c := cause{WarningCause: search.WarningCause{Code: string(f.Kind), Service: f.Service, Subject: r.hide(f.Subject), Proven: f.Advice.Cause}}
 	facts, _ := f.Coded()
 	for _, x := range append([]promise.Remark{{Code: f.Code, Text: f.Why()}}, facts...) {
 		if x.Code != "" {
@@ -80,16 +76,14 @@ func (r *Report) warnings() (list []warning) {
 		list = append(list, w)
 	}
 	for i, text := range r.Warnings {
-		w := warning{cause: cause{Code: string(mistakes.Misplaced)}, harm: promise.WrongEffect}
+		w := warning{harm: promise.WrongEffect}
+		w.Code = string(mistakes.Misplaced)
 		text, w.replay, _ = strings.Cut(text, "\n  "+repairs.ReplayLabel)
 		w.headline, w.details = promise.Lines(text)
 		if k := slices.Index(r.ofRepairs, i); k >= 0 {
 			x := r.repairs[k]
-			w.cause, w.harm = cause{Code: string(x.Kind), Service: x.Service, Subject: r.hide(x.Subject), Raised: x.Line}, promise.Restarts
-			w.scenario = r.hide(x.Scenario)
-			if x.Kind == repairs.Standstill {
-				w.harm = promise.Standstill
-			}
+			w.WarningCause, w.harm = search.CauseOfRepair(x)
+			w.Subject, w.scenario = r.hide(w.Subject), r.hide(x.Scenario)
 		}
 		list = append(list, w)
 	}
@@ -97,26 +91,10 @@ func (r *Report) warnings() (list []warning) {
 	return list
 }
 
-// sharesCause reports whether the runs of two warnings show that one change of a service may remove both.
-func (w warning) sharesCause(other warning) bool {
-	const exit = string(repairs.NeedlessExit)
-	switch {
-	case w.Known != "" || other.Known != "":
-		return w.Known == other.Known
-	case w.Service != other.Service:
-		return false
-	case w.Code == exit && other.Code == exit: // the service gives up after an error, whichever that is
-		return true
-	case w.Proven != "" || other.Proven != "":
-		return w.Proven == other.Proven && w.Code == other.Code
-	}
-	return w.Raised != "" && w.Raised == other.Raised
-}
-
 // warningGroups returns the warnings by their causes. The most harmful one leads each group, and its group comes first.
 func (r *Report) warningGroups() (groups [][]warning) {
 	for _, w := range r.warnings() {
-		own := xslices.FindOrAdd(&groups, nil, func(g *[]warning) bool { return (*g)[0].sharesCause(w) })
+		own := xslices.FindOrAdd(&groups, nil, func(g *[]warning) bool { return (*g)[0].Shares(w.WarningCause) })
 		*own = append(*own, w)
 	}
 	return groups

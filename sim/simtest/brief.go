@@ -1,0 +1,46 @@
+package simtest
+
+import (
+	"cmp"
+	"strings"
+
+	"trial/sim/report/overview"
+	"trial/sim/service/promise"
+)
+
+// brief is a violated guarantee as go test prints it. Config.WantFailure and the HTML report use the whole text of the failure.
+type brief struct {
+	Text   string
+	Faults promise.Faults // that its events show
+}
+
+// violate fails the run with a violated guarantee. place precedes the headline, and code has the lines that explain the program's part.
+func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
+	head := place + f.Title() + promise.Labelled("expected", f.Expected) + promise.Labelled("actual", f.Actual) +
+		promise.Labelled("cause", f.Why()) + promise.Labelled("fix", f.Should()) + code
+	text := head + f.Story.Details()
+	c.mu.Lock()
+	if c.seen.Briefs == nil {
+		c.seen.Briefs = map[string]brief{}
+	}
+	c.seen.Briefs[text] = brief{strings.Join(append([]string{head}, f.Brief()...), "\n  "), f.Suspects()}
+	if len(c.fails) == 0 {
+		c.seen.Told = new(overview.StoryOf(f))
+	}
+	c.mu.Unlock()
+	c.failed(failure{key, c.now(), text})
+}
+
+// briefOf returns a failure with the text that go test prints.
+func (o *outcome) briefOf(f failure) failure {
+	f.text = cmp.Or(o.Briefs[f.text].Text, f.text)
+	return f
+}
+
+// faultsInEvents returns the faults that the report need not list, because its events show them.
+func (o *outcome) faultsInEvents() promise.Faults {
+	if o.key() == losslessKey && o.story != "" { // it shows those that lost the record
+		return o.struck()
+	}
+	return o.Briefs[o.fails[0].text].Faults
+}

@@ -1,0 +1,79 @@
+package simtest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"trial/internal/xslices"
+	"trial/sim/service/promise"
+	"trial/sim/service/repairs"
+	"trial/sim/service/search"
+)
+
+func TestWarningsWithOneCauseShareALine(t *testing.T) {
+	r := &runner{totals: &totals{}}
+	for i, repair := range []repairs.Warning{
+		{Kind: repairs.NeedlessExit, Service: "app", Subject: "timeout"},
+		{Kind: repairs.NeedlessExit, Service: "mailer", Subject: "timeout"},
+		{Kind: repairs.NeedlessExit, Service: "app", Subject: "not the leader"},
+		{Kind: repairs.Standstill},
+	} {
+		w := warning{headline: fmt.Sprint(i)}
+		w.cause, w.harm = search.CauseOfRepair(repair)
+		r.addWarning(w)
+	}
+	r.addWarning(warning{headline: "4", harm: promise.SilentLoss})
+	got := xslices.Map(groupWarnings(r.warnings), func(group []warning) string {
+		return strings.Join(xslices.Map(group, func(w warning) string { return w.headline }), " ")
+	})
+	if want := []string{"4", "3", "0 2", "1"}; !slices.Equal(got, want) {
+		t.Errorf("groups %q, want %q", got, want)
+	}
+	if r.printWarnings(t); len(r.warned) != 4 {
+		t.Errorf("lines: %q", r.warned)
+	}
+}
+
+func TestAReportShowsEachFaultOnce(t *testing.T) {
+	r, a, o := try(t, Config{Topics: orders, Limit: time.Minute}, func(c *Cluster) error {
+		rows := c.Effects("rows")
+		c.Service("app", 1, func(p *Process) error {
+			for in := p.GroupConsumer("g", "orders", Earliest, ManualCommit); ; {
+				if batch := in.Poll(time.Second); len(batch) > 0 {
+					in.Commit()
+					rows.Add(batch[0].Value)
+				}
+			}
+		})
+		c.Fault("pause n2 for 0.1s")
+		c.RunFor(10 * time.Second)
+		c.Fault("kill app-1 after commit for 1s")
+		send(c)
+		c.RunFor(10 * time.Second)
+		c.Calm()
+		rows.AtLeastOnce(c.Acked("orders"))
+		return nil
+	})
+	if o.key() == "" {
+		t.Fatal("no record was lost")
+	}
+	report := r.describe(a, &o, &o, shrinking{})
+	if strings.Count(report, "kill app-1") != 1 || strings.Count(report, "pause n2") != 1 {
+		t.Error(report)
+	}
+}
+
+func TestWantFailureMatchesTheWordingOfEarlierReleases(t *testing.T) {
+	for released, today := range map[string]string{
+		"called FailNow of a testing.T; call Fatalf of the Cluster instead, so that": failNowText,
+		"the trigger or the moment of this fault has not come":                       neverCame,
+		"there is no verdict about the service, because no service has reached":      noVerdict(noDiallerText)[0].text,
+	} {
+		if !(Config{WantFailure: released}).wants(today) {
+			t.Errorf("%q does not match %q", released, today)
+		}
+	}
+}
