@@ -117,7 +117,7 @@ func TestBadImagesAreRefused(t *testing.T) {
 	changed[512]++
 	for want, im := range map[string]v1.Image{
 		"leads out of the image":          imageOf(tarOf("a/../../b=1")),
-		"not a file in the image":            imageOf(tarOf("a=>../../b")),
+		"not a file in the image":         imageOf(tarOf("a=>../../b")),
 		"is in no directory":              imageOf(tarOf("loop->loop", "loop/a=1")),
 		"damaged: unexpected EOF":         imageOf(tarOf("a=12345")[:514]),
 		"content has the digest":          forged,
