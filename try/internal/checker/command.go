@@ -40,13 +40,13 @@ func CommandWorks(r Run, c Command) verdict.Ruling {
 	suspect := append([]string{x.Machine}, r.OnTrial...)
 	switch worked := slices.ContainsFunc(c.Executions, func(x Execution) bool { return x.Worked }); {
 	case x.Expired:
-		return notWorking(suspect, "%s. It must end by itself, because Trial repeats it; timeout: in its load gives it more time", x.Ending)
+		return notWorking(verdict.CommandTimeout, suspect, "%s. It must end by itself, because Trial repeats it; timeout: in its load gives it more time", x.Ending)
 	case !worked && x.Silent:
-		return notWorking(suspect, "%s, and has sent nothing. localhost reaches the brokers, and the ports of services: --port, port: or ports:", x.Ending)
+		return notWorking(verdict.CommandSilent, suspect, "%s, and has sent nothing. localhost reaches the brokers, and the ports of services: --port, port: or ports:", x.Ending)
 	case !worked:
-		return notWorking(suspect, "%s, even without faults", x.Ending)
+		return notWorking(verdict.CommandFailed, suspect, "%s, even without faults", x.Ending)
 	case !c.HasIDs && slices.ContainsFunc(r.Spec.Promises, func(p *spec.Promise) bool { return spec.HasEffects(p.Kind) && p.From == spec.Requests }):
-		return notWorking(suspect[:1], "the load command has printed no line that matches %#q, so a promise has no ids to look for. "+
+		return notWorking(verdict.CommandNoIDs, suspect[:1], "the load command has printed no line that matches %#q, so a promise has no ids to look for. "+
 			"Print one for each write, as in: echo \"acked $id\". If the command writes to a topic, name that with --in or from:", c.Acked)
 	}
 	return verdict.Ruling{}

@@ -38,14 +38,14 @@ type Flow struct {
 func Works(r Run, f Flow) verdict.Ruling {
 	switch {
 	case f.Acked == 0 && f.From == spec.Requests && slices.ContainsFunc(r.Spec.Loads, func(l *spec.Load) bool { return l.Steps != nil }):
-		return notWorking(r.OnTrial, "the load has never succeeded. The last result: %s", f.Refusal)
+		return notWorking(verdict.NoInputAccepted, r.OnTrial, "the load has never succeeded. The last result: %s", f.Refusal)
 	case f.Acked == 0 && f.From == spec.Requests:
-		return notWorking(r.OnTrial, "no request got a status of 2xx. The last result: %s", f.Refusal)
+		return notWorking(verdict.NoInputAccepted, r.OnTrial, "no request got a status of 2xx. The last result: %s", f.Refusal)
 	case f.Acked == 0:
-		return notWorking(r.OnTrial, "topic %s has no acknowledged record, so %v checks nothing. %s", f.From, f.Promise, cmp.Or(f.Refusal, r.Activity(f.Promise)))
+		return notWorking(verdict.NoInputAccepted, r.OnTrial, "topic %s has no acknowledged record, so %v checks nothing. %s", f.From, f.Promise, cmp.Or(f.Refusal, r.Activity(f.Promise)))
 	case len(f.Records) == 0: // later records may meet its condition
 	case len(f.Effects) == 0:
-		return notWorking(r.OnTrial, "none of %d records from %s has reached %s. %s", f.Acked, f.From, f.Target(), r.Activity(f.Promise))
+		return notWorking(verdict.NoSideEffects, r.OnTrial, "none of %d records from %s has reached %s. %s", f.Acked, f.From, f.Target(), r.Activity(f.Promise))
 	case !slices.ContainsFunc(f.Effects, func(x promise.Effect) bool { return f.Known[x.ID] }):
 		b := f.check(r)
 		b.Broken()

@@ -79,6 +79,6 @@ func (r Run) Book(p *spec.Promise, round int, inputs promise.Records, status ver
 	return x
 }
 
-func notWorking(suspect []string, format string, args ...any) verdict.Ruling {
-	return verdict.Ruling{Failure: verdict.NotWorking(suspect, format, args...)}
+func notWorking(code promise.Code, suspect []string, format string, args ...any) verdict.Ruling {
+	return verdict.Ruling{Failure: verdict.NotWorking(code, suspect, format, args...)}
 }

@@ -184,11 +184,11 @@ type Sample struct {
 func Comparable(r Run, p *spec.Promise, s Sample) (v verdict.Ruling) {
 	switch {
 	case len(s.Answers) > 0 && !slices.Contains(slices.Collect(maps.Values(s.Answers)), ""):
-		v = notWorking(r.OnTrial, "nothing of the load was accepted. The first result: %s", s.Answers[1])
+		v = notWorking(verdict.NoInputAccepted, r.OnTrial, "nothing of the load was accepted. The first result: %s", s.Answers[1])
 	case len(s.After) == 0 && len(s.Unread) > 0:
-		v = notWorking(r.OnTrial, "there is no result to compare: %s. Give same-result a command that prints the rows, with rows: and on:", strings.Join(s.Unread, "; "))
+		v = notWorking(verdict.NoResult, r.OnTrial, "there is no result to compare: %s. Give same-result a command that prints the rows, with rows: and on:", strings.Join(s.Unread, "; "))
 	case len(s.After) == 0:
-		v = notWorking(r.OnTrial, "there is no result to compare: no record in a topic, no call of the endpoint, and no row in a database. %s",
+		v = notWorking(verdict.NoResult, r.OnTrial, "there is no result to compare: no record in a topic, no call of the endpoint, and no row in a database. %s",
 			r.Activity(&spec.Promise{From: r.Spec.Loads[0].Source()}))
 	case len(s.Model.Compare(s.Before, s.After)) == 0:
 		v.Gaps = []green.Shortfall{{Code: "input-changes-nothing", Subject: "effect of the load", Text: "after its first records the load changes nothing that is compared"}}

@@ -62,7 +62,7 @@ func (t *Tracker) Settle(thorough bool) (v verdict.Ruling) {
 		if q.err == nil && complete() {
 			return v
 		} else if waited && q.err != nil {
-			v.Failure = verdict.NotWorking(nil, "the command for the rows has failed: %v", q.err)
+			v.Failure = verdict.NotWorking(verdict.RowsFailed, nil, "the command for the rows has failed: %v", q.err)
 			return v
 		} else if waited && t.progress <= now {
 			v.Unconfirmed, v.Notes = early, append(v.Notes, t.slowerNotes(now-begun)...)

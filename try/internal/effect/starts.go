@@ -25,7 +25,7 @@ func (t *Tracker) AwaitReady() (v verdict.Ruling) {
 	})
 	if i := slices.IndexFunc(t.w.Machines, (*program.Machine).Starting); !ready && i >= 0 {
 		m := t.w.Machines[i]
-		v.Failure = verdict.NotWorking([]string{m.Name()}, "%s is not ready after %v: %s", m.Name(), limit, m.NotReady())
+		v.Failure = verdict.NotWorking(verdict.NotReady, []string{m.Name()}, "%s is not ready after %v: %s", m.Name(), limit, m.NotReady())
 		return v
 	}
 	for _, m := range t.w.Machines {
@@ -42,7 +42,7 @@ func (t *Tracker) CheckStarts(working bool) (v verdict.Ruling) {
 		if need := m.Awaited(); need != nil && need.FailedAt() != nil {
 			_, err := need.FailedAt().Health()
 			t.w.AbortIfLacking(need.FailedAt(), "its health check", err)
-			v.Failure = verdict.NotWorking([]string{need.FailedAt().Name()}, "%s cannot start, because %s", m.Name(), need.FailedAt().Trouble())
+			v.Failure = verdict.NotWorking(verdict.DependencyFailed, []string{need.FailedAt().Name()}, "%s cannot start, because %s", m.Name(), need.FailedAt().Trouble())
 			return v
 		}
 	}
@@ -53,10 +53,10 @@ func (t *Tracker) CheckStarts(working bool) (v verdict.Ruling) {
 		case m.Failed() && (working || t.w.Programs.IsOptional(s)):
 			v.Notes = append(v.Notes, green.Note{Code: "unhealthy", Text: m.Trouble()})
 		case m.Failed():
-			v.Failure = verdict.NotWorking([]string{m.Name()}, "%s", m.Trouble())
+			v.Failure = verdict.NotWorking(verdict.NotRestarted, []string{m.Name()}, "%s", m.Trouble())
 			return v
 		case !working && m.EndsAtEachStart() != "":
-			v.Failure = verdict.NotWorking([]string{m.Name()}, "%s", m.EndsAtEachStart())
+			v.Failure = verdict.NotWorking(verdict.ExitsAtStart, []string{m.Name()}, "%s", m.EndsAtEachStart())
 			return v
 		}
 	}

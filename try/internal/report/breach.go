@@ -14,7 +14,8 @@ type Breach struct {
 	Record   *BreachRecord   `json:"record,omitempty"`
 	Headline string          `json:"headline"`
 	Caveats  []string        `json:"caveats,omitempty"` // why the service may not be to blame
-	// Why is the cause in words, and Code identifies it. Both are omitted unless the run establishes one.
+	// Why is the cause in words, and Code identifies it. Both are omitted unless the run establishes one. A service that
+	// does not work has only Code, because its headline gives the cause.
 	Why  string       `json:"why,omitempty"`
 	Code promise.Code `json:"code,omitempty"`
 	// Cause is the class of bug that baselines compare.

@@ -23,7 +23,7 @@ func TestUndoneWorkTakesOnlyAPassAway(t *testing.T) {
 		{world.Outcome{}, green.None, "^NO VERDICT: a run is left\n  remedy: .*--budget.*result: +NO VERDICT", "error: a run is left"},
 		{world.Outcome{Interrupted: true}, green.None, "^INTERRUPTED", "error: the trial was interrupted"},
 		{world.Outcome{Ruling: verdict.Ruling{Err: errors.New("it spins")}}, green.None, "^STUCK: it spins", "error: it spins"},
-		{world.Outcome{Ruling: verdict.Ruling{Failure: verdict.NotWorking(nil, "it ends")}}, green.Fail, "^FAIL", "failure: it ends"},
+		{world.Outcome{Ruling: verdict.Ruling{Failure: verdict.NotWorking(verdict.ExitsAtStart, nil, "it ends")}}, green.Fail, "^FAIL", "failure: it ends"},
 	} {
 		r := sketch(t, "none")
 		r.BudgetEnded = true

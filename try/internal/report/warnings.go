@@ -46,7 +46,7 @@ func (r *Report) Warn(o *Run) {
 	}
 	c := cause{WarningCause: search.WarningCause{Code: string(f.Kind), Service: f.Service, Subject: r.hide(f.Subject), Proven: f.Advice.Cause}}
 	facts, _ := f.Coded()
-	for _, x := range append([]promise.Remark{{Code: f.Code, Text: f.Why()}}, facts...) {
+	for _, x := range append([]promise.Remark{{Code: f.Code, Text: cmp.Or(f.Why(), f.Headline)}}, facts...) {
 		if x.Code != "" {
 			c.Facts = append(c.Facts, promise.Remark{Code: x.Code, Text: r.hide(x.Text)})
 		}

@@ -39,7 +39,7 @@ func (c *Reader) CheckSameResult() verdict.Ruling {
 	c.w.Enter("the result is compared")
 	b, err := c.baseline(p)
 	if err != nil {
-		return verdict.Ruling{Failure: verdict.NotWorking(c.w.OnTrial(), "a run without faults has failed, so there is no result to compare with: %v", err)}
+		return verdict.Ruling{Failure: verdict.NotWorking(verdict.NoResult, c.w.OnTrial(), "a run without faults has failed, so there is no result to compare with: %v", err)}
 	}
 	sample := b.sample.last()
 	x := &comparer{Reader: c, promise: p, base: b, model: b.model, gaps: append(sample.gaps(p), c.unknownStores(p)...)}

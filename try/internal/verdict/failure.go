@@ -71,9 +71,26 @@ func (f *Failure) Machines(s *spec.Spec) (list []string) {
 	return list
 }
 
+// The codes of a service that does not work. JSON has their values, so they must not change.
+const (
+	NotReady         promise.Code = "not-ready"
+	DependencyFailed promise.Code = "dependency-failed" // it is unhealthy, or has exited for good
+	NotRestarted     promise.Code = "not-restarted"     // a job has failed, or a restart policy allows no further start
+	ExitsAtStart     promise.Code = "exits-at-each-start"
+	CommandTimeout   promise.Code = "load-command-timeout"
+	CommandSilent    promise.Code = "load-command-sent-nothing"
+	CommandFailed    promise.Code = "load-command-fails"
+	CommandNoIDs     promise.Code = "load-command-printed-no-id"
+	NoInputAccepted  promise.Code = "no-input-accepted"
+	NoSideEffects    promise.Code = "no-side-effects"
+	RowsFailed       promise.Code = "rows-command-failed"
+	NoResult         promise.Code = "no-result" // for same-result to compare
+)
+
 // NotWorking returns the failure of a service that does not get so far that a promise can be checked.
-func NotWorking(suspect []string, format string, args ...any) *Failure {
+func NotWorking(code promise.Code, suspect []string, format string, args ...any) *Failure {
 	f := promise.Failure{Kind: promise.NotWorking, Subject: format}
+	f.Code = code
 	f.Headline, f.Intro = promise.Lines(fmt.Sprintf(format, args...))
 	return &Failure{Failure: f, Suspect: suspect}
 }
