@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"trial/internal/phrase"
 	"trial/internal/process"
 	"trial/sim/cluster"
 )
@@ -119,7 +120,7 @@ func (s *Service) Stopping() (machines []string) {
 func (s *Service) Warnings() (lines []string) {
 	s.c.read(func() {
 		if s.survived > 0 {
-			lines = append(lines, fmt.Sprintf("%s: goroutines continued after %d kills and pauses, without a network; only the deterministic runtime ends them", s.name, s.survived))
+			lines = append(lines, fmt.Sprintf("%s: goroutines kept running, without a network, after %s; only the deterministic runtime stops them", s.name, phrase.Count(s.survived, "fault")))
 		}
 		if why := s.c.d.stats.warning(); why != "" && s == s.c.d.services[0] { // it concerns all services
 			lines = append(lines, why)

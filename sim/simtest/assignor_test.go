@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -78,7 +77,7 @@ func TestTheStoryBlamesTheAssignorOfAService(t *testing.T) {
 		c.RunFor(time.Minute)
 		return nil
 	})
-	if o := r.runWith(a, nil, artifacts{Story: true}, ""); !strings.Contains(o.story, "right: The assignor should") {
+	if o := r.runWith(a, nil, artifacts{Story: true}, ""); !regexp.MustCompile(`fix: .*assignor`).MatchString(o.story) {
 		t.Errorf("%v\n%s", o.fails, o.story)
 	}
 }

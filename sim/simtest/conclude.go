@@ -80,7 +80,11 @@ func (x *executor) remedy() string {
 func (x *executor) strictText(f green.Facts) string {
 	reasons := xslices.Map(x.shortfalls(), func(text string) string { return "INCOMPLETE: " + text })
 	if groups := groupWarnings(x.warnings); len(groups) > 0 {
-		reasons = append(reasons, count(len(groups), "new warning")+"; go test -v shows all in full. The worst is:\n"+groups[0][0].text())
+		head := count(len(groups), "new warning")
+		if len(groups) > 1 {
+			head += " (go test -v shows all in full), of which the most serious is"
+		}
+		reasons = append(reasons, head+":\n"+groups[0][0].text())
 	}
 	if !kept() && len(x.offers)+f.Warnings > 0 {
 		reasons = append(reasons, "hint: add -artifacts for a command that accepts this")

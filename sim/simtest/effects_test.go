@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/sim/cluster"
+	"trial/sim/service/promise"
 )
 
 // liveOutcome runs a function once, with the first seed of the test.
@@ -73,8 +74,8 @@ func payments(ctx context.Context, c *LiveCluster, early bool, work func(order s
 }
 
 // crashing starts payments, ends it after the seventh of 20 orders, and starts it again.
-func crashing(t *testing.T, early bool, work func(e *Effects, order string), check func(c *LiveCluster, e *Effects)) outcome {
-	return liveOutcome(t, Config{Topics: []Topic{{Name: "orders"}}}, func(c *LiveCluster) {
+func crashing(t *testing.T, early bool, work func(e *Effects, order string), check func(c *LiveCluster, e *Effects)) (outcome, *promise.Failure) {
+	return liveViolation(t, Config{Topics: []Topic{{Name: "orders"}}}, func(c *LiveCluster) {
 		shop := newClient(c)
 		defer shop.Close()
 		for i := range 20 {
@@ -108,33 +109,35 @@ func TestEffectsAreComparedWithRecords(t *testing.T) {
 		early bool
 		work  func(e *Effects, order string)
 		check func(c *LiveCluster, e *Effects)
-		want  string // of the failure; "" if there must be none
+		want  violation // zero if there must be none
 	}{
-		{"a commit before the work loses effects", true, add, once, `^effects_test.go:\d+: charges.Once: 3 of 20 acknowledged records have no effect. The first is orders-0@7 \(key "1", value "order 7"\) \(at .*s\)
-  why: committed before its work: .*
-  right: app should have committed at most offset 7, .*
- +[\d.]+s  app sent orders-0@7 to n\d, which acknowledged it at [\d.]+s
- +[\d.]+s  app received it as a member of group payments
- +[\d.]+s  app committed offset 10, so the group does not read orders-0@7 again. At that time none of the 3 records from offset 7 on was finished
- +[\d.]+s  app began to read the partition at offset 10$`},
-		{"a commit after the work repeats effects", false, add, once, `^effects_test.go:\d+: charges.Once: 2 of 20 acknowledged records have more than one effect. The first is orders-0@5 .*
-  why: it was delivered twice.*
-  right: The service should have given .* no effect when it came again.*
- +[\d.]+s  app sent orders-0@5 to n\d, which acknowledged it at [\d.]+s
- +[\d.]+s  app received it as a member of group payments
- +[\d.]+s  first effect in charges
- +[\d.]+s  app began at offset 5, because no member had committed offset 6 yet
- +[\d.]+s  app received it again
- +[\d.]+s  second effect in charges$`},
-		{"repetitions are allowed", false, add, func(c *LiveCluster, e *Effects) { e.AtLeastOnce(c.Acked()); e.InOrderByKey(c.Acked()) }, ""},
-		{"losses are allowed", true, add, func(c *LiveCluster, e *Effects) { e.AtMostOnce(c.Acked()); e.InOrderByKey(c.Acked()) }, ""},
-		{"losses break AtLeastOnce", true, add, func(c *LiveCluster, e *Effects) { e.AtLeastOnce(c.Acked()) }, `charges.AtLeastOnce: 3 of 20 .* no effect`},
-		{"repetitions break AtMostOnce", false, add, func(c *LiveCluster, e *Effects) { e.AtMostOnce(c.Acked()) }, `charges.AtMostOnce: 2 of 20 .* more than one effect`},
+		{"a commit before the work loses effects", true, add, once, violation{
+			kind: promise.Lost, record: "orders-0@7", affected: 3, cause: "commit-before-work", only: true,
+			text: `^effects_test.go:\d+: charges.Once: 3 of 20 .*orders-0@7 \(key "1", value "order 7"\)(?s:.*) offset 10 .* 3 records .*offset 7 `,
+			events: `produced app orders-0@7 outcome=ok peer=n?
+				consumed app group=payments again=false
+				committed app offset=10 wrong
+				positioned app offset=10`}},
+		{"a commit after the work repeats effects", false, add, once, violation{
+			kind: promise.Repeated, record: "orders-0@5", affected: 2, cause: "redelivered-uncommitted", only: true,
+			text: `^effects_test.go:\d+: charges.Once: 2 of 20 .*\n +cause: .*offset 6.*\n +fix: .*idempotent`,
+			events: `produced app orders-0@5 outcome=ok peer=n?
+				consumed app group=payments again=false
+				processed again=false
+				positioned app offset=5
+				consumed app again=true
+				processed again=true`}},
+		{"repetitions are allowed", false, add, func(c *LiveCluster, e *Effects) { e.AtLeastOnce(c.Acked()); e.InOrderByKey(c.Acked()) }, violation{}},
+		{"losses are allowed", true, add, func(c *LiveCluster, e *Effects) { e.AtMostOnce(c.Acked()); e.InOrderByKey(c.Acked()) }, violation{}},
+		{"losses break AtLeastOnce", true, add, func(c *LiveCluster, e *Effects) { e.AtLeastOnce(c.Acked()) },
+			violation{kind: promise.Lost, affected: 3, text: `charges.AtLeastOnce: 3 of 20 `}},
+		{"repetitions break AtMostOnce", false, add, func(c *LiveCluster, e *Effects) { e.AtMostOnce(c.Acked()) },
+			violation{kind: promise.Repeated, affected: 2, text: `charges.AtMostOnce: 2 of 20 `}},
 		{"a service that knows what it did", false, func(e *Effects, order string) {
 			if e.Count(order) == 0 {
 				e.Add(order)
 			}
-		}, func(c *LiveCluster, e *Effects) { once(c, e); e.InOrderByKey(c.Acked()) }, ""},
+		}, func(c *LiveCluster, e *Effects) { once(c, e); e.InOrderByKey(c.Acked()) }, violation{}},
 		{"a service that delays an effect", true, func(e *Effects, order string) {
 			if order != "order 2" {
 				e.Add(order)
@@ -142,31 +145,34 @@ func TestEffectsAreComparedWithRecords(t *testing.T) {
 			if order == "order 4" {
 				e.Add("order 2")
 			}
-		}, func(c *LiveCluster, e *Effects) { e.InOrderByKey(c.Acked()) }, `charges.InOrderByKey: the effects for key "0" are not in the order of the log: orders-0@4 came directly after orders-0@0, without orders-0@2 between them`},
+		}, func(c *LiveCluster, e *Effects) { e.InOrderByKey(c.Acked()) },
+			violation{kind: promise.Reordered, text: `charges.InOrderByKey: .*key "0".* orders-0@4 .* orders-0@0\b.* orders-0@2 `}},
 		{"ids that do not match", false, func(e *Effects, order string) { e.Add(order[len("order "):]) }, once,
-			`no effect has the id of a record. The id of a record is its value, unless Acked\("orders"\).By\(func.* selects another one .*
-  an effect: "0"
-  a record:  "order 0" of orders-0@0 \(key "0", value "order 0"\)`},
+			violation{kind: promise.Unmatched, text: `Acked\("orders"\).By\(func.*\n.*: +"0"\n.*: +"order 0" .*orders-0@0 \(key "0", value "order 0"\)`}},
 		{"ids that By selects", true, func(e *Effects, order string) { e.Add(order[len("order "):]) }, func(c *LiveCluster, e *Effects) {
 			e.AtMostOnce(c.Acked("orders").By(func(r Record) string { return r.Value[len("order "):] }))
-		}, ""},
+		}, violation{}},
 		{"an effect without a record", true, func(e *Effects, order string) { e.Add(order); e.Add("tip for " + order) }, func(c *LiveCluster, e *Effects) { e.AtMostOnce(c.Acked()) },
-			`the effect "tip for order 0" at .* belongs to no record that was sent`},
-		{"no records", true, add, func(c *LiveCluster, e *Effects) {
-			conn, err := c.Dial("tcp", c.Addrs()[0])
-			c.Must(err)
-			_, err = conn.Write([]byte{0, 0, 0, 8, 0, 0, 99, 0, 0, 0, 0, 1}) // Produce in a version of the future
-			c.Must(err)
-			c.RunFor(time.Second)
-			_ = conn.Close()
-			e.Once(nil)
-		}, `charges.Once compares with no record, so it checks nothing.*
-  1 frame of clients could not be decoded`},
+			violation{kind: promise.Stray, text: `^.*"tip for order 0"`}},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			says(t, crashing(t, x.early, x.work, x.check), x.want)
+			o, f := crashing(t, x.early, x.work, x.check)
+			x.want.check(t, o, f)
 		})
 	}
+}
+
+func TestACheckWithoutRecordsMentionsUndecodedFrames(t *testing.T) {
+	o, _ := crashing(t, true, (*Effects).Add, func(c *LiveCluster, e *Effects) {
+		conn, err := c.Dial("tcp", c.Addrs()[0])
+		c.Must(err)
+		_, err = conn.Write([]byte{0, 0, 0, 8, 0, 0, 99, 0, 0, 0, 0, 1}) // Produce in a version of the future
+		c.Must(err)
+		c.RunFor(time.Second)
+		_ = conn.Close()
+		e.Once(nil)
+	})
+	says(t, o, `^charges.Once .*Config.Idle\n  1 frame .*decoded`)
 }
 
 func TestAckedNeedsATopic(t *testing.T) {
@@ -220,7 +226,7 @@ func TestAnEffectThatAnAllowedLossRemoved(t *testing.T) {
 			p.Nodes = append(p.Nodes, cluster.Node{ID: id, Roles: cluster.BothRoles, Volumes: 1, Storage: []string{cluster.Ephemeral}})
 		}
 	}}
-	o := liveOutcome(t, cfg, func(c *LiveCluster) {
+	o, f := liveViolation(t, cfg, func(c *LiveCluster) {
 		shop := newClient(c)
 		defer shop.Close()
 		c.Must(shop.ProduceSync(c.Context(), &kgo.Record{Topic: "orders", Value: []byte("lost")}).FirstErr())
@@ -229,16 +235,14 @@ func TestAnEffectThatAnAllowedLossRemoved(t *testing.T) {
 		c.Calm()
 		c.Effects("charges").Once(c.Acked("orders"))
 	})
-	says(t, o, `n\d became leader of orders-0. .* so it did not have the record
- +[\d.]+s  Kafka allows this loss \(case W\): n\d lost offsets \[0,1\) in a replaced volume`)
+	violation{kind: promise.Lost, text: `n\d .*\[0,1\).* replaced volume`, events: `leader-elected n? orders-0@0
+		allowed-loss outcome=W`}.check(t, o, f)
 }
 
 // A record that only an isolated leader acknowledged is lost, and no consumer is to blame.
 func TestAnEffectThatBrokersLost(t *testing.T) {
 	cfg := Config{Topics: []Topic{{Name: "orders"}}, Set: map[string]string{"broker.session.timeout.ms": "3000"}}
-	var live *Cluster
-	o := liveOutcome(t, cfg, func(c *LiveCluster) {
-		live = c.Cluster
+	o, f := liveViolation(t, cfg, func(c *LiveCluster) {
 		leader := c.Leader("orders", 0)
 		shop := newClient(c, kgo.RequiredAcks(kgo.LeaderAck()), kgo.DisableIdempotentWrite())
 		defer shop.Close()
@@ -255,26 +259,21 @@ func TestAnEffectThatBrokersLost(t *testing.T) {
 		charges.Add("kept")
 		charges.Once(c.Acked("orders"))
 	})
-	says(t, o, `charges.Once: orders-0@1 \(value "lost"\) has no effect .*
-  why: not stored: .*acks=1.
-  right: app should have waited for all in-sync replicas.*
- +[\d.]+s  fault: cut (n\d) \| rest
- +[\d.]+s  app sent orders-0@1 to n\d, which acknowledged it at [\d.]+s without waiting for other replicas \(acks=1\)
- +[\d.]+s  n\d became leader of orders-0. Its log ended at offset 1, so it did not have the record
- +[\d.]+s  n\d truncated its log to offset 1, which deleted the record$`)
-	if live.found == nil || live.found.Should() != "app should have waited for all in-sync replicas (acks=all)" {
-		t.Fatalf("%+v", live.found)
-	}
-	for _, l := range live.found.Steps() {
-		if l.Wrong != strings.HasPrefix(l.Text, "app sent") {
-			t.Errorf("%+v", l)
+	violation{kind: promise.Lost, record: "orders-0@1", cause: "acks-1", text: `charges.Once: orders-0@1 \(value "lost"\)(?s:.*)fix: .*acks=all`, only: true,
+		events: `fault fault=cut_n?_|_rest
+			produced app orders-0@1 outcome=ok peer=n? acks=1
+			leader-elected n? orders-0@1
+			truncated n? offset=1`}.check(t, o, f)
+	for _, e := range f.Events {
+		if e.Wrong != (e.Kind == promise.EvProduced) {
+			t.Errorf("%+v", e)
 		}
 	}
 }
 
 // A service that could not commit repeats its effect because of a broker.
 func TestAnEffectRepeatedBecauseOfTheCoordinator(t *testing.T) {
-	o := liveOutcome(t, Config{Topics: []Topic{{Name: "orders"}}}, func(c *LiveCluster) {
+	o, f := liveViolation(t, Config{Topics: []Topic{{Name: "orders"}}}, func(c *LiveCluster) {
 		shop := newClient(c)
 		defer shop.Close()
 		c.Must(shop.ProduceSync(c.Context(), &kgo.Record{Topic: "orders", Value: []byte("order 1")}).FirstErr())
@@ -292,20 +291,16 @@ func TestAnEffectRepeatedBecauseOfTheCoordinator(t *testing.T) {
 		payments(ctx, c, false, charges.Add)
 		charges.Once(c.Acked("orders"))
 	})
-	says(t, o, `charges.Once: orders-0@0 \(value "order 1"\) has more than one effect.*
-  why: it was delivered twice.*
-  right: The service should have given .* no effect when it came again.*
- .*(
- .*)*
- +[\d.]+s  first effect in charges
- +[\d.]+s  fault: kill (n\d)
- +[\d.]+s  app began at offset 0, because no member had committed offset 1 yet. n\d was the coordinator of the group
- +[\d.]+s  app received it again
- +[\d.]+s  second effect in charges$`)
+	violation{kind: promise.Repeated, record: "orders-0@0", cause: "redelivered-uncommitted", text: `cause: .*offset 1.*coordinator.* n\d.*\n +fix: .*idempotent`,
+		events: `processed again=false
+			fault fault=kill_n?
+			positioned app offset=0
+			consumed app again=true
+			processed again=true`}.check(t, o, f)
 }
 
 func TestAnEffectOfAnAbortedTransaction(t *testing.T) {
-	o := liveOutcome(t, Config{Topics: []Topic{{Name: "orders"}}}, func(c *LiveCluster) {
+	o, f := liveViolation(t, Config{Topics: []Topic{{Name: "orders"}}}, func(c *LiveCluster) {
 		shop := newClient(c, kgo.TransactionalID("shop"))
 		defer shop.Close()
 		for _, end := range []kgo.TransactionEndTry{kgo.TryAbort, kgo.TryCommit} {
@@ -319,12 +314,10 @@ func TestAnEffectOfAnAbortedTransaction(t *testing.T) {
 		payments(ctx, c, false, charges.Add) // reads with isolation.level=read_uncommitted, the default
 		charges.Once(c.Acked("orders"))
 	})
-	says(t, o, `charges.Once: orders-0@0 \(value "commit false"\) has an effect, but its transaction was not committed .*
-  why: .* lacks isolation.level=read_committed
-  right: app should have read only committed records.*
- +[\d.]+s  app sent orders-0@0 to n\d, in a transaction that it aborted at [\d.]+s
- +[\d.]+s  app received it, so it does not read with isolation.level=read_committed
- +[\d.]+s  its effect in charges$`)
+	violation{kind: promise.Uncommitted, record: "orders-0@0", cause: "read-uncommitted", text: `fix: .*isolation.level=read_committed`, only: true,
+		events: `produced app orders-0@0 peer=n? txn=aborted
+			consumed app txn=*
+			processed`}.check(t, o, f)
 }
 
 // says compares the failures of a run with a pattern; "" if there must be none.
@@ -341,7 +334,7 @@ func says(t *testing.T, o outcome, want string) {
 }
 
 func TestAnEffectOfTwoRecordsWithOneID(t *testing.T) {
-	o := liveOutcome(t, Config{Topics: []Topic{{Name: "orders"}}}, func(c *LiveCluster) {
+	o, f := liveViolation(t, Config{Topics: []Topic{{Name: "orders"}}}, func(c *LiveCluster) {
 		shop, charges := newClient(c), c.Effects("charges")
 		defer shop.Close()
 		for range 2 {
@@ -351,10 +344,10 @@ func TestAnEffectOfTwoRecordsWithOneID(t *testing.T) {
 		charges.AtLeastOnce(c.Acked())
 		charges.Once(c.Acked())
 	})
-	says(t, o, `^effects_test.go:\d+: charges.Once: orders-0@0 \(value "order 1"\) has more than one effect. The 2 records have only 1 id, .*
-  why: orders-0@0 and orders-0@1 have the same id
- +[\d.]+s  app sent orders-0@0 to n\d, which acknowledged it at [\d.]+s
- +[\d.]+s  first effect in charges
- +[\d.]+s  app sent orders-0@1 to n\d, which acknowledged it at [\d.]+s
- +[\d.]+s  second effect in charges$`)
+	violation{kind: promise.Repeated, record: "orders-0@0", cause: "duplicate-input", only: true,
+		text: `^effects_test.go:\d+: charges.Once: .* 2 records .* 1 id\b.*\n +cause: .*orders-0@0.*orders-0@1`,
+		events: `produced app orders-0@0 outcome=ok peer=n?
+			processed again=false
+			produced app orders-0@1 outcome=ok peer=n?
+			processed again=true`}.check(t, o, f)
 }

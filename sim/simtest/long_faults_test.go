@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"regexp"
+	"slices"
 	"testing"
 	"time"
 
@@ -61,26 +61,28 @@ func TestLongFaultsAreJudgedAsForPrograms(t *testing.T) {
 		return
 	}
 	const held = "situation 12s hold produce from app-1 for 308s until give-up within 30m"
-	const standstill = `has no effect while one broker is away.*\nFAIL`
+	const lost, standstill = `^lost: \n.*invoices.AtLeastOnce: .*\nFAIL`, `^stopped: ` + stalledInOutage + `\n.*\nFAIL`
 	for _, c := range []struct {
-		habit, given, shrunk, want string
+		habit, given, shrunk string
+		want                 string // matches the kind and the subject of each finding, followed by the output
 	}{
-		{"drops", "", held, `AtLeastOnce: .*is not in invoices.*\nFAIL`},
+		{"drops", "", held, lost},
 		{"exits", "", held, `sent after 7 minutes, calm after 7\n.*\nPASS`},
 		{"needs n1", "kill n1 for 90m", "calm", standstill},
 		{"needs n1", "kill n1 for 6m", "calm", standstill},
 		{"correct", "kill n1 for 90m", "calm", `calm after 1\n.*\nPASS`},
 		{"correct", "stall app-1 for 1s", "calm", `INCOMPLETE: [^\n]*can have no effect: .*only a program.*\nPASS`},
 		{"correct", "kill app-1 after call for 1s", "calm", `INCOMPLETE: [^\n]*after call for 1s[^\n]* never occurred.*\nPASS`},
-		{"correct", "kill app-1 after fetch for 1s", "calm", `hash \w+\n=== NAME[^\n]*\n +long_faults_test.go:\d+: 1 run passed`},
+		{"correct", "kill app-1 after fetch for 1s", "calm", `^=== RUN.*: 1 run passed.*\nPASS`},
 		{"needs n1", "", "12s kill n1 for 20m", standstill},
 		{"needs n1", "kill n1 for 2m", "calm", `calm after 0\n.*\nPASS`},
 		{"needs n1", "kill n1, n2 for 90m", "calm", `calm after [0-2]\n`},
 	} {
-		cmd := exec.Command(os.Args[0], "-test.v", "-test.run="+exactly(t.Name()))
-		cmd.Env = append(os.Environ(), envHabit+"="+c.habit, envGiven+"="+c.given, envSeed+"=1", envShrunk+"="+c.shrunk)
-		out, _ := cmd.CombinedOutput() // the output has the verdict
-		if !regexp.MustCompile("(?s)" + c.want).Match(out) {
+		out, page := rerun(t, t.Name(), envHabit+"="+c.habit, envGiven+"="+c.given, envSeed+"=1", envShrunk+"="+c.shrunk)
+		for _, s := range slices.Backward(page.Stories) {
+			out = s.Kind + ": " + s.Subject + "\n" + out
+		}
+		if !regexp.MustCompile("(?s)" + c.want).MatchString(out) {
 			t.Errorf("%+v:\n%s", c, out)
 		}
 	}

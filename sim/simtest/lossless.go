@@ -35,6 +35,9 @@ func (c *Cluster) judgeLosses(r *cluster.Result) {
 		return
 	case r.Lost > 0 && (c.cfg.Lossless || hasFailed || r.First() == run.LossRule):
 		text = fmt.Sprintf("%d acknowledged records are lost, as the configuration permits", r.Lost)
+		if r.Lost == 1 {
+			text = "1 acknowledged record is lost, as the configuration permits"
+		}
 		if len(r.Losses) > 0 {
 			text += ": " + c.named(r.Losses[0].Sentence)
 		}

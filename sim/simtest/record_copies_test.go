@@ -2,7 +2,6 @@ package simtest
 
 import (
 	"context"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/sim/service/promise"
 )
 
 // consume reads a topic from its start for two seconds.
@@ -38,31 +39,31 @@ func TestAStoryHasEveryStepThatExplainsTheFailure(t *testing.T) {
 	abort, commit := (*TransactionalProducer).Abort, (*TransactionalProducer).Commit
 	committed := kgo.FetchIsolationLevel(kgo.ReadCommitted())
 	for _, x := range []struct {
-		name  string
-		run   func(c *LiveCluster, e *Effects) // after shop has sent "order 1" to orders
-		story string                           // without times; N is a broker
+		name string
+		run  func(c *LiveCluster, e *Effects) // after shop has sent "order 1" to orders
+		want violation
 	}{
 		{"an aborted transaction in another topic", func(c *LiveCluster, e *Effects) {
 			bill(c, "order 1", abort, commit)
 			consume(c, "bills", e.Add)
-		}, `shop sent orders-0@0, which was acknowledged at T
-			billing sent bills-0@0, in a transaction that it aborted at T
-			billing sent bills-0@2, in a transaction
-			app received bills-0@0, so it does not read with isolation.level=read_committed
-			app received bills-0@2
-			first effect in parcels
-			second effect in parcels`},
+		}, violation{cause: "read-uncommitted", events: `produced shop orders-0@0 outcome=ok
+			produced billing bills-0@0 txn=aborted
+			produced billing bills-0@2 txn=committed
+			consumed app bills-0@0 txn=*
+			consumed app bills-0@2
+			processed again=false
+			processed again=true`}},
 		{"a record that only contains the id", func(c *LiveCluster, e *Effects) {
 			bill(c, "bill for order 1", abort, commit)
 			consume(c, "bills", func(v string) { e.Add(strings.TrimPrefix(v, "bill for ")) })
-		}, `billing sent bills-0@0, in a transaction that it aborted at T`},
+		}, violation{events: `produced billing bills-0@0 txn=aborted`}},
 		{"an aborted transaction of a simulated producer", func(c *LiveCluster, e *Effects) {
 			e.Add("order 1")
 			bill(c, "order 2", abort)
 			consume(c, "bills", e.Add)
-		}, `billing sent bills-0@0, in a transaction that it aborted at T
-			app received it, so it does not read with isolation.level=read_committed
-			its effect in parcels`},
+		}, violation{cause: "read-uncommitted", events: `produced billing bills-0@0 txn=aborted
+			consumed app bills-0@0 txn=*
+			processed`}},
 		{"a record that was passed on twice", func(c *LiveCluster, e *Effects) {
 			billing := newClient(c)
 			defer billing.Close()
@@ -70,21 +71,21 @@ func TestAStoryHasEveryStepThatExplainsTheFailure(t *testing.T) {
 				consume(c, "orders", func(v string) { billing.ProduceSync(c.Context(), &kgo.Record{Topic: "bills", Value: []byte(v)}) })
 			}
 			consume(c, "bills", e.Add)
-		}, `app received it
-			app sent bills-0@0 to N, which acknowledged it at T
-			app went back to offset 0 without asking a group for the offset
-			app received it again
-			app sent bills-0@1 to N, which acknowledged it at T`},
+		}, violation{cause: "redelivered-after-seek", events: `consumed app orders-0@0 again=false
+			produced app bills-0@0 outcome=ok peer=n?
+			positioned app offset=0
+			consumed app orders-0@0 again=true
+			produced app bills-0@1 outcome=ok peer=n?`}},
 		{"a record that was passed on only in an aborted transaction", func(c *LiveCluster, e *Effects) {
 			bill(c, "order 1", abort)
 			consume(c, "bills", e.Add, committed)
-		}, `shop sent orders-0@0, which was acknowledged at T
-			billing sent bills-0@0, in a transaction that it aborted at T`},
+		}, violation{events: `produced shop orders-0@0 outcome=ok
+			produced billing bills-0@0 txn=aborted`}},
 		{"a record that the second service skipped", func(c *LiveCluster, e *Effects) {
 			bill(c, "order 1", commit)
 			consume(c, "bills", e.Add, kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()))
-		}, `billing sent bills-0@0, in a transaction
-			app began to read the partition at offset 2`},
+		}, violation{cause: "jumped-to-end", events: `produced billing bills-0@0 txn=committed
+			positioned app offset=2`}},
 		{"an open transaction", func(c *LiveCluster, e *Effects) {
 			open := c.TransactionalProducer("open", "open-1")
 			open.Begin()
@@ -92,7 +93,7 @@ func TestAStoryHasEveryStepThatExplainsTheFailure(t *testing.T) {
 			c.RunFor(3 * time.Second)
 			bill(c, "order 1", commit)
 			consume(c, "bills", e.Add, committed)
-		}, `app waits for the end of a transaction that is open at offset 0 (isolation.level=read_committed)`},
+		}, violation{cause: "open-transaction", events: `blocked app offset=0`, text: `isolation.level=read_committed`}},
 		{"offsets in an aborted transaction", func(c *LiveCluster, e *Effects) {
 			s, err := kgo.NewGroupTransactSession(kgo.SeedBrokers(c.Addrs()...), kgo.Dialer(c.DialContext), kgo.TransactionalID("x"),
 				kgo.ConsumerGroup("g"), kgo.ConsumeTopics("orders"))
@@ -102,7 +103,7 @@ func TestAStoryHasEveryStepThatExplainsTheFailure(t *testing.T) {
 			e.Add("order 1")
 			abortOffset(c, s.Client(), "g", "orders", 1)
 			consume(c, "orders", e.Add)
-		}, `app sent offset 1 in a transaction that it aborted at T`},
+		}, violation{events: `committed app offset=1 txn=aborted`}},
 		{"a retry without idempotence", func(c *LiveCluster, e *Effects) {
 			e.Add("order 1")
 			shop := newClient(c, kgo.DisableIdempotentWrite(), kgo.ProduceRequestTimeout(time.Second))
@@ -116,30 +117,22 @@ func TestAStoryHasEveryStepThatExplainsTheFailure(t *testing.T) {
 					e.Add(v)
 				}
 			})
-		}, `app sent orders-0@1 to N, and did not learn whether it was written: REQUEST_TIMED_OUT
-			app sent orders-0@2 to N, which acknowledged it at T
-			app received orders-0@1
-			app received orders-0@2`},
+		}, violation{cause: "retry-without-idempotence", events: `produced app orders-0@1 peer=n? error=REQUEST_TIMED_OUT outcome=no-response
+			produced app orders-0@2 peer=n? outcome=ok
+			consumed app orders-0@1
+			consumed app orders-0@2`}},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			o := liveOutcome(t, Config{Topics: []Topic{{Name: "orders"}, {Name: "bills"}}}, func(c *LiveCluster) {
+			o, f := liveViolation(t, Config{Topics: []Topic{{Name: "orders"}, {Name: "bills"}}}, func(c *LiveCluster) {
 				shop, parcels := c.Producer("shop"), c.Effects("parcels")
 				shop.Send("orders", "", "order 1")
 				c.Await(shop.Settled())
 				x.run(c, parcels)
 				parcels.Once(c.Acked("orders"))
 			})
-			tells(t, o, x.story)
+			x.want.check(t, o, f)
 		})
 	}
-}
-
-// tells compares a part of the story of a failure with lines in which T is a time and N a broker.
-func tells(t *testing.T, o outcome, story string) {
-	t.Helper()
-	pattern := regexp.MustCompile(`\n\s*`).ReplaceAllLiteralString(regexp.QuoteMeta("\n"+story), `\n +[\d.]+s  `)
-	pattern = regexp.MustCompile(`\bT\b`).ReplaceAllLiteralString(pattern, `[\d.]+s`)
-	says(t, o, regexp.MustCompile(`\bN\b`).ReplaceAllLiteralString(pattern, `n\d`))
 }
 
 // abortOffset sends an offset of a group in a transaction, and aborts it.
@@ -162,7 +155,7 @@ func abortOffset(c *LiveCluster, cl *kgo.Client, group, topic string, offset int
 
 func TestTheStoryOfACompactedRecord(t *testing.T) {
 	compacted := Topic{Name: "orders", Set: map[string]string{"cleanup.policy": "compact", "segment.ms": "1000", "min.cleanable.dirty.ratio": "0.01"}}
-	o := liveOutcome(t, Config{Topics: []Topic{compacted}}, func(c *LiveCluster) {
+	o, f := liveViolation(t, Config{Topics: []Topic{compacted}}, func(c *LiveCluster) {
 		shop, parcels := c.Producer("shop"), c.Effects("parcels")
 		for _, value := range []string{"old", "new", "newer"} {
 			shop.Send("orders", "k", value)
@@ -172,12 +165,12 @@ func TestTheStoryOfACompactedRecord(t *testing.T) {
 		consume(c, "orders", parcels.Add)
 		parcels.Once(c.Acked("orders"))
 	})
-	tells(t, o, "app read past offset 0, but the log did not have the record anymore. Compaction removes it, because orders-0@1 has the same key")
+	violation{kind: promise.Lost, cause: "missing-from-log", events: "not-in-log app offset=0", text: `cause: .*(?i:compaction).* orders-0@1 `}.check(t, o, f)
 }
 
 func TestTheStoryOfALostRecordWhoseOffsetWasUsedAgain(t *testing.T) {
 	cfg := Config{Topics: []Topic{{Name: "orders"}}, Set: map[string]string{"broker.session.timeout.ms": "3000"}}
-	o := liveOutcome(t, cfg, func(c *LiveCluster) {
+	o, f := liveViolation(t, cfg, func(c *LiveCluster) {
 		shop, parcels, leader := c.Producer("shop", Acks("1")), c.Effects("parcels"), c.Leader("orders", 0)
 		shop.Send("orders", "", "kept")
 		c.RunFor(time.Second)
@@ -190,7 +183,7 @@ func TestTheStoryOfALostRecordWhoseOffsetWasUsedAgain(t *testing.T) {
 		consume(c, "orders", parcels.Add)
 		parcels.Once(c.Acked("orders"))
 	})
-	tells(t, o, `shop sent orders-0@1, which was acknowledged at T without waiting for other replicas (acks=1)
-		N became leader of orders-0. Its log ended at offset 1, so it did not have the record
-		N truncated its log to offset 1, which deleted the record`)
+	violation{kind: promise.Lost, cause: "acks-1", events: `produced shop orders-0@1 outcome=ok acks=1
+		leader-elected n? orders-0@1
+		truncated n? offset=1`}.check(t, o, f)
 }

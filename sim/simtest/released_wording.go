@@ -11,6 +11,7 @@ var releasedWording = strings.NewReplacer(
 	" compares with no record, so it checks nothing: no record was acknowledged. If this can happen, set",
 	"this fault's trigger or injection point never occurred, so it tests nothing; fix or remove it",
 	"the trigger or the moment of this fault has not come, so it tests nothing; correct or remove it",
+	"1 acknowledged record is lost", "1 acknowledged records are lost",
 	"no fault hit a client in ", "no fault has hit a client in ",
 	"so Config.Faults was not tested: ", "so they do not test what Config.Faults names: ",
 	"before Calm, or use simtest.Brokers", "before Calm, or write simtest.Brokers",

@@ -7,10 +7,17 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"trial/internal/testkit/pagetest"
+	"trial/internal/xslices"
+	"trial/sim/report/overview"
+	"trial/sim/service/promise"
+	"trial/sim/service/repairs"
 )
 
 // awaitFirstBroker is the mistake of a service that needs one certain broker.
@@ -79,6 +86,27 @@ func withHabit(habit string) func(*LiveCluster) {
 	}
 }
 
+// stalledInOutage is the subject of the failure for a record that waits until a broker returns. Baselines store it.
+const stalledInOutage = "stands still while one broker is away"
+
+// rerun runs a test in a child process. It returns the output and the HTML report, without the finding about the runtime.
+func rerun(t *testing.T, test string, env ...string) (string, overview.Doc) {
+	t.Helper()
+	cmd := exec.Command(os.Args[0], "-test.v", "-test.run="+exactly(test), "-test.artifacts", "-test.outputdir="+t.TempDir())
+	cmd.Env = append(os.Environ(), env...)
+	out, err := cmd.CombinedOutput()
+	file := regexp.MustCompile(` report: (.*)`).FindSubmatch(out)
+	if file == nil {
+		t.Fatalf("%v:\n%s", err, out)
+	}
+	page := pagetest.Read[overview.Doc](t, string(file[1]))
+	if (err != nil) != (page.Head.Verdict == "fail") {
+		t.Fatalf("%v, but the verdict is %s:\n%s", err, page.Head.Verdict, out)
+	}
+	page.Stories = xslices.Filter(page.Stories, func(s overview.Story) bool { return s.Subject != weakRuntime })
+	return string(out), page
+}
+
 func TestLiveTellsWhatItRepairs(t *testing.T) {
 	const envHabit = "SERVICE_HABIT"
 	if habit := os.Getenv(envHabit); habit != "" {
@@ -90,24 +118,46 @@ func TestLiveTellsWhatItRepairs(t *testing.T) {
 		return
 	}
 	const dead, stop = "12s kill n1 for 90m", "12s stop app-1 for 1s"
-	for _, c := range []struct{ habit, faults, want, not string }{
-		{"correct", dead, `\nPASS`, "warning: 0x"},
-		{"correct", "12s kill app-1 after fetch for 90m", `waited: the longest consumer stall .* lasted \d\ds.*\nPASS`, "warning: 0x"},
-		{"needs n1", dead, `has no effect while one broker is away.*n1 is still away.*\nFAIL`, "bootstrap"},
-		{"recovers late", dead, `warning: .*stood still for 5m.* and then went on.*\nPASS`, "no effect"},
-		{"one address", "11s stop app-1, app-2 for 15s; situation " + dead, `warning: .*single bootstrap address.*\nPASS`, "no effect"},
-		{"correct", "12s refuse one-produce from app-1 with TOPIC_AUTHORIZATION_FAILED for 9s", `app has ended by itself 1 time: .*TOPIC_AUTHORIZATION_FAILED.*\nPASS`, "warning: 0x"},
-		{"gives up", "12s stop n1 for 1s", `warning: .*normally survive: an error \(app-\d has had enough.*under: stop n1.*Replay: .*\nPASS`, "(?s)under: .*under: "},
-		{"one replica", dead, `warning: .*topic invoices has one replica.*\nPASS`, "no effect"},
-		{"stops slowly", stop, `1 clean stop outlasted.*\nPASS`, "hangs"},
-		{"never stops", stop, `the stop of app-1 at 12.000s hangs: .*chan receive at repairs_test.go.*Replay: .*\nPASS`, "a peer"},
-		{"says goodbye", "12s silence for 60s; situation 23s kill n1 for 45s; situation 25s stop app-1 for 1s", `hangs while a peer is away.*awaitFirstBroker.*\nPASS`, "by itself"},
+	const standstill, hanging = string(repairs.Standstill), string(repairs.HangingStop)
+	for _, c := range []struct {
+		habit, faults string
+		kind, subject string // of the only finding; "" if there must be none
+		notes         []string
+		output        string
+	}{
+		{habit: "correct", faults: dead},
+		{habit: "correct", faults: "12s kill app-1 after fetch for 90m", notes: []string{`^longest-stall: .* \d\ds`}},
+		{habit: "needs n1", faults: dead, kind: string(promise.Stopped), subject: stalledInOutage, output: `invoices.AtLeastOnce: [^\n]*\n[^\n]* n1 `},
+		{habit: "recovers late", faults: dead, kind: standstill, subject: "while one broker is away", output: `warning: [^\n]* 5m`},
+		{habit: "one address", faults: "11s stop app-1, app-2 for 15s; situation " + dead, kind: standstill, subject: "the bootstrap address of app"},
+		{habit: "correct", faults: "12s refuse one-produce from app-1 with TOPIC_AUTHORIZATION_FAILED for 9s",
+			notes: []string{`^` + repairs.ExitsNote + `: app .*\b1 time.*TOPIC_AUTHORIZATION_FAILED`}},
+		{habit: "gives up", faults: "12s stop n1 for 1s", kind: string(repairs.NeedlessExit), output: `\(app-\d has had enough.*: stop n1.*replay: .*warning: [^\n]*has had enough`},
+		{habit: "one replica", faults: dead, kind: standstill, subject: "one replica of a topic", output: `warning: [^\n]*invoices`},
+		{habit: "stops slowly", faults: stop, notes: []string{`^overdue-shutdowns: 1 `}},
+		{habit: "never stops", faults: stop, kind: hanging, subject: "^$", output: `app-1 [^\n]*12.000s.*chan receive at repairs_test.go.*replay: `},
+		{habit: "says goodbye", faults: "12s silence for 60s; situation 23s kill n1 for 45s; situation 25s stop app-1 for 1s",
+			kind: hanging, subject: repairs.ForPeer, output: `awaitFirstBroker`},
 	} {
-		cmd := exec.Command(os.Args[0], "-test.v", "-test.run="+exactly(t.Name()))
-		cmd.Env = append(os.Environ(), envHabit+"="+c.habit, envSeed+"=1", envShrunk+"=situation "+c.faults)
-		out, _ := cmd.CombinedOutput() // the output has the verdict
-		if !regexp.MustCompile("(?s)"+c.want).Match(out) || regexp.MustCompile(c.not).Match(out) {
-			t.Errorf("%s, with %s:\n%s", c.habit, c.faults, out)
-		}
+		t.Run(c.habit, func(t *testing.T) {
+			out, page := rerun(t, "TestLiveTellsWhatItRepairs", envHabit+"="+c.habit, envSeed+"=1", envShrunk+"=situation "+c.faults)
+			if (page.Head.Verdict == "fail") != (c.kind == string(promise.Stopped)) || !regexp.MustCompile("(?s)"+c.output).MatchString(out) {
+				t.Error(out)
+			}
+			found := page.Stories
+			got := xslices.Map(found, func(s overview.Story) string { return s.Kind + ": " + s.Subject })
+			if len(found) != min(len(c.kind), 1) || c.kind != "" && (found[0].Kind != c.kind || !regexp.MustCompile(c.subject).MatchString(found[0].Subject)) {
+				t.Errorf("findings: %q\n%s", got, out)
+			}
+			notes := xslices.Map(page.Notes, func(n overview.Labelled) string { return n.Code + ": " + n.Text })
+			for _, want := range c.notes {
+				if !slices.ContainsFunc(notes, regexp.MustCompile(want).MatchString) {
+					t.Errorf("no note matches %q: %q", want, notes)
+				}
+			}
+			if c.kind == hanging && slices.ContainsFunc(page.Notes, func(n overview.Labelled) bool { return n.Code == repairs.ExitsNote }) {
+				t.Errorf("a shutdown counts as an exit: %q", notes)
+			}
+		})
 	}
 }

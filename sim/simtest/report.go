@@ -54,10 +54,10 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 	} else if in.stored != "" {
 		b.WriteString(keptLine(in.stored))
 	}
-	b.WriteString("replay: " + r.line(replay))
 	if r.live && !r.deterministic() {
-		b.WriteString("\nnote:   without the deterministic runtime, the replay injects the same faults, but the clients may behave differently")
+		b.WriteString("note:   without the deterministic runtime, the replay injects the same faults, but the clients may behave differently\n")
 	}
+	b.WriteString("replay: " + r.line(replay))
 	story := escape.Text(b.String())
 	if err := os.WriteFile(name+".plan", []byte(a.text(story)), 0o666); err != nil {
 		t.Errorf("cannot write the plan: %v", err)

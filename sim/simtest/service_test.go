@@ -91,7 +91,7 @@ func TestAServiceThatBlocksIsNamed(t *testing.T) {
 		c.Service("app", 1, func(*Process) error { select {} })
 		c.RunFor(time.Second)
 	}))
-	if !o.endsTest() || !strings.Contains(o.fails[0].text, "app-1 ") {
+	if !o.endsTest() || o.key() != frozenKey || !strings.Contains(o.fails[0].text, "app-1 ") {
 		t.Error(o.fails)
 	}
 }

@@ -3,18 +3,19 @@ package simtest
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"trial/sim/service/promise"
 )
 
 // shipping sends ten orders, and then lets franz-go work on them in a share group. It gives the order 7 an acknowledgement other
 // than accept.
-func shipping(t *testing.T, set map[string]string, seventh kgo.AckStatus, check func(*LiveCluster, *Effects)) outcome {
+func shipping(t *testing.T, set map[string]string, seventh kgo.AckStatus, check func(*LiveCluster, *Effects)) (outcome, *promise.Failure) {
 	cfg := Config{Topics: []Topic{{Name: "orders"}, {Name: "dlq.orders"}}, Groups: []Group{{Name: "shipping", Set: set}}, Brokers: 1}
-	return liveOutcome(t, cfg, func(c *LiveCluster) {
+	return liveViolation(t, cfg, func(c *LiveCluster) {
 		shop, labels := c.Producer("shop"), c.Effects("labels")
 		shop.SendEvery(time.Millisecond, 10, "orders", func(i int) (key, value string) { return "", fmt.Sprint("order ", i) })
 		c.Await(shop.Acked(10))
@@ -47,19 +48,19 @@ func TestEffectsOfAShareGroup(t *testing.T) {
 		set     map[string]string
 		seventh kgo.AckStatus
 		check   func(*LiveCluster, *Effects)
-		want    string
+		want    violation
 	}{
-		{"it gets the earlier records", nil, kgo.AckAccept, once, ""},
-		{"latest", map[string]string{"share.auto.offset.reset": "latest"}, kgo.AckAccept, once, "n1 began at offset 10 for share group shipping, because no start offset was stored"},
-		{"limit", map[string]string{"share.delivery.count.limit": "2"}, kgo.AckRelease, once, `(?s)order 7.*app released it.*delivery 2 was the last one`},
-		{"a letter without a value", map[string]string{"errors.deadletterqueue.topic.name": "dlq.orders"}, kgo.AckReject, orLetter, ""},
-		{"no letter", nil, kgo.AckReject, orLetter, "app rejected it"},
+		{"it gets the earlier records", nil, kgo.AckAccept, once, violation{}},
+		{"latest", map[string]string{"share.auto.offset.reset": "latest"}, kgo.AckAccept, once,
+			violation{cause: "share-start-offset", events: "share-state n1 group=shipping offset=10", text: `share.auto.offset.reset=earliest`}},
+		{"limit", map[string]string{"share.delivery.count.limit": "2"}, kgo.AckRelease, once,
+			violation{record: "orders-0@7", cause: "share-delivery-limit", events: "share-end app outcome=released\nshare-end outcome=archived", text: `cause: .*delivery 2 `}},
+		{"a letter without a value", map[string]string{"errors.deadletterqueue.topic.name": "dlq.orders"}, kgo.AckReject, orLetter, violation{}},
+		{"no letter", nil, kgo.AckReject, orLetter, violation{cause: "share-rejected", events: "share-ack app outcome=reject"}},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			o := shipping(t, x.set, x.seventh, x.check)
-			if len(o.fails) == 0 != (x.want == "") || len(o.fails) > 0 && !regexp.MustCompile(x.want).MatchString(o.fails[0].text) {
-				t.Errorf("%v, want %q", o.fails, x.want)
-			}
+			o, f := shipping(t, x.set, x.seventh, x.check)
+			x.want.check(t, o, f)
 		})
 	}
 }

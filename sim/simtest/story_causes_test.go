@@ -17,15 +17,14 @@ func hasInOrder(t *testing.T, report string, patterns ...string) {
 }
 
 func TestOffsetsOutsideTheTransactionAreTheCause(t *testing.T) {
-	const cause = "why: [^\n]*offsets were committed outside the transaction"
 	for name, program := range map[string]func(*Cluster){
 		"after":          txnProcessor(afterTxn, "kill billing-1 after commit for 1s"),
 		"after, KIP-848": txnProcessor(afterTxn, "kill billing-2 after commit for 1s", NewProtocol),
 		"before":         txnProcessor(beforeTxn, "kill billing-1 after commit for 1s"),
 	} {
 		t.Run(name, func(t *testing.T) {
-			o, _ := runTold(t, storyConfig(NoFaults, "2"), 1, program)
-			hasInOrder(t, reportOf(o), cause, "right: [^\n]*sendOffsetsToTransaction", "received it as a member")
+			o, c := runTold(t, storyConfig(NoFaults, "2"), 1, program)
+			violation{cause: "offsets-not-transactional", events: "consumed billing-? group=billing", text: `fix: .*sendOffsetsToTransaction`}.check(t, o, c.found)
 		})
 	}
 }
@@ -35,7 +34,7 @@ func TestALosslessFailureNamesOneRecordByItsPlace(t *testing.T) {
 	cfg.Lossless = true
 	o, _ := runTold(t, cfg, 1, crashAtFirstAck(effectWorker("1", false)))
 	text := o.fails[0].text + "\n" + o.story
-	hasInOrder(t, text, `The first is orders-\d@0 \(value "order \d"\), sent by shop`, "why: the brokers", `n\d lost power`, `Only n\d had written`, "did not have the record")
+	hasInOrder(t, text, `The first is orders-\d@0 \(value "order \d"\), sent by shop`, "cause: the brokers", `n\d lost power`, `Only n\d had written`, "did not have the record")
 	if names := slices.Compact(firstRecord.FindAllString(text, -1)); len(names) != 1 || regexp.MustCompile(`record \d+/\d+`).MatchString(text) {
 		t.Errorf("the report names %q, or an internal id:\n%s", names, text)
 	}
@@ -57,7 +56,7 @@ func TestALossWithOneInSyncReplicaNamesTheSetting(t *testing.T) {
 		c.RunFor(2 * time.Second)
 		c.Calm()
 	})
-	hasInOrder(t, o.story, "why: [^\n]*min.insync.replicas=1 allows that", `ISR of orders-0 shrank to n\d alone`, "lost power", "without the record", "became the leader")
+	hasInOrder(t, o.story, "cause: [^\n]*min.insync.replicas=1 allows that", `ISR of orders-0 shrank to n\d alone`, "lost power", "without the record", "became the leader")
 }
 
 func TestACompoundFaultIsListedAsItsSteps(t *testing.T) {

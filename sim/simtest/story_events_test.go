@@ -185,16 +185,16 @@ var storyClaims = []struct {
 		})
 		return times > 1 && l.now(m[1], "delivery", l.isRecord)
 	}},
-	{claimed(`(\S+) received it as a member`), func(l storyLine, m []string) bool { return l.now(m[1], "delivery", l.isRecord) }},
-	{claimed(`(\S+) received (\S+)@(\d+)`), func(l storyLine, m []string) bool { return l.now(m[1], "delivery", holding(m[2], m[3])) }},
+	{claimed(`(\S+) consumed it\b`), func(l storyLine, m []string) bool { return l.now(m[1], "delivery", l.isRecord) }},
+	{claimed(`(\S+) (?:consumed|received) (\S+)@(\d+)`), func(l storyLine, m []string) bool { return l.now(m[1], "delivery", holding(m[2], m[3])) }},
 	{claimed(`(\S+) sent (\S+)@(\d+) .*to (n\d).* appended it at offset (\d+)`), func(l storyLine, m []string) bool {
 		return m[3] == m[5] && l.now(m[4], "append", holding(m[2], m[3])) && l.ever(m[1], "Produce", func(e runEvent) bool { return e.ms <= l.ms && e.peer == m[4] })
 	}},
-	{claimed(`(\S+) sent (\S+)@(\d+) to (n\d), which acknowledged it at (\S+s)`), func(l storyLine, m []string) bool {
+	{claimed(`(\S+) produced (\S+)@(\d+) \(acked by (n\d) at (\S+s)`), func(l storyLine, m []string) bool {
 		return l.sends(m[1], "Produce", func(e runEvent) bool { return holding(m[2], m[3])(e) && e.peer == m[4] && e.done == millis(m[5]) })
 	}},
-	{claimed(`(\S+) sent (\S+)@(\d+) to (n\d), in a transaction$`), func(l storyLine, m []string) bool {
-		return l.sends(m[1], "Produce", func(e runEvent) bool { return holding(m[2], m[3])(e) && e.peer == m[4] })
+	{claimed(`(\S+) (?:produced|sent) (\S+)@(\d+)(?: to (n\d))?,? in a transaction`), func(l storyLine, m []string) bool {
+		return l.sends(m[1], "Produce", func(e runEvent) bool { return holding(m[2], m[3])(e) && (m[4] == "" || e.peer == m[4]) })
 	}},
 	{claimed(`(\S+) sent \S+ \(.*\) to (n\d) \(acks`), func(l storyLine, m []string) bool {
 		return l.now(m[1], "Produce", func(e runEvent) bool { return e.peer == m[2] && e.partition == l.partition })
@@ -208,7 +208,7 @@ var storyClaims = []struct {
 	{claimed(`(\S+) committed the transaction`), func(l storyLine, m []string) bool {
 		return l.ever(m[1], "EndTxn", func(e runEvent) bool { return e.done == l.ms })
 	}},
-	{claimed(`(\S+) (?:began at|began to read the partition at|went back to) offset (\d+)`), func(l storyLine, m []string) bool {
+	{claimed(`(\S+) (?:resumed at|started reading at|went back to) offset (\d+)`), func(l storyLine, m []string) bool {
 		return l.sends(m[1], "Fetch", atOffset(l.partition, m[2]))
 	}},
 	{claimed(`no member has committed an offset above (\d+) since`), func(l storyLine, m []string) bool {
@@ -245,7 +245,7 @@ var storyClaims = []struct {
 }
 
 func claimed(pattern string) *regexp.Regexp {
-	return regexp.MustCompile(`^(?:fault: )?(?:` + pattern + `)`)
+	return regexp.MustCompile(`^(?:FAULT: )?(?:` + pattern + `)`)
 }
 
 var (
@@ -324,7 +324,8 @@ func TestAPlantedStepIsNoEventOfTheRun(t *testing.T) {
 			{`\d\.\d{3}s(  shop got)`, "9.999s$1"}, {`appended it at offset 0`, "appended it at offset 1"},
 		}},
 		{txnProcessor(afterTxn, "kill billing-1 after commit for 1s"), [][2]string{
-			{`received it as a member`, "received it again"}, {`billing-\d received it again`, "billing-9 received it again"}, {`sent bills-(\d)@`, "sent bills-$1@9"},
+			{`consumed it \(group billing\)`, "received it again"}, {`billing-\d received it again`, "billing-9 received it again"}, {`produced bills-(\d)@`, "produced bills-$1@9"},
+			{`acked by n\d`, "acked by n9"}, {`resumed at offset `, "resumed at offset 9"}, {`billing-\d consumed it`, "shop consumed it"},
 		}},
 	} {
 		o, _ := runTold(t, cfg, 1, row.program)

@@ -48,7 +48,7 @@ func (x *executor) tellWanted(judged *search.Outcome) {
 	}
 	text := "the wanted failure: " + x.describe(in.attempt, o, o, shrinking{})
 	if in.stored != "" {
-		text += "kept:   " + in.stored + " runs first; commit it with the test\n"
+		text += "kept:   " + in.stored + " is a regression case; commit it with the test\n"
 	}
 	t.Log(escape.Text(text + "replay: " + x.replayLine(in)))
 }

@@ -51,7 +51,7 @@ func windows(t *testing.T, m usertest.Folder) {
 func accepted(t *testing.T, m usertest.Folder) {
 	m.Accept(t, usertest.SingleKill+"SIM_SEED= MAILER='strict early'", usertest.Lost.Saying(`kept: `))
 	m.Expect(t, usertest.SingleKill+"MAILER='early repeats'"+usertest.Mailer, usertest.Repeated)
-	m.Expect(t, usertest.SingleKill+"SITUATIONS='app: power failure after commit' MAILER=early"+usertest.Mailer, usertest.Lost.Saying(`note: [^\n]*trial-mistakes.yaml`))
+	m.Expect(t, usertest.SingleKill+"SITUATIONS='app: power failure after commit' MAILER=early"+usertest.Mailer, usertest.Lost.Saying(`note: [^\n]*trial-mistakes.yaml[^\n]* this scenario`))
 
 	const seeds = " SIM_SEED=fixed ./user.test -test.run TestSeeds"
 	m.Record(t, seeds, usertest.Fail.Saying(`it is wrong`))

@@ -31,11 +31,11 @@ func TestALossThatAReleaseHasStored(t *testing.T) {
 		seed   = "SIM_SEED=0xef3d02967d7aa2d4"
 		shrunk = "SIM_SHRUNK=needs no-setting; 6.3s cut n1 | leader of orders-2 for 7.576s; " +
 			"7s late begin-quorum-epoch-answer from rest after kill of receiver for 0.1s"
-		lost = `unsafe: acks=1`
+		lost = `\d+ acknowledged records? \w+ lost`
 	)
 	stored := user{t, t.TempDir()}
 	usertest.Must(t, os.CopyFS(stored.dir, os.DirFS("testdata/released/f086df7b")))
-	stored.run("1", `=== RUN +\w+/0xef3d02967d7aa2d4\.plan\n[^\n]*\n +`+lost+`.*--- FAIL: \w+/0xef3d02967d7aa2d4\.plan`, "SIM_RUNS=1")
+	stored.run("1", `=== RUN +\w+/0xef3d02967d7aa2d4\.plan\n[^\n]*`+lost+`.*--- FAIL: \w+/0xef3d02967d7aa2d4\.plan`, "SIM_RUNS=1")
 	stored.run("all", `--- PASS: \w+/0xef3d02967d7aa2d4\.plan`, "SIM_RUNS=1")
 	user{t, t.TempDir()}.run("1", lost+usertest.EndsRed, seed, shrunk)
 	user{t, t.TempDir()}.run("all", usertest.EndsGreen, seed, shrunk)

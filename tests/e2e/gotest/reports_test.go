@@ -28,7 +28,7 @@ func (s *shell) Do(c golden.Cmd) error {
 }
 
 // unsteady matches real times, trace hashes, and progress lines, which depend on the computer.
-var unsteady = regexp.MustCompile(`(?m) \(\d+\.\d\ds\)$| 0x[0-9a-f]{16}$|^simtest: .*\n`)
+var unsteady = regexp.MustCompile(`(?m) \(\d+\.\d\ds\)$|, hash 0x[0-9a-f]{16}$|^simtest: .*\n`)
 
 func (s *shell) Happened() []string {
 	text := unsteady.ReplaceAllString(s.output, "")
