@@ -58,6 +58,33 @@ func TestOnlyASymptomThatTheFixRemovesCounts(t *testing.T) {
 	}
 }
 
+func TestASymptomMatchesCodesWhateverTheWording(t *testing.T) {
+	const (
+		lost = `{"verdict":"fail","failure":"words","runs":[{"rounds":1,"situation":"kill","failed":true}],"situations":[{"name":"kill"}],
+			"broken":{"kind":"lost","code":"stalled","facts":[{"code":"no-progress"}],
+			"events":[{"kind":"fault","fault":"kill n1"},{"kind":"error","api":"Heartbeat","count":3}]}}`
+		stop = `{"verdict":"pass","warnings":["its title: words\n close"],"runs":[{"rounds":1,"situation":"stop"}],"situations":[{"name":"stop"}],
+			"remarks":[{"level":"warning","code":"exit","text":"other words"},
+			{"level":"warning","code":"hanging-stop","scenario":"stop","text":"its title: words"}]}`
+		advisory = `{"verdict":"pass","situations":[{"name":"odd","why":"words","replay":"simrun try"}],
+			"remarks":[{"level":"warning","code":"lost","scenario":"odd","replay":"simrun try","facts":[{"code":"commit-then-stall"}]}]}`
+	)
+	for _, c := range []struct{ report, symptom, want, situation string }{
+		{lost, `^<lost> <stall> <stalled> <no-progress> <fault kill n1> <error Heartbeat 3>\nwords`, "found", "kill"},
+		{lost, "<repeated>", "missed", ""},
+		{stop, "<hanging-stop> <stall>.*close", "warned", "stop"},
+		{stop, "<exit>", "missed", ""},
+		{advisory, "<lost> <stall>", "warned", "odd"},
+	} {
+		root := printing(t, c.report, passing)
+		writeTable(t, root, "lib||||||open|"+c.symptom)
+		r, err := Score(t.Context(), "/bin/sh", root, "lib", "")
+		if err != nil || r.Mistake != c.want || r.Situation != c.situation {
+			t.Errorf("%s: %+v, %v", c.symptom, r, err)
+		}
+	}
+}
+
 func TestANewSymptomNeedsNoNewTrialButANewReleaseDoes(t *testing.T) {
 	root, out := printing(t, passing, passing), t.TempDir()
 	for _, c := range []struct {

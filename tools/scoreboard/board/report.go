@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// report has the keys that the board reads from simrun try --json. It reads those of earlier releases, too.
+// report has the keys that the board reads from simrun try --json. It reads those of earlier releases, too, but these
+// have no codes for the tags of a symptom.
 type report struct {
 	Verdict, Headline string
 	Shortfalls        []string
@@ -13,6 +14,8 @@ type report struct {
 	Runs              []trialRun
 	BudgetEnded       bool
 
+	Broken                   breach
+	Remarks                  []remark
 	Failure, Hash            string
 	Output, Stacks, Warnings []string
 	Others                   []report // the further mistakes of --keep-going
@@ -110,17 +113,20 @@ type complaint struct {
 func (r report) complaints() (list []complaint) {
 	if r.failed() {
 		for _, one := range append([]report{r}, r.Others...) {
-			lines := slices.Concat([]string{one.Failure}, one.Output, one.Stacks)
+			lines := slices.Concat([]string{one.Broken.tags(), one.Failure}, one.Output, one.Stacks)
 			list = append(list, complaint{r.runOf(one), found, strings.Join(lines, "\n")})
 		}
 	}
 	for _, s := range r.Situations {
 		if s.warns() {
-			list = append(list, complaint{find{s.Name, s.part(), noPosition}, warned, s.Why + "\n" + s.Story})
+			w := r.warning(func(x remark) bool { return x.Scenario == s.Name && x.Replay == s.Replay })
+			list = append(list, complaint{find{s.Name, s.part(), noPosition}, warned, w.tags() + "\n" + s.Why + "\n" + s.Story})
 		}
 	}
 	for _, text := range r.Warnings {
-		list = append(list, complaint{r.namedBy(text), warned, text})
+		headline, _, _ := strings.Cut(text, "\n")
+		w := r.warning(func(x remark) bool { return x.Text == headline })
+		list = append(list, complaint{r.runOfWarning(w, text), warned, w.tags() + "\n" + text})
 	}
 	return list
 }
@@ -134,9 +140,11 @@ func (r report) runOf(mistake report) find {
 	return r.at(i)
 }
 
-// namedBy returns the run whose name begins a warning about an exit or a stop. The report has no key for that run.
-func (r report) namedBy(warning string) find {
-	i := slices.IndexFunc(r.Runs, func(run trialRun) bool { return strings.HasPrefix(warning, run.Situation+": ") })
+// runOfWarning returns the run of a warning about an exit or a stop. Earlier releases name it only at the start of the text.
+func (r report) runOfWarning(w remark, text string) find {
+	i := slices.IndexFunc(r.Runs, func(run trialRun) bool {
+		return w.Scenario != "" && run.Situation == w.Scenario || strings.HasPrefix(text, run.Situation+": ")
+	})
 	if i < 0 {
 		return find{randomRounds, randomRounds, noPosition}
 	}
