@@ -96,7 +96,9 @@ func TestEngineWithServices(t *testing.T) {
 	f.AddService()
 	part := f.Expect("hunt --try trial.yaml --engine trial --seeds 2 --shard 1/2 --json", cli.ExitFail)
 	f.Expect("collect "+f.Write("part.jsonl", part), cli.ExitFail, "1 kind of failure in 2 runs", "not in invoices", "try --file trial.yaml --seed 0x100000001 --faults '2s kill", "no output from: 0/2")
-	f.Expect("try", cli.ExitFail, "1 broker of .*serve.yaml", "not in invoices", "committed offset", "fault: kill app-1")
+	code, stdout, stderr := f.Shell("simrun try --json")
+	trytest.ExpectJSON(t, code, stdout, cli.ExitFail, "engine: ~serve.yaml$, broken: {kind: lost, events: [{kind: committed}, {kind: fault, fault: ~^kill app-1}]}")
+	trytest.Expect(t, 0, stderr, 0, "1 broker of .*serve.yaml")
 	trytest.Expect(t, 0, f.Read("simrun-try/n1.log"), 0, "serving")
 }
 

@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -63,10 +62,7 @@ func run(t *testing.T, name string, flags ...string) example.Result {
 
 func TestEachFindingRepeats(t *testing.T) {
 	byLibrary(t, table(), func(t *testing.T, f finding) {
-		r := run(t, f.name)
-		if r.Verdict != "fail" || !regexp.MustCompile("(?s)"+f.report).MatchString(r.Text) {
-			t.Errorf("want a failure with %q", f.report)
-		}
+		run(t, f.name).Expect(t, "verdict: fail", f.report)
 	})
 }
 

@@ -231,13 +231,13 @@ func (c baselineCase) try(t *testing.T) (n changes) {
 		example.Must(example.Shell(t, dir, c.build))
 		r := example.Try(t, dir, check+flags+" "+c.command)
 		// The new handler needs no rare timing, so the repeat without agents must confirm it.
-		if r.Verdict != verdict || verdict == "fail" && r.FoundBy() == "" || change == "tax" && strings.Contains(r.Failure, "has not repeated") {
+		if r.Verdict != verdict || verdict == "fail" && r.FoundBy() == "" || change == "tax" && len(r.Broken.Caveats) > 0 {
 			t.Errorf("with %q the verdict is %s, want %s", change, r.Verdict, verdict)
 		}
 	}
 	want("fail", "", "--keep-going")
 	accepted := example.Must(example.Shell(t, dir, "simrun accept simrun-try 'present today'"))
-	if t.Failed() || !strings.Contains(accepted, "these 2 mistakes") || strings.Contains(accepted, "note:") {
+	if t.Failed() || !strings.Contains(accepted, "these 2 failures") || strings.Contains(accepted, "note:") {
 		t.Fatal(accepted)
 	}
 	for _, edit := range []string{"rename", "logs", "slower"} {

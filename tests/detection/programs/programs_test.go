@@ -52,7 +52,6 @@ package programs
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"trial/internal/xslices"
@@ -86,7 +85,8 @@ func tryBoth(t *testing.T, x example.Service) cost {
 	}
 	ofFailure := artifacts()
 	faulty := example.Try(t, dir, ofFailure+x.Faulty)
-	if faulty.Verdict != "fail" || !strings.Contains(faulty.Failure, x.Failure) || len(faulty.Faults) < 1 || len(faulty.Faults) > 3 {
+	faulty.Expect(t, "verdict: fail", x.Failure)
+	if t.Failed() || len(faulty.Faults) < 1 || len(faulty.Faults) > 3 {
 		t.Fatalf("the mistake must give %q with up to three faults", x.Failure)
 	}
 	fixed := example.Try(t, dir, artifacts()+x.Fixed)

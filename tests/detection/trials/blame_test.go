@@ -1,6 +1,7 @@
 package trials_test
 
 import (
+	"fmt"
 	"os/exec"
 	"strings"
 	"testing"
@@ -27,8 +28,9 @@ func TestAFailureShowsWhereItsRecordLeftTheUsualPath(t *testing.T) {
 	python := strings.TrimSpace(string(trytest.Must(exec.Command(suite.Tool(t, "python3"), "-c", "import sys; print(sys.executable)").Output())))
 	files := map[string]string{"app.js": skippingService,
 		"app.py": strings.Replace(trials.SwallowingService, "def charge(order):\n", "def charge(order):\n    if b'7' in order:\n        return\n", 1)}
-	for command, want := range map[string]string{python + " app.py": "app.py:5 .* because of app.py:4", suite.Tool(t, "node") + " app.js": "app.js:3 .* because of app.js:2"} {
+	const places = "inCode: [{code: line-for-record, places: [{role: unusual, file: '~%s$', line: %d}, {role: condition, file: '~%[1]s$', line: %[3]d}]}]"
+	for command, want := range map[string]string{python + " app.py": fmt.Sprintf(places, "app.py", 5, 4), suite.Tool(t, "node") + " app.js": fmt.Sprintf(places, "app.js", 3, 2)} {
 		code, output := trials.File(t, trials.OrdersTrial(command), files, "--faults", "none")
-		trytest.Expect(t, code, output, cli.ExitFail, "ran this line for the failing record, but for no successful one\n    "+want)
+		trytest.ExpectJSON(t, code, output, cli.ExitFail, want)
 	}
 }

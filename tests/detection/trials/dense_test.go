@@ -18,14 +18,14 @@ func TestOddRecordsAmongOrdinaryOnes(t *testing.T) {
 		code int
 		want []string
 	}{
-		"breaks":    {cli.ExitPass, []string{`warning: +odd input: together: a backlog \+ odd records: at-least-once`, "1 warning"}},
-		"overflows": {cli.ExitFail, []string{`found by: together: .* odd records, but without these \(dense\)`}},
+		"breaks":    {cli.ExitPass, []string{`remarks: [{level: warning, code: lost, scenario: '~^together: a backlog \+ odd records$'}]`, "remarks: {not: [{group: 2}]}"}},
+		"overflows": {cli.ExitFail, []string{"situations: [{family: dense, result: failed, name: '~^together: .* odd records, but without these$'}]"}},
 	} {
 		t.Run(service, func(t *testing.T) {
 			detect.Resume(t)
 			t.Parallel()
-			code, stdout, stderr := trials.Simrun(t, "try", "-v", "--jobs=1", "--in=orders", "--out=invoices", "--replicas=1", "--artifacts=", onlyOddRecords, "--", trials.App(t), testapp.Batching, service)
-			trytest.Expect(t, code, stdout+stderr, c.code, c.want...)
+			code, output := trials.JSON(t, "try", "-v", "--jobs=1", "--in=orders", "--out=invoices", "--replicas=1", "--artifacts=", onlyOddRecords, "--", trials.App(t), testapp.Batching, service)
+			trytest.ExpectJSON(t, code, output, c.code, c.want...)
 		})
 	}
 }

@@ -17,14 +17,14 @@ func TestAResponseOfTheEndpointCausesALoss(t *testing.T) {
 		code                 int
 		want                 []string
 	}{
-		{"the default does not fit", "--out,invoices,--faults,none", "asks-stock", cli.ExitFail, []string{`--response\s+'/stock=200\s+BODY'`}},
-		{"only 2xx is an effect", "--calls,/charge,--response,/charge=201,--response,/charge/rec-7=402,--faults,none", "call", cli.ExitFail, []string{"rec-7", "refused the call with status 402"}},
+		{"the default does not fit", "--out,invoices,--faults,none", "asks-stock", cli.ExitFail, []string{`failure: "~--response '/stock=200 BODY'"`}},
+		{"only 2xx is an effect", "--calls,/charge,--response,/charge=201,--response,/charge/rec-7=402,--faults,none", "call", cli.ExitFail, []string{"broken: {record: {key: rec-7}, events: [{kind: call, outcome: rejected, status: 402}]}"}},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			detect.Resume(t)
 			t.Parallel()
 			code, output := trials.Service(t, "--replicas,1,--shrink-runs,0,"+x.flags, x.service)
-			trytest.Expect(t, code, output, x.code, x.want...)
+			trytest.ExpectJSON(t, code, output, x.code, x.want...)
 		})
 	}
 }

@@ -14,5 +14,5 @@ func TestAServiceMayEndAfterANumberOfRecords(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	code, output := trials.Service(t, "--strict,--out,invoices,--shrink-runs,0,--situations,app: a backlog after downtime", "habit recycles")
-	trytest.Expect(t, code, output, cli.ExitPass, "has ended by itself")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "exits: [{service: app, error: exit status 0}], remarks: [{code: exits}]")
 }

@@ -24,21 +24,21 @@ func TestTryVariesTheInput(t *testing.T) {
 	for name, c := range map[string]struct {
 		service, file, flag string
 		code                int
-		want                []string
+		want                string
 	}{
 		"the search shrinks to one record": {"trusts-clocks", timed + each, "--situations=odd-input", 1,
-			[]string{"FAIL: at-least-once", `sent a varied record with at \w+ ahead: orders-\d@\d+`, "shrunk to 1", `--faults 'brief: \S+ varied-record with at \w+ ahead'`}},
-		"a service may drop varied records": {"", timed + each, varied, 0, []string{"PASS"}},
+			`broken: {promise: ~^at-least-once, events: [{kind: varied, topic: orders, text: '~with at \w+ ahead'}]}, faults: "<2", faultsBefore: ">1", replay: '~--faults .brief: \S+ varied-record with at \w+ ahead. '`},
+		"a service may drop varied records": {"", timed + each, varied, 0, "verdict: pass"},
 		"the record's own timestamp": {"trusts-clocks by-timestamp", timed + each, "--faults=brief: 1s varied-record with (timestamp) 40m ahead", 1,
-			[]string{"FAIL: at-least-once", `with \(timestamp\) 40m ahead: orders-`}},
-		"the result of other records":      {"trusts-clocks", keyed, varied, 1, []string{"FAIL: same-result", "is missing", "with at 2h ahead: orders-"}},
-		"the result of the varied records": {"", keyed, varied + "; 2s hot-key for 1s", 0, []string{"PASS: same-result"}},
+			`broken: {promise: ~^at-least-once, events: [{kind: varied, topic: orders, text: '~with \(timestamp\) 40m ahead'}]}`},
+		"the result of other records":      {"trusts-clocks", keyed, varied, 1, "broken: {promise: same-result, actual: 0 such records, events: [{kind: varied, topic: orders, text: '~with at 2h ahead'}]}"},
+		"the result of the varied records": {"", keyed, varied + "; 2s hot-key for 1s", 0, "verdict: pass, promises: [same-result]"},
 		"an optional field": {"needs-coupon", typed + each, "--faults=brief: 1s varied-record without coupon", 1,
-			[]string{"FAIL: no-(crash-loop|endless-rebalancing)", "why: app-. has ended by itself", "varied record without coupon: orders-"}}, // the timing decides which limit comes first
-		"parts in reverse order": {"", parts, "--faults=brief: 1s reversed-parts", 0, []string{"PASS: same-result"}},
+			"broken: {promise: '~^no-(crash-loop|endless-rebalancing)', code: process-exits, events: [{kind: varied, topic: orders, text: '~without coupon'}]}"}, // the timing decides which limit comes first
+		"parts in reverse order": {"", parts, "--faults=brief: 1s reversed-parts", 0, "verdict: pass, promises: [same-result]"},
 		"a part needs the first one": {"needs-order", parts + "promises: [at-least-once: {from: retries, topic: invoices}]", "--faults=brief: 1s reversed-parts", 1,
-			[]string{"FAIL: at-least-once: retries-", "reversed-parts"}},
-		"a step": {"api", steps + "promises: [at-least-once: {topic: orders}]", "--faults=brief: 1s varied-record with at 2h ahead", 0, []string{"PASS"}},
+			"broken: {promise: ~^at-least-once, record: {topic: retries}}, faults: [~reversed-parts]"},
+		"a step": {"api", steps + "promises: [at-least-once: {topic: orders}]", "--faults=brief: 1s varied-record with at 2h ahead", 0, "verdict: pass"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			detect.Resume(t)
@@ -46,7 +46,7 @@ func TestTryVariesTheInput(t *testing.T) {
 			keys := map[string]string{"api": ", port: 8080", "needs-order": ", replicas: 1"}[c.service]
 			file := "topics: {invoices: {}, retries: {}}\nservices: {app: {command: SERVICE inputs " + c.service + keys + "}}\n" + c.file
 			code, output := trials.File(t, file, files, c.flag)
-			trytest.Expect(t, code, output, c.code, c.want...)
+			trytest.ExpectJSON(t, code, output, c.code, c.want)
 		})
 	}
 }

@@ -1,7 +1,6 @@
 package trials_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -15,9 +14,9 @@ func TestTryEndsAProgramThatPrintsForEver(t *testing.T) {
 	detect.Resume(t)
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
-	for effects, want := range map[string]string{"--out=invoices": "app-1 has printed more than 256 MiB", "--lines=x+": `match "x\+" have more than 64 MiB`} {
-		code, stdout, stderr := trials.Simrun(t, "try", "--in", "orders", effects, "--replicas", "1", "--artifacts", "", "--", "yes", strings.Repeat("x", 60_000))
-		trytest.Expect(t, code, fmt.Sprintf("%.500s%s", stdout, stderr), cli.ExitStuck, "STUCK", want)
+	for effects, want := range map[string]string{"--out=invoices": "app-1 .* 256 MiB", "--lines=x+": `"x\+" .* 64 MiB`} {
+		code, output := trials.JSON(t, "try", "--in", "orders", effects, "--replicas", "1", "--artifacts", "", "--", "yes", strings.Repeat("x", 60_000))
+		trytest.ExpectJSON(t, code, output, cli.ExitStuck, "verdict: stuck, headline: '~"+want+"'")
 	}
 }
 
@@ -27,9 +26,10 @@ func TestTryReportsAKillAtTheMemoryLimit(t *testing.T) {
 	t.Parallel()
 	const file = "services: {app: {command: SERVICE hoards, mem_limit: 64m, replicas: 1}}" + trials.OrdersToInvoices
 	code, output := trials.File(t, file, nil, "--faults", "brief: 1s large-records for 0.06s; 1s burst for 0.06s", "--verify")
-	trytest.Expect(t, code, output, cli.ExitFail, "within-memory: app-1 was killed at its memory limit", "the load changed: burst", `app-1 ended: killed at its memory limit of 64 MB, with 6\d`)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: out-of-memory, promise: within-memory, replica: app-1}",
+		`broken: {events: [{kind: workload, fault: ~^burst}, {kind: exited, machine: app-1, error: '~64 MB.* 6\d'}]}`)
 	code, output = trials.File(t, file, nil, "--faults", "1s large-records for 7s")
-	trytest.Expect(t, code, output, cli.ExitPass, "PASS", "app was killed at its memory limit of 64 MB; that counts as a crash")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, pass, "remarks: [{code: out-of-memory, text: '~^app .*64 MB'}]")
 }
 
 func TestTryWithdrawsPermissions(t *testing.T) {
@@ -38,11 +38,11 @@ func TestTryWithdrawsPermissions(t *testing.T) {
 	t.Parallel()
 	const write = "--out,invoices,--faults,brief: 1s deny write of invoices to app-1 for 5s; 1s deny write to app-2 for 5s"
 	code, output := trials.Service(t, write, "skips-errors")
-	trytest.Expect(t, code, output, cli.ExitFail, "not in invoices", "fault: deny write", "TOPIC_AUTHORIZATION_FAILED", "committed offset")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: lost, events: [{kind: fault, fault: ~^deny write}, {error: TOPIC_AUTHORIZATION_FAILED}, {kind: committed}]}")
 	code, output = trials.Service(t, write, "exits")
-	trytest.Expect(t, code, output, cli.ExitPass, "PASS")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, pass)
 	for permission, failure := range map[string]string{"read": "TOPIC_AUTHORIZATION_FAILED", "group": "GROUP_AUTHORIZATION_FAILED"} {
 		code, output = trials.Service(t, "--out,invoices,--replicas,1,--within,20s,--faults,brief: 1s deny "+permission+" to app-1 for 5s", "gives-up")
-		trytest.Expect(t, code, output, cli.ExitFail, "fault: deny "+permission, "the consumer gives up: "+failure)
+		trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {events: [{kind: fault, fault: ~^deny "+permission+"}, {kind: output, line: '~the consumer gives up: "+failure+"'}]}")
 	}
 }

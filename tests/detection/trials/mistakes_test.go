@@ -17,20 +17,27 @@ import (
 	"trial/tests/internal/trials"
 )
 
+// report is a decoded report with its source.
+type report struct {
+	trials.Report
+	json string
+}
+
 // inProject moves a test to an empty folder. Its result tries a test service there, with flags that commas separate.
-func inProject(t *testing.T) func(flags, service string, want string) trials.Report {
+func inProject(t *testing.T) func(flags, service string, want string) report {
 	trytest.NeedVirtualTime(t)
 	t.Setenv("TRIAL_CACHE", t.TempDir())
 	t.Chdir(t.TempDir())
 	trials.App(t) // a test that measures time must not count the builds
 	suite.Simrun(t)
-	return func(flags, service string, want string) (r trials.Report) {
+	return func(flags, service string, want string) (r report) {
 		t.Helper()
 		_, stdout, stderr := trials.Simrun(t, slices.Concat([]string{"try", "--json", "--in=orders"}, strings.Split(flags, ","), []string{"--", trials.App(t), testapp.Service}, strings.Fields(service))...)
 		err := json.Unmarshal([]byte(stdout), &r)
 		if err != nil || r.Verdict != want {
 			t.Fatalf("%s, %s: want %s: %v\n%s%s", flags, service, want, err, r.Text, stderr)
 		}
+		r.json = stdout
 		return r
 	}
 }
@@ -61,9 +68,16 @@ func TestTheLastAndTheKeptFailuresRunFirst(t *testing.T) {
 	// Only collect judges whether shards are complete.
 	gone := try("--out=invoices,--strict,--situations=operations,--shard=1/1,--artifacts=one/simrun-try", "", "pass")
 	t.Chdir("one")
-	code, text, _ := trials.Collect(t, "simrun-try")
-	trytest.Expect(t, code, text, cli.ExitFail, "FAIL: --strict: INCOMPLETE", "can no longer occur")
-	trytest.Expect(t, 0, gone.Text, 0, "can no longer occur")
+	code, text, merged := trials.Collect(t, "simrun-try")
+	trytest.Expect(t, code, text, cli.ExitFail, "FAIL: --strict: .*INCOMPLETE")
+	for _, r := range []trials.Report{gone.Report, merged} {
+		isGap := func(x struct{ Level, Code, Subject, Text, Replay string }) bool {
+			return x.Level == "gap" && x.Code == "regression-case-untested"
+		}
+		if !slices.ContainsFunc(r.Remarks, isGap) || len(r.Kept) != 1 || r.Kept[0].Result != "not reached" {
+			t.Errorf("want a gap for a regression case that was not reached, got %+v and %+v", r.Remarks, r.Kept)
+		}
+	}
 }
 
 func TestAnAcceptedMistakeHidesNoOther(t *testing.T) {
@@ -77,9 +91,8 @@ func TestAnAcceptedMistakeHidesNoOther(t *testing.T) {
 		t.Error(second.Text)
 	}
 	follow(t, try(flags+",--keep-going", service, "fail").Offers[0].Accept)
-	half := try(flags, "call checks-status", "pass")
-	trytest.Expect(t, 0, half.Text, 0, `accepted: in \d+ run`)
-	trytest.Expect(t, 0, half.Text, 0, "accepted: did not occur in these runs, which include")
+	half := try(flags, "call checks-status", "pass").json
+	trytest.ExpectJSON(t, 0, half, 0, `accepted: [{runs: ">0"}]`, "accepted: [{runs: 0, passed: true}]")
 }
 
 func TestOneEntryAcceptsAStandstillWithItsCrashLoop(t *testing.T) {

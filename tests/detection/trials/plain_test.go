@@ -1,7 +1,6 @@
 package trials_test
 
 import (
-	"strings"
 	"testing"
 
 	"trial/internal/cli"
@@ -16,8 +15,5 @@ func TestTryNamesAFramingThatNoProgramAsksAbout(t *testing.T) {
 	t.Parallel()
 	const file = "services: {app: {command: SERVICE print, replicas: 1}}\nload: {topic: orders, schema: order.proto}\npromises: [once: {topic: invoices}]"
 	code, output := trials.File(t, file, trials.OrderSchema, "--faults", "none")
-	trytest.Expect(t, code, output, cli.ExitFail, "framing", "--schema-registry=false")
-	if strings.Contains(output, "Trial's default") {
-		t.Error(output)
-	}
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {code: no-side-effects, doubts: [{text: ~--schema-registry=false}]}", "failure: {not: ~--value}")
 }

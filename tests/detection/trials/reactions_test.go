@@ -13,8 +13,9 @@ func TestALongFaultLastsUntilTheServiceGivesUp(t *testing.T) {
 	detect.Resume(t)
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
+	const long = "name: 'app: endpoint responds with 503 for minutes'"
 	code, output := trials.TryReacting(t, "tires", "--situations", "peer-refuses")
-	trytest.Expect(t, code, output, cli.ExitFail, `for 128s until give-up of app-1 within 1800s \(it ended at 2\d\d\.`, "found by: app: endpoint responds with 503 for minutes")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, `faults: ['~for 128s until give-up of app-1 within 1800s \D+2\d\d\.']`, "situations: [{"+long+", result: failed}]")
 	code, output = trials.TryReacting(t, "", "--situations", "peer-refuses")
-	trytest.Expect(t, code, output, cli.ExitPass, "waited: +app: endpoint responds with 503 for minutes: the service reacted to the fault, but did not skip .* within 30 minutes")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "situations: [{"+long+", result: occurred, outlasted: ~30 minutes}]")
 }

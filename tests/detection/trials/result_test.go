@@ -24,31 +24,31 @@ func TestTryChecksResults(t *testing.T) {
 		code                            int
 		want                            string
 	}{
-		"a right sum":        {"sums careful", trials.FewKeys, "same-result, " + sum, trials.Repeating, cli.ExitPass, "PASS: same-result; sum from orders in invoices\ncompared: topic invoices"},
-		"an ignored field":   {"sums", trials.FewKeys, "same-result: {ignore: [invoices.value, typo]}", trials.Repeating, cli.ExitPass, "left out: of topic invoices: value.*typo names nothing"},
-		"an exception":       {"sums", trials.FewKeys, "same-result: {unless: crashes}", trials.Repeating, cli.ExitPass, "INCOMPLETE.*because of unless"},
-		"what varies":        {"stamps", ownKeys, "", trials.Repeating, cli.ExitPass, `PASS: same-result\n.*left out: of topic invoices: \(key\), rank; times and generated ids in at`},
-		"a loss":             {"stamps commit-first", ownKeys, "", losing, cli.ExitFail, `order.id rec-\d+.*is missing.*load sent.*committed offset`},
-		"a repeated call":    {"call", ownKeys, "same-result: {once: true}", trials.Repeating, cli.ExitFail, "in calls /charge.*is repeated"},
-		"rows of a command":  {"file commit-first", ownKeys, "same-result: {rows: SERVICE rows, on: app}", losing, cli.ExitFail, "in table app.rows.*is missing"},
-		"unknown outcomes":   {"stamps", requests, "", lost + "; 3s kill api-1 before send for 1s", cli.ExitPass, "not accepted.*PASS"},
-		"an early answer":    {"stamps", strings.Replace(requests, "api,", "api early,", 1), "", "brief: 1s kill api-1 before send for 1s", cli.ExitFail, "is missing.*answered with status 200"},
-		"a script":           {"stamps", script, "", outage, cli.ExitPass, "not accepted.*PASS"},
-		"a script's loss":    {"stamps", strings.Replace(script, "shop,", "shop early,", 1), "", outage, cli.ExitFail, "same-result.*is missing"},
-		"no result":          {"print", ownKeys, "", faultless, cli.ExitFail, "there is no result to compare"},
-		"a wrong sum":        {"sums", trials.FewKeys, sum, trials.Repeating, cli.ExitFail, `sum: key-\d has \d+ in invoices, but its inputs give \d+.*received twice`},
-		"a count":            {"sums", `load: {topic: orders, keys: 5, value: {amount: 1}}`, "count: {in: invoices}", faultless, cli.ExitPass, "PASS: count from orders in invoices\n"},
-		"a filter":           {"dead-letter", ownKeys, `once: {topic: dead, where: key endsWith "7"}`, faultless, cli.ExitPass, `PASS: once from orders to dead where key endsWith "7"\n`},
-		"a wider filter":     {"dead-letter", ownKeys, "once: {topic: dead, where: value.n > 15}", faultless, cli.ExitFail, "4 of 5 acknowledged records are not in dead"},
-		"an empty filter":    {"dead-letter", ownKeys, "once: {topic: dead, where: value.n < 0}", faultless, cli.ExitPass, "INCOMPLETE.*had nothing to check"},
+		"a right sum":        {"sums careful", trials.FewKeys, "same-result, " + sum, trials.Repeating, cli.ExitPass, "shortfalls: [], promises: [same-result, sum from orders in invoices], compared: [topic invoices]"},
+		"an ignored field":   {"sums", trials.FewKeys, "same-result: {ignore: [invoices.value, typo]}", trials.Repeating, cli.ExitPass, "leftOut: ['~topic invoices: value'], remarks: [{code: ignore-unmatched, text: ~typo}]"},
+		"an exception":       {"sums", trials.FewKeys, "same-result: {unless: crashes}", trials.Repeating, cli.ExitPass, "remarks: [{level: gap, code: guarantee-suspended}], leftOut: [~unless]"},
+		"what varies":        {"stamps", ownKeys, "", trials.Repeating, cli.ExitPass, `shortfalls: [], promises: [same-result], leftOut: ['~topic invoices: \(key\), rank; .* in at$']`},
+		"a loss":             {"stamps commit-first", ownKeys, "", losing, cli.ExitFail, `broken: {promise: same-result, actual: 0 such records, headline: '~order.id rec-\d+', events: [{kind: produced, machine: load}, {kind: committed}]}`},
+		"a repeated call":    {"call", ownKeys, "same-result: {once: true}", trials.Repeating, cli.ExitFail, "broken: {headline: ~calls /charge, expected: 1 such call, actual: 2 such calls}"},
+		"rows of a command":  {"file commit-first", ownKeys, "same-result: {rows: SERVICE rows, on: app}", losing, cli.ExitFail, "broken: {promise: same-result, actual: 0 such rows, headline: ~table app.rows}"},
+		"unknown outcomes":   {"stamps", requests, "", lost + "; 3s kill api-1 before send for 1s", cli.ExitPass, `verdict: pass, runs: [{notAccepted: ">0"}]`},
+		"an early answer":    {"stamps", strings.Replace(requests, "api,", "api early,", 1), "", "brief: 1s kill api-1 before send for 1s", cli.ExitFail, "broken: {promise: same-result, actual: 0 such records, events: [{kind: request, status: 200}]}"},
+		"a script":           {"stamps", script, "", outage, cli.ExitPass, `verdict: pass, runs: [{notAccepted: ">0"}]`},
+		"a script's loss":    {"stamps", strings.Replace(script, "shop,", "shop early,", 1), "", outage, cli.ExitFail, "broken: {promise: same-result, actual: 0 such records}"},
+		"no result":          {"print", ownKeys, "", faultless, cli.ExitFail, "broken: {code: no-result}"},
+		"a wrong sum":        {"sums", trials.FewKeys, sum, trials.Repeating, cli.ExitFail, `broken: {promise: ~^sum, record: {key: ~^key-}, expected: '~^\d+$', actual: '~^\d+$', events: [{kind: consumed, again: true}]}`},
+		"a count":            {"sums", `load: {topic: orders, keys: 5, value: {amount: 1}}`, "count: {in: invoices}", faultless, cli.ExitPass, "shortfalls: [], promises: [count from orders in invoices]"},
+		"a filter":           {"dead-letter", ownKeys, `once: {topic: dead, where: key endsWith "7"}`, faultless, cli.ExitPass, `shortfalls: [], promises: [once from orders to dead where key endsWith "7"]`},
+		"a wider filter":     {"dead-letter", ownKeys, "once: {topic: dead, where: value.n > 15}", faultless, cli.ExitFail, "broken: {kind: lost, promise: ~to dead, affected: 4, checked: 5}"},
+		"an empty filter":    {"dead-letter", ownKeys, "once: {topic: dead, where: value.n < 0}", faultless, cli.ExitPass, "remarks: [{level: gap, code: guarantee-empty}]"},
 		"an absent field":    {"", ownKeys, "once: {topic: invoices, where: value.x > 0}", faultless, cli.ExitUsage, "trial.yaml:5.*invalid operation"},
-		"one end":            {"dead-letter", ownKeys, "at-least-once: {ends: [invoices, dead]}", trials.Repeating, cli.ExitPass, "PASS"},
-		"no end":             {"dead-letter", ownKeys, "at-least-once: {ends: [invoices, {topic: dead, where: value.n > 7}]}", faultless, cli.ExitFail, `"rec-7".*has no effect`},
-		"two ends":           {"decides", ownKeys, "at-least-once: {ends: [invoices, dead]}", trials.Repeating, cli.ExitFail, "more than one effect.*sent invoices-.*sent dead-"},
-		"a condition":        {"", ownKeys, "always: {in: invoices, that: value.n != 9}", faultless, cli.ExitFail, "value.n != 9 is false in invoices for rec-9"},
-		"a whole condition":  {"", ownKeys, `always: len(items("invoices")) == len(inputs)`, trials.Repeating, cli.ExitFail, `is false, with \d+ inputs and \d+ items in invoices`},
-		"a judge agrees":     {"", ownKeys, "judge: sh judge.sh", faultless, cli.ExitPass, "PASS: judge"},
-		"a judge objects":    {"", ownKeys, "judge: sh judge.sh", trials.Repeating, cli.ExitFail, "FAIL: judge: repeated"},
+		"one end":            {"dead-letter", ownKeys, "at-least-once: {ends: [invoices, dead]}", trials.Repeating, cli.ExitPass, "verdict: pass"},
+		"no end":             {"dead-letter", ownKeys, "at-least-once: {ends: [invoices, {topic: dead, where: value.n > 7}]}", faultless, cli.ExitFail, "broken: {kind: lost, record: {key: rec-7}}"},
+		"two ends":           {"decides", ownKeys, "at-least-once: {ends: [invoices, dead]}", trials.Repeating, cli.ExitFail, "broken: {kind: repeated, events: [{kind: produced, topic: invoices}, {kind: produced, topic: dead}]}"},
+		"a condition":        {"", ownKeys, "always: {in: invoices, that: value.n != 9}", faultless, cli.ExitFail, "broken: {promise: always value.n != 9 in invoices, actual: value.n = 9, headline: ~rec-9}"},
+		"a whole condition":  {"", ownKeys, `always: len(items("invoices")) == len(inputs)`, trials.Repeating, cli.ExitFail, `broken: {kind: wrong-result, actual: '~^len\(items\("invoices"\)\) = \d+, len\(inputs\) = \d+$'}`},
+		"a judge agrees":     {"", ownKeys, "judge: sh judge.sh", faultless, cli.ExitPass, "verdict: pass, promises: [judge]"},
+		"a judge objects":    {"", ownKeys, "judge: sh judge.sh", trials.Repeating, cli.ExitFail, "broken: {promise: judge, headline: '~repeated$'}"},
 		"a judge that fails": {"", ownKeys, "judge: sh -c false", faultless, cli.ExitUsage, "the judge must end"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -56,7 +56,11 @@ func TestTryChecksResults(t *testing.T) {
 			t.Parallel()
 			files := map[string]string{"judge.sh": judge, "smoke.sh": strings.Replace(trials.SmokeTest, "USER", "u$$", 1)}
 			code, output := trials.File(t, trytest.ResultFile(c.service, c.load, c.promises), files, "--faults", c.faults)
-			trytest.Expect(t, code, output, c.code, c.want)
+			if c.code == cli.ExitUsage { // it has no report
+				trytest.Expect(t, code, output, c.code, c.want)
+			} else {
+				trytest.ExpectJSON(t, code, output, c.code, c.want)
+			}
 		})
 	}
 }
@@ -85,13 +89,13 @@ func TestSameResultTellsASequenceFromOtherIDs(t *testing.T) {
 		code int
 		want string
 	}{
-		"id":       {cli.ExitPass, "PASS: same-result\n.*generated ids in id\n"},
-		"order_id": {cli.ExitFail, "FAIL: same-result.*has order_id"},
-		"shard_id": {cli.ExitFail, "FAIL: same-result.*has shard_id"},
-		"attempts": {cli.ExitPass, "INCOMPLETE: /rows.attempts differs under faults"},
+		"id":       {cli.ExitPass, "shortfalls: [], promises: [same-result], leftOut: ['~ ids in id$']"},
+		"order_id": {cli.ExitFail, "broken: {promise: same-result, actual: ~^order_id}"},
+		"shard_id": {cli.ExitFail, "broken: {promise: same-result, actual: ~^shard_id}"},
+		"attempts": {cli.ExitPass, "remarks: [{level: gap, code: not-compared, subject: comparison of /rows.attempts}]"},
 	} {
 		file := "services: {app: {command: python3 app.py " + field + ", port: 8080, replicas: 1, volumes: [state]}}\nload: {service: app, request: POST /orders}"
 		code, output := trials.File(t, file, map[string]string{"app.py": numbering}, "--faults", "brief: 1.3s kill app-1 for 1s")
-		trytest.Expect(t, code, output, c.code, c.want)
+		trytest.ExpectJSON(t, code, output, c.code, c.want)
 	}
 }

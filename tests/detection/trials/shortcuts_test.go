@@ -14,5 +14,5 @@ func TestTrySaysThatAFailureNeedsTheAgents(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	code, output := trials.Service(t, "--out,invoices,--no-shortcuts,--faults,brief: 1s kill app-1 after commit for 1s", "hasty-if-watched")
-	trytest.Expect(t, code, output, cli.ExitFail, "FAIL: [^\n]*has not repeated with --code off")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {caveats: [~--code off]}")
 }

@@ -13,7 +13,8 @@ func TestOddInputIsReportedApart(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	code, output := trials.Service(t, "--out,invoices", "parses")
-	trytest.Expect(t, code, output, 0, "PASS", `odd-input \d+ of`, `dense: +\d+ of \d+ pairs`, "odd input: after one malformed record: no-crash-loop", "Replay: ", "odd input: after one tombstone")
+	trytest.ExpectJSON(t, code, output, 0, pass, `families: [{family: odd-input}], pairs: {possible: ">0"}`,
+		"remarks: [{level: warning, code: crashing, scenario: malformed-record, replay: ~^simrun try}]", "remarks: [{level: warning, scenario: tombstone}]")
 }
 
 func TestTryFamiliesOfSituations(t *testing.T) {
@@ -25,17 +26,19 @@ func TestTryFamiliesOfSituations(t *testing.T) {
 		want           []string
 	}{
 		"a correct service": {"--out,invoices,--situations,sequences", "", 0,
-			[]string{"PASS", "service: +app reads orders; is in group g; writes invoices", `covered: +19 of 19 fault scenarios happened as planned and passed \(sequences 19 of 19\)`, "not tried:"}},
+			[]string{pass, "map: {services: [{name: app, reads: [orders], groups: [g], writes: [invoices]}]}",
+				"families: [{family: sequences, occurred: 19, failed: 0, notReached: 0, notTried: 0}], situations: [{result: not tried}]"}},
 		// The service sends no idempotency key. That is one mistake, whether a lost response or a refused commit repeats the call.
 		"two mistakes": {"--calls,/charge,--promise,once,--situations,peer-refuses,--keep-going", "call checks-status ignores-429", 1,
-			[]string{"FAIL: once", "no effect", "with 429", "covered:", "with 2 distinct mistakes", "replay: ", "Mistake 2 of 2:", "more than one effect", "refuse call-answer", "found by: [^\n]*after the effect", "replay: "}},
-		"odd input that is required": {"--out,invoices,--situations,odd-input", "parses", 1, []string{"FAIL", "found by: malformed-record"}},
+			[]string{"broken: {kind: lost, promise: ~^once, events: [{kind: call, status: 429}]}, replay: ~^simrun try, families: [{family: peer-refuses}], others: '<2'",
+				"others: [{broken: {kind: repeated}, faults: [~refuse call-answer], replay: ~^simrun try}], situations: [{result: failed, name: ~after the effect}]"}},
+		"odd input that is required": {"--out,invoices,--situations,odd-input", "parses", 1, []string{"verdict: fail, situations: [{name: malformed-record, result: failed, advisory: null}]"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			detect.Resume(t)
 			t.Parallel()
 			code, output := trials.Service(t, c.flags, c.service)
-			trytest.Expect(t, code, output, c.code, c.want...)
+			trytest.ExpectJSON(t, code, output, c.code, c.want...)
 		})
 	}
 }

@@ -27,25 +27,25 @@ promises: [%s]`
 	for name, c := range map[string]struct {
 		service, promise, faults string
 		retention, code          int
-		want                     []string
+		want                     string
 	}{
 		"offsets expire": {"", once, quietWeek, week, 1,
-			[]string{"FAIL: once", "all clocks jumped by 6 days and 12 hours", "the offset of group g for orders-0 expired", "began at offset 0"}},
-		"a timer renews them":              {"renews", once, quietWeek, week, 0, []string{"PASS", "days pass as jumps of all clocks"}},
-		"retention is no loss":             {"", once, downtime, hour, 0, []string{"PASS", "retention has deleted records of orders"}},
-		"nor another result":               {"", same, downtime, hour, 0, []string{"PASS"}},
-		"nor in an output that is new":     {"audits", same, "1s fast-forward by 192h for 30s", week, 0, []string{"PASS", "topic audit"}},
-		"another day is no other result":   {"", same, downtime, week, 0, []string{"PASS"}},
-		"nor the day of a clock":           {"", same, "1s clockback app-1 by 10m for 3s", week, 0, []string{"PASS"}},
-		"a step back loses records":        {"trusts-clock", once, "1s clockahead app-1 by 30s for 3s", week, 1, []string{"FAIL: once", "fault: clockahead app-1 by 30s"}},
-		"a step back gives another result": {"trusts-clock", same, "1s clockahead app-1 by 30s for 3s", week, 1, []string{"FAIL: same-result"}},
+			"broken: {promise: ~^once, events: [{kind: clock-jump, fault: ~by 561600s}, {kind: expired, group: g, topic: orders, partition: 0}, {kind: positioned, offset: 0}]}"},
+		"a timer renews them":              {"renews", once, quietWeek, week, 0, "verdict: pass, assumptions: [~all clocks]"},
+		"retention is no loss":             {"", once, downtime, hour, 0, "verdict: pass, remarks: [{code: records-expired, text: ~orders}]"},
+		"nor another result":               {"", same, downtime, hour, 0, "verdict: pass"},
+		"nor in an output that is new":     {"audits", same, "1s fast-forward by 192h for 30s", week, 0, "verdict: pass, compared: [topic audit]"},
+		"another day is no other result":   {"", same, downtime, week, 0, "verdict: pass"},
+		"nor the day of a clock":           {"", same, "1s clockback app-1 by 10m for 3s", week, 0, "verdict: pass"},
+		"a step back loses records":        {"trusts-clock", once, "1s clockahead app-1 by 30s for 3s", week, 1, "broken: {promise: ~^once, events: [{kind: fault, fault: ~^clockahead app-1 by 30s}]}"},
+		"a step back gives another result": {"trusts-clock", same, "1s clockahead app-1 by 30s for 3s", week, 1, "broken: {promise: same-result}"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			detect.Resume(t)
 			t.Parallel()
 			text := fmt.Sprintf(file, c.retention, trials.App(t), testapp.Timed, c.service, c.promise)
 			code, output := trials.File(t, text, nil, "--shrink-runs", "0", "--faults", "brief: "+c.faults)
-			trytest.Expect(t, code, output, c.code, c.want...)
+			trytest.ExpectJSON(t, code, output, c.code, c.want)
 		})
 	}
 }

@@ -14,16 +14,16 @@ func TestAPassCountsItsWindows(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	code, output := trials.Service(t, "--calls,/,--promise,once,--situations,quick,--faults,crashes", "call keyed")
-	trytest.Expect(t, code, output, cli.ExitPass, `windows: +\d+ commits checked, crash windows tested with [1-4] kills?\n`)
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, `windows: {commits: ">0", tried: ">0", untriedKinds: null, untimed: []}`, `windows: {tried: "<5"}`)
 }
 
 func TestTryKillsInTheWindowsOfOtherEffects(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	for _, x := range []struct{ service, flags, faults, want string }{
-		{"share", "--out,invoices", "crashes", "accepted it, .* At that time it was not finished"},
-		{"print", `--lines,charged (\S+)`, "crashes", "has no effect"},
-		{"call keyed", "--calls,/,--promise,once", "crashes", "more than one effect"},
+		{"share", "--out,invoices", "crashes", "broken: {cause: early-release, events: [{kind: share-ack, outcome: accept}]}"},
+		{"print", `--lines,charged (\S+)`, "crashes", "broken: {kind: lost, affected: 1}"},
+		{"call keyed", "--calls,/,--promise,once", "crashes", "broken: {kind: repeated}"},
 	} {
 		t.Run(x.service, func(t *testing.T) {
 			detect.Resume(t)

@@ -21,19 +21,26 @@ type Service struct {
 	Name          string
 	folder, build string
 	Faulty, Fixed string // the arguments of simrun try
-	Failure       string // a part of the report about the mistake
+	Failure       string // a pattern for the report about the mistake; see Result.Expect
 }
+
+// The failures of the examples.
+const (
+	lost     = "broken: {kind: lost}"
+	repeated = "broken: {kind: repeated}"
+	accepted = "broken: {kind: lost, events: [{kind: share-ack, outcome: accept}]}"
+)
 
 // Services has all examples with a mistake. The slowest ones are first, so that parallel tests end together.
 var Services = []Service{
-	{"Spring Boot with PostgreSQL", "spring", Maven, "trial.yaml", "fixed.yaml", "more than one effect"},
-	{"Kafka Streams", "streams", Maven, totals + java + "Totals", totals + java + "TotalsFixed", "in totals more than once"},
-	{"Java", "java", Maven, Copies + java + "Billing", Copies + java + "BillingFixed", "not in invoices"},
-	{"Java with a share group", "java", Maven, labels + java + "Shipping", labels + java + "ShippingFixed", "accepted it"},
-	{"Node", "node", Npm, Payments + "payments.mjs", Payments + "payments-fixed.mjs", "no effect"},
-	{"Python", "python", requirements, Copies + "-- venv/bin/python billing.py", Copies + "-- venv/bin/python billing_fixed.py", "not in invoices"},
-	{"Go", "billing", "", Copies + "-- go run .", Copies + "-- go run ./fixed", "not in invoices"},
-	{"Go with a share group", "shipping", "", labels + "-- go run .", labels + "-- go run ./fixed", "accepted it"},
+	{"Spring Boot with PostgreSQL", "spring", Maven, "trial.yaml", "fixed.yaml", repeated},
+	{"Kafka Streams", "streams", Maven, totals + java + "Totals", totals + java + "TotalsFixed", repeated},
+	{"Java", "java", Maven, Copies + java + "Billing", Copies + java + "BillingFixed", lost},
+	{"Java with a share group", "java", Maven, labels + java + "Shipping", labels + java + "ShippingFixed", accepted},
+	{"Node", "node", Npm, Payments + "payments.mjs", Payments + "payments-fixed.mjs", lost},
+	{"Python", "python", requirements, Copies + "-- venv/bin/python billing.py", Copies + "-- venv/bin/python billing_fixed.py", lost},
+	{"Go", "billing", "", Copies + "-- go run .", Copies + "-- go run ./fixed", lost},
+	{"Go with a share group", "shipping", "", labels + "-- go run .", labels + "-- go run ./fixed", accepted},
 }
 
 // IsGo reports whether simrun builds the service itself.

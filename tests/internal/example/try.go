@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/suite"
 )
 
@@ -14,8 +15,15 @@ import (
 type Result struct {
 	Verdict, Failure, Text string
 	Faults, Notes          []string
-	SkippedFaults          []any
-	Runs                   []struct {
+	Broken                 struct {
+		Kind, Code string
+		Caveats    []string
+		Events     []struct{ Kind string }
+		Doubts     []struct{ Code, Text string }
+	}
+	Remarks       []struct{ Text string }
+	SkippedFaults []any
+	Runs          []struct {
 		Hash, Situation            string
 		Failed                     bool
 		Records, Faults, VirtualMs int
@@ -28,6 +36,13 @@ type Result struct {
 	}
 
 	Seconds float64 `json:"-"` // the CPU time of all processes
+	json    string
+}
+
+// Expect checks that the report matches patterns of [trytest.ExpectJSON].
+func (r Result) Expect(t testing.TB, patterns ...string) {
+	t.Helper()
+	trytest.ExpectJSON(t, 0, r.json, 0, patterns...)
 }
 
 // Try runs simrun try with one job. A shell reads the arguments.
@@ -44,7 +59,7 @@ func ResultOf(t testing.TB, cmd *exec.Cmd) (r Result) {
 	if err != nil {
 		t.Fatalf("%v: exit status %d, %v\n%s%s", cmd, status, err, stdout, stderr)
 	}
-	r.Seconds = suite.CPU(cmd).Seconds()
+	r.Seconds, r.json = suite.CPU(cmd).Seconds(), stdout
 	t.Logf("%v takes %.1f CPU seconds:\n%s%s", cmd, r.Seconds, stderr, r.Text)
 	return r
 }

@@ -25,7 +25,7 @@ replays() {
 # so the failure has several faults.
 check_go() {
   exits 1 try --rounds 10 --seed 5 -- billing
-  shows '^[0-9]+ faults shrunk to 1 '
+  shows '^result: .*shrunk from [0-9]+ to 1 fault,'
   replays
 }
 
@@ -44,8 +44,8 @@ check_hashes() {
 }
 
 check_foreign() {
-  exits 1 eval "$(replay_line amd64.txt)"
-  shows 'the recorded failure is from amd64.*it has occurred again'
+  exits 1 eval "$(replay_line amd64.txt | sed 's/simrun try/& --json/')"
+  shows '"recordedOn":"amd64"' '"occurredAgain":true'
 }
 
 # check_image lets simrun start itself under Podman, as it does on macOS and Windows.
@@ -56,7 +56,7 @@ check_image() {
   cd project
   export TRIAL_RUN_IN=trial:4.3.0 RESULTS=invoices
   exits 1 simrun try --junit results.xml
-  shows 'podman runs this trial'
+  shows 'podman runs this test'
   grep -q '<failure' results.xml
   replays
 }

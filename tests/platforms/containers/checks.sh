@@ -57,7 +57,7 @@ check_relaunch() {
   rm -rf "$TRIAL_CACHE"
   export TRIAL_RUN_IN=$REPOSITORY/trial:4.3.0 TRIAL_IMAGES=shop=$REPOSITORY/shop
   finds_mistake --junit ../results.xml
-  shows 'docker runs this trial'
+  shows 'docker runs this test'
   lacks '--debug'
   grep -q '<failure' ../results.xml
   replays

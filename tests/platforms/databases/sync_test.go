@@ -1,6 +1,7 @@
 package databases
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -22,7 +23,11 @@ func TestProgramsOfOthersKeepOnlySyncedData(t *testing.T) {
 			t.Setenv("SYNC", x.unsafe)
 			// The seed decides how much of the unsynced data survives, and so whether a query has seen the first lost row.
 			r := example.Try(t, dir, power)
-			if !strings.Contains(r.Failure, "later it was gone") && !strings.Contains(r.Failure, x.machine+" had the effect, and lost it in the power failure") {
+			vanished := slices.ContainsFunc(r.Broken.Events, func(e struct{ Kind string }) bool { return e.Kind == "vanished" })
+			unseen := slices.ContainsFunc(r.Broken.Doubts, func(d struct{ Code, Text string }) bool {
+				return d.Code == "lost-in-power-failure" && strings.Contains(d.Text, x.machine)
+			})
+			if !vanished && !unseen {
 				t.Errorf("without syncs: %s %s", r.Verdict, r.Failure)
 			}
 		})

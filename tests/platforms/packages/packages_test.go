@@ -76,11 +76,11 @@ func TestUsersTestWithThePackages(t *testing.T) {
 			p.expect(t, c.install, 0, "")
 			if c.example != "" {
 				t.Run("mistake", func(t *testing.T) {
-					found := p.expect(t, c.test, 1, `(?s)FAIL: (?:at-least-)?once.*?fault: .*?TRIAL_REPLAY='(.*?)'.*timeline: `, "TEST=mistake")
+					found := p.expect(t, c.test, 1, `(?s)FAIL: (?:at-least-)?once.*?FAULT: .*?TRIAL_REPLAY='(.*?)'.*report: +[^\n]*\.html`, "TEST=mistake")
 					p.expect(t, c.test, 1, "bit for bit", "TEST=mistake", "TRIAL_REPLAY="+found[1])
 				})
 				t.Run("correction", func(t *testing.T) {
-					p.expect(t, c.test, 0, `PASS; [1-9]\d* of \d+ situations passed`, "TEST=correction")
+					p.expect(t, c.test, 0, `PASS; [1-9]\d* of \d+ fault scenarios passed`, "TEST=correction")
 				})
 			}
 			t.Run("broker", func(t *testing.T) { p.expect(t, c.test, 0, c.passed, "TEST=broker") })

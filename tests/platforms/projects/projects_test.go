@@ -75,7 +75,10 @@ func TestTheReceiptsHaveOneMistakeOfEachKind(t *testing.T) {
 				t.Errorf("want the verdict %s from a situation that has occurred", x.verdict)
 			}
 			text := r.Text
-			for _, s := range r.Situations { // the text has only the names of later warnings
+			for _, x := range r.Remarks { // the text has only the first warning of each cause
+				text += "\n" + x.Text
+			}
+			for _, s := range r.Situations {
 				text += "\n" + s.Why
 			}
 			for mistake, sign := range signs { // unordered: separate checks

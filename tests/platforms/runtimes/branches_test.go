@@ -3,7 +3,6 @@ package runtimes
 import (
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	"trial/internal/testkit/sweep"
@@ -40,7 +39,8 @@ func TestBranchesOfExamplesHaveTheHashesOfColdRuns(t *testing.T) {
 			dir := x.Build(t)
 			names := situationsFor(t, x, dir)
 			r := example.Try(t, dir, "--verify --patience 1m "+example.Situations(names...))
-			if r.Verdict != "pass" || len(r.Runs) < len(names) || strings.Contains(strings.Join(r.Notes, "\n"), "started cold") {
+			r.Expect(t, "remarks: {not: [{code: cold-start}]}")
+			if r.Verdict != "pass" || len(r.Runs) < len(names) {
 				t.Errorf("%s after %d runs of %d situations, with the notes %q", r.Verdict, len(r.Runs), len(names), r.Notes)
 			}
 		})

@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/testkit/trytest"
 	"trial/tests/internal/example"
 )
 
@@ -81,9 +82,17 @@ func standsStill(t *testing.T, clock func() string) {
 }
 
 // failsAgain requires the failure of the run without a debugger.
-func (d *dialogue) failsAgain(want string) {
+func (d *dialogue) failsAgain() {
 	d.Helper()
-	d.await(`(?s)FAIL: [^\n]*` + want + `.*\n1 fault:.*the same failure has occurred with the debugger`)
+	d.reports(lostAgain + `, faults: "<2"`)
+}
+
+const lostAgain = `verdict: fail, broken: {kind: lost, events: [{kind: fault}]}, occurredAgain: true, remarks: [{code: debugger}]`
+
+// reports waits for the output of --json, and checks it against a pattern.
+func (d *dialogue) reports(pattern string) {
+	d.Helper()
+	trytest.ExpectJSON(d.T, 0, d.await(`(\{"verdict".*)\n`), 0, pattern)
 }
 
 // change edits a file, and returns the number of the line that has a text.
@@ -93,14 +102,14 @@ func change(file, old, new, text string) int {
 	return 1 + strings.Count(source[:strings.LastIndex(source, text)], "\n")
 }
 
-// debugLine returns the line that the report of a failure offers.
+// debugLine returns the line that the report of a failure offers, with --json.
 func debugLine(t *testing.T, dir, arguments string) string {
-	out, _ := example.Shell(t, dir, "exec simrun try --jobs 1 "+arguments)
+	out, _ := example.Shell(t, dir, "exec simrun try -v --jobs 1 "+arguments)
 	m := regexp.MustCompile(`(?m)^debug: +(.*--debug) (.*--at .*)$`).FindStringSubmatch(out)
 	if m == nil {
 		t.Fatal(out)
 	}
-	return m[1] + "=0 " + m[2]
+	return m[1] + "=0 --json " + m[2]
 }
 
 func TestJdbStopsInTheFailure(t *testing.T) {
@@ -127,7 +136,7 @@ func TestJdbStopsInTheFailure(t *testing.T) {
 	jdb.ask("run", `Breakpoint hit: .*Billing.main`)
 	fmt.Fprintln(jdb.in, "exit")
 	run.await("the debugger detached")
-	run.failsAgain("not in invoices")
+	run.failsAgain()
 }
 
 func TestNodeInspectStopsInTheFailure(t *testing.T) {
@@ -144,7 +153,7 @@ func TestNodeInspectStopsInTheFailure(t *testing.T) {
 	fmt.Fprintln(node.in, "cont")
 	run.await("restarted and waits")
 	run.ask("", "the run resumes")
-	run.failsAgain("no effect")
+	run.failsAgain()
 }
 
 // dapClient speaks the Debug Adapter Protocol.
@@ -215,12 +224,12 @@ func TestDebugpyStopsInTheFailure(t *testing.T) {
 	converse(t, dir, "simrun try --debug --faults none "+example.Copies+service).await(`pip\s+install\s+debugpy`)
 	example.Must(example.Shell(t, dir, "venv/bin/pip install -q debugpy==1.8.23"))
 	for _, c := range []struct{ name, arguments, end string }{
-		{"after a search", "--jobs 1", `(?s)FAIL: [^\n]*not in invoices.*the same failure has occurred with the debugger`},
+		{"after a search", "--jobs 1", lostAgain},
 		{"with a fault at a line", fmt.Sprintf("--at 10s --faults 'brief: 0.5s kill app-1 before line billing.py:%d for 1s'", line-3),
-			`1 fault, .*\nPASS: [^(\n]*\n`}, // without its moment the pass would be incomplete
+			"verdict: pass, runs: [{faults: 1}], shortfalls: []"}, // without its moment the pass would be incomplete
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			run := converse(t, dir, "simrun try --debug=0 "+example.Copies+c.arguments+service)
+			run := converse(t, dir, "simrun try --json --debug=0 "+example.Copies+c.arguments+service)
 			conn := example.Must(net.Dial("tcp", run.address()))
 			defer conn.Close()
 			dap := &dapClient{T: t, conn: conn, in: bufio.NewReader(conn)}
@@ -242,7 +251,7 @@ func TestDebugpyStopsInTheFailure(t *testing.T) {
 			}
 			conn.Close() // as a debugger that crashes
 			run.await("the debugger detached")
-			run.await(c.end)
+			run.reports(c.end)
 		})
 	}
 }

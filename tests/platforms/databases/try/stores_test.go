@@ -32,7 +32,7 @@ services:
   app: {command: sh relay.sh, depends_on: [db], replicas: 1}
 load: {service: db, sql: insert into outbox default values returning n, take: {row: body}, key: "{{row}}", rate: 1}
 promises: [at-least-once: {lines: 'sent (\d+)'}]`, map[string]string{"relay.sh": relay}, "--faults", "brief: 1.5s kill app-1 for 1s", "--shrink-runs", "0")
-	trytest.Expect(t, code, output, cli.ExitFail, "no effect", "db committed the SQL of request")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: lost, events: [{kind: request, peer: db}]}")
 }
 
 // databases has scripts that start a server and give it two rows, with the variables of its official image.
@@ -77,7 +77,7 @@ load: {topic: orders}
 promises:
   - always: let rows = items("` + db.table + `"); len(rows) == 2 && int(rows[1].value.n) == 2 && rows[0].value.t == "a\nb"`
 			code, output := trials.File(t, file, map[string]string{"db.sh": db.script + "\necho filled\nsleep 100000"}, "--faults", "none")
-			trytest.Expect(t, code, output, cli.ExitPass, "PASS")
+			trytest.ExpectJSON(t, code, output, cli.ExitPass, "verdict: pass")
 		})
 	}
 }

@@ -53,23 +53,23 @@ func TestALoadCommandRunsInAnImageOfTheProject(t *testing.T) {
 x-trial:
   load: {command: ./smoke, repeat: false, `+load+`}
   promises: [at-least-once: {topic: orders}]`), 0o644))
-		code, stdout, stderr := trials.Simrun(t, "try", "-v", "--faults", strings.Replace(trials.LossOfShop, "app-1", "app", 1), "--shrink-runs", "0")
-		return code, trytest.Unbroken(stdout + stderr)
+		return trials.JSON(t, "try", "-v", "--faults", strings.Replace(trials.LossOfShop, "app-1", "app", 1), "--shrink-runs", "0")
 	}
+	const lost = "broken: {kind: lost, promise: ~to orders}"
 	const inTests = "service: tests, environment: {VERB: post}"
 	code, output := try("tools", "")
-	trytest.Expect(t, code, output, cli.ExitUsage, "finds no post-order on this computer", "service: app}")
+	trytest.Expect(t, code, trytest.Unbroken(output), cli.ExitUsage, "cannot find post-order on this computer", "service: app}")
 	code, onHost := try("bare", inTests)
-	trytest.Expect(t, code, onHost, cli.ExitFail, "not in orders", "--debug", "--confirm", "hash: ")
+	trytest.ExpectJSON(t, code, onHost, cli.ExitFail, lost, "debug: ~--debug, confirm: ~--confirm, hash: ~^0x")
 
 	t.Setenv("TRIAL_CACHED_IMAGES", "other=sha256:0") // as in Trial's own image
 	code, output = try("bare", inTests)
-	trytest.Expect(t, code, output, cli.ExitFail, regexp.MustCompile(`hash: \w+`).FindString(onHost))
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "hash: '"+trials.Read(t, onHost).Hash+"'")
 	if strings.Contains(output, "--debug") || strings.Contains(output, "--confirm") {
 		t.Errorf("the container offers what it cannot do: %s", output)
 	}
 	code, output = try("tools", "")
-	trytest.Expect(t, code, output, cli.ExitFail, "not in orders", "runs in the image of app, because it needs post-order")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, lost, "remarks: [{code: load-command, text: '~image of app.* post-order'}]")
 	code, output = try("bare", "")
-	trytest.Expect(t, code, output, cli.ExitUsage, "finds no post-order in Trial's image")
+	trytest.Expect(t, code, trytest.Unbroken(output), cli.ExitUsage, "cannot find post-order in Trial's image")
 }
