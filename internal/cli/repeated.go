@@ -27,7 +27,7 @@ type Repeat struct {
 
 // String leaves out the values, which may be secrets.
 func (r Repeat) String() string {
-	return fmt.Sprintf("--%s has got %d values, and only the last one counts", r.Name, len(r.Values))
+	return fmt.Sprintf("--%s was given %d times; only the last value is used", r.Name, len(r.Values))
 }
 
 // Repeats returns those of the command that Execute runs.

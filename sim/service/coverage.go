@@ -56,9 +56,6 @@ func (r Result) Where() string {
 	if slices.Contains(events, faults.Action(r.Name)) {
 		where = "after one " + strings.ReplaceAll(r.Name, "-", " ")
 	}
-	if r.Family == OddInput {
-		where = "odd input: " + where
-	}
 	return where
 }
 
@@ -172,7 +169,7 @@ func (c Coverage) Text(m *Map, option func(name string) string) string {
 		line("never reached", "%d more", len(missed)-mostMissed)
 	}
 	if n := len(c.With(NotTried)); n > 0 {
-		line("not tried", "%d more scenarios; run them with %s", n, option(WholeList))
+		line("not tried", "%s; select them with %s", phrase.Count(n, "more scenario"), option(WholeList))
 	}
 	if text := m.NotSimulated(); text != "" {
 		line("not simulated", "%s", text)

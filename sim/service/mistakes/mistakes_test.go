@@ -75,7 +75,7 @@ func TestAWrongFileIsRefused(t *testing.T) {
 		"- {kind: lsot, accepted: x}":           `:1: entry 1 has the unknown value "lsot" after kind:`,
 		"- {kind: LOST, accepted: x}":           "write one of lost",
 		"- {kind: lost, accepted: x, cause: y}": "early-release",
-		"- {id: a, kind: lost, accepted: x}":    "a merge",
+		"- {id: a, kind: lost, accepted: x}":    "bad merge",
 		"#\n<<<<<<< HEAD\n":                     ":2: there is a marker of a merge conflict",
 		"- kind: lost\n\taccepted: x":           ":2: there is a tab",
 		"- kind:\u00a0lost":                     "no-break space",

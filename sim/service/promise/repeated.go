@@ -340,10 +340,6 @@ func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery 
 	if began != nil {
 		until = began.At
 	}
-	why := ""
-	if c := s.w.Tap.Coordinator(s.group, got.At); c != "" && s.hit(c, got.At, until) > 0 { // without its coordinator a group cannot commit
-		why = "; a fault had hit the group's coordinator, " + c
-	}
 	looked := s.last(until, func(e *ClientEvent) bool { return e.Kind == history.GroupOffset && e.Machine == again.Machine })
 	found, known := redelivery{ClientEvent: again, uncommitted: true}, until // known is when the machine learned where to begin
 	if looked != nil && looked.At >= got.At {
@@ -371,7 +367,7 @@ func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery 
 			found.revocation = revocation
 		}
 		resumed()
-		s.cameAgainBecause(whyUncommitted, "no member had committed offset %d yet%s", r.Offset+1, why)
+		s.cameAgainBecause(whyUncommitted, "no member had committed offset %d yet%s", r.Offset+1, s.coordinatorFault(got.At, until))
 	case tried.Err != 0:
 		s.tell(tried.At, EvCommitted.of(tried), "%s tried to commit offset %d, and the group refused it: %s", tried.Machine, tried.Offset, wire.ErrorName(tried.Err))
 		s.cameAgainBecause(whyCommitRejected, "the offset commit was rejected")
@@ -404,6 +400,14 @@ func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery 
 		s.cameAgainBecause(whyCommitUnanswered, "the offset commit got no response")
 	}
 	return found
+}
+
+// coordinatorFault returns a clause about a fault on the group's coordinator, without which the group cannot commit, or "".
+func (s *recordStory) coordinatorFault(from, to time.Duration) string {
+	if c := s.w.Tap.Coordinator(s.group, from); c != "" && s.hit(c, from, to) > 0 {
+		return "; a fault had hit the group's coordinator, " + c
+	}
+	return ""
 }
 
 func startOf(began, received *ClientEvent) int64 {

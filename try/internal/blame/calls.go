@@ -11,6 +11,9 @@ import (
 	"trial/sim/service/promise"
 )
 
+// CommitLine is the code of a finding that only names the line of a commit.
+const CommitLine = "commit"
+
 // The methods that make each kind of request, in lower case and without underscores.
 // If you add a method to commits or marks, check that commitWords matches it. locateRelease skips all other lines.
 var (
@@ -198,7 +201,7 @@ func (x *inquiry) release() []Finding {
 	case e != nil && role == Acknowledgement:
 		f.Code, f.Text, f.Places = "mark", who(e)+" marked "+x.marked(e)+" as processed", places(role, e.Frames)
 	case e != nil && len(e.Frames) > 0:
-		f.Code, f.Text, f.Places = "commit", "the "+words.noun+" came from here", places(role, e.Frames)
+		f.Code, f.Text, f.Places = CommitLine, "the "+words.noun+" came from here", places(role, e.Frames)
 	case x.Release.InTransaction && (e == nil || e.Library == ""): // no client adds offsets to a transaction by itself
 		return nil
 	case e != nil:

@@ -10,7 +10,7 @@ func TestAPassNamesTheHandlersThatNeverRan(t *testing.T) {
 	code, lcov := summarize(map[string]program.FileCoverage{
 		"src/billing.py": {3: {Reached: true}, 41: {Handler: true}, 50: {Reached: true, Handler: true, Handled: true}},
 	})
-	match(t, code.text(), `^code: +2 of 3 lines ran; 1 of 2 handlers ran; never: billing.py:41\n$`)
+	match(t, code.text(), `^2 of 3 lines .* 1 of 2 error handlers .* never ran: billing.py:41$`)
 	match(t, string(lcov), "^TN:\nSF:src/billing.py\nDA:3,1\nDA:41,0\nBRDA:41,0,0,0\nDA:50,1\nBRDA:50,0,0,1\nBRF:2\nBRH:1\nLF:3\nLH:2\nend_of_record\n$")
 }
 

@@ -20,8 +20,8 @@ func TestUndoneWorkTakesOnlyAPassAway(t *testing.T) {
 		want        green.Verdict
 		text, junit string
 	}{
-		{world.Outcome{}, green.None, "^NO VERDICT: a run is left\n  remedy: .*--budget.*result: +NO VERDICT", "error: a run is left"},
-		{world.Outcome{Interrupted: true}, green.None, "^INTERRUPTED", "error: the trial was interrupted"},
+		{world.Outcome{}, green.None, "^NO VERDICT: a run is left\n  to get a verdict: .*--budget.*result: +NO VERDICT", "error: a run is left"},
+		{world.Outcome{Interrupted: true}, green.None, "^INTERRUPTED", "error: interrupted"},
 		{world.Outcome{Ruling: verdict.Ruling{Err: errors.New("it spins")}}, green.None, "^STUCK: it spins", "error: it spins"},
 		{world.Outcome{Ruling: verdict.Ruling{Failure: verdict.NotWorking(verdict.ExitsAtStart, nil, "it ends")}}, green.Fail, "^FAIL", "failure: it ends"},
 	} {
@@ -56,7 +56,7 @@ func strictPass(t *testing.T, part *Part, accepted mistakes.List, met ...string)
 		return r
 	}
 	r.EndPart(true)
-	data, _ := json.Marshal(r)
+	data, _ := json.Marshal(r.Published())
 	r = new(Report)
 	err := json.Unmarshal(data, r)
 	if err != nil || r.Verdict != Pass {
@@ -90,6 +90,6 @@ func TestEachShortfallIsAcceptedByItself(t *testing.T) {
 			}
 			accepted = append(accepted, offers[0].Entries("later")[0])
 		}
-		match(t, try(dir, accepted).Text(), `accepted: \(incomplete kills of app\): later.*result: +PASS;`)
+		match(t, try(dir, accepted).Text(), `accepted: [^\n]*\(kills of app\); reason: later.*result: +PASS;`)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/try/internal/blame"
 )
 
 // A short report of a failure has at most so many faults, lines of output, and bytes in each of these. It begins no further thread
@@ -69,7 +70,7 @@ func printFinding(p *printer, f Finding) {
 			p.verbatim(indent + text)
 		}
 	}
-	if f.Text != "" {
+	if f.Text != "" && f.Code != blame.CommitLine { // that line speaks for itself
 		p.wrap(labelWidth, indent+f.Text)
 	}
 }

@@ -98,7 +98,10 @@ type Offer struct {
 
 // commented returns the command that accepts a warning, with a comment that names it.
 func (o Offer) commented() string {
-	about := cmp.Or(o.entry.Known, strings.Join(xslices.Map(o.entry.Situations, service.Title), ", "), o.Mistake)
+	about := o.Mistake
+	if o.entry.Kind != "" { // the offer of a shard has no entry
+		about = cmp.Or(o.entry.Known, strings.Join(xslices.Map(o.entry.Situations, service.Title), ", "), o.entry.Sentence())
+	}
 	return o.Accept + "  # " + strings.Join(strings.Fields(about), " ")
 }
 

@@ -13,6 +13,7 @@ import (
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/repairs"
+	"trial/sim/service/search"
 	"trial/try/internal/world"
 )
 
@@ -63,9 +64,11 @@ func TestEachFindingHasItsOwnLine(t *testing.T) {
 
 func TestWarningsWithOneCauseShareALine(t *testing.T) {
 	r := warned(promise.Restarts, promise.Restarts, promise.Restarts, promise.Restarts)
-	r.causes = map[string]cause{"w0": {Service: "app", Raised: "a.py:12"}, "w1": {Service: "app", Raised: "a.py:12"}, "w2": {Service: "app", Raised: "a.py:13"}}
+	at := func(line string) cause { return cause{WarningCause: search.WarningCause{Service: "app", Raised: line}} }
+	r.causes = map[string]cause{"w0": at("a.py:12"), "w1": at("a.py:12"), "w2": at("a.py:13")}
 	for _, w := range []repairs.Warning{{Kind: repairs.Crash, Service: "app", Line: "a.py:13"}, {Kind: repairs.NeedlessExit, Service: "app", Subject: "timeout"},
 		{Kind: repairs.NeedlessExit, Service: "app", Subject: "no leader"}, {Kind: repairs.NeedlessExit, Service: "other"}} {
+		w.Headline = "headline"
 		r.addRepair(w)
 		r.Warnings = append(r.Warnings, w.Text("", "again"))
 	}

@@ -11,8 +11,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"trial/internal/escape"
 	"trial/internal/input"
+	"trial/internal/xslices"
 	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/program/supervisor"
@@ -71,10 +74,13 @@ func concluded(t *testing.T, made *Report, runs ...Run) (rep *Report, problems s
 	var file strings.Builder
 	var j junit
 	err := errors.Join(made.Conclude(&runs[len(runs)-1]), made.WriteJUnit(&file, time.Second), xml.Unmarshal([]byte(file.String()), &j))
-	data, _ := json.Marshal(made)
+	data, _ := json.Marshal(made.Published())
 	if err := errors.Join(err, json.Unmarshal(data, &rep)); err != nil {
 		t.Fatal(err)
 	}
+	rep.quiet = made.quiet // a shard has it in Part
+	rep.Look, rep.Debug, rep.Confirm = made.shortest(made.look, made.Look), made.shortest(made.debug, made.Debug), made.shortest(made.confirm, made.Confirm)
+	rep.Notes = xslices.Map(xslices.Filter(rep.Remarks, func(x Remark) bool { return x.Level == NoteLevel }), func(x Remark) green.Note { return x.Note })
 	counts := map[string]int{}
 	for _, c := range j.Suite.Cases {
 		for _, p := range c.Problems {
@@ -83,8 +89,9 @@ func concluded(t *testing.T, made *Report, runs ...Run) (rep *Report, problems s
 		}
 	}
 	if s := j.Suite; s.Tests != len(s.Cases) || s.Failures != counts["failure"] || s.Errors != counts["error"] || s.Skipped != counts["skipped"] || s.Out != escape.Text(rep.FullText()) {
-		t.Errorf("the JUnit file contradicts itself or the report:\n%s", &file)
+		t.Errorf("the JUnit file contradicts itself or the report:\n%s%s", &file, cmp.Diff(s.Out, rep.FullText()))
 	}
+	rep.Look, rep.Debug, rep.Confirm = made.Look, made.Debug, made.Confirm
 	return rep, problems
 }
 
@@ -105,6 +112,17 @@ func match(t *testing.T, text string, patterns ...string) {
 	}
 }
 
+// wantGap checks that a pass is incomplete, and has a coverage gap. An empty subject matches any.
+func wantGap(t *testing.T, r *Report, code, subject string) {
+	t.Helper()
+	match(t, r.Text(), "PASS: [^\n]*INCOMPLETE")
+	if !slices.ContainsFunc(r.Remarks, func(x Remark) bool {
+		return x.Level == GapLevel && x.Code == code && (subject == "" || x.Subject == subject)
+	}) {
+		t.Errorf("want the gap %s (%s) in %+v", code, subject, r.Remarks)
+	}
+}
+
 func TestEachEndOfARunHasItsVerdict(t *testing.T) {
 	refusals := []supervisor.Refusal{{Machine: "db", Program: "mysqld", What: "the system call io_setup"}}
 	output := []program.Line{{Machine: "db", Stream: 2, Text: "no AIO"}, {Machine: "app-1", Stream: 1, Text: "starting"}}
@@ -114,18 +132,18 @@ func TestEachEndOfARunHasItsVerdict(t *testing.T) {
 		text, junit string
 	}{
 		{world.Outcome{Rounds: 1, Passed: 1}, Pass, "^seed 0: 1 round.*\nPASS: " + keptPromise + "; no-crash-loop\n", "^$"},
-		{world.Outcome{Rounds: 1, Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Promise: keptPromise, Headline: "lost", Story: promise.Story{Facts: []string{"story"}}, Advice: promise.Advice{Text: "wait"}}}}}, Fail, "^FAIL: lost\n  story\n  right: wait", "^failure: lost\nskipped"},
+		{world.Outcome{Rounds: 1, Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Promise: keptPromise, Headline: "lost", Story: promise.Story{Facts: []string{"story"}}, Advice: promise.Advice{Text: "wait"}}}}}, Fail, "^FAIL: lost\nfix: +wait\n  story\n", "^failure: lost\nskipped"},
 		{world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Headline: "it ends"}, Suspect: []string{"db"}}}}, Broken, "does not work even without faults: it ends.*no AIO", "failure: it ends"},
-		{world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Kind: promise.Lost, Promise: keptPromise, Headline: "lost"}}}}, Fail, "any fault.\n[^ f]", "^failure: lost"},
+		{world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Kind: promise.Lost, Promise: keptPromise, Headline: "lost"}}}}, Fail, "^FAIL: lost\nreplay: [^\n]*--faults none", "^failure: lost"},
 		{world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Promise: keptPromise, Headline: "lost"}, Excerpt: verdict.Excerpt{Machine: "app-1", To: time.Second}}}}, Fail,
-			"from the output:\n[^\n]*starting\n[^ ]", "^failure: lost"},
+			"last output:\n[^\n]*starting\n[^ ]", "^failure: lost"},
 		{world.Outcome{Rounds: 1, Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Headline: "no rows"}}}}, Fail, "^FAIL: no rows", "failure: no rows"},
 		{world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Headline: "app-1 ends"}, Refusals: refusals}}}, Stuck,
 			"^STUCK: [^\n]*no verdict[^\n]*mysqld has asked for the system call io_setup.*after that: app-1 ends.*no AIO", "error: [^\n]*io_setup"},
 		{world.Outcome{Ruling: verdict.Ruling{Err: errors.New("it spins")}}, Stuck, "^STUCK: it spins.*starting", "error: it spins"},
-		{world.Outcome{Ruling: verdict.Ruling{Err: &program.OutputError{Machine: "db", Limit: "1 line"}}}, Stuck, "^STUCK: db has printed more than 1 line.*no AIO", "error: db has printed"},
+		{world.Outcome{Ruling: verdict.Ruling{Err: &program.OutputError{Machine: "db", Limit: "1 line"}}}, Stuck, "^STUCK: db [^\n]* 1 line.*no AIO", "error: db [^\n]* 1 line"},
 		{world.Outcome{Rounds: 1, Passed: 1, Interrupted: true, Where: "round 2", Busy: "db"}, Interrupted,
-			"^INTERRUPTED: 1 of 4 rounds have passed\n.*round 2.*starting.*no AIO", "error: the trial was interrupted: 1 of 4 rounds"},
+			"^INTERRUPTED: 1 of 4 rounds.*round 2.*starting.*no AIO", "error: interrupted: 1 of 4 rounds"},
 	} {
 		made, run := sketch(t, "all"), ended(c.o)
 		run.Output, run.Schedule = output, made.spec.Setting(false).Draw(1, 2)
@@ -155,8 +173,8 @@ func TestAPassNamesTheGivenFaultsThatHaveNotHappened(t *testing.T) {
 	down := world.SkippedFault{Round: 1, Fault: "2s kill app-1 for 1s", Why: "it is down", Given: true}
 	skipped := []world.SkippedFault{down, {Round: 2, Fault: "1s kill db after commit for 1s", Why: "no moment", Happened: true, Given: true}}
 	rep, problems := concluded(t, tr, Run{Schedule: tr.spec.Schedule, Outcome: world.Outcome{Rounds: 2, Passed: 2, Skipped: skipped}})
-	match(t, rep.Text(), `PASS: [^\n]*INCOMPLETE: of 3 given faults, 1 did not happen and 1 happened in another way\)`,
-		"skipped:  '2s kill app-1 for 1s' of round 1 did not happen: it is down", "'1s kill db after commit for 1s' of round 2 happened in another way: no moment")
+	match(t, rep.Text(), `PASS: [^\n]*INCOMPLETE`, "gap: +of 3 given faults, 1 could not be injected and 1 had to be injected differently",
+		"skipped: [^\n]*'2s kill app-1 for 1s' in round 1 was not injected: it is down", "'1s kill db after commit for 1s' in round 2 was injected differently: no moment")
 	match(t, problems, "^skipped: of 3 given faults.*it is down.*no moment")
 	if !slices.Equal(rep.SkippedFaults, skipped) {
 		t.Errorf("%+v", rep.SkippedFaults)
@@ -168,14 +186,14 @@ func TestGeneratedFaultsAreCounted(t *testing.T) {
 	second := first
 	first.Skipped = []world.SkippedFault{{Seed: 1, Why: "down"}}
 	rep, problems := concluded(t, sketch(t, "all"), first, second)
-	match(t, rep.Text(), "no-crash-loop\nnote: +of 4 generated faults, 1 did not happen.*seed 1.*down")
+	match(t, rep.FullText(), "no-crash-loop\nnote: +of 4 generated faults, 1 .*seed 1.*down")
 	match(t, problems, "^$")
 	first.Skipped = slices.Repeat(first.Skipped, 2)
 	rep, _ = concluded(t, sketch(t, "all"), first)
-	match(t, rep.Text(), "INCOMPLETE: no generated fault has happened")
+	wantGap(t, rep, "no-faults", "generated faults, of which none happens")
 	second.Schedule = service.Schedule{nil}
 	rep, _ = concluded(t, sketch(t, "all"), second)
-	match(t, rep.Text(), "INCOMPLETE: no fault was generated")
+	wantGap(t, rep, "no-faults", "generated faults")
 }
 
 func TestAPassSaysHowMuchOfALoadWasSent(t *testing.T) {
@@ -188,7 +206,11 @@ func TestAPassSaysHowMuchOfALoadWasSent(t *testing.T) {
 		return Run{Load: load.Totals{Loads: []load.LoadCount{{Sent: all, InRounds: inRounds}, {}}}}
 	}
 	rep, problems := concluded(t, withFile(), sent(300, 120), sent(280, 20))
-	match(t, rep.Text(), "PASS: [^\n]*only the first 300 of the 500 lines of a.jsonl were sent", "after the first 120 meet no faults")
+	wantGap(t, rep, "input-unsent", "lines of a.jsonl")
+	if want := []LoadFile{{"a.jsonl", 500, 300, 120}}; !slices.Equal(rep.LoadFiles, want) {
+		t.Errorf("%v, want %v", rep.LoadFiles, want)
+	}
+	match(t, rep.FullText(), "first 120 ")
 	match(t, problems, "skipped: only the first 300 of the 500")
 
 	rep, problems = concluded(t, withFile(), sent(700, 700))
@@ -200,7 +222,8 @@ func TestAPassSaysHowMuchOfALoadWasSent(t *testing.T) {
 	refused.Load.Records, refused.Load.Refused, refused.Load.Refusal = 500, 2, "status 400"
 	refused.Load.RefusedBy = []string{"api"}
 	rep, _ = concluded(t, withFile(), refused)
-	match(t, rep.FullText(), `500 records \(2 not accepted\)`, "INCOMPLETE: 2 of 500 records were not accepted even without faults.*status 400")
+	match(t, rep.FullText(), `500 records \(2 not accepted\)`, "gap: +2 of 500 .*status 400")
+	wantGap(t, rep, "input-rejected", "load of api, refused without faults")
 }
 
 func TestEachNoteBelongsToItsRun(t *testing.T) {
@@ -253,13 +276,14 @@ func TestAReportSaysWhichSituationsOccurred(t *testing.T) {
 		{Family: service.OddInput, Name: "tombstone", Result: service.Failed, Replay: "simrun try"},
 		{Family: service.Load, Name: "last", Result: service.NotTried},
 	}}
-	match(t, rep.FullText(), `(?s)map: +app reads orders\ncovered: +1 of 3 situations .*\(replica-ends 1 of 1, pairs 0 of 1, odd-input 0 of 1\); 1 gave a warning; 1 did not happen as planned\n`+
-		`never reached: second, because no moment\nnot tried: 1 more.*odd input: after one tombstone`)
+	match(t, rep.FullText(), `(?s)service: +app reads orders\ncovered: +1 of 3 .*\(replica-ends 1 of 1, pairs 0 of 1, odd-input 0 of 1\); 1 gave a warning; 1 did not happen as planned\n`+
+		`never reached: second, because no moment\nnot tried: 1 more`)
+	match(t, rep.FullText(), "warning: +after one tombstone")
 	var file strings.Builder
 	if err := rep.WriteJUnit(&file, 0); err != nil {
 		t.Fatal(err)
 	}
-	match(t, file.String(), `(?s)tests="3" failures="0" errors="0" skipped="2".*situations: replica-ends.*situations: pairs.*second: not reached: no moment`)
+	match(t, file.String(), `(?s)tests="3" failures="0" errors="0" skipped="2".*scenarios: replica-ends.*scenarios: pairs.*second: not reached: no moment`)
 }
 
 func TestOnlyRoundsWhoseChecksHaveEndedCount(t *testing.T) {
@@ -276,12 +300,12 @@ func TestAPassWithoutASituationThatOccurredIsIncomplete(t *testing.T) {
 	made := sketch(t, "all")
 	made.Map, made.Situations = &service.Map{}, service.Coverage{{Family: service.Ends, Name: "kill", Result: service.NotReached}}
 	rep, _ := concluded(t, made, Run{})
-	match(t, rep.Text(), "PASS: [^\n]*INCOMPLETE: [^\n]*none happened as planned")
+	wantGap(t, rep, "no-scenarios", "")
 }
 
 func TestAPassNamesWhatTheDescriptionLacks(t *testing.T) {
 	rep, _ := concluded(t, sketch(t, "none"), Run{})
-	match(t, rep.FullText(), `\nnot described: an earlier release \(previous:\), probes [^\n]*mem_limit:[^\n]*keys:[^\n]*schema:\)\n`)
+	match(t, rep.FullText(), `\nnot configured: an earlier release \(previous:\), probes [^\n]*mem_limit:[^\n]*keys:[^\n]*schema:\)\n`)
 	made := sketch(t, "none")
 	made.spec.Service("app").MemoryLimit, made.spec.Loads[0].Keys = 1<<30, 3
 	rep, _ = concluded(t, made, Run{})
@@ -294,13 +318,13 @@ func TestAReplayThatPassesIsIncomplete(t *testing.T) {
 	made := sketch(t, "none")
 	made.options.Replays = true
 	rep, _ := concluded(t, made, Run{})
-	match(t, rep.Text(), "PASS: [^\n]*INCOMPLETE: a replay tries only")
+	wantGap(t, rep, "replay", "replay")
 }
 
 func TestTheEndingOfAnInterruptedRunCountsTheRoundsOfAllRuns(t *testing.T) {
 	rep := sketch(t, "all")
 	rep.Add(&Run{Schedule: make(service.Schedule, 3), Outcome: world.Outcome{Rounds: 3, Passed: 3}})
-	match(t, rep.EndingOf(new(ended(world.Outcome{Interrupted: true}))).Headline, "^3 of 4 rounds have passed$")
+	match(t, rep.EndingOf(new(ended(world.Outcome{Interrupted: true}))).Headline, "^3 of 4 rounds ")
 }
 
 func TestTheCommandsOfAReportOpenTheBlamedReplica(t *testing.T) {

@@ -43,6 +43,6 @@ func TestAShortCommandHasWhatItsSavedRunLacks(t *testing.T) {
 	line.Args = slices.Concat(line.Args, []string{"--token", "x"})
 	match(t, failedWith(t, Options{Line: line, Artifacts: t.TempDir()}).FullText(), `--shell --recorded \S+ -- java .* --token x\n`)
 	for _, ofAnotherRun := range []string{"", first.Artifacts["run"]} {
-		match(t, failedWith(t, Options{Line: line, Recorded: ofAnotherRun}).FullText(), `\nlook: +simrun try --in orders .*--at end --on app-1 --shell .*-- java .* --token x\n`)
+		match(t, failedWith(t, Options{Line: line, Recorded: ofAnotherRun}).FullText(), `\nlook: +simrun try --at end --on app-1 --shell --in orders .*-- java .* --token x\n`)
 	}
 }
