@@ -92,7 +92,7 @@ var reworded = []struct{ today, released string }{
 	{"got no response, although the call was executed", "called the endpoint for it, which executed the call, but never responded"},
 	{"{} committed {}'s transaction", "$1 committed the transaction of $2"},
 	{"{} rolled back {}'s transaction", "$1 rolled back the transaction of $2"},
-	{"{} never asked {} to commit its writes", "$1 never asked $2 to commit this transaction"},
+	{"{} never asked {} to commit the transaction", "$1 never asked $2 to commit this transaction"},
 	{"more statements mentioned {*}", "more statements had $1"},
 	{"no statement after {} mentions {*}", "no statement after that of $1 had $2"},
 	{"what {} stored for the record in {*}", "not known: what $1 has kept of it in $2"},

@@ -183,7 +183,7 @@ func (s *recordStory) storeTxnEnd(of *wiretap.Statement) {
 		s.tell(x.Last.Sent, EvDBCommit.by(of.Machine).to(of.Server).outcome(noResponse), "%s asked %s to commit the transaction; no response arrived", of.Machine, of.Server)
 	default:
 		first := xslices.Find(s.w.Tap.Stores.Statements, func(y **wiretap.Statement) bool { return (*y).Txn == x && (*y).Writes })
-		s.tell(cmp.Or(x.Last.Answered, x.Last.Sent), EvDBOpen.by(of.Machine).to(of.Server), "%s never asked %s to commit its writes since %s", of.Machine, of.Server, When((*cmp.Or(first, &of)).Sent))
+		s.tell(cmp.Or(x.Last.Answered, x.Last.Sent), EvDBOpen.by(of.Machine).to(of.Server), "%s never asked %s to commit the transaction whose first write was at %s", of.Machine, of.Server, When((*cmp.Or(first, &of)).Sent))
 	}
 }
 

@@ -35,10 +35,12 @@ func (x *inquiry) withPath(all []Finding) []Finding {
 		first := steps[0]
 		others := "but for no successful one"
 		if first.Of.Cut || slices.ContainsFunc(first.Of.Steps, isAnonymous) {
-			others = "and was not seen to run for a successful one"
+			others = "and was not seen to run it for a successful one"
 		}
 		f := pathFinding(steps, "line-for-record", who(&first.CodeEvent)+" ran this line for the failing record, "+others)
 		f.ForRecord = true
+		// The record went on to an attempt that failed, so these lines did not keep it from its work.
+		f.Weak = slices.ContainsFunc(x.Acts, func(a promise.Act) bool { return a.Refused && a.At > steps[len(steps)-1].At })
 		if isExplained {
 			return append(all, f)
 		}

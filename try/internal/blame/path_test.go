@@ -3,10 +3,12 @@ package blame
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"trial/internal/xslices"
 	"trial/sim/program"
 	"trial/sim/service/promise"
 )
@@ -58,6 +60,20 @@ func TestThePathOfARecordIsComparedWithThoseOfHealthyRecords(t *testing.T) {
 		c.play(s)
 		if places, text := describe(s.Story(s.trail), Project{}); strings.TrimSpace(places) != c.places || !regexp.MustCompile(c.text).MatchString(text) {
 			t.Errorf("%s: %q with %q", c.name, text, places)
+		}
+	}
+}
+
+func TestALineBeforeAFailedAttemptIsNoLead(t *testing.T) {
+	for attempt, want := range map[time.Duration]bool{20 * time.Second: false, 22 * time.Second: true} {
+		s := newScene()
+		s.trail.Acts = []promise.Act{{Machine: "app-1", At: attempt, Refused: true}}
+		s.trail.Healthy = func() []promise.Healthy {
+			return slices.Repeat([]promise.Healthy{{ID: "rec-1", Finished: time.Minute}}, fewestHealthy)
+		}
+		s.step(21, 5, 7)
+		if f := xslices.Find(s.Story(s.trail), func(f *Finding) bool { return f.ForRecord }); f == nil || f.Weak != want {
+			t.Errorf("attempt at %v: %+v, want weak: %v", attempt, f, want)
 		}
 	}
 }

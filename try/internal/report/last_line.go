@@ -88,6 +88,9 @@ func (r *Report) counts() (list []string) {
 	warnings := len(r.warningGroups())
 	add(warnings, phrase.Count(warnings, "warning"))
 	add(r.Exits.Total(), phrase.Count(r.Exits.Total(), "service exit"))
+	if r.Verdict == Pass {
+		add(len(r.Shortfalls), phrase.Count(len(r.Shortfalls), "coverage gap"))
+	}
 	if r.Search != nil {
 		add(r.Search.Runs, phrase.Count(r.Search.Runs, "more run"))
 	}
