@@ -186,6 +186,8 @@ func (s *recordStory) withoutAttempt(machine string) (Loss, reason) {
 	s.meanwhile()
 	if s.check.Output == "" && s.check.Untimed && len(s.unreadStores(machine)) > 0 { // Trial does not see its attempts
 		return GivenUp, reason{}
+	} else if t.Machine == "" { // a load command does not say which instance answered, and that one may have been killed
+		return GivenUp, reason{}
 	}
 	return GivenUp, reasonf(whyNoOutput, "%s, and kept running", unseen)
 }
