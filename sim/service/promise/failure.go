@@ -92,6 +92,19 @@ func evident(cause Cause, machine string) Advice {
 	return Advice{Cause: cause, machine: machine, settled: true}
 }
 
+// EvidentFix returns the fix that the reason of such a cause already implies, or "". JSON has it, and the text of a report omits it.
+func (c Cause) EvidentFix() string {
+	switch c {
+	case earlyRelease:
+		return "commit, accept or respond only after the work on the record is done"
+	case notDurable:
+		return "make the side effect durable before the commit, so that it survives a restart"
+	case reusedSequence:
+		return "use a client library that gives each batch its own sequence numbers"
+	}
+	return ""
+}
+
 // Text returns the headline, the cause and the whole story.
 func (f *Failure) Text() string { return f.Title() + f.Details() }
 

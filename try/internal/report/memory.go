@@ -274,7 +274,7 @@ func (r *Report) triedTexts() (list []string) {
 // keptText says in one line what has become of the kept mistakes. It is "" if none was tried.
 func keptText(list []Kept) string {
 	if i := slices.IndexFunc(list, Kept.HasFailed); i >= 0 {
-		return "the regression case for " + list[i].Mistake + " fails again"
+		return "a regression case fails again: the situation of " + list[i].Mistake
 	} else if !slices.ContainsFunc(list, func(k Kept) bool { return k.Result != service.NotTried }) {
 		return ""
 	}

@@ -46,6 +46,9 @@ type Remark struct {
 // Published returns a copy of the report with the fields that only its JSON has.
 func (r Report) Published() *Report {
 	r.NoteTexts, r.Remarks = noteTexts(r.Notes), nil
+	if r.Should == "" && r.Broken != nil {
+		r.Should = r.Broken.Cause.EvidentFix()
+	}
 	for i, group := range r.warningGroups() {
 		for _, w := range group {
 			r.Remarks = append(r.Remarks, w.remark(i+1))
@@ -66,9 +69,12 @@ func (r Report) Published() *Report {
 	return &r
 }
 
-// readNotes restores the notes of a shard and of its other failures from their JSON. Those of earlier releases get no code.
+// readNotes undoes Published for a shard and its other failures. The notes of earlier releases get no code.
 func (r *Report) readNotes() {
 	for _, own := range append([]*Report{r}, r.Others...) {
+		if own.Broken != nil && own.Should == own.Broken.Cause.EvidentFix() {
+			own.Should = ""
+		}
 		own.Notes = xslices.Map(own.NoteTexts, func(text string) green.Note {
 			if x := xslices.Find(own.Remarks, func(x *Remark) bool { return x.Level == NoteLevel && x.Text == text }); x != nil {
 				return x.Note
