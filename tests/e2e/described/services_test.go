@@ -94,7 +94,7 @@ func TestWrongServicesSayWhatIsRight(t *testing.T) {
 		"{sender: {command: sleep 1}}":           `another meaning in a plan`,
 		"{db: {command: x, previous: y}}":        `is not under test`,
 		"{db: {command: x, depends_on: [s3]}}":   `there is no service "s3"`,
-		"{db: {command: echo no disk; exit 3}}":  `db has ended at each of its 4 starts, last with exit status 3. It has printed:\nno disk\nlogs of the first run: simrun-logs`,
+		"{db: {command: echo no disk; exit 3}}":  `db exited .*4 starts.* exit status 3.*\nno disk\nlogs of the first run: simrun-logs`,
 		"{db: {command: sleep 999, port: 5432}}": `db is not ready after 2m0s: it must listen at port 5432`,
 		"{db: {command: sleep 999, healthcheck: {test: exit 1, interval: 1s}}}": `db is unhealthy`,
 		"{job: {command: echo no table; exit 1, restart: 'no'}}":                `the job job has failed.*\nno table`,

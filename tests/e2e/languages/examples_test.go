@@ -3,7 +3,6 @@
 package languages
 
 import (
-	"strings"
 	"testing"
 
 	"trial/internal/xslices"
@@ -23,11 +22,9 @@ func TestEachLanguageFailsWithItsMistakeAndPassesWithout(t *testing.T) {
 			x := xslices.Find(example.Services, func(s *example.Service) bool { return s.Name == c.language })
 			dir := x.Build(t)
 			r := example.Try(t, dir, flags+example.Situations(c.situation)+x.Faulty)
-			if r.Verdict != "fail" || !strings.Contains(r.Failure, x.Failure) || r.FoundBy() != c.situation {
-				t.Errorf("the mistake must give %q in %q", x.Failure, c.situation)
-			}
-			if !strings.Contains(r.Text, " "+c.file+":") {
-				t.Errorf("the report must name a line of %s", c.file)
+			r.Expect(t, "verdict: fail", x.Failure, "inCode: [{places: [{file: "+c.file+", line: '>0'}]}]")
+			if r.FoundBy() != c.situation {
+				t.Errorf("the bug was found in %q, want %q", r.FoundBy(), c.situation)
 			}
 			example.MustPassIn(t, dir, c.situation, flags+x.Fixed)
 		})

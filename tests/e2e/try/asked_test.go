@@ -18,9 +18,11 @@ func TestTrySaysWhichGivenFaultsHaveNotHappened(t *testing.T) {
 	const faults = "1s kill app-1 for 2s; 2s stop app-1 for 1s; 2s kill leader of order-0 for 1s; 2s kill app-2 before send for 1s; " +
 		"4s pause app-1 after commit for 1s; when orders-0 has no leader: kill n1 for 1s; 12s replace app-1 for 1s"
 	code, output := trials.Service(t, `--lines,charged (\S+),--rate,2,--faults,`+faults, "print")
-	trytest.Expect(t, code, output, cli.ExitPass, "1 round, 4 faults", "PASS: [^\n]*of 7 given faults, 3 did not happen and 1 happened in another way",
-		"'2s stop app-1 for 1s' of round 1 did not happen: app-1: its process is down already", "there is no partition order-0",
-		`app-2 had no moment "before send" within 6s`, "its trigger did not occur")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "runs: [{rounds: 1, faults: 4}], remarks: [{level: gap, code: fault-skipped}]", "skippedFaults: '<5'", `skippedFaults: [
+		{given: true, round: 1, happened: false, fault: 2s stop app-1 for 1s, why: '~^app-1: .*down'},
+		{given: true, round: 1, happened: false, fault: 2s kill leader of order-0 for 1s, why: '~partition order-0'},
+		{given: true, round: 1, happened: true, fault: 2s kill app-2 before send for 1s, why: '~app-2 .*"before send".* 6s'},
+		{given: true, round: 1, happened: false, fault: 'when orders-0 has no leader: kill n1 for 1s', why: '~trigger'}]`)
 }
 
 func TestTrySendsAFileWhole(t *testing.T) {
@@ -41,14 +43,14 @@ func TestTrySendsAFileWhole(t *testing.T) {
 		code           int
 		want           []string
 	}{
-		"without faults": {flags + lines(1, 150) + ",--faults,none", "", cli.ExitPass, []string{"150 records", "to invoices\n"}},
-		"after a round":  {flags + lines(1, 150) + ",--faults,calm", "", cli.ExitPass, []string{"150 records", "after the first 1?[0-9]+ meet no faults"}},
-		"the last line":  {flags + lines(8, 17) + ",--faults,none" + soon, "dead-letter", cli.ExitFail, []string{`\(key "rec-17", a tombstone\) is not in invoices`}},
+		"without faults": {flags + lines(1, 150) + ",--faults,none", "", cli.ExitPass, []string{"runs: [{records: 150}], loadFiles: [{lines: 150, sent: 150}], shortfalls: []"}},
+		"after a round":  {flags + lines(1, 150) + ",--faults,calm", "", cli.ExitPass, []string{"runs: [{records: 150}], loadFiles: [{sent: 150, inRounds: '<150'}], assumptions: ['~orders.jsonl']"}},
+		"the last line":  {flags + lines(8, 17) + ",--faults,none" + soon, "dead-letter", cli.ExitFail, []string{"broken: {kind: lost, promise: '~to invoices$', record: {key: rec-17}, headline: '~tombstone'}"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			code, output := trials.Service(t, c.flags, c.service)
-			trytest.Expect(t, code, output, c.code, c.want...)
+			trytest.ExpectJSON(t, code, output, c.code, c.want...)
 		})
 	}
 }
@@ -56,6 +58,6 @@ func TestTrySendsAFileWhole(t *testing.T) {
 func TestTryDoesNotBlameAServiceForARefusedCall(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
-	code, stdout, stderr := trials.Simrun(t, "try", "--in", "orders", "--out", "invoices", "--artifacts", "", "--", "ipcmk", "--queue")
-	trytest.Expect(t, code, stdout+stderr, cli.ExitStuck, "STUCK: [^\n]*no verdict[^\n]*msgget", "after that: app-1 has ended at each of its 4 starts")
+	code, output := trials.JSON(t, "try", "--in", "orders", "--out", "invoices", "--artifacts", "", "--", "ipcmk", "--queue")
+	trytest.ExpectJSON(t, code, output, cli.ExitStuck, "verdict: stuck, broken: null, refusedCalls: ['~^app-1: .*msgget'], failure: '~msgget.*\\n.*app-1 .*4 starts'")
 }

@@ -17,9 +17,12 @@ func TestAFailureNamesTheHandlerThatSwallowedItsRecord(t *testing.T) {
 	python := trytest.Must(exec.Command(suite.Tool(t, "python3"), "-c", "import sys; print(sys.executable)").Output())
 	file := trials.OrdersTrial(strings.TrimSpace(string(python)) + " app.py")
 	code, output := trials.File(t, file, map[string]string{"app.py": trials.SwallowingService}, "--shrink-runs", "0", "--faults", "brief: 1s refuse call at endpoint with 503 for 1s")
-	trytest.Expect(t, code, output, cli.ExitFail, `right: app-1 should have tried again`, `code: at \S+ app-1 caught OSError and did not retry the record \(not charged\)\n`+
-		`    caught at app.py:14 in Orders.do_POST: except OSError:\n    raised at app.py:7 in charge: raise OSError\("not charged"\)\n      called from app.py:13`)
-	if strings.Contains(output, "not known") || strings.Contains(output, "ValueError") {
-		t.Errorf("the report has a doubt or a harmless handler:\n%s", output)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "should: '~^retry', broken: {replica: app-1, code: attempt-not-retried, doubts: []}",
+		`inCode: [{code: swallowed-exception, text: '~app-1 .*OSError.*not charged', places: [
+			{role: handler, file: app.py, line: 14, function: Orders.do_POST, source: 'except OSError:'},
+			{role: exception, file: app.py, line: 7, function: charge, source: 'raise OSError("not charged")'},
+			{role: caller, file: app.py, line: 13}]}]`)
+	if strings.Contains(output, "ValueError") {
+		t.Errorf("the report names a harmless handler:\n%s", output)
 	}
 }

@@ -17,39 +17,43 @@ import (
 func TestTryStartsServicesAsComposeDoes(t *testing.T) {
 	t.Parallel()
 	const check = "healthcheck: {interval: 100ms, retries: 2, timeout: 20s, test: "
+	const jobFailed = "verdict: broken, broken: {code: not-restarted, headline: '~job app '}"
+	blocked := func(why string) string {
+		return "verdict: broken, broken: {code: dependency-failed}, failure: '~^app-1 .*" + why + "'"
+	}
 	for name, c := range map[string]struct {
 		services string
 		want     []string
 	}{
 		"variables": {`
   app: {command: "sh -c 'echo $WHO $$WHO $HOSTNAME $PWD $$PWD $ENDPOINT_URL; exit 1'", restart: no, environment: {WHO: own}}`,
-			[]string{`the job app has failed`, `app \| dot own app /\S+ /\S+ http://`}},
+			[]string{jobFailed, `output: ['~app \| dot own app /\S+ /\S+ http://']`}},
 		"a healthy dependency": {`
   db: {command: "sleep 0.3; touch up; sleep 600", healthcheck: {test: test -f up, interval: 100ms, retries: 500}}
   app: {command: "false", restart: no, depends_on: {db: {condition: service_healthy}}}`,
-			[]string{"the job app has failed"}},
+			[]string{jobFailed}},
 		"an unhealthy one": {`
   db: {command: sleep 600, ` + check + `echo no answer; exit 7}}
   app: {command: "false", depends_on: {db: {condition: service_healthy}}}`,
-			[]string{"app-1 cannot start, because db is unhealthy; its last check: sh: exit status 7\n *no answer"}},
+			[]string{blocked(`db is unhealthy.*sh: exit status 7\n *no answer`)}},
 		"a check that hangs": {`
   db: {command: sleep 600, healthcheck: {test: [CMD, sleep, "600"], interval: 100ms, timeout: 100ms}}
   app: {command: "false", depends_on: {db: {condition: service_healthy}}}`,
-			[]string{"db is unhealthy; its last check: it has not ended within 100ms"}},
+			[]string{blocked("db is unhealthy.* 100ms")}},
 		"a failed migration": {`
   migrate: {command: "echo no table; exit 3", restart: "on-failure:1"}
   app: {command: "false", depends_on: {migrate: {condition: service_completed_successfully}}}`,
-			[]string{"app-1 cannot start, because migrate has ended with exit status 3 after 2 starts", "no table"}},
+			[]string{blocked("migrate .*exit status 3 .*2 starts"), "output: ['~no table']"}},
 		"an optional one": {`
   migrate: {command: "false"}
   app: {command: "false", restart: no, depends_on: {migrate: {condition: service_completed_successfully, required: false}}}`,
-			[]string{"faults: the job app has failed", "note: +the job migrate has failed"}},
+			[]string{jobFailed, "remarks: [{level: note, code: unhealthy, text: '~job migrate '}]"}},
 	} {
 		for _, realTime := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, "/real-time=", realTime), func(t *testing.T) {
 				t.Parallel()
 				code, output := trials.File(t, "services:"+c.services+trials.OrdersToInvoices, map[string]string{".env": "WHO=dot"}, "--faults", "none", fmt.Sprint("--real-time=", realTime))
-				trytest.Expect(t, code, output, cli.ExitFail, c.want...)
+				trytest.ExpectJSON(t, code, output, cli.ExitFail, c.want...)
 			})
 		}
 	}
@@ -79,7 +83,7 @@ func TestTryRunsServicesAsComposeDoes(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
 			code, output := trials.File(t, "services:"+c.services+trials.OrdersToInvoices, nil, "--faults", c.faults, "--artifacts", dir, "--keep-output")
-			trytest.Expect(t, code, output, cli.ExitPass, "PASS")
+			trytest.ExpectJSON(t, code, output, cli.ExitPass, passed)
 			trytest.Expect(t, 0, trytest.ReadText(t, dir+"/output.log"), 0, c.want...)
 		})
 	}
@@ -95,7 +99,7 @@ func TestTryKeepsSecretsOutOfItsFiles(t *testing.T) {
 	}
 	given := []string{"-e", "DB_PASSWORD=secret-one", "-e", "OTHER=maybe-private"}
 	code, terminal, _ := trials.Simrun(t, args(given...)...)
-	trytest.Expect(t, code, terminal, cli.ExitFail, `\| \[hidden DB_PASSWORD\] \[hidden INHERITED_TOKEN\]`, "takes DB_PASSWORD from your environment",
+	trytest.Expect(t, code, terminal, cli.ExitFail, `\| \[hidden DB_PASSWORD\] \[hidden INHERITED_TOKEN\]`, `\nnote: [^\n]*DB_PASSWORD`,
 		`--env MODE=fast --env DB_PASSWORD --env OTHER=maybe-private .* "\$INHERITED_TOKEN"\n`)
 	_, inJSON, _ := trials.Simrun(t, args(append(given, "--json")...)...)
 	texts := map[string]string{"the JSON": inJSON, "the data of the page": string(trytest.Must(json.Marshal(pagetest.Read[timeline.Doc](t, dir+"/timeline.html"))))}

@@ -15,22 +15,23 @@ const onlyOurs = "; 0s refuse list-offsets at n1 with any for 0.1s"
 func TestConfirmSaysWhatItDoesNotTry(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
-	const noKafka = `beside kafka:4.4.0: not tried: the engine kafka:4.4.0 does not support the fault "refuse`
+	const noKafka = `confirmations: [{engine: 'kafka:4.4.0', result: not tried, why: '~"refuse list-offsets'}]`
 	for name, c := range map[string]struct {
 		flags, service string
 		code           int
 		want           []string
 	}{
-		"the offer": {trials.LossFlags, "commit-first", cli.ExitFail, []string{`replay: +simrun try --in orders`, `confirm: +simrun try --confirm --in orders .* --faults 'brief: 1s kill`}},
-		"a pass":    {trials.LossFlags + ",--confirm", "", cli.ExitPass, []string{"in the simulation: did not occur", "not tried: the replay passed", "in real time: not tried: the replay passed"}},
+		"the offer": {trials.LossFlags, "commit-first", cli.ExitFail, []string{`replay: '~^simrun try --in orders'`, `confirm: "~^simrun try --confirm --in orders .* --faults 'brief: 1s kill"`}},
+		"a pass": {trials.LossFlags + ",--confirm", "", cli.ExitPass, []string{`confirmations: [{engine: trial, realTime: false, result: did not occur},
+			{engine: 'kafka:4.4.0', result: not tried, why: '~passed'}, {realTime: true, result: not tried, why: '~passed'}]`}},
 		"too long": {trials.LossFlags + onlyOurs + ",--confirm=5s", "commit-first", cli.ExitFail,
-			[]string{"confirmation:\n  in the simulation: occurred again", noKafka, `in real time: not tried: it would take about \d+s; --confirm=1m allows that`}},
-		"a stall": {trials.LossFlags + onlyOurs + "; 0s stall app-1 for 0.1s,--confirm", "commit-first", cli.ExitFail, []string{noKafka, "in real time: not tried: .*only in virtual time"}},
+			[]string{noKafka, `confirmations: [{engine: trial, realTime: false, result: occurred again}, {realTime: true, result: not tried, why: '~\d+s.*--confirm=1m'}]`}},
+		"a stall": {trials.LossFlags + onlyOurs + "; 0s stall app-1 for 0.1s,--confirm", "commit-first", cli.ExitFail, []string{noKafka, "confirmations: [{realTime: true, result: not tried, why: '~0s stall app-1.*virtual time'}]"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			code, output := trials.Service(t, c.flags, c.service)
-			trytest.Expect(t, code, output, c.code, c.want...)
+			trytest.ExpectJSON(t, code, output, c.code, c.want...)
 		})
 	}
 }

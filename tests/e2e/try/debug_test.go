@@ -89,7 +89,7 @@ func TestTheRunStandsStillAtABreakpoint(t *testing.T) {
 	start := ask(testapp.JDWPResume)
 	read()
 	stop := ask(testapp.JDWPClock)
-	r.await("app-1 has stopped")
+	r.await("app-1 stopped")
 	later := ask(testapp.JDWPClock)
 	slept := ask(testapp.JDWPSleep)
 	r.await("a debugger request had to wait")
@@ -100,7 +100,7 @@ func TestTheRunStandsStillAtABreakpoint(t *testing.T) {
 	r.await("app-1 restarted and waits for a debugger at " + address)
 	fmt.Fprintln(r.keys)
 	r.await("FAIL: at-least-once")
-	r.await("the same failure has occurred with the debugger")
+	r.await("the same failure reproduced with the debugger")
 	code := r.end()
 	_, refused := net.Dial("tcp", address)
 	if code != cli.ExitFail || refused == nil {

@@ -16,7 +16,7 @@ func TestTryReplaysAFailureFromAnotherProcessorByItsSituation(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	code, output := trials.Service(t, "--out,invoices,--artifacts,"+dir, "commit-first")
-	trytest.Expect(t, code, output, cli.ExitFail, "found by: app: kill after commit")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, foundBy("app: kill after commit"))
 	record := readRecord(dir + "/run.json")
 	origin := record.object("origin")
 	shrunk, found, kind := record["faults"].(string), origin["faults"].(string), origin["kind"].(string)
@@ -29,15 +29,15 @@ func TestTryReplaysAFailureFromAnotherProcessorByItsSituation(t *testing.T) {
 		code               int
 		want               string
 	}{
-		{shrunk, harmless, kind, cli.ExitFail, `"occurredAgain":true.*has occurred again with the given faults`},
-		{harmless, found, kind, cli.ExitFail, `"occurredAgain":true.*in its situation \(app: kill after commit\) with seed 1`},
-		{shrunk, harmless, "fail once", cli.ExitFail, `"occurredAgain":false.*failed in another way`},
-		{harmless, harmless, kind, cli.ExitPass, `cannot be repeated exactly.*"occurredAgain":false.*has not occurred again .* with 4 seeds`},
+		{shrunk, harmless, kind, cli.ExitFail, "occurredAgain: true, remarks: [{level: note, code: other-architecture, text: '~given faults$'}]"},
+		{harmless, found, kind, cli.ExitFail, `occurredAgain: true, remarks: [{level: note, code: other-architecture, text: '~\(app: kill after commit\) with seed 1$'}]`},
+		{shrunk, harmless, "fail once", cli.ExitFail, "occurredAgain: false, broken: {kind: lost}, remarks: [{level: note, code: other-architecture, text: '~differently'}]"},
+		{harmless, harmless, kind, cli.ExitPass, "occurredAgain: false, remarks: [{level: gap, code: other-architecture}, {level: note, code: other-architecture, text: '~4 seeds'}]"},
 	} {
 		record["faults"], origin["architecture"], origin["kind"], origin["faults"] = c.given, "s390x", c.kind, c.found
 		trytest.Must(0, os.WriteFile(dir+"/run.json", trytest.Must(json.Marshal(record)), 0o666))
-		code, output = trials.Service(t, "--out,invoices,--json,--recorded,"+dir+"/run.json,--faults,"+c.given, "commit-first")
-		trytest.Expect(t, code, output, c.code, c.want)
+		code, output = trials.Service(t, "--out,invoices,--recorded,"+dir+"/run.json,--faults,"+c.given, "commit-first")
+		trytest.ExpectJSON(t, code, output, c.code, c.want, "recordedOn: s390x")
 	}
 }
 

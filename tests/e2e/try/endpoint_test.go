@@ -18,12 +18,12 @@ func TestTheEndpointGivesTheUsersResponses(t *testing.T) {
 		want                 []string
 	}{
 		{"a body", stock + "none", "asks-stock", cli.ExitPass, nil},
-		{"a fault replaces it", stock + "brief: 1s refuse call at endpoint with 503 for 1s", "asks-stock", cli.ExitFail, []string{"not in invoices", "replay:.* --response '/stock=200 true'"}},
+		{"a fault replaces it", stock + "brief: 1s refuse call at endpoint with 503 for 1s", "asks-stock", cli.ExitFail, []string{lostOrder, `replay: "~ --response '/stock=200 true'"`}},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			t.Parallel()
 			code, output := trials.Service(t, "--replicas,1,--shrink-runs,0,"+x.flags, x.service)
-			trytest.Expect(t, code, output, x.code, x.want...)
+			trytest.ExpectJSON(t, code, output, x.code, x.want...)
 		})
 	}
 }

@@ -1,7 +1,6 @@
 package try
 
 import (
-	"encoding/json"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -17,16 +16,12 @@ func TestOneVariableRepeatsTheFailureOfATest(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	dir := t.TempDir()
 	t.Setenv("TRIAL_SUMMARY", filepath.Join(dir, "summary.md"))
-	run := func(test, faults, service string) (int, trials.Report) {
-		code, stdout, stderr := trials.Simrun(t, "try", "--in=orders", "--out=invoices", "--json", "--shrink-runs=0", "--artifacts", dir,
+	run := func(test, faults, service string) (int, string) {
+		return trials.JSON(t, "try", "--in=orders", "--out=invoices", "--shrink-runs=0", "--artifacts", dir,
 			"--test", test, "--test-command=make test", "--faults", faults, "--", trials.App(t), testapp.Service, service)
-		var r trials.Report
-		if err := json.Unmarshal([]byte(stdout), &r); err != nil {
-			t.Fatalf("%v: %s", err, stderr)
-		}
-		return code, r
 	}
-	code, first := run("billing", "all", "commit-first")
+	code, output := run("billing", "all", "commit-first")
+	first := trials.Read(t, output)
 	m := regexp.MustCompile(`rerun: +TRIAL_REPLAY='(.*)' make test`).FindStringSubmatch(first.Text)
 	if code != cli.ExitFail || m == nil {
 		t.Fatalf("exit code %d:\n%s", code, first.Text)
@@ -37,12 +32,12 @@ func TestOneVariableRepeatsTheFailureOfATest(t *testing.T) {
 	}
 	t.Setenv("TRIAL_REPLAY", m[1])
 	t.Setenv("PYTEST_XDIST_WORKER", "gw1")
-	code, again := run("billing", "none", "commit-first")
-	trytest.Expect(t, code, again.Text, cli.ExitFail, "bit for bit", first.Hash)
-	code, other := run("shipping", "none", "commit-first")
-	trytest.Expect(t, code, other.Text, cli.ExitPass, "names a test other than")
-	code, corrected := run("billing", "none", "")
-	trytest.Expect(t, code, corrected.Text, cli.ExitPass, "INCOMPLETE", "limited this test to one run")
+	code, output = run("billing", "none", "commit-first")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, identical, "hash: '"+first.Hash+"'")
+	code, output = run("shipping", "none", "commit-first")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{code: replay-ignored}]")
+	code, output = run("billing", "none", "")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{level: gap, code: replay, subject: TRIAL_REPLAY}]")
 
 	t.Setenv("TRIAL_REPLAY", "7")
 	code, _, stderr := trials.Simrun(t, "try", "--test=billing")

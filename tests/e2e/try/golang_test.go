@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	"trial/internal/cli"
@@ -72,30 +71,34 @@ func TestTheCodeOfAGoPackageIsWatched(t *testing.T) {
 	try := func(command, faults string, want int, patterns ...string) string {
 		t.Helper()
 		write("trial.yaml", trials.OrdersTrial(command))
-		code, stdout, stderr := trials.Simrun(t, slices.Concat([]string{"try", "-v", dir + "/trial.yaml", "--artifacts", artifacts, "--shrink-runs=0", "--faults", faults}, flags)...)
-		trytest.Expect(t, code, stdout+stderr, want, patterns...)
-		return stdout
+		code, output := trials.JSON(t, slices.Concat([]string{"try", "-v", dir + "/trial.yaml", "--artifacts", artifacts, "--shrink-runs=0", "--faults", faults}, flags)...)
+		expectReportOrUsage(t, code, output, want, patterns...)
+		return output
 	}
 	const refusal = "brief: 1s refuse call at endpoint with 503 for 1s"
-	try(". works", "brief: 1s kill app-1 before line main.go:14 for 1s", cli.ExitPass, `0 of 4 handlers ran; never: main.go:12, main.go:23, main.go:33, main.go:41`, "result: +PASS")
-	try(". skips", "none", cli.ExitFail, "ran for it, and for no healthy record\n    main.go:38 in main.func: return\n      because of main.go:37")
-	try(". panics", "none", cli.ExitFail, `uncaught panic crashed app-1 \(no database\)\n    raised at main.go:31 in main`)
-	try(". exits", "none", cli.ExitFail, `fs.PathError crashed app-1 \(open missing`, "raised at main.go:29 in main")
-	first := try("go run . works", refusal, cli.ExitFail, `caught main.refusal and did not retry the record \(503`, "caught at main.go:41 in main.func",
-		"raised at main.go:22 in charge", "called from main.go:40", "ran this line", "main.go:16 in post")
+	try(". works", "brief: 1s kill app-1 before line main.go:14 for 1s", cli.ExitPass, "shortfalls: []",
+		"code: {handlers: 4, handlersRun: 0, handlersNeverRun: ['main.go:12', 'main.go:23', 'main.go:33', 'main.go:41']}")
+	try(". skips", "none", cli.ExitFail, `inCode: [{code: line-for-record, places: [
+		{role: unusual, file: main.go, line: 38, function: main.func, source: return}, {role: condition, file: main.go, line: 37}]}]`)
+	try(". panics", "none", cli.ExitFail, `inCode: [{code: uncaught-exception, text: '~panic .*app-1.*no database',
+		places: [{role: exception, file: main.go, line: 31, function: main}]}]`)
+	try(". exits", "none", cli.ExitFail, `inCode: [{code: uncaught-exception, text: '~fs.PathError .*app-1.*open missing',
+		places: [{role: exception, file: main.go, line: 29, function: main}]}]`)
+	first := try("go run . works", refusal, cli.ExitFail, `inCode: [
+		{code: swallowed-exception, text: '~main.refusal.*503', places: [{role: handler, file: main.go, line: 41, function: main.func},
+			{role: exception, file: main.go, line: 22, function: charge}, {role: caller, file: main.go, line: 40}]},
+		{code: line-for-record, places: [{role: unusual, file: main.go, line: 16, function: post}]}]`)
 
 	t.Setenv("TRIAL_CACHE", filepath.Join(t.TempDir(), "the cache of another computer"))
-	flags = []string{"--verify", "--recorded", regexp.MustCompile(`--recorded (\S+)`).FindStringSubmatch(first)[1]}
-	try("go run . works", refusal, cli.ExitFail, "bit for bit")
+	flags = []string{"--verify", "--recorded", regexp.MustCompile(`--recorded (\S+)`).FindStringSubmatch(trials.Read(t, first).Replay)[1]}
+	try("go run . works", refusal, cli.ExitFail, identical)
 	flags = []string{"--code=off"}
-	if output := try(". works", refusal, cli.ExitFail); strings.Contains(output, "code:") {
-		t.Errorf("the code is watched:\n%s", output)
-	}
+	try(". works", refusal, cli.ExitFail, "inCode: [], code: null")
 	flags = nil
 	trytest.Must(exec.Command("go", "-C", dir, "build").Output())
-	try("./shop works", "none", cli.ExitPass, "name its Go package")
+	try("./shop works", "none", cli.ExitPass, "remarks: [{code: not-instrumented, text: '~go run'}]")
 	write("more.go", "package main\nvar _trial_ int")
-	try(". works", "none", cli.ExitPass, "the code of app is not watched: go cannot build")
+	try(". works", "none", cli.ExitPass, "code: null, remarks: [{level: note, text: '~(?s)app .*_trial_ already declared'}]")
 	write("more.go", "package main\nfunc f() { unused := `` \n return }")
 	try(". works", "none", cli.ExitUsage, "more.go:2:12: declared and not used")
 }

@@ -17,14 +17,14 @@ func TestTryKnowsHabitsThatTheFirstRecordsHide(t *testing.T) {
 		code           int
 		want           string
 	}{
-		{"late-batch", "--faults,calm", cli.ExitPass, "PASS"},
-		{"pattern", newTopics, cli.ExitPass, "PASS"},
-		{"pattern one-handler", newTopics, cli.ExitFail, "warning: +the services have committed .* of the new topic"},
+		{"late-batch", "--faults,calm", cli.ExitPass, passed},
+		{"pattern", newTopics, cli.ExitPass, passed},
+		{"pattern one-handler", newTopics, cli.ExitFail, "remarks: [{level: warning, code: misplaced, text: '~orders-new'}]"},
 	} {
 		t.Run(x.service, func(t *testing.T) {
 			t.Parallel()
 			code, output := trials.Service(t, "--strict,--out,invoices,--shrink-runs,0,"+x.flags, "habit "+x.service)
-			trytest.Expect(t, code, output, x.code, x.want)
+			trytest.ExpectJSON(t, code, output, x.code, x.want)
 		})
 	}
 }

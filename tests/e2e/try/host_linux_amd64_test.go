@@ -16,7 +16,7 @@ func TestTryNamesATrapWithoutEffect(t *testing.T) {
 	faultyhost.Run(t, faultyhost.CounterTrap(), func() {
 		const trap = "the trap of the processor's counter"
 		code, output := trials.Service(t, "--out,invoices,--faults,none,--verify", "exits")
-		trytest.Expect(t, code, output, cli.ExitPass, "PASS", "note: +"+trap+" has no effect")
+		trytest.ExpectJSON(t, code, output, cli.ExitPass, `remarks: [{level: note, code: host-limit, text: "~^`+trap+`"}]`)
 
 		dir := t.TempDir()
 		try := func(flag string) (int, string) {

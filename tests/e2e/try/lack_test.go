@@ -12,7 +12,7 @@ import (
 func TestAProgramThatTheLoadLacksIsAnErrorOfTheSetUp(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
-	const lacks = "finds no n0n on this computer.*service: NAME"
+	const lacks = "cannot find n0n on this computer.*service: NAME"
 	for _, c := range []struct {
 		command, script string
 		code            int
@@ -26,14 +26,15 @@ func TestAProgramThatTheLoadLacksIsAnErrorOfTheSetUp(t *testing.T) {
 		{"bash smoke", "until a=$(n0n 2>&1); do sleep 1; done", cli.ExitUsage, lacks},
 		{"sh smoke", "command -v n0n || exit 1", cli.ExitUsage, lacks},
 		{"bash smoke", trials.PostOrder + "echo | n0n | grep a", cli.ExitUsage, lacks},
-		{"bash smoke", "n0n\n" + trials.PostOrder, cli.ExitPass, "cannot find n0n on this computer, and continues"},
-		{"bash smoke", "command -v n0n\n" + strings.Replace(trials.PostOrder, "8080", "8090", 1), cli.ExitFail, "has sent nothing"},
+		{"bash smoke", "n0n\n" + trials.PostOrder, cli.ExitPass, "remarks: [{level: note, code: load-command, text: '~ n0n '}]"},
+		{"bash smoke", "command -v n0n\n" + strings.Replace(trials.PostOrder, "8080", "8090", 1), cli.ExitFail, "broken: {code: load-command-sent-nothing}"},
 	} {
 		code, output := trials.File(t, `
 services: {app: {command: SERVICE api shop, port: 8080, replicas: 1}}
 load: {command: `+c.command+`, repeat: false}
 promises: [at-least-once: {topic: orders}]`, map[string]string{"smoke": c.script}, "--faults", "none")
-		trytest.Expect(t, code, c.script+"\n"+trytest.Unbroken(output), c.code, c.want)
+		t.Log(c.script)
+		expectReportOrUsage(t, code, output, c.code, c.want)
 	}
 }
 
@@ -45,7 +46,7 @@ func TestAProgramThatAnotherCommandLacksIsAnErrorOfTheSetUp(t *testing.T) {
 		{"command: sleep 1000, ready: {command: n0n}", "healthy", "topic: invoices", "a command"},
 		{"command: sleep 1000, ready: {command: n0n | grep up}", "healthy", "topic: invoices", "a command"},
 		{"command: n0n || exit 1", "completed_successfully", "topic: invoices", "its command"},
-		{"command: sleep 1000", "started", "rows: n0n | grep ., on: db", "the command of rows"},
+		{"command: sleep 1000", "started", "rows: n0n | grep ., on: db", "its rows command"},
 	} {
 		code, output := trials.File(t, `
 services:

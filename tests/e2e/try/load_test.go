@@ -13,6 +13,9 @@ import (
 	"trial/tests/internal/trials"
 )
 
+// runsOnce matches the note that Trial does not repeat a load command.
+const runsOnce = "remarks: [{level: note, code: load-command, text: '~TRIAL_ID'}]"
+
 func TestTryWithALoadCommand(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
@@ -22,20 +25,20 @@ func TestTryWithALoadCommand(t *testing.T) {
 		code                    int
 		want                    []string
 	}{
-		"a loss":                      {fresh, "early", trials.LossOfShop, cli.ExitFail, []string{"not in orders", `load-command-\d reported that request \d+ was acknowledged`}},
-		"failed assertions":           {fresh, "", trials.LossOfShop, cli.ExitPass, []string{"breaks no promise"}},
-		"a test that works only once": {fixed, "early", trials.LossOfShop, cli.ExitFail, []string{"request 1 .* not in orders", "runs only once"}},
-		"the same without faults":     {fixed, "", "none", cli.ExitPass, []string{"runs only once"}},
-		"another port":                {strings.ReplaceAll(fresh, "8080", "8090"), "", "none", cli.ExitFail, []string{"exit status 7, and has sent nothing", "curl: "}},
-		"no ids":                      {strings.Replace(fixed, "acked", "made", 1), "", "none", cli.ExitFail, []string{"has printed no line that matches"}},
+		"a loss":                      {fresh, "early", trials.LossOfShop, cli.ExitFail, []string{lostPost, `broken: {events: [{kind: request, machine: '~^load-command-\d', offset: '>0'}]}`}},
+		"failed assertions":           {fresh, "", trials.LossOfShop, cli.ExitPass, []string{"remarks: [{level: note, code: load-command-failed}]"}},
+		"a test that works only once": {fixed, "early", trials.LossOfShop, cli.ExitFail, []string{lostPost, "broken: {record: {offset: 1}}", runsOnce}},
+		"the same without faults":     {fixed, "", "none", cli.ExitPass, []string{runsOnce}},
+		"another port":                {strings.ReplaceAll(fresh, "8080", "8090"), "", "none", cli.ExitFail, []string{"broken: {code: load-command-sent-nothing, headline: '~exit status 7'}, output: ['~curl: ']"}},
+		"no ids":                      {strings.Replace(fixed, "acked", "made", 1), "", "none", cli.ExitFail, []string{"broken: {code: load-command-printed-no-id}"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			script := filepath.Join(t.TempDir(), "smoke.sh")
 			trytest.Must(0, os.WriteFile(script, []byte(c.script), 0o666))
 			flags := []string{"try", "--load-command", "sh " + script, "--port", "8080", "--out", "orders", "--replicas", "1", "--faults", c.faults, "--artifacts", "", "--shrink-runs", "0"}
-			code, stdout, stderr := trials.Simrun(t, slices.Concat(flags, []string{"--", trials.App(t), testapp.Service, "api", "shop", c.service})...)
-			trytest.Expect(t, code, stdout+stderr, c.code, c.want...)
+			code, output := trials.JSON(t, slices.Concat(flags, []string{"--", trials.App(t), testapp.Service, "api", "shop", c.service})...)
+			trytest.ExpectJSON(t, code, output, c.code, c.want...)
 		})
 	}
 }
@@ -47,7 +50,7 @@ func TestTryEndsALoadCommandThatHangs(t *testing.T) {
 services: {app: {command: SERVICE api shop, port: 8080, replicas: 1}}
 load: {command: sleep 1000, timeout: 3s}
 promises: [at-least-once: {topic: orders}]`, nil, "--faults", "none")
-	trytest.Expect(t, code, output, cli.ExitFail, "has not ended within 3s")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {code: load-command-timeout, headline: '~ 3s'}")
 }
 
 func TestTryDecodesTheRecordsOfALoadWithASchema(t *testing.T) {
@@ -58,7 +61,7 @@ func TestTryDecodesTheRecordsOfALoadWithASchema(t *testing.T) {
 services: {app: {command: SERVICE registry commit-first, replicas: 1}}
 load: {topic: orders, schema: order.proto, key_schema: key.avsc}
 promises: [at-least-once: {topic: invoices, by: field id}]`, files, "--faults", "brief: 0s power app-1 after commit for 1s", "--shrink-runs", "0")
-	trytest.Expect(t, code, output, cli.ExitFail, `key "rec-\d+", value .{"id":\d+}`, "committed offset")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, `broken: {record: {key: '~^rec-\d+$'}, headline: '~{"id":\d+}', events: [{kind: committed}]}`)
 }
 
 func TestTryWithSteps(t *testing.T) {
@@ -78,16 +81,16 @@ promises: [at-least-once: {topic: orders}]`
 		code     int
 		want     string
 	}{
-		"correct":         {"MODE", "", cli.ExitPass, "PASS"},
-		"a loss":          {"MODE", "early", cli.ExitFail, `key "o\d+", value .{"user":"t-ann"}`},
-		"a missing field": {"field id", "field number", cli.ExitFail, "trial.yaml:7: the response has no number for {{order}}"},
+		"correct":         {"MODE", "", cli.ExitPass, passed},
+		"a loss":          {"MODE", "early", cli.ExitFail, `broken: {kind: lost, record: {key: '~^o\d+$'}, headline: '~{"user":"t-ann"}'}`},
+		"a missing field": {"field id", "field number", cli.ExitFail, "broken: {code: no-input-accepted, headline: '~trial.yaml:7: .*number.*{{order}}'}"},
 		"a late value":    {"/users/ann", "/users/ann, body: '{{order}}'", cli.ExitUsage, "no placeholder {{order}} here"},
 		"polled writes":   {"GET /", "PUT /", cli.ExitUsage, "must be a GET request"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			code, output := trials.File(t, strings.Replace(file, c.old, c.new, 1), nil, "--faults", trials.LossOfShop, "--shrink-runs", "0")
-			trytest.Expect(t, code, trytest.Unbroken(output), c.code, c.want) // errors are wrapped
+			expectReportOrUsage(t, code, output, c.code, c.want)
 		})
 	}
 }
@@ -102,7 +105,7 @@ load:
   - {request: POST /orders, body: "{{uuid}}", entity: order}
   - {topic: payments, key: "{{uuid}}", entity: order, after: 1s}
 promises: [at-least-once: {from: payments, topic: orders}]`, nil, "--faults", "brief: 1s kill app-1 for 2s")
-	trytest.Expect(t, code, output, cli.ExitPass, "not accepted", "PASS")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, passed, "runs: [{notAccepted: '>0'}]")
 }
 
 // The effect is there long before the command prints its id.
@@ -113,7 +116,7 @@ func TestTryMatchesAnIDThatComesLate(t *testing.T) {
 services: {app: {command: SERVICE api, port: 8080, replicas: 1}}
 load: {command: 'curl -fs localhost:8080 -d "order $TRIAL_ID" && sleep 5 && echo made {{id}}', acked: 'made (.*)'}
 promises: [once: {topic: orders}]`, nil, "--faults", "none")
-	trytest.Expect(t, code, output, cli.ExitPass, "PASS")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, passed)
 }
 
 // A repetition would look like a repeated effect.
@@ -124,7 +127,7 @@ func TestTryDoesNotRepeatFixedIDs(t *testing.T) {
 services: {app: {command: SERVICE api, port: 8080, replicas: 1}}
 load: {command: 'curl -fs localhost:8080 -d "order-1 $TRIAL_UUID" && echo acked order-1'}
 promises: [once: {topic: orders}]`, nil, "--faults", "none")
-	trytest.Expect(t, code, output, cli.ExitPass, "runs only once")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, runsOnce)
 }
 
 func TestTrySendsASingleExecutionToTheReplicaOfTheFault(t *testing.T) {
@@ -135,6 +138,6 @@ func TestTrySendsASingleExecutionToTheReplicaOfTheFault(t *testing.T) {
 services: {app: {command: SERVICE api early, port: 8080}}
 load: {command: 'curl -fs localhost:8080 -d order-1 && echo acked order-1', repeat: false}
 promises: [at-least-once: {topic: orders}]`, nil, "--faults", "brief: 0s kill "+replica+" before send for 1s", "--shrink-runs", "0")
-		trytest.Expect(t, code, output, cli.ExitFail, "not in orders")
+		trytest.ExpectJSON(t, code, output, cli.ExitFail, lostPost, "broken: {code: null}") // the command does not say which instance answered
 	}
 }

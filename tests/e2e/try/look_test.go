@@ -110,11 +110,10 @@ func TestAShellReadsAPipeAndOutlivesACommandThatHangs(t *testing.T) {
 func TestAServiceThatStandsStillShowsItsStacksAndOutput(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
-	_, output := trials.Service(t, "--out,invoices,--faults,calm,--within,5s,--json,-e,DB_PASSWORD=hunter2hunter2,--artifacts,"+t.TempDir(), "hangs")
-	var r trials.Report
-	trytest.Must(0, json.NewDecoder(strings.NewReader(output)).Decode(&r))
-	trytest.Expect(t, 0, r.Text, 0, `the threads of app-\d`, `goroutine 1: sync.Mutex.Lock`, `lockTwice \(service.go:\d+\)`,
-		`look: +simrun try --at end --on app-\d --shell --in orders`)
+	code, output := trials.Service(t, "--out,invoices,--faults,calm,--within,5s,-e,DB_PASSWORD=hunter2hunter2,--artifacts,"+t.TempDir(), "hangs")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, `stacks: ['~app-\d', '~goroutine 1: sync.Mutex.Lock', '~lockTwice \(service.go:\d+\)']`,
+		`look: '~^simrun try --at end --on app-\d --shell --in orders'`)
+	r := trials.Read(t, output)
 	trytest.Expect(t, 0, trytest.ReadText(t, r.Artifacts["stacks"]), 0, "== app-", "lockTwice", "== app-", "PollRecords")
 	page := pagetest.Read[timeline.Doc](t, r.Artifacts["timeline"])
 	if !slices.ContainsFunc(page.Output, func(l timeline.Line) bool {
@@ -133,7 +132,7 @@ func TestWhyFindsTheFaultThatLostARecord(t *testing.T) {
 		return code, stdout + stderr
 	}
 	code, output := why("1s pause app-2 for 0.1s; 3s kill app-1 after commit for 1s; 8s pause app-2 for 0.1s")
-	trytest.Expect(t, code, output, cli.ExitFail, "not in invoices", "was inevitable after", `At that time:\n +[\d.]+s  fault: kill app-1 after commit for 1s\n\n`,
+	trytest.Expect(t, code, output, cli.ExitFail, "not in invoices", "was inevitable after", `At that time:\n +[\d.]+s  FAULT: kill app-1 after commit for 1s\n\n`,
 		`look: simrun try --at [\d.]+s --on app-1 --shell --in orders`)
 	code, output = why("none")
 	trytest.Expect(t, code, output, cli.ExitPass, "no failure to explain")

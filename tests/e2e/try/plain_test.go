@@ -13,5 +13,5 @@ func TestTryFindsIDsInPlainProtobuf(t *testing.T) {
 	t.Parallel()
 	const file = "services: {app: {command: SERVICE}}\nload: {topic: orders, keys: 2, schema: order.proto}\npromises: [once: {topic: invoices}]"
 	code, output := trials.File(t, file, trials.OrderSchema, "--faults", "none", "--schema-registry=false")
-	trytest.Expect(t, code, output, cli.ExitPass, "PASS: once")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, passed, "promises: [once from orders to invoices]")
 }

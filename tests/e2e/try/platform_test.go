@@ -23,10 +23,11 @@ import (
 func TestTryRunsTheNewReleaseOnTheStateOfThePreviousOne(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
-	code, stdout, stderr := trials.Simrun(t, "try", "--in", "orders", "--out", "invoices", "--artifacts", "", "--volume", "data", "-e", "RELEASE=2", "--previous", "RELEASE=1",
+	code, output := trials.JSON(t, "try", "--in", "orders", "--out", "invoices", "--artifacts", "", "--volume", "data", "-e", "RELEASE=2", "--previous", "RELEASE=1",
 		"--faults", "none", "--", trials.App(t), testapp.Pod, "strict")
-	trytest.Expect(t, code, stdout+stderr, cli.ExitFail, "FAIL: rollout: .* app-1 does not get ready", "app-1 and app-2 began to run the previous release", "began to run the new release",
-		`release "2" finds the state of "1"`, "--previous RELEASE=1")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, `broken: {kind: stopped, promise: rollout, replica: app-1, headline: '~ready',
+		events: [{kind: platform, text: '~app-1 and app-2 .*previous'}, {kind: platform, text: '~new'}]}`,
+		`output: ['~release "2" finds the state of "1"'], replay: '~--previous RELEASE=1'`)
 }
 
 // writeReleaseImage writes an image with the file /release, and with the libraries of the test service.
@@ -60,11 +61,12 @@ func TestTryKeepsVolumesWhenTheImageOrTheFolderChanges(t *testing.T) {
 
 func TestTryWarnsOfALivenessProbeThatFailsInARebalance(t *testing.T) {
 	code, output := trials.TryPod(t, "livenessProbe: {httpGet: {path: /busy, port: 8080}, periodSeconds: 4}", trials.AllInvoices, "--situations", "probes", "--shrink-runs", "0")
-	trytest.Expect(t, code, output, cli.ExitFail, `FAIL: watch-liveness: .*its liveness probe has failed 3 times in a row \(status 503\)`, "fault: kill app-", "during a long rebalance")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, foundBy("app: its liveness probe during a long rebalance"),
+		"broken: {kind: stopped, promise: watch-liveness, headline: '~3 times.*status 503', events: [{kind: fault, fault: '~^kill app-'}]}")
 }
 
 func TestAServiceWithAProbeTurnsOnThoseOfSpring(t *testing.T) {
 	const probe = "readinessProbe: {exec: {command: [printenv, MANAGEMENT_ENDPOINT_HEALTH_PROBES_ENABLED]}}"
 	code, output := trials.TryPod(t, "replicas: 1\n    "+probe, trials.AllInvoices, "--faults", "none")
-	trytest.Expect(t, code, output, cli.ExitPass, "PASS")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, passed)
 }

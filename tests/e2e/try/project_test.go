@@ -42,20 +42,25 @@ func TestTryDraftsAndRunsAProject(t *testing.T) {
 	t.Chdir(t.TempDir())
 	try := func(wantCode int, flag string, patterns ...string) {
 		t.Helper()
-		code, stdout, stderr := trials.Simrun(t, "try", "--artifacts=", "--shrink-runs=0", "--jobs=1", flag)
+		code, output := trials.JSON(t, "try", "--artifacts=", "--shrink-runs=0", "--jobs=1", flag)
+		expectReportOrUsage(t, code, output, wantCode, patterns...)
+	}
+	initialize := func(wantCode int, patterns ...string) {
+		t.Helper()
+		code, stdout, stderr := trials.Simrun(t, "try", "--init")
 		trytest.Expect(t, code, stdout+stderr, wantCode, patterns...)
 	}
-	try(cli.ExitUsage, "--init", "needs a Compose file")
+	initialize(cli.ExitUsage, "needs a Compose file")
 	trytest.Must(0, os.WriteFile("compose.yaml", []byte(project), 0o666))
-	try(cli.ExitUsage, "--faults=none", "no load")
-	try(0, "--init", "simulated cluster: events, topics\n", "topics: invoices, orders\n", "registry: schemas\n", "interfaces: ui\n", "of the file\nwrote trial.yaml")
-	try(cli.ExitUsage, "--init", "already exists")
+	try(cli.ExitUsage, "--faults=none", "no workload")
+	initialize(0, "simulated cluster: events, topics\n", "topics: invoices, orders\n", "registry: schemas\n", "interfaces: ui\n", "--engine kafka:3.6.0 ", "\nwrote trial.yaml")
+	initialize(cli.ExitUsage, "already exists")
 
 	draft := trytest.ReadText(t, "trial.yaml")
 	trytest.Expect(t, 0, draft, 0, `include: \[compose.yaml\]`, "billing:\n    # It reads orders.")
 	draft = strings.Replace(draft, "# - {topic: orders", "- {topic: orders", 1) + "promises: [at-least-once: {topic: invoices}]"
 	trytest.Must(0, os.WriteFile("trial.yaml", []byte(draft), 0o666))
-	try(0, "--faults=none", "seed has ended with status 0")
-	try(cli.ExitFail, "--faults=crashes", "kill billing ")
-	try(cli.ExitUsage, "--real-time", "need virtual time")
+	try(0, "--faults=none", "remarks: [{code: treated-as-job, text: '~^seed '}]")
+	try(cli.ExitFail, "--faults=crashes", "broken: {events: [{kind: fault, fault: '~^kill billing '}]}")
+	try(cli.ExitUsage, "--real-time", "only in virtual time")
 }

@@ -15,9 +15,10 @@ func TestAFaultBeginsAndEndsAtWhatAProgramDoes(t *testing.T) {
 	t.Parallel()
 	const refuse = "brief: 1s refuse call at endpoint with 503 "
 	code, output := trials.TryReacting(t, "stumbles", "--faults", refuse+`until output "has failed" of app-1`)
-	trytest.Expect(t, code, output, cli.ExitFail, `until output "has failed" of app-1 \(it ended at `)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, `faults: ['~until output "has failed" of app-1 \(.* at [\d.]+s\)']`)
 	code, output = trials.TryReacting(t, "stumbles", "--faults", refuse+`for 3s; 1s kill app-1 before request "POST /charge" 3 for 1s; 1s kill n1 after exit of app-1 for 1s`)
-	trytest.Expect(t, code, output, cli.ExitPass, "INCOMPLETE: of 3 given faults, 1 happened in another way", `app-1 had no moment "after exit" within 6s`)
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{level: gap, code: fault-skipped}], skippedFaults: '<2'",
+		`skippedFaults: [{fault: 1s kill n1 after exit of app-1 for 1s, happened: true, why: '~app-1 .*"after exit".* 6s'}]`)
 }
 
 func TestTheReleasedNameOfASituationAtAReactionStillFindsItsMistake(t *testing.T) {
@@ -25,7 +26,7 @@ func TestTheReleasedNameOfASituationAtAReactionStillFindsItsMistake(t *testing.T
 	t.Parallel()
 	const name = `app: endpoint responds with 503; the fault ends at output "has failed"`
 	code, output := trials.TryReacting(t, "stumbles", "--situations", name)
-	trytest.Expect(t, code, output, cli.ExitFail, "found by: "+name)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, foundBy(name))
 }
 
 func TestASearchWithATimeKeepsItsCorpus(t *testing.T) {
@@ -35,7 +36,7 @@ func TestASearchWithATimeKeepsItsCorpus(t *testing.T) {
 	trytest.Must(0, os.Mkdir(filepath.Join(dir, "situations"), 0o777))
 	trytest.Must(0, os.WriteFile(filepath.Join(dir, "situations", "old.faults"), []byte("1s kill gone-1 for 1s\n"), 0o666))
 	code, output := trials.TryReacting(t, "drops", "--situations", "operations", "--for", "5m", "--corpus", dir)
-	trytest.Expect(t, code, output, cli.ExitFail, `searched: \d+ further run`, "left out 1 file of the corpus")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "search: {runs: '>0'}, remarks: [{code: corpus-skipped, text: '~ 1 file '}]")
 	if kept := trytest.Must(filepath.Glob(filepath.Join(dir, "situations", "failure-*"))); len(kept) != 1 {
 		t.Errorf("the corpus has the failures %q", kept)
 	}
@@ -45,5 +46,5 @@ func TestAServiceThatCannotRunWithAnAgentIsTriedWithout(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	code, output := trials.Service(t, "--out,invoices,--faults,brief: 1s kill app-1 after commit for 1s", "shy commit-first")
-	trytest.Expect(t, code, output, cli.ExitFail, "not in invoices", "no code is watched", "replay: .* --code off ")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, lostOrder, "remarks: [{code: not-instrumented, text: '~--code off'}], replay: '~ --code off '")
 }

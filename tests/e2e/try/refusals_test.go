@@ -13,6 +13,6 @@ func TestACallThroughLocalhostIsRefused(t *testing.T) {
 	t.Parallel()
 	for _, host := range []string{"127.0.0.1", "[::1]"} {
 		code, output := trials.TryPassingAt(t, host, "at-least-once", "--faults", "brief: 1s refuse one-call at bank-1 with 502 for 2s")
-		trytest.Expect(t, code, output, cli.ExitFail, `fault: refuse "POST /charge" of shop-1 at bank-1 with 502`)
+		trytest.ExpectJSON(t, code, output, cli.ExitFail, `broken: {events: [{kind: fault, fault: 'refuse "POST /charge" of shop-1 at bank-1 with 502'}]}`)
 	}
 }

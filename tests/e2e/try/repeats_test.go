@@ -12,7 +12,7 @@ func TestAReplacedSettingMakesAPassIncomplete(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	code, output := trials.Service(t, "--out,invoices,--faults,none,--replicas,3,--replicas,1", "")
-	trytest.Expect(t, code, output, cli.ExitPass, "INCOMPLETE", "--replicas has got 2 values")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{level: gap, code: flag-repeated, subject: values of --replicas, text: '~ 2 '}]")
 }
 
 func TestAnAcceptedShortfallPassesStrictAndHidesNoOther(t *testing.T) {
@@ -20,11 +20,11 @@ func TestAnAcceptedShortfallPassesStrictAndHidesNoOther(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const flags = "--out,invoices,--strict,--artifacts,files,--faults,none,--replicas,3,--replicas,1"
 	code, output := trials.Service(t, flags, "")
-	trytest.Expect(t, code, output, cli.ExitFail, "--strict: INCOMPLETE", "accept: .* accept files.mistakes")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: strict}, remarks: [{level: gap}], mistakes: [{accept: '~ accept files.mistakes'}]")
 	code, stdout, stderr := trials.Simrun(t, "accept", "files", "our script adds it")
 	trytest.Expect(t, code, stdout+stderr, cli.ExitPass, "incomplete values of --replicas")
 	code, output = trials.Service(t, flags, "")
-	trytest.Expect(t, code, output, cli.ExitPass, "accepted: .*our script adds it", "result: +PASS;")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "accepted: [{reason: our script adds it, shortfall: values of --replicas}], shortfalls: []")
 	code, output = trials.Service(t, flags+",--seed,1,--seed,2", "")
-	trytest.Expect(t, code, output, cli.ExitFail, "--strict: INCOMPLETE: --seed")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: strict}, shortfalls: '<2', remarks: [{level: gap, subject: values of --seed}]")
 }

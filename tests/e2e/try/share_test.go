@@ -1,13 +1,15 @@
 package try
 
 import (
-	"strings"
 	"testing"
 
 	"trial/internal/cli"
 	"trial/internal/testkit/trytest"
 	"trial/tests/internal/trials"
 )
+
+// startOfGroup matches the assumptions of a trial that does not choose where its share groups start.
+const startOfGroup = "['~share.auto.offset.reset']"
 
 func TestTryJudgesShareConsumers(t *testing.T) {
 	trytest.NeedVirtualTime(t)
@@ -18,24 +20,24 @@ func TestTryJudgesShareConsumers(t *testing.T) {
 		code                 int
 		want                 []string
 	}{
-		{"accepts too early", one + "--faults,2s kill app-1 after commit for 1s", "accept-first", cli.ExitFail, []string{
-			`app-1 acquired it as a member of share group g \(delivery 1, locked for 30s\)`, "app-1 accepted it, .* At that time it was not finished", "fault: kill app-1 after commit",
-		}},
-		{"repeats", one + "--promise,once,--faults,2s kill app-1 before commit for 1s", "", cli.ExitFail, []string{
-			"in invoices more than once", "app-1 received it as a member of share group g", "the share session of app-1 ended, which released it", `again \(delivery 2\)`,
-		}},
-		{"rejects", one + "--faults,none" + soon, "reject", cli.ExitFail, []string{"app-1 rejected it", "the group should have a dead-letter topic"}},
-		{"releases", one + "--faults,none" + soon, "release", cli.ExitFail, []string{"delivery 1 went to app-1, and at .* app-1 released it", "archived it, because delivery 5 was the last one"}},
-		{"letters that the promise lacks", one + letters + "--faults,none" + soon, "reject", cli.ExitFail, []string{"began to write a dead letter", "only if the promise names the dead-letter topic"}},
-		{"letters", one + letters + "--dead-letter,dlq.orders,--promise,once,--faults,none", "release", cli.ExitPass, []string{"PASS", "Kafka's default is latest"}},
+		{"accepts too early", one + "--faults,2s kill app-1 after commit for 1s", "accept-first", cli.ExitFail, []string{`broken: {code: commit-before-work, events: [
+			{kind: consumed, machine: app-1, group: g, count: 1, text: '~ 30s'}, {kind: share-ack, machine: app-1, outcome: accept, wrong: true},
+			{kind: fault, fault: '~^kill app-1 after commit'}]}`}},
+		{"repeats", one + "--promise,once,--faults,2s kill app-1 before commit for 1s", "", cli.ExitFail, []string{duplicated, `broken: {code: redelivered-by-share-group, events: [
+			{kind: consumed, machine: app-1, group: g}, {kind: share-end, machine: app-1, outcome: closed}, {kind: consumed, again: true, text: '~delivery 2'}]}`}},
+		{"rejects", one + "--faults,none" + soon, "reject", cli.ExitFail, []string{
+			"broken: {code: share-rejected, cause: no-dead-letters, events: [{kind: share-ack, machine: app-1, outcome: reject}]}, should: '~errors.deadletterqueue.topic.name'"}},
+		{"releases", one + "--faults,none" + soon, "release", cli.ExitFail, []string{`broken: {code: share-delivery-limit, events: [
+			{kind: consumed, machine: app-1, count: 1, text: '~released'}, {kind: share-end, outcome: released}, {kind: share-end, outcome: archived, count: 5}]}`}},
+		{"letters that the promise lacks", one + letters + "--faults,none" + soon, "reject", cli.ExitFail, []string{"broken: {events: [{kind: dead-letter}], doubts: [{code: dead-letter-written}]}"}},
+		{"letters", one + letters + "--dead-letter,dlq.orders,--promise,once,--faults,none", "release", cli.ExitPass, []string{passed, "assumptions: " + startOfGroup}},
 		{"faults use up the deliveries", one + "--group-config,g:share.delivery.count.limit=2,--faults,2s kill app-1 before send for 1s; 2.5s kill app-1 before send for 0.5s", "", cli.ExitPass, []string{
-			"PASS", "Faults used up the deliveries",
-		}},
+			passed, "remarks: [{code: records-excused, text: '~share.delivery.count.limit'}]"}},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			t.Parallel()
 			code, output := trials.Service(t, x.flags, "share "+x.service)
-			trytest.Expect(t, code, trytest.Unbroken(output), x.code, x.want...)
+			trytest.ExpectJSON(t, code, output, x.code, x.want...)
 		})
 	}
 }
@@ -53,7 +55,5 @@ load: [{topic: orders}]
 promises: [at-least-once: {topic: invoices, dead_letter: dlq.orders}]
 faults: 2s kill leader of orders-0 for 3s
 `, nil)
-	if trytest.Expect(t, code, output, cli.ExitPass, "PASS"); strings.Contains(output, "Kafka's default is latest") {
-		t.Errorf("the file has chosen the start of the group:\n%s", output)
-	}
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, passed, "assumptions: {not: "+startOfGroup+"}")
 }

@@ -14,7 +14,7 @@ func TestTryExpiresNoSessionOfAnIdleService(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	code, output := trials.Service(t, "--out,invoices,--verify,--faults,brief: 1s silence for 300s", "one-session")
-	trytest.Expect(t, code, output, cli.ExitPass, "PASS")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, passed)
 }
 
 func TestTrySaysThatAFailureNeedsTheShortcuts(t *testing.T) {
@@ -22,12 +22,12 @@ func TestTrySaysThatAFailureNeedsTheShortcuts(t *testing.T) {
 	t.Parallel()
 	const flags = "--out,invoices,--replicas,1,--faults,brief: 1s silence for 60s"
 	code, output := trials.Service(t, flags, "impatient")
-	trytest.Expect(t, code, output, cli.ExitFail, "FAIL: [^\n]*not in invoices[^\n]*has not repeated with --no-shortcuts")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, lostOrder, "broken: {caveats: ['~--no-shortcuts']}, headline: '~--no-shortcuts'")
 	code, output = trials.Service(t, flags+",--no-shortcuts", "impatient")
-	trytest.Expect(t, code, output, cli.ExitPass, "PASS")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, passed)
 
 	code, output = trials.Service(t, "--out,invoices,--no-shortcuts,--faults,1s kill app-1 after commit for 1s", "commit-first")
-	trytest.Expect(t, code, output, cli.ExitFail, "replay: [^\n]* --no-shortcuts ")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "replay: '~ --no-shortcuts '")
 	code, output = trials.Service(t, "--out,invoices,--faults,1s kill app-1 after commit for 1s", "commit-first")
 	if code != cli.ExitFail || strings.Contains(output, "shortcuts") {
 		t.Errorf("exit code %d:\n%s", code, output)
@@ -39,12 +39,15 @@ func TestALossAmongIdleReplicasRepeatsWithoutTheShortcuts(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	const flags = "--out,invoices,--replicas,5,--partitions,1,--shrink-runs,0,--situations,app: kill after commit,--seed,"
-	var all string
+	failures := 0
 	for _, seed := range []string{"1", "2", "6"} { // the kill of a seed may wait for an idle replica
-		_, output := trials.Service(t, flags+seed, "commit-first")
-		all += output
+		code, output := trials.Service(t, flags+seed, "commit-first")
+		if code != cli.ExitPass {
+			failures++
+			trytest.ExpectJSON(t, code, output, cli.ExitFail, lostOrder, "broken: {caveats: []}, remarks: {not: [{code: timing-dependent}]}")
+		}
 	}
-	if !strings.Contains(all, "FAIL: at-least-once") || strings.Contains(all, "effect of Trial") || strings.Contains(all, "timing of its seed") {
-		t.Error(all)
+	if failures == 0 {
+		t.Error("no seed lost a record")
 	}
 }

@@ -14,7 +14,7 @@ func TestACutHasTheTimeoutsOfLinuxAndItsReplayAlsoShortOnes(t *testing.T) {
 	t.Parallel()
 	const flags = "--out,invoices,--replicas,1,--shrink-runs,0,--faults,brief: 1s cut app-1 | n1 for 90s"
 	code, output := trials.Service(t, flags, "dials")
-	trytest.Expect(t, code, output, cli.ExitPass, "PASS")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, passed)
 	code, output = trials.Service(t, flags+",--seed,1", "dials")
-	trytest.Expect(t, code, output, cli.ExitFail, "not in invoices", "short-tcp-timeouts")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, lostOrder, "replay: '~short-tcp-timeouts'")
 }

@@ -23,16 +23,17 @@ func TestTryFindsShrinksAndReplaysALoss(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	dir := t.TempDir()
-	common := []string{"try", "--in", "orders", "--out", "invoices", "--artifacts", dir + "/files", "--json"}
-	run := func(flags ...string) (r trials.Report) {
-		code, stdout, stderr := trials.Simrun(t, slices.Concat(common, flags, []string{"--", trials.App(t), testapp.Service, "commit-first"})...)
-		if err := json.Unmarshal([]byte(stdout), &r); err != nil || code != cli.ExitFail || r.Verdict != "fail" {
-			t.Fatalf("exit code %d, %v:\n%s%s", code, err, stdout, stderr)
+	common := []string{"try", "--in", "orders", "--out", "invoices", "--artifacts", dir + "/files"}
+	run := func(flags []string, patterns ...string) trials.Report {
+		t.Helper()
+		code, output := trials.JSON(t, slices.Concat(common, flags, []string{"--", trials.App(t), testapp.Service, "commit-first"})...)
+		if trytest.ExpectJSON(t, code, output, cli.ExitFail, append(patterns, lostOrder)...); code != cli.ExitFail {
+			t.FailNow()
 		}
-		return r
+		return trials.Read(t, output)
 	}
-	first := run("--junit", dir+"/junit.xml")
-	trytest.Expect(t, 0, first.Text, 0, "not in invoices", `load sent orders-\d@\d+`, "received it as a member of group g", "committed offset", "fault: kill app-", "1 fault:", "found by: app: kill after commit")
+	first := run([]string{"--junit", dir + "/junit.xml"}, foundBy("app: kill after commit"), "faults: '<2'", `faults: ['~kill app-'], broken: {events: [
+		{kind: produced, machine: load, topic: orders}, {kind: consumed, group: g}, {kind: committed, wrong: true}, {kind: fault, fault: '~^kill app-'}]}`)
 	var junit struct {
 		Failure []string `xml:"testsuite>testcase>failure"` // of the promise and of the family
 	}
@@ -50,14 +51,14 @@ func TestTryFindsShrinksAndReplaysALoss(t *testing.T) {
 
 	m := regexp.MustCompile(`--seed (\d+) --faults '(.*)' --recorded (\S+)`).FindStringSubmatch(first.Replay)
 	replay := []string{"--seed", m[1], "--faults", m[2], "--recorded", m[3]}
-	if again := run(append(replay, "--verify")...); again.Hash != first.Hash || again.Failure != first.Failure || !slices.Contains(again.Notes, "this run is the recorded one, bit for bit") {
+	if again := run(append(replay, "--verify"), identical); again.Hash != first.Hash || again.Failure != first.Failure {
 		t.Errorf("%s\nand then\n%s", first.Text, again.Text)
 	}
 	record := readRecord(m[3])
 	record["hash"], record.object("files")[trials.App(t)], record.object("host")["Linux"] = "0x1", "other", "2.6"
 	trytest.Must(0, os.WriteFile(m[3], trytest.Must(json.Marshal(record)), 0o666))
-	elsewhere := run(replay...)
-	trytest.Expect(t, 0, elsewhere.Text, 0, "same faults as the recorded one", "Linux was 2.6", "these files differ: "+regexp.QuoteMeta(trials.App(t)))
+	run(replay, `remarks: [{code: replay-differs, text: '~ 0x1$'}, {code: replay-differs, text: '~^Linux .*2\.6'},
+		{code: replay-differs, text: '~`+regexp.QuoteMeta(trials.App(t))+`'}]`)
 }
 
 func TestTryChecksPromises(t *testing.T) {
@@ -69,24 +70,25 @@ func TestTryChecksPromises(t *testing.T) {
 		code           int
 		want           []string
 	}{
-		"a correct service":    {out + "--rounds,10,--promise,at-least-once,--promise,no-crash-loop,--promise,no-endless-rebalancing", "", cli.ExitPass, []string{"10 rounds", "PASS"}},
-		"a repetition":         {out + repeat + ",--promise,once", "", cli.ExitFail, []string{"in invoices more than once", "one transaction", "sent invoices-", "kill app-1 before commit", "received it again"}},
-		"at most once":         {out + "--faults,2s kill app-1 after commit for 1s,--promise,at-most-once", "commit-first", cli.ExitPass, []string{"PASS"}},
-		"a wrong order":        {out + "--faults,2s pause app-1 for 3s,--promise,in-order-by-key", "reversed", cli.ExitFail, []string{`key "key-\d" are not in the order of the log`}},
-		"a right order":        {out + repeat + ",--promise,in-order-by-key", "", cli.ExitPass, []string{"PASS"}},
-		"too slow":             {out + "--faults,calm,--within,10s", "slow", cli.ExitFail, []string{"not in invoices 10s after the faults"}},
-		"slow":                 {out + "--faults,calm", "slow", cli.ExitPass, []string{"PASS"}},
-		"dead letters":         {out + none + ",--dead-letter,dead", "dead-letter", cli.ExitPass, []string{"PASS"}},
-		"lines":                {`--lines,charged (\S+),--promise,once,` + repeat, "print", cli.ExitFail, []string{"more than one effect", "second effect in lines"}},
-		"TLS and localhost":    {out + repeat + ",--verify,-e,CA={{ca}}", "tls localhost", cli.ExitPass, []string{"PASS"}},
-		"a crash loop":         {out + "--faults,calm", "poison", cli.ExitFail, []string{"no-crash-loop: app-. has crashed 6 times", "cannot parse the order"}},
-		"fails at every start": {out + "--rounds,5", "fails", cli.ExitFail, []string{"does not work even without faults: app-1 has ended at each of its 4 starts", `\d no database`}},
-		"stands still":         {out + "--patience,200ms", "count", cli.ExitStuck, []string{"STUCK: app-.: thread 100", "has computed for 200ms", "--real-time"}},
+		"a correct service": {out + "--rounds,10,--promise,at-least-once,--promise,no-crash-loop,--promise,no-endless-rebalancing", "", cli.ExitPass, []string{passed, "roundsPassed: 10"}},
+		"a repetition": {out + repeat + ",--promise,once", "", cli.ExitFail, []string{duplicated, `should: '~transaction', broken: {cause: no-transaction,
+			events: [{kind: produced, topic: invoices}, {kind: fault, fault: '~^kill app-1 before commit'}, {kind: consumed, again: true}]}`}},
+		"at most once":         {out + "--faults,2s kill app-1 after commit for 1s,--promise,at-most-once", "commit-first", cli.ExitPass, []string{passed}},
+		"a wrong order":        {out + "--faults,2s pause app-1 for 3s,--promise,in-order-by-key", "reversed", cli.ExitFail, []string{`broken: {kind: reordered, headline: '~"key-\d"'}`}},
+		"a right order":        {out + repeat + ",--promise,in-order-by-key", "", cli.ExitPass, []string{passed}},
+		"too slow":             {out + "--faults,calm,--within,10s", "slow", cli.ExitFail, []string{"broken: {kind: lost, promise: within 10s from orders to invoices}"}},
+		"slow":                 {out + "--faults,calm", "slow", cli.ExitPass, []string{passed}},
+		"dead letters":         {out + none + ",--dead-letter,dead", "dead-letter", cli.ExitPass, []string{passed}},
+		"lines":                {`--lines,charged (\S+),--promise,once,` + repeat, "print", cli.ExitFail, []string{"broken: {kind: repeated, promise: once from orders to lines, events: [{kind: processed, again: true}]}"}},
+		"TLS and localhost":    {out + repeat + ",--verify,-e,CA={{ca}}", "tls localhost", cli.ExitPass, []string{passed}},
+		"a crash loop":         {out + "--faults,calm", "poison", cli.ExitFail, []string{crashLoop, "output: ['~cannot parse the order']"}},
+		"fails at every start": {out + "--rounds,5", "fails", cli.ExitFail, []string{`verdict: broken, broken: {code: exits-at-each-start, headline: '~^app-1 .*4 starts'}, output: ['~\d no database']`}},
+		"stands still":         {out + "--patience,200ms", "count", cli.ExitStuck, []string{"verdict: stuck, failure: '~(?s)^app-.: thread 100 .* 200ms .*--real-time'"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			code, output := trials.Service(t, c.flags, c.service)
-			trytest.Expect(t, code, output, c.code, c.want...)
+			trytest.ExpectJSON(t, code, output, c.code, c.want...)
 		})
 	}
 }
@@ -123,17 +125,18 @@ func TestTryReadsAFile(t *testing.T) {
 		code       int
 		want       []string
 	}{
-		"an early response": {apiFile, "early", cli.ExitFail, []string{"right: api-1 should have answered only", `client sent request \d+ to api-1, which answered with status 200`, "fault: kill api-1", "no machine sent a record with its id to orders"}},
-		"a late response":   {apiFile, "", cli.ExitPass, []string{"PASS: at-least-once from requests to orders"}},
-		"a sync":            {rowsFile, "sync", cli.ExitPass, []string{"PASS"}},
+		"an early response": {apiFile, "early", cli.ExitFail, []string{lostPost, `broken: {replica: api-1, cause: early-release, facts: [{code: no-output}],
+			events: [{kind: request, machine: client, peer: api-1, status: 200, wrong: true}, {kind: fault, fault: '~^kill api-1'}]}`}},
+		"a late response": {apiFile, "", cli.ExitPass, []string{passed, "promises: [at-least-once from requests to orders]"}},
+		"a sync":          {rowsFile, "sync", cli.ExitPass, []string{passed}},
 		"lines and a registry": {"\ufeffservices:\r\n  app:\r\n    command: SERVICE registry\r\nschema_registry: {orders-value: order.avsc}\r\nfaults: none\r\n" +
-			"load: [{topic: orders, file: orders.jsonl}]\r\npromises: [once: {topic: invoices, by: header trace}]\r\n", "", cli.ExitPass, []string{"PASS"}},
+			"load: [{topic: orders, file: orders.jsonl}]\r\npromises: [once: {topic: invoices, by: header trace}]\r\n", "", cli.ExitPass, []string{passed}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			files := map[string]string{"order.avsc": `{"type":"string"}`, "orders.jsonl": `{"key":"k","value":{"n":{{n}}},"headers":{"trace":"t{{n}}"}}` + "\r\n\r\n"}
 			code, output := trials.File(t, strings.ReplaceAll(c.file, "MODE", c.mode), files)
-			trytest.Expect(t, code, output, c.code, c.want...)
+			trytest.ExpectJSON(t, code, output, c.code, c.want...)
 		})
 	}
 }
@@ -144,12 +147,12 @@ func TestTryFindsAMissingSync(t *testing.T) {
 	t.Parallel()
 	for seed := 1; seed <= 8; seed++ {
 		code, output := trials.File(t, strings.ReplaceAll(rowsFile, "MODE", ""), nil, "--seed", strconv.Itoa(seed))
-		trytest.Expect(t, code, output, cli.ExitFail, `at-least-once \(rows\)`, "no effect", "fault: power db-1")
-		if strings.Contains(output, "and later it was gone") {
-			trytest.Expect(t, code, output, cli.ExitFail, "right: db-1 should have kept")
+		trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: lost, promise: at-least-once from orders to rows, events: [{kind: fault, fault: '~^power db-1'}]}")
+		if trials.Read(t, output).Broken.Code == "store-lost-side-effect" {
+			trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {replica: db-1, cause: not-durable, events: [{kind: vanished}]}")
 			return
 		}
-		trytest.Expect(t, code, output, cli.ExitFail, "not known: whether db-1 had the effect")
+		trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {doubts: [{code: lost-in-power-failure}]}")
 	}
 	t.Error("no seed has lost a row that was seen")
 }
@@ -167,8 +170,9 @@ faults: 1s kill app-1 after commit for 0.2s; 3s kill app-2 after commit for 0.2s
 promises:
   - within: {time: 8s, topic: invoices}
 `, nil, "--real-time")
-	trytest.Expect(t, code, output, cli.ExitFail, "in real time", "does not repeat exactly", "not in invoices 8s after the faults",
-		`client sent request \d+ to api-1`, `api-1 sent orders-`, `app-\d committed offset`, `fault: kill app-\d`)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "realTime: true, hash: null, assumptions: ['~reproducible']", `broken: {kind: lost, promise: within 8s from requests to invoices,
+		events: [{kind: request, machine: client, peer: api-1}, {kind: produced, machine: api-1, topic: orders}, {kind: committed, machine: '~^app-\d'},
+			{kind: fault, fault: '~^kill app-\d'}]}`)
 }
 
 // soon is for a loss without faults. Without a deadline, a trial would wait for many minutes, as for a slow sink.
