@@ -18,7 +18,11 @@ test("require and import give the same classes", () => {
 test("a failure has its story and repeats", async (t) => {
   const failure = await trial(billing).catch((error) => error);
   assert.ok(failure instanceof TrialFailure, failure);
-  assert.match(failure.message, /^FAIL: at-least-once.*committed offset.*replay:/s);
+  assert.match(failure.message, /^FAIL: at-least-once.*replay:/s);
+  const broken = /** @type {{ kind: string, events: { kind: string, text: string }[] }} */ (failure.report.broken);
+  assert.equal(broken.kind, "lost");
+  const commit = broken.events.find((event) => event.kind === "committed");
+  assert.ok(commit && failure.message.includes(commit.text), failure.message);
 
   const pass = await trial({ ...billing, faults: "none", keepOutput: true });
   assert.equal(pass.verdict, "pass");

@@ -11,6 +11,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
@@ -32,8 +34,12 @@ class TrialExtensionTest {
     void aFailureHasItsStoryAndRepeats(Trial first, Trial again) {
         first.in("orders").out("invoices").flags("--shrink-runs=0", "--jobs", "1");
         TrialFailure failure = assertThrows(TrialFailure.class, () -> first.runCommand(BILLING));
-        find("(?s)^FAIL: at-least-once.*committed offset.*replay:", failure);
-        assertTrue(Files.exists(Path.of(find("page: +(target/surefire-reports/.*)", failure).group(1))));
+        Map<?, ?> broken = (Map<?, ?>) failure.report().get("broken");
+        assertEquals("lost", broken.get("kind"));
+        Map<?, ?> commit = ((List<?>) broken.get("events")).stream().map(event -> (Map<?, ?>) event)
+            .filter(event -> "committed".equals(event.get("kind"))).findFirst().orElseThrow();
+        find("(?s)^FAIL: at-least-once.*" + Pattern.quote((String) commit.get("text")) + ".*replay:", failure);
+        assertTrue(Files.exists(Path.of(find("report: +(target/surefire-reports/.*\\.html)", failure).group(1))));
 
         System.setProperty("trial.replay", find("TRIAL_REPLAY='(.*)' mvn test -Dtest=", failure).group(1));
         try {
@@ -97,7 +103,8 @@ class TrialExtensionTest {
         CompletableFuture.runAsync(() -> attachAndDetach(port));
         trial.in("a").out("b").flags("--faults=none", "--replicas=1", "--debug=" + port);
         Thread.currentThread().interrupt();
-        find("same failure has occurred", assertThrows(TrialFailure.class, () -> trial.run(Greeter.class, "a")));
+        TrialFailure failure = assertThrows(TrialFailure.class, () -> trial.run(Greeter.class, "a"));
+        assertEquals(true, failure.report().get("occurredAgain"), failure.getMessage());
         assertTrue(Thread.interrupted());
     }
 
