@@ -56,7 +56,7 @@ check_legacy_builder() {
 check_relaunch() {
   rm -rf "$TRIAL_CACHE"
   export TRIAL_RUN_IN=$REPOSITORY/trial:4.3.0 TRIAL_IMAGES=shop=$REPOSITORY/shop
-  finds_mistake --junit ../results.xml
+  finds_mistake -v --junit ../results.xml
   shows 'docker runs this test'
   lacks '--debug'
   grep -q '<failure' ../results.xml
