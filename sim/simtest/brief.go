@@ -2,7 +2,9 @@ package simtest
 
 import (
 	"cmp"
+	"regexp"
 	"strings"
+	"time"
 
 	"trial/sim/report/overview"
 	"trial/sim/service/promise"
@@ -12,6 +14,8 @@ import (
 type brief struct {
 	Text   string
 	Faults promise.Faults // that its events show
+	// TellsLoss is set if its cause and events already show how the brokers lost a record.
+	TellsLoss bool
 }
 
 // violate fails the run with a violated guarantee. place precedes the headline, and code has the lines that explain the program's part.
@@ -23,7 +27,7 @@ func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
 	if c.seen.Briefs == nil {
 		c.seen.Briefs = map[string]brief{}
 	}
-	c.seen.Briefs[text] = brief{strings.Join(append([]string{head}, f.Brief()...), "\n  "), f.Suspects()}
+	c.seen.Briefs[text] = brief{strings.Join(append([]string{head}, f.Brief()...), "\n  "), f.Suspects(), f.BlamesWeakAcks()}
 	if len(c.fails) == 0 {
 		c.seen.Told = new(overview.StoryOf(f))
 	}
@@ -35,6 +39,27 @@ func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
 func (o *outcome) briefOf(f failure) failure {
 	f.text = cmp.Or(o.Briefs[f.text].Text, f.text)
 	return f
+}
+
+// withoutRepeatedLoss returns an outcome for printing. If the first failure explains how the brokers lost a record, the failure
+// for that loss keeps only its count and its unsafe settings.
+func (o *outcome) withoutRepeatedLoss() *outcome {
+	if len(o.fails) != 2 || o.fails[1].key != losslessKey || !o.Briefs[o.fails[0].text].TellsLoss {
+		return o
+	}
+	short, loss := *o, o.fails[1]
+	loss.text = afterLossCount.ReplaceAllString(loss.text, "$1")
+	short.fails, short.story = []failure{o.fails[0], loss}, ""
+	return &short
+}
+
+var afterLossCount = regexp.MustCompile(`^(.*?` + permittedLoss + `).*`)
+
+// showsEvent reports whether a report has an event with the time and the text of a log line. Events pad their times with zeros.
+func showsEvent(report, line string) bool {
+	when, text, _ := strings.Cut(line, "  ")
+	at, err := time.ParseDuration(when)
+	return err == nil && strings.Contains(report, " "+promise.When(at)+"  "+text+"\n")
 }
 
 // faultsInEvents returns the faults that the report need not list, because its events show them.

@@ -417,7 +417,7 @@ func (o *outcome) tellEnds(s hosted, failed bool) {
 		}
 	}
 	if n := len(exits) - fewExits; n > 0 {
-		o.ends = append(o.ends, fmt.Sprintf("%s exited %d more times", s.Name(), n))
+		o.ends = append(o.ends, fmt.Sprintf("%s exited %s", s.Name(), count(n, "more time")))
 	}
 	if s, ok := s.(*Service); ok {
 		o.ends = append(o.ends, s.Warnings()...)

@@ -16,6 +16,9 @@ import (
 // losslessKey is the key of a run in which the brokers have lost records as their configuration allows.
 const losslessKey = "lossless"
 
+// permittedLoss follows the number of lost records in the text of that failure.
+const permittedLoss = ", as the configuration permits"
+
 // durability is what a run shows about the safety of its acknowledged records.
 type durability struct {
 	Margin cluster.Margin
@@ -34,15 +37,15 @@ func (c *Cluster) judgeLosses(r *cluster.Result) {
 		c.line("this run is not checked: a random crash overlapped another unclean shutdown, such as one of the test, and Kafka may then lose records")
 		return
 	case r.Lost > 0 && (c.cfg.Lossless || hasFailed || r.First() == run.LossRule):
-		text = fmt.Sprintf("%d acknowledged records are lost, as the configuration permits", r.Lost)
+		text = fmt.Sprintf("%d acknowledged records are lost", r.Lost) + permittedLoss
 		if r.Lost == 1 {
-			text = "1 acknowledged record is lost, as the configuration permits"
+			text = "1 acknowledged record is lost" + permittedLoss
 		}
 		if len(r.Losses) > 0 {
 			text += ": " + c.named(r.Losses[0].Sentence)
 		}
 	case len(r.LossesIn) > 0 && hasFailed && c.cfg.Lossless && strings.HasPrefix(r.LossesIn[0].Topic, "__"):
-		text = "the brokers have lost records of " + r.LossesIn[0].Topic + ", as the configuration permits"
+		text = "the brokers have lost records of " + r.LossesIn[0].Topic + permittedLoss
 	default:
 		return
 	}

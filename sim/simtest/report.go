@@ -81,6 +81,7 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 // describe returns what has failed in an outcome, and under which faults. was is the outcome before shrinking.
 func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	var b strings.Builder
+	o = o.withoutRepeatedLoss()
 	fmt.Fprintf(&b, "%v\n", o.briefOf(o.fails[0]))
 	for _, l := range o.stack {
 		b.WriteString("  " + l + "\n")
@@ -110,7 +111,8 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	}
 	b.WriteString(r.settings(a))
 	b.WriteString(engineLimits(a.plan.Engine, o.result.Notes))
-	for _, l := range slices.Concat(o.ends, o.lines) {
+	unseen := xslices.Filter(o.ends, func(l string) bool { return !showsEvent(b.String(), l) })
+	for _, l := range slices.Concat(unseen, o.lines) {
 		b.WriteString("log:    " + l + "\n")
 	}
 	for _, l := range o.output[max(0, len(o.output)-fewLines):] {

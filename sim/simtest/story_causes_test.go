@@ -40,6 +40,21 @@ func TestALosslessFailureNamesOneRecordByItsPlace(t *testing.T) {
 	}
 }
 
+func TestACheckThatFailsOnALostRecordShowsTheLossOnce(t *testing.T) {
+	cfg, program := storyConfig(NoFaults, "2"), crashAtFirstAck(effectWorker("1", false))
+	o, _ := runTold(t, cfg, 1, program)
+	r := newRunner(t.Name(), cfg, program)
+	report := r.describe(attempt{plan: o.result.Plan}, &o, &o, shrinking{})
+	for _, part := range []string{"cause: ", "unsafe: acks=1", " leader of orders-0"} {
+		if strings.Count(report, part) != 1 {
+			t.Errorf("want %q once in:\n%s", part, report)
+		}
+	}
+	if strings.Count(report, "\n") > 16 {
+		t.Errorf("the report is too long:\n%s", report)
+	}
+}
+
 func TestALossWithOneInSyncReplicaNamesTheSetting(t *testing.T) {
 	cfg := Config{Topics: []Topic{{Name: "orders"}}, Lossless: true, Set: map[string]string{"min.insync.replicas": "1", "replica.lag.time.max.ms": "2000"}}
 	o, _ := runTold(t, cfg, 1, func(c *Cluster) {

@@ -66,6 +66,15 @@ func TestAReportShowsEachFaultOnce(t *testing.T) {
 	}
 }
 
+func TestAnExitAmongTheEventsIsNotLoggedAgain(t *testing.T) {
+	const report = "lost\n  15.900s  app-1 exited: EOF\n"
+	for line, want := range map[string]bool{"15.9s  app-1 exited: EOF": true, "5.9s  app-1 exited: EOF": false, "15.9s  app-2 exited: EOF": false, "app exited 1 more time": false} {
+		if showsEvent(report, line) != want {
+			t.Errorf("%q: want %v", line, want)
+		}
+	}
+}
+
 func TestWantFailureMatchesTheWordingOfEarlierReleases(t *testing.T) {
 	for released, today := range map[string]string{
 		"called FailNow of a testing.T; call Fatalf of the Cluster instead, so that": failNowText,

@@ -50,3 +50,6 @@ func (f *Failure) briefEvents() []Event {
 	}
 	return events
 }
+
+// BlamesWeakAcks reports whether the cause is that the brokers lost a record that was sent with acks=1.
+func (f *Failure) BlamesWeakAcks() bool { return f.Code == whyAcks1 }

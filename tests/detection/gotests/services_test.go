@@ -44,8 +44,8 @@ import (
 // faulty are the services of examples/services, with the failure that shows the mistake.
 var faulty = map[string]usertest.Want{
 	"payments":   usertest.Lost.Because("commit-before-work"),
-	"invoices":   usertest.Lost.Because("commit-before-work|commit-before-ack"),
-	"thumbnails": usertest.Lost.Because("commit-before-work"),
+	"invoices":   usertest.Lost.Because("commit-before-work").Saying(`offset \d+ \([^\n]* \d+ records`),
+	"thumbnails": usertest.Lost.Because("commit-before-work").Saying(`offset \d+ \([^\n]* photos-\d@\d+ `),
 	"stock":      usertest.Failure(promise.Reordered).Saying(`updates.InOrderByKey: `),
 	"checkout":   usertest.Lost.Because("acks-1"),
 	"bookings":   usertest.Repeated.Saying(`accounts.Once: `),
