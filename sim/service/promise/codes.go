@@ -77,6 +77,7 @@ const (
 	whyCommitUnanswered  Code = "redelivered-commit-unanswered"  // it got no response
 	whyCommitLate        Code = "redelivered-commit-late"        // it was confirmed after the next owner had started
 	whyCommitIgnored     Code = "redelivered-despite-commit"     // the next owner started below a confirmed commit
+	whyOffsetExpired     Code = "redelivered-offset-expired"     // the brokers had deleted the committed offset
 	whyTransactionFailed Code = "redelivered-transaction-failed" // the transaction with the offset was not committed
 	whyTransactionOpen   Code = "redelivered-transaction-open"   // it was committed after the next owner had started
 	whyShareRedelivery   Code = "redelivered-by-share-group"     // the first delivery was not acknowledged

@@ -135,17 +135,21 @@ func longTime(d clock.Duration) string {
 	return phrase.Count(hours/24, "day") + " and " + phrase.Count(hours%24, "hour")
 }
 
+// offsetExpiry returns the first expiry of the group's offset for a partition since a time, or nil.
+func (s *recordStory) offsetExpiry(topic string, partition int, since time.Duration) *expiredOffsets {
+	return xslices.Find(s.w.expiredOffsets, func(x *expiredOffsets) bool {
+		return x.at >= since && x.group == s.group && slices.ContainsFunc(x.partitions, func(p view.TP) bool { return p.Topic == topic && int(p.Partition) == partition })
+	})
+}
+
 // expired tells what the brokers have deleted of the group, the transactional ids and the partition of the story.
 func (s *recordStory) expired() {
 	if len(s.events) == 0 {
 		return
 	}
 	in := s.events[0].in
-	for _, x := range s.w.expiredOffsets {
-		if x.group == s.group && slices.ContainsFunc(x.partitions, func(p view.TP) bool { return p.Topic == in.Topic && int(p.Partition) == in.Number }) {
-			s.tell(x.at, EvExpired.by(x.node).group(x.group).in(in.Topic, in.Number), "the offset of group %s for %s-%d expired, and %s deleted it (offsets.retention.minutes)", x.group, in.Topic, in.Number, x.node)
-			break
-		}
+	if x := s.offsetExpiry(in.Topic, in.Number, 0); x != nil {
+		s.tell(x.at, EvExpired.by(x.node).group(x.group).in(in.Topic, in.Number), "the offset of group %s for %s-%d expired, and %s deleted it (offsets.retention.minutes)", x.group, in.Topic, in.Number, x.node)
 	}
 	if ids := s.w.expiredIDs; len(ids) > 0 {
 		s.tell(ids[0].at, EvExpired.by(ids[0].node), "the transactional id %q expired, and %s deleted it (transactional.id.expiration.ms)", ids[0].id, ids[0].node)

@@ -215,6 +215,12 @@ var reworded = []struct{ today, released string }{
 	{"{} overtook the retry of {}", "why: $2 got an effect after the later record $1"},
 	{"cause: {*}", "why: $1"},
 
+	{"{} is still unavailable at {}, and no fault has hit the other instances", "$1 is still away at $2, and the other replicas have had no fault"},
+	{"{} is still unavailable at {}, and other brokers", "$1 is still away at $2, and all partitions and coordinators have had leaders on other brokers"},
+	{"Trial waited at least {} after that", "Trial has waited at least $1 since then; the longest timeout that the clients have announced is"},
+	{"all instances of {} were group members", "Before the faults all replicas of $1 were members. Another one is a member now"},
+	{"fix: rejoin the group", "… should have joined its group again, or have ended so that it is restarted"},
+
 	// Advice. It began with the name of a machine.
 	{"fix: retry after the error", "… should have tried again after the error, or have written the record to a dead-letter topic, or have ended before it went on"},
 	{"fix: after an abort, seek back", "… should have gone back to its committed offsets, because the transaction with the output of … was not committed"},

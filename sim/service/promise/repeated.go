@@ -378,6 +378,10 @@ func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery 
 			break
 		}
 		resumed()
+		if x := s.offsetExpiry(r.Topic, r.Partition, tried.Done); x != nil && x.at <= known {
+			s.cameAgainBecause(whyOffsetExpired, "the group's committed offset had expired (offsets.retention.minutes)")
+			break
+		}
 		s.cameAgainBecause(whyCommitIgnored, "%s went back, although %s had committed offset %d at %s", again.Machine, tried.Machine, tried.Offset, When(tried.release().at))
 		s.lateCommit(start, tried)
 	case tried.Txn != nil && tried.Txn.State != wiretap.TxnCommitted:

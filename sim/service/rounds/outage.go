@@ -217,12 +217,12 @@ func (o *Outage) While() string {
 
 // Tell adds the outage to the story of a failure.
 func (o *Outage) Tell(f *promise.Failure, now time.Duration) {
-	code, state := promise.FactInstanceAway, "the other replicas have had no fault"
+	code, state := promise.FactInstanceAway, "no fault has hit the other instances"
 	if o.isBroker {
-		code, state = promise.FactBrokerAway, "all partitions and coordinators have had leaders on other brokers"
+		code, state = promise.FactBrokerAway, "other brokers have led all partitions and groups"
 	}
-	f.AddFact(code, "%s is still away at %s, and %s since %s", o.node, promise.When(now), state, promise.When(o.served))
-	f.AddFact(promise.FactWaited, "Trial has waited at least %v since then; the longest timeout that the clients have announced is %v", o.Limit(), o.Witness.Tap.Timeout())
+	f.AddFact(code, "%s is still unavailable at %s, and %s since %s", o.node, promise.When(now), state, promise.When(o.served))
+	f.AddFact(promise.FactWaited, "Trial waited at least %v after that; the clients' longest timeout is %v", o.Limit(), o.Witness.Tap.Timeout())
 }
 
 // End notes that the caller ends a fault that stays. It returns false for other faults, and while a further one is still to come.

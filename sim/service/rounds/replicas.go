@@ -57,8 +57,8 @@ func (r *Replicas) Dead(since, now time.Duration) *promise.Failure {
 			f.Headline = fmt.Sprintf("%s: %s still runs, but has not been in its group since %s. Trial has waited %v after the faults",
 				ReplicasWork, x.Machine, promise.When(r.Tap.UseOf(x.Machine).Member), (now - since).Round(time.Second))
 			f.TellSilence(r.Tap, now)
-			f.Facts = []string{"Before the faults all replicas of " + x.Service + " were members. Another one is a member now"}
-			f.Advice.Text = x.Machine + " should have joined its group again, or have ended so that it is restarted"
+			f.Facts = []string{"all instances of " + x.Service + " were group members before the faults, and another one still is"}
+			f.Advice.Text = "rejoin the group, or exit so that the instance is restarted"
 			return f
 		}
 	}

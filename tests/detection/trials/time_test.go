@@ -30,7 +30,7 @@ promises: [%s]`
 		want                     string
 	}{
 		"offsets expire": {"", once, quietWeek, week, 1,
-			"broken: {promise: ~^once, events: [{kind: clock-jump, fault: ~by 561600s}, {kind: expired, group: g, topic: orders, partition: 0}, {kind: positioned, offset: 0}]}"},
+			"broken: {promise: ~^once, code: redelivered-offset-expired, events: [{kind: clock-jump, fault: ~by 561600s}, {kind: expired, group: g, topic: orders, partition: 0}, {kind: positioned, offset: 0}]}"},
 		"a timer renews them":              {"renews", once, quietWeek, week, 0, "verdict: pass, assumptions: [~all clocks]"},
 		"retention is no loss":             {"", once, downtime, hour, 0, "verdict: pass, remarks: [{code: records-expired, text: ~orders}]"},
 		"nor another result":               {"", same, downtime, hour, 0, "verdict: pass"},
