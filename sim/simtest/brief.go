@@ -16,20 +16,21 @@ type brief struct {
 	Faults promise.Faults // that its events show
 	// TellsLoss is set if its cause and events already show how the brokers lost a record.
 	TellsLoss bool
+	Told      *overview.Story // for the HTML report
 }
 
 // violate fails the run with a violated guarantee. place precedes the headline, and code has the lines that explain the program's part.
 func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
 	head := place + f.Title() + promise.Labelled("expected", f.Expected) + promise.Labelled("actual", f.Actual) +
 		promise.Labelled("cause", f.Why()) + promise.Labelled("fix", f.Should()) + code
-	text := head + f.Story.Details()
+	text, told := head+f.Story.Details(), new(overview.StoryOf(f))
 	c.mu.Lock()
 	if c.seen.Briefs == nil {
 		c.seen.Briefs = map[string]brief{}
 	}
-	c.seen.Briefs[text] = brief{strings.Join(append([]string{head}, f.Brief()...), "\n  "), f.Suspects(), f.BlamesWeakAcks()}
+	c.seen.Briefs[text] = brief{strings.Join(append([]string{head}, f.Brief()...), "\n  "), f.Suspects(), f.BlamesWeakAcks(), told}
 	if len(c.fails) == 0 {
-		c.seen.Told = new(overview.StoryOf(f))
+		c.seen.Told = told
 	}
 	c.mu.Unlock()
 	c.failed(failure{key, c.now(), text})

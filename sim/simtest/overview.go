@@ -79,7 +79,7 @@ func (r *runner) showFailure(in input, o *outcome, state overview.State, timelin
 	}
 	r.showRun(in, o, state)
 	s := overview.StoryOfText(o.fails[0].text + "\n" + o.story)
-	if told := o.Told; told != nil && strings.Contains(s.Headline, told.Headline) { // the function may have failed before its promise did
+	if told := cmp.Or(o.Briefs[o.fails[0].text].Told, o.Told); told != nil && strings.Contains(s.Headline, told.Headline) { // the function may have failed before its promise did
 		s.Cause, s.Intro, s.Steps, s.Should, s.Facts, s.Texts = told.Cause, told.Intro, told.Steps, told.Should, told.Facts, nil
 		s.Kind, s.Subject, s.CauseCode = told.Kind, told.Subject, told.CauseCode
 	} else {

@@ -47,8 +47,8 @@ func failureReplays(t *testing.T, m usertest.Folder) {
 	out := m.Fails(t, "./user.test -test.artifacts -test.outputdir \"$PWD\" -test.run '^TestOrders$'")
 	told := usertest.Story(t, out)
 	usertest.Find(t, told, `^(shop_test\.go:\d+: timed out after 1m0s of virtual time, waiting for: all acknowledged records of shop delivered to audit \(\d+ are missing\))`)
-	usertest.Find(t, told, `(records? \w+ lost, as the configuration permits: .* record \d+/\d+ \(value "order \d+"\))`)
-	usertest.Find(t, told, `\n\s+\d+\.\d{3}s  (.* sent record \d+/\d+ to n\d, the leader of orders-\d \(acks=1\))`)
+	usertest.Find(t, told, `(records? \w+ lost, as the configuration permits\b.* orders-\d@\d+ \(value "order \d+"\))`)
+	usertest.Find(t, told, `\n\s+\d+\.\d{3}s  (.* sent orders-\d@\d+ \(value "order \d+"\) to n\d, the leader of orders-\d \(acks=1\))`)
 	if !isShrunk(t, out, 3) {
 		t.Error(out)
 	}
