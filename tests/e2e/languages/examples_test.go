@@ -22,7 +22,7 @@ func TestEachLanguageFailsWithItsMistakeAndPassesWithout(t *testing.T) {
 			x := xslices.Find(example.Services, func(s *example.Service) bool { return s.Name == c.language })
 			dir := x.Build(t)
 			r := example.Try(t, dir, flags+example.Situations(c.situation)+x.Faulty)
-			r.Expect(t, "verdict: fail", x.Failure, "inCode: [{places: [{file: "+c.file+", line: '>0'}]}]")
+			r.Expect(t, "verdict: fail", x.Failure, "inCode: [{places: [{file: '~(^|/)"+c.file+"$', line: '>0'}]}]")
 			if r.FoundBy() != c.situation {
 				t.Errorf("the bug was found in %q, want %q", r.FoundBy(), c.situation)
 			}
