@@ -143,7 +143,7 @@ func (s *recordStory) releasedEarly(machine string, writes []write) reason {
 		s.meanwhile()
 	}
 	if s.inFlight > 0 {
-		text += fmt.Sprintf(". Work on %s also continued after the %s", phrase.Count(s.inFlight, "other record"), releaseNouns[t.Release.Via])
+		text += fmt.Sprintf(". The %s also came too early for %s", releaseNouns[t.Release.Via], phrase.Count(s.inFlight, "other record"))
 	}
 	return reason{whyEarlyCommit, text}
 }

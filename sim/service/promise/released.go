@@ -130,7 +130,7 @@ var reworded = []struct{ today, released string }{
 		" again. At that time it was not finished\nright: $1 should have accepted … only when it was finished"},
 	{"{} answered the request before its work", "why: committed before its work: $1 answered its request at …, before its work was finished\n" +
 		" while its work still went on\nright: $1 should have answered only when its work was durable"},
-	{"Work on {*} also continued after the {}", " was not finished. The work on $1 also went on after the $2"},
+	{"The {} also came too early for {*}", " was not finished. The work on $2 also went on after the $1"},
 	{"cause: {} {*} without waiting for the output's ack", "why: lost in the output: $1 committed an offset past it at … without waiting for the result of its output; " +
 		"its send at …, and was not repeated\n again. At that time it was not finished\nright: $1 should have committed at most offset …, because … was not finished"},
 	{"cause: {} {*} without {*}, and kept running",

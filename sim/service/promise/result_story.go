@@ -104,10 +104,10 @@ func (b *Check) tellResult(s *recordStory, words []string, missing bool) {
 	s.surroundings()
 	s.should = Advice{}
 	applied := s.row(word)
-	if !b.hasExcess(b.record) || applied == 1 { // nothing ties the record to the result, or it was applied only once
+	if !b.hasExcess(b.record) || applied < 2 { // nothing ties the record to the result, or the run does not show two writes for it
 		s.why = reason{}
 	}
-	if !s.why.isKnown() || applied < 2 {
+	if !s.why.isKnown() {
 		s.doubt(doubtRecord, "whether this record caused the wrong result")
 	}
 }

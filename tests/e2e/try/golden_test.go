@@ -21,7 +21,7 @@ var varying = regexp.MustCompile(` *\b(0x)?[0-9a-f]*\d[0-9a-f.hms]*\b`)
 func TestGoldenReports(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
-	const ordinary = 16 // the most lines of an ordinary failure
+	const ordinary = 16 // the most lines of an ordinary failure, apart from expected: and actual:
 	const stop, sum = "--faults,brief: 1s stop app-1 for 1s", "sum: {of: value.amount, in: invoices}"
 	for name, c := range map[string]struct {
 		flags, words, file string
@@ -29,7 +29,7 @@ func TestGoldenReports(t *testing.T) {
 	}{
 		"lost":       {flags: "--situations,app: kill after commit,--,go,run," + suite.Path("examples/programs/billing"), mostLines: ordinary},
 		"duplicate":  {flags: "--promise,once,--replicas,1,--faults," + trials.Repeating, mostLines: ordinary},
-		"wrong-sum":  {flags: "--faults," + trials.Repeating, file: trytest.ResultFile("sums", trials.FewKeys, sum), mostLines: ordinary},
+		"wrong-sum":  {flags: "--faults," + trials.Repeating, file: trytest.ResultFile("sums", trials.FewKeys, sum), mostLines: ordinary + 2},
 		"crash-loop": {flags: "--replicas,1,--faults,calm", words: "poison"},
 		"warning":    {flags: stop, words: "closes-twice"},
 		"strict":     {flags: "--strict,--faults,brief: 1s stop app-1 for 8s", words: "quits-at-revoke"},

@@ -12,7 +12,7 @@ func TestTryShowsAWrongSumWithoutAModel(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	code, output := trials.File(t, trytest.ResultFile("sums", trials.FewKeys, ""), nil, "--faults", trials.Repeating, "--verify")
-	trytest.ExpectJSON(t, code, output, cli.ExitFail, `broken: {kind: wrong-result, promise: same-result, code: redelivered-uncommitted,
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, `broken: {kind: wrong-result, promise: same-result, code: null, facts: [{code: redelivered-uncommitted}],
 		headline: '~topic invoices.*key-\d', expected: '~^value \d+$', actual: '~^value \d+$',
 		events: [{kind: consumed}, {kind: fault, fault: '~^kill app-1 before commit'}, {kind: consumed, again: true}]}`,
 		`remarks: [{code: may-ignore, text: '~ignore: \["invoices.value"\]'}]`)

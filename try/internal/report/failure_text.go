@@ -65,7 +65,7 @@ func printFinding(p *printer, f Finding) {
 	indent := strings.Repeat(" ", labelWidth)
 	for i, place := range f.Places {
 		if text := strings.TrimSuffix(place.title()+": "+place.Source, ": "); i == 0 {
-			p.command("at", text)
+			p.command("at", strings.TrimPrefix(text, roleWords[blame.Setting]))
 		} else {
 			p.verbatim(indent + text)
 		}
