@@ -16,7 +16,7 @@ import (
 
 // Problem is a known reason for a standstill.
 type Problem struct {
-	// ID identifies a row of the table in the files of users, so it must not change. Other problems have none.
+	// ID identifies the problem in the files of users, so it must not change. Without an ID, those files have the name.
 	ID   string
 	Name string // such as "a known bug of librdkafka"
 	// Evidence says what the run shows, and what helps.

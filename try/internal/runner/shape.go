@@ -18,6 +18,9 @@ func (t *trial) referencesFor(shape service.Round) *result.References {
 	return own.(*result.References)
 }
 
+// reliesOnShape is how released baselines name the problem of blameShape.
+const reliesOnShape = "it may rely on its numbers of partitions and replicas"
+
 // blameShape handles a failure before the faults of a run with another shape. The services work with the usual one, so they may be
 // written for it. The failure counts for the rounds, because its replay line needs their events.
 func (o *outcome) blameShape() {
@@ -25,6 +28,6 @@ func (o *outcome) blameShape() {
 		return
 	}
 	o.Rounds = len(o.Schedule)
-	o.Failure.ExplainBy(&known.Problem{Name: "the service may depend on its partition or instance count",
+	o.Failure.ExplainBy(&known.Problem{ID: reliesOnShape, Name: "the service may depend on its partition or instance count",
 		Evidence: "it fails before any fault with " + o.Schedule.Shape().String() + ". Trial does not vary the numbers that you set with --partitions, --replicas and kafka: {brokers: 3}"})
 }

@@ -1,0 +1,32 @@
+package runner
+
+import (
+	"testing"
+
+	"trial/faults"
+	"trial/sim/service"
+	"trial/sim/service/mistakes"
+	"trial/sim/service/promise"
+	"trial/sim/service/search"
+	"trial/try/internal/verdict"
+)
+
+// failedInShape returns a run that has failed in a wide cluster before any fault.
+func failedInShape(t *testing.T) *outcome {
+	schedule, err := service.ParseSchedule("0s start-with 8 brokers", func(string, faults.Fault) error { return nil })
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := &outcome{}
+	o.Schedule, o.Failure = schedule, &verdict.Failure{Failure: promise.Failure{Kind: promise.NotWorking}}
+	return o
+}
+
+func TestAReleasedEntryAcceptsAFailureInAnotherShape(t *testing.T) {
+	o := failedInShape(t)
+	o.blameShape()
+	released := mistakes.Entry{Accepted: "later", Kind: promise.NotWorking, Known: "it may rely on its numbers of partitions and replicas"}
+	if seen := search.MistakeOf(&o.Failure.Failure, nil, o.Failure.Known); !released.Covers(seen) {
+		t.Errorf("%+v is not accepted", seen)
+	}
+}
