@@ -18,6 +18,8 @@ type Shortfall struct {
 	// Code identifies its kind in JSON, and must not change either. Shards of earlier releases lack it.
 	Code string `json:"code,omitempty"`
 	Text string `json:"text"`
+	// Closed says that a run has checked it. It then cancels the shortfall with this subject in all other runs.
+	Closed bool `json:"closed,omitempty"`
 }
 
 // Facts is all that a verdict depends on. Accepted mistakes and shortfalls are not among them.

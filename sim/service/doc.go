@@ -21,8 +21,8 @@
 // Scenarios are advisory if a correct service need not survive them: the families probes and limits, rollbacks, clock
 // jumps and skew, retention, and most odd input. Some scenarios depend on the description. Aborted records and
 // compaction need a workload or topic that declares them, and an unclean election needs a topic that allows it.
-// Partitions are added only if keys neither repeat nor have an order, and the service writes no changelog. The
-// guarantee within excludes bursts and hot keys.
+// Partitions are added only if keys neither repeat nor have an order, and the service writes no changelog.
+// Scenarios with bursts, hot keys or single records check the guarantee within without its deadline.
 //
 // If a service produces with acks below all, each leader that it writes to restarts once while its followers lag.
 //

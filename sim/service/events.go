@@ -120,3 +120,8 @@ func ParseEntry(line string) (faults.Fault, error) {
 	}
 	return f, nil
 }
+
+// ChangesRate reports whether the round makes a backlog, or lets batches fill more slowly. A deadline cannot hold then.
+func (r Round) ChangesRate() bool {
+	return slices.ContainsFunc(r, func(f faults.Fault) bool { return f.Action == Burst || f.Action == HotKey || f.Action == SingleRecords })
+}

@@ -141,6 +141,13 @@ func (s testService) run() {
 	if finished {
 		return
 	}
+	if s.is("transactional") {
+		s.copyInTransactions()
+		return
+	}
+	if s.is("old-request") {
+		sendOldCommit()
+	}
 	cl := s.client()
 	defer cl.Close()
 	if s.is("shop") {
@@ -183,6 +190,7 @@ func (s testService) run() {
 		if !s.is("commit-first") {
 			s.commit(ctx, cl, orders)
 		}
+		s.afterBatch(ctx, cl, orders)
 	}
 }
 

@@ -51,6 +51,9 @@ var table = []row{
 	{id: "kafkajs-frozen-broker", name: "a known bug of KafkaJS", library: kafkaJS, symptom: suspect.seeksMetadata, wasUnnamed: true},
 }
 
+// MetadataBuffer identifies the bug of librdkafka that keeps it from starting in some large clusters.
+const MetadataBuffer = "librdkafka-metadata-buffer"
+
 // WasUnnamed reports whether an earlier release had no id for this problem. Its entries in trial-mistakes.yaml then lack that id.
 func WasUnnamed(id string) bool {
 	return slices.ContainsFunc(table, func(r row) bool { return r.id == id && r.wasUnnamed })
@@ -61,12 +64,12 @@ func IDs() (list []string) {
 	for _, r := range table {
 		list = append(list, r.id)
 	}
-	return list
+	return append(list, MetadataBuffer)
 }
 
 // NameOf returns the name of the problem with an id, or "". Earlier releases have written these names to the files of users.
 func NameOf(id string) string {
-	if i := slices.Index(IDs(), id); i >= 0 {
+	if i := slices.Index(IDs(), id); 0 <= i && i < len(table) {
 		return table[i].name
 	}
 	return ""

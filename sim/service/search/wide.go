@@ -9,6 +9,7 @@ import (
 	"trial/sim/cluster/where"
 	"trial/sim/green"
 	"trial/sim/service"
+	"trial/sim/service/known"
 )
 
 // wideCheck has the run of the wide cluster without faults. It is made when the first situation needs it.
@@ -68,17 +69,21 @@ func (s *Search) Unfit() string {
 	if o == nil || o.Result == Pass || o.Result == Interrupted {
 		return ""
 	}
+	if o.Mistake.Known == known.MetadataBuffer {
+		return "librdkafka cannot parse the metadata of a cluster with " + o.Schedule.Shape().Numbers() + " (a known bug), so all scenarios used the default cluster size"
+	}
 	return "the fault-free run fails with " + o.Schedule.Shape().Numbers() + ", so all scenarios used the default cluster size; set these numbers yourself, and Trial will not vary them"
 }
 
-// reportUnfit also warns of that run, except in a Go test, whose function may rely on the documented defaults of its config.
+// reportUnfit also warns of that run, except in a Go test, whose function may rely on the documented defaults of its config, and
+// for a bug of the client library.
 func (s *Search) reportUnfit() {
 	note := s.Unfit()
 	if note == "" {
 		return
 	}
 	s.Notes = append(s.Notes, green.Note{Code: "large-cluster-failed", Text: note})
-	if s.Situations.Setting.Executor != where.Live && !s.HasEnded() {
+	if s.Situations.Setting.Executor != where.Live && s.wide.calm.Mistake.Known != known.MetadataBuffer && !s.HasEnded() {
 		s.add(s.wide.calm)
 	}
 }

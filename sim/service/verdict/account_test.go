@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/sim/green"
 	"trial/sim/service/verdict"
 )
 
@@ -47,6 +48,23 @@ func TestTheShortfallsFollowFromTheRounds(t *testing.T) {
 		got := strings.Join(verdict.Texts(a.Shortfalls()), "; ")
 		if (got == "") != (c.want == "") || !strings.HasSuffix(got, c.want) || (run.Unchecked() != "") != c.unchecked {
 			t.Errorf("%v: %q, want %q; unchecked: %q", c.rounds, got, c.want, run.Unchecked())
+		}
+	}
+}
+
+func TestOneRunClosesAGapForAll(t *testing.T) {
+	open, closed := green.Shortfall{Subject: "field"}, green.Shortfall{Subject: "field", Closed: true}
+	for _, order := range [][]green.Shortfall{{open, closed, open}, {closed, open}} {
+		var shard, all verdict.Account[*failure]
+		for _, s := range order {
+			shard.LeaveOut(s)
+		}
+		all.LeaveOut(open) // of another shard
+		for _, s := range shard.AllGaps() {
+			all.LeaveOut(s)
+		}
+		if left := append(shard.Shortfalls(), all.Shortfalls()...); len(left) > 0 {
+			t.Errorf("%v leaves %v", order, left)
 		}
 	}
 }

@@ -11,11 +11,17 @@ import (
 
 // LeaveOut adds something that was asked for and not tried. The texts of one subject may differ in numbers, so the first one stays.
 func (a *Account[F]) LeaveOut(s green.Shortfall) {
-	xslices.FindOrAdd(&a.gaps, s, func(old *green.Shortfall) bool { return *old == s || old.Subject == s.Subject && s.Subject != "" })
+	own := xslices.FindOrAdd(&a.gaps, s, func(old *green.Shortfall) bool { return *old == s || old.Subject == s.Subject && s.Subject != "" })
+	own.Closed = own.Closed || s.Closed
 }
 
 // Gaps returns the shortfalls that are not about the checks of a promise.
-func (a *Account[F]) Gaps() []green.Shortfall { return slices.Clone(a.gaps) }
+func (a *Account[F]) Gaps() []green.Shortfall {
+	return xslices.Filter(a.gaps, func(s green.Shortfall) bool { return !s.Closed })
+}
+
+// AllGaps also returns the closed ones, which may cancel those of another shard.
+func (a *Account[F]) AllGaps() []green.Shortfall { return slices.Clone(a.gaps) }
 
 // Shortfalls says why a pass with this account is incomplete.
 func (a *Account[F]) Shortfalls() []green.Shortfall {

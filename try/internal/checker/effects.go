@@ -120,12 +120,15 @@ func (f Flow) check(r Run) *promise.Check {
 	b.Records = xslices.Filter(f.Records, func(x promise.Record) bool { return !f.Exempt[x.ID()] })
 	b.Effects = xslices.Filter(f.Effects, func(x promise.Effect) bool { return !f.Exempt[x.ID] })
 	r.Witness.Excuse(&b, r.Faults)
+	if f.Kind == promise.Within && r.NoDeadline {
+		b.Kind = promise.AtLeastOnce
+	}
 	if f.HasOneEnd() { // its log has no repeats
 		b.Kind = promise.Once
 	}
 	if f.While != "" {
 		b.Late = f.While
-	} else if f.Kind == promise.Within {
+	} else if f.Kind == promise.Within && !r.NoDeadline {
 		b.Late = fmt.Sprintf(" %v after the faults", f.Within)
 	} else if r.WaitLimit > 0 {
 		b.Late = fmt.Sprintf(" after a wait of %v", r.WaitLimit)

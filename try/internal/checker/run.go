@@ -22,6 +22,7 @@ type Run struct {
 	Machines      int
 	OnTrial       []string      // the first machine of each service that is no dependency
 	WaitLimit     time.Duration // after which missing effects were given up, or 0
+	NoDeadline    bool          // see world.World
 	// Surroundings has what a story needs to know about the machines and the load. Each check begins as a copy of it.
 	Surroundings promise.Check
 	// Activity tells how far the programs have come with a promise.

@@ -133,6 +133,7 @@ func (s *statement) object() *Objection {
 	}
 	items := xslices.Filter(s.items(s.p.In), func(x promise.Record) bool { return s.meets(x) })
 	s.used = s.used || len(items) > 0
+	s.ruling.Gaps = slices.Concat(FieldGaps(s.p.Where, s.p.In, s.items(s.p.In)), FieldGaps(s.p.Each, s.p.In, items))
 	for _, x := range items {
 		holds, err := s.p.Each.Holds(itemOf(x))
 		s.abort(wrongFormula(s.spec, s.p, x, err))
@@ -199,6 +200,7 @@ func (s *statement) items(name string) promise.Records {
 func (s *statement) objectToTotals() *Objection {
 	want, got := s.totals(), map[string]*big.Rat{}
 	s.used = s.used || len(want) > 0
+	s.ruling.Gaps = FieldGaps(s.p.Where, s.p.From, s.Acked[s.p.From])
 	items := s.items(s.p.In)
 	for _, x := range items {
 		if x.Value == "" { // a tombstone

@@ -39,6 +39,9 @@
 // the end of that round. Suspended records, records deleted by retention, and records that a share group archived
 // because of faults don't count as checked.
 //
+// A run without faults is held to a stricter rule: crashes, fencing, rebalances and rejected commits must not recur,
+// whatever the progress. Rebalances and rejected commits don't count once a group member has exited.
+//
 // Without an explicit no-crash-loop, crashes in the first minute after the faults are ignored unless records are
 // missing. The check watches for up to three minutes. A guarantee keeps at most 64 MiB of lines; more ends the run
 // without a verdict.

@@ -23,6 +23,7 @@ func (t *Tracker) Observe() checker.Run {
 func (t *Tracker) observeFlow(f *flow) (checker.Run, checker.Flow) {
 	r := t.Observe()
 	t.exemptCopies(f)
+	t.exemptResent(f)
 	t.exemptSuspended(r, f)
 	seen := checker.Flow{Promise: f.Promise, Acked: len(t.traffic.Acked[f.From]), Refusal: t.traffic.Refusal, Records: f.covered(t.traffic).By(f.by.ID),
 		Effects: f.log.Effects, Known: f.known, Exempt: f.exempt, IDs: f.ids}
@@ -86,6 +87,7 @@ func (t *Tracker) judge(f *flow) verdict.Ruling {
 		run, flow = t.observeFlow(f)
 	}
 	v, excuse := checker.Effects(run, flow)
+	v.Gaps = checker.FieldGaps(f.Where, f.From, t.traffic.Acked[f.From])
 	for _, x := range excuse.Records {
 		f.excused[x.ID()] = true
 		delete(f.missing, x.ID())
@@ -97,7 +99,7 @@ func (t *Tracker) judge(f *flow) verdict.Ruling {
 // checkDeadline checks a promise of a time, if its deadline has passed.
 func (t *Tracker) checkDeadline(f *flow) verdict.Ruling {
 	acked := t.traffic.Acked[f.From]
-	if f.Kind != promise.Within || len(f.missing) == 0 || t.w.Now() < max(t.w.Calmed(), acked[len(acked)-1].At)+f.Within {
+	if f.Kind != promise.Within || t.w.NoDeadline || len(f.missing) == 0 || t.w.Now() < max(t.w.Calmed(), acked[len(acked)-1].At)+f.Within {
 		return verdict.Ruling{}
 	}
 	if f.Rows != nil {

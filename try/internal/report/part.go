@@ -109,7 +109,7 @@ func (r *Report) EndPart(strict bool) {
 		v.Lines[name] = pack(lines)
 	}
 	v.Notes, v.MinorNotes, v.Causes, v.Kills = r.coverage.notes, r.quiet, r.causes, r.kills
-	v.Gaps, v.Home = r.account.Gaps(), mistakes.HomeOf(r.spec.Dir)
+	v.Gaps, v.Home = r.account.AllGaps(), mistakes.HomeOf(r.spec.Dir)
 	v.Repairs = map[int]repairs.Warning{}
 	for k, i := range r.ofRepairs {
 		v.Repairs[i] = r.repairs[k]

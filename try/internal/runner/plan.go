@@ -6,6 +6,7 @@ import (
 
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
+	"trial/sim/service/promise"
 	"trial/sim/service/search"
 	"trial/try/internal/report"
 	"trial/try/internal/spec"
@@ -14,7 +15,7 @@ import (
 // newPlan returns the part of the plan that holds for all runs of a trial.
 func (t *trial) newPlan() search.Plan {
 	s, o := t.spec, &t.o
-	p := search.Plan{Seed: o.FirstSeed, Selection: s.Situations, Shard: o.Shard, For: o.For, Corpus: o.Corpus, OnlyList: o.List,
+	p := search.Plan{Seed: o.FirstSeed, Selection: s.Situations, Shard: o.Shard, For: o.For, Corpus: o.Corpus, OnlyList: o.List, HasDeadline: s.Promised(promise.Within),
 		Trial: o.Name, Mistakes: o.Mistakes, Replays: o.Replays, Reruns: o.Reruns, Hide: s.Hide, Jobs: o.Jobs,
 		KeepGoing: o.KeepGoing, Baseline: o.KeepGoing && o.Artifacts != "" && !o.RealTime && !o.Replays}
 	p.OnlyEntries = p.Baseline && !o.ShrinksAll

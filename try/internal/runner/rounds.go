@@ -35,7 +35,7 @@ func (r *run) begin() {
 func (r *run) firstRecords() {
 	r.w.Enter("sending the first records")
 	r.enterPhase(service.Working)
-	r.atStart, r.sentAtStart = r.usage(), r.traffic.Sent
+	r.atStart, r.sentAtStart, r.firstSent = r.usage(), r.traffic.Sent, r.w.Now()
 	r.traffic.SendLoad(r.w.Now()+firstLoad, firstShare)
 	r.w.Sleep(firstLoad)
 	r.settle(false)
@@ -61,6 +61,7 @@ func (r *run) warmUp() *rounds.Replicas {
 // play runs the services without faults, and then the rounds.
 func (r *run) play() {
 	replicas := r.warmUp()
+	r.checkHealth()
 	r.adoptPace()
 	r.castBrokers()
 	r.playSingle()
@@ -177,6 +178,7 @@ func (r *run) round(round service.Round) {
 
 func (r *run) beginRound(round service.Round) {
 	r.w.BeginRound()
+	r.w.NoDeadline = r.w.NoDeadline || r.a.Length == search.BriefRounds && round.ChangesRate()
 	r.traffic.Resume()
 	if x := r.a.Situation; x != nil {
 		r.w.Enter(x.Name)

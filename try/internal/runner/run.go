@@ -55,6 +55,7 @@ type run struct {
 	newLines    map[string][]promise.Printed // see promise.Exposure
 	atStart     map[string]usage             // before the first record of the release
 	sentAtStart int
+	firstSent   time.Duration            // when the first record of the release was sent
 	archives    map[string]world.Archive // of the previous releases, in the run that makes them
 	roles       service.Roles
 	owners      []service.Roles

@@ -4,7 +4,9 @@ import (
 	"testing"
 
 	"trial/faults"
+	"trial/sim/program"
 	"trial/sim/service"
+	"trial/sim/service/known"
 	"trial/sim/service/mistakes"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
@@ -28,5 +30,14 @@ func TestAReleasedEntryAcceptsAFailureInAnotherShape(t *testing.T) {
 	released := mistakes.Entry{Accepted: "later", Kind: promise.NotWorking, Known: "it may rely on its numbers of partitions and replicas"}
 	if seen := search.MistakeOf(&o.Failure.Failure, nil, o.Failure.Known); !released.Covers(seen) {
 		t.Errorf("%+v is not accepted", seen)
+	}
+}
+
+func TestLibrdkafkaIsBlamedForMetadataThatItCannotParse(t *testing.T) {
+	o := failedInShape(t)
+	o.Output = []program.Line{{Text: "%4|PROTOERR| Protocol parse failure for Metadata v13: " + metadataTooLarge + " (1 + 2)"}}
+	o.blameShape()
+	if o.Failure.Known.ID != known.MetadataBuffer {
+		t.Errorf("%+v", o.Failure.Known)
 	}
 }

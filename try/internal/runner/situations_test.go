@@ -85,7 +85,7 @@ func TestOnlyHarmlessEventsAreGenerated(t *testing.T) {
 		lacks []string
 	}{
 		"the default load": {stand{}, nil},
-		"a deadline":       {stand{kind: promise.Within, within: time.Minute}, []string{"burst", "single-records"}},
+		"a deadline":       {stand{kind: promise.Within, within: time.Minute}, nil},
 		"an order":         {stand{kind: promise.InOrderByKey}, []string{"add-partitions"}},
 		"keys that repeat": {stand{load: spec.Load{Keys: 3}}, []string{"add-partitions"}},
 		"no JSON":          {stand{load: spec.Load{Value: "order {{id}}"}}, []string{"oversized-record", "large-records"}},

@@ -126,13 +126,9 @@ func Padded(value Part, size int) Part {
 func (s *Spec) HarmlessEvents() []faults.Action {
 	// New partitions move keys, which breaks their order, and the state that a service keeps for them.
 	movesKeys := s.Promised(promise.InOrderByKey) || slices.ContainsFunc(s.Loads, func(l *Load) bool { return l.Topic != "" && (!l.OwnKeys || l.Entity != "") })
-	timed := s.Promised(promise.Within)                     // the user has chosen its deadline for the rate of the load
 	counted := s.Promised(promise.Once, promise.AtMostOnce) // else copies show no more than a repeated record
 	return slices.DeleteFunc(service.Events(), func(event faults.Action) bool {
-		if event == service.SingleRecords && timed { // a batch takes longer to fill
-			return true
-		}
 		return s.whyNotEvent(event) != "" || event == service.AddPartitions && movesKeys || (event == service.Transactions || where.Of(where.Engines, event).Need != where.Nothing) && s.OtherEngine() ||
-			(event == service.Burst || event == service.HotKey) && timed || event == service.ConcurrentCopies && !counted
+			event == service.ConcurrentCopies && !counted
 	})
 }

@@ -30,7 +30,7 @@ func (s *Spec) MachineNames() (names []string) {
 	for _, v := range s.Services {
 		names = append(names, v.Machines()...)
 	}
-	return names
+	return append(names, s.added...)
 }
 
 // CheckFault returns an error for a given fault that can happen in no run.

@@ -2,6 +2,7 @@ package spec
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 	"trial/sim/cluster/where"
 	"trial/sim/program"
 	"trial/sim/service"
+	"trial/sim/service/promise"
 )
 
 // NoFaults is the kind that selects only the first run.
@@ -89,7 +91,20 @@ func (s *Spec) ParseSchedule(text string) (service.Schedule, error) {
 	if err != nil {
 		return nil, err
 	}
-	return service.ParseSchedule(text, s.Shaped(schedule.Shape()).CheckFault)
+	grown := *s.Shaped(schedule.Shape())
+	return service.ParseSchedule(text, func(line string, f faults.Fault) error {
+		err := grown.CheckFault(line, f)
+		if err == nil && f.Action == service.AddReplica {
+			grown.addReplica(f.Left[0].Node)
+		}
+		return err
+	})
+}
+
+// addReplica lets later faults name the machine that add-replica gives a service.
+func (s *Spec) addReplica(name string) {
+	n := s.Service(name).Replicas + xslices.Count(s.added, func(machine string) bool { return promise.ServiceOf(machine) == name })
+	s.added = append(slices.Clip(s.added), fmt.Sprint(name, "-", n+1))
 }
 
 // Setting returns what generated faults may hit.

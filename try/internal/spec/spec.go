@@ -74,6 +74,7 @@ type Spec struct {
 	Brief        bool             // the rounds of schedule are brief; see briefPrefix
 	ofEngine     bool             // it has only the services of an engine; see ReadEngine
 	open         openShape
+	added        []string        // the machines of add-replica, while a schedule is checked
 	partitions   int             // of all topics, if a flag has chosen that
 	cluster      service.Setting // describes only the brokers and topics
 }

@@ -121,7 +121,7 @@ func TestEventsOfInputFollowTheDescription(t *testing.T) {
 		"{topic: t, keys: 3}": {service.HotKey},
 		"[{topic: t, entity: e}, {topic: u, entity: e}]":                           {service.ReversedParts},
 		"{request: POST /pay}\npromises: [once: {topic: out}]":                     {service.ConcurrentCopies},
-		"{topic: t, keys: 3}\npromises: [at-least-once: {topic: out}, within: 9s]": nil,
+		"{topic: t, keys: 3}\npromises: [at-least-once: {topic: out}, within: 9s]": {service.HotKey},
 	} {
 		got := xslices.Filter([]faults.Action{service.HotKey, service.ConcurrentCopies, service.ReversedParts}, func(event faults.Action) bool {
 			return slices.Contains(withLoad(t, load).HarmlessEvents(), event)

@@ -176,14 +176,26 @@ func (w *World) noteLostFiles() {
 }
 
 // noteOldClients names the requests for which the brokers have closed the connections of a service. Its client gets no error code.
+// A pass then has a gap: for example, a service whose commits never arrive cannot commit too early.
 func (w *World) noteOldClients() {
 	if w.Spec.OtherEngine() {
 		return
 	}
-	for _, machine := range w.OnTrial() {
-		if old := removedVersions(w.Witness.Tap.UseOf(machine).Oldest); len(old) > 0 {
-			w.note(green.Notef("client-too-old", "%s sent %s, which Kafka 4 rejects by closing the connection (KIP-896). "+
-				"Update its client, or try older brokers, as with --engine kafka:3.9.0", machine, phrase.List(old, "and")))
+	for _, v := range w.Spec.Services {
+		var old []string
+		for _, machine := range v.Machines() {
+			old = xslices.Union(old, removedVersions(w.Witness.Tap.UseOf(machine).Oldest))
+		}
+		if len(old) == 0 {
+			continue
+		}
+		const code = "client-too-old"
+		text := fmt.Sprintf("%s sent %s, which Kafka 4 rejects by closing the connection (KIP-896). "+
+			"Update its client, or try older brokers, as with --engine kafka:3.9.0", v.Name, phrase.List(old, "and"))
+		if w.outcome.Failure != nil {
+			w.note(green.Note{Code: code, Text: text})
+		} else {
+			w.outcome.Gaps = append(w.outcome.Gaps, green.Shortfall{Code: code, Subject: "old requests of " + v.Name, Text: text + ". " + verdict.NewCheck})
 		}
 	}
 }

@@ -48,9 +48,9 @@ func (w *World) SumUp() {
 	if f := w.outcome.Failure; f != nil {
 		f.Refusals = refusalsBefore(f, w.Programs.Refusals())
 		w.recognize(f)
-		w.noteOldClients()
 		w.noteLogins()
 	}
+	w.noteOldClients()
 	w.outcome.Exits = w.exits()
 	w.noteMemory()
 }

@@ -16,7 +16,7 @@ import (
 // Observe returns what all checkers need to know about the run so far. sent returns every attempt to send a record.
 func (w *World) Observe(sent func() promise.Records) checker.Run {
 	r := checker.Run{Spec: w.Spec, Now: w.Now(), Begins: w.begins, Faults: w.outcome.Faults, LastRoundWith: w.lastRoundWith, Crashes: w.Crashes(),
-		Witness: w.Witness, Machines: len(w.Machines), OnTrial: w.OnTrial(), WaitLimit: w.WaitLimit(), Activity: w.activity, Surroundings: promise.Check{Sent: sent}}
+		Witness: w.Witness, Machines: len(w.Machines), OnTrial: w.OnTrial(), WaitLimit: w.WaitLimit(), NoDeadline: w.NoDeadline, Activity: w.activity, Surroundings: promise.Check{Sent: sent}}
 	w.inform(&r.Surroundings)
 	return r
 }

@@ -1,0 +1,78 @@
+package try
+
+import (
+	"testing"
+
+	"trial/internal/cli"
+	"trial/internal/testkit/trytest"
+	"trial/tests/internal/trials"
+)
+
+func TestTheFaultFreeRunMustBeHealthy(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	const failed, passed = "verdict: fail, faults: [], remarks: [{code: health-check}], ", "verdict: pass, remarks: {not: [{level: warning}]}"
+	for name, c := range map[string]struct {
+		flags, words string
+		code         int
+		want         string
+	}{
+		"crashes with progress": {"", "crashes-often", cli.ExitFail, failed + "broken: {kind: crashing}"},
+		"allowed crashes":       {",--promise,no-crash-loop=false", "crashes-often", cli.ExitPass, "verdict: pass"},
+		"clean exits":           {"", "exits-often", cli.ExitPass, passed},
+		"rebalances":            {"", "rejoins-often", cli.ExitFail, failed + "broken: {kind: rebalancing}"},
+		"rejected commits":      {"", "stale-commits", cli.ExitFail, failed + "broken: {code: commits-rejected}"},
+		"fencing":               {"", "transactional one-id", cli.ExitFail, failed + "broken: {kind: rebalancing, code: shared-id}"},
+		"a rejected version": {",--strict", "old-request", cli.ExitFail,
+			"remarks: [{level: gap, code: client-too-old, subject: old requests of app, text: ~OffsetCommit v1}]"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			code, output := trials.Service(t, "--out,invoices,--faults,none"+c.flags, c.words)
+			trytest.ExpectJSON(t, code, output, c.code, c.want)
+		})
+	}
+}
+
+func TestAFieldThatNoRecordHadIsAGap(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	const promises = `at-least-once: {topic: invoices, where: 'value.amount > 0 or value.prority == "high"'},
+  always: {in: invoices, that: 'value.itme != "nut" and value.error == nil'}`
+	code, output := trials.File(t, trytest.ResultFile("", "load: {topic: orders}", promises), nil, "--strict", "--faults", "calm")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "shortfalls: '<3'", "remarks: [{code: unknown-field, subject: field value.prority of orders}]",
+		"remarks: [{code: unknown-field, subject: field value.itme of invoices}]")
+}
+
+func TestTransactionsNeedNotDeduplicateTheirInput(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	const flags = "--out,invoices,--promise,once,--shrink-runs,0,--faults,brief: 1s repeated-record"
+	code, output := trials.Service(t, flags, "transactional")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "verdict: pass")
+	code, output = trials.Service(t, flags, "")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: repeated}")
+}
+
+// The slow service needs longer than its deadline for a burst, and loses nothing.
+func TestADeadlineRemovesNoScenario(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	const flags = "--out,invoices,--within,30s,--shrink-runs,0,"
+	code, output := trials.Service(t, flags+"--strict,--situations,app: a backlog after downtime", "")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "situations: [{name: ~a backlog after downtime, result: occurred}]")
+	code, output = trials.Service(t, flags+"--faults,brief: 0s burst for 0.5s", "slow")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "verdict: pass")
+	code, output = trials.Service(t, flags+"--faults,0s burst for 0.5s", "slow")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {promise: ~^within}")
+}
+
+func TestAFaultCanNameAnAddedInstance(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	code, output := trials.Service(t, "--out,invoices,--faults,brief: 1s add-replica app; 5s stop app-3 for 1s", "")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "skippedFaults: [], runs: [{faults: 2}]")
+	if code, output = trials.Service(t, "--out,invoices,--faults,brief: 1s add-replica app; 5s stop app-4 for 1s", ""); code != cli.ExitUsage {
+		t.Errorf("exit code %d:\n%s", code, output)
+	}
+}
