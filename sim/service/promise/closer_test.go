@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"trial/internal/wiretap"
 )
 
@@ -191,5 +193,20 @@ func TestAShortReportKeepsTheWayOfTheRecord(t *testing.T) {
 	}
 	if want := []EventKind{EvProduced, EvConsumed, EvConsumed, EvCommitted, EvProduced, EvFault}; !slices.Equal(kinds, want) || len(f.Brief()) != len(want) {
 		t.Errorf("%v:\n%s", kinds, strings.Join(f.Brief(), "\n"))
+	}
+}
+
+func TestTwoGroupsOnOneInstanceProveNoCause(t *testing.T) {
+	for group, isMixed := range map[string]bool{"g": false, "stats": true} {
+		s := started(t)
+		s.fetch("app-1", 1)
+		s.exchange("app-1", 7,
+			&kmsg.OffsetCommitRequest{Group: group, Topics: []kmsg.OffsetCommitRequestTopic{{Topic: s.topic, Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: 2}}}}},
+			&kmsg.OffsetCommitResponse{Topics: []kmsg.OffsetCommitResponseTopic{{Topic: s.topic, Partitions: []kmsg.OffsetCommitResponseTopicPartition{{}}}}})
+		s.commit("app-1", 2, 0)
+		s.now += time.Hour
+		if f := s.broken(AtLeastOnce); f.MixesGroups != isMixed || (f.Code == "") != isMixed {
+			t.Errorf("%s:\n%s", group, outline(f))
+		}
 	}
 }

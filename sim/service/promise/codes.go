@@ -122,6 +122,7 @@ const (
 const (
 	doubtInFlight   Code = "in-flight-or-dropped" // the state of the record at its commit
 	doubtStored     Code = "kept-in-store"        // what a store that Trial cannot read holds
+	doubtGroup      Code = "which-group"          // one instance reads the partition for several groups
 	doubtHowLost    Code = "how-store-lost-it"
 	doubtPower      Code = "lost-in-power-failure" // whether a store had the side effect
 	doubtLetter     Code = "dead-letter-written"

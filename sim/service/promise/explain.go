@@ -68,6 +68,10 @@ func (s *recordStory) failure() *Failure {
 			s.fact(minor.code, "%s", minor.text)
 		}
 	}
+	if f.MixesGroups = s.mixed != nil; f.MixesGroups {
+		s.doubt(doubtGroup, "which of the groups %s does the work, so these events may belong to either", phrase.List(s.mixed, "and"))
+		f.WithdrawCause()
+	}
 	f.Story = s.story()
 	if only := xslices.Filter(s.faults, Fault.isPlanned); len(only) == 1 && time.Duration(only[0].At) <= cmp.Or(f.WrongEvent().At, forever) {
 		f.TellNeeded(only)

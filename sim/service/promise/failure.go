@@ -39,6 +39,8 @@ type Failure struct {
 	Promise string // its name; "" if the service does not work at all
 	// Subject tells the failures of one kind and promise apart, such as the table that differs, or the code of a rule.
 	Subject string
+	// MixesGroups says that the events may belong to several groups, so they prove no cause and no line.
+	MixesGroups bool
 	// Replica is the machine that the failure blames, and Service its service. Each is "" if the run does not show it.
 	Service, Replica string
 	Record           Record // its topic is "" if the failure concerns no single record
@@ -189,6 +191,12 @@ func (f *Failure) Dropped() {
 		f.Advice = advise("", f.trail.Machine, "retry after the error, send the record to a dead-letter topic, or exit without committing")
 	}
 }
+
+// WithdrawCause removes the cause and the advice from the report. What baselines compare stays.
+func (f *Failure) WithdrawCause() { f.Reason, f.Code, f.Advice.Text = "", "", "" }
+
+// BlamesError reports whether only an exception in the service's code is the evidence for the cause.
+func (f *Failure) BlamesError() bool { return f.Code == whyErrorThenCommit }
 
 // MetError adds that the work on a released record has ended with an exception.
 func (f *Failure) MetError() {

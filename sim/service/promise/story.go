@@ -36,12 +36,13 @@ type recordStory struct {
 	running    func(machine string) bool
 	told       Story // without its events
 	trail      Trail
-	why        reason // see because
-	jump       reason // how a consumer has come to a position beyond the record
-	reuse      reason // how the brokers' loss of other records or of a commit made the group skip the record
-	marked     reason // how a statement made the service skip the record
-	redelivery reason // see cameAgainBecause
-	gone       bool   // the brokers lost the record itself
+	why        reason   // see because
+	jump       reason   // how a consumer has come to a position beyond the record
+	reuse      reason   // how the brokers' loss of other records or of a commit made the group skip the record
+	marked     reason   // how a statement made the service skip the record
+	redelivery reason   // see cameAgainBecause
+	gone       bool     // the brokers lost the record itself
+	mixed      []string // the groups for which one machine reads the partition, if there are several
 	ofLoss
 
 	focus    *focus
@@ -152,6 +153,7 @@ func (s *recordStory) about(r Record) {
 	if s.group == "" && len(readers) == 0 {
 		return
 	}
+	s.noteMixedGroups()
 	members := map[string]bool{}
 	for _, e := range s.events {
 		if e.Group != "" && e.Group == s.group {
@@ -164,6 +166,19 @@ func (s *recordStory) about(r Record) {
 		}
 		return !readers[e.Machine]
 	})
+}
+
+// noteMixedGroups notes if a member of the group also reads the partition for another group. A fetch names no group, so its
+// deliveries may belong to either.
+func (s *recordStory) noteMixedGroups() {
+	s.mixed = nil
+	groups := map[string][]string{}
+	for _, e := range xslices.Filter(s.events, inGroup) {
+		own := xslices.AppendNew(groups[e.Machine], e.Group)
+		if groups[e.Machine] = own; len(own) > 1 && slices.Contains(own, s.group) {
+			s.mixed = own
+		}
+	}
 }
 
 // inGroup reports whether an event shows that its machine reads the partition for a group.

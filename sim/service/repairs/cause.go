@@ -70,7 +70,11 @@ func (e Ending) Cause() Cause {
 	case e.Handled != nil:
 		return *e.Handled
 	}
-	return Cause{Error: e.Status, Message: LastMessage(output)}
+	c := Cause{Error: e.Status, Message: LastMessage(output)}
+	if shown := LastMessage(noise.ReplaceAllString(output, "")); shown != c.Message {
+		c.Shown = shown
+	}
+	return c
 }
 
 // uncaught prefers the report of the runtime for a defect, because only that has the causes and the frames of libraries.
@@ -98,6 +102,9 @@ func shortName(class string) string { return class[strings.LastIndexByte(class, 
 
 // logTime matches the date with which a line of a log begins.
 var logTime = regexp.MustCompile(`^\d{4}[-/]\d\d[-/]\d\d[ T][\d:.,]+Z? *`)
+
+// noise matches a line that does not say why a program exits: the end of a printed object, or the log of librdkafka's own threads.
+var noise = regexp.MustCompile(`(?m)^([^\pL\n]*|%\d\|.*)$`)
 
 func isMessage(line string) bool { return line != "" && line[0] != ' ' && line[0] != '\t' }
 

@@ -42,7 +42,9 @@ func (e *StatusError) Error() string { return e.Status }
 type Cause struct {
 	Error   string `json:"error"` // the type of an exception, or else the exit status
 	Message string `json:"message,omitempty"`
-	Line    string `json:"line,omitempty"` // as in billing.py:41
+	// Shown, unless it is "", is a better line of output for reports. Baselines have the words of Message.
+	Shown string `json:"shown,omitempty"`
+	Line  string `json:"line,omitempty"` // as in billing.py:41
 	// Defect says that no code has chosen the exit: it is a failed assertion, a nil access or a panic of the runtime.
 	Defect bool     `json:"defect,omitempty"`
 	Stack  []string `json:"-"` // the innermost frame first
@@ -52,7 +54,7 @@ type Cause struct {
 
 func (c Cause) String() string {
 	const longest = 120
-	text, message := c.Error, strings.Join(strings.Fields(c.Message), " ")
+	text, message := c.Error, strings.Join(strings.Fields(cmp.Or(c.Shown, c.Message)), " ")
 	if c.Line != "" {
 		text += " at " + c.Line
 	}
@@ -70,7 +72,7 @@ func (c Cause) key() string {
 	if c.Line != "" {
 		return c.Error + " " + c.Line
 	}
-	return c.Error + " " + gist(c.Message)
+	return c.Error + " " + gist(cmp.Or(c.Shown, c.Message))
 }
 
 // Count is the number of a service's exits with one error and line. It has the message of the first.
@@ -79,6 +81,14 @@ type Count struct {
 	Cause
 	Times int    `json:"times"`
 	First string `json:"first"` // the name of a run
+}
+
+// text describes the error. Exits at one line may have different messages.
+func (c Count) text() string {
+	if c.Times > 1 && c.Line != "" && c.Message != "" {
+		c.Shown = "first: " + c.Message
+	}
+	return c.Cause.String()
 }
 
 // Tally counts the exits of several runs.
@@ -119,10 +129,10 @@ func (t Tally) Notes() (list []green.Note) {
 		if len(own) > 1 {
 			note.Text += fmt.Sprintf(" with %d different errors, %s", len(own), phrase.Count(own[0].Times, "time"))
 		}
-		note.Text += fmt.Sprint(" with ", own[0].Cause)
+		note.Text += " with " + own[0].text()
 		list = append(list, note)
 		for _, c := range own[1:] {
-			list = append(list, green.Detailf(ExitsNote, "%s exited %s with %v", name, phrase.Count(c.Times, "time"), c.Cause))
+			list = append(list, green.Detailf(ExitsNote, "%s exited %s with %s", name, phrase.Count(c.Times, "time"), c.text()))
 		}
 	}
 	return list

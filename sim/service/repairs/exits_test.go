@@ -38,3 +38,12 @@ func TestSecondRunsEndWithAHangOrAtTheirLimit(t *testing.T) {
 		t.Errorf("%d warnings in the runs %v", len(found), runs)
 	}
 }
+
+func TestAnExitQuotesItsMessageAndKeepsItsSubject(t *testing.T) {
+	for _, last := range []string{"}", "%4|1767225616.622|REQTMOUT|rdkafka#producer-2| Timed out"} {
+		c := Ending{Status: "exit status 1", Failed: true, Errors: []Printed{{Text: "send failed {"}, {Text: "  retriable: false"}, {Text: last}}}.Cause()
+		if c.Message != last || c.String() != "exit status 1 (send failed {)" {
+			t.Errorf("%+v", c)
+		}
+	}
+}

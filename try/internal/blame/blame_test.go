@@ -281,3 +281,26 @@ func TestAnExceptionAfterAnAutomaticCommitCanDropTheRecord(t *testing.T) {
 		}
 	}
 }
+
+func TestAHandlerThatMayBeHarmlessIsNoLead(t *testing.T) {
+	for name, c := range map[string]struct {
+		play func(*scene)
+		weak bool
+	}{
+		"the only error":           {func(*scene) {}, false},
+		"another record survived":  {func(s *scene) { s.catch(15, 9, 3) }, true},
+		"the error of the attempt": {func(s *scene) { s.call(21, 8, 7, "p.produce"); s.act(promise.BySend, 22) }, false},
+		"the error of a later send": {func(s *scene) {
+			s.call(21, 6, 7, "p.produce")
+			s.act(promise.BySend, 22)
+			s.call(23, 8, 7, "p.produce")
+		}, true},
+	} {
+		s := newScene()
+		c.play(s)
+		s.catch(25, 9, 7)
+		if all := s.Story(s.trail); len(all) != 1 || !all[0].Dropped || all[0].Weak != c.weak {
+			t.Errorf("%s: %+v, want weak: %v", name, all, c.weak)
+		}
+	}
+}

@@ -135,6 +135,28 @@ func (x *inquiry) gaveUp(e *program.CodeEvent) bool {
 	return release != nil && slices.Contains(after, release) && release.Thread == e.Thread && (len(release.Frames) == 0 || continues(e, release))
 }
 
+// hasSeveralRequests reports whether the thread made requests for the record from several places before an exception. The exception
+// may then belong to another request than the failed attempt.
+func (x *inquiry) hasSeveralRequests(e *program.CodeEvent) bool {
+	if len(x.Acts) == 0 {
+		return false
+	}
+	before, _ := x.around(e)
+	requests := xslices.Filter(onThreadOf(e, before), func(c *program.CodeEvent) bool {
+		return c.At >= x.From && calls(c, methods[x.Acts[len(x.Acts)-1].Via]) && evidenceOf(c, x.Record, x.ID) != another
+	})
+	return slices.ContainsFunc(requests, func(c *program.CodeEvent) bool { return !slices.Equal(c.Frames, requests[0].Frames) })
+}
+
+// isSurvivable reports whether another record was finished although it met the same exception, and none was attempted for this one.
+// The handler may then be harmless.
+func (x *inquiry) isSurvivable(e *program.CodeEvent) bool {
+	return len(x.Acts) == 0 && x.Finished != nil && slices.ContainsFunc(x.Events, func(other program.CodeEvent) bool {
+		r := other.Record
+		return sameError(e, &other) && r != nil && x.Finished(r.Topic, int(r.Partition), r.Offset)
+	})
+}
+
 // released explains a lost record that does not come again.
 func (x *inquiry) released() []Finding {
 	e := x.exception(x.Machine, x.From, x.Release.At)
@@ -145,7 +167,7 @@ func (x *inquiry) released() []Finding {
 	case e == nil || x.Release.Early:
 	case e.Kind == program.Caught && x.gaveUp(e):
 		f := x.caught(e, "swallowed-exception", "caught %s and did not retry the record")
-		f.Dropped = true
+		f.Dropped, f.Weak = true, x.hasSeveralRequests(e) || x.isSurvivable(e)
 		return []Finding{f}
 	case e.Kind == program.Uncaught && e.Ends == "call" && x.gaveUp(e):
 		f := x.uncaught(e)

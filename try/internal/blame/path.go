@@ -42,6 +42,7 @@ func (x *inquiry) withPath(all []Finding) []Finding {
 		// The record went on to an attempt that failed, so these lines did not keep it from its work.
 		f.Weak = slices.ContainsFunc(x.Acts, func(a promise.Act) bool { return a.Refused && a.At > steps[len(steps)-1].At })
 		if isExplained {
+			f.Weak = f.Weak || all[0].Weak // these are the lines of its handler
 			return append(all, f)
 		}
 		return slices.Insert(all, 0, f)

@@ -158,6 +158,6 @@ func TestAStoppedEngineMayHaveANewerImage(t *testing.T) {
 	ok(s.Get(t.Context(), "plain:1", ""))
 	ok(s.Build(t.Context(), Build{Context: dir}, "app", "db:1", nil))
 	if len(s.Doubts) != 2 || !strings.Contains(s.Doubts[0].Text, "may have a different plain:1") || !strings.Contains(s.Doubts[1].Text, "app was not built") {
-		t.Errorf("%q", s.Doubts)
+		t.Errorf("%v", s.Doubts)
 	}
 }

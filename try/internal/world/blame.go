@@ -35,6 +35,9 @@ func (w *World) blameStory(failure *promise.Failure, isFinal bool) []verdict.Fin
 	} else if slices.ContainsFunc(all, func(f blame.Finding) bool { return f.ForRecord }) {
 		failure.LeftPath()
 	}
+	if failure.MixesGroups || failure.BlamesError() && slices.ContainsFunc(all, func(f blame.Finding) bool { return f.Dropped && f.Weak }) {
+		failure.WithdrawCause()
+	}
 	list := w.withSources(all)
 	for i, f := range list {
 		list[i].Files = append(f.Files, compiled[f.Machine]...)
