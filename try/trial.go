@@ -43,9 +43,9 @@ func (t Trial) check() error {
 	case t.Package != "" && t.Command != "", isProgram && t.File != "":
 		return errors.New("set only one of Package, Command and File")
 	case !isProgram && len(t.Args) > 0:
-		return errors.New("Args requires Package or Command; put flags for simrun try in Flags")
+		return errors.New("the field Args requires Package or Command; put flags for simrun try in Flags")
 	case slices.Contains(t.Flags, "--"):
-		return errors.New("Flags must not contain --; put the program in Command and its arguments in Args")
+		return errors.New("the field Flags must not contain --; put the program in Command and its arguments in Args")
 	}
 	return nil
 }

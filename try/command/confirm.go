@@ -145,7 +145,7 @@ func (t *tryCommand) repeat(ctx context.Context, cmd *cobra.Command, args []stri
 // checkRealTime returns why a failure is not repeated in real time, or nil.
 func (t *tryCommand) checkRealTime(trial *spec.Spec, failed *report.Run, takes time.Duration) error {
 	if trial.ComposeFiles != nil {
-		return errors.New("Compose host names work only in virtual time")
+		return errors.New("host names from a Compose file work only in virtual time")
 	} else if err := cmp.Or(trial.CheckRealTime(), failed.Fixed.CheckRealTime()); err != nil {
 		return err
 	} else if takes > t.confirm.longest {
