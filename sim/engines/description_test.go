@@ -34,7 +34,7 @@ func TestWrongDescriptionsSayWhatIsRight(t *testing.T) {
 		"node: {start: x, stop: HUP}":       "none of SIGTERM",
 		"node: {start: x, ready: '('}":      "node: ready:",
 		"node: {start: 'x {{.Prot}}'}":      "there is no value .Prot; there are .ID, .Host, .Port",
-		"node: {start: 'x {{db.host}}'}":    "host name is its name",
+		"node: {start: 'x {{db.host}}'}":    "the host name of a service is its name",
 		"node: {start: 'x {{.Port'}":        "unclosed action",
 		"node: {start: x, files: {a/b: y}}": "a name has only letters",
 	} {

@@ -21,7 +21,7 @@ func TestNoValueOfAFlagIsDroppedSilently(t *testing.T) {
 		"--out=a,--out=b":                            "--out takes one value",
 		"-f,a,--file=b":                              "--file takes one value",
 		"--seed=1,--seed=2":                          "[{values of --seed flag-repeated ",
-		"--jobs=1,--jobs=2":                          "only the last one counts faults <> []",
+		"--jobs=1,--jobs=2":                          "only the last value is used faults <> []",
 		"--in=a,--in=b,--out=c,--out=c,--,x,--out=d": "faults <> []",
 	} {
 		var x tryCommand

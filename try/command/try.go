@@ -161,7 +161,7 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	t.noteUnusedRounds(rounds)
 	if t.RealTime && trial.ComposeFiles != nil {
-		return input.Errorf("Compose host names work only in virtual time: %v", cmp.Or(why, errors.New("leave out --real-time")))
+		return input.Errorf("host names from a Compose file work only in virtual time: %v", cmp.Or(why, errors.New("leave out --real-time")))
 	}
 	err = cmp.Or(t.checkOutputs(), t.checkSearch(), t.checkScope(cmd.Flags(), started))
 	if err != nil {

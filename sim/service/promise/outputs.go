@@ -63,7 +63,7 @@ func (s *recordStory) unwritten() {
 	if s.focus != nil && len(s.focus.marks) > 0 {
 		what += " and " + phrase.List(xslices.Union(s.focus.marks), "and")
 	}
-	s.fact(factNoOutput, "no machine sent %s to %s", what, s.check.Output)
+	s.fact(factNoOutput, "the service never sent %s to %s", what, s.check.Output)
 	w := s.work
 	for _, x := range s.all {
 		if m := x.sent; x.Topic == s.check.Output && m.producer == w.machine && m.outcome != history.OK && m.at <= min(w.to, w.from+recently) && m.end() >= w.from && m.acks != 0 {

@@ -221,6 +221,9 @@ var reworded = []struct{ today, released string }{
 	{"all instances of {} were group members", "Before the faults all replicas of $1 were members. Another one is a member now"},
 	{"fix: rejoin the group", "… should have joined its group again, or have ended so that it is restarted"},
 
+	{"the service never sent {*}", "no machine sent $1"},
+	{"sent an edge-case record {*}", "sent a varied record $1"},
+
 	// Advice. It began with the name of a machine.
 	{"fix: retry after the error", "… should have tried again after the error, or have written the record to a dead-letter topic, or have ended before it went on"},
 	{"fix: after an abort, seek back", "… should have gone back to its committed offsets, because the transaction with the output of … was not committed"},

@@ -384,6 +384,15 @@ func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery 
 		}
 		s.cameAgainBecause(whyCommitIgnored, "%s went back, although %s had committed offset %d at %s", again.Machine, tried.Machine, tried.Offset, When(tried.release().at))
 		s.lateCommit(start, tried)
+	default:
+		s.unconfirmed(tried, again, until, resumed)
+	}
+	return found
+}
+
+// unconfirmed explains a redelivery whose commit was tried, but not confirmed when the next owner started at until.
+func (s *recordStory) unconfirmed(tried, again *ClientEvent, until time.Duration, resumed func()) {
+	switch {
 	case tried.Txn != nil && tried.Txn.State != wiretap.TxnCommitted:
 		s.tell(tried.At, EvCommitted.of(tried), "%s sent offset %d in %s", tried.Machine, tried.Offset, unfinished(tried.Txn))
 		s.cameAgainBecause(whyTransactionFailed, "the transaction with its offset was not confirmed")
@@ -403,7 +412,6 @@ func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery 
 		s.tell(tried.At, EvCommitted.of(tried).to(coordinator), "%s sent a commit of offset %d to the coordinator (%s), and received no response", tried.Machine, tried.Offset, coordinator)
 		s.cameAgainBecause(whyCommitUnanswered, "the offset commit got no response")
 	}
-	return found
 }
 
 // coordinatorFault returns a clause about a fault on the group's coordinator, without which the group cannot commit, or "".

@@ -37,7 +37,7 @@ func (f *Failure) TellVaried(all []Varied, until time.Duration) {
 	}
 	told = told[max(len(told)-most, 0):]
 	for _, x := range told {
-		f.Add(Event{At: x.sent.at, Text: fmt.Sprintf("the workload sent a varied record %s: %v", x.How, x.Record), Data: EvVaried.by(x.Producer()).record(x.Record), leads: true})
+		f.Add(Event{At: x.sent.at, Text: fmt.Sprintf("the workload sent an edge-case record %s: %v", x.How, x.Record), Data: EvVaried.by(x.Producer()).record(x.Record), leads: true})
 	}
 	if others := len(all) - len(told); others > 0 {
 		f.Facts = append(f.Facts, f.remark(factMoreVaried, "the run has %s", phrase.Count(others, "more varied record")))

@@ -4,8 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"trial/internal/wire"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
@@ -47,7 +45,7 @@ func (t *Tracker) hasExits() bool {
 
 func (t *Tracker) rejectedCommits() []wiretap.ErrorSeries {
 	return xslices.Filter(t.w.Witness.Tap.Errors(), func(s wiretap.ErrorSeries) bool {
-		return s.API == kmsg.OffsetCommit.Name() && !t.hasExits()
+		return s.API == "OffsetCommit" && !t.hasExits()
 	})
 }
 

@@ -223,7 +223,7 @@ func (r *Report) printOffers(p *printer, isShort bool) {
 	for _, o := range r.Offers {
 		switch {
 		case !o.Warning:
-			p.command("accept", o.Accept)
+			p.command("accept", o.Accept+"  # tolerate this bug from now on, and fail only on new ones")
 			if !isShort && !slices.ContainsFunc(r.Kept, Kept.HasFailed) {
 				p.command("keep", o.Keep)
 			}

@@ -25,7 +25,7 @@ func TestAVariedRecordNeedsNoEffectButTheNextOneDoes(t *testing.T) {
 		t.Error(r.ended.Failure.Text())
 	}
 	s.work = except(string(next.Key), 0)
-	if r := s.run(t); !r.ended.Failed() || !strings.Contains(r.ended.Failure.Text(), "a varied record with amount=0: orders-0@") {
+	if r := s.run(t); !r.ended.Failed() || !strings.Contains(r.ended.Failure.Text(), " with amount=0: orders-0@") {
 		t.Errorf("%+v", r.ended.Failure)
 	}
 }

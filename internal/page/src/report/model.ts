@@ -73,6 +73,10 @@ export interface Story {
   texts?: Labelled[]; // whose lines matter, such as output and stacks
   commands?: Labelled[];
   timeline?: string; // the data of a timeline page, as that page has it
+  /** Kind and Subject are as in a baseline entry, and CauseCode identifies Cause. Unlike the texts, they survive a new wording. */
+  kind?: string;
+  subject?: string;
+  causeCode?: number;
 }
 
 /** Step is an event of a run. */
@@ -80,12 +84,16 @@ export interface Step {
   at: number; // in microseconds
   text: string;
   wrong?: boolean;
+  /** Kind and Machine are set for the events of a violated guarantee. */
+  kind?: number;
+  machine?: string;
 }
 
 /** Labelled is a text with its heading. */
 export interface Labelled {
   label: string;
   text: string;
+  code?: string; // of a green.Note
 }
 
 /** Accepted is a mistake that the user accepts. */
