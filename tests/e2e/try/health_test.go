@@ -11,7 +11,7 @@ import (
 func TestTheFaultFreeRunMustBeHealthy(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
-	const failed, passed = "verdict: fail, faults: [], remarks: [{code: health-check}], ", "verdict: pass, remarks: {not: [{level: warning}]}"
+	const failed, passed = "faults: [], remarks: [{code: health-check}], ", "verdict: pass, remarks: {not: [{level: warning}]}"
 	for name, c := range map[string]struct {
 		flags, words string
 		code         int

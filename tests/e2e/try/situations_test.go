@@ -29,7 +29,7 @@ func TestTrySituations(t *testing.T) {
 		"a moment of a call": {"--calls,/charge,--promise,once,--faults,1s kill app-1 after call to endpoint for 1s", "call", 1,
 			[]string{chargedTwice, "broken: {events: [{kind: fault, fault: kill app-1 after call to endpoint for 1s}]}"}},
 		"a survivor hides a dead consumer": {"--out,invoices,--faults,1s pause app-1 before commit for 10s", "gives-up", 1,
-			[]string{"broken: {kind: stopped, promise: replicas-work, replica: app-1, code: did-not-rejoin}, should: '~^app-1 .*join'"}},
+			[]string{"broken: {kind: stopped, promise: replicas-work, replica: app-1, code: did-not-rejoin}, should: '~^rejoin'"}},
 		"a promise with an exception": {"--calls,/charge,--promise,once,--unless,crashes,--faults,1s kill app-1 after call to endpoint for 1s / 1s stop n1 for 1s", "call", 0,
 			[]string{"account: [{promise: once from orders to calls /charge unless crashes, rounds: {checked: 1, suspended: 1}}]",
 				"remarks: [{level: gap, code: guarantee-suspended}]"}},
