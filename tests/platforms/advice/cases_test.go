@@ -71,7 +71,7 @@ var cases = []adviceCase{
 	{"kafka-python-idempotence", kafkaPython, failedAppend, "enable_idempotence=True", plainPython, nil},
 	{"kafka-python-isolation", kafkaPython, abortedRecord, `isolation_level="read_committed"`, edits(`isolation_level="read_committed",`, ""), nil},
 
-	{"aiokafka-auto-commit", aiokafka, killAfterCommit, "enable_auto_commit=False, and commit after the work",
+	{"aiokafka-auto-commit", aiokafka, scenario{"at-least-once", "11s kill app-1 after commit for 1s"}, "enable_auto_commit=False, and commit after the work",
 		edits("enable_auto_commit=False,", "", "await orders.commit()", ""), nil},
 	{"aiokafka-offset-reset", aiokafka, newPartitions, `auto_offset_reset="earliest"`, edits(`auto_offset_reset="earliest",`, ""), nil},
 	{"aiokafka-acks", aiokafka, isolatedLeader, `acks="all"`, weakPython, plainPython},
