@@ -40,7 +40,7 @@ func (s *recordStory) closer(f *Failure, blank recordStory, words []string) *Fai
 	return f.retell(blank.failure())
 }
 
-// retell takes over what reports show from another failure, and keeps what baselines compare.
+// retell copies another failure's displayed explanation, and keeps the fields that baselines compare.
 func (f *Failure) retell(g *Failure) *Failure {
 	f.firstStep = new(f.step())
 	f.CodeIsAside = g.trail.Record.place() != f.trail.Record.place() || g.trail.Lost != f.trail.Lost

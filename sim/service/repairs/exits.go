@@ -42,7 +42,7 @@ func (e *StatusError) Error() string { return e.Status }
 type Cause struct {
 	Error   string `json:"error"` // the type of an exception, or else the exit status
 	Message string `json:"message,omitempty"`
-	// Shown, unless it is "", is a better line of output for reports. Baselines have the words of Message.
+	// Shown replaces Message in reports if that is only a closing brace or a library log line. Baselines still match Message.
 	Shown string `json:"shown,omitempty"`
 	Line  string `json:"line,omitempty"` // as in billing.py:41
 	// Defect says that no code has chosen the exit: it is a failed assertion, a nil access or a panic of the runtime.

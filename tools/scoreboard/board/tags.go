@@ -51,7 +51,7 @@ func (b breach) tags() string {
 	return "<" + strings.Join(nonEmpty(codes...), "> <") + ">"
 }
 
-// tags returns those of a warning, which has no events.
+// tags returns a warning's symptom tags. A warning has no events.
 func (w remark) tags() string { return breach{Kind: w.Code, Cause: w.Cause, Facts: w.Facts}.tags() }
 
 func nonEmpty(words ...string) []string {

@@ -14,7 +14,7 @@ import (
 	"trial/try/internal/verdict"
 )
 
-// mostRejections is how often a machine's commits may get one error without faults, as when its coordinator is still loading.
+// mostRejections is how many times an instance's commits may get the same error in a healthy run, as while its coordinator loads.
 const mostRejections = 10
 
 // LastTrouble returns the time of the last crash, fencing, rebalance or rejected commit that CheckHealth counts, or 0.
