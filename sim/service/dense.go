@@ -157,7 +157,7 @@ func (p space) situation(r covering.Row, seed uint64, odd []Situation) Situation
 		w := ways[random.Pick(len(ways))]
 		target, x.Round = w.of, append(x.Round, w.of.roundOf(w.faults, replica).Shifted(from-o.lead)...)
 	}
-	x.Round = target.Paced(x.Round.sorted())
+	x.Round, x.paced = target.Paced(x.Round.sorted()), target != nil && target.Pace != Pace{}
 	return x
 }
 

@@ -19,10 +19,11 @@ func (s Situation) Quick() bool { return s.quick }
 
 // markQuick marks the quick list among the situations of a map, and makes it a part of the short list.
 func (s *Setting) markQuick(m *Map, list []Situation) {
-	names := s.quickNames(m)
+	names, ofVersion1 := s.quickNames(m), s.firstNames(*m, m.Services...)
 	for i := range list {
 		x := &list[i]
 		x.quick = !x.Advisory && slices.Contains(names, x.Name)
+		x.lateInQuick = x.quick && !slices.Contains(ofVersion1, x.Name)
 		if x.quick && !x.Likely() {
 			x.rank.level = likely.level
 		}

@@ -50,13 +50,14 @@ type Situation struct {
 	Advisory bool
 	// Further says that it is from Search.Next. The coverage has such a situation only if it fails.
 	Further bool
-	// Varies says that it only varies what other situations have. Files of mistakes from earlier releases cannot list it.
-	Varies bool
 	// Provokes is the id of a known problem that every user of a library meets here, or "". That failure is only a note.
 	Provokes    string
 	rank        rank
 	aimed       bool // at a reaction or a handler
 	quick       bool
+	lateInQuick bool         // the quick list of version 1 was too short for it
+	paced       bool         // its faults follow a slow service
+	usualSize   bool         // it never runs in the wide cluster
 	forWide     bool         // it is written for the wide cluster
 	ingredients []Ingredient // of a dense round
 }
@@ -146,9 +147,9 @@ func (l *lister) advise(r rank, family Family, name, format string, args ...any)
 	l.addAs(Situation{Family: family, Name: name, rank: r, Advisory: true}, fmt.Sprintf(format, args...))
 }
 
-// vary adds a required situation, and sets Situation.Varies. It adds nothing if the round has no faults.
+// vary adds a required situation, which keeps the usual cluster size. It adds nothing if the round has no faults.
 func (l *lister) vary(r rank, family Family, name string, round ...string) {
-	l.addAs(Situation{Family: family, Name: name, rank: r, Varies: true}, strings.Join(round, "; "))
+	l.addAs(Situation{Family: family, Name: name, rank: r, usualSize: true}, strings.Join(round, "; "))
 }
 
 // outlast adds a required situation whose one fault lasts until the service gives up its work, and at least as long as a timeout that
@@ -191,7 +192,7 @@ func (l *lister) addAs(x Situation, text string) {
 	known := slices.ContainsFunc(l.list, func(s Situation) bool { return s.Name == x.Name })
 	if len(round) > 0 && !known && !slices.ContainsFunc(round, func(f faults.Fault) bool { return !l.allows(f) }) {
 		x.Round = l.of.Paced(round)
-		x.Varies = x.Varies || slices.ContainsFunc(round, IsShape) // its family has lacked it in earlier releases
+		x.paced = l.of != nil && l.of.Pace != Pace{} && x.Round.String() != round.String()
 		l.list = append(l.list, x)
 	}
 }

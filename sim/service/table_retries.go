@@ -56,7 +56,7 @@ func (l *lister) eachRetriableError() {
 	add("single errors for its work and its restart",
 		slices.Concat(l.firstErrors(l.working(), plan.AfterEffect), atStart, l.everyError(opening, 6900*clock.Millisecond, 0, plan.Retriable)), "6s stop {A} for 1s")
 	if refusals := l.everyError(offsets, 0, 0, plan.Retriable); len(refusals) > 0 {
-		x := Situation{Family: Refusals, Name: "each retriable error for offset-fetch at its restart", rank: likely, Varies: true, Provokes: OffsetFetchStall}
+		x := Situation{Family: Refusals, Name: "each retriable error for offset-fetch at its restart", rank: likely, usualSize: true, Provokes: OffsetFetchStall}
 		l.addAs(x, strings.Join(append(refusals, restartOfA), "; "))
 	}
 	if l.of.ListsOffsets || len(l.of.Groups) == 0 {

@@ -37,7 +37,7 @@ func (s Situation) hasShape() bool { return slices.ContainsFunc(s.Round, IsShape
 
 // WithoutFaults returns the situation that shows whether the services work at all in the cluster of this one.
 func (s Situation) WithoutFaults() Situation {
-	return Situation{Family: Shapes, Name: "the wide cluster without faults", Round: s.Size, Advisory: true, Varies: true, rank: rare}
+	return Situation{Family: Shapes, Name: "the wide cluster without faults", Round: s.Size, Advisory: true, rank: rare}
 }
 
 // Wide returns the events of the wide cluster, or nil if there is none. They follow from the first map, so all runs share them.
@@ -93,7 +93,7 @@ func (s Situation) suitsWide() bool {
 	switch {
 	case s.forWide:
 		return true
-	case s.Advisory || s.Varies || s.hasShape() || slices.ContainsFunc(s.Round, needsUsualSize):
+	case s.Advisory || s.usualSize || s.hasShape() || slices.ContainsFunc(s.Round, needsUsualSize):
 		return false
 	case s.rank.level == first.level || s.rank.place != 0: // most trials that fail end in these, and never pay for a second start
 		return false
@@ -108,7 +108,7 @@ func (s Situation) suitsWide() bool {
 // repeatedTimeouts stands in for the long outages of a producer, which keep the usual size. It outlasts three timeouts of a request.
 func (l *lister) repeatedTimeouts() {
 	if l.MayAddPartitions && l.Has(AllFaults) && !slices.ContainsFunc(l.Services, l.needsItsPartitions) && len(l.of.Leaders) > 0 && l.of.mayWait() {
-		l.addAs(Situation{Family: PeerFails, Name: "its sends time out again and again", rank: likely, Varies: true, forWide: true}, "0s hold produce from {all} for 100s")
+		l.addAs(Situation{Family: PeerFails, Name: "its sends time out again and again", rank: likely, forWide: true}, "0s hold produce from {all} for 100s")
 	}
 }
 

@@ -1,0 +1,70 @@
+package service
+
+import (
+	"slices"
+	"strings"
+)
+
+// Version counts the releases of the search: 1 is 82ad257d and all before it, and 2 is f086df7b. A baseline entry records it, because
+// the entry cannot list the scenarios that a later version adds.
+const Version = 3
+
+// addition says that a version added the scenarios with a name to a list, or changed their faults.
+type addition struct {
+	version int
+	list    string // WholeList if they are new or have other faults
+	name    string // without the service, and with the placeholders of a wording
+}
+
+// additions must be complete; TestEachScenarioKnowsItsVersion compares it with what the releases ran.
+var additions = []addition{
+	{2, WholeList, "each retriable error for {text}"},
+	{2, WholeList, "single errors for its work and its restart"},
+	{2, WholeList, "an error for list-offsets at its restart"},
+	{2, WholeList, "retention overtakes it during downtime"},
+	{2, WholeList, "{text} a batch of one record"},
+	{2, WholeList, "similar topics are created before a restart"},
+	{2, WholeList, "its pattern matches a new topic"},
+	{2, WholeList, "its sends time out again and again"},
+	{2, WholeList, inWindow},
+	{2, WholeList, inLongWindow},
+
+	{3, LikelyList, "each retriable error for offset-fetch at its restart"},
+}
+
+// Since returns the first version in which the selection ran a scenario as it does today. A scenario that is derived from another
+// one is at least as new as that.
+func (s Selection) Since(x Situation) int {
+	list, since := s.listOf(x), 1
+	// Version 2 added the wide cluster and the longer faults for slow services, lengthened the quick list, and put the scenarios
+	// with a shape into the other families.
+	if len(x.Size) > 0 || x.paced || list == QuickList && x.lateInQuick || x.hasShape() && s.onlyByFamily(x) {
+		since = 2
+	}
+	name := strings.TrimPrefix(x.Name, x.Service+": ")
+	parent, _, _ := strings.Cut(name, "; ")
+	for _, a := range additions {
+		_, isOwn := matchPattern(a.name, name)
+		_, isParent := matchPattern(a.name, parent)
+		if (isOwn || isParent) && (a.list == WholeList || a.list == list) {
+			since = max(since, a.version)
+		}
+	}
+	return since
+}
+
+// listOf returns the longest list through which the selection has a scenario.
+func (s Selection) listOf(x Situation) string {
+	switch {
+	case slices.Contains(s, WholeList), s.namesFamilyOf(x), slices.Contains(s.Names(), x.Name):
+	case slices.Contains(s, LikelyList):
+		return LikelyList
+	case slices.Contains(s, QuickList):
+		return QuickList
+	}
+	return WholeList
+}
+
+func (s Selection) onlyByFamily(x Situation) bool {
+	return slices.Contains(s, string(x.Family)) && !slices.Contains(s, WholeList) && !slices.Contains(s, string(Shapes))
+}
