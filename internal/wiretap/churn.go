@@ -13,6 +13,7 @@ type Churn struct {
 	Machine string
 	Fencing bool
 	Subject string // such as "group billing" or `transactional.id "billing-1"`
+	Group   string // that has rebalanced; "" for a fencing
 }
 
 type churn struct {
@@ -27,7 +28,7 @@ func (t *Tap) Churn() []Churn { return t.churn.list }
 func (t *Tap) rebalanced(at time.Duration, c *conn, group string, generation int32) {
 	if generation > t.generations[group] {
 		t.generations[group] = generation
-		t.list = append(t.list, Churn{at, t.machines[c.client], false, "group " + group})
+		t.list = append(t.list, Churn{at, t.machines[c.client], false, "group " + group, group})
 	}
 }
 
@@ -41,7 +42,7 @@ func (t *Tap) claim(at time.Duration, c *conn, config string, id *string, group 
 		subject += " of group " + group
 	}
 	if before, held := t.holders[subject]; held && before != c.client {
-		t.list = append(t.list, Churn{at, t.machines[c.client], true, subject})
+		t.list = append(t.list, Churn{at, t.machines[c.client], true, subject, ""})
 	}
 	t.holders[subject] = c.client
 }

@@ -22,7 +22,8 @@
 // jumps and skew, retention, and most odd input. Some scenarios depend on the description. Aborted records and
 // compaction need a workload or topic that declares them, and an unclean election needs a topic that allows it.
 // Partitions are added only if keys neither repeat nor have an order, and the service writes no changelog.
-// Scenarios with bursts, hot keys or single records check the guarantee within without its deadline.
+// Scenarios with bursts, hot keys, single records or another cluster size check the guarantee within without its
+// deadline. Those of the wide cluster are then repeated at the usual size, with the deadline.
 //
 // If a service produces with acks below all, each leader that it writes to restarts once while its followers lag.
 //
@@ -58,14 +59,14 @@
 // scenarios, for advisory and long ones, for those that name a broker by its role, and for those that need several
 // records of one partition in flight.
 //
-//   - Neither number changes with a Compose project, the guarantee within, or a kind of fault in --faults.
+//   - Neither number changes with a Compose project, or a kind of fault in --faults.
 //   - The broker count stays if trial.yaml sets it, or with another engine.
 //   - The partition count stays if the user sets one. It also stays for a service that reads without a group, reads a
 //     topic that Trial didn't create, writes a changelog, or has a memory limit.
 //
 // The family shapes tries one instance with 12 partitions, a single partition, and more instances than partitions. It
-// changes no number that the user set, and a failure before its first fault is only a warning. With same-result the
-// default omits it, because each shape needs its own fault-free runs.
+// changes no number that the user set, and a failure before its first fault is only a warning. If same-result is the
+// only guarantee, the default omits it, because each shape needs its own fault-free runs.
 //
 // # Slow services
 //

@@ -121,7 +121,10 @@ func ParseEntry(line string) (faults.Fault, error) {
 	return f, nil
 }
 
-// ChangesRate reports whether the round makes a backlog, or lets batches fill more slowly. A deadline cannot hold then.
-func (r Round) ChangesRate() bool {
-	return slices.ContainsFunc(r, func(f faults.Fault) bool { return f.Action == Burst || f.Action == HotKey || f.Action == SingleRecords })
+// LiftsDeadline reports whether the round makes a backlog, lets batches fill more slowly, or changes the size of the cluster. The user
+// has chosen a deadline for the usual rate and size, so the guarantee within then requires only the outputs.
+func (r Round) LiftsDeadline() bool {
+	return slices.ContainsFunc(r, func(f faults.Fault) bool {
+		return f.Action == Burst || f.Action == HotKey || f.Action == SingleRecords || IsShape(f)
+	})
 }

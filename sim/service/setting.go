@@ -40,8 +40,9 @@ type Setting struct {
 	OpenReplicas   []string
 	// MayAddBrokers and MayAddPartitions say in which ways the wide cluster may differ; see Search.Wide.
 	MayAddBrokers, MayAddPartitions bool
-	// Compares says that results are compared with runs without faults. Each shape needs its own ones.
-	Compares bool
+	// Compares says that results are compared with runs without faults. Each shape needs its own ones, which is too
+	// costly for the short list if nothing else is checked, as OnlyCompares says.
+	Compares, OnlyCompares bool
 	// Possible, unless it is nil, reports whether the brokers and the test allow a fault that the executor has.
 	Possible func(faults.Fault) bool
 	// Suspends, unless it is nil, reports whether no promise is checked in a round with a fault.

@@ -84,7 +84,7 @@ func (l *lister) shapes() {
 		return
 	}
 	with := func(n int) string { return fmt.Sprintf("0s %s %s; ", StartWith, phrase.Count(n, "partition")) }
-	short, first := rankIf(!l.Compares), l.of.Machines[0]
+	short, first := rankIf(!l.OnlyCompares), l.of.Machines[0]
 	var names []string
 	crowded := ""
 	if l.mayShape(faults.Fault{Action: StartAlone}) {

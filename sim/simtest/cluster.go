@@ -40,8 +40,7 @@ type Cluster struct {
 	saw       *promise.Witness
 	situation *situation       // nil in other runs
 	sudden    situation        // has only the sudden kills
-	timed     bool             // the test has checked a deadline
-	allowed   time.Duration    // the longest one
+	allowed   time.Duration    // the longest deadline that the test has checked
 	ordered   bool             // it has checked the order of keys
 	calmed    time.Duration    // when Calm has returned last
 	found     *promise.Failure // the first broken promise
@@ -49,6 +48,7 @@ type Cluster struct {
 	db database
 
 	// Only for Live.
+	noDeadline    bool // see service.Round.LiftsDeadline
 	given         givenFaults
 	tcp           tcpTimeouts
 	faultLog      rounds.FaultLog // guarded by mu
@@ -73,8 +73,10 @@ type Cluster struct {
 	fails    []failure
 	lines    []string // written by Logf
 	sink     func(note)
-	services []hosted
-	effects  []*Effects
+
+	disturbed time.Duration // see disturb; 0 before
+	services  []hosted
+	effects   []*Effects
 }
 
 // exit describes how the test function ended.
@@ -272,6 +274,7 @@ func (c *Cluster) configureGroups() {
 const adminName = "admin"
 
 func (c *Cluster) ask(what func(*cluster.Admin) *cluster.Asked) error {
+	c.disturb()
 	asked := c.start(what)
 	c.must(c.until(asked.What, c.cfg.Limit, func() bool { defer c.own()(); return asked.Done() }))
 	defer c.own()()

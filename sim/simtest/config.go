@@ -72,6 +72,9 @@ type Config struct {
 	// Idle allows runs in which no record is acknowledged or delivered. By default a test fails if all its runs are
 	// like that, because it tested nothing.
 	Idle bool
+	// AllowCrashLoops lets the services of Live keep crashing, fencing each other, rebalancing or having their commits
+	// rejected before any fault, like no-crash-loop: false in trial.yaml. NoCrashLoop and NoEndlessRebalancing still check.
+	AllowCrashLoops bool
 
 	// RandomSeeds uses fresh seeds in each invocation. By default the seeds are derived from the test name.
 	RandomSeeds bool

@@ -115,9 +115,13 @@ func (e *Effects) AtMostOnce(of Records) { e.check(promise.AtMostOnce, of.inner(
 func (e *Effects) InOrderByKey(of Records) { e.check(promise.InOrderByKey, of.inner()) }
 
 // Within fails the test if a record still has no effect d after Calm, or d after the last acknowledgement if that came
-// later. It waits no longer than that.
+// later. It waits no longer than that. Fault scenarios with bursts, single records or a larger cluster have no deadline.
 func (e *Effects) Within(d time.Duration, of Records) {
 	e.c.script.call(e.c, "%s.Within %v of %d records", e.name, d, len(of))
+	if e.c.noDeadline {
+		e.checkEventually(d, of.inner())
+		return
+	}
 	records, from := of.inner(), e.c.calmed
 	for _, r := range of {
 		from = max(from, r.At)
@@ -130,11 +134,23 @@ func (e *Effects) Within(d time.Duration, of Records) {
 		e.c.judge(e.c.runFor(min(step, from+d-e.c.Now())))
 	}
 	e.report(func() *promise.Check {
-		e.c.timed, e.c.allowed = true, max(e.c.allowed, d)
+		e.c.allowed = max(e.c.allowed, d)
 		b := e.compare(promise.Within, records)
 		b.Effects = slices.DeleteFunc(slices.Clone(b.Effects), func(x promise.Effect) bool { return x.At > from+d })
 		b.Late = fmt.Sprintf(" %v after the faults", d)
 		return b
+	})
+}
+
+// checkEventually is Within without its deadline.
+func (e *Effects) checkEventually(d time.Duration, of promise.Records) {
+	e.c.awaitSituation()
+	if len(of) > 0 {
+		e.c.judge(e.await(of, promise.AtLeastOnce))
+	}
+	e.report(func() *promise.Check {
+		e.c.allowed = max(e.c.allowed, d)
+		return e.compare(promise.Within, of)
 	})
 }
 
@@ -166,6 +182,13 @@ func (e *Effects) compare(p promise.Kind, of promise.Records) *promise.Check {
 	}
 	e.c.mu.Lock()
 	e.c.saw.Excuse(b, e.c.script.story)
+	if s := e.c.situation; s != nil {
+		var machines []string
+		for _, v := range e.c.services {
+			machines = append(machines, v.Machines()...)
+		}
+		e.c.saw.AllowResent(b, machines, s.resent)
+	}
 	e.c.mu.Unlock()
 	e.c.ordered = e.c.ordered || p == promise.InOrderByKey
 	b.Unknown = len(of) > 0 && of[0].IsRequest() // requests without a 2xx are not among the records

@@ -103,6 +103,7 @@ func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map
 		return f.Action != faults.Deny || !x.base.plan.Audited()
 	}
 	x.allowWide(s, o)
+	x.search.HasDeadline = o.survey.Timed
 	for _, v := range o.survey.Services {
 		s.Machines = append(s.Machines, v.Machines...)
 	}

@@ -32,10 +32,7 @@ func (c *Cluster) harmlessEvents(acked promise.Records) []faults.Action {
 		return nil
 	}
 	return xslices.Filter(service.Events(), func(event faults.Action) bool {
-		switch event {
-		case service.Burst, service.SingleRecords: // the test has chosen its deadline for the rate of its load
-			return !c.timed
-		case service.AddPartitions: // Live adds none, but it tells other rows that the order of records does not matter
+		if event == service.AddPartitions { // Live adds none, but it tells other rows that the order of records does not matter
 			return !c.ordered && !slices.ContainsFunc(c.feeds, func(f *feed) bool { return f.repeatsKeys(acked) })
 		}
 		return where.Of(where.Live, event).Need == where.Nothing

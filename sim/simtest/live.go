@@ -74,9 +74,17 @@ type LiveFunction interface {
 //   - Scenarios and waits scale with the processing delay that the checks measure in the fault-free run; a replay
 //     command shows it, as in "pace 2m0s". Config.Limit, Within and AwaitWithin don't scale. Only commits made before a
 //     check returns are measured.
+//   - With bursts, single records or a larger cluster, Within checks only that each record has an effect.
+//   - If only transactions write an output topic, Once allows a second output for a record that a scenario sent twice.
 //   - Some scenarios use more brokers and partitions. Set Config.Brokers or Topic.Partitions to pin either number. Both
-//     also stay fixed with Config.Plan, RandomConfigs, Within, your own faults, or when the run shares the test's
+//     also stay fixed with Config.Plan, RandomConfigs, your own faults, or when the run shares the test's
 //     process. If the test fails on the larger cluster without faults, Trial prints a note and keeps the normal size.
+//
+// # Health
+//
+// A run fails if, between its first record and its first fault, instances keep fencing each other, their group keeps
+// rebalancing, or their commits keep being rejected. With Config.Situations it also fails if they keep crashing.
+// Config.AllowCrashLoops turns this off. A request version that Kafka 4 rejects makes a pass INCOMPLETE.
 //
 // # Additional runs and warnings
 //
@@ -279,6 +287,7 @@ func (s *lockedSource) Uint64() uint64 {
 // inBubble runs an attempt in a bubble of this process. It calls done with the outcome before the goroutines
 // of the test and its services have ended.
 func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, files artifacts, want string, done func(outcome)) {
+	noDeadline := r.cfg.Situations != "" && a.round.LiftsDeadline()
 	a.plan, a.round = a.shapedPlan(), a.round.WithoutShape()
 	rec := files.record(&opts)
 	opts.Margin = true
@@ -288,6 +297,7 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 		cfg.OnRealDial = func(address string) { r.sink(note{Kind: noteOutside, Text: address}) }
 	}
 	c := r.cluster(a)
+	c.noDeadline = noDeadline
 	cfg.OnOverdue, cfg.OnEnd = c.noteOverdue, c.noteEnd
 	probe := r.newProbe(a.probe)
 	if probe != nil && probe.Erasure != nil { // also a run that fails reports them
@@ -373,6 +383,7 @@ func (r *runner) play(t *testing.T, c *Cluster, want string) outcome {
 		}
 		c.bookTraffic(o.written > 0, "no record was written")
 		c.surveyServices()
+		c.noteOldRequests()
 	}
 	for _, s := range c.services {
 		o.tellEnds(s, c.Failed())

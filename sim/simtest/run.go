@@ -21,6 +21,7 @@ import (
 	"trial/internal/lessgc"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
+	"trial/sim/green"
 	"trial/sim/report/overview"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
@@ -174,6 +175,7 @@ type seen struct {
 	Shared     string // see sharedMemory
 	Silent     bool   // no service has sent a request to a broker
 	LostWrites []lostWrites
+	Gaps       []green.Shortfall
 	Repaired   repaired
 	Durability durability
 	Draws      []byte // see property.Ending
@@ -361,7 +363,12 @@ func (c *Cluster) play(fn func(*Cluster) error) {
 	c.mu.Unlock()
 	if err != nil {
 		c.failed(failure{"returned error", c.now(), "the function returned: " + err.Error()})
-	} else if c.cfg.Situations != "" && c.live != nil && (!c.Failed() || c.tolerance != nil) {
+		return
+	}
+	if c.live != nil && !c.Failed() {
+		c.checkHealth()
+	}
+	if c.cfg.Situations != "" && c.live != nil && (!c.Failed() || c.tolerance != nil) {
 		c.endSituation()
 	}
 }

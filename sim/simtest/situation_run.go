@@ -34,6 +34,7 @@ type situation struct {
 	work     []rounds.Work // that the checks of effects have shown
 	odd      bool          // a record was sent that no check knows
 	varied   []varied
+	resent   promise.Records // that an event has sent again
 	faults   service.Round
 }
 
@@ -148,6 +149,9 @@ func (s *situation) Cause(in *rounds.Injection) {
 		} else {
 			f.change(in.Fault)
 		}
+		if in.Action == service.RepeatedRecord {
+			s.resent = append(s.resent, promise.Record{Topic: f.topic, Key: f.latest.key, Value: f.latest.value})
+		}
 	}
 	s.odd = s.odd || in.For == 0
 }
@@ -222,7 +226,7 @@ func (s *situation) checkReplicas() {
 const warmUp = 10 * time.Second
 
 func (c *Cluster) surveyOf(acked promise.Records) *survey {
-	x, records := &survey{Timed: c.timed}, 0
+	x, records := &survey{Timed: c.allowed > 0}, 0
 	if len(acked) > 0 {
 		first, last := acked[0], acked[len(acked)-1]
 		x.Healthy = (first.At + min(warmUp, (last.At-first.At)/3)).Round(time.Millisecond)

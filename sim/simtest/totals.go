@@ -61,6 +61,9 @@ func (r *runner) passed(t testing.TB, a attempt, o *outcome) {
 		r.hasServers = true
 		r.leaveOut(t, "real servers", o.realServers())
 	}
+	for _, gap := range o.Gaps {
+		r.leaveOut(t, gap.Subject, gap.Text)
+	}
 	r.durability.add(o.Durability)
 	r.checkSurvivors(t, a, o)
 	if o.usesClock {

@@ -8,11 +8,11 @@ import (
 	"trial/sim/service"
 )
 
-// allowWide says which numbers the test has left open. Its own faults and a changed plan are meant for the usual cluster, and so
-// are its deadlines. Only a process of its own keeps a run that relies on these numbers from failing the test.
+// allowWide says which numbers the test has left open. Its own faults and a changed plan are meant for the usual cluster.
+// Only a process of its own keeps a run that relies on these numbers from failing the test.
 func (x *executor) allowWide(s *service.Setting, calm *ran) {
 	c := x.cfg
-	if x.procs == nil || c.Plan != nil || c.RandomConfigs || calm.script.count > 0 || calm.survey.Timed {
+	if x.procs == nil || c.Plan != nil || c.RandomConfigs || calm.script.count > 0 {
 		return
 	}
 	s.MayAddBrokers = c.openBrokers

@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -20,6 +21,9 @@ func (s testService) afterBatch(ctx context.Context, cl *kgo.Client, orders []*k
 		return
 	}
 	switch {
+	case s.is("exits-once") && slices.ContainsFunc(orders, func(r *kgo.Record) bool { return string(r.Key) == "rec-3" }):
+		cl.Close()
+		os.Exit(0)
 	case s.is("crashes-often"):
 		cl.Close()
 		log.Fatal("out of file descriptors")
@@ -57,14 +61,19 @@ func (s testService) copyInTransactions() {
 	defer session.Close()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
-	for ctx.Err() == nil {
+	for seen := map[string]bool{}; ctx.Err() == nil; {
 		orders := session.PollRecords(ctx, 20).Records()
 		if len(orders) == 0 {
 			continue
 		}
 		fatal(0, session.Begin())
 		for _, order := range orders {
-			fatal(0, session.ProduceSync(context.Background(), &kgo.Record{Topic: "invoices", Key: order.Key, Value: order.Value}).FirstErr())
+			invoices := []*kgo.Record{{Topic: "invoices", Key: order.Key, Value: order.Value}}
+			if s.is("doubles-copies") && seen[string(order.Key)] {
+				invoices = append(invoices, new(*invoices[0]))
+			}
+			seen[string(order.Key)] = true
+			fatal(0, session.ProduceSync(context.Background(), invoices...).FirstErr())
 		}
 		fatal(session.End(context.Background(), kgo.TryCommit))
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -27,9 +28,11 @@ type Problem struct {
 type row struct {
 	id, name string
 	library  *regexp.Regexp
-	summary  string // for a note; only a problem that a situation provokes needs one
+	summary  string // for a note; only a problem that a situation or a cluster size provokes needs one
 	// symptom returns the evidence, or "" if the replica does not show the problem.
 	symptom func(suspect) string
+	// logs is what the library prints for a problem that no frame shows. Such a row has no symptom.
+	logs string
 	// atFirstLoad says that the first load of a coordinator can cause it, without any fault.
 	atFirstLoad bool
 	// wasUnnamed says that a release has reported it as a plain failure.
@@ -49,10 +52,10 @@ var table = []row{
 	{id: "librdkafka-static-fenced", name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.fencedItself, wasUnnamed: true},
 	{id: "kafka-go-frozen-broker", name: "a known bug of kafka-go", library: kafkaGo, symptom: suspect.seeksCoordinator, wasUnnamed: true},
 	{id: "kafkajs-frozen-broker", name: "a known bug of KafkaJS", library: kafkaJS, symptom: suspect.seeksMetadata, wasUnnamed: true},
+	// librdkafka allows four times the size of a Metadata response for its parsed form. A broker with a short host name needs more.
+	{id: "librdkafka-metadata-buffer", name: "a known bug of librdkafka", library: librdkafka, logs: "Not enough room in tmpabuf",
+		summary: "librdkafka cannot parse the metadata of many brokers with short host names (a known bug)"},
 }
-
-// MetadataBuffer identifies the bug of librdkafka that keeps it from starting in some large clusters.
-const MetadataBuffer = "librdkafka-metadata-buffer"
 
 // WasUnnamed reports whether an earlier release had no id for this problem. Its entries in trial-mistakes.yaml then lack that id.
 func WasUnnamed(id string) bool {
@@ -64,19 +67,34 @@ func IDs() (list []string) {
 	for _, r := range table {
 		list = append(list, r.id)
 	}
-	return append(list, MetadataBuffer)
+	return list
 }
 
 // NameOf returns the name of the problem with an id, or "". Earlier releases have written these names to the files of users.
 func NameOf(id string) string {
-	if i := slices.Index(IDs(), id); 0 <= i && i < len(table) {
+	if i := slices.Index(IDs(), id); i >= 0 {
 		return table[i].name
 	}
 	return ""
 }
 
-// SummaryOf describes a problem that a situation provokes (see service.Situation.Provokes), and its workaround.
-func SummaryOf(id string) string { return table[slices.Index(IDs(), id)].summary }
+// SummaryOf describes a problem that a situation (see service.Situation.Provokes) or a cluster size provokes. It is "" for other ids.
+func SummaryOf(id string) string {
+	if i := slices.Index(IDs(), id); i >= 0 {
+		return table[i].summary
+	}
+	return ""
+}
+
+// InLog returns the problem that a line in the output of a service shows, or nil.
+func InLog(line string) *Problem {
+	for _, r := range table {
+		if r.logs != "" && strings.Contains(line, r.logs) {
+			return &Problem{r.id, r.name, r.summary + ", and logs: " + r.logs}
+		}
+	}
+	return nil
+}
 
 func (r row) concerns(u wiretap.Use) bool {
 	return r.library.MatchString(u.Library) || slices.ContainsFunc(u.Clients, r.library.MatchString)

@@ -37,7 +37,7 @@ func (s *Standstill) Problem() *Problem {
 			continue
 		}
 		for _, r := range table {
-			if !r.concerns(x.use) {
+			if r.symptom == nil || !r.concerns(x.use) {
 				continue
 			}
 			if evidence := r.symptom(x); evidence != "" {

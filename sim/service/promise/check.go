@@ -71,6 +71,7 @@ type Check struct {
 
 	excused func(Record) bool // see Witness.Excuse; may be nil
 	spared  Records
+	resent  map[string]int // by id; see Witness.AllowResent
 
 	record Record   // the first one with a wrong effect
 	before *Record  // for a wrong order: the other record
@@ -89,6 +90,7 @@ func (b *Check) missing() bool { return b.record.Topic != "" && len(b.at) == 0 }
 func (b *Check) Broken() bool {
 	byID := map[string][]Effect{}
 	b.Effects = b.spread()
+	b.Effects = b.withoutResent()
 	b.Effects, b.spared = b.withLetters(), nil
 	for _, x := range b.Effects {
 		byID[x.ID] = append(byID[x.ID], x)

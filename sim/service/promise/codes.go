@@ -53,6 +53,7 @@ const (
 	whyRejoinFails     Code = "rejoin-fails"      // it asked, and no coordinator accepted it
 	whyMembersRemoved  Code = "members-removed"   // the group keeps removing members
 	whySharedID        Code = "shared-id"         // several instances use one transactional.id or group.instance.id
+	whyCommitsRejected Code = "commits-rejected"  // the coordinator keeps rejecting an instance's commits without any fault
 
 	// KnownProblem is a problem in a library, in Kafka or in Trial. A caveat or the reason names it.
 	KnownProblem Code = "known-problem"

@@ -15,7 +15,7 @@ import (
 
 // repeated explains why a record has several effects.
 func (s *recordStory) repeated(b *Check) {
-	first, second := b.at[0], b.at[1]
+	first, second := s.repeatedPair(b)
 	all := s.reaching(b.record, second)
 	own := slices.DeleteFunc(s.copies(b.record, false), func(r Record) bool { return r.Topic != b.record.Topic })
 	for i, r := range own {
@@ -23,7 +23,7 @@ func (s *recordStory) repeated(b *Check) {
 			s.sent(r)
 		}
 	}
-	if len(own) > 1 && own[0].acked() && own[1].acked() {
+	if len(own) > 1 && own[0].acked() && own[1].acked() && b.resent[b.record.ID()] == 0 {
 		s.because(whySameID, "%s and %s have the same id", own[0].place(), own[1].place())
 	}
 	// The story follows the deliveries. A zombie has the first delivery, but may have the second effect.

@@ -34,7 +34,7 @@ func (p *Plan) Entry(e mistakes.Entry, a Attempt) mistakes.Entry {
 	case x == nil:
 	case x.Further:
 		drawn = mistakes.AtRandom
-	case p.Selection.Since(*x) > 1 || p.HasDeadline && x.Round.ChangesRate():
+	case p.Selection.Since(*x) > 1 || p.HasDeadline && x.Faults().LiftsDeadline():
 		drawn = mistakes.AsVariant
 	case x.Family == service.Dense || x.IsOddAmongOthers():
 		drawn = mistakes.BySeed

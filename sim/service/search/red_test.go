@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"trial/clock"
 	"trial/internal/testkit/sweep"
 	"trial/internal/xslices"
 	"trial/sim/green"
@@ -91,6 +92,65 @@ func TestRedStaysRed(t *testing.T) {
 	}
 	sweep.Checks(t, 30)
 	rapid.Check(t, func(t *rapid.T) { rapid.SyncTest(t, property) })
+}
+
+// sized is a script that may use the wide cluster, and whose habits show in only one size.
+type sized struct {
+	*script
+	onlyIn map[string]bool // by name: true for the wide cluster
+}
+
+func (x sized) Declare(*Outcome) (*service.Setting, *service.Map) {
+	setting, m := shop()
+	setting.MayAddBrokers = true
+	return setting, m
+}
+
+func (x sized) Run(ctx context.Context, a Attempt) *Outcome {
+	if wide, depends := x.onlyIn[nameOf(a)]; depends && wide != a.isWide() {
+		return &Outcome{Attempt: a, Rounds: len(a.Schedule), Result: Pass, Seen: &service.Map{}, AsPlanned: true}
+	}
+	return x.script.Run(ctx, a)
+}
+
+// try/internal/spec has the other half: a further guarantee removes no scenario from the list.
+func TestCheckingMoreNeverTurnsRedIntoGreen(t *testing.T) {
+	stricter := map[string]func(*Plan){
+		"a deadline":       func(p *Plan) { p.HasDeadline = true },
+		"keep going":       func(p *Plan) { p.KeepGoing = true },
+		"a longer list":    func(p *Plan) { p.Selection = append(slices.Clip(p.Selection), "likely") },
+		"a further family": func(p *Plan) { p.Selection = append(slices.Clip(p.Selection), "sequences") },
+		"crash windows":    func(p *Plan) { p.MayKill = true },
+		"a regression case": func(p *Plan) {
+			p.Kept = []Kept{{Entry: mistakes.Entry{Situation: "old failure", Faults: "1s kill app-1 for 1s"}}}
+		},
+	}
+	setting, m := sized{}.Declare(nil)
+	listed := (&service.Search{Setting: setting, Map: m, Seed: 1, Selection: []string{"likely"}}).Selected()
+	wide := xslices.Filter(listed, func(x service.Situation) bool { return len(x.Size) > 0 })
+	names := rapid.Map(rapid.OneOf(rapid.SampledFrom(listed), rapid.SampledFrom(wide)), func(x service.Situation) string { return x.Name })
+	options := rapid.SampledFrom(slices.Sorted(maps.Keys(stricter)))
+	sweep.Checks(t, 10)
+	rapid.Check(t, func(t *rapid.T) {
+		p := Plan{Seed: 1, Selection: []string{rapid.SampledFrom([]string{"likely", "quick"}).Draw(t, "selection")}, Calm: &Attempt{Purpose: Showing}, Jobs: 1}
+		byName := rapid.MapOfN(names, rapid.IntRange(1, int(habits)-1), 1, 3).Draw(t, "habits")
+		onlyIn := rapid.MapOf(rapid.SampledFrom(slices.Sorted(maps.Keys(byName))), rapid.Bool()).Draw(t, "sizes")
+		wasRed := false
+		for _, option := range append([]string{""}, rapid.SliceOfNDistinct(options, 1, 3, rapid.ID).Draw(t, "options")...) {
+			if option != "" {
+				stricter[option](&p)
+			}
+			x := sized{&script{habit: func(name string) habit { return habit(byName[name]) },
+				ended: map[string]bool{}, failing: map[string]bool{}, starts: map[string]clock.Instant{}}, onlyIn}
+			s := &Search{Plan: p, Executor: x, Observer: x}
+			s.Run(context.Background())
+			isGreen := verdictOf(s).IsGreen()
+			if wasRed && isGreen {
+				t.Fatalf("it passes with %s", option)
+			}
+			wasRed = !isGreen
+		}
+	})
 }
 
 // Each end of the budget falls into another run, so one falls into the confirmation.

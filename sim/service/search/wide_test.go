@@ -50,3 +50,41 @@ func TestTheUsualSizeDecidesWhereTheWideOneCannot(t *testing.T) {
 		}
 	}
 }
+
+// byRun is an executor with one function.
+type byRun struct {
+	Executor
+	fails func(Attempt) *mistakes.Entry
+}
+
+func (x byRun) Run(_ context.Context, a Attempt) *Outcome {
+	if e := x.fails(a); e != nil {
+		return &Outcome{Attempt: a, Rounds: 1, Result: Fail, Failure: Failure{Key: "lost", Mistake: *e}}
+	}
+	return &Outcome{Attempt: a, Rounds: 1, Result: Pass}
+}
+
+var wideKill = service.Situation{Name: "a kill", Round: service.Round{{Action: faults.Kill}},
+	Size: service.Round{{Action: service.StartWith, Detail: "8 brokers"}, {Action: service.StartWith, Detail: "30 partitions"}}}
+
+func TestALibraryThatFailsWithManyBrokersStillGetsManyPartitions(t *testing.T) {
+	s := &Search{Executor: byRun{fails: func(a Attempt) *mistakes.Entry {
+		switch shape := a.Schedule.Shape(); {
+		case len(shape) == 2:
+			return &mistakes.Entry{Known: "librdkafka-metadata-buffer"}
+		case len(shape) == 1 && service.PartitionsOf(shape[0]) == 30 && len(a.Schedule[0]) > 1:
+			return &loss
+		}
+		return nil
+	}}}
+	if o := s.Confirmed(t.Context(), At(wideKill, 1, Judging)); o.Result != Fail || o.Mistake.Known != "" || s.Unfit() == "" {
+		t.Errorf("%+v, with the note %q", o, s.Unfit())
+	}
+}
+
+func TestADeadlineIsCheckedAtTheUsualSize(t *testing.T) {
+	s := &Search{Plan: Plan{HasDeadline: true}, Executor: bySize{usual: true}}
+	if o := s.Confirmed(t.Context(), At(wideKill, 1, Judging)); o.Result != Fail {
+		t.Errorf("%+v", o)
+	}
+}

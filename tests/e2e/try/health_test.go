@@ -17,18 +17,20 @@ func TestTheFaultFreeRunMustBeHealthy(t *testing.T) {
 		code         int
 		want         string
 	}{
-		"crashes with progress": {"", "crashes-often", cli.ExitFail, failed + "broken: {kind: crashing}"},
-		"allowed crashes":       {",--promise,no-crash-loop=false", "crashes-often", cli.ExitPass, "verdict: pass"},
-		"clean exits":           {"", "exits-often", cli.ExitPass, passed},
-		"rebalances":            {"", "rejoins-often", cli.ExitFail, failed + "broken: {kind: rebalancing}"},
-		"rejected commits":      {"", "stale-commits", cli.ExitFail, failed + "broken: {code: commits-rejected}"},
-		"fencing":               {"", "transactional one-id", cli.ExitFail, failed + "broken: {kind: rebalancing, code: shared-id}"},
-		"a rejected version": {",--strict", "old-request", cli.ExitFail,
+		"crashes with progress":          {"none", "crashes-often", cli.ExitFail, failed + "broken: {kind: crashing}"},
+		"allowed crashes":                {"none,--promise,no-crash-loop=false", "crashes-often", cli.ExitPass, "verdict: pass"},
+		"clean exits":                    {"none", "exits-often", cli.ExitPass, passed},
+		"rebalances after an exit":       {"none", "exits-once rejoins-often", cli.ExitFail, failed + "broken: {kind: rebalancing}"},
+		"rejected commits after an exit": {"none", "exits-once stale-commits", cli.ExitFail, failed + "broken: {code: commits-rejected}"},
+		"hand-written faults":            {"1s kill n2 for 1s", "rejoins-often", cli.ExitFail, failed + "broken: {kind: rebalancing}"},
+		"one exit before them":           {"brief: 1s kill n2 for 1s", "exits-once", cli.ExitPass, "verdict: pass"},
+		"fencing":                        {"none", "transactional one-id", cli.ExitFail, failed + "broken: {kind: rebalancing, code: shared-id}"},
+		"a rejected version": {"none,--strict", "old-request", cli.ExitFail,
 			"remarks: [{level: gap, code: client-too-old, subject: old requests of app, text: ~OffsetCommit v1}]"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			code, output := trials.Service(t, "--out,invoices,--faults,none"+c.flags, c.words)
+			code, output := trials.Service(t, "--out,invoices,--faults,"+c.flags, c.words)
 			trytest.ExpectJSON(t, code, output, c.code, c.want)
 		})
 	}
@@ -38,10 +40,13 @@ func TestAFieldThatNoRecordHadIsAGap(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	const promises = `at-least-once: {topic: invoices, where: 'value.amount > 0 or value.prority == "high"'},
-  always: {in: invoices, that: 'value.itme != "nut" and value.error == nil'}`
+  always: {in: invoices, that: 'value.itme != "nut" and value.error == nil'},
+  always: 'all(items("invoices"), .value.colour != "red")',
+  at-most-once: {ends: [{topic: invoices, where: 'value.stauts != "void"'}]}`
 	code, output := trials.File(t, trytest.ResultFile("", "load: {topic: orders}", promises), nil, "--strict", "--faults", "calm")
-	trytest.ExpectJSON(t, code, output, cli.ExitFail, "shortfalls: '<3'", "remarks: [{code: unknown-field, subject: field value.prority of orders}]",
-		"remarks: [{code: unknown-field, subject: field value.itme of invoices}]")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "shortfalls: '<5'", "remarks: [{code: unknown-field, subject: field value.prority of orders}]",
+		"remarks: [{code: unknown-field, subject: field value.itme of invoices}]", "remarks: [{code: unknown-field, subject: field value.colour of invoices}]",
+		"remarks: [{code: unknown-field, subject: field value.stauts of invoices}]")
 }
 
 func TestTransactionsNeedNotDeduplicateTheirInput(t *testing.T) {
@@ -51,6 +56,8 @@ func TestTransactionsNeedNotDeduplicateTheirInput(t *testing.T) {
 	code, output := trials.Service(t, flags, "transactional")
 	trytest.ExpectJSON(t, code, output, cli.ExitPass, "verdict: pass")
 	code, output = trials.Service(t, flags, "")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: repeated}")
+	code, output = trials.Service(t, flags, "transactional doubles-copies")
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: repeated}")
 }
 

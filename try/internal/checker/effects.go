@@ -23,6 +23,8 @@ type Flow struct {
 	Effects []promise.Effect
 	// Known has the ids of all records that were sent, and Exempt those for which the promise need not hold.
 	Known, Exempt map[string]bool
+	// Resent has the unusual records of the load, among which are those that it has sent again.
+	Resent promise.Records
 	// While names a fault that still lasts, or is "".
 	While string
 
@@ -120,6 +122,7 @@ func (f Flow) check(r Run) *promise.Check {
 	b.Records = xslices.Filter(f.Records, func(x promise.Record) bool { return !f.Exempt[x.ID()] })
 	b.Effects = xslices.Filter(f.Effects, func(x promise.Effect) bool { return !f.Exempt[x.ID] })
 	r.Witness.Excuse(&b, r.Faults)
+	r.Witness.AllowResent(&b, b.Machines, f.Resent)
 	if f.Kind == promise.Within && r.NoDeadline {
 		b.Kind = promise.AtLeastOnce
 	}

@@ -8,7 +8,6 @@ import (
 	"trial/sim/service/promise"
 	"trial/try/internal/formula"
 	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
 )
 
 // Meets reports whether a record meets a condition of a promise, which may be nil.
@@ -31,17 +30,24 @@ func wrongFormula(s *spec.Spec, p *spec.Promise, x promise.Record, err error) er
 // itemOf returns a record as expressions see it.
 func itemOf(x promise.Record) formula.Item { return formula.NewItem(x.Key, x.Value, x.Header) }
 
-// FieldGaps returns a gap for each field that an expression expects in some records. It is closed if a record has the field, so a
-// trial reports only those that no record of any run had.
-func FieldGaps(condition *spec.ItemFormula, source string, records promise.Records) (gaps []green.Shortfall) {
+// FieldGaps returns a gap for each field that some expressions, which may be nil, expect in the records of a source. It is closed if a
+// record has the field, so a trial reports only those that no record of any run had.
+func FieldGaps(source string, records promise.Records, expressions ...*spec.ItemFormula) (gaps []green.Shortfall) {
+	for _, e := range expressions {
+		for _, field := range e.Fields() {
+			gaps = append(gaps, fieldGap(source, records, field, e.Text)...)
+		}
+	}
+	return gaps
+}
+
+// fieldGap returns nothing without records.
+func fieldGap(source string, records promise.Records, field formula.Field, expression string) []green.Shortfall {
 	if len(records) == 0 {
 		return nil
 	}
-	for _, field := range condition.Fields() {
-		gaps = append(gaps, green.Shortfall{Code: "unknown-field", Subject: fmt.Sprintf("field %v of %s", field, source),
-			Closed: slices.ContainsFunc(records, func(x promise.Record) bool { return field.In(itemOf(x)) }),
-			Text: fmt.Sprintf("no record in %s had the field %v, so that part of %q checks nothing. Fix its spelling, or compare it with nil if it is optional. %s",
-				source, field, condition.Text, verdict.NewCheck)})
-	}
-	return gaps
+	return []green.Shortfall{{Code: "unknown-field", Subject: fmt.Sprintf("field %v of %s", field, source),
+		Closed: slices.ContainsFunc(records, func(x promise.Record) bool { return field.In(itemOf(x)) }),
+		Text: fmt.Sprintf("no record in %s had the field %v, so that part of %q checks nothing. Fix its spelling, or compare it with nil if it is optional. %s",
+			source, field, expression, promise.NewCheck)}}
 }

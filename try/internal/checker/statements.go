@@ -133,7 +133,7 @@ func (s *statement) object() *Objection {
 	}
 	items := xslices.Filter(s.items(s.p.In), func(x promise.Record) bool { return s.meets(x) })
 	s.used = s.used || len(items) > 0
-	s.ruling.Gaps = slices.Concat(FieldGaps(s.p.Where, s.p.In, s.items(s.p.In)), FieldGaps(s.p.Each, s.p.In, items))
+	s.ruling.Gaps = slices.Concat(FieldGaps(s.p.In, s.items(s.p.In), s.p.Where), FieldGaps(s.p.In, items, s.p.Each))
 	for _, x := range items {
 		holds, err := s.p.Each.Holds(itemOf(x))
 		s.abort(wrongFormula(s.spec, s.p, x, err))
@@ -161,6 +161,13 @@ func (s *statement) objectToWhole() *Objection {
 	if err != nil {
 		s.used = false
 		s.abort(s.p.Errorf("%s", s.spec.Hide(err.Error())))
+	}
+	for _, field := range s.p.Whole.Fields() {
+		if field.Source == "" {
+			s.ruling.Gaps = append(s.ruling.Gaps, fieldGap("the inputs", s.Inputs, field, s.p.Whole.Text)...)
+		} else if len(read[field.Source]) > 0 {
+			s.ruling.Gaps = append(s.ruling.Gaps, fieldGap(field.Source, s.items(field.Source), field, s.p.Whole.Text)...)
+		}
 	}
 	if holds || err != nil {
 		return nil
@@ -200,8 +207,9 @@ func (s *statement) items(name string) promise.Records {
 func (s *statement) objectToTotals() *Objection {
 	want, got := s.totals(), map[string]*big.Rat{}
 	s.used = s.used || len(want) > 0
-	s.ruling.Gaps = FieldGaps(s.p.Where, s.p.From, s.Acked[s.p.From])
 	items := s.items(s.p.In)
+	s.ruling.Gaps = slices.Concat(FieldGaps(s.p.From, s.Acked[s.p.From], s.p.Where, s.p.Group, s.p.Amount),
+		FieldGaps(s.p.In, xslices.Filter(items, func(x promise.Record) bool { return x.Value != "" }), s.p.Key, s.p.Total))
 	for _, x := range items {
 		if x.Value == "" { // a tombstone
 			delete(got, x.Key)

@@ -7,6 +7,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/service/promise"
 	"trial/try/internal/checker"
+	"trial/try/internal/load"
 	"trial/try/internal/spec"
 	"trial/try/internal/verdict"
 )
@@ -23,13 +24,13 @@ func (t *Tracker) Observe() checker.Run {
 func (t *Tracker) observeFlow(f *flow) (checker.Run, checker.Flow) {
 	r := t.Observe()
 	t.exemptCopies(f)
-	t.exemptResent(f)
 	t.exemptSuspended(r, f)
 	seen := checker.Flow{Promise: f.Promise, Acked: len(t.traffic.Acked[f.From]), Refusal: t.traffic.Refusal, Records: f.covered(t.traffic).By(f.by.ID),
 		Effects: f.log.Effects, Known: f.known, Exempt: f.exempt, IDs: f.ids}
 	seen.Aborted = xslices.Filter(t.traffic.Aborted(f.From).By(f.by.ID), func(x promise.Record) bool {
 		return xslices.Count(t.traffic.Tried[f.From], func(y promise.Record) bool { return f.by.ID(y) == x.ID() }) == 1
 	})
+	seen.Resent = xslices.Map(t.traffic.Odd, func(x load.SentRecord) promise.Record { return t.w.Decoded(x.Record()) })
 	if t.overdue > 0 {
 		seen.While = t.Outage.While()
 		seen.Records = xslices.Filter(seen.Records, func(x promise.Record) bool { return x.At <= t.overdue || !f.missing[x.ID()] })
@@ -87,7 +88,7 @@ func (t *Tracker) judge(f *flow) verdict.Ruling {
 		run, flow = t.observeFlow(f)
 	}
 	v, excuse := checker.Effects(run, flow)
-	v.Gaps = checker.FieldGaps(f.Where, f.From, t.traffic.Acked[f.From])
+	v.Gaps = t.fieldGaps(f)
 	for _, x := range excuse.Records {
 		f.excused[x.ID()] = true
 		delete(f.missing, x.ID())

@@ -149,6 +149,7 @@ func (t *Tracker) Update() (missing int) {
 		if f.update(t.traffic) {
 			t.progress = t.w.Now()
 		}
+		t.w.NoDeadline = t.w.NoDeadline || len(f.adopted) > 0 // other instances may notice the new topic minutes later
 		if t.w.Round() == 0 {
 			f.noteFirst()
 		}

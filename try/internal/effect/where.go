@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service/promise"
 	"trial/try/internal/checker"
 	"trial/try/internal/load"
@@ -15,6 +16,7 @@ type selection struct {
 	matched promise.Records // the acknowledged records that meet Where
 	tested  int
 	reached map[reachedEnd]bool
+	inEnds  promise.Records // the records in the topics of the Ends that have a condition
 }
 
 type reachedEnd struct {
@@ -52,9 +54,21 @@ func (f *flow) covered(t *load.Traffic) promise.Records {
 
 // readEnd adds a record to the effects of a flow if it matches one of the promise's Ends.
 func (t *Tracker) readEnd(f *flow, x promise.Record) {
+	if slices.ContainsFunc(f.Ends, func(e spec.Ending) bool { return e.Topic == x.Topic && e.Where != nil }) {
+		f.inEnds = append(f.inEnds, x)
+	}
 	if i := slices.IndexFunc(f.Ends, func(e spec.Ending) bool { return e.Topic == x.Topic && t.meets(f.Promise, e.Where, x) }); i >= 0 {
 		f.seen = append(f.seen, sighting{Record: x, inTopic: true, end: i + 1})
 	}
+}
+
+// fieldGaps returns checker.FieldGaps for all conditions of a flow.
+func (t *Tracker) fieldGaps(f *flow) []green.Shortfall {
+	gaps := checker.FieldGaps(f.From, t.traffic.Acked[f.From], f.Where)
+	for _, e := range f.Ends {
+		gaps = append(gaps, checker.FieldGaps(e.Topic, xslices.Filter(f.inEnds, func(x promise.Record) bool { return x.Topic == e.Topic }), e.Where)...)
+	}
+	return gaps
 }
 
 // reach notes that a record has come to an end. It reports whether that is an allowed repeat.

@@ -2,7 +2,10 @@ package formula
 
 import (
 	"fmt"
+	"strings"
 	"testing"
+
+	"trial/internal/xslices"
 )
 
 func TestFieldsAreThoseThatAnExpressionExpects(t *testing.T) {
@@ -28,9 +31,31 @@ func TestFieldsAreThoseThatAnExpressionExpects(t *testing.T) {
 	}
 }
 
-func TestANullFieldIsPresent(t *testing.T) {
-	x := NewItem("", `{"a": {"b": null}}`, nil)
-	if !(Field{"a", "b"}).In(x) || (Field{"a", "c"}).In(x) || (Field{"a", "b", "c"}).In(x) {
-		t.Error("only a.b is in the item")
+func TestFieldsOfAWholeResultHaveTheirSources(t *testing.T) {
+	for text, want := range map[string]string{
+		`sum(inputs, .value.amount) == sum(items("out"), #.value.cents)`:                "[:value.amount out:value.cents]",
+		`let big = filter(items("out"), .value.a > 1); big[0].value.b == 2`:             "[out:value.a out:value.b]",
+		`all(inputs, {let x = #; any(items("out"), .value.order == x.value.id)})`:       "[out:value.order :value.id]",
+		`items("out") | map(.value) | all(.value.a > 0 and all(.lines, .sku != "nut"))`: "[out:value.value.a out:value.lines.sku]",
+		`first(inputs)?.value.a > 0`: "[:value.a]",
+		`all(inputs, .value.tip == nil) and all(items("out"), .value.tip > 0)`: "[out:value.tip]",
+		`all(values(groupBy(inputs, .key)), len(#) == 1 and #[0].key != "")`:   "[]",
+	} {
+		f, err := Compile[World](text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(xslices.Map(f.Fields(), func(x Field) string { return x.Source + ":" + x.String() })); got != want {
+			t.Errorf("%s: %s, want %s", text, got, want)
+		}
+	}
+}
+
+func TestAFieldMayBeNullOrInAnyElement(t *testing.T) {
+	x := NewItem("", `{"a": {"b": null}, "list": [{}, {"c": 1}]}`, nil)
+	for path, want := range map[string]bool{"value.a.b": true, "value.a.c": false, "value.a.b.c": false, "value.list.c": true, "value.list.d": false} {
+		if got := (Field{Path: strings.Split(path, ".")}).In(x); got != want {
+			t.Errorf("%s: %v", path, got)
+		}
 	}
 }

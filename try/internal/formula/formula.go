@@ -59,6 +59,7 @@ type World struct {
 type Formula[Of Item | World] struct {
 	Text    string
 	program *vm.Program
+	fields  []Field
 }
 
 // Compile checks an expression. It cannot read the clock, because a run must repeat.
@@ -66,7 +67,7 @@ func Compile[Of Item | World](text string) (*Formula[Of], error) {
 	var env Of
 	program, err := expr.Compile(text, expr.Env(env), expr.DisableBuiltin("now"))
 	if err == nil {
-		return &Formula[Of]{text, program}, nil
+		return &Formula[Of]{text, program, fieldsOf(text)}, nil
 	}
 	names := `inputs and items(NAME), as in len(items("invoices")) <= len(inputs)`
 	if _, isItem := any(env).(Item); isItem {

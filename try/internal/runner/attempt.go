@@ -38,7 +38,7 @@ const (
 	archiving                                    // its programs write archives
 	comparing                                    // it is a reference for the result of another run
 	comparingPrevious                            // it is a reference whose services keep their previous releases
-	pacing                                       // it measures the pace
+	pacing                                       // it measures the pace, or watches the health
 )
 
 // aids is a set of the means by which Trial changes how programs run.

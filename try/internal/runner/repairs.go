@@ -64,13 +64,7 @@ func (r *run) overtime(s repairs.Stop) repairs.Overtime {
 func (r *run) awaitUnderLoad(limit time.Duration, done func() bool) bool {
 	const every = 10 * time.Second
 	r.traffic.Resume()
-	for end := r.w.Now() + limit; r.w.Now() < end && !done() && !r.w.Over(); {
-		for k, l := range r.w.Spec.Loads {
-			if !l.Finite {
-				r.traffic.SendOne(k)
-			}
-		}
-		r.w.Await(every, done)
-	}
+	end := r.w.Now() + limit
+	r.trickleWhile(func() bool { return r.w.Now() < end && !done() }, func() { r.w.Await(every, done) })
 	return done()
 }

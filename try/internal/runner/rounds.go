@@ -165,20 +165,27 @@ func (r *run) round(round service.Round) {
 	r.beginRound(round)
 	r.traffic.SendLoad(r.w.Now()+load.RoundLoad, func(l *spec.Load) int { return (l.Size() - firstShare(l) + r.trial.perSeed - 1) / r.trial.perSeed })
 	r.w.Sleep(load.RoundLoad)
-	for ; r.faultsLast(); r.watchOutage() {
+	r.trickleWhile(r.faultsLast, func() {
+		r.w.Sleep(trickle)
+		r.watchOutage()
+	})
+	r.w.EndFaults()
+}
+
+// trickleWhile sends one record of each unbounded load before each pause, while a condition holds and the run goes on.
+func (r *run) trickleWhile(holds func() bool, pause func()) {
+	for ; holds() && !r.w.Over(); pause() {
 		for k, l := range r.w.Spec.Loads {
 			if !l.Finite {
 				r.traffic.SendOne(k)
 			}
 		}
-		r.w.Sleep(trickle)
 	}
-	r.w.EndFaults()
 }
 
 func (r *run) beginRound(round service.Round) {
 	r.w.BeginRound()
-	r.w.NoDeadline = r.w.NoDeadline || r.a.Length == search.BriefRounds && round.ChangesRate()
+	r.w.NoDeadline = r.w.NoDeadline || r.a.Length == search.BriefRounds && round.LiftsDeadline()
 	r.traffic.Resume()
 	if x := r.a.Situation; x != nil {
 		r.w.Enter(x.Name)

@@ -115,6 +115,7 @@ func (t *trial) newRun(ctx context.Context, a attempt) *run {
 		Archives: t.archives, MakesArchives: a.Purpose == archiving, Recorded: t.isRecorded(a), Detour: a.detour, Trace: a.trace, Debugger: a.debugger,
 		NoShortcuts: a.without&shortcuts != 0 || t.o.NoShortcuts, Unwatched: a.without&agents != 0 || t.unwatched}
 	r := &run{w: world.New(ctx, c), trial: t, a: a}
+	r.w.NoDeadline = a.Length == search.BriefRounds && a.Schedule.Shape().LiftsDeadline() // a shape also applies to the first records
 	if len(t.o.Mistakes.Accepted()) > 0 || a.Surveys || a.Seeks != nil {
 		r.w.Tolerates, r.sources = r.accepts, report.NewSources(t.spec)
 	}

@@ -1,10 +1,6 @@
 package runner
 
 import (
-	"slices"
-	"strings"
-
-	"trial/sim/program"
 	"trial/sim/service"
 	"trial/sim/service/known"
 	"trial/try/internal/result"
@@ -25,9 +21,6 @@ func (t *trial) referencesFor(shape service.Round) *result.References {
 // reliesOnShape is how released baselines name the problem of blameShape.
 const reliesOnShape = "it may rely on its numbers of partitions and replicas"
 
-// metadataTooLarge is what librdkafka logs if a Metadata response needs more memory than it has estimated from its size.
-const metadataTooLarge = "Not enough room in tmpabuf"
-
 // blameShape handles a failure before the faults of a run with another shape. The services work with the usual one, so they may be
 // written for it. The failure counts for the rounds, because its replay line needs their events.
 func (o *outcome) blameShape() {
@@ -35,10 +28,11 @@ func (o *outcome) blameShape() {
 		return
 	}
 	o.Rounds = len(o.Schedule)
-	if slices.ContainsFunc(o.Output, func(l program.Line) bool { return strings.Contains(l.Text, metadataTooLarge) }) {
-		o.Failure.ExplainBy(&known.Problem{ID: known.MetadataBuffer, Name: "a known bug of librdkafka",
-			Evidence: "librdkafka cannot parse the Metadata response with " + o.Schedule.Shape().Numbers() + ", and logs: " + metadataTooLarge})
-		return
+	for _, l := range o.Output {
+		if p := known.InLog(l.Text); p != nil {
+			o.Failure.ExplainBy(p)
+			return
+		}
 	}
 	o.Failure.ExplainBy(&known.Problem{ID: reliesOnShape, Name: "the service may depend on its partition or instance count",
 		Evidence: "it fails before any fault with " + o.Schedule.Shape().String() + ". Trial does not vary the numbers that you set with --partitions, --replicas and kafka: {brokers: 3}"})

@@ -6,7 +6,6 @@ import (
 	"trial/faults"
 	"trial/sim/program"
 	"trial/sim/service"
-	"trial/sim/service/known"
 	"trial/sim/service/mistakes"
 	"trial/sim/service/promise"
 	"trial/sim/service/search"
@@ -35,9 +34,9 @@ func TestAReleasedEntryAcceptsAFailureInAnotherShape(t *testing.T) {
 
 func TestLibrdkafkaIsBlamedForMetadataThatItCannotParse(t *testing.T) {
 	o := failedInShape(t)
-	o.Output = []program.Line{{Text: "%4|PROTOERR| Protocol parse failure for Metadata v13: " + metadataTooLarge + " (1 + 2)"}}
+	o.Output = []program.Line{{Text: "%4|PROTOERR| Protocol parse failure for Metadata v13: Not enough room in tmpabuf (1 + 2)"}}
 	o.blameShape()
-	if o.Failure.Known.ID != known.MetadataBuffer {
+	if o.Failure.Known.ID != "librdkafka-metadata-buffer" {
 		t.Errorf("%+v", o.Failure.Known)
 	}
 }

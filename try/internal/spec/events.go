@@ -98,9 +98,11 @@ func (s *Spec) PartsOf(l *Load) []*Load {
 	return parts
 }
 
-// MayDivert reports whether some records of a load may go to new topics, which a service may never read.
+// MayDivert reports whether some records of a load may go to new topics, which a service may never read. That would split
+// the records of a key, or make a correct result incomplete.
 func (s *Spec) MayDivert(l *Load) bool {
-	return l.IsEndless() && l.OwnKeys && l.Entity == "" && !s.Promised(promise.Within, promise.InOrderByKey) && !s.Promised(ResultKinds...)
+	needsAll := func(p *Promise) bool { return p.Kind == promise.InOrderByKey || IsAboutResult(p.Kind) && p.Each == nil }
+	return l.IsEndless() && l.OwnKeys && l.Entity == "" && !slices.ContainsFunc(s.Promises, needsAll)
 }
 
 // CanPad reports whether spaces in the values of a load change neither their meaning nor their ids.

@@ -8,7 +8,6 @@ import (
 	"trial/faults"
 	"trial/internal/phrase"
 	"trial/sim/service"
-	"trial/sim/service/promise"
 )
 
 // openShape has the numbers that the user has left to Trial.
@@ -17,9 +16,9 @@ type openShape struct {
 	replicas            []string // names of services
 }
 
-// findOpenShape precedes the defaults. A project has its own numbers, and a deadline is meant for the present ones.
+// findOpenShape precedes the defaults. A project has its own numbers.
 func (s *Spec) findOpenShape() {
-	if s.Project != nil || s.Promised(promise.Within) {
+	if s.Project != nil {
 		return
 	}
 	s.open.brokers = s.Brokers == 0 && !s.OtherEngine() // each broker of another engine is a process

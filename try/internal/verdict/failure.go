@@ -83,13 +83,9 @@ const (
 	CommandNoIDs     promise.Code = "load-command-printed-no-id"
 	NoInputAccepted  promise.Code = "no-input-accepted"
 	NoSideEffects    promise.Code = "no-side-effects"
-	CommitsRejected  promise.Code = "commits-rejected"
 	RowsFailed       promise.Code = "rows-command-failed"
 	NoResult         promise.Code = "no-result" // for same-result to compare
 )
-
-// NewCheck tells users why an unchanged service may turn red after an upgrade.
-const NewCheck = "Earlier releases of Trial did not check this"
 
 // NotWorking returns the failure of a service that does not get so far that a promise can be checked.
 func NotWorking(code promise.Code, suspect []string, format string, args ...any) *Failure {

@@ -3,21 +3,18 @@ package world
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"trial/engine/kafka"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/green"
 	"trial/sim/program"
 	"trial/sim/program/supervisor"
 	"trial/sim/service/promise"
+	"trial/sim/service/rounds"
 	"trial/try/internal/spec"
 	"trial/try/internal/verdict"
 )
@@ -175,37 +172,19 @@ func (w *World) noteLostFiles() {
 	}
 }
 
-// noteOldClients names the requests for which the brokers have closed the connections of a service. Its client gets no error code.
-// A pass then has a gap: for example, a service whose commits never arrive cannot commit too early.
+// noteOldClients reports requests that were rejected for their version: as a note of a failure, and otherwise as a coverage gap.
 func (w *World) noteOldClients() {
 	if w.Spec.OtherEngine() {
 		return
 	}
 	for _, v := range w.Spec.Services {
-		var old []string
-		for _, machine := range v.Machines() {
-			old = xslices.Union(old, removedVersions(w.Witness.Tap.UseOf(machine).Oldest))
-		}
-		if len(old) == 0 {
-			continue
-		}
-		const code = "client-too-old"
-		text := fmt.Sprintf("%s sent %s, which Kafka 4 rejects by closing the connection (KIP-896). "+
-			"Update its client, or try older brokers, as with --engine kafka:3.9.0", v.Name, phrase.List(old, "and"))
-		if w.outcome.Failure != nil {
-			w.note(green.Note{Code: code, Text: text})
-		} else {
-			w.outcome.Gaps = append(w.outcome.Gaps, green.Shortfall{Code: code, Subject: "old requests of " + v.Name, Text: text + ". " + verdict.NewCheck})
+		gap, has := rounds.OldRequests(w.Witness.Tap, v.Name, v.Machines())
+		gap.Text += ". Update its client, or try older brokers, as with --engine kafka:3.9.0"
+		if has && w.outcome.Failure != nil {
+			w.note(green.Note{Code: gap.Code, Text: gap.Text})
+		} else if has {
+			gap.Text += ". " + promise.NewCheck
+			w.outcome.Gaps = append(w.outcome.Gaps, gap)
 		}
 	}
-}
-
-// removedVersions returns those of the sent requests that are too old for Trial's brokers.
-func removedVersions(sent map[kmsg.Key]int16) (list []string) {
-	for _, key := range slices.Sorted(maps.Keys(sent)) {
-		if version := sent[key]; version >= 0 && version < kafka.OldestVersion(int16(key)) {
-			list = append(list, fmt.Sprintf("%s v%d", key.Name(), version))
-		}
-	}
-	return list
 }

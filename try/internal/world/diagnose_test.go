@@ -4,19 +4,10 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"trial/sim/program/supervisor"
 	"trial/sim/service/promise"
 	"trial/try/internal/verdict"
 )
-
-func TestOnlyVersionsThatKafkaHasRemovedAreTooOld(t *testing.T) {
-	got := removedVersions(map[kmsg.Key]int16{kmsg.Produce: 2, kmsg.Fetch: 4, kmsg.ListOffsets: 0, kmsg.Metadata: 0, 9999: 0})
-	if want := []string{"Produce v2", "ListOffsets v0"}; !slices.Equal(got, want) {
-		t.Errorf("%q, want %q", got, want)
-	}
-}
 
 func TestRefusalsExcuseOnlyAServiceThatDoesNotWork(t *testing.T) {
 	all := []supervisor.Refusal{{Machine: "db", What: "a"}, {Machine: "app-2", What: "b"}, {Machine: "app-1", What: "b"}}

@@ -53,7 +53,7 @@ type World struct {
 	Refused []program.Refused
 	// Reprieve is nil in a run that kills each program after its grace period.
 	Reprieve *Reprieve
-	// NoDeadline says that the guarantee within only requires the outputs, because its time is meant for the usual rate of the load.
+	// NoDeadline says that the guarantee within only requires the outputs, because its time is meant for the usual load and cluster.
 	NoDeadline bool
 
 	Config
