@@ -51,6 +51,8 @@ type Service struct {
 	SharesGroups bool `json:"sharesGroups,omitempty"`
 	// CommitsSeldom says that the first seconds had no commit.
 	CommitsSeldom bool `json:"commitsSeldom,omitempty"`
+	// LeavesUncommitted says that some records got no commit in half an hour without faults.
+	LeavesUncommitted bool `json:"-"`
 	// ListsOffsets says that it asks for the ends of partitions at each start, and not only without a committed offset.
 	ListsOffsets bool `json:"listsOffsets,omitempty"`
 	// Discovers says that it may subscribe to a pattern. ReadsNewTopics says that it has read a topic of the event AddTopics.

@@ -22,7 +22,7 @@ func (s *Setting) markQuick(m *Map, list []Situation) {
 	names, ofVersion1 := s.quickNames(m), s.firstNames(*m, m.Services...)
 	for i := range list {
 		x := &list[i]
-		x.quick = !x.Advisory && slices.Contains(names, x.Name)
+		x.quick = x.quick || !x.Advisory && slices.Contains(names, x.Name)
 		x.lateInQuick = x.quick && !slices.Contains(ofVersion1, x.Name)
 		if x.quick && !x.Likely() {
 			x.rank.level = likely.level

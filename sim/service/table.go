@@ -23,7 +23,7 @@ var (
 		(*lister).longTimes, (*lister).wrongClocks,
 		(*lister).mixedReleases, (*lister).liveness, (*lister).ownLines,
 		(*lister).brokersStayAway, (*lister).replicaStaysAway, (*lister).heldRecoveries, (*lister).lonelyStops, (*lister).shapes,
-		(*lister).singleRecords, (*lister).newTopics, (*lister).repeatedTimeouts,
+		(*lister).singleRecords, (*lister).newTopics, (*lister).repeatedTimeouts, (*lister).uncommittedWork, (*lister).slowBacklog,
 	}
 	sharedRows = []func(*lister){(*lister).rollouts, (*lister).brokersFail, (*lister).loads, (*lister).calendar, (*lister).inputs, (*lister).oddInput}
 )

@@ -22,6 +22,9 @@ var fixedTitles = []wording{
 	{"a replica stays frozen", "one instance hangs permanently"},
 	{"a replica is removed, and added again later", "scale down by one instance, then up again"},
 	{"a replica is added", "scale up by one instance"},
+	{"a kill before the commit of a backlog", "kill before a backlog is committed"},
+	{"a kill long after uncommitted work", "kill long after uncommitted processing"},
+	{"a rebalance during a slow backlog", "rebalance while a slow backlog drains"},
 	{"partitions move away and come back", "partitions are revoked and reassigned"},
 
 	// Brokers and the network.

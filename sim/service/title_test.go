@@ -40,7 +40,7 @@ func everyName() (all []string) {
 		func(*Search, *Service) {},
 		func(_ *Search, v *Service) { v.Volumes, v.MemoryLimit, v.SharesGroups, v.Peers = nil, 0, true, nil },
 		func(_ *Search, v *Service) {
-			v.Requests, v.MemoryLimit = []string{"fetch", "produce", "offset-commit"}, 0
+			v.Requests, v.MemoryLimit, v.LeavesUncommitted = []string{"fetch", "produce", "offset-commit"}, 0, true
 		},
 		func(s *Search, v *Service) { v.Groups, s.Setting.MayAddPartitions = nil, false },
 		func(s *Search, v *Service) {

@@ -30,6 +30,9 @@ var additions = []addition{
 	{2, WholeList, inLongWindow},
 
 	{3, LikelyList, "each retriable error for offset-fetch at its restart"},
+	{3, WholeList, "a kill before the commit of a backlog"},
+	{3, WholeList, "a kill long after uncommitted work"},
+	{3, WholeList, "a rebalance during a slow backlog"},
 }
 
 // Since returns the first version in which the selection ran a scenario as it does today. A scenario that is derived from another

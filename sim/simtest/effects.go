@@ -103,7 +103,9 @@ func (e *Effects) all() []promise.Effect {
 // test if it matches no record, or a record from an uncommitted transaction.
 func (e *Effects) Once(of Records) { e.check(promise.Once, of.inner()) }
 
-// AtLeastOnce fails the test if a record produced no effect.
+// AtLeastOnce fails the test if a record produced no effect. If every record has several different outputs in a
+// [Cluster.Topic] without faults, the fault scenarios of Live require all of them. Live also warns about duplicates that
+// no fault or rebalance justifies.
 func (e *Effects) AtLeastOnce(of Records) { e.check(promise.AtLeastOnce, of.inner()) }
 
 // AtMostOnce fails the test if a record produced more than one effect, or if an effect matches no record.
@@ -140,6 +142,7 @@ func (e *Effects) Within(d time.Duration, of Records) {
 		b.Late = fmt.Sprintf(" %v after the faults", d)
 		return b
 	})
+	e.measureFanout(records)
 }
 
 // checkEventually is Within without its deadline.
@@ -162,6 +165,9 @@ func (e *Effects) check(p promise.Kind, of promise.Records) {
 		e.c.judge(e.c.exposed(func() error { return e.await(of, p) }))
 	}
 	e.report(func() *promise.Check { return e.compare(p, of) })
+	if p == promise.AtLeastOnce {
+		e.measureFanout(of)
+	}
 }
 
 func (e *Effects) compare(p promise.Kind, of promise.Records) *promise.Check {
@@ -172,6 +178,9 @@ func (e *Effects) compare(p promise.Kind, of promise.Records) *promise.Check {
 	}
 	if len(of) > 0 {
 		b.HowToMatch = fmt.Sprintf("The id of a record is its value, unless Acked(%q).By(func(r simtest.Record) string) selects another one", of[0].Topic)
+	}
+	if p == promise.AtLeastOnce || p == promise.Within {
+		b.Fanout, b.Lacks = e.fanout(of), func(string) bool { return true }
 	}
 	if t := e.topic; t != nil {
 		b.Output, b.IDs = t.name, func(r promise.Record) []string {
@@ -213,6 +222,7 @@ func (e *Effects) violated(compare func() *promise.Check) *promise.Check {
 	c.bookPromise(b, excused)
 	c.measureStandstill(b)
 	c.noteWindows(b)
+	c.noteDuplicates(b)
 	c.measurePace(b)
 	if note != "" {
 		c.line("%s: %s", b.Title, note)
@@ -257,9 +267,9 @@ func (e *Effects) await(of promise.Records, p promise.Kind) error {
 	for _, r := range of {
 		missing[r.ID()], ids[promise.Place(r)] = true, r.ID()
 	}
-	seen, progress := 0, e.c.Now()
+	seen, progress, short, open := 0, e.c.Now(), e.shortCounter(of, p), len(missing)
 	for {
-		now, all, left := e.c.Now(), e.all(), len(missing)
+		now, all, left := e.c.Now(), e.all(), open
 		for _, x := range all[seen:] {
 			elements, _ := promise.Elements(x.ID)
 			for _, id := range append(elements, cmp.Or(ids[x.Letter], x.ID)) {
@@ -267,14 +277,14 @@ func (e *Effects) await(of promise.Records, p promise.Kind) error {
 				e.noteReached(id)
 			}
 		}
-		seen = len(all)
-		if len(missing) < left {
+		seen, open = len(all), len(missing)+short(all)
+		if open < left {
 			progress = now
 		}
-		if len(missing) == 0 && p == promise.AtLeastOnce {
+		if open == 0 && p == promise.AtLeastOnce {
 			return nil
 		}
-		idle := e.waitEnds(p, of, all, progress, len(missing) == 0) - now
+		idle := e.waitEnds(p, of, all, progress, open == 0) - now
 		if idle <= 0 && p != promise.AtMostOnce && e.holdsBack(of, missing) {
 			idle = progress + promise.Pace{Effects: promise.LongestPace}.NextWrite() - now
 		}
@@ -282,7 +292,7 @@ func (e *Effects) await(of promise.Records, p promise.Kind) error {
 			return nil
 		}
 		pause := step
-		if len(missing) == 0 {
+		if open == 0 {
 			pause = promise.Heartbeats / 2 // the groups may settle
 		}
 		if err := e.c.runFor(min(idle, pause)); err != nil {

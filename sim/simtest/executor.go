@@ -92,7 +92,7 @@ func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map
 	}
 	x.start = clock.Duration(o.survey.Healthy)
 	s := service.SettingOf(&x.base.plan)
-	s.Executor, s.Kinds = where.Live, []string{service.AllFaults}
+	s.Executor, s.Kinds, s.MindsRepeats = where.Live, []string{service.AllFaults}, true // the test may have checks of its own
 	if kind := string(x.cfg.Faults); slices.Contains(service.FaultKinds, kind) {
 		s.Kinds = []string{kind}
 	}
@@ -110,6 +110,7 @@ func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map
 	m := &service.Map{Services: o.survey.Services, Events: o.survey.Events, Inputs: feedInputs()}
 	m.SetPace(o.survey.Pace)
 	x.adoptPace(o.survey.Pace)
+	x.adoptFanout(o.survey)
 	return s, m
 }
 
@@ -243,7 +244,7 @@ func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
 	o := &search.Outcome{Attempt: a, Result: search.Pass, Run: run, Rounds: min(planned+len(run.struck()), 1), Faults: run.in.shrunk(),
 		Virtual: time.Duration(run.result.Virtual), Met: run.Met, Killed: run.Killed, Windows: x.windowsOf(a, run), Unchecked: run.unchecked(), Seen: &service.Map{},
 		Exits: run.Repaired.Exits, Overdue: run.Repaired.Overdue, Standstill: run.Repaired.Standstill, AsPlanned: planned == 0 || len(run.struck()) > 0}
-	o.DependsOnTCP = run.DependsOnTCP
+	o.DependsOnTCP, o.Warnings = run.DependsOnTCP, run.Repaired.Outputs
 	if s := run.survey; s != nil && a.Situation != nil {
 		o.Seen.Services, o.Seen.Outlasted, o.Missed, o.AsPlanned, o.Misplaced = s.Services, s.Outlasted, s.Missed, !s.Deviates, len(s.Misplaced) > 0
 	} else if !o.AsPlanned {

@@ -18,7 +18,8 @@ type repaired struct {
 	Exits      []repairs.Exit
 	Overdue    []repairs.Stop
 	Standstill service.Standstill
-	Hanging    *repairs.Warning // the result of a run with a sparedStop
+	Outputs    []repairs.Warning // see noteDuplicates
+	Hanging    *repairs.Warning  // the result of a run with a sparedStop
 }
 
 // noteExits counts the errors with which a service has ended. A panic of a function is not among them, because it fails the test.

@@ -117,6 +117,7 @@ type attempt struct {
 	// Only for Live.
 	window  *service.Window // see search.Attempt
 	pace    time.Duration   // see service.Pace.Effects
+	counted []string        // the topics whose outputs are counted; see Effects.fanout
 	sizes   []size          // smaller sizes than the function chose
 	spared  *sparedStop     // nil unless the run examines a stop
 	probe   *probeOrder     // nil unless it examines shared memory

@@ -145,6 +145,10 @@ func (s testService) run() {
 		s.copyInTransactions()
 		return
 	}
+	if s.is("picks") {
+		s.runPicking()
+		return
+	}
 	if s.is("old-request") {
 		sendOldCommit()
 	}

@@ -79,7 +79,7 @@ const (
 
 // warnings are the kinds of mistakes in runs that have kept their promises.
 var warnings = []promise.Symptom{Misplaced, Incomplete, promise.Symptom(repairs.Crash), promise.Symptom(repairs.HangingStop), promise.Symptom(repairs.Standstill),
-	promise.Symptom(repairs.NeedlessExit), promise.Symptom(repairs.DataRace)}
+	promise.Symptom(repairs.NeedlessExit), promise.Symptom(repairs.DataRace), promise.Symptom(repairs.Duplicates), promise.Symptom(repairs.SideLoss)}
 
 // FailsNoRun reports whether the mistake is a warning about a run that has kept its promises.
 func (e Entry) FailsNoRun() bool { return slices.Contains(warnings, e.Kind) }

@@ -69,6 +69,15 @@ type Check struct {
 	// HowToMatch and HowToCount tell how to select other ids, if no effect has the id of a record, and if records share an id.
 	HowToMatch, HowToCount string
 
+	// Fanout says how many outputs a record needs. Lacks reports whether one with fewer counts as lost; nil stands for false.
+	Fanout Fanout
+	Lacks  func(id string) bool
+	// MayRepeat, with Once, allows duplicates at one end, so that only a second end breaks the promise.
+	MayRepeat bool
+
+	allEffects []Effect         // before Broken has set some aside
+	tallies    map[string]tally // by id
+
 	excused func(Record) bool // see Witness.Excuse; may be nil
 	spared  Records
 	resent  map[string]int // by id; see Witness.AllowResent
@@ -89,15 +98,23 @@ func (b *Check) missing() bool { return b.record.Topic != "" && len(b.at) == 0 }
 // Broken looks for a record whose effects are wrong. If it finds one, Explain returns the failure.
 func (b *Check) Broken() bool {
 	byID := map[string][]Effect{}
+	if b.allEffects != nil {
+		b.Effects = b.allEffects
+	}
 	b.Effects = b.spread()
-	b.Effects = b.withoutResent()
 	b.Effects, b.spared = b.withLetters(), nil
+	b.allEffects = b.Effects
+	b.Effects = b.lastOutputs()
+	b.Effects = b.withoutResent()
+	if b.MayRepeat {
+		b.Effects = withoutRepeats(b.Effects)
+	}
 	for _, x := range b.Effects {
 		byID[x.ID] = append(byID[x.ID], x)
 	}
 	matched := false
 	for _, r := range b.Records {
-		matched = matched || len(byID[r.ID()]) > 0
+		matched = matched || len(byID[r.ID()]) > 0 || b.isPartial(r.ID())
 	}
 	switch {
 	case !matched && len(b.Effects) > 0:
@@ -112,8 +129,12 @@ func (b *Check) Broken() bool {
 	if in := "in " + b.Output; b.Output != "" {
 		none, twice = [2]string{"is not " + in, "are not " + in}, [2]string{"is " + in + " more than once", "are " + in + " more than once"}
 	}
-	return b.Kind != AtMostOnce && b.count(Lost, none[0]+b.Late, none[1]+b.Late, func(n int) bool { return n == 0 }, byID) ||
-		b.Kind != AtLeastOnce && b.Kind != Within && (b.count(Repeated, twice[0], twice[1], func(n int) bool { return n > 1 }, byID) || b.foreign())
+	isLost, isRepeated := func(id string, n int) bool { return n == 0 && !b.isPartial(id) }, func(_ string, n int) bool { return n > 1 }
+	if len(b.tallies) > 0 && b.Fanout.Several() {
+		twice = [2]string{"has too many outputs in " + b.Name, "have too many outputs in " + b.Name}
+	}
+	return b.Kind != AtMostOnce && (b.count(Lost, none[0]+b.Late, none[1]+b.Late, isLost, byID) || b.partial(byID)) ||
+		b.Kind != AtLeastOnce && b.Kind != Within && (b.count(Repeated, twice[0], twice[1], isRepeated, byID) || b.foreign())
 }
 
 // foreign looks for effects without a record.
@@ -170,7 +191,7 @@ func foreignID(r, like Record) (id string, ok bool) {
 }
 
 // count looks for records with a wrong number of effects.
-func (b *Check) count(symptom Symptom, one, many string, wrong func(n int) bool, byID map[string][]Effect) bool {
+func (b *Check) count(symptom Symptom, one, many string, wrong func(id string, n int) bool, byID map[string][]Effect) bool {
 	ids, bad := map[string]bool{}, 0
 	for _, r := range b.Records {
 		id := r.ID()
@@ -178,7 +199,7 @@ func (b *Check) count(symptom Symptom, one, many string, wrong func(n int) bool,
 			continue
 		}
 		ids[id] = true
-		if x := own(byID[id]); wrong(len(x)) {
+		if x := own(byID[id]); wrong(id, len(x)) {
 			if len(x) == 0 && b.excused != nil && b.excused(r) {
 				b.spared = append(b.spared, r)
 				continue

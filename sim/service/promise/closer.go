@@ -35,7 +35,11 @@ func (s *recordStory) closer(f *Failure, blank recordStory, words []string) *Fai
 	}
 	blank.check, blank.effects, blank.focus = &b, s.effects, &focus{marks: marks}
 	blank.told.Intro = s.told.Intro
-	blank.lost(b.record)
+	if b.lacksPart() {
+		blank.partlyLost(b.record)
+	} else {
+		blank.lost(b.record)
+	}
 	blank.surroundings()
 	return f.retell(blank.failure())
 }

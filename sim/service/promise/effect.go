@@ -17,6 +17,9 @@ type Effect struct {
 	Letter  string // of a dead letter that a broker has written: the Place of its record, which counts in place of ID
 	// Mention means that the effect has ID only beside the id of the record that it is about.
 	Mention bool
+	// Content tells a call, a line or a row from the other outputs of its record. It is "" if the effect is not counted; see Fanout.
+	Content string
+	End     int // which of several allowed ends the record has taken, from 1; else 0
 	// Only of a call: it has an Idempotency-Key, and has begun so long before At.
 	Keyed bool
 	Took  time.Duration
@@ -27,6 +30,9 @@ type Effect struct {
 
 // InTopic reports whether the effect is a record that a Reader has received.
 func (x Effect) InTopic() bool { return x.record != nil }
+
+// IsBeside reports whether two effects went to the same topic and end. Calls, lines and rows all do.
+func (x Effect) IsBeside(other Effect) bool { return x.destination() == other.destination() }
 
 // Log has the effects of one kind, in order.
 type Log struct {

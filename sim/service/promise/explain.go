@@ -48,6 +48,8 @@ func (b *Check) tell(s *recordStory) {
 		s.dirty(b)
 	case b.before != nil:
 		s.misplaced(b)
+	case b.lacksPart():
+		s.partlyLost(b.record)
 	case len(b.at) == 0:
 		s.lost(b.record)
 	default:
@@ -70,6 +72,10 @@ func (s *recordStory) failure() *Failure {
 	}
 	if f.MixesGroups = s.mixed != nil; f.MixesGroups {
 		s.doubt(doubtGroup, "which of the groups %s does the work, so these events may belong to either", phrase.List(s.mixed, "and"))
+		f.WithdrawCause()
+	}
+	if b.lacksPart() && b.Untimed {
+		f.Loss = ""
 		f.WithdrawCause()
 	}
 	f.Story = s.story()

@@ -171,7 +171,7 @@ func (s *recordStory) occasion(writes []write) string {
 func (s *recordStory) withoutAttempt(machine string) (Loss, reason) {
 	t := &s.trail
 	unseen := machine + " " + releaseVerbs[t.Release.Via] + s.occasion(nil) + " without attempting its side effect"
-	if s.check.Output != "" {
+	if s.check.Output != "" || s.check.lacksPart() {
 		unseen = machine + " " + releaseVerbs[t.Release.Via] + s.occasion(nil) + " without sending the missing output"
 	}
 	switch {

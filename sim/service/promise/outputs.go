@@ -60,6 +60,9 @@ func (s *recordStory) unwritten() {
 		return
 	}
 	what := "a record with its id"
+	if s.check.lacksPart() {
+		what = "the missing output"
+	}
 	if s.focus != nil && len(s.focus.marks) > 0 {
 		what += " and " + phrase.List(xslices.Union(s.focus.marks), "and")
 	}
@@ -161,13 +164,14 @@ type Call struct {
 	Status  int    // 0 if it got no response
 	Key     string // its Idempotency-Key
 	Effect  bool
+	Content string // see Effect.Content
 }
 
 func (s *recordStory) callsFor(id string) []Call {
 	if s.check.Calls == nil {
 		return nil
 	}
-	return s.check.Calls(id)
+	return xslices.Filter(s.check.Calls(id), func(c Call) bool { return !s.check.isEarlier(id, c.Content) })
 }
 
 // calls tells how the endpoint has treated the calls for the record.
@@ -188,7 +192,7 @@ func (s *recordStory) calls(r Record) {
 		s.failedCall(failed[last])
 	}
 	switch {
-	case s.check.Calls == nil || !s.check.missing() || len(effects) > 0:
+	case s.check.Calls == nil || !s.check.missing() || len(effects) > 0 || s.check.lacksPart():
 	case len(all) == 0:
 		s.fact(factNoCall, "the endpoint got no call for it")
 	default:

@@ -57,7 +57,9 @@ func (s *recordStory) outputs(id string) Records {
 				continue
 			}
 			for _, id := range s.check.IDs(x) {
-				s.byOutputID[id] = append(s.byOutputID[id], x)
+				if !s.check.isEarlier(id, contentOf(x)) {
+					s.byOutputID[id] = append(s.byOutputID[id], x)
+				}
 			}
 		}
 	}

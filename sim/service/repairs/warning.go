@@ -17,6 +17,8 @@ const (
 	DataRace     Kind = "data-race"
 	HangingStop  Kind = "hanging-stop"
 	Standstill   Kind = "standstill"
+	Duplicates   Kind = "avoidable-duplicates" // the subject is a cause; see promise.Surplus
+	SideLoss     Kind = "unguarded-loss"       // the subject is a topic that no promise names
 )
 
 // Warning is a bug that has broken no promise, because Trial has restarted or killed the program, or ended a fault.

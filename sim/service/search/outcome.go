@@ -51,6 +51,7 @@ type Outcome struct {
 	Overdue    []repairs.Stop
 	Standstill service.Standstill
 	Windows    service.Windows
+	Warnings   []repairs.Warning // about its outputs
 
 	Failure
 	Judgment

@@ -75,7 +75,7 @@ func (s *Search) warnOfRepairs(o *Outcome) {
 	var accepted []string
 	if o.Result == Pass {
 		planned := s.plannedExits(o)
-		all = slices.Concat(s.exitWarnings(o, planned...), repairs.Standstills(o.Standstill.Subject, o.Standstill.Warning), s.hangingStops(o))
+		all = slices.Concat(s.exitWarnings(o, planned...), repairs.Standstills(o.Standstill.Subject, o.Standstill.Warning), s.hangingStops(o), o.Warnings)
 	}
 	for _, w := range all {
 		if entries := s.acceptingRepair(o, w); len(entries) > 0 {

@@ -18,8 +18,13 @@ type WarningCause struct {
 // CauseOfRepair returns the cause and the harm of a warning that violates no guarantee.
 func CauseOfRepair(w repairs.Warning) (WarningCause, promise.Harm) {
 	c := WarningCause{Code: string(w.Kind), Service: w.Service, Subject: w.Subject, Raised: w.Line}
-	if w.Kind == repairs.Standstill {
+	switch w.Kind {
+	case repairs.Standstill:
 		return c, promise.Standstill
+	case repairs.Duplicates:
+		return c, promise.WrongEffect
+	case repairs.SideLoss:
+		return c, promise.SilentLoss
 	}
 	return c, promise.Restarts
 }

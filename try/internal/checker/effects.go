@@ -10,6 +10,8 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/sim/service/repairs"
+	"trial/sim/service/rounds"
 	"trial/try/internal/spec"
 	"trial/try/internal/verdict"
 )
@@ -34,6 +36,8 @@ type Flow struct {
 	CallsFor func(id string) []promise.Call
 	Stores   []string
 	LastSeen map[string]time.Duration
+	Fanout   promise.Fanout
+	Lacking  map[string]bool
 }
 
 // Works requires that the promise has something to compare, and that some record has had an effect.
@@ -69,6 +73,16 @@ func Windows(r Run, f Flow, e promise.Exposure) service.Windows {
 		return service.Windows{}
 	}
 	return b.Windows(r.Witness, e)
+}
+
+// Duplicates returns the warnings about the avoidable duplicates of a promise that holds.
+func Duplicates(r Run, f Flow, d rounds.Disturbances) []repairs.Warning {
+	b := f.check(r)
+	broken := b.Broken()
+	if broken {
+		return nil
+	}
+	return d.Duplicates(b, r.Witness, nil)
 }
 
 // Excuse has the records that a share group has archived because of faults, and a note about them.
@@ -115,7 +129,7 @@ func (f Flow) check(r Run) *promise.Check {
 	b := r.Surroundings
 	b.Name, b.Title, b.Kind, b.Output, b.Untimed, b.Unknown = f.Target(), spec.Name(f.Kind), f.Kind, f.Topic, f.Rows != nil, true
 	b.IDs, b.Calls, b.Stores, b.LastSeen = f.IDs, f.CallsFor, f.Stores, f.LastSeen
-	b.Aborted = f.Aborted
+	b.Aborted, b.Fanout, b.Lacks = f.Aborted, f.Fanout, func(id string) bool { return f.Lacking[id] }
 	b.HowToMatch = fmt.Sprintf(`The id of a record is its %s. Select another one with "by", and that of an effect with "as". `+
 		"A number within a text does not count as an id, because it may be an amount", r.Spec.IDOf(f.Promise).Text)
 	b.HowToCount = `select another id with "by"`
@@ -126,8 +140,8 @@ func (f Flow) check(r Run) *promise.Check {
 	if f.Kind == promise.Within && r.NoDeadline {
 		b.Kind = promise.AtLeastOnce
 	}
-	if f.HasOneEnd() { // its log has no repeats
-		b.Kind = promise.Once
+	if f.HasOneEnd() {
+		b.Kind, b.MayRepeat = promise.Once, true
 	}
 	if f.While != "" {
 		b.Late = f.While

@@ -32,6 +32,13 @@
 // not match it. A service that commits that topic's records without forwarding any gets a warning. So does a record
 // that goes to another partition or topic than without faults, except in runs where the workload chooses partitions.
 //
+// # Counting outputs
+//
+// The first records show how many outputs a record has (promise.Fanout). A record with fewer counts as lost only if it
+// has them all in a reference run, which gets the same records and no faults. So a rare record with fewer outputs is no
+// false alarm. Outputs aren't counted in real time, after a rollout to another release, or for GET and HEAD calls. With
+// once, a varying number of outputs still counts as duplicates.
+//
 // # Exceptions
 //
 // unless accepts the fault kinds, and the scenario families other than pairs and sequences. A process that fails by

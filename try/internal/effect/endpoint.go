@@ -69,10 +69,13 @@ func (e *endpoint) handle(from string, q *http.Request, body []byte, reply func(
 		key, content := q.Header.Get("Idempotency-Key"), recordOf(t.w.Now(), q, body)
 		effect := executes && (key == "" || !e.keys[q.URL.Path+" "+key])
 		call := promise.Call{At: t.w.Now(), Machine: from, Status: response.Status, Key: key, Effect: effect}
+		if q.Method != http.MethodGet && q.Method != http.MethodHead { // a service may look something up any number of times
+			call.Content = q.Method + " " + content.Key + " " + content.Value
+		}
 		e.calls = append(e.calls, endpointCall{call, q.Method, q.URL.Path, content})
 		if effect {
 			e.keys[q.URL.Path+" "+key] = true
-			t.called(from, q.URL.Path, content)
+			t.called(e.calls[len(e.calls)-1])
 		}
 		if response.Status == 0 {
 			t.CallsHangUntil = t.w.Now() + longestCall

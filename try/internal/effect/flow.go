@@ -19,6 +19,7 @@ import (
 type flow struct {
 	*spec.Promise
 	selection
+	counting
 	by        spec.Selector
 	plain     func(value string, isID func(string) bool) []string
 	known     map[string]bool // the ids of all records that were sent
@@ -47,12 +48,13 @@ type sighting struct {
 	promise.Record
 	machine string
 	took    time.Duration // of a call
+	content string        // see promise.Effect.Content
 	inTopic bool
 	end     int // of Promise.Ends, from 1
 }
 
 func newFlow(s *spec.Spec, p *spec.Promise) *flow {
-	return &flow{Promise: p, by: s.IDOf(p), plain: s.PlainStrings, known: map[string]bool{}, missing: map[string]bool{}, has: map[string]bool{}, hasFirst: map[string]bool{},
+	return &flow{Promise: p, counting: counting{lacking: map[string]bool{}, exceptional: map[string]bool{}}, by: s.IDOf(p), plain: s.PlainStrings, known: map[string]bool{}, missing: map[string]bool{}, has: map[string]bool{}, hasFirst: map[string]bool{},
 		places: map[string]string{}, letters: map[string]bool{}, exempt: map[string]bool{}, excused: map[string]bool{}, undecided: map[string][]string{}, lastRow: map[string]time.Duration{}, log: promise.Log{Name: p.Target()}}
 
 }
@@ -60,7 +62,7 @@ func newFlow(s *spec.Spec, p *spec.Promise) *flow {
 // read gets the records of the topics of all promises.
 func (t *Tracker) read(x promise.Record) {
 	t.keepRecord(x)
-	for _, f := range t.flows {
+	for _, f := range t.withSides() {
 		if x.Topic == f.Topic || x.Topic == f.DeadLetter && f.Kind != promise.InOrderByKey {
 			f.seen = append(f.seen, sighting{Record: x, inTopic: true})
 		}
@@ -88,10 +90,17 @@ func (t *Tracker) printed(m *program.Machine, l program.Line) {
 // A promise keeps at most mostLineBytes of lines. lineCost is what it needs for a line beside its text.
 const mostLineBytes, lineCost = 64 << 20, 128
 
+// longestContent is how much of a line tells it from the other lines of its record.
+const longestContent = 256
+
 func (t *Tracker) keepLine(f *flow, l program.Line, text string) {
+	content := ""
+	if f.printed < mostLineBytes/4 { // later lines are not counted, so the contents take at most half as much again
+		content = strings.Clone(l.Text[:min(len(l.Text), longestContent)])
+	}
 	f.printed += len(text) + lineCost
 	if f.printed <= mostLineBytes {
-		f.seen = append(f.seen, sighting{Record: promise.Text(l.At, "", text, nil), machine: l.Machine})
+		f.seen = append(f.seen, sighting{Record: promise.Text(l.At, "", text, nil), machine: l.Machine, content: content})
 	} else if !t.w.Over() {
 		t.w.Abort(fmt.Errorf("the lines that match %q exceed the limit of %d MiB (at %s). %s may be printing in an endless loop; "+
 			"if not, capture only the id with a regexp group, as in 'billed (\\S+)'", f.Lines, mostLineBytes>>20, promise.When(l.At), l.Machine))
@@ -117,13 +126,13 @@ func recordOf(at time.Duration, q *http.Request, body []byte) promise.Record {
 	return promise.Text(at, targetOf(q), inflated(string(body)), headers)
 }
 
-func (t *Tracker) called(from, path string, call promise.Record) {
+func (t *Tracker) called(c endpointCall) {
 	if t.w.Spec.Promised(spec.ResultKinds...) {
-		t.Outputs.Calls = append(t.Outputs.Calls, call)
+		t.Outputs.Calls = append(t.Outputs.Calls, c.content)
 	}
 	for _, f := range t.flows {
-		if f.Calls != nil && strings.HasPrefix(path, *f.Calls) {
-			f.seen = append(f.seen, sighting{Record: call, machine: from, took: t.w.Spec.Takes})
+		if f.Calls != nil && strings.HasPrefix(c.path, *f.Calls) {
+			f.seen = append(f.seen, sighting{Record: c.content, content: c.Content, machine: c.Machine, took: t.w.Spec.Takes})
 		}
 	}
 }
@@ -141,10 +150,10 @@ func (f *flow) setRows(at time.Duration, rows []string) {
 	}
 	for _, row := range rows {
 		if row = strings.TrimSpace(row); row != "" {
-			f.seen = append(f.seen, sighting{Record: promise.Text(at, "", row, nil)})
+			f.seen = append(f.seen, sighting{Record: promise.Text(at, "", row, nil), content: row})
 		}
 	}
-	f.acked, f.noted = 0, 0
+	f.acked, f.noted, f.version = 0, 0, f.version+1
 }
 
 // update matches what is new. It reports whether a missing record has got its effect.
@@ -168,21 +177,18 @@ func (f *flow) update(t *load.Traffic) (progress bool) {
 		}
 		var parts []promise.Effect
 		for i, id := range ids {
-			part := promise.Effect{ID: id, At: x.At, Machine: x.machine, Took: x.took, Keyed: x.Header("Idempotency-Key") != ""}
+			part := promise.Effect{ID: id, At: x.At, Content: x.content, Machine: x.machine, Took: x.took, Keyed: x.Header("Idempotency-Key") != ""}
 			if x.inTopic {
 				part = promise.EffectOf(id, x.Record)
 			}
-			part.Mention = i > 0 && !found.listed && f.As.ID == nil
-			repeated := f.reach(part, x.end)
-			if repeated {
-				continue
-			}
+			part.Mention, part.End = i > 0 && !found.listed && f.As.ID == nil, x.end
 			parts = append(parts, part)
-			progress = progress || f.missing[id] || f.known[id] && !f.has[id] && f.Rows == nil
+			progress = progress || f.missing[id] && !f.lacking[id] || f.known[id] && !f.has[id] && f.Rows == nil
 			f.has[id] = true
 			delete(f.missing, id)
 		}
 		f.log.Add(parts...)
+		f.version++
 	}
 	for _, x := range f.covered(t)[f.acked:] {
 		id, place := f.by.ID(x), promise.Place(x)

@@ -26,7 +26,7 @@ func (t *Tracker) observeFlow(f *flow) (checker.Run, checker.Flow) {
 	t.exemptCopies(f)
 	t.exemptSuspended(r, f)
 	seen := checker.Flow{Promise: f.Promise, Acked: len(t.traffic.Acked[f.From]), Refusal: t.traffic.Refusal, Records: f.covered(t.traffic).By(f.by.ID),
-		Effects: f.log.Effects, Known: f.known, Exempt: f.exempt, IDs: f.ids}
+		Effects: f.log.Effects, Known: f.known, Exempt: f.exempt, IDs: f.ids, Fanout: f.fanout, Lacking: f.lacking}
 	seen.Aborted = xslices.Filter(t.traffic.Aborted(f.From).By(f.by.ID), func(x promise.Record) bool {
 		return xslices.Count(t.traffic.Tried[f.From], func(y promise.Record) bool { return f.by.ID(y) == x.ID() }) == 1
 	})
@@ -73,6 +73,10 @@ func (t *Tracker) Judge() (v verdict.Ruling) {
 		return (f.Kind == promise.InOrderByKey || len(t.traffic.Copies) > 0) && !checker.Holds(t.observeFlow(f))
 	}) {
 		v = t.Settle(true)
+	}
+	if t.w.Round() == 0 && !t.learned && slices.ContainsFunc(t.flows, func(f *flow) bool { return f.Kind == promise.Once && !checker.Holds(t.observeFlow(f)) }) {
+		t.Watch(Silence) // a second effect may be another output, and then more may follow
+		t.learnFanouts()
 	}
 	return t.eachFlow(v, t.judge)
 }

@@ -24,6 +24,7 @@ type Tracker struct {
 	Outage  rounds.Outage
 	// Measures says that the run is for the pace, so it reads rows more often, and waits for effects that no promise needs.
 	Measures bool
+	learned  bool // see LearnOutputs
 
 	reader         *promise.Reader
 	endpoint       endpoint
@@ -60,6 +61,14 @@ func (t *Tracker) Follow(sent *load.Traffic) (err error) {
 		}
 	}
 	return nil
+}
+
+func (t *Tracker) withSides() []*flow {
+	all := slices.Clip(t.flows)
+	for _, f := range t.flows {
+		all = append(all, f.sides...)
+	}
+	return all
 }
 
 // exempt takes a record out of all promises.
@@ -146,10 +155,13 @@ func (t *Tracker) Update() (missing int) {
 	t.followTopics()
 	for _, f := range t.flows {
 		t.selectRecords(f)
-		if f.update(t.traffic) {
+		if progress := f.update(t.traffic); t.updateLacking(f) || progress {
 			t.progress = t.w.Now()
 		}
 		t.w.NoDeadline = t.w.NoDeadline || len(f.adopted) > 0 // other instances may notice the new topic minutes later
+		for _, side := range f.sides {
+			side.update(t.traffic)
+		}
 		if t.w.Round() == 0 {
 			f.noteFirst()
 		}

@@ -21,13 +21,14 @@ func (t *Tracker) exemptSuspended(r checker.Run, f *flow) {
 // removed the copy that came later.
 func (t *Tracker) exemptCopies(f *flow) {
 	for _, c := range xslices.Filter(t.traffic.Copies, func(c load.Copies) bool { return c.Source == f.From }) {
-		effects := 0
+		effects, need := 0, 1
 		for _, x := range c.Control() {
 			effects += xslices.Count(f.log.Effects, func(e promise.Effect) bool { return e.ID == f.by.ID(x) && !e.Mention })
+			need = f.fanout.Need(promise.Records{x}.By(f.by.ID)[0], f.log.Effects)
 			f.leaveOut(x)
 		}
 		for _, x := range c.Raced() {
-			if effects != 1 {
+			if effects != need {
 				f.leaveOut(x)
 			}
 		}

@@ -15,14 +15,7 @@ import (
 type selection struct {
 	matched promise.Records // the acknowledged records that meet Where
 	tested  int
-	reached map[reachedEnd]bool
 	inEnds  promise.Records // the records in the topics of the Ends that have a condition
-}
-
-type reachedEnd struct {
-	id      string
-	end     int
-	mention bool
 }
 
 // meets is checker.Meets. An error of the expression ends the run, unless a varied record may be its reason.
@@ -69,16 +62,4 @@ func (t *Tracker) fieldGaps(f *flow) []green.Shortfall {
 		gaps = append(gaps, checker.FieldGaps(e.Topic, xslices.Filter(f.inEnds, func(x promise.Record) bool { return x.Topic == e.Topic }), e.Where)...)
 	}
 	return gaps
-}
-
-// reach notes that a record has come to an end. It reports whether that is an allowed repeat.
-func (f *flow) reach(x promise.Effect, end int) (repeated bool) {
-	if !f.HasOneEnd() {
-		return false
-	} else if f.reached == nil {
-		f.reached = map[reachedEnd]bool{}
-	}
-	key := reachedEnd{x.ID, end, x.Mention}
-	repeated, f.reached[key] = f.reached[key], true
-	return repeated
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/internal/xslices"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/try/internal/checker"
@@ -23,9 +24,11 @@ func (t *Tracker) Windows(newLines map[string][]promise.Printed) (all service.Wi
 		return max(since, t.w.Began(round)), ok && round > 0 && mortal[machine]
 	}}
 	exposure.MayHold = t.w.Spec.Setting(false).Has(service.Network)
-	for _, f := range t.flows {
-		if !f.ExceptsCrashes() {
-			run, flow := t.observeFlow(f)
+	for _, f := range xslices.Filter(t.flows, func(f *flow) bool { return !f.ExceptsCrashes() }) {
+		run, flow := t.observeFlow(f)
+		all.Join(checker.Windows(run, flow, exposure))
+		for _, side := range f.sides {
+			run, flow := t.observeSide(side, false)
 			all.Join(checker.Windows(run, flow, exposure))
 		}
 	}

@@ -29,6 +29,8 @@ type Errand struct {
 	Previous bool
 	// sample makes it send a load of its own.
 	sample bool
+	// counts makes it find the records that have all their outputs, in place of a result.
+	counts bool
 	sends  []load.Send
 	steps  []load.Send   // of a series
 	sequel time.Duration // the last load of a pair
@@ -50,6 +52,7 @@ type Reference struct {
 	inputs   []compare.Row  // of a sample
 	answers  map[int]string // by the number of a unit; see unit.why
 	chatty   bool
+	complete effect.Complete
 	standstill
 	err error
 }
@@ -84,6 +87,10 @@ func (c *Reader) Play(e Errand, playSingle func()) (*Reference, verdict.Ruling) 
 	v := c.effects.Settle(false)
 	if v.Failed() {
 		return nil, v
+	}
+	if e.counts {
+		x.complete = c.effects.Completed()
+		return x, v
 	}
 	sent := c.w.Now()
 	for _, rest := range e.rests {

@@ -68,7 +68,7 @@ var results = map[report.Verdict]search.Result{report.Pass: search.Pass, report.
 
 // judged returns an outcome as the search needs it.
 func (t *trial) judged(o outcome) *search.Outcome {
-	x := &search.Outcome{Attempt: o.attempt.Attempt, Result: results[o.Verdict()], Run: &o, Rounds: o.Rounds, Faults: o.FaultsText(), Met: o.met, Killed: o.killed, Windows: o.windows,
+	x := &search.Outcome{Attempt: o.attempt.Attempt, Result: results[o.Verdict()], Run: &o, Rounds: o.Rounds, Faults: o.FaultsText(), Met: o.met, Killed: o.killed, Windows: o.windows, Warnings: o.warnings,
 		Unconfirmed: o.Unconfirmed, Inexact: o.spareFailed, Seen: o.Seen, Missed: o.missed, AsPlanned: o.asPlanned, Unchecked: o.Unchecked(),
 		Misplaced: len(o.Effects.Misplaced) > 0, Exits: o.Exits, Overdue: o.Overdue, Standstill: o.Effects.Standstill}
 	x.DependsOnTCP = slices.ContainsFunc(x.Schedule, service.Round.DependsOnTCP)

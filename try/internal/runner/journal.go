@@ -16,6 +16,7 @@ import (
 	"trial/sim/program/supervisor"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
+	"trial/sim/service/repairs"
 	"trial/sim/service/search"
 	"trial/try/internal/report"
 )
@@ -116,6 +117,7 @@ type passedRun struct {
 	AsPlanned bool
 	Killed    []string
 	Windows   service.Windows
+	Warnings  []repairs.Warning
 }
 
 func keyOf(a search.Attempt) string {
@@ -133,7 +135,7 @@ func (x *executor) Recall(a search.Attempt) *search.Outcome {
 		return nil
 	}
 	o := attempt{Attempt: a}.outcome()
-	o.missed, o.asPlanned, o.killed, o.windows, o.reused = p.Missed, p.AsPlanned, p.Killed, p.Windows, true
+	o.missed, o.asPlanned, o.killed, o.windows, o.warnings, o.reused = p.Missed, p.AsPlanned, p.Killed, p.Windows, p.Warnings, true
 	p.Run.Restore(x.spec, &o.Run)
 	x.progress(o.Passed, "")
 	return x.judged(o)
@@ -146,7 +148,7 @@ func (x *executor) Record(a search.Attempt, passed *search.Outcome) {
 		return
 	}
 	var b bytes.Buffer
-	err := gob.NewEncoder(&b).Encode(passedRun{report.PassedRunOf(x.spec, &o.Run), o.missed, o.asPlanned, o.killed, o.windows})
+	err := gob.NewEncoder(&b).Encode(passedRun{report.PassedRunOf(x.spec, &o.Run), o.missed, o.asPlanned, o.killed, o.windows, o.warnings})
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if err == nil && j.size < journalLimit {

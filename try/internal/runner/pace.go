@@ -24,6 +24,8 @@ type measuredPace struct {
 	service.Pace
 	seen  *service.Map // with the steps that come late; nil if the run has failed
 	notes []green.Note
+	// uncommitted says that some records got no commit in the longest wait.
+	uncommitted bool
 }
 
 // keptPace has that result for a trial.
@@ -47,6 +49,9 @@ func (r *run) adoptPace() {
 			seen.Join(m.seen)
 		}
 		seen.SetPace(m.Pace)
+	}
+	for i := range r.w.Outcome().Seen.Services {
+		r.w.Outcome().Seen.Services[i].LeavesUncommitted = m.uncommitted
 	}
 }
 
@@ -140,7 +145,7 @@ func (r *run) measurePace() *measuredPace {
 	if r.trial.drawsFaults() || r.hasOnlyResults() {
 		commits, commitsCome = r.measureCommits()
 	}
-	if !commitsCome {
+	if m.uncommitted = !commitsCome; m.uncommitted {
 		m.notes = []green.Note{green.Notef("no-commits", "a service fetches its group's offsets but committed none in %v without faults, so no fault is injected at a commit", longestTurn)}
 	}
 	if usualRest := time.Minute + firstRest; r.hasOnlyResults() && commits > usualRest { // other calls may hide its writes

@@ -47,9 +47,13 @@ func (r *run) warmUp() *rounds.Replicas {
 	r.begin()
 	r.endIfRepeated()
 	r.judge()
+	r.effects.FollowSides()
 	r.basePoint()
 	r.addSpares()
 	r.w.Sleep(firstRest)
+	if !r.w.Over() {
+		r.w.Accept(r.effects.LearnOutputs())
+	}
 	r.w.KeepRunning()
 	r.w.SetMap(r.drawMap())
 	replicas := r.w.WatchReplicas()
@@ -235,7 +239,10 @@ func (r *run) settle(thorough bool) {
 	}
 }
 
-func (r *run) judge() { r.w.Accept(r.effects.Judge()) }
+func (r *run) judge() {
+	r.w.Accept(r.effects.AwaitOutputs(r.results.CompleteWithoutFaults))
+	r.w.Accept(r.effects.Judge())
+}
 
 // checkResult checks the promises about the whole result, for the load so far.
 func (r *run) checkResult() {

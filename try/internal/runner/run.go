@@ -8,6 +8,7 @@ import (
 
 	"trial/sim/service"
 	"trial/sim/service/promise"
+	"trial/sim/service/repairs"
 	"trial/sim/service/search"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
@@ -29,10 +30,11 @@ type outcome struct {
 	spareFailed bool          // see program.World.SpareFailed
 	void        error         // the branch was not exact, so nothing else counts
 
-	met     search.Met
-	killed  []string // see search.Outcome
-	windows service.Windows
-	reused  bool // it is from the journal
+	met      search.Met
+	killed   []string // see search.Outcome
+	windows  service.Windows
+	warnings []repairs.Warning
+	reused   bool // it is from the journal
 }
 
 func (a attempt) outcome() outcome {
@@ -215,6 +217,9 @@ func (r *run) sumUp(o *outcome) {
 	o.Archived, o.branched, o.spareFailed = len(r.w.Archives) > 0, r.branched, r.w.Programs.SpareFailed
 	o.Alone = r.trial.alone
 	o.Schedule, o.Roles, o.Owners, o.StandIns, o.killed = r.a.Schedule, r.roles, r.owners, r.standIns, r.killed
+	if r.a.instead == nil && r.a.Purpose.IsReported() && !r.w.Over() {
+		o.warnings = r.effects.Warnings()
+	}
 	if r.w.Round() > 0 && !r.w.Over() {
 		seen := r.w.Outcome().Seen
 		seen.Join(r.drawMap())

@@ -113,6 +113,7 @@ func (s *Spec) Setting(realTime bool) *service.Setting {
 	if realTime {
 		x.Executor = where.RealTime
 	}
+	x.MindsRepeats = s.MindsRepeats() || s.Promised(ResultKinds...)
 	x.OpenPartitions, x.OpenReplicas, x.Compares = s.open.partitions && len(s.Topics) > 0, s.open.replicas, s.SameResult() != nil
 	x.OnlyCompares = x.Compares && len(s.Promises) == 1
 	x.MayAddBrokers, x.MayAddPartitions = s.open.brokers, x.OpenPartitions

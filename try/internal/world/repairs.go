@@ -23,6 +23,18 @@ func (w *World) exits() (list []repairs.Exit) {
 	return list
 }
 
+// Disturbances returns the faults and the exits so far.
+func (w *World) Disturbances() rounds.Disturbances {
+	d := rounds.Disturbances{Faults: w.faultLog}
+	for _, m := range w.Machines {
+		if len(w.begins) > 0 {
+			exits := xslices.Map(m.Exits, func(e program.Exit) time.Duration { return e.At })
+			d.Exits = append(d.Exits, xslices.Filter(exits, func(at time.Duration) bool { return at >= w.begins[0] })...)
+		}
+	}
+	return d
+}
+
 // Reprieve leaves out the kill for one of Outcome.Overdue, and makes a detour there.
 type Reprieve struct {
 	Index int

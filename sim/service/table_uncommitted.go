@@ -1,0 +1,57 @@
+package service
+
+import (
+	"slices"
+
+	"trial/clock"
+	"trial/faults"
+	"trial/internal/xslices"
+)
+
+// uncommittedWork kills an instance when the most finished work is uncommitted. The other kills redeliver only a few records, which
+// the smallest deduplication cache covers.
+func (l *lister) uncommittedWork() {
+	if !l.readsLoad(*l.of) || !l.of.mayWait() {
+		return
+	}
+	commits := l.of.has(faults.CommitRequest)
+	if commits { // the held fetches make one large batch
+		l.require(rankIf(l.MindsRepeats).at(afterHead), Load, "a kill before the commit of a backlog", "0s hold fetch from {A} for 1.6s; 0.6s burst for 1s; 1.6s kill {A} before commit for 1s")
+	}
+	if (!commits || l.of.LeavesUncommitted) && !l.forQuick { // it joins the quick list without displacing another scenario
+		wait := LongestPace + clock.Minute
+		x := Situation{Family: Load, Name: "a kill long after uncommitted work", rank: likely, quick: true}
+		burst := ""
+		if slices.Contains(l.Events, Burst) { // a service may save its position only after many records
+			burst = "0s burst for 0.3s; "
+		}
+		l.addAs(x, burst+"0.3s silence for "+wait.String()+"; "+wait.String()+" kill {A} for 1s")
+	}
+}
+
+// slowRecord is how long a record takes in slowBacklog. The 500 records of one poll still fit into the default max.poll.interval.ms.
+const slowRecord = 450 * clock.Millisecond
+
+// slowBacklog lets one instance work on a backlog that outlasts the rebalance timeout, and then starts a rebalance. A member that
+// drains its buffers first is evicted.
+func (l *lister) slowBacklog() {
+	timeout := clock.Ms(l.of.PollMs)
+	if !l.readsLoad(*l.of) || !l.of.has(faults.JoinRequest) || timeout == 0 || timeout > longestTimeout/2 {
+		return
+	}
+	// Without a peer, only the link to the brokers can slow it down. That is worth its cost if the timeout is short.
+	side, trips, rank := faults.Rest, 2, rankIf(len(l.of.Leaders) > 0 && timeout <= clock.Minute)
+	if peers := l.peers(); len(peers) > 0 {
+		busiest := slices.MaxFunc(peers, func(a, b Peer) int { return a.Calls - b.Calls })
+		side, trips, rank = busiest.Name, max(busiest.Calls, 1), likely
+	}
+	partitions := slices.Max(xslices.Map(l.Topics, func(t Topic) int { return t.Partitions }))
+	workers := 1
+	if timeout <= clock.Minute { // the default of the Go clients, whose users often give each partition a goroutine
+		workers = min(partitions, 8)
+	}
+	backlog := clock.Ms(int64(workers) * int64(timeout+timeout/2) / int64(slowRecord) * 1000 / BurstRate)
+	// A row with a place keeps the usual cluster, whose partitions are few enough for a deep backlog.
+	l.require(rank.at(afterHead), Load, "a rebalance during a slow backlog", "0s stop {B} for 14s; 6s slow {A} | %s by %v for %v; 6s hold fetch from {A} for %v; 6.6s burst for %v",
+		side, clock.Ms(slowRecord.Ms()/int64(2*trips)), 2*timeout, backlog+600*clock.Millisecond, backlog)
+}

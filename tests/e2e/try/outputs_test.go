@@ -1,0 +1,53 @@
+package try
+
+import (
+	"testing"
+
+	"trial/internal/cli"
+	"trial/internal/testkit/trytest"
+	"trial/tests/internal/trials"
+)
+
+const killAfterCommit = "brief: 1s kill app-1 after commit for 1s"
+
+func TestARecordNeedsAllItsOutputs(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	for name, c := range map[string]struct {
+		words, promise string
+		code           int
+		want           string
+	}{
+		"a commit between outputs": {"commits-between", "at-least-once", cli.ExitFail, "broken: {kind: lost, cause: early-release, facts: [{code: outputs-counted}]}"},
+		"a rare record has fewer":  {"rarely-fewer", "at-least-once", cli.ExitPass, "remarks: [{code: outputs-not-counted}]"},
+		"once allows them":         {"", "once", cli.ExitPass, "verdict: pass"},
+		"another topic":            {"audits-late", "at-least-once", cli.ExitFail, "remarks: [{code: unguarded-loss, subject: dead}]"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			file := trytest.ResultFile("picks "+c.words, "load: {topic: orders}", c.promise+": {topic: invoices}")
+			code, output := trials.File(t, file, nil, "--strict", "--shrink-runs", "0", "--faults", killAfterCommit)
+			trytest.ExpectJSON(t, code, output, c.code, c.want)
+		})
+	}
+}
+
+func TestOnlyAvoidableDuplicatesWarn(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	for words, c := range map[string]struct{ faults, cause string }{
+		"":        {"brief: 1s kill app-1 before commit for 1s", ""},
+		"rewinds": {killAfterCommit, "resumed-below-commit"},
+		"doubles": {"none", "duplicate-without-fault"},
+	} {
+		t.Run(words, func(t *testing.T) {
+			t.Parallel()
+			code, output := trials.Service(t, "--out,invoices,--strict,--faults,"+c.faults, "picks single "+words)
+			if c.cause == "" {
+				trytest.ExpectJSON(t, code, output, cli.ExitPass, "verdict: pass")
+				return
+			}
+			trytest.ExpectJSON(t, code, output, cli.ExitFail, "remarks: [{code: avoidable-duplicates, subject: "+c.cause+"}]")
+		})
+	}
+}

@@ -1,0 +1,15 @@
+package result
+
+import (
+	"trial/try/internal/effect"
+	"trial/try/internal/load"
+)
+
+// CompleteWithoutFaults returns the records so far that have all their outputs in a run without faults. It is empty if that run fails.
+func (c *Reader) CompleteWithoutFaults() effect.Complete {
+	if c.w.RealTime { // two runs would need the same ports
+		return nil
+	}
+	e := Errand{Seed: c.w.Seed, sends: load.Packed(c.w.Spec, c.traffic.Sends()), counts: true}
+	return c.refer(e.without(c.traffic.Loose().Numbers)).complete
+}
