@@ -57,6 +57,7 @@ type Situation struct {
 	quick       bool
 	lateInQuick bool         // the quick list of version 1 was too short for it
 	paced       bool         // its faults follow a slow service
+	lateShape   bool         // before version 3, same-result kept it out of the short list
 	usualSize   bool         // it never runs in the wide cluster
 	forWide     bool         // it is written for the wide cluster
 	ingredients []Ingredient // of a dense round
@@ -192,6 +193,7 @@ func (l *lister) addAs(x Situation, text string) {
 	known := slices.ContainsFunc(l.list, func(s Situation) bool { return s.Name == x.Name })
 	if len(round) > 0 && !known && !slices.ContainsFunc(round, func(f faults.Fault) bool { return !l.allows(f) }) {
 		x.Round = l.of.Paced(round)
+		x.lateShape = l.Compares && x.hasShape()
 		x.paced = l.of != nil && l.of.Pace != Pace{} && x.Round.String() != round.String()
 		l.list = append(l.list, x)
 	}

@@ -3,6 +3,8 @@ package service
 import (
 	"slices"
 	"strings"
+
+	"trial/faults"
 )
 
 // Version counts the releases of the search: 1 is 82ad257d and all before it, and 2 is f086df7b. A baseline entry records it, because
@@ -40,9 +42,12 @@ var additions = []addition{
 func (s Selection) Since(x Situation) int {
 	list, since := s.listOf(x), 1
 	// Version 2 added the wide cluster and the longer faults for slow services, lengthened the quick list, and put the scenarios
-	// with a shape into the other families.
-	if len(x.Size) > 0 || x.paced || list == QuickList && x.lateInQuick || x.hasShape() && s.onlyByFamily(x) {
+	// with a shape into the other families. It also decides the race of a program's threads after a pause differently.
+	if len(x.Size) > 0 || x.paced || x.pauses() || list == QuickList && x.lateInQuick || x.hasShape() && s.onlyByFamily(x) {
 		since = 2
+	}
+	if x.lateShape && list == LikelyList {
+		since = 3
 	}
 	name := strings.TrimPrefix(x.Name, x.Service+": ")
 	parent, _, _ := strings.Cut(name, "; ")
@@ -54,6 +59,12 @@ func (s Selection) Since(x Situation) int {
 		}
 	}
 	return since
+}
+
+func (s Situation) pauses() bool {
+	return slices.ContainsFunc(s.Round, func(f faults.Fault) bool {
+		return f.Action == faults.Pause && s.Service != "" && strings.HasPrefix(f.Left[0].Node, s.Service)
+	})
 }
 
 // listOf returns the longest list through which the selection has a scenario.

@@ -77,6 +77,9 @@ func TestEachScenarioKnowsItsVersion(t *testing.T) {
 				continue
 			}
 			want := 1
+			if x.pauses() { // no digest shows this change
+				want = 2
+			}
 			for i, cell := range released[key] {
 				was, wasDigest, _ := strings.Cut(cell, "/")
 				if wasDigest != digest || slices.Index(lists, was) > slices.Index(lists, list) {

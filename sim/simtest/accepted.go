@@ -51,7 +51,7 @@ type tolerance struct {
 
 func (t *tolerance) entry(e mistakes.Entry) mistakes.Entry {
 	e.Trial, e.Situation, e.Situations, e.Drawn, e.Seed, e.Faults = t.Run.Trial, t.Run.Situation, t.Run.Situations, t.Run.Drawn, t.Run.Seed, t.Run.Faults
-	e.Window, e.Source = t.Run.Window, t.Run.Source
+	e.Window, e.Source, e.Version, e.Since = t.Run.Window, t.Run.Source, t.Run.Version, max(e.Since, t.Run.Since)
 	return e
 }
 
@@ -101,9 +101,9 @@ func (c *Cluster) noteMistake(key string, e mistakes.Entry) {
 	if c.seen.Mistakes == nil {
 		c.seen.Mistakes = map[string][]mistakes.Entry{}
 	}
-	if !slices.ContainsFunc(c.seen.Mistakes[key], func(old mistakes.Entry) bool { return old.ID() == e.ID() }) {
-		c.seen.Mistakes[key] = append(c.seen.Mistakes[key], e)
-	}
+	list := c.seen.Mistakes[key]
+	xslices.FindOrAdd(&list, e, func(old *mistakes.Entry) bool { return old.ID() == e.ID() }).Join(e)
+	c.seen.Mistakes[key] = list
 }
 
 // ownMistake returns that of a failure that is no broken promise. It has only its place in the test.
@@ -211,6 +211,11 @@ func (x *executor) writeOffers() {
 		}
 		if o.WhyNew != "" {
 			t.Log("note:   " + escape.Text(o.WhyNew))
+		}
+	}
+	for _, n := range s.Newer(s.Offers) {
+		if t.Failed() {
+			t.Log("note:   " + escape.Text(n.Text))
 		}
 	}
 	if !kept() || x.found || len(x.offers) == 0 {

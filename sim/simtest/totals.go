@@ -120,6 +120,7 @@ func (x *executor) passText() string {
 // notes returns the remarks on the runs that passed.
 func (x *executor) notes() []green.Note {
 	list := append(x.repairs.notes(), green.Detailf("windows", "").Each(x.search.Windows().String())...)
+	list = append(list, xslices.Filter(x.search.Notes, func(n green.Note) bool { return n.Code == mistakes.OldBaseline })...)
 	if n := x.durability.aimed; n > 0 {
 		list = append(list, green.Detailf("aimed-power-failures", "%s also passed with a power failure at the instant when a record had the fewest copies", count(n, "run")))
 	}

@@ -57,10 +57,10 @@ To accept all current failures, run simrun try --keep-going, and pass accept the
 artifacts folder, or the folders of all shards.
 
 A baseline entry lists the fault scenarios in which its failure occurs. The same
-failure in another scenario still fails the test, unless the run proves the same
-cause at the same call in the same function. That exception does not apply to a
-premature commit, because one commit can cover any work that the code defers.
-A different symptom, cause or code location always fails the test.`,
+failure in another scenario still fails the test, unless a later release of
+Trial added that scenario, or the run goes wrong at the same call in the same
+function. A commit call does not count, because it can cover any work that the
+code defers. A different symptom or code location always fails the test.`,
 		Example: `  simrun accept simrun-try 'present when we added the check'
   simrun accept simrun-try/mistakes/5c1e0a77.yaml 'known client bug'`,
 		RunE: accept,

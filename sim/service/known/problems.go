@@ -35,8 +35,6 @@ type row struct {
 	logs string
 	// atFirstLoad says that the first load of a coordinator can cause it, without any fault.
 	atFirstLoad bool
-	// wasUnnamed says that a release has reported it as a plain failure.
-	wasUnnamed bool
 }
 
 var librdkafka, anyLibrary = service.Librdkafka, regexp.MustCompile(``)
@@ -49,17 +47,12 @@ var table = []row{
 		summary: "the consumer stalled because librdkafka does not retry a failed OffsetFetch (librdkafka issue 5586). As a workaround, exit when poll returns that error"},
 	{id: "librdkafka-5456", name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.hangsInTransaction},
 	{id: "kafka-static-leader", name: "a known weakness of Kafka", library: anyLibrary, symptom: suspect.missesNewPartition},
-	{id: "librdkafka-static-fenced", name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.fencedItself, wasUnnamed: true},
-	{id: "kafka-go-frozen-broker", name: "a known bug of kafka-go", library: kafkaGo, symptom: suspect.seeksCoordinator, wasUnnamed: true},
-	{id: "kafkajs-frozen-broker", name: "a known bug of KafkaJS", library: kafkaJS, symptom: suspect.seeksMetadata, wasUnnamed: true},
+	{id: "librdkafka-static-fenced", name: "a known bug of librdkafka", library: librdkafka, symptom: suspect.fencedItself},
+	{id: "kafka-go-frozen-broker", name: "a known bug of kafka-go", library: kafkaGo, symptom: suspect.seeksCoordinator},
+	{id: "kafkajs-frozen-broker", name: "a known bug of KafkaJS", library: kafkaJS, symptom: suspect.seeksMetadata},
 	// librdkafka allows four times the size of a Metadata response for its parsed form. A broker with a short host name needs more.
 	{id: "librdkafka-metadata-buffer", name: "a known bug of librdkafka", library: librdkafka, logs: "Not enough room in tmpabuf",
 		summary: "librdkafka cannot parse the metadata of many brokers with short host names (a known bug)"},
-}
-
-// WasUnnamed reports whether an earlier release had no id for this problem. Its entries in trial-mistakes.yaml then lack that id.
-func WasUnnamed(id string) bool {
-	return slices.ContainsFunc(table, func(r row) bool { return r.id == id && r.wasUnnamed })
 }
 
 // IDs returns those of all problems.

@@ -55,7 +55,7 @@ func (e Entry) whyWrong() string {
 	}
 	return cmp.Or(unknown("kind", kinds, e.Kind), unknown("harm", promise.HarmNames, e.Harm), unknown("step", promise.LossSteps, e.Step),
 		unknown("cause", append([]promise.Cause{Dropped}, promise.Causes...), e.Cause), unknown("needs", service.Families, e.Needs...),
-		unknown("under", service.Families, slices.Concat(e.Under...)...), unknown("known", known.IDs(), problem),
+		unknown("observed", promise.Signs, e.Observed...), unknown("under", service.Families, slices.Concat(e.Under...)...), unknown("known", known.IDs(), problem),
 		unknown("role", append([]string{unusualRole}, roles...), xslices.Map(e.At, func(p Place) string { return p.Role })...))
 }
 

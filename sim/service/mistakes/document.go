@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"fmt"
 	"reflect"
 	"regexp"
 	"slices"
@@ -216,6 +217,9 @@ func (d document) insert(entries List) (document, error) {
 			want = append(want, d.list[i])
 		}
 		at, lines := end, render(e).lines
+		if k := slices.Index(lines, fmt.Sprintf("  version: %d\n", e.Version)); k >= 0 { // it must differ between entries; see Entry
+			lines[k] = fmt.Sprintf("  version: %d # of %s\n", e.Version, cmp.Or(e.Label, e.ID()))
+		}
 		switch {
 		case i < len(d.list):
 			at, lines = d.headOf(i), append(lines, "")

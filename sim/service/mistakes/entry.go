@@ -8,7 +8,6 @@ import (
 
 	"trial/internal/xslices"
 	"trial/sim/service"
-	"trial/sim/service/known"
 	"trial/sim/service/promise"
 	"trial/sim/service/repairs"
 )
@@ -44,20 +43,26 @@ type Entry struct {
 	// Unproven says that some records in these situations do not prove the cause.
 	Unproven bool             `yaml:"unproven,omitempty"`
 	Needs    []service.Family `yaml:"needs,omitempty,flow"`
-	// Under has the smallest sets of families of faults under which an early commit has lost records. No place proves the mistake of
-	// such an entry, because one commit serves all work that the code puts off. Entries of earlier releases lack it.
+	// Under has the smallest sets of families of faults under which the mistake has occurred. An early commit always has it, unless it
+	// is from version 1.
 	Under [][]service.Family `yaml:"under,omitempty,flow"`
 
 	// Earlier releases have limited an accepted mistake to the files in Code, and a warning to the situations in Only.
 	Code Code     `yaml:"code,omitempty,flow"`
 	Only []string `yaml:"only,omitempty"`
 
-	Seed   uint64 `yaml:"seed"`
-	Faults string `yaml:"faults,omitempty"` // as --faults takes them
+	Seed uint64 `yaml:"seed"`
+	// Version is the service.Version that wrote the entry, or 0 before version 3. Observed has the signs of all its runs.
+	Version  int            `yaml:"version,omitempty"`
+	Observed []promise.Sign `yaml:"observed,omitempty,flow"`
+	Faults   string         `yaml:"faults,omitempty"` // as --faults takes them
 
 	// Only the mistake of a run has these. Located says that At has the cause, and is no guess.
 	Located bool  `yaml:"-"`
 	Drawn   Drawn `yaml:"-"`
+	// Since is the first service.Version whose search had this run.
+	Since     int        `yaml:"-"`
+	Diagnosis *Diagnosis `yaml:"-"`
 	// NewlyExplained says that the entry of an earlier release for this lost record has no cause, and may call it a standstill.
 	NewlyExplained bool `yaml:"-"`
 	// Window is that of the sudden kill of the run, or nil. Source, unless it is nil, has the situation of the run without that kill.
@@ -72,9 +77,8 @@ type Drawn int
 
 // The ways to draw faults.
 const (
-	BySeed    Drawn = iota + 1 // the list has other ones for another seed
-	AtRandom                   // no list has them
-	AsVariant                  // they vary a situation, so the list of an earlier release lacks them
+	BySeed   Drawn = iota + 1 // the list has other ones for another seed
+	AtRandom                  // no list has them
 )
 
 // warnings are the kinds of mistakes in runs that have kept their promises.
@@ -141,50 +145,6 @@ func (e Entry) identity() string {
 	return identity
 }
 
-// Covers reports whether e matches the mistake seen in a run. An entry without a cause matches no mistake that has one.
-func (e Entry) Covers(seen Entry) bool {
-	if e.Known == "" && known.WasUnnamed(seen.Known) {
-		seen.Known = ""
-	}
-	if seen.NewlyExplained && e.Cause == "" && (!e.IsExact() || slices.ContainsFunc(seen.Situations, e.Lists) || includes(seen.Needs, e.Needs) && seen.Drawn != 0) {
-		seen.Cause, seen.Step, seen.Harm, seen.At, seen.Code = "", e.Step, e.Harm, nil, nil
-	}
-	if e.Accepted != "" && seen.Window != nil {
-		return e.acceptsWindow(seen)
-	} else if e.Accepted != "" && e.IsExact() {
-		return e.accepts(seen)
-	}
-	seen = e.inOwnTerms(seen)
-	switch {
-	case e.Known != seen.Known, e.Cause == "" && seen.Cause != "":
-		return false
-	case e.Accepted != "" && !e.Code.Covers(seen.Code):
-		return false
-	case len(e.Only) > 0 && !slices.Contains(e.Only, seen.Situation):
-		return false
-	case e.Known != "": // its evidence is the same under all faults
-		e.Step, e.Needs = seen.Step, nil
-	}
-	return e.mistake().Explains(seen.mistake())
-}
-
-// inOwnTerms returns the mistake of a run as the release that has written e would name it.
-func (e Entry) inOwnTerms(seen Entry) Entry {
-	if seen.Cause == Dropped && !e.IsExact() {
-		seen.Cause = ""
-	}
-	if e.Known != "" && e.Known == known.NameOf(seen.Known) {
-		seen.Known = e.Known
-	}
-	return seen
-}
-
-// CoversFurther reports whether an entry that is not exact covers a further record, after it has covered one in the same round. Not each
-// story proves its cause, so such a record is another mistake only with another symptom, a cause, or other files.
-func (e Entry) CoversFurther(seen Entry) bool {
-	return !e.IsExact() && e.Kind == seen.Kind && e.Promise == seen.Promise && e.Subject == seen.Subject && e.inOwnTerms(seen).Cause == "" && e.Code.Covers(seen.Code)
-}
-
 // List has entries in the order of their file.
 type List []Entry
 
@@ -206,58 +166,10 @@ func (l List) Accepted() List {
 	return xslices.Filter(l, func(e Entry) bool { return e.Accepted != "" })
 }
 
-// Accepting returns the accepted entries that cover the mistake of a run. A kept entry that fits better overrules those that do not
-// list the situation.
-func (l List) Accepting(seen Entry) List {
-	hasCause := func(e Entry) bool { return e.Cause == e.inOwnTerms(seen).Cause }
-	isKept := slices.ContainsFunc(l.Kept(), func(e Entry) bool { return hasCause(e) && e.Covers(seen) })
-	return xslices.Filter(l.Accepted(), func(e Entry) bool {
-		return e.Covers(seen) && (hasCause(e) || !isKept || slices.ContainsFunc(seen.Situations, e.Lists))
-	})
-}
-
 // AcceptingStandstill returns the accepted failures that are standstills in the situation of a run. They also accept the warning about a
 // standstill there, which a shorter limit has made a failure.
 func (l List) AcceptingStandstill(run Entry) List {
 	return xslices.Filter(l.Accepted(), func(e Entry) bool {
 		return e.Harm == promise.Standstill.Name() && slices.ContainsFunc(run.Situations, e.Lists)
 	})
-}
-
-// WhyNew says how the mistake of a run differs from a related accepted one. It is "" if there is none.
-func (l List) WhyNew(seen Entry) (why string) {
-	anywhere := seen
-	anywhere.Code = nil
-	for _, e := range l.Accepted() {
-		begin := FileName + " accepts " + e.Title()
-		switch {
-		case !e.IsExact() && e.Covers(anywhere) && !e.Covers(seen):
-			why = begin + " only in the files after code:"
-		case !e.IsExact() || !e.isRelated(seen):
-		case e.Fits(seen) && slices.ContainsFunc(seen.Situations, e.Lists):
-			return begin + ", but this run does not show that cause"
-		case e.Fits(seen) && e.isLimited():
-			why = begin + ", but not in this scenario; the code may now defer more work than before"
-		case e.Fits(seen):
-			why = begin + ", but not in this scenario, and this run does not prove the same cause at the same line"
-		case why == "":
-			why = begin + ", but this run shows a different impact, cause or line"
-		}
-	}
-	return why
-}
-
-// isRelated reports whether a user may take the mistake of a run for that of an exact entry. The same symptom is not enough, and
-// neither is the same commit, which serves all records.
-func (e Entry) isRelated(seen Entry) bool {
-	isListed := slices.ContainsFunc(seen.Situations, e.Lists)
-	switch {
-	case !e.Resembles(seen):
-		return false
-	case seen.hasDecidingPlace() && hasPlaces(e.At, seen.At), isListed && e.Fits(seen):
-		return true
-	case e.Cause == "":
-		return e.Fits(seen) && e.MayOccurUnder(seen.Needs)
-	}
-	return e.Cause == seen.Cause && (isListed || e.Fits(seen))
 }

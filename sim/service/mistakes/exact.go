@@ -18,7 +18,9 @@ const Dropped promise.Cause = "dropped-after-error"
 func (e Entry) IsExact() bool { return e.Harm != "" || len(e.Situations) > 0 || len(e.At) > 0 }
 
 // isLimited reports whether an entry accepts an early commit only where it has lost records before.
-func (e Entry) isLimited() bool { return len(e.Under) > 0 }
+func (e Entry) isLimited() bool {
+	return len(e.Under) > 0 && (e.Version == 0 || e.Cause.IsEarlyRelease())
+}
 
 // sourceFile matches a line of code in the name of a situation.
 var sourceFile = regexp.MustCompile(`\S+\.\w+:\d+\b`)
@@ -30,27 +32,9 @@ func (e Entry) Lists(situation string) bool {
 		slices.ContainsFunc(e.Situations, func(own string) bool { return service.MeansSame(withoutFile(own), withoutFile(situation)) })
 }
 
-// accepts is Covers for an exact entry.
-func (e Entry) accepts(seen Entry) bool {
-	switch {
-	case !e.Fits(seen), e.Cause != seen.Cause && !e.Unproven:
-		return false
-	case slices.ContainsFunc(seen.Situations, e.Lists), e.IsProvedBy(seen):
-		return true
-	}
-	// No list can have faults that are drawn anew.
-	isDrawn := seen.Drawn == AtRandom || seen.Drawn == AsVariant || seen.Drawn == BySeed && seen.Seed != e.Seed
-	if seen.Cause == "" {
-		return isDrawn && includes(seen.Needs, e.Needs)
-	}
-	return isDrawn && (!e.isLimited() || seen.Drawn == AsVariant || e.MayOccurUnder(seen.Needs))
-}
-
-// IsProvedBy reports whether a run that fits the entry shows its cause at its place, or the evidence of its known problem. The entry
-// accepts such a run in any situation.
+// IsProvedBy reports whether the entry accepts a run that fits it in any scenario.
 func (e Entry) IsProvedBy(seen Entry) bool {
-	inFiles := xslices.Filter(e.At, func(p Place) bool { return p.File != "" })
-	return known.NameOf(seen.Known) != "" || !e.isLimited() && seen.Located && seen.Cause != "" && hasPlaces(inFiles, seen.At)
+	return known.NameOf(seen.Known) != "" || e.hasLineOf(seen)
 }
 
 // MayOccurUnder reports whether some families of faults include those that the mistake needs.
@@ -58,8 +42,8 @@ func (e Entry) MayOccurUnder(families []service.Family) bool {
 	return includes(families, e.Needs) || includesOne(families, e.Under)
 }
 
-func includes(families, part []service.Family) bool {
-	return !slices.ContainsFunc(part, func(f service.Family) bool { return !slices.Contains(families, f) })
+func includes[T comparable](all, part []T) bool {
+	return !slices.ContainsFunc(part, func(x T) bool { return !slices.Contains(all, x) })
 }
 
 func includesOne(families []service.Family, sets [][]service.Family) bool {
@@ -80,8 +64,12 @@ func (e Entry) underWith(other Entry) (smallest [][]service.Family) {
 
 // Fits reports whether a run has the harm of an entry, and proves no other cause or place.
 func (e Entry) Fits(seen Entry) bool {
-	isElsewhere := len(seen.At) > 0 && !hasPlaces(e.At, seen.At) && (seen.hasDecidingPlace() || len(e.At) > 0 && e.At[0].Role == seen.At[0].Role)
-	return e.Resembles(seen) && e.Known == seen.Known && agree(e.Harm, seen.Harm) && (seen.Cause == "" || seen.Cause == e.Cause) && !isElsewhere
+	return e.Resembles(seen) && e.Known == seen.Known && agree(e.Harm, seen.Harm) && (seen.Cause == "" || seen.Cause == e.Cause) && !e.isElsewhere(seen)
+}
+
+// isElsewhere reports whether a run went wrong at another place than the entry.
+func (e Entry) isElsewhere(seen Entry) bool {
+	return len(seen.At) > 0 && !hasPlaces(e.At, seen.At) && (seen.hasDecidingPlace() || len(e.At) > 0 && e.At[0].Role == seen.At[0].Role)
 }
 
 // Resembles reports whether two runs may have one mistake, by what they show without any knowledge of the code.
@@ -102,7 +90,7 @@ var effectRoles = []string{"send", "call", "statement"}
 // hasDecidingPlace reports whether the place has decided the fate of the record. A commit or a setting serves all records.
 func (e Entry) hasDecidingPlace() bool {
 	deciding := []string{"handler", "exception", unusualRole}
-	if e.Cause == Dropped {
+	if e.Cause == Dropped || slices.Contains(e.Observed, promise.Failed) {
 		deciding = append(deciding, effectRoles...)
 	}
 	return len(e.At) > 0 && slices.Contains(deciding, e.At[0].Role)
@@ -133,9 +121,10 @@ func (e *Entry) Join(other Entry) {
 			e.Situations = xslices.Union(e.Situations, []string{name})
 		}
 	}
-	if e.isLimited() {
+	if e.isLimited() || e.Version > 0 && e.IsExact() {
 		e.Under = e.underWith(other)
 	}
+	e.Observed, e.Since = xslices.Union(e.Observed, other.Observed), min(e.Since, other.Since)
 	e.Only, e.Code = xslices.Union(e.Only, other.Only), e.Code.With(other.Code)
 	e.Unproven = e.Cause != "" && e.IsExact() && (e.Unproven || other.Unproven || other.Cause == "")
 }

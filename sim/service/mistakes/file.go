@@ -117,10 +117,18 @@ func (e Entry) stored() Entry {
 	if e.IsExact() {
 		e.Code = nil
 	}
+	e.dropPlainUnder()
 	if e.IsExact() || e.FailsNoRun() || e.isOfBroker() {
 		e.Label = e.ID()
 	}
 	return e
+}
+
+// dropPlainUnder removes an Under that only repeats Needs.
+func (e *Entry) dropPlainUnder() {
+	if !e.isLimited() && len(e.Under) == 1 && slices.Equal(e.Under[0], e.Needs) {
+		e.Under = nil
+	}
 }
 
 // replaces reports whether an entry of a file is about the same mistake.
@@ -149,7 +157,14 @@ func (e Entry) updated(by Entry) Entry {
 	if e.Accepted == "" && !e.isLimited() {
 		e.Under = by.Under
 	}
+	if e.Accepted == "" && e.IsExact() {
+		e.Version = by.Version
+	}
+	if e.Version == 0 {
+		by.Observed = nil
+	}
 	e.Join(by)
+	e.dropPlainUnder()
 	if by.Accepted == "" { // the latest faults fit the present code
 		e.Situation, e.Seed, e.Faults = by.Situation, by.Seed, by.Faults
 	}

@@ -4,6 +4,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/green"
+	"trial/sim/service/promise"
 )
 
 // IsWide reports whether an entry accepts a broken promise by the rules of earlier releases, which may hide other mistakes.
@@ -20,11 +21,14 @@ func (e Entry) isWideEarlyCommit() bool {
 func (l List) Notes() (notes []green.Note) {
 	add := func(isOld func(Entry) bool, noun, risk string) {
 		if n := xslices.Count(l, isOld); n > 0 {
-			notes = append(notes, green.Notef("old-baseline", "%s accepts %s %s; to tighten such an entry, remove it, rerun with --keep-going, "+
-				"and run the last accept command in the report", FileName, phrase.Count(n, noun), risk))
+			notes = append(notes, green.Notef(OldBaseline, "%s accepts %s %s; to tighten that, %s", FileName, phrase.Count(n, noun), risk, howToRefresh))
 		}
 	}
 	add(Entry.IsWide, "failure", "without a situations: list, which may hide new bugs")
 	add(Entry.isWideEarlyCommit, "early commit", "without an under: list, which may hide new losses in other scenarios")
+	add(func(e Entry) bool {
+		return e.Accepted != "" && e.IsExact() && e.Kind == promise.WrongResult && e.Version == 0
+	}, "wrong result",
+		"without an observed: list, so a value that is too high may hide one that is too low")
 	return notes
 }

@@ -39,9 +39,8 @@ func (b *Check) tell(s *recordStory) {
 		b.at[i] = b.Effects[slices.IndexFunc(b.Effects, func(y Effect) bool { return y.n == x.n && y.ID == x.ID })]
 	}
 	byTime := func(x, y Effect) int { return cmp.Compare(x.At, y.At) }
-	if b.before == nil && !slices.IsSortedFunc(b.at, byTime) { // a reader gets the outputs of several partitions in any order
+	if b.before == nil { // a reader gets the outputs of several partitions in any order
 		slices.SortStableFunc(b.at, byTime)
-		s.newlyExplained = true
 	}
 	switch s.effects = b.Effects; {
 	case len(b.at) == 1:
@@ -64,6 +63,7 @@ func (s *recordStory) failure() *Failure {
 	f := &Failure{Kind: b.symptom, Promise: b.Title, Record: b.record, Headline: b.headline, Advice: s.should,
 		Affected: b.affected, Checked: b.checked,
 		check: b, group: s.group, work: s.work, trail: trail, steps: s.w.compounds.steps}
+	f.Observed = s.signs()
 	s.conclude(f)
 	for _, minor := range []reason{s.redelivery, s.jump} {
 		if minor.isKnown() && minor.code != f.Code {

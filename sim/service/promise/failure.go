@@ -39,6 +39,8 @@ type Failure struct {
 	Promise string // its name; "" if the service does not work at all
 	// Subject tells the failures of one kind and promise apart, such as the table that differs, or the code of a rule.
 	Subject string
+	// Observed refines the symptom.
+	Observed []Sign
 	// MixesGroups says that the events may belong to several groups, so they prove no cause and no line.
 	MixesGroups bool
 	// Replica is the machine that the failure blames, and Service its service. Each is "" if the run does not show it.

@@ -1,6 +1,7 @@
 package promise
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 	"time"
@@ -112,6 +113,21 @@ func TestEachLossHasItsPlace(t *testing.T) {
 		tells(t, f, c.why)
 		if f.Loss != c.want || waits != (c.want == StillWaiting) || waits == (f.Harm() == SilentLoss) {
 			t.Errorf("%s: want %s with %q; the harm is %s:\n%s", name, c.want, c.why, f.Harm().Name(), f.Text())
+		}
+	}
+}
+
+// Stored baselines match these signs, so a better story must leave them alone.
+func TestEachLossHasItsSign(t *testing.T) {
+	want := map[string]Sign{
+		"the position is committed before the first fetch": Reset, "a reset after a kill": Reset, "the offset of another partition": Unread,
+		"an election": Pending, "a send that hangs": Pending, "an owner that does not fetch": Pending, "no consumer": Pending,
+	}
+	for name, c := range losses {
+		s := newScene(t, "a", "b")
+		c.play(s)
+		if got := s.broken(AtLeastOnce).Observed; len(got) != 1 || got[0] != cmp.Or(want[name], Consumed) {
+			t.Errorf("%s: %v", name, got)
 		}
 	}
 }

@@ -27,6 +27,9 @@ func (b *Check) explainResult(s *recordStory, what string, words []string, missi
 	blank, unused := *s, *b
 	b.tellResult(s, words, missing)
 	f := s.failure()
+	if !missing { // its record is only a guess
+		f.Observed = nil
+	}
 	switch {
 	case b.RowKey != nil:
 		blank.check = &unused

@@ -44,7 +44,7 @@ func (s *recordStory) blameLateOffsets(r Record, first, second Effect, again red
 	}
 	s.because(whyOffsetsOutside, "the offsets were committed outside the transaction, so %s was committed without offset %d, and the input was processed again", first.record.place(), r.Offset+1)
 	if s.should.Cause == "" {
-		s.should, s.newlyExplained = advise(offsetsOutside, first.Machine, addOffsets), true
+		s.should = advise(offsetsOutside, first.Machine, addOffsets)
 	}
 }
 

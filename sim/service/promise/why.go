@@ -28,7 +28,7 @@ func (f *Failure) Waits() (machine string, ok bool) {
 	return f.owes, f.Loss == StillWaiting || f.stalled
 }
 
-// IsNewlyExplained reports whether earlier releases have found no cause for this failure.
+// IsNewlyExplained reports whether earlier releases have found no cause for this loss. Only baseline entries without a version need that.
 func (f *Failure) IsNewlyExplained() bool { return f.newlyExplained }
 
 // IsUnfenced reports whether a record is repeated because its client lacks KIP-447.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service"
 	"trial/sim/service/known"
 	"trial/sim/service/mistakes"
@@ -15,7 +16,7 @@ import (
 // MistakeOf returns the mistake of a failure under faults of some families. problem is nil unless it explains the failure.
 func MistakeOf(f *promise.Failure, needs []service.Family, problem *known.Problem) mistakes.Entry {
 	e := mistakes.Of(f.Mistake(needs))
-	e.Harm, e.NewlyExplained = f.Harm().Name(), f.IsNewlyExplained()
+	e.Observed, e.Harm, e.NewlyExplained = f.Observed, f.Harm().Name(), f.IsNewlyExplained()
 	if problem != nil {
 		e.Known = cmp.Or(problem.ID, problem.Name)
 	}
@@ -34,15 +35,24 @@ func (p *Plan) Entry(e mistakes.Entry, a Attempt) mistakes.Entry {
 	case x == nil:
 	case x.Further:
 		drawn = mistakes.AtRandom
-	case p.Selection.Since(*x) > 1 || p.HasDeadline && x.Faults().LiftsDeadline():
-		drawn = mistakes.AsVariant
 	case x.Family == service.Dense || x.IsOddAmongOthers():
 		drawn = mistakes.BySeed
 	}
 	e.Trial, e.Promise, e.Subject, e.Faults = p.Trial, p.hide(e.Promise), p.hide(e.Subject), p.hide(e.Faults)
 	e.Seed, e.Situations, e.Drawn = a.Seed, []string{p.hide(name)}, drawn
-	e.Window, e.Source = a.Window, a.source
+	e.Window, e.Source, e.Version, e.Since = a.Window, a.source, service.Version, max(e.Since, p.since(a))
 	return e
+}
+
+// since returns the first service.Version whose search had an attempt.
+func (p *Plan) since(a Attempt) int {
+	switch x := a.Situation; {
+	case x == nil:
+		return 1
+	case p.HasDeadline && x.Faults().LiftsDeadline():
+		return max(3, a.since, p.Selection.Since(*x))
+	}
+	return max(a.since, p.Selection.Since(*a.Situation))
 }
 
 // EntryOf returns the mistake of a failed run.
@@ -99,6 +109,18 @@ func (m *Met) accept(entries mistakes.List, round int, seen mistakes.Entry, f *p
 	}
 }
 
+// noteLater tells the user if only the age of an entry has kept a run green.
+func (s *Search) noteLater(o *Outcome) {
+	if slices.ContainsFunc(o.Met.Accepted, func(a Acceptance) bool { return a.Later }) {
+		s.Notes = xslices.AppendNew(s.Notes, mistakes.RefreshNote())
+	}
+}
+
+// Newer returns the notes for those offers that come from a newer check or scenario than the baseline.
+func (p *Plan) Newer(offers []Offer) []green.Note {
+	return p.Mistakes.Newer(xslices.Map(offers, func(o Offer) mistakes.Entry { return o.Entry }))
+}
+
 // EndsRun reports whether no check can follow a failure. After a standstill, later checks would only find other symptoms of it, such as
 // its crash loop.
 func EndsRun(f *promise.Failure) bool { return f.StandsStill() && f.Harm() != promise.SilentLoss }
@@ -111,7 +133,7 @@ func (m *Met) Tolerates(accepted mistakes.List, f *promise.Failure, seen mistake
 		return true
 	}
 	if surveys {
-		xslices.FindOrAdd(&m.Surveyed, seen, func(e *mistakes.Entry) bool { return e.ID() == seen.ID() })
+		xslices.FindOrAdd(&m.Surveyed, seen, func(e *mistakes.Entry) bool { return e.ID() == seen.ID() }).Join(seen)
 	}
 	return surveys
 }

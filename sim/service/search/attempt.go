@@ -23,6 +23,7 @@ type Attempt struct {
 	Window *service.Window
 	kind   windowKind
 	source *mistakes.Entry // see mistakes.Entry.Source
+	since  int             // the version of the run that has shown Window
 	// earlier, unless it is nil, waits for the attempts before this one, and returns the mistakes so far.
 	earlier func() []sighting
 	retimed bool // see Search.retime
@@ -80,7 +81,7 @@ func At(x service.Situation, seed uint64, p Purpose) Attempt {
 // With returns the attempt with another purpose and other faults. It keeps the limit of the waits, because a failure names that.
 func (a Attempt) With(p Purpose, schedule service.Schedule) Attempt {
 	return Attempt{Purpose: p, Limit: a.Limit, Seed: a.Seed, Schedule: schedule, Situation: a.Situation, Length: a.Length, Own: a.Own,
-		Surveys: a.Surveys, Seeks: a.Seeks, Window: a.Window, source: a.source}
+		Surveys: a.Surveys, Seeks: a.Seeks, Window: a.Window, source: a.source, since: a.since}
 }
 
 // WarnsOnly reports whether a failure of the run leaves the verdict as it is.

@@ -66,7 +66,7 @@ type Plan struct {
 	History int
 	// MayKill says that generated faults include kills, and that a run repeats exactly. Only then are windows tried.
 	MayKill bool
-	// HasDeadline is set with the guarantee within. Older baselines of such tests list no scenario that lifts the deadline.
+	// HasDeadline is set with the guarantee within. Before version 3, such tests ran no scenario that lifts the deadline.
 	HasDeadline bool
 	// OnlyList ends the search after Calm. No verdict is green then.
 	OnlyList bool

@@ -14,7 +14,8 @@ import (
 
 // warningEntry returns the mistake of a run that has kept its promises.
 func (p *Plan) warningEntry(o *Outcome, kind promise.Symptom) mistakes.Entry {
-	return mistakes.Entry{Trial: p.Trial, Kind: kind, Situation: p.EntryOf(o).Situation, Seed: o.Seed, Faults: p.hide(o.Faults)}
+	return mistakes.Entry{Trial: p.Trial, Kind: kind, Situation: p.EntryOf(o).Situation, Seed: o.Seed, Faults: p.hide(o.Faults),
+		Version: service.Version, Since: p.since(o.Attempt)}
 }
 
 func (p *Plan) repairEntry(o *Outcome, w repairs.Warning) mistakes.Entry {

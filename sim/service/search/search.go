@@ -298,6 +298,7 @@ func (s *Search) add(o *Outcome) {
 func (s *Search) report(o *Outcome) {
 	s.Kills.Join(service.Kills{Met: o.Killed})
 	s.noteWindows(o)
+	s.noteLater(o)
 	s.Observer.Ran(o)
 	s.warnOfRepairs(o)
 }

@@ -101,7 +101,7 @@ func (s *Search) into(o *Outcome, w service.Window, hindered bool) Attempt {
 		a.Purpose, a.Situation.Family, a.Situation.Advisory = Advising, o.Situation.Family, true
 		a.Situation.Name = o.Situation.Name + "; " + a.Situation.Name
 	}
-	a.Window, a.Branch, a.Spares, a.Surveys = &w, o.Branch, o.Spares, false
+	a.Window, a.Branch, a.Spares, a.Surveys, a.since = &w, o.Branch, o.Spares, false, s.since(o.Attempt)
 	if len(o.Met.Accepted)+len(o.Met.Surveyed) > 0 {
 		a.source = new(s.EntryOf(o))
 	}

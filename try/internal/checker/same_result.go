@@ -168,9 +168,23 @@ func (c Compared) failure(r Run, p *spec.Promise, inputs promise.Records, stores
 	f := b.ExplainResult(r.Witness, r.Faults, d.Text(r.Spec.Hide), d.Words(), d.How == compare.Missing)
 	f.Subject, f.Also = fmt.Sprint(d.Part, " ", d.How), append(f.Also, also...)
 	f.Expected, f.Actual = d.Values(r.Spec.Hide)
+	for _, x := range c.Differences {
+		f.Observe(signsOf(x)...)
+	}
 	note := green.Notef("may-ignore", "if this value is allowed to depend on ordering or timeouts, write %s", ignoring(ignore))
 	note.Verbose = f.Advice.Cause != "" // the run proves a bug, which this would hide
 	return verdict.Ruling{Failure: verdict.OfPromise(p, f), Notes: []green.Note{note}}
+}
+
+// signsOf returns the direction of a difference.
+func signsOf(d compare.Difference) []promise.Sign {
+	switch d, _ = d.Replaced(); d.How {
+	case compare.Changed:
+		return promise.Direction(d.Excess())
+	case compare.Missing:
+		return []promise.Sign{promise.MissingRows}
+	}
+	return []promise.Sign{promise.ExtraRows}
 }
 
 // Sample is a run without faults that has sent a load of its own.

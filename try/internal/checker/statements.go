@@ -74,6 +74,7 @@ func (o *Objection) Failure(r Run, p *spec.Promise, inputs promise.Records) *ver
 	b.Excess, b.Table = o.Excess, o.table
 	f := b.ExplainResult(r.Witness, r.Faults, o.Text, o.Words, false)
 	f.Expected, f.Actual = o.Expected, o.Actual
+	f.Observe(o.signs...)
 	return verdict.OfPromise(p, f)
 }
 
@@ -108,7 +109,8 @@ type Objection struct {
 	// Expected and Actual are the values that were compared, or "".
 	Expected, Actual string
 
-	table string // that has the wrong row, or ""
+	signs []promise.Sign // of all wrong values, and not only the first
+	table string         // that has the wrong row, or ""
 }
 
 // object returns nil if a statement holds now.
@@ -185,6 +187,12 @@ func (s *statement) withOperands(o *Objection, expression string, operands []for
 		o.Expected = expression
 		o.Actual = strings.Join(xslices.Map(operands, func(x formula.Operand) string { return fmt.Sprintf("%s = %.200s", x.Text, s.spec.Hide(x.Value)) }), ", ")
 	}
+	if len(operands) == 2 { // as in len(items("invoices")) == len(inputs)
+		left, isNumber := compare.Number(operands[0].Value)
+		if right, isOther := compare.Number(operands[1].Value); isNumber && isOther {
+			o.signs = promise.Direction(left.Sub(left, right))
+		}
+	}
 	return o
 }
 
@@ -218,18 +226,24 @@ func (s *statement) objectToTotals() *Objection {
 		key, total := s.keyed(s.p.Key, s.p.Total, x)
 		got[key] = total
 	}
+	var signs []promise.Sign
+	for _, key := range slices.Sorted(maps.Keys(want)) {
+		if total := cmp.Or(got[key], new(big.Rat)); !want[key].Allows(total) {
+			signs = xslices.Union(signs, promise.Direction(want[key].Excess(total)))
+		}
+	}
 	for _, key := range slices.Sorted(maps.Keys(want)) {
 		switch total := got[key]; {
 		case want[key].Allows(cmp.Or(total, new(big.Rat))):
 		case len(items) == 0:
 			have := slices.Concat(s.Topics, slices.Sorted(maps.Keys(s.Tables())))
-			return &Objection{Text: fmt.Sprintf("%s has nothing. The services have written to %s", s.p.In, cmp.Or(phrase.List(have, "and"), "no topic or table"))}
+			return &Objection{Text: fmt.Sprintf("%s has nothing. The services have written to %s", s.p.In, cmp.Or(phrase.List(have, "and"), "no topic or table")), signs: signs}
 		case total == nil:
 			return &Objection{Text: fmt.Sprintf("%s is not in %s, but its inputs give %v", key, s.p.In, want[key]), Words: compare.Words(key),
-				Excess: want[key].Excess(new(big.Rat)), Expected: fmt.Sprint(want[key]), Actual: "missing"}
+				Excess: want[key].Excess(new(big.Rat)), Expected: fmt.Sprint(want[key]), Actual: "missing", signs: signs}
 		default:
 			return &Objection{Text: fmt.Sprintf("%s has %s in %s, but its inputs give %v", key, formula.Decimal(total), s.p.In, want[key]), Words: compare.Words(key),
-				Excess: want[key].Excess(total), Expected: fmt.Sprint(want[key]), Actual: formula.Decimal(total)}
+				Excess: want[key].Excess(total), Expected: fmt.Sprint(want[key]), Actual: formula.Decimal(total), signs: signs}
 		}
 	}
 	return nil

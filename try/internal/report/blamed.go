@@ -20,10 +20,22 @@ func (x *Sources) Blame(e *mistakes.Entry, f *verdict.Failure) {
 	trail := f.Trail()
 	isEarly := trail.Release != nil && trail.Release.Early
 	isRefused := trail.Release != nil && !isEarly && slices.ContainsFunc(trail.Acts, func(a promise.Act) bool { return a.Refused })
-	if e.Cause == "" && (isRefused || slices.ContainsFunc(f.InCode, func(f verdict.Finding) bool { return f.Dropped })) {
+	hasFailed := isRefused || !isEarly && slices.ContainsFunc(f.InCode, func(f verdict.Finding) bool { return f.Dropped })
+	if i := slices.Index(e.Observed, promise.Consumed); hasFailed && i >= 0 {
+		e.Observed = slices.Replace(slices.Clone(e.Observed), i, i+1, promise.Failed)
+	}
+	if e.Cause == "" && hasFailed {
 		e.Cause = mistakes.Dropped
 	}
-	roles := locatingRoles(e.Cause, f)
+	old := *e
+	x.setPlace(&old, f, locatingRoles(e.Cause == mistakes.Dropped, e.Cause != "", f), isEarly)
+	e.Diagnosis = &mistakes.Diagnosis{At: old.At, Located: old.Located}
+	isOfSetting := trail.Setting == promise.ResetToEnd || trail.Setting == promise.WeakAcks
+	x.setPlace(e, f, locatingRoles(hasFailed && !isOfSetting, isEarly || isOfSetting, f), isEarly)
+}
+
+// setPlace gives a mistake the lines with the best of some roles.
+func (x *Sources) setPlace(e *mistakes.Entry, f *verdict.Failure, roles []blame.Role, isEarly bool) {
 	best := len(roles)
 	for _, found := range f.InCode {
 		places := x.placesOf(found)
@@ -47,14 +59,15 @@ func (x *Sources) Blame(e *mistakes.Entry, f *verdict.Failure) {
 	}
 }
 
-// locatingRoles returns the roles of the lines that may be the place of a mistake, the best first.
-func locatingRoles(cause promise.Cause, f *verdict.Failure) []blame.Role {
+// locatingRoles returns the roles of the lines that may be the place of a mistake, the best first. needsNoError says that the record
+// would also have been lost without an exception.
+func locatingRoles(isDropped, needsNoError bool, f *verdict.Failure) []blame.Role {
 	ofError, ofEffect := []blame.Role{blame.Handler, blame.Exception}, []blame.Role{blame.Send, blame.Call, blame.Statement}
 	ofRelease := []blame.Role{blame.Setting, blame.Acknowledgement, blame.Commit}
 	switch harm := f.Harm(); {
-	case cause == mistakes.Dropped:
+	case isDropped:
 		return slices.Concat(ofError, ofEffect, ofRelease)
-	case cause != "" || harm == promise.WrongEffect: // an exception is only the occasion
+	case needsNoError || harm == promise.WrongEffect: // an exception is only the occasion
 		return slices.Concat(ofRelease, ofEffect)
 	case f.Missing() || f.Kind == promise.Lost: // without a group, no commit proves that a skipped record is gone
 		return slices.Concat(ofError, []blame.Role{blame.Unusual}, ofRelease, ofEffect)

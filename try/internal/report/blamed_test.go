@@ -11,7 +11,7 @@ import (
 
 func TestALineThatSkipsARecordIsItsPlaceWithoutACommit(t *testing.T) {
 	for kind, want := range map[promise.Symptom]bool{promise.Lost: true, promise.Crashing: false} {
-		roles := locatingRoles("", &verdict.Failure{Failure: promise.Failure{Kind: kind}})
+		roles := locatingRoles(false, false, &verdict.Failure{Failure: promise.Failure{Kind: kind}})
 		if slices.Contains(roles, blame.Unusual) != want {
 			t.Errorf("%s has the roles %v", kind, roles)
 		}

@@ -7,6 +7,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/green"
+	"trial/sim/service/mistakes"
 )
 
 // LeaveUndone says that a part of the least work has not run to its end, so runs that have passed give no verdict. The text is a
@@ -67,6 +68,9 @@ func (r *Report) decide() {
 		}
 		if len(f.Shortfalls) > 0 {
 			reasons = append(reasons, "INCOMPLETE: "+phrase.Count(len(r.Shortfalls), "coverage gap"))
+		}
+		for i, n := range r.Notes {
+			r.Notes[i].Verbose = n.Verbose && n.Code != mistakes.NewCheck
 		}
 		r.Verdict, r.Strict, r.Headline = Fail, true, "--strict: "+strings.Join(reasons, "; ")
 		r.Failure, r.Broken = r.Headline, &Breach{Kind: "strict", Headline: r.Headline, Events: []Event{}}

@@ -35,7 +35,7 @@ func (t *trial) findFailure(ctx context.Context) (*report.Report, outcome, error
 	if t.o.KeepGoing && last.Result == search.Fail {
 		rep.Notes = append(rep.Notes, green.Notef("not-acceptable", "a failure without faults cannot be accepted, because every scenario starts from that run; fix it, or change the workload or the guarantee"))
 	}
-	offer(rep, true, s.Offers...)
+	x.offer(rep, true, s.Offers...)
 	small := x.shrink(ctx, rep, last)
 	x.remember(ctx, last, small)
 	return rep, *runOf(small), t.conclude(rep, *runOf(small))
@@ -143,10 +143,10 @@ func (x *executor) concludeEach(list []*search.Finding) error {
 			own.Notes = append(own.Notes, green.Notef("hidden-by-other", "another bug strikes first in this scenario; the replay may show that one until you fix or accept it"))
 		}
 		if !x.o.Replays {
-			offer(own, false, f.Offer)
+			x.offer(own, false, f.Offer)
 		}
 		if i == 0 {
-			offer(own, true, x.search.Offers...)
+			x.offer(own, true, x.search.Offers...)
 		}
 		err := x.conclude(own, *runOf(f.Small))
 		if err != nil {

@@ -13,7 +13,7 @@ import (
 func (x *executor) shrink(ctx context.Context, rep *report.Report, o *search.Outcome) *search.Outcome {
 	small := x.shown(ctx, o)
 	tellShrinking(rep, o, small)
-	offer(rep, false, x.plan.OffersOf(o, small)...)
+	x.offer(rep, false, x.plan.OffersOf(o, small)...)
 	return small
 }
 
@@ -44,7 +44,11 @@ func tellShrinking(rep *report.Report, found, small *search.Outcome) {
 }
 
 // offer lets a report print the commands that keep or accept some mistakes.
-func offer(rep *report.Report, areWarnings bool, offers ...search.Offer) {
+func (x *executor) offer(rep *report.Report, areWarnings bool, offers ...search.Offer) {
+	for _, n := range x.plan.Newer(offers) {
+		n.Verbose = areWarnings // unless --strict fails them
+		rep.Notes = xslices.AppendNew(rep.Notes, n)
+	}
 	for _, o := range offers {
 		rep.Offer(o.Entry, areWarnings)
 		if o.WhyNew != "" {

@@ -256,8 +256,8 @@ func (d Difference) Changes() (got, want []string) {
 // is nil if no number has changed.
 func (d Difference) Excess() (least *big.Rat) {
 	for _, f := range d.Fields {
-		got, isNumber := number(d.Row[f].raw)
-		want, wasNumber := number(d.Was[f].raw)
+		got, isNumber := Number(d.Row[f].raw)
+		want, wasNumber := Number(d.Was[f].raw)
 		if !isNumber || !wasNumber {
 			continue
 		}
@@ -268,8 +268,8 @@ func (d Difference) Excess() (least *big.Rat) {
 	return least
 }
 
-// number reads a decimal number. One with an exponent could need any amount of memory.
-func number(text string) (*big.Rat, bool) {
+// Number reads a decimal number. One with an exponent could need any amount of memory.
+func Number(text string) (*big.Rat, bool) {
 	if strings.Trim(text, "-.0123456789") != "" {
 		return nil, false
 	}
