@@ -50,8 +50,9 @@ func (l *lister) slowBacklog() {
 	if timeout <= clock.Minute { // the default of the Go clients, whose users often give each partition a goroutine
 		workers = min(partitions, 8)
 	}
-	backlog := clock.Ms(int64(workers) * int64(timeout+timeout/2) / int64(slowRecord) * 1000 / BurstRate)
+	lasts := timeout + 40*clock.Second // beyond the eviction
+	backlog := clock.Ms(int64(workers) * int64(lasts/slowRecord) * 1000 / BurstRate)
 	// A row with a place keeps the usual cluster, whose partitions are few enough for a deep backlog.
 	l.require(rank.at(afterHead), Load, "a rebalance during a slow backlog", "0s stop {B} for 14s; 6s slow {A} | %s by %v for %v; 6s hold fetch from {A} for %v; 6.6s burst for %v",
-		side, clock.Ms(slowRecord.Ms()/int64(2*trips)), 2*timeout, backlog+600*clock.Millisecond, backlog)
+		side, clock.Ms(slowRecord.Ms()/int64(2*trips)), lasts, backlog+600*clock.Millisecond, backlog)
 }
