@@ -113,12 +113,15 @@ func (s *Stage) Ready() bool {
 	if slices.ContainsFunc(r.Plan.Hosts(), func(k int32) bool { return !r.Serves(im, k) }) {
 		return false
 	}
+	led := map[view.TP]bool{} // Leader would copy the state of all brokers for each partition
+	r.Replicas(func(_ int32, x *view.Replica) {
+		if x.Leading {
+			led[view.TP{Topic: x.Topic, Partition: x.Partition}] = true
+		}
+	})
 	for _, t := range im.Topics() {
 		for i, p := range t.Partitions {
-			if len(p.ISR) != len(p.Replicas) {
-				return false
-			}
-			if _, led := s.Leader(t.Name, int32(i)); !led {
+			if len(p.ISR) != len(p.Replicas) || !led[view.TP{Topic: t.Name, Partition: int32(i)}] {
 				return false
 			}
 		}
