@@ -130,7 +130,7 @@ func (p space) rowOf(names ...string) (covering.Row, bool) {
 // situation returns the round of a row. The seed chooses the time, the ways, the service and replica that most faults hit, and a
 // record of each of the odd situations.
 func (p space) situation(r covering.Row, seed uint64, odd []Situation) Situation {
-	x := Situation{Family: Dense, rank: likely}
+	x := Situation{Family: Dense}
 	var chosen []option
 	var lead clock.Duration
 	for d, a := range p {
@@ -140,7 +140,7 @@ func (p space) situation(r covering.Row, seed uint64, odd []Situation) Situation
 			chosen = append(chosen, o)
 		}
 	}
-	x.Name = denseName(x.ingredients)
+	x.Name, x.rank = denseName(x.ingredients), rankOfDense(valuesOf(x.ingredients))
 	random := engine.NewStream(seed, "service/situations/"+x.Name)
 	replica, from := random.Pick(1<<20), lead+clock.Ms(random.Between(500, 1400))
 	var target *Service
@@ -159,6 +159,15 @@ func (p space) situation(r covering.Row, seed uint64, odd []Situation) Situation
 	}
 	x.Round, x.paced = target.Paced(x.Round.sorted()), target != nil && target.Pace != Pace{}
 	return x
+}
+
+// rankOfDense leaves out the rounds that add little to the others. Beside a fault, odd records can only cause a warning, and a backlog
+// already puts them among ordinary ones. A long downtime does most harm to the records that arrive during it.
+func rankOfDense(values []string) rank {
+	if slices.Contains(values, oddValue) {
+		return rankIf(slices.Equal(values, oddInBatch))
+	}
+	return rankIf(!slices.Contains(values, downtimeValue) || !slices.Contains(values, endValue))
 }
 
 func valuesOf(ingredients []Ingredient) []string {

@@ -14,7 +14,7 @@ func textOf(list []Situation) string {
 }
 
 func TestFewDenseRoundsHaveAllPossiblePairs(t *testing.T) {
-	s := shopSearch(LikelyList, Shard{})
+	s := shopSearch(WholeList, Shard{})
 	p, listed := s.Setting.spaceOf(s.Map, likely).withOddRecords(), s.dense().listed
 	if len(p) != len(dimensions) || len(listed) > 25 {
 		t.Fatalf("%d rounds for %d dimensions", len(listed), len(p))
@@ -44,6 +44,24 @@ func TestFewDenseRoundsHaveAllPossiblePairs(t *testing.T) {
 	s.Passed(listed[0], "a fault was skipped", nil)
 	if got := s.Coverage.Pairs(); got.Occurred == possible || got.Possible != possible {
 		t.Errorf("%v pairs, although a round has not occurred", got)
+	}
+}
+
+func TestTheDefaultHasEachDenseCondition(t *testing.T) {
+	s := shopSearch(LikelyList, Shard{})
+	all, short := s.dense().listed, s.Selected()
+	for _, x := range all {
+		for _, v := range valuesOf(x.ingredients) {
+			if !slices.ContainsFunc(short, func(y Situation) bool { return slices.Contains(valuesOf(y.ingredients), v) }) {
+				t.Errorf("the default lacks %q", v)
+			}
+		}
+		if len(s.Named(x.Name, false)) != 1 {
+			t.Errorf("%q cannot be selected", x.Name)
+		}
+	}
+	if odd := xslices.Filter(short, Situation.IsOddAmongOthers); len(odd) != 1 || !odd[0].isOddInBatch() {
+		t.Errorf("the default has %q", names(odd))
 	}
 }
 
@@ -96,7 +114,7 @@ func TestDenseRoundsFollowTheMap(t *testing.T) {
 
 func TestDenseRoundsHaveOnlyTheOddRecordsThatWereSurvived(t *testing.T) {
 	mixed := func(fails func(Situation) bool) (list []Situation) {
-		s := shopSearch(LikelyList, Shard{})
+		s := shopSearch(WholeList, Shard{})
 		for stage := range s.Stages() {
 			list = append(list, xslices.Filter(stage.Situations, Situation.IsOddAmongOthers)...)
 			for _, x := range xslices.Filter(stage.Situations, fails) {

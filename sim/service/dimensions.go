@@ -34,8 +34,10 @@ const (
 	brokersDimension  = "brokers"
 	inputDimension    = "input"
 
-	backlogValue = "a backlog"
-	oddValue     = "odd records"
+	backlogValue  = "a backlog"
+	downtimeValue = "a long downtime"
+	endValue      = "the load ends"
+	oddValue      = "odd records"
 )
 
 // dimensions is the table of dense rounds. All values follow one plan, so that they meet: links fail and peers refuse from 0s to 8s,
@@ -76,13 +78,13 @@ var dimensions = []dimension{
 		{name: "one replica restarts", ways: written("6.5s stop {A} for 1s", "6.5s stop {B} for 1s")},
 		{name: "all replicas restart", ways: func(l *lister) []string { return []string{"6.5s stop " + l.everyReplica() + " for 1s"} }},
 		// Other faults leave records that come again, and a correct service may have forgotten them after so long.
-		{name: "a long downtime", ways: (*lister).longDowntime, excludes: []string{paceDimension, linksDimension, refusalsDimension, brokersDimension, inputDimension}},
+		{name: downtimeValue, ways: (*lister).longDowntime, excludes: []string{paceDimension, linksDimension, refusalsDimension, brokersDimension, inputDimension}},
 		{name: "all replicas crash", rank: rare, ways: written("6.5s kill {all} for 1s", "6.5s power {all} for 2s")},
 		{name: "one replica is killed at a step", rank: rare, ways: func(l *lister) []string { return l.atSteps(faults.Kill, clock.Second) }},
 		{name: "one replica is paused", rank: rare, ways: func(l *lister) []string { return l.atSteps(faults.Pause, l.of.beyondSession()) }},
 	}},
 	{"ending", []value{
-		{name: "the load ends", ways: written("6.5s end-load")},
+		{name: endValue, ways: written("6.5s end-load")},
 		{name: "half of the load ends", rank: rare, ways: written("3.5s end-half-load")},
 	}},
 	// This dimension is advisory, and must be the last one. Its records are those of the family OddInput; see space.situation.

@@ -38,7 +38,8 @@
 //
 // Many bugs need two or three ordinary conditions at once. Each scenario of the family dense takes at most one
 // condition from each dimension in dimensions.go, and about 20 scenarios cover all possible pairs; --for covers triples
-// and adds further conditions. Shrinking then finds the conditions that matter. Users can select their own:
+// and adds further conditions. The default leaves out the pairs of odd records with a fault, and of a long downtime with
+// the end of the workload. Shrinking finds the conditions that matter. Users can select their own:
 //
 //	--situations 'together: slow links + refused sends'
 //
@@ -53,11 +54,11 @@
 //
 // # Cluster sizes
 //
-// Some bugs need more connections or partitions than the usual cluster has. So about a fifth of the default scenarios
+// Some bugs need more connections or partitions than the usual cluster has. So about a seventh of the default scenarios
 // run in a wide cluster of 8 brokers and 30 partitions per topic. Their faults begin with start-with, so a replay has
 // the same size. The choice depends only on the scenario, not on the seed. The usual size stays for the first
 // scenarios, for advisory and long ones, for those that name a broker by its role, and for those that need several
-// records of one partition in flight.
+// records of one partition in flight. Only combinations kill an instance in the wide cluster.
 //
 //   - Neither number changes with a Compose project, or a kind of fault in --faults.
 //   - The broker count stays if trial.yaml sets it, or with another engine.

@@ -58,6 +58,7 @@ type Situation struct {
 	lateInQuick bool         // the quick list of version 1 was too short for it
 	paced       bool         // its faults follow a slow service
 	lateShape   bool         // before version 3, same-result kept it out of the short list
+	wasWide     bool         // version 2 ran it in the wide cluster
 	usualSize   bool         // it never runs in the wide cluster
 	forWide     bool         // it is written for the wide cluster
 	ingredients []Ingredient // of a dense round

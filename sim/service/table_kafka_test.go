@@ -99,8 +99,9 @@ func TestTheShortListHasEachRetriableErrorOfEachRequest(t *testing.T) {
 		}
 	}
 	for _, class := range v.Requests {
-		for _, name := range plan.Errors(class, plan.Retriable) {
-			if e := (KafkaError{class, name}); met[e] == (e == immune) {
+		for i, name := range plan.Errors(class, plan.Retriable) {
+			needsOwnStop := class == "leave-group" && i > 0
+			if e := (KafkaError{class, name}); met[e] == (e == immune || needsOwnStop) {
 				t.Errorf("%v is in the short list: %v", e, met[e])
 			}
 		}

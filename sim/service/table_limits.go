@@ -26,9 +26,9 @@ func (l *lister) permissions() {
 		}
 	}
 	if len(l.of.Reads) > 0 {
-		brief := "0s deny read to {A} for 6s"
+		brief := "0s deny read to {A} for 2s" // some clients repeat a denied fetch without a pause
 		if len(l.of.Groups) > 0 {
-			brief += "; 8s deny group to {A} for 6s"
+			brief += "; 4s deny group to {A} for 6s"
 			l.advise(rare, Limits, "no replica may use its group for a minute", "0s deny group to {all} for 60s")
 		}
 		l.advise(likely, Limits, "it may not consume for some seconds", "%s", brief)

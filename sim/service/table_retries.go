@@ -11,7 +11,7 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// A library has a branch for each error of each request, so the short list has them all. Many share a run: a refusal waits for its
+// A library has a branch for each error of each request, so the short list has nearly all. Many share a run: a refusal waits for its
 // request, also across the exits that earlier ones cause.
 
 // Librdkafka matches the names that this library and its bindings tell the brokers.
@@ -71,13 +71,15 @@ func (l *lister) eachRetriableError() {
 		}
 		add("each retriable error for offset-for-leader-epoch", l.everyError(l.classes([]string{"offset-for-leader-epoch"}), 0, 0, plan.Retriable), moves...)
 	}
-	// Few libraries repeat a request to leave, so each error needs a stop. The group then waits for the end of the old session.
+	// Few libraries repeat a request to leave, so each error needs a stop. The group then waits for the end of the old session. That
+	// is costly, and the replica exits anyway, so the short list has only one of these errors.
 	leaves := l.everyError(l.classes([]string{"leave-group"}), 0, 0, plan.Retriable)
 	var stops []string
 	for i := range leaves {
 		stops = append(stops, fmt.Sprintf("%v stop {A} for 1s", clock.Duration(i)*l.of.beyondSession()))
 	}
-	add("each retriable error for leave-group", leaves, stops...)
+	l.vary(rare, Refusals, "each retriable error for leave-group", slices.Concat(leaves, stops)...)
+	add("one retriable error for leave-group", leaves[:min(len(leaves), 1)], restartOfA)
 }
 
 // singleRecords lets each output refuse a batch of one record. In a larger batch the next record often raises the error that the

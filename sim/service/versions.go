@@ -35,6 +35,8 @@ var additions = []addition{
 	{3, WholeList, "a kill before the commit of a backlog"},
 	{3, WholeList, "a kill long after uncommitted work"},
 	{3, WholeList, "a rebalance during a slow backlog"},
+	{3, WholeList, "one retriable error for leave-group"},
+	{3, WholeList, "it may not consume for some seconds"},
 }
 
 // Since returns the first version in which the selection ran a scenario as it does today. A scenario that is derived from another
@@ -46,7 +48,7 @@ func (s Selection) Since(x Situation) int {
 	if len(x.Size) > 0 || x.paced || x.pauses() || list == QuickList && x.lateInQuick || x.hasShape() && s.onlyByFamily(x) {
 		since = 2
 	}
-	if x.lateShape && list == LikelyList {
+	if x.wasWide || x.lateShape && list == LikelyList {
 		since = 3
 	}
 	name := strings.TrimPrefix(x.Name, x.Service+": ")

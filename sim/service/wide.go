@@ -84,8 +84,18 @@ func (s *Search) sized(list []Situation, secondTry bool) []Situation {
 		if needsRole || !x.suitsWide() {
 			return x
 		}
+		if x.Family != Dense && slices.ContainsFunc(x.Round, s.Setting.endsSession) {
+			x.wasWide = true
+			return x
+		}
 		return wide
 	})
+}
+
+// endsSession reports whether a fault crashes or pauses a replica. The wait for its session costs twice as much in the wide cluster,
+// whose dense rounds have enough crashes.
+func (s *Setting) endsSession(f faults.Fault) bool {
+	return f.Action != faults.Stop && s.FamilyOf(f) == Ends
 }
 
 // suitsWide depends only on the situation itself, so neither the seed nor another row changes the division.

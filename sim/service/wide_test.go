@@ -53,6 +53,10 @@ func TestTheDivisionDependsOnNeitherTheSeedNorOtherRows(t *testing.T) {
 			t.Errorf("%s has the faults %v", x.Name, x.Faults())
 		}
 	}
+	crashes := xslices.Filter(wide, func(x Situation) bool { return slices.ContainsFunc(x.Round, s.Setting.endsSession) })
+	if len(crashes) == 0 || slices.ContainsFunc(crashes, func(x Situation) bool { return x.Family != Dense }) {
+		t.Errorf("the wide cluster must have crashes, but only in dense rounds: %q", names(crashes))
+	}
 	if name := wide[0].Name; s.Named(name, false)[0].Size == nil || s.Named(name, true)[0].Size != nil {
 		t.Errorf("%s must be wide only at its first try", name)
 	}

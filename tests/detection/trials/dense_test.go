@@ -24,7 +24,7 @@ func TestOddRecordsAmongOrdinaryOnes(t *testing.T) {
 		t.Run(service, func(t *testing.T) {
 			detect.Resume(t)
 			t.Parallel()
-			code, output := trials.JSON(t, "try", "-v", "--jobs=1", "--in=orders", "--out=invoices", "--replicas=1", "--artifacts=", onlyOddRecords, "--", trials.App(t), testapp.Batching, service)
+			code, output := trials.JSON(t, "try", "-v", "--jobs=1", "--in=orders", "--out=invoices", "--replicas=1", "--artifacts=", "--situations=all", onlyOddRecords, "--", trials.App(t), testapp.Batching, service)
 			trytest.ExpectJSON(t, code, output, c.code, c.want...)
 		})
 	}
