@@ -15,16 +15,20 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
+// processed counts the orders of this process.
+var processed int
+
 // afterBatch has the habits of services that make progress, and yet never come to rest.
 func (s testService) afterBatch(ctx context.Context, cl *kgo.Client, orders []*kgo.Record) {
 	if len(orders) == 0 {
 		return
 	}
+	processed += len(orders)
 	switch {
 	case s.is("exits-once") && slices.ContainsFunc(orders, func(r *kgo.Record) bool { return string(r.Key) == "rec-3" }):
 		cl.Close()
 		os.Exit(0)
-	case s.is("crashes-often"):
+	case s.is("crashes-often"), s.is("crashes-later") && processed > 15:
 		cl.Close()
 		log.Fatal("out of file descriptors")
 	case s.is("exits-often"):

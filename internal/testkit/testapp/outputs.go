@@ -72,6 +72,9 @@ func (s testService) adjustOffsets(_ context.Context, offsets map[string]map[int
 	return offsets, nil
 }
 
+// announced has the customers that this process has seen.
+var announced = map[int]bool{}
+
 func (s testService) picks(order *kgo.Record) (list []*kgo.Record) {
 	number, _ := strconv.Atoi(strings.TrimPrefix(string(order.Key), "rec-"))
 	items := []string{"bolt", "nut", "washer"}
@@ -84,6 +87,10 @@ func (s testService) picks(order *kgo.Record) (list []*kgo.Record) {
 	for _, item := range items {
 		value := fmt.Sprintf(`{"order":%q,"item":%q,"at":%d}`, order.Key, item, time.Now().UnixNano())
 		list = append(list, &kgo.Record{Topic: "invoices", Key: order.Key, Value: []byte(value)})
+	}
+	if customer := number % 25; s.is("announces") && !announced[customer] {
+		announced[customer] = true
+		list = append(list, &kgo.Record{Topic: "invoices", Key: order.Key, Value: []byte("welcome")})
 	}
 	if s.is("doubles") {
 		list = append(list, &kgo.Record{Topic: "invoices", Key: order.Key, Value: list[0].Value})

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -15,7 +16,8 @@ import (
 // Fanout says how many different outputs a record has without faults. The zero value requires one.
 //
 // Two outputs differ if their stable words do: those that the input has, and those that the outputs of all records share. So
-// timestamps, counters and generated ids don't make a duplicate look like a further output, whatever the format.
+// timestamps, counters and generated ids don't make a duplicate look like a further output, whatever the format. If every record also
+// has the same number of outputs that differ in any way, it needs that many too.
 type Fanout struct {
 	// Unchecked says why some outputs may go missing unnoticed, or is "".
 	Unchecked string
@@ -28,9 +30,11 @@ type fanoutRule struct {
 	to     destination
 	common map[string]bool // words
 	// A record needs base outputs, and one more for each different element of the JSON array at the path list.
-	base   int
-	list   []string
-	sample int // records
+	base int
+	list []string
+	// variants, unless it is 0, is how many outputs each record has if any difference counts. Those may be computed values.
+	variants int
+	sample   int // records
 }
 
 // destination is the topic and the end of an output. It is zero for calls, lines and rows.
@@ -64,7 +68,13 @@ func (x Effect) content() string {
 	return x.Content
 }
 
+// minus matches the sign of a number, and no hyphen within a word.
+var minus = regexp.MustCompile(`([^\pL\pN])-(\d)`)
+
 func plainWords(text string) []string {
+	if strings.Contains(text, "-") {
+		text = minus.ReplaceAllString(text, "$1 minus $2")
+	}
 	return strings.FieldsFunc(text, func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) })
 }
 
@@ -119,6 +129,15 @@ func arraysIn(text []byte, path []string) (paths [][]string) {
 	return paths
 }
 
+// repeatsElement reports whether an array in the value of a record has equal elements, which may rightly have equal outputs.
+func repeatsElement(r Record) bool {
+	return slices.ContainsFunc(arraysIn([]byte(r.Value), nil), func(path []string) bool {
+		var all []json.RawMessage
+		_ = json.Unmarshal([]byte(field(r.Value, strings.Join(path, "."))), &all) // it is an array
+		return len(all) > elementsAt(r, path)
+	})
+}
+
 // countable returns the outputs of each record that may be counted. A record has none if it shares its id or an output with another
 // record, or if its outputs went to several destinations, as after a dead letter.
 func countable(records Records, effects []Effect) map[string][]Effect {
@@ -162,11 +181,14 @@ func LearnFanout(name string, records Records, effects []Effect) (f Fanout) {
 		u := fanoutRule{to: to, common: commonWords(sample, outputs), sample: len(sample)}
 		counts := xslices.Map(sample, func(r Record) int { return len(groupBy(outputs[r.ID()], u.signer(r))) })
 		u.base = slices.Min(counts)
+		variants := xslices.Map(sample, func(r Record) int { return len(groupBy(outputs[r.ID()], verbatim)) })
 		switch most := slices.Max(counts); {
+		case u.base == most && slices.Min(variants) == slices.Max(variants) && variants[0] > most:
+			u.variants = variants[0]
 		case u.base < most && !u.fitList(sample, counts):
 			f.Unchecked = fmt.Sprintf("even without faults, a record has %d to %d outputs in %s, so Trial requires only %d", u.base, most, name, u.base)
 		case slices.ContainsFunc(sample, func(r Record) bool { return len(groupBy(outputs[r.ID()], verbatim)) > u.need(r) }):
-			f.Unchecked = fmt.Sprintf("some outputs of a record in %s differ only in generated values, so Trial does not require each of them", name)
+			f.Unchecked = fmt.Sprintf("the number of outputs of a record in %s varies even without faults, so Trial does not require each of them", name)
 		}
 		f.rules = append(f.rules, u)
 	}
@@ -205,7 +227,12 @@ func (u *fanoutRule) fitList(sample Records, counts []int) bool {
 
 // Several reports whether a record may need more than one output.
 func (f Fanout) Several() bool {
-	return slices.ContainsFunc(f.rules, func(u fanoutRule) bool { return u.base > 1 || u.list != nil })
+	return slices.ContainsFunc(f.rules, func(u fanoutRule) bool { return u.base > 1 || u.list != nil || u.variants > 0 })
+}
+
+// IsLoose reports whether a duplicate could pass for a further output.
+func (f Fanout) IsLoose() bool {
+	return f.Unchecked != "" || slices.ContainsFunc(f.rules, func(u fanoutRule) bool { return u.variants > 0 })
 }
 
 // tally is what a record with a rule has had.
@@ -228,7 +255,11 @@ func (f Fanout) tallies(records Records, effects []Effect) map[string]tally {
 		own := outputs[r.ID()]
 		if u := xslices.Find(f.rules, func(u *fanoutRule) bool { return own != nil && u.to == own[0].destination() }); u != nil {
 			sign := u.signer(r)
-			all[r.ID()] = tally{u, max(u.need(r), 1), sign, groupBy(own, sign)}
+			t := tally{u, max(u.need(r), 1), sign, groupBy(own, sign)}
+			if u.variants > 0 && !t.isShort() {
+				t = tally{u, u.variants, verbatim, groupBy(own, verbatim)}
+			}
+			all[r.ID()] = t
 		}
 	}
 	return all

@@ -40,6 +40,7 @@ func TestOutputsAreCounted(t *testing.T) {
 		"no reference confirms it":         {equal, "x y", AtLeastOnce, false, ""},
 		"the number follows an array":      {byLength, "v w x y z", AtLeastOnce, true, ""},
 		"one element of the array is lost": {byLength, "v w x y -z", AtLeastOnce, true, Lost},
+		"they differ in computed values":   {[]string{"+a", "+b", "+c", "+d"}, "x", AtLeastOnce, true, Lost},
 		"too few records to learn from":    {equal[:3], "x -y z", AtLeastOnce, true, ""},
 		"once allows different outputs":    {equal, "x y z", Once, true, ""},
 		"once forbids a duplicate":         {equal, "x +y z", Once, true, Repeated},
@@ -59,13 +60,26 @@ func TestOutputsAreCounted(t *testing.T) {
 
 func TestOutputsThatCannotBeCountedAreReported(t *testing.T) {
 	for name, first := range map[string][]string{
-		"their number varies":          {"a b -c", "a b c", "a -b -c", "a b c"},
-		"only their timestamps differ": {"+a", "+b", "+c", "+d"},
+		"their number varies":                  {"a b -c", "a b c", "a -b -c", "a b c"},
+		"that of the indistinguishable varies": {"+a", "b", "+c", "+d"},
 	} {
 		records, effects := picking(first...)
 		if f := LearnFanout("picks", records, effects); f.Unchecked == "" || f.Several() {
 			t.Errorf("%s: %+v", name, f)
 		}
+	}
+}
+
+func TestASignTellsOutputsApart(t *testing.T) {
+	sign := (&fanoutRule{common: map[string]bool{"minus": true}}).signer(Record{Key: "rec-7", Value: `{"cents":250}`})
+	if debit := sign(`rec-7 {"cents":-250}`); debit == sign(`rec-7 {"cents":250}`) {
+		t.Errorf("a debit and its credit both have the words %q", debit)
+	}
+}
+
+func TestEqualElementsMayHaveEqualOutputs(t *testing.T) {
+	if records, _ := picking("a a b", "a b"); !repeatsElement(records[0]) || repeatsElement(records[1]) {
+		t.Error("only the first order repeats an item")
 	}
 }
 

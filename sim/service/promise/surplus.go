@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -24,7 +25,12 @@ type Surplus struct {
 	Headline string
 	At       time.Duration // of the first duplicate
 	Details  []string
+
+	output string // its name, if the cause does not lie in how the input is consumed
 }
+
+// Subject tells the kinds apart. Baselines store it.
+func (x Surplus) Subject() string { return strings.TrimSuffix(string(x.Code)+" in "+x.output, " in ") }
 
 // The causes of avoidable duplicates. Baselines store their values.
 const (
@@ -249,7 +255,7 @@ func (f *surplusFinder) withoutFault(repeated map[string]bool, sent Records) {
 		return
 	}
 	outputs := countable(f.Records, f.Effects)
-	for _, r := range xslices.Filter(f.Records, func(r Record) bool { return repeated[r.ID()] }) {
+	for _, r := range xslices.Filter(f.Records, func(r Record) bool { return repeated[r.ID()] && !repeatsElement(r) }) {
 		for _, same := range groupBy(outputs[r.ID()], verbatim) {
 			last := same[len(same)-1]
 			if len(same) < 2 || !f.isQuiet(r.At, last.At, true) || f.Any(r.At-f.w.Tap.Timeout()-longestAttempt, r.At, true) {
@@ -261,7 +267,7 @@ func (f *surplusFinder) withoutFault(repeated map[string]bool, sent Records) {
 			}
 			same = attribute(same[:2], sent)
 			by := func(x Effect) string { return cmp.Or(x.Machine, "a service") }
-			f.note(r.ID(), surplus{Surplus: Surplus{Code: WithoutFault, Service: ServiceOf(same[1].Machine), At: same[1].At, Details: []string{
+			f.note(r.ID(), surplus{Surplus: Surplus{Code: WithoutFault, output: f.Name, Service: ServiceOf(same[1].Machine), At: same[1].At, Details: []string{
 				fmt.Sprintf("%s  %s wrote an output for %s", When(same[0].At), by(same[0]), r.place()),
 				fmt.Sprintf("%s  %s wrote the same output again", When(same[1].At), by(same[1])),
 			}}, title: func(records string) string {

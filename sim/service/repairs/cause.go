@@ -68,7 +68,9 @@ func (e Ending) Cause() Cause {
 	case e.signal() == sigAbrt && !strings.Contains(output, uncaughtInCpp):
 		return Cause{Error: e.Status, Message: LastMessage(output), Defect: true}
 	case e.Handled != nil:
-		return *e.Handled
+		c := *e.Handled
+		c.Caught = LastMessage(noise.ReplaceAllString(output, "")) != "" && !strings.Contains(output, c.Message)
+		return c
 	}
 	c := Cause{Error: e.Status, Message: LastMessage(output)}
 	if shown := LastMessage(noise.ReplaceAllString(output, "")); shown != c.Message {

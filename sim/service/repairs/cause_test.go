@@ -74,6 +74,16 @@ func TestRuntimesTellDefectsFromChosenExits(t *testing.T) {
 	}
 }
 
+func TestACaughtErrorIsNotBlamedForAnExitWithAnotherMessage(t *testing.T) {
+	for printed, isDoubtful := range map[string]bool{"giving up: unknown member": false, "max.poll.interval.ms exceeded": true} {
+		e := endingWith(printed)
+		e.Watched, e.Handled = true, &Cause{Error: "KafkaException", Message: "unknown member"}
+		if got := e.Cause(); got.Caught != isDoubtful {
+			t.Errorf("%q: %#v", printed, got)
+		}
+	}
+}
+
 func TestOnlyTheErrorThatEndsAProgramIsADefect(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*Ending)

@@ -48,6 +48,8 @@ type Cause struct {
 	// Defect says that no code has chosen the exit: it is a failed assertion, a nil access or a panic of the runtime.
 	Defect bool     `json:"defect,omitempty"`
 	Stack  []string `json:"-"` // the innermost frame first
+	// Caught says that the code handled this error, and then printed another message. So it may not be the reason for the exit.
+	Caught bool `json:"caught,omitempty"`
 	// During is the subject of a defect that the code was handling when it raised this error, or "".
 	During string `json:"-"`
 }
@@ -55,6 +57,9 @@ type Cause struct {
 func (c Cause) String() string {
 	const longest = 120
 	text, message := c.Error, strings.Join(strings.Fields(cmp.Or(c.Shown, c.Message)), " ")
+	if c.Caught {
+		text = "an error soon after it caught " + text
+	}
 	if c.Line != "" {
 		text += " at " + c.Line
 	}

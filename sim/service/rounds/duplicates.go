@@ -23,7 +23,7 @@ type Disturbances struct {
 // that the tap does not see.
 func (d Disturbances) Duplicates(b *promise.Check, w *promise.Witness, statements []*wiretap.Statement) []repairs.Warning {
 	return xslices.Map(b.Surplus(w, d, statements), func(x promise.Surplus) repairs.Warning {
-		return repairs.Warning{Kind: repairs.Duplicates, Service: x.Service, Subject: string(x.Code), Headline: x.Headline, At: x.At, Stack: x.Details}
+		return repairs.Warning{Kind: repairs.Duplicates, Service: x.Service, Subject: x.Subject(), Headline: x.Headline, At: x.At, Stack: x.Details}
 	})
 }
 

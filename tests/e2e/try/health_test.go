@@ -17,14 +17,15 @@ func TestTheFaultFreeRunMustBeHealthy(t *testing.T) {
 		code         int
 		want         string
 	}{
-		"crashes with progress":          {"none", "crashes-often", cli.ExitFail, failed + "broken: {kind: crashing}"},
-		"allowed crashes":                {"none,--promise,no-crash-loop=false", "crashes-often", cli.ExitPass, "verdict: pass"},
-		"clean exits":                    {"none", "exits-often", cli.ExitPass, passed},
-		"rebalances after an exit":       {"none", "exits-once rejoins-often", cli.ExitFail, failed + "broken: {kind: rebalancing}"},
-		"rejected commits after an exit": {"none", "exits-once stale-commits", cli.ExitFail, failed + "broken: {code: commits-rejected}"},
-		"hand-written faults":            {"1s kill n2 for 1s", "rejoins-often", cli.ExitFail, failed + "broken: {kind: rebalancing}"},
-		"one exit before them":           {"brief: 1s kill n2 for 1s", "exits-once", cli.ExitPass, "verdict: pass"},
-		"fencing":                        {"none", "transactional one-id", cli.ExitFail, failed + "broken: {kind: rebalancing, code: shared-id}"},
+		"crashes with progress":           {"none", "crashes-often", cli.ExitFail, failed + "broken: {kind: crashing}"},
+		"crashes after the first records": {"calm", "crashes-later", cli.ExitFail, "remarks: [{code: health-check}], broken: {kind: crashing}"},
+		"allowed crashes":                 {"none,--promise,no-crash-loop=false", "crashes-often", cli.ExitPass, "verdict: pass"},
+		"clean exits":                     {"none", "exits-often", cli.ExitPass, passed},
+		"rebalances after an exit":        {"none", "exits-once rejoins-often", cli.ExitFail, failed + "broken: {kind: rebalancing}"},
+		"rejected commits after an exit":  {"none", "exits-once stale-commits", cli.ExitFail, failed + "broken: {code: commits-rejected}"},
+		"hand-written faults":             {"1s kill n2 for 1s", "rejoins-often", cli.ExitFail, failed + "broken: {kind: rebalancing}"},
+		"one exit before them":            {"brief: 1s kill n2 for 1s", "exits-once", cli.ExitPass, "verdict: pass"},
+		"fencing":                         {"none", "transactional one-id", cli.ExitFail, failed + "broken: {kind: rebalancing, code: shared-id}"},
 		"a rejected version": {"none,--strict", "old-request", cli.ExitFail,
 			"remarks: [{level: gap, code: client-too-old, subject: old requests of app, text: ~OffsetCommit v1}]"},
 	} {

@@ -20,8 +20,9 @@ func TestARecordNeedsAllItsOutputs(t *testing.T) {
 	}{
 		"a commit between outputs": {"commits-between", "at-least-once", cli.ExitFail, "broken: {kind: lost, cause: early-release, facts: [{code: outputs-counted}]}"},
 		"a rare record has fewer":  {"rarely-fewer", "at-least-once", cli.ExitPass, "remarks: [{code: outputs-not-counted}]"},
+		"a cache decides":          {"announces", "at-least-once", cli.ExitPass, "remarks: [{code: outputs-not-counted}]"},
 		"once allows them":         {"", "once", cli.ExitPass, "verdict: pass"},
-		"another topic":            {"audits-late", "at-least-once", cli.ExitFail, "remarks: [{code: unguarded-loss, subject: dead}]"},
+		"another topic":            {"audits-late", "at-least-once", cli.ExitFail, "remarks: [{code: unguarded-loss, subject: 'dead, consumed, after a crash'}]"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -38,7 +39,7 @@ func TestOnlyAvoidableDuplicatesWarn(t *testing.T) {
 	for words, c := range map[string]struct{ faults, cause string }{
 		"":        {"brief: 1s kill app-1 before commit for 1s", ""},
 		"rewinds": {killAfterCommit, "resumed-below-commit"},
-		"doubles": {"none", "duplicate-without-fault"},
+		"doubles": {"none", "duplicate-without-fault in invoices"},
 	} {
 		t.Run(words, func(t *testing.T) {
 			t.Parallel()

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/green"
 	"trial/sim/service"
@@ -20,7 +21,8 @@ import (
 
 // counting is the state of a flow whose records may have several outputs.
 type counting struct {
-	fanout promise.Fanout
+	fanout          promise.Fanout
+	isUnpredictable bool // records have several outputs, which once can't tell from duplicates
 	// lacking has the ids of the records that have more outputs in a run without faults, and exceptional those that don't.
 	lacking, exceptional map[string]bool
 	// sides follow the same records to the topics that no promise names, and to which each record goes without faults.
@@ -139,13 +141,14 @@ func (t *Tracker) learnFanouts() {
 	for _, f := range t.counted() {
 		f.fanout = promise.LearnFanout(f.Target(), t.records(f), f.log.Effects)
 		f.version++
-		if f.Kind == promise.Once && (f.fanout.Unchecked != "" || t.w.Witness.DeliveredTwice(t.records(f))) {
+		f.isUnpredictable = f.Kind == promise.Once && f.fanout.IsLoose()
+		if f.isUnpredictable || f.Kind == promise.Once && t.w.Witness.DeliveredTwice(t.records(f)) {
 			f.fanout = promise.Fanout{} // a duplicate could pass for a further output
 		}
 	}
 }
 
-// Completed waits for further outputs, and returns the records that have them all.
+// Completed waits for further outputs, and returns the records that have them all. It leaves out a flow in which any has fewer.
 func (t *Tracker) Completed() Complete {
 	if t.isShort() {
 		t.Settle(true)
@@ -156,16 +159,15 @@ func (t *Tracker) Completed() Complete {
 		for _, x := range t.records(f) {
 			ids[x.ID()] = f.has[x.ID()]
 		}
-		for _, x := range t.short(f) {
-			ids[x.ID()] = false
+		if len(t.short(f)) == 0 { // otherwise the number may depend on state, such as a cache, which faults rightly change
+			all[f.key()] = ids
 		}
-		all[f.key()] = ids
 	}
 	return all
 }
 
-// AwaitOutputs waits for the records that have only some of their outputs. A rare record may rightly have fewer than the first ones,
-// so each counts only if it has all in reference, a run with the same records and no faults.
+// AwaitOutputs waits for the records that have only some of their outputs. Later records may rightly have fewer than the first ones,
+// so they count only if no record has fewer in reference, a run with the same records and no faults.
 func (t *Tracker) AwaitOutputs(reference func() Complete) (v verdict.Ruling) {
 	const onTheirWay = 2 * time.Second
 	if t.w.Round() == 0 || t.w.Rolled() && t.w.Spec.HasPrevious() || !t.isShort() { // another release may have other outputs
@@ -188,7 +190,7 @@ func (t *Tracker) AwaitOutputs(reference func() Complete) (v verdict.Ruling) {
 			f.exceptional[x.ID()] = true
 			if f.of == nil {
 				v.Notes = xslices.AppendNew(v.Notes, green.Notef("outputs-not-counted",
-					"some records have fewer outputs in %s than the first ones, and a run without faults does not show that they need more", f.Target()))
+					"even without faults, later records may have fewer outputs in %s than the first ones, so Trial requires only one", f.Target()))
 			}
 		}
 	}
@@ -253,5 +255,15 @@ func (t *Tracker) sideLoss(f *flow, lost *verdict.Failure) repairs.Warning {
 	_, headline, _ := strings.Cut(lost.Headline, ": ")
 	_, details := promise.Lines(t.w.Spec.Hide(lost.Details()))
 	advice := fmt.Sprintf("No guarantee names %s, but every record reaches it without faults. Add at-least-once for it to make this a failure.", f.Topic)
-	return repairs.Warning{Kind: repairs.SideLoss, Subject: f.Topic, Headline: t.w.Spec.Hide(headline), At: lost.Record.At, Stack: append(details, advice)}
+	// A baseline matches a warning by its subject alone, so that has the facts which tell the losses in one topic apart.
+	subject := f.Topic
+	for _, sign := range lost.Observed {
+		subject += ", " + string(sign)
+	}
+	if slices.ContainsFunc(t.w.Faults(), func(x promise.Fault) bool {
+		return x.Action() == faults.Kill || x.Action() == faults.Power || x.Action() == service.SuddenKill
+	}) {
+		subject += ", after a crash"
+	}
+	return repairs.Warning{Kind: repairs.SideLoss, Subject: subject, Headline: t.w.Spec.Hide(headline), At: lost.Record.At, Stack: append(details, advice)}
 }

@@ -34,9 +34,9 @@
 //
 // # Counting outputs
 //
-// The first records show how many outputs a record has (promise.Fanout). A record with fewer counts as lost only if it
-// has them all in a reference run, which gets the same records and no faults. So a rare record with fewer outputs is no
-// false alarm. Outputs aren't counted in real time, after a rollout to another release, or for GET and HEAD calls. With
+// The first records show how many outputs a record has (promise.Fanout). A record with fewer counts as lost only if no
+// record has fewer in a reference run, which gets the same records and no faults. So neither a rare record nor a cache
+// causes a false alarm. Outputs aren't counted in real time, after a rollout to another release, or for GET and HEAD calls. With
 // once, a varying number of outputs still counts as duplicates.
 //
 // # Exceptions

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"trial/internal/xslices"
+	"trial/sim/green"
 	"trial/sim/service/promise"
 	"trial/try/internal/checker"
 	"trial/try/internal/load"
@@ -92,6 +93,10 @@ func (t *Tracker) judge(f *flow) verdict.Ruling {
 		run, flow = t.observeFlow(f)
 	}
 	v, excuse := checker.Effects(run, flow)
+	if v.Failed() && f.isUnpredictable {
+		v.Notes = append(v.Notes, green.Notef("outputs-not-counted", "the outputs of a record differ, but once allows several only if their number is "+
+			"predictable and they differ in constants or in values from the input; if they are intended, use at-least-once or same-result"))
+	}
 	v.Gaps = t.fieldGaps(f)
 	for _, x := range excuse.Records {
 		f.excused[x.ID()] = true

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -55,7 +56,7 @@ func (r *Report) verdictWords() string {
 // SilentLoss returns the words that follow a verdict if a warning is about the loss of ordinary records, or "".
 func (r *Report) SilentLoss() (text string) {
 	if losses := xslices.Filter(r.warnings(), warning.isSilentLoss); len(losses) > 0 {
-		where := losses[0].where()
+		where := cmp.Or(losses[0].where(), losses[0].Subject)
 		if len(losses) > 1 {
 			where += fmt.Sprintf(", and %d more", len(losses)-1)
 		}

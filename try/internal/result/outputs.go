@@ -11,5 +11,11 @@ func (c *Reader) CompleteWithoutFaults() effect.Complete {
 		return nil
 	}
 	e := Errand{Seed: c.w.Seed, sends: load.Packed(c.w.Spec, c.traffic.Sends()), counts: true}
+	const plenty = 300 // further records show whether the number of outputs depends on earlier ones
+	if n := len(e.sends); 0 < n && n < plenty {
+		if more := load.Continued(c.w.Spec, e.sends, plenty); more != nil {
+			e.sends = more
+		}
+	}
 	return c.refer(e.without(c.traffic.Loose().Numbers)).complete
 }

@@ -146,7 +146,7 @@ func (r *run) measurePace() *measuredPace {
 		commits, commitsCome = r.measureCommits()
 	}
 	if m.uncommitted = !commitsCome; m.uncommitted {
-		m.notes = []green.Note{green.Notef("no-commits", "a service fetches its group's offsets but committed none in %v without faults, so no fault is injected at a commit", longestTurn)}
+		m.notes = []green.Note{green.Notef("no-commits", "a service fetches its group's offsets, but left some records uncommitted for %v without faults", longestTurn)}
 	}
 	if usualRest := time.Minute + firstRest; r.hasOnlyResults() && commits > usualRest { // other calls may hide its writes
 		effects = max(effects, commits)

@@ -66,6 +66,7 @@ func (r *run) warmUp() *rounds.Replicas {
 func (r *run) play() {
 	replicas := r.warmUp()
 	r.checkHealth()
+	sent := r.traffic.Sent
 	r.adoptPace()
 	r.castBrokers()
 	r.playSingle()
@@ -86,6 +87,9 @@ func (r *run) play() {
 	}
 	if r.a.Length == search.WholeLoad {
 		r.playRemainder()
+	}
+	if len(slices.Concat(r.a.Schedule...)) == 0 && r.traffic.Sent > sent { // some trouble takes more than the first records
+		r.checkHealth()
 	}
 	if !r.w.Over() {
 		r.lastChecks(replicas)
