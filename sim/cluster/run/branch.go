@@ -39,11 +39,3 @@ func Freeze(s *Stage) {
 
 // OutliveViolations lets a run continue after the violation of a rule, which its result still has. A failed assertion ends it.
 func OutliveViolations(s *Stage) { s.run.o.toEnd = true }
-
-// SkipChecks keeps the facts and frames of the brokers from the checkers, which changes no event of the run. The stage then knows no
-// allowed losses, so no fault may hit a broker, and the rules in its result mean nothing. Call it before the run advances.
-func SkipChecks(s *Stage) {
-	r := s.run
-	r.unchecked, r.o.toEnd, r.BeforeRename = true, true, nil
-	r.panel.Mute()
-}

@@ -36,7 +36,7 @@ func (r *run) checkResponses(p *plan.Plan, epochMs int64, h *world.Hooks) {
 	r.panel.AllowMarkers(r.responses.MarkedByClient)
 	onFrame, onSend := h.OnFrame, h.OnSend
 	h.OnFrame = func(f sim.Frame) {
-		if !r.unchecked && !f.Response && f.To < world.FirstClientID {
+		if !f.Response && f.To < world.FirstClientID {
 			r.responses.OnRequest(&responses.Frame{
 				At: f.At, Node: int32(f.To), Client: int32(f.From), Incarnation: r.Incarnation(f.To), Conn: f.Accepted, Data: f.Data,
 				OfNode: f.From < world.FirstClientID,
@@ -47,7 +47,7 @@ func (r *run) checkResponses(p *plan.Plan, epochMs int64, h *world.Hooks) {
 		}
 	}
 	h.OnSend = func(f sim.Frame, arrives clock.Instant) {
-		if !r.unchecked && f.Response && f.From < world.FirstClientID {
+		if f.Response && f.From < world.FirstClientID {
 			r.responses.OnResponse(&responses.Frame{At: f.At, Node: int32(f.From), Incarnation: r.Incarnation(f.From), Conn: f.Accepted, Data: f.Data})
 		}
 		if onSend != nil {

@@ -110,7 +110,6 @@ type run struct {
 	o            RunOptions
 	panel        *panel.Panel
 	responses    *responses.Checker
-	unchecked    bool         // see SkipChecks
 	faultEvents  int64        // entries of the fault log
 	audit        *audit.Audit // nil: the rules of access are not checked
 	tap          *wiretap.Tap // nil except in a Live run and after TapClients
@@ -281,10 +280,8 @@ func (r *run) onFact(at clock.Instant, node engine.NodeID, inc engine.Incarnatio
 	if r.Plan.Engine.IsEnsemble() {
 		r.onEnsembleFact(f)
 	}
-	if !r.unchecked {
-		r.panel.OnFact(at, node, inc, f)
-		r.responses.OnFact(at, int32(node), f)
-	}
+	r.panel.OnFact(at, node, inc, f)
+	r.responses.OnFact(at, int32(node), f)
 	if r.audit != nil {
 		r.audit.OnFact(node, inc, f)
 	}
@@ -333,10 +330,8 @@ func (r *run) onMetadata(at clock.Instant, node engine.NodeID, was, now engine.F
 
 // onLentFact handles the facts that each batch causes. Most runs need no copy of them.
 func (r *run) onLentFact(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f *engine.LentFact) {
-	if !r.unchecked {
-		r.panel.OnFact(at, node, inc, f.Fact)
-		r.responses.OnBatchFact(int32(node), f.Fact)
-	}
+	r.panel.OnFact(at, node, inc, f.Fact)
+	r.responses.OnBatchFact(int32(node), f.Fact)
 	r.Triggers.OnLentFact(node, f)
 	r.margin.onFact(int32(node), f.Fact)
 	if r.o.OnFact != nil {

@@ -52,7 +52,6 @@ type Summary struct {
 	VirtualMs int64  `json:"virtualMs"`
 	Hash      string `json:"hash,omitempty"`
 	// Checks says how often each rule of the brokers was evaluated, without the rules that had nothing to check.
-	// It is empty for most scenarios that hit no broker.
 	Checks map[string]int64 `json:"checks,omitempty"`
 
 	Interrupted bool   `json:"interrupted,omitempty"`

@@ -6,7 +6,6 @@ import (
 
 	"trial/sim/program"
 	"trial/sim/program/supervisor"
-	"trial/sim/service"
 	"trial/sim/service/search"
 	"trial/try/internal/spec"
 )
@@ -39,28 +38,6 @@ func TestABranchHasTheOutcomeOfItsColdRun(t *testing.T) {
 	o := tr.verified(t.Context(), a)
 	if !o.branched || !tr.branches() || o.Err != nil || o.Hash != cold.Hash || len(o.Output) != len(cold.Output) {
 		t.Errorf("branched %v, %x, cold %x, %v, %q", o.branched, o.Hash, cold.Hash, o.Err, tr.warm.coldNotes())
-	}
-}
-
-func TestTheBrokersAreCheckedUnlessAScenarioHitsOnlyTheServices(t *testing.T) {
-	tr, given := tickingTrial(t, Options{})
-	scenario := given
-	scenario.Situation = &service.Situation{Round: given.Schedule[0]}
-	checked, trusted := tr.execute(t.Context(), given), tr.execute(t.Context(), scenario)
-	if len(checked.Checks) == 0 || len(trusted.Checks) > 0 || trusted.Hash != checked.Hash || trusted.Err != nil {
-		t.Errorf("%d and %d rules, hashes %x and %x, %v", len(checked.Checks), len(trusted.Checks), checked.Hash, trusted.Hash, trusted.Err)
-	}
-	shown := scenario
-	shown.Purpose = search.Showing
-	if len(tr.execute(t.Context(), shown).Checks) == 0 {
-		t.Error("the run for a report has no checks")
-	}
-	for _, text := range []string{"1s kill n1 for 1s", "1s power leader of orders-0 for 1s", "1s cut n1 | rest for 1s"} {
-		var err error
-		scenario.Schedule, err = tr.spec.ParseSchedule(text)
-		if err != nil || tr.trustsBrokers(scenario) {
-			t.Errorf("%s must have the checks: %v", text, err)
-		}
 	}
 }
 

@@ -45,8 +45,7 @@
 // or services that use a host name such as kafka.
 //
 // If Trial's own brokers violate a rule, the run continues with a note. If they can't continue, the run has no verdict,
-// and the default search warns. A violation by another engine fails the test. To save time, Trial's own brokers go
-// unchecked in a scenario whose faults hit only the services, until it fails and is repeated for the report.
+// and the default search warns. A violation by another engine fails the test.
 //
 // # Interrupts
 //

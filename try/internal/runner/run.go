@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"trial/faults"
 	"trial/sim/service"
 	"trial/sim/service/promise"
 	"trial/sim/service/repairs"
@@ -16,7 +15,6 @@ import (
 	"trial/try/internal/look"
 	"trial/try/internal/report"
 	"trial/try/internal/result"
-	"trial/try/internal/spec"
 	"trial/try/internal/world"
 )
 
@@ -117,22 +115,13 @@ func (t *trial) executeFrom(ctx context.Context, a attempt, snapshot *warmState)
 func (t *trial) newRun(ctx context.Context, a attempt) *run {
 	c := world.Config{Spec: t.spec.Shaped(a.Schedule.Shape()), Seed: a.Seed, Epoch: t.epoch, RealTime: t.o.RealTime, Waiting: a.waits(), Patience: t.o.Patience, Hidden: t.hidden,
 		Archives: t.archives, MakesArchives: a.Purpose == archiving, Recorded: t.isRecorded(a), Detour: a.detour, Trace: a.trace, Debugger: a.debugger,
-		NoShortcuts: a.without&shortcuts != 0 || t.o.NoShortcuts, Unwatched: a.without&agents != 0 || t.unwatched, TrustsBrokers: t.trustsBrokers(a)}
+		NoShortcuts: a.without&shortcuts != 0 || t.o.NoShortcuts, Unwatched: a.without&agents != 0 || t.unwatched}
 	r := &run{w: world.New(ctx, c), trial: t, a: a}
 	r.w.NoDeadline = a.Length == search.BriefRounds && a.Schedule.Shape().LiftsDeadline() // a shape also applies to the first records
 	if len(t.o.Mistakes.Accepted()) > 0 || a.Surveys || a.Seeks != nil {
 		r.w.Tolerates, r.sources = r.accepts, report.NewSources(t.spec)
 	}
 	return r
-}
-
-// trustsBrokers reports whether a run may save the checks of the brokers, which are a tenth of its cost. A violation would only be a
-// note on a pass, and each failure is repeated with the checks. They also track lost records, so runs that hit a broker need them.
-func (t *trial) trustsBrokers(a attempt) bool {
-	mayBeBroker := func(x faults.Target) bool {
-		return !slices.ContainsFunc(t.spec.Services, func(v *spec.Service) bool { return slices.Contains(v.Machines(), x.Node) })
-	}
-	return a.Situation != nil && !slices.ContainsFunc(slices.Concat(a.Schedule...), func(f faults.Fault) bool { return slices.ContainsFunc(f.Left, mayBeBroker) })
 }
 
 // all opens the world, plays the attempt in it, and closes it.

@@ -5,17 +5,10 @@ import (
 	"trial/try/internal/checker"
 )
 
-func (w *World) skipsChecks() bool {
-	return w.TrustsBrokers && !w.Recorded && w.Recording.Plan.Engine == nil
-}
-
 // CheckBrokers ends the cluster, and hands its result to the checker.
 func (w *World) CheckBrokers() {
-	cutShort := w.Stage.Err() != nil
-	if w.skipsChecks() && !cutShort {
-		return
-	}
 	w.Enter("checking broker invariants")
+	cutShort := w.Stage.Err() != nil
 	w.Recording.Result = w.Live.Finish()
 	o, res := &w.outcome, &w.Recording.Result
 	o.Ruling = checker.Brokers(o.Ruling, res, o.Rounds, cutShort)

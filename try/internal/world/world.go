@@ -40,7 +40,6 @@ type Config struct {
 	Archives      map[string]Archive
 	MakesArchives bool
 	Recorded      bool               // the cluster keeps what a timeline needs
-	TrustsBrokers bool               // Trial's own brokers are not checked; see run.SkipChecks
 	Branch        *supervisor.Branch // nil in a cold run
 	Detour        *Detour            // nil if there is none, or if it was taken
 	Trace         func(supervisor.Event)
@@ -133,9 +132,6 @@ func (w *World) Open(host Host) (err error) {
 	w.Stage = w.Live.Stage()
 	if rec.Plan.Engine == nil { // see checker.Brokers
 		run.OutliveViolations(w.Stage)
-	}
-	if w.skipsChecks() {
-		run.SkipChecks(w.Stage)
 	}
 	w.Witness = promise.Watch(w.Stage)
 	w.Injector = rounds.Injector{Stage: w.Stage, Host: host, OnEnd: w.faultEnded}
