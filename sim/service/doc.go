@@ -58,7 +58,7 @@
 // run in a wide cluster of 8 brokers and 30 partitions per topic. Their faults begin with start-with, so a replay has
 // the same size. The choice depends only on the scenario, not on the seed. The usual size stays for the first
 // scenarios, for advisory and long ones, for those that name a broker by its role, and for those that need several
-// records of one partition in flight. Only combinations kill an instance in the wide cluster.
+// records of one partition in flight. By default, only combinations kill an instance in the wide cluster.
 //
 //   - Neither number changes with a Compose project, or a kind of fault in --faults.
 //   - The broker count stays if trial.yaml sets it, or with another engine.

@@ -84,7 +84,7 @@ func (s *Search) sized(list []Situation, secondTry bool) []Situation {
 		if needsRole || !x.suitsWide() {
 			return x
 		}
-		if x.Family != Dense && slices.ContainsFunc(x.Round, s.Setting.endsSession) {
+		if x.Family != Dense && x.Likely() && slices.ContainsFunc(x.Round, s.Setting.endsSession) {
 			x.wasWide = true
 			return x
 		}
