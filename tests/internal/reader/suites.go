@@ -12,7 +12,7 @@ type Suite string
 // The folders that call RunCommands.
 const (
 	EndToEnd  Suite = "tests/e2e/simrun"
-	Detection Suite = "tests/detection/commands"     // commands with mutants, and benchmarks
+	Detection Suite = "tests/detection/commands"     // commands with mutants, benchmarks, and others that take minutes
 	Kafka     Suite = "tests/platforms/kafka/simrun" // kcat, and the scripts of Apache Kafka
 )
 
@@ -47,8 +47,10 @@ var notRun = map[string]string{
 
 // benchmarks lists the commands without mutants that belong to Detection.
 var benchmarks = map[string]string{
-	"go test ./cmd/simrun -run xxx -bench Elections -benchtime 3x": "10,000 partitions",
-	"go test ./sim/cluster -run xxx -bench Failover":               "a thousand partitions",
+	"go test ./cmd/simrun -run xxx -bench Elections -benchtime 3x":               "10,000 partitions",
+	"go test ./sim/cluster -run xxx -bench Failover":                             "a thousand partitions",
+	"SIM_SEED=random SIM_RUNS=1000 go test ./examples/cluster -run AtLeastOnce$": "a thousand seeds",
+	"go test ./examples/property -fuzz Billing -fuzztime 1m":                     "it compiles every package again",
 }
 
 var (
