@@ -39,8 +39,8 @@ func (l *lister) slowBacklog() {
 	if !l.readsLoad(*l.of) || !l.of.has(faults.JoinRequest) || timeout == 0 || timeout > longestTimeout/2 {
 		return
 	}
-	// Without a peer, only the link to the brokers can slow it down. That is worth its cost if the timeout is short.
-	side, trips, rank := faults.Rest, 2, rankIf(len(l.of.Leaders) > 0 && timeout <= clock.Minute)
+	// Without a peer, only the link to the brokers can slow it down, and most producers don't wait for each record.
+	side, trips, rank := faults.Rest, 2, rare
 	if peers := l.peers(); len(peers) > 0 {
 		busiest := slices.MaxFunc(peers, func(a, b Peer) int { return a.Calls - b.Calls })
 		side, trips, rank = busiest.Name, max(busiest.Calls, 1), likely

@@ -228,12 +228,11 @@ func (t *Tracker) updateLacking(f *flow) (progress bool) {
 // Warnings returns those about the outputs of a run that has passed: avoidable duplicates, and losses in the topics of sides.
 func (t *Tracker) Warnings() (list []repairs.Warning) {
 	for _, f := range t.counted() {
-		if f.of == nil {
+		if f.of == nil && len(f.log.Effects) > len(f.has) {
 			run, flow := t.observeFlow(f)
 			list = append(list, checker.Duplicates(run, flow, t.w.Disturbances())...)
-			continue
 		}
-		if !slices.ContainsFunc(t.short(f), func(x promise.Record) bool { return f.lacking[x.ID()] }) {
+		if f.of == nil || !slices.ContainsFunc(t.short(f), func(x promise.Record) bool { return f.lacking[x.ID()] }) {
 			continue
 		}
 		if v, _ := checker.Effects(t.observeSide(f, true)); v.Failure != nil {
