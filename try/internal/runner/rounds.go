@@ -88,9 +88,6 @@ func (r *run) play() {
 	if r.a.Length == search.WholeLoad {
 		r.playRemainder()
 	}
-	if len(slices.Concat(r.a.Schedule...)) == 0 && r.traffic.Sent > sent { // some trouble takes more than the first records
-		r.checkHealth()
-	}
 	if !r.w.Over() {
 		r.lastChecks(replicas)
 		if slices.ContainsFunc(r.w.Spec.Promises, (*spec.Promise).HasOneEnd) { // a second end may come late
@@ -98,6 +95,10 @@ func (r *run) play() {
 			r.judge()
 		}
 		r.checkResult()
+	}
+	// Some trouble takes more than the first records. This comes last, so that a plain crash loop keeps its usual report.
+	if len(slices.Concat(r.a.Schedule...)) == 0 && r.traffic.Sent > sent {
+		r.checkHealth()
 	}
 }
 
