@@ -15,6 +15,7 @@ import (
 	"trial/internal/escape"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
+	"trial/sim/internal/gotest"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
 	"trial/sim/service/promise"
@@ -33,7 +34,7 @@ func (r *runner) trialName() string {
 func (r *runner) mistakes(t testing.TB) mistakes.List {
 	t.Helper()
 	if r.file == nil {
-		all, err := mistakes.Read(filepath.Join(firstDir, mistakes.FileName))
+		all, err := mistakes.Read(filepath.Join(gotest.FirstDir, mistakes.FileName))
 		if err != nil {
 			t.Fatal(escape.Text(err.Error()))
 		}
@@ -180,7 +181,7 @@ func (r *runner) withoutLines(text string) string {
 	return position.ReplaceAllStringFunc(text, func(at string) string {
 		file, number, _ := strings.Cut(at, ":")
 		n, _ := strconv.Atoi(number)
-		for _, dir := range append(slices.Clip(r.dirs), firstDir) {
+		for _, dir := range append(slices.Clip(r.dirs), gotest.FirstDir) {
 			source, err := os.ReadFile(filepath.Join(dir, file))
 			if lines := strings.Split(string(source), "\n"); err == nil && 0 < n && n <= len(lines) {
 				return file + ": " + mistakes.CallAt(lines[n-1:])
@@ -206,7 +207,7 @@ func (x *executor) writeOffers() {
 	for _, o := range s.Offers {
 		if o.Kind != "" {
 			x.offer(o.Entry)
-		} else if kept() {
+		} else if gotest.KeepsArtifacts() {
 			t.Log("note:   a failure reported to a testing.T cannot be accepted; report it to the cluster, as in c.Errorf or require.Equal(c, ...)")
 		}
 		if o.WhyNew != "" {
@@ -218,13 +219,13 @@ func (x *executor) writeOffers() {
 			t.Log("note:   " + escape.Text(n.Text))
 		}
 	}
-	if !kept() || x.found || len(x.offers) == 0 {
+	if !gotest.KeepsArtifacts() || x.found || len(x.offers) == 0 {
 		return
 	}
 	dir := filepath.Join(t.ArtifactDir(), strconv.Itoa(max(x.call, 1)))
 	write := func(file, about string, o mistakes.Offer) {
 		t.Helper()
-		o.Folder, o.Gap = firstDir, s.OfferGap("Config.KeepGoing", "-timeout")
+		o.Folder, o.Gap = gotest.FirstDir, s.OfferGap("Config.KeepGoing", "-timeout")
 		err := o.Write(file)
 		if err != nil {
 			t.Errorf("cannot write the file for simrun accept: %v", err)

@@ -16,6 +16,7 @@ import (
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/internal/gotest"
 	reports "trial/sim/report/failure"
 	"trial/sim/service/search"
 )
@@ -56,7 +57,7 @@ func CheckEngine(t *testing.T, cfg Config, scenarios ...string) {
 		}
 	}
 	pc, _, _, _ := runtime.Caller(1)
-	r := &runner{cfg: cfg, name: t.Name(), pkg: packageOf(pc), call: countCall(t), totals: &totals{}}
+	r := &runner{cfg: cfg, name: t.Name(), pkg: gotest.PackageOf(pc), call: gotest.CountCall(t), totals: &totals{}}
 	c := &engineCheck{executor: r.newExecutor(t)}
 	c.search.Executor, c.search.Observer = c, c
 	c.test()
@@ -180,11 +181,11 @@ func (c *engineCheck) tell(t *testing.T, in input, res run.Result) string {
 		c.keep(t, &in, report.PlanFile())
 	}
 	if in.stored != "" {
-		text += keptLine(in.stored)
-		in.replay = envPlan + "=" + cluster.ShellWord(filepath.ToSlash(in.stored))
+		text += gotest.KeptLine(in.stored)
+		in.replay = gotest.EnvPlan + "=" + cluster.ShellWord(filepath.ToSlash(in.stored))
 	}
-	text += "replay: " + c.line(cmp.Or(in.replay, seedVariable(in.plan.Seed)))
-	if !kept() {
+	text += "replay: " + c.line(cmp.Or(in.replay, gotest.SeedVariable(in.plan.Seed)))
+	if !gotest.KeepsArtifacts() {
 		return text + "\nhint:   add -artifacts for the nodes' logs, and a command that accepts this as a known failure"
 	}
 	dir := t.ArtifactDir()

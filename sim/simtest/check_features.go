@@ -7,13 +7,14 @@ import (
 	"trial/internal/escape"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/internal/gotest"
 	reports "trial/sim/report/failure"
 )
 
 // reportFeatures fails CheckEngine for each broken feature of the engine. It reports whether one is the wanted failure.
 func (c Config) reportFeatures(t *testing.T, e *plan.Engine) (wanted bool) {
 	t.Helper()
-	if os.Getenv(envPlan) != "" { // a replay asks only about its plan
+	if os.Getenv(gotest.EnvPlan) != "" { // a replay asks only about its plan
 		return false
 	}
 	for _, f := range reports.BrokenFeatures(e) {
@@ -29,7 +30,7 @@ func (c Config) reportFeatures(t *testing.T, e *plan.Engine) (wanted bool) {
 
 // offerFeature saves the file for simrun accept, and returns the line about it.
 func offerFeature(t *testing.T, f reports.Feature) string {
-	if !kept() {
+	if !gotest.KeepsArtifacts() {
 		return "hint:   add -artifacts for a command that accepts this as a known failure"
 	}
 	file, err := f.Offer(t.ArtifactDir())

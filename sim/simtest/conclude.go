@@ -11,6 +11,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/green"
+	"trial/sim/internal/gotest"
 	"trial/sim/service/verdict"
 )
 
@@ -86,7 +87,7 @@ func (x *executor) strictText(f green.Facts) string {
 		}
 		reasons = append(reasons, head+":\n"+groups[0][0].text())
 	}
-	if !kept() && len(x.offers)+f.Warnings > 0 {
+	if !gotest.KeepsArtifacts() && len(x.offers)+f.Warnings > 0 {
 		reasons = append(reasons, "hint: add -artifacts for a command that accepts this")
 	}
 	return strings.Join(reasons, "\n")
@@ -167,7 +168,7 @@ func (r *runner) complaints(t testing.TB) (list []green.Shortfall) {
 		switch n := p.Records; {
 		case x.Kind == ofFault && r.live && !p.Shown(0):
 			add("fault "+name, text, false)
-		case x.Kind == ofFault && (r.live || !certain || r.seeds.single):
+		case x.Kind == ofFault && (r.live || !certain || r.seeds.Single):
 		case text == "" && n.Unreadable > 2*n.Checked:
 			add("ids of "+name, fmt.Sprintf("%q checked only %d of %d records, because the others have no unique id", x.Name, n.Checked, n.Checked+n.Unreadable), false)
 		case r.drawn != nil: // rapid has no run without faults on demand, and one case may have drawn no work

@@ -6,6 +6,8 @@ import (
 	"runtime/debug"
 	"slices"
 	"sync"
+
+	"trial/sim/internal/gotest"
 )
 
 var (
@@ -22,5 +24,5 @@ var debugged = sync.OnceValue(func() bool {
 		return debuggerName.Match(name)
 	}
 	info, ok := debug.ReadBuildInfo()
-	return ok && runDir == "" && timeout() == 0 && slices.Contains(info.Settings, debug.BuildSetting{Key: "-gcflags", Value: "all=-N -l"})
+	return ok && runDir == "" && gotest.Timeout() == 0 && slices.Contains(info.Settings, debug.BuildSetting{Key: "-gcflags", Value: "all=-N -l"})
 })

@@ -6,6 +6,8 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"trial/sim/internal/gotest"
 )
 
 // The test starts its own binary again, to see what a failed test prints.
@@ -19,7 +21,7 @@ func TestAReportHasNoControlCharacters(t *testing.T) {
 		return
 	}
 	cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$", "fail")
-	cmd.Env = append(os.Environ(), envSeed+"="+fixedWord, envRuns+"=1")
+	cmd.Env = append(os.Environ(), gotest.EnvSeed+"="+gotest.FixedWord, gotest.EnvRuns+"=1")
 	b, _ := cmd.CombinedOutput() // it fails
 	if out := string(b); !strings.Contains(out, `log \u001b[2J`) || !strings.Contains(out, `key \u009b\u202e`) || strings.ContainsAny(out, "\x1b\u009b\u202e") {
 		t.Errorf("%q", out)

@@ -15,6 +15,7 @@ import (
 	"trial/faults"
 	"trial/internal/testcache"
 	"trial/sim/cluster/where"
+	"trial/sim/internal/gotest"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
 	"trial/sim/service/search"
@@ -59,7 +60,7 @@ func (r *runner) newExecutor(t testing.TB) *executor {
 		p.Jobs = runtime.GOMAXPROCS(0)
 	}
 	if r.repeats() {
-		p.ShrinkRuns, p.Baseline = min(max(r.cfg.ShrinkRuns, 0), warningRuns), p.KeepGoing && kept()
+		p.ShrinkRuns, p.Baseline = min(max(r.cfg.ShrinkRuns, 0), warningRuns), p.KeepGoing && gotest.KeepsArtifacts()
 		p.OnlyEntries = p.Baseline
 	}
 	if r.cfg.realBrokers() { // go test does not see the files that their processes read
@@ -179,7 +180,7 @@ func (x *executor) Run(ctx context.Context, a search.Attempt) *search.Outcome {
 		x.longest.Store(int64(max(longest, took)))
 	}
 	// A function that waits for a lost record never ends.
-	o.Unconfirmed = o.Result == search.Interrupted && longest > 0 && took > 3*longest+reportTime
+	o.Unconfirmed = o.Result == search.Interrupted && longest > 0 && took > 3*longest+gotest.ReportTime
 	return o
 }
 
@@ -227,10 +228,10 @@ func (x *executor) runAndCompare(run *ran, a attempt) {
 
 // firstFiles returns the artifacts of the first run of an input of Live.
 func (x *executor) firstFiles(in input) (files artifacts) {
-	if !kept() {
+	if !gotest.KeepsArtifacts() {
 		return files
 	}
-	name := filepath.Join(x.procs.dir, fmt.Sprint(hashOf(in.String())))
+	name := filepath.Join(x.procs.dir, fmt.Sprint(gotest.Hash(in.String())))
 	files.Trace = name + ".trace"
 	if !x.deterministic() { // otherwise a failed run is repeated for its timeline
 		files.Page, files.Title, files.Replay = name+".html", x.name+"/"+in.name, x.replayLine(in)
@@ -272,6 +273,6 @@ func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
 
 // reportsEachSeed is true for a test with fixed seeds, and without services on simulated clients.
 func (x *executor) reportsEachSeed(run *ran) bool {
-	isOpen := x.seeds.fresh || x.cfg.RandomSeeds || x.seeds.time > 0 || x.inline && x.live
+	isOpen := x.seeds.Fresh || x.cfg.RandomSeeds || x.seeds.Time > 0 || x.inline && x.live
 	return !isOpen && run.Machines == 0 && len(run.in.round) == 0 && !run.in.final && !run.endsTest() && !x.cfg.isWanted(&run.outcome)
 }

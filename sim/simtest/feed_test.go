@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"trial/sim/internal/gotest"
 )
 
 // A service that ignores a failed delivery may lose only a record that is alone in its batch.
 func TestAFeedSendsSingleRecords(t *testing.T) {
-	t.Setenv(envSeed, "1")
-	t.Setenv(envShrunk, "situation 12s single-records for 9s")
+	t.Setenv(gotest.EnvSeed, "1")
+	t.Setenv(gotest.EnvShrunk, "situation 12s single-records for 9s")
 	Live(t, Config{Topics: []Topic{{Name: "orders"}}}, func(c *LiveCluster) {
 		shop := c.Producer("shop")
 		shop.SendEvery(200*time.Millisecond, 150, "orders", func(i int) (key, value string) { return "", fmt.Sprint("order ", i) })

@@ -2,12 +2,9 @@ package simtest
 
 import (
 	"cmp"
-	"flag"
 	"fmt"
-	"io/fs"
 	"os"
 	"path"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -15,6 +12,7 @@ import (
 	"trial/faults"
 	"trial/internal/escape"
 	"trial/sim/cluster"
+	"trial/sim/internal/gotest"
 	"trial/sim/service"
 	"trial/sim/service/verdict"
 )
@@ -52,17 +50,14 @@ func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
 	}
 	r.prepare(f)
 	x := r.newExecutor(f)
-	setDefault("test.fuzzminimizetime", "0x") // nearly every run covers something new, and the fuzzer would spend a minute on each
-	if isFuzzWorker() {
+	startsWorkers := gotest.PrepareFuzzer(f)
+	if gotest.IsFuzzWorker() {
 		f.Fuzz(x.fuzzInWorker)
 		return
 	}
-	if flagValue("test.fuzz") != "" {
-		f.Setenv(envFound, f.TempDir())
-		if r.live {
-			fmt.Fprintln(os.Stderr, "simtest: the fuzzer gets no coverage feedback from a *LiveCluster function. To try random faults without the instrumented build, "+
-				"call simtest.Live and run: SIM_SEED=random SIM_RUNS=10m go test -timeout 0")
-		}
+	if startsWorkers && r.live {
+		fmt.Fprintln(os.Stderr, "simtest: the fuzzer gets no coverage feedback from a *LiveCluster function. To try random faults without the instrumented build, "+
+			"call simtest.Live and run: SIM_SEED=random SIM_RUNS=10m go test -timeout 0")
 	}
 	f.Fuzz(x.fuzzInTest)
 	x.t, x.fuzzed = f, ""
@@ -70,14 +65,12 @@ func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
 	x.conclude()
 }
 
-func isFuzzWorker() bool { return flagValue("test.fuzzworker") == "true" }
-
 func (r *runner) decode(t *testing.T, seed uint64, choices []byte) input {
 	t.Helper()
 	p, err := r.cfg.guidedPlan(seed, func(from service.Choices) faults.Schedule { return from.Decode(choices) })
 	in := input{attempt: attempt{plan: p}, name: path.Base(t.Name()), err: err}
 	in.must(t)
-	in.twice, in.aims = !r.live && isSampled(r.passes), true
+	in.twice, in.aims = !r.live && gotest.IsSampled(r.passes), true
 	return in
 }
 
@@ -98,9 +91,6 @@ func (x *executor) fuzzInTest(t *testing.T, seed uint64, choices []byte) {
 	in := x.decode(t, seed, choices)
 	x.drive(func() { x.search.Try(in.planned()) })
 }
-
-// envFound names the folder in which the workers of the fuzzer leave the plans of their failures.
-const envFound = "SIM_FOUND_DIR"
 
 // fuzzerPatience is less than the ten seconds after which the fuzzer takes an input for a deadlock. That is too short for shrinking.
 const fuzzerPatience = 8 * time.Second
@@ -123,7 +113,7 @@ func (x *executor) fuzzInWorker(t *testing.T, seed uint64, choices []byte) {
 			x.decide()
 		}
 	default:
-		r.leave(t, in, &o, planSuffix)
+		r.leave(t, in, &o, gotest.PlanSuffix)
 		t.Error("a run failed; its report follows")
 	}
 }
@@ -133,19 +123,13 @@ const slowSuffix = ".slow"
 
 func (r *runner) leave(t *testing.T, in input, o *outcome, suffix string) {
 	t.Helper()
-	text := in.text(escape.Text(o.fails[0].text))
-	err := os.WriteFile(filepath.Join(os.Getenv(envFound), fmt.Sprint(hashOf(text), suffix)), []byte(text), 0o666)
-	if err != nil {
-		t.Fatal(err)
-	}
+	gotest.Leave(t, in.text(escape.Text(o.fails[0].text)), suffix)
 }
 
 // reportFound repeats a run that a worker has left, and shrinks and stores its failure.
 func (x *executor) reportFound(f *testing.F) {
 	f.Helper()
-	r, dir := x.runner, os.Getenv(envFound)
-	failed, _ := fs.Glob(os.DirFS(dir), "*"+planSuffix)
-	slow, _ := fs.Glob(os.DirFS(dir), "*"+slowSuffix)
+	r, failed, slow := x.runner, gotest.Left(gotest.PlanSuffix), gotest.Left(slowSuffix)
 	if len(slow) > 0 {
 		r.leaveOut(f, "slow inputs", fmt.Sprintf("not checked: %s that took longer than the fuzzer allows; send fewer records", count(len(slow), "run")))
 	}
@@ -153,7 +137,7 @@ func (x *executor) reportFound(f *testing.F) {
 	if name == "" {
 		return
 	}
-	a, err := r.readStored(filepath.Join(dir, name))
+	a, err := r.readStored(name)
 	if err != nil {
 		f.Fatal(err)
 	}
@@ -163,17 +147,8 @@ func (x *executor) reportFound(f *testing.F) {
 	if o.key() != "" {
 		x.failed(x.judged(in.planned(), &ran{in: in, outcome: o}))
 	} else if len(failed) > 0 {
-		text, _ := os.ReadFile(filepath.Join(dir, name))
+		text, _ := os.ReadFile(name)
 		f.Errorf("cannot reproduce this failure:\n%s", escape.Text(string(text)))
-	}
-}
-
-// setDefault sets a flag of package testing or of rapid, unless the user has.
-func setDefault(name, value string) {
-	chosen := false
-	flag.Visit(func(f *flag.Flag) { chosen = chosen || f.Name == name })
-	if !chosen {
-		_ = flag.Set(name, value) // the callers know their flags
 	}
 }
 

@@ -3,12 +3,12 @@ package simtest
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"path/filepath"
 	"testing"
 
 	"trial/internal/escape"
 	"trial/sim/cluster"
+	"trial/sim/internal/gotest"
 	"trial/sim/service"
 	"trial/sim/service/search"
 )
@@ -47,32 +47,27 @@ func (in input) withRound(name string, round service.Round) input {
 
 // variables returns those that select an attempt, whatever faults its seed has.
 func (a attempt) variables() string {
-	return seedVariable(a.plan.Seed) + " " + shrunkVariable(a.shrunk())
+	return gotest.ShrunkVariables(a.plan.Seed, a.shrunk())
 }
 
 // replayed returns the input of a replay line, if the environment has one.
 func (r *runner) replayed(t testing.TB) (in input, replays bool) {
 	t.Helper()
-	if file := os.Getenv(envPlan); file != "" {
+	if file, variable := gotest.GivenPlan(); file != "" {
 		a, err := readPlan(file)
 		if err == nil {
 			err = r.cfg.adopt(&a.plan)
 		}
 		if err != nil {
-			t.Fatalf("%s: %s", envPlan, escape.Text(err.Error()))
+			t.Fatalf("%s: %s", gotest.EnvPlan, escape.Text(err.Error()))
 		}
-		if abs, err := filepath.Abs(file); err == nil {
-			file = abs
-		}
-		return input{attempt: a, name: filepath.Base(file), replay: envPlan + "=" + cluster.ShellWord(file), final: true}, true
+		return input{attempt: a, name: filepath.Base(file), replay: variable, final: true}, true
 	}
-	shrunk := os.Getenv(envShrunk)
+	shrunk := r.seeds.Shrunk(t)
 	if shrunk == "" {
 		return in, false
-	} else if !r.seeds.single {
-		t.Fatalf("%s needs the %s from the same replay command", envShrunk, envSeed)
 	}
-	in = r.inputOf(r.seeds.seed(0))
+	in = r.inputOf(r.seeds.Seed(0))
 	if in.err == nil {
 		in.err = in.applyShrunk(shrunk)
 	}

@@ -18,6 +18,7 @@ import (
 	"trial/internal/escape"
 	"trial/internal/process"
 	"trial/internal/testcache"
+	"trial/sim/internal/gotest"
 )
 
 // envProcess selects where the runs of Live happen.
@@ -80,7 +81,7 @@ func (r *runner) prepareHere(t testing.TB) {
 		text += needsDialler
 	}
 	if debugged() {
-		flags, err := detruntime.TestArgs(strings.Fields(tags()))
+		flags, err := detruntime.TestArgs(strings.Fields(gotest.Tags()))
 		if err == nil {
 			text += ". For the exact run, give the debugger these build flags: " + escape.ShellLine(flags)
 		}
@@ -104,17 +105,17 @@ func buildTwin(t testing.TB) (string, error) {
 	builds.Lock()
 	defer builds.Unlock()
 	exe, err := detruntime.FindTwin()
-	if err == nil || builds.err != nil || isFuzzWorker() { // the fuzzer has tried it before it started its workers
+	if err == nil || builds.err != nil || gotest.IsFuzzWorker() { // the fuzzer has tried it before it started its workers
 		return exe, cmp.Or(builds.err, err)
 	}
 	ctx, begun := context.Background(), time.Now()
-	if end := deadline(t); !end.IsZero() {
+	if end := gotest.Deadline(t); !end.IsZero() {
 		left := time.Until(end)
 		limited, cancel := context.WithTimeoutCause(ctx, max(left/3, left-leftForRuns), errors.New("the -timeout is too short for its first build; run the test once with -timeout 30m"))
 		defer cancel()
 		ctx = limited
 	}
-	twin := detruntime.Twin{Dir: sourceDir(), Fuzz: flagValue("test.fuzz"), Slow: func() {
+	twin := detruntime.Twin{Dir: sourceDir(), Fuzz: gotest.Flag("test.fuzz"), Slow: func() {
 		fmt.Fprintln(os.Stderr, "simtest: building this test with the deterministic runtime. The first build takes a while, up to some minutes; later ones take seconds.")
 	}}
 	if mode := testing.CoverMode(); mode != "" {
@@ -130,27 +131,9 @@ func sourceDir() string {
 	for skip := 1; ; skip++ {
 		_, file, _, ok := runtime.Caller(skip)
 		if !ok {
-			return firstDir
+			return gotest.FirstDir
 		} else if strings.HasSuffix(file, "_test.go") && filepath.IsAbs(file) {
 			return filepath.Dir(file)
 		}
 	}
-}
-
-// timeout returns the -timeout of go test, or 0.
-func timeout() time.Duration {
-	d, _ := time.ParseDuration(flagValue("test.timeout")) // the flag exists in every test
-	return d
-}
-
-var firstTime = time.Now()
-
-// deadline returns when the -timeout ends a test, or zero. Package testing tells it only to a test, and not to a fuzz target.
-func deadline(t testing.TB) (end time.Time) {
-	if t, isTest := t.(*testing.T); isTest {
-		end, _ = t.Deadline()
-	} else if timeout() > 0 && flagValue("test.fuzz") == "" {
-		end = firstTime.Add(timeout())
-	}
-	return end
 }

@@ -72,22 +72,6 @@ func init() {
 	}()
 }
 
-// calls counts the calls of Run and Live in each test.
-var calls struct {
-	sync.Mutex
-	of map[*testing.T]int
-}
-
-func countCall(t *testing.T) int {
-	calls.Lock()
-	defer calls.Unlock()
-	if calls.of == nil {
-		calls.of = map[*testing.T]int{}
-	}
-	calls.of[t]++
-	return calls.of[t]
-}
-
 // childOrder returns the order of this process. It is zero in that of the user.
 var childOrder = sync.OnceValue(func() (o order) {
 	if runDir == "" {

@@ -14,6 +14,7 @@ import (
 
 	"trial/internal/xslices"
 	"trial/sim/green"
+	"trial/sim/internal/gotest"
 )
 
 // franz-go holds a mutex while it joins a group, also between two attempts, and its automatic commit waits for that mutex.
@@ -65,7 +66,7 @@ func TestASleepWithAMutexFailsNoRun(t *testing.T) {
 		})
 		return
 	}
-	cmd := exec.Command(os.Args[0], "-test.v", "-test.timeout=1m", "-test.run="+exactly(t.Name()))
+	cmd := exec.Command(os.Args[0], "-test.v", "-test.timeout=1m", "-test.run="+gotest.Exactly(t.Name()))
 	cmd.Env = append(os.Environ(), envCase+"=1", "SIM_RUNS=", "SIM_SEED=")
 	b, _ := cmd.CombinedOutput() // the output has the verdict
 	out := string(b)

@@ -19,15 +19,13 @@ import (
 
 	"trial/internal/detruntime"
 	"trial/internal/xslices"
+	"trial/sim/internal/gotest"
 	"trial/sim/simtest/internal/memory"
 )
 
-// The state of the process before TestMain and the test could change it. A process for a run starts
-// with it and does the same changes.
-var (
-	firstEnv    = os.Environ()
-	firstDir, _ = os.Getwd()
-)
+// firstEnv is the environment before TestMain and the test could change it. A process for a run starts with it, in gotest.FirstDir,
+// and does the same changes.
+var firstEnv = os.Environ()
 
 // slots limits the number of processes that run at the same time.
 var slots = make(chan struct{}, runtime.GOMAXPROCS(0))
@@ -41,20 +39,8 @@ type processes struct {
 }
 
 func (r *runner) newProcesses(t testing.TB, exe string) *processes {
-	return &processes{r: r, exe: exe, dir: t.TempDir(), deadline: endOfRuns(t)}
+	return &processes{r: r, exe: exe, dir: t.TempDir(), deadline: gotest.EndOfRuns(t)}
 }
-
-// endOfRuns returns when the runs of a test must end, or zero.
-func endOfRuns(t testing.TB) time.Time {
-	end := deadline(t)
-	if end.IsZero() {
-		return end
-	}
-	return end.Add(-reportTime)
-}
-
-// reportTime is how long before the -timeout of go test the runs end, so that the test can report where they were.
-const reportTime = 2 * time.Second
 
 // run runs an attempt in a process of its own.
 func (p *processes) run(a attempt, o order) outcome {
@@ -69,7 +55,7 @@ func (p *processes) run(a attempt, o order) outcome {
 		return notStarted(err)
 	}
 	defer os.RemoveAll(dir)
-	o.Test, o.Call, o.Verbose, o.Deadline = p.r.name, p.r.call, flagValue("test.v"), p.deadline
+	o.Test, o.Call, o.Verbose, o.Deadline = p.r.name, p.r.call, gotest.Flag("test.v"), p.deadline
 	if c := p.r.drawn; c != nil {
 		o.Draws = c.Draws
 	}
@@ -87,7 +73,7 @@ func (p *processes) run(a attempt, o order) outcome {
 	}
 	var late <-chan time.Time
 	if !p.deadline.IsZero() { // a process ends itself at the deadline, but only after the set-up of its test
-		late = time.After(time.Until(p.deadline) + reportTime/2)
+		late = time.After(time.Until(p.deadline) + gotest.ReportTime/2)
 	}
 	status, err := p.start(dir, a, late)
 	isLate := errors.Is(err, errLate)
@@ -120,7 +106,7 @@ func (p *processes) start(dir string, a attempt, late <-chan time.Time) (status 
 	}
 	defer out.Close()
 	cmd := exec.Command(p.exe, childArgs(os.Args[1:], p.r.name)...)
-	cmd.Dir = firstDir
+	cmd.Dir = gotest.FirstDir
 	cmd.Env = append(firstEnv[:len(firstEnv):len(firstEnv)], envRun+"="+dir, "TMPDIR="+filepath.Join(dir, folderTemp))
 	if a.probe != nil {
 		cmd.Env = append(cmd.Env, "GODEBUG="+os.Getenv("GODEBUG")+","+memory.Setting)
@@ -170,7 +156,7 @@ var testFlag = regexp.MustCompile(`^--?test\.([a-z0-9]+)(=.*)?$`)
 
 // childArgs returns the arguments of a process that runs only this test.
 func childArgs(args []string, test string) []string {
-	out := []string{"-test.run=" + exactly(test), "-test.v=true", "-test.count=1", "-test.timeout=0"}
+	out := []string{"-test.run=" + gotest.Exactly(test), "-test.v=true", "-test.count=1", "-test.timeout=0"}
 	for i := 0; i < len(args); i++ {
 		m := testFlag.FindStringSubmatch(args[i])
 		switch {
@@ -185,13 +171,6 @@ func childArgs(args []string, test string) []string {
 	return out
 }
 
-func flagValue(name string) string {
-	if f := flag.Lookup(name); f != nil {
-		return f.Value.String()
-	}
-	return ""
-}
-
 func isBool(name string) bool {
 	f := flag.Lookup(name)
 	if f == nil {
@@ -199,15 +178,6 @@ func isBool(name string) bool {
 	}
 	b, ok := f.Value.(interface{ IsBoolFlag() bool })
 	return ok && b.IsBoolFlag()
-}
-
-// exactly returns the value of -run that selects one test or subtest.
-func exactly(test string) string {
-	var run []string
-	for part := range strings.SplitSeq(test, "/") {
-		run = append(run, "^"+regexp.QuoteMeta(part)+"$")
-	}
-	return strings.Join(run, "/")
 }
 
 // collect reads what a run has left in its folder.
@@ -270,7 +240,7 @@ func (r *runner) collect(a attempt, dir, status string, isLate bool) (o outcome)
 
 // keepCounters gives the coverage of a run to the test.
 func keepCounters(dir string) {
-	to := flagValue("test.gocoverdir")
+	to := gotest.Flag("test.gocoverdir")
 	files, _ := os.ReadDir(dir) // a run that has crashed has none
 	for _, f := range files {
 		if to != "" && strings.HasPrefix(f.Name(), "covcounters.") {

@@ -5,6 +5,7 @@ import (
 
 	"trial/internal/escape"
 	"trial/sim/cluster"
+	"trial/sim/internal/gotest"
 )
 
 // Live calls fn once for each seed and fault scenario, each time with a new cluster. Unlike in [Run], all goroutines
@@ -68,7 +69,7 @@ import (
 func Live[F LiveFunction](t *testing.T, cfg Config, fn F) {
 	t.Helper()
 	r := newRunner(t.Name(), cfg, fn)
-	r.call = countCall(t)
+	r.call = gotest.CountCall(t)
 	if runDir != "" {
 		r.asChild(t)
 		return

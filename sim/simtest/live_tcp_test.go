@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"testing"
 	"time"
+
+	"trial/sim/internal/gotest"
 )
 
 func dialDuringACut(c *LiveCluster) {
@@ -30,9 +32,9 @@ func TestACutHasTheTimeoutsOfLinuxAndItsReplayAlsoShortOnes(t *testing.T) {
 		return
 	}
 	for _, cut := range []string{"situation 12s cut app-1 | n1 for 140s", "12s cut n1 | clients for 4m"} {
-		cmd := exec.Command(os.Args[0], "-test.v", "-test.run="+exactly(t.Name()))
+		cmd := exec.Command(os.Args[0], "-test.v", "-test.run="+gotest.Exactly(t.Name()))
 		cmd.Dir = t.TempDir()
-		cmd.Env = append(os.Environ(), envChild+"=1", envSeed+"=1", envShrunk+"="+cut)
+		cmd.Env = append(os.Environ(), envChild+"=1", gotest.EnvSeed+"=1", gotest.EnvShrunk+"="+cut)
 		out, _ := cmd.CombinedOutput() // the output has the verdict
 		if !regexp.MustCompile(`(?s)after 127 seconds.*the timeout is short.*\nFAIL`).Match(out) {
 			t.Errorf("%s:\n%s", cut, out)

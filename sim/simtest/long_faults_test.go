@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"trial/sim/internal/gotest"
 )
 
 // impatientRelay gives up a send after seven minutes. Its habit says what it does then.
@@ -78,7 +80,7 @@ func TestLongFaultsAreJudgedAsForPrograms(t *testing.T) {
 		{"needs n1", "kill n1 for 2m", "calm", `calm after 0\n.*\nPASS`},
 		{"needs n1", "kill n1, n2 for 90m", "calm", `calm after [0-2]\n`},
 	} {
-		out, page := rerun(t, t.Name(), envHabit+"="+c.habit, envGiven+"="+c.given, envSeed+"=1", envShrunk+"="+c.shrunk)
+		out, page := rerun(t, t.Name(), envHabit+"="+c.habit, envGiven+"="+c.given, gotest.EnvSeed+"=1", gotest.EnvShrunk+"="+c.shrunk)
 		for _, s := range slices.Backward(page.Stories) {
 			out = s.Kind + ": " + s.Subject + "\n" + out
 		}

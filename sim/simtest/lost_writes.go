@@ -42,7 +42,7 @@ func (c *Cluster) surveyServices() {
 // tryLostWrites follows the seeds of a test without Config.Situations. Random faults seldom show what acks=1 loses.
 func (x *executor) tryLostWrites() {
 	hitsBrokers := x.cfg.Faults != NoFaults && !x.cfg.Faults.sparesBrokers()
-	if x.cfg.Situations != "" || x.t.Failed() || !x.weakAcks || !hitsBrokers || x.seeds.single || x.search.Replays || x.cfg.Engine != nil {
+	if x.cfg.Situations != "" || x.t.Failed() || !x.weakAcks || !hitsBrokers || x.seeds.Single || x.search.Replays || x.cfg.Engine != nil {
 		return
 	}
 	calm := x.inputOf(x.firstSeed).withRound(verdict.WithoutFaults, nil)

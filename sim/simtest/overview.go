@@ -12,6 +12,7 @@ import (
 
 	"trial/faults"
 	"trial/internal/xslices"
+	"trial/sim/internal/gotest"
 	"trial/sim/report/overview"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
@@ -24,7 +25,7 @@ import (
 // measureStandstill notes how long the records of a promise have stood still under faults. The process of a live run does not know
 // whether go test keeps artifacts.
 func (c *Cluster) measureStandstill(b *promise.Check) {
-	if c.live == nil && !kept() {
+	if c.live == nil && !gotest.KeepsArtifacts() {
 		return
 	}
 	c.mu.Lock()
@@ -41,7 +42,7 @@ func (c *Cluster) measureStandstill(b *promise.Check) {
 
 // showAccepted adds the accepted mistakes of a run to the page of the test.
 func (r *runner) showAccepted(in input, met search.Met) {
-	if !kept() {
+	if !gotest.KeepsArtifacts() {
 		return
 	}
 	for _, a := range met.Accepted {
@@ -51,7 +52,7 @@ func (r *runner) showAccepted(in input, met search.Met) {
 
 // showRun adds a run to the page of the test.
 func (r *runner) showRun(in input, o *outcome, state overview.State) {
-	if !kept() {
+	if !gotest.KeepsArtifacts() {
 		return
 	}
 	x := overview.Run{Name: cmp.Or(in.name, verdict.WithoutFaults), State: state, Faults: overview.StepsOf(o.struck()), Exits: xslices.Count(o.Repaired.Exits, repairs.Exit.Counts), Standstill: o.Stood}
@@ -74,7 +75,7 @@ func (r *runner) showRun(in input, o *outcome, state overview.State) {
 
 // showFailure adds a failed run and its story to the page. timeline is the file with its timeline, which need not exist.
 func (r *runner) showFailure(in input, o *outcome, state overview.State, timeline string) {
-	if !kept() {
+	if !gotest.KeepsArtifacts() {
 		return
 	}
 	r.showRun(in, o, state)
@@ -100,7 +101,7 @@ func (r *runner) showFailure(in input, o *outcome, state overview.State, timelin
 
 // showWarning is showFailure for a run that does not fail the test. It repeats that run for its timeline.
 func (r *runner) showWarning(t testing.TB, in input, o *outcome) {
-	if !kept() {
+	if !gotest.KeepsArtifacts() {
 		return
 	}
 	files := r.files(t, in.plan.Seed, in.variables())
@@ -120,7 +121,7 @@ func (r *runner) showFinding(text, kind, subject string, isWarning bool) {
 // writePage writes the page of a test that has its verdict, if go test keeps artifacts.
 func (x *executor) writePage(t testing.TB) {
 	t.Helper()
-	if !kept() {
+	if !gotest.KeepsArtifacts() {
 		return
 	}
 	page := x.overview(t.Failed())

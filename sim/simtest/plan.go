@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/sim/internal/gotest"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
 	"trial/sim/service/search"
@@ -25,7 +26,7 @@ func (x *executor) test() {
 	if !s.Replays {
 		x.planRuns()
 	}
-	if end := endOfRuns(t); !end.IsZero() {
+	if end := gotest.EndOfRuns(t); !end.IsZero() {
 		ctx, cancel := context.WithDeadlineCause(x.ctx, end, search.ErrBudget)
 		defer cancel()
 		x.ctx = ctx
@@ -59,17 +60,17 @@ func (x *executor) planReplayOrKept() {
 	p := &x.search.Plan
 	x.t.Helper()
 	in, replays := x.replayed(x.t)
-	in.twice, x.drawsFaults = true, in.byNumber || x.seeds.single && !replays
+	in.twice, x.drawsFaults = true, in.byNumber || x.seeds.Single && !replays
 	if replays {
 		p.Replays, p.Given, p.Baseline = true, in.shrunk(), false
 		p.Seeds = search.Seeds{Count: 1, Least: 1, Draw: func(int) search.Attempt { return x.withWindow(in).planned() }}
-	} else if !x.seeds.single && !x.cfg.selection().HasOnlyNames() {
+	} else if !x.seeds.Single && !x.cfg.selection().HasOnlyNames() {
 		p.Kept = x.keptFailures()
 	}
 	// A failure that needs no fault must not hide among the accepted ones.
 	accepts := slices.ContainsFunc(p.Mistakes.Accepted(), func(e mistakes.Entry) bool { return !e.FailsNoRun() })
 	if (accepts || p.KeepGoing) && !replays && x.cfg.scenarios == nil {
-		p.Calm = new(x.inputOf(x.seeds.seed(0)).withRound(verdict.WithoutFaults, nil).planned())
+		p.Calm = new(x.inputOf(x.seeds.Seed(0)).withRound(verdict.WithoutFaults, nil).planned())
 	}
 }
 
@@ -77,17 +78,15 @@ func (x *executor) planReplayOrKept() {
 func (x *executor) planRuns() {
 	p, s := &x.search.Plan, x.seeds
 	x.t.Helper()
-	if end := deadline(x.t); !end.IsZero() && s.time > 0 && s.time > time.Until(end)+time.Duration(buildTime.Load()) {
-		x.t.Fatalf("running seeds for %v would exceed go test's -timeout; add -timeout 0", s.time)
+	s.MustFit(x.t, time.Duration(buildTime.Load()))
+	if s.Time > 0 {
+		s.Count = gotest.ShortSeeds
 	}
-	if s.time > 0 {
-		s.count = shortSeeds
-	}
-	p.Seed, p.Selection = s.seed(0), x.cfg.selection()
-	p.MayKill = x.live && x.repeats() && (len(p.Selection) > 0 || x.cfg.mayKill() && !s.single)
-	p.Seeds = search.Seeds{Count: s.count, Least: s.count, For: s.time, Draw: func(i int) search.Attempt {
-		in := x.inputOf(s.seed(i))
-		in.twice, in.aims = i == 0 || !x.live && isSampled(i), true
+	p.Seed, p.Selection = s.Seed(0), x.cfg.selection()
+	p.MayKill = x.live && x.repeats() && (len(p.Selection) > 0 || x.cfg.mayKill() && !s.Single)
+	p.Seeds = search.Seeds{Count: s.Count, Least: s.Count, For: s.Time, Draw: func(i int) search.Attempt {
+		in := x.inputOf(s.Seed(i))
+		in.twice, in.aims = i == 0 || !x.live && gotest.IsSampled(i), true
 		return in.planned()
 	}}
 	if len(p.Selection) == 0 {
@@ -102,10 +101,7 @@ func (x *executor) planRuns() {
 	}
 }
 
-// isSampled reports whether the seed with an index runs twice, to check that the test is deterministic.
-func isSampled(i int) bool { return i < 2 || i%10 == 0 }
-
 // selectsSubtests reports whether -run or -skip may leave out runs of a test. Then none may begin ahead of its subtest.
 func selectsSubtests(t testing.TB) bool {
-	return max(strings.Count(flagValue("test.run"), "/"), strings.Count(flagValue("test.skip"), "/")) > strings.Count(t.Name(), "/")
+	return max(strings.Count(gotest.Flag("test.run"), "/"), strings.Count(gotest.Flag("test.skip"), "/")) > strings.Count(t.Name(), "/")
 }

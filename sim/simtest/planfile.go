@@ -9,6 +9,7 @@ import (
 	"trial/faults"
 	"trial/internal/textfile"
 	"trial/sim/cluster"
+	"trial/sim/internal/gotest"
 	"trial/sim/service"
 )
 
@@ -29,9 +30,7 @@ const (
 // top.
 func (a attempt) text(story string) string {
 	var b strings.Builder
-	for l := range strings.Lines(story) {
-		b.WriteString("# " + strings.TrimRight(l, "\n") + "\n")
-	}
+	b.WriteString(gotest.Comment(story))
 	for _, l := range a.choices() {
 		b.WriteString(l + "\n")
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"trial/internal/escape"
+	"trial/sim/internal/gotest"
 	"trial/sim/report/overview"
 	"trial/sim/service/verdict"
 	"trial/sim/simtest/internal/property"
@@ -51,11 +52,11 @@ func runnerOf(c *property.Case) *runner {
 
 // checkCases requires some cases, because rapid ends with a pass when the -timeout has no room for five more.
 func (r *runner) checkCases(t testing.TB, took time.Duration) {
-	asked, _ := strconv.Atoi(flagValue("rapid.checks")) // rapid has checked its flag
+	asked, _ := strconv.Atoi(gotest.Flag("rapid.checks")) // rapid has checked its flag
 	if testing.Short() {
 		asked /= 5
 	}
-	end, least := deadline(t), min(asked, verdict.EnoughRounds)
+	end, least := gotest.Deadline(t), min(asked, verdict.EnoughRounds)
 	if r.passes < least && !end.IsZero() && time.Until(end) < 6*took/time.Duration(max(r.passes, 1)) {
 		r.facts.Undone = append(r.facts.Undone, "a pass needs "+count(least, "rapid case"))
 	}
@@ -73,7 +74,7 @@ func runCase(c property.Case) (property.Outcome, error) {
 	switch {
 	case err != nil:
 		return property.Outcome{}, err
-	case r.live && (!isTest || c.Draws == nil || isFuzzWorker()):
+	case r.live && (!isTest || c.Draws == nil || gotest.IsFuzzWorker()):
 		return property.Outcome{}, errors.New("a function that takes a *LiveCluster needs rapid.Check with a *testing.T, and the rapid version in Trial's go.mod; to fuzz it, use simtest.Fuzz")
 	case c.Wanted:
 		c.Begin(r.live)
@@ -146,7 +147,7 @@ func (r *runner) judgeCase(a attempt, o *outcome) property.Outcome {
 }
 
 // shrinkLonger gives rapid more than its 30 seconds, because one drawn number needs about a hundred runs.
-var shrinkLonger = sync.OnceFunc(func() { setDefault("rapid.shrinktime", cmp.Or(os.Getenv("RAPID_SHRINKTIME"), "2m")) })
+var shrinkLonger = sync.OnceFunc(func() { gotest.SetDefault("rapid.shrinktime", cmp.Or(os.Getenv("RAPID_SHRINKTIME"), "2m")) })
 
 // endCase takes over what a function of Live has told rapid. In a process of its own, rapid cannot report that.
 func (r *runner) endCase(c *Cluster, o *outcome) {

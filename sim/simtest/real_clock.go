@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"trial/internal/reuse"
+	"trial/sim/internal/gotest"
 )
 
 // clockUse is what is known about the real clock in a test of Run. Parallel runs do not use it.
@@ -32,7 +33,7 @@ func (r *runner) checkClock(t testing.TB, a attempt, o *outcome) {
 	if failed {
 		compared = &use.afterFailure
 	}
-	isPossible := len(o.mains) > 0 && runDir == "" && !r.cfg.realBrokers() && !isFuzzWorker() && (r.drawn == nil || r.drawn.Draws != nil)
+	isPossible := len(o.mains) > 0 && runDir == "" && !r.cfg.realBrokers() && !gotest.IsFuzzWorker() && (r.drawn == nil || r.drawn.Draws != nil)
 	if isPossible && !*compared && !use.decides && (failed || slices.ContainsFunc(o.mains, mentionsClock)) {
 		exe, _ := os.Executable() // without it the comparison has no result
 		p := r.newProcesses(t, exe)

@@ -15,6 +15,7 @@ import (
 
 	"trial/internal/testkit/pagetest"
 	"trial/internal/xslices"
+	"trial/sim/internal/gotest"
 	"trial/sim/report/overview"
 	"trial/sim/service/promise"
 	"trial/sim/service/repairs"
@@ -92,7 +93,7 @@ const stalledInOutage = "stands still while one broker is away"
 // rerun runs a test in a child process. It returns the output and the HTML report, without the finding about the runtime.
 func rerun(t *testing.T, test string, env ...string) (string, overview.Doc) {
 	t.Helper()
-	cmd := exec.Command(os.Args[0], "-test.v", "-test.run="+exactly(test), "-test.artifacts", "-test.outputdir="+t.TempDir())
+	cmd := exec.Command(os.Args[0], "-test.v", "-test.run="+gotest.Exactly(test), "-test.artifacts", "-test.outputdir="+t.TempDir())
 	cmd.Env = append(os.Environ(), env...)
 	out, err := cmd.CombinedOutput()
 	file := regexp.MustCompile(` report: (.*)`).FindSubmatch(out)
@@ -140,7 +141,7 @@ func TestLiveTellsWhatItRepairs(t *testing.T) {
 			kind: hanging, subject: repairs.ForPeer, output: `awaitFirstBroker`},
 	} {
 		t.Run(c.habit, func(t *testing.T) {
-			out, page := rerun(t, "TestLiveTellsWhatItRepairs", envHabit+"="+c.habit, envSeed+"=1", envShrunk+"=situation "+c.faults)
+			out, page := rerun(t, "TestLiveTellsWhatItRepairs", envHabit+"="+c.habit, gotest.EnvSeed+"=1", gotest.EnvShrunk+"=situation "+c.faults)
 			if (page.Head.Verdict == "fail") != (c.kind == string(promise.Stopped)) || !regexp.MustCompile("(?s)"+c.output).MatchString(out) {
 				t.Error(out)
 			}

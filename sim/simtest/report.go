@@ -4,21 +4,18 @@ import (
 	"bufio"
 	"cmp"
 	"errors"
-	"flag"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
 
-	"trial/internal/detruntime"
 	"trial/internal/escape"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
+	"trial/sim/internal/gotest"
 	"trial/sim/report/overview"
 	"trial/sim/service/promise"
 )
@@ -30,13 +27,13 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 	a, replay := in.attempt, cmp.Or(in.replay, in.variables())
 	name := filepath.Join(t.ArtifactDir(), cluster.SeedString(a.plan.Seed))
 	o := was
-	if (kept() || how.runs > 0 || !r.live) && r.repeats() && !was.endsTest() {
+	if (gotest.KeepsArtifacts() || how.runs > 0 || !r.live) && r.repeats() && !was.endsTest() {
 		files := r.files(t, a.plan.Seed, replay)
 		again, err := r.traced(a, files)
 		if err != nil {
 			t.Errorf("cannot write the trace: %v", err)
 		}
-		if kept() && again.key() != "" && !exists(files.Page) { // its process has crashed
+		if gotest.KeepsArtifacts() && again.key() != "" && !exists(files.Page) { // its process has crashed
 			f := again.fails[0]
 			files.Trace, files.Crash = "", &note{At: f.at, Key: f.key, Text: f.text}
 			r.exec(a, files, "")
@@ -52,7 +49,7 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 	if in.isVariant {
 		b.WriteString("from:   the regression case " + in.stored + " passes, but this variant of its faults fails\n")
 	} else if in.stored != "" {
-		b.WriteString(keptLine(in.stored))
+		b.WriteString(gotest.KeptLine(in.stored))
 	}
 	if r.live && !r.deterministic() {
 		b.WriteString("note:   without the deterministic runtime, the replay injects the same faults, but the clients may behave differently\n")
@@ -65,7 +62,7 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 	if err := r.keepOutput(name, o); err != nil {
 		t.Errorf("cannot write the output: %v", err)
 	}
-	if !kept() {
+	if !gotest.KeepsArtifacts() {
 		t.Errorf("%s\nhint:   add -artifacts for an HTML report, the trace, and a command that accepts this as a known failure", story)
 		return o
 	}
@@ -74,7 +71,7 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 	if page := filepath.Join(filepath.Dir(name), pageName); exists(page) {
 		files += "\nsee:    " + page
 	}
-	t.Errorf("%s\nor:     %s%s", story, r.line(envPlan+"="+name+".plan"), files)
+	t.Errorf("%s\nor:     %s%s", story, r.line(gotest.EnvPlan+"="+name+".plan"), files)
 	return o
 }
 
@@ -124,16 +121,10 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 // files returns the artifacts of a failed run, in the folder that go test gives to the test.
 func (r *runner) files(t testing.TB, seed uint64, replay string) artifacts {
 	a := artifacts{Trace: filepath.Join(t.ArtifactDir(), cluster.SeedString(seed)+".trace"), Story: !r.live}
-	if kept() {
+	if gotest.KeepsArtifacts() {
 		a.Page, a.Title, a.Replay = filepath.Join(t.ArtifactDir(), pageName), t.Name(), r.line(replay)
 	}
 	return a
-}
-
-// kept reports whether go test keeps artifacts.
-func kept() bool {
-	f := flag.Lookup("test.artifacts")
-	return f != nil && f.Value.String() == "true"
 }
 
 // repeats reports whether a second run of an attempt is the same.
@@ -145,7 +136,7 @@ const fewLines = 10
 // keepOutput writes all that the test and its services have printed, and moves the trace and the timeline of a run
 // that cannot be repeated.
 func (r *runner) keepOutput(name string, o *outcome) error {
-	if !kept() || !r.live {
+	if !gotest.KeepsArtifacts() || !r.live {
 		return nil
 	}
 	err := os.WriteFile(name+".log", []byte(strings.Join(o.output, "\n")+"\n"), 0o666)
@@ -269,40 +260,8 @@ func count(n int, what string) string {
 
 // line returns the command that runs this test with the given environment variable.
 func (r *runner) line(env string) string {
-	command := "go test"
-	if r.fuzzed == "" && env != "" { // the name of the subtest selects an input of the fuzzer
-		command = env + " " + command
+	if r.fuzzed != "" { // the name of the subtest selects an input of the fuzzer
+		return gotest.Command("", r.fuzzed, r.pkg)
 	}
-	return command + tags() + " -run '" + strings.ReplaceAll(exactly(cmp.Or(r.fuzzed, r.name)), "'", `'\''`) + "' " + r.pkg
-}
-
-// tags returns the build tags of this binary, and -race if it has the race detector, as flags.
-func tags() (flags string) {
-	if info, ok := debug.ReadBuildInfo(); ok {
-		for _, s := range info.Settings {
-			if own := withoutTag(s.Value, detruntime.Tag); s.Key == "-tags" && own != "" {
-				flags = " -tags " + own + flags
-			}
-			if s.Key == "-race" && s.Value == "true" {
-				flags += " -race"
-			}
-		}
-	}
-	return flags
-}
-
-func withoutTag(list, tag string) string {
-	return strings.Join(slices.DeleteFunc(strings.Split(list, ","), func(t string) bool { return t == tag }), ",")
-}
-
-// packageOf returns the package of a test function, as an argument for go test.
-func packageOf(pc uintptr) string {
-	name := runtime.FuncForPC(pc).Name()
-	slash := strings.LastIndexByte(name, '/') + 1
-	pkg, _, _ := strings.Cut(name[slash:], ".")
-	pkg = name[:slash] + strings.TrimSuffix(pkg, "_test")
-	if pkg == "command-line-arguments" || pkg == "main" {
-		return "."
-	}
-	return pkg
+	return gotest.Command(env, r.name, r.pkg)
 }

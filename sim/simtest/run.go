@@ -22,6 +22,7 @@ import (
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 	"trial/sim/green"
+	"trial/sim/internal/gotest"
 	"trial/sim/report/overview"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
@@ -41,7 +42,7 @@ type Function interface {
 func Run[F Function](t *testing.T, cfg Config, fn F) {
 	t.Helper()
 	r := newRunner(t.Name(), cfg, fn)
-	r.call = countCall(t)
+	r.call = gotest.CountCall(t)
 	if childOrder().Clock {
 		r.asChild(t)
 		return
@@ -70,7 +71,7 @@ func newRunner(name string, cfg Config, fn any) *runner {
 	r.cfg = cfg.withDefaults()
 	file, _ := runtime.FuncForPC(reflect.ValueOf(fn).Pointer()).FileLine(reflect.ValueOf(fn).Pointer())
 	pc, caller, _, _ := runtime.Caller(2)
-	r.dirs, r.pkg = []string{path.Dir(file), path.Dir(caller)}, packageOf(pc)
+	r.dirs, r.pkg = []string{path.Dir(file), path.Dir(caller)}, gotest.PackageOf(pc)
 	return r
 }
 
@@ -83,7 +84,7 @@ type runner struct {
 	dirs   []string // directories with the source of the test
 	shrunk bool     // one failure was shrunk: others are only reported
 	call   int      // which call of Run or Live in its test this is, counted from 1
-	seeds  seedSelection
+	seeds  gotest.Seeds
 	fuzzed string // the subtest of the input that the fuzzer has selected and stores, or ""
 	over   bool   // the process of a run has made it
 	found  bool   // the failure of Config.WantFailure

@@ -7,7 +7,7 @@ import (
 
 	"trial/faults"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/internal/gotest"
 	"trial/sim/service"
 )
 
@@ -25,11 +25,11 @@ func (a *attempt) applyShrunk(text string) error {
 	a.plan.Faults = nil
 	for part := range strings.SplitSeq(text, ";") {
 		if err := a.applyPart(strings.TrimSpace(part), seed); err != nil {
-			return fmt.Errorf("%s: %q: %w", envShrunk, strings.TrimSpace(part), err)
+			return fmt.Errorf("%s: %q: %w", gotest.EnvShrunk, strings.TrimSpace(part), err)
 		}
 	}
 	if err := a.plan.Validate(); err != nil {
-		return fmt.Errorf("%s: %w", envShrunk, err)
+		return fmt.Errorf("%s: %w", gotest.EnvShrunk, err)
 	}
 	return nil
 }
@@ -49,15 +49,8 @@ func (a *attempt) applyPart(part string, seed faults.Schedule) error {
 	}
 	var first, last int
 	if _, err := fmt.Sscanf(part, keepKey+" %d-%d", &first, &last); err != nil || first < 1 || first > last || last > len(seed) {
-		return fmt.Errorf("the seed has %s; if the config of the test has changed, run it with %s alone", count(len(seed), "fault"), envSeed)
+		return fmt.Errorf("the seed has %s; if the config of the test has changed, run it with %s alone", count(len(seed), "fault"), gotest.EnvSeed)
 	}
 	a.plan.Faults, a.byNumber = append(a.plan.Faults, seed[first-1:last]...), true
 	return nil
 }
-
-// shrunkVariable returns the assignment of SIM_SHRUNK for a shell.
-func shrunkVariable(value string) string {
-	return envShrunk + "='" + strings.ReplaceAll(value, "'", `'\''`) + "'"
-}
-
-func seedVariable(seed uint64) string { return envSeed + "=" + cluster.SeedString(seed) }

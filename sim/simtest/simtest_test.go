@@ -18,6 +18,7 @@ import (
 	"trial/client"
 	"trial/faults"
 	"trial/sim/cluster"
+	"trial/sim/internal/gotest"
 )
 
 var orders = []Topic{{Name: "orders", Partitions: 2, Set: map[string]string{"min.insync.replicas": "2"}}}
@@ -266,8 +267,8 @@ func TestPlanFilesReadBack(t *testing.T) {
 }
 
 func TestSeedsFollowFromTheTestsName(t *testing.T) {
-	t.Setenv(envRuns, "")
-	t.Setenv(envSeed, "")
+	t.Setenv(gotest.EnvRuns, "")
+	t.Setenv(gotest.EnvSeed, "")
 	a := Seeds(t, 3)
 	if b := Seeds(t, 3); !slices.Equal(a, b) || len(slices.Compact(slices.Sorted(slices.Values(a)))) != 3 {
 		t.Errorf("%x, %x", a, b)
@@ -277,11 +278,11 @@ func TestSeedsFollowFromTheTestsName(t *testing.T) {
 			t.Errorf("%x and %x share a seed", a, b)
 		}
 	})
-	t.Setenv(envRuns, "5")
+	t.Setenv(gotest.EnvRuns, "5")
 	if b := Seeds(t, 3); len(b) != 5 || !slices.Equal(a, b[:3]) {
 		t.Errorf("SIM_RUNS=5: %x does not widen %x", b, a)
 	}
-	t.Setenv(envSeed, "0x2a")
+	t.Setenv(gotest.EnvSeed, "0x2a")
 	if b := Seeds(t, 3); !slices.Equal(b, []uint64{42}) {
 		t.Errorf("SIM_SEED=0x2a: %x", b)
 	}

@@ -1,67 +1,35 @@
 package simtest
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-	"unicode"
 
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/escape"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
+	"trial/sim/internal/gotest"
 	"trial/sim/service"
 	"trial/sim/service/mistakes"
 	"trial/sim/service/search"
 )
 
-const planSuffix = ".plan"
-
-// storeDir returns the folder of the test's stored failures, below that of its package.
-func (r *runner) storeDir() string {
-	var name strings.Builder
-	for _, c := range r.name { // a subtest may have any name, and it must be one folder on every system
-		if unicode.IsLetter(c) || unicode.IsDigit(c) || strings.ContainsRune("_-=", c) {
-			name.WriteRune(c)
-		} else if c == '/' {
-			name.WriteByte('+')
-		} else {
-			fmt.Fprintf(&name, "%%%02X", c)
-		}
-	}
-	const longest = 200 // file systems allow 255 bytes
-	folder := name.String()
-	if len(folder) > longest {
-		folder = fmt.Sprintf("%s~%x", strings.ToValidUTF8(folder[:longest], ""), hashOf(folder))
-	}
-	if r.call > 1 {
-		folder += fmt.Sprint(".", r.call)
-	}
-	return filepath.Join("testdata", "simtest", folder)
-}
-
 // storedInputs returns the failures that earlier runs have stored.
 func (r *runner) storedInputs() (all []input) {
-	files, err := os.ReadDir(filepath.Join(firstDir, r.storeDir()))
-	if errors.Is(err, fs.ErrPermission) { // most tests have no such folder
-		return []input{{name: "testdata", err: fmt.Errorf("cannot read the regression cases: %w", err)}}
+	files, err := gotest.StoreOf(r.name, r.call).Files()
+	if err != nil {
+		return []input{{name: "testdata", err: err}}
 	}
-	for _, f := range files {
-		if !strings.HasSuffix(f.Name(), planSuffix) || strings.HasPrefix(f.Name(), ".") {
-			continue
-		}
-		in := input{name: f.Name(), final: true, twice: true, stored: filepath.Join(r.storeDir(), f.Name())}
-		in.attempt, in.err = r.readStored(filepath.Join(firstDir, in.stored))
+	for _, file := range files {
+		in := input{name: filepath.Base(file), final: true, twice: true, stored: file}
+		in.attempt, in.err = r.readStored(filepath.Join(gotest.FirstDir, in.stored))
 		in.aims = true
 		if in.err != nil {
-			in.err = fmt.Errorf("cannot run the regression case %s; fix or delete it: %w", in.stored, in.err)
+			in.err = gotest.Unusable(in.stored, in.err)
 		}
 		all = append(all, in)
 	}
@@ -153,22 +121,11 @@ func (r *runner) store(t testing.TB, in *input, o *outcome) {
 // mayStore reports whether the config lets a failure be stored. With WantFailure, another failure would hide the wanted one.
 func (r *runner) mayStore(in *input, isWanted bool) bool {
 	expected := r.cfg.WantFailure != "" && !isWanted || r.cfg.Mutant != "" || r.cfg.KeepGoing
-	return !in.final && in.stored == "" && !expected && !r.seeds.pinned
-}
-
-func keptLine(file string) string {
-	return "kept:   " + file + " is a regression case; commit it with the fix\n"
+	return !in.final && in.stored == "" && !expected && !r.seeds.Pinned
 }
 
 // keep writes the file of a stored failure.
 func (r *runner) keep(t testing.TB, in *input, text string) {
 	t.Helper()
-	file := filepath.Join(r.storeDir(), cluster.SeedString(in.plan.Seed)+planSuffix)
-	err := os.MkdirAll(filepath.Join(firstDir, r.storeDir()), 0o777)
-	err = cmp.Or(err, os.WriteFile(filepath.Join(firstDir, file), []byte(text), 0o666))
-	if err != nil {
-		t.Logf("cannot save the regression case: %v", err)
-		return
-	}
-	in.stored = file
+	in.stored = gotest.StoreOf(r.name, r.call).Keep(t, in.plan.Seed, text)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"trial/sim/cluster/plan"
+	"trial/sim/internal/gotest"
 	"trial/sim/program"
 )
 
@@ -39,8 +40,8 @@ func TestOnlyATestWithoutOtherProcessesIsCached(t *testing.T) {
 	}
 	for _, other := range []string{"none", "program", "broker"} {
 		log := filepath.Join(t.TempDir(), "inputs.log")
-		cmd := exec.Command(os.Args[0], "-test.v", "-test.run="+exactly(t.Name()), "-test.testlogfile="+log)
-		cmd.Env = append(os.Environ(), envOther+"="+other, envSeed+"=1")
+		cmd := exec.Command(os.Args[0], "-test.v", "-test.run="+gotest.Exactly(t.Name()), "-test.testlogfile="+log)
+		cmd.Env = append(os.Environ(), envOther+"="+other, gotest.EnvSeed+"=1")
 		out, _ := cmd.CombinedOutput() // the output has the verdict
 		_, err := os.Stat(log)
 		if !strings.Contains(string(out), "--- PASS: "+t.Name()+" ") || (err == nil) != (other == "none") {

@@ -13,13 +13,14 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/internal/process"
+	"trial/sim/internal/gotest"
 	"trial/sim/simtest/internal/property"
 )
 
 func init() {
 	const name = "rapid.seed"
 	if process.CanKill && flag.Lookup(name).Value.String() == "0" { // that runtime would give rapid the same seed each time
-		_ = flag.Set(name, fmt.Sprint(property.FreshSeed()))
+		_ = flag.Set(name, fmt.Sprint(gotest.FreshSeed()))
 	}
 }
 

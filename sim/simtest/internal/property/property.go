@@ -5,8 +5,6 @@
 package property
 
 import (
-	"crypto/rand"
-	"encoding/binary"
 	"reflect"
 	"testing"
 
@@ -66,13 +64,6 @@ var (
 	// Wanted returns the test and the Case.Draws for which this process was started, if any.
 	Wanted func() (test string, draws []byte)
 )
-
-// FreshSeed returns a number from the operating system. The deterministic runtime fixes the start of math/rand.
-func FreshSeed() uint64 {
-	var b [8]byte
-	_, _ = rand.Read(b[:]) // it never fails
-	return binary.LittleEndian.Uint64(b[:])
-}
 
 // Private returns an unexported field of the struct to which p points. It is not valid if there is none.
 func Private(p any, name string) reflect.Value {

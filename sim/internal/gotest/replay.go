@@ -1,0 +1,88 @@
+package gotest
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+
+	"trial/internal/detruntime"
+	"trial/internal/escape"
+)
+
+// Command returns the command that runs one test of a package with some environment variables, which may be "".
+func Command(variables, test, pkg string) string {
+	command := "go test"
+	if variables != "" {
+		command = variables + " " + command
+	}
+	return command + Tags() + " -run " + quoted(Exactly(test)) + " " + pkg
+}
+
+// SeedVariable returns the assignment of SIM_SEED.
+func SeedVariable(seed uint64) string { return EnvSeed + "=" + seedString(seed) }
+
+// ShrunkVariables returns the assignments of SIM_SEED and SIM_SHRUNK for a shell.
+func ShrunkVariables(seed uint64, shrunk string) string {
+	return SeedVariable(seed) + " " + EnvShrunk + "=" + quoted(shrunk)
+}
+
+// GivenPlan returns the file in SIM_PLAN or "", and an assignment that selects this file from any folder.
+func GivenPlan() (file, variable string) {
+	if file = os.Getenv(EnvPlan); file == "" {
+		return "", ""
+	}
+	abs, err := filepath.Abs(file)
+	if err != nil {
+		abs = file
+	}
+	return file, EnvPlan + "=" + escape.ShellWord(abs)
+}
+
+func seedString(seed uint64) string { return fmt.Sprintf("0x%016x", seed) }
+
+func quoted(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }
+
+// Exactly returns the value of -run that selects one test or subtest.
+func Exactly(test string) string {
+	var run []string
+	for part := range strings.SplitSeq(test, "/") {
+		run = append(run, "^"+regexp.QuoteMeta(part)+"$")
+	}
+	return strings.Join(run, "/")
+}
+
+// Tags returns the build tags of this binary, and -race if it has the race detector, as flags.
+func Tags() (flags string) {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, s := range info.Settings {
+			if own := withoutTag(s.Value, detruntime.Tag); s.Key == "-tags" && own != "" {
+				flags = " -tags " + own + flags
+			}
+			if s.Key == "-race" && s.Value == "true" {
+				flags += " -race"
+			}
+		}
+	}
+	return flags
+}
+
+func withoutTag(list, tag string) string {
+	return strings.Join(slices.DeleteFunc(strings.Split(list, ","), func(t string) bool { return t == tag }), ",")
+}
+
+// PackageOf returns the package of a test function, as an argument for go test.
+func PackageOf(pc uintptr) string {
+	name := runtime.FuncForPC(pc).Name()
+	slash := strings.LastIndexByte(name, '/') + 1
+	pkg, _, _ := strings.Cut(name[slash:], ".")
+	pkg = name[:slash] + strings.TrimSuffix(pkg, "_test")
+	if pkg == "command-line-arguments" || pkg == "main" {
+		return "."
+	}
+	return pkg
+}

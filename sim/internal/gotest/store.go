@@ -1,0 +1,108 @@
+package gotest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"unicode"
+)
+
+// PlanSuffix ends the name of a plan file.
+const PlanSuffix = ".plan"
+
+// FirstDir is the working directory before TestMain and the tests could change it.
+var FirstDir, _ = os.Getwd()
+
+var calls struct {
+	sync.Mutex
+	of map[*testing.T]int
+}
+
+// CountCall returns how often it was called for a test, including this call. Each simulation of a test has its own Store.
+func CountCall(t *testing.T) int {
+	calls.Lock()
+	defer calls.Unlock()
+	if calls.of == nil {
+		calls.of = map[*testing.T]int{}
+	}
+	calls.of[t]++
+	return calls.of[t]
+}
+
+// Store is the folder of a test's regression cases, relative to FirstDir.
+type Store string
+
+// StoreOf returns the Store for a call in a test; see CountCall.
+func StoreOf(test string, call int) Store {
+	var name strings.Builder
+	for _, c := range test { // a subtest may have any name, and it must be one folder on every system
+		if unicode.IsLetter(c) || unicode.IsDigit(c) || strings.ContainsRune("_-=", c) {
+			name.WriteRune(c)
+		} else if c == '/' {
+			name.WriteByte('+')
+		} else {
+			fmt.Fprintf(&name, "%%%02X", c)
+		}
+	}
+	const longest = 200 // file systems allow 255 bytes
+	folder := name.String()
+	if len(folder) > longest {
+		folder = fmt.Sprintf("%s~%x", strings.ToValidUTF8(folder[:longest], ""), Hash(folder))
+	}
+	if call > 1 {
+		folder += fmt.Sprint(".", call)
+	}
+	return Store(filepath.Join("testdata", "simtest", folder))
+}
+
+// Files returns the regression cases, relative to FirstDir.
+func (s Store) Files() (files []string, err error) {
+	entries, err := os.ReadDir(filepath.Join(FirstDir, string(s)))
+	if errors.Is(err, fs.ErrPermission) { // most tests have no such folder
+		return nil, fmt.Errorf("cannot read the regression cases: %w", err)
+	}
+	for _, e := range entries {
+		if strings.HasSuffix(e.Name(), PlanSuffix) && !strings.HasPrefix(e.Name(), ".") {
+			files = append(files, filepath.Join(string(s), e.Name()))
+		}
+	}
+	return files, nil
+}
+
+// Keep writes a regression case and returns its file. If it can't, it logs the reason and returns "".
+func (s Store) Keep(t testing.TB, seed uint64, text string) (file string) {
+	t.Helper()
+	file = filepath.Join(string(s), seedString(seed)+PlanSuffix)
+	err := os.MkdirAll(filepath.Join(FirstDir, string(s)), 0o777)
+	err = cmp.Or(err, os.WriteFile(filepath.Join(FirstDir, file), []byte(text), 0o666))
+	if err != nil {
+		t.Logf("cannot save the regression case: %v", err)
+		return ""
+	}
+	return file
+}
+
+// Unusable returns the error for a regression case that cannot be read or is not valid.
+func Unusable(file string, err error) error {
+	return fmt.Errorf("cannot run the regression case %s; fix or delete it: %w", file, err)
+}
+
+// KeptLine returns the line of a failure report that names its regression case.
+func KeptLine(file string) string {
+	return "kept:   " + file + " is a regression case; commit it with the fix\n"
+}
+
+// Comment returns a text as comment lines of a plan file.
+func Comment(text string) string {
+	var b strings.Builder
+	for l := range strings.Lines(text) {
+		b.WriteString("# " + strings.TrimRight(l, "\n") + "\n")
+	}
+	return b.String()
+}
