@@ -8,6 +8,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"trial/checks"
+	"trial/internal/linsearch"
 	"trial/internal/xslices"
 )
 
@@ -85,20 +86,17 @@ func place(h *History) map[string][]placed {
 }
 
 // checkOrder requires a linearization of the operations on each znode.
-func checkOrder(rule *checks.Rule, h *History, limit int) (exhausted bool) {
+func checkOrder(rule *checks.Rule, h *History, limit int64) (exhausted bool) {
 	byPath := place(h)
 	for _, path := range h.Paths() {
 		ops := byPath[path]
 		rule.Evaluated += int64(len(ops))
-		ok, steps := linearizable(ops, h.events, limit)
-		exhausted = exhausted || steps > limit
-		if ok {
+		result := search(ops, h.events, limit)
+		exhausted = exhausted || result == porcupine.Unknown
+		if result != porcupine.Illegal {
 			continue
 		}
-		first := int64(sort.Search(int(h.events), func(until int) bool {
-			ok, _ := linearizable(ops, int64(until), limit)
-			return !ok
-		}))
+		first := int64(sort.Search(int(h.events), func(until int) bool { return search(ops, int64(until), limit) == porcupine.Illegal }))
 		report(rule, ops, first)
 	}
 	return exhausted
@@ -116,8 +114,8 @@ func report(rule *checks.Rule, ops []placed, event int64) {
 		"n%d gave a result that no order of the operations on %s explains", wrong.Server, wrong.Path)
 }
 
-// linearizable checks the operations as they were known at an event. Beyond the limit of steps it accepts them.
-func linearizable(ops []placed, until int64, limit int) (ok bool, steps int) {
+// search checks the operations as they were known at an event.
+func search(ops []placed, until, limit int64) porcupine.CheckResult {
 	list := []porcupine.Operation{{Call: never - 2, Return: never - 1}} // it sets state.over
 	for _, op := range ops {
 		switch {
@@ -127,16 +125,15 @@ func linearizable(ops []placed, until int64, limit int) (ok bool, steps int) {
 			list = append(list, porcupine.Operation{Input: op.Request, Output: Response{}, Call: op.from, Return: never})
 		}
 	}
-	ok = porcupine.CheckOperations(porcupine.Model{
+	budget := linsearch.Budget{Limit: limit}
+	return budget.Check(porcupine.Model{
 		Init: func() any { return state{} },
 		Step: func(before, input, output any) (bool, any) {
-			steps++
 			s := before.(state)
-			if input == nil || s.over || steps > limit {
+			if input == nil || s.over {
 				return true, state{over: true}
 			}
 			return s.step(input.(Request), output.(Response))
 		},
 	}, list)
-	return ok, steps
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"trial/checks"
+	"trial/internal/linsearch"
 	"trial/internal/table"
 )
 
@@ -319,9 +320,6 @@ func (d dense) of(o int64) int64 {
 	return d.below[n] + o - n
 }
 
-// accepting is the state after the step budget was exceeded. Every further step succeeds.
-const accepting = int64(-1)
-
 // before is the initial state, until the carry operation has taken effect.
 const before = int64(-2)
 
@@ -358,21 +356,17 @@ func (m *Partitions) search(p *part, w slice, o Options, op *SearchResult, rule 
 		rule.Evaluated++
 		return
 	}
-	budget, ops := o.Budget, w.operations()
-	if budget == 0 {
+	budget, ops := linsearch.Budget{Limit: o.Budget}, w.operations()
+	if budget.Limit == 0 {
 		// Each step checks all operations that are open at that moment. So a search without
 		// backtracking needs up to n*n steps.
-		budget = 2 * int64(len(ops)+64) * int64(len(ops)+64)
+		budget.Limit = 2 * int64(len(ops)+64) * int64(len(ops)+64)
 	}
-	steps := int64(0)
 	reached := w.start
-	ok := porcupine.CheckOperations(porcupine.Model{
+	result := budget.Check(porcupine.Model{
 		Init: func() any { return before },
 		Step: func(state, input, _ any) (bool, any) {
 			n, s := state.(int64), input.(step)
-			if steps++; n == accepting || steps > budget {
-				return true, accepting
-			}
 			reached = max(reached, n)
 			switch s.kind {
 			case carry:
@@ -390,13 +384,13 @@ func (m *Partitions) search(p *part, w slice, o Options, op *SearchResult, rule 
 	}, ops)
 	op.Slices++
 	op.Ops += int64(len(ops))
-	op.Steps += steps
-	if steps > budget {
+	op.Steps += budget.Used
+	if result == porcupine.Unknown {
 		op.Exhausted++
 		return
 	}
 	rule.Evaluated++
-	if !ok {
+	if result == porcupine.Illegal {
 		first := int64(inf)
 		for _, o := range ops {
 			if o.Input.(step).kind != carry {
