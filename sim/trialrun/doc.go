@@ -1,21 +1,13 @@
 // Package trialrun tests your own distributed system in Trial's simulator, as sim/cluster does for Kafka. The system
-// needn't have anything to do with Kafka, and may live in another module. This runs 300 seeds and shrinks a failure:
-//
-//	sys := &trialrun.System{Name: "quorum", Servers: 3, Clients: 3, For: 15 * clock.Second, New: newCast}
-//	h, err := sys.Hunt(1, 300, trialrun.HuntOptions{})
-//	if err != nil {
-//		t.Fatal(err)
-//	}
-//	for _, r := range h.Failed {
-//		small, _, _ := sys.Shrink(r.Plan, trialrun.ShrinkBudget, nil)
-//		t.Errorf("%s\n%s", r.Sentence(), small)
-//	}
+// needn't have anything to do with Kafka, and may live in another module. To run one in go test, use package
+// sim/trialtest; docs/guide/own-system.md is the guide.
 //
 // A [System] describes what to test. Its New function returns a [Cast]: the server and client programs, written against
 // package engine, and the checkers for one run. See examples/ownengine for a complete system.
 //
 // [System.Draw] generates a [Plan] from a seed: a timing profile, parameter values and a fault schedule. [System.Run]
-// executes a plan, and [System.Verify] runs it twice to detect nondeterminism. A run goes through these phases:
+// executes a plan, and [System.Verify] runs it twice to detect nondeterminism. [System.Hunt] runs many seeds, and
+// [System.Shrink] minimizes a failure. A run goes through these phases:
 //
 //  1. Faults are injected.
 //  2. All faults end, and the clients must make progress within a time limit.
@@ -36,5 +28,5 @@
 //     import
 //
 // Not here: the simulated world (sim), the faults (faults), Kafka (sim/cluster), flags, files and environment variables
-// (the caller's test).
+// (sim/trialtest), models for linearizability (sim/linear).
 package trialrun

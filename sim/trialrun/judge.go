@@ -62,7 +62,7 @@ type End struct {
 
 // Violation is a violated rule.
 type Violation struct {
-	// Rule is the name that the checker uses, or one of ASSERT, LIVENESS and REST.
+	// Rule is the name that the checker uses, or one of ASSERT, LIN, LIVENESS and REST.
 	Rule   string
 	At     clock.Instant
 	Reason string
@@ -72,10 +72,12 @@ type Violation struct {
 
 func (v *Violation) String() string { return fmt.Sprintf("rule %s at %v: %s", v.Rule, v.At, v.Reason) }
 
-// Built-in rules, which every run checks.
+// The built-in rules.
 const (
 	// RuleAssert: a program panicked.
 	RuleAssert = "ASSERT"
+	// RuleLinearizable: Cast.History is not linearizable.
+	RuleLinearizable = "LIN"
 	// RuleLiveness: Cast.Progress still reported missing progress at the deadline, or a client did not shut down in
 	// time.
 	RuleLiveness = "LIVENESS"

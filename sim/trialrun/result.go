@@ -14,8 +14,8 @@ type Verdict string
 const (
 	Pass             Verdict = "pass"
 	Failed           Verdict = "fail"             // a rule was violated
-	Stuck            Verdict = "stuck"            // a limit on events was reached, or virtual time did not advance
-	Empty            Verdict = "empty"            // no rule was checked
+	Stuck            Verdict = "stuck"            // a limit on events or checker steps was reached, or virtual time did not advance
+	Empty            Verdict = "empty"            // no rule was checked, or no operation of the History completed
 	Nondeterministic Verdict = "nondeterministic" // two runs of one plan differed
 )
 
@@ -33,6 +33,8 @@ type Result struct {
 	Skipped     int // faults that the budget rejected or that had no target
 	Evaluations []Evaluation
 	Probes      []sim.Count
+
+	conflict error // of the History, until explain has used it
 }
 
 // Failed reports whether the verdict is anything but pass.
@@ -64,6 +66,8 @@ func (r *run) result() Result {
 		Plan: *r.plan, Hash: r.world.Hash(), Events: r.world.Events(), Virtual: clock.Duration(r.world.Now()),
 		Faults: r.inj.Injected(), Skipped: r.inj.Skipped(), Probes: r.world.Probes(),
 	}
+	var undecided error
+	res.conflict, undecided = r.checkHistory()
 	for _, j := range r.cast.Judges {
 		j.End(End{r.world.Now(), r.world, r.whole}, &r.found)
 	}
@@ -87,6 +91,10 @@ func (r *run) result() Result {
 		res.Verdict = Failed
 	case stuck:
 		res.Verdict, res.Note = Stuck, v.Reason
+	case r.cast.History != nil && !r.hasCompletedAny():
+		res.Verdict, res.Note = Empty, "no client completed an operation"
+	case undecided != nil:
+		res.Verdict, res.Note = Stuck, undecided.Error()
 	case checked == 0:
 		res.Verdict, res.Note = Empty, "no checker checked a rule"
 	default:

@@ -51,6 +51,13 @@ type run struct {
 // Run executes a plan and returns its result. It panics if the plan is not valid or if the Cast
 // does not fit the plan.
 func (s *System) Run(p Plan, o RunOptions) Result {
+	res := s.runUnexplained(p, o)
+	res.explain()
+	return res
+}
+
+// runUnexplained is Run without the reason for a violation of LIN, which may take longer to find than the run itself.
+func (s *System) runUnexplained(p Plan, o RunOptions) Result {
 	r := s.newRun(p, o)
 	r.whole = r.until(clock.Instant(p.For)) && r.heal() && r.progress() && r.drain() && r.rest()
 	return r.result()
@@ -191,7 +198,12 @@ func (r *run) await(rule string, missing func(w *sim.World) string) bool {
 	}
 }
 
-func (r *run) progress() bool { return r.await(RuleLiveness, r.cast.Progress) }
+func (r *run) progress() bool {
+	if r.cast.Progress == nil && r.cast.History != nil {
+		return r.await(RuleLiveness, r.clientWithoutProgress)
+	}
+	return r.await(RuleLiveness, r.cast.Progress)
+}
 
 // drain stops the clients and waits until they have ended.
 func (r *run) drain() bool {

@@ -16,7 +16,7 @@ const ShrinkBudget = 500
 // may exist. If p passes or no smaller plan fails, it returns p. progress, if not nil, is called after every run.
 func (s *System) Shrink(p Plan, budget int, progress func(used int, best Plan)) (Plan, Result, int) {
 	sh := &shrinker{sys: s, budget: budget, progress: progress, best: p.Clone(), used: 1}
-	sh.result = s.Run(p, RunOptions{})
+	sh.result = s.runUnexplained(p, RunOptions{})
 	if !sh.result.Failed() {
 		return sh.best, sh.result, sh.used
 	}
@@ -26,6 +26,7 @@ func (s *System) Shrink(p Plan, budget int, progress func(used int, best Plan)) 
 	sh.time()
 	sh.plain()
 	sh.faults()
+	sh.result.explain()
 	return sh.best, sh.result, sh.used
 }
 
@@ -45,7 +46,7 @@ func (s *shrinker) try(p Plan) bool {
 		return false
 	}
 	s.used++
-	r := s.sys.Run(p, RunOptions{})
+	r := s.sys.runUnexplained(p, RunOptions{})
 	smaller := r.Failed() && r.First() == s.rule
 	if smaller {
 		s.best, s.result = p, r

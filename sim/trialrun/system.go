@@ -56,9 +56,12 @@ type Cast struct {
 	// the plan.
 	Servers, Clients []Node
 	Judges           []Judge
-	// Progress describes the progress that is still missing after the fault phase, or returns "". For example, it may
-	// require that every client received a response since then. It is called every 100 ms of virtual time. If progress
-	// is still missing at the deadline, the rule LIVENESS is violated.
+	// History is optional. The clients record their operations in it, and the run checks them under the rule LIN.
+	// Package sim/linear has implementations. A run in which no operation completes does not pass.
+	History History
+	// Progress describes the progress that is still missing after the fault phase, or returns "". It is called every
+	// 100 ms of virtual time. If progress is still missing at the deadline, the rule LIVENESS is violated. With a
+	// History, the default is that each client starts and completes an operation, unless it has called Host.Exit(nil).
 	Progress func(w *sim.World) string
 	// Rest is like Progress, but is called after the clients exit. For example, it may require equal replicas. If it
 	// still returns a reason at the deadline, the rule REST is violated.

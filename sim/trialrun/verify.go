@@ -12,7 +12,7 @@ import (
 // the note names the first event that differs, if it can be found.
 func (s *System) Verify(p Plan, o RunOptions) Result {
 	first := s.Run(p, o)
-	second := s.Run(p, RunOptions{})
+	second := s.runUnexplained(p, RunOptions{})
 	if first.Hash == second.Hash && first.Events == second.Events && first.First() == second.First() {
 		return first
 	}

@@ -14,7 +14,8 @@ import (
 // Packages are the directories of the packages for users.
 var Packages = []string{
 	"checks", "checks/history", "client", "clock", "engine", "faults", "host", "host/serve", "seeds",
-	"sim/bubble", "sim/bubble/acked", "sim/bubble/kfake", "sim/cluster", "sim/simtest", "sim/simtest/gen", "sim/simtest/realbroker", "sim/strimzi", "sim/trialrun", "try",
+	"sim/bubble", "sim/bubble/acked", "sim/bubble/kfake", "sim/cluster", "sim/linear", "sim/simtest", "sim/simtest/gen", "sim/simtest/realbroker", "sim/strimzi", "sim/trialrun",
+	"sim/trialtest", "sim/trialtest/gen", "try",
 }
 
 // Exported lists the exported names of packages. dirs are their directories below root, the root of
