@@ -5,6 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/sim/linear"
 )
 
 // ClientConfig configures a client.
@@ -14,7 +15,7 @@ type ClientConfig struct {
 	WritePercent int64
 	Think        clock.Duration // pause between two operations
 	Ops          int            // the client ends after this many successful operations; 0 means that it runs until it is stopped
-	History      *History
+	History      *linear.KV
 }
 
 // Client executes random puts and gets, one at a time. It does not retry an operation
@@ -27,7 +28,7 @@ type Client struct {
 	conn     engine.ConnID
 	open     bool
 	pending  bool // an operation is in progress
-	op       int  // index in the history
+	op       *linear.Op[string]
 	number   uint64
 	succeed  int
 	stopping bool
@@ -78,8 +79,10 @@ func (c *Client) act() {
 	m := message{Kind: get, Op: c.number, Key: Key(c.draw.Pick(c.cfg.Keys))}
 	if c.draw.Chance(c.cfg.WritePercent, 100) {
 		m.Kind, m.Value = put, fmt.Sprintf("%d.%d.%d", c.h.Node(), c.h.Incarnation(), c.number)
+		c.op = c.cfg.History.Put(c.h, m.Key, m.Value)
+	} else {
+		c.op = c.cfg.History.Get(c.h, m.Key)
 	}
-	c.op = c.cfg.History.Begin(c.h.Node(), m.Kind == put, m.Key, m.Value, c.h.Now())
 	send(c.h, c.conn, m)
 }
 
@@ -98,7 +101,7 @@ func (c *Client) Frame(_ engine.ConnID, b *engine.Buf) {
 		c.lost() // try another server
 		return
 	}
-	c.cfg.History.End(c.op, m.Value, c.h.Now())
+	c.op.Return(m.Value)
 	c.succeed++
 	c.pending = false
 	c.h.StopTimer(&c.timeout)

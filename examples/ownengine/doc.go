@@ -10,7 +10,7 @@
 //
 //   - wire.go, server.go, operation.go, peer.go, log.go: the engine
 //   - client.go: a client with random puts and gets
-//   - history.go, judge.go: what clients saw, and the two checkers
+//   - judge.go: a checker for the facts of the servers; package linear checks what clients saw
 //   - system.go: the description for Trial, in one struct
 //
 // The tests find a mutant, shrink the failure and print it. They also run the correct

@@ -4,6 +4,9 @@ go 1.26.0
 
 require trial v0.0.0
 
-require golang.org/x/sys v0.48.0 // indirect
+require (
+	github.com/anishathalye/porcupine v1.3.1 // indirect
+	golang.org/x/sys v0.48.0 // indirect
+)
 
 replace trial => ../..

@@ -1,75 +1,23 @@
 package ownengine
 
 import (
-	"math/rand/v2"
-	"os"
-	"slices"
-	"strconv"
 	"testing"
 
 	"trial/sim/trialrun"
+	"trial/sim/trialtest"
 )
 
-// number reads a number from the environment: SIM_SEED repeats one seed or is "random",
-// and SIM_RUNS sets the number of seeds.
-func number(t *testing.T, name string, otherwise uint64) (n uint64, set bool) {
-	t.Helper()
-	text := os.Getenv(name)
-	switch text {
-	case "", "fixed":
-		return otherwise, false
-	case "random":
-		return rand.Uint64(), false
-	}
-	n, err := strconv.ParseUint(text, 0, 64)
-	if err != nil {
-		t.Fatalf("%s=%q is not a number; write 0x2a or 42", name, text)
-	}
-	return n, true
-}
-
-// report prints a failure with its shrunk plan and the replay command.
-func report(t *testing.T, sys *trialrun.System, r trialrun.Result) {
-	t.Helper()
-	small, last, runs := sys.Shrink(r.Plan, trialrun.ShrinkBudget, nil)
-	t.Errorf("%s\nreplay: SIM_SEED=%s go test -run %s\nshrunk in %d runs, %s\n%s",
-		r.Sentence(), trialrun.SeedString(r.Plan.Seed), t.Name(), runs, last.Sentence(), small)
-}
-
-// TestTheStoreSurvives runs the correct engine. SIM_PLAN runs one plan file, SIM_SEED
-// one seed, and SIM_RUNS sets the number of seeds.
+// TestTheStoreSurvives runs the correct engine.
 func TestTheStoreSurvives(t *testing.T) {
-	sys := System(false)
-	if file := os.Getenv("SIM_PLAN"); file != "" {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
+	runs, evaluated := 0, map[string]int64{}
+	trialtest.Run(t, trialtest.Config{Seeds: 300, Each: func(r *trialrun.Result) {
+		runs++
+		for _, e := range r.Evaluations {
+			evaluated[e.Rule] += e.Evaluated
 		}
-		p, err := sys.ParsePlan(string(text))
-		if err != nil {
-			t.Fatalf("%s: %v", file, err)
-		}
-		if r := sys.Verify(p, trialrun.RunOptions{}); r.Failed() {
-			t.Error(r.Sentence())
-		}
-		return
-	}
-	runs, _ := number(t, "SIM_RUNS", 300)
-	first, one := number(t, "SIM_SEED", 1)
-	if one {
-		runs = 1
-	}
-	h, err := sys.Hunt(first, int(runs), trialrun.HuntOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, r := range h.Failed {
-		report(t, sys, r)
-	}
-	t.Logf("%d seeds: %d events in %v of virtual time, %d faults, rules %v", h.Seeds, h.Events, h.Virtual, h.Faults, h.Evaluations)
+	}}, System(false))
 	for _, rule := range []string{"LIN", "KEPT", trialrun.RuleLiveness} {
-		i := slices.IndexFunc(h.Evaluations, func(e trialrun.Evaluation) bool { return e.Rule == rule })
-		if h.Seeds >= 30 && (i < 0 || h.Evaluations[i].Evaluated == 0) {
+		if runs >= 30 && evaluated[rule] == 0 {
 			t.Errorf("rule %s was never evaluated: passing means nothing", rule)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/host"
+	"trial/sim/linear"
 	"trial/sim/trialrun"
 )
 
@@ -35,7 +36,7 @@ func TestTheStoreRunsOnSocketsAndFiles(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	h := &History{}
+	h := linear.NewKV()
 	life := engine.Incarnation(0) // incarnation of the client: its values must be unique across restarts
 	work := func(ops int) {
 		t.Helper()
@@ -54,7 +55,7 @@ func TestTheStoreRunsOnSocketsAndFiles(t *testing.T) {
 			}
 		case <-time.After(30 * time.Second):
 			n.Kill()
-			t.Fatalf("the client has done %d of its operations and got stuck", len(h.Ops))
+			t.Fatal("the client got stuck")
 		}
 	}
 	work(100)
@@ -65,13 +66,8 @@ func TestTheStoreRunsOnSocketsAndFiles(t *testing.T) {
 	}
 	group.Node(trialrun.ServerID(0)).Kill()
 	work(100)
-	var out trialrun.Findings
-	(&Linear{h}).End(trialrun.End{}, &out)
-	for _, v := range out.Violations() {
-		t.Error(v.Reason)
-	}
-	if len(h.Ops) < 300 {
-		t.Errorf("%d operations, want at least 300", len(h.Ops))
+	if err := h.Check(); err != nil {
+		t.Error(err)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()

@@ -6,6 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/sim/linear"
 )
 
 // ClientConfig configures a client.
@@ -16,7 +17,7 @@ type ClientConfig struct {
 	Padding      int            // additional bytes per value
 	Think        clock.Duration // pause between two requests
 	Requests     int            // the client ends after this many requests; 0 means that it runs until it is stopped
-	History      *History
+	History      *linear.KV
 }
 
 // Client sends random requests, one at a time. It retries a request on the next server
@@ -30,8 +31,8 @@ type Client struct {
 	open     bool
 	session  uint64 // 0 if there is none
 	asks     request
-	pending  bool // there is no result for asks yet
-	op       int  // index in the history
+	pending  bool               // there is no result for asks yet
+	op       *linear.Op[string] // all attempts of asks
 	answered int
 	seen     map[string]string // the latest value of each key that this client has seen
 	stopping bool
@@ -98,7 +99,14 @@ func (c *Client) invent() {
 		}
 	}
 	c.pending = true
-	c.op = c.cfg.History.Begin(c.h.Node(), c.asks, c.h.Now())
+	switch q := c.asks; q.Kind {
+	case put:
+		c.op = c.cfg.History.Put(c.h, key, q.Value)
+	case swap:
+		c.op = c.cfg.History.Swap(c.h, key, q.Old, q.Value)
+	default:
+		c.op = c.cfg.History.Get(c.h, key)
+	}
 }
 
 // Key returns the name of key i.
@@ -131,7 +139,7 @@ func (c *Client) Frame(_ engine.ConnID, b *engine.Buf) {
 }
 
 func (c *Client) learn(a answer) {
-	c.cfg.History.End(c.op, a.Value, c.h.Now())
+	c.op.Return(a.Value)
 	c.pending = false
 	c.answered++
 	c.seen[c.asks.Key] = a.Value

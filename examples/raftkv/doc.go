@@ -16,8 +16,8 @@
 //     servers
 //   - caller.go, wire.go: client requests; store.go: the state after the log is
 //     applied
-//   - client.go, history.go: clients and what they saw; judge.go, facts.go: the
-//     checkers
+//   - client.go: clients, whose history package linear checks; facts.go: a checker
+//     for the servers
 //   - system.go: the description for Trial, in one struct; bugs.go: mistakes that the
 //     tests must find
 //

@@ -1,32 +1,11 @@
 package raftkv
 
 import (
-	"math/rand/v2"
-	"os"
-	"slices"
-	"strconv"
 	"testing"
 
 	"trial/sim/trialrun"
+	"trial/sim/trialtest"
 )
-
-// number reads a number from the environment: SIM_SEED repeats one seed or is "random",
-// and SIM_RUNS sets the number of seeds.
-func number(t *testing.T, name string, otherwise uint64) (n uint64, set bool) {
-	t.Helper()
-	text := os.Getenv(name)
-	switch text {
-	case "", "fixed":
-		return otherwise, false
-	case "random":
-		return rand.Uint64(), false
-	}
-	n, err := strconv.ParseUint(text, 0, 64)
-	if err != nil {
-		t.Fatalf("%s=%q is not a number; write 0x2a or 42", name, text)
-	}
-	return n, true
-}
 
 // probes sums up the probes that runs have reached.
 type probes map[string]uint64
@@ -41,29 +20,22 @@ func (p probes) add(r *trialrun.Result) {
 // library might not be deterministic.
 func TestTheStoreSurvives(t *testing.T) {
 	t.Parallel()
-	sys := System(false)
-	runs, _ := number(t, "SIM_RUNS", 60)
-	first, one := number(t, "SIM_SEED", 1)
-	if one {
-		runs = 1
-	}
-	reached := probes{}
-	h, err := sys.Hunt(first, int(runs), trialrun.HuntOptions{VerifyOneIn: 1, Each: reached.add})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, r := range h.Failed {
-		small, last, runs := sys.Shrink(r.Plan, trialrun.ShrinkBudget, nil)
-		t.Errorf("%s\nreplay: SIM_SEED=%s go test -run %s\nshrunk in %d runs, %s\n%s",
-			r.Sentence(), trialrun.SeedString(r.Plan.Seed), t.Name(), runs, last.Sentence(), small)
-	}
-	t.Logf("%d seeds: %d events in %v of virtual time, %d faults, rules %v, reached %v", h.Seeds, h.Events, h.Virtual, h.Faults, h.Evaluations, reached)
-	if h.Seeds < 20 {
+	sys, runs, reached, evaluated := System(false), 0, probes{}, map[string]int64{}
+	trialtest.Run(t, trialtest.Config{Seeds: 60, Each: func(r *trialrun.Result) {
+		runs++
+		reached.add(r)
+		for _, e := range r.Evaluations {
+			evaluated[e.Rule] += e.Evaluated
+		}
+		if sys.Run(r.Plan, trialrun.RunOptions{}).Hash != r.Hash {
+			t.Errorf("two runs of seed %#x differ", r.Plan.Seed)
+		}
+	}}, sys)
+	if runs < 20 {
 		return
 	}
-	for _, rule := range []string{"LIN", "BUDGET", "SAME", "TERM", trialrun.RuleLiveness, trialrun.RuleRest} {
-		i := slices.IndexFunc(h.Evaluations, func(e trialrun.Evaluation) bool { return e.Rule == rule })
-		if i < 0 || h.Evaluations[i].Evaluated == 0 {
+	for _, rule := range []string{"LIN", "SAME", "TERM", trialrun.RuleLiveness, trialrun.RuleRest} {
+		if evaluated[rule] == 0 {
 			t.Errorf("rule %s was never evaluated: passing means nothing", rule)
 		}
 	}

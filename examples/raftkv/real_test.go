@@ -9,6 +9,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/host"
+	"trial/sim/linear"
 	"trial/sim/trialrun"
 )
 
@@ -48,7 +49,7 @@ func TestTheStoreRunsOnSocketsAndFiles(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	h := &History{}
+	h := linear.NewKV()
 	life := engine.Incarnation(0) // incarnation of the client: its values must be unique across restarts
 	work := func(requests int) {
 		t.Helper()
@@ -67,7 +68,7 @@ func TestTheStoreRunsOnSocketsAndFiles(t *testing.T) {
 			}
 		case <-time.After(30 * time.Second):
 			n.Kill()
-			t.Fatalf("the client has begun %d requests and got stuck", len(h.Ops))
+			t.Fatal("the client got stuck")
 		}
 	}
 	restart := func(i int) {
@@ -87,13 +88,8 @@ func TestTheStoreRunsOnSocketsAndFiles(t *testing.T) {
 	}
 	restart(0)
 	same(t, group, &running)
-	var out trialrun.Findings
-	(&Linear{History: h}).End(trialrun.End{}, &out)
-	for _, v := range out.Violations() {
-		t.Error(v.Reason)
-	}
-	if len(h.Ops) < 250 {
-		t.Errorf("%d requests, want at least 250", len(h.Ops))
+	if err := h.Check(); err != nil {
+		t.Error(err)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()

@@ -10,6 +10,7 @@ import (
 	"trial/engine"
 	"trial/faults"
 	"trial/sim"
+	"trial/sim/linear"
 	"trial/sim/trialrun"
 )
 
@@ -93,8 +94,8 @@ func addr(id engine.NodeID, l engine.ListenerID) string {
 
 // cast creates the programs and checkers of one run.
 func cast(p *trialrun.Plan, blackBox bool) *trialrun.Cast {
-	c := &trialrun.Cast{}
-	h := &History{}
+	h := linear.NewKV()
+	c := &trialrun.Cast{History: h, Rest: equal(p)}
 	var servers, peers []string
 	for i := range p.Servers {
 		servers = append(servers, addr(trialrun.ServerID(i), ForClients))
@@ -116,34 +117,10 @@ func cast(p *trialrun.Plan, blackBox bool) *trialrun.Cast {
 		}
 		c.Clients = append(c.Clients, trialrun.Node{New: func() engine.Program { return NewClient(cfg) }})
 	}
-	c.Judges = append(c.Judges, &Linear{History: h})
 	if !blackBox {
 		c.Judges = append(c.Judges, &Replicas{})
 	}
-	c.Progress, c.Rest = progress(p, h), equal(p)
 	return c
-}
-
-// progress checks that every client has received a response since the faults ended.
-func progress(p *trialrun.Plan, h *History) func(w *sim.World) string {
-	began := -1
-	return func(*sim.World) string {
-		if began < 0 {
-			began = len(h.Ops) // the first call comes directly after the end of all faults
-		}
-		served := map[engine.NodeID]bool{}
-		for i := range h.Ops[began:] {
-			if o := &h.Ops[began+i]; o.Ended != never {
-				served[o.Client] = true
-			}
-		}
-		for i := range p.Clients {
-			if id := trialrun.ClientID(i); !served[id] {
-				return trialrun.Name(id) + " has asked nothing since that was answered"
-			}
-		}
-		return ""
-	}
 }
 
 // equal checks that all servers have applied the same log.

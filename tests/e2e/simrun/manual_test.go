@@ -27,6 +27,13 @@ func TestAReaderFollowsTheREADME(t *testing.T) {
 	r.Follow(t, suite.Path("README.md"))
 }
 
+func TestAReaderTestsTheirOwnSystem(t *testing.T) {
+	t.Parallel()
+	r := reader.New(t)
+	r.Quick = true
+	r.Follow(t, suite.Path("docs/guide/own-system.md"))
+}
+
 // Released manuals have these paths. tests/platforms/packages has internal/image, whose tool is a module of its own.
 func TestReleasedPathsReachTheirTools(t *testing.T) {
 	t.Parallel()

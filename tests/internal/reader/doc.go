@@ -1,5 +1,5 @@
 // Package reader does what the manual tells its reader. [RunCommands] runs the single commands of all pages. [Reader.Follow]
-// follows the README or a page of docs/start in one shell:
+// follows the README, a page of docs/start or docs/guide/own-system.md in one shell:
 //
 //	block                               what the test does
 //	after a text that ends "as `FILE`:" saves it as that file

@@ -29,12 +29,11 @@ var notRun = map[string]string{
 	"simrun ctl list":  "TestCtlControlsARunningCluster has a cluster",
 	"simrun ctl clear": "TestCtlControlsARunningCluster has a cluster",
 	"go run ./tools/release -module example.test/kafka/trial -version v0.2.0 -o /tmp/release": "the command has tests of its own",
-	"cd examples/raftkv && go test ./...":                                                     "the example is a test itself",
 	"cd examples/raftkv && go run example.com/raftkv/cmd/raftkv -bug send-before-sync":        "the command has a test of its own",
-	"go run ./tools/site -o site":                                                             "compiles everything for WebAssembly; TestPlayInABrowser does it",
-	"simrun play":                                                                             "it ends with Ctrl-C; the page has tests of its own",
-	"cd examples/services/payments && go test":                                                "the example is a test itself",
-	"simrun serve --config /opt/kafka/config/server.properties":                               "it needs an installation of Kafka; package host/serve tests such files",
+	"go run ./tools/site -o site":                               "compiles everything for WebAssembly; TestPlayInABrowser does it",
+	"simrun play":                                               "it ends with Ctrl-C; the page has tests of its own",
+	"cd examples/services/payments && go test":                  "the example is a test itself",
+	"simrun serve --config /opt/kafka/config/server.properties": "it needs an installation of Kafka; package host/serve tests such files",
 
 	"go run ./tools/release -local": "a step of .ci/run",
 

@@ -17,7 +17,7 @@ func TestAReaderFollows(t *testing.T) {
 	if err != nil || len(pages) < 5 {
 		t.Fatalf("docs/start has only the pages %q: %v", pages, err)
 	}
-	for _, file := range append(pages, suite.Path("README.md")) {
+	for _, file := range append(pages, suite.Path("README.md"), suite.Path("docs/guide/own-system.md")) {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".md"), func(t *testing.T) { reader.New(t).Follow(t, file) })
 	}
 	t.Run("application", reader.FollowWithApplication)
