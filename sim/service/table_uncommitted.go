@@ -1,6 +1,7 @@
 package service
 
 import (
+	"fmt"
 	"slices"
 
 	"trial/clock"
@@ -52,7 +53,8 @@ func (l *lister) slowBacklog() {
 	}
 	lasts := timeout + 40*clock.Second // beyond the eviction
 	backlog := clock.Ms(int64(workers) * int64(lasts/slowRecord) * 1000 / BurstRate)
-	// A row with a place keeps the usual cluster, whose partitions are few enough for a deep backlog.
-	l.require(rank.at(afterHead), Load, "a rebalance during a slow backlog", "0s stop {B} for 14s; 6s slow {A} | %s by %v for %v; 6s hold fetch from {A} for %v; 6.6s burst for %v",
-		side, clock.Ms(slowRecord.Ms()/int64(2*trips)), lasts, backlog+600*clock.Millisecond, backlog)
+	// The wide cluster has too many partitions for a deep backlog.
+	l.vary(rank.at(afterHead), Load, "a rebalance during a slow backlog", "0s stop {B} for 14s",
+		fmt.Sprintf("6s slow {A} | %s by %v for %v", side, clock.Ms(slowRecord.Ms()/int64(2*trips)), lasts),
+		fmt.Sprintf("6s hold fetch from {A} for %v", backlog+600*clock.Millisecond), fmt.Sprintf("6.6s burst for %v", backlog))
 }

@@ -120,8 +120,11 @@ func (e *Effects) InOrderByKey(of Records) { e.check(promise.InOrderByKey, of.in
 // later. It waits no longer than that. Fault scenarios with bursts, single records or a larger cluster have no deadline.
 func (e *Effects) Within(d time.Duration, of Records) {
 	e.c.script.call(e.c, "%s.Within %v of %d records", e.name, d, len(of))
+	leave := e.c.own()
+	e.c.allowed = max(e.c.allowed, d)
+	leave()
 	if e.c.noDeadline {
-		e.checkEventually(d, of.inner())
+		e.awaitAndReport(promise.AtLeastOnce, promise.Within, of.inner())
 		return
 	}
 	records, from := of.inner(), e.c.calmed
@@ -136,7 +139,6 @@ func (e *Effects) Within(d time.Duration, of Records) {
 		e.c.judge(e.c.runFor(min(step, from+d-e.c.Now())))
 	}
 	e.report(func() *promise.Check {
-		e.c.allowed = max(e.c.allowed, d)
 		b := e.compare(promise.Within, records)
 		b.Effects = slices.DeleteFunc(slices.Clone(b.Effects), func(x promise.Effect) bool { return x.At > from+d })
 		b.Late = fmt.Sprintf(" %v after the faults", d)
@@ -145,29 +147,22 @@ func (e *Effects) Within(d time.Duration, of Records) {
 	e.measureFanout(records)
 }
 
-// checkEventually is Within without its deadline.
-func (e *Effects) checkEventually(d time.Duration, of promise.Records) {
-	e.c.awaitSituation()
-	if len(of) > 0 {
-		e.c.judge(e.await(of, promise.AtLeastOnce))
-	}
-	e.report(func() *promise.Check {
-		e.c.allowed = max(e.c.allowed, d)
-		return e.compare(promise.Within, of)
-	})
-}
-
 func (e *Effects) check(p promise.Kind, of promise.Records) {
 	e.c.script.call(e.c, "%s.%s of %d records", e.name, p, len(of))
 	e.c.outsideServices(string(p))
-	e.c.awaitSituation()
-	if len(of) > 0 {
-		e.c.judge(e.c.exposed(func() error { return e.await(of, p) }))
-	}
-	e.report(func() *promise.Check { return e.compare(p, of) })
+	e.awaitAndReport(p, p, of)
 	if p == promise.AtLeastOnce {
 		e.measureFanout(of)
 	}
+}
+
+// awaitAndReport waits as long as the guarantee waitFor requires, and then checks p.
+func (e *Effects) awaitAndReport(waitFor, p promise.Kind, of promise.Records) {
+	e.c.awaitSituation()
+	if len(of) > 0 {
+		e.c.judge(e.c.exposed(func() error { return e.await(of, waitFor) }))
+	}
+	e.report(func() *promise.Check { return e.compare(p, of) })
 }
 
 func (e *Effects) compare(p promise.Kind, of promise.Records) *promise.Check {

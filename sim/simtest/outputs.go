@@ -67,6 +67,9 @@ func (e *Effects) measureFanout(of promise.Records) {
 	first := promise.LearnFanout(e.name, of[:min(len(of), promise.LeastSample)], all)
 	if f.Several() && len(first.Short(of, all)) == 0 {
 		c.live.fansOut = xslices.AppendNew(c.live.fansOut, e.name)
+		if f.Unchecked == "" && first.Needs(of, all) < f.Needs(of, all) {
+			f.Unchecked = "the first records have fewer outputs in " + e.name + " than some later ones, so Trial may not require each of them"
+		}
 	} else if f.Several() {
 		f.Unchecked = "the first records have more outputs in " + e.name + " than some later ones, so Trial requires only one"
 	}

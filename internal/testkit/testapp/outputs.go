@@ -81,7 +81,7 @@ func (s testService) picks(order *kgo.Record) (list []*kgo.Record) {
 	switch {
 	case s.is("single"):
 		items = items[:1]
-	case s.is("rarely-fewer") && number > 45 && number%7 == 0:
+	case s.is("rarely-fewer") && number > 45 && number%7 == 0, os.Getenv("RELEASE") == "2":
 		items = items[:2]
 	}
 	for _, item := range items {

@@ -62,7 +62,13 @@ func (p *Plan) Node(id int32) Node {
 }
 
 // NodeName returns the name of a node in plans, faults and messages.
-func NodeName(id int32) string { return "n" + strconv.Itoa(int(id)) }
+func NodeName(id int32) string {
+	const usual = "n0n1n2n3n4n5n6n7n8n9" // observers ask for a name with each event, so these don't allocate
+	if 0 <= id && int(id) < len(usual)/2 {
+		return usual[2*id : 2*id+2]
+	}
+	return "n" + strconv.Itoa(int(id))
+}
 
 // PartitionName returns the name of a partition in plans, faults and messages, such as t-0.
 func PartitionName(topic string, partition int32) string {

@@ -49,17 +49,13 @@ var errFinished = errors.New("the run has finished")
 func Open(p plan.Plan, o RunOptions) *Stage {
 	s := &Stage{salts: engine.NewStream(p.Seed, "stage/salts")}
 	o.spare, o.createdTopic = spareNodes, s.createdTopic
-	own, brokers := o.OnFact, p.BrokerNames()
+	own := o.OnFact
 	o.OnFact = func(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact) {
 		if own != nil {
 			own(at, node, inc, f)
 		}
 		for _, on := range s.onFact {
-			if k := int(node) - 1; 0 <= k && k < len(brokers) { // NodeName would allocate for each batch
-				on(at, brokers[k], f)
-			} else {
-				on(at, s.run.NodeName(node), f)
-			}
+			on(at, s.run.NodeName(node), f)
 		}
 	}
 	o.onFault = s.onInjected

@@ -10,9 +10,8 @@ import (
 )
 
 // A story first treats all that has a record's id as one thing. Stored baselines identify a failure by what that yields: its signs,
-// service and code, and in old files its cause and step.
-// But a service may requeue a record, or derive several outputs from it, and then only one of them is
-// missing. So a second, closer story follows that one. Reports show the second story, and baselines compare the first.
+// service and code, and in old files its cause and step. But a service may requeue a record, or derive several outputs from it, and
+// then only one of them is missing. So a second, closer story follows that one. Reports show the second, and baselines compare the first.
 
 // focus narrows a story to the copy and the output that are missing. It is nil in the first story.
 type focus struct {

@@ -274,9 +274,13 @@ func (f Fanout) Short(records Records, effects []Effect) Records {
 	return xslices.Filter(records, func(r Record) bool { return all[r.ID()].isShort() })
 }
 
-// Need returns how many outputs a record with some effects must have in all.
-func (f Fanout) Need(r Record, effects []Effect) int {
-	return max(f.tallies(Records{r}, effects)[r.ID()].need, 1)
+// Needs returns how many outputs some records must have together.
+func (f Fanout) Needs(records Records, effects []Effect) (n int) {
+	all := f.tallies(records, effects)
+	for _, r := range records {
+		n += max(all[r.ID()].need, 1)
+	}
+	return n
 }
 
 // origin says where the number of outputs comes from.

@@ -70,6 +70,14 @@ func TestOutputsThatCannotBeCountedAreReported(t *testing.T) {
 	}
 }
 
+func TestFirstRecordsWithoutVarietyRequireFewerOutputs(t *testing.T) {
+	records, effects := picking("a b", "c d", "a b", "e f", "a b c d")
+	first, all := LearnFanout("picks", records[:4], effects), LearnFanout("picks", records, effects)
+	if got := [2]int{first.Needs(records, effects), all.Needs(records, effects)}; got != [2]int{10, 12} {
+		t.Errorf("the rules of the first records and of all require %v outputs, want 10 and 12", got)
+	}
+}
+
 func TestASignTellsOutputsApart(t *testing.T) {
 	sign := (&fanoutRule{common: map[string]bool{"minus": true}}).signer(Record{Key: "rec-7", Value: `{"cents":250}`})
 	if debit := sign(`rec-7 {"cents":-250}`); debit == sign(`rec-7 {"cents":250}`) {

@@ -33,6 +33,13 @@ func TestARecordNeedsAllItsOutputs(t *testing.T) {
 	}
 }
 
+func TestFewerOutputsAfterARolloutGetANote(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	code, output := trials.Service(t, "--out,invoices,-e,RELEASE=2,--previous,RELEASE=1,--faults,brief: 1s roll-forward", "picks")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{code: outputs-not-counted}]")
+}
+
 func TestOnlyAvoidableDuplicatesWarn(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()

@@ -19,34 +19,37 @@ import (
 	"trial/try/internal/world"
 )
 
-// counting is the state of a flow whose records may have several outputs.
+// counting tracks how many outputs the records of one guarantee have.
 type counting struct {
 	fanout          promise.Fanout
 	isUnpredictable bool // records have several outputs, which once can't tell from duplicates
 	// lacking has the ids of the records that have more outputs in a run without faults, and exceptional those that don't.
 	lacking, exceptional map[string]bool
-	// sides follow the same records to the topics that no promise names, and to which each record goes without faults.
+	// sides follow the same records to the side topics: those that no guarantee names, but that each record reaches without faults.
 	sides []*flow
-	of    *flow // of a side; else nil
+	of    *flow // the guarantee's flow, if this one is for a side topic
 
-	version int // of the log
-	// short was the result of Tracker.short for the state shortOf. Waits ask for it often.
+	version int // grows with each change of the log or the fanout
+	// short caches Tracker.short, which waits call often. shortOf must change with everything that Tracker.records reads.
 	short   promise.Records
 	shortOf [6]int
 }
 
-// Complete has, for each flow and side, the ids of the records with all of their outputs.
+// Complete lists the ids of the records that have all their outputs, by guarantee and topic.
 type Complete map[string]map[string]bool
 
 func (f *flow) key() string { return f.From + " " + f.EffectsKey() }
 
-// counted returns the flows that require outputs, each followed by its sides.
-func (t *Tracker) counted() (list []*flow) {
-	for _, f := range xslices.Filter(t.flows, (*flow).needsEffects) {
+// withSides returns the flows, each followed by those of its side topics.
+func withSides(flows []*flow) (list []*flow) {
+	for _, f := range flows {
 		list = append(append(list, f), f.sides...)
 	}
 	return list
 }
+
+// counted returns the flows whose outputs are counted.
+func (t *Tracker) counted() []*flow { return withSides(xslices.Filter(t.flows, (*flow).needsEffects)) }
 
 // FollowSides begins to read the other topics that the services write. It leaves out those that a service reads, because their
 // records are on their way to an output.
@@ -74,7 +77,7 @@ func (t *Tracker) FollowSides() {
 	}
 }
 
-// records returns those that must have all their outputs. For a side these are the ones that took the usual way in its flow.
+// records returns those that must have all their outputs. A side topic needs none for a record that was, say, dead-lettered.
 func (t *Tracker) records(f *flow) promise.Records {
 	main, usual := cmp.Or(f.of, f), func(string) bool { return true }
 	if f.of != nil {
@@ -85,7 +88,7 @@ func (t *Tracker) records(f *flow) promise.Records {
 	})
 }
 
-// tookUsualWay returns a test for the ids whose effects all are where the first effect of the flow is.
+// tookUsualWay returns a test for whether all outputs of a record went to the same destination as the flow's first output.
 func (f *flow) tookUsualWay() func(id string) bool {
 	usual := map[string]bool{}
 	for _, x := range f.log.Effects {
@@ -113,7 +116,7 @@ func (t *Tracker) short(f *flow) promise.Records {
 	return f.short
 }
 
-// isShort reports whether a record lacks an output, and no reference has decided about it.
+// isShort reports whether a record lacks an output that no reference run has confirmed yet.
 func (t *Tracker) isShort() bool {
 	return slices.ContainsFunc(t.counted(), func(f *flow) bool {
 		return slices.ContainsFunc(t.short(f), func(x promise.Record) bool { return !f.lacking[x.ID()] })
@@ -148,7 +151,7 @@ func (t *Tracker) learnFanouts() {
 	}
 }
 
-// Completed waits for further outputs, and returns the records that have them all. It leaves out a flow in which any has fewer.
+// Completed waits for further outputs, and returns the records that have them all. It omits a topic in which any record has fewer.
 func (t *Tracker) Completed() Complete {
 	if t.isShort() {
 		t.Settle(true)
@@ -170,7 +173,7 @@ func (t *Tracker) Completed() Complete {
 // so they count only if no record has fewer in reference, a run with the same records and no faults.
 func (t *Tracker) AwaitOutputs(reference func() Complete) (v verdict.Ruling) {
 	const onTheirWay = 2 * time.Second
-	if t.w.Round() == 0 || t.w.Rolled() && t.w.Spec.HasPrevious() || !t.isShort() { // another release may have other outputs
+	if t.w.Round() == 0 || !t.isShort() {
 		return v
 	}
 	t.w.Await(onTheirWay, func() bool { t.Update(); return !t.isShort() })
@@ -180,7 +183,7 @@ func (t *Tracker) AwaitOutputs(reference func() Complete) (v verdict.Ruling) {
 	if v.Failed() || t.w.Over() || !t.isShort() {
 		return v
 	}
-	complete := reference()
+	complete, doubt := t.compareWith(reference)
 	for _, f := range t.counted() {
 		for _, x := range t.short(f) {
 			if complete[f.key()][x.ID()] {
@@ -190,7 +193,7 @@ func (t *Tracker) AwaitOutputs(reference func() Complete) (v verdict.Ruling) {
 			f.exceptional[x.ID()] = true
 			if f.of == nil {
 				v.Notes = xslices.AppendNew(v.Notes, green.Notef("outputs-not-counted",
-					"even without faults, later records may have fewer outputs in %s than the first ones, so Trial requires only one", f.Target()))
+					"some records have fewer outputs in %s than the first ones. Trial accepts that, because %s", f.Target(), doubt))
 			}
 		}
 	}
@@ -202,6 +205,21 @@ func (t *Tracker) AwaitOutputs(reference func() Complete) (v verdict.Ruling) {
 		return v.Failed() || !slices.ContainsFunc(t.counted(), func(f *flow) bool { return f.of != nil && len(t.short(f)) > 0 })
 	})
 	return v
+}
+
+// compareWith runs the reference if it can decide. doubt says why a record that isn't complete there may rightly have fewer outputs.
+func (t *Tracker) compareWith(reference func() Complete) (complete Complete, doubt string) {
+	switch {
+	case t.w.Rolled() && t.w.Spec.HasPrevious():
+		return nil, "the other release may write different outputs"
+	case t.w.RealTime: // two runs would need the same ports
+		return nil, "it can't repeat the same input without faults in real time"
+	}
+	complete = reference()
+	if complete == nil {
+		return nil, "a run with the same input and no faults failed, so there is nothing to compare with"
+	}
+	return complete, "the number also varies without faults"
 }
 
 // updateLacking keeps the records that lack an output among the missing ones. It reports whether one has got all.
@@ -225,7 +243,7 @@ func (t *Tracker) updateLacking(f *flow) (progress bool) {
 	return progress
 }
 
-// Warnings returns those about the outputs of a run that has passed: avoidable duplicates, and losses in the topics of sides.
+// Warnings reports the avoidable duplicates of a passing run, and its losses in side topics.
 func (t *Tracker) Warnings() (list []repairs.Warning) {
 	for _, f := range t.counted() {
 		if f.of == nil && len(f.log.Effects) > len(f.has) {
@@ -242,7 +260,7 @@ func (t *Tracker) Warnings() (list []repairs.Warning) {
 	return list
 }
 
-// observeSide is observeFlow for a side. Unless withLosses is set, it leaves out the records that lack an output there.
+// observeSide is observeFlow for a side topic. Unless withLosses is set, it omits the records that lack an output there.
 func (t *Tracker) observeSide(f *flow, withLosses bool) (checker.Run, checker.Flow) {
 	run, flow := t.observeFlow(f)
 	flow.Records = xslices.Filter(t.records(f), func(x promise.Record) bool { return f.has[x.ID()] || withLosses && f.lacking[x.ID()] })
@@ -251,7 +269,7 @@ func (t *Tracker) observeSide(f *flow, withLosses bool) (checker.Run, checker.Fl
 }
 
 func (t *Tracker) sideLoss(f *flow, lost *verdict.Failure) repairs.Warning {
-	_, headline, _ := strings.Cut(lost.Headline, ": ")
+	headline := strings.TrimPrefix(lost.Headline, spec.Name(f.Kind)+": ") // the user has stated no such guarantee
 	_, details := promise.Lines(t.w.Spec.Hide(lost.Details()))
 	advice := fmt.Sprintf("No guarantee names %s, but every record reaches it without faults. Add at-least-once for it to make this a failure.", f.Topic)
 	// A baseline matches a warning by its subject alone, so that has the facts which tell the losses in one topic apart.

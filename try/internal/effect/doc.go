@@ -36,8 +36,8 @@
 //
 // The first records show how many outputs a record has (promise.Fanout). A record with fewer counts as lost only if no
 // record has fewer in a reference run, which gets the same records and no faults. So neither a rare record nor a cache
-// causes a false alarm. Outputs aren't counted in real time, after a rollout to another release, or for GET and HEAD calls. With
-// once, a varying number of outputs still counts as duplicates.
+// causes a false alarm. In real time and after a rollout to another release there is no such run, so missing outputs
+// only get a note. GET and HEAD calls aren't counted. With once, a varying number of outputs counts as duplicates.
 //
 // # Exceptions
 //

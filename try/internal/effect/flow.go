@@ -62,7 +62,7 @@ func newFlow(s *spec.Spec, p *spec.Promise) *flow {
 // read gets the records of the topics of all promises.
 func (t *Tracker) read(x promise.Record) {
 	t.keepRecord(x)
-	for _, f := range t.withSides() {
+	for _, f := range withSides(t.flows) {
 		if x.Topic == f.Topic || x.Topic == f.DeadLetter && f.Kind != promise.InOrderByKey {
 			f.seen = append(f.seen, sighting{Record: x, inTopic: true})
 		}
@@ -94,10 +94,7 @@ const mostLineBytes, lineCost = 64 << 20, 128
 const longestContent = 256
 
 func (t *Tracker) keepLine(f *flow, l program.Line, text string) {
-	content := ""
-	if f.printed < mostLineBytes/4 { // later lines are not counted, so the contents take at most half as much again
-		content = strings.Clone(l.Text[:min(len(l.Text), longestContent)])
-	}
+	content := strings.Clone(l.Text[:min(len(l.Text), longestContent)])
 	f.printed += len(text) + lineCost
 	if f.printed <= mostLineBytes {
 		f.seen = append(f.seen, sighting{Record: promise.Text(l.At, "", text, nil), machine: l.Machine, content: content})

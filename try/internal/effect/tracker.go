@@ -63,14 +63,6 @@ func (t *Tracker) Follow(sent *load.Traffic) (err error) {
 	return nil
 }
 
-func (t *Tracker) withSides() []*flow {
-	all := slices.Clip(t.flows)
-	for _, f := range t.flows {
-		all = append(all, f.sides...)
-	}
-	return all
-}
-
 // exempt takes a record out of all promises.
 func (t *Tracker) exempt(x promise.Record) {
 	for _, f := range t.flows {

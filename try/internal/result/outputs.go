@@ -5,11 +5,8 @@ import (
 	"trial/try/internal/load"
 )
 
-// CompleteWithoutFaults returns the records so far that have all their outputs in a run without faults. It is empty if that run fails.
+// CompleteWithoutFaults returns the records so far that have all their outputs in a run without faults. It is nil if that run fails.
 func (c *Reader) CompleteWithoutFaults() effect.Complete {
-	if c.w.RealTime { // two runs would need the same ports
-		return nil
-	}
 	e := Errand{Seed: c.w.Seed, sends: load.Packed(c.w.Spec, c.traffic.Sends()), counts: true}
 	const plenty = 300 // further records show whether the number of outputs depends on earlier ones
 	if n := len(e.sends); 0 < n && n < plenty {
