@@ -27,16 +27,21 @@ type sparing struct {
 const mostSpares = 8
 
 // sparingOf returns the numbers for a trial. In a long list, most faulty services fail in the cold runs, and so never pay for spares.
-// Few of its situations restart a replica more than twice. Those of the quick list do so once, and are too few for four cold runs.
+// Few of its situations restart a replica more than twice. Those of the quick list do so once. A JVM's start outweighs the rest of a
+// warm state, so its spares pay off once the runs outnumber them.
 func sparingOf(s *spec.Spec) sparing {
-	if !hasCostlyStarts(s) || !slices.Equal(s.Situations, service.Selection{service.QuickList}) {
+	if !hasCostlyStarts(s) {
 		return sparing{coldRuns: 4, worth: 10, each: 2}
 	}
-	replicas := 0
+	x, replicas := sparing{coldRuns: 2, each: 2}, 0
+	if slices.Equal(s.Situations, service.Selection{service.QuickList}) {
+		x = sparing{coldRuns: 1, each: 1}
+	}
 	for _, v := range xslices.Filter(s.Services, mayHaveSpares) {
 		replicas += v.Replicas
 	}
-	return sparing{coldRuns: 1, worth: min(replicas, mostSpares) + 2, each: 1}
+	x.worth = min(replicas*x.each, mostSpares) + 2
+	return x
 }
 
 // hasCostlyStarts reports whether a service runs on a JVM, which takes seconds to start, and may be prestarted.

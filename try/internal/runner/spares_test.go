@@ -20,7 +20,7 @@ func TestOnlyLaterRestartsGetSpares(t *testing.T) {
 	}
 	faults := map[rune]string{'k': "kill a-1", 's': "stop a-2", 'p': "pause a-1", 'b': "kill b-1", 'v': "kill c-1", 'n': "kill n1"}
 	for _, c := range [][3]string{ // capitals have spares
-		{"sh", "quick", "kkkkkkkkkk"}, {"java", "likely", "kkpkkKKKKKsSbnKKKKvvvvvv"}, {"java", "quick", "kKKKKpsSS"}, {"java", "quick", "kkks"},
+		{"sh", "quick", "kkkkkkkkkk"}, {"java", "likely", "kkpKKKKKsSbnKKKKvvvvvv"}, {"java", "likely", "kkKKKKKKKKKK"}, {"java", "likely", "kkkkkk"}, {"java", "quick", "kKKKKpsSS"}, {"java", "quick", "kkks"},
 	} {
 		s.Services[0].Command, s.Situations = c[:1], c[1:2]
 		want := c[2]
