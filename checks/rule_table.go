@@ -272,6 +272,9 @@ var ruleTable = []RuleInfo{
 	{Code: "R5", Name: "request not fenced", Area: AreaResponses, Class: Difference, Needs: trustedMetadata,
 		Promise: "A request with a wrong leader epoch, producer epoch, coordinator epoch, generation, member epoch, member id or instance id gets Kafka's error. So does a request that the phase of its rebalance or transaction forbids",
 		Source:  "KIP-320, KIP-345, KIP-360, KIP-595, KIP-848, KIP-890", Packages: []string{"fencing"}},
+	{Code: "R6", Name: "fetch returns empty before its time", Area: AreaResponses, Class: Difference,
+		Promise: "A fetch of a consumer or replica waits for records. It returns early and empty only with an error, throttling, a diverging epoch, a preferred replica or a changed offset, or if a consumer is beyond the high watermark. Five exceptions in a row are allowed",
+		Source:  "`DelayedFetch.tryComplete`", Packages: []string{"responses"}},
 
 	{Code: "V1", Name: "no active controller", Area: AreaProgress, Class: Difference, Needs: completeMetadata,
 		Promise: "There is one active controller soon after the faults have ended",
@@ -318,6 +321,9 @@ var ruleTable = []RuleInfo{
 	{Code: "V17", Name: "no progress while a minority is down", Area: AreaProgress, Class: Guarantee, Needs: completeMetadata,
 		Promise: "While a minority of the nodes stays down, produce and fetch requests succeed, and consumer groups rebalance, read, and commit their offsets and transactions. That also holds for clients that start then. Only plans with [the line `minority`](#a-minority-that-stays-down) check this",
 		Source:  "`min.insync.replicas`, KIP-595", Packages: []string{"liveness"}},
+	{Code: "V18", Name: "timeout without a cause", Area: AreaProgress, Class: Difference, Needs: completeMetadata,
+		Promise: "No session, rebalance, transaction or delivery timeout expires for a running, well-behaved client, if most of its wait came after the faults. That part must exceed the deadline of V5, so only long timeouts are checked",
+		Source:  "", Packages: []string{"liveness"}},
 
 	{Code: "C1", Name: "different replicas", Area: AreaConvergence, Class: Difference, Needs: completeMetadata,
 		Promise: "All replicas of a partition have the same batches, byte for byte, up to the same end. The replicas of a compacted topic have the same last record of every key",

@@ -95,8 +95,10 @@ func (c *Checker) groupComplete(v *View, g *Group) stall {
 		case c.f.Described && m.Generation <= 0 && !rejected:
 			return stall{"no-member", fmt.Sprintf("client %d has not become a member", m.Client)}
 		case c.f.Described: // its members need not share one number
-		case m.Generation < newest && !rejected || newest == 0:
-			return stall{"old-generation", fmt.Sprintf("client %d is in generation %d, but the latest generation is %d", m.Client, max(m.Generation, 0), newest)}
+		case m.Generation <= 0 && (!rejected || newest == 0):
+			return stall{"old-generation", fmt.Sprintf("client %d is not a member", m.Client)}
+		case m.Generation < newest && !rejected:
+			return stall{"old-generation", fmt.Sprintf("client %d is in generation %d, but the latest generation is %d", m.Client, m.Generation, newest)}
 		}
 	}
 	for i := range v.Partitions {

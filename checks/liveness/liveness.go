@@ -31,6 +31,7 @@ type View struct {
 	Nodes      []Node
 	Partitions []Partition
 	Open       []Op
+	Waits      []Wait  // those that last, and those that have ended since the last view
 	Groups     []Group // those with running members; V7 is checked from the first one on
 }
 
@@ -69,8 +70,8 @@ type Partition struct {
 	// CommittedOnly says that all its consumers use read_committed, so they wait for open transactions.
 	CommittedOnly bool
 	// Damaged is the latest time at which the partition was fully replicated although a disk had damage
-	// that no broker had noticed; 0 for never. A broker repairs damage when it notices it, and that may
-	// be long after healing.
+	// that no broker had noticed, or at which damage stopped its replication; 0 for never.
+	// A broker repairs damage when it notices it, and that may be long after healing.
 	Damaged clock.Instant
 	// Probed says that clients try to produce and fetch. LastFetch is when a fetch last succeeded,
 	// 0 for never. Producers are the clients that have sent since healing.
@@ -138,6 +139,7 @@ type Checker struct {
 	due       Deadlines
 	rules     []rule
 	v8, v10   *checks.Rule
+	v18       *checks.Rule
 	epoch     int32 // quorum epoch of the controller when V1 was due
 	leaders   map[string]leaderNote
 	moved     map[string]moveNote // by partition
@@ -206,7 +208,7 @@ func New(heal clock.Instant, t checks.Timeouts) *Checker {
 	add("V3", c.due.V3, coded("no-leader", allLed))
 	add("V4", c.due.V4, coded("not-in-sync", c.allInSync))
 	add("V5", c.due.V5, c.progress)
-	c.v8, c.v10 = c.f.Rule("V8"), c.f.Rule("V10")
+	c.v8, c.v10, c.v18 = c.f.Rule("V8"), c.f.Rule("V10"), c.f.Rule("V18")
 	return c
 }
 
@@ -248,9 +250,10 @@ func (c *Checker) Observe(v *View) {
 	}
 	c.operations(v)
 	c.leaderChanges(v)
+	waits := c.timeouts(v)
 	replicated := c.f.Described || !c.repairing && idleCommitted(v)
 	tried := !c.f.Described || v.At >= c.heal.Add(leastObserved) // only its clients show whether a described engine works
-	c.lastHolds = len(stalled) == 0 && len(v.Open) == 0 && !c.stalled && replicated && tried
+	c.lastHolds = len(stalled) == 0 && len(v.Open) == 0 && !c.stalled && !waits && replicated && tried
 }
 
 var (

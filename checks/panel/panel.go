@@ -243,6 +243,11 @@ func (p *Panel) Stuck(name string, leader int32, replicas []int32, d checks.Disk
 	return p.losses.Stuck(name, leader, replicas, d)
 }
 
+// OnCorruptRead is called when the final read of a partition stops at a corrupt record.
+func (p *Panel) OnCorruptRead(name string, leader int32, replicas []int32, d checks.Disk) {
+	p.losses.OnCorruptRead(name, leader, replicas, d)
+}
+
 // HasDamage reports whether a partition has damage that no process has noticed yet.
 func (p *Panel) HasDamage(name string, d checks.Disk) bool { return p.losses.HasDamage(name, d) }
 

@@ -1,5 +1,5 @@
 // Package responses (internal) checks what brokers answer to clients: a refusal needs a cause, and a description agrees
-// with the state. It reads frames, so it works for any client. R1 and R2 need nothing else, and hold for any engine. R3
+// with the state. It reads frames, so it works for any client. R1, R2 and R6 need nothing else, and hold for any engine. R3
 // compares with the metadata, configs and logs of Trial's own engine. G12, the rule for the tasks of streams groups, also
 // holds for any engine. The causes of retriable errors (R4), the deadlines of requests (V16) and the target assignments of
 // groups (G13) need Trial's own engine.
@@ -70,6 +70,7 @@ type Checker struct {
 	cfg            Config
 	findings       checks.Findings
 	r1, r2, r3, r4 *checks.Rule
+	r6             *checks.Rule
 	g12, g13, v16  *checks.Rule
 
 	frames
@@ -99,6 +100,7 @@ type node struct {
 
 	incarnation engine.Incarnation
 	waiting     []waiting // in the order of arrival
+	fetchers    map[engine.ConnID]*fetcher
 	static      map[string]string
 	dirs        []string // the log directories that it has described
 	led         tick     // when it last became a leader
@@ -110,7 +112,7 @@ func New(cfg Config) *Checker {
 	c := &Checker{cfg: cfg, nodes: make([]node, cfg.Nodes+1), pace: pace.Nodes{}, layouts: layouts{}, groups: map[string]*group{}, txns: map[string]*txn{}}
 	c.r1, c.r2, c.r3 = c.findings.Rule("R1"), c.findings.Rule("R2"), c.findings.Rule("R3")
 	c.g12, c.g13 = c.findings.Rule("G12"), c.findings.Rule("G13")
-	c.r4, c.v16 = c.findings.Rule("R4"), c.findings.Rule("V16")
+	c.r4, c.r6, c.v16 = c.findings.Rule("R4"), c.findings.Rule("R6"), c.findings.Rule("V16")
 	c.rebalanceMs, c.lastLeave = map[string]int64{}, map[string]clock.Instant{}
 	c.codecs = codecs{topics: map[string]*topicCodec{}, names: map[[16]byte]string{}, appended: map[replicaKey]appended{}}
 	return c

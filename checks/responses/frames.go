@@ -20,7 +20,7 @@ type Frame struct {
 	Incarnation  engine.Incarnation // of the node
 	Conn         engine.ConnID      // at the node
 	Data         []byte
-	OfNode       bool // a node has sent the request, so it is only for Config.Models
+	OfNode       bool // a node has sent the request, so it is only for R6 and Config.Models
 }
 
 // tick orders the events that the checker sees. Several can have the same time.
@@ -76,9 +76,12 @@ func (f *frames) next() tick {
 func (c *Checker) OnRequest(f *Frame) {
 	n := &c.nodes[f.Node]
 	if n.incarnation != f.Incarnation {
-		n.incarnation, n.moved, n.waiting = f.Incarnation, c.next(), nil
+		n.incarnation, n.moved, n.waiting, n.fetchers = f.Incarnation, c.next(), nil, nil
 	}
-	if len(f.Data) < 8 || f.OfNode && !c.modelled(kmsg.Key(binary.BigEndian.Uint16(f.Data))) {
+	if len(f.Data) < 8 {
+		return
+	}
+	if key := kmsg.Key(binary.BigEndian.Uint16(f.Data)); f.OfNode && key != kmsg.Fetch && !c.modelled(key) {
 		return
 	}
 	var x *exchange
@@ -178,6 +181,9 @@ func (c *Checker) OnResponse(f *Frame) {
 		x.show(traffic.Observer.OnResponse)
 		if !x.ofNode && judged(x.key) {
 			x.check()
+		}
+		if x.key == kmsg.Fetch {
+			x.checkFetchWaited(f.Conn, &x.fetched)
 		}
 	}
 	c.release(n, found)

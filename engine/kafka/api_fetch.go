@@ -349,6 +349,7 @@ func (f *delayedFetch) readLogs(again bool) bool {
 			if !again && f.follower >= 0 {
 				s.part.FetchUnchanged(&s.args)
 			}
+			done = done || f.bugSynR6(s)
 			s.args.ToEnd = s.args.ToEnd || !again && s.res.AtEnd
 			continue
 		}

@@ -153,6 +153,19 @@ func (f *delayedFetch) bugSynV16() clock.Duration {
 	return 2 * clock.Second
 }
 
+// bugSynR6 is the mutant SYN-R6: records above the last stable offset end the wait of a read_committed consumer, which can't get them.
+func (f *delayedFetch) bugSynR6(s *fetchSlot) bool {
+	if !mutant.Enabled || f.b.cfg.Mutant != mutant.SynR6 || f.follower >= 0 || !s.args.Committed {
+		return false
+	}
+	f.b.h.Probe("mutant.reached")
+	if s.res.HW <= s.res.LSO || s.res.Bytes > 0 {
+		return false
+	}
+	f.b.h.Probe("mutant.infected")
+	return true
+}
+
 // bugSyn33 is the mutant SYN-33: FindCoordinator asks whether the preferred leader of a group's partition is fenced, and not only
 // its leader.
 func (b *Broker) bugSyn33(topic, key string) bool {

@@ -236,9 +236,10 @@ const (
 	Syn34 = "SYN-34"
 )
 
-// Invented bugs that only cost time: an error that lasts too long, a late response, and needless moves of partitions.
+// Invented bugs that only cost time: an error that lasts too long, a late or an early response, and needless moves of partitions.
 const (
 	SynR4  = "SYN-R4"
 	SynV16 = "SYN-V16"
+	SynR6  = "SYN-R6"
 	SynG13 = "SYN-G13"
 )

@@ -30,6 +30,7 @@ func (r *run) awaitRecovery() bool {
 // noteHealed tells the checkers and the engine that no fault is left. The deadlines of progress begin now.
 func (r *run) noteHealed() {
 	r.FaultLog.Note(0, 0, "heal")
+	r.watch.healedAt = r.Now()
 	if r.Other != nil {
 		r.Other.Healed()
 	}

@@ -39,6 +39,10 @@ type watch struct {
 	blocked map[int32]clock.Instant
 	audit   *audit.Audit   // nil if the plan has no users, ACLs or quotas
 	failed  map[int32]bool // clients with a failed attempt to send
+
+	healedAt clock.Instant
+	waits    []liveness.Wait // see takeWaits
+	gaveUp   map[int32]bool  // clients with a failed send
 }
 
 // partitionWatch is the state of the clients of a partition.
@@ -52,7 +56,7 @@ type partitionWatch struct {
 	atEnd       clock.Instant
 	ends        logEnds
 	segments    int           // segment files of the replicas outside the ISR
-	latent      bool          // in the last view the partition was healthy except for undetected corruption
+	latent      bool          // in the last view the partition had corruption that was undetected, or that stopped replication
 	corruptAt   clock.Instant // time of the latest such view or, after the detection, of the view after it
 }
 
@@ -126,6 +130,9 @@ func (t *watch) catchUp() {
 				t.failed[e.Client] = true
 			}
 			if op, found := t.open.end(e.Op); found {
+				if e.Outcome != history.OK {
+					t.noteSendFailure(e, op.Invoked)
+				}
 				tooLarge := e.Err == kerr.RecordListTooLarge.Code || e.Err == kerr.MessageTooLarge.Code // R3 checks the size
 				t.part(op.topic, op.partition).answered(op.Client, e.At, op.healed, e.Outcome == history.OK || tooLarge)
 			}
@@ -139,8 +146,11 @@ func (t *watch) catchUp() {
 			if !healing && e.Offset >= e.Query {
 				t.part(e.Topic, e.Partition).atEnd = e.At
 			}
+		case history.TxnBegun, history.TxnEndDone, history.TxnReady, history.Assigned, history.Lost:
+			t.noteWait(e)
 		case history.ClientCrashed:
 			t.dropClient(e.Client)
+			t.endTransaction(e)
 		}
 	}
 	t.healed = true
@@ -174,6 +184,7 @@ func (t *watch) view(idle bool) *liveness.View {
 		t.noteLosses(v.At, im)
 		v.Groups = t.groups()
 	}
+	v.Waits = t.takeWaits()
 	if t.w.Plan.Recreates() {
 		t.noteBlocked(v.At, func(id history.TopicID) bool { return im.TopicByID(image.UUID(id)) != nil })
 		for i := range v.Open { // the timeouts of a send begin when it is no longer blocked
@@ -215,14 +226,16 @@ func (t *watch) view(idle bool) *liveness.View {
 			}
 			unwell := e.hw != e.leo || len(p.ISR) < len(p.Replicas)
 			// The first view after the detection also sets corruptAt: the final read may detect corruption, and there are no views during it.
-			latent := !unwell && t.checkers.HasDamage(name, t.w.Disks())
+			// Likewise, retention may delete the corrupt segment of a stuck partition, whose followers can only then catch up.
+			stuck := unwell && t.checkers.Stuck(name, p.Leader, p.Replicas, t.w.Disks())
+			latent := stuck || !unwell && t.checkers.HasDamage(name, t.w.Disks())
 			if latent || c.latent {
 				c.corruptAt = v.At
 			}
 			c.latent = latent
 			v.Partitions = append(v.Partitions, liveness.Partition{
 				Name: name, Topic: topic.ID, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR,
-				MayBeOffline: t.w.MayBeOffline(p) || unwell && t.checkers.Stuck(name, p.Leader, p.Replicas, t.w.Disks()), HW: e.hw, LEO: e.leo, Lag: lag(p, e), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, AtEnd: c.atEnd, Producers: c.producers, Damaged: c.corruptAt,
+				MayBeOffline: t.w.MayBeOffline(p) || stuck, HW: e.hw, LEO: e.leo, Lag: lag(p, e), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, AtEnd: c.atEnd, Producers: c.producers, Damaged: c.corruptAt,
 				Ahead:     slices.ContainsFunc(p.Replicas, func(id int32) bool { return e.of(id) > e.leo }),
 				AfterLoss: c.shortened || t.mayStayOpen(c),
 				Withheld:  t.checkers.Withheld(name), CommittedOnly: committedOnly, DiskBusy: t.diskBusy(p), Removing: t.removing(c, name, p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
@@ -347,9 +360,9 @@ func (t *watch) blockedFor(id int32) clock.Duration {
 
 // stall returns how long a client may delay batches, see liveness.Producer.
 func (t *watch) stall(client int32) clock.Duration {
-	i := int(client) - int(world.FirstClientID)
-	if i < 0 || i >= len(t.w.Plan.Clients) || !t.failed[client] {
+	c := t.planClient(client)
+	if c == nil || !t.failed[client] {
 		return 0
 	}
-	return 2 * t.w.Plan.Clients[i].Numbering()
+	return 2 * c.Numbering()
 }

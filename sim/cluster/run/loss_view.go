@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"trial/checks"
+	"trial/checks/history"
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine/kafka/control/image"
@@ -48,6 +49,14 @@ func (t *watch) noteLosses(now clock.Instant, im *image.Image) {
 	}
 }
 
+// onCorruptRead shows the checkers the replicas of a partition at the time when its final read stops.
+func (t *watch) onCorruptRead(e *history.Event) {
+	topic := t.w.NewestImage().TopicByID(image.UUID(e.Topic))
+	if p := topic.Partition(e.Partition); p != nil {
+		t.checkers.OnCorruptRead(plan.PartitionName(topic.Name, e.Partition), p.Leader, p.Replicas, t.w.Disks())
+	}
+}
+
 // mayStayOpen reports whether a transaction may stay open in a partition, because a loss has removed its marker or its decision.
 func (t *watch) mayStayOpen(p *partitionWatch) bool {
 	return len(p.transactors) > 0 && (p.shortened || t.losses.txnsMayHang)
@@ -55,12 +64,8 @@ func (t *watch) mayStayOpen(p *partitionWatch) bool {
 
 // mayBeBlocked reports whether a client of the plan may wait for the end of one of its transactions forever.
 func (t *watch) mayBeBlocked(client int32) bool {
-	i := int(client) - int(world.FirstClientID)
-	if i < 0 || i >= len(t.w.Plan.Clients) {
-		return false
-	}
-	c := &t.w.Plan.Clients[i]
-	if c.Role == workload.Worker && c.Promise != workload.ExactlyOnce || c.Role != workload.Worker && c.TxnID == 0 {
+	c := t.planClient(client)
+	if c == nil || c.Role == workload.Worker && c.Promise != workload.ExactlyOnce || c.Role != workload.Worker && c.TxnID == 0 {
 		return false
 	}
 	return t.losses.txnsMayHang || t.losses.offsetsWithheld ||

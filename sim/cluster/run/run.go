@@ -230,6 +230,9 @@ func newRun(p plan.Plan, o RunOptions) *run {
 		triggers(e)
 		r.acks.on(e)
 		r.activity.on(e)
+		if e.Kind == history.DumpEnd && e.Bad != "" {
+			r.watch.onCorruptRead(e)
+		}
 		if o.OnHistory != nil {
 			o.OnHistory(*e)
 		}
@@ -246,7 +249,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 		r.BeforeRename = r.beforeRename
 	}
 	r.panel.StartModels(brokerStates{r})
-	r.watch = watch{w: r.Cluster, checkers: r.panel, index: map[checks.Part]int{}, failed: map[int32]bool{}}
+	r.watch = watch{w: r.Cluster, checkers: r.panel, index: map[checks.Part]int{}, failed: map[int32]bool{}, gaveUp: map[int32]bool{}}
 	r.startAudit()
 	return r
 }

@@ -240,6 +240,7 @@ var Quarries = []Quarry{
 	{ID: mutant.Syn34, What: "a transaction marker without a response goes to the same broker again, and not to the new leader", Rules: []string{"V17"}, Difficulty: Hard, Scenario: plan.Core},
 	{ID: mutant.SynR4, What: "NOT_ENOUGH_REPLICAS lasts until all replicas are in sync", Rules: []string{"R4"}, Difficulty: Medium},
 	{ID: mutant.SynV16, What: "the fetch request of a consumer waits two seconds longer than it allows", Rules: []string{"V16"}, Difficulty: Medium},
+	{ID: mutant.SynR6, What: "an open transaction ends the wait of a read_committed fetch, which then returns empty", Rules: []string{"R6"}, Difficulty: Hard, Scenario: "transactions"},
 	{ID: mutant.SynG13, What: "the assignor of a consumer group does not get the current assignment", Rules: []string{"G13"}, Difficulty: Hard, Scenario: "groups"},
 	{ID: mutant.EXT01, What: "without an open transaction, compaction also cleans records above the high watermark", Rules: []string{"W17"}, Difficulty: Hard, Scenario: "compaction"},
 	{ID: mutant.EXT02, What: "the stored recovery point stays above the end of a truncated log", Rules: []string{"W23", "W18"}, Difficulty: Medium},

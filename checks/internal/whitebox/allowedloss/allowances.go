@@ -32,7 +32,7 @@ func (l *Tracker) AddTo(a *checks.Allowances, b *Losses, d checks.Disk) {
 	for i := range b.Metadata.Partitions {
 		p := &b.Metadata.Partitions[i]
 		k := a.Partitions[p.Key]
-		k.Missing, k.Epochs, k.Stuck = false, p.epochs(), l.stuckAtEnd(b, p, d)
+		k.Missing, k.Epochs, k.Stuck = false, p.epochs(), slices.Contains(l.stuckAtRead, p.Name()) || l.stuckAtEnd(b, p, d)
 		a.Partitions[p.Key] = k
 	}
 }

@@ -62,6 +62,14 @@ func (l *Tracker) Stuck(dir string, leader int32, replicas []int32, d checks.Dis
 	})
 }
 
+// OnCorruptRead notes whether a partition is stuck when the final read stops at its damage. By the end of the run, retention may have
+// deleted the corrupt segment.
+func (l *Tracker) OnCorruptRead(dir string, leader int32, replicas []int32, d checks.Disk) {
+	if l.Stuck(dir, leader, replicas, d) {
+		l.stuckAtRead = append(l.stuckAtRead, dir)
+	}
+}
+
 // HasDamage reports whether a replica of a partition has damage on its disk that no process has
 // noticed yet.
 func (l *Tracker) HasDamage(dir string, d checks.Disk) bool {

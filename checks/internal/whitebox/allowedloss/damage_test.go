@@ -68,6 +68,25 @@ func TestNoReplicaPassesTheDamage(t *testing.T) {
 
 // The quorum also loses committed metadata when the logs of a majority of the voters are damaged,
 // and their next incarnations truncate them there.
+func TestAReadIsJudgedByTheDamageOfItsTime(t *testing.T) {
+	for _, wasRead := range []bool{false, true} {
+		w := newSimulation(checks.Topic{MinISR: 1})
+		w.append(0, 0, 1)
+		w.rot(1, "t-0", 0)
+		if wasRead {
+			w.log.OnCorruptRead("t-0", 1, []int32{1}, w.disk)
+		}
+		delete(w.disk.Disk[1], "t-0/00000000000000000000.log") // retention
+		stuck := false
+		for _, p := range w.allowances().Partitions {
+			stuck = stuck || p.Stuck
+		}
+		if stuck != wasRead {
+			t.Errorf("the final read met the damage: %v; stuck: %v", wasRead, stuck)
+		}
+	}
+}
+
 func TestQuorumDataLossByDamage(t *testing.T) {
 	for _, c := range []struct {
 		name   string

@@ -74,6 +74,7 @@ type Tracker struct {
 	quorumLosses []QuorumDataLoss // committed metadata that the quorum may have lost
 	past         []Partition      // partitions in that metadata, as far as any disk ever had them
 	damages      []checks.Damage  // all corruptions so far; only the disks show which ones are still there
+	stuckAtRead  []string         // the partitions that were stuck when the final read met their damage
 	latestVoters []bytes.Voter    // voters by the latest disks, see voters
 
 	lostEnds map[int32]int64 // by node: the end of its metadata log when its volume was last emptied

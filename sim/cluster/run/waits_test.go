@@ -1,0 +1,57 @@
+package run
+
+import (
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/clock"
+	"trial/engine/kafka/ondemand"
+	"trial/sim/cluster/plan"
+)
+
+// refusedUntil stands for a bug that makes brokers refuse a request for some time, without any fault.
+type refusedUntil struct {
+	r   *run
+	end clock.Instant
+}
+
+func (x refusedUntil) Next() bool { return !x.Over() }
+func (x refusedUntil) Over() bool { return x.r.Now() >= x.end }
+
+func TestAStallThatATimeoutEndsViolatesV18(t *testing.T) {
+	p, err := plan.ParsePlan(`plan 1
+seed 1
+for 8s
+brokers 3
+txn 2
+net latency=1ms bytes.per.ms=100000 tcp.timeout=10s
+disk sync=1ms bytes.per.ms=500000
+set broker.session.timeout.ms=2000
+set broker.heartbeat.interval.ms=500
+set controller.quorum.election.timeout.ms=300
+set controller.quorum.fetch.timeout.ms=1000
+set offsets.topic.num.partitions=1
+set transaction.state.log.num.partitions=1
+topic t partitions=1 replicas=3 min.insync.replicas=2
+client c1 transactor txn.id=1 txn.timeout.ms=50000 request.ms=2000 every.ms=500
+faults
+`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for lasts, want := range map[clock.Duration]string{20 * clock.Second: "pass", 55 * clock.Second: "V18"} {
+		r := newRun(p, RunOptions{})
+		r.At(clock.Instant(5*clock.Second), func() {
+			for k := range p.Brokers {
+				r.Broker(k + 1).AddDisturbance(&ondemand.Rule{
+					API: int16(kmsg.EndTxn), Listeners: ondemand.BrokerListeners, Error: ondemand.ErrorCode("CONCURRENT_TRANSACTIONS"), Turns: refusedUntil{r, r.Now().Add(lasts)},
+				})
+			}
+		})
+		r.execute()
+		if res := r.result(); res.First() != want || want != "pass" && res.Violations[0].Code != "transaction" {
+			t.Errorf("a stall of %v: %s", lasts, res.Sentence())
+		}
+	}
+}

@@ -1,0 +1,124 @@
+package run
+
+import (
+	"cmp"
+	"slices"
+
+	"trial/checks/history"
+	"trial/checks/liveness"
+	"trial/client"
+	"trial/client/workload"
+	"trial/clock"
+	"trial/engine"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/world"
+)
+
+// planClient returns the plan's client with a node id, or nil for any other node.
+func (t *watch) planClient(id int32) *plan.Client {
+	if i := int(id) - int(world.FirstClientID); 0 <= i && i < len(t.w.Plan.Clients) {
+		return &t.w.Plan.Clients[i]
+	}
+	return nil
+}
+
+func timeoutOr(ms int, standard clock.Duration) clock.Duration {
+	return cmp.Or(clock.Ms(int64(ms)), standard)
+}
+
+// noteSendFailure adds the wait of a send that has failed.
+func (t *watch) noteSendFailure(e *history.Event, invoked clock.Instant) {
+	c := t.planClient(e.Client)
+	if c == nil || t.gaveUp[e.Client] { // after a failed batch, Java's producer may stall by itself; see liveness.Producer
+		return
+	}
+	t.gaveUp[e.Client] = true
+	timeout := timeoutOr(c.DeliveryMs, client.DefaultProducerConfig().DeliveryTimeout)
+	t.waits = append(t.waits, liveness.Wait{Kind: liveness.Delivery, Client: e.Client, From: invoked, To: e.At, Timeout: timeout})
+}
+
+// noteWait follows the transactions and group memberships of the plan's clients.
+func (t *watch) noteWait(e *history.Event) {
+	c := t.planClient(e.Client)
+	if c == nil {
+		return
+	}
+	w := liveness.Wait{Client: e.Client, From: e.At}
+	switch e.Kind {
+	case history.TxnBegun:
+		t.endTransaction(e)
+		w.Kind, w.Timeout = liveness.Transaction, timeoutOr(c.TxnTimeoutMs, client.DefaultProducerConfig().TransactionTimeout)
+	case history.Assigned:
+		w.Kind, w.From, w.To = liveness.Rebalance, clock.Instant(e.Timestamp), e.At
+		w.Timeout, w.Excused = t.groupTimeouts(c.Group)
+		if e.Timestamp == 0 || c.Protocol == client.ConsumerProtocol { // only a classic member waits for the others in one request
+			return
+		}
+	case history.Lost:
+		rebalance, session := t.groupTimeouts(c.Group)
+		// Either timeout may have expired. The longest one that lies after the faults decides.
+		w.Timeout = min(max(e.At.Sub(t.healedAt), min(rebalance, session)), max(rebalance, session))
+		w.Kind, w.From, w.To = liveness.Membership, e.At.Add(-w.Timeout), e.At
+		if t.w.Draining { // the run closes the members
+			return
+		}
+	default:
+		t.endTransaction(e)
+		return
+	}
+	t.waits = append(t.waits, w)
+}
+
+func (t *watch) endTransaction(e *history.Event) {
+	for i := range t.waits {
+		if w := &t.waits[i]; w.Client == e.Client && w.To == 0 {
+			w.To = e.At
+		}
+	}
+	t.waits = slices.DeleteFunc(t.waits, func(w liveness.Wait) bool { return w.To != 0 && w.To.Sub(w.From) < w.Timeout })
+}
+
+// groupTimeouts returns the longest timeouts of a group's members.
+func (t *watch) groupTimeouts(group int) (rebalance, session clock.Duration) {
+	const defaultSession, defaultRebalance = 45 * clock.Second, 5 * clock.Minute
+	for i := range t.w.Plan.Clients {
+		c := &t.w.Plan.Clients[i]
+		if c.Role != workload.Worker || c.Group != group {
+			continue
+		}
+		own := timeoutOr(c.GroupSessionMs, defaultSession)
+		if c.Protocol == client.ConsumerProtocol {
+			own = clock.Ms(t.w.Plan.SettingOr("group.consumer.session.timeout.ms", defaultSession.Ms()))
+		}
+		rebalance, session = max(rebalance, timeoutOr(c.MaxPollMs, defaultRebalance)), max(session, own)
+	}
+	return rebalance, session
+}
+
+// takeWaits returns the waits for a view, and forgets those that have ended. It leaves out clients that have a cause of their own.
+func (t *watch) takeWaits() (list []liveness.Wait) {
+	for _, w := range t.waits {
+		if t.w.Running(engine.NodeID(w.Client)) && t.isWellBehaved(w.Client) {
+			list = append(list, w)
+		}
+	}
+	t.waits = slices.DeleteFunc(t.waits, func(w liveness.Wait) bool { return w.To != 0 || t.w.Draining })
+	return list
+}
+
+// isWellBehaved reports whether neither the plan nor an allowed loss gives a client a reason to time out.
+func (t *watch) isWellBehaved(id int32) bool {
+	c := t.planClient(id)
+	if t.w.Plan.Recreates() || t.restricted(engine.NodeID(id)) || t.mayBeBlocked(id) || c.ThinkMs > 0 || c.Huge+c.EdgeBytes > 0 {
+		return false
+	}
+	if c.TxnID == 0 && !c.FirstAlone() && t.stall(id) > 0 { // its second batch may have overtaken the first (KAFKA-14359)
+		return false
+	}
+	if c.Role != workload.Worker {
+		return true
+	}
+	return !t.losses.noGroups && t.mayJoin(c) && !t.joinTimesOut(c) && !slices.ContainsFunc(t.w.Plan.Clients, func(o plan.Client) bool {
+		return o.Group == c.Group && (o.SlowMs > 0 || o.Role == workload.Keeper && o.Members != 0) // a keeper removes members
+	})
+}
