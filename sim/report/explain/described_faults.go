@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"trial/checks"
 	"trial/client/workload"
@@ -59,12 +58,8 @@ func (t *teller) faultsNear(e *evidence, at, end clock.Instant) []Step {
 		if f.Skipped != "" || f.Ended || f.At > end {
 			continue
 		}
-		text := f.Fault.String()
-		if slices.ContainsFunc(f.Nodes, func(n string) bool { return !strings.Contains(text, n) }) {
-			text += " (" + enumerate(f.Nodes) + ")"
-		}
 		// A stop is reported for each of its nodes.
-		steps = xslices.AppendNew(steps, Step{At: f.At, Text: "Fault: " + text + ".", weight: 60, fault: true, detail: e.onlyBystanders(f)})
+		steps = xslices.AppendNew(steps, Step{At: f.At, Text: faultText(f), weight: 60, fault: true, detail: e.onlyBystanders(f)})
 	}
 	crashes := brokerEnds(t.r, at, end)
 	distance := func(s Step) clock.Duration {

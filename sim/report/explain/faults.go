@@ -41,7 +41,10 @@ func (t *teller) tellFault(weight, i int, node int32, text string) {
 	if late != nil && e.Kind != checks.Slow {
 		t.tellHeld(weight-1, late)
 	}
-	t.tell(weight, e.At, node, "%s%s", t.client(node), text)
+	told := len(t.found)
+	if t.tell(weight, e.At, node, "%s%s", t.client(node), text); len(t.found) > told {
+		t.found[told].fault = true
+	}
 	if late != nil {
 		t.tellAfterHold(weight, late)
 	}

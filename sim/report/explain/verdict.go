@@ -11,7 +11,7 @@ import (
 	"trial/sim/report/recording"
 )
 
-// mostSteps is the number of steps of an explanation, with the wrong act.
+// mostSteps is the number of steps of an explanation, with the wrong act, and without those of withPlan.
 const mostSteps = 5
 
 // mostLines is the number of lines that simrun explain prints.
@@ -82,7 +82,7 @@ func Violation(r *recording.Recording, v checks.Violation) Story {
 	t.account()
 	return Story{
 		Tone: Broken, Headline: t.did, Rule: v.Rule, Name: cmp.Or(t.name, strings.TrimPrefix(checks.RuleTitle(v.Rule), v.Rule+" ")), Promise: t.promise, Did: t.did, Should: t.should,
-		Steps:     append(t.chosen(mostSteps-1), Step{At: t.at, Node: t.culprit(), Text: t.did, Partition: t.v.Partition, Group: t.v.Group, Wrong: true, weight: 100}),
+		Steps:     append(t.withPlan(t.chosen(mostSteps-1)), Step{At: t.at, Node: t.culprit(), Text: t.did, Partition: t.v.Partition, Group: t.v.Group, Wrong: true, weight: 100}),
 		Partition: t.v.Partition, Offset: t.v.Offset, Record: t.v.Record, Group: t.v.Group,
 	}
 }

@@ -37,7 +37,7 @@ func TestARunWithoutViolationsKeptAllGuarantees(t *testing.T) {
 // A violation is explained by few steps in order. The last one is the wrong act.
 func TestAViolationHasStepsAndWhatWouldBeRight(t *testing.T) {
 	s := Verdict(recorded(t, "kip-890-version-1"))
-	if s.Tone != Broken || s.Rule != "T2" || s.Should == "" || s.Promise == "" || len(s.Steps) == 0 || len(s.Steps) > mostSteps {
+	if s.Tone != Broken || s.Rule != "T2" || s.Should == "" || s.Promise == "" || len(s.Steps) == 0 || len(s.Steps) > mostSteps+mostPlanSteps {
 		t.Fatalf("%+v", s)
 	}
 	if last := s.Steps[len(s.Steps)-1]; last.Text != s.Did || last.At == 0 || last.Node == "" {
