@@ -25,3 +25,27 @@ func TestBudgetCountsOnlyThoseThatServe(t *testing.T) {
 		}
 	}
 }
+
+func TestPowerMayFailDuringADelayOnlyOnASafeConfiguration(t *testing.T) {
+	for _, c := range []struct {
+		elr, minISR, earlier string
+		skipped              int64
+	}{{"true", "2", "", 0}, {"true", "1", "", 1}, {"false", "2", "", 1}, {"true", "2", "3.5s kill n3 for 0.1s\n", 1}} {
+		p, err := ParsePlan("plan 1\nseed 1\nmode budget\nfor 10s\nbrokers 3\nelr " + c.elr + `
+net latency=1ms bytes.per.ms=100000 tcp.timeout=10s
+disk sync=1ms bytes.per.ms=500000
+set broker.session.timeout.ms=2000
+set broker.heartbeat.interval.ms=500
+topic t partitions=1 replicas=3 min.insync.replicas=` + c.minISR + `
+client c1 producer rate=5 request.ms=2000
+faults
+3s hold replication from rest for 6s
+` + c.earlier + "8s power n2 for 0.5s\n")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r := Run(p, RunOptions{}); r.Failed() || r.Skipped != c.skipped {
+			t.Errorf("%+v: %s; %d faults were skipped", c, r.Sentence(), r.Skipped)
+		}
+	}
+}

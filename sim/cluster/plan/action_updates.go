@@ -40,6 +40,11 @@ func (p *Plan) CreatedTopic(t Topic) checks.Topic {
 	return q.mergeUpdated(&t, q.CheckerTopic(&t))
 }
 
+// ChangesMinISR reports whether an update or an action changes min.insync.replicas.
+func ChangesMinISR(p *Plan) bool {
+	return slices.ContainsFunc(p.allUpdates(), func(u Update) bool { return u.Key == MinISR })
+}
+
 // Weakens reports whether an action can make the cluster lose acknowledged records that the fault budget protects.
 func (a *Action) Weakens() bool {
 	return a.Verb == "elect" && a.Args[0] == "unclean" || a.Verb == "config" && slices.ContainsFunc(a.With, func(s Setting) bool {

@@ -16,12 +16,14 @@ var (
 
 	onReplicas = choice{shape: smallReplication, faultMix: briefFaults, moreFaults: leaderFaults, odds: odds{
 		withRacks: 3, withChurn: 4, withLateDeletions: 3, withNewCopies: always, withReassignments: 3, withUpkeep: 3, withConfigChanges: 3,
-		withRecreation: 6, withHugeRecords: 3, withImpatience: 3, withRest: 4, withLateMessages: 2, withRetries: never, withAdminChanges: 2, withMinority: 6}}
+		withRecreation: 6, withHugeRecords: 3, withImpatience: 3, withRest: 4, withLateMessages: 2, withRetries: never, withAdminChanges: 2, withMinority: 6,
+		withOverlap: 2, withLongTimeouts: 3}}
 	onGroups = choice{shape: smallGroups, faultMix: rareFaults, moreFaults: rebalanceFaults, odds: odds{
 		withGroupChanges: 3, withOffsetExpiry: 4, withRecreation: 6, withSlowMembers: 3, withResubscriptions: 2, withInterruptions: 2,
-		withRolls: never, withRest: 6, withMinority: 6}}
+		withRolls: never, withRest: 6, withMinority: 6, withOverlap: 4, withLongTimeouts: 3}}
 	onTransactions = choice{shape: smallTransactions, faultMix: rareFaults, moreFaults: transactionFaults, odds: odds{
-		withReassignments: 5, withImpatientTxns: 3, withShortTxns: 3, withSplitTxns: 3, withTxnExpiry: 4, withOldTxns: 2, withRest: 8, withMinority: 6}}
+		withReassignments: 5, withImpatientTxns: 3, withShortTxns: 3, withSplitTxns: 3, withTxnExpiry: 4, withOldTxns: 2, withRest: 8, withMinority: 6,
+		withOverlap: 3, withLongTimeouts: 3}}
 
 	onRestarts = choice{shape: both(smallReplication, smallSegments), faultMix: restarts, odds: odds{
 		withLateDeletions: 2, withLateMessages: never, withRetries: never, withAdminChanges: never}}

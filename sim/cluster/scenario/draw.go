@@ -120,6 +120,10 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	sc.maybe(withLightLoad, &p, drawLightLoad)
 	sc.maybe(withRest, &p, rest)
 	sc.maybe(withMinority, &p, drawMinority)
+	sc.maybe(withOverlap, &p, o.drawOverlap)
+	if len(o.Set) == 0 && !p.Recreates() { // V18 skips recreated topics
+		sc.maybe(withLongTimeouts, &p, drawLongTimeouts)
+	}
 	if len(o.Set) == 0 {
 		fitShareWrites(&p)
 	}

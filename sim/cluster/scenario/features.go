@@ -37,6 +37,8 @@ const (
 	withMinority       feature = "minority"
 	withLateMessages   feature = "late"
 	withRetries        feature = "retries"
+	withOverlap        feature = "overlap"
+	withLongTimeouts   feature = "long-timeouts"
 
 	withSlowMembers     feature = "slow-members"
 	withResubscriptions feature = "resubscriptions"

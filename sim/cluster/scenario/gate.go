@@ -90,7 +90,10 @@ func traitsOf(p *plan.Plan) (list traits) {
 	list.add(p.KRaft > 0, "kraft.version=1", func(p *plan.Plan) { p.KRaft = 0 })
 	list.add(p.Transacts(), fmt.Sprintf("%s=%d", plan.TxnFeature, p.Txn), nil)
 	list.add(p.Audited(), "users, ACLs or quotas", nil)
-	list.add(len(p.Actions)+len(p.Updates) > 0 || p.TopicsChange(), "planned changes", nil)
+	list.add(len(p.Actions) > 0 || p.TopicsChange(), "planned changes", nil)
+	for _, u := range p.Updates {
+		list.add(true, "an update of "+u.Key, nil)
+	}
 	ownNodes := slices.ContainsFunc(p.Nodes, func(n plan.Node) bool {
 		return n.Roles != plan.DefaultRoles || n.NumVolumes() > 1 || n.From+n.Until > 0 || len(n.Storage) > 0
 	})

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"trial/checks/bytes"
+	"trial/client/workload"
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
@@ -17,7 +18,7 @@ import (
 // ELR, the last member of an ISR stays in the ISR even if it loses data. If a node loses unsynced
 // bytes while the controller fences the others one by one, this node becomes leader again without
 // the lost records (loss case C1). So only one node at a time may lose data, while all others run
-// and are reachable. No other node may have such a fault until this node is in every ISR again.
+// and are reachable; survivesOneCrash has the exception. No other node may have such a fault until this node is in every ISR again.
 type budget struct{ w *Cluster }
 
 var _ faults.Budget = budget{}
@@ -63,6 +64,9 @@ func (b budget) Allow(a faults.Action, node string) (bool, string) {
 		loses = b.w.hasEphemeralVolume(id)
 	}
 	if loses || a.Damages() || len(b.w.corruptLogs) > 0 && a.Downs() {
+		if b.w.isDelayed() && !(a == faults.Power && b.survivesOneCrash(id)) {
+			return false, "another fault affects links, disks or requests at the same time"
+		}
 		if ok, why := b.mayLose(id); !ok {
 			return false, why
 		}
@@ -119,10 +123,27 @@ func (b budget) mayLoseDisks(id engine.NodeID) (bool, string) {
 	return true, ""
 }
 
-func (b budget) mayLose(id engine.NodeID) (bool, string) {
-	if b.w.Disturbed() || b.w.HeldUntil > b.w.Now() || b.w.capturing > 0 {
-		return false, "another fault affects links, disks or requests at the same time"
+// isDelayed reports whether a fault may take replicas out of an ISR without ending their processes.
+func (w *Cluster) isDelayed() bool { return w.Disturbed() || w.HeldUntil > w.Now() || w.capturing > 0 }
+
+// survivesOneCrash reports whether a node may lose power whatever happens to the ISRs. That takes a safe configuration: at least two
+// replicas have each acknowledged record, and both stay eligible as leaders (KIP-966). No other node may be recovering from a crash.
+// Users' services keep the narrower budget, under which their baselines were written.
+func (b budget) survivesOneCrash(id engine.NodeID) bool {
+	w := b.w
+	changesReplicas := slices.ContainsFunc(w.Plan.Clients, func(c plan.Client) bool {
+		return c.Role == workload.Operator || c.Role == workload.Admin || c.Role == workload.Requester || c.Anew != 0
+	})
+	if !w.keepsELR || changesReplicas || w.Other != nil || len(w.Guests) > 0 || len(w.corruptLogs) > 0 || w.Crashed(id) != 0 {
+		return false
 	}
+	return !slices.ContainsFunc(w.registered(), func(p registeredPartition) bool {
+		topic, _ := plan.SplitPartition(p.name)
+		return min(w.Plan.MinISR(topic), len(p.replicas)) < 2
+	})
+}
+
+func (b budget) mayLose(id engine.NodeID) (bool, string) {
 	im := b.w.NewestImage()
 	for k := engine.NodeID(1); int32(k) <= b.w.Plan.Brokers; k++ {
 		if b.w.absent(int32(k)) {
@@ -162,7 +183,7 @@ func (b budget) mayLose(id engine.NodeID) (bool, string) {
 
 // keepsELR reports whether the budget can count on eligible leader replicas. A change of min.insync.replicas removes them.
 func keepsELR(p *plan.Plan) bool {
-	return p.ELR && xslices.Find(p.Clients, func(c *plan.Client) bool { return c.Upkeep != 0 }) == nil
+	return p.ELR && !plan.ChangesMinISR(p) && xslices.Find(p.Clients, func(c *plan.Client) bool { return c.Upkeep != 0 }) == nil
 }
 
 // becomesLastInSync reports whether a controller has a record beyond the image that leaves only this broker in an ISR.

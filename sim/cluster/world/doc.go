@@ -8,7 +8,8 @@
 // log is repaired. Enough other in-sync replicas must hold intact copies: min.insync.replicas minus one, or a majority
 // of the controllers for the metadata log. If the plan removes voters, no disk is lost and no metadata log is
 // corrupted. If the plan changes min.insync.replicas, the budget doesn't rely on eligible leader replicas, because that
-// change clears them. A fault on a file kind waits for an operation at which the budget allows it.
+// change clears them. A fault on a file kind waits for an operation at which the budget allows it. A power failure may
+// overlap a delay or a network partition only with eligible leader replicas and min.insync.replicas of at least 2.
 //
 // Lossless mode skips a crash while another crashed node isn't back in sync, and skips every fault that destroys synced
 // data. An engine that doesn't replicate like Kafka gets the faults of budget mode instead.
