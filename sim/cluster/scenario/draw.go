@@ -117,13 +117,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	if sc.Name == plan.Core && o.Engine == nil {
 		migrateEagerly(&p)
 	}
-	sc.maybe(withLightLoad, &p, drawLightLoad)
-	sc.maybe(withRest, &p, rest)
-	sc.maybe(withMinority, &p, drawMinority)
-	sc.maybe(withOverlap, &p, o.drawOverlap)
-	if len(o.Set) == 0 && !p.Recreates() { // V18 skips recreated topics
-		sc.maybe(withLongTimeouts, &p, drawLongTimeouts)
-	}
+	drawLastFeatures(&p, sc, &o)
 	if len(o.Set) == 0 {
 		fitShareWrites(&p)
 	}
@@ -136,6 +130,17 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 		service.DrawInto(&p, service.AllFaults)
 	}
 	return p, nil
+}
+
+// drawLastFeatures adds the features that depend on all clients and faults.
+func drawLastFeatures(p *plan.Plan, sc *Scenario, o *Options) {
+	sc.maybe(withLightLoad, p, drawLightLoad)
+	sc.maybe(withRest, p, rest)
+	sc.maybe(withMinority, p, drawMinority)
+	sc.maybe(withOverlap, p, o.drawOverlap)
+	if len(o.Set) == 0 && !p.Recreates() { // V18 skips recreated topics
+		sc.maybe(withLongTimeouts, p, drawLongTimeouts)
+	}
 }
 
 // drawBase generates the cluster and the workload that the shape of a scenario changes.
