@@ -96,6 +96,26 @@ func (h *history[I, O]) Completed(client engine.NodeID, since clock.Instant) boo
 	return slices.ContainsFunc(h.ops, func(o operation[I, O]) bool { return o.client == client && o.isKnown() && o.calledAt >= since })
 }
 
+// Stalled describes an operation that clients have called at or after lately, although none of its kind has completed since a time.
+// Reads are one kind, and all other operations another. It returns "" if there is none.
+func (h *history[I, O]) Stalled(since, lately clock.Instant) string {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, reads := range []bool{false, true} {
+		var last *operation[I, O]
+		completed := false
+		for i := 0; i < len(h.ops) && !completed; i++ {
+			if o := &h.ops[i]; o.calledAt >= since && h.isRead(o.in) == reads {
+				last, completed = o, o.isKnown()
+			}
+		}
+		if last != nil && !completed && last.calledAt >= lately {
+			return h.describe(last)
+		}
+	}
+	return ""
+}
+
 // defaultLimit takes a few seconds and less than a gigabyte.
 const defaultLimit = 10_000_000
 

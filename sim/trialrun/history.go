@@ -14,6 +14,9 @@ import (
 type History interface {
 	// Completed reports whether a client has completed an operation that it called at or after a time.
 	Completed(client engine.NodeID, since clock.Instant) bool
+	// Stalled describes an operation that was called at or after lately, although none of its kind, such as writes, has completed
+	// since a time. It returns "" if there is none.
+	Stalled(since, lately clock.Instant) string
 	// Check returns nil if the history is linearizable, and an error that wraps ErrUndecided if it can't tell.
 	Check() error
 }
@@ -34,6 +37,10 @@ func (r *run) clientWithoutProgress(w *sim.World) string {
 		default:
 			return Name(id) + " has completed no new operation; a client without more work must call Host.Exit(nil)"
 		}
+	}
+	// Reads must not hide that all writes fail, or the reverse. A kind that the clients no longer try has no work left.
+	if op := r.cast.History.Stalled(clock.Instant(r.plan.For), w.Now().Add(-r.plan.Liveness/2)); op != "" {
+		return "clients keep trying, but have completed no operation like: " + op
 	}
 	return ""
 }

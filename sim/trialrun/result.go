@@ -96,7 +96,7 @@ func (r *run) result() Result {
 	case undecided != nil:
 		res.Verdict, res.Note = Stuck, undecided.Error()
 	case checked == 0:
-		res.Verdict, res.Note = Empty, "no checker checked a rule"
+		res.Verdict, res.Note = Empty, "no checker checked a rule; set Cast.History or Cast.Judges"
 	default:
 		res.Verdict = Pass
 	}

@@ -62,6 +62,7 @@ type Cast struct {
 	// Progress describes the progress that is still missing after the fault phase, or returns "". It is called every
 	// 100 ms of virtual time. If progress is still missing at the deadline, the rule LIVENESS is violated. With a
 	// History, the default is that each client starts and completes an operation, unless it has called Host.Exit(nil).
+	// If the clients keep trying both reads and writes, one of each must complete.
 	Progress func(w *sim.World) string
 	// Rest is like Progress, but is called after the clients exit. For example, it may require equal replicas. If it
 	// still returns a reason at the deadline, the rule REST is violated.

@@ -16,6 +16,8 @@ import (
 const (
 	forgets = "forgets" // a restart of n1 loses the value
 	hangs   = "hangs"   // the server serves nothing after a restart
+	wedges  = "wedges"  // it serves only reads after a restart
+	browses = "browses" // a client's first write after the faults is rejected, and it then only reads, which is correct
 	leaks   = "leaks"   // runs share a counter
 	idles   = "idles"   // the clients exit at once
 	quits   = "quits"   // they exit after one operation, which is correct
@@ -30,6 +32,7 @@ type store struct {
 	bug     string
 	value   string
 	hung    bool
+	wedged  bool
 	history *linear.Register
 }
 
@@ -37,6 +40,7 @@ type store struct {
 type node struct {
 	*store
 	isClient bool
+	gaveUp   bool
 	h        engine.Host
 	timer    engine.Timer
 }
@@ -54,14 +58,15 @@ func (n *node) Boot(h engine.Host) {
 		n.value = ""
 	case restarts && n.bug == hangs:
 		n.hung = true
+	case restarts && n.bug == wedges:
+		n.wedged = true
 	}
 }
 
 func (n *node) act() {
 	if !n.hung && n.bug != idles && (n.bug != crashes || n.h.Incarnation() == 1) {
 		n.history.Read(n.h).Return(n.value)
-		n.value = fmt.Sprint(n.h.Node(), "@", n.h.Now())
-		n.history.Write(n.h, n.value).Return("")
+		n.write()
 	}
 	pause := 100 * clock.Millisecond
 	switch n.bug {
@@ -78,9 +83,24 @@ func (n *node) act() {
 	n.h.SetTimer(&n.timer, n.h.Now().Add(pause))
 }
 
+func (n *node) write() {
+	value := fmt.Sprint(n.h.Node(), "@", n.h.Now())
+	switch {
+	case n.gaveUp:
+	case n.wedged, n.bug == browses && n.h.Now() >= clock.Instant(faultsLast):
+		n.history.Write(n.h, value).Discard()
+		n.gaveUp = n.bug == browses
+	default:
+		n.value = value
+		n.history.Write(n.h, value).Return("")
+	}
+}
+
+const faultsLast = 5 * clock.Second
+
 func system(bug string) *trialrun.System {
 	return &trialrun.System{
-		Name: "memory", Servers: 1, Clients: 2, For: 5 * clock.Second, Liveness: clock.Second,
+		Name: "memory", Servers: 1, Clients: 2, For: faultsLast, Liveness: clock.Second,
 		Knobs:   []trialrun.Knob{{Name: "unused", Default: 1, Min: 1, Max: 1000}},
 		Actions: []faults.Action{faults.Kill, faults.Pause}, Mutants: []string{"none"},
 		New: func(p *trialrun.Plan) *trialrun.Cast {

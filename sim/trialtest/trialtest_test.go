@@ -110,6 +110,8 @@ func TestOnlyACheckedRunPasses(t *testing.T) {
 		passes, store bool
 	}{
 		{"BUG=hangs" + run, "rule LIVENESS", false, true},
+		{"BUG=wedges" + run, "rule LIVENESS", false, true},
+		{"BUG=browses" + run, "10 runs", true, false},
 		{"BUG=crashes" + run, "rule LIVENESS", false, true},
 		{"BUG=quits" + run, "10 runs", true, false},
 		{"BUG=idles" + run, string(trialrun.Empty) + ":", false, false},
