@@ -45,6 +45,7 @@ func TestRedStaysRed(t *testing.T) {
 		accepted := loss
 		accepted.Accepted, accepted.Seed, accepted.Situations = "known", 1, rapid.SliceOfN(names, 0, 3).Draw(t, "baseline")
 		accepted.Needs = []service.Family{service.Time} // so it accepts no drawn faults
+		accepted.Version = service.Version              // an older entry also accepts its bug in newer scenarios
 		p.Mistakes, p.Baseline = mistakes.List{accepted}, p.KeepGoing
 		byName := rapid.MapOfN(names, rapid.IntRange(1, int(habits)-1), 0, 3).Draw(t, "habits")
 		further := habit(rapid.IntRange(0, int(isSlow)).Draw(t, "habit beyond the list"))
