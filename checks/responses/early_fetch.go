@@ -7,6 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/control/configs"
 	"trial/internal/xslices"
 )
 
@@ -106,7 +107,8 @@ func (x *exchange) checkFetchWaited(conn engine.ConnID, resp *kmsg.FetchResponse
 	}
 	f.onRequest(req, resp.SessionID)
 	x.r6.Evaluated++
-	mayBeEarly := f.hasNews(resp) || req.MinBytes <= 0 || req.MaxBytes <= 0 || len(f.parts) == 0 || f.isAhead(req)
+	mayBeEarly := f.hasNews(resp) || req.MinBytes <= 0 || req.MaxBytes <= 0 || len(f.parts) == 0 || f.isAhead(req) ||
+		x.cfg.State != nil && x.Static(x.node)[configs.AwaitTopicChanges] == "true" && fromNode(req) // followers poll for a new partition
 	if maxWait := clock.Ms(int64(req.MaxWaitMillis)); mayBeEarly || tookTime >= maxWait/2 {
 		f.early = 0
 	} else if f.early++; f.early == mostEarlyFetches+1 {

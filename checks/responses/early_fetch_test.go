@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
+	"trial/engine/kafka/control/configs"
 )
 
 func TestAnEmptyFetchWaits(t *testing.T) {
@@ -16,8 +17,11 @@ func TestAnEmptyFetchWaits(t *testing.T) {
 		change func(b *bench, i int64, q *request, r *response)
 		fails  bool
 	}{
-		"no reason":            {func(*bench, int64, *request, *response) {}, true},
-		"to a replica":         {func(_ *bench, _ int64, q *request, _ *response) { q.ReplicaID = 2 }, true},
+		"no reason":    {func(*bench, int64, *request, *response) {}, true},
+		"to a replica": {func(_ *bench, _ int64, q *request, _ *response) { q.ReplicaID = 2 }, true},
+		"topic changes are awaited": {func(b *bench, _ int64, q *request, _ *response) {
+			q.ReplicaID, b.cfg.State, b.cfg.Settings[0][configs.AwaitTopicChanges] = 2, b, "true"
+		}, false},
 		"no minimum":           {func(_ *bench, _ int64, q *request, _ *response) { q.MinBytes = 0 }, false},
 		"no wait":              {func(_ *bench, _ int64, q *request, _ *response) { q.MaxWaitMillis = 0 }, false},
 		"no partitions":        {func(_ *bench, _ int64, q *request, r *response) { q.Topics, r.Topics = nil, nil }, false},
