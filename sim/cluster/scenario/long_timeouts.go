@@ -1,6 +1,8 @@
 package scenario
 
 import (
+	"slices"
+
 	"trial/client/workload"
 	"trial/engine"
 	"trial/sim/cluster/plan"
@@ -12,6 +14,8 @@ func drawLongTimeouts(p *plan.Plan, s *engine.Stream) {
 	// A group waits for the session of each killed member, and decides nothing meanwhile. So most plans keep their short sessions,
 	// as do those that restart all clients while a minority is down, and those of drawShortTxnExpiration.
 	longSessions := s.Chance(1, 5) && p.Minority.Action == "" && p.Setting("transactional.id.expiration.ms") == ""
+	// A careful producer assumes that nobody lowers max.message.bytes between its attempts.
+	mayBeCareful := !slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.MaxMessage != 0 })
 	for i := range p.Clients {
 		c := &p.Clients[i]
 		if c.Role != workload.Producer && c.Role != workload.Transactor && c.Role != workload.Worker || c.SlowMs > 0 {
@@ -22,7 +26,7 @@ func drawLongTimeouts(p *plan.Plan, s *engine.Stream) {
 		}
 		if c.TxnID != 0 {
 			c.TxnTimeoutMs = 60_000
-		} else if c.Numbers() { // so may the first batch of Java's producer (KAFKA-14359)
+		} else if c.Numbers() && mayBeCareful { // so may the first batch of Java's producer (KAFKA-14359)
 			c.Careful = 1
 		}
 		if c.Role == workload.Worker {
