@@ -107,6 +107,9 @@ const (
 	WhyRecreated  = "recreated"  // the topic was deleted and created again, and the consumer keeps its position in the deleted one
 )
 
+// WhyClosed, on a Lost: the application closed its consumer, as after a fatal error. The group did not take the partition.
+const WhyClosed = "closed"
+
 // WhyApart, on a TxnOffsets: the producer runs in another process than the member, and its outputs have no
 // From. So the member may have ended, and checkers cannot compare inputs and outputs.
 const WhyApart = "apart"

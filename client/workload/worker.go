@@ -247,7 +247,7 @@ func (w *worker) closeClients() {
 	w.h.StopTimer(&w.retryTimer)
 	w.h.StopTimer(&w.slowTimer)
 	w.h.StopTimer(&w.subscribeTimer)
-	w.recordAssignment(history.Lost, w.names())
+	w.recordAssignmentWhy(history.Lost, w.names(), history.WhyClosed)
 	w.parts, w.inputs, w.txn, w.unacknowledged, w.committing, w.revoke = nil, inputs{}, 0, 0, false, nil
 	w.failedOutputs, w.outputLost = nil, false
 	if w.m != nil {
@@ -276,6 +276,10 @@ func (w *worker) instanceHash() uint64 {
 
 // recordAssignment records the assignment or loss of partitions.
 func (w *worker) recordAssignment(kind history.Kind, parts []client.TopicPartition) {
+	w.recordAssignmentWhy(kind, parts, "")
+}
+
+func (w *worker) recordAssignmentWhy(kind history.Kind, parts []client.TopicPartition, why string) {
 	since := int64(0)
 	if kind == history.Assigned {
 		since = int64(w.m.Since())
@@ -284,7 +288,7 @@ func (w *worker) recordAssignment(kind history.Kind, parts []client.TopicPartiti
 		if o := w.find(p); o != nil {
 			w.add(history.Event{
 				Kind: kind, Key: w.instanceHash(), Group: int32(w.cfg.Group), Generation: o.generation, Session: o.session, Topic: history.TopicID(o.id), Partition: p.Partition,
-				Timestamp: since,
+				Timestamp: since, Why: why,
 			})
 		}
 	}

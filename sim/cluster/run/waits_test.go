@@ -5,10 +5,23 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks/history"
+	"trial/client/workload"
 	"trial/clock"
 	"trial/engine/kafka/ondemand"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/world"
 )
+
+func TestAMemberThatClosesItselfHasNoTimeout(t *testing.T) {
+	for why, want := range map[string]int{"": 1, history.WhyClosed: 0} {
+		w := watch{w: &world.Cluster{Plan: &plan.Plan{Clients: []plan.Client{{Config: workload.Default(workload.Worker)}}}}}
+		w.noteWait(&history.Event{Kind: history.Lost, Client: int32(world.FirstClientID), At: clock.Instant(clock.Minute), Why: why})
+		if len(w.waits) != want {
+			t.Errorf("%q: %+v", why, w.waits)
+		}
+	}
+}
 
 // refusedUntil stands for a bug that makes brokers refuse a request for some time, without any fault.
 type refusedUntil struct {

@@ -59,7 +59,7 @@ func (t *watch) noteWait(e *history.Event) {
 		// Either timeout may have expired. The longest one that lies after the faults decides.
 		w.Timeout = min(max(e.At.Sub(t.healedAt), min(rebalance, session)), max(rebalance, session))
 		w.Kind, w.From, w.To = liveness.Membership, e.At.Add(-w.Timeout), e.At
-		if t.w.Draining { // the run closes the members
+		if t.w.Draining || e.Why == history.WhyClosed { // no timeout has taken its partitions
 			return
 		}
 	default:
