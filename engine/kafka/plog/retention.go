@@ -172,6 +172,10 @@ func (l *Log) renameRemoved() {
 	if l.state != open && (l.state != closing || l.truncating == 0) {
 		return
 	}
+	// Without any segment file, a restart would continue at offset 0. So Kafka, too, rolls before it deletes.
+	if len(d.waiting) == 1 && l.segs[0].awaitsFile {
+		return // jobDone calls renameRemoved again
+	}
 	s := d.waiting[0]
 	// Recovery trusts the segment as soon as keepProducers has written the snapshot at its end.
 	syncing := !s.finalized && l.sync.ops > 0 && l.synced < l.firstBase(d.waiting[1:])

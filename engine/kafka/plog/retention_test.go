@@ -2,6 +2,7 @@ package plog
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -334,5 +335,24 @@ func TestARemovedSegmentGetsItsSnapshotAfterItsSync(t *testing.T) {
 	b.h.settle()
 	if b.segmentFile(1, format.Snapshot) == nil || b.segmentFile(0, format.Log) != nil {
 		t.Error("the removal does not go on after the sync")
+	}
+}
+
+func TestTheLastSegmentStaysIfItsSuccessorCannotBeCreated(t *testing.T) {
+	b := start(t, Config{SegmentBytes: 1000, Delete: true, RetentionMs: 10, RetentionBytes: -1})
+	b.put(batch(1, 10), 0)
+	b.h.settle()
+	b.l.Sync(nil) // otherwise the removal waits for a sync, which fails
+	b.h.settle()
+	b.h.fault = func(op *engine.DiskOp) bool {
+		if op.Kind == engine.OpCreate && strings.HasSuffix(op.Path, format.Log) {
+			op.Err = engine.ErrIO
+		}
+		return op.Err != nil
+	}
+	b.age(100)
+	b.expire()
+	if !b.l.Offline() || b.segmentFile(0, format.Log) == nil {
+		t.Errorf("offline: %v; the old segment has its name: %v", b.l.Offline(), b.segmentFile(0, format.Log) != nil)
 	}
 }

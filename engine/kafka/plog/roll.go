@@ -49,6 +49,7 @@ func lastBatch(data []byte) record.Batch {
 func (l *Log) roll() {
 	l.active().snapshot = l.encodeProducers()
 	s := l.newSegment(l.next)
+	s.awaitsFile = true
 	l.segs = append(l.segs, s)
 	l.enqueue(&job{
 		run:  func() { l.create(s) },
@@ -70,6 +71,7 @@ func (l *Log) create(s *segment) {
 			l.queue.job = nil
 			return
 		}
+		s.awaitsFile = false
 		l.sync.dirDirty = !l.bugLOG01()
 		l.sync.wanted = true
 		l.jobDone()

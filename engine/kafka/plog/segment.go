@@ -39,6 +39,7 @@ type segment struct {
 	latest appendedBytes // only Inconsistency reads it
 
 	jitterMs      int64
+	awaitsFile    bool   // added by a roll, and its file is not created yet
 	dirty         bool   // contains bytes that no sync covers
 	removed       bool   // no longer part of the log; its file will be removed
 	expired       bool   // removed by retention: syncs include its file until it is renamed
