@@ -137,3 +137,22 @@ func TestAVoterCountsForWhatItHadSyncedBeforeItLostItsDisk(t *testing.T) {
 		}
 	}
 }
+
+// n1 loses the record that removed it from the voters, so it elects itself in an epoch that n2 has won.
+func TestALeaderThatLostAChangeOfTheVotersMayShareItsEpoch(t *testing.T) {
+	for _, damaged := range []bool{true, false} {
+		w := newWorld(checks.Config{})
+		w.put([]int32{1, 2, 3}, voters(2, 3)...)
+		w.fact(2, view.QuorumRole{Role: "leader", Epoch: 2, Leader: 2, Vote: 2})
+		if damaged {
+			w.corrupt(1, bytestest.Path(bytes.MetadataDir), bytestest.Batch(0, 1, []byte("x")), 61)
+			w.inc[1]++
+			w.OnRestart(w.at, 1)
+			w.fact(1, view.QuorumOpened{Epoch: 1, Vote: 1})
+		}
+		w.fact(1, view.QuorumRole{Role: "leader", Epoch: 2, Leader: 1, Vote: 1})
+		if v := w.Findings().Violations(); (v == nil) != damaged || (w.WhyUntrusted() != "") != damaged {
+			t.Errorf("damaged %v: %v, untrusted: %q", damaged, v, w.WhyUntrusted())
+		}
+	}
+}

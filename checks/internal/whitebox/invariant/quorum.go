@@ -121,9 +121,16 @@ func (c *Checker) checkLeader(n int, epoch int32) {
 	c.meta.latest = max(c.meta.latest, epoch)
 	inc := c.nodes[n].incarnation
 	was, found := c.meta.leaders[epoch]
-	switch {
-	case !found:
+	if !found {
 		c.meta.leaders[epoch] = leadership{n, inc}
+	}
+	r, need := c.meta.rep(n), c.meta.committedBefore(epoch)
+	switch {
+	case r.match < need && (c.meta.lostMetadata() || c.staticMajorityEmptied()):
+		// The missing records may change the voters, so this leader need not be the only one of its epoch either.
+		c.distrustMetadata("n%d leads quorum epoch %d, but has the committed metadata only below offset %d, not up to %d: voters with lost or corrupt disks elected it", c.id(n), epoch, r.match, need)
+		return
+	case !found:
 	case was != (leadership{n, inc}) && (epoch <= c.meta.lostVotesUpTo || c.staticMajorityEmptied()):
 		c.distrustMetadata("n%d leads quorum epoch %d, but n%d has led it before: voters that lost their disks voted twice", c.id(n), epoch, c.id(was.node))
 		return
@@ -132,11 +139,7 @@ func (c *Checker) checkLeader(n int, epoch int32) {
 	case was.incarnation != inc:
 		c.r.w14.Fail(-1, c.now, nil, "n%d leads quorum epoch %d, but it had led this epoch before its restart", c.id(n), epoch)
 	}
-	if r, need := c.meta.rep(n), c.meta.committedBefore(epoch); r.match < need {
-		if c.meta.lostMetadata() || c.staticMajorityEmptied() {
-			c.distrustMetadata("n%d leads quorum epoch %d, but has the committed metadata only below offset %d, not up to %d: voters with lost or corrupt disks elected it", c.id(n), epoch, r.match, need)
-			return
-		}
+	if r.match < need {
 		c.r.w14.Fail(-1, c.now, nil, "n%d leads quorum epoch %d, but its log equals the committed log only below offset %d, not up to %d",
 			c.id(n), epoch, r.match, need)
 		c.meta.endEra(r.match, epoch)
