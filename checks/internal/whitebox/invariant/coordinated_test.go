@@ -172,6 +172,17 @@ func TestCoordinatorsOfTransactions(t *testing.T) {
 			w.writes(soloA, 0, 1)
 			w.marks(soloA, 0, true, 0)
 		})},
+		{name: "a late copy of a marker ends nothing", cfg: single(), events: tell(func(w *world) {
+			w.goes(empty, 0)
+			whole(w, 0, 0, toAbort)
+			whole(w, 0, 1, toCommit)
+			w.marks(soloA, 0, false, 0)
+		})},
+		{name: "T6 a marker that ends nothing has a result that was never decided", cfg: single(), want: []string{"T6"}, events: tell(func(w *world) {
+			w.goes(empty, 0)
+			whole(w, 0, 0, toCommit)
+			w.marks(soloA, 0, false, 0)
+		})},
 		{name: "T6 a marker of an older coordinator", cfg: single(), want: []string{"T6"}, events: tell(func(w *world) {
 			w.goes(empty, 0)
 			w.goes(ongoing, 0, soloA)

@@ -45,6 +45,12 @@ type marked struct {
 	epoch       int16
 	commit      bool
 	coordinator int32
+	mixed       bool // the log has both an abort and a commit marker with this epoch
+}
+
+// repeatedBy reports whether the log already has a marker with this producer epoch and result.
+func (m marked) repeatedBy(epoch int16, commit bool) bool {
+	return m.epoch == epoch && (m.commit == commit || m.mixed)
 }
 
 // onTxnBatch handles a committed batch: records open a transaction, a marker ends it.
@@ -173,7 +179,8 @@ func (c *Checker) onMarker(p *partition, o *knownBatch) {
 	if was != nil && was.unmarked && !own {
 		c.unmarked = append(c.unmarked, checks.Unmarked{Part: p.part(), Ranges: was.ranges, Commits: was.commits})
 	}
-	p.txns.marked[id] = marked{c.txns.order, o.Base, o.producer.Epoch, m.Commit, m.CoordinatorEpoch}
+	mixed := again && last.repeatedBy(o.producer.Epoch, !m.Commit)
+	p.txns.marked[id] = marked{c.txns.order, o.Base, o.producer.Epoch, m.Commit, m.CoordinatorEpoch, mixed}
 	if !p.isComplete() || !c.txnsComplete() || was != nil && was.reported || own {
 		return
 	}
@@ -199,6 +206,7 @@ func (c *Checker) onMarker(p *partition, o *knownBatch) {
 	case c.MarkedByClient != nil && c.MarkedByClient(id): // an administrator needs no decision of the coordinator (KIP-664)
 	case t == nil:
 		fail("belongs to a transaction that no coordinator has")
+	case was == nil && again && last.repeatedBy(o.producer.Epoch, m.Commit): // a delayed copy of an earlier marker, which ends nothing
 	case was == nil && (t.decided == 0 || t.commit != m.Commit && t.ProducerID == id && t.ProducerEpoch == o.producer.Epoch && t.State != bytes.TxnOngoing && t.State != bytes.TxnEmpty):
 		fail("differs from the decision of the coordinator (%s)", showTxn(&t.TxnState))
 	case was != nil && (!t.prepared() || t.ProducerID != id || t.commit != m.Commit || !t.has(p)):
