@@ -107,7 +107,7 @@ const (
 	WhyRecreated  = "recreated"  // the topic was deleted and created again, and the consumer keeps its position in the deleted one
 )
 
-// WhyClosed, on a Lost: the application closed its consumer, as after a fatal error. The group did not take the partition.
+// WhyClosed is the Why of a Lost event if the application itself closed the consumer, for example after a fatal error.
 const WhyClosed = "closed"
 
 // WhyApart, on a TxnOffsets: the producer runs in another process than the member, and its outputs have no

@@ -247,7 +247,7 @@ func (w *worker) closeClients() {
 	w.h.StopTimer(&w.retryTimer)
 	w.h.StopTimer(&w.slowTimer)
 	w.h.StopTimer(&w.subscribeTimer)
-	w.recordAssignmentWhy(history.Lost, w.names(), history.WhyClosed)
+	w.recordAssignment(history.Lost, w.names(), history.WhyClosed)
 	w.parts, w.inputs, w.txn, w.unacknowledged, w.committing, w.revoke = nil, inputs{}, 0, 0, false, nil
 	w.failedOutputs, w.outputLost = nil, false
 	if w.m != nil {
@@ -275,11 +275,7 @@ func (w *worker) instanceHash() uint64 {
 }
 
 // recordAssignment records the assignment or loss of partitions.
-func (w *worker) recordAssignment(kind history.Kind, parts []client.TopicPartition) {
-	w.recordAssignmentWhy(kind, parts, "")
-}
-
-func (w *worker) recordAssignmentWhy(kind history.Kind, parts []client.TopicPartition, why string) {
+func (w *worker) recordAssignment(kind history.Kind, parts []client.TopicPartition, why string) {
 	since := int64(0)
 	if kind == history.Assigned {
 		since = int64(w.m.Since())
@@ -304,12 +300,12 @@ func (w *worker) onAssigned(parts []client.TopicPartition) {
 	for i := range w.parts {
 		w.parts[i].generation = generation
 	}
-	w.recordAssignment(history.Assigned, w.names())
+	w.recordAssignment(history.Assigned, w.names(), "")
 }
 
 func (w *worker) onRevoked(parts []client.TopicPartition, then func()) {
 	w.revoke = func() {
-		w.recordAssignment(history.Revoked, parts)
+		w.recordAssignment(history.Revoked, parts, "")
 		w.parts = slices.DeleteFunc(w.parts, func(p workPart) bool { return slices.Contains(parts, p.TopicPartition) })
 		w.slowly(then)
 	}
@@ -322,7 +318,7 @@ func (w *worker) onLost(parts []client.TopicPartition, then func()) {
 	if w.m != nil && w.m.Expelled() && w.h.Observed() {
 		w.h.Emit(w.assigned)
 	}
-	w.recordAssignment(history.Lost, parts)
+	w.recordAssignment(history.Lost, parts, "")
 	w.parts = slices.DeleteFunc(w.parts, func(p workPart) bool { return slices.Contains(parts, p.TopicPartition) })
 	w.inputs.drop(parts)
 	w.revoke = then
@@ -358,9 +354,9 @@ func (w *worker) onPosition(topic string, id client.TopicID, partition int32, of
 // member keeps its assignment, which has names and no ids.
 func (w *worker) replaceTopic(o *workPart, id client.TopicID) {
 	one := []client.TopicPartition{o.TopicPartition}
-	w.recordAssignment(history.Lost, one)
+	w.recordAssignment(history.Lost, one, "")
 	o.id, o.session = id, w.run.History.NewSession()
-	w.recordAssignment(history.Assigned, one)
+	w.recordAssignment(history.Assigned, one, "")
 }
 
 func (w *worker) onRecord(r *client.Record) {
