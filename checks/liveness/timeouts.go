@@ -28,7 +28,8 @@ type Wait struct {
 	From    clock.Instant
 	To      clock.Instant // 0 while it lasts
 	Timeout clock.Duration
-	// Excused is how long after the faults a process that they ended may still delay this client, as a dead member does a rebalance.
+	// Excused is the time after the last fault that still counts as faulty. For example, a killed member delays a rebalance until
+	// its session expires.
 	Excused clock.Duration
 }
 

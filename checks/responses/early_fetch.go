@@ -1,14 +1,13 @@
 package responses
 
 import (
-	"slices"
+	"maps"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
-	"trial/internal/xslices"
 )
 
 // R6: a fetch without records waits for its max.wait.ms. Otherwise the client asks again at once, and both sides spin.
@@ -20,14 +19,15 @@ const mostEarlyFetches = 5
 // fetcher is what the fetches of one connection have shown.
 type fetcher struct {
 	session int32
-	parts   []fetchedPartition
+	fetches int // so far
+	parts   map[fetchKey]*fetchedPartition
 	early   int // responses in a row
 }
 
 type fetchedPartition struct {
-	fetchKey
-	offset int64
-	ends   logEnds
+	lastFetch int // the number of the latest fetch that named it
+	offset    int64
+	ends      logEnds
 }
 
 type fetchKey struct {
@@ -39,33 +39,33 @@ type fetchKey struct {
 type logEnds struct{ start, stable, hw int64 }
 
 func (f *fetcher) part(key fetchKey) *fetchedPartition {
-	return xslices.FindOrAdd(&f.parts, fetchedPartition{fetchKey: key}, func(p *fetchedPartition) bool { return p.fetchKey == key })
+	p := f.parts[key]
+	if p == nil {
+		p = &fetchedPartition{}
+		f.parts[key] = p
+	}
+	return p
 }
 
 // onRequest follows the partitions of a fetch session (KIP-227).
 func (f *fetcher) onRequest(req *kmsg.FetchRequest, session int32) {
-	if req.SessionEpoch <= 0 || req.SessionID != f.session {
-		f.parts = slices.DeleteFunc(f.parts, func(p fetchedPartition) bool { return !requests(req, p.fetchKey) })
-	}
-	f.session = session
+	f.fetches++
 	for i := range req.Topics {
 		t := &req.Topics[i]
 		for j := range t.Partitions {
-			f.part(fetchKey{t.Topic, t.TopicID, t.Partitions[j].Partition}).offset = t.Partitions[j].FetchOffset
+			p := f.part(fetchKey{t.Topic, t.TopicID, t.Partitions[j].Partition})
+			p.lastFetch, p.offset = f.fetches, t.Partitions[j].FetchOffset
 		}
 	}
-	for _, t := range req.ForgottenTopics {
-		f.parts = slices.DeleteFunc(f.parts, func(p fetchedPartition) bool {
-			return p.topic == t.Topic && p.id == t.TopicID && slices.Contains(t.Partitions, p.partition)
-		})
+	if isFull := req.SessionEpoch <= 0 || req.SessionID != f.session; isFull {
+		maps.DeleteFunc(f.parts, func(_ fetchKey, p *fetchedPartition) bool { return p.lastFetch != f.fetches })
 	}
-}
-
-func requests(req *kmsg.FetchRequest, key fetchKey) bool {
-	return slices.ContainsFunc(req.Topics, func(t kmsg.FetchRequestTopic) bool {
-		return t.Topic == key.topic && t.TopicID == key.id &&
-			slices.ContainsFunc(t.Partitions, func(p kmsg.FetchRequestTopicPartition) bool { return p.Partition == key.partition })
-	})
+	f.session = session
+	for _, t := range req.ForgottenTopics {
+		for _, partition := range t.Partitions {
+			delete(f.parts, fetchKey{t.Topic, t.TopicID, partition})
+		}
+	}
 }
 
 // hasNews reports whether a response tells the client anything: records, an error, throttling, a redirection or a changed offset.
@@ -86,9 +86,15 @@ func (f *fetcher) hasNews(resp *kmsg.FetchResponse) bool {
 
 // isAhead reports whether a consumer asks for an offset beyond what it may read. Kafka takes that for a truncation, and doesn't wait.
 func (f *fetcher) isAhead(req *kmsg.FetchRequest) bool {
-	return !fromNode(req) && slices.ContainsFunc(f.parts, func(p fetchedPartition) bool {
-		return p.offset > p.ends.hw || req.IsolationLevel == 1 && p.offset > p.ends.stable
-	})
+	if fromNode(req) {
+		return false
+	}
+	for _, p := range f.parts { // unordered: any match gives the same result
+		if p.offset > p.ends.hw || req.IsolationLevel == 1 && p.offset > p.ends.stable {
+			return true
+		}
+	}
+	return false
 }
 
 // checkFetchWaited checks R6, for consumers and replicas.
@@ -100,7 +106,7 @@ func (x *exchange) checkFetchWaited(conn engine.ConnID, resp *kmsg.FetchResponse
 		return
 	}
 	if f == nil {
-		if f = (&fetcher{}); n.fetchers == nil {
+		if f = (&fetcher{parts: map[fetchKey]*fetchedPartition{}}); n.fetchers == nil {
 			n.fetchers = map[engine.ConnID]*fetcher{}
 		}
 		n.fetchers[conn] = f

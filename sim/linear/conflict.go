@@ -86,7 +86,7 @@ func (c *conflict[I, O]) minimize() {
 	c.rest = len(m.known(all)) - len(c.core)
 }
 
-// minimizer has operations that are known to conflict.
+// minimizer reduces a history that is not linearizable to the few results that conflict.
 type minimizer[I, O comparable] struct {
 	h         *history[I, O]
 	ops       []operation[I, O]

@@ -98,7 +98,7 @@ func (t *watch) groupTimeouts(group int) (rebalance, session clock.Duration) {
 // takeWaits returns the waits for a view, and forgets those that have ended. It leaves out clients that have a cause of their own.
 func (t *watch) takeWaits() (list []liveness.Wait) {
 	for _, w := range t.waits {
-		if t.w.Running(engine.NodeID(w.Client)) && t.isWellBehaved(w.Client) {
+		if t.w.Running(engine.NodeID(w.Client)) && !t.mayTimeOut(&w) {
 			list = append(list, w)
 		}
 	}
@@ -106,19 +106,19 @@ func (t *watch) takeWaits() (list []liveness.Wait) {
 	return list
 }
 
-// isWellBehaved reports whether neither the plan nor an allowed loss gives a client a reason to time out.
-func (t *watch) isWellBehaved(id int32) bool {
-	c := t.planClient(id)
+// mayTimeOut reports whether the plan or an allowed loss explains a timeout of this wait, even without a fault.
+func (t *watch) mayTimeOut(w *liveness.Wait) bool {
+	id, c := w.Client, t.planClient(w.Client)
 	if t.w.Plan.Recreates() || t.restricted(engine.NodeID(id)) || t.mayBeBlocked(id) || c.ThinkMs > 0 || c.Huge+c.EdgeBytes > 0 {
-		return false
-	}
-	if c.TxnID == 0 && !c.FirstAlone() && t.stall(id) > 0 { // its second batch may have overtaken the first (KAFKA-14359)
-		return false
-	}
-	if c.Role != workload.Worker {
 		return true
 	}
-	return !t.losses.noGroups && t.mayJoin(c) && !t.joinTimesOut(c) && !slices.ContainsFunc(t.w.Plan.Clients, func(o plan.Client) bool {
+	if w.Kind == liveness.Delivery && c.TxnID == 0 && !c.FirstAlone() && t.stall(id) > 0 {
+		return true // its second batch may have overtaken the first (KAFKA-14359)
+	}
+	if c.Role != workload.Worker {
+		return false
+	}
+	return t.losses.noGroups || !t.mayJoin(c) || t.joinTimesOut(c) || slices.ContainsFunc(t.w.Plan.Clients, func(o plan.Client) bool {
 		return o.Group == c.Group && (o.SlowMs > 0 || o.Role == workload.Keeper && o.Members != 0) // a keeper removes members
 	})
 }

@@ -73,7 +73,7 @@ func SelectSeeds(t testing.TB, count int, duration time.Duration, random bool) S
 	return s
 }
 
-// Seed returns the seed with an index.
+// Seed returns the seed of the test's i-th run.
 func (s Seeds) Seed(i int) uint64 {
 	if s.Single {
 		return s.base

@@ -57,7 +57,7 @@ func (t *teller) faultSteps() (steps []Step) {
 	return steps
 }
 
-// changeSteps returns the config changes, scripted actions and late client starts. Those that set up the run are no steps.
+// changeSteps returns the config changes, scripted actions and late client starts. It omits the initial setup of the cluster.
 func (t *teller) changeSteps() (steps []Step) {
 	add := func(at clock.Instant, format string, args ...any) {
 		steps = append(steps, Step{At: at, Text: fmt.Sprintf(format, args...), weight: planWeight})
