@@ -42,7 +42,7 @@ var lossCases = []LossCase{
 	{CaseLastInSync, "because eligible leader replicas are off: the last in-sync replica lost its unsynced bytes and became the leader again", true},
 	{CaseLastKnownLeader, "because at least min.insync.replicas replicas lost their unsynced bytes", true},
 	{CaseMinISROne, "by min.insync.replicas=1", true},
-	{CaseUncleanElection, "by unclean.leader.election.enable=true", false},
+	{CaseUncleanElection, "by an unclean leader election", false},
 	{CaseAllUnsynced, "because every replica lost its unsynced bytes", true},
 	{CaseCorruption, "because disk faults corrupted the copies of all possible leaders", true},
 	{Name: CaseDeletedRecords},
@@ -97,7 +97,7 @@ func (l LeaderLoss) Case() string {
 
 // ByUncleanElection names a loss whose leader was elected uncleanly.
 func (l *Loss) ByUncleanElection() {
-	l.Case, l.Unclean, l.Settings = CaseUncleanElection, true, "unclean.leader.election.enable=true"
+	l.Case, l.Unclean, l.Settings = CaseUncleanElection, true, "unclean.leader.election.enable=true, or an administrator's request"
 	l.Cause = fmt.Sprintf("n%d was elected uncleanly in leader epoch %d", l.Leader, l.Epoch)
 }
 

@@ -28,6 +28,9 @@ type Wait struct {
 	From    clock.Instant
 	To      clock.Instant // 0 while it lasts
 	Timeout clock.Duration
+	// Unanswered is since when a transaction's requests have been without success, or clock.Never while it has none in flight.
+	// An application may keep a transaction open for as long as it likes, so only this time counts.
+	Unanswered clock.Instant
 	// Excused is the time after the last fault that still counts as faulty. For example, a killed member delays a rebalance until
 	// its session expires.
 	Excused clock.Duration
@@ -36,7 +39,7 @@ type Wait struct {
 // faultFree returns how much of the wait came after the faults, up to its timeout.
 func (c *Checker) faultFree(w *Wait) clock.Duration {
 	end := w.From.Add(w.Timeout)
-	return end.Sub(max(w.From, c.heal.Add(w.Excused)))
+	return end.Sub(max(w.From, w.Unanswered, c.heal.Add(w.Excused)))
 }
 
 // lacksCause reports whether no fault can explain it if the wait times out. Most of it must be free of faults, and that part must be

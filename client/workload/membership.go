@@ -1,6 +1,9 @@
 package workload
 
-import "trial/client"
+import (
+	"trial/client"
+	"trial/clock"
+)
 
 // Member is a program that may be a member of a consumer group.
 type Member interface {
@@ -20,6 +23,9 @@ type Membership struct {
 	Omitted []client.TopicPartition
 	// StaleClaim means that it is in no generation because its assignor fails, see client.Member.FailedOnStaleClaim.
 	StaleClaim bool
+	// Overloaded is set if its last revocation outlasted its membership, because it had more outputs than the brokers could
+	// acknowledge in that time. It is the time of the last acknowledgement.
+	Overloaded clock.Instant
 }
 
 // Membership implements Member. It is empty for a program without a group.
@@ -28,7 +34,7 @@ func (p *program) Membership() (m Membership) {
 	if !ok {
 		return m
 	}
-	m.Topics, m.StaleClaim = w.reads(), w.staleClaim
+	m.Topics, m.StaleClaim, m.Overloaded = w.reads(), w.staleClaim, w.overloaded
 	if w.m == nil {
 		return m
 	}

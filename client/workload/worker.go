@@ -78,12 +78,14 @@ type worker struct {
 	parts          []workPart // in the order in which they were assigned
 	txn            int64      // open transaction, 0: none
 	inputs         inputs
-	unacknowledged int     // outputs without an acknowledgement
-	pool           pool    // other threads that process records
-	failedOutputs  []input // inputs whose output failed and is written again soon
-	outputLost     bool    // an output will never be written, so the offsets must not be committed
-	committing     bool    // a commit or an abort is in progress
-	revoke         func()  // called when that has ended
+	unacknowledged int           // outputs without an acknowledgement
+	pool           pool          // other threads that process records
+	failedOutputs  []input       // inputs whose output failed and is written again soon
+	outputLost     bool          // an output will never be written, so the offsets must not be committed
+	committing     bool          // a commit or an abort is in progress
+	revoke         func()        // called when that has ended
+	draining       clock.Instant // when an output was last acknowledged during the current revocation, or 0
+	overloaded     clock.Instant // see Membership.Overloaded
 	incarnations   int
 	staleClaim     bool // the reason of its last restart, see client.Member.FailedOnStaleClaim
 	stopped        bool
@@ -304,7 +306,9 @@ func (w *worker) onAssigned(parts []client.TopicPartition) {
 }
 
 func (w *worker) onRevoked(parts []client.TopicPartition, then func()) {
+	w.draining = 0
 	w.revoke = func() {
+		w.overloaded = 0
 		w.recordAssignment(history.Revoked, parts, "")
 		w.parts = slices.DeleteFunc(w.parts, func(p workPart) bool { return slices.Contains(parts, p.TopicPartition) })
 		w.slowly(then)
@@ -317,6 +321,9 @@ func (w *worker) onRevoked(parts []client.TopicPartition, then func()) {
 func (w *worker) onLost(parts []client.TopicPartition, then func()) {
 	if w.m != nil && w.m.Expelled() && w.h.Observed() {
 		w.h.Emit(w.assigned)
+	}
+	if w.revoke != nil && w.unacknowledged > 0 {
+		w.overloaded = w.draining
 	}
 	w.recordAssignment(history.Lost, parts, "")
 	w.parts = slices.DeleteFunc(w.parts, func(p workPart) bool { return slices.Contains(parts, p.TopicPartition) })

@@ -26,6 +26,9 @@ func (w *worker) write(in input) {
 			return
 		}
 		if r.Outcome == history.OK {
+			if w.revoke != nil {
+				w.draining = w.h.Now()
+			}
 			w.processed(in)
 		} else {
 			w.retry(in)

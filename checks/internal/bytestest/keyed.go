@@ -46,6 +46,11 @@ func Marker(at int64, epoch int32) []byte {
 	return mark(b, 1<<4|1<<5)
 }
 
+// Control returns a batch with one control record of the given type.
+func Control(at int64, epoch int32, kind byte, value []byte) []byte {
+	return mark(Keyed(at, at, epoch, -1, Rec{Offset: at, Key: string([]byte{0, 0, 0, kind}), Value: string(value)}), 1<<5)
+}
+
 // InTxn makes a batch transactional.
 func InTxn(b []byte) []byte { return mark(b, 1<<4) }
 

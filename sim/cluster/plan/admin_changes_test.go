@@ -29,3 +29,16 @@ func TestPoliciesChangeOnlyForCompactedTopics(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOperatorMayExposeATopicToTheRetentionOfTheBrokers(t *testing.T) {
+	c := Client{Config: workload.Default(workload.Operator)}
+	p := Plan{Topics: []Topic{{Name: "t", Configs: []Setting{{"retention.bytes", "50000"}}}}}
+	p.Set("log.retention.bytes", "3000")
+	for configs, want := range []int64{50000, 3000} {
+		c.Configs = configs
+		p.Clients = []Client{c}
+		if got := p.CheckerTopic(&p.Topics[0]).Retention.Bytes; got != want {
+			t.Errorf("configs=%d: %d bytes, want %d", configs, got, want)
+		}
+	}
+}

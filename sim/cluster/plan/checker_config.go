@@ -48,6 +48,8 @@ func (p *Plan) addAdminChanges(t *checks.Topic, deletes bool) {
 		if c := &p.Clients[i]; c.Role == workload.Operator && c.Configs != 0 {
 			if t.TimeTypeChanges = true; deletes || c.Policies != 0 && p.topic(t.Name) >= 0 {
 				t.Retention = combineRetention(t.Retention, checks.Retention{ByTime: true, Time: clock.Ms(workload.LeastRetentionMs), BySize: true, Bytes: workload.LeastRetentionBytes})
+				// If it removes the topic's own limits, those of the brokers apply.
+				t.Retention = combineRetention(t.Retention, p.retention(&Topic{Configs: []Setting{{CleanupPolicy, "delete"}}}))
 			}
 			t.MinLag, t.DeleteRetention, t.FlushEach, t.CompressionChanges = 0, 0, false, true
 		}

@@ -8,6 +8,7 @@ import (
 	"trial/checks/liveness"
 	"trial/client"
 	"trial/client/workload"
+	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
@@ -23,7 +24,7 @@ func (t *watch) groups() []liveness.Group {
 		return nil
 	}
 	var list []liveness.Group
-	var unstable []string // see joinTimesOut
+	var unstable []string // see joinTimesOut and isOverloaded
 	for i, c := range t.w.Plan.Clients {
 		id := world.FirstClientID + engine.NodeID(i)
 		if c.Role != workload.Worker || !t.w.Running(id) || t.anyRestricted(func(o *plan.Client) bool { return o.Role == workload.Worker && o.Group == c.Group }) {
@@ -49,7 +50,7 @@ func (t *watch) groups() []liveness.Group {
 			m.Missed = append(m.Missed, plan.PartitionName(p.Topic, p.Partition))
 		}
 		name := "g" + strconv.Itoa(c.Group)
-		if is.Generation <= 0 && t.joinTimesOut(&c) {
+		if is.Generation <= 0 && t.joinTimesOut(&c) || t.isOverloaded(&c, is) {
 			unstable = append(unstable, name)
 		}
 		g := xslices.FindOrAdd(&list, liveness.Group{Name: name, Topics: is.Topics}, func(g *liveness.Group) bool { return g.Name == name })
@@ -65,6 +66,12 @@ func (t *watch) joinTimesOut(c *plan.Client) bool {
 	p := t.w.Plan
 	return c.Static != 0 && c.Protocol == client.ConsumerProtocol && p.SettingOr("replica.fetch.min.bytes", 1) > 1 &&
 		p.SettingOr("offsets.commit.timeout.ms", 5000) < p.SettingOr("replica.fetch.wait.max.ms", 500)
+}
+
+// isOverloaded reports whether a member spent a whole max.poll.interval.ms without faults on writing its backlog, and was expelled
+// for that. The next owner inherits the same backlog, so Kafka's consumers rebalance forever, too.
+func (t *watch) isOverloaded(c *plan.Client, is workload.Membership) bool {
+	return c.MaxPollMs > 0 && is.Overloaded > t.healedAt.Add(clock.Ms(int64(c.MaxPollMs)))
 }
 
 // mayJoin reports whether the brokers have the assignor for which a member asks. Else they answer UNSUPPORTED_ASSIGNOR.

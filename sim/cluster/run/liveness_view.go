@@ -43,6 +43,7 @@ type watch struct {
 	healedAt clock.Instant
 	waits    []liveness.Wait // see takeWaits
 	gaveUp   map[int32]bool  // clients with a failed send
+	inFlight map[int32]int   // unanswered requests of each client's transaction
 }
 
 // partitionWatch is the state of the clients of a partition.
@@ -103,7 +104,12 @@ func (t *watch) catchUp() {
 	for e := range t.w.History.From(t.cursor) {
 		t.cursor++
 		switch e.Kind {
+		case history.TxnOffsets, history.TxnEndInvoked:
+			t.noteRequest(e, 1)
+		case history.TxnOffsetsDone:
+			t.noteRequest(e, -1)
 		case history.SendInvoked:
+			t.noteRequest(e, 1)
 			checked := !healing && e.Client < int32(world.FirstSpareID) // sends of manual clients are not checked: their caller may not read the topic
 			t.open.begin(e, "send", checked)
 			if e.Txn != 0 {
@@ -126,6 +132,7 @@ func (t *watch) catchUp() {
 		case history.AdminInvoked:
 			t.open.begin(e, e.Why, false)
 		case history.SendDone:
+			t.noteRequest(e, -1)
 			if e.Outcome != history.OK {
 				t.failed[e.Client] = true
 			}

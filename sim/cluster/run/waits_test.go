@@ -68,3 +68,47 @@ faults
 		}
 	}
 }
+
+func TestATimeoutThatThePlanCausesIsNoStall(t *testing.T) {
+	const cluster = `plan 1
+seed 1
+for 4s
+brokers 1
+txn 2
+net latency=1ms bytes.per.ms=100000 tcp.timeout=10s
+disk sync=1ms bytes.per.ms=500000
+set broker.session.timeout.ms=2000
+set broker.heartbeat.interval.ms=500
+set controller.quorum.election.timeout.ms=300
+set controller.quorum.fetch.timeout.ms=1000
+set offsets.topic.num.partitions=1
+set offsets.topic.replication.factor=1
+set transaction.state.log.num.partitions=1
+set transaction.state.log.replication.factor=1
+set transaction.state.log.min.isr=1
+topic t partitions=1 replicas=1
+topic u partitions=1 replicas=1
+client c1 transactor topics=2 txn.id=1 txn.timeout.ms=50000 delivery.ms=120000 request.ms=2000 every.ms=500 `
+	for name, rest := range map[string]string{
+		"a slow application": "rate=1 records=500\n",
+		"a deleted topic":    "rate=20 records=3\ndo 3s delete u\n",
+	} {
+		p, err := plan.ParsePlan(cluster + rest + "faults\n")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if res := Run(p, RunOptions{}); res.Failed() {
+			t.Errorf("%s: %s", name, res.Sentence())
+		}
+	}
+}
+
+func TestOnlyAnOverloadAfterTheFaultsExcusesAGroup(t *testing.T) {
+	w, c := &watch{healedAt: clock.Instant(30 * clock.Second)}, &plan.Client{}
+	c.MaxPollMs = 5000
+	for at, want := range map[clock.Duration]bool{0: false, 20 * clock.Second: false, 34 * clock.Second: false, 36 * clock.Second: true} {
+		if got := w.isOverloaded(c, workload.Membership{Overloaded: clock.Instant(at)}); got != want {
+			t.Errorf("overloaded at %v: excused is %v", at, got)
+		}
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
@@ -48,6 +49,7 @@ func (t *watch) noteWait(e *history.Event) {
 	case history.TxnBegun:
 		t.endTransaction(e)
 		w.Kind, w.Timeout = liveness.Transaction, timeoutOr(c.TxnTimeoutMs, client.DefaultProducerConfig().TransactionTimeout)
+		w.Unanswered, t.inFlight[e.Client] = clock.Never, 0
 	case history.Assigned:
 		w.Kind, w.From, w.To = liveness.Rebalance, clock.Instant(e.Timestamp), e.At
 		w.Timeout, w.Excused = t.groupTimeouts(c.Group)
@@ -67,6 +69,21 @@ func (t *watch) noteWait(e *history.Event) {
 		return
 	}
 	t.waits = append(t.waits, w)
+}
+
+// noteRequest follows the requests of a transaction until its timeout. change is 1 for a request, and -1 for its result.
+func (t *watch) noteRequest(e *history.Event, change int) {
+	w := xslices.Find(t.waits, func(w *liveness.Wait) bool { return w.Client == e.Client && w.To == 0 })
+	if w == nil || e.At >= w.From.Add(w.Timeout) {
+		return
+	}
+	n := max(t.inFlight[e.Client]+change, 0)
+	switch t.inFlight[e.Client] = n; {
+	case n == 0:
+		w.Unanswered = clock.Never
+	case w.Unanswered == clock.Never, change < 0 && e.Outcome == history.OK:
+		w.Unanswered = e.At
+	}
 }
 
 func (t *watch) endTransaction(e *history.Event) {
@@ -109,7 +126,7 @@ func (t *watch) takeWaits() (list []liveness.Wait) {
 // mayTimeOut reports whether the plan or an allowed loss explains a timeout of this wait, even without a fault.
 func (t *watch) mayTimeOut(w *liveness.Wait) bool {
 	id, c := w.Client, t.planClient(w.Client)
-	if t.w.Plan.Recreates() || t.restricted(engine.NodeID(id)) || t.mayBeBlocked(id) || c.ThinkMs > 0 || c.Huge+c.EdgeBytes > 0 {
+	if deletesTopics(t.w.Plan) || t.restricted(engine.NodeID(id)) || t.mayBeBlocked(id) || c.ThinkMs > 0 || c.Huge+c.EdgeBytes > 0 {
 		return true
 	}
 	if w.Kind == liveness.Delivery && c.TxnID == 0 && !c.FirstAlone() && t.stall(id) > 0 {
@@ -121,4 +138,10 @@ func (t *watch) mayTimeOut(w *liveness.Wait) bool {
 	return t.losses.noGroups || !t.mayJoin(c) || t.joinTimesOut(c) || slices.ContainsFunc(t.w.Plan.Clients, func(o plan.Client) bool {
 		return o.Group == c.Group && (o.SlowMs > 0 || o.Role == workload.Keeper && o.Members != 0) // a keeper removes members
 	})
+}
+
+// deletesTopics reports whether a plan deletes a topic that its clients may use. They then wait for it until they time out.
+func deletesTopics(p *plan.Plan) bool {
+	return p.Recreates() || slices.ContainsFunc(p.Topics, func(t plan.Topic) bool { return t.Until != 0 }) ||
+		slices.ContainsFunc(p.Actions, func(a plan.Action) bool { return a.Verb == "delete" })
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"trial/checks"
 	"trial/checks/history"
 	"trial/sim/cluster"
 	"trial/sim/report/recording"
@@ -19,7 +20,9 @@ func allowedLoss(r *recording.Recording) (Story, bool) {
 		if err != nil {
 			continue
 		}
-		s.Tone = Allowed
+		if s.Tone = Allowed; len(s.Steps) > 0 {
+			s.Steps = newTeller(r, checks.Violation{At: s.Steps[len(s.Steps)-1].At, Offset: -1}).withPlan(s.Steps)
+		}
 		if r.Result.Lost > 1 {
 			s.Headline += fmt.Sprintf(" It is one of %d.", r.Result.Lost)
 		}

@@ -43,16 +43,18 @@ func epochKept(t *teller) {
 // quorumSteps adds the last changes of the active controller, and the faults of the node of the violation.
 func (t *teller) quorumSteps() {
 	t.fault(8, t.v.Node, 0, t.at, "")
-	told, before := 0, int32(0)
+	told, before, until := 0, int32(0), t.at
 	for _, x := range slices.Backward(t.past) {
 		f, ok := x.Fact.(view.QuorumRole)
 		if !ok || f.Role != "leader" || told == 3 {
 			continue
 		}
 		if told++; before != 0 && int32(x.Node) != before {
-			t.fault(5, int32(x.Node), x.At, t.at, ". It was the active controller")
+			t.fault(5, int32(x.Node), x.At, until, ". It was the active controller")
+		} else if before == 0 && t.v.Node == 0 {
+			t.fault(8, int32(x.Node), x.At, until, "")
 		}
-		before = int32(x.Node)
+		before, until = int32(x.Node), x.At
 		t.tell(8-told, x.At, before, "n%d became the active controller in %s epoch %d", x.Node, chosen(t.r.Plan.UsesZooKeeper(), "controller", "quorum"), f.Epoch)
 	}
 }

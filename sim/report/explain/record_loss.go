@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"trial/checks"
+	"trial/sim/cluster/plan"
 )
 
 // allowedBy returns the decision of the run that allows the loss of the record; nil if there is none. A record with
@@ -38,7 +39,7 @@ func (l *life) why() string {
 	}
 	switch small := l.small(); {
 	case x.Unclean && len(kept) > 0:
-		return fmt.Sprintf(". unclean.leader.election.enable=true allows that: n%d became the leader without the record, although %s had it", x.Leader, brokers(kept))
+		return fmt.Sprintf(". %s allows that: n%d became the leader without the record, although %s had it", l.uncleanBy(), x.Leader, brokers(kept))
 	case l.sent.Acks < 0 && small != "":
 		return small
 	case onlyPower && slices.Contains(failed, x.Leader) && len(kept) > 0 && l.lastReplicaSetting(x) != "":
@@ -49,6 +50,15 @@ func (l *life) why() string {
 		return fmt.Sprintf(". Kafka allows that: it acknowledges records before they are flushed to disk, and %s lost power before the flush%s", brokers(failed), then)
 	}
 	return fmt.Sprintf(". Kafka allows that (case %s): %s", x.Case, x.Cause)
+}
+
+// uncleanBy names the config only if the topic was created with it. An administrator can also request an unclean election.
+func (l *life) uncleanBy() string {
+	p, topic := &l.r.Plan, l.r.Topic(l.sent.Topic)
+	if slices.ContainsFunc(p.Topics, func(t plan.Topic) bool { return t.Name == topic && p.Config(&t, plan.UncleanElection) == "true" }) {
+		return plan.UncleanElection + "=true"
+	}
+	return "An unclean leader election"
 }
 
 // lastReplicaSetting names the setting that let the last in-sync replica lead again after it had lost data, or returns "".

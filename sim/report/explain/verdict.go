@@ -67,6 +67,10 @@ func kept(r *recording.Recording) Story {
 		}
 	}
 	which := chosen(r.Plan.Engine == nil, "", " that can be checked on this engine")
+	if logs := r.Result.LogStates; logs.Suspended() != nil {
+		which = " that could still be checked"
+		s.Headline = fmt.Sprintf("%s suspended, because %v. %s", phrase.Count(len(logs.Suspended()), "rule")+chosen(len(logs.Suspended()) == 1, " was", " were"), logs, s.Headline)
+	}
 	s.Headline = strings.TrimSpace(fmt.Sprintf("All guarantees%s were kept: %s, %s, none lost. %s", which, phrase.Count(r.Result.Faults, "fault"), phrase.Count(r.Result.Acked, "acknowledged record"), s.Headline))
 	return s
 }

@@ -17,6 +17,8 @@ var (
 	x, y    = ID(2, 1), ID(2, 2)
 	offsets = checks.Part{Topic: history.TopicID{8}}
 	state   = checks.Part{Topic: history.TopicID{9}}
+
+	compacted = history.TopicID{10}
 )
 
 // allowing returns allowances in which transactions must have ended after a minute.
@@ -25,6 +27,7 @@ func allowing(ends ...checks.EraEnd) *checks.Allowances {
 		Ends: ends, Default: checks.Topic{Name: "t"}, Recovered: 1, Timeouts: checks.Timeouts{Transaction: clock.Minute - 1, Slack: 1},
 		Topics: map[history.TopicID]checks.KnownTopic{
 			offsets.Topic: {Topic: checks.Topic{Name: checks.GroupTopic}}, state.Topic: {Topic: checks.Topic{Name: checks.TxnTopic}},
+			compacted: {Topic: checks.Topic{Name: "c", Compacted: true}},
 		},
 	}
 }

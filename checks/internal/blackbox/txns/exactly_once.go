@@ -247,7 +247,7 @@ func (c *checker) finishInput(f *groupInput, open []int64, complete bool) {
 			continue
 		}
 		c.evaluate(f, at)
-		if (at >= int64(len(f.outputs)) || f.outputs[at] == 0) && !c.excused("T8", f, at) {
+		if (at >= int64(len(f.outputs)) || f.outputs[at] == 0) && !p.wasSkipped(at) && !c.excused("T8", f, at) {
 			c.r.t8.As("offset-without-output").FailWith(e.Seq, e.At, p.objects(at), []string{c.event(c.records.At(visible[at]).inv), c.event(f.seq)},
 				"group %d has committed offset %d of %s, but no committed transaction contains an output for %s", f.group, f.final, p.name, c.where(c.records.At(visible[at])))
 		}

@@ -14,6 +14,7 @@ type worker struct {
 	log []Slot // the output log, without markers
 	rc  []Slot
 	at  map[history.RecordID]int64 // offset of each input
+	in  history.TopicID            // of the input; the output is in the default topic
 }
 
 func newWorker(h *H) *worker {
@@ -22,7 +23,7 @@ func newWorker(h *H) *worker {
 	h.Group, h.Client, h.Committed = 3, 1, true
 	h.Assign(1, 1, 1)
 	h.Position(1, 0, history.WhyStart)
-	return &worker{H: h, at: map[history.RecordID]int64{y: 1}}
+	return &worker{H: h, at: map[history.RecordID]int64{y: 1}, in: h.Topic}
 }
 
 // take processes inputs in one transaction with an offset commit, and ends it.
@@ -30,14 +31,14 @@ func (w *worker) take(commit bool, out history.Outcome, offset int64, there bool
 	n := w.Begin(1)
 	for _, in := range inputs {
 		id := ID(1, uint64(len(w.log)+1))
-		w.Partition = 1
+		w.Topic, w.Partition = Topic, 1
 		w.Sent(id, Of(n, in, w.at[in]), int64(len(w.log)))
 		w.log = append(w.log, At(id, 0))
 		if !there {
 			id = 0
 		}
 		w.rc = append(w.rc, At(id, 0))
-		w.Partition = 0
+		w.Topic, w.Partition = w.in, 0
 	}
 	w.CommitIn(n, 1, offset, history.OK)
 	w.End(n, commit, out)
@@ -49,10 +50,10 @@ func (w *worker) end(offset int64, more ...Slot) {
 	w.Partition = 0
 	w.Dump(input...)
 	w.DumpCommitted(input...)
-	w.Partition = 1
+	w.Topic, w.Partition = Topic, 1
 	w.Dump(w.log...)
 	w.DumpCommitted(w.rc...)
-	w.Partition = 0
+	w.Topic, w.Partition = w.in, 0
 	w.Final(offset)
 }
 
@@ -62,6 +63,28 @@ func takeAgain(h *H, out history.Outcome, offset int64) {
 	w.take(true, history.OK, 1, true, x)
 	w.Commit(-1, offset, out)
 	w.take(true, history.OK, 2, true, x, y)
+	w.end(2)
+}
+
+// takeCompacted processes only y from a compacted topic, whose final read still has x.
+func takeCompacted(h *H, getsX bool) {
+	h.Topic = compacted
+	w := newWorker(h)
+	if getsX {
+		w.Deliver(1, 0, x, 0)
+	}
+	w.Deliver(1, 1, y, 0)
+	w.take(true, history.OK, 2, true, y)
+	w.end(2)
+}
+
+// takeAfterReset processes only y, after an offset reset past x. The final read still has x.
+func takeAfterReset(h *H) {
+	h.Topic = compacted
+	w := newWorker(h)
+	w.Position(1, 1, history.WhyReset)
+	w.Deliver(1, 1, y, 0)
+	w.take(true, history.OK, 2, true, y)
 	w.end(2)
 }
 
@@ -124,6 +147,9 @@ func TestExactlyOnce(t *testing.T) {
 			w.take(true, history.OK, 2, true, x)
 			w.end(2)
 		}},
+		{name: "not processed, because the leader had compacted it", events: func(h *H) { takeCompacted(h, false) }},
+		{name: "not processed, because the leader had deleted it", events: takeAfterReset},
+		{name: "delivered from a compacted topic, but not processed", want: "T8", events: func(h *H) { takeCompacted(h, true) }},
 		{name: "processed above the committed offset", want: "T8", message: "transaction 1 of group 3 processed the record in t-0 at offset 1, but committed only offset 1", events: func(h *H) {
 			w := newWorker(h)
 			w.take(true, history.OK, 1, true, x, y)

@@ -3,6 +3,7 @@ package txns
 import (
 	"slices"
 
+	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/internal/marks"
 )
@@ -43,6 +44,9 @@ func (c *checker) onDelivered(e *history.Event) {
 			p.gaps.Append(gap{at.next, e.Offset, e.Seq, e.Session})
 		}
 	}
+	if at := c.cursor(e.Session); p.compacted && at.part == pi+1 && e.Offset > at.next {
+		p.skipped = append(p.skipped, checks.Range{From: at.next, To: e.Offset})
+	}
 	*c.cursor(e.Session) = cursor{pi + 1, e.Offset + 1}
 	if r.txn == 0 || min(p.ended, c.coordinated) <= e.Seq || c.marks.Excuse("T2", 0, p.key, e.Offset) {
 		return
@@ -69,6 +73,9 @@ func (c *checker) onPositioned(e *history.Event) {
 		if !excused {
 			p.gaps.Append(gap{at.next, e.Offset, e.Seq, e.Session})
 		}
+	}
+	if p := &c.parts[pi]; e.Why == history.WhyReset && !p.complete {
+		p.skipped = append(p.skipped, checks.Range{To: e.Offset}) // the log started here, at least on that leader
 	}
 	*c.cursor(e.Session) = cursor{pi + 1, e.Offset}
 	if e.Why == history.WhyRecreated && marks.OldPosition.Excuses("T3", c.findings) {

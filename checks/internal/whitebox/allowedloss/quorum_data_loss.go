@@ -72,6 +72,9 @@ func (l *Tracker) checkQuorumLoss(e *checks.FaultEvent, d checks.Disk) {
 	if damaged || slices.Contains(voters, e.Node) {
 		l.checkMajority(voters, was, e, d)
 	}
+	if former := l.formerVoters(bytes.Intact(d), voters); former != nil {
+		l.checkMajority(former, was, e, d)
+	}
 	// A node without a log uses controller.quorum.voters again, also if the voters have changed since.
 	if static := l.cfg.Voters; l.cfg.StaticVoters && len(was) > 0 && slices.Contains(static, e.Node) && !slices.Equal(static, voters) {
 		l.checkMajority(static, was, e, d)
@@ -212,9 +215,11 @@ func (l *Tracker) QuorumDataLoss(d checks.Disk) *QuorumDataLoss {
 	voters := l.voters(d)
 	for i := range l.quorumLosses {
 		f := &l.quorumLosses[i]
-		f.without = xslices.Filter(voters, func(n int32) bool { return !f.in(batches(d, n, bytes.MetadataDir)) })
-		if f.replaced || len(f.without) > len(voters)/2 {
-			return f
+		for _, set := range [][]int32{voters, l.formerVoters(d, voters)} {
+			f.without = xslices.Filter(set, func(n int32) bool { return !f.in(batches(d, n, bytes.MetadataDir)) })
+			if f.replaced || len(f.without) > len(set)/2 {
+				return f
+			}
 		}
 	}
 	// Only observers may be left with the other log.

@@ -145,3 +145,38 @@ func TestTemporaryQuorumDataLoss(t *testing.T) {
 		}
 	}
 }
+
+// setVoters appends a VotersRecord to the metadata log.
+func (w *simulation) setVoters(ids ...int32) {
+	value := []byte{0, 0, byte(len(ids) + 1)}
+	for _, n := range ids {
+		value = append(value, 0, 0, 0, byte(n))
+		value = append(value, make([]byte, 16)...) // directory id
+		value = append(value, 1, 0, 0, 0, 1, 0, 0) // no endpoints, kraft.version 0 to 1, no tags
+	}
+	w.meta = append(w.meta, bytestest.Control(w.next, 1, 6, append(value, 0)))
+	w.next++
+}
+
+// Two of four voters are no majority. But while only the new voter knows of its addition, they are two of three.
+func TestAMajorityOfTheFormerVotersLosesTheMetadata(t *testing.T) {
+	for _, adding := range []bool{true, false} {
+		w := newSimulation(checks.Topic{MinISR: 2})
+		w.cfg.Brokers, w.cfg.VotersChange = []int32{1, 2, 3, 4}, true
+		w.log = New(w.cfg)
+		if adding {
+			w.setVoters(1, 2, 3)
+			w.decide()
+		}
+		w.setVoters(1, 2, 3, 4)
+		if !adding {
+			w.decide()
+		}
+		w.disk.Put(4, bytes.MetadataDir, w.meta...)
+		w.wipe(1)
+		w.wipe(2)
+		if lost := len(w.log.quorumLosses) > 0; lost != adding {
+			t.Errorf("adding a voter: %v, metadata lost: %v", adding, lost)
+		}
+	}
+}

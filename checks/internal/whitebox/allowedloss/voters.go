@@ -38,7 +38,30 @@ func (l *Tracker) voters(d checks.Disk) []int32 {
 	if l.latestVoters == nil {
 		return l.cfg.Voters
 	}
-	return xslices.Map(l.latestVoters, func(v bytes.Voter) int32 { return v.ID })
+	return voterIDs(l.latestVoters)
+}
+
+// formerVoters returns the voters before the latest change, as long as no majority of the new voters has stored that change.
+// Until then the metadata is only as safe as the former voters keep it. Otherwise it returns nil.
+func (l *Tracker) formerVoters(d checks.Disk, voters []int32) []int32 {
+	if !l.cfg.VotersChange || d == nil {
+		return nil
+	}
+	for _, n := range l.cfg.Brokers {
+		sets := xslices.Filter(batches(d, n, bytes.MetadataDir), func(b bytes.Batch) bool { return b.Voters() != nil })
+		if len(sets) < 2 || !slices.Equal(voterIDs(sets[len(sets)-1].Voters()), voters) {
+			continue
+		}
+		change := &sets[len(sets)-1]
+		if xslices.Count(voters, func(v int32) bool { return find(batches(d, v, bytes.MetadataDir), change) }) <= len(voters)/2 {
+			return voterIDs(sets[len(sets)-2].Voters())
+		}
+	}
+	return nil
+}
+
+func voterIDs(list []bytes.Voter) []int32 {
+	return xslices.Map(list, func(v bytes.Voter) int32 { return v.ID })
 }
 
 // lostMajority returns the loss if no majority of the latest voters is left. A node with a new directory id is another

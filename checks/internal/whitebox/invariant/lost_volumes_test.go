@@ -156,3 +156,16 @@ func TestALeaderThatLostAChangeOfTheVotersMayShareItsEpoch(t *testing.T) {
 		}
 	}
 }
+
+func TestCorruptionDoesNotLetALeaderResumeItsEpoch(t *testing.T) {
+	w := newWorld(checks.Config{})
+	w.fact(1, view.QuorumRole{Role: "leader", Epoch: 2, Leader: 1, Vote: 1})
+	w.corrupt(1, bytestest.Path(bytes.MetadataDir), bytestest.Batch(0, 1, []byte("x")), 61)
+	w.inc[1]++
+	w.OnRestart(w.at, 1)
+	w.fact(1, view.QuorumOpened{Epoch: 2, Vote: 1})
+	w.fact(1, view.QuorumRole{Role: "leader", Epoch: 2, Leader: 1, Vote: 1})
+	if v := w.Findings().Violations(); len(v) != 1 || v[0].Rule != "W14" {
+		t.Errorf("%v", v)
+	}
+}

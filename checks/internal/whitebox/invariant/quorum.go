@@ -125,21 +125,21 @@ func (c *Checker) checkLeader(n int, epoch int32) {
 		c.meta.leaders[epoch] = leadership{n, inc}
 	}
 	r, need := c.meta.rep(n), c.meta.committedBefore(epoch)
+	lacksByLoss := r.match < need && (c.meta.lostMetadata() || c.staticMajorityEmptied())
 	switch {
-	case r.match < need && (c.meta.lostMetadata() || c.staticMajorityEmptied()):
-		// The missing records may change the voters, so this leader need not be the only one of its epoch either.
-		c.distrustMetadata("n%d leads quorum epoch %d, but has the committed metadata only below offset %d, not up to %d: voters with lost or corrupt disks elected it", c.id(n), epoch, r.match, need)
-		return
 	case !found:
 	case was != (leadership{n, inc}) && (epoch <= c.meta.lostVotesUpTo || c.staticMajorityEmptied()):
 		c.distrustMetadata("n%d leads quorum epoch %d, but n%d has led it before: voters that lost their disks voted twice", c.id(n), epoch, c.id(was.node))
 		return
+	case was.node != n && lacksByLoss: // the lost records may have changed the voters, so two majorities need not overlap
 	case was.node != n:
 		c.r.w14.Fail(-1, c.now, nil, "n%d and n%d both lead quorum epoch %d", c.id(was.node), c.id(n), epoch)
 	case was.incarnation != inc:
 		c.r.w14.Fail(-1, c.now, nil, "n%d leads quorum epoch %d, but it had led this epoch before its restart", c.id(n), epoch)
 	}
-	if r.match < need {
+	if lacksByLoss {
+		c.distrustMetadata("n%d leads quorum epoch %d, but has the committed metadata only below offset %d, not up to %d: voters with lost or corrupt disks elected it", c.id(n), epoch, r.match, need)
+	} else if r.match < need {
 		c.r.w14.Fail(-1, c.now, nil, "n%d leads quorum epoch %d, but its log equals the committed log only below offset %d, not up to %d",
 			c.id(n), epoch, r.match, need)
 		c.meta.endEra(r.match, epoch)
