@@ -50,7 +50,7 @@ func TestAMarkExcusesOnlyItsRulesInItsPlace(t *testing.T) {
 
 func TestTheMarkOfARecreatedInputEndsWithTheOldAssignments(t *testing.T) {
 	h := histest.New()
-	h.Group = 3
+	h.Group, h.Topic = 3, histest.Topic
 	a := &checks.Allowances{Default: checks.Topic{Name: "t"}}
 	a.Topics = map[history.TopicID]checks.KnownTopic{h.Topic: {Topic: a.Default, Removed: true}}
 	own := func(generation int32, offset int64) {
@@ -65,5 +65,8 @@ func TestTheMarkOfARecreatedInputEndsWithTheOldAssignments(t *testing.T) {
 	s, p := WithGroups(&h.History, a, &checks.Findings{}), checks.Part{Topic: h.Topic}
 	if !s.Excuse("T8", 3, p, 8) || s.Excuse("T8", 3, p, 9) {
 		t.Errorf("the mark must end at offset 8: %v", s.marks)
+	}
+	if !s.Excuse("T8", 3, histest.Part, 4) {
+		t.Errorf("the group loses its offsets in the deleted topic, so it may process that again: %v", s.marks)
 	}
 }

@@ -33,7 +33,7 @@ var table = [...]struct {
 	Restored:         {"restored records", checks.CaseRestoredRecords, []string{"G7", "G10", "L11", "T1", "T2", "T3", "T8", "V6", "W13", "W17"}},
 	RestoredOutputs:  {"restored outputs", checks.CaseRestoredRecords, []string{"T8"}},
 	Deleted:          {"deleted topic", checks.CaseDeletedTopic, []string{"G3", "L3", "L6", "L7", "L8", "T6"}},
-	DeletedOffsets:   {"deleted offsets", checks.CaseDeletedTopic, []string{"G4", "G6", "T1"}},
+	DeletedOffsets:   {"deleted offsets", checks.CaseDeletedTopic, []string{"G4", "G6", "T1", "T8"}},
 	Recreated:        {"recreated input", checks.CaseDeletedTopic, []string{"T1", "T8"}},
 	OldPosition:      {"old position", checks.CaseDeletedTopic, []string{"G5", "G6", "G7", "G10", "L6", "T3"}},
 }
