@@ -14,7 +14,7 @@ quick='-dwarf=false -d=gcstart=1024 -c=1'
 export GOFLAGS="${GOFLAGS:-} -vet=off -ldflags=-w '-gcflags=all=$quick'"
 GOFLAGS+=' -timeout=30m' # on a slow machine the largest package can need more than Go's ten minutes
 for packages in github.com/twmb/franz-go/pkg/kgo github.com/twmb/franz-go/pkg/kadm github.com/IBM/sarama \
-  trial/{cmd,host,tests,tools,try}/... trial/sim/{engines,learn,program,service,report,strimzi}/...; do
+  trial/{cmd,host,tests,tools,try}/... trial/sim/strimzi trial/internal/{brokers,lessons,program,report,service}/...; do
   GOFLAGS+=" '-gcflags=$packages=$quick -l'"
 done
 
@@ -95,7 +95,7 @@ typed_node() (
   local root=$PWD page=$PWD/internal/page/node_modules file
   typed() { "$page/.bin/tsc" --noEmit --allowJs --checkJs --strict --module nodenext --types node --typeRoots "$page/@types" "$@"; }
   installed() { cp -r "$1" "$scratch" && cd "$scratch/${1##*/}" && npm install --no-audit --no-fund --ignore-scripts; }
-  installed examples/programs/node && typed ./*.mjs && typed "$root"/sim/program/agents/*.cjs || return
+  installed examples/programs/node && typed ./*.mjs && typed "$root"/internal/program/agents/*.cjs || return
   for file in "$root"/examples/findings/*/package.json; do
     installed "${file%/*}" && typed --skipLibCheck ./*.cjs || return
   done
@@ -115,7 +115,7 @@ linted_python() {
   local bin=$scratch/python/bin
   python_tools &&
     "$bin/ruff" check --no-cache . &&
-    "$bin/mypy" --strict --ignore-missing-imports --cache-dir /dev/null examples/programs examples/projects examples/findings tests/platforms/{linux/testdata/driver.py,databases/testdata} sim/program/agents &&
+    "$bin/mypy" --strict --ignore-missing-imports --cache-dir /dev/null examples/programs examples/projects examples/findings tests/platforms/{linux/testdata/driver.py,databases/testdata} internal/program/agents &&
     "$bin/mypy" --strict --ignore-missing-imports --cache-dir /dev/null try/internal/debugger examples/mistakes &&
     # These services extend classes of libraries that are not installed.
     "$bin/mypy" --strict --ignore-missing-imports --allow-subclassing-any --cache-dir /dev/null examples/fixes

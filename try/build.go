@@ -9,7 +9,7 @@ import (
 	"runtime/debug"
 
 	"trial/internal/escape"
-	"trial/try/internal/gobuild"
+	"trial/internal/service/gobuild"
 )
 
 var (

@@ -4,12 +4,12 @@ import (
 	"strings"
 
 	"trial/internal/cli"
-	"trial/sim/assume"
+	"trial/internal/report"
 )
 
 // assumptionsText lists assumptions under a title, each with the parts of the answer that depend on it. The text also
 // serves as a paragraph of a command's help.
-func assumptionsText(title string, list []assume.Assumption, columns int) string {
+func assumptionsText(title string, list []report.Assumption, columns int) string {
 	lines := []string{cli.Fill(title, columns, 0)}
 	for _, a := range list {
 		text := a.Text

@@ -12,13 +12,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/internal/parallel"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
-	"trial/sim/engines"
-	"trial/sim/green"
 	"trial/sim/strimzi"
 )
 
@@ -69,7 +69,7 @@ func (r *runCommand) runCluster(cmd *cobra.Command) error {
 		}
 	}
 	seeds := clusterSeeds
-	if engines.IsOther(r.plan.engine) {
+	if brokers.IsOther(r.plan.engine) {
 		r.cluster.engine, seeds = r.plan.engine, 1
 	}
 	if !cmd.Flags().Changed("seeds") {
@@ -101,7 +101,7 @@ func (r *runCommand) runCluster(cmd *cobra.Command) error {
 			return err
 		}
 	}
-	return conclude(cmd, green.Facts{Failed: failed})
+	return conclude(cmd, verdict.Facts{Failed: failed})
 }
 
 // trials reads the files and selects the questions for each cluster in them.

@@ -7,18 +7,18 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/brokers"
+	"trial/internal/brokers/enginefile"
 	"trial/internal/cli"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
-	"trial/sim/engines"
 	"trial/sim/strimzi"
 	"trial/try/command"
-	"trial/try/enginefile"
 )
 
 // withZooKeeper returns the name of an engine for plans that have ZooKeeper servers of their own.
 func withZooKeeper(name string) string {
-	if name == engines.Own || strings.Contains(name, ",zookeeper") {
+	if name == brokers.Own || strings.Contains(name, ",zookeeper") {
 		return name
 	}
 	return name + ",zookeeper"

@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/lessons/stories"
 	"trial/internal/testkit/trytest"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/learn/stories"
 	"trial/sim/strimzi"
 )
 

@@ -8,13 +8,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/internal/input"
 	"trial/internal/parallel"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
-	"trial/sim/engines"
 )
 
 // compareCommand runs one plan on several engines.
@@ -65,7 +65,7 @@ one of those timeouts expired.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringArrayVar(&c.engines, "engine", nil, "an `ENGINE` as for simrun run, or "+engines.Own+"; repeatable; a single one is compared with Trial's own")
+	f.StringArrayVar(&c.engines, "engine", nil, "an `ENGINE` as for simrun run, or "+brokers.Own+"; repeatable; a single one is compared with Trial's own")
 	f.BoolVar(&c.json, "json", false, "print JSON")
 	c.plan.register(f)
 	return cmd
@@ -103,7 +103,7 @@ func (c *compareCommand) run(cmd *cobra.Command, arg string) error {
 func (c *compareCommand) plans(cmd *cobra.Command, arg string) (plans []plan.Plan, err error) {
 	names := c.engines
 	if len(names) == 1 {
-		names = []string{engines.Own, names[0]}
+		names = []string{brokers.Own, names[0]}
 	}
 	loaded := make([]*plan.Engine, len(names))
 	for i, name := range names {
@@ -133,7 +133,7 @@ func (c *compareCommand) plans(cmd *cobra.Command, arg string) (plans []plan.Pla
 // common returns the plan of a file as it is, or generates one that fits all engines.
 func (c *compareCommand) common(cmd *cobra.Command, arg string, others []*plan.Engine) (plan.Plan, error) {
 	if _, err := plan.ParseSeed(arg); err != nil {
-		c.plan.engine = engines.Own
+		c.plan.engine = brokers.Own
 		return loadPlan(cmd, arg, &c.plan)
 	}
 	c.plan.engine = slices.MinFunc(others, func(a, b *plan.Engine) int { // it decides the nodes, whatever the order of the flags

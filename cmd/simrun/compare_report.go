@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
+	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/engines"
 )
 
 // The output of compare. The JSON keys must not change, because users parse them.
@@ -57,7 +57,7 @@ func runSide(p plan.Plan) *side {
 		}
 	}
 	if p.Engine == nil {
-		s.Engine = engines.Own
+		s.Engine = brokers.Own
 	} else if dir, err := saveLogs(defaultLogs, &s.result); err != nil {
 		s.Notes = append(s.Notes, err.Error())
 	} else {

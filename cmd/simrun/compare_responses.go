@@ -8,12 +8,12 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"trial/internal/brokers/oracle"
 	"trial/internal/cli"
 	"trial/internal/input"
 	"trial/internal/parallel"
 	"trial/internal/phrase"
 	"trial/sim/cluster/plan"
-	"trial/sim/oracle"
 )
 
 // responses compares the responses of one engine with the recordings of Apache Kafka.

@@ -12,7 +12,7 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/parallel"
-	"trial/sim/assume"
+	"trial/internal/report"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
@@ -190,7 +190,7 @@ type deliveryJSON struct {
 	Seed    string `json:"seed"`
 	Failed  string `json:"failed,omitempty"`
 
-	Assumptions []assume.Assumption `json:"assumptions"`
+	Assumptions []report.Assumption `json:"assumptions"`
 }
 
 func printDeliveryJSON(out io.Writer, rows []deliveryRow) {

@@ -5,14 +5,14 @@ import (
 	"os"
 	"path/filepath"
 
+	"trial/internal/brokers"
+	"trial/internal/brokers/enginefile"
 	"trial/internal/cli"
 	"trial/internal/phrase"
+	"trial/internal/report/failure"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
-	"trial/sim/engines"
-	"trial/sim/report/failure"
-	"trial/try/enginefile"
 )
 
 // loadEngine returns the engine of --engine; nil for Trial's own.
@@ -33,7 +33,7 @@ func engineOfPlan(p *plan.Plan, flag, file string) (string, error) {
 	switch {
 	case flag != "" || p.Engine == nil:
 		return flag, nil
-	case engines.IsRelease(p.Engine.Name) || p.Engine.Name == engines.Own:
+	case brokers.IsRelease(p.Engine.Name) || p.Engine.Name == brokers.Own:
 		return p.Engine.Name, nil
 	}
 	return "", usagef("%s names the engine %q. For safety, a plan file can't start a program: pass that engine or another one with --engine", file, p.Engine.Name)
@@ -81,7 +81,7 @@ func printEngineLimits(s *cli.Screen, notes, unchecked []string) {
 }
 
 // defaultLogs is the directory for the plans and logs of failed runs.
-const defaultLogs = engines.DefaultLogs
+const defaultLogs = brokers.DefaultLogs
 
 // saveLogs writes the plan of a run, and on another engine the output of its nodes. It returns their directory.
 func saveLogs(root string, r *run.Result) (string, error) {

@@ -13,12 +13,12 @@ import (
 
 	"trial/cmd/simrun/internal/explore"
 	"trial/cmd/simrun/internal/hunt"
+	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/internal/input"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
-	"trial/sim/engines"
 )
 
 // huntCommand has the flags of a hunt.
@@ -150,7 +150,7 @@ func (h *huntCommand) options(cmd *cobra.Command) (explore.Options, error) {
 		return o, err
 	}
 	flags := h.plan
-	other := engines.IsOther(h.plan.engine)
+	other := brokers.IsOther(h.plan.engine)
 	switch h.shards.job.Programs = other || h.service != ""; {
 	case h.service != "":
 		return o, checkServiceFlags(cmd.Flags())

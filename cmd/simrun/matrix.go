@@ -13,14 +13,14 @@ import (
 
 	"trial/cmd/simrun/internal/matrix"
 	"trial/cmd/simrun/internal/planfile"
+	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/internal/parallel"
+	"trial/internal/report"
 	"trial/internal/xslices"
-	"trial/sim/assume"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
-	"trial/sim/engines"
 )
 
 // matrixCommand shows what combinations of settings do under each kind of fault.
@@ -73,7 +73,7 @@ defaults, except that the replication factor is 3.
 	f := cmd.Flags()
 	m.common(f, matrixSeeds)
 	f.StringArrayVar(&m.set, "set", nil, "a setting of your row as `config=value`; also default.replication.factor=1 to 3, storage=ephemeral and eligible.leader.replicas.version=0; repeatable")
-	f.StringVar(&m.plan.engine, "engine", "", engines.FlagUsage)
+	f.StringVar(&m.plan.engine, "engine", "", brokers.FlagUsage)
 	f.StringVar(&m.acks, "acks", "", "acks of the producers: 0, 1 or all")
 	f.StringSliceVar(&m.vary, "vary", nil, "`settings` that differ between the rows, or all")
 	f.StringSliceVar(&m.faults, "faults", nil, "only these `columns`, as in restart,power")
@@ -392,7 +392,7 @@ type cellJSON struct {
 	Reason   string            `json:"reason,omitempty"`
 	Plan     string            `json:"plan"`
 
-	Assumptions []assume.Assumption `json:"assumptions"`
+	Assumptions []report.Assumption `json:"assumptions"`
 
 	// Only with another engine.
 	Unchecked []string `json:"unchecked,omitempty"`

@@ -10,10 +10,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/clock"
+	"trial/internal/brokers"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
-	"trial/sim/engines"
 )
 
 // planFlags are the options that determine a plan, together with the seed.
@@ -40,7 +40,7 @@ func (p *planFlags) registerBrokers(f *pflag.FlagSet) {
 // registerEngine adds --engine and --rounds. The command must have --for already.
 func (p *planFlags) registerEngine(f *pflag.FlagSet) {
 	if f.Lookup("engine") == nil { // compare takes several
-		f.StringVar(&p.engine, "engine", "", engines.FlagUsage)
+		f.StringVar(&p.engine, "engine", "", brokers.FlagUsage)
 	}
 	f.IntVar(&p.rounds, "rounds", 0, fmt.Sprintf("with --engine: rounds of faults in each seed, instead of --for (default %d; %d for a broker described in YAML)", scenario.DefaultRounds, scenario.DescribedRounds))
 	p.forFlag = f.Lookup("for")
@@ -95,7 +95,7 @@ func (p *planFlags) options() (scenario.Options, error) {
 	if o.Set, err = parseSet(p.set); err != nil {
 		return o, err
 	}
-	if mode == plan.Lossless && engines.IsOther(p.engine) {
+	if mode == plan.Lossless && brokers.IsOther(p.engine) {
 		return o, usagef("--mode lossless needs Trial's own engine, because it reads the state of the brokers to time a power failure; " +
 			"to confirm a loss on another engine, replay its plan file with --engine")
 	}

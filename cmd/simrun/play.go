@@ -17,10 +17,10 @@ import (
 	"trial/cmd/simrun/internal/planfile"
 	"trial/cmd/simrun/internal/playserver"
 	"trial/internal/cli"
+	"trial/internal/lessons/play"
+	"trial/internal/lessons/stories"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/learn/play"
-	"trial/sim/learn/stories"
 )
 
 func newPlay() *cobra.Command {

@@ -14,11 +14,11 @@ import (
 	"trial/engine"
 	"trial/internal/cli"
 	"trial/internal/lessgc"
+	"trial/internal/report/failure"
+	"trial/internal/report/recording"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
-	"trial/sim/report/failure"
-	"trial/sim/report/recording"
 )
 
 const replayHelp = `replay runs a seed or a plan file, and prints the result. To reproduce a seed,

@@ -12,11 +12,11 @@ import (
 
 	"trial/checks"
 	"trial/internal/cli"
+	"trial/internal/report/failure"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
-	"trial/sim/report/failure"
 )
 
 // jsonReport prints one JSON object per seed.

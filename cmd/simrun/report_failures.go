@@ -8,11 +8,11 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/escape"
+	"trial/internal/report/failure"
+	"trial/internal/service/baseline"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/report/failure"
-	"trial/sim/service/mistakes"
 )
 
 // shrunkJSON is one kind of failure of a described engine. Its field names must not change.
@@ -55,7 +55,7 @@ func acceptLine(r interface{ Offer(string) (string, error) }) (string, error) {
 	if file == "" || err != nil {
 		return "", err
 	}
-	return cli.Command("simrun " + escape.ShellLine([]string{"accept", file, mistakes.ReasonPlaceholder})), nil
+	return cli.Command("simrun " + escape.ShellLine([]string{"accept", file, baseline.ReasonPlaceholder})), nil
 }
 
 func (o *shrunkJSON) print(s *cli.Screen) {

@@ -5,8 +5,8 @@ import (
 	"io"
 
 	"trial/internal/cli"
+	"trial/internal/report/failure"
 	"trial/sim/cluster/plan"
-	"trial/sim/report/failure"
 )
 
 // offerFeatures returns the broken features of an engine, each with the command that accepts it.

@@ -10,10 +10,10 @@ import (
 
 	"trial/checks"
 	"trial/internal/cli"
+	"trial/internal/report/recording"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/report/recording"
 )
 
 const (

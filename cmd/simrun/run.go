@@ -18,12 +18,12 @@ import (
 	"trial/internal/input"
 	"trial/internal/lessgc"
 	"trial/internal/parallel"
+	"trial/internal/report/failure"
+	"trial/internal/report/recording"
+	"trial/internal/verdict"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
-	"trial/sim/green"
-	"trial/sim/report/failure"
-	"trial/sim/report/recording"
 )
 
 // runCommand runs a range of seeds.
@@ -40,7 +40,7 @@ type runCommand struct {
 	limited      bool          // see eachInTime
 	cancels      bool          // the user has not chosen the length of a run
 	used         time.Duration // by its runs, summed over all jobs
-	facts        green.Facts   // of the runs so far
+	facts        verdict.Facts // of the runs so far
 	controls     failure.Controls
 
 	cluster clusterFlags
@@ -180,12 +180,12 @@ type timed struct {
 }
 
 // facts returns what a run of simrun run adds to the verdict.
-func (t *timed) facts() green.Facts {
+func (t *timed) facts() verdict.Facts {
 	if run.Undecided(&t.Result) { // the broker may stand still, or the computer may be slow
-		return green.Facts{Undone: []string{fmt.Sprintf("seed %#x has reached the limit of real time; with --seeds %d the same plans run without a limit",
+		return verdict.Facts{Undone: []string{fmt.Sprintf("seed %#x has reached the limit of real time; with --seeds %d the same plans run without a limit",
 			t.Plan.Seed, hunt.DescribedSeeds)}}
 	}
-	return green.Facts{Failed: t.Failed()}
+	return verdict.Facts{Failed: t.Failed()}
 }
 
 func (t *timed) addTo(sum *failure.Summary) {

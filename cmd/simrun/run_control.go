@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
+	"trial/internal/report/failure"
+	"trial/internal/report/recording"
 	"trial/sim/cluster/run"
-	"trial/sim/report/failure"
-	"trial/sim/report/recording"
 )
 
 // withControl repeats a run without its faults, if that is due; see failure.Controls.

@@ -7,12 +7,12 @@ import (
 	"trial/checks"
 	"trial/engine"
 	"trial/engine/kafka"
+	"trial/internal/brokers/inprocess"
+	"trial/internal/report/failure"
+	"trial/internal/service/baseline"
 	"trial/internal/testkit/trytest"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/engines/inprocess"
-	"trial/sim/report/failure"
-	"trial/sim/service/mistakes"
 )
 
 // planOfBrokerWith has a power failure of a broker that does not sync, and that has further settings.
@@ -52,7 +52,7 @@ func TestAnEntryWithNeedsAcceptsNoFailureThatNeedsNoFault(t *testing.T) {
 		first.addTo(&sum)
 		allNeed := true
 		for _, report := range sum.Shrink(failure.Options{Stop: func() bool { return true }}) {
-			entry, _, err := mistakes.ReadOffer(trytest.Must(report.Offer("logs")))
+			entry, _, err := baseline.ReadOffer(trytest.Must(report.Offer("logs")))
 			trytest.Must(0, err)
 			allNeed = allNeed && len(entry.Needs) > 0
 			p.Engine.Accepted = append(p.Engine.Accepted, checks.Acceptance{Rule: string(entry.Kind), Kind: entry.Subject, Needs: []string{"power"}})

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"trial/internal/parallel"
+	"trial/internal/report/failure"
+	"trial/internal/verdict"
 	"trial/sim/cluster/run"
-	"trial/sim/green"
-	"trial/sim/report/failure"
 )
 
 // describedTime is for the seeds of a described engine that can no longer pass, summed over all jobs.
@@ -18,7 +18,7 @@ const describedTime = 150 * time.Second
 //
 // A pass has all seeds, on any computer. The time takes seeds away only when they could show nothing but further failures.
 func (r *runCommand) eachInTime(ctx context.Context, one func(i int, limit time.Duration) timed, report func(timed)) bool {
-	mayPass := func() bool { return green.Decide(r.facts).IsGreen() }
+	mayPass := func() bool { return verdict.Decide(r.facts).IsGreen() }
 	for done, next := 0, 1; next > done; {
 		var limit time.Duration
 		if r.cancels && mayPass() {

@@ -5,14 +5,14 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/hunt"
+	"trial/internal/report/failure"
+	"trial/internal/verdict"
 	"trial/sim/cluster/run"
-	"trial/sim/green"
-	"trial/sim/report/failure"
 )
 
 func TestTheDefaultOfAFailedEngineEndsInTime(t *testing.T) {
 	for quick, want := range map[int]int{0: 1, 1: 2, 2: 4, hunt.DescribedSeeds: hunt.DescribedSeeds} {
-		r, seeds := runCommand{seeds: hunt.DescribedSeeds, jobs: 4, cancels: true, facts: green.Facts{Failed: true}}, 0
+		r, seeds := runCommand{seeds: hunt.DescribedSeeds, jobs: 4, cancels: true, facts: verdict.Facts{Failed: true}}, 0
 		r.eachInTime(t.Context(), func(i int, limit time.Duration) timed {
 			if i < quick {
 				return timed{wall: 10 * time.Second}
@@ -26,8 +26,8 @@ func TestTheDefaultOfAFailedEngineEndsInTime(t *testing.T) {
 }
 
 func TestASlowComputerGivesTheSameVerdictOrNone(t *testing.T) {
-	for last, verdict := range map[run.Verdict]green.Verdict{run.Pass: green.Pass, run.Failed: green.Fail, run.Stuck: green.Fail} {
-		for takes, want := range map[time.Duration]green.Verdict{time.Second: verdict, 4 * time.Minute: verdict, time.Hour: green.None} {
+	for last, usual := range map[run.Verdict]verdict.Verdict{run.Pass: verdict.Pass, run.Failed: verdict.Fail, run.Stuck: verdict.Fail} {
+		for takes, want := range map[time.Duration]verdict.Verdict{time.Second: usual, 4 * time.Minute: usual, time.Hour: verdict.None} {
 			r := runCommand{seeds: hunt.DescribedSeeds, jobs: 4, cancels: true}
 			r.eachInTime(t.Context(), func(i int, limit time.Duration) timed {
 				res := run.Result{Verdict: run.Pass}
@@ -38,7 +38,7 @@ func TestASlowComputerGivesTheSameVerdictOrNone(t *testing.T) {
 				}
 				return timed{Result: res, wall: min(takes, limit)}
 			}, func(x timed) { r.facts.Join(x.facts()) })
-			if green.Decide(r.facts) != want {
+			if verdict.Decide(r.facts) != want {
 				t.Errorf("runs of %v, the last one with %s: %+v", takes, last, r.facts)
 			}
 		}

@@ -9,11 +9,11 @@ import (
 
 	"trial/checks"
 	"trial/cmd/simrun/internal/hunt"
+	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/engines"
 )
 
 func newShrink() *cobra.Command {
@@ -56,7 +56,7 @@ On another engine the defaults are --keep-times and --budget ` + fmt.Sprint(hunt
 			if !o.Minimal {
 				watch.Expect(budget)
 			}
-			var series engines.Series
+			var series brokers.Series
 			defer series.Close()
 			if cold {
 				series.Close()

@@ -12,7 +12,7 @@ import (
 	"trial/internal/amount"
 	"trial/internal/cli"
 	"trial/internal/input"
-	"trial/sim/assume"
+	"trial/internal/report"
 )
 
 // sizeCommand computes how large a cluster has to be.
@@ -191,7 +191,7 @@ type sizeJSON struct {
 	Survives    bool                `json:"availableWithoutOneBroker"`
 	Write       float64             `json:"bytesPerSecond"`
 	Peak        float64             `json:"peakBytesPerSecond"`
-	Assumptions []assume.Assumption `json:"assumptions"`
+	Assumptions []report.Assumption `json:"assumptions"`
 	Simulated   *sizing.Model       `json:"simulated,omitempty"`
 	Changes     []string            `json:"simulationChanges,omitempty"` // what was scaled down
 }
@@ -213,7 +213,7 @@ func sizeResult(z *sizing.Size, sim *sizing.Simulated) sizeJSON {
 }
 
 // sizeAssumptions returns the assumptions of the computation, and of the simulation if there was one.
-func sizeAssumptions(z *sizing.Size, sim *sizing.Simulated) []assume.Assumption {
+func sizeAssumptions(z *sizing.Size, sim *sizing.Simulated) []report.Assumption {
 	if sim == nil {
 		return z.Load.Assumptions()
 	}

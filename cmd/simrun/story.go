@@ -9,15 +9,15 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"trial/internal/brokers"
+	"trial/internal/brokers/enginefile"
 	"trial/internal/cli"
+	"trial/internal/lessons/stories"
+	"trial/internal/report/timeline"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
-	"trial/sim/engines"
-	"trial/sim/learn/stories"
-	"trial/sim/report/timeline"
-	"trial/try/enginefile"
 )
 
 // storyCommand runs a story.
@@ -136,7 +136,7 @@ func (s *storyCommand) run(cmd *cobra.Command, out *cli.Screen, story *stories.S
 // onEngine loads the engine of a story that needs one.
 func (s *storyCommand) onEngine(story *stories.Story) (*stories.Story, error) {
 	switch {
-	case story.Engine == "" && engines.IsOther(s.engine):
+	case story.Engine == "" && brokers.IsOther(s.engine):
 		return nil, usagef("--engine: only the stories about ZooKeeper run on another engine; --plan prints a plan for simrun replay --engine")
 	case s.engine == "" && s.plan || story.Engine == "":
 		return story, nil

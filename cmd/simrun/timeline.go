@@ -11,11 +11,11 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/phrase"
+	"trial/internal/report/failure"
+	"trial/internal/report/recording"
+	"trial/internal/report/timeline"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/report/failure"
-	"trial/sim/report/recording"
-	"trial/sim/report/timeline"
 )
 
 func newShow() *cobra.Command {

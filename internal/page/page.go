@@ -10,7 +10,7 @@
 //   - text of a run reaches a page as data only, never as markup
 //   - dist belongs to the sources: a test compares their hashes
 //
-// Not here: what the pages show (sim/report, sim/learn/play, host/internal/monitor), and how they are served.
+// Not here: what the pages show (internal/report, internal/lessons/play, host/internal/monitor), and how they are served.
 //
 // [CONTRIBUTING.md]: ../../CONTRIBUTING.md
 package page

@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"trial/engine"
-	"trial/sim/guest"
+	"trial/internal/program/clientlink"
 )
 
 // node is a client node: the simulated program that passes data between the network and the user's
@@ -22,18 +22,18 @@ type node struct {
 
 	// Used only by the driver.
 	h     engine.Host
-	guest *guest.Node // see net
-	conns []*Conn     // connections that are dialling or open, ordered by number
-	ports guest.Ports[*listener]
+	guest *clientlink.Node // see net
+	conns []*Conn          // connections that are dialling or open, ordered by number
+	ports clientlink.Ports[*listener]
 	lost  []arrival // ends of connections that the test function notices at the next Boot
 	life  int       // number of starts
 	rep   *replica  // what a node of a service runs
 }
 
 // net returns the node in the simulated network.
-func (n *node) net() *guest.Node {
+func (n *node) net() *clientlink.Node {
 	if n.guest == nil {
-		n.guest = guest.Client(n.d.live.Stage(), n.index)
+		n.guest = clientlink.Client(n.d.live.Stage(), n.index)
 	}
 	return n.guest
 }
@@ -104,7 +104,7 @@ func (n *node) leave() {
 	n.d.news = append(n.d.news, ends...)
 }
 
-// line is the guest.Receiver of one connection.
+// line is the clientlink.Receiver of one connection.
 type line struct {
 	n *node
 	c *Conn
@@ -114,15 +114,15 @@ type line struct {
 func (l line) Opened() { l.n.d.arrived(arrival{c: l.c, open: true}) }
 
 // Received passes a message to the client. A frame of a broker gets its length prefix again.
-func (l line) Received(m guest.Message) {
+func (l line) Received(m clientlink.Message) {
 	switch {
 	case !l.c.stream:
-		l.n.d.arrived(arrival{c: l.c, frame: guest.Sized(m.Data)})
-	case m.Kind == guest.Data:
+		l.n.d.arrived(arrival{c: l.c, frame: clientlink.Sized(m.Data)})
+	case m.Kind == clientlink.Data:
 		l.n.d.arrived(arrival{c: l.c, frame: slices.Clone(m.Data)})
-	case m.Kind == guest.End:
+	case m.Kind == clientlink.End:
 		l.n.d.arrived(arrival{c: l.c, lastRead: true})
-	case m.Kind == guest.Hello:
+	case m.Kind == clientlink.Hello:
 		l.c.remote = addr(m.Data)
 		l.n.d.arrived(arrival{c: l.c, l: l.c.listener})
 	}
@@ -140,7 +140,7 @@ func (l line) Closed(err error) {
 type order struct {
 	c      *Conn
 	dial   bool
-	frames []guest.Message
+	frames []clientlink.Message
 	end    bool
 }
 

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"trial/sim/guest"
+	"trial/internal/program/clientlink"
 )
 
 // sendBuffer is the number of bytes that a client can write before the broker has read
@@ -37,12 +37,12 @@ type Conn struct {
 	order         int // order of the dial calls
 
 	// Used only by the driver.
-	num   int         // order in which the driver processed the dials
-	link  *guest.Link // nil before the dial
-	seen  bool        // established, and the observer does not know its end
-	over  bool        // has ended; the client may not have noticed
-	spoke bool        // has sent a frame
-	rung  bool        // in the driver's box already; guarded by the box
+	num   int              // order in which the driver processed the dials
+	link  *clientlink.Link // nil before the dial
+	seen  bool             // established, and the observer does not know its end
+	over  bool             // has ended; the client may not have noticed
+	spoke bool             // has sent a frame
+	rung  bool             // in the driver's box already; guarded by the box
 
 	// Of a connection between client nodes.
 	stream   bool      // set before the dial has succeeded
@@ -65,10 +65,10 @@ type Conn struct {
 
 	readEnded, writeEnded bool // one direction has ended, see streamConn.CloseWrite
 
-	splitter guest.Splitter
-	frames   []guest.Message // complete frames or segments for the driver
-	pending  int             // bytes in frames
-	unsent   int             // bytes that the driver has sent and the peer has not read
+	splitter clientlink.Splitter
+	frames   []clientlink.Message // complete frames or segments for the driver
+	pending  int                  // bytes in frames
+	unsent   int                  // bytes that the driver has sent and the peer has not read
 	wantDial bool
 	wantEnd  bool
 
@@ -165,7 +165,7 @@ func (c *Conn) cut(p []byte) int {
 		c.wantEnd = true
 		c.n.d.box.ring(c)
 	} else if frame != nil {
-		c.frames = append(c.frames, guest.Message{Data: frame})
+		c.frames = append(c.frames, clientlink.Message{Data: frame})
 		c.pending += 4 + len(frame)
 		c.n.d.box.ring(c)
 	}
@@ -173,7 +173,9 @@ func (c *Conn) cut(p []byte) int {
 }
 
 // dropWritten forgets what the client has written, because the peer is gone.
-func (c *Conn) dropWritten() { c.frames, c.splitter, c.pending, c.unsent = nil, guest.Splitter{}, 0, 0 }
+func (c *Conn) dropWritten() {
+	c.frames, c.splitter, c.pending, c.unsent = nil, clientlink.Splitter{}, 0, 0
+}
 
 // breaks reports a broken connection to the client.
 func (c *Conn) breaks(err error) {
@@ -193,7 +195,7 @@ func (c *Conn) Close() error {
 		return c.fail("close", net.ErrClosed)
 	}
 	c.ended, c.wantEnd = true, true
-	c.in, c.splitter = nil, guest.Splitter{}
+	c.in, c.splitter = nil, clientlink.Splitter{}
 	c.readBy.stop()
 	c.writeBy.stop()
 	c.change.Broadcast()

@@ -10,9 +10,9 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/process"
+	"trial/internal/program"
 	"trial/internal/wiretap"
 	"trial/sim/cluster"
-	"trial/sim/program"
 )
 
 // driver owns the world and keeps its time equal to the bubble's clock.

@@ -7,14 +7,14 @@ import (
 	"runtime"
 	"strings"
 
-	"trial/sim/program"
-	"trial/sim/service/repairs"
+	"trial/internal/program"
+	"trial/internal/service/exits"
 )
 
 // statusOfCaller describes the call of os.Exit that the calling goroutine is in.
 func statusOfCaller(code int) error {
-	e := &repairs.StatusError{Status: fmt.Sprint("exit status ", code), LastWords: lastPrinted()}
-	e.Cause = repairs.Cause{Error: e.Status, Message: repairs.LastMessage(strings.Join(e.LastWords, "\n")), Line: callerOfExit()}
+	e := &exits.StatusError{Status: fmt.Sprint("exit status ", code), LastWords: lastPrinted()}
+	e.Cause = exits.Cause{Error: e.Status, Message: exits.LastMessage(strings.Join(e.LastWords, "\n")), Line: callerOfExit()}
 	return e
 }
 
@@ -43,7 +43,7 @@ func lastPrinted() []string {
 	const longest = 4000
 	tail := make([]byte, min(info.Size(), longest))
 	n, _ := os.Stderr.ReadAt(tail, info.Size()-int64(len(tail))) // without the words, the line of code still tells exits apart
-	lines := repairs.LastWords(strings.Split(string(tail[:n]), "\n"))
+	lines := exits.LastWords(strings.Split(string(tail[:n]), "\n"))
 	if len(lines) == 0 || strings.HasPrefix(lines[len(lines)-1], "=== ") { // of package testing
 		return nil
 	}
@@ -52,7 +52,7 @@ func lastPrinted() []string {
 
 // statusOf describes an exit of a program.
 func (d *driver) statusOf(machine string, exit program.Exit) error {
-	e := &repairs.StatusError{Status: exit.Status.String()}
+	e := &exits.StatusError{Status: exit.Status.String()}
 	for _, x := range d.world.Endings {
 		if x.Machine == machine && x.At == exit.At && !x.Race {
 			e.Cause, e.LastWords = x.Cause, x.LastWords

@@ -9,7 +9,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/process"
-	"trial/sim/guest"
+	"trial/internal/program/clientlink"
 )
 
 // incarnation is one process of a service's machine: a goroutine that calls the service's function, and
@@ -76,7 +76,7 @@ type replica struct {
 	old      []*incarnation // killed ones whose function has not returned: Go's own runtime cannot end them
 	done     bool           // the function has returned nil: nothing is left to do
 	stopping bool
-	backOff  guest.BackOff
+	backOff  clientlink.BackOff
 }
 
 // boot starts a process, because the node has started.
@@ -136,7 +136,7 @@ func (r *replica) stop() {
 	p := r.proc
 	r.n.d.waking()
 	r.askToEnd()
-	r.n.d.live.At(r.n.d.now().Add(clock.Duration(guest.StopGrace)), func() {
+	r.n.d.live.At(r.n.d.now().Add(clock.Duration(clientlink.StopGrace)), func() {
 		if r.proc != p {
 			return
 		}

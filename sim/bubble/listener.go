@@ -8,7 +8,7 @@ import (
 	"syscall"
 
 	"trial/engine"
-	"trial/sim/guest"
+	"trial/internal/program/clientlink"
 )
 
 // listener accepts connections from client nodes.
@@ -106,7 +106,7 @@ func (n *node) release(l *listener) {
 // open opens the addresses of a listener in the simulated network. Only the driver calls it.
 func (n *node) open(l *listener) {
 	n.mu.Lock()
-	var ports []*guest.Port[*listener]
+	var ports []*clientlink.Port[*listener]
 	for _, a := range l.addrs {
 		if n.taken[a] == l { // it has not been closed in the meantime
 			p := n.ports.At(n.net(), a)

@@ -3,8 +3,8 @@ package bubble
 import (
 	"time"
 
+	"trial/internal/program/clientlink"
 	"trial/sim/cluster/world"
-	"trial/sim/guest"
 )
 
 // Observer sees the Kafka frames between client nodes and brokers, as the clients see them. So it
@@ -45,7 +45,7 @@ func (d *driver) beforeSending(orders []order) {
 }
 
 // beforeReceiving lets the faults begin that wait for a response.
-func (d *driver) beforeReceiving(c *Conn, r guest.Response) {
+func (d *driver) beforeReceiving(c *Conn, r clientlink.Response) {
 	if d.broken == nil && !d.quit {
 		c.link.Arriving(r)
 	}
@@ -66,7 +66,7 @@ func (d *driver) sawArrival(a arrival) {
 	switch c := a.c; {
 	case c.stream:
 		if a.frame != nil && !c.over && !c.closed() {
-			d.beforeReceiving(c, guest.Response{})
+			d.beforeReceiving(c, clientlink.Response{})
 		}
 	case a.open:
 		c.seen = true
@@ -74,7 +74,7 @@ func (d *driver) sawArrival(a arrival) {
 			d.observe.Opened(time.Duration(d.now()), c.n.name, c.num, c.to)
 		}
 	case a.frame != nil && c.seen && !c.closed():
-		r := guest.TapResponse(d.tap, time.Duration(d.now()), c.num, a.frame[4:])
+		r := clientlink.TapResponse(d.tap, time.Duration(d.now()), c.num, a.frame[4:])
 		if d.observe != nil {
 			d.observe.Received(time.Duration(d.now()), c.n.name, c.num, a.frame[4:])
 		}

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"trial/internal/process"
-	"trial/sim/program"
-	"trial/try/goprogram"
+	"trial/internal/program"
+	"trial/internal/service/goprogram"
 )
 
 // Program is an external program, in any language, that runs on its own machines in virtual time.

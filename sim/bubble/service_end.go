@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"trial/internal/process"
-	"trial/sim/guest"
+	"trial/internal/program/clientlink"
 )
 
 // endServices ends all services at the end of the run. A clean end happens after all faults have ended, and
@@ -33,11 +33,11 @@ func (c *Cluster) endServices(clean bool) {
 		if len(left) == 0 {
 			return
 		}
-		if time.Since(since) < guest.StopGrace {
+		if time.Since(since) < clientlink.StopGrace {
 			continue
 		}
 		if !process.CanKill {
-			panic(fmt.Sprintf("bubble: %v after the end of their contexts, these functions of services have not returned: %s. With simrun test, their processes are killed", guest.StopGrace, strings.Join(left, ", ")))
+			panic(fmt.Sprintf("bubble: %v after the end of their contexts, these functions of services have not returned: %s. With simrun test, their processes are killed", clientlink.StopGrace, strings.Join(left, ", ")))
 		}
 		c.do(func() { c.d.eachProcess((*replica).killed) })
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"trial/engine"
-	"trial/sim/guest"
+	"trial/internal/program/clientlink"
 )
 
 // maxSegment is the largest number of bytes in a segment.
@@ -26,7 +26,7 @@ func (s streamConn) CloseWrite() error {
 	}
 	if !c.writeEnded && c.gone == nil {
 		c.writeEnded = true
-		c.frames = append(c.frames, guest.Message{Kind: guest.End})
+		c.frames = append(c.frames, clientlink.Message{Kind: clientlink.End})
 		c.n.d.box.ring(c)
 	}
 	return nil
@@ -46,8 +46,8 @@ func (c *Conn) user() net.Conn {
 // segment adds bytes to the current segment, up to its end, and returns their number.
 func (c *Conn) segment(p []byte) int {
 	last := len(c.frames) - 1
-	if last < 0 || c.frames[last].Kind != guest.Data || len(c.frames[last].Data) >= maxSegment {
-		c.frames = append(c.frames, guest.Message{Kind: guest.Data})
+	if last < 0 || c.frames[last].Kind != clientlink.Data || len(c.frames[last].Data) >= maxSegment {
+		c.frames = append(c.frames, clientlink.Message{Kind: clientlink.Data})
 		last++
 	}
 	n := min(len(p), maxSegment-len(c.frames[last].Data))
@@ -62,7 +62,7 @@ func (n *node) dial(c *Conn) {
 	to, peer := n.d.resolve(n, c.to)
 	host, _, _ := net.SplitHostPort(to)
 	if peer == nil && !slices.Contains(n.c.hosts(programSubnet), host) {
-		c.link = n.net().NewLink(guest.Kafka, line{n, c})
+		c.link = n.net().NewLink(clientlink.Kafka, line{n, c})
 		c.link.Dial(to)
 		return
 	}
@@ -72,12 +72,12 @@ func (n *node) dial(c *Conn) {
 	if peer != nil {
 		peer.ports.At(peer.net(), to) // an address that no program has opened yet refuses connections
 	}
-	c.link = n.net().NewLink(guest.Segments, line{n, c})
+	c.link = n.net().NewLink(clientlink.Segments, line{n, c})
 	if peer != n {
 		c.link.Callee = host
 	}
 	c.link.Dial(to)
-	c.link.Send(guest.Message{Kind: guest.Hello, Data: []byte(c.local)})
+	c.link.Send(clientlink.Message{Kind: clientlink.Hello, Data: []byte(c.local)})
 }
 
 // loopback is the host name of a node's own listeners that other nodes cannot reach.
@@ -124,6 +124,6 @@ func (n *node) Accept(id engine.ConnID, lid engine.ListenerID, _ string) engine.
 	n.d.dials++
 	c.num = n.d.dials
 	n.conns = append(n.conns, c)
-	c.link = n.net().NewLink(guest.Segments, line{n, c})
+	c.link = n.net().NewLink(clientlink.Segments, line{n, c})
 	return c.link.Accept(id)
 }

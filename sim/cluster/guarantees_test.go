@@ -10,9 +10,9 @@ import (
 
 	"trial/checks"
 	"trial/checks/access"
+	"trial/checks/all"
 	"trial/checks/history"
 	"trial/checks/liveness"
-	"trial/checks/panel"
 	"trial/checks/responses"
 	"trial/checks/znodes"
 	"trial/engine/kafka/view"
@@ -136,24 +136,24 @@ func TestEveryCheckedRuleIsInTheTable(t *testing.T) {
 
 // checkedRules are the rules that a whole run can evaluate.
 func checkedRules() []string {
-	all := panel.New(checks.Config{})
-	all.AddAccess(access.New(access.Config{}))
-	all.StartModels(nil)
-	all.OnFact(0, 1, 1, view.TxnCoordinatorState{}) // the rules of coordinators are registered with the first coordinator
-	all.OnFault(&checks.FaultEvent{Kind: checks.HealAll}, nil)
-	all.Observe(&liveness.View{Groups: []liveness.Group{{}}})
-	all.StartMinority(1, liveness.Outage{})
-	all.Background().Observe(1, nil, true)
-	all.Background().OnRestart(1, &panel.Restart{})
-	all.Background().OnRetries(0, 0, "", "")
+	p := all.New(checks.Config{})
+	p.AddAccess(access.New(access.Config{}))
+	p.StartModels(nil)
+	p.OnFact(0, 1, 1, view.TxnCoordinatorState{}) // the rules of coordinators are registered with the first coordinator
+	p.OnFault(&checks.FaultEvent{Kind: checks.HealAll}, nil)
+	p.Observe(&liveness.View{Groups: []liveness.Group{{}}})
+	p.StartMinority(1, liveness.Outage{})
+	p.Background().Observe(1, nil, true)
+	p.Background().OnRestart(1, &all.Restart{})
+	p.Background().OnRetries(0, 0, "", "")
 	h := &history.History{} // the rules of transactions and groups are registered if the history has one
 	h.Add(history.Event{Kind: history.TxnBegun, Txn: 1})
 	h.Add(history.Event{Kind: history.Assigned, Group: 1})
 	var rules []string
-	for _, e := range append(all.End(panel.End{History: h, Quiescent: true, Shares: &panel.Shares{}}).Evaluations, responses.New(responses.Config{}).Findings().Evaluations()...) {
+	for _, e := range append(p.End(all.End{History: h, Quiescent: true, Shares: &all.Shares{}}).Evaluations, responses.New(responses.Config{}).Findings().Evaluations()...) {
 		rules = append(rules, e.Rule)
 	}
-	for _, e := range panel.CheckHistory(h, checks.Allowances{Described: true}).Evaluations {
+	for _, e := range all.CheckHistory(h, checks.Allowances{Described: true}).Evaluations {
 		rules = xslices.AppendNew(rules, e.Rule)
 	}
 	ensemble, _ := znodes.Check(&znodes.History{}, nil, 0)

@@ -13,13 +13,13 @@ import (
 	"testing"
 
 	"trial/internal/escape"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/internal/gotest"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/promise"
-	"trial/sim/service/search"
 )
 
 // trialName is the name of the test in the file of mistakes.
@@ -31,10 +31,10 @@ func (r *runner) trialName() string {
 }
 
 // mistakes returns the entries for the test in the folder of its package.
-func (r *runner) mistakes(t testing.TB) mistakes.List {
+func (r *runner) mistakes(t testing.TB) baseline.List {
 	t.Helper()
 	if r.file == nil {
-		all, err := mistakes.Read(filepath.Join(gotest.FirstDir, mistakes.FileName))
+		all, err := baseline.Read(filepath.Join(gotest.FirstDir, baseline.FileName))
 		if err != nil {
 			t.Fatal(escape.Text(err.Error()))
 		}
@@ -45,12 +45,12 @@ func (r *runner) mistakes(t testing.TB) mistakes.List {
 
 // tolerance lets a run go on after the wrong records of accepted mistakes, so that these hide no other one.
 type tolerance struct {
-	Mistakes mistakes.List
-	Run      mistakes.Entry // has the parts of an entry that follow from the attempt
+	Mistakes baseline.List
+	Run      baseline.Entry // has the parts of an entry that follow from the attempt
 	Surveys  bool
 }
 
-func (t *tolerance) entry(e mistakes.Entry) mistakes.Entry {
+func (t *tolerance) entry(e baseline.Entry) baseline.Entry {
 	e.Trial, e.Situation, e.Situations, e.Drawn, e.Seed, e.Faults = t.Run.Trial, t.Run.Situation, t.Run.Situations, t.Run.Drawn, t.Run.Seed, t.Run.Faults
 	e.Window, e.Source, e.Version, e.Since = t.Run.Window, t.Run.Source, t.Run.Version, max(e.Since, t.Run.Since)
 	return e
@@ -98,18 +98,18 @@ func (c *Cluster) tolerates(b *promise.Check) (id string, ok bool) {
 }
 
 // noteMistake adds the mistake of a failure with a key. The caller holds c.mu.
-func (c *Cluster) noteMistake(key string, e mistakes.Entry) {
+func (c *Cluster) noteMistake(key string, e baseline.Entry) {
 	if c.seen.Mistakes == nil {
-		c.seen.Mistakes = map[string][]mistakes.Entry{}
+		c.seen.Mistakes = map[string][]baseline.Entry{}
 	}
 	list := c.seen.Mistakes[key]
-	xslices.FindOrAdd(&list, e, func(old *mistakes.Entry) bool { return old.ID() == e.ID() }).Join(e)
+	xslices.FindOrAdd(&list, e, func(old *baseline.Entry) bool { return old.ID() == e.ID() }).Join(e)
 	c.seen.Mistakes[key] = list
 }
 
 // ownMistake returns that of a failure that is no broken promise. It has only its place in the test.
-func ownMistake(place string, faults tally) mistakes.Entry {
-	return mistakes.Entry{Kind: promise.NotWorking, Subject: place, Harm: promise.NoHarmShown.Name(), Needs: faults.families()}
+func ownMistake(place string, faults tally) baseline.Entry {
+	return baseline.Entry{Kind: promise.NotWorking, Subject: place, Harm: promise.NoHarmShown.Name(), Needs: faults.families()}
 }
 
 // noteAssertion adds the mistake of a failed check. Its place has all callers in the test, because checks may share a helper.
@@ -128,14 +128,14 @@ func (c *Cluster) noteAssertion(key string) {
 
 // mistakesAt returns the mistakes of the failures with a key. A testing.T does not tell which of its checks have failed, so that
 // mistake has no kind, and no entry accepts it.
-func (r *runner) mistakesAt(o *outcome, key string) []mistakes.Entry {
+func (r *runner) mistakesAt(o *outcome, key string) []baseline.Entry {
 	list := o.Mistakes[key]
 	if strings.HasPrefix(key, failedT) {
-		return []mistakes.Entry{{}}
+		return []baseline.Entry{{}}
 	} else if list == nil {
-		list = []mistakes.Entry{ownMistake(key, o.script.tally)}
+		list = []baseline.Entry{ownMistake(key, o.script.tally)}
 	}
-	return xslices.Map(list, func(e mistakes.Entry) mistakes.Entry {
+	return xslices.Map(list, func(e baseline.Entry) baseline.Entry {
 		e.Subject = r.withoutLines(e.Subject)
 		return e
 	})
@@ -146,7 +146,7 @@ func (r *runner) withoutAccepted(a attempt, o outcome) outcome {
 	if a.tolerance == nil || len(o.struck()) == 0 {
 		return o
 	}
-	isNew, byKey := func(e mistakes.Entry) bool { return len(a.tolerance.Mistakes.Accepting(a.tolerance.entry(e))) == 0 }, map[string][]mistakes.Entry{}
+	isNew, byKey := func(e baseline.Entry) bool { return len(a.tolerance.Mistakes.Accepting(a.tolerance.entry(e))) == 0 }, map[string][]baseline.Entry{}
 	for _, key := range o.keys() {
 		byKey[key] = xslices.Filter(r.mistakesAt(&o, key), isNew)
 	}
@@ -164,7 +164,7 @@ func (o *outcome) keys() (list []string) {
 }
 
 // mistakesOf returns the mistakes of all failures of a run.
-func (r *runner) mistakesOf(run *ran) (list []mistakes.Entry) {
+func (r *runner) mistakesOf(run *ran) (list []baseline.Entry) {
 	for _, key := range run.keys() {
 		list = append(list, r.mistakesAt(&run.outcome, key)...)
 	}
@@ -184,15 +184,15 @@ func (r *runner) withoutLines(text string) string {
 		for _, dir := range append(slices.Clip(r.dirs), gotest.FirstDir) {
 			source, err := os.ReadFile(filepath.Join(dir, file))
 			if lines := strings.Split(string(source), "\n"); err == nil && 0 < n && n <= len(lines) {
-				return file + ": " + mistakes.CallAt(lines[n-1:])
+				return file + ": " + baseline.CallAt(lines[n-1:])
 			}
 		}
 		return at
 	})
 }
 
-func (r *runner) offer(e mistakes.Entry) {
-	xslices.FindOrAdd((*[]mistakes.Entry)(&r.offers), e, func(old *mistakes.Entry) bool { return old.ID() == e.ID() }).Join(e)
+func (r *runner) offer(e baseline.Entry) {
+	xslices.FindOrAdd((*[]baseline.Entry)(&r.offers), e, func(old *baseline.Entry) bool { return old.ID() == e.ID() }).Join(e)
 }
 
 // writeOffers prints the commands that accept the mistakes, the warnings and the shortfalls of the test, if go test keeps artifacts.
@@ -223,7 +223,7 @@ func (x *executor) writeOffers() {
 		return
 	}
 	dir := filepath.Join(t.ArtifactDir(), strconv.Itoa(max(x.call, 1)))
-	write := func(file, about string, o mistakes.Offer) {
+	write := func(file, about string, o baseline.Offer) {
 		t.Helper()
 		o.Folder, o.Gap = gotest.FirstDir, s.OfferGap("Config.KeepGoing", "-timeout")
 		err := o.Write(file)
@@ -231,12 +231,12 @@ func (x *executor) writeOffers() {
 			t.Errorf("cannot write the file for simrun accept: %v", err)
 			return
 		}
-		t.Logf("accept: simrun accept %s %s  # %s", cluster.ShellWord(file), mistakes.ReasonPlaceholder, escape.Text(strings.Join(strings.Fields(about), " ")))
+		t.Logf("accept: simrun accept %s %s  # %s", cluster.ShellWord(file), baseline.ReasonPlaceholder, escape.Text(strings.Join(strings.Fields(about), " ")))
 	}
 	for _, e := range x.offers {
-		write(mistakes.FileOf(dir, e), e.Title(), mistakes.Offer{Entry: e})
+		write(baseline.FileOf(dir, e), e.Title(), baseline.Offer{Entry: e})
 	}
-	write(mistakes.FileOfAll(dir, service.Shard{}), "all failures and warnings of this test", mistakes.Offer{All: x.offers})
+	write(baseline.FileOfAll(dir, service.Shard{}), "all failures and warnings of this test", baseline.Offer{All: x.offers})
 }
 
 // acceptedText returns the lines of a pass about the accepted entries, each after a line break.

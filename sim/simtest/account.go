@@ -4,18 +4,18 @@ import (
 	"fmt"
 	"slices"
 
+	"trial/internal/service/coverage"
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/service/promise"
-	"trial/sim/service/verdict"
 )
 
 // claim is a part of a test that should check or do something, with what it has done in one run.
 type claim struct {
 	Kind    claimKind
-	Name    verdict.Name
-	Status  verdict.Status
+	Name    coverage.Name
+	Status  coverage.Status
 	Why     string // why nothing was checked, and how to correct the test
-	Records verdict.Records
+	Records coverage.Records
 }
 
 type claimKind int
@@ -29,9 +29,9 @@ const (
 // claimOf returns a claim that counts no records.
 func claimOf(kind claimKind, name string, held bool, why string) claim {
 	if held {
-		return claim{Kind: kind, Name: verdict.Name(name), Status: verdict.Checked}
+		return claim{Kind: kind, Name: coverage.Name(name), Status: coverage.Checked}
 	}
-	return claim{Kind: kind, Name: verdict.Name(name), Status: verdict.Empty, Why: why}
+	return claim{Kind: kind, Name: coverage.Name(name), Status: coverage.Empty, Why: why}
 }
 
 // book notes a claim. A loop can make one several times; then it holds if it has held once.
@@ -47,7 +47,7 @@ func (c *Cluster) book(x claim) {
 func (c *Cluster) isBooked(name string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return slices.ContainsFunc(c.seen.Claims, func(x claim) bool { return x.Name == verdict.Name(name) })
+	return slices.ContainsFunc(c.seen.Claims, func(x claim) bool { return x.Name == coverage.Name(name) })
 }
 
 // bookTraffic notes whether the run has had any record.
@@ -58,10 +58,10 @@ func (c *Cluster) bookTraffic(has bool, lack string) {
 }
 
 // remedies continue the reasons of package verdict.
-var remedies = map[verdict.Reason]string{
-	verdict.NoEffect: ", so it tests nothing; pass this Effects to the service, or remove the check",
-	verdict.EqualIDs: "; send a different value in each record, or select another id with Acked(...).By(...)",
-	verdict.NoOrder:  "; send several different values with each key",
+var remedies = map[coverage.Reason]string{
+	coverage.NoEffect: ", so it tests nothing; pass this Effects to the service, or remove the check",
+	coverage.EqualIDs: "; send a different value in each record, or select another id with Acked(...).By(...)",
+	coverage.NoOrder:  "; send several different values with each key",
 }
 
 // claimName tells a promise from those at other lines of the test.
@@ -73,8 +73,8 @@ func (c *Cluster) bookPromise(b *promise.Check, excused promise.Records) {
 	if len(b.Records) > 0 {
 		withoutIDs := fmt.Sprintf("%q had nothing to check, because the ids of its records are empty, as that of %v; "+
 			"correct the Field, Header or Key in Acked(...).By(...)", name, b.Records[0])
-		x := verdict.Comparison{Check: b, Excused: excused, WithoutIDs: withoutIDs}.Round()
-		c.book(claim{ofPromise, verdict.Name(name), x.Status, x.Why + remedies[x.Why], x.Records})
+		x := coverage.Comparison{Check: b, Excused: excused, WithoutIDs: withoutIDs}.Round()
+		c.book(claim{ofPromise, coverage.Name(name), x.Status, x.Why + remedies[x.Why], x.Records})
 	} else if !c.cfg.Idle {
 		why := b.Title + " checked nothing, because no record was acknowledged. If that is expected, set Config.Idle"
 		c.book(claimOf(ofPromise, name, false, why+b.Explain(c.saw, nil).Details()))
@@ -82,9 +82,9 @@ func (c *Cluster) bookPromise(b *promise.Check, excused promise.Records) {
 }
 
 // ruling returns the claims of a run that has passed. round is 0 without faults.
-func ruling(claims []claim, round int) (v verdict.Ruling[*failure]) {
+func ruling(claims []claim, round int) (v coverage.Ruling[*failure]) {
 	for _, x := range claims {
-		v.Account = append(v.Account, verdict.Round{Promise: x.Name, Number: round, Status: x.Status, Why: x.Why, Records: x.Records})
+		v.Account = append(v.Account, coverage.Round{Promise: x.Name, Number: round, Status: x.Status, Why: x.Why, Records: x.Records})
 	}
 	return v
 }
@@ -101,6 +101,6 @@ func (o *outcome) unchecked() string {
 // lacksRecords reports whether the run, or one of its promises, has had no record.
 func (o *outcome) lacksRecords() bool {
 	return slices.ContainsFunc(o.Claims, func(x claim) bool {
-		return x.Kind != ofFault && !x.Status.Held() && x.Records == verdict.Records{}
+		return x.Kind != ofFault && !x.Status.Held() && x.Records == coverage.Records{}
 	})
 }

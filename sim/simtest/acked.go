@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/service/promise"
+	"trial/internal/service/promise"
 )
 
 // Acked returns the records that brokers have acknowledged so far in the given topics, or in all topics if none is

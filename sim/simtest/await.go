@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"trial/internal/service/rounds"
 	"trial/sim/cluster"
-	"trial/sim/service/rounds"
 )
 
 // Condition is something that [Cluster.Await] can wait for. Creating a condition doesn't wait.

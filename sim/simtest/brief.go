@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"trial/sim/report/overview"
-	"trial/sim/service/promise"
+	"trial/internal/report/overview"
+	"trial/internal/service/promise"
 )
 
 // brief is a violated guarantee as go test prints it. Config.WantFailure and the HTML report use the whole text of the failure.

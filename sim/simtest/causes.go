@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/service/coverage"
+	"trial/internal/service/known"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
 	"trial/internal/xslices"
-	"trial/sim/service/known"
-	"trial/sim/service/promise"
-	"trial/sim/service/search"
-	"trial/sim/service/verdict"
 )
 
 // broke is called before a broken promise is reported with a key. It looks for a cause outside the code of the service.
@@ -29,11 +29,11 @@ func (c *Cluster) brokeAt(at time.Duration, key, title string, f *promise.Failur
 			replicas = append(replicas, known.Replica{Name: machine, Started: lastEnd(machine, c.script.story, crashes)})
 		}
 	}
-	p := verdict.Recognize(f, c.saw.Tap, at, xslices.Filter(replicas, func(r known.Replica) bool { return c.stage.Up(r.Name) }))
+	p := coverage.Recognize(f, c.saw.Tap, at, xslices.Filter(replicas, func(r known.Replica) bool { return c.stage.Up(r.Name) }))
 	if p != nil {
-		verdict.Explain(f, p)
+		coverage.Explain(f, p)
 	} else {
-		verdict.NameBug(f, c.saw.Tap, at, replicas)
+		coverage.NameBug(f, c.saw.Tap, at, replicas)
 	}
 	c.noteMistake(key, search.MistakeOf(f, c.script.tally.families(), p))
 	if len(c.fails) == 0 {

@@ -12,13 +12,13 @@ import (
 
 	"trial/clock"
 	"trial/internal/escape"
+	reports "trial/internal/report/failure"
+	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/gotest"
-	reports "trial/sim/report/failure"
-	"trial/sim/service/search"
 )
 
 // CheckEngine tests a broker implementation. It runs the generated plans of "simrun run", which bring their own topics,

@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"trial/internal/escape"
+	reports "trial/internal/report/failure"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
-	reports "trial/sim/report/failure"
 )
 
 // reportFeatures fails CheckEngine for each broken feature of the engine. It reports whether one is the wanted failure.

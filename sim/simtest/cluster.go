@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
 )
 
 // Cluster is the simulated cluster for one run. In [Run], use it only from the test function and its services, never

@@ -7,12 +7,12 @@ import (
 	"testing"
 
 	"trial/internal/escape"
+	"trial/internal/service/coverage"
 	"trial/internal/testcache"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
-	"trial/sim/green"
 	"trial/sim/internal/gotest"
-	"trial/sim/service/verdict"
 )
 
 // conclude gives a test its verdict, however its runs were chosen and executed.
@@ -43,15 +43,15 @@ func (x *executor) decide() {
 	}
 	f.Failed, f.Shortfalls, f.Strict = f.Failed || t.Failed(), nil, x.cfg.Strict
 	f.Join(x.facts)
-	switch v := green.Decide(f); {
+	switch v := verdict.Decide(f); {
 	case x.found:
-	case v == green.Fail:
+	case v == verdict.Fail:
 		t.Fail()
-	case v == green.None:
+	case v == verdict.None:
 		x.fail(noVerdictKind, "", "NO VERDICT after "+count(x.passes, "run")+": "+strings.Join(f.Undone, "; ")+x.remedy())
 	case x.cfg.WantFailure != "" && x.passes > 0:
 		t.Errorf("Config.WantFailure: no run failed with %q (%s, with %v)", x.cfg.WantFailure, count(x.passes, "run"), x.occurred)
-	case v == green.FailStrict:
+	case v == verdict.FailStrict:
 		x.fail(strictKind, "", "Config.Strict: "+x.strictText(f))
 	case x.passes > 0:
 		t.Log(escape.Text(x.passText()))
@@ -78,7 +78,7 @@ func (x *executor) remedy() string {
 	return "\nfix: raise -timeout, as in go test -timeout 30m; it also covers Live's rebuild and all earlier tests in the package\n" + x.lastWords
 }
 
-func (x *executor) strictText(f green.Facts) string {
+func (x *executor) strictText(f verdict.Facts) string {
 	reasons := xslices.Map(x.shortfalls(), func(text string) string { return "INCOMPLETE: " + text })
 	if groups := groupWarnings(x.warnings); len(groups) > 0 {
 		head := count(len(groups), "new warning")
@@ -94,7 +94,7 @@ func (x *executor) strictText(f green.Facts) string {
 }
 
 // complain reports the shortfalls of a search that has done its least work, and fails a test that tests nothing.
-func (x *executor) complain(shortfalls []green.Shortfall) {
+func (x *executor) complain(shortfalls []verdict.Shortfall) {
 	t, s := x.t, x.search
 	t.Helper()
 	if t.Failed() || x.found {
@@ -106,13 +106,13 @@ func (x *executor) complain(shortfalls []green.Shortfall) {
 		x.leaveOut(t, "timeout", "go test's -timeout stopped the test after "+count(x.passes, "run")+"; raise -timeout to run the rest")
 	}
 	if s.Deselected > 0 && x.selected == 0 {
-		none := green.Shortfall{Text: "-run and -skip select none of the runs"} // no entry accepts it; the pattern may be for another test
+		none := verdict.Shortfall{Text: "-run and -skip select none of the runs"} // no entry accepts it; the pattern may be for another test
 		x.facts.Shortfalls = append(x.facts.Shortfalls, none)
 		x.warnOfGap(t, none)
 	} else if s.Deselected == 0 {
 		shortfalls = append(shortfalls, s.Kills.Shortfalls()...)
 		if e := s.Situations; e != nil && e.Coverage.Gap() != "" && !s.Selection.HasOnlyNames() {
-			complaints = append(complaints, green.Shortfall{Text: e.Coverage.Gap() + ": start a service, and send records for several seconds, as with SendEvery"})
+			complaints = append(complaints, verdict.Shortfall{Text: e.Coverage.Gap() + ": start a service, and send records for several seconds, as with SendEvery"})
 		}
 	}
 	if x.skipped > x.passes {
@@ -121,7 +121,7 @@ func (x *executor) complain(shortfalls []green.Shortfall) {
 	for _, shortfall := range shortfalls {
 		x.leaveOut(t, shortfall.Subject, shortfall.Text)
 	}
-	if i := slices.IndexFunc(complaints, func(c green.Shortfall) bool { return x.cfg.wants(c.Text) }); i >= 0 {
+	if i := slices.IndexFunc(complaints, func(c verdict.Shortfall) bool { return x.cfg.wants(c.Text) }); i >= 0 {
 		t.Log("the wanted failure: ", escape.Text(complaints[i].Text))
 		x.found = true
 		return
@@ -152,12 +152,12 @@ func (x *executor) runWithoutFaults() {
 }
 
 // complaints says why runs without a failure are no pass. What faults or chance may explain is a shortfall.
-func (r *runner) complaints(t testing.TB) (list []green.Shortfall) {
+func (r *runner) complaints(t testing.TB) (list []verdict.Shortfall) {
 	t.Helper()
 	add := func(subject, text string, certain bool) {
 		t.Helper()
 		if certain {
-			list = append(list, green.Shortfall{Subject: subject, Text: text})
+			list = append(list, verdict.Shortfall{Subject: subject, Text: text})
 		} else if text != "" {
 			r.leaveOut(t, subject, text)
 		}
@@ -178,7 +178,7 @@ func (r *runner) complaints(t testing.TB) (list []green.Shortfall) {
 		}
 	}
 	meantForClients := r.hasTargets && r.cfg.Faults.hitsServices() || r.cfg.Faults.sparesBrokers()
-	if meantForClients && r.passes >= verdict.EnoughRounds && len(r.occurred.of(ofClients)) == 0 {
+	if meantForClients && r.passes >= coverage.EnoughRounds && len(r.occurred.of(ofClients)) == 0 {
 		add("faults of clients", fmt.Sprintf("no fault hit a client in %d runs, so Config.Faults was not tested: "+
 			"start a Service and send it records before Calm, or use simtest.Brokers", r.passes), !r.live && r.drawn == nil) // only their faults wait for work
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/service/search"
+	"trial/internal/service/search"
 )
 
 func TestOneSeedWithoutTrafficFailsNoTest(t *testing.T) {

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/internal/service"
+	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
-	"trial/sim/service"
-	"trial/sim/service/rounds"
 )
 
 // Config describes a test's cluster, faults and seeds. Only Topics is required.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 )
 
 // Effects records a service's side effects, such as charges, messages or database rows. Its checks match them by id

@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"trial/internal/service/promise"
 	"trial/sim/cluster"
-	"trial/sim/service/promise"
 )
 
 // liveOutcome runs a function once, with the first seed of the test.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"trial/sim/service/promise"
+	"trial/internal/service/promise"
 )
 
 // topicEffects says which records are effects.

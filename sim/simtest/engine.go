@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/brokers/inprocess"
 	"trial/internal/phrase"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/engines/inprocess"
 )
 
 // Engine replaces Trial's brokers in [Run]. Use a [GoEngine], or Apache Kafka from package

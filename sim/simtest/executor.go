@@ -13,13 +13,13 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/coverage"
+	"trial/internal/service/search"
 	"trial/internal/testcache"
 	"trial/sim/cluster/where"
 	"trial/sim/internal/gotest"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/search"
-	"trial/sim/service/verdict"
 )
 
 // executor makes the runs of Run or of Live for one search, and reports each as a subtest.
@@ -87,7 +87,7 @@ func ranOf(o *search.Outcome) *ran { return o.Run.(*ran) }
 // Declare implements search.Executor.
 func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map) {
 	o := ranOf(calm)
-	isBlind := slices.ContainsFunc(o.Claims, func(c claim) bool { return c.Status == verdict.Unreadable })
+	isBlind := slices.ContainsFunc(o.Claims, func(c claim) bool { return c.Status == coverage.Unreadable })
 	if o.survey == nil || isBlind {
 		return nil, nil
 	}
@@ -123,7 +123,7 @@ func (x *executor) Parse(seed uint64, faults string) (search.Attempt, error) {
 		in.err = in.applyShrunk(faults)
 	}
 	if in.err != nil {
-		in.err = fmt.Errorf("cannot run a regression case; fix or remove its entry in %s: %w", mistakes.FileName, in.err)
+		in.err = fmt.Errorf("cannot run a regression case; fix or remove its entry in %s: %w", baseline.FileName, in.err)
 	}
 	return in.planned(), in.err
 }
@@ -144,7 +144,7 @@ func (x *executor) inputFor(a search.Attempt) input {
 		in.name, in.twice = a.Situation.Name, a.Situation.Name == x.first
 	}
 	if list := x.search.Mistakes; len(list.Accepted()) > 0 || a.Surveys {
-		in.tolerance = &tolerance{list, x.search.Entry(mistakes.Entry{Faults: in.shrunk()}, a), a.Surveys}
+		in.tolerance = &tolerance{list, x.search.Entry(baseline.Entry{Faults: in.shrunk()}, a), a.Surveys}
 	}
 	return in
 }

@@ -3,7 +3,7 @@ package simtest
 import (
 	"slices"
 
-	"trial/sim/service"
+	"trial/internal/service"
 )
 
 // Faults selects a run's random faults. To test your own code, you usually want Everywhere.

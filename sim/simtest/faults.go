@@ -10,13 +10,13 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/service"
+	"trial/internal/service/goprogram"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
-	"trial/try/goprogram"
 )
 
 // script records the calls of the test function. It also lists which of its faults are

@@ -7,10 +7,10 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/service"
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster/where"
-	"trial/sim/service"
-	"trial/sim/service/promise"
 )
 
 // feed has the records of one call of SendEvery. The events of a situation change when they are sent.

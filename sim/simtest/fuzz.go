@@ -11,10 +11,10 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/escape"
+	"trial/internal/service"
+	"trial/internal/service/coverage"
 	"trial/sim/cluster"
 	"trial/sim/internal/gotest"
-	"trial/sim/service"
-	"trial/sim/service/verdict"
 )
 
 // Fuzz turns a [Run] or [Live] test function into a target for Go's fuzzer, which then chooses the seed and the faults:
@@ -108,7 +108,7 @@ func (x *executor) fuzzInWorker(t *testing.T, seed uint64, choices []byte) {
 		r.leave(t, in, &o, slowSuffix)
 	case "":
 		r.passed(t, in.attempt, &o)
-		if r.passes == verdict.EnoughRounds { // a worker has no end
+		if r.passes == coverage.EnoughRounds { // a worker has no end
 			x.t = t
 			x.decide()
 		}

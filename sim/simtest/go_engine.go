@@ -10,10 +10,10 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka"
+	"trial/internal/brokers/firstrun"
+	"trial/internal/brokers/inprocess"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/engines/firstrun"
-	"trial/sim/engines/inprocess"
 )
 
 // GoEngine plugs in a broker written in Go, on any operating system. The broker is an engine.Program that speaks the

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"time"
 
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 )
 
 // checkHealth follows the function of Live, and judges the time from its first record to its first fault. The test owns the workload,

@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"trial/internal/escape"
+	"trial/internal/service"
+	"trial/internal/service/search"
 	"trial/sim/cluster"
 	"trial/sim/internal/gotest"
-	"trial/sim/service"
-	"trial/sim/service/search"
 )
 
 // input is the input of a subtest: the plan of a seed, or a plan file.

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/internal/service"
+	"trial/internal/service/promise"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
-	"trial/sim/service"
-	"trial/sim/service/promise"
 )
 
 // Machine is a node of the simulated network on which clients or services run.

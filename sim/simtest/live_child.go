@@ -16,9 +16,9 @@ import (
 
 	"trial/clock"
 	_ "trial/internal/lessgc" // it prepares the heap of a run
+	"trial/internal/service"
+	"trial/internal/service/goprogram"
 	"trial/sim/cluster"
-	"trial/sim/service"
-	"trial/try/goprogram"
 )
 
 // envRun names the folder of one run. Only the processes that Live starts have it. The patched runtime

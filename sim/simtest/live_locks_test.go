@@ -12,8 +12,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
 	"trial/sim/internal/gotest"
 )
 
@@ -80,7 +80,7 @@ func TestATestWithMostlyUncheckedRunsIsNoPass(t *testing.T) {
 	for passes, fails := range map[int]bool{0: true, 1: true, 2: false} {
 		r := &runner{totals: &totals{passes: passes, incomplete: []string{"first", "second"}}}
 		complaints := r.complaints(t)
-		if (len(complaints) > 0) != fails || !strings.HasSuffix(append(xslices.Map(complaints, func(s green.Shortfall) string { return s.Text }), r.warned...)[0], ":\n  first\n  second") {
+		if (len(complaints) > 0) != fails || !strings.HasSuffix(append(xslices.Map(complaints, func(s verdict.Shortfall) string { return s.Text }), r.warned...)[0], ":\n  first\n  second") {
 			t.Errorf("%d passes: warnings %q, errors %v", passes, r.warned, complaints)
 		}
 	}

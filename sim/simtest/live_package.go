@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
-	"trial/sim/service/promise"
-	"trial/try/goprogram"
+	"trial/internal/service/goprogram"
+	"trial/internal/service/promise"
 )
 
 // Only a run shows which Go packages the function gives to Program. Its process then names the package, and ends. The process of the

@@ -8,8 +8,8 @@ import (
 	"time"
 	"unsafe"
 
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/service/promise"
 	"trial/sim/simtest/internal/memory"
 )
 

@@ -9,14 +9,14 @@ import (
 	"sync"
 	"time"
 
+	"trial/internal/program/clientlink"
+	"trial/internal/service/exits"
+	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
-	"trial/sim/guest"
-	"trial/sim/service/repairs"
-	"trial/sim/service/search"
 )
 
-// sparedStop selects the overdue stop of a run that gets no kill; see package repairs.
+// sparedStop selects the overdue stop of a run that gets no kill; see package exits.
 type sparedStop struct {
 	Index int
 	Idle  bool
@@ -24,7 +24,7 @@ type sparedStop struct {
 
 // Overtime implements search.Executor. It needs another process, because the goroutines of such a run never end. Without one, a note
 // counts the overdue stops.
-func (x *executor) Overtime(_ context.Context, a search.Attempt, index int, stop repairs.Stop) *repairs.Warning {
+func (x *executor) Overtime(_ context.Context, a search.Attempt, index int, stop exits.Stop) *exits.Warning {
 	if x.procs == nil {
 		return nil
 	}
@@ -40,7 +40,7 @@ func (x *executor) Overtime(_ context.Context, a search.Attempt, index int, stop
 // overtime is the state of a run with a sparedStop. Its methods accept nil, for other runs.
 type overtime struct {
 	sparedStop
-	stop  repairs.Stop
+	stop  exits.Stop
 	begun chan struct{}
 	mains sync.Map // for each machine, the id of the goroutine that has last called the function of its service
 }
@@ -86,7 +86,7 @@ func (o *overtime) follow(run func(context.Context, *Machine) error) func(contex
 func (c *Cluster) noteOverdue(service, machine string) (spare bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	stop, o := repairs.Stop{Began: time.Duration(c.stage.Now()) - guest.StopGrace, Service: service, Machine: machine}, c.live.overtime
+	stop, o := exits.Stop{Began: time.Duration(c.stage.Now()) - clientlink.StopGrace, Service: service, Machine: machine}, c.live.overtime
 	spare = o != nil && o.Index == len(c.seen.Repaired.Overdue)
 	c.seen.Repaired.Overdue = append(c.seen.Repaired.Overdue, stop)
 	if spare {
@@ -118,7 +118,7 @@ func (c *Cluster) stopping() (machines []string) {
 }
 
 // judgeStop takes the place of the kill. It returns nil unless the stop hangs.
-func (r *runner) judgeStop(c *Cluster) *repairs.Warning {
+func (r *runner) judgeStop(c *Cluster) *exits.Warning {
 	o, stack := c.live.overtime, []string(nil)
 	await := func(meanwhile func(*cluster.Stage)) func(time.Duration, func() bool) bool {
 		return func(limit time.Duration, done func() bool) bool {
@@ -133,7 +133,7 @@ func (r *runner) judgeStop(c *Cluster) *repairs.Warning {
 			return done()
 		}
 	}
-	x := repairs.Overtime{Await: await(c.repeatLatest), Rest: await(func(*cluster.Stage) {}), EndFaults: c.endFaults,
+	x := exits.Overtime{Await: await(c.repeatLatest), Rest: await(func(*cluster.Stage) {}), EndFaults: c.endFaults,
 		Ended: func() bool { return !slices.Contains(c.stopping(), o.stop.Machine) },
 		FaultsLast: func() (lasts bool) {
 			_ = c.live.b.Do(func(*cluster.Stage) { lasts = c.situation != nil && c.situation.Lasts(c.Now()) })

@@ -2,8 +2,8 @@ package simtest
 
 import (
 	"trial/faults"
-	"trial/sim/service"
-	"trial/sim/service/rounds"
+	"trial/internal/service"
+	"trial/internal/service/rounds"
 )
 
 // tcpTimeouts are those of the real clients in a run of Live. Random faults last seconds, and so do most written ones. They keep the

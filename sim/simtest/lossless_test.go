@@ -11,10 +11,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"trial/faults"
+	"trial/internal/service"
+	"trial/internal/service/search"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
-	"trial/sim/service"
-	"trial/sim/service/search"
 )
 
 func lossless(set ...string) Config {

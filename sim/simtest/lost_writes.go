@@ -4,11 +4,11 @@ import (
 	"slices"
 
 	"trial/clock"
+	"trial/internal/service"
+	"trial/internal/service/coverage"
+	"trial/internal/service/rounds"
+	"trial/internal/service/search"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/rounds"
-	"trial/sim/service/search"
-	"trial/sim/service/verdict"
 )
 
 // lostWrites is a situation of service.Service.LostWrites, with the times of one run.
@@ -45,7 +45,7 @@ func (x *executor) tryLostWrites() {
 	if x.cfg.Situations != "" || x.t.Failed() || !x.weakAcks || !hitsBrokers || x.seeds.Single || x.search.Replays || x.cfg.Engine != nil {
 		return
 	}
-	calm := x.inputOf(x.firstSeed).withRound(verdict.WithoutFaults, nil)
+	calm := x.inputOf(x.firstSeed).withRound(coverage.WithoutFaults, nil)
 	x.search.Try(calm.planned())
 	list := ranOf(x.search.Last).LostWrites
 	x.search.Try(xslices.Map(list, func(w lostWrites) search.Attempt { return calm.withRound(w.Name, w.Round).planned() })...)

@@ -2,9 +2,9 @@ package simtest
 
 import (
 	"trial/clock"
+	"trial/internal/service/goprogram"
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/service/promise"
-	"trial/try/goprogram"
 )
 
 // note is one entry of what happens in a run: a call, a fault, a line, a failure. A run in a process of

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/bubble"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
-	"trial/sim/service/rounds"
 )
 
 // The fault-free run of Live sends the whole workload, so it shows whether the first records of a topic have as many outputs as all
@@ -92,7 +92,7 @@ func (c *Cluster) noteDuplicates(b *promise.Check) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, w := range found {
-		(*repairs.Told)(&c.seen.Repaired.Outputs).Add(w)
+		(*exits.Told)(&c.seen.Repaired.Outputs).Add(w)
 	}
 }
 

@@ -11,15 +11,15 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/report/overview"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/coverage"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/internal/gotest"
-	"trial/sim/report/overview"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
-	"trial/sim/service/search"
-	"trial/sim/service/verdict"
 )
 
 // measureStandstill notes how long the records of a promise have stood still under faults. The process of a live run does not know
@@ -46,7 +46,7 @@ func (r *runner) showAccepted(in input, met search.Met) {
 		return
 	}
 	for _, a := range met.Accepted {
-		r.shown.AddAccepted(cmp.Or(in.name, verdict.WithoutFaults), a.Occurrence)
+		r.shown.AddAccepted(cmp.Or(in.name, coverage.WithoutFaults), a.Occurrence)
 	}
 }
 
@@ -55,7 +55,7 @@ func (r *runner) showRun(in input, o *outcome, state overview.State) {
 	if !gotest.KeepsArtifacts() {
 		return
 	}
-	x := overview.Run{Name: cmp.Or(in.name, verdict.WithoutFaults), State: state, Faults: overview.StepsOf(o.struck()), Exits: xslices.Count(o.Repaired.Exits, repairs.Exit.Counts), Standstill: o.Stood}
+	x := overview.Run{Name: cmp.Or(in.name, coverage.WithoutFaults), State: state, Faults: overview.StepsOf(o.struck()), Exits: xslices.Count(o.Repaired.Exits, exits.Exit.Counts), Standstill: o.Stood}
 	if r.drawn == nil {
 		x.Command = r.replayLine(in)
 	}
@@ -86,7 +86,7 @@ func (r *runner) showFailure(in input, o *outcome, state overview.State, timelin
 	} else {
 		s.Kind, s.Subject = string(promise.NotWorking), o.key()
 	}
-	s.Warning, s.Rows, s.Promise = state == overview.Warned, []string{cmp.Or(in.name, verdict.WithoutFaults)}, o.BrokenClaim
+	s.Warning, s.Rows, s.Promise = state == overview.Warned, []string{cmp.Or(in.name, coverage.WithoutFaults)}, o.BrokenClaim
 	s.AddText("Further failures", xslices.Map(o.fails[1:], failure.String)...)
 	s.AddText("Faults", o.faults(0, 0))
 	s.AddText("Stacks", o.stack...)
@@ -148,7 +148,7 @@ func (x *executor) writePage(t testing.TB) {
 
 func (r *runner) overview(failed bool) overview.Trial {
 	page := overview.Trial{Head: overview.Head{Title: r.name, Facts: []string{"go test"}, Verdict: "pass", Words: "PASS"}, Evidence: r.shown}
-	for _, e := range cmp.Or(r.file, new(mistakes.List)).Accepted() {
+	for _, e := range cmp.Or(r.file, new(baseline.List)).Accepted() {
 		a := overview.Accepted{ID: e.ID(), Mistake: e.Sentence(), Place: e.Place(), Reason: e.Accepted}
 		if slices.Contains(r.accepted, a.ID) {
 			a.Runs = 1 // at least; the evidence has the runs with broken promises
@@ -160,7 +160,7 @@ func (r *runner) overview(failed bool) overview.Trial {
 	}
 	for _, s := range page.Stories {
 		if s.Promise != "" { // the account has only the runs that have passed
-			xslices.FindOrAdd(&page.Account, verdict.PromiseAccount{Promise: s.Promise}, func(a *verdict.PromiseAccount) bool { return a.Promise == s.Promise })
+			xslices.FindOrAdd(&page.Account, coverage.PromiseAccount{Promise: s.Promise}, func(a *coverage.PromiseAccount) bool { return a.Promise == s.Promise })
 		}
 	}
 	switch first := xslices.Find(page.Stories, func(s *overview.Story) bool { return !s.Warning }); {

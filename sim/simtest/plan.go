@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/coverage"
+	"trial/internal/service/search"
 	"trial/sim/internal/gotest"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/search"
-	"trial/sim/service/verdict"
 )
 
 // test runs what the config and the environment select, and gives the test its verdict.
@@ -38,7 +38,7 @@ func (x *executor) test() {
 	if s.Misnamed != "" {
 		t.Fatalf("Config.Situations: no fault scenario %q applies to these services; to list the names, use simtest.AllSituations and go test -v", s.Misnamed)
 	}
-	hasManySeeds := x.passes >= verdict.EnoughRounds && (s.Seeds.Count >= verdict.EnoughRounds || s.Seeds.For > 0)
+	hasManySeeds := x.passes >= coverage.EnoughRounds && (s.Seeds.Count >= coverage.EnoughRounds || s.Seeds.For > 0)
 	if x.cfg.mayKill() && hasManySeeds && x.hasServices && s.Situations == nil {
 		s.ExpectKill()
 	}
@@ -68,9 +68,9 @@ func (x *executor) planReplayOrKept() {
 		p.Kept = x.keptFailures()
 	}
 	// A failure that needs no fault must not hide among the accepted ones.
-	accepts := slices.ContainsFunc(p.Mistakes.Accepted(), func(e mistakes.Entry) bool { return !e.FailsNoRun() })
+	accepts := slices.ContainsFunc(p.Mistakes.Accepted(), func(e baseline.Entry) bool { return !e.FailsNoRun() })
 	if (accepts || p.KeepGoing) && !replays && x.cfg.scenarios == nil {
-		p.Calm = new(x.inputOf(x.seeds.Seed(0)).withRound(verdict.WithoutFaults, nil).planned())
+		p.Calm = new(x.inputOf(x.seeds.Seed(0)).withRound(coverage.WithoutFaults, nil).planned())
 	}
 }
 
@@ -93,7 +93,7 @@ func (x *executor) planRuns() {
 		return
 	}
 	x.base = x.inputOf(p.Seed)
-	calm := x.base.withRound(verdict.WithoutFaults, nil)
+	calm := x.base.withRound(coverage.WithoutFaults, nil)
 	calm.twice = true
 	p.Calm, p.Seeds.Least = new(calm.planned()), 0
 	if x.cfg.Faults == NoFaults {

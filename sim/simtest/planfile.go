@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"trial/faults"
+	"trial/internal/service"
 	"trial/internal/textfile"
 	"trial/sim/cluster"
 	"trial/sim/internal/gotest"
-	"trial/sim/service"
 )
 
 // The first words of the lines of a plan file that are not part of the plan. They come before

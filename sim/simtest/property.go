@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"trial/internal/escape"
+	"trial/internal/report/overview"
+	"trial/internal/service/coverage"
 	"trial/sim/internal/gotest"
-	"trial/sim/report/overview"
-	"trial/sim/service/verdict"
 	"trial/sim/simtest/internal/property"
 )
 
@@ -56,7 +56,7 @@ func (r *runner) checkCases(t testing.TB, took time.Duration) {
 	if testing.Short() {
 		asked /= 5
 	}
-	end, least := gotest.Deadline(t), min(asked, verdict.EnoughRounds)
+	end, least := gotest.Deadline(t), min(asked, coverage.EnoughRounds)
 	if r.passes < least && !end.IsZero() && time.Until(end) < 6*took/time.Duration(max(r.passes, 1)) {
 		r.facts.Undone = append(r.facts.Undone, "a pass needs "+count(least, "rapid case"))
 	}

@@ -1,8 +1,8 @@
 package simtest
 
 import (
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/service/promise"
 )
 
 // Record and Records are not aliases, because go doc shows no methods of an alias.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/sim/service/promise"
+	"trial/internal/service/promise"
 )
 
 // recordName is how checkers name a record: by the incarnation of its producer and a number.

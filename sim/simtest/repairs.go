@@ -4,38 +4,38 @@ import (
 	"errors"
 	"time"
 
+	"trial/internal/service"
+	"trial/internal/service/exits"
+	"trial/internal/service/goprogram"
+	"trial/internal/service/rounds"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/bubble"
-	"trial/sim/green"
-	"trial/sim/service"
-	"trial/sim/service/repairs"
-	"trial/sim/service/rounds"
-	"trial/try/goprogram"
 )
 
 // repaired is what a restart, a kill or the end of a fault has repaired in one run.
 type repaired struct {
-	Exits      []repairs.Exit
-	Overdue    []repairs.Stop
+	Exits      []exits.Exit
+	Overdue    []exits.Stop
 	Standstill service.Standstill
-	Outputs    []repairs.Warning // see noteDuplicates
-	Hanging    *repairs.Warning  // the result of a run with a sparedStop
+	Outputs    []exits.Warning // see noteDuplicates
+	Hanging    *exits.Warning  // the result of a run with a sparedStop
 }
 
 // noteExits counts the errors with which a service has ended. A panic of a function is not among them, because it fails the test.
 func (c *Cluster) noteExits(s hosted) {
-	var exits []repairs.Exit
+	var list []exits.Exit
 	for _, x := range xslices.Filter(s.Exits(), func(x bubble.Exit) bool { return x.Err != nil }) {
-		e := repairs.Exit{At: x.At, Service: s.Name(), Machine: x.Machine, Cause: repairs.Cause{Error: "an error", Message: x.Err.Error()}}
-		if status, ok := errors.AsType[*repairs.StatusError](x.Err); ok {
+		e := exits.Exit{At: x.At, Service: s.Name(), Machine: x.Machine, Cause: exits.Cause{Error: "an error", Message: x.Err.Error()}}
+		if status, ok := errors.AsType[*exits.StatusError](x.Err); ok {
 			e.Cause, e.LastWords = status.Cause, status.LastWords
 		}
 		if e.Error != "" {
-			exits = append(exits, e)
+			list = append(list, e)
 		}
 	}
 	if p, ok := s.(*bubble.Program); ok && c.live.over.Load() { // otherwise the run only repeats a failure
-		exits = append(exits, goprogram.CrashesInStops(p)...)
+		list = append(list, goprogram.CrashesInStops(p)...)
 	}
 	// Simulated clients pass on errors that real ones retry. The simulation of a failed run may still go on.
 	isJudged := c.live != nil && !c.Failed()
@@ -44,14 +44,14 @@ func (c *Cluster) noteExits(s hosted) {
 	defer c.mu.Unlock()
 	if isJudged {
 		j.Tap, j.Faults = c.saw.Tap, c.faultLog
-		exits = xslices.Map(exits, j.Judge)
+		list = xslices.Map(list, j.Judge)
 	}
-	c.seen.Repaired.Exits = append(c.seen.Repaired.Exits, exits...)
+	c.seen.Repaired.Exits = append(c.seen.Repaired.Exits, list...)
 }
 
 // withCause describes the end of a service. It adds what an exit status does not tell, such as a panic and its line.
 func withCause(err error) string {
-	if e, ok := errors.AsType[*repairs.StatusError](err); ok && e.Cause.Error != "" && e.Cause.Error != e.Status {
+	if e, ok := errors.AsType[*exits.StatusError](err); ok && e.Cause.Error != "" && e.Cause.Error != e.Status {
 		return e.Status + ", after " + e.Cause.String()
 	}
 	return err.Error()
@@ -59,10 +59,10 @@ func withCause(err error) string {
 
 // watchRaces notes the reports of Go's race detector in the output of a program. A race of a function fails the test.
 func (c *Cluster) watchRaces(p *bubble.Program) {
-	readers := map[string]*repairs.RaceReader{}
+	readers := map[string]*exits.RaceReader{}
 	p.OnLine(func(machine, line string) {
 		if readers[machine] == nil {
-			readers[machine] = &repairs.RaceReader{}
+			readers[machine] = &exits.RaceReader{}
 		}
 		race := readers[machine].Read(line)
 		if race == nil {
@@ -70,15 +70,15 @@ func (c *Cluster) watchRaces(p *bubble.Program) {
 		}
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		e := repairs.Exit{At: time.Duration(c.stage.Now()), Service: p.Name(), Machine: machine, Race: true, Cause: *race}
+		e := exits.Exit{At: time.Duration(c.stage.Now()), Service: p.Name(), Machine: machine, Race: true, Cause: *race}
 		c.seen.Repaired.Exits = append(c.seen.Repaired.Exits, e)
 	})
 }
 
 // repairTotals is that of all runs that have passed.
 type repairTotals struct {
-	exits   repairs.Tally
-	told    repairs.Told
+	exits   exits.Tally
+	told    exits.Told
 	overdue int
 	longest service.LongestStandstill
 }
@@ -90,10 +90,10 @@ func (x *repairTotals) add(run string, own repaired) {
 }
 
 // notes returns the notes of a pass.
-func (x *repairTotals) notes() []green.Note {
+func (x *repairTotals) notes() []verdict.Note {
 	list := x.exits.Notes()
 	if x.overdue > 0 {
-		list = append(list, green.Notef("overdue-shutdowns", "%s exceeded the grace period and ended in a kill", count(x.overdue, "graceful shutdown")))
+		list = append(list, verdict.Notef("overdue-shutdowns", "%s exceeded the grace period and ended in a kill", count(x.overdue, "graceful shutdown")))
 	}
-	return append(list, green.Detailf("longest-stall", "").Each(x.longest.String())...)
+	return append(list, verdict.Detailf("longest-stall", "").Each(x.longest.String())...)
 }

@@ -13,12 +13,12 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"trial/internal/report/overview"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
 	"trial/internal/testkit/pagetest"
 	"trial/internal/xslices"
 	"trial/sim/internal/gotest"
-	"trial/sim/report/overview"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
 )
 
 // awaitFirstBroker is the mistake of a service that needs one certain broker.
@@ -119,7 +119,7 @@ func TestLiveTellsWhatItRepairs(t *testing.T) {
 		return
 	}
 	const dead, stop = "12s kill n1 for 90m", "12s stop app-1 for 1s"
-	const standstill, hanging = string(repairs.Standstill), string(repairs.HangingStop)
+	const standstill, hanging = string(exits.Standstill), string(exits.HangingStop)
 	for _, c := range []struct {
 		habit, faults string
 		kind, subject string // of the only finding; "" if there must be none
@@ -132,13 +132,13 @@ func TestLiveTellsWhatItRepairs(t *testing.T) {
 		{habit: "recovers late", faults: dead, kind: standstill, subject: "while one broker is away", output: `warning: [^\n]* 5m`},
 		{habit: "one address", faults: "11s stop app-1, app-2 for 15s; situation " + dead, kind: standstill, subject: "the bootstrap address of app"},
 		{habit: "correct", faults: "12s refuse one-produce from app-1 with TOPIC_AUTHORIZATION_FAILED for 9s",
-			notes: []string{`^` + repairs.ExitsNote + `: app .*\b1 time.*TOPIC_AUTHORIZATION_FAILED`}},
-		{habit: "gives up", faults: "12s stop n1 for 1s", kind: string(repairs.NeedlessExit), output: `\(app-\d has had enough.*: stop n1.*replay: .*warning: [^\n]*has had enough`},
+			notes: []string{`^` + exits.ExitsNote + `: app .*\b1 time.*TOPIC_AUTHORIZATION_FAILED`}},
+		{habit: "gives up", faults: "12s stop n1 for 1s", kind: string(exits.NeedlessExit), output: `\(app-\d has had enough.*: stop n1.*replay: .*warning: [^\n]*has had enough`},
 		{habit: "one replica", faults: dead, kind: standstill, subject: "one replica of a topic", output: `warning: [^\n]*invoices`},
 		{habit: "stops slowly", faults: stop, notes: []string{`^overdue-shutdowns: 1 `}},
 		{habit: "never stops", faults: stop, kind: hanging, subject: "^$", output: `app-1 [^\n]*12.000s.*chan receive at repairs_test.go.*replay: `},
 		{habit: "says goodbye", faults: "12s silence for 60s; situation 23s kill n1 for 45s; situation 25s stop app-1 for 1s",
-			kind: hanging, subject: repairs.ForPeer, output: `awaitFirstBroker`},
+			kind: hanging, subject: exits.ForPeer, output: `awaitFirstBroker`},
 	} {
 		t.Run(c.habit, func(t *testing.T) {
 			out, page := rerun(t, "TestLiveTellsWhatItRepairs", envHabit+"="+c.habit, gotest.EnvSeed+"=1", gotest.EnvShrunk+"=situation "+c.faults)
@@ -156,7 +156,7 @@ func TestLiveTellsWhatItRepairs(t *testing.T) {
 					t.Errorf("no note matches %q: %q", want, notes)
 				}
 			}
-			if c.kind == hanging && slices.ContainsFunc(page.Notes, func(n overview.Labelled) bool { return n.Code == repairs.ExitsNote }) {
+			if c.kind == hanging && slices.ContainsFunc(page.Notes, func(n overview.Labelled) bool { return n.Code == exits.ExitsNote }) {
 				t.Errorf("a shutdown counts as an exit: %q", notes)
 			}
 		})

@@ -13,11 +13,11 @@ import (
 	"testing"
 
 	"trial/internal/escape"
+	"trial/internal/report/overview"
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/internal/gotest"
-	"trial/sim/report/overview"
-	"trial/sim/service/promise"
 )
 
 // report prints a failure: the verdict, the faults that are needed, the command that

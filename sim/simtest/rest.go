@@ -3,8 +3,8 @@ package simtest
 import (
 	"time"
 
+	"trial/internal/service/promise"
 	"trial/sim/bubble"
-	"trial/sim/service/promise"
 )
 
 // hosted is a service of Run or of Live, or a Program.

@@ -19,15 +19,15 @@ import (
 	"trial/clock"
 	"trial/internal/escape"
 	"trial/internal/lessgc"
+	"trial/internal/report/overview"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
+	"trial/internal/verdict"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
-	"trial/sim/green"
 	"trial/sim/internal/gotest"
-	"trial/sim/report/overview"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/promise"
-	"trial/sim/service/search"
 	"trial/sim/simtest/internal/property"
 )
 
@@ -169,7 +169,7 @@ type seen struct {
 	Machines int // that the faults of services can hit
 	// Broken is the promise that the first failure has broken, or "".
 	Broken     string
-	Mistakes   map[string][]mistakes.Entry // by the keys of their failures
+	Mistakes   map[string][]baseline.Entry // by the keys of their failures
 	Briefs     map[string]brief            // by the texts of their failures
 	Met        search.Met
 	Killed     []string // see search.Outcome
@@ -177,7 +177,7 @@ type seen struct {
 	Shared     string // see sharedMemory
 	Silent     bool   // no service has sent a request to a broker
 	LostWrites []lostWrites
-	Gaps       []green.Shortfall
+	Gaps       []verdict.Shortfall
 	Repaired   repaired
 	Durability durability
 	Draws      []byte // see property.Ending

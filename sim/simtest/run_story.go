@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"trial/checks/history"
-	"trial/sim/report/explain"
-	"trial/sim/report/recording"
-	"trial/sim/service/promise"
+	"trial/internal/report/explain"
+	"trial/internal/report/recording"
+	"trial/internal/service/promise"
 )
 
 // The maximum number of event lines in a failure report of Run: for a violated rule, and for a lost record.

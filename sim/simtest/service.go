@@ -7,9 +7,9 @@ import (
 
 	"trial/client"
 	"trial/faults"
+	"trial/internal/program/clientlink"
 	"trial/sim/bubble"
 	"trial/sim/cluster/run"
-	"trial/sim/guest"
 )
 
 // Service runs your code on simulated clients. Each instance gets its own machine: Service("payments", 3, main) starts
@@ -65,7 +65,7 @@ func (s *simulatedService) Exits() []bubble.Exit { return s.exits }
 type replica struct {
 	service *simulatedService
 	name    string
-	backOff guest.BackOff
+	backOff clientlink.BackOff
 }
 
 // Process is one instance of a [Cluster.Service], from its start until it exits or is killed. Its clients end with it.

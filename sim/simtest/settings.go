@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
-	"trial/sim/service/rounds"
 )
 
 // differences returns the settings of a plan that differ from Kafka's defaults, except for those that each run of the test has.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/sim/service/promise"
+	"trial/internal/service/promise"
 )
 
 // shipping sends ten orders, and then lets franz-go work on them in a share group. It gives the order 7 an acknowledgement other

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"trial/internal/service/baseline"
+	"trial/internal/service/exits"
 	"trial/internal/xslices"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/repairs"
 	"trial/sim/simtest/internal/memory"
 )
 
@@ -49,7 +49,7 @@ func (r *runner) blameVariables(a attempt, o *outcome) {
 
 // accepts reports whether the user has accepted the first failure of a run.
 func (r *runner) accepts(a attempt, o *outcome) bool {
-	return a.tolerance != nil && !slices.ContainsFunc(r.mistakesAt(o, o.key()), func(e mistakes.Entry) bool {
+	return a.tolerance != nil && !slices.ContainsFunc(r.mistakesAt(o, o.key()), func(e baseline.Entry) bool {
 		return len(a.tolerance.Mistakes.Accepting(a.tolerance.entry(e))) == 0
 	})
 }
@@ -80,10 +80,10 @@ func (r *runner) sharedText(restored []string, stack []frame) string {
 
 // blameVariablesForStop rewords the warning about a stop that hangs only with shared variables. It stays a warning of its kind, because
 // that stop is not tested, and because a user may have accepted it.
-func (r *runner) blameVariablesForStop(a attempt, stop repairs.Stop, w *repairs.Warning) {
+func (r *runner) blameVariablesForStop(a attempt, stop exits.Stop, w *exits.Warning) {
 	a.spared = nil
 	isOverdue := func(o outcome) bool {
-		return slices.ContainsFunc(o.Repaired.Overdue, func(s repairs.Stop) bool { return s.Machine == stop.Machine })
+		return slices.ContainsFunc(o.Repaired.Overdue, func(s exits.Stop) bool { return s.Machine == stop.Machine })
 	}
 	for _, apart := range []time.Duration{0, startsApart} {
 		a.probe = &probeOrder{Fresh: []memory.Origin{memory.Own}, Apart: apart}

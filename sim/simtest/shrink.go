@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"trial/faults"
+	"trial/internal/service"
+	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
-	"trial/sim/service"
-	"trial/sim/service/search"
 )
 
 // shrinking says how a reported attempt was shrunk.

@@ -8,7 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/sim/service/promise"
+	"trial/internal/service/promise"
 )
 
 // choice is a fault of the plan, or one of the function.

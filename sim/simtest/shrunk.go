@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"trial/faults"
+	"trial/internal/service"
 	"trial/internal/xslices"
 	"trial/sim/internal/gotest"
-	"trial/sim/service"
 )
 
 // keepKey begins a part of SIM_SHRUNK that stands for faults of the seed, counted from 1: keep 3-17. Only earlier releases print it.

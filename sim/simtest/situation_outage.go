@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/where"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
 )
 
 // The times of a fault that stays.

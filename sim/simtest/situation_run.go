@@ -6,11 +6,11 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster/where"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
 )
 
 // survey is what a run tells the search of situations.

@@ -10,12 +10,12 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/escape"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/search"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/internal/gotest"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/search"
 )
 
 // storedInputs returns the failures that earlier runs have stored.
@@ -38,13 +38,13 @@ func (r *runner) storedInputs() (all []input) {
 
 // keptFailures returns the stored failures, and those that the file of mistakes keeps for this test.
 func (x *executor) keptFailures() (list []search.Kept) {
-	add := func(e mistakes.Entry, in input) {
+	add := func(e baseline.Entry, in input) {
 		list = append(list, search.Kept{Entry: e, Stored: new(in.planned()), Aim: func(passed *search.Outcome) []search.Attempt {
 			return xslices.Map(x.aimAgain(in, ranOf(passed).survey), input.planned)
 		}})
 	}
 	for _, in := range x.storedInputs() {
-		add(mistakes.Entry{Situation: filepath.ToSlash(in.stored)}, in)
+		add(baseline.Entry{Situation: filepath.ToSlash(in.stored)}, in)
 	}
 	for _, e := range x.search.Mistakes.Kept() {
 		if e.Trial != "" { // the others are for the trials of programs in this folder

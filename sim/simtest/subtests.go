@@ -8,13 +8,13 @@ import (
 	"testing"
 
 	"trial/internal/escape"
+	"trial/internal/report/overview"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
 	"trial/internal/xslices"
-	"trial/sim/report/overview"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
-	"trial/sim/service/search"
 )
 
 // The exported methods of this file implement search.Observer.
@@ -111,7 +111,7 @@ func (x *executor) tellRun(judged *search.Outcome) {
 			x.leaveOut(t, "checks after "+judged.Mistake.Subject, "an accepted failure aborts the test function, so its later checks do not run; use Errorf instead of Fatalf, or accept this gap too")
 		}
 		x.showRun(in, o, overview.Known)
-		x.skip = fmt.Sprintf("%s accepts this failure: %v", mistakes.FileName, o.briefOf(o.fails[0]))
+		x.skip = fmt.Sprintf("%s accepts this failure: %v", baseline.FileName, o.briefOf(o.fails[0]))
 	case judged.WarnsOnly():
 		w := x.warningOfFailure(judged)
 		x.addWarning(w)
@@ -141,7 +141,7 @@ func (x *executor) tellPass(judged *search.Outcome) {
 	x.repairs.add(in.name, o.Repaired)
 	x.hasServices = x.hasServices || o.Services > 0
 	if judged.Misplaced && !x.misplaced {
-		w := warning{cause: search.WarningCause{Code: string(mistakes.Misplaced)}, harm: promise.WrongEffect, run: in.name, replay: x.replayLine(in)}
+		w := warning{cause: search.WarningCause{Code: string(baseline.Misplaced)}, harm: promise.WrongEffect, run: in.name, replay: x.replayLine(in)}
 		w.headline, w.details = promise.Lines(strings.Join(o.survey.Misplaced, "\n"))
 		x.misplaced = true
 		x.tellWarning(t, w)
@@ -172,7 +172,7 @@ func (x *executor) failed(judged *search.Outcome) {
 	}
 }
 
-func (x *executor) Repaired(judged *search.Outcome, warnings []repairs.Warning, accepted []string) {
+func (x *executor) Repaired(judged *search.Outcome, warnings []exits.Warning, accepted []string) {
 	x.accepted = xslices.Union(x.accepted, accepted)
 	for _, w := range warnings {
 		in, isNew := ranOf(judged).in, x.repairs.told.Add(w)

@@ -12,8 +12,8 @@ import (
 
 	"trial/clock"
 	"trial/internal/process"
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/service/promise"
 	"trial/sim/simtest/internal/memory"
 )
 

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"trial/faults"
+	"trial/internal/service"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/service"
 )
 
 // faultKind is what a pass tells of a fault.

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/program"
 	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
-	"trial/sim/program"
 )
 
 // engineOfProcesses has no driver in Go, and is never started.

@@ -11,9 +11,9 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/report/recording"
+	"trial/internal/service/promise"
 	"trial/sim/cluster"
-	"trial/sim/report/recording"
-	"trial/sim/service/promise"
 )
 
 // artifacts are the files that a run writes, "" for none.

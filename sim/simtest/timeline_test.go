@@ -13,8 +13,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"trial/internal/report/timeline"
 	"trial/sim/cluster"
-	"trial/sim/report/timeline"
 )
 
 // readPage returns the data of a timeline page.

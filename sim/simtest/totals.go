@@ -6,18 +6,18 @@ import (
 	"sync"
 	"testing"
 
+	"trial/internal/report/overview"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/coverage"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
-	"trial/sim/green"
-	"trial/sim/report/overview"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/verdict"
 )
 
 // totals is what the runs of one test have shown so far.
 type totals struct {
-	account    verdict.Account[*failure]
+	account    coverage.Account[*failure]
 	claims     []claim // the first one of each name
 	passes     int
 	emptyCases int    // passed cases of rapid that had no records
@@ -28,10 +28,10 @@ type totals struct {
 	weakAcks   bool
 	incomplete []string       // runs that Go's own runtime could not complete, each with the reason
 	skipped    int            // runs
-	facts      green.Facts    // beside those of the search
-	file       *mistakes.List // see mistakes
+	facts      verdict.Facts  // beside those of the search
+	file       *baseline.List // see mistakes
 	accepted   []string       // the ids of the entries that were needed
-	offers     mistakes.List
+	offers     baseline.List
 	warnings   []warning
 	warned     []string             // the lines that were printed
 	cases      map[string][]outcome // see runOrRecall
@@ -72,11 +72,11 @@ func (r *runner) passed(t testing.TB, a attempt, o *outcome) {
 }
 
 // warnOfGap prints a coverage gap once, and adds it to the page.
-func (r *runner) warnOfGap(t testing.TB, s green.Shortfall) {
+func (r *runner) warnOfGap(t testing.TB, s verdict.Shortfall) {
 	t.Helper()
 	text := "INCOMPLETE: " + s.Text
 	if !slices.Contains(r.warned, text) {
-		r.showFinding(text, string(mistakes.Incomplete), s.Subject, true)
+		r.showFinding(text, string(baseline.Incomplete), s.Subject, true)
 	}
 	r.printWarning(t, text)
 }
@@ -84,18 +84,18 @@ func (r *runner) warnOfGap(t testing.TB, s green.Shortfall) {
 // leaveOut makes a pass incomplete, unless the user has accepted that.
 func (r *runner) leaveOut(t testing.TB, subject, text string) {
 	t.Helper()
-	s := green.Shortfall{Subject: subject, Text: text}
+	s := verdict.Shortfall{Subject: subject, Text: text}
 	if e := r.mistakes(t).Excusing(s); e != nil {
 		r.accepted = xslices.AppendNew(r.accepted, e.ID())
 		return
 	}
 	r.facts.Shortfalls = xslices.AppendNew(r.facts.Shortfalls, s)
-	r.offer(mistakes.OfShortfall(r.trialName(), s))
+	r.offer(baseline.OfShortfall(r.trialName(), s))
 	r.warnOfGap(t, s)
 }
 
 func (r *runner) shortfalls() []string {
-	return xslices.Map(r.facts.Shortfalls, func(s green.Shortfall) string { return s.Text })
+	return xslices.Map(r.facts.Shortfalls, func(s verdict.Shortfall) string { return s.Text })
 }
 
 // passText says what a pass has checked, and what it assumes. Notes that the user cannot act on are left to the HTML report.
@@ -111,21 +111,21 @@ func (x *executor) passText() string {
 		}
 	}
 	text += x.durabilityText() + x.acceptedText()
-	for _, n := range xslices.Filter(x.notes(), func(n green.Note) bool { return !n.Verbose }) {
+	for _, n := range xslices.Filter(x.notes(), func(n verdict.Note) bool { return !n.Verbose }) {
 		text += "\nnote: " + n.Text
 	}
 	return text + "\nassumed: " + x.assumedSettings()
 }
 
 // notes returns the remarks on the runs that passed.
-func (x *executor) notes() []green.Note {
-	list := append(x.repairs.notes(), green.Detailf("windows", "").Each(x.search.Windows().String())...)
-	list = append(list, xslices.Filter(x.search.Notes, func(n green.Note) bool { return n.Code == mistakes.OldBaseline })...)
+func (x *executor) notes() []verdict.Note {
+	list := append(x.repairs.notes(), verdict.Detailf("windows", "").Each(x.search.Windows().String())...)
+	list = append(list, xslices.Filter(x.search.Notes, func(n verdict.Note) bool { return n.Code == baseline.OldBaseline })...)
 	if n := x.durability.aimed; n > 0 {
-		list = append(list, green.Detailf("aimed-power-failures", "%s also passed with a power failure at the instant when a record had the fewest copies", count(n, "run")))
+		list = append(list, verdict.Detailf("aimed-power-failures", "%s also passed with a power failure at the instant when a record had the fewest copies", count(n, "run")))
 	}
 	if e := x.search.Situations; e != nil && e.Lacks() != "" {
-		list = append(list, green.Notef("not-simulated", "not simulated: %s; use try.Test for these", e.Lacks()))
+		list = append(list, verdict.Notef("not-simulated", "not simulated: %s; use try.Test for these", e.Lacks()))
 	}
 	return list
 }

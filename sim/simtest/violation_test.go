@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/service/promise"
 )
 
 // violation is what a test expects of a violated guarantee, in values that survive a new wording. Zero fields match anything, but

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"trial/internal/escape"
-	"trial/sim/report/overview"
-	"trial/sim/service/promise"
-	"trial/sim/service/search"
+	"trial/internal/report/overview"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
 )
 
 // wants reports whether the text is that of the failure which the test expects, in today's words or in those of an earlier release.

@@ -10,11 +10,11 @@ import (
 
 	"trial/internal/escape"
 	"trial/internal/phrase"
+	"trial/internal/service"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
-	"trial/sim/service/search"
 )
 
 // warning is a finding that fails only a strict test.
@@ -40,7 +40,7 @@ func (x *executor) warningOfFailure(judged *search.Outcome) warning {
 	return w
 }
 
-func (x *executor) warningOfRepair(in input, repair repairs.Warning) warning {
+func (x *executor) warningOfRepair(in input, repair exits.Warning) warning {
 	w := warning{run: in.name, headline: repair.Headline, details: repair.Stack, replay: x.replayLine(in)}
 	w.cause, w.harm = search.CauseOfRepair(repair)
 	return w

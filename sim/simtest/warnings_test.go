@@ -7,19 +7,19 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
 	"trial/internal/xslices"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
-	"trial/sim/service/search"
 )
 
 func TestWarningsWithOneCauseShareALine(t *testing.T) {
 	r := &runner{totals: &totals{}}
-	for i, repair := range []repairs.Warning{
-		{Kind: repairs.NeedlessExit, Service: "app", Subject: "timeout"},
-		{Kind: repairs.NeedlessExit, Service: "mailer", Subject: "timeout"},
-		{Kind: repairs.NeedlessExit, Service: "app", Subject: "not the leader"},
-		{Kind: repairs.Standstill},
+	for i, repair := range []exits.Warning{
+		{Kind: exits.NeedlessExit, Service: "app", Subject: "timeout"},
+		{Kind: exits.NeedlessExit, Service: "mailer", Subject: "timeout"},
+		{Kind: exits.NeedlessExit, Service: "app", Subject: "not the leader"},
+		{Kind: exits.Standstill},
 	} {
 		w := warning{headline: fmt.Sprint(i)}
 		w.cause, w.harm = search.CauseOfRepair(repair)

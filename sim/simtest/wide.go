@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"trial/internal/service"
 	"trial/sim/cluster"
-	"trial/sim/service"
 )
 
 // allowWide says which numbers the test has left open. Its own faults and a changed plan are meant for the usual cluster.

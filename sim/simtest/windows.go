@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/search"
 )
 
 // beginRound schedules the round of an attempt. Its sudden kills have an injector of their own, because a run with random faults must

@@ -7,13 +7,13 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/report"
 	"trial/internal/xslices"
-	"trial/sim/assume"
 	"trial/sim/cluster"
 )
 
 // Assumption is a statement on which a verdict depends, and which was not simulated or is not in the files.
-type Assumption = assume.Assumption
+type Assumption = report.Assumption
 
 // scope is a set of kinds of questions.
 type scope uint

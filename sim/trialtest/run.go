@@ -11,7 +11,7 @@ import (
 	"trial/internal/escape"
 	"trial/internal/lessgc"
 	"trial/internal/phrase"
-	"trial/sim/green"
+	"trial/internal/verdict"
 	"trial/sim/internal/gotest"
 	"trial/sim/trialrun"
 )
@@ -78,7 +78,7 @@ type test struct {
 	seeds     gotest.Seeds
 	end       time.Time // of the runs; may be zero
 
-	facts          green.Facts
+	facts          verdict.Facts
 	found          bool // the failure of Config.WantFailure
 	passes, faults int
 	virtual        clock.Duration
@@ -157,10 +157,10 @@ func (x *test) execute(in input) trialrun.Result {
 // conclude gives the test its verdict.
 func (x *test) conclude(t testing.TB) {
 	t.Helper()
-	switch v := green.Decide(x.facts); {
-	case v == green.Fail:
+	switch v := verdict.Decide(x.facts); {
+	case v == verdict.Fail:
 		t.Fail()
-	case v == green.None:
+	case v == verdict.None:
 		t.Errorf("NO VERDICT after %s: %s", phrase.Count(x.passes, "run"), x.facts.Undone[0])
 	case x.found || x.passes == 0: // -run has selected none of the subtests
 	case x.cfg.WantFailure != "":

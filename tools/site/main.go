@@ -3,7 +3,7 @@
 //
 //	go run ./tools/site -o DIR
 //
-// Not here: the page (internal/page) and the session (sim/learn/play).
+// Not here: the page (internal/page) and the session (internal/lessons/play).
 package main
 
 import (

@@ -12,7 +12,7 @@ import (
 // unordered map there would make seeds impossible to replay.
 var Deterministic = []string{
 	"clock", "clock/virtual", "engine", "internal/testkit/echo", "engine/kafka/...", "client/...", "net/simnet", "disk/simdisk", "faults",
-	"checks", "checks/...", "sim", "sim/climate", "sim/inject", "sim/cluster/...", "sim/engines/observe", "sim/service", "sim/trialrun", "internal/linsearch", "internal/record", "internal/record/codec", "internal/wire", "internal/must", "internal/javahash", "internal/mutant", "cmd/simrun/internal/explore",
+	"checks", "checks/...", "sim", "sim/climate", "sim/inject", "sim/cluster/...", "internal/brokers/observe", "internal/service", "sim/trialrun", "internal/linsearch", "internal/record", "internal/record/codec", "internal/wire", "internal/must", "internal/javahash", "internal/mutant", "cmd/simrun/internal/explore",
 }
 
 // floats are the packages that may use floating-point numbers: their results must be equal to those of

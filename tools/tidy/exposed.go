@@ -9,7 +9,7 @@ import (
 
 // insides are parts of the Kafka engine, the checkers and the simulator that Go lets other modules import, but that only this
 // module needs. They may show internal types.
-var insides = []string{"engine/kafka/control/...", "engine/kafka/plog", "engine/kafka/coord", "checks/panel", "checks/responses", "sim/guest", "sim/program", "sim/service/known", "sim/service/promise", "sim/service/rounds", "sim/service/verdict", "try/command"}
+var insides = []string{"engine/kafka/control/...", "engine/kafka/plog", "engine/kafka/coord", "checks/all", "checks/responses", "try/command"}
 
 // tapOf gives the tap of a run to sim/bubble and sim/simtest. It is a function so that no type for users shows the tap.
 var tapOf = Module + "/sim/cluster/run.TapOf"

@@ -8,16 +8,21 @@ import (
 // floors say which packages must not import which, whatever ImportRules allow.
 var floors = []struct {
 	of, not []string // without of, the rule is for the whole product
+	except  []string
 	why     string
 }{
-	{[]string{"internal/..."}, []string{"cmd/...", "try/...", "sim/...", "host/...", "examples/...", "seeds/..."}, "a tool belongs to tools, and a suite to tests"},
-	{nil, forDevelopers, "the product imports no tool and no suite"},
+	{of: []string{"internal/...", "sim/..."}, not: []string{"cmd/...", "try/...", "examples/...", "seeds/..."}, why: "only commands and tests build on these"},
+	{of: []string{"internal/..."}, except: features, not: []string{"sim/...", "host/..."}, why: "a tool belongs to tools, and a suite to tests"},
+	{not: forDevelopers, why: "the product imports no tool and no suite"},
 }
+
+// features are the internal packages that build on the simulator. All others are libraries below it.
+var features = []string{"internal/brokers/...", "internal/lessons/...", "internal/program/...", "internal/report/...", "internal/service/..."}
 
 // forDevelopers are the packages that are no part of the product.
 var forDevelopers = []string{"tools/...", "tests/..."}
 
-// Ground reports imports of a higher floor. The lowest floor is internal, and the highest has the tools and the suites.
+// Ground reports imports of a higher floor. The lowest floor has the internal libraries, and the highest has the tools and the suites.
 func (t *Tree) Ground() []string {
 	var bad []string
 	for _, f := range t.Files {
@@ -28,7 +33,7 @@ func (t *Tree) Ground() []string {
 			path, _ := strconv.Unquote(im.Path.Value)
 			own, isOwn := strings.CutPrefix(path, Module+"/")
 			for _, floor := range floors {
-				if isOwn && under(own, floor.not...) && (floor.of == nil || under(f.Pkg, floor.of...)) {
+				if isOwn && under(own, floor.not...) && (floor.of == nil || under(f.Pkg, floor.of...)) && !under(f.Pkg, floor.except...) {
 					bad = append(bad, t.Pos(im)+": "+f.Pkg+" must not import "+own+"; "+floor.why)
 				}
 			}

@@ -32,7 +32,7 @@ var testBuilds = []testBuild{
 	}},
 	{"amd64", "detruntime", func(pkg string) bool { return under(pkg, "internal/process", "sim/bubble") }},
 	{"amd64", "portable", func(pkg string) bool { return under(pkg, "disk/osdisk") }},
-	{"arm64", "", func(pkg string) bool { return under(pkg, "sim/program/supervisor") }},
+	{"arm64", "", func(pkg string) bool { return under(pkg, "internal/program/supervisor") }},
 }
 
 // Suites reports tests that their folder does not select, and unit tests that start the go command.

@@ -13,13 +13,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/internal/input"
-	"trial/sim/engines"
-	simprogram "trial/sim/program"
+	simprogram "trial/internal/program"
+	"trial/internal/service/spec"
 	"trial/try/internal/report"
 	"trial/try/internal/runner"
-	"trial/try/internal/spec"
 )
 
 // confirmingRelease is the release of Apache Kafka that Trial's brokers follow by default.
@@ -53,14 +53,14 @@ func (c *confirmFlag) check(f *pflag.FlagSet, trial *spec.Spec) error {
 
 // confirmations returns the three settings without results. That of the replay is the first.
 func (t *tryCommand) confirmations() []report.Confirmation {
-	own, other := report.Setting{Engine: engines.Own, RealTime: t.RealTime}, "kafka:"+cmp.Or(t.trial.Release, confirmingRelease)
+	own, other := report.Setting{Engine: brokers.Own, RealTime: t.RealTime}, "kafka:"+cmp.Or(t.trial.Release, confirmingRelease)
 	if t.trial.OtherEngine() {
 		own.Engine, other = t.trial.Engine, t.trial.Engine
 	}
 	list := []report.Confirmation{
-		{Setting: report.Setting{Engine: engines.Own}, Where: "in the simulation"},
+		{Setting: report.Setting{Engine: brokers.Own}, Where: "in the simulation"},
 		{Setting: report.Setting{Engine: other}, Where: "beside " + other},
-		{Setting: report.Setting{Engine: engines.Own, RealTime: true}, Where: "in real time"},
+		{Setting: report.Setting{Engine: brokers.Own, RealTime: true}, Where: "in real time"},
 	}
 	i := slices.IndexFunc(list, func(c report.Confirmation) bool { return c.Setting == own })
 	return slices.Concat(list[i:i+1], list[:i], list[i+1:])
@@ -103,7 +103,7 @@ func (t *tryCommand) confirmFailure(ctx context.Context, cmd *cobra.Command, arg
 func (t *tryCommand) repeat(ctx context.Context, cmd *cobra.Command, args []string, failed *report.Run, c *report.Confirmation) (*report.Report, error) {
 	if why := simprogram.VirtualTime(); why != nil && !c.RealTime {
 		return nil, why
-	} else if err := t.trial.CheckFaultsOnKafka(c.Engine); err != nil && engines.IsOther(c.Engine) {
+	} else if err := t.trial.CheckFaultsOnKafka(c.Engine); err != nil && brokers.IsOther(c.Engine) {
 		return nil, err
 	}
 	x := *t

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/internal/input"
-	"trial/try/internal/spec"
+	"trial/internal/service/spec"
 )
 
 // trialFlags describe the trial of a command, or change that of a file.

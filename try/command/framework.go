@@ -13,8 +13,8 @@ import (
 	"trial/internal/atomicfile"
 	"trial/internal/escape"
 	"trial/internal/input"
+	"trial/internal/verdict"
 	"trial/sim/cluster/plan"
-	"trial/sim/green"
 	"trial/try/internal/report"
 )
 
@@ -95,9 +95,9 @@ func (f *frameworkTest) conclude(rep *report.Report) {
 	switch {
 	case f.name == "":
 	case f.replayed && rep.Verdict == report.Pass:
-		rep.LeaveOut(green.Shortfall{Code: "replay", Subject: replayVariable, Text: replayVariable + " limited this test to one run"})
+		rep.LeaveOut(verdict.Shortfall{Code: "replay", Subject: replayVariable, Text: replayVariable + " limited this test to one run"})
 	case !f.replayed && os.Getenv(replayVariable) != "":
-		rep.Notes = append(rep.Notes, green.Notef("replay-ignored", "%s names a test other than %s, so this test ran as usual", replayVariable, f.id()))
+		rep.Notes = append(rep.Notes, verdict.Notef("replay-ignored", "%s names a test other than %s, so this test ran as usual", replayVariable, f.id()))
 	}
 }
 
@@ -117,7 +117,7 @@ func (f *frameworkTest) save(rep *report.Report, dir string) {
 		err = saveAnnotations(filepath.Join(dir, "annotations.txt"), rep.Annotations())
 	}
 	if err != nil {
-		rep.Notes = append(rep.Notes, green.Notef("write-failed", "cannot save the report: %v", err))
+		rep.Notes = append(rep.Notes, verdict.Notef("write-failed", "cannot save the report: %v", err))
 	}
 }
 

@@ -10,12 +10,12 @@ import (
 	"trial/internal/cli"
 	"trial/internal/input"
 	"trial/internal/parallel"
+	"trial/internal/service/baseline"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/service/mistakes"
 	"trial/try/internal/report"
 	"trial/try/internal/runner"
-	"trial/try/internal/spec"
 )
 
 // Hunt has the runs of simrun hunt --try. The caller chooses their seeds, and counts their failures.
@@ -70,7 +70,7 @@ func (h *Hunt) Open(ctx context.Context, does func(string)) {
 // Close returns a report with the notes of all runs, and with the shortfalls that the user has not accepted.
 func (h *Hunt) Close(ctx context.Context) (*report.Report, error) {
 	rep, err := h.Seeds.Close(ctx)
-	rep.ExpectAccepted(xslices.Filter(h.options.Mistakes.Accepted(), func(e mistakes.Entry) bool { return e.Kind == mistakes.Incomplete }))
+	rep.ExpectAccepted(xslices.Filter(h.options.Mistakes.Accepted(), func(e baseline.Entry) bool { return e.Kind == baseline.Incomplete }))
 	return rep, err
 }
 

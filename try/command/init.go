@@ -12,8 +12,8 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/input"
+	"trial/internal/service/spec"
 	"trial/try/internal/runner"
-	"trial/try/internal/spec"
 )
 
 // writeDraft is simrun try --init. It also writes the file if the project does not run yet, because the remedy belongs there.

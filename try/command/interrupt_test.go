@@ -6,14 +6,14 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/service"
+	"trial/internal/service/spec"
 	"trial/internal/testkit/testapp"
 	"trial/internal/testkit/trytest"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service"
 	"trial/try/internal/report"
 	"trial/try/internal/runner"
-	"trial/try/internal/spec"
 )
 
 func TestAnInterruptedTrialLeavesItsOutput(t *testing.T) {
@@ -86,7 +86,7 @@ func TestAnInterruptKeepsAVerdictThatIsKnown(t *testing.T) {
 	trytest.Expect(t, 0, r.Text(), 0, "^INTERRUPTED: 0 rounds")
 	r = interruptedAt(t, "tombstone", service.Shard{Number: 1, Of: 1000}) // it has one required situation, and the odd records
 	trytest.Expect(t, 0, r.Text(), 0, "^(seed[^\n]*\n)*PASS: at-least-once from orders to invoices\n")
-	if xslices.Count(r.Notes, func(n green.Note) bool { return n.Code == "interrupted" }) != 1 {
+	if xslices.Count(r.Notes, func(n verdict.Note) bool { return n.Code == "interrupted" }) != 1 {
 		t.Errorf("want one note about the interrupt: %v", r.Notes)
 	}
 	if r.RoundsPassed != r.Rounds {

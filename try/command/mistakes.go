@@ -12,11 +12,11 @@ import (
 	"trial/internal/escape"
 	"trial/internal/input"
 	"trial/internal/phrase"
+	"trial/internal/service/baseline"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/service/mistakes"
 	"trial/try/internal/report"
 	"trial/try/internal/runner"
-	"trial/try/internal/spec"
 )
 
 // Keep returns the command keep.
@@ -24,7 +24,7 @@ func Keep() *cobra.Command {
 	return &cobra.Command{
 		Use:   "keep FILE",
 		Short: "Save a failure of simrun try as a regression case",
-		Long: `keep adds a regression case to ` + mistakes.FileName + `, which you commit. From then
+		Long: `keep adds a regression case to ` + baseline.FileName + `, which you commit. From then
 on, simrun try runs that failure's scenario first, with several timings, and
 fails if the bug is back. simrun try -v prints the keep command for a failure.`,
 		Example: "  simrun keep simrun-try/mistakes/5c1e0a77.yaml",
@@ -32,7 +32,7 @@ fails if the bug is back. simrun try -v prints the keep command for a failure.`,
 			if len(args) != 1 {
 				return input.Errorf("keep needs one file; copy the keep: command that simrun try -v prints for a failure")
 			}
-			e, file, err := mistakes.ReadOffer(args[0])
+			e, file, err := baseline.ReadOffer(args[0])
 			if err != nil {
 				return err
 			} else if e.FailsNoRun() {
@@ -48,7 +48,7 @@ func Accept() *cobra.Command {
 	return &cobra.Command{
 		Use:   "accept FILE... REASON",
 		Short: "Add known failures to the baseline, so that a check passes",
-		Long: `accept adds known failures and your reason to the baseline, ` + mistakes.FileName + `,
+		Long: `accept adds known failures and your reason to the baseline, ` + baseline.FileName + `,
 which you commit. Copy the accept: command from a report. simrun try prints one
 for each failure and coverage gap (INCOMPLETE), and with --strict for each
 warning. simrun run and hunt print one when they test an engine description.
@@ -73,13 +73,13 @@ func accept(cmd *cobra.Command, args []string) error {
 		n++
 	}
 	reason := strings.ToValidUTF8(strings.TrimSpace(strings.Join(args[n:], " ")), "?")
-	if !mistakes.IsReason(reason) {
-		return input.Errorf("accept needs a file and a reason; copy the accept: command from a report, and replace %s with why the failure is acceptable", mistakes.ReasonPlaceholder)
+	if !baseline.IsReason(reason) {
+		return input.Errorf("accept needs a file and a reason; copy the accept: command from a report, and replace %s with why the failure is acceptable", baseline.ReasonPlaceholder)
 	}
 	var files, gaps []string
-	entries := map[string]mistakes.List{}
+	entries := map[string]baseline.List{}
 	for _, name := range args[:n] {
-		offers, err := mistakes.ReadOffers(name)
+		offers, err := baseline.ReadOffers(name)
 		if err != nil {
 			return err
 		}
@@ -107,19 +107,19 @@ func accept(cmd *cobra.Command, args []string) error {
 
 // namesOffers tells a further file or folder from the first word of a reason, which may be the name of any folder, such as legacy.
 func namesOffers(arg string) bool {
-	offers, err := mistakes.ReadOffers(arg)
+	offers, err := baseline.ReadOffers(arg)
 	_, missing := os.Stat(arg)
 	isPath := missing == nil && (filepath.Base(arg) != arg || exists(report.OutputIn(arg)))
 	return err == nil && len(offers) > 0 || isPath || filepath.Ext(arg) == ".yaml" && !strings.Contains(arg, " ")
 }
 
 // addMistakes adds entries to the file of their trial, and names them.
-func addMistakes(cmd *cobra.Command, file string, entries ...mistakes.Entry) error {
-	err := mistakes.Add(file, entries...)
+func addMistakes(cmd *cobra.Command, file string, entries ...baseline.Entry) error {
+	err := baseline.Add(file, entries...)
 	if err != nil {
 		return err
 	}
-	var distinct []mistakes.Entry
+	var distinct []baseline.Entry
 	indexes := map[string]int{}
 	for _, e := range entries {
 		if i, isKnown := indexes[e.ID()]; isKnown { // several shards may have one mistake
@@ -128,7 +128,7 @@ func addMistakes(cmd *cobra.Command, file string, entries ...mistakes.Entry) err
 			indexes[e.ID()], distinct = len(distinct), append(distinct, e)
 		}
 	}
-	names := xslices.Map(distinct, func(e mistakes.Entry) string {
+	names := xslices.Map(distinct, func(e baseline.Entry) string {
 		if e.Accepted == "" || !e.IsExact() {
 			return escape.Text(e.Title())
 		}
@@ -174,11 +174,11 @@ func defaultFile(trial *spec.Spec) string {
 
 // readMistakes gives options the name of their trial, and its mistakes.
 func readMistakes(trial *spec.Spec, name string, o *runner.Options) error {
-	all, err := mistakes.Read(mistakesOf(trial))
+	all, err := baseline.Read(mistakesOf(trial))
 	o.Name, o.Mistakes = name, all.For(name)
-	o.Others = xslices.Filter(all, func(e mistakes.Entry) bool { return e.Trial != "" && e.Trial != name })
+	o.Others = xslices.Filter(all, func(e baseline.Entry) bool { return e.Trial != "" && e.Trial != name })
 	if len(all) > 0 && len(o.Mistakes) == 0 {
-		trial.Notes = append(trial.Notes, fmt.Sprintf("no baseline entry or regression case belongs to this test; if it used to be named %q, %s", all[0].Trial, mistakes.Repair(name)))
+		trial.Notes = append(trial.Notes, fmt.Sprintf("no baseline entry or regression case belongs to this test; if it used to be named %q, %s", all[0].Trial, baseline.Repair(name)))
 	}
 	return err
 }

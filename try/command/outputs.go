@@ -3,9 +3,9 @@ package command
 import (
 	"path/filepath"
 
-	"trial/sim/service/mistakes"
+	"trial/internal/service/baseline"
+	"trial/internal/service/spec"
 	"trial/try/internal/report"
-	"trial/try/internal/spec"
 )
 
 // hideOutputs keeps the files of this command out of the images of a trial. A replay line has no --junit, so it takes the files of
@@ -21,4 +21,4 @@ func (t *tryCommand) hideOutputs(trial *spec.Spec) {
 	}
 }
 
-func mistakesOf(trial *spec.Spec) string { return filepath.Join(trial.Dir, mistakes.FileName) }
+func mistakesOf(trial *spec.Spec) string { return filepath.Join(trial.Dir, baseline.FileName) }

@@ -5,8 +5,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"trial/sim/service/mistakes"
-	"trial/try/internal/spec"
+	"trial/internal/service/baseline"
+	"trial/internal/service/spec"
 )
 
 func TestBuildsSeeNothingThatTheCommandWrites(t *testing.T) {
@@ -18,7 +18,7 @@ func TestBuildsSeeNothingThatTheCommandWrites(t *testing.T) {
 	}
 	trial := &spec.Spec{Services: []*spec.Service{{Container: &spec.Container{Build: &spec.Build{}}}}}
 	c.hideOutputs(trial)
-	if diff := cmp.Diff([]string{"failed", "results.xml", "kept", mistakes.FileName}, trial.HiddenFromBuilds()); diff != "" {
+	if diff := cmp.Diff([]string{"failed", "results.xml", "kept", baseline.FileName}, trial.HiddenFromBuilds()); diff != "" {
 		t.Errorf("hidden from builds (-want +got):\n%s", diff)
 	}
 }

@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 
 	"trial/internal/input"
+	"trial/internal/service/project"
+	"trial/internal/service/spec"
 	"trial/sim/strimzi"
-	"trial/try/internal/project"
-	"trial/try/internal/spec"
 )
 
 // readTrial reads a file. Without a name it reads trial.yaml, or else the Compose files of the current directory.

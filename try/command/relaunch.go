@@ -18,11 +18,11 @@ import (
 	"trial/internal/cli"
 	"trial/internal/escape"
 	"trial/internal/input"
+	"trial/internal/service/oci"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/try/internal/oci"
 	"trial/try/internal/relaunch"
 	"trial/try/internal/report"
-	"trial/try/internal/spec"
 )
 
 const (

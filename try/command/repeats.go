@@ -9,8 +9,8 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/input"
-	"trial/sim/green"
-	"trial/try/internal/spec"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 )
 
 const (
@@ -43,7 +43,7 @@ func (t *tryCommand) settleRepeats(cmd *cobra.Command) (err error) {
 		default:
 			fmt.Fprintln(cmd.ErrOrStderr(), "simrun: warning:", r)
 			if !slices.Contains(withoutBearing, r.Name) {
-				t.dropped = append(t.dropped, green.Shortfall{Code: "flag-repeated", Subject: "values of --" + r.Name, Text: r.String()})
+				t.dropped = append(t.dropped, verdict.Shortfall{Code: "flag-repeated", Subject: "values of --" + r.Name, Text: r.String()})
 			}
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 	"trial/internal/cli"
 	"trial/internal/input"
-	"trial/sim/service"
+	"trial/internal/service"
 	"trial/try/internal/report"
 )
 

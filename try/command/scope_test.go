@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/service/spec"
 	"trial/internal/testkit/trytest"
-	"trial/try/internal/spec"
 )
 
 func TestNamesOfSituationsMayHaveCommasAndQuotes(t *testing.T) {

@@ -17,9 +17,9 @@ import (
 	"trial/internal/cli"
 	"trial/internal/escape"
 	"trial/internal/input"
+	"trial/internal/service/baseline"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service/mistakes"
 	"trial/try/internal/report"
 	"trial/try/internal/shard"
 )
@@ -121,7 +121,7 @@ func (s *Shards) Print(out io.Writer) (err error) {
 			t.WithMistakes = append(t.WithMistakes, s.folder(i))
 		}
 		if (t.KeptGoing || t.Strict) && len(t.WithMistakes) > 0 { // the command of one shard has only its own situations
-			t.AcceptAll = cli.Command("simrun accept") + " " + escape.ShellLine(append(t.WithMistakes, mistakes.ReasonPlaceholder))
+			t.AcceptAll = cli.Command("simrun accept") + " " + escape.ShellLine(append(t.WithMistakes, baseline.ReasonPlaceholder))
 		}
 	}
 	unwritten := s.writePages(all.Trials)
@@ -168,7 +168,7 @@ func (s *Shards) writePages(trials []shard.Trial) (unwritten error) {
 	for i, t := range trials {
 		err := t.WriteMerged(s.folder(i), cmp.Or(t.Trial, "simrun collect"))
 		if err != nil {
-			t.Notes = append(t.Notes, green.Notef("write-failed", "cannot write the HTML report: %v", err))
+			t.Notes = append(t.Notes, verdict.Notef("write-failed", "cannot write the HTML report: %v", err))
 		}
 		if err != nil && s.Output != "" {
 			unwritten = input.Errorf("-o needs a folder: %v", err)

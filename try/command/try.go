@@ -17,19 +17,19 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/internal/escape"
 	"trial/internal/input"
 	"trial/internal/parallel"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/engines"
-	"trial/sim/green"
-	"trial/sim/service/search"
 	"trial/try/internal/relaunch"
 	"trial/try/internal/report"
 	"trial/try/internal/runner"
-	"trial/try/internal/spec"
 )
 
 // defaultTrial is the file that simrun try reads without a command.
@@ -54,9 +54,9 @@ type tryCommand struct {
 	rounds                           int
 	json, init                       bool
 	situations                       []string
-	replayed                         []string          // the names of the flags that a replay line has
-	found                            []string          // the names of those for which short runs have found a value
-	dropped                          []green.Shortfall // what the user has asked for and does not get, such as the first value of a flag
+	replayed                         []string            // the names of the flags that a replay line has
+	found                            []string            // the names of those for which short runs have found a value
+	dropped                          []verdict.Shortfall // what the user has asked for and does not get, such as the first value of a flag
 }
 
 // Try returns the command try.
@@ -79,7 +79,7 @@ reports which record was lost, duplicated or stalled, and the events behind it.`
 	f.SortFlags = false
 	t.trialFlags.flags(f)
 	f.StringVarP(&t.file, "file", "f", "", "trial.yaml or Compose `FILE` that describes the services")
-	f.StringVar(&t.engine, "engine", "", engines.FlagUsage)
+	f.StringVar(&t.engine, "engine", "", brokers.FlagUsage)
 	f.BoolVar(&t.RealTime, "real-time", false, "run the service as ordinary processes in real time, as on systems other than Linux; runs are then not exactly reproducible")
 	f.DurationVar(&t.Patience, "patience", tryPatience, "CPU time that a thread may use without making a system call")
 	f.BoolVar(&t.NoShortcuts, "no-shortcuts", false, "don't lengthen short waits or slow down busy loops to skip idle time; exact, but slower")
@@ -194,7 +194,7 @@ func (t *tryCommand) noteUnusedRounds(rounds int) {
 // noteFallback makes a pass incomplete if its faults run in real time, and the user has not asked for that.
 func (t *tryCommand) noteFallback(why error) {
 	if why != nil && t.trial.Rounds > 0 {
-		t.dropped = append(t.dropped, green.Shortfall{Code: "no-virtual-time", Subject: "virtual time",
+		t.dropped = append(t.dropped, verdict.Shortfall{Code: "no-virtual-time", Subject: "virtual time",
 			Text: "virtual time is unavailable on this computer, and real time finds fewer bugs; pass --real-time to accept that"})
 	}
 }
@@ -304,11 +304,11 @@ func (t *tryCommand) findTopics(ctx context.Context, cmd *cobra.Command, args []
 }
 
 // StatusOf returns the error with the exit status of a verdict.
-func StatusOf(v green.Verdict) error {
+func StatusOf(v verdict.Verdict) error {
 	switch {
 	case v.IsGreen():
 		return nil
-	case v == green.None:
+	case v == verdict.None:
 		return cli.ExitError(cli.ExitStuck)
 	}
 	return cli.ErrVerdict
@@ -319,7 +319,7 @@ func statusOfReport(rep *report.Report) error {
 	if rep.Verdict == report.Interrupted {
 		return cli.ErrInterrupted
 	}
-	return StatusOf(green.Decide(rep.Facts()))
+	return StatusOf(verdict.Decide(rep.Facts()))
 }
 
 // print writes the file first, because the terminal may be gone.

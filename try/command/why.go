@@ -11,8 +11,8 @@ import (
 	"trial/internal/cli"
 	"trial/internal/input"
 	"trial/internal/parallel"
-	"trial/sim/report/why"
-	"trial/sim/service/promise"
+	"trial/internal/report/why"
+	"trial/internal/service/promise"
 	"trial/try/internal/report"
 	"trial/try/internal/runner"
 )

@@ -1,6 +1,6 @@
 // Package jartest writes jars for tests.
 //
-// Not here: reading them (sim/program/jvmcode).
+// Not here: reading them (internal/program/jvmcode).
 package jartest
 
 import (

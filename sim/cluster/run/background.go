@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"trial/checks"
+	"trial/checks/all"
 	"trial/checks/bytes"
-	"trial/checks/panel"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka"
@@ -33,13 +33,13 @@ func (r *run) checksWork() bool {
 }
 
 // workLists returns what each running node has begun or owes.
-func (r *run) workLists() (lists []panel.WorkList) {
+func (r *run) workLists() (lists []all.WorkList) {
 	r.workListedAt, r.owed.List = r.Now(), r.owed.List[:0]
 	for k := int32(1); k <= r.Plan.Brokers; k++ {
 		if b := r.Broker(k); b != nil && !r.Paused(engine.NodeID(k)) {
 			from := len(r.owed.List)
 			kafka.Inspect(b).Owed(&r.owed)
-			lists = append(lists, panel.WorkList{Node: k, Incarnation: r.Incarnation(engine.NodeID(k)), Work: slices.Clip(r.owed.List[from:])})
+			lists = append(lists, all.WorkList{Node: k, Incarnation: r.Incarnation(engine.NodeID(k)), Work: slices.Clip(r.owed.List[from:])})
 		}
 	}
 	return lists
@@ -116,7 +116,7 @@ func (r *run) brokenPartitions() (names []string) {
 
 // leftovers returns the deletions that the disks of a broker need, and that the broker does not list: directories without a replica,
 // and files of deleted or half-compacted segments.
-func (r *run) leftovers(l *panel.WorkList) (work []view.Work) {
+func (r *run) leftovers(l *all.WorkList) (work []view.Work) {
 	if r.Limping[l.Node-1] == l.Incarnation {
 		return nil // the next start cleans a failed volume
 	}
@@ -152,13 +152,13 @@ func (r *run) restartIdle() bool {
 	}
 	untilMs := cmp.Or(r.o.epochMs, sim.DefaultEpochMs) + r.Now().Add(restLimit).Ms()
 	kept := func(k int32) []view.Kept { return kafka.Inspect(r.Broker(k)).Kept(untilMs) }
-	restart := panel.Restart{Node: node, Before: kept(node), Elected: map[string]int64{}}
+	restart := all.Restart{Node: node, Before: kept(node), Elected: map[string]int64{}}
 	r.restart = &restart
 	restart.SyncFailed = slices.ContainsFunc(r.Disks().Files(node), func(f checks.FileRef) bool { return f.Path == engine.SyncFailed })
 	r.Note("the cluster is idle: %s restarts", name)
 	r.panel.RestartDeadlines(r.Now())
 	for r.Target().Stop(name); r.Running(engine.NodeID(node)); {
-		work.Observe(r.Now(), slices.DeleteFunc(r.workLists(), func(l panel.WorkList) bool { return l.Node != node }), true)
+		work.Observe(r.Now(), slices.DeleteFunc(r.workLists(), func(l all.WorkList) bool { return l.Node != node }), true)
 		if work.Findings().Failed() || !r.until(r.Now().Add(observeEvery)) {
 			return false
 		}

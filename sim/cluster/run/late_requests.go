@@ -4,8 +4,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks"
+	"trial/checks/all"
 	"trial/checks/bytes"
-	"trial/checks/panel"
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/wire"
@@ -32,7 +32,7 @@ func (r *run) onLate(_ clock.Instant, node, from engine.NodeID, frame []byte) {
 		r.onLateProduce(req)
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		if i := int(from - world.FirstClientID); i < len(r.Plan.Clients) {
-			r.panel.OnLateHeartbeat(panel.LateHeartbeat{Node: node, Client: from, Group: int32(r.Plan.Clients[i].Group), GroupID: req.Group, MemberID: req.MemberID})
+			r.panel.OnLateHeartbeat(all.LateHeartbeat{Node: node, Client: from, Group: int32(r.Plan.Clients[i].Group), GroupID: req.Group, MemberID: req.MemberID})
 		}
 	}
 }

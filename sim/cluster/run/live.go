@@ -69,7 +69,7 @@ func (l *Live) AddGuest(g world.Guest) (int, error) {
 	return n, nil
 }
 
-// NetworkOf gives the simulator of a run to sim/guest.
+// NetworkOf gives the simulator of a run to internal/program/clientlink.
 func NetworkOf(s *Stage) *sim.World { return s.run.World }
 
 // AddListener adds an address to a guest. The guest opens it with Host.Listen.

@@ -7,10 +7,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/checks"
+	"trial/checks/all"
 	"trial/checks/bytes"
 	"trial/checks/history"
 	"trial/checks/liveness"
-	"trial/checks/panel"
 	"trial/client"
 	"trial/client/workload"
 	"trial/clock"
@@ -29,7 +29,7 @@ type watch struct {
 	cursor int64 // number of history events processed so far
 	healed bool
 
-	checkers *panel.Panel
+	checkers *all.Panel
 	losses   lossEffects
 	open     openOperations
 	parts    []partitionWatch

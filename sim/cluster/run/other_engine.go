@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"trial/checks"
+	"trial/checks/all"
 	"trial/checks/history"
-	"trial/checks/panel"
 	"trial/clock"
 	"trial/sim"
 	"trial/sim/cluster/plan"
@@ -15,7 +15,7 @@ import (
 
 // observeFromOutside prepares the checkers and the hooks for an engine other than Trial's own.
 func (r *run) observeFromOutside(p *plan.Plan, h *world.Hooks) {
-	r.panel.FromOutside(panel.Outside{
+	r.panel.FromOutside(all.Outside{
 		KafkaLogs: p.Engine.KafkaLogs, KRaft: p.Engine.Metadata == plan.FromKRaft, ProducersExpire: p.Setting("producer.id.expiration.ms") != "",
 		Described: p.Engine.Described,
 	})

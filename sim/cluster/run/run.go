@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"trial/checks"
+	"trial/checks/all"
 	"trial/checks/history"
 	"trial/checks/liveness"
-	"trial/checks/panel"
 	"trial/checks/responses"
 	"trial/checks/znodes"
 	"trial/client"
@@ -108,7 +108,7 @@ const (
 type run struct {
 	*world.Cluster
 	o            RunOptions
-	panel        *panel.Panel
+	panel        *all.Panel
 	responses    *responses.Checker
 	faultEvents  int64        // entries of the fault log
 	audit        *audit.Audit // nil: the rules of access are not checked
@@ -133,8 +133,8 @@ type run struct {
 	workListedAt  clock.Instant // see followWork
 	owed          view.Owed     // memory for workLists
 	lastView      *liveness.View
-	restart       *panel.Restart // nil until a node of the idle cluster stops
-	restarted     bool           // a node of the idle cluster has started again
+	restart       *all.Restart // nil until a node of the idle cluster stops
+	restarted     bool         // a node of the idle cluster has started again
 
 	stage *Stage // nil if neither the caller nor the engine needs one
 
@@ -204,7 +204,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 	cfg := p.CheckerConfig()
 	cfg.FirstAlone = cfg.FirstAlone && len(o.guests) == 0 // external clients do not wait for the first response
 	cfg.Later, cfg.EpochMs = o.createdTopic, cmp.Or(o.epochMs, sim.DefaultEpochMs)
-	r := &run{o: o, panel: panel.New(cfg)}
+	r := &run{o: o, panel: all.New(cfg)}
 	hooks := world.Hooks{
 		OnFact: r.onFact, OnLent: r.onLentFact, OnExit: r.onExit, OnLate: r.onLate, OnFault: r.onFaultEvent, OnLog: o.OnLog, OnProbe: o.OnProbe, OnFrame: o.OnFrame, OnSend: o.OnSend, Trace: o.Trace,
 		Guests: o.guests, EpochMs: o.epochMs, Spare: o.spare, OnRequest: o.OnRequest,
@@ -544,7 +544,7 @@ func (r *run) observe(idle bool) {
 // records.
 func (r *run) converged() bool {
 	images := r.images()
-	return !slices.ContainsFunc(images, func(im panel.Image) bool { return im.Offset+2 < images[0].Offset || images[0].Offset+2 < im.Offset })
+	return !slices.ContainsFunc(images, func(im all.Image) bool { return im.Offset+2 < images[0].Offset || images[0].Offset+2 < im.Offset })
 }
 
 // finalRead reads all partitions from start to end.
@@ -576,11 +576,11 @@ func (r *run) finalRead() bool {
 	return true
 }
 
-func (r *run) images() []panel.Image {
-	var out []panel.Image
+func (r *run) images() []all.Image {
+	var out []all.Image
 	for k := int32(1); k <= r.Plan.Brokers; k++ {
 		if b := r.Broker(k); b != nil {
-			out = append(out, panel.Image{Node: k, Offset: b.Image().Offset(), Hash: b.Image().Hash()})
+			out = append(out, all.Image{Node: k, Offset: b.Image().Offset(), Hash: b.Image().Hash()})
 		}
 	}
 	return out

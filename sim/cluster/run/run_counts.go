@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"trial/checks"
+	"trial/checks/all"
 	"trial/checks/history"
-	"trial/checks/panel"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
@@ -57,7 +57,7 @@ func (c *ackCounts) on(e *history.Event) {
 }
 
 // addAllowed adds the allowed losses to the result.
-func (r *Result) addAllowed(report *panel.Report) {
+func (r *Result) addAllowed(report *all.Report) {
 	r.LogStates, r.Void = report.Logs, report.WhyUntrusted
 	if f := report.Losses.QuorumDataLoss; f != nil {
 		r.Forgot = f.String()

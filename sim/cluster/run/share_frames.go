@@ -4,7 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks"
-	"trial/checks/panel"
+	"trial/checks/all"
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/wiretap"
@@ -17,12 +17,12 @@ type shares struct {
 	tap  wiretap.Shares
 	used bool // a broker has received a request about them
 
-	settings []panel.ShareSettings
+	settings []all.ShareSettings
 	sampled  map[engine.NodeID]shareSample
 	expired  bool                  // retention may have deleted stored states
 	starts   map[checks.Part]int64 // the highest start of each log
 	finished int                   // number of share partitions that awaitShares has seen finished
-	overdue  []panel.ShareKey      // those for which it has waited in vain
+	overdue  []all.ShareKey        // those for which it has waited in vain
 }
 
 // delivered returns the number of records that brokers have sent to members.

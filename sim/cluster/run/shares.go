@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"trial/checks"
+	"trial/checks/all"
 	"trial/checks/bytes"
 	"trial/checks/history"
-	"trial/checks/panel"
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
@@ -36,7 +36,7 @@ func (r *run) noteShareSettings(node engine.NodeID) {
 	s.expired = s.expired || r.Other != nil && limitsState(l) // another engine does not report what it deletes
 	for _, g := range s.tap.Groups() {
 		text := func(name string) string { return l.Group(g, configs.Group(name)).Value }
-		next := panel.ShareSettings{
+		next := all.ShareSettings{
 			Broker: int32(node), Group: g, Limit: int16(l.GroupNumber(g, "share.delivery.count.limit")), Lock: clock.Ms(l.GroupNumber(g, "share.record.lock.duration.ms")),
 			Committed: text("share.isolation.level") == "read_committed", Earliest: text("share.auto.offset.reset") == "earliest",
 		}
@@ -87,12 +87,12 @@ func (s *shares) noteStart(id history.TopicID, partition int32, start int64) {
 const otherEngineDelay = 10 * clock.Second
 
 // shareRun returns the input of the checker of share groups, or nil if the run has none. The logs count only if they are final.
-func (r *run) shareRun(due []panel.ShareKey, withLogs bool) *panel.Shares {
+func (r *run) shareRun(due []all.ShareKey, withLogs bool) *all.Shares {
 	s := &r.shares
 	if !s.used && len(due) == 0 {
 		return nil
 	}
-	in := &panel.Shares{Events: s.tap.Events(), Brokers: r.Plan.Brokers, Settings: s.settings, StateExpired: s.expired, Due: due, At: r.Now(), Logs: map[checks.Part]*panel.ShareLog{}}
+	in := &all.Shares{Events: s.tap.Events(), Brokers: r.Plan.Brokers, Settings: s.settings, StateExpired: s.expired, Due: due, At: r.Now(), Logs: map[checks.Part]*all.ShareLog{}}
 	if r.Other != nil {
 		in.Delay = otherEngineDelay
 	}
@@ -132,14 +132,14 @@ func (r *run) logStarts() map[checks.Part]int64 {
 	return all.starts
 }
 
-func (r *run) shareLog(p *view.PartitionRegistered, start int64) *panel.ShareLog {
+func (r *run) shareLog(p *view.PartitionRegistered, start int64) *all.ShareLog {
 	leader := r.State(p.Leader)
 	if leader == nil {
 		return nil
 	}
 	replicas := leader.View().Partitions
 	i := slices.IndexFunc(replicas, func(x view.Replica) bool { return x.TP == p.TP && x.Leading })
-	log := panel.ReadShareLog(bytes.Segments(r.Disks(), p.Leader, plan.PartitionName(p.Topic, p.Partition)))
+	log := all.ReadShareLog(bytes.Segments(r.Disks(), p.Leader, plan.PartitionName(p.Topic, p.Partition)))
 	if i < 0 || log == nil || log.End < replicas[i].HW {
 		return nil
 	}
@@ -151,7 +151,7 @@ func (r *run) shareLog(p *view.PartitionRegistered, start int64) *panel.ShareLog
 
 // dueShares returns the share partitions that the workload must finish. A member that is denied or throttled keeps its
 // partitions, so nothing is expected of its group.
-func (r *run) dueShares() (due []panel.ShareKey) {
+func (r *run) dueShares() (due []all.ShareKey) {
 	for i := range r.Plan.Clients {
 		c := &r.Plan.Clients[i]
 		ofGroup := func(x *plan.Client) bool { return x.Role == workload.Sharer && x.Group == c.Group }
@@ -160,7 +160,7 @@ func (r *run) dueShares() (due []panel.ShareKey) {
 		}
 		group, topics := workload.ShareInputs(r.Program(world.FirstClientID + engine.NodeID(i)))
 		for _, p := range r.Committed.Partitions {
-			k := panel.ShareKey{Group: group, Part: checks.Part{Topic: history.TopicID(p.ID), Partition: p.Partition}}
+			k := all.ShareKey{Group: group, Part: checks.Part{Topic: history.TopicID(p.ID), Partition: p.Partition}}
 			if !p.Removed && slices.Contains(topics, p.Topic) && !slices.Contains(due, k) {
 				due = append(due, k)
 			}
@@ -177,9 +177,9 @@ const (
 
 // reached returns the sum of the highest offsets that the share partitions have delivered.
 func (s *shares) reached() (sum int64) {
-	highest := map[panel.ShareKey]int64{}
+	highest := map[all.ShareKey]int64{}
 	for _, e := range s.tap.Events() {
-		k := panel.ShareKey{Group: e.Group, Part: checks.Part{Topic: e.Topic, Partition: e.Partition}}
+		k := all.ShareKey{Group: e.Group, Part: checks.Part{Topic: e.Topic, Partition: e.Partition}}
 		if e.Kind == history.ShareAcquired && e.Last > highest[k] {
 			sum, highest[k] = sum+e.Last-highest[k], e.Last
 		}
@@ -198,7 +198,7 @@ func (r *run) awaitShares() bool {
 			return false
 		}
 		due, patience := r.dueShares(), sharePatience
-		left := r.panel.UnfinishedShares(panel.End{History: r.History, Disk: r.Disks(), Shares: r.shareRun(due, true)})
+		left := r.panel.UnfinishedShares(all.End{History: r.History, Disk: r.Disks(), Shares: r.shareRun(due, true)})
 		for _, s := range r.shares.settings {
 			patience = max(patience, sharePatience+s.Lock)
 		}

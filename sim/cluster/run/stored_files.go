@@ -1,8 +1,8 @@
 package run
 
 import (
+	"trial/checks/all"
 	"trial/checks/bytes"
-	"trial/checks/panel"
 	"trial/disk/simdisk"
 	"trial/engine"
 )
@@ -16,7 +16,7 @@ func (r *run) beforeRename(node engine.NodeID, vol *simdisk.Volume, from, to str
 	if err != nil {
 		return
 	}
-	f := panel.StoredFile{At: r.Now(), Node: int32(node), Path: to, Data: data, Durable: vol.Durable}
+	f := all.StoredFile{At: r.Now(), Node: int32(node), Path: to, Data: data, Durable: vol.Durable}
 	f.Synced, _ = vol.Durable(from)
 	for v := range r.Volumes(node) {
 		if r.Volume(node, engine.VolumeID(v)) == vol {

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"trial/checks"
+	"trial/checks/all"
 	"trial/checks/history"
-	"trial/checks/panel"
 	"trial/clock"
 	"trial/sim"
 	"trial/sim/cluster/plan"
@@ -38,9 +38,9 @@ func (r *run) result() Result {
 	res := r.counted()
 	whole := r.Violation() == nil && !r.stopped() && r.o.Until == 0 && !r.Frozen()
 	external, unchecked := r.external(whole)
-	report := r.panel.End(panel.End{
+	report := r.panel.End(all.End{
 		At: r.Now(), History: r.History, Disk: r.Disks(), Late: r.lateRequests, Images: r.images(), Quiescent: whole && r.panel.Settled() && !r.o.BlackBox,
-		Search: panel.SearchOptions{Every: 4}, NoSearch: !whole, External: external, Unchecked: unchecked,
+		Search: all.SearchOptions{Every: 4}, NoSearch: !whole, External: external, Unchecked: unchecked,
 		Shares: r.shareRun(r.shares.overdue, whole && r.panel.Settled()),
 	})
 	res.Violations, res.Evaluations = report.Violations, checks.MergeEvaluations(report.Evaluations, r.responses.Findings().Evaluations())
@@ -74,7 +74,7 @@ func (r *run) result() Result {
 }
 
 // decide adds the violations that the run itself has found, and sets the verdict. whole says that nothing has ended the run early.
-func (r *run) decide(res *Result, report *panel.Report, whole bool) {
+func (r *run) decide(res *Result, report *all.Report, whole bool) {
 	v := r.Violation()
 	var scarce fewWritten
 	if whole && v == nil && res.Forgot == "" { // without its metadata a cluster has no topics to write to

@@ -3,13 +3,13 @@ package scenario
 import (
 	"slices"
 
+	"trial/internal/report"
 	"trial/internal/xslices"
-	"trial/sim/assume"
 )
 
 // DeliveryAssumptions returns what the counts of some cases take for granted. They affect the promises of the cases.
-func DeliveryAssumptions(cases ...DeliveryCase) []assume.Assumption {
-	list := []assume.Assumption{
+func DeliveryAssumptions(cases ...DeliveryCase) []report.Assumption {
+	list := []report.Assumption{
 		{ID: "brokers", Text: "Brokers fail one at a time. The topics have three replicas and min.insync.replicas=2, and producers use acks=all. " +
 			"So Kafka itself loses no acknowledged record; simrun matrix shows when it does."},
 		{ID: "counts", Text: "The counts are no rates of a real service. A run has 60 records a second for 30 s, and the fault every 6 to 10 s. " +
@@ -19,7 +19,7 @@ func DeliveryAssumptions(cases ...DeliveryCase) []assume.Assumption {
 	for _, c := range cases {
 		promises = xslices.AppendNew(promises, c.Promise)
 	}
-	for _, a := range []assume.Assumption{
+	for _, a := range []report.Assumption{
 		{ID: "outputs", Affects: []string{"exactly-once"}, Text: "The outputs are records in Kafka, and their readers have isolation.level=read_committed. " +
 			"An e-mail, a payment or a write to a database can still happen twice."},
 		{ID: "auto-commit", Affects: []string{AutoCommit, AutoCommitAsync}, Text: "The consumers commit every 5 s, and have joined before the first record is sent. " +

@@ -8,8 +8,8 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/faults"
+	"trial/internal/service"
 	"trial/sim/cluster/run"
-	"trial/sim/service"
 	"trial/sim/simtest"
 	"trial/sim/simtest/internal/property"
 )

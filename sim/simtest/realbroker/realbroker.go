@@ -12,16 +12,16 @@
 //
 //   - only the test selects the engine, so a plan file never starts a program
 //
-// Not here: engines written in Go (simtest.GoEngine), process management (sim/engines).
+// Not here: engines written in Go (simtest.GoEngine), process management (internal/brokers).
 package realbroker
 
 import (
 	"os"
 	"sync"
 
+	"trial/internal/brokers"
+	"trial/internal/brokers/enginefile"
 	"trial/sim/cluster/plan"
-	"trial/sim/engines"
-	"trial/try/enginefile"
 )
 
 // Engine is a value for simtest.Config.Engine. It takes the same values and options as simrun's --engine flag:
@@ -34,7 +34,7 @@ var loaders sync.Map
 
 // Load implements simtest.Engine.
 func (e Engine) Load() (*plan.Engine, error) {
-	if !engines.IsOther(string(e)) {
+	if !brokers.IsOther(string(e)) {
 		return nil, nil
 	}
 	load, _ := loaders.LoadOrStore(e, sync.OnceValues(func() (*plan.Engine, error) { return enginefile.Load(string(e), os.Stderr) }))

@@ -33,8 +33,8 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/service/promise"
 	"trial/internal/testkit/sweep"
-	"trial/sim/service/promise"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/suite"
 	"trial/tests/internal/usertest"

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
-	"trial/sim/report/overview"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
+	"trial/internal/report/overview"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/usertest"
 )
@@ -30,7 +30,7 @@ func sharedMemory(t *testing.T, m usertest.Folder) {
 	m.State(t, "MODE=ring", usertest.Survived(` stateful.ring\b`))
 	m.State(t, "MODE=recent", usertest.Pass)
 	m.State(t, "IN=InStops MODE=closes", usertest.Shared(`stateful.ready`))
-	m.State(t, "IN=InStops MODE=signals", usertest.Warning(repairs.HangingStop).Saying(`warning: [^\n]* app [^\n]*stateful.signals`))
+	m.State(t, "IN=InStops MODE=signals", usertest.Warning(exits.HangingStop).Saying(`warning: [^\n]* app [^\n]*stateful.signals`))
 	m.State(t, "MODE=injected", usertest.Pass)
 	m.State(t, "MODE=worker", usertest.Shared(`stateful.worker`))
 	m.State(t, "MODE=lazy", usertest.Survived(` stateful.lazy `))
@@ -41,7 +41,7 @@ func sharedMemory(t *testing.T, m usertest.Folder) {
 	m.State(t, "MODE=lazy-logs", usertest.Survived(` stateful.lazy `))
 	m.State(t, "IN=InStops MODE=closes-twice", usertest.Fail.Saying(`panic: close of closed channel.*kept: `))
 	m.State(t, "IN=InStops MODE=group", usertest.Fail.Saying(`NO VERDICT[^\n]* sync.WaitGroup `))
-	m.State(t, "IN=InStops MODE=deaf", usertest.Warning(repairs.HangingStop).About("^$").Saying(`warning: [^\n]*app-\d`))
+	m.State(t, "IN=InStops MODE=deaf", usertest.Warning(exits.HangingStop).About("^$").Saying(`warning: [^\n]*app-\d`))
 	m.State(t, "MODE=retries", usertest.Pass)
 	m.State(t, "QUEUE=fake", usertest.Pass)
 	m.State(t, "QUEUE=file", usertest.Pass)

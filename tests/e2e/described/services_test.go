@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"trial/clock"
+	"trial/internal/brokers"
 	"trial/sim/cluster/run"
-	"trial/sim/engines"
 	"trial/tests/internal/example"
 	"trial/tests/internal/leasebroker"
 )
@@ -26,7 +26,7 @@ node:
 
 func TestFaultsBetweenABrokerAndItsService(t *testing.T) {
 	e := example.Must(leasebroker.Load(t, withJournal))
-	var series engines.Series
+	var series brokers.Series
 	defer series.Close()
 	cases := [][]string{
 		{"3s pause store for 0.1s", ` 0\.000s got hello`, ` 0\.000s \* n1 starts`, ` 1\.\d+s got 00:00:01 at 00:00:01`},

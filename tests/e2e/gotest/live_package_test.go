@@ -4,7 +4,7 @@ import (
 	"runtime"
 	"testing"
 
-	"trial/sim/service/repairs"
+	"trial/internal/service/exits"
 	"trial/tests/internal/usertest"
 )
 
@@ -20,5 +20,5 @@ func goPackage(t *testing.T, m usertest.Folder) {
 	} {
 		m.Expect(t, "SIM_SEED=fixed COMMAND='"+command+"' ./user.test -test.run TestGoPackage", want)
 	}
-	m.Expect(t, "SIM_SEED=fixed MODE=stops COMMAND='./payments stop' ./user.test -test.run TestGoPackage", usertest.Warning(repairs.Crash).Saying(`warning: [^\n]*shutdown[^\n]*panic at stop.go:15`))
+	m.Expect(t, "SIM_SEED=fixed MODE=stops COMMAND='./payments stop' ./user.test -test.run TestGoPackage", usertest.Warning(exits.Crash).Saying(`warning: [^\n]*shutdown[^\n]*panic at stop.go:15`))
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/report/overview"
+	"trial/internal/report/overview"
 	"trial/sim/simtest"
 	"trial/tests/internal/sketches"
 	"trial/tests/internal/usertest"

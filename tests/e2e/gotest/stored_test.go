@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/report/overview"
-	"trial/sim/service/verdict"
+	"trial/internal/report/overview"
+	"trial/internal/service/coverage"
 	"trial/sim/simtest"
 	"trial/tests/internal/sketches"
 	"trial/tests/internal/usertest"
@@ -125,7 +125,7 @@ func TestPassesAndMisusesStoreNothing(t *testing.T) {
 	u.run("right wanted", `Config.WantFailure: [^\n]*"AtMostOnce"[^\n]*\b1 run.*\nFAIL\n`, "SIM_RUNS=1")
 	u.expect("wrong calm", usertest.NothingChecked("^faults of clients$").Saying(`\b10 runs`), "SIM_RUNS=10")
 	useless := u.expect("calm useless", usertest.NothingChecked("before send for 1s$"), "SIM_RUNS=1")
-	useless.Expect(t, usertest.NothingChecked("chrages.AtMostOnce$").Saying(`chrages.AtMostOnce[^\n]*`+verdict.NoEffect))
+	useless.Expect(t, usertest.NothingChecked("chrages.AtMostOnce$").Saying(`chrages.AtMostOnce[^\n]*`+coverage.NoEffect))
 	u.run("typo", `"kil".*\nFAIL\n`, "SIM_RUNS=1")
 	if files, _ := os.ReadDir(u.dir); len(files) > 0 {
 		t.Errorf("the test has written %v", files)

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"trial/internal/service/goprogram"
 	"trial/tests/internal/example"
-	"trial/try/goprogram"
 )
 
 func folderWith(t *testing.T, files map[string]string) string {

@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/report/overview"
 	"trial/internal/testkit/pagetest"
 	"trial/internal/testkit/testapp"
 	"trial/internal/testkit/trytest"
-	"trial/sim/report/overview"
 	"trial/tests/internal/trials"
 )
 

@@ -11,11 +11,11 @@ import (
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/report/overview"
+	"trial/internal/report/timeline"
 	"trial/internal/testkit/pagetest"
 	"trial/internal/testkit/testapp"
 	"trial/internal/testkit/trytest"
-	"trial/sim/report/overview"
-	"trial/sim/report/timeline"
 	"trial/tests/internal/trials"
 )
 

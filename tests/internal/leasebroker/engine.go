@@ -9,11 +9,11 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/brokers/enginefile"
+	"trial/internal/program"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/program"
 	"trial/tests/internal/example"
-	"trial/try/enginefile"
 )
 
 // Load loads a description with one node, in which SELF is the test binary.

@@ -12,10 +12,10 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/brokers"
 	"trial/internal/testcache"
 	"trial/seeds/expect"
 	"trial/sim/cluster"
-	"trial/sim/engines"
 	"trial/tools/storedplans"
 )
 
@@ -65,7 +65,7 @@ func each(t *testing.T, plans []storedplans.Plan, ranOnEngine func(*cluster.Resu
 
 func runOn(t *testing.T, p cluster.Plan, engine string) cluster.Result {
 	t.Helper()
-	e, err := engines.Load(engine, io.Discard)
+	e, err := brokers.Load(engine, io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}

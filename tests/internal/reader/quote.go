@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
-	"trial/sim/program/supervisor"
+	"trial/internal/program/supervisor"
 	"trial/tests/internal/suite"
 )
 

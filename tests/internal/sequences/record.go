@@ -22,10 +22,10 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine/kafka/control/image"
+	"trial/internal/brokers/oracle"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"
-	"trial/sim/oracle"
 )
 
 // tickMs divides none of Kafka's fixed times, such as a second or a minute.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"trial/internal/escape"
-	"trial/sim/service/verdict"
+	"trial/internal/service/coverage"
 	"trial/tests/internal/suite"
 )
 
@@ -29,10 +29,10 @@ type Verdict struct {
 var Verdicts = []Verdict{
 	{"correct", CorrectRelay, Pass.Saying(`assumed: .*offsets.topic.num.partitions=3`)},
 	{"commit before work", EarlyRelay, Lost.After("consumed", "committed").Saying(`orders-\d@\d+[^\n]* bills| bills[^\n]*orders-\d@\d+`)},
-	{"equal ids", CorrectRelay + `VALUE='{"id":"one"}' `, Fail.Saying(verdict.EqualIDs)},
+	{"equal ids", CorrectRelay + `VALUE='{"id":"one"}' `, Fail.Saying(coverage.EqualIDs)},
 	{"empty ids", CorrectRelay + "FIELD=ID ", Fail.Saying(`Field, Header or Key|field ID`)},
-	{"order without a repeated key", CorrectRelay + "PROMISE=in-order-by-key ", Fail.Saying(verdict.NoOrder)},
-	{"no effect", withIDs + "MODE=mute PROMISE=at-most-once ", Fail.Saying(verdict.NoEffect + `|\d+ records from orders [^\n]*bills`)},
+	{"order without a repeated key", CorrectRelay + "PROMISE=in-order-by-key ", Fail.Saying(coverage.NoOrder)},
+	{"no effect", withIDs + "MODE=mute PROMISE=at-most-once ", Fail.Saying(coverage.NoEffect + `|\d+ records from orders [^\n]*bills`)},
 }
 
 // Ways are the tests that run a relay: with Run, Live, rapid, the fuzzer and try.

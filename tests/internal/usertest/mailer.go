@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/service/mistakes"
+	"trial/internal/service/baseline"
 )
 
 // These are parts of the command lines of TestMailer.
@@ -28,15 +28,15 @@ var (
 // Record runs a test that must fail, and makes its mistakes the only accepted ones, until t ends.
 func (f Folder) Record(t *testing.T, line string, want Want) {
 	t.Helper()
-	forget := func() { Must(t, os.RemoveAll(filepath.Join(f.Dir, mistakes.FileName))) }
+	forget := func() { Must(t, os.RemoveAll(filepath.Join(f.Dir, baseline.FileName))) }
 	forget()
 	t.Cleanup(forget)
 	r := f.RunWithArtifacts(t, line, t.TempDir())
 	r.Expect(t, want)
 	file := r.Match(t, `accept: simrun accept (\S+all.yaml) `+EndsRed)[1]
-	offers, err := mistakes.ReadOffers(strings.Trim(file, "'"))
+	offers, err := baseline.ReadOffers(strings.Trim(file, "'"))
 	Must(t, err)
-	Must(t, mistakes.Add(offers[0].File(), offers[0].Entries("it is known")...))
+	Must(t, baseline.Add(offers[0].File(), offers[0].Entries("it is known")...))
 }
 
 // Accept requires that TestMailer fails with some variables, and passes once its mistakes are accepted.

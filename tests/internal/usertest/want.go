@@ -10,11 +10,11 @@ import (
 	"testing"
 
 	"trial/internal/escape"
+	"trial/internal/report/overview"
+	"trial/internal/service/baseline"
+	"trial/internal/service/promise"
 	"trial/internal/testkit/pagetest"
 	"trial/internal/xslices"
-	"trial/sim/report/overview"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/promise"
 )
 
 // Want is the expected result of a test: its exit status, one finding in the data of its HTML report, and a pattern for its output.
@@ -39,7 +39,7 @@ func Failure[Kind ~string](kind Kind) Want { return Want{isRed: true, kind: stri
 func Warning[Kind ~string](kind Kind) Want { return Want{isWarning: true, kind: string(kind)} }
 
 // Gap wants a pass with a coverage gap.
-func Gap(subject string) Want { return Warning(mistakes.Incomplete).About(subject) }
+func Gap(subject string) Want { return Warning(baseline.Incomplete).About(subject) }
 
 // NothingChecked wants a test that fails because a part of it checked nothing.
 func NothingChecked(subject string) Want { return Failure("nothing-checked").About(subject) }

@@ -4,7 +4,7 @@
 try() { simrun try --in orders --out invoices --patience 5m "$@"; }
 
 check_supervisor() {
-  cd sim/program/supervisor
+  cd internal/program/supervisor
   supervisor.test -test.timeout 30m
 }
 

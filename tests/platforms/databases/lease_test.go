@@ -5,7 +5,7 @@ package databases
 import (
 	"testing"
 
-	"trial/sim/engines"
+	"trial/internal/brokers"
 	"trial/tests/internal/example"
 	"trial/tests/internal/leasebroker"
 	"trial/tests/internal/suite"
@@ -31,7 +31,7 @@ node:
     SELF broker & while sleep 1; do echo "update lease set n = n + 1 returning 'lease', n;"; done | psql -qAt -v ON_ERROR_STOP=1; exit 1
   environment: {LISTEN: "{{.Host}}:{{.Port}}", DATA: "{{.Data}}", PGHOST: db, PGUSER: postgres}
 `))
-	var series engines.Series
+	var series brokers.Series
 	defer series.Close()
 	const next = `\n([^|]*\n)*[^|]*` // up to the next row
 	for _, c := range [][]string{

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
+	"trial/internal/program"
+	"trial/internal/program/supervisor"
 	"trial/tests/internal/example"
 	"trial/tests/internal/suite"
 )

@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/internal/program"
+	"trial/internal/program/supervisor"
+	"trial/internal/service/rounds"
 	"trial/sim/cluster"
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
-	"trial/sim/service/rounds"
 	"trial/tests/internal/example"
 	"trial/tests/internal/suite"
 )

@@ -11,11 +11,11 @@ package main
 import (
 	"cmp"
 
+	"trial/internal/brokers/oracle"
 	"trial/internal/lessgc"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
-	"trial/sim/oracle"
 	"trial/tools/mutation/planted"
 )
 
@@ -26,7 +26,7 @@ func main() {
 
 func runSeed(seed uint64) planted.Outcome {
 	if seed >= planted.FirstRecording {
-		return planted.Outcome{Failure: replay(oracle.Sample()[seed-planted.FirstRecording]), Replay: "go test ./sim/oracle"}
+		return planted.Outcome{Failure: replay(oracle.Sample()[seed-planted.FirstRecording]), Replay: "go test ./internal/brokers/oracle"}
 	}
 	o := scenario.Options{Scenario: plan.All, Mode: scenario.GenericMode(seed)}
 	out := planted.Outcome{Replay: scenario.ReplayLine("replay", seed, o)}

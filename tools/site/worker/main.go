@@ -3,7 +3,7 @@
 // Command worker is a session of the live page that runs in a worker of the browser: the simulator as
 // WebAssembly. It speaks the protocol of simrun play with messages instead of HTTP.
 //
-// Not here: the session (sim/learn/play), and the script that starts this program (tools/site).
+// Not here: the session (internal/lessons/play), and the script that starts this program (tools/site).
 package main
 
 import (
@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/sim/learn/play"
-	"trial/sim/learn/stories"
-	"trial/sim/report/recording"
-	"trial/sim/report/timeline"
+	"trial/internal/lessons/play"
+	"trial/internal/lessons/stories"
+	"trial/internal/report/recording"
+	"trial/internal/report/timeline"
 )
 
 const frame = time.Second / 30

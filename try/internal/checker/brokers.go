@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"trial/checks"
+	"trial/internal/service/known"
+	"trial/internal/service/promise"
+	"trial/internal/verdict"
 	"trial/sim/cluster"
-	"trial/sim/green"
-	"trial/sim/service/known"
-	"trial/sim/service/promise"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // Brokers returns the ruling about the services together with the result of their cluster.
@@ -18,32 +18,32 @@ import (
 //
 // The violation of another engine replaces the failure of a promise, which it may have caused. That of Trial's own brokers is a bug
 // in them or in their checkers, so the services keep their verdict.
-func Brokers(ruling verdict.Ruling, res *cluster.Result, round int, cutShort bool) verdict.Ruling {
+func Brokers(r ruling.Ruling, res *cluster.Result, round int, cutShort bool) ruling.Ruling {
 	isOwn := res.Plan.Engine == nil
-	ruling.Notes = append(ruling.Notes, green.Note{Code: "brokers"}.Each(res.Notes...)...)
-	if res.Verdict == cluster.Stuck && ruling.Failure == nil && (cutShort || !isOwn) { // the service has no verdict then
-		ruling.Err = errors.New(res.Note)
+	r.Notes = append(r.Notes, verdict.Note{Code: "brokers"}.Each(res.Notes...)...)
+	if res.Verdict == cluster.Stuck && r.Failure == nil && (cutShort || !isOwn) { // the service has no verdict then
+		r.Err = errors.New(res.Note)
 	}
 	if len(res.Violations) == 0 {
-		return ruling
+		return r
 	}
 	v := res.Violations[0]
 	text := fmt.Sprintf("rule %s: %s", checks.RuleTitle(v.Rule), v.Reason)
-	broken := &verdict.Failure{At: time.Duration(v.At), Round: round,
+	broken := &ruling.Failure{At: time.Duration(v.At), Round: round,
 		Failure: promise.Failure{Kind: promise.BrokenRule, Promise: "rule " + v.Rule, Subject: v.Rule, Headline: text}}
 	switch {
 	case !isOwn:
-		ruling.Failure = broken
-	case cutShort && ruling.Failure == nil:
+		r.Failure = broken
+	case cutShort && r.Failure == nil:
 		broken.ExplainBy(&known.Problem{Name: faultOfTrial, Evidence: "Trial's own brokers cannot go on, so this run has no verdict about the service"})
-		ruling.Failure = broken
+		r.Failure = broken
 	default:
-		ruling.Notes = append(ruling.Notes, green.Notef("trial-bug", "%s, and not of the service: Trial's own brokers violated %s", faultOfTrial, text))
-		if ruling.Failure != nil {
-			ruling.Failure.AddCaveat("it may follow from " + faultOfTrial + ", whose brokers have broken rule " + v.Rule)
+		r.Notes = append(r.Notes, verdict.Notef("trial-bug", "%s, and not of the service: Trial's own brokers violated %s", faultOfTrial, text))
+		if r.Failure != nil {
+			r.Failure.AddCaveat("it may follow from " + faultOfTrial + ", whose brokers have broken rule " + v.Rule)
 		}
 	}
-	return ruling
+	return r
 }
 
 const faultOfTrial = "a fault of Trial"

@@ -5,17 +5,17 @@ import (
 	"testing"
 
 	"trial/checks"
+	"trial/internal/service/promise"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
-	"trial/sim/service/promise"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 func TestARuleOfTrialsOwnBrokersDoesNotFailAService(t *testing.T) {
-	after := func(engine *plan.Engine, f *verdict.Failure, cutShort bool) verdict.Ruling {
-		return Brokers(verdict.Ruling{Failure: f}, &cluster.Result{Plan: cluster.Plan{Engine: engine}, Verdict: cluster.Failed, Violations: []checks.Violation{{Rule: "V12"}}}, 1, cutShort)
+	after := func(engine *plan.Engine, f *ruling.Failure, cutShort bool) ruling.Ruling {
+		return Brokers(ruling.Ruling{Failure: f}, &cluster.Result{Plan: cluster.Plan{Engine: engine}, Verdict: cluster.Failed, Violations: []checks.Violation{{Rule: "V12"}}}, 1, cutShort)
 	}
-	lost := func() *verdict.Failure { return &verdict.Failure{Failure: promise.Failure{Kind: promise.Lost}} }
+	lost := func() *ruling.Failure { return &ruling.Failure{Failure: promise.Failure{Kind: promise.Lost}} }
 	if o := after(nil, nil, false); o.Failed() || len(o.Notes) != 1 || o.Notes[0].Code != "trial-bug" {
 		t.Errorf("a pass: %+v", o)
 	}
@@ -31,7 +31,7 @@ func TestARuleOfTrialsOwnBrokersDoesNotFailAService(t *testing.T) {
 }
 
 func TestAClusterThatEndsEarlyIsNoPass(t *testing.T) {
-	o := Brokers(verdict.Ruling{}, &cluster.Result{Verdict: cluster.Stuck, Note: "too many events"}, 1, true)
+	o := Brokers(ruling.Ruling{}, &cluster.Result{Verdict: cluster.Stuck, Note: "too many events"}, 1, true)
 	if o.Err == nil {
 		t.Error("the run has passed")
 	}

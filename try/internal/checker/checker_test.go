@@ -10,13 +10,13 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/service/compare"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
-	"trial/sim/service/promise"
 	"trial/try/internal/checker"
-	"trial/try/internal/result/compare"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // observed returns a run in its first round, which began at 10s. Its spec has one promise, as a file writes it.
@@ -48,13 +48,13 @@ func records(text string) (list promise.Records) {
 }
 
 // outcome has the kind of a ruling's failure, or else its account.
-func outcome(v verdict.Ruling) string {
+func outcome(v ruling.Ruling) string {
 	if v.Err != nil {
 		return "error"
 	} else if v.Failure != nil {
 		return string(v.Failure.Kind)
 	}
-	return strings.Join(xslices.Map(v.Account, func(x verdict.Round) string { return fmt.Sprint(x.Status, " ", x.Records) }), ", ")
+	return strings.Join(xslices.Map(v.Account, func(x ruling.Round) string { return fmt.Sprint(x.Status, " ", x.Records) }), ", ")
 }
 
 func TestEffects(t *testing.T) {
@@ -190,7 +190,7 @@ func TestSameResult(t *testing.T) {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
 		}
 	}
-	if v := (checker.Compared{Status: verdict.Checked, Doubts: []string{"db.rows.version"}}).Ruling(r, p, nil, nil); len(v.Gaps) != 1 {
+	if v := (checker.Compared{Status: ruling.Checked, Doubts: []string{"db.rows.version"}}).Ruling(r, p, nil, nil); len(v.Gaps) != 1 {
 		t.Errorf("a field that differs leaves a plain pass: %+v", v)
 	}
 }

@@ -5,10 +5,10 @@ import (
 	"regexp"
 	"slices"
 
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // Command has what a load command has done.
@@ -32,37 +32,37 @@ type Execution struct {
 }
 
 // CommandWorks requires that a command is a load without faults.
-func CommandWorks(r Run, c Command) verdict.Ruling {
+func CommandWorks(r Run, c Command) ruling.Ruling {
 	if len(c.Executions) == 0 {
-		return verdict.Ruling{}
+		return ruling.Ruling{}
 	}
 	x := c.Executions[0]
 	suspect := append([]string{x.Machine}, r.OnTrial...)
 	switch worked := slices.ContainsFunc(c.Executions, func(x Execution) bool { return x.Worked }); {
 	case x.Expired:
-		return notWorking(verdict.CommandTimeout, suspect, "%s. It must end by itself, because Trial repeats it; timeout: in its load gives it more time", x.Ending)
+		return notWorking(ruling.CommandTimeout, suspect, "%s. It must end by itself, because Trial repeats it; timeout: in its load gives it more time", x.Ending)
 	case !worked && x.Silent:
-		return notWorking(verdict.CommandSilent, suspect, "%s, and has sent nothing. localhost reaches the brokers, and the ports of services: --port, port: or ports:", x.Ending)
+		return notWorking(ruling.CommandSilent, suspect, "%s, and has sent nothing. localhost reaches the brokers, and the ports of services: --port, port: or ports:", x.Ending)
 	case !worked:
-		return notWorking(verdict.CommandFailed, suspect, "%s, even without faults", x.Ending)
+		return notWorking(ruling.CommandFailed, suspect, "%s, even without faults", x.Ending)
 	case !c.HasIDs && slices.ContainsFunc(r.Spec.Promises, func(p *spec.Promise) bool { return spec.HasEffects(p.Kind) && p.From == spec.Requests }):
-		return notWorking(verdict.CommandNoIDs, suspect[:1], "the load command has printed no line that matches %#q, so a promise has no ids to look for. "+
+		return notWorking(ruling.CommandNoIDs, suspect[:1], "the load command has printed no line that matches %#q, so a promise has no ids to look for. "+
 			"Print one for each write, as in: echo \"acked $id\". If the command writes to a topic, name that with --in or from:", c.Acked)
 	}
-	return verdict.Ruling{}
+	return ruling.Ruling{}
 }
 
 // CommandPasses judges the exit statuses of a command. Faults may fail a test, but one that fails without them vouches for nothing.
-func CommandPasses(c Command) verdict.Ruling {
-	red := []green.Shortfall{{Code: "load-command-fails", Subject: fmt.Sprint("load command ", c.Number), Text: "the load command fails even without faults"}}
+func CommandPasses(c Command) ruling.Ruling {
+	red := []verdict.Shortfall{{Code: "load-command-fails", Subject: fmt.Sprint("load command ", c.Number), Text: "the load command fails even without faults"}}
 	failed := xslices.Find(c.Executions, func(x *Execution) bool { return x.Failed })
 	switch {
 	case failed != nil && failed.Round == 0:
-		return verdict.Ruling{Gaps: red, Notes: []green.Note{green.Notef("load-command-fails", "%s, even without faults; --keep-output saves its output", failed.Ending)}}
+		return ruling.Ruling{Gaps: red, Notes: []verdict.Note{verdict.Notef("load-command-fails", "%s, even without faults; --keep-output saves its output", failed.Ending)}}
 	case c.FailedAlone:
-		return verdict.Ruling{Gaps: red}
+		return ruling.Ruling{Gaps: red}
 	case failed != nil:
-		return verdict.Ruling{Notes: []green.Note{green.Detailf("load-command-failed", "the load command failed under faults, which violates no guarantee")}}
+		return ruling.Ruling{Notes: []verdict.Note{verdict.Detailf("load-command-failed", "the load command failed under faults, which violates no guarantee")}}
 	}
-	return verdict.Ruling{}
+	return ruling.Ruling{}
 }

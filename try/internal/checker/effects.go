@@ -7,13 +7,13 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/service"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
-	"trial/sim/service/rounds"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // Flow has the records of a promise, and their effects.
@@ -41,25 +41,25 @@ type Flow struct {
 }
 
 // Works requires that the promise has something to compare, and that some record has had an effect.
-func Works(r Run, f Flow) verdict.Ruling {
+func Works(r Run, f Flow) ruling.Ruling {
 	switch {
 	case f.Acked == 0 && f.From == spec.Requests && slices.ContainsFunc(r.Spec.Loads, func(l *spec.Load) bool { return l.Steps != nil }):
-		return notWorking(verdict.NoInputAccepted, r.OnTrial, "the load has never succeeded. The last result: %s", f.Refusal)
+		return notWorking(ruling.NoInputAccepted, r.OnTrial, "the load has never succeeded. The last result: %s", f.Refusal)
 	case f.Acked == 0 && f.From == spec.Requests:
-		return notWorking(verdict.NoInputAccepted, r.OnTrial, "no request got a status of 2xx. The last result: %s", f.Refusal)
+		return notWorking(ruling.NoInputAccepted, r.OnTrial, "no request got a status of 2xx. The last result: %s", f.Refusal)
 	case f.Acked == 0:
-		return notWorking(verdict.NoInputAccepted, r.OnTrial, "topic %s has no acknowledged record, so %v checks nothing. %s", f.From, f.Promise, cmp.Or(f.Refusal, r.Activity(f.Promise)))
+		return notWorking(ruling.NoInputAccepted, r.OnTrial, "topic %s has no acknowledged record, so %v checks nothing. %s", f.From, f.Promise, cmp.Or(f.Refusal, r.Activity(f.Promise)))
 	case len(f.Records) == 0: // later records may meet its condition
 	case len(f.Effects) == 0:
-		return notWorking(verdict.NoSideEffects, r.OnTrial, "none of %d records from %s has reached %s. %s", f.Acked, f.From, f.Target(), r.Activity(f.Promise))
+		return notWorking(ruling.NoSideEffects, r.OnTrial, "none of %d records from %s has reached %s. %s", f.Acked, f.From, f.Target(), r.Activity(f.Promise))
 	case !slices.ContainsFunc(f.Effects, func(x promise.Effect) bool { return f.Known[x.ID] }):
 		b := f.check(r)
 		b.Broken()
-		failure := &verdict.Failure{Failure: *b.Explain(r.Witness, nil), Worked: true}
+		failure := &ruling.Failure{Failure: *b.Explain(r.Witness, nil), Worked: true}
 		failure.Promise = "" // it could not be checked
-		return verdict.Ruling{Failure: failure}
+		return ruling.Ruling{Failure: failure}
 	}
-	return verdict.Ruling{}
+	return ruling.Ruling{}
 }
 
 // Holds reports whether Effects would find no failure. It makes no story.
@@ -76,7 +76,7 @@ func Windows(r Run, f Flow, e promise.Exposure) service.Windows {
 }
 
 // Duplicates returns the warnings about the avoidable duplicates of a promise that holds.
-func Duplicates(r Run, f Flow, d rounds.Disturbances) []repairs.Warning {
+func Duplicates(r Run, f Flow, d rounds.Disturbances) []exits.Warning {
 	b := f.check(r)
 	broken := b.Broken()
 	if broken {
@@ -92,21 +92,21 @@ type Excuse struct {
 }
 
 // Effects compares the records with their effects. If the promise holds, the ruling has the account of the current round.
-func Effects(r Run, f Flow) (verdict.Ruling, Excuse) {
+func Effects(r Run, f Flow) (ruling.Ruling, Excuse) {
 	var e Excuse
 	b := f.check(r)
 	if len(b.Records) > 0 {
 		broken := b.Broken()
 		if broken {
-			return verdict.Ruling{Failure: verdict.OfPromise(f.Promise, b.Explain(r.Witness, r.Faults))}, e
+			return ruling.Ruling{Failure: ruling.OfPromise(f.Promise, b.Explain(r.Witness, r.Faults))}, e
 		}
 		e.Records, e.Note = b.Excused()
 	}
-	return verdict.Ruling{Account: []verdict.Round{f.account(r, b, e.Records)}}, e
+	return ruling.Ruling{Account: []ruling.Round{f.account(r, b, e.Records)}}, e
 }
 
 // Tolerated returns the ids of the records whose failures are tolerated, up to the first other failure.
-func Tolerated(r Run, f Flow, tolerates func(*verdict.Failure) bool) (ids []string) {
+func Tolerated(r Run, f Flow, tolerates func(*ruling.Failure) bool) (ids []string) {
 	exempt := map[string]bool{}
 	maps.Copy(exempt, f.Exempt)
 	f.Exempt = exempt
@@ -157,16 +157,16 @@ func (f Flow) check(r Run) *promise.Check {
 }
 
 // account counts the records of the current round.
-func (f Flow) account(r Run, b *promise.Check, excused promise.Records) verdict.Round {
+func (f Flow) account(r Run, b *promise.Check, excused promise.Records) ruling.Round {
 	inRound := func(in promise.Record) bool { return r.RoundAt(in.At) == r.Round() }
-	x := verdict.Comparison{
+	x := ruling.Comparison{
 		Check: b, Excused: excused, InRound: inRound,
 		WithoutIDs: fmt.Sprintf(`the records of %q have no %s; select their ids with "by"`, f.Promise, r.Spec.IDOf(f.Promise).Text),
 	}.Round()
 	x.Promise, x.Number = f.Promise, r.Round()
 	x.Records.Suspended = xslices.Count(f.Records, inRound) - x.Records.Checked - x.Records.Unreadable
 	if r.SuspendedUntil(f.Promise) > r.Now {
-		x.Status, x.Why = verdict.Suspended, WhySuspended
+		x.Status, x.Why = ruling.Suspended, WhySuspended
 	}
 	return x
 }

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/sim/green"
-	"trial/sim/service/promise"
-	"trial/try/internal/formula"
-	"trial/try/internal/spec"
+	"trial/internal/service/formula"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 )
 
 // Meets reports whether a record meets a condition of a promise, which may be nil.
@@ -32,7 +32,7 @@ func itemOf(x promise.Record) formula.Item { return formula.NewItem(x.Key, x.Val
 
 // FieldGaps returns a gap for each field that some expressions, which may be nil, expect in the records of a source. It is closed if a
 // record has the field, so a trial reports only those that no record of any run had.
-func FieldGaps(source string, records promise.Records, expressions ...*spec.ItemFormula) (gaps []green.Shortfall) {
+func FieldGaps(source string, records promise.Records, expressions ...*spec.ItemFormula) (gaps []verdict.Shortfall) {
 	for _, e := range expressions {
 		for _, field := range e.Fields() {
 			gaps = append(gaps, fieldGap(source, records, field, e.Text)...)
@@ -42,11 +42,11 @@ func FieldGaps(source string, records promise.Records, expressions ...*spec.Item
 }
 
 // fieldGap returns nothing without records.
-func fieldGap(source string, records promise.Records, field formula.Field, expression string) []green.Shortfall {
+func fieldGap(source string, records promise.Records, field formula.Field, expression string) []verdict.Shortfall {
 	if len(records) == 0 {
 		return nil
 	}
-	return []green.Shortfall{{Code: "unknown-field", Subject: fmt.Sprintf("field %v of %s", field, source),
+	return []verdict.Shortfall{{Code: "unknown-field", Subject: fmt.Sprintf("field %v of %s", field, source),
 		Closed: slices.ContainsFunc(records, func(x promise.Record) bool { return field.In(itemOf(x)) }),
 		Text: fmt.Sprintf("no record in %s had the field %v, so that part of %q checks nothing. Fix its spelling, or compare it with nil if it is optional. %s",
 			source, field, expression, promise.NewCheck)}}

@@ -3,18 +3,18 @@ package checker
 import (
 	"time"
 
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service/promise"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // RestKinds are the promises that the services come to rest.
 var RestKinds = []promise.Kind{promise.NoCrashLoop, promise.NoEndlessRebalancing}
 
 // Rest checks one of RestKinds for the time since the services should have recovered.
-func Rest(r Run, kind promise.Kind, since time.Duration) (v verdict.Ruling) {
+func Rest(r Run, kind promise.Kind, since time.Duration) (v ruling.Ruling) {
 	var f *promise.Failure
 	if kind == promise.NoEndlessRebalancing {
 		f = r.Witness.EndlessRebalancing(spec.Name(kind), since, r.Machines, r.Crashes)
@@ -23,7 +23,7 @@ func Rest(r Run, kind promise.Kind, since time.Duration) (v verdict.Ruling) {
 	}
 	if f == nil {
 		for _, p := range xslices.Filter(r.Spec.Promises, func(p *spec.Promise) bool { return p.Kind == kind }) {
-			v.Account = append(v.Account, r.Book(p, r.Round(), nil, verdict.Checked, ""))
+			v.Account = append(v.Account, r.Book(p, r.Round(), nil, ruling.Checked, ""))
 		}
 		return v
 	}
@@ -31,8 +31,8 @@ func Rest(r Run, kind promise.Kind, since time.Duration) (v verdict.Ruling) {
 		f.Facts = append(f.Facts, repeated)
 	}
 	if kind == promise.NoCrashLoop && !r.Spec.Promised(kind) {
-		v.Notes = []green.Note{green.Notef("crash-loop-check", "crash loops fail by default; to allow them, pass --promise no-crash-loop=false, or add no-crash-loop: false under promises:")}
+		v.Notes = []verdict.Note{verdict.Notef("crash-loop-check", "crash loops fail by default; to allow them, pass --promise no-crash-loop=false, or add no-crash-loop: false under promises:")}
 	}
-	v.Failure = verdict.OfReplica(f)
+	v.Failure = ruling.OfReplica(f)
 	return v
 }

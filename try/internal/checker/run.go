@@ -3,10 +3,10 @@ package checker
 import (
 	"time"
 
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/service/promise"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // Run has the observations that all checkers share.
@@ -62,24 +62,24 @@ func (r Run) SuspendedUntil(p *spec.Promise) time.Duration {
 	return r.Begins[round+1]
 }
 
-// WhySuspended is the reason of a round with the status verdict.Suspended.
+// WhySuspended is the reason of a round with the status ruling.Suspended.
 const WhySuspended = "an exception has suspended the promise"
 
 // Book returns the account of a round in which all inputs of a promise have had one status.
-func (r Run) Book(p *spec.Promise, round int, inputs promise.Records, status verdict.Status, why string) verdict.Round {
-	x := verdict.Round{Promise: p, Number: round, Status: status, Why: why}
+func (r Run) Book(p *spec.Promise, round int, inputs promise.Records, status ruling.Status, why string) ruling.Round {
+	x := ruling.Round{Promise: p, Number: round, Status: status, Why: why}
 	n := xslices.Count(inputs, func(in promise.Record) bool { return r.RoundAt(in.At) == round })
 	switch {
 	case status.Held():
 		x.Records.Checked = n
-	case status == verdict.Suspended:
+	case status == ruling.Suspended:
 		x.Records.Suspended = n
-	case status == verdict.Unreadable:
+	case status == ruling.Unreadable:
 		x.Records.Unreadable = n
 	}
 	return x
 }
 
-func notWorking(code promise.Code, suspect []string, format string, args ...any) verdict.Ruling {
-	return verdict.Ruling{Failure: verdict.NotWorking(code, suspect, format, args...)}
+func notWorking(code promise.Code, suspect []string, format string, args ...any) ruling.Ruling {
+	return ruling.Ruling{Failure: ruling.NotWorking(code, suspect, format, args...)}
 }

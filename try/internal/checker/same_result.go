@@ -8,12 +8,12 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
+	"trial/internal/service/compare"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service/promise"
-	"trial/try/internal/result/compare"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // Units is a set of the records, requests or executions of a load, by their numbers.
@@ -45,18 +45,18 @@ type Results struct {
 // Compared says how two results differ, and how far they could be compared.
 type Compared struct {
 	Differences []compare.Difference
-	Status      verdict.Status
+	Status      ruling.Status
 	Why         string
 	Doubts      []string // see compare.Model.Doubts
 }
 
 // Uncompared returns the result of a comparison whose reference has failed.
 func Uncompared(err error) Compared {
-	return Compared{Status: verdict.Unreadable, Why: fmt.Sprintf("a result was not compared, because its load fails without faults (%v)", err)}
+	return Compared{Status: ruling.Unreadable, Why: fmt.Sprintf("a result was not compared, because its load fails without faults (%v)", err)}
 }
 
 func partly(list []compare.Difference) Compared {
-	return Compared{Differences: list, Status: verdict.Partly}
+	return Compared{Differences: list, Status: ruling.Partly}
 }
 
 // SameResult compares a result with those without faults.
@@ -75,7 +75,7 @@ func SameResult(x Results) Compared {
 	}
 	doubtful := most.Doubtful()
 	if len(doubtful) == 0 {
-		return Compared{Differences: differences, Status: verdict.Checked}
+		return Compared{Differences: differences, Status: ruling.Checked}
 	}
 	least := x.Without(doubtful)
 	if least.Err != nil {
@@ -88,9 +88,9 @@ func SameResult(x Results) Compared {
 
 func (x Results) equalTo(ref Reference) Compared {
 	if x.HasOddInput {
-		return Compared{Status: verdict.Checked}
+		return Compared{Status: ruling.Checked}
 	}
-	return Compared{Status: verdict.Checked, Doubts: x.Model.Doubts(x.Got, ref.Result)}
+	return Compared{Status: ruling.Checked, Doubts: x.Model.Doubts(x.Got, ref.Result)}
 }
 
 // compareOthers compares the effects of the units that are not loose. least is the reference without the loose ones.
@@ -116,7 +116,7 @@ func (x Results) compareOthers(least Reference) Compared {
 
 // Ruling returns the failure for the difference that tells most, or else the account of all rounds. stores has the machines with
 // databases, by service. The other differences mostly follow from that one, so they are no failures of their own, even if it is accepted.
-func (c Compared) Ruling(r Run, p *spec.Promise, inputs promise.Records, stores map[string][]string) (v verdict.Ruling) {
+func (c Compared) Ruling(r Run, p *spec.Promise, inputs promise.Records, stores map[string][]string) (v ruling.Ruling) {
 	if len(c.Differences) > 0 {
 		return c.failure(r, p, inputs, stores)
 	}
@@ -124,7 +124,7 @@ func (c Compared) Ruling(r Run, p *spec.Promise, inputs promise.Records, stores 
 		v.Account = append(v.Account, r.Book(p, round, inputs, c.Status, c.Why))
 	}
 	for _, name := range c.Doubts {
-		v.Gaps = append(v.Gaps, green.Shortfall{Code: "not-compared", Subject: "comparison of " + name,
+		v.Gaps = append(v.Gaps, verdict.Shortfall{Code: "not-compared", Subject: "comparison of " + name,
 			Text: fmt.Sprintf("%s differs under faults, but may be generated or count the work; if so, write %s", name, ignoring([]string{name}))})
 	}
 	return v
@@ -134,7 +134,7 @@ func ignoring(names []string) string {
 	return fmt.Sprintf("promises: [same-result: {ignore: [%s]}]", strings.Join(xslices.Map(xslices.Union(names), strconv.Quote), ", "))
 }
 
-func (c Compared) failure(r Run, p *spec.Promise, inputs promise.Records, stores map[string][]string) verdict.Ruling {
+func (c Compared) failure(r Run, p *spec.Promise, inputs promise.Records, stores map[string][]string) ruling.Ruling {
 	const mostOthers = 3
 	first := max(slices.IndexFunc(c.Differences, func(d compare.Difference) bool { return d.How == compare.Changed }), 0)
 	d, b := c.Differences[first], r.resultCheck(p.Kind, inputs)
@@ -171,9 +171,9 @@ func (c Compared) failure(r Run, p *spec.Promise, inputs promise.Records, stores
 	for _, x := range c.Differences {
 		f.Observe(signsOf(x)...)
 	}
-	note := green.Notef("may-ignore", "if this value is allowed to depend on ordering or timeouts, write %s", ignoring(ignore))
+	note := verdict.Notef("may-ignore", "if this value is allowed to depend on ordering or timeouts, write %s", ignoring(ignore))
 	note.Verbose = f.Advice.Cause != "" // the run proves a bug, which this would hide
-	return verdict.Ruling{Failure: verdict.OfPromise(p, f), Notes: []green.Note{note}}
+	return ruling.Ruling{Failure: ruling.OfPromise(p, f), Notes: []verdict.Note{note}}
 }
 
 // signsOf returns the direction of a difference.
@@ -190,24 +190,24 @@ func signsOf(d compare.Difference) []promise.Sign {
 // Sample is a run without faults that has sent a load of its own.
 type Sample struct {
 	Model         *compare.Model
-	Before, After compare.Result    // that load
-	Answers       map[int]string    // by unit: why it was no success, or ""
-	Unread        []string          // a sentence for each database that was not read
-	Standstill    []green.Shortfall // the signs that the services have stopped to work
+	Before, After compare.Result      // that load
+	Answers       map[int]string      // by unit: why it was no success, or ""
+	Unread        []string            // a sentence for each database that was not read
+	Standstill    []verdict.Shortfall // the signs that the services have stopped to work
 }
 
 // Comparable requires that the load has a result, and says what a comparison of it cannot show.
-func Comparable(r Run, p *spec.Promise, s Sample) (v verdict.Ruling) {
+func Comparable(r Run, p *spec.Promise, s Sample) (v ruling.Ruling) {
 	switch {
 	case len(s.Answers) > 0 && !slices.Contains(slices.Collect(maps.Values(s.Answers)), ""):
-		v = notWorking(verdict.NoInputAccepted, r.OnTrial, "nothing of the load was accepted. The first result: %s", s.Answers[1])
+		v = notWorking(ruling.NoInputAccepted, r.OnTrial, "nothing of the load was accepted. The first result: %s", s.Answers[1])
 	case len(s.After) == 0 && len(s.Unread) > 0:
-		v = notWorking(verdict.NoResult, r.OnTrial, "there is no result to compare: %s. Give same-result a command that prints the rows, with rows: and on:", strings.Join(s.Unread, "; "))
+		v = notWorking(ruling.NoResult, r.OnTrial, "there is no result to compare: %s. Give same-result a command that prints the rows, with rows: and on:", strings.Join(s.Unread, "; "))
 	case len(s.After) == 0:
-		v = notWorking(verdict.NoResult, r.OnTrial, "there is no result to compare: no record in a topic, no call of the endpoint, and no row in a database. %s",
+		v = notWorking(ruling.NoResult, r.OnTrial, "there is no result to compare: no record in a topic, no call of the endpoint, and no row in a database. %s",
 			r.Activity(&spec.Promise{From: r.Spec.Loads[0].Source()}))
 	case len(s.Model.Compare(s.Before, s.After)) == 0:
-		v.Gaps = []green.Shortfall{{Code: "input-changes-nothing", Subject: "effect of the load", Text: "after its first records the load changes nothing that is compared"}}
+		v.Gaps = []verdict.Shortfall{{Code: "input-changes-nothing", Subject: "effect of the load", Text: "after its first records the load changes nothing that is compared"}}
 	default:
 		v.Gaps = s.Standstill
 	}
@@ -218,7 +218,7 @@ func Comparable(r Run, p *spec.Promise, s Sample) (v verdict.Ruling) {
 		}
 		if !slices.ContainsFunc(scopes, means) && r.Spec.Service(name) == nil {
 			parts := xslices.Union(xslices.Map(scopes, func(s compare.Scope) string { return s.Part.Name }))
-			v.Notes = append(v.Notes, green.Notef("ignore-unmatched", "%s: ignore: %s matches nothing in the fault-free result, which consists of %s", p.Place, name, phrase.List(parts, "and")))
+			v.Notes = append(v.Notes, verdict.Notef("ignore-unmatched", "%s: ignore: %s matches nothing in the fault-free result, which consists of %s", p.Place, name, phrase.List(parts, "and")))
 		}
 	}
 	return v

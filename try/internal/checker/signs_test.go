@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"testing"
 
-	"trial/sim/service/promise"
+	"trial/internal/service/compare"
+	"trial/internal/service/promise"
 	"trial/try/internal/checker"
-	"trial/try/internal/result/compare"
 )
 
 func TestAWrongResultHasTheDirectionsOfAllItsValues(t *testing.T) {

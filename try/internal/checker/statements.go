@@ -10,13 +10,13 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
+	"trial/internal/service/compare"
+	"trial/internal/service/formula"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service/promise"
-	"trial/try/internal/formula"
-	"trial/try/internal/result/compare"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // Result has the inputs of a run, and all that its services have produced.
@@ -44,23 +44,23 @@ type statement struct {
 	used   bool   // it has had something to check
 	why    string // it has not
 	partly bool   // an expression has failed for an item
-	ruling verdict.Ruling
+	ruling ruling.Ruling
 }
 
 // Statement checks a promise such as sum, always or judge. An objection may still vanish, so only Objection.Failure makes a story.
-func Statement(r Run, p *spec.Promise, seen Result) (verdict.Ruling, *Objection) {
+func Statement(r Run, p *spec.Promise, seen Result) (ruling.Ruling, *Objection) {
 	s := &statement{Result: seen, spec: r.Spec, p: p}
-	found, status := s.object(), verdict.Empty
+	found, status := s.object(), ruling.Empty
 	if s.used && s.partly {
-		status = verdict.Partly
+		status = ruling.Partly
 	} else if s.used {
-		status = verdict.Checked
+		status = ruling.Checked
 	}
 	if found != nil && !slices.Contains(s.Topics, p.In) && !strings.HasPrefix(p.In, "/") {
 		found.table = tableName(p.In)
 	}
 	if found == nil && s.ruling.Err == nil {
-		s.ruling.Account = []verdict.Round{r.Book(p, r.Round(), seen.Inputs, status, s.why)}
+		s.ruling.Account = []ruling.Round{r.Book(p, r.Round(), seen.Inputs, status, s.why)}
 	}
 	return s.ruling, found
 }
@@ -69,13 +69,13 @@ func Statement(r Run, p *spec.Promise, seen Result) (verdict.Ruling, *Objection)
 func tableName(full string) string { return full[strings.LastIndex(full, ".")+1:] }
 
 // Failure returns the failure of a promise whose objection has lasted.
-func (o *Objection) Failure(r Run, p *spec.Promise, inputs promise.Records) *verdict.Failure {
+func (o *Objection) Failure(r Run, p *spec.Promise, inputs promise.Records) *ruling.Failure {
 	b := r.resultCheck(p.Kind, inputs)
 	b.Excess, b.Table = o.Excess, o.table
 	f := b.ExplainResult(r.Witness, r.Faults, o.Text, o.Words, false)
 	f.Expected, f.Actual = o.Expected, o.Actual
 	f.Observe(o.signs...)
-	return verdict.OfPromise(p, f)
+	return ruling.OfPromise(p, f)
 }
 
 // resultCheck returns a check that is ready for ExplainResult.
@@ -118,7 +118,7 @@ func (s *statement) object() *Objection {
 	switch {
 	case (s.p.Kind == spec.Judge || s.p.Whole != nil) && slices.ContainsFunc(s.Inputs, s.HasExpired):
 		s.why = "retention had deleted inputs"
-		s.ruling.Notes = []green.Note{green.Notef("expression-skipped", "%v was not checked where %s", s.p, s.why)}
+		s.ruling.Notes = []verdict.Note{verdict.Notef("expression-skipped", "%v was not checked where %s", s.p, s.why)}
 		return nil
 	case s.p.Whole != nil && s.HasOptional && inputsWord.MatchString(s.p.Whole.Text):
 		s.why = "the services may skip some inputs"

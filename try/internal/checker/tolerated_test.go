@@ -4,15 +4,15 @@ import (
 	"slices"
 	"testing"
 
-	"trial/sim/service/promise"
+	"trial/internal/service/promise"
 	"trial/try/internal/checker"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 func TestAToleratedLossDoesNotHideARepetition(t *testing.T) {
 	r, p := observed(t, "once: {topic: out}")
 	f := checker.Flow{Promise: p, Records: records("a b c d").By(promise.Key), Effects: []promise.Effect{{ID: "a"}, {ID: "c"}, {ID: "c"}}}
-	ids := checker.Tolerated(r, f, func(x *verdict.Failure) bool { return x.Kind == promise.Lost })
+	ids := checker.Tolerated(r, f, func(x *ruling.Failure) bool { return x.Kind == promise.Lost })
 	if !slices.Equal(ids, []string{"b", "d"}) {
 		t.Errorf("%q", ids)
 	}
@@ -21,7 +21,7 @@ func TestAToleratedLossDoesNotHideARepetition(t *testing.T) {
 func TestEachLostRecordIsExamined(t *testing.T) {
 	r, p := observed(t, "once: {topic: out}")
 	f := checker.Flow{Promise: p, Records: records("a b c").By(promise.Key), Effects: []promise.Effect{{ID: "a"}}}
-	ids := checker.Tolerated(r, f, func(x *verdict.Failure) bool { return x.Record.ID() == "b" })
+	ids := checker.Tolerated(r, f, func(x *ruling.Failure) bool { return x.Record.ID() == "b" })
 	if !slices.Equal(ids, []string{"b"}) {
 		t.Errorf("%q", ids)
 	}

@@ -6,7 +6,7 @@ import (
 	"net"
 	"slices"
 
-	"trial/sim/program/supervisor"
+	"trial/internal/program/supervisor"
 )
 
 // protocol reads the messages of one connection.

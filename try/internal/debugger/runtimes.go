@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"trial/internal/input"
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
+	"trial/internal/program"
+	"trial/internal/program/supervisor"
 )
 
 // agentHost is the address of loopback at which agents listen, each at a free port. No service uses it, so it identifies them.

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"trial/internal/input"
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
-	"trial/sim/service/promise"
+	"trial/internal/program"
+	"trial/internal/program/supervisor"
+	"trial/internal/service/promise"
 )
 
 // Options say where and when a debugger attaches.

@@ -3,7 +3,7 @@ package effect
 import (
 	"slices"
 
-	"trial/sim/service/promise"
+	"trial/internal/service/promise"
 )
 
 const (

@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/service"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
 	"trial/try/internal/checker"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -124,13 +124,13 @@ func (t *Tracker) isShort() bool {
 }
 
 // LearnOutputs counts the outputs of the records so far, which no fault may have disturbed.
-func (t *Tracker) LearnOutputs() (v verdict.Ruling) {
+func (t *Tracker) LearnOutputs() (v ruling.Ruling) {
 	t.learnFanouts()
 	t.learned = true
 	for _, f := range t.flows {
 		f.sides = xslices.Filter(f.sides, func(side *flow) bool { return len(t.records(side)) >= promise.LeastSample && len(t.short(side)) == 0 })
 		if f.fanout.Unchecked != "" {
-			v.Notes = append(v.Notes, green.Note{Code: "outputs-not-counted", Text: f.fanout.Unchecked})
+			v.Notes = append(v.Notes, verdict.Note{Code: "outputs-not-counted", Text: f.fanout.Unchecked})
 		}
 	}
 	return v
@@ -171,7 +171,7 @@ func (t *Tracker) Completed() Complete {
 
 // AwaitOutputs waits for the records that have only some of their outputs. Later records may rightly have fewer than the first ones,
 // so they count only if no record has fewer in reference, a run with the same records and no faults.
-func (t *Tracker) AwaitOutputs(reference func() Complete) (v verdict.Ruling) {
+func (t *Tracker) AwaitOutputs(reference func() Complete) (v ruling.Ruling) {
 	const onTheirWay = 2 * time.Second
 	if t.w.Round() == 0 || !t.isShort() {
 		return v
@@ -192,7 +192,7 @@ func (t *Tracker) AwaitOutputs(reference func() Complete) (v verdict.Ruling) {
 			}
 			f.exceptional[x.ID()] = true
 			if f.of == nil {
-				v.Notes = xslices.AppendNew(v.Notes, green.Notef("outputs-not-counted",
+				v.Notes = xslices.AppendNew(v.Notes, verdict.Notef("outputs-not-counted",
 					"some records have fewer outputs in %s than the first ones. Trial accepts that, because %s", f.Target(), doubt))
 			}
 		}
@@ -244,7 +244,7 @@ func (t *Tracker) updateLacking(f *flow) (progress bool) {
 }
 
 // Warnings reports the avoidable duplicates of a passing run, and its losses in side topics.
-func (t *Tracker) Warnings() (list []repairs.Warning) {
+func (t *Tracker) Warnings() (list []exits.Warning) {
 	for _, f := range t.counted() {
 		if f.of == nil && len(f.log.Effects) > len(f.has) {
 			run, flow := t.observeFlow(f)
@@ -268,7 +268,7 @@ func (t *Tracker) observeSide(f *flow, withLosses bool) (checker.Run, checker.Fl
 	return run, flow
 }
 
-func (t *Tracker) sideLoss(f *flow, lost *verdict.Failure) repairs.Warning {
+func (t *Tracker) sideLoss(f *flow, lost *ruling.Failure) exits.Warning {
 	headline := strings.TrimPrefix(lost.Headline, spec.Name(f.Kind)+": ") // the user has stated no such guarantee
 	_, details := promise.Lines(t.w.Spec.Hide(lost.Details()))
 	advice := fmt.Sprintf("No guarantee names %s, but every record reaches it without faults. Add at-least-once for it to make this a failure.", f.Topic)
@@ -282,5 +282,5 @@ func (t *Tracker) sideLoss(f *flow, lost *verdict.Failure) repairs.Warning {
 	}) {
 		subject += ", after a crash"
 	}
-	return repairs.Warning{Kind: repairs.SideLoss, Subject: subject, Headline: t.w.Spec.Hide(headline), At: lost.Record.At, Stack: append(details, advice)}
+	return exits.Warning{Kind: exits.SideLoss, Subject: subject, Headline: t.w.Spec.Hide(headline), At: lost.Record.At, Stack: append(details, advice)}
 }

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/try/internal/spec"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 )
 
 // endpoint is a server whose calls are effects. Like a payment provider, it finishes a call although its client has died, and

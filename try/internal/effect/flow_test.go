@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/program"
-	"trial/sim/service/promise"
+	"trial/internal/program"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/try/internal/load"
-	"trial/try/internal/spec"
 	"trial/try/internal/world"
 )
 

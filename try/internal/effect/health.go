@@ -3,14 +3,14 @@ package effect
 import (
 	"time"
 
-	"trial/sim/green"
-	"trial/sim/service/promise"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // CheckHealth applies promise.Health to the time since the first record of a run that has had no fault yet.
-func (t *Tracker) CheckHealth(since time.Duration) (v verdict.Ruling, lastTrouble time.Duration) {
+func (t *Tracker) CheckHealth(since time.Duration) (v ruling.Ruling, lastTrouble time.Duration) {
 	if t.w.Spec.AllowsCrashLoops {
 		return v, 0
 	}
@@ -26,8 +26,8 @@ func (t *Tracker) CheckHealth(since time.Duration) (v verdict.Ruling, lastTroubl
 		if repeated := t.w.Witness.RepeatedError([]string{f.Replica}, since); repeated != "" && f.Kind != promise.NotWorking {
 			f.Facts = append(f.Facts, repeated)
 		}
-		v.Failure = verdict.OfReplica(f)
-		v.Notes = []green.Note{green.Notef("health-check", "%s. To allow them, pass --promise no-crash-loop=false, or add no-crash-loop: false under promises:", promise.HealthRule)}
+		v.Failure = ruling.OfReplica(f)
+		v.Notes = []verdict.Note{verdict.Notef("health-check", "%s. To allow them, pass --promise no-crash-loop=false, or add no-crash-loop: false under promises:", promise.HealthRule)}
 	}
 	return v, lastTrouble
 }

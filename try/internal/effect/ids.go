@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/sim/service/promise"
+	"trial/internal/service/promise"
 )
 
 // ids returns the ids of the records that have caused an effect. Without "as" the first one is that of the selector of the records,

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/service/promise"
-	"trial/try/internal/spec"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 )
 
 func TestAnOutputWithSeveralIDsIsAnEffectOfEach(t *testing.T) {

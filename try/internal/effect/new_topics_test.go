@@ -3,9 +3,9 @@ package effect
 import (
 	"testing"
 
-	"trial/sim/service/promise"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/try/internal/load"
-	"trial/try/internal/spec"
 )
 
 func TestAPromiseCoversANewTopicAfterItsFirstEffect(t *testing.T) {

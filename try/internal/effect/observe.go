@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"slices"
 
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service/promise"
 	"trial/try/internal/checker"
 	"trial/try/internal/load"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // Observe returns what all checkers need to know about the run so far.
@@ -46,7 +46,7 @@ func (t *Tracker) observeFlow(f *flow) (checker.Run, checker.Flow) {
 }
 
 // eachFlow joins the rulings about the flows, up to the first one that ends the run.
-func (t *Tracker) eachFlow(v verdict.Ruling, rule func(*flow) verdict.Ruling) verdict.Ruling {
+func (t *Tracker) eachFlow(v ruling.Ruling, rule func(*flow) ruling.Ruling) ruling.Ruling {
 	for _, f := range t.flows {
 		if !v.Failed() && !t.w.Over() {
 			v.Add(rule(f))
@@ -56,20 +56,20 @@ func (t *Tracker) eachFlow(v verdict.Ruling, rule func(*flow) verdict.Ruling) ve
 }
 
 // CheckWorks returns a failure if a promise has nothing to compare, or if no record has had an effect.
-func (t *Tracker) CheckWorks() (v verdict.Ruling) {
+func (t *Tracker) CheckWorks() (v ruling.Ruling) {
 	if t.traffic.AwaitsSingle() {
 		return v
 	}
 	for _, c := range t.traffic.Commands() {
 		v.Add(checker.CommandWorks(t.Observe(), c))
 	}
-	return t.eachFlow(v, func(f *flow) verdict.Ruling { return checker.Works(t.observeFlow(f)) })
+	return t.eachFlow(v, func(f *flow) ruling.Ruling { return checker.Works(t.observeFlow(f)) })
 }
 
 // Judge checks all promises about effects. A service may be in the middle of a repetition, so a promise about their order counts
 // as broken only when it still is so after all has come to rest. So does one after concurrent copies, because the effect of the later
 // copy decides whether they count.
-func (t *Tracker) Judge() (v verdict.Ruling) {
+func (t *Tracker) Judge() (v ruling.Ruling) {
 	if slices.ContainsFunc(t.flows, func(f *flow) bool {
 		return (f.Kind == promise.InOrderByKey || len(t.traffic.Copies) > 0) && !checker.Holds(t.observeFlow(f))
 	}) {
@@ -83,7 +83,7 @@ func (t *Tracker) Judge() (v verdict.Ruling) {
 }
 
 // judge checks a flow, and ends the wait for its excused records.
-func (t *Tracker) judge(f *flow) verdict.Ruling {
+func (t *Tracker) judge(f *flow) ruling.Ruling {
 	run, flow := t.observeFlow(f)
 	if t.w.Tolerates != nil {
 		for _, id := range checker.Tolerated(run, flow, t.w.Tolerates) {
@@ -94,7 +94,7 @@ func (t *Tracker) judge(f *flow) verdict.Ruling {
 	}
 	v, excuse := checker.Effects(run, flow)
 	if v.Failed() && f.isUnpredictable {
-		v.Notes = append(v.Notes, green.Notef("outputs-not-counted", "the outputs of a record differ, but once allows several only if their number is "+
+		v.Notes = append(v.Notes, verdict.Notef("outputs-not-counted", "the outputs of a record differ, but once allows several only if their number is "+
 			"predictable and they differ in constants or in values from the input; if they are intended, use at-least-once or same-result"))
 	}
 	v.Gaps = t.fieldGaps(f)
@@ -107,10 +107,10 @@ func (t *Tracker) judge(f *flow) verdict.Ruling {
 }
 
 // checkDeadline checks a promise of a time, if its deadline has passed.
-func (t *Tracker) checkDeadline(f *flow) verdict.Ruling {
+func (t *Tracker) checkDeadline(f *flow) ruling.Ruling {
 	acked := t.traffic.Acked[f.From]
 	if f.Kind != promise.Within || t.w.NoDeadline || len(f.missing) == 0 || t.w.Now() < max(t.w.Calmed(), acked[len(acked)-1].At)+f.Within {
-		return verdict.Ruling{}
+		return ruling.Ruling{}
 	}
 	if f.Rows != nil {
 		err := t.query()

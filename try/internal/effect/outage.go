@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/service/promise"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // needsEffects reports whether a record without an effect breaks the promise of a flow.
@@ -36,14 +36,14 @@ func (t *Tracker) Waiting() (all promise.Records) {
 }
 
 // JudgeOverdue checks the promises for the records that have waited for the whole limit of an outage. Later ones may be in work.
-func (t *Tracker) JudgeOverdue() verdict.Ruling {
+func (t *Tracker) JudgeOverdue() ruling.Ruling {
 	t.overdue = t.w.Now() - t.Outage.Limit()
 	defer func() { t.overdue = 0 }()
-	return t.eachFlow(verdict.Ruling{}, func(f *flow) verdict.Ruling {
+	return t.eachFlow(ruling.Ruling{}, func(f *flow) ruling.Ruling {
 		isOverdue := func(x promise.Record) bool { return x.At <= t.overdue && f.missing[f.by.ID(x)] }
 		if !f.needsEffects() || f.Rows != nil && t.inOutage.err != nil || !slices.ContainsFunc(f.covered(t.traffic), isOverdue) {
-			return verdict.Ruling{}
+			return ruling.Ruling{}
 		}
-		return verdict.Ruling{Failure: t.judge(f).Failure}
+		return ruling.Ruling{Failure: t.judge(f).Failure}
 	})
 }

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/service/promise"
-	"trial/try/internal/spec"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 )
 
 // outputs has what the services have written to topics and to the endpoint, for the promises about results.

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/service/promise"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service/promise"
 )
 
 // noteFirst keeps the first effect of each record before the faults. The log has only the rows of the latest query.
@@ -62,11 +62,11 @@ func (t *Tracker) holdsBack() bool {
 }
 
 // slowerNotes is called when effects are still missing before any fault. It returns a note if the services may only be slow.
-func (t *Tracker) slowerNotes(waited time.Duration) []green.Note {
+func (t *Tracker) slowerNotes(waited time.Duration) []verdict.Note {
 	if t.assumedPace().Effects == 0 || t.progress > 0 && t.committedPast() {
 		return nil
 	}
 	const format = "Trial waited %v for outputs in the fault-free run. If the services flush less often, or only write full batches, " +
 		"set a flush interval of at most %d minutes for the test"
-	return []green.Note{green.Notef("maybe-slow", format, waited.Round(time.Minute), promise.LongestPace/time.Minute)}
+	return []verdict.Note{verdict.Notef("maybe-slow", format, waited.Round(time.Minute), promise.LongestPace/time.Minute)}
 }

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"time"
 
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 	"trial/internal/xslices"
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -18,7 +18,7 @@ import (
 const mostRolloutCrashes = 6
 
 // AwaitRollout waits until no rollout is in progress. It fails if one has failed or stalled.
-func (t *Tracker) AwaitRollout() (v verdict.Ruling) {
+func (t *Tracker) AwaitRollout() (v ruling.Ruling) {
 	stuck := func(m *program.Machine, last time.Duration) bool {
 		since := last
 		if t.w.Round() > 0 { // it may exit until its dependencies have recovered
@@ -62,7 +62,7 @@ func holdsRollout(m *program.Machine) string {
 }
 
 // WatchLiveness reports a failure if a probe stops a machine of a service within some time.
-func (t *Tracker) WatchLiveness(name string, d time.Duration, report func(verdict.Ruling)) {
+func (t *Tracker) WatchLiveness(name string, d time.Duration, report func(ruling.Ruling)) {
 	seen, end := len(t.w.Programs.Changes), t.w.Now()+d
 	var watch func()
 	watch = func() {
@@ -86,7 +86,7 @@ func (t *Tracker) WatchLiveness(name string, d time.Duration, report func(verdic
 }
 
 // CheckAvailable waits until each service with a readiness probe has as many available machines as before the faults.
-func (t *Tracker) CheckAvailable() (v verdict.Ruling) {
+func (t *Tracker) CheckAvailable() (v ruling.Ruling) {
 	for _, described := range t.w.Spec.Services {
 		s, began := t.w.Services[described.Name], t.w.Now()
 		withdrawn := func() []*program.Machine {
@@ -105,7 +105,7 @@ func (t *Tracker) CheckAvailable() (v verdict.Ruling) {
 }
 
 // CheckReplicas waits until each former member of a group acts as one again, or has ended.
-func (t *Tracker) CheckReplicas(replicas *rounds.Replicas) (v verdict.Ruling) {
+func (t *Tracker) CheckReplicas(replicas *rounds.Replicas) (v ruling.Ruling) {
 	began, limit := t.w.Now(), cmp.Or(t.w.Waiting.Limit, replicas.Limit())
 	if t.w.Waiting.Hasty() {
 		limit = world.SettleLimit
@@ -127,7 +127,7 @@ func (t *Tracker) CheckReplicas(replicas *rounds.Replicas) (v verdict.Ruling) {
 }
 
 // CheckMemory checks promise.WithinMemory for the services on trial.
-func (t *Tracker) CheckMemory() (v verdict.Ruling) {
+func (t *Tracker) CheckMemory() (v ruling.Ruling) {
 	for _, m := range t.w.Machines {
 		kills := xslices.Map(world.KillsAtLimit(m), func(e program.Exit) promise.Crash {
 			return promise.Crash{At: e.At, Machine: m.Name(), Why: e.Status.String()}
@@ -139,6 +139,6 @@ func (t *Tracker) CheckMemory() (v verdict.Ruling) {
 	return v
 }
 
-func replicaFails(f *promise.Failure) verdict.Ruling {
-	return verdict.Ruling{Failure: verdict.OfReplica(f)}
+func replicaFails(f *promise.Failure) ruling.Ruling {
+	return ruling.Ruling{Failure: ruling.OfReplica(f)}
 }

@@ -4,16 +4,16 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/service/promise"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/try/internal/checker"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
 // CheckRest checks that the services come to rest without faults. Without such a promise, it ends a wait only if no record gets its
 // effect any more.
-func (t *Tracker) CheckRest() (v verdict.Ruling) {
+func (t *Tracker) CheckRest() (v ruling.Ruling) {
 	for _, kind := range checker.RestKinds {
 		if t.w.Spec.Promised(kind) {
 			v.Add(checker.Rest(t.Observe(), kind, t.w.Calmed()))
@@ -29,7 +29,7 @@ const podCrashes = 30 * time.Minute
 
 // WatchCrashes ends each run that has had crashes. It waits until they have stopped, and fails if they do not. Crashes in the first
 // minute after the faults do not count, because a correct service may exit until its dependencies have recovered.
-func (t *Tracker) WatchCrashes() (v verdict.Ruling) {
+func (t *Tracker) WatchCrashes() (v ruling.Ruling) {
 	if t.w.Spec.AllowsCrashLoops || t.lastCrash() < t.w.Began(0) {
 		return v
 	}

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"trial/internal/phrase"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/try/internal/spec"
 )
 
 // expiry has the records that brokers have deleted while faults kept the services from finishing them. No code could prevent that.

@@ -8,15 +8,15 @@ import (
 	"time"
 
 	"trial/internal/phrase"
+	"trial/internal/service/rounds"
 	"trial/internal/wiretap"
-	"trial/sim/service/rounds"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
 // Settle waits until all records have their effects, or until none can come any more. If thorough is set, it also waits for
 // repetitions.
-func (t *Tracker) Settle(thorough bool) (v verdict.Ruling) {
+func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 	begun, recovered := t.w.Now(), time.Duration(0)
 	asked, certain := begun, false // whether the missing records are lost; it is costly to ask
 	q := querying{begun: begun, every: 2 * time.Second}
@@ -62,7 +62,7 @@ func (t *Tracker) Settle(thorough bool) (v verdict.Ruling) {
 		if q.err == nil && complete() {
 			return v
 		} else if waited && q.err != nil {
-			v.Failure = verdict.NotWorking(verdict.RowsFailed, nil, "the command for the rows has failed: %v", q.err)
+			v.Failure = ruling.NotWorking(ruling.RowsFailed, nil, "the command for the rows has failed: %v", q.err)
 			return v
 		} else if waited && t.progress <= now {
 			v.Unconfirmed, v.Notes = early, append(v.Notes, t.slowerNotes(now-begun)...)

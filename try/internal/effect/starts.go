@@ -4,14 +4,14 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/try/internal/verdict"
+	"trial/internal/program"
+	"trial/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
 // AwaitReady waits until all machines are ready. It fails if one of them does not get there.
-func (t *Tracker) AwaitReady() (v verdict.Ruling) {
+func (t *Tracker) AwaitReady() (v ruling.Ruling) {
 	limit := world.StartLimit + t.w.ProbeTime()
 	for _, s := range t.w.Spec.Services {
 		if s.HealthCommand != nil {
@@ -25,24 +25,24 @@ func (t *Tracker) AwaitReady() (v verdict.Ruling) {
 	})
 	if i := slices.IndexFunc(t.w.Machines, (*program.Machine).Starting); !ready && i >= 0 {
 		m := t.w.Machines[i]
-		v.Failure = verdict.NotWorking(verdict.NotReady, []string{m.Name()}, "%s is not ready after %v: %s", m.Name(), limit, m.NotReady())
+		v.Failure = ruling.NotWorking(ruling.NotReady, []string{m.Name()}, "%s is not ready after %v: %s", m.Name(), limit, m.NotReady())
 		return v
 	}
 	for _, m := range t.w.Machines {
 		if health, _ := m.Health(); health == program.Unhealthy && !v.Failed() && !t.w.Over() {
-			v.Notes = append(v.Notes, green.Note{Code: "unhealthy", Text: m.Trouble()})
+			v.Notes = append(v.Notes, verdict.Note{Code: "unhealthy", Text: m.Trouble()})
 		}
 	}
 	return v
 }
 
 // CheckStarts fails if a program cannot start, or ends at every start. working says that records have had effects.
-func (t *Tracker) CheckStarts(working bool) (v verdict.Ruling) {
+func (t *Tracker) CheckStarts(working bool) (v ruling.Ruling) {
 	for _, m := range t.w.Machines {
 		if need := m.Awaited(); need != nil && need.FailedAt() != nil {
 			_, err := need.FailedAt().Health()
 			t.w.AbortIfLacking(need.FailedAt(), "its health check", err)
-			v.Failure = verdict.NotWorking(verdict.DependencyFailed, []string{need.FailedAt().Name()}, "%s cannot start, because %s", m.Name(), need.FailedAt().Trouble())
+			v.Failure = ruling.NotWorking(ruling.DependencyFailed, []string{need.FailedAt().Name()}, "%s cannot start, because %s", m.Name(), need.FailedAt().Trouble())
 			return v
 		}
 	}
@@ -51,12 +51,12 @@ func (t *Tracker) CheckStarts(working bool) (v verdict.Ruling) {
 		switch {
 		case n == 0:
 		case m.Failed() && (working || t.w.Programs.IsOptional(s)):
-			v.Notes = append(v.Notes, green.Note{Code: "unhealthy", Text: m.Trouble()})
+			v.Notes = append(v.Notes, verdict.Note{Code: "unhealthy", Text: m.Trouble()})
 		case m.Failed():
-			v.Failure = verdict.NotWorking(verdict.NotRestarted, []string{m.Name()}, "%s", m.Trouble())
+			v.Failure = ruling.NotWorking(ruling.NotRestarted, []string{m.Name()}, "%s", m.Trouble())
 			return v
 		case !working && m.EndsAtEachStart() != "":
-			v.Failure = verdict.NotWorking(verdict.ExitsAtStart, []string{m.Name()}, "%s", m.EndsAtEachStart())
+			v.Failure = ruling.NotWorking(ruling.ExitsAtStart, []string{m.Name()}, "%s", m.EndsAtEachStart())
 			return v
 		}
 	}
@@ -67,7 +67,7 @@ func (t *Tracker) CheckStarts(working bool) (v verdict.Ruling) {
 const signLimit, afterSigns = 30 * time.Second, 5 * time.Second
 
 // AwaitProject waits until each service of a project has ended, listens, or has joined a group.
-func (t *Tracker) AwaitProject() (v verdict.Ruling) {
+func (t *Tracker) AwaitProject() (v ruling.Ruling) {
 	if t.w.Spec.Project == nil {
 		return v
 	}

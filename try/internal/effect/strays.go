@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
-	"trial/sim/service/promise"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/try/internal/load"
-	"trial/try/internal/spec"
 )
 
 // A stray is an effect that belongs to no record. It breaks no promise, because a service may write more than the results of

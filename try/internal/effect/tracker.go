@@ -5,13 +5,13 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
 	"trial/try/internal/load"
-	"trial/try/internal/spec"
 	"trial/try/internal/world"
 )
 

@@ -3,12 +3,12 @@ package effect
 import (
 	"slices"
 
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service/promise"
 	"trial/try/internal/checker"
 	"trial/try/internal/load"
-	"trial/try/internal/spec"
 )
 
 // selection is the state of a flow with Where or Ends.
@@ -56,7 +56,7 @@ func (t *Tracker) readEnd(f *flow, x promise.Record) {
 }
 
 // fieldGaps returns checker.FieldGaps for all conditions of a flow.
-func (t *Tracker) fieldGaps(f *flow) []green.Shortfall {
+func (t *Tracker) fieldGaps(f *flow) []verdict.Shortfall {
 	gaps := checker.FieldGaps(f.From, t.traffic.Acked[f.From], f.Where)
 	for _, e := range f.Ends {
 		gaps = append(gaps, checker.FieldGaps(e.Topic, xslices.Filter(f.inEnds, func(x promise.Record) bool { return x.Topic == e.Topic }), e.Where)...)

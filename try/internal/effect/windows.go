@@ -5,11 +5,11 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/promise"
 	"trial/try/internal/checker"
-	"trial/try/internal/spec"
 )
 
 // Windows returns those of a run whose rounds have passed. See promise.Exposure for the lines.

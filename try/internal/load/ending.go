@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"trial/faults"
-	"trial/sim/service"
-	"trial/sim/service/rounds"
+	"trial/internal/service"
+	"trial/internal/service/rounds"
 )
 
 // ending is the state of the events that end the load.

@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/promise"
 	"trial/try/internal/exchange"
-	"trial/try/internal/spec"
 	"trial/try/internal/world"
 )
 

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service/promise"
-	"trial/try/internal/spec"
 	"trial/try/internal/stores"
 	"trial/try/internal/world"
 )
@@ -240,7 +240,7 @@ func (s *sequence) fail(result unitResult, err error) {
 	if result == unitAcked && s.t.w.Round() == 0 {
 		step := s.step()
 		subject := "step " + cmp.Or(step.Request, step.SQL) + " of " + step.Service
-		s.t.failedReads = xslices.AppendNew(s.t.failedReads, green.Shortfall{Code: "read-fails", Subject: subject, Text: why + ", even without faults"})
+		s.t.failedReads = xslices.AppendNew(s.t.failedReads, verdict.Shortfall{Code: "read-fails", Subject: subject, Text: why + ", even without faults"})
 	}
 	s.end(result, why)
 	if s.step().Once {

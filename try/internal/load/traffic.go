@@ -12,15 +12,15 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/internal/phrase"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
-	"trial/sim/green"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
 	"trial/try/internal/checker"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -46,12 +46,12 @@ type Traffic struct {
 	units       []*unit
 	Times       []time.Duration // at which records and requests were sent
 	Records     []SentRecord
-	open        []SentRecord      // without a result
-	requests    int               // without a result
-	refused     int               // results that were no success
-	Refusal     string            // the latest of them
-	refusers    []string          // see Totals.RefusedBy
-	failedReads []green.Shortfall // about steps that have failed without faults, after their unit had written
+	open        []SentRecord        // without a result
+	requests    int                 // without a result
+	refused     int                 // results that were no success
+	Refusal     string              // the latest of them
+	refusers    []string            // see Totals.RefusedBy
+	failedReads []verdict.Shortfall // about steps that have failed without faults, after their unit had written
 	// Tried and Acked have the records by topic, and the requests as Requests.
 	Tried, Acked map[string]promise.Records
 	warmAt       time.Duration // the branch point
@@ -168,10 +168,10 @@ func (t *Traffic) Totals() Totals {
 }
 
 // Ruling says what limits the loads of a run, and which of their own checks have failed.
-func (t *Traffic) Ruling() verdict.Ruling {
-	v := verdict.Ruling{Gaps: slices.Clone(t.failedReads)}
+func (t *Traffic) Ruling() ruling.Ruling {
+	v := ruling.Ruling{Gaps: slices.Clone(t.failedReads)}
 	for i, c := range t.Commands() {
-		v.Notes = append(v.Notes, green.Note{Code: "load-command"}.Each(t.commanders[i].notes()...)...)
+		v.Notes = append(v.Notes, verdict.Note{Code: "load-command"}.Each(t.commanders[i].notes()...)...)
 		v.Add(checker.CommandPasses(c))
 	}
 	return v

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/service"
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/promise"
 )
 
 // sendFollowers sends the other units of the entity of u.

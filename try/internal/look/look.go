@@ -10,11 +10,11 @@ import (
 
 	"trial/internal/input"
 	"trial/internal/phrase"
+	"trial/internal/program"
+	"trial/internal/program/supervisor"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
-	"trial/sim/service/promise"
-	"trial/try/internal/spec"
 	"trial/try/internal/world"
 )
 

@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/internal/program"
+	"trial/internal/report/explain"
+	"trial/internal/report/why"
 	"trial/internal/xslices"
-	"trial/sim/program"
-	"trial/sim/report/explain"
-	"trial/sim/report/why"
 	"trial/try/internal/look"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -29,7 +29,7 @@ func TestAPrintedTimeStandsForTheEndOfItsMillisecond(t *testing.T) {
 }
 
 func TestTheEventsAtATurnAreItsFaultsOrTheLastOnesBefore(t *testing.T) {
-	o := &world.Outcome{Output: []program.Line{{At: 3 * time.Second, Machine: "app-1", Stream: 1, Text: "late"}}, Ruling: verdict.Ruling{Failure: &verdict.Failure{}}}
+	o := &world.Outcome{Output: []program.Line{{At: 3 * time.Second, Machine: "app-1", Stream: 1, Text: "late"}}, Ruling: ruling.Ruling{Failure: &ruling.Failure{}}}
 	o.Faults.Add(clock.Instant(2*clock.Second), 0, "kill app-1", nil)
 	between := func(from, to clock.Duration) string {
 		var turn why.Turn

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"trial/sim/service/promise"
+	"trial/internal/service/promise"
 	"trial/try/internal/world"
 )
 

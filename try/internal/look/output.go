@@ -6,8 +6,8 @@ import (
 	"io"
 	"strings"
 
-	"trial/sim/program"
-	"trial/try/internal/spec"
+	"trial/internal/program"
+	"trial/internal/service/spec"
 )
 
 // redactedOutput passes on the output of a command without secrets. It waits for whole lines, because a program may write a

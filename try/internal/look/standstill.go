@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"trial/internal/escape"
+	"trial/internal/program"
+	"trial/internal/program/supervisor"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 	"trial/internal/xslices"
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
+	"trial/try/internal/ruling"
 	"trial/try/internal/stacks"
-	"trial/try/internal/verdict"
 	"trial/try/internal/world"
 )
 
@@ -71,7 +71,7 @@ func threadsOf(d supervisor.Dump, m *program.Machine) []stacks.Thread {
 }
 
 // standsStill reports whether a failure is that a program lives, but does not do its work.
-func standsStill(w *world.World, f *verdict.Failure) bool {
+func standsStill(w *world.World, f *ruling.Failure) bool {
 	m := w.Machine(suspects(w, f)[0])
 	switch {
 	case !m.Running():
@@ -84,7 +84,7 @@ func standsStill(w *world.World, f *verdict.Failure) bool {
 }
 
 // suspects returns all machines, and first the one that owes the work.
-func suspects(w *world.World, f *verdict.Failure) []string {
+func suspects(w *world.World, f *ruling.Failure) []string {
 	all := f.Machines(w.Spec)
 	owes, _ := f.Waits()
 	if i := slices.Index(all, owes); i > 0 {

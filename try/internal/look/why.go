@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/internal/report/explain"
+	"trial/internal/report/why"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
-	"trial/sim/report/explain"
-	"trial/sim/report/why"
 	"trial/try/internal/world"
 )
 

@@ -18,13 +18,13 @@ import (
 	"trial/clock"
 	"trial/internal/escape"
 	"trial/internal/page"
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/sim/report/overview"
-	"trial/sim/report/timeline"
-	"trial/sim/service/promise"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/internal/program"
+	"trial/internal/report/overview"
+	"trial/internal/report/timeline"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -64,7 +64,7 @@ func (r *Report) writeArtifacts(o *Run) {
 		err = r.writeTo(dir, o)
 	}
 	if err != nil {
-		r.Notes = append(r.Notes, green.Notef(writeFailed, "cannot write the files of this run: %v", err))
+		r.Notes = append(r.Notes, verdict.Notef(writeFailed, "cannot write the files of this run: %v", err))
 	}
 }
 
@@ -168,7 +168,7 @@ func removeArtifacts(dir, recorded string) {
 }
 
 // Timeline returns what makes the page of a failure in a world whose cluster has ended. sent has all attempts to send a record.
-func Timeline(w *world.World, f *verdict.Failure, sent promise.Records, logs []*promise.Log) func(title, replay string) ([]byte, error) {
+func Timeline(w *world.World, f *ruling.Failure, sent promise.Records, logs []*promise.Log) func(title, replay string) ([]byte, error) {
 	rec := &w.Recording
 	p := &promise.Page{Key: f.Key(), Sentence: f.Text(), Headline: f.Headline, At: clock.Instant(f.At), Faults: w.Outcome().Faults, Sent: sent,
 		Witness: w.Witness, Services: map[string]string{}, Found: &f.Failure, Logs: logs}

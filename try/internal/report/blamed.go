@@ -8,43 +8,43 @@ import (
 	"regexp"
 	"slices"
 
+	"trial/internal/service/baseline"
+	"trial/internal/service/blame"
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/promise"
-	"trial/try/internal/blame"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // Blame gives the mistake of a failure its place and its files, as they are called on every machine.
-func (x *Sources) Blame(e *mistakes.Entry, f *verdict.Failure) {
+func (x *Sources) Blame(e *baseline.Entry, f *ruling.Failure) {
 	trail := f.Trail()
 	isEarly := trail.Release != nil && trail.Release.Early
 	isRefused := trail.Release != nil && !isEarly && slices.ContainsFunc(trail.Acts, func(a promise.Act) bool { return a.Refused })
-	hasFailed := isRefused || !isEarly && slices.ContainsFunc(f.InCode, func(f verdict.Finding) bool { return f.Dropped })
+	hasFailed := isRefused || !isEarly && slices.ContainsFunc(f.InCode, func(f ruling.Finding) bool { return f.Dropped })
 	if i := slices.Index(e.Observed, promise.Consumed); hasFailed && i >= 0 {
 		e.Observed = slices.Replace(slices.Clone(e.Observed), i, i+1, promise.Failed)
 	}
 	if e.Cause == "" && hasFailed {
-		e.Cause = mistakes.Dropped
+		e.Cause = baseline.Dropped
 	}
 	old := *e
-	x.setPlace(&old, f, locatingRoles(e.Cause == mistakes.Dropped, e.Cause != "", f), isEarly)
-	e.Diagnosis = &mistakes.Diagnosis{At: old.At, Located: old.Located}
+	x.setPlace(&old, f, locatingRoles(e.Cause == baseline.Dropped, e.Cause != "", f), isEarly)
+	e.Diagnosis = &baseline.Diagnosis{At: old.At, Located: old.Located}
 	isOfSetting := trail.Setting == promise.ResetToEnd || trail.Setting == promise.WeakAcks
 	x.setPlace(e, f, locatingRoles(hasFailed && !isOfSetting, isEarly || isOfSetting, f), isEarly)
 }
 
 // setPlace gives a mistake the lines with the best of some roles.
-func (x *Sources) setPlace(e *mistakes.Entry, f *verdict.Failure, roles []blame.Role, isEarly bool) {
+func (x *Sources) setPlace(e *baseline.Entry, f *ruling.Failure, roles []blame.Role, isEarly bool) {
 	best := len(roles)
 	for _, found := range f.InCode {
 		places := x.placesOf(found)
 		if found.Behaviour != nil && places != nil && e.At == nil { // no line may have the setting, as with a default
-			e.At = []mistakes.Place{{Role: string(blame.Setting)}}
+			e.At = []baseline.Place{{Role: string(blame.Setting)}}
 		}
 		for _, p := range places {
 			file := x.spec.Hide(x.portable(p))
-			e.Code = e.Code.With(mistakes.Code{string(p.Role): {file}})
+			e.Code = e.Code.With(baseline.Code{string(p.Role): {file}})
 			rank := slices.Index(roles, p.Role)
 			if rank < 0 || rank > best || rank == best && p.Role != blame.Setting || p.Role == blame.Unusual && !found.ForRecord {
 				continue
@@ -52,7 +52,7 @@ func (x *Sources) setPlace(e *mistakes.Entry, f *verdict.Failure, roles []blame.
 			if rank < best {
 				best, e.At = rank, nil
 			}
-			e.At = xslices.AppendNew(e.At, mistakes.Place{Role: string(p.Role), Function: p.Function, File: file, Call: x.callAt(p, found, places)})
+			e.At = xslices.AppendNew(e.At, baseline.Place{Role: string(p.Role), Function: p.Function, File: file, Call: x.callAt(p, found, places)})
 			// An automatic commit is early for any work that the code puts off, so its setting does not tell which.
 			e.Located = !found.FromSource && !(isEarly && p.Role == blame.Setting)
 		}
@@ -61,7 +61,7 @@ func (x *Sources) setPlace(e *mistakes.Entry, f *verdict.Failure, roles []blame.
 
 // locatingRoles returns the roles of the lines that may be the place of a mistake, the best first. needsNoError says that the record
 // would also have been lost without an exception.
-func locatingRoles(isDropped, needsNoError bool, f *verdict.Failure) []blame.Role {
+func locatingRoles(isDropped, needsNoError bool, f *ruling.Failure) []blame.Role {
 	ofError, ofEffect := []blame.Role{blame.Handler, blame.Exception}, []blame.Role{blame.Send, blame.Call, blame.Statement}
 	ofRelease := []blame.Role{blame.Setting, blame.Acknowledgement, blame.Commit}
 	switch harm := f.Harm(); {
@@ -77,7 +77,7 @@ func locatingRoles(isDropped, needsNoError bool, f *verdict.Failure) []blame.Rol
 
 // placesOf returns the lines of a finding, or nil if the source contradicts it. It caches them, because a mistake hits many records,
 // and finding the line of a setting needs a search of all files.
-func (x *Sources) placesOf(f verdict.Finding) []Place {
+func (x *Sources) placesOf(f ruling.Finding) []Place {
 	key := fmt.Sprintln(f.Service, f.Places, f.Behaviour, f.Proven, f.FromSource)
 	places, ok := x.blamed[key]
 	if !ok {
@@ -90,7 +90,7 @@ func (x *Sources) placesOf(f verdict.Finding) []Place {
 }
 
 // callAt returns the statement that identifies one of the places of a finding, or "".
-func (x *Sources) callAt(p Place, f verdict.Finding, all []Place) string {
+func (x *Sources) callAt(p Place, f ruling.Finding, all []Place) string {
 	switch p.Role {
 	case blame.Handler:
 		at := f.Places[0]
@@ -102,7 +102,7 @@ func (x *Sources) callAt(p Place, f verdict.Finding, all []Place) string {
 	if len(p.excerpt) == 0 {
 		return ""
 	}
-	return mistakes.CallAt(p.excerpt[p.Line-p.first:])
+	return baseline.CallAt(p.excerpt[p.Line-p.first:])
 }
 
 // LinesOf returns the lines of a file that an entry names, as a report would show them.
@@ -115,11 +115,11 @@ var installed = regexp.MustCompile(`^.*\b(?:site-packages|dist-packages|node_mod
 
 func (x *Sources) portable(p Place) string {
 	if match := installed.FindStringSubmatch(p.File); match != nil {
-		return mistakes.Anywhere + match[1]
+		return baseline.Anywhere + match[1]
 	}
 	name, err := filepath.Rel(x.dir, filepath.Join(x.Root, p.File))
 	if err != nil || !p.InProject {
-		return mistakes.Anywhere + path.Base(p.File)
+		return baseline.Anywhere + path.Base(p.File)
 	}
 	return filepath.ToSlash(name)
 }

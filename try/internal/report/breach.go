@@ -1,8 +1,8 @@
 package report
 
 import (
-	"trial/sim/service/promise"
-	"trial/try/internal/verdict"
+	"trial/internal/service/promise"
+	"trial/try/internal/ruling"
 )
 
 // Breach is a failure as JSON has it.
@@ -53,7 +53,7 @@ type Event struct {
 	promise.Data
 }
 
-func breachOf(f *verdict.Failure) *Breach {
+func breachOf(f *ruling.Failure) *Breach {
 	b := &Breach{Kind: f.Kind, Promise: f.Promise, Service: f.Service, Replica: f.Replica, Headline: f.Headline, Caveats: f.Caveats, Events: []Event{}}
 	b.Why, b.Loss, b.ShortStory = f.Why(), f.Loss, f.Brief()
 	b.Code, b.Cause, b.NamesBug = f.Code, f.ProvenCause(), f.NamesBug

@@ -10,9 +10,9 @@ import (
 
 	"trial/internal/escape"
 	"trial/internal/phrase"
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/try/internal/spec"
+	"trial/internal/program"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 )
 
 // Code says which parts of the user's code have run in any run of a trial. It counts the files that programs have loaded.
@@ -57,7 +57,7 @@ const notInstrumented = "not-instrumented"
 func (r *Report) noteGoExecutables() {
 	for _, v := range r.spec.Services {
 		if _, wanted := r.coverage.code[v.Name]; wanted && v.IsGoExecutable() {
-			r.Notes = append(r.Notes, green.Notef(notInstrumented, "%s is not instrumented, so failures show no source lines; run its Go package instead of the binary, as in go run ./cmd/app", v.Name))
+			r.Notes = append(r.Notes, verdict.Notef(notInstrumented, "%s is not instrumented, so failures show no source lines; run its Go package instead of the binary, as in go run ./cmd/app", v.Name))
 			return
 		}
 	}
@@ -65,7 +65,7 @@ func (r *Report) noteGoExecutables() {
 
 // noteUnwatched adds a note. It is only a detail if no program has a runtime with an agent, because the user can change nothing then.
 func (r *Report) noteUnwatched(v *spec.Service) {
-	note := green.Notef(notInstrumented, "%s is not instrumented: its runtime did not load Trial's agent, or --code must name its folders or packages", v.Name)
+	note := verdict.Notef(notInstrumented, "%s is not instrumented: its runtime did not load Trial's agent, or --code must name its folders or packages", v.Name)
 	note.Verbose = len(v.Code) == 0 && v.Container == nil && !r.coverage.hasRuntime
 	r.Notes = append(r.Notes, note)
 }

@@ -3,7 +3,7 @@ package report
 import (
 	"testing"
 
-	"trial/sim/program"
+	"trial/internal/program"
 )
 
 func TestAPassNamesTheHandlersThatNeverRan(t *testing.T) {

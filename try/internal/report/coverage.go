@@ -7,20 +7,20 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
+	"trial/internal/program"
+	"trial/internal/service/exits"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/sim/service/repairs"
 	"trial/try/internal/debugger"
 	"trial/try/internal/load"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
 // coverage collects what the runs of a trial have left out or not simulated, so that the verdict claims no more than was tried.
 type coverage struct {
-	notes      verdict.Notes
-	exits      repairs.Tally
+	notes      ruling.Notes
+	exits      exits.Tally
 	limits     []string
 	hasStrays  bool // the first run with some has left its notes about them
 	skipped    []world.SkippedFault
@@ -28,8 +28,8 @@ type coverage struct {
 	loads      []load.LoadCount // the most of any run that has passed
 	results    comparisons
 	code       program.Coverage
-	hasRuntime bool              // a run has started a JVM, Node or Python
-	refused    []green.Shortfall // about a run without faults whose load was not all accepted
+	hasRuntime bool                // a run has started a JVM, Node or Python
+	refused    []verdict.Shortfall // about a run without faults whose load was not all accepted
 }
 
 // LoadFile says how much of a file was sent.
@@ -65,8 +65,8 @@ func (c *coverage) add(o *Run) {
 	if o.Load.Refused > 0 && len(o.Faults) == 0 && c.refused == nil {
 		text := fmt.Sprintf("%d of %s were rejected even without faults, so no guarantee covers them; the last response: %s",
 			o.Load.Refused, phrase.Count(o.Load.Records, "record"), o.Load.Refusal)
-		c.refused = xslices.Map(o.Load.RefusedBy, func(name string) green.Shortfall {
-			return green.Shortfall{Code: "input-rejected", Subject: "load of " + name + ", refused without faults", Text: text}
+		c.refused = xslices.Map(o.Load.RefusedBy, func(name string) verdict.Shortfall {
+			return verdict.Shortfall{Code: "input-rejected", Subject: "load of " + name + ", refused without faults", Text: text}
 		})
 	}
 }
@@ -85,9 +85,9 @@ func (c *coverage) addLimits(notes []string) {
 }
 
 // notesWith returns the notes of a report that ends with a run. A failure is about that run alone.
-func (c *coverage) notesWith(last *Run) []green.Note {
+func (c *coverage) notesWith(last *Run) []verdict.Note {
 	c.addLimits(last.Limits)
-	limit := green.Note{Code: "not-simulated"}
+	limit := verdict.Note{Code: "not-simulated"}
 	if last.Verdict() == Pass {
 		return slices.Concat(c.notes.OfAll(), limit.Each(c.limits...))
 	}
@@ -103,18 +103,18 @@ func (c *coverage) report(rep *Report) {
 		about := c.aboutGiven()
 		for _, f := range c.skipped {
 			how := map[bool]string{true: "changed", false: "skipped"}[f.Happened]
-			rep.LeaveOut(green.Shortfall{Code: "fault-skipped", Subject: fmt.Sprintf("fault %s, %s in round %d", f.Fault, how, f.Round), Text: about})
+			rep.LeaveOut(verdict.Shortfall{Code: "fault-skipped", Subject: fmt.Sprintf("fault %s, %s in round %d", f.Fault, how, f.Round), Text: about})
 		}
 	case rep.Map != nil && rep.Verdict == Pass && rep.Part == nil:
 		rep.judgeSituations()
 	case rep.Map != nil: // the situations say what was not reached
 	case text != "":
-		rep.Notes = append(rep.Notes, green.Detailf("fault-skipped", "of %s, %s; the first, in seed %d: %v", phrase.Count(c.faults, "generated fault"), text, c.skipped[0].Seed, c.skipped[0]))
+		rep.Notes = append(rep.Notes, verdict.Detailf("fault-skipped", "of %s, %s; the first, in seed %d: %v", phrase.Count(c.faults, "generated fault"), text, c.skipped[0].Seed, c.skipped[0]))
 		if xslices.Count(c.skipped, func(f world.SkippedFault) bool { return !f.Happened }) >= c.faults {
-			rep.LeaveOut(green.Shortfall{Code: "no-faults", Subject: "generated faults, of which none happens", Text: "none of the generated faults was injected"})
+			rep.LeaveOut(verdict.Shortfall{Code: "no-faults", Subject: "generated faults, of which none happens", Text: "none of the generated faults was injected"})
 		}
 	case rep.Verdict == Pass && c.faults == 0 && rep.RoundsPassed > 0 && s.Schedule == nil:
-		rep.LeaveOut(green.Shortfall{Code: "no-faults", Subject: "generated faults", Text: "no fault was generated, because the selected kinds of faults apply to no machine"})
+		rep.LeaveOut(verdict.Shortfall{Code: "no-faults", Subject: "generated faults", Text: "no fault was generated, because the selected kinds of faults apply to no machine"})
 	}
 	rep.noteGoExecutables()
 	if rep.Verdict != Pass {
@@ -160,14 +160,14 @@ func (r *Report) judgeSituations() {
 		subject = "situations, of which none fits"
 	}
 	if gap := r.Situations.Gap(); gap != "" {
-		r.LeaveOut(green.Shortfall{Code: "no-scenarios", Subject: subject, Text: gap})
+		r.LeaveOut(verdict.Shortfall{Code: "no-scenarios", Subject: subject, Text: gap})
 	}
 }
 
 // judgeLoad says what was left out of a file. Another shard may send more of it.
 func (r *Report) judgeLoad(l LoadFile, hasRounds bool) {
 	if l.Sent < l.Lines && r.Part == nil {
-		r.LeaveOut(green.Shortfall{Code: "input-unsent", Subject: "lines of " + filepath.Base(l.File), Text: l.shortfall()})
+		r.LeaveOut(verdict.Shortfall{Code: "input-unsent", Subject: "lines of " + filepath.Base(l.File), Text: l.shortfall()})
 	}
 	if hasRounds && l.InRounds < l.Lines {
 		r.Assumptions = xslices.AppendNew(r.Assumptions, l.assumption())

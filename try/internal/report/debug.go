@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/green"
-	"trial/sim/service/promise"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/try/internal/debugger"
-	"trial/try/internal/spec"
 )
 
 // debugMargin is the time before the record of a failure at which a debugger attaches. Its agent shifts the times of a run a little.
@@ -45,7 +45,7 @@ func (r *Report) Debugged(o, plain *Run, recorded string) {
 	}
 	record, _ := ReadRecord(recorded) // without it the plain run is the reference
 	want := cmp.Or(record.Origin.Kind, r.spec.Hide(plain.Kind()))
-	r.Notes = append(r.Notes, green.Note{Code: replayDiffers}.Each(ChangesSinceRecord(r.spec, recorded, plain.Files)...)...)
+	r.Notes = append(r.Notes, verdict.Note{Code: replayDiffers}.Each(ChangesSinceRecord(r.spec, recorded, plain.Files)...)...)
 	var note string
 	switch got := r.spec.Hide(o.Kind()); {
 	case o.Interrupted || want == "" && got == "":
@@ -58,9 +58,9 @@ func (r *Report) Debugged(o, plain *Run, recorded string) {
 		r.OccurredAgain, note = new(false), "the recorded failure did not reproduce, with or without the debugger"
 	case got == "":
 		r.OccurredAgain, note = new(false), "the failure did not reproduce with the debugger, which changes the order of threads; another --at may show it"
-		r.LeaveOut(green.Shortfall{Code: "not-reproduced", Subject: "replay with a debugger", Text: "the failure did not reproduce with the debugger"})
+		r.LeaveOut(verdict.Shortfall{Code: "not-reproduced", Subject: "replay with a debugger", Text: "the failure did not reproduce with the debugger"})
 	default:
 		r.OccurredAgain, note = new(false), "the failure did not reproduce with the debugger; the run failed differently"
 	}
-	r.Notes = slices.Insert(r.Notes, 0, green.Note{Code: "debugger", Text: note})
+	r.Notes = slices.Insert(r.Notes, 0, verdict.Note{Code: "debugger", Text: note})
 }

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
+	"trial/internal/service/baseline"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service/mistakes"
 )
 
 // LeaveUndone says that a part of the least work has not run to its end, so runs that have passed give no verdict. The text is a
@@ -37,31 +37,31 @@ func (r *Report) ApplyStrict() {
 }
 
 // Facts returns all that the verdict and the exit status depend on.
-func (r *Report) Facts() green.Facts {
+func (r *Report) Facts() verdict.Facts {
 	switch {
 	case r.HasPassedRuns():
 	case r.Verdict == Fail || r.Verdict == Broken:
-		return green.Facts{Failed: true}
+		return verdict.Facts{Failed: true}
 	default:
-		return green.Facts{Undone: []string{r.Headline}}
+		return verdict.Facts{Undone: []string{r.Headline}}
 	}
-	f := green.Facts{Undone: r.Undone, Warnings: len(r.warnings()), Strict: r.isStrict}
+	f := verdict.Facts{Undone: r.Undone, Warnings: len(r.warnings()), Strict: r.isStrict}
 	if r.Part == nil { // only all shards together can be complete
 		f.Shortfalls = r.unaccepted
 	}
 	return f
 }
 
-// decide gives runs that have passed the verdict of green.Decide. Any other report has the verdict and the words of its last run.
+// decide gives runs that have passed the verdict of verdict.Decide. Any other report has the verdict and the words of its last run.
 func (r *Report) decide() {
 	if !r.HasPassedRuns() {
 		return
 	}
-	switch f := r.Facts(); green.Decide(f) {
-	case green.None:
+	switch f := r.Facts(); verdict.Decide(f) {
+	case verdict.None:
 		r.Verdict, r.Headline, r.Shortfalls = Stuck, f.Undone[0], nil
 		r.Failure = strings.Join(slices.Concat(f.Undone, []string{"to get a verdict: " + r.remedy()}), "\n  ")
-	case green.FailStrict:
+	case verdict.FailStrict:
 		var reasons []string
 		if f.Warnings > 0 {
 			reasons = append(reasons, phrase.Count(len(r.warningGroups()), "new warning"))
@@ -70,7 +70,7 @@ func (r *Report) decide() {
 			reasons = append(reasons, "INCOMPLETE: "+phrase.Count(len(r.Shortfalls), "coverage gap"))
 		}
 		for i, n := range r.Notes {
-			r.Notes[i].Verbose = n.Verbose && n.Code != mistakes.NewCheck
+			r.Notes[i].Verbose = n.Verbose && n.Code != baseline.NewCheck
 		}
 		r.Verdict, r.Strict, r.Headline = Fail, true, "--strict: "+strings.Join(reasons, "; ")
 		r.Failure, r.Broken = r.Headline, &Breach{Kind: "strict", Headline: r.Headline, Events: []Event{}}

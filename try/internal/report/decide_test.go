@@ -7,34 +7,34 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/green"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/try/internal/verdict"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
 func TestUndoneWorkTakesOnlyAPassAway(t *testing.T) {
 	for _, c := range []struct {
 		last        world.Outcome
-		want        green.Verdict
+		want        verdict.Verdict
 		text, junit string
 	}{
-		{world.Outcome{}, green.None, "^NO VERDICT: a run is left\n  to get a verdict: .*--budget.*result: +NO VERDICT", "error: a run is left"},
-		{world.Outcome{Interrupted: true}, green.None, "^INTERRUPTED", "error: interrupted"},
-		{world.Outcome{Ruling: verdict.Ruling{Err: errors.New("it spins")}}, green.None, "^STUCK: it spins", "error: it spins"},
-		{world.Outcome{Ruling: verdict.Ruling{Failure: verdict.NotWorking(verdict.ExitsAtStart, nil, "it ends")}}, green.Fail, "^FAIL", "failure: it ends"},
+		{world.Outcome{}, verdict.None, "^NO VERDICT: a run is left\n  to get a verdict: .*--budget.*result: +NO VERDICT", "error: a run is left"},
+		{world.Outcome{Interrupted: true}, verdict.None, "^INTERRUPTED", "error: interrupted"},
+		{world.Outcome{Ruling: ruling.Ruling{Err: errors.New("it spins")}}, verdict.None, "^STUCK: it spins", "error: it spins"},
+		{world.Outcome{Ruling: ruling.Ruling{Failure: ruling.NotWorking(ruling.ExitsAtStart, nil, "it ends")}}, verdict.Fail, "^FAIL", "failure: it ends"},
 	} {
 		r := sketch(t, "none")
 		r.BudgetEnded = true
 		r.LeaveUndone("a run is left")
-		r.LeaveOut(green.Shortfall{Subject: "a", Text: "a gap"})
+		r.LeaveOut(verdict.Shortfall{Subject: "a", Text: "a gap"})
 		_, problems := concluded(t, r, ended(c.last))
 		r.End(time.Second)
 		r.ApplyStrict()
 		r.options.Artifacts = t.TempDir()
 		offered := r.OfferShortfalls("trial")
-		if got := green.Decide(r.Facts()); got != c.want || offered {
+		if got := verdict.Decide(r.Facts()); got != c.want || offered {
 			t.Errorf("verdict %d, want %d without offers:\n%s", got, c.want, r.Text())
 		}
 		match(t, r.Text(), c.text)
@@ -43,11 +43,11 @@ func TestUndoneWorkTakesOnlyAPassAway(t *testing.T) {
 }
 
 // strictPass returns the report of a pass that has a gap and some kills. With a part it is a shard, as JSON has it.
-func strictPass(t *testing.T, part *Part, accepted mistakes.List, met ...string) *Report {
+func strictPass(t *testing.T, part *Part, accepted baseline.List, met ...string) *Report {
 	r := sketch(t, "none")
 	r.Part, r.Situations = part, service.Coverage{{Name: "a", Result: service.Occurred}}
 	r.ExpectAccepted(accepted)
-	r.LeaveOut(green.Shortfall{Subject: "a", Text: "a gap"})
+	r.LeaveOut(verdict.Shortfall{Subject: "a", Text: "a gap"})
 	r.AddKills(service.Kills{Planned: []string{"app", "api", "db"}, Met: met})
 	concluded(t, r, ended(world.Outcome{}))
 	r.End(time.Second)
@@ -66,25 +66,25 @@ func strictPass(t *testing.T, part *Part, accepted mistakes.List, met ...string)
 }
 
 func TestEachShortfallIsAcceptedByItself(t *testing.T) {
-	for name, try := range map[string]func(dir string, accepted mistakes.List) *Report{
-		"one trial": func(dir string, accepted mistakes.List) *Report {
+	for name, try := range map[string]func(dir string, accepted baseline.List) *Report{
+		"one trial": func(dir string, accepted baseline.List) *Report {
 			r := strictPass(t, nil, accepted, "db")
 			r.options.Artifacts = dir
 			r.OfferShortfalls("trial")
 			r.OfferAll(service.Shard{}, false)
 			return r
 		},
-		"shards": func(dir string, accepted mistakes.List) *Report {
+		"shards": func(dir string, accepted baseline.List) *Report {
 			r := Merge([]*Report{strictPass(t, &Part{}, accepted), strictPass(t, &Part{}, accepted, "db")}, nil, false)
 			r.OfferMerged("trial", Options{Artifacts: dir})
 			return r
 		},
 	} {
-		var accepted mistakes.List
+		var accepted baseline.List
 		dir := t.TempDir()
 		for left := 3; left > 0; left-- {
 			r := try(dir, accepted)
-			offers, err := mistakes.ReadOffers(dir)
+			offers, err := baseline.ReadOffers(dir)
 			if err != nil || len(offers) != 1 || !r.Strict || len(r.Shortfalls) != left || strings.Count(r.Text(), "accept: ") != left {
 				t.Fatalf("%s: %v, want %d shortfalls:\n%s", name, err, left, r.Text())
 			}

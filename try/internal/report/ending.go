@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"trial/internal/phrase"
+	"trial/internal/program"
+	"trial/internal/program/supervisor"
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
-	"trial/sim/service/promise"
 )
 
 // Ending says why a run has not passed. It has no secrets.

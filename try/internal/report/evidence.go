@@ -9,15 +9,15 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/program"
+	"trial/internal/report/overview"
+	"trial/internal/report/timeline"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/program"
-	"trial/sim/report/overview"
-	"trial/sim/report/timeline"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // evidence is what a report collects for its page. It may still contain secrets, except in its timelines.
@@ -29,7 +29,7 @@ type evidence struct {
 // undrawn is a warning that has no timeline yet.
 type undrawn struct {
 	story   int
-	failure *verdict.Failure
+	failure *ruling.Failure
 }
 
 // Plan notes situations that the search means to try.
@@ -46,7 +46,7 @@ func (r *Report) noteRun(o *Run, ifFailed overview.State) {
 	}
 	x := overview.Run{Name: o.name(), State: overview.Passed, Faults: overview.StepsOf(o.Faults), Standstill: o.Effects.Stood,
 		Command: r.options.Line.Of(o).Text(r.spec)}
-	x.Exits = xslices.Count(o.Exits, repairs.Exit.Counts)
+	x.Exits = xslices.Count(o.Exits, exits.Exit.Counts)
 	checked := map[string]int{} // several promises check the same records
 	for _, round := range o.Account {
 		if round.Number > 0 || o.Rounds == 0 {
@@ -60,7 +60,7 @@ func (r *Report) noteRun(o *Run, ifFailed overview.State) {
 		x.Why, _ = r.tellError(o.Err)
 	case o.Failure != nil:
 		x.State, x.Why = ifFailed, o.Failure.Title()
-	case slices.ContainsFunc(o.Account, func(x verdict.Round) bool { return x.Status == verdict.Broken }):
+	case slices.ContainsFunc(o.Account, func(x ruling.Round) bool { return x.Status == ruling.Broken }):
 		x.State = overview.Known
 	case o.Rounds > 0 && o.Unchecked() != "":
 		x.State, x.Why = overview.Unchecked, o.Unchecked()
@@ -69,7 +69,7 @@ func (r *Report) noteRun(o *Run, ifFailed overview.State) {
 }
 
 // ShowAccepted gives the page what a run has shown of an accepted mistake.
-func (r *Report) ShowAccepted(o *Run, seen mistakes.Occurrence) {
+func (r *Report) ShowAccepted(o *Run, seen baseline.Occurrence) {
 	r.evidence.AddAccepted(o.name(), seen)
 }
 
@@ -93,12 +93,12 @@ func (r *Report) warnOfPassed(o *Run, text string, at time.Duration, stack []str
 	s.Headline, _ = promise.Lines(text)
 	s.AddText("Stacks", stack...)
 	s.AddCommand("Replay", r.options.Line.Of(o).Text(r.spec))
-	e.undrawn = append(e.undrawn, undrawn{len(e.Stories), &verdict.Failure{At: cmp.Or(at, o.Virtual), Failure: promise.Failure{Headline: s.Headline}}})
+	e.undrawn = append(e.undrawn, undrawn{len(e.Stories), &ruling.Failure{At: cmp.Or(at, o.Virtual), Failure: promise.Failure{Headline: s.Headline}}})
 	e.Stories = append(e.Stories, s)
 }
 
 // DrawWarnings adds timelines to the warnings of the latest run. recorded returns that run with the timeline of a failure, if it can.
-func (r *Report) DrawWarnings(recorded func(*verdict.Failure) *Run) {
+func (r *Report) DrawWarnings(recorded func(*ruling.Failure) *Run) {
 	list := r.evidence.undrawn
 	r.evidence.undrawn = nil
 	for _, x := range list {

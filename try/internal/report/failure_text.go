@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
+	"trial/internal/service"
+	"trial/internal/service/blame"
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/try/internal/blame"
 )
 
 // A short report of a failure has at most so many faults, lines of output, and bytes in each of these. It begins no further thread

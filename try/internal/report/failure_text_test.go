@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/green"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/try/internal/verdict"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -18,7 +18,7 @@ func TestAFailureBeginsWithItsCauseAlsoAfterJSON(t *testing.T) {
 	f.Add(promise.Event{At: time.Second, Text: "load sent a"})
 	made := sketch(t, "")
 	made.ShrinkRuns = 3
-	rep, _ := concluded(t, made, ended(world.Outcome{Faults: promise.Faults{{Text: "kill n1"}}, Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: f}}}))
+	rep, _ := concluded(t, made, ended(world.Outcome{Faults: promise.Faults{{Text: "kill n1"}}, Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: f}}}))
 	rep.InCode = []Finding{{Text: "the setting"}, {Text: "by chance", Aside: true}}
 	want := "FAIL: a is lost\ncause:    " + f.Why() + "\nfix:      begin earlier\ncode:     the setting\n"
 	if short, full := rep.Text(), rep.FullText(); !strings.HasPrefix(short, want) || strings.Contains(short, "by chance") || !strings.Contains(full, "by chance") {
@@ -31,7 +31,7 @@ func TestAFailureBeginsWithItsCauseAlsoAfterJSON(t *testing.T) {
 
 func TestProseWrapsOnATerminalAndCommandsDoNot(t *testing.T) {
 	long := strings.TrimSpace(strings.Repeat("word ", 30))
-	rep := &Report{Verdict: Fail, Headline: long, Replay: "simrun " + long, Notes: []green.Note{{Text: long}},
+	rep := &Report{Verdict: Fail, Headline: long, Replay: "simrun " + long, Notes: []verdict.Note{{Text: long}},
 		Broken: &Breach{Why: long, Story: []string{"1.000s  " + long}, ShortStory: []string{"1.000s  " + long}},
 		InCode: []Finding{{Text: long, Places: []Place{{File: "a.py", Line: 1, Source: long}}}}, Memory: Memory{Offers: []Offer{{Accept: "simrun " + long}}}}
 	const prose, whole = 5, 3

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/green"
-	"trial/try/internal/spec"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 )
 
 func TestADoubtAboutAnImageMakesAPassIncomplete(t *testing.T) {
-	s := &spec.Spec{Doubts: []green.Shortfall{{Subject: "build of app", Text: "app was not built"}}}
+	s := &spec.Spec{Doubts: []verdict.Shortfall{{Subject: "build of app", Text: "app was not built"}}}
 	r := New(s, Options{})
 	r.readAccount()
 	if !slices.Equal(r.Facts().Shortfalls, s.Doubts) {

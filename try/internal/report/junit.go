@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"trial/internal/escape"
-	"trial/sim/service"
+	"trial/internal/service"
 )
 
 // The elements of JUnit XML.

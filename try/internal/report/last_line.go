@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"trial/internal/phrase"
+	"trial/internal/service"
 	"trial/internal/xslices"
-	"trial/sim/service"
 )
 
 // End says that the report is that of a whole trial, which has taken so long. Its text then ends with the verdict.

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service/promise"
 	"trial/try/internal/look"
-	"trial/try/internal/spec"
 )
 
 // Line is the command line that repeats a run.
@@ -152,7 +152,7 @@ func (r Report) ForTerminal(columns int) *Report {
 	}
 	for _, f := range r.replay.Flags {
 		if f.hidesValue(true) {
-			r.Notes = append(slices.Clip(r.Notes), green.Notef("secret-withheld", "the replay command reads %s from your environment, because it may be a secret", f.variable()))
+			r.Notes = append(slices.Clip(r.Notes), verdict.Notef("secret-withheld", "the replay command reads %s from your environment, because it may be a secret", f.variable()))
 		}
 	}
 	return &r

@@ -9,11 +9,11 @@ import (
 
 	"trial/internal/escape"
 	"trial/internal/phrase"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
 )
 
 // Memory is the part of a report about earlier trials, and about the limits of this one.
@@ -70,7 +70,7 @@ type Accepted struct {
 }
 
 func (a Accepted) String() string {
-	text := mistakes.Title(cmp.Or(a.Sentence, a.Mistake), a.Place)
+	text := baseline.Title(cmp.Or(a.Sentence, a.Mistake), a.Place)
 	reason := "; reason: " + strings.Join(strings.Fields(a.Reason), " ")
 	switch {
 	case a.Runs > 0 && a.Shortfall != "":
@@ -92,7 +92,7 @@ type Offer struct {
 	// ID tells the mistakes of shards apart. Other reports lack it.
 	ID string `json:"id,omitempty"`
 
-	entry    mistakes.Entry
+	entry    baseline.Entry
 	together string // the command that also accepts the other offers of its warning, or ""
 }
 
@@ -106,10 +106,10 @@ func (o Offer) commented() string {
 }
 
 // ExpectAccepted adds the accepted mistakes, which have not occurred yet.
-func (r *Report) ExpectAccepted(list mistakes.List) {
+func (r *Report) ExpectAccepted(list baseline.List) {
 	for _, e := range list {
 		a := Accepted{ID: e.ID(), Mistake: e.String(), Sentence: e.Sentence(), Place: e.Place(), Reason: e.Accepted, situation: e.Situation}
-		if e.Kind == mistakes.Incomplete {
+		if e.Kind == baseline.Incomplete {
 			a.Shortfall = e.Subject
 		}
 		r.Accepted = append(r.Accepted, a)
@@ -138,12 +138,12 @@ func (r *Report) PassAccepted(situation string) {
 }
 
 // AddKept adds the result of a kept mistake.
-func (r *Report) AddKept(e mistakes.Entry, result string) {
+func (r *Report) AddKept(e baseline.Entry, result string) {
 	r.Kept = append(r.Kept, Kept{e.String(), result})
 }
 
 // Offer adds a mistake that the user may keep or accept. Warnings with one mistake share an offer.
-func (r *Report) Offer(e mistakes.Entry, isWarning bool) {
+func (r *Report) Offer(e baseline.Entry, isWarning bool) {
 	if r.options.Artifacts == "" {
 		return
 	}
@@ -157,19 +157,19 @@ func (r *Report) OfferAll(shard service.Shard, keptGoing bool) {
 	if r.options.Artifacts == "" {
 		return
 	}
-	all := mistakes.Offer{Folder: r.spec.Dir, Gap: r.OfferGap}
+	all := baseline.Offer{Folder: r.spec.Dir, Gap: r.OfferGap}
 	for _, own := range append([]*Report{r}, r.Others...) {
-		all.All = append(all.All, xslices.Map(own.Offers, func(o Offer) mistakes.Entry { return o.entry })...)
+		all.All = append(all.All, xslices.Map(own.Offers, func(o Offer) baseline.Entry { return o.entry })...)
 	}
 	file := r.saveAll(all, shard)
 	if file != "" && keptGoing && len(all.All) > 1 {
-		r.AcceptAll = r.simrun("accept", file, mistakes.ReasonPlaceholder)
+		r.AcceptAll = r.simrun("accept", file, baseline.ReasonPlaceholder)
 	}
 }
 
 // saveAll replaces the file with all offers, and returns its name, or "" if there is none.
-func (r *Report) saveAll(all mistakes.Offer, shard service.Shard) string {
-	file := mistakes.FileOfAll(r.options.Artifacts, shard)
+func (r *Report) saveAll(all baseline.Offer, shard service.Shard) string {
+	file := baseline.FileOfAll(r.options.Artifacts, shard)
 	_ = os.Remove(file) // most trials have left none
 	if len(all.All) == 0 {
 		return ""
@@ -190,13 +190,13 @@ func (r *Report) simrun(args ...string) string {
 func (r *Report) writeOffers() {
 	for i := range r.Offers {
 		o := &r.Offers[i]
-		file := mistakes.FileOf(r.options.Artifacts, o.entry)
-		err := mistakes.Offer{Folder: r.spec.Dir, Entry: o.entry, Gap: r.OfferGap}.Write(file)
+		file := baseline.FileOf(r.options.Artifacts, o.entry)
+		err := baseline.Offer{Folder: r.spec.Dir, Entry: o.entry, Gap: r.OfferGap}.Write(file)
 		if err != nil { // the other files of the run fail too, and leave a note
 			r.Offers = nil
 			return
 		}
-		o.Accept = r.simrun("accept", file, mistakes.ReasonPlaceholder)
+		o.Accept = r.simrun("accept", file, baseline.ReasonPlaceholder)
 		if !o.entry.FailsNoRun() {
 			o.Keep = r.simrun("keep", file)
 		}
@@ -227,7 +227,7 @@ func (r *Report) printOffers(p *printer, isShort bool) {
 			if !isShort && !slices.ContainsFunc(r.Kept, Kept.HasFailed) {
 				p.command("keep", o.Keep)
 			}
-		case !r.Strict && (r.Verdict != Pass || isShort && o.entry.Kind != mistakes.Incomplete):
+		case !r.Strict && (r.Verdict != Pass || isShort && o.entry.Kind != baseline.Incomplete):
 		case !isShort || o.together == "":
 			p.command("accept", o.commented())
 		case !slices.Contains(printed, o.together):
@@ -241,16 +241,16 @@ func (r *Report) printOffers(p *printer, isShort bool) {
 func (r *Report) joinExitOffers() {
 	for i, o := range r.Offers {
 		isAlike := func(x Offer) bool {
-			return x.Warning && x.entry.Kind == promise.Symptom(repairs.NeedlessExit) && x.entry.Service == o.entry.Service
+			return x.Warning && x.entry.Kind == promise.Symptom(exits.NeedlessExit) && x.entry.Service == o.entry.Service
 		}
 		alike := xslices.Filter(r.Offers, isAlike)
 		if !isAlike(o) || len(alike) < 2 {
 			continue
 		}
-		file := mistakes.FileOfGroup(r.options.Artifacts, alike[0].entry)
-		all := mistakes.Offer{Folder: r.spec.Dir, Gap: r.OfferGap, All: xslices.Map(alike, func(x Offer) mistakes.Entry { return x.entry })}
+		file := baseline.FileOfGroup(r.options.Artifacts, alike[0].entry)
+		all := baseline.Offer{Folder: r.spec.Dir, Gap: r.OfferGap, All: xslices.Map(alike, func(x Offer) baseline.Entry { return x.entry })}
 		if all.Write(file) == nil { // otherwise each keeps its own command
-			r.Offers[i].together = fmt.Sprintf("%s  # %d kinds of exits of %s", r.simrun("accept", file, mistakes.ReasonPlaceholder), len(alike), o.entry.Service)
+			r.Offers[i].together = fmt.Sprintf("%s  # %d kinds of exits of %s", r.simrun("accept", file, baseline.ReasonPlaceholder), len(alike), o.entry.Service)
 		}
 	}
 }

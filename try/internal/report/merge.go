@@ -8,13 +8,13 @@ import (
 	"strings"
 	"time"
 
+	"trial/internal/program"
+	"trial/internal/report/overview"
+	"trial/internal/service"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/sim/report/overview"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
 )
 
 // Merge returns the report of a whole trial from those of its shards, as JSON has them. problems are sentences about shards that are
@@ -145,12 +145,12 @@ func (r *Report) mergeCoverage(s *Report) {
 		derived = append(derived, gap.Text)
 	}
 	for _, text := range joined(nil, s.Shortfalls, derived...) { // an older shard has no subjects
-		r.account.LeaveOut(green.Shortfall{Text: text})
+		r.account.LeaveOut(verdict.Shortfall{Text: text})
 	}
 	r.Assumptions, r.quiet = joined(r.Assumptions, s.Assumptions, derived...), joined(r.quiet, append(v.MinorNotes, v.Settings))
 	r.LeftOut = joined(r.LeftOut, s.LeftOut, derived...)
 	for _, n := range s.Notes {
-		if n.Code != repairs.ExitsNote && !v.Notes.Covers(n.Text) {
+		if n.Code != exits.ExitsNote && !v.Notes.Covers(n.Text) {
 			r.Notes = xslices.AppendNew(r.Notes, n)
 		}
 	}
@@ -236,7 +236,7 @@ const ofShards = "shards"
 
 func (r *Report) addProblems(problems []string) {
 	if r.Verdict != Pass {
-		r.Notes = slices.Concat(green.Note{Code: ofShards}.Each(problems...), r.Notes)
+		r.Notes = slices.Concat(verdict.Note{Code: ofShards}.Each(problems...), r.Notes)
 	} else if len(problems) > 0 {
 		r.Verdict, r.Headline, r.Failure = Fail, problems[0], strings.Join(problems, "\n  ")
 		r.Broken = &Breach{Kind: ofShards, Headline: r.Headline, Events: []Event{}}
@@ -264,7 +264,7 @@ func (r *Report) mergeUndone(shards []*Report) {
 	if r.Verdict == Pass {
 		r.Undone = undone
 	} else {
-		r.Notes = slices.Concat(green.Note{Code: ofShards}.Each(undone...), r.Notes)
+		r.Notes = slices.Concat(verdict.Note{Code: ofShards}.Each(undone...), r.Notes)
 	}
 }
 

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/repairs"
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/exits"
 )
 
 func TestShardsShareTheirWarningsAndAddUpTheirCounts(t *testing.T) {
@@ -15,8 +15,8 @@ func TestShardsShareTheirWarningsAndAddUpTheirCounts(t *testing.T) {
 		lines := program.FileCoverage{1: {Handler: true}, 2: {Handler: true}, 3: {Handler: true}}
 		lines[handled] = program.LineCoverage{Handler: true, Handled: true}
 		r := &Report{Verdict: Pass, Warnings: []string{warning}}
-		r.Part = &Part{Values: partValues{Lines: map[string]packedLines{"a.py": pack(lines)}, Repairs: map[int]repairs.Warning{0: {Kind: repairs.Crash}}}}
-		r.noteExits(repairs.Tally{{Service: "app", Cause: repairs.Cause{Error: "KeyError"}, Times: handled}})
+		r.Part = &Part{Values: partValues{Lines: map[string]packedLines{"a.py": pack(lines)}, Repairs: map[int]exits.Warning{0: {Kind: exits.Crash}}}}
+		r.noteExits(exits.Tally{{Service: "app", Cause: exits.Cause{Error: "KeyError"}, Times: handled}})
 		return r.Published()
 	}
 	r := Merge([]*Report{shard(1, "a crash at 1s"), shard(2, "a crash at 2s")}, nil, false)

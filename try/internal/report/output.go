@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/program"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/program"
-	"trial/try/internal/spec"
 )
 
 func lastSpeaker(output []program.Line) []string {

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"trial/internal/phrase"
+	"trial/internal/report/overview"
+	"trial/internal/report/timeline"
+	"trial/internal/service"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/report/overview"
-	"trial/sim/report/timeline"
-	"trial/sim/service"
 )
 
 // WritePage writes the page of a report that has its final verdict, beside the other files. A test always has a folder for it.
@@ -37,7 +37,7 @@ func (r *Report) WritePage(title string) {
 		err = r.addArtifact(dir, situationsFile, html)
 	}
 	if err != nil {
-		r.Notes = append(r.Notes, green.Notef(writeFailed, "cannot write the HTML report: %v", err))
+		r.Notes = append(r.Notes, verdict.Notef(writeFailed, "cannot write the HTML report: %v", err))
 	}
 }
 

@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"trial/internal/page"
+	"trial/internal/report/overview"
+	"trial/internal/service/exits"
 	"trial/internal/testkit/pagetest"
-	"trial/sim/report/overview"
-	"trial/sim/service/repairs"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -24,8 +24,8 @@ func TestThePageHasTheFinalVerdictAndNoSecret(t *testing.T) {
 		err := page.Timeline(&html, []byte(`["sesame"]`))
 		return html.Bytes(), err
 	}
-	r.WarnOfRepair(&run, repairs.Warning{Kind: repairs.Crash, Headline: "sesame is refused", Stack: []string{"login(sesame)"}})
-	r.DrawWarnings(func(*verdict.Failure) *Run { return &run })
+	r.WarnOfRepair(&run, exits.Warning{Kind: exits.Crash, Headline: "sesame is refused", Stack: []string{"login(sesame)"}})
+	r.DrawWarnings(func(*ruling.Failure) *Run { return &run })
 	concluded(t, r, run)
 	r.ApplyStrict()
 	r.WritePage("sesame")

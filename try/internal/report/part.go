@@ -5,14 +5,14 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/digest"
+	"trial/internal/service/exits"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/repairs"
-	"trial/try/internal/digest"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // Part identifies a shard.
@@ -32,18 +32,18 @@ type Part struct {
 // partValues are the values behind the sentences of a report. Merge makes the sentences of the whole trial from them.
 type partValues struct {
 	Took  time.Duration `json:"took,omitempty"`
-	Notes verdict.Notes `json:"notes,omitzero"`
+	Notes ruling.Notes  `json:"notes,omitzero"`
 	// MinorNotes are the assumptions that a short report leaves out. Earlier releases have listed such notes here, and one assumption in Settings.
-	MinorNotes []string                `json:"minorNotes,omitempty"`
-	Settings   string                  `json:"settings,omitempty"`
-	Causes     map[string]cause        `json:"causes,omitempty"`
-	Repairs    map[int]repairs.Warning `json:"repairs,omitempty"` // by their indexes in Warnings
-	Lines      map[string]packedLines  `json:"lines,omitempty"`
-	FoundBy    []service.Coverage      `json:"foundBy,omitempty"` // of the report, and of each of Others
-	SameResult string                  `json:"sameResult,omitempty"`
-	Kills      service.Kills           `json:"kills,omitzero"`
-	Gaps       []green.Shortfall       `json:"gaps,omitempty"` // also the accepted ones
-	Home       string                  `json:"home,omitempty"` // the folder of the trial, from the working directory
+	MinorNotes []string               `json:"minorNotes,omitempty"`
+	Settings   string                 `json:"settings,omitempty"`
+	Causes     map[string]cause       `json:"causes,omitempty"`
+	Repairs    map[int]exits.Warning  `json:"repairs,omitempty"` // by their indexes in Warnings
+	Lines      map[string]packedLines `json:"lines,omitempty"`
+	FoundBy    []service.Coverage     `json:"foundBy,omitempty"` // of the report, and of each of Others
+	SameResult string                 `json:"sameResult,omitempty"`
+	Kills      service.Kills          `json:"kills,omitzero"`
+	Gaps       []verdict.Shortfall    `json:"gaps,omitempty"` // also the accepted ones
+	Home       string                 `json:"home,omitempty"` // the folder of the trial, from the working directory
 }
 
 // packedLines is the coverage of a file with a bit for each flag, so that the report of a large service stays small.
@@ -109,8 +109,8 @@ func (r *Report) EndPart(strict bool) {
 		v.Lines[name] = pack(lines)
 	}
 	v.Notes, v.MinorNotes, v.Causes, v.Kills = r.coverage.notes, r.quiet, r.causes, r.kills
-	v.Gaps, v.Home = r.account.AllGaps(), mistakes.HomeOf(r.spec.Dir)
-	v.Repairs = map[int]repairs.Warning{}
+	v.Gaps, v.Home = r.account.AllGaps(), baseline.HomeOf(r.spec.Dir)
+	v.Repairs = map[int]exits.Warning{}
 	for k, i := range r.ofRepairs {
 		v.Repairs[i] = r.repairs[k]
 	}

@@ -4,16 +4,16 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
 	"trial/try/internal/result"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -26,25 +26,25 @@ type PassedRun struct {
 	Faults                  promise.Faults
 	Skipped                 []world.SkippedFault
 	Seen                    *service.Map
-	Notes                   []green.Note
+	Notes                   []verdict.Note
 	Limits                  []string
-	Gaps                    []green.Shortfall
+	Gaps                    []verdict.Shortfall
 	Account                 []passedRound
 	Checks                  map[string]int64
 	Code                    program.Coverage
 	Load                    load.Totals
 	Effects                 effect.Totals
 	Result                  result.Comparison
-	Exits                   []repairs.Exit
-	Overdue                 []repairs.Stop
+	Exits                   []exits.Exit
+	Overdue                 []exits.Stop
 }
 
-// passedRound is a verdict.Round with the index of its promise.
+// passedRound is a ruling.Round with the index of its promise.
 type passedRound struct {
 	Promise, Number int
-	Status          verdict.Status
+	Status          ruling.Status
 	Why             string
-	Records         verdict.Records
+	Records         ruling.Records
 }
 
 // PassedRunOf returns the lasting form of a run.
@@ -62,10 +62,10 @@ func PassedRunOf(s *spec.Spec, o *Run) PassedRun {
 // Restore completes a run that has only its input.
 func (p PassedRun) Restore(s *spec.Spec, o *Run) {
 	o.Outcome = world.Outcome{Hash: p.Hash, Virtual: p.Virtual, Jumps: p.Jumps, Shares: p.Shares, Rounds: p.Rounds, Passed: p.Passed, Faults: p.Faults,
-		Skipped: p.Skipped, Seen: p.Seen, Ruling: verdict.Ruling{Notes: p.Notes, Gaps: p.Gaps}, Limits: p.Limits, Checks: p.Checks, Code: p.Code}
+		Skipped: p.Skipped, Seen: p.Seen, Ruling: ruling.Ruling{Notes: p.Notes, Gaps: p.Gaps}, Limits: p.Limits, Checks: p.Checks, Code: p.Code}
 	o.Archived, o.Load, o.Effects, o.Result = p.Archived, p.Load, p.Effects, p.Result
 	o.Exits, o.Overdue = p.Exits, p.Overdue
 	for _, x := range p.Account {
-		o.Account = append(o.Account, verdict.Round{Promise: s.Promises[x.Promise], Number: x.Number, Status: x.Status, Why: x.Why, Records: x.Records})
+		o.Account = append(o.Account, ruling.Round{Promise: s.Promises[x.Promise], Number: x.Number, Status: x.Status, Why: x.Why, Records: x.Records})
 	}
 }

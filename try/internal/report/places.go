@@ -11,13 +11,13 @@ import (
 	"strings"
 
 	"trial/internal/escape"
+	"trial/internal/program"
+	"trial/internal/report/timeline"
+	"trial/internal/service/blame"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/program"
-	"trial/sim/report/timeline"
-	"trial/sim/service/promise"
-	"trial/try/internal/blame"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // Finding is a fact about the user's code or a library that belongs to a failure.
@@ -51,7 +51,7 @@ type Place struct {
 const contextLines, longestSource, largestFile = 3, 160, 1 << 20
 
 // findings returns those of a failure, which may be nil, with the lines of the project.
-func findings(s *spec.Spec, f *verdict.Failure) (list []Finding) {
+func findings(s *spec.Spec, f *ruling.Failure) (list []Finding) {
 	if f == nil {
 		return nil
 	}
@@ -69,12 +69,12 @@ func findings(s *spec.Spec, f *verdict.Failure) (list []Finding) {
 }
 
 // locate completes a finding from the source. It returns false if the source contradicts it.
-func (x *Sources) locate(f *verdict.Finding) bool {
+func (x *Sources) locate(f *ruling.Finding) bool {
 	return f.Behaviour == nil || f.Locate(x.project(*f))
 }
 
 // places returns the lines of a finding with their source. The result is never nil.
-func (x *Sources) places(f verdict.Finding) []Place {
+func (x *Sources) places(f ruling.Finding) []Place {
 	return append([]Place{}, xslices.Map(x.withCondition(f), func(p blame.Place) Place { return x.place(f, p) })...)
 }
 
@@ -82,7 +82,7 @@ func (x *Sources) places(f verdict.Finding) []Place {
 var condition = regexp.MustCompile(`^\s*(\}\s*)?(if|elif|else if)\b`)
 
 // withCondition returns the places of a finding. An unusual line that begins a block gets the condition of that block.
-func (x *Sources) withCondition(f verdict.Finding) []blame.Place {
+func (x *Sources) withCondition(f ruling.Finding) []blame.Place {
 	if len(f.Places) == 0 || f.Places[0].Role != blame.Unusual {
 		return f.Places
 	}
@@ -126,7 +126,7 @@ func splitLines(text []byte) []string {
 var unusedFile = regexp.MustCompile(`(?i)(^|/)(tests?|testdata|docs?|vendor)/|[._]test\.|(^|/)test_`)
 
 // project returns the files in which the settings of a service may be. Their paths are results of Find.
-func (x *Sources) project(f verdict.Finding) (p blame.Project) {
+func (x *Sources) project(f ruling.Finding) (p blame.Project) {
 	for _, name := range f.Files {
 		file := x.Find(f.Service, name)
 		if lines := x.lines(file); lines != nil {
@@ -157,7 +157,7 @@ func (x *Sources) project(f verdict.Finding) (p blame.Project) {
 }
 
 // place adds the source to a line. The file of the machine has priority, because an image may be older than the project.
-func (x *Sources) place(f verdict.Finding, at blame.Place) Place {
+func (x *Sources) place(f ruling.Finding, at blame.Place) Place {
 	p := Place{File: at.Path, Line: at.Line, Function: at.Function, Role: at.Role, short: program.ShortestPath(at.Path, f.Files)}
 	file := at.Path
 	if at.Role == blame.Setting || f.FromSource { // its path is a result of Find
@@ -225,7 +225,7 @@ func findingsText(all []Finding) (text string) {
 }
 
 // pageCode returns the findings of a failure for its timeline.
-func pageCode(s *spec.Spec, f *verdict.Failure) []timeline.Code {
+func pageCode(s *spec.Spec, f *ruling.Failure) []timeline.Code {
 	return xslices.Map(findings(s, f), func(f Finding) timeline.Code {
 		return timeline.Code{Text: f.Text, Excerpts: append([]timeline.Excerpt{}, xslices.Map(f.Places, func(p Place) timeline.Excerpt {
 			return timeline.Excerpt{Title: strings.TrimSpace(p.title()), File: p.short, Line: p.Line, First: p.first, Lines: p.excerpt}

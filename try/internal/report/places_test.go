@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/program"
-	"trial/try/internal/blame"
-	"trial/try/internal/verdict"
+	"trial/internal/program"
+	"trial/internal/service/blame"
+	"trial/try/internal/ruling"
 )
 
 func TestAPlaceHasItsSourceWithoutSecrets(t *testing.T) {
@@ -19,7 +19,7 @@ func TestAPlaceHasItsSourceWithoutSecrets(t *testing.T) {
 		t.Fatal(err)
 	}
 	found := blame.Finding{Text: "it came from", Places: []blame.Place{{CodeFrame: program.CodeFrame{Path: file, Line: 3, Function: "f"}, Role: blame.Commit}}}
-	f := &verdict.Failure{InCode: []verdict.Finding{{Finding: found, Service: "app"}}}
+	f := &ruling.Failure{InCode: []ruling.Finding{{Finding: found, Service: "app"}}}
 	r.Headline, r.InCode = "lost", findings(r.spec, f)
 	const want = "::error file=a%2Cb.py,line=3,title=Trial%3A commit::lost%0A  code: it came from%0A    a,b.py:3 in f: commit(100%25)"
 	if got := r.Annotations(); !strings.HasPrefix(got, want) || strings.Count(got, "\n") != 1 || strings.Contains(got, "\x1b") {

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"trial/internal/phrase"
+	"trial/internal/service"
 	"trial/internal/xslices"
-	"trial/sim/service"
 )
 
 // Text returns the report for people: the verdict, one line for each finding, and what to do next. A verbose trial gets FullText.

@@ -12,12 +12,12 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/clock"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/sim/cluster"
-	"trial/sim/service"
-	"trial/sim/service/promise"
 	"trial/try/internal/checker"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // truth is what the generator has done to one promise, in the rounds that have passed.
@@ -58,7 +58,7 @@ func (g *generator) run(k int) Run {
 }
 
 // round adds records and effects. The first promise is at-least-once, and the second at-most-once unless crashes.
-func (g *generator) round(seen *checker.Run, flow *checker.Flow) (v verdict.Ruling) {
+func (g *generator) round(seen *checker.Run, flow *checker.Flow) (v ruling.Ruling) {
 	tick := func() time.Duration {
 		seen.Now += time.Second
 		g.times = append(g.times, seen.Now.Milliseconds())
@@ -150,13 +150,13 @@ func TestAVerdictClaimsWhatItsRunsHaveObserved(t *testing.T) {
 }
 
 func (g *generator) checkCounts(rep *Report) {
-	sum := func(r verdict.Records) int { return r.Checked + r.Suspended + r.Unreadable }
+	sum := func(r ruling.Records) int { return r.Checked + r.Suspended + r.Unreadable }
 	for i, p := range rep.Account {
-		rounds, records := -p.Rounds[verdict.Broken], 0
+		rounds, records := -p.Rounds[ruling.Broken], 0
 		for _, e := range p.Entries {
 			rounds, records = rounds+e.Rounds, records+sum(e.Records)
 		}
-		got := truth{p.Rounds[verdict.Checked], p.Rounds[verdict.Suspended], p.Rounds[verdict.Unreadable], sum(p.Records)}
+		got := truth{p.Rounds[ruling.Checked], p.Rounds[ruling.Suspended], p.Rounds[ruling.Unreadable], sum(p.Records)}
 		if got != g.truths[i] || records != got.records || rounds != g.passed || rep.RoundsPassed != g.passed {
 			g.Fatalf("%+v after %d rounds, want %+v after %d", p, rep.RoundsPassed, g.truths[i], g.passed)
 		}

@@ -12,11 +12,11 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/program/supervisor"
+	"trial/internal/service/spec"
 	"trial/internal/textfile"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/program/supervisor"
-	"trial/try/internal/spec"
 )
 
 // Record has what a run depended on, so that a replay can say what differs.
@@ -83,17 +83,17 @@ const mostDifferences = 8
 const replayDiffers = "replay-differs"
 
 // compare returns notes that say whether a run is the recorded one, and what differs.
-func (r *Report) compare(o *Run) []green.Note {
+func (r *Report) compare(o *Run) []verdict.Note {
 	was, err := ReadRecord(r.options.Recorded)
-	differs := green.Note{Code: replayDiffers}
+	differs := verdict.Note{Code: replayDiffers}
 	switch {
 	case err != nil:
-		return []green.Note{green.Notef("replay-not-compared", "this run cannot be compared with the recorded one: %v", err)}
+		return []verdict.Note{verdict.Notef("replay-not-compared", "this run cannot be compared with the recorded one: %v", err)}
 	case was.Seed != o.Seed || was.Faults != spec.FaultsText(r.spec.Schedule, r.spec.Brief):
-		return []green.Note{green.Notef("replay-not-compared", "%s records a run with different faults, so this run is not compared with it", r.options.Recorded)}
+		return []verdict.Note{verdict.Notef("replay-not-compared", "%s records a run with different faults, so this run is not compared with it", r.options.Recorded)}
 	case was.Hash == hashText(o.Hash):
-		same := green.Notef("replay-identical", "this run is identical to the recorded one, bit for bit")
-		return append([]green.Note{same}, differs.Each(spec.CompareImages(was.Images, r.spec.RecordImages())...)...)
+		same := verdict.Notef("replay-identical", "this run is identical to the recorded one, bit for bit")
+		return append([]verdict.Note{same}, differs.Each(spec.CompareImages(was.Images, r.spec.RecordImages())...)...)
 	}
 	now := newRecord(r.spec, o)
 	now.Environment = r.spec.RecordVariables(was.Format)

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"trial/internal/page"
-	"trial/try/internal/spec"
+	"trial/internal/service/spec"
 	"trial/try/internal/world"
 )
 

@@ -3,10 +3,10 @@ package report
 import (
 	"slices"
 
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
 )
 
 // writeFailed is the code of the notes about a file that Trial could not write.
@@ -25,7 +25,7 @@ const (
 // Remark is a warning, a coverage gap or a note, as JSON has it. Programs decide by its level and code, because its text may change.
 type Remark struct {
 	Level Level `json:"level"`
-	green.Note
+	verdict.Note
 	// Subject tells the gaps or the warnings with one code apart, as in the baseline file.
 	Subject string `json:"subject,omitempty"`
 
@@ -55,7 +55,7 @@ func (r Report) Published() *Report {
 		}
 	}
 	for _, s := range r.unaccepted {
-		r.Remarks = append(r.Remarks, Remark{Level: GapLevel, Note: green.Note{Code: s.Code, Text: s.Text}, Subject: s.Subject})
+		r.Remarks = append(r.Remarks, Remark{Level: GapLevel, Note: verdict.Note{Code: s.Code, Text: s.Text}, Subject: s.Subject})
 	}
 	for _, n := range r.Notes {
 		r.Remarks = append(r.Remarks, Remark{Level: NoteLevel, Note: n})
@@ -75,19 +75,19 @@ func (r *Report) readNotes() {
 		if own.Broken != nil && own.Should == own.Broken.Cause.EvidentFix() {
 			own.Should = ""
 		}
-		own.Notes = xslices.Map(own.NoteTexts, func(text string) green.Note {
+		own.Notes = xslices.Map(own.NoteTexts, func(text string) verdict.Note {
 			if x := xslices.Find(own.Remarks, func(x *Remark) bool { return x.Level == NoteLevel && x.Text == text }); x != nil {
 				return x.Note
 			} else if olderExits.MatchString(text) {
-				return green.Note{Code: repairs.ExitsNote, Text: text}
+				return verdict.Note{Code: exits.ExitsNote, Text: text}
 			}
-			return green.Note{Text: text, Verbose: slices.Contains(r.Part.Values.MinorNotes, text)}
+			return verdict.Note{Text: text, Verbose: slices.Contains(r.Part.Values.MinorNotes, text)}
 		})
 	}
 }
 
-func noteTexts(notes []green.Note) []string {
-	return xslices.Map(notes, func(n green.Note) string { return n.Text })
+func noteTexts(notes []verdict.Note) []string {
+	return xslices.Map(notes, func(n verdict.Note) string { return n.Text })
 }
 
 // printRemarks prints what limits the verdict or casts doubt on it, the most important first.
@@ -104,7 +104,7 @@ func (r *Report) printRemarks(p *printer, isShort bool) {
 }
 
 func (r *Report) printNotes(p *printer, isShort bool) {
-	p.prose(string(NoteLevel), noteTexts(xslices.Filter(r.Notes, func(n green.Note) bool { return !isShort || !n.Verbose }))...)
+	p.prose(string(NoteLevel), noteTexts(xslices.Filter(r.Notes, func(n verdict.Note) bool { return !isShort || !n.Verbose }))...)
 }
 
 // RemarksText returns the lines of FullText with the warnings, the given faults that were skipped, and the notes.

@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
-	"trial/sim/service/search"
 	"trial/try/internal/world"
 )
 
@@ -50,7 +50,7 @@ func TestEachFindingHasItsOwnLine(t *testing.T) {
 	const many = 9
 	r := warned(make([]promise.Harm, many)...)
 	for i := range many {
-		r.Notes = append(r.Notes, green.Notef("a", "advice %d", i), green.Detailf("b", "detail %d", i))
+		r.Notes = append(r.Notes, verdict.Notef("a", "advice %d", i), verdict.Detailf("b", "detail %d", i))
 		r.LeftOut, r.Shortfalls = append(r.LeftOut, fmt.Sprint("column ", i)), append(r.Shortfalls, fmt.Sprint("hole ", i))
 	}
 	for i := range many {
@@ -66,8 +66,8 @@ func TestWarningsWithOneCauseShareALine(t *testing.T) {
 	r := warned(promise.Restarts, promise.Restarts, promise.Restarts, promise.Restarts)
 	at := func(line string) cause { return cause{WarningCause: search.WarningCause{Service: "app", Raised: line}} }
 	r.causes = map[string]cause{"w0": at("a.py:12"), "w1": at("a.py:12"), "w2": at("a.py:13")}
-	for _, w := range []repairs.Warning{{Kind: repairs.Crash, Service: "app", Line: "a.py:13"}, {Kind: repairs.NeedlessExit, Service: "app", Subject: "timeout"},
-		{Kind: repairs.NeedlessExit, Service: "app", Subject: "no leader"}, {Kind: repairs.NeedlessExit, Service: "other"}} {
+	for _, w := range []exits.Warning{{Kind: exits.Crash, Service: "app", Line: "a.py:13"}, {Kind: exits.NeedlessExit, Service: "app", Subject: "timeout"},
+		{Kind: exits.NeedlessExit, Service: "app", Subject: "no leader"}, {Kind: exits.NeedlessExit, Service: "other"}} {
 		w.Headline = "headline"
 		r.addRepair(w)
 		r.Warnings = append(r.Warnings, w.Text("", "again"))

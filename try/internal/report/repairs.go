@@ -3,12 +3,12 @@ package report
 import (
 	"slices"
 
-	"trial/sim/service"
-	"trial/sim/service/repairs"
+	"trial/internal/service"
+	"trial/internal/service/exits"
 )
 
 // WarnOfRepair adds a warning of a run that has passed, unless an earlier run has shown the same bug.
-func (r *Report) WarnOfRepair(o *Run, w repairs.Warning) {
+func (r *Report) WarnOfRepair(o *Run, w exits.Warning) {
 	w.Scenario = o.Summary().Situation
 	isNew := r.addRepair(w)
 	if isNew {
@@ -17,7 +17,7 @@ func (r *Report) WarnOfRepair(o *Run, w repairs.Warning) {
 }
 
 // addRepair records a warning, and reports whether its bug is new. If so, the caller must append its text to Warnings.
-func (r *Report) addRepair(w repairs.Warning) bool {
+func (r *Report) addRepair(w exits.Warning) bool {
 	isNew := r.repairs.Add(w)
 	if isNew {
 		r.ofRepairs = append(r.ofRepairs, len(r.Warnings))
@@ -26,6 +26,6 @@ func (r *Report) addRepair(w repairs.Warning) bool {
 }
 
 // noteExits counts the exits of the runs in a pass. They are its first notes, because a restart hides each of them from the checks.
-func (r *Report) noteExits(all repairs.Tally) {
+func (r *Report) noteExits(all exits.Tally) {
 	r.Exits, r.Notes = all, slices.Concat(all.Notes(), r.Notes)
 }

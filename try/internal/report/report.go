@@ -12,17 +12,17 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/internal/input"
 	"trial/internal/phrase"
+	"trial/internal/program"
+	"trial/internal/report/overview"
+	"trial/internal/service"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
 	clusterrun "trial/sim/cluster/run"
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/sim/report/overview"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
-	"trial/sim/service/search"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -50,7 +50,7 @@ type Report struct {
 	RoundsPassed int       `json:"roundsPassed"`
 
 	// Account says where and how each promise was checked.
-	Account []verdict.PromiseAccount `json:"account,omitempty"`
+	Account []ruling.PromiseAccount `json:"account,omitempty"`
 	// Shortfalls say what a pass has not checked or tried, such as a suspended promise or a given fault.
 	Shortfalls    []string             `json:"shortfalls,omitempty"`
 	SkippedFaults []world.SkippedFault `json:"skippedFaults,omitempty"`
@@ -124,11 +124,11 @@ type Report struct {
 	Memory
 
 	// Exits counts, for a pass, the ends of programs that no fault has caused.
-	Exits repairs.Tally `json:"exits,omitempty"`
+	Exits exits.Tally `json:"exits,omitempty"`
 
 	// Warnings are about records in wrong places, crashes, and stops that hang. Those of advisory situations are in Situations.
-	Warnings []string     `json:"warnings,omitempty"`
-	Notes    []green.Note `json:"-"`
+	Warnings []string       `json:"warnings,omitempty"`
+	Notes    []verdict.Note `json:"-"`
 	// Published sets these two. Remarks has each warning, coverage gap and note with its code.
 	NoteTexts   []string `json:"notes,omitempty"`
 	Remarks     []Remark `json:"remarks,omitempty"`
@@ -139,18 +139,18 @@ type Report struct {
 
 	spec                 *spec.Spec
 	options              Options
-	account              verdict.Account
+	account              ruling.Account
 	kills                service.Kills
-	unaccepted           []green.Shortfall // the values of Shortfalls
-	isStrict             bool              // see ApplyStrict
-	lacksTime            bool              // the budget of a merged shard has left work undone
-	home                 string            // see partValues.Home
+	unaccepted           []verdict.Shortfall // the values of Shortfalls
+	isStrict             bool                // see ApplyStrict
+	lacksTime            bool                // the budget of a merged shard has left work undone
+	home                 string              // see partValues.Home
 	coverage             coverage
 	evidence             evidence
 	quiet                []string         // the assumptions that a short report leaves out
 	causes               map[string]cause // of the warnings in Situations, by their names
 	columns              int              // see ForTerminal
-	repairs              repairs.Told
+	repairs              exits.Told
 	ofRepairs            []int // their indexes in Warnings
 	lcov                 []byte
 	lines                map[string]program.FileCoverage
@@ -207,7 +207,7 @@ func (r *Report) assumeQuietly(texts ...string) {
 // New returns a report without runs. The caller adds them, and ends with Conclude.
 func New(s *spec.Spec, o Options) *Report {
 	rep := &Report{Verdict: Pass, RealTime: o.RealTime, Promises: xslices.Map(s.Promises, (*spec.Promise).String), Runs: []Summary{}, Rounds: s.Rounds,
-		spec: s, options: o, account: verdict.NewAccount(s.Promises)}
+		spec: s, options: o, account: ruling.NewAccount(s.Promises)}
 	for _, doubt := range s.Doubts {
 		rep.account.LeaveOut(doubt)
 	}
@@ -261,7 +261,7 @@ func (r *Report) Add(o *Run) {
 	r.addStandstill(o)
 	if len(r.Warnings) == len(r.repairs) { // the first run that has any is enough
 		for _, text := range o.Effects.Misplaced {
-			r.warnOfPassed(o, text+"\n  "+repairs.ReplayLabel+r.options.Line.Of(o).Text(r.spec), 0, nil)
+			r.warnOfPassed(o, text+"\n  "+exits.ReplayLabel+r.options.Line.Of(o).Text(r.spec), 0, nil)
 		}
 	}
 	if o.Jumps {
@@ -291,7 +291,7 @@ func (r *Report) Cover(o *Run) {
 // AddWarning adds a run whose failure is only a warning to the account.
 func (r *Report) AddWarning(o *Run) {
 	r.noteRun(o, overview.Known) // without situations, only an accepted failure gets here
-	r.account.Add(o.listedAs(), verdict.Ruling{Failure: o.Failure}, 0)
+	r.account.Add(o.listedAs(), ruling.Ruling{Failure: o.Failure}, 0)
 	r.readAccount()
 }
 
@@ -319,12 +319,12 @@ func (r *Report) Conclude(o *Run) error {
 	}
 	r.Notes = append(r.Notes, r.coverage.notesWith(o)...)
 	if o.Unrepeated != "" {
-		r.Notes = append(r.Notes, green.Note{Code: "timing-dependent", Text: o.Unrepeated, Verbose: true})
+		r.Notes = append(r.Notes, verdict.Note{Code: "timing-dependent", Text: o.Unrepeated, Verbose: true})
 	}
 	r.coverage.report(r)
 	r.writeOffers()
 	if r.options.Replays && r.RecordedOn == "" {
-		r.LeaveOut(green.Shortfall{Code: "replay", Subject: "replay", Text: onlyReplayed})
+		r.LeaveOut(verdict.Shortfall{Code: "replay", Subject: "replay", Text: onlyReplayed})
 	}
 	r.readAccount()
 	if r.options.Recorded != "" && !r.options.RealTime && !o.Interrupted && r.RecordedOn == "" {

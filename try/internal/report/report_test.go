@@ -15,16 +15,16 @@ import (
 
 	"trial/internal/escape"
 	"trial/internal/input"
+	"trial/internal/program"
+	"trial/internal/program/supervisor"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
-	"trial/sim/service"
-	"trial/sim/service/promise"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -80,7 +80,7 @@ func concluded(t *testing.T, made *Report, runs ...Run) (rep *Report, problems s
 	}
 	rep.quiet = made.quiet // a shard has it in Part
 	rep.Look, rep.Debug, rep.Confirm = made.shortest(made.look, made.Look), made.shortest(made.debug, made.Debug), made.shortest(made.confirm, made.Confirm)
-	rep.Notes = xslices.Map(xslices.Filter(rep.Remarks, func(x Remark) bool { return x.Level == NoteLevel }), func(x Remark) green.Note { return x.Note })
+	rep.Notes = xslices.Map(xslices.Filter(rep.Remarks, func(x Remark) bool { return x.Level == NoteLevel }), func(x Remark) verdict.Note { return x.Note })
 	counts := map[string]int{}
 	for _, c := range j.Suite.Cases {
 		for _, p := range c.Problems {
@@ -96,10 +96,10 @@ func concluded(t *testing.T, made *Report, runs ...Run) (rep *Report, problems s
 }
 
 // allChecked returns the account of a run that has checked each promise in each round.
-func allChecked(s *spec.Spec, rounds int) (list []verdict.Round) {
+func allChecked(s *spec.Spec, rounds int) (list []ruling.Round) {
 	for n := range rounds + 1 {
 		for _, p := range s.Promises {
-			list = append(list, verdict.Round{Promise: p, Number: n, Status: verdict.Checked})
+			list = append(list, ruling.Round{Promise: p, Number: n, Status: ruling.Checked})
 		}
 	}
 	return list
@@ -132,16 +132,16 @@ func TestEachEndOfARunHasItsVerdict(t *testing.T) {
 		text, junit string
 	}{
 		{world.Outcome{Rounds: 1, Passed: 1}, Pass, "^seed 0: 1 round.*\nPASS: " + keptPromise + "; no-crash-loop\n", "^$"},
-		{world.Outcome{Rounds: 1, Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Promise: keptPromise, Headline: "lost", Story: promise.Story{Facts: []string{"story"}}, Advice: promise.Advice{Text: "wait"}}}}}, Fail, "^FAIL: lost\nfix: +wait\n  story\n", "^failure: lost\nskipped"},
-		{world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Headline: "it ends"}, Suspect: []string{"db"}}}}, Broken, "does not work even without faults: it ends.*no AIO", "failure: it ends"},
-		{world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Kind: promise.Lost, Promise: keptPromise, Headline: "lost"}}}}, Fail, "^FAIL: lost\nreplay: [^\n]*--faults none", "^failure: lost"},
-		{world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Promise: keptPromise, Headline: "lost"}, Excerpt: verdict.Excerpt{Machine: "app-1", To: time.Second}}}}, Fail,
+		{world.Outcome{Rounds: 1, Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: promise.Failure{Promise: keptPromise, Headline: "lost", Story: promise.Story{Facts: []string{"story"}}, Advice: promise.Advice{Text: "wait"}}}}}, Fail, "^FAIL: lost\nfix: +wait\n  story\n", "^failure: lost\nskipped"},
+		{world.Outcome{Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: promise.Failure{Headline: "it ends"}, Suspect: []string{"db"}}}}, Broken, "does not work even without faults: it ends.*no AIO", "failure: it ends"},
+		{world.Outcome{Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: promise.Failure{Kind: promise.Lost, Promise: keptPromise, Headline: "lost"}}}}, Fail, "^FAIL: lost\nreplay: [^\n]*--faults none", "^failure: lost"},
+		{world.Outcome{Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: promise.Failure{Promise: keptPromise, Headline: "lost"}, Excerpt: ruling.Excerpt{Machine: "app-1", To: time.Second}}}}, Fail,
 			"last output:\n[^\n]*starting\n[^ ]", "^failure: lost"},
-		{world.Outcome{Rounds: 1, Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Headline: "no rows"}}}}, Fail, "^FAIL: no rows", "failure: no rows"},
-		{world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Headline: "app-1 ends"}, Refusals: refusals}}}, Stuck,
+		{world.Outcome{Rounds: 1, Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: promise.Failure{Headline: "no rows"}}}}, Fail, "^FAIL: no rows", "failure: no rows"},
+		{world.Outcome{Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: promise.Failure{Headline: "app-1 ends"}, Refusals: refusals}}}, Stuck,
 			"^STUCK: [^\n]*no verdict[^\n]*mysqld has asked for the system call io_setup.*after that: app-1 ends.*no AIO", "error: [^\n]*io_setup"},
-		{world.Outcome{Ruling: verdict.Ruling{Err: errors.New("it spins")}}, Stuck, "^STUCK: it spins.*starting", "error: it spins"},
-		{world.Outcome{Ruling: verdict.Ruling{Err: &program.OutputError{Machine: "db", Limit: "1 line"}}}, Stuck, "^STUCK: db [^\n]* 1 line.*no AIO", "error: db [^\n]* 1 line"},
+		{world.Outcome{Ruling: ruling.Ruling{Err: errors.New("it spins")}}, Stuck, "^STUCK: it spins.*starting", "error: it spins"},
+		{world.Outcome{Ruling: ruling.Ruling{Err: &program.OutputError{Machine: "db", Limit: "1 line"}}}, Stuck, "^STUCK: db [^\n]* 1 line.*no AIO", "error: db [^\n]* 1 line"},
 		{world.Outcome{Rounds: 1, Passed: 1, Interrupted: true, Where: "round 2", Busy: "db"}, Interrupted,
 			"^INTERRUPTED: 1 of 4 rounds.*round 2.*starting.*no AIO", "error: interrupted: 1 of 4 rounds"},
 	} {
@@ -161,7 +161,7 @@ func TestEachEndOfARunHasItsVerdict(t *testing.T) {
 }
 
 func TestWrongInputDuringARunIsNoVerdict(t *testing.T) {
-	run := ended(world.Outcome{Ruling: verdict.Ruling{Err: spec.Place("--faults").Errorf("wrong")}})
+	run := ended(world.Outcome{Ruling: ruling.Ruling{Err: spec.Place("--faults").Errorf("wrong")}})
 	err := sketch(t, "all").Conclude(&run)
 	if !errors.As(err, new(input.Error)) {
 		t.Errorf("%v", err)
@@ -227,11 +227,11 @@ func TestAPassSaysHowMuchOfALoadWasSent(t *testing.T) {
 }
 
 func TestEachNoteBelongsToItsRun(t *testing.T) {
-	first := Run{Outcome: world.Outcome{Limits: []string{"not simulated: a; b", "port 9092 is taken"}, Ruling: verdict.Ruling{Notes: green.Note{}.Each("once", "killed")}}, Effects: effect.Totals{StrayNotes: []string{"3 strays"}}}
-	last := Run{Outcome: world.Outcome{Limits: []string{"not simulated: b; c", "refused: d", "port 9092 is taken"}, Ruling: verdict.Ruling{Notes: green.Note{}.Each("once", "last")}}, Effects: effect.Totals{StrayNotes: []string{"4 strays"}}}
+	first := Run{Outcome: world.Outcome{Limits: []string{"not simulated: a; b", "port 9092 is taken"}, Ruling: ruling.Ruling{Notes: verdict.Note{}.Each("once", "killed")}}, Effects: effect.Totals{StrayNotes: []string{"3 strays"}}}
+	last := Run{Outcome: world.Outcome{Limits: []string{"not simulated: b; c", "refused: d", "port 9092 is taken"}, Ruling: ruling.Ruling{Notes: verdict.Note{}.Each("once", "last")}}, Effects: effect.Totals{StrayNotes: []string{"4 strays"}}}
 	first.Situation = &service.Situation{Name: "stop"}
 	failed, interrupted := last, last
-	failed.Failure, interrupted.Interrupted = &verdict.Failure{Failure: promise.Failure{Promise: keptPromise}}, true
+	failed.Failure, interrupted.Interrupted = &ruling.Failure{Failure: promise.Failure{Promise: keptPromise}}, true
 	for _, o := range []Run{last, failed, interrupted} {
 		rep, _ := concluded(t, sketch(t, "none"), first, o)
 		want := []string{"4 strays", "once", "last", "3 strays (in another run: stop)", "killed (in another run: stop)", "not simulated: b; c", "refused: d", "port 9092 is taken"}
@@ -258,7 +258,7 @@ func TestWhichRunsLeaveTheirOutput(t *testing.T) {
 	for _, c := range []struct {
 		o           world.Outcome
 		keep, saved bool
-	}{{world.Outcome{}, false, false}, {world.Outcome{}, true, true}, {world.Outcome{Interrupted: true}, false, true}, {world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{}}}, false, true}} {
+	}{{world.Outcome{}, false, false}, {world.Outcome{}, true, true}, {world.Outcome{Interrupted: true}, false, true}, {world.Outcome{Ruling: ruling.Ruling{Failure: &ruling.Failure{}}}, false, true}} {
 		tr := sketch(t, "none")
 		tr.options.Artifacts, tr.options.KeepOutput, c.o.Output = t.TempDir(), c.keep, []program.Line{{Machine: "app-1", Stream: 1, Text: "\x1b[31mready"}}
 		rep, _ := concluded(t, tr, ended(c.o))
@@ -329,7 +329,7 @@ func TestTheEndingOfAnInterruptedRunCountsTheRoundsOfAllRuns(t *testing.T) {
 
 func TestTheCommandsOfAReportOpenTheBlamedReplica(t *testing.T) {
 	run := ended(world.Outcome{Files: []string{"/usr/bin/node"}})
-	run.Failure = &verdict.Failure{Failure: promise.Failure{Promise: keptPromise, Replica: "app-2"}, Suspect: []string{"app-1"}, Excerpt: verdict.Excerpt{Machine: "app-1"}}
+	run.Failure = &ruling.Failure{Failure: promise.Failure{Promise: keptPromise, Replica: "app-2"}, Suspect: []string{"app-1"}, Excerpt: ruling.Excerpt{Machine: "app-1"}}
 	rep, _ := concluded(t, sketch(t, "none"), run)
 	match(t, rep.Look, "--on app-2 ")
 	match(t, rep.Debug, "--on app-2 ")

@@ -5,11 +5,11 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
+	"trial/internal/service/compare"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	"trial/try/internal/result"
-	"trial/try/internal/result/compare"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // comparisons joins those of the runs that have passed.
@@ -52,15 +52,15 @@ func (all *comparisons) report(rep *Report) {
 
 // uncompared counts the rounds in which the promise same-result, which has this name, has not compared all.
 func (r *Report) uncompared(name string) (list []string) {
-	p := xslices.Find(r.Account, func(p *verdict.PromiseAccount) bool { return p.Promise == name })
+	p := xslices.Find(r.Account, func(p *ruling.PromiseAccount) bool { return p.Promise == name })
 	if p == nil {
 		return nil
 	}
 	rounds := phrase.Count(r.RoundsPassed, "round")
-	if n := p.Rounds[verdict.Partly]; n > 0 {
+	if n := p.Rounds[ruling.Partly]; n > 0 {
 		list = append(list, fmt.Sprintf("in %d of %s, values that unacknowledged inputs may have changed", n, rounds))
 	}
-	if n := p.Rounds[verdict.Suspended]; n > 0 {
+	if n := p.Rounds[ruling.Suspended]; n > 0 {
 		list = append(list, fmt.Sprintf("%d of %s, which had faults listed in unless", n, rounds))
 	}
 	return list

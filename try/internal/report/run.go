@@ -5,16 +5,16 @@ import (
 	"slices"
 
 	"trial/internal/phrase"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service"
-	"trial/sim/service/promise"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
 	"trial/try/internal/look"
 	"trial/try/internal/result"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -115,7 +115,7 @@ func (o *Run) name() string {
 	case o.Situation != nil:
 		return o.Situation.Name
 	case o.Rounds == 0:
-		return verdict.WithoutFaults
+		return ruling.WithoutFaults
 	}
 	return fmt.Sprintf("%s of seed %d", phrase.Count(o.Rounds, "round"), o.Seed)
 }
@@ -129,10 +129,10 @@ func (o *Run) listedAs() string {
 }
 
 // notes returns those of the run, except the ones about strays.
-func (o *Run) notes() []green.Note {
-	return slices.Concat(o.Notes, green.Note{Code: "records-excused"}.Each(o.Effects.Excused), green.Note{Code: "records-expired"}.Each(o.Effects.Expired))
+func (o *Run) notes() []verdict.Note {
+	return slices.Concat(o.Notes, verdict.Note{Code: "records-excused"}.Each(o.Effects.Excused), verdict.Note{Code: "records-expired"}.Each(o.Effects.Expired))
 }
 
-func (o *Run) strayNotes() []green.Note {
-	return green.Note{Code: "unmatched-outputs"}.Each(o.Effects.StrayNotes...)
+func (o *Run) strayNotes() []verdict.Note {
+	return verdict.Note{Code: "unmatched-outputs"}.Each(o.Effects.StrayNotes...)
 }

@@ -6,14 +6,14 @@ import (
 	"strings"
 	"testing"
 
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
 func failedWith(t *testing.T, o Options) *Report {
 	r := sketch(t, "none")
 	r.options = o
-	concluded(t, r, ended(world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{}}}))
+	concluded(t, r, ended(world.Outcome{Ruling: ruling.Ruling{Failure: &ruling.Failure{}}}))
 	return r
 }
 

@@ -3,15 +3,15 @@ package report
 import (
 	"slices"
 
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // LeaveOut makes a pass incomplete, because something was asked for and not tried.
-func (r *Report) LeaveOut(s green.Shortfall) {
+func (r *Report) LeaveOut(s verdict.Shortfall) {
 	r.account.LeaveOut(s)
 	r.readAccount()
 }
@@ -25,7 +25,7 @@ func (r *Report) AddKills(k service.Kills) {
 // readAccount sets the fields that follow from the account.
 func (r *Report) readAccount() {
 	r.Account, r.RoundsPassed, r.unaccepted = r.account.Promises, r.account.Passed, nil
-	var all []green.Shortfall
+	var all []verdict.Shortfall
 	switch {
 	case r.Verdict != Pass:
 	case r.Part != nil: // another shard may check what this one has not
@@ -34,15 +34,15 @@ func (r *Report) readAccount() {
 		all = append(r.account.Shortfalls(), r.kills.Shortfalls()...)
 	}
 	for _, s := range all {
-		r.unaccepted = append(r.unaccepted, green.Shortfall{Code: s.Code, Subject: r.hide(s.Subject), Text: r.hide(s.Text)})
+		r.unaccepted = append(r.unaccepted, verdict.Shortfall{Code: s.Code, Subject: r.hide(s.Subject), Text: r.hide(s.Text)})
 	}
 	for i, a := range r.Accepted {
 		if a.Shortfall != "" {
-			others := xslices.Filter(r.unaccepted, func(s green.Shortfall) bool { return s.Subject != a.Shortfall })
+			others := xslices.Filter(r.unaccepted, func(s verdict.Shortfall) bool { return s.Subject != a.Shortfall })
 			r.Accepted[i].Runs, r.unaccepted = len(r.unaccepted)-len(others), others
 		}
 	}
-	r.Shortfalls = verdict.Texts(r.unaccepted)
+	r.Shortfalls = ruling.Texts(r.unaccepted)
 }
 
 // OfferShortfalls saves an offer for each shortfall of a report that has its verdict, and reports whether there is any.
@@ -56,26 +56,26 @@ func (r *Report) OfferShortfalls(trial string) bool {
 // OfferMerged is OfferShortfalls and OfferAll for a merged report. o has its folder and the command.
 func (r *Report) OfferMerged(trial string, o Options) bool {
 	r.options.Artifacts, r.options.Line = o.Artifacts, o.Line
-	all := mistakes.Offer{Folder: r.home}
+	all := baseline.Offer{Folder: r.home}
 	if r.home != "" { // older shards cannot read such entries
 		all.All = r.offerShortfalls(trial, r.home)
 	}
 	return r.saveAll(all, service.Shard{}) != ""
 }
 
-func (r *Report) offerShortfalls(trial, folder string) (offered mistakes.List) {
+func (r *Report) offerShortfalls(trial, folder string) (offered baseline.List) {
 	if len(r.Shortfalls) == 0 { // a trial without a verdict shows none
 		return nil
 	}
 	for _, s := range r.unaccepted {
-		e := mistakes.OfShortfall(trial, s)
-		file, err := mistakes.WriteOffer(r.options.Artifacts, folder, e)
+		e := baseline.OfShortfall(trial, s)
+		file, err := baseline.WriteOffer(r.options.Artifacts, folder, e)
 		if err != nil {
-			r.Notes = append(r.Notes, green.Notef(writeFailed, "cannot write the file for simrun accept: %v", err))
+			r.Notes = append(r.Notes, verdict.Notef(writeFailed, "cannot write the file for simrun accept: %v", err))
 			break
 		}
 		r.Offers = slices.DeleteFunc(r.Offers, func(ofShard Offer) bool { return ofShard.ID == e.ID() })
-		r.Offers = append(r.Offers, Offer{Mistake: e.String(), Warning: true, Accept: r.simrun("accept", file, mistakes.ReasonPlaceholder), entry: e})
+		r.Offers = append(r.Offers, Offer{Mistake: e.String(), Warning: true, Accept: r.simrun("accept", file, baseline.ReasonPlaceholder), entry: e})
 		offered = append(offered, e)
 	}
 	return offered
@@ -83,7 +83,7 @@ func (r *Report) offerShortfalls(trial, folder string) (offered mistakes.List) {
 
 // shortfallCommands returns the commands that accept the shortfalls.
 func (r *Report) shortfallCommands() []string {
-	return xslices.Map(xslices.Filter(r.Offers, func(o Offer) bool { return o.entry.Kind == mistakes.Incomplete }), Offer.commented)
+	return xslices.Map(xslices.Filter(r.Offers, func(o Offer) bool { return o.entry.Kind == baseline.Incomplete }), Offer.commented)
 }
 
 // hide returns a text without secrets. A merged report has no spec, and its shards have hidden them.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"trial/try/internal/spec"
+	"trial/internal/service/spec"
 )
 
 // Sources finds the files of the project that the programs have run.

@@ -7,14 +7,14 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/blame"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
-	"trial/sim/service/search"
-	"trial/try/internal/blame"
 )
 
 // warning is a failure that does not fail the trial.
@@ -77,8 +77,8 @@ func (r *Report) warnings() (list []warning) {
 	}
 	for i, text := range r.Warnings {
 		w := warning{harm: promise.WrongEffect}
-		w.Code = string(mistakes.Misplaced)
-		text, w.replay, _ = strings.Cut(text, "\n  "+repairs.ReplayLabel)
+		w.Code = string(baseline.Misplaced)
+		text, w.replay, _ = strings.Cut(text, "\n  "+exits.ReplayLabel)
 		w.headline, w.details = promise.Lines(text)
 		if k := slices.Index(r.ofRepairs, i); k >= 0 {
 			x := r.repairs[k]
@@ -119,7 +119,7 @@ func (w warning) text() string {
 }
 
 func (w warning) remark(group int) Remark {
-	return Remark{Level: WarningLevel, Note: green.Note{Code: w.Code, Text: w.text()}, Subject: w.Subject, Service: w.Service, Cause: w.Proven,
+	return Remark{Level: WarningLevel, Note: verdict.Note{Code: w.Code, Text: w.text()}, Subject: w.Subject, Service: w.Service, Cause: w.Proven,
 		Harm: w.harm.Name(), At: w.Raised, Scenario: w.scenario, Facts: w.Facts, Group: group, Details: w.details, Replay: w.replay}
 }
 
@@ -154,6 +154,6 @@ func (r *Report) printWarnings(p *printer, isShort bool) {
 func (w warning) printDetails(p *printer) {
 	p.history(w.details...)
 	if w.replay != "" {
-		p.verbatim("  " + repairs.ReplayLabel + w.replay)
+		p.verbatim("  " + exits.ReplayLabel + w.replay)
 	}
 }

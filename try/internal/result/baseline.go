@@ -6,10 +6,10 @@ import (
 	"sync"
 	"time"
 
+	"trial/internal/service/compare"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	"trial/try/internal/load"
-	"trial/try/internal/result/compare"
-	"trial/try/internal/spec"
 )
 
 // baseline is what three runs without faults show about the result: what varies anyway, and how long it takes.

@@ -1,6 +1,6 @@
 package result
 
-import "trial/try/internal/result/compare"
+import "trial/internal/service/compare"
 
 // Comparison says which parts of the result of a run were compared.
 type Comparison struct {

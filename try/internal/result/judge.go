@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"trial/sim/service/promise"
+	"trial/internal/service/compare"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/try/internal/checker"
-	"trial/try/internal/result/compare"
-	"trial/try/internal/spec"
 )
 
 // judgeLine is a line that the command of the promise judge gets.

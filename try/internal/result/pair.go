@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	"trial/try/internal/load"
-	"trial/try/internal/spec"
 )
 
 // A brief round compares its result before and after its last load. A pair is one reference for both comparisons: it sends that load,

@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/program"
+	"trial/internal/service/compare"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/sim/service/promise"
-	"trial/try/internal/result/compare"
-	"trial/try/internal/spec"
 	"trial/try/internal/stores"
 )
 
@@ -42,7 +42,7 @@ func (c *Reader) readTables() {
 }
 
 // unknownStores notes what the services keep where Trial has no reader. It returns a gap for each well-known store.
-func (c *Reader) unknownStores(p *spec.Promise) (gaps []green.Shortfall) {
+func (c *Reader) unknownStores(p *spec.Promise) (gaps []verdict.Shortfall) {
 	told := &c.Comparison
 	for _, v := range c.w.Spec.Services {
 		machines := c.w.Services[v.Name].Machines()
@@ -102,12 +102,12 @@ type reading struct {
 
 func (x reading) unreadServices() []string { return slices.Sorted(maps.Keys(x.unread)) }
 
-func unreadDatabase(service, why string) green.Shortfall {
-	return green.Shortfall{Code: "database-unread", Subject: "reading of the database of " + service, Text: fmt.Sprintf("the database of %s was not read (%s)", service, why)}
+func unreadDatabase(service, why string) verdict.Shortfall {
+	return verdict.Shortfall{Code: "database-unread", Subject: "reading of the database of " + service, Text: fmt.Sprintf("the database of %s was not read (%s)", service, why)}
 }
 
 // gaps returns a shortfall for each database that was not read, unless a promise ignores it.
-func (x reading) gaps(p *spec.Promise) (list []green.Shortfall) {
+func (x reading) gaps(p *spec.Promise) (list []verdict.Shortfall) {
 	for _, service := range x.unreadServices() {
 		if !slices.Contains(p.Rules.Ignore, service) {
 			why := strings.Join(strings.Fields(x.unread[service].Error()), " ")

@@ -3,11 +3,11 @@ package result
 import (
 	"time"
 
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
+	"trial/internal/service/spec"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
-	"trial/try/internal/spec"
 	"trial/try/internal/stores"
 	"trial/try/internal/world"
 )

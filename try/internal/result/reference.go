@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/service/compare"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/service/promise"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
-	"trial/try/internal/result/compare"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -66,7 +66,7 @@ func sampleTime(s *spec.Spec) time.Duration {
 }
 
 // Play is the rest of a reference after the branch point. playSingle runs the load commands that work only once.
-func (c *Reader) Play(e Errand, playSingle func()) (*Reference, verdict.Ruling) {
+func (c *Reader) Play(e Errand, playSingle func()) (*Reference, ruling.Ruling) {
 	c.w.Enter("a run without faults, for comparison")
 	x := &Reference{}
 	commits := c.lag()

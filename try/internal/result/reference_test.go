@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"trial/sim/service/promise"
-	"trial/try/internal/verdict"
+	"trial/internal/service/promise"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -15,7 +15,7 @@ func TestAnErrandRunsOnceAndKeepsItsFailure(t *testing.T) {
 	c := &Reader{w: world.New(t.Context(), world.Config{}), refs: &References{}, play: func(e Errand) (*Reference, *world.Outcome) {
 		runs++
 		if e.Seed == 2 {
-			return nil, &world.Outcome{Ruling: verdict.Ruling{Failure: &verdict.Failure{Failure: promise.Failure{Headline: "app-1 has ended", Story: promise.Story{Facts: []string{"its story"}}}}}}
+			return nil, &world.Outcome{Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: promise.Failure{Headline: "app-1 has ended", Story: promise.Story{Facts: []string{"its story"}}}}}}
 		}
 		return &Reference{chatty: true}, &world.Outcome{}
 	}}

@@ -6,14 +6,14 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/service/compare"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service/promise"
 	"trial/try/internal/checker"
 	"trial/try/internal/load"
-	"trial/try/internal/result/compare"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // comparer compares the result of a run with those of its references.
@@ -24,37 +24,37 @@ type comparer struct {
 	model    *compare.Model
 	errand   Errand
 	got      reading
-	releases []compare.Result  // of the new and the previous releases, after a rollout
-	gaps     []green.Shortfall // about the databases that were not read
-	confirms bool              // a difference
-	ruling   verdict.Ruling
+	releases []compare.Result    // of the new and the previous releases, after a rollout
+	gaps     []verdict.Shortfall // about the databases that were not read
+	confirms bool                // a difference
+	ruling   ruling.Ruling
 }
 
 // CheckSameResult checks that promise for the load so far, if the spec has it.
-func (c *Reader) CheckSameResult() verdict.Ruling {
+func (c *Reader) CheckSameResult() ruling.Ruling {
 	p := c.w.Spec.SameResult()
 	if p == nil || c.w.Over() {
-		return verdict.Ruling{}
+		return ruling.Ruling{}
 	}
 	c.w.Enter("the result is compared")
 	b, err := c.baseline(p)
 	if err != nil {
-		return verdict.Ruling{Failure: verdict.NotWorking(verdict.NoResult, c.w.OnTrial(), "a run without faults has failed, so there is no result to compare with: %v", err)}
+		return ruling.Ruling{Failure: ruling.NotWorking(ruling.NoResult, c.w.OnTrial(), "a run without faults has failed, so there is no result to compare with: %v", err)}
 	}
 	sample := b.sample.last()
 	x := &comparer{Reader: c, promise: p, base: b, model: b.model, gaps: append(sample.gaps(p), c.unknownStores(p)...)}
 	c.Comparison.Scopes = b.model.Scopes(sample.Result)
 	x.ruling = checker.Comparable(c.effects.Observe(), p, checker.Sample{Model: b.model, Before: b.sample.before.Result, After: sample.Result,
-		Answers: b.sample.answers, Unread: verdict.Texts(x.gaps), Standstill: b.sample.standsStill(b.model)})
+		Answers: b.sample.answers, Unread: ruling.Texts(x.gaps), Standstill: b.sample.standsStill(b.model)})
 	if x.ruling.Failed() || c.w.Over() {
 		return x.ruling
 	}
 	compared := x.await()
 	c.nextLoad = 0
 	if len(x.gaps) > 0 && compared.Status.Held() {
-		compared.Status, compared.Why = verdict.Unreadable, x.gaps[0].Text
+		compared.Status, compared.Why = ruling.Unreadable, x.gaps[0].Text
 	}
-	v := verdict.Ruling{Gaps: x.gaps}
+	v := ruling.Ruling{Gaps: x.gaps}
 	v.Add(x.ruling)
 	v.Add(compared.Ruling(c.effects.Observe(), p, c.traffic.Inputs(), c.storesByService()))
 	return v
@@ -73,9 +73,9 @@ func (c *Reader) storesByService() map[string][]string {
 // and if three more references agree with each other about it.
 func (c *comparer) await() (compared checker.Compared) {
 	if c.w.Round() == 0 { // the baseline has compared the runs without faults
-		return checker.Compared{Status: verdict.Checked}
+		return checker.Compared{Status: ruling.Checked}
 	} else if c.effects.Observe().SuspendedUntil(c.promise) > 0 {
-		return checker.Compared{Status: verdict.Suspended, Why: checker.WhySuspended}
+		return checker.Compared{Status: ruling.Suspended, Why: checker.WhySuspended}
 	}
 	c.errand = Errand{Seed: c.w.Seed, sends: load.Packed(c.w.Spec, c.traffic.Sends()), rests: []time.Duration{c.base.rest}, chatty: c.base.chatty}
 	if c.w.Rolled() && c.w.Spec.HasPrevious() {
@@ -111,7 +111,7 @@ func (c *comparer) learnReleases() error {
 		c.releases = append(c.releases, x.last().Result)
 	}
 	c.model = compare.Learn(c.promise.Rules, c.base.origins, c.base.results, c.releases)
-	c.ruling.Notes = append(c.ruling.Notes, green.Notef("rollout-compared", "after a rollout, same-result compares only the values on which both releases agree"))
+	c.ruling.Notes = append(c.ruling.Notes, verdict.Notef("rollout-compared", "after a rollout, same-result compares only the values on which both releases agree"))
 	return nil
 }
 

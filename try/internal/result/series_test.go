@@ -5,11 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/service"
-	"trial/sim/service/promise"
+	"trial/internal/service"
+	"trial/internal/service/compare"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/try/internal/load"
-	"trial/try/internal/result/compare"
-	"trial/try/internal/spec"
 	"trial/try/internal/world"
 )
 

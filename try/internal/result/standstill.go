@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/service/compare"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service/promise"
 	"trial/try/internal/effect"
-	"trial/try/internal/result/compare"
-	"trial/try/internal/spec"
 )
 
 // standstill has the signs that the services of a reference have stopped to work. A run that stops at the same record has the same
@@ -70,14 +70,14 @@ func (c *Reader) findStandstill(before lag, rest time.Duration) (s standstill) {
 }
 
 // standsStill returns the signs that the services of a reference have stopped to work.
-func (x *Reference) standsStill(model *compare.Model) (list []green.Shortfall) {
+func (x *Reference) standsStill(model *compare.Model) (list []verdict.Shortfall) {
 	const consequence = " even without faults, so a service may stand still in both runs that are compared"
 	for _, group := range slices.Sorted(maps.Keys(x.uncommitted)) {
-		list = append(list, green.Shortfall{Code: "commits-missing", Subject: "commits of group " + group,
+		list = append(list, verdict.Shortfall{Code: "commits-missing", Subject: "commits of group " + group,
 			Text: fmt.Sprintf("group %s does not commit all records of %s%s", group, x.uncommitted[group], consequence)})
 	}
 	if x.further != nil && len(model.Compare(x.further.Result, x.last().Result)) == 0 {
-		list = append(list, green.Shortfall{Code: "input-changes-nothing", Subject: "effect of further input", Text: "further input changes nothing that is compared" + consequence})
+		list = append(list, verdict.Shortfall{Code: "input-changes-nothing", Subject: "effect of further input", Text: "further input changes nothing that is compared" + consequence})
 	}
 	return list
 }

@@ -5,16 +5,16 @@ import (
 	"maps"
 	"slices"
 
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/service/promise"
 	"trial/try/internal/checker"
 	"trial/try/internal/effect"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // CheckStatements checks the statements when the services have come to rest. One may hold only later, as a sum does.
-func (c *Reader) CheckStatements() (v verdict.Ruling) {
+func (c *Reader) CheckStatements() (v ruling.Ruling) {
 	list := xslices.Filter(c.w.Spec.Promises, func(p *spec.Promise) bool { return spec.IsAboutResult(p.Kind) && p.Kind != spec.SameResult })
 	if len(list) == 0 || c.w.Over() {
 		return v
@@ -35,13 +35,13 @@ func (c *Reader) CheckStatements() (v verdict.Ruling) {
 }
 
 // awaitStatements returns the ruling up to the first statement that stays false, and the statements after that one.
-func (c *Reader) awaitStatements(list []*spec.Promise) (v verdict.Ruling, rest []*spec.Promise) {
+func (c *Reader) awaitStatements(list []*spec.Promise) (v ruling.Ruling, rest []*spec.Promise) {
 	var last *spec.Promise
 	var found *checker.Objection
 	c.awaitResult(func() bool {
 		c.tables, c.unread = nil, nil // tablesNow reads them if a statement needs them
 		for _, last = range list {
-			var own verdict.Ruling
+			var own ruling.Ruling
 			own, found = c.checkStatement(last)
 			v.Add(own)
 			if found != nil || v.Failed() {
@@ -61,7 +61,7 @@ func (c *Reader) awaitStatements(list []*spec.Promise) (v verdict.Ruling, rest [
 }
 
 // checkStatement hands the result so far to the checker. A statement about tables is unreadable if a database is.
-func (c *Reader) checkStatement(p *spec.Promise) (verdict.Ruling, *checker.Objection) {
+func (c *Reader) checkStatement(p *spec.Promise) (ruling.Ruling, *checker.Objection) {
 	t, out, run, needsTables := c.traffic, c.effects.Outputs, c.effects.Observe(), p.Kind == spec.Judge
 	seen := checker.Result{Inputs: t.Inputs(), Acked: t.Acked, Unacknowledged: t.Unacknowledged, HasExpired: c.effects.HasExpired, HasVaried: t.HasVaried(),
 		HasOptional: t.HasOptional(), Topics: out.Topics, Records: out.Records, Calls: out.Calls, Judge: c.askJudge}
@@ -75,7 +75,7 @@ func (c *Reader) checkStatement(p *spec.Promise) (verdict.Ruling, *checker.Objec
 		unread = append(unread, c.unknownStores(p)...)
 	}
 	if found == nil && needsTables && len(unread) > 0 {
-		v.Add(verdict.Ruling{Gaps: unread, Account: []verdict.Round{run.Book(p, run.Round(), seen.Inputs, verdict.Unreadable, unread[0].Text)}})
+		v.Add(ruling.Ruling{Gaps: unread, Account: []ruling.Round{run.Book(p, run.Round(), seen.Inputs, ruling.Unreadable, unread[0].Text)}})
 	}
 	return v, found
 }

@@ -3,13 +3,13 @@ package runner
 import (
 	"slices"
 
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/search"
 	"trial/try/internal/report"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 func (t *trial) familiesOf(rounds service.Schedule) []service.Family {
@@ -17,7 +17,7 @@ func (t *trial) familiesOf(rounds service.Schedule) []service.Family {
 }
 
 // mistakeOf returns that of a failure after some rounds of an attempt.
-func (t *trial) mistakeOf(f *verdict.Failure, a attempt, rounds service.Schedule, sources *report.Sources) mistakes.Entry {
+func (t *trial) mistakeOf(f *ruling.Failure, a attempt, rounds service.Schedule, sources *report.Sources) baseline.Entry {
 	e := search.MistakeOf(&f.Failure, t.familiesOf(rounds), f.Known)
 	e.Faults = spec.FaultsText(rounds, a.Length == search.BriefRounds)
 	sources.Blame(&e, f)
@@ -33,7 +33,7 @@ func (t *trial) prepareAccepted() {
 }
 
 // accepts reports whether a check goes on after a failure, so that it can find another mistake in the same run.
-func (r *run) accepts(f *verdict.Failure) bool {
+func (r *run) accepts(f *ruling.Failure) bool {
 	round := r.w.Round()
 	if round == 0 || r.a.instead != nil || search.EndsRun(&f.Failure) {
 		return false
@@ -46,7 +46,7 @@ func (r *run) accepts(f *verdict.Failure) bool {
 }
 
 // entryOf returns the mistake of a failure that has not ended the run.
-func (r *run) entryOf(f verdict.Failure) mistakes.Entry {
+func (r *run) entryOf(f ruling.Failure) baseline.Entry {
 	f.Service = ""
 	if m := r.w.Machine(f.Replica); m != nil {
 		f.Service = m.Service.Name
@@ -63,7 +63,7 @@ func (r *run) bookAccepted(o *outcome) {
 	for _, a := range r.met.Accepted {
 		for i, x := range o.Account {
 			if x.Number == a.Round && x.Promise.String() == a.Entry.Promise {
-				o.Account[i].Status = verdict.Broken
+				o.Account[i].Status = ruling.Broken
 			}
 		}
 	}

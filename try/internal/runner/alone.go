@@ -5,11 +5,11 @@ import (
 	"errors"
 	"slices"
 
-	"trial/sim/green"
-	"trial/sim/service/rounds"
-	"trial/sim/service/search"
+	"trial/internal/service/rounds"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/try/internal/report"
-	"trial/try/internal/spec"
 )
 
 // Trial gives a service two replicas unless the user has chosen a number. If both get all records, the second one hides the losses
@@ -102,7 +102,7 @@ func (t *trial) chooseReplicas(ctx context.Context, names []string) {
 		t.o.Line.Flags = append(slices.Clone(t.o.Line.Flags), report.Flag{Name: "replicas", Value: "1"})
 	}
 	for _, name := range names {
-		t.notes = append(t.notes, green.Notef("single-instance", "%s runs as one instance, because a second one would receive every record too and hide losses; "+
+		t.notes = append(t.notes, verdict.Notef("single-instance", "%s runs as one instance, because a second one would receive every record too and hide losses; "+
 			"--replicas 2 keeps both", name))
 	}
 }

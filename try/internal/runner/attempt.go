@@ -1,11 +1,11 @@
 package runner
 
 import (
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
-	"trial/sim/service"
-	"trial/sim/service/search"
-	"trial/try/internal/verdict"
+	"trial/internal/program"
+	"trial/internal/program/supervisor"
+	"trial/internal/service"
+	"trial/internal/service/search"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -23,7 +23,7 @@ type attempt struct {
 	tried  []service.StandIn // brokers that do not get the faults again
 
 	// depicts, unless it is nil, is the warning for whose timeline the run is repeated.
-	depicts *verdict.Failure
+	depicts *ruling.Failure
 
 	detour   *world.Detour
 	debugger program.Debugger // it needs a cold run

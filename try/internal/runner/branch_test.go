@@ -4,10 +4,10 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
-	"trial/sim/service/search"
-	"trial/try/internal/spec"
+	"trial/internal/program"
+	"trial/internal/program/supervisor"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
 )
 
 // tickingTrial has a service that starts processes, and one round with a kill.

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/sim/service"
-	"trial/sim/service/rounds"
+	"trial/internal/service"
+	"trial/internal/service/rounds"
+	"trial/internal/service/spec"
 	"trial/try/internal/load"
-	"trial/try/internal/spec"
 )
 
 // Records cost most of the processor time of a run. So a brief round, as that of a situation, has the full load only near the

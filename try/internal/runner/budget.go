@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"trial/sim/service/search"
+	"trial/internal/service/search"
 )
 
 // withinBudget returns a context that ends early enough for the report.

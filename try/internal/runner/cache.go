@@ -15,10 +15,10 @@ import (
 
 	"trial/internal/atomicfile"
 	"trial/internal/kafkadist"
-	"trial/sim/program/supervisor"
-	"trial/sim/service/search"
+	"trial/internal/program/supervisor"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
 	"trial/try/internal/report"
-	"trial/try/internal/spec"
 	"trial/try/internal/world"
 )
 

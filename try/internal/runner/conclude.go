@@ -5,9 +5,9 @@ import (
 	"fmt"
 
 	"trial/internal/phrase"
-	"trial/sim/green"
-	"trial/sim/service"
-	"trial/sim/service/search"
+	"trial/internal/service"
+	"trial/internal/service/search"
+	"trial/internal/verdict"
 	"trial/try/internal/report"
 )
 
@@ -33,7 +33,7 @@ func (t *trial) findFailure(ctx context.Context) (*report.Report, outcome, error
 		return rep, *runOf(last), x.concludeEach(list)
 	}
 	if t.o.KeepGoing && last.Result == search.Fail {
-		rep.Notes = append(rep.Notes, green.Notef("not-acceptable", "a failure without faults cannot be accepted, because every scenario starts from that run; fix it, or change the workload or the guarantee"))
+		rep.Notes = append(rep.Notes, verdict.Notef("not-acceptable", "a failure without faults cannot be accepted, because every scenario starts from that run; fix it, or change the workload or the guarantee"))
 	}
 	x.offer(rep, true, s.Offers...)
 	small := x.shrink(ctx, rep, last)
@@ -57,7 +57,7 @@ func (x *executor) play() {
 		for _, listed := range s.Situations.List() {
 			rep.Situations = append(rep.Situations, *s.Situations.Coverage.Of(listed))
 		}
-		rep.LeaveOut(green.Shortfall{Code: "list-only", Subject: "--list", Text: "--list runs no scenario"})
+		rep.LeaveOut(verdict.Shortfall{Code: "list-only", Subject: "--list", Text: "--list runs no scenario"})
 		return
 	}
 	if e := s.Situations; e != nil && len(s.Selection) > 0 {
@@ -81,7 +81,7 @@ func (x *executor) tellWork() {
 	rep.Untried, rep.BudgetEnded = s.BudgetEnded()
 	rep.Unwarned = s.LeftOut > 0 && !rep.BudgetEnded
 	if rep.Unwarned {
-		rep.Notes = append(rep.Notes, green.Notef("interrupted", "interrupted after the verdict was known; skipped %s that can only give warnings", phrase.Count(s.LeftOut, "scenario")))
+		rep.Notes = append(rep.Notes, verdict.Notef("interrupted", "interrupted after the verdict was known; skipped %s that can only give warnings", phrase.Count(s.LeftOut, "scenario")))
 	}
 	facts := s.Facts()
 	for _, text := range facts.Undone {
@@ -124,13 +124,13 @@ func (x *executor) concludeEach(list []*search.Finding) error {
 	rep := x.rep
 	rep.KeptGoing = true
 	x.remember(x.ctx, list[0].Small, list[0].Small)
-	rep.Notes = append(rep.Notes, green.Detailf("failure-count", "%s failed, with %s", phrase.Count(len(x.search.Found), "run"), phrase.Count(len(list), "distinct bug")))
+	rep.Notes = append(rep.Notes, verdict.Detailf("failure-count", "%s failed, with %s", phrase.Count(len(x.search.Found), "run"), phrase.Count(len(list), "distinct bug")))
 	if x.plan.OnlyEntries {
-		rep.Notes = append(rep.Notes, green.Notef("not-shrunk", "add --shrink-runs 20 to shrink each failure and to confirm it with exact timing"))
+		rep.Notes = append(rep.Notes, verdict.Notef("not-shrunk", "add --shrink-runs 20 to shrink each failure and to confirm it with exact timing"))
 	}
 	if last := runOf(x.last()); last.Verdict() != report.Pass {
 		end := rep.EndingOf(&last.Run)
-		rep.Notes = append(rep.Notes, green.Notef("ended-early", "the search stopped early (%s): %s", last.Verdict(), end.Headline+end.Details))
+		rep.Notes = append(rep.Notes, verdict.Notef("ended-early", "the search stopped early (%s): %s", last.Verdict(), end.Headline+end.Details))
 	}
 	for i, f := range list {
 		own := rep
@@ -140,7 +140,7 @@ func (x *executor) concludeEach(list []*search.Finding) error {
 		own.OfferGap, own.FoundBy = rep.OfferGap, f.FoundBy
 		tellShrinking(own, f.Found, f.Small)
 		if f.Hidden {
-			own.Notes = append(own.Notes, green.Notef("hidden-by-other", "another bug strikes first in this scenario; the replay may show that one until you fix or accept it"))
+			own.Notes = append(own.Notes, verdict.Notef("hidden-by-other", "another bug strikes first in this scenario; the replay may show that one until you fix or accept it"))
 		}
 		if !x.o.Replays {
 			x.offer(own, false, f.Offer)

@@ -3,12 +3,12 @@ package runner
 import (
 	"context"
 
+	"trial/internal/service"
+	"trial/internal/service/rounds"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/rounds"
-	"trial/sim/service/search"
 	"trial/try/internal/report"
-	"trial/try/internal/spec"
 )
 
 // Repeat runs the faults of a failed run with another spec or other options, such as another engine or real time. The spec

@@ -9,13 +9,13 @@ import (
 
 	"trial/internal/input"
 	"trial/internal/phrase"
-	"trial/sim/green"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/search"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/try/internal/debugger"
 	"trial/try/internal/report"
-	"trial/try/internal/spec"
 )
 
 // debugPatience replaces Options.Patience, because an expression or a traced program may compute for long.
@@ -41,7 +41,7 @@ func Debug(ctx context.Context, s *spec.Spec, o Options, d debugger.Options, fou
 		if err != nil || ctx.Err() != nil {
 			return rep, err
 		} else if !last.Failed() {
-			rep.Notes = append(rep.Notes, green.Notef("nothing-to-debug", "no run failed, so none waited for a debugger; use --faults none to debug a fault-free run"))
+			rep.Notes = append(rep.Notes, verdict.Notef("nothing-to-debug", "no run failed, so none waited for a debugger; use --faults none to debug a fault-free run"))
 			return rep, nil
 		}
 		found(rep)
@@ -88,7 +88,7 @@ func Debug(ctx context.Context, s *spec.Spec, o Options, d debugger.Options, fou
 	}
 	rep.Debugged(&debugged.Run, &plain.Run, o.Recorded)
 	if !session.Attached() && !debugged.Interrupted {
-		rep.Notes = append(rep.Notes, green.Notef("debugger-not-attached", "no debugger attached to %s", target.Machine))
+		rep.Notes = append(rep.Notes, verdict.Notef("debugger-not-attached", "no debugger attached to %s", target.Machine))
 	}
 	return rep, nil
 }

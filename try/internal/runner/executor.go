@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/service"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/search"
 	"trial/try/internal/report"
-	"trial/try/internal/spec"
 )
 
 // executor runs programs for one search, and fills its report.

@@ -7,11 +7,11 @@ import (
 	"slices"
 
 	"trial/internal/phrase"
-	"trial/sim/green"
-	"trial/sim/service"
-	"trial/sim/service/search"
+	"trial/internal/service"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/try/internal/report"
-	"trial/try/internal/spec"
 )
 
 // Programs make other system calls on another processor, so a seed has another run there. Shrinking may have left faults that
@@ -80,7 +80,7 @@ func (t *trial) noteRecurrence(rep *report.Report, from report.Origin, last *out
 	case last.Interrupted:
 	case !last.Failed():
 		rep.OccurredAgain = new(false)
-		rep.LeaveOut(green.Shortfall{Code: "other-architecture", Subject: "replay from " + from.Architecture, Text: "the run from " + from.Architecture + " cannot be reproduced exactly"})
+		rep.LeaveOut(verdict.Shortfall{Code: "other-architecture", Subject: "replay from " + from.Architecture, Text: "the run from " + from.Architecture + " cannot be reproduced exactly"})
 		text += "; it did not reproduce " + how
 	case from.Kind == "":
 		text += "; the recording is too old to tell whether this failure " + how + " is the same"
@@ -91,5 +91,5 @@ func (t *trial) noteRecurrence(rep *report.Report, from report.Origin, last *out
 		rep.OccurredAgain = new(false)
 		text += "; it did not reproduce, but the run " + how + " failed differently"
 	}
-	rep.Notes = slices.Insert(rep.Notes, 0, green.Note{Code: "other-architecture", Text: text})
+	rep.Notes = slices.Insert(rep.Notes, 0, verdict.Note{Code: "other-architecture", Text: text})
 }

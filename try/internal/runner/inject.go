@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/service"
+	"trial/internal/service/rounds"
 	"trial/sim/cluster/where"
-	"trial/sim/service"
-	"trial/sim/service/rounds"
 )
 
 // host is the run as its injector sees it.

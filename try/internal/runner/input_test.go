@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/service/promise"
 	"trial/try/internal/load"
-	"trial/try/internal/spec"
 )
 
 func TestAVariedRecordNeedsNoEffectButTheNextOneDoes(t *testing.T) {

@@ -13,18 +13,18 @@ import (
 	"slices"
 	"sync"
 
-	"trial/sim/program/supervisor"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/repairs"
-	"trial/sim/service/search"
+	"trial/internal/program/supervisor"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/exits"
+	"trial/internal/service/search"
 	"trial/try/internal/report"
 )
 
 // memo is what a trial leaves in the cache for the next one with the same command line.
 type memo struct {
 	// Failure is the last failure, or nil. Family is that of its situation.
-	Failure *mistakes.Entry
+	Failure *baseline.Entry
 	Family  service.Family
 	Further bool // only Options.For has found it
 
@@ -82,7 +82,7 @@ func (x *executor) inputs(calm *outcome) string {
 }
 
 // LastFailure implements search.Saver. It also takes the runs of an unfinished trial.
-func (x *executor) LastFailure(calm *search.Outcome) (*mistakes.Entry, service.Family) {
+func (x *executor) LastFailure(calm *search.Outcome) (*baseline.Entry, service.Family) {
 	j := x.journal
 	if j == nil {
 		return nil, ""
@@ -117,7 +117,7 @@ type passedRun struct {
 	AsPlanned bool
 	Killed    []string
 	Windows   service.Windows
-	Warnings  []repairs.Warning
+	Warnings  []exits.Warning
 }
 
 func keyOf(a search.Attempt) string {

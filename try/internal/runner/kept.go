@@ -6,13 +6,13 @@ import (
 	"path/filepath"
 	"slices"
 
+	"trial/internal/service/baseline"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/promise"
-	"trial/sim/service/search"
 	"trial/try/internal/report"
-	"trial/try/internal/spec"
 )
 
 // kept returns the kept failures of the trial. A pass is incomplete if some seem to be filed under an earlier name of it.
@@ -21,8 +21,8 @@ func (t *trial) kept(rep *report.Report) (list []search.Kept) {
 		return nil
 	}
 	for _, e := range xslices.Filter(t.o.Others.Kept(), t.isStray) {
-		rep.LeaveOut(green.Shortfall{Code: "regression-case-untested", Subject: "kept failures of " + e.Trial,
-			Text: fmt.Sprintf("regression cases for this service were not run, because they belong to the test %q; %s", e.Trial, mistakes.Repair(t.o.Name))})
+		rep.LeaveOut(verdict.Shortfall{Code: "regression-case-untested", Subject: "kept failures of " + e.Trial,
+			Text: fmt.Sprintf("regression cases for this service were not run, because they belong to the test %q; %s", e.Trial, baseline.Repair(t.o.Name))})
 	}
 	for _, e := range t.o.Mistakes.Kept() {
 		if !t.lacksPromise(e) {
@@ -35,13 +35,13 @@ func (t *trial) kept(rep *report.Report) (list []search.Kept) {
 }
 
 // isStray reports whether an entry seems to be from this trial under an earlier name, so that nothing tries it any more.
-func (t *trial) isStray(e mistakes.Entry) bool {
+func (t *trial) isStray(e baseline.Entry) bool {
 	_, err := os.Stat(filepath.Join(t.spec.Dir, e.Trial))
 	hasOwnFile := err == nil
 	isOfOtherService := e.Service != "" && t.spec.Service(e.Service) == nil
-	isCopied := slices.ContainsFunc(t.o.Mistakes, func(own mistakes.Entry) bool { return own.Covers(e) })
+	isCopied := slices.ContainsFunc(t.o.Mistakes, func(own baseline.Entry) bool { return own.Covers(e) })
 	// Each command has a service app, so only a promise tells.
-	sharesPromise := slices.ContainsFunc(t.o.Others, func(other mistakes.Entry) bool { return other.Trial == e.Trial && t.states(other.Promise) })
+	sharesPromise := slices.ContainsFunc(t.o.Others, func(other baseline.Entry) bool { return other.Trial == e.Trial && t.states(other.Promise) })
 	return sharesPromise && !t.lacksPromise(e) && !hasOwnFile && !isOfOtherService && !isCopied
 }
 
@@ -49,7 +49,7 @@ func (t *trial) states(name string) bool {
 	return slices.ContainsFunc(t.spec.Promises, func(p *spec.Promise) bool { return t.spec.Hide(p.String()) == name })
 }
 
-func (t *trial) lacksPromise(e mistakes.Entry) bool {
+func (t *trial) lacksPromise(e baseline.Entry) bool {
 	isStated := (&promise.Failure{Kind: e.Kind}).Traced() // each trial has the other promises
 	return isStated && !t.states(e.Promise)
 }

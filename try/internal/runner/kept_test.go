@@ -3,11 +3,11 @@ package runner
 import (
 	"testing"
 
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/promise"
-	"trial/sim/service/search"
-	"trial/try/internal/spec"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
 )
 
 func TestAKeptFailureOfARenamedTrialIsNoticed(t *testing.T) {
@@ -22,12 +22,12 @@ func TestAKeptFailureOfARenamedTrialIsNoticed(t *testing.T) {
 		{"a to b", "once from a to b", "", false},
 		{"in to out", p.String(), "other", false},
 	} {
-		e := mistakes.Entry{Trial: c.trial, Kind: promise.Lost, Promise: c.promise, Service: c.service}
-		x := &trial{spec: &spec.Spec{Promises: []*spec.Promise{p}}, o: Options{Others: mistakes.List{e}}}
+		e := baseline.Entry{Trial: c.trial, Kind: promise.Lost, Promise: c.promise, Service: c.service}
+		x := &trial{spec: &spec.Spec{Promises: []*spec.Promise{p}}, o: Options{Others: baseline.List{e}}}
 		if x.isStray(e) != c.stray {
 			t.Errorf("%+v", c)
 		}
-		x.o.Mistakes = mistakes.List{e}
+		x.o.Mistakes = baseline.List{e}
 		if x.isStray(e) {
 			t.Errorf("with a copy: %+v", c)
 		}

@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"trial/faults"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/promise"
 	"trial/try/internal/load"
-	"trial/try/internal/spec"
 )
 
 var compacted = map[string]string{"cleanup.policy": "compact"}

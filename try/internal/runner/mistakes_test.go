@@ -3,9 +3,9 @@ package runner
 import (
 	"testing"
 
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/try/internal/verdict"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/try/internal/ruling"
 )
 
 func TestFailuresWithOneMistakeAreReportedOnce(t *testing.T) {
@@ -16,7 +16,7 @@ func TestFailuresWithOneMistakeAreReportedOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		var o outcome
-		o.Failure = &verdict.Failure{Failure: promise.Failure{Kind: kind}}
+		o.Failure = &ruling.Failure{Failure: promise.Failure{Kind: kind}}
 		return tr.mistakeUnder(&o, schedule)
 	}
 	known := of(promise.Lost, "1s kill app-1 for 1s")

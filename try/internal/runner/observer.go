@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"strings"
 
-	"trial/sim/service"
-	"trial/sim/service/repairs"
-	"trial/sim/service/search"
+	"trial/internal/service"
+	"trial/internal/service/exits"
+	"trial/internal/service/search"
 )
 
 // The methods of this file implement search.Observer.
@@ -43,7 +43,7 @@ func (x *executor) Ran(judged *search.Outcome) {
 	}
 }
 
-func (x *executor) Repaired(judged *search.Outcome, warnings []repairs.Warning, accepted []string) {
+func (x *executor) Repaired(judged *search.Outcome, warnings []exits.Warning, accepted []string) {
 	o := runOf(judged)
 	for _, w := range warnings {
 		x.rep.WarnOfRepair(&o.Run, w)

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
-	"trial/sim/service/search"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
+	"trial/try/internal/ruling"
 )
 
 // proof is how far the services have shown that they work under a tolerable fault.
@@ -65,7 +65,7 @@ func (r *run) watchOutage() {
 	}
 }
 
-func (r *run) acceptInOutage(v verdict.Ruling) {
+func (r *run) acceptInOutage(v ruling.Ruling) {
 	if v.Failure != nil && r.effects.Outage.Lasts(r.w.Now()) {
 		r.effects.Outage.Tell(&v.Failure.Failure, r.w.Now())
 	}
@@ -79,14 +79,14 @@ func (r *run) promisesRequests() bool {
 }
 
 // checkRequests fails a service that owes no effect only because it accepts nothing.
-func (r *run) checkRequests() verdict.Ruling {
+func (r *run) checkRequests() ruling.Ruling {
 	o, since := &r.effects.Outage, r.traffic.FailingSince
 	if since == 0 || !o.OfBroker() || r.w.Now() < since+o.Limit() {
-		return verdict.Ruling{}
+		return ruling.Ruling{}
 	}
 	headline := fmt.Sprintf("%s: each request since %s has failed%s. The last result: %s", rounds.ReplicasWork, promise.When(since), o.While(), r.traffic.Refusal)
 	f := promise.Failure{Kind: promise.Stopped, Promise: rounds.ReplicasWork, Subject: spec.Requests, Headline: headline}
-	return verdict.Ruling{Failure: &verdict.Failure{Failure: f, Suspect: r.w.OnTrial()}}
+	return ruling.Ruling{Failure: &ruling.Failure{Failure: f, Suspect: r.w.OnTrial()}}
 }
 
 // checkResultInOutage checks the promises about the whole result. Only a failure counts, because the round checks them again at its end.
@@ -105,12 +105,12 @@ func (r *run) checkResultInOutage() {
 	if r.a.Length == search.BriefRounds {
 		r.results.ExpectLoad(lastLoad)
 	}
-	for _, check := range []func() verdict.Ruling{r.results.CheckStatements, r.results.CheckSameResult} {
+	for _, check := range []func() ruling.Ruling{r.results.CheckStatements, r.results.CheckSameResult} {
 		failure := check().Failure
 		excused := failure != nil && o.Excuse()
 		if excused {
 			return
 		}
-		r.acceptInOutage(verdict.Ruling{Failure: failure})
+		r.acceptInOutage(ruling.Ruling{Failure: failure})
 	}
 }

@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
-	"trial/sim/service/search"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // The first records meet the timer of a service at any point, so they only show that it may be slow. A further run without faults
@@ -23,7 +23,7 @@ import (
 type measuredPace struct {
 	service.Pace
 	seen  *service.Map // with the steps that come late; nil if the run has failed
-	notes []green.Note
+	notes []verdict.Note
 	// uncommitted says that some records got no commit in the longest wait.
 	uncommitted bool
 }
@@ -42,7 +42,7 @@ func (r *run) adoptPace() {
 	m := r.pace()
 	r.w.Witness.Pace = promise.Pace{Effects: time.Duration(m.Effects)} // a replay does not measure the commits
 	if r.w.Spec.Rounds > 0 {
-		r.w.Accept(verdict.Ruling{Notes: append(green.Note{Code: "slow-service", Verbose: true}.Each(m.Notes()...), m.notes...), Gaps: m.Shortfalls()})
+		r.w.Accept(ruling.Ruling{Notes: append(verdict.Note{Code: "slow-service", Verbose: true}.Each(m.Notes()...), m.notes...), Gaps: m.Shortfalls()})
 	}
 	if seen := r.w.Outcome().Seen; len(r.a.Schedule) == 0 && m.Pace != (service.Pace{}) {
 		if m.seen != nil {
@@ -146,7 +146,7 @@ func (r *run) measurePace() *measuredPace {
 		commits, commitsCome = r.measureCommits()
 	}
 	if m.uncommitted = !commitsCome; m.uncommitted {
-		m.notes = []green.Note{green.Notef("no-commits", "a service fetches its group's offsets, but left some records uncommitted for %v without faults", longestTurn)}
+		m.notes = []verdict.Note{verdict.Notef("no-commits", "a service fetches its group's offsets, but left some records uncommitted for %v without faults", longestTurn)}
 	}
 	if usualRest := time.Minute + firstRest; r.hasOnlyResults() && commits > usualRest { // other calls may hide its writes
 		effects = max(effects, commits)

@@ -1,9 +1,9 @@
 package runner
 
 import (
-	"trial/sim/service/search"
+	"trial/internal/service/search"
 	"trial/try/internal/report"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // isRecorded reports whether a run keeps its events for a timeline. Advisory runs do, because those that fail are the longest to repeat.
@@ -13,7 +13,7 @@ func (t *trial) isRecorded(a attempt) bool {
 
 // drawWarnings gives the new warnings of a run their timelines. It repeats a run that was not recorded.
 func (x *executor) drawWarnings(o *outcome) {
-	x.rep.DrawWarnings(func(f *verdict.Failure) *report.Run {
+	x.rep.DrawWarnings(func(f *ruling.Failure) *report.Run {
 		if o.Timeline != nil || x.o.RealTime {
 			return &o.Run
 		}

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"slices"
 
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/promise"
-	"trial/sim/service/search"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
 	"trial/try/internal/report"
-	"trial/try/internal/spec"
 )
 
 // newPlan returns the part of the plan that holds for all runs of a trial.
@@ -41,7 +41,7 @@ func (x *executor) planRuns() {
 	p, s := &x.search.Plan, x.spec
 	p.Kept, p.Seeds, p.History = x.kept(x.rep), x.seeds(), x.perSeed
 	if len(s.Situations.Names()) > 0 {
-		p.Offered = mistakes.Offered(x.o.Artifacts).For(x.o.Name)
+		p.Offered = baseline.Offered(x.o.Artifacts).For(x.o.Name)
 	}
 	// Each run begins without faults, so a single one needs no such run before it.
 	if isSingle := s.Schedule != nil || x.o.RealTime && s.Rounds > 0; !isSingle {

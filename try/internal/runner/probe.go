@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"trial/internal/phrase"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
 	"trial/internal/wire"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/search"
 	"trial/try/internal/load"
-	"trial/try/internal/spec"
 )
 
 // topicsSeen has the topics that the services have used, without those of Kafka itself and the inner ones of Kafka Streams.

@@ -3,10 +3,10 @@ package runner
 import (
 	"trial/clock"
 	"trial/faults"
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/try/internal/spec"
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 )
 
 // watchReactions shows the observer of the run what the services on trial do.

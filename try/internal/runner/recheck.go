@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/search"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
 	"trial/try/internal/report"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // A plain run has none of Trial's aids. The plain runs of a failure may take so much real time, and so many times as long as the run
@@ -73,7 +73,7 @@ func (t *trial) repeated(ctx context.Context, failed *search.Outcome, seed uint6
 
 // failsAlike reports whether a second run shows a failure again. A replica that stops or crashes may first be noticed by its records.
 func failsAlike(first, second *outcome) bool {
-	stops := func(f *verdict.Failure) bool { return f.Harm() == promise.Standstill || f.Kind == promise.Crashing }
+	stops := func(f *ruling.Failure) bool { return f.Harm() == promise.Standstill || f.Kind == promise.Crashing }
 	a, b := first.Failure, second.Failure
 	return b != nil && (a.Promise == b.Promise || a.Kind == promise.Crashing || stops(a) && stops(b))
 }

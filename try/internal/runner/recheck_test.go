@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"trial/faults"
-	"trial/sim/program"
-	"trial/sim/service"
+	"trial/internal/program"
+	"trial/internal/service"
 )
 
 func TestARecheckKeepsTheAgentsOnlyForAFaultAtALine(t *testing.T) {

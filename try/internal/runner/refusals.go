@@ -5,12 +5,12 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/rounds"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/rounds"
 )
 
 // requestOf returns the kind of a statement or an HTTP request, or false for another act.

@@ -5,12 +5,12 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
-	"trial/try/internal/spec"
 )
 
 // Services start on their previous releases, which get the first records. At rest they change to the new ones, which get records,

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"trial/sim/service/repairs"
-	"trial/sim/service/search"
+	"trial/internal/service/exits"
+	"trial/internal/service/search"
 	"trial/try/internal/look"
 	"trial/try/internal/world"
 )
@@ -15,25 +15,25 @@ import (
 var errStopJudged = errors.New("the stop has been judged")
 
 // Overtime implements search.Executor. A run in real time does not repeat, and the notes of its report count such stops.
-func (x *executor) Overtime(ctx context.Context, a search.Attempt, index int, stop repairs.Stop) *repairs.Warning {
+func (x *executor) Overtime(ctx context.Context, a search.Attempt, index int, stop exits.Stop) *exits.Warning {
 	if x.o.RealTime {
 		return nil
 	}
-	w := x.inOvertime(ctx, a, index, stop, repairs.Overtime.Judge)
-	if w == nil || w.Subject != repairs.ForPeer {
+	w := x.inOvertime(ctx, a, index, stop, exits.Overtime.Judge)
+	if w == nil || w.Subject != exits.ForPeer {
 		return w
 	}
 	// That program has ended. A dump may end it, too, so its stacks need another run.
-	return x.inOvertime(ctx, a, index, stop, func(x repairs.Overtime, _ repairs.Stop) *repairs.Warning {
+	return x.inOvertime(ctx, a, index, stop, func(x exits.Overtime, _ exits.Stop) *exits.Warning {
 		x.Rest(x.Limit(), x.Ended)
 		return w
 	})
 }
 
 // inOvertime calls judge in place of the kill, and adds the stacks to its warning.
-func (t *trial) inOvertime(ctx context.Context, a search.Attempt, index int, stop repairs.Stop, judge func(repairs.Overtime, repairs.Stop) *repairs.Warning) *repairs.Warning {
-	found, _ := observe(ctx, t, attempt{Attempt: a}, func(r *run) (w *repairs.Warning) {
-		r.w.Reprieve = &world.Reprieve{Index: index, Take: func(s repairs.Stop) {
+func (t *trial) inOvertime(ctx context.Context, a search.Attempt, index int, stop exits.Stop, judge func(exits.Overtime, exits.Stop) *exits.Warning) *exits.Warning {
+	found, _ := observe(ctx, t, attempt{Attempt: a}, func(r *run) (w *exits.Warning) {
+		r.w.Reprieve = &world.Reprieve{Index: index, Take: func(s exits.Stop) {
 			r.w.Enter("letting " + s.Machine + " continue its shutdown without a kill")
 			stop.Began, stop.Service, stop.Machine = s.Began, s.Service, s.Machine
 			w = judge(r.overtime(stop), stop)
@@ -51,9 +51,9 @@ func (t *trial) inOvertime(ctx context.Context, a search.Attempt, index int, sto
 	return found
 }
 
-func (r *run) overtime(s repairs.Stop) repairs.Overtime {
+func (r *run) overtime(s exits.Stop) exits.Overtime {
 	m := r.w.Machine(s.Machine)
-	return repairs.Overtime{Await: r.awaitUnderLoad, Rest: r.w.Await, EndFaults: r.w.EndFaults, Timeout: r.w.Witness.Tap.Timeout(),
+	return exits.Overtime{Await: r.awaitUnderLoad, Rest: r.w.Await, EndFaults: r.w.EndFaults, Timeout: r.w.Witness.Tap.Timeout(),
 		Slack:      r.w.Witness.Pace.Slack(),
 		Ended:      func() bool { return !m.Stopping() },
 		FaultsLast: func() bool { return r.w.Injector.Lasts(r.w.Now()) },

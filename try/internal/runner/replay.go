@@ -9,15 +9,15 @@ import (
 
 	"trial/clock"
 	"trial/internal/input"
+	"trial/internal/report/explain"
+	"trial/internal/report/why"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
-	"trial/sim/report/explain"
-	"trial/sim/report/why"
-	"trial/sim/service/promise"
-	"trial/sim/service/search"
 	"trial/try/internal/look"
 	"trial/try/internal/report"
-	"trial/try/internal/spec"
 	"trial/try/internal/world"
 )
 

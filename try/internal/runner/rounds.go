@@ -5,13 +5,13 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
-	"trial/sim/service/search"
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
 	"trial/try/internal/load"
-	"trial/try/internal/spec"
 )
 
 // The times of a run.

@@ -11,13 +11,13 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/program"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/program"
-	"trial/sim/service/promise"
-	"trial/sim/service/search"
 	"trial/try/internal/load"
 	"trial/try/internal/report"
-	"trial/try/internal/spec"
 	"trial/try/internal/world"
 )
 

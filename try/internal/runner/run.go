@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
-	"trial/sim/service/search"
+	"trial/internal/service"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
 	"trial/try/internal/look"
@@ -33,7 +33,7 @@ type outcome struct {
 	met      search.Met
 	killed   []string // see search.Outcome
 	windows  service.Windows
-	warnings []repairs.Warning
+	warnings []exits.Warning
 	reused   bool // it is from the journal
 }
 

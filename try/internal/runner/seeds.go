@@ -8,11 +8,11 @@ import (
 	"slices"
 	"sync"
 
-	"trial/sim/green"
-	"trial/sim/service/promise"
-	"trial/sim/service/search"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/try/internal/report"
-	"trial/try/internal/spec"
 )
 
 // Seeds makes the runs of a hunt. They are those of the search that simrun try makes with time left. If the spec has rounds or faults
@@ -100,9 +100,9 @@ func (s *Seeds) Choose(ctx context.Context, seed uint64) func(context.Context) S
 		}
 		o := *runOf(judged)
 		if judged.EndAccepted {
-			o.Notes, o.Failure = append(o.Notes, green.Notef("ended-at-accepted", "some runs stopped early at an accepted failure")), nil
+			o.Notes, o.Failure = append(o.Notes, verdict.Notef("ended-at-accepted", "some runs stopped early at an accepted failure")), nil
 		} else if judged.Excused { // a hunt has no warnings
-			o.Notes, o.Failure = append(o.Notes, green.Notef("ended-at-known-problem", "some runs stopped early at %s; simrun try --for shows such runs", o.Failure.Known.Name)), nil
+			o.Notes, o.Failure = append(o.Notes, verdict.Notef("ended-at-known-problem", "some runs stopped early at %s; simrun try --for shows such runs", o.Failure.Known.Name)), nil
 		}
 		x := SeedRun{o.Summary(), huntVerdict(&o), false, o, judged}
 		x.Seed = seed

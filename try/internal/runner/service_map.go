@@ -4,12 +4,12 @@ import (
 	"slices"
 
 	"trial/faults"
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/rounds"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	clusterrun "trial/sim/cluster/run"
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/rounds"
-	"trial/try/internal/spec"
 )
 
 // usage is what the machines of a service have done beside their requests to brokers.

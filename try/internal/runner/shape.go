@@ -1,8 +1,8 @@
 package runner
 
 import (
-	"trial/sim/service"
-	"trial/sim/service/known"
+	"trial/internal/service"
+	"trial/internal/service/known"
 	"trial/try/internal/result"
 )
 

@@ -4,12 +4,12 @@ import (
 	"testing"
 
 	"trial/faults"
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/promise"
-	"trial/sim/service/search"
-	"trial/try/internal/verdict"
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/promise"
+	"trial/internal/service/search"
+	"trial/try/internal/ruling"
 )
 
 // failedInShape returns a run that has failed in a wide cluster before any fault.
@@ -19,14 +19,14 @@ func failedInShape(t *testing.T) *outcome {
 		t.Fatal(err)
 	}
 	o := &outcome{}
-	o.Schedule, o.Failure = schedule, &verdict.Failure{Failure: promise.Failure{Kind: promise.NotWorking}}
+	o.Schedule, o.Failure = schedule, &ruling.Failure{Failure: promise.Failure{Kind: promise.NotWorking}}
 	return o
 }
 
 func TestAReleasedEntryAcceptsAFailureInAnotherShape(t *testing.T) {
 	o := failedInShape(t)
 	o.blameShape()
-	released := mistakes.Entry{Accepted: "later", Kind: promise.NotWorking, Known: "it may rely on its numbers of partitions and replicas"}
+	released := baseline.Entry{Accepted: "later", Kind: promise.NotWorking, Known: "it may rely on its numbers of partitions and replicas"}
 	if seen := search.MistakeOf(&o.Failure.Failure, nil, o.Failure.Known); !released.Covers(seen) {
 		t.Errorf("%+v is not accepted", seen)
 	}

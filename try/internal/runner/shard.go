@@ -9,11 +9,11 @@ import (
 	"strings"
 	"sync"
 
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/digest"
+	"trial/internal/service/search"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/search"
-	"trial/try/internal/digest"
 	"trial/try/internal/report"
 )
 
@@ -63,7 +63,7 @@ func (t *trial) digestOptions(r *digest.Recorder) {
 	}
 	if len(t.o.Mistakes) > 0 {
 		entries, _ := json.Marshal(t.o.Mistakes) // they have only strings and numbers
-		r.Given[mistakes.FileName] = digest.SumOf(string(entries))
+		r.Given[baseline.FileName] = digest.SumOf(string(entries))
 	}
 	if info, ok := debug.ReadBuildInfo(); ok {
 		r.Set(report.VersionOfTrial, info.Main.Version)

@@ -3,9 +3,9 @@ package runner
 import (
 	"context"
 
+	"trial/internal/service/search"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service/search"
 	"trial/try/internal/report"
 )
 
@@ -24,7 +24,7 @@ func (x *executor) shown(ctx context.Context, o *search.Outcome) *search.Outcome
 	}
 	small := *x.search.Shrink(ctx, o)
 	if ctx.Err() != nil && x.plan.ShrinkRuns > 0 && o.Result == search.Fail && o.Rounds > 0 {
-		small.Notes = append(small.Notes, green.Notef("not-shrunk", "shrinking was interrupted, so fewer faults may be enough"))
+		small.Notes = append(small.Notes, verdict.Notef("not-shrunk", "shrinking was interrupted, so fewer faults may be enough"))
 	}
 	run := *runOf(&small)
 	if !x.plan.OnlyEntries || o.Rounds == 0 { // a caveat changes neither the verdict nor an entry
@@ -52,7 +52,7 @@ func (x *executor) offer(rep *report.Report, areWarnings bool, offers ...search.
 	for _, o := range offers {
 		rep.Offer(o.Entry, areWarnings)
 		if o.WhyNew != "" {
-			rep.Notes = xslices.AppendNew(rep.Notes, green.Note{Code: "baseline-mismatch", Text: o.WhyNew})
+			rep.Notes = xslices.AppendNew(rep.Notes, verdict.Note{Code: "baseline-mismatch", Text: o.WhyNew})
 		}
 	}
 }

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/service"
-	"trial/sim/service/promise"
 	"trial/try/internal/load"
 	"trial/try/internal/report"
-	"trial/try/internal/spec"
 )
 
 func TestEventsChangeTheLoad(t *testing.T) {

@@ -4,11 +4,11 @@ import (
 	"slices"
 
 	"trial/faults"
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/search"
-	"trial/try/internal/spec"
 )
 
 // Restarts are the largest part of a trial, so most runs of a search continue spares; see program.Machine.AddSpare. Only a pass

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/search"
-	"trial/try/internal/spec"
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
 )
 
 func TestOnlyLaterRestartsGetSpares(t *testing.T) {

@@ -3,7 +3,7 @@ package runner
 import (
 	"testing"
 
-	"trial/try/internal/spec"
+	"trial/internal/service/spec"
 )
 
 func TestTheLoadFollowsTheJumpsOfTheClocks(t *testing.T) {

@@ -12,16 +12,16 @@ import (
 	"sync/atomic"
 	"time"
 
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
-	"trial/sim/service"
-	"trial/sim/service/mistakes"
-	"trial/sim/service/search"
+	"trial/internal/program"
+	"trial/internal/program/supervisor"
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/search"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/try/internal/load"
 	"trial/try/internal/report"
 	"trial/try/internal/result"
-	"trial/try/internal/spec"
 	"trial/try/internal/world"
 )
 
@@ -49,9 +49,9 @@ type Options struct {
 	Corpus string
 	// Name tells the trials of a folder apart, and Mistakes has the kept and accepted ones of this trial.
 	Name     string
-	Mistakes mistakes.List
+	Mistakes baseline.List
 	// Others has the entries of the same file for other trials.
-	Others mistakes.List
+	Others baseline.List
 	// Budget, unless it is 0, is the time of the whole command, which ends at Deadline.
 	Budget   time.Duration
 	Deadline time.Time
@@ -81,7 +81,7 @@ type trial struct {
 	archiving outcome                  // the run that has made them
 	habits    map[int]load.Habit       // by load
 	perSeed   int                      // rounds
-	notes     []green.Note
+	notes     []verdict.Note
 	unwatched bool        // see unwatchedIfBroken
 	plan      search.Plan // without the runs; see planRuns
 
@@ -104,7 +104,7 @@ type trial struct {
 func newTrial(ctx context.Context, s *spec.Spec, o Options) *trial {
 	o.Begun = time.Now()
 	t := &trial{spec: s, o: o, epoch: cmp.Or(o.Date, spec.DefaultDate), perSeed: seedRounds, interrupt: ctx.Done()}
-	for _, name := range append(slices.Clone(o.Outputs), o.Artifacts, o.Corpus, filepath.Join(s.Dir, mistakes.FileName)) {
+	for _, name := range append(slices.Clone(o.Outputs), o.Artifacts, o.Corpus, filepath.Join(s.Dir, baseline.FileName)) {
 		if dir, err := filepath.Abs(filepath.Dir(name)); err == nil && name != "" {
 			dir, _ = filepath.EvalSymlinks(dir)
 			t.hidden = append(t.hidden, filepath.Join(dir, filepath.Base(name)))
@@ -177,8 +177,8 @@ func (t *trial) newReport() *report.Report { return report.New(t.spec, t.o.Optio
 
 // conclude completes a report with its last run, and with the notes of the trial.
 func (t *trial) conclude(rep *report.Report, last outcome) error {
-	rep.Notes = slices.Concat(rep.Notes, green.Note{Code: "host-limit"}.Each(t.hostNotes()...), t.notes,
-		green.Note{Code: "cold-start"}.Each(t.warm.coldNotes()...))
+	rep.Notes = slices.Concat(rep.Notes, verdict.Note{Code: "host-limit"}.Each(t.hostNotes()...), t.notes,
+		verdict.Note{Code: "cold-start"}.Each(t.warm.coldNotes()...))
 	return rep.Conclude(&last.Run)
 }
 
@@ -200,7 +200,7 @@ func (t *trial) onValidDay(ctx context.Context, play func() outcome) outcome {
 		return o
 	}
 	t.epoch, t.archives = date, nil
-	t.notes = append(t.notes, green.Detailf("clock-moved", "the virtual clock starts at %s, because the certificate %s is not valid earlier", date.Format(time.DateTime), certificate))
+	t.notes = append(t.notes, verdict.Detailf("clock-moved", "the virtual clock starts at %s, because the certificate %s is not valid earlier", date.Format(time.DateTime), certificate))
 	return play()
 }
 

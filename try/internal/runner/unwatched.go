@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"trial/sim/green"
-	"trial/sim/service/search"
+	"trial/internal/service/search"
+	"trial/internal/verdict"
 	"trial/try/internal/report"
 )
 
@@ -23,6 +23,6 @@ func (t *trial) unwatchedIfBroken(ctx context.Context, play func() outcome) outc
 	t.warm.release()
 	t.unwatched = true
 	t.o.Line.Flags = append(slices.DeleteFunc(slices.Clone(t.o.Line.Flags), func(f report.Flag) bool { return f.Name == "code" }), report.Flag{Name: "code", Value: "off"})
-	t.notes = append(t.notes, green.Notef("not-instrumented", "no code is instrumented, because the services fail with Trial's instrumentation; --code off skips that attempt"))
+	t.notes = append(t.notes, verdict.Notef("not-instrumented", "no code is instrumented, because the services fail with Trial's instrumentation; --code off skips that attempt"))
 	return play()
 }

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/program/supervisor"
+	"trial/internal/program/supervisor"
 )
 
 func TestTwoRunsDifferInTheWholeDataOfACall(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
+	"trial/internal/service"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/service"
 	"trial/try/internal/report"
 )
 
@@ -251,13 +251,13 @@ func (t *Trial) merge(reports group, problems []string, verbose bool) {
 }
 
 // Decide returns the verdict of several trials. Each has its own --strict, so only its verdict counts.
-func Decide(trials ...Trial) green.Verdict {
-	var all green.Facts
+func Decide(trials ...Trial) verdict.Verdict {
+	var all verdict.Facts
 	for _, t := range trials {
 		f := t.Facts()
-		all.Join(green.Facts{Failed: f.Failed || green.Decide(f) == green.FailStrict, Undone: f.Undone, Shortfalls: f.Shortfalls})
+		all.Join(verdict.Facts{Failed: f.Failed || verdict.Decide(f) == verdict.FailStrict, Undone: f.Undone, Shortfalls: f.Shortfalls})
 	}
-	return green.Decide(all)
+	return verdict.Decide(all)
 }
 
 // VerdictOf returns that verdict as JSON has it.
@@ -265,7 +265,7 @@ func VerdictOf(trials ...Trial) report.Verdict {
 	switch v := Decide(trials...); {
 	case v.IsGreen():
 		return report.Pass
-	case v == green.None:
+	case v == verdict.None:
 		return report.Stuck
 	}
 	return report.Fail

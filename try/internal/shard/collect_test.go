@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/service"
+	"trial/internal/service"
 	"trial/try/internal/report"
 )
 

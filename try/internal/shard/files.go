@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"trial/internal/atomicfile"
-	"trial/sim/service"
+	"trial/internal/service"
 	"trial/try/internal/report"
 )
 

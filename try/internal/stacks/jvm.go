@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"trial/sim/program/jvmcode"
+	"trial/internal/program/jvmcode"
 )
 
 var (

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/program"
-	"trial/try/internal/spec"
+	"trial/internal/program"
+	"trial/internal/service/spec"
 )
 
 // Archive has the files that make the starts of a service cheap, by their names in Service.Files: the classes of a JVM (AppCDS), and

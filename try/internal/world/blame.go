@@ -5,20 +5,20 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/program"
+	"trial/internal/service/blame"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 	"trial/internal/xslices"
-	"trial/sim/program"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
-	"trial/try/internal/blame"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // Blame returns the code behind the story of a failure after which the run may go on.
-func (w *World) Blame(f promise.Failure) []verdict.Finding { return w.blameStory(&f, true) }
+func (w *World) Blame(f promise.Failure) []ruling.Finding { return w.blameStory(&f, true) }
 
 // blameStory returns the code behind the story of a failure, and corrects what that settles in the story. It reads Go programs
 // only if the failure is final. One that must still be confirmed saves that work.
-func (w *World) blameStory(failure *promise.Failure, isFinal bool) []verdict.Finding {
+func (w *World) blameStory(failure *promise.Failure, isFinal bool) []ruling.Finding {
 	run, trail, compiled := w.failedRun(), failure.Trail(), map[string][]string{}
 	for _, name := range xslices.Union([]string{trail.Machine, trail.SetOn}) {
 		if m, ok := run.Machines[name]; ok && isFinal && !m.Watched && (trail.Release != nil || name == trail.SetOn) {
@@ -73,7 +73,7 @@ func (w *World) goFiles(m *program.Machine) []string {
 }
 
 // blameStop returns the exception behind a failure without a story, if that is a crash or a dead consumer.
-func (w *World) blameStop(f *verdict.Failure) []verdict.Finding {
+func (w *World) blameStop(f *ruling.Failure) []ruling.Finding {
 	if f.Kind != promise.Crashing && !slices.Contains([]string{"", rounds.ReplicasWork, RolloutCheck}, f.Promise) {
 		return nil
 	}
@@ -97,10 +97,10 @@ func (w *World) failedRun() *blame.Run {
 	return r
 }
 
-func (w *World) withSources(all []blame.Finding) (list []verdict.Finding) {
+func (w *World) withSources(all []blame.Finding) (list []ruling.Finding) {
 	for _, f := range all {
 		m := w.Machine(f.Machine)
-		x := verdict.Finding{Finding: f, Service: m.Service.Name, Files: m.CodeFiles(), Unreached: m.Unreached(), Sources: map[string][]byte{}}
+		x := ruling.Finding{Finding: f, Service: m.Service.Name, Files: m.CodeFiles(), Unreached: m.Unreached(), Sources: map[string][]byte{}}
 		for _, p := range f.Places {
 			if path.IsAbs(p.Path) && x.Sources[p.Path] == nil {
 				x.Sources[p.Path] = m.Source(p.Path)

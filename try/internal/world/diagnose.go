@@ -9,19 +9,19 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
+	"trial/internal/program"
+	"trial/internal/program/supervisor"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // refusalsBefore returns the calls that the simulation has refused, if they may be why a service does not work. Those of the
 // machines that the failure names come first, and each call is there once.
-func refusalsBefore(f *verdict.Failure, all []supervisor.Refusal) []supervisor.Refusal {
+func refusalsBefore(f *ruling.Failure, all []supervisor.Refusal) []supervisor.Refusal {
 	if f.Worked || f.Promise != "" && f.Kind != promise.Crashing {
 		return nil
 	}
@@ -100,7 +100,7 @@ func (w *World) OnTrial() (names []string) {
 
 // excerptOf selects the output that belongs to the failure of a check. That is the output before a crash since its record, best of
 // the machine that had the record. Without faults it is also the output during the work on the record.
-func (w *World) excerptOf(f *promise.Failure) verdict.Excerpt {
+func (w *World) excerptOf(f *promise.Failure) ruling.Excerpt {
 	machine, from, to := f.Work()
 	until := w.Now()
 	if n := len(f.Events); n > 0 && f.WrongEvent().Wrong && f.Loss != promise.StillWaiting { // a later crash has not caused the failure
@@ -112,11 +112,11 @@ func (w *World) excerptOf(f *promise.Failure) verdict.Excerpt {
 	}
 	if len(crashes) > 0 {
 		first := slices.MinFunc(crashes, func(a, b promise.Crash) int { return cmp.Compare(a.At, b.At) })
-		return verdict.Excerpt{Machine: first.Machine, From: min(from, f.Record.At), To: first.At}
+		return ruling.Excerpt{Machine: first.Machine, From: min(from, f.Record.At), To: first.At}
 	} else if m := w.Machine(machine); m != nil && !m.Service.Dependency && len(w.outcome.Faults) == 0 {
-		return verdict.Excerpt{Machine: machine, From: from, To: to}
+		return ruling.Excerpt{Machine: machine, From: from, To: to}
 	}
-	return verdict.Excerpt{}
+	return ruling.Excerpt{}
 }
 
 // activity tells how far the programs have come.
@@ -164,7 +164,7 @@ func (w *World) noteLostFiles() {
 			}
 		}
 		if len(lost) > 0 {
-			w.note(green.Notef("files-lost", "on restart, %s lost the files that it wrote outside its volumes, as a container would: %s. "+
+			w.note(verdict.Notef("files-lost", "on restart, %s lost the files that it wrote outside its volumes, as a container would: %s. "+
 				"If they persist in production, declare their directory as a volume",
 				m.Name(), strings.Join(lost[:min(len(lost), 3)], ", ")))
 			return
@@ -181,7 +181,7 @@ func (w *World) noteOldClients() {
 		gap, has := rounds.OldRequests(w.Witness.Tap, v.Name, v.Machines())
 		gap.Text += ". Update its client, or try older brokers, as with --engine kafka:3.9.0"
 		if has && w.outcome.Failure != nil {
-			w.note(green.Note{Code: gap.Code, Text: gap.Text})
+			w.note(verdict.Note{Code: gap.Code, Text: gap.Text})
 		} else if has {
 			gap.Text += ". " + promise.NewCheck
 			w.outcome.Gaps = append(w.outcome.Gaps, gap)

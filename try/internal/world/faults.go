@@ -9,11 +9,11 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/promise"
 )
 
 // SkippedFault is a fault of a run that has not happened, or not as it is written.
@@ -103,7 +103,7 @@ func (w *World) overdue(m *program.Machine, grace time.Duration) (runsOn bool) {
 	s := m.Service
 	text := fmt.Sprintf("%s %s, because it did not exit within its grace period of %v", faults.Kill, m.Name(), grace)
 	w.outcome.Faults = append(w.outcome.Faults, promise.Fault{At: clock.Instant(w.Now()), Text: text, Implied: true})
-	w.note(green.Notef("grace-period-exceeded", "%s did not exit within %v of %s and was killed, which counts as a crash", s.Name, grace, s.StopSignal.Name))
+	w.note(verdict.Notef("grace-period-exceeded", "%s did not exit within %v of %s and was killed, which counts as a crash", s.Name, grace, s.StopSignal.Name))
 	w.classify(faults.Fault{Action: faults.Kill}, m.Name())
 	return runsOn
 }

@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"trial/faults"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
-	"trial/try/internal/spec"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
+	"trial/internal/service/spec"
 )
 
 func TestFaultsThatHaveNotHappenedAsWrittenAreListed(t *testing.T) {

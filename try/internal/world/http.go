@@ -13,10 +13,10 @@ import (
 	"syscall"
 	"time"
 
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
-	"trial/sim/service/promise"
-	"trial/try/internal/spec"
+	"trial/internal/program"
+	"trial/internal/program/supervisor"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 )
 
 // peer has the events of a connection that HTTP does not need.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/program/supervisor"
+	"trial/internal/program/supervisor"
 )
 
 // written is a connection that keeps what it gets.

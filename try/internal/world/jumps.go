@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/program"
+	"trial/internal/service"
 	clusterrun "trial/sim/cluster/run"
-	"trial/sim/program"
-	"trial/sim/service"
 )
 
 // A long time passes in several jumps, so that a program can renew what would expire in all of it. After each jump the programs

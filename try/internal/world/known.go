@@ -1,12 +1,12 @@
 package world
 
 import (
-	"trial/sim/service/known"
-	"trial/try/internal/verdict"
+	"trial/internal/service/known"
+	"trial/try/internal/ruling"
 )
 
 // recognize names the known problem that explains a failure, if there is one.
-func (w *World) recognize(f *verdict.Failure) {
+func (w *World) recognize(f *ruling.Failure) {
 	var replicas []known.Replica
 	for _, m := range w.Machines {
 		if m.Running() && (f.Service == "" || f.Service == m.Service.Name) {

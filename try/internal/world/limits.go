@@ -4,10 +4,10 @@ import (
 	"iter"
 	"slices"
 
+	"trial/internal/program"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/try/internal/spec"
 )
 
 // passwords returns what may be the password of a machine.
@@ -19,7 +19,7 @@ func (w *World) passwords(m *program.Machine) iter.Seq[string] {
 // noteLogins says why the logins of a machine fail.
 func (w *World) noteLogins() {
 	if i := slices.IndexFunc(w.Machines, func(m *program.Machine) bool { return m.LoginError != "" }); i >= 0 {
-		w.note(green.Notef("login-failed", "%s cannot log in: %s. Set passwords in trial.yaml, as in kafka: {users: {alice: $KAFKA_PASSWORD}}",
+		w.note(verdict.Notef("login-failed", "%s cannot log in: %s. Set passwords in trial.yaml, as in kafka: {users: {alice: $KAFKA_PASSWORD}}",
 			w.Machines[i].Name(), w.Machines[i].LoginError))
 	}
 }
@@ -33,9 +33,9 @@ func KillsAtLimit(m *program.Machine) []program.Exit {
 func (w *World) noteMemory() {
 	for _, m := range w.Machines {
 		if s := m.Service; s.MemoryLimit != 0 && w.RealTime {
-			w.note(green.Notef("memory-limit-ignored", "the memory limit of %s is enforced only in virtual time", s.Name))
+			w.note(verdict.Notef("memory-limit-ignored", "the memory limit of %s is enforced only in virtual time", s.Name))
 		} else if len(KillsAtLimit(m)) > 0 && w.outcome.Failure == nil {
-			w.note(green.Notef("out-of-memory", "%s exceeded its memory limit of %d MB and was killed, which counts as a crash", s.Name, s.MemoryLimit>>20))
+			w.note(verdict.Notef("out-of-memory", "%s exceeded its memory limit of %d MB and was killed, which counts as a crash", s.Name, s.MemoryLimit>>20))
 		}
 	}
 }

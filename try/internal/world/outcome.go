@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"time"
 
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/sim/service/repairs"
-	"trial/try/internal/verdict"
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+	"trial/try/internal/ruling"
 )
 
 // Outcome is how the run of a world has ended.
@@ -19,14 +19,14 @@ type Outcome struct {
 	Rounds  int  // that have begun
 	Passed  int  // rounds
 	Faults  promise.Faults
-	Exits   []repairs.Exit
-	Overdue []repairs.Stop
+	Exits   []exits.Exit
+	Overdue []exits.Stop
 	Skipped []SkippedFault
 	Seen    *service.Map // before the faults, and in a run that passes also during them
 
-	verdict.Ruling        // of all checks so far
-	Interrupted    bool   // it has ended early, and has not failed
-	Where, Busy    string // of such a run; see Doing
+	ruling.Ruling        // of all checks so far
+	Interrupted   bool   // it has ended early, and has not failed
+	Where, Busy   string // of such a run; see Doing
 
 	Output     []program.Line
 	BrokerLogs map[string]string // of the machines of another engine

@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"trial/internal/phrase"
+	"trial/internal/program"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/program"
-	"trial/sim/service"
-	"trial/sim/service/promise"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // addPlatform gives a service its previous release and the names of its pods.
@@ -78,7 +78,7 @@ func (w *World) Roll(list []program.Rollout) {
 const mostChanges = 4
 
 // platformEvents returns all changes of releases, and the latest acts of probes, unless the failure is about these.
-func (w *World) platformEvents(f *verdict.Failure) []promise.Event {
+func (w *World) platformEvents(f *ruling.Failure) []promise.Event {
 	type line struct {
 		program.Change
 		machines []string

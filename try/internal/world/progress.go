@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
+	"trial/internal/program"
+	"trial/internal/program/supervisor"
 )
 
 // status is what other goroutines may know of a run.

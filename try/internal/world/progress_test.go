@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/program/supervisor"
-	"trial/sim/service/promise"
-	"trial/try/internal/verdict"
+	"trial/internal/program/supervisor"
+	"trial/internal/service/promise"
+	"trial/try/internal/ruling"
 )
 
 func TestARunThatDoesNotEndLeavesWhatItHasPublished(t *testing.T) {
@@ -18,7 +18,7 @@ func TestARunThatDoesNotEndLeavesWhatItHasPublished(t *testing.T) {
 	if o := w.Abandoned(); o.Failed() || !o.Interrupted || o.Passed != 2 {
 		t.Errorf("%+v", o)
 	}
-	w.outcome.Failure = &verdict.Failure{Failure: promise.Failure{Promise: "once"}}
+	w.outcome.Failure = &ruling.Failure{Failure: promise.Failure{Promise: "once"}}
 	w.publish()
 	if o := w.Abandoned(); !o.Failed() || o.Interrupted {
 		t.Errorf("%+v", o)

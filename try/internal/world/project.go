@@ -3,10 +3,10 @@ package world
 import (
 	"slices"
 
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/try/internal/project"
-	"trial/try/internal/spec"
+	"trial/internal/program"
+	"trial/internal/service/project"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 )
 
 // addProjectNames gives the machines and Trial's own nodes the host names and the published ports of the Compose file.
@@ -47,7 +47,7 @@ func (w *World) KeepRunning() {
 			w.Services[v.Name].Restart = program.Always
 		}
 		if w.HasCompleted(v) {
-			w.note(green.Notef("treated-as-job", "%s exited with status 0 before any fault, so Trial treats it as a one-off job", v.Name))
+			w.note(verdict.Notef("treated-as-job", "%s exited with status 0 before any fault, so Trial treats it as a one-off job", v.Name))
 		}
 	}
 }

@@ -3,15 +3,15 @@ package world
 import (
 	"time"
 
+	"trial/internal/program"
+	"trial/internal/service/exits"
+	"trial/internal/service/rounds"
 	"trial/internal/xslices"
-	"trial/sim/program"
-	"trial/sim/service/repairs"
-	"trial/sim/service/rounds"
 )
 
 // exits returns those of the services on trial, without secrets. Before the first record, a program may exit until its dependencies
 // are up.
-func (w *World) exits() (list []repairs.Exit) {
+func (w *World) exits() (list []exits.Exit) {
 	for _, e := range w.Programs.Endings {
 		if e.Defect || e.Race || len(w.begins) > 0 && e.At >= w.begins[0] {
 			e.Message, e.LastWords = w.Spec.Hide(e.Message), xslices.Map(e.LastWords, w.Spec.Hide)
@@ -38,7 +38,7 @@ func (w *World) Disturbances() rounds.Disturbances {
 // Reprieve leaves out the kill for one of Outcome.Overdue, and makes a detour there.
 type Reprieve struct {
 	Index int
-	Take  func(repairs.Stop)
+	Take  func(exits.Stop)
 }
 
 // noteOverdue adds to Outcome.Overdue. It reports whether that stop has the reprieve.
@@ -46,7 +46,7 @@ func (w *World) noteOverdue(m *program.Machine, grace time.Duration) bool {
 	if m.Service.Dependency || m.IgnoresStop() {
 		return false
 	}
-	stop, index := repairs.Stop{Began: w.Now() - grace, Service: m.Service.Name, Machine: m.Name()}, len(w.outcome.Overdue)
+	stop, index := exits.Stop{Began: w.Now() - grace, Service: m.Service.Name, Machine: m.Name()}, len(w.outcome.Overdue)
 	w.outcome.Overdue = append(w.outcome.Overdue, stop)
 	if w.Reprieve == nil || w.Reprieve.Index != index {
 		return false

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 )
 
 // WatchReplicas notes which replicas are members of groups before the faults.

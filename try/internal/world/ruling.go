@@ -5,12 +5,12 @@ import (
 	"fmt"
 
 	"trial/internal/input"
+	"trial/internal/program"
+	"trial/internal/service/promise"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/sim/service/promise"
 	"trial/try/internal/checker"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // Observe returns what all checkers need to know about the run so far. sent returns every attempt to send a record.
@@ -22,11 +22,11 @@ func (w *World) Observe(sent func() promise.Records) checker.Run {
 }
 
 // Accept adds a ruling to the outcome. Its failure or its error ends the run, unless that is over.
-func (w *World) Accept(v verdict.Ruling) {
+func (w *World) Accept(v ruling.Ruling) {
 	f := v.Failure
 	if w.Over() {
 		if !v.Failed() {
-			w.outcome.Add(verdict.Ruling{Notes: v.Notes})
+			w.outcome.Add(ruling.Ruling{Notes: v.Notes})
 		}
 		return
 	}
@@ -67,10 +67,10 @@ func (w *World) AbortIfLacking(m *program.Machine, command string, err error) {
 // Outcome returns a copy of the outcome so far.
 func (w *World) Outcome() Outcome { return w.outcome }
 
-func (w *World) note(n green.Note) { w.outcome.Notes = xslices.AppendNew(w.outcome.Notes, n) }
+func (w *World) note(n verdict.Note) { w.outcome.Notes = xslices.AppendNew(w.outcome.Notes, n) }
 
 // failWithStory ends the run with the failure of a promise. An effect that a jump of the clocks may have delayed gives no verdict.
-func (w *World) failWithStory(f verdict.Failure) {
+func (w *World) failWithStory(f ruling.Failure) {
 	if err := w.Programs.CatchingUp(); err != nil && f.Missing() {
 		w.Abort(fmt.Errorf("outputs are missing, but Trial cannot tell whether the service is at fault: %w", err))
 		return
@@ -86,7 +86,7 @@ func (w *World) failWithStory(f verdict.Failure) {
 }
 
 // fail completes a failure with what the machines show, and ends the run with it, unless that is over.
-func (w *World) fail(f verdict.Failure) {
+func (w *World) fail(f ruling.Failure) {
 	if w.Over() {
 		return
 	}

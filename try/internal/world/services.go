@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/program"
+	"trial/internal/program/supervisor"
+	"trial/internal/service"
+	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
-	"trial/sim/service"
-	"trial/try/internal/spec"
 	"trial/try/internal/stores"
 )
 
@@ -19,7 +19,7 @@ const StartLimit = 5 * time.Minute
 
 // AddServices adds the machines of all services.
 func (w *World) AddServices() error {
-	w.outcome.Notes = append(w.outcome.Notes, green.Note{Code: "config"}.Each(w.Spec.Notes...)...)
+	w.outcome.Notes = append(w.outcome.Notes, verdict.Note{Code: "config"}.Each(w.Spec.Notes...)...)
 	if p := w.Spec.Project; p != nil {
 		w.Programs.SetDomains(p.Networks())
 	}

@@ -10,18 +10,18 @@ import (
 
 	"trial/checks"
 	"trial/clock"
+	"trial/internal/program"
+	"trial/internal/program/supervisor"
+	"trial/internal/report/recording"
+	"trial/internal/service/formats"
+	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
+	"trial/internal/service/spec"
 	"trial/sim"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/program"
-	"trial/sim/program/supervisor"
-	"trial/sim/report/recording"
-	"trial/sim/service/promise"
-	"trial/sim/service/rounds"
-	"trial/try/internal/formats"
-	"trial/try/internal/spec"
-	"trial/try/internal/verdict"
+	"trial/try/internal/ruling"
 )
 
 // Config is what a world depends on.
@@ -35,7 +35,7 @@ type Config struct {
 	Patience    time.Duration
 	Hidden      []string // files that programs do not see
 	// Tolerates, unless it is nil, reports whether the run goes on after a wrong effect or result.
-	Tolerates func(*verdict.Failure) bool
+	Tolerates func(*ruling.Failure) bool
 	// Archives are by service. With MakesArchives the programs write them; see CollectArchives.
 	Archives      map[string]Archive
 	MakesArchives bool
@@ -254,7 +254,7 @@ func (w *World) configureGroups() error {
 	return nil
 }
 
-// branchingDriver is the driver of each engine that engines.Load returns.
+// branchingDriver is the driver of each engine that brokers.Load returns.
 type branchingDriver interface {
 	InBranch(*plan.Engine, *supervisor.Branch) *plan.Engine
 }

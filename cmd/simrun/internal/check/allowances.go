@@ -12,8 +12,8 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/internal/phrase"
+	"trial/internal/report"
 	"trial/internal/xslices"
-	"trial/sim/assume"
 )
 
 // settings returns the configs on which the guarantees of a topic depend.
@@ -138,29 +138,29 @@ func lossIn(name string, topics ...Topic) excuse {
 	}}
 }
 
-func (s *Saved) assumptions(seen signs) []assume.Assumption {
+func (s *Saved) assumptions(seen signs) []report.Assumption {
 	t := &s.Topics[0]
-	list := []assume.Assumption{{ID: "alone", Text: "Nobody else wrote to the topics and groups of the check, changed their configs, or forced an unclean election."}}
+	list := []report.Assumption{{ID: "alone", Text: "Nobody else wrote to the topics and groups of the check, changed their configs, or forced an unclean election."}}
 	if t.weakness() == "" {
 		cases := phrase.List([]string{checks.CaseLastInSync, checks.CaseLastKnownLeader, checks.CaseAllUnsynced, checks.CaseEmptiedVolume}, "and")
 		text := fmt.Sprintf("Some in-sync replica of each partition kept its data. Kafka may lose records if all of them lose power or disks, "+
 			"or if the last one does while fewer than %d are in sync (cases %s).", min(cmp.Or(t.MinISR, 2), t.Replicas), cases)
-		list = append(list, assume.Assumption{ID: "copies", Text: text, Affects: []string{"fail"}})
+		list = append(list, report.Assumption{ID: "copies", Text: text, Affects: []string{"fail"}})
 	}
 	if t.MinISR == 0 {
-		list = append(list, assume.Assumption{ID: "min-isr", Text: "The brokers have no min.insync.replicas, so acks=all means a majority of the replicas.", Affects: []string{"fail"}})
+		list = append(list, report.Assumption{ID: "min-isr", Text: "The brokers have no min.insync.replicas, so acks=all means a majority of the replicas.", Affects: []string{"fail"}})
 	}
 	if _, hidden := s.coordinatorTopics(); hidden != nil {
 		text := fmt.Sprintf("The configs of %s cannot be read, and are those of the topics of the check.", phrase.List(hidden, "and"))
-		list = append(list, assume.Assumption{ID: "internal-topics", Text: text, Affects: []string{"fail"}})
+		list = append(list, report.Assumption{ID: "internal-topics", Text: text, Affects: []string{"fail"}})
 	}
 	if s.NoEpochs {
-		list = append(list, assume.Assumption{ID: "leader-epochs", Affects: []string{"fail"},
+		list = append(list, report.Assumption{ID: "leader-epochs", Affects: []string{"fail"},
 			Text: "No consumer fetched from a deposed leader. Before Kafka 2.1 it cannot notice that, and may read records again (KIP-320)."})
 	}
 	text := "The verdict holds for the faults of this run only."
 	if !seen.any {
 		text = "The metadata showed no sign of a fault. Without faults a pass says little."
 	}
-	return append(list, assume.Assumption{ID: "faults", Text: text, Affects: []string{"pass"}})
+	return append(list, report.Assumption{ID: "faults", Text: text, Affects: []string{"pass"}})
 }

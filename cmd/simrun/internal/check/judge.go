@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"trial/checks"
+	"trial/checks/all"
 	"trial/checks/history"
-	"trial/checks/panel"
 	"trial/internal/phrase"
+	"trial/internal/report/timeline"
 	"trial/internal/xslices"
-	"trial/sim/report/timeline"
 )
 
 // Judge checks the history, and writes its timeline below artifacts. file is where the history is saved, or "". An error
@@ -28,7 +28,7 @@ func (s *Saved) Judge(file, artifacts string) (r *Report, err error) {
 	}
 	r.Elections, r.Outages = seen.elections, len(s.Outages)
 	a := s.allowances(seen)
-	strict := panel.CheckHistory(h, a)
+	strict := all.CheckHistory(h, a)
 	result := strict
 	for _, e := range s.excuses(seen, fates.committedLost, strict.Violations) {
 		if len(result.Violations) == 0 {
@@ -36,7 +36,7 @@ func (s *Saved) Judge(file, artifacts string) (r *Report, err error) {
 		}
 		e.add(&a)
 		before := failures(result)
-		if result = panel.CheckHistory(h, a); failures(result) < before {
+		if result = all.CheckHistory(h, a); failures(result) < before {
 			r.Allowed = append(r.Allowed, e.text)
 		}
 	}
@@ -79,7 +79,7 @@ func (s *Saved) checked(reader int32, counts bool) *history.History {
 	})
 }
 
-func failures(r *panel.Report) (n int64) {
+func failures(r *all.Report) (n int64) {
 	for _, e := range r.Evaluations {
 		n += e.Failed
 	}
@@ -87,7 +87,7 @@ func failures(r *panel.Report) (n int64) {
 }
 
 // decide sets the verdict, and returns the violations that the report shows. strict is the result without excuses.
-func (r *Report) decide(doubt string, strict, result *panel.Report) []checks.Violation {
+func (r *Report) decide(doubt string, strict, result *all.Report) []checks.Violation {
 	excused := len(r.Allowed) > 0
 	for _, a := range result.Allowed {
 		if a.Case != checks.CaseMetadata { // the excuse has said it
@@ -131,7 +131,7 @@ func mostTelling(list []checks.Violation) []checks.Violation {
 }
 
 // uncheckedRules returns the rules that no check of a running cluster has, and those that this one could not finish.
-func (s *Saved) uncheckedRules(r *panel.Report) []LeftOut {
+func (s *Saved) uncheckedRules(r *all.Report) []LeftOut {
 	list := []LeftOut{
 		{"progress", "G3, V1 to V6", "the end of your faults is unknown"},
 		{"deleted records", "L11", "the check deletes none"},

@@ -8,7 +8,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/sim/report/timeline"
+	"trial/internal/report/timeline"
 )
 
 // fates is what became of the acknowledged records.

@@ -8,8 +8,8 @@ import (
 
 	"trial/internal/escape"
 	"trial/internal/phrase"
+	"trial/internal/report"
 	"trial/internal/xslices"
-	"trial/sim/assume"
 )
 
 // Verdict is the result of a check.
@@ -39,7 +39,7 @@ type Report struct {
 	Rules       []Rule              `json:"rules"`
 	Allowed     []string            `json:"allowed,omitempty"`
 	LeftOut     []LeftOut           `json:"leftOut"`
-	Assumptions []assume.Assumption `json:"assumptions"`
+	Assumptions []report.Assumption `json:"assumptions"`
 	Leftovers   []string            `json:"leftovers,omitempty"` // what could not be removed
 	History     string              `json:"history,omitempty"`
 	Timeline    string              `json:"timeline,omitempty"`
@@ -49,7 +49,7 @@ type Report struct {
 // Unjudged returns the report of a check that was interrupted before its verdict. history is the file of its history, or "".
 func Unjudged(history string) *Report {
 	return &Report{Format: format, Verdict: None, Reason: "the check was interrupted before its verdict", History: history, Interrupted: true,
-		Topics: []Topic{}, Workloads: []string{}, Rules: []Rule{}, LeftOut: []LeftOut{}, Assumptions: []assume.Assumption{}}
+		Topics: []Topic{}, Workloads: []string{}, Rules: []Rule{}, LeftOut: []LeftOut{}, Assumptions: []report.Assumption{}}
 }
 
 // Counts says how much has happened.
@@ -104,7 +104,7 @@ func (r *Report) Text() string {
 		"Rules: " + strings.Join(xslices.Map(r.Rules, func(r Rule) string { return r.Code }), " "),
 	})
 	list("Left out:", xslices.Map(r.LeftOut, LeftOut.String))
-	list("Assumed:", xslices.Map(r.Assumptions, func(a assume.Assumption) string {
+	list("Assumed:", xslices.Map(r.Assumptions, func(a report.Assumption) string {
 		if len(a.Affects) == 0 {
 			return a.Text
 		}

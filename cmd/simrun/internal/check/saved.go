@@ -17,8 +17,8 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
+	"trial/internal/report/timeline"
 	"trial/internal/textfile"
-	"trial/sim/report/timeline"
 )
 
 // format is the version of saved histories. A change that an older reader would misunderstand needs the next number.

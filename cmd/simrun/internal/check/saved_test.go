@@ -12,7 +12,7 @@ import (
 
 	"trial/checks/history"
 	"trial/clock"
-	"trial/sim/report/timeline"
+	"trial/internal/report/timeline"
 )
 
 // A run on three brokers with min.insync.replicas=2, without faults. Do not write it again: later versions must read it.

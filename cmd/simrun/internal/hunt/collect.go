@@ -15,10 +15,10 @@ import (
 	"strings"
 
 	"trial/internal/input"
+	"trial/internal/report/failure"
 	"trial/internal/textfile"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/report/failure"
 )
 
 // Shards gets the input first, and takes what comes from the shards of trials.

@@ -5,11 +5,11 @@ import (
 	"path/filepath"
 	"strings"
 
+	"trial/internal/brokers"
 	"trial/internal/parallel"
+	"trial/internal/report/failure"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/engines"
-	"trial/sim/report/failure"
 )
 
 // EngineShrinkBudget is the default limit on the runs for shrinking on another engine, where each may take minutes.
@@ -19,7 +19,7 @@ const EngineShrinkBudget = 15
 const Interrupted run.Verdict = "interrupted"
 
 // RunUntil runs a plan, but returns as soon as the context ends. The run then continues, at most until the process ends.
-func RunUntil(ctx context.Context, series *engines.Series, p plan.Plan) run.Result {
+func RunUntil(ctx context.Context, series *brokers.Series, p plan.Plan) run.Result {
 	res := run.Result{Plan: p, Verdict: Interrupted}
 	parallel.InOrder(ctx, 1, 1, func(int) run.Result { return series.Run(p) }, func(r run.Result) { res = r })
 	return res
@@ -47,7 +47,7 @@ func corpusOf(dir string, e *plan.Engine) string {
 
 // runner returns the function for the runs that shrink a failure on another engine. It does not repeat the latest
 // run that has failed.
-func (f *Failure) runner(ctx context.Context, series *engines.Series) func(plan.Plan) run.Result {
+func (f *Failure) runner(ctx context.Context, series *brokers.Series) func(plan.Plan) run.Result {
 	failedPlan, failed := f.Plan.String(), *f.result
 	return func(p plan.Plan) run.Result {
 		if p.String() == failedPlan {

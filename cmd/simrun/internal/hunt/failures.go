@@ -8,15 +8,15 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/explore"
+	"trial/internal/brokers"
 	"trial/internal/parallel"
+	"trial/internal/report/failure"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/sim/cluster/situation"
-	"trial/sim/engines"
-	"trial/sim/report/failure"
 )
 
 // Failure is a kind of failure, with its first example.
@@ -209,7 +209,7 @@ func (h *Hunt) shrink(ctx context.Context) {
 		o := cluster.ShrinkOptions{Budget: budget, Stop: stop}
 		from, isolating := f.Plan, 0
 		if f.result != nil {
-			var series engines.Series
+			var series brokers.Series
 			defer series.Close()
 			o.Budget, o.KeepTimes, o.Run = EngineShrinkBudget, true, f.runner(ctx, &series)
 			from, isolating = isolate(f.Plan, f.situations, EngineShrinkBudget, func(p plan.Plan) bool {

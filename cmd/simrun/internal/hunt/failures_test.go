@@ -8,10 +8,10 @@ import (
 	"trial/cmd/simrun/internal/explore"
 	"trial/engine"
 	"trial/engine/kafka"
+	"trial/internal/brokers/firstrun"
+	"trial/internal/brokers/inprocess"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
-	"trial/sim/engines/firstrun"
-	"trial/sim/engines/inprocess"
 )
 
 // untilFailure ends a hunt at its first failure.

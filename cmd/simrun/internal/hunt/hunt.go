@@ -8,12 +8,12 @@ import (
 
 	"trial/checks"
 	"trial/cmd/simrun/internal/explore"
+	"trial/internal/brokers"
+	"trial/internal/report/failure"
+	"trial/internal/report/recording"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/situation"
-	"trial/sim/engines"
-	"trial/sim/report/failure"
-	"trial/sim/report/recording"
 )
 
 // Config describes a hunt.
@@ -57,7 +57,7 @@ type Hunt struct {
 	end    time.Time       // of the search for failures; zero without a time limit
 	rules  map[string]bool // rules that a run has checked
 	wall   time.Duration   // of all runs
-	series engines.Series  // of the derived plans on another engine
+	series brokers.Series  // of the derived plans on another engine
 
 	overdue []uint64 // the seeds of the runs that finish has waited for in vain
 }

@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"trial/internal/phrase"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/green"
 )
 
 // The runs that a pass of simrun run or hunt needs on another engine, unless the user gives their number.
@@ -33,8 +33,8 @@ func (h *Hunt) Failing() int {
 }
 
 // Facts returns what the verdict of the hunt depends on.
-func (h *Hunt) Facts() green.Facts {
-	f := green.Facts{Failed: h.Failing() > 0}
+func (h *Hunt) Facts() verdict.Facts {
+	f := verdict.Facts{Failed: h.Failing() > 0}
 	undone := func(format string, args ...any) { f.Undone = append(f.Undone, fmt.Sprintf(format, args...)) }
 	least, why := h.leastRuns(), ""
 	if h.files != nil {
@@ -55,7 +55,7 @@ func (h *Hunt) Facts() green.Facts {
 }
 
 // Facts returns what the verdict of the merged outputs depends on.
-func (r *Report) Facts() green.Facts {
+func (r *Report) Facts() verdict.Facts {
 	// Missing lines may have had a failure, and scripts rely on the status 1 for them.
-	return green.Facts{Failed: len(r.Failures)+r.Failed > 0 || r.lacksLines(), Undone: r.Undone}
+	return verdict.Facts{Failed: len(r.Failures)+r.Failed > 0 || r.lacksLines(), Undone: r.Undone}
 }

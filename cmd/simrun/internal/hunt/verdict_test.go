@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"trial/cmd/simrun/internal/explore"
+	"trial/internal/verdict"
 	"trial/sim/cluster/run"
-	"trial/sim/green"
 )
 
 // afterRuns returns a hunt that has had some passing runs. Its corpus has the given plans as failures.
@@ -37,16 +37,16 @@ func TestAPassNeedsTheLeastWork(t *testing.T) {
 	timed := Config{Time: time.Second}
 	for i, x := range []struct {
 		hunt *Hunt
-		want green.Verdict
+		want verdict.Verdict
 	}{
-		{New(timed), green.None},
-		{afterRuns(t, timed, 9), green.None},
-		{afterRuns(t, timed, 10), green.Pass},
-		{afterRuns(t, timed, 10, "damaged"), green.None},
-		{afterRuns(t, Config{Runs: 1}, 1, known), green.Pass},
-		{afterRuns(t, Config{Runs: 1}, 1, known, known), green.None},
+		{New(timed), verdict.None},
+		{afterRuns(t, timed, 9), verdict.None},
+		{afterRuns(t, timed, 10), verdict.Pass},
+		{afterRuns(t, timed, 10, "damaged"), verdict.None},
+		{afterRuns(t, Config{Runs: 1}, 1, known), verdict.Pass},
+		{afterRuns(t, Config{Runs: 1}, 1, known, known), verdict.None},
 	} {
-		if facts := x.hunt.Facts(); green.Decide(facts) != x.want {
+		if facts := x.hunt.Facts(); verdict.Decide(facts) != x.want {
 			t.Errorf("row %d: %+v", i, facts)
 		}
 	}
@@ -65,8 +65,8 @@ func TestTheRunInProgressDecidesTheVerdict(t *testing.T) {
 	for _, x := range []struct {
 		takes time.Duration
 		ends  run.Verdict
-		want  green.Verdict
-	}{{time.Minute, run.Pass, green.Pass}, {time.Minute, run.Empty, green.Fail}, {time.Hour, run.Pass, green.None}} {
+		want  verdict.Verdict
+	}{{time.Minute, run.Pass, verdict.Pass}, {time.Minute, run.Empty, verdict.Fail}, {time.Hour, run.Pass, verdict.None}} {
 		synctest.Test(t, func(t *testing.T) {
 			h, result := afterRuns(t, Config{Time: time.Second}, 10), make(chan *outcome)
 			running, cancel := context.WithCancel(t.Context())
@@ -79,7 +79,7 @@ func TestTheRunInProgressDecidesTheVerdict(t *testing.T) {
 				}
 			}()
 			err := h.finish(t.Context(), []attempt[*outcome]{{result: result}}, cancel)
-			if err != nil || green.Decide(h.Facts()) != x.want {
+			if err != nil || verdict.Decide(h.Facts()) != x.want {
 				t.Errorf("%+v: %+v, %v", x, h.Facts(), err)
 			}
 		})

@@ -4,15 +4,15 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/sim/assume"
+	"trial/internal/report"
 	"trial/sim/cluster"
 )
 
 // Assumptions returns what the verdicts of some rows take for granted. They affect the keys of the columns.
-func Assumptions(rows []Row, columns []Fault) []assume.Assumption {
-	var list []assume.Assumption
+func Assumptions(rows []Row, columns []Fault) []report.Assumption {
+	var list []report.Assumption
 	add := func(id, text string, affects func(Row, *Fault) bool) {
-		a := assume.Assumption{ID: id, Text: text}
+		a := report.Assumption{ID: id, Text: text}
 		for i := range columns {
 			if f := &columns[i]; slices.ContainsFunc(rows, func(r Row) bool { return affects(r, f) }) {
 				a.Affects = append(a.Affects, f.Key)
@@ -52,6 +52,6 @@ func Assumptions(rows []Row, columns []Fault) []assume.Assumption {
 }
 
 // Assumptions returns what the verdict of a cell takes for granted.
-func (c *Cell) Assumptions() []assume.Assumption {
+func (c *Cell) Assumptions() []report.Assumption {
 	return onEngine(Assumptions([]Row{c.Row}, []Fault{*c.Fault}), c.Plan.Engine)
 }

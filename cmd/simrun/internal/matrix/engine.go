@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/sim/assume"
+	"trial/internal/report"
 	"trial/sim/cluster/plan"
 )
 
@@ -27,7 +27,7 @@ func PlanOn(e *plan.Engine, r Row, f *Fault, seed uint64) (plan.Plan, error) {
 }
 
 // onEngine replaces the assumptions that describe Trial's own engine.
-func onEngine(list []assume.Assumption, e *plan.Engine) []assume.Assumption {
+func onEngine(list []report.Assumption, e *plan.Engine) []report.Assumption {
 	for i := 0; e != nil && i < len(list); i++ {
 		switch a := &list[i]; {
 		case a.ID == "topology":

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
-	"trial/sim/assume"
+	"trial/internal/report"
 )
 
 //go:embed page.html
@@ -28,7 +28,7 @@ type Table struct {
 	Names       []string // the settings that differ between the rows
 	Common      Row      // the settings that all rows have
 	Lines       []Line
-	Assumptions []assume.Assumption // of all cells
+	Assumptions []report.Assumption // of all cells
 	Partial     bool                // the matrix was interrupted, so cells are missing
 }
 

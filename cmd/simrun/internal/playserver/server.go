@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/internal/lessons/play"
 	"trial/internal/page"
+	"trial/internal/report/recording"
+	"trial/internal/report/timeline"
 	"trial/sim/cluster/plan"
-	"trial/sim/learn/play"
-	"trial/sim/report/recording"
-	"trial/sim/report/timeline"
 )
 
 // Server serves the page of a session. One goroutine, Run, owns the session.

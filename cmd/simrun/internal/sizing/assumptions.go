@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"trial/internal/amount"
-	"trial/sim/assume"
+	"trial/internal/report"
 )
 
 // Defaults of Kafka that large records and slow consumers exceed.
@@ -16,10 +16,10 @@ const (
 
 // Assumptions returns what the answer for a load takes for granted. They affect "partitions", "brokers", "disks",
 // "consumers", "controllers", "processor" and "failure", which is what the failure of a broker costs.
-func (l *Load) Assumptions() []assume.Assumption {
-	var list []assume.Assumption
+func (l *Load) Assumptions() []report.Assumption {
+	var list []report.Assumption
 	add := func(id, text string, affects ...string) {
-		list = append(list, assume.Assumption{ID: id, Text: text, Affects: affects})
+		list = append(list, report.Assumption{ID: id, Text: text, Affects: affects})
 	}
 	r := &l.Retention
 	add("even-load", "The cluster has one topic. Its records are spread evenly over the partitions: no key is hot.")
@@ -48,8 +48,8 @@ func (l *Load) Assumptions() []assume.Assumption {
 }
 
 // SimulationAssumption returns what a simulation takes for granted in addition.
-func SimulationAssumption() assume.Assumption {
-	return assume.Assumption{ID: "simulation", Affects: []string{"simulation"}, Text: "The machines are in one data centre. Each connection gets a whole link, " +
+func SimulationAssumption() report.Assumption {
+	return report.Assumption{ID: "simulation", Affects: []string{"simulation"}, Text: "The machines are in one data centre. Each connection gets a whole link, " +
 		"each replica all disks of its broker, and processor time is free. So the table of resources is computed, not simulated."}
 }
 

@@ -1,4 +1,4 @@
-// Written from sim/learn/play/protocol.go by a test: see CONTRIBUTING.md.
+// Written from internal/lessons/play/protocol.go by a test: see CONTRIBUTING.md.
 
 /** Command is what the page sends to the session: one JSON object with one field, and with Seq if it wants to know
  * the result. A session without a server takes the same commands from postMessage. */

@@ -1,4 +1,4 @@
-// Written from sim/report/overview/model.go by a test: see CONTRIBUTING.md.
+// Written from internal/report/overview/model.go by a test: see CONTRIBUTING.md.
 
 /** Doc is the data of the page. */
 export interface Doc {
@@ -93,7 +93,7 @@ export interface Step {
 export interface Labelled {
   label: string;
   text: string;
-  code?: string; // of a green.Note
+  code?: string; // of a verdict.Note
 }
 
 /** Accepted is a mistake that the user accepts. */

@@ -1,4 +1,4 @@
-// Written from sim/report/timeline/model.go by a test: see CONTRIBUTING.md.
+// Written from internal/report/timeline/model.go by a test: see CONTRIBUTING.md.
 
 /** Doc is the data of the timeline page. internal/page/src/timeline/model.ts has the same model.
  *

@@ -1,5 +1,5 @@
 // A session without the simulator, for tests of the page: a few rules that give believable states. What Kafka really
-// does is the business of sim/learn/play.
+// does is the business of internal/lessons/play.
 
 import type { Command, Event, Group, Line, Mark, Moving, Node, Partition, Producer, Record, State, Story } from '../../src/live/protocol.ts';
 

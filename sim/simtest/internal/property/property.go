@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"trial/faults"
-	"trial/sim/service"
+	"trial/internal/service"
 )
 
 // Case is one run of a property.

@@ -1,5 +1,5 @@
-// Package engines shows that a copy of a started Apache Kafka behaves as the original. Run it after a change of sim/engines, or of the
-// snapshots of sim/program/supervisor.
+// Package engines shows that a copy of a started Apache Kafka behaves as the original. Run it after a change of internal/brokers, or of the
+// snapshots of internal/program/supervisor.
 package engines
 
 import (
@@ -7,9 +7,9 @@ import (
 	"io"
 	"testing"
 
+	"trial/internal/brokers"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/engines"
 )
 
 const oneBroker = `plan 1
@@ -24,11 +24,11 @@ faults
 %s`
 
 func TestASeriesOnApacheKafkaHasTheResultsOfColdRuns(t *testing.T) {
-	e, err := engines.Load("kafka:4.4.0", io.Discard)
+	e, err := brokers.Load("kafka:4.4.0", io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var s engines.Series
+	var s brokers.Series
 	defer s.Close()
 	for _, c := range []struct{ length, faults string }{{"7s", "4s pause n1 for 1s\n6s pause n1 for 1s"}, {"7s", "5s power n1 for 1s"}, {"5s", ""}} {
 		p, err := plan.ParsePlan(fmt.Sprintf(oneBroker, c.length, c.faults))

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"trial/sim/engines"
-	"trial/sim/oracle"
+	"trial/internal/brokers"
+	"trial/internal/brokers/oracle"
 	"trial/tests/internal/sequences"
 )
 
@@ -21,7 +21,7 @@ func TestKafkaAnswersAlike(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	kafka, err := engines.Load("kafka:4.4.0", io.Discard)
+	kafka, err := brokers.Load("kafka:4.4.0", io.Discard)
 	check(err)
 	dir := cmp.Or(os.Getenv("INTEROP_RECORDINGS"), t.ArtifactDir())
 	check(os.MkdirAll(dir, 0o755))

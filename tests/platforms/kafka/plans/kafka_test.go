@@ -1,5 +1,5 @@
 // Package plans shows that stored plans and generated rounds run on releases of Apache Kafka and ZooKeeper in the simulation.
-// Run it after a change of sim/engines, of the supervisor, or of the plans in seeds/kafka and seeds/zookeeper.
+// Run it after a change of internal/brokers, of the supervisor, or of the plans in seeds/kafka and seeds/zookeeper.
 package plans
 
 import (
@@ -7,10 +7,10 @@ import (
 	"slices"
 	"testing"
 
+	"trial/internal/brokers"
 	"trial/internal/lessgc"
 	"trial/sim/cluster"
 	"trial/sim/cluster/scenario"
-	"trial/sim/engines"
 	"trial/tests/internal/planrun"
 	"trial/tools/storedplans"
 )
@@ -25,7 +25,7 @@ func TestRoundsOnApacheKafkaPassAndRepeat(t *testing.T) {
 	names := []string{"kafka:4.4.0", "kafka:3.9.0,zookeeper=3", "kafka:3.9.0,upgrade=kafka:4.4.0"}
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
-			e, err := engines.Load(name, io.Discard)
+			e, err := brokers.Load(name, io.Discard)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -4,9 +4,9 @@ import (
 	"io"
 	"testing"
 
+	"trial/internal/brokers"
 	"trial/sim/cluster"
 	"trial/sim/cluster/scenario"
-	"trial/sim/engines"
 	"trial/tests/internal/planrun"
 	"trial/tools/storedplans"
 )
@@ -16,7 +16,7 @@ func TestPlansOnZooKeeper(t *testing.T) {
 }
 
 func TestRoundsOnZooKeeperPassAndRepeat(t *testing.T) {
-	e, err := engines.Load("zookeeper:3.9.2", io.Discard)
+	e, err := brokers.Load("zookeeper:3.9.2", io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}

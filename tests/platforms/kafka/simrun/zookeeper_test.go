@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/brokers"
+	"trial/internal/lessons/stories"
 	"trial/internal/testkit/trytest"
 	"trial/sim/cluster/plan"
-	"trial/sim/engines"
-	"trial/sim/learn/stories"
 	"trial/tests/internal/suite"
 	"trial/tests/internal/trials"
 )
@@ -20,7 +20,7 @@ func releaseWithZooKeeper(t *testing.T, name string) *plan.Engine {
 	if !strings.Contains(name, ",zookeeper") {
 		name += ",zookeeper"
 	}
-	e, err := engines.Load(name, t.Output())
+	e, err := brokers.Load(name, t.Output())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,86 @@
+package all
+
+import (
+	"strings"
+
+	"trial/checks"
+	"trial/checks/bytes"
+	"trial/checks/history"
+	"trial/checks/internal/whitebox/allowedloss"
+	"trial/checks/internal/whitebox/invariant"
+	"trial/clock"
+	"trial/engine"
+)
+
+// allowances returns what the checkers of histories may know of the plan, the facts and the disks.
+func (p *Panel) allowances(e *End, losses *allowedloss.Losses) checks.Allowances {
+	c := &p.cfg
+	a := checks.Allowances{
+		EpochMs: c.EpochMs, FirstOffset: c.FirstOffset, ClockSkew: c.ClockSkew, StoredDeletions: c.StoredDeletions, Migrating: c.Migrating,
+		Timeouts: c.Timeouts, Default: c.Default, Late: e.Late,
+		OffsetsKept: p.offsetsKept(e.History), Topics: map[history.TopicID]checks.KnownTopic{}, Partitions: map[checks.Part]checks.KnownPartition{},
+	}
+	for i := range losses.Entries {
+		a.Ends = append(a.Ends, losses.Entries[i].EraEnd)
+	}
+	p.invariants.AddTo(&a)
+	p.losses.AddTo(&a, losses, e.Disk)
+	if p.outside != nil {
+		p.outside.addTo(&a)
+	}
+	a.Unmarked = p.invariants.Unmarked(losses.Metadata.Named)
+	if losses.QuorumDataLoss == nil && p.coordinated(e.Disk, losses, "__") {
+		a.Recovered = p.recovered
+	}
+	return a
+}
+
+// offsetsKept returns Config.OffsetsKept for the groups of a history.
+func (p *Panel) offsetsKept(h *history.History) map[int32]clock.Duration {
+	if p.cfg.OffsetsKept == nil || !h.Has(history.Assigned) {
+		return nil
+	}
+	kept, last := map[int32]clock.Duration{}, int32(0)
+	for e := range h.All() {
+		if e.Group != 0 && e.Group != last {
+			last, kept[e.Group] = e.Group, p.cfg.OffsetsKept(e.Group)
+		}
+	}
+	return kept
+}
+
+// Coordinators reports whether all coordinators of groups, and all of transactions, can have a leader.
+func (p *Panel) Coordinators(d checks.Disk) (groups, txns bool) {
+	losses := p.allLosses(d)
+	known := p.logsAfter(losses)[checks.MetadataLog] == checks.Complete
+	return known && p.coordinated(d, losses, checks.GroupTopic), known && p.coordinated(d, losses, checks.TxnTopic)
+}
+
+// Withheld reports whether read_committed consumers of a partition may wait for an omitted marker
+// (case T).
+func (p *Panel) Withheld(name string) bool { return p.invariants.Withheld(name) }
+
+// OffsetsWithheld reports whether members of groups may wait for committed offsets: a coordinator
+// omitted the marker of a transactional offset commit (case T).
+func (p *Panel) OffsetsWithheld() bool { return p.invariants.OffsetsWithheld() }
+
+// OnLateHeartbeat is called before a broker receives a heartbeat whose connection the client has closed.
+func (p *Panel) OnLateHeartbeat(h invariant.LateHeartbeat) { p.invariants.OnLateHeartbeat(h) }
+
+// MissedAssignment returns the names of the partitions that a client may own without knowing it.
+func (p *Panel) MissedAssignment(client engine.NodeID) []bytes.NamedPartition {
+	return p.invariants.MissedAssignment(client)
+}
+
+// coordinated reports whether every partition of the coordinators' topics with a prefix can have a leader.
+// Otherwise (case Q) transactions may stay open, and groups may have no coordinator for a
+// rebalance.
+func (p *Panel) coordinated(d checks.Disk, losses *allowedloss.Losses, prefix string) bool {
+	for i := range losses.Metadata.Partitions {
+		k := &losses.Metadata.Partitions[i]
+		if last := k.Last(); strings.HasPrefix(k.TopicName, prefix) && (last.Leader < 0 || p.losses.Stuck(k.Name(), last.Leader, last.Replicas, d)) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,22 @@
+// Package enginefile loads engines whose descriptions may have keys of trial.yaml: services, images and environments.
+// It joins internal/brokers to the parser of that file, which is above the simulator.
+//
+// # Invariants
+//
+//   - a key means the same in a description and in trial.yaml, because one parser reads both
+//
+// Not here: the other keys of a description, and running it (internal/brokers).
+package enginefile
+
+import (
+	"io"
+
+	"trial/internal/brokers"
+	"trial/internal/service/spec"
+	"trial/sim/cluster/plan"
+)
+
+// Load is brokers.Load for any description.
+func Load(name string, progress io.Writer) (*plan.Engine, error) {
+	return brokers.LoadWith(name, progress, spec.ReadEngine)
+}

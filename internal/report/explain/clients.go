@@ -1,0 +1,130 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/checks/history"
+	"trial/engine/kafka/view"
+	"trial/internal/report/recording"
+)
+
+// writer returns the client that wrote the batch at the offset of the violation, or the client that saw it.
+func (t *teller) writer() int32 {
+	if t.v.Offset >= 0 {
+		a, at, _ := latest(t.upto, func(_ int32, a *view.Appended) bool {
+			return a.AsLeader && a.Base <= t.v.Offset && t.v.Offset <= a.Last && t.part.is(&a.TP)
+		})
+		if at >= 0 && a.Producer.ID >= 0 {
+			return t.r.Producer(a.Producer.ID, a.Producer.Epoch)
+		}
+	}
+	if t.v.Record != 0 {
+		if l := follow(t.r, t.v.Record); l.sent != nil {
+			return l.sent.Client
+		}
+	}
+	return t.v.Client
+}
+
+// skipped adds the last fetches of a consumer that missed records.
+func skipped(t *teller) {
+	answered := func(q recording.Request) bool {
+		return q.From == t.v.Client && q.Partition == t.part.name && q.Result != "" && q.Answered <= t.at
+	}
+	for _, q := range t.lastRequests(2, since(t.at), answered, kmsg.Fetch) {
+		t.tell(12, q.At, q.From, "%s fetched %s %s. n%d answered: %s", t.client(q.From), t.part.name, cmp.Or(q.Fields, "again, in a fetch session"), q.To, q.Result)
+	}
+}
+
+// unanswered explains a send that never ended.
+func unanswered(t *teller) {
+	open := map[int64]*history.Event{}
+	for i := range t.r.History {
+		switch e := &t.r.History[i]; {
+		case e.Client != t.v.Client:
+		case e.Kind == history.SendInvoked:
+			open[e.Op] = e
+		case e.Kind == history.SendDone:
+			delete(open, e.Op)
+		}
+	}
+	var first *history.Event
+	for _, e := range open { // unordered: the first one counts
+		if first == nil || e.Seq < first.Seq {
+			first = e
+		}
+	}
+	if first == nil {
+		return
+	}
+	t.part = partOf(fmt.Sprintf("%s-%d", t.r.Topic(first.Topic), first.Partition))
+	t.v.Partition, t.v.Record = t.part.name, first.Record
+	t.did = fmt.Sprintf("%s sent %s to %s at %s, and still had neither success nor an error.", t.client(t.v.Client), first.Record.Name(), t.part.name, instant(first.At))
+	failed := func(q recording.Request) bool {
+		return q.From == t.v.Client && q.Partition == t.part.name && q.Code != 0
+	}
+	for _, q := range t.lastRequests(2, first.At, failed, kmsg.Produce) {
+		t.tell(9, q.At, q.From, "%s's request to n%d got the error %s", t.client(q.From), q.To, q.Result)
+	}
+}
+
+// sameEpoch explains a broker that registered again with the epoch of its previous process.
+func sameEpoch(t *teller) {
+	f := t.trigger.Fact.(view.BrokerRegistered)
+	t.fault(9, f.ID, 0, t.at, "")
+	t.should = fmt.Sprintf("The controller should have given the new process of n%d a new broker epoch.", f.ID)
+	t.promise = "Every registration of a broker gets a new broker epoch."
+}
+
+// acknowledged explains an answer to acks=all that came too early.
+func acknowledged(t *teller) {
+	f := t.trigger.Fact.(view.ProduceAcked)
+	who := cmp.Or(t.r.Name(t.writer()), "a producer")
+	list := t.isrChanges()
+	if len(list) == 0 {
+		return
+	}
+	if now := list[len(list)-1]; now.leader != t.v.Node {
+		t.did = fmt.Sprintf("n%d acknowledged %s's batch in %s at offset %d with acks=all, although it was no longer the leader.", t.v.Node, who, t.part.name, f.Batch.Base)
+		t.should = "It should have answered with NOT_LEADER_OR_FOLLOWER."
+		t.promise = "Only the leader of a partition acknowledges its records."
+	}
+}
+
+// neverJoined explains a member that got its member id and did not join with it.
+func neverJoined(t *teller) {
+	joined := map[string]bool{}
+	for _, x := range t.past {
+		if f, ok := x.Fact.(view.GroupJoinReceived); ok {
+			joined[f.ID] = true
+		}
+	}
+	for _, m := range t.trigger.Fact.(view.GroupFormed).Members {
+		if !joined[m.ID] {
+			t.joins(9, t.r.Member(m.ID))
+		}
+	}
+}
+
+// failing adds the last requests of clients that brokers refused, one for each kind of request and error.
+// Without a client in the violation, those of its partition or group count.
+func failing(t *teller) {
+	for _, q := range t.lastRequests(1, since(t.at), func(q recording.Request) bool { return q.Code != 0 }, kmsg.WriteTxnMarkers) {
+		t.tell(13, q.At, q.From, "%s sent a transaction marker for %s to n%d (%s), which answered: %s", t.node(q.From), q.Partition, q.To, q.Fields, q.Result)
+	}
+	seen := map[string]bool{}
+	list := t.r.Requests(since(t.at), t.at)
+	for i := len(list) - 1; i >= 0 && len(seen) < 3; i-- {
+		q := &list[i]
+		kind := q.API + q.Result
+		if q.Code == 0 || !t.isClient(q.From) || seen[kind] || t.v.Client != 0 && q.From != t.v.Client ||
+			t.v.Client == 0 && q.Partition != t.v.Partition && (t.v.Group == "" || q.Group != t.v.Group) {
+			continue
+		}
+		seen[kind] = true
+		t.tell(12, q.At, q.From, "%s sent %s to n%d (%s), which answered: %s", t.client(q.From), q.API, q.To, q.Fields, q.Result)
+	}
+}

@@ -1,0 +1,24 @@
+package overview
+
+import (
+	"slices"
+	"testing"
+
+	"trial/internal/service/baseline"
+	"trial/internal/service/promise"
+)
+
+func TestAnAcceptedMistakeHasItsRecordsAndNewSituationsFromAllShards(t *testing.T) {
+	entry := baseline.Entry{Kind: promise.Lost, Situations: []string{"stop"}}
+	shard := func(situation string) *Evidence {
+		e, o := new(Evidence), baseline.Occurrence{Entry: entry}
+		f := &promise.Failure{Record: promise.Record{Topic: "orders"}, Story: promise.Story{Events: []promise.Event{{Text: "committed"}}}}
+		o.Add(baseline.Entry{Situation: situation}, f)
+		e.AddAccepted(situation, o)
+		return e
+	}
+	a := Trial{Evidence: *shard("stop").With(shard("kill")), Accepted: []Accepted{{ID: entry.ID()}}}.Doc().Accepted[0]
+	if a.Records != 2 || a.Runs != 2 || len(a.Steps) != 1 || !slices.Equal(a.NewRows, []string{"kill"}) {
+		t.Errorf("%+v", a)
+	}
+}

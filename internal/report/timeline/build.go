@@ -1,0 +1,219 @@
+package timeline
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+
+	"trial/checks/history"
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/view"
+	"trial/internal/report/explain"
+	"trial/internal/report/recording"
+	"trial/sim/cluster"
+)
+
+// Extra has what the recording of a run does not contain: what a test knows about its own clients and services.
+type Extra struct {
+	Services map[string]string            // machine -> the service that runs there
+	Records  map[history.RecordID]Content // of the records that the test or its services sent
+	Effects  []TestEffect                 // in the order in which they happened
+	Output   []Printed                    // of programs, in the order of time
+	Story    explain.Story                // of a failure that the test has found; without a headline the checkers' verdict is explained
+}
+
+// Content is the key and the value of a record.
+type Content struct{ Key, Value string }
+
+// TestEffect is something that a service did in the outside world.
+type TestEffect struct {
+	At      clock.Instant
+	Machine string
+	Text    string
+	Record  history.RecordID // the input record, or 0
+	Wrong   bool             // the failure is about this effect
+}
+
+// Of returns the timeline of a recorded run.
+func Of(r *recording.Recording) *Doc { return OfTest(r, Extra{}) }
+
+// OfTest returns the timeline of the run of a test.
+func OfTest(r *recording.Recording, x Extra) *Doc {
+	b := &builder{r: r, extra: x, nodes: map[int32]int{}, ids: map[partID]int{}, end: us(clock.Instant(r.Result.Virtual))}
+	b.events = (&history.History{Events: r.History}).All()
+	b.doc.Format = 1
+	b.runInfo()
+	b.findNodes()
+	b.findPartitions()
+	b.nodeStates()
+	b.faults()
+	b.partitions()
+	b.disks()
+	b.records()
+	b.groups()
+	b.transactions()
+	b.log()
+	b.effects()
+	if x.Story.Headline == "" {
+		x.Story = explain.Verdict(r)
+	}
+	b.story(x.Story)
+	b.output()
+	b.requests()
+	b.inside()
+	b.logs()
+	return &b.doc
+}
+
+// builder makes a Doc. Its steps run in the order of Of.
+type builder struct {
+	r      *recording.Recording
+	events iter.Seq[*history.Event]
+	extra  Extra
+	doc    Doc
+	end    int64
+	nodes  map[int32]int  // node id -> index
+	ids    map[partID]int // partition -> index
+	parts  []*part
+	sends  []send
+	lost   map[history.RecordID]bool // see Outside.Lost
+}
+
+// partID identifies a partition. Topics are identified by id, because a deleted topic and a new one can have
+// the same name.
+type partID struct {
+	topic [16]byte
+	n     int32
+}
+
+func us(t clock.Instant) int64 { return int64(t) / 1000 }
+
+func (b *builder) runInfo() {
+	p, res := &b.r.Plan, &b.r.Result
+	b.doc.Run = RunInfo{
+		Seed: cluster.SeedString(p.Seed), Scenario: p.Scenario, Mode: string(p.Mode), Mutant: p.Mutant,
+		Verdict: string(res.Verdict), Sentence: res.Sentence(), Hash: fmt.Sprintf("0x%016x", res.Hash), Events: res.Events,
+		End: b.end, Ended: us(b.r.Ended), Acked: res.Acked, Plan: p.String(),
+	}
+	b.doc.Allowed = []string{}
+	for _, l := range res.Losses {
+		b.doc.Allowed = append(b.doc.Allowed, fmt.Sprintf("%d lost, case %s: %s", l.Lost, l.Case, l.Sentence))
+	}
+}
+
+// node returns the index of a node, or -1 for the nodes that belong to the run itself.
+func (b *builder) node(id int32) int {
+	if i, ok := b.nodes[id]; ok {
+		return i
+	}
+	return -1
+}
+
+// named returns the index of the node with a name, or -1.
+func (b *builder) named(name string) int {
+	return slices.IndexFunc(b.doc.Nodes, func(n Node) bool { return n.Name == name })
+}
+
+// partition returns the index of a partition, or -1.
+func (b *builder) partition(id partID) int {
+	if i, ok := b.ids[id]; ok {
+		return i
+	}
+	return -1
+}
+
+// partitionNamed returns the index of the newest partition with a name such as t-0, or -1.
+func (b *builder) partitionNamed(name string) int {
+	if name == "__cluster_metadata-0" {
+		return len(b.parts) - 1
+	}
+	for i, p := range slices.Backward(b.parts) {
+		if p.Name == name {
+			return i
+		}
+	}
+	return -1
+}
+
+func (b *builder) groupNamed(name string) int {
+	return slices.IndexFunc(b.doc.Groups, func(g Group) bool { return g.Name == name })
+}
+
+func idOf(tp view.TP) partID { return partID{tp.ID, tp.Partition} }
+
+func observed(e *history.Event) partID { return partID{e.Topic, e.Partition} }
+
+// findPartitions lists the partitions in the order of the page: those of the plan's topics first, internal ones
+// after the others, the metadata log last.
+func (b *builder) findPartitions() {
+	for _, f := range b.r.Facts {
+		var tp view.TP
+		switch f := f.Fact.(type) {
+		case view.PartitionRegistered:
+			tp = f.TP
+		case view.LogOpened:
+			tp = f.TP
+		default:
+			continue
+		}
+		if _, ok := b.ids[idOf(tp)]; !ok {
+			b.ids[idOf(tp)] = 0
+			b.parts = append(b.parts, newPart(tp))
+		}
+	}
+	inPlan := func(topic string) int {
+		i := slices.IndexFunc(b.r.Plan.Topics, func(t cluster.Topic) bool { return t.Name == topic })
+		return cmp.Or(i+1, len(b.r.Plan.Topics)+1)
+	}
+	slices.SortStableFunc(b.parts, func(x, y *part) int {
+		if x.Internal != y.Internal {
+			return map[bool]int{true: 1, false: -1}[x.Internal]
+		}
+		return cmp.Or(cmp.Compare(inPlan(x.Topic), inPlan(y.Topic)), cmp.Compare(x.Topic, y.Topic), cmp.Compare(x.id.n, y.id.n))
+	})
+	b.parts = append(b.parts, newPart(view.TP{Topic: "__cluster_metadata"}))
+	q := b.parts[len(b.parts)-1]
+	q.Name, q.Quorum = "metadata log", true
+	for i, p := range b.parts {
+		b.ids[p.id] = i
+	}
+}
+
+func (b *builder) log() {
+	b.doc.Log = []Line{}
+	for _, l := range b.r.Log {
+		if n := b.node(int32(l.Node)); n >= 0 && l.Level > engine.Debug {
+			b.doc.Log = append(b.doc.Log, Line{us(l.At), n, strings.TrimSpace(l.Text)})
+		}
+	}
+	slices.SortStableFunc(b.doc.Log, func(x, y Line) int { return cmp.Compare(x.At, y.At) })
+}
+
+// effects lists the effects of services.
+func (b *builder) effects() {
+	b.doc.Effects = []Effect{}
+	for _, x := range b.extra.Effects {
+		b.doc.Effects = append(b.doc.Effects, Effect{us(x.At), b.named(x.Machine), x.Text, b.sendOf(x.Record), x.Wrong})
+	}
+}
+
+// sendOf returns the index of a record in the columns of Sends, or -1.
+func (b *builder) sendOf(id history.RecordID) int {
+	if id == 0 {
+		return -1
+	}
+	return slices.IndexFunc(b.sends, func(s send) bool { return s.id == id })
+}
+
+// differences returns the difference between each value and the one before it.
+func differences(v []int64) []int64 {
+	out := make([]int64, len(v))
+	last := int64(0)
+	for i, x := range v {
+		out[i], last = x-last, x
+	}
+	return out
+}

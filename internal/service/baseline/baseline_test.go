@@ -1,0 +1,121 @@
+package baseline
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"trial/internal/service"
+	"trial/internal/service/promise"
+)
+
+var loss = Entry{Trial: "a", Kind: promise.Lost, Promise: "once", Service: "app", Step: "release", Needs: []service.Family{service.Ends}, Situation: "a kill"}
+
+func changed(change func(*Entry)) Entry {
+	e := loss
+	change(&e)
+	return e
+}
+
+func TestAnEntryCoversNoOtherMistake(t *testing.T) {
+	for name, change := range map[string]func(*Entry){
+		"symptom": func(e *Entry) { e.Kind = promise.Repeated },
+		"service": func(e *Entry) { e.Service = "other" },
+		"step":    func(e *Entry) { e.Step = "delivery" },
+		"cause":   func(e *Entry) { e.Cause = "early-release" },
+		"library": func(e *Entry) { e.Known = "a known bug" },
+		"faults":  func(e *Entry) { e.Needs = []service.Family{service.Refusals} },
+	} {
+		if other := changed(change); loss.Covers(other) || loss.ID() == other.ID() {
+			t.Errorf("another %s is the same mistake", name)
+		}
+	}
+	elsewhere := changed(func(e *Entry) { e.Situation = "a stop" })
+	if !loss.Covers(elsewhere) || changed(func(e *Entry) { e.Only = []string{"a kill"} }).Covers(elsewhere) {
+		t.Error("only a warning is bound to its situations")
+	}
+}
+
+func TestAKeptMistakeIsNotAcceptedByASimilarOne(t *testing.T) {
+	accepted := changed(func(e *Entry) { e.Cause, e.Accepted = "early-release", "later" })
+	if len(List{accepted}.Accepting(loss)) != 1 || len(List{accepted, loss}.Accepting(loss)) != 0 || len(List{accepted}.For("b")) != 0 {
+		t.Error("the wrong entries accept the loss")
+	}
+}
+
+func TestAnOfferReplacesItsEntryAndKeepsComments(t *testing.T) {
+	dir := t.TempDir()
+	offer, err := WriteOffer(filepath.Join(dir, "out", "test"), dir, loss)
+	e, file, unread := ReadOffer(offer)
+	if err != nil || unread != nil || file != filepath.Join(dir, FileName) {
+		t.Fatal(file, err, unread)
+	}
+	err = os.WriteFile(file, []byte("# mine\n- {kind: crashing, accepted: soon}\n"), 0o666)
+	var text []byte
+	for _, e.Accepted = range []string{"", "a: reason\n- kind: x"} {
+		text, unread = With(file, e)
+		err = errors.Join(err, unread, os.WriteFile(file, text, 0o666))
+	}
+	list, unread := Read(file)
+	if err != nil || unread != nil || len(list) != 2 || list[1].Accepted != e.Accepted || !strings.Contains(string(text), "# mine") {
+		t.Errorf("%v, %v:\n%s", err, unread, text)
+	}
+}
+
+func TestAWrongFileIsRefused(t *testing.T) {
+	for text, want := range map[string]string{
+		"- {kind: lost, acepted: x}":            "acepted",
+		"- {kind: lost, code: {x: [a]}}":        "setting",
+		"- {accepted: all}":                     "has no kind:",
+		"- {kind: lost, accepted: false}":       "needs a reason",
+		"- {kind: lost}":                        "found-by",
+		"[]\n---\n[]":                           "a second document",
+		"- {kind: lsot, accepted: x}":           `:1: entry 1 has the unknown value "lsot" after kind:`,
+		"- {kind: LOST, accepted: x}":           "write one of lost",
+		"- {kind: lost, accepted: x, cause: y}": "early-release",
+		"- {id: a, kind: lost, accepted: x}":    "bad merge",
+		"#\n<<<<<<< HEAD\n":                     ":2: there is a marker of a merge conflict",
+		"- kind: lost\n\taccepted: x":           ":2: there is a tab",
+		"- kind:\u00a0lost":                     "no-break space",
+		"```yaml\n[]":                           "Markdown",
+		"- kind: lost\n  seed: one":             `:2: "one" is no number`,
+		"kept: []":                              ":1: a list belongs here",
+	} {
+		file := filepath.Join(t.TempDir(), FileName)
+		unwritten := os.WriteFile(file, []byte(text), 0o666)
+		_, err := Read(file)
+		if unwritten != nil || err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, %v", text, unwritten, err)
+		}
+	}
+}
+
+func TestAMistakeIsAcceptedOnlyInItsFiles(t *testing.T) {
+	library := changed(func(e *Entry) { e.Accepted, e.Code = "theirs", Code{"setting": {"lib/bus.py"}, "send": {"a.py"}} })
+	for _, c := range []struct {
+		seen Code
+		same bool
+	}{
+		{nil, true},
+		{Code{"commit": {"b.py"}}, true},
+		{Code{"setting": {"lib/bus.py"}, "send": {"b.py"}}, true},
+		{Code{"setting": {".../bus.py"}}, true},
+		{Code{"setting": {"bus.py"}, "send": {"a.py"}}, false},
+		{Code{"setting": {"lib/bus.py", "a.py"}}, false},
+		{Code{"send": {"b.py"}}, false},
+	} {
+		seen, file := changed(func(e *Entry) { e.Code = c.seen }), filepath.Join(t.TempDir(), FileName)
+		if accepted := len(List{library}.Accepting(seen)) > 0; accepted != c.same {
+			t.Errorf("%v: accepted is %v", c.seen, accepted)
+		}
+		seen.Accepted = "ours"
+		first, _ := With(file, library)
+		unwritten := os.WriteFile(file, first, 0o666)
+		both, err := With(file, seen)
+		if unwritten != nil || err != nil || strings.Contains(string(both), "theirs") == c.same {
+			t.Errorf("%v: %v, %v:\n%s", c.seen, unwritten, err, both)
+		}
+	}
+}

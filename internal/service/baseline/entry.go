@@ -1,0 +1,175 @@
+package baseline
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	"trial/internal/service"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+	"trial/internal/xslices"
+)
+
+// Misplaced is the symptom of the warning about records in a wrong topic or partition.
+const Misplaced promise.Symptom = "misplaced"
+
+// Entry is a mistake, with the run that has shown it. Its YAML keys must not change.
+//
+// The keys that differ between entries come first, last, and after each three others. Git then shows two new entries as one conflict,
+// and a user who keeps both sides of it gets two complete entries.
+type Entry struct {
+	// Label is the ID at the time of writing. It orders the file, and holds the dash, so that users can remove the next line.
+	Label string `yaml:"id,omitempty"`
+	// Accepted is the reason why the mistake may stay. It is "" for a kept one, which must not occur.
+	Accepted string `yaml:"accepted,omitempty"`
+	// Trial tells the trials of one folder apart. An entry without it holds for all.
+	Trial string `yaml:"trial,omitempty"`
+
+	Kind promise.Symptom `yaml:"kind"`
+	// At has one place, or the lines of a setting. It is empty if the run shows none.
+	At        []Place       `yaml:"at,omitempty,flow"`
+	Known     string        `yaml:"known,omitempty"` // the problem of a library or of Kafka
+	Subject   string        `yaml:"subject,omitempty"`
+	Promise   string        `yaml:"promise,omitempty"`
+	Service   string        `yaml:"service,omitempty"`
+	Harm      string        `yaml:"harm,omitempty"` // see promise.HarmNames
+	Situation string        `yaml:"found-by,omitempty"`
+	Step      promise.Step  `yaml:"step,omitempty"`
+	Cause     promise.Cause `yaml:"cause,omitempty"`
+	// Situations are those in which the mistake occurs.
+	Situations []string `yaml:"situations,omitempty"`
+	// Unproven says that some records in these situations do not prove the cause.
+	Unproven bool             `yaml:"unproven,omitempty"`
+	Needs    []service.Family `yaml:"needs,omitempty,flow"`
+	// Under has the smallest sets of families of faults under which the mistake has occurred. An early commit always has it, unless it
+	// is from version 1.
+	Under [][]service.Family `yaml:"under,omitempty,flow"`
+
+	// Earlier releases have limited an accepted mistake to the files in Code, and a warning to the situations in Only.
+	Code Code     `yaml:"code,omitempty,flow"`
+	Only []string `yaml:"only,omitempty"`
+
+	Seed uint64 `yaml:"seed"`
+	// Version is the service.Version that wrote the entry, or 0 before version 3. Observed has the signs of all its runs.
+	Version  int            `yaml:"version,omitempty"`
+	Observed []promise.Sign `yaml:"observed,omitempty,flow"`
+	Faults   string         `yaml:"faults,omitempty"` // as --faults takes them
+
+	// Only the mistake of a run has these. Located says that At has the cause, and is no guess.
+	Located bool  `yaml:"-"`
+	Drawn   Drawn `yaml:"-"`
+	// Since is the first service.Version whose search had this run.
+	Since     int        `yaml:"-"`
+	Diagnosis *Diagnosis `yaml:"-"`
+	// NewlyExplained says that the entry of an earlier release for this lost record has no cause, and may call it a standstill.
+	NewlyExplained bool `yaml:"-"`
+	// Window is that of the sudden kill of the run, or nil. Source, unless it is nil, has the situation of the run without that kill.
+	Window *service.Window `yaml:"-"`
+	Source *Entry          `yaml:"-"`
+
+	amongAll bool // one reason is for all mistakes of a trial, so it replaces no earlier one
+}
+
+// Drawn says how the faults of a run were chosen. It is 0 if they have the same name in each trial.
+type Drawn int
+
+// The ways to draw faults.
+const (
+	BySeed   Drawn = iota + 1 // the list has other ones for another seed
+	AtRandom                  // no list has them
+)
+
+// warnings are the kinds of mistakes in runs that have kept their promises.
+var warnings = []promise.Symptom{Misplaced, Incomplete, promise.Symptom(exits.Crash), promise.Symptom(exits.HangingStop), promise.Symptom(exits.Standstill),
+	promise.Symptom(exits.NeedlessExit), promise.Symptom(exits.DataRace), promise.Symptom(exits.Duplicates), promise.Symptom(exits.SideLoss)}
+
+// FailsNoRun reports whether the mistake is a warning about a run that has kept its promises.
+func (e Entry) FailsNoRun() bool { return slices.Contains(warnings, e.Kind) }
+
+// Of returns an entry that has only a mistake.
+func Of(m promise.Mistake) Entry {
+	e := Entry{Kind: m.Kind, Promise: m.Promise, Subject: m.Subject, Service: m.Service, Step: m.Step, Cause: m.Cause, Needs: m.Needs}
+	if m.Cause.IsEarlyRelease() {
+		e.Under = [][]service.Family{m.Needs}
+	}
+	return e
+}
+
+func (e Entry) mistake() promise.Mistake {
+	return promise.Mistake{Kind: e.Kind, Promise: e.Promise, Subject: e.Subject, Service: e.Service, Step: e.Step, Cause: e.Cause, Needs: e.Needs}
+}
+
+// String returns a name for the mistake.
+func (e Entry) String() string {
+	if e.Known != "" {
+		return promise.Mistake{Kind: e.Kind, Promise: e.Promise, Service: e.Service, Cause: promise.Cause(e.Known)}.String()
+	}
+	return e.mistake().String()
+}
+
+// Place names the code of the mistake. It is "" if that is not known.
+func (e Entry) Place() string {
+	names := xslices.Map(e.At, Place.String)
+	for _, role := range roles {
+		if len(names) == 0 {
+			names = e.Code[role]
+		}
+	}
+	return strings.Join(xslices.Union(names), " and ")
+}
+
+// Title returns the name of the mistake with its place.
+func (e Entry) Title() string { return Title(e.String(), e.Place()) }
+
+// Title joins the name of a mistake and its place, which may be "".
+func Title(name, place string) string { return strings.TrimSuffix(name+" at "+place, " at ") }
+
+// ID is equal for entries that are about the same mistake of one trial. It may be accepted in several files, each with a reason.
+func (e Entry) ID() string {
+	identity := e.identity()
+	if e.Accepted != "" && len(e.Code) > 0 && !e.IsExact() {
+		identity += fmt.Sprintln(e.Code)
+	}
+	return fmt.Sprintf("%.4x", sha256.Sum256([]byte(identity)))
+}
+
+func (e Entry) identity() string {
+	identity := fmt.Sprintln(e.Trial, e, len(e.Only) > 0)
+	if e.IsExact() {
+		return identity + fmt.Sprintln(e.Step, e.Harm, xslices.Map(e.At, func(p Place) string { return fmt.Sprintln(p.Role, p, compact(p.Call)) }))
+	} else if e.Known == "" {
+		identity += fmt.Sprintln(e.Step, e.Needs)
+	}
+	return identity
+}
+
+// List has entries in the order of their file.
+type List []Entry
+
+// For returns the entries that hold for a trial.
+func (l List) For(trial string) List {
+	return xslices.Filter(l, func(e Entry) bool { return e.Trial == "" || e.Trial == trial })
+}
+
+// Repair says how the entries of another trial come to hold for this one.
+func Repair(trial string) string {
+	return fmt.Sprintf("write %q after trial: in %s, or remove that line to apply the entry to all tests", trial, FileName)
+}
+
+// Kept returns the mistakes that must not occur.
+func (l List) Kept() List { return xslices.Filter(l, func(e Entry) bool { return e.Accepted == "" }) }
+
+// Accepted returns the mistakes that may occur.
+func (l List) Accepted() List {
+	return xslices.Filter(l, func(e Entry) bool { return e.Accepted != "" })
+}
+
+// AcceptingStandstill returns the accepted failures that are standstills in the situation of a run. They also accept the warning about a
+// standstill there, which a shorter limit has made a failure.
+func (l List) AcceptingStandstill(run Entry) List {
+	return xslices.Filter(l.Accepted(), func(e Entry) bool {
+		return e.Harm == promise.Standstill.Name() && slices.ContainsFunc(run.Situations, e.Lists)
+	})
+}

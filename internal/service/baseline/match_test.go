@@ -1,0 +1,162 @@
+package baseline
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"trial/clock"
+	"trial/internal/service"
+	"trial/internal/service/exits"
+	"trial/internal/service/promise"
+)
+
+// observed is dropped for this version. A word may also be a sign, or describe the run in one of the ways below.
+func observed(words string) Entry {
+	e := dropped("")
+	e.Version, e.Since = service.Version, 1
+	for _, word := range strings.Fields(words) {
+		switch word {
+		case "commit", "send":
+			e.At[0].Role = word
+		case "later":
+			e.Since, e.Situations = service.Version+1, []string{"a new scenario"}
+		case "odd":
+			e.Harm = promise.OddLoss.Name()
+		case "short", "long":
+			e.Window = &service.Window{WindowKind: service.WindowKind{Service: "app"}, Length: map[string]clock.Duration{"long": clock.Minute}[word]}
+			e.Situations = []string{e.Window.Name(false)}
+		default:
+			if slices.Contains(promise.Signs, promise.Sign(word)) {
+				e.Observed = append(e.Observed, promise.Sign(word))
+			} else {
+				changes[word](&e)
+			}
+		}
+	}
+	return e
+}
+
+var matches = []struct{ entry, green, red string }{
+	{"failed", "failed, failed unlisted, failed unwatched, failed unwatched later, failed unwatched unlisted random refusal, failed unwatched short",
+		"consumed, pending, failed odd, failed function, failed function later, failed unwatched unlisted, failed guessed unlisted"},
+	// One commit serves all deferred work, so a new buffer behind it must fail.
+	{"commit consumed", "commit consumed, commit consumed later refusal, commit consumed unlisted random, commit consumed long",
+		"commit consumed unlisted, commit consumed unlisted dense, commit consumed unlisted random refusal, failed, send failed later, commit unread"},
+	{"commit consumed short", "commit consumed short", "commit consumed long"},
+	{"commit failed", "commit failed", "commit failed unlisted"},
+	{"unwatched consumed refusal", "unwatched consumed refusal", "unwatched consumed short"},
+	// auto.offset.reset=latest, and a commit that is off by one
+	{"unwatched reset", "unwatched reset, default reset later", "unwatched unread, unwatched unread later, unwatched reset unlisted"},
+	{"unwatched unread", "unwatched unread", "unwatched reset, default reset, default reset later"},
+	{"unwatched too-high", "unwatched too-high", "unwatched too-low, unwatched too-high too-low, unwatched too-low later"},
+	{"consumer unwatched pending", "consumer unwatched pending unlisted", "unwatched pending unlisted, producer unwatched pending unlisted"},
+}
+
+// eachMatch calls check for each entry of matches with each of its runs.
+func eachMatch(check func(name string, e, seen Entry, want bool)) {
+	for _, c := range matches {
+		for i, runs := range []string{c.red, c.green} {
+			for run := range strings.SplitSeq(runs, ",") {
+				check(fmt.Sprintf("the entry %q and the run %q", c.entry, run), observed(c.entry), observed(run), i == 1)
+			}
+		}
+	}
+}
+
+func TestAnEntryMatchesFacts(t *testing.T) {
+	eachMatch(func(name string, e, seen Entry, want bool) {
+		if got := len(List{e}.Accepting(seen)) > 0; got != want {
+			t.Errorf("%s: accepted is %t", name, got)
+		}
+	})
+}
+
+func TestReplacingEveryExplanationChangesNoMatch(t *testing.T) {
+	causes := append([]promise.Cause{"", Dropped}, promise.Causes...)
+	eachMatch(func(name string, e, seen Entry, want bool) {
+		for i, stored := range causes {
+			for k := i; k < i+3; k++ {
+				cause := causes[k%len(causes)]
+				e.Cause, e.Step, e.Unproven = stored, promise.LossSteps[i%len(promise.LossSteps)], k%2 == 0
+				seen.Cause, seen.Step, seen.NewlyExplained = cause, promise.LossSteps[k%len(promise.LossSteps)], i%2 == 0
+				seen.Diagnosis = &Diagnosis{At: []Place{{Role: roles[k%len(roles)]}}}
+				if seen.Harm != promise.OddLoss.Name() {
+					seen.Harm = []promise.Harm{promise.SilentLoss, promise.Standstill}[k%2].Name()
+				}
+				if got := len(List{e}.Accepting(seen)) > 0; got != want {
+					t.Fatalf("%s: accepted is %t with the causes %q and %q", name, got, stored, cause)
+				}
+			}
+		}
+	})
+}
+
+func TestARegressionCaseFailsInALaterScenario(t *testing.T) {
+	accepted, seen := observed("unwatched consumed"), observed("unwatched consumed later")
+	kept := seen
+	kept.Accepted = ""
+	if len(List{accepted}.Accepting(seen)) != 1 || len(List{accepted, kept}.Accepting(seen)) != 0 {
+		t.Error("only the regression case may overrule the entry")
+	}
+}
+
+func TestAcceptingAgainAddsSignsAndKeepsTheVersion(t *testing.T) {
+	for version, want := range map[int]string{0: "[]", service.Version - 1: "[consumed failed]"} {
+		file, first := filepath.Join(t.TempDir(), FileName), dropped("")
+		if version > 0 {
+			first = observed("failed")
+		}
+		first.Version = version
+		for _, e := range []Entry{first, observed("consumed unlisted")} {
+			if err := Add(file, e); err != nil {
+				t.Fatal(err)
+			}
+		}
+		l, err := Read(file)
+		if err != nil || len(l) != 1 || l[0].Version != version || fmt.Sprint(l[0].Observed) != want || l[0].Under != nil {
+			t.Errorf("%v\n%s", err, encode(l))
+		}
+	}
+}
+
+func TestOnlyAnExemptionAsksForARefresh(t *testing.T) {
+	for run, want := range map[string]bool{"failed": false, "failed later": false, "failed unwatched later": true} {
+		o := Occurrence{Entry: observed("failed")}
+		if o.Add(observed(run), nil); o.Later != want {
+			t.Error(run)
+		}
+	}
+}
+
+func TestANewerCheckOrScenarioSaysSo(t *testing.T) {
+	exit, crash := Entry{Kind: promise.Symptom(exits.NeedlessExit), Since: 1}, Entry{Kind: promise.Symptom(exits.Crash), Since: 1}
+	laterCrash := crash
+	laterCrash.Since = service.Version
+	old, present := List{dropped("")}, List{observed("failed")}
+	for i, c := range []struct {
+		baseline, found List
+		notes           int
+	}{
+		{nil, List{exit}, 1}, {old, List{exit}, 1}, {present, List{exit}, 0}, {old, List{crash}, 0},
+		{nil, List{laterCrash}, 0}, {old, List{laterCrash}, 1}, {present, List{laterCrash}, 0}, {old, List{laterCrash, crash}, 0},
+	} {
+		if got := c.baseline.Newer(c.found); len(got) != c.notes {
+			t.Errorf("case %d: %v", i, got)
+		}
+	}
+}
+
+func TestEachKindKnowsItsVersion(t *testing.T) {
+	const ofVersion1 = 17
+	if len(kinds)-len(laterChecks) != ofVersion1 {
+		t.Error("add the new kind of failure or warning to laterChecks")
+	}
+	for kind := range laterChecks {
+		if kindWords[kind] == "" {
+			t.Errorf("kindWords lacks %s", kind)
+		}
+	}
+}

@@ -1,0 +1,24 @@
+package baseline
+
+import (
+	"trial/internal/service/promise"
+	"trial/internal/verdict"
+)
+
+// Incomplete is the kind of an entry that accepts a shortfall.
+const Incomplete promise.Symptom = "incomplete"
+
+// OfShortfall returns the entry for a shortfall of a trial.
+func OfShortfall(trial string, s verdict.Shortfall) Entry {
+	return Entry{Trial: trial, Kind: Incomplete, Subject: s.Subject}
+}
+
+// Excusing returns the entry that accepts a shortfall, or nil.
+func (l List) Excusing(s verdict.Shortfall) *Entry {
+	for _, e := range l.Accepted() {
+		if e.Kind == Incomplete && e.Subject == s.Subject {
+			return &e
+		}
+	}
+	return nil
+}

@@ -1,0 +1,221 @@
+package blame
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"trial/internal/program"
+	"trial/internal/service/promise"
+	"trial/internal/xslices"
+)
+
+// Role says what a line has to do with a failure.
+type Role string
+
+// The roles.
+const (
+	Handler         Role = "handler"   // has caught the exception
+	Exception       Role = "exception" // has raised it, or has called the library that did
+	Commit          Role = "commit"
+	Acknowledgement Role = "acknowledgement" // also a stored or marked offset
+	Send            Role = "send"
+	Call            Role = "call"
+	Statement       Role = "statement"
+	Setting         Role = "setting"
+	Caller          Role = "caller"    // has called the function of the place before
+	Unusual         Role = "unusual"   // is the first one outside the usual path
+	Further         Role = "further"   // is a later one outside that path
+	Condition       Role = "condition" // has led to the unusual one
+)
+
+// IsOfPath reports whether a line tells the path of a record. That depends on the faults, so it does not identify a mistake.
+func (r Role) IsOfPath() bool { return r == Unusual || r == Further || r == Condition }
+
+// Place is a line of a machine's code.
+type Place struct {
+	program.CodeFrame
+	Role Role
+}
+
+// Finding is a fact about the code of a machine, with its lines.
+type Finding struct {
+	Machine string
+	Code    string // stable; that of the advice if the text has any
+	Text    string
+	Places  []Place
+	// Behaviour, unless it is nil, is what a library does by its settings. The source may contradict it unless it is Proven.
+	Behaviour  *Behaviour
+	Proven     bool
+	FromSource bool // the program has no events, so Locate must find the release in its source
+	Dropped    bool // the machine has given the record up
+	Failed     bool // the work on the record has ended with this exception, and the release has followed it
+	ForRecord  bool // the unusual line has had the record in its variables
+	Weak       bool // the unusual line has also run without harm
+	// Guarded is the line in the function of a handler from which its exception came, or 0.
+	Guarded int
+
+	groups    int // see Machine
+	isAdvised bool
+}
+
+// Machine is what a run knows about the programs of a machine.
+type Machine struct {
+	Watched  bool
+	Compiled bool     // it is not watched, but its source files are known
+	Clients  []string // the names that its Kafka clients have sent
+	Groups   int      // the number of its groups
+	Started  time.Duration
+	// HasThread reports whether a thread still runs. It is nil if the machine does not run.
+	HasThread func(id int) bool
+}
+
+// Run is a failed run.
+type Run struct {
+	Events   []program.CodeEvent
+	Steps    []*program.CodeStep
+	Machines map[string]Machine // of the services
+	Crashes  []promise.Crash
+	Now      time.Duration
+	// Between CalmFrom and CalmTo the services have worked without faults, and have kept their promises.
+	CalmFrom, CalmTo time.Duration
+	Hide             func(string) string // removes secrets
+}
+
+// Story returns the findings for the story of a broken promise.
+func (r *Run) Story(t promise.Trail) []Finding {
+	x := &inquiry{r, t}
+	all := x.withPath(x.causes())
+	if len(all) == 0 && t.Kept {
+		return r.lastDetour(t.Machine)
+	}
+	return all
+}
+
+// causes returns the exceptions, calls and settings behind the steps of the story.
+func (x *inquiry) causes() (all []Finding) {
+	t := x.Trail
+	switch {
+	case t.Marked:
+	case t.Release != nil:
+		all = x.released()
+	case t.Kept:
+		all = x.kept()
+	default:
+		all = x.met()
+	}
+	if slices.ContainsFunc(all, func(f Finding) bool { return f.Dropped }) {
+		return all
+	}
+	var library string
+	for _, a := range t.Acts {
+		e := x.callOf(a)
+		if e != nil && len(e.Frames) == 0 {
+			library = e.Library
+		} else if e != nil && !shows(all, e.Frames[0]) {
+			all = append(all, Finding{Machine: a.Machine, Code: "request", Text: a.What + " came from here", Places: places(roles[a.Via], e.Frames),
+				Dropped: a.Refused && t.Release != nil && !t.Release.Early && x.ranOn(a.At)})
+		}
+	}
+	if b := x.behaviour(t.SetOn, t.Setting, library); b != nil {
+		all = append(all, Finding{Machine: t.SetOn, Behaviour: b, Proven: true})
+	}
+	return all
+}
+
+// inquiry is the search for the code behind one story.
+type inquiry struct {
+	*Run
+	promise.Trail
+}
+
+var roles = map[promise.Medium]Role{promise.BySend: Send, promise.ByCall: Call, promise.ByStatement: Statement}
+
+func shows(all []Finding, frame program.CodeFrame) bool {
+	return slices.ContainsFunc(all, func(f Finding) bool {
+		return slices.ContainsFunc(f.Places, func(p Place) bool { return sameLine(p.CodeFrame, frame) })
+	})
+}
+
+// sameLine ignores the names of functions, which a site and a stack may spell differently.
+func sameLine(a, b program.CodeFrame) bool { return a.Path == b.Path && a.Line == b.Line }
+
+// mostFrames is the number of frames of one stack in a report.
+const mostFrames = 3
+
+// places returns the innermost frames of a stack.
+func places(role Role, frames []program.CodeFrame) (list []Place) {
+	frames = slices.CompactFunc(slices.Clone(frames), sameLine)
+	for _, f := range frames[:min(len(frames), mostFrames)] {
+		list, role = append(list, Place{f, role}), Caller
+		if f.Function == "main" { // its caller tells nothing
+			break
+		}
+	}
+	return list
+}
+
+// forever is after every event.
+const forever = time.Duration(1<<63 - 1)
+
+// between returns the events of a machine from one time to another.
+func (r *Run) between(machine string, from, to time.Duration) (list []*program.CodeEvent) {
+	for i := range r.Events {
+		if e := &r.Events[i]; e.Machine == machine && from <= e.At && e.At <= to {
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
+// last returns the last event for which f is true, or nil.
+func last(events []*program.CodeEvent, f func(*program.CodeEvent) bool) *program.CodeEvent {
+	for _, e := range slices.Backward(events) {
+		if f(e) {
+			return e
+		}
+	}
+	return nil
+}
+
+// around returns the events of the machine before and after one of them.
+func (r *Run) around(e *program.CodeEvent) (before, after []*program.CodeEvent) {
+	all := r.between(e.Machine, 0, forever)
+	i := slices.Index(all, e)
+	return all[:i], all[i+1:]
+}
+
+func onThreadOf(e *program.CodeEvent, events []*program.CodeEvent) []*program.CodeEvent {
+	return xslices.Filter(events, func(x *program.CodeEvent) bool { return x.Thread == e.Thread && x.Kind != program.Muted })
+}
+
+// evidence says how well an event is known to concern a record.
+type evidence int
+
+const (
+	another  evidence = iota // it has another record of the topic, and not this one
+	none                     // it has no record
+	among                    // it has the id beside another record, as a batch or an outdated variable does
+	named                    // it has the id
+	position                 // it has the record itself
+)
+
+func evidenceOf(e *program.CodeEvent, r promise.Record, id string) evidence {
+	hasID := promise.HasID(id, e.Values)
+	switch own := e.Record; {
+	case e.Error != nil && promise.HasID(id, e.Error.Message):
+		return position
+	case own != nil && own.Topic == r.Topic && int(own.Partition) == r.Partition && own.Offset == r.Offset:
+		return position
+	case own != nil && own.Topic == r.Topic && hasID:
+		return among
+	case own != nil && own.Topic == r.Topic:
+		return another
+	case hasID:
+		return named
+	}
+	return none
+}
+
+// who returns the beginning of a sentence about an event, as in "at 16.414s app-1".
+func who(e *program.CodeEvent) string { return fmt.Sprint("at ", promise.When(e.At), " ", e.Machine) }

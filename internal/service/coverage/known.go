@@ -1,0 +1,58 @@
+package coverage
+
+import (
+	"cmp"
+	"time"
+
+	"trial/internal/service/known"
+	"trial/internal/service/promise"
+	"trial/internal/wiretap"
+	"trial/internal/xslices"
+)
+
+// Recognize returns the known problem that explains a failure, or nil. Such a problem only stops work: it loses and repeats nothing.
+// The replicas are those that run, and may owe the work.
+func Recognize(f *promise.Failure, tap *wiretap.Tap, now time.Duration, replicas []known.Replica) *known.Problem {
+	if f.Kind != promise.Lost && f.Kind != promise.Stopped && !f.Missing() {
+		return nil
+	}
+	s := known.Standstill{Tap: tap, Now: now, Partition: wiretap.Partition{Topic: f.Record.Topic, Number: f.Record.Partition}, Offset: f.Record.Offset}
+	s.Replicas = xslices.Filter(replicas, func(r known.Replica) bool { return f.Kind != promise.Stopped || f.Replica == "" || f.Replica == r.Name })
+	return s.Problem()
+}
+
+// Explain gives a failure a cause that is no mistake in the code of the service.
+func Explain(f *promise.Failure, p *known.Problem) {
+	f.Reason, f.Code, f.Advice = p.Evidence, promise.KnownProblem, promise.Advice{}
+	f.AddCaveat(p.Name)
+}
+
+// NameBug adds a known bug of a library to the reason of a failure, if the frames of its replica match one. The verdict stays.
+func NameBug(f *promise.Failure, tap *wiretap.Tap, now time.Duration, replicas []known.Replica) {
+	owes, waits := f.Waits()
+	blamed := known.Replica{Name: cmp.Or(owes, f.Replica)}
+	running := xslices.Find(replicas, func(r *known.Replica) bool { return r.Name == blamed.Name })
+	s := known.Standstill{Tap: tap, Now: now, Replicas: []known.Replica{*cmp.Or(running, &blamed)}}
+	symptom := known.Symptom{Stops: waits || f.Kind == promise.Stopped || f.Kind == promise.Crashing, Unfenced: f.IsUnfenced(), Dropped: f.OnlySend()}
+	if t := f.Trail(); t.Setting == promise.NoIdempotence {
+		symptom.RetriedBy = t.SetOn
+	}
+	if f.Kind == promise.Uncommitted {
+		symptom.AbortedIn = f.Record.Topic
+		if blamed.Name == "" { // the history has no delivery of an aborted record to a read_committed consumer
+			s.Replicas = replicas
+		}
+	}
+	bug := s.Bug(symptom)
+	if bug == nil {
+		return
+	}
+	if bug.Unavoidable {
+		f.Advice.Text = ""                 // its cause stays, because baselines store it
+		if f.Kind == promise.Uncommitted { // the usual reason blames the isolation level
+			f.Code, f.Reason = promise.KnownProblem, cmp.Or(blamed.Name, "the service")+" consumed a record from a transaction that was never committed"
+		}
+	}
+	f.NameBug(bug.Text)
+	f.Code = cmp.Or(f.Code, promise.KnownProblem)
+}

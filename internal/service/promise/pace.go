@@ -1,0 +1,172 @@
+package promise
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"trial/checks/history"
+	"trial/clock"
+	"trial/internal/service"
+	"trial/internal/wiretap"
+	"trial/internal/xslices"
+)
+
+// Pace is the part of service.Pace that the waits of a run follow.
+type Pace struct{ Effects time.Duration }
+
+// LongestPace is service.LongestPace.
+const LongestPace = time.Duration(service.LongestPace)
+
+// NextWrite is the time within which the services write what they have received.
+func (p Pace) NextWrite() time.Duration {
+	return time.Duration(service.WithMargin(clock.Duration(p.Effects)))
+}
+
+// Slack is what each wait for progress gets in addition. A service may repeat a failed write only at its next turn.
+func (p Pace) Slack() time.Duration { return 2 * p.Effects }
+
+func (r Record) partition() wiretap.Partition {
+	return wiretap.Partition{Topic: r.Topic, Number: r.Partition}
+}
+
+// worker stands for one replica: by its name, or else by a partition. Each has its own timer, so their waits count apart.
+type worker struct {
+	machine string
+	in      wiretap.Partition
+}
+
+func longestOfWorkers(waits map[worker][]wait) (longest time.Duration) {
+	for _, own := range waits { // unordered: a maximum
+		longest = max(longest, longestAsOldest(own))
+	}
+	return longest
+}
+
+// EffectWait returns the longest time for which the oldest record of a replica has waited for its first effect. A record without
+// one does not count.
+func EffectWait(records Records, effects []Effect) time.Duration {
+	first, waits := map[string]Effect{}, map[worker][]wait{}
+	for _, x := range slices.Backward(effects) {
+		first[x.ID] = x
+	}
+	for _, r := range records {
+		if x, has := first[r.ID()]; has {
+			by := cmp.Or(worker{machine: x.Machine}, worker{in: r.partition()})
+			waits[by] = append(waits[by], wait{r.At, x.At})
+		}
+	}
+	return longestOfWorkers(waits)
+}
+
+// CommitWait is EffectWait for commits. open says that a record has none yet, although a client keeps offsets for its partition.
+func (w *Witness) CommitWait(records Records) (longest time.Duration, open bool) {
+	events, waits := map[wiretap.Partition][]*ClientEvent{}, map[worker][]wait{}
+	for _, e := range w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool {
+		return k == history.CommitInvoked || k == history.GroupOffset
+	}) {
+		if !e.shared {
+			events[e.in] = append(events[e.in], e)
+		}
+	}
+	for _, r := range records {
+		own := events[r.partition()]
+		// Some services commit the offset of their last record, and not the next one.
+		i := slices.IndexFunc(own, func(e *ClientEvent) bool {
+			return e.Kind == history.CommitInvoked && (e.Offset > r.Offset || e.Offset == r.Offset && e.At >= r.At)
+		})
+		if i >= 0 {
+			by := worker{machine: own[i].Machine}
+			waits[by] = append(waits[by], wait{r.At, own[i].At})
+		}
+		open = open || i < 0 && len(own) > 0
+	}
+	return longestOfWorkers(waits), open
+}
+
+// Uncommitted reports whether the partition of a record has no committed offset, or one that has not passed the record.
+func (w *Witness) Uncommitted(r Record) bool {
+	offsets := w.Tap.Committed(r.partition())
+	for _, next := range offsets { // unordered: the result is the same
+		if next <= r.Offset {
+			return true
+		}
+	}
+	return len(offsets) == 0
+}
+
+// HoldsBack reports whether the services seem to keep some records for a later batch: they have finished later ones of the same
+// partition, and have committed none of those that lack an effect.
+func (w *Witness) HoldsBack(records Records, missing map[string]bool) bool {
+	first, isOvertaken := map[wiretap.Partition]int64{}, false
+	for _, r := range records {
+		from, waits := first[r.partition()]
+		switch {
+		case !missing[r.ID()]:
+			isOvertaken = isOvertaken || waits && r.Offset > from
+		case waits:
+		case len(w.Tap.Committed(r.partition())) == 0 || !w.Uncommitted(r):
+			return false
+		default:
+			first[r.partition()] = r.Offset
+		}
+	}
+	return isOvertaken
+}
+
+// position is the place of a record in a topic.
+type position struct {
+	in     wiretap.Partition
+	offset int64
+}
+
+// deliveries returns those of each record, in order.
+func (w *Witness) deliveries() map[position][]*ClientEvent {
+	all := map[position][]*ClientEvent{}
+	for _, e := range w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Delivered }) {
+		p := position{e.in, e.Offset}
+		all[p] = append(all[p], e)
+	}
+	return all
+}
+
+// DeliveredTwice reports whether a service has received one of the records more than once.
+func (w *Witness) DeliveredTwice(records Records) bool {
+	all := w.deliveries()
+	return slices.ContainsFunc(records, func(r Record) bool {
+		services := xslices.Map(all[placeOf(r)], func(e *ClientEvent) string { return ServiceOf(e.Machine) })
+		return len(xslices.Union(services)) < len(services)
+	})
+}
+
+// AsDelivered returns records with the times of their last deliveries. Their waits then leave out the start of a service.
+func (w *Witness) AsDelivered(records Records) Records {
+	all, records := w.deliveries(), slices.Clone(records)
+	for i, r := range records {
+		if own := all[position{r.partition(), r.Offset}]; len(own) > 0 {
+			records[i].At = own[len(own)-1].At
+		}
+	}
+	return records
+}
+
+// RepeatWork reports whether two machines get the same records in each partition from which one of them gets any. Members of the
+// same group do so only because of a rebalance.
+func (w *Witness) RepeatWork(a, b string) bool {
+	if slices.ContainsFunc(w.Tap.UseOf(a).Groups, func(group string) bool { return slices.Contains(w.Tap.UseOf(b).Groups, group) }) {
+		return false
+	}
+	read, repeated := map[wiretap.Partition]bool{}, map[wiretap.Partition]bool{}
+	for p, own := range w.deliveries() { // unordered: the results are sets
+		got := func(machine string) bool {
+			return slices.ContainsFunc(own, func(e *ClientEvent) bool { return e.Machine == machine })
+		}
+		if got(a) || got(b) {
+			read[p.in] = true
+		}
+		if got(a) && got(b) {
+			repeated[p.in] = true
+		}
+	}
+	return len(read) > 0 && len(repeated) == len(read)
+}

@@ -1,0 +1,182 @@
+package promise
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"trial/checks/history"
+	"trial/clock"
+	"trial/internal/report/explain"
+	"trial/internal/report/recording"
+	"trial/internal/report/timeline"
+	"trial/internal/wiretap"
+	"trial/sim/cluster"
+)
+
+// Page has what the timeline of a failed run shows beside its recording.
+type Page struct {
+	Title, Replay string
+	Key           string // of the failure
+	Sentence      string // the failure, with its story
+	Headline      string
+	At            clock.Instant
+	Faults        Faults
+	Steps         FaultSteps // of the compound ones
+	Sent          Records    // by any client
+
+	// Only of a run with guests.
+	Witness  *Witness
+	Services map[string]string // by machine
+	Logs     []*Log
+	Output   []timeline.Printed
+	Code     []timeline.Code
+	Found    *Failure // the first broken promise, or nil
+}
+
+// Write writes the timeline. It adds to the recording, which must have its plan and its result.
+func (p *Page) Write(w io.Writer, rec *recording.Recording) error {
+	x := timeline.Extra{Services: p.Services, Records: map[history.RecordID]timeline.Content{}, Story: p.story(rec), Output: p.Output}
+	for _, m := range p.Sent {
+		x.Records[m.sent.id] = timeline.Content{Key: m.Key, Value: m.Value}
+	}
+	delete(x.Records, 0)
+	if p.Witness != nil {
+		addClients(rec, p.Witness.Tap)
+		x.Effects = p.effects()
+	}
+	if f := p.Found; f != nil && f.Record.sent != nil {
+		x.Story.Record = f.Record.sent.id
+	}
+	d := timeline.OfTest(rec, x)
+	d.Code = p.Code
+	d.Run.Title, d.Run.Replay, d.Run.Verdict, d.Run.Sentence = p.Title, p.Replay, "fail", p.Sentence
+	return timeline.Write(w, d)
+}
+
+// lastNode is above all node ids.
+const lastNode = 1000
+
+// AddNames adds the names of clients and groups that the plan does not contain to a recording.
+func AddNames(rec *recording.Recording, s *cluster.Stage) {
+	rec.Nodes, rec.Groups = map[int32]string{}, map[int32]string{}
+	for id := int32(len(rec.Plan.Clients)) + firstClient; id < lastNode; id++ {
+		if name := s.ClientName(id); name != "" {
+			rec.Nodes[id] = name
+		}
+	}
+	for _, e := range rec.History {
+		if e.Group != 0 && rec.Groups[e.Group] == "" {
+			rec.Groups[e.Group] = s.GroupName(e.Group)
+		}
+	}
+}
+
+// firstClient is the node id of the first client of a plan.
+const firstClient = 101
+
+// addClients adds the history of the user's clients to the recording.
+func addClients(rec *recording.Recording, tap *wiretap.Tap) {
+	for e := range tap.History.All() {
+		switch e.Kind {
+		case history.Positioned, history.FetchDone, history.ListDone, history.GroupOffset, history.Dumped, history.DumpEnd:
+			continue // the page does not show them
+		}
+		if e.Group != 0 {
+			rec.Groups[e.Group] = tap.Group(e)
+		}
+		rec.History = append(rec.History, *e)
+	}
+	slices.SortStableFunc(rec.History, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
+}
+
+// effects returns the effects of all services, with the records that caused them.
+func (p *Page) effects() (out []timeline.TestEffect) {
+	byValue, readers := map[string]Record{}, map[string][]*ClientEvent{}
+	for _, r := range slices.Backward(p.Sent) {
+		if first, known := byValue[r.Value]; !known || first.sent.id != r.sent.id || r.Offset >= 0 {
+			byValue[r.Value] = r
+		}
+	}
+	for _, e := range p.Witness.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Delivered }) {
+		place := Record{Topic: e.in.Topic, Partition: e.in.Number, Offset: e.Offset}.place()
+		readers[place] = append(readers[place], e)
+	}
+	for _, e := range p.Logs {
+		causes, wrong := byValue, []Effect(nil)
+		if f := p.Found; f != nil && f.check != nil && f.check.Name == e.Name { // this check has said which effect belongs to which record
+			causes, wrong = map[string]Record{}, f.check.wrong()
+			for _, r := range f.check.Records {
+				causes[r.ID()] = r
+			}
+		}
+		for _, x := range attribute(e.Effects, p.Sent) {
+			shown := timeline.TestEffect{At: clock.Instant(x.At), Machine: x.Machine, Text: e.Name + ` "` + x.ID + `"`, Wrong: slices.ContainsFunc(wrong, func(y Effect) bool { return y.n == x.n })}
+			r := causes[x.ID]
+			if r.sent != nil {
+				shown.Record = r.sent.id
+			}
+			for _, got := range readers[r.place()] { // with plain go test, effects do not name their machine
+				if x.Machine == "" && got.At <= x.At {
+					shown.Machine = got.Machine
+				}
+			}
+			out = append(out, shown)
+		}
+	}
+	slices.SortStableFunc(out, func(a, b timeline.TestEffect) int { return cmp.Compare(a.At, b.At) })
+	return out
+}
+
+// wrong returns the effects that should not be there: of several effects of a record all but the first, of two in the wrong
+// order the one that came too early.
+func (f *Check) wrong() []Effect {
+	if f.before == nil && len(f.at) > 1 {
+		return f.at[1:]
+	}
+	return f.at[:min(1, len(f.at))]
+}
+
+var guarantees = map[Kind]string{
+	Within:       "Each record has an effect soon after the faults.",
+	Once:         "Each record has exactly one effect.",
+	AtLeastOnce:  "Each record has an effect.",
+	AtMostOnce:   "No record has more than one effect, and no effect is without a record.",
+	InOrderByKey: "Records of a partition with the same key have their effects in the order of the log.",
+}
+
+// mostSteps is the number of faults in the story of a failure that has no other steps.
+const mostSteps = 5
+
+// story explains the failure. For a violation of a rule it returns the zero Story: the timeline explains it.
+func (p *Page) story(rec *recording.Recording) explain.Story {
+	found, first := p.Found, p.Headline
+	if v := rec.Result.Violations; len(v) > 0 && v[0].Rule == p.Key {
+		return explain.Story{}
+	}
+	s := explain.Story{Tone: explain.Broken, Headline: first, Offset: -1}
+	if found != nil && found.Traced() && found.check != nil && strings.HasPrefix(p.Key, found.Key()) {
+		s.Promise, s.Group, s.Should = guarantees[found.check.Kind], found.group, found.Should()
+		if r := found.Record; r.Topic != "" && !r.IsRequest() {
+			s.Partition, s.Offset = fmt.Sprintf("%s-%d", r.Topic, r.Partition), r.Offset
+		}
+		s.Steps = found.Steps()
+		return s
+	}
+	if found != nil && len(found.Events) > 0 && strings.HasPrefix(p.Key, found.Key()) {
+		s.Steps, s.Should = found.Steps(), found.Should()
+		return s
+	}
+	s.Name = "the test reported this" // the page writes it at the last step, below the headline
+	faults := p.Faults
+	for _, e := range faults[max(0, len(faults)-mostSteps):] {
+		for _, x := range p.Steps.Shown(e) {
+			s.Steps = append(s.Steps, explain.Step{At: x.At, Text: faultLabel + x.Text})
+		}
+	}
+	s.Steps = append(s.Steps, explain.Step{At: p.At, Text: first, Wrong: true})
+	slices.SortStableFunc(s.Steps, func(a, b explain.Step) int { return cmp.Compare(a.At, b.At) })
+	return s
+}

@@ -1,0 +1,58 @@
+package rounds
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"trial/faults"
+	"trial/internal/service"
+	"trial/internal/xslices"
+)
+
+// FaultLog has the faults and events that have happened in a run, in the order of their beginnings.
+type FaultLog []loggedFault
+
+type loggedFault struct {
+	faults.Fault
+	nodes    []string // for a link those of both sides, the left one first
+	from, to time.Duration
+}
+
+// openEnd is the end of a fault that lasts until a moment or a call. Durations can be added to it.
+const openEnd time.Duration = math.MaxInt64 / 2
+
+// Add adds a fault that begins.
+func (l *FaultLog) Add(at time.Duration, f faults.Fault, nodes []string) {
+	to := at + time.Duration(f.For)
+	if f.Until.When != "" || f.For == 0 && f.Action != faults.Reset && !service.IsEvent(f) {
+		to = openEnd
+	}
+	*l = append(*l, loggedFault{f, slices.Clone(nodes), at, to})
+}
+
+// EndAll ends the faults that last.
+func (l FaultLog) EndAll(at time.Duration) {
+	for i := range l {
+		l[i].to = min(l[i].to, at)
+	}
+}
+
+// EndAt ends the faults without a duration whose first target is among some nodes.
+func (l FaultLog) EndAt(at time.Duration, nodes []string) {
+	for i, f := range l {
+		if f.to == openEnd && len(f.nodes) > 0 && slices.Contains(nodes, f.nodes[0]) {
+			l[i].to = at
+		}
+	}
+}
+
+// before returns the faults that may have caused something at a time: the one that has ended last, however long ago, and those
+// that have ended within an aftermath before it.
+func (l FaultLog) before(at, aftermath time.Duration) FaultLog {
+	begun, last := xslices.Filter(l, func(f loggedFault) bool { return f.from <= at }), time.Duration(0)
+	for _, f := range begun {
+		last = max(last, min(f.to, at))
+	}
+	return xslices.Filter(begun, func(f loggedFault) bool { return f.to+aftermath >= last })
+}

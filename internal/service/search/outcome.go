@@ -1,0 +1,108 @@
+package search
+
+import (
+	"time"
+
+	"trial/internal/service"
+	"trial/internal/service/baseline"
+	"trial/internal/service/exits"
+	"trial/internal/verdict"
+)
+
+// Result is that of one run.
+type Result int
+
+// The results. The zero value counts for no work.
+const (
+	Interrupted Result = iota
+	Pass
+	Skipped // a test has skipped the run
+	Fail    // a promise is broken
+	Stuck   // the run says nothing about the promises
+	Fatal   // neither would a further run
+)
+
+// Outcome has the result of one run, and the observations that the search needs.
+type Outcome struct {
+	Attempt
+	Result Result
+	// Run has the details for the report. It belongs to the executor.
+	Run     any
+	Rounds  int           // with faults, that have begun
+	Faults  string        // as Executor.Parse reads them
+	Virtual time.Duration // its cost for shrinking
+	Met     Met
+	Killed  []string // the services that a kill has met at a step
+
+	// Unconfirmed says that a wait has ended early. In an interrupted run it says that a failure is neither confirmed nor refuted.
+	Unconfirmed bool
+	Inexact     bool // a spare has failed
+
+	// DependsOnTCP says that service.ShortTCPTimeouts may change the run.
+	DependsOnTCP bool
+
+	// Only a run that has passed has these.
+	Seen       *service.Map
+	Missed     string // why its situation has not occurred, or ""
+	AsPlanned  bool   // all faults of its last round have happened
+	Unchecked  string // why it has checked no promise, or ""
+	Misplaced  bool
+	Exits      []exits.Exit
+	Overdue    []exits.Stop
+	Standstill service.Standstill
+	Windows    service.Windows
+	Warnings   []exits.Warning // about its outputs
+
+	Failure
+	Judgment
+}
+
+// Failure describes a failed run.
+type Failure struct {
+	Key string // equal for runs with the same symptom
+	// Mistake lacks the parts that follow from the attempt; see Plan.Entry. Further has those of later checks in the run.
+	Mistake baseline.Entry
+	Further []baseline.Entry
+	// Round is that in which its record was sent, and Blamed that of its likely cause. Both count from 1.
+	Round, Blamed int
+	Suspects      []service.Place
+	InRemainder   bool // it has come after the rounds, so it needs the whole load
+	MayHideOthers bool // a survey can go on after it
+	Independent   bool // the other seeds run all the same
+}
+
+// Judgment is what the search adds to an outcome.
+type Judgment struct {
+	Excused     bool // it was required until it failed
+	EndAccepted bool // its failure is an accepted mistake
+	Recurs      bool // an earlier trial has shrunk its failure
+	Minor       bool // it has passed or is only a note, and a report only counts it
+	Notes       []verdict.Note
+
+	// These are set by Shrink. ShrunkFrom is nil if no fault could be removed.
+	ShrunkFrom *Outcome
+	ShrinkRuns int
+
+	survey     *Outcome
+	unrepeated bool // it has passed, although its survey has had a wrong record after the whole wait
+}
+
+// Failed reports whether the run has ended at a failure or an error.
+func (o *Outcome) Failed() bool { return o.Result >= Fail }
+
+// Begun returns the rounds that have begun.
+func (o *Outcome) Begun() service.Schedule { return o.Schedule[:min(o.Rounds, len(o.Schedule))] }
+
+func (o *Outcome) failsUnderFaults() bool { return o.Result == Fail && o.Rounds > 0 }
+
+// isOpen reports whether a failure is neither confirmed nor refuted.
+func (o *Outcome) isOpen() bool { return o.Result == Interrupted && o.Unconfirmed || o.unrepeated }
+
+// Probe returns an attempt that only tells whether a failure occurs with other faults.
+func (o *Outcome) Probe(p Purpose, schedule service.Schedule) Attempt {
+	a := o.With(p, schedule)
+	if a.Length == WholeLoad && !o.InRemainder {
+		a.Length = OnlyRounds
+	}
+	return a
+}

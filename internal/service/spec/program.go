@@ -1,0 +1,36 @@
+package spec
+
+import "trial/internal/program"
+
+// Program returns a complete service as package program runs it. earlier has the services on which it depends, and environment
+// returns the variables of a machine.
+func (s *Spec) Program(v *Service, earlier map[string]*program.Service, realTime bool, environment func(*program.Machine) []string) *program.Service {
+	p := &program.Service{Name: v.Name, Names: v.Machines(), Dir: v.Dir, Volumes: v.Volumes, Port: v.Port, Dependency: v.Single, Job: v.Job,
+		Restart: v.Restart, MostRestarts: v.MostRestarts, StopSignal: v.StopSignal, Grace: v.Grace, ReadyLine: v.ReadyLine, Health: v.Health,
+		MemoryLimit: v.MemoryLimit, Probes: v.Probes, Strategy: v.RolloutStrategy(), AsPod: v.IsPod()}
+	if v.Container != nil {
+		p.Root = v.Container.Root
+	}
+	p.Command = func(m *program.Machine) ([]string, []string) {
+		env := environment(m)
+		return WithVariables(s.Expand(m, v.On(m).CommandLine(p.Code != nil && !realTime)), env), env
+	}
+	p.Arguments = func(m *program.Machine, command []string) []string {
+		return WithVariables(s.Expand(m, command), environment(m))
+	}
+	if v.ReadyCommand != nil {
+		p.ReadyCommand = func(m *program.Machine) []string { return s.Expand(m, v.ReadyCommand) }
+	}
+	if v.HealthCommand != nil {
+		p.HealthCommand = func(m *program.Machine) []string {
+			if own := v.On(m).HealthCommand; own != nil {
+				return p.Arguments(m, own)
+			}
+			return p.Arguments(m, v.HealthCommand)
+		}
+	}
+	for _, d := range v.DependsOn {
+		p.After = append(p.After, program.Need{Service: earlier[d.Name], Condition: d.Condition, Optional: d.Optional})
+	}
+	return p
+}

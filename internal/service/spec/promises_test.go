@@ -1,0 +1,70 @@
+package spec
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"trial/internal/service/promise"
+	"trial/internal/xslices"
+)
+
+func promising(topics string, promises ...*Promise) (*Spec, error) {
+	s := &Spec{Services: []*Service{{Name: "db"}, {Name: "app"}}, Promises: promises}
+	for topic := range strings.FieldsSeq(topics) {
+		s.Loads = append(s.Loads, &Load{Topic: topic})
+	}
+	return s, s.completePromises()
+}
+
+func TestATimeAloneAppliesToTheEffectsOfTheOtherPromises(t *testing.T) {
+	s, err := promising("orders", &Promise{Kind: promise.Once, Topic: "a"}, &Promise{Kind: promise.InOrderByKey, Topic: "a"},
+		&Promise{Kind: promise.AtLeastOnce, Calls: new("/pay")}, &Promise{Kind: promise.NoCrashLoop}, &Promise{Kind: promise.Within, Within: time.Minute})
+	want := []string{"once from orders to a", "in-order-by-key from orders to a", "at-least-once from orders to calls /pay", "no-crash-loop",
+		"within 1m0s from orders to a", "within 1m0s from orders to calls /pay"}
+	if got := xslices.Map(s.Promises, (*Promise).String); err != nil || !slices.Equal(got, want) {
+		t.Errorf("%v: %q, want %q", err, got, want)
+	}
+}
+
+func TestAPromiseThatWouldCheckNothingIsRefused(t *testing.T) {
+	for _, c := range []struct {
+		topics string
+		p      Promise
+		want   string
+	}{
+		{"a", Promise{Kind: promise.Once}, "exactly one kind of output"},
+		{"a", Promise{Kind: promise.Once, Topic: "b", Lines: regexp.MustCompile("x")}, "exactly one kind of output"},
+		{"a b", Promise{Kind: promise.Once, Topic: "c"}, "needs from:"},
+		{"a", Promise{Kind: promise.Once, Topic: "b", DeadLetter: "a"}, "its own dead letter"},
+		{"a", Promise{Kind: promise.Once, Ends: []Ending{{Topic: "b"}, {Topic: "a"}}}, "checks nothing"},
+		{"a", Promise{Kind: promise.Once, Topic: "a"}, "checks nothing"},
+		{"a", Promise{Kind: promise.Once, From: Requests, Topic: "b"}, "the workload has no requests"},
+		{"a", Promise{Kind: promise.Within, Topic: "b"}, "needs a time"},
+		{"a", Promise{Kind: promise.Within, Within: time.Second}, "within needs an output"},
+		{"a", Promise{Kind: promise.Once, Rows: []string{"psql"}}, "rows needs on:"},
+		{"a", Promise{Kind: promise.Once, Rows: []string{"psql"}, On: "bd"}, `no service "bd"`},
+	} {
+		if _, err := promising(c.topics, &c.p); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%+v: %v, want %q", c.p, err, c.want)
+		}
+	}
+}
+
+func TestNamesOfPromisesAndSelectorsAreParsed(t *testing.T) {
+	for _, kind := range Kinds {
+		for _, name := range []string{Name(kind), string(kind)} {
+			if got, err := ParseKind(name); got != kind {
+				t.Errorf("%s: %q, %v", name, got, err)
+			}
+		}
+	}
+	x := promise.Text(0, "k", `{"a":{"b":7}}`, map[string]string{"trace": "t"})
+	for text, want := range map[string]string{"key": "k", "value": x.Value, "header trace": "t", "header:trace": "t", "field $.a.b": "7", "field": "", "key a": "", "id": ""} {
+		if s, err := ParseSelector(text); (err != nil) != (want == "") || err == nil && s.ID(x) != want {
+			t.Errorf("%s: %v, want %q", text, err, want)
+		}
+	}
+}
