@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"trial/clock"
+	"trial/faults/catalog"
 	"trial/internal/xslices"
 )
 
@@ -220,139 +221,12 @@ func (in *Injector) inject(f Fault) {
 	}
 }
 
-func (in *Injector) begin(f Fault) {
-	if in.stopped || in.quiet {
-		return
-	}
-	left, right, ok := in.resolve(f)
-	if !ok {
-		in.skip(f, nil, ErrNobody.Error())
-		return
-	}
-	if sh, _ := syntaxOf(f.Action); sh.sides == 2 {
-		in.injectIntoLinks(f, left, right)
-		return
-	}
-	if f.Action == Late {
-		in.late(f, left)
-		return
-	}
-	if f.Action == Stall {
-		in.stall(f, left[0])
-		return
-	}
-	if f.Action == Roll {
-		if in.roll(f, left) {
-			in.injected++
-		}
-		return
-	}
-	if f.WaitsForFile() {
-		in.awaitFile(f)
-		return
-	}
-	if f.Timer.Class != "" {
-		in.awaitTimer(f, left)
-		return
-	}
-	struck := false
-	for _, v := range in.victims(f.Left) {
-		struck = in.injectIntoNode(f, v) || struck
-	}
-	if struck {
-		in.injected++
-	}
-}
-
-// injectIntoNode injects a one-sided fault into one node and schedules its end.
-func (in *Injector) injectIntoNode(f Fault, v victim) bool {
-	w, n := in.world, v.node
-	if in.hitsMachineVolumes(f, n) {
-		in.breakVolumes(f, v)
-		return false // it counts when it affects an operation
-	}
-	if f.Action == Deny {
-		return in.deny(f, n)
-	}
-	if f.RefusesClient() {
-		return in.refuseClient(f, n)
-	}
-	if !w.Up(n) {
-		in.skip(f, []string{n}, "its process is down already")
-		return false
-	}
-	if f.Action == Pause && w.Paused(n) {
-		in.skip(f, []string{n}, "it is paused already")
-		return false
-	}
-	if in.budget != nil {
-		if ok, why := in.budget.Allow(f.Action, n); !ok {
-			in.skip(f, []string{n}, refusal(in.budget, why))
-			return false
-		}
-	}
-	restart := in.restart(f, n)
-	if sh, _ := syntaxOf(f.Action); sh.affectsDisks {
-		why := in.injectIntoDisk(f, v, restart)
-		if why != "" {
-			in.skip(f, []string{n}, why)
-		}
-		return why == ""
-	}
-	if f.Action == ClockAhead || f.Action == ClockBack {
-		return in.setClock(f, n)
-	}
-	if f.Action == Refuse {
-		return in.refuseCalls(f, n) || in.refuse(f, n)
-	}
-	if f.Action == Hold && f.Until.When != "" {
-		return in.holdUntilMoment(f, n)
-	}
-	return in.injectIntoProcess(f, n, restart)
-}
-
-// injectIntoProcess ends or pauses the process of a node, or holds its requests.
-func (in *Injector) injectIntoProcess(f Fault, n string, restart func()) bool {
-	w := in.world
-	in.log(f, []string{n}, "", false)
-	switch f.Action {
-	case Kill:
-		w.Kill(n)
-		in.until(f, []string{n}, restart)
-	case Power:
-		w.PowerFail(n)
-		in.until(f, []string{n}, restart)
-	case Lose:
-		in.lose(n)
-		in.until(f, []string{n}, restart)
-	case Replace:
-		in.ends = append(in.ends, in.replace(n, f.At, f.For, nil).heal)
-	case Stop:
-		life := w.Life(n)
-		w.Stop(n)
-		in.untilTime(f, []string{n}, func(at clock.Instant) { in.afterStop(n, life, at, restart) })
-	case Pause:
-		w.SetPaused(n, true)
-		in.until(f, []string{n}, func() {
-			if w.Paused(n) {
-				w.SetPaused(n, false)
-			}
-		})
-	case Hold:
-		if !w.Hold(n, f.Class, f.At.Add(f.For)) {
-			in.skip(f, []string{n}, "this simulation has no requests of class "+f.Class)
-			return false
-		}
-	}
-	return true
-}
-
 // restart returns the function that starts a node again if a fault has ended its process. A process that
 // continues without a failed disk is replaced, too.
 func (in *Injector) restart(f Fault, n string) func() {
 	w := in.world
 	return func() {
-		if disks, ok := w.(Disks); ok && f.Action.affectsDisks() && f.Action.Downs() && w.Up(n) && disks.Limps(n) {
+		if disks, ok := w.(Disks); ok && catalog.Of(f.Action).Target == catalog.Disk && f.Action.Downs() && w.Up(n) && disks.Limps(n) {
 			w.Kill(n)
 		}
 		if !w.Up(n) {
@@ -372,56 +246,6 @@ func (in *Injector) afterStop(n string, life uint64, at clock.Instant, restart f
 		return
 	}
 	restart()
-}
-
-// injectIntoLinks injects a two-sided fault for every pair of nodes and schedules its end.
-func (in *Injector) injectIntoLinks(f Fault, left, right []string) {
-	var pairs [][2]string
-	for _, a := range left {
-		for _, b := range right {
-			if a == b {
-				continue
-			}
-			pairs = append(pairs, [2]string{a, b})
-			if !f.OneWay {
-				pairs = append(pairs, [2]string{b, a})
-			}
-		}
-	}
-	if len(pairs) == 0 {
-		in.skip(f, left, "the two sides are the same node")
-		return
-	}
-	if in.budget != nil {
-		for _, n := range slices.Concat(left, right) {
-			if ok, why := in.budget.Allow(f.Action, n); !ok {
-				in.skip(f, []string{n}, refusal(in.budget, why))
-				return
-			}
-		}
-	}
-	in.injected++
-	in.log(f, slices.Concat(left, right), "", false)
-	set := func(on bool) {
-		for _, p := range pairs {
-			switch f.Action {
-			case Cut:
-				in.world.Cut(p[0], p[1], on)
-			case Clog:
-				in.world.Clog(p[0], p[1], on)
-			case Slow:
-				in.world.Slow(p[0], p[1], f.By, on)
-			case Reset:
-				in.world.ResetConns(p[0], p[1])
-			case Flip:
-				in.world.Flip(p[0], p[1], f.At.Add(f.For))
-			}
-		}
-	}
-	set(true)
-	if f.Action != Reset && f.Action != Flip {
-		in.until(f, slices.Concat(left, right), func() { set(false) })
-	}
 }
 
 // until schedules the end of an injected fault; Heal may end it earlier.

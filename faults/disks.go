@@ -105,6 +105,7 @@ func (in *Injector) injectWithDisks(disks Disks, f Fault, v victim, restart func
 	in.log(f, nodes, "", false)
 	strike()
 	switch f.Action {
+	case Rot: // it is permanent
 	case FullDisk:
 		disks.FillDisk(v.node, v.volumes, true)
 		in.untilTime(f, nodes, func(at clock.Instant) {
@@ -122,6 +123,8 @@ func (in *Injector) injectWithDisks(disks Disks, f Fault, v victim, restart func
 			disks.NewDisk(v.node, v.volumes)
 			in.world.Start(v.node)
 		})
+	default:
+		return noEffect
 	}
 	return ""
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/faults/catalog"
 	"trial/internal/xslices"
 )
 
@@ -52,25 +53,9 @@ const (
 	Between Moment = "between" // just before the following sync that would make it durable
 )
 
-// hitOf are the operations that a disk fault affects, by action. An empty list means all of them.
-var hitOf = map[Action][]Operation{
-	FailAppend: {ToAppend}, ShortAppend: {ToAppend}, FailSync: {ToSync}, FailRead: {ToRead}, ShortRead: {ToRead},
-	FailCreate: {ToCreate}, FailRename: {ToRename}, FailDelete: {ToDelete}, FailTruncate: {ToTruncate}, FailDirSync: {ToDirSync},
-	SlowDisk: {}, SlowSync: {ToSync, ToDirSync},
-}
-
-// onlyOnFiles reports whether the action always waits for an operation on a file.
-func (a Action) onlyOnFiles() bool {
-	switch a {
-	case FailCreate, FailRename, FailDelete, FailTruncate, FailDirSync:
-		return true
-	}
-	return false
-}
-
 // WaitsForFile reports whether the fault begins with an operation on a file, and not at its time.
 func (f Fault) WaitsForFile() bool {
-	return f.Action.onlyOnFiles() || f.File.Kind != "" || f.File.When != ""
+	return catalog.Of(f.Action).Syntax.Has(catalog.NextOp) || f.File.Kind != "" || f.File.When != ""
 }
 
 // Hits reports whether the fault waits for an operation.
@@ -78,8 +63,8 @@ func (f Fault) Hits(op Operation) bool {
 	if f.File.When != "" {
 		return f.File.Op == op
 	}
-	ops := hitOf[f.Action]
-	return len(ops) == 0 || slices.Contains(ops, op)
+	ops := catalog.Of(f.Action).Ops
+	return len(ops) == 0 || slices.Contains(ops, string(op))
 }
 
 // moment returns the moment of a fault as text, such as "after rename of quorum-state".
@@ -99,7 +84,7 @@ func (f *FileFault) moment() string {
 
 // fileKind parses "index of" before the targets, if it is there.
 func (p *parser) fileKind(f *Fault) {
-	if _, ok := hitOf[f.Action]; !ok || len(p.words) < 2 || p.words[1] != "of" {
+	if !catalog.Of(f.Action).Syntax.Has(catalog.FileKind) || len(p.words) < 2 || p.words[1] != "of" {
 		return
 	}
 	if w := p.words[0]; w != Leader && w != Follower && !isSeparator(w) {
@@ -114,7 +99,7 @@ func (p *parser) moment(f *Fault) error {
 	if when != Before && when != After && when != Between {
 		return nil
 	}
-	if f.Action != Kill && f.Action != Power {
+	if !catalog.Of(f.Action).Syntax.Has(catalog.AtOperation) {
 		return fmt.Errorf("%q: only %s and %s take a moment of an operation; a fault at an event is written as: after 3 acks of t-0: kill leader of t-0 for 3s", when, Kill, Power)
 	}
 	p.next()

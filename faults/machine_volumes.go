@@ -1,9 +1,8 @@
 package faults
 
 import (
-	"slices"
-
 	"trial/clock"
+	"trial/faults/catalog"
 )
 
 // MachineVolumes is an optional interface of a World whose machines of services have volumes.
@@ -16,21 +15,19 @@ type MachineVolumes interface {
 }
 
 // VolumeActions returns the disk faults that the volumes of a service can have.
-func VolumeActions() []Action {
-	return []Action{FullDisk, FailAppend, ShortAppend, FailSync, FailDirSync, SlowSync, FailCreate, FailRename, FailDelete, FailTruncate}
-}
+func VolumeActions() []Action { return actionsThat((*catalog.Fault).HitsVolumes) }
 
 // hitsMachineVolumes reports whether a fault is for the files of a machine of a service.
 func (in *Injector) hitsMachineVolumes(f Fault, node string) bool {
 	w, ok := in.world.(MachineVolumes)
-	return ok && (f.Action.affectsDisks() || f.WaitsForFile()) && w.IsMachine(node)
+	return ok && (catalog.Of(f.Action).Target == catalog.Disk || f.WaitsForFile()) && w.IsMachine(node)
 }
 
 // breakVolumes injects a disk fault into a machine. A service may not use its volumes for a long time, so the fault counts only from
 // the first operation that it affects.
 func (in *Injector) breakVolumes(f Fault, v victim) {
 	nodes := []string{v.node}
-	if !slices.Contains(VolumeActions(), f.Action) || f.File.Kind != "" || v.volumes != 0 {
+	if !catalog.Of(f.Action).HitsVolumes() || f.File.Kind != "" || v.volumes != 0 {
 		in.skip(f, nodes, "the volumes of a service can have only "+joinWords(VolumeActions())+", on all their files")
 		return
 	}

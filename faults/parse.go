@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"trial/clock"
+	"trial/faults/catalog"
 )
 
 // Parse parses a schedule: one fault a line, without empty lines and lines that start with #. An error
@@ -107,14 +108,14 @@ func (p *parser) instant(f *Fault) error {
 
 func (p *parser) fault(f *Fault) (err error) {
 	f.Action = Action(p.next())
-	sh, ok := syntaxOf(f.Action)
-	if !ok {
+	d := catalog.Of(f.Action)
+	if d.Name == "" {
 		if startsWithTrigger(string(f.Action)) {
 			return fmt.Errorf("the trigger must be at the start of the line; for an event after a given time, write: after %v, when n2 leads t-0: kill n1 for 3s", f.At)
 		}
 		return fmt.Errorf("unknown action %q; known are %s", f.Action, joinWords(Actions()))
 	}
-	if sh.hasClass {
+	if d.Syntax.Has(catalog.Class) {
 		f.Class = p.next()
 		if err := p.refusedText(f); err != nil {
 			return err
@@ -122,22 +123,22 @@ func (p *parser) fault(f *Fault) (err error) {
 		if strings.TrimSuffix(f.Class, "s") == timerWord {
 			return fmt.Errorf("%s delays requests; for timers write: %s election of n1 by 0.8s for 5s", f.Action, LateTimer)
 		}
-		if sh.hasError {
+		if d.Syntax.Has(catalog.Error) {
 			p.refusedPart(f)
 		}
 		if f.Class == "" || p.next() != f.preposition() {
-			if sh.hasError {
+			if d.Syntax.Has(catalog.Error) {
 				return errRefuseSyntax
 			}
 			return fmt.Errorf("%s needs a request class and a node, as in: %s heartbeat from n1 for 4s", f.Action, f.Action)
 		}
 	}
-	if f.Action == Deny {
+	if d.Syntax.Has(catalog.Permission) {
 		if err := p.permission(f); err != nil {
 			return err
 		}
 	}
-	if sh.hasTimer {
+	if d.Syntax.Has(catalog.TimerClass) {
 		if err := p.timerClass(f); err != nil {
 			return err
 		}
@@ -150,9 +151,9 @@ func (p *parser) fault(f *Fault) (err error) {
 	if err != nil {
 		return err
 	}
-	if sh.hasError {
+	if d.Syntax.Has(catalog.Error) {
 		err = p.errorName(f)
-	} else if sh.hasChange {
+	} else if d.Syntax.Has(catalog.Change) {
 		err = p.change(f)
 	} else {
 		err = p.moment(f)
@@ -160,25 +161,25 @@ func (p *parser) fault(f *Fault) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := p.right(f, sh); err != nil {
+	if err := p.right(f, d); err != nil {
 		return err
 	}
-	if !sh.affectsDisks {
+	if d.Target != catalog.Disk {
 		if err := noVolumes(slices.Concat(f.Left, f.Right), string(f.Action)); err != nil {
 			return err
 		}
 	}
-	return p.durations(f, sh)
+	return p.durations(f, d)
 }
 
-func (p *parser) right(f *Fault, sh actionSyntax) (err error) {
+func (p *parser) right(f *Fault, d *catalog.Fault) (err error) {
 	sep := p.peek()
 	switch {
-	case sh.sides == 2 && (sep == "|" || sep == ">" && sh.oneWay):
+	case d.Target == catalog.Link && (sep == "|" || sep == ">" && d.Syntax.Has(catalog.OneWay)):
 		p.next()
 		f.OneWay = sep == ">"
 		f.Right, err = p.targets()
-	case sh.sides == 2:
+	case d.Target == catalog.Link:
 		err = fmt.Errorf("%s needs two sides, as in: %s n1 | n2, n3", f.Action, f.Action)
 	case sep == "|" || sep == ">":
 		err = fmt.Errorf("%s has one side only", f.Action)
@@ -264,7 +265,7 @@ func endsTarget(w string) bool {
 	return slices.Contains([]string{"for", "by", untilWord, string(Before), string(After), string(Between)}, w)
 }
 
-func (p *parser) durations(f *Fault, sh actionSyntax) error {
+func (p *parser) durations(f *Fault, d *catalog.Fault) error {
 	for len(p.words) > 0 {
 		isMoment, err := p.request(f)
 		if !isMoment && p.peek() == untilWord {
@@ -279,26 +280,26 @@ func (p *parser) durations(f *Fault, sh actionSyntax) error {
 		var to *clock.Duration
 		w := p.next()
 		switch {
-		case w == "for" && sh.hasDuration && f.For == 0:
+		case w == "for" && d.Syntax.Has(catalog.For) && f.For == 0:
 			to = &f.For
-		case w == "by" && sh.hasDelay && f.By == 0:
+		case w == "by" && d.Syntax.Has(catalog.By) && f.By == 0:
 			to = &f.By
 		default:
 			return fmt.Errorf("%q is not expected here", w)
 		}
-		d, err := clock.Parse(p.next())
+		span, err := clock.Parse(p.next())
 		if err != nil {
 			return err
 		}
-		if d <= 0 {
+		if span <= 0 {
 			return fmt.Errorf("%q needs a duration above zero", w)
 		}
-		*to = d
+		*to = span
 	}
-	if sh.hasDuration && f.Longest() == 0 {
+	if d.Syntax.Has(catalog.For) && f.Longest() == 0 {
 		return fmt.Errorf("%s needs a duration, as in: for 3s", f.Action)
 	}
-	if sh.hasDelay && !sh.hasChange && f.By == 0 {
+	if d.Syntax.Has(catalog.By) && !d.Syntax.Has(catalog.Change) && f.By == 0 {
 		return fmt.Errorf("%s needs a delay, as in: by 20ms", f.Action)
 	}
 	return nil

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"trial/clock"
+	"trial/faults/catalog"
 )
 
 // Shrink searches for a smaller schedule that still fails: first with fewer faults (delta debugging,
@@ -112,23 +113,11 @@ func milder(f Fault) []Fault {
 		change(&g)
 		out = append(out, g)
 	}
-	switch f.Action {
-	case Lose:
-		add(func(g *Fault) { g.Action = Power })
-	case Replace:
-		add(func(g *Fault) { g.Action = Stop })
-	case Roll:
-		if len(f.Left) == 1 {
-			add(func(g *Fault) { g.Action = Stop })
-		}
-	case LoseDisk:
-		add(func(g *Fault) {
-			g.Action = Power
-			for i := range g.Left {
-				g.Left[i].Volumes = 0
-			}
-		})
-	case Late:
+	d := catalog.Of(f.Action)
+	if m := catalog.Of(d.Milder); m.Name != "" && (d.Target != catalog.Rollout || len(f.Left) == 1) {
+		add(func(g *Fault) { g.become(m) })
+	}
+	if d.Syntax.Has(catalog.Change) {
 		if f.After.Kind != "" {
 			add(func(g *Fault) { g.After, g.By = Change{}, 0 })
 		}
@@ -138,11 +127,6 @@ func milder(f Fault) []Fault {
 		if f.By > 0 {
 			add(func(g *Fault) { g.By = 0 })
 		}
-	case Misdirect:
-		add(func(g *Fault) { g.Action, g.For = Rot, 0 })
-	}
-	if f.Action == Power {
-		add(func(g *Fault) { g.Action = Kill })
 	}
 	if f.Timer.When != "" {
 		add(func(g *Fault) { g.Timer = TimerFault{} })
@@ -159,7 +143,7 @@ func milder(f Fault) []Fault {
 		if f.For > unit {
 			add(func(g *Fault) { g.For = g.For / 2 / unit * unit; g.For = max(g.For, unit) })
 		}
-		if (f.Action == LateTimer || f.Action == ClockAhead || f.Action == ClockBack) && f.By > unit {
+		if (d.Target == catalog.Timers || d.Target == catalog.Clock) && f.By > unit {
 			add(func(g *Fault) { g.By = max(g.By/2/unit*unit, unit) })
 		}
 		if r := clock.Instant(int64(f.At) / int64(unit) * int64(unit)); r != f.At {
@@ -167,6 +151,22 @@ func milder(f Fault) []Fault {
 		}
 	}
 	return out
+}
+
+// become changes the action of a fault, and drops the parts that the new one lacks.
+func (f *Fault) become(d *catalog.Fault) {
+	f.Action = Action(d.Name)
+	if !d.Syntax.Has(catalog.For) {
+		f.For = 0
+	}
+	if !d.Syntax.Has(catalog.By) {
+		f.By = 0
+	}
+	if d.Target != catalog.Disk {
+		for i := range f.Left {
+			f.Left[i].Volumes = 0
+		}
+	}
 }
 
 // maxCountSteps is the largest count that is reduced in steps of one.

@@ -5,6 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/faults/catalog"
 )
 
 // Scope limits the faults of a generated schedule.
@@ -64,8 +65,7 @@ var shares = [...]Weight{
 // Drawn reports whether schedules with the default fault mix may contain the action. Operations on pods
 // and disk corruption must be written in the plan.
 func (a Action) Drawn() bool {
-	_, onFile := hitOf[a]
-	return onFile || a == Late || a == LateTimer || slices.ContainsFunc(shares[:], func(w Weight) bool { return w.Action == a })
+	return a == AnyFile || a == AnyTimer || catalog.Of(a).Drawn == catalog.ByDefault
 }
 
 // DrawClimate generates the fault mix of a run.
@@ -121,7 +121,7 @@ func (c Climate) drawOthers(s *engine.Stream, sc Scope) Schedule {
 	for at < sc.Until {
 		f := c.draw(s, sc, at)
 		out = append(out, f)
-		if sh, _ := syntaxOf(f.Action); c.Relapses > 0 && sh.downs && f.For > 0 && f.Left[0].Of == "" && s.Chance(c.Relapses, 100) {
+		if c.Relapses > 0 && f.Action.Downs() && f.For > 0 && f.Left[0].Of == "" && s.Chance(c.Relapses, 100) {
 			if g := c.relapse(s, f); g.At < sc.Until {
 				out = append(out, g)
 				at = max(at, g.At)
@@ -186,23 +186,23 @@ func (c Climate) draw(s *engine.Stream, sc Scope, at clock.Instant) Fault {
 			break
 		}
 	}
-	sh, _ := syntaxOf(f.Action)
-	if sh.hasDuration {
+	d := catalog.Of(f.Action)
+	if d.Syntax.Has(catalog.For) {
 		f.For = c.duration(s)
 	}
-	if sh.hasDelay {
+	if d.Syntax.Has(catalog.By) {
 		f.By = clock.Ms(s.Between(5, 400))
 	}
-	if sh.hasClass {
+	if d.Syntax.Has(catalog.Class) {
 		f.Class = sc.Classes[s.Pick(len(sc.Classes))]
 	}
 	f.Left = []Target{c.target(s, sc)}
-	if sh.hasClass && len(sc.Clients) > 0 && slices.Contains(sc.ClientClasses, f.Class) {
+	if d.Syntax.Has(catalog.Class) && len(sc.Clients) > 0 && slices.Contains(sc.ClientClasses, f.Class) {
 		f.Left = []Target{{Node: sc.Clients[s.Pick(len(sc.Clients))]}}
 	}
-	if sh.sides == 2 {
+	if d.Target == catalog.Link {
 		c.sides(s, sc, &f)
-		f.OneWay = sh.oneWay && s.Chance(1, 3)
+		f.OneWay = d.Syntax.Has(catalog.OneWay) && s.Chance(1, 3)
 		if f.OneWay && s.Chance(1, 2) && f.Right[0].Node != Rest {
 			f.Left, f.Right = f.Right, f.Left
 		}
@@ -211,10 +211,10 @@ func (c Climate) draw(s *engine.Stream, sc Scope, at clock.Instant) Fault {
 	if (f.Action == Kill || f.Action == Pause) && len(sc.Clients) > 0 && s.Chance(1, 8) {
 		f.Left = []Target{{Node: sc.Clients[s.Pick(len(sc.Clients))]}}
 	}
-	if sh.affectsDisks && sc.Volumes > 1 && s.Chance(2, 3) {
+	if d.Target == catalog.Disk && sc.Volumes > 1 && s.Chance(2, 3) {
 		f.Left[0].Volumes = Volume(s.Pick(sc.Volumes))
 	}
-	if sc.Hard && sh.downs && s.Chance(1, 5) { // several nodes at once, up to all
+	if sc.Hard && f.Action.Downs() && s.Chance(1, 5) { // several nodes at once, up to all
 		for _, n := range sc.Brokers {
 			if s.Chance(1, 2) && (Target{Node: n}) != f.Left[0] {
 				f.Left = append(f.Left, Target{Node: n})

@@ -2,18 +2,18 @@ package faults
 
 import (
 	"fmt"
-	"slices"
 
 	"trial/clock"
+	"trial/faults/catalog"
 )
 
 // untilWord begins the moment that ends a fault; see Fault.Until.
 const untilWord = "until"
 
-var endsAtMoments = []Action{Kill, Power, Stop, Pause, Cut, Clog, Slow, Hold, Refuse, Deny}
+func takesUntil(d *catalog.Fault) bool { return d.Syntax.Has(catalog.Until) }
 
 // EndsAtMoments reports whether a fault with this action may have Fault.Until.
-func (a Action) EndsAtMoments() bool { return slices.Contains(endsAtMoments, a) }
+func (a Action) EndsAtMoments() bool { return takesUntil(catalog.Of(a)) }
 
 // Longest returns how long the fault lasts at most.
 func (f Fault) Longest() clock.Duration {
@@ -32,7 +32,7 @@ type Releaser interface {
 // untilMoment parses what follows "until".
 func (p *parser) untilMoment(f *Fault) (err error) {
 	if !f.Action.EndsAtMoments() || f.Until.When != "" {
-		return fmt.Errorf("one %q can end only these faults: %s", untilWord, joinWords(endsAtMoments))
+		return fmt.Errorf("one %q can end only these faults: %s", untilWord, joinWords(actionsThat(takesUntil)))
 	}
 	var when Moment
 	if w := Moment(p.peek()); w == Before || w == After {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/program"
 	"trial/internal/program/supervisor"
 	"trial/internal/xslices"
@@ -130,9 +130,6 @@ func (b *brokers) Recovering() bool {
 	return slices.ContainsFunc(b.services.machines, b.warmsUp) || slices.ContainsFunc(b.nodes, func(n *node) bool { return n.gaveUp })
 }
 
-// leaseFaults are the faults of a broker after which it may have lost a lease or a session of a service.
-var leaseFaults = []faults.Action{faults.Pause, faults.Stall, faults.ClockAhead, faults.ClockBack}
-
 // struck follows the faults of the run.
 func (b *brokers) struck(x run.Struck) {
 	f, names := x.Fault, plan.ServiceNames(b.w.Plan)
@@ -141,7 +138,8 @@ func (b *brokers) struck(x run.Struck) {
 	}
 	b.hadFaults = true
 	hitsService := slices.ContainsFunc(x.Nodes, func(name string) bool { return slices.Contains(names, name) })
-	if hitsService || plan.IsCallClass(f.Class) || names != nil && slices.Contains(leaseFaults, f.Action) {
+	mayLoseLease := names != nil && catalog.Of(f.Action).Harm.Has(catalog.Freezes|catalog.Skews)
+	if hitsService || plan.IsCallClass(f.Class) || mayLoseLease {
 		b.mayPanicUntil = max(b.mayPanicUntil, x.At.Add(f.Longest()+exitsFor))
 	}
 	if hitsService && plan.RefusesCalls(f) {

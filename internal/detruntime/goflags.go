@@ -74,7 +74,7 @@ func test(args []string, u user) (cmd *exec.Cmd, first bool, err error) {
 // their functions.
 var notInlined = []string{
 	"github.com/twmb/franz-go/pkg/kmsg", "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kadm", "github.com/IBM/sarama",
-	module + "/engine/kafka/...", module + "/checks/...", module + "/client/...", module + "/faults", module + "/sim/...",
+	module + "/engine/kafka/...", module + "/checks/...", module + "/client/...", module + "/faults/...", module + "/sim/...",
 	module + "/internal/brokers/...", module + "/internal/program/...", module + "/internal/report/...", module + "/internal/service/...",
 }
 

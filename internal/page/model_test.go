@@ -17,9 +17,9 @@ import (
 // The data of a page is defined in Go. The page has the same types in TypeScript, written by this test.
 func TestModelsAreTheSameInBothLanguages(t *testing.T) {
 	for _, m := range []struct{ from, to string }{
-		{"../report/timeline/model.go", "src/timeline/model.ts"},
-		{"../report/overview/model.go", "src/report/model.ts"},
-		{"../lessons/play/protocol.go", "src/live/protocol.ts"},
+		{"../../internal/report/timeline/model.go", "src/timeline/model.ts"},
+		{"../../internal/report/overview/model.go", "src/report/model.ts"},
+		{"../../internal/lessons/play/protocol.go", "src/live/protocol.ts"},
 		{"../../host/internal/monitor/model.go", "src/cluster/model.ts"},
 	} {
 		want, err := typeScript(m.from)

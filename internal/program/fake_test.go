@@ -24,7 +24,8 @@ type fakeWorld struct {
 	programs map[string]func(p *fakeProcess)
 }
 
-func newFakeWorld(t *testing.T) *fakeWorld {
+// openCalmCluster starts one broker without faults.
+func openCalmCluster(t *testing.T) *cluster.Live {
 	t.Helper()
 	p, err := cluster.Draw(1, cluster.Options{Scenario: "calm", Mode: cluster.Unbounded, Brokers: 1, NoClients: true})
 	if err != nil {
@@ -38,7 +39,12 @@ func newFakeWorld(t *testing.T) *fakeWorld {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &fakeWorld{World: newWorld(live), t: t, programs: map[string]func(*fakeProcess){}}
+	return live
+}
+
+func newFakeWorld(t *testing.T) *fakeWorld {
+	t.Helper()
+	w := &fakeWorld{World: newWorld(openCalmCluster(t)), t: t, programs: map[string]func(*fakeProcess){}}
 	w.computers, w.clock, w.began = fakeComputers{w}, w.clusterTime(), w.clusterTime()
 	t.Cleanup(w.Close)
 	return w

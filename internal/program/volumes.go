@@ -51,10 +51,11 @@ func (g process) BreakVolumes(f faults.Fault, met func(what string)) (end func()
 		return nil
 	}
 	v, ok := m.computer.(volumes)
-	if !ok {
+	failure, known := volumeFailures[f.Action]
+	if !ok || !known {
 		return nil
 	}
-	return v.BreakVolumes(supervisor.VolumeFault{Failure: volumeFailures[f.Action], Delay: time.Duration(f.By), Met: func(what string) {
+	return v.BreakVolumes(supervisor.VolumeFault{Failure: failure, Delay: time.Duration(f.By), Met: func(what string) {
 		m.note("%s hits %s", f.Action, what)
 		m.w.later(func() { met(what) })
 	}})

@@ -7,6 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
@@ -29,7 +30,7 @@ func ChoicesOf(p *plan.Plan, kind string) Choices {
 	c := Choices{p: p}
 	c.forms = xslices.Filter(forms, func(x form) bool {
 		f := c.fault(x, Choice{})
-		return (kind == AllFaults || kind == x.kind) && p.EngineRefuses(&f) == "" && (f.Action != faults.Deny || !p.Audited())
+		return (kind == AllFaults || kind == x.kind) && p.EngineRefuses(&f) == "" && (catalog.Of(f.Action).Target != catalog.Permissions || !p.Audited())
 	})
 	return c
 }

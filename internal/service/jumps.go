@@ -8,6 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/faults/catalog"
 )
 
 // In these events all clocks jump in steps, and no record is sent. The times of the run do not count the jumps.
@@ -28,7 +29,7 @@ func Jumps(f faults.Fault) bool { return f.Action == FastForward || f.Action == 
 
 // SetsClock reports whether a fault makes the wall clock of a node wrong.
 func SetsClock(f faults.Fault) bool {
-	return f.Action == faults.ClockAhead || f.Action == faults.ClockBack
+	return catalog.Of(f.Action).Target == catalog.Clock
 }
 
 // ChangesClocks reports whether one of Jumps and SetsClock holds.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 	"trial/sim/cluster/where"
@@ -13,16 +14,16 @@ import (
 // gap returns what keeps the executor from having an entry of a round.
 func (s *Setting) gap(f faults.Fault) where.Gap {
 	hitsMachine := slices.ContainsFunc(f.Left, s.isMachine)
-	if g := where.Of(s.Executor, where.LongPause); hitsMachine && f.Action == faults.Pause && Stays(f) && g.Need != where.Nothing {
+	if g := where.Of(s.Executor, where.LongPause); hitsMachine && f.Action == faults.Pause && Stays(f) && g.Need != catalog.Nothing {
 		return g
 	}
-	return s.Executor.OfFault(f, hitsMachine || IsEvent(f))
+	return where.OfFault(s.Executor, f, hitsMachine || IsEvent(f))
 }
 
 // Lacks names what the selection would have for programs in virtual time, but does not have for this executor, as in "thread stalls
 // and clock changes". It returns "" if nothing is missing.
 func (s *Search) Lacks() string {
-	if s.Map == nil || s.Setting.Executor == where.VirtualTime {
+	if s.Map == nil || s.Setting.Executor == catalog.VirtualTime {
 		return ""
 	}
 	var names []string
@@ -40,7 +41,7 @@ func (s *Search) Lacks() string {
 // asPrograms returns the search for the same services as programs whose load, replicas and partitions Trial chooses.
 func (s *Search) asPrograms() *Search {
 	setting, m := *s.Setting, *s.Map
-	setting.Executor, setting.Possible, setting.OpenPartitions = where.VirtualTime, nil, true
+	setting.Executor, setting.Possible, setting.OpenPartitions = catalog.VirtualTime, nil, true
 	setting.Topics = xslices.Map(setting.Topics, func(t Topic) Topic {
 		t.Loaded = true
 		return t

@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/xslices"
-	"trial/sim/cluster/where"
 )
 
-func searchIn(executor where.Place, selection ...string) *Search {
+func searchIn(executor catalog.Place, selection ...string) *Search {
 	s, m := shop(AllFaults)
 	s.Executor, s.Deployed, s.Topics[0].Loaded = executor, nil, true
 	v := &m.Services[0]
@@ -19,7 +19,7 @@ func searchIn(executor where.Place, selection ...string) *Search {
 }
 
 func TestANameMeansTheSameForProgramsAndInLive(t *testing.T) {
-	programs, live := searchIn(where.VirtualTime, WholeList), searchIn(where.Live, WholeList)
+	programs, live := searchIn(catalog.VirtualTime, WholeList), searchIn(catalog.Live, WholeList)
 	all, own, lacks := programs.Selected(), live.Selected(), live.Lacks()
 	for _, x := range own {
 		same := xslices.Filter(all, func(y Situation) bool { return y.Name == x.Name })
@@ -39,15 +39,15 @@ func TestANameMeansTheSameForProgramsAndInLive(t *testing.T) {
 }
 
 func TestLacksNamesOnlyWhatIsSelected(t *testing.T) {
-	unloaded, ownFaults := searchIn(where.Live, string(Load)), searchIn(where.Live, string(Lasting))
+	unloaded, ownFaults := searchIn(catalog.Live, string(Load)), searchIn(catalog.Live, string(Lasting))
 	unloaded.Map.Events = nil
 	ownFaults.Setting.Possible = func(f faults.Fault) bool { return !Stays(f) }
 	for s, want := range map[*Search]string{
-		searchIn(where.VirtualTime, WholeList):  "",
-		searchIn(where.Live, string(PeerFails)): "",
-		searchIn(where.Live, LikelyList):        "clock changes, faults at lines of code, other loads, other numbers of replicas or partitions, retention and thread stalls",
-		unloaded:                                "input variations (they need SendEvery), other loads and retention",
-		ownFaults:                               "frozen replicas and sustained outages",
+		searchIn(catalog.VirtualTime, WholeList):  "",
+		searchIn(catalog.Live, string(PeerFails)): "",
+		searchIn(catalog.Live, LikelyList):        "clock changes, faults at lines of code, other loads, other numbers of replicas or partitions, retention and thread stalls",
+		unloaded:                                  "input variations (they need SendEvery), other loads and retention",
+		ownFaults:                                 "frozen replicas and sustained outages",
 	} {
 		if got := s.Lacks(); got != want {
 			t.Errorf("%v lacks %q, want %q", s.Selection, got, want)

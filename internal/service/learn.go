@@ -7,6 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/xslices"
 	"trial/sim/cluster/where"
 )
@@ -40,7 +41,7 @@ func (s *Search) learn(run *observed) {
 // whyOutlasted says what a service has done under a fault that has ended at its limit.
 func (s *Setting) whyOutlasted(b Behaviour) string {
 	minutes := int64(Patience / clock.Minute)
-	if where.Of(s.Executor, faults.NamedRequest).Need != where.Nothing { // it shows no reactions
+	if where.Of(s.Executor, faults.NamedRequest).Need != catalog.Nothing { // it shows no reactions
 		return fmt.Sprintf("the service did not skip the record, leave its group or exit within %d minutes", minutes)
 	}
 	if slices.ContainsFunc(b.Reactions, func(r Reaction) bool { return r.At < b.Ended && r.Class != "metadata" }) {

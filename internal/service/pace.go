@@ -7,6 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
@@ -91,7 +92,7 @@ func (s *Service) untilWrite(f faults.Fault) clock.Duration {
 	case f.For == 0 || f.Request.When != "" || IsEvent(f) || ChangesClocks(f) || Stays(f) || !s.mayWait():
 	case slices.Contains(committingClasses, class):
 		return s.Pace.turn(true)
-	case slices.Contains(writingClasses, class), slices.Contains(faults.VolumeActions(), f.Action), slices.ContainsFunc(slices.Concat(f.Left, f.Right), isOutput):
+	case slices.Contains(writingClasses, class), catalog.Of(f.Action).HitsVolumes(), slices.ContainsFunc(slices.Concat(f.Left, f.Right), isOutput):
 		return s.Pace.turn(false)
 	}
 	return 0

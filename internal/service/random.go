@@ -7,6 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/where"
@@ -83,9 +84,9 @@ func (r random) fault(x form, at clock.Duration) faults.Fault {
 		f.By = clock.Ms(10 * r.Between(5, 50))
 	case x.action == faults.Refuse:
 		f.Class, f.Error = EachCall, []string{"429", "500", "503"}[r.Pick(3)]
-	case x.action == faults.Stall && where.Of(r.Executor, x.action).Need != where.Nothing:
+	case x.action == faults.Stall && where.Of(r.Executor, x.action).Need != catalog.Nothing:
 		f.Action = faults.Pause
-	case r.Executor != where.VirtualTime: // minutes would be real ones, or would outlast the load of a Go test
+	case r.Executor != catalog.VirtualTime: // minutes would be real ones, or would outlast the load of a Go test
 		f.For = min(f.For, clock.Ms(pastSession))
 	}
 	return f
@@ -139,7 +140,7 @@ const mostNumber = 6
 // during the fault phase. None of them allows Kafka to lose a committed record.
 func DrawInto(p *plan.Plan, kind string) {
 	r := random{engine.NewStream(p.Seed, "plan/services"), SettingOf(p), p.BrokerNames()}
-	r.Kinds, r.Executor = []string{kind}, where.Live
+	r.Kinds, r.Executor = []string{kind}, catalog.Live
 	for k := range mostNumber {
 		r.Machines = append(r.Machines, fmt.Sprint(faults.Service, " ", k+1))
 	}

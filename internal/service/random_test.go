@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"testing"
 
-	"trial/sim/cluster/where"
+	"trial/faults/catalog"
 )
 
 func TestRoundsBeginWithKillsAtMomentsAndThenHaveEachForm(t *testing.T) {
@@ -25,7 +25,7 @@ func TestRoundsBeginWithKillsAtMomentsAndThenHaveEachForm(t *testing.T) {
 }
 
 func TestCoarseRoundsHaveNoStallAndNoFaultOfMinutes(t *testing.T) {
-	s := &Setting{Machines: []string{"app"}, Brokers: 3, Kinds: []string{AllFaults}, Executor: where.RealTime}
+	s := &Setting{Machines: []string{"app"}, Brokers: 3, Kinds: []string{AllFaults}, Executor: catalog.RealTime}
 	if text := s.Draw(1, 30).String(); regexp.MustCompile(`stall|for \d{3}`).MatchString(text) {
 		t.Error(text)
 	}

@@ -5,17 +5,17 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/where"
 )
 
 // The kinds of faults that users of services select by name.
 const (
-	Deployments = "deployments" // clean stops of services
-	Crashes     = "crashes"     // kills, power failures and pauses of services
-	Network     = "network"     // between services and their peers
-	Brokers     = "brokers"     // only brokers fail
-	AllFaults   = "all"
+	Deployments = string(catalog.Deployments) // clean stops of services
+	Crashes     = string(catalog.Crashes)     // kills, power failures and pauses of services
+	Network     = string(catalog.Network)     // between services and their peers
+	Brokers     = "brokers"                   // only brokers fail
+	AllFaults   = string(catalog.OnlyAll)
 )
 
 // FaultKinds lists the kinds of faults.
@@ -32,7 +32,7 @@ type Setting struct {
 	Controller   bool           // faults can find the controller
 	Kinds        []string       // of faults; see FaultKinds
 	// Executor says how the services run. It decides which situations are possible, but changes none of them.
-	Executor where.Place
+	Executor catalog.Place
 	Spared   []string // machines that no generated fault may hit
 	Deployed []Deployment
 	// OpenPartitions says that the user has not fixed the partitions, and OpenReplicas has the services whose replicas are not fixed.

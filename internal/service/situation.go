@@ -8,10 +8,10 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/must"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/where"
 )
 
 // Family is a group of situations.
@@ -19,16 +19,16 @@ type Family string
 
 // The families.
 const (
-	Ends       Family = "replica-ends"
-	PeerFails  Family = "peer-fails"
-	Refusals   Family = "peer-refuses"
+	Ends              = Family(catalog.Ends)
+	PeerFails         = Family(catalog.PeerFails)
+	Refusals          = Family(catalog.Refusals)
 	Pairs      Family = "pairs"
 	Sequences  Family = "sequences"
 	Load       Family = "load"
 	Operations Family = "operations"
 	Dense      Family = "dense" // see dimensions
 	OddInput   Family = "odd-input"
-	Time       Family = "time"
+	Time              = Family(catalog.Time)
 	Limits     Family = "limits"  // of memory and of permissions
 	Lasting    Family = "lasting" // a broker or a replica stays away
 	Shapes     Family = "shapes"  // it selects the situations of the other families that have their own numbers
@@ -218,7 +218,7 @@ func (s *Service) roundOf(text string, replica int) Round {
 
 // allows reports whether a fault is of a selected kind, and possible.
 func (l *lister) allows(f faults.Fault) bool {
-	if l.gap(f).Need != where.Nothing {
+	if l.gap(f).Need != catalog.Nothing {
 		return false
 	}
 	if IsShape(f) {
@@ -245,7 +245,7 @@ var CallClasses = []string{EachCall, CallAnswer, OneCall}
 
 // KindOf returns the kind of faults that a fault belongs to. It is AllFaults for one that has no kind of its own.
 func (s *Setting) KindOf(f faults.Fault) string {
-	switch {
+	switch d := catalog.Of(f.Action); {
 	case f.Action == SuddenKill:
 		return Crashes
 	case IsRollout(f):
@@ -255,23 +255,20 @@ func (s *Setting) KindOf(f faults.Fault) string {
 			return AllFaults
 		}
 		return Brokers
-	case IsEvent(f) || len(f.Left) == 0 || f.Action == faults.Deny || plan.RefusesCalls(f):
+	case IsEvent(f) || len(f.Left) == 0 || d.Target == catalog.Permissions || plan.RefusesCalls(f):
 		return AllFaults
-	case f.Right != nil || ForCluster(f).Action == faults.Hold:
+	case catalog.Of(ForCluster(f).Action).Group == catalog.Network:
 		return Network
 	case !slices.Contains(slices.Concat(s.Machines, s.Dependencies, s.Spared), f.Left[0].Node):
 		return Brokers
-	case slices.Contains(faults.VolumeActions(), f.Action):
-		return AllFaults
-	case f.Action == faults.Stop:
-		return Deployments
+	default:
+		return string(d.Group)
 	}
-	return Crashes
 }
 
 // FamilyOf returns the family that a fault belongs to by itself. So it is never Pairs, Sequences, Lasting or Dense.
 func (s *Setting) FamilyOf(f faults.Fault) Family {
-	switch kind := s.KindOf(f); {
+	switch family := Family(catalog.Of(ForCluster(f).Action).Family); {
 	case ChangesClocks(f) || f.Action == DeleteRecords:
 		return Time
 	case IsRollout(f):
@@ -288,10 +285,8 @@ func (s *Setting) FamilyOf(f faults.Fault) Family {
 		return Load
 	case IsEvent(f):
 		return OddInput
-	case f.Action == faults.Refuse || f.Action == faults.Deny || slices.Contains(faults.VolumeActions(), f.Action):
-		return Refusals
-	case f.Action == SuddenKill, (kind == Crashes || kind == Deployments) && slices.Contains(s.Machines, f.Left[0].Node):
-		return Ends
+	case family != Ends, f.Action == SuddenKill, len(f.Left) > 0 && slices.Contains(s.Machines, f.Left[0].Node):
+		return family
 	}
 	return PeerFails
 }

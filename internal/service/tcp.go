@@ -5,6 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/xslices"
 )
 
@@ -17,7 +18,7 @@ const shortestTCPTimeout = 4 * clock.Second
 
 // MayTimeOut reports whether a fault drops packets for so long that ShortTCPTimeouts can matter.
 func MayTimeOut(f faults.Fault) bool {
-	return slices.Contains([]faults.Action{faults.Cut, faults.Power, faults.Lose}, f.Action) && f.Longest() >= shortestTCPTimeout
+	return catalog.Of(f.Action).Harm.Has(catalog.Drops) && f.Longest() >= shortestTCPTimeout
 }
 
 // SplitTCP returns the round without ShortTCPTimeouts, and whether it has those timeouts. So has a round whose cut waits until a service

@@ -6,6 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 )
@@ -126,7 +127,7 @@ func (l *lister) repeatedTimeouts() {
 // holds the later requests to its broker, and in a wide cluster the coordinator gets few of them.
 func needsUsualSize(f faults.Fault) bool {
 	return f.Action == faults.Hold && f.Class == "offset-fetch" || f.Longest() > longestWide || f.Topic != "" || AwaitsLine(f) || DelaysLine(f) ||
-		slices.Contains([]faults.Action{faults.Stall, Transactions, Compaction}, f.Action)
+		catalog.Of(f.Action).Target == catalog.Thread || f.Action == Transactions || f.Action == Compaction
 }
 
 func (s *Setting) namesBroker(f faults.Fault) bool {

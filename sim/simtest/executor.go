@@ -13,12 +13,12 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/service"
 	"trial/internal/service/baseline"
 	"trial/internal/service/coverage"
 	"trial/internal/service/search"
 	"trial/internal/testcache"
-	"trial/sim/cluster/where"
 	"trial/sim/internal/gotest"
 )
 
@@ -93,7 +93,7 @@ func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map
 	}
 	x.start = clock.Duration(o.survey.Healthy)
 	s := service.SettingOf(&x.base.plan)
-	s.Executor, s.Kinds, s.MindsRepeats = where.Live, []string{service.AllFaults}, true // the test may have checks of its own
+	s.Executor, s.Kinds, s.MindsRepeats = catalog.Live, []string{service.AllFaults}, true // the test may have checks of its own
 	if kind := string(x.cfg.Faults); slices.Contains(service.FaultKinds, kind) {
 		s.Kinds = []string{kind}
 	}
@@ -101,7 +101,7 @@ func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map
 		if hasOwnFaults := o.script.count > 0; service.Stays(f) && hasOwnFaults { // Kafka need not survive both
 			return false
 		}
-		return f.Action != faults.Deny || !x.base.plan.Audited()
+		return catalog.Of(f.Action).Target != catalog.Permissions || !x.base.plan.Audited()
 	}
 	x.allowWide(s, o)
 	x.search.HasDeadline = o.survey.Timed

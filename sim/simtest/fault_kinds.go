@@ -37,19 +37,19 @@ const Everywhere Faults = "everywhere"
 // Subsets of Everywhere. They match the values of "simrun try --faults", except that a pause replaces the stall of a
 // single thread, and no fault lasts a minute.
 const (
-	Deployments Faults = service.Deployments // graceful shutdowns of services
-	Crashes     Faults = service.Crashes     // kills and pauses of services, and in Live power failures
-	Network     Faults = service.Network     // network partitions, delays and resets between services and brokers
-	Brokers     Faults = service.Brokers     // only brokers fail
+	Deployments = Faults(service.Deployments) // graceful shutdowns of services
+	Crashes     = Faults(service.Crashes)     // kills and pauses of services, and in Live power failures
+	Network     = Faults(service.Network)     // network partitions, delays and resets between services and brokers
+	Brokers     = Faults(service.Brokers)     // only brokers fail
 )
 
 // These values match simrun's --mode. They hit brokers and services, but never kill a client that the test function
 // started.
 const (
 	NoFaults  Faults = ""
-	Budget    Faults = "budget"          // only faults that Kafka's guarantees must survive
-	All       Faults = service.AllFaults // the same as Budget
-	Unbounded Faults = "unbounded"       // any faults; the checkers compute which losses the configuration allows
+	Budget    Faults = "budget"                  // only faults that Kafka's guarantees must survive
+	All              = Faults(service.AllFaults) // the same as Budget
+	Unbounded Faults = "unbounded"               // any faults; the checkers compute which losses the configuration allows
 )
 
 func (f Faults) known() bool {

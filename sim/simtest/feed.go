@@ -7,6 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
@@ -35,7 +36,7 @@ func (c *Cluster) harmlessEvents(acked promise.Records) []faults.Action {
 		if event == service.AddPartitions { // Live adds none, but it tells other rows that the order of records does not matter
 			return !c.ordered && !slices.ContainsFunc(c.feeds, func(f *feed) bool { return f.repeatsKeys(acked) })
 		}
-		return where.Of(where.Live, event).Need == where.Nothing
+		return where.Of(catalog.Live, event).Need == catalog.Nothing
 	})
 }
 

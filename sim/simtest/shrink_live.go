@@ -8,6 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/service/promise"
 )
 
@@ -91,7 +92,7 @@ func (s *shrinker) choices(o *outcome) (all []choice) {
 			name, ok := strings.CutPrefix(z.what, copiesKey+" ")
 			onService = onService || ok && strings.Contains(what, name+"-")
 		}
-		down := slices.Contains([]faults.Action{faults.Kill, faults.Power, faults.Stop, faults.Pause}, e.Action())
+		down := catalog.Of(e.Action()).Target == catalog.Process
 		switch {
 		case slices.ContainsFunc(o.script.suspects, func(f promise.Fault) bool { return f.Text == what }):
 			return 0

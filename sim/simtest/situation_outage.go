@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/faults/catalog"
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
-	"trial/sim/cluster/where"
 )
 
 // The times of a fault that stays.
@@ -48,7 +48,7 @@ func (c *Cluster) watchOutage() {
 func (c *Cluster) newOutageWatch(j *rounds.Injector) *outageWatch {
 	c.watchesOutage.Store(true)
 	w := &outageWatch{c: c, halves: map[*feed]int{}}
-	w.Outage = rounds.Outage{Injector: j, Executor: where.Live, Witness: c.saw, Services: w.services, Started: w.started}
+	w.Outage = rounds.Outage{Injector: j, Executor: catalog.Live, Witness: c.saw, Services: w.services, Started: w.started}
 	return w
 }
 

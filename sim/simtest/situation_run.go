@@ -6,6 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
@@ -127,7 +128,7 @@ func (s *situation) Hit(_ *rounds.Injection, f faults.Fault, _ []string) bool {
 }
 
 func (s *situation) Cause(in *rounds.Injection) {
-	if g := where.Live.OfTarget(in.Fault); g.Need != where.Nothing {
+	if g := where.OfTarget(catalog.Live, in.Fault); g.Need != catalog.Nothing {
 		in.Explain("%v", g.Need)
 		return
 	}

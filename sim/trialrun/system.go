@@ -8,6 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/xslices"
 	"trial/sim"
 )
@@ -136,23 +137,8 @@ func (s *System) check() error {
 
 // supports reports whether the system supports a kind of fault.
 func (s *System) supports(a faults.Action) bool {
-	switch a {
-	case faults.Hold:
-		return len(s.Classes) > 0
-	case faults.Flip:
-		return s.Damage != nil
-	case faults.Roll, faults.Late, faults.LateTimer: // they need to know when a node is ready, or its classes of timers
-		return false
-	case faults.Stall: // its nodes have no threads
-		return false
-	case faults.Refuse, faults.Deny: // they need to know the errors of the protocol
-		return false
-	case faults.ClockAhead, faults.ClockBack: // the checkers would have to allow for them
-		return false
-	case faults.FullDisk, faults.Rot, faults.Misdirect, faults.LoseDisk: // only sim/cluster knows which data may be lost
-		return false
-	}
-	return slices.Contains(faults.Actions(), a)
+	d := catalog.Of(a)
+	return d.Support.Has(catalog.OwnSystem) && (!d.Syntax.Has(catalog.Class) || len(s.Classes) > 0) && (!d.Harm.Has(catalog.Garbles) || s.Damage != nil)
 }
 
 // generates reports whether generated plans may contain a kind of fault.

@@ -98,6 +98,8 @@ var ImportRules = []ImportRule{
 	{Of: []string{"checks/access"}, May: []string{"engine", "engine/kafka/view", "clock", "checks", "internal/xslices"}, Why: "it decides from metadata records, without the authorizer of the engine"},
 	{Of: []string{"checks", "checks/..."}, May: []string{"internal/phrase", "internal/reuse", "clock", "checks", "checks/...", "engine", "internal/table", "internal/timers", "internal/xslices"}, Third: []string{"github.com/klauspost/compress", "github.com/pierrec/lz4"},
 		Why: "judges know histories and bytes, with decoders of their own, so that a codec bug shows"},
+	{Of: []string{"faults/catalog"}, Why: "it has only declarations"},
+	{Of: []string{"internal/testkit/faulttest"}, May: []string{"clock", "faults"}, Why: "each executor brings its own world"},
 	{Of: []string{"faults"}, May: []string{"clock", "engine", "internal/xslices"}, Why: "faults find the leader through a small interface, never through a Kafka type"},
 	{Of: []string{"clock/virtual"}, May: []string{"clock", "internal/must"}, Why: "the timeline knows instants and tasks, not who set them"},
 	{Of: []string{"clock/real"}, May: []string{"clock"}, Why: "the machine's clock is the real host's"},
@@ -294,7 +296,8 @@ func ruleFor(pkg string) *ImportRule {
 
 func (r *ImportRule) allows(pkg, imported string) bool {
 	if own, ok := strings.CutPrefix(imported, Module+"/"); ok {
-		return own == pkg || under(own, r.May...) || own == xkerrPackage && r.allows(pkg, kerrPackage)
+		return own == pkg || under(own, r.May...) || own == xkerrPackage && r.allows(pkg, kerrPackage) ||
+			own == "faults/catalog" && (pkg == "faults" || under("faults", r.May...))
 	}
 	if first, _, _ := strings.Cut(imported, "/"); !strings.Contains(first, ".") {
 		return true // the standard library: see Banned

@@ -10,6 +10,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/report/recording"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
@@ -90,7 +91,7 @@ func (t *teller) unlistedEnds(end clock.Instant) (steps []Step) {
 				continue
 			}
 			listed = listed || f.At == c.At && f.Fault.Action == endings[c.Kind].action
-			endsAtOnce := slices.Contains([]faults.Action{faults.Kill, faults.Power, faults.Stop}, f.Fault.Action)
+			endsAtOnce := catalog.Of(f.Fault.Action).EndsProcess()
 			if f.At == c.At || c.Kind != checks.Stop && !endsAtOnce {
 				text = fmt.Sprintf("%s, as a part of %s", endWords(t.r, c), f.Fault.Action)
 			}

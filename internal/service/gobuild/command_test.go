@@ -2,13 +2,17 @@ package gobuild
 
 import (
 	"fmt"
-	"path/filepath"
+	"os"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 func TestACommandNamesAPackage(t *testing.T) {
-	dir, _ := filepath.Abs("..")
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, fstest.MapFS{"gobuild/main.go": {Data: []byte("package main\n")}}); err != nil {
+		t.Fatal(err)
+	}
 	for line, want := range map[string]string{
 		"go run . -v a.go":                    "[] [.] [-v a.go]",
 		"go run -tags a -race -mod=mod ./x y": "[-tags a -race -mod=mod] [./x] [y]",

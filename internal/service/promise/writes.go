@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"trial/checks/history"
-	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/phrase"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
@@ -221,14 +221,11 @@ func (s *recordStory) doubtRelease(machine, release string) {
 	s.told.releaseDoubt = fmt.Sprintf("whether %s was still working on it at the %s, %s", machine, release, otherwise)
 }
 
-// endings are the faults that end the processes of a machine.
-var endings = []faults.Action{faults.Kill, faults.Power, faults.Stop}
-
 // firstEnd returns when a fault or a crash first ended the program of a machine since a time; forever if none did.
 func (s *recordStory) firstEnd(machine string, from time.Duration) time.Duration {
 	first, word := forever, wholeWord(machine)
 	for _, f := range s.faults {
-		if at := time.Duration(f.At); f.Own >= 0 && at >= from && slices.Contains(endings, f.Action()) && word.MatchString(f.Text+" "+f.Who) {
+		if at := time.Duration(f.At); f.Own >= 0 && at >= from && catalog.Of(f.Action()).EndsProcess() && word.MatchString(f.Text+" "+f.Who) {
 			first = min(first, at)
 		}
 	}

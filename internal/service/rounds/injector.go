@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
@@ -216,7 +217,7 @@ func (j *Injector) hit(in *Injection, s cluster.Struck) {
 	if in.met != nil {
 		return
 	}
-	if class := strings.TrimSuffix(f.Class, "-answer"); class != "" && f.For > 0 && class != plan.ReplicationClass && f.Action != faults.Deny {
+	if class := strings.TrimSuffix(f.Class, "-answer"); class != "" && f.For > 0 && class != plan.ReplicationClass && catalog.Of(f.Action).Target != catalog.Permissions {
 		before := j.Host.Requests(class)
 		j.Host.At(time.Duration(s.At.Add(f.For)), func() { in.idle = j.Host.Requests(class) == before })
 	}

@@ -6,6 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
@@ -29,7 +30,7 @@ const (
 // over, and no other fault lasts. Once Kafka has failed over, records must get their effects before that fault ends.
 type Outage struct {
 	Injector *Injector
-	Executor where.Place
+	Executor catalog.Place
 	Witness  *promise.Witness
 	// Services returns what the services have done so far.
 	Services func() []service.Service
@@ -107,12 +108,13 @@ func (o *Outage) tolerated(in *Injection) (node string, isBroker bool) {
 	p, m := o.Injector.Stage.Plan(), service.Map{Services: o.Services()}
 	brokers, node := p.BrokerNames(), in.nodes[0]
 	isBroker = slices.Contains(brokers, node)
-	isAway := len(in.nodes) == 1 && slices.Contains([]faults.Action{faults.Kill, faults.Stop, faults.Power, faults.Pause, faults.Replace, faults.Lose}, in.Action)
+	hits := catalog.Of(in.Action).Target
+	isAway := len(in.nodes) == 1 && (hits == catalog.Process || hits == catalog.Pod)
 	if in.Action == faults.Cut && !in.OneWay && in.Left[0].Node != faults.Rest && in.Left[0].Node != faults.Everyone {
 		fromBrokers := !slices.ContainsFunc(brokers, func(name string) bool { return !slices.Contains(in.nodes, name) })
 		isAway = fromBrokers && isBroker == slices.Contains(in.Right, faults.Target{Node: faults.Everyone}) && (isBroker || len(in.nodes) == len(brokers)+1)
 	}
-	blocksOthers := in.Action == faults.Pause && where.Of(o.Executor, where.LongPause).Need != where.Nothing
+	blocksOthers := in.Action == faults.Pause && where.Of(o.Executor, where.LongPause).Need != catalog.Nothing
 	if isAway && (isBroker && len(brokers) >= 3 || m.TakesOver(node, in.Action) && !blocksOthers) {
 		return node, isBroker
 	}

@@ -8,6 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/service"
 	"trial/internal/service/exits"
 	"trial/internal/xslices"
@@ -25,22 +26,11 @@ const (
 	brokerAway               // they survive it if the other brokers take over
 )
 
-// burdens is the table of the faults that Kafka's clients normally survive. Any other fault or event is severe.
-var burdens = []struct {
-	actions []faults.Action
-	weigh   func(victim, loggedFault) burden
-}{
-	{[]faults.Action{faults.Kill, faults.Stop, faults.Power, faults.Replace, faults.Lose, faults.Roll, faults.Pause, faults.Stall}, victim.ofProcess},
-	{[]faults.Action{faults.Cut, faults.Clog, faults.Slow, faults.Reset}, victim.ofLink},
-	{[]faults.Action{faults.Hold}, victim.ofHold},
-	{[]faults.Action{faults.Refuse}, victim.ofRefusal},
-	{[]faults.Action{service.Burst, service.AddReplica, service.AddPartitions, service.AddTopics, service.Transactions, service.AbortedRecord, service.Compaction}, always(routine)},
-	{[]faults.Action{service.Silence, service.SingleRecords, service.EndLoad, service.EndHalfLoad, service.WatchLiveness}, always(weightless)},
-}
-
-func always(b burden) func(victim, loggedFault) burden {
-	return func(victim, loggedFault) burden { return b }
-}
+// The workload events that Kafka's clients normally survive. Any other event is severe.
+var (
+	routineEvents    = []faults.Action{service.Burst, service.AddReplica, service.AddPartitions, service.AddTopics, service.Transactions, service.AbortedRecord, service.Compaction}
+	weightlessEvents = []faults.Action{service.Silence, service.SingleRecords, service.EndLoad, service.EndHalfLoad, service.WatchLiveness}
+)
 
 const (
 	// usualRequestTimeout is that of most clients. No request announces it.
@@ -86,13 +76,23 @@ func (v victim) survivable(log FaultLog, at time.Duration) (under []string, unpr
 }
 
 func (v victim) weigh(f loggedFault) burden {
-	if service.IsShape(f.Fault) {
+	switch {
+	case service.IsShape(f.Fault), slices.Contains(weightlessEvents, f.Action):
 		return weightless
+	case slices.Contains(routineEvents, f.Action):
+		return routine
+	case len(f.nodes) == 0:
+		return severe
 	}
-	for _, row := range burdens {
-		if slices.Contains(row.actions, f.Action) && (len(f.nodes) > 0 || service.IsEvent(f.Fault)) {
-			return row.weigh(v, f)
-		}
+	switch catalog.Of(f.Action).Clients {
+	case catalog.AsAbsence:
+		return v.ofProcess(f)
+	case catalog.AsOutage:
+		return v.ofLink(f)
+	case catalog.AsDelay:
+		return v.ofHold(f)
+	case catalog.AsRetryError:
+		return v.ofRefusal(f)
 	}
 	return severe
 }

@@ -6,11 +6,11 @@ import (
 	"sync"
 
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/service"
 	"trial/internal/service/known"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/cluster/where"
 )
 
 // wideCheck has the run of the wide cluster without faults. It is made when the first situation needs it.
@@ -106,7 +106,7 @@ func (s *Search) reportUnfit() {
 		return
 	}
 	s.Notes = append(s.Notes, verdict.Note{Code: "large-cluster-failed", Text: note})
-	if s.Situations.Setting.Executor != where.Live && s.wide.calm.libraryBug() == "" && !s.HasEnded() {
+	if s.Situations.Setting.Executor != catalog.Live && s.wide.calm.libraryBug() == "" && !s.HasEnded() {
 		s.add(s.wide.calm)
 	}
 }

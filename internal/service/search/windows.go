@@ -8,6 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
@@ -52,7 +53,7 @@ func sizeOf(w service.Window) int {
 // hinders reports whether a run has other faults than starts and ends of the replicas of a service.
 func (a Attempt) hinders(name string) bool {
 	return a.Situation == nil || slices.ContainsFunc(slices.Concat(a.Schedule...), func(f faults.Fault) bool {
-		moves := slices.Contains([]faults.Action{faults.Kill, faults.Stop, faults.Power, service.AddReplica}, f.Action)
+		moves := catalog.Of(f.Action).EndsProcess() || f.Action == service.AddReplica
 		return !service.IsShape(f) && !(moves && promise.ServiceOf(f.Left[0].Node) == name)
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/brokers"
 	"trial/internal/service"
 	"trial/sim/cluster"
@@ -76,7 +77,7 @@ func (s Spec) CheckFaultsOnKafka(name string) error {
 // engineRefuses returns why the brokers cannot have a fault, or "".
 func (s *Spec) engineRefuses(f faults.Fault) string {
 	if service.IsEvent(f) && s.LoadedEngine != nil {
-		return where.Of(where.Engines, f.Action).Need.String()
+		return where.Of(catalog.Engines, f.Action).Need.String()
 	}
 	if service.SetsClock(f) { // a trial sets only the clocks of services
 		return ""

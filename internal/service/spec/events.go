@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
@@ -33,7 +34,7 @@ func (s *Spec) whyNotEvent(event faults.Action) string {
 		return needs(s.CanReverse, "workloads with the same entity:")
 	case service.Jumps(faults.Fault{Action: event}):
 		if s.OtherEngine() {
-			return where.Of(where.Engines, event).Need.String()
+			return where.Of(catalog.Engines, event).Need.String()
 		}
 	case event == service.Silence || event == service.SingleRecords || event == service.AddReplica || event == service.EndLoad || event == service.ShortTCPTimeouts:
 		return ""
@@ -130,7 +131,7 @@ func (s *Spec) HarmlessEvents() []faults.Action {
 	movesKeys := s.Promised(promise.InOrderByKey) || slices.ContainsFunc(s.Loads, func(l *Load) bool { return l.Topic != "" && (!l.OwnKeys || l.Entity != "") })
 	counted := s.Promised(promise.Once, promise.AtMostOnce) // else copies show no more than a repeated record
 	return slices.DeleteFunc(service.Events(), func(event faults.Action) bool {
-		return s.whyNotEvent(event) != "" || event == service.AddPartitions && movesKeys || (event == service.Transactions || where.Of(where.Engines, event).Need != where.Nothing) && s.OtherEngine() ||
+		return s.whyNotEvent(event) != "" || event == service.AddPartitions && movesKeys || (event == service.Transactions || where.Of(catalog.Engines, event).Need != catalog.Nothing) && s.OtherEngine() ||
 			event == service.ConcurrentCopies && !counted
 	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/phrase"
 	"trial/internal/service"
 	"trial/internal/service/promise"
@@ -133,7 +134,7 @@ func (s *Spec) checkAction(f faults.Fault) error {
 		return errors.New("only a service's machine can lose a permission, as in: deny write to " + machines[len(machines)-1] + " for 60s")
 	case len(f.Left) == 1 && slices.Equal(f.Left, f.Right):
 		return errors.New("the two sides are the same; name two nodes, as in: cut " + machines[0] + " | rest for 5s")
-	case guest != nil && !atEndpoint(f) && f.Right == nil && where.VirtualTime.OfTarget(f).Need != where.Nothing:
+	case guest != nil && !atEndpoint(f) && f.Right == nil && where.OfTarget(catalog.VirtualTime, f).Need != catalog.Nothing:
 		return fmt.Errorf("it can hit only a broker, such as n1, and not %v. A service's machine supports kill, power, stop, pause, stall, deny, clockahead, clockback, "+
 			"network faults such as cut, and some disk faults, such as fulldisk, failappend and failsync", guest)
 	}
@@ -164,7 +165,7 @@ func (s *Spec) isGuest(t faults.Target) bool {
 
 // volumeTargets returns the targets that need the volumes of a service for a fault.
 func (s *Spec) volumeTargets(f faults.Fault) []faults.Target {
-	if f.Request.Kind != faults.SyncRequest && !slices.Contains(faults.VolumeActions(), f.Action) {
+	if f.Request.Kind != faults.SyncRequest && !catalog.Of(f.Action).HitsVolumes() {
 		return nil
 	}
 	return xslices.Filter(f.Left, s.isGuest)
@@ -228,7 +229,7 @@ func (s *Spec) CheckRealTime() error {
 		return s.SituationsPlace.Errorf("fault scenarios need virtual time, because some take many minutes")
 	}
 	for _, f := range slices.Concat(s.Schedule...) {
-		if g := where.RealTime.OfFault(service.ForCluster(f), service.IsEvent(f) || slices.ContainsFunc(f.Left, s.isGuest)); g.Need != where.Nothing {
+		if g := where.OfFault(catalog.RealTime, service.ForCluster(f), service.IsEvent(f) || slices.ContainsFunc(f.Left, s.isGuest)); g.Need != catalog.Nothing {
 			return s.FaultsPlace.Errorf("fault %q: %v", service.WithTime(f), g.Need)
 		}
 	}

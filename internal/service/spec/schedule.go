@@ -7,13 +7,13 @@ import (
 	"strings"
 
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/input"
 	"trial/internal/phrase"
 	"trial/internal/program"
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/cluster/where"
 )
 
 // NoFaults is the kind that selects only the first run.
@@ -111,7 +111,7 @@ func (s *Spec) addReplica(name string) {
 func (s *Spec) Setting(realTime bool) *service.Setting {
 	x := &service.Setting{Brokers: s.Brokers, Controller: s.hasController(), Kinds: s.Kinds, ReplicaLag: s.cluster.ReplicaLag}
 	if realTime {
-		x.Executor = where.RealTime
+		x.Executor = catalog.RealTime
 	}
 	x.MindsRepeats = s.MindsRepeats() || s.Promised(ResultKinds...)
 	x.OpenPartitions, x.OpenReplicas, x.Compares = s.open.partitions && len(s.Topics) > 0, s.open.replicas, s.SameResult() != nil

@@ -12,6 +12,7 @@ import (
 	"trial/client/workload"
 	"trial/engine/kafka/control/configs"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/xslices"
 )
 
@@ -142,11 +143,11 @@ func Suits(p *Plan, f *faults.Fault) bool {
 		return false
 	case !e.Described:
 		return true
-	case len(f.Left) == 1 && slices.Contains(f.Right, f.Left[0]) && (len(f.Right) == 1 || e.OwnDesign()), f.Action == faults.Flip && e.Lacks(Checksums) != "":
+	case len(f.Left) == 1 && slices.Contains(f.Right, f.Left[0]) && (len(f.Right) == 1 || e.OwnDesign()), catalog.Of(f.Action).Harm.Has(catalog.Garbles) && e.Lacks(Checksums) != "":
 		return false
 	case f.After.Kind == faults.PartitionsAdded && e.Lacks(AddedPartitions) != "":
 		return false
-	case (p.Mode != Unbounded || f.Action == faults.LoseDisk) && slices.ContainsFunc(all, broker) && BeyondPromise(p, f.Action) != "":
+	case (p.Mode != Unbounded || catalog.Of(f.Action).Harm.Has(catalog.Wipes)) && slices.ContainsFunc(all, broker) && BeyondPromise(p, f.Action) != "":
 		return false
 	}
 	class := xslices.Find(HoldClasses, func(c *HoldClass) bool { return c.Name == strings.TrimSuffix(f.Class, AnswerSuffix) })

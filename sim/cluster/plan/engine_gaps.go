@@ -7,6 +7,7 @@ import (
 
 	"trial/engine/kafka/control/configs"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/xslices"
 	"trial/sim/cluster/where"
 )
@@ -112,22 +113,22 @@ func ownConfig(key string) bool {
 	return strings.HasPrefix(key, "trial.") || key == configs.InternalOffsetsRetention
 }
 
-func (e *Engine) has(need where.Need) bool {
+func (e *Engine) has(need catalog.Need) bool {
 	switch need {
-	case where.KRaft:
+	case catalog.KRaft:
 		return e.Metadata == FromKRaft
-	case where.Controller:
+	case catalog.Controller:
 		return e.Metadata != FromRequests
-	case where.Proposals:
+	case catalog.Proposals:
 		return e.Metadata != FromRequests && e.Since(2, 7)
-	case where.Admin:
+	case catalog.Admin:
 		return e.Metadata != FromRequests && e.Since(2, 4)
-	case where.Clocks:
+	case catalog.Clocks:
 		return e.Described
-	case where.Logs:
+	case catalog.Logs:
 		return e.KafkaLogs
 	}
-	return need == where.Nothing
+	return need == catalog.Nothing
 }
 
 // EngineRefuses returns why the engine of the plan cannot have a fault; "" if it can.
@@ -141,7 +142,7 @@ func (p *Plan) EngineRefuses(f *faults.Fault) (why string) {
 	if p.Engine.Promise() == InMemory && f.Action.Downs() && slices.ContainsFunc(f.Left, func(t faults.Target) bool { return NamesBrokers(p, t) }) {
 		return BeyondPromise(p, f.Action)
 	}
-	needs := []where.Need{where.Engines.OfAction(*f).Need, needFor(f.After.Kind), needFor(f.Before.What)}
+	needs := []catalog.Need{where.OfAction(catalog.Engines, *f).Need, needFor(f.After.Kind), needFor(f.Before.What)}
 	if f.Class != HeartbeatClass || slices.ContainsFunc(f.Left, func(t faults.Target) bool { return NamesBrokers(p, t) }) {
 		needs = append(needs, classNeeds(strings.TrimSuffix(f.Class, AnswerSuffix)))
 	}
@@ -155,27 +156,27 @@ func (p *Plan) EngineRefuses(f *faults.Fault) (why string) {
 		needs = append(needs, needFor(where.AtFile))
 	}
 	if slices.ContainsFunc(slices.Concat(f.Left, f.Right), func(t faults.Target) bool { return t.Node == faults.Controller }) {
-		needs = append(needs, where.Controller)
+		needs = append(needs, catalog.Controller)
 	}
-	if lacking := xslices.Find(needs, func(need *where.Need) bool { return !p.Engine.has(*need) }); lacking != nil {
+	if lacking := xslices.Find(needs, func(need *catalog.Need) bool { return !p.Engine.has(*need) }); lacking != nil {
 		return lacking.String()
 	}
 	return ""
 }
 
 // needFor returns what another engine needs for a part of a fault.
-func needFor[W where.Word](word W) where.Need { return where.Of(where.Engines, word).Need }
+func needFor[W where.Word](word W) catalog.Need { return where.Of(catalog.Engines, word).Need }
 
 // classNeeds returns what an engine needs to send the requests of a class.
-func classNeeds(name string) where.Need {
+func classNeeds(name string) catalog.Need {
 	c := xslices.Find(HoldClasses, func(c *HoldClass) bool { return c.Name == name })
 	switch {
 	case name == "alter-partition":
-		return where.Proposals
+		return catalog.Proposals
 	case name == ReplicationClass || name == "markers":
-		return where.Controller
+		return catalog.Controller
 	case name == QuorumFetchClass || c != nil && c.From == FromBrokers:
-		return where.KRaft
+		return catalog.KRaft
 	}
-	return where.Nothing
+	return catalog.Nothing
 }

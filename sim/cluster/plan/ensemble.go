@@ -10,6 +10,7 @@ import (
 
 	"trial/client/workload"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/xslices"
 	"trial/sim/climate"
 	"trial/sim/cluster/where"
@@ -93,13 +94,13 @@ func ensembleRefuses(f *faults.Fault) (why string) {
 		return !slices.Contains(ensembleEvents, e.What) && strings.TrimSuffix(e.Class, AnswerSuffix) != PeerClass
 	}
 	switch {
-	case needFor(f.Action) != where.Nothing:
+	case needFor(f.Action) != catalog.Nothing:
 		return needFor(f.Action).String()
 	case f.Timer.Class != "":
 		return needFor(where.AtTimer).String()
-	case f.Action == faults.LoseDisk:
+	case catalog.Of(f.Action).Harm.Has(catalog.Wipes):
 		return "ZooKeeper promises nothing after a server has lost its volume"
-	case f.Class != "" || f.Action == faults.Flip:
+	case f.Class != "" || catalog.Of(f.Action).Harm.Has(catalog.Garbles):
 		return "this fault is for Kafka's requests"
 	case slices.ContainsFunc(slices.Concat(f.Left, f.Right), func(t faults.Target) bool { return t.Node == faults.Leader || t.Node == faults.Follower }):
 		return "an ensemble has no partitions; its leader is the target controller"

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/xslices"
 )
 
@@ -45,7 +46,7 @@ func (p *Plan) validateClasses() error {
 // CheckClasses returns an error if a fault delays or awaits messages of an unknown class.
 func CheckClasses(f faults.Fault) error {
 	var named []string
-	if f.Action == faults.Hold || f.Action == faults.Late {
+	if catalog.Of(f.Action).Target == catalog.Messages {
 		named = append(named, f.Class)
 	}
 	for _, s := range f.Steps {

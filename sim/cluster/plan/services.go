@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
 )
@@ -135,9 +136,6 @@ func CheckCallRefusal(f faults.Fault, servers, storeErrors []string) error {
 	return nil
 }
 
-// serviceActions are the faults of one side that can hit any service.
-var serviceActions = []faults.Action{faults.Kill, faults.Power, faults.Stop, faults.Pause, faults.Stall, faults.ClockAhead, faults.ClockBack}
-
 // ServiceAmong returns the first service that has a machine among some targets, or nil.
 func ServiceAmong(p *Plan, targets []faults.Target) *Service {
 	return xslices.Find(ServicesOf(p), func(s *Service) bool {
@@ -146,19 +144,19 @@ func ServiceAmong(p *Plan, targets []faults.Target) *Service {
 }
 
 func (p *Plan) checkAtService(f faults.Fault) error {
-	s, ofVolumes := ServiceAmong(p, f.Left), slices.Contains(faults.VolumeActions(), f.Action)
+	s, d := ServiceAmong(p, f.Left), catalog.Of(f.Action)
 	hasBroker := slices.ContainsFunc(f.Left, func(t faults.Target) bool { return NamesBrokers(p, t) })
-	delays, isResponse := f.Action == faults.Hold || f.Action == faults.Late, IsCallClass(f.Class) && strings.HasSuffix(f.Class, AnswerSuffix)
+	delays, isResponse := d.Target == catalog.Messages, IsCallClass(f.Class) && strings.HasSuffix(f.Class, AnswerSuffix)
 	switch {
 	case RefusesCalls(f):
 		return CheckCallRefusal(f, ServiceNames(p), p.Engine.Driver.(serviceDriver).StoreErrors())
 	case delays && (s != nil && !isResponse || hasBroker && isResponse):
 		return errors.New("brokers send call and store-write, and services send only call-answer and store-write-answer")
-	case s == nil || delays || f.Right != nil && f.Action != faults.Flip:
-	case f.File.Kind != "" || !ofVolumes && !slices.Contains(serviceActions, f.Action):
+	case s == nil:
+	case f.File.Kind != "" || !d.Support.Has(catalog.Stores):
 		return fmt.Errorf("it cannot hit the service %s, whose durability is not on trial. A service can have kill, stop, pause, stall, clockahead, "+
 			"clockback, refuse, the faults of links, such as cut, and some of disks, such as fulldisk and slowsync", s.Name)
-	case ofVolumes && !s.HasVolumes:
+	case d.HitsVolumes() && !s.HasVolumes:
 		return fmt.Errorf("%s has no volume; name the directory of its files in the description, as in volumes: [data]", s.Name)
 	}
 	return nil

@@ -3,6 +3,7 @@ package run
 import (
 	"trial/checks/history"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/sim/cluster/plan"
 )
 
@@ -55,7 +56,7 @@ func (c *activityCounts) on(e *history.Event) {
 }
 
 func (c *activityCounts) onInjected(f *faults.Fault) {
-	if (f.Action == faults.Hold || f.Action == faults.Late) && (f.Class == plan.GroupHeartbeatClass || f.Class == plan.ConsumerHeartbeatClass) {
+	if catalog.Of(f.Action).Target == catalog.Messages && (f.Class == plan.GroupHeartbeatClass || f.Class == plan.ConsumerHeartbeatClass) {
 		c.StalledHeartbeats++
 	}
 }

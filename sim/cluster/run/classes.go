@@ -5,6 +5,7 @@ import (
 
 	"trial/checks"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
@@ -21,25 +22,12 @@ type Accepted struct {
 }
 
 // FaultKinds are the results of FaultKind.
-func FaultKinds() []string { return []string{"crash", "power", "disk", "clock", "delay", "error"} }
+func FaultKinds() []string {
+	return xslices.Map(catalog.Kinds(), func(k catalog.Kind) string { return string(k) })
+}
 
 // FaultKind returns a word for all faults that tend to show the same bugs. Files of mistakes have these words.
-func FaultKind(f *faults.Fault) string {
-	switch f.Action {
-	case faults.Kill, faults.Stop, faults.Replace, faults.Roll:
-		return "crash"
-	case faults.Power, faults.Lose, faults.LoseDisk:
-		return "power"
-	case faults.FailAppend, faults.ShortAppend, faults.FailSync, faults.FailRead, faults.ShortRead, faults.FailCreate, faults.FailRename,
-		faults.FailDelete, faults.FailTruncate, faults.FailDirSync, faults.FullDisk, faults.Rot, faults.Misdirect:
-		return "disk"
-	case faults.ClockAhead, faults.ClockBack:
-		return "clock"
-	case faults.Refuse, faults.Deny, faults.Flip:
-		return "error"
-	}
-	return "delay"
-}
+func FaultKind(f *faults.Fault) string { return string(catalog.Of(f.Action).Kind) }
 
 // setDifferencesAside moves the differences of a described engine out of the violations.
 func (r *Result) setDifferencesAside() {

@@ -10,6 +10,7 @@ import (
 	"trial/client"
 	"trial/client/workload"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/where"
@@ -108,14 +109,14 @@ func (s *Stage) checkPartition(t faults.Target) error {
 }
 
 // placeOf returns how a target runs. It returns false for several clients, and for programs, whose faults tell in the run why they are skipped.
-func (s *Stage) placeOf(t faults.Target) (where.Place, bool) {
+func (s *Stage) placeOf(t faults.Target) (catalog.Place, bool) {
 	if plan.NamesBrokers(s.run.Plan, t) {
-		return where.Brokers, !plan.HasServices(s.run.Plan)
+		return catalog.Brokers, !plan.HasServices(s.run.Plan)
 	} else if s.manualClient(t) != nil {
-		return where.Simulated, true
+		return catalog.Simulated, true
 	}
 	nodes, _ := s.Resolve(t.String()) // checkNodes reports a wrong name
-	return where.Live, t.Node != faults.Everyone && slices.ContainsFunc(s.run.Guests, func(g world.Guest) bool {
+	return catalog.Live, t.Node != faults.Everyone && slices.ContainsFunc(s.run.Guests, func(g world.Guest) bool {
 		_, isProgram := g.Program.(world.GuestThreads)
 		return !isProgram && slices.Equal(nodes, []string{g.Name})
 	})
@@ -124,10 +125,10 @@ func (s *Stage) placeOf(t faults.Target) (where.Place, bool) {
 func (s *Stage) checkAction(f faults.Fault) error {
 	for _, t := range f.Left {
 		broker, c := plan.NamesBrokers(s.run.Plan, t), s.manualClient(t)
-		need := where.Nothing
+		need := catalog.Nothing
 		place, known := s.placeOf(t)
 		if known {
-			need = place.OfTarget(f).Need
+			need = where.OfTarget(place, f).Need
 		}
 		switch {
 		case f.RefusesClient() && (broker && !plan.MayRefuseFollowers(f) || c != nil && !c.Service):
@@ -139,14 +140,14 @@ func (s *Stage) checkAction(f faults.Fault) error {
 			return plan.CheckRefusal(f.Class, f.Error)
 		case broker && s.exceedsClocks(f):
 			return errors.New("the checkers must know a wrong clock of a broker before the run; add this fault with Config.Plan")
-		case need != where.Nothing && place == where.Live:
+		case need != catalog.Nothing && place == catalog.Live:
 			return fmt.Errorf("%w: %v", ErrOnlyPrograms, need)
-		case need == where.Threads:
+		case need == catalog.Threads:
 			return fmt.Errorf("%v; to stall heartbeats, write: hold heartbeat from %v for %v", need, t, f.For)
-		case need != where.Nothing:
+		case need != catalog.Nothing:
 			return fmt.Errorf("%v, so it cannot hit %v", need, t)
 		case f.Action == faults.Deny && c != nil && !c.Service:
-			return errors.New(where.Service.String())
+			return errors.New(catalog.Service.String())
 		case f.Action == faults.Deny && (s.run.Plan.Audited() || c != nil && f.Class == faults.DenyLogin):
 			return errors.New("the users and ACLs of the test decide that; call RemoveACL or RemoveUser")
 		}
@@ -173,7 +174,7 @@ func (s *Stage) manualClient(t faults.Target) *world.ManualClient {
 
 // checkSenders requires that some target of a fault for messages can send them.
 func (s *Stage) checkSenders(f faults.Fault) (err error) {
-	if f.Action != faults.Hold && f.Action != faults.Late {
+	if catalog.Of(f.Action).Target != catalog.Messages {
 		return nil
 	}
 	for _, t := range f.Left {
@@ -248,9 +249,9 @@ func (s *Stage) checkMoments(f faults.Fault) error {
 			continue
 		}
 		place, known := s.placeOf(machine)
-		if need := where.Of(place, moment.Kind).Need; known && need != where.Nothing && place == where.Live {
+		if need := where.Of(place, moment.Kind).Need; known && need != catalog.Nothing && place == catalog.Live {
 			return fmt.Errorf("%w: %v", ErrOnlyPrograms, need)
-		} else if known && need != where.Nothing {
+		} else if known && need != catalog.Nothing {
 			return fmt.Errorf("%v has no such moment: %v", machine, need)
 		}
 		c := s.manualClient(machine)

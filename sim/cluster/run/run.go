@@ -21,6 +21,7 @@ import (
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/reuse"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
@@ -431,7 +432,7 @@ func (r *run) onFault(f faults.Fault, nodes []string, skipped string, ended bool
 		r.Triggers.OnFault(f, nodes)
 		r.activity.onInjected(&f)
 		r.faultKinds = xslices.AppendNew(r.faultKinds, FaultKind(&f))
-		r.inspection.flips = r.inspection.flips || f.Action == faults.Flip
+		r.inspection.flips = r.inspection.flips || catalog.Of(f.Action).Harm.Has(catalog.Garbles)
 		at := ""
 		if f.File.Hit != "" {
 			at = ": " + f.File.Hit

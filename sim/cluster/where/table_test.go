@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"trial/faults/catalog"
 )
 
 // declaredWords reads the source, because no list in the code needs to have a new constant.
@@ -40,6 +42,13 @@ func declaredWords(t *testing.T, dir string) (list []string) {
 func TestEachFaultEventAndMomentHasOneRow(t *testing.T) {
 	left := slices.Concat(declaredWords(t, "../../../faults"), declaredWords(t, "../../../internal/service"), declaredWords(t, "."))
 	left = slices.DeleteFunc(left, func(x string) bool { return x == `Action "anyfile"` || x == `Action "anytimer"` }) // only weights of a mix
+	for _, d := range catalog.All() {
+		word := fmt.Sprintf("Action %q", d.Name)
+		if !slices.Contains(left, word) {
+			t.Errorf("%s has no constant in faults/actions.go", word)
+		}
+		left = slices.DeleteFunc(left, func(x string) bool { return x == word })
+	}
 	for _, r := range table {
 		for _, w := range r.words {
 			word := fmt.Sprintf("%s %q", reflect.TypeOf(w).Name(), w)
@@ -47,14 +56,14 @@ func TestEachFaultEventAndMomentHasOneRow(t *testing.T) {
 				t.Errorf("%s has two rows, or does not exist", word)
 			}
 			left = slices.DeleteFunc(left, func(x string) bool { return x == word })
-			for p := range places {
-				if need := p.gap(w).Need; need != Nothing && need.String() == "" {
+			for p := range catalog.Engines + 1 {
+				if need := gap(p, w).Need; need != catalog.Nothing && need.String() == "" {
 					t.Errorf("%s lacks a reason in place %d", word, p)
 				}
 			}
 		}
 	}
 	for _, word := range left {
-		t.Errorf("%s has no row in table.go; decide for each place whether it can occur there", word)
+		t.Errorf("%s is not declared: a fault belongs in faults/catalog/table.go, and anything else in table.go", word)
 	}
 }

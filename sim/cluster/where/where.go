@@ -1,9 +1,9 @@
-// Package where (internal) has the one table that says in which places each fault, event and moment can occur. The lists of
-// situations, the checks of written faults and the verdicts all read it.
+// Package where (internal) says in which places a whole fault can occur: its action, which faults/catalog declares, and its form,
+// event, moment or trigger, which the table here has. The lists of situations, the checks of written faults and the verdicts all read it.
 //
 // # Invariants
 //
-//   - each action, event, moment, trigger and change has one row, with a decision for each place
+//   - each event, moment, trigger and change has one row, with a decision for each place
 //
 // Not here: whether a target, a class of messages or a load exists in one run (sim/cluster/run, internal/service/spec), and what a certain
 // engine has (sim/cluster/plan).
@@ -13,20 +13,7 @@ import (
 	"strings"
 
 	"trial/faults"
-)
-
-// Place is a way to run services or brokers. The first four are the executors of services.
-type Place int
-
-// The places.
-const (
-	VirtualTime Place = iota // programs under the supervisor
-	RealTime                 // programs as ordinary processes
-	Live                     // the functions of simtest.Live
-	Simulated                // the simulated clients of simtest.Run
-	Brokers                  // Trial's own
-	Engines                  // other brokers; a certain one may have what a row needs
-	places
+	"trial/faults/catalog"
 )
 
 // Form is a form of a fault that needs more than its action does.
@@ -48,56 +35,60 @@ type Word interface {
 
 // Gap is a cell of the table.
 type Gap struct {
-	Need Need   // Nothing if the place has it
-	Name string // of its row, for a verdict
+	Need catalog.Need // Nothing if the place has it
+	Name string       // of its row, for a verdict
 }
 
 // Of returns the decision for a word in a place. An empty word needs nothing.
-func Of[W Word](p Place, word W) Gap { return p.gap(word) }
+func Of[W Word](p catalog.Place, word W) Gap { return gap(p, word) }
 
-func (p Place) gap(word any) Gap {
+func gap(p catalog.Place, word any) Gap {
+	if a, ok := word.(faults.Action); ok && catalog.Of(a).Name != "" {
+		s := catalog.Of(a).Support
+		return Gap{s.Need(p), s.Name}
+	}
 	r := rowOf[word]
-	return Gap{[places]Need{r.virtualTime, r.realTime, r.live, r.simulated, r.brokers, r.engines}[p], r.name}
+	return Gap{[...]catalog.Need{r.virtualTime, r.realTime, r.live, r.simulated, r.brokers, r.engines}[p], r.name}
 }
 
 // OfAction is Of for the action of a fault. It tells the forms of a refusal apart.
-func (p Place) OfAction(f faults.Fault) Gap {
+func OfAction(p catalog.Place, f faults.Fault) Gap {
 	switch kind := faults.RequestKind(strings.TrimSuffix(strings.TrimPrefix(f.Class, "one-"), "-answer")); {
 	case f.Action != faults.Refuse:
 	case kind == faults.StatementSent || kind == faults.CallRequest:
-		return p.gap(RefusedCalls)
+		return gap(p, RefusedCalls)
 	case !f.RefusesClient():
-		return p.gap(RefusedAtNode)
+		return gap(p, RefusedAtNode)
 	}
-	return p.gap(f.Action)
+	return gap(p, f.Action)
 }
 
 // OfTarget returns what keeps a fault from hitting a node of the place, or an event from happening there.
-func (p Place) OfTarget(f faults.Fault) Gap {
-	gaps := []Gap{p.OfAction(f)}
+func OfTarget(p catalog.Place, f faults.Fault) Gap {
+	gaps := []Gap{OfAction(p, f)}
 	if f.File != (faults.FileFault{}) {
-		gaps = append(gaps, p.gap(AtFile))
+		gaps = append(gaps, gap(p, AtFile))
 	}
 	if f.Timer.Class != "" {
-		gaps = append(gaps, p.gap(AtTimer))
+		gaps = append(gaps, gap(p, AtTimer))
 	}
 	return first(gaps...)
 }
 
 // OfFault returns what keeps an executor from having a fault or an event. A fault that hits no machine of a service may still wait
 // for a moment of one.
-func (p Place) OfFault(f faults.Fault, hitsServices bool) Gap {
-	moments := first(p.gap(f.Request.Kind), p.gap(f.Until.Kind))
+func OfFault(p catalog.Place, f faults.Fault, hitsServices bool) Gap {
+	moments := first(gap(p, f.Request.Kind), gap(p, f.Until.Kind))
 	if !hitsServices {
 		return moments
 	}
-	return first(moments, p.OfTarget(f))
+	return first(moments, OfTarget(p, f))
 }
 
 // first returns the first gap that prevents its fault, or the zero value.
 func first(gaps ...Gap) Gap {
 	for _, g := range gaps {
-		if g.Need != Nothing && g.Need != LostData {
+		if g.Need != catalog.Nothing && g.Need != catalog.LostData {
 			return g
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
@@ -71,7 +72,7 @@ func (b budget) Allow(a faults.Action, node string) (bool, string) {
 			return false, why
 		}
 	}
-	if a == faults.LoseDisk {
+	if catalog.Of(a).Harm.Has(catalog.Wipes) {
 		return b.mayLoseDisks(id)
 	}
 	return true, ""
@@ -80,8 +81,8 @@ func (b budget) Allow(a faults.Action, node string) (bool, string) {
 // withinPromise decides for an engine whose acknowledged records do not depend on the memory of any node. Only disks count.
 func (b budget) withinPromise(a faults.Action, id engine.NodeID) (bool, string) {
 	p := b.w.Plan
-	switch newPod := a == faults.Replace || a == faults.Lose; {
-	case a != faults.LoseDisk && !(newPod && b.w.hasEphemeralVolume(id)):
+	switch d := catalog.Of(a); {
+	case !d.Harm.Has(catalog.Wipes) && !(d.Target == catalog.Pod && b.w.hasEphemeralVolume(id)):
 	case p.Engine.Promise() != plan.InStore:
 		return false, "only durability: store promises that records survive a lost disk"
 	case !p.Engine.OwnDesign() && p.IsVoter(int32(id)):

@@ -7,6 +7,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/plog/format"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
@@ -31,7 +32,7 @@ func (b oneCrash) Allow(a faults.Action, node string) (bool, string) {
 	if why := plan.BeyondPromise(w.Plan, a); why != "" {
 		return false, why
 	}
-	if a.Damages() || (a == faults.Replace || a == faults.Lose) && w.hasEphemeralVolume(id) {
+	if a.Damages() || catalog.Of(a).Target == catalog.Pod && w.hasEphemeralVolume(id) {
 		return false, "it destroys synced data"
 	}
 	if !a.Downs() || a == faults.Stop || a == faults.Replace {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
@@ -183,7 +184,7 @@ func (t *Traffic) AimCommands(round service.Round) {
 	if len(round) > 0 {
 		f := slices.MinFunc(round, func(a, b faults.Fault) int { return cmp.Compare(a.At, b.At) })
 		aim = time.Duration(f.At) + writeAfterFault
-		if f.Request.When == "" && slices.Contains([]faults.Action{faults.Kill, faults.Stop, faults.Power}, f.Action) {
+		if f.Request.When == "" && catalog.Of(f.Action).EndsProcess() {
 			aim = time.Duration(f.At) - writeBeforeEnd
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/service"
 	"trial/internal/service/rounds"
 	"trial/internal/service/spec"
@@ -85,7 +86,7 @@ func (r *run) isNearFault() bool {
 			after = nearMove
 		case service.ChangesClocks(in.Fault): // what matters comes at its end
 			after += time.Duration(in.For)
-		case in.Action == faults.Kill || in.Action == faults.Power || in.Action == faults.Pause:
+		case catalog.Of(in.Action).Target == catalog.Process:
 			after = load.NearFault / 4 // the records only wait
 		}
 		if in.AwaitsMoment() && len(r.w.Faults()) == len(r.a.Schedule.Shape()) && !r.awaitsTimer(in) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/service"
 	"trial/internal/service/rounds"
 	"trial/sim/cluster/where"
@@ -14,14 +15,14 @@ import (
 type host struct{ *run }
 
 func (h host) Hit(in *rounds.Injection, f faults.Fault, nodes []string) bool {
-	node := cmp.Or(nodes...)
-	if m := h.w.Machine(node); m != nil && f.Right == nil && f.Action != faults.Stall && f.Action != faults.Deny && !f.RefusesClient() && f.File.Hit == "" {
-		switch loses := where.Of(where.RealTime, f.Action).Need == where.LostData; {
+	node, hits := cmp.Or(nodes...), catalog.Of(f.Action).Target
+	if m := h.w.Machine(node); m != nil && f.Right == nil && hits != catalog.Thread && hits != catalog.Permissions && !f.RefusesClient() && f.File.Hit == "" {
+		switch loses := where.Of(catalog.RealTime, f.Action).Need == catalog.LostData; {
 		case !m.Running() && !loses:
 			in.Explain("%s: its program was not running", node)
 			return false
 		case loses && h.w.RealTime && h.w.Spec.Schedule != nil: // for generated faults it is an assumption of the report
-			in.Explain("%s: in real time %v", node, where.LostData)
+			in.Explain("%s: in real time %v", node, catalog.LostData)
 		}
 		h.expectRefusal(in, f)
 		if rounds.KillMeets(h.w.Witness.Tap, node, f) {
