@@ -45,7 +45,7 @@ func (t *watch) groups() []liveness.Group {
 				Partition: plan.PartitionName(r.Topic, r.Partition), Position: r.Offset, Outdated: t.w.Plan.Recreates() && slices.Contains(is.Awaits, r.TopicPartition),
 			})
 		}
-		m.Skipped, m.Missed = xslices.Map(is.Skipped, nameOf), xslices.Map(is.Omitted, nameOf)
+		m.Skipped, m.Missed = xslices.Map(is.Skipped, nameOf), xslices.Map(slices.Concat(is.Omitted, ofOtherMembers(is)), nameOf)
 		for _, p := range t.checkers.MissedAssignment(id) {
 			m.Missed = append(m.Missed, plan.PartitionName(p.Topic, p.Partition))
 		}
@@ -57,6 +57,12 @@ func (t *watch) groups() []liveness.Group {
 		g.Members = append(g.Members, m)
 	}
 	return slices.DeleteFunc(list, func(g liveness.Group) bool { return slices.Contains(unstable, g.Name) })
+}
+
+// ofOtherMembers returns the skipped partitions of the topics to which a group leader does not subscribe itself. It learns of them only
+// when it assigns, so its stored assignment may lack them, as it lacks added partitions.
+func ofOtherMembers(leader workload.Membership) []client.TopicPartition {
+	return xslices.Filter(leader.Skipped, func(p client.TopicPartition) bool { return !slices.Contains(leader.Topics, p.Topic) })
 }
 
 // joinTimesOut reports whether each join of a static member (KIP-848) may time out in an idle cluster, because followers wait

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
+	"trial/client"
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine/kafka/ondemand"
@@ -110,5 +111,13 @@ func TestOnlyAnOverloadAfterTheFaultsExcusesAGroup(t *testing.T) {
 		if got := w.isOverloaded(c, workload.Membership{Overloaded: clock.Instant(at)}); got != want {
 			t.Errorf("overloaded at %v: excused is %v", at, got)
 		}
+	}
+}
+
+func TestAStaticLeaderMayHaveOmittedOnlyTheTopicsOfOthers(t *testing.T) {
+	own, other := client.TopicPartition{Topic: "t"}, client.TopicPartition{Topic: "u"}
+	got := ofOtherMembers(workload.Membership{Topics: []string{"t"}, Skipped: []client.TopicPartition{own, other}})
+	if len(got) != 1 || got[0] != other {
+		t.Errorf("excused: %v", got)
 	}
 }

@@ -173,3 +173,20 @@ func TestAnEpochThatBeginsTwice(t *testing.T) {
 		}
 	}
 }
+
+// A voter keeps its corrupt log if the part before the damage names it as the only voter.
+func TestAVoterThatCannotStartMayLeaveNoMajority(t *testing.T) {
+	for _, voters := range [][]int32{{1, 2}, {1, 2, 3}} {
+		w := newSimulation(checks.Topic{MinISR: 2})
+		w.log.cfg.VotersChange = true
+		w.setVoters(voters...)
+		w.decide()
+		w.rot(1, bytes.MetadataDir, 3)
+		for range 2 {
+			w.fault(checks.FaultEvent{Kind: checks.Kill, Node: 1, Damaged: true})
+		}
+		if lost := w.log.QuorumDataLoss(w.disk) != nil; lost != (len(voters) == 2) {
+			t.Errorf("with the voters %v the metadata is lost: %v", voters, lost)
+		}
+	}
+}

@@ -37,7 +37,11 @@ type QuorumDataLoss struct {
 // String returns the reason in one sentence.
 func (f *QuorumDataLoss) String() string {
 	if f.noMajority {
-		return fmt.Sprintf("%d of %d voters had lost their log directories, so the others can elect no controller", f.Lacks, f.Of)
+		what := "had lost their log directories"
+		if !f.Empty {
+			what = "cannot start with their corrupt metadata logs, or had lost them"
+		}
+		return fmt.Sprintf("%d of %d voters %s, so the others can elect no controller", f.Lacks, f.Of, what)
 	}
 	when := fmt.Sprintf("at %v, because their logs were corrupt", f.At)
 	if f.Empty {
@@ -211,6 +215,7 @@ func (l *Tracker) QuorumDataLoss(d checks.Disk) *QuorumDataLoss {
 	// A single voter does not truncate its corrupt log, and cannot start. A voter that it has added in a corrupt batch does not count.
 	alone := func(voters []int32) bool { return len(voters) == 1 && l.cannotStart(voters[0]) }
 	down := len(l.quorumLosses) > 0 && alone(l.voters(d))
+	stuck := xslices.Filter(l.cfg.Brokers, func(n int32) bool { return l.cannotStart(n) && len(l.damageOf(n, bytes.MetadataDir, d)) > 0 })
 	d = bytes.Intact(d)
 	voters := l.voters(d)
 	for i := range l.quorumLosses {
@@ -228,7 +233,7 @@ func (l *Tracker) QuorumDataLoss(d checks.Disk) *QuorumDataLoss {
 		f.without = voters
 		return f
 	}
-	return l.lostMajority(d)
+	return l.lostMajority(d, stuck)
 }
 
 // clash reports whether the logs of two nodes have different batches with the same offset and

@@ -65,12 +65,15 @@ func voterIDs(list []bytes.Voter) []int32 {
 }
 
 // lostMajority returns the loss if no majority of the latest voters is left. A node with a new directory id is another
-// voter, and only a leader can add it (KIP-853). So the metadata can never change again.
-func (l *Tracker) lostMajority(d checks.Disk) *QuorumDataLoss {
+// voter, and only a leader can add it (KIP-853). So the metadata can never change again. The nodes in stuck cannot start with their corrupt
+// metadata logs, and an empty disk would make them other voters, too.
+func (l *Tracker) lostMajority(d checks.Disk, stuck []int32) *QuorumDataLoss {
 	f := QuorumDataLoss{Of: len(l.latestVoters), Empty: true, noMajority: true, without: l.cfg.Brokers}
 	for _, v := range l.latestVoters {
 		i := slices.IndexFunc(l.faults, func(e checks.FaultEvent) bool { return e.Kind == checks.Wipe && e.Node == v.ID })
-		if i < 0 || v.Exists(d) {
+		if slices.Contains(stuck, v.ID) {
+			i, f.Empty = slices.IndexFunc(l.faults, func(e checks.FaultEvent) bool { return e.Damaged && e.Node == v.ID }), false
+		} else if i < 0 || v.Exists(d) {
 			continue
 		}
 		if f.Lacks++; l.faults[i].At >= f.At {
