@@ -149,11 +149,13 @@ func (b *Broker) openHosted(p *hosted) {
 	}
 	p.openingCost = b.openingCost(p)
 	b.openingNow += p.openingCost
-	if p.phase == opening && b.volumes[p.vol].offline {
-		p.phase = failed
-	}
 	if p.phase != opening {
 		b.onOpened(p)
+		return
+	}
+	if b.volumes[p.vol].offline {
+		b.h.Probe("broker.dir.failed-before-open")
+		b.onOpened(p) // it reports the replica as lost
 		return
 	}
 	open := func(err error) {
