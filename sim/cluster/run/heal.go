@@ -117,6 +117,10 @@ func (r *run) metadataLost() bool {
 	if !slices.Contains(r.Emptied, true) && !r.MetadataCorrupted {
 		return false
 	}
+	// Only its next starts show that a voter cannot read its corrupt log.
+	if r.MetadataCorrupted && r.Plan.VotersChange() && r.ControllerImage() == nil && !r.until(r.Now().Add(clock.Second)) {
+		return false
+	}
 	for limit := r.Now().Add(metadataLossLimit); r.panel.QuorumDataLoss(r.Disks()) != nil; {
 		if im := r.ControllerImage(); im != nil {
 			return slices.ContainsFunc(r.Plan.Topics, func(t plan.Topic) bool { return t.From == 0 && t.Until == 0 && im.Topic(t.Name) == nil })

@@ -1,6 +1,8 @@
 package invariant
 
 import (
+	"slices"
+
 	"trial/checks"
 	"trial/engine/kafka/view"
 )
@@ -38,7 +40,9 @@ func (c *Checker) replayGroups(p *partition, n int, end int64) (groupsOf, bool) 
 		if o == nil || o.content == nil {
 			return g.state, false
 		}
-		g.state.apply(o)
+		if !slices.Contains(p.cleaned.missedMarkers, missedMarker{b.Base, n}) { // this replica got it as an empty batch
+			g.state.apply(o)
+		}
 		g.batches, g.last = g.batches+1, b
 	}
 	return g.state, true

@@ -97,6 +97,14 @@ func TestGroupCoordinators(t *testing.T) {
 			w.marks(groupAt, 0, true, 0)
 			w.loads(nil, 4)
 		})},
+		{name: "an offset stays unstable if compaction has emptied its marker", cfg: single(), events: tell(func(w *world) {
+			begin(w)
+			w.goes(toAbort, 0, groupAt)
+			p := w.Checker.part(&groupAt)
+			p.cleaned.missedMarkers = []missedMarker{{p.rep(w.node(1)).end, w.node(1)}}
+			w.marks(groupAt, 0, false, 0)
+			w.tells(-1, true)
+		})},
 		{name: "G9 an aborted offset counts", cfg: single(), want: []string{"G9"}, events: tell(func(w *world) {
 			begin(w)
 			w.goes(toAbort, 0, groupAt)
