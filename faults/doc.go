@@ -73,6 +73,9 @@
 // because of a disk fault restarts when the fault ends. A fault on a file kind or a timer class starts with the next
 // such operation or timer, and its duration counts from there. It is skipped if there is none before all faults end.
 //
+// Dirty pages reach the disk every five minutes on Trial's own brokers, but every 35s on brokers run with --engine. So a
+// power failure can lose older data on Trial's brokers.
+//
 // Clock skew. On a broker, a later clock fault replaces an earlier one. The checkers tolerate the largest skew in the
 // plan, so a larger one that a test injects during the run is skipped. In simrun try, skew applies only to services,
 // needs virtual time, is at most 24 hours, and survives a restart. A wait for an absolute time follows the step, as on
@@ -94,6 +97,9 @@
 // soon after the request. The wait restarts if another such fault fires in its second half, so a service that exits on
 // each error still gets them all. No fault scenario adds a throttle time. deny survives broker restarts; Go tests with
 // users, ACLs or quotas use RemoveACL and RemoveUser instead.
+//
+// A service must survive UNKNOWN_TOPIC_OR_PARTITION for ListOffsets and OffsetForLeaderEpoch, and some denials of the
+// permission to produce. Unknown topics in other requests only cause a warning.
 //
 // Database and HTTP errors. They spare the workload, probes, dependencies, and programs that never restart. A statement
 // fails only if it could really get that error: deadlock hits writes, locking reads and COMMIT; read-only hits writes

@@ -157,6 +157,9 @@ const (
 // EndsProcess reports whether all that the fault does is to end a process and restart it in place.
 func (f *Fault) EndsProcess() bool { return f.Target == Process && f.Harm.Has(Downs) }
 
+// EndsAtOnce reports whether the fault has no duration, and leaves no damage behind.
+func (f *Fault) EndsAtOnce() bool { return f.Syntax.Has(Instant) && !f.Harm.Has(Damages) }
+
 // HitsVolumes reports whether it is a disk fault that the volumes of a service can have.
 func (f *Fault) HitsVolumes() bool { return f.Target == Disk && f.Support.Has(VirtualTime) }
 

@@ -1,7 +1,10 @@
 package program
 
 import (
+	"fmt"
 	"os"
+	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -11,70 +14,81 @@ import (
 	"trial/sim/cluster"
 )
 
-// With this argument the test binary is a service that keeps using its volume in every way that can fail.
+// With this argument the test binary is a service that keeps reading its clock, and using its volume in every way that can fail.
 const asVolumeUser = "use-volume"
 
 func init() {
 	for len(os.Args) == 2 && os.Args[1] == asVolumeUser {
+		fd, err := syscall.Creat("data/a", 0o644)
+		fmt.Println(time.Now().UnixMilli(), err)
+		fmt.Println(syscall.Write(fd, []byte("record"))) // os.File would retry a short write
+		_ = syscall.Close(fd)
 		for _, name := range []string{"data/a", "data"} {
-			_ = os.WriteFile("data/a", []byte("record"), 0o644)
 			if f, err := os.Open(name); err == nil {
-				_, _ = f.Sync(), f.Close()
+				fmt.Println(f.Sync(), f.Close())
 			}
 		}
-		_, _, _ = os.Truncate("data/a", 1), os.Rename("data/a", "data/b"), os.Remove("data/b")
+		fmt.Println(os.Truncate("data/a", 1), os.Rename("data/a", "data/b"), os.Remove("data/b"))
 		time.Sleep(50 * time.Millisecond)
 	}
 }
 
-func TestAProgramGetsEachFaultThatItsExecutorClaims(t *testing.T) {
-	for _, place := range []catalog.Place{catalog.VirtualTime, catalog.RealTime} {
-		t.Run(place.String(), func(t *testing.T) {
-			if err := VirtualTime(); err != nil && place == catalog.VirtualTime {
-				t.Skip(err)
-			}
-			faulttest.EachClaim(t, place, "app-1", func(t *testing.T, f faults.Fault) string { return injectIntoProgram(t, place, f) })
-		})
+func TestAProgramGetsEachFaultThatVirtualTimeClaims(t *testing.T) {
+	if err := VirtualTime(); err != nil {
+		t.Skip(err)
 	}
+	dir := t.TempDir()
+	without, _ := runWithFault(t, dir, false, "")
+	if again, _ := runWithFault(t, dir, false, ""); faulttest.Unchanged(without, again) == "" {
+		t.Fatal("two runs without a fault differ, so a difference shows no effect")
+	}
+	faulttest.EachClaim(t, catalog.VirtualTime, "app-1", func(t *testing.T, f faults.Fault) string {
+		with, skipped := runWithFault(t, dir, false, f.String())
+		// This program sends no Kafka requests. The network and the brokers apply the faults that need some.
+		d := catalog.Of(f.Action)
+		needsRequests := d.Syntax.Has(catalog.Class|catalog.Permission) || d.Harm.Has(catalog.Garbles)
+		if skipped != "" || needsRequests {
+			return skipped
+		}
+		return faulttest.Unchanged(without, with)
+	})
 }
 
-// injectIntoProgram returns why a fault was not injected, or "".
-func injectIntoProgram(t *testing.T, place catalog.Place, f faults.Fault) string {
+// No two runs are equal in real time, so this shows only that no fault is skipped.
+func TestAProgramGetsEachFaultThatRealTimeClaims(t *testing.T) {
+	faulttest.EachClaim(t, catalog.RealTime, "app-1", func(t *testing.T, f faults.Fault) string {
+		_, skipped := runWithFault(t, t.TempDir(), true, f.String())
+		return skipped
+	})
+}
+
+// runWithFault returns the trace of the cluster, with the hash of the program as its last event, and why the fault was skipped.
+func runWithFault(t *testing.T, dir string, realTime bool, fault string) (trace, skipped string) {
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	live := openCalmCluster(t)
-	w, err := Open(live, Config{Epoch: time.Unix(1e9, 0), RealTime: place == catalog.RealTime})
+	var events strings.Builder
+	live := openCalmCluster(t, cluster.RunOptions{Trace: &events})
+	w, err := Open(live, Config{Epoch: time.Unix(1e9, 0), RealTime: realTime})
 	must(err)
 	defer w.Close()
 	self, err := os.Executable()
 	must(err)
-	dir := t.TempDir()
-	must(os.Mkdir(dir+"/data", 0o755))
+	must(os.MkdirAll(dir+"/data", 0o755))
 	must(w.Add(&Service{Name: "app", Names: []string{"app-1"}, Dir: dir, Volumes: []string{"data"},
 		Command: func(*Machine) ([]string, []string) { return []string{self, asVolumeUser}, nil }}))
 	must(w.Run(w.Now() + 10*time.Millisecond))
-
-	injected, why := false, "it was neither injected nor skipped"
-	live.Stage().OnFault(func(s cluster.Struck) {
-		if injected = s.Skipped == ""; !injected {
-			why = s.Skipped
+	live.Stage().OnFault(func(s cluster.Struck) { skipped += s.Skipped })
+	if fault != "" {
+		if err := live.Fault(fault); err != nil {
+			return "", err.Error()
 		}
-	})
-	if err := live.Fault(f.String()); err != nil {
-		return err.Error()
 	}
-	if catalog.Of(f.Action).Syntax.Has(catalog.Change) { // it waits for a Kafka request, and the network applies it
-		return ""
+	if !realTime {
+		must(w.Run(w.Now() + 900*time.Millisecond))
 	}
-	for end := w.Now() + time.Second; !injected && w.Now() < end; {
-		must(w.Run(w.Now() + 50*time.Millisecond))
-	}
-	if injected {
-		return ""
-	}
-	return why
+	return fmt.Sprintf("%send n1 programs %x #0", &events, w.ProgramsHash()), skipped
 }

@@ -25,14 +25,14 @@ type fakeWorld struct {
 }
 
 // openCalmCluster starts one broker without faults.
-func openCalmCluster(t *testing.T) *cluster.Live {
+func openCalmCluster(t *testing.T, o cluster.RunOptions) *cluster.Live {
 	t.Helper()
 	p, err := cluster.Draw(1, cluster.Options{Scenario: "calm", Mode: cluster.Unbounded, Brokers: 1, NoClients: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	p.Faults = nil
-	live, err := cluster.OpenLive(p, cluster.RunOptions{}, 0)
+	live, err := cluster.OpenLive(p, o, 0)
 	if err == nil {
 		err = live.Advance(clock.Instant(time.Second))
 	}
@@ -44,7 +44,7 @@ func openCalmCluster(t *testing.T) *cluster.Live {
 
 func newFakeWorld(t *testing.T) *fakeWorld {
 	t.Helper()
-	w := &fakeWorld{World: newWorld(openCalmCluster(t)), t: t, programs: map[string]func(*fakeProcess){}}
+	w := &fakeWorld{World: newWorld(openCalmCluster(t, cluster.RunOptions{})), t: t, programs: map[string]func(*fakeProcess){}}
 	w.computers, w.clock, w.began = fakeComputers{w}, w.clusterTime(), w.clusterTime()
 	t.Cleanup(w.Close)
 	return w

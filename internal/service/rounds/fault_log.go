@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/service"
 	"trial/internal/xslices"
 )
@@ -25,7 +26,7 @@ const openEnd time.Duration = math.MaxInt64 / 2
 // Add adds a fault that begins.
 func (l *FaultLog) Add(at time.Duration, f faults.Fault, nodes []string) {
 	to := at + time.Duration(f.For)
-	if f.Until.When != "" || f.For == 0 && f.Action != faults.Reset && !service.IsEvent(f) {
+	if f.Until.When != "" || f.For == 0 && !catalog.Of(f.Action).EndsAtOnce() && !service.IsEvent(f) {
 		to = openEnd
 	}
 	*l = append(*l, loggedFault{f, slices.Clone(nodes), at, to})

@@ -179,7 +179,7 @@ func (v victim) ofLink(f loggedFault) burden {
 		return routine
 	case !ofOneBroker && (brokers == 0 || slices.ContainsFunc(f.nodes, v.mayNeed)), v.hasStore && slices.Contains(f.Right, rest):
 		return severe
-	case f.Action == faults.Reset, f.Action == faults.Slow && f.By <= clock.Second/2:
+	case catalog.Of(f.Action).EndsAtOnce(), f.Action == faults.Slow && f.By <= clock.Second/2:
 		return routine
 	case isCut && brokers >= min(2, len(v.brokers)), brokers > 1 && !slices.Contains(f.nodes, v.machine):
 		return severe
