@@ -1,11 +1,15 @@
-package engine
+package engine_test
 
-import "testing"
+import (
+	"testing"
+
+	"trial/engine"
+)
 
 // A buffer that has grown must be used again, even if later requests are as small as the first.
 // Otherwise the pool would keep one more buffer for each response.
 func TestPoolReusesBuffersThatGrew(t *testing.T) {
-	var p Pool
+	var p engine.Pool
 	first := p.Get(512)
 	first.B = append(first.B, make([]byte, 3000)...)
 	p.Put(first)

@@ -1,9 +1,13 @@
-package engine
+package engine_test
 
-import "testing"
+import (
+	"testing"
+
+	"trial/engine"
+)
 
 func TestStreamsSplitByNameAndDrawTheSameEverywhere(t *testing.T) {
-	a, b, c := NewStream(7, "net"), NewStream(7, "net"), NewStream(7, "disk")
+	a, b, c := engine.NewStream(7, "net"), engine.NewStream(7, "net"), engine.NewStream(7, "disk")
 	same, other := 0, 0
 	for range 1000 {
 		x := a.Uint64()
@@ -18,13 +22,13 @@ func TestStreamsSplitByNameAndDrawTheSameEverywhere(t *testing.T) {
 		t.Errorf("equal streams agreed on %d of 1000 draws, differently named ones on %d; want 1000 and 0", same, other)
 	}
 	// A different value here would change the meaning of every seed that users have.
-	if got := NewStream(1, "pin").Uint64(); got != pinnedDraw {
+	if got := engine.NewStream(1, "pin").Uint64(); got != pinnedDraw {
 		t.Errorf("first draw of stream (1, pin) = %#x, want %#x", got, uint64(pinnedDraw))
 	}
 }
 
 func TestStreamNIsInRangeAndReachesItsEnds(t *testing.T) {
-	s := NewStream(3, "n")
+	s := engine.NewStream(3, "n")
 	var seen [7]int
 	for range 7000 {
 		seen[s.N(7)]++
@@ -42,7 +46,7 @@ func TestStreamNIsInRangeAndReachesItsEnds(t *testing.T) {
 }
 
 func TestPoolGivesRoomAndNoticesDoubleRelease(t *testing.T) {
-	p := Pool{Poison: true}
+	p := engine.Pool{Poison: true}
 	for _, n := range []int{0, 1, 128, 129, 4096, 1 << 20, 1<<24 + 1} {
 		b := p.Get(n)
 		if len(b.B) != 0 || cap(b.B) < n {

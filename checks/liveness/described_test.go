@@ -1,15 +1,16 @@
-package liveness
+package liveness_test
 
 import (
 	"testing"
 
 	"trial/checks"
+	"trial/checks/liveness"
 	"trial/clock"
 )
 
 func TestADescribedEngineNeedsNoISRAndHasTimeForItsLeases(t *testing.T) {
-	c := New(0, checks.Timeouts{Patience: clock.Minute})
-	v := &View{Nodes: []Node{{ID: 1, Up: true, Active: true, Controller: 1}}, Partitions: []Partition{{Name: "t-0", Leader: -1, Replicas: []int32{1}}}}
+	c := liveness.New(0, checks.Timeouts{Patience: clock.Minute})
+	v := &liveness.View{Nodes: []liveness.Node{{ID: 1, Up: true, Active: true, Controller: 1}}, Partitions: []liveness.Partition{{Name: "t-0", Leader: -1, Replicas: []int32{1}}}}
 	v.At = c.Deadlines().V4
 	c.Observe(v)
 	if !c.Findings().Failed() || c.Findings().Fails() {

@@ -1,4 +1,4 @@
-package liveness
+package liveness_test
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/checks/liveness"
 	"trial/clock"
 )
 
@@ -22,20 +23,20 @@ func TestEachKindOfStandstillViolatesV17AtItsDeadline(t *testing.T) {
 	)
 	for want, c := range map[string]struct {
 		events []history.Event
-		change func(*View)
+		change func(*liveness.View)
 	}{
 		"":                             {events: []history.Event{processed, committed}},
 		"has committed no offset":      {events: []history.Event{processed}},
 		"has committed no transaction": {events: []history.Event{begun, aborted}},
-		"no produce request":           {change: func(v *View) { v.Partitions[0].Producers[0].LastProduce = 0 }},
-		"no fetch request":             {change: func(v *View) { v.Partitions[0].LastFetch = 0 }},
-		"has 0 owners":                 {change: func(v *View) { v.Groups[0].Members[0].Reads = nil }},
+		"no produce request":           {change: func(v *liveness.View) { v.Partitions[0].Producers[0].LastProduce = 0 }},
+		"no fetch request":             {change: func(v *liveness.View) { v.Partitions[0].LastFetch = 0 }},
+		"has 0 owners":                 {change: func(v *liveness.View) { v.Groups[0].Members[0].Reads = nil }},
 	} {
-		m := NewMinority(0, Outage{Nodes: []int32{3}, Text: "n3 is dead", Writers: []int32{101}}, checks.Timeouts{})
-		v := &View{
+		m := liveness.NewMinority(0, liveness.Outage{Nodes: []int32{3}, Text: "n3 is dead", Writers: []int32{101}}, checks.Timeouts{})
+		v := &liveness.View{
 			At:         early,
-			Partitions: []Partition{{Name: "t-0", Leader: 1, Probed: true, LastFetch: 1, Producers: []Producer{{Client: 101, LastProduce: 1, Open: 1}}}},
-			Groups:     []Group{{Name: "g1", Topics: []string{"t"}, Members: []Member{{Client: 102, Generation: 1, Reads: []Reading{{Partition: "t-0"}}}}}},
+			Partitions: []liveness.Partition{{Name: "t-0", Leader: 1, Probed: true, LastFetch: 1, Producers: []liveness.Producer{{Client: 101, LastProduce: 1, Open: 1}}}},
+			Groups:     []liveness.Group{{Name: "g1", Topics: []string{"t"}, Members: []liveness.Member{{Client: 102, Generation: 1, Reads: []liveness.Reading{{Partition: "t-0"}}}}}},
 		}
 		if m.Observe(v) {
 			t.Error("the check is over before the producer has sent a record")
@@ -59,8 +60,8 @@ func TestEachKindOfStandstillViolatesV17AtItsDeadline(t *testing.T) {
 func TestADescribedEngineGetsTimeForSilentPeersOnlyIfItHasAny(t *testing.T) {
 	timeouts := checks.Timeouts{Patience: clock.Minute}
 	for _, refuses := range []bool{false, true} {
-		m := NewMinority(0, Outage{Refuses: refuses, Writers: []int32{101}}, timeouts)
-		over := m.Observe(&View{At: DeadlinesAfter(0, timeouts).V5})
+		m := liveness.NewMinority(0, liveness.Outage{Refuses: refuses, Writers: []int32{101}}, timeouts)
+		over := m.Observe(&liveness.View{At: liveness.DeadlinesAfter(0, timeouts).V5})
 		if over != refuses {
 			t.Errorf("refused connections: %v; over: %v", refuses, over)
 		}

@@ -16,7 +16,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/cmd/simrun/internal/control"
-	"trial/cmd/simrun/internal/ready"
 	"trial/host/serve"
 	"trial/internal/cli"
 	"trial/internal/configfile"
@@ -210,7 +209,7 @@ func (s *serveCommand) run(cmd *cobra.Command) (err error) {
 	if err != nil {
 		return input.Wrong(err)
 	}
-	addrs := ready.AddressesOf(c, s.cfg.TLS)
+	addrs := control.AddressesOf(c, s.cfg.TLS)
 	if o := s.strimzi.operator; o != nil {
 		addrs.Secrets = o.Secrets()
 	}

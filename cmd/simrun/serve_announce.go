@@ -6,13 +6,13 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"trial/cmd/simrun/internal/ready"
+	"trial/cmd/simrun/internal/control"
 )
 
 // announcer reports that a cluster is ready.
 type announcer struct {
 	json bool
-	file ready.File
+	file control.ReadyFile
 }
 
 func (a *announcer) register(f *pflag.FlagSet) {
@@ -21,7 +21,7 @@ func (a *announcer) register(f *pflag.FlagSet) {
 }
 
 // publish writes the file and the line on standard output.
-func (a *announcer) publish(out io.Writer, log *slog.Logger, addrs ready.Addresses) error {
+func (a *announcer) publish(out io.Writer, log *slog.Logger, addrs control.Addresses) error {
 	if err := a.file.Publish(addrs); err != nil {
 		return err
 	}

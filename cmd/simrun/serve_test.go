@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
-	"trial/cmd/simrun/internal/ready"
+	"trial/cmd/simrun/internal/control"
 	"trial/host/serve"
 	"trial/internal/cli"
 	"trial/internal/freeport"
@@ -45,7 +45,7 @@ func TestServeReportsItsAddressesAsJSON(t *testing.T) {
 		ended <- err
 	}()
 	line, err := bufio.NewReader(out).ReadBytes('\n')
-	var got ready.Addresses
+	var got control.Addresses
 	if err != nil || json.Unmarshal(line, &got) != nil || len(got.Brokers) != 2 || len(got.Listeners) != 3 {
 		t.Fatalf("%v: %s", err, line)
 	}

@@ -1,4 +1,4 @@
-package javahash
+package javahash_test
 
 import (
 	"cmp"
@@ -8,11 +8,13 @@ import (
 	"unicode/utf16"
 
 	"pgregory.net/rapid"
+
+	"trial/internal/javahash"
 )
 
 func TestHashCodesOfStrings(t *testing.T) {
 	for s, want := range map[string]int32{"": 0, "a": 97, "orders": -1008770331, "AaAa": 2031744, "BBBB": 2031744, "ü": 252, "\U0001f600": 1772899} {
-		if got := String(s); got != want {
+		if got := javahash.String(s); got != want {
 			t.Errorf("%q: %d, want %d", s, got, want)
 		}
 	}
@@ -23,7 +25,7 @@ func TestStringsAreComparedByUTF16(t *testing.T) {
 		text := rapid.StringOfN(rapid.SampledFrom([]rune("ab\u00fc\ud7ff\ue000\uffee\U00010000\U0001f600")), 0, 4, -1)
 		a, b := text.Draw(t, "a"), text.Draw(t, "b")
 		want := slices.Compare(utf16.Encode([]rune(a)), utf16.Encode([]rune(b)))
-		if got := cmp.Compare(Compare(a, b), 0); got != want {
+		if got := cmp.Compare(javahash.Compare(a, b), 0); got != want {
 			t.Fatalf("%q and %q: %d, want %d", a, b, got, want)
 		}
 	})
@@ -31,7 +33,7 @@ func TestStringsAreComparedByUTF16(t *testing.T) {
 
 // The expected orders were printed by Java 17.
 func TestOrderOfKeys(t *testing.T) {
-	m := NewMap[string, int](String)
+	m := javahash.NewMap[string, int](javahash.String)
 	for i, k := range []string{"orders", "pay", "BBBB", "AaAa", "t-10", "t-20", "x"} {
 		m.Put(k, i)
 	}
@@ -51,7 +53,7 @@ func TestOrderOfKeys(t *testing.T) {
 // After any operations, a Map has the same keys as a Go map.
 func TestMapHoldsItsKeys(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		m, model := NewMapOf[int32, int](func(i int32) int32 { return i % 50 * 64 }, rapid.IntRange(0, 100).Draw(t, "capacity")), map[int32]int{}
+		m, model := javahash.NewMapOf[int32, int](func(i int32) int32 { return i % 50 * 64 }, rapid.IntRange(0, 100).Draw(t, "capacity")), map[int32]int{}
 		for i := range rapid.IntRange(0, 200).Draw(t, "steps") {
 			key := rapid.Int32Range(0, 80).Draw(t, "key")
 			switch rapid.IntRange(0, 3).Draw(t, "step") {
@@ -81,7 +83,7 @@ func TestMapHoldsItsKeys(t *testing.T) {
 }
 
 func TestTimelineOrder(t *testing.T) {
-	var tl Timeline
+	var tl javahash.Timeline
 	for i := range 12 {
 		tl.Add(fmt.Sprint("member-", i))
 	}

@@ -1,8 +1,10 @@
-package yamlfile
+package yamlfile_test
 
 import (
 	"strings"
 	"testing"
+
+	"trial/internal/yamlfile"
 )
 
 type sample struct {
@@ -15,7 +17,7 @@ func TestSavedFormsAreRead(t *testing.T) {
 	for _, text := range []string{"\ufeffcount: 3\r\n", `{"count": "3"}`, "---\n---\ncount: 3\n---\n", "parts: [&a {count: 3}]\n<<: [*a]",
 		"count: 3\nname: note:\u00a0text", "count: 3\nname: |\n  a:\u00a0b\n  \tc"} {
 		var got sample
-		_, err := Decode(text, &got)
+		_, err := yamlfile.Decode(text, &got)
 		if err != nil || got.Count != 3 {
 			t.Errorf("%q: %+v, %v", text, got, err)
 		}
@@ -40,8 +42,8 @@ func TestAnErrorNamesItsLineAndItsCause(t *testing.T) {
 		{"name: {{.Host}}", "put text in quotes"},
 		{"parts: a", "a list belongs here"},
 	} {
-		_, err := Decode(c[0], new(sample))
-		if err == nil || !strings.Contains(In("f", err).Error(), c[1]) {
+		_, err := yamlfile.Decode(c[0], new(sample))
+		if err == nil || !strings.Contains(yamlfile.In("f", err).Error(), c[1]) {
 			t.Errorf("%.40q: %v, want %q", c[0], err, c[1])
 		}
 	}

@@ -1,10 +1,12 @@
-package api
+package api_test
 
 import (
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"trial/tools/api"
 )
 
 func TestAnUpdateAddsEntriesAndRemovesNone(t *testing.T) {
@@ -14,17 +16,17 @@ func TestAnUpdateAddsEntriesAndRemovesNone(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	l := &List{Entries: []string{"flag --new int", "flag --same int"}}
-	t.Setenv(Update, "")
+	l := &api.List{Entries: []string{"flag --new int", "flag --same int"}}
+	t.Setenv(api.Update, "")
 	err := l.Check(name, "go test ./here")
-	for _, want := range []string{"flag --released int\nUsers need them", "flag --tried int\nNo release", "flag --new int\n", Update + "=1 go test ./here"} {
+	for _, want := range []string{"flag --released int\nUsers need them", "flag --tried int\nNo release", "flag --new int\n", api.Update + "=1 go test ./here"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("the report lacks %q: %v", want, err)
 		}
 	}
-	t.Setenv(Update, "1")
+	t.Setenv(api.Update, "1")
 	if err := l.Check(name, ""); err == nil || strings.Contains(err.Error(), "--new") || !strings.Contains(err.Error(), "--released") {
-		t.Errorf("with %s=1 the lost entries alone are to be reported: %v", Update, err)
+		t.Errorf("with %s=1 the lost entries alone are to be reported: %v", api.Update, err)
 	}
 	if text, _ := os.ReadFile(name + ".next.txt"); string(text) != "flag --new int\nflag --tried int\n" {
 		t.Errorf("the file is now\n%s", text)

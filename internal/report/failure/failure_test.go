@@ -1,4 +1,4 @@
-package failure
+package failure_test
 
 import (
 	"fmt"
@@ -12,6 +12,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka"
 	"trial/internal/brokers/inprocess"
+	"trial/internal/report/failure"
 	"trial/internal/report/recording"
 	"trial/internal/service/baseline"
 	"trial/sim/cluster/plan"
@@ -66,19 +67,19 @@ func readAccepted(t *testing.T, e *plan.Engine, text string) error {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return ReadAccepted(e)
+	return failure.ReadAccepted(e)
 }
 
 func TestALossIsShrunkToldAndAccepted(t *testing.T) {
 	t.Chdir(t.TempDir())
 	p := planWith(t, neverSyncs)
-	sum := Of(new(run.Run(p, run.RunOptions{})))
+	sum := failure.Of(new(run.Run(p, run.RunOptions{})))
 	if sum.Kinds() != 1 {
 		t.Fatalf("%d kinds of failures, want the loss without its consequences", sum.Kinds())
 	}
-	r := sum.Shrink(Options{})[0]
+	r := sum.Shrink(failure.Options{})[0]
 	wantIn(t, r.Text(), "L3 record lost", "before n1 lost power", "c1 sent Produce (t-0", "Response: offset", "Fault: power n1", "The final reader sent", "n1| ", "3 faults shrunk to 1")
-	if again := Stories(recording.Run(r.Plan), true); again != r.Story || r.Plan.For > 20*clock.Second {
+	if again := failure.Stories(recording.Run(r.Plan), true); again != r.Story || r.Plan.For > 20*clock.Second {
 		t.Errorf("the replay of %v tells:\n%s", r.Plan.For, again)
 	}
 
@@ -98,7 +99,7 @@ func TestALossIsShrunkToldAndAccepted(t *testing.T) {
 		if err != nil || res.Failed() != c.fails {
 			t.Errorf("with %q: %s, %v", c.new, res.Sentence(), err)
 		}
-		if sum = Of(&res); !c.fails {
+		if sum = failure.Of(&res); !c.fails {
 			wantIn(t, sum.Text(), "accepted: L3 record lost", "in 1 of 1 run, followed by", "no sync yet")
 		}
 	}
@@ -114,12 +115,12 @@ func TestAStandstillNamesTheRequestThatKeepsFailing(t *testing.T) {
 	})
 	rec := recording.Run(p)
 	t.Log(rec.Result.Sentence())
-	wantIn(t, Stories(rec, false), "V5 ", "The deciding request: c1 sent Produce", "why: Produce has got INVALID_TIMESTAMP", "sent Metadata")
+	wantIn(t, failure.Stories(rec, false), "V5 ", "The deciding request: c1 sent Produce", "why: Produce has got INVALID_TIMESTAMP", "sent Metadata")
 }
 
 func TestDifferencesFailOnlyKafka(t *testing.T) {
 	p := planWith(t, func(settings map[string]string) { settings["log.message.timestamp.type"] = "LogAppendTime" })
-	var sum Summary
+	var sum failure.Summary
 	for p.Seed = 1; p.Seed <= 2; p.Seed++ {
 		res := run.Run(p, run.RunOptions{})
 		sum.Add(&res)
@@ -150,15 +151,15 @@ func TestAWideOrWrongEntryIsRefused(t *testing.T) {
 }
 
 func TestARecordedFailureHasItsStoryWithoutFurtherRuns(t *testing.T) {
-	var sum Summary
+	var sum failure.Summary
 	sum.AddRecorded(recording.Run(planWith(t, neverSyncs)))
-	wantIn(t, sum.Shrink(Options{Stop: func() bool { return true }})[0].Text(), "c1 sent Produce", "not shrunk")
+	wantIn(t, sum.Shrink(failure.Options{Stop: func() bool { return true }})[0].Text(), "c1 sent Produce", "not shrunk")
 }
 
 func TestTheFirstKindIsShrunkWithoutTime(t *testing.T) {
-	var sum Summary
+	var sum failure.Summary
 	sum.AddRecorded(recording.Run(planWith(t, neverSyncs)))
-	text := sum.Shrink(Options{Time: ShrinkTimeAfter(VerdictTime)})[0].Brief()
+	text := sum.Shrink(failure.Options{Time: failure.ShrinkTimeAfter(failure.VerdictTime)})[0].Brief()
 	wantIn(t, text, "3 faults shrunk to 1", "why: The record", "Fault: power n1")
 	if strings.Count(text, "\n") > 17 || strings.Contains(text, "deciding") {
 		t.Errorf("the report is long, or blames a request:\n%s", text)
@@ -167,12 +168,12 @@ func TestTheFirstKindIsShrunkWithoutTime(t *testing.T) {
 
 func TestAStopEndsTheRunOfASmallerPlan(t *testing.T) {
 	starts := 0
-	sum := Of(new(run.Run(planWith(t, func(settings map[string]string) {
+	sum := failure.Of(new(run.Run(planWith(t, func(settings map[string]string) {
 		starts++
 		neverSyncs(settings)
 	}), run.RunOptions{})))
 	starts = 0
-	r := sum.Shrink(Options{Stop: func() bool { return starts > 1 }})[0] // the second plan has the power failure
+	r := sum.Shrink(failure.Options{Stop: func() bool { return starts > 1 }})[0] // the second plan has the power failure
 	if starts != 2 || len(r.Plan.Faults) != 3 {
 		t.Errorf("%d starts of the broker, and %d faults", starts, len(r.Plan.Faults))
 	}

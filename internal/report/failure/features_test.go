@@ -1,8 +1,9 @@
-package failure
+package failure_test
 
 import (
 	"testing"
 
+	"trial/internal/report/failure"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
@@ -13,9 +14,9 @@ func TestAnEntryAcceptsOnlyItsFeature(t *testing.T) {
 	err := readAccepted(t, e, `- {accepted: later, kind: FEATURE, subject: groups}
 - {accepted: corrected, kind: FEATURE, subject: idempotence}
 - {accepted: not mine, kind: FEATURE, subject: transactions, trial: other.yaml}`)
-	if left := BrokenFeatures(e); err != nil || len(left) != 1 || left[0].Code != "transactions" {
+	if left := failure.BrokenFeatures(e); err != nil || len(left) != 1 || left[0].Code != "transactions" {
 		t.Errorf("%v, %v", left, err)
 	}
-	sum := Of(&run.Result{Plan: plan.Plan{Engine: e}})
+	sum := failure.Of(&run.Result{Plan: plan.Plan{Engine: e}})
 	wantIn(t, sum.Text(), "(groups), left out of all runs: later", "(idempotence), in no run")
 }

@@ -1,4 +1,4 @@
-package digest
+package digest_test
 
 import (
 	"archive/zip"
@@ -8,12 +8,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"trial/internal/service/digest"
 )
 
 type files = map[string]string
 
 // checkout writes files, in which ROOT stands for the folder, and returns the digest of a shard that has read some of them.
-func checkout(t *testing.T, all files, command, read string) *Digest {
+func checkout(t *testing.T, all files, command, read string) *digest.Digest {
 	dir := filepath.Join(t.TempDir(), "app")
 	for name, text := range all {
 		file := filepath.Join(dir, name)
@@ -25,7 +27,7 @@ func checkout(t *testing.T, all files, command, read string) *Digest {
 			t.Fatal(err)
 		}
 	}
-	r := New(Project{Dir: dir, Root: dir, Ignored: []string{filepath.Join(dir, "out")}, IsSecret: func(file string) bool { return filepath.Base(file) == "secret" }})
+	r := digest.New(digest.Project{Dir: dir, Root: dir, Ignored: []string{filepath.Join(dir, "out")}, IsSecret: func(file string) bool { return filepath.Base(file) == "secret" }})
 	r.Set("the command", strings.NewReplacer("ROOT", dir, "ABOVE", filepath.Dir(dir)).Replace(command))
 	for name := range strings.FieldsSeq(read) {
 		r.AddFiles(filepath.Join(dir, name))

@@ -1,10 +1,11 @@
-package formula
+package formula_test
 
 import (
 	"fmt"
 	"strings"
 	"testing"
 
+	"trial/internal/service/formula"
 	"trial/internal/xslices"
 )
 
@@ -21,7 +22,7 @@ func TestFieldsAreThoseThatAnExpressionExpects(t *testing.T) {
 		`value.user?.name == "a"`:                       "[]",
 		`"tip" not in value or value.tip > 0`:           "[]",
 	} {
-		f, err := Compile[Item](text)
+		f, err := formula.Compile[formula.Item](text)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -41,20 +42,20 @@ func TestFieldsOfAWholeResultHaveTheirSources(t *testing.T) {
 		`all(inputs, .value.tip == nil) and all(items("out"), .value.tip > 0)`: "[out:value.tip]",
 		`all(values(groupBy(inputs, .key)), len(#) == 1 and #[0].key != "")`:   "[]",
 	} {
-		f, err := Compile[World](text)
+		f, err := formula.Compile[formula.World](text)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := fmt.Sprint(xslices.Map(f.Fields(), func(x Field) string { return x.Source + ":" + x.String() })); got != want {
+		if got := fmt.Sprint(xslices.Map(f.Fields(), func(x formula.Field) string { return x.Source + ":" + x.String() })); got != want {
 			t.Errorf("%s: %s, want %s", text, got, want)
 		}
 	}
 }
 
 func TestAFieldMayBeNullOrInAnyElement(t *testing.T) {
-	x := NewItem("", `{"a": {"b": null}, "list": [{}, {"c": 1}]}`, nil)
+	x := formula.NewItem("", `{"a": {"b": null}, "list": [{}, {"c": 1}]}`, nil)
 	for path, want := range map[string]bool{"value.a.b": true, "value.a.c": false, "value.a.b.c": false, "value.list.c": true, "value.list.d": false} {
-		if got := (Field{Path: strings.Split(path, ".")}).In(x); got != want {
+		if got := (formula.Field{Path: strings.Split(path, ".")}).In(x); got != want {
 			t.Errorf("%s: %v", path, got)
 		}
 	}

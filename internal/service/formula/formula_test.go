@@ -1,14 +1,16 @@
-package formula
+package formula_test
 
 import (
 	"fmt"
 	"math/big"
 	"strings"
 	"testing"
+
+	"trial/internal/service/formula"
 )
 
 func TestConditionsAboutAnItem(t *testing.T) {
-	item := NewItem("a", `{"amount":7,"price":1.5,"lines":[{"n":2}]}`, func(name string) string { return name + "!" })
+	item := formula.NewItem("a", `{"amount":7,"price":1.5,"lines":[{"n":2}]}`, func(name string) string { return name + "!" })
 	for text, want := range map[string]string{
 		`value.amount % 2 == 1 && key == "a"`: "true",
 		`value.price * value.lines[0].n == 3`: "true",
@@ -21,7 +23,7 @@ func TestConditionsAboutAnItem(t *testing.T) {
 		`now().Year() > 0`:                    "may use key, value",
 	} {
 		holds := false
-		f, err := Compile[Item](text)
+		f, err := formula.Compile[formula.Item](text)
 		if err == nil {
 			holds, err = f.Holds(item)
 		}
@@ -32,19 +34,19 @@ func TestConditionsAboutAnItem(t *testing.T) {
 }
 
 func TestAConditionAboutTheWorld(t *testing.T) {
-	list := []Item{NewItem("a", `{"n":2}`, nil), NewItem("b", `{"n":3}`, nil)}
-	f, err := Compile[World](`sum(items("x"), .value.n) == 5 && len(inputs) == 1`)
+	list := []formula.Item{formula.NewItem("a", `{"n":2}`, nil), formula.NewItem("b", `{"n":3}`, nil)}
+	f, err := formula.Compile[formula.World](`sum(items("x"), .value.n) == 5 && len(inputs) == 1`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	holds, err := f.Holds(World{list[:1], func(string) []Item { return list }})
+	holds, err := f.Holds(formula.World{list[:1], func(string) []formula.Item { return list }})
 	if !holds {
 		t.Error(holds, err)
 	}
 }
 
 func TestATotalHasRoomForUnknownOutcomesAndFloats(t *testing.T) {
-	var total, cents Total
+	var total, cents formula.Total
 	total.Add(big.NewRat(100, 1), true)
 	total.Add(big.NewRat(5, 1), false)
 	total.Add(big.NewRat(-3, 1), false)

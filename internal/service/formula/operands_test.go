@@ -1,12 +1,14 @@
-package formula
+package formula_test
 
 import (
 	"fmt"
 	"testing"
+
+	"trial/internal/service/formula"
 )
 
 func TestTheOperandsOfAConditionHaveTheirValues(t *testing.T) {
-	item := NewItem("k", `{"net": 5, "tax": 1, "total": 7, "lines": [{"n": 1}, {"n": 0}]}`, nil)
+	item := formula.NewItem("k", `{"net": 5, "tax": 1, "total": 7, "lines": [{"n": 1}, {"n": 0}]}`, nil)
 	for text, want := range map[string]string{
 		"value.total == value.net + value.tax":     "[{value.total 7} {value.net 5} {value.tax 1}]",
 		`key != "k" || !(value.total > 3)`:         `[{key "k"} {value.total 7}]`,
@@ -15,7 +17,7 @@ func TestTheOperandsOfAConditionHaveTheirValues(t *testing.T) {
 		"all(value.lines, .n > 0)":                 `[{first failing item of value.lines {"n":0}}]`,
 		"value.tip != nil && value.tip.amount > 0": "[{value.tip null}]",
 	} {
-		f, err := Compile[Item](text)
+		f, err := formula.Compile[formula.Item](text)
 		if err != nil {
 			t.Fatal(err)
 		}

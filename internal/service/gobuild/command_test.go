@@ -1,4 +1,4 @@
-package gobuild
+package gobuild_test
 
 import (
 	"fmt"
@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"trial/internal/service/gobuild"
 )
 
 func TestACommandNamesAPackage(t *testing.T) {
@@ -25,7 +27,7 @@ func TestACommandNamesAPackage(t *testing.T) {
 		"go run -C=x .":                       "working_dir",
 		"go run example.com/x@v1":             "go install",
 	} {
-		p, args, err := OfCommand(dir, strings.Fields(line))
+		p, args, err := gobuild.OfCommand(dir, strings.Fields(line))
 		got := fmt.Sprint(err)
 		if p != nil {
 			got = fmt.Sprint(p.Flags, p.Names, args)

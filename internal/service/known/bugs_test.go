@@ -1,31 +1,32 @@
-package known
+package known_test
 
 import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/internal/service/known"
 	"trial/internal/wire"
 	"trial/internal/wiretap"
 )
 
 func TestABugIsNamedOnlyWithItsLibraryAndItsFrames(t *testing.T) {
-	stops := Symptom{Stops: true}
+	stops := known.Symptom{Stops: true}
 	for _, c := range []struct {
 		library, steps string
-		symptom        Symptom
+		symptom        known.Symptom
 		isNamed        bool
 	}{
-		{"aiokafka-0.15", "adds sends ends", Symptom{Unfenced: true}, true},
+		{"aiokafka-0.15", "adds sends ends", known.Symptom{Unfenced: true}, true},
 		{"aiokafka-0.15", "adds sends ends", stops, false},
-		{"kgo", "adds sends ends", Symptom{Unfenced: true}, false},
+		{"kgo", "adds sends ends", known.Symptom{Unfenced: true}, false},
 		{"platformatic-kafka", "gets-1 adds", stops, true},
 		{"platformatic-kafka", "gets-1 adds sends ends", stops, false},
 		{"kafka-python", "ends seeks adds asks", stops, true},
 		{"kafka-python", "ends adds asks", stops, false},
 		{"kafkajs", "adds moved", stops, true},
 		{"kafkajs", "adds moved adds adds sends", stops, false},
-		{"kafkajs", "adds moved", Symptom{}, false},
+		{"kafkajs", "adds moved", known.Symptom{}, false},
 		{"kgo", "adds moved", stops, false},
 	} {
 		if got := play(c.library, c.steps).Bug(c.symptom); (got != nil) != c.isNamed {
@@ -35,14 +36,14 @@ func TestABugIsNamedOnlyWithItsLibraryAndItsFrames(t *testing.T) {
 }
 
 func TestKafkaGoIsBlamedOnlyWithoutAnotherLibrary(t *testing.T) {
-	for _, symptom := range []Symptom{{AbortedIn: "in"}, {RetriedBy: "app-1"}} {
-		s := &Standstill{Tap: wiretap.New(), Replicas: []Replica{{Name: "app-1"}}}
+	for _, symptom := range []known.Symptom{{AbortedIn: "in"}, {RetriedBy: "app-1"}} {
+		s := &known.Standstill{Tap: wiretap.New(), Replicas: []known.Replica{{Name: "app-1"}}}
 		s.Tap.Opened(1, 1, "app-1", "n1:9092")
 		send := func(req kmsg.Request) {
 			s.Tap.Sent(0, 1, wire.AppendRequest(nil, req, 1, new("app (github.com/segmentio/kafka-go)")))
 		}
 		send(&kmsg.FetchRequest{Version: 4, Topics: []kmsg.FetchRequestTopic{{Topic: "in"}}})
-		if b := s.Bug(symptom); b == nil || !b.Unavoidable || s.Bug(Symptom{AbortedIn: "other", RetriedBy: "app-2"}) != nil {
+		if b := s.Bug(symptom); b == nil || !b.Unavoidable || s.Bug(known.Symptom{AbortedIn: "other", RetriedBy: "app-2"}) != nil {
 			t.Errorf("%+v: %+v", symptom, b)
 		}
 		send(&kmsg.ApiVersionsRequest{Version: 3, ClientSoftwareName: "sarama"})

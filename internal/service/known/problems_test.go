@@ -1,4 +1,4 @@
-package known
+package known_test
 
 import (
 	"strings"
@@ -8,13 +8,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/internal/service/known"
 	"trial/internal/wire"
 	"trial/internal/wiretap"
 )
 
 // play passes the frames of some steps through a tap, a second for each. The record in-1@5 has no effect a minute later.
-func play(library, steps string) *Standstill {
-	s := &Standstill{Tap: wiretap.New(), Replicas: []Replica{{Name: "app-1"}}, Partition: wiretap.Partition{Topic: "in", Number: 1}, Offset: 5}
+func play(library, steps string) *known.Standstill {
+	s := &known.Standstill{Tap: wiretap.New(), Replicas: []known.Replica{{Name: "app-1"}}, Partition: wiretap.Partition{Topic: "in", Number: 1}, Offset: 5}
 	s.Tap.AddTopic("in", [16]byte{1})
 	s.Tap.Opened(1, 1, "app-1", "n1:9092")
 	s.Tap.Opened(2, 2, "app-2", "n1:9092")
@@ -119,7 +120,7 @@ func TestAProblemExplainsOnlyItsOwnSymptomInItsOwnLibrary(t *testing.T) {
 }
 
 func TestOnlyLibrdkafkaStopsAtTheFirstLoad(t *testing.T) {
-	if !StopsAtFirstLoad(wiretap.Use{Clients: []string{"rdkafka"}}) || StopsAtFirstLoad(wiretap.Use{Library: "kgo"}) {
+	if !known.StopsAtFirstLoad(wiretap.Use{Clients: []string{"rdkafka"}}) || known.StopsAtFirstLoad(wiretap.Use{Library: "kgo"}) {
 		t.Fail()
 	}
 }

@@ -1,4 +1,4 @@
-package shard
+package shard_test
 
 import (
 	"fmt"
@@ -9,10 +9,11 @@ import (
 
 	"trial/internal/service"
 	"trial/try/internal/report"
+	"trial/try/internal/shard"
 )
 
 // verdictOf returns the text of all trials, and whether they pass.
-func verdictOf(c *Collection) (text string, passes bool) {
+func verdictOf(c *shard.Collection) (text string, passes bool) {
 	passes = true
 	for _, t := range c.Trials(false) {
 		text, passes = text+t.Text(), passes && t.Verdict == report.Pass
@@ -39,7 +40,7 @@ func TestATrialPassesOnlyWithAllItsShards(t *testing.T) {
 		"pass,1,a pass,2,a fail,1,a":           "shard 1/2 did not pass",
 		"pass,1,a pass,2,a interrupted,1,void": "log has no result for shard 1/2",
 	} {
-		var c Collection
+		var c shard.Collection
 		for shard := range strings.FieldsSeq(shards) {
 			x := strings.Split(shard, ",")
 			c.Take("log", fmt.Sprintf(line, x[0], x[1], parts[x[2]]))
@@ -52,7 +53,7 @@ func TestATrialPassesOnlyWithAllItsShards(t *testing.T) {
 
 func TestAShardWithoutAVerdictLeavesNoneUnlessAnotherFails(t *testing.T) {
 	const line = `{"verdict":%s,"part":{"number":%d,"of":2,"checksum":"1"},"roundsPassed":1,"situations":[{"name":"s","result":"occurred"}]}`
-	for _, shard := range []string{
+	for _, written := range []string{
 		`"stuck"`, `"interrupted"`, `"stuck","undone":["a run is left"]`,
 		`"pass","shortfalls":["the time budget has ended before 2 situations of the quick list"]`, // as earlier releases have written
 		`"pass","shortfalls":["the budget has ended while a failure was being confirmed"]`,
@@ -60,12 +61,12 @@ func TestAShardWithoutAVerdictLeavesNoneUnlessAnotherFails(t *testing.T) {
 	} {
 		for other, want := range map[string]report.Verdict{`"pass"`: report.Stuck, `"fail"`: report.Fail} {
 			for number := range 2 { // the other report is of the same shard, or of the second one
-				var c Collection
-				c.Take("log", fmt.Sprintf(line, shard, 1))
+				var c shard.Collection
+				c.Take("log", fmt.Sprintf(line, written, 1))
 				c.Take("log", fmt.Sprintf(line, other, number+1))
 				c.Take("log", fmt.Sprintf(line, `"pass"`, 2))
 				if got := c.Trials(false)[0]; got.Verdict != want {
-					t.Errorf("%s and %s: %s, want %s:\n%s", shard, other, got.Verdict, want, got.Text())
+					t.Errorf("%s and %s: %s, want %s:\n%s", written, other, got.Verdict, want, got.Text())
 				}
 			}
 		}
@@ -82,7 +83,7 @@ func TestOnlyTheWholeIsIncomplete(t *testing.T) {
 		"only the first 5 of the 9": fmt.Sprintf(line, 2, 5, "checked"),
 		"1 coverage gap\ngap:      \"p\" was violated": fmt.Sprintf(line, 2, 9, "broken"),
 	} {
-		var c Collection
+		var c shard.Collection
 		c.Take("log", judged+fmt.Sprintf(line, 1, 3, "broken")[1:])
 		c.Take("log", `{"verdict":"pass",`+second[1:])
 		if text, passes := verdictOf(&c); !strings.Contains(text, want) || passes != (want == "PASS") {
@@ -92,8 +93,8 @@ func TestOnlyTheWholeIsIncomplete(t *testing.T) {
 }
 
 func TestAnEmptyReportIsNoPass(t *testing.T) {
-	var c Collection
-	c.Open(File("a", service.Shard{Number: 1, Of: 1}))
+	var c shard.Collection
+	c.Open(shard.File("a", service.Shard{Number: 1, Of: 1}))
 	if text, passes := verdictOf(&c); passes || c.IsEmpty() {
 		t.Error(text)
 	}
@@ -109,7 +110,7 @@ func TestVoidKeepsTheReportsOfOtherShards(t *testing.T) {
 		for _, name := range names {
 			_ = os.WriteFile(filepath.Join(dir, name), []byte("old"), 0o666)
 		}
-		err := Void(dir, value)
+		err := shard.Void(dir, value)
 		for _, name := range names {
 			if text, _ := os.ReadFile(filepath.Join(dir, name)); err != nil || (string(text) == "old") != strings.Contains(want, name) {
 				t.Errorf("%s: %s has %s; %v", value, name, text, err)

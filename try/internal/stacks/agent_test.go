@@ -1,8 +1,10 @@
-package stacks
+package stacks_test
 
 import (
 	"strings"
 	"testing"
+
+	"trial/try/internal/stacks"
 )
 
 func TestSummaryOfAnAgentHasThreadsAndTasks(t *testing.T) {
@@ -24,14 +26,14 @@ Task Task-1 (most recent call first):
   Task Task-1
     consume (app.py:9)
   and 1 other thread`
-	if got := strings.Join(Summary(OfAgent(dump, []string{"/srv/app.py"}, func(string) []byte { return nil })), "\n"); got != want {
+	if got := strings.Join(stacks.Summary(stacks.OfAgent(dump, []string{"/srv/app.py"}, func(string) []byte { return nil })), "\n"); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
 
 func TestPythonsSourceShowsAWaitForALock(t *testing.T) {
 	const dump = "Thread 0x01 (most recent call first):\n  File \"/site-packages/a.py\", line 2 in run\n"
-	threads := OfAgent(dump, nil, func(string) []byte { return []byte("def run(self):\n    with self._lock:\n") })
+	threads := stacks.OfAgent(dump, nil, func(string) []byte { return []byte("def run(self):\n    with self._lock:\n") })
 	if x := threads[0]; !x.Blocked || x.State != "waits for a lock" {
 		t.Error(x)
 	}

@@ -1,4 +1,4 @@
-package converge
+package converge_test
 
 import (
 	"strings"
@@ -6,6 +6,7 @@ import (
 
 	"trial/checks"
 	. "trial/checks/internal/bytestest"
+	"trial/checks/internal/whitebox/converge"
 	"trial/clock"
 )
 
@@ -39,9 +40,9 @@ func TestCompactedReplicasHaveTheSameLastRecords(t *testing.T) {
 		d := Disk{}
 		d.Put(1, "t-0", c.a...)
 		d.Put(2, "t-0", c.b...)
-		topic := &Compacted{Topic: checks.Topic{Compacted: true, DeleteRetention: 5 * clock.Second}}
+		topic := &converge.Compacted{Topic: checks.Topic{Compacted: true, DeleteRetention: 5 * clock.Second}}
 		want, growing := strings.CutPrefix(c.want, "grows: ")
-		v := Check(clock.Instant(10*clock.Second), d, []Group{{Dir: "t-0", Nodes: []int32{1, 2}, Growing: growing, Compacted: topic}}, nil).Violations()
+		v := converge.Check(clock.Instant(10*clock.Second), d, []converge.Group{{Dir: "t-0", Nodes: []int32{1, 2}, Growing: growing, Compacted: topic}}, nil).Violations()
 		if want == "" && len(v) > 0 || want != "" && (len(v) != 1 || !strings.Contains(v[0].Reason, want)) {
 			t.Errorf("%s: %v, want %q", name, v, want)
 		}

@@ -1,10 +1,11 @@
-package converge
+package converge_test
 
 import (
 	"strings"
 	"testing"
 
 	. "trial/checks/internal/bytestest"
+	"trial/checks/internal/whitebox/converge"
 )
 
 func logOf(n int, change int) [][]byte {
@@ -45,7 +46,7 @@ func TestTheFirstDifferenceOfTwoLogsIsReported(t *testing.T) {
 			d[2]["t-0/00000000000000000020.log"] = d[2][Path("t-0")]
 			delete(d[2], Path("t-0"))
 		}
-		f := Check(0, d, []Group{{Dir: "t-0", Nodes: []int32{1, 2}, Growing: c.growing}}, nil)
+		f := converge.Check(0, d, []converge.Group{{Dir: "t-0", Nodes: []int32{1, 2}, Growing: c.growing}}, nil)
 		v := f.Violations()
 		switch {
 		case c.want == "" && len(v) > 0:
@@ -58,15 +59,15 @@ func TestTheFirstDifferenceOfTwoLogsIsReported(t *testing.T) {
 
 func TestImagesMustBeEqual(t *testing.T) {
 	for name, c := range map[string]struct {
-		a, b Image
+		a, b converge.Image
 		bad  bool
 	}{
-		"equal":              {Image{1, 10, 7}, Image{2, 10, 7}, false},
-		"different hash":     {Image{1, 10, 7}, Image{2, 10, 8}, true},
-		"one record apart":   {Image{1, 10, 7}, Image{2, 9, 6}, false},
-		"many records apart": {Image{1, 1000, 7}, Image{2, 9, 6}, true},
+		"equal":              {converge.Image{1, 10, 7}, converge.Image{2, 10, 7}, false},
+		"different hash":     {converge.Image{1, 10, 7}, converge.Image{2, 10, 8}, true},
+		"one record apart":   {converge.Image{1, 10, 7}, converge.Image{2, 9, 6}, false},
+		"many records apart": {converge.Image{1, 1000, 7}, converge.Image{2, 9, 6}, true},
 	} {
-		if f := Check(0, Disk{}, nil, []Image{c.a, c.b}); f.Failed() != c.bad {
+		if f := converge.Check(0, Disk{}, nil, []converge.Image{c.a, c.b}); f.Failed() != c.bad {
 			t.Errorf("%s: %v", name, f.Violations())
 		}
 	}
@@ -77,7 +78,7 @@ func TestLogsAreComparedFromTheStartOfTheGroup(t *testing.T) {
 	d.Put(1, "t-0", logOf(50, -1)...)
 	d.Put(2, "t-0", logOf(50, 17)...)
 	for start, want := range map[int64]int{17: 1, 18: 0} {
-		if v := Check(0, d, []Group{{Dir: "t-0", Nodes: []int32{1, 2}, Start: start}}, nil).Violations(); len(v) != want {
+		if v := converge.Check(0, d, []converge.Group{{Dir: "t-0", Nodes: []int32{1, 2}, Start: start}}, nil).Violations(); len(v) != want {
 			t.Errorf("from offset %d: %v, want %d violations", start, v, want)
 		}
 	}

@@ -14,7 +14,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"trial/cmd/simrun/internal/metrics"
 	"trial/engine/kafka"
 	"trial/host/serve"
 	"trial/internal/page"
@@ -75,7 +74,7 @@ func (m *Server) Attach(c *serve.Cluster, remoteCtl bool) {
 	profiles.HandleFunc("/debug/pprof/trace", pprof.Trace)
 
 	mux := http.NewServeMux()
-	mux.Handle("/metrics", c.RequireToken(metrics.Handler(c)))
+	mux.Handle("/metrics", c.RequireToken(metricsHandler(c)))
 	mux.HandleFunc("GET /ready", func(w http.ResponseWriter, _ *http.Request) { answerReady(w, c) })
 	// The page has no data: they come from /ctl/. Its request makes the browser ask for the token.
 	mux.Handle("GET /{$}", c.RequireToken(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

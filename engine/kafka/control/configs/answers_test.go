@@ -1,4 +1,4 @@
-package configs
+package configs_test
 
 import (
 	_ "embed"
@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 )
 
@@ -58,7 +59,7 @@ func unquote(t *testing.T, s string) string {
 
 // answer formats a result in the same way as the file.
 func answer(kind, name, value string) string {
-	d := map[string]func(string) *Def{"broker": Broker, "quota": Broker, "topic": Topic, "group": Group, "metrics": Metrics}[kind](name)
+	d := map[string]func(string) *configs.Def{"broker": configs.Broker, "quota": configs.Broker, "topic": configs.Topic, "group": configs.Group, "metrics": configs.Metrics}[kind](name)
 	v, err := d.Parse(value)
 	if err == nil || kind == "group" { // CheckGroup has a rule that comes before parsing
 		err = check(kind, map[string]string{name: value})
@@ -87,13 +88,13 @@ func together(kind, text string) string {
 func check(kind string, set map[string]string) error {
 	switch kind {
 	case "broker":
-		return CheckTogether(set)
+		return configs.CheckTogether(set)
 	case "topic":
-		return CheckTopic(set, Lookup{Image: image.Empty(), Node: -1})
+		return configs.CheckTopic(set, configs.Lookup{Image: image.Empty(), Node: -1})
 	case "group":
-		return CheckGroup(set, Lookup{Image: image.Empty(), Node: -1})
+		return configs.CheckGroup(set, configs.Lookup{Image: image.Empty(), Node: -1})
 	case "metrics":
-		return CheckMetrics(set)
+		return configs.CheckMetrics(set)
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-package configs
+package configs_test
 
 import (
 	"os"
@@ -9,11 +9,12 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 )
 
 func TestTablesAreSortedAndDefaultsAreValid(t *testing.T) {
-	for _, defs := range [][]Def{Topics(), Groups(), Brokers()} {
+	for _, defs := range [][]configs.Def{configs.Topics(), configs.Groups(), configs.Brokers()} {
 		if !sort.SliceIsSorted(defs, func(i, j int) bool { return defs[i].Name < defs[j].Name }) {
 			t.Error("a table is not sorted")
 		}
@@ -22,7 +23,7 @@ func TestTablesAreSortedAndDefaultsAreValid(t *testing.T) {
 				t.Errorf("default of %s: %v", d.Name, err)
 			}
 			for _, s := range d.Synonyms {
-				if b := Broker(s.Name); b == nil || b.Type != d.Type && s.Factor == 1 && d.Name != "streams.assignor.name" { // one name of a list
+				if b := configs.Broker(s.Name); b == nil || b.Type != d.Type && s.Factor == 1 && d.Name != "streams.assignor.name" { // one name of a list
 					t.Errorf("%s: synonym %s is no broker config of its type", d.Name, s.Name)
 				}
 			}
@@ -34,23 +35,23 @@ func TestChecksRejectWhatKafkaRejects(t *testing.T) {
 	for _, c := range [][2]string{{"min.insync.replicas", "0"}, {"min.insync.replicas", "x"}, {"cleanup.policy", "keep"},
 		{"compression.type", "brotli"}, {"preallocate", "yes"}, {"retention.ms", "-2"}, {"segment.bytes", "99999999999"},
 		{"min.cleanable.dirty.ratio", "1.1"}, {"flush.messages", "0"}} {
-		if Topic(c[0]).Check(c[1]) == nil {
+		if configs.Topic(c[0]).Check(c[1]) == nil {
 			t.Errorf("%s=%s is accepted", c[0], c[1])
 		}
 	}
 	for _, c := range [][2]string{{"cleanup.policy", "compact, delete"}, {"retention.ms", "-1"}, {"preallocate", "TRUE"},
 		{"min.cleanable.dirty.ratio", "0.25"}, {"min.cleanable.dirty.ratio", "1.0"}} {
-		if err := Topic(c[0]).Check(c[1]); err != nil {
+		if err := configs.Topic(c[0]).Check(c[1]); err != nil {
 			t.Error(err)
 		}
 	}
-	if Topic("no.such") != nil || Broker("no.such") != nil || Dynamic("num.partitions") != nil || Setting("num.io.threads") != nil {
+	if configs.Topic("no.such") != nil || configs.Broker("no.such") != nil || configs.Dynamic("num.partitions") != nil || configs.Setting("num.io.threads") != nil {
 		t.Error("an unknown config is in a table, or one in the wrong role")
 	}
 }
 
 func TestKafkaHas38TopicConfigs(t *testing.T) {
-	if n := len(Topics()); n != 38 {
+	if n := len(configs.Topics()); n != 38 {
 		t.Errorf("%d topic configs", n)
 	}
 }
@@ -58,13 +59,13 @@ func TestKafkaHas38TopicConfigs(t *testing.T) {
 // As in ConfigHelper.configSynonyms: the alternative names by level, without those before the
 // config itself.
 func TestGivenBeginsWithTheConfigItself(t *testing.T) {
-	l := Lookup{Image: image.Empty(), Node: 1, Static: map[string]string{"log.roll.ms": "5", "log.roll.hours": " 2"}}
-	for name, want := range map[string][]Named{
-		"log.roll.ms": {{"log.roll.ms", Value{"5", kmsg.ConfigSourceStaticBrokerConfig}},
-			{"log.roll.hours", Value{" 2", kmsg.ConfigSourceStaticBrokerConfig}}, {"log.roll.hours", Value{"168", kmsg.ConfigSourceDefaultConfig}}},
-		"log.roll.hours":        {{"log.roll.hours", Value{" 2", kmsg.ConfigSourceStaticBrokerConfig}}, {"log.roll.hours", Value{"168", kmsg.ConfigSourceDefaultConfig}}},
+	l := configs.Lookup{Image: image.Empty(), Node: 1, Static: map[string]string{"log.roll.ms": "5", "log.roll.hours": " 2"}}
+	for name, want := range map[string][]configs.Named{
+		"log.roll.ms": {{"log.roll.ms", configs.Value{"5", kmsg.ConfigSourceStaticBrokerConfig}},
+			{"log.roll.hours", configs.Value{" 2", kmsg.ConfigSourceStaticBrokerConfig}}, {"log.roll.hours", configs.Value{"168", kmsg.ConfigSourceDefaultConfig}}},
+		"log.roll.hours":        {{"log.roll.hours", configs.Value{" 2", kmsg.ConfigSourceStaticBrokerConfig}}, {"log.roll.hours", configs.Value{"168", kmsg.ConfigSourceDefaultConfig}}},
 		"log.flush.interval.ms": nil,
-		"message.max.bytes":     {{"message.max.bytes", Value{"1048588", kmsg.ConfigSourceDefaultConfig}}},
+		"message.max.bytes":     {{"message.max.bytes", configs.Value{"1048588", kmsg.ConfigSourceDefaultConfig}}},
 	} {
 		if got := l.Given(name); !slices.Equal(got, want) {
 			t.Errorf("%s: %v, want %v", name, got, want)
@@ -75,13 +76,13 @@ func TestGivenBeginsWithTheConfigItself(t *testing.T) {
 func TestNearestValueIsEffective(t *testing.T) {
 	str := func(s string) *string { return &s }
 	im := image.Empty()
-	look := func(node int32) Lookup {
-		return Lookup{Image: im, Node: node, Static: map[string]string{"log.retention.hours": "2"}}
+	look := func(node int32) configs.Lookup {
+		return configs.Lookup{Image: im, Node: node, Static: map[string]string{"log.retention.hours": "2"}}
 	}
-	d := Topic("retention.ms")
-	want := func(l Lookup, topic, value string, source kmsg.ConfigSource) {
+	d := configs.Topic("retention.ms")
+	want := func(l configs.Lookup, topic, value string, source kmsg.ConfigSource) {
 		t.Helper()
-		if got := l.Topic(topic, d); got != (Value{value, source}) {
+		if got := l.Topic(topic, d); got != (configs.Value{value, source}) {
 			t.Errorf("got %+v, want %s from %v", got, value, source)
 		}
 	}
@@ -92,7 +93,7 @@ func TestNearestValueIsEffective(t *testing.T) {
 		}
 		im, _ = e.Done(1, 1)
 	}
-	want(Lookup{Image: im, Node: 1}, "t", "604800000", kmsg.ConfigSourceDefaultConfig)
+	want(configs.Lookup{Image: im, Node: 1}, "t", "604800000", kmsg.ConfigSourceDefaultConfig)
 	want(look(1), "t", "7200000", kmsg.ConfigSourceStaticBrokerConfig)
 	set(image.ResourceBroker, "", "log.retention.ms", str("5"))
 	want(look(1), "t", "5", kmsg.ConfigSourceDynamicDefaultBrokerConfig)
@@ -114,7 +115,7 @@ func TestConfigsWithoutEffectAreDocumented(t *testing.T) {
 		t.Fatal(err)
 	}
 	var list strings.Builder
-	for _, d := range Brokers() {
+	for _, d := range configs.Brokers() {
 		if d.Inert {
 			list.WriteString(d.Name + "\n")
 		}
@@ -135,15 +136,15 @@ func TestOwnSettingsAreOffAndDocumented(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, d := range Own() {
-		if !strings.HasPrefix(d.Name, Prefix) || d.Default != "false" || Setting(d.Name) == nil {
-			t.Errorf("%+v: want a setting that begins with %s and is off", d, Prefix)
+	for _, d := range configs.Own() {
+		if !strings.HasPrefix(d.Name, configs.Prefix) || d.Default != "false" || configs.Setting(d.Name) == nil {
+			t.Errorf("%+v: want a setting that begins with %s and is off", d, configs.Prefix)
 		}
 		if !strings.Contains(string(manual), "| `"+d.Name+"` |") {
 			t.Errorf("docs/reference/kafka.md has no row for %s", d.Name)
 		}
 	}
-	if !slices.IsSortedFunc(Own(), func(a, b Def) int { return strings.Compare(a.Name, b.Name) }) {
+	if !slices.IsSortedFunc(configs.Own(), func(a, b configs.Def) int { return strings.Compare(a.Name, b.Name) }) {
 		t.Error("the table is not sorted by name")
 	}
 }
@@ -158,7 +159,7 @@ func TestGroupConfigsRespectBrokerBounds(t *testing.T) {
 		}
 	}
 	im, _ := e.Done(1, 1)
-	l := Lookup{Image: im, Node: 1, Static: map[string]string{"group.consumer.max.session.timeout.ms": "30000", "group.consumer.min.heartbeat.interval.ms": "6000"}}
+	l := configs.Lookup{Image: im, Node: 1, Static: map[string]string{"group.consumer.max.session.timeout.ms": "30000", "group.consumer.min.heartbeat.interval.ms": "6000"}}
 	for name, want := range map[string]int64{"consumer.session.timeout.ms": 30_000, "consumer.heartbeat.interval.ms": 6000, "consumer.assignment.interval.ms": 1000} {
 		if got := l.GroupNumber("g", name); got != want {
 			t.Errorf("%s is %d, want %d", name, got, want)

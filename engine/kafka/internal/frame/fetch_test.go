@@ -1,4 +1,4 @@
-package frame
+package frame_test
 
 import (
 	"bytes"
@@ -8,17 +8,18 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/engine"
+	"trial/engine/kafka/internal/frame"
 	"trial/internal/wire"
 )
 
-func drawFetch(t *rapid.T) (*kmsg.FetchResponse, []Region, []byte) {
+func drawFetch(t *rapid.T) (*kmsg.FetchResponse, []frame.Region, []byte) {
 	resp := kmsg.NewPtrFetchResponse()
 	resp.Version = rapid.Int16Range(4, 18).Draw(t, "version")
 	resp.ThrottleMillis = rapid.Int32().Draw(t, "throttle")
 	resp.ErrorCode = rapid.Int16().Draw(t, "error")
 	resp.SessionID = rapid.Int32().Draw(t, "session")
 	file := rapid.SliceOfN(rapid.Byte(), 300, 300).Draw(t, "file")
-	var regions []Region
+	var regions []frame.Region
 	for range rapid.IntRange(0, 3).Draw(t, "topics") {
 		topic := kmsg.NewFetchResponseTopic()
 		topic.Topic = rapid.StringN(0, 200, 300).Draw(t, "topic")
@@ -42,7 +43,7 @@ func drawFetch(t *rapid.T) (*kmsg.FetchResponse, []Region, []byte) {
 	return resp, regions, file
 }
 
-func drawPartition(t *rapid.T, file []byte) (kmsg.FetchResponseTopicPartition, Region) {
+func drawPartition(t *rapid.T, file []byte) (kmsg.FetchResponseTopicPartition, frame.Region) {
 	p := kmsg.NewFetchResponseTopicPartition()
 	p.Partition, p.ErrorCode = rapid.Int32().Draw(t, "partition"), rapid.Int16().Draw(t, "code")
 	p.HighWatermark, p.LastStableOffset = rapid.Int64().Draw(t, "hw"), rapid.Int64().Draw(t, "lso")
@@ -65,16 +66,16 @@ func drawPartition(t *rapid.T, file []byte) (kmsg.FetchResponseTopicPartition, R
 	n := rapid.IntRange(0, len(file)-pos).Draw(t, "len")
 	switch rapid.IntRange(0, 2).Draw(t, "records") {
 	case 0:
-		return p, Region{File: 3, Pos: int64(pos), Len: n}
+		return p, frame.Region{File: 3, Pos: int64(pos), Len: n}
 	case 1:
 		p.RecordBatches = file[pos : pos+n]
 	}
-	return p, Region{}
+	return p, frame.Region{}
 }
 
 func TestFetchEncoderEqualsKmsg(t *testing.T) {
 	var pool engine.Pool
-	var e FetchEncoder
+	var e frame.FetchEncoder
 	rapid.Check(t, func(t *rapid.T) {
 		resp, regions, file := drawFetch(t)
 		var got []byte
@@ -113,7 +114,7 @@ func (p poolBufs) Buf(n int) *engine.Buf { return p.Get(n) }
 
 func BenchmarkFetchEncoder(b *testing.B) {
 	var pool engine.Pool
-	var e FetchEncoder
+	var e frame.FetchEncoder
 	resp := kmsg.NewPtrFetchResponse()
 	resp.Version = 16
 	topic := kmsg.NewFetchResponseTopic()
@@ -121,7 +122,7 @@ func BenchmarkFetchEncoder(b *testing.B) {
 		topic.Partitions = append(topic.Partitions, kmsg.NewFetchResponseTopicPartition())
 	}
 	resp.Topics = append(resp.Topics, topic)
-	regions := []Region{{1, 0, 100}, {}, {1, 50, 70}, {}}
+	regions := []frame.Region{{1, 0, 100}, {}, {1, 50, 70}, {}}
 	b.ReportAllocs()
 	for b.Loop() {
 		for _, p := range e.Encode(poolBufs{&pool}, 1, resp, regions) {

@@ -1,4 +1,4 @@
-package ready
+package control
 
 import (
 	"os"
@@ -10,7 +10,7 @@ import (
 func TestOnlyAStaleReadyFileIsRemoved(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "ready")
-	first, second := File{Path: file}, File{Path: file}
+	first, second := ReadyFile{Path: file}, ReadyFile{Path: file}
 	if err := first.Publish(Addresses{ClusterID: "c", PID: os.Getpid()}); err != nil {
 		t.Fatal(err)
 	}

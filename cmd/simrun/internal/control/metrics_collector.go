@@ -1,4 +1,4 @@
-package metrics
+package control
 
 import (
 	"net/http"
@@ -12,8 +12,8 @@ import (
 	"trial/host/serve"
 )
 
-// Handler serves the metrics of a cluster and of its process.
-func Handler(c *serve.Cluster) http.Handler {
+// metricsHandler serves the metrics of a cluster and of its process, under the names of Strimzi's dashboards and alerts.
+func metricsHandler(c *serve.Cluster) http.Handler {
 	reg := prometheus.NewRegistry()
 	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), collector{c})
 	return promhttp.HandlerFor(reg, promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError}) // one bad name of a group hides nothing else

@@ -1,4 +1,4 @@
-package metrics
+package control
 
 import (
 	"context"
@@ -24,7 +24,7 @@ type samples map[string]float64
 func read(t *testing.T, c *serve.Cluster) (samples, string) {
 	t.Helper()
 	w := httptest.NewRecorder()
-	Handler(c).ServeHTTP(w, httptest.NewRequest("GET", "/metrics", nil))
+	metricsHandler(c).ServeHTTP(w, httptest.NewRequest("GET", "/metrics", nil))
 	all := samples{}
 	for line := range strings.Lines(w.Body.String()) {
 		if i := strings.LastIndexByte(line, ' '); line[0] != '#' {

@@ -1,4 +1,4 @@
-package ready
+package control
 
 import (
 	"encoding/json"
@@ -66,14 +66,14 @@ func (a Addresses) Line() []byte {
 	return append(line, '\n')
 }
 
-// File exists while a cluster is ready. Without a path its methods do nothing.
-type File struct {
+// ReadyFile exists while a cluster is ready. Without a path its methods do nothing.
+type ReadyFile struct {
 	Path    string
 	release func() // not nil while the file is published
 }
 
 // Prepare removes the file of a process that was killed, and checks that a new one can be written.
-func (f *File) Prepare() error {
+func (f *ReadyFile) Prepare() error {
 	if f.Path == "" {
 		return nil
 	}
@@ -97,7 +97,7 @@ func (f *File) Prepare() error {
 const maxReadyFile = 1 << 20
 
 // checkStale returns an error unless the file is missing, empty, or from a cluster that has ended.
-func (f *File) checkStale() error {
+func (f *ReadyFile) checkStale() error {
 	info, err := os.Lstat(f.Path)
 	switch {
 	case err != nil: // Prepare reports it, unless the file is missing
@@ -124,10 +124,10 @@ func (f *File) checkStale() error {
 }
 
 // draft is the name of the file until it is complete.
-func (f *File) draft() string { return fmt.Sprintf("%s.%d.tmp", f.Path, os.Getpid()) }
+func (f *ReadyFile) draft() string { return fmt.Sprintf("%s.%d.tmp", f.Path, os.Getpid()) }
 
 // Publish writes the file.
-func (f *File) Publish(a Addresses) error {
+func (f *ReadyFile) Publish(a Addresses) error {
 	if f.Path == "" {
 		return nil
 	}
@@ -144,7 +144,7 @@ func (f *File) Publish(a Addresses) error {
 }
 
 // Withdraw removes the file. It does so only once, because the next process may write it during the shutdown.
-func (f *File) Withdraw() {
+func (f *ReadyFile) Withdraw() {
 	if f.release != nil {
 		_ = os.Remove(f.Path) // it may be gone already
 		f.release()

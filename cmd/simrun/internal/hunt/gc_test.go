@@ -1,0 +1,5 @@
+package hunt
+
+import "trial/internal/lessgc"
+
+func init() { lessgc.Set() }

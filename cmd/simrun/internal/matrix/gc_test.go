@@ -1,0 +1,5 @@
+package matrix
+
+import "trial/internal/lessgc"
+
+func init() { lessgc.Set() }

@@ -1,0 +1,5 @@
+package kafka
+
+import "trial/internal/lessgc"
+
+func init() { lessgc.Set() }

@@ -1,0 +1,5 @@
+package group
+
+import "trial/internal/lessgc"
+
+func init() { lessgc.Set() }

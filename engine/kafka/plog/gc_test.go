@@ -1,0 +1,5 @@
+package plog
+
+import "trial/internal/lessgc"
+
+func init() { lessgc.Set() }

@@ -1,0 +1,5 @@
+package oracle
+
+import "trial/internal/lessgc"
+
+func init() { lessgc.Set() }

@@ -1,0 +1,5 @@
+package timeline
+
+import "trial/internal/lessgc"
+
+func init() { lessgc.Set() }

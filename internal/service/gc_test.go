@@ -1,0 +1,5 @@
+package service
+
+import "trial/internal/lessgc"
+
+func init() { lessgc.Set() }

@@ -1,0 +1,5 @@
+package search
+
+import "trial/internal/lessgc"
+
+func init() { lessgc.Set() }

@@ -1,0 +1,5 @@
+package scenario
+
+import "trial/internal/lessgc"
+
+func init() { lessgc.Set() }
