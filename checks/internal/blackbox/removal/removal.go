@@ -133,7 +133,7 @@ func (a *Account) catchUp() {
 				a.list[o.part-1].unplacedBytes += o.bytes
 			}
 		case history.SendDone:
-			if o := a.op(e.Op); o.part != 0 && e.Outcome == history.OK && !o.weak {
+			if o := a.op(e.Op); o.part != 0 && e.Outcome == history.OK && !o.weak && !a.isTaken(o, e.Offset) {
 				a.place(o, e.Offset)
 			}
 		case history.Delivered, history.Dumped:
@@ -178,6 +178,17 @@ func (a *Account) op(id int64) *op {
 	id = max(id, 0)
 	a.ops.Extend(id+1, op{})
 	return a.ops.At(id)
+}
+
+// isTaken reports whether an older record is known at an offset. A reissued producer epoch can get the offset of such a record as
+// a duplicate, and retention then counts from the older one. A read of the offset shows which one is there.
+func (a *Account) isTaken(o *op, offset int64) bool {
+	p := a.list[o.part-1]
+	if offset -= p.first; offset < 0 || offset >= p.recs.Len() {
+		return false
+	}
+	r := p.recs.Get(offset)
+	return r.bytes > 0 && r.Seq < o.sent.Seq
 }
 
 // place stores the offset of a record.

@@ -30,3 +30,18 @@ func TestRecordsForADeletedTopicCountForTheSizeOfTheNewOne(t *testing.T) {
 		}
 	}
 }
+
+// After a loss in __transaction_state, a new producer can get an old epoch, and so the offset of an old record as a duplicate.
+func TestAnAcknowledgementDoesNotMakeAnOldRecordYounger(t *testing.T) {
+	h := &history.History{}
+	for op, at := range []clock.Duration{clock.Second, 15 * clock.Second} {
+		h.Add(history.Event{Kind: history.SendInvoked, Op: int64(op + 1), At: clock.Instant(at), Timestamp: at.Ms(), Acks: -1})
+		h.Add(history.Event{Kind: history.SendDone, Op: int64(op + 1), Outcome: history.OK})
+	}
+	keep := checks.Retention{ByTime: true, Time: 10 * clock.Second}
+	for at, want := range map[clock.Duration]bool{5 * clock.Second: true, 16 * clock.Second: false} {
+		if _, got := removal.New(h, 0, 0).RequiredBelow(checks.Part{}, keep, 1, clock.Instant(at)); got != want {
+			t.Errorf("at %v the record is required: %v", at, got)
+		}
+	}
+}
