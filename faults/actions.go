@@ -1,10 +1,10 @@
 package faults
 
 import (
-"slices"
+	"slices"
 
-"trial/clock"
-"trial/faults/catalog"
+	"trial/clock"
+	"trial/faults/catalog"
 )
 
 // Action is the kind of a fault.
@@ -257,4 +257,3 @@ func (in *Injector) injectIntoLinks(f Fault, left, right []string) {
 		in.until(f, slices.Concat(left, right), func() { set(false) })
 	}
 }
-

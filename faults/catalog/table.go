@@ -2,13 +2,13 @@ package catalog
 
 // The places of faults that several declarations share.
 var (
-	crashes = everywhere("crashes")
+	crashes       = everywhere("crashes")
 	powerFailures = everywhere("power failures").but(LostData, RealTime, Live)
-	links = everywhere("faults of links")
-	clocks = everywhere("clock changes").but(VirtualClocks, RealTime).but(Program, Live, Simulated).but(Clocks, Engines).but(Kafka, OwnSystem)
-	volumes = everywhere("faults of volumes").but(VirtualFiles, RealTime).but(Program, Live, Simulated)
-	brokerDisks = onBrokers("faults of disks")
-	corruption = onBrokers("corrupt logs").but(Repair, Engines).but(Kafka, OwnSystem)
+	links         = everywhere("faults of links")
+	clocks        = everywhere("clock changes").but(VirtualClocks, RealTime).but(Program, Live, Simulated).but(Clocks, Engines).but(Kafka, OwnSystem)
+	volumes       = everywhere("faults of volumes").but(VirtualFiles, RealTime).but(Program, Live, Simulated)
+	brokerDisks   = onBrokers("faults of disks")
+	corruption    = onBrokers("corrupt logs").but(Repair, Engines).but(Kafka, OwnSystem)
 )
 
 func onBrokers(name string) Support {
@@ -17,7 +17,7 @@ func onBrokers(name string) Support {
 
 // The effects that several declarations share.
 const (
-	skews = "clock skew: steps the wall clock, but not the monotonic clock"
+	skews          = "clock skew: steps the wall clock, but not the monotonic clock"
 	failsOperation = "fails the next such [file operation](#file-operations)"
 )
 
