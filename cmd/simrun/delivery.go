@@ -43,7 +43,7 @@ processed, it counts:
 
 The seed column names the worst run. Exit status: 1 if a guarantee was violated.
 
-` + assumptionsText("Assumptions, and [the rows that depend on them]:", scenario.DeliveryAssumptions(scenario.DeliveryCases()...), cli.LineWidth),
+` + assumptionsText("Assumptions, and [the rows that depend on them]:", deliveryAssumptions(scenario.DeliveryCases()...), cli.LineWidth),
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return d.run(cmd) },
 	}
@@ -172,7 +172,7 @@ func (d *deliveryCommand) print(out *cli.Screen, rows []deliveryRow) {
 			out.Say(4, fmt.Sprintf("%s, seed %#x: %s", r.Key, r.bad.Plan.Seed, out.Verdict(r.bad.Sentence())))
 		}
 	}
-	out.Say(0, "\n"+assumptionsText("Assumptions, and [the rows that depend on them]:", scenario.DeliveryAssumptions(d.cases[:len(rows)]...), out.Width))
+	out.Say(0, "\n"+assumptionsText("Assumptions, and [the rows that depend on them]:", deliveryAssumptions(d.cases[:len(rows)]...), out.Width))
 	k := max(slices.IndexFunc(rows, func(r deliveryRow) bool { return r.cost > 0 }), 0)
 	out.Say(0, fmt.Sprintf("\n%s per row. To rerun one seed of a row and save its plan in the folder plans:", times(d.seeds, "seed")))
 	out.Command(2, "replay", cli.Command(fmt.Sprintf("simrun delivery --only %s --seeds 1 --first-seed %#x -o plans", rows[k].Key, rows[k].worst.Plan.Seed)))
@@ -197,7 +197,7 @@ func printDeliveryJSON(out io.Writer, rows []deliveryRow) {
 	e := json.NewEncoder(out)
 	for i := range rows {
 		r := &rows[i]
-		o := deliveryJSON{r.Promise, r.Meets, r.Key, r.sum.Records, r.sum.Lost, r.sum.Twice, r.sum.Late, plan.SeedString(r.worst.Plan.Seed), "", scenario.DeliveryAssumptions(*r.DeliveryCase)}
+		o := deliveryJSON{r.Promise, r.Meets, r.Key, r.sum.Records, r.sum.Lost, r.sum.Twice, r.sum.Late, plan.SeedString(r.worst.Plan.Seed), "", deliveryAssumptions(*r.DeliveryCase)}
 		if r.bad != nil {
 			o.Failed = r.bad.Sentence()
 		}

@@ -124,7 +124,7 @@ var ImportRules = []ImportRule{
 		Third: []string{"github.com/twmb/franz-go/pkg/kmsg"}, Why: "a plan is a value: it knows neither how it was generated nor how it is run"},
 	{Of: []string{"sim/cluster/situation"}, May: []string{"sim/cluster/plan", "faults", "engine", "client/workload", "clock", "internal/must", "internal/xslices"},
 		Why: "it chooses faults for brokers, and runs nothing"},
-	{Of: []string{"sim/cluster/scenario"}, May: []string{"client/ask", "internal/escape", "sim/cluster/situation", "internal/must", "internal/report", "internal/service", "sim/cluster/plan", "sim/climate", "faults", "engine", "engine/kafka", "engine/kafka/setup", "engine/kafka/control/configs", "client", "client/workload", "clock", "internal/mutant", "internal/xslices"},
+	{Of: []string{"sim/cluster/scenario"}, May: []string{"client/ask", "internal/escape", "sim/cluster/situation", "internal/must", "internal/service", "sim/cluster/plan", "sim/climate", "faults", "engine", "engine/kafka", "engine/kafka/setup", "engine/kafka/control/configs", "client", "client/workload", "clock", "internal/mutant", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg/kmsg"}, Why: "scenarios generate plans and run nothing"},
 	{Of: []string{"sim/cluster/world"}, May: []string{"client/ask", "client/zookeeper", "sim/cluster/plan", "sim", "sim/inject", "faults", "engine", "engine/kafka/...", "client", "client/workload", "checks", "checks/...", "clock", "disk/simdisk", "net/simnet", "internal/must", "internal/wire", "internal/record", "internal/javahash", "internal/timers", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "the simulated cluster does not know the run that it is part of"},

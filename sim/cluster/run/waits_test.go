@@ -121,3 +121,18 @@ func TestAStaticLeaderMayHaveOmittedOnlyTheTopicsOfOthers(t *testing.T) {
 		t.Errorf("excused: %v", got)
 	}
 }
+
+func TestOnlyWaitingFollowersLetPipelinedRequestsTimeOut(t *testing.T) {
+	for _, x := range []struct {
+		minBytes string
+		inFlight int
+		want     bool
+	}{{"925", 5, true}, {"925", 1, false}, {"1", 5, false}} {
+		p, c := &plan.Plan{}, &plan.Client{}
+		p.Set("replica.fetch.min.bytes", x.minBytes)
+		c.MaxInFlight, c.RequestMs = x.inFlight, 2000
+		if got := queueOutlastsRequests(p, c); got != x.want {
+			t.Errorf("%+v: %v", x, got)
+		}
+	}
+}

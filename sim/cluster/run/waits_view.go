@@ -129,6 +129,9 @@ func (t *watch) mayTimeOut(w *liveness.Wait) bool {
 	if deletesTopics(t.w.Plan) || t.restricted(engine.NodeID(id)) || t.mayBeBlocked(id) || c.ThinkMs > 0 || c.Huge+c.EdgeBytes > 0 {
 		return true
 	}
+	if w.Kind == liveness.Delivery && queueOutlastsRequests(t.w.Plan, c) {
+		return true
+	}
 	if w.Kind == liveness.Delivery && c.TxnID == 0 && !c.FirstAlone() && t.stall(id) > 0 {
 		return true // its second batch may have overtaken the first (KAFKA-14359)
 	}
@@ -144,4 +147,12 @@ func (t *watch) mayTimeOut(w *liveness.Wait) bool {
 func deletesTopics(p *plan.Plan) bool {
 	return p.Recreates() || slices.ContainsFunc(p.Topics, func(t plan.Topic) bool { return t.Until != 0 }) ||
 		slices.ContainsFunc(p.Actions, func(a plan.Action) bool { return a.Verb == "delete" })
+}
+
+// queueOutlastsRequests reports whether a producer's pipelined requests can time out in a healthy cluster. With replica.fetch.min.bytes
+// each small acks=all request waits for the followers' fetches to expire, and a broker handles one request of a connection at a time.
+func queueOutlastsRequests(p *plan.Plan, c *plan.Client) bool {
+	usual := client.DefaultProducerConfig()
+	queue := clock.Ms(p.SettingOr("replica.fetch.wait.max.ms", 500) * int64(cmp.Or(c.MaxInFlight, usual.MaxInFlight)))
+	return p.SettingOr("replica.fetch.min.bytes", 1) > 1 && queue >= timeoutOr(c.RequestMs, usual.RequestTimeout)
 }

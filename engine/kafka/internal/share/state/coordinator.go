@@ -81,6 +81,7 @@ func (c *Coordinator) Apply(rec *coord.Entry) {
 	e := c.entries[key]
 	if e == nil { // also for an update: pruning has removed its snapshot, and a newer one follows
 		e = &entry{key: key, snapshotAt: rec.Offset}
+		e.StartOffset = Unset // none follows if log.retention.bytes has removed the snapshot
 		c.entries[key], e.listed = e, c.byAge.PushBack(e)
 	}
 	switch {

@@ -301,3 +301,14 @@ func TestParseKey(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUpdateWithoutItsSnapshotSetsNoStartOffset(t *testing.T) {
+	r, k := newRig(t), Key{Group: "g"}
+	r.do(kmsg.InitializeShareGroupState, k, State{StateEpoch: 1, StartOffset: Unset})
+	r.do(kmsg.ReadShareGroupState, k, State{LeaderEpoch: 1}) // it writes an update
+	r.DeleteBelow(1)
+	r.failOver()
+	if got := r.do(kmsg.ReadShareGroupState, k, State{LeaderEpoch: 1}); got.Code != 0 || got.StartOffset != Unset {
+		t.Errorf("%+v", got)
+	}
+}
