@@ -34,7 +34,7 @@ type Fault struct {
 // None is the Milder of a fault that has no milder form.
 const None = "none"
 
-// Syntax is a set of the parts that a fault may have beside its targets.
+// Syntax is a bit set of the clauses that a fault accepts, such as For | By for "slow n1 | n2 by 20ms for 2s".
 type Syntax uint
 
 // The parts.
@@ -54,7 +54,7 @@ const (
 	AtOperation                    // "after rename of quorum-state", or "before election timer"
 )
 
-// Has reports whether the syntax has one of the parts.
+// Has reports whether s includes any of the given flags.
 func (s Syntax) Has(parts Syntax) bool { return s&parts != 0 }
 
 // Target is the part of a node or of the network that a fault hits.
@@ -75,7 +75,7 @@ const (
 	Timers             // one class of the timers of a node
 )
 
-// Harm is a set of the things that a fault may lose or delay.
+// Harm is a bit set of what a fault can do, such as Downs | Loses for a power failure.
 type Harm uint
 
 // The harms.
@@ -92,7 +92,7 @@ const (
 	Wipes                    // the node restarts with an empty disk
 )
 
-// Has reports whether the set has one of the harms.
+// Has reports whether h includes any of the given flags.
 func (h Harm) Has(harms Harm) bool { return h&harms != 0 }
 
 // Kind is a word for all faults that tend to show the same bugs of a broker. Baselines store it.

@@ -14,7 +14,7 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// The two restarts give the faults that wait for a file operation one of each kind.
+// The two restarts make the broker truncate, rename and delete files, so that faults such as failtruncate can fire.
 const withRestart = `plan 1
 seed 1
 mode unbounded

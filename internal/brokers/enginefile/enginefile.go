@@ -1,5 +1,5 @@
 // Package enginefile loads engines whose descriptions may have keys of trial.yaml: services, images and environments.
-// It joins internal/brokers to the parser of that file, which is above the simulator.
+// It passes the parser in internal/service/spec to internal/brokers, which cannot import it.
 //
 // # Invariants
 //

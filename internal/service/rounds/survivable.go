@@ -26,7 +26,7 @@ const (
 	brokerAway               // they survive it if the other brokers take over
 )
 
-// The workload events that Kafka's clients normally survive. Any other event is severe.
+// The workload events that Kafka's clients normally survive. An exit during any other event causes no warning.
 var (
 	routineEvents    = []faults.Action{service.Burst, service.AddReplica, service.AddPartitions, service.AddTopics, service.Transactions, service.AbortedRecord, service.Compaction}
 	weightlessEvents = []faults.Action{service.Silence, service.SingleRecords, service.EndLoad, service.EndHalfLoad, service.WatchLiveness}

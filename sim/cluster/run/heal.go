@@ -117,7 +117,7 @@ func (r *run) metadataLost() bool {
 	if !slices.Contains(r.Emptied, true) && !r.MetadataCorrupted {
 		return false
 	}
-	// Only its next starts show that a voter cannot read its corrupt log.
+	// Wait for restarts: a voter with a corrupt metadata log counts as lost only after it has crashed on it twice.
 	if r.MetadataCorrupted && r.Plan.VotersChange() && r.ControllerImage() == nil && !r.until(r.Now().Add(clock.Second)) {
 		return false
 	}

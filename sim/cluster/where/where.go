@@ -1,5 +1,5 @@
-// Package where (internal) says in which places a whole fault can occur: its action, which faults/catalog declares, and its form,
-// event, moment or trigger, which the table here has. The lists of situations, the checks of written faults and the verdicts all read it.
+// Package where (internal) says which executors and engines support a fault. faults/catalog declares that for its action, and the table
+// here for workload events, injection points and triggers. Scenario lists, fault validation and verdicts all read it.
 //
 // # Invariants
 //

@@ -65,8 +65,8 @@ func voterIDs(list []bytes.Voter) []int32 {
 }
 
 // lostMajority returns the loss if no majority of the latest voters is left. A node with a new directory id is another
-// voter, and only a leader can add it (KIP-853). So the metadata can never change again. The nodes in stuck cannot start with their corrupt
-// metadata logs, and an empty disk would make them other voters, too.
+// voter, and only a leader can add it (KIP-853). So the metadata can never change again.
+// The nodes in stuck count as lost, too: they crash on their corrupt metadata logs, and a new disk would change their directory ids.
 func (l *Tracker) lostMajority(d checks.Disk, stuck []int32) *QuorumDataLoss {
 	f := QuorumDataLoss{Of: len(l.latestVoters), Empty: true, noMajority: true, without: l.cfg.Brokers}
 	for _, v := range l.latestVoters {
