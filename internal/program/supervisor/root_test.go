@@ -99,7 +99,7 @@ func TestAMachineRunsAnImage(t *testing.T) {
 		{asDB + "--clear-groups cat /secret || echo denied", "denied|"},
 		{asDB + "--groups 7 --bounding-set -all sh -c 'id -G; cat /secret; chmod 777 /secret || chown 70 /secret || echo >/x || echo no'", "71 7|secret|no|"},
 		{asDB + "--clear-groups setpriv --reuid 0 id || echo no way back", "no way back|"},
-		{"chroot --userspec 70:71 / sh -c 'echo >/tmp/x; stat -c %u:%g /tmp/x'", "70:71|"},
+		{"chroot --userspec 70:71 / sh -c 'echo >/tmp/owned-by-70; stat -c %u:%g /tmp/owned-by-70'", "70:71|"},
 		{"ls /app; cat /app/modules/m; echo new >/app/a; echo kept >/app/modules/m", "a|b|modules|module|"},
 		{"cat /app/a /app/modules/m", "aaakept|"},
 	} {

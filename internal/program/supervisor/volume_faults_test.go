@@ -31,7 +31,7 @@ func TestProgramsMeetTheFailuresOfTheirVolumes(t *testing.T) {
 		script, want, met string
 	}{
 		{Full, "pwrite x 0,pwrite yz 1,write c,mkdir d,allocate 9,free,fault,write c,pread 0", "1;1;ENOSPC;ENOSPC;ENOSPC;0;1;xyc;", "pwrite64 of /disk/f"},
-		{Full, "open reserved,write a,truncate 9000,pwrite a 8000,open /tmp/x,write a", "1;ENOSPC;1;", "pwrite64 of /disk/reserved"},
+		{Full, "open reserved,write a,truncate 9000,pwrite a 8000,open /tmp/not-on-a-volume,write a", "1;ENOSPC;1;", "pwrite64 of /disk/reserved"},
 		{WriteFails, "write c,write d,pread 0", "EIO;1;abd;", "writev of /disk/f"},
 		{WriteIsShort, "write cd,write ef,pread 0", "1;2;abcef;", "writev of /disk/f"},
 		{SyncFails, "open-dir .,sync,open-sync f,write c,sync", "EIO;", "writev of /disk/f"},
@@ -73,7 +73,7 @@ func TestASyncOfAVolumeIsCountedAndTold(t *testing.T) {
 		unsynced = append(unsynced, len(l.m.journal.files))
 		return true
 	}
-	l.expect("open f,write a,write b,sync,open-sync g,write cd,open /tmp/x,write a,sync", "1;1;2;1;")
+	l.expect("open f,write a,write b,sync,open-sync g,write cd,open /tmp/not-on-a-volume,write a,sync", "1;1;2;1;")
 	if use := l.m.VolumeUse(); use != (VolumeUse{Writes: 3, Syncs: 2}) || !slices.Equal(unsynced, []int{1, 0, 1, 0}) {
 		t.Errorf("%+v, and %v files were not durable", use, unsynced)
 	}
