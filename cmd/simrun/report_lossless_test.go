@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/json"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -35,23 +34,6 @@ func TestReplayOfALosslessSeedHasTheAimedFault(t *testing.T) {
 	}
 	code, out, _ = simrun(t, strings.Fields("replay 1 --acks 1"+calmLossless)...)
 	trytest.Expect(t, code, out, cli.ExitFail, `^fail: rule LOSS`, got.Hash)
-}
-
-func TestAHuntAimsInModeLossless(t *testing.T) {
-	code, out, errs := simrun(t, strings.Fields("hunt --seeds 1 --acks 1 --scenario calm --virtual 3s --mode lossless")...)
-	trytest.Expect(t, code, out+errs, cli.ExitFail, "LOSS")
-}
-
-func TestAFailureIsShrunkAndExplained(t *testing.T) {
-	t.Chdir(t.TempDir())
-	code, out, errs := simrun(t, strings.Fields("run --seeds 1 --scenario acks-one --for 5s --mode lossless --acks 1")...)
-	trytest.Expect(t, code, out+errs, cli.ExitFail, `Record \S+ was acknowledged with acks=1`, `faults to [12]:`, "unsafe: acks=1", "needs: ")
-	file := regexp.MustCompile(`replay (\S+\.plan)`).FindStringSubmatch(out)
-	if file == nil {
-		t.Fatalf("no plan file in:\n%s", out)
-	}
-	code, out, _ = simrun(t, "replay", file[1])
-	trytest.Expect(t, code, out, cli.ExitFail, "^fail: rule LOSS")
 }
 
 func TestManyFailedSeedsTakeFewLines(t *testing.T) {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -10,22 +9,10 @@ import (
 
 	"trial/clock"
 	"trial/internal/cli"
+	"trial/internal/testkit/trytest"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )
-
-var printedCommand = regexp.MustCompile(`^ *(replay|shrink|try|play): `)
-
-// tooWide returns the first line that has more than 80 columns. Commands to replay are on one line
-// without a terminal, so that scripts can read them.
-func tooWide(text string) string {
-	for _, l := range strings.Split(text, "\n") {
-		if cli.Width(l) > cli.LineWidth && !printedCommand.MatchString(l) {
-			return l
-		}
-	}
-	return ""
-}
 
 func TestHelpHasEightyColumns(t *testing.T) {
 	var walk func(cmd *cobra.Command)
@@ -35,7 +22,7 @@ func TestHelpHasEightyColumns(t *testing.T) {
 		if err := cmd.Help(); err != nil {
 			t.Fatal(err)
 		}
-		if l := tooWide(out.String()); l != "" || out.Len() == 0 {
+		if l := trytest.TooWide(out.String()); l != "" || out.Len() == 0 {
 			t.Errorf("%s --help: %q", cmd.CommandPath(), l)
 		}
 		for _, sub := range cmd.Commands() {
@@ -49,7 +36,7 @@ func TestReportsHaveEightyColumns(t *testing.T) {
 	for _, args := range []string{"scenarios", "replay 2 --for 3s", "run --seeds 1 --first-seed 2 --for 3s", "rum",
 		"delivery --seeds 1 --only auto-commit-async/power"} {
 		_, out, errs := simrun(t, strings.Fields(args)...)
-		if l := tooWide(out + errs); l != "" || out+errs == "" {
+		if l := trytest.TooWide(out + errs); l != "" || out+errs == "" {
 			t.Errorf("simrun %s: %q", args, l)
 		}
 	}
@@ -64,7 +51,7 @@ func TestPrintedPlansCanBeRead(t *testing.T) {
 		}
 		var out bytes.Buffer
 		cli.NewScreen(&out).Plan(p.String())
-		if l := tooWide(out.String()); l != "" {
+		if l := trytest.TooWide(out.String()); l != "" {
 			t.Errorf("seed %d: %q", seed, l)
 		}
 		got, err := plan.ParsePlan(out.String())

@@ -19,7 +19,7 @@ func TestSizeTakesRatesAsPeopleKnowThem(t *testing.T) {
 		"--write 100MB/s --consumer 10KB/s --groups 1": "limited by replicas per broker",
 	} {
 		code, out, errs := simrun(t, append([]string{"size", "--no-simulation"}, strings.Fields(args)...)...)
-		if code != cli.ExitPass || !strings.Contains(trytest.Unbroken(out), want) || tooWide(out) != "" {
+		if code != cli.ExitPass || !strings.Contains(trytest.Unbroken(out), want) || trytest.TooWide(out) != "" {
 			t.Errorf("%s: exit %d, want %q\n%s%s", args, code, want, out, errs)
 		}
 	}

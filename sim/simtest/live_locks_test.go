@@ -3,10 +3,7 @@ package simtest
 import (
 	"context"
 	"fmt"
-	"os"
-	"os/exec"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -14,7 +11,6 @@ import (
 
 	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/internal/gotest"
 )
 
 // franz-go holds a mutex while it joins a group, also between two attempts, and its automatic commit waits for that mutex.
@@ -46,34 +42,6 @@ func TestAConsumerWithDefaultSettingsOutlastsItsBrokers(t *testing.T) {
 			c.Errorf("the clocks of the clients have lost %v", late)
 		}
 	})
-}
-
-// With plain go test, such a run completes or is skipped, without waiting for Patience.
-func TestASleepWithAMutexFailsNoRun(t *testing.T) {
-	const envCase = "LOCKS_CASE"
-	if os.Getenv(envCase) != "" {
-		Live(t, Config{Topics: orders, Seeds: 2, Idle: true, Patience: time.Hour}, func(*LiveCluster) {
-			var mu sync.Mutex
-			var all sync.WaitGroup
-			for range 20 {
-				all.Go(func() {
-					mu.Lock()
-					defer mu.Unlock()
-					time.Sleep(time.Millisecond)
-				})
-			}
-			all.Wait()
-		})
-		return
-	}
-	cmd := exec.Command(os.Args[0], "-test.v", "-test.timeout=1m", "-test.run="+gotest.Exactly(t.Name()))
-	cmd.Env = append(os.Environ(), envCase+"=1", "SIM_RUNS=", "SIM_SEED=")
-	b, _ := cmd.CombinedOutput() // the output has the verdict
-	out := string(b)
-	passed, skipped := strings.Count(out, "    --- PASS"), strings.Count(out, "    --- SKIP")
-	if passed+skipped != 2 || skipped > 0 && !strings.Contains(out, fmt.Sprintf("not checked: %d of 2 runs", skipped)) {
-		t.Error(out)
-	}
 }
 
 func TestATestWithMostlyUncheckedRunsIsNoPass(t *testing.T) {

@@ -4,9 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
-	"trial/internal/testkit/sweep"
 	"trial/sim/cluster"
 )
 
@@ -35,58 +32,6 @@ func ask(t *testing.T, c *Cluster, key string, seeds ...uint64) Answer {
 	return Answer{}
 }
 
-// The same faults on two clusters that differ only in the type of their volumes.
-func TestEphemeralAndPersistentAreToldApart(t *testing.T) {
-	for _, c := range []struct {
-		question, topic      string
-		persistent, emptied  Word
-		whyBlocked, whyEmpty string
-	}{
-		{"all-pods-restart", "orders", Blocks, Loses, "all 3 controllers were down", "the ephemeral volumes of n1, n2, n3, n4, n5 and n6 were empty after their pods were replaced, including those of a majority of the controllers"},
-		{"pod-restart-leader", "audit", Blocks, Loses, "has one replica: while its node is down it has no leader", "the topic has one replica, and the ephemeral volumes of n"},
-		{"rolling-update", "orders", Survives, Survives, "", "restarted with empty ephemeral volumes and copied their data from other replicas"},
-		{"zone-loss-b", "orders", Survives, Survives, "", "restarted with empty ephemeral volumes and copied their data from other replicas"},
-	} {
-		for _, v := range []struct {
-			file string
-			want Word
-			why  string
-		}{{"shop-persistent.yaml", c.persistent, c.whyBlocked}, {"shop-ephemeral.yaml", c.emptied, c.whyEmpty}} {
-			shop := load(t, v.file, "topics.yaml")
-			for _, topic := range shop.Topics {
-				if topic.Name == c.topic {
-					shop.Topics = []cluster.Topic{topic}
-				}
-			}
-			a := ask(t, shop, c.question, sweep.Seeds(t, 1, 1)...)
-			if a.Word != v.want || !strings.Contains(a.Reason, v.why) || (a.Word == Loses) != (a.Lost > 0) {
-				t.Errorf("%s of %s, %s: %s (%s), lost %d of %d; want %s (%s)", v.file, c.topic, c.question, a.Word, a.Reason, a.Lost, a.Acked, v.want, v.why)
-			}
-			if v.want == Blocks && a.Write.Length() < shop.Failover() {
-				t.Errorf("%s, %s: it blocks, but the longest wait is %v", v.file, c.question, a.Write.Length())
-			}
-		}
-	}
-}
-
-// A healthy cluster fails over with any settings. Unsafe settings lose data only if
-// replicas already lag.
-func TestSafeSettingsShowWhileFollowersLag(t *testing.T) {
-	for _, c := range []struct {
-		minISR, unclean string
-		want            Word
-		why             string
-	}{{"2", "false", Survives, ""}, {"1", "true", Loses, "unclean.leader.election.enable=true"}} {
-		cl := load(t, "shop-persistent.yaml")
-		cl.Topics = []cluster.Topic{{Name: "orders", Partitions: 2, Replicas: 3}}
-		cl.Set("min.insync.replicas", c.minISR)
-		cl.Set("unclean.leader.election.enable", c.unclean)
-		if a := ask(t, cl, "pod-restart-leader-lagging", 1); a.Word != c.want || !strings.Contains(a.Reason, c.why) {
-			t.Errorf("min.insync.replicas=%s: %s (%s), want %s (%s)", c.minISR, a.Word, a.Reason, c.want, c.why)
-		}
-	}
-}
-
 // The reason for an outage must be the state during the run, not a guess from the file.
 func TestAMissingMajorityOfControllersIsNamed(t *testing.T) {
 	text := strings.Replace(kafkaYAML+"    config: {min.insync.replicas: 1}\n"+poolYAML, "replicas: 3", "replicas: 2", 1) + topicYAML + "  replicas: 2\n"
@@ -110,31 +55,6 @@ func TestAKilledProcessKeepsItsEphemeralVolumes(t *testing.T) {
 	}
 	if r := cluster.Run(p, cluster.RunOptions{}); r.Failed() || r.Lost > 0 || r.Emptied != nil {
 		t.Errorf("%s; lost %d, emptied %v", r.Sentence(), r.Lost, r.Emptied)
-	}
-}
-
-// If brokers know their zones, replicas are spread over them. If not, one zone may have
-// two of three replicas.
-func TestRacksDecideWhatAZoneLossBlocks(t *testing.T) {
-	six := load(t, "six.yaml")
-	six.Topics = []cluster.Topic{{Name: "orders", Partitions: 12, Replicas: 3}}
-	six.Set("min.insync.replicas", "2")
-	worst := map[bool]Word{}
-	for _, known := range []bool{true, false} {
-		six.Rack = known
-		worst[known] = Survives
-		for _, zone := range []string{"a", "b", "c"} {
-			a := ask(t, six, "zone-loss-"+zone, 1)
-			if a.Word != Survives {
-				worst[known] = a.Word
-				if !strings.Contains(a.Reason, "without spec.kafka.rack brokers do not know their zones") {
-					t.Errorf("zone %s: %s: %s", zone, a.Word, a.Reason)
-				}
-			}
-		}
-	}
-	if d := cmp.Diff(map[bool]Word{true: Survives, false: Blocks}, worst); d != "" {
-		t.Errorf("by spec.kafka.rack (-want +got):\n%s", d)
 	}
 }
 

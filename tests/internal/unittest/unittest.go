@@ -33,14 +33,14 @@ func Name(path string) string { return strings.ReplaceAll(strings.TrimPrefix(pat
 func (p Package) Run(t testing.TB, names []string, variables ...string) {
 	t.Helper()
 	pattern := "^(" + strings.Join(names, "|") + ")$"
-	cmd := exec.Command("go", "test", "-json", "-count=1", "-parallel=1", "-timeout=1h", "-tags="+p.tags, "-o", p.binary, "-run", pattern, p.path)
+	cmd := exec.Command("go", "test", "-C", p.path, "-json", "-count=1", "-parallel=1", "-timeout=1h", "-tags="+p.tags, "-o", p.binary, "-run", pattern)
 	cmd.Dir = suite.Path()
 	cmd.Env = append(cmd.Environ(), variables...)
 	status, events, stderr := suite.Run(t, cmd)
 	missing, output := notPassed(names, events)
 	if status != 0 || len(missing) > 0 {
-		t.Errorf("exit status %d; failed, skipped or missing: %v\n%s%s\nrepeat: %s go test -tags=%s -run '%s' %s",
-			status, missing, output, stderr, strings.Join(variables, " "), p.tags, pattern, p.path)
+		t.Errorf("exit status %d; failed, skipped or missing: %v\n%s%s\nrepeat: %s go test -C %s -tags=%s -run '%s'",
+			status, missing, output, stderr, strings.Join(variables, " "), p.path, p.tags, pattern)
 	}
 }
 

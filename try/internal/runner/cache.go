@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"trial/internal/atomicfile"
@@ -126,13 +127,22 @@ func (t *trial) makeArchives(ctx context.Context) (map[string]world.Archive, out
 // archiveKey returns a checksum of all that the run for the archives depends on, beside the files that its programs see. Another
 // load or variable may give another archive. With that one a replay would depend on the cache.
 func (t *trial) archiveKey() (string, error) {
+	self, err := ownChecksum()
+	if err != nil {
+		return "", err
+	}
+	h := sha256.New()
+	fmt.Fprintf(h, "%s %q %d %d %#v %v\n", self, report.DescribeHost(), os.Getuid(), t.epoch.UnixNano(), t.habits, t.o.NoShortcuts)
+	err = t.spec.WriteInputs(h)
+	return fmt.Sprintf("%x", h.Sum(nil)[:16]), err
+}
+
+// ownChecksum identifies this executable. Reading it takes half a second.
+var ownChecksum = sync.OnceValues(func() (string, error) {
 	self, err := os.Open("/proc/self/exe")
 	if err != nil {
 		return "", err
 	}
 	defer self.Close()
-	h := sha256.New()
-	fmt.Fprintf(h, "%s %q %d %d %#v %v\n", spec.Checksum(self), report.DescribeHost(), os.Getuid(), t.epoch.UnixNano(), t.habits, t.o.NoShortcuts)
-	err = t.spec.WriteInputs(h)
-	return fmt.Sprintf("%x", h.Sum(nil)[:16]), err
-}
+	return spec.Checksum(self), nil
+})

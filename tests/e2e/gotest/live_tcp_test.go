@@ -1,4 +1,4 @@
-package simtest
+package gotest
 
 import (
 	"context"
@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/internal/gotest"
+	"trial/sim/simtest"
 )
 
-func dialDuringACut(c *LiveCluster) {
-	c.Service("app", 1, func(ctx context.Context, m *Machine) error {
+func dialDuringACut(c *simtest.LiveCluster) {
+	c.Service("app", 1, func(ctx context.Context, m *simtest.Machine) error {
 		time.Sleep(13*time.Second - c.Now())
 		_, err := m.DialContext(ctx, "tcp", c.Addrs()[0])
 		fmt.Printf("the dial has ended after %d seconds: %v\n", c.Now()/time.Second-13, err)
@@ -28,13 +28,13 @@ func dialDuringACut(c *LiveCluster) {
 func TestACutHasTheTimeoutsOfLinuxAndItsReplayAlsoShortOnes(t *testing.T) {
 	const envChild = "DIALS_DURING_A_CUT"
 	if os.Getenv(envChild) != "" {
-		Live(t, Config{Topics: []Topic{{Name: "orders"}}, Idle: true, ShrinkRuns: -1}, dialDuringACut)
+		simtest.Live(t, simtest.Config{Topics: []simtest.Topic{{Name: "orders"}}, Idle: true, ShrinkRuns: -1}, dialDuringACut)
 		return
 	}
 	for _, cut := range []string{"situation 12s cut app-1 | n1 for 140s", "12s cut n1 | clients for 4m"} {
-		cmd := exec.Command(os.Args[0], "-test.v", "-test.run="+gotest.Exactly(t.Name()))
+		cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$")
 		cmd.Dir = t.TempDir()
-		cmd.Env = append(os.Environ(), envChild+"=1", gotest.EnvSeed+"=1", gotest.EnvShrunk+"="+cut)
+		cmd.Env = append(os.Environ(), envChild+"=1", "SIM_SEED=1", "SIM_SHRUNK="+cut)
 		out, _ := cmd.CombinedOutput() // the output has the verdict
 		if !regexp.MustCompile(`(?s)after 127 seconds.*the timeout is short.*\nFAIL`).Match(out) {
 			t.Errorf("%s:\n%s", cut, out)

@@ -1,4 +1,4 @@
-package main
+package simrun
 
 import (
 	"encoding/json"
@@ -11,7 +11,11 @@ import (
 func TestDeliveryCountsAndKeepsThePlan(t *testing.T) {
 	dir := t.TempDir()
 	code, out, stderr := simrun(t, "delivery", "--json", "--seeds", "2", "--only", "at-least-once/consumer-cut-off", "-o", dir)
-	var row deliveryJSON
+	var row struct {
+		Key, Failed          string
+		Records, Lost, Twice int
+		Assumptions          []any
+	}
 	if err := json.Unmarshal([]byte(out), &row); err != nil || code != cli.ExitPass {
 		t.Fatalf("exit %d, %v: %s%s", code, err, out, stderr)
 	}

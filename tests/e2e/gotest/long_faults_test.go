@@ -1,4 +1,4 @@
-package simtest
+package gotest
 
 import (
 	"context"
@@ -11,11 +11,11 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"trial/sim/internal/gotest"
+	"trial/sim/simtest"
 )
 
 // impatientRelay gives up a send after seven minutes. Its habit says what it does then.
-func impatientRelay(ctx context.Context, c *LiveCluster, m *Machine, habit string) error {
+func impatientRelay(ctx context.Context, c *simtest.LiveCluster, m *simtest.Machine, habit string) error {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(c.Addrs()...), kgo.Dialer(m.DialContext), kgo.ConsumeTopics("orders"), kgo.ConsumerGroup("g"),
 		kgo.DisableAutoCommit(), kgo.DisableIdempotentWrite(), kgo.RecordDeliveryTimeout(7*time.Minute))
 	if err != nil {
@@ -34,9 +34,9 @@ func impatientRelay(ctx context.Context, c *LiveCluster, m *Machine, habit strin
 	return nil
 }
 
-func underLongFault(habit, given string) func(*LiveCluster) {
-	return func(c *LiveCluster) {
-		c.Service("app", 1, func(ctx context.Context, m *Machine) error {
+func underLongFault(habit, given string) func(*simtest.LiveCluster) {
+	return func(c *simtest.LiveCluster) {
+		c.Service("app", 1, func(ctx context.Context, m *simtest.Machine) error {
 			if habit == "drops" || habit == "exits" {
 				return impatientRelay(ctx, c, m, habit)
 			}
@@ -51,7 +51,7 @@ func underLongFault(habit, given string) func(*LiveCluster) {
 		sent := c.Now()
 		c.Calm()
 		fmt.Printf("sent after %d minutes, calm after %d\n", sent/time.Minute, c.Now()/time.Minute)
-		c.Topic("invoices", Value).AtLeastOnce(c.Acked("orders"))
+		c.Topic("invoices", simtest.Value).AtLeastOnce(c.Acked("orders"))
 	}
 }
 
@@ -59,7 +59,7 @@ func underLongFault(habit, given string) func(*LiveCluster) {
 func TestLongFaultsAreJudgedAsForPrograms(t *testing.T) {
 	const envHabit, envGiven = "SERVICE_HABIT", "GIVEN_FAULT"
 	if habit := os.Getenv(envHabit); habit != "" {
-		Live(t, Config{Topics: []Topic{{Name: "orders"}, {Name: "invoices"}}}, underLongFault(habit, os.Getenv(envGiven)))
+		simtest.Live(t, simtest.Config{Topics: []simtest.Topic{{Name: "orders"}, {Name: "invoices"}}}, underLongFault(habit, os.Getenv(envGiven)))
 		return
 	}
 	const held = "situation 12s hold produce from app-1 for 308s until give-up within 30m"
@@ -80,7 +80,7 @@ func TestLongFaultsAreJudgedAsForPrograms(t *testing.T) {
 		{"needs n1", "kill n1 for 2m", "calm", `calm after 0\n.*\nPASS`},
 		{"needs n1", "kill n1, n2 for 90m", "calm", `calm after [0-2]\n`},
 	} {
-		out, page := rerun(t, t.Name(), envHabit+"="+c.habit, envGiven+"="+c.given, gotest.EnvSeed+"=1", gotest.EnvShrunk+"="+c.shrunk)
+		out, page := rerun(t, t.Name(), envHabit+"="+c.habit, envGiven+"="+c.given, "SIM_SEED=1", "SIM_SHRUNK="+c.shrunk)
 		for _, s := range slices.Backward(page.Stories) {
 			out = s.Kind + ": " + s.Subject + "\n" + out
 		}

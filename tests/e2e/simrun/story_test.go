@@ -1,4 +1,4 @@
-package main
+package simrun
 
 import (
 	"os"
@@ -17,8 +17,8 @@ func TestStoriesPrintTheirAnswers(t *testing.T) {
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
 			code, out, errs := simrun(t, "story", s.Name)
-			if code != cli.ExitPass || errs != "" || tooWide(out) != "" {
-				t.Fatalf("exit %d, too wide: %q\n%s", code, tooWide(out), errs)
+			if code != cli.ExitPass || errs != "" || trytest.TooWide(out) != "" {
+				t.Fatalf("exit %d, too wide: %q\n%s", code, trytest.TooWide(out), errs)
 			}
 			file := filepath.Join("testdata", "stories", s.Name+".txt")
 			if os.Getenv("UPDATE_GOLDEN") != "" {
@@ -28,7 +28,7 @@ func TestStoriesPrintTheirAnswers(t *testing.T) {
 			}
 			want, err := os.ReadFile(file)
 			if err != nil || string(want) != out {
-				t.Errorf("%v; UPDATE_GOLDEN=1 go test ./cmd/simrun -run Stories rewrites %s. It prints\n%s", err, file, out)
+				t.Errorf("%v; UPDATE_GOLDEN=1 go test -C tests ./e2e/simrun -run Stories rewrites %s. It prints\n%s", err, file, out)
 			}
 		})
 	}

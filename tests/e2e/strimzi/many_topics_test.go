@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	"trial/sim/cluster"
+	"trial/sim/strimzi"
+	"trial/tests/internal/suite"
 )
 
 // manyTopics returns the shop with n topics.
-func manyTopics(t testing.TB, n int) *Cluster {
-	shop, err := os.ReadFile("testdata/shop-persistent.yaml")
+func manyTopics(t testing.TB, n int) *strimzi.Cluster {
+	shop, err := os.ReadFile(suite.Path("sim/strimzi/testdata/shop-persistent.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -19,7 +21,7 @@ func manyTopics(t testing.TB, n int) *Cluster {
 	for i := range n {
 		fmt.Fprintf(&topics, "---\napiVersion: kafka.strimzi.io/v1\nkind: KafkaTopic\nmetadata: {name: t%d, labels: {strimzi.io/cluster: shop}}\nspec: {partitions: 12}\n", i)
 	}
-	c, err := Load(File{"shop.yaml", shop}, File{"topics.yaml", []byte(topics.String())})
+	c, err := strimzi.Load(strimzi.File{Name: "shop.yaml", Data: shop}, strimzi.File{Name: "topics.yaml", Data: []byte(topics.String())})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,7 +29,7 @@ func manyTopics(t testing.TB, n int) *Cluster {
 }
 
 // runFirst runs the first question of a cluster.
-func runFirst(t testing.TB, c *Cluster) (Question, cluster.Result) {
+func runFirst(t testing.TB, c *strimzi.Cluster) (strimzi.Question, cluster.Result) {
 	q := c.Questions(3)[0]
 	p, err := c.Plan(q, 1, 3)
 	if err != nil {
@@ -48,7 +50,7 @@ func TestOneWeakTopicAmongManyIsFound(t *testing.T) {
 		c.Topics[100*i+1].Replicas = 1
 	}
 	q, r := runFirst(t, c)
-	if a := c.Judge(q, []cluster.Result{r}); a.Word == Survives || r.Events > 300_000 {
+	if a := c.Judge(q, []cluster.Result{r}); a.Word == strimzi.Survives || r.Events > 300_000 {
 		t.Errorf("%s after %d events", a.Word, r.Events)
 	}
 }

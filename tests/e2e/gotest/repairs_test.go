@@ -1,4 +1,4 @@
-package simtest
+package gotest
 
 import (
 	"context"
@@ -18,11 +18,11 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/testkit/pagetest"
 	"trial/internal/xslices"
-	"trial/sim/internal/gotest"
+	"trial/sim/simtest"
 )
 
 // awaitFirstBroker is the mistake of a service that needs one certain broker.
-func awaitFirstBroker(c *LiveCluster, m *Machine) {
+func awaitFirstBroker(c *simtest.LiveCluster, m *simtest.Machine) {
 	for ; ; time.Sleep(time.Second) {
 		conn, err := m.DialContext(context.Background(), "tcp", c.Addrs()[0])
 		if err == nil {
@@ -33,7 +33,7 @@ func awaitFirstBroker(c *LiveCluster, m *Machine) {
 }
 
 // copyOrders writes an invoice for each order. A habit changes that.
-func copyOrders(ctx context.Context, c *LiveCluster, m *Machine, habit string) error {
+func copyOrders(ctx context.Context, c *simtest.LiveCluster, m *simtest.Machine, habit string) error {
 	addrs := c.Addrs()
 	if habit == "one address" {
 		addrs = addrs[:1]
@@ -65,9 +65,9 @@ func copyOrders(ctx context.Context, c *LiveCluster, m *Machine, habit string) e
 	return nil
 }
 
-func withHabit(habit string) func(*LiveCluster) {
-	return func(c *LiveCluster) {
-		c.Service("app", 2, func(ctx context.Context, m *Machine) error {
+func withHabit(habit string) func(*simtest.LiveCluster) {
+	return func(c *simtest.LiveCluster) {
+		c.Service("app", 2, func(ctx context.Context, m *simtest.Machine) error {
 			err := copyOrders(ctx, c, m, habit)
 			switch habit {
 			case "stops slowly":
@@ -83,7 +83,7 @@ func withHabit(habit string) func(*LiveCluster) {
 		shop.SendEvery(500*time.Millisecond, 60, "orders", func(i int) (key, value string) { return fmt.Sprint(i), fmt.Sprint("order ", i) })
 		c.Await(shop.Settled())
 		c.Calm()
-		c.Topic("invoices", Value).AtLeastOnce(c.Acked("orders"))
+		c.Topic("invoices", simtest.Value).AtLeastOnce(c.Acked("orders"))
 	}
 }
 
@@ -93,7 +93,7 @@ const stalledInOutage = "stands still while one broker is away"
 // rerun runs a test in a child process. It returns the output and the HTML report, without the finding about the runtime.
 func rerun(t *testing.T, test string, env ...string) (string, overview.Doc) {
 	t.Helper()
-	cmd := exec.Command(os.Args[0], "-test.v", "-test.run="+gotest.Exactly(test), "-test.artifacts", "-test.outputdir="+t.TempDir())
+	cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^"+test+"$", "-test.artifacts", "-test.outputdir="+t.TempDir())
 	cmd.Env = append(os.Environ(), env...)
 	out, err := cmd.CombinedOutput()
 	file := regexp.MustCompile(` report: (.*)`).FindSubmatch(out)
@@ -104,18 +104,18 @@ func rerun(t *testing.T, test string, env ...string) (string, overview.Doc) {
 	if (err != nil) != (page.Head.Verdict == "fail") {
 		t.Fatalf("%v, but the verdict is %s:\n%s", err, page.Head.Verdict, out)
 	}
-	page.Stories = xslices.Filter(page.Stories, func(s overview.Story) bool { return s.Subject != weakRuntime })
+	page.Stories = xslices.Filter(page.Stories, func(s overview.Story) bool { return s.Subject != "deterministic runtime" })
 	return string(out), page
 }
 
 func TestLiveTellsWhatItRepairs(t *testing.T) {
 	const envHabit = "SERVICE_HABIT"
 	if habit := os.Getenv(envHabit); habit != "" {
-		topics := []Topic{{Name: "orders", Partitions: 3}, {Name: "invoices", Partitions: 3}}
+		topics := []simtest.Topic{{Name: "orders", Partitions: 3}, {Name: "invoices", Partitions: 3}}
 		if habit == "one replica" {
 			topics[1].Replicas = 1
 		}
-		Live(t, Config{Topics: topics, Situations: "lasting"}, withHabit(habit))
+		simtest.Live(t, simtest.Config{Topics: topics, Situations: "lasting"}, withHabit(habit))
 		return
 	}
 	const dead, stop = "12s kill n1 for 90m", "12s stop app-1 for 1s"
@@ -141,7 +141,7 @@ func TestLiveTellsWhatItRepairs(t *testing.T) {
 			kind: hanging, subject: exits.ForPeer, output: `awaitFirstBroker`},
 	} {
 		t.Run(c.habit, func(t *testing.T) {
-			out, page := rerun(t, "TestLiveTellsWhatItRepairs", envHabit+"="+c.habit, gotest.EnvSeed+"=1", gotest.EnvShrunk+"=situation "+c.faults)
+			out, page := rerun(t, "TestLiveTellsWhatItRepairs", envHabit+"="+c.habit, "SIM_SEED=1", "SIM_SHRUNK=situation "+c.faults)
 			if (page.Head.Verdict == "fail") != (c.kind == string(promise.Stopped)) || !regexp.MustCompile("(?s)"+c.output).MatchString(out) {
 				t.Error(out)
 			}

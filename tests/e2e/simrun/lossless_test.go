@@ -1,0 +1,27 @@
+package simrun
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"trial/internal/cli"
+	"trial/internal/testkit/trytest"
+)
+
+func TestAHuntAimsInModeLossless(t *testing.T) {
+	code, out, errs := simrun(t, strings.Fields("hunt --seeds 1 --acks 1 --scenario calm --virtual 3s --mode lossless")...)
+	trytest.Expect(t, code, out+errs, cli.ExitFail, "LOSS")
+}
+
+func TestAFailureIsShrunkAndExplained(t *testing.T) {
+	t.Chdir(t.TempDir())
+	code, out, errs := simrun(t, strings.Fields("run --seeds 1 --scenario acks-one --for 5s --mode lossless --acks 1")...)
+	trytest.Expect(t, code, out+errs, cli.ExitFail, `Record \S+ was acknowledged with acks=1`, `faults to [12]:`, "unsafe: acks=1", "needs: ")
+	file := regexp.MustCompile(`replay (\S+\.plan)`).FindStringSubmatch(out)
+	if file == nil {
+		t.Fatalf("no plan file in:\n%s", out)
+	}
+	code, out, _ = simrun(t, "replay", file[1])
+	trytest.Expect(t, code, out, cli.ExitFail, "^fail: rule LOSS")
+}
