@@ -84,7 +84,7 @@ func searchFunction(t *testing.T, user usertest.Folder, name, want string) time.
 	r := user.Run(t, line)
 	r.Match(t, want)
 	if r.Failed {
-		variables := r.Match(t, `replay: (SIM_SEED=[^\n]* )go test `)[1]
+		variables := r.Match(t, `.*replay: (SIM_SEED=[^\n]* )go test `)[1] // earlier ones belong to warnings
 		user.Says(t, variables+line, want)
 	}
 	return r.CPU
