@@ -35,12 +35,12 @@ func TestACorrectServicePassesItsSituations(t *testing.T) {
 	}
 }
 
-// These are the longest cases of TestLongFaultsAreJudgedAsForPrograms in sim/simtest, which has their service.
+// These are the longest cases of TestLongFaultsAreJudgedAsForPrograms in tests/e2e/gotest, which has their service.
 func TestACorrectServiceOutlastsTheLongestFaults(t *testing.T) {
 	t.Parallel()
 	detect.Resume(t)
 	for fault, minutes := range map[string]string{"hold produce from app-1 for 308s until give-up within 30m": "30", "silence for 3660s": "61"} {
-		root := usertest.Folder{Dir: suite.Path(), Env: []string{"SERVICE_HABIT=correct", "SIM_SEED=1", "SIM_SHRUNK=situation 12s " + fault}}
-		root.Says(t, goTest+"-run TestLongFaultsAreJudgedAsForPrograms ./sim/simtest", `calm after `+minutes+`\n.*\nPASS`)
+		tests := usertest.Folder{Dir: suite.Path("tests"), Env: []string{"SERVICE_HABIT=correct", "SIM_SEED=1", "SIM_SHRUNK=situation 12s " + fault}}
+		tests.Says(t, goTest+"-run TestLongFaultsAreJudgedAsForPrograms ./e2e/gotest", `calm after `+minutes+`\n.*\nPASS`)
 	}
 }
