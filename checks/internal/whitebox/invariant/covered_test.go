@@ -44,6 +44,29 @@ func TestAFollowerDiffersBelowTheLogStartOfItsLeader(t *testing.T) {
 	})
 }
 
+func TestAFollowerJoinsTheISROfAnEmptiedLog(t *testing.T) {
+	joins := func(leaderStart int64, uncommitted int) func(w *world) {
+		return func(w *world) {
+			w.replicated(1, 0, 2, 3)
+			for range uncommitted {
+				w.append(0, 1)
+			}
+			w.isr(2, 1, 2, 3)
+			w.lead(2, 1)
+			w.follow(3, 2, 1)
+			w.replicated(2, 1, 3)
+			w.fact(2, view.LogStartMoved{TP: tp, LeaderEpoch: 1, To: leaderStart})
+			w.follow(1, 2, 1)
+			w.isr(2, 1, 1, 2, 3)
+		}
+	}
+	run(t, []testCase{
+		{name: "it differs only in deleted records", events: joins(2, 1)},
+		{name: "W3 the leader still has the record", want: []string{"W3"}, events: joins(1, 1)},
+		{name: "W3 its log ends below the high watermark", want: []string{"W3"}, events: joins(2, 0)},
+	})
+}
+
 func TestADeposedLeaderCommitsWhatTheLastKnownLeaderHas(t *testing.T) {
 	commitsLate := func(holders ...int32) func(w *world) {
 		return func(w *world) {
