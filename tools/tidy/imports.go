@@ -51,7 +51,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"internal/freeport"}, Why: "it finds ports, and starts no server"},
 	{Of: []string{"internal/kafkadist"}, Why: "it finds jars and JDKs, and starts no broker"},
 	{Of: []string{"internal/testkit/testapp"}, Third: []string{"github.com/twmb/franz-go/pkg", "golang.org/x/sys"}, Why: "a service on trial knows nothing of Trial"},
-	{Of: []string{"internal/testkit/trytest"}, May: []string{"internal/cli", "internal/testkit/testapp"}, Third: []string{"go.yaml.in/yaml/v3"}, Why: "its caller decides how simrun runs"},
+	{Of: []string{"internal/testkit/trytest"}, May: []string{"internal/testkit/testapp"}, Third: []string{"go.yaml.in/yaml/v3"}, Why: "its caller decides how simrun runs"},
 	{Of: []string{"internal/testkit/sweep"}, May: []string{"internal/escape", "internal/testcache"}, Why: "it knows nothing of what the seeds test"},
 	{Of: []string{"internal/moved", "internal/release", "internal/site", "internal/image", "internal/dev/..."}, May: []string{"internal/moved"}, Why: "released paths only start their tools"},
 	{Of: []string{"tools/evidence"}, May: []string{"internal/atomicfile"}, Why: "it writes tables, and measures nothing"},

@@ -3,8 +3,7 @@ package trytest
 import (
 	"regexp"
 	"strings"
-
-	"trial/internal/cli"
+	"unicode/utf8"
 )
 
 var printedCommand = regexp.MustCompile(`^ *(replay|shrink|try|play): `)
@@ -13,7 +12,7 @@ var printedCommand = regexp.MustCompile(`^ *(replay|shrink|try|play): `)
 // without a terminal, so that scripts can read them.
 func TooWide(text string) string {
 	for _, l := range strings.Split(text, "\n") {
-		if cli.Width(l) > cli.LineWidth && !printedCommand.MatchString(l) {
+		if utf8.RuneCountInString(l) > 80 && !printedCommand.MatchString(l) {
 			return l
 		}
 	}
