@@ -173,7 +173,7 @@ var ruleTable = []RuleInfo{
 		Promise: "A batch that was once below a high watermark never changes within an era. A leader that was elected cleanly has all these batches",
 		Source:  "KIP-101, KIP-966", Packages: []string{"invariant"}},
 	{Code: "W3", Name: "committed records missing in an in-sync replica", Area: AreaReplication, Class: Difference, Needs: trustedMetadata,
-		Promise: "A replica in the ISR or the ELR has all committed records, unless it has had an unclean restart since it became a member, or its leader has deleted them all. Replicas delete the start of a log only as configured or requested (case G)",
+		Promise: "A replica in the ISR or the ELR has all committed records, unless it has had an unclean restart since it became a member. It may diverge in records that its leader has deleted (case S). Replicas delete the start of a log only as configured or requested (case G)",
 		Source:  "KIP-966", Packages: []string{"invariant"}},
 	{Code: "W4", Name: "high watermark moved too early", Area: AreaReplication, Class: Difference, Needs: trustedMetadata,
 		Promise: "A leader moves the high watermark only when its whole maximal ISR (committed and proposed members) has fetched up to it in this leader epoch. It also waits for eligible followers that are caught up, and counts no fetch with an old broker epoch",

@@ -448,9 +448,12 @@ func (c *checker) inFinalLog(p *part, o int64) string {
 func (c *checker) finishTallies() {
 	for i := range c.eras {
 		t := &c.eras[i]
+		cause := "committed records were lost by faults that the configuration does not survive (see the allowed losses)"
+		if t.name == checks.CaseRestoredRecords {
+			cause = "these records had been deleted, and a new leader has uncommitted records at their offsets"
+		}
 		c.res.Allowed = append(c.res.Allowed, checks.Allowed{
-			Case: t.name, What: "lost", Count: t.count, First: t.record,
-			Sentence: "committed records were lost by faults that the configuration does not survive (see the allowed losses); first: " + t.example,
+			Case: t.name, What: "lost", Count: t.count, First: t.record, Sentence: cause + "; first: " + t.example,
 		})
 	}
 	for k := range c.tally {

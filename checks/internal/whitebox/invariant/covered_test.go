@@ -57,11 +57,28 @@ func TestAFollowerJoinsTheISROfAnEmptiedLog(t *testing.T) {
 			w.replicated(2, 1, 3)
 			w.fact(2, view.LogStartMoved{TP: tp, LeaderEpoch: 1, To: leaderStart})
 			w.follow(1, 2, 1)
+			w.fetched(2, 1, 1)
 			w.isr(2, 1, 1, 2, 3)
 		}
 	}
 	run(t, []testCase{
 		{name: "it differs only in deleted records", events: joins(2, 1)},
+		{name: "its leader is killed", events: func(w *world) {
+			joins(2, 1)(w)
+			w.OnKill(w.at, 2)
+			w.isr(2, 1, 1, 2)
+		}},
+		{name: "it is elected", events: func(w *world) {
+			joins(2, 1)(w)
+			w.isr(1, 2, 1, 2, 3)
+			w.lead(1, 2)
+		}},
+		{name: "W2 it is elected without a later record", want: []string{"W2", "W3", "W4"}, events: func(w *world) {
+			joins(2, 1)(w)
+			w.replicated(2, 1, 3)
+			w.isr(1, 2, 1, 2, 3)
+			w.lead(1, 2)
+		}},
 		{name: "W3 the leader still has the record", want: []string{"W3"}, events: joins(1, 1)},
 		{name: "W3 its log ends below the high watermark", want: []string{"W3"}, events: joins(2, 0)},
 	})

@@ -127,5 +127,8 @@ func (c *Checker) onFetched(n int, f *view.FollowerFetched) {
 		}
 		// A paused leader may process an old fetch that an earlier incarnation of the follower sent.
 		p.rep(m).admitted = max(p.rep(m).admitted, e)
+		if f.Offset <= r.start && p.current(f.LeaderEpoch) {
+			p.noteUndetectable(p.rep(m), f.Offset)
+		}
 	}
 }

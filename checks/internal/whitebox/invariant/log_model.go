@@ -47,8 +47,8 @@ type replica struct {
 	start, end int64
 	hw         int64
 	match      int64 // below this offset the log equals the committed log
-	// differed is the log start offset that deleted records which were not the committed ones. A crash may restore
-	// them (case S), and no leader can detect that.
+	// differed is the log start offset, its own or its leader's, below which it has had records that are not the
+	// committed ones. It may keep them, or a crash may restore them (case S), and no leader can detect that.
 	differed    int64
 	differsFrom int64 // the first of these records
 

@@ -90,7 +90,7 @@ func (c *Checker) DivergedBelow(k checks.Part) (offset int64) {
 	return offset
 }
 
-// noteDivergentLeader notes a new leader that has such divergent records again, because a crash has lowered its log start offset.
+// noteDivergentLeader notes a new leader that has such divergent records: it has not deleted them yet, or a crash has restored them.
 // It returns other records than the committed ones in that range (case S).
 // Recovery rebuilds the leader epoch cache from the restored batches (LogSegment.recover). An epoch starts too late in it
 // if compaction has removed its first batches. The leader cannot detect divergence in that gap (case S, too).
@@ -140,6 +140,16 @@ func (c *Checker) withoutRestored(p *partition, r *replica, leaderEpoch int32, c
 		}
 	}
 	return committed
+}
+
+// noteUndetectable notes the divergent records of a follower that has caught up at its leader's log start offset. The
+// leader can't detect them (LeaderEpochFileCache.endOffsetFor). So the follower may join the ISR, and be elected, before
+// the fetch response makes it delete them (case S).
+func (p *partition) noteUndetectable(r *replica, start int64) {
+	if r.match < start && start <= r.end {
+		r.differs(start)
+		p.follow(r)
+	}
 }
 
 // differs notes that the records from match up to an offset are not the committed ones, and that no leader will notice it.

@@ -216,12 +216,7 @@ func (c *Checker) incomplete(p *partition, n int) bool {
 		return false // the leader of an unclean election has not applied it yet; W2 checks it when it does
 	}
 	c.r.w3.Evaluated++
-	if r.match >= p.trueHW {
-		return false
-	}
-	// A leader that has deleted all committed records can't detect that a follower's copies of them diverge, as in Kafka's
-	// LeaderEpochFileCache.endOffsetFor. The follower deletes them too. W22 has the same exception.
-	return r.end < p.trueHW || p.leaderStart(r.epoch) < p.trueHW
+	return r.match < p.trueHW
 }
 
 func (c *Checker) failComplete(p *partition, n int, when string) {
