@@ -48,9 +48,6 @@ type endpoint struct {
 func newIdentity(set map[string]string) (*identity, error) {
 	get := configsOf(set)
 	p := &identity{rack: get("broker.rack"), bootstrap: configs.List(get("controller.quorum.bootstrap.servers"))}
-	if set["zookeeper.connect"] != "" && get("process.roles") == "" {
-		return nil, errors.New("zookeeper.connect: Kafka 4 has no ZooKeeper; set process.roles=broker,controller, node.id and controller.quorum.bootstrap.servers instead")
-	}
 	for _, role := range configs.List(get("process.roles")) {
 		p.broker, p.controller = p.broker || role == "broker", p.controller || role == "controller"
 	}
@@ -162,7 +159,8 @@ func (p *identity) findLogins(get getter, plan *listenerPlan) (err error) {
 	l := plan.interBroker()
 	switch {
 	case l == nil && get(interBrokerName) == "":
-		return fmt.Errorf("inter.broker.listener.name is missing: no listener uses %s, which security.inter.broker.protocol names", get(interBrokerProtocol))
+		return cmp.Or(kafka.Validate(map[string]string{interBrokerProtocol: get(interBrokerProtocol)}),
+			fmt.Errorf("inter.broker.listener.name is missing: no listener uses %s, which security.inter.broker.protocol names", get(interBrokerProtocol)))
 	case l == nil:
 		return fmt.Errorf("inter.broker.listener.name = %s: listeners has no such listener for clients", get(interBrokerName))
 	}

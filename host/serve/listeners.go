@@ -84,7 +84,7 @@ func readListeners(set map[string]string) (*listenerPlan, error) {
 	p := &listenerPlan{set: maps.Clone(set), controller: endpoint{name: ofQuorum[0], protocol: cmp.Or(protocols[ofQuorum[0]], plaintext)}}
 	for _, l := range list {
 		if l.protocol = protocols[l.name]; l.protocol == "" && l.name != nodesListener {
-			return nil, fmt.Errorf("listener.security.protocol.map has no entry for the listener %s: add one, as in %[1]s:PLAINTEXT", l.name)
+			return nil, unmappedListener(get, l.name)
 		}
 		l.protocol = cmp.Or(l.protocol, plaintext)
 		if i := slices.IndexFunc(told, named(l.name)); i >= 0 {
@@ -106,6 +106,23 @@ func readListeners(set map[string]string) (*listenerPlan, error) {
 	}
 	return p, nil
 }
+
+// unmappedListener explains why a listener has no security protocol. The cause may be a mistyped value.
+func unmappedListener(get getter, name string) error {
+	for _, pair := range configs.List(get(protocolMap)) {
+		if listener, _, ok := strings.Cut(pair, ":"); !ok || !listenerName.MatchString(strings.TrimSpace(listener)) {
+			return fmt.Errorf("%s has %q: write NAME:PROTOCOL, as in CONTROLLER:PLAINTEXT", protocolMap, pair)
+		}
+	}
+	for _, listener := range configs.List(get(controllerNames)) {
+		if !listenerName.MatchString(listener) {
+			return fmt.Errorf("%s has %q: write the name of a listener, as in CONTROLLER", controllerNames, listener)
+		}
+	}
+	return fmt.Errorf("%s has no entry for the listener %s: add one, as in %[2]s:PLAINTEXT", protocolMap, name)
+}
+
+var listenerName = regexp.MustCompile(`^[A-Za-z0-9_.-]+$`)
 
 func named(name string) func(endpoint) bool { return func(l endpoint) bool { return l.name == name } }
 

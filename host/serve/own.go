@@ -24,6 +24,9 @@ func (c *Config) normalizeOwn() (err error) {
 	}
 	all := maps.Clone(c.Own)
 	maps.Copy(all, c.Settings)
+	if err := checkValues(all); err != nil {
+		return err
+	}
 	p, err := newIdentity(all)
 	if err != nil {
 		return err
@@ -65,6 +68,17 @@ func (c *Config) normalizeOwn() (err error) {
 	}
 	c.Settings["log.dirs"] = c.Data
 	return kafka.Validate(c.Settings)
+}
+
+// checkValues checks a node's configs before any is used. Otherwise a mistyped value, such as process.roles=brokers,
+// would be reported as a missing or conflicting config. readListeners checks the listeners.
+func checkValues(set map[string]string) error {
+	if set["zookeeper.connect"] != "" && configsOf(set)("process.roles") == "" {
+		return errors.New("zookeeper.connect: Kafka 4 has no ZooKeeper; set process.roles=broker,controller, node.id and controller.quorum.bootstrap.servers instead")
+	}
+	known := engineSettings(set, set, false)
+	delete(known, "log.dirs") // Config.Data may replace it
+	return kafka.Validate(known)
 }
 
 // node returns the node with its log directories. As in Kafka, they have no folder for each node.

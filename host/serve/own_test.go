@@ -138,6 +138,13 @@ func TestErrorsOfAServerPropertiesNameTheConfig(t *testing.T) {
 		{"CONTROLLER://127.0.0.1:0", "PLAINTEXT://127.0.0.1:0", "listeners has no CONTROLLER"},
 		{"controller.quorum.bootstrap.servers=localhost:9093", "controller.quorum.voters=2@localhost:9093", "node 1 must be in controller.quorum.voters"},
 		{"controller.quorum.bootstrap.servers=localhost:9093", "", "controller.quorum.bootstrap.servers is missing"},
+		{"roles=broker,controller", "roles=brokers,controllers", `process.roles = "brokers,controllers"`},
+		{"roles=broker,controller", "roles=broker,controllers", `process.roles = "broker,controllers"`},
+		{"roles=broker,controller", `roles="broker,controller"`, `process.roles = "\"broker,controller\""`},
+		{"process.roles=broker,controller", "", "process.roles is missing"},
+		{"inter.broker.listener.name=PLAINTEXT", "security.inter.broker.protocol=PLAINTXT", `security.inter.broker.protocol = "PLAINTXT"`},
+		{"PLAINTEXT:PLAINTEXT,", "PLAINTEXT=PLAINTEXT,", `"PLAINTEXT=PLAINTEXT"`},
+		{"names=CONTROLLER\nlistener.security.protocol.map", "names='CONTROLLER'\n#", `controller.listener.names has "'CONTROLLER'"`},
 		{"num.partitions=1", "num.partitions=0", "num.partitions = \"0\""},
 	} {
 		text := strings.Replace(strings.ReplaceAll(stock["server"], "DIR", t.TempDir()), x.from, x.to, 1)
