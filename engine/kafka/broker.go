@@ -273,6 +273,12 @@ func (b *Broker) onUnfenced() {
 	b.h.Logf(engine.Info, "broker %d is unfenced with epoch %d and %d partitions", b.cfg.NodeID, b.lifecycle.epoch, len(b.parts.list))
 	b.bugLOG04Drop()
 	b.listen()
+}
+
+// onLogsOpen starts the background work, as Kafka does before it asks to be unfenced
+// (BrokerMetadataPublisher.initializeManagers). It can't wait for onUnfenced: the metadata
+// may make this broker a leader long before a heartbeat response arrives.
+func (b *Broker) onLogsOpen() {
 	b.h.SetTimer(&b.isrTimer, b.h.Now().Add(b.settings.ms("replica.lag.time.max.ms")/2))
 	b.startPeriodicTasks()
 }

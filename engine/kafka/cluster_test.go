@@ -157,6 +157,31 @@ func TestAnIsolatedFollowerLeavesTheISRAndRejoins(t *testing.T) {
 	}
 }
 
+// The metadata can make a restarted broker a leader long before a heartbeat response says that it is unfenced.
+func TestBackgroundWorkStartsBeforeTheBrokerLearnsThatItIsUnfenced(t *testing.T) {
+	c, _ := three(t, func(cfg *Config) { cfg.Settings["replica.lag.time.max.ms"] = "1000" })
+	controller, _ := c.broker(1).node.Leader()
+	n := controller%3 + 1
+	c.Kill(engine.NodeID(n))
+	c.Start(engine.NodeID(n))
+	c.Run(0)
+	b := c.broker(n)
+	c.Until("its logs are open", clock.Minute, func() bool { return b.lifecycle.readyToUnfence })
+	c.isolate(engine.NodeID(n))
+	c.Run(clock.Second)
+	if b.State() != Recovery {
+		t.Fatalf("the broker is %v", b.State())
+	}
+	if !b.isrTimer.Armed() {
+		t.Error("it doesn't check for lagging followers")
+	}
+	for _, task := range b.periodicTasks {
+		if !task.timer.Armed() {
+			t.Errorf("the task of %s doesn't run", task.setting)
+		}
+	}
+}
+
 func TestTheViewShowsLeadersAndFollowers(t *testing.T) {
 	c, id := three(t, nil)
 	c.produceAll(id, "x")

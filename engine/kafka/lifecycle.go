@@ -366,6 +366,9 @@ func (l *lifecycle) failed(what string, code int16, err error) {
 func (l *lifecycle) ready() {
 	if !l.readyToUnfence {
 		l.readyToUnfence = true
+		if l.state == Recovery { // not if it is shutting down already
+			l.b.onLogsOpen()
+		}
 		l.sendSoon()
 	}
 }
