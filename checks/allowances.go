@@ -77,6 +77,9 @@ type LeaderEpoch struct {
 	Epoch  int32
 	Leader int32 // -1: none
 	NonISR bool  // the leader was elected from outside the ISR: from the ELR, or uncleanly
+	// Rejoined is the latest time at which the leader may have entered the ISR after being fenced or unassigned, or 0 if
+	// it never did. It may have missed a DeleteRecords request from before that time (case S).
+	Rejoined clock.Instant
 }
 
 // Damage is a corruption of batches on the disk of a replica (case F).

@@ -35,7 +35,7 @@ var ruleTable = []RuleInfo{
 		Promise: "An acks=1 record can be missing only as part of a log suffix that a new leader did not have. An acks=0 record is in the log at most once",
 		Source:  "`acks` in Kafka's documentation", Packages: []string{"partlog"}},
 	{Code: "L11", Name: "deleted records available again", Area: AreaLog, Class: Difference,
-		Promise: "Records that DeleteRecords has deleted, with a response without an error, are not available again: no fetch and no earliest offset starts below them. The exception is a crash (case S)",
+		Promise: "Records that DeleteRecords has deleted, with a response without an error, are not available again: no fetch and no earliest offset starts below them. The exception is a new leader that has missed the deletion while it was fenced, or forgotten it in a crash (case S)",
 		Source:  "KIP-107, `Partition.lowWatermarkIfLeader`", Packages: []string{"partlog"}},
 	{Code: "C5", Name: "unknown record in the log", Area: AreaLog, Class: Guarantee,
 		Promise: "The final log contains no record that no client sent, and none that was rejected",

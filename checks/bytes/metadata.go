@@ -48,6 +48,9 @@ type RegisterBroker struct {
 	Dirs        [][16]byte // log directories that are online
 }
 
+// Unfence is UnfenceBrokerRecord (8), or a BrokerRegistrationChangeRecord (17) that unfences the broker.
+type Unfence struct{ ID int32 }
+
 // Setting is ConfigRecord (4). ValueIsNull means that the config was removed.
 type Setting struct {
 	Type        int8
@@ -93,8 +96,14 @@ func decodeKind(r *reader, kind, version uint64) any {
 		return s
 	case 5:
 		return decodeChange(r)
+	case 8:
+		return Unfence{r.i32()}
 	case 9:
 		return RemoveTopic{r.uuid()}
+	case 17:
+		if id, unfenced := decodeRegistrationChange(r); unfenced {
+			return Unfence{id}
+		}
 	case 28:
 		name, _ := r.str()
 		return ClearELR{name}
@@ -134,6 +143,17 @@ func decodeRegister(r *reader, version uint64) RegisterBroker {
 		}
 	})
 	return b
+}
+
+func decodeRegistrationChange(r *reader) (id int32, unfenced bool) {
+	id = r.i32()
+	r.i64() // broker epoch
+	r.tags(func(tag uint64, v *reader) {
+		if tag == 0 {
+			unfenced = v.i8() == -1
+		}
+	})
+	return id, unfenced
 }
 
 func decodePartition(r *reader, version uint64) Partition {

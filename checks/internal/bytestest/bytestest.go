@@ -177,6 +177,12 @@ func RegisterBroker(id int32, epoch int64, fenced bool) []byte {
 	return append(b, f, 0, 0)
 }
 
+// Fencing returns a BrokerRegistrationChangeRecord that fences (1) or unfences (-1) a broker.
+func Fencing(id int32, change int8) []byte {
+	b := append(i32(frame(17, 0), id), make([]byte, 8)...)
+	return append(b, 1, 0, 1, byte(change))
+}
+
 // TopicConfig returns a ConfigRecord of a topic.
 func TopicConfig(topic, key, value string) []byte {
 	return append(str(str(str(append(frame(4, 0), 2), topic), key), value), 0)

@@ -65,6 +65,7 @@ func (c *checker) copyDeleted(p *part, o *op) bool {
 // deletion is an acknowledged DeleteRecords request.
 type deletion struct {
 	requested   int64 // event of the request
+	requestedAt clock.Instant
 	seq         int64 // event of the response
 	to          int64
 	clientEpoch int32 // leader epoch that the client had in its metadata
@@ -84,7 +85,7 @@ func (c *checker) onDeleted(e *history.Event) {
 		c.r.l11.FailWith(e.Seq, e.At, p.objects(e.Offset), []string{c.event(q.seq), Describe(e)},
 			"DeleteRecords for %s up to offset %d succeeded, but the response has low watermark %d", p.name, q.offset, e.Offset)
 	}
-	p.deleted = append(p.deleted, deletion{q.seq, e.Seq, max(q.offset, e.Offset), e.LeaderEpoch, p.lastEpochLed(e.LeaderEpoch)})
+	p.deleted = append(p.deleted, deletion{q.seq, c.h.At(q.seq).At, e.Seq, max(q.offset, e.Offset), e.LeaderEpoch, p.lastEpochLed(e.LeaderEpoch)})
 }
 
 // checkDeleted checks L11 on a response that shows that records from offset `from` on are readable.
@@ -93,9 +94,11 @@ func (c *checker) checkDeleted(p *part, e *history.Event, q *query, from int64) 
 		return // an older log may have been restored
 	}
 	for _, d := range p.deleted {
-		if from < d.to && d.seq < q.seq && c.mayRestore(p, d.clientEpoch, q.epoch, d.requested, e.Seq) && marks.Restored.Excuses("L11", &c.res.Findings) {
-			c.countRestored(p, checks.Range{From: from, To: d.to})
-			continue
+		if from < d.to && d.seq < q.seq {
+			if cause, ok := c.whyRestored(p, d, q.epoch, e); ok && marks.Restored.Excuses("L11", &c.res.Findings) {
+				c.countRestored(p, checks.Range{From: from, To: d.to}, cause)
+				continue
+			}
 		}
 		if d.seq >= q.seq || q.epoch < d.epoch {
 			continue // the query was sent before the deletion was acknowledged, or a deposed leader responded
@@ -111,8 +114,16 @@ func (c *checker) checkDeleted(p *part, e *history.Event, q *query, from int64) 
 	}
 }
 
-// countRestored counts deleted offsets that a leader serves again after a crash (case S).
-func (c *checker) countRestored(p *part, r checks.Range) {
+// whyRestored returns the tally of the form of case S that lets the leader of an epoch serve deleted records at event e.
+func (c *checker) whyRestored(p *part, d deletion, epoch int32, e *history.Event) (cause int, ok bool) {
+	if c.mayRestore(p, d.clientEpoch, epoch, d.requested, e.Seq) {
+		return tallyRestored, true
+	}
+	return tallyMissedDeletion, c.mayHaveMissed(p, d.clientEpoch, epoch, d.requestedAt)
+}
+
+// countRestored counts deleted offsets that a leader serves again (case S).
+func (c *checker) countRestored(p *part, r checks.Range, cause int) {
 	n, was := r.To-r.From, p.restored
 	if both := min(r.To, was.To) - max(r.From, was.From); both > 0 {
 		n -= both
@@ -120,7 +131,7 @@ func (c *checker) countRestored(p *part, r checks.Range) {
 	}
 	p.restored = r
 	if n > 0 {
-		t := &c.tally[tallyRestored]
+		t := &c.tally[cause]
 		t.count += n
 		if t.example == "" {
 			t.example = fmt.Sprintf("%s at offset %d", p.name, r.From)

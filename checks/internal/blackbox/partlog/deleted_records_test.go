@@ -1,6 +1,7 @@
 package partlog
 
 import (
+	"slices"
 	"testing"
 
 	"trial/checks"
@@ -182,6 +183,44 @@ func TestDeletedRecordsMayReturnAfterACrash(t *testing.T) {
 	}
 	if a := res.Allowed; len(a) == 0 || a[len(a)-1].Case != "S" || a[len(a)-1].Count != 1 {
 		t.Errorf("allowed losses %+v, want one record of case S", a)
+	}
+}
+
+// Without a crash, only a leader that has rejoined the ISR since the request may serve deleted records.
+func TestDeletedRecordsMayReturnOnAReplicaThatWasAbsent(t *testing.T) {
+	const before, after = clock.Instant(clock.Second), clock.Instant(3 * clock.Second)
+	for _, c := range []struct {
+		name     string
+		epoch    int // whose leader has rejoined
+		rejoined clock.Instant
+		stored   bool
+		allowed  bool
+	}{
+		{name: "it rejoined after the request", epoch: 4, rejoined: after, allowed: true},
+		{name: "it rejoined before the request", epoch: 4, rejoined: before},
+		{name: "it never left", epoch: 4},
+		{name: "it acknowledged the deletion itself", epoch: 3, rejoined: after},
+		{name: "a later leader rejoined", epoch: 5, rejoined: after},
+		{name: "trial.delete.records.stored", epoch: 4, rejoined: after, stored: true},
+	} {
+		h := New()
+		h.Sent(a, All, 0)
+		h.Sent(b, All, 1)
+		h.Later(2 * clock.Second)
+		h.Delete(1, 1, 3)
+		h.Later(2 * clock.Second)
+		h.Read(0, 2, 4)
+		h.Dump(Hole, At(b, 0))
+		known := ledBy(1, 1, 1, 1, 2, 3)
+		known.Epochs[c.epoch].Rejoined = c.rejoined
+		in := with(known)
+		in.StoredDeletions = c.stored
+		res := Check(&h.History, in)
+		counted := slices.ContainsFunc(res.Allowed, func(a checks.Allowed) bool { return a.Case == "S" && a.Count == 1 })
+		failed := slices.ContainsFunc(res.Findings.Violations(), func(v checks.Violation) bool { return v.Rule == "L11" })
+		if counted != c.allowed || failed == c.allowed {
+			t.Errorf("%s: allowed %+v, violations %v", c.name, res.Allowed, res.Findings.Violations())
+		}
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"trial/checks"
+	"trial/clock"
 )
 
 // changes returns the number of leader epochs of the partition after its first.
@@ -45,6 +46,16 @@ func (p *part) lastEpochLed(epoch int32) int32 {
 // the records that were committed when it left the ISR, and may not have received later deletions (case G).
 func (p *part) nonISRLeader(after, upTo int32) bool {
 	return p.Missing || slices.ContainsFunc(p.Epochs, func(e checks.LeaderEpoch) bool { return e.NonISR && after < e.Epoch && e.Epoch <= upTo })
+}
+
+// mayHaveMissed reports whether a leader of an epoch in (after, upTo] may never have learned of a deletion (case S).
+//
+// For example, n2 is fenced, so n1 acknowledges DeleteRecords without it. n2 restarts and fetches at the log end, which
+// puts it into the ISR. The response has the new log start offset, but is lost. n2 is elected and serves the records.
+func (c *checker) mayHaveMissed(p *part, after, upTo int32, requested clock.Instant) bool {
+	return !c.a.StoredDeletions && slices.ContainsFunc(p.Epochs, func(e checks.LeaderEpoch) bool {
+		return after < e.Epoch && e.Epoch <= upTo && e.Rejoined > requested
+	})
 }
 
 // mayRestore reports whether a leader of an epoch in (after, upTo] crashed between two history events

@@ -339,6 +339,7 @@ const (
 	tallyGone
 	tallyCompacted
 	tallyRestored
+	tallyMissedDeletion
 	tallyInherited
 	tallyRenumbered
 	tallyResentLater
@@ -375,15 +376,16 @@ func (c *checker) addEra(name string, p *part, o *op) {
 }
 
 var tallies = [numTally]checks.Allowed{
-	tallyWeak:        {Case: checks.CaseAcksOne, What: "lost", Sentence: "acks=1 guarantees one copy only: a leader change or a crash after the acknowledgement may remove the record"},
-	tallyZero:        {Case: checks.CaseAcksZero, What: "lost", Sentence: "acks=0 guarantees nothing after a fault or a leader change of the partition"},
-	tallyDuplicates:  {Case: checks.CaseDuplicate, What: "duplicated", Sentence: "a retry may append the record again if the producer is not idempotent, or if the producer state has expired or an allowed loss removed it"},
-	tallyReorder:     {Case: checks.CaseReordered, What: "reordered", Sentence: "a batch that is resent, or was sent to an earlier leader, may be appended after later batches: if the producer is not idempotent and has several requests in flight, or if the producer state has expired or an allowed loss removed it"},
-	tallyGone:        {Case: checks.CaseDeletedRecords, What: "deleted", Sentence: "retention or DeleteRecords deleted the records"},
-	tallyRemoved:     {Case: checks.CaseDeletedTopic, What: "lost", Sentence: "the topic was deleted"},
-	tallyRestored:    {Case: checks.CaseRestoredRecords, What: "restored", Sentence: "after a crash a leader has the log start offset of its last checkpoint, so it returns records again that DeleteRecords had deleted"},
-	tallyRenumbered:  {Case: checks.CaseDuplicate, What: "duplicated", Sentence: "an idempotent producer resends a batch with a new sequence number, although the broker may have appended it before (KAFKA-14034)", Bug: "KAFKA-14034"},
-	tallyResentLater: {Case: checks.CaseReordered, What: "reordered", Sentence: "an idempotent producer resends a batch with a new sequence number, after later batches (KAFKA-14034, KAFKA-14359)"},
-	tallyInherited:   {Case: checks.CaseDeletedTopic, What: "written to a new topic", Sentence: "a producer sends records for a deleted topic to a new topic with the same name"},
-	tallyCompacted:   {Case: checks.CaseDeletedRecords, What: "compacted away", Sentence: "cleanup.policy=compact keeps only the last record of each key, and tombstones only for delete.retention.ms"},
+	tallyWeak:           {Case: checks.CaseAcksOne, What: "lost", Sentence: "acks=1 guarantees one copy only: a leader change or a crash after the acknowledgement may remove the record"},
+	tallyZero:           {Case: checks.CaseAcksZero, What: "lost", Sentence: "acks=0 guarantees nothing after a fault or a leader change of the partition"},
+	tallyDuplicates:     {Case: checks.CaseDuplicate, What: "duplicated", Sentence: "a retry may append the record again if the producer is not idempotent, or if the producer state has expired or an allowed loss removed it"},
+	tallyReorder:        {Case: checks.CaseReordered, What: "reordered", Sentence: "a batch that is resent, or was sent to an earlier leader, may be appended after later batches: if the producer is not idempotent and has several requests in flight, or if the producer state has expired or an allowed loss removed it"},
+	tallyGone:           {Case: checks.CaseDeletedRecords, What: "deleted", Sentence: "retention or DeleteRecords deleted the records"},
+	tallyRemoved:        {Case: checks.CaseDeletedTopic, What: "lost", Sentence: "the topic was deleted"},
+	tallyRestored:       {Case: checks.CaseRestoredRecords, What: "restored", Sentence: "after a crash a leader has the log start offset of its last checkpoint, so it returns records again that DeleteRecords had deleted"},
+	tallyMissedDeletion: {Case: checks.CaseRestoredRecords, What: "restored", Sentence: "a replica that was absent during DeleteRecords rejoined the ISR, and became leader before it had received the new log start offset"},
+	tallyRenumbered:     {Case: checks.CaseDuplicate, What: "duplicated", Sentence: "an idempotent producer resends a batch with a new sequence number, although the broker may have appended it before (KAFKA-14034)", Bug: "KAFKA-14034"},
+	tallyResentLater:    {Case: checks.CaseReordered, What: "reordered", Sentence: "an idempotent producer resends a batch with a new sequence number, after later batches (KAFKA-14034, KAFKA-14359)"},
+	tallyInherited:      {Case: checks.CaseDeletedTopic, What: "written to a new topic", Sentence: "a producer sends records for a deleted topic to a new topic with the same name"},
+	tallyCompacted:      {Case: checks.CaseDeletedRecords, What: "compacted away", Sentence: "cleanup.policy=compact keeps only the last record of each key, and tombstones only for delete.retention.ms"},
 }

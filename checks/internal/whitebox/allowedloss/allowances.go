@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"trial/checks"
+	"trial/clock"
 )
 
 // AddTo adds the faults, the damage, and the topics and leaders of the metadata log to the allowances. Call it last: it
@@ -32,16 +33,21 @@ func (l *Tracker) AddTo(a *checks.Allowances, b *Losses, d checks.Disk) {
 	for i := range b.Metadata.Partitions {
 		p := &b.Metadata.Partitions[i]
 		k := a.Partitions[p.Key]
-		k.Missing, k.Epochs, k.Stuck = false, p.epochs(), slices.Contains(l.stuckAtRead, p.Name()) || l.stuckAtEnd(b, p, d)
+		k.Missing, k.Epochs, k.Stuck = false, l.epochs(p), slices.Contains(l.stuckAtRead, p.Name()) || l.stuckAtEnd(b, p, d)
 		a.Partitions[p.Key] = k
 	}
 }
 
-func (p *Partition) epochs() (list []checks.LeaderEpoch) {
+func (l *Tracker) epochs(p *Partition) (list []checks.LeaderEpoch) {
+	rejoined := map[int32]clock.Instant{}
 	for i := range p.Changes {
-		if c := &p.Changes[i]; c.Elected {
+		c := &p.Changes[i]
+		for _, id := range c.returned { // the timestamp is rounded down, and the controller's clock may be behind
+			rejoined[id] = clock.Instant(clock.Ms(c.timeMs+1-l.cfg.EpochMs) + l.cfg.ClockSkew)
+		}
+		if c.Elected {
 			outside := i > 0 && c.Leader >= 0 && !slices.Contains(p.Changes[i-1].ISR, c.Leader)
-			list = append(list, checks.LeaderEpoch{Epoch: c.LeaderEpoch, Leader: c.Leader, NonISR: outside})
+			list = append(list, checks.LeaderEpoch{Epoch: c.LeaderEpoch, Leader: c.Leader, NonISR: outside, Rejoined: rejoined[c.Leader]})
 		}
 	}
 	return list

@@ -68,6 +68,7 @@ func (e *Elections) OnFault(f *checks.FaultEvent) {
 func (e *Elections) OnFact(at clock.Instant, node int32, fact engine.Fact) {
 	switch f := fact.(type) {
 	case view.PartitionRegistered:
+		e.metadata.nowMs = e.cfg.EpochMs + at.Sub(0).Ms()
 		e.changed(&f)
 	case view.BecameLeader:
 		if m, p := e.find(f.TP); p != nil && f.LeaderEpoch >= p.led {

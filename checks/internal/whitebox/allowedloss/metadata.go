@@ -2,6 +2,7 @@ package allowedloss
 
 import (
 	"fmt"
+	"slices"
 
 	"trial/checks"
 	"trial/checks/bytes"
@@ -16,7 +17,9 @@ type Metadata struct {
 	Topics     []Topic
 	Problems   []string // records that could not be decoded
 
-	index map[checks.Part]int
+	index    map[checks.Part]int
+	unfenced map[int32]int64 // offset of the record that last unfenced each broker; nil if the run doesn't show fencing
+	nowMs    int64           // wall-clock time of the record that is being replayed
 }
 
 // Topic is a topic that ever existed.
@@ -42,6 +45,8 @@ type Change struct {
 	Replicas, ISR, ELR          []int32
 	Elected                     bool    // this record set the leader
 	lastKnown                   []int32 // the last leader of the partition, while there is none
+	timeMs                      int64   // wall-clock time of the record
+	returned                    []int32 // the replicas that join the ISR with this record, and were absent before
 }
 
 // Name returns the name of the partition, which is also the name of its directory.
@@ -71,6 +76,7 @@ func (m *Metadata) apply(b *bytes.Batch) {
 			m.Problems = append(m.Problems, fmt.Sprintf("metadata offset %d: %v", r.Offset, err))
 			return
 		}
+		m.nowMs = r.Timestamp
 		m.record(r.Offset, rec)
 	})
 	if err != nil {
@@ -94,7 +100,31 @@ func (m *Metadata) record(offset int64, rec any) {
 		m.changed(offset, &r)
 	case bytes.ClearELR:
 		m.cleared(offset, r.Topic)
+	case bytes.Unfence:
+		m.unfenced[r.ID] = offset
 	}
+}
+
+// add appends the next state of a partition.
+func (m *Metadata) add(p *Partition, c Change) {
+	c.timeMs, c.returned = m.nowMs, nil
+	for _, id := range c.ISR {
+		if m.wasAbsent(p, id) {
+			c.returned = append(c.returned, id)
+		}
+	}
+	p.Changes = append(p.Changes, c)
+}
+
+// wasAbsent reports whether a broker is outside the ISR, and has been fenced or unassigned since it left.
+// DeleteRecords doesn't wait for such a broker, but does for one that merely lags (Partition.lowWatermarkIfLeader).
+func (m *Metadata) wasAbsent(p *Partition, id int32) bool {
+	for i := len(p.Changes) - 1; i >= 0 && !slices.Contains(p.Changes[i].ISR, id); i-- {
+		if c := &p.Changes[i]; m.unfenced == nil || m.unfenced[id] > c.Offset || !slices.Contains(c.Replicas, id) {
+			return true
+		}
+	}
+	return false
 }
 
 func (m *Metadata) created(offset int64, r *bytes.Partition) {
@@ -106,7 +136,7 @@ func (m *Metadata) created(offset int64, r *bytes.Partition) {
 		m.Partitions = append(m.Partitions, Partition{Key: key, TopicName: topic, name: fmt.Sprintf("%s-%d", topic, r.ID)})
 		p = m.Partition(key)
 	}
-	p.Changes = append(p.Changes, Change{
+	m.add(p, Change{
 		Offset: offset, Leader: r.Leader, LeaderEpoch: r.LeaderEpoch, PartitionEpoch: r.PartitionEpoch,
 		Replicas: r.Replicas, ISR: r.ISR, ELR: r.ELR, lastKnown: r.LastKnownELR, Elected: true,
 	})
@@ -139,7 +169,7 @@ func (m *Metadata) changed(offset int64, r *bytes.PartitionChange) {
 		c.Leader, c.Elected = r.Leader, true
 		c.LeaderEpoch++
 	}
-	p.Changes = append(p.Changes, c)
+	m.add(p, c)
 }
 
 // cleared clears the ELR and the last known leader in all partitions of a topic; "" stands for all

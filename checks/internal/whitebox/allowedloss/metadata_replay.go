@@ -47,7 +47,7 @@ func (r *replay) read(d checks.Disk, nodes []int32) *Metadata {
 	}
 	known, rest := r.skip(best)
 	if first > 0 || r.m == nil || known < len(r.ends) {
-		*r, known, rest = replay{m: &Metadata{index: map[checks.Part]int{}}}, 0, best
+		*r, known, rest = replay{m: &Metadata{index: map[checks.Part]int{}, unfenced: map[int32]int64{}}}, 0, best
 	}
 	m := r.m
 	m.Node, m.End = node, end

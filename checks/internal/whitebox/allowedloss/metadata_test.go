@@ -61,3 +61,27 @@ func TestAContinuedReplayEqualsANewOne(t *testing.T) {
 		}
 	}
 }
+
+func TestALeaderHasRejoinedOnlyIfItWasFencedOutsideTheISR(t *testing.T) {
+	isr := func(members ...int32) []byte { return bytestest.PartitionChange(id, 0, members, -2) }
+	fence, unfence := bytestest.Fencing(2, 1), bytestest.Fencing(2, -1)
+	for _, c := range []struct {
+		name    string
+		records [][]byte
+		want    bool
+	}{
+		{"it was fenced", [][]byte{isr(1, 3), fence, unfence, isr(1, 2, 3)}, true},
+		{"it was fenced, and lagged later", [][]byte{isr(1, 3), fence, unfence, isr(1, 2, 3), isr(1), isr(1, 2)}, true},
+		{"it only lagged", [][]byte{unfence, isr(1, 3), isr(1, 2, 3)}, false},
+		{"another broker was fenced", [][]byte{isr(1), bytestest.Fencing(3, -1), isr(1, 2)}, false},
+		{"it stayed in the ISR", [][]byte{isr(1, 2), unfence}, false},
+	} {
+		w := newSimulation(checks.Topic{})
+		w.records(append(c.records, bytestest.PartitionChange(id, 0, nil, 2))...)
+		w.decide()
+		epochs := w.log.epochs(ReadMetadata(w.disk, []int32{1}).Partition(t0))
+		if len(epochs) != 2 || epochs[0].Rejoined != 0 || (epochs[1].Rejoined > 0) != c.want {
+			t.Errorf("%s: %+v", c.name, epochs)
+		}
+	}
+}

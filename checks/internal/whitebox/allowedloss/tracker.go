@@ -32,9 +32,13 @@
 //     may not rebalance. V13 is skipped while the leader can't commit its records.
 //   - R: KIP-848 assigns partitions by topic id, but clients fetch and commit by name. The deleted partition's owner
 //     can therefore briefly read the new one, and G5 accepts its commits until it revokes the partition.
-//   - S: the records can be an older leader's uncommitted ones, because a follower doesn't truncate below its leader's
-//     log start offset, and their tombstones may be gone. A follower also keeps divergent records there if compaction
-//     removed the start of the next leader epoch.
+//   - S: after an acknowledged DeleteRecords, a later leader either crashed before it stored its log start offset, or
+//     missed the deletion. It can miss it only while it is fenced or unassigned, and must then have rejoined the ISR
+//     after the request: its first fetch is enough for that, and only the response has the new log start offset.
+//     trial.delete.records.stored prevents both. The records can also be an older leader's uncommitted ones, because a
+//     follower doesn't truncate below its leader's log start offset, even if retention has moved it. Their tombstones
+//     may be gone. A follower also keeps divergent records there if compaction removed the start of the next leader
+//     epoch.
 //   - T: the coordinator treats a leaderless partition as deleted
 //     (TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue). A batch verified before the end may even open the
 //     transaction later. A follower that missed a compacted marker may, as leader, accept the next transaction without

@@ -95,8 +95,8 @@ func TestMetadataIsReplayedFromTheLongestLog(t *testing.T) {
 	if c := p.Last(); c.Leader != 2 || c.LeaderEpoch != 1 || c.PartitionEpoch != 2 || !slices.Equal(c.ISR, []int32{2, 3, 1}) {
 		t.Errorf("%+v", c)
 	}
-	if p.Name() != "t-0" || len(p.epochs()) != 2 || b.Metadata.Removed(id) {
-		t.Errorf("%s, leader epochs %v", p.Name(), p.epochs())
+	if p.Name() != "t-0" || len(w.log.epochs(p)) != 2 || b.Metadata.Removed(id) {
+		t.Errorf("%s, leader epochs %v", p.Name(), w.log.epochs(p))
 	}
 	w.records(bytestest.RemoveTopic(id))
 	if b = w.settle(); !b.Metadata.Removed(id) {

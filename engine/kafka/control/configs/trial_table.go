@@ -15,8 +15,8 @@ const (
 	// when its log flusher runs, see log.flush.scheduler.interval.ms.
 	FlushTimer = Prefix + "flush.timer"
 	// StoredDeletions makes DeleteRecords succeed only after the new log start offset is
-	// durable on all live replicas. Kafka writes it later, and after a crash the deleted
-	// records may be visible again.
+	// durable on all live replicas, and keeps the other replicas out of the ISR until they have
+	// it. Kafka does neither, so after a crash or an election the deleted records may be visible again.
 	StoredDeletions = Prefix + "delete.records.stored"
 	// KeptLastLeader allows the last known leader of a partition without a leader to lead again
 	// after a change of min.insync.replicas. In Kafka the partition then waits for an unclean

@@ -159,10 +159,11 @@ func TestCompletedDeletionSurvivesACrashOfAllReplicas(t *testing.T) {
 	}
 }
 
-// A replica that was offline when records were deleted may not join the ISR before it has the
-// new log start.
+// With StoresDeletions, a replica that was offline when records were deleted may not join the
+// ISR before it has the new log start.
 func TestFollowerJoinsTheISRAfterItHasAppliedADeletion(t *testing.T) {
 	c := soloLeader(t, "")
+	c.settings.StoresDeletions = true
 	c.leader().produce(c.batch("a", 3), 1)
 	c.setISR(1, 2)
 	c.w.Run(clock.Millisecond)
@@ -178,6 +179,21 @@ func TestFollowerJoinsTheISRAfterItHasAppliedADeletion(t *testing.T) {
 		Offset: 3, MaxBytes: 1, CurrentEpoch: c.leader().p.LeaderEpoch(), LastFetchedEpoch: c.leader().p.LeaderEpoch(),
 		Follower: 3, FollowerEpoch: c.node(3).epoch, FollowerLogStart: 2,
 	})
+	if len(c.alters) != n+1 {
+		t.Fatal("node 3 does not join")
+	}
+}
+
+// By default such a replica joins with its first fetch, as in Kafka.
+func TestFollowerJoinsTheISRWithoutADeletionByDefault(t *testing.T) {
+	c := soloLeader(t, "")
+	c.leader().produce(c.batch("a", 3), 1)
+	c.setISR(1, 2)
+	c.w.Run(clock.Millisecond)
+	c.fetchAs(2, 3)
+	c.leader().delete(2)
+	n := len(c.alters)
+	c.fetchAs(3, 3)
 	if len(c.alters) != n+1 {
 		t.Fatal("node 3 does not join")
 	}

@@ -68,9 +68,10 @@ func (p *Partition) maybeExpand(f *follower) {
 		p.h.Probe("replica.expand.epoch-start")
 		return
 	}
-	if f.logStart < p.deletedBelow {
+	if f.logStart < p.deletedBelow && p.storesDeletions() {
 		// The follower may have been offline when records were deleted. As leader it would
 		// make them visible again. The response to this fetch contains the new log start.
+		// Kafka doesn't wait for that (Partition.isFollowerInSync; loss case S).
 		p.h.Probe("replica.expand.log-start")
 		p.emitSkipped()
 		return
