@@ -31,7 +31,16 @@ func loadPlan(cmd *cobra.Command, arg string, flags *planFlags) (plan.Plan, erro
 	if err != nil {
 		return p, usagef("%s: %w", arg, err)
 	}
+	for _, note := range plan.OverriddenLines(text) {
+		cli.NewScreen(cmd.ErrOrStderr()).Say(2, "simrun: "+arg+": "+note)
+	}
 	return p, flags.override(cmd.Flags(), &p, arg)
+}
+
+// isPlanFile reports whether loadPlan reads its argument as a file.
+func isPlanFile(arg string) bool {
+	_, err := plan.ParseSeed(arg)
+	return err != nil
 }
 
 // planOfSeed returns the plan whose result simrun run reports for a seed. In mode lossless it runs the seed, to aim the power failure.

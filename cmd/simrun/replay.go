@@ -90,7 +90,7 @@ func newReplay() *cobra.Command {
 			if err := closeTrace(); err != nil {
 				return err
 			}
-			return describe(cmd.OutOrStdout(), res, stories, verbose)
+			return describe(cmd.OutOrStdout(), res, stories, verbose, isPlanFile(args[0]))
 		},
 	}
 	cmd.Flags().StringVar(&trace, "trace", "", "write the trace to `FILE`, - for standard output")
@@ -127,11 +127,14 @@ func openTrace(ro *run.RunOptions, path string, stdout io.Writer) (func() error,
 }
 
 // describe prints the result of a run, after its plan if it is verbose. Otherwise stories replace most of the result.
-func describe(w io.Writer, r run.Result, stories string, verbose bool) error {
+func describe(w io.Writer, r run.Result, stories string, verbose, isWritten bool) error {
 	out := cli.NewScreen(w)
 	if stories != "" && !verbose {
 		fmt.Fprint(out.W, stories)
 		out.Say(4, fmt.Sprintf("hash %s, %s records acknowledged; -v prints more", plan.SeedString(r.Hash), group(r.Acked)))
+		if isWritten {
+			printMissed(out, r.Missed, true)
+		}
 		_, notes := splitNotes(r.Notes)
 		printEngineLimits(out, notes, nil)
 		printLogs(out, "", &r)
@@ -150,9 +153,7 @@ func describe(w io.Writer, r run.Result, stories string, verbose bool) error {
 	for _, x := range r.Restricted {
 		out.Say(8, "    "+x.String())
 	}
-	for _, m := range r.Missed {
-		out.Say(8, "    skipped: "+m)
-	}
+	printMissed(out, r.Missed, verbose || isWritten)
 	for _, u := range r.Undone {
 		out.Say(8, "    not done before the end of the fault phase: "+u)
 	}
@@ -194,6 +195,18 @@ func describe(w io.Writer, r run.Result, stories string, verbose bool) error {
 		return cli.ErrVerdict
 	}
 	return nil
+}
+
+// printMissed prints the faults and actions that had no effect, or only their number. A seed generates many that the
+// fault budget skips.
+func printMissed(out *cli.Screen, missed []string, inFull bool) {
+	if !inFull && len(missed) > 0 {
+		out.Say(8, "    skipped: "+times(len(missed), "fault")+", which -v lists")
+		return
+	}
+	for _, m := range missed {
+		out.Say(8, "    skipped: "+m)
+	}
 }
 
 func newScenarios() *cobra.Command {

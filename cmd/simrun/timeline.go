@@ -68,7 +68,7 @@ func replayWithPage(cmd *cobra.Command, p plan.Plan, o run.RunOptions, closeTrac
 	if err := errors.Join(closeTrace(), writePage(cmd, f, rec, arg)); err != nil {
 		return err
 	}
-	err = describe(cmd.OutOrStdout(), rec.Checked, failure.Stories(rec, verbose), verbose)
+	err = describe(cmd.OutOrStdout(), rec.Checked, failure.Stories(rec, verbose), verbose, isPlanFile(arg))
 	fmt.Fprintf(cmd.OutOrStdout(), "timeline: %s\n", path)
 	return err
 }

@@ -59,6 +59,11 @@ func Suggest(name string) string {
 	if t := configs.Topic(name); t != nil && len(t.Synonyms) > 0 {
 		return fmt.Sprintf("; %s is a topic configuration, the broker's default for it is %s", name, t.Synonyms[0].Name)
 	}
+	if g := configs.Group(name); g != nil && len(g.Synonyms) > 0 {
+		return fmt.Sprintf("; %s is a group configuration, the broker's default for it is %s", name, g.Synonyms[0].Name)
+	} else if g != nil {
+		return fmt.Sprintf("; %s is a group configuration, so set it for each group", name)
+	}
 	best, dist := "", len(name)/3+1
 	for _, known := range configs.Brokers() {
 		if d := spell.Distance(name, known.Name); d < dist {

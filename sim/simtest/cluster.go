@@ -224,7 +224,8 @@ func (c *Cluster) Stage() *cluster.Stage { return c.stage }
 // CreateTopic creates a topic and waits for the result.
 func (c *Cluster) CreateTopic(t Topic) error {
 	c.script.call(c, "CreateTopic %s", t.Name)
-	return c.ask(func(a *cluster.Admin) *cluster.Asked { return a.CreateTopic(t.topic(c.cfg.Brokers)) })
+	c.noteSettings(settings(t.Set)...)
+	return c.ask(func(a *cluster.Admin) *cluster.Asked { return a.CreateTopic(c.cfg.topic(t)) })
 }
 
 // DeleteTopic deletes a topic and waits for the result.
@@ -244,6 +245,7 @@ func (c *Cluster) CreatePartitions(topic string, count int) error {
 // don't account for a changed cleanup.policy or a shortened retention.
 func (c *Cluster) SetTopicConfig(topic, key, value string) error {
 	c.script.call(c, "SetTopicConfig %s %s=%s", topic, key, value)
+	c.noteSettings(cluster.Setting{Key: key, Value: value})
 	return c.ask(func(a *cluster.Admin) *cluster.Asked { return a.SetTopicConfig(topic, key, value) })
 }
 
@@ -251,6 +253,7 @@ func (c *Cluster) SetTopicConfig(topic, key, value string) error {
 // restores the default.
 func (c *Cluster) SetGroupConfig(group, key, value string) error {
 	c.script.call(c, "SetGroupConfig %s %s=%s", group, key, value)
+	c.noteSettings(cluster.Setting{Key: key, Value: value})
 	return c.ask(func(a *cluster.Admin) *cluster.Asked {
 		return a.SetGroupConfigs(group, cluster.Setting{Key: key, Value: value})
 	})
@@ -260,6 +263,7 @@ func (c *Cluster) SetGroupConfig(group, key, value string) error {
 func (c *Cluster) configureGroups() {
 	const attempts = 5
 	for _, g := range c.cfg.Groups {
+		c.noteSettings(settings(g.Set)...)
 		set := func(a *cluster.Admin) *cluster.Asked { return a.SetGroupConfigs(g.Name, settings(g.Set)...) }
 		err := c.ask(set)
 		for n := 1; err != nil && n < attempts; n++ {

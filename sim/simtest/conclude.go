@@ -24,6 +24,7 @@ func (x *executor) conclude() {
 	if !t.Failed() && !x.found && !isSkipped {
 		x.decide()
 	}
+	x.printIgnored(t)
 	x.writeOffers()
 	x.writePage(t)
 	if isSkipped && !t.Failed() && !x.found {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -26,11 +25,13 @@ type Config struct {
 	// Set holds broker configs and topic defaults under Kafka's names. It also accepts the features
 	// eligible.leader.replicas.version and transaction.version. Everything else uses Kafka's defaults, except for
 	// RandomConfigs and a few settings that docs/reference/go.md lists, such as 3 partitions instead of 50 for the
-	// internal topics.
+	// internal topics. A topic config such as retention.ms applies to Topics and to Cluster.CreateTopic; for topics that
+	// clients create, use its broker name (log.retention.ms). The test prints a note for each setting that isn't
+	// simulated, such as num.io.threads. Strict ignores that note.
 	Set map[string]string
 	// RandomConfigs lets the seed choose timeouts, segment sizes, racks and other settings that aren't in Set. It never
-	// weakens a Kafka guarantee, but some values are unrealistic and may break a client library. Run always randomizes
-	// configs with NoFaults, Brokers, Budget and Unbounded.
+	// weakens a Kafka guarantee or rejects a record that Kafka's defaults accept, but some values are unrealistic and may
+	// break a client library. Run always randomizes configs with Brokers, Budget and Unbounded.
 	RandomConfigs bool
 
 	// Engine replaces Trial's brokers in Run, with a GoEngine or realbroker.Engine("kafka:4.4.0").
@@ -101,7 +102,8 @@ type Config struct {
 	Patience time.Duration
 	// Mutant enables one of the deliberate bugs in Trial's broker. It requires the build tag mutants.
 	Mutant string
-	// Plan, if set, can change the plan of each seed before it runs.
+	// Plan, if set, can change the plan of each seed before it runs. The test prints a note if a fault that it adds
+	// never fires.
 	Plan func(p *cluster.Plan)
 
 	openBrokers bool     // the test has not set Brokers
@@ -113,8 +115,8 @@ type Config struct {
 // Topic is a topic that is created before the test function starts.
 type Topic struct {
 	Name       string
-	Partitions int               // default 1 (30 in some fault scenarios, unless any topic sets it)
-	Replicas   int               // default 3, or the number of brokers if that is smaller
+	Partitions int               // default num.partitions if Config.Set has it, else 1 (30 in some fault scenarios, unless any topic sets it)
+	Replicas   int               // default default.replication.factor if Config.Set has it, else 3; at most the number of brokers
 	Set        map[string]string // topic configs by Kafka's names
 }
 
@@ -255,6 +257,7 @@ func (c Config) build(seed uint64, setFaults func(*cluster.Plan)) (cluster.Plan,
 			p.AllowDeadLetters(g.Set[plan.DeadLetterTopic])
 		}
 		p.Inspect = e == nil
+		c.removeSurprises(p, e)
 		setFaults(p)
 		c.fit(p, e)
 		if c.Plan != nil {
@@ -275,11 +278,11 @@ func (c Config) build(seed uint64, setFaults func(*cluster.Plan)) (cluster.Plan,
 const markersAwaited = "trial.transaction.markers.awaited"
 
 func (c Config) cluster() rounds.Cluster {
-	x := rounds.Cluster{Random: c.RandomConfigs || !c.services && !c.Faults.hitsWorkers(), Defaults: map[string]string{}}
+	x := rounds.Cluster{Random: c.hasRandomConfigs(), Defaults: map[string]string{}}
 	x.Options = cluster.Options{
 		Brokers: int32(c.Brokers), For: clock.Duration(c.FaultsFor), Mutant: c.Mutant, Set: settings(c.Set),
 		Services: c.services && c.Faults.kind() == service.AllFaults,
-		Topics:   xslices.Map(c.Topics, func(t Topic) cluster.Topic { return t.topic(c.Brokers) }),
+		Topics:   xslices.Map(c.Topics, c.topic),
 	}
 	if c.Faults == NoFaults || c.Faults.sparesBrokers() {
 		x.Scenario = "calm"
@@ -295,22 +298,4 @@ func (c Config) cluster() rounds.Cluster {
 		x.Defaults[markersAwaited] = "true"
 	}
 	return x
-}
-
-func (t Topic) topic(brokers int) cluster.Topic {
-	if t.Partitions == 0 {
-		t.Partitions = 1
-	}
-	if t.Replicas == 0 {
-		t.Replicas = min(3, brokers)
-	}
-	return cluster.Topic{Name: t.Name, Partitions: int32(t.Partitions), Replicas: int32(t.Replicas), Configs: settings(t.Set)}
-}
-
-func settings(m map[string]string) []cluster.Setting {
-	var out []cluster.Setting
-	for _, k := range slices.Sorted(maps.Keys(m)) {
-		out = append(out, cluster.Setting{Key: k, Value: m[k]})
-	}
-	return out
 }

@@ -19,6 +19,7 @@ import (
 // transactional producers in a test without a service:
 //
 //	                               brokers  services  clients  configs not in Set
+//	NoFaults                       no       no        no       Kafka's defaults
 //	Everywhere                     yes      yes       yes      Kafka's defaults
 //	Crashes, Deployments, Network  no       yes       yes      Kafka's defaults
 //	Budget, Unbounded              yes      yes       no       random

@@ -61,6 +61,7 @@ func (r *runner) replayed(t testing.TB) (in input, replays bool) {
 		if err != nil {
 			t.Fatalf("%s: %s", gotest.EnvPlan, escape.Text(err.Error()))
 		}
+		r.ignored.addWritten(&a.plan, nil)
 		return input{attempt: a, name: filepath.Base(file), replay: variable, final: true}, true
 	}
 	shrunk := r.seeds.Shrunk(t)

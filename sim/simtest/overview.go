@@ -125,7 +125,7 @@ func (x *executor) writePage(t testing.TB) {
 		return
 	}
 	page := x.overview(t.Failed())
-	for _, n := range x.notes() {
+	for _, n := range slices.Concat(x.notes(), x.ignored.list()) {
 		page.Notes = append(page.Notes, overview.Labelled{Label: "Notes", Text: n.Text, Code: n.Code})
 	}
 	if x.search.Situations != nil {

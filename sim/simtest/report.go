@@ -78,6 +78,7 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 // describe returns what has failed in an outcome, and under which faults. was is the outcome before shrinking.
 func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	var b strings.Builder
+	r.ignored.addRun(&a.plan, o)
 	o = o.withoutRepeatedLoss()
 	fmt.Fprintf(&b, "%v\n", o.briefOf(o.fails[0]))
 	for _, l := range o.stack {

@@ -68,6 +68,9 @@ func newRunner(name string, cfg Config, fn any) *runner {
 		cfg.FaultsFor, cfg.services = cmp.Or(cfg.FaultsFor, time.Minute), true
 	}
 	cfg.openBrokers = cfg.Brokers == 0 && cfg.Engine == nil
+	if cfg.Plan != nil {
+		cfg.Plan = r.watching(cfg.Plan)
+	}
 	r.cfg = cfg.withDefaults()
 	file, _ := runtime.FuncForPC(reflect.ValueOf(fn).Pointer()).FileLine(reflect.ValueOf(fn).Pointer())
 	pc, caller, _, _ := runtime.Caller(2)
@@ -182,6 +185,9 @@ type seen struct {
 	Durability durability
 	Draws      []byte // see property.Ending
 	Words      []uint64
+
+	SettingNotes []string          // for configs that the function or Config.Groups has set
+	Unfired      map[string]string // why faults of the plan had no effect, by faultKey
 
 	Survivors, Examined []survivor // the latter are those of its probe
 	StandsStill         bool       // the first failure is work that has ceased, or a wait that has timed out
@@ -398,6 +404,7 @@ func (c *Cluster) ending() {
 // verdict adds the violations that the checkers reported.
 func (c *Cluster) verdict(r *cluster.Result) {
 	at := clock.Instant(r.Virtual)
+	c.noteUnfired()
 	if len(c.fails) > 0 && r.Reached("txn.marker.left.out") {
 		c.line("a known weakness of Kafka may be the cause: a partition without a leader got no marker of a transaction. Set %s=true to exclude it", markersAwaited)
 	}

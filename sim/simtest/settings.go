@@ -45,8 +45,8 @@ func (s *shrinker) needs() (names []string) {
 	return names
 }
 
-// settings lists the non-default settings that a failure needs. If those are not known, Live lists all. Run always has many, and
-// lists none.
+// settings lists the non-default settings that a failure needs. If those are not known, Live lists all. Run may have many
+// random ones, and lists none.
 func (r *runner) settings(a attempt) string {
 	all, head := r.cfg.differences(&a.plan), "config: this run used "
 	if a.needs != nil {

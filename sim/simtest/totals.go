@@ -40,6 +40,7 @@ type totals struct {
 	clockUse   clockUse
 	shown      overview.Evidence
 	repairs    repairTotals
+	ignored    ignoredInput
 	durability durabilityTotals
 	progress   shrinkProgress // of rapid
 }
@@ -51,6 +52,7 @@ func (r *runner) passed(t testing.TB, a attempt, o *outcome) {
 		r.firstSeed = a.plan.Seed
 	}
 	r.passes++
+	r.ignored.addRun(&a.plan, o)
 	r.account.AddStated(ruling(o.Claims, min(len(a.plan.Faults)+len(a.round), 1)))
 	for _, x := range o.Claims {
 		xslices.FindOrAdd(&r.claims, x, func(old *claim) bool { return old.Name == x.Name })

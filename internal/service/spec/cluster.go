@@ -21,6 +21,20 @@ func (s *Spec) Differences() rounds.Differences {
 	return list
 }
 
+// SettingNotes says which configs of the trial don't take effect as they do in Kafka.
+func (s *Spec) SettingNotes() []string {
+	p, _, _ := s.buildCluster(1) // the spec was checked with this seed
+	notes := plan.SettingNotes(&p)
+	for _, g := range s.Groups {
+		for _, c := range SortedSettings(g.Configs) {
+			if note := plan.SettingNote(&p, c); note != "" {
+				notes = append(notes, note)
+			}
+		}
+	}
+	return notes
+}
+
 func (s *Spec) buildCluster(seed uint64) (cluster.Plan, rounds.Differences, error) {
 	c := rounds.Cluster{Production: true, Release: s.Release}
 	c.Options = cluster.Options{Scenario: "calm", Mode: cluster.Unbounded, Brokers: int32(s.Brokers), Set: SortedSettings(s.Configs)}

@@ -14,6 +14,7 @@ import (
 	"trial/internal/program/supervisor"
 	"trial/internal/service/project"
 	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
 )
 
 // ofProject is the part of a Service that only those of a Compose file have.
@@ -63,16 +64,23 @@ func (s *Spec) adoptCluster(at Place, c *project.Cluster) {
 	}
 }
 
-// defaultPartitions is num.partitions for the cluster of a project, whose services may rely on the order in a topic.
+// defaultPartitions is num.partitions if that is set. The cluster of a project also gets Kafka's default for it, because
+// its services may rely on the order in a topic.
 func (s *Spec) defaultPartitions() int {
 	if s.partitions != 0 {
 		return s.partitions
 	}
-	if s.Project == nil || s.Project.Cluster.Brokers == 0 {
+	if s.Configs[plan.DefaultPartitions] == "" && (s.Project == nil || s.Project.Cluster.Brokers == 0) {
 		return defaultPartitions
 	}
-	n, _ := strconv.Atoi(s.Configs["num.partitions"]) // the plan checks it
+	n, _ := strconv.Atoi(s.Configs[plan.DefaultPartitions]) // the plan checks it
 	return min(max(n, 1), mostPartitions)
+}
+
+// defaultReplicationFactor is default.replication.factor if that is set, and otherwise 3, as far as there are brokers.
+func (s *Spec) defaultReplicationFactor() int {
+	n, _ := strconv.Atoi(s.Configs[plan.DefaultReplicas]) // the plan checks it
+	return min(cmp.Or(max(n, 0), 3), s.Brokers)
 }
 
 func composedService(at Place, p *project.Project, c *project.Service) (v *Service, err error) {

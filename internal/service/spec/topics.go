@@ -45,7 +45,7 @@ func (s *Spec) completeTopics() error {
 	}
 	for i := range s.Topics {
 		t := &s.Topics[i]
-		t.Partitions, t.Replicas = cmp.Or(t.Partitions, s.defaultPartitions()), cmp.Or(t.Replicas, min(3, s.Brokers))
+		t.Partitions, t.Replicas = cmp.Or(t.Partitions, s.defaultPartitions()), cmp.Or(t.Replicas, s.defaultReplicationFactor())
 		if why := wire.InvalidTopicName(t.Name); why != "" {
 			return t.Errorf("%s", why)
 		} else if t.Replicas > s.Brokers {

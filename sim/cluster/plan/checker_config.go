@@ -278,8 +278,8 @@ func (p *Plan) CheckerTopic(t *Topic) checks.Topic {
 		Retention: p.retention(t),
 		Name:      t.Name, Partitions: t.Partitions, Replication: t.Replicas, MinISR: int32(p.number(t, "min.insync.replicas", 1)),
 		Unclean:    p.Config(t, "unclean.leader.election.enable") == "true",
-		AppendTime: p.Config(t, "message.timestamp.type") == "LogAppendTime" || p.Setting("log.message.timestamp.type") == "LogAppendTime",
-		FlushEach:  p.Config(t, "flush.messages") == "1" || p.Setting("log.flush.interval.messages") == "1",
+		AppendTime: cmp.Or(p.Config(t, "message.timestamp.type"), p.Setting("log.message.timestamp.type")) == "LogAppendTime",
+		FlushEach:  cmp.Or(p.Config(t, "flush.messages"), p.Setting("log.flush.interval.messages")) == "1",
 	}
 	c.FreeTimes = slices.ContainsFunc(p.Clients, func(c Client) bool {
 		return c.Difficult&(workload.DifficultTimes|workload.DifficultFarTimes) != 0

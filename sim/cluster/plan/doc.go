@@ -8,6 +8,10 @@
 // them, so no client auto-creates a declared topic. Actions with equal times run in line order, after all other events
 // at that time.
 //
+//   - Without their lines, a plan has 3 brokers, 30s of faults, mode budget, a network latency of 1ms, and disks that
+//     sync in 2ms. It lacks eligible leader replicas ("elr true") and KIP-890 ("txn 2"). Of two lines with one key, the
+//     last one wins.
+//   - "topic" and "do create" default to num.partitions and default.replication.factor, which are 1 unless set.
 //   - "mode lossless": a plan file runs as written, without the extra targeted power failure that a search adds.
 //   - "engine": a folder or an engine description also needs --engine.
 //   - "minority" takes pause, kill, stop or cut, and starts after the other faults.

@@ -9,6 +9,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/climate"
 )
 
@@ -100,22 +101,22 @@ func ParsePlan(text string) (Plan, error) { return ParseFor(text, "") }
 // ParseFor is ParsePlan for a plan that will run on the engine with a name, unless that is "". Its faults may name the services of
 // that engine, so the caller validates it again after SetEngine.
 func ParseFor(text, engine string) (Plan, error) {
-	p := Plan{Scenario: Mixed, Mode: Budget}
+	p := beforeParsing()
 	lines, err := splitLines(text)
 	if err != nil {
 		return p, err
 	}
-	versioned := false
+	var keys []string
 	for i, raw := range lines {
 		words := strings.Fields(raw)
 		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
 			continue
 		}
 		key, rest := words[0], words[1:]
-		if !versioned && key != "plan" {
+		if keys == nil && key != "plan" {
 			return p, fmt.Errorf("line %d: a plan begins with the line: plan %d", i+1, PlanVersion)
 		}
-		versioned = true
+		keys = xslices.AppendNew(keys, key)
 		if key == "faults" {
 			if len(rest) > 0 && !strings.HasPrefix(rest[0], "#") {
 				return p, fmt.Errorf("line %d: faults: write each fault on a line of its own, after this line", i+1)
@@ -144,9 +145,11 @@ func ParseFor(text, engine string) (Plan, error) {
 			return p, fmt.Errorf("line %d: %s: %w", i+1, key, err)
 		}
 	}
-	if !versioned {
+	if keys == nil {
 		return p, fmt.Errorf("the plan is empty; it begins with the line: plan %d", PlanVersion)
 	}
+	p.fillTiming(keys)
+	p.fillTopicDefaults()
 	moved := p
 	moved.Engine = &Engine{Name: engine}
 	if engine != "" && moved.mayHaveServices() {
@@ -285,7 +288,7 @@ func (p *Plan) parseTopic(words []string) error {
 	if len(words) == 0 {
 		return fmt.Errorf("it needs a name, as in: topic t partitions=3 replicas=3")
 	}
-	t := Topic{Name: words[0], Partitions: 1, Replicas: 1}
+	t := Topic{Name: words[0], Partitions: omitted, Replicas: omitted}
 	for _, w := range words[1:] {
 		k, v, ok := strings.Cut(w, "=")
 		if !ok {

@@ -1,7 +1,6 @@
 package run
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -87,7 +86,7 @@ func (s *Stage) act(a *plan.Action) {
 
 func (s *Stage) acted(a *plan.Action, err error) {
 	if err != nil {
-		s.run.missed = append(s.run.missed, fmt.Sprintf("do %v %s: %v", a.At, a.Text(), err))
+		s.run.missed = append(s.run.missed, missedAction(a, err))
 	}
 	if on := s.run.o.OnAction; on != nil {
 		on(Acted{s.Now(), *a, err})

@@ -60,6 +60,7 @@ func (r *run) heal() {
 	r.restartUntil = slices.Repeat([]clock.Instant{r.Now().Add(lateFailures)}, int(r.Plan.Brokers))
 	r.stayed, r.undone = r.Operator.End(), r.Operator.Undone()
 	r.margin.endFaults()
+	r.noteCancelled()
 	r.inj.Heal()
 	for _, id := range r.Operator.Left {
 		r.restartNode(id)

@@ -56,7 +56,7 @@ func (r *run) withoutMinority() bool {
 
 func (r *run) skipMinority(why string) {
 	r.Note("minority skipped: %s", why)
-	r.missed = append(r.missed, "minority "+r.Plan.Minority.String()+": "+why)
+	r.missed = append(r.missed, miss{what: "minority " + r.Plan.Minority.String(), why: why})
 }
 
 // chooseMinority returns the candidates of the plan that the cluster can do without, or why there is none.

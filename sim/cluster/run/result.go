@@ -50,16 +50,17 @@ type Result struct {
 	Undone  []string // updates that were not applied by the end of the fault phase
 	Forgot  string   // why the quorum has lost committed metadata; "" if it has not
 	Void    string   // why the white-box checks were disabled before the end; "" if they were not
-	Missed  []string // skipped faults that have a trigger or are for another engine, and actions without effect, with the reason
+	Missed  []string // the faults and actions of the plan that had no effect, with the reason
 
 	// LogStates are the states of the logs at the end. Its Suspended rules were not checked up to the end.
 	LogStates checks.LogStates
 	// Excused counts the checks that missing markers, restored records and recreated topics have excused.
 	Excused checks.Excused
 
-	// These three are empty with Trial's own engine.
+	Notes []string // how the brokers differ from the lines of the plan
+
+	// These two are empty with Trial's own engine.
 	Unchecked []string // rules that cannot be checked on the engine
-	Notes     []string // how the engine differs from the lines of the plan
 	Logs      []string // the output of each node, from n1 on
 
 	// These three are only for a described engine. Violations then has only what fails the run, with causes before their consequences.

@@ -145,7 +145,8 @@ type run struct {
 
 	stayed []string // nodes that should have left by now
 	undone []string // updates that should have been applied by now
-	missed []string // see Result.Missed
+	missed []miss   // see Result.Missed
+	healed bool     // the plan injects no more faults
 
 	cancelled     bool     // see Result.Cancelled
 	faultKinds    []string // see Result.FaultKinds
@@ -424,7 +425,7 @@ func (r *run) onFault(f faults.Fault, nodes []string, skipped string, ended bool
 	case skipped != "":
 		r.Note("fault skipped: %s%v on %v: %s", triggerOf(f), f, nodes, skipped)
 		if f.Anchored() || r.Other != nil {
-			r.missed = append(r.missed, triggerOf(f)+f.String()+": "+skipped)
+			r.missed = append(r.missed, miss{what: triggerOf(f) + f.String(), why: skipped, fault: &f})
 		}
 	case ended:
 		r.Note("fault ends: %v on %v", f, nodes)

@@ -20,6 +20,7 @@ func (r *run) schedule(list faults.Schedule) {
 	r.inj = faults.Apply(r.Target(), list, b, func(f faults.Fault, nodes []string, skipped string, ended bool) {
 		if postponed == r.postponed { // else awaitSetup has dropped this list
 			r.onFault(f, nodes, skipped, ended)
+			r.noteSkipped(f, nodes, skipped)
 		}
 	})
 }

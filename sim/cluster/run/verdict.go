@@ -9,6 +9,7 @@ import (
 	"trial/checks/all"
 	"trial/checks/history"
 	"trial/clock"
+	"trial/internal/xslices"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
@@ -18,12 +19,13 @@ import (
 func (r *run) counted() Result {
 	res := Result{
 		Plan: *r.Plan, Hash: r.Hash(), Events: int64(r.Events()), Virtual: clock.Duration(r.Now()),
-		Faults: int64(r.inj.Injected()), Blackouts: r.FaultLog.Blackouts, Skipped: int64(r.inj.Skipped()), Missed: r.missed,
+		Faults: int64(r.inj.Injected()), Blackouts: r.FaultLog.Blackouts, Skipped: int64(r.inj.Skipped()),
 		Elections: r.counts.elections, ISRChanges: r.counts.isrChanges, Recoveries: r.failovers.over, Shares: r.shares.tap.Events(),
 	}
 	for _, p := range r.Probes() {
 		res.Probes = append(res.Probes, Probe{p.Name, int64(p.Times)})
 	}
+	res.Missed, res.Notes = xslices.Map(r.misses(), miss.String), plan.SettingNotes(r.Plan)
 	r.closeEngine(&res)
 	res.Faults += int64(r.manualFaults)
 	return res

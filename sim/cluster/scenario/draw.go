@@ -104,6 +104,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 			p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, c.Key, c.Value)
 		}
 	}
+	yieldToCaller(&p, &o)
 	if sc.calm {
 		fitUnacknowledged(&p)
 	}
@@ -126,6 +127,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 		fitStart(&p)
 	}
 	fitLossless(&p, sc, &o)
+	restoreCallersSettings(&p, &o)
 	if o.Services {
 		service.DrawInto(&p, service.AllFaults)
 	}

@@ -26,7 +26,7 @@ func fitLossless(p *plan.Plan, sc *Scenario, o *Options) {
 }
 
 // keepGuarantees removes the configs with which the seed would change a guarantee. The topics of the coordinators become as safe
-// as a generated topic, and generated topics get the replication factor that the user has set.
+// as a generated topic.
 func keepGuarantees(p *plan.Plan, o *Options) {
 	mutant, _ := FindQuarry(o.Mutant)
 	p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool {
@@ -38,9 +38,9 @@ func keepGuarantees(p *plan.Plan, o *Options) {
 	if plan.ConfigValue(o.Set, plan.MinISR) == "" {
 		p.Set(plan.MinISR, strconv.Itoa(int(min(2, p.Brokers))))
 	}
-	if n, err := strconv.ParseInt(plan.ConfigValue(o.Set, "default.replication.factor"), 10, 32); err == nil {
-		for i := range p.Topics {
-			p.Topics[i].Replicas = int32(n)
+	for i := range p.Clients { // with min.insync.replicas=1, a client that moves replicas could keep only one
+		if c := &p.Clients[i]; c.Anew != 0 {
+			c.MinISR = max(c.MinISR, min(2, c.Replicas))
 		}
 	}
 }

@@ -241,6 +241,9 @@ func New(s *spec.Spec, o Options) *Report {
 			rep.Assumptions = append(rep.Assumptions, fmt.Sprintf("%s has only %s, so faults may miss them; put {{id}} in them, and Trial sends them repeatedly", l.File, phrase.Count(l.Size(), "record")))
 		}
 	}
+	for _, text := range s.SettingNotes() {
+		rep.Notes = append(rep.Notes, verdict.Notef("setting-ignored", "%s", text))
+	}
 	if differences := s.Differences(); len(differences) > 0 {
 		rep.assumeQuietly(differences.Assumption())
 	}

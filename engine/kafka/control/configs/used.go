@@ -1,6 +1,7 @@
 package configs
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -137,6 +138,19 @@ func brokers() []Def {
 	defs = append(defs, ownDefs...)
 	slices.SortStableFunc(defs, func(a, b Def) int { return strings.Compare(a.Name, b.Name) })
 	return defs
+}
+
+// IsInert reports whether a broker, topic or group config of Kafka has no effect on this engine.
+func IsInert(name string) bool {
+	if d := Broker(name); d != nil {
+		return d.Inert
+	}
+	d := cmp.Or(Topic(name), Group(name))
+	if d == nil {
+		return false
+	}
+	isTiered := strings.HasPrefix(name, "remote.")
+	return isTiered || len(d.Synonyms) > 0 && Broker(d.Synonyms[0].Name).Inert
 }
 
 // UsedRange returns the smallest and the largest value of an integer config that Kafka accepts and the engine uses.

@@ -1,0 +1,90 @@
+package simtest
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/engine/kafka/control/configs"
+	"trial/net/simnet"
+	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+)
+
+// settings sorts configs by name. It spells numbers and booleans as Kafka prints them, because Kafka also accepts
+// "TRUE" and " 2", while the checkers compare text.
+func settings(m map[string]string) []cluster.Setting {
+	var out []cluster.Setting
+	for _, key := range slices.Sorted(maps.Keys(m)) {
+		value := m[key]
+		def := cmp.Or(configs.Broker(key), configs.Topic(key), configs.Group(key))
+		if def != nil && slices.Contains([]kmsg.ConfigType{kmsg.ConfigTypeBoolean, kmsg.ConfigTypeInt, kmsg.ConfigTypeShort, kmsg.ConfigTypeLong}, def.Type) {
+			if parsed, err := def.Parse(value); err == nil {
+				value = parsed
+			}
+		}
+		out = append(out, cluster.Setting{Key: key, Value: value})
+	}
+	return out
+}
+
+// topic completes a topic with the defaults in Config.Set, or else with those of simtest.
+func (c Config) topic(t Topic) cluster.Topic {
+	given := cluster.Plan{Brokers: int32(min(c.Brokers, plan.MaxBrokers)), Settings: settings(c.Set)}
+	partitions, replicas := plan.TopicDefaults(&given, 1, int32(min(3, c.Brokers)))
+	own := map[string]string{}
+	for key, value := range c.Set {
+		if configs.Topic(key) != nil && configs.Broker(key) == nil { // the brokers don't know it, so they can't pass it on
+			own[key] = value
+		}
+	}
+	maps.Copy(own, t.Set)
+	return cluster.Topic{Name: t.Name, Partitions: cmp.Or(int32(t.Partitions), partitions), Replicas: cmp.Or(int32(t.Replicas), replicas), Configs: settings(own)}
+}
+
+// hasRandomConfigs reports whether the seed chooses the settings that the user leaves open. In Run, the fault modes
+// that test only the brokers are searches, and do so by themselves.
+func (c Config) hasRandomConfigs() bool {
+	return c.RandomConfigs || !c.services && c.Faults != NoFaults && !c.Faults.hitsWorkers()
+}
+
+// removeSurprises takes the random choices out of a plan that a user of Kafka could mistake for Kafka's behaviour.
+func (c Config) removeSurprises(p *cluster.Plan, e *plan.Engine) {
+	if !c.hasRandomConfigs() && !c.services && c.Faults == NoFaults {
+		p.Buggify = false                                     // short fetch responses and late ISR changes
+		p.Net.TCPTimeout = simnet.DefaultLimits().UserTimeout // longer than Kafka's own timeouts, so those decide
+	}
+	if _, isGiven := c.Set[configs.InternalSegmentBytes]; !isGiven {
+		rollByIndex(p, e)
+	}
+}
+
+// The sizes from which Kafka derives when an index is full: the bytes of records between two entries by default, and
+// the bytes of an entry in the time index.
+const (
+	indexInterval  = 4096
+	indexEntrySize = 12
+)
+
+// rollByIndex replaces a random segment size by an index size that rolls the topics' segments about as often. Brokers
+// reject a batch that is larger than a segment, whereas a full index only starts the next one.
+func rollByIndex(p *cluster.Plan, e *plan.Engine) {
+	size := p.SettingOr(configs.InternalSegmentBytes, 0)
+	p.Settings = slices.DeleteFunc(p.Settings, func(s cluster.Setting) bool { return s.Key == configs.InternalSegmentBytes })
+	if size == 0 || e != nil && !e.KafkaLogs {
+		return
+	}
+	decides := func(s cluster.Setting) bool {
+		return slices.Contains([]string{
+			"segment.bytes", configs.InternalSegmentBytes, "segment.index.bytes", "log.index.size.max.bytes", "index.interval.bytes", "log.index.interval.bytes",
+		}, s.Key)
+	}
+	for i := range p.Topics {
+		if t := &p.Topics[i]; !slices.ContainsFunc(slices.Concat(t.Configs, p.Settings), decides) {
+			t.Configs = plan.SetConfig(t.Configs, "segment.index.bytes", strconv.FormatInt((size/indexInterval+1)*indexEntrySize, 10))
+		}
+	}
+}

@@ -1,0 +1,129 @@
+package simtest
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"sync"
+	"testing"
+
+	"trial/faults"
+	"trial/internal/escape"
+	"trial/internal/verdict"
+	"trial/internal/xslices"
+	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+)
+
+// ignoredInput collects what the user wrote, but the runs of a test didn't honour: settings that aren't simulated, and
+// faults in a plan that never fired. The test prints these as notes, which never fail it.
+type ignoredInput struct {
+	mu      sync.Mutex // the search may generate plans on several goroutines
+	notes   []string
+	written []string          // the faults from Config.Plan or SIM_PLAN, see faultKey
+	fired   []string          // those that fired in some run
+	why     map[string]string // why a fault didn't fire in its latest run
+}
+
+// faultKey identifies a fault of a plan. A trigger replaces a fault's time when it fires.
+func faultKey(f faults.Fault) string {
+	if f.Anchored() {
+		f.At = 0
+	}
+	return f.When() + " " + f.String()
+}
+
+// watching wraps Config.Plan, to learn what it adds to a plan.
+func (r *runner) watching(change func(*cluster.Plan)) func(*cluster.Plan) {
+	return func(p *cluster.Plan) {
+		generated := xslices.Map(p.Faults, faultKey)
+		change(p)
+		r.ignored.addWritten(p, generated)
+	}
+}
+
+// addWritten notes a plan that the user has written or changed. generated are the faults that it had before.
+func (x *ignoredInput) addWritten(p *cluster.Plan, generated []string) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for _, key := range xslices.Map(p.Faults, faultKey) {
+		if !slices.Contains(generated, key) {
+			x.written = xslices.AppendNew(x.written, key)
+		}
+	}
+	if len(p.Actions) > 0 {
+		x.notes = xslices.AppendNew(x.notes, "simtest doesn't execute the actions of a plan (its do lines); call the methods of Cluster instead")
+	}
+}
+
+// addRun notes a run that has ended.
+func (x *ignoredInput) addRun(p *cluster.Plan, o *outcome) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.notes = xslices.Union(x.notes, slices.Concat(plan.SettingNotes(p), o.SettingNotes))
+	for _, key := range xslices.Map(p.Faults, faultKey) {
+		why, isUnfired := o.Unfired[key]
+		switch {
+		case !slices.Contains(x.written, key):
+		case !isUnfired:
+			x.fired = xslices.AppendNew(x.fired, key)
+		case x.why == nil:
+			x.why = map[string]string{key: why}
+		default:
+			x.why[key] = why
+		}
+	}
+}
+
+func (x *ignoredInput) list() (notes []verdict.Note) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for _, text := range x.notes {
+		notes = append(notes, verdict.Notef("setting-ignored", "%s", text))
+	}
+	for _, key := range x.written {
+		if why := x.why[key]; why != "" && !slices.Contains(x.fired, key) {
+			notes = append(notes, verdict.Notef("fault-not-injected", "the plan's fault %q never fired: %s", key, why))
+		}
+	}
+	return notes
+}
+
+// printIgnored prints the notes even without -v, because go test drops the log of a test that passes.
+func (r *runner) printIgnored(t testing.TB) {
+	t.Helper()
+	for _, n := range r.ignored.list() {
+		if testing.Verbose() || t.Failed() {
+			t.Log("note: " + escape.Text(n.Text))
+		} else {
+			fmt.Fprintf(os.Stderr, "note: %s: %s\n", r.name, escape.Text(n.Text))
+		}
+	}
+}
+
+// noteSettings records which of the configs that a test sets during its run aren't simulated.
+func (c *Cluster) noteSettings(list ...cluster.Setting) {
+	defer c.own()()
+	p := c.stage.Plan()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, s := range list {
+		if text := plan.SettingNote(&p, s); text != "" {
+			c.seen.SettingNotes = xslices.AppendNew(c.seen.SettingNotes, text)
+		}
+	}
+}
+
+// noteUnfired records the faults of the plan that had no effect in a finished run.
+func (c *Cluster) noteUnfired() {
+	c.seen.Unfired = map[string]string{}
+	for _, s := range run.Unfired(c.stage) {
+		c.seen.Unfired[faultKey(s.Fault)] = s.Skipped
+	}
+	if !c.clientFaults.begun {
+		for _, f := range c.clientFaults.list {
+			c.seen.Unfired[faultKey(f)] = "no service had started"
+		}
+	}
+}
