@@ -31,6 +31,7 @@ type Consumer struct {
 	rest         kmsg.FetchResponseTopicPartition // default values for partitions that a response omits
 	checked      uint64                           // Cluster.version for which no partition had anything to do but fetch
 	lastPause    pause
+	poll         pollState
 	turn         int
 	closed       bool
 	soonSet      bool // the timer is set to run the consumer in a separate event

@@ -12,7 +12,8 @@ import (
 func newCompletedFetch(a *assignment, p *kmsg.FetchResponseTopicPartition, fr *responseBuffer, committed bool) *completedFetch {
 	fr.refs++
 	c := &a.fetched
-	*c = completedFetch{frame: fr, data: p.RecordBatches, gen: a.gen, hw: p.HighWatermark, inTxn: c.inTxn[:0]}
+	a.k.poll.arrivals++
+	*c = completedFetch{frame: fr, data: p.RecordBatches, gen: a.gen, arrival: a.k.poll.arrivals, hw: p.HighWatermark, inTxn: c.inTxn[:0]}
 	if committed {
 		for _, t := range p.AbortedTransactions {
 			c.aborted = append(c.aborted, abortedTxn{t.ProducerID, t.FirstOffset})
@@ -55,8 +56,16 @@ func (k *Consumer) dropCompleted(a *assignment) {
 	}
 }
 
-// deliver hands out at most max.poll.records records. A later event continues with the rest.
+// deliver hands out at most max.poll.records records. A later event continues with the rest. If the program polls,
+// the records wait for EndPoll.
 func (k *Consumer) deliver() {
+	if k.poll.used {
+		if k.poll.ready != nil && k.nextInLine() != nil {
+			k.poll.ready()
+		}
+		k.run()
+		return
+	}
 	budget := k.cfg.MaxPollRecords
 	for i := 0; i < len(k.parts) && !k.closed && budget > 0; i++ {
 		a := k.parts[i]
@@ -105,6 +114,7 @@ func (k *Consumer) step(a *assignment) int {
 		k.headers = r.AppendHeaders(k.headers[:0])
 		k.record.Headers = k.headers
 	}
+	k.poll.taken++
 	k.cfg.OnRecord(&k.record)
 	return 1
 }

@@ -104,7 +104,7 @@ type fetchPartition struct {
 // the data of the last response is delivered: otherwise partitions would leave and enter the fetch
 // session all the time (KAFKA-17182).
 func (k *Consumer) fetchFrom(n *node) {
-	if n.removed || k.closed {
+	if n.removed || k.closed || k.poll.used && k.poll.ready == nil {
 		return
 	}
 	if s := k.session(n.id); s.inFlight || k.fetchAgain(s) {

@@ -26,7 +26,7 @@ func failsPoll(err error) bool {
 func (l *groupProgram) failPoll(err error) {
 	l.failure.err = err
 	if l.g.inService {
-		l.pollBuffer()
+		l.awaitRecords()
 	}
 }
 
@@ -43,11 +43,11 @@ func (l *groupProgram) noteDeniedTopics() {
 
 // takeFailure returns the error of the poll that ends now, or nil. Records come first. A service gets the error with its next
 // poll then, so that a busy partition cannot hide it.
-func (l *groupProgram) takeFailure() (err error) {
+func (l *groupProgram) takeFailure(hasRecords bool) (err error) {
 	l.noteDeniedTopics()
 	switch f := &l.failure; {
 	case f.err == nil:
-	case len(l.buffer) == 0 || f.overdue:
+	case !hasRecords:
 		err, f.err, f.overdue = f.err, nil, false
 	case l.g.inService:
 		f.overdue = true

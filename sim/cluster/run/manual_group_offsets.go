@@ -80,11 +80,8 @@ func (l *groupProgram) continueRevocation() {
 	isGone := func(p client.TopicPartition) bool { return slices.Contains(r.parts, p) }
 	l.recordAssignment(r.kind, r.parts)
 	l.parts = slices.DeleteFunc(l.parts, func(p groupPart) bool { return isGone(p.TopicPartition) })
-	l.buffer = slices.DeleteFunc(l.buffer, func(x polledRecord) bool {
-		return isGone(client.TopicPartition{Topic: x.Topic, Partition: x.Partition})
-	})
 	l.pauseIfBusy()
-	l.pollBuffer()
+	l.awaitRecords()
 	r.then()
 }
 
@@ -92,7 +89,11 @@ func (l *groupProgram) continueRevocation() {
 func (l *groupProgram) positions() (list []position) {
 	for i := range l.parts {
 		if p := &l.parts[i]; p.next >= 0 {
-			list = append(list, position{client.GroupOffset{TopicPartition: p.TopicPartition, Offset: p.next, LeaderEpoch: p.epoch}, p.id, p.session, p.next != p.first})
+			next := client.GroupOffset{TopicPartition: p.TopicPartition, Offset: p.next, LeaderEpoch: p.epoch}
+			if consumed, ok := l.k.Consumed(p.TopicPartition); ok && consumed.Offset > p.next {
+				next = consumed // after transaction markers or aborted records
+			}
+			list = append(list, position{next, p.id, p.session, next.Offset != p.first})
 		}
 	}
 	slices.SortStableFunc(list, func(a, b position) int { return client.ByTopic(a.TopicPartition, b.TopicPartition) })
@@ -204,7 +205,7 @@ func (l *groupProgram) seekToCommitted(a *Asked) {
 		l.end(a, ErrNotInGroup, false)
 		return
 	}
-	l.buffer, l.seeking = nil, true
+	l.seeking = true
 	l.pauseIfBusy()
 	sessions := slices.Clone(l.parts)
 	l.m.Committed(l.names(), func(offsets []client.GroupOffset, err error) {
@@ -228,7 +229,6 @@ func (l *groupProgram) seekToCommitted(a *Asked) {
 				l.k.Seek(p.Topic, p.Partition, p.first)
 			}
 		}
-		l.buffer = nil
 		l.g.polled = polledState{l.as, l.positions()}
 		l.pauseIfBusy()
 		l.end(a, nil, false)

@@ -27,7 +27,7 @@ func (l *groupProgram) startPoll(p *Polled, timeout clock.Duration) {
 	l.attendGroup()
 	l.autoCommit()
 	l.continueRevocation()
-	l.pollBuffer()
+	l.awaitRecords()
 }
 
 // attends reports whether the consumer may join its group and take new partitions now.
@@ -47,30 +47,33 @@ func (l *groupProgram) attendGroup() {
 	}
 }
 
-// pollBuffer ends the call of Poll in progress after this event if there are records, or an error for a service.
-func (l *groupProgram) pollBuffer() {
-	fails := l.g.inService && l.failure.err != nil
-	if l.poll != nil && l.gone == nil && (len(l.buffer) > 0 || fails) {
+// awaitRecords lets the call of Poll in progress end as soon as there are records, or an error for a service.
+func (l *groupProgram) awaitRecords() {
+	if l.poll == nil {
+		return
+	}
+	l.k.BeginPoll(l.endPollSoon)
+	if l.g.inService && l.failure.err != nil && l.gone == nil {
 		l.h.SetTimer(&l.pollTimer, l.h.Now())
 	}
 }
 
-// endPoll ends the call of Poll in progress, with the records that were delivered. A rebalance comes first, as
+// endPollSoon ends the call of Poll in progress after this event, unless records must wait.
+func (l *groupProgram) endPollSoon() {
+	if l.poll != nil && !l.busy() {
+		l.h.SetTimer(&l.pollTimer, l.h.Now())
+	}
+}
+
+// endPoll ends the call of Poll in progress, with the records that were fetched. A rebalance comes first, as
 // in Kafka: until it has ended, a poll returns none.
 func (l *groupProgram) endPoll() {
 	p := l.poll
 	if p == nil {
 		return
 	}
-	p.Err = l.takeFailure()
-	if l.gone == nil && p.Err == nil {
-		n := min(len(l.buffer), l.g.cfg.Consumer.MaxPollRecords) // a new partition can add to a full buffer
-		for _, r := range l.buffer[:n] {
-			l.process(l.find(r.Topic, r.Partition), r)
-			p.Records = append(p.Records, r.Record)
-		}
-		l.buffer = l.buffer[n:]
-	}
+	l.k.EndPoll(!l.busy() && !l.failure.overdue)
+	p.Err = l.takeFailure(len(p.Records) > 0)
 	l.returnFromPoll()
 }
 
@@ -87,7 +90,7 @@ func (l *groupProgram) wakeUp() {
 func (l *groupProgram) returnFromPoll() {
 	p := l.poll
 	l.h.StopTimer(&l.pollTimer)
-	l.pauseIfBusy()
+	l.k.EndPoll(false)
 	p.Done, l.poll = true, nil
 	l.g.polled = polledState{l.as, l.positions()}
 	l.awaitPoll()
@@ -118,9 +121,12 @@ func (l *groupProgram) onPollTimeout() {
 	l.continueRevocation()
 }
 
-// pauseIfBusy stops the delivery of records while they would have to wait or would be wrong.
+// busy reports whether records must wait for the end of a seek or a revocation.
+func (l *groupProgram) busy() bool { return l.seeking || l.gone != nil }
+
+// pauseIfBusy stops the delivery of records while they must wait, and resumes it afterwards.
 func (l *groupProgram) pauseIfBusy() {
-	busy := l.seeking || l.gone != nil || len(l.buffer) >= l.g.cfg.Consumer.MaxPollRecords
+	busy := l.busy()
 	if busy == l.paused && !busy {
 		return
 	}

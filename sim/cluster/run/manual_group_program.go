@@ -23,9 +23,8 @@ type groupProgram struct {
 	starts int                 // number of clients that this process has created
 
 	parts   []groupPart
-	buffer  []polledRecord // with ManualPoll: delivered, but not polled yet
-	polls   []*Polled      // calls of Poll that have not started
-	poll    *Polled        // the call of Poll in progress
+	polls   []*Polled // calls of Poll that have not started
+	poll    *Polled   // the call of Poll in progress
 	gone    *revocation
 	open    []*Asked // operations of the caller without a result
 	commits int      // in progress
@@ -66,12 +65,6 @@ type position struct {
 	moved   bool // the application has records of this session
 }
 
-type polledRecord struct {
-	Record
-	id    history.RecordID
-	epoch int32
-}
-
 // revocation is a list of partitions that the consumer must return, or has lost.
 type revocation struct {
 	parts     []client.TopicPartition
@@ -102,6 +95,10 @@ func (l *groupProgram) start() {
 		return
 	}
 	l.k, l.g.err, l.as = k, nil, &client.GroupMember{}
+	if l.g.cfg.ManualPoll {
+		k.EndPoll(false)
+		l.awaitRecords()
+	}
 	l.attendGroup()
 }
 
@@ -190,7 +187,7 @@ func outcomeOf(err error, unknown bool) history.Outcome {
 // closeClients closes the clients without leaving the group.
 func (l *groupProgram) closeClients() {
 	l.recordAssignment(history.Lost, l.names())
-	l.parts, l.buffer, l.gone, l.commits = nil, nil, nil, 0
+	l.parts, l.gone, l.commits = nil, nil, 0
 	l.seeking, l.paused, l.expired, l.closing = false, false, false, false
 	l.joined, l.untold, l.afterSeek, l.failure = false, nil, nil, pollFailure{}
 	if l.m != nil {
@@ -252,7 +249,7 @@ func (l *groupProgram) onGroupError(err error) {
 	l.h.Logf(engine.Info, "%s has left group %s: %v", l.g.Name(), l.g.cfg.GroupID, err)
 	l.g.err = err
 	l.recordAssignment(history.Lost, l.names())
-	l.parts, l.buffer, l.gone, l.commits, l.m = nil, nil, nil, 0, nil
+	l.parts, l.gone, l.commits, l.m = nil, nil, 0, nil
 	l.endAll(err)
 	tellUser("OnError", l.g.cfg.OnError, err)
 }
@@ -265,12 +262,7 @@ func (l *groupProgram) onPosition(topic string, id client.TopicID, partition int
 	if p.id != id && p.id != (client.TopicID{}) {
 		l.replaceTopic(p, id)
 	}
-	l.buffer = slices.DeleteFunc(l.buffer, func(r polledRecord) bool {
-		return r.Topic == topic && r.Partition == partition && r.Offset >= offset
-	})
-	if !slices.ContainsFunc(l.buffer, func(r polledRecord) bool { return r.Topic == topic && r.Partition == partition }) {
-		p.next, p.epoch = offset, -1
-	}
+	p.next, p.epoch = offset, -1
 	if p.id = id; p.first < 0 {
 		p.first = offset
 		if name := plan.PartitionName(topic, partition); why == history.WhyPolicy && offset > 0 && l.g.cfg.Consumer.AutoOffsetReset == client.ResetLatest && !slices.Contains(l.g.skipped, name) {
@@ -288,11 +280,11 @@ func (l *groupProgram) onPosition(topic string, id client.TopicID, partition int
 func (l *groupProgram) replaceTopic(p *groupPart, id client.TopicID) {
 	one := []client.TopicPartition{p.TopicPartition}
 	l.recordAssignment(history.Lost, one)
-	l.buffer = slices.DeleteFunc(l.buffer, func(r polledRecord) bool { return r.Topic == p.Topic && r.Partition == p.Partition })
 	p.id, p.session, p.first, p.committed = id, l.g.node.Cluster.History.NewSession(), -1, -1
 	l.recordAssignment(history.Assigned, one)
 }
 
+// onRecord gives a record to the application.
 func (l *groupProgram) onRecord(r *client.Record) {
 	p := l.find(r.Topic, r.Partition)
 	if p == nil {
@@ -301,22 +293,14 @@ func (l *groupProgram) onRecord(r *client.Record) {
 	e := delivered(l.g.node.Cluster, r)
 	e.Session, e.Committed = p.session, l.g.cfg.Consumer.ReadCommitted
 	l.add(e)
-	in := polledRecord{recordOf(l.g.node.Cluster, r, l.h.Now()), e.Record, r.LeaderEpoch}
-	if !l.g.cfg.ManualPoll {
-		l.process(p, in)
-		return
+	in := recordOf(l.g.node.Cluster, r, l.h.Now())
+	l.g.records = append(l.g.records, in)
+	if l.poll != nil {
+		l.poll.Records = append(l.poll.Records, in)
 	}
-	l.buffer = append(l.buffer, in)
-	l.pollBuffer() // the poll also returns the other records of this event
-	l.pauseIfBusy()
-}
-
-// process gives a record to the application.
-func (l *groupProgram) process(p *groupPart, r polledRecord) {
-	l.g.records = append(l.g.records, r.Record)
-	p.next, p.epoch = r.Offset+1, r.epoch
+	p.next, p.epoch = r.Offset+1, r.LeaderEpoch
 	l.add(history.Event{
-		Kind: history.Processed, Group: l.g.number, Session: p.session, Topic: history.TopicID(p.id), Partition: p.Partition, Offset: r.Offset, Record: r.id,
+		Kind: history.Processed, Group: l.g.number, Session: p.session, Topic: history.TopicID(p.id), Partition: p.Partition, Offset: r.Offset, Record: e.Record,
 	})
 }
 
