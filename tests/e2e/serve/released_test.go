@@ -34,7 +34,7 @@ type release struct {
 
 var (
 	releases = []release{{"31129fc", 30, false}, {"33ed1049", 33, true}, {"93358fcc", 33, true}, {"76cf0805", 33, true}, {"b0c23226", 33, true},
-		{"82ad257d", 33, true}, {"f086df7b", 33, true}}
+		{"82ad257d", 33, true}, {"f086df7b", 33, true}, {"f4e5b492", 33, true}}
 	releasedEnds = []string{"stopped", "killed"}
 )
 

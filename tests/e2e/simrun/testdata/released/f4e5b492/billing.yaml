@@ -1,0 +1,3 @@
+services: {app: {command: ./billing}}
+load: {topic: orders}
+promises: [at-least-once: {topic: invoices}]
