@@ -70,6 +70,20 @@ func (b *Batch) Records() []Record {
 	return out
 }
 
+// Holds reports whether the batch contains a record of a simulated producer, whose value or header carries this id.
+func (b *Batch) Holds(id history.RecordID) (found bool) {
+	_ = b.data.Each(func(r record.Record) error {
+		payload := r.Value
+		if headers := r.Headers(); payload == nil && len(headers) > 0 {
+			payload = headers[0].Value
+		}
+		own, _, _, err := history.ParsePayload(payload)
+		found = found || err == nil && own == id
+		return nil
+	})
+	return found
+}
+
 // Producer returns the producer id; -1 for a producer without idempotence.
 func (b *Batch) Producer() int64 { return b.data.ProducerID() }
 

@@ -9,6 +9,7 @@ import (
 	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
+	"trial/internal/service/promise"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
@@ -53,7 +54,7 @@ func (c *Cluster) Producer(name string, change ...func(*client.ProducerConfig)) 
 	c.script.call(c, "Producer %s", name)
 	c.newClient(name)
 	made := &Producer{c: c}
-	p, err := c.stage.Producer(name, append(slices.Clip(change), func(cfg *client.ProducerConfig) { made.required = int16(cfg.Acks) })...)
+	p, err := c.stage.Producer(name, append(watchDurations(c, change), func(cfg *client.ProducerConfig) { made.required = int16(cfg.Acks) })...)
 	c.must(err)
 	made.p = p
 	c.producers = append(c.producers, made)
@@ -278,9 +279,8 @@ func (k *Consumer) Records() []Record {
 func deliveredRecords(rs []cluster.Record) []Record {
 	var out []Record
 	for _, r := range rs {
-		out = append(out, Record{
-			Topic: r.Topic, Partition: int(r.Partition), Offset: r.Offset, Key: string(r.Key), Value: string(r.Value), At: time.Duration(r.At),
-		})
+		got := promise.Record{Topic: r.Topic, Partition: int(r.Partition), Offset: r.Offset, At: time.Duration(r.At)}
+		out = append(out, Record(got.With(r.Key, r.Value)))
 	}
 	return out
 }
@@ -296,11 +296,7 @@ func (k *Consumer) Delivered(n int) Condition {
 
 // HasAllOf holds once the consumer has received every record that was acknowledged to p.
 func (k *Consumer) HasAllOf(p *Producer) Condition {
-	type place struct {
-		topic, value string
-		partition    int
-	}
-	seen, next := map[place]bool{}, 0
+	seen, next := received{}, 0
 	missing := func() (n int) {
 		rs := k.k.Records()
 		if next > len(rs) { // the consumer was restarted
@@ -308,10 +304,10 @@ func (k *Consumer) HasAllOf(p *Producer) Condition {
 			next = 0
 		}
 		for ; next < len(rs); next++ {
-			seen[place{rs[next].Topic, string(rs[next].Value), int(rs[next].Partition)}] = true
+			seen.add(&rs[next])
 		}
 		for _, s := range p.sent {
-			if s.Acked() && !seen[place{s.Topic, s.Value, s.Partition()}] {
+			if s.Acked() && !seen.has(s.s) {
 				n++
 			}
 		}

@@ -45,6 +45,8 @@ type Cluster struct {
 	calmed    time.Duration    // when Calm has returned last
 	found     *promise.Failure // the first broken promise
 
+	sentTombstones bool // the test has called SendTombstone
+
 	db database
 
 	// Only for Live.
@@ -191,6 +193,12 @@ func (c *Cluster) ISR(topic string, partition int) []string {
 	return c.stage.ISR(topic, int32(partition))
 }
 
+// Replicas returns the names of the brokers that host a partition, starting with the preferred leader.
+func (c *Cluster) Replicas(topic string, partition int) []string {
+	defer c.own()()
+	return c.stage.Replicas(topic, int32(partition))
+}
+
 // Controller returns the name of the active controller, or "" if there is none.
 func (c *Cluster) Controller() string {
 	defer c.own()()
@@ -288,6 +296,7 @@ func (c *Cluster) ask(what func(*cluster.Admin) *cluster.Asked) error {
 	return nil
 }
 
+// start begins a request of the admin client.
 func (c *Cluster) start(what func(*cluster.Admin) *cluster.Asked) *cluster.Asked {
 	defer c.own()()
 	if c.admin == nil {

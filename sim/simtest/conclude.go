@@ -25,6 +25,11 @@ func (x *executor) conclude() {
 		x.decide()
 	}
 	x.printIgnored(t)
+	if t.Failed() && !x.toldTiny {
+		if notes := x.durationNotes(x.tiny); notes != "" {
+			t.Log(strings.TrimSpace(notes))
+		}
+	}
 	x.writeOffers()
 	x.writePage(t)
 	if isSkipped && !t.Failed() && !x.found {

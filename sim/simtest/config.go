@@ -22,6 +22,9 @@ type Config struct {
 	Brokers int // default 3 (8 in some fault scenarios); the first five are also controllers
 	Topics  []Topic
 	Groups  []Group
+	// Racks sets broker.rack. The brokers take the names in turn: with {"a", "b"}, n1 and n3 are in rack a, and n2 is in
+	// rack b. Replicas are spread over the racks as in Kafka, and each rack is a fault target, as in c.Kill("zone a").
+	Racks []string
 	// Set holds broker configs and topic defaults under Kafka's names. It also accepts the features
 	// eligible.leader.replicas.version and transaction.version. Everything else uses Kafka's defaults, except for
 	// RandomConfigs and a few settings that docs/reference/go.md lists, such as 3 partitions instead of 50 for the
@@ -182,6 +185,8 @@ func (c Config) check() error {
 		return fmt.Errorf("faults %q: use simtest.Everywhere, simtest.Budget or simtest.Unbounded, or a kind such as simtest.Crashes", c.Faults)
 	case c.Seeds < 0 || min(c.SeedsFor, c.FaultsFor, c.Limit, c.Patience) < 0:
 		return errors.New("the fields Seeds, SeedsFor, FaultsFor, Limit and Patience must not be negative; 0 is their default")
+	case len(c.Racks) > c.Brokers:
+		return fmt.Errorf("Config.Racks names %d racks, but there are only %d brokers; set Config.Brokers", len(c.Racks), c.Brokers)
 	case c.Seeds > 0 && c.SeedsFor > 0:
 		return errors.New("set either Seeds or SeedsFor")
 	}
@@ -260,6 +265,7 @@ func (c Config) build(seed uint64, setFaults func(*cluster.Plan)) (cluster.Plan,
 		c.removeSurprises(p, e)
 		setFaults(p)
 		c.fit(p, e)
+		c.setRacks(p)
 		if c.Plan != nil {
 			c.Plan(p)
 		}

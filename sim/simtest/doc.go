@@ -47,7 +47,7 @@
 //
 //   - producers: [Acks]
 //   - group consumers: [Earliest], [ReadCommitted], [ManualCommit], [ManualPoll], [NewProtocol], [StaticMember],
-//     [Assignor]
+//     [Assignor], [ClientRack]
 //   - share consumers: [Explicit], [Implicit], [RecordLimit], [Handler]
 //
 // # Acks and the ISR

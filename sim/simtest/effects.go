@@ -101,25 +101,27 @@ func (e *Effects) all() []promise.Effect {
 // Once fails the test unless each record produced exactly one effect. Records that share an id must produce one effect
 // in total. A record whose outcome is unknown to its producer may produce one effect or none. An effect also fails the
 // test if it matches no record, or a record from an uncommitted transaction.
-func (e *Effects) Once(of Records) { e.check(promise.Once, of.inner()) }
+func (e *Effects) Once(of Records) { e.check(promise.Once, of) }
 
 // AtLeastOnce fails the test if a record produced no effect. If every record has several different outputs in a
 // [Cluster.Topic] without faults, the fault scenarios of Live require all of them. Live also warns about duplicates that
 // no fault or rebalance justifies.
-func (e *Effects) AtLeastOnce(of Records) { e.check(promise.AtLeastOnce, of.inner()) }
+func (e *Effects) AtLeastOnce(of Records) { e.check(promise.AtLeastOnce, of) }
 
 // AtMostOnce fails the test if a record produced more than one effect, or if an effect matches no record.
-func (e *Effects) AtMostOnce(of Records) { e.check(promise.AtMostOnce, of.inner()) }
+func (e *Effects) AtMostOnce(of Records) { e.check(promise.AtMostOnce, of) }
 
 // InOrderByKey fails the test if records with the same key and partition were processed out of log order. After a
 // fault, a service may rewind and repeat effects, but it must then repeat all later ones in order too; otherwise an old
-// value could overwrite a newer one. Records without a key or without an effect are ignored.
-func (e *Effects) InOrderByKey(of Records) { e.check(promise.InOrderByKey, of.inner()) }
+// value could overwrite a newer one. Records without a key or without an effect are ignored. To check that the log
+// itself has the order in which records were sent, use [Cluster.InSendOrder].
+func (e *Effects) InOrderByKey(of Records) { e.check(promise.InOrderByKey, of) }
 
 // Within fails the test if a record still has no effect d after Calm, or d after the last acknowledgement if that came
 // later. It waits no longer than that. Fault scenarios with bursts, single records or a larger cluster have no deadline.
 func (e *Effects) Within(d time.Duration, of Records) {
 	e.c.script.call(e.c, "%s.Within %v of %d records", e.name, d, len(of))
+	of = e.withoutNamelessTombstones(of)
 	leave := e.c.own()
 	e.c.allowed = max(e.c.allowed, d)
 	leave()
@@ -147,9 +149,10 @@ func (e *Effects) Within(d time.Duration, of Records) {
 	e.measureFanout(records)
 }
 
-func (e *Effects) check(p promise.Kind, of promise.Records) {
-	e.c.script.call(e.c, "%s.%s of %d records", e.name, p, len(of))
+func (e *Effects) check(p promise.Kind, records Records) {
+	e.c.script.call(e.c, "%s.%s of %d records", e.name, p, len(records))
 	e.c.outsideServices(string(p))
+	of := e.withoutNamelessTombstones(records).inner()
 	e.awaitAndReport(p, p, of)
 	if p == promise.AtLeastOnce {
 		e.measureFanout(of)

@@ -47,11 +47,7 @@ func (e *Effects) OrDeadLetter(topic string, id func(Record) string) *Effects {
 func (e *Effects) read(topic string, id func(Record) string) {
 	c := e.c
 	defer c.own()()
-	name := "reader-" + strings.ReplaceAll(topic, ".", "-")
-	for n := 2; c.stage.Up(name); n++ {
-		name = fmt.Sprint("reader-", n, "-", strings.ReplaceAll(topic, ".", "-"))
-	}
-	r, err := promise.NewReader(c.stage, name, func(r promise.Record) {
+	r, err := promise.NewReader(c.stage, c.readerName(topic), func(r promise.Record) {
 		e.mu.Lock()
 		defer e.mu.Unlock()
 		if place := promise.LetterFor(r); place != "" {
@@ -63,6 +59,16 @@ func (e *Effects) read(topic string, id func(Record) string) {
 	c.must(err)
 	r.Add(topic)
 	e.readers = append(e.readers, r)
+}
+
+// readerName returns an unused name for the node of a consumer that reads a topic for a check.
+func (c *Cluster) readerName(topic string) string {
+	topic = strings.ReplaceAll(topic, ".", "-")
+	name := "reader-" + topic
+	for n := 2; c.stage.Up(name); n++ {
+		name = fmt.Sprint("reader-", n, "-", topic)
+	}
+	return name
 }
 
 // Requests records the requests that the test sends to a service, so that checks can require an effect for each accepted one.

@@ -274,5 +274,6 @@ func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
 // reportsEachSeed is true for a test with fixed seeds, and without services on simulated clients.
 func (x *executor) reportsEachSeed(run *ran) bool {
 	isOpen := x.seeds.Fresh || x.cfg.RandomSeeds || x.seeds.Time > 0 || x.inline && x.live
-	return !isOpen && run.Machines == 0 && len(run.in.round) == 0 && !run.in.final && !run.endsTest() && !x.cfg.isWanted(&run.outcome)
+	isMistyped := len(run.TinyDurations)+len(x.cfg.tinyDurations()) > 0 // every seed would repeat that
+	return !isOpen && !isMistyped && run.Machines == 0 && len(run.in.round) == 0 && !run.in.final && !run.endsTest() && !x.cfg.isWanted(&run.outcome)
 }

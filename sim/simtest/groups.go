@@ -85,7 +85,7 @@ func (c *Cluster) GroupConsumer(name, group, topic string, change ...func(*Group
 	defer c.own()()
 	c.script.call(c, "GroupConsumer %s of group %s, topic %s", name, group, topic)
 	c.newClient(name)
-	g, err := c.stage.GroupConsumer(name, group, []string{topic}, append(change, func(cfg *GroupConfig) {
+	g, err := c.stage.GroupConsumer(name, group, []string{topic}, append(watchDurations(c, change), func(cfg *GroupConfig) {
 		c.checkSession(name, cfg)
 		for _, t := range cfg.Topics {
 			if c.Partitions(t) == 0 {
@@ -265,20 +265,16 @@ type Sender interface {
 // missingOf returns a function that counts the acknowledged records of a producer that a group lacks. It is called after each
 // event of the simulation, so news passes on only the records that the group has received since its last call.
 func missingOf(p Sender, news func(got func(*cluster.Record))) func() int {
-	type place struct {
-		topic, value string
-		partition    int
-	}
-	seen, acks, n := map[place]bool{}, -1, 0
+	seen, acks, n := received{}, -1, 0
 	return func() int {
 		changed := acks != p.acks()
-		news(func(r *cluster.Record) { seen[place{r.Topic, string(r.Value), int(r.Partition)}], changed = true, true })
+		news(func(r *cluster.Record) { seen.add(r); changed = true })
 		if !changed {
 			return n
 		}
 		acks, n = p.acks(), 0
 		for _, s := range p.written() {
-			if !seen[place{s.Topic, s.Value, int(s.s.Partition)}] {
+			if !seen.has(s.s) {
 				n++
 			}
 		}

@@ -26,6 +26,10 @@ func (r Record) Header(key string) string { return promise.Record(r).Header(key)
 // Producer returns the machine that sent an acknowledged record. It is "" for a record that a simulated consumer returns.
 func (r Record) Producer() string { return promise.Record(r).Producer() }
 
+// IsTombstone reports whether the record has a key and a null value; see [Producer.SendTombstone]. Value is "" then, as
+// it is for an empty value.
+func (r Record) IsTombstone() bool { return promise.Record(r).IsTombstone() }
+
 // IsRequest reports whether the record represents a request returned by [Requests.Accepted].
 func (r Record) IsRequest() bool { return promise.Record(r).IsRequest() }
 

@@ -97,6 +97,7 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	if o.key() != losslessKey {
 		b.WriteString(o.story)
 	}
+	b.WriteString(r.durationNotes(o.TinyDurations))
 	if len(o.outside) > 0 {
 		b.WriteString("note:   " + o.realServers() + "\n")
 	}

@@ -67,7 +67,7 @@ func newRunner(name string, cfg Config, fn any) *runner {
 	if r.live {
 		cfg.FaultsFor, cfg.services = cmp.Or(cfg.FaultsFor, time.Minute), true
 	}
-	cfg.openBrokers = cfg.Brokers == 0 && cfg.Engine == nil
+	cfg.openBrokers = cfg.Brokers == 0 && cfg.Engine == nil && len(cfg.Racks) == 0
 	if cfg.Plan != nil {
 		cfg.Plan = r.watching(cfg.Plan)
 	}
@@ -193,6 +193,8 @@ type seen struct {
 	StandsStill         bool       // the first failure is work that has ceased, or a wait that has timed out
 
 	DependsOnTCP bool // see search.Outcome
+
+	TinyDurations []string // of its clients; see tinyDurations
 
 	// For the page: the story of the first broken promise, the name of its claim, and the longest standstill.
 	Told        *overview.Story

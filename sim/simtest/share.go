@@ -56,7 +56,7 @@ func Handler(d time.Duration, f func(ShareRecord) Acknowledgement) func(*ShareCo
 
 // ShareRecord is a record that a share consumer has acquired.
 //
-// Its methods, from [Record]: ID, Header, Producer, IsRequest, String.
+// Its methods, from [Record]: ID, Header, Producer, IsTombstone, IsRequest, String.
 type ShareRecord struct {
 	Record
 	// Deliveries is the delivery count, starting at 1. A count may repeat after a leader change.
@@ -90,7 +90,7 @@ func (c *Cluster) ShareConsumer(name, group, topic string, change ...func(*Share
 	defer c.own()()
 	c.script.call(c, "ShareConsumer %s of group %s, topic %s", name, group, topic)
 	c.newClient(name)
-	s, err := c.stage.ShareConsumer(name, group, []string{topic}, append(slices.Clip(change), func(cfg *ShareConfig) {
+	s, err := c.stage.ShareConsumer(name, group, []string{topic}, append(watchDurations(c, change), func(cfg *ShareConfig) {
 		for _, t := range cfg.Topics {
 			if c.Partitions(t) == 0 {
 				c.fatal(c.where(), "share consumer %s: there is no topic %s", name, t)

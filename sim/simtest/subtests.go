@@ -83,6 +83,7 @@ func (x *executor) tellRun(judged *search.Outcome) {
 	in, o := run.in, &run.outcome
 	t.Helper()
 	x.accepted = xslices.Union(x.accepted, judged.Met.IDs())
+	x.tiny = xslices.Union(x.tiny, o.TinyDurations)
 	x.showAccepted(in, judged.Met)
 	switch {
 	case in.err != nil:

@@ -43,6 +43,8 @@ type totals struct {
 	ignored    ignoredInput
 	durability durabilityTotals
 	progress   shrinkProgress // of rapid
+	tiny       []string       // seen.TinyDurations of all runs
+	toldTiny   bool           // a report has named them
 }
 
 // passed notes a run without a failure.

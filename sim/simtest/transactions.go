@@ -11,6 +11,7 @@ import (
 	"trial/client"
 	"trial/internal/wiretap"
 	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // Operation is the result of a client call that takes time, such as a commit. In a service, the call blocks, so the
@@ -104,7 +105,7 @@ func (c *Cluster) TransactionalProducer(name, transactionalID string, change ...
 	defer c.own()()
 	c.script.call(c, "TransactionalProducer %s with transactional.id %s", name, transactionalID)
 	c.newClient(name)
-	t, err := c.stage.TransactionalProducer(name, transactionalID, change...)
+	t, err := c.stage.TransactionalProducer(name, transactionalID, watchDurations(c, change)...)
 	c.must(err)
 	p := &Producer{c: c, p: t.Producer(), txns: t, required: -1}
 	c.producers = append(c.producers, p)
@@ -133,9 +134,13 @@ func (t *TransactionalProducer) Send(topic, key, value string) *Sent {
 	c := t.p.c
 	defer c.own()()
 	c.script.call(c, "%s sends to %s: key %q, value of %d bytes, sum %08x", t.name(), topic, key, len(value), crc32.ChecksumIEEE([]byte(value)))
-	s, err := t.t.Send(topic, -1, keyBytes(key), []byte(value))
+	return t.send(topic, key, []byte(value))
+}
+
+func (t *TransactionalProducer) send(topic, key string, value []byte) *Sent {
+	s, err := t.t.Send(topic, -1, keyBytes(key), value)
 	t.use("Send", err)
-	m := t.p.add(topic, key, value, s)
+	m := t.p.add(topic, key, string(value), s)
 	m.txn = t.latest
 	return m
 }
@@ -148,6 +153,17 @@ func (t *TransactionalProducer) SendOffsets(of *GroupConsumer) *Operation {
 	t.p.c.script.call(t.p.c, "%s sends the offsets of %s", t.name(), of.g.Name())
 	a, err := t.t.SendOffsets(of.g)
 	t.use("SendOffsets", err)
+	return t.p.c.operation(a)
+}
+
+// SendOffsetsUnfenced is SendOffsets without group fencing (KIP-447), like the old sendOffsetsToTransaction(offsets,
+// groupId) or new ConsumerGroupMetadata(groupId). The coordinator gets no member id and no generation, so it also
+// accepts the offsets of a consumer that has lost its partitions, and records can be processed twice.
+func (t *TransactionalProducer) SendOffsetsUnfenced(of *GroupConsumer) *Operation {
+	defer t.p.c.own()()
+	t.p.c.script.call(t.p.c, "%s sends the offsets of %s without its generation", t.name(), of.g.Name())
+	a, err := run.SendOffsetsUnfenced(t.t, of.g)
+	t.use("SendOffsetsUnfenced", err)
 	return t.p.c.operation(a)
 }
 

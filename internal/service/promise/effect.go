@@ -118,8 +118,8 @@ func NewReader(s *cluster.Stage, name string, got func(Record)) (r *Reader, err 
 		cfg.OnRecord = func(x *client.Record) {
 			if k := (lane{topic: x.Topic, partition: int(x.Partition)}); x.Offset >= r.next[k] { // after a restart it begins again
 				r.next[k] = x.Offset + 1
-				got(Record{Topic: x.Topic, Partition: k.partition, Offset: x.Offset, Key: string(x.Key), Value: string(x.Value), At: time.Duration(s.Now()),
-					sent: &sending{headers: headerMap(x.Headers), sum: history.ContentLabel(x.Key, x.Value)}})
+				got(Record{Topic: x.Topic, Partition: k.partition, Offset: x.Offset, At: time.Duration(s.Now()),
+					sent: &sending{headers: headerMap(x.Headers), sum: history.ContentLabel(x.Key, x.Value)}}.With(x.Key, x.Value))
 			}
 		}
 	})

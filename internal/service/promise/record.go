@@ -25,6 +25,8 @@ type Record struct {
 
 	sent *sending // only of records whose sending is known
 	by   *naming  // only after Records.By
+
+	tombstone bool // it has a key and a null value
 }
 
 // Records is a list of records that brokers acknowledged, in the order of acknowledgement. Use it like any
@@ -66,7 +68,6 @@ type sending struct {
 	at        time.Duration
 	producer  string
 	headers   map[string]string
-	tombstone bool             // of a simulated producer: it has a key and no value
 	timestamp int64            // of a record in a batch
 	sum       history.Label    // of its key and value
 	id        history.RecordID // 0 until a simulated producer has got it
@@ -99,6 +100,15 @@ func (r Record) Producer() string {
 	return r.sent.producer
 }
 
+// With returns the record with a key and a value, in which nil stands for null.
+func (r Record) With(key, value []byte) Record {
+	r.Key, r.Value, r.tombstone = string(key), string(value), key != nil && value == nil
+	return r
+}
+
+// IsTombstone reports whether the record has a key and a null value.
+func (r Record) IsTombstone() bool { return r.tombstone }
+
 // place names a record as Kafka's tools do.
 func (r Record) place() string {
 	if r.IsRequest() {
@@ -110,7 +120,7 @@ func (r Record) place() string {
 }
 
 func (r Record) String() string {
-	if r.sent != nil && r.sent.tombstone {
+	if r.tombstone {
 		return fmt.Sprintf("%s (key %s, a tombstone)", r.place(), quote(r.Key))
 	}
 	return r.place() + Content(r.Key, r.Value)
@@ -137,10 +147,7 @@ func OfBatch(b *wiretap.Batch) Records {
 		}
 		s := sent
 		s.id, s.timestamp, s.headers, s.sum = r.ID, r.Timestamp, headerMap(r.Headers), history.ContentLabel(r.Key, r.Value)
-		out = append(out, Record{
-			Topic: b.Topic, Partition: b.Number, Offset: offset, Key: string(r.Key), Value: string(r.Value), At: b.Acked,
-			sent: &s,
-		})
+		out = append(out, Record{Topic: b.Topic, Partition: b.Number, Offset: offset, At: b.Acked, sent: &s}.With(r.Key, r.Value))
 	}
 	return out
 }
@@ -177,12 +184,12 @@ func headerMap(list []client.Header) map[string]string {
 func OfProducer(producer string, acks int16, at time.Duration, s *cluster.Sent, txn *wiretap.Txn) Record {
 	sent := &sending{
 		at: at, producer: producer, attempts: s.Attempts, id: s.Record, sum: history.ContentLabel(s.Key, s.Value), headers: headerMap(s.Headers),
-		acks: acks, outcome: cmp.Or(s.Outcome, history.Info), answered: time.Duration(s.At), txn: txn, tombstone: s.Key != nil && s.Value == nil,
+		acks: acks, outcome: cmp.Or(s.Outcome, history.Info), answered: time.Duration(s.At), txn: txn,
 	}
 	if s.Err != nil {
 		sent.err = s.Err.Error()
 	}
-	return Record{Topic: s.Topic, Partition: int(s.Partition), Offset: s.Offset, Key: string(s.Key), Value: string(s.Value), At: time.Duration(s.At), sent: sent}
+	return Record{Topic: s.Topic, Partition: int(s.Partition), Offset: s.Offset, At: time.Duration(s.At), sent: sent}.With(s.Key, s.Value)
 }
 
 // Text returns something that is no record in the form of one, so that the functions for ids can read it.

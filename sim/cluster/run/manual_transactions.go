@@ -119,7 +119,19 @@ func SendInTransaction(t *TransactionalProducer, topic string, partition int32, 
 // SendOffsets adds the offsets after the records that a consumer has received to the open transaction
 // (sendOffsetsToTransaction). With ManualPoll, these are the records that Poll has returned.
 func (t *TransactionalProducer) SendOffsets(g *GroupConsumer) (*Asked, error) {
+	return t.askOffsets(g, g.state())
+}
+
+// SendOffsetsUnfenced is TransactionalProducer.SendOffsets as before KIP-447: the request names only the group.
+func SendOffsetsUnfenced(t *TransactionalProducer, g *GroupConsumer) (*Asked, error) {
 	state := g.state()
+	if state.as != nil {
+		state.as = &client.GroupMember{Group: g.Group(), Generation: -1}
+	}
+	return t.askOffsets(g, state)
+}
+
+func (t *TransactionalProducer) askOffsets(g *GroupConsumer, state polledState) (*Asked, error) {
 	return t.ask("offsets of "+g.Name()+" in a transaction of "+t.Name(), func(l *txnProgram, x *transaction, a *Asked) { l.sendOffsets(x, g, state, a) })
 }
 

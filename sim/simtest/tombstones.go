@@ -1,0 +1,82 @@
+package simtest
+
+import (
+	"slices"
+
+	"trial/internal/verdict"
+	"trial/internal/xslices"
+	"trial/sim/cluster"
+)
+
+// SendTombstone is Send for a record with a null value; Send with the value "" sends an empty one. In a topic with
+// cleanup.policy=compact, compaction removes the key's earlier records, and after delete.retention.ms the tombstone too.
+// As in Kafka it skips the active segment, so set a small segment.ms and send a later record.
+//
+// A tombstone has no value to serve as its id, so the checks of [Effects] leave it out and the pass is INCOMPLETE.
+// Select another id with [Records.By], or remove the tombstones from the list with [Record.IsTombstone].
+func (p *Producer) SendTombstone(topic, key string) *Sent {
+	defer p.c.own()()
+	p.noteTombstone(topic, key)
+	return p.add(topic, key, "", p.p.Send(topic, -1, []byte(key), nil))
+}
+
+// SendTombstone sends a tombstone in the open transaction; see [Producer.SendTombstone].
+func (t *TransactionalProducer) SendTombstone(topic, key string) *Sent {
+	defer t.p.c.own()()
+	t.p.noteTombstone(topic, key)
+	return t.send(topic, key, nil)
+}
+
+func (p *Producer) noteTombstone(topic, key string) {
+	p.c.script.call(p.c, "%s sends a tombstone to %s: key %q", p.name(), topic, key)
+	if key == "" {
+		p.c.misuse("SendTombstone of %s: a tombstone needs a key", p.name())
+	}
+	p.c.sentTombstones = true
+}
+
+// withoutNamelessTombstones leaves out the tombstones whose id is empty, and reports that gap. They would count as one
+// record, so a lost one would go unnoticed and two processed ones would look like a duplicate. Released tests in which
+// only real clients send tombstones keep that result.
+func (e *Effects) withoutNamelessTombstones(of Records) Records {
+	c := e.c
+	rest := slices.DeleteFunc(slices.Clone(of), func(r Record) bool { return r.IsTombstone() && r.ID() == "" })
+	defer c.own()()
+	if !c.sentTombstones || len(rest) == len(of) {
+		return of
+	}
+	text := "the tombstones have an empty id, so " + e.name + " can't check them; select an id with Acked(...).By(...), or remove them with Record.IsTombstone"
+	if len(rest) == 0 {
+		c.misuse("%s", text)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.seen.Gaps = xslices.AppendNew(c.seen.Gaps, verdict.Shortfall{Subject: "tombstones of " + e.name, Text: text})
+	return rest
+}
+
+// received has the records that consumers have got, for HasAllOf.
+type received map[receipt]bool
+
+// receipt identifies a record by its value. A tombstone has none, so its key and its offset identify it.
+type receipt struct {
+	topic, value, key string
+	partition         int32
+	offset            int64
+}
+
+func (seen received) add(r *cluster.Record) {
+	seen[receiptOf(r.Topic, r.Partition, r.Offset, r.Key, r.Value)] = true
+	seen[receiptOf(r.Topic, r.Partition, -1, r.Key, r.Value)] = true // with acks=0 the producer knows no offset
+}
+
+func (seen received) has(s *cluster.Sent) bool {
+	return seen[receiptOf(s.Topic, s.Partition, s.Offset, s.Key, s.Value)]
+}
+
+func receiptOf(topic string, partition int32, offset int64, key, value []byte) receipt {
+	if key != nil && value == nil {
+		return receipt{topic: topic, partition: partition, key: string(key), offset: offset}
+	}
+	return receipt{topic: topic, partition: partition, value: string(value)}
+}

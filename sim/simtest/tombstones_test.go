@@ -1,0 +1,57 @@
+package simtest
+
+import (
+	"testing"
+	"time"
+)
+
+func TestChecksOfEffectsWithTombstones(t *testing.T) {
+	byContent := func(r Record) string { return r.Key + "=" + r.Value }
+	for _, x := range []struct {
+		name       string
+		id         func(Record) string
+		drops      string // the key whose tombstone gets no effect
+		fails, gap bool
+	}{
+		{"without ids", Value, "", false, true},
+		{"with ids", byContent, "", false, false},
+		{"with ids, and one is lost", byContent, "b", true, false},
+	} {
+		_, _, o := try(t, Config{Brokers: 1, Topics: []Topic{{Name: "orders"}}, Limit: time.Minute}, func(c *Cluster) error {
+			shop, in, rows := c.Producer("shop"), c.Consumer("in", "orders"), c.Effects("rows")
+			shop.Send("orders", "a", "1")
+			shop.SendTombstone("orders", "a")
+			shop.SendTombstone("orders", "b")
+			c.Await(shop.Settled(), in.Delivered(3))
+			for _, r := range in.Records() {
+				if r.Key != x.drops {
+					rows.Add(x.id(r))
+				}
+			}
+			rows.Once(c.Acked("orders").By(x.id))
+			return nil
+		})
+		if (o.key() != "") != x.fails || (len(o.Gaps) > 0) != x.gap {
+			t.Errorf("%s: failures %v, gaps %v", x.name, o.fails, o.Gaps)
+		}
+	}
+}
+
+func TestHasAllOfWaitsForEachTombstone(t *testing.T) {
+	_, _, o := try(t, Config{Brokers: 1, Topics: []Topic{{Name: "orders"}}}, func(c *Cluster) error {
+		shop, in := c.Producer("shop"), c.GroupConsumer("in", "g", "orders", Earliest, ManualPoll)
+		shop.Send("orders", "a", "")
+		for range 2 {
+			c.Await(shop.Settled())
+			in.Poll(time.Minute)
+			c.Check(c.Holds(in.HasAllOf(shop)), "a record is missing")
+			shop.SendTombstone("orders", "a")
+			c.Await(shop.Settled())
+			c.Check(!c.Holds(in.HasAllOf(shop)), "another record counts for the tombstone")
+		}
+		return nil
+	})
+	if o.key() != "" {
+		t.Error(o.fails)
+	}
+}
