@@ -163,3 +163,11 @@ func TestRebalancesAreCounted(t *testing.T) {
 		})
 	}
 }
+
+func TestLiveCannotCountTheRebalancesOfSimulatedMembers(t *testing.T) {
+	simtest.Live(t, failing("only for real clients"), func(c *simtest.LiveCluster) {
+		equal(c, "without a member", c.Rebalances("g"), 0)
+		c.GroupConsumer("a", "g", "orders")
+		c.Rebalances("g")
+	})
+}
