@@ -30,6 +30,8 @@ type Member struct {
 	// StaleClaim means that it is a static group leader whose assignor fails, because a member claims a partition of a deleted
 	// topic. With Java's clients such a group makes no progress either.
 	StaleClaim bool
+	// Sticky means that it has the classic protocol and a sticky assignor.
+	Sticky bool
 	// Uniform means that it has the consumer protocol (KIP-848) and asks for the uniform assignor.
 	Uniform bool
 	// Blocked is how long after the deadline of V3 it still waited in a send to a deleted topic (max.block.ms).
@@ -137,12 +139,14 @@ func (g *Group) skipped(partition string) bool {
 }
 
 // keepsDeletedPartition reports whether a member owns a partition that its topic lacks, while the group leader sees no
-// reason to assign again. Each upgrade of the group then fails (UniformHomogeneousAssignmentBuilder).
+// reason to assign again. Each upgrade of the group then fails (UniformHomogeneousAssignmentBuilder). For example, a
+// member owns t-4, and t is created again with four partitions. Either the leader computes no assignment (KIP-814), or
+// its sticky assignor lets the member keep t-4, because it checks only that the topic exists (AbstractStickyAssignor).
 func (g *Group) keepsDeletedPartition(v *View) bool {
 	deleted := func(r Reading) bool {
 		return !slices.ContainsFunc(v.Partitions, func(p Partition) bool { return p.Name == r.Partition })
 	}
-	return slices.ContainsFunc(g.Members, func(m Member) bool { return len(m.Skipped) > 0 }) &&
+	return slices.ContainsFunc(g.Members, func(m Member) bool { return len(m.Skipped) > 0 || m.Sticky }) &&
 		slices.ContainsFunc(g.Members, func(m Member) bool { return slices.ContainsFunc(m.Reads, deleted) })
 }
 

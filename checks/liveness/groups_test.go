@@ -2,6 +2,7 @@ package liveness_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"trial/checks"
@@ -157,6 +158,7 @@ func TestABlockedMemberJoinsLater(t *testing.T) {
 func TestADeletedPartitionPreventsAnUpgrade(t *testing.T) {
 	for name, change := range map[string]func(leader, joining *liveness.Member){
 		"allowed":                 func(_, _ *liveness.Member) {},
+		"allowed: sticky":         func(leader, _ *liveness.Member) { leader.Skipped, leader.Sticky = nil, true },
 		"the leader has assigned": func(leader, _ *liveness.Member) { leader.Skipped = nil },
 		"all partitions exist":    func(leader, _ *liveness.Member) { leader.Reads = leader.Reads[:1] },
 		"another assignor":        func(_, joining *liveness.Member) { joining.Uniform = false },
@@ -172,7 +174,7 @@ func TestADeletedPartitionPreventsAnUpgrade(t *testing.T) {
 		checker.Observe(v)
 		v.At = checker.Deadlines().V7
 		checker.Observe(v)
-		if checker.Findings().Failed() != (name != "allowed") {
+		if checker.Findings().Failed() == strings.HasPrefix(name, "allowed") {
 			t.Errorf("%s: %v", name, checker.Findings().Violations())
 		}
 	}

@@ -40,6 +40,7 @@ func (t *watch) groups() []liveness.Group {
 		}
 		m := liveness.Member{Client: int32(id), Generation: is.Generation, StaleClaim: is.StaleClaim && c.Static != 0}
 		m.Uniform, m.Blocked = c.Protocol == client.ConsumerProtocol && serverAssignor(&c) == "uniform", t.blockedFor(int32(id))
+		m.Sticky = c.Protocol != client.ConsumerProtocol && slices.Contains([]client.Assignor{client.Sticky, client.CooperativeSticky}, client.Assignor(c.Assignor))
 		for _, r := range is.Reads {
 			m.Reads = append(m.Reads, liveness.Reading{
 				Partition: plan.PartitionName(r.Topic, r.Partition), Position: r.Offset, Outdated: t.w.Plan.Recreates() && slices.Contains(is.Awaits, r.TopicPartition),
