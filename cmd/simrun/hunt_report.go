@@ -194,6 +194,11 @@ func newFailureJSON(f *hunt.Failure) failureJSON {
 	return o
 }
 
+// Shrinking updates the progress line.
+func (r *huntReport) Shrinking(f *hunt.Failure, runs int, best *plan.Plan) {
+	r.progress.Does(fmt.Sprintf("shrinking %s: %d of %d faults left after %s", f.Rule, len(best.Faults), len(f.Plan.Faults), times(runs, "run")))
+}
+
 // Shrunk prints the smaller plan of a failure.
 func (r *huntReport) Shrunk(f *hunt.Failure) {
 	if r.json {
@@ -262,7 +267,7 @@ func (r *huntReport) summary(interrupted bool) {
 	if covered == nil || h.Fresh > 0 { // derived plans are no independent samples
 		w.Say(0, boundText(h.Failed, h.Fresh))
 	}
-	for _, f := range h.Failures {
+	for _, f := range h.Ranked() {
 		if f.Fixed {
 			w.Say(4, fmt.Sprintf("  %s passes now: the bug is fixed, or needs another plan to reproduce", f.File))
 			continue
@@ -293,7 +298,12 @@ func (r *huntReport) summary(interrupted bool) {
 
 // tierText says how far a failure can be trusted.
 func tierText(t *hunt.Tier) string {
-	if t.Gate {
+	switch {
+	case len(t.Unsafe) > 0:
+		return "The settings allow this loss: " + strings.Join(t.Unsafe, ". ") + "."
+	case t.Unconfirmed != "":
+		return "Unconfirmed: the run had " + t.Unconfirmed + ". Most failures after such an event are false alarms."
+	case t.Gate:
 		return "The default simrun run covers plans like this one, so this is a bug."
 	}
 	const named = 4
@@ -301,7 +311,7 @@ func tierText(t *hunt.Tier) string {
 	if len(list) > named {
 		list = append(list[:named:named], fmt.Sprintf("%d more", len(list)-named))
 	}
-	return "The default simrun run covers no plans like this one, so a checker may be wrong. Unlike the default plans, this one includes " + phrase.List(list, "and") + "."
+	return "Unlike the plans of the default simrun run, this one includes " + phrase.List(list, "and") + "."
 }
 
 // untested says how much no run has tested.

@@ -155,6 +155,9 @@ func (p *Progress) Does(text string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.doing = text
+	if p.bar != nil {
+		p.bar.Describe(cmp.Or(text, p.of))
+	}
 }
 
 // Above calls a function that prints, while no status is on the terminal.

@@ -32,6 +32,9 @@ type Result struct {
 	Verdict    Verdict
 	Violations []checks.Violation
 	Note       string // reason of the verdicts stuck, empty, exhausted and nondeterministic
+	// Precursor names an event before the first violation that often misleads the checkers: an allowed loss, corrupt
+	// bytes, a reused topic name or a known weakness of Kafka. It is empty if there was none.
+	Precursor string
 
 	Events     int64
 	Virtual    clock.Duration

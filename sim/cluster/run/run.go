@@ -143,10 +143,11 @@ type run struct {
 
 	recorded *world.Recording // with RunOptions.record
 
-	stayed []string // nodes that should have left by now
-	undone []string // updates that should have been applied by now
-	missed []miss   // see Result.Missed
-	healed bool     // the plan injects no more faults
+	stayed     []string // nodes that should have left by now
+	undone     []string // updates that should have been applied by now
+	missed     []miss   // see Result.Missed
+	precursors precursors
+	healed     bool // the plan injects no more faults
 
 	cancelled     bool     // see Result.Cancelled
 	faultKinds    []string // see Result.FaultKinds
@@ -326,6 +327,7 @@ func (r *run) onMetadata(at clock.Instant, node engine.NodeID, was, now engine.F
 		r.tap.AddTopic(p.Topic, history.TopicID(p.ID))
 	}
 	r.counts.add(was, now)
+	r.precursors.onMetadata(at, now)
 	r.margin.onMetadata(now)
 	r.Triggers.OnMetadata(was, now)
 	if r.o.OnMetadata != nil {
@@ -432,6 +434,7 @@ func (r *run) onFault(f faults.Fault, nodes []string, skipped string, ended bool
 	default:
 		r.Triggers.OnFault(f, nodes)
 		r.activity.onInjected(&f)
+		r.precursors.onFault(r.Now(), &f)
 		r.faultKinds = xslices.AppendNew(r.faultKinds, FaultKind(&f))
 		r.inspection.flips = r.inspection.flips || catalog.Of(f.Action).Harm.Has(catalog.Garbles)
 		at := ""

@@ -84,6 +84,7 @@ func traitsOf(p *plan.Plan) (list traits) {
 		return list
 	}
 	list.add(p.Mode == plan.Unbounded, "mode unbounded", func(p *plan.Plan) { p.Mode = plan.Budget })
+	list.add(p.Mode == plan.Lossless, "mode lossless", func(p *plan.Plan) { p.Mode = plan.Budget })
 	list.add(p.For > 2*plan.DefaultFor, "a long fault phase", nil) // triggers make that of a shrunk plan longer
 	list.add(p.Rest, "rest true", func(p *plan.Plan) { p.Rest = false })
 	list.add(p.Minority.Action != "", "a minority that stays down", func(p *plan.Plan) { p.Minority = plan.Minority{} })

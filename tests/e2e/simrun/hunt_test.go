@@ -31,7 +31,7 @@ func TestHuntContinuesFromItsCorpus(t *testing.T) {
 	if code != cli.ExitFail || !strings.Contains(trytest.Unbroken(out), "1 kind of failure in 5 runs.") || !strings.Contains(out, "1 time T2: ") || !strings.Contains(out, "T2-known.plan") {
 		t.Fatalf("exit %d:\n%s%s", code, out, errs)
 	}
-	if !strings.Contains(trytest.Unbroken(out), "covers no plans like this one, so a checker may be wrong") {
+	if !strings.Contains(trytest.Unbroken(out), "Unlike the plans of the default simrun run") {
 		t.Errorf("the tier is missing:\n%s", out)
 	}
 	if text, err := os.ReadFile(damaged); err != nil || string(text) != "plan 1\nbrokers many\n" || !strings.Contains(errs, "damaged.plan is skipped: line 2: brokers") {

@@ -86,7 +86,7 @@ func Collect(args []string, stdin io.Reader, shards Shards) (*Report, error) {
 		f.Runs = max(f.Runs, 1) // a part that was killed has printed no sums
 	}
 	slices.SortStableFunc(c.Failures, func(a, b *Collected) int {
-		return cmp.Or(cmp.Compare(a.CPUSeconds, b.CPUSeconds), cmp.Compare(a.Kind, b.Kind))
+		return cmp.Or(a.rank()-b.rank(), cmp.Compare(a.CPUSeconds, b.CPUSeconds), cmp.Compare(a.Kind, b.Kind))
 	})
 	c.Runs, c.UpperBound, c.Unreached = len(c.runs), UpperBound(c.Failed, c.Seeds), sorted(c.unreached)
 	c.findGaps()

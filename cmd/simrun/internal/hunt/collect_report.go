@@ -18,7 +18,7 @@ type Report struct {
 	Failed     int          `json:"failed"`     // of the seeds
 	UpperBound float64      `json:"upperBound"` // largest share of seeds that fail, with a confidence of 95 %
 	CPUSeconds float64      `json:"cpuSeconds"`
-	Failures   []*Collected `json:"failures"` // the quickest to find first
+	Failures   []*Collected `json:"failures"` // the quickest to find first, but unconfirmed ones last
 	Unreached  []string     `json:"unreached"`
 	Unfinished []string     `json:"unfinished"`       // parts that were killed or interrupted
 	Missing    []string     `json:"missing"`          // parts without any output

@@ -36,6 +36,9 @@ type Failure struct {
 	Attempts int  // number of runs for shrinking
 	Limited  bool // shrinking has used all its runs or its time
 
+	precursor string // see Tier
+	unsafe    []string
+
 	// Only for a derived plan.
 	Occurred   []situation.Situation
 	Others     []string // the other rules that its run has violated
@@ -133,6 +136,7 @@ func (h *Hunt) keep(f *Failure, o *outcome, r *run.Result, weakness, file string
 	t, known := &o.trial, file != ""
 	f.Rule, f.Reason, f.Plan, f.File, f.Known = r.First(), r.Sentence()+remark(weakness), t.Plan, file, known
 	f.Weakness = weakness
+	f.label(r)
 	if t.Situations != nil {
 		f.situations, f.Occurred = t.Situations, o.seen.Occurred()
 		f.Others = xslices.Filter(r.Rules(), func(rule string) bool { return rule != f.Rule })
@@ -203,10 +207,11 @@ func (h *Hunt) shrink(ctx context.Context) {
 	parallel.InOrder(context.Background(), len(list), h.cfg.Jobs, func(i int) *Failure { // after Ctrl-C each ends with its best plan
 		f, begun := *list[i], time.Now()
 		stop := func() bool { return ctx.Err() != nil || !h.end.IsZero() && time.Since(begun) > share }
+		h.out.Shrinking(&f, 0, &f.Plan)
 		if f.Report != nil {
 			return f.shrinkReport(ctx, share)
 		}
-		o := cluster.ShrinkOptions{Budget: budget, Stop: stop}
+		o := cluster.ShrinkOptions{Budget: budget, Stop: stop, Progress: func(used int, best plan.Plan) { h.out.Shrinking(&f, used, &best) }}
 		from, isolating := f.Plan, 0
 		if f.result != nil {
 			var series brokers.Series
@@ -227,6 +232,7 @@ func (h *Hunt) shrink(ctx context.Context) {
 		}
 		if f.Attempts = isolating + used; res.Failed() {
 			f.Shrunk, f.Reason = &best, res.Sentence()+remark(f.Weakness)
+			f.label(&res)
 		}
 		return &f
 	}, func(f *Failure) {

@@ -1,6 +1,8 @@
 package hunt
 
 import (
+	"cmp"
+	"slices"
 	"sync"
 
 	"trial/internal/xslices"
@@ -11,10 +13,22 @@ import (
 
 var gate = sync.OnceValue(scenario.NewGate)
 
-// Tier says whether the plan of a failure lies within the gate. Its JSON keys must not change.
+// Tier says how far a failure can be trusted, and whether its plan lies within the gate. Its JSON keys must not change.
 type Tier struct {
 	Gate    bool     `json:"gate"`
 	Outside []string `json:"outside,omitempty"` // what the plan has, and the gate does not
+	// Unconfirmed names the earlier event that makes a false alarm likely; see run.Result.Precursor.
+	Unconfirmed string `json:"unconfirmed,omitempty"`
+	// Unsafe lists the settings that allow the loss, for an expected loss in mode lossless.
+	Unsafe []string `json:"unsafe,omitempty"`
+}
+
+// rank sorts unconfirmed failures after the others. t may be nil.
+func (t *Tier) rank() int {
+	if t != nil && t.Unconfirmed != "" {
+		return 1
+	}
+	return 0
 }
 
 func tierOf(p *plan.Plan) *Tier {
@@ -28,10 +42,25 @@ func tierOf(p *plan.Plan) *Tier {
 
 // Tier returns that of the smallest plan.
 func (f *Failure) Tier() *Tier {
-	if f.Shrunk != nil {
-		return tierOf(f.Shrunk)
+	t := tierOf(cmp.Or(f.Shrunk, &f.Plan))
+	t.Unconfirmed, t.Unsafe = f.precursor, f.unsafe
+	return t
+}
+
+// label takes from the result of a failure's smallest plan what Tier needs.
+func (f *Failure) label(r *run.Result) {
+	f.precursor, f.unsafe = r.Precursor, nil
+	for _, risk := range r.Risks {
+		if r.First() == run.LossRule && run.Allows(risk, r) {
+			f.unsafe = append(f.unsafe, risk.String())
+		}
 	}
-	return tierOf(&f.Plan)
+}
+
+// Ranked returns the failures in the order of their discovery, but the unconfirmed ones last.
+func (h *Hunt) Ranked() []*Failure {
+	rank := func(f *Failure) int { return (&Tier{Unconfirmed: f.precursor}).rank() }
+	return slices.SortedStableFunc(slices.Values(h.Failures), func(a, b *Failure) int { return rank(a) - rank(b) })
 }
 
 // towardGate removes the traits outside the gate that a failure does not need: all at once, or else one by one.

@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"trial/checks"
@@ -26,5 +27,31 @@ func TestAFailureKeepsOnlyTheTraitsThatItNeeds(t *testing.T) {
 		if got := tierOf(&res.Plan); got.Gate != (want == nil) || !slices.Equal(got.Outside, want) {
 			t.Errorf("%s in budget mode: %+v", ruleInBudget, got)
 		}
+	}
+}
+
+func TestAnExpectedLossIsNoBug(t *testing.T) {
+	p, err := scenario.Draw(1, scenario.Options{Scenario: plan.Core, Mode: plan.Lossless, Acks: "1"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	res := run.Aimed(p)
+	f := Failure{Plan: res.Plan}
+	f.label(&res)
+	if got := f.Tier(); res.First() != run.LossRule || got.Gate || len(got.Unsafe) != 1 || got.Unconfirmed != "" {
+		t.Errorf("%s has the tier %+v", res.Sentence(), got)
+	}
+}
+
+func TestUnconfirmedFailuresComeLast(t *testing.T) {
+	h := Hunt{Failures: []*Failure{{Kind: "c", precursor: "corrupt bytes"}, {Kind: "a"}, {Kind: "b"}}}
+	if got := h.Ranked(); got[0].Kind != "a" || got[1].Kind != "b" || got[2].Kind != "c" {
+		t.Errorf("the order is %s, %s, %s", got[0].Kind, got[1].Kind, got[2].Kind)
+	}
+	const lines = `{"type":"failure","kind":"L3 early","rule":"L3","cpuSeconds":1,"plan":"plan 1\ntopic t","gate":false,"unconfirmed":"corrupt bytes"}
+{"type":"failure","kind":"W2 late","rule":"W2","cpuSeconds":9,"plan":"plan 1\ntopic t","gate":false}`
+	r, err := Collect([]string{"-"}, strings.NewReader(lines), nil)
+	if err != nil || len(r.Failures) != 2 || r.Failures[0].Rule != "W2" || r.Failures[1].Unconfirmed == "" {
+		t.Errorf("collect returns %+v, %v", r, err)
 	}
 }

@@ -27,7 +27,7 @@ type Config struct {
 	Warnings io.Writer     // gets a line for each problem with a file of the corpus
 }
 
-// Reporter learns what a hunt finds. The goroutine that calls Run makes all calls.
+// Reporter learns what a hunt finds. The goroutine that calls Run makes all calls, except those of Shrinking.
 type Reporter interface {
 	// Ran reports a run, which has reached found new features.
 	Ran(t *explore.Trial, r *run.Result, wall time.Duration, found int)
@@ -35,6 +35,8 @@ type Reporter interface {
 	Found(*Failure)
 	// Progress follows each run, when the hunt has counted it.
 	Progress()
+	// Shrinking reports the smallest plan of a failure so far. Several goroutines may call it at once.
+	Shrinking(f *Failure, runs int, best *plan.Plan)
 	// Shrunk reports the end of the shrinking of a failure.
 	Shrunk(*Failure)
 }

@@ -9,6 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/cmd/simrun/internal/explore"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 )
@@ -38,6 +39,8 @@ func (c *calls) Ran(t *explore.Trial, _ *run.Result, _ time.Duration, _ int) {
 func (c *calls) Progress()       { c.progress++ }
 func (c *calls) Found(*Failure)  {}
 func (c *calls) Shrunk(*Failure) {}
+
+func (c *calls) Shrinking(*Failure, int, *plan.Plan) {}
 
 func TestAShardContinuesWithItsOwnSeeds(t *testing.T) {
 	search := explore.Options{First: 1, Scenarios: []string{"calm"}, Draw: scenario.Options{For: clock.Second}}

@@ -1,0 +1,75 @@
+package run
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"trial/checks"
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka/view"
+	"trial/faults"
+	"trial/faults/catalog"
+	"trial/internal/xslices"
+)
+
+// precursor is an event after which a cluster is in a state that the rules model poorly: an allowed loss, corrupt
+// bytes, a reused name or a known weakness of Kafka. Over half of all false alarms have followed one.
+type precursor struct {
+	at   clock.Instant
+	what string
+}
+
+// precursors collects those events of a run that its result doesn't list with a time.
+type precursors struct {
+	list     []precursor
+	topicIDs map[string][16]byte
+}
+
+func (p *precursors) onFault(at clock.Instant, f *faults.Fault) {
+	harm := catalog.Of(f.Action).Harm
+	if harm.Has(catalog.Garbles) || harm.Has(catalog.Damages) && !harm.Has(catalog.Wipes) {
+		p.list = append(p.list, precursor{at, fmt.Sprintf("corrupt bytes (%v)", f)})
+	}
+}
+
+func (p *precursors) onMetadata(at clock.Instant, f engine.Fact) {
+	partition, ok := f.(view.PartitionRegistered)
+	if !ok {
+		return
+	}
+	if p.topicIDs == nil {
+		p.topicIDs = map[string][16]byte{}
+	}
+	if id, known := p.topicIDs[partition.Topic]; known && id != partition.ID {
+		p.list = append(p.list, precursor{at, "a new topic with the name of the deleted topic " + partition.Topic})
+	}
+	p.topicIDs[partition.Topic] = partition.ID
+}
+
+// before describes the first precursor of a run's first violation, or returns "".
+func (p *precursors) before(res *Result) string {
+	if len(res.Violations) == 0 || res.First() == LossRule {
+		return ""
+	}
+	losses := xslices.Map(res.AllowedLosses, func(l checks.Loss) precursor { return precursor{l.At, "an allowed loss in " + l.Name} })
+	earlier := xslices.Filter(slices.Concat(p.list, losses), func(x precursor) bool { return x.at <= res.Violations[0].At })
+	if len(earlier) > 0 {
+		first := slices.MinFunc(earlier, func(a, b precursor) int { return cmp.Compare(a.at, b.at) })
+		return fmt.Sprintf("%s at %v", first.what, first.at)
+	}
+	// The checkers learn of the others only from their effects, so these have no time.
+	shows := func(lossCase string) bool { return res.Excused[lossCase] != nil || res.Shows(lossCase) }
+	switch {
+	case res.Forgot != "":
+		return "an allowed loss of metadata"
+	case shows(checks.CaseMissingMarker) || res.Reached("txn.marker.left.out"):
+		return "a missing transaction marker (loss case T)"
+	case shows(checks.CaseRestoredRecords):
+		return "deleted records that reappeared (loss case S)"
+	case shows(checks.CaseUnreadable):
+		return "a partition that no replica may lead (loss case U)"
+	}
+	return ""
+}
