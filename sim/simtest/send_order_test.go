@@ -116,4 +116,3 @@ func TestWhatCountsAsASwap(t *testing.T) {
 		}
 	}
 }
-
