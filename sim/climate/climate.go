@@ -88,6 +88,9 @@ func (n *Net) Links() simnet.Climate {
 	return c
 }
 
+// UsualTCPTimeout is the TCP timeout of a run that doesn't choose one. It is longer than Kafka's default timeouts.
+func UsualTCPTimeout() clock.Duration { return simnet.DefaultLimits().UserTimeout }
+
 // Limits returns the limits of simulated connections.
 func (n *Net) Limits() simnet.Limits {
 	l := simnet.DefaultLimits()

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/control/configs"
-	"trial/net/simnet"
+	"trial/sim/climate"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
@@ -54,8 +54,8 @@ func (c Config) hasRandomConfigs() bool {
 // removeSurprises takes the random choices out of a plan that a user of Kafka could mistake for Kafka's behaviour.
 func (c Config) removeSurprises(p *cluster.Plan, e *plan.Engine) {
 	if !c.hasRandomConfigs() && !c.services && c.Faults == NoFaults {
-		p.Buggify = false                                     // short fetch responses and late ISR changes
-		p.Net.TCPTimeout = simnet.DefaultLimits().UserTimeout // longer than Kafka's own timeouts, so those decide
+		p.Buggify = false // short fetch responses and late ISR changes
+		p.Net.TCPTimeout = climate.UsualTCPTimeout()
 	}
 	if _, isGiven := c.Set[configs.InternalSegmentBytes]; !isGiven {
 		rollByIndex(p, e)

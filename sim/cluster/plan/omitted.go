@@ -6,7 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
-	"trial/net/simnet"
+	"trial/sim/climate"
 )
 
 // The broker configs for topics that are created without these numbers.
@@ -34,7 +34,7 @@ const omitted = -1
 func beforeParsing() Plan {
 	return Plan{
 		Scenario: Mixed, Mode: Budget, For: DefaultFor, Brokers: DefaultBrokers,
-		Net:  Net{BytesPerMs: 100_000, TCPTimeout: simnet.DefaultLimits().UserTimeout},
+		Net:  Net{BytesPerMs: 100_000, TCPTimeout: climate.UsualTCPTimeout()},
 		Disk: Disk{BytesPerMs: 500_000},
 	}
 }

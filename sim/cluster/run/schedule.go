@@ -6,6 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/faults/catalog"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
@@ -23,6 +24,46 @@ func (r *run) schedule(list faults.Schedule) {
 			r.noteSkipped(f, nodes, skipped)
 		}
 	})
+}
+
+// onFault writes the start and the end of a fault into the trace.
+func (r *run) onFault(f faults.Fault, nodes []string, skipped string, ended bool) {
+	r.own.note(r.Plan, &f, skipped)
+	if r.o.OnFault != nil {
+		r.o.OnFault(Struck{r.Now(), f, nodes, skipped, ended})
+	}
+	if r.o.onFault != nil {
+		r.o.onFault(f, nodes, skipped, ended)
+	}
+	switch {
+	case skipped != "":
+		r.Note("fault skipped: %s%v on %v: %s", triggerOf(f), f, nodes, skipped)
+		if f.Anchored() || r.Other != nil {
+			r.missed = append(r.missed, miss{what: triggerOf(f) + f.String(), why: skipped, fault: &f})
+		}
+	case ended:
+		r.Note("fault ends: %v on %v", f, nodes)
+	default:
+		r.Triggers.OnFault(f, nodes)
+		r.activity.onInjected(&f)
+		r.precursors.onFault(r.Now(), &f)
+		r.faultKinds = xslices.AppendNew(r.faultKinds, FaultKind(&f))
+		r.inspection.flips = r.inspection.flips || catalog.Of(f.Action).Harm.Has(catalog.Garbles)
+		at := ""
+		if f.File.Hit != "" {
+			at = ": " + f.File.Hit
+		}
+		r.Note("fault: %s%v on %v%s", triggerOf(f), f, nodes, at)
+	}
+}
+
+// triggerOf returns the trigger of a fault for a line of the trace.
+func triggerOf(f faults.Fault) string {
+	if !f.Anchored() {
+		return ""
+	}
+	f.At = 0 // the line already starts with the time
+	return f.When() + " "
 }
 
 // setupLimit is how long faults wait for the topics. It allows for a lease that expires, and for retries after that.
