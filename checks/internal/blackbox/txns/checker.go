@@ -65,17 +65,17 @@ type checker struct {
 	requests map[int64]request // TxnEnd and TxnOffsets operations in progress, by operation
 	started  map[int32]int64   // event of the last start of each client
 
-	cursors   []cursor         // by consumer session
-	edges     []edge           // which transaction read which
-	producers []producer       // by instance
-	readyAt   map[uint32]int64 // event of the latest TxnReady of each instance
-	ids       []identity
-	idOf      map[uint64]int32   // hash of a transactional id
-	taken     map[producer]int32 // producer id and epoch -> instance + 1
-	inputs    []groupInput
-	inputOf   map[groupInputKey]int32
-	starts    map[int32]int32        // session -> 1 + input whose partition it was assigned
-	plain     map[int64]offsetCommit // offset commits outside of transactions in progress, by operation
+	cursors        []cursor         // by consumer session
+	edges          []edge           // which transaction read which
+	producers      []producer       // by instance
+	readyAt        map[uint32]int64 // event of the latest TxnReady of each instance
+	ids            []identity
+	idOf           map[uint64]int32   // hash of a transactional id
+	taken          map[producer]int32 // producer id and epoch -> instance + 1
+	inputs         []groupInput
+	inputOf        map[groupInputKey]int32
+	inputOfSession map[int32]int32        // the input whose partition a member's session was assigned
+	plain          map[int64]offsetCommit // offset commits outside of transactions in progress, by operation
 
 	transfers   bool  // some records have an amount
 	coordinated int64 // from this event on, transaction coordinators may have lost data (lowest FromSeq of an era end)
@@ -179,7 +179,7 @@ func Check(h *history.History, a *checks.Allowances) (*checks.Findings, []checks
 		r:    rules{f.Rule("T1"), f.Rule("T2"), f.Rule("T3"), f.Rule("T5"), f.Rule("T7"), f.Rule("T8"), f.Rule("P4"), f.Rule("V6")},
 		txns: make([]txn, 1), ids: make([]identity, 1),
 		index: map[checks.Part]int32{}, requests: map[int64]request{}, started: map[int32]int64{}, idOf: map[uint64]int32{},
-		readyAt: map[uint32]int64{}, taken: map[producer]int32{}, inputOf: map[groupInputKey]int32{}, starts: map[int32]int32{}, plain: map[int64]offsetCommit{},
+		readyAt: map[uint32]int64{}, taken: map[producer]int32{}, inputOf: map[groupInputKey]int32{}, inputOfSession: map[int32]int32{}, plain: map[int64]offsetCommit{},
 	}
 	c.records.Append(record{})
 	c.coordinated = a.TopicEndedFrom(checks.TxnTopic)

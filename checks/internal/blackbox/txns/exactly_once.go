@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/internal/marks"
 )
@@ -22,6 +23,9 @@ type groupInput struct {
 	unlinked     bool  // the outputs of some transactions do not name their inputs
 	outputs      []int32
 	spans        []span
+	// skipped are the offsets that members of the group found deleted or compacted. The replica of the final read may
+	// still have them.
+	skipped []checks.Range
 }
 
 // span describes the part of an input that one committed transaction processed: input offsets from lo to
@@ -54,9 +58,7 @@ func (c *checker) onGroup(e *history.Event) {
 	f := &c.inputs[i]
 	switch e.Kind {
 	case history.Assigned:
-		if f.start < 0 {
-			c.starts[e.Session] = i + 1
-		}
+		c.inputOfSession[e.Session] = i
 	case history.CommitInvoked:
 		c.plain[e.Op] = offsetCommit{input: i, offset: e.Offset}
 	case history.GroupOffset:
@@ -72,10 +74,26 @@ func (c *checker) plainCommit(by offsetCommit) {
 
 // onFirstPosition stores the first position of a group in a partition.
 func (c *checker) onFirstPosition(e *history.Event) {
-	if i := c.starts[e.Session]; i != 0 && c.inputs[i-1].start < 0 {
-		c.inputs[i-1].start = e.Offset
+	if i, isMember := c.inputOfSession[e.Session]; isMember && c.inputs[i].start < 0 {
+		c.inputs[i].start = e.Offset
 	}
-	delete(c.starts, e.Session)
+}
+
+// skip notes offsets that a consumer session found deleted or compacted. That excuses only the session's own group,
+// because another one may have read them earlier, or from another leader.
+func (c *checker) skip(e *history.Event, offsets checks.Range) {
+	assigned, isMember := c.inputOfSession[e.Session]
+	if !isMember {
+		return
+	}
+	own := *e // its topic may have been recreated since the assignment
+	own.Group = c.inputs[assigned].group
+	i := c.groupInput(&own)
+	c.inputs[i].skipped = append(c.inputs[i].skipped, offsets)
+}
+
+func (f *groupInput) wasSkipped(offset int64) bool {
+	return slices.ContainsFunc(f.skipped, func(r checks.Range) bool { return r.From <= offset && offset < r.To })
 }
 
 // finishExactlyOnce checks T8: each record was read, processed and written exactly once.
@@ -247,7 +265,7 @@ func (c *checker) finishInput(f *groupInput, open []int64, complete bool) {
 			continue
 		}
 		c.evaluate(f, at)
-		if (at >= int64(len(f.outputs)) || f.outputs[at] == 0) && !p.wasSkipped(at) && !c.excused("T8", f, at) {
+		if (at >= int64(len(f.outputs)) || f.outputs[at] == 0) && !f.wasSkipped(at) && !c.excused("T8", f, at) {
 			c.r.t8.As("offset-without-output").FailWith(e.Seq, e.At, p.objects(at), []string{c.event(c.records.At(visible[at]).inv), c.event(f.seq)},
 				"group %d has committed offset %d of %s, but no committed transaction contains an output for %s", f.group, f.final, p.name, c.where(c.records.At(visible[at])))
 		}

@@ -78,6 +78,17 @@ func takeCompacted(h *H, getsX bool) {
 	w.end(2)
 }
 
+// takeAfterAnothersReset processes only y, although it got x. Only a consumer outside the group was reset past x.
+func takeAfterAnothersReset(h *H) {
+	h.Topic = compacted
+	w := newWorker(h)
+	w.Deliver(1, 0, x, 0)
+	w.Deliver(1, 1, y, 0)
+	w.Position(2, 1, history.WhyReset)
+	w.take(true, history.OK, 2, true, y)
+	w.end(2)
+}
+
 // takeAfterReset processes only y, after an offset reset past x. The final read still has x.
 func takeAfterReset(h *H) {
 	h.Topic = compacted
@@ -149,6 +160,7 @@ func TestExactlyOnce(t *testing.T) {
 		}},
 		{name: "not processed, because the leader had compacted it", events: func(h *H) { takeCompacted(h, false) }},
 		{name: "not processed, because the leader had deleted it", events: takeAfterReset},
+		{name: "not processed, and deleted only for another consumer", want: "T8", events: takeAfterAnothersReset},
 		{name: "delivered from a compacted topic, but not processed", want: "T8", events: func(h *H) { takeCompacted(h, true) }},
 		{name: "processed above the committed offset", want: "T8", message: "transaction 1 of group 3 processed the record in t-0 at offset 1, but committed only offset 1", events: func(h *H) {
 			w := newWorker(h)

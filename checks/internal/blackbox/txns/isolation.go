@@ -45,7 +45,7 @@ func (c *checker) onDelivered(e *history.Event) {
 		}
 	}
 	if at := c.cursor(e.Session); p.compacted && at.part == pi+1 && e.Offset > at.next {
-		p.skipped = append(p.skipped, checks.Range{From: at.next, To: e.Offset})
+		c.skip(e, checks.Range{From: at.next, To: e.Offset})
 	}
 	*c.cursor(e.Session) = cursor{pi + 1, e.Offset + 1}
 	if r.txn == 0 || min(p.ended, c.coordinated) <= e.Seq || c.marks.Excuse("T2", 0, p.key, e.Offset) {
@@ -74,8 +74,8 @@ func (c *checker) onPositioned(e *history.Event) {
 			p.gaps.Append(gap{at.next, e.Offset, e.Seq, e.Session})
 		}
 	}
-	if p := &c.parts[pi]; e.Why == history.WhyReset && !p.complete {
-		p.skipped = append(p.skipped, checks.Range{To: e.Offset}) // the log started here, at least on that leader
+	if e.Why == history.WhyReset && !c.parts[pi].complete {
+		c.skip(e, checks.Range{To: e.Offset}) // the log started here, at least on that leader
 	}
 	*c.cursor(e.Session) = cursor{pi + 1, e.Offset}
 	if e.Why == history.WhyRecreated && marks.OldPosition.Excuses("T3", c.findings) {

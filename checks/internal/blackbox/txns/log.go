@@ -2,7 +2,6 @@ package txns
 
 import (
 	"fmt"
-	"slices"
 
 	"trial/checks"
 	"trial/checks/history"
@@ -21,11 +20,9 @@ type part struct {
 	complete bool
 	// compacted: each replica removes other records, so rule L6 checks what consumers skip.
 	compacted bool
-	// skipped are the offsets that a consumer found deleted or compacted. The replica of the final read may still have them.
-	skipped []checks.Range
-	shared  bool // the partition has transactional records
-	ru, rc  dump
-	gaps    table.Table[int, gap]
+	shared    bool // the partition has transactional records
+	ru, rc    dump
+	gaps      table.Table[int, gap]
 }
 
 // dump is one final read of the partition.
@@ -204,9 +201,4 @@ func (c *checker) hide(r *record, pos int32) {
 	if t := &c.txns[r.txn]; t.hidden == 0 {
 		t.hidden = pos
 	}
-}
-
-// wasSkipped reports whether a consumer found the record at an offset deleted or compacted.
-func (p *part) wasSkipped(offset int64) bool {
-	return slices.ContainsFunc(p.skipped, func(r checks.Range) bool { return r.From <= offset && offset < r.To })
 }
