@@ -4,7 +4,7 @@ package client
 // partition is not in the metadata yet.
 func (p *Producer) enqueue(t *sendTopic, m *Message) bool {
 	meta := p.topicMeta(t)
-	if meta == nil || !meta.known || len(meta.parts) == 0 || m.Partition >= int32(len(meta.parts)) {
+	if !placeable(meta, m) {
 		return false
 	}
 	if m.TimestampMs == 0 {
@@ -15,7 +15,7 @@ func (p *Producer) enqueue(t *sendTopic, m *Message) bool {
 		m.Placed(m, q.partition)
 	}
 	b := q.openBatch()
-	if b != nil && !p.hasRoom(b, m) {
+	if b != nil && !p.fits(b, m) {
 		b.closed = true
 		p.wake(p.h.Now())
 		b = nil
@@ -26,6 +26,8 @@ func (p *Producer) enqueue(t *sendTopic, m *Message) bool {
 	size := 0
 	if b == nil {
 		b = p.newBatch(t, m, p.cfg.BatchSize)
+		b.memory = p.batchMemory(m)
+		p.buffered += b.memory
 		q.waiting = append(q.waiting, b)
 		p.wake(b.created.Add(p.cfg.Linger))
 	} else {
@@ -43,6 +45,11 @@ func (p *Producer) enqueue(t *sendTopic, m *Message) bool {
 		p.updateSticky(t, meta, q, p.estimate(b)-size)
 	}
 	return true
+}
+
+// placeable reports whether the metadata has the topic and the partition of a message.
+func placeable(meta *topicMeta, m *Message) bool {
+	return meta != nil && meta.known && len(meta.parts) > 0 && m.Partition < int32(len(meta.parts))
 }
 
 func (p *Producer) choose(t *topicMeta, m *Message) int32 {

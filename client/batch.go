@@ -17,6 +17,7 @@ type batch struct {
 	sealed    bool  // compressed
 	split     bool  // part of a batch that was too large for the broker
 	limit     int   // estimated size up to which messages are added
+	memory    int   // bytes of buffer.memory that it holds; 0 for a part of a split batch
 	largest   int   // sizeBound of its largest message
 	saved     int64 // by compression, in ten thousandths: the estimate for its topic when the batch was made
 	ratio     int64 // compressed size to plain size, in ten thousandths, after compression

@@ -34,9 +34,9 @@ func (p *Producer) estimate(b *batch) int {
 	return record.HeaderBytes + int(plain*(ratioOne-b.saved)*ratioMargin/100/ratioOne)
 }
 
-// hasRoom reports whether m still fits into b. The new message counts with its uncompressed size
+// fits reports whether m still fits into b. The new message counts with its uncompressed size
 // (MemoryRecordsBuilder.hasRoomFor).
-func (p *Producer) hasRoom(b *batch, m *Message) bool {
+func (p *Producer) fits(b *batch, m *Message) bool {
 	return p.estimate(b)+b.b.AddSize(m.TimestampMs, m.Key, m.Value, m.Headers...) <= b.limit
 }
 

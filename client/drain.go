@@ -11,7 +11,7 @@ func (p *Producer) sendable(q *sendQueue) bool {
 		return false
 	}
 	b := q.waiting[i]
-	return len(q.waiting) > 1 || b.closed || p.flushing || p.wasFull || p.txn != nil && p.txn.ending != nil ||
+	return len(q.waiting) > 1 || b.closed || p.flushing || p.exhausted || p.txn != nil && p.txn.ending != nil ||
 		!p.h.Now().Before(b.created.Add(p.cfg.Linger))
 }
 

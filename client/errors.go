@@ -18,7 +18,7 @@ var (
 	ErrClosed          = errors.New("the client is closed")
 	ErrNotConnected    = errors.New("no connection to the broker")
 	ErrBufferFull      = errors.New("buffer.memory is exhausted")
-	ErrRecordTooLarge  = errors.New("the record is larger than max.request.size")
+	ErrRecordTooLarge  = errors.New("the record is larger than max.request.size or buffer.memory")
 	ErrDeliveryTimeout = errors.New("delivery.timeout.ms has passed")
 	ErrUnknownTopic    = errors.New("the topic or partition is not in the cluster's metadata")
 	ErrTopicRecreated  = errors.New("the topic was deleted or recreated under another id")

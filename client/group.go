@@ -49,8 +49,8 @@ type Member struct {
 type groupProtocol interface {
 	// run does everything that is due.
 	run()
-	// awaitsOffsets reports whether the member has new partitions that it does not read yet.
-	awaitsOffsets() bool
+	// needsPoll reports whether the member has work that waits for a poll: a join, or the offsets of new partitions.
+	needsPoll() bool
 	// halt begins the end of the member: the protocol starts nothing new.
 	halt()
 	// leave informs the coordinator that the member leaves. then is called in any case.
@@ -96,14 +96,15 @@ func (m *Member) Owned() []TopicPartition { return slices.Clone(m.owned) }
 // BeginPoll and EndPoll are for a program that polls as one in Java does. Without them the member acts as in one endless
 // poll. denied is called whenever a broker refuses to name the coordinator; the member keeps trying.
 func (m *Member) BeginPoll(denied func(error)) {
-	waited := m.betweenPolls && m.protocol.awaitsOffsets()
+	waited := m.betweenPolls && m.protocol.needsPoll()
 	m.betweenPolls, m.denied = false, denied
 	if waited {
 		m.run()
 	}
 }
 
-// EndPoll makes new partitions wait for the next BeginPoll, so they get no position before it. Heartbeats continue.
+// EndPoll makes new partitions wait for the next BeginPoll, so they get no position before it. A classic member doesn't
+// join or rejoin before it either. Heartbeats continue.
 func (m *Member) EndPoll() { m.betweenPolls = true }
 
 // Close revokes the partitions and leaves the group. then is called when the coordinator has

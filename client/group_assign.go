@@ -19,6 +19,9 @@ const (
 	RoundRobin        = assignor.RoundRobin
 	CooperativeSticky = assignor.CooperativeSticky
 	Sticky            = assignor.Sticky
+	// DefaultAssignor leaves the setting out, as the consumers of simtest do. A classic member then uses Range, unless
+	// another member supports only CooperativeSticky. With the consumer protocol the brokers choose, by default uniform.
+	DefaultAssignor = assignor.Default
 )
 
 // ByTopic orders partitions by topic and number.

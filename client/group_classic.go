@@ -60,6 +60,8 @@ func (m *classicMember) run() {
 	case m.phase == unjoined && len(m.unsubscribed()) > 0: // ConsumerCoordinator.onJoinPrepare
 		m.revoke(m.unsubscribed(), m.join)
 		m.soon()
+	case m.phase == unjoined && m.betweenPolls:
+		m.heartbeat()
 	case m.phase == unjoined:
 		m.join()
 	case m.phase == fetchingOffsets:
@@ -76,7 +78,7 @@ func (m *classicMember) run() {
 	}
 }
 
-func (m *classicMember) awaitsOffsets() bool { return m.phase == fetchingOffsets }
+func (m *classicMember) needsPoll() bool { return m.phase == unjoined || m.phase == fetchingOffsets }
 
 // fetchOffsets reads the committed offsets where the new partitions start.
 func (m *classicMember) fetchOffsets() {

@@ -100,11 +100,11 @@ func (c GroupConfig) Validate() error {
 		return errors.New("max.poll.interval.ms and default.api.timeout.ms must be positive")
 	case c.Protocol > ConsumerProtocol:
 		return errors.New("group.protocol must be classic or consumer")
-	case c.Assignor > Sticky:
+	case c.Assignor > DefaultAssignor:
 		return errors.New("partition.assignment.strategy must be range, roundrobin, cooperative-sticky or sticky")
 	case c.Assign != nil && c.Protocol != ClassicProtocol:
 		return errors.New("your own assignor (Assign) needs group.protocol=classic: with group.protocol=consumer the brokers assign the partitions")
-	case c.Assign != nil && c.Assignor != Range:
+	case c.Assign != nil && c.Assignor != Range && c.Assignor != DefaultAssignor:
 		return errors.New("set either Assign or Assignor; Cooperative makes Assign cooperative")
 	case c.Assign == nil && c.Cooperative:
 		return errors.New("the field Cooperative is for your own assignor (Assign); Kafka's cooperative Assignor is CooperativeSticky")

@@ -123,11 +123,11 @@ func (m *consumerMember) heartbeat() {
 	if !m.stateSent {
 		req.RebalanceTimeoutMillis = int32(m.cfg.MaxPollInterval.Ms())
 		req.SubscribedTopicNames, req.SubscribedTopicRegex = m.subscription()
-		assignor := "uniform"
 		if m.cfg.Assignor == Range {
-			assignor = "range"
+			req.ServerAssignor = new("range")
+		} else if m.cfg.Assignor != DefaultAssignor {
+			req.ServerAssignor = new("uniform")
 		}
-		req.ServerAssignor = &assignor
 	}
 	if !m.stateSent || m.heartbeatNow {
 		req.Topics = m.reportedTopics()
@@ -270,7 +270,7 @@ func (m *consumerMember) resolve() (has []idPartition, names []TopicPartition) {
 	return has, names
 }
 
-func (m *consumerMember) awaitsOffsets() bool { return len(m.pending) > 0 }
+func (m *consumerMember) needsPoll() bool { return len(m.pending) > 0 }
 
 // fetchOffsets reads the committed offsets of new partitions.
 func (m *consumerMember) fetchOffsets() {

@@ -22,6 +22,10 @@ func (m *classicMember) join() {
 	p := kmsg.NewJoinGroupRequestProtocol()
 	p.Name, p.Metadata = m.cfg.strategy(), m.subscription()
 	req.Protocols = []kmsg.JoinGroupRequestProtocol{p}
+	if m.cfg.Assignor == DefaultAssignor {
+		p.Name = CooperativeSticky.String()
+		req.Protocols = append(req.Protocols, p)
+	}
 	m.sendToCoordinator(req, max(m.k.cfg.RequestTimeout, m.cfg.MaxPollInterval+5*clock.Second), m.onJoined)
 }
 
@@ -107,7 +111,7 @@ func (m *classicMember) sync(joined *kmsg.JoinGroupResponse, members []assignor.
 		m.mustRejoin = m.cfg.Assignor == CooperativeSticky && joined.SkipAssignment
 		if !joined.SkipAssignment {
 			var code int16
-			if req.GroupAssignment, code = m.assign(members); code != codeNone {
+			if req.GroupAssignment, code = m.assign(members, joined.Protocol); code != codeNone {
 				m.fail(code)
 				return
 			}
@@ -143,15 +147,19 @@ func (m *classicMember) reportSettled() {
 	m.h.Emit(history.LeaderSettled{Group: m.cfg.GroupID, ID: m.id, Generation: m.generation, Topics: m.groupTopics, Partitions: m.counts()})
 }
 
-// assign computes the assignments of all members.
-func (m *classicMember) assign(members []assignor.Member) ([]kmsg.SyncGroupRequestGroupAssignment, int16) {
+// assign computes the assignments of all members, with the strategy that the coordinator has chosen.
+func (m *classicMember) assign(members []assignor.Member, strategy *string) ([]kmsg.SyncGroupRequestGroupAssignment, int16) {
 	m.bugGRP13(members)
 	if m.cfg.Assign != nil {
 		given, more := m.assignByFunc(members)
 		m.mustRejoin = more
 		return assignments(members, given), codeNone
 	}
-	given, more, err := m.cfg.Assignor.Assign(m.state, members, func(topic string) assignor.Topic {
+	chosen := m.cfg.Assignor
+	if chosen == DefaultAssignor && strategy != nil && *strategy == CooperativeSticky.String() {
+		chosen = CooperativeSticky
+	}
+	given, more, err := chosen.Assign(m.state, members, func(topic string) assignor.Topic {
 		return assignor.Topic{Partitions: m.partitionsOf(topic)}
 	})
 	if err != nil { // Java's client throws an exception

@@ -35,9 +35,10 @@ type Producer struct {
 	pidAt    clock.Instant
 	bump     bool // a new producer epoch is needed
 
-	buffered    int
-	wasFull     bool
-	outstanding int // messages without a result
+	buffered    int  // bytes of buffer.memory in use
+	exhausted   bool // the latest message found no room
+	wanted      int  // bytes that a message without room needed; 0 after OnSpace
+	outstanding int  // messages without a result
 	flushing    bool
 	flushed     []func()
 	closed      bool
@@ -87,34 +88,22 @@ func (p *Producer) Send(m *Message) error {
 		}
 		return ErrNoTransaction
 	}
-	size := messageSize(m)
-	if size > p.cfg.MaxRequestSize {
+	if p.tooLarge(m) {
 		return ErrRecordTooLarge
 	}
-	if p.buffered+size > p.cfg.BufferMemory {
-		p.wasFull = true
+	if !p.HasRoom(m) {
 		return ErrBufferFull
 	}
-	p.buffered += size
 	p.outstanding++
 	t := p.topic(m.Topic)
 	if len(t.pending) > 0 || !p.enqueue(t, m) {
 		deadline := p.h.Now().Add(p.cfg.MaxBlock)
 		t.pending = append(t.pending, pendingMessage{m, deadline, p.c.answers})
+		p.buffered += m.sizeBound()
 		p.wake(deadline)
 		p.c.meta.request()
 	}
 	return nil
-}
-
-// messageSize returns the bytes of buffer.memory that a message uses: its own size and an upper
-// bound for the batch format around it.
-func messageSize(m *Message) int {
-	size := 64 + len(m.Key) + len(m.Value)
-	for i := range m.Headers {
-		size += 10 + len(m.Headers[i].Key) + len(m.Headers[i].Value)
-	}
-	return size
 }
 
 // Flush sends all messages without waiting for linger.ms. done is called when every message has its
@@ -198,6 +187,7 @@ func (p *Producer) placePending() {
 		}
 		placed := 0
 		for placed < len(t.pending) && p.enqueue(t, t.pending[placed].m) {
+			p.buffered -= t.pending[placed].m.sizeBound()
 			placed++
 		}
 		t.pending = append(t.pending[:0], t.pending[placed:]...)
@@ -208,6 +198,7 @@ func (p *Producer) placePending() {
 		given := append([]pendingMessage(nil), t.pending[:late]...)
 		t.pending = append(t.pending[:0], t.pending[late:]...)
 		for _, w := range given {
+			p.buffered -= w.m.sizeBound()
 			err := cmp.Or(p.c.Denied(t.name, w.since), ErrUnknownTopic)
 			p.complete(w.m, Result{Outcome: history.Fail, Offset: -1, LeaderEpoch: -1, Partition: w.m.Partition, Err: err, Code: codeOf(err)})
 			if p.txn != nil {
@@ -221,7 +212,6 @@ func (p *Producer) placePending() {
 }
 
 func (p *Producer) complete(m *Message, r Result) {
-	p.buffered -= messageSize(m)
 	p.outstanding--
 	if m.Done != nil && !p.closed {
 		m.Done(m, r)
@@ -232,6 +222,7 @@ func (p *Producer) complete(m *Message, r Result) {
 func (p *Producer) completeBatch(q *sendQueue, b *batch, outcome history.Outcome, base int64, err error) {
 	msgs := b.msgs
 	b.msgs, b.done = nil, true
+	p.release(b)
 	r := Result{
 		Outcome: outcome, Offset: -1, TopicID: b.topicID, Partition: q.partition,
 		Err: err, Code: codeOf(err), Attempts: b.attempts, Renumbered: b.renumbered || b.disputed,
@@ -383,12 +374,7 @@ func (p *Producer) failWaiting(err error) {
 
 // finish runs the callbacks that wait for an empty producer or for buffer memory.
 func (p *Producer) finish() {
-	if p.wasFull && p.buffered <= p.cfg.BufferMemory/2 {
-		p.wasFull = false
-		if p.cfg.OnSpace != nil {
-			p.cfg.OnSpace()
-		}
-	}
+	p.announceSpace()
 	if p.outstanding == 0 && p.flushing {
 		done := p.flushed
 		p.flushing, p.flushed = false, nil

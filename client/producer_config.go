@@ -26,12 +26,12 @@ type ProducerConfig struct {
 	Linger            clock.Duration // linger.ms
 	MaxInFlight       int            // max.in.flight.requests.per.connection
 	MaxRequestSize    int            // max.request.size
-	BufferMemory      int            // buffer.memory; Send returns ErrBufferFull above it
+	BufferMemory      int            // buffer.memory; Send returns ErrBufferFull above it, and a producer of simtest waits
 	Retries           int32
 	Compression       Codec          // compression.type
 	CompressionLevel  int            // compression.*.level of that type; 0 is Kafka's default
 	DeliveryTimeout   clock.Duration // delivery.timeout.ms
-	MaxBlock          clock.Duration // max.block.ms: how long a message waits for the metadata of its topic
+	MaxBlock          clock.Duration // max.block.ms: how long a message waits for metadata, and in simtest for buffer.memory
 	// Partitioner chooses the partition of messages with AnyPartition. nil is Kafka's default: by
 	// the key, and without a key sticky and by load (KIP-794). A producer of simtest uses the partitions in turn
 	// for messages without a key. PartitionerFunc makes a Partitioner of a function.

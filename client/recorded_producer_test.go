@@ -19,7 +19,7 @@ func TestRecordedProducerRecordsEverySend(t *testing.T) {
 	top := w.cluster.create("t", 2)
 	h, log := w.Boot(101), &history.History{}
 	cfg := client.DefaultProducerConfig(w.cluster.bootstrap()...)
-	cfg.MaxRequestSize, cfg.BufferMemory = 300, 10_000
+	cfg.MaxRequestSize, cfg.BatchSize, cfg.BufferMemory = 300, 1000, 10_000
 	var p *workload.RecordedProducer
 	var err error
 	if p, err = workload.NewRecordedProducer(h, log, cfg); err != nil {

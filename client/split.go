@@ -30,6 +30,7 @@ func (p *Producer) splitBatch(q *sendQueue, b *batch) {
 		q.requeue(parts[i])
 	}
 	b.msgs = b.msgs[:0]
+	p.release(b)
 	p.recycle(b)
 }
 
@@ -38,7 +39,7 @@ func (p *Producer) splitBatch(q *sendQueue, b *batch) {
 func (p *Producer) divide(t *sendTopic, b *batch, limit int) (parts []*batch) {
 	var part *batch
 	for _, m := range b.msgs {
-		if part == nil || !p.hasRoom(part, m) {
+		if part == nil || !p.fits(part, m) {
 			part = p.newBatch(t, m, limit)
 			parts = append(parts, part)
 		}

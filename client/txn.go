@@ -311,6 +311,7 @@ func (t *txn) drop(all bool) {
 		waiting := topic.pending
 		topic.pending = nil
 		for _, w := range waiting {
+			p.buffered -= w.m.sizeBound()
 			p.complete(w.m, Result{Outcome: history.Fail, Offset: -1, LeaderEpoch: -1, Partition: w.m.Partition, Err: ErrAborted, Code: codeOf(ErrAborted)})
 		}
 	}

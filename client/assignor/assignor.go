@@ -39,9 +39,10 @@ const (
 	RoundRobin                        // all partitions in turn (RoundRobinAssignor)
 	CooperativeSticky                 // partitions stay with their owners, and move only after a revocation (KIP-429)
 	Sticky                            // partitions stay with their owners, but every member revokes all before each rebalance
+	Default                           // no choice: Java offers Range and CooperativeSticky, and prefers the first
 )
 
-var names = [...]string{"range", "roundrobin", "cooperative-sticky", "sticky"}
+var names = [...]string{"range", "roundrobin", "cooperative-sticky", "sticky", "range"}
 
 // String returns the name of the assignor in JoinGroup.
 func (a Assignor) String() string { return names[a] }
@@ -76,7 +77,7 @@ func NewState() *State { return &State{-1} }
 func (a Assignor) Assign(s *State, members []Member, topic func(name string) Topic) (given [][]Partition, more bool, err error) {
 	g := newGroup(members, topic)
 	switch a {
-	case Range:
+	case Range, Default:
 		given = assignRanges(g)
 	case RoundRobin:
 		given = assignInTurns(g)

@@ -87,7 +87,16 @@ func (p *Producer) Send(topic, key, value string) *Sent {
 func (p *Producer) SendTo(topic string, partition int, key, value string) *Sent {
 	defer p.c.own()()
 	p.c.script.call(p.c, "%s sends to %s %d: key %q, value of %d bytes, sum %08x", p.p.Name(), topic, partition, key, len(value), crc32.ChecksumIEEE([]byte(value)))
-	return p.send(topic, partition, key, value)
+	return p.block(p.send(topic, partition, key, value))
+}
+
+// block makes a service wait as Java's send does, until the producer has the topic's metadata and room for the record.
+func (p *Producer) block(m *Sent) *Sent {
+	returns := func() bool { return !run.SendBlocks(p.p, m.s) }
+	for t := p.c.thread; t != nil && !returns(); {
+		_ = t.until("", p.c.cfg.Limit, returns) // max.block.ms ends the wait
+	}
+	return m
 }
 
 func (p *Producer) send(topic string, partition int, key, value string) *Sent {

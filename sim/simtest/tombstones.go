@@ -17,7 +17,7 @@ import (
 func (p *Producer) SendTombstone(topic, key string) *Sent {
 	defer p.c.own()()
 	p.noteTombstone(topic, key)
-	return p.add(topic, key, "", p.p.Send(topic, -1, []byte(key), nil))
+	return p.block(p.add(topic, key, "", p.p.Send(topic, -1, []byte(key), nil)))
 }
 
 // SendTombstone sends a tombstone in the open transaction; see [Producer.SendTombstone].

@@ -142,7 +142,7 @@ func (t *TransactionalProducer) send(topic, key string, value []byte) *Sent {
 	t.use("Send", err)
 	m := t.p.add(topic, key, string(value), s)
 	m.txn = t.latest
-	return m
+	return t.p.block(m)
 }
 
 // SendOffsets adds the consumer's current offsets to the open transaction, like sendOffsetsToTransaction. The consumer

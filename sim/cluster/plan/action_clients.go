@@ -123,7 +123,7 @@ func DefaultConsumerConfig(bootstrap ...string) ConsumerConfig {
 		Group: client.DefaultGroupConfig(""), Consumer: client.DefaultConsumerConfig(bootstrap...),
 		AutoCommit: true, AutoCommitInterval: 5 * clock.Second,
 	}
-	c.Consumer.AutoOffsetReset = client.ResetLatest
+	c.Consumer.AutoOffsetReset, c.Group.Assignor = client.ResetLatest, client.DefaultAssignor
 	return c
 }
 

@@ -215,7 +215,14 @@ func (l *groupProgram) tellRevocation(r *revocation) {
 	if r.kind == history.Lost || l.expired {
 		name, callback = "OnLost", l.g.cfg.OnLost
 	}
-	if callback == nil || r.told {
+	if r.told {
+		return
+	}
+	if name == "OnLost" && !l.attends() && !l.closing {
+		r.told, l.lost = true, append(l.lost, r.parts...)
+		return
+	}
+	if callback == nil {
 		return
 	}
 	r.told, r.waits = true, true
@@ -226,4 +233,14 @@ func (l *groupProgram) tellRevocation(r *revocation) {
 		}
 	})
 	callUser(name, func() { callback(slices.Clone(r.parts), then) })
+}
+
+// tellLost calls OnLost for the partitions that a service's consumer has lost between polls. The member has already
+// given them up, so there is nothing to hold up.
+func (l *groupProgram) tellLost() {
+	lost := l.lost
+	l.lost = nil
+	if callback := l.g.cfg.OnLost; callback != nil && len(lost) > 0 {
+		callUser("OnLost", func() { callback(lost, func() {}) })
+	}
 }

@@ -70,7 +70,7 @@ var sendRows = []fieldRow{
 	{field: "Linger", value: 2 * clock.Second},
 	{field: "MaxInFlight", value: 1, with: fields{"BatchSize": 0}},
 	{field: "MaxRequestSize", value: 400, shows: client.ErrRecordTooLarge.Error()},
-	{field: "BufferMemory", value: 1000, shows: client.ErrBufferFull.Error()},
+	{field: "BufferMemory", value: 1000, with: fields{"BatchSize": 0, "MaxBlock": clock.Second}, meets: "hold produce from subject for 20s", shows: client.ErrBufferFull.Error()},
 	{field: "Retries", value: 1, with: impatient, meets: "hold produce from subject for 20s"},
 	{field: "Compression", value: codec.Snappy},
 	{field: "CompressionLevel", value: 1, with: fields{"Compression": codec.Gzip}},
@@ -81,7 +81,7 @@ var sendRows = []fieldRow{
 	{field: "Careful", value: true, meets: "new topic"},
 	{field: "FirstBatchAlone", value: true, with: fields{"BatchSize": 0}},
 	{field: "OnAttempt", shows: `OnAttempt "v0`},
-	{field: "OnSpace", with: fields{"BufferMemory": 1000}},
+	{field: "OnSpace", with: fields{"BatchSize": 0, "BufferMemory": 1000}},
 	{field: "Mutant", value: "none", refused: "in the plan"},
 }
 

@@ -72,7 +72,9 @@ type polledState struct {
 // which starts with the defaults of Java's consumer.
 func (s *Stage) GroupConsumer(name, group string, topics []string, change ...func(*GroupConsumerConfig)) (*GroupConsumer, error) {
 	g := &GroupConsumer{}
-	if err := s.startGroupConsumer(g, name, client.DefaultGroupConfig(group, topics...), change); err != nil {
+	membership := client.DefaultGroupConfig(group, topics...)
+	membership.Assignor = client.DefaultAssignor
+	if err := s.startGroupConsumer(g, name, membership, change); err != nil {
 		return nil, err
 	}
 	return g, nil
@@ -158,14 +160,13 @@ func (g *GroupConsumer) program() *groupProgram {
 // (with the consumer protocol, the member epoch); 0 if it is in none.
 func (g *GroupConsumer) Assignment() (partitions []string, generation int32) {
 	l := g.program()
-	if l == nil || l.m == nil {
+	if l == nil {
 		return nil, 0
 	}
-	for _, p := range slices.SortedFunc(slices.Values(l.names()), client.ByTopic) {
+	for _, p := range slices.SortedFunc(slices.Values(append(l.names(), l.lost...)), client.ByTopic) {
 		partitions = append(partitions, plan.PartitionName(p.Topic, p.Partition))
 	}
-	_, generation = l.m.Generation()
-	return partitions, max(generation, 0)
+	return partitions, max(l.generation(), 0)
 }
 
 // Stable reports whether the running members of the group are in one generation and each partition of their

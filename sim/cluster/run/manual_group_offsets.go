@@ -21,6 +21,9 @@ func (l *groupProgram) onAssigned(parts []client.TopicPartition) {
 		l.parts[i].generation = generation
 	}
 	l.recordAssignment(history.Assigned, l.names())
+	if len(parts) > 0 || l.g.cfg.Protocol == client.ClassicProtocol {
+		l.scheduleCommit() // Java restarts auto.commit.interval.ms with each assignment
+	}
 	l.untold = append(l.untold, slices.Clone(parts))
 	if l.attends() {
 		l.tellAssignments()

@@ -39,6 +39,7 @@ func (l *groupProgram) attendGroup() {
 		return
 	}
 	l.tellAssignments()
+	l.tellLost()
 	if !l.joined {
 		l.joined = true
 		l.join()

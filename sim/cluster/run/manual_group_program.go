@@ -37,6 +37,7 @@ type groupProgram struct {
 
 	joined    bool                      // this client has begun to join
 	untold    [][]client.TopicPartition // arguments of the caller's OnAssigned, which wait for a poll
+	lost      []client.TopicPartition   // the same for OnLost
 	afterSeek []*Asked                  // commits that wait for the seek in progress
 	failure   pollFailure
 
@@ -202,6 +203,7 @@ func (l *groupProgram) close(then func()) {
 	l.h.StopTimer(&l.joinTimer)
 	l.h.StopTimer(&l.commitTimer)
 	l.h.StopTimer(&l.busyTimer)
+	l.tellLost()
 	if l.m == nil {
 		then()
 		return

@@ -9,6 +9,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/record"
 	"trial/sim/cluster/world"
 )
 
@@ -34,8 +35,9 @@ type Sent struct {
 	Attempts int32
 	At       clock.Instant // time of the result
 
-	txn  int64          // number of its transaction in the history; 0: none
-	skew clock.Duration // of its timestamp
+	txn     int64          // number of its transaction in the history; 0: none
+	skew    clock.Duration // of its timestamp
+	mayNeed int            // the most buffer.memory that it can take; 0 once the client has it
 }
 
 // Done reports whether the send has ended, also with an unknown outcome.
@@ -55,9 +57,11 @@ func (s *Sent) end(at clock.Instant, outcome history.Outcome, offset int64, err 
 type Producer struct {
 	node    *world.ManualClient
 	cfg     client.ProducerConfig
+	program *producerProgram // that has created the latest client; nil before
 	records []*Sent
 	open    int
 	acks    int
+	mayNeed int   // sum over the records
 	load    *load // nil: only the caller sends
 	own     bool  // an action has started it, so Kafka's built-in partitioner places its records
 }
@@ -141,14 +145,34 @@ func (p *Producer) SendSkewed(topic string, partition int32, key, value []byte, 
 
 func (p *Producer) newRecord(topic string, partition int32, key, value []byte) *Sent {
 	m := &Sent{Topic: topic, Partition: partition, Key: copied(key), Value: copied(value), Offset: -1}
+	m.mayNeed = max(p.cfg.BatchSize, record.SizeBound(key, value)+wrappingBytes)
 	p.records = append(p.records, m)
 	p.open++
+	p.mayNeed += m.mayNeed
 	return m
 }
+
+// wrappingBytes is more than the checkers' payload adds to a record.
+const wrappingBytes = 100
+
+// SendBlocks reports whether Java's send might not have returned yet for a record: the record waits for metadata or
+// for buffer.memory, or may have to.
+func SendBlocks(p *Producer, m *Sent) bool {
+	l := p.program
+	if m.mayNeed == 0 || l == nil || l.c == nil {
+		return m.mayNeed > 0
+	}
+	t, known := l.c.Cluster().Topic(m.Topic)
+	return !known || m.Partition >= t.Partitions || len(l.waiting) > 0 || l.c.Buffered()+p.mayNeed > p.cfg.BufferMemory
+}
+
+// stopWaiting notes that a record has reached the client, or never will.
+func (p *Producer) stopWaiting(m *Sent) { p.mayNeed, m.mayNeed = p.mayNeed-m.mayNeed, 0 }
 
 func (p *Producer) done(m *Sent, at clock.Instant, outcome history.Outcome, offset int64, err error) {
 	if !m.Done() {
 		p.open--
+		p.stopWaiting(m)
 		if outcome == history.OK {
 			p.acks++
 		}
@@ -172,7 +196,8 @@ type producerProgram struct {
 	counter    uint64
 	turn       int32
 	unfinished []*Sent   // records without a result, in order; later ones may have a result already
-	waiting    []waiting // records that wait for metadata of their topic
+	waiting    []waiting // records that wait for metadata of their topic, or for buffer.memory
+	full       bool      // the first of them waits for buffer.memory
 	handed     map[*Sent]bool
 	timer      engine.Timer
 	loadTimer  engine.Timer
@@ -202,7 +227,7 @@ func (l *producerProgram) start(cfg client.ProducerConfig) {
 		l.p.node.Exit(l.h, err)
 		return
 	}
-	l.c, l.timer.Fire = c, l.sendWaiting
+	l.c, l.timer.Fire, l.p.program = c, l.sendWaiting, l
 	if l.p.node.Cluster.Plan.Secured() {
 		return // a user may lack the permission for the other topics
 	}
@@ -228,8 +253,10 @@ func (l *producerProgram) take(m *Sent) {
 	l.sendWaiting()
 }
 
-// sendWaiting sends the waiting records in order, as far as the metadata of their topics are known.
+// sendWaiting sends the waiting records in order, as far as the metadata of their topics are known and buffer.memory
+// has room. Each waits for at most max.block.ms.
 func (l *producerProgram) sendWaiting() {
+	l.full = false
 	for len(l.waiting) > 0 {
 		w := l.waiting[0]
 		t, known := l.c.Cluster().Topic(w.m.Topic)
@@ -239,17 +266,20 @@ func (l *producerProgram) sendWaiting() {
 			l.h.SetTimer(&l.timer, l.h.Now().Add(retryEvery))
 			return
 		}
-		l.waiting = l.waiting[1:]
-		if known {
-			l.send(w.m, t)
-		} else {
+		if !known {
 			l.p.done(w.m, l.h.Now(), history.Fail, -1, cmp.Or(denied, client.ErrUnknownTopic))
+		} else if l.full = !l.send(w, t); l.full {
+			l.h.SetTimer(&l.timer, w.until) // or at the next result, which frees memory
+			return
 		}
+		l.waiting = l.waiting[1:]
 	}
 	l.finish()
 }
 
-func (l *producerProgram) send(m *Sent, t client.Topic) {
+// send hands a record to the client. It returns false if the record must wait for buffer.memory.
+func (l *producerProgram) send(w waiting, t client.Topic) bool {
+	m := w.m
 	shared := l.p.node.Cluster.SharesTopics()
 	builtIn := m.Partition < 0 && l.p.own && !shared
 	switch {
@@ -262,8 +292,7 @@ func (l *producerProgram) send(m *Sent, t client.Topic) {
 		m.Partition = l.turn % t.Partitions
 		l.turn++
 	}
-	l.counter++
-	m.Record = history.MakeID(l.instance, l.counter)
+	m.Record = history.MakeID(l.instance, l.counter+1)
 	msg := &client.Message{Topic: m.Topic, Partition: m.Partition, Key: m.Key, TimestampMs: l.h.WallMs() + m.skew.Ms()}
 	e := history.Event{Txn: m.txn}
 	if shared {
@@ -286,9 +315,16 @@ func (l *producerProgram) send(m *Sent, t client.Topic) {
 	if m.Partition == client.AnyPartition {
 		msg.Placed = place
 	}
+	if l.h.Now() < w.until && !l.c.HasRoom(msg) {
+		m.Record = 0
+		return false
+	}
+	l.counter++
 	l.handed[m] = true
+	l.p.stopWaiting(m)
 	msg.Done = func(_ *client.Message, r client.Result) { l.done(m, r) }
 	l.c.Send(msg, e)
+	return true
 }
 
 func (l *producerProgram) done(m *Sent, r client.Result) {
@@ -298,6 +334,9 @@ func (l *producerProgram) done(m *Sent, r client.Result) {
 		l.unfinished = l.unfinished[1:]
 	}
 	delete(l.handed, m)
+	if l.full {
+		l.h.SetTimer(&l.timer, l.h.Now())
+	}
 }
 
 func (l *producerProgram) finish() {

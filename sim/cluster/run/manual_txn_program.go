@@ -216,7 +216,7 @@ func (l *txnProgram) sendEnd(x *transaction, commit bool, a *Asked, next func())
 		return
 	}
 	for _, m := range x.records {
-		if errors.Is(m.Err, client.ErrRecordTooLarge) || errors.Is(m.Err, client.ErrBufferFull) {
+		if m.Err != nil && m.Record == 0 || errors.Is(m.Err, client.ErrRecordTooLarge) || errors.Is(m.Err, client.ErrBufferFull) {
 			x.fail(m.Err) // the client has not accepted it, and would commit the rest (KafkaProducer.doSend)
 		}
 	}
