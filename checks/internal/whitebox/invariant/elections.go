@@ -28,7 +28,9 @@ func (c *Checker) checkElected(n int, p *partition, r *replica, f *view.BecameLe
 		}
 		c.shorten(p, r.match, epoch)
 	case r.match < need:
-		if refusal := c.refuseLoss(n, p, r, f, need); refusal != "" {
+		if refusal := c.refuseLoss(n, p, r, f, need); refusal != "" && c.meta.split {
+			c.allowAfterSplit(n, p, epoch)
+		} else if refusal != "" {
 			c.r.w2.Fail(-1, c.now, p.where(r.match),
 				"n%d became leader of %s in leader epoch %d with log end offset %d, but its log equals the committed log only below offset %d, not up to %d, and this loss is not allowed: %s",
 				c.id(n), p.name, epoch, f.Start, r.match, need, refusal)

@@ -73,6 +73,15 @@ func (c *Checker) allow(n int, p *partition, epoch int32) {
 	c.losses = append(c.losses, l)
 }
 
+// allowAfterSplit records a loss of case M: a former voter lost its own removal and formed a second quorum, which doesn't
+// know the ISR of the first.
+func (c *Checker) allowAfterSplit(n int, p *partition, epoch int32) {
+	l := c.newLoss(n, p, epoch)
+	l.Case, l.Settings = checks.CaseMetadata, "disks of controllers were emptied or corrupted"
+	l.Cause = fmt.Sprintf("n%d became leader in leader epoch %d after former voters had lost committed metadata and formed a second quorum", l.Leader, epoch)
+	c.losses = append(c.losses, l)
+}
+
 var lossWords = map[checks.FaultKind]string{
 	checks.PowerFail: "power failure", checks.Corrupt: "corruption", checks.Wipe: "replaced volume (a new pod or disk, empty)",
 }

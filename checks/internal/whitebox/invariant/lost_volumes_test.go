@@ -154,6 +154,15 @@ func TestALeaderThatLostAChangeOfTheVotersMayShareItsEpoch(t *testing.T) {
 		if v := w.Findings().Violations(); (v == nil) != damaged || (w.WhyUntrusted() != "") != damaged {
 			t.Errorf("damaged %v: %v, untrusted: %q", damaged, v, w.WhyUntrusted())
 		}
+		// The second quorum may elect a partition leader that lacks committed records.
+		w.isr(2, 0, 1, 2, 3)
+		w.lead(2, 0)
+		w.replicated(2, 0, 3)
+		w.isr(1, 1, 1)
+		w.lead(1, 1)
+		if allowed := len(w.Losses()) == 1 && w.Losses()[0].Case == checks.CaseMetadata; allowed != damaged {
+			t.Errorf("damaged %v: allowed losses %+v", damaged, w.Losses())
+		}
 	}
 }
 

@@ -18,6 +18,8 @@ type quorum struct {
 	sets    []voterSet // batches that set the voters, see addVoterSet
 	// lostVotesUpTo is the highest epoch in which a voter that lost its disk may have voted.
 	lostVotesUpTo int32
+	// split is true once two quorums with different voters may elect partition leaders independently.
+	split bool
 }
 
 // leadership is the incarnation of a node that leads a quorum epoch.
@@ -132,6 +134,7 @@ func (c *Checker) checkLeader(n int, epoch int32) {
 		c.distrustMetadata("n%d leads quorum epoch %d, but n%d has led it before: voters that lost their disks voted twice", c.id(n), epoch, c.id(was.node))
 		return
 	case was.node != n && lacksByLoss: // the lost records may have changed the voters, so two majorities need not overlap
+		c.meta.split = true
 	case was.node != n:
 		c.r.w14.Fail(-1, c.now, nil, "n%d and n%d both lead quorum epoch %d", c.id(was.node), c.id(n), epoch)
 	case was.incarnation != inc:
