@@ -377,6 +377,9 @@ func (p *Panel) replicas(b *allowedloss.Losses, h *history.History, jumped clock
 		last := part.Last() // without a leader no replica can catch up; V3 requires one
 		if !b.Metadata.Removed(part.Key.Topic) && last.Leader >= 0 && !stuck(part.Name(), last.Leader, last.Replicas) {
 			g := converge.Group{Dir: part.Name(), Nodes: last.Replicas, Start: p.invariants.DivergedBelow(part.Key), Growing: part.TopicName == checks.GroupTopic || part.TopicName == checks.TxnTopic || part.TopicName == checks.ShareTopic}
+			if p.outside != nil {
+				g.Start = p.elections.DivergedBelow(part.Key)
+			}
 			if t := p.cfg.Topic(part.TopicName); t.Compacted {
 				g.Compacted = &converge.Compacted{Topic: t, EpochMs: p.cfg.EpochMs + jumped.Ms(), Replaced: replaced(h, b, part.Key, g.Growing)}
 			}

@@ -25,10 +25,11 @@ func (p *Panel) allowances(e *End, losses *allowedloss.Losses) checks.Allowances
 	}
 	p.invariants.AddTo(&a)
 	p.losses.AddTo(&a, losses, e.Disk)
+	a.Unmarked = p.invariants.Unmarked(losses.Metadata.Named)
 	if p.outside != nil {
 		p.outside.addTo(&a)
+		p.elections.AddTo(&a)
 	}
-	a.Unmarked = p.invariants.Unmarked(losses.Metadata.Named)
 	if losses.QuorumDataLoss == nil && p.coordinated(e.Disk, losses, "__") {
 		a.Recovered = p.recovered
 	}

@@ -33,7 +33,7 @@ func (c *Conn) wants(key kmsg.Key) bool {
 		return true
 	case kmsg.AlterPartition:
 		return c.dialed
-	case kmsg.Produce, kmsg.ListOffsets, kmsg.Vote, kmsg.WriteTxnMarkers:
+	case kmsg.Produce, kmsg.ListOffsets, kmsg.DeleteRecords, kmsg.Vote, kmsg.WriteTxnMarkers:
 		return !c.dialed
 	}
 	return key == kmsg.UpdateMetadata || key == kmsg.LeaderAndISR
@@ -73,6 +73,8 @@ func (c *Conn) Response(frame []byte) {
 		c.produced(x.Request.(*kmsg.ProduceRequest), resp)
 	case *kmsg.ListOffsetsResponse:
 		c.listed(x.Request.(*kmsg.ListOffsetsRequest), resp)
+	case *kmsg.DeleteRecordsResponse:
+		c.deleted(resp)
 	case *kmsg.VoteResponse:
 		c.voted(x.Request.(*kmsg.VoteRequest), resp)
 	case *kmsg.WriteTxnMarkersResponse:
@@ -92,6 +94,7 @@ func (c *Conn) fetched(req *kmsg.FetchRequest, resp *kmsg.FetchResponse) {
 				c.o.sawHW(c.n, r, min(p.HighWatermark, r.LEO))
 			case !c.dialed:
 				c.o.sawHW(c.n, r, p.HighWatermark)
+				c.o.sawLogStart(c.n, r, p.LogStartOffset)
 			}
 		}
 	}
@@ -125,6 +128,16 @@ func (c *Conn) listed(req *kmsg.ListOffsetsRequest, resp *kmsg.ListOffsetsRespon
 		for _, p := range t.Partitions {
 			if p.ErrorCode == 0 && req.ReplicaID == -1 { // followers also get offsets above the high watermark
 				c.o.sawHW(c.n, c.o.replica(c.n, t.Topic, [16]byte{}, p.Partition), p.Offset)
+			}
+		}
+	}
+}
+
+func (c *Conn) deleted(resp *kmsg.DeleteRecordsResponse) {
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			if p.ErrorCode == 0 {
+				c.o.sawLogStart(c.n, c.o.replica(c.n, t.Topic, [16]byte{}, p.Partition), p.LowWatermark)
 			}
 		}
 	}

@@ -105,4 +105,5 @@ func (o *Observer) reread(n *node, r *view.Replica) {
 	if r.LogStart > was.LogStart {
 		o.emit(n.id, view.LogStartMoved{TP: r.TP, LeaderEpoch: r.LeaderEpoch, From: was.LogStart, To: r.LogStart})
 	}
+	r.LogStart = max(r.LogStart, min(was.LogStart, r.LEO)) // see sawLogStart
 }

@@ -210,6 +210,16 @@ func (o *Observer) sawHW(n *node, r *view.Replica, hw int64) {
 	o.emit(n.id, view.HWMoved{TP: r.TP, LeaderEpoch: r.LeaderEpoch, From: from, To: hw, End: r.LEO, Leader: r.Leading, MaximalISR: r.ISR})
 }
 
+// sawLogStart notes a log start offset in a response. The disk doesn't show one within a segment.
+func (o *Observer) sawLogStart(n *node, r *view.Replica, start int64) {
+	if r == nil || start <= r.LogStart || !o.plan.Engine.KafkaLogs {
+		return
+	}
+	o.sawHW(n, r, start)
+	o.emit(n.id, view.LogStartMoved{TP: r.TP, LeaderEpoch: r.LeaderEpoch, From: r.LogStart, To: start})
+	r.LogStart = start
+}
+
 func dirOf(tp view.TP) string { return plan.PartitionName(tp.Topic, tp.Partition) }
 
 // replica returns the replica that a message names by the name or the id of its topic, or nil.

@@ -23,6 +23,8 @@ type Elections struct {
 	metadata  Metadata
 	parts     []*followed // in the order of metadata.Partitions
 	losses    []checks.Loss
+	restored  []checks.EraEnd
+	unmarked  []checks.Unmarked
 	disturbed int64 // the history event of the first fault; -1 before it
 }
 
@@ -35,6 +37,7 @@ type followed struct {
 	eligible  int32             // the latest epoch with a leader from the ELR
 	// crashes has the latest crash of each replica that has not caught up since. A kill does not hide a loss before it.
 	crashes map[int32]checks.FaultEvent
+	written written
 }
 
 // NewElections returns the decision for a run. Without a disk, a leader that may have lost data may lack any record.
@@ -77,6 +80,14 @@ func (e *Elections) OnFact(at clock.Instant, node int32, fact engine.Fact) {
 	case view.HWMoved:
 		if _, p := e.find(f.TP); p != nil && f.Leader && f.LeaderEpoch >= p.led {
 			p.committed = max(p.committed, f.To)
+		}
+	case view.LogStartMoved:
+		if _, p := e.find(f.TP); p != nil {
+			p.written.deletedBelow = max(p.written.deletedBelow, min(f.To, p.committed))
+		}
+	case view.Appended:
+		if _, p := e.find(f.TP); p != nil && f.Control && f.AsLeader && f.LeaderEpoch >= p.led && e.cfg.Topic(f.Topic).Compacted {
+			p.written.markers = append(p.written.markers, marker{f.Base, f.Producer.ID})
 		}
 	}
 }
@@ -130,7 +141,9 @@ func (e *Elections) elected(at clock.Instant, node int32, m *Partition, p *follo
 	if f.LeaderEpoch == p.led { // a leader with ZooKeeper can continue in its epoch after a restart
 		_, l.Offset = e.read(node, m.Name(), math.MaxInt32)
 	}
-	if e.disturbed >= 0 && e.explain(&l, m, p, f.ISR) {
+	lost := e.disturbed >= 0 && e.explain(&l, m, p, f.ISR)
+	e.inspect(node, m, &p.written, f.LeaderEpoch, end, lost)
+	if lost {
 		for _, id := range slices.Sorted(slices.Values(m.Last().Replicas)) {
 			theirs, end := e.read(id, m.Name(), f.LeaderEpoch)
 			c := checks.Copy{Node: id, End: min(divergence(p.lineage, theirs, end), p.committed)}

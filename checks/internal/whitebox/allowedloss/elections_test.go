@@ -1,6 +1,7 @@
 package allowedloss
 
 import (
+	"slices"
 	"testing"
 
 	"trial/checks"
@@ -55,6 +56,63 @@ func TestElectionsAllowOnlyLossesWithACause(t *testing.T) {
 				t.Errorf("losses %v, want case %q from offset 2", got, c.want)
 			}
 		})
+	}
+}
+
+// leaders elects the nodes in the epochs 0, 1, and so on. After each election it calls the next function.
+func leaders(topic checks.Topic, disk bytestest.Disk, nodes []int32, after ...func(e *Elections, tp view.TP)) (a checks.Allowances) {
+	e, tp, all := NewElections(checks.Config{Default: topic}, disk), view.TP{Topic: "t", ID: view.TopicID{1}}, []int32{1, 2}
+	for epoch, n := range nodes {
+		e.OnFact(0, n, view.PartitionRegistered{TP: tp, Leader: n, LeaderEpoch: int32(epoch), Replicas: all, ISR: all})
+		e.OnFact(0, n, view.BecameLeader{TP: tp, LeaderEpoch: int32(epoch), ISR: all})
+		if epoch < len(after) {
+			after[epoch](e, tp)
+		}
+	}
+	e.AddTo(&a)
+	return a
+}
+
+// n1 has uncommitted records at the offsets 2 and 3, where n2 commits others. Then n1 leads again.
+func TestALeaderMayDivergeOnlyInDeletedRecords(t *testing.T) {
+	for deletedBelow, want := range map[int64][]checks.Range{0: nil, 2: nil, 3: {{From: 2, To: 3}}, 4: {{From: 2, To: 4}}} {
+		disk, shared := bytestest.Disk{}, bytestest.Batch(0, 0, bytestest.Strings("a", "b")...)
+		a := leaders(checks.Topic{}, disk, []int32{1, 2, 1}, func(*Elections, view.TP) {
+			disk.Put(1, "t-0", shared, bytestest.Batch(2, 0, bytestest.Strings("c", "d")...))
+			disk.Put(2, "t-0", shared)
+		}, func(e *Elections, tp view.TP) {
+			e.OnFact(0, 2, view.HWMoved{TP: tp, LeaderEpoch: 1, To: 4, Leader: true})
+			e.OnFact(0, 2, view.LogStartMoved{TP: tp, LeaderEpoch: 1, To: deletedBelow})
+		})
+		if len(a.Ends) != len(want) || want != nil && (a.Ends[0].Case != "S" || !slices.Equal(a.Ends[0].Ranges, want)) {
+			t.Errorf("deleted below %d: %+v, want %v", deletedBelow, a.Ends, want)
+		}
+	}
+}
+
+// n1 appends a transactional record and its marker. Then n2 leads.
+func TestALeaderMayLackAMarkerOnlyInACompactedLog(t *testing.T) {
+	const transactional, control = 0x10, 0x30
+	record, later := bytestest.BatchOf(0, 0, transactional, []byte("a")), bytestest.Batch(2, 0, []byte("b"))
+	for _, c := range []struct {
+		name      string
+		compacted bool
+		log       [][]byte
+		want      bool
+	}{
+		{"it missed the marker", true, [][]byte{record, later}, true},
+		{"the topic is not compacted", false, [][]byte{record, later}, false},
+		{"it has the marker", true, [][]byte{record, bytestest.BatchOf(1, 0, control, nil), later}, false},
+		{"its log ends before the marker", true, [][]byte{record}, false},
+	} {
+		disk := bytestest.Disk{}
+		a := leaders(checks.Topic{Compacted: c.compacted}, disk, []int32{1, 2}, func(e *Elections, tp view.TP) {
+			e.OnFact(0, 1, view.Appended{TP: tp, AsLeader: true, Batch: view.Batch{Base: 1, Last: 1, Control: true}, Producer: view.ProducerBatch{ID: -1}})
+			disk.Put(2, "t-0", c.log...)
+		})
+		if got := len(a.Unmarked) == 1 && a.Unmarked[0].Covers(0) && !a.Unmarked[0].Covers(2); got != c.want || !got && len(a.Unmarked) > 0 {
+			t.Errorf("%s: %+v", c.name, a.Unmarked)
+		}
 	}
 }
 
