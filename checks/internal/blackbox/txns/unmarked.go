@@ -36,6 +36,14 @@ func (c *checker) markInput(r *record) bool {
 	return found
 }
 
+// waitsForMarker reports whether the last stable offset is that of a transaction without a marker. If retention has deleted
+// its records, that offset is the log start offset.
+func (c *checker) waitsForMarker(p *part) bool {
+	return c.unmarkedAt(p, p.rc.end) || slices.ContainsFunc(c.a.Unmarked, func(u checks.Unmarked) bool {
+		return u.Part == p.key && u.Open && len(u.Ranges) > 0 && u.Ranges[0].From < p.rc.end && p.ru.at(u.Ranges[0].From) == 0
+	})
+}
+
 // countUnmarked counts the records that are affected by omitted markers (case T). It compares the
 // final reads with the responses that the clients received.
 func (c *checker) countUnmarked() []checks.Allowed {
@@ -66,7 +74,7 @@ func (c *checker) countUnmarked() []checks.Allowed {
 			count(&shown, p, r.ru)
 		case unmarked && r.rc < 0 && response == committed:
 			count(&hidden, p, r.ru)
-		case r.ru >= p.rc.end && !unmarked && c.unmarkedAt(p, p.rc.end):
+		case r.ru >= p.rc.end && !unmarked && c.waitsForMarker(p):
 			count(&waiting, p, r.ru)
 		}
 	}
