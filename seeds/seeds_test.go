@@ -1,11 +1,13 @@
 package seeds_test
 
 import (
+	"errors"
 	"hash/crc32"
 	"slices"
 	"strings"
 	"testing"
 
+	"trial/checks"
 	"trial/seeds"
 	"trial/seeds/expect"
 	"trial/sim/cluster"
@@ -44,9 +46,28 @@ func TestOurEngineHasTheLossesOfApacheKafka(t *testing.T) {
 		f := p.Parse(t)
 		f.Plan.Engine = nil
 		r := cluster.Run(f.Plan, cluster.RunOptions{})
-		err := expect.Result(&r, f.Expect, f.Loses, f.Reaches)
+		err := errors.Join(expect.Result(&r, f.Expect, f.Loses, f.Reaches), expect.Waivers(&r, p.Text))
 		if err != nil {
 			t.Errorf("%v\nreplay: simrun replay seeds/%s --engine trial", err, p.Path)
+		}
+	}
+}
+
+func TestStoredDeletionsPreventAMissedDeletion(t *testing.T) {
+	f := storedplans.WithPrefix(t, "kafka/loss-s-missed-deletion")[0].Parse(t)
+	f.Plan.Engine = nil
+	f.Plan.Set("trial.delete.records.stored", "true")
+	if r := cluster.Run(f.Plan, cluster.RunOptions{}); r.Failed() || r.Shows("S") {
+		t.Errorf("%s; allowed: %+v", r.Sentence(), r.Allowed)
+	}
+}
+
+func TestAPlanMustWaiveTheRulesThatItNames(t *testing.T) {
+	r := cluster.Result{}
+	r.Excused.Add(checks.Excused{"T": {"V7": 1}})
+	for line, ok := range map[string]bool{"# waives T V7": true, "# waives T V7 G3": false, "# waives R V7": false} {
+		if err := expect.Waivers(&r, "# A story.\n"+line+"\n"); (err == nil) != ok {
+			t.Errorf("%s: %v", line, err)
 		}
 	}
 }

@@ -6,6 +6,7 @@ package expect
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -32,6 +33,21 @@ func Result(r *cluster.Result, accepted, loses, reaches []string) error {
 			}
 			return fmt.Errorf("probe %s was not reached; other probes: %s. Does the simulator now generate milder faults? If the change is intended, find another plan (seeds/README.md)",
 				p, listed(names))
+		}
+	}
+	return nil
+}
+
+var waivesLine = regexp.MustCompile(`(?m)^# waives (\S+) (.+)$`)
+
+// Waivers returns an error unless the run has waived the rules that its plan names. The line "# waives T V7" requires that
+// loss case T excuses a check of rule V7. It is for cases that affect no record.
+func Waivers(r *cluster.Result, plan string) error {
+	for _, m := range waivesLine.FindAllStringSubmatch(plan, -1) {
+		for _, rule := range strings.Fields(m[2]) {
+			if r.Excused[m[1]][rule] == 0 {
+				return fmt.Errorf("loss case %s waived no check of rule %s; waived: %v", m[1], rule, r.Excused)
+			}
 		}
 	}
 	return nil

@@ -6,6 +6,7 @@
 package planrun
 
 import (
+	"errors"
 	"io"
 	"regexp"
 	"slices"
@@ -45,7 +46,7 @@ func each(t *testing.T, plans []storedplans.Plan, ranOnEngine func(*cluster.Resu
 				t.Fatalf("%s names no engine", p.Path)
 			}
 			r := runOn(t, f.Plan, f.Plan.Engine.Name)
-			err := expect.Result(&r, f.Expect, f.Loses, f.Reaches)
+			err := errors.Join(expect.Result(&r, f.Expect, f.Loses, f.Reaches), expect.Waivers(&r, p.Text))
 			if rarely.MatchString(p.Text) && r.Verdict == cluster.Pass {
 				t.Log("this run does not show the failure")
 				err = nil

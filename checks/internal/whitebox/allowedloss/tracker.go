@@ -25,7 +25,8 @@
 //     earlier batch of that producer (KAFKA-14359). In a transaction that can only abort, the Java producer can also
 //     report another record's offset.
 //   - M: the controllers' volumes were emptied or corrupted. In a dynamic quorum half the voters are enough. Leader
-//     epochs are then reused, so responses are no longer compared by epoch.
+//     epochs are then reused, so responses are no longer compared by epoch. Former voters that lost their own removal
+//     may also form a second quorum.
 //   - Q: no run lists it, because it only limits the progress rules. It applies if only an unclean election can help
 //     (U); if all ISR and ELR members came back with empty volumes (KIP-858); or if the leader's log is corrupt and no
 //     other replica holds the later records (F). In a coordinator's partition, transactions may stay open and groups
@@ -38,13 +39,16 @@
 //     trial.delete.records.stored prevents both. The records can also be an older leader's uncommitted ones, because a
 //     follower doesn't truncate below its leader's log start offset, even if retention has moved it. Their tombstones
 //     may be gone. A follower also keeps divergent records there if compaction removed the start of the next leader
-//     epoch.
+//     epoch; on Apache Kafka, whenever a crash has restored the leader's records.
 //   - T: the coordinator treats a leaderless partition as deleted
 //     (TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue). A batch verified before the end may even open the
 //     transaction later. A follower that missed a compacted marker may, as leader, accept the next transaction without
 //     asking the coordinator; W17 then stops checking compaction in that partition.
 //   - U: see ConfigurationControlManager.createClearElrRecordsAsNeeded in Kafka.
 //   - W: it also applies if no replica may lead the partition and no replica's log contains the records.
+//
+// checks/internal/marks/forms_test.go lists the forms of R, S and T with the plans that show them on Apache Kafka, and
+// those that no plan has shown there yet.
 //
 // In a compacted log, losing records that had replaced earlier ones can leave a state that never existed. For share
 // groups, S9 ignores a partition whose state was deleted late, and a group fenced by a leftover epoch. After retention

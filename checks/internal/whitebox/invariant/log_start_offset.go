@@ -92,8 +92,9 @@ func (c *Checker) DivergedBelow(k checks.Part) (offset int64) {
 
 // noteDivergentLeader notes a new leader that has such divergent records: it has not deleted them yet, or a crash has restored them.
 // It returns other records than the committed ones in that range (case S).
-// Recovery rebuilds the leader epoch cache from the restored batches (LogSegment.recover). An epoch starts too late in it
-// if compaction has removed its first batches. The leader cannot detect divergence in that gap (case S, too).
+// Recovery rebuilds the leader epoch cache from the restored batches. An epoch starts too late in it if compaction has
+// removed its first batches. The leader cannot detect divergence in that gap (case S, too). Kafka doesn't rebuild the cache
+// (LogSegment.recover), so its gap covers all restored records.
 // If its first batch is corrupt, it may lack the first leader epochs, and cannot see whether followers diverge there (case F).
 func (c *Checker) noteDivergentLeader(p *partition, r *replica, f *view.BecameLeader) {
 	note := func(from, to int64, why string) {
