@@ -60,7 +60,7 @@ func (k *Consumer) dropCompleted(a *assignment) {
 // the records wait for EndPoll.
 func (k *Consumer) deliver() {
 	if k.poll.used {
-		if k.poll.ready != nil && k.nextInLine() != nil {
+		if k.poll.ready != nil && k.hasUnread() {
 			k.poll.ready()
 		}
 		k.run()

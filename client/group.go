@@ -125,8 +125,8 @@ func (m *Member) Close(then func()) {
 // had no coordinator, no generation, or an error.
 func (m *Member) Left() bool { return m.ended && !m.mayRemain && m.cfg.InstanceID == "" }
 
-// Expelled reports, during OnLost, whether the member of a classic group has lost its partitions because of
-// UNKNOWN_MEMBER_ID or ILLEGAL_GENERATION.
+// Expelled reports, during OnLost or an unfinished OnRevoked, whether the member of a classic group has lost its
+// partitions because of UNKNOWN_MEMBER_ID or ILLEGAL_GENERATION.
 func (m *Member) Expelled() bool { return m.expelled }
 
 // Kill ends the member at once, without a request to the coordinator.
@@ -277,7 +277,7 @@ func (m *Member) once(then func()) func() {
 		if called || m.ended || m.turn != turn {
 			return
 		}
-		called, m.revoking = true, false
+		called, m.revoking, m.expelled = true, false, false
 		then()
 	}
 }
@@ -286,6 +286,7 @@ func (m *Member) once(then func()) func() {
 func (m *Member) fail(code int16) { m.failWith(kafkaError(code)) }
 
 func (m *Member) failWith(err error) {
+	m.expelled = false
 	m.lose(func() {})
 	then := m.leaving
 	m.Kill()

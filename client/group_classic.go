@@ -170,6 +170,7 @@ func (m *classicMember) onHeartbeat(code int16, then clock.Instant) {
 	case m.revoking && code != codeNone && !rebalances:
 		if !m.lostCoordinator(code) && !retriable(code) {
 			m.joinedGeneration = -1 // the next JoinGroup finds the reason
+			m.expelled = code == kerr.UnknownMemberID.Code || code == kerr.IllegalGeneration.Code
 		}
 		m.retry()
 	case m.revoking:

@@ -1,5 +1,11 @@
 package client
 
+import (
+	"errors"
+
+	"trial/internal/record"
+)
+
 // pollState is the state of a consumer whose program polls.
 type pollState struct {
 	used     bool   // the program has called BeginPoll or EndPoll
@@ -31,6 +37,18 @@ func (k *Consumer) EndPoll(take bool) {
 		k.run()
 	}
 	k.poll.used, k.poll.ready = true, nil
+}
+
+// hasUnread reports whether a poll would move a position. It drops data that the previous poll has read exactly to its end.
+func (k *Consumer) hasUnread() bool {
+	for a := k.nextInLine(); a != nil; a = k.nextInLine() {
+		c := a.completed
+		if _, _, err := record.Next(c.data); !errors.Is(err, record.ErrShort) || c.batch != nil && a.offset < c.batch.NextOffset() {
+			return true
+		}
+		k.dropCompleted(a)
+	}
+	return false
 }
 
 // nextInLine returns the partition with the oldest data that may be delivered, or nil.

@@ -211,19 +211,21 @@ func (l *groupProgram) continuation(f func()) func() {
 
 // tellRevocation calls OnRevoked or OnLost of the caller, once. The revocation waits until the caller continues it.
 func (l *groupProgram) tellRevocation(r *revocation) {
-	name, callback := "OnRevoked", l.g.cfg.OnRevoked
-	if r.kind == history.Lost || l.expired {
-		name, callback = "OnLost", l.g.cfg.OnLost
-	}
-	if r.told {
+	lost := r.kind == history.Lost || l.expired || l.m != nil && l.m.Expelled()
+	name, callback := l.revocationCallback(lost)
+	if r.told || l.toldClose {
 		return
 	}
-	if name == "OnLost" && !l.attends() && !l.closing {
+	if lost && !l.attends() && !l.closing {
 		r.told, l.lost = true, append(l.lost, r.parts...)
 		return
 	}
 	if callback == nil {
 		return
+	}
+	parts := slices.Clone(r.parts)
+	if l.closing { // one call covers a revocation in progress and the other partitions
+		parts, l.toldClose = slices.SortedFunc(slices.Values(l.names()), client.ByTopic), true
 	}
 	r.told, r.waits = true, true
 	then := l.continuation(func() {
@@ -232,7 +234,7 @@ func (l *groupProgram) tellRevocation(r *revocation) {
 			l.continueRevocation()
 		}
 	})
-	callUser(name, func() { callback(slices.Clone(r.parts), then) })
+	callUser(name, func() { callback(parts, then) })
 }
 
 // tellLost calls OnLost for the partitions that a service's consumer has lost between polls. The member has already
@@ -240,7 +242,16 @@ func (l *groupProgram) tellRevocation(r *revocation) {
 func (l *groupProgram) tellLost() {
 	lost := l.lost
 	l.lost = nil
-	if callback := l.g.cfg.OnLost; callback != nil && len(lost) > 0 {
-		callUser("OnLost", func() { callback(lost, func() {}) })
+	if name, callback := l.revocationCallback(true); callback != nil && len(lost) > 0 {
+		callUser(name, func() { callback(lost, func() {}) })
 	}
+}
+
+// revocationCallback returns OnRevoked or OnLost of the caller. With the consumer protocol, Java's application thread
+// learns of a loss only in a poll, so close revokes the partitions as if it still owned them.
+func (l *groupProgram) revocationCallback(lost bool) (name string, callback func([]client.TopicPartition, func())) {
+	if !lost || l.ending && l.g.inService && l.g.cfg.Protocol == client.ConsumerProtocol {
+		return "OnRevoked", l.g.cfg.OnRevoked
+	}
+	return "OnLost", l.g.cfg.OnLost
 }

@@ -10,7 +10,7 @@ import (
 
 func (l *groupProgram) onAssigned(parts []client.TopicPartition) {
 	_, generation := l.m.Generation()
-	*l.as = l.m.InTransaction()
+	*l.as, l.toldClose = l.m.InTransaction(), false
 	for _, p := range parts {
 		t, _ := l.k.Cluster().Topic(p.Topic)
 		l.parts = append(l.parts, groupPart{
@@ -200,7 +200,7 @@ func (l *groupProgram) commit(positions []position, done func(err error, unknown
 // seekToCommitted reads the committed offsets and continues there. A partition without one starts again
 // at the first position of this consumer.
 func (l *groupProgram) seekToCommitted(a *Asked) {
-	if !l.joined {
+	if !l.joined || l.expired { // the next poll joins, and starts at the committed offsets
 		l.end(a, nil, false)
 		return
 	}

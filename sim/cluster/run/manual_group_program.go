@@ -22,18 +22,19 @@ type groupProgram struct {
 	as     *client.GroupMember // the latest membership of m
 	starts int                 // number of clients that this process has created
 
-	parts   []groupPart
-	polls   []*Polled // calls of Poll that have not started
-	poll    *Polled   // the call of Poll in progress
-	gone    *revocation
-	open    []*Asked // operations of the caller without a result
-	commits int      // in progress
-	seeking bool     // to the committed offsets
-	paused  bool     // no records are delivered
-	expired bool     // it has left the group, because the caller did not poll
-	w       *worker
-	closing bool // the consumer is being closed
-	ending  bool // and the process, too
+	parts     []groupPart
+	polls     []*Polled // calls of Poll that have not started
+	poll      *Polled   // the call of Poll in progress
+	gone      *revocation
+	open      []*Asked // operations of the caller without a result
+	commits   int      // in progress
+	seeking   bool     // to the committed offsets
+	paused    bool     // no records are delivered
+	expired   bool     // it has left the group, because the caller did not poll
+	w         *worker
+	closing   bool // the consumer is being closed
+	ending    bool // and the process, too
+	toldClose bool // the caller's OnRevoked has got all partitions for that
 
 	joined    bool                      // this client has begun to join
 	untold    [][]client.TopicPartition // arguments of the caller's OnAssigned, which wait for a poll

@@ -65,7 +65,7 @@ func (l *producerProgram) sendLoad() {
 		key, value := d.next(l.p.Name())
 		m := l.p.newRecord(d.Topic, -1, key, value)
 		l.unfinished = append(l.unfinished, m)
-		l.take(m)
+		l.take(m, nil)
 	}
 	l.nextLoad()
 }

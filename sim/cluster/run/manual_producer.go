@@ -37,7 +37,7 @@ type Sent struct {
 
 	txn     int64          // number of its transaction in the history; 0: none
 	skew    clock.Duration // of its timestamp
-	mayNeed int            // the most buffer.memory that it can take; 0 once the client has it
+	mayNeed int            // an estimate of the buffer.memory that it needs; 0 once the client has it
 }
 
 // Done reports whether the send has ended, also with an unknown outcome.
@@ -135,7 +135,7 @@ func (p *Producer) SendSkewed(topic string, partition int32, key, value []byte, 
 	m := p.newRecord(topic, partition, key, value)
 	m.Headers, m.skew = headers, skew
 	l, _ := p.node.Program.(*producerProgram)
-	if l == nil || !p.node.Call(func() { l.take(m) }) {
+	if l == nil || !p.node.Call(func() { l.take(m, nil) }) {
 		p.done(m, p.node.Cluster.Now(), history.Fail, -1, ErrDown)
 		return m
 	}
@@ -145,15 +145,12 @@ func (p *Producer) SendSkewed(topic string, partition int32, key, value []byte, 
 
 func (p *Producer) newRecord(topic string, partition int32, key, value []byte) *Sent {
 	m := &Sent{Topic: topic, Partition: partition, Key: copied(key), Value: copied(value), Offset: -1}
-	m.mayNeed = max(p.cfg.BatchSize, record.SizeBound(key, value)+wrappingBytes)
+	m.mayNeed = 2 * (record.SizeBound(key, value) + history.PayloadMin) // its batch may stay half empty
 	p.records = append(p.records, m)
 	p.open++
 	p.mayNeed += m.mayNeed
 	return m
 }
-
-// wrappingBytes is more than the checkers' payload adds to a record.
-const wrappingBytes = 100
 
 // SendBlocks reports whether Java's send might not have returned yet for a record: the record waits for metadata or
 // for buffer.memory, or may have to.
@@ -163,7 +160,7 @@ func SendBlocks(p *Producer, m *Sent) bool {
 		return m.mayNeed > 0
 	}
 	t, known := l.c.Cluster().Topic(m.Topic)
-	return !known || m.Partition >= t.Partitions || len(l.waiting) > 0 || l.c.Buffered()+p.mayNeed > p.cfg.BufferMemory
+	return !known || m.Partition >= t.Partitions || len(l.waiting) > 0 || l.c.Buffered()+p.mayNeed+p.cfg.BatchSize > p.cfg.BufferMemory
 }
 
 // stopWaiting notes that a record has reached the client, or never will.
@@ -207,7 +204,8 @@ type producerProgram struct {
 type waiting struct {
 	m     *Sent
 	until clock.Instant
-	since uint64 // see client.Cluster.Denied
+	since uint64       // see client.Cluster.Denied
+	txn   *transaction // nil without one
 }
 
 // Boot starts the client.
@@ -247,8 +245,8 @@ func (l *producerProgram) Stop() {
 	l.finish()
 }
 
-func (l *producerProgram) take(m *Sent) {
-	l.waiting = append(l.waiting, waiting{m, l.h.Now().Add(l.p.cfg.MaxBlock), l.c.Cluster().Answers()})
+func (l *producerProgram) take(m *Sent, x *transaction) {
+	l.waiting = append(l.waiting, waiting{m, l.h.Now().Add(l.p.cfg.MaxBlock), l.c.Cluster().Answers(), x})
 	l.c.Cluster().Want(m.Topic)
 	l.sendWaiting()
 }
@@ -273,6 +271,9 @@ func (l *producerProgram) sendWaiting() {
 			return
 		}
 		l.waiting = l.waiting[1:]
+		if err := w.m.Err; w.txn != nil && (!known || errors.Is(err, client.ErrRecordTooLarge) || errors.Is(err, client.ErrBufferFull)) {
+			w.txn.fail(err) // the client has not accepted it, and would commit the rest (KafkaProducer.doSend)
+		}
 	}
 	l.finish()
 }

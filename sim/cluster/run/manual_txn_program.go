@@ -149,12 +149,12 @@ func (l *txnProgram) begin(x *transaction) {
 func (l *txnProgram) sendIn(x *transaction, m *Sent) {
 	l.do(func(next func()) {
 		defer next()
-		if x.number == 0 {
-			l.p.done(m, l.h.Now(), history.Fail, -1, x.err)
+		if x.number == 0 || x.err != nil && l.broken == nil {
+			l.p.done(m, l.h.Now(), history.Fail, -1, x.refusal())
 			return
 		}
 		m.txn = x.number
-		l.take(m)
+		l.take(m, x)
 	})
 }
 
@@ -167,7 +167,7 @@ func (l *txnProgram) sendOffsets(x *transaction, g *GroupConsumer, state polledS
 		}
 		moved := slices.DeleteFunc(slices.Clone(state.positions), func(p position) bool { return !p.moved })
 		if x.err != nil || len(moved) == 0 {
-			l.finish(a, x.err, false)
+			l.finish(a, x.refusal(), false)
 			next()
 			return
 		}
@@ -215,11 +215,6 @@ func (l *txnProgram) sendEnd(x *transaction, commit bool, a *Asked, next func())
 		l.h.SetTimer(&l.endTimer, l.h.Now().Add(retryEvery))
 		return
 	}
-	for _, m := range x.records {
-		if m.Err != nil && m.Record == 0 || errors.Is(m.Err, client.ErrRecordTooLarge) || errors.Is(m.Err, client.ErrBufferFull) {
-			x.fail(m.Err) // the client has not accepted it, and would commit the rest (KafkaProducer.doSend)
-		}
-	}
 	defer func() {
 		if l.endSent != a {
 			next()
@@ -265,6 +260,14 @@ func (l *txnProgram) sendEnd(x *transaction, commit bool, a *Asked, next func())
 		l.finish(a, err, r.Outcome == history.Info)
 		next()
 	})
+}
+
+// refusal returns the error of a further call in a transaction that has failed, or else nil.
+func (x *transaction) refusal() error {
+	if x.err == nil || x.number == 0 || errors.Is(x.err, client.ErrMustAbort) {
+		return x.err
+	}
+	return fmt.Errorf("%w: %w", client.ErrMustAbort, x.err)
 }
 
 // cause returns why a transaction cannot be committed.
