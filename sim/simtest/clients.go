@@ -77,8 +77,9 @@ func Acks(acks string) func(*client.ProducerConfig) {
 	}
 }
 
-// Send queues a record and returns at once. The result is updated as virtual time passes. The key selects the
-// partition; records with an empty key are distributed round-robin.
+// Send queues a record. The result is updated as virtual time passes. The key selects the partition; records with an
+// empty key are distributed round-robin. A record waits up to max.block.ms for its topic's metadata and for
+// buffer.memory. In a service, Send blocks meanwhile; in the test function it always returns at once.
 func (p *Producer) Send(topic, key, value string) *Sent {
 	return p.SendTo(topic, -1, key, value)
 }

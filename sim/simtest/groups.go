@@ -24,7 +24,7 @@ import (
 //	MaxPollInterval                    max.poll.interval.ms, 5 minutes
 //	AutoCommit, AutoCommitInterval     enable.auto.commit, every 5 s
 //	ManualPoll                         you poll; otherwise the consumer polls all the time
-//	Assignor                           one of Kafka's, such as client.CooperativeSticky
+//	Assignor                           one of Kafka's, such as client.CooperativeSticky; see client.DefaultAssignor
 //	Assign, Cooperative                your own assignor, a client.AssignFunc
 //	OnAssigned, OnRevoked, OnLost      optional; see below
 //	Consumer.AutoOffsetReset           auto.offset.reset, latest
@@ -127,6 +127,10 @@ func (g *GroupConsumer) Records() []Record {
 // Poll waits up to timeout for new records, and returns them. Outside a service, it requires [ManualPoll]. As in Kafka,
 // a rebalance revokes partitions only during a poll, and a consumer that doesn't poll for max.poll.interval.ms leaves
 // its group until the next poll. A service's consumer joins its group in its first Poll.
+//
+// The consumer fetches only during a poll, and not from a broker whose last response still has unread records. So a poll
+// returns at most max.partition.fetch.bytes from each partition, and may have the records of only one broker. It
+// returns early and without records after skipping transaction markers or aborted records.
 //
 // Where Java's poll would throw, Poll returns no records and Err returns the error. If a service keeps polling after a
 // fatal error, it crashes with that error.

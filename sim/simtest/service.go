@@ -72,8 +72,9 @@ type replica struct {
 // It has no share consumer.
 //
 // The clients behave like Kafka's Java clients; Trial's tests run the same scripts against them and kafka-clients
-// 4.4.0. For example, Commit, SendOffsets, Abort and SeekToCommitted block, and Send doesn't. A consumer joins in its
-// first Poll, and takes new partitions and calls OnAssigned only during a Poll.
+// 4.4.0. For example, Commit, SendOffsets, Abort and SeekToCommitted block. Send blocks only while the topic's metadata
+// is missing or buffer.memory is full, for at most max.block.ms. A consumer joins, rejoins, fetches and calls its
+// rebalance callbacks only during a Poll or Close.
 //
 // They differ from Java's in these ways:
 //
@@ -81,11 +82,16 @@ type replica struct {
 //   - If a join, heartbeat or offset fetch is not authorized, the member is dead until Restart, as after
 //     FENCED_INSTANCE_ID. Another Poll crashes the service without running its deferred calls. A failed seek restarts
 //     the consumer.
-//   - After its first Poll, a consumer also fetches between polls, and rejoins there if it has nothing to revoke. It
-//     calls OnLost as soon as max.poll.interval.ms expires.
-//   - A consumer started by the test function joins immediately, and its Poll reports an error only after the timeout.
+//   - A consumer started by the test function joins and rejoins without Poll, and calls OnLost as soon as
+//     max.poll.interval.ms expires. Its Poll reports an error only after the timeout, and Send never blocks there.
+//   - A member that has lost its partitions can't commit. With the consumer protocol, Java's can if the group is empty,
+//     also by auto-commit, and its next poll may still return fetched records.
+//   - Auto-commit covers only the records of earlier polls. With the consumer protocol, Java's background thread can
+//     also commit those that the current poll returns.
+//   - Clients don't create topics unless you set AllowAutoTopicCreation, and a producer knows the metadata of
+//     Config.Topics before its first Send. Records without a key go round-robin, where Java fills one partition's batch.
 //   - A producer doesn't retry between a timeout and your repeated call. A commit's max.block.ms starts once all its
-//     records have an outcome.
+//     records have an outcome. In a transaction that can only be aborted, single records may have other outcomes.
 type Process struct{ t *thread }
 
 // Name returns the name of the machine, such as payments-1. It stays the same after a restart, so you can use it as a

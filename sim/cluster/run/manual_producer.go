@@ -9,7 +9,6 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/record"
 	"trial/sim/cluster/world"
 )
 
@@ -145,12 +144,15 @@ func (p *Producer) SendSkewed(topic string, partition int32, key, value []byte, 
 
 func (p *Producer) newRecord(topic string, partition int32, key, value []byte) *Sent {
 	m := &Sent{Topic: topic, Partition: partition, Key: copied(key), Value: copied(value), Offset: -1}
-	m.mayNeed = 2 * (record.SizeBound(key, value) + history.PayloadMin) // its batch may stay half empty
+	m.mayNeed = 2 * (len(key) + len(value) + recordOverhead) // its batch may stay half empty
 	p.records = append(p.records, m)
 	p.open++
 	p.mayNeed += m.mayNeed
 	return m
 }
+
+// recordOverhead is about what a batch header and the checkers' payload add to a record.
+const recordOverhead = 120
 
 // SendBlocks reports whether Java's send might not have returned yet for a record: the record waits for metadata or
 // for buffer.memory, or may have to.
