@@ -78,7 +78,8 @@ type replica struct {
 //
 // They differ from Java's in these ways:
 //
-//   - Errors are values. A service that ignores Err behaves like one that catches the exception and polls again.
+//   - Errors are values, with the broker's code: a timed-out transaction may get INVALID_PRODUCER_EPOCH where Java
+//     throws ProducerFencedException. A service that ignores Err is like one that catches the exception and polls again.
 //   - If a join, heartbeat or offset fetch is not authorized, the member is dead until Restart, as after
 //     FENCED_INSTANCE_ID. Another Poll crashes the service without running its deferred calls. A failed seek restarts
 //     the consumer.
