@@ -101,6 +101,7 @@ func (h *huntCommand) run(cmd *cobra.Command) error {
 	if h.service != "" {
 		return h.runService(cmd, hunt.New(cfg))
 	}
+	noteIgnoredFlags(cmd, o.Draw)
 	found, err := hunt.Open(cfg)
 	if err != nil {
 		return err

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -17,7 +19,7 @@ import (
 // argument "-" reads a plan from standard input.
 func loadPlan(cmd *cobra.Command, arg string, flags *planFlags) (plan.Plan, error) {
 	if seed, err := plan.ParseSeed(arg); err == nil {
-		p, err := planOfSeed(seed, flags)
+		p, err := planOfSeed(cmd, seed, flags)
 		if err == nil && !cmd.Flags().Changed("scenario") {
 			sayScenario(cmd, arg, p.Scenario)
 		}
@@ -31,10 +33,24 @@ func loadPlan(cmd *cobra.Command, arg string, flags *planFlags) (plan.Plan, erro
 	if err != nil {
 		return p, usagef("%s: %w", arg, err)
 	}
-	for _, note := range plan.OverriddenLines(text) {
-		cli.NewScreen(cmd.ErrOrStderr()).Say(2, "simrun: "+arg+": "+note)
+	if err := flags.override(cmd.Flags(), &p, arg); err != nil {
+		return p, err
 	}
-	return p, flags.override(cmd.Flags(), &p, arg)
+	printNotes(cmd, slices.Concat(plan.OverriddenLines(text), plan.SettingNotes(&p)))
+	return p, nil
+}
+
+// noteIgnoredFlags says which configs of --set aren't simulated. It leaves out those that a seed adds.
+func noteIgnoredFlags(cmd *cobra.Command, o scenario.Options) {
+	given := plan.Plan{Brokers: cmp.Or(o.Brokers, plan.DefaultBrokers), Settings: o.Set, Engine: o.Engine}
+	printNotes(cmd, plan.SettingNotes(&given))
+}
+
+// printNotes uses standard error, because standard output may be JSON or a plan.
+func printNotes(cmd *cobra.Command, notes []string) {
+	for _, note := range notes {
+		cli.NewScreen(cmd.ErrOrStderr()).Say(2, "simrun: note: "+note)
+	}
 }
 
 // isPlanFile reports whether loadPlan reads its argument as a file.
@@ -44,7 +60,7 @@ func isPlanFile(arg string) bool {
 }
 
 // planOfSeed returns the plan whose result simrun run reports for a seed. In mode lossless it runs the seed, to aim the power failure.
-func planOfSeed(seed uint64, flags *planFlags) (plan.Plan, error) {
+func planOfSeed(cmd *cobra.Command, seed uint64, flags *planFlags) (plan.Plan, error) {
 	opts, err := flags.options()
 	if err != nil {
 		return plan.Plan{}, err
@@ -53,6 +69,7 @@ func planOfSeed(seed uint64, flags *planFlags) (plan.Plan, error) {
 	if err != nil {
 		return p, input.Wrong(err)
 	}
+	noteIgnoredFlags(cmd, opts)
 	if p.Mode == plan.Lossless {
 		p = run.Aimed(p).Plan
 	}

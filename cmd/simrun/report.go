@@ -73,7 +73,7 @@ type seedJSON struct {
 
 	Probes map[string]int64 `json:"probes"` // the rare situations that the run reached, with the number of times
 
-	// Only with another engine, except for Notes. Logs is the directory with the logs of a failed run.
+	// Only with another engine. Logs is the directory with the logs of a failed run.
 	Engine    string   `json:"engine,omitempty"`
 	Unchecked []string `json:"unchecked,omitempty"`
 	Notes     []string `json:"notes,omitempty"`
@@ -158,9 +158,8 @@ func newSeedJSON(t *timed) seedJSON {
 		}
 		o.Allowed[a.Case] += a.Count
 	}
-	o.Notes = t.Notes
 	if e := t.Plan.Engine; e != nil {
-		o.Engine, o.Unchecked = e.Name, t.Unchecked
+		o.Engine, o.Unchecked, o.Notes = e.Name, t.Unchecked, t.Notes
 	}
 	o.Probes = map[string]int64{}
 	for _, p := range t.Probes {

@@ -126,6 +126,7 @@ func (r *runCommand) run(cmd *cobra.Command) error {
 	if _, err := scenario.Draw(first, opts); err != nil { // wrong options fail with any seed
 		return input.Wrong(err)
 	}
+	noteIgnoredFlags(cmd, opts)
 	broken := offerFeatures(opts.Engine, cmd.ErrOrStderr())
 	r.facts.Failed = len(broken) > 0
 	watch := cli.StartProgress(cmd.ErrOrStderr(), r.seeds, "seeds")

@@ -54,16 +54,13 @@ func SettingNote(p *Plan, s Setting) string {
 		return ""
 	case !p.simulates(s.Key):
 		return s.Key + " is not simulated, and has no effect" // the value may be a password
-	case s.Key == "max.connections.per.ip" && configs.Whole(s.Value) < AmpleConnections:
+	case s.Key == "max.connections.per.ip":
 		return given + " limits all clients together, because simulated nodes share one address"
 	case def != nil && isInteger(def) && def.Number(s.Value) > max(configs.Whole(s.Value), -1): // all negative limits mean "none"
 		return fmt.Sprintf("%s is not simulated; the brokers use %d", given, def.Number(s.Value))
 	}
 	return ""
 }
-
-// AmpleConnections is a connection limit that all nodes of a generated plan stay below together.
-const AmpleConnections = 300
 
 func isInteger(d *configs.Def) bool {
 	return d.Type == kmsg.ConfigTypeInt || d.Type == kmsg.ConfigTypeLong || d.Type == kmsg.ConfigTypeShort

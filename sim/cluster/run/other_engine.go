@@ -87,7 +87,7 @@ func (r *run) closeEngine(res *Result) {
 	}
 	report := r.Other.Close()
 	res.Hash ^= report.Hash
-	res.Logs, res.Notes, res.Unchecked = report.Logs, slices.Concat(res.Notes, r.Plan.EngineNotes(), r.setupNotes(), report.Notes), Unchecked(r.Plan.Engine)
+	res.Logs, res.Notes, res.Unchecked = report.Logs, slices.Concat(r.Plan.EngineNotes(), r.setupNotes(), report.Notes), Unchecked(r.Plan.Engine)
 }
 
 // Unchecked returns the rules that a run cannot check on an engine, in the order of checks.Rules.

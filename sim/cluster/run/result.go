@@ -60,10 +60,9 @@ type Result struct {
 	// Excused counts the checks that missing markers, restored records and recreated topics have excused.
 	Excused checks.Excused
 
-	Notes []string // how the brokers differ from the lines of the plan
-
-	// These two are empty with Trial's own engine.
+	// These three are empty with Trial's own engine.
 	Unchecked []string // rules that cannot be checked on the engine
+	Notes     []string // how the engine differs from the lines of the plan
 	Logs      []string // the output of each node, from n1 on
 
 	// These three are only for a described engine. Violations then has only what fails the run, with causes before their consequences.

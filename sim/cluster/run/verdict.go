@@ -25,7 +25,7 @@ func (r *run) counted() Result {
 	for _, p := range r.Probes() {
 		res.Probes = append(res.Probes, Probe{p.Name, int64(p.Times)})
 	}
-	res.Missed, res.Notes = xslices.Map(r.misses(), miss.String), plan.SettingNotes(r.Plan)
+	res.Missed = xslices.Map(r.misses(), miss.String)
 	r.closeEngine(&res)
 	res.Faults += int64(r.manualFaults)
 	return res

@@ -81,7 +81,7 @@ var configLimits = []configLimit{
 	{why: "a broker that gives up is restarted only once after the faults", least: 60_000, names: "initial.broker.registration.timeout.ms"},
 	{why: noRoom, least: 6, names: "group.consumer.max.size group.max.size group.share.max.size"},
 	{why: noRoom, least: 30, names: "max.connection.creation.rate"},
-	{why: noRoom + ", and simulated nodes share one address", least: plan.AmpleConnections, names: "max.connections max.connections.per.ip"},
+	{why: noRoom + ", and simulated nodes share one address", least: 300, names: "max.connections max.connections.per.ip"},
 	{why: noRoom, least: 60_000, names: "group.max.session.timeout.ms transaction.max.timeout.ms"},
 	{why: noRoom, least: 1 << 15, unless: func(p *plan.Plan) bool { return len(p.Names) > 0 }, names: "message.max.bytes"},
 	{why: noRoom, least: 1 << 21, names: "socket.request.max.bytes"},

@@ -49,7 +49,7 @@ func TestHuntContinuesFromItsCorpus(t *testing.T) {
 	if err := os.WriteFile(part, []byte(out), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if _, merged, _ := simrun(t, "collect", part); !strings.Contains(trytest.Unbroken(merged), "covers no plans like this one") {
+	if _, merged, _ := simrun(t, "collect", part); !strings.Contains(trytest.Unbroken(merged), "Unlike the plans of the default simrun run") {
 		t.Errorf("collect drops the tier:\n%s", merged)
 	}
 	var s struct {

@@ -1,0 +1,32 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"trial/internal/cli"
+)
+
+func TestReplayNamesWhatAPlanFileWroteInVain(t *testing.T) {
+	const text = "plan 1\nfor 5s\nbrokers 5\nbrokers 3\nset num.io.threads=4\ntopic orders replicas=3\n" +
+		"do 1s producer shop topic=orders rate=10\nfaults\n3s kill leader of order-0 for 1s\n"
+	file := filepath.Join(t.TempDir(), "typo.plan")
+	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	code, out, errs := simrun(t, "replay", file)
+	if code != cli.ExitPass || !strings.Contains(out, "order-0") || !strings.Contains(errs, "num.io.threads") || !strings.Contains(errs, "line 3") {
+		t.Errorf("exit %d:\n%s%s", code, out, errs)
+	}
+}
+
+func TestRunNamesOnlyGivenSettingsThatAreNotSimulated(t *testing.T) {
+	for set, want := range map[string]bool{"num.io.threads=4": true, "log.retention.hours=1": false} {
+		code, out, errs := simrun(t, "run", "--seeds", "1", "--for", "4s", "--set", set)
+		if key, _, _ := strings.Cut(set, "="); code != cli.ExitPass || strings.Contains(errs, key) != want {
+			t.Errorf("--set %s: exit %d:\n%s%s", set, code, out, errs)
+		}
+	}
+}
