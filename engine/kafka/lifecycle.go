@@ -183,7 +183,7 @@ func (l *lifecycle) logDuplicateID(code int16) {
 	}
 	l.duplicate = true
 	l.b.h.Probe("broker.registration.duplicate")
-	l.b.h.Logf(engine.Warn, "broker %d is still registered: after a crash its session expires within %s, and this broker registers then; otherwise another process uses the same id",
+	l.b.h.Logf(engine.Warn, "broker %d is still registered: after a restart its old session expires within %s, and this broker registers then; otherwise another process uses the same id",
 		l.b.cfg.NodeID, l.sessionTimeout())
 }
 
@@ -357,6 +357,10 @@ func (l *lifecycle) failed(what string, code int16, err error) {
 		return
 	}
 	d := min(resendBackoff<<min(l.failures, 16), l.sessionTimeout())
+	if code == kerr.DuplicateBrokerRegistration.Code && l.b.cfg.Release != Release43 {
+		// Kafka retries once per heartbeat interval, so a restarted broker returns soon after its old session has expired.
+		d = min(d, l.interval())
+	}
 	l.failures++
 	l.after(d)
 }

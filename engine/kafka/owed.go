@@ -60,8 +60,8 @@ func (b *Broker) owedFiles(o *view.Owed) {
 		c := &v.checkpoints
 		o.If(c.storing.busy || len(c.storing.waiting) > 0, "store log start offsets", 0)
 		b.owedCheckpoint(o, v, &c.hw, b.number("replica.high.watermark.checkpoint.interval.ms"))
-		b.owedCheckpoint(o, v, &c.recovery, b.number("log.flush.offset.checkpoint.interval.ms"))
-		b.owedCheckpoint(o, v, &c.start, b.number("log.flush.start.offset.checkpoint.interval.ms"))
+		b.owedCheckpoint(o, v, &c.recovery, b.taskWaitMs("log.flush.offset.checkpoint.interval.ms"))
+		b.owedCheckpoint(o, v, &c.start, b.taskWaitMs("log.flush.start.offset.checkpoint.interval.ms"))
 		b.owedCheckpoint(o, v, &c.cleaned, 0)
 	}
 }
@@ -91,12 +91,12 @@ func (b *Broker) owedReplica(o *view.Owed, p *hosted) {
 		return
 	}
 	p.log.Owed(o)
-	p.log.OwedRetention(o, p.part.HW(), b.number("log.retention.check.interval.ms"))
+	p.log.OwedRetention(o, p.part.HW(), b.taskWaitMs("log.retention.check.interval.ms"))
 	p.log.OwedExpiry(o, b.number("producer.id.expiration.ms"), b.number("producer.id.expiration.check.interval.ms"))
 	p.part.Owed(o)
 	o.If(p.part.LeaderEpoch() != reg.LeaderEpoch, "take its new role", int64(reg.LeaderEpoch))
 	if b.corruptionDeleted(p) {
-		o.Add(view.Work{What: "forget the deleted corruption", WaitMs: b.number("log.retention.check.interval.ms")})
+		o.Add(view.Work{What: "forget the deleted corruption", WaitMs: b.taskWaitMs("log.retention.check.interval.ms")})
 	} else {
 		o.If(p.corruption.found || p.corruption.checking, "repair the log", p.corruption.offset)
 	}

@@ -20,7 +20,7 @@ func TestACrashedBrokerLogsWhyItsRegistrationWaits(t *testing.T) {
 		}
 		c.Start(1)
 		c.up()
-		said := c.Warnings("broker 1 is still registered: after a crash its session expires within 9s")
+		said := c.Warnings("broker 1 is still registered: after a restart its old session expires within 9s")
 		if want := map[bool]int{true: 1}[crash]; said != want {
 			t.Errorf("crash %t: the reason is in the log %d times", crash, said)
 		}

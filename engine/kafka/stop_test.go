@@ -65,7 +65,7 @@ func TestAShutdownWaitsForTheEpochOfTheRegistration(t *testing.T) {
 	_ = c.AwaitExit(3, 10*clock.Second)
 	first := registered()
 	c.Start(3)
-	c.Until("the controller has registered the broker", 10*clock.Second, func() bool { return registered() != first })
+	c.Until("the controller has registered the broker", 15*clock.Second, func() bool { return registered() != first })
 	if c.broker(3).lifecycle.registered {
 		t.Fatal("the response has arrived already")
 	}

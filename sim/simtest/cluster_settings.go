@@ -51,9 +51,12 @@ func (c Config) hasRandomConfigs() bool {
 	return c.RandomConfigs || !c.services && c.Faults != NoFaults && !c.Faults.hitsWorkers()
 }
 
+// mirrorsKafka reports whether a test asks how Kafka behaves, including its timing, rather than searching for a failure.
+func (c Config) mirrorsKafka() bool { return !c.RandomConfigs && !c.services && c.Faults == NoFaults }
+
 // removeSurprises takes the random choices out of a plan that a user of Kafka could mistake for Kafka's behaviour.
 func (c Config) removeSurprises(p *cluster.Plan, e *plan.Engine) {
-	if !c.hasRandomConfigs() && !c.services && c.Faults == NoFaults {
+	if c.mirrorsKafka() {
 		p.Buggify = false // short fetch responses and late ISR changes
 		p.Net.TCPTimeout = climate.UsualTCPTimeout()
 	}

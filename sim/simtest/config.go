@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/engine/kafka/control/configs"
 	"trial/internal/service"
 	"trial/internal/service/rounds"
 	"trial/internal/xslices"
@@ -299,6 +300,12 @@ func (c Config) cluster() rounds.Cluster {
 	}
 	if c.hitsSimulatedClients() && !c.RandomConfigs {
 		x.Defaults["metadata.max.idle.interval.ms"] = "0" // no client sees these records, and most of such a run is a wait for a session
+	}
+	if !x.Random && !c.services {
+		x.Defaults["log.initial.task.delay.ms"] = "30000" // Kafka's default, which Trial's brokers shorten unless it is set
+	}
+	if !c.mirrorsKafka() && c.Engine == nil {
+		x.Defaults[configs.ShutdownEndsSession] = "true" // leaves time for more faults
 	}
 	if c.hitsSimulatedClients() && !c.realBrokers() {
 		x.Defaults[markersAwaited] = "true"

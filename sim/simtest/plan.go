@@ -51,6 +51,10 @@ func (x *executor) test() {
 	}
 }
 
+func (c Config) drawsNoFaults() bool {
+	return c.Faults == NoFaults && c.Situations == "" && c.scenarios == nil
+}
+
 func (c Config) mayKill() bool {
 	return slices.Contains([]string{service.AllFaults, service.Crashes}, c.Faults.kind())
 }
@@ -60,7 +64,7 @@ func (x *executor) planReplayOrKept() {
 	p := &x.search.Plan
 	x.t.Helper()
 	in, replays := x.replayed(x.t)
-	in.twice, x.drawsFaults = true, in.byNumber || x.seeds.Single && !replays
+	in.twice, x.drawsFaults = true, in.byNumber || x.seeds.Single && !replays && !x.cfg.drawsNoFaults()
 	if replays {
 		p.Replays, p.Given, p.Baseline = true, in.shrunk(), false
 		p.Seeds = search.Seeds{Count: 1, Least: 1, Draw: func(int) search.Attempt { return x.withWindow(in).planned() }}

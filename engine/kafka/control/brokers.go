@@ -75,7 +75,7 @@ func (c *controller) checkRegistration(req *kmsg.BrokerRegistrationRequest, old 
 	switch {
 	case req.ClusterID != c.cfg.ClusterID:
 		return kerr.InconsistentClusterID.Code
-	case old != nil && old.Incarnation != req.IncarnationID && !old.InControlledShutdown &&
+	case old != nil && old.Incarnation != req.IncarnationID && (!old.InControlledShutdown || c.cfg.KeepsSessionAfterShutdown) &&
 		c.sess.valid(req.BrokerID, c.h.Now(), c.cfg.SessionTimeout):
 		return kerr.DuplicateBrokerRegistration.Code
 	case req.IsMigratingZkBroker:
@@ -180,7 +180,7 @@ func (c *controller) onHeartbeat(to Responder, req *kmsg.BrokerHeartbeatRequest)
 	if next == controlledShutdown && (moved || s.controlledShutdownOffset < 0) {
 		s.controlledShutdownOffset = c.workingImage.Offset() - 1
 	}
-	s.shutdownAllowed = next == shutdownNow
+	s.shutdownAllowed = next == shutdownNow && !c.cfg.KeepsSessionAfterShutdown
 	resp.IsCaughtUp = req.CurrentMetadataOffset >= b.RegisteredAt
 	resp.IsFenced = next == fenced || next == shutdownNow
 	resp.ShouldShutdown = next == shutdownNow

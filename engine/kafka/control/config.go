@@ -40,6 +40,9 @@ type Config struct {
 	RetentionBytes   int64          // metadata.max.retention.bytes, 100 MiB; negative: no limit
 	RetentionMs      int64          // metadata.max.retention.ms, 7 days; negative: no limit
 
+	// KeepsSessionAfterShutdown makes a broker wait for its old session even after a graceful shutdown, as Kafka does.
+	KeepsSessionAfterShutdown bool
+
 	// Settings are the node's static broker configs under Kafka's names, among them the
 	// defaults of topic configs, num.partitions and default.replication.factor.
 	Settings map[string]string

@@ -64,6 +64,7 @@ func newConfig(opts []Opt) *config {
 		"transaction.state.log.num.partitions": "3", "transaction.state.log.replication.factor": replicas,
 		"transaction.state.log.min.isr": strconv.Itoa(min(2, c.brokers)), "share.coordinator.state.topic.min.isr": strconv.Itoa(min(2, c.brokers)),
 		"share.coordinator.state.topic.num.partitions": "3", "share.coordinator.state.topic.replication.factor": replicas,
+		"trial.shutdown.ends.session": "true",
 	} {
 		if _, chosen := c.settings[name]; !chosen {
 			c.settings[name] = value

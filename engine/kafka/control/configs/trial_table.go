@@ -38,6 +38,9 @@ const (
 	// BatchedLogCreation creates many logs at once, with fewer syncs. A log is still durable before it
 	// gets records.
 	BatchedLogCreation = Prefix + "log.creation.batched"
+	// ShutdownEndsSession lets a broker register again at once after a graceful shutdown. In Kafka it waits
+	// until its old session has expired, as it does after a crash.
+	ShutdownEndsSession = Prefix + "shutdown.ends.session"
 )
 
 // trialDefs are the definitions of the settings above. All are off by default, so that a run has
@@ -51,6 +54,7 @@ var trialDefs = []Def{
 	trialSetting(AwaitedMinISR),
 	trialSetting(ProducePipelining),
 	trialSetting(ShareFromEarliest),
+	trialSetting(ShutdownEndsSession),
 	trialSetting(AwaitedMarkers),
 }
 
