@@ -65,7 +65,7 @@ func TestStateMachine(t *testing.T) {
 }
 
 func TestOrders(t *testing.T) {
-	cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders", Partitions: 3}}, Faults: simtest.Budget, RandomSeeds: true}
+	cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders", Partitions: 3}}, Faults: simtest.Everywhere, RandomSeeds: true}
 	simtest.Run(t, cfg, func(c *simtest.Cluster) {
 		shop, audit := c.Producer("shop"), c.Consumer("audit", "orders")
 		shop.SendEvery(20*time.Millisecond, 500, "orders", func(i int) (key, value string) { return "", fmt.Sprint("order ", i) })

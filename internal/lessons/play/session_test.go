@@ -193,7 +193,7 @@ func TestAWrongCommandChangesNothing(t *testing.T) {
 		{Command{Speed: &fast}, "from 0 to 100"},
 		{Command{GoTo: &early}, "from 0"},
 		{Command{Story: "none"}, "no story none"},
-		{Command{Plan: "plan 1\n"}, "must last more than 0s"},
+		{Command{Plan: "plan 1\n"}, "has no topic"},
 		{Command{Undo: true}, "no action to undo"},
 	} {
 		s.Do(c.c)

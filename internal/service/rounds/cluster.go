@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"trial/engine/kafka/control/configs"
 	"trial/net/simnet"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
@@ -27,6 +28,9 @@ type Cluster struct {
 	// Complete adds the engine, the groups, and whatever else only the caller knows.
 	Complete func(*cluster.Plan) error
 }
+
+// QuickRestart is the config that spares a broker of Trial the wait for its old session after a graceful shutdown.
+const QuickRestart = configs.ShutdownEndsSession
 
 // Build returns the plan of a seed, and where it differs from Kafka's defaults although the user has not asked for that.
 func (c Cluster) Build(seed uint64) (cluster.Plan, Differences, error) {

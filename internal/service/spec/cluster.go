@@ -3,7 +3,6 @@ package spec
 import (
 	"strings"
 
-	"trial/engine/kafka/control/configs"
 	"trial/internal/input"
 	"trial/internal/service/rounds"
 	"trial/sim/cluster"
@@ -39,7 +38,7 @@ func (s *Spec) SettingNotes() []string {
 func (s *Spec) buildCluster(seed uint64) (cluster.Plan, rounds.Differences, error) {
 	c := rounds.Cluster{Production: true, Release: s.Release}
 	if s.LoadedEngine == nil {
-		c.Defaults = map[string]string{configs.ShutdownEndsSession: "true"} // a restart would take a session longer
+		c.Defaults = map[string]string{rounds.QuickRestart: "true"}
 	}
 	c.Options = cluster.Options{Scenario: "calm", Mode: cluster.Unbounded, Brokers: int32(s.Brokers), Set: SortedSettings(s.Configs)}
 	for _, t := range s.Topics {
