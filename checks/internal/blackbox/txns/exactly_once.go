@@ -224,6 +224,15 @@ func (c *checker) finishInputRanges(f *groupInput, feed int32) {
 	}
 }
 
+// mayBeLatest reports whether a committed transaction has an offset, and no other one began after it had ended.
+func (c *checker) mayBeLatest(f *groupInput, offset int64) bool {
+	var latestBegin int64
+	for _, s := range f.spans {
+		latestBegin = max(latestBegin, c.txns[s.txn].begun)
+	}
+	return slices.ContainsFunc(f.spans, func(s span) bool { return s.offset == offset && c.txns[s.txn].last >= latestBegin })
+}
+
 // finishInput checks the committed offset of a group at the end of the run: T1 compares it with the
 // committed transactions, T8 with their outputs.
 func (c *checker) finishInput(f *groupInput, open []int64, complete bool) {
@@ -234,6 +243,9 @@ func (c *checker) finishInput(f *groupInput, open []int64, complete bool) {
 		if s.offset >= last {
 			last, by = s.offset, s.txn
 		}
+	}
+	if f.unlinked && c.mayBeLatest(f, f.final) { // an application may rewind, and so does a zombie that no group fences
+		last = f.final
 	}
 	c.r.t1.Evaluated++
 	if f.final < last && !c.excused("T1", f, last) {
