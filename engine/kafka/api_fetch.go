@@ -10,6 +10,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/internal/frame"
 	"trial/engine/kafka/internal/replica"
@@ -33,7 +34,7 @@ type delayedFetch struct {
 	minBytes  int
 	maxBytes  int
 	limit     int  // fetch.max.bytes
-	byRack    bool // replica.selector.class is set
+	byRack    bool // replica.selector.class is the rack-aware selector
 	timer     engine.Timer
 	watching  bool
 	onCancel  func()
@@ -149,7 +150,7 @@ func (c *conn) delayedFetch() *delayedFetch {
 	if c.fetch == nil {
 		f := &delayedFetch{b: c.b, conn: c, served: map[*hosted]servedAt{}}
 		f.timer.Class, f.timer.Fire = timers.FetchPurgatory, f.onDeadline
-		f.limit, f.byRack = int(c.b.settings.long("fetch.max.bytes")), c.b.settings.str("replica.selector.class") != ""
+		f.limit, f.byRack = int(c.b.settings.long("fetch.max.bytes")), c.b.settings.str("replica.selector.class") == configs.RackAwareSelector
 		f.onCancel, f.wake = f.cancel, f.onWake
 		f.idle.wake, f.idle.notice = f.onIdleChange, f.idle.note
 		f.listed = c.b.ruleChanges.fetches.PushBack(f)

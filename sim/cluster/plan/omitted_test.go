@@ -39,3 +39,12 @@ func TestOverriddenLines(t *testing.T) {
 		t.Errorf("got %q, want notes for brokers and for a", notes)
 	}
 }
+
+func TestOnlyTheRackAwareSelectorIsSimulated(t *testing.T) {
+	for class, want := range map[string]int{"com.example.Nearest": 1, "org.apache.kafka.common.replica.RackAwareReplicaSelector": 0} {
+		p, err := ParsePlan("plan 1\ntopic a\nset replica.selector.class=" + class)
+		if notes := SettingNotes(&p); err != nil || len(notes) != want {
+			t.Errorf("%s: error %v, and the notes %q", class, err, notes)
+		}
+	}
+}

@@ -54,6 +54,8 @@ func SettingNote(p *Plan, s Setting) string {
 		return ""
 	case !p.simulates(s.Key):
 		return s.Key + " is not simulated, and has no effect" // the value may be a password
+	case s.Key == "replica.selector.class" && s.Value != configs.RackAwareSelector:
+		return given + " is not simulated; consumers read from the leader"
 	case s.Key == "max.connections.per.ip":
 		return given + " limits all clients together, because simulated nodes share one address"
 	case def != nil && isInteger(def) && def.Number(s.Value) > max(configs.Whole(s.Value), -1): // all negative limits mean "none"
