@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"trial/faults"
+	"trial/sim"
 	"trial/sim/cluster/plan"
 )
 
@@ -103,7 +104,19 @@ func (s *Stage) matchesNothing(f faults.Fault) error {
 	if err := s.checkTargets(f); f.Topic != "" && errors.Is(err, ErrNoPartition) {
 		noTopic = err
 	}
-	return cmp.Or(noTopic, s.checkSenders(f))
+	return cmp.Or(noTopic, s.checkSenders(f), s.run.checkMatched(f))
+}
+
+// checkMatched returns an error for a hold or refuse fault if no fault of its kind has met a request of its class.
+func (r *run) checkMatched(f faults.Fault) error {
+	switch {
+	case r.Plan.Engine != nil:
+	case f.Action == faults.Hold && !slices.Contains(r.Held, f.Class):
+		return fmt.Errorf("no %s was sent during the fault", f.Class)
+	case f.Action == faults.Refuse && !f.RefusesClient() && plan.CheckRefusal(f.Class, f.Error) == nil && !r.wasReached("refuse."+f.Class):
+		return fmt.Errorf("no %s request was refused during the fault", f.Class)
+	}
+	return nil
 }
 
 // Unfired returns the faults that had no effect in a finished run, each with the reason in Skipped.
@@ -114,4 +127,8 @@ func Unfired(s *Stage) (list []Struck) {
 		}
 	}
 	return list
+}
+
+func (r *run) wasReached(probe string) bool {
+	return slices.ContainsFunc(r.Probes(), func(c sim.Count) bool { return c.Name == probe })
 }

@@ -19,6 +19,10 @@ func TestEveryWrittenFaultWithoutEffectIsReported(t *testing.T) {
 		{"after heal", "do 4s heal\nfaults\n5s kill n1 for 1s", "5s kill n1"},
 		{"already down", "faults\n3s kill n1 for 3s\n4s pause n1 for 1s", "4s pause n1"},
 		{"outside the budget", "faults\n3s power n1 for 3s\n4s power n2 for 1s", "4s power n2"},
+		{"held", "faults\n3s hold produce-answer from leader of orders-1 for 1s", ""},
+		{"nothing to hold", "faults\n3s hold txn-offsets-answer from n1 for 1s", "hold txn-offsets"},
+		{"refused", "faults\n3s refuse produce at leader of orders-1 with any for 4s", ""},
+		{"nothing to refuse", "faults\n3s refuse txn-offsets at n1 with any for 1s", "refuse txn-offsets"},
 		{"a request that the node never sends", "faults\n3s hold produce from n1 for 1s", "hold produce"},
 	} {
 		p, err := plan.ParsePlan(head + producer + c.lines)

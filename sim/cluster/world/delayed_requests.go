@@ -8,6 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/wire"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -54,7 +55,13 @@ func (t *holdTracker) hold(node engine.NodeID, class string, by clock.Duration) 
 		k, ok := t.pending[p]
 		return ok && k == c.key && (c.fetch == nil || fetches[p])
 	}
-	return t.w.HoldFrames(match, by)
+	return t.w.HoldFrames(func(from, to engine.NodeID, frame []byte) bool {
+		matches := match(from, to, frame)
+		if matches {
+			t.w.Held = xslices.AppendNew(t.w.Held, class)
+		}
+		return matches
+	}, by)
 }
 
 // isReplicaFetch reports whether a fetch request of a broker is for partitions. One for the

@@ -93,6 +93,8 @@ type Cluster struct {
 	// Refusing says that a refuse fault was injected: a node may have responded with an error before it checked permissions.
 	Refusing       bool
 	ClientRefusals []*ClientRefusal
+	// Held has the classes of which a hold fault has delayed a frame.
+	Held []string
 	// Denied has the clients that a deny fault has hit.
 	Denied  []engine.NodeID
 	denials acl.Denials
