@@ -20,15 +20,27 @@ type churn struct {
 	list        []Churn
 	holders     map[string]int32 // the client that has used an id last
 	generations map[string]int32
+	present     map[string]map[string]bool // by group, the members that have a generation and have not left
 }
 
 // Churn returns all rebalances and fencings, in order.
 func (t *Tap) Churn() []Churn { return t.churn.list }
 
-func (t *Tap) rebalanced(at time.Duration, c *conn, group string, generation int32) {
+func (t *Tap) rebalanced(at time.Duration, c *conn, group, member string, generation int32) {
+	if t.present[group] == nil {
+		t.present[group] = map[string]bool{}
+	}
+	t.present[group][member] = true
 	if generation > t.generations[group] {
 		t.generations[group] = generation
 		t.list = append(t.list, Churn{at, t.machines[c.client], false, "group " + group, group})
+	}
+}
+
+// gaveUpGeneration notes that a member has left. After the last one, the group may expire and start again at generation 1.
+func (t *Tap) gaveUpGeneration(group, member string) {
+	if delete(t.present[group], member); len(t.present[group]) == 0 {
+		delete(t.generations, group)
 	}
 }
 

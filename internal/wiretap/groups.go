@@ -89,7 +89,7 @@ func (t *Tap) joinGroup(c *conn, at time.Duration, request kmsg.Request) answer 
 	t.keep(at, t.member(c, req.Group, req.MemberID), kept)
 	return func(at time.Duration, resp kmsg.Response) {
 		if joined := resp.(*kmsg.JoinGroupResponse); joined.ErrorCode == 0 {
-			t.rebalanced(at, c, req.Group, joined.Generation)
+			t.rebalanced(at, c, req.Group, joined.MemberID, joined.Generation)
 			t.lastMove = at // a new generation, which may wait for a leader that has died
 		}
 	}
@@ -183,10 +183,13 @@ func (t *Tap) heartbeat(c *conn, at time.Duration, request kmsg.Request) answer 
 // groupHeartbeat is the only request of a member in the protocol of KIP-848.
 func (t *Tap) groupHeartbeat(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.ConsumerGroupHeartbeatRequest)
-	t.waitsFor(int64(max(req.RebalanceTimeoutMillis, consumerSession)))
+	t.waitsFor(max(int64(req.RebalanceTimeoutMillis), consumerSession, t.LongestSession))
 	t.member(c, req.Group, req.MemberID).beat = at
 	if req.MemberEpoch < 0 {
 		t.left(c, at, req.Group, req.MemberID)
+		if req.MemberEpoch == -1 { // a static member keeps its epoch with -2
+			t.gaveUpGeneration(req.Group, req.MemberID)
+		}
 		return nil
 	}
 	if m := t.member(c, req.Group, req.MemberID); req.MemberEpoch == 0 { // it joins again after it was fenced
@@ -199,11 +202,11 @@ func (t *Tap) groupHeartbeat(c *conn, at time.Duration, request kmsg.Request) an
 		if resp.ErrorCode != 0 || resp.Assignment == nil {
 			return
 		}
-		t.rebalanced(at, c, req.Group, resp.MemberEpoch)
 		id := req.MemberID
 		if id == "" && resp.MemberID != nil {
 			id = *resp.MemberID
 		}
+		t.rebalanced(at, c, req.Group, id, resp.MemberEpoch)
 		var all []Partition
 		for _, rt := range resp.Assignment.Topics {
 			all = t.appendPartitions(all, "", rt.TopicID, rt.Partitions)
@@ -219,9 +222,11 @@ func (t *Tap) leaveGroup(c *conn, at time.Duration, request kmsg.Request) answer
 	req := request.(*kmsg.LeaveGroupRequest)
 	if req.MemberID != "" {
 		t.left(c, at, req.Group, req.MemberID)
+		t.gaveUpGeneration(req.Group, req.MemberID)
 	}
 	for _, m := range req.Members {
 		t.left(c, at, req.Group, m.MemberID)
+		t.gaveUpGeneration(req.Group, m.MemberID)
 	}
 	return nil
 }

@@ -16,7 +16,7 @@ type topology map[string][]string
 // active tasks read.
 func (t *Tap) streamsHeartbeat(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.StreamsGroupHeartbeatRequest)
-	t.waitsFor(int64(max(req.RebalanceTimeoutMillis, consumerSession)))
+	t.waitsFor(max(int64(req.RebalanceTimeoutMillis), consumerSession, t.LongestSession))
 	m := t.member(c, req.Group, req.MemberID)
 	if m.beat = at; req.MemberEpoch < 0 {
 		t.left(c, at, req.Group, req.MemberID)
@@ -39,7 +39,7 @@ func (t *Tap) streamsHeartbeat(c *conn, at time.Duration, request kmsg.Request) 
 		if resp.ActiveTasks == nil {
 			return
 		}
-		t.rebalanced(at, c, req.Group, resp.MemberEpoch)
+		t.rebalanced(at, c, req.Group, req.MemberID, resp.MemberEpoch)
 		var all []Partition
 		for _, tasks := range resp.ActiveTasks {
 			for _, topic := range t.topologies[m.group][tasks.SubtopologyID] {

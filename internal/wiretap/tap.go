@@ -30,6 +30,9 @@ type Tap struct {
 	Stores Stores
 	// KeepBatches keeps the batches for SentBatches and AckedBatches, and the statements of Stores.
 	KeepBatches bool
+	// LongestSession is the longest session, in milliseconds, that the brokers may give a member of a consumer or streams
+	// group, if that is above the default. They do not send it.
+	LongestSession int64
 	// ValueOf returns the part of a value on the wire that the application has written. By default that is all of it.
 	ValueOf func([]byte) []byte
 	// OnResponse, if not nil, is called after each frame that a client receives.
@@ -74,7 +77,7 @@ func New() *Tap {
 		members: map[memberKey]*member{}, assigned: map[offsetKey]bool{}, owners: map[offsetKey]*member{}, offsets: map[offsetKey]int64{}, sessions: map[sessionKey]session{},
 		readers: map[readerKey]int64{}, held: map[readerKey]int64{}, coords: map[string][]coordinator{},
 		topologies: map[int32]topology{}, uses: map[string]*Use{},
-		read: map[Partition]bool{}, churn: churn{holders: map[string]int32{}, generations: map[string]int32{}},
+		read: map[Partition]bool{}, churn: churn{holders: map[string]int32{}, generations: map[string]int32{}, present: map[string]map[string]bool{}},
 	}
 	t.ValueOf = func(value []byte) []byte { return value }
 	history.Pack(&t.History, unpackedEvents)

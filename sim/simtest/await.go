@@ -91,7 +91,7 @@ func (c *Cluster) Await(conds ...Condition) {
 }
 
 func (c *Cluster) limitForGroups() time.Duration {
-	if added := c.situation.length(); c.cfg.Limit == defaultLimit+added {
+	if c.hasDefaultLimit() {
 		return groupLimit + c.limit() - defaultLimit
 	}
 	return c.cfg.Limit
@@ -100,7 +100,7 @@ func (c *Cluster) limitForGroups() time.Duration {
 // limitForEffects returns rounds.Wait.Limit. By default a situation waits for missing effects as long as it does for a program.
 func (c *Cluster) limitForEffects(complete bool) time.Duration {
 	switch {
-	case c.situation == nil || c.cfg.Limit != defaultLimit+c.situation.length():
+	case c.situation == nil || !c.hasDefaultLimit():
 		return c.limit()
 	case complete:
 		return min(c.cfg.Limit, rounds.ChatterLimit) + c.saw.Pace.Slack()

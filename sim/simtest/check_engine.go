@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"trial/clock"
 	"trial/internal/escape"
 	reports "trial/internal/report/failure"
 	"trial/internal/service/search"
@@ -87,7 +86,7 @@ func (c Config) engineToCheck() (*plan.Engine, error) {
 }
 
 func (c Config) draw(seed uint64) (cluster.Plan, error) {
-	o := cluster.Options{Scenario: c.scenarios[seed%uint64(len(c.scenarios))], Brokers: int32(c.Brokers), For: clock.Duration(c.FaultsFor), Set: settings(c.Set)}
+	o := cluster.Options{Scenario: c.scenarios[seed%uint64(len(c.scenarios))], Brokers: int32(c.Brokers), For: c.faultPhase(), Set: settings(c.Set)}
 	o.Engine, _ = c.engine() // it is loaded
 	if c.Faults == Unbounded {
 		o.Mode = cluster.Unbounded

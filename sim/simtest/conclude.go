@@ -25,7 +25,7 @@ func (x *executor) conclude() {
 		x.decide()
 	}
 	x.printIgnored(t)
-	if t.Failed() && !x.toldTiny {
+	if (t.Failed() || isTiny(x.cfg.FaultsFor, 0)) && !x.toldTiny { // a pass without faults would mislead, too
 		if notes := x.durationNotes(x.tiny); notes != "" {
 			t.Log(strings.TrimSpace(notes))
 		}

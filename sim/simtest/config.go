@@ -173,6 +173,14 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
+// faultPhase returns FaultsFor. A plan counts whole milliseconds, so a shorter phase is rounded up.
+func (c Config) faultPhase() clock.Duration {
+	if c.FaultsFor > 0 && c.FaultsFor < time.Millisecond {
+		return clock.Millisecond
+	}
+	return clock.Duration(c.FaultsFor)
+}
+
 func (c Config) hitsSimulatedClients() bool { return c.Faults.hitsWorkers() && !c.services }
 
 // check returns an error for a field that is wrong with any seed.
@@ -287,7 +295,7 @@ const markersAwaited = "trial.transaction.markers.awaited"
 func (c Config) cluster() rounds.Cluster {
 	x := rounds.Cluster{Random: c.hasRandomConfigs(), Defaults: map[string]string{}}
 	x.Options = cluster.Options{
-		Brokers: int32(c.Brokers), For: clock.Duration(c.FaultsFor), Mutant: c.Mutant, Set: settings(c.Set),
+		Brokers: int32(c.Brokers), For: c.faultPhase(), Mutant: c.Mutant, Set: settings(c.Set),
 		Services: c.services && c.Faults.kind() == service.AllFaults,
 		Topics:   xslices.Map(c.Topics, c.topic),
 	}

@@ -28,3 +28,13 @@ func TestDurationsThatWereMeantAsMilliseconds(t *testing.T) {
 		t.Error("each seed would repeat the report")
 	}
 }
+
+func TestATinyFaultPhaseDoesNotPanic(t *testing.T) {
+	for _, faults := range []Config{{Faults: Brokers}, {Faults: Budget}, {Faults: Unbounded}, {Faults: Everywhere}} {
+		cfg := Config{Topics: plainTopic, Faults: faults.Faults, FaultsFor: 30000}.withDefaults()
+		for seed := range uint64(50) {
+			_, err := cfg.plan(seed)
+			must(t, err)
+		}
+	}
+}

@@ -64,7 +64,8 @@ var errNoResponse = errors.New("no response")
 
 // Rebalances returns how many rebalances of a consumer group have completed so far, including the one that formed it. It
 // counts the generations that members have received, or with group.protocol=consumer the epochs in which a member got
-// an assignment. In Live it can count only for real clients.
+// an assignment. It misses rebalances after a group has expired whose last member had crashed. In Live it can count only
+// for real clients.
 func (c *Cluster) Rebalances(group string) int {
 	defer c.own()()
 	if c.live != nil && run.HasMembers(c.stage, group) {

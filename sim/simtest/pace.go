@@ -57,11 +57,13 @@ func (c *Cluster) assumedPace(of promise.Records, effects []promise.Effect) (p p
 
 // limit returns Config.Limit. The default is longer for a slow service; a limit that the test has set stays as it is.
 func (c *Cluster) limit() time.Duration {
-	if c.live != nil && c.cfg.Limit == defaultLimit+c.situation.length() {
+	if c.live != nil && c.hasDefaultLimit() {
 		return c.cfg.Limit + c.saw.Pace.Slack()
 	}
 	return c.cfg.Limit
 }
+
+func (c *Cluster) hasDefaultLimit() bool { return c.cfg.Limit == defaultLimit+c.situation.length() }
 
 // adoptPace gives the pace to all further runs.
 func (x *executor) adoptPace(p service.Pace) {

@@ -44,6 +44,8 @@ type Witness struct {
 func Watch(s *cluster.Stage) *Witness {
 	w := &Witness{Tap: run.TapOf(s), stage: s, engine: run.EngineOf(s), groups: map[string]groupState{}}
 	w.Tap.KeepBatches = true
+	p := s.Plan()
+	w.Tap.LongestSession = max(p.SettingOr("group.consumer.max.session.timeout.ms", 0), p.SettingOr("group.streams.max.session.timeout.ms", 0))
 	s.OnFact(w.fact)
 	s.OnFault(w.struck)
 	w.watchFaultLog()

@@ -144,7 +144,7 @@ func (p *Producer) SendSkewed(topic string, partition int32, key, value []byte, 
 
 func (p *Producer) newRecord(topic string, partition int32, key, value []byte) *Sent {
 	m := &Sent{Topic: topic, Partition: partition, Key: copied(key), Value: copied(value), Offset: -1}
-	m.mayNeed = 2 * (len(key) + len(value) + recordOverhead) // its batch may stay half empty
+	m.mayNeed = len(key) + len(value) + recordOverhead + p.cfg.BatchSize // it may need a new batch
 	p.records = append(p.records, m)
 	p.open++
 	p.mayNeed += m.mayNeed
@@ -162,7 +162,7 @@ func SendBlocks(p *Producer, m *Sent) bool {
 		return m.mayNeed > 0
 	}
 	t, known := l.c.Cluster().Topic(m.Topic)
-	return !known || m.Partition >= t.Partitions || len(l.waiting) > 0 || l.c.Buffered()+p.mayNeed+p.cfg.BatchSize > p.cfg.BufferMemory
+	return !known || m.Partition >= t.Partitions || len(l.waiting) > 0 || l.c.Buffered()+p.mayNeed > p.cfg.BufferMemory
 }
 
 // stopWaiting notes that a record has reached the client, or never will.
