@@ -9,6 +9,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/xslices"
 	"trial/sim/cluster/world"
 )
 
@@ -60,9 +61,10 @@ type Producer struct {
 	records []*Sent
 	open    int
 	acks    int
-	mayNeed int   // sum over the records
-	load    *load // nil: only the caller sends
-	own     bool  // an action has started it, so Kafka's built-in partitioner places its records
+	mayNeed int          // sum over the records
+	mayOpen []batchPlace // where these records may each need a new batch
+	load    *load        // nil: only the caller sends
+	own     bool         // an action has started it, so Kafka's built-in partitioner places its records
 }
 
 // Producer starts a producer on its own node. The functions in change edit its configuration, which
@@ -144,7 +146,7 @@ func (p *Producer) SendSkewed(topic string, partition int32, key, value []byte, 
 
 func (p *Producer) newRecord(topic string, partition int32, key, value []byte) *Sent {
 	m := &Sent{Topic: topic, Partition: partition, Key: copied(key), Value: copied(value), Offset: -1}
-	m.mayNeed = len(key) + len(value) + recordOverhead + p.cfg.BatchSize // it may need a new batch
+	m.mayNeed = 2 * (len(key) + len(value) + recordOverhead) // its batch may stay half empty
 	p.records = append(p.records, m)
 	p.open++
 	p.mayNeed += m.mayNeed
@@ -162,11 +164,29 @@ func SendBlocks(p *Producer, m *Sent) bool {
 		return m.mayNeed > 0
 	}
 	t, known := l.c.Cluster().Topic(m.Topic)
-	return !known || m.Partition >= t.Partitions || len(l.waiting) > 0 || l.c.Buffered()+p.mayNeed > p.cfg.BufferMemory
+	if !known || m.Partition >= t.Partitions || len(l.waiting) > 0 {
+		return true
+	}
+	to := batchPlace{m.Topic, m.Partition}
+	if to.partition < 0 && m.Key != nil {
+		to.partition = client.KeyPartition(m.Key, t.Partitions)
+	}
+	p.mayOpen = xslices.AppendNew(p.mayOpen, to)
+	return l.c.Buffered()+p.mayNeed+len(p.mayOpen)*p.cfg.BatchSize > p.cfg.BufferMemory
 }
 
 // stopWaiting notes that a record has reached the client, or never will.
-func (p *Producer) stopWaiting(m *Sent) { p.mayNeed, m.mayNeed = p.mayNeed-m.mayNeed, 0 }
+func (p *Producer) stopWaiting(m *Sent) {
+	if p.mayNeed, m.mayNeed = p.mayNeed-m.mayNeed, 0; p.mayNeed == 0 {
+		p.mayOpen = p.mayOpen[:0]
+	}
+}
+
+// batchPlace is a partition in which a record may open a batch; -1 stands for the sticky one.
+type batchPlace struct {
+	topic     string
+	partition int32
+}
 
 func (p *Producer) done(m *Sent, at clock.Instant, outcome history.Outcome, offset int64, err error) {
 	if !m.Done() {
