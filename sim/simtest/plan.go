@@ -52,7 +52,7 @@ func (x *executor) test() {
 }
 
 func (c Config) drawsNoFaults() bool {
-	return c.Faults == NoFaults && c.Situations == "" && c.scenarios == nil
+	return c.Faults == NoFaults && !c.services && c.scenarios == nil
 }
 
 func (c Config) mayKill() bool {
