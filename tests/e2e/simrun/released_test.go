@@ -90,8 +90,27 @@ func TestFilesAndCommandsOfReleasesGiveTheirVerdicts(t *testing.T) {
 	}
 }
 
+// isTimedForAnotherProcessor reports whether the command replays faults that are aimed at a crash window to the nanosecond,
+// and were recorded on another processor. There the window lies elsewhere, also for the release that printed the line. So
+// the replay may pass, but must then say why.
+func (c *releasedCommand) isTimedForAnotherProcessor(f *simruntest.Folder) bool {
+	words := strings.Fields(c.line)
+	i := slices.Index(words, "--recorded")
+	if i < 0 || !strings.Contains(c.line, " sudden-hold ") {
+		return false
+	}
+	var record struct{ Host map[string]string }
+	trytest.Must(0, json.Unmarshal([]byte(f.Read(words[i+1])), &record))
+	model, _, _ := strings.Cut(record.Host["the processor"], " with the features ")
+	return !strings.Contains(string(trytest.Must(os.ReadFile("/proc/cpuinfo"))), ": "+model+"\n")
+}
+
 func (c *releasedCommand) check(t *testing.T, f *simruntest.Folder) {
+	elsewhere := c.isTimedForAnotherProcessor(f)
 	code, stdout, stderr := f.Shell(c.line)
+	if elsewhere && code == 0 {
+		c = &releasedCommand{line: c.line, texts: []string{"INCOMPLETE", "has the same faults as the recorded one", "the processor was"}}
+	}
 	var faults []string
 	if code != c.exit {
 		faults = append(faults, fmt.Sprintf("the exit status is %d, not %d", code, c.exit))
