@@ -62,9 +62,19 @@ func TestGoldenReports(t *testing.T) {
 			if os.Getenv("UPDATE_GOLDEN") != "" {
 				trytest.Must(0, os.WriteFile(file, []byte(got), 0o666))
 			}
-			if want := trytest.ReadText(t, file); varying.ReplaceAllString(got, "#") != varying.ReplaceAllString(want, "#") {
+			if want := trytest.ReadText(t, file); shapeOf(got) != shapeOf(want) {
 				t.Errorf("got\n%swant, apart from its numbers\n%s", got, want)
 			}
 		})
 	}
+}
+
+var severalLost = regexp.MustCompile(`\d+ of \d+ acknowledged records are not in (\w+)\. The first is (.*)`)
+var severalUndone = regexp.MustCompile(` \(none of the \d+ records from offset \d+ on was done\)`)
+
+// shapeOf returns a report without its numbers. Whether a kill loses one record or several is such a number, because a
+// run depends on the environment.
+func shapeOf(report string) string {
+	report = severalLost.ReplaceAllString(report, "$2 is not in $1")
+	return varying.ReplaceAllString(severalUndone.ReplaceAllString(report, ""), "#")
 }
