@@ -302,7 +302,7 @@ func tierText(t *hunt.Tier) string {
 	case len(t.Unsafe) > 0:
 		return "The settings allow this loss: " + strings.Join(t.Unsafe, ". ") + "."
 	case t.Unconfirmed != "":
-		return "Unconfirmed: the run had " + t.Unconfirmed + ". Most failures after such an event are false alarms."
+		return "Unconfirmed: the run had " + t.Unconfirmed + ". Over half of all false alarms follow such an event."
 	case t.Gate:
 		return "The default simrun run covers plans like this one, so this is a bug."
 	}
