@@ -77,8 +77,8 @@ type LeaderEpoch struct {
 	Epoch  int32
 	Leader int32 // -1: none
 	NonISR bool  // the leader was elected from outside the ISR: from the ELR, or uncleanly
-	// Rejoined is the latest time at which the leader may have entered the ISR after being fenced or unassigned, or 0 if
-	// it never did. It may have missed a DeleteRecords request from before that time (case S).
+	// Rejoined is an upper bound for when this leader last rejoined the ISR after being fenced or reassigned away; 0 if
+	// it never did. It may have missed a DeleteRecords request from before that time (loss case S).
 	Rejoined clock.Instant
 }
 

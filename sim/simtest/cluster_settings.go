@@ -14,8 +14,8 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// settings sorts configs by name. It spells numbers and booleans as Kafka prints them, because Kafka also accepts
-// "TRUE" and " 2", while the checkers compare text.
+// settings sorts configs by name. It normalizes numbers and booleans, such as " 2" to "2" and "TRUE" to "true",
+// because Kafka accepts both forms and the checkers compare config values as strings.
 func settings(m map[string]string) []cluster.Setting {
 	var out []cluster.Setting
 	for _, key := range slices.Sorted(maps.Keys(m)) {

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"fmt"
+	"path"
 	"reflect"
 	"slices"
 	"strconv"
@@ -12,7 +13,8 @@ import (
 )
 
 // Kafka's configs count milliseconds and Go's durations count nanoseconds, so MaxPollInterval = 300000 compiles and
-// means 0.3 ms. Such a value may be intended, so only the report of a failure mentions it.
+// means 0.3 ms. Such a value may be intended, so only the report of a failure mentions it. A tiny FaultsFor is
+// mentioned after a pass too, because that test has had almost no faults.
 
 // watchDurations returns one option that applies those of a client, and notes the tiny durations that they set.
 func watchDurations[T any](c *Cluster, options []func(*T)) []func(*T) {
@@ -39,7 +41,7 @@ func tinyDurations(prefix string, cfg, usual reflect.Value) (found []string) {
 		switch field.Type {
 		case reflect.TypeFor[clock.Duration](), reflect.TypeFor[time.Duration]():
 			if d := time.Duration(value.Int()); isTiny(d, time.Duration(usual.Field(i).Int())) {
-				unit := map[bool]string{true: "time", false: "clock"}[field.Type == reflect.TypeFor[time.Duration]()]
+				unit := path.Base(field.Type.PkgPath())
 				found = append(found, fmt.Sprintf("%s%s = %d means %s ms, because durations count nanoseconds; for %v, write %[3]d * %[6]s.Millisecond",
 					prefix, field.Name, int64(d), strconv.FormatFloat(float64(d)/float64(time.Millisecond), 'f', -1, 64), d*time.Millisecond, unit))
 			}

@@ -315,7 +315,7 @@ func (e *Effects) waitEnds(p promise.Kind, of promise.Records, all []promise.Eff
 	if e.c.live == nil {
 		wait.Limit, wait.Hasty = e.c.limitForGroups(), p == promise.AtMostOnce // that promise expects missing effects
 	}
-	if wait.Limit > 0 && e.c.hasDefaultLimit() { // it allows each timeout twice, but only for the defaults of the clients
+	if wait.Limit > 0 && e.c.hasDefaultLimit() { // the default limit assumes client timeouts of at most five minutes
 		wait.Limit += 2 * max(e.c.saw.Tap.Timeout()-defaultLimit, 0)
 	}
 	if !complete && e.c.saw.Tap.Connected() && (p != promise.AtMostOnce || len(all) == 0) {

@@ -51,6 +51,7 @@ func (x *executor) test() {
 	}
 }
 
+// drawsNoFaults reports whether a seed generates no faults, so that SIM_SEED alone repeats a run.
 func (c Config) drawsNoFaults() bool {
 	return c.Faults == NoFaults && !c.services && c.scenarios == nil
 }

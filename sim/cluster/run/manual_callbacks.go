@@ -248,7 +248,7 @@ func (l *groupProgram) tellLost() {
 }
 
 // revocationCallback returns OnRevoked or OnLost of the caller. With the consumer protocol, Java's application thread
-// learns of a loss only in a poll, so close revokes the partitions as if it still owned them.
+// learns only in poll() that it has lost partitions, so close() calls onPartitionsRevoked for them.
 func (l *groupProgram) revocationCallback(lost bool) (name string, callback func([]client.TopicPartition, func())) {
 	if !lost || l.ending && l.g.inService && l.g.cfg.Protocol == client.ConsumerProtocol {
 		return "OnRevoked", l.g.cfg.OnRevoked

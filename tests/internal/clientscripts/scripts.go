@@ -1,7 +1,7 @@
 // Package clientscripts has sequences of calls that must have the same results on Java's clients and on the simulated ones.
 // scripts.txt lists them and explains their syntax, and Random generates more.
 //
-// Not here: the player for Java, and the tests (tests/e2e/gotest, tests/platforms/kafka/gotests).
+// Not here: the Java program that runs the scripts, and the tests (tests/e2e/gotest, tests/platforms/kafka/gotests).
 package clientscripts
 
 import (

@@ -8,7 +8,7 @@ import (
 	"trial/engine/kafka/view"
 )
 
-// written is what the leaders of a partition have appended and deleted, as far as cases S and T need it.
+// written tracks a partition's leader epochs, log start offset and transaction markers, to detect loss cases S and T.
 type written struct {
 	epochs       []view.EpochStart // where each leader took over
 	deletedBelow int64             // the highest log start offset

@@ -159,11 +159,9 @@ func TestCompletedDeletionSurvivesACrashOfAllReplicas(t *testing.T) {
 	}
 }
 
-// With StoresDeletions, a replica that was offline when records were deleted may not join the
-// ISR before it has the new log start.
-func TestFollowerJoinsTheISRAfterItHasAppliedADeletion(t *testing.T) {
-	c := soloLeader(t, "")
-	c.settings.StoresDeletions = true
+// fetchAfterMissedDeletion deletes records while node 3 is outside the ISR, and then lets it fetch at the log end. It returns
+// the number of AlterPartition requests before that fetch.
+func fetchAfterMissedDeletion(c *cluster) int {
 	c.leader().produce(c.batch("a", 3), 1)
 	c.setISR(1, 2)
 	c.w.Run(clock.Millisecond)
@@ -171,6 +169,15 @@ func TestFollowerJoinsTheISRAfterItHasAppliedADeletion(t *testing.T) {
 	c.leader().delete(2)
 	n := len(c.alters)
 	c.fetchAs(3, 3)
+	return n
+}
+
+// With StoresDeletions, a replica that was offline when records were deleted may not join the
+// ISR before it has the new log start.
+func TestFollowerJoinsTheISRAfterItHasAppliedADeletion(t *testing.T) {
+	c := soloLeader(t, "")
+	c.settings.StoresDeletions = true
+	n := fetchAfterMissedDeletion(c)
 	if len(c.alters) != n {
 		t.Fatal("node 3 is to join, although it would still serve what was deleted")
 	}
@@ -184,16 +191,10 @@ func TestFollowerJoinsTheISRAfterItHasAppliedADeletion(t *testing.T) {
 	}
 }
 
-// By default such a replica joins with its first fetch, as in Kafka.
+// Without StoresDeletions, a replica that has missed a deletion joins the ISR with its first fetch, as in Kafka.
 func TestFollowerJoinsTheISRWithoutADeletionByDefault(t *testing.T) {
 	c := soloLeader(t, "")
-	c.leader().produce(c.batch("a", 3), 1)
-	c.setISR(1, 2)
-	c.w.Run(clock.Millisecond)
-	c.fetchAs(2, 3)
-	c.leader().delete(2)
-	n := len(c.alters)
-	c.fetchAs(3, 3)
+	n := fetchAfterMissedDeletion(c)
 	if len(c.alters) != n+1 {
 		t.Fatal("node 3 does not join")
 	}
