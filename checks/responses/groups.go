@@ -157,7 +157,10 @@ func (x *exchange) groupResponse() {
 	switch resp := x.resp.(type) {
 	case *kmsg.JoinGroupResponse:
 		if req := x.decoded.(*kmsg.JoinGroupRequest); resp.ErrorCode == 0 {
-			m := x.group(req.Group).add(resp.MemberID)
+			g := x.group(req.Group)
+			// The next coordinator loads only the chosen protocol.
+			g.common = xslices.Filter(g.common, func(name string) bool { return name == text(resp.Protocol) })
+			m := g.add(resp.MemberID)
 			m.confirmation, m.joined, m.synced = confirmation{}, x.confirmation(), false
 			m.instance, m.generation, m.protocol = text(req.InstanceID), resp.Generation, text(resp.Protocol)
 		}

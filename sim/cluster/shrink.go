@@ -3,6 +3,7 @@ package cluster
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"trial/client/workload"
 	"trial/clock"
@@ -186,10 +187,18 @@ func (s *shrinker) singles() {
 	}
 }
 
-// clients removes clients that no fault names, one by one.
+// clients removes clients that no fault names, one by one, and then the settings that change at their restarts.
 func (s *shrinker) clients() {
 	for i := len(s.best.Clients) - 1; i >= 0; i-- {
 		s.edit(func(p *Plan) { p.Clients = slices.Delete(p.Clients, i, i+1) })
+	}
+	for i := range s.best.Clients {
+		s.edit(func(p *Plan) { p.Clients[i].Then = "" })
+		for k := len(strings.Fields(s.best.Clients[i].Then)) - 1; k >= 0; k-- {
+			s.edit(func(p *Plan) {
+				p.Clients[i].Then = strings.Join(slices.Delete(strings.Fields(p.Clients[i].Then), k, k+1), " ")
+			})
+		}
 	}
 }
 

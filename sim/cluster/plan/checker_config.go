@@ -87,9 +87,10 @@ func (p *Plan) checkAdminChanges(c *Client) error {
 
 // mixedProtocolGroups returns the groups that have members of both protocols.
 func (p *Plan) mixedProtocolGroups() (groups []int32) {
-	for i := range p.Clients {
-		a := &p.Clients[i]
-		other := slices.ContainsFunc(p.Clients, func(b Client) bool {
+	all := p.ClientVersions()
+	for i := range all {
+		a := &all[i]
+		other := slices.ContainsFunc(all, func(b Client) bool {
 			return b.Role == workload.Worker && b.Group == a.Group && b.Protocol != a.Protocol
 		})
 		if a.Role == workload.Worker && other && !slices.Contains(groups, int32(a.Group)) {
@@ -319,7 +320,7 @@ func (p *Plan) timeouts() checks.Timeouts {
 		t.Request = max(t.Request, clock.Ms(int64(c.RequestMs)))
 		t.LongestClient = max(t.LongestClient, clock.Ms(int64(c.DeliveryMs)), 2*clock.Ms(int64(c.RequestMs)))
 	}
-	for _, c := range p.Clients {
+	for _, c := range p.ClientVersions() {
 		if c.Role == workload.Producer && c.DeliveryMs == 0 && t.LongestClient > 0 { // it retries for Kafka's default time
 			t.LongestClient = max(t.LongestClient, checks.Timeouts{}.WithDefaults().LongestClient)
 		}

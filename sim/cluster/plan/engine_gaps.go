@@ -106,7 +106,7 @@ func (p *Plan) gaps() (list []gap) {
 			add(true, f.When()+" "+f.String(), why, nil)
 		}
 	}
-	return append(list, p.offerGaps()...)
+	return slices.Concat(list, p.offerGaps(), p.versionGaps())
 }
 
 func ownConfig(key string) bool {

@@ -86,6 +86,9 @@ type Client struct {
 	Name string
 	workload.Config
 	User string // one of Plan.Users; empty: SuperUser
+	// Then has settings that change when the client restarts, as in "protocol=consumer static=1". The next restart
+	// changes them back, and so on.
+	Then string
 }
 
 // Net is the timing profile of the links.

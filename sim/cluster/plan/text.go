@@ -320,11 +320,16 @@ func (p *Plan) parseClient(words []string) (err error) {
 		return fmt.Errorf("it needs a name and a role, as in: client c1 producer acks=-1 rate=20")
 	}
 	c := Client{Name: words[0]}
-	if i := slices.IndexFunc(words, func(w string) bool { return strings.HasPrefix(w, "user=") }); i > 1 {
+	if i := slices.IndexFunc(words, func(w string) bool { return strings.HasPrefix(w, "user=") }); i > 1 && !slices.Contains(words[2:i], thenWord) {
 		if c.User, err = decodeName(strings.TrimPrefix(words[i], "user=")); err != nil {
 			return err
 		}
 		words = slices.Delete(words, i, i+1)
+	}
+	if i := slices.Index(words[1:], thenWord) + 1; i > 1 {
+		if c.Then, words = strings.Join(words[i+1:], " "), words[:i]; c.Then == "" {
+			return fmt.Errorf("%s needs settings, as in: client c1 worker %[1]s protocol=consumer", thenWord)
+		}
 	}
 	if c.Config, err = workload.Parse(strings.Join(words[1:], " ")); err != nil {
 		return err
@@ -335,10 +340,14 @@ func (p *Plan) parseClient(words []string) (err error) {
 
 // line returns the line of the client in a plan, without its key.
 func (c *Client) line() string {
+	line := c.Name + " " + c.Config.String()
 	if c.User != "" {
-		return c.Name + " " + c.Config.String() + " user=" + encodeName(c.User)
+		line += " user=" + encodeName(c.User)
 	}
-	return c.Name + " " + c.Config.String()
+	if c.Then != "" {
+		line += " " + thenWord + " " + c.Then
+	}
+	return line
 }
 
 // ParseMode parses a mode.

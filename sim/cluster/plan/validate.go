@@ -119,6 +119,9 @@ func (p *Plan) validateClients() error {
 		if err := c.validate(p.Topics); err != nil {
 			return fmt.Errorf("client %s: %w", c.Name, err)
 		}
+		if err := c.validateThen(); err != nil {
+			return fmt.Errorf("client %s: %s %s: %w", c.Name, thenWord, c.Then, err)
+		}
 		if err := p.checkAdminChanges(&c); err != nil {
 			return fmt.Errorf("client %s: %w", c.Name, err)
 		}

@@ -25,7 +25,7 @@ func (t *watch) groups() []liveness.Group {
 	}
 	var list []liveness.Group
 	var unstable []string // see joinTimesOut and isOverloaded
-	for i, c := range t.w.Plan.Clients {
+	for i, c := range t.w.Clients {
 		id := world.FirstClientID + engine.NodeID(i)
 		if c.Role != workload.Worker || !t.w.Running(id) || t.anyRestricted(func(o *plan.Client) bool { return o.Role == workload.Worker && o.Group == c.Group }) {
 			continue

@@ -104,7 +104,7 @@ type MemberState struct {
 // MemberStates returns the members of all groups, first those of the plan, then those that actions have started.
 func (s *Stage) MemberStates() (list []MemberState) {
 	for i := range s.run.Plan.Clients {
-		c := &s.run.Plan.Clients[i]
+		c := &s.run.Clients[i]
 		if c.Role != workload.Worker {
 			continue
 		}

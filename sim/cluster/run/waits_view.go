@@ -18,7 +18,7 @@ import (
 // planClient returns the plan's client with a node id, or nil for any other node.
 func (t *watch) planClient(id int32) *plan.Client {
 	if i := int(id) - int(world.FirstClientID); 0 <= i && i < len(t.w.Plan.Clients) {
-		return &t.w.Plan.Clients[i]
+		return &t.w.Clients[i]
 	}
 	return nil
 }
@@ -98,8 +98,7 @@ func (t *watch) endTransaction(e *history.Event) {
 // groupTimeouts returns the longest timeouts of a group's members.
 func (t *watch) groupTimeouts(group int) (rebalance, session clock.Duration) {
 	const defaultSession, defaultRebalance = 45 * clock.Second, 5 * clock.Minute
-	for i := range t.w.Plan.Clients {
-		c := &t.w.Plan.Clients[i]
+	for _, c := range t.w.Plan.ClientVersions() {
 		if c.Role != workload.Worker || c.Group != group {
 			continue
 		}

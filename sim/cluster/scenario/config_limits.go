@@ -112,8 +112,9 @@ func hasCompactionLags(p *plan.Plan) bool {
 }
 
 func hasBothProtocols(p *plan.Plan) bool {
-	return slices.ContainsFunc(p.Clients, func(a plan.Client) bool {
-		return a.Protocol == client.ConsumerProtocol && slices.ContainsFunc(p.Clients, func(b plan.Client) bool {
+	all := p.ClientVersions()
+	return slices.ContainsFunc(all, func(a plan.Client) bool {
+		return a.Protocol == client.ConsumerProtocol && slices.ContainsFunc(all, func(b plan.Client) bool {
 			return b.Role == workload.Worker && b.Group == a.Group && b.Protocol != a.Protocol
 		})
 	})

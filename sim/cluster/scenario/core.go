@@ -17,6 +17,7 @@ import (
 var coreOdds = odds{
 	withChurn: never, withDeletions: never, withSecondOperator: never, withMoreBrokers: never, withZombie: 2,
 	withLateDeletions: 8, withReassignments: 10, withConfigChanges: 10, withGroupChanges: 10, withRolls: 8, withAdminChanges: always,
+	withRedeployments: 2,
 }
 
 // core adds to the mixed workload a group that copies t to u exactly once, one that does so at least once, and a producer

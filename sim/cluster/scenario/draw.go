@@ -143,6 +143,9 @@ func drawLastFeatures(p *plan.Plan, sc *Scenario, o *Options) {
 	if len(o.Set) == 0 && !p.Recreates() { // V18 skips recreated topics
 		sc.maybe(withLongTimeouts, p, drawLongTimeouts)
 	}
+	if len(o.Set) == 0 && o.Engine == nil {
+		sc.maybe(withRedeployments, p, drawRedeployments)
+	}
 }
 
 // drawBase generates the cluster and the workload that the shape of a scenario changes.

@@ -49,6 +49,7 @@ const (
 	withSplitTxns       feature = "split-transactions"
 	withTxnExpiry       feature = "txn-expiration"
 	withOldTxns         feature = "old-transactions"
+	withRedeployments   feature = "redeployments"
 )
 
 // odds say that one plan in so many has a feature.

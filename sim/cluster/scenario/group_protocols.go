@@ -25,12 +25,18 @@ func drawProtocols(p *plan.Plan, s *engine.Stream) {
 			c.Protocol, session = client.ConsumerProtocol, max(session, c.GroupSessionMs)
 		}
 	}
-	if session == 0 {
-		return
+	if session > 0 {
+		setConsumerTimeouts(p, s, session)
 	}
+}
+
+const consumerSession = "group.consumer.session.timeout.ms"
+
+// setConsumerTimeouts sets the broker configs that replace the timeouts of members with the consumer protocol.
+func setConsumerTimeouts(p *plan.Plan, s *engine.Stream, session int) {
 	beat := strconv.Itoa(session / int(s.Between(3, 8)))
 	p.Set("group.consumer.min.session.timeout.ms", "500")
-	p.Set("group.consumer.session.timeout.ms", strconv.Itoa(session))
+	p.Set(consumerSession, strconv.Itoa(session))
 	p.Set("group.consumer.min.heartbeat.interval.ms", beat)
 	p.Set("group.consumer.heartbeat.interval.ms", beat)
 	p.Set("group.consumer.assignment.interval.ms", strconv.FormatInt(s.Between(0, 1000), 10))
@@ -40,9 +46,13 @@ func drawProtocols(p *plan.Plan, s *engine.Stream) {
 // protocols. A downgrade of the group stores the target assignment, and an upgrade takes that for what members own. So
 // after both, this member can commit offsets of a partition that has another owner. Kafka has this weakness, too.
 func migratesUnsafely(p *plan.Plan, c *plan.Client) bool {
-	cooperative := c.Protocol == client.ClassicProtocol && c.Assignor == int(client.CooperativeSticky)
-	return cooperative && c.Promise == workload.ExactlyOnce &&
+	return c.Protocol == client.ClassicProtocol && needsStableProtocol(c) &&
 		slices.ContainsFunc(p.Clients, func(o plan.Client) bool { return o.Group == c.Group && o.Protocol == client.ConsumerProtocol })
+}
+
+// needsStableProtocol reports whether a member would migrate unsafely with the classic protocol.
+func needsStableProtocol(c *plan.Client) bool {
+	return c.Assignor == int(client.CooperativeSticky) && c.Promise == workload.ExactlyOnce
 }
 
 // migrateEagerly gives these members an assignor with which they revoke all partitions before they join.

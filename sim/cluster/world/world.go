@@ -41,6 +41,7 @@ const ClusterID = "trialtrialtrialtrialtw" // 22 characters of base64, as Kafka 
 type Cluster struct {
 	*sim.World
 	Plan          *plan.Plan
+	Clients       []plan.Client // those of the plan, each in the version that it last started with
 	Workload      *workload.Run
 	History       *history.History
 	EpochMs       int64 // wall clock at the start
@@ -228,11 +229,14 @@ func (w *Cluster) nodes(bootstrap []string) []sim.NodeSpec {
 			MaxFrame: kafka.RequestMaxBytes(p.BrokerSettings()),
 		})
 	}
-	for i, c := range p.Clients {
-		cfg := c.Config
-		specs = append(specs, sim.NodeSpec{
-			ID: FirstClientID + engine.NodeID(i), Factory: func() engine.Program { return workload.New(w.Workload, cfg) },
-		})
+	w.Clients = slices.Clone(p.Clients)
+	for i := range p.Clients {
+		versions, starts := p.Clients[i].Versions(), 0
+		specs = append(specs, sim.NodeSpec{ID: FirstClientID + engine.NodeID(i), Factory: func() engine.Program {
+			w.Clients[i] = versions[starts%len(versions)]
+			starts++
+			return workload.New(w.Workload, w.Clients[i].Config)
+		}})
 	}
 	for i := range w.Guests {
 		specs = append(specs, w.guestSpec(i))
