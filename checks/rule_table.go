@@ -319,7 +319,7 @@ var ruleTable = []RuleInfo{
 		Promise: "During faults, too, a broker answers a waiting request within a second of its deadline. Fetches, `Produce` with acks=all and `DeleteRecords` contain their limit. Offset commits and heartbeats have `offsets.commit.timeout.ms`, and `JoinGroup` and `SyncGroup` the rebalance timeout. The time begins again after a fault that pauses or slows the node",
 		Source:  "`DelayedOperationPurgatory`, `CoordinatorRuntime`", Packages: []string{"responses"}},
 	{Code: "V17", Name: "no progress while a minority is down", Area: AreaProgress, Class: Guarantee, Needs: completeMetadata,
-		Promise: "While a minority of the nodes stays down, produce and fetch requests succeed, and consumer groups rebalance, read, and commit their offsets and transactions. That also holds for clients that start then. Only plans with [the line `minority`](#a-minority-that-stays-down) check this",
+		Promise: "While a minority of the nodes, a link or a class of requests stays down, produce and fetch requests succeed, and consumer groups rebalance, read, and commit their offsets and transactions. That also holds for clients that start then. Only plans with [the line `minority`](#a-minority-that-stays-down) check this",
 		Source:  "`min.insync.replicas`, KIP-595", Packages: []string{"liveness"}},
 	{Code: "V18", Name: "timeout without a cause", Area: AreaProgress, Class: Difference, Needs: completeMetadata,
 		Promise: "No session, rebalance, transaction or delivery timeout expires for a running, well-behaved client, if most of its wait came after the faults. That part must exceed the deadline of V5, so only long timeouts are checked",

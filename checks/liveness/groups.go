@@ -14,6 +14,9 @@ type Group struct {
 	Name    string
 	Topics  []string // that it reads
 	Members []Member
+	// impaired is a member that a lasting fault affects, or 0. It may keep an outdated assignment, or leave and join again
+	// and again. So its group need not be stable, and only has to read each partition.
+	impaired int32
 }
 
 // Member is a client that should be in a group.
@@ -21,6 +24,7 @@ type Member struct {
 	Client     int32
 	Generation int32 // 0 or less: it is in none at the moment
 	Reads      []Reading
+	Topics     []string // that it subscribes to
 	// Skipped are the partitions that the member had in its metadata when it returned as static group leader of
 	// this generation, and so computed no assignment (KIP-814).
 	Skipped []string
@@ -94,6 +98,7 @@ func (c *Checker) groupComplete(v *View, g *Group) stall {
 		m := &g.Members[i]
 		rejected := m.Uniform && m.Generation <= 0 && g.keepsDeletedPartition(v)
 		switch {
+		case g.impaired != 0:
 		case c.f.Described && m.Generation <= 0 && !rejected:
 			return stall{"no-member", fmt.Sprintf("client %d has not become a member", m.Client)}
 		case c.f.Described: // its members need not share one number
@@ -111,17 +116,18 @@ func (c *Checker) groupComplete(v *View, g *Group) stall {
 		position, readers, outdated := int64(-1), 0, false
 		for k := range g.Members {
 			for _, r := range g.Members[k].Reads {
-				if r.Partition == p.Name {
-					position, readers, outdated = r.Position, readers+1, outdated || r.Outdated
+				if r.Partition == p.Name && (g.Members[k].Client != g.impaired || r.Position >= c.backlog[p.Name].end) {
+					position, readers, outdated = max(position, r.Position), readers+1, outdated || r.Outdated
 				}
 			}
 		}
 		switch {
 		case readers == 0 && p.Added && g.skipped(p.Name), readers == 0 && g.missed(p.Name):
 			continue
-		case readers == 0 && c.f.Described: // this has other causes than two owners, so it is another kind of failure
+		case g.impaired != 0 && c.read[g.Name+" "+p.Name]:
+		case readers == 0 && (c.f.Described || g.impaired != 0): // this has other causes than two owners, so it is another kind of failure
 			return stall{"no-owner", fmt.Sprintf("%s has no owner in generation %d", p.Name, newest)}
-		case readers != 1:
+		case readers != 1 && g.impaired == 0:
 			return stall{"two-owners", fmt.Sprintf("%s has %d owners in generation %d", p.Name, readers, newest)}
 		case position < c.backlog[p.Name].end && !p.AfterLoss && !outdated && !c.read[g.Name+" "+p.Name] && !(p.Withheld && marks.MissingMarker.Excuses("V7", &c.f)):
 			return stall{"behind", fmt.Sprintf("it has read %s only up to offset %d, but the high watermark was %d when all faults had ended", p.Name, position, c.backlog[p.Name].end)}

@@ -79,6 +79,7 @@ type Partition struct {
 	LastFetch clock.Instant
 	AtEnd     clock.Instant // latest fetch response that showed a consumer at the high watermark
 	Producers []Producer
+	Consumers []int32 // clients that have had a position in it
 }
 
 // Producer is a client that has sent to a partition since healing. Each client is checked alone,

@@ -67,3 +67,30 @@ func TestADescribedEngineGetsTimeForSilentPeersOnlyIfItHasAny(t *testing.T) {
 		}
 	}
 }
+
+func TestAConsumerMustReachARecordOfTheOutage(t *testing.T) {
+	const writer, consumer = 101, 102
+	for name, c := range map[string]struct {
+		offset func(second int64) int64 // of the record that the consumer gets, or -1
+		fails  bool
+	}{
+		"it reaches the record":      {offset: func(int64) int64 { return 5000 }},
+		"it is slow":                 {offset: func(s int64) int64 { return s }},
+		"it stays at old records":    {offset: func(s int64) int64 { return map[bool]int64{true: s, false: -1}[s < 5] }, fails: true},
+		"it gets it only much later": {offset: func(s int64) int64 { return map[bool]int64{true: 5000, false: -1}[s > 240] }, fails: true},
+	} {
+		m := liveness.NewMinority(0, liveness.Outage{Durable: []int32{writer}, Readers: []int32{consumer}}, checks.Timeouts{})
+		m.OnEvent(&history.Event{Client: writer, Kind: history.SendInvoked, Op: 1, Partition: 1})
+		m.OnEvent(&history.Event{Client: writer, Kind: history.SendDone, Op: 1, Outcome: history.OK, Offset: 5000})
+		v := &liveness.View{Partitions: []liveness.Partition{{Name: "t-1", Leader: 1, Consumers: []int32{consumer}}}}
+		for s := int64(1); !m.Observe(v); s++ {
+			v.At = v.At.Add(clock.Second)
+			if offset := c.offset(s); offset >= 0 {
+				m.OnEvent(&history.Event{At: v.At, Client: consumer, Kind: history.Delivered, Partition: 1, Offset: offset})
+			}
+		}
+		if m.Findings().Failed() != c.fails {
+			t.Errorf("%s: at %v: %v", name, v.At, m.Findings().Violations())
+		}
+	}
+}

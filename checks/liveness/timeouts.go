@@ -2,7 +2,6 @@ package liveness
 
 import (
 	"fmt"
-	"slices"
 
 	"trial/clock"
 )
@@ -51,9 +50,6 @@ func (c *Checker) lacksCause(w *Wait) bool {
 
 // timeouts checks V18. It reports whether a wait that began during the faults may still violate it.
 func (c *Checker) timeouts(v *View) (pending bool) {
-	if slices.ContainsFunc(v.Partitions, func(p Partition) bool { return p.MayBeOffline || p.AfterLoss || p.Withheld }) {
-		return false // that may block any client
-	}
 	c.v18.Evaluated++
 	for i := range v.Waits {
 		w := &v.Waits[i]

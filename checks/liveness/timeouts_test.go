@@ -15,14 +15,14 @@ func TestATimeoutNeedsACause(t *testing.T) {
 		from, lasts, timeout, excused clock.Duration // from counts from the end of the faults
 		offline, fails                bool
 	}{
-		"after the faults":           {from: s, lasts: 60 * s, timeout: 60 * s, fails: true},
-		"mostly after the faults":    {from: -9 * s, lasts: 60 * s, timeout: 60 * s, fails: true},
-		"still waiting":              {from: s, timeout: 60 * s, fails: true},
-		"it ends in time":            {from: s, lasts: 59 * s, timeout: 60 * s},
-		"a short timeout":            {from: s, lasts: 10 * s, timeout: 10 * s},
-		"a dead member explains it":  {from: s, lasts: 60 * s, timeout: 60 * s, excused: 45 * s},
-		"a dead member doesn't":      {from: s, lasts: 300 * s, timeout: 300 * s, excused: 45 * s, fails: true},
-		"a partition has no replica": {from: s, lasts: 60 * s, timeout: 60 * s, offline: true},
+		"after the faults":             {from: s, lasts: 60 * s, timeout: 60 * s, fails: true},
+		"mostly after the faults":      {from: -9 * s, lasts: 60 * s, timeout: 60 * s, fails: true},
+		"still waiting":                {from: s, timeout: 60 * s, fails: true},
+		"it ends in time":              {from: s, lasts: 59 * s, timeout: 60 * s},
+		"a short timeout":              {from: s, lasts: 10 * s, timeout: 10 * s},
+		"a dead member explains it":    {from: s, lasts: 60 * s, timeout: 60 * s, excused: 45 * s},
+		"a dead member doesn't":        {from: s, lasts: 300 * s, timeout: 300 * s, excused: 45 * s, fails: true},
+		"another partition is offline": {from: s, lasts: 60 * s, timeout: 60 * s, offline: true, fails: true},
 	} {
 		checker, v := liveness.New(heal, quick), healthy(end)
 		w := liveness.Wait{Kind: liveness.Transaction, Client: 1, From: heal.Add(c.from), Timeout: c.timeout, Excused: c.excused}

@@ -236,6 +236,9 @@ const (
 	Syn34 = "SYN-34"
 )
 
+// SynV17 is an invented bug that stops reads only for as long as a follower can't replicate.
+const SynV17 = "SYN-V17"
+
 // Invented bugs that only cost time: an error that lasts too long, a late or an early response, and needless moves of partitions.
 const (
 	SynR4  = "SYN-R4"

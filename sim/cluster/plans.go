@@ -29,8 +29,8 @@ import "trial/sim/cluster/plan"
 type Plan = plan.Plan
 
 // Minority is a sustained outage in a Plan, which lasts until the clients have made progress. Its Action is kill, stop,
-// pause or cut. Its Nodes are taken down in order, each only if the cluster can tolerate that in addition to the
-// earlier ones.
+// pause, cut or hold. Its Nodes are taken down in order, each only if the cluster can tolerate that in addition to the
+// earlier ones. A cut with Peers affects only a link, perhaps OneWay, and a hold only the requests of one Class.
 type Minority = plan.Minority
 
 // Mode limits the faults of a run. It is Budget, Lossless or Unbounded.

@@ -14,7 +14,7 @@
 //   - "topic" and "do create" default to num.partitions and default.replication.factor, which are 1 unless set.
 //   - "mode lossless": a plan file runs as written, without the extra targeted power failure that a search adds.
 //   - "engine": a folder or an engine description also needs --engine.
-//   - "minority" takes pause, kill, stop or cut, and starts after the other faults.
+//   - "minority" takes pause, kill, stop, cut or hold, and starts after the other faults.
 //   - "update" applies at run time if Kafka supports that, and otherwise to nodes that start later.
 //   - "node ... grace=5s" makes replace and roll kill the pod after 5s instead of 30s.
 //   - "user ... mechanism=" is SCRAM-SHA-256 (default), SCRAM-SHA-512, PLAIN, or without a password OAUTHBEARER or TLS.

@@ -108,7 +108,7 @@ func (p Plan) Clone() Plan {
 	p.Names = slices.Clone(p.Names)
 	p.Users, p.ACLs, p.Quotas = slices.Clone(p.Users), slices.Clone(p.ACLs), slices.Clone(p.Quotas)
 	p.Clients = slices.Clone(p.Clients)
-	p.Faults, p.Minority.Nodes = slices.Clone(p.Faults), slices.Clone(p.Minority.Nodes)
+	p.Faults, p.Minority.Nodes, p.Minority.Peers = slices.Clone(p.Faults), slices.Clone(p.Minority.Nodes), slices.Clone(p.Minority.Peers)
 	p.Actions = slices.Clone(p.Actions) // their parts never change
 	return p
 }

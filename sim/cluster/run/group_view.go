@@ -38,7 +38,7 @@ func (t *watch) groups() []liveness.Group {
 		if !t.mayJoin(&c) || t.outputOffline(c.Group) || t.groupMayBeBlocked(c.Group) {
 			continue
 		}
-		m := liveness.Member{Client: int32(id), Generation: is.Generation, StaleClaim: is.StaleClaim && c.Static != 0}
+		m := liveness.Member{Client: int32(id), Generation: is.Generation, Topics: is.Topics, StaleClaim: is.StaleClaim && c.Static != 0}
 		m.Uniform, m.Blocked = c.Protocol == client.ConsumerProtocol && serverAssignor(&c) == "uniform", t.blockedFor(int32(id))
 		m.Sticky = c.Protocol != client.ConsumerProtocol && slices.Contains([]client.Assignor{client.Sticky, client.CooperativeSticky}, client.Assignor(c.Assignor))
 		for _, r := range is.Reads {
@@ -51,7 +51,7 @@ func (t *watch) groups() []liveness.Group {
 			m.Missed = append(m.Missed, plan.PartitionName(p.Topic, p.Partition))
 		}
 		name := "g" + strconv.Itoa(c.Group)
-		if is.Generation <= 0 && t.joinTimesOut(&c) || t.isOverloaded(&c, is) {
+		if is.Generation <= 0 && t.joinTimesOut(&c) || t.isOverloaded(&c, is, t.paces.atLoss(int32(id))) {
 			unstable = append(unstable, name)
 		}
 		g := xslices.FindOrAdd(&list, liveness.Group{Name: name, Topics: is.Topics}, func(g *liveness.Group) bool { return g.Name == name })
@@ -77,8 +77,9 @@ func (t *watch) joinTimesOut(c *plan.Client) bool {
 
 // isOverloaded reports whether a member spent a whole max.poll.interval.ms without faults on writing its backlog, and was expelled
 // for that. The next owner inherits the same backlog, so Kafka's consumers rebalance forever, too.
-func (t *watch) isOverloaded(c *plan.Client, is workload.Membership) bool {
-	return c.MaxPollMs > 0 && is.Overloaded > t.healedAt.Add(clock.Ms(int64(c.MaxPollMs)))
+// pace is the mean time between its acknowledgements. If the plan can't explain that, the brokers are to blame, not the backlog.
+func (t *watch) isOverloaded(c *plan.Client, is workload.Membership, pace clock.Duration) bool {
+	return c.MaxPollMs > 0 && is.Overloaded > t.healedAt.Add(clock.Ms(int64(c.MaxPollMs))) && pace <= slowestAck(t.w.Plan, c)
 }
 
 // mayJoin reports whether the brokers have the assignor for which a member asks. Else they answer UNSUPPORTED_ASSIGNOR.

@@ -44,6 +44,9 @@ type watch struct {
 	waits    []liveness.Wait // see takeWaits
 	gaveUp   map[int32]bool  // clients with a failed send
 	inFlight map[int32]int   // unanswered requests of each client's transaction
+	// hindered is the latest time at which a lost, offline or deleted partition could block a client; see noteHindered.
+	hindered map[int32]clock.Instant
+	paces    ackPaces
 }
 
 // partitionWatch is the state of the clients of a partition.
@@ -52,6 +55,8 @@ type partitionWatch struct {
 	partition   int32
 	producers   []liveness.Producer // clients that have sent after the fault phase
 	transactors []int32             // clients that have sent in a transaction
+	writers     []int32             // clients that have sent at any time
+	consumers   []int32             // clients that have had a position
 	shortened   bool                // by an allowed loss
 	read        clock.Instant
 	atEnd       clock.Instant
@@ -103,7 +108,11 @@ func (t *watch) catchUp() {
 	healing := !t.healed
 	for e := range t.w.History.From(t.cursor) {
 		t.cursor++
+		t.paces.onEvent(e, t.healedAt)
 		switch e.Kind {
+		case history.Positioned:
+			p := t.part(e.Topic, e.Partition)
+			p.consumers = xslices.AppendNew(p.consumers, e.Client)
 		case history.TxnOffsets, history.TxnEndInvoked:
 			t.noteRequest(e, 1)
 		case history.TxnOffsetsDone:
@@ -112,12 +121,13 @@ func (t *watch) catchUp() {
 			t.noteRequest(e, 1)
 			checked := !healing && e.Client < int32(world.FirstSpareID) // sends of manual clients are not checked: their caller may not read the topic
 			t.open.begin(e, "send", checked)
+			p := t.part(e.Topic, e.Partition)
+			p.writers = xslices.AppendNew(p.writers, e.Client)
 			if e.Txn != 0 {
-				p := t.part(e.Topic, e.Partition)
 				p.transactors = xslices.AppendNew(p.transactors, e.Client)
 			}
 			if checked {
-				t.part(e.Topic, e.Partition).sent(e.Client, e.At)
+				p.sent(e.Client, e.At)
 			}
 		case history.SendAttempt:
 			if e.Again {
@@ -138,7 +148,7 @@ func (t *watch) catchUp() {
 			}
 			if op, found := t.open.end(e.Op); found {
 				if e.Outcome != history.OK {
-					t.noteSendFailure(e, op.Invoked)
+					t.noteSendFailure(e, op.Invoked, t.part(op.topic, op.partition))
 				}
 				tooLarge := e.Err == kerr.RecordListTooLarge.Code || e.Err == kerr.MessageTooLarge.Code // R3 checks the size
 				t.part(op.topic, op.partition).answered(op.Client, e.At, op.healed, e.Outcome == history.OK || tooLarge)
@@ -191,29 +201,13 @@ func (t *watch) view(idle bool) *liveness.View {
 		t.noteLosses(v.At, im)
 		v.Groups = t.groups()
 	}
-	v.Waits = t.takeWaits()
 	if t.w.Plan.Recreates() {
 		t.noteBlocked(v.At, func(id history.TopicID) bool { return im.TopicByID(image.UUID(id)) != nil })
 		for i := range v.Open { // the timeouts of a send begin when it is no longer blocked
 			v.Open[i].Invoked = max(v.Open[i].Invoked, t.blocked[v.Open[i].Client])
 		}
 	}
-	replicas := make([][]view.Replica, t.w.Plan.Brokers+1) // by node
-	for k := int32(1); k <= t.w.Plan.Brokers; k++ {
-		n := liveness.Node{ID: k, Controller: -1, Up: t.w.Running(engine.NodeID(k)), NoBroker: !t.w.Plan.IsBroker(k)}
-		epoch := int64(-1)
-		if b := t.w.State(k); b != nil {
-			bv := b.View()
-			n.Controller, n.ControllerEpoch = bv.ControllerID, bv.ControllerEpoch
-			n.Active = bv.ControllerID == k
-			epoch, replicas[k] = bv.Epoch, bv.Partitions
-		}
-		if reg := im.Broker(k); reg != nil && reg.Epoch == epoch { // otherwise the metadata describe its previous incarnation
-			n.Registered, n.Unfenced = true, !reg.Fenced && !reg.InControlledShutdown
-		}
-		v.Nodes = append(v.Nodes, n)
-	}
-	t.noteEnds(im, replicas)
+	t.noteEnds(im, t.addNodes(v, im))
 	restricted := t.anyRestricted(func(c *plan.Client) bool { return c.Role == workload.Consumer })
 	committedOnly := !mustDeliver(t.w.Plan.Clients, true)
 	for _, topic := range im.Topics() {
@@ -244,12 +238,35 @@ func (t *watch) view(idle bool) *liveness.View {
 				Name: name, Topic: topic.ID, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR,
 				MayBeOffline: t.w.MayBeOffline(p) || stuck, HW: e.hw, LEO: e.leo, Lag: lag(p, e), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, AtEnd: c.atEnd, Producers: c.producers, Damaged: c.corruptAt,
 				Ahead:     slices.ContainsFunc(p.Replicas, func(id int32) bool { return e.of(id) > e.leo }),
-				AfterLoss: c.shortened || t.mayStayOpen(c),
-				Withheld:  t.checkers.Withheld(name), CommittedOnly: committedOnly, DiskBusy: t.diskBusy(p), Removing: t.removing(c, name, p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
+				AfterLoss: c.shortened || t.mayStayOpen(c), Consumers: c.consumers,
+				Withheld: t.checkers.Withheld(name), CommittedOnly: committedOnly, DiskBusy: t.diskBusy(p), Removing: t.removing(c, name, p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
 			})
+			t.noteHindered(&v.Partitions[len(v.Partitions)-1], topic.Name, c)
 		}
 	}
+	t.noteDeleted(im)
+	v.Waits = t.takeWaits()
 	return v
+}
+
+// addNodes adds the state of each node to a view, and returns their replicas.
+func (t *watch) addNodes(v *liveness.View, im *image.Image) [][]view.Replica {
+	replicas := make([][]view.Replica, t.w.Plan.Brokers+1) // by node
+	for k := int32(1); k <= t.w.Plan.Brokers; k++ {
+		n := liveness.Node{ID: k, Controller: -1, Up: t.w.Running(engine.NodeID(k)), NoBroker: !t.w.Plan.IsBroker(k)}
+		epoch := int64(-1)
+		if b := t.w.State(k); b != nil {
+			bv := b.View()
+			n.Controller, n.ControllerEpoch = bv.ControllerID, bv.ControllerEpoch
+			n.Active = bv.ControllerID == k
+			epoch, replicas[k] = bv.Epoch, bv.Partitions
+		}
+		if reg := im.Broker(k); reg != nil && reg.Epoch == epoch { // otherwise the metadata describe its previous incarnation
+			n.Registered, n.Unfenced = true, !reg.Fenced && !reg.InControlledShutdown
+		}
+		v.Nodes = append(v.Nodes, n)
+	}
+	return replicas
 }
 
 // logEnds are the offsets of the replicas of a partition in the latest view.

@@ -29,7 +29,7 @@ func TestALossExcusesOnlyTheGroupsThatItCanBlock(t *testing.T) {
 		"the log of a coordinator":      {losses: lossEffects{txnsMayHang: true}, blocked: []int{1, 2}, open: []int{1}},
 		"a marker of offsets":           {losses: lossEffects{offsetsWithheld: true}, blocked: []int{1, 2}},
 	} {
-		w := watch{w: &world.Cluster{Plan: p}, losses: c.losses, parts: make([]partitionWatch, 4)}
+		w := watch{w: &world.Cluster{Plan: p, Clients: p.Clients}, losses: c.losses, parts: make([]partitionWatch, 4)}
 		w.parts[1].transactors, w.parts[c.shortened].shortened = []int32{int32(world.FirstClientID)}, true
 		for i := 1; i <= 3; i++ {
 			if w.groupMayBeBlocked(i) != slices.Contains(c.blocked, i) || w.mayStayOpen(&w.parts[i]) != slices.Contains(c.open, i) {

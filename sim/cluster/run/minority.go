@@ -29,18 +29,21 @@ func (r *run) withoutMinority() bool {
 		r.skipMinority(why)
 		return true
 	}
-	outage := r.outageOf(nodes)
+	outage, begin := r.outageOf(nodes), r.takeDown
+	if plan.IsPartial(r.Plan.Minority) {
+		outage, begin = r.partialOutageOf(nodes), r.impair
+	}
 	r.Note("the cluster has recovered: from now on %s", outage.Text)
 	r.panel.RestartDeadlines(r.Now())
-	end := r.takeDown(nodes)
+	end := begin(nodes)
 	if !r.until(r.Now().Add(r.Plan.SessionTimeout())) { // progress before the failover shows nothing
 		return false
 	}
-	goesOn, running := r.awaitProgress(outage)
+	goesOn, running := r.awaitProgress(outage, nodes)
 	if goesOn {
 		r.restartClients()
 		outage.Text += " and the clients have restarted"
-		_, running = r.awaitProgress(outage)
+		_, running = r.awaitProgress(outage, nodes)
 	}
 	if !running {
 		return false
@@ -67,6 +70,12 @@ func (r *run) chooseMinority() (nodes []int32, why string) {
 		return nil, "the plan has no line client, so nothing would show progress"
 	case !r.panel.Settled() || !r.unharmed() || !r.panel.Logs().Complete() || slices.ContainsFunc(r.lastView.Partitions, lags):
 		return nil, "the other faults have left a loss or damage"
+	case plan.IsPartial(r.Plan.Minority) && described(r.Plan.Engine):
+		return nil, "only Kafka's design is known to tolerate it"
+	case plan.ImpairedMember(r.Plan) >= 0:
+		return []int32{int32(world.FirstClientID) + int32(plan.ImpairedMember(r.Plan))}, ""
+	case len(r.Plan.Minority.Peers) > 0:
+		return r.chooseLink()
 	}
 	for _, t := range r.Plan.Minority.Nodes {
 		names, err := r.inj.Find(t.String(), nil)
@@ -134,11 +143,11 @@ func (r *run) takeDown(nodes []int32) (end func()) {
 }
 
 // awaitProgress runs until the clients have made progress, or V17 is violated. running is false if the run is over.
-func (r *run) awaitProgress(o liveness.Outage) (progress, running bool) {
+func (r *run) awaitProgress(o liveness.Outage, nodes []int32) (progress, running bool) {
 	r.watch.forgetIdleProducers()
 	check, seen := r.panel.StartMinority(r.Now(), o), r.History.Len()
 	for r.until(r.Now().Add(observeEvery)) {
-		if why := r.Needs(o.Nodes); why != "" { // a late request of an operator has changed the replicas or their minimum
+		if why := r.needs(nodes); why != "" { // a late request of an operator has changed the replicas or their minimum
 			r.skipMinority(why)
 			return false, true
 		}

@@ -44,7 +44,9 @@ func TestANodeThatTheClusterNeedsStaysUp(t *testing.T) {
 }
 
 func TestAWrongMinorityIsRefused(t *testing.T) {
-	for line, want := range map[string]string{"kill": "as in", "slow n1": "as in", "kill n1 for 3s": "without a duration", "kill c1": "has n1, n2, n3", "cut n9": "has n1, n2, n3"} {
+	for line, want := range map[string]string{"kill": "as in", "slow n1": "as in", "kill n1 for 3s": "without a duration", "kill c1": "has n1, n2, n3", "cut n9": "has n1, n2, n3",
+		"cut n1 | n9": "has n1, n2, n3", "cut c2 | n1": "has n1, n2, n3", "hold quorum-fetch from n1": "replication or heartbeat", "hold heartbeat from n1 for 3s": "without a duration",
+	} {
 		_, err := withMinority(line)
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", line, err)

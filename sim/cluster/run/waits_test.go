@@ -1,22 +1,26 @@
 package run
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
+	"trial/checks/liveness"
 	"trial/client"
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine/kafka/ondemand"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
 
 func TestAMemberThatClosesItselfHasNoTimeout(t *testing.T) {
 	for why, want := range map[string]int{"": 1, history.WhyClosed: 0} {
-		w := watch{w: &world.Cluster{Plan: &plan.Plan{Clients: []plan.Client{{Config: workload.Default(workload.Worker)}}}}}
+		clients := []plan.Client{{Config: workload.Default(workload.Worker)}}
+		w := watch{w: &world.Cluster{Plan: &plan.Plan{Clients: clients}, Clients: clients}}
 		w.noteWait(&history.Event{Kind: history.Lost, Client: int32(world.FirstClientID), At: clock.Instant(clock.Minute), Why: why})
 		if len(w.waits) != want {
 			t.Errorf("%q: %+v", why, w.waits)
@@ -33,6 +37,7 @@ type refusedUntil struct {
 func (x refusedUntil) Next() bool { return !x.Over() }
 func (x refusedUntil) Over() bool { return x.r.Now() >= x.end }
 
+// The deleted topic excuses nothing, because the client doesn't use it.
 func TestAStallThatATimeoutEndsViolatesV18(t *testing.T) {
 	p, err := plan.ParsePlan(`plan 1
 seed 1
@@ -49,6 +54,8 @@ set offsets.topic.num.partitions=1
 set transaction.state.log.num.partitions=1
 topic t partitions=1 replicas=3 min.insync.replicas=2
 client c1 transactor txn.id=1 txn.timeout.ms=50000 request.ms=2000 every.ms=500
+do 2s create u partitions=1 replicas=3
+do 3s delete u
 faults
 `)
 	if err != nil {
@@ -105,10 +112,10 @@ client c1 transactor topics=2 txn.id=1 txn.timeout.ms=50000 delivery.ms=120000 r
 }
 
 func TestOnlyAnOverloadAfterTheFaultsExcusesAGroup(t *testing.T) {
-	w, c := &watch{healedAt: clock.Instant(30 * clock.Second)}, &plan.Client{}
+	w, c := &watch{w: &world.Cluster{Plan: &plan.Plan{}}, healedAt: clock.Instant(30 * clock.Second)}, &plan.Client{}
 	c.MaxPollMs = 5000
 	for at, want := range map[clock.Duration]bool{0: false, 20 * clock.Second: false, 34 * clock.Second: false, 36 * clock.Second: true} {
-		if got := w.isOverloaded(c, workload.Membership{Overloaded: clock.Instant(at)}); got != want {
+		if got := w.isOverloaded(c, workload.Membership{Overloaded: clock.Instant(at)}, 0); got != want {
 			t.Errorf("overloaded at %v: excused is %v", at, got)
 		}
 	}
@@ -133,6 +140,27 @@ func TestOnlyWaitingFollowersLetPipelinedRequestsTimeOut(t *testing.T) {
 		c.MaxInFlight, c.RequestMs = x.inFlight, 2000
 		if got := queueOutlastsRequests(p, c); got != x.want {
 			t.Errorf("%+v: %v", x, got)
+		}
+	}
+}
+
+func TestALossExcusesOnlyTheTimeoutsOfItsClients(t *testing.T) {
+	const plain, transactional, elsewhere = int32(world.FirstClientID), int32(world.FirstClientID) + 1, int32(world.FirstClientID) + 2
+	users := &partitionWatch{writers: []int32{plain, transactional}, transactors: []int32{transactional}}
+	for _, x := range []struct {
+		state liveness.Partition
+		want  []int32
+	}{
+		{liveness.Partition{}, nil},
+		{liveness.Partition{MayBeOffline: true}, []int32{plain, transactional}},
+		{liveness.Partition{AfterLoss: true}, []int32{transactional}},
+		{liveness.Partition{Withheld: true}, []int32{transactional}},
+	} {
+		w := newRun(restingPlan(t), RunOptions{}).watch
+		w.noteHindered(&x.state, "t", users)
+		got := xslices.Filter([]int32{plain, transactional, elsewhere}, func(id int32) bool { return w.isHindered(id, 0) })
+		if !slices.Equal(got, x.want) || w.isHindered(plain, 1) {
+			t.Errorf("%+v: excused are %v", x.state, got)
 		}
 	}
 }

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"slices"
 
+	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/liveness"
 	"trial/client"
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/control/image"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
@@ -28,12 +30,15 @@ func timeoutOr(ms int, standard clock.Duration) clock.Duration {
 }
 
 // noteSendFailure adds the wait of a send that has failed.
-func (t *watch) noteSendFailure(e *history.Event, invoked clock.Instant) {
+func (t *watch) noteSendFailure(e *history.Event, invoked clock.Instant, p *partitionWatch) {
 	c := t.planClient(e.Client)
 	if c == nil || t.gaveUp[e.Client] { // after a failed batch, Java's producer may stall by itself; see liveness.Producer
 		return
 	}
 	t.gaveUp[e.Client] = true
+	if p.shortened { // the leader may have lost the producer's state
+		return
+	}
 	timeout := timeoutOr(c.DeliveryMs, client.DefaultProducerConfig().DeliveryTimeout)
 	t.waits = append(t.waits, liveness.Wait{Kind: liveness.Delivery, Client: e.Client, From: invoked, To: e.At, Timeout: timeout})
 }
@@ -51,6 +56,8 @@ func (t *watch) noteWait(e *history.Event) {
 		w.Kind, w.Timeout = liveness.Transaction, timeoutOr(c.TxnTimeoutMs, client.DefaultProducerConfig().TransactionTimeout)
 		w.Unanswered, t.inFlight[e.Client] = clock.Never, 0
 	case history.Assigned:
+		p := t.part(e.Topic, e.Partition)
+		p.consumers = xslices.AppendNew(p.consumers, e.Client)
 		w.Kind, w.From, w.To = liveness.Rebalance, clock.Instant(e.Timestamp), e.At
 		w.Timeout, w.Excused = t.groupTimeouts(c.Group)
 		if e.Timestamp == 0 || c.Protocol == client.ConsumerProtocol { // only a classic member waits for the others in one request
@@ -125,7 +132,7 @@ func (t *watch) takeWaits() (list []liveness.Wait) {
 // mayTimeOut reports whether the plan or an allowed loss explains a timeout of this wait, even without a fault.
 func (t *watch) mayTimeOut(w *liveness.Wait) bool {
 	id, c := w.Client, t.planClient(w.Client)
-	if deletesTopics(t.w.Plan) || t.restricted(engine.NodeID(id)) || t.mayBeBlocked(id) || c.ThinkMs > 0 || c.Huge+c.EdgeBytes > 0 {
+	if t.isHindered(id, w.From) || t.restricted(engine.NodeID(id)) || t.mayBeBlocked(id) || c.ThinkMs > 0 || c.Huge+c.EdgeBytes > 0 {
 		return true
 	}
 	if w.Kind == liveness.Delivery && queueOutlastsRequests(t.w.Plan, c) {
@@ -137,15 +144,65 @@ func (t *watch) mayTimeOut(w *liveness.Wait) bool {
 	if c.Role != workload.Worker {
 		return false
 	}
-	return t.losses.noGroups || !t.mayJoin(c) || t.joinTimesOut(c) || slices.ContainsFunc(t.w.Plan.Clients, func(o plan.Client) bool {
+	for i, o := range t.w.Plan.Clients { // the members wait for each other
+		if o.Group == c.Group && t.isHindered(int32(world.FirstClientID)+int32(i), w.From) {
+			return true
+		}
+	}
+	return t.losses.noGroups || t.groupMayBeBlocked(c.Group) || !t.mayJoin(c) || t.joinTimesOut(c) || slices.ContainsFunc(t.w.Plan.Clients, func(o plan.Client) bool {
 		return o.Group == c.Group && (o.SlowMs > 0 || o.Role == workload.Keeper && o.Members != 0) // a keeper removes members
 	})
 }
 
-// deletesTopics reports whether a plan deletes a topic that its clients may use. They then wait for it until they time out.
-func deletesTopics(p *plan.Plan) bool {
-	return p.Recreates() || slices.ContainsFunc(p.Topics, func(t plan.Topic) bool { return t.Until != 0 }) ||
-		slices.ContainsFunc(p.Actions, func(a plan.Action) bool { return a.Verb == "delete" })
+// isHindered reports whether a partition could block a client at any time since an instant.
+func (t *watch) isHindered(id int32, since clock.Instant) bool {
+	at, ever := t.hindered[id]
+	return ever && at >= since
+}
+
+// hinder notes that a partition can block these clients now. That covers their other partitions too, which share their
+// connections, buffers and transactions.
+func (t *watch) hinder(clients ...int32) {
+	for _, id := range clients {
+		t.hindered[id] = t.w.Now()
+	}
+}
+
+// noteHindered notes the clients that wait for a partition which may stay offline, or in which a transaction may stay open.
+func (t *watch) noteHindered(p *liveness.Partition, topic string, users *partitionWatch) {
+	if p.MayBeOffline {
+		t.hinder(users.writers...)
+	}
+	if p.AfterLoss || p.Withheld {
+		t.hinder(users.transactors...)
+	}
+	if !p.MayBeOffline && !p.Withheld {
+		return
+	}
+	for i, c := range t.w.Plan.Clients {
+		if topic == checks.TxnTopic && c.TxnID != 0 || topic == checks.GroupTopic && c.Group != 0 {
+			t.hinder(int32(world.FirstClientID) + int32(i))
+		}
+	}
+}
+
+// noteDeleted notes the clients that wait for a deleted partition. A plain producer does so only until its sends to it have ended.
+// A transaction or an offset commit that names it may be retried for good, even if the topic is created again.
+func (t *watch) noteDeleted(im *image.Image) {
+	gone := func(id history.TopicID, partition int32) bool {
+		return im.TopicByID(image.UUID(id)).Partition(partition) == nil
+	}
+	for i := range t.open.list {
+		if o := &t.open.list[i]; o.ID != 0 && o.What == "send" && gone(o.topic, o.partition) {
+			t.hinder(o.Client)
+		}
+	}
+	for i := range t.parts {
+		if p := &t.parts[i]; gone(p.topic, p.partition) {
+			t.hinder(p.transactors...)
+			t.hinder(p.consumers...)
+		}
+	}
 }
 
 // queueOutlastsRequests reports whether a producer's pipelined requests can time out in a healthy cluster. With replica.fetch.min.bytes

@@ -15,7 +15,7 @@ import (
 
 // coreOdds apply where a subject has no others. They make the work of administrators rare, because it takes much time.
 var coreOdds = odds{
-	withChurn: never, withDeletions: never, withSecondOperator: never, withMoreBrokers: never, withZombie: 2,
+	withChurn: never, withDeletions: never, withSecondOperator: never, withMoreBrokers: never, withZombie: 2, withPartialOutage: always,
 	withLateDeletions: 8, withReassignments: 10, withConfigChanges: 10, withGroupChanges: 10, withRolls: 8, withAdminChanges: always,
 	withRedeployments: 2,
 }

@@ -72,7 +72,8 @@ var dimensions = []dimension{
 var crossedOdds = administered.and(odds{
 	withChurn: never, withDeletions: never, // a workload could replace their clients, so they come after it
 	withBatching: always, withLateDeletions: 4, withUpkeep: 4, withGroupChanges: 3, withReassignments: 3, withConfigChanges: 3,
-	withRecreation: 3, withRolls: 4, withLightLoad: always, withTableConfigs: always, withRedeployments: 3,
+	withPartialOutage: always,
+	withRecreation:    3, withRolls: 4, withLightLoad: always, withTableConfigs: always, withRedeployments: 3,
 })
 
 func rest(p *plan.Plan, _ *engine.Stream) { p.Rest = true }

@@ -139,8 +139,11 @@ func drawLastFeatures(p *plan.Plan, sc *Scenario, o *Options) {
 	sc.maybe(withLightLoad, p, drawLightLoad)
 	sc.maybe(withRest, p, rest)
 	sc.maybe(withMinority, p, drawMinority)
+	if o.Engine == nil { // the few runs of another engine all have a minority that is down
+		sc.maybe(withPartialOutage, p, drawPartialMinority)
+	}
 	sc.maybe(withOverlap, p, o.drawOverlap)
-	if len(o.Set) == 0 && !p.Recreates() { // V18 skips recreated topics
+	if len(o.Set) == 0 {
 		sc.maybe(withLongTimeouts, p, drawLongTimeouts)
 	}
 	if len(o.Set) == 0 && o.Engine == nil {

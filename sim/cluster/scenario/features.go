@@ -35,6 +35,7 @@ const (
 	withAccess         feature = "access"
 	withRest           feature = "rest"
 	withMinority       feature = "minority"
+	withPartialOutage  feature = "partial-outage"
 	withLateMessages   feature = "late"
 	withRetries        feature = "retries"
 	withOverlap        feature = "overlap"

@@ -11,11 +11,14 @@ import (
 // drawLongTimeouts gives clients Kafka's default timeouts. A short timeout ends a stall before rule V18 can tell it from the recovery
 // after a fault.
 func drawLongTimeouts(p *plan.Plan, s *engine.Stream) {
+	if plan.ImpairedMember(p) >= 0 { // its group would wait for each of them
+		return
+	}
 	// A group waits for the session of each killed member, and decides nothing meanwhile. So most plans keep their short sessions,
 	// as do those that restart all clients while a minority is down, and those of drawShortTxnExpiration.
 	longSessions := s.Chance(1, 5) && p.Minority.Action == "" && p.Setting("transactional.id.expiration.ms") == ""
-	// A careful producer assumes that nobody lowers max.message.bytes between its attempts.
-	mayBeCareful := !slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.MaxMessage != 0 })
+	// A careful producer assumes that nobody lowers max.message.bytes or recreates its topic between its attempts.
+	mayBeCareful := !p.Recreates() && !slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.MaxMessage != 0 })
 	for i := range p.Clients {
 		c := &p.Clients[i]
 		if c.Role != workload.Producer && c.Role != workload.Transactor && c.Role != workload.Worker || c.SlowMs > 0 {

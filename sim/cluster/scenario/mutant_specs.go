@@ -237,6 +237,7 @@ var Quarries = []Quarry{
 	{ID: mutant.Syn31, What: "the controller confirms the deletion of a config without a record", Rules: []string{"ASSERT"}, Difficulty: Hard, Scenario: "upkeep"},
 	{ID: mutant.Syn32, What: "a broker turns to the new controller only after the old one has answered NOT_CONTROLLER", Rules: []string{"V17"}, Difficulty: Hard, Scenario: plan.Core},
 	{ID: mutant.Syn33, What: "FindCoordinator fails while the preferred leader of the group's partition is fenced", Rules: []string{"V17"}, Difficulty: Hard, Scenario: plan.Core},
+	{ID: mutant.SynV17, What: "a leader sends consumers to a follower in their rack that has left the ISR", Rules: []string{"V17"}, Difficulty: Hard, Scenario: plan.Core},
 	{ID: mutant.Syn34, What: "a transaction marker without a response goes to the same broker again, and not to the new leader", Rules: []string{"V17"}, Difficulty: Hard, Scenario: plan.Core},
 	{ID: mutant.SynR4, What: "NOT_ENOUGH_REPLICAS lasts until all replicas are in sync", Rules: []string{"R4"}, Difficulty: Medium},
 	{ID: mutant.SynV16, What: "the fetch request of a consumer waits two seconds longer than it allows", Rules: []string{"V16"}, Difficulty: Medium},

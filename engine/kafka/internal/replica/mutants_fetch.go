@@ -140,3 +140,6 @@ func (f *Fetcher) bugREP28() {
 
 // bugREP28Dead reports whether REP-28 has ended the fetcher.
 func (f *Fetcher) bugREP28Dead() bool { return mutant.Enabled && f.dead }
+
+// bugSynV17 is the mutant SYN-V17: a follower outside the ISR can be the preferred read replica.
+func (p *Partition) bugSynV17() bool { return p.bug(mutant.SynV17) }
