@@ -72,6 +72,10 @@ func (l *listing) list(out *kmsg.ListOffsetsResponseTopicPartition, req *kmsg.Li
 	l.all.add()
 	p.part.ListOffsets(in.Timestamp, epoch, req.IsolationLevel == 1, req.ReplicaID >= 0,
 		func(code int16, offset, timestamp int64, epoch int32) {
+			if code == kerr.OffsetNotAvailable.Code && l.resp.Version < 5 { // older clients don't retry it (KIP-207)
+				l.r.b.h.Probe("offsets.unavailable.old-version")
+				code = kerr.LeaderNotAvailable.Code
+			}
 			out.ErrorCode, out.Offset, out.Timestamp, out.LeaderEpoch = code, offset, timestamp, epoch
 			l.all.done()
 		})
