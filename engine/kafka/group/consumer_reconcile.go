@@ -88,6 +88,7 @@ func (g *consumerGroup) usesRegex(regex string) bool {
 // were created, deleted or got more partitions.
 func (d *draft) maybeBumpEpoch(needed bool) {
 	g, at := d.g, d.c.env.MetadataOffset()
+	needed = needed || d.upgrades && g.epoch == 0 // a member with epoch 0 would seem to join with each heartbeat
 	if !needed && d.before.checkedMetadata == at {
 		return
 	}

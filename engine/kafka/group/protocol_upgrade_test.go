@@ -280,6 +280,20 @@ func TestRemovedCooperativeMemberGetsUnknownMemberID(t *testing.T) {
 	}
 }
 
+func TestAnUpgradeBeforeTheFirstGenerationLeavesEpochZero(t *testing.T) {
+	w := newWorld(t)
+	w.classicClient("g").joinGroup()
+	k := w.consumerClient("g", "k1", "a")
+	req := k.request()
+	req.SubscribedTopicNames = []string{}
+	epoch := int32(-1)
+	w.c.ConsumerHeartbeat(req, Client{}, nil, func(r *kmsg.ConsumerGroupHeartbeatResponse) { epoch = r.MemberEpoch })
+	w.maybeCommit()
+	if epoch != 1 {
+		t.Errorf("a member without topics gets epoch %d, want 1", epoch)
+	}
+}
+
 func TestUpgradeIsRejected(t *testing.T) {
 	w := newWorld(t)
 	w.stableGroup("g", 1)
