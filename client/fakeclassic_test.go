@@ -15,6 +15,7 @@ type fakeClassic struct {
 	ids        int
 	generation int32
 	beat       int16 // error code of heartbeat responses
+	nextJoin   int16 // error code of the next JoinGroup response
 }
 
 // respondClassic responds to JoinGroup, SyncGroup and Heartbeat.
@@ -25,6 +26,9 @@ func (f *fakeGroup) respondClassic(req kmsg.Request) kmsg.Response {
 		if req.MemberID == "" {
 			f.ids++
 			resp.MemberID, resp.ErrorCode = fmt.Sprintf("m%d", f.ids), kerr.MemberIDRequired.Code
+			return resp
+		}
+		if resp.ErrorCode, f.nextJoin = f.nextJoin, 0; resp.ErrorCode != 0 {
 			return resp
 		}
 		f.generation++

@@ -39,6 +39,16 @@ func TestAMemberSendsHeartbeatsWhileItWaits(t *testing.T) {
 	s.after(1900*clock.Millisecond, "m2 beats in 2", "gives up t-0 t-1 t-2 in epoch 2", "m2 beats in 2", "m2 joins 3", "m2 asks in 3", read, "gets t-0 t-1 t-2 in epoch 3")
 }
 
+// A coordinator ends a waiting JoinGroup with this error when it converts the group.
+func TestAMemberJoinsAgainAfterRebalanceInProgress(t *testing.T) {
+	s := joined(t, "", nil)
+	s.f.nextJoin = kerr.RebalanceInProgress.Code
+	s.w.runUntil(clock.Instant(clock.Second), nil)
+	if !slices.Contains(s.f.log, "m1 joins 1") || s.f.nextJoin != 0 {
+		t.Errorf("it has not joined: %v", s.f.log)
+	}
+}
+
 // Another member subscribes to a topic that the group leader does not know yet. The leader waits for an update of its
 // metadata, and assigns again if the update came too early to have this topic
 // (ConsumerCoordinator.updateGroupSubscription, rejoinNeededOrPending).

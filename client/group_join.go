@@ -45,7 +45,7 @@ func (m *classicMember) onJoined(r *Reply) {
 		} else {
 			m.sync(resp, nil)
 		}
-	case code == kerr.RebalanceInProgress.Code && m.c.onlyCompatible(): // such a broker may respond before the others have joined
+	case code == kerr.RebalanceInProgress.Code: // the group was converted, or a late JoinGroup of this member has replaced this one
 		m.id, m.fails = cmp.Or(resp.MemberID, m.id), 0
 		m.retry()
 	case code == kerr.MemberIDRequired.Code: // KIP-394
