@@ -34,7 +34,7 @@ func withThen(then string) (Plan, error) {
 }
 
 func TestRestartsAlternateBetweenTheVersionsOfAClient(t *testing.T) {
-	p, err := withThen("then protocol=consumer max.poll.ms=6000")
+	p, err := withThen("then protocol=consumer pattern=1")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func TestRestartsAlternateBetweenTheVersionsOfAClient(t *testing.T) {
 	}
 	var protocols []client.Protocol
 	res := Run(p, RunOptions{OnFact: func(_ clock.Instant, _ engine.NodeID, _ engine.Incarnation, f engine.Fact) {
-		if formed, ok := f.(view.GroupFormed); ok && formed.Assigns {
+		if member, ok := f.(view.GroupMemberConfirmed); ok && member.Assigns {
 			protocols = append(protocols, client.ConsumerProtocol)
 		} else if ok {
 			protocols = append(protocols, client.ClassicProtocol)
@@ -72,7 +72,7 @@ func TestShrinkingRemovesTheSettingsOfARestart(t *testing.T) {
 	needed := func(r *Result) bool {
 		return len(r.Plan.Clients) == 3 && strings.Contains(r.Plan.Clients[1].Then, "protocol")
 	}
-	small, _, _ := ShrinkWith(p, ShrinkOptions{Budget: 100, KeepTimes: true, Showing: needed, Run: func(p Plan) Result { return Result{Plan: p} }})
+	small, _, _ := ShrinkWith(p, ShrinkOptions{Budget: 100, KeepTimes: true, Showing: needed, Run: func(p Plan) Result { return Result{Plan: p, Verdict: Pass} }})
 	if got := []string{small.Clients[0].Then, small.Clients[1].Then}; !slices.Equal(got, []string{"", "protocol=consumer"}) {
 		t.Errorf("the shrunk plan has %q", got)
 	}

@@ -85,7 +85,8 @@ func (t *watch) isOverloaded(c *plan.Client, is workload.Membership, pace clock.
 // mayJoin reports whether the brokers have the assignor for which a member asks. Else they answer UNSUPPORTED_ASSIGNOR.
 func (t *watch) mayJoin(c *plan.Client) bool {
 	offered := t.w.Plan.Setting("group.consumer.assignors") // names or Java classes
-	return c.Protocol != client.ConsumerProtocol || offered == "" || strings.Contains(strings.ToLower(offered), serverAssignor(c))
+	asks := c.Protocol == client.ConsumerProtocol && client.Assignor(c.Assignor) != client.DefaultAssignor
+	return !asks || offered == "" || strings.Contains(strings.ToLower(offered), serverAssignor(c))
 }
 
 // serverAssignor returns the assignor for which a member asks if it has the consumer protocol.

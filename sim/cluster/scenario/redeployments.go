@@ -32,8 +32,24 @@ func drawRedeployments(p *plan.Plan, s *engine.Stream) {
 	for i := range next {
 		if c := &next[i]; c.Role == workload.Worker || c.Role == workload.Transactor {
 			varyDeployment(c, s)
+			forceRebalance(p, &p.Clients[i], c)
 			p.Clients[i].Then = changedSettings(&p.Clients[i], c)
 		}
+	}
+}
+
+// forceRebalance makes a static member subscribe with a pattern while it has the consumer protocol, so that each change of its
+// protocol changes its subscription. Otherwise the coordinator converts the group without a rebalance. If one was in progress,
+// partitions then stay without an owner, and after a downgrade no group leader watches for new partitions.
+func forceRebalance(p *plan.Plan, from, to *plan.Client) {
+	switch {
+	case from.Protocol == to.Protocol || from.Static == 0 || to.Static == 0:
+	case p.Recreates(): // see drawPatterns
+		to.Static = 0
+	case from.Protocol == client.ConsumerProtocol:
+		from.Pattern, from.ResubscribeMs = 1, 0
+	default:
+		to.Pattern = 1
 	}
 }
 
