@@ -258,7 +258,7 @@ var ruleTable = []RuleInfo{
 		Source:  "KIP-497, `Partition.getOutOfSyncReplicas`, `ReplicaState.isCaughtUp`", Packages: []string{"isr"}},
 
 	{Code: "R1", Name: "refusal without a cause", Area: AreaResponses, Class: Difference,
-		Promise: "An error that is not retriable is an error of its API, and has a cause in the request or in what happened before it",
+		Promise: "An error that is not retriable is an error of its API, and has a cause in the request or in what happened before it. Producers and consumers get only the retriable errors of their request's version",
 		Source:  "`Errors`, `KafkaApis`, `GroupMetadataManager`, `TransactionCoordinator`", Packages: []string{"responses"}},
 	{Code: "R2", Name: "incomplete or contradictory response", Area: AreaResponses, Class: Difference,
 		Promise: "A response about offsets, topics, configs, groups or transactions has a result for each part of its request. Descriptions and lists of groups and transactions have a state, and agree with what the coordinator has told members and producers. Consumers get batches with the `compression.type` with which the topic was created",
@@ -275,6 +275,9 @@ var ruleTable = []RuleInfo{
 	{Code: "R6", Name: "fetch returns empty before its time", Area: AreaResponses, Class: Difference,
 		Promise: "A fetch of a consumer or replica waits for records. It returns early and empty only with an error, throttling, a diverging epoch, a preferred replica or a changed offset, or if a consumer is beyond the high watermark. Five exceptions in a row are allowed",
 		Source:  "`DelayedFetch.tryComplete`", Packages: []string{"responses"}},
+	{Code: "R7", Name: "fatal client error without a cause", Area: AreaResponses, Class: Difference,
+		Promise: "A group member or transactional producer gets a fatal error only if a setting explains it. After a fault, a retry or a missed timeout it may also be fenced or time out. Only plans with a `scenario` line check this",
+		Source:  "`AbstractCoordinator`, `AbstractHeartbeatRequestManager`, `TransactionManager`", Packages: []string{"responses"}},
 
 	{Code: "V1", Name: "no active controller", Area: AreaProgress, Class: Difference, Needs: completeMetadata,
 		Promise: "There is one active controller soon after the faults have ended",

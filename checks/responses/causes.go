@@ -133,7 +133,7 @@ var causes = []cause{
 	{kerr.StaleMemberEpoch, slices.Concat(commits, apis{kmsg.OffsetFetch}), notCurrent, outdatedMember},
 	{kerr.FencedMemberEpoch, heartbeat, notCurrent, outdatedMember},
 	{kerr.FencedInstanceID, ofMembers, "another member may have the instance id", replacedMember},
-	{kerr.UnreleasedInstanceID, heartbeat, "a member has joined with this instance id before", instanceInUse},
+	{kerr.UnreleasedInstanceID, heartbeat, "a member of the consumer protocol has joined with this instance id before", instanceInUse},
 	{kerr.RebalanceInProgress, ofMembers, "a member has joined the group", mayHaveMembers}, // G8 checks the reason of a rebalance
 	{kerr.MemberIDRequired, join, "a request from version 4 on has no member id", lacksMemberID},
 	{kerr.InvalidSessionTimeout, join, "the timeout is outside the limits of the broker", badSessionTimeout},

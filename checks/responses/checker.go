@@ -2,7 +2,7 @@
 // with the state. It reads frames, so it works for any client. R1, R2 and R6 need nothing else, and hold for any engine. R3
 // compares with the metadata, configs and logs of Trial's own engine. G12, the rule for the tasks of streams groups, also
 // holds for any engine. The causes of retriable errors (R4), the deadlines of requests (V16) and the target assignments of
-// groups (G13) need Trial's own engine.
+// groups (G13) need Trial's own engine. R7 checks the errors after which a client of a generated plan gives up.
 //
 // # Invariants
 //
@@ -70,7 +70,7 @@ type Checker struct {
 	cfg            Config
 	findings       checks.Findings
 	r1, r2, r3, r4 *checks.Rule
-	r6             *checks.Rule
+	r6, r7         *checks.Rule
 	g12, g13, v16  *checks.Rule
 
 	frames
@@ -84,6 +84,7 @@ type Checker struct {
 
 	rebalanceMs map[string]int64 // by group, see noteDeadlines
 	lastLeave   map[string]clock.Instant
+	unsure      map[int32]bool // clients that cannot know the outcome of some request to a coordinator
 
 	faulted, skewed bool
 	corrupted       bool          // a fault has changed stored bytes
@@ -113,6 +114,7 @@ func New(cfg Config) *Checker {
 	c.r1, c.r2, c.r3 = c.findings.Rule("R1"), c.findings.Rule("R2"), c.findings.Rule("R3")
 	c.g12, c.g13 = c.findings.Rule("G12"), c.findings.Rule("G13")
 	c.r4, c.r6, c.v16 = c.findings.Rule("R4"), c.findings.Rule("R6"), c.findings.Rule("V16")
+	c.r7, c.unsure = c.findings.Rule("R7"), map[int32]bool{}
 	c.rebalanceMs, c.lastLeave = map[string]int64{}, map[string]clock.Instant{}
 	c.codecs = codecs{topics: map[string]*topicCodec{}, names: map[[16]byte]string{}, appended: map[replicaKey]appended{}}
 	return c

@@ -95,6 +95,20 @@ func (b *bench) join() {
 	b.beat(3, 0)
 }
 
+// joinWith joins as a static consumer. The group chooses its first assignor.
+func (b *bench) joinWith(code int16, assignors ...string) {
+	req := &kmsg.JoinGroupRequest{Version: 5, Group: "g", InstanceID: new("i"), ProtocolType: "consumer", SessionTimeoutMillis: 6000}
+	for _, name := range assignors {
+		req.Protocols = append(req.Protocols, kmsg.JoinGroupRequestProtocol{Name: name, Metadata: new(kmsg.ConsumerMemberMetadata).AppendTo(nil)})
+	}
+	b.send(req)(&kmsg.JoinGroupResponse{ErrorCode: code, MemberID: "m", Protocol: &assignors[0]})
+}
+
+// upgrade joins with the instance id of joinWith and the consumer protocol.
+func (b *bench) upgrade(code int16) {
+	b.send(&kmsg.ConsumerGroupHeartbeatRequest{Group: "g", MemberID: "new", InstanceID: new("i")})(&kmsg.ConsumerGroupHeartbeatResponse{ErrorCode: code})
+}
+
 func (b *bench) beat(generation int32, code int16) {
 	b.send(&kmsg.HeartbeatRequest{Group: "g", MemberID: "m", Generation: generation})(&kmsg.HeartbeatResponse{ErrorCode: code})
 }
@@ -172,6 +186,9 @@ func TestResponses(t *testing.T) {
 		{"an error of another API", "R1", "R1", func(b *bench) { b.beat(1, large) }},
 		{"an unknown error", "R1", "R1", func(b *bench) { b.beat(1, 999) }},
 		{"a retriable error", "", "", func(b *bench) { b.beat(1, kerr.NotCoordinator.Code) }},
+		{"a retriable error of another API", "R1", "", func(b *bench) { b.beat(1, kerr.NotEnoughReplicas.Code) }},
+		{"that a fault has chosen", "", "", func(b *bench) { b.refuses = true; b.beat(1, kerr.NotEnoughReplicas.Code) }},
+		{"a retriable error of a later version", "R1", "", func(b *bench) { b.fetch(5, kerr.KafkaStorageError.Code) }},
 		{"an exception", "R3", "", func(b *bench) { b.beat(1, kerr.UnknownServerError.Code) }},
 		{"a denial without an authorizer", "R1", "", func(b *bench) { b.beat(1, kerr.GroupAuthorizationFailed.Code) }},
 		{"an API that is not judged", "", "", func(b *bench) {
@@ -201,6 +218,17 @@ func TestResponses(t *testing.T) {
 		{"a group without a state", "R2", "R2", func(b *bench) { b.describe("") }},
 		{"a group without its member", "R2", "R2", func(b *bench) { b.join(); b.describe("Empty") }},
 		{"a group whose member has expired", "", "", func(b *bench) { b.join(); b.wait(); b.describe("Empty") }},
+
+		{"a classic member keeps its instance id", "R1", "R1", func(b *bench) { b.joinWith(0, "range"); b.upgrade(kerr.UnreleasedInstanceID.Code) }},
+		{"one of the consumer protocol", "", "", func(b *bench) { b.upgrade(0); b.upgrade(kerr.UnreleasedInstanceID.Code) }},
+		{"a refused upgrade", "R3", "", func(b *bench) { b.joinWith(0, "range"); b.upgrade(kerr.GroupIDNotFound.Code) }},
+		{"of another type of group", "", "", func(b *bench) { b.join(); b.upgrade(kerr.GroupIDNotFound.Code) }},
+		{"a refused classic member", "R3", "", func(b *bench) { b.upgrade(0); b.joinWith(kerr.InconsistentGroupProtocol.Code, "range") }},
+		{"without the stored assignor", "", "", func(b *bench) {
+			b.joinWith(0, "range", "sticky")
+			b.reload()
+			b.joinWith(kerr.InconsistentGroupProtocol.Code, "sticky")
+		}},
 
 		{"the only producer is fenced", "R1", "R1", func(b *bench) { b.begin(); b.commit(fenced) }},
 		{"by another", "", "", func(b *bench) { b.begin(); b.takeOver(); b.commit(fenced) }},

@@ -254,6 +254,7 @@ func (x *exchange) check() {
 			x.changes.open--
 		}
 		x.checkRefusals()
+		x.noteSlowResponse()
 		x.checkComplete()
 		x.checkCoordinator()
 		if x.cfg.State != nil {

@@ -30,7 +30,8 @@ type group struct {
 	types        groupTypes
 	joins        int64
 	firstJoin    clock.Instant
-	instances    map[string]int // number of joins
+	instances    map[string]int // number of joins with the consumer protocol; 0 after only classic ones
+	opaque       bool           // a classic member has sent a subscription or an assignment that a consumer group cannot hold
 	protocolType string
 	common       []string         // the protocols that all JoinGroup requests have had, with this type
 	timeoutMs    int64            // the shortest session or rebalance timeout of any request
@@ -85,7 +86,11 @@ func (x *exchange) joins(g *group, typ groupTypes, instance *string) {
 		g.firstJoin = x.arrived
 	}
 	if instance != nil {
-		g.instances[*instance]++
+		n := g.instances[*instance]
+		if typ == consumer {
+			n++
+		}
+		g.instances[*instance] = n
 	}
 	x.changes = &g.guards[x.node]
 }
@@ -101,6 +106,9 @@ func (x *exchange) groupRequest(req kmsg.Request) {
 		if g.timeoutMs = min(g.timeoutMs, int64(req.SessionTimeoutMillis)); req.Version > 0 {
 			g.timeoutMs = min(g.timeoutMs, int64(req.RebalanceTimeoutMillis))
 		}
+		g.opaque = g.opaque || req.ProtocolType != "consumer" || slices.ContainsFunc(req.Protocols, func(p kmsg.JoinGroupRequestProtocol) bool {
+			return new(kmsg.ConsumerMemberMetadata).ReadFrom(p.Metadata) != nil
+		})
 		x.joins(g, classic, req.InstanceID)
 	case *kmsg.SyncGroupRequest:
 		x.group(req.Group).noteAssigned(req.GroupAssignment)
@@ -133,7 +141,9 @@ func (x *exchange) groupRequest(req kmsg.Request) {
 func (g *group) noteAssigned(list []kmsg.SyncGroupRequestGroupAssignment) {
 	for i := range list {
 		var a kmsg.ConsumerMemberAssignment
-		if a.ReadFrom(list[i].MemberAssignment) != nil {
+		err := a.ReadFrom(list[i].MemberAssignment)
+		g.opaque = g.opaque || err != nil && len(list[i].MemberAssignment) > 0 || len(a.UserData) > 0
+		if err != nil {
 			continue
 		}
 		for _, t := range a.Topics {
@@ -274,7 +284,17 @@ func (r *refusal) otherAPI() bool {
 	return false
 }
 
+// mayNotConvert reports whether a group may be unable to change between the protocols, or to have members of both.
+func (r *refusal) mayNotConvert(g *group) bool {
+	return otherEngine(r) || g.types&otherType != 0 || g.opaque ||
+		r.inSetting("group.consumer.migration.policy", func(v string) bool { return !strings.EqualFold(v, "bidirectional") })
+}
+
 func unknownGroup(r *refusal) bool {
+	if beat, ok := r.decoded.(*kmsg.ConsumerGroupHeartbeatRequest); ok && beat.MemberEpoch == 0 && !otherEngine(r) { // it creates or upgrades the group
+		g := r.group(beat.Group)
+		return g.types != consumer && (r.mayNotConvert(g) || r.above(g.joins, "group.consumer.max.size"))
+	}
 	return r.otherAPI() || r.presentMembers(r.group(r.groupID())) == nil
 }
 
@@ -298,10 +318,10 @@ func badSessionTimeout(r *refusal) bool {
 
 func otherProtocol(r *refusal) bool {
 	g := r.group(r.groupID())
-	if g.types != classic || g.protocolType == "" || len(g.common) == 0 {
+	req, syncs := r.decoded.(*kmsg.SyncGroupRequest)
+	if g.types != classic && (syncs || r.mayNotConvert(g)) || g.protocolType == "" || len(g.common) == 0 {
 		return true
 	}
-	req, syncs := r.decoded.(*kmsg.SyncGroupRequest)
 	if !syncs || req.Version < 5 {
 		return false
 	}

@@ -39,7 +39,9 @@ func retriable(code int16) bool {
 // judge looks for the cause of an error.
 func (x *exchange) judge(code int16, s subject) {
 	if code != 0 && retriable(code) {
+		x.checkRetriableOfAPI(code)
 		x.judgeRetriable(code, s)
+		x.noteUnknownOutcome(code)
 	}
 	if retriable(code) || x.request() == nil || fromNode(x.decoded) {
 		return

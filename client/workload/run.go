@@ -54,6 +54,9 @@ type Run struct {
 	TopicConfigs []LegalConfig
 	// Retries, if not nil, is the task of a requester that starts now.
 	Retries *Retries
+	// OnFatal, if not nil, is called when a client gives up its consumer or producer because of an error. overdue means that its
+	// latest transaction began at least transaction.timeout.ms ago.
+	OnFatal func(node engine.NodeID, err error, overdue bool)
 	// ZooKeeper has the servers and the history of the role ZNodes.
 	ZooKeeper *zookeeper.Ensemble
 
@@ -220,6 +223,7 @@ type program struct {
 	role   role
 	timer  engine.Timer // first for begin, then for the role
 	ended  bool
+	txnDue clock.Instant // when its latest transaction times out; 0 before the first one
 
 	topicList []Topic        // Run.Topics when this incarnation started
 	starts    []int          // of each topic, the index of its first partition; then the number of all partitions
@@ -259,6 +263,24 @@ func (p *program) end(err error) {
 		p.ended = true
 		p.run.Crashed(p.h.Node(), p.h.Now())
 		p.h.Exit(err)
+	}
+}
+
+// beginTxn opens a transaction, and returns its number in the history.
+func (p *program) beginTxn(by *RecordedProducer, instance uint32) (int64, error) {
+	if err := by.BeginTransaction(); err != nil {
+		return 0, err
+	}
+	txn := p.run.History.NewTxn()
+	p.txnDue = p.h.Now().Add(by.cfg.TransactionTimeout)
+	p.add(history.Event{Kind: history.TxnBegun, Txn: txn, Record: history.MakeID(instance, 0)})
+	return txn, nil
+}
+
+// reportFatal calls Run.OnFatal.
+func (p *program) reportFatal(err error) {
+	if p.run.OnFatal != nil {
+		p.run.OnFatal(p.h.Node(), err, p.txnDue != 0 && p.txnDue <= p.h.Now())
 	}
 }
 

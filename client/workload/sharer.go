@@ -197,6 +197,7 @@ func (w *sharer) outcome(r *client.ShareRecord) client.Acknowledgement {
 func (w *sharer) onError(err error, fatal bool) {
 	w.h.Logf(engine.Info, "%s: %v", w.kind, err)
 	if fatal {
+		w.reportFatal(err)
 		w.k = nil
 		w.after(w.jittered(w.common.Every), w.begin)
 		w.endCopy()

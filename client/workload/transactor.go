@@ -67,6 +67,7 @@ func (w *transactor) restart(err error) {
 		return
 	}
 	w.h.Logf(engine.Info, "transactor restarts its producer: %v", err)
+	w.reportFatal(err)
 	w.p.Abandon()
 	if err := w.boot(); err != nil {
 		w.end(err)
@@ -85,14 +86,12 @@ func (w *transactor) next() {
 		return
 	}
 	w.after(w.jittered(w.common.Every), func() {
-		if err := w.p.BeginTransaction(); err != nil {
+		var err error
+		if w.txn, err = w.beginTxn(w.p, w.instance); err != nil {
 			w.restart(err)
 			return
 		}
-		w.idle = false
-		w.txn = w.run.History.NewTxn()
-		w.add(history.Event{Kind: history.TxnBegun, Txn: w.txn, Record: history.MakeID(w.instance, 0)})
-		w.transferIncomplete = false
+		w.idle, w.transferIncomplete = false, false
 		w.left = int(w.rng.Between(1, int64(max(w.cfg.Records, 1))))
 		w.send()
 	})

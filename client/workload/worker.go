@@ -230,6 +230,7 @@ func (w *worker) restart(err error) {
 		return
 	}
 	w.h.Logf(engine.Info, "worker restarts its clients: %v", err)
+	w.reportFatal(err)
 	w.staleClaim = w.m != nil && w.m.FailedOnStaleClaim()
 	w.closeClients()
 	if w.stopped {
@@ -390,12 +391,11 @@ func (w *worker) onRecord(r *client.Record) {
 		return
 	}
 	if w.cfg.Promise == ExactlyOnce && w.txn == 0 {
-		if err := w.p.BeginTransaction(); err != nil {
+		var err error
+		if w.txn, err = w.beginTxn(w.p, w.instance); err != nil {
 			w.after(0, func() { w.restart(err) })
 			return
 		}
-		w.txn = w.run.History.NewTxn()
-		w.add(history.Event{Kind: history.TxnBegun, Txn: w.txn, Record: history.MakeID(w.instance, 0)})
 	}
 	w.write(in)
 }

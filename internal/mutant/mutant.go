@@ -245,4 +245,6 @@ const (
 	SynV16 = "SYN-V16"
 	SynR6  = "SYN-R6"
 	SynG13 = "SYN-G13"
+	SynG11 = "SYN-G11"
+	SynR7  = "SYN-R7"
 )

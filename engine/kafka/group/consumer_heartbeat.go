@@ -219,6 +219,8 @@ func (d *draft) findOrCreateMember(req *kmsg.ConsumerGroupHeartbeatRequest, id s
 	switch {
 	case r != nil:
 		return nil, r
+	case d.bugSynG11(replaces):
+		return nil, errorFor(kerr.UnreleasedInstanceID.Code)
 	case replaces:
 		return d.replaceStaticMember(m, id), nil
 	case m == nil:

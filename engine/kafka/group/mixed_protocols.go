@@ -207,7 +207,7 @@ func (c *Coordinator) syncConsumerGroup(g *consumerGroup, req *kmsg.SyncGroupReq
 		code = inconsistentGroupProtocol
 	case g.targetEpoch > m.epoch && m.state != unrevokedPartitions:
 		c.awaitRequest(g, m, kmsg.JoinGroup)
-		code = rebalanceInProgress
+		code = c.bugSynR7(rebalanceInProgress)
 	}
 	if code != 0 {
 		respond(syncError(code))

@@ -107,6 +107,21 @@ var mutantTests = []struct {
 		a.sendSync()
 		return a.sync.ErrorCode == 0
 	}},
+	{mutant.SynG11, func(w *world) bool {
+		old := w.staticClient("g", "i1").joinGroup()
+		w.waitUntil(func() bool { return old.join != nil })
+		w.syncAll(old)
+		back := w.consumerClient("g", "k1", "a")
+		back.instance = new("i1")
+		return back.heartbeat() == 0
+	}},
+	{mutant.SynR7, func(w *world) bool {
+		w.consumerClient("g", "k1", "a").heartbeat()
+		p := w.classicClient("g").joinGroup()
+		w.run(2 * clock.Second)
+		w.consumerClient("g", "k2", "a").heartbeat()
+		return p.sendSync().sync.ErrorCode == rebalanceInProgress
+	}},
 	{mutant.SynG9, func(w *world) bool {
 		p := w.stableGroup("g", 1)[0]
 		for range 4 {

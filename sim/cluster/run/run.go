@@ -218,6 +218,7 @@ func newRun(p plan.Plan, o RunOptions) *run {
 		r.observeFromOutside(&p, &hooks)
 	}
 	r.Cluster = world.New(&p, hooks)
+	r.Workload.OnFatal = r.onFatal
 	if (o.Margin || p.Mode == plan.Lossless) && p.Engine == nil {
 		r.margin = newMarginWatch(r.Cluster, o)
 	}

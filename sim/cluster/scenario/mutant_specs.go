@@ -243,6 +243,8 @@ var Quarries = []Quarry{
 	{ID: mutant.SynV16, What: "the fetch request of a consumer waits two seconds longer than it allows", Rules: []string{"V16"}, Difficulty: Medium},
 	{ID: mutant.SynR6, What: "an open transaction ends the wait of a read_committed fetch, which then returns empty", Rules: []string{"R6"}, Difficulty: Hard, Scenario: "transactions"},
 	{ID: mutant.SynG13, What: "the assignor of a consumer group does not get the current assignment", Rules: []string{"G13"}, Difficulty: Hard, Scenario: "groups"},
+	{ID: mutant.SynG11, What: "a static member that upgrades its group to the consumer protocol cannot replace its own classic predecessor", Rules: []string{"G11", "R1"}, Difficulty: Hard, Scenario: "core"},
+	{ID: mutant.SynR7, What: "a classic member of a consumer group gets a fatal error, not REBALANCE_IN_PROGRESS, if the assignment changes before its SyncGroup", Rules: []string{"R7"}, Difficulty: Hard, Scenario: "groups"},
 	{ID: mutant.EXT01, What: "without an open transaction, compaction also cleans records above the high watermark", Rules: []string{"W17"}, Difficulty: Hard, Scenario: "compaction"},
 	{ID: mutant.EXT02, What: "the stored recovery point stays above the end of a truncated log", Rules: []string{"W23", "W18"}, Difficulty: Medium},
 	{ID: mutant.EXT03, What: "after the second change of the broker defaults, the configs of topics have no effect", Rules: []string{"W24", "L3", "W3"}, Difficulty: Hard, Scenario: "upkeep"},

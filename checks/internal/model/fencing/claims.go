@@ -72,6 +72,28 @@ func (m *Model) await(x *traffic.Exchange) {
 	}
 	if c := r.claim(x.Request); c != nil {
 		n.pending = append(n.pending, &pending{c, c.decide(m, x.Node), x.ID, x.Arrived})
+		n.noteRivals()
+	}
+}
+
+// noteRivals handles the latest request. Of two static members that join with one instance id, either may fence the other.
+func (n *node) noteRivals() {
+	staticJoin := func(p *pending) *member {
+		if c, ok := p.claim.(*member); ok && c.key == kmsg.JoinGroup && c.instance != nil {
+			return c
+		}
+		return nil
+	}
+	latest := n.pending[len(n.pending)-1]
+	c := staticJoin(latest)
+	if c == nil {
+		return
+	}
+	for _, p := range n.pending[:len(n.pending)-1] {
+		if o := staticJoin(p); o != nil && o.group == c.group && *o.instance == *c.instance {
+			p.allowed |= fencedInstance
+			latest.allowed |= fencedInstance
+		}
 	}
 }
 
@@ -109,7 +131,7 @@ func (m *Model) checkClaim(x *traffic.Exchange) {
 		if got == 0 {
 			continue
 		}
-		if p.allowed&accepted == 0 && (p.value != "" || got == accepted) {
+		if p.allowed&accepted == 0 && got != concurrent && (p.value != "" || got == accepted) {
 			rule = "R5"
 			m.met[Case{key, p.value, p.future}]++
 		}

@@ -12,6 +12,7 @@
 //
 //   - an answer is right if it was right at any instant between the arrival of its request and its departure
 //   - an offset commit must also be right at the instant of its write
+//   - CONCURRENT_TRANSACTIONS is right only while the transaction changes
 //   - errors that say nothing about fencing, such as NOT_COORDINATOR, are not judged
 //
 // Not here: who is a member (membership), sequence numbers (W16), broker epochs (W8), the state of share groups (S5).
@@ -51,6 +52,8 @@ const (
 	fencedProducer
 	otherProducer
 	invalidTxnState
+	unknownGroup
+	concurrent
 
 	anything = 1<<iota - 1
 )
@@ -59,6 +62,7 @@ var answerCodes = []int16{
 	0, kerr.FencedLeaderEpoch.Code, kerr.UnknownLeaderEpoch.Code, kerr.UnknownMemberID.Code, kerr.FencedInstanceID.Code,
 	kerr.UnreleasedInstanceID.Code, kerr.IllegalGeneration.Code, kerr.StaleMemberEpoch.Code, kerr.FencedMemberEpoch.Code,
 	kerr.RebalanceInProgress.Code, kerr.ProducerFenced.Code, kerr.InvalidProducerIDMapping.Code, kerr.InvalidTxnState.Code,
+	kerr.GroupIDNotFound.Code, kerr.ConcurrentTransactions.Code,
 }
 
 // answerOf returns the empty set for a code that is not judged.

@@ -57,6 +57,11 @@ func exchange(key kmsg.Key, epoch int32, code int16) (kmsg.Request, kmsg.Respons
 			&kmsg.WriteTxnMarkersResponse{Markers: []kmsg.WriteTxnMarkersResponseMarker{{Topics: topics}}}
 	case kmsg.Heartbeat:
 		return &kmsg.HeartbeatRequest{Group: "g", MemberID: "a", Generation: epoch}, &kmsg.HeartbeatResponse{ErrorCode: code}
+	case kmsg.JoinGroup:
+		return &kmsg.JoinGroupRequest{Group: "g", InstanceID: new("i")}, &kmsg.JoinGroupResponse{ErrorCode: code}
+	case kmsg.OffsetFetch:
+		return &kmsg.OffsetFetchRequest{RequireStable: true, Groups: []kmsg.OffsetFetchRequestGroup{{Group: "g", MemberEpoch: epoch}}},
+			&kmsg.OffsetFetchResponse{Groups: []kmsg.OffsetFetchResponseGroup{{ErrorCode: code}}}
 	case kmsg.SyncGroup:
 		return &kmsg.SyncGroupRequest{Group: "g", MemberID: "old", InstanceID: new("i"), Generation: epoch}, &kmsg.SyncGroupResponse{ErrorCode: code}
 	case kmsg.OffsetCommit:
@@ -76,6 +81,8 @@ func exchange(key kmsg.Key, epoch int32, code int16) (kmsg.Request, kmsg.Respons
 func leads(b *bench)    { b.Fact(view.BecameLeader{TP: view.TP{Topic: "t"}, LeaderEpoch: 5}) }
 func classic(b *bench)  { b.Load(checks.GroupTopic, modeltest.Classic("i")) }
 func consumer(b *bench) { b.Load(checks.GroupTopic, modeltest.Consumer(false)...) }
+
+func noGroup(b *bench) { b.Load(checks.GroupTopic) }
 
 func inPhase(p membership.Phase) func(*bench) {
 	return func(b *bench) {
@@ -116,6 +123,16 @@ func TestStateDecidesInBothDirections(t *testing.T) {
 		{"commit of the owner", consumer, kmsg.OffsetCommit, 2, kerr.StaleMemberEpoch, "G11"},
 		{"commit before it was the owner", consumer, kmsg.OffsetCommit, 1, kerr.StaleMemberEpoch, "R5"},
 		{"commit in a future epoch", consumer, kmsg.OffsetCommit, 6, kerr.StaleMemberEpoch, "R5"},
+		{"upgrade", classic, kmsg.ConsumerGroupHeartbeat, 0, kerr.UnreleasedInstanceID, "G11"},
+		{"heartbeat after a downgrade", classic, kmsg.ConsumerGroupHeartbeat, 5, kerr.GroupIDNotFound, "R5"},
+		{"heartbeat before a downgrade", consumer, kmsg.ConsumerGroupHeartbeat, 5, kerr.GroupIDNotFound, "G11"},
+		{"first member", noGroup, kmsg.ConsumerGroupHeartbeat, 0, kerr.GroupIDNotFound, "G11"},
+		{"first commit", noGroup, kmsg.OffsetCommit, -1, kerr.UnknownMemberID, "G11"},
+		{"only static join", classic, kmsg.JoinGroup, 0, kerr.FencedInstanceID, "G11"},
+		{"classic join of a consumer group", consumer, kmsg.JoinGroup, 0, kerr.UnknownMemberID, "G11"},
+		{"offsets for a tool", consumer, kmsg.OffsetFetch, -1, kerr.UnknownMemberID, "G11"},
+		{"wait for nothing", committed, kmsg.AddOffsetsToTxn, 5, kerr.ConcurrentTransactions, "T9"},
+		{"wait for the markers", inTxn(kmsg.TransactionStatePrepareCommit), kmsg.AddOffsetsToTxn, 5, kerr.ConcurrentTransactions, "R5"},
 		{"late end", ongoing, kmsg.EndTxn, 4, kerr.ProducerFenced, "R5"},
 		{"end", ongoing, kmsg.EndTxn, 5, kerr.ProducerFenced, "T9"},
 		{"repeated end", committed, kmsg.EndTxn, 4, kerr.ProducerFenced, "T9"},
@@ -134,6 +151,15 @@ func TestStateDecidesInBothDirections(t *testing.T) {
 			b.expect(t, c.name+" with "+codeName(code), want)
 		}
 	}
+}
+
+func TestTwoJoinsWithOneInstanceIDMayFenceEachOther(t *testing.T) {
+	b := newBench(true)
+	classic(b)
+	first, second := b.ask(kmsg.JoinGroup, 0), b.ask(kmsg.JoinGroup, 0)
+	second(0)
+	first(kerr.FencedInstanceID.Code)
+	b.expect(t, "the replaced join", "")
 }
 
 func TestTrafficAloneShowsAnOlderEpoch(t *testing.T) {

@@ -12,7 +12,11 @@ import (
 	"trial/internal/xslices"
 )
 
-const memberAnswers = accepted | unknownMember | fencedInstance | unreleasedInstance | illegalGeneration | staleMember | fencedMember | rebalancing
+const memberAnswers = accepted | unknownMember | fencedInstance | unreleasedInstance | illegalGeneration | staleMember | fencedMember | rebalancing | unknownGroup
+
+// newcomerAnswers are for a JoinGroup or LeaveGroup of a client that may be a new member of a classic group. The model learns of
+// such a member only when its first generation begins.
+const newcomerAnswers = accepted | unknownMember | rebalancing
 
 // leftStatic is the epoch of a static member that has left for a restart (KIP-848).
 const leftStatic = -2
@@ -28,6 +32,7 @@ type member struct {
 	offsets   []offset                                  // of a commit
 	owned     []kmsg.ConsumerGroupHeartbeatRequestTopic // nil: the heartbeat does not say
 	committed bool                                      // only committed records decide
+	outsider  bool                                      // an OffsetFetch that names no member
 }
 
 // offset has the name or the id of its topic.
@@ -82,6 +87,7 @@ func memberOf(req kmsg.Request) claim {
 			return nil
 		}
 		c = member{group: r.Groups[0].Group, id: traffic.Text(r.Groups[0].MemberID), epoch: r.Groups[0].MemberEpoch, committed: !r.RequireStable}
+		c.outsider = r.Groups[0].MemberID == nil && c.epoch < 0
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		c = member{group: r.Group, id: r.MemberID, instance: r.InstanceID, epoch: r.MemberEpoch, owned: r.Topics}
 	case *kmsg.ShareGroupHeartbeatRequest:
@@ -90,7 +96,7 @@ func memberOf(req kmsg.Request) claim {
 		c = member{group: r.Group, id: r.MemberID, instance: r.InstanceID, epoch: r.MemberEpoch}
 	}
 	c.key, c.version = kmsg.Key(req.Key()), req.GetVersion()
-	if c.id == "" && !c.commits() {
+	if c.id == "" && !c.commits() && !c.outsider && c.key != kmsg.JoinGroup {
 		return nil
 	}
 	return &c
@@ -111,9 +117,7 @@ func (c *member) decide(m *Model, node int32) decision {
 	}
 	switch g, beats := co.State[c.group], slices.Contains(heartbeats, c.key); {
 	case g == nil || beats && (g.Classic || c.key != heartbeats[g.Type]):
-		if c.epoch > 0 && c.key != kmsg.OffsetFetch {
-			d = decision{allowed: unknownMember | illegalGeneration, value: memberID}
-		}
+		d = c.withoutGroup(g)
 	case c.instance != nil && (*c.instance == "" || g.Ambiguous || g.Type != bytes.ConsumerGroup):
 	case g.Classic:
 		d = c.inClassicGroup(g)
@@ -132,6 +136,24 @@ func (c *member) decide(m *Model, node int32) decision {
 	}
 	d.log = co.Partition
 	return d
+}
+
+// withoutGroup decides for a group that has no record, or has another type than the heartbeat. other is nil in the first case.
+func (c *member) withoutGroup(other *membership.Group) decision {
+	joins := slices.Contains(heartbeats, c.key) && c.epoch == 0
+	switch {
+	case c.key == kmsg.OffsetFetch, c.commits() && c.epoch < 0:
+		return decision{allowed: accepted}
+	case c.key == kmsg.JoinGroup || c.key == kmsg.LeaveGroup: // a group with only offsets has no record
+		return decision{allowed: newcomerAnswers}
+	case joins && other == nil && c.key == kmsg.ConsumerGroupHeartbeat:
+		return decision{allowed: accepted}
+	case joins:
+		// It converts the group, unless Kafka cannot (R1). No member of a classic group keeps its instance id from a
+		// successor (GroupMetadataManager.getOrMaybeSubscribeStaticConsumerGroupMember).
+		return decision{allowed: accepted | unknownGroup}
+	}
+	return decision{allowed: unknownMember | illegalGeneration | unknownGroup, value: memberID}
 }
 
 // find returns the sender, or nil and the refusal (ClassicGroup.validateMember).
@@ -156,13 +178,18 @@ func (c *member) inClassicGroup(g *membership.Group) decision {
 	if c.key == kmsg.OffsetFetch || c.anonymous() || c.commits() && c.epoch < 0 && g.Phase == membership.Empty {
 		return decision{allowed: accepted}
 	}
+	if c.key == kmsg.JoinGroup && c.id == "" { // see node.noteRivals for its instance id
+		return decision{allowed: newcomerAnswers}
+	}
 	found, d := c.find(g)
 	preparing, hasGeneration := g.Phase == membership.Preparing, c.key != kmsg.JoinGroup && c.key != kmsg.LeaveGroup
 	if found == nil {
 		mayBeNew := c.id != "" && g.Member(c.id) == nil && !slices.Contains(g.Removed, c.id)
 		switch {
+		case mayBeNew && !hasGeneration && c.instance == nil:
+			d.allowed = newcomerAnswers
 		case mayBeNew && (!hasGeneration || preparing && c.epoch == g.Generation):
-			d.allowed = anything
+			d.allowed |= newcomerAnswers | fencedInstance
 		case mayBeNew && preparing:
 			d.allowed |= fencedInstance | illegalGeneration
 		case preparing && c.instance != nil: // a new member may have the instance id
@@ -186,8 +213,10 @@ func (c *member) inClassicGroup(g *membership.Group) decision {
 // classicInConsumerGroup follows GroupMetadataManager.classicGroupHeartbeatToConsumerGroup and its siblings.
 func (c *member) classicInConsumerGroup(g *membership.Group) decision {
 	switch found, refusal := c.find(g); {
+	case c.key == kmsg.JoinGroup && c.id == "":
+		return decision{allowed: accepted}
 	case c.key == kmsg.JoinGroup && found == nil && c.instance == nil: // such a group has no list of pending members
-		return decision{allowed: anything}
+		return decision{allowed: accepted | unknownMember}
 	case found == nil:
 		return refusal
 	case c.key == kmsg.JoinGroup || c.key == kmsg.LeaveGroup:
@@ -239,7 +268,7 @@ func (c *member) ownsOnly(assigned []bytes.OwnedPartition) bool {
 func (c *member) offsetsOf(g *membership.Group, topicID func(offset) [16]byte) decision {
 	found := g.Member(c.id)
 	switch {
-	case c.commits() && c.epoch < 0 && len(g.Members) == 0, c.anonymous() && c.epoch == -1, found != nil && c.epoch == found.Current.Epoch:
+	case c.commits() && c.epoch < 0 && len(g.Members) == 0, c.anonymous() && c.epoch == -1, c.outsider, found != nil && c.epoch == found.Current.Epoch:
 		return decision{allowed: accepted}
 	case found == nil:
 		return decision{allowed: unknownMember, value: memberID}

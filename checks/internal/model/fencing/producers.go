@@ -13,7 +13,7 @@ import (
 	"trial/engine/kafka/view"
 )
 
-const producerAnswers = accepted | fencedProducer | otherProducer | invalidTxnState
+const producerAnswers = accepted | fencedProducer | otherProducer | invalidTxnState | concurrent
 
 // lastEpoch is the highest epoch that a producer gets. After it comes a new producer id.
 const lastEpoch = math.MaxInt16 - 1
@@ -149,6 +149,10 @@ func (c *producer) decide(m *Model, node int32) (d decision) {
 	}
 	for i := range t.states {
 		d.allowed |= c.answersIn(&t.states[i], t.retry)
+	}
+	// A producer must wait only while a change is uncommitted, or a transaction ends. InitProducerId ends an open one.
+	if s := &t.states[0]; len(t.states) > 1 || prepared(s) || c.key == kmsg.InitProducerID && s.State == bytes.TxnOngoing {
+		d.allowed |= concurrent
 	}
 	if s := &t.states[0]; !s.Removed && s.ProducerID == c.id && s.ProducerEpoch != c.epoch {
 		d.value, d.future, d.has = producerEpoch, c.epoch > s.ProducerEpoch, int32(s.ProducerEpoch)

@@ -96,8 +96,11 @@ func (all *Coordinators[S]) Of(node int32, id string) *Coordinator[S] {
 	}
 	_, partitions := all.Brokers.Topic(node, all.Topic)
 	hash := javahash.String(id)
-	if partitions == 0 || hash == math.MinInt32 {
+	if partitions == 0 {
 		return nil
+	}
+	if hash == math.MinInt32 { // Utils.abs
+		hash = 0
 	}
 	if c := all.at(node, max(hash, -hash)%partitions); c != nil && c.Loaded != clock.Never {
 		return c

@@ -1,0 +1,42 @@
+package responses
+
+import (
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/checks"
+)
+
+func TestAFatalErrorNeedsACause(t *testing.T) {
+	fenced, inconsistent := kerr.ProducerFenced.Code, kerr.InconsistentGroupProtocol.Code
+	nothing, cut := func(*bench) {}, func(b *bench) { b.OnFault(&checks.FaultEvent{Kind: checks.Cut}) }
+	for _, c := range []struct {
+		name   string
+		before func(*bench)
+		fatal  Fatal
+		fails  bool
+	}{
+		{"fenced in a calm run", func(b *bench) { b.begin() }, Fatal{Code: fenced}, true},
+		{"after a fault", cut, Fatal{Code: fenced}, false},
+		{"after its timeout", nothing, Fatal{Code: fenced, Contested: true}, false},
+		{"after an unknown outcome", func(b *bench) { b.commit(kerr.CoordinatorNotAvailable.Code) }, Fatal{Code: fenced}, false},
+		{"after that of another client", func(b *bench) { b.commit(kerr.CoordinatorNotAvailable.Code) }, Fatal{Client: 2, Code: fenced}, true},
+		{"with an unanswered request", func(b *bench) { b.takeOver() }, Fatal{Code: fenced}, false},
+		{"after a slow response", func(b *bench) {
+			respond := b.takeOver()
+			b.wait()
+			respond(&kmsg.InitProducerIDResponse{})
+		}, Fatal{Code: fenced}, false},
+		{"an error that no fault causes", cut, Fatal{Code: inconsistent, Contested: true}, true},
+		{"an error that a setting causes", nothing, Fatal{Code: kerr.UnsupportedAssignor.Code, Configured: true}, false},
+	} {
+		b := newBench(true)
+		c.before(b)
+		b.OnFatal(c.fatal)
+		if got := b.Findings().Violations(); (len(got) == 1 && got[0].Rule == "R7") != c.fails || len(got) > 1 {
+			t.Errorf("%s: got %v", c.name, got)
+		}
+	}
+}
