@@ -38,16 +38,27 @@ func drawPartialMinority(p *plan.Plan, s *engine.Stream) {
 			return o.Role == workload.Worker && o.Group == c.Group && o.Name != c.Name
 		})
 	})
+	if mayGetRacks(p) && s.Chance(1, 6) {
+		drawRacks(p, s)
+	}
 	reader := xslices.Find(p.Clients, func(c *plan.Client) bool { return c.Role == workload.Consumer && c.Rack != 0 })
 	switch {
 	case reader != nil && s.Chance(5, 6):
 		readInEachRack(p, *reader)
 		impairBroker(p, s, faults.Follower)
-	case len(members) > 0 && s.Chance(1, 6):
+	case len(members) > 0 && s.Chance(1, 8):
 		impairMember(p, s, members[s.Pick(len(members))].Name)
 	case s.Chance(1, 25):
 		impairBroker(p, s, faults.Leader)
 	}
+}
+
+// mayGetRacks reports whether a plan without racks suits follower reads during the fault. Most plans that have racks already
+// also have operators, which often leave too few replicas to spare one.
+func mayGetRacks(p *plan.Plan) bool {
+	isConsumer := func(c plan.Client) bool { return c.Role == workload.Consumer }
+	unfit := func(c plan.Client) bool { return c.Role == workload.Operator || isConsumer(c) && c.Release+c.Old != 0 }
+	return len(p.Nodes) == 0 && !p.Secured() && slices.ContainsFunc(p.Clients, isConsumer) && !slices.ContainsFunc(p.Clients, unfit)
 }
 
 // readInEachRack adds a consumer to each rack without one, because any broker may end up as the follower. They start after the
