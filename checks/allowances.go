@@ -98,7 +98,8 @@ func (d *Damage) explains(partition string, seq int64) bool {
 }
 
 // MissedAssignment is a time in which a member of a group owned a partition without knowing it. The coordinator had
-// responded on a connection that the client had closed.
+// responded on a connection that the client had closed. A zero Part stands for any partition of a group whose
+// rebalance was lost in a failover.
 type MissedAssignment struct {
 	Group int32
 	Part

@@ -43,6 +43,8 @@ type Panel struct {
 	phases     []*checks.Findings // of progress before each RestartDeadlines, and without a minority
 	recovered  clock.Instant      // when all partitions must have leaders after the last fault; 0 during faults
 	background background.Checker
+	downgrades downgrades
+	groupID    func(number int32) string // see NameGroups
 	quorum     *liveness.Quorum
 	outside    *Outside               // nil unless FromOutside was called
 	elections  *allowedloss.Elections // decides the losses in that case
@@ -77,6 +79,7 @@ func (p *Panel) AddAccess(c *access.Checker) { p.access = c }
 // OnFact checks one fact of an engine.
 func (p *Panel) OnFact(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact) {
 	p.requests.onFact(at, node, f)
+	p.downgrades.onFact(at, f)
 	if p.outside != nil {
 		if _, leftOut := f.(view.TxnMarkerLeftOut); !leftOut {
 			p.elections.OnFact(at, int32(node), f)

@@ -24,6 +24,7 @@ func (p *Panel) allowances(e *End, losses *allowedloss.Losses) checks.Allowances
 		a.Ends = append(a.Ends, losses.Entries[i].EraEnd)
 	}
 	p.invariants.AddTo(&a)
+	a.Missed = append(a.Missed, p.lostRebalances()...)
 	p.losses.AddTo(&a, losses, e.Disk)
 	a.Unmarked = p.invariants.Unmarked(losses.Metadata.Named)
 	if p.outside != nil {

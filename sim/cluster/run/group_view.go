@@ -51,7 +51,8 @@ func (t *watch) groups() []liveness.Group {
 			m.Missed = append(m.Missed, plan.PartitionName(p.Topic, p.Partition))
 		}
 		name := "g" + strconv.Itoa(c.Group)
-		if is.Generation <= 0 && t.joinTimesOut(&c) || t.isOverloaded(&c, is, t.paces.atLoss(int32(id))) {
+		unassigned := t.checkers.LostRebalance(t.w.Workload.GroupID(int32(c.Group)))
+		if unassigned || is.Generation <= 0 && t.joinTimesOut(&c) || t.isOverloaded(&c, is, t.paces.atLoss(int32(id))) {
 			unstable = append(unstable, name)
 		}
 		g := xslices.FindOrAdd(&list, liveness.Group{Name: name, Topics: is.Topics}, func(g *liveness.Group) bool { return g.Name == name })

@@ -318,7 +318,7 @@ func (c *checker) findUnassigned(g *group) int {
 // missed reports whether the owner of a partition has missed its assignment within the time that the group may need.
 func (c *checker) missed(group int32, k checks.Part) bool {
 	return slices.ContainsFunc(c.a.Missed, func(m checks.MissedAssignment) bool {
-		return m.Group == group && m.Part == k && m.From <= c.at && c.at.Add(-c.settle) <= m.To
+		return m.Group == group && (m.Part == k || m.Part == checks.Part{}) && m.From <= c.at && c.at.Add(-c.settle) <= m.To
 	})
 }
 
