@@ -365,6 +365,10 @@ func (l *Log) rebuildIndex(s *segment, suffix string, why error, done func(err e
 		done(ErrClosed)
 		return
 	}
+	if s.removed { // retention or compaction has renamed the files during the read
+		done(nil)
+		return
+	}
 	l.h.Probe("plog.index.rebuilt")
 	l.warnOfIndex(format.SegmentName(s.base, suffix), why)
 	l.openFile(s, func(err error) {

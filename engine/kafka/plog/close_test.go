@@ -104,3 +104,23 @@ func TestADeletedLogReportsNoDamagedIndex(t *testing.T) {
 		t.Errorf("the load ended with %v, and rebuilt %d indexes", result, rebuilt)
 	}
 }
+
+func TestAnExpiredSegmentReportsNoDamagedIndex(t *testing.T) {
+	cfg := Config{SegmentBytes: 300}
+	b := start(t, cfg)
+	for range 3 {
+		b.put(batch(1, 200), 0)
+	}
+	b = b.stopped(Known{Clean: true}, cfg)
+	first := b.l.segs[0]
+	b.l.loadIndex(first, b.must)
+	slow := b.h.pending
+	b.h.pending = nil
+	b.l.RaiseStart(2)
+	b.expire()
+	b.h.pending = slow
+	b.h.settle()
+	if rebuilt := b.h.probes["plog.index.rebuilt"]; !first.removed || rebuilt > 0 {
+		t.Errorf("the segment is removed: %v; the log rebuilt %d indexes", first.removed, rebuilt)
+	}
+}
