@@ -15,7 +15,7 @@ type Loss struct {
 	Gone    bool   // the name does not exist any more, or belongs to another file
 	Revived bool   // the removal or renaming of this name was undone
 	// Before and After are the sizes. Ranges are the bytes below Before that are missing or
-	// different, in whole sectors.
+	// different, in whole sectors. A damaged byte counts with the value that belongs there.
 	Before, After int64
 	Ranges        []Range
 }
@@ -163,7 +163,7 @@ func (v *Volume) fileStates() []fileState {
 	v.walk(v.root, "", func(path string, ino *inode) {
 		if !ino.dir {
 			from := min(ino.firstUnsynced(), ino.data.size)
-			all = append(all, fileState{path, ino, ino.data.size, from, ino.data.view(from, min(ino.data.blankFrom(from), ino.data.size))})
+			all = append(all, fileState{path, ino, ino.data.size, from, ino.data.intactView(from, min(ino.data.blankFrom(from), ino.data.size))})
 		}
 	})
 	return all
@@ -202,7 +202,7 @@ func (w *fileState) missing() []Range {
 	now, known := &w.ino.data, w.from+int64(len(w.tail))
 	end := min(now.blankFrom(known), w.size)
 	before := append(slices.Clip(w.tail), make([]byte, end-known)...)
-	ranges := differing(w.from, before, now.view(w.from, max(w.from, min(end, now.size))))
+	ranges := differing(w.from, before, now.intactView(w.from, max(w.from, min(end, now.size))))
 	if max(end, now.size) < w.size { // a part of the hole is gone
 		ranges = addRange(ranges, Range{max(end, now.size&^(SectorBytes-1)), w.size})
 	}

@@ -87,6 +87,14 @@ func (c *content) intact(from, to int64) []byte {
 	return b
 }
 
+// intactView is view without the damage.
+func (c *content) intactView(from, to int64) []byte {
+	if len(c.damage) == 0 {
+		return c.view(from, to)
+	}
+	return c.intact(from, to)
+}
+
 // ReadIntact returns the bytes that a file would have without Rot and Misdirect. If the file has no such damage now, it
 // returns nil.
 func (v *Volume) ReadIntact(path string) []byte {

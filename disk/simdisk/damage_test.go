@@ -44,6 +44,21 @@ func TestMisdirectedWrite(t *testing.T) {
 	}
 }
 
+// The right place of a misdirected write has zeros. So has an unsynced range that a power failure has dropped.
+func TestAPowerFailureReportsTheMisdirectedWriteThatItDrops(t *testing.T) {
+	for seed := range uint64(50) {
+		b := newBench(seed)
+		f := b.create(t, "f")
+		b.Do(&engine.DiskOp{Kind: engine.OpSyncDir, Path: "."})
+		b.v.Misdirect(func(Write) (Place, bool) { return Place{"g", 0}, true })
+		b.Do(appendOp(f, []byte("lost")))
+		losses := b.v.PowerFail()
+		if stillDamaged := b.v.ReadIntact("f") != nil; !stillDamaged && len(losses) == 0 {
+			t.Errorf("seed %d: the write is neither damaged nor lost", seed)
+		}
+	}
+}
+
 func TestFullDisk(t *testing.T) {
 	b := newBench(1)
 	f := b.create(t, "f")
