@@ -86,6 +86,13 @@ func TestCompactionChangesNoRecord(t *testing.T) {
 			s.fact(3, view.LogOpened{TP: tp, End: 2, Clean: true, Epochs: []view.EpochStart{{}, {Epoch: 2, Start: 1}}})
 			s.fact(3, view.Truncated{TP: tp, To: 1, End: 2, Epochs: []view.EpochStart{{}}})
 		}},
+		{name: "a truncation below all remaining records removes none", tell: func(s *shop) {
+			s.sell(one(0, "k", "a"), one(1, "k", "b"))
+			s.take(3, false, one(1, "k", "b"))
+			r := s.part().rep(s.node(3))
+			s.part().truncateLog(r, 1)
+			s.fact(3, view.Truncated{TP: tp, To: 0, End: 1})
+		}},
 		{name: "W19 a leader epoch that never existed", want: []string{"W19"}, tell: func(s *shop) {
 			s.take(3, false, bytestest.Keyed(1, 1, 2, -1, rec(1, "k", "b")))
 			s.fact(3, view.Truncated{TP: tp, To: 1, End: 2, Epochs: []view.EpochStart{{}}})

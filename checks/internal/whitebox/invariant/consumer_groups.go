@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"trial/checks"
 	"trial/checks/bytes"
 	"trial/internal/xslices"
 )
@@ -129,8 +130,9 @@ func (c *Checker) checkEpochs(p *partition, r *bytes.ConsumerGroupRecord) {
 
 // checkOneOwner checks G2 for a consumer group (KIP-848): the coordinator assigns a partition to a
 // member only when no other member owns it or still has to revoke it. The same holds for the active tasks of a streams group.
+// A coordinator whose replica has missed a tombstone loads a member that has left, with its partitions.
 func (c *Checker) checkOneOwner(p *partition, id string, g *consumerGroup) {
-	if !p.isComplete() {
+	if p.replicaLogs() != checks.Complete {
 		return
 	}
 	c.r.g2.Evaluated++

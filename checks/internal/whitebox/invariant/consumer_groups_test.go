@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
 	encode "trial/internal/record"
@@ -105,6 +106,16 @@ func TestConsumerGroupCoordinators(t *testing.T) {
 		{name: "G2 assigned before it was revoked", cfg: single(), want: []string{"G2"}, events: tell(func(w *world) {
 			w.epoch(1)
 			w.holds("a", 1, nil, held{1: 1})
+			w.holds("b", 2, held{1: 2}, nil)
+		})},
+		{name: "a replica has missed the tombstone of the old owner", cfg: single(), events: tell(func(w *world) {
+			w.epoch(1)
+			w.holds("a", 1, held{1: 1}, nil)
+			for _, p := range w.parts {
+				if p.cleaned != nil {
+					p.cleaned.replicas = checks.Untrusted
+				}
+			}
 			w.holds("b", 2, held{1: 2}, nil)
 		})},
 		{name: "G1 the group epoch decreases", cfg: single(), want: []string{"G1"}, events: tell(func(w *world) { w.epoch(2); w.epoch(1) })},

@@ -101,6 +101,7 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 	case r.repairs(f.To), f.Full && f.To < r.start && r.repairs(r.start): // a damaged first segment takes the whole log with it
 		r.removeDamaged(f.To)
 	case committed <= kept || beyond:
+	case p.cleaned != nil && len(r.log) == 0: // compaction has left no record below its log end offset
 	case c.withoutRestored(p, r, f.LeaderEpoch, committed) <= kept && marks.Restored.Excuses("W13", &c.f):
 	default:
 		c.r.w13.Fail(-1, c.now, p.where(f.To), "n%d truncated %s from %d to %d and removed committed records from %d on (leader epoch %d)",

@@ -308,7 +308,7 @@ func (c *Checker) compareRecovered(n int, l *logModel, r *replica, start int64, 
 			continue
 		}
 		if k >= len(found) || found[k] != b {
-			fail(b.Base, "without the batch %s, which the broker had written; power failures removed only %s",
+			fail(b.Base, "without the batch %s, which the broker had written; power failures removed %s",
 				show(b), limit(pending))
 			return
 		}
@@ -331,5 +331,5 @@ func limit(o int64) string {
 	if o == never {
 		return "no records"
 	}
-	return "the records from offset " + itoa(o) + " on"
+	return "only the records from offset " + itoa(o) + " on"
 }
