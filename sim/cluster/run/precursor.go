@@ -12,13 +12,23 @@ import (
 	"trial/faults"
 	"trial/faults/catalog"
 	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
 )
 
 // precursor is an event after which a cluster is in a state that the rules model poorly: an allowed loss, corrupt
 // bytes, a reused name or a known weakness of Kafka. Over half of all false alarms have followed one.
 type precursor struct {
-	at   clock.Instant
-	what string
+	at     clock.Instant
+	what   string
+	reused string // the name of a recreated topic
+}
+
+// mayAffect reports whether the event can have led to a violation. The temporary topics of admin clients are recreated all
+// the time, and no client copies their records to another topic.
+func (x *precursor) mayAffect(v *checks.Violation, p *plan.Plan) bool {
+	topic, _ := plan.SplitPartition(v.Partition)
+	isTemporary := x.reused != "" && !slices.ContainsFunc(p.Topics, func(t plan.Topic) bool { return t.Name == x.reused })
+	return x.at <= v.At && (!isTemporary || topic == "" || topic == x.reused)
 }
 
 // precursors collects those events of a run that its result doesn't list with a time.
@@ -30,7 +40,7 @@ type precursors struct {
 func (p *precursors) onFault(at clock.Instant, f *faults.Fault) {
 	harm := catalog.Of(f.Action).Harm
 	if harm.Has(catalog.Garbles) || harm.Has(catalog.Damages) && !harm.Has(catalog.Wipes) {
-		p.list = append(p.list, precursor{at, fmt.Sprintf("corrupt bytes (%v)", f)})
+		p.list = append(p.list, precursor{at: at, what: fmt.Sprintf("corrupt bytes (%v)", f)})
 	}
 }
 
@@ -43,7 +53,7 @@ func (p *precursors) onMetadata(at clock.Instant, f engine.Fact) {
 		p.topicIDs = map[string][16]byte{}
 	}
 	if id, known := p.topicIDs[partition.Topic]; known && id != partition.ID {
-		p.list = append(p.list, precursor{at, "a new topic with the name of the deleted topic " + partition.Topic})
+		p.list = append(p.list, precursor{at, "a new topic with the name of the deleted topic " + partition.Topic, partition.Topic})
 	}
 	p.topicIDs[partition.Topic] = partition.ID
 }
@@ -53,8 +63,10 @@ func (p *precursors) before(res *Result) string {
 	if len(res.Violations) == 0 || res.First() == LossRule {
 		return ""
 	}
-	losses := xslices.Map(res.AllowedLosses, func(l checks.Loss) precursor { return precursor{l.At, "an allowed loss in " + l.Name} })
-	earlier := xslices.Filter(slices.Concat(p.list, losses), func(x precursor) bool { return x.at <= res.Violations[0].At })
+	losses := xslices.Map(res.AllowedLosses, func(l checks.Loss) precursor {
+		return precursor{at: l.At, what: "an allowed loss in " + l.Name}
+	})
+	earlier := xslices.Filter(slices.Concat(p.list, losses), func(x precursor) bool { return x.mayAffect(&res.Violations[0], &res.Plan) })
 	if len(earlier) > 0 {
 		first := slices.MinFunc(earlier, func(a, b precursor) int { return cmp.Compare(a.at, b.at) })
 		return fmt.Sprintf("%s at %v", first.what, first.at)

@@ -36,3 +36,16 @@ func TestAPrecursorMustPrecedeTheViolation(t *testing.T) {
 		}
 	}
 }
+
+func TestATemporaryTopicIsNoPrecursorOfOtherPartitions(t *testing.T) {
+	p := plan.Plan{Topics: []plan.Topic{{Name: "t"}, {Name: "u"}}}
+	for _, c := range []struct {
+		reused, partition string
+		want              bool
+	}{{"side", "t-0", false}, {"side", "side-0", true}, {"side", "", true}, {"t", "u-0", true}} {
+		x := precursor{reused: c.reused}
+		if got := x.mayAffect(&checks.Violation{Partition: c.partition}, &p); got != c.want {
+			t.Errorf("a new topic %s may affect %q: %v", c.reused, c.partition, got)
+		}
+	}
+}
