@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/mutant"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/tests/internal/detect"
@@ -41,6 +42,23 @@ func TestPlantedBugsAreFound(t *testing.T) {
 	})
 	if whole {
 		detect.Publish(t, summary(found))
+	}
+}
+
+// sample has mutants of each area and each kind of checker. The first seeds find them, so .ci/run can afford the search.
+var sample = []string{
+	mutant.LOG01, mutant.LOG10, mutant.REP01, mutant.REP09, mutant.REP21, mutant.CTL01, mutant.CTL09, mutant.IDM01, mutant.TXN03,
+	mutant.TXN07, mutant.GRP01, mutant.GRP04, mutant.OFF02, mutant.OFF05, mutant.SHR01, mutant.SynV16, mutant.EXT11, mutant.BLD11,
+}
+
+func TestTheCommonSeedsFindASample(t *testing.T) {
+	for _, id := range sample {
+		t.Run(id, func(t *testing.T) {
+			t.Parallel()
+			if q, _ := cluster.FindQuarry(id); hunt(t, q, seedRange{firstSeed, commonSeeds}) == 0 {
+				t.Errorf("not found in %d seeds; have the faults or a checker become weaker?", commonSeeds)
+			}
+		})
 	}
 }
 
