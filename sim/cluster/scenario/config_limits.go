@@ -29,7 +29,6 @@ var excludedConfigs = []struct{ why, names string }{
 	{"the fault budget needs three copies of the state of coordinators, and most clusters have three brokers",
 		`offsets.topic.replication.factor share.coordinator.state.topic.min.isr share.coordinator.state.topic.replication.factor
 		transaction.state.log.min.isr transaction.state.log.replication.factor`},
-	{"no simulated client has a streams group", "group.streams."},
 	{"the run derives it from the users of the plan, or only a real host has it", "authorizer.class.name sasl. security. ssl."},
 	{"it can only be set at run time, which the operator does for reassignments", "follower.replication.throttled.rate leader.replication.throttled.rate"},
 	{"it only rejects records, and the clients of a plan expect that of message.max.bytes alone", "max.decompressed.message.bytes"},
@@ -46,12 +45,13 @@ type configLimit struct {
 }
 
 const (
-	tooOften    = "a task that runs more often takes most of the CPU time of a run"
-	tooSlow     = "followers and cleaners must be faster than the producers"
-	tooLate     = "a longer wait would outlast the timeouts of the clients or the deadlines after the faults"
-	noResponse  = "responses need time to arrive, and " + tooLate
-	noRoom      = "the clients of a plan need this much"
-	notAnyRange = "Kafka's table has no range of integers for it"
+	tooOften     = "a task that runs more often takes most of the CPU time of a run"
+	tooSlow      = "followers and cleaners must be faster than the producers"
+	tooLate      = "a longer wait would outlast the timeouts of the clients or the deadlines after the faults"
+	noResponse   = "responses need time to arrive, and " + tooLate
+	noRoom       = "the clients of a plan need this much"
+	withinBounds = "two other configs bound it"
+	notAnyRange  = "Kafka's table has no range of integers for it"
 )
 
 // configLimits are the configs that are not drawn from their whole legal range.
@@ -73,7 +73,8 @@ var configLimits = []configLimit{
 	{why: "consumers must find records to read", least: 3000, names: "log.retention.bytes log.retention.ms"},
 	{why: tooLate, most: 200, names: "add.partitions.to.txn.retry.backoff.ms controller.quorum.retry.backoff.ms"},
 	{why: tooLate, most: 1000, names: "add.partitions.to.txn.retry.backoff.max.ms connection.failed.authentication.delay.ms controller.quorum.election.backoff.max.ms"},
-	{why: tooLate, most: 2000, names: "group.share.assignment.interval.ms replica.fetch.min.bytes"},
+	{why: tooLate, most: 2000, names: "group.share.assignment.interval.ms"},
+	{why: "with 0, followers fetch without a pause, and " + tooLate, least: 1, most: 2000, names: "replica.fetch.min.bytes"},
 	{why: tooLate, most: 3, names: "controller.quota.window.size.seconds quota.window.size.seconds"},
 	{why: tooLate, most: 20, names: "controller.quota.window.num quota.window.num"},
 	{why: noResponse, least: 1000, most: 3000, names: "controller.quorum.request.timeout.ms"},
@@ -89,6 +90,8 @@ var configLimits = []configLimit{
 		unless: wrongTimes, names: "log.message.timestamp.after.max.ms log.message.timestamp.before.max.ms"},
 	{why: "a group that loses its offsets cannot process exactly once", least: int64(2 * plan.MaxFor / clock.Minute), names: "offsets.retention.minutes"},
 	{why: "Kafka starts with less, but then refuses to create the topic", least: 1 << 20, names: "offsets.topic.segment.bytes share.coordinator.state.topic.segment.bytes transaction.state.log.segment.bytes"},
+	{why: withinBounds, least: 5000, most: 15_000, names: "group.streams.heartbeat.interval.ms"},
+	{why: withinBounds, least: 45_000, most: 60_000, names: "group.streams.session.timeout.ms"},
 	{why: "topics with these defaults must fit the cluster", most: 3, names: "default.replication.factor num.partitions"},
 	{why: "operators keep only as many replicas as the topics of the plan need", most: 2, names: "min.insync.replicas",
 		unless: func(p *plan.Plan) bool { return p.MinISR(p.Topics[0].Name) < 2 }},
@@ -100,6 +103,7 @@ var configLimits = []configLimit{
 	{why: "transactions of version 1 hang without it (KIP-890)", unless: hasOldTransactions, names: "transaction.partition.verification.enable"},
 	{why: notAnyRange, words: []string{"0", "0.01", "0.3", "0.9", "1"}, names: "log.cleaner.min.cleanable.ratio"},
 	{why: notAnyRange, words: []string{"range", "uniform", "range,uniform"}, names: "group.consumer.assignors"},
+	{why: notAnyRange, words: []string{"zone", "zone,cluster"}, names: "group.streams.rack.aware.assignment.tags"},
 	{why: notAnyRange, words: []string{"dlq", "dlq.s"}, names: "errors.deadletterqueue.topic.name.prefix"},
 	{why: notAnyRange, words: []string{configs.RackAwareSelector}, names: "replica.selector.class"},
 	{why: notAnyRange, least: -1, most: 9, names: "compression.gzip.level"},
@@ -121,5 +125,7 @@ func hasBothProtocols(p *plan.Plan) bool {
 }
 
 func hasOldTransactions(p *plan.Plan) bool {
-	return slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Transacts() && c.Release != 0 || c.Role == workload.Requester })
+	return slices.ContainsFunc(p.Clients, func(c plan.Client) bool {
+		return c.Transacts() && c.Release != 0 || c.Role == workload.Requester || c.Role == workload.Zombie
+	})
 }

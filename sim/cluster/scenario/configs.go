@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"trial/client/workload"
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/internal/xslices"
@@ -59,7 +60,7 @@ func drawConfigs(p *plan.Plan, s *engine.Stream) {
 		c := &drawnConfigs[i]
 		name := c.def.Name
 		own := engine.NewStream(p.Seed, "plan/config/"+name)
-		if !own.Chance(1, in) || p.Setting(name) != "" || c.unless != nil && c.unless(p) {
+		if !own.Chance(1, oddsOfConfig(p, name, in)) || p.Setting(name) != "" || c.unless != nil && c.unless(p) {
 			continue
 		}
 		settings, value := p.BrokerSettings(), c.draw(own)
@@ -68,6 +69,28 @@ func drawConfigs(p *plan.Plan, s *engine.Stream) {
 		}
 	}
 	Refit(p)
+}
+
+// oddsOfConfig raises the odds of a config in the few plans that use its feature. In the others it has no effect.
+func oddsOfConfig(p *plan.Plan, name string, in int64) int64 {
+	about := func(words ...string) bool {
+		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(name, w) })
+	}
+	randomRequests := slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Requester })
+	if about("share.", "deadletterqueue.") && p.Shares() || about("streams.", "delegation.", "quota.") && randomRequests {
+		return 3
+	}
+	return in
+}
+
+// isDrawnValue reports whether drawConfigs can choose a value for a broker config.
+func isDrawnValue(s plan.Setting) bool {
+	c := xslices.Find(drawnConfigs, func(c *drawnConfig) bool { return c.def.Name == s.Key })
+	if c == nil || len(c.words) > 0 {
+		return c != nil && slices.Contains(c.words, s.Value)
+	}
+	n, err := strconv.ParseInt(s.Value, 10, 64)
+	return err == nil && c.least <= n && n <= c.most
 }
 
 // draw returns a value. Numbers are at an end of the range, or have a random number of digits. Small ones are more frequent,

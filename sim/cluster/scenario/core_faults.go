@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"slices"
 
 	"trial/clock"
@@ -10,11 +11,19 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// The partitions of the coordinators. Small plans have no others.
-const (
-	groupLog = "__consumer_offsets-0"
-	txnLog   = "__transaction_state-0"
-)
+// coordinatorLogs returns an internal partition that stores a group of the plan, and one that stores a transactional id.
+func coordinatorLogs(p *plan.Plan, s *engine.Stream) (ofGroup, ofTxn string) {
+	groups, ids := namedParts(p, "g"), namedParts(p, "x")
+	pick := func(topic, count string, keys []string) string {
+		partitions := int32(p.SettingOr(count, 1))
+		if partitions == 1 || len(keys) == 0 {
+			return plan.PartitionName(topic, 0)
+		}
+		key := keys[s.Pick(len(keys))]
+		return plan.PartitionName(topic, plan.CoordinatorPartition(cmp.Or(plan.ConfigValue(p.Names, key), key), partitions))
+	}
+	return pick("__consumer_offsets", "offsets.topic.num.partitions", groups), pick("__transaction_state", "transaction.state.log.num.partitions", ids)
+}
 
 // briefFaults keeps the random kinds of faults, but ends each soon after the timeouts of quick. A cluster that is down
 // decides nothing.
@@ -169,15 +178,16 @@ func quorumFaults(p *plan.Plan, s *engine.Stream) {
 }
 
 func rebalanceFaults(p *plan.Plan, s *engine.Stream) {
-	memberFaults(p, s)
 	stallHeartbeats(p, s)
 	holdRequests(p, s, func(c plan.Client) bool { return c.GroupSessionMs > 0 }, "join-group", "sync-group", "sync-group", "offset-commit", "offset-fetch")
+	groupLog, _ := coordinatorLogs(p, s)
 	addEpisodes(p, s, []string{groupLog}, 9000, slowWrites, failover, slowFailover)
 	disturbRequests(p, s, 8000, "join-group", "sync-group", "offset-commit", "offset-fetch", "find-coordinator", plan.ConsumerHeartbeatClass)
 }
 
 func transactionFaults(p *plan.Plan, s *engine.Stream) {
 	stallHeartbeats(p, s)
+	groupLog, txnLog := coordinatorLogs(p, s)
 	addEpisodes(p, s, []string{txnLog, txnLog, groupLog, faultScope(p).Partitions[0]}, 6000, slowWrites, slowWrites, failover, slowFailover, clockStep)
 	if p.Txn != 1 { // see drawRetries
 		holdRequests(p, s, func(c plan.Client) bool { return c.TxnID > 0 }, "produce", "end-txn", "txn-offsets")

@@ -18,7 +18,7 @@ var (
 		withRacks: 3, withChurn: 4, withLateDeletions: 3, withNewCopies: always, withReassignments: 3, withUpkeep: 3, withConfigChanges: 3,
 		withRecreation: 6, withHugeRecords: 3, withImpatience: 3, withRest: 4, withLateMessages: 2, withRetries: never, withAdminChanges: 2, withMinority: 6,
 		withOverlap: 2, withLongTimeouts: 3}}
-	onGroups = choice{shape: smallGroups, faultMix: rareFaults, moreFaults: rebalanceFaults, odds: odds{
+	onGroups = choice{shape: smallGroups, faultMix: rareFaults, moreFaults: both(memberFaults, rebalanceFaults), odds: odds{
 		withGroupChanges: 3, withOffsetExpiry: 4, withRecreation: 6, withSlowMembers: 3, withResubscriptions: 2, withInterruptions: 2,
 		withRolls: never, withRest: 6, withMinority: 6, withOverlap: 4, withLongTimeouts: 3}}
 	onTransactions = choice{shape: smallTransactions, faultMix: rareFaults, moreFaults: transactionFaults, odds: odds{
@@ -27,7 +27,7 @@ var (
 
 	onRestarts = choice{shape: both(smallReplication, smallSegments), faultMix: restarts, odds: odds{
 		withLateDeletions: 2, withLateMessages: never, withRetries: never, withAdminChanges: never}}
-	onCompaction = choice{shape: smallCompaction, faultMix: briefFaults, moreFaults: leaderFaults, possible: timeToCompact}
+	onCompaction = choice{shape: smallCompaction, faultMix: briefFaults, moreFaults: leaderFaults, odds: odds{withConfigChanges: 2}, possible: timeToCompact}
 	onVoters     = choice{shape: both(smallReplication, threeVoters), faultMix: briefFaults, moreFaults: quorumFaults, odds: odds{withChurn: always}, possible: freeNodes}
 	onAccess     = choice{shape: both(smallReplication, probedUsers), faultMix: rareFaults, moreFaults: quorumFaults, odds: odds{withAccess: always, withLightLoad: always}}
 	onShares     = choice{shape: smallShares, faultMix: briefFaults, moreFaults: sharerFaults}
@@ -50,6 +50,12 @@ func subjectOf(seed uint64, o *Options) *choice {
 		return &everything
 	}
 	return c
+}
+
+// aimedLike returns a dimension that gives half of the plans of another scenario the faults and the odds of a subject.
+func aimedLike(subject *choice, aimed func(*plan.Plan, *engine.Stream)) []dimension {
+	like := choice{share: 1, odds: subject.odds, shape: quick, faultMix: subject.faultMix, moreFaults: aimed, possible: variesCore}
+	return []dimension{{"aim", 1, []choice{like}}}
 }
 
 // timeToCompact excludes short runs, in which producers that stop early would write nothing.
@@ -84,7 +90,7 @@ func keepClients(p *plan.Plan, most map[workload.Role]int) {
 func fewRequests(p *plan.Plan, s *engine.Stream, partitions, rate int64) {
 	p.Set("broker.heartbeat.interval.ms", "500")
 	p.Set("replica.fetch.wait.max.ms", "500")
-	for _, key := range []string{"offsets.topic.num.partitions", "transaction.state.log.num.partitions", "share.coordinator.state.topic.num.partitions"} {
+	for _, key := range coordinatorPartitions {
 		if p.Setting(key) != "" {
 			p.Set(key, "1")
 		}

@@ -9,7 +9,7 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// dimension is a list of alternatives. A plan of the scenario all has at most one of each dimension.
+// dimension is a list of alternatives. A plan has at most one of each dimension.
 type dimension struct {
 	name    string // of its random streams
 	none    int64  // share of the plans without any of the choices
@@ -108,7 +108,7 @@ func (d *dimension) choose(seed uint64, o *Options) choice {
 	return d.choices[i]
 }
 
-// cross returns the scenario with the choices of a seed from its dimensions.
+// cross returns the scenario with the choices of a seed from its dimensions. They apply after its own functions.
 func (sc Scenario) cross(seed uint64, o *Options) *Scenario {
 	chosen := xslices.Map(sc.dimensions, func(d dimension) choice { return d.choose(seed, o) })
 	for _, c := range chosen {
@@ -117,14 +117,21 @@ func (sc Scenario) cross(seed uint64, o *Options) *Scenario {
 			sc.faultMix = c.faultMix
 		}
 	}
-	sc.shape = func(p *plan.Plan, _ *engine.Stream) {
+	shape, moreFaults := sc.shape, sc.moreFaults
+	sc.shape = func(p *plan.Plan, s *engine.Stream) {
+		if shape != nil {
+			shape(p, s)
+		}
 		for i, c := range chosen {
 			if c.shape != nil {
 				c.shape(p, engine.NewStream(seed, "plan/scenario/"+sc.dimensions[i].name))
 			}
 		}
 	}
-	sc.moreFaults = func(p *plan.Plan, _ *engine.Stream) {
+	sc.moreFaults = func(p *plan.Plan, s *engine.Stream) {
+		if moreFaults != nil {
+			moreFaults(p, s)
+		}
 		for i, c := range chosen {
 			if c.moreFaults != nil {
 				c.moreFaults(p, engine.NewStream(seed, "plan/also/"+sc.dimensions[i].name))

@@ -68,15 +68,15 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	if !ok {
 		return plan.Plan{}, fmt.Errorf("unknown scenario %q; known are %s", o.Scenario, scenarioNames())
 	}
-	if sc.dimensions != nil {
+	if sc.Name == plan.Core {
+		sc = sc.about(subjectOf(seed, &o))
+	}
+	if sc.dimensions != nil && (sc.Name != plan.Core || variesCore(&o)) {
 		sc = sc.cross(seed, &o)
 	}
 	p := plan.Plan{
 		Seed: seed, Scenario: o.Scenario, Mode: cmp.Or(o.Mode, plan.Budget), For: cmp.Or(o.For, plan.DefaultFor),
-		Brokers: cmp.Or(o.Brokers, plan.DefaultBrokers), Mutant: o.Mutant,
-	}
-	if sc.Name == plan.Core {
-		sc, p.Inspect = sc.about(subjectOf(seed, &o)), o.Engine == nil
+		Brokers: cmp.Or(o.Brokers, plan.DefaultBrokers), Mutant: o.Mutant, Inspect: sc.Name == plan.Core && o.Engine == nil,
 	}
 	if err := p.CheckSize(); err != nil { // before generating anything that depends on the duration
 		return p, err

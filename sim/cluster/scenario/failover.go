@@ -20,11 +20,10 @@ func separateControllers(p *plan.Plan, _ *engine.Stream) {
 		controllers = p.Brokers - plan.DefaultBrokers
 	}
 	for id := int32(1); id <= p.Brokers && controllers > 0; id++ {
-		n := plan.Node{ID: id, Roles: plan.BrokerOnly}
-		if id <= controllers {
+		n := nodeOf(p, id)
+		if n.Roles = plan.BrokerOnly; id <= controllers {
 			n.Roles = plan.ControllerOnly
 		}
-		p.Nodes = append(p.Nodes, n)
 	}
 }
 

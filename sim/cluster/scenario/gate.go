@@ -128,17 +128,16 @@ func (list *traits) addClient(c *plan.Client) {
 // addConfigs adds each config with its value. Most numbers count only by their order of magnitude.
 func (list *traits) addConfigs(configs []plan.Setting, in func(*plan.Plan) *[]plan.Setting) {
 	for _, c := range configs {
+		if isDrawnValue(c) { // each is too rare for the sample
+			continue
+		}
 		name := c.Key + "=" + c.Value
 		t := Trait{Name: name, key: name}
 		if _, err := strconv.ParseUint(c.Value, 10, 64); err == nil && c.Key != plan.MinISR {
 			t.key = c.Key + " " + strconv.Itoa(len(c.Value))
 		}
 		t.Remove = func(p *plan.Plan) {
-			if c.Key == plan.MinISR { // its default is outside the gate
-				*in(p) = plan.SetConfig(*in(p), c.Key, "2")
-			} else {
-				*in(p) = slices.DeleteFunc(*in(p), func(s plan.Setting) bool { return s == c })
-			}
+			*in(p) = slices.DeleteFunc(*in(p), func(s plan.Setting) bool { return s == c })
 		}
 		*list = append(*list, t)
 	}

@@ -19,11 +19,11 @@ func TestTheGateIsWhatCoreDraws(t *testing.T) {
 		"mode unbounded":                      func(p *plan.Plan) { p.Mode = plan.Unbounded },
 		"another engine":                      func(p *plan.Plan) { p.Engine = newest },
 		"transaction.version=1":               func(p *plan.Plan) { p.Txn = 1 },
-		"other nodes or log directories":      func(p *plan.Plan) { nodeOf(p, 1).Volumes = 2 },
-		"the fault rot":                       func(p *plan.Plan) { p.Faults[0].Action = faults.Rot },
+		"the fault replace":                   func(p *plan.Plan) { p.Faults[0].Action = faults.Replace },
 		"unclean.leader.election.enable=true": func(p *plan.Plan) { p.Set(plan.UncleanElection, "true") },
 		"replica.lag.time.max.ms=600":         func(p *plan.Plan) { p.Set("replica.lag.time.max.ms", "600") },
-		"min.insync.replicas=1":               func(p *plan.Plan) { p.Topics[0].Configs = plan.SetConfig(nil, plan.MinISR, "1") },
+		"min.insync.replicas=3":               func(p *plan.Plan) { p.Topics[0].Configs = plan.SetConfig(nil, plan.MinISR, "3") },
+		"log.roll.ms=5":                       func(p *plan.Plan) { p.Set("log.roll.ms", "5") },
 	} {
 		p, _ := Draw(1, Options{Scenario: plan.Core})
 		change(&p)

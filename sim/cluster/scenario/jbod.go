@@ -10,13 +10,17 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// jbod gives every broker several log directories. A client moves replicas between them during the
-// fault phase.
-func jbod(p *plan.Plan, s *engine.Stream) {
+// severalDirectories gives every broker two or three log directories.
+func severalDirectories(p *plan.Plan, s *engine.Stream) {
 	volumes := int32(s.Between(2, 3))
 	for id := int32(1); id <= p.Brokers; id++ {
 		nodeOf(p, id).Volumes = volumes
 	}
+}
+
+// jbod adds a client that moves replicas between several log directories during the fault phase.
+func jbod(p *plan.Plan, s *engine.Stream) {
+	severalDirectories(p, s)
 	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Mover)}
 	c.Topics, c.Partitions, c.UntilMs = len(p.Topics), int(p.Topics[0].Partitions), int(p.For.Ms())
 	c.EveryMs, c.RequestMs = int(s.Between(100, 2000)), int(s.Between(1000, 5000))

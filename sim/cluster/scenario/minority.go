@@ -19,6 +19,7 @@ func drawMinority(p *plan.Plan, s *engine.Stream) {
 	partitions := faultScope(p).Partitions
 	roles := []faults.Target{{Node: faults.Controller}, {Node: faults.Leader, Of: partitions[s.Pick(len(partitions))]}, {Node: faults.Follower, Of: partitions[0]}}
 	if slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Worker }) {
+		groupLog, txnLog := coordinatorLogs(p, s)
 		roles = append(roles, faults.Target{Node: faults.Leader, Of: groupLog}, faults.Target{Node: faults.Leader, Of: txnLog})
 	}
 	p.Minority = plan.Minority{

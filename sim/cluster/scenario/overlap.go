@@ -32,6 +32,7 @@ func (o *Options) drawOverlap(p *plan.Plan, s *engine.Stream) {
 	}
 	partitions := scope.Partitions
 	if p.Transacts() {
+		groupLog, txnLog := coordinatorLogs(p, s)
 		partitions = []string{partitions[0], partitions[len(partitions)-1], groupLog, txnLog}
 	}
 	x := overlap{p: p, s: s, partition: partitions[s.Pick(len(partitions))]}

@@ -33,8 +33,8 @@ type Scenario struct {
 var Scenarios = []Scenario{
 	{Name: plan.Mixed, Doc: "mixed workload (acks 0, 1 and all, with and without idempotence) and a random mix of all kinds of faults", odds: administered.and(odds{
 		withRacks: 4, withBatching: always, withCompaction: 10, withHugeRecords: 5, withUpkeep: 8, withRolls: 8, withSecondOperator: never,
-		withMoreBrokers: never, withLightLoad: 4})},
-	{Name: plan.Core, Doc: "the default of simrun run: small plans about replication, consumer groups whose heartbeats stall, and transactions, under all kinds of faults", odds: coreOdds},
+		withMoreBrokers: never, withLightLoad: 4}), dimensions: aimedLike(&onReplicas, leaderFaults)},
+	{Name: plan.Core, Doc: "the default of simrun run: small plans about replication, consumer groups whose heartbeats stall, and transactions, under all kinds of faults", odds: coreOdds, dimensions: coreDimensions},
 	{Name: plan.All, Doc: "the features of the other scenarios together: each seed chooses workload, storage, administrators, quorum, security, configs and faults independently", odds: crossedOdds, dimensions: dimensions},
 	{Name: "calm", Doc: "the mixed workload without faults: no record may be lost, duplicated or reordered", calm: true},
 	{Name: "light", Doc: "3 brokers and 6 producers at 10 records/s of 100 bytes each, without faults: measures the speed of the simulation", calm: true, plain: true, shape: light},
@@ -60,10 +60,10 @@ var Scenarios = []Scenario{
 	{Name: "restarts", Doc: "clean shutdowns, kills and power failures, also while brokers load their logs: many small segments, frequent checkpoints, slow disks", shape: manySegments, faultMix: restarts},
 	{Name: "blackouts", Doc: "repeated power failures under load; in two of three runs brokers sync before they acknowledge, and no acknowledged record may be lost", shape: syncBeforeAck, faultMix: shortPowerFailures},
 	{Name: "transactions", Doc: "group members write one output record for each input record, other producers write and abort transactions, under all kinds of faults", shape: transactions,
-		odds: administered.and(odds{withLateDeletions: 6, withOffsetExpiry: 10})},
+		odds: administered.and(odds{withLateDeletions: 6, withOffsetExpiry: 10}), dimensions: aimedLike(&onTransactions, transactionFaults)},
 	{Name: "pipelines", Doc: "two consumer groups in sequence copy records exactly once, other producers transfer amounts between accounts, and members are paused for longer than their session timeout", shape: pipelines},
 	{Name: "groups", Doc: "members of consumer groups are killed, paused and restarted, while other clients set and delete the offsets of groups without members", shape: memberships, faultMix: groupFaults, moreFaults: memberFaults,
-		odds: administered.and(odds{withLateDeletions: 6, withOffsetExpiry: 5})},
+		odds: administered.and(odds{withLateDeletions: 6, withOffsetExpiry: 5}), dimensions: aimedLike(&onGroups, rebalanceFaults)},
 	{Name: "share", Doc: "members of share groups accept, release, reject and renew records, while an admin changes and resets the groups, under all kinds of faults", shape: shareWorkload, moreFaults: sharerFaults,
 		odds: administered.and(odds{withLateDeletions: 6, withRolls: 8})},
 	{Name: flawed, Doc: "transactions of version 1, in which a delayed request can end the next transaction; --set transaction.version=2 prevents this", shape: transactionsV1, faultMix: delays, moreFaults: delayedRequests},

@@ -1,0 +1,135 @@
+package scenario
+
+import (
+	"slices"
+	"strconv"
+
+	"trial/client/workload"
+	"trial/clock"
+	"trial/engine"
+	"trial/engine/kafka"
+	"trial/faults"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+)
+
+// coreDimensions vary what the subjects of core leave fixed. A bug can't show while the value that its line compares is
+// always the same. Cheap choices are frequent, and those with more nodes or requests are rare. testdata/default-run.txt
+// lists what is still fixed, and why.
+var coreDimensions = []dimension{
+	{"release", 2, []choice{{share: 1, shape: func(p *plan.Plan, _ *engine.Stream) { p.Kafka = kafka.Release44 }}}},
+	{"timeouts", 3, []choice{{share: 1, shape: otherTimeouts}}},
+	{"coordinators", 1, []choice{{share: 1, shape: severalCoordinatorPartitions}}},
+	{"cleaner", 3, []choice{{share: 1, shape: compactCoordinatorLogs}}},
+	{"replicas", 11, []choice{{share: 1, shape: fewerCopies}}},
+	{"nodes", 22, []choice{
+		{share: 1, shape: replaced, faultMix: briefly(lostDisks), possible: freeNodes},
+		{share: 1, shape: separateControllers, possible: freeNodes},
+		{share: 1, shape: replaceBroker, possible: freeNodes},
+	}},
+	{"directories", 9, []choice{
+		{share: 2, shape: severalDirectories, moreFaults: failStarts},
+		{share: 2, shape: jbod, moreFaults: both(failStarts, failDirsUnderMessages)},
+		{share: 1, shape: jbod, faultMix: briefly(directoryFaults), moreFaults: failDirsUnderMessages},
+	}},
+	{"disks", 11, []choice{{share: 1, faultMix: briefly(diskFaults), moreFaults: failStarts}}},
+	{"requests", 0, []choice{{share: 1, shape: sometimesRandomRequests}}},
+	{"configs", 0, []choice{{share: 1, odds: odds{withTableConfigs: always, withBatching: 6}}}},
+}
+
+// variesCore reports whether the plans of core have its dimensions. Another engine runs too few seeds for rare choices, and
+// mode lossless tests the cluster of the caller.
+func variesCore(o *Options) bool {
+	return ownClientsAndEngine(o) && freeTopics(o) && o.Mode != plan.Lossless
+}
+
+// briefly returns a mix with the kinds of faults of another one, and the times of briefFaults.
+func briefly(mix func(*faults.Climate, *engine.Stream)) func(*faults.Climate, *engine.Stream) {
+	return func(c *faults.Climate, s *engine.Stream) {
+		mix(c, s)
+		briefFaults(c, s)
+	}
+}
+
+func setBetween(p *plan.Plan, s *engine.Stream, key string, lo, hi int64) {
+	p.Set(key, strconv.FormatInt(s.Between(lo, hi), 10))
+}
+
+// otherTimeouts changes the order in which the timeouts of quick expire.
+func otherTimeouts(p *plan.Plan, s *engine.Stream) {
+	setBetween(p, s, "replica.lag.time.max.ms", 1200, 3000)
+	setBetween(p, s, "controller.quorum.election.timeout.ms", 300, 1000)
+	setBetween(p, s, "controller.quorum.fetch.timeout.ms", 1000, 2500)
+}
+
+// coordinatorPartitions are the configs with the partition counts of the internal topics.
+var coordinatorPartitions = []string{"offsets.topic.num.partitions", "transaction.state.log.num.partitions", "share.coordinator.state.topic.num.partitions"}
+
+// severalCoordinatorPartitions lets one broker run several coordinators of a kind, and puts groups on different brokers.
+func severalCoordinatorPartitions(p *plan.Plan, s *engine.Stream) {
+	for _, key := range coordinatorPartitions {
+		if p.Setting(key) != "" {
+			setBetween(p, s, key, 2, 4)
+		}
+	}
+}
+
+// compactCoordinatorLogs compacts the internal topics many times. They get too few records to fill segments, so these roll by time.
+func compactCoordinatorLogs(p *plan.Plan, s *engine.Stream) {
+	if p.Setting("offsets.topic.num.partitions") == "" {
+		return
+	}
+	setBetween(p, s, "log.roll.ms", 1000, 2000)
+	setBetween(p, s, "log.cleaner.backoff.ms", 200, 600)
+	setBetween(p, s, "log.cleaner.delete.retention.ms", 200, s.Between(1500, 10_000))
+	p.Set("log.cleaner.min.cleanable.ratio", "0.01")
+}
+
+// fewerCopies lets a leader commit records alone.
+func fewerCopies(p *plan.Plan, s *engine.Stream) {
+	replicas := min(int32(s.Between(2, 3)), p.Brokers)
+	for i := range p.Topics {
+		t := &p.Topics[i]
+		t.Replicas, t.Configs = replicas, plan.SetConfig(t.Configs, plan.MinISR, "1")
+	}
+}
+
+// sometimesRandomRequests adds a requester to few plans, because it is costly. It prefers those with users or share groups, where
+// its requests also reach the authorizer and the coordinators of share groups and streams groups.
+func sometimesRandomRequests(p *plan.Plan, s *engine.Stream) {
+	hasUsers := len(p.Users) > 0
+	if !s.Chance(1, 20) && !((hasUsers || p.Shares()) && s.Chance(3, 5)) {
+		return
+	}
+	addRequester(p, s)
+	if p.Shares() {
+		p.Clients[len(p.Clients)-1].Shares = 1
+	} else if hasUsers {
+		addShareGroups(p, s)
+		keepClients(p, map[workload.Role]int{workload.Sharer: 1, workload.ShareAdmin: 1})
+	}
+}
+
+// failStarts lets a file operation fail during half of the restarts. Brokers read most files only then, so a fault at a
+// random time rarely hits them.
+func failStarts(p *plan.Plan, s *engine.Stream) {
+	kinds := xslices.Filter(plan.FileKinds, func(k faults.FileKind) bool { return slices.Contains(k.Ops, faults.ToRead) })
+	scope := faultScope(p)
+	var all faults.Schedule
+	for _, f := range p.Faults {
+		restarts := f.Action == faults.Kill || f.Action == faults.Stop || f.Action == faults.Power
+		if restarts && len(f.Left) == 1 && f.File.Kind == "" && !slices.Contains(scope.Clients, f.Left[0].Node) && s.Chance(1, 2) {
+			node := f.Left[0]
+			if scope.Volumes > 1 {
+				node.Volumes = faults.Volume(int(s.Between(1, int64(scope.Volumes)-1))) // not that of the metadata log
+			}
+			// It goes first, because the restart takes the role that names the node.
+			all = append(all, faults.Fault{
+				At: f.At, Action: faults.FailRead, File: faults.FileFault{Kind: kinds[s.Pick(len(kinds))].Name},
+				Left: []faults.Target{node}, For: f.For + clock.Ms(s.Between(1000, 4000)),
+			})
+		}
+		all = append(all, f)
+	}
+	p.Faults = all
+}
