@@ -49,6 +49,9 @@ func (r *run) withoutMinority() bool {
 		return false
 	}
 	end()
+	if r.Plan.Minority.Action == faults.Cut {
+		r.HealAll() // as after the other faults, an end whose connection has died notices that now
+	}
 	if !r.awaitRestarts() {
 		return false
 	}

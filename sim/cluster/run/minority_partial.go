@@ -118,8 +118,5 @@ func (r *run) impair(nodes []int32) (end func()) {
 	}
 	inj := faults.Apply(r.Target(), nil, nil, nil)
 	inj.Strike(f)
-	return func() {
-		inj.Heal()
-		r.HealAll() // as after the other faults, an end whose connection has died notices that now
-	}
+	return inj.Heal
 }

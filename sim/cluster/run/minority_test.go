@@ -28,6 +28,20 @@ func TestClientsAndTheirSuccessorsGoOnWithoutAMinority(t *testing.T) {
 	}
 }
 
+// Otherwise a request on such a connection waits for its timeout, although the cluster has settled.
+func TestDeadConnectionsCloseWhenACutMinorityReturns(t *testing.T) {
+	heals := func(line string) int {
+		p, err := withMinority(line)
+		ok(t, err)
+		var trace strings.Builder
+		Run(p, RunOptions{Trace: &trace})
+		return strings.Count(trace.String(), "fault heal-all")
+	}
+	if cut, killed := heals("cut leader of t-0"), heals("kill leader of t-0"); cut != killed+1 {
+		t.Errorf("the network was healed %d times with a cut, and %d times with a kill", cut, killed)
+	}
+}
+
 func TestANodeThatTheClusterNeedsStaysUp(t *testing.T) {
 	for _, c := range [][]string{
 		{"too few replicas of t-0", "replicas=3", "replicas=1"},
