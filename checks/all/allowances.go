@@ -74,6 +74,11 @@ func (p *Panel) MissedAssignment(client engine.NodeID) []bytes.NamedPartition {
 	return p.invariants.MissedAssignment(client)
 }
 
+// MissedAssignmentSince reports whether a client has been unaware of its assignment at any time since an instant.
+func (p *Panel) MissedAssignmentSince(client engine.NodeID, since clock.Instant) bool {
+	return p.invariants.MissedAssignmentSince(client, since)
+}
+
 // coordinated reports whether every partition of the coordinators' topics with a prefix can have a leader.
 // Otherwise (case Q) transactions may stay open, and groups may have no coordinator for a
 // rebalance.

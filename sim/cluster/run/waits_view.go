@@ -12,7 +12,6 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/image"
-	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
@@ -69,7 +68,7 @@ func (t *watch) noteWait(e *history.Event) {
 		// Either timeout may have expired. The longest one that lies after the faults decides.
 		w.Timeout = min(max(e.At.Sub(t.healedAt), min(rebalance, session)), max(rebalance, session))
 		w.Kind, w.From, w.To = liveness.Membership, e.At.Add(-w.Timeout), e.At
-		if t.w.Draining || e.Why == history.WhyClosed || mayLosePlace(t.w.Plan, c) { // no timeout has taken its partitions
+		if t.w.Draining || e.Why == history.WhyClosed || t.mayLosePlace(&w, c) { // no timeout has taken its partitions
 			return
 		}
 	default:
@@ -217,9 +216,9 @@ func queueOutlastsRequests(p *plan.Plan, c *plan.Client) bool {
 // mayLosePlace reports whether a member can lose its partitions long after the faults, through no timeout of its own. A downgrade,
 // such as when the session of a killed member expires, fences classic members with an older epoch. A member of the consumer protocol
 // never learns of a revocation in the response to a late heartbeat.
-func mayLosePlace(p *plan.Plan, c *plan.Client) bool {
+func (t *watch) mayLosePlace(w *liveness.Wait, c *plan.Client) bool {
 	if c.Protocol == client.ConsumerProtocol {
-		return slices.ContainsFunc(p.Faults, func(f faults.Fault) bool { return f.Action == faults.Late && f.Class == plan.ConsumerHeartbeatClass })
+		return t.checkers.MissedAssignmentSince(engine.NodeID(w.Client), w.From)
 	}
-	return slices.ContainsFunc(p.ClientVersions(), func(o plan.Client) bool { return o.Group == c.Group && o.Protocol == client.ConsumerProtocol })
+	return slices.ContainsFunc(t.w.Plan.ClientVersions(), func(o plan.Client) bool { return o.Group == c.Group && o.Protocol == client.ConsumerProtocol })
 }

@@ -89,6 +89,11 @@ func (a *missedAssignments) list() (all []checks.MissedAssignment) {
 	return all
 }
 
+// MissedAssignmentSince reports whether a client has been unaware of its assignment at any time since an instant.
+func (c *Checker) MissedAssignmentSince(client engine.NodeID, since clock.Instant) bool {
+	return slices.ContainsFunc(c.assignments.missed, func(m missedAssignment) bool { return m.Client == client && m.to >= since })
+}
+
 // MissedAssignment returns the partitions of a client that its coordinator has last listed in the response to a
 // LateHeartbeat.
 func (c *Checker) MissedAssignment(client engine.NodeID) (list []bytes.NamedPartition) {

@@ -37,6 +37,9 @@ func TestMissedAssignments(t *testing.T) {
 		if now := p.MissedAssignment(101) != nil; now != c.missed || then != c.missed {
 			t.Errorf("%s: missed %v and %v, want %v", c.name, now, then, c.missed)
 		}
+		if p.MissedAssignmentSince(101, 10) != c.missed || p.MissedAssignmentSince(101, 0) != (len(p.assignments.list()) > 0) {
+			t.Errorf("%s: the client is unaware of its assignment at the wrong times", c.name)
+		}
 		if p.MissedAssignment(102) != nil {
 			t.Errorf("%s: another client is affected", c.name)
 		}
