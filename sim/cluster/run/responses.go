@@ -2,6 +2,7 @@ package run
 
 import (
 	"slices"
+	"strings"
 
 	"trial/checks/responses"
 	"trial/clock"
@@ -100,4 +101,8 @@ func (s brokerStates) GroupTimeouts(node int32, group string) (session, initialD
 	}
 	delay := l.Broker(configs.Broker("group.initial.rebalance.delay.ms")).Value
 	return clock.Ms(l.GroupNumber(group, "consumer.session.timeout.ms")), clock.Ms(configs.Whole(delay))
+}
+
+func (s brokerStates) MigrationPolicy(node int32) string {
+	return strings.ToLower(s.r.responses.Static(node)["group.consumer.migration.policy"])
 }

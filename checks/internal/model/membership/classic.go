@@ -76,7 +76,7 @@ func (g *Group) enter(next Phase, now clock.Instant) {
 	}
 	switch next {
 	case Preparing:
-		g.first = g.Phase == Empty
+		g.first, g.owesRebalance = g.Phase == Empty, false
 		g.wait(now)
 	case Empty:
 		g.Generation++

@@ -10,6 +10,9 @@
 //   - after the longest rebalance timeout of its classic group, if it sends no SyncGroup, or does not join and is not static
 //   - after its own rebalance timeout, if it does not revoke, join or sync in a consumer group
 //
+// A conversion between the protocols obeys group.consumer.migration.policy, and keeps the session timeouts (G9). A downgrade
+// that leaves out a member starts a rebalance (V12).
+//
 // # Invariants
 //
 //   - where the inputs leave a time open, the model has its earliest and its latest value
@@ -63,6 +66,8 @@ type Group struct {
 	first   bool           // the rebalance began in an empty group (KIP-134)
 	longest clock.Duration // of all rebalance timeouts
 	senders map[sender]*requested
+	// owesRebalance means that a downgrade has left out a member, and no rebalance has begun for its partitions.
+	owesRebalance bool
 }
 
 // Member is a member of a group.

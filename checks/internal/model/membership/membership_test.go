@@ -31,6 +31,11 @@ func play(t *testing.T, script string) checks.Violation {
 		enter(membership.Completing)
 		n.Fact(view.GroupFormed{Group: "g", Generation: 2, Members: []view.GroupMember{{ID: id}}})
 	}
+	downgrade := func(member kmsg.GroupMetadataValueMember) {
+		r := modeltest.Classic("")
+		r[1] = (&kmsg.GroupMetadataValue{Version: 3, Generation: 2, Members: []kmsg.GroupMetadataValueMember{member}}).AppendTo(nil)
+		n.Log(checks.GroupTopic, view.CoordinatorWrites, modeltest.Tombstone(), r)
+	}
 	join := &kmsg.JoinGroupRequest{Version: 5, Group: "g", MemberID: "a", SessionTimeoutMillis: modeltest.SessionMs, RebalanceTimeoutMillis: modeltest.RebalanceMs}
 	steps := map[string]func(){
 		"none":      func() { n.Load(checks.GroupTopic) },
@@ -43,21 +48,28 @@ func play(t *testing.T, script string) checks.Violation {
 		"revoked":   func() { n.Log(checks.GroupTopic, view.CoordinatorWrites, modeltest.Consumer(false)...) },
 		"tombstone": func() { n.Log(checks.GroupTopic, view.CoordinatorWrites, modeltest.Tombstone()) },
 		"downgrade": func() { n.Log(checks.GroupTopic, view.CoordinatorWrites, modeltest.Tombstone(), modeltest.Classic("")) },
-		"refused":   func() { n.Log(checks.GroupTopic, view.CoordinatorRefused) },
-		"unload":    func() { n.Log(checks.GroupTopic, view.CoordinatorEnds) },
-		"untrusted": func() { trusted = false },
-		"pause":     func() { n.Fault(checks.Pause) },
-		"prepare":   func() { enter(membership.Preparing) },
-		"stable":    func() { enter(membership.Stable) },
-		"form":      func() { form("a") },
-		"without":   func() { form("b") },
-		"remove":    func() { n.Fact(view.GroupMemberRemoved{Group: "g", Generation: 2, ID: "a", Why: "left"}) },
-		"beat":      func() { beat(2, 0) },
-		"rejoin":    func() { beat(2, kerr.RebalanceInProgress.Code) },
-		"stale":     func() { beat(1, kerr.IllegalGeneration.Code) },
-		"join":      func() { handle(join) },
-		"sync":      func() { handle(&kmsg.SyncGroupRequest{Group: "g", MemberID: "a", Generation: 2}) },
-		"leave":     func() { n.Receive(&kmsg.LeaveGroupRequest{Group: "g", MemberID: "a"}) },
+		"downgrade-longer": func() {
+			downgrade(kmsg.GroupMetadataValueMember{MemberID: "a", SessionTimeoutMillis: 10 * modeltest.SessionMs})
+		},
+		"downgrade-without": func() {
+			downgrade(kmsg.GroupMetadataValueMember{MemberID: "b", SessionTimeoutMillis: modeltest.SessionMs, RebalanceTimeoutMillis: modeltest.RebalanceMs})
+		},
+		"only-upgrades": func() { n.Policy = "upgrade" },
+		"refused":       func() { n.Log(checks.GroupTopic, view.CoordinatorRefused) },
+		"unload":        func() { n.Log(checks.GroupTopic, view.CoordinatorEnds) },
+		"untrusted":     func() { trusted = false },
+		"pause":         func() { n.Fault(checks.Pause) },
+		"prepare":       func() { enter(membership.Preparing) },
+		"stable":        func() { enter(membership.Stable) },
+		"form":          func() { form("a") },
+		"without":       func() { form("b") },
+		"remove":        func() { n.Fact(view.GroupMemberRemoved{Group: "g", Generation: 2, ID: "a", Why: "left"}) },
+		"beat":          func() { beat(2, 0) },
+		"rejoin":        func() { beat(2, kerr.RebalanceInProgress.Code) },
+		"stale":         func() { beat(1, kerr.IllegalGeneration.Code) },
+		"join":          func() { handle(join) },
+		"sync":          func() { handle(&kmsg.SyncGroupRequest{Group: "g", MemberID: "a", Generation: 2}) },
+		"leave":         func() { n.Receive(&kmsg.LeaveGroupRequest{Group: "g", MemberID: "a"}) },
 		"beat848": func() {
 			handle(&kmsg.ConsumerGroupHeartbeatRequest{Group: "g", MemberID: "a", MemberEpoch: 5})(&kmsg.ConsumerGroupHeartbeatResponse{})
 		},
@@ -110,6 +122,10 @@ func TestLifeOfAMember(t *testing.T) {
 		"consumer 2999 tombstone":                      "G9",
 		"consumer 3000 tombstone":                      "",
 		"consumer downgrade":                           "",
+		"consumer downgrade-longer":                    "G9",
+		"consumer only-upgrades downgrade":             "G9",
+		"consumer 3000 downgrade-without 500":          "V12",
+		"consumer 3000 downgrade-without prepare 500":  "",
 		"consumer 4100":                                "V12",
 		"consumer 3000 refused 1100":                   "",
 		"revoking 2500 beat848 2499 tombstone":         "G9",

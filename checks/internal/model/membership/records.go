@@ -40,6 +40,9 @@ func (m *Model) onLog(node int32, f *view.CoordinatorLog) {
 				m.checkRemoval(c, was, member)
 			}
 		}
+		if now != nil && now.Classic != was.Classic && len(was.Members) > 0 && !was.Ambiguous {
+			m.checkConversion(c, was, now)
+		}
 	}
 	if f.Step == view.CoordinatorLoaded {
 		m.onLoaded(c)

@@ -104,6 +104,9 @@ func (m *Model) checkGroup(c *coordinator, g *Group) {
 		m.late.Evaluated++
 		return m.pace.Of(c.Node).Overdue(m.now, class, from, max(timeout, 0))
 	}
+	if g.owesRebalance && m.now > g.since {
+		m.fail(m.late, c, g, "removed a member in the downgrade of group %q at %v, but has not started a rebalance", g.id, g.since)
+	}
 	if g.Phase == Preparing {
 		timeout := g.longest
 		if g.first {

@@ -34,7 +34,8 @@ type Model interface {
 type Node struct {
 	Models []Model
 	Now    clock.Instant
-	Forced bool // of the following responses
+	Forced bool   // of the following responses
+	Policy string // group.consumer.migration.policy
 }
 
 // Record is a key and a value.
@@ -47,6 +48,9 @@ func (*Node) Topic(int32, string) ([16]byte, int32) { return [16]byte{7}, 1 }
 func (*Node) GroupTimeouts(int32, string) (session, initialDelay clock.Duration) {
 	return clock.Ms(SessionMs), 0
 }
+
+// MigrationPolicy implements traffic.Brokers.
+func (n *Node) MigrationPolicy(int32) string { return n.Policy }
 
 // Violation returns the first violation, or the zero value.
 func (n *Node) Violation() (v checks.Violation) {

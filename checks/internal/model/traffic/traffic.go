@@ -40,6 +40,8 @@ type Brokers interface {
 	Topic(node int32, name string) (id [16]byte, partitions int32)
 	// GroupTimeouts returns consumer.session.timeout.ms of a group, and group.initial.rebalance.delay.ms.
 	GroupTimeouts(node int32, group string) (session, initialDelay clock.Duration)
+	// MigrationPolicy returns group.consumer.migration.policy in lower case, or "" for the default.
+	MigrationPolicy(node int32) string
 }
 
 // Text returns a nullable string; "" for null.
