@@ -71,7 +71,7 @@ func (t *teller) nextGenerations(asked int32) {
 		break
 	}
 	for _, m := range old.Members {
-		if removed, since, by := latest(t.past, func(_ int32, x *view.GroupMemberRemoved) bool { return x.Group == t.v.Group && x.ID == m.ID }); since > at && !t.rejoined(m.ID) {
+		if removed, since, by := latest(t.past, func(_ int32, x *view.GroupMemberRemoved) bool { return x.Group == t.v.Group && x.ID == m.ID }); since > at && !t.rejoined(m.ID, since) {
 			t.fault(6, t.r.Member(m.ID), at, since, "")
 			t.tell(7, since, by, "n%d removed %s from %s: %s", by, t.member(m.ID), t.v.Group, removal(&removed))
 		}
@@ -79,11 +79,12 @@ func (t *teller) nextGenerations(asked int32) {
 	t.tell(10, formed, node, "Generation %d of %s began with %s", now.Generation, t.v.Group, t.members(now.Members))
 }
 
-// rejoined reports whether the client of a member id is in the latest generation with another member id.
-func (t *teller) rejoined(id string) bool {
+// rejoined reports whether the client of a member id is in the latest generation with another member id. A generation from before
+// the removal of that id has its predecessor.
+func (t *teller) rejoined(id string, removed clock.Instant) bool {
 	now, at, _ := latest(t.upto, func(_ int32, x *view.GroupFormed) bool { return x.Group == t.v.Group })
 	who := t.r.Member(id)
-	return at >= 0 && who != 0 && slices.ContainsFunc(now.Members, func(m view.GroupMember) bool { return m.ID != id && t.r.Member(m.ID) == who })
+	return at >= removed && who != 0 && slices.ContainsFunc(now.Members, func(m view.GroupMember) bool { return m.ID != id && t.r.Member(m.ID) == who })
 }
 
 // confirmed explains a response that was sent before its records were committed.
@@ -188,7 +189,7 @@ func (t *teller) groupSteps() {
 				t.fault(9, t.r.Member(f.ID), 0, x.At, "")
 			}
 			who := t.member(f.ID)
-			if t.rejoined(f.ID) {
+			if t.rejoined(f.ID, x.At) {
 				who = "the old member id of " + who
 			}
 			t.tell(weight, x.At, int32(x.Node), "n%d removed %s from group %s: %s", x.Node, who, f.Group, removal(&f))
@@ -196,7 +197,10 @@ func (t *teller) groupSteps() {
 			if f.Group != t.v.Group || generations == 2 {
 				continue
 			}
-			if generations++; f.Loaded {
+			if generations++; f.Loaded && t.ledBefore(&x, &f) {
+				t.tell(7, x.At, int32(x.Node), "n%d converted %s to the %s protocol, with %s", x.Node, f.Group, chosen(f.Assigns, "consumer", "classic"), t.members(f.Members))
+				continue
+			} else if f.Loaded {
 				t.tell(7, x.At, int32(x.Node), "n%d became the coordinator of %s, in generation %d with %s", x.Node, f.Group, f.Generation, t.members(f.Members))
 				if old, at, before := latest(t.past, func(node int32, g *view.GroupFormed) bool { return g.Group == f.Group && node != int32(x.Node) }); at >= 0 && old.Group != "" {
 					t.fault(6, before, 0, x.At, ". It was the coordinator of %s", f.Group)
@@ -206,6 +210,15 @@ func (t *teller) groupSteps() {
 			t.tell(7-generations, x.At, int32(x.Node), "Generation %d of %s began with %s", f.Generation, f.Group, t.members(f.Members))
 		}
 	}
+}
+
+// ledBefore reports whether a coordinator has had a group earlier in the same leader epoch. Then it has converted the group,
+// and not loaded it.
+func (t *teller) ledBefore(x *recording.Fact, f *view.GroupFormed) bool {
+	return slices.ContainsFunc(t.past, func(o recording.Fact) bool {
+		assigned, ok := o.Fact.(view.GroupAssigned)
+		return ok && o.Node == x.Node && o.At < x.At && assigned.Group == f.Group && assigned.LeaderEpoch == f.LeaderEpoch
+	})
 }
 
 func partitionNames(list []view.TP) string {
