@@ -44,7 +44,7 @@ func TestRandomRequestsOfEveryAPI(t *testing.T) {
 		}
 	}
 	for _, e := range r.Evaluations {
-		if e.Rule[0] == 'R' && e.Evaluated < 100 {
+		if e.Rule[0] == 'R' && e.Rule != "R7" && e.Evaluated < 100 { // R7 is about the errors of groups and transactional producers
 			t.Errorf("%s was evaluated only %d times", e.Rule, e.Evaluated)
 		}
 	}

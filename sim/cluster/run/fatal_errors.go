@@ -14,11 +14,12 @@ import (
 	"trial/sim/cluster/world"
 )
 
-// onFatal passes the fatal error of a client to rule R7. A plan without a scenario was written by hand, and may misconfigure
-// its clients on purpose. After a loss a coordinator may answer anything.
+// onFatal passes the fatal error of a client to rule R7. A plan without a scenario line was written by hand, and may misconfigure
+// its clients on purpose. It counts as the scenario mixed, which has no such clients.
+// After a loss a coordinator may answer anything.
 func (r *run) onFatal(node engine.NodeID, err error, overdue bool) {
 	p, c := r.Plan, r.watch.planClient(int32(node))
-	if p.Scenario == "" || p.Engine != nil || c == nil || !r.panel.Logs().Complete() {
+	if p.Scenario == "" || p.Scenario == plan.Mixed || p.Engine != nil || c == nil || !r.panel.Logs().Complete() {
 		return
 	}
 	code := client.Code(err)
@@ -35,8 +36,10 @@ func (r *run) settingsExplain(node engine.NodeID, c *plan.Client, code int16) bo
 	case kerr.TopicAuthorizationFailed.Code, kerr.GroupAuthorizationFailed.Code, kerr.TransactionalIDAuthorizationFailed.Code,
 		kerr.ClusterAuthorizationFailed.Code, kerr.SaslAuthenticationFailed.Code: // the rules A judge these
 		return p.Audited() || slices.Contains(r.Denied, node)
-	case kerr.UnsupportedAssignor.Code:
+	case kerr.UnsupportedAssignor.Code, kerr.GroupIDNotFound.Code, kerr.InconsistentGroupProtocol.Code:
 		return !r.watch.mayJoin(c)
+	case kerr.InvalidSessionTimeout.Code, kerr.InvalidTransactionTimeout.Code: // R1 compares the timeout with the broker's limits
+		return true
 	case kerr.GroupMaxSizeReached.Code: // members of killed processes count, too; R1 compares the numbers
 		return p.Setting("group.max.size")+p.Setting("group.consumer.max.size")+p.Setting("group.share.max.size") != "" || c.Role == workload.Sharer
 	case kerr.UnknownServerError.Code:

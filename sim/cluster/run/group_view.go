@@ -1,6 +1,7 @@
 package run
 
 import (
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -83,9 +84,21 @@ func (t *watch) isOverloaded(c *plan.Client, is workload.Membership, pace clock.
 	return c.MaxPollMs > 0 && is.Overloaded > t.healedAt.Add(clock.Ms(int64(c.MaxPollMs))) && pace <= slowestAck(t.w.Plan, c)
 }
 
-// mayJoin reports whether the brokers have the assignor for which a member asks. Else they answer UNSUPPORTED_ASSIGNOR.
+// mayJoin reports whether the settings of the brokers admit a member: they have its assignor, and room for its whole group.
+// A group with both protocols also needs conversions in both directions. Without a downgrade, classic members stay in a consumer
+// group that computes no new assignment for them (GroupMetadataManager.classicGroupHeartbeatToConsumerGroup).
 func (t *watch) mayJoin(c *plan.Client) bool {
-	offered := t.w.Plan.Setting("group.consumer.assignors") // names or Java classes
+	p := t.w.Plan
+	inGroup := func(o plan.Client) bool { return o.Role == workload.Worker && o.Group == c.Group }
+	limit := [...]string{client.ClassicProtocol: "group.max.size", client.ConsumerProtocol: "group.consumer.max.size"}[c.Protocol]
+	if int64(xslices.Count(p.Clients, inGroup)) > p.SettingOr(limit, math.MaxInt32) {
+		return false
+	}
+	if policy := p.Setting("group.consumer.migration.policy"); policy != "" && !strings.EqualFold(policy, "bidirectional") &&
+		slices.ContainsFunc(p.ClientVersions(), func(o plan.Client) bool { return inGroup(o) && o.Protocol != c.Protocol }) {
+		return false
+	}
+	offered := p.Setting("group.consumer.assignors") // names or Java classes
 	asks := c.Protocol == client.ConsumerProtocol && client.Assignor(c.Assignor) != client.DefaultAssignor
 	return !asks || offered == "" || strings.Contains(strings.ToLower(offered), serverAssignor(c))
 }
@@ -98,8 +111,8 @@ func serverAssignor(c *plan.Client) string {
 	return "uniform"
 }
 
-// outputOffline reports whether a member of a group writes to a topic with a partition that may stay without a leader, or
-// is stuck. The member waits for these outputs, so it stops reading and misses rebalances.
+// outputOffline reports whether a member of a group writes to a deleted topic, or to one with a partition that may stay without a
+// leader, or is stuck. The member waits for these outputs, so it stops reading and misses rebalances.
 func (t *watch) outputOffline(group int) bool {
 	im, p := t.w.NewestImage(), t.w.Plan
 	return xslices.Find(p.Clients, func(c *plan.Client) bool {
@@ -107,7 +120,7 @@ func (t *watch) outputOffline(group int) bool {
 			return false
 		}
 		out := im.Topic(p.Topics[c.Output].Name)
-		return out != nil && (slices.ContainsFunc(out.Partitions, t.w.MayBeOffline) || t.stuckBelowMinISR(im, out))
+		return out == nil || slices.ContainsFunc(out.Partitions, t.w.MayBeOffline) || t.stuckBelowMinISR(im, out)
 	}) != nil
 }
 

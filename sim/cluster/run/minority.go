@@ -109,7 +109,7 @@ func (r *run) outageOf(nodes []int32) liveness.Outage {
 		if c.Role != workload.Producer {
 			continue
 		}
-		if c.Rate > 0 && c.UntilMs == 0 && int64(c.StartMs) < r.Now().Ms() && !r.watch.restricted(id) && !r.Plan.TopicsChange() && !r.Plan.Recreates() {
+		if c.Rate > 0 && c.UntilMs+c.Records == 0 && int64(c.StartMs) < r.Now().Ms() && !r.watch.restricted(id) && !r.Plan.TopicsChange() && !r.Plan.Recreates() {
 			o.Writers = append(o.Writers, int32(id))
 		}
 		if c.Acks == 0 {

@@ -1,7 +1,9 @@
 package scenario
 
 import (
+	"math"
 	"slices"
+	"strings"
 
 	"trial/engine/kafka/control/configs"
 	"trial/sim/cluster/plan"
@@ -47,6 +49,26 @@ func restoreCallersSettings(p *plan.Plan, o *Options) {
 		}
 	}
 	removeOverriding(p, o)
+	fitTimeouts(p, o)
+}
+
+// allowsBothProtocols reports whether the caller's settings let a group have members of both protocols.
+func allowsBothProtocols(o *Options) bool {
+	protocols, policy := plan.ConfigValue(o.Set, "group.coordinator.rebalance.protocols"), plan.ConfigValue(o.Set, "group.consumer.migration.policy")
+	return (protocols == "" || strings.Contains(strings.ToLower(protocols), "consumer")) && (policy == "" || strings.EqualFold(policy, "bidirectional"))
+}
+
+// fitTimeouts keeps the timeouts of clients within the caller's limits. The brokers would refuse them otherwise.
+func fitTimeouts(p *plan.Plan, o *Options) {
+	given := plan.Plan{Settings: o.Set}
+	limit := func(key string, none int64) int { return int(given.SettingOr(key, none)) }
+	for i := range p.Clients {
+		c := &p.Clients[i]
+		if c.GroupSessionMs > 0 {
+			c.GroupSessionMs = min(max(c.GroupSessionMs, limit("group.min.session.timeout.ms", 0)), limit("group.max.session.timeout.ms", math.MaxInt32))
+		}
+		c.TxnTimeoutMs = min(c.TxnTimeoutMs, limit("transaction.max.timeout.ms", math.MaxInt32))
+	}
 }
 
 func applyTopicDefaults(p *plan.Plan, o *Options) {

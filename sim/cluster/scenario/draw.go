@@ -88,7 +88,9 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	if sc.Name == Situations {
 		varySituationCluster(&p, &o)
 	}
-	drawProtocols(&p, engine.NewStream(seed, "plan/protocols"))
+	if allowsBothProtocols(&o) {
+		drawProtocols(&p, engine.NewStream(seed, "plan/protocols"))
+	}
 	growBatches(&p)
 	sc.maybe(withHugeRecords, &p, drawHuge)
 	if !sc.plain {
