@@ -55,7 +55,7 @@ func TestPodsComeAndGoWithoutFalseAlarms(t *testing.T) {
 	t.Parallel()
 	emptied, forgot := 0, 0
 	for _, mode := range []Mode{Budget, Unbounded} {
-		for _, seed := range sweep.Seeds(t, 1, 1) {
+		for _, seed := range sweep.Seeds(t, 3, 1) {
 			p := podPlan(t, seed, mode)
 			again, err := ParsePlan(p.String())
 			if err != nil {
