@@ -90,10 +90,10 @@ func takeAfterAnothersReset(h *H) {
 }
 
 // takeAfterReset processes only y, after an offset reset past x. The final read still has x.
-func takeAfterReset(h *H) {
+func takeAfterReset(h *H, why string) {
 	h.Topic = compacted
 	w := newWorker(h)
-	w.Position(1, 1, history.WhyReset)
+	w.Position(1, 1, why)
 	w.Deliver(1, 1, y, 0)
 	w.take(true, history.OK, 2, true, y)
 	w.end(2)
@@ -159,7 +159,8 @@ func TestExactlyOnce(t *testing.T) {
 			w.end(2)
 		}},
 		{name: "not processed, because the leader had compacted it", events: func(h *H) { takeCompacted(h, false) }},
-		{name: "not processed, because the leader had deleted it", events: takeAfterReset},
+		{name: "not processed, because the leader had deleted it", events: func(h *H) { takeAfterReset(h, history.WhyReset) }},
+		{name: "not processed, because it was deleted before the first commit", events: func(h *H) { takeAfterReset(h, history.WhyPolicy) }},
 		{name: "not processed, and deleted only for another consumer", want: "T8", events: takeAfterAnothersReset},
 		{name: "delivered from a compacted topic, but not processed", want: "T8", events: func(h *H) { takeCompacted(h, true) }},
 		{name: "processed above the committed offset", want: "T8", message: "transaction 1 of group 3 processed the record in t-0 at offset 1, but committed only offset 1", events: func(h *H) {

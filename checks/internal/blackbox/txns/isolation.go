@@ -74,7 +74,7 @@ func (c *checker) onPositioned(e *history.Event) {
 			p.gaps.Append(gap{at.next, e.Offset, e.Seq, e.Session})
 		}
 	}
-	if e.Why == history.WhyReset && !c.parts[pi].complete {
+	if (e.Why == history.WhyReset || e.Why == history.WhyPolicy) && !c.parts[pi].complete {
 		c.skip(e, checks.Range{To: e.Offset}) // the log started here, at least on that leader
 	}
 	*c.cursor(e.Session) = cursor{pi + 1, e.Offset}

@@ -106,6 +106,7 @@ type Checker struct {
 	overdueChanges []overdueChange
 	forgetting     []forgetting
 	groupTimes     groupTimes
+	leftBehind     []leftBehind
 	settled        clock.Instant // see OnSettled; 0: not now
 
 	now clock.Instant

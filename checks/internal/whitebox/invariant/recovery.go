@@ -189,6 +189,7 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 	if f.Start == p.topic.FirstOffset && p.committed.Len() == 0 && p.isComplete() {
 		p.trueHW = max(p.trueHW, f.Start) // not in a partition that was created during the run: it begins at offset 0
 	}
+	c.noteLeftBehind(n, p, f)
 	if f.End == 0 {
 		if r.dismissed > r.begun { // a reassignment removed the old replica, and this is a new one
 			old := *r

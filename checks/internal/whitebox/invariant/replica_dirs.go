@@ -84,3 +84,23 @@ func (c *Checker) noteAbandonedLog(n int, p *partition) {
 		r.wiped, r.synced = r.wiped || r.lossy, 0
 	}
 }
+
+// leftBehind is a log on an offline volume that its broker has replaced by one on another volume.
+type leftBehind struct {
+	node      int
+	partition string
+	volume    int32
+}
+
+// noteLeftBehind handles a log that a broker opens on another volume than before. After a repair the broker finds the log that
+// it has left behind next to the new one, and may keep either. The old one can't be compared with what was written since.
+func (c *Checker) noteLeftBehind(n int, p *partition, f *view.LogOpened) {
+	r := p.rep(n)
+	switch was := r.volume - 1; {
+	case was < 0 || was == f.Volume:
+	case slices.Contains(c.nodes[n].offline, was):
+		c.leftBehind = append(c.leftBehind, leftBehind{n, p.name, was})
+	case f.End > 0 && slices.Contains(c.leftBehind, leftBehind{n, p.name, f.Volume}):
+		r.seen, r.log = false, nil
+	}
+}
