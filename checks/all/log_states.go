@@ -46,3 +46,6 @@ func (p *Panel) noteCorruption(e *checks.FaultEvent) {
 		}
 	}
 }
+
+// MissedTombstone reports whether a replica of a compacted log may keep a record that the others have deleted.
+func (p *Panel) MissedTombstone() bool { return p.invariants.MissedTombstone() }

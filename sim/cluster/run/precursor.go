@@ -33,8 +33,9 @@ func (x *precursor) mayAffect(v *checks.Violation, p *plan.Plan) bool {
 
 // precursors collects those events of a run that its result doesn't list with a time.
 type precursors struct {
-	list     []precursor
-	topicIDs map[string][16]byte
+	list            []precursor
+	missedTombstone bool
+	topicIDs        map[string][16]byte
 }
 
 func (p *precursors) onFault(at clock.Instant, f *faults.Fault) {
@@ -82,6 +83,8 @@ func (p *precursors) before(res *Result) string {
 		return "deleted records that reappeared (loss case S)"
 	case shows(checks.CaseUnreadable):
 		return "a partition that no replica may lead (loss case U)"
+	case p.missedTombstone:
+		return "a replica that missed a tombstone"
 	}
 	return ""
 }

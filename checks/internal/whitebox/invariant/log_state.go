@@ -22,6 +22,11 @@ func (c *Checker) ReplicaLogs(name string) (worst checks.LogState) {
 	return worst
 }
 
+// MissedTombstone reports whether a replica of a compacted log may keep a record that the others have deleted.
+func (c *Checker) MissedTombstone() bool {
+	return slices.ContainsFunc(c.parts, func(p *partition) bool { return p.cleaned != nil && p.cleaned.replicas == checks.Untrusted })
+}
+
 func (l *logModel) replicaLogs() checks.LogState {
 	if l.cleaned == nil {
 		return l.state
