@@ -85,6 +85,14 @@ func compactCoordinatorLogs(p *plan.Plan, s *engine.Stream) {
 	p.Set("log.cleaner.min.cleanable.ratio", "0.01")
 }
 
+// keepTxnTombstones keeps tombstones for the whole run if transactional ids expire. A replica that misses one loads an old
+// transaction again when it becomes the coordinator, as in Kafka.
+func keepTxnTombstones(p *plan.Plan) {
+	if p.Setting("transactional.id.expiration.ms") != "" {
+		p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool { return s.Key == "log.cleaner.delete.retention.ms" })
+	}
+}
+
 // fewerCopies lets a leader commit records alone.
 func fewerCopies(p *plan.Plan, s *engine.Stream) {
 	replicas := min(int32(s.Between(2, 3)), p.Brokers)

@@ -45,3 +45,12 @@ func TestEachSubjectFitsTheOptions(t *testing.T) {
 		}
 	}
 }
+
+func TestCoreKeepsTheTombstonesOfTransactionalIDs(t *testing.T) {
+	for seed := range uint64(250) {
+		p, err := Draw(seed, Options{Scenario: plan.Core})
+		if err != nil || p.Setting("transactional.id.expiration.ms") != "" && p.Setting("log.cleaner.delete.retention.ms") != "" {
+			t.Errorf("seed %d: %v, with the configs %v", seed, err, p.Settings)
+		}
+	}
+}

@@ -127,6 +127,9 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	if len(o.Set) == 0 && o.Engine == nil { // the table is that of Trial's engine, and a synonym could replace a config of the caller
 		sc.maybe(withTableConfigs, &p, drawConfigs)
 		fitStart(&p)
+		if sc.Name == plan.Core {
+			keepTxnTombstones(&p)
+		}
 	}
 	fitLossless(&p, sc, &o)
 	restoreCallersSettings(&p, &o)

@@ -32,10 +32,17 @@ func drawRedeployments(p *plan.Plan, s *engine.Stream) {
 	for i := range next {
 		if c := &next[i]; c.Role == workload.Worker || c.Role == workload.Transactor {
 			varyDeployment(c, s)
+			if sharesTxnID(p, c) { // both need the same transaction version, see drawOldTransactions
+				c.Release = p.Clients[i].Release
+			}
 			forceRebalance(p, &p.Clients[i], c)
 			p.Clients[i].Then = changedSettings(&p.Clients[i], c)
 		}
 	}
+}
+
+func sharesTxnID(p *plan.Plan, c *plan.Client) bool {
+	return c.TxnID != 0 && xslices.Count(p.Clients, func(o plan.Client) bool { return o.TxnID == c.TxnID }) > 1
 }
 
 // forceRebalance makes a static member subscribe with a pattern while it has the consumer protocol, so that each change of its
