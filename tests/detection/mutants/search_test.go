@@ -48,7 +48,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 // sample has mutants of each area and each kind of checker. The first seeds find them, so .ci/run can afford the search.
 var sample = []string{
 	mutant.LOG01, mutant.LOG10, mutant.REP01, mutant.REP09, mutant.REP21, mutant.CTL01, mutant.CTL09, mutant.IDM01, mutant.TXN03,
-	mutant.TXN07, mutant.GRP01, mutant.GRP04, mutant.OFF02, mutant.OFF05, mutant.SHR01, mutant.SynV16, mutant.EXT11, mutant.BLD11,
+	mutant.TXN07, mutant.GRP01, mutant.GRP04, mutant.OFF02, mutant.OFF05, mutant.SHR01, mutant.SynV16, mutant.EXT11, mutant.BLD33,
 }
 
 func TestTheCommonSeedsFindASample(t *testing.T) {
