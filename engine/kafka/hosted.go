@@ -245,8 +245,12 @@ func (b *Broker) newLog(p *hosted, vol engine.VolumeID, dir string) *plog.Log {
 
 // observe reports to the checkers how far the log is durable.
 func (b *Broker) observe(p *hosted) {
-	p.log.OnSynced(func(end int64) {
-		if p.phase != deleting { // another volume may already have a new replica of the partition
+	log := p.log
+	log.OnSynced(func(end int64) {
+		// Another volume may already have a new replica of the partition, or the copy that has replaced this log.
+		if p.log != log {
+			b.h.Probe("broker.replica.old-log-synced")
+		} else if p.phase != deleting {
 			b.h.Emit(view.LogSynced{TP: p.tp, End: end})
 		}
 	})

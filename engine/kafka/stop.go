@@ -104,6 +104,12 @@ func (b *Broker) closeLogs() {
 		clean[i] = !b.volumes[i].offline
 	}
 	for _, p := range b.parts.list {
+		for _, f := range p.kept {
+			if f.v.clean < 0 { // this incarnation has not recovered it
+				b.h.Probe("broker.stop.unrecovered-log")
+				clean[f.v.id] = false
+			}
+		}
 		if p.phase != online && p.phase != recovered {
 			if p.vol != nowhere && !b.stillClean(p) { // still being recovered: the marker would be wrong
 				clean[p.vol] = false

@@ -108,6 +108,9 @@ func (p *Partition) raiseStart(to int64) {
 		if p.storesDeletions() {
 			p.env.StoreStart(p.tp, p.finish)
 		}
+	} else if p.storedStart() < min(to, p.log.Start()) { // the log was restarted at this offset
+		p.h.Probe("replica.start.stored-late")
+		p.env.StoreStart(p.tp, p.finish)
 	}
 }
 
