@@ -116,7 +116,8 @@ func (c *Checker) groupComplete(v *View, g *Group) stall {
 		position, readers, outdated := int64(-1), 0, false
 		for k := range g.Members {
 			for _, r := range g.Members[k].Reads {
-				if r.Partition == p.Name && (g.Members[k].Client != g.impaired || r.Position >= c.backlog[p.Name].end) {
+				needNotRead := r.Position >= c.backlog[p.Name].end || r.Outdated || p.AfterLoss
+				if r.Partition == p.Name && (g.Members[k].Client != g.impaired || needNotRead) {
 					position, readers, outdated = max(position, r.Position), readers+1, outdated || r.Outdated
 				}
 			}

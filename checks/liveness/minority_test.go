@@ -94,3 +94,22 @@ func TestAConsumerMustReachARecordOfTheOutage(t *testing.T) {
 		}
 	}
 }
+
+func TestAnImpairedMemberMayKeepAPartitionThatItCannotRead(t *testing.T) {
+	for _, outdated := range []bool{false, true} {
+		m := liveness.NewMinority(0, liveness.Outage{Member: 102}, checks.Timeouts{})
+		members := []liveness.Member{
+			{Client: 102, Generation: 1, Reads: []liveness.Reading{{Partition: "t-0", Outdated: outdated}}},
+			{Client: 103, Generation: 1, Topics: []string{"t"}},
+		}
+		v := &liveness.View{
+			Partitions: []liveness.Partition{{Name: "t-0", Leader: 1, HW: 5, LastFetch: 1}},
+			Groups:     []liveness.Group{{Name: "g1", Topics: []string{"t"}, Members: members}},
+		}
+		m.Observe(v)
+		v.At = clock.Instant(clock.Hour)
+		if m.Observe(v); m.Findings().Failed() == outdated {
+			t.Errorf("with a position in a deleted topic: %v; violations: %v", outdated, m.Findings().Violations())
+		}
+	}
+}

@@ -36,6 +36,11 @@ func (s *Set) addUncertainOffsets(h *history.History, a *checks.Allowances) {
 				committed[scopeOf(&c)] = c.Offset
 			}
 			delete(sent, e.Txn)
+		case e.Kind == history.CommitInvoked: // a keeper records its transactions as plain commits, of offsets in any order
+			name := a.Name(at.part)
+			if slices.ContainsFunc(missing, func(u checks.Unmarked) bool { return slices.Contains(u.Commits[name], e.Offset) }) {
+				s.Add(UncertainOffsets, at.group, at.part, e.Offset, e.Offset)
+			}
 		case e.Kind == history.TxnOffsets:
 			sent[e.Txn] = append(sent[e.Txn], *e)
 			name := a.Name(at.part)

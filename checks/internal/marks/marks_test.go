@@ -70,3 +70,20 @@ func TestTheMarkOfARecreatedInputEndsWithTheOldAssignments(t *testing.T) {
 		t.Errorf("the group loses its offsets in the deleted topic, so it may process that again: %v", s.marks)
 	}
 }
+
+func TestTheCommitOfAKeeperIsUncertainWithoutItsMarker(t *testing.T) {
+	h := histest.New()
+	h.Group = 4
+	h.Commit(-1, 70, history.OK)
+	h.Commit(-1, 30, history.OK)
+	offsets := history.TopicID{22}
+	a := &checks.Allowances{
+		Default:  checks.Topic{Name: "t"},
+		Topics:   map[history.TopicID]checks.KnownTopic{offsets: {Topic: checks.Topic{Name: checks.GroupTopic}}},
+		Unmarked: []checks.Unmarked{{Part: checks.Part{Topic: offsets}, Commits: map[string][]int64{"t-0": {30}}}},
+	}
+	s := WithGroups(&h.History, a, &checks.Findings{})
+	if !s.Excuse("G10", 4, histest.Part, 30) || s.Excuse("G10", 4, histest.Part, 70) {
+		t.Errorf("only offset 30 is uncertain: %v", s.marks)
+	}
+}
