@@ -28,7 +28,7 @@ const maxUnconfirmed = 5
 var forms = []form{
 	{"R: records for a deleted topic reach the new one", "loss-r", []Kind{Deleted}, []string{"retention-of-records-for-a-deleted-topic"}},
 	{"R: a group loses its offsets, and a member keeps its position", "loss-r-old-position", []Kind{DeletedOffsets, Recreated, OldPosition}, nil},
-	{"S: a crash before the checkpoint", "loss-s", []Kind{Restored, RestoredOutputs}, nil},
+	{"S: a crash before the checkpoint", "loss-s", []Kind{Restored, RestoredOutputs}, []string{"group-starts-after-restored-records"}},
 	{"S: a crash before the request", "loss-s-crash-before-the-request", nil, nil},
 	{"S: a follower misses the deletion", "loss-s-missed-deletion", nil, nil},
 	{"S: a crash restores divergent records", "loss-s-divergent-after-a-crash", nil, []string{
@@ -36,7 +36,7 @@ var forms = []form{
 	}},
 	{"S: a divergent follower is elected after retention", "loss-s-divergent-after-retention", nil, []string{"divergent-follower-of-an-emptied-log-is-elected"}},
 	{"T: the partition has no leader", "loss-t", []Kind{MissingMarker, UncertainOutputs}, []string{"omitted-marker-in-compacted-topic"}},
-	{"T: __consumer_offsets has no leader", "loss-t-offsets", []Kind{UncertainOffsets}, []string{"offsets-without-a-marker"}},
+	{"T: __consumer_offsets has no leader", "loss-t-offsets", []Kind{UncertainOffsets}, []string{"offsets-without-a-marker", "keeper-commits-without-a-marker"}},
 	{"T: a verified batch follows the omitted marker", "loss-t-verified-batch", nil, []string{"verified-batch-follows-an-omitted-marker"}},
 	{"T: retention deletes the open transaction", "loss-t-retention", nil, []string{"retention-deletes-an-unmarked-transaction"}},
 	{"T: a follower misses a compacted marker", "loss-t-compacted-marker", nil, []string{"follower-misses-a-compacted-abort-marker"}},

@@ -158,6 +158,15 @@ func TestControllerRules(t *testing.T) {
 		{name: "W13 W14 metadata truncated below its high watermark", want: []string{"W13", "W14"}, events: func(w *world) {
 			w.fact(2, view.QuorumTruncated{To: 0, HW: w.meta})
 		}},
+		{name: "W14 a follower truncates a record that it doesn't know to be committed", want: []string{"W14"}, events: func(w *world) {
+			*w.Checker.meta.voter(w.node(2)) = voter{epoch: w.Checker.meta.latest}
+			w.fact(2, view.QuorumTruncated{To: w.meta - 1})
+		}},
+		{name: "W14 allowed: it still follows a deposed leader", events: func(w *world) {
+			*w.Checker.meta.voter(w.node(2)) = voter{epoch: w.Checker.meta.latest}
+			w.Checker.meta.latest++
+			w.fact(2, view.QuorumTruncated{To: w.meta - 1})
+		}},
 		{name: "W15 two images at one offset", want: []string{"W15"}, events: func(w *world) {
 			w.fact(2, view.MetadataApplied{Offset: w.meta, Hash: 12345})
 		}},

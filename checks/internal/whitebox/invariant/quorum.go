@@ -204,6 +204,7 @@ func (c *Checker) onQuorumTruncated(n int, f *view.QuorumTruncated) {
 		c.r.w14.Fail(-1, c.now, q.where(f.To), "n%d truncated the metadata log to offset %d, but it is the leader of quorum epoch %d", c.id(n), f.To, v.epoch)
 	case r.repairs(f.To):
 		r.removeDamaged(f.To)
+	case v.epoch < q.latest && f.To >= hw: // its deposed leader lacks records that a later one has committed without this node
 	case r.match > f.To:
 		c.r.w14.Fail(-1, c.now, q.where(f.To), "n%d truncated the metadata log to offset %d, but its log had committed records up to offset %d", c.id(n), f.To, r.match)
 	}
