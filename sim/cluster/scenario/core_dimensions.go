@@ -37,10 +37,10 @@ var coreDimensions = []dimension{
 	{"configs", 0, []choice{{share: 1, odds: odds{withTableConfigs: always, withBatching: 6}}}},
 }
 
-// variesCore reports whether the plans of core have its dimensions. Another engine runs too few seeds for rare choices, and
-// mode lossless tests the cluster of the caller.
+// variesCore reports whether plans have the dimensions of core, or its aimed faults. Another engine runs too few seeds for rare
+// choices. Mode lossless tests the cluster of the caller, and simrun delivery one fault at a time.
 func variesCore(o *Options) bool {
-	return ownClientsAndEngine(o) && freeTopics(o) && o.Mode != plan.Lossless
+	return ownClientsAndEngine(o) && freeTopics(o) && o.Mode != plan.Lossless && !o.steady
 }
 
 // briefly returns a mix with the kinds of faults of another one, and the times of briefFaults.
