@@ -221,6 +221,11 @@ func TestResponses(t *testing.T) {
 
 		{"a classic member keeps its instance id", "R1", "R1", func(b *bench) { b.joinWith(0, "range"); b.upgrade(kerr.UnreleasedInstanceID.Code) }},
 		{"one of the consumer protocol", "", "", func(b *bench) { b.upgrade(0); b.upgrade(kerr.UnreleasedInstanceID.Code) }},
+		{"a classic member that has sent its heartbeat", "", "", func(b *bench) {
+			b.joinWith(0, "range")
+			b.send(&kmsg.ConsumerGroupHeartbeatRequest{Group: "g", MemberID: "m", MemberEpoch: 1})(&kmsg.ConsumerGroupHeartbeatResponse{})
+			b.upgrade(kerr.UnreleasedInstanceID.Code)
+		}},
 		{"a refused upgrade", "R3", "", func(b *bench) { b.joinWith(0, "range"); b.upgrade(kerr.GroupIDNotFound.Code) }},
 		{"of another type of group", "", "", func(b *bench) { b.join(); b.upgrade(kerr.GroupIDNotFound.Code) }},
 		{"a refused classic member", "R3", "", func(b *bench) { b.upgrade(0); b.joinWith(kerr.InconsistentGroupProtocol.Code, "range") }},

@@ -125,7 +125,10 @@ func (x *exchange) groupRequest(req kmsg.Request) {
 		case req.MemberEpoch < 0:
 			x.changes = &g.guards[x.node]
 		default:
-			x.changes = &g.add(req.MemberID).heartbeats
+			m := g.add(req.MemberID)
+			if x.changes = &m.heartbeats; m.instance != "" { // the heartbeat makes a classic member one of the consumer protocol
+				g.instances[m.instance] = max(g.instances[m.instance], 1)
+			}
 		}
 	case *kmsg.ShareGroupHeartbeatRequest, *kmsg.StreamsGroupHeartbeatRequest, *kmsg.AlterShareGroupOffsetsRequest:
 		g := x.group(x.groupID())

@@ -190,12 +190,12 @@ func TestCoordinatorsOfTransactions(t *testing.T) {
 			w.marks(soloA, 0, false, 2)
 			w.marks(soloA, 0, false, 1)
 		})},
-		{name: "the same in a log that was moved without its first records", cfg: single(), events: tell(func(w *world) {
+		{name: "the same after the first marker was deleted", cfg: single(), events: tell(func(w *world) {
 			w.goes(empty, 0)
 			w.goes(ongoing, 0, soloA)
 			w.goes(toAbort, 0, soloA)
 			w.marks(soloA, 0, false, 2)
-			w.Checker.part(&soloA).rep(w.node(1)).partial = true
+			w.Checker.part(&soloA).rep(w.node(1)).start = 1
 			w.marks(soloA, 0, false, 1)
 		})},
 		{name: "the same after the producer has expired", cfg: single(), events: tell(func(w *world) {

@@ -201,7 +201,8 @@ func (c *Checker) onMarker(p *partition, o *knownBatch) {
 	}
 	t := c.txns.byProducer[id]
 	switch {
-	case again && m.CoordinatorEpoch < last.coordinator && !p.expired[id] && !p.partialLed: // a moved log lacks producers without records
+	// A leader whose log was moved or restarted knows nothing of a marker below its log start offset.
+	case again && m.CoordinatorEpoch < last.coordinator && !p.expired[id] && last.offset >= p.leaderStart(o.LeaderEpoch):
 		fail("is after a marker with coordinator epoch %d at offset %d", last.coordinator, last.offset)
 	case c.MarkedByClient != nil && c.MarkedByClient(id): // an administrator needs no decision of the coordinator (KIP-664)
 	case t == nil:
