@@ -26,6 +26,20 @@ func drawAdministrators(p *plan.Plan, sc *Scenario, o *Options) {
 	if p.Mode == plan.Budget && len(o.Topics) == 0 {
 		sc.maybe(withRecreation, p, drawRecreation)
 	}
+	if p.Mode != plan.Unbounded {
+		keepTwoReplicas(p)
+	}
+}
+
+// keepTwoReplicas limits the clients that move replicas. With min.insync.replicas=1 they could keep only one, on a broker that has
+// just lost records.
+func keepTwoReplicas(p *plan.Plan) {
+	for i := range p.Clients {
+		c := &p.Clients[i]
+		if c.Anew != 0 || c.Role == workload.Operator && c.Recreate|c.Voters|c.Upkeep|c.Configs == 0 {
+			c.MinISR = max(c.MinISR, min(2, c.Replicas))
+		}
+	}
 }
 
 // drawMoves adds a client that reassigns partitions. If the plan has groups or transactions, most of these

@@ -93,8 +93,10 @@ func keepTxnTombstones(p *plan.Plan) {
 	}
 }
 
-// fewerCopies lets a leader commit records alone.
+// fewerCopies lets a leader commit records alone. No replica is then eligible outside the ISR, so the fault budget must not
+// count on that (KIP-966).
 func fewerCopies(p *plan.Plan, s *engine.Stream) {
+	p.ELR = false
 	replicas := min(int32(s.Between(2, 3)), p.Brokers)
 	for i := range p.Topics {
 		t := &p.Topics[i]

@@ -54,3 +54,13 @@ func TestCoreKeepsTheTombstonesOfTransactionalIDs(t *testing.T) {
 		}
 	}
 }
+
+func TestCoreKeepsTheFaultBudgetWithOneInSyncReplica(t *testing.T) {
+	keepsOne := func(c plan.Client) bool { return c.MinISR < 2 && (c.Throttle != 0 || c.Anew != 0) }
+	for seed := range uint64(500) {
+		p, err := Draw(seed, Options{Scenario: plan.Core})
+		if err != nil || p.ELR && p.MinISR(p.Topics[0].Name) < 2 || slices.ContainsFunc(p.Clients, keepsOne) {
+			t.Errorf("seed %d: %v\n%s", seed, err, p)
+		}
+	}
+}

@@ -38,11 +38,6 @@ func keepGuarantees(p *plan.Plan, o *Options) {
 	if plan.ConfigValue(o.Set, plan.MinISR) == "" {
 		p.Set(plan.MinISR, strconv.Itoa(int(min(2, p.Brokers))))
 	}
-	for i := range p.Clients { // with min.insync.replicas=1, a client that moves replicas could keep only one
-		if c := &p.Clients[i]; c.Anew != 0 {
-			c.MinISR = max(c.MinISR, min(2, c.Replicas))
-		}
-	}
 }
 
 // drawSmallISR adds faults that take all followers of a partition out of its ISR, once in each 30 s. Few random faults overlap
