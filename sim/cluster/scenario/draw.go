@@ -64,15 +64,9 @@ func Draw(seed uint64, o Options) (plan.Plan, error) {
 
 func draw(seed uint64, o Options) (plan.Plan, error) {
 	o.Scenario = cmp.Or(o.Scenario, plan.Mixed)
-	sc, ok := FindScenario(o.Scenario)
-	if !ok {
-		return plan.Plan{}, fmt.Errorf("unknown scenario %q; known are %s", o.Scenario, scenarioNames())
-	}
-	if sc.Name == plan.Core {
-		sc = sc.about(subjectOf(seed, &o))
-	}
-	if sc.dimensions != nil && (sc.Name != plan.Core || variesCore(&o)) {
-		sc = sc.cross(seed, &o)
+	sc, err := scenarioOf(seed, &o)
+	if err != nil {
+		return plan.Plan{}, err
 	}
 	p := plan.Plan{
 		Seed: seed, Scenario: o.Scenario, Mode: cmp.Or(o.Mode, plan.Budget), For: cmp.Or(o.For, plan.DefaultFor),
@@ -137,6 +131,21 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 		service.DrawInto(&p, service.AllFaults)
 	}
 	return p, nil
+}
+
+// scenarioOf returns the scenario of the options, with the subject and the choices of a seed.
+func scenarioOf(seed uint64, o *Options) (*Scenario, error) {
+	sc, ok := FindScenario(o.Scenario)
+	if !ok {
+		return nil, fmt.Errorf("unknown scenario %q; known are %s", o.Scenario, scenarioNames())
+	}
+	if sc.Name == plan.Core {
+		sc = sc.about(subjectOf(seed, o))
+	}
+	if sc.dimensions != nil && (sc.Name != plan.Core || variesCore(o)) {
+		sc = sc.cross(seed, o)
+	}
+	return sc, nil
 }
 
 // drawLastFeatures adds the features that depend on all clients and faults.
