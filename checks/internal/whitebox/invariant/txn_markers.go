@@ -200,9 +200,10 @@ func (c *Checker) onMarker(p *partition, o *knownBatch) {
 			append([]any{what, id, o.producer.Epoch, m.CoordinatorEpoch, p.name}, args...)...)
 	}
 	t := c.txns.byProducer[id]
+	// A leader whose log was moved or restarted knows nothing of a deleted marker. It may have lost its role by now.
+	forgotten := slices.ContainsFunc(p.reps, func(r replica) bool { return r.start > last.offset })
 	switch {
-	// A leader whose log was moved or restarted knows nothing of a marker below its log start offset.
-	case again && m.CoordinatorEpoch < last.coordinator && !p.expired[id] && last.offset >= p.leaderStart(o.LeaderEpoch):
+	case again && m.CoordinatorEpoch < last.coordinator && !p.expired[id] && !forgotten:
 		fail("is after a marker with coordinator epoch %d at offset %d", last.coordinator, last.offset)
 	case c.MarkedByClient != nil && c.MarkedByClient(id): // an administrator needs no decision of the coordinator (KIP-664)
 	case t == nil:
