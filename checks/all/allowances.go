@@ -74,7 +74,8 @@ func (p *Panel) MissedAssignment(client engine.NodeID) []bytes.NamedPartition {
 	return p.invariants.MissedAssignment(client)
 }
 
-// MissedAssignmentSince reports whether a client has been unaware of its assignment at any time since an instant.
+// MissedAssignmentSince reports whether, at any time since the given one, a client didn't know its partitions because the
+// KIP-848 heartbeat that changed them was delayed.
 func (p *Panel) MissedAssignmentSince(client engine.NodeID, since clock.Instant) bool {
 	return p.invariants.MissedAssignmentSince(client, since)
 }

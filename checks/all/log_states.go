@@ -47,5 +47,5 @@ func (p *Panel) noteCorruption(e *checks.FaultEvent) {
 	}
 }
 
-// MissedTombstone reports whether a replica of a compacted log may keep a record that the others have deleted.
-func (p *Panel) MissedTombstone() bool { return p.invariants.MissedTombstone() }
+// MissedTombstones returns the compacted partitions in which a replica may keep a record that the others have deleted.
+func (p *Panel) MissedTombstones() []string { return p.invariants.MissedTombstones() }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"trial/checks"
 	"trial/clock"
@@ -33,9 +34,9 @@ func (x *precursor) mayAffect(v *checks.Violation, p *plan.Plan) bool {
 
 // precursors collects those events of a run that its result doesn't list with a time.
 type precursors struct {
-	list            []precursor
-	missedTombstone bool
-	topicIDs        map[string][16]byte
+	list             []precursor
+	missedTombstones []string // partitions
+	topicIDs         map[string][16]byte
 }
 
 func (p *precursors) onFault(at clock.Instant, f *faults.Fault) {
@@ -83,8 +84,11 @@ func (p *precursors) before(res *Result) string {
 		return "deleted records that reappeared (loss case S)"
 	case shows(checks.CaseUnreadable):
 		return "a partition that no replica may lead (loss case U)"
-	case p.missedTombstone:
-		return "a replica that missed a tombstone"
+	}
+	for _, name := range p.missedTombstones {
+		if name == res.Violations[0].Partition || strings.HasPrefix(name, "__") { // a coordinator's log can affect any partition
+			return "a replica of " + name + " that missed a tombstone"
+		}
 	}
 	return ""
 }

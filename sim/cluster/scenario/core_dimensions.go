@@ -13,9 +13,9 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// coreDimensions vary what the subjects of core leave fixed. A bug can't show while the value that its line compares is
-// always the same. Cheap choices are frequent, and those with more nodes or requests are rare. testdata/default-run.txt
-// lists what is still fixed, and why.
+// coreDimensions are the random choices that the default scenario adds to each workload. A pinned value hides bugs: with one
+// partition in __consumer_offsets, no bug in choosing a group's partition can show. Choices that add nodes or requests are
+// rare, because they cost more. testdata/default-run.txt lists what is still pinned, and why.
 var coreDimensions = []dimension{
 	{"release", 2, []choice{{share: 1, shape: func(p *plan.Plan, _ *engine.Stream) { p.Kafka = kafka.Release44 }}}},
 	{"timeouts", 3, []choice{{share: 1, shape: otherTimeouts}}},
@@ -37,9 +37,10 @@ var coreDimensions = []dimension{
 	{"configs", 0, []choice{{share: 1, odds: odds{withTableConfigs: always, withBatching: 6}}}},
 }
 
-// variesCore reports whether plans have the dimensions of core, or its aimed faults. Another engine runs too few seeds for rare
-// choices. Mode lossless tests the cluster of the caller, and simrun delivery one fault at a time.
-func variesCore(o *Options) bool {
+// allowsCoreDimensions reports whether plans may get coreDimensions and aimed faults. They don't on another engine, which runs
+// too few seeds for rare choices; in lossless mode, which tests the caller's own settings; or in simrun delivery, which tests
+// one fault at a time.
+func allowsCoreDimensions(o *Options) bool {
 	return ownClientsAndEngine(o) && freeTopics(o) && o.Mode != plan.Lossless && !o.steady
 }
 

@@ -54,7 +54,7 @@ func subjectOf(seed uint64, o *Options) *choice {
 
 // aimedLike returns a dimension that gives half of the plans of another scenario the faults and the odds of a subject.
 func aimedLike(subject *choice, aimed func(*plan.Plan, *engine.Stream)) []dimension {
-	like := choice{share: 1, odds: subject.odds, shape: quick, faultMix: subject.faultMix, moreFaults: aimed, possible: variesCore}
+	like := choice{share: 1, odds: subject.odds, shape: quick, faultMix: subject.faultMix, moreFaults: aimed, possible: allowsCoreDimensions}
 	return []dimension{{"aim", 1, []choice{like}}}
 }
 

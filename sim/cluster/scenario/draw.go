@@ -142,7 +142,7 @@ func scenarioOf(seed uint64, o *Options) (*Scenario, error) {
 	if sc.Name == plan.Core {
 		sc = sc.about(subjectOf(seed, o))
 	}
-	if sc.dimensions != nil && (sc.Name != plan.Core || variesCore(o)) {
+	if sc.dimensions != nil && (sc.Name != plan.Core || allowsCoreDimensions(o)) {
 		sc = sc.cross(seed, o)
 	}
 	return sc, nil

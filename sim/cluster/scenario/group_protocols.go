@@ -50,7 +50,8 @@ func migratesUnsafely(p *plan.Plan, c *plan.Client) bool {
 		slices.ContainsFunc(p.Clients, func(o plan.Client) bool { return o.Group == c.Group && o.Protocol == client.ConsumerProtocol })
 }
 
-// needsStableProtocol reports whether a member would migrate unsafely with the classic protocol.
+// needsStableProtocol reports whether a member is a cooperative exactly-once consumer. Such a member can process a record twice
+// if its group changes protocol (see migratesUnsafely).
 func needsStableProtocol(c *plan.Client) bool {
 	return c.Assignor == int(client.CooperativeSticky) && c.Promise == workload.ExactlyOnce
 }

@@ -39,6 +39,8 @@ func (p *partition) checkResponses() {
 			}
 			switch {
 			case r.inLog == nil && r.offset < p.log.End && (r.offset < p.log.Start || p.compacted()):
+			case r.inLog != nil && r.offset < p.log.Start && r.inLog.ShareRecord != got[0]:
+				// A follower can't detect that it diverges below the log start offset, so its files may keep other records there.
 			case r.inLog == nil || r.inLog.ShareRecord != got[0]:
 				fail(r.offset, "n%d has delivered a record at %s@%d that is not in the final log, so it was not committed", e.Broker, p.name, r.offset)
 			case committed && r.inLog.Aborted && !p.undecided(r):

@@ -126,3 +126,19 @@ func TestADeletedOpenTransactionExplainsMissingProgress(t *testing.T) {
 		}
 	}
 }
+
+func TestADeletedRecordOnDiskSaysNothingAboutADelivery(t *testing.T) {
+	other := first
+	other.LeaderEpoch++
+	for start, failures := range []int{1, 0} {
+		s := script{Run: Run{
+			Brokers: 1, Settings: []Settings{{Broker: 1, Group: "g", Limit: 5, Lock: lock, Earliest: true}},
+			Logs: map[checks.Part]*Log{part: {Records: []Record{{ShareRecord: other}}, Start: int64(start), HW: 1, End: 1, Stable: 1}},
+		}}
+		s.begin()
+		s.acquire("m", 1)
+		if found := Check(&s.Run, &checks.Allowances{}); int(found.Rule("S6").Failed) != failures {
+			t.Errorf("log start offset %d: violations %v", start, found.Violations())
+		}
+	}
+}

@@ -138,7 +138,8 @@ func (c *member) decide(m *Model, node int32) decision {
 	return d
 }
 
-// withoutGroup decides for a group that has no record, or has another type than the heartbeat. other is nil in the first case.
+// withoutGroup returns the valid responses to a request for a group that doesn't exist, in which case other is nil, or that has
+// another type, such as a share group that gets a ConsumerGroupHeartbeat.
 func (c *member) withoutGroup(other *membership.Group) decision {
 	joins := slices.Contains(heartbeats, c.key) && c.epoch == 0
 	switch {

@@ -330,6 +330,10 @@ func (c *Checker) onPartitionFact(n int, f engine.Fact) {
 		c.onFollower(n, &f)
 	case view.HWMoved:
 		c.onHW(n, &f)
+	case view.ISRProposed:
+		c.onProposed(&f)
+	case view.ISRChangeFailed:
+		c.onChangeFailed(&f)
 	case view.FollowerFetched:
 		c.onFetched(n, &f)
 	case view.ProduceAcked:

@@ -162,6 +162,8 @@ func TestReplicationRules(t *testing.T) {
 			w.fetched(1, 0, 2, 3)
 			w.advance(1, 0, 2, 1, 2)
 		}},
+		{name: "W4 allowed: a delayed request adds a replica after its retry was refused", events: afterRefusedExpansion(func(*world) {})},
+		{name: "W4 the leader has proposed the refused replica again", want: []string{"W4"}, events: afterRefusedExpansion(proposeThird)},
 		{name: "W4 allowed: the controller accepted a smaller ISR, and the leader gets the response before any node applies the record", events: func(w *world) {
 			w.fact(1, view.AlterPartitionAccepted{TP: tp, Broker: 1, AskedPartitionEpoch: 1, PartEpochNow: 1, ISR: []view.ISRMember{{Broker: 1, Epoch: 1}, {Broker: 2, Epoch: 2}}})
 			w.append(0, 1, 2)

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"trial/checks"
+	"trial/checks/bytes"
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine/kafka/view"
@@ -84,5 +85,19 @@ func TestAGroupLeaderDoesNotIgnorePartitionsWithoutAnOwner(t *testing.T) {
 		{name: "its metadata lack the topic", cfg: cfg, events: settled(1, "a", 0)},
 		{name: "no member subscribes to the topic", cfg: cfg, events: settled(1, "b", 1)},
 		{name: "the log has another generation", cfg: cfg, events: settled(2, "a", 1)},
+	})
+}
+
+func TestAGenerationMayRepeatAnInstanceOnlyAfterAMissedTombstone(t *testing.T) {
+	twins := func(replicas checks.LogState) func(*world) {
+		return func(w *world) {
+			p := w.part()
+			p.cleaned, p.generations = &cleaned{replicas: replicas}, map[string]*bytes.GroupRecord{}
+			w.onGeneration(p, &bytes.GroupRecord{Group: "g", Members: []bytes.GroupMember{{ID: "a", Instance: "i"}, {ID: "b", Instance: "i"}}})
+		}
+	}
+	run(t, []testCase{
+		{name: "G1 no tombstone was missed", want: []string{"G1"}, events: twins(checks.Complete)},
+		{name: "a tombstone was missed", events: twins(checks.Untrusted)},
 	})
 }

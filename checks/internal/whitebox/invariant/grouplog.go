@@ -342,6 +342,9 @@ func (c *Checker) onGeneration(p *partition, r *bytes.GroupRecord) {
 	if r.Generation < was && p.isComplete() {
 		c.r.g1.Fail(-1, c.now, p.where(r.RecordAt), "the generation of group %q decreased from %d to %d", r.Group, was, r.Generation)
 	}
+	if p.replicaLogs() == checks.Untrusted {
+		return // after a missed tombstone, a downgrade to the classic protocol can convert a member that has left
+	}
 	owner, static := map[bytes.NamedPartition]string{}, map[string]string{}
 	for _, m := range r.Members {
 		if twin, taken := static[m.Instance]; taken && m.Instance != "" {

@@ -72,6 +72,7 @@ func (c *Checker) advanced(n int, p *partition, r *replica, f *view.HWMoved) {
 		c.onCommitted(p, from)
 	}
 	for _, m := range f.MaximalISR {
+		p.rep(c.node(m)).withdrawn = false
 		// A leader with old metadata may count a replica that the controller has removed because of its crash.
 		if o := p.rep(c.node(m)); o.open && (!p.reg.known || has(p.reg.isr, m)) {
 			o.crashed = false
@@ -103,7 +104,7 @@ func (c *Checker) quorumSuperset(n int, p *partition, f *view.HWMoved) {
 	}
 	for _, list := range [2][]int32{p.reg.isr, p.reg.elr} {
 		for _, m := range list {
-			if !has(f.MaximalISR, m) && p.member(m) && !p.rep(c.node(m)).eligibleEarly {
+			if !has(f.MaximalISR, m) && p.member(m) && !c.mayLag(p, c.node(m)) {
 				c.r.w4.Fail(-1, c.now, p.where(f.To),
 					"n%d moved the high watermark of %s to %d with the maximal ISR %v, but the controller's ISR or ELR (partition epoch %d) includes n%d",
 					c.id(n), p.name, f.To, f.MaximalISR, p.reg.partitionEpoch, m)

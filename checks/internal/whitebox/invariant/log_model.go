@@ -84,6 +84,7 @@ type replica struct {
 	// eligibleEarly: the replica is in the ELR because of a new min.insync.replicas that its leader may
 	// not have applied yet. So it can lack committed records (case N).
 	eligibleEarly bool
+	withdrawn     bool // the leader has withdrawn its proposal to add the replica to the ISR, and hasn't counted it since
 
 	producers *producerState // state of the producers after all batches of log; nil until it is needed
 	groups    *groupReplay   // cache; reset by truncation, compaction and recovery

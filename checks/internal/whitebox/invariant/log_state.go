@@ -22,9 +22,14 @@ func (c *Checker) ReplicaLogs(name string) (worst checks.LogState) {
 	return worst
 }
 
-// MissedTombstone reports whether a replica of a compacted log may keep a record that the others have deleted.
-func (c *Checker) MissedTombstone() bool {
-	return slices.ContainsFunc(c.parts, func(p *partition) bool { return p.cleaned != nil && p.cleaned.replicas == checks.Untrusted })
+// MissedTombstones returns the compacted partitions in which a replica may keep a record that the others have deleted.
+func (c *Checker) MissedTombstones() (names []string) {
+	for _, p := range c.parts {
+		if p.cleaned != nil && p.cleaned.replicas == checks.Untrusted {
+			names = append(names, p.name)
+		}
+	}
+	return names
 }
 
 func (l *logModel) replicaLogs() checks.LogState {

@@ -89,7 +89,8 @@ func (a *missedAssignments) list() (all []checks.MissedAssignment) {
 	return all
 }
 
-// MissedAssignmentSince reports whether a client has been unaware of its assignment at any time since an instant.
+// MissedAssignmentSince reports whether, at any time since the given one, a client didn't know its partitions because the
+// KIP-848 heartbeat that changed them was delayed.
 func (c *Checker) MissedAssignmentSince(client engine.NodeID, since clock.Instant) bool {
 	return slices.ContainsFunc(c.assignments.missed, func(m missedAssignment) bool { return m.Client == client && m.to >= since })
 }

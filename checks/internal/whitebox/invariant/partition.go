@@ -210,7 +210,7 @@ func (c *Checker) incomplete(p *partition, n int) bool {
 		return false
 	}
 	r := &p.reps[n]
-	if !r.open || r.lossy || r.eligibleEarly || !p.member(c.id(n)) {
+	if !r.open || r.lossy || c.mayLag(p, n) || !p.member(c.id(n)) {
 		return false
 	}
 	if p.lastUncleanEpoch() > p.led {
