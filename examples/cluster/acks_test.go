@@ -32,13 +32,13 @@ func TestAcksAllLosesNothing(t *testing.T) {
 
 func TestAcksOneLosesRecords(t *testing.T) {
 	cfg := config("2")
-	cfg.WantFailure = "acks=1"
+	cfg.WantCode = "acks-1"
 	simtest.Run(t, cfg, func(c *simtest.Cluster) { send(c, simtest.Acks("1")) })
 }
 
 func TestMinISROneLosesRecords(t *testing.T) {
 	cfg := config("1")
-	cfg.WantFailure = "min.insync.replicas=1"
+	cfg.WantCode = "min-insync-replicas-1"
 	simtest.Run(t, cfg, func(c *simtest.Cluster) { send(c, simtest.Acks("all")) })
 }
 
@@ -74,7 +74,7 @@ func loseAnAck(idempotence bool) func(*simtest.Cluster) {
 }
 
 func TestRetriesWriteDuplicates(t *testing.T) {
-	simtest.Run(t, simtest.Config{Topics: config("2").Topics, WantFailure: "Once"}, loseAnAck(false))
+	simtest.Run(t, simtest.Config{Topics: config("2").Topics, WantCode: "repeated"}, loseAnAck(false))
 }
 
 func TestIdempotenceDeduplicates(t *testing.T) {

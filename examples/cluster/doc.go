@@ -1,3 +1,3 @@
 // Package cluster has the tests of docs/start/cluster.md: what acks, the ISR, idempotence, rebalances and the three delivery
-// semantics guarantee, and what they do not. A test with WantFailure passes because it finds the failure; -v prints it.
+// semantics guarantee, and what they do not. A test with WantCode passes because it finds the failure; -v prints it.
 package cluster

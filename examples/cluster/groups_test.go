@@ -50,7 +50,7 @@ func TestAtLeastOnce(t *testing.T) {
 
 func TestAtLeastOnceHasDuplicates(t *testing.T) {
 	cfg := config("2")
-	cfg.WantFailure = "billed.Once"
+	cfg.WantCode = "repeated"
 	simtest.Run(t, cfg, func(c *simtest.Cluster) { billing(c, false).Once(c.Acked("orders")) })
 }
 

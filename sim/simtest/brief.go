@@ -17,6 +17,7 @@ type brief struct {
 	// TellsLoss is set if its cause and events already show how the brokers lost a record.
 	TellsLoss bool
 	Told      *overview.Story // for the HTML report
+	Identity  identity
 }
 
 // violate fails the run with a violated guarantee. place precedes the headline, and code has the lines that explain the program's part.
@@ -24,11 +25,16 @@ func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
 	head := place + f.Title() + promise.Labelled("expected", f.Expected) + promise.Labelled("actual", f.Actual) +
 		promise.Labelled("cause", f.Why()) + promise.Labelled("fix", f.Should()) + code
 	text, told := head+f.Story.Details(), new(overview.StoryOf(f))
+	id := identity{Codes: f.Codes()}
+	if c.cfg.WantFailure != "" {
+		id.Released = f.Released()
+		id.Released.Text = place + strings.TrimSpace(id.Released.Text)
+	}
 	c.mu.Lock()
 	if c.seen.Briefs == nil {
 		c.seen.Briefs = map[string]brief{}
 	}
-	c.seen.Briefs[text] = brief{strings.Join(append([]string{head}, f.Brief()...), "\n  "), f.Suspects(), f.BlamesWeakAcks(), told}
+	c.seen.Briefs[text] = brief{strings.Join(append([]string{head}, f.Brief()...), "\n  "), f.Suspects(), f.BlamesWeakAcks(), told, id}
 	if len(c.fails) == 0 {
 		c.seen.Told = told
 	}

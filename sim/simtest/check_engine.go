@@ -35,7 +35,7 @@ import (
 // history. The -artifacts flag keeps the nodes' output and a file for "simrun accept".
 //
 // CheckEngine reads these Config fields: Engine, Brokers, Set, Faults (Budget or Unbounded), FaultsFor, Seeds,
-// SeedsFor, WantFailure, ShrinkRuns and Plan.
+// SeedsFor, WantCode, WantFailure, ShrinkRuns and Plan.
 func CheckEngine(t *testing.T, cfg Config, scenarios ...string) {
 	t.Helper()
 	e, err := cfg.engineToCheck()
@@ -62,8 +62,8 @@ func CheckEngine(t *testing.T, cfg Config, scenarios ...string) {
 	c.test()
 	c.found = cfg.reportFeatures(t, e) || c.found
 	t.Log(escape.Text(c.summary.Text() + engineLimits(e, c.notes)))
-	if cfg.WantFailure != "" && !c.found && !t.Failed() {
-		t.Errorf("Config.WantFailure: no run failed with %q", cfg.WantFailure)
+	if cfg.expectsFailure() && !c.found && !t.Failed() {
+		t.Error(cfg.notFoundText())
 	}
 }
 
@@ -153,7 +153,7 @@ func (c *engineCheck) tellRun(o *search.Outcome) {
 	switch {
 	case !res.Failed():
 		t.Logf("pass: %d records acknowledged, %d delivered, %s", res.Acked, res.Delivered, count(int(res.Faults), "fault"))
-	case c.cfg.wants(res.Sentence()):
+	case c.cfg.wants(res.Sentence(), identity{Codes: []string{res.First()}}):
 		t.Log("the wanted failure: ", escape.Text(res.Sentence()))
 		c.found = true
 	default:

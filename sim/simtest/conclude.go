@@ -55,8 +55,8 @@ func (x *executor) decide() {
 		t.Fail()
 	case v == verdict.None:
 		x.fail(noVerdictKind, "", "NO VERDICT after "+count(x.passes, "run")+": "+strings.Join(f.Undone, "; ")+x.remedy())
-	case x.cfg.WantFailure != "" && x.passes > 0:
-		t.Errorf("Config.WantFailure: no run failed with %q (%s, with %v)", x.cfg.WantFailure, count(x.passes, "run"), x.occurred)
+	case x.cfg.expectsFailure() && x.passes > 0:
+		t.Errorf("%s (%s, with %v)", x.cfg.notFoundText(), count(x.passes, "run"), x.occurred)
 	case v == verdict.FailStrict:
 		x.fail(strictKind, "", "Config.Strict: "+x.strictText(f))
 	case x.passes > 0:
@@ -127,7 +127,7 @@ func (x *executor) complain(shortfalls []verdict.Shortfall) {
 	for _, shortfall := range shortfalls {
 		x.leaveOut(t, shortfall.Subject, shortfall.Text)
 	}
-	if i := slices.IndexFunc(complaints, func(c verdict.Shortfall) bool { return x.cfg.wants(c.Text) }); i >= 0 {
+	if i := slices.IndexFunc(complaints, func(c verdict.Shortfall) bool { return x.cfg.wants(c.Text, identity{}) }); i >= 0 {
 		t.Log("the wanted failure: ", escape.Text(complaints[i].Text))
 		x.found = true
 		return

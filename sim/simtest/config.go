@@ -91,9 +91,13 @@ type Config struct {
 	// Parallel lets Run use all cores, with the same results. The test function is then called concurrently, so it must
 	// not modify outside variables. Live always uses all cores.
 	Parallel bool
-	// WantFailure marks a test that is expected to find a known bug. The test passes at the first failure that contains
-	// this text, such as "AtLeastOnce", and fails if there is none. If random faults caused the failure, its plan is
-	// saved and runs first from then on.
+	// WantCode marks a test that is expected to find a known bug. The test passes at the first failure with this code,
+	// and fails if there is none. A report lists its codes after "code:". They name the symptom ("lost", "repeated",
+	// "reordered", "still-waiting"), the cause ("commit-before-work", "acks-1") or the violated rule ("L3"), and never
+	// change. If random faults caused the failure, its plan is saved and runs first from then on.
+	WantCode string
+	// WantFailure is like WantCode, but expects a part of the failure's text. Use it for your own messages, as from
+	// Errorf. It also matches what earlier releases printed. If both fields are set, one failure must match both.
 	WantFailure string
 
 	// ShrinkRuns and ShrinkTime limit the number of runs spent on shrinking, and their total virtual time. By default,
@@ -221,8 +225,9 @@ func (c Config) selection() service.Selection {
 // checkGuided returns an error for a field that has no effect when a tool chooses the runs, whose number the flag sets.
 func (c Config) checkGuided(tool, flag string) error {
 	switch {
-	case c.WantFailure != "":
-		return fmt.Errorf("WantFailure needs simtest.Run or simtest.Live, because %s stops at the first failure", tool)
+	case c.expectsFailure():
+		field, _ := c.expectation()
+		return fmt.Errorf("%s needs simtest.Run or simtest.Live, because %s stops at the first failure", field, tool)
 	case c.SeedsFor != 0:
 		return fmt.Errorf("SeedsFor needs simtest.Run or simtest.Live; for %s, use %s", tool, flag)
 	}

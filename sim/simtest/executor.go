@@ -53,7 +53,7 @@ const warningRuns = 20
 func (r *runner) newExecutor(t testing.TB) *executor {
 	t.Helper()
 	x := &executor{runner: r, ctx: context.Background(), t: t, root: t}
-	p := search.Plan{Trial: r.trialName(), Mistakes: r.mistakes(t), Jobs: 1, KeepGoing: r.cfg.KeepGoing && r.cfg.WantFailure == ""}
+	p := search.Plan{Trial: r.trialName(), Mistakes: r.mistakes(t), Jobs: 1, KeepGoing: r.cfg.KeepGoing && !r.cfg.expectsFailure()}
 	if r.procs != nil && !selectsSubtests(t) {
 		p.Jobs = cap(slots)
 	} else if r.isParallel() && !selectsSubtests(t) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"trial/clock"
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
@@ -18,6 +19,9 @@ const losslessKey = "lossless"
 
 // permittedLoss follows the number of lost records in the text of that failure.
 const permittedLoss = ", as the configuration permits"
+
+// riskCode turns an unsafe setting into its code: acks=1 into acks-1, and min.insync.replicas=1 into min-insync-replicas-1.
+var riskCode = strings.NewReplacer(".", "-", "=", "-", " ", "-")
 
 // durability is what a run shows about the safety of its acknowledged records.
 type durability struct {
@@ -49,9 +53,11 @@ func (c *Cluster) judgeLosses(r *cluster.Result) {
 	default:
 		return
 	}
+	c.seen.Loss = identity{Codes: []string{string(promise.Lost)}, Released: promise.Released{Text: releasedLoss(r)}}
 	for _, risk := range r.Risks {
-		if run.Allows(risk, r) { // WantFailure must not match the others
+		if run.Allows(risk, r) { // a test must not be able to expect the others
 			text += "\n  unsafe: " + risk.String()
+			c.seen.Loss.Codes = append(c.seen.Loss.Codes, riskCode.Replace(risk.Setting))
 		} else {
 			c.line("also unsafe, but not the cause of this loss: %v", risk)
 		}

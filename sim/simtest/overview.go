@@ -168,7 +168,8 @@ func (r *runner) overview(failed bool) overview.Trial {
 		page.Verdict, page.Words = "fail", "FAIL"
 		page.Headline = cmp.Or(first, &overview.Story{Headline: "The test failed; see go test's output"}).Headline
 	case r.found:
-		page.Headline = fmt.Sprintf("The test found the failure that Config.WantFailure expects: %q", r.cfg.WantFailure)
+		field, value := r.cfg.expectation()
+		page.Headline = "The test found the failure that Config." + field + " expects: " + value
 	case len(r.facts.Shortfalls) > 0:
 		page.Words, page.Shortfalls = "PASS (INCOMPLETE)", r.shortfalls()
 	}

@@ -1,9 +1,41 @@
 package simtest
 
-import "strings"
+import (
+	"fmt"
+	"strings"
 
-// releasedWording turns this package's failure texts into those of earlier releases, which Config.WantFailure must still match. It
-// pairs today's phrase with the released one; add a pair whenever a phrase changes.
+	"trial/sim/cluster"
+	"trial/sim/cluster/run"
+)
+
+// Config.WantFailure must match what earlier releases printed, so this file is frozen. See promise.Released for violated guarantees.
+
+// releasedLoss returns what releases printed for a run in which the brokers lost records.
+func releasedLoss(r *cluster.Result) string {
+	text := fmt.Sprintf("%d acknowledged records are lost, as the configuration permits", r.Lost)
+	if r.Lost == 1 {
+		text += "\n1 acknowledged record is lost, as the configuration permits"
+	}
+	for _, risk := range r.Risks {
+		if run.Allows(risk, r) {
+			risk.Effect = releasedRisks[risk.Setting]
+			text += "\n  unsafe: " + risk.String()
+		}
+	}
+	return text
+}
+
+var releasedRisks = map[string]string{
+	"acks=0":                              "waits for no broker",
+	"acks=1":                              "waits only for the leader",
+	"replication factor 1":                "keeps the only copy in memory until it is synced",
+	"min.insync.replicas=1":               "is Kafka's default, and lets the ISR shrink to the leader",
+	"eligible.leader.replicas.version=0":  "lets the last in-sync replica lead again after it has lost data",
+	"unclean.leader.election.enable=true": "lets a replica lead that lacks records",
+}
+
+// releasedWording pairs the phrases of this package's usage errors with older ones. These errors have no code, so they keep their
+// words; TestUsageErrorsKeepTheirReleasedWords checks that.
 var releasedWording = strings.NewReplacer(
 	", so it tests nothing; pass this Effects to the service, or remove the check",
 	", so it tests nothing; give the service the Effects with this name, or remove the promise",
@@ -11,7 +43,6 @@ var releasedWording = strings.NewReplacer(
 	" compares with no record, so it checks nothing: no record was acknowledged. If this can happen, set",
 	"this fault's trigger or injection point never occurred, so it tests nothing; fix or remove it",
 	"the trigger or the moment of this fault has not come, so it tests nothing; correct or remove it",
-	"1 acknowledged record is lost", "1 acknowledged records are lost",
 	"no fault hit a client in ", "no fault has hit a client in ",
 	"so Config.Faults was not tested: ", "so they do not test what Config.Faults names: ",
 	"before Calm, or use simtest.Brokers", "before Calm, or write simtest.Brokers",

@@ -104,6 +104,7 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	b.WriteString(o.access())
 	b.WriteString(o.faultsExcept(len(was.struck()), how.runs, o.faultsInEvents()))
 	b.WriteString(o.reduced(a.sizes))
+	b.WriteString(o.codeLine())
 	b.WriteString(how.note)
 	if numbers := a.round.Numbers(); numbers != "" {
 		b.WriteString("config: this run used " + numbers + "; to prevent that, set these numbers in the Config\n")

@@ -90,7 +90,7 @@ type runner struct {
 	seeds  gotest.Seeds
 	fuzzed string // the subtest of the input that the fuzzer has selected and stores, or ""
 	over   bool   // the process of a run has made it
-	found  bool   // the failure of Config.WantFailure
+	found  bool   // the failure of Config.WantCode or Config.WantFailure
 
 	*totals
 	drawn *property.Case // nil unless rapid has chosen the run
@@ -174,6 +174,7 @@ type seen struct {
 	Broken     string
 	Mistakes   map[string][]baseline.Entry // by the keys of their failures
 	Briefs     map[string]brief            // by the texts of their failures
+	Loss       identity                    // of the failure with losslessKey
 	Met        search.Met
 	Killed     []string // see search.Outcome
 	Windows    service.Windows

@@ -118,9 +118,9 @@ func (r *runner) store(t testing.TB, in *input, o *outcome) {
 	r.keep(t, in, a.text(escape.Text(r.name+" failed with this seed and these faults, and now runs them first as a regression case.\nThe test ignores the settings below, and uses its current Config.")))
 }
 
-// mayStore reports whether the config lets a failure be stored. With WantFailure, another failure would hide the wanted one.
+// mayStore reports whether the config lets a failure be stored. If it expects a failure, another failure would hide the wanted one.
 func (r *runner) mayStore(in *input, isWanted bool) bool {
-	expected := r.cfg.WantFailure != "" && !isWanted || r.cfg.Mutant != "" || r.cfg.KeepGoing
+	expected := r.cfg.expectsFailure() && !isWanted || r.cfg.Mutant != "" || r.cfg.KeepGoing
 	return !in.final && in.stored == "" && !expected && !r.seeds.Pinned
 }
 

@@ -1,24 +1,90 @@
 package simtest
 
 import (
+	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
+	"trial/checks"
 	"trial/internal/escape"
 	"trial/internal/report/overview"
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
+	"trial/internal/xslices"
 )
 
-// wants reports whether the text is that of the failure which the test expects, in today's words or in those of an earlier release.
-func (c Config) wants(text string) bool {
-	return c.WantFailure != "" && strings.Contains(promise.WithReleasedWording(text)+"\n"+releasedWording.Replace(text), c.WantFailure)
+// identity is what a test can expect of a failure, beside its text.
+type identity struct {
+	Codes    []string         // for Config.WantCode
+	Released promise.Released // for Config.WantFailure
 }
 
-// isWanted reports whether a run has that failure. A loss and the check that it fails are one failure, in either order.
+func (c Config) expectsFailure() bool { return c.WantCode != "" || c.WantFailure != "" }
+
+// expectation returns the name of the field that expects a failure, and what it expects, for messages.
+func (c Config) expectation() (field, value string) {
+	switch {
+	case c.WantCode == "":
+		return "WantFailure", strconv.Quote(c.WantFailure)
+	case c.WantFailure == "":
+		return "WantCode", strconv.Quote(c.WantCode)
+	}
+	return "WantCode", fmt.Sprintf("%q and the text %q", c.WantCode, c.WantFailure)
+}
+
+// notFoundText says that no run had the failure which the test expects.
+func (c Config) notFoundText() string {
+	field, value := c.expectation()
+	return "Config." + field + ": no run failed with " + value
+}
+
+// wants reports whether a failure is the one that the test expects.
+func (c Config) wants(text string, id identity) bool {
+	if !c.expectsFailure() || c.WantCode != "" && !slices.Contains(id.Codes, c.WantCode) {
+		return false
+	}
+	return id.Released.Contains(text, c.WantFailure) || strings.Contains(releasedWording.Replace(text), c.WantFailure)
+}
+
+// identityOf returns that of one of the run's failures. Those that the test reports itself have no code.
+func (o *outcome) identityOf(f failure) identity {
+	switch {
+	case f.key == losslessKey:
+		return o.Loss
+	case checks.RuleTitle(f.key) != f.key:
+		return identity{Codes: []string{f.key}}
+	}
+	return o.Briefs[f.text].Identity
+}
+
+// codeLine returns the line of a report with the codes that Config.WantCode accepts, or "".
+func (o *outcome) codeLine() string {
+	var codes []string
+	for i, f := range o.fails {
+		if o.isPartOfFirst(i) {
+			for _, code := range o.identityOf(f).Codes {
+				codes = xslices.AppendNew(codes, code)
+			}
+		}
+	}
+	if codes == nil {
+		return ""
+	}
+	return "code:   " + strings.Join(codes, ", ") + " (set Config.WantCode to expect this failure)\n"
+}
+
+// isPartOfFirst reports whether the failure with an index belongs to the first. A loss and the check that it fails are one
+// failure, in either order.
+func (o *outcome) isPartOfFirst(i int) bool {
+	return i == 0 || o.fails[i].key == losslessKey || o.followsLoss(i)
+}
+
+// isWanted reports whether a run has the failure that the test expects.
 func (c Config) isWanted(o *outcome) bool {
 	for i, f := range o.fails {
-		if (i == 0 || f.key == losslessKey || o.followsLoss(i)) && c.wants(f.text) {
+		if o.isPartOfFirst(i) && c.wants(f.text, o.identityOf(f)) {
 			return true
 		}
 	}

@@ -81,7 +81,7 @@ func TestWantFailureMatchesTheWordingOfEarlierReleases(t *testing.T) {
 		"the trigger or the moment of this fault has not come":                       neverCame,
 		"there is no verdict about the service, because no service has reached":      noVerdict(noDiallerText)[0].text,
 	} {
-		if !(Config{WantFailure: released}).wants(today) {
+		if !(Config{WantFailure: released}).wants(today, identity{}) {
 			t.Errorf("%q does not match %q", released, today)
 		}
 	}

@@ -73,6 +73,7 @@ type Failure struct {
 	steps     FaultSteps // of the run
 	ofVaried  bool       // Record is a varied one
 	firstStep *Step      // see retell
+	withdrawn Code       // the cause that WithdrawCause removed; releases may have printed it
 	isRefuted bool
 	ofLoss
 }
@@ -195,7 +196,19 @@ func (f *Failure) Dropped() {
 }
 
 // WithdrawCause removes the cause and the advice from the report. What baselines compare stays.
-func (f *Failure) WithdrawCause() { f.Reason, f.Code, f.Advice.Text = "", "", "" }
+func (f *Failure) WithdrawCause() {
+	f.withdrawn = cmp.Or(f.Code, f.withdrawn)
+	f.Reason, f.Code, f.Advice.Text = "", "", ""
+}
+
+// Codes returns what identifies the failure, whatever its wording: its symptom, and its cause if that is known.
+func (f *Failure) Codes() []string {
+	symptom := string(f.Kind)
+	if f.Kind == Lost && f.Loss == StillWaiting {
+		symptom = string(StillWaiting)
+	}
+	return strings.Fields(symptom + " " + string(f.Code))
+}
 
 // BlamesError reports whether only an exception in the service's code is the evidence for the cause.
 func (f *Failure) BlamesError() bool { return f.Code == whyErrorThenCommit }

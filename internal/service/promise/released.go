@@ -6,15 +6,14 @@ import (
 	"sync"
 )
 
-// WithReleasedWording returns the text of a failure, followed by the phrases that earlier releases printed for it. Released tests
-// expect a failure by a part of its text (simtest.Config.WantFailure), and a new wording must not break them. Nothing prints the result.
-func WithReleasedWording(text string) string {
+// withOlderWording returns a text in the words of released_text.txt, followed by the phrases that still earlier releases printed for it.
+func withOlderWording(text string) string {
 	if !strings.Contains(text, "\n  cause: ") && eventLine.MatchString(text) {
 		text += "\n" + withdrawn
 	}
-	for i, today := range todaysPhrases() {
-		for _, match := range today.FindAllStringSubmatchIndex(text, -1) {
-			text += "\n" + string(today.ExpandString(nil, reworded[i].released, text, match))
+	for i, newer := range newerPhrases() {
+		for _, match := range newer.FindAllStringSubmatchIndex(text, -1) {
+			text += "\n" + string(newer.ExpandString(nil, reworded[i].older, text, match))
 		}
 	}
 	for _, advice := range unnamedAdvice.FindAllStringSubmatch(text, -1) {
@@ -31,10 +30,10 @@ var (
 	machineName   = regexp.MustCompile(`s  (\S+) (?:consumed|received|produced|sent|committed|processed) `)
 )
 
-var todaysPhrases = sync.OnceValue(func() (all []*regexp.Regexp) {
+var newerPhrases = sync.OnceValue(func() (all []*regexp.Regexp) {
 	values := strings.NewReplacer(`\{\}`, `([^\s()]+)`, `\{\*\}`, `(.*)`)
 	for _, x := range reworded {
-		all = append(all, regexp.MustCompile(values.Replace(regexp.QuoteMeta(x.today))))
+		all = append(all, regexp.MustCompile(values.Replace(regexp.QuoteMeta(x.newer))))
 	}
 	return all
 })
@@ -49,9 +48,9 @@ why: given up: … received it and went on with later records, and no attempt fo
 why: still waiting: no consumer has received it; the run does not show the cause
 its statement at … left no committed change; it was not repeated, and yet … succeeded and … got an effect after the later record …`
 
-// reworded maps today's phrases to the released ones. {} matches a word and {*} the rest of a phrase; … stands for a value that today's
-// phrase lacks. An entry also applies to the results of those before it. Add one whenever a phrase changes.
-var reworded = []struct{ today, released string }{
+// reworded maps the phrases of released_text.txt to older ones. Both are frozen, so never add an entry. {} matches a word and {*} the
+// rest of a phrase; … stands for a value that the newer phrase lacks. An entry also applies to the results of those before it.
+var reworded = []struct{ newer, older string }{
 	// Events.
 	{"{} produced (acked{*}", "load produced $1 (acked$2"},
 	{"{} produced in a transaction", "load produced $1 in a transaction"},

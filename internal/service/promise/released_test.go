@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"trial/internal/xslices"
 )
 
 // samples returns failures by name: one for each way to lose a record, and those of generated runs.
@@ -25,6 +27,29 @@ func samples(t *testing.T) map[string]*Failure {
 // betweenPhrases matches the values of a run, and the joints of clauses.
 var betweenPhrases = regexp.MustCompile(`\S*\d[^\s,;:)]*|; |, and |[()]|\. The two`)
 
+// rewordedAs returns a failure as a later release might word it: with the same codes and values, and none of today's sentences.
+func rewordedAs(f *Failure) (r Released, today string) {
+	g := *f
+	g.Headline, g.Reason, g.Advice.Text, g.Intro = "?", "?", "?", nil
+	g.Events = xslices.Map(f.Events, func(e Event) Event { e.Text = "?"; return e })
+	return g.Released(), strings.Join(xslices.Filter(strings.Fields(f.Text()+" "+f.Should()), hasDigitOrCapital.MatchString), " ? ")
+}
+
+// testdata/released_6514e04b.txt has the last text that WantFailure matched directly, each line after the name of its sample.
+func TestWholeReleasedLinesMatchWhateverTheTextIsNow(t *testing.T) {
+	all := samples(t)
+	released, err := os.ReadFile("testdata/released_6514e04b.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(released)) {
+		name, old, _ := strings.Cut(strings.TrimSpace(line), "\t")
+		if r, today := rewordedAs(all[name]); !r.Contains(today, old) {
+			t.Errorf("%s: %q does not match", name, old)
+		}
+	}
+}
+
 // testdata/released.txt has lines that the last release with the old wording printed, each after the name of its sample.
 func TestEachReleasedPhraseStillMatches(t *testing.T) {
 	released, err := os.ReadFile("testdata/released.txt")
@@ -35,11 +60,11 @@ func TestEachReleasedPhraseStillMatches(t *testing.T) {
 	for line := range strings.Lines(string(released)) {
 		name, old, _ := strings.Cut(line, "\t")
 		f := all[name]
-		today := f.Title() + Labelled("cause", f.Why()) + Labelled("fix", f.Should()) + f.Story.Details()
-		text := WithReleasedWording(today)
+		r, today := rewordedAs(f)
+		r.Text = withOlderWording(r.Text) // once for all phrases
 		for _, phrase := range betweenPhrases.Split(old, -1) {
-			if phrase = strings.Trim(phrase, " ,;:.\n"); !strings.Contains(text, phrase) {
-				t.Errorf("%s: %q does not match:\n%s", name, phrase, today)
+			if phrase = strings.Trim(phrase, " ,;:.\n"); !r.Contains(today, phrase) {
+				t.Errorf("%s: %q does not match:\n%s", name, phrase, f.Text())
 			}
 		}
 	}
@@ -48,14 +73,15 @@ func TestEachReleasedPhraseStillMatches(t *testing.T) {
 func TestReleasedPhrasesMatchOnlyTheirOwnFailures(t *testing.T) {
 	s := newScene(t, "a", "b")
 	losses["a commit during the send"].play(s)
-	text := WithReleasedWording(s.broken(AtLeastOnce).Text())
+	f := s.broken(AtLeastOnce)
 	for phrase, want := range map[string]bool{"why: committed before its work": true, "right: app-1 should have committed at most": true, "fault: kill app-1": true,
-		"given up": false, "delivered twice": false, "does not show the cause": false, "acks=1": false} {
-		if strings.Contains(text, phrase) != want {
+		"given up": false, "delivered twice": false, "does not show the cause": false, "acks=1": false,
+		"app-9 committed before": false, "n9": false, "more than once": false, "was not retried": false} {
+		if f.Released().Contains(f.Text(), phrase) != want {
 			t.Errorf("%q matches: %v", phrase, !want)
 		}
 	}
-	if text := "the test failed"; WithReleasedWording(text) != text {
+	if text := "the test failed"; withOlderWording(text) != text {
 		t.Error("another failure gets phrases")
 	}
 }
