@@ -177,6 +177,14 @@ func (m *Machine) HasThread(id int) bool {
 	return ok && (id < 0 || c.HasThread(id))
 }
 
+// ThreadExit returns when the thread exited whose last output was at a time. It returns 0 if that is not known.
+func (m *Machine) ThreadExit(printed time.Duration) time.Duration {
+	if c, ok := m.agentHost(); ok {
+		return c.ThreadExit(printed)
+	}
+	return 0
+}
+
 // CodeText returns a line as moments and reports name it.
 func (w *World) CodeText(path string, line int) string {
 	var all []string

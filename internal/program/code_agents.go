@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"time"
 
 	"trial/internal/program/supervisor"
 )
@@ -57,6 +58,7 @@ type agentHost interface {
 	ChangeFlag(table, index int, set, unset byte)
 	Content(path string) []byte
 	HasThread(id int) bool
+	ThreadExit(printed time.Duration) time.Duration
 }
 
 func (m *Machine) agentHost() (agentHost, bool) {

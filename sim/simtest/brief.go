@@ -36,7 +36,7 @@ func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
 	}
 	c.seen.Briefs[text] = brief{strings.Join(append([]string{head}, f.Brief()...), "\n  "), f.Suspects(), f.BlamesWeakAcks(), told, id}
 	if len(c.fails) == 0 {
-		c.seen.Told = told
+		c.seen.Told, c.seen.Interruption = told, f.Interruption()
 	}
 	c.mu.Unlock()
 	c.failed(failure{key, c.now(), text})

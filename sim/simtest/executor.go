@@ -194,6 +194,7 @@ func (x *executor) execute(a search.Attempt, run *ran, stop <-chan struct{}) {
 		x.nameUnsimulated(x.t, own, &run.outcome)
 	case a.Counts && !a.Surveys:
 		x.runAndCompare(run, own)
+		run.outcome = x.explained(own, run.outcome, func(a attempt) outcome { return x.repeat(a, "") })
 	default:
 		run.outcome = x.repeat(own, run.in.want)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"trial/client"
 	"trial/clock"
+	"trial/internal/service/promise"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
@@ -155,7 +156,16 @@ func (g *GroupConsumer) Poll(timeout time.Duration) []Record {
 	if broken && g.fatalErr() != nil && c.thread != nil {
 		c.thread.crash(g.fatalErr())
 	}
-	return deliveredRecords(p.Records)
+	return g.polled(deliveredRecords(p.Records))
+}
+
+// polled notes that the application has got some records, so that a report can tell them from those that the client only fetched.
+func (g *GroupConsumer) polled(records []Record) []Record {
+	defer g.c.own()()
+	for _, r := range records {
+		g.c.saw.Polled(g.Name(), promise.Record(r), time.Duration(g.c.stage.Now()))
+	}
+	return records
 }
 
 func (g *GroupConsumer) startPoll(timeout time.Duration) *cluster.Polled {

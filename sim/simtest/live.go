@@ -318,6 +318,7 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 			c.stage = s
 			s.OnFault(c.struck)
 			c.saw = promise.Watch(s)
+			c.saw.Rerun = a.rerun
 			c.saw.Pace.Effects = a.pace
 			a.round = c.chooseTimeouts(a)
 			c.beginRound(a)

@@ -18,6 +18,7 @@ import (
 	_ "trial/internal/lessgc" // it prepares the heap of a run
 	"trial/internal/service"
 	"trial/internal/service/goprogram"
+	"trial/internal/service/promise"
 	"trial/sim/cluster"
 )
 
@@ -49,6 +50,7 @@ type order struct {
 	Spared    *sparedStop
 	Tolerance *tolerance
 	Window    *service.Window
+	Rerun     promise.Rerun
 	Want      string    // key of a failure that ends the run at once
 	Verbose   string    // value of -test.v for the test
 	Deadline  time.Time // zero if there is none
@@ -106,7 +108,7 @@ func (r *runner) asChild(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a.spared, a.tolerance, a.window, a.probe = o.Spared, o.Tolerance, o.Window, o.Probe
+	a.spared, a.tolerance, a.window, a.probe, a.rerun = o.Spared, o.Tolerance, o.Window, o.Probe, o.Rerun
 	goprogram.Adopt(o.Built)
 	crash, notes := r.create(t, fileCrash), r.create(t, fileNotes)
 	if err := debug.SetCrashOutput(crash, debug.CrashOptions{}); err != nil {

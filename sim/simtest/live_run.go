@@ -94,7 +94,7 @@ func (r *runner) here(t *testing.T, a attempt, files artifacts) (o outcome) {
 
 // exec runs an attempt in a process of its own.
 func (r *runner) exec(a attempt, files artifacts, want string) outcome {
-	o := r.procs.runBuilt(a, order{artifacts: files, Want: want, Spared: a.spared, Tolerance: a.tolerance, Window: a.window, Probe: a.probe})
+	o := r.procs.runBuilt(a, order{artifacts: files, Want: want, Spared: a.spared, Tolerance: a.tolerance, Window: a.window, Probe: a.probe, Rerun: a.rerun})
 	o.live, o.repeats, o.files = true, r.deterministic(), files
 	return r.withoutAccepted(a, o)
 }

@@ -29,10 +29,14 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 	o := was
 	if (gotest.KeepsArtifacts() || how.runs > 0 || !r.live) && r.repeats() && !was.endsTest() {
 		files := r.files(t, a.plan.Seed, replay)
-		again, err := r.traced(a, files)
-		if err != nil {
-			t.Errorf("cannot write the trace: %v", err)
+		traced := func(a attempt) outcome {
+			o, err := r.traced(a, files)
+			if err != nil {
+				t.Errorf("cannot write the trace: %v", err)
+			}
+			return o
 		}
+		again := r.explained(a, traced(a), traced)
 		if gotest.KeepsArtifacts() && again.key() != "" && !exists(files.Page) { // its process has crashed
 			f := again.fails[0]
 			files.Trace, files.Crash = "", &note{At: f.at, Key: f.key, Text: f.text}

@@ -118,6 +118,8 @@ type attempt struct {
 	tolerance *tolerance    // nil if each wrong record fails the run
 	aims      bool          // a pass may be repeated with a power failure; see aimed
 
+	rerun promise.Rerun // see runner.explained
+
 	// Only for Live.
 	window  *service.Window // see search.Attempt
 	pace    time.Duration   // see service.Pace.Effects
@@ -192,6 +194,8 @@ type seen struct {
 
 	Survivors, Examined []survivor // the latter are those of its probe
 	StandsStill         bool       // the first failure is work that has ceased, or a wait that has timed out
+
+	Interruption *promise.Fault // of the first failure; see promise.Failure.Interruption
 
 	DependsOnTCP bool // see search.Outcome
 
@@ -279,6 +283,7 @@ func (c *Cluster) open(a attempt, opts cluster.RunOptions) {
 	c.stage = cluster.Open(a.plan, opts)
 	run.TapClients(c.stage)
 	c.saw = promise.Watch(c.stage)
+	c.saw.Rerun = a.rerun
 	c.stage.OnFault(c.struck)
 	if len(a.round) > 0 {
 		c.beginSituation(a.round)

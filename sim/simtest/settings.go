@@ -8,6 +8,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // differences returns the settings of a plan that differ from Kafka's defaults, except for those that each run of the test has.
@@ -18,8 +19,7 @@ func (c Config) differences(p *cluster.Plan) rounds.Differences {
 }
 
 // needs returns the names of the settings without which the best attempt does not fail in the same way.
-// The attempt keeps all its settings, because the test function may rely on them. This takes fewer than two
-// runs for each setting, which do not count for the limits of shrinking.
+// The attempt keeps all its settings, because the test function may rely on them. These runs do not count for the limits of shrinking.
 func (s *shrinker) needs() (names []string) {
 	var check func(part rounds.Differences)
 	check = func(part rounds.Differences) {
@@ -31,7 +31,9 @@ func (s *shrinker) needs() (names []string) {
 		switch {
 		case len(part) == 0 || s.try(a):
 		case len(part) == 1:
-			names = append(names, part[0].Name())
+			if s.allowsLoss(part[0]) || s.decidesOnOtherSeeds(s.best, a) {
+				names = append(names, part[0].Name())
+			}
 		default:
 			check(part[:len(part)/2])
 			check(part[len(part)/2:])
@@ -43,6 +45,29 @@ func (s *shrinker) needs() (names []string) {
 	check(slices.DeleteFunc(slices.Clone(all), isMinISR))
 	check(xslices.Filter(all, isMinISR))
 	return names
+}
+
+// allowsLoss reports whether the brokers have lost records in a way that only this setting allows. Such losses rarely recur on other seeds.
+func (s *shrinker) allowsLoss(d rounds.Difference) bool {
+	o := ranOf(s.found)
+	return slices.ContainsFunc(o.Durability.Risks, func(r cluster.Risk) bool { return r.Setting == d.Key+"="+d.Value && run.Allows(r, &o.result) })
+}
+
+// decidesOnOtherSeeds reports whether most other seeds fail with a setting, and none fails without it. Any setting can change the
+// timing of one run, and so hide a race that has nothing to do with it.
+func (s *shrinker) decidesOnOtherSeeds(with, without attempt) bool {
+	const seeds = 5
+	failures := func(a attempt) (n int) {
+		for range seeds {
+			a.plan.Seed++
+			fails := s.Try(s.candidate(a))
+			if fails {
+				n++
+			}
+		}
+		return n
+	}
+	return failures(without) == 0 && failures(with) > seeds/2
 }
 
 // settings lists the non-default settings that a failure needs. If those are not known, Live lists all. Run may have many

@@ -1,6 +1,8 @@
 package simtest
 
 import (
+	"cmp"
+	"errors"
 	"slices"
 	"testing"
 )
@@ -47,5 +49,21 @@ func TestAFailureNamesTheSettingsThatItNeeds(t *testing.T) {
 	}
 	if shrunk.plan.Setting("num.partitions") != "2" {
 		t.Error("the shrunk plan has lost a setting of the test")
+	}
+}
+
+func TestASettingThatOnlyChangesOneRunIsNotNeeded(t *testing.T) {
+	cfg := Config{Topics: orders, Brokers: 1, Set: map[string]string{"num.partitions": "2"}, Idle: true, services: true}
+	var unlucky uint64
+	r, a, o := try(t, cfg, func(c *Cluster) error {
+		p := c.stage.Plan()
+		unlucky = cmp.Or(unlucky, p.Seed+1)
+		if p.Seed+1 == unlucky && p.Setting("num.partitions") != "2" { // the first seed misses the race if any setting changes
+			return nil
+		}
+		return errors.New("a race")
+	})
+	if shrunk, _ := shrinkRun(t, r, a, o); len(shrunk.needs) > 0 {
+		t.Errorf("the failure needs %q", shrunk.needs)
 	}
 }

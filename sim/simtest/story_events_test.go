@@ -161,6 +161,11 @@ func (l storyLine) ever(node, kind string, ok func(runEvent) bool) bool {
 
 func (l storyLine) isRecord(e runEvent) bool { return e.partition == l.partition && e.has(l.offset) }
 
+// receives reports whether a client got a record at the time of the line. The application may consume it later, which no trace shows.
+func (l storyLine) receives(node, verb string, ok func(runEvent) bool) bool {
+	return l.ever(node, "delivery", func(e runEvent) bool { return ok(e) && (e.ms == l.ms || verb == "consumed" && e.ms < l.ms) })
+}
+
 // sends reports whether a client was active at the time of the line, and a broker then read a request of it that satisfies ok.
 func (l storyLine) sends(node, api string, ok func(runEvent) bool) bool {
 	return l.now(node, "", nil) && l.ever(node, api, func(e runEvent) bool { return e.ms >= l.ms && ok(e) })
@@ -179,18 +184,19 @@ var storyClaims = []struct {
 	pattern *regexp.Regexp
 	holds   func(l storyLine, m []string) bool
 }{
-	{claimed(`(\S+) received it again`), func(l storyLine, m []string) bool {
+	{claimed(`(\S+) (fetched|consumed) it again`), func(l storyLine, m []string) bool {
 		times := xslices.Count(l.evidence, func(e runEvent) bool {
 			return e.kind == "delivery" && e.ms <= l.ms && l.isRecord(e) && promise.ServiceOf(e.node) == promise.ServiceOf(m[1])
 		})
-		return times > 1 && l.now(m[1], "delivery", l.isRecord)
+		return times > 1 && l.receives(m[1], m[2], l.isRecord)
 	}},
-	{claimed(`(\S+) consumed it\b`), func(l storyLine, m []string) bool { return l.now(m[1], "delivery", l.isRecord) }},
-	{claimed(`(\S+) (?:consumed|received) (\S+)@(\d+)`), func(l storyLine, m []string) bool { return l.now(m[1], "delivery", holding(m[2], m[3])) }},
+	{claimed(`(\S+) (fetched|consumed) it\b`), func(l storyLine, m []string) bool { return l.receives(m[1], m[2], l.isRecord) }},
+	{claimed(`(\S+) (fetched|consumed|received) (\S+)@(\d+)`), func(l storyLine, m []string) bool { return l.receives(m[1], m[2], holding(m[3], m[4])) }},
+	{claimed(`(n\d) stored (\S+)@(\d+)`), func(l storyLine, m []string) bool { return l.now(m[1], "append", holding(m[2], m[3])) }},
 	{claimed(`(\S+) sent (\S+)@(\d+) .*to (n\d).* appended it at offset (\d+)`), func(l storyLine, m []string) bool {
 		return m[3] == m[5] && l.now(m[4], "append", holding(m[2], m[3])) && l.ever(m[1], "Produce", func(e runEvent) bool { return e.ms <= l.ms && e.peer == m[4] })
 	}},
-	{claimed(`(\S+) produced (\S+)@(\d+) \(acked by (n\d) at (\S+s)`), func(l storyLine, m []string) bool {
+	{claimed(`(\S+) (?:produced|sent) (\S+)@(\d+) \(acked by (n\d) at (\S+s)`), func(l storyLine, m []string) bool {
 		return l.sends(m[1], "Produce", func(e runEvent) bool { return holding(m[2], m[3])(e) && e.peer == m[4] && e.done == millis(m[5]) })
 	}},
 	{claimed(`(\S+) (?:produced|sent) (\S+)@(\d+)(?: to (n\d))?,? in a transaction`), func(l storyLine, m []string) bool {
@@ -324,7 +330,7 @@ func TestAPlantedStepIsNoEventOfTheRun(t *testing.T) {
 			{`\d\.\d{3}s(  shop got)`, "9.999s$1"}, {`appended it at offset 0`, "appended it at offset 1"},
 		}},
 		{txnProcessor(afterTxn, "kill billing-1 after commit for 1s"), [][2]string{
-			{`consumed it \(group billing\)`, "received it again"}, {`billing-\d received it again`, "billing-9 received it again"}, {`produced bills-(\d)@`, "produced bills-$1@9"},
+			{`consumed it \(group billing\)`, "consumed it again"}, {`billing-\d consumed it again`, "billing-9 consumed it again"}, {`produced bills-(\d)@`, "produced bills-$1@9"},
 			{`acked by n\d`, "acked by n9"}, {`resumed at offset `, "resumed at offset 9"}, {`billing-\d consumed it`, "shop consumed it"},
 		}},
 	} {

@@ -221,6 +221,9 @@ func (m *Machine) HasThread(id int) bool {
 	})
 }
 
+// ThreadExit returns when the thread exited whose last output was at a time. It returns 0 if none did, or if it ended with its process.
+func (m *Machine) ThreadExit(printed time.Duration) time.Duration { return m.threadExits[printed] }
+
 // Content returns a regular file as the programs of the machine see it, or nil.
 func (m *Machine) Content(name string) (content []byte) {
 	_ = m.s.guard(func() { // without it there is no content

@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -120,6 +121,7 @@ type files struct {
 	volumeFaults []*volumeFault
 	volumeUse    VolumeUse
 	volumeWrites []volumeWrite
+	threadExits  map[time.Duration]time.Duration // see ThreadExit
 
 	segments []*segment
 }

@@ -5,6 +5,7 @@ package supervisor
 import (
 	"slices"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -102,6 +103,12 @@ func (t *thread) exit() int64 {
 	p := t.p
 	if len(p.threads) == 1 {
 		return t.exitGroup()
+	}
+	if t.printed > 0 {
+		if p.m.threadExits == nil {
+			p.m.threadExits = map[time.Duration]time.Duration{}
+		}
+		p.m.threadExits[t.printed] = t.s.Now()
 	}
 	t.abandonLocks()
 	if t.real != p.real {

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"hash/crc32"
 	"slices"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -45,6 +46,7 @@ type thread struct {
 	ownsFlags bool  // see AgentCall.Greet
 	stalled   int64 // it does not run before this time
 	timer     timer
+	printed   time.Duration // when it last wrote to the standard output or error
 
 	call
 	idle      int                // polls and yields in a row that had no result

@@ -65,6 +65,9 @@ func (t *thread) write(flags uint64, spans ...span) int64 {
 	if s, ok := objectOf[*socket](f); ok {
 		return t.writeSocket(s, spans)
 	}
+	if _, ok := objectOf[*console](f); ok {
+		t.printed = t.s.Now()
+	}
 	t.isFree = f.inKernel()
 	if t.isFree {
 		return t.writeFile(f, -1, spans...)

@@ -98,6 +98,12 @@ func StopsAtFirstLoad(u wiretap.Use) bool {
 	return slices.ContainsFunc(table, func(r row) bool { return r.atFirstLoad && r.concerns(u) })
 }
 
+// KafkaJSRetries is how long KafkaJS repeats a request without a response by default: five retries, each with a requestTimeout of 30s.
+const KafkaJSRetries = 5 * 30 * time.Second
+
+// UsesKafkaJS reports whether a machine has a client of that library.
+func UsesKafkaJS(u wiretap.Use) bool { return row{library: kafkaJS}.concerns(u) }
+
 // fetchInFlight is how long a fetch of the previous assignment may still return records.
 const fetchInFlight = 5 * time.Second
 

@@ -24,7 +24,7 @@ func (f *Failure) Brief() []string {
 // briefEvents drops minor events, the least telling first, until few are left. The way of the record, its commits, the writes to a
 // database and the injected faults always stay.
 func (f *Failure) briefEvents() []Event {
-	events := xslices.Filter(f.Events, func(e Event) bool { return !e.aside })
+	events := xslices.Filter(f.Events, func(e Event) bool { return !e.aside || e.Proves })
 	var lastDelivery Event
 	if i := lastIndex(events, func(e Event) bool { return e.Kind == EvConsumed }); i >= 0 {
 		lastDelivery = events[i]
@@ -38,12 +38,12 @@ func (f *Failure) briefEvents() []Event {
 		func(e Event) bool { return e.Kind == EvOutput && f.Reason != "" },
 		func(e Event) bool { return e.Kind == EvRemoved || e.Kind == EvRevoked },
 		func(e Event) bool {
-			return e.Kind == EvStatement && !e.Writes && e.Outcome == succeeded && f.Reason != "" && f.Code != whyLostUpdate && f.Code != whyRowSkipped
+			return e.Kind == EvStatement && !e.Writes && e.Outcome == succeeded && f.Reason != "" && f.Code != whyLostUpdate
 		},
 	}
 	for _, minor := range isMinor {
 		for i := len(events) - 1; i >= 0 && len(events) > briefEvents; i-- {
-			if minor(events[i]) && !events[i].Wrong {
+			if minor(events[i]) && !events[i].Wrong && !events[i].Proves {
 				events = slices.Delete(events, i, i+1)
 			}
 		}

@@ -30,7 +30,7 @@ func (s *recordStory) lostByBrokers(r Record) bool {
 		case e.topic != r.Topic || e.partition != r.Partition || e.at < since:
 		case e.kind == deleted && e.offset > r.Offset && e.at >= r.sent.at && got == nil:
 			s.act(inLog, "", e.at, e.data(EvDeleted), "%s deleted the records below offset %d", e.node, e.offset)
-			s.because(whyDeleted, "retention or DeleteRecords removed %s before any consumer read it", r.place())
+			s.because(whyDeleted, "retention or DeleteRecords removed %s before the service had processed it", r.place())
 			return true
 		case e.kind == becameLeader && (e.offset <= r.Offset && (e.node != leader || e.at > since) || s.overwrites(e, r, leader)):
 			if got != nil && s.releasedAnyway(r, got, e.at) {

@@ -46,6 +46,8 @@ type Check struct {
 	// line. Each may be nil.
 	Dependencies func(machine string) []string
 	Printed      func(machine string) []Printed
+	// ThreadExit returns when the thread exited whose last output was at a time, or 0. It may be nil.
+	ThreadExit func(machine string, printed time.Duration) time.Duration
 	// Machines are those of all services.
 	Machines []string
 	Hide     func(string) string

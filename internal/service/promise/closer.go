@@ -28,7 +28,7 @@ func (s *recordStory) closer(f *Failure, blank recordStory, words []string) *Fai
 		return f
 	}
 	marks := s.marks(words)
-	if len(marks) == 0 && !slices.ContainsFunc(s.copies(b.record, true), func(x Record) bool {
+	if len(marks) == 0 && s.rereadAfterRemoval(s.trail.Record) == nil && !slices.ContainsFunc(s.copies(b.record, true), func(x Record) bool {
 		return x.Topic != b.Output && x.sent.producer != b.record.Producer()
 	}) {
 		return f
@@ -47,11 +47,11 @@ func (s *recordStory) closer(f *Failure, blank recordStory, words []string) *Fai
 // retell copies another failure's displayed explanation, and keeps the fields that baselines compare.
 func (f *Failure) retell(g *Failure) *Failure {
 	f.firstStep = new(f.step())
-	f.CodeIsAside = g.trail.Record.place() != f.trail.Record.place() || g.trail.Lost != f.trail.Lost
+	f.CodeIsAside = g.trail.Record.place() != f.trail.Record.place() || g.trail.Lost != f.trail.Lost || g.Loss == NotStored
 	f.isRefuted = g.Advice.Cause != f.Advice.Cause
 	f.Record, f.Story, f.Loss, f.Code, f.Reason, f.Advice.Text = g.Record, g.Story, g.Loss, g.Code, g.Reason, g.Advice.Text
 	f.work, f.group, f.owes, f.stalled, f.onlySend = g.work, g.group, g.owes, g.stalled, g.onlySend
-	f.cutShort = g.cutShort
+	f.mayBlameCode, f.interruption = g.mayBlameCode, g.interruption
 	if g.Service == f.Service {
 		f.Replica = g.Replica
 	}

@@ -15,6 +15,7 @@ const (
 	whyLostCommit       Code = "broker-lost-commit"        // the brokers lost a committed offset; it can also cause a duplicate
 	whyMissedTruncation Code = "missed-truncation"         // the consumer kept its position after the log was truncated
 	whyResetToLatest    Code = "reset-to-latest"           // the group had no offset, and the consumer started at the end
+	whyLookupFailed     Code = "offset-fetch-failed"       // the client reset its position after an error; it can also cause a duplicate
 	whyJumpToEnd        Code = "jumped-to-end"             // the consumer moved to the end for another reason
 	whyJump             Code = "jumped-ahead"              // it started at an offset that came from neither the group nor the log end
 	whyRestartedPast    Code = "restarted-past-record"     // the same, after its process had received the record and stopped
@@ -73,6 +74,7 @@ const (
 	whyReadUncommitted   Code = "read-uncommitted"               // the consumer read from an open or aborted transaction
 	whyUncommitted       Code = "redelivered-uncommitted"        // no member had tried to commit
 	whyRevoked           Code = "redelivered-after-revocation"   // the member could have committed when it gave up the partition
+	whyEvicted           Code = "redelivered-after-eviction"     // a session, poll or rebalance timeout removed the member before its commit
 	whyRewound           Code = "redelivered-after-seek"         // the consumer went back without asking the group
 	whyCommitRejected    Code = "redelivered-commit-rejected"    // the commit got an error
 	whyCommitUnanswered  Code = "redelivered-commit-unanswered"  // it got no response
@@ -89,6 +91,7 @@ const (
 	whyRetryOvertaken Code = "retry-overtaken"            // a later record was processed before an earlier one's retry
 	whyOutOfOrder     Code = "processed-out-of-order"     // one instance swapped two records, and no attempt had failed
 	whyLateWork       Code = "processed-after-revocation" // an instance kept working on a partition that it had lost
+	whyStoredLate     Code = "output-stored-late"         // two outputs were sent in one order, and stored in the other
 	whyShareOrder     Code = "share-group-order"          // a share group keeps no order
 	whyLostUpdate     Code = "lost-update"                // two transactions read the same value, and both wrote
 	whyStaleOverwrite Code = "stale-overwrite"            // an older record's values were written after a newer one's

@@ -178,7 +178,8 @@ func (s *recordStory) follow(r Record) (last Record, stopped bool) {
 		}
 		next := later[i]
 		if got := cause(s.deliveries(Records{r}), Effect{At: next.sent.at, Machine: next.sent.producer}, nil); got != nil {
-			s.detail(got.At, EvConsumed.of(got.ClientEvent), "%s consumed %s", got.Machine, r.place())
+			s.tellDelivery(got.ClientEvent, r.place(), "")
+			s.latest().detail = true
 		}
 		s.sent(next)
 		r, s.records = next, nil

@@ -15,8 +15,9 @@ type EventKind string
 // The kinds of events. Each comment names the values that the kind usually has beside Machine.
 const (
 	EvProduced   EventKind = "produced"     // a send: Topic, Partition, Offset, Peer, Outcome, Error, Acks, Transaction
+	EvStored     EventKind = "stored"       // a leader appended Peer's record long after its send: Topic, Partition, Offset
 	EvRequest    EventKind = "request"      // of the workload, accepted by a service: Offset (its number), Peer, Status
-	EvConsumed   EventKind = "consumed"     // a delivery: Topic, Partition, Offset, Group, Again, Transaction
+	EvConsumed   EventKind = "consumed"     // a fetch or a poll: Topic, Partition, Offset, Group, Again, Transaction, Outcome (discarded)
 	EvProcessed  EventKind = "processed"    // a side effect that is no record: Again, or Count if its time is not known
 	EvCommitted  EventKind = "committed"    // an offset commit: Offset, Outcome, Error, Transaction
 	EvPositioned EventKind = "positioned"   // a consumer started or continued at Offset
@@ -40,6 +41,7 @@ const (
 	EvClockJump EventKind = "clock-jump" // Fault
 	EvPlatform  EventKind = "platform"   // a probe or a rollout changed an instance
 	EvExited    EventKind = "exited"     // a process exited without a fault: Error
+	EvThreadEnd EventKind = "thread-end" // a thread exited, and its process kept running
 	EvOutput    EventKind = "output"     // a process printed Line, Count times
 	EvError     EventKind = "error"      // brokers answered API with Error, Count times
 
@@ -77,6 +79,9 @@ const (
 	succeeded, rejected, noResponse                   = "ok", "rejected", "no-response"
 	txnOpen, txnCommitted, txnAborted, txnUnconfirmed = "open", "committed", "aborted", "unconfirmed"
 )
+
+// discarded is the outcome of a fetch whose record the client never passed to the application.
+const discarded = "discarded"
 
 // Data has the kind and the values of an event, so that tools need not parse its text. Values that do not apply are zero.
 type Data struct {

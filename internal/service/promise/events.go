@@ -32,6 +32,8 @@ type Event struct {
 	At    time.Duration
 	Text  string
 	Wrong bool // what the service did wrong, or where the record was lost
+	// Proves says that the event is evidence for the cause.
+	Proves bool
 	Data
 
 	step    Step   // of a wrong event that has lost the record

@@ -102,6 +102,33 @@ func (w *Witness) Unfinished(records Records, deletions []Deletion) Records {
 	})
 }
 
+// rereadAfterRemoval returns the fetch with which the group came back for a record that it had fetched but not committed, if retention
+// or compaction has removed that record. Otherwise it returns nil.
+func (s *recordStory) rereadAfterRemoval(r Record) *ClientEvent {
+	got, sameKey := s.last(forever, received(r)), xslices.Filter(s.all, func(x Record) bool { return x.Key == r.Key })
+	if got == nil || !slices.ContainsFunc(s.w.deletions, func(d Deletion) bool { return d.removes(r, sameKey) }) {
+		return nil
+	}
+	next := s.next(got.At+1, func(e *ClientEvent) bool { return passes(r)(e) || e.Kind == history.Positioned && e.Offset <= r.Offset })
+	if next == nil || next.Kind != history.Positioned {
+		return nil
+	}
+	return next
+}
+
+// forgetDiscarded tells such a fetch, and removes it from the events. The service was right to drop the record and leave it for later.
+func (s *recordStory) forgetDiscarded(r Record) {
+	if s.focus == nil { // baselines compare the first story
+		return
+	}
+	if back := s.rereadAfterRemoval(r); back != nil {
+		got := s.last(forever, received(r))
+		s.receipt(got, false)
+		s.during(got.Machine, got.At, back.At)
+		s.events = slices.DeleteFunc(s.events, func(e *ClientEvent) bool { return e.Kind == history.Delivered && e.At <= back.At })
+	}
+}
+
 // clocks tells the jumps of all clocks, and the faults of single ones.
 func (s *recordStory) clocks() {
 	for _, f := range s.faults {

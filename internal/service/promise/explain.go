@@ -62,14 +62,16 @@ func (s *recordStory) failure() *Failure {
 	b, trail := s.check, s.completeTrail()
 	f := &Failure{Kind: b.symptom, Promise: b.Title, Record: b.record, Headline: b.headline, Advice: s.should,
 		Affected: b.affected, Checked: b.checked,
-		check: b, group: s.group, work: s.work, trail: trail, steps: s.w.compounds.steps}
+		check: b, withdrawn: s.replaced, group: s.group, work: s.work, trail: trail, steps: s.w.compounds.steps}
 	f.Observed = s.signs()
 	s.conclude(f)
+	events := s.story().Events
 	for _, minor := range []reason{s.redelivery, s.jump} {
-		if minor.isKnown() && minor.code != f.Code {
+		if minor.code != f.Code && s.proof(minor.code, events) != nil {
 			s.fact(minor.code, "%s", minor.text)
 		}
 	}
+	f.mayBlameCode = trail.Release != nil && !s.isCutShort() && s.proof(whyErrorThenCommit, events) != nil
 	if f.MixesGroups = s.mixed != nil; f.MixesGroups {
 		s.doubt(doubtGroup, "which of the groups %s does the work, so these events may belong to either", phrase.List(s.mixed, "and"))
 		f.WithdrawCause()
@@ -79,6 +81,8 @@ func (s *recordStory) failure() *Failure {
 		f.WithdrawCause()
 	}
 	f.Story = s.story()
+	s.verify(f)
+	f.trim()
 	if only := xslices.Filter(s.faults, Fault.isPlanned); len(only) == 1 && time.Duration(only[0].At) <= cmp.Or(f.WrongEvent().At, forever) {
 		f.TellNeeded(only)
 	}
@@ -89,7 +93,10 @@ func (s *recordStory) failure() *Failure {
 
 // failureOf returns a failure of a machine that concerns no record.
 func (s *recordStory) failureOf(machine string, kind Symptom, promise, headline string) *Failure {
-	return &Failure{Kind: kind, Promise: promise, Service: ServiceOf(machine), Replica: machine, Headline: promise + ": " + headline, Reason: s.why.text, Code: s.why.code, Story: s.story()}
+	f := &Failure{Kind: kind, Promise: promise, Service: ServiceOf(machine), Replica: machine, Headline: promise + ": " + headline, Reason: s.why.text, Code: s.why.code, Story: s.story()}
+	s.verify(f)
+	f.trim()
+	return f
 }
 
 // recently is how long before a record a fault may have begun that affects it.

@@ -188,10 +188,10 @@ func (f *Failure) Dropped() {
 	f.MetError()
 	switch {
 	case f.Advice.settled:
-	case f.CodeIsAside, f.cutShort:
+	case f.CodeIsAside, !f.mayBlameCode:
 		f.Advice.Cause = ""
 	default:
-		f.Advice = advise("", f.trail.Machine, "retry after the error, send the record to a dead-letter topic, or exit without committing")
+		f.Advice = advise("", f.trail.Machine, "retry until the record succeeds, send it to a dead-letter topic, or exit without committing")
 	}
 }
 
@@ -215,7 +215,7 @@ func (f *Failure) BlamesError() bool { return f.Code == whyErrorThenCommit }
 
 // MetError adds that the work on a released record has ended with an exception.
 func (f *Failure) MetError() {
-	if f.CodeIsAside || f.cutShort {
+	if f.CodeIsAside || !f.mayBlameCode {
 		return
 	}
 	f.releaseDoubt, f.stalled = "", false

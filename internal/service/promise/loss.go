@@ -30,7 +30,8 @@ const (
 type ofLoss struct {
 	owes                    string
 	stalled, newlyExplained bool
-	cutShort                bool // a fault ended the process soon after the release, so a retry may have been under way
+	mayBlameCode            bool // the process that consumed the record released it, and no fault cut its work short
+	interruption            *Fault
 	onlySend                *wiretap.Batch
 }
 
@@ -80,16 +81,18 @@ var (
 func (s *recordStory) afterRelease(writes []write) (Loss, reason) {
 	t := &s.trail
 	machine, verb := cmp.Or(t.Release.Machine, "the service"), releaseVerbs[t.Release.Via]
-	s.cutShort = t.Ended >= t.Release.At && t.Ended < t.Release.At+recently && s.howEnded(t.Machine, t.Ended) == killed
+	s.interruption = s.findInterruption()
 	if t.Record.isTransaction() {
 		return LostInOutput, reason{}
 	} else if len(writes) == 0 {
 		return s.withoutAttempt(machine)
 	}
 	last := lastWrite(writes)
-	hadTime := t.Ended == 0 || last.to < t.Ended-lingering || slices.ContainsFunc(s.lines, func(e Event) bool { return e.step == atOutput })
+	movedOn := slices.ContainsFunc(s.lines, func(e Event) bool { return e.step == atOutput })
+	hadTime := !s.isCutShort() && (t.Ended == 0 || last.to < t.Ended-lingering || movedOn)
 	switch {
 	case last.hasUsedKey():
+		s.tell(last.from, Data{Kind: EvCall, Machine: last.machine, Status: last.status}, "%s called the endpoint, which recognized the key and did nothing", last.machine)
 		return LostInOutput, reasonf(whyKeyReused, "the call at %s had the Idempotency-Key of an earlier call for other data, so the endpoint did not execute it", When(last.from))
 	case s.should.Cause == noRewind:
 		return LostInOutput, reasonf(whyNoRewind, "the output was in a transaction that was not committed, and %s %s in a later one, without reading it again", machine, verb)
@@ -141,6 +144,9 @@ func (s *recordStory) releasedEarly(machine string, writes []write) reason {
 		text += ", and " + t.Machine + " " + s.howEnded(t.Machine, t.Ended)
 	} else {
 		s.meanwhile()
+	}
+	if s.w.Rerun == RerunPassed {
+		text += ". A rerun without that fault loses nothing"
 	}
 	if s.inFlight > 0 {
 		text += fmt.Sprintf(". The %s also came too early for %s", releaseNouns[t.Release.Via], phrase.Count(s.inFlight, "other record"))
@@ -230,10 +236,8 @@ func (s *recordStory) howEnded(machine string, at time.Duration) string {
 	} else if s.isStop(at) {
 		return "was told to shut down"
 	}
-	return killed
+	return "was killed"
 }
-
-const killed = "was killed"
 
 var attemptNouns = map[Medium]string{BySend: "send", ByCall: "call", ByStatement: "statement", 0: "effect"}
 

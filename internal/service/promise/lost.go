@@ -24,7 +24,9 @@ func (s *recordStory) lost(r Record) {
 		s.unanswered(r)
 		return
 	}
-	if s.about(r); !stopped && s.lostByBrokers(r) {
+	s.about(r)
+	s.forgetDiscarded(r)
+	if !stopped && s.lostByBrokers(r) {
 		return
 	}
 	if s.shares() {

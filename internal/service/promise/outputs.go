@@ -90,6 +90,8 @@ func (s *recordStory) unacknowledged(last Record, since time.Duration) {
 	} else if m.acks == 0 {
 		s.blameSetting(m.producer, WeakAcks)
 		return
+	} else if s.w.Rerun == RerunPassed { // it had not given the output up
+		return
 	}
 	ended, repeated := s.firstEnd(m.producer, m.at), len(s.outputs(s.check.record.ID())) > 1
 	i := slices.IndexFunc(s.all, func(x Record) bool {
@@ -152,6 +154,7 @@ func (s *recordStory) txnCommit(output Record) (late bool) {
 		s.tell(at, d, "%s", text)
 		return false
 	}
+	s.assigned(now)
 	s.act("", m.producer, at, d, "%s", text)
 	s.because(whyZombieCommit, "%s committed its transaction although group %s had given the partition to %s at %s", m.producer, s.group, now.Machine, When(now.At))
 	return true

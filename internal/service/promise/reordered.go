@@ -2,6 +2,7 @@ package promise
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"trial/checks/history"
@@ -36,6 +37,7 @@ func (s *recordStory) misplaced(b *Check) {
 		}
 		if i > 0 {
 			s.statements(id) // surroundings tells those of the first record
+			s.calls(*b.before)
 		}
 		if b.Untimed && x.record == nil {
 			continue
@@ -45,13 +47,18 @@ func (s *recordStory) misplaced(b *Check) {
 			did = x.Machine + " processed " + r.place()
 			if now := s.owner(x.At); now != nil && now.Machine != x.Machine && !now.shared && s.owned(x.Machine, x.At) {
 				late = x.Machine
-				s.because(whyLateWork, "%s, although it had lost the partition to %s", did, now.Machine)
-				s.should = advise(worksAfterLoss, x.Machine, "stop processing a partition's records when it is revoked or lost")
+				s.lateWork(did, x, got, now)
 			}
 		}
 		s.tellFrom(origin{effectLog, x.n}, x.At, EvProcessed.by(x.Machine).record(r), "%s", did)
 		if i == 0 {
 			s.latest().blame("", x.Machine)
+		}
+		if other := b.at[1-i]; x.record != nil {
+			stored := s.storedLate(*x.record, x.Machine+"'s output for "+r.place())
+			if x.At < other.At && other.At < stored && other.record != nil && other.record.Offset < x.record.Offset && s.why.code != whyRetryOvertaken {
+				s.because(whyStoredLate, "%s sent its output for %s at %s, but the broker stored it only at %s, after a newer output", x.Machine, r.place(), When(x.At), When(stored))
+			}
 		}
 	}
 	if s.shares() {
@@ -60,6 +67,33 @@ func (s *recordStory) misplaced(b *Check) {
 		return
 	}
 	s.owners(min(b.at[0].At, b.at[1].At)-time.Minute, to, late)
+}
+
+// lateWork blames the effect x, which a machine caused after the assignment now had moved the partition away. got may be nil.
+func (s *recordStory) lateWork(did string, x Effect, got *delivery, now *ClientEvent) {
+	s.assigned(now)
+	s.because(whyLateWork, "%s, although it had lost the partition to %s", did, now.Machine)
+	if got != nil {
+		s.why.text = strings.TrimPrefix(s.eviction(got.ClientEvent, x.At)+". "+s.why.text, ". ")
+	}
+	// An instance can freeze between its check of the assignment and its write. So one late effect shows no missing check.
+	advice := "put the input's offset in each output as a version, and let readers ignore older versions"
+	if x.record != nil && x.record.sent.txn == nil {
+		advice = "write the output and the offsets in one transaction, which fences a former owner; or " + advice
+	}
+	isLate := func(y Effect) bool {
+		return y.Machine == x.Machine && y.ID != x.ID && y.At >= now.At && s.owner(y.At).Machine != x.Machine &&
+			slices.ContainsFunc(s.records, func(r Record) bool { return r.Topic == now.in.Topic && r.Partition == now.in.Number && r.ID() == y.ID })
+	}
+	if slices.ContainsFunc(s.effects, isLate) {
+		advice = "stop processing a partition's records when it is revoked or lost. A write that is under way can still come late, so also " + advice
+	}
+	s.should = advise(worksAfterLoss, x.Machine, "%s", advice)
+}
+
+// assigned tells an assignment of the partition.
+func (s *recordStory) assigned(e *ClientEvent) {
+	s.detail(e.At, EvAssigned.of(e), "group %s assigned %s-%d to %s", s.group, e.in.Topic, e.in.Number, e.Machine)
 }
 
 // overtaken gives the reason why one record has had its effect before an earlier one, if the attempts show it.
@@ -97,7 +131,7 @@ func (s *recordStory) owners(from, to time.Duration, late string) {
 			continue
 		}
 		if before = e.Machine; e.At >= from {
-			s.detail(e.At, EvAssigned.of(e), "group %s assigned %s-%d to %s", s.group, e.in.Topic, e.in.Number, e.Machine)
+			s.assigned(e)
 			if late == "" || late == e.Machine {
 				s.hit(e.Machine, from, to)
 			}

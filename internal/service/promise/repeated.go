@@ -209,10 +209,10 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) (fo
 		s.delivered(again, Record{})
 		s.copied(r, all, got.record, again.record)
 	case got == again:
-		s.because(whyTwicePerDelivery, "%s consumed the record once, but processed it twice%s", got.Machine, s.firstFailure(r, second.At))
+		s.because(whyTwicePerDelivery, "%s fetched the record once, but processed it twice%s", got.Machine, s.firstFailure(r, second.At))
 		s.delivered(got, r)
 		s.hit(got.Machine, got.At, second.At)
-		s.detail(got.At, EvConsumedOnce.by(got.Machine), "%s received it only once before the second effect", got.Machine)
+		s.detail(got.At, EvConsumedOnce.by(got.Machine), "%s fetched it only once before the second effect", got.Machine)
 		s.latest().aside = true
 	case member != s.asMember(again.Machine):
 		s.because(whySeparateGroups, "%s and %s both consumed the record, because they are not in the same consumer group", got.Machine, again.Machine)
@@ -382,10 +382,16 @@ func (s *recordStory) uncommitted(r Record, got, again *ClientEvent) redelivery 
 			s.cameAgainBecause(whyOffsetExpired, "the group's committed offset had expired (offsets.retention.minutes)")
 			break
 		}
+		s.tell(tried.At, EvCommitted.of(tried), "%s committed offset %d", tried.Machine, tried.Offset)
 		s.cameAgainBecause(whyCommitIgnored, "%s went back, although %s had committed offset %d at %s", again.Machine, tried.Machine, tried.Offset, When(tried.release().at))
 		s.lateCommit(start, tried)
 	default:
 		s.unconfirmed(tried, again, until, resumed)
+	}
+	if !found.uncommitted && began != nil {
+		s.why = cmp.Or(s.failedLookup(began, looked), s.why)
+	} else if evicted := s.eviction(got, again.At); found.uncommitted && evicted != "" {
+		s.because(whyEvicted, "%s. Offset %d was not committed by then, so the record was redelivered and processed twice", evicted, r.Offset+1)
 	}
 	return found
 }

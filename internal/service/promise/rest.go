@@ -94,6 +94,9 @@ func (w *Witness) endlessChurn(name string, churn []wiretap.Churn, since time.Du
 		}
 		head, line, kind := "%s has rebalanced %d times", "%s joined a new generation", EvJoined
 		s := recordStory{why: w.whyRebalancing(c.Subject, since, crashes)}
+		if s.why.code == whyExits {
+			s.exited(crashes[len(crashes)-1])
+		}
 		if c.Fencing {
 			s.because(whySharedID, "several instances use this id, but Kafka allows only one at a time")
 			head, line, kind = "machines have fenced each other with %s, %d times", "%s took over the id", EvFenced
@@ -102,7 +105,7 @@ func (w *Witness) endlessChurn(name string, churn []wiretap.Churn, since time.Du
 			s.tell(c.At, kind.by(c.Machine), line, c.Machine)
 		}
 		for _, b := range w.events {
-			if b.kind == removed && "group "+b.group == c.Subject && b.at >= own[len(own)-3].At && b.at <= c.At {
+			if b.kind == removed && "group "+b.group == c.Subject && b.at >= own[len(own)-4].At && b.at <= c.At {
 				s.detail(b.at, EvRemoved.by("").group(b.group).outcome(b.why), "group %s removed the member %s: %s", b.group, b.member, b.why)
 			}
 		}

@@ -215,15 +215,7 @@ func (s *recordStory) silent(last Record) {
 	s.because(whyNotProducing, "%s stopped producing at %s, although input kept arriving; %s", machine, When(last.At), activity(s.w.Tap, machine, s.now))
 	s.hit(machine, last.At-recently, forever)
 	s.crashed(machine, last.At, forever)
-	if b.Printed == nil {
-		return
-	}
-	for _, l := range slices.Backward(b.Printed(machine)) {
-		if l.At >= last.At && trouble.MatchString(l.Text) {
-			s.printed(work{machine, l.At - time.Second, l.At}, last.ID())
-			return
-		}
-	}
+	s.lastWords(machine, last.At)
 }
 
 var (

@@ -86,7 +86,13 @@ func (s *recordStory) blameRevocation(r Record, first Effect, again redelivery) 
 	}
 	s.revoked(e.Machine, e.At, e.At)
 	s.latest().blame("", e.Machine)
-	s.because(whyRevoked, redelivered+"%s gave up the partition without committing offset %d", e.Machine, again.Offset+1)
+	advice := "process less per poll (max.poll.records), or raise max.poll.interval.ms"
+	if s.why.code == whyEvicted {
+		s.replaced = whyRevoked
+	} else {
+		s.because(whyRevoked, redelivered+"%s gave up the partition without committing offset %d", e.Machine, again.Offset+1)
+		advice = "finish in-flight records and commit their offsets before giving up a partition"
+	}
 	// A crash repeats such an effect too. The change that prevents that also prevents this, so both are one mistake.
 	mistake := noFinalCommit
 	if first.record == nil {
@@ -94,6 +100,6 @@ func (s *recordStory) blameRevocation(r Record, first Effect, again redelivery) 
 	} else if !s.usesStores(e.Machine) {
 		mistake = noTransaction
 	}
-	s.should = advise(mistake, e.Machine, "finish in-flight records and commit their offsets before giving up a partition")
+	s.should = advise(mistake, e.Machine, "%s", advice)
 	return true
 }

@@ -7,9 +7,11 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
 	"trial/faults"
+	"trial/internal/wire"
 	"trial/internal/wiretap"
 )
 
@@ -63,6 +65,9 @@ func (s *recordStory) skippedLater(r Record, got, commit *ClientEvent) bool {
 	if !isReset { // the service keeps its position elsewhere, so the rest of the story tells what it has stored
 		s.jump = reasonf(whyRestartedPast, "%s stopped at %s before it had processed the record, and %s then started at offset %d, which was never committed to Kafka",
 			got.Machine, When(ended), began.Machine, began.Offset)
+		s.hit(got.Machine, ended, ended)
+		s.crashed(got.Machine, ended, ended)
+		s.tell(began.At, EvPositioned.of(began), "%s started reading at offset %d", began.Machine, began.Offset)
 		return false
 	}
 	s.trail.skipped, s.newlyExplained, s.work.to = true, true, ended
@@ -105,6 +110,10 @@ func (s *recordStory) jumped(began *ClientEvent) {
 		s.reuse = s.lostCommit(confirmed, looked)
 	}
 	who, d := began.Machine, EvPositioned.of(began)
+	failed := s.failedLookup(began, looked)
+	if looked != nil && looked.Offset < 0 && latest != nil && !failed.isKnown() && !s.reuse.isKnown() {
+		s.tell(looked.At, EvLookup.of(looked), "%s asked for the committed offset, and the coordinator returned no offset", who)
+	}
 	if !isCommit || latest != nil || looked != nil && looked.Offset == began.Offset {
 		s.tell(began.At, d, "%s started reading at offset %d", who, began.Offset)
 	}
@@ -126,9 +135,35 @@ func (s *recordStory) jumped(began *ClientEvent) {
 	default:
 		s.jump = reasonf(whyJump, "%s skipped ahead to an offset that is neither the group's committed offset nor the end of the partition", who)
 	}
+	if failed.isKnown() {
+		s.jump, s.replaced, s.should.Text = failed, s.jump.code, retryLookup
+	}
 	if isCommit {
 		s.tell(began.At, EvCommitted.of(began), "%s committed offset %d", who, began.Offset)
 	}
+}
+
+const retryLookup = "use a client version that retries a failed OffsetFetch, or set auto.offset.reset=none and restart on the error"
+
+// failedLookup tells the error that a consumer got in place of its committed offset, if it then took the position began from
+// auto.offset.reset. looked is its last successful lookup, or nil.
+func (s *recordStory) failedLookup(began, looked *ClientEvent) reason {
+	reset := s.last(began.At, func(e *ClientEvent) bool {
+		return e.Kind == history.ListDone && e.Machine == began.Machine && e.Offset == began.Offset
+	})
+	if reset == nil {
+		return reason{}
+	}
+	for _, e := range s.w.Tap.Errors() {
+		i, _ := slices.BinarySearch(e.Times, reset.At+1)
+		if e.Machine != began.Machine || e.API != kmsg.OffsetFetch.Name() || i == 0 || e.Times[i-1] < reset.At-recently || looked != nil && looked.At > e.Times[i-1] {
+			continue
+		}
+		s.tell(e.Times[i-1], errorData(e, 0), "%s asked for the committed offset (OffsetFetch), and got %s", e.Machine, wire.ErrorName(e.Code))
+		return reasonf(whyLookupFailed, "%s's OffsetFetch failed with %s. Its client did not retry, and started at offset %d by auto.offset.reset, as if the group had no committed offset",
+			e.Machine, wire.ErrorName(e.Code), began.Offset)
+	}
+	return reason{}
 }
 
 // beforeReset returns the end of a sentence about a jump to the end of a partition. looked may be nil.

@@ -43,6 +43,7 @@ func (s *recordStory) doubtStores(r Record) {
 func (s *recordStory) endedStores(from time.Duration) (ended []string) {
 	for _, machine := range s.check.Stores {
 		s.hit(machine, from, forever)
+		s.crashed(machine, from, forever)
 		if s.firstEnd(machine, from) != forever {
 			ended = append(ended, machine)
 		}

@@ -37,6 +37,7 @@ type recordStory struct {
 	told       Story // without its events
 	trail      Trail
 	why        reason   // see because
+	replaced   Code     // the cause that earlier releases gave instead; see Failure.Released
 	jump       reason   // how a consumer has come to a position beyond the record
 	reuse      reason   // how the brokers' loss of other records or of a commit made the group skip the record
 	marked     reason   // how a statement made the service skip the record
@@ -68,16 +69,6 @@ func (s *recordStory) tellFrom(from origin, at time.Duration, d Data, format str
 		s.lines = slices.Delete(s.lines, i, i+1)
 	}
 	s.lines = append(s.lines, e)
-}
-
-// tellDelivery tells that a machine has received a record. what names it, and detail may follow.
-func (s *recordStory) tellDelivery(got *ClientEvent, what, detail string) {
-	s.tellFrom(origin{deliveryLog, got.index}, got.At, EvConsumed.of(got).group(s.groupOf(got.Machine)), "%s consumed %s%s", got.Machine, what, detail)
-}
-
-// tellRedelivery tells that a machine has received the record of the story again.
-func (s *recordStory) tellRedelivery(got *ClientEvent, detail string) {
-	s.tellFrom(origin{deliveryLog, got.index}, got.At, EvConsumed.of(got).group(s.groupOf(got.Machine)).again(true), "%s received it again%s", got.Machine, detail)
 }
 
 // latest returns the event that was told last.
@@ -116,16 +107,20 @@ func (s *recordStory) detail(at time.Duration, d Data, format string, args ...an
 	s.latest().detail = true
 }
 
-// story returns what was told, in order, and without the details that would make it too long.
+// story returns what was told, in order.
 func (s *recordStory) story() Story {
 	told := s.told
 	told.Add(s.lines...)
-	for i := len(told.Events) - 1; i >= 0 && len(told.Events) > longest; i-- {
-		if told.Events[i].detail {
-			told.Events = slices.Delete(told.Events, i, i+1)
+	return told
+}
+
+// trim removes the details that make a story too long, unless they prove the cause.
+func (s *Story) trim() {
+	for i := len(s.Events) - 1; i >= 0 && len(s.Events) > longest; i-- {
+		if s.Events[i].detail && !s.Events[i].Proves {
+			s.Events = slices.Delete(s.Events, i, i+1)
 		}
 	}
-	return told
 }
 
 // about selects the events of a record's partition, and the group that the effects belong to. If machines with effects
@@ -259,6 +254,8 @@ func (s *recordStory) sent(r Record) {
 	produced := m.producer + " produced " + r.place()
 	if m.producer == loadMachine {
 		produced = r.place() + " produced"
+	} else if s.storedLate(r, r.place()) > 0 {
+		produced = m.producer + " sent " + r.place()
 	}
 	switch {
 	case m.outcome == history.Fail:
@@ -370,29 +367,5 @@ func (s *recordStory) receipt(got *ClientEvent, again bool) {
 		s.tellRedelivery(got, "")
 	} else {
 		s.tellDelivery(got, "it", s.asMember(got.Machine))
-	}
-}
-
-// thrownOut tells that the group removed a machine's member between two times.
-func (s *recordStory) thrownOut(machine string, from, to time.Duration) {
-	for _, b := range s.w.events {
-		if b.kind != removed || b.group != s.group || b.at < from || b.at > to {
-			continue
-		}
-		if s.next(0, func(e *ClientEvent) bool { return e.Group != "" && e.Why == b.member && e.Machine == machine }) == nil {
-			continue
-		}
-		who := machine
-		if s.isReplaced(machine, b.member, b.at) {
-			who = "an earlier member of " + machine
-		}
-		switch d := EvRemoved.by(machine).group(s.group).outcome(b.why); b.why {
-		case "expired":
-			s.tell(b.at, d, "group %s removed %s, because its session timed out", s.group, who)
-		case "late":
-			s.tell(b.at, d, "group %s removed %s, because it did not join the rebalance in time", s.group, who)
-		case "left":
-			s.detail(b.at, d, "%s left group %s", who, s.group)
-		}
 	}
 }

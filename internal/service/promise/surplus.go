@@ -209,14 +209,19 @@ func (f *surplusFinder) belowCommit(id string, first, again *hold, done timedWri
 		!f.isQuiet(first.got, max(confirmed, done.done)+settles, false) {
 		return
 	}
-	service := ServiceOf(again.machine)
+	service, cause, advice := ServiceOf(again.machine), "it resumed below its group's committed offset", "Resume at the committed offset, and don't seek to an older one."
+	story := recordStory{w: f.w}
+	story.about(again.Record)
+	if why := story.failedLookup(resumed, f.last(again, func(e *ClientEvent) bool { return e.Kind == history.GroupOffset && e.Machine == again.machine })); why.isKnown() {
+		cause, advice = "its client ignored a failed OffsetFetch", why.text+". To fix that, "+retryLookup+"."
+	}
 	f.note(id, surplus{Surplus: Surplus{Code: BelowCommitted, Service: service, At: again.got, Details: []string{
 		fmt.Sprintf("%s  %s processed %s", When(done.done), first.machine, first.place()),
 		fmt.Sprintf("%s  %s committed offset %d", When(commit.At), commit.Machine, commit.Offset),
 		fmt.Sprintf("%s  %s resumed at offset %d, and processed the record again", When(resumed.At), resumed.Machine, resumed.Offset),
-		"Resume at the committed offset, and don't seek to an older one.",
+		advice,
 	}}, title: func(records string) string {
-		return fmt.Sprintf("%s processed %s twice, because it resumed below its group's committed offset", service, records)
+		return fmt.Sprintf("%s processed %s twice, because %s", service, records, cause)
 	}})
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -36,13 +37,17 @@ func (s *recordStory) waiting(writes []write) reason {
 		return reason{}
 	case n > 1 && crashes[n-1].At > s.now-longestAttempt, n == 1 && !isNewOwner && got != nil && crashes[0].At >= got.At:
 		s.lines = append(s.lines, lastError(s.w.Tap, machine, crashes[n-1].At-recently)...)
+		s.exited(crashes[n-1])
 		return endsByItself(crashes)
 	case !s.running(machine):
 		return reasonf(whyDown, "%s was the last owner of %s, and is not running", machine, partition)
 	}
-	why := reasonf(whyStalled, "%s consumed the record, but Trial saw no attempt to process it", machine)
+	why := reasonf(whyStalled, "%s fetched the record, but Trial saw no attempt to process it", machine)
 	switch {
 	case isNewOwner:
+		if got != nil { // otherwise unread has told it
+			s.assigned(owner)
+		}
 		why = reasonf(whyNotFetching, "%s was assigned %s at %s, but never fetched the record", machine, partition, When(owner.At))
 	case len(writes) > 0 && lastWrite(writes).from > s.now-longIdle:
 		why = reasonf(whyRetrying, "%s is still retrying: %s", machine, s.attempt(writes))
@@ -59,9 +64,61 @@ func (s *recordStory) waiting(writes []write) reason {
 		since = min(since, max(time.Duration(s.faults[0].At), min(r.At, s.lastProgress(machine))-recently))
 	}
 	s.hit(machine, since, r.At)
-	s.lines = append(s.lines, lastError(s.w.Tap, machine, since)...)
+	if first := s.firstTrouble(machine, since); first != "" && why.code != whyRetrying {
+		why.text = first + ". " + why.text
+	}
 	why.text += "; " + activity(s.w.Tap, machine, s.now)
 	return why
+}
+
+// firstTrouble tells the last error response and the last error message of a stalled machine since a time. If it has made no progress
+// after them, it returns a sentence about that, and otherwise "".
+func (s *recordStory) firstTrouble(machine string, since time.Duration) string {
+	var steps []string
+	progress := s.lastProgress(machine)
+	for _, e := range lastError(s.w.Tap, machine, since) {
+		for key, at := range s.w.Tap.UseOf(machine).Latest { // unordered: one key has the name
+			e.Proves = e.Proves || key.Name() == e.API && at <= e.At && progress <= e.At // it never got over that error
+		}
+		if s.lines = append(s.lines, e); e.Proves {
+			steps = append(steps, fmt.Sprintf("it got %s for %s", e.Error, e.API))
+		}
+	}
+	if exited := s.lastWords(machine, since); exited >= progress && exited > 0 {
+		steps = append(steps, "one of its threads printed an error and exited")
+	}
+	if len(steps) == 0 {
+		return ""
+	}
+	return machine + " made no progress after " + strings.Join(steps, ", and ")
+}
+
+// lastWords tells the last error message of a machine since a time. It prefers the last line of a thread that has exited, and then
+// returns the time of that exit. Otherwise it returns 0.
+func (s *recordStory) lastWords(machine string, since time.Duration) (exited time.Duration) {
+	if s.check.Printed == nil {
+		return 0
+	}
+	var last *alike
+	for i, l := range s.check.Printed(machine) {
+		if l.At < since || !isMessage(l.Text) || !trouble.MatchString(l.Text) {
+			continue
+		}
+		if s.check.ThreadExit != nil && s.check.ThreadExit(machine, l.At) > 0 {
+			last, exited = &alike{Printed: l, index: i, times: 1}, s.check.ThreadExit(machine, l.At)
+		} else if exited == 0 {
+			last = &alike{Printed: l, index: i, times: 1}
+		}
+	}
+	if last != nil {
+		s.quote(machine, last)
+		s.latest().Proves = true
+	}
+	if exited > 0 {
+		s.tell(exited, EvThreadEnd.by(machine), "the thread that printed this exited, and %s kept running", machine)
+		s.latest().Proves = true
+	}
+	return exited
 }
 
 // lastSend returns the last attempt of a machine to send any record, or nil.
@@ -123,6 +180,9 @@ func (f *Failure) TellSilence(tap *wiretap.Tap, now time.Duration) {
 	}
 	if max(use.Latest[kmsg.JoinGroup], use.Latest[kmsg.ConsumerGroupHeartbeat], use.Latest[kmsg.StreamsGroupHeartbeat], use.Latest[kmsg.ShareGroupHeartbeat]) > use.Member {
 		code, did = whyRejoinFails, "asked to rejoin its group, but no coordinator accepted it"
+	}
+	for i := range events {
+		events[i].Proves = true
 	}
 	f.Add(events...)
 	f.because(reasonf(code, "%s %s; %s", f.Replica, did, activity(tap, f.Replica, now)))

@@ -24,6 +24,8 @@ type Witness struct {
 	Tap *wiretap.Tap
 	// Aim is the window for which this run repeats another one, or nil.
 	Aim *service.Window
+	// Rerun is known if this run repeats a failed one to explain it.
+	Rerun Rerun
 	// Pace is that of the services. All waits for their progress follow it.
 	Pace Pace
 
@@ -32,6 +34,8 @@ type Witness struct {
 	events []brokerEvent
 	// dataLosses are the faults that can remove records from a log: power failures and emptied volumes.
 	dataLosses []brokerEvent
+	polls      map[string][]handover // by machine
+	appends    []handover
 	expiry
 	compounds compounds
 	groups    map[string]groupState
@@ -42,7 +46,7 @@ type Witness struct {
 
 // Watch starts to follow a run with guests.
 func Watch(s *cluster.Stage) *Witness {
-	w := &Witness{Tap: run.TapOf(s), stage: s, engine: run.EngineOf(s), groups: map[string]groupState{}}
+	w := &Witness{Tap: run.TapOf(s), stage: s, engine: run.EngineOf(s), groups: map[string]groupState{}, polls: map[string][]handover{}}
 	w.Tap.KeepBatches = true
 	p := s.Plan()
 	w.Tap.LongestSession = max(p.SettingOr("group.consumer.max.session.timeout.ms", 0), p.SettingOr("group.streams.max.session.timeout.ms", 0))
@@ -151,6 +155,11 @@ func (w *Witness) fact(at clock.Instant, node string, f engine.Fact) {
 	w.shares.fact(e.at, node, f)
 	w.expiry.fact(e.at, node, f)
 	switch f := f.(type) {
+	case view.Appended:
+		if f.AsLeader && !strings.HasPrefix(f.Topic, "__") {
+			w.appends = append(w.appends, handover{e.at, wiretap.Partition{Topic: f.Topic, Number: int(f.Partition)}, f.Base, f.Last})
+		}
+		return
 	case view.BecameLeader:
 		e.kind, e.topic, e.partition, e.offset = becameLeader, f.Topic, int(f.Partition), f.Start
 	case view.Truncated:

@@ -8,6 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/internal/service"
+	"trial/internal/service/known"
 	"trial/net/simnet"
 )
 
@@ -67,10 +68,20 @@ func (o *Outage) warnOfShortFault() {
 
 // warnOfLateRecovery tells of a standstill that has ended by itself, if it has lasted longer than expected after the failover.
 func (o *Outage) warnOfLateRecovery(stood time.Duration) {
-	if stood < o.expected() {
+	if stood < o.expected() || stood < o.expected()+o.defaultRetries() { // the second call is costly
 		return
 	}
 	o.Subject = strings.TrimSpace(o.While())
 	o.Warning = fmt.Sprintf("processing stalled for %v while %s was down, although the cluster was available without it. The clients' timeouts "+
-		"explain only %v", stood.Round(time.Second), o.node, o.expected())
+		"explain only %v", stood.Round(time.Second), o.node, o.expected()+o.defaultRetries())
+}
+
+// defaultRetries returns how long the services' libraries retry a request to a silent broker by default, which no request announces.
+func (o *Outage) defaultRetries() time.Duration {
+	for _, s := range o.Services() {
+		if o.isBroker && slices.ContainsFunc(s.Machines, func(name string) bool { return known.UsesKafkaJS(o.Witness.Tap.UseOf(name)) }) {
+			return known.KafkaJSRetries
+		}
+	}
+	return 0
 }

@@ -8,6 +8,7 @@ import (
 	"trial/clock"
 	"trial/internal/service"
 	"trial/internal/service/baseline"
+	"trial/internal/service/promise"
 )
 
 // Attempt is the input of one run.
@@ -34,6 +35,8 @@ type Attempt struct {
 	Branch, Hasty, Spares bool
 	// Counts says that the run may decide the verdict. Confirms says that it repeats such a run.
 	Counts, Confirms bool
+
+	Rerun promise.Rerun // see Search.Explained
 
 	Required bool // a known problem does not excuse its failure
 	Surveys  bool // it goes on after each wrong record

@@ -66,9 +66,10 @@ type Failure struct {
 	// Round is that in which its record was sent, and Blamed that of its likely cause. Both count from 1.
 	Round, Blamed int
 	Suspects      []service.Place
-	InRemainder   bool // it has come after the rounds, so it needs the whole load
-	MayHideOthers bool // a survey can go on after it
-	Independent   bool // the other seeds run all the same
+	Interruption  []service.Place // see promise.Failure.Interruption
+	InRemainder   bool            // it has come after the rounds, so it needs the whole load
+	MayHideOthers bool            // a survey can go on after it
+	Independent   bool            // the other seeds run all the same
 }
 
 // Judgment is what the search adds to an outcome.

@@ -4,9 +4,11 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"trial/internal/service"
+	"trial/internal/service/promise"
 	"trial/internal/verdict"
 )
 
@@ -34,6 +36,32 @@ func (s *Search) Shrink(ctx context.Context, o *Outcome) *Outcome {
 	}
 	second.ShrinkRuns = o.ShrinkRuns
 	return second
+}
+
+// Explained settles the cause of a failure that a kill has hidden. It runs the faults without that kill, and then the failed run again
+// with the result. What identifies the failure stays, because a check against a baseline makes no such runs.
+func (s *Search) Explained(ctx context.Context, o *Outcome) *Outcome {
+	if len(o.Interruption) != 1 {
+		return o
+	}
+	s.Observer.Doing("a run failed; rerunning it without its kill")
+	kill, control, a := o.Interruption[0], o.With(Shrinking, slices.Clone(o.Schedule)), o.Attempt
+	control.Schedule[kill.Round-1] = slices.Delete(slices.Clone(o.Schedule[kill.Round-1]), kill.Index, kill.Index+1)
+	control.Branch, control.Window, a.Counts = o.Branch, nil, false
+	switch without := s.Executor.Run(ctx, control); {
+	case without.Result == Pass && len(without.Met.Accepted)+len(without.Met.Surveyed) == 0:
+		a.Rerun = promise.RerunPassed
+	case failsLike(o, without):
+		a.Rerun = promise.RerunFailed
+	default:
+		return o
+	}
+	again := s.Executor.Run(ctx, a)
+	if !failsLike(o, again) {
+		return o
+	}
+	again.Attempt, again.Failure, again.Judgment = o.Attempt, o.Failure, o.Judgment
+	return again
 }
 
 // smallest returns a run with fewer faults that fails in the same way, or else o.

@@ -50,6 +50,8 @@ type Event struct {
 	AtMs  int64  `json:"atMs"`
 	Text  string `json:"text"`
 	Wrong bool   `json:"wrong,omitempty"`
+	// Proves says that the event is evidence for the cause.
+	Proves bool `json:"proves,omitempty"`
 	promise.Data
 }
 
@@ -64,7 +66,7 @@ func breachOf(f *ruling.Failure) *Breach {
 		b.Record = &BreachRecord{x.Topic, x.Partition, x.Offset, x.Key}
 	}
 	for _, e := range f.Events {
-		b.Events = append(b.Events, Event{e.At.Milliseconds(), e.Text, e.Wrong, e.Data})
+		b.Events = append(b.Events, Event{e.At.Milliseconds(), e.Text, e.Wrong, e.Proves, e.Data})
 	}
 	return b
 }

@@ -14,9 +14,8 @@ import (
 	"trial/internal/xslices"
 )
 
-// A short report of a failure has at most so many faults, lines of output, and bytes in each of these. It begins no further thread
-// after mostStackLines.
-const mostFaults, mostOutput, longestOutput, mostStackLines = 6, 5, 300, 8
+// A short report of a failure has at most so many faults, lines of output, and bytes in each of these.
+const mostFaults, mostOutput, longestOutput = 6, 5, 300
 
 // printFailure prints what has broken, the cause, the code and the events, each once. The first line begins with a prefix.
 func (r *Report) printFailure(p *printer, prefix string, isShort bool) {
@@ -41,14 +40,14 @@ func (r *Report) printFailure(p *printer, prefix string, isShort bool) {
 		p.verbatim("faults:")
 		p.history(r.Faults...)
 	}
-	output, stacks := r.Output, r.Stacks
+	output := r.Output
 	if isShort && r.Verdict == Fail {
-		output, stacks = shortOutput(output), firstThreads(stacks)
+		output = shortOutput(output)
 	}
 	if len(output) > 0 {
 		p.verbatim("last output:")
 	}
-	p.verbatim(slices.Concat(output, stacks)...)
+	p.verbatim(slices.Concat(output, r.Stacks)...)
 	if found := r.foundBy(); !isShort {
 		p.prose("found by", xslices.Map(found, func(x service.Result) string { return fmt.Sprintf("%s (%s)", service.Title(x.Name), x.Family) })...)
 	} else if r.hasFailedRun() && (r.took == nil || r.KeptGoing) { // otherwise the result says it
@@ -111,14 +110,4 @@ func shortOutput(all []string) (lines []string) {
 		}
 	}
 	return lines[max(len(lines)-mostOutput, 0):]
-}
-
-// firstThreads returns the beginning of a summary of stacks, in which frames are indented most.
-func firstThreads(lines []string) []string {
-	for i, line := range lines {
-		if i >= mostStackLines && !strings.HasPrefix(line, "    ") {
-			return lines[:i]
-		}
-	}
-	return lines
 }

@@ -25,7 +25,9 @@ type Failure struct {
 	InCode  []Finding
 	Excerpt Excerpt         // that belongs to the story
 	Causes  []service.Place // the faults that its text names
-	Worked  bool            // the service has had effects, although no promise could be checked
+	// Interrupting has the place of the fault that Interruption returns, if any.
+	Interrupting []service.Place
+	Worked       bool // the service has had effects, although no promise could be checked
 	// Refusals are calls that the simulation has refused. They may be the cause, so there is no verdict about the service.
 	Refusals []supervisor.Refusal
 	// Known, unless it is nil, is a cause in a library, in Kafka or in Trial.

@@ -32,7 +32,7 @@ func (t *trial) rechecked(ctx context.Context, failed *search.Outcome) outcome {
 	t.progress(0, "a run failed; checking that the simulation did not cause it")
 	limited, cancel := context.WithTimeout(ctx, plainRunsTake+plainRunsFactor*o.took)
 	defer cancel()
-	missed := false
+	missed := o.Failure.NeedsCrashWindow() // a run that passes has missed the window, which says nothing
 	for i := range uint64(plainSeeds) {
 		plain := t.repeated(limited, failed, o.Seed+i, without)
 		if ctx.Err() != nil || failsAlike(&o, plain) {

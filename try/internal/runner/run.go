@@ -173,7 +173,7 @@ func (r *run) open() error {
 	if err != nil {
 		return err
 	}
-	r.w.Witness.Aim = r.a.Window
+	r.w.Witness.Aim, r.w.Witness.Rerun = r.a.Window, r.a.Rerun
 	r.watchReactions()
 	r.effects.Outage = r.newOutage()
 	r.results = result.NewReader(r.w, r.traffic, r.effects, r.trial.referencesFor(r.a.Schedule.Shape()), r.playErrand)

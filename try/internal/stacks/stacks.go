@@ -42,8 +42,9 @@ const (
 	Own
 )
 
-// A summary has so many threads, and so many frames of each, and so many more from within a library.
-const mostThreads, mostFrames, mostInner = 5, 4, 3
+// A summary has all threads in the program's own code, and others among the first mostThreads. It has so many frames of each, and so
+// many more from within a library.
+const mostThreads, mostFrames, mostInner = 3, 4, 3
 
 // origin returns the most telling origin of the frames.
 func (t Thread) origin() (o Origin) {
@@ -129,8 +130,8 @@ func Summary(threads []Thread) (lines []string) {
 	})
 	left := len(threads)
 	for i, g := range groups {
-		if i == mostThreads || g.weight() < min(groups[0].weight(), awaitsWork) {
-			return append(lines, "  and "+phrase.Count(left, "other thread"))
+		if g.origin() != Own && (i >= mostThreads || g.weight() < min(groups[0].weight(), awaitsWork)) {
+			continue
 		}
 		name := g.Name
 		if g.count > 1 {
@@ -141,6 +142,9 @@ func Summary(threads []Thread) (lines []string) {
 			lines = append(lines, "    "+f.Text)
 		}
 		left -= g.count
+	}
+	if left > 0 {
+		lines = append(lines, "  and "+phrase.Count(left, "other thread"))
 	}
 	return lines
 }

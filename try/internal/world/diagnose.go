@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"trial/internal/phrase"
 	"trial/internal/program"
@@ -36,6 +37,9 @@ func refusalsBefore(f *ruling.Failure, all []supervisor.Refusal) []supervisor.Re
 // inform gives a check what its story needs to know about the machines.
 func (w *World) inform(b *promise.Check) {
 	b.Dependencies, b.KeepsIn, b.Crashes, b.Printed, b.Wrote, b.Hide = w.dependencies, w.KeepsIn, w.Crashes(), w.printedBy, w.wrote, w.Spec.Hide
+	b.ThreadExit = func(machine string, printed time.Duration) time.Duration {
+		return w.Machine(machine).ThreadExit(printed)
+	}
 	b.Machines = xslices.Map(w.Machines, (*program.Machine).Name)
 }
 

@@ -81,6 +81,9 @@ func (w *World) failWithStory(f ruling.Failure) {
 	}
 	f.InCode = w.blameStory(&f.Failure, !w.Waiting.Hasty() && !w.outcome.Unconfirmed)
 	f.Excerpt, f.Causes = w.excerptOf(&f.Failure), w.Injector.Causes(f.Suspects())
+	if kill := f.Interruption(); kill != nil {
+		f.Interrupting = w.Injector.Causes(promise.Faults{*kill})
+	}
 	w.fail(f)
 	w.noteLostFiles()
 }

@@ -1,0 +1,211 @@
+package promise
+
+import (
+	"slices"
+	"time"
+
+	"trial/checks/history"
+	"trial/faults/catalog"
+	"trial/internal/xslices"
+)
+
+// The code that proposes a cause is not trusted. A report prints the cause only if its timeline has the events that proofOf lists.
+
+// claim reports whether an event can be the next step of a proof. before is the previous step, or the zero value.
+type claim func(s *recordStory, e, before Event) bool
+
+// proofOf returns the events that prove a cause, in the order in which they must have happened. Other codes are never printed.
+func proofOf(code Code) []claim {
+	switch code {
+	case whyBrokerLoss, whyAcks1:
+		return []claim{is(EvElected)}
+	case whyDeleted, whyNotInLog:
+		return []claim{is(EvProduced), is(EvDeleted, EvNotInLog)}
+	case whyOffsetReused, whyMissedTruncation, whyLostPosition:
+		return []claim{is(EvReadUpTo), is(EvElected)}
+	case whyLostCommit:
+		return []claim{is(EvCommitted), is(EvElected), is(EvLookup)}
+	case whyResetToLatest:
+		return []claim{is(EvLookup), startedWithoutOffset}
+	case whyLookupFailed:
+		return []claim{is(EvError), is(EvPositioned)}
+	case whyJumpToEnd, whyJump:
+		return []claim{startedPast}
+	case whyRestartedPast:
+		return []claim{fetched, endedProcess, startedPast}
+	case whyCommittedUnread:
+		return []claim{released}
+	case whyEarlyCommit, whyErrorThenCommit, whyOtherPath:
+		return []claim{consumed, bySameProcess(released)}
+	case whyCommitBeforeAck, whyNoOutput, whyCommitThenStall:
+		return []claim{consumed, notCutShort(bySameProcess(released))}
+	case whySendDropped, whyAttemptDropped:
+		return []claim{notCutShort(failedAttempt)}
+	case whyNoRewind:
+		return []claim{consumed, failedAttempt, released}
+	case whyMarkedEarly:
+		return []claim{is(EvStatement), endedProcess}
+	case whyRowSkipped, whyLostUpdate, whyStaleOverwrite:
+		return []claim{is(EvStatement), is(EvStatement)}
+	case whyStoreLoss:
+		return []claim{is(EvVanished), is(EvFault, EvExited)}
+	case whyShareStart:
+		return []claim{is(EvShareState)}
+	case whyShareRejected, whyShareLimit:
+		return []claim{fetched, is(EvShareAck, EvShareEnd)}
+	case whyAcks0, whyReusedSequence, whyKeyReused, whyRetrying, whyNotProducing:
+		return []claim{attempted}
+	case whyOpenTransaction, whyNoConsumer:
+		return []claim{is(EvBlocked, EvNotConsumed)}
+	case whyExits:
+		return []claim{is(EvExited)}
+	case whyMembersRemoved, whySharedID:
+		return []claim{is(EvRemoved, EvFenced)}
+	case whyDown, whyNotFetching:
+		return []claim{is(EvAssigned, EvConsumed)}
+	case whyStalled, whyShareOrder, whyOffsetsOutside:
+		return []claim{fetched}
+	case whySameID, whyNoIdempotence:
+		return []claim{is(EvProduced, EvRequest), is(EvProduced, EvRequest)}
+	case whyRetryStored:
+		return []claim{is(EvRetries)}
+	case whyTwicePerDelivery:
+		return []claim{consumed, attempted}
+	case whyTwoCopies, whySeparateGroups, whyUncommitted, whyRewound, whyShareRedelivery, whyOffsetExpired:
+		return []claim{consumed, consumed}
+	case whyLowCommit, whyCommitRejected, whyCommitUnanswered, whyCommitLate, whyCommitIgnored, whyTransactionFailed, whyTransactionOpen:
+		return []claim{consumed, is(EvCommitted), consumed}
+	case whyRevoked:
+		return []claim{consumed, bySameProcess(is(EvRevoked)), consumed}
+	case whyEvicted:
+		return []claim{is(EvRemoved), consumed}
+	case whyZombieCommit, whyLateWork:
+		return []claim{is(EvAssigned), is(EvTxnEnd, EvProcessed)}
+	case whyReadUncommitted:
+		return []claim{is(EvProduced), is(EvConsumed)}
+	case whyRetryOvertaken:
+		return []claim{failedAttempt}
+	case whyOutOfOrder:
+		return []claim{is(EvProcessed), bySameProcess(is(EvProcessed))}
+	case whyStoredLate:
+		return []claim{is(EvProcessed), is(EvProcessed), is(EvStored)}
+	}
+	return nil
+}
+
+// proof returns the indexes of the events that prove a cause, or nil. Of several proofs it takes the latest.
+func (s *recordStory) proof(code Code, events []Event) []int {
+	var search func(claims []claim, from int, before Event) []int
+	search = func(claims []claim, from int, before Event) []int {
+		if len(claims) == 0 {
+			return []int{}
+		}
+		for i := len(events) - 1; i >= from; i-- {
+			e, next := events[i], i+1
+			if e.Kind == EvRequest && s.trail.Lost { // one event shows both the arrival of a request and its response
+				next = i
+			}
+			if !claims[0](s, e, before) {
+				continue
+			}
+			if rest := search(claims[1:], next, e); rest != nil {
+				return append(rest, i)
+			}
+		}
+		return nil
+	}
+	if claims := proofOf(code); claims != nil {
+		return search(claims, 0, Event{})
+	}
+	return nil
+}
+
+// verify marks the events that prove the cause of a failure, or withdraws the cause if there are none.
+func (s *recordStory) verify(f *Failure) {
+	cited := s.proof(f.Code, f.Events)
+	for i, e := range f.Events {
+		f.Events[i].Proves = cited != nil && (e.Proves || slices.Contains(cited, i))
+	}
+	if cited == nil && f.Code != "" {
+		f.WithdrawCause()
+	}
+}
+
+func is(kinds ...EventKind) claim {
+	return func(_ *recordStory, e, _ Event) bool { return slices.Contains(kinds, e.Kind) }
+}
+
+// isIn reports whether an event is about the partition of a record.
+func (d Data) isIn(r Record) bool {
+	return d.Topic == r.Topic && d.Partition != nil && *d.Partition == r.Partition
+}
+
+// fetched matches a delivery of the failing record. A duplicate may come from any copy of it. Share groups give no offset here.
+func fetched(s *recordStory, e, _ Event) bool {
+	if e.Kind != EvConsumed || e.Offset == nil {
+		return e.Kind == EvConsumed || e.Kind == EvRequest
+	}
+	isRecord := func(r Record) bool { return e.isIn(r) && (r.Offset == *e.Offset || r.Offset < 0) }
+	return isRecord(s.trail.Record) || !s.trail.Lost && slices.ContainsFunc(s.copies(s.check.record, true), isRecord)
+}
+
+// consumed is fetched, unless the application is known not to have received the record.
+func consumed(s *recordStory, e, before Event) bool {
+	return e.Outcome != discarded && fetched(s, e, before)
+}
+
+// released matches the commit, the acceptance or the response after which the record is not delivered again.
+func released(s *recordStory, e, _ Event) bool {
+	r := s.trail.Record
+	return e.Kind == EvRequest || e.Kind == EvShareAck || e.Kind == EvCommitted && e.isIn(r) && *e.Offset > r.Offset && e.Outcome != rejected
+}
+
+func startedPast(s *recordStory, e, _ Event) bool {
+	return e.Kind == EvPositioned && e.isIn(s.trail.Record) && *e.Offset > s.trail.Record.Offset
+}
+
+// startedWithoutOffset is startedPast at a time when the brokers had no committed offset: there never was one, or it had expired.
+func startedWithoutOffset(s *recordStory, e, before Event) bool {
+	commit := s.last(e.At, func(x *ClientEvent) bool { return x.Kind == history.CommitInvoked && 0 < x.Done && x.Done < e.At })
+	r := s.trail.Record
+	return startedPast(s, e, before) && (commit == nil || s.offsetExpiry(r.Topic, r.Partition, commit.Done) != nil)
+}
+
+// attempted matches a send, a call or a statement of a service, or its result.
+func attempted(s *recordStory, e, before Event) bool {
+	return e.Machine != loadMachine && is(EvProduced, EvCall, EvStatement, EvProcessed)(s, e, before)
+}
+
+func failedAttempt(s *recordStory, e, before Event) bool {
+	failed := e.Outcome == rejected || e.Outcome == noResponse || e.Transaction != "" && e.Transaction != txnCommitted
+	return e.Kind == EvDBRollback || failed && attempted(s, e, before)
+}
+
+// endedProcess matches the kill, the shutdown or the exit of the process of the previous step.
+func endedProcess(_ *recordStory, e, before Event) bool {
+	return e.Machine == before.Machine && (e.Kind == EvExited || e.fault != nil && catalog.Of(e.fault.Action()).EndsProcess())
+}
+
+// notCutShort is for causes that say what a process never did. They need a process that had the time to do it.
+func notCutShort(c claim) claim {
+	return func(s *recordStory, e, before Event) bool { return !s.isCutShort() && c(s, e, before) }
+}
+
+// bySameProcess requires that the process of the previous step has made this one, and not a later process on its machine.
+func bySameProcess(c claim) claim {
+	return func(s *recordStory, e, before Event) bool {
+		return c(s, e, before) && e.Machine == before.Machine && s.isSameProcess(e.Machine, before.At, e.At)
+	}
+}
+
+// isSameProcess reports whether a machine has not restarted between two times. A process still works during its graceful shutdown,
+// so only a new lookup of the committed offset shows that its successor has taken over.
+func (s *recordStory) isSameProcess(machine string, from, to time.Duration) bool {
+	isLookup := func(e *ClientEvent) bool { return e.Machine == machine && e.Kind == history.GroupOffset }
+	ended := s.firstEnd(machine, from)
+	if began := s.last(from, isLookup); began != nil && s.isStop(s.firstEnd(machine, began.At)) {
+		ended = min(ended, s.firstEnd(machine, began.At))
+	}
+	next := xslices.Find(s.events, func(e **ClientEvent) bool { return isLookup(*e) && ended < (*e).At && (*e).At <= to })
+	return to <= ended || s.isStop(ended) && next == nil
+}

@@ -1,0 +1,262 @@
+package promise
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/engine"
+	"trial/engine/kafka/view"
+	"trial/internal/xslices"
+)
+
+// cites requires the cause of a failure, and that the short report shows events of some kinds as its proof.
+func cites(t *testing.T, f *Failure, code Code, kinds ...EventKind) {
+	t.Helper()
+	proof := xslices.Filter(f.briefEvents(), func(e Event) bool { return e.Proves })
+	if got := xslices.Map(proof, func(e Event) EventKind { return e.Kind }); f.Code != code || !slices.Equal(got, kinds) {
+		t.Errorf("the cause is %q with the proof %q, want %q with %q:\n%s", f.Code, got, code, kinds, f.Text())
+	}
+}
+
+func TestEachCauseHasAProof(t *testing.T) {
+	source, err := os.ReadFile("codes.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	counted := []Code{whyNoRejoin, whyRejoinFails, whyCommitsRejected} // the failure itself consists of these requests
+	for _, m := range regexp.MustCompile(`why\w+ +Code = "(.*?)"`).FindAllSubmatch(source, -1) {
+		if code := Code(m[1]); proofOf(code) == nil && !slices.Contains(counted, code) {
+			t.Errorf("%s can never be printed", code)
+		}
+	}
+}
+
+func TestAProofNeedsItsRecordItsProcessAndItsOrder(t *testing.T) {
+	r := Record{Topic: "in", Offset: 5}
+	fetch, commit := Event{At: 1, Data: EvConsumed.by("app-1").record(r)}, Event{At: 3, Data: EvCommitted.by("app-1").in("in", 0).offset(6)}
+	changed := func(e Event, d Data) Event { e.Data = d; return e }
+	for name, c := range map[string]struct {
+		events []Event
+		faults Faults
+	}{
+		"":                     {[]Event{fetch, commit}, nil},
+		"another record":       {[]Event{changed(fetch, fetch.offset(4)), commit}, nil},
+		"another partition":    {[]Event{fetch, changed(commit, commit.in("in", 1))}, nil},
+		"a lower commit":       {[]Event{fetch, changed(commit, commit.offset(5))}, nil},
+		"a rejected commit":    {[]Event{fetch, changed(commit, commit.outcome(rejected))}, nil},
+		"another machine":      {[]Event{changed(fetch, EvConsumed.by("app-2").record(r)), commit}, nil},
+		"another process":      {[]Event{fetch, commit}, Faults{{At: 2, Text: "kill app-1"}}},
+		"another order":        {[]Event{commit, fetch}, nil},
+		"a record never taken": {[]Event{changed(fetch, fetch.outcome(discarded)), commit}, nil},
+	} {
+		s := recordStory{w: &Witness{}, check: &Check{}, faults: c.faults, trail: Trail{Record: r, Lost: true}}
+		f := &Failure{Code: whyNoOutput, Reason: "a cause", Advice: Advice{Text: "a fix"}, Story: Story{Events: c.events}}
+		s.verify(f)
+		if want := name == ""; (f.Code != "") != want || (f.Why() != "") != want || (f.Should() != "") != want || f.Events[0].Proves != want {
+			t.Errorf("%q: got %+v", name, f)
+		}
+	}
+}
+
+func TestARetryThatAKillCutShortNeedsARerun(t *testing.T) {
+	s := newScene(t, "a", "b")
+	s.fetch("app-1", 0)
+	s.unanswered("app-1", 0)
+	s.disconnect("app-1")
+	s.goesOn("app-1")
+	s.fault("kill app-1 for 1s", time.Second)
+	unsure := s.broken(AtLeastOnce)
+	cites(t, unsure, "")
+	if kill := unsure.Interruption(); kill == nil || *kill != s.faults[0] {
+		t.Errorf("the interruption is %v", kill)
+	}
+	s.w.Rerun = RerunFailed
+	cites(t, s.broken(AtLeastOnce), whySendDropped, EvProduced)
+	s.w.Rerun = RerunPassed
+	f := s.broken(AtLeastOnce)
+	cites(t, f, whyEarlyCommit, EvConsumed, EvCommitted)
+	omits(t, f, string(EvNotRetried))
+	if f.Loss != CommittedEarly || !f.NeedsCrashWindow() || unsure.NeedsCrashWindow() {
+		t.Errorf("the loss is %s", f.Loss)
+	}
+}
+
+func TestAFailedOffsetFetchIsNotCalledAMissingOffset(t *testing.T) {
+	latest := func(s *scene, offset int64) {
+		s.exchange("app-1", 4, &kmsg.ListOffsetsRequest{Topics: []kmsg.ListOffsetsRequestTopic{{Topic: "in", Partitions: []kmsg.ListOffsetsRequestTopicPartition{{Timestamp: -1}}}}},
+			&kmsg.ListOffsetsResponse{Topics: []kmsg.ListOffsetsResponseTopic{{Topic: "in", Partitions: []kmsg.ListOffsetsResponseTopicPartition{{Offset: offset}}}}})
+	}
+	for _, fails := range []bool{true, false} {
+		s := newScene(t, "a", "b")
+		s.resets("app-1")
+		s.fetch("app-1", 0)
+		s.write("app-1", 0)
+		s.commit("app-1", 1, 0)
+		if fails {
+			s.exchange("app-1", 7, &kmsg.OffsetFetchRequest{Group: "g"}, &kmsg.OffsetFetchResponse{ErrorCode: kerr.CoordinatorLoadInProgress.Code})
+		}
+		latest(s, 2)
+		s.fetchWith("app-1", 2, kmsg.FetchResponseTopicPartition{})
+		if f := s.broken(AtLeastOnce); fails {
+			cites(t, f, whyLookupFailed, EvError, EvPositioned)
+		} else { // the lookup without a result came before the commit, so it does not explain this jump
+			cites(t, f, "")
+		}
+	}
+}
+
+func TestARecordThatExpiredAfterAFetchIsNotBlamedOnTheConsumer(t *testing.T) {
+	for code, removal := range map[Code]engine.Fact{whyDeleted: view.LogStartMoved{TP: view.TP{Topic: "in"}, To: 1}, whyNotInLog: view.LogCleaned{TP: view.TP{Topic: "in"}, To: 3}} {
+		s := newScene(t, "a", "b")
+		s.assign("app-1", false)
+		s.fault("stop app-1 for 3m", 3*time.Minute)
+		s.fetch("app-1", 0) // during the shutdown
+		s.now += 3 * time.Minute
+		s.produce("load", "in", "a")
+		s.fact("n1", removal)
+		s.assign("app-1", false)
+		s.fetchWith("app-1", 0, s.holding(1, "b"))
+		s.write("app-1", 1)
+		s.commit("app-1", 2, 0)
+		if f := s.broken(AtLeastOnce); f.Code != code || f.Loss != NotStored || !slices.Equal(f.Observed, []Sign{Consumed}) {
+			t.Errorf("want %s, with the sign that baselines store; got %v:\n%s", code, f.Observed, outline(f))
+		}
+	}
+}
+
+func TestADuplicateStartsFromTheEviction(t *testing.T) {
+	for name, c := range map[string]struct {
+		why     string
+		wait    time.Duration
+		fault   string
+		timeout string // "" if there is no eviction
+	}{
+		"a session timeout":   {"expired", 0, "", "10s (session.timeout.ms)"},
+		"a rebalance timeout": {"late", 0, "", "20s (its rebalance timeout"},
+		"a poll timeout":      {"left", 20 * time.Second, "", "20s (max.poll.interval.ms)"},
+		"an ordinary leave":   {"left", 0, "", ""},
+		"a dead member":       {"expired", 0, "kill app-1 for 1s", ""},
+	} {
+		s := started(t)
+		s.exchange("app-1", 5, &kmsg.JoinGroupRequest{Group: "g", SessionTimeoutMillis: 10_000, RebalanceTimeoutMillis: 20_000}, &kmsg.JoinGroupResponse{})
+		s.assign("app-1", false)
+		s.fetch("app-1", 1)
+		if s.now += c.wait + time.Second; c.fault != "" {
+			s.fault(c.fault, time.Second)
+		}
+		s.fact("n1", view.GroupMemberRemoved{Group: "g", ID: "app-1", Why: c.why})
+		s.write("app-1", 1)
+		s.assign("app-2", false)
+		s.fetch("app-2", 1)
+		s.write("app-2", 1)
+		f := s.broken(Once)
+		if c.timeout == "" {
+			cites(t, f, whyUncommitted, EvConsumed, EvConsumed)
+		} else if cites(t, f, whyEvicted, EvRemoved, EvConsumed); !strings.Contains(f.Why(), c.timeout) {
+			t.Errorf("%s: %s", name, f.Why())
+		}
+	}
+}
+
+func TestAStallStartsFromTheErrorAndTheThreadThatExited(t *testing.T) {
+	s := started(t)
+	s.assign("app-1", false)
+	s.fetch("app-1", 1)
+	s.commit("app-1", 1, kerr.UnknownMemberID.Code)
+	failed := s.now + time.Second
+	s.check.Printed = func(string) []Printed {
+		return []Printed{{failed, "consumer failed"}, {failed + time.Minute, "health check: 0 errors"}}
+	}
+	s.check.ThreadExit = func(_ string, printed time.Duration) time.Duration {
+		return map[time.Duration]time.Duration{failed: failed + 1}[printed]
+	}
+	s.now += time.Hour
+	f := s.broken(AtLeastOnce)
+	cites(t, f, whyStalled, EvConsumed, EvError, EvOutput, EvThreadEnd)
+	tells(t, f, "why stalled: [^\n]*UNKNOWN_MEMBER_ID", "output app-1 x1 consumer failed\nthread-end")
+
+	s.commit("app-1", 1, 0)
+	s.check.Printed = nil
+	cites(t, s.broken(AtLeastOnce), whyStalled, EvConsumed) // it has got over that error
+}
+
+// inOrder returns the failure of InOrderByKey for a scene whose inputs have one key, and whose outputs have their places as keys.
+func (s *scene) inOrder(stored ...int) *Failure {
+	s.t.Helper()
+	sent := s.w.Sent()
+	inputs := xslices.Filter(sent, func(r Record) bool { return r.Topic == "in" })
+	var log Log
+	for _, i := range stored {
+		log.AddRecord(sent[len(inputs)+i].Key, sent[len(inputs)+i])
+	}
+	b := &Check{Kind: InOrderByKey, Records: Records(inputs).By(Place), Effects: log.Effects, Sent: s.w.Sent, Output: "out", IDs: func(r Record) []string { return []string{r.Key} }}
+	if !b.Broken() {
+		s.t.Fatal("the order is accepted")
+	}
+	return s.explain(b)
+}
+
+func TestAFrozenInstanceIsNotToldToStopWorking(t *testing.T) {
+	for late, isToldToStop := range map[int]bool{1: false, 2: true} {
+		s := newScene(t, "k", "k", "k")
+		s.assign("app-1", false)
+		s.fetch("app-1", 0)
+		s.fetch("app-1", 1)
+		s.assign("app-2", false)
+		s.fetch("app-2", 2)
+		s.produce("app-2", "out", "in-0@2")
+		for _, id := range []string{"in-0@0", "in-0@1"}[:late] {
+			s.produce("app-1", "out", id)
+		}
+		f := s.inOrder([]int{0, 1, 2}[:1+late]...)
+		cites(t, f, whyLateWork, EvAssigned, EvProcessed)
+		if strings.Contains(f.Should(), "stop processing") != isToldToStop || !strings.Contains(f.Should(), "transaction") {
+			t.Errorf("after %d late outputs: %s", late, f.Should())
+		}
+	}
+}
+
+func TestAnOutputIsTimedByItsAppend(t *testing.T) {
+	s := newScene(t, "k", "k")
+	s.fetch("app-1", 0)
+	s.fetch("app-1", 1)
+	for _, x := range []struct {
+		id     string
+		offset int64
+	}{{"in-0@0", 1}, {"in-0@1", 0}} {
+		s.ends["out"] = x.offset
+		s.produce("app-1", "out", x.id)
+	}
+	s.now += time.Minute
+	s.fact("n1", view.Appended{TP: view.TP{Topic: "out"}, Batch: view.Batch{Base: 1, Last: 1}, AsLeader: true})
+	cites(t, s.inOrder(1, 0), whyStoredLate, EvProcessed, EvProcessed, EvStored)
+}
+
+func TestARecordIsConsumedWhenPollReturnsIt(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	fetchedAt := s.now + latency
+	s.commit("app-1", 2, 0)
+	delivery := func() Event {
+		return *xslices.Find(s.broken(AtLeastOnce).Events, func(e *Event) bool { return e.Kind == EvConsumed })
+	}
+	if e := delivery(); e.At != fetchedAt || !strings.Contains(e.Text, "fetched") {
+		t.Errorf("without polls: %+v", e)
+	}
+	s.w.polls = map[string][]handover{}
+	s.w.Polled("app-1", Record{Topic: "in"}, fetchedAt+7)
+	if e := delivery(); e.Outcome != discarded || s.broken(AtLeastOnce).Code != "" {
+		t.Errorf("after a poll of another record: %+v", e)
+	}
+	s.w.Polled("app-1", Record{Topic: "in", Offset: 1}, fetchedAt+7)
+	if e := delivery(); e.At != fetchedAt+7 || !strings.Contains(e.Text, "consumed") {
+		t.Errorf("after its poll: %+v", e)
+	}
+}

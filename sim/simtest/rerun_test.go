@@ -1,0 +1,58 @@
+package simtest
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"trial/internal/service/baseline"
+)
+
+// killedAfterItsCommit commits one record without its output, and is killed a second later. With retries it would have written the
+// output after five seconds.
+func killedAfterItsCommit(retries bool) func(*Cluster) error {
+	return func(c *Cluster) error {
+		billed := c.Effects("billed")
+		committed := false
+		c.Service("billing", 1, func(p *Process) error {
+			in := p.GroupConsumer("billing", "orders", Earliest, ManualCommit)
+			for {
+				for _, r := range in.Poll(time.Second) {
+					if r.Value == "1" {
+						in.Commit()
+						committed = true
+						if p.Sleep(5 * time.Second); !retries {
+							continue
+						}
+					}
+					billed.Add(r.Value)
+				}
+			}
+		})
+		c.Producer("shop").SendEvery(10*time.Second, 2, "orders", func(i int) (key, value string) { return "", fmt.Sprint(i) })
+		for !committed {
+			c.RunFor(time.Second)
+		}
+		c.Fault("kill billing-1 for 1s")
+		c.Calm()
+		billed.AtLeastOnce(c.Acked("orders"))
+		return nil
+	}
+}
+
+func TestARerunWithoutTheKillSettlesTheCause(t *testing.T) {
+	for _, retries := range []bool{true, false} {
+		r, a, first := try(t, Config{Topics: orders, Brokers: 1, Faults: NoFaults, services: true}, killedAfterItsCommit(retries))
+		if first.Interruption == nil || first.Told.CauseCode != "" {
+			t.Fatalf("one run cannot show the cause: %v", first.fails)
+		}
+		o := r.explained(a, first, func(a attempt) outcome { return r.repeat(a, "") })
+		if isEarly := o.Told.CauseCode == "commit-before-work"; isEarly != retries {
+			t.Errorf("with retries=%v: %v", retries, o.fails)
+		}
+		if key := o.key(); !slices.EqualFunc(o.Mistakes[key], first.Mistakes[key], func(x, y baseline.Entry) bool { return x.ID() == y.ID() }) {
+			t.Errorf("the rerun has changed the baseline entry to %v", o.Mistakes[key])
+		}
+	}
+}
