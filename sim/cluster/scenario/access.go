@@ -66,6 +66,11 @@ func (o *Options) drawAccess(p *plan.Plan, s *engine.Stream) {
 	admin := addAccessClient(p, workload.AccessAdmin, int(s.Between(50, 600)))
 	if s.Chance(1, 3) {
 		admin.Revoke, admin.UntilMs = 1, int(p.For.Ms()*2/3)
+		if ownClientsAndEngine(o) {
+			// A coordinator resolves a pattern subscription with the permissions of one member. If those are revoked at
+			// that moment, the whole group has no topics until the next refresh, by default 10 minutes later.
+			p.Set("group.consumer.regex.refresh.interval.ms", "10000")
+		}
 	}
 	for range s.Between(1, 3) {
 		addAccessClient(p, workload.Prober, int(s.Between(10, 100)))

@@ -40,6 +40,9 @@ func (c *Checker) onPartition(n int, f *view.PartitionRegistered) {
 		replicas: slices.Clone(f.Replicas), isr: slices.Clone(f.ISR), elr: slices.Clone(f.ELR), adding: slices.Clone(f.Adding), dirs: f.Dirs,
 	}
 	p.changedAt = c.now
+	if !f.Removed && (p.fewestReplicas == 0 || len(f.Replicas) < p.fewestReplicas) {
+		p.fewestReplicas = len(f.Replicas)
+	}
 	joins := p.joins(f.Leader, f.PartitionEpoch)
 	p.accepted = slices.DeleteFunc(p.accepted, func(a acceptedISR) bool { return a.partitionEpoch <= f.PartitionEpoch })
 	c.fencing = true

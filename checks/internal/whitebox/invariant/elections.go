@@ -98,7 +98,8 @@ func (c *Checker) refuseLoss(n int, p *partition, r *replica, f *view.BecameLead
 }
 
 // lowestMinISR returns how many replicas at least had each committed record. The plan has only a lower bound for topics
-// that clients create or change, so the topic's own min.insync.replicas counts if it has always had one.
+// that clients create or change, so the topic's own min.insync.replicas counts if it has always had one. Kafka caps that at
+// the number of replicas, which a reassignment may have lowered for a while.
 func (c *Checker) lowestMinISR(p *partition) int {
 	if len(p.regs) == 0 {
 		return p.needed()
@@ -111,7 +112,7 @@ func (c *Checker) lowestMinISR(p *partition) int {
 			lowest = min(lowest, n)
 		}
 	}
-	return max(p.needed(), min(lowest, len(p.reg.replicas)))
+	return min(max(p.needed(), lowest), p.fewestReplicas)
 }
 
 // noteEligible notes the replicas that are eligible too early (case N). They are in the ELR by a

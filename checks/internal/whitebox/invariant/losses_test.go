@@ -225,6 +225,12 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			alone(w)
 			standing(w)
 		}},
+		{name: "C3 a reassignment had left one replica, which capped min.insync.replicas", cfg: clean, loses: "C3 in 2 from 1 to 2", events: func(w *world) {
+			w.fact(1, view.ConfigSet{Topic: true, Resource: "t", Name: "min.insync.replicas", Value: "2"})
+			w.reassign(nil, []int32{1}, 1)
+			alone(w)
+			standing(w)
+		}},
 		{name: "C3 the topic got min.insync.replicas=2 after the commit", cfg: clean, loses: "C3 in 2 from 1 to 2", events: func(w *world) {
 			alone(w)
 			w.commit(func(o int64) engine.Fact {

@@ -88,6 +88,8 @@ type partition struct {
 	// The ISR of the controller may already be one of them.
 	accepted []acceptedISR
 
+	fewestReplicas int // the smallest replica count that it has had; 0 until it is registered
+
 	proposedToAdd []view.AddedReplica // by the latest ISR change that a leader has proposed
 
 	// uncleanEpochs are the leader epochs of the unclean elections, in order. Several can be above led, because the
