@@ -15,7 +15,7 @@ async def main(transactions: bool) -> None:
         bootstrap_servers=brokers,
         group_id="billing",
         enable_auto_commit=False,
-        auto_offset_reset="earliest",
+        auto_offset_reset=os.environ.get("RESET", "earliest"),
         isolation_level="read_committed",
     )
     name = "billing-" + os.environ["HOSTNAME"] if transactions else None

@@ -3,9 +3,20 @@
 import logging
 import os
 import sys
+import time
 
 from kafka import KafkaConsumer, KafkaProducer, OffsetAndMetadata
-from kafka.errors import CommitFailedError
+from kafka.errors import CommitFailedError, KafkaError
+
+
+def send_until_acknowledged(invoices: KafkaProducer, value: bytes, key: bytes) -> None:
+    while True:
+        try:
+            invoices.send("invoices", value, key).get()
+            return
+        except KafkaError as e:
+            print("retrying:", repr(e), flush=True)
+            time.sleep(1)
 
 
 def main(transactions: bool) -> None:
@@ -30,7 +41,12 @@ def main(transactions: bool) -> None:
         offsets = {partition: OffsetAndMetadata(batch[-1].offset + 1, "", -1) for partition, batch in batches.items()}
         if transactions:
             invoices.begin_transaction()
-        sends = [invoices.send("invoices", r.value, r.key) for batch in batches.values() for r in batch]
+        records = [r for batch in batches.values() for r in batch]
+        if "RETRY" in os.environ:
+            for r in records:
+                send_until_acknowledged(invoices, r.value, r.key)
+            records = []
+        sends = [invoices.send("invoices", r.value, r.key) for r in records]
         if transactions:
             invoices.send_offsets_to_transaction(offsets, orders.group_metadata())
             invoices.commit_transaction()
