@@ -14,6 +14,7 @@ import (
 	"trial/engine"
 	"trial/internal/cli"
 	"trial/internal/lessgc"
+	"trial/internal/report/explain"
 	"trial/internal/report/failure"
 	"trial/internal/report/recording"
 	"trial/sim/cluster/plan"
@@ -101,10 +102,15 @@ func newReplay() *cobra.Command {
 	return cmd
 }
 
-// runAndTell runs a plan. For a described engine it also returns the stories of its failures.
+// runAndTell runs a plan. It also returns the story of a loss, and those of a described engine's failures.
 func runAndTell(p plan.Plan, o run.RunOptions, whole bool) (run.Result, string) {
 	if p.Engine == nil || !p.Engine.Described {
-		return run.Run(p, o), ""
+		res := run.Run(p, o)
+		if res.First() != run.LossRule || p.Engine != nil { // recording is slow, so only a loss repeats the run for it
+			return res, ""
+		}
+		story := explain.Verdict(recording.RunWith(p, run.RunOptions{}))
+		return res, story.Text()
 	}
 	r := recording.RunWith(p, o)
 	return r.Result, failure.Stories(r, whole)
@@ -138,7 +144,12 @@ func describe(w io.Writer, r run.Result, stories string, verbose, isWritten bool
 		_, notes := splitNotes(r.Notes)
 		printEngineLimits(out, notes, nil)
 		printLogs(out, "", &r)
-		out.Say(4, out.Verdict(r.Sentence()))
+		if r.First() == run.LossRule { // the story has told the loss
+			printUnsafe(out, "", r.Risks)
+			out.Say(4, out.Verdict(headline(&r)))
+		} else {
+			out.Say(4, out.Verdict(r.Sentence()))
+		}
 		return cli.ErrVerdict
 	}
 	if verbose {

@@ -22,6 +22,12 @@ type brief struct {
 
 // violate fails the run with a violated guarantee. place precedes the headline, and code has the lines that explain the program's part.
 func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
+	c.mu.Lock()
+	planned := c.script.story.Planned()
+	c.mu.Unlock()
+	if len(planned) <= promise.MostNeeded { // the report lists more of them below the timeline
+		f.TellNeeded(planned)
+	}
 	head := place + f.Title() + promise.Labelled("expected", f.Expected) + promise.Labelled("actual", f.Actual) +
 		promise.Labelled("cause", f.Why()) + promise.Labelled("fix", f.Should()) + code
 	text, told := head+f.Story.Details(), new(overview.StoryOf(f))
@@ -34,7 +40,7 @@ func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
 	if c.seen.Briefs == nil {
 		c.seen.Briefs = map[string]brief{}
 	}
-	c.seen.Briefs[text] = brief{strings.Join(append([]string{head}, f.Brief()...), "\n  "), f.Suspects(), f.BlamesWeakAcks(), told, id}
+	c.seen.Briefs[text] = brief{strings.Join(append([]string{head}, f.Brief()...), "\n  "), f.Faults(), f.BlamesWeakAcks(), told, id}
 	if len(c.fails) == 0 {
 		c.seen.Told, c.seen.Interruption = told, f.Interruption()
 	}
@@ -71,8 +77,8 @@ func showsEvent(report, line string) bool {
 
 // faultsInEvents returns the faults that the report need not list, because its events show them.
 func (o *outcome) faultsInEvents() promise.Faults {
-	if o.key() == losslessKey && o.story != "" { // it shows those that lost the record
-		return o.struck()
+	if o.key() == losslessKey && o.story != "" {
+		return o.faultsInStory
 	}
 	return o.Briefs[o.fails[0].text].Faults
 }

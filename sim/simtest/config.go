@@ -92,7 +92,7 @@ type Config struct {
 	// not modify outside variables. Live always uses all cores.
 	Parallel bool
 	// WantCode marks a test that is expected to find a known bug. The test passes at the first failure with this code,
-	// and fails if there is none. A report lists its codes after "code:". They name the symptom ("lost", "repeated",
+	// and fails if there is none. A report lists its codes after "codes:". They name the symptom ("lost", "repeated",
 	// "reordered", "still-waiting"), the cause ("commit-before-work", "acks-1") or the violated rule ("L3"), and never
 	// change. If random faults caused the failure, its plan is saved and runs first from then on.
 	WantCode string

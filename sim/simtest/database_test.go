@@ -76,17 +76,17 @@ func TestTransactionsUnderFaults(t *testing.T) {
 	}{
 		"one transaction, killed":  {ledger(kill, idempotent), ""},
 		"one transaction, unknown": {ledger(reset, idempotent), ""},
-		"two transactions":         {ledger(kill, keyFirst(0)), "has no effect"},
+		"two transactions":         {ledger(kill, keyFirst(0)), "was lost"},
 		"the error is ignored": {ledger(reset, func(call func(func(*Tx)) error, rows *Effects, id string) error {
 			_ = idempotent(call, rows, id)
 			return nil
-		}), "has no effect"},
+		}), "was lost"},
 		"a retry without a key": {ledger(reset, func(call func(func(*Tx)) error, rows *Effects, id string) error {
 			for err := ErrUnknownOutcome; err != nil; {
 				err = call(func(tx *Tx) { tx.Add(rows, id) })
 			}
 			return nil
-		}), "has more than one effect"},
+		}), "was duplicated"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, _, o := try(t, oneBroker, x.test)
@@ -125,7 +125,7 @@ func TestTransactionsAreSerializableAndAtomic(t *testing.T) {
 func TestAKeptFailureIsAimedAtALaterCall(t *testing.T) {
 	r, a, _ := try(t, oneBroker, ledger("", keyFirst(0)))
 	must(t, a.applyShrunk("8.5s kill service 1 after call for 1s"))
-	says(t, r.run(a, nil, ""), "has no effect")
+	says(t, r.run(a, nil, ""), "was lost")
 	r.fn = ledger("", keyFirst(2))
 	says(t, r.run(a, nil, ""), "")
 	loses := func(in input) bool { return r.run(in.attempt, nil, "").Broken != "" }

@@ -113,7 +113,7 @@ func TestEffectsAreComparedWithRecords(t *testing.T) {
 	}{
 		{"a commit before the work loses effects", true, add, once, violation{
 			kind: promise.Lost, record: "orders-0@7", affected: 3, cause: "commit-before-work", only: true,
-			text: `^effects_test.go:\d+: charges.Once: 3 of 20 .*orders-0@7 \(key "1", value "order 7"\)(?s:.*) offset 10 .* 3 records .*offset 7 `,
+			text: `^effects_test.go:\d+: charges.Once: 3 of 20 .*orders-0@7 \(partition 0, offset 7, key "1", value "order 7"\)(?s:.*) offset 10 .* 3 records .*offset 7 `,
 			events: `produced app orders-0@7 outcome=ok peer=n?
 				consumed app group=payments again=false
 				committed app offset=10 wrong
@@ -259,7 +259,7 @@ func TestAnEffectThatBrokersLost(t *testing.T) {
 		charges.Add("kept")
 		charges.Once(c.Acked("orders"))
 	})
-	violation{kind: promise.Lost, record: "orders-0@1", cause: "acks-1", text: `charges.Once: orders-0@1 \(value "lost"\)(?s:.*)fix: .*acks=all`, only: true,
+	violation{kind: promise.Lost, record: "orders-0@1", cause: "acks-1", text: `charges.Once: 1 record was lost: .*orders-0@1 \(.*value "lost"\)(?s:.*)fix: .*acks=all`, only: true,
 		events: `fault fault=cut_n?_|_rest
 			produced app orders-0@1 outcome=ok peer=n? acks=1
 			leader-elected n? orders-0@1

@@ -1,7 +1,6 @@
 package simtest
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -10,6 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/faults"
+	"trial/internal/report/explain"
 	"trial/internal/service"
 	"trial/internal/service/goprogram"
 	"trial/internal/service/promise"
@@ -51,39 +51,16 @@ func (s *script) call(c *Cluster, format string, args ...any) {
 
 // faultList returns one line for each fault, in the order of the run. A compound fault gets one line for each step.
 func (s *script) faultList(list promise.Faults) string {
-	type line struct {
-		at           clock.Instant
-		text, remark string
-	}
-	var lines []line
+	return strings.TrimPrefix(promise.Steps(s.faultSteps(list)), "\n") + "\n"
+}
+
+func (s *script) faultSteps(list promise.Faults) (steps []explain.Step) {
 	for _, f := range list {
-		steps := s.steps.Of(f)
-		if len(steps) == 0 {
-			text, who := f.Shown()
-			lines = append(lines, line{f.At, text, who})
-		}
-		for i, x := range steps {
-			l := line{at: x.At, text: x.Text}
-			if len(steps) > 1 {
-				l.remark = fmt.Sprintf("step %d of %d", i+1, len(steps))
-			}
-			lines = append(lines, l)
+		for _, x := range s.steps.Shown(f) {
+			steps = append(steps, explain.Step{At: x.At, Text: x.Text})
 		}
 	}
-	slices.SortStableFunc(lines, func(a, b line) int { return cmp.Compare(a.at, b.at) })
-	width, wide := 0, 0
-	for _, l := range lines {
-		width, wide = max(width, len(ms(l.at))), max(wide, len(l.text))
-	}
-	var b strings.Builder
-	for _, l := range lines {
-		text := fmt.Sprintf("  %-*s  %-*s", width, ms(l.at), wide, l.text)
-		if l.remark != "" {
-			text += "  (" + l.remark + ")"
-		}
-		b.WriteString(strings.TrimRight(text, " ") + "\n")
-	}
-	return b.String()
+	return steps
 }
 
 // tell notes that a fault has begun.

@@ -66,7 +66,7 @@ func TestAProgramIsAService(t *testing.T) {
 	if o := run("MISTAKE="); o.key() != "" {
 		t.Errorf("a correct program fails: %v", o.fails)
 	}
-	if o := run("MISTAKE=commit"); o.key() == "" || !strings.Contains(o.fails[0].text, "are not in invoices") || !strings.Contains(o.fails[0].text, "billing-1 committed offset") {
+	if o := run("MISTAKE=commit"); o.key() == "" || !strings.Contains(o.fails[0].text, "were lost") || !strings.Contains(o.fails[0].text, "billing-1 committed offset") {
 		t.Errorf("the mistake gives %v", o.fails)
 	}
 }

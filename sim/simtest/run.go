@@ -138,8 +138,10 @@ type outcome struct {
 	fails  []failure // the first one determines the verdict
 	script script
 	lines  []string
-	story  string   // what led to the failure; only of a repeated run
-	ends   []string // of processes of services that no fault caused, and differences from real crashes
+	story  string // what led to the failure; only of a repeated run
+	// faultsInStory are those that story shows.
+	faultsInStory promise.Faults
+	ends          []string // of processes of services that no fault caused, and differences from real crashes
 
 	// Only for Run.
 	effects  int

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -8,6 +9,7 @@ import (
 	"trial/internal/report/explain"
 	"trial/internal/report/recording"
 	"trial/internal/service/promise"
+	"trial/internal/xslices"
 )
 
 // The maximum number of event lines in a failure report of Run: for a violated rule, and for a lost record.
@@ -27,7 +29,15 @@ func (c *Cluster) runStory(o *outcome, rec *recording.Recording) string {
 	if !rule {
 		if loss, ok := c.lossToTell(rec, lost == 0); ok {
 			o.fails[lost].text = c.withExample(o.fails[lost].text, rec, loss, lost == 0)
-			return storyText(loss.Story, mostLossLines)
+			s := loss.Story.Short(mostLossLines - 1) // one line is the cause
+			if planned := o.struck(); len(planned) <= promise.MostNeeded && lost == 0 {
+				// The story tells a compound fault that it blames in the right order with the record's events of the same instant.
+				isUntold := func(f promise.Fault) bool {
+					return len(o.script.steps.Of(f)) == 0 || !slices.ContainsFunc(s.Steps, func(x explain.Step) bool { return x.At == f.At })
+				}
+				s, o.faultsInStory = s.WithFaults(o.script.faultSteps(xslices.Filter(planned, isUntold))), planned
+			}
+			return storyText(s, math.MaxInt)
 		}
 	}
 	s := explain.Verdict(rec)

@@ -175,7 +175,7 @@ func TestPermittedLossesFailLosslessTests(t *testing.T) {
 		t.Errorf("with Lossless: %v", o.fails)
 	}
 	o = r.runWith(a, nil, artifacts{Story: true}, "")
-	for _, want := range []string{"p sent orders-0@0 ", "(acks=1)", " was cut off from ", " became the leader of orders-0. Its log ended at offset 0, so it did not have the record"} {
+	for _, want := range []string{"p sent orders-0@0 ", "(acks=1)", "FAULT: the network drops all packets", " became the leader of orders-0. Its log ended at offset 0, so it did not have the record"} {
 		if !strings.Contains(o.story, want) || strings.Count(o.story, "\n") > mostLossLines {
 			t.Errorf("the report does not say %q, or is too long:\n%s", want, o.story)
 		}
@@ -231,7 +231,7 @@ func TestShrinkingLeavesOutTheFunctionsFaultsAndThePlans(t *testing.T) {
 	}
 	again := r.run(small, nil, "")
 	told := again.faults(9, used)
-	if len(again.struck()) != 2 || !strings.Contains(told, "kill leader of orders-0 for 1s  (n") || !strings.Contains(told, "2 faults injected (shrunk from 9 in") {
+	if len(again.struck()) != 2 || !strings.Contains(told, "the leader of orders-0 (n") || !strings.Contains(told, "2 faults injected (shrunk from 9 in") {
 		t.Errorf("it tells:\n%s", told)
 	}
 }

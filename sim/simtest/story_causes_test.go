@@ -45,7 +45,7 @@ func TestACheckThatFailsOnALostRecordShowsTheLossOnce(t *testing.T) {
 	o, _ := runTold(t, cfg, 1, program)
 	r := newRunner(t.Name(), cfg, program)
 	report := r.describe(attempt{plan: o.result.Plan}, &o, &o, shrinking{})
-	for _, part := range []string{"cause: ", "unsafe: acks=1", " leader of orders-0"} {
+	for _, part := range []string{"cause: ", "unsafe: acks=1", " leader of partition orders-0"} {
 		if strings.Count(report, part) != 1 {
 			t.Errorf("want %q once in:\n%s", part, report)
 		}
@@ -71,7 +71,8 @@ func TestALossWithOneInSyncReplicaNamesTheSetting(t *testing.T) {
 		c.RunFor(2 * time.Second)
 		c.Calm()
 	})
-	hasInOrder(t, o.story, "cause: [^\n]*min.insync.replicas=1 allows that", `ISR of orders-0 shrank to n\d alone`, "lost power", "without the record", "became the leader")
+	hasInOrder(t, o.story, "cause: [^\n]*min.insync.replicas=1 allows that", `FAULT: replica Fetch requests from broker n\d`, `FAULT: replica Fetch`,
+		`ISR of orders-0 shrank to n\d alone`, "loses power", "without the record", "became the leader")
 }
 
 func TestACompoundFaultIsListedAsItsSteps(t *testing.T) {

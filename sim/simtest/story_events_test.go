@@ -196,10 +196,10 @@ var storyClaims = []struct {
 	{claimed(`(\S+) sent (\S+)@(\d+) .*to (n\d).* appended it at offset (\d+)`), func(l storyLine, m []string) bool {
 		return m[3] == m[5] && l.now(m[4], "append", holding(m[2], m[3])) && l.ever(m[1], "Produce", func(e runEvent) bool { return e.ms <= l.ms && e.peer == m[4] })
 	}},
-	{claimed(`(\S+) (?:produced|sent) (\S+)@(\d+) \(acked by (n\d) at (\S+s)`), func(l storyLine, m []string) bool {
+	{claimed(`(\S+) (?:produced|sent) record (\S+)@(\d+) \(acked by broker (n\d) at (\S+s)`), func(l storyLine, m []string) bool {
 		return l.sends(m[1], "Produce", func(e runEvent) bool { return holding(m[2], m[3])(e) && e.peer == m[4] && e.done == millis(m[5]) })
 	}},
-	{claimed(`(\S+) (?:produced|sent) (\S+)@(\d+)(?: to (n\d))?,? in a transaction`), func(l storyLine, m []string) bool {
+	{claimed(`(\S+) (?:produced|sent) record (\S+)@(\d+)(?: to broker (n\d))?,? in a transaction`), func(l storyLine, m []string) bool {
 		return l.sends(m[1], "Produce", func(e runEvent) bool { return holding(m[2], m[3])(e) && (m[4] == "" || e.peer == m[4]) })
 	}},
 	{claimed(`(\S+) sent \S+ \(.*\) to (n\d) \(acks`), func(l storyLine, m []string) bool {
@@ -222,8 +222,8 @@ var storyClaims = []struct {
 			return e.ms > l.ms && e.partition == l.partition && e.from > toInt(m[1]) && l.ever(e.peer, "group-offsets", func(x runEvent) bool { return x.ms == e.ms })
 		})
 	}},
-	{claimed(`(n\d) became (?:the )?leader of (\S+)\. Its log ended at offset (\d+)`), func(l storyLine, m []string) bool { return l.now(m[1], "lead", atOffset(m[2], m[3])) }},
-	{claimed(`(n\d) became (?:the )?leader of ([\w-]+)`), func(l storyLine, m []string) bool {
+	{claimed(`(n\d) became (?:the )?leader of (?:partition )?(\S+)\. Its log ended at offset (\d+)`), func(l storyLine, m []string) bool { return l.now(m[1], "lead", atOffset(m[2], m[3])) }},
+	{claimed(`(n\d) became (?:the )?leader of (?:partition )?([\w-]+)`), func(l storyLine, m []string) bool {
 		return l.now(m[1], "lead", func(e runEvent) bool { return e.partition == m[2] })
 	}},
 	{claimed(`(n\d) truncated its log to offset (\d+)`), func(l storyLine, m []string) bool {
@@ -234,6 +234,9 @@ var storyClaims = []struct {
 	{claimed(`The ISR of `), func(l storyLine, _ []string) bool { return l.now("", "partition", nil) }},
 	{claimed(`Kafka allows this loss`), func(l storyLine, _ []string) bool { return l.now("", "lead", nil) }},
 	{claimed(`group \S+ removed |.* left group `), func(l storyLine, _ []string) bool { return l.now("", "group-gone", nil) }},
+	{claimed(`((?:worker|billing)-\d) (is killed|loses power|is told to shut down)`), func(l storyLine, m []string) bool {
+		return l.now(m[1], "fault "+map[string]string{"is killed": "kill", "loses power": "power", "is told to shut down": "stop"}[m[2]], nil)
+	}},
 	{claimed(`(\S+) los(?:es|t) power`), func(l storyLine, m []string) bool { return l.now(m[1], "power-fail", nil) }},
 	{claimed(`(\S+) (?:is|was) killed`), func(l storyLine, m []string) bool { return l.now(m[1], "kill", nil) }},
 	{claimed(`(\S+) (?:begins a clean shutdown|was shut down)`), func(l storyLine, m []string) bool { return l.now(m[1], "stop", nil) }},
@@ -242,7 +245,7 @@ var storyClaims = []struct {
 		kind := map[string]string{"held": "fault late", "released": "fault ends late"}[m[3]]
 		return l.now(m[1], kind, func(e runEvent) bool { return e.peer == m[1]+" "+m[2] })
 	}},
-	{claimed(`(kill|power|stop|pause) ((?:worker|billing)-\d)`), func(l storyLine, m []string) bool { return l.now(m[2], "fault "+m[1], nil) }},
+	{claimed(`((?:worker|billing)-\d) is frozen`), func(l storyLine, m []string) bool { return l.now(m[1], "fault pause", nil) }},
 	// Any other sentence needs an event at its time, of its node if it begins with one.
 	{claimed(`(n\d|shop|(?:worker|billing)-\d) `), func(l storyLine, m []string) bool {
 		return l.now(m[1], "", nil) || l.now("", "", func(e runEvent) bool { return strings.HasPrefix(e.kind, "fault") })
@@ -251,7 +254,7 @@ var storyClaims = []struct {
 }
 
 func claimed(pattern string) *regexp.Regexp {
-	return regexp.MustCompile(`^(?:FAULT: )?(?:` + pattern + `)`)
+	return regexp.MustCompile(`^(?:FAULT: )?(?:broker )?(?:` + pattern + `)`)
 }
 
 var (
@@ -330,8 +333,8 @@ func TestAPlantedStepIsNoEventOfTheRun(t *testing.T) {
 			{`\d\.\d{3}s(  shop got)`, "9.999s$1"}, {`appended it at offset 0`, "appended it at offset 1"},
 		}},
 		{txnProcessor(afterTxn, "kill billing-1 after commit for 1s"), [][2]string{
-			{`consumed it \(group billing\)`, "consumed it again"}, {`billing-\d consumed it again`, "billing-9 consumed it again"}, {`produced bills-(\d)@`, "produced bills-$1@9"},
-			{`acked by n\d`, "acked by n9"}, {`resumed at offset `, "resumed at offset 9"}, {`billing-\d consumed it`, "shop consumed it"},
+			{`consumed it \(group billing\)`, "consumed it again"}, {`billing-\d consumed it again`, "billing-9 consumed it again"}, {`record bills-(\d)@`, "record bills-$1@9"},
+			{`acked by broker n\d`, "acked by broker n9"}, {`resumed at offset `, "resumed at offset 9"}, {`billing-\d consumed it`, "shop consumed it"},
 		}},
 	} {
 		o, _ := runTold(t, cfg, 1, row.program)

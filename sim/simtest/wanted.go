@@ -72,7 +72,7 @@ func (o *outcome) codeLine() string {
 	if codes == nil {
 		return ""
 	}
-	return "code:   " + strings.Join(codes, ", ") + " (set Config.WantCode to expect this failure)\n"
+	return "codes:  " + strings.Join(codes, ", ") + " (set Config.WantCode to expect this failure)\n"
 }
 
 // isPartOfFirst reports whether the failure with an index belongs to the first. A loss and the check that it fails are one

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -48,6 +49,9 @@ func (x *executor) warningOfRepair(in input, repair exits.Warning) warning {
 
 func (w warning) line() string {
 	text := strings.TrimPrefix(service.Title(w.run)+": "+w.headline, ": ")
+	if w.cause.Known != "" {
+		text = "a known problem outside your service: " + text
+	}
 	if w.harm == promise.SilentLoss {
 		return "SILENT LOSS: " + text
 	}
@@ -84,7 +88,7 @@ func groupWarnings(all []warning) (groups [][]warning) {
 	return groups
 }
 
-// printWarnings prints one line for each cause.
+// printWarnings prints one warning for each cause.
 func (r *runner) printWarnings(t testing.TB) {
 	t.Helper()
 	for _, group := range groupWarnings(r.warnings) {
@@ -92,9 +96,19 @@ func (r *runner) printWarnings(t testing.TB) {
 		if len(group) > 1 {
 			text += " (and " + phrase.Count(len(group)-1, "similar case") + ")"
 		}
+		if !testing.Verbose() { // -v has printed all details beside the run
+			text = strings.Join(append([]string{text}, group[0].pointers()...), "\n  ")
+		}
 		r.printWarning(t, text)
 	}
 }
+
+// pointers returns the lines of a warning that say why it occurred, where, and how to reproduce it.
+func (w warning) pointers() []string {
+	return append(xslices.Filter(w.details, causeOrPlace.MatchString), "replay: "+w.replay)
+}
+
+var causeOrPlace = regexp.MustCompile(`^cause: |^ +\w+ at \S+:\d+`)
 
 // printWarning prints a line once. Without -v, go test drops the log of a test that passes.
 func (r *runner) printWarning(t testing.TB, text string) {

@@ -61,7 +61,7 @@ func TestAReportShowsEachFaultOnce(t *testing.T) {
 		t.Fatal("no record was lost")
 	}
 	report := r.describe(a, &o, &o, shrinking{})
-	if strings.Count(report, "kill app-1") != 1 || strings.Count(report, "pause n2") != 1 {
+	if strings.Count(report, "app-1 is killed") != 1 || strings.Count(report, "n2 is frozen") != 1 {
 		t.Error(report)
 	}
 }

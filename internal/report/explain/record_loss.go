@@ -47,7 +47,7 @@ func (l *life) why() string {
 			l.lastReplicaSetting(x), x.Leader, brokers(kept))
 	case len(failed) > 0 && onlyPower:
 		then := chosen(len(kept) > 0, fmt.Sprintf(". Then n%d became the leader without the record", x.Leader), "")
-		return fmt.Sprintf(". Kafka allows that: it acknowledges records before they are flushed to disk, and %s lost power before the flush%s", brokers(failed), then)
+		return fmt.Sprintf(". Kafka allows that: it acknowledges records before they are flushed to disk, and %s lost power before the flush%s. The topic config flush.messages=1 prevents this", brokers(failed), then)
 	}
 	return fmt.Sprintf(". Kafka allows that (case %s): %s", x.Case, x.Cause)
 }

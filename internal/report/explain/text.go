@@ -83,6 +83,18 @@ func (s Story) Short(n int) Story {
 	return s
 }
 
+// WithFaults returns the story with the steps of a run's faults. They replace its own steps for the faults at their times, which
+// name only one of the nodes.
+func (s Story) WithFaults(faults []Step) Story {
+	s.Steps = slices.DeleteFunc(slices.Clone(s.Steps), func(x Step) bool {
+		return x.fault && slices.ContainsFunc(faults, func(f Step) bool { return f.At == x.At })
+	})
+	for _, f := range faults {
+		s.Steps = append(s.Steps, Step{At: f.At, Text: "FAULT: " + f.Text, fault: true})
+	}
+	return s
+}
+
 // strongest returns the n most important steps, in the order in which they happened. Steps of one instant keep their
 // order.
 func strongest(steps []Step, n int) []Step {

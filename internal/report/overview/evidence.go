@@ -85,12 +85,8 @@ func (e *Evidence) With(others ...*Evidence) *Evidence {
 // StepsOf returns the faults of a run, without those that follow from others.
 func StepsOf(faults promise.Faults) (list []Step) {
 	for _, f := range faults {
-		text, who := f.Shown()
-		if who != "" {
-			text += " (" + who + ")"
-		}
 		if !f.Implied {
-			list = append(list, Step{At: time.Duration(f.At).Microseconds(), Text: text})
+			list = append(list, Step{At: time.Duration(f.At).Microseconds(), Text: f.Sentence()})
 		}
 	}
 	return list

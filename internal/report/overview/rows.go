@@ -80,6 +80,9 @@ func (t *Trial) sentence(run Run) string {
 	case Cut:
 		return "The time budget ran out before this scenario finished."
 	case NotRun:
+		if slices.ContainsFunc(t.Runs, func(other Run) bool { return other.State == Failed }) {
+			return "Not run, because Trial stops at the first failure. --keep-going, or Config.KeepGoing in Go, runs the rest."
+		}
 		return "The test ended before this scenario finished."
 	}
 	return "This scenario was not selected."

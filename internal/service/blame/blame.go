@@ -113,7 +113,7 @@ func (x *inquiry) causes() (all []Finding) {
 		if e != nil && len(e.Frames) == 0 {
 			library = e.Library
 		} else if e != nil && !shows(all, e.Frames[0]) {
-			all = append(all, Finding{Machine: a.Machine, Code: "request", Text: a.What + " came from here", Places: places(roles[a.Via], e.Frames),
+			all = append(all, Finding{Machine: a.Machine, Code: "request", Text: a.What + " came from this line", Places: places(roles[a.Via], e.Frames),
 				Dropped: a.Refused && t.Release != nil && !t.Release.Early && x.ranOn(a.At)})
 		}
 	}

@@ -83,9 +83,9 @@ func (s *recordStory) electedWithout(r Record, leader string, e brokerEvent, got
 	allowed := s.allowedAt(e.at, r)
 	s.gone = r.Topic != s.check.Output
 	if e.offset <= r.Offset {
-		s.tell(e.at, e.data(EvElected), "%s became leader of %s-%d. Its log ended at offset %d, so it did not have the record", e.node, r.Topic, r.Partition, e.offset)
+		s.tell(e.at, e.data(EvElected), "broker %s became leader of partition %s-%d. Its log ended at offset %d, so it did not have the record", e.node, r.Topic, r.Partition, e.offset)
 	} else {
-		s.tell(e.at, e.data(EvElected), "%s became leader of %s-%d. Its log had another record at offset %d", e.node, r.Topic, r.Partition, r.Offset)
+		s.tell(e.at, e.data(EvElected), "broker %s became leader of partition %s-%d. Its log had another record at offset %d", e.node, r.Topic, r.Partition, r.Offset)
 	}
 	if e.node == leader {
 		s.because(whyBrokerLoss, "the brokers lost %s: %s acknowledged it, and no longer had it when it became leader again", r.place(), leader)
@@ -152,7 +152,7 @@ func (s *recordStory) reused(r Record) bool {
 			continue
 		}
 		s.tell(old.At, EvReadUpTo.of(old), "%s had read the partition up to offset %d", old.Machine, old.Offset)
-		s.tell(e.at, e.data(EvElected), "%s became leader of %s-%d. Its log ended at offset %d, so new records got the offsets of lost ones", e.node, r.Topic, r.Partition, e.offset)
+		s.tell(e.at, e.data(EvElected), "broker %s became leader of partition %s-%d. Its log ended at offset %d, so new records got the offsets of lost ones", e.node, r.Topic, r.Partition, e.offset)
 		s.latest().blame(atDelivery, "")
 		s.blameReuse(r, e)
 		if next != nil {
@@ -233,7 +233,7 @@ func (s *recordStory) lostPosition(r Record, got, began *ClientEvent) reason {
 		}
 		if old := s.lastLostDelivery(e); old != nil {
 			s.tell(old.At, EvReadUpTo.of(old), "%s had read the partition up to offset %d", old.Machine, old.Offset)
-			s.tell(e.at, e.data(EvElected), "%s became leader of %s-%d. Its log ended at offset %d", e.node, r.Topic, r.Partition, e.offset)
+			s.tell(e.at, e.data(EvElected), "broker %s became leader of partition %s-%d. Its log ended at offset %d", e.node, r.Topic, r.Partition, e.offset)
 			s.tell(began.At, EvPositioned.of(began).failing(kerr.OffsetOutOfRange.Message), "%s went back to offset %d after OFFSET_OUT_OF_RANGE (auto.offset.reset)", began.Machine, began.Offset)
 			return reasonf(whyLostPosition, "the brokers lost the records of %s-%d from offset %d on, which left the group's position beyond the end of the log", r.Topic, r.Partition, e.offset)
 		}

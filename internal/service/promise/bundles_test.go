@@ -35,7 +35,7 @@ func TestAnEffectWithSeveralIDsCountsForEach(t *testing.T) {
 				log.Add(parts...)
 			}
 			b.Effects = log.Effects
-			if b.Broken() != want[i] || kind == Once && want == [3]bool{false, true, false} && !strings.Contains(b.headline, "several ids") {
+			if b.Broken() != want[i] || kind == Once && want == [3]bool{false, true, false} && !strings.Contains(b.hints(), "several ids") {
 				t.Errorf("%s with %s: %q", kind, effects, b.headline)
 			}
 		}

@@ -36,7 +36,7 @@ func (s *recordStory) loadEvents(r Record) {
 		isTold := event.Action == service.VariedRecord || event.Action == service.Transactions // by TellVaried and gaps
 		ofLoad := err == nil && service.IsEvent(event) && !service.Jumps(event) && !service.OfPlatform(event) && !service.IsShape(event)
 		if at := time.Duration(f.At); ofLoad && !isTold && at <= r.sent.at && r.sent.at <= at+time.Duration(event.For) {
-			s.tell(at, f.data(EvWorkload, ""), "the workload changed: %s", f.Text)
+			s.tell(at, f.data(EvWorkload, ""), "%s", f.Sentence())
 			s.latest().ofLoad = true
 		}
 	}
@@ -55,7 +55,7 @@ func (s *recordStory) diverged(r Record) bool {
 			continue
 		}
 		s.tell(old.At, EvReadUpTo.of(old), "%s had read the partition up to offset %d", old.Machine, old.Offset)
-		s.tell(e.at, e.data(EvElected), "%s became leader of %s-%d. Its log ended at offset %d, so new records got the offsets of lost ones", e.node, r.Topic, r.Partition, e.offset)
+		s.tell(e.at, e.data(EvElected), "broker %s became leader of partition %s-%d. Its log ended at offset %d, so new records got the offsets of lost ones", e.node, r.Topic, r.Partition, e.offset)
 		s.trail.skipped = true
 		s.act(atDelivery, next.Machine, next.At, EvPositioned.of(next), "%s continued at offset %d", next.Machine, next.Offset)
 		s.jump = reasonf(whyMissedTruncation, "%s kept its position although a leader election had truncated the log to offset %d", next.Machine, e.offset)

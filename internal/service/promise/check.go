@@ -5,8 +5,6 @@ import (
 	"math/big"
 	"slices"
 	"time"
-
-	"trial/internal/phrase"
 )
 
 // Kind is what a service guarantees for its effects.
@@ -88,8 +86,9 @@ type Check struct {
 	before *Record  // for a wrong order: the other record
 	at     []Effect // the effects of record, and for a wrong order those of both
 
-	symptom  Symptom
-	headline string
+	symptom   Symptom
+	headline  string  // "" for lost and duplicated records; see countHeadline
+	violating Records // all of those
 
 	affected, checked int // records
 }
@@ -127,16 +126,10 @@ func (b *Check) Broken() bool {
 	case b.Kind == InOrderByKey:
 		return b.order(byID)
 	}
-	none, twice := [2]string{"has no effect", "have no effect"}, [2]string{"has more than one effect", "have more than one effect"}
-	if in := "in " + b.Output; b.Output != "" {
-		none, twice = [2]string{"is not " + in, "are not " + in}, [2]string{"is " + in + " more than once", "are " + in + " more than once"}
-	}
 	isLost, isRepeated := func(id string, n int) bool { return n == 0 && !b.isPartial(id) }, func(_ string, n int) bool { return n > 1 }
-	if len(b.tallies) > 0 && b.Fanout.Several() {
-		twice = [2]string{"has too many outputs in " + b.Name, "have too many outputs in " + b.Name}
-	}
-	return b.Kind != AtMostOnce && (b.count(Lost, none[0]+b.Late, none[1]+b.Late, isLost, byID) || b.partial(byID)) ||
-		b.Kind != AtLeastOnce && b.Kind != Within && (b.count(Repeated, twice[0], twice[1], isRepeated, byID) || b.foreign())
+	lacksOutputs := func(id string, _ int) bool { return b.isPartial(id) }
+	return b.Kind != AtMostOnce && (b.count(Lost, isLost, byID) || b.count(Lost, lacksOutputs, byID)) ||
+		b.Kind != AtLeastOnce && b.Kind != Within && (b.count(Repeated, isRepeated, byID) || b.foreign())
 }
 
 // foreign looks for effects without a record.
@@ -177,7 +170,7 @@ func (b *Check) foreign() bool {
 			continue
 		}
 		b.symptom = Stray
-		b.headline = fmt.Sprintf("%s: the effect %q at %s belongs to no record that was sent", b.Title, x.ID, When(x.At))
+		b.headline = fmt.Sprintf("%s: an output matches no input: %q at %s belongs to no record that was sent", b.Title, x.ID, When(x.At))
 		return true
 	}
 	b.at = nil
@@ -193,8 +186,9 @@ func foreignID(r, like Record) (id string, ok bool) {
 }
 
 // count looks for records with a wrong number of effects.
-func (b *Check) count(symptom Symptom, one, many string, wrong func(id string, n int) bool, byID map[string][]Effect) bool {
-	ids, bad := map[string]bool{}, 0
+func (b *Check) count(symptom Symptom, wrong func(id string, n int) bool, byID map[string][]Effect) bool {
+	ids := map[string]bool{}
+	b.violating = nil
 	for _, r := range b.Records {
 		id := r.ID()
 		if ids[id] {
@@ -206,28 +200,14 @@ func (b *Check) count(symptom Symptom, one, many string, wrong func(id string, n
 				b.spared = append(b.spared, r)
 				continue
 			}
-			if bad++; bad == 1 {
+			if b.violating = append(b.violating, r); len(b.violating) == 1 {
 				b.record, b.at = r, x
 			}
 		}
 	}
-	if bad == 0 {
+	if len(b.violating) == 0 {
 		return false
 	}
-	b.symptom, b.affected, b.checked = symptom, bad, len(ids)
-	b.headline = fmt.Sprintf("%s: %v %s", b.Title, b.record, one)
-	if what := "acknowledged records"; bad > 1 {
-		if b.record.IsRequest() {
-			what = "accepted requests"
-		}
-		b.headline = fmt.Sprintf("%s: %d of %d %s %s. The first is %v", b.Title, bad, len(ids), what, many, b.record)
-	}
-	if len(b.at) > 1 && slices.ContainsFunc(b.at, b.isShared) {
-		b.headline += ". An effect with several ids counts for each of them"
-	}
-	if len(b.at) > 1 && len(ids) < len(b.Records) {
-		b.headline += fmt.Sprintf(". The %d records have only %s, and records with the same id must have one effect together: if each record has its own effect, %s",
-			len(b.Records), phrase.Count(len(ids), "id"), b.HowToCount)
-	}
+	b.symptom, b.affected, b.checked = symptom, len(b.violating), len(ids)
 	return true
 }

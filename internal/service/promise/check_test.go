@@ -46,14 +46,14 @@ func TestEachPromiseAllowsItsNumbersOfEffects(t *testing.T) {
 
 func TestAFailureNamesTheFirstRecordAndCountsAll(t *testing.T) {
 	b := checkOf(AtLeastOnce, "abcd", "ac")
-	if want := `p: 2 of 4 acknowledged records have no effect. The first is t-0@1 (value "b")`; !b.Broken() || b.headline != want || b.record.Offset != 1 {
-		t.Errorf("%q, want %q", b.headline, want)
+	if !b.Broken() || b.affected != 2 || b.checked != 4 || b.record.Offset != 1 {
+		t.Errorf("%d of %d, the first is %v", b.affected, b.checked, b.record)
 	}
 	if b := checkOf(Once, "aab", "ab"); b.Broken() {
 		t.Errorf("records with one id need one effect together: %s", b.headline)
 	}
-	if b := checkOf(Once, "aab", "aab"); !b.Broken() || !strings.Contains(b.headline, "The 3 records have only 2 ids") {
-		t.Errorf("%q", b.headline)
+	if b := checkOf(Once, "aab", "aab"); !b.Broken() || !strings.Contains(b.hints(), "The 3 records have only 2 ids") {
+		t.Errorf("%q", b.hints())
 	}
 }
 

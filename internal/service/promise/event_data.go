@@ -199,7 +199,7 @@ func (e Fault) data(k EventKind, machine string) Data {
 
 // FaultEvent returns the event that shows a fault.
 func FaultEvent(f Fault) Event {
-	return Event{At: time.Duration(f.At), Data: f.data(EvFault, ""), Text: faultLabel + f.Text}
+	return Event{At: time.Duration(f.At), Data: f.data(EvFault, ""), Text: faultLabel + f.Sentence()}
 }
 
 // faultLabel makes faults stand out among the events.

@@ -119,6 +119,16 @@ func (s *Story) Suspects() (list Faults) {
 	return list
 }
 
+// Faults returns all faults that the story shows, in order.
+func (s *Story) Faults() (list Faults) {
+	for _, e := range s.Events {
+		if e.fault != nil {
+			list = xslices.AppendNew(list, *e.fault)
+		}
+	}
+	return list
+}
+
 // Steps returns the events for a page.
 func (s *Story) Steps() []explain.Step {
 	return xslices.Map(s.Events, func(e Event) explain.Step { return explain.Step{At: clock.Instant(e.At), Text: e.Text, Wrong: e.Wrong} })

@@ -138,7 +138,7 @@ func (s *recordStory) clocks() {
 		}
 		at, end := time.Duration(f.At), f.At.Add(entry.For)
 		if service.SetsClock(entry) {
-			s.tell(at, f.data(EvFault, ""), "%s", faultLabel+f.Text)
+			s.tell(at, f.data(EvFault, ""), "%s", faultLabel+f.Sentence())
 		} else {
 			jumps := run.JumpsOf(s.w.stage)
 			s.tell(at, f.data(EvClockJump, ""), "no record was sent until %s, and all clocks jumped by %s%s", When(time.Duration(end)), longTime(jumps.Until(end)-jumps.Until(f.At)),

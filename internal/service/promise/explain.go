@@ -23,6 +23,9 @@ func (b *Check) explain(s *recordStory) *Failure {
 		b.tell(s)
 	}
 	f := s.closer(s.failure(), blank, nil)
+	if b.symptom == Lost || b.symptom == Repeated {
+		f.Headline = s.countHeadline(f)
+	}
 	if n := s.w.Tap.Undecoded(); n > 0 {
 		f.Facts = append(f.Facts, f.remark(factUndecoded, "%s of clients could not be decoded, so records may be missing here", phrase.Count(n, "frame")))
 	}

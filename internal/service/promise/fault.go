@@ -13,8 +13,10 @@ import (
 type Fault struct {
 	At   clock.Instant
 	Text string
-	Who  string // the affected nodes, if the text does not name them
-	Own  int    // number of a fault of a test function; 0 for a fault of the plan, -1 for the end of a fault
+	// Words describes a fault that has no syntax, such as one that follows from another. See Sentence.
+	Words string `json:",omitempty"`
+	Who   string // the affected nodes, if the text does not name them
+	Own   int    // number of a fault of a test function; 0 for a fault of the plan, -1 for the end of a fault
 	// Implied says that another fault has led to this one, so no plan has it.
 	Implied bool
 	Ended   clock.Instant // of a fault that has lasted until a moment; else 0

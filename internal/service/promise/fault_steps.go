@@ -41,7 +41,7 @@ func (all FaultSteps) Shown(f Fault) FaultSteps {
 	if steps := all.Of(f); len(steps) > 0 {
 		return steps
 	}
-	return FaultSteps{{Began: f.At, Fault: f.Text, At: f.At, Text: f.WithNodes()}}
+	return FaultSteps{{Began: f.At, Fault: f.Text, At: f.At, Text: f.Sentence()}}
 }
 
 // FollowSteps calls f for each step of a compound fault, past and future. Only its first call has an effect.

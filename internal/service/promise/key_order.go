@@ -37,7 +37,7 @@ func (b *Check) order(byID map[string][]Effect) bool {
 		return false
 	}
 	b.symptom = Reordered
-	b.headline = fmt.Sprintf("%s: the effects for key %q are not in the order of the log: %s", b.Title, b.record.Key, b.headline)
+	b.headline = fmt.Sprintf("%s: records with the key %q were reordered: %s", b.Title, b.record.Key, b.headline)
 	return true
 }
 

@@ -22,7 +22,7 @@ func (b *Check) aborted(byID map[string][]Effect) bool {
 
 func (b *Check) uncommitted(r Record, x Effect) {
 	b.record, b.symptom, b.at = r, Uncommitted, []Effect{x}
-	b.headline = fmt.Sprintf("%s: %v has an effect, but its transaction was not committed", b.Title, r)
+	b.headline = fmt.Sprintf("%s: an uncommitted record was processed: %s is from a transaction that was not committed", b.Title, r.spelledOut())
 }
 
 // gaps tells what events of the load have done to the partition of a record. A gap can mislead a service long after it was made.
@@ -39,7 +39,7 @@ func (s *recordStory) gaps(r Record) {
 		case action == service.Compaction && d != nil:
 			s.tell(d.At, EvCompacted.by("").in(d.Topic, d.Number).offset(d.Below), "%s-%d was compacted below offset %d, so its offsets have gaps", d.Topic, d.Number, d.Below)
 		case action == service.Transactions && slices.ContainsFunc(s.all, hasMarker):
-			s.tell(at, f.data(EvWorkload, ""), "the workload changed: %s. Each transaction marker takes up an offset", f.Text)
+			s.tell(at, f.data(EvWorkload, ""), "%s. Each transaction marker takes up an offset", f.Sentence())
 			s.latest().ofLoad = true
 		}
 	}

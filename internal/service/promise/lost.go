@@ -313,7 +313,7 @@ func (s *recordStory) unread(r Record) {
 	if owner == nil {
 		return
 	}
-	s.tell(owner.At, EvAssigned.of(owner), "%s was the last member to be assigned %s-%d", owner.Machine, r.Topic, r.Partition)
+	s.tell(owner.At, EvAssigned.of(owner), "%s was the last member to be assigned partition %s-%d", owner.Machine, r.Topic, r.Partition)
 	s.latest().aside = true
 	s.work, s.trail.Kept = work{owner.Machine, max(owner.At, r.At-recently), forever}, true
 	s.hit(owner.Machine, max(owner.At, r.At-recently), forever)

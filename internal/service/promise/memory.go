@@ -35,9 +35,9 @@ func KilledByBacklog(kills []Crash, all Faults) *Failure {
 		switch {
 		case at < begun-lingering || at > first.At:
 		case service.IsEvent(faults.Fault{Action: f.Action()}):
-			s.tell(at, f.data(EvWorkload, ""), "the workload changed: %s", f.Text)
+			s.tell(at, f.data(EvWorkload, ""), "%s", f.Sentence())
 		default:
-			s.tell(at, f.data(EvFault, ""), "%s", faultLabel+f.Text)
+			s.tell(at, f.data(EvFault, ""), "%s", faultLabel+f.Sentence())
 		}
 	}
 	s.exited(first)

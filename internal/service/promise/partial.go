@@ -76,22 +76,7 @@ func withoutRepeats(effects []Effect) []Effect {
 	})
 }
 
-// partial looks for records that lack some of their outputs.
-func (b *Check) partial(byID map[string][]Effect) bool {
-	if !b.count(Lost, "", "lack some of their outputs in "+b.Name+b.Late, func(id string, _ int) bool { return b.isPartial(id) }, byID) {
-		return false
-	}
-	t := b.tallies[b.record.ID()]
-	has := fmt.Sprintf("has only %d of its %d outputs", len(t.groups), t.need)
-	if b.affected > 1 {
-		b.headline += ", which " + has
-	} else {
-		b.headline += has + " in " + b.Name + b.Late
-	}
-	return true
-}
-
-// lacksPart reports whether the failure is about such a record.
+// lacksPart reports whether the failure is about a record that lacks some of its outputs.
 func (b *Check) lacksPart() bool { return b.symptom == Lost && b.isPartial(b.record.ID()) }
 
 // partlyLost explains why a record lacks one of its outputs.

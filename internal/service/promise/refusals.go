@@ -32,7 +32,7 @@ func (s *recordStory) refusals(w work) {
 			if x.Client != w.machine || at < w.from-onePoll || at > w.to {
 				continue
 			}
-			text := fmt.Sprintf("%s responded to %s of %s with %s", q.Broker, x.API, x.Client, q.Error)
+			text := fmt.Sprintf("broker %s answered %s's %s request with %s", q.Broker, x.Client, x.API, q.Error)
 			if x.Fault.Topic != "" {
 				text += ", only for " + x.Fault.Topic
 			}

@@ -32,7 +32,7 @@ type Released struct {
 func (f *Failure) Released() (r Released) {
 	b := cmp.Or(f.check, &Check{})
 	r.Names = []string{f.Replica, f.group, b.Name, b.Output, f.Record.Topic}
-	values := []string{"$title", f.Promise, "$record", f.Record.String(), "$key", strconv.Quote(f.Record.Key), "$output", b.Output, "$name", b.Name,
+	values := []string{"$title", f.Promise, "$record", b.record.String(), "$key", strconv.Quote(b.record.Key), "$output", b.Output, "$name", b.Name,
 		"$late", b.Late, "$affected", strconv.Itoa(f.Affected), "$checked", strconv.Itoa(f.Checked)}
 	if i := lastIndex(f.Events, func(e Event) bool { return e.Kind == EvExited }); i >= 0 {
 		values = append(values, "$exit", f.Events[i].Error)

@@ -93,7 +93,7 @@ func (s *recordStory) lateWork(did string, x Effect, got *delivery, now *ClientE
 
 // assigned tells an assignment of the partition.
 func (s *recordStory) assigned(e *ClientEvent) {
-	s.detail(e.At, EvAssigned.of(e), "group %s assigned %s-%d to %s", s.group, e.in.Topic, e.in.Number, e.Machine)
+	s.detail(e.At, EvAssigned.of(e), "group %s assigned partition %s-%d to %s", s.group, e.in.Topic, e.in.Number, e.Machine)
 }
 
 // overtaken gives the reason why one record has had its effect before an earlier one, if the attempts show it.

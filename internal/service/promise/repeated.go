@@ -316,7 +316,7 @@ func (s *recordStory) did(x Effect, name, which string) {
 	if x.Machine != "" {
 		by = x.Machine + " processed it: "
 	}
-	s.tellFrom(origin{effectLog, x.n}, x.At, EvProcessed.by(x.Machine).again(which == "second"), "%s%s effect in %s", by, which, name)
+	s.tellFrom(origin{effectLog, x.n}, x.At, EvProcessed.by(x.Machine).again(which == "second"), "%s%s side effect in %s", by, which, name)
 }
 
 // lateCommit tells an unconfirmed commit of an offset, which the coordinator may have handled after a newer one.

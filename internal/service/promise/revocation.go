@@ -31,7 +31,7 @@ func (s *recordStory) revocation(machine string, from, to time.Duration) *Client
 func (s *recordStory) revoked(machine string, from, to time.Duration) *ClientEvent {
 	e := s.revocation(machine, from, to)
 	if e != nil {
-		s.tell(e.At, EvRevoked.of(e), "%s-%d was revoked from %s", e.in.Topic, e.in.Number, machine)
+		s.tell(e.At, EvRevoked.of(e), "partition %s-%d was revoked from %s", e.in.Topic, e.in.Number, machine)
 	}
 	return e
 }

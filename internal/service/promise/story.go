@@ -247,19 +247,22 @@ func (s *recordStory) sent(r Record) {
 		s.tell(m.at, r.data(), "%s sent %s to %s, which answered with status %d at %s", m.producer, r.place(), cmp.Or(m.broker, "the service"), m.status, When(m.answered))
 		return
 	}
-	what, refused, by := fmt.Sprintf("%s sent %s", m.producer, r.place()), ", which was refused: ", ""
-	if m.broker != "" {
-		what, refused, by = what+" to "+m.broker, ", which refused it: ", " by "+m.broker
+	record, broker, by := "record "+r.place(), "the broker", ""
+	if r.Offset < 0 {
+		record = fmt.Sprintf("a record for %s (partition %d)", r.Topic, r.Partition)
 	}
-	produced := m.producer + " produced " + r.place()
+	if m.broker != "" {
+		broker, by = "broker "+m.broker, " by broker "+m.broker
+	}
+	what, produced := m.producer+" sent "+record+" to "+broker, m.producer+" produced "+record
 	if m.producer == loadMachine {
-		produced = r.place() + " produced"
+		produced = "Trial produced the input " + record
 	} else if s.storedLate(r, r.place()) > 0 {
-		produced = m.producer + " sent " + r.place()
+		produced = m.producer + " sent " + record
 	}
 	switch {
 	case m.outcome == history.Fail:
-		what += refused + m.err
+		what += ", which refused it: " + m.err
 	case m.txn != nil && m.txn.State != wiretap.TxnCommitted:
 		what += ", in " + unfinished(m.txn)
 	case m.txn != nil && m.outcome == history.OK:
@@ -311,7 +314,7 @@ func (s *recordStory) hit(machine string, from, to time.Duration) (told int) {
 			s.tellSteps(f, steps, machine, told > 1)
 			told++
 		} else if isNamed {
-			text, _ := f.Shown()
+			text := f.Sentence()
 			if !word.MatchString(text) {
 				text += " (" + machine + ")"
 			}

@@ -197,7 +197,7 @@ func TestARecordThatNobodyGotShowsWhereTheReaderBegan(t *testing.T) {
 	s.fetch("app-1", 2)
 	s.write("app-1", 2)
 	s.commit("app-1", 3, 0)
-	tells(t, s.broken(AtLeastOnce), `in-0@1 \(key "b"`, "produced load n1 in-0@1", "(positioned|not-in-log) app-1 in-0@[12]")
+	tells(t, s.broken(AtLeastOnce), `in-0@1 \(partition 0, offset 1, key "b"`, "produced load n1 in-0@1", "(positioned|not-in-log) app-1 in-0@[12]")
 }
 
 func TestAnOutputThatWasNotCommittedIsTold(t *testing.T) {

@@ -22,7 +22,7 @@ import (
 // waiting says which step a record waits for, and what the machine that owes it has last done.
 func (s *recordStory) waiting(writes []write) reason {
 	r, machine := s.trail.Record, s.trail.Machine
-	partition := fmt.Sprintf("%s-%d", r.Topic, r.Partition)
+	partition := fmt.Sprintf("partition %s-%d", r.Topic, r.Partition)
 	owner, got := s.owner(forever), s.last(forever, received(r))
 	isNewOwner := owner != nil && (got == nil || owner.At > got.At && (owner.Machine != got.Machine || s.firstEnd(got.Machine, got.At) < owner.At))
 	if isNewOwner {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"trial/internal/wiretap"
+	"trial/internal/xslices"
 )
 
 // Why returns the cause of a failure. It is "" unless the events of the run establish one.
@@ -108,5 +109,11 @@ func (f *Failure) TellNeeded(needed Faults) {
 		}
 	}
 }
+
+// MostNeeded is the number of faults that a timeline shows even if shrinking has not proved that the failure needs them.
+const MostNeeded = 6
+
+// Planned returns the faults without their ends, and without those that follow from others.
+func (s Faults) Planned() Faults { return xslices.Filter(s, Fault.isPlanned) }
 
 func (e Fault) isPlanned() bool { return e.Own >= 0 && !e.Implied }

@@ -64,8 +64,8 @@ func (e Ended) Review(b *promise.Check, allowed time.Duration) (service.Standsti
 		return e.excuse, nil
 	default:
 		f := &promise.Failure{Kind: promise.Stopped, Promise: b.Title, Subject: "stands still" + o.While()}
-		f.Headline = fmt.Sprintf("%s: %v has no effect%s. It was acknowledged at %s, and got its effect only at %s, after the end of that fault",
-			b.Title, b.Records[open], o.While(), promise.When(work[open].From), promise.When(work[open].To))
+		f.Headline = fmt.Sprintf("%s: processing stalls%s (no record is lost): %v was acknowledged at %s, but processed only at %s, after that fault ended",
+			b.Title, promise.OutageWords(o.While()), b.Records[open], promise.When(work[open].From), promise.When(work[open].To))
 		o.Tell(f, e.at)
 		return service.Standstill{}, f
 	}

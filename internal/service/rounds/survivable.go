@@ -11,6 +11,7 @@ import (
 	"trial/faults/catalog"
 	"trial/internal/service"
 	"trial/internal/service/exits"
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
@@ -70,7 +71,7 @@ func (v victim) survivable(log FaultLog, at time.Duration) (under []string, unpr
 		if len(f.Left) == 0 { // a call of a Go test
 			f.Left = xslices.Map(f.nodes, func(node string) faults.Target { return faults.Target{Node: node} })
 		}
-		under = xslices.AppendNew(under, f.String())
+		under = xslices.AppendNew(under, promise.Fault{Text: f.String()}.Sentence())
 	}
 	return under, len(log) == 0
 }

@@ -33,7 +33,7 @@ var (
 	riskAcksZero = Risk{Setting: "acks=0", Effect: "waits for no broker", Fix: "acks=all"}
 	riskAcksOne  = Risk{Setting: "acks=1", Effect: "waits only for the leader", Fix: "acks=all"}
 	riskReplicas = Risk{Setting: "replication factor 1", Effect: "keeps the only copy in memory until it is synced", Fix: "3 replicas and " + plan.MinISR + "=2"}
-	riskMinISR   = Risk{Setting: plan.MinISR + "=1", Effect: "is Kafka's default, and lets the ISR shrink to the leader", Fix: plan.MinISR + "=2"}
+	riskMinISR   = Risk{Setting: plan.MinISR + "=1", Effect: "lets the ISR shrink to the leader", Fix: plan.MinISR + "=2"}
 	riskELR      = Risk{Setting: plan.ELRFeature + "=0", Effect: "lets the last in-sync replica lead again after it has lost data", Fix: plan.ELRFeature + "=1"}
 	riskUnclean  = Risk{Setting: plan.UncleanElection + "=true", Effect: "lets a replica lead that lacks records", Fix: plan.UncleanElection + "=false"}
 )

@@ -133,7 +133,7 @@ func TestLiveTellsWhatItRepairs(t *testing.T) {
 		{habit: "one address", faults: "11s stop app-1, app-2 for 15s; situation " + dead, kind: standstill, subject: "the bootstrap address of app"},
 		{habit: "correct", faults: "12s refuse one-produce from app-1 with TOPIC_AUTHORIZATION_FAILED for 9s",
 			notes: []string{`^` + exits.ExitsNote + `: app .*\b1 time.*TOPIC_AUTHORIZATION_FAILED`}},
-		{habit: "gives up", faults: "12s stop n1 for 1s", kind: string(exits.NeedlessExit), output: `\(app-\d has had enough.*: stop n1.*replay: .*warning: [^\n]*has had enough`},
+		{habit: "gives up", faults: "12s stop n1 for 1s", kind: string(exits.NeedlessExit), output: `\(app-\d has had enough.*: broker n1 is told to shut down.*replay: .*warning: [^\n]*has had enough`},
 		{habit: "one replica", faults: dead, kind: standstill, subject: "one replica of a topic", output: `warning: [^\n]*invoices`},
 		{habit: "stops slowly", faults: stop, notes: []string{`^overdue-shutdowns: 1 `}},
 		{habit: "never stops", faults: stop, kind: hanging, subject: "^$", output: `app-1 [^\n]*12.000s.*chan receive at repairs_test.go.*replay: `},

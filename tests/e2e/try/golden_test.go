@@ -69,12 +69,12 @@ func TestGoldenReports(t *testing.T) {
 	}
 }
 
-var severalLost = regexp.MustCompile(`\d+ of \d+ acknowledged records are not in (\w+)\. The first is (.*)`)
+var severalLost = regexp.MustCompile(`\d+ of \d+ records were lost\. For example, `)
 var severalUndone = regexp.MustCompile(` \(none of the \d+ records from offset \d+ on was done\)`)
 
 // shapeOf returns a report without its numbers. Whether a kill loses one record or several is such a number, because a
 // run depends on the environment.
 func shapeOf(report string) string {
-	report = severalLost.ReplaceAllString(report, "$2 is not in $1")
+	report = severalLost.ReplaceAllString(report, "1 record was lost: ")
 	return varying.ReplaceAllString(severalUndone.ReplaceAllString(report, ""), "#")
 }

@@ -132,7 +132,7 @@ func TestWhyFindsTheFaultThatLostARecord(t *testing.T) {
 		return code, stdout + stderr
 	}
 	code, output := why("1s pause app-2 for 0.1s; 3s kill app-1 after commit for 1s; 8s pause app-2 for 0.1s")
-	trytest.Expect(t, code, output, cli.ExitFail, "not in invoices", "was inevitable after", `At that time:\n +[\d.]+s  FAULT: kill app-1 after commit for 1s\n\n`,
+	trytest.Expect(t, code, output, cli.ExitFail, "not in invoices", "was inevitable after", `At that time:\n +[\d.]+s  FAULT: app-1 is killed just after a commit, and restarts 1s later\n\n`,
 		`look: simrun try --at [\d.]+s --on app-1 --shell --in orders`)
 	code, output = why("none")
 	trytest.Expect(t, code, output, cli.ExitPass, "no failure to explain")

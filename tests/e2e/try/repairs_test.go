@@ -24,7 +24,7 @@ func TestTrialTellsWhatItRepairs(t *testing.T) {
 	}{
 		"a chosen exit": {"", "1s " + denied + "5s", cli.ExitPass, "exits: [{service: app, times: 1, error: exit status 1, message: '~^TOPIC_AUTH'}], remarks: [{code: exits}]", "level: warning"},
 		"a needless exit": {"quits-at-revoke", "1s stop app-1 for 8s", cli.ExitFail, `remarks: [{level: warning, code: exit, text: '~^app-2 .*exit status 1 \(lost its partitions',
-			details: ['~stop app-1'], replay: '~^simrun try '}], mistakes: [{warning: true, accept: '~^simrun accept '}]`, "code: crash"},
+			details: ['~app-1 is told to shut down'], replay: '~^simrun try '}], mistakes: [{warning: true, accept: '~^simrun accept '}]`, "code: crash"},
 		"a panic": {"closes-twice", stop, cli.ExitFail, `remarks: [{level: warning, code: crash, at: '~^ends.go:\d+$', text: '~^app-1 .*shutdown.*panic.*close of closed',
 			replay: '~^simrun try '}]`, "code: hanging-stop"},
 		"a slow stop": {"stops-slowly", stop, cli.ExitPass, "remarks: [{code: grace-period-exceeded, text: '~ 30s '}]", "level: warning"},

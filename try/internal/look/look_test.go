@@ -36,10 +36,10 @@ func TestTheEventsAtATurnAreItsFaultsOrTheLastOnesBefore(t *testing.T) {
 		turn.Before.At, turn.After.At = clock.Instant(from), clock.Instant(to)
 		return strings.Join(xslices.Map(look.EventsAt(o, turn), func(s explain.Step) string { return s.Text }), "; ")
 	}
-	if got := between(clock.Second, 4*clock.Second); got != "fault: kill app-1" {
+	if got := between(clock.Second, 4*clock.Second); got != "FAULT: app-1 is killed" {
 		t.Errorf("with a fault at the turn: %s", got)
 	}
-	if got := between(4*clock.Second, 5*clock.Second); got != "fault: kill app-1; app-1 printed: late" {
+	if got := between(4*clock.Second, 5*clock.Second); got != "FAULT: app-1 is killed; app-1 printed: late" {
 		t.Errorf("without an event at the turn: %s", got)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"trial/clock"
 	"trial/internal/report/explain"
 	"trial/internal/report/why"
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/try/internal/world"
@@ -28,12 +29,12 @@ func Future(b cluster.Branch) world.Detour {
 func Story(o *world.Outcome) []explain.Step {
 	steps := o.Failure.Steps()
 	var told []clock.Instant
-	for _, f := range o.Failure.Suspects() {
+	for _, f := range o.Failure.Faults() {
 		told = append(told, f.At)
 	}
 	for _, f := range o.Faults {
-		if text, _ := f.Shown(); !slices.Contains(told, f.At) {
-			steps = append(steps, explain.Step{At: f.At, Text: "fault: " + text})
+		if !slices.Contains(told, f.At) {
+			steps = append(steps, explain.Step{At: f.At, Text: promise.FaultEvent(f).Text})
 		}
 	}
 	return steps

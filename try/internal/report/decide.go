@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
+	"trial/internal/service"
 	"trial/internal/service/baseline"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
@@ -73,6 +74,9 @@ func (r *Report) decide() {
 			r.Notes[i].Verbose = n.Verbose && n.Code != baseline.NewCheck
 		}
 		r.Verdict, r.Strict, r.Headline = Fail, true, "--strict: "+strings.Join(reasons, "; ")
+		if !slices.ContainsFunc(r.Situations, service.Result.Apart) && len(r.Accepted) == 0 {
+			r.Headline += "; no guarantee was violated"
+		}
 		r.Failure, r.Broken = r.Headline, &Breach{Kind: "strict", Headline: r.Headline, Events: []Event{}}
 	}
 }

@@ -36,9 +36,6 @@ func (r *Report) tellError(err error) (headline, details string) {
 // mostRefusals is the number of refused calls that the text of a report names.
 const mostRefusals = 3
 
-// mostNeeded is the number of faults beyond which shrinking has rather reached its limit than shown that all are needed.
-const mostNeeded = 6
-
 // describeEnd says why a run has not passed. It returns the lines after the headline.
 func (r *Report) describeEnd(o *Run) (details string) {
 	var suspects []string
@@ -73,7 +70,7 @@ func (r *Report) describeEnd(o *Run) (details string) {
 			details += "\n  --real-time runs programs without this limit"
 		}
 	default:
-		if r.ShrinkRuns > 0 && len(o.Faults) <= mostNeeded {
+		if r.ShrinkRuns > 0 || len(o.Faults.Planned()) <= promise.MostNeeded {
 			f.TellNeeded(o.Faults)
 		}
 		r.Broken, r.Headline, details = breachOf(f), f.Title(), f.Details()
@@ -100,6 +97,7 @@ func (r *Report) describeEnd(o *Run) (details string) {
 			continue
 		}
 		r.Faults = append(r.Faults, promise.When(time.Duration(f.At))+"  "+f.WithNodes())
+		r.FaultSentences = append(r.FaultSentences, promise.When(time.Duration(f.At))+"  "+f.Sentence())
 	}
 	return details
 }

@@ -14,8 +14,8 @@ import (
 	"trial/internal/xslices"
 )
 
-// A short report of a failure has at most so many faults, lines of output, and bytes in each of these.
-const mostFaults, mostOutput, longestOutput = 6, 5, 300
+// A short report of a failure has at most so many lines of output, and bytes in each of these.
+const mostOutput, longestOutput = 5, 300
 
 // printFailure prints what has broken, the cause, the code and the events, each once. The first line begins with a prefix.
 func (r *Report) printFailure(p *printer, prefix string, isShort bool) {
@@ -36,9 +36,9 @@ func (r *Report) printFailure(p *printer, prefix string, isShort bool) {
 		printFinding(p, f)
 	}
 	p.history(story...)
-	if hasFaultEvents := len(b.Events) > 0; len(r.Faults) > 0 && !(isShort && (hasFaultEvents || len(r.Faults) > mostFaults)) {
+	if hasFaultEvents := len(b.Events) > 0; len(r.Faults) > 0 && !(isShort && (hasFaultEvents || len(r.Faults) > promise.MostNeeded && r.ShrinkRuns == 0)) {
 		p.verbatim("faults:")
-		p.history(r.Faults...)
+		p.history(r.faultLines()...)
 	}
 	output := r.Output
 	if isShort && r.Verdict == Fail {
@@ -55,11 +55,18 @@ func (r *Report) printFailure(p *printer, prefix string, isShort bool) {
 	}
 }
 
-// printFinding prints the lines of a finding first, so that editors and people find them at once.
+// faultLines returns the faults in English. The shards of earlier releases have only their syntax.
+func (r *Report) faultLines() []string {
+	if r.FaultSentences == nil {
+		return r.Faults
+	}
+	return r.FaultSentences
+}
+
+// printFinding says what a finding is, and then prints its lines, the one to change first.
 func printFinding(p *printer, f Finding) {
-	if len(f.Places) == 0 {
+	if f.Code != blame.CommitLine || len(f.Places) == 0 { // that line speaks for itself
 		p.prose("code", f.Text)
-		return
 	}
 	indent := strings.Repeat(" ", labelWidth)
 	for i, place := range f.Places {
@@ -68,9 +75,6 @@ func printFinding(p *printer, f Finding) {
 		} else {
 			p.verbatim(indent + text)
 		}
-	}
-	if f.Text != "" && f.Code != blame.CommitLine { // that line speaks for itself
-		p.wrap(labelWidth, indent+f.Text)
 	}
 }
 

@@ -24,7 +24,7 @@ func TestAFailureBeginsWithItsCauseAlsoAfterJSON(t *testing.T) {
 	if short, full := rep.Text(), rep.FullText(); !strings.HasPrefix(short, want) || strings.Contains(short, "by chance") || !strings.Contains(full, "by chance") {
 		t.Errorf("%s\n%s", short, full)
 	}
-	if history, _, _ := strings.Cut(rep.Text(), "replay:"); strings.Count(history, "kill n1") != 1 || !strings.Contains(history, "1.000s  load sent a") {
+	if history, _, _ := strings.Cut(rep.Text(), "replay:"); strings.Count(history, "n1 is killed") != 1 || !strings.Contains(history, "1.000s  load sent a") {
 		t.Errorf("want the events, with the fault once:\n%s", history)
 	}
 }

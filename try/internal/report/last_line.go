@@ -43,6 +43,8 @@ func (r *Report) verdictWords() string {
 	switch {
 	case r.Verdict == Broken:
 		text = "FAIL without faults"
+	case r.Strict:
+		text += " because of --strict"
 	case len(r.Others) > 0:
 		text += " with " + phrase.Count(len(r.Others)+1, "failure")
 	case r.Broken != nil && len(r.Broken.Caveats) > 0:
@@ -65,6 +67,27 @@ func (r *Report) SilentLoss() (text string) {
 	return text
 }
 
+// scenarioCounts says how many scenarios passed, and accounts for each of the others.
+func scenarioCounts(all service.Coverage) string {
+	var others []string
+	count := func(n int, what string) {
+		if n > 0 {
+			others = append(others, fmt.Sprint(n, " ", what))
+		}
+	}
+	warned := xslices.Count(all.With(service.Failed), service.Result.Apart)
+	count(len(all.With(service.Failed))-warned, "failed")
+	count(warned, "gave a warning")
+	count(len(all.With(service.Accepted)), "hit an accepted bug")
+	count(len(all.With(service.NotReached)), "had no chance to inject the fault")
+	count(len(all.With(service.Unchecked)), "could check no guarantee")
+	text := fmt.Sprintf("%d of %s passed", len(all.With(service.Occurred)), phrase.Count(all.Tried(), "fault scenario"))
+	if others == nil {
+		return text
+	}
+	return text + " (" + strings.Join(others, ", ") + ")"
+}
+
 // counts are in situations if the trial has tried any, and else in rounds.
 func (r *Report) counts() (list []string) {
 	add := func(n int, text string) {
@@ -72,13 +95,8 @@ func (r *Report) counts() (list []string) {
 			list = append(list, text)
 		}
 	}
-	count := func(n int, what string) { add(n, fmt.Sprint(n, " ", what)) }
-	if all := r.Situations; all.Tried() > 0 {
-		list = append(list, fmt.Sprintf("%d of %s passed", len(all.With(service.Occurred)), phrase.Count(all.Tried(), "fault scenario")))
-		count(len(all.With(service.Failed))-xslices.Count(all, service.Result.Apart), "failed")
-		count(len(all.With(service.NotReached)), "not triggered")
-		count(len(all.With(service.Unchecked)), "not checked")
-		count(len(all.With(service.Accepted)), "accepted")
+	if r.Situations.Tried() > 0 {
+		list = append(list, scenarioCounts(r.Situations))
 	} else {
 		add(r.Rounds, fmt.Sprintf("%d of %s passed", r.RoundsPassed, phrase.Count(r.Rounds, "fault round")))
 	}
@@ -88,7 +106,9 @@ func (r *Report) counts() (list []string) {
 	}
 	warnings := len(r.warningGroups())
 	add(warnings, phrase.Count(warnings, "warning"))
-	add(r.Exits.Total(), phrase.Count(r.Exits.Total(), "service exit"))
+	if r.options.Verbose {
+		add(r.Exits.Total(), phrase.Count(r.Exits.Total(), "service exit"))
+	}
 	if r.Verdict == Pass {
 		add(len(r.Shortfalls), phrase.Count(len(r.Shortfalls), "coverage gap"))
 	}

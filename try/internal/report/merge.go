@@ -216,6 +216,7 @@ func (r *Report) mergeFailures(shards []*Report) {
 func (r *Report) takeFailure(s *Report) {
 	r.Verdict, r.Headline, r.Broken, r.Promise, r.Failure, r.Should = s.Verdict, s.Headline, s.Broken, s.Promise, s.Failure, s.Should
 	r.Seed, r.Hash, r.Faults, r.Before, r.ShrinkRuns, r.FoundBy = s.Seed, s.Hash, s.Faults, s.Before, s.ShrinkRuns, s.FoundBy
+	r.FaultSentences = s.FaultSentences
 	r.Output, r.Stacks, r.Refused, r.Notes, r.Confirmations = s.Output, s.Stacks, s.Refused, s.Notes, s.Confirmations
 	r.Replay, r.Rerun, r.Look, r.Debug, r.Confirm = s.Replay, s.Rerun, s.Look, s.Debug, s.Confirm
 	r.InCode = append(xslices.Filter(s.InCode, func(f Finding) bool { return f.Situation == "" }), r.InCode...)

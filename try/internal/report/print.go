@@ -63,12 +63,20 @@ func (r *Report) FullText() string {
 func (r *Report) printOutcome(p *printer, isShort bool) {
 	switch r.Verdict {
 	case Pass:
-		p.wrap(len("PASS: "), "PASS: "+strings.Join(r.Promises, "; ")+r.incomplete())
+		p.wrap(len("PASS: "), "PASS: "+strings.Join(xslices.Map(r.Promises, r.passWords), "; ")+r.incomplete())
 	case Broken:
 		r.printFailure(p, "FAIL: the service does not work even without faults: ", isShort)
 	default:
 		r.printFailure(p, r.Word()+": ", isShort)
 	}
+}
+
+// passWords says what a guarantee that held means, if its name does not.
+func (r *Report) passWords(guarantee string) string {
+	if !strings.HasPrefix(guarantee, "same-result") || len(r.Compared) == 0 {
+		return guarantee
+	}
+	return guarantee + ": the final content of " + phrase.List(r.Compared, "and") + " is the same with and without faults"
 }
 
 // printPointer says where a short report has its details. The page of a failure has its timeline, output and stacks, too.

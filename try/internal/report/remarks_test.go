@@ -34,9 +34,12 @@ func TestASilentLossComesFirstAndIsInTheLastLine(t *testing.T) {
 	r := warned(promise.Restarts, promise.SilentLoss, promise.OddLoss)
 	want := `PASS: once
 warning:  SILENT LOSS: w1: headline
+  Replay: long command
 warning:  w2: headline
+  Replay: long command
 warning:  w0: headline
-result:   PASS, with a SILENT LOSS of ordinary records (w1); 1 of 5 fault scenarios passed, 1 not checked, 3 warnings, 0 records checked, took 41s
+  Replay: long command
+result:   PASS, with a SILENT LOSS of ordinary records (w1); 1 of 5 fault scenarios passed (3 gave a warning, 1 could check no guarantee), 3 warnings, 0 records checked, took 41s
 `
 	if r.Text() != want {
 		t.Errorf("got\n%swant\n%s", r.Text(), want)

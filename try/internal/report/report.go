@@ -101,6 +101,9 @@ type Report struct {
 	Stacks     []string `json:"stacks,omitempty"`       // of a service that stands still, in short
 	Refused    []string `json:"refusedCalls,omitempty"` // by the simulation, before a program has failed
 
+	// FaultSentences describes Faults in English.
+	FaultSentences []string `json:"faultSentences,omitempty"`
+
 	// InCode has the lines and settings of a failure, and those of warnings.
 	InCode []Finding `json:"inCode,omitempty"`
 

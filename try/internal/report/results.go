@@ -56,12 +56,17 @@ func (r *Report) uncompared(name string) (list []string) {
 	if p == nil {
 		return nil
 	}
-	rounds := phrase.Count(r.RoundsPassed, "round")
+	part := func(n int) string {
+		if r.Situations.Tried() > 0 { // the result counts scenarios, and a scenario can have several rounds
+			return fmt.Sprintf("%d%% of the test", max(100*n/max(r.RoundsPassed, n), 1))
+		}
+		return fmt.Sprintf("%d of %s", n, phrase.Count(r.RoundsPassed, "round"))
+	}
 	if n := p.Rounds[ruling.Partly]; n > 0 {
-		list = append(list, fmt.Sprintf("in %d of %s, values that unacknowledged inputs may have changed", n, rounds))
+		list = append(list, "in "+part(n)+", values that unacknowledged inputs may have changed")
 	}
 	if n := p.Rounds[ruling.Suspended]; n > 0 {
-		list = append(list, fmt.Sprintf("%d of %s, which had faults listed in unless", n, rounds))
+		list = append(list, part(n)+", which had faults listed in unless")
 	}
 	return list
 }

@@ -33,6 +33,9 @@ type cause struct {
 	search.WarningCause
 	// Facts has the coded cause and facts of an advisory situation's failure.
 	Facts []promise.Remark `json:"facts,omitempty"`
+	// Why is that cause in words, and NamesBug says that it ends with a known bug of a library.
+	Why      string `json:"why,omitempty"`
+	NamesBug bool   `json:"namesBug,omitempty"`
 }
 
 // Warn keeps the harm, the cause and the code of a situation whose failure is only a warning.
@@ -45,6 +48,7 @@ func (r *Report) Warn(o *Run) {
 		r.Harms, r.causes = map[string]promise.Harm{}, map[string]cause{}
 	}
 	c := cause{WarningCause: search.WarningCause{Code: string(f.Kind), Service: f.Service, Subject: r.hide(f.Subject), Proven: f.Advice.Cause}}
+	c.Why, c.NamesBug = r.hide(f.Why()), f.NamesBug
 	facts, _ := f.Coded()
 	for _, x := range append([]promise.Remark{{Code: f.Code, Text: cmp.Or(f.Why(), f.Headline)}}, facts...) {
 		if x.Code != "" {
@@ -112,6 +116,11 @@ func (w warning) where() string {
 
 func (w warning) text() string {
 	text := strings.TrimPrefix(w.where()+": "+w.headline, ": ")
+	if w.Known != "" { // the end of the headline names it, but the reader must know first that the service is not to blame
+		text = w.Known + ": " + strings.Replace(text, " ["+w.Known+"]", "", 1)
+	} else if w.NamesBug {
+		text = "a known bug of the client library: " + text
+	}
 	if w.isSilentLoss() {
 		return "SILENT LOSS: " + text
 	}
@@ -123,8 +132,8 @@ func (w warning) remark(group int) Remark {
 		Harm: w.harm.Name(), At: w.Raised, Scenario: w.scenario, Facts: w.Facts, Group: group, Details: w.details, Replay: w.replay}
 }
 
-// printWarnings prints a line for each cause. A verbose report has each warning with its events and its replay, and so has the worst
-// one if it fails the trial.
+// printWarnings prints one warning for each cause, with its line of code and its replay. A verbose report has each warning with its events,
+// and so has the worst one if it fails the trial.
 func (r *Report) printWarnings(p *printer, isShort bool) {
 	for i, group := range r.warningGroups() {
 		if !isShort {
@@ -138,17 +147,34 @@ func (r *Report) printWarnings(p *printer, isShort bool) {
 			continue
 		}
 		w, text := group[0], group[0].text()
-		if w.situation != nil && w.Raised != "" {
-			text += "; error at " + w.Raised
-		}
 		if len(group) > 1 {
 			text += " (and " + phrase.Count(len(group)-1, "similar case") + ")"
 		}
 		p.prose(string(WarningLevel), text)
 		if i == 0 && r.Strict {
 			w.printDetails(p)
+			continue
 		}
+		w.details = r.pointers(w)
+		w.printDetails(p)
 	}
+}
+
+// pointers returns the details of a warning that a short report keeps: its cause, and where to look in the code.
+func (r *Report) pointers(w warning) (lines []string) {
+	if w.Code == string(exits.HangingStop) {
+		return w.details[:min(len(w.details), 3)] // the first thread, with its innermost frames
+	}
+	if w.Why != "" {
+		lines = append(lines, "cause: "+w.Why)
+	}
+	isOwn := func(f *Finding) bool {
+		return w.situation != nil && f.Situation == w.scenario && !f.Aside && len(f.Places) > 0
+	}
+	if f := xslices.Find(r.InCode, isOwn); f != nil {
+		lines = append(lines, "at: "+strings.TrimSuffix(f.Places[0].title()+": "+f.Places[0].Source, ": "))
+	}
+	return lines
 }
 
 func (w warning) printDetails(p *printer) {

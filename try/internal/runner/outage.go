@@ -84,7 +84,7 @@ func (r *run) checkRequests() ruling.Ruling {
 	if since == 0 || !o.OfBroker() || r.w.Now() < since+o.Limit() {
 		return ruling.Ruling{}
 	}
-	headline := fmt.Sprintf("%s: each request since %s has failed%s. The last result: %s", rounds.ReplicasWork, promise.When(since), o.While(), r.traffic.Refusal)
+	headline := fmt.Sprintf("%s: each request since %s has failed%s. The last result: %s", rounds.ReplicasWork, promise.When(since), promise.OutageWords(o.While()), r.traffic.Refusal)
 	f := promise.Failure{Kind: promise.Stopped, Promise: rounds.ReplicasWork, Subject: spec.Requests, Headline: headline}
 	return ruling.Ruling{Failure: &ruling.Failure{Failure: f, Suspect: r.w.OnTrial()}}
 }

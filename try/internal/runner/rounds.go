@@ -197,7 +197,7 @@ func (r *run) beginRound(round service.Round) {
 	r.w.NoDeadline = r.w.NoDeadline || r.a.Length == search.BriefRounds && round.LiftsDeadline()
 	r.traffic.Resume()
 	if x := r.a.Situation; x != nil {
-		r.w.Enter(x.Name)
+		r.w.Enter(service.Title(x.Name))
 	} else {
 		r.w.Enter(fmt.Sprint("round ", r.w.Round()))
 	}

@@ -102,8 +102,9 @@ func (w *World) overdue(m *program.Machine, grace time.Duration) (runsOn bool) {
 	runsOn = w.noteOverdue(m, grace)
 	s := m.Service
 	text := fmt.Sprintf("%s %s, because it did not exit within its grace period of %v", faults.Kill, m.Name(), grace)
-	w.outcome.Faults = append(w.outcome.Faults, promise.Fault{At: clock.Instant(w.Now()), Text: text, Implied: true})
-	w.note(verdict.Notef("grace-period-exceeded", "%s did not exit within %v of %s and was killed, which counts as a crash", s.Name, grace, s.StopSignal.Name))
+	words := fmt.Sprintf("%s is killed, because it did not exit within its grace period of %v", m.Name(), grace)
+	w.outcome.Faults = append(w.outcome.Faults, promise.Fault{At: clock.Instant(w.Now()), Text: text, Words: words, Implied: true})
+	w.note(verdict.Detailf("grace-period-exceeded", "%s took over %v to stop after %s, so Trial killed it", s.Name, grace, s.StopSignal.Name))
 	w.classify(faults.Fault{Action: faults.Kill}, m.Name())
 	return runsOn
 }
@@ -111,9 +112,10 @@ func (w *World) overdue(m *program.Machine, grace time.Duration) (runsOn bool) {
 // refused tells the stories which machine a refusal has hit, because the fault names only the server.
 func (w *World) refused(x program.Refused) {
 	text := fmt.Sprintf("%s %q of %s at %s with %s", faults.Refuse, w.Spec.Hide(x.Request), x.Client, x.Server, x.Error)
+	words := fmt.Sprintf("%s answers %s's request %q with the error %s", x.Server, x.Client, w.Spec.Hide(x.Request), x.Error)
 	if x.Fault.Class == service.CallAnswer {
-		text += ", after it took effect"
+		text, words = text+", after it took effect", words+", after it took effect"
 	}
 	w.Refused = append(w.Refused, x)
-	w.outcome.Faults = append(w.outcome.Faults, promise.Fault{At: w.Stage.Now(), Text: text, Implied: true})
+	w.outcome.Faults = append(w.outcome.Faults, promise.Fault{At: w.Stage.Now(), Text: text, Words: words, Implied: true})
 }

@@ -1,0 +1,120 @@
+package promise
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"trial/checks"
+	"trial/internal/phrase"
+	"trial/internal/xslices"
+)
+
+// countHeadline says first what happened to the records that Check.count found: they were lost or duplicated, or are late or still
+// waiting. Only the story can tell a stall from a loss, so f must be complete.
+func (s *recordStory) countHeadline(f *Failure) string {
+	b, waiting := s.check, s.stillWaiting(f)
+	var outcome string
+	switch others := len(b.violating) - len(waiting); {
+	case f.Kind == Repeated:
+		outcome = b.share(others, "was duplicated", "were duplicated")
+	case f.Loss == StillWaiting && b.Kind != Within:
+		outcome = "processing stalled, and " + b.share(len(b.violating), "is still waiting", "are still waiting")
+		if others == 0 {
+			outcome += " (none is lost)"
+		} else if len(waiting) > 0 {
+			outcome = "processing stalled, and " + b.share(len(waiting), "is still waiting", "are still waiting") + fmt.Sprintf(" (%d more may be lost)", others)
+		}
+	case b.Kind == Within: // the deadline ends the run, so it cannot show whether they would come later
+		outcome = b.share(len(b.violating), "missed the deadline", "missed the deadline")
+	case b.lacksPart():
+		outcome = b.share(len(b.violating), "lost some outputs", "lost some outputs")
+	case len(waiting) > 0 && others > 0:
+		outcome = b.share(others, "was lost", "were lost") + fmt.Sprintf(" (and %d more not processed yet)", len(waiting))
+	default:
+		outcome = b.share(len(b.violating), "was lost", "were lost")
+	}
+	separator := ": "
+	if len(b.violating) > 1 {
+		separator = ". For example, "
+	}
+	return b.Title + ": " + outcome + separator + b.example() + b.hints()
+}
+
+// share returns "1 record" or "3 of 44 records", followed by the verb for that number.
+func (b *Check) share(n int, one, many string) string {
+	noun := "record"
+	if b.record.IsRequest() {
+		noun = "accepted request"
+	}
+	if n == 1 {
+		return "1 " + noun + " " + one
+	}
+	return fmt.Sprintf("%d of %s %s", n, phrase.Count(b.checked, noun), many)
+}
+
+// example says what is wrong with the first record.
+func (b *Check) example() string {
+	r, late := b.record.spelledOut(), OutageWords(b.Late)
+	switch t := b.tallies[b.record.ID()]; {
+	case b.lacksPart():
+		return fmt.Sprintf("%s has only %d of its %d outputs in %s%s", r, len(t.groups), t.need, b.Name, late)
+	case b.symptom == Lost && b.Output != "":
+		return r + " is not in " + b.Output + late
+	case b.symptom == Lost:
+		return "the side effect of " + r + " is missing" + late
+	case len(b.tallies) > 0 && b.Fanout.Several():
+		return r + " has too many outputs in " + b.Name
+	case b.Output != "":
+		return r + " is in " + b.Output + " more than once"
+	}
+	return "the side effect of " + r + " happened more than once"
+}
+
+// hints names the ways in which the choice of ids can fake a duplicate.
+func (b *Check) hints() (text string) {
+	if len(b.at) > 1 && slices.ContainsFunc(b.at, b.isShared) {
+		text += ". An effect with several ids counts for each of them"
+	}
+	if len(b.at) > 1 && b.checked < len(b.Records) {
+		text += fmt.Sprintf(". The %d records have only %s, and records with the same id must have one effect together: if each record has its own effect, %s",
+			len(b.Records), phrase.Count(b.checked, "id"), b.HowToCount)
+	}
+	return text
+}
+
+// stillWaiting returns the missing records that the group can still process: they are in the log, it has not committed past them, and
+// it has finished no later one. It returns nil if the run cannot show that, as without a group or behind another service.
+func (s *recordStory) stillWaiting(f *Failure) Records {
+	b := s.check
+	if f.Kind != Lost || s.group == "" || s.trail.Record.Topic != b.record.Topic || s.shares() || len(s.w.deletions) > 0 {
+		return nil
+	}
+	commitOf, done, reached := s.commitsOf(b.record.Topic), s.firstEffects(), map[int]int64{}
+	for _, r := range b.Records {
+		if _, has := done[r.ID()]; has && r.Topic == b.record.Topic {
+			reached[r.Partition] = max(reached[r.Partition], r.Offset)
+		}
+	}
+	return xslices.Filter(b.violating, func(r Record) bool {
+		if r.Topic != b.record.Topic || r.Offset < reached[r.Partition] || r.place() == b.record.place() && f.Loss != StillWaiting {
+			return false
+		}
+		_, isCommitted := commitOf(r)
+		mayBeGone := func(l checks.Loss) bool { return l.Name == fmt.Sprintf("%s-%d", r.Topic, r.Partition) }
+		return !isCommitted && !slices.ContainsFunc(s.losses, mayBeGone) && (r.sent == nil || r.sent.acks == -1)
+	})
+}
+
+// spelledOut is String, and explains the notation: orders-0@5 (partition 0, offset 5, key "a", value "b").
+func (r Record) spelledOut() string {
+	if r.IsRequest() || r.Offset < 0 {
+		return r.String()
+	}
+	return strings.Replace(r.String(), " (", fmt.Sprintf(" (partition %d, offset %d, ", r.Partition, r.Offset), 1)
+}
+
+// OutageWords returns the words to display for " while one replica is away". Keys and baselines store that spelling.
+func OutageWords(stored string) string {
+	return strings.NewReplacer("one replica", "one instance", " is away", " is down").Replace(stored)
+}
