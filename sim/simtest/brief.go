@@ -3,11 +3,13 @@ package simtest
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
 	"trial/internal/report/overview"
 	"trial/internal/service/promise"
+	"trial/internal/xslices"
 )
 
 // brief is a violated guarantee as go test prints it. Config.WantFailure and the HTML report use the whole text of the failure.
@@ -31,7 +33,7 @@ func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
 	head := place + f.Title() + promise.Labelled("expected", f.Expected) + promise.Labelled("actual", f.Actual) +
 		promise.Labelled("cause", f.Why()) + promise.Labelled("fix", f.Should()) + code
 	text, told := head+f.Story.Details(), new(overview.StoryOf(f))
-	id := identity{Codes: f.Codes()}
+	id, lines := identity{Codes: f.Codes()}, slices.Concat([]string{head}, f.Brief(), c.stalledGoroutines(f))
 	if c.cfg.WantFailure != "" {
 		id.Released = f.Released()
 		id.Released.Text = place + strings.TrimSpace(id.Released.Text)
@@ -40,12 +42,26 @@ func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
 	if c.seen.Briefs == nil {
 		c.seen.Briefs = map[string]brief{}
 	}
-	c.seen.Briefs[text] = brief{strings.Join(append([]string{head}, f.Brief()...), "\n  "), f.Faults(), f.BlamesWeakAcks(), told, id}
+	c.seen.Briefs[text] = brief{strings.Join(lines, "\n  "), f.Faults(), f.BlamesWeakAcks(), told, id}
 	if len(c.fails) == 0 {
-		c.seen.Told, c.seen.Interruption = told, f.Interruption()
+		c.seen.Told, c.seen.FirstLoss = told, f.FirstLoss()
 	}
 	c.mu.Unlock()
 	c.failed(failure{key, c.now(), text})
+}
+
+// stalledGoroutines returns where a stalled service of Live waits in the user's code. Other failures get no lines.
+func (c *Cluster) stalledGoroutines(f *promise.Failure) []string {
+	owes, waits := f.Waits()
+	if c.live == nil || !waits && (f.Kind != promise.Stopped || f.Replica == "") {
+		return nil
+	}
+	machine := cmp.Or(owes, f.Replica)
+	stacks := c.live.stacksBelow(c.mainGoroutine(machine))
+	if len(stacks) == 0 || !c.stage.Up(machine) {
+		return nil
+	}
+	return append([]string{"the goroutines of " + machine + ":"}, xslices.Map(stacks, func(line string) string { return "  " + line })...)
 }
 
 // briefOf returns a failure with the text that go test prints.

@@ -206,7 +206,7 @@ func (c *LiveCluster) Dial(network, addr string) (net.Conn, error) {
 func (c *LiveCluster) Service(name string, replicas int, run func(ctx context.Context, m *Machine) error) *Service {
 	n := c.size(copiesKey+" "+name, replicas)
 	c.script.call(c.Cluster, "Service %s with %d replicas", name, n)
-	s := c.live.b.Service(name, n, c.live.overtime.follow(c.followStarts(run)))
+	s := c.live.b.Service(name, n, c.followStarts(run))
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.services = append(c.services, s)
@@ -234,6 +234,8 @@ type live struct {
 	probe              *probe
 	ends               []processEnd // the owner of the simulation uses them
 	hasFiles           func() bool
+	mains              map[string]string // see mainGoroutine
+	stacksBelow        func(main string) []string
 
 	counts atomic.Int64 // calls of Count
 }
@@ -311,7 +313,8 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 			done(outcome{fails: []failure{{key: "config", text: err.Error()}}})
 			return
 		}
-		c.live = &live{b: b, halt: make(chan struct{}), counted: a.counted, overtime: newOvertime(a.spared), probe: probe, hasFiles: sync.OnceValue(hasFiles)}
+		c.live = &live{b: b, halt: make(chan struct{}), counted: a.counted, overtime: newOvertime(a.spared), probe: probe, hasFiles: sync.OnceValue(hasFiles),
+			mains: map[string]string{}, stacksBelow: r.stacksBelow}
 		c.live.ctx, c.live.cancel = context.WithCancel(b.Context())
 		c.rng = rand.New(&lockedSource{src: rand.NewPCG(a.plan.Seed, 1)})
 		_ = b.Do(func(s *cluster.Stage) {

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"context"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -60,7 +61,7 @@ func (c *Cluster) followStarts(run func(context.Context, *Machine) error) func(c
 		p.mains = append(p.mains, *(*unsafe.Pointer)(unsafe.Pointer(&run)))
 	}
 	return func(ctx context.Context, m *Machine) error {
-		c.note(note{Kind: noteStart, Variables: p.atStart(c.Now)})
+		c.note(note{Kind: noteStart, Nodes: []string{m.Name()}, Text: strings.Fields(string(debug.Stack()))[1], Variables: p.atStart(c.Now)})
 		if p == nil || !p.AtReturn {
 			return run(ctx, m)
 		}

@@ -3,10 +3,8 @@ package simtest
 import (
 	"context"
 	"runtime"
-	"runtime/debug"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"trial/internal/program/clientlink"
@@ -42,7 +40,6 @@ type overtime struct {
 	sparedStop
 	stop  exits.Stop
 	begun chan struct{}
-	mains sync.Map // for each machine, the id of the goroutine that has last called the function of its service
 }
 
 func newOvertime(s *sparedStop) *overtime {
@@ -68,17 +65,6 @@ func (o *overtime) isAhead() bool {
 		return false
 	default:
 		return true
-	}
-}
-
-// follow lets the function of a service add to mains.
-func (o *overtime) follow(run func(context.Context, *Machine) error) func(context.Context, *Machine) error {
-	if o == nil {
-		return run
-	}
-	return func(ctx context.Context, m *Machine) error {
-		o.mains.Store(m.Name(), strings.Fields(string(debug.Stack()))[1])
-		return run(ctx, m)
 	}
 }
 
@@ -128,8 +114,7 @@ func (r *runner) judgeStop(c *Cluster) *exits.Warning {
 				}
 				_ = c.live.b.Do(meanwhile) // the loop notices the end of the run
 			}
-			main, _ := o.mains.Load(o.stop.Machine)
-			stack = r.stacksBelow(main.(string))
+			stack = r.stacksBelow(c.mainGoroutine(o.stop.Machine))
 			return done()
 		}
 	}
@@ -158,9 +143,16 @@ func (c *Cluster) repeatLatest(s *cluster.Stage) {
 	}
 }
 
+// mainGoroutine returns the id of the goroutine that has last called the function of a service on a machine, or "".
+func (c *Cluster) mainGoroutine(machine string) string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.live.mains[machine]
+}
+
 // stacksBelow tells where a goroutine waits, and those in the user's code that it has started.
 func (r *runner) stacksBelow(main string) (lines []string) {
-	const mostGoroutines = 5
+	const mostGoroutines = 12
 	text := make([]byte, 4<<20)
 	all := parseStacks(string(text[:runtime.Stack(text, true)]))
 	family := xslices.Filter(all, func(g goroutine) bool { return g.id == main })

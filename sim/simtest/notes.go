@@ -36,7 +36,7 @@ const (
 	noteSuspect noteKind = "suspect" // a fault that the next failure names
 	noteSize    noteKind = "size"    // the function chooses a size that shrinking may reduce
 	noteOutside noteKind = "outside" // a connection to a real server
-	noteStart   noteKind = "start"   // of a process of a Service
+	noteStart   noteKind = "start"   // of a process of a Service, with its machine and the id of its goroutine
 	noteReturn  noteKind = "return"  // of the function of a Service, with probeOrder.AtReturn
 	noteBuild   noteKind = "build"   // the run ends, because it needs a Go package that is not built
 	noteCleanup noteKind = "cleanup" // the test has failed after the run, when its output had this size
@@ -66,6 +66,9 @@ func (c *Cluster) apply(n note) {
 		c.outside = xslices.AppendNew(c.outside, n.Text)
 	case noteStart:
 		c.starts, c.restored = c.starts+1, xslices.Union(c.restored, n.Variables)
+		if c.live != nil {
+			c.live.mains[n.Nodes[0]] = n.Text
+		}
 	case noteReturn:
 		c.restored = xslices.Union(c.restored, n.Variables)
 	case noteBuild:

@@ -11,19 +11,19 @@ import (
 // explained settles the cause of a failure that a kill has hidden; see promise.Rerun. It runs the attempt without that kill, and then
 // calls again with the result. What identifies the failure stays, because accepted failures get no such runs.
 func (r *runner) explained(a attempt, o outcome, again func(attempt) outcome) outcome {
-	kill := o.Interruption
-	if kill == nil || !r.repeats() || o.endsTest() {
+	kill := o.FirstLoss.Kill
+	if !o.FirstLoss.NeedsRerun() || !r.repeats() || o.endsTest() {
 		return o
 	}
 	control := r.repeat(a.without(*kill), "")
 	switch {
-	case slices.ContainsFunc(control.script.story, func(f promise.Fault) bool { return f.At == kill.At && f.Text == kill.Text }):
-		return o
+	case slices.ContainsFunc(control.script.story, func(f promise.Fault) bool { return f.At == kill.At && f.Text == kill.Text }): // another fault caused it
 	case control.key() == "" && len(control.Met.Accepted)+len(control.Met.Surveyed) == 0:
-		a.rerun = promise.RerunPassed
+		a.rerun = promise.RerunProcessed
 	case control.key() == o.key():
-		a.rerun = promise.RerunFailed
-	default:
+		a.rerun = o.FirstLoss.After(control.FirstLoss)
+	}
+	if a.rerun == 0 {
 		return o
 	}
 	second := again(a)

@@ -44,7 +44,7 @@ func killedAfterItsCommit(retries bool) func(*Cluster) error {
 func TestARerunWithoutTheKillSettlesTheCause(t *testing.T) {
 	for _, retries := range []bool{true, false} {
 		r, a, first := try(t, Config{Topics: orders, Brokers: 1, Faults: NoFaults, services: true}, killedAfterItsCommit(retries))
-		if first.Interruption == nil || first.Told.CauseCode != "" {
+		if !first.FirstLoss.NeedsRerun() || first.Told.CauseCode != "" {
 			t.Fatalf("one run cannot show the cause: %v", first.fails)
 		}
 		o := r.explained(a, first, func(a attempt) outcome { return r.repeat(a, "") })

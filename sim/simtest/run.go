@@ -197,7 +197,7 @@ type seen struct {
 	Survivors, Examined []survivor // the latter are those of its probe
 	StandsStill         bool       // the first failure is work that has ceased, or a wait that has timed out
 
-	Interruption *promise.Fault // of the first failure; see promise.Failure.Interruption
+	FirstLoss promise.FirstLoss // of the first failure
 
 	DependsOnTCP bool // see search.Outcome
 

@@ -52,6 +52,15 @@ func basicGuests() map[string]func() {
 		"last":   func() { fmt.Println("the same process:", os.Args[3] == fmt.Sprint(os.Getpid())) },
 		"script": scriptGuest, "race": raceGuest,
 		"wake": wakeGuest,
+		"last-words": func() {
+			runtime.LockOSThread()
+			go func() {
+				runtime.LockOSThread() // so its thread exits with it
+				fmt.Println("gives up")
+			}()
+			time.Sleep(time.Second)
+			fmt.Println("still runs")
+		},
 		"count": func() {
 			for n := 1; n != 0; n++ {
 			}

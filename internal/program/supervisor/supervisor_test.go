@@ -232,6 +232,23 @@ func TestAStallDelaysOneThread(t *testing.T) {
 	}
 }
 
+func TestTheLastLineOfAThreadThatExitedIsKnown(t *testing.T) {
+	l := newLab(t, Config{}, newDir(t))
+	defer l.Close()
+	printed, ended := map[string]time.Duration{}, false
+	ok(l.m.Start(Command{Args: self("last-words").Args, Dir: l.dir, Exited: func(Status) { ended = true },
+		Output: func(_ int, line string) { printed[line] = l.Now() }}))
+	for !ended {
+		l.AdvanceTo(l.Next())
+		if err := l.Step(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if len(printed) != 2 || l.m.ThreadExit(printed["gives up"]) == 0 || l.m.ThreadExit(printed["still runs"]) != 0 {
+		t.Errorf("it printed %v, and threads exited after %v", printed, l.m.threadExits)
+	}
+}
+
 func TestNoProgramOutlivesAKilledSupervisor(t *testing.T) {
 	cmd := self("supervise")
 	out := ok(cmd.StdoutPipe())

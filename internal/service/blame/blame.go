@@ -49,7 +49,7 @@ type Finding struct {
 	Proven     bool
 	FromSource bool // the program has no events, so Locate must find the release in its source
 	Dropped    bool // the machine has given the record up
-	Failed     bool // the work on the record has ended with this exception, and the release has followed it
+	Failed     bool // the work on the record has ended with this exception
 	ForRecord  bool // the unusual line has had the record in its variables
 	Weak       bool // the unusual line has also run without harm
 	// Guarded is the line in the function of a handler from which its exception came, or 0.

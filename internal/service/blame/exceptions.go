@@ -200,7 +200,9 @@ func (x *inquiry) kept() []Finding {
 	case e == nil || x.Tried > e.At+longestBackOff:
 		return nil
 	case e.Kind == program.Caught:
-		return []Finding{x.caught(e, "last-exception", "caught %s, the last exception for this record")}
+		f := x.caught(e, "last-exception", "caught %s, the last exception for this record")
+		f.Failed = x.Tried <= e.At && e.At+longestBackOff < x.Now
+		return []Finding{f}
 	default:
 		return []Finding{x.uncaught(x.outermost(e))}
 	}
@@ -227,7 +229,7 @@ func (x *inquiry) retriesForever() []Finding {
 		return nil
 	}
 	place := strings.ReplaceAll(fmt.Sprintf("%s-%d@%d", e.Record.Topic, e.Record.Partition, e.Record.Offset), "%", "%%")
-	return []Finding{x.caught(e, "endless-retry", fmt.Sprintf("was still retrying %s: it caught %%s %d times", place, times))}
+	return []Finding{x.caught(e, endlessRetry, fmt.Sprintf("was still retrying %s: it caught %%s %d times", place, times))}
 }
 
 // met tells where a repeated, late or wrong record has met an exception. Its handler may be right to try again.

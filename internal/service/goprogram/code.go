@@ -58,13 +58,12 @@ func Explain(p Holder, failure *promise.Failure, saw *promise.Witness, crashes [
 	for _, m := range h.service.Machines() {
 		machines[m.Name()], run.Machines[m.Name()] = m, blame.MachineOf(m, saw.Tap)
 	}
-	for _, f := range run.Story(failure.Trail()) {
+	all := run.Story(failure.Trail())
+	blame.Refine(failure, all)
+	for _, f := range all {
 		m := machines[f.Machine]
-		if m == nil {
+		if m == nil || failure.BlamesBrokers() {
 			continue
-		}
-		if f.Dropped {
-			failure.Dropped()
 		}
 		holds := f.Behaviour == nil || f.Locate(projectOf(m))
 		if shown, isShown := f.Shown(); holds && isShown {

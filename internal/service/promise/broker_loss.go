@@ -164,6 +164,26 @@ func (s *recordStory) reused(r Record) bool {
 	return false
 }
 
+// reusedOutputOffset explains why a reader has missed an acknowledged output: it got the offset of an earlier one that the brokers lost.
+func (s *recordStory) reusedOutputOffset() reason {
+	for _, out := range xslices.Filter(s.outputs(s.trail.ID), Record.acked) {
+		old := xslices.Find(s.all, func(x *Record) bool {
+			return x.place() == out.place() && x.sent.at < out.sent.at && x.sent.sum != out.sent.sum
+		})
+		for _, e := range s.w.events {
+			if old == nil || e.kind != becameLeader || !e.data("").isIn(out) || e.offset > out.Offset || e.at < old.sent.at || e.at > out.sent.answered {
+				continue
+			}
+			s.sent(*old)
+			s.latest().Text += ", for another record"
+			s.tell(e.at, e.data(EvElected), "%s became leader of %s-%d. Its log ended at offset %d, so new records got the offsets of lost ones", e.node, e.topic, e.partition, e.offset)
+			return reasonf(whyBrokerLoss, "the brokers lost the outputs in %s-%d from offset %d on. This record's output then got the offset of a lost one, "+
+				"so consumers that were already past it miss it", e.topic, e.partition, e.offset)
+		}
+	}
+	return reason{}
+}
+
 // lastLostDelivery returns the last delivery, before the election e, of an offset that the new leader does not have, or nil.
 func (s *recordStory) lastLostDelivery(e brokerEvent) *ClientEvent {
 	return s.last(e.at, func(x *ClientEvent) bool { return x.Kind == history.Delivered && x.Offset >= e.offset })

@@ -47,7 +47,7 @@ func (s *recordStory) closer(f *Failure, blank recordStory, words []string) *Fai
 // retell copies another failure's displayed explanation, and keeps the fields that baselines compare.
 func (f *Failure) retell(g *Failure) *Failure {
 	f.firstStep = new(f.step())
-	f.CodeIsAside = g.trail.Record.place() != f.trail.Record.place() || g.trail.Lost != f.trail.Lost || g.Loss == NotStored
+	f.CodeIsAside = g.trail.Record.place() != f.trail.Record.place() || g.trail.Lost != f.trail.Lost
 	f.isRefuted = g.Advice.Cause != f.Advice.Cause
 	f.Record, f.Story, f.Loss, f.Code, f.Reason, f.Advice.Text = g.Record, g.Story, g.Loss, g.Code, g.Reason, g.Advice.Text
 	f.work, f.group, f.owes, f.stalled, f.onlySend = g.work, g.group, g.owes, g.stalled, g.onlySend

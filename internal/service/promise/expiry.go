@@ -102,15 +102,18 @@ func (w *Witness) Unfinished(records Records, deletions []Deletion) Records {
 	})
 }
 
-// rereadAfterRemoval returns the fetch with which the group came back for a record that it had fetched but not committed, if retention
-// or compaction has removed that record. Otherwise it returns nil.
+// rereadAfterRemoval returns the lookup or the fetch with which the group came back for a record that it had fetched but not committed,
+// if retention or compaction has removed that record. Otherwise it returns nil.
 func (s *recordStory) rereadAfterRemoval(r Record) *ClientEvent {
 	got, sameKey := s.last(forever, received(r)), xslices.Filter(s.all, func(x Record) bool { return x.Key == r.Key })
-	if got == nil || !slices.ContainsFunc(s.w.deletions, func(d Deletion) bool { return d.removes(r, sameKey) }) {
+	removal := xslices.Find(s.w.deletions, func(d *Deletion) bool { return d.removes(r, sameKey) })
+	if got == nil || removal == nil {
 		return nil
 	}
-	next := s.next(got.At+1, func(e *ClientEvent) bool { return passes(r)(e) || e.Kind == history.Positioned && e.Offset <= r.Offset })
-	if next == nil || next.Kind != history.Positioned {
+	next := s.next(max(got.At+1, removal.At), func(e *ClientEvent) bool {
+		return passes(r)(e) || (e.Kind == history.Positioned || e.Kind == history.GroupOffset) && e.Offset <= r.Offset
+	})
+	if next == nil || s.last(next.At, passes(r)) != nil {
 		return nil
 	}
 	return next

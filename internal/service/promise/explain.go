@@ -74,7 +74,9 @@ func (s *recordStory) failure() *Failure {
 			s.fact(minor.code, "%s", minor.text)
 		}
 	}
-	f.mayBlameCode = trail.Release != nil && !s.isCutShort() && s.proof(whyErrorThenCommit, events) != nil
+	if r := trail.Release; r != nil { // a process that commits during its shutdown has chosen not to retry
+		f.mayBlameCode = (!s.isCutShort() || time.Duration(s.interruption.At) < r.At) && s.proof(whyErrorThenCommit, events) != nil
+	}
 	if f.MixesGroups = s.mixed != nil; f.MixesGroups {
 		s.doubt(doubtGroup, "which of the groups %s does the work, so these events may belong to either", phrase.List(s.mixed, "and"))
 		f.WithdrawCause()

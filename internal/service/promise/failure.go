@@ -188,7 +188,7 @@ func (f *Failure) Dropped() {
 	f.MetError()
 	switch {
 	case f.Advice.settled:
-	case f.CodeIsAside, !f.mayBlameCode:
+	case f.CodeIsAside, !f.mayBlameCode, f.BlamesBrokers():
 		f.Advice.Cause = ""
 	default:
 		f.Advice = advise("", f.trail.Machine, "retry until the record succeeds, send it to a dead-letter topic, or exit without committing")
@@ -210,18 +210,35 @@ func (f *Failure) Codes() []string {
 	return strings.Fields(symptom + " " + string(f.Code))
 }
 
+// BlamesBrokers reports whether the brokers have lost or removed the record or its output. No line of the service explains that.
+func (f *Failure) BlamesBrokers() bool {
+	return slices.Contains([]Code{whyBrokerLoss, whyDeleted, whyNotInLog, whyOffsetReused}, f.Code)
+}
+
 // BlamesError reports whether only an exception in the service's code is the evidence for the cause.
 func (f *Failure) BlamesError() bool { return f.Code == whyErrorThenCommit }
 
-// MetError adds that the work on a released record has ended with an exception.
+// MetError adds that the work on a record has ended with an exception.
 func (f *Failure) MetError() {
-	if f.CodeIsAside || !f.mayBlameCode {
+	if f.Code == whyStalled && !f.CodeIsAside {
+		f.withdrawn = f.Code
+		f.because(reasonf(whyErrorThenSkip, "%s hit an error while processing the record, and neither retried it nor went back to its offset", f.trail.Machine))
+	}
+	if f.CodeIsAside || !f.mayBlameCode || f.BlamesBrokers() {
 		return
 	}
 	f.releaseDoubt, f.stalled = "", false
 	if t := f.trail; t.Release != nil && (t.Tried == 0 || f.Loss == CommittedEarly) {
 		f.Loss = GivenUp
 		f.because(reasonf(whyErrorThenCommit, "%s hit an error while processing the record, did not retry, and %s", t.Machine, releaseVerbs[t.Release.Via]))
+	}
+}
+
+// KeepsRetrying adds what the code shows about a stall: the same error still recurs for one record, also without any request.
+func (f *Failure) KeepsRetrying() {
+	if f.Code == whyStalled && !f.CodeIsAside {
+		f.withdrawn = f.Code
+		f.because(reasonf(whyRetrying, "%s keeps retrying one record, and fails with the same error each time", f.trail.Machine))
 	}
 }
 

@@ -103,7 +103,7 @@ func (s *recordStory) afterRelease(writes []write) (Loss, reason) {
 	case t.Release.Early && (!hadTime || !last.failed):
 		return CommittedEarly, s.releasedEarly(machine, writes)
 	case last.done: // what succeeded was not the missing effect, or something undid it
-		return LostInOutput, reason{}
+		return LostInOutput, s.reusedOutputOffset()
 	case last.via == BySend && t.Release.Early:
 		return LostInOutput, reasonf(whyCommitBeforeAck, "%s %s without waiting for the output's ack; %s and was not retried", machine, verb, s.attempt(writes))
 	case last.via == BySend:
@@ -138,15 +138,18 @@ func isRolledBack(x *wiretap.Statement) bool {
 func (s *recordStory) releasedEarly(machine string, writes []write) reason {
 	t := &s.trail
 	text := machine + " " + earlyWords[t.Release.Via] + s.occasion(writes)
-	if t.Ended > 0 && t.Machine == t.Release.Machine {
+	if stop := s.interruption; stop != nil && time.Duration(stop.At) < t.Release.At {
+		s.hit(t.Machine, time.Duration(stop.At), time.Duration(stop.At))
+		text = "while shutting down, " + text
+	} else if t.Ended > 0 && t.Machine == t.Release.Machine {
 		text += ", and " + s.howEnded(t.Machine, t.Ended)
 	} else if t.Ended > 0 {
 		text += ", and " + t.Machine + " " + s.howEnded(t.Machine, t.Ended)
 	} else {
 		s.meanwhile()
 	}
-	if s.w.Rerun == RerunPassed {
-		text += ". A rerun without that fault loses nothing"
+	if s.w.Rerun == RerunProcessed {
+		text += ". In a rerun without that fault, the record is processed"
 	}
 	if s.inFlight > 0 {
 		text += fmt.Sprintf(". The %s also came too early for %s", releaseNouns[t.Release.Via], phrase.Count(s.inFlight, "other record"))

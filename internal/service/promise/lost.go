@@ -141,14 +141,14 @@ func (s *recordStory) passed(r Record, got, commit *ClientEvent) {
 		s.should = advise(noRewind, commit.Machine, "after an abort, seek back to the committed offsets before consuming more")
 	} else if last, ok := s.abandoned(r, commit.Machine, got.At, interrupted); ok {
 		release.Blamed = false
-		s.act(atRelease, commit.Machine, own.at, d, "%s%s", did, s.doneAtTheEnd(r, commit))
+		s.act(atRelease, commit.Machine, own.at, d, "%s%s", did, s.doneAt(r, commit, forever, "processed"))
 		s.ranOn(last)
 	} else if early, others := s.tooEarly(r, own, interrupted, s.commitsOf(r.Topic)); early {
 		release.Early = true
-		s.act(atRelease, commit.Machine, own.at, d, "%s%s", did, s.doneAt(r, commit)+s.regular(commit))
+		s.act(atRelease, commit.Machine, own.at, d, "%s%s", did, s.doneAt(r, commit, commit.At, "done")+s.regular(commit))
 		s.should, s.inFlight = evident(earlyRelease, commit.Machine), others
 	} else {
-		s.act(atRelease, commit.Machine, own.at, d, "%s%s", did, s.doneAtTheEnd(r, commit))
+		s.act(atRelease, commit.Machine, own.at, d, "%s%s", did, s.doneAt(r, commit, forever, "processed"))
 		if !doneBy(s.writes(r, id), own.at) {
 			s.doubtRelease(got.Machine, "commit")
 		}
@@ -230,40 +230,17 @@ func (s *recordStory) covered(r Record, commit *ClientEvent) Records {
 	})
 }
 
-// lastDone returns the place of the last of some records that had its effect at a time, or "".
-func (s *recordStory) lastDone(records Records, at time.Duration) (place string) {
-	first := s.firstEffects()
-	for _, x := range records {
-		if did, has := first[x.ID()]; has && did.At <= at {
-			place = x.place()
-		}
-	}
-	return place
-}
-
-// doneAt says which records had their effect at a commit that was too early. It tells a commit before the work from one that skips
-// unfinished records.
-func (s *recordStory) doneAt(r Record, commit *ClientEvent) string {
-	all := s.covered(r, commit)
-	switch done := s.lastDone(all, commit.At); {
-	case len(all) <= 1 || s.check.Untimed:
+// doneAt says whether the later records that a commit has passed had their effects at a time, and uses a verb for that. It tells a commit
+// before all work from one that skips unfinished records.
+func (s *recordStory) doneAt(r Record, commit *ClientEvent, at time.Duration, verb string) string {
+	all, first := s.covered(r, commit), s.firstEffects()
+	if len(all) <= 1 || s.check.Untimed && at != forever {
 		return ""
-	case done != "":
-		return fmt.Sprintf(" (the later record %s was done)", done)
 	}
-	return fmt.Sprintf(" (none of the %d records from offset %d on was done)", len(all), r.Offset)
-}
-
-// doneAtTheEnd says whether the later records that a commit has passed have their effects.
-func (s *recordStory) doneAtTheEnd(r Record, commit *ClientEvent) string {
-	all := s.covered(r, commit)
-	switch done := s.lastDone(all, forever); {
-	case len(all) <= 1:
-		return ""
-	case done != "":
-		return fmt.Sprintf(" (the later record %s was processed)", done)
+	if i := lastIndex(all, func(x Record) bool { did, has := first[x.ID()]; return has && did.At <= at }); i >= 0 {
+		return fmt.Sprintf(" (the later record %s was %s)", all[i].place(), verb)
 	}
-	return fmt.Sprintf(" (none of the %d records from offset %d on was processed)", len(all), r.Offset)
+	return fmt.Sprintf(" (none of the %d records from offset %d on was %s)", len(all), r.Offset, verb)
 }
 
 // regular says how often a machine commits, if it does so at regular times. The frames do not show whether

@@ -90,7 +90,7 @@ func (s *recordStory) unacknowledged(last Record, since time.Duration) {
 	} else if m.acks == 0 {
 		s.blameSetting(m.producer, WeakAcks)
 		return
-	} else if s.w.Rerun == RerunPassed { // it had not given the output up
+	} else if s.w.Rerun == RerunProcessed { // it had not given the output up
 		return
 	}
 	ended, repeated := s.firstEnd(m.producer, m.at), len(s.outputs(s.check.record.ID())) > 1

@@ -6,7 +6,6 @@ import (
 
 	"trial/checks/history"
 	"trial/faults/catalog"
-	"trial/internal/xslices"
 )
 
 // The code that proposes a cause is not trusted. A report prints the cause only if its timeline has the events that proofOf lists.
@@ -63,7 +62,7 @@ func proofOf(code Code) []claim {
 		return []claim{is(EvRemoved, EvFenced)}
 	case whyDown, whyNotFetching:
 		return []claim{is(EvAssigned, EvConsumed)}
-	case whyStalled, whyShareOrder, whyOffsetsOutside:
+	case whyStalled, whyErrorThenSkip, whyShareOrder, whyOffsetsOutside:
 		return []claim{fetched}
 	case whySameID, whyNoIdempotence:
 		return []claim{is(EvProduced, EvRequest), is(EvProduced, EvRequest)}
@@ -198,14 +197,17 @@ func bySameProcess(c claim) claim {
 	}
 }
 
-// isSameProcess reports whether a machine has not restarted between two times. A process still works during its graceful shutdown,
-// so only a new lookup of the committed offset shows that its successor has taken over.
-func (s *recordStory) isSameProcess(machine string, from, to time.Duration) bool {
-	isLookup := func(e *ClientEvent) bool { return e.Machine == machine && e.Kind == history.GroupOffset }
-	ended := s.firstEnd(machine, from)
-	if began := s.last(from, isLookup); began != nil && s.isStop(s.firstEnd(machine, began.At)) {
-		ended = min(ended, s.firstEnd(machine, began.At))
+// processEnd returns when the process that a machine ran at a time was killed, exited, or was told to shut down. The last can be earlier.
+func (s *recordStory) processEnd(machine string, at time.Duration) time.Duration {
+	began := s.last(at, func(e *ClientEvent) bool { return e.Machine == machine && e.Kind == history.GroupOffset })
+	if began != nil && s.isStop(s.firstEnd(machine, began.At)) {
+		at = began.At
 	}
-	next := xslices.Find(s.events, func(e **ClientEvent) bool { return isLookup(*e) && ended < (*e).At && (*e).At <= to })
-	return to <= ended || s.isStop(ended) && next == nil
+	return s.firstEnd(machine, at)
+}
+
+// isSameProcess reports whether a machine has not restarted between two times.
+func (s *recordStory) isSameProcess(machine string, from, to time.Duration) bool {
+	ended := s.processEnd(machine, from)
+	return to <= ended || s.isStopping(&ClientEvent{Machine: machine, At: to}, machine, ended)
 }

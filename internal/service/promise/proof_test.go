@@ -74,16 +74,16 @@ func TestARetryThatAKillCutShortNeedsARerun(t *testing.T) {
 	s.fault("kill app-1 for 1s", time.Second)
 	unsure := s.broken(AtLeastOnce)
 	cites(t, unsure, "")
-	if kill := unsure.Interruption(); kill == nil || *kill != s.faults[0] {
+	if kill := unsure.FirstLoss().Kill; !unsure.FirstLoss().NeedsRerun() || *kill != s.faults[0] {
 		t.Errorf("the interruption is %v", kill)
 	}
-	s.w.Rerun = RerunFailed
+	s.w.Rerun = RerunLost
 	cites(t, s.broken(AtLeastOnce), whySendDropped, EvProduced)
-	s.w.Rerun = RerunPassed
+	s.w.Rerun = RerunProcessed
 	f := s.broken(AtLeastOnce)
 	cites(t, f, whyEarlyCommit, EvConsumed, EvCommitted)
 	omits(t, f, string(EvNotRetried))
-	if f.Loss != CommittedEarly || !f.NeedsCrashWindow() || unsure.NeedsCrashWindow() {
+	if f.Loss != CommittedEarly {
 		t.Errorf("the loss is %s", f.Loss)
 	}
 }
@@ -184,7 +184,13 @@ func TestAStallStartsFromTheErrorAndTheThreadThatExited(t *testing.T) {
 
 	s.commit("app-1", 1, 0)
 	s.check.Printed = nil
-	cites(t, s.broken(AtLeastOnce), whyStalled, EvConsumed) // it has got over that error
+	f = s.broken(AtLeastOnce)
+	cites(t, f, whyStalled, EvConsumed) // it has got over that error
+	retrying := *f
+	retrying.KeepsRetrying()
+	cites(t, &retrying, whyRetrying, EvConsumed)
+	f.MetError()
+	cites(t, f, whyErrorThenSkip, EvConsumed)
 }
 
 // inOrder returns the failure of InOrderByKey for a scene whose inputs have one key, and whose outputs have their places as keys.
@@ -259,4 +265,57 @@ func TestARecordIsConsumedWhenPollReturnsIt(t *testing.T) {
 	if e := delivery(); e.At != fetchedAt+7 || !strings.Contains(e.Text, "consumed") {
 		t.Errorf("after its poll: %+v", e)
 	}
+}
+
+func TestARerunCountsOnlyForItsRecord(t *testing.T) {
+	lost := FirstLoss{Place: "in-0@5", Acked: 5, Kill: &Fault{}}
+	for control, want := range map[FirstLoss]Rerun{
+		{Place: "in-0@9", Acked: 9}:                 RerunProcessed,
+		{Place: "in-0@5", Acked: 5}:                 RerunLost,
+		{Place: "in-0@5", Acked: 5, Kill: &Fault{}}: 0, // the next kill has cut it short
+		{Place: "in-1@2", Acked: 2}:                 0, // it hides all later ones
+	} {
+		if got := lost.After(control); got != want {
+			t.Errorf("after %+v: got %v, want %v", control, got, want)
+		}
+	}
+}
+
+func TestAProcessThatWasHeldUpOrShuttingDownIsNotSaidToKeepRunning(t *testing.T) {
+	for name, play := range map[string]func(*scene){
+		"a long outage, then a kill": func(s *scene) {
+			s.fault("cut app-1 | endpoint for 5m", 5*time.Minute)
+			s.fetch("app-1", 1)
+			s.commit("app-1", 2, 0)
+			s.now += 4 * time.Minute
+			s.fault("kill app-1 for 1s", time.Second)
+		},
+		"a fetch and a commit during the shutdown": func(s *scene) {
+			s.fault("stop app-1 for 9s", 9*time.Second)
+			s.fetch("app-1", 1)
+			s.commit("app-1", 2, 0)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := started(t)
+			s.assign("app-1", false)
+			play(s)
+			if f := s.broken(AtLeastOnce); !f.FirstLoss().NeedsRerun() {
+				t.Error(f.Text())
+			}
+			s.w.Rerun = RerunProcessed
+			cites(t, s.broken(AtLeastOnce), whyEarlyCommit, EvConsumed, EvCommitted)
+		})
+	}
+}
+
+func TestAnOutputAtAReusedOffsetIsALossOfTheBrokers(t *testing.T) {
+	s := started(t)
+	s.now += time.Second
+	s.fact("n2", view.BecameLeader{TP: view.TP{Topic: "out"}})
+	s.ends["out"] = 0
+	s.fetch("app-1", 1)
+	s.produce("app-1", "out", "b")
+	s.commit("app-1", 2, 0)
+	cites(t, s.broken(AtLeastOnce), whyBrokerLoss, EvElected)
 }

@@ -51,10 +51,8 @@ func (s *recordStory) waiting(writes []write) reason {
 		why = reasonf(whyNotFetching, "%s was assigned %s at %s, but never fetched the record", machine, partition, When(owner.At))
 	case len(writes) > 0 && lastWrite(writes).from > s.now-longIdle:
 		why = reasonf(whyRetrying, "%s is still retrying: %s", machine, s.attempt(writes))
-	case len(writes) > 0 && !lastWrite(writes).failed:
+	case len(writes) > 0: // a library may fail further attempts without a request
 		why.text = machine + " stalled on the record: " + s.attempt(writes)
-	case len(writes) > 0:
-		why.text = machine + " stalled without retrying: " + s.attempt(writes)
 	}
 	if m := s.lastSend(machine); len(writes) == 0 && m != nil && m.acks != 0 && !(Record{sent: m}).acked() {
 		why.text += "; its last send, for another record at " + When(m.at) + ", " + m.result()
@@ -80,6 +78,7 @@ func (s *recordStory) firstTrouble(machine string, since time.Duration) string {
 		for key, at := range s.w.Tap.UseOf(machine).Latest { // unordered: one key has the name
 			e.Proves = e.Proves || key.Name() == e.API && at <= e.At && progress <= e.At // it never got over that error
 		}
+		e.detail = true
 		if s.lines = append(s.lines, e); e.Proves {
 			steps = append(steps, fmt.Sprintf("it got %s for %s", e.Error, e.API))
 		}

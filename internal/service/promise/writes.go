@@ -132,7 +132,7 @@ func (s *recordStory) tooEarly(r Record, own release, interrupted time.Duration,
 	isReread := func(e *ClientEvent) bool { return e.Machine == own.machine && !e.shared && received(r)(e) }
 	if own.machine == "" || doneBy(writes, own.at) || len(s.unreadStores(own.machine)) > 0 {
 		return false, 0
-	} else if own.lag(writes) > 0 || s.next(own.at+1, isReread) != nil || s.w.Rerun == RerunPassed {
+	} else if own.lag(writes) > 0 || s.next(own.at+1, isReread) != nil || s.w.Rerun == RerunProcessed {
 		return true, 0
 	} else if interrupted == forever {
 		return false, 0

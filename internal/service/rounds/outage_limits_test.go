@@ -4,10 +4,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"trial/faults"
 	"trial/internal/service"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
+	"trial/internal/wire"
 	"trial/internal/wiretap"
 	"trial/net/simnet"
 )
@@ -40,5 +43,22 @@ func TestTheLimitOfACutOutlastsAConnectionOnLinux(t *testing.T) {
 	o := Outage{Injector: &Injector{}, Witness: &promise.Witness{Tap: wiretap.New()}, absence: absence{isBroker: true, fault: cut}}
 	if o.Limit() <= time.Duration(simnet.LinuxUserTimeout) {
 		t.Errorf("the limit is %v", o.Limit())
+	}
+}
+
+func TestAStallWithinTheDefaultRetriesOfKafkaJSIsNoWarning(t *testing.T) {
+	for _, c := range []struct {
+		client string
+		longer time.Duration // than the timeouts explain
+		warns  bool
+	}{{"kafkajs", time.Minute, false}, {"kafkajs", 3 * time.Minute, true}, {"sarama", time.Minute, true}} {
+		tap := wiretap.New()
+		tap.Opened(1, 1, "app-1", "n1:9092")
+		tap.Sent(time.Second, 1, wire.AppendRequest(nil, kmsg.NewPtrMetadataRequest(), 1, &c.client))
+		o := Outage{Injector: &Injector{}, Witness: &promise.Witness{Tap: tap}, absence: absence{isBroker: true},
+			Services: func() []service.Service { return []service.Service{{Machines: []string{"app-1"}}} }}
+		if o.warnOfLateRecovery(o.expected() + c.longer); (o.Warning != "") != c.warns {
+			t.Errorf("%+v: the warning is %q", c, o.Warning)
+		}
 	}
 }

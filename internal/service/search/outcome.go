@@ -6,6 +6,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/baseline"
 	"trial/internal/service/exits"
+	"trial/internal/service/promise"
 	"trial/internal/verdict"
 )
 
@@ -66,10 +67,11 @@ type Failure struct {
 	// Round is that in which its record was sent, and Blamed that of its likely cause. Both count from 1.
 	Round, Blamed int
 	Suspects      []service.Place
-	Interruption  []service.Place // see promise.Failure.Interruption
-	InRemainder   bool            // it has come after the rounds, so it needs the whole load
-	MayHideOthers bool            // a survey can go on after it
-	Independent   bool            // the other seeds run all the same
+	Interruption  []service.Place // of Loss.Kill, if a rerun without it may show the cause
+	Loss          promise.FirstLoss
+	InRemainder   bool // it has come after the rounds, so it needs the whole load
+	MayHideOthers bool // a survey can go on after it
+	Independent   bool // the other seeds run all the same
 }
 
 // Judgment is what the search adds to an outcome.

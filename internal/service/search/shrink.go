@@ -50,10 +50,11 @@ func (s *Search) Explained(ctx context.Context, o *Outcome) *Outcome {
 	control.Branch, control.Window, a.Counts = o.Branch, nil, false
 	switch without := s.Executor.Run(ctx, control); {
 	case without.Result == Pass && len(without.Met.Accepted)+len(without.Met.Surveyed) == 0:
-		a.Rerun = promise.RerunPassed
+		a.Rerun = promise.RerunProcessed
 	case failsLike(o, without):
-		a.Rerun = promise.RerunFailed
-	default:
+		a.Rerun = o.Loss.After(without.Loss)
+	}
+	if a.Rerun == 0 {
 		return o
 	}
 	again := s.Executor.Run(ctx, a)

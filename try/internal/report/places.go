@@ -57,7 +57,7 @@ func findings(s *spec.Spec, f *ruling.Failure) (list []Finding) {
 	}
 	x, isExplained := NewSources(s), f.Advice.Cause != "" || f.Loss == promise.Skipped
 	for _, found := range f.InCode {
-		isAside := found.Weak || f.MixesGroups || f.Loss == promise.NotStored && f.CodeIsAside || f.NamesBug && found.Behaviour != nil || isExplained && !found.ForRecord && len(found.Places) > 0 && found.Places[0].Role.IsOfPath()
+		isAside := found.Weak || f.MixesGroups || f.BlamesBrokers() || f.NamesBug && found.Behaviour != nil || isExplained && !found.ForRecord && len(found.Places) > 0 && found.Places[0].Role.IsOfPath()
 		holds := x.locate(&found)
 		shown, isShown := found.Shown()
 		if holds && isShown {

@@ -25,7 +25,7 @@ type Failure struct {
 	InCode  []Finding
 	Excerpt Excerpt         // that belongs to the story
 	Causes  []service.Place // the faults that its text names
-	// Interrupting has the place of the fault that Interruption returns, if any.
+	// Interrupting has the place of FirstLoss.Kill, if a rerun without it may show the cause.
 	Interrupting []service.Place
 	Worked       bool // the service has had effects, although no promise could be checked
 	// Refusals are calls that the simulation has refused. They may be the cause, so there is no verdict about the service.

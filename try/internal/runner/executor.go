@@ -74,7 +74,7 @@ func (t *trial) judged(o outcome) *search.Outcome {
 	x.DependsOnTCP = slices.ContainsFunc(x.Schedule, service.Round.DependsOnTCP)
 	if f := o.Failure; f != nil {
 		x.Failure = search.Failure{Key: string(o.Verdict()) + " " + f.Key(), Mistake: t.mistakeOf(f, o.attempt, x.Begun(), report.NewSources(t.spec)),
-			Round: f.Round, Blamed: o.BlamedRound(), Suspects: f.Causes, Interruption: f.Interrupting, InRemainder: o.Load.InRemainder, MayHideOthers: f.Traced() && !search.EndsRun(&f.Failure)}
+			Round: f.Round, Blamed: o.BlamedRound(), Suspects: f.Causes, Interruption: f.Interrupting, Loss: f.FirstLoss(), InRemainder: o.Load.InRemainder, MayHideOthers: f.Traced() && !search.EndsRun(&f.Failure)}
 	}
 	return x
 }

@@ -32,7 +32,7 @@ func (t *trial) rechecked(ctx context.Context, failed *search.Outcome) outcome {
 	t.progress(0, "a run failed; checking that the simulation did not cause it")
 	limited, cancel := context.WithTimeout(ctx, plainRunsTake+plainRunsFactor*o.took)
 	defer cancel()
-	missed := o.Failure.NeedsCrashWindow() // a run that passes has missed the window, which says nothing
+	missed := false
 	for i := range uint64(plainSeeds) {
 		plain := t.repeated(limited, failed, o.Seed+i, without)
 		if ctx.Err() != nil || failsAlike(&o, plain) {
@@ -41,7 +41,7 @@ func (t *trial) rechecked(ctx context.Context, failed *search.Outcome) outcome {
 			o.Unrepeated = "a run with " + without.flags() + " did not finish, so it is unknown whether the failure reproduces that way"
 			return o
 		}
-		missed = missed || plain.Failure != nil || len(plain.Skipped) > len(o.Skipped)
+		missed = missed || plain.Failure != nil || len(plain.Skipped) > len(o.Skipped) || missedWindow(&o, plain)
 	}
 	for i := uint64(1); i < plainSeeds && !missed; i++ {
 		control := t.repeated(ctx, failed, o.Seed+i, 0)
@@ -54,6 +54,13 @@ func (t *trial) rechecked(ctx context.Context, failed *search.Outcome) outcome {
 	o.Failure = new(*o.Failure) // the search may still have the run
 	o.Failure.AddCaveat(fmt.Sprintf("it did not reproduce with %s in %d seeds that fail otherwise, so Trial itself may have caused it", without.flags(), plainSeeds))
 	return o
+}
+
+// missedWindow reports whether a run has passed only because no kill met the crash window that a failure needs: its kill was aimed at
+// such a window, or it still had one.
+func missedWindow(failed, passed *outcome) bool {
+	isOpen := func(w service.Window) bool { return w.Repeats == (failed.Failure.Kind == promise.Repeated) }
+	return failed.Schedule.Sudden() != nil || failed.Failure.Trail().Ended > 0 && slices.ContainsFunc(passed.windows.Longest, isOpen)
 }
 
 // repeated runs the faults of a failure with a seed, and without some aids. It aims them at the same steps and roles.

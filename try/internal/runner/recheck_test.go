@@ -6,6 +6,7 @@ import (
 	"trial/faults"
 	"trial/internal/program"
 	"trial/internal/service"
+	"trial/try/internal/ruling"
 )
 
 func TestARecheckKeepsTheAgentsOnlyForAFaultAtALine(t *testing.T) {
@@ -17,5 +18,15 @@ func TestARecheckKeepsTheAgentsOnlyForAFaultAtALine(t *testing.T) {
 	o.Schedule = service.Schedule{{{Request: faults.RequestFault{Kind: faults.LineReached}}}}
 	if got := new(trial).removableAids(&o); got != shortcuts {
 		t.Error(got.flags())
+	}
+}
+
+func TestARerunThatMissedACrashWindowIsNoReasonForDoubt(t *testing.T) {
+	for kill, missed := range map[faults.Action]bool{service.SuddenKill: true, faults.Kill: false} {
+		var failed outcome
+		failed.Failure, failed.Schedule = &ruling.Failure{}, service.Schedule{{{Action: kill}}}
+		if missedWindow(&failed, &outcome{}) != missed {
+			t.Errorf("after a %s: want %v", kill, missed)
+		}
 	}
 }

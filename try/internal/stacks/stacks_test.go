@@ -84,6 +84,16 @@ func TestIdleThreadsOfLibrariesHideNoWorker(t *testing.T) {
 	}
 }
 
+func TestEachThreadInTheUsersCodeIsShown(t *testing.T) {
+	var threads []stacks.Thread
+	for _, name := range strings.Fields("a b c d e f g") {
+		threads = append(threads, stacks.Thread{Name: name, Frames: []stacks.Frame{{name, stacks.Own}}})
+	}
+	if got := stacks.Summary(threads); len(got) != 2*len(threads) {
+		t.Error(got)
+	}
+}
+
 func TestAGoroutineThatRunsComesFirst(t *testing.T) {
 	const dump = "goroutine 1 [select]:\nmain.main()\n\t/app/main.go:9 +0x1\n\ngoroutine 7 [running]:\nlib.spin()\n\t/mod/lib@v1.0.0/a.go:3 +0x1\n"
 	if lines := stacks.Summary(stacks.OfGo(dump)); len(lines) != 4 || lines[0] != "  goroutine 7: running" {

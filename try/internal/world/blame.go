@@ -28,16 +28,7 @@ func (w *World) blameStory(failure *promise.Failure, isFinal bool) []ruling.Find
 		}
 	}
 	all := run.Story(trail)
-	if slices.ContainsFunc(all, func(f blame.Finding) bool { return f.Dropped }) {
-		failure.Dropped()
-	} else if slices.ContainsFunc(all, func(f blame.Finding) bool { return f.Failed }) {
-		failure.MetError()
-	} else if slices.ContainsFunc(all, func(f blame.Finding) bool { return f.ForRecord }) {
-		failure.LeftPath()
-	}
-	if failure.MixesGroups || failure.BlamesError() && slices.ContainsFunc(all, func(f blame.Finding) bool { return f.Dropped && f.Weak }) {
-		failure.WithdrawCause()
-	}
+	blame.Refine(failure, all)
 	list := w.withSources(all)
 	for i, f := range list {
 		list[i].Files = append(f.Files, compiled[f.Machine]...)

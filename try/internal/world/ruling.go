@@ -81,8 +81,8 @@ func (w *World) failWithStory(f ruling.Failure) {
 	}
 	f.InCode = w.blameStory(&f.Failure, !w.Waiting.Hasty() && !w.outcome.Unconfirmed)
 	f.Excerpt, f.Causes = w.excerptOf(&f.Failure), w.Injector.Causes(f.Suspects())
-	if kill := f.Interruption(); kill != nil {
-		f.Interrupting = w.Injector.Causes(promise.Faults{*kill})
+	if loss := f.FirstLoss(); loss.NeedsRerun() {
+		f.Interrupting = w.Injector.Causes(promise.Faults{*loss.Kill})
 	}
 	w.fail(f)
 	w.noteLostFiles()
