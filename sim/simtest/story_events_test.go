@@ -192,7 +192,7 @@ var storyClaims = []struct {
 	}},
 	{claimed(`(\S+) (fetched|consumed) it\b`), func(l storyLine, m []string) bool { return l.receives(m[1], m[2], l.isRecord) }},
 	{claimed(`(\S+) (fetched|consumed|received) (\S+)@(\d+)`), func(l storyLine, m []string) bool { return l.receives(m[1], m[2], holding(m[3], m[4])) }},
-	{claimed(`(n\d) stored (\S+)@(\d+)`), func(l storyLine, m []string) bool { return l.now(m[1], "append", holding(m[2], m[3])) }},
+	{claimed(`broker (n\d) stored (\S+)@(\d+)`), func(l storyLine, m []string) bool { return l.now(m[1], "append", holding(m[2], m[3])) }},
 	{claimed(`(\S+) sent (\S+)@(\d+) .*to (n\d).* appended it at offset (\d+)`), func(l storyLine, m []string) bool {
 		return m[3] == m[5] && l.now(m[4], "append", holding(m[2], m[3])) && l.ever(m[1], "Produce", func(e runEvent) bool { return e.ms <= l.ms && e.peer == m[4] })
 	}},

@@ -218,7 +218,7 @@ func (s *recordStory) missing(r Record) bool {
 	if i := slices.IndexFunc(s.all, func(x Record) bool {
 		return x.Topic == r.Topic && x.Partition == r.Partition && x.Key == r.Key && x.Offset > r.Offset && x.sent.at < over.At
 	}); i >= 0 && isCompacted {
-		s.why.text += fmt.Sprintf(". Compaction removed it, because %s has the same key", s.all[i].place())
+		s.because(whyNotInLog, "compaction removed the record before the service had processed it, because %s has the same key", s.all[i].place())
 	}
 	return true
 }

@@ -66,6 +66,6 @@ func (s *recordStory) storedLate(r Record, what string) time.Duration {
 	if i < 0 || r.sent.batch == nil || s.w.appends[i].at < r.sent.at+noticeable {
 		return 0
 	}
-	s.tell(s.w.appends[i].at, EvStored.by(r.sent.broker).to(r.sent.producer).record(r), "%s stored %s", r.sent.broker, what)
+	s.tell(s.w.appends[i].at, EvStored.by(r.sent.broker).to(r.sent.producer).record(r), "broker %s stored %s", r.sent.broker, what)
 	return s.w.appends[i].at
 }
