@@ -1,0 +1,2 @@
+# shellcheck shell=bash
+step debian redis-server redis-server
