@@ -52,6 +52,8 @@ type Finding struct {
 	Failed     bool // the work on the record has ended with this exception
 	ForRecord  bool // the unusual line has had the record in its variables
 	Weak       bool // the unusual line has also run without harm
+	// OnlyShown keeps the finding out of baselines. Every new kind of finding needs it, because stored entries compare their lines.
+	OnlyShown bool
 	// Guarded is the line in the function of a handler from which its exception came, or 0.
 	Guarded int
 

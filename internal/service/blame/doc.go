@@ -7,6 +7,8 @@
 //   - a handler is named only if nothing tried the record again, and if it does not run for healthy records, too
 //   - if several lines may have made a request, none is named
 //   - of watched code, no line is named that has not run
+//   - a report names no comment, docstring or message as a setting
+//   - a better line for a report never changes the line that baselines compare (Finding.OnlyShown, Finding.Weak, Finding.Shown)
 //   - advice needs evidence from the run, and a test in which following it makes the replay pass
 //   - no text has the value of a variable
 //

@@ -18,6 +18,8 @@ type comparison struct {
 	*inquiry
 	healthy []promise.Healthy
 	usual   map[*program.FollowedLine]bool
+	// byDelivery compares only the delivery that lost the record with those that gave the healthy records their effects.
+	byDelivery bool
 }
 
 // withPath adds where the record has left the usual path. That comes first if the variables of the line have the record. A line
@@ -26,10 +28,40 @@ func (x *inquiry) withPath(all []Finding) []Finding {
 	if x.Healthy == nil || len(x.Steps) == 0 {
 		return all
 	}
-	c := &comparison{x, x.Healthy(), map[*program.FollowedLine]bool{}}
+	c := &comparison{inquiry: x, healthy: x.Healthy(), usual: map[*program.FollowedLine]bool{}}
 	if len(c.healthy) < fewestHealthy {
 		return all
 	}
+	return c.withLastDelivery(c.withUnusual(all))
+}
+
+// withLastDelivery corrects the path of a lost record if records were delivered twice. A line that skips old records also runs for
+// redelivered ones that already have their effects, and the lines of an earlier shutdown have not lost the record.
+func (c *comparison) withLastDelivery(all []Finding) []Finding {
+	if c.Release == nil || slices.ContainsFunc(all, func(f Finding) bool { return f.Dropped }) {
+		return all
+	}
+	old := xslices.Find(all, func(f *Finding) bool { return f.ForRecord })
+	if old != nil && !c.isOfEarlierDelivery(c.unusual(c.isForRecord)[0]) {
+		return all
+	} else if old != nil {
+		old.Weak = true
+	}
+	c.byDelivery, c.usual = true, map[*program.FollowedLine]bool{}
+	found := c.withUnusual(nil)
+	if len(found) == 0 || !found[0].ForRecord || c.Marked {
+		return all
+	}
+	found[0].OnlyShown = true
+	return append(found, all...)
+}
+
+func (c *comparison) isOfEarlierDelivery(s *program.CodeStep) bool {
+	return s.At < c.From && promise.ServiceOf(s.Machine) == promise.ServiceOf(c.Machine)
+}
+
+// withUnusual adds the lines that have run for the record, and for no healthy one.
+func (c *comparison) withUnusual(all []Finding) []Finding {
 	isExplained := slices.ContainsFunc(all, func(f Finding) bool { return f.Dropped })
 	if steps := c.unusual(c.isForRecord); steps != nil {
 		first := steps[0]
@@ -40,7 +72,7 @@ func (x *inquiry) withPath(all []Finding) []Finding {
 		f := pathFinding(steps, "line-for-record", who(&first.CodeEvent)+" ran this line for the failing record, "+others)
 		f.ForRecord = true
 		// The record went on to an attempt that failed, so these lines did not keep it from its work.
-		f.Weak = slices.ContainsFunc(x.Acts, func(a promise.Act) bool { return a.Refused && a.At > steps[len(steps)-1].At })
+		f.Weak = slices.ContainsFunc(c.Acts, func(a promise.Act) bool { return a.Refused && a.At > steps[len(steps)-1].At })
 		if isExplained {
 			f.Weak = f.Weak || all[0].Weak // these are the lines of its handler
 			return append(all, f)
@@ -112,13 +144,16 @@ func (c *comparison) isForHealthy(s *program.CodeStep) bool {
 }
 
 func (c *comparison) hasHealthy(s *program.CodeStep) bool {
-	return slices.ContainsFunc(c.healthy, func(h promise.Healthy) bool { return evidenceOf(&s.CodeEvent, h.Record, h.ID) >= named })
+	return slices.ContainsFunc(c.healthy, func(h promise.Healthy) bool {
+		isRepeated := c.byDelivery && h.Again > 0 && s.At >= h.Again
+		return !isRepeated && evidenceOf(&s.CodeEvent, h.Record, h.ID) >= named
+	})
 }
 
 // isForRecord reports whether the variables of a step show the record. They may still do that after the work on it.
 func (c *comparison) isForRecord(s *program.CodeStep) bool {
 	goesOn := c.Release != nil && c.Release.Early
-	if s.Machine == c.Machine && s.At > c.To && !goesOn {
+	if s.Machine == c.Machine && s.At > c.To && !goesOn || c.byDelivery && c.isOfEarlierDelivery(s) {
 		return false
 	}
 	own := evidenceOf(&s.CodeEvent, c.Record, c.ID)

@@ -64,6 +64,32 @@ func TestThePathOfARecordIsComparedWithThoseOfHealthyRecords(t *testing.T) {
 	}
 }
 
+func TestOnlyTheDeliveryThatLostTheRecordCounts(t *testing.T) {
+	for _, c := range []struct {
+		name, shown, compared string
+		play                  func(*scene)
+	}{
+		{"it also skips redelivered records", "unusual:5", "unusual:5", func(s *scene) { s.step(20, 5, 2); s.step(21, 5, 7) }},
+		{"it also runs in first deliveries", "", "", func(s *scene) { s.step(9, 5, 2); s.step(19, 5, 2); s.step(19, 5, 7) }},
+		{"an earlier shutdown", "", "unusual:9", func(s *scene) { s.step(15, 9, 7) }},
+		{"an earlier shutdown, and a skip", "unusual:5", "unusual:9 further:5", func(s *scene) { s.step(15, 9, 7); s.step(21, 5, 7) }},
+	} {
+		s := newScene()
+		s.trail.Release.Blamed = false
+		s.trail.Healthy = func() []promise.Healthy {
+			h := promise.Healthy{Record: promise.Record{Topic: "orders", Offset: 2}, ID: "rec-2", Finished: 10 * time.Second, Again: 18 * time.Second}
+			return slices.Repeat([]promise.Healthy{h}, fewestHealthy)
+		}
+		c.play(s)
+		all := s.Story(s.trail)
+		shown, _ := describe(xslices.Filter(all, func(f Finding) bool { return !f.Weak }), Project{})
+		compared, _ := describe(xslices.Filter(all, func(f Finding) bool { return !f.OnlyShown }), Project{})
+		if shown != c.shown || compared != c.compared {
+			t.Errorf("%s: a report has %q, and a baseline %q", c.name, shown, compared)
+		}
+	}
+}
+
 func TestALineBeforeAFailedAttemptIsNoLead(t *testing.T) {
 	for attempt, want := range map[time.Duration]bool{20 * time.Second: false, 22 * time.Second: true} {
 		s := newScene()

@@ -40,6 +40,7 @@ type Healthy struct {
 	Record   Record
 	ID       string
 	Finished time.Duration // the time of its first effect
+	Again    time.Duration // when it was first redelivered after that; 0 if never
 }
 
 // Medium is a kind of request.
@@ -229,9 +230,30 @@ func (s *recordStory) completeTrail() Trail {
 			return r.Topic == topic && r.Partition == partition && r.Offset == offset && first[r.ID()].ID != ""
 		})
 	}
-	effects, id := s.effects, t.ID
-	t.Healthy = func() []Healthy { return healthy(b.Records, id, effects, first) }
+	effects, id, w := s.effects, t.ID, s.w
+	t.Healthy = func() []Healthy { return w.withRedeliveries(healthy(b.Records, id, effects, first)) }
 	return *t
+}
+
+// withRedeliveries sets Healthy.Again.
+func (w *Witness) withRedeliveries(list []Healthy) []Healthy {
+	type position struct {
+		topic     string
+		partition int
+		offset    int64
+	}
+	times := map[position][]time.Duration{}
+	for _, e := range w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Delivered }) {
+		p := position{e.in.Topic, e.in.Number, e.Offset}
+		times[p] = append(times[p], e.At)
+	}
+	for i, h := range list {
+		all := times[position{h.Record.Topic, h.Record.Partition, h.Record.Offset}]
+		if k := slices.IndexFunc(all, func(at time.Duration) bool { return at > h.Finished }); k > 0 {
+			list[i].Again = all[k]
+		}
+	}
+	return list
 }
 
 func healthy(records []Record, broken string, effects []Effect, first map[string]Effect) (list []Healthy) {
@@ -242,7 +264,7 @@ func healthy(records []Record, broken string, effects []Effect, first map[string
 	own := counts[broken]
 	for _, r := range records {
 		if id := r.ID(); id != broken && counts[id] > 0 && (own <= 1 || counts[id] < own) {
-			list = append(list, Healthy{r, id, first[id].At})
+			list = append(list, Healthy{Record: r, ID: id, Finished: first[id].At})
 		}
 	}
 	return list

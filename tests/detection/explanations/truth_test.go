@@ -12,7 +12,7 @@ type service struct {
 	causesUnder map[string]string
 	// symptoms are codes with true sentences that blame nothing and don't lead to the bug. They count as no cause.
 	symptoms []string
-	// lines are the faulty statement, and the conditions and handlers that lead to it. Only simrun try prints lines.
+	// lines are the faulty statement, the conditions and handlers that lead to it, and the test of FIXED. Only simrun try prints lines.
 	lines []string
 }
 
@@ -30,27 +30,27 @@ var (
 var services = []service{
 	// examples/mistakes, with simrun try
 	{name: "abort-no-rewind", tester: script{}, causes: []string{"no-rewind-after-abort", "error-then-commit", "send-not-retried"},
-		lines: []string{"transact.py:32", "transact.py:35"}},
+		lines: []string{"transact.py:32", "transact.py:33", "transact.py:35", "transact.py:36"}},
 	{name: "fetch-error", tester: script{}, causes: dropped, symptoms: []string{"stalled"},
 		lines: []string{"main.go:18", "main.go:19", "main.go:20", "main.go:21"}},
 	{name: "http-retry-key", tester: script{}, heldOut: true, causes: []string{"processed-twice"}, symptoms: redelivered,
 		lines: []string{"charge.py:10", "charge.py:11"}},
 	{name: "marker-first", tester: script{}, causes: []string{"marked-before-output"},
-		lines: []string{"dedupe.py:26", "dedupe.py:27", "dedupe.py:29"}},
+		lines: []string{"dedupe.py:26", "dedupe.py:27", "dedupe.py:28", "dedupe.py:29"}},
 	{name: "parallel-keys", tester: script{}, causes: []string{"processed-out-of-order", "retry-overtaken"},
 		lines: []string{"updates.py:30", "updates.py:31"}},
 	// The client retries a send until it gets an error that is not retriable.
 	{name: "pool-commit", tester: script{}, causes: early, causesUnder: map[string]string{"commit-before-ack": "deny"},
-		lines: []string{"main.go:25"}},
+		lines: []string{"main.go:24", "main.go:25"}},
 	{name: "queue-full", tester: script{}, heldOut: true, causes: dropped,
 		lines: []string{"bulk.py:12", "bulk.py:13", "bulk.py:14", "bulk.py:15"}},
 	{name: "reset-latest", tester: script{}, causes: []string{"reset-to-latest", "jumped-to-end"},
 		lines: []string{"latest.py:5", "kit.py:36"}},
 	{name: "revoke-drops", tester: script{}, heldOut: true, causes: []string{"commit-before-work", "commit-without-output", "other-code-path"},
-		lines: []string{"main.go:27", "main.go:28", "main.go:30"}},
-	{name: "sigterm-buffer", tester: script{}, causes: early, lines: []string{"buffered.py:29"}},
-	{name: "split-event", tester: script{}, causes: early, lines: []string{"main.go:20", "main.go:21", "main.go:25"}},
-	{name: "thread-dies", tester: script{}, heldOut: true, symptoms: waiting, lines: []string{"worker.py:19"}},
+		lines: []string{"main.go:24", "main.go:27", "main.go:28", "main.go:30"}},
+	{name: "sigterm-buffer", tester: script{}, causes: early, lines: []string{"buffered.py:27", "buffered.py:29"}},
+	{name: "split-event", tester: script{}, causes: early, lines: []string{"main.go:20", "main.go:21", "main.go:24", "main.go:25"}},
+	{name: "thread-dies", tester: script{}, heldOut: true, symptoms: waiting, lines: []string{"worker.py:16", "worker.py:19"}},
 
 	// examples/services, with Live
 	{name: "alerts", tester: live("alerts", ""), causes: []string{"reset-to-latest", "jumped-to-end"}},

@@ -37,7 +37,7 @@ func (x *Sources) Blame(e *baseline.Entry, f *ruling.Failure) {
 // setPlace gives a mistake the lines with the best of some roles.
 func (x *Sources) setPlace(e *baseline.Entry, f *ruling.Failure, roles []blame.Role, isEarly bool) {
 	best := len(roles)
-	for _, found := range f.InCode {
+	for _, found := range xslices.Filter(f.InCode, func(f ruling.Finding) bool { return !f.OnlyShown }) {
 		places := x.placesOf(found)
 		if found.Behaviour != nil && places != nil && e.At == nil { // no line may have the setting, as with a default
 			e.At = []baseline.Place{{Role: string(blame.Setting)}}
@@ -81,7 +81,7 @@ func (x *Sources) placesOf(f ruling.Finding) []Place {
 	key := fmt.Sprintln(f.Service, f.Places, f.Behaviour, f.Proven, f.FromSource)
 	places, ok := x.blamed[key]
 	if !ok {
-		if x.locate(&f) {
+		if f.Behaviour == nil || f.Locate(x.project(f)) {
 			places = x.places(f)
 		}
 		x.blamed[key] = places

@@ -58,7 +58,7 @@ func findings(s *spec.Spec, f *ruling.Failure) (list []Finding) {
 	x, isExplained := NewSources(s), f.Advice.Cause != "" || f.Loss == promise.Skipped
 	for _, found := range f.InCode {
 		isAside := found.Weak || f.MixesGroups || f.BlamesBrokers() || f.NamesBug && found.Behaviour != nil || isExplained && !found.ForRecord && len(found.Places) > 0 && found.Places[0].Role.IsOfPath()
-		holds := x.locate(&found)
+		holds := found.Behaviour == nil || found.Locate(x.project(found).WithoutProse())
 		shown, isShown := found.Shown()
 		if holds && isShown {
 			found.Finding = shown
@@ -66,11 +66,6 @@ func findings(s *spec.Spec, f *ruling.Failure) (list []Finding) {
 		}
 	}
 	return list
-}
-
-// locate completes a finding from the source. It returns false if the source contradicts it.
-func (x *Sources) locate(f *ruling.Finding) bool {
-	return f.Behaviour == nil || f.Locate(x.project(*f))
 }
 
 // places returns the lines of a finding with their source. The result is never nil.
