@@ -17,6 +17,8 @@ type Result struct {
 	Title  string `json:"title"` // see Title
 	Faults string `json:"faults"`
 	Result string `json:"result"`
+	// Code identifies the cause of its failure or warning, if that is proven.
+	Code string `json:"code,omitempty"`
 	// Service is the one that it was listed for. Fault and Step are those of a single fault at a step.
 	Service string `json:"service,omitempty"`
 	Fault   string `json:"fault,omitempty"`

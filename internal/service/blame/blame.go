@@ -68,6 +68,8 @@ type Machine struct {
 	Clients  []string // the names that its Kafka clients have sent
 	Groups   int      // the number of its groups
 	Started  time.Duration
+	// VolumeWrites has the times of its latest writes to its volumes.
+	VolumeWrites []time.Duration
 	// HasThread reports whether a thread still runs. It is nil if the machine does not run.
 	HasThread func(id int) bool
 }

@@ -9,6 +9,9 @@ import (
 func MachineOf(m *program.Machine, tap *wiretap.Tap) Machine {
 	use := tap.UseOf(m.Name())
 	x := Machine{Watched: m.Watched(), Clients: append([]string{use.Library}, use.Clients...), Groups: len(use.Groups), Started: m.StartedAt()}
+	for _, w := range m.VolumeWrites() {
+		x.VolumeWrites = append(x.VolumeWrites, w.At)
+	}
 	if m.Running() {
 		x.HasThread = m.HasThread
 	}

@@ -14,10 +14,10 @@ var relatives = [][]Code{
 	{whyBrokerLoss, whyAcks1, whyOffsetReused, whyLostCommit, whyLostPosition, whyMissedTruncation},
 	{whyResetToLatest, whyJumpToEnd},
 	{whyJump, whyRestartedPast},
-	{whyUncommitted, whyRevoked, whyCommitRejected, whyCommitUnanswered, whyCommitLate, whyTransactionFailed, whyTransactionOpen, whyOffsetsOutside},
+	{whyUncommitted, whyRevoked, whyEvicted, whyCommitRejected, whyCommitUnanswered, whyCommitLate, whyTransactionFailed, whyTransactionOpen, whyOffsetsOutside},
 	{whyCommitIgnored, whyRewound},
 	{whyRetryStored, whyNoIdempotence, whyTwoCopies},
-	{whyRetryOvertaken, whyOutOfOrder},
+	{whyRetryOvertaken, whyOutOfOrder, whyStoredLate},
 }
 
 // NamesBug reports whether the cause tells a bug from others with the same symptom.

@@ -74,3 +74,24 @@ func (s *recordStory) wrote(machine string, from, to time.Duration) {
 	}
 	s.tell(writes[0].At, Data{Kind: EvFileWrite, Machine: machine, Args: files}, "%s wrote to its volume%s: %s", machine, until, phrase.List(files, "and"))
 }
+
+// MarkedOnVolume adds what the code shows about a lost record: a statement for it wrote to a volume at a time, and after its
+// redelivery none did. It returns false unless the process ended soon after that write.
+func (f *Failure) MarkedOnVolume(at time.Duration) bool {
+	t := f.trail
+	write := lastIndex(f.Events, func(e Event) bool { return e.Kind == EvFileWrite && e.Machine == t.Machine && e.At <= at })
+	if write < 0 || f.CodeIsAside {
+		return false
+	}
+	end := slices.IndexFunc(f.Events, func(e Event) bool {
+		return at <= e.At && e.At < min(at+recently, t.From) && endedProcess(nil, e, f.Events[write])
+	})
+	if end < 0 {
+		return false
+	}
+	f.Events, f.releaseDoubt = slices.Clone(f.Events), ""
+	f.Events[write].Proves, f.Events[end].Proves = true, true
+	f.because(reasonf(whyMarkedEarly, "%s stored the record in a database on its volume, and stopped before its work was done. "+
+		"After the restart it queried that database, skipped the work, and %s", t.Machine, releaseVerbs[t.Release.Via]))
+	return true
+}

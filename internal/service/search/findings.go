@@ -15,6 +15,9 @@ type Finding struct {
 	Found, Small *Outcome // before and after shrinking
 	FoundBy      service.Coverage
 	Hidden       bool // another mistake comes first in its situation
+	SharesEntry  bool // see SplitByCause
+
+	runs []*Outcome // that have failed with it
 }
 
 // Findings returns one for each mistake that fails the trial, and adds the mistakes of the warnings to Offers. show returns the run
@@ -39,7 +42,11 @@ func (s *Search) Findings(show func(*Outcome) *Outcome) (list []*Finding) {
 		}
 		list[i].Join(g.Entry)
 		for _, k := range xslices.Union(g.Members) {
-			s.credit(list[i], s.sightings[k].run)
+			x := s.sightings[k]
+			s.credit(list[i], x.run)
+			if x.failsTrial() {
+				list[i].runs = append(list[i].runs, x.run)
+			}
 		}
 	}
 	return list
@@ -59,7 +66,8 @@ func (s *Search) findingOf(e baseline.Entry, members []sighting, show func(*Outc
 	if len(members) == 0 {
 		return nil
 	}
-	x := cmp.Or(xslices.Find(members, func(x *sighting) bool { return !x.hidden }), &members[0])
+	explained := xslices.Find(members, func(x *sighting) bool { return !x.hidden && x.run.Code.NamesBug() && x.Cause == e.Cause })
+	x := cmp.Or(explained, xslices.Find(members, func(x *sighting) bool { return !x.hidden }), &members[0])
 	f := &Finding{Found: x.run, Hidden: x.hidden}
 	if x.hidden {
 		a := x.run.With(Showing, x.run.Schedule)

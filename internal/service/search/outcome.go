@@ -61,6 +61,8 @@ type Outcome struct {
 // Failure describes a failed run.
 type Failure struct {
 	Key string // equal for runs with the same symptom
+	// Code is that of the proven cause, or "".
+	Code promise.Code
 	// Mistake lacks the parts that follow from the attempt; see Plan.Entry. Further has those of later checks in the run.
 	Mistake baseline.Entry
 	Further []baseline.Entry

@@ -251,6 +251,9 @@ func (s *Search) add(o *Outcome) {
 	}
 	isWarning := o.WarnsOnly() && !o.EndAccepted && o.Result == Fail
 	if s.KeepGoing && o.failsUnderFaults() && !o.EndAccepted {
+		if !isWarning {
+			o.Code = s.Explained(s.ctx, o).Code
+		}
 		s.sight(o)
 		s.noteTried(o)
 	} else if isWarning {
@@ -326,6 +329,7 @@ func (s *Search) noteFailed(x service.Situation, o *Outcome) {
 		s.Observer.Listed(nil, s.planned)
 	}
 	s.Situations.Failed(x, headline, story, replay)
+	s.Situations.Coverage.Of(x).Code = string(o.Code)
 	if s.Situations.Coverage.Of(x).Apart() {
 		s.Observer.Warned(x, o)
 	}

@@ -61,7 +61,10 @@ func (s *Search) Explained(ctx context.Context, o *Outcome) *Outcome {
 	if !failsLike(o, again) {
 		return o
 	}
+	code := again.Code
 	again.Attempt, again.Failure, again.Judgment = o.Attempt, o.Failure, o.Judgment
+	again.Code = code
+	s.noteCode(again)
 	return again
 }
 
@@ -92,7 +95,8 @@ func failsLike(found, other *Outcome) bool {
 
 // keepsMistake reports whether a run with fewer faults shows the mistake of a failed one. The same symptom may have another cause.
 func (s *Search) keepsMistake(found, small *Outcome) bool {
-	return failsLike(found, small) && s.EntryOf(found).Survives(s.EntryOf(small))
+	isOtherBug := s.KeepGoing && found.Code.DiffersFrom(small.Code)
+	return failsLike(found, small) && !isOtherBug && s.EntryOf(found).Survives(s.EntryOf(small))
 }
 
 // Cost is the work of some runs.

@@ -39,6 +39,16 @@ type bench struct {
 	building sync.Mutex
 }
 
+func benchOf(t *testing.T) *bench {
+	dir := os.Getenv("EXPLANATIONS")
+	if dir == "" {
+		dir = t.TempDir()
+	} else if !filepath.IsAbs(dir) {
+		t.Fatal("EXPLANATIONS must be an absolute path")
+	}
+	return &bench{dir: dir}
+}
+
 // report replays a case, unless the bench has its report.
 func (b *bench) report(t *testing.T, s service, oneCase string) (r report) {
 	name := filepath.Join(b.dir, s.group(), fmt.Sprintf("%s-%.4x", s.name, sha256.Sum256([]byte(oneCase))))

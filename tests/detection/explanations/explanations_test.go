@@ -44,7 +44,8 @@ func failingReports(t *testing.T, b *bench, s service, cases []string) (list []r
 }
 
 // installClients puts a Python with the libraries of examples/mistakes into PATH.
-func installClients(t *testing.T, dir string) {
+func installClients(t *testing.T, b *bench) {
+	dir := filepath.Join(b.dir, "venv")
 	suite.Tool(t, "redis-server")
 	_, err := os.Stat(dir)
 	if err != nil {
@@ -55,13 +56,8 @@ func installClients(t *testing.T, dir string) {
 }
 
 func TestAllServices(t *testing.T) {
-	b := &bench{dir: os.Getenv("EXPLANATIONS")}
-	if b.dir == "" {
-		b.dir = t.TempDir()
-	} else if !filepath.IsAbs(b.dir) {
-		t.Fatal("EXPLANATIONS must be an absolute path")
-	}
-	installClients(t, filepath.Join(b.dir, "venv"))
+	b := benchOf(t)
+	installClients(t, b)
 	names := xslices.Map(services, func(s service) string { return s.name })
 	rows, whole := detect.Rows(t, names, func(t *testing.T, i int) []report {
 		cases := b.cases(t, services[i])
@@ -94,7 +90,7 @@ var sample = []string{"fetch-error", "pool-commit", "split-event", "try-blackout
 // .ci/run runs this test. It replays the first cases of each service in the sample.
 func TestASample(t *testing.T) {
 	const casesEach = 3
-	b, total := &bench{dir: t.TempDir()}, tally{}
+	b, total := benchOf(t), tally{}
 	for _, s := range xslices.Filter(services, func(s service) bool { return slices.Contains(sample, s.name) }) {
 		cases := b.cases(t, s)
 		for _, r := range failingReports(t, b, s, cases[:min(len(cases), casesEach)]) {

@@ -16,7 +16,7 @@ type script struct{}
 
 func (script) search(t *testing.T, _ *bench, name string) []string {
 	var failing []string
-	for _, s := range try(t, "", name, "--keep-going --budget 45s").Situations {
+	for _, s := range try(t, folderOf(name), "", "--keep-going --budget 45s").Situations {
 		if s.Result == "failed" && !s.Advisory {
 			failing = append(failing, "brief: "+s.Faults)
 		}
@@ -25,7 +25,7 @@ func (script) search(t *testing.T, _ *bench, name string) []string {
 }
 
 func (script) replay(t *testing.T, _ *bench, name, flags string) report {
-	return try(t, "", name, flags).report()
+	return try(t, folderOf(name), "", flags).report()
 }
 
 // corrected tests the corrected version of a service of examples/mistakes, under faults after which Kafka may lose records.
@@ -37,7 +37,7 @@ type corrected struct {
 func (c corrected) search(*testing.T, *bench, string) []string { return withSeeds(c.faults) }
 
 func (c corrected) replay(t *testing.T, _ *bench, _, flags string) report {
-	return try(t, "1", c.service, flags).report()
+	return try(t, folderOf(c.service), "FIXED=1", flags).report()
 }
 
 // withSeeds combines each list of faults with seed 1, and with further seeds until there are enough cases.
@@ -55,6 +55,7 @@ func withSeeds(lists []string) (cases []string) {
 type tryResult struct {
 	Verdict, Text string
 	Broken        struct{ Code string }
+	Accepted      []accepted
 	InCode        []struct {
 		Situation string
 		Aside     bool
@@ -69,10 +70,15 @@ type tryResult struct {
 	}
 }
 
-func try(t *testing.T, fixed, service, flags string) (r tryResult) {
+type accepted struct{ Runs int }
+
+func folderOf(service string) string { return suite.Path("examples/mistakes", service) }
+
+// try runs the try.sh of a folder.
+func try(t *testing.T, dir, variables, flags string) (r tryResult) {
 	t.Helper()
-	const format = "FIXED=%s SIMRUN=simrun sh %s/try.sh --json --jobs 1 --shrink-runs 0 --artifacts '' %s"
-	cmd := example.Command(t.Context(), t, suite.Path("examples/mistakes"), fmt.Sprintf(format, fixed, service, flags))
+	const format = "%s SIMRUN=simrun sh try.sh --json --jobs 1 --shrink-runs 0 --artifacts '' %s"
+	cmd := example.Command(t.Context(), t, dir, fmt.Sprintf(format, variables, flags))
 	status, stdout, stderr := suite.Run(t, cmd)
 	err := json.Unmarshal([]byte(stdout), &r)
 	if err != nil {

@@ -226,7 +226,9 @@ func (r *Report) takeFailure(s *Report) {
 }
 
 func (r *Report) failsLike(other *Report) bool {
-	if len(r.Offers) == 0 {
+	if r.Broken != nil && other.Broken != nil && r.Broken.Code.DiffersFrom(other.Broken.Code) {
+		return false
+	} else if len(r.Offers) == 0 {
 		return r.Verdict == other.Verdict && r.Headline == other.Headline
 	}
 	return slices.EqualFunc(r.Offers, other.Offers, func(a, b Offer) bool { return a.Mistake == b.Mistake && a.ID == b.ID })

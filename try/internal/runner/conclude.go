@@ -28,7 +28,8 @@ func (t *trial) findFailure(ctx context.Context) (*report.Report, outcome, error
 	if !t.o.Replays && !t.o.List {
 		defer rep.OfferAll(t.o.Shard, t.o.KeepGoing)
 	}
-	list := s.Findings(func(o *search.Outcome) *search.Outcome { return x.shown(ctx, o) })
+	show := func(o *search.Outcome) *search.Outcome { return x.shown(ctx, o) }
+	list := s.SplitByCause(s.Findings(show), show)
 	if len(list) > 0 {
 		return rep, *runOf(last), x.concludeEach(list)
 	}
@@ -141,6 +142,9 @@ func (x *executor) concludeEach(list []*search.Finding) error {
 		tellShrinking(own, f.Found, f.Small)
 		if f.Hidden {
 			own.Notes = append(own.Notes, verdict.Notef("hidden-by-other", "another bug strikes first in this scenario; the replay may show that one until you fix or accept it"))
+		}
+		if f.SharesEntry && x.o.Artifacts != "" {
+			own.Notes = append(own.Notes, verdict.Notef("shared-entry", "a baseline can't tell this bug from another one in this report, so accepting one accepts both"))
 		}
 		if !x.o.Replays {
 			x.offer(own, false, f.Offer)

@@ -73,8 +73,11 @@ func (t *trial) judged(o outcome) *search.Outcome {
 		Misplaced: len(o.Effects.Misplaced) > 0, Exits: o.Exits, Overdue: o.Overdue, Standstill: o.Effects.Standstill}
 	x.DependsOnTCP = slices.ContainsFunc(x.Schedule, service.Round.DependsOnTCP)
 	if f := o.Failure; f != nil {
-		x.Failure = search.Failure{Key: string(o.Verdict()) + " " + f.Key(), Mistake: t.mistakeOf(f, o.attempt, x.Begun(), report.NewSources(t.spec)),
+		x.Failure = search.Failure{Key: string(o.Verdict()) + " " + f.Key(), Code: f.Code, Mistake: t.mistakeOf(f, o.attempt, x.Begun(), report.NewSources(t.spec)),
 			Round: f.Round, Blamed: o.BlamedRound(), Suspects: f.Causes, Interruption: f.Interrupting, Loss: f.FirstLoss(), InRemainder: o.Load.InRemainder, MayHideOthers: f.Traced() && !search.EndsRun(&f.Failure)}
+		if t.o.RealTime { // a rerun would have another timing
+			x.Interruption = nil
+		}
 	}
 	return x
 }

@@ -26,9 +26,7 @@ func (x *executor) shown(ctx context.Context, o *search.Outcome) *search.Outcome
 	if ctx.Err() != nil && x.plan.ShrinkRuns > 0 && o.Result == search.Fail && o.Rounds > 0 {
 		small.Notes = append(small.Notes, verdict.Notef("not-shrunk", "shrinking was interrupted, so fewer faults may be enough"))
 	}
-	if !x.plan.OnlyEntries && !x.o.RealTime {
-		small = *x.search.Explained(ctx, &small)
-	}
+	small = *x.search.Explained(ctx, &small)
 	run := *runOf(&small)
 	if !x.plan.OnlyEntries || o.Rounds == 0 { // a caveat changes neither the verdict nor an entry
 		run = x.rechecked(ctx, &small)

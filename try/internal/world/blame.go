@@ -29,7 +29,7 @@ func (w *World) blameStory(failure *promise.Failure, isFinal bool) []ruling.Find
 	}
 	all := run.Story(trail)
 	blame.Refine(failure, all)
-	list := w.withSources(all)
+	list := w.withSources(run.WithMarker(failure, all))
 	for i, f := range list {
 		list[i].Files = append(f.Files, compiled[f.Machine]...)
 	}
