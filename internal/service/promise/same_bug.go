@@ -10,7 +10,7 @@ var symptoms = []Code{"", whyNoOutput, whyOtherPath, whyCommitThenStall, whyComm
 // repeated whether the commit was rejected, unanswered or never sent.
 var relatives = [][]Code{
 	{whyEarlyCommit, whyCommitBeforeAck},
-	{whyErrorThenCommit, whySendDropped, whyAttemptDropped, whyNoRewind},
+	{whyErrorThenCommit, whyErrorThenSkip, whySendDropped, whyAttemptDropped, whyNoRewind},
 	{whyBrokerLoss, whyAcks1, whyOffsetReused, whyLostCommit, whyLostPosition, whyMissedTruncation},
 	{whyResetToLatest, whyJumpToEnd},
 	{whyJump, whyRestartedPast},

@@ -18,10 +18,10 @@ type service struct {
 
 var (
 	early       = []string{"commit-before-work"}
-	dropped     = []string{"commit-without-output", "error-then-commit", "other-code-path"}
+	dropped     = []string{"commit-without-output", "error-then-commit", "error-then-skip", "other-code-path"}
 	waiting     = []string{"no-consumer", "not-fetching", "did-not-rejoin", "stopped-producing"}
-	redelivered = []string{"redelivered-uncommitted", "redelivered-after-revocation", "redelivered-commit-rejected",
-		"redelivered-commit-unanswered", "redelivered-commit-late", "redelivered-despite-commit"}
+	redelivered = []string{"redelivered-uncommitted", "redelivered-after-revocation", "redelivered-after-eviction",
+		"redelivered-commit-rejected", "redelivered-commit-unanswered", "redelivered-commit-late", "redelivered-despite-commit"}
 	lostRecords = []string{"broker-lost-record", "offset-reused", "missing-from-log", "broker-lost-commit", "broker-lost-position"}
 	expired     = []string{"deleted-before-read", "missing-from-log"}
 )
@@ -29,7 +29,7 @@ var (
 // examples/services/outbox is absent: its test checks the order itself, so Trial has no failure to explain.
 var services = []service{
 	// examples/mistakes, with simrun try
-	{name: "abort-no-rewind", tester: script{}, causes: []string{"no-rewind-after-abort", "error-then-commit", "send-not-retried"},
+	{name: "abort-no-rewind", tester: script{}, causes: []string{"no-rewind-after-abort", "error-then-commit", "error-then-skip", "send-not-retried"},
 		lines: []string{"transact.py:32", "transact.py:33", "transact.py:35", "transact.py:36"}},
 	{name: "fetch-error", tester: script{}, causes: dropped, symptoms: []string{"stalled"},
 		lines: []string{"main.go:18", "main.go:19", "main.go:20", "main.go:21"}},
@@ -72,7 +72,9 @@ var services = []service{
 	{name: "pool", tester: live("clients", "TestMistake/pool"), causes: early},
 	{name: "reorder", tester: live("clients", "TestMistake/reorder"), causes: []string{"retry-overtaken"}},
 	{name: "revoked", tester: live("clients", "TestMistake/revoked"), causes: []string{"commit-without-output"}},
-	{name: "skip", tester: live("clients", "TestMistake/skip"), causes: []string{"send-not-retried", "commit-without-output"}},
+	// A shutdown cancels the wait for a send, but not the send.
+	{name: "skip", tester: live("clients", "TestMistake/skip"), causes: []string{"send-not-retried", "commit-without-output"},
+		causesUnder: map[string]string{"commit-before-work": "stop app"}},
 	{name: "uncommitted", tester: live("clients", "TestMistake/uncommitted"), heldOut: true, causes: []string{"read-uncommitted"}},
 
 	// tests/internal/sketches, with Run
@@ -89,7 +91,6 @@ var services = []service{
 	{name: "run-blackout", tester: simulated("TestBlackout"), heldOut: true, causes: lostRecords},
 	{name: "run-offset-expiry", tester: simulated("TestOffsetExpiry"), heldOut: true, causes: []string{"redelivered-offset-expired"}},
 	{name: "live-retention", tester: live("lossy", "TestRetention"), causes: expired},
-	{name: "live-blackout", tester: live("lossy", "TestBlackout"), causes: lostRecords},
 	{name: "try-blackout", tester: corrected{"fetch-error", []string{"brief: 1.5s power n1, n2, n3 for 2s", "brief: 1s stop app-1, app-2 for 9s; 4s power n1, n2, n3 for 2s"}}, causes: lostRecords},
 	{name: "try-stale-leader", tester: corrected{"sigterm-buffer", []string{"brief: 1s kill n1, n2 for 12s; 11s power n3 for 2s", "brief: 1s power n1, n2, n3 for 1s; 9s power n1, n2, n3 for 1s"}}, heldOut: true, causes: lostRecords},
 }

@@ -1,4 +1,4 @@
-// Package lossy has a correct consumer on franz-go, on clusters that lose or expire records.
+// Package lossy has a correct consumer on franz-go, on a cluster that expires records.
 package lossy
 
 import (
@@ -12,8 +12,8 @@ import (
 	"trial/sim/simtest"
 )
 
-// chargeUnder charges each order and then commits. The faults start together, at a random time.
-func chargeUnder(faults ...string) func(*simtest.LiveCluster) {
+// chargeUnder charges each order and then commits. The fault starts at a random time.
+func chargeUnder(fault string) func(*simtest.LiveCluster) {
 	return func(c *simtest.LiveCluster) {
 		charges := c.Effects("charges")
 		charge := charges.Taking(100 * time.Millisecond)
@@ -38,9 +38,7 @@ func chargeUnder(faults ...string) func(*simtest.LiveCluster) {
 		shop := c.Producer("shop")
 		shop.SendEvery(300*time.Millisecond, 200, "orders", func(i int) (key, value string) { return "", fmt.Sprint("order ", i) })
 		c.RunFor(10*time.Second + time.Duration(c.Rand().IntN(3000))*time.Millisecond)
-		for _, fault := range faults {
-			c.Fault(fault)
-		}
+		c.Fault(fault)
 		c.Await(shop.Settled())
 		c.Calm()
 		charges.AtLeastOnce(c.Acked("orders"))
@@ -53,9 +51,4 @@ func TestRetention(t *testing.T) {
 		Topics: []simtest.Topic{{Name: "orders", Partitions: 2, Set: map[string]string{"segment.ms": "5000", "retention.ms": "10000"}}},
 	}
 	simtest.Live(t, cfg, chargeUnder("stop payments-1 for 50s"))
-}
-
-func TestBlackout(t *testing.T) {
-	cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders", Partitions: 2}}}
-	simtest.Live(t, cfg, chargeUnder("power n1, n2, n3 for 2s"))
 }
