@@ -106,9 +106,6 @@ func (s *recordStory) electedWithout(r Record, leader string, e brokerEvent, got
 		s.receipt(got, false)
 		s.hit(got.Machine, got.At, s.firstEnd(got.Machine, got.At))
 		s.crashed(got.Machine, got.At, forever)
-		if s.group != "" && !got.shared {
-			s.fact(factNotCommitted, "group %s had not committed past the record when the brokers lost it", s.group)
-		}
 	}
 	if x := s.truncation(leader, r, e.at); x != nil {
 		s.tell(x.at, x.data(EvTruncated), "%s truncated its log to offset %d, which deleted the record", x.node, x.offset)

@@ -90,7 +90,7 @@ const (
 // The causes of a wrong order and of a wrong result.
 const (
 	whyRetryOvertaken Code = "retry-overtaken"            // a later record was processed before an earlier one's retry
-	whyOutOfOrder     Code = "processed-out-of-order"     // one instance swapped two records, and no attempt had failed
+	whyOutOfOrder     Code = "processed-out-of-order"     // one instance swapped two records, and Trial saw no failed attempt
 	whyLateWork       Code = "processed-after-revocation" // an instance kept working on a partition that it had lost
 	whyStoredLate     Code = "output-stored-late"         // two outputs were sent in one order, and stored in the other
 	whyShareOrder     Code = "share-group-order"          // a share group keeps no order
@@ -99,24 +99,21 @@ const (
 )
 
 // Facts hold for the whole run. A fact can also have the code of a cause, if it explains a redelivery or a jump but not the failure.
+// Earlier releases also printed revoked-during-work, not-committed, no-idempotence and transaction-coordinator.
 const (
-	factNoOutput       Code = "no-output"               // no record with the id was sent to the output topic
-	factNoCall         Code = "no-call"                 // the endpoint got no call for the record
-	factNoLaterCall    Code = "no-later-call"           // nor after the last one shown
-	factNoStatement    Code = "no-later-statement"      // no later database statement mentions the id
-	factKeptRunning    Code = "kept-running"            // the process outlived its last attempt
-	factNoProgress     Code = "no-progress"             // it runs, but neither produces nor commits
-	factRevoked        Code = "revoked-during-work"     // the partition was revoked while the record was being processed
-	factOld            Code = "delivered-late"          // the record's age at its delivery
-	factNotCommitted   Code = "not-committed"           // the group had not committed past a record that the brokers lost
-	factNoIdempotence  Code = "no-idempotence"          // of the producer
-	factOffsetsOutside Code = "offsets-outside"         // the group commits outside its transactions
-	factCoordinator    Code = "transaction-coordinator" // names the broker
-	factUnordered      Code = "different-partitions"    // records with one id have no order
-	factSampleEffect   Code = "sample-effect-id"        // shown when no id matches
-	factSampleRecord   Code = "sample-record-id"        // likewise
-	factUndecoded      Code = "undecoded-frames"        // events may be missing
-	factMoreVaried     Code = "more-varied-records"     // than the events show
+	factNoOutput       Code = "no-output"            // no record with the id was sent to the output topic
+	factNoCall         Code = "no-call"              // the endpoint got no call for the record
+	factNoLaterCall    Code = "no-later-call"        // nor after the last one shown
+	factNoStatement    Code = "no-later-statement"   // no later database statement mentions the id
+	factKeptRunning    Code = "kept-running"         // the process outlived its last attempt
+	factNoProgress     Code = "no-progress"          // it runs, but neither produces nor commits
+	factOld            Code = "delivered-late"       // the record's age at its delivery
+	factOffsetsOutside Code = "offsets-outside"      // the group commits outside its transactions
+	factUnordered      Code = "different-partitions" // records with one id have no order
+	factSampleEffect   Code = "sample-effect-id"     // shown when no id matches
+	factSampleRecord   Code = "sample-record-id"     // likewise
+	factUndecoded      Code = "undecoded-frames"     // events may be missing
+	factMoreVaried     Code = "more-varied-records"  // than the events show
 
 	FactOutputsCounted Code = "outputs-counted"      // why a record needs several outputs
 	FactBrokerAway     Code = "broker-unavailable"   // the failure came during a sustained outage of one broker, after the failover

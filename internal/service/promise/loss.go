@@ -96,12 +96,12 @@ func (s *recordStory) afterRelease(writes []write) (Loss, reason) {
 		return LostInOutput, reasonf(whyKeyReused, "the call at %s had the Idempotency-Key of an earlier call for other data, so the endpoint did not execute it", When(last.from))
 	case s.should.Cause == noRewind:
 		return LostInOutput, reasonf(whyNoRewind, "the output was in a transaction that was not committed, and %s %s in a later one, without reading it again", machine, verb)
-	case last.done && last.via == ByStatement && t.Marked:
+	case last.via == ByStatement && t.Marked && (last.done || !last.statement.Writes): // a read finds the marker
 		return GivenUp, s.marked
 	case last.sending != nil && last.sending.acks == 0:
 		return LostInOutput, reasonf(whyAcks0, "%s sent the output with acks=0, so its loss went unnoticed, and %s %s", last.machine, machine, verb)
 	case t.Release.Early && (!hadTime || !last.failed):
-		return CommittedEarly, s.releasedEarly(machine, writes)
+		return CommittedEarly, s.releasedEarly(machine)
 	case last.done: // what succeeded was not the missing effect, or something undid it
 		return LostInOutput, s.reusedOutputOffset()
 	case last.via == BySend && t.Release.Early:
@@ -109,7 +109,7 @@ func (s *recordStory) afterRelease(writes []write) (Loss, reason) {
 	case last.via == BySend:
 		return LostInOutput, s.notRetried(writes, machine+" "+verb)
 	case !hadTime && last.to >= t.Release.At:
-		return CommittedEarly, s.releasedEarly(machine, writes)
+		return CommittedEarly, s.releasedEarly(machine)
 	}
 	return GivenUp, s.notRetried(writes, machine+" "+verb)
 }
@@ -135,9 +135,9 @@ func isRolledBack(x *wiretap.Statement) bool {
 }
 
 // releasedEarly returns the reason for a loss after a release during the work.
-func (s *recordStory) releasedEarly(machine string, writes []write) reason {
+func (s *recordStory) releasedEarly(machine string) reason {
 	t := &s.trail
-	text := machine + " " + earlyWords[t.Release.Via] + s.occasion(writes)
+	text := machine + " " + earlyWords[t.Release.Via]
 	if stop := s.interruption; stop != nil && time.Duration(stop.At) < t.Release.At {
 		s.hit(t.Machine, time.Duration(stop.At), time.Duration(stop.At))
 		text = "while shutting down, " + text
@@ -145,8 +145,6 @@ func (s *recordStory) releasedEarly(machine string, writes []write) reason {
 		text += ", and " + s.howEnded(t.Machine, t.Ended)
 	} else if t.Ended > 0 {
 		text += ", and " + t.Machine + " " + s.howEnded(t.Machine, t.Ended)
-	} else {
-		s.meanwhile()
 	}
 	if s.w.Rerun == RerunProcessed {
 		text += ". In a rerun without that fault, the record is processed"
@@ -157,46 +155,32 @@ func (s *recordStory) releasedEarly(machine string, writes []write) reason {
 	return reason{whyEarlyCommit, text}
 }
 
-// occasion names what has directly preceded the release, or returns "".
-func (s *recordStory) occasion(writes []write) string {
-	r, at := s.trail.Record, s.trail.Release.At
-	owner := s.owner(at)
-	for _, e := range s.w.events {
-		if e.kind == rebalanced && e.group == s.group && at-Heartbeats < e.at && e.at <= at && owner != nil && owner.At < e.at {
-			return " (in a rebalance)"
-		}
-	}
-	before := xslices.Filter(writes, func(w write) bool { return w.from <= at })
-	isRetried := len(before) < len(writes) || s.next(at, received(r)) != nil
-	if len(before) > 0 && lastWrite(before).via == BySend && lastWrite(before).to > at {
-		return " (the send to " + lastWrite(before).topic + " was not acknowledged yet)"
-	} else if len(before) > 0 && isRetried && lastWrite(before).failed {
-		return " (" + s.attempt(before) + ", and a retry was still to come)"
-	}
-	return ""
-}
-
 // withoutAttempt classifies such a loss if no send, call or statement for the record was seen.
 func (s *recordStory) withoutAttempt(machine string) (Loss, reason) {
 	t := &s.trail
-	unseen := machine + " " + releaseVerbs[t.Release.Via] + s.occasion(nil) + " without attempting its side effect"
+	unseen := machine + " " + releaseVerbs[t.Release.Via] + " without attempting its side effect"
 	if s.check.Output != "" || s.check.lacksPart() {
-		unseen = machine + " " + releaseVerbs[t.Release.Via] + s.occasion(nil) + " without sending the missing output"
+		unseen = machine + " " + releaseVerbs[t.Release.Via] + " without sending the missing output"
 	}
 	switch {
 	case t.Release.Early:
-		return CommittedEarly, s.releasedEarly(machine, nil)
-	case t.Ended > 0 && t.Ended < t.Release.At+lingering: // the record may have been in flight, or dropped
+		return CommittedEarly, s.releasedEarly(machine)
+	case t.Ended > 0 && t.Ended < t.Release.At+lingering && s.w.Rerun != RerunLost: // the record may have been in flight, or dropped
 		return CommittedEarly, reason{}
 	case t.Ended == 0 && s.check.missingToTheEnd() && s.lastEffect(machine) < t.From+longIdle && s.gotFresh():
 		s.stalled = true
 		return CommittedEarly, reasonf(whyCommitThenStall, "%s; it is still running, but processed no later record of the partition either", unseen)
 	}
-	s.meanwhile()
+	if age := t.From - t.Record.At; age > Heartbeats && t.Record.At > 0 { // a service may skip old records
+		s.fact(factOld, "the record was %v old at its delivery", age.Round(time.Second))
+	}
 	if s.check.Output == "" && s.check.Untimed && len(s.unreadStores(machine)) > 0 { // Trial does not see its attempts
 		return GivenUp, reason{}
 	} else if t.Machine == "" { // a load command does not say which instance answered, and that one may have been killed
 		return GivenUp, reason{}
+	}
+	if s.w.Rerun == RerunLost {
+		return GivenUp, reasonf(whyNoOutput, "%s. That also happens in a rerun in which it keeps running", unseen)
 	}
 	return GivenUp, reasonf(whyNoOutput, "%s, and kept running", unseen)
 }
@@ -220,16 +204,6 @@ func (s *recordStory) gotFresh() bool {
 		got := s.last(forever, received(x))
 		return got != nil && got.At < x.sent.at+time.Second
 	})
-}
-
-// meanwhile tells a revocation during the work on the record, or its late delivery. Neither need be the cause.
-func (s *recordStory) meanwhile() {
-	t := &s.trail
-	if e := s.revocation(t.Machine, t.From, t.Release.At+time.Second); e != nil {
-		s.fact(factRevoked, "the partition was revoked from %s at %s", t.Machine, When(e.At))
-	} else if age := t.From - t.Record.At; age > Heartbeats && t.Record.At > 0 {
-		s.fact(factOld, "the record was %v old at its delivery", age.Round(time.Second))
-	}
 }
 
 // howEnded says how the process of a machine ended at a time.

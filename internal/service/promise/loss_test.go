@@ -64,7 +64,7 @@ var losses = map[string]struct {
 		s.fetch("app-1", 0)
 		s.fault("kill app-1 for 1s", time.Second)
 		s.goesOn("app-2")
-	}, CommittedEarly, "why commit-before-work: [^\n]*retry"},
+	}, CommittedEarly, "why commit-before-work.*no-response.*committed.* again"},
 	"a position in a store": {func(s *scene) {
 		s.fetch("app-1", 0)
 		s.fault("kill app-1 for 1s", time.Second)

@@ -145,7 +145,7 @@ func (s *recordStory) passed(r Record, got, commit *ClientEvent) {
 		s.ranOn(last)
 	} else if early, others := s.tooEarly(r, own, interrupted, s.commitsOf(r.Topic)); early {
 		release.Early = true
-		s.act(atRelease, commit.Machine, own.at, d, "%s%s", did, s.doneAt(r, commit, commit.At, "done")+s.regular(commit))
+		s.act(atRelease, commit.Machine, own.at, d, "%s%s", did, s.doneAt(r, commit, commit.At, "done"))
 		s.should, s.inFlight = evident(earlyRelease, commit.Machine), others
 	} else {
 		s.act(atRelease, commit.Machine, own.at, d, "%s%s", did, s.doneAt(r, commit, forever, "processed"))
@@ -242,47 +242,6 @@ func (s *recordStory) doneAt(r Record, commit *ClientEvent, at time.Duration, ve
 	}
 	return fmt.Sprintf(" (none of the %d records from offset %d on was %s)", len(all), r.Offset, verb)
 }
-
-// regular says how often a machine commits, if it does so at regular times. The frames do not show whether
-// automatic commits or the service's own code cause them.
-func (s *recordStory) regular(commit *ClientEvent) string {
-	var gaps []time.Duration
-	last := time.Duration(-1)
-	for _, e := range s.w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.CommitInvoked }) {
-		if e.Machine != commit.Machine || e.At == last {
-			continue
-		}
-		if last >= 0 {
-			gaps = append(gaps, e.At-last)
-		}
-		last = e.At
-	}
-	if every := rhythm(gaps); every > 0 {
-		return fmt.Sprintf("; it commits every %v", every)
-	}
-	return ""
-}
-
-// rhythm returns the interval of which most gaps are a multiple, or 0 if there is none of at least a second.
-func rhythm(gaps []time.Duration) time.Duration {
-	if len(gaps) < fewestGaps {
-		return 0
-	}
-	sorted := slices.Sorted(slices.Values(gaps))
-	usual, same := sorted[len(sorted)/2], 0
-	for _, g := range gaps {
-		if rest := g % max(usual, 1); min(rest, usual-rest) <= usual/50 { // it commits nothing if it has received nothing
-			same++
-		}
-	}
-	if usual < time.Second || same*4 < len(gaps)*3 {
-		return 0
-	}
-	return usual.Round(100 * time.Millisecond)
-}
-
-// fewestGaps is the number of times between commits that show a rhythm.
-const fewestGaps = 4
 
 // unread tells what has happened to the last owner of a partition that nobody reads any more.
 func (s *recordStory) unread(r Record) {

@@ -85,7 +85,9 @@ func (s *recordStory) unacknowledged(last Record, since time.Duration) {
 		s.hit(m.broker, since-recently, m.at+time.Second)
 	}
 	if m.txn != nil {
-		s.openTxn(m)
+		if coordinator, _, _ := strings.Cut(m.txn.Coordinator, ":"); coordinator != "" && (m.txn.State == wiretap.TxnOpen || m.txn.State == wiretap.TxnEnding) {
+			s.during(coordinator, m.at, max(m.at, m.txn.Asked))
+		}
 		return
 	} else if m.acks == 0 {
 		s.blameSetting(m.producer, WeakAcks)
@@ -125,17 +127,6 @@ func (s *recordStory) aborted(id string, got, commit *ClientEvent, end time.Dura
 		s.tell(m.txn.Ended, EvTxnEnd.by(m.producer).within(m.txn), "%s aborted the transaction of that output", m.producer)
 	}
 	return true
-}
-
-// openTxn tells the faults of the coordinator of a transaction that has not ended.
-func (s *recordStory) openTxn(m *sending) {
-	if m.txn.State != wiretap.TxnOpen && m.txn.State != wiretap.TxnEnding {
-		return
-	}
-	coordinator, _, _ := strings.Cut(m.txn.Coordinator, ":")
-	if coordinator != "" && s.during(coordinator, m.at, max(m.at, m.txn.Asked)) {
-		s.fact(factCoordinator, "%s was the last transaction coordinator that %s had used before this transaction", coordinator, m.producer)
-	}
 }
 
 // txnCommit tells the commit of the transaction of an output that a reader has got. It reports whether another machine had the

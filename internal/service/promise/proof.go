@@ -8,88 +8,55 @@ import (
 	"trial/faults/catalog"
 )
 
-// The code that proposes a cause is not trusted. A report prints the cause only if its timeline has the events that proofOf lists.
+// The code that proposes a cause is not trusted. A report prints the cause only if its timeline has the events that proofs lists.
 
 // claim reports whether an event can be the next step of a proof. before is the previous step, or the zero value.
 type claim func(s *recordStory, e, before Event) bool
 
-// proofOf returns the events that prove a cause, in the order in which they must have happened. Other codes are never printed.
-func proofOf(code Code) []claim {
-	switch code {
-	case whyBrokerLoss, whyAcks1:
-		return []claim{is(EvElected)}
-	case whyDeleted, whyNotInLog:
-		return []claim{is(EvProduced), is(EvDeleted, EvNotInLog)}
-	case whyOffsetReused, whyMissedTruncation, whyLostPosition:
-		return []claim{is(EvReadUpTo), is(EvElected)}
-	case whyLostCommit:
-		return []claim{is(EvCommitted), is(EvElected), is(EvLookup)}
-	case whyResetToLatest:
-		return []claim{is(EvLookup), startedWithoutOffset}
-	case whyLookupFailed:
-		return []claim{is(EvError), is(EvPositioned)}
-	case whyJumpToEnd, whyJump:
-		return []claim{startedPast}
-	case whyRestartedPast:
-		return []claim{fetched, endedProcess, startedPast}
-	case whyCommittedUnread:
-		return []claim{released}
-	case whyEarlyCommit, whyErrorThenCommit, whyOtherPath:
-		return []claim{consumed, bySameProcess(released)}
-	case whyCommitBeforeAck, whyNoOutput, whyCommitThenStall:
-		return []claim{consumed, notCutShort(bySameProcess(released))}
-	case whySendDropped, whyAttemptDropped:
-		return []claim{notCutShort(failedAttempt)}
-	case whyNoRewind:
-		return []claim{consumed, failedAttempt, released}
-	case whyMarkedEarly:
-		return []claim{is(EvStatement), endedProcess}
-	case whyRowSkipped, whyLostUpdate, whyStaleOverwrite:
-		return []claim{is(EvStatement), is(EvStatement)}
-	case whyStoreLoss:
-		return []claim{is(EvVanished), is(EvFault, EvExited)}
-	case whyShareStart:
-		return []claim{is(EvShareState)}
-	case whyShareRejected, whyShareLimit:
-		return []claim{fetched, is(EvShareAck, EvShareEnd)}
-	case whyAcks0, whyReusedSequence, whyKeyReused, whyRetrying, whyNotProducing:
-		return []claim{attempted}
-	case whyOpenTransaction, whyNoConsumer:
-		return []claim{is(EvBlocked, EvNotConsumed)}
-	case whyExits:
-		return []claim{is(EvExited)}
-	case whyMembersRemoved, whySharedID:
-		return []claim{is(EvRemoved, EvFenced)}
-	case whyDown, whyNotFetching:
-		return []claim{is(EvAssigned, EvConsumed)}
-	case whyStalled, whyErrorThenSkip, whyShareOrder, whyOffsetsOutside:
-		return []claim{fetched}
-	case whySameID, whyNoIdempotence:
-		return []claim{is(EvProduced, EvRequest), is(EvProduced, EvRequest)}
-	case whyRetryStored:
-		return []claim{is(EvRetries)}
-	case whyTwicePerDelivery:
-		return []claim{consumed, attempted}
-	case whyTwoCopies, whySeparateGroups, whyUncommitted, whyRewound, whyShareRedelivery, whyOffsetExpired:
-		return []claim{consumed, consumed}
-	case whyLowCommit, whyCommitRejected, whyCommitUnanswered, whyCommitLate, whyCommitIgnored, whyTransactionFailed, whyTransactionOpen:
-		return []claim{consumed, is(EvCommitted), consumed}
-	case whyRevoked:
-		return []claim{consumed, bySameProcess(is(EvRevoked)), consumed}
-	case whyEvicted:
-		return []claim{is(EvRemoved), consumed}
-	case whyZombieCommit, whyLateWork:
-		return []claim{is(EvAssigned), is(EvTxnEnd, EvProcessed)}
-	case whyReadUncommitted:
-		return []claim{is(EvProduced), is(EvConsumed)}
-	case whyRetryOvertaken:
-		return []claim{failedAttempt}
-	case whyOutOfOrder:
-		return []claim{is(EvProcessed), bySameProcess(is(EvProcessed))}
-	case whyStoredLate:
-		return []claim{is(EvProcessed), is(EvProcessed), is(EvStored)}
-	}
-	return nil
+// proofOf says which events prove some causes, in the order in which they must have happened.
+type proofOf struct {
+	causes []Code
+	claims []claim
+}
+
+// A cause that is not in proofs is never printed.
+var proofs = []proofOf{
+	{[]Code{whyBrokerLoss, whyAcks1}, []claim{is(EvElected)}},
+	{[]Code{whyDeleted, whyNotInLog}, []claim{is(EvProduced), is(EvDeleted, EvNotInLog)}},
+	{[]Code{whyOffsetReused, whyMissedTruncation, whyLostPosition}, []claim{is(EvReadUpTo), is(EvElected)}},
+	{[]Code{whyLostCommit}, []claim{is(EvCommitted), is(EvElected), is(EvLookup)}},
+	{[]Code{whyResetToLatest}, []claim{is(EvLookup), startedWithoutOffset}},
+	{[]Code{whyLookupFailed}, []claim{is(EvError), is(EvPositioned)}},
+	{[]Code{whyJumpToEnd, whyJump}, []claim{startedPast}},
+	{[]Code{whyRestartedPast}, []claim{fetched, endedProcess, startedPast}},
+	{[]Code{whyCommittedUnread}, []claim{released}},
+	{[]Code{whyEarlyCommit, whyErrorThenCommit, whyOtherPath}, []claim{consumed, bySameProcess(released)}},
+	{[]Code{whyCommitBeforeAck, whyNoOutput, whyCommitThenStall}, []claim{consumed, notCutShort(bySameProcess(released))}},
+	{[]Code{whySendDropped, whyAttemptDropped}, []claim{notCutShort(failedAttempt)}},
+	{[]Code{whyNoRewind}, []claim{consumed, failedAttempt, released}},
+	{[]Code{whyMarkedEarly}, []claim{is(EvStatement), endedProcess}},
+	{[]Code{whyRowSkipped, whyLostUpdate, whyStaleOverwrite}, []claim{is(EvStatement), is(EvStatement)}},
+	{[]Code{whyStoreLoss}, []claim{is(EvVanished), is(EvFault, EvExited)}},
+	{[]Code{whyShareStart}, []claim{is(EvShareState)}},
+	{[]Code{whyShareRejected, whyShareLimit}, []claim{fetched, is(EvShareAck, EvShareEnd)}},
+	{[]Code{whyAcks0, whyReusedSequence, whyKeyReused, whyRetrying, whyNotProducing}, []claim{attempted}},
+	{[]Code{whyOpenTransaction, whyNoConsumer}, []claim{is(EvBlocked, EvNotConsumed)}},
+	{[]Code{whyExits}, []claim{is(EvExited)}},
+	{[]Code{whyMembersRemoved, whySharedID}, []claim{is(EvRemoved, EvFenced)}},
+	{[]Code{whyDown, whyNotFetching}, []claim{is(EvAssigned, EvConsumed)}},
+	{[]Code{whyStalled, whyErrorThenSkip, whyShareOrder, whyOffsetsOutside}, []claim{fetched}},
+	{[]Code{whySameID, whyNoIdempotence}, []claim{is(EvProduced, EvRequest), is(EvProduced, EvRequest)}},
+	{[]Code{whyRetryStored}, []claim{is(EvRetries)}},
+	{[]Code{whyTwicePerDelivery}, []claim{consumed, attempted}},
+	{[]Code{whyTwoCopies, whySeparateGroups, whyUncommitted, whyRewound, whyShareRedelivery, whyOffsetExpired}, []claim{consumed, consumed}},
+	{[]Code{whyLowCommit, whyCommitRejected, whyCommitUnanswered, whyCommitLate, whyCommitIgnored, whyTransactionFailed, whyTransactionOpen}, []claim{consumed, is(EvCommitted), consumed}},
+	{[]Code{whyRevoked}, []claim{consumed, bySameProcess(is(EvRevoked)), consumed}},
+	{[]Code{whyEvicted}, []claim{is(EvRemoved), consumed}},
+	{[]Code{whyZombieCommit, whyLateWork}, []claim{is(EvAssigned), is(EvTxnEnd, EvProcessed)}},
+	{[]Code{whyReadUncommitted}, []claim{is(EvProduced), is(EvConsumed)}},
+	{[]Code{whyRetryOvertaken}, []claim{failedAttempt}},
+	{[]Code{whyOutOfOrder}, []claim{is(EvProcessed), is(EvProcessed)}},
+	{[]Code{whyStoredLate}, []claim{is(EvProcessed), is(EvProcessed), is(EvStored)}},
 }
 
 // proof returns the indexes of the events that prove a cause, or nil. Of several proofs it takes the latest.
@@ -113,8 +80,10 @@ func (s *recordStory) proof(code Code, events []Event) []int {
 		}
 		return nil
 	}
-	if claims := proofOf(code); claims != nil {
-		return search(claims, 0, Event{})
+	for _, p := range proofs {
+		if slices.Contains(p.causes, code) {
+			return search(p.claims, 0, Event{})
+		}
 	}
 	return nil
 }

@@ -30,9 +30,12 @@ func TestEachCauseHasAProof(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	counted := []Code{whyNoRejoin, whyRejoinFails, whyCommitsRejected} // the failure itself consists of these requests
+	known := []Code{whyNoRejoin, whyRejoinFails, whyCommitsRejected} // the failure itself consists of these requests
+	for _, p := range proofs {
+		known = append(known, p.causes...)
+	}
 	for _, m := range regexp.MustCompile(`why\w+ +Code = "(.*?)"`).FindAllSubmatch(source, -1) {
-		if code := Code(m[1]); proofOf(code) == nil && !slices.Contains(counted, code) {
+		if code := Code(m[1]); !slices.Contains(known, code) {
 			t.Errorf("%s can never be printed", code)
 		}
 	}
@@ -86,6 +89,26 @@ func TestARetryThatAKillCutShortNeedsARerun(t *testing.T) {
 	if f.Loss != CommittedEarly {
 		t.Errorf("the loss is %s", f.Loss)
 	}
+}
+
+func TestARerunThatLosesTheRecordAgainShowsThatItWasDropped(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	s.commit("app-1", 2, 0)
+	s.fault("stop app-1 for 1s", time.Second)
+	s.w.Rerun = RerunLost
+	cites(t, s.broken(AtLeastOnce), whyNoOutput, EvConsumed, EvCommitted)
+}
+
+func TestAMarkerIsBlamedAlthoughTheLastStatementOnlyReadsIt(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	s.redis("app-1", "+OK", "SET", "b", "1")
+	s.fault("kill app-1 for 1s", time.Second)
+	s.fetch("app-2", 1)
+	s.redis("app-2", ":1", "EXISTS", "b")
+	s.commit("app-2", 2, 0)
+	cites(t, s.broken(AtLeastOnce), whyMarkedEarly, EvStatement, EvFault)
 }
 
 func TestAFailedOffsetFetchIsNotCalledAMissingOffset(t *testing.T) {
@@ -318,4 +341,79 @@ func TestAnOutputAtAReusedOffsetIsALossOfTheBrokers(t *testing.T) {
 	s.produce("app-1", "out", "b")
 	s.commit("app-1", 2, 0)
 	cites(t, s.broken(AtLeastOnce), whyBrokerLoss, EvElected)
+}
+
+// A cause whose events the timeline never shows would be withdrawn without anybody noticing.
+func TestTheTimelineShowsTheProofOfEachCause(t *testing.T) {
+	again := func(s *scene) { s.assign("app-2", false); s.fetch("app-2", 1); s.write("app-2", 1) }
+	for code, play := range map[Code]func(*scene){
+		whyJump: func(s *scene) { s.fetchWith("app-2", 2, s.holding(2, "c")); s.commit("app-2", 3, 0) },
+		whyCommitBeforeAck: func(s *scene) {
+			s.fetch("app-1", 1)
+			s.unanswered("app-1", 1)
+			s.commit("app-1", 2, 0)
+			s.disconnect("app-1")
+		},
+		whyNoRewind: func(s *scene) {
+			s.fetch("app-1", 1)
+			s.epoch = 1
+			s.produce("app-1", "out", "b")
+			s.exchange("app-1", 3, &kmsg.EndTxnRequest{ProducerID: 5, ProducerEpoch: 1}, &kmsg.EndTxnResponse{})
+			s.endTxn("app-1", 2)
+		},
+		whyExits: func(s *scene) {
+			s.fetch("app-1", 1)
+			s.check.Crashes = []Crash{{s.now + time.Second, "app-1", "exit status 1"}}
+		},
+		whyRetrying: func(s *scene) { s.fetch("app-1", 1); s.unanswered("app-1", 1) },
+		whyCommitUnanswered: func(s *scene) {
+			s.fetch("app-1", 1)
+			s.write("app-1", 1)
+			s.silent = true
+			s.commit("app-1", 2, 0)
+			s.silent = false
+			again(s)
+		},
+		whyTransactionFailed: func(s *scene) {
+			s.fetch("app-1", 1)
+			s.write("app-1", 1)
+			s.addOffset("app-1", 2)
+			again(s)
+		},
+		whyRewound: func(s *scene) {
+			s.assign("app-1", false)
+			for range 2 {
+				s.fetch("app-1", 1)
+				s.write("app-1", 1)
+			}
+		},
+		whySeparateGroups: func(s *scene) {
+			for _, machine := range []string{"app-1", "app-2"} {
+				s.fetch(machine, 1)
+				s.write(machine, 1)
+			}
+		},
+		whyTwoCopies: func(s *scene) {
+			s.produce("load", "in", "b")
+			for offset := range int64(2) {
+				s.fetchWith("app-1", offset+1, s.holding(offset+1, "b"))
+				s.write("app-1", 1)
+			}
+		},
+		whyNoIdempotence: func(s *scene) {
+			s.fetch("app-1", 1)
+			s.unanswered("app-1", 1)
+			s.disconnect("app-1")
+			s.write("app-1", 1)
+			first := *s.out.Effects[1].record
+			first.Offset--
+			s.out.AddRecord("b", first)
+		},
+	} {
+		s := started(t)
+		play(s)
+		if f := s.broken(Once); f.Code != code || !slices.ContainsFunc(f.briefEvents(), func(e Event) bool { return e.Proves }) {
+			t.Errorf("want %s, got %q in place of %q:\n%s", code, f.Code, f.withdrawn, f.Text())
+		}
+	}
 }

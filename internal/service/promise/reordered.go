@@ -108,7 +108,7 @@ func (s *recordStory) overtaken(b *Check) {
 	case failed != "":
 		s.because(whyRetryOvertaken, "%s overtook the retry of %s%s", early.place(), other.place(), failed)
 	case b.at[0].Machine != "" && b.at[0].Machine == b.at[1].Machine:
-		s.because(whyOutOfOrder, "%s processed %s before %s, although no attempt had failed", b.at[0].Machine, early.place(), other.place())
+		s.because(whyOutOfOrder, "%s processed %s before %s", b.at[0].Machine, early.place(), other.place())
 	}
 }
 

@@ -278,7 +278,6 @@ func (s *recordStory) copied(r Record, all []*delivery, a, b Record) {
 	case retried(x, y):
 		s.hit(x.broker, x.at, y.at)
 		s.because(whyNoIdempotence, "%s's first send was stored but %s; the retry was stored too, because the producer is not idempotent", x.producer, x.result())
-		s.fact(factNoIdempotence, "the producer of %s has no idempotence", x.producer)
 		if x.timestamp == y.timestamp && s.firstEnd(x.producer, x.at) > y.at { // idempotence covers only the retries of the client library
 			s.should = advise(producerRetries, x.producer, "set enable.idempotence=true")
 			s.blameSetting(x.producer, NoIdempotence)

@@ -130,7 +130,7 @@ func (s *recordStory) printedByAny(r Record) {
 }
 
 // printedLater tells the error with which a machine may have dropped a record after its release. A library may commit in the middle
-// of the work. It prefers an error that names the record, and else takes the first one since the last attempt.
+// of the work.
 func (s *recordStory) printedLater(w work, id string) {
 	if s.trail.Release == nil || w.to == forever {
 		return
@@ -139,26 +139,9 @@ func (s *recordStory) printedLater(w work, id string) {
 	if writes := s.writes(s.trail.Record, id); len(writes) > 0 {
 		since = max(since, lastWrite(writes).from)
 	}
-	until, word := min(max(since, w.to)+longestAttempt, s.firstEnd(w.machine, w.from)), wholeWord(id)
-	usual := map[string]bool{}
-	var best *alike
-	for i, l := range s.check.Printed(w.machine) {
-		if l.At > until || !isMessage(l.Text) || !trouble.MatchString(l.Text) {
-			continue
-		}
-		kind, named := withoutNumbers(l.Text), id != "" && word.MatchString(l.Text)
-		switch {
-		case l.At < w.from:
-			usual[kind] = true
-		case l.At >= since:
-			weight := weigh(named, namesRecord) + weigh(!usual[kind], isUnusual)
-			if best == nil || weight > best.weight {
-				best = &alike{Printed: l, index: i, weight: weight}
-			}
-		}
-	}
-	if best != nil && best.At > w.to {
-		s.quote(w.machine, best)
+	until := min(max(since, w.to)+longestAttempt, s.firstEnd(w.machine, w.from))
+	if best := telling(s.check.Printed(w.machine), since, until, id); len(best) > 0 && best[0].At > w.to && trouble.MatchString(best[0].Text) {
+		s.quote(w.machine, best[0])
 	}
 }
 

@@ -106,7 +106,7 @@ func TestAnErrorAfterAnAutomaticCommitIsToldAndTheCommitIsNotBlamed(t *testing.T
 	}
 	s.now += time.Minute
 	f := s.broken(AtLeastOnce)
-	tells(t, f, "committed app-1 in-0@2", "call app-1 no-response", "output app-1 store failed", "fact kept-running", noFix)
+	tells(t, f, "committed app-1 in-0@2", "call app-1 no-response", "output app-1 x1 store failed", "fact kept-running", noFix)
 	omits(t, f, "error")
 	if f.Trail().Release.Blamed {
 		t.Error("the commit is blamed")
