@@ -136,6 +136,10 @@ func openTrace(ro *run.RunOptions, path string, stdout io.Writer) (func() error,
 func describe(w io.Writer, r run.Result, stories string, verbose, isWritten bool) error {
 	out := cli.NewScreen(w)
 	if stories != "" && !verbose {
+		isLoss := r.First() == run.LossRule
+		if isLoss {
+			out.Say(4, out.Verdict(headline(&r)))
+		}
 		fmt.Fprint(out.W, stories)
 		out.Say(4, fmt.Sprintf("hash %s, %s records acknowledged; -v prints more", plan.SeedString(r.Hash), group(r.Acked)))
 		if isWritten {
@@ -144,9 +148,8 @@ func describe(w io.Writer, r run.Result, stories string, verbose, isWritten bool
 		_, notes := splitNotes(r.Notes)
 		printEngineLimits(out, notes, nil)
 		printLogs(out, "", &r)
-		if r.First() == run.LossRule { // the story has told the loss
+		if isLoss { // the story has told it
 			printUnsafe(out, "", r.Risks)
-			out.Say(4, out.Verdict(headline(&r)))
 		} else {
 			out.Say(4, out.Verdict(r.Sentence()))
 		}

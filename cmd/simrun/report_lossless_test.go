@@ -33,7 +33,10 @@ func TestReplayOfALosslessSeedHasTheAimedFault(t *testing.T) {
 		t.Errorf("exit %d: %s", code, out)
 	}
 	code, out, _ = simrun(t, strings.Fields("replay 1 --acks 1"+calmLossless)...)
-	trytest.Expect(t, code, out, cli.ExitFail, `^fail: rule LOSS`, got.Hash)
+	trytest.Expect(t, code, out, cli.ExitFail, `^fail: rule LOSS`, `\ds  n\d lost power`, got.Hash, "unsafe: acks=1")
+	if strings.Count(out, "rule LOSS") != 1 || strings.Contains(out, "checked nothing") {
+		t.Errorf("want the verdict once, and no list of rules:\n%s", out)
+	}
 }
 
 func TestManyFailedSeedsTakeFewLines(t *testing.T) {

@@ -234,7 +234,7 @@ func (x *executor) writeOffers() {
 		t.Logf("accept: simrun accept %s %s  # %s", cluster.ShellWord(file), baseline.ReasonPlaceholder, escape.Text(strings.Join(strings.Fields(about), " ")))
 	}
 	for _, e := range x.offers {
-		write(baseline.FileOf(dir, e), e.Title(), baseline.Offer{Entry: e})
+		write(baseline.FileOf(dir, e), baseline.Title(e.Sentence(), e.Place()), baseline.Offer{Entry: e})
 	}
 	write(baseline.FileOfAll(dir, service.Shard{}), "all failures and warnings of this test", baseline.Offer{All: x.offers})
 }

@@ -93,7 +93,7 @@ func showsEvent(report, line string) bool {
 
 // faultsInEvents returns the faults that the report need not list, because its events show them.
 func (o *outcome) faultsInEvents() promise.Faults {
-	if o.key() == losslessKey && o.story != "" {
+	if o.faultsInStory != nil {
 		return o.faultsInStory
 	}
 	return o.Briefs[o.fails[0].text].Faults

@@ -93,7 +93,7 @@ func (x *repairTotals) add(run string, own repaired) {
 func (x *repairTotals) notes() []verdict.Note {
 	list := x.exits.Notes()
 	if x.overdue > 0 {
-		list = append(list, verdict.Detailf("overdue-shutdowns", "%s exceeded the grace period and ended in a kill", count(x.overdue, "graceful shutdown")))
+		list = append(list, verdict.Notef("overdue-shutdowns", "%s exceeded the grace period and ended in a kill", count(x.overdue, "graceful shutdown")))
 	}
 	return append(list, verdict.Detailf("longest-stall", "").Each(x.longest.String())...)
 }

@@ -1,7 +1,6 @@
 package simtest
 
 import (
-	"math"
 	"slices"
 	"strings"
 
@@ -29,15 +28,7 @@ func (c *Cluster) runStory(o *outcome, rec *recording.Recording) string {
 	if !rule {
 		if loss, ok := c.lossToTell(rec, lost == 0); ok {
 			o.fails[lost].text = c.withExample(o.fails[lost].text, rec, loss, lost == 0)
-			s := loss.Story.Short(mostLossLines - 1) // one line is the cause
-			if planned := o.struck(); len(planned) <= promise.MostNeeded && lost == 0 {
-				// The story tells a compound fault that it blames in the right order with the record's events of the same instant.
-				isUntold := func(f promise.Fault) bool {
-					return len(o.script.steps.Of(f)) == 0 || !slices.ContainsFunc(s.Steps, func(x explain.Step) bool { return x.At == f.At })
-				}
-				s, o.faultsInStory = s.WithFaults(o.script.faultSteps(xslices.Filter(planned, isUntold))), planned
-			}
-			return storyText(s, math.MaxInt)
+			return o.storyText(loss.Story, mostLossLines, lost == 0)
 		}
 	}
 	s := explain.Verdict(rec)
@@ -45,13 +36,20 @@ func (c *Cluster) runStory(o *outcome, rec *recording.Recording) string {
 		return ""
 	}
 	s.Why = ""
-	return storyText(s, mostStoryLines)
+	return o.storyText(s, mostStoryLines, rule && o.key() == v[0].Rule || lost == 0)
 }
 
-// storyText returns a story in at most n lines.
-func storyText(s explain.Story, n int) string {
+// storyText returns a story in at most n lines. If it leads the report, it also gets the run's faults, unless they are many.
+func (o *outcome) storyText(s explain.Story, n int, leadsReport bool) string {
 	cause, fix := promise.Labelled("cause", s.Why), promise.Labelled("fix", strings.TrimSuffix(s.Should, "."))
 	s = s.Short(n - strings.Count(cause+fix, "\n"))
+	if planned := o.struck(); leadsReport && len(planned) <= promise.MostNeeded {
+		// The story tells a compound fault that it blames in the right order with the other events of that instant.
+		isUntold := func(f promise.Fault) bool {
+			return len(o.script.steps.Of(f)) == 0 || !slices.ContainsFunc(s.Steps, func(x explain.Step) bool { return x.At == f.At })
+		}
+		s, o.faultsInStory = s.WithFaults(o.script.faultSteps(xslices.Filter(planned, isUntold))), planned
+	}
 	return strings.TrimPrefix(cause+promise.Steps(s.Steps)+fix, "\n") + "\n"
 }
 

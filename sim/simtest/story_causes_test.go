@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"trial/sim/cluster"
 )
 
 // hasInOrder requires that a report matches patterns in this order.
@@ -53,6 +55,20 @@ func TestACheckThatFailsOnALostRecordShowsTheLossOnce(t *testing.T) {
 	if strings.Count(report, "\n") > 16 {
 		t.Errorf("the report is too long:\n%s", report)
 	}
+}
+
+func TestABlackoutNamesAllBrokersAndSuggestsFlushing(t *testing.T) {
+	cfg := Config{Topics: []Topic{{Name: "orders"}}, Lossless: true, Faults: Unbounded, Set: map[string]string{"min.insync.replicas": "2"}}
+	cfg.Plan = func(p *cluster.Plan) { p.Faults = nil }
+	o, _ := runTold(t, cfg, 1, func(c *Cluster) {
+		shop := c.Producer("shop")
+		shop.SendEvery(10*time.Millisecond, 50, "orders", func(int) (string, string) { return "", "order" })
+		c.Await(shop.Settled())
+		c.Fault("power n1, n2, n3 for 1s")
+		c.RunFor(2 * time.Second)
+		c.Calm()
+	})
+	hasInOrder(t, o.story, "flush.messages=1", "FAULT: brokers n1, n2 and n3 lose power")
 }
 
 func TestALossWithOneInSyncReplicaNamesTheSetting(t *testing.T) {

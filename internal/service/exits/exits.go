@@ -125,13 +125,12 @@ func (t Tally) Total() (n int) {
 	return n
 }
 
-// Notes returns a note for each service, with its most frequent error, and one for each other error. Only verbose reports print them,
-// because an exit that needs a fix is a warning.
+// Notes returns a note for each service, with its most frequent error. Each other error gets a note for verbose reports.
 func (t Tally) Notes() (list []verdict.Note) {
 	for _, name := range xslices.Union(xslices.Map(t, func(c Count) string { return c.Service })) {
 		own := xslices.Filter(t, func(c Count) bool { return c.Service == name })
 		slices.SortStableFunc(own, func(a, b Count) int { return cmp.Compare(b.Times, a.Times) })
-		note := verdict.Detailf(ExitsNote, "%s exited %s", name, phrase.Count(Tally(own).Total(), "time"))
+		note := verdict.Notef(ExitsNote, "%s exited %s", name, phrase.Count(Tally(own).Total(), "time"))
 		if len(own) > 1 {
 			note.Text += fmt.Sprintf(" with %d different errors, %s", len(own), phrase.Count(own[0].Times, "time"))
 		}

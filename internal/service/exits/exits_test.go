@@ -20,8 +20,8 @@ func TestExitsAreCountedByErrorAndLine(t *testing.T) {
 		t.Errorf("%+v", all)
 	}
 	notes := all.Notes()
-	if verbose := xslices.Map(notes, func(n verdict.Note) bool { return n.Verbose }); !slices.Equal(verbose, []bool{true, true, true, true}) {
-		t.Fatalf("want a verbose note for the service, and one for each rarer error: %v", notes)
+	if verbose := xslices.Map(notes, func(n verdict.Note) bool { return n.Verbose }); !slices.Equal(verbose, []bool{false, true, true, true}) {
+		t.Fatalf("want one note for the service, and a verbose one for each rarer error: %v", notes)
 	}
 	if !regexp.MustCompile(`^app\D+5\D+4\D+2\D+n1 is away`).MatchString(notes[0].Text) {
 		t.Errorf("want the total, the number of errors, and the most frequent one: %s", notes[0].Text)

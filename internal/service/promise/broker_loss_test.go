@@ -1,6 +1,7 @@
 package promise
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -87,6 +88,17 @@ func TestALostOutputIsALossOfTheBrokersAlthoughItWasRead(t *testing.T) {
 	tells(t, f, "why broker-lost-record", noFix)
 	if f.Loss != LostInOutput {
 		t.Error(f.Loss)
+	}
+}
+
+func TestOnlyABlackoutSuggestsFlushing(t *testing.T) {
+	for other, want := range map[checks.FaultKind]bool{checks.PowerFail: true, checks.Wipe: false} {
+		s := newScene(t, "a")
+		s.elect("n2", 0)
+		s.losses = []checks.Loss{{Name: "in-0", At: clock.Instant(s.w.events[len(s.w.events)-1].at), Committed: 1, Copies: []checks.Copy{{By: checks.PowerFail}, {By: other}}}}
+		if f := s.broken(AtLeastOnce); strings.Contains(f.Should(), "flush.messages=1") != want {
+			t.Errorf("with %v: %q in %s", other, f.Should(), f.Text())
+		}
 	}
 }
 

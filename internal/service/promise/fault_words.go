@@ -155,6 +155,9 @@ func targetWords(targets []faults.Target, nodes, rest string) string {
 		}
 		return t.String()
 	}), "and")
+	if strings.Count(text, "broker n") == len(targets) && len(targets) > 1 {
+		text = "brokers " + strings.ReplaceAll(text, "broker ", "")
+	}
 	if nodes != "" && !strings.Contains(text, nodes) {
 		text += " (" + nodes + ")"
 	}

@@ -16,7 +16,7 @@ func TestFaultsAreDescribedInEnglish(t *testing.T) {
 		{Text: "kill app-1 after commit for 1s"}:                                 "app-1 is killed just after a commit, and restarts 1s later",
 		{Text: "sudden-kill app-1 before call 3 to db for 1s"}:                   "app-1 is killed just before a call to db, and restarts 1s later",
 		{Text: "kill leader of t-0", Who: "n2"}:                                  "the leader of t-0 (n2) is killed",
-		{Text: "power n1, n2 for 2s"}:                                            "broker n1 and broker n2 lose power, and restart 2s later",
+		{Text: "power n1, n2 for 2s"}:                                            "brokers n1 and n2 lose power, and restart 2s later",
 		{Text: "kill n1 for 5400s", Ended: clock.Instant(time.Minute)}:           "broker n1 is killed, and restarts at 60.000s",
 		{Text: "reset app-1 | rest"}:                                             "all connections between app-1 and the brokers are reset",
 		{Text: "reset service 1 | rest", Who: "app-2, n1, n2"}:                   "all connections between app-2 and the brokers are reset",

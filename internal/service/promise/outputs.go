@@ -71,7 +71,7 @@ func (s *recordStory) unwritten() {
 	for _, x := range s.all {
 		if m := x.sent; x.Topic == s.check.Output && m.producer == w.machine && m.outcome != history.OK && m.at <= min(w.to, w.from+recently) && m.end() >= w.from && m.acks != 0 {
 			s.sent(x)
-			s.latest().Text += ", for another record"
+			s.latest().Text += ". That was the output of another record"
 			s.during(m.broker, m.at, m.at)
 			return
 		}

@@ -18,7 +18,7 @@ func (s *recordStory) misplaced(b *Check) {
 		x, id := b.at[i], r.ID()
 		s.about(r)
 		got := cause(s.reaching(r, x), x, nil)
-		s.blameEffect(r, x, got, "the effect of "+r.place())
+		s.blameEffect(r, x, got, "the side effect of "+r.place())
 		if got != nil {
 			if i > 0 && x.At > b.at[0].At { // an exception may have delayed this record
 				s.trail = Trail{Record: got.record, ID: id, Machine: got.Machine, From: got.At, To: x.At, Acts: s.trail.Acts}
@@ -42,7 +42,7 @@ func (s *recordStory) misplaced(b *Check) {
 		if b.Untimed && x.record == nil {
 			continue
 		}
-		did := "effect of " + r.place()
+		did := "side effect of " + r.place()
 		if x.Machine != "" {
 			did = x.Machine + " processed " + r.place()
 			if now := s.owner(x.At); now != nil && now.Machine != x.Machine && !now.shared && s.owned(x.Machine, x.At) {

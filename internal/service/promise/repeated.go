@@ -51,7 +51,7 @@ func (s *recordStory) repeated(b *Check) {
 	s.trail.Machine, s.trail.From, s.trail.To = s.work.machine, s.work.from, second.At
 	blamed := again.brokerLoss.isKnown() || s.blameLowCommit(b.record, again) || s.blameRevocation(b.record, early, again)
 	if !blamed {
-		s.blameEffect(b.record, second, cause(all, second, nil), "the second effect")
+		s.blameEffect(b.record, second, cause(all, second, nil), "the second side effect")
 	}
 	late := first.record != nil && s.txnCommit(*first.record)
 	if b.Untimed && second.record == nil {
@@ -212,7 +212,7 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) (fo
 		s.because(whyTwicePerDelivery, "%s fetched the record once, but processed it twice%s", got.Machine, s.firstFailure(r, second.At))
 		s.delivered(got, r)
 		s.hit(got.Machine, got.At, second.At)
-		s.detail(got.At, EvConsumedOnce.by(got.Machine), "%s fetched it only once before the second effect", got.Machine)
+		s.detail(got.At, EvConsumedOnce.by(got.Machine), "%s fetched it only once before the second side effect", got.Machine)
 		s.latest().aside = true
 	case member != s.asMember(again.Machine):
 		s.because(whySeparateGroups, "%s and %s both consumed the record, because they are not in the same consumer group", got.Machine, again.Machine)

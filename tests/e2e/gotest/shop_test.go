@@ -17,7 +17,7 @@ func TestAUsersTests(t *testing.T) {
 }
 
 func documentedResult(t *testing.T, r usertest.Result) {
-	r.Expect(t, usertest.Lost.After("committed payments-1", "fault payments-1").Saying(`--- FAIL: TestCharges.*kill payments-1 after commit.*`+
+	r.Expect(t, usertest.Lost.After("committed payments-1", "fault payments-1").Saying(`--- FAIL: TestCharges.*payments-1 is killed just after a commit.*`+
 		`kept: +testdata/simtest/TestCharges/0x000000000000002a.plan .*replay: SIM_SEED=0x000000000000002a SIM_SHRUNK='`))
 }
 

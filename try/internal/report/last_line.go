@@ -15,12 +15,12 @@ import (
 func (r *Report) End(took time.Duration) { r.took = &took }
 
 // resultText has the verdict, the counts and the time. Its line has a label, so that scripts find one line PASS or FAIL for each result.
-func (r *Report) resultText() string {
+func (r *Report) resultText(isShort bool) string {
 	precision := time.Second
 	if *r.took < 10*time.Second {
 		precision /= 10
 	}
-	parts := r.counts()
+	parts := r.counts(isShort)
 	if r.hasFailedRun() && !r.KeptGoing {
 		parts = []string{r.originText()}
 	}
@@ -89,7 +89,7 @@ func scenarioCounts(all service.Coverage) string {
 }
 
 // counts are in situations if the trial has tried any, and else in rounds.
-func (r *Report) counts() (list []string) {
+func (r *Report) counts(isShort bool) (list []string) {
 	add := func(n int, text string) {
 		if n > 0 {
 			list = append(list, text)
@@ -106,7 +106,7 @@ func (r *Report) counts() (list []string) {
 	}
 	warnings := len(r.warningGroups())
 	add(warnings, phrase.Count(warnings, "warning"))
-	if r.options.Verbose {
+	if !isShort {
 		add(r.Exits.Total(), phrase.Count(r.Exits.Total(), "service exit"))
 	}
 	if r.Verdict == Pass {

@@ -25,12 +25,12 @@ func (r *Report) Text() string {
 	r.printRemarks(p, true)
 	p.command("rerun", r.Rerun)
 	p.command("replay", r.Replay)
-	if r.Map == nil {
-		p.command("hash", r.Hash)
+	if r.Map == nil && r.Hash != "" {
+		p.command("hash", r.Hash+"  # identifies this run; an exact replay has the same hash")
 	}
 	r.printOffers(p, true)
 	r.printPointer(p)
-	r.printEnd(p, (*Report).Text)
+	r.printEnd(p, true)
 	return p.String()
 }
 
@@ -55,7 +55,7 @@ func (r *Report) FullText() string {
 	for _, file := range [][2]string{{"timeline", "timeline"}, {"output", "output"}, {"stacks", "stacks"}, {"coverage", "lcov"}, {"report", "situations"}} {
 		p.command(file[0], r.Artifacts[file[1]])
 	}
-	r.printEnd(p, (*Report).FullText)
+	r.printEnd(p, false)
 	return p.String()
 }
 
@@ -95,7 +95,11 @@ func (r *Report) printPointer(p *printer) {
 }
 
 // printEnd prints the confirmations, the further failures and the result.
-func (r *Report) printEnd(p *printer, textOf func(*Report) string) {
+func (r *Report) printEnd(p *printer, isShort bool) {
+	textOf := (*Report).FullText
+	if isShort {
+		textOf = (*Report).Text
+	}
 	p.WriteString(r.confirmationsText())
 	for i, other := range r.Others {
 		fmt.Fprintf(p, "\nFailure %d of %d:\n%s", i+2, len(r.Others)+1, textOf(other))
@@ -106,7 +110,7 @@ func (r *Report) printEnd(p *printer, textOf func(*Report) string) {
 	if r.AcceptAll != "" {
 		p.command("accept", r.AcceptAll+"  # all failures and warnings above")
 	}
-	p.prose("result", r.resultText())
+	p.prose("result", r.resultText(isShort))
 }
 
 // printCoverage prints what a verbose report says about the extent of the trial.

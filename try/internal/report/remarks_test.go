@@ -30,6 +30,23 @@ func warned(harms ...promise.Harm) *Report {
 	return r
 }
 
+func TestAShortWarningSaysWhoseBugItIsAndWhereToLook(t *testing.T) {
+	r := warned(promise.Standstill)
+	r.Situations[3].Why = "headline [a known bug of librdkafka]"
+	r.causes = map[string]cause{"w0": {WarningCause: search.WarningCause{Known: "a known bug of librdkafka"}, Why: "it never fetches"}}
+	r.InCode = []Finding{{Situation: "other", Places: []Place{{File: "b.py", Line: 2}}}, {Situation: "w0", Places: []Place{{File: "a.py", Line: 7, Source: "poll()"}}}}
+	match(t, r.Text(), `\nwarning:  a known bug of librdkafka: w0: headline\n  cause: it never fetches\n  at: a.py:7: poll\(\)\n  Replay: long command\n`)
+}
+
+func TestAPassKeepsItsExitsForVerboseAndJSON(t *testing.T) {
+	r := warned()
+	r.Promises, r.Compared = []string{"same-result"}, []string{"table db.stock"}
+	r.noteExits(exits.Tally{{Service: "app", Cause: exits.Cause{Error: "KeyError"}, Times: 2}})
+	match(t, r.Text(), `^PASS: same-result: [^\n]*table db.stock is the same with and without faults\nresult: [^\n]*\n$`)
+	match(t, r.FullText(), "note: .*KeyError")
+	match(t, fmt.Sprint(r.Published().Remarks), "KeyError")
+}
+
 func TestASilentLossComesFirstAndIsInTheLastLine(t *testing.T) {
 	r := warned(promise.Restarts, promise.SilentLoss, promise.OddLoss)
 	want := `PASS: once

@@ -25,7 +25,11 @@ func (r *Report) addRepair(w exits.Warning) bool {
 	return isNew
 }
 
-// noteExits counts the exits of the runs in a pass. They are its first notes, because a restart hides each of them from the checks.
+// noteExits counts the exits of the runs in a pass. Only a verbose report prints them, because an exit that needs a fix is a warning.
 func (r *Report) noteExits(all exits.Tally) {
-	r.Exits, r.Notes = all, slices.Concat(all.Notes(), r.Notes)
+	notes := all.Notes()
+	for i := range notes {
+		notes[i].Verbose = true
+	}
+	r.Exits, r.Notes = all, slices.Concat(notes, r.Notes)
 }
