@@ -175,8 +175,8 @@ func (s *recordStory) reusedOutputOffset() reason {
 				continue
 			}
 			s.sent(*old)
-			s.latest().Text += ", for another record"
-			s.tell(e.at, e.data(EvElected), "%s became leader of %s-%d. Its log ended at offset %d, so new records got the offsets of lost ones", e.node, e.topic, e.partition, e.offset)
+			s.latest().Text += ". That was the output of another record"
+			s.tell(e.at, e.data(EvElected), "broker %s became leader of partition %s-%d. Its log ended at offset %d, so new records got the offsets of lost ones", e.node, e.topic, e.partition, e.offset)
 			return reasonf(whyBrokerLoss, "the brokers lost the outputs in partition %s-%d from offset %d on. This record's output then got the offset of a lost one, "+
 				"so consumers that were already past it miss it", e.topic, e.partition, e.offset)
 		}

@@ -70,6 +70,22 @@ func TestEachReleasedPhraseStillMatches(t *testing.T) {
 	}
 }
 
+func TestEachReleasedLineBelongsToACodeThatStillExists(t *testing.T) {
+	var source []byte
+	for _, file := range []string{"failure.go", "codes.go", "mistake.go", "event_data.go"} {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		source = append(source, text...)
+	}
+	for line := range strings.Lines(releasedText) {
+		if tags, _, found := strings.Cut(line, "\t"); found && !strings.Contains(string(source), `"`+strings.Fields(tags)[1]+`"`) {
+			t.Errorf("no failure has the tags %q any more, so tests that expect this line fail", tags)
+		}
+	}
+}
+
 func TestReleasedPhrasesMatchOnlyTheirOwnFailures(t *testing.T) {
 	s := newScene(t, "a", "b")
 	losses["a commit during the send"].play(s)
