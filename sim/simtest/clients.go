@@ -130,6 +130,9 @@ func (p *Producer) SendEvery(every time.Duration, n int, topic string, record fu
 		r.key, r.value = record(i)
 		_, _ = fmt.Fprintf(sum, "%q %q ", r.key, r.value)
 	}
+	if p.c.reversesFeeds() {
+		slices.Reverse(records)
+	}
 	defer p.c.own()()
 	at := p.c.stage.Now()
 	p.due += n

@@ -36,6 +36,7 @@ type Cluster struct {
 	lateChecks []func() // see checkWritten
 	brokers    []string
 	tolerance  *tolerance
+	references references
 
 	saw       *promise.Witness
 	situation *situation       // nil in other runs

@@ -100,12 +100,14 @@ func (e *Effects) all() []promise.Effect {
 
 // Once fails the test unless each record produced exactly one effect. Records that share an id must produce one effect
 // in total. A record whose outcome is unknown to its producer may produce one effect or none. An effect also fails the
-// test if it matches no record, or a record from an uncommitted transaction.
+// test if it matches no record, or a record from an uncommitted transaction. In a [Cluster.Topic], a record may have
+// several outputs, each of them once, if they differ in more than a timestamp or a generated id.
 func (e *Effects) Once(of Records) { e.check(promise.Once, of) }
 
-// AtLeastOnce fails the test if a record produced no effect. If every record has several different outputs in a
-// [Cluster.Topic] without faults, the fault scenarios of Live require all of them. Live also warns about duplicates that
-// no fault or rebalance justifies.
+// AtLeastOnce fails the test if a record produced no effect. A record with several outputs in a [Cluster.Topic] is
+// compared with itself in an extra run without faults. A missing output fails the test if it was attempted, or if a
+// crash, stop or rebalance interrupted the record; otherwise it is a warning. Live also warns about duplicates that no
+// fault or rebalance justifies.
 func (e *Effects) AtLeastOnce(of Records) { e.check(promise.AtLeastOnce, of) }
 
 // AtMostOnce fails the test if a record produced more than one effect, or if an effect matches no record.
@@ -135,7 +137,8 @@ func (e *Effects) Within(d time.Duration, of Records) {
 	}
 	late := func() bool {
 		defer e.c.own()()
-		return e.compare(promise.Within, records).Broken() || len(e.all()) == 0
+		b := e.compare(promise.Within, records)
+		return b.Broken() || len(e.all()) == 0 || slices.ContainsFunc(records, func(r promise.Record) bool { return b.Compared.Lacks(r.ID()) })
 	}
 	for e.c.Now() < from+d && late() {
 		e.c.judge(e.c.runFor(min(step, from+d-e.c.Now())))
@@ -146,7 +149,7 @@ func (e *Effects) Within(d time.Duration, of Records) {
 		b.Late = fmt.Sprintf(" %v after the faults", d)
 		return b
 	})
-	e.measureFanout(records)
+	e.keepReference(records)
 }
 
 func (e *Effects) check(p promise.Kind, records Records) {
@@ -154,9 +157,6 @@ func (e *Effects) check(p promise.Kind, records Records) {
 	e.c.outsideServices(string(p))
 	of := e.withoutNamelessTombstones(records).inner()
 	e.awaitAndReport(p, p, of)
-	if p == promise.AtLeastOnce {
-		e.measureFanout(of)
-	}
 }
 
 // awaitAndReport waits as long as the guarantee waitFor requires, and then checks p.
@@ -165,6 +165,7 @@ func (e *Effects) awaitAndReport(waitFor, p promise.Kind, of promise.Records) {
 	if len(of) > 0 {
 		e.c.judge(e.c.exposed(func() error { return e.await(of, waitFor) }))
 	}
+	e.keepReference(of)
 	e.report(func() *promise.Check { return e.compare(p, of) })
 }
 
@@ -176,9 +177,6 @@ func (e *Effects) compare(p promise.Kind, of promise.Records) *promise.Check {
 	}
 	if len(of) > 0 {
 		b.HowToMatch = fmt.Sprintf("The id of a record is its value, unless Acked(%q).By(func(r simtest.Record) string) selects another one", of[0].Topic)
-	}
-	if p == promise.AtLeastOnce || p == promise.Within {
-		b.Fanout, b.Lacks = e.fanout(of), func(string) bool { return true }
 	}
 	if t := e.topic; t != nil {
 		b.Output, b.IDs = t.name, func(r promise.Record) []string {
@@ -202,6 +200,9 @@ func (e *Effects) compare(p promise.Kind, of promise.Records) *promise.Check {
 	if s := e.c.situation; s != nil && s.odd {
 		b.Unknown = true
 	}
+	if e.topic != nil {
+		e.compareOutputs(b)
+	}
 	return b
 }
 
@@ -220,7 +221,7 @@ func (e *Effects) violated(compare func() *promise.Check) *promise.Check {
 	c.bookPromise(b, excused)
 	c.measureStandstill(b)
 	c.noteWindows(b)
-	c.noteDuplicates(b)
+	c.noteOutputs(b)
 	c.measurePace(b)
 	if note != "" {
 		c.line("%s: %s", b.Title, note)
@@ -275,7 +276,10 @@ func (e *Effects) await(of promise.Records, p promise.Kind) error {
 				e.noteReached(id)
 			}
 		}
-		seen, open = len(all), len(missing)+short(all)
+		seen, open = len(all), len(missing)
+		if open == 0 {
+			open = short(all)
+		}
 		if open < left {
 			progress = now
 		}

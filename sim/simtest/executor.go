@@ -111,7 +111,6 @@ func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map
 	m := &service.Map{Services: o.survey.Services, Events: o.survey.Events, Inputs: feedInputs()}
 	m.SetPace(o.survey.Pace)
 	x.adoptPace(o.survey.Pace)
-	x.adoptFanout(o.survey)
 	return s, m
 }
 

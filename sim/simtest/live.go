@@ -226,16 +226,14 @@ type live struct {
 	once   sync.Once
 	over   atomic.Bool // the run has ended, so only the runner uses the simulation
 
-	survey             *survey
-	measured           service.Pace // see measurePace
-	counted            []string     // see attempt
-	fansOut, uncounted []string     // see survey
-	overtime           *overtime    // nil unless the run examines a stop
-	probe              *probe
-	ends               []processEnd // the owner of the simulation uses them
-	hasFiles           func() bool
-	mains              map[string]string // see mainGoroutine
-	stacksBelow        func(main string) []string
+	survey      *survey
+	measured    service.Pace // see measurePace
+	overtime    *overtime    // nil unless the run examines a stop
+	probe       *probe
+	ends        []processEnd // the owner of the simulation uses them
+	hasFiles    func() bool
+	mains       map[string]string // see mainGoroutine
+	stacksBelow func(main string) []string
 
 	counts atomic.Int64 // calls of Count
 }
@@ -313,7 +311,7 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 			done(outcome{fails: []failure{{key: "config", text: err.Error()}}})
 			return
 		}
-		c.live = &live{b: b, halt: make(chan struct{}), counted: a.counted, overtime: newOvertime(a.spared), probe: probe, hasFiles: sync.OnceValue(hasFiles),
+		c.live = &live{b: b, halt: make(chan struct{}), overtime: newOvertime(a.spared), probe: probe, hasFiles: sync.OnceValue(hasFiles),
 			mains: map[string]string{}, stacksBelow: r.stacksBelow}
 		c.live.ctx, c.live.cancel = context.WithCancel(b.Context())
 		c.rng = rand.New(&lockedSource{src: rand.NewPCG(a.plan.Seed, 1)})

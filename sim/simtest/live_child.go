@@ -43,17 +43,18 @@ type order struct {
 	Test string // t.Name() of the call
 	Call int    // which call of Run or Live in this test, counted from 1
 	artifacts
-	Clock     bool   // the function is one of Run; see compareClocks
-	Draws     []byte // see property.Case
-	Probe     *probeOrder
-	Built     []goprogram.Result
-	Spared    *sparedStop
-	Tolerance *tolerance
-	Window    *service.Window
-	Rerun     promise.Rerun
-	Want      string    // key of a failure that ends the run at once
-	Verbose   string    // value of -test.v for the test
-	Deadline  time.Time // zero if there is none
+	Clock      bool   // the function is one of Run; see compareClocks
+	Draws      []byte // see property.Case
+	Probe      *probeOrder
+	Built      []goprogram.Result
+	Spared     *sparedStop
+	Tolerance  *tolerance
+	References references
+	Window     *service.Window
+	Rerun      promise.Rerun
+	Want       string    // key of a failure that ends the run at once
+	Verbose    string    // value of -test.v for the test
+	Deadline   time.Time // zero if there is none
 }
 
 // runDir is the folder of the run if this is a process that Live has started.
@@ -108,7 +109,7 @@ func (r *runner) asChild(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a.spared, a.tolerance, a.window, a.probe, a.rerun = o.Spared, o.Tolerance, o.Window, o.Probe, o.Rerun
+	a.spared, a.tolerance, a.window, a.probe, a.rerun, a.references = o.Spared, o.Tolerance, o.Window, o.Probe, o.Rerun, o.References
 	goprogram.Adopt(o.Built)
 	crash, notes := r.create(t, fileCrash), r.create(t, fileNotes)
 	if err := debug.SetCrashOutput(crash, debug.CrashOptions{}); err != nil {

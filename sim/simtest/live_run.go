@@ -87,14 +87,20 @@ func (r *runner) here(t *testing.T, a attempt, files artifacts) (o outcome) {
 			t.Error(escape.Text(r.describe(a, &o, &o, shrinking{})))
 		}
 	}()
-	r.inBubble(t, a, cluster.RunOptions{}, files, "", func(done outcome) { o = done })
+	o = r.withReferences(a, func(a attempt) outcome {
+		r.inBubble(t, a, cluster.RunOptions{}, files, "", func(done outcome) { o = done })
+		return o
+	}, func(a attempt) outcome { return r.here(t, a, artifacts{}) })
 	hasEnded = true
 	return r.withoutAccepted(a, o)
 }
 
 // exec runs an attempt in a process of its own.
 func (r *runner) exec(a attempt, files artifacts, want string) outcome {
-	o := r.procs.runBuilt(a, order{artifacts: files, Want: want, Spared: a.spared, Tolerance: a.tolerance, Window: a.window, Probe: a.probe, Rerun: a.rerun})
+	o := r.withReferences(a, func(a attempt) outcome {
+		return r.procs.runBuilt(a, order{artifacts: files, Want: want, Spared: a.spared, Tolerance: a.tolerance, Window: a.window, Probe: a.probe,
+			Rerun: a.rerun, References: a.references})
+	}, func(a attempt) outcome { return r.exec(a, artifacts{}, "") })
 	o.live, o.repeats, o.files = true, r.deterministic(), files
 	return r.withoutAccepted(a, o)
 }

@@ -1,7 +1,9 @@
 package simtest
 
 import (
+	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"trial/internal/service/exits"
@@ -11,98 +13,175 @@ import (
 	"trial/sim/bubble"
 )
 
-// The fault-free run of Live sends the whole workload, so it shows whether the first records of a topic have as many outputs as all
-// later ones. Only then do the fault scenarios count that topic's outputs. They get its name with their input, so replay lines have it.
+// A run can't start another one. So a run with suspect records only notes that it needs a reference (see promise.References). The
+// runner then makes one, and repeats the run with it. Later runs of the same plan get it from the start.
 
-// lastOutputs is how long the fault-free run waits for the further outputs of the last records.
-const lastOutputs = 6 * time.Second
-
-// firstRecords returns the earlier half of those before a time. Their outputs are complete by then.
-func firstRecords(of promise.Records, before time.Duration) promise.Records {
-	early := xslices.Filter(of, func(r promise.Record) bool { return r.At < before })
-	return early[:len(early)/2]
+// references are the fault-free runs that an attempt is compared with: the plain one, and then the reversed one.
+type references struct {
+	Made []reference
+	// Makes says that the attempt is itself the next reference.
+	Makes bool
 }
 
-// fanout returns how many outputs the records need in this run.
-func (e *Effects) fanout(of promise.Records) promise.Fanout {
+// reference has the outputs of the topics of one run, by name.
+type reference map[string]promise.Reference
+
+// compared is what a run tells the runner about its outputs.
+type compared struct {
+	Needs     int       // references that it has asked for
+	Reference reference // with references.Makes
+}
+
+// keptReferences has the latest references of a test, by the text of their attempt.
+type keptReferences struct {
+	mu        sync.Mutex
+	byAttempt map[string][]reference
+}
+
+// swap returns the references for a key, after it has stored longer ones.
+func (k *keptReferences) swap(key func() string, made []reference) []reference {
+	const most = 64 // a long search has a new plan for each seed
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if len(made) == 0 && len(k.byAttempt) == 0 {
+		return nil
+	}
+	if old := k.byAttempt[key()]; len(old) >= len(made) {
+		return old
+	}
+	if k.byAttempt == nil || len(k.byAttempt) == most {
+		k.byAttempt = map[string][]reference{}
+	}
+	k.byAttempt[key()] = made
+	return made
+}
+
+// withReferences runs an attempt, and repeats it if it needs references that it didn't have.
+func (r *runner) withReferences(a attempt, run func(attempt) outcome, runReference func(attempt) outcome) outcome {
+	if a.references.Makes || r.drawn != nil { // rapid would draw other values
+		return run(a)
+	}
+	calm := attempt{plan: a.plan, pace: a.pace, sizes: a.sizes, stop: a.stop}
+	calm.plan.Faults = nil
+	key := sync.OnceValue(func() string { return calm.text("") })
+	made := r.references.swap(key, nil)
+	for {
+		a.references.Made = made
+		o := run(a)
+		// In this process, a function that misses its own faults could fail the test's testing.T.
+		if o.Compared.Needs <= len(made) || o.script.count > 0 && r.procs == nil {
+			return o
+		}
+		next := calm
+		next.references = references{Made: make([]reference, len(made)), Makes: true}
+		for n := range o.script.count {
+			next.skip = append(next.skip, n+1)
+		}
+		got := runReference(next)
+		if got.result.Virtual == 0 && got.Compared.Reference == nil && got.key() == "" { // the search has stopped it
+			return o
+		}
+		made = r.references.swap(key, append(slices.Clip(made), got.Compared.Reference))
+	}
+}
+
+// reversesFeeds reports whether this run is the reversed reference.
+func (c *Cluster) reversesFeeds() bool { return c.references.Makes && len(c.references.Made) > 0 }
+
+// lastOutputs is how long a reference waits for the further outputs of the last records.
+const lastOutputs = 6 * time.Second
+
+// keepReference follows the wait of a check.
+func (e *Effects) keepReference(of promise.Records) {
 	c := e.c
-	if e.topic == nil || c.live == nil || !slices.Contains(c.live.counted, e.name) {
-		return promise.Fanout{}
+	if !c.references.Makes || e.topic == nil || c.hasHadFaults() {
+		return
+	}
+	c.judge(c.runFor(lastOutputs))
+	defer c.own()()
+	found := e.compare(promise.AtLeastOnce, of).Reference(c.saw)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.seen.Compared.Reference == nil {
+		c.seen.Compared.Reference = reference{}
+	}
+	maps.Insert(found, maps.All(c.seen.Compared.Reference[e.name])) // of an earlier check with other records
+	c.seen.Compared.Reference[e.name] = found
+}
+
+// compareOutputs completes a check of a topic. The caller owns the simulation.
+func (e *Effects) compareOutputs(b *promise.Check) {
+	c := e.c
+	c.mu.Lock()
+	story := c.script.story
+	c.mu.Unlock()
+	var references promise.References
+	if first := xslices.Find(story, func(f *promise.Fault) bool { return f.Own >= 0 && f.At > 0 }); first != nil {
+		// The earlier half of the records before the first fault have all their outputs by then.
+		early := xslices.Filter(b.Records, func(r promise.Record) bool { return r.At < time.Duration(first.At) })
+		early = early[:len(early)/2]
+		ids := map[string]bool{}
+		for _, r := range early {
+			ids[r.ID()] = true
+		}
+		b.Fanout = promise.LearnFanout(early, xslices.Filter(b.Effects, func(x promise.Effect) bool { return ids[x.ID] && x.At < time.Duration(first.At) }))
+		references = e.reference
+	}
+	b.Crashes = crashesOf(c.hosted())
+	b.Compared = b.CompareOutputs(c.saw, story, c.disturbances(), references)
+}
+
+// reference implements promise.References.
+func (e *Effects) reference(reversed bool) promise.Reference {
+	c, needs := e.c, 1
+	if reversed {
+		needs = 2
 	}
 	c.mu.Lock()
-	first := xslices.Find(c.script.story, func(f *promise.Fault) bool { return f.Own >= 0 && f.At > 0 })
-	c.mu.Unlock()
-	if first == nil {
-		return promise.Fanout{}
+	defer c.mu.Unlock()
+	c.seen.Compared.Needs = max(c.seen.Compared.Needs, needs)
+	if needs > len(c.references.Made) {
+		return nil
 	}
-	before := time.Duration(first.At)
-	return promise.LearnFanout(e.name, firstRecords(of, before), xslices.Filter(e.all(), func(x promise.Effect) bool { return x.At < before }))
+	return c.references.Made[needs-1][e.name]
 }
 
 // shortCounter returns a function that counts the records with only some of their outputs.
 func (e *Effects) shortCounter(of promise.Records, p promise.Kind) func(all []promise.Effect) int {
-	var f promise.Fanout
-	if p == promise.AtLeastOnce {
-		f = e.fanout(of)
-	}
 	seen, short := 0, 0
 	return func(all []promise.Effect) int {
-		if len(all) != seen {
-			seen, short = len(all), len(f.Short(of, all))
+		if len(all) != seen && len(all) > len(of) && e.topic != nil {
+			defer e.c.own()()
+			b := e.compare(p, of)
+			seen, short = len(all), xslices.Count(of, func(r promise.Record) bool { return b.Compared.Lacks(r.ID()) })
 		}
 		return short
 	}
 }
 
-// measureFanout follows a check of the fault-free run that allows several outputs.
-func (e *Effects) measureFanout(of promise.Records) {
-	c := e.c
-	if e.topic == nil || c.live == nil || c.situation != nil || c.hasHadFaults() || len(e.all()) <= len(of) {
-		return
-	}
-	c.judge(c.runFor(lastOutputs))
-	all := e.all()
-	f := promise.LearnFanout(e.name, of, all)
-	// A scenario learns from a part of the records, which may lack the variety that shows a rule.
-	first := promise.LearnFanout(e.name, of[:min(len(of), promise.LeastSample)], all)
-	if f.Several() && len(first.Short(of, all)) == 0 {
-		c.live.fansOut = xslices.AppendNew(c.live.fansOut, e.name)
-		if f.Unchecked == "" && first.Needs(of, all) < f.Needs(of, all) {
-			f.Unchecked = "the first records have fewer outputs in " + e.name + " than some later ones, so Trial may not require each of them"
-		}
-	} else if f.Several() {
-		f.Unchecked = "the first records have more outputs in " + e.name + " than some later ones, so Trial requires only one"
-	}
-	c.live.uncounted = xslices.Union(c.live.uncounted, xslices.Filter([]string{f.Unchecked}, func(text string) bool { return text != "" }))
-}
-
-// noteDuplicates adds the warnings about a check that has passed. The caller owns the simulation.
-func (c *Cluster) noteDuplicates(b *promise.Check) {
-	if c.live == nil || len(b.Records) == 0 { // the tap does not see simulated clients
-		return
-	}
-	var d rounds.Disturbances
+func (c *Cluster) disturbances() (d rounds.Disturbances) {
 	for _, s := range c.hosted() {
 		d.Exits = append(d.Exits, xslices.Map(s.Exits(), func(x bubble.Exit) time.Duration { return x.At })...)
 	}
 	c.mu.Lock()
+	defer c.mu.Unlock()
 	d.Faults = slices.Clone(c.faultLog)
-	c.mu.Unlock()
-	found := d.Duplicates(b, c.saw, c.db.committed())
+	return d
+}
+
+const optionalOutput = "If it is optional, accept this warning. To require it, check a second Cluster.Topic whose id function matches only that output."
+
+// noteOutputs adds the warnings and notes about a check that has passed. The caller owns the simulation.
+func (c *Cluster) noteOutputs(b *promise.Check) {
+	found := rounds.Warning(exits.MissingOutput, b.MissingOutputs(optionalOutput))
+	if c.live != nil && len(b.Records) > 0 {
+		found = append(found, c.disturbances().Duplicates(b, c.saw, c.db.committed())...)
+	}
+	notes := b.OutputNotes("it has no fault-free run with the same records")
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.seen.Repaired.Notes = append(c.seen.Repaired.Notes, notes...)
 	for _, w := range found {
 		(*exits.Told)(&c.seen.Repaired.Outputs).Add(w)
 	}
-}
-
-// adoptFanout makes the fault scenarios count outputs.
-func (x *executor) adoptFanout(s *survey) {
-	x.base.counted = s.FansOut
-	x.later(func() {
-		x.t.Helper()
-		for _, text := range s.Uncounted {
-			x.t.Log("note:   " + text)
-		}
-	})
 }

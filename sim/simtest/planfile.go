@@ -22,7 +22,7 @@ const (
 	needsKey     = "needs"         // the settings that the failure needs, if any: needs connections.max.idle.ms orders:retention.ms
 	situationKey = "situation"     // a fault or an event of one: situation 12s kill payments-1 after commit for 1s
 	paceKey      = "pace"          // how long a record waits for its effect without faults: pace 2m0s
-	outputsKey   = "outputs"       // the topics in which each record needs all its outputs: outputs picks
+	outputsKey   = "outputs"       // only earlier releases write it: outputs picks
 	orderLine    = "order arrival" // goroutines run in the order in which they became ready
 )
 
@@ -56,9 +56,6 @@ func (a attempt) choices() (lines []string) {
 	if a.pace > 0 {
 		lines = append(lines, paceKey+" "+a.pace.String())
 	}
-	if len(a.counted) > 0 {
-		lines = append(lines, outputsKey+" "+strings.Join(a.counted, " "))
-	}
 	if a.inOrder {
 		lines = append(lines, orderLine)
 	}
@@ -88,8 +85,7 @@ func (a *attempt) parseChoice(words []string) (is bool, err error) {
 		a.round = append(a.round, f)
 	case words[0] == paceKey:
 		a.pace, err = parsePace(words)
-	case words[0] == outputsKey:
-		a.counted = words[1:]
+	case words[0] == outputsKey: // every topic is compared now
 	case words[0] == needsKey:
 		a.needs = slices.DeleteFunc(words[1:], func(w string) bool { return w == noSetting })
 	default:

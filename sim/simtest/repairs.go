@@ -18,7 +18,8 @@ type repaired struct {
 	Exits      []exits.Exit
 	Overdue    []exits.Stop
 	Standstill service.Standstill
-	Outputs    []exits.Warning // see noteDuplicates
+	Outputs    []exits.Warning // see noteOutputs
+	Notes      []verdict.Note  // about outputs
 	Hanging    *exits.Warning  // the result of a run with a sparedStop
 }
 
@@ -80,6 +81,7 @@ type repairTotals struct {
 	exits   exits.Tally
 	told    exits.Told
 	overdue int
+	outputs []verdict.Note
 	longest service.LongestStandstill
 }
 
@@ -87,11 +89,14 @@ func (x *repairTotals) add(run string, own repaired) {
 	x.exits.Add(run, own.Exits)
 	x.longest.Add(run, own.Standstill)
 	x.overdue += len(own.Overdue)
+	for _, n := range own.Notes {
+		x.outputs = xslices.AppendNew(x.outputs, n)
+	}
 }
 
 // notes returns the notes of a pass.
 func (x *repairTotals) notes() []verdict.Note {
-	list := x.exits.Notes()
+	list := append(x.exits.Notes(), x.outputs...)
 	if x.overdue > 0 {
 		list = append(list, verdict.Notef("overdue-shutdowns", "%s exceeded the grace period and ended in a kill", count(x.overdue, "graceful shutdown")))
 	}

@@ -113,17 +113,17 @@ type attempt struct {
 	// needs has the names of the settings that the failure needs, for its report. It is nil if they are not known.
 	needs []string
 
-	round     service.Round // of a situation
-	byNumber  bool          // a replay line has selected faults of the seed by their numbers
-	tolerance *tolerance    // nil if each wrong record fails the run
-	aims      bool          // a pass may be repeated with a power failure; see aimed
+	round      service.Round // of a situation
+	byNumber   bool          // a replay line has selected faults of the seed by their numbers
+	tolerance  *tolerance    // nil if each wrong record fails the run
+	aims       bool          // a pass may be repeated with a power failure; see aimed
+	references references
 
 	rerun promise.Rerun // see runner.explained
 
 	// Only for Live.
 	window  *service.Window // see search.Attempt
 	pace    time.Duration   // see service.Pace.Effects
-	counted []string        // the topics whose outputs are counted; see Effects.fanout
 	sizes   []size          // smaller sizes than the function chose
 	spared  *sparedStop     // nil unless the run examines a stop
 	probe   *probeOrder     // nil unless it examines shared memory
@@ -187,6 +187,7 @@ type seen struct {
 	LostWrites []lostWrites
 	Gaps       []verdict.Shortfall
 	Repaired   repaired
+	Compared   compared
 	Durability durability
 	Draws      []byte // see property.Ending
 	Words      []uint64
@@ -252,9 +253,14 @@ func (r *runner) run(a attempt, trace io.Writer, want string) outcome {
 	return r.runWith(a, trace, artifacts{}, want)
 }
 
-// runWith gives the run a goroutine, so that Fatalf can end the function. The supervisor of another engine needs the whole
-// run on that one goroutine.
+// runWith is run with artifacts.
 func (r *runner) runWith(a attempt, trace io.Writer, files artifacts, want string) outcome {
+	return r.withReferences(a, func(a attempt) outcome { return r.simulate(a, trace, files, want) }, func(a attempt) outcome { return r.run(a, nil, "") })
+}
+
+// simulate gives the run a goroutine, so that Fatalf can end the function. The supervisor of another engine needs the whole
+// run on that one goroutine.
+func (r *runner) simulate(a attempt, trace io.Writer, files artifacts, want string) outcome {
 	done := make(chan outcome)
 	go func() {
 		opts := cluster.RunOptions{Trace: trace}
@@ -326,7 +332,7 @@ func (c *Cluster) finish(want string) outcome {
 func (r *runner) cluster(a attempt) *Cluster {
 	return &Cluster{
 		cfg: r.cfg, seed: a.plan.Seed, brokers: a.plan.BrokerNames(), rng: rand.New(rand.NewPCG(a.plan.Seed, 1)), script: script{skip: a.skip, limits: a.sizes}, where: locator(r.dirs), sink: r.sink,
-		syncClock: r.syncClock, tolerance: a.tolerance, dirs: r.dirs,
+		syncClock: r.syncClock, tolerance: a.tolerance, dirs: r.dirs, references: a.references,
 	}
 }
 

@@ -25,8 +25,6 @@ type survey struct {
 	Outlasted bool            // see rounds.Injector.Outlasted
 	Misplaced []string        // see promise.Witness.Misplaced
 	Pace      service.Pace
-	FansOut   []string // the topics in which all records have several outputs
-	Uncounted []string // notes about the outputs that can't be counted
 }
 
 // situation is the state of a run that has one.
@@ -200,7 +198,7 @@ func (c *Cluster) endSituation() {
 	acked := c.acked()
 	defer c.own()()
 	c.live.survey = c.surveyOf(acked)
-	c.live.survey.Pace, c.live.survey.FansOut, c.live.survey.Uncounted = c.live.measured, c.live.fansOut, c.live.uncounted
+	c.live.survey.Pace = c.live.measured
 	if s != nil {
 		for _, p := range c.producers {
 			s.work = append(s.work, xslices.Map(p.sent, func(x *Sent) rounds.Work { return rounds.Work{From: x.at, To: x.at} })...)

@@ -38,6 +38,7 @@ type totals struct {
 	examined   []string             // the kinds of survivors, once for each examined run, and the subjects of their shortfalls
 	blamed     sync.Map             // see blameVariables
 	clockUse   clockUse
+	references keptReferences
 	shown      overview.Evidence
 	repairs    repairTotals
 	ignored    ignoredInput

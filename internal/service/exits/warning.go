@@ -12,13 +12,14 @@ type Kind string
 
 // The kinds.
 const (
-	Crash        Kind = "crash"
-	NeedlessExit Kind = "exit"
-	DataRace     Kind = "data-race"
-	HangingStop  Kind = "hanging-stop"
-	Standstill   Kind = "standstill"
-	Duplicates   Kind = "avoidable-duplicates" // the subject is a cause; see promise.Surplus
-	SideLoss     Kind = "unguarded-loss"       // the subject is a topic that no promise names
+	Crash         Kind = "crash"
+	NeedlessExit  Kind = "exit"
+	DataRace      Kind = "data-race"
+	HangingStop   Kind = "hanging-stop"
+	Standstill    Kind = "standstill"
+	Duplicates    Kind = "avoidable-duplicates" // the subject is a cause; see promise.Surplus
+	SideLoss      Kind = "unguarded-loss"       // the subject is a topic that no promise names
+	MissingOutput Kind = "missing-output"       // the subject is the name of the outputs
 )
 
 // Warning is a bug that has broken no promise, because Trial has restarted or killed the program, or ended a fault.

@@ -69,9 +69,12 @@ type Check struct {
 	// HowToMatch and HowToCount tell how to select other ids, if no effect has the id of a record, and if records share an id.
 	HowToMatch, HowToCount string
 
-	// Fanout says how many outputs a record needs. Lacks reports whether one with fewer counts as lost; nil stands for false.
-	Fanout Fanout
-	Lacks  func(id string) bool
+	// Fanout describes the records before the first fault, and Compared is the result of CompareOutputs. Both may be zero.
+	Fanout   Fanout
+	Compared Compared
+	// Unguarded says that no guarantee names the outputs, so CompareOutputs also covers the records without any. Suspect makes it ask
+	// for a reference although each record looks fine.
+	Unguarded, Suspect bool
 	// MayRepeat, with Once, allows duplicates at one end, so that only a second end breaks the promise.
 	MayRepeat bool
 

@@ -115,7 +115,7 @@ const (
 	factUndecoded      Code = "undecoded-frames"     // events may be missing
 	factMoreVaried     Code = "more-varied-records"  // than the events show
 
-	FactOutputsCounted Code = "outputs-counted"      // why a record needs several outputs
+	FactOutputsCounted Code = "outputs-counted"      // why a record needs several outputs, or may have only one
 	FactBrokerAway     Code = "broker-unavailable"   // the failure came during a sustained outage of one broker, after the failover
 	FactInstanceAway   Code = "instance-unavailable" // or of one instance
 	FactWaited         Code = "waited-past-timeouts" // how long Trial waited during that outage

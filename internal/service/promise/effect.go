@@ -17,7 +17,7 @@ type Effect struct {
 	Letter  string // of a dead letter that a broker has written: the Place of its record, which counts in place of ID
 	// Mention means that the effect has ID only beside the id of the record that it is about.
 	Mention bool
-	// Content tells a call, a line or a row from the other outputs of its record. It is "" if the effect is not counted; see Fanout.
+	// Content tells a call, a line or a row from the other outputs of its record. It is "" if the effect is not compared; see Output.
 	Content string
 	End     int // which of several allowed ends the record has taken, from 1; else 0
 	// Only of a call: it has an Idempotency-Key, and has begun so long before At.

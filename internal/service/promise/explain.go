@@ -26,6 +26,9 @@ func (b *Check) explain(s *recordStory) *Failure {
 	if b.symptom == Lost || b.symptom == Repeated {
 		f.Headline = s.countHeadline(f)
 	}
+	if b.repeatsLookAlike() {
+		f.Facts = append(f.Facts, f.remark(FactOutputsCounted, lookAlike))
+	}
 	if n := s.w.Tap.Undecoded(); n > 0 {
 		f.Facts = append(f.Facts, f.remark(factUndecoded, "%s of clients could not be decoded, so records may be missing here", phrase.Count(n, "frame")))
 	}

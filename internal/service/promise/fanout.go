@@ -2,40 +2,30 @@ package promise
 
 import (
 	"encoding/json"
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
-	"trial/internal/phrase"
 	"trial/internal/xslices"
 )
 
-// Fanout says how many different outputs a record has without faults. The zero value requires one.
+// This file tells the outputs of one record apart, whatever their format. Take the order {"id":"o-7","sku":"bolt"} and the output
+// {"order":"o-7","event":"picked","sku":"bolt","part":2,"at":1767225600}:
 //
-// Two outputs differ if their stable words do: those that the input has, and those that the outputs of all records share. So
-// timestamps, counters and generated ids don't make a duplicate look like a further output, whatever the format. If every record also
-// has the same number of outputs that differ in any way, it needs that many too.
-type Fanout struct {
-	// Unchecked says why some outputs may go missing unnoticed, or is "".
-	Unchecked string
+//   - its type is its constant words without digits: "order event picked at". Types can be compared between runs.
+//   - its signature also has short constant numbers and the words of the input. A repeated output has the same one, even with a new
+//     timestamp or id.
 
-	rules []fanoutRule
+// Output is an output of a record, without its time and its writer.
+type Output struct {
+	Topic   string // "" for a call, a line or a row
+	End     int    // see Effect.End
+	Content string
 }
 
-// fanoutRule holds for the outputs that go to one destination.
-type fanoutRule struct {
-	to     destination
-	common map[string]bool // words
-	// A record needs base outputs, and one more for each different element of the JSON array at the path list.
-	base int
-	list []string
-	// variants, unless it is 0, is how many outputs each record has if any difference counts. Those may be computed values.
-	variants int
-	sample   int // records
-}
+func (x Effect) output() Output { return Output{x.destination().topic, x.End, x.content()} }
 
 // destination is the topic and the end of an output. It is zero for calls, lines and rows.
 type destination struct {
@@ -68,32 +58,87 @@ func (x Effect) content() string {
 	return x.Content
 }
 
-// minus matches the sign of a number, and no hyphen within a word.
-var minus = regexp.MustCompile(`([^\pL\pN])-(\d)`)
+var (
+	// minus matches the sign of a number, and no hyphen within a word.
+	minus = regexp.MustCompile(`([^\pL\pN])-(\d)`)
+	// generated matches dates, times and UUIDs, whose short parts could pass for constants.
+	generated = regexp.MustCompile(`\d{4}-\d\d-\d\d|\d\d?:\d\d(:\d\d)?([.,]\d+)?|\d{9,}\.\d+|[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}`)
+)
 
 func plainWords(text string) []string {
-	if strings.Contains(text, "-") {
-		text = minus.ReplaceAllString(text, "$1 minus $2")
-	}
 	return strings.FieldsFunc(text, func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) })
 }
 
-// signer returns a function for the stable words of the outputs of a record.
-func (u *fanoutRule) signer(r Record) func(content string) string {
-	ofInput := map[string]bool{}
+func digitsIn(word string) int { return xslices.Count([]rune(word), unicode.IsDigit) }
+
+func inputWords(r Record) map[string]bool {
+	words := map[string]bool{}
 	for _, word := range plainWords(contentOf(r)) {
-		ofInput[word] = true
+		words[word] = true
 	}
-	return func(content string) string {
-		return strings.Join(xslices.Filter(plainWords(content), func(word string) bool { return ofInput[word] || u.common[word] }), " ")
+	return words
+}
+
+// constants are the words that a service writes for several records without copying them from the input.
+type constants map[string]bool
+
+// constantsIn finds them in the outputs of a run and of its references.
+func constantsIn(records Records, outputs map[string][]Effect, references ...Reference) constants {
+	const mostDigits = 6 // longer numbers are timestamps, which the records of one batch share
+	found, firstID := constants{}, map[string]string{}
+	for _, r := range records {
+		id, ofInput := r.ID(), inputWords(r)
+		all := xslices.Map(outputs[id], Effect.output)
+		for _, reference := range references {
+			all = append(all, reference[id].Outputs...)
+		}
+		for _, x := range all {
+			for _, word := range plainWords(x.Content) {
+				if other, seen := firstID[word]; !seen && !ofInput[word] {
+					firstID[word] = id
+				} else if other != id && !ofInput[word] && digitsIn(word) <= mostDigits {
+					found[word] = true
+				}
+			}
+		}
+	}
+	return found
+}
+
+// outputKey maps the outputs that count as the same one to the same value.
+type outputKey func(Output) Output
+
+func verbatim(x Output) Output { return x }
+
+func (c constants) typeOf(x Output) Output {
+	x.Content = strings.Join(xslices.Filter(plainWords(x.Content), func(word string) bool { return c[word] && digitsIn(word) == 0 }), " ")
+	return x
+}
+
+// signer returns the function for the signatures of a record's outputs.
+func (c constants) signer(r Record) outputKey {
+	ofInput := inputWords(r)
+	return func(x Output) Output {
+		text := generated.ReplaceAllStringFunc(x.Content, func(value string) string {
+			if strings.Contains(contentOf(r), value) {
+				return value
+			}
+			return " "
+		})
+		words := plainWords(minus.ReplaceAllString(text, "$1 minus $2"))
+		x.Content = strings.Join(xslices.Filter(words, func(word string) bool { return ofInput[word] || c[word] || word == "minus" }), " ")
+		return x
 	}
 }
 
 // groupBy returns the outputs with equal keys, in the order of their first ones.
-func groupBy(outputs []Effect, key func(content string) string) (groups [][]Effect) {
-	index := map[string]int{}
+func groupBy(outputs []Effect, key outputKey) (groups [][]Effect) {
+	if len(outputs) == 1 { // most records have one, and keys are costly
+		return [][]Effect{outputs}
+	}
+	index := map[Output]int{}
 	for _, x := range outputs {
-		k := key(x.content())
+		k := key(x.output())
 		if _, known := index[k]; !known {
 			index[k], groups = len(groups), append(groups, nil)
 		}
@@ -102,17 +147,9 @@ func groupBy(outputs []Effect, key func(content string) string) (groups [][]Effe
 	return groups
 }
 
-func verbatim(content string) string { return content }
-
-func (u *fanoutRule) need(r Record) int { return u.base + elementsAt(r, u.list) }
-
-// elementsAt counts the different elements of an array in the value of a record. It is 0 for a nil path.
-func elementsAt(r Record, path []string) int {
-	if path == nil {
-		return 0
-	}
-	elements, _ := Elements(field(r.Value, strings.Join(path, ".")))
-	return len(elements)
+// hasSeveral reports whether any record has outputs that differ in some way.
+func hasSeveral(outputs map[string][]Effect) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(outputs)), func(own []Effect) bool { return len(groupBy(own, verbatim)) > 1 })
 }
 
 // arraysIn returns the paths of the arrays in a JSON object and in the objects that it contains.
@@ -133,8 +170,10 @@ func arraysIn(text []byte, path []string) (paths [][]string) {
 func repeatsElement(r Record) bool {
 	return slices.ContainsFunc(arraysIn([]byte(r.Value), nil), func(path []string) bool {
 		var all []json.RawMessage
-		_ = json.Unmarshal([]byte(field(r.Value, strings.Join(path, "."))), &all) // it is an array
-		return len(all) > elementsAt(r, path)
+		array := field(r.Value, strings.Join(path, "."))
+		_ = json.Unmarshal([]byte(array), &all) // it is an array
+		different, _ := Elements(array)
+		return len(all) > len(different)
 	})
 }
 
@@ -162,137 +201,39 @@ func countable(records Records, effects []Effect) map[string][]Effect {
 	return outputs
 }
 
-// LeastSample is how many records must agree before their number of outputs counts as a rule.
-const LeastSample = 4
+// Fanout describes the outputs of the records before the first fault. It requires nothing of later records; it only selects those
+// that are worth comparing with a fault-free run. The zero value stands for a run without such records.
+type Fanout struct {
+	Most  int  // different outputs of one record
+	alike bool // some differ only in computed values, such as amounts
+}
 
-// LearnFanout derives the rules from records whose outputs no fault has disturbed. name is that of the outputs.
-func LearnFanout(name string, records Records, effects []Effect) (f Fanout) {
+// LearnFanout looks at records whose outputs no fault has disturbed.
+func LearnFanout(records Records, effects []Effect) (f Fanout) {
 	outputs := countable(records, effects)
-	records = xslices.Filter(records, func(r Record) bool { return outputs[r.ID()] != nil })
-	var destinations []destination
-	for _, r := range records {
-		destinations = xslices.AppendNew(destinations, outputs[r.ID()][0].destination())
+	if !hasSeveral(outputs) {
+		return Fanout{Most: min(len(outputs), 1)}
 	}
-	for _, to := range destinations {
-		sample := xslices.Filter(records, func(r Record) bool { return outputs[r.ID()][0].destination() == to })
-		if len(sample) < LeastSample || !slices.ContainsFunc(sample, func(r Record) bool { return len(outputs[r.ID()]) > 1 }) {
-			continue
-		}
-		u := fanoutRule{to: to, common: commonWords(sample, outputs), sample: len(sample)}
-		counts := xslices.Map(sample, func(r Record) int { return len(groupBy(outputs[r.ID()], u.signer(r))) })
-		u.base = slices.Min(counts)
-		variants := xslices.Map(sample, func(r Record) int { return len(groupBy(outputs[r.ID()], verbatim)) })
-		switch most := slices.Max(counts); {
-		case u.base == most && slices.Min(variants) == slices.Max(variants) && variants[0] > most:
-			u.variants = variants[0]
-		case u.base < most && !u.fitList(sample, counts):
-			f.Unchecked = fmt.Sprintf("even without faults, a record has %d to %d outputs in %s, so Trial requires only %d", u.base, most, name, u.base)
-		case slices.ContainsFunc(sample, func(r Record) bool { return len(groupBy(outputs[r.ID()], verbatim)) > u.need(r) }):
-			f.Unchecked = fmt.Sprintf("the number of outputs of a record in %s varies even without faults, so Trial does not require each of them", name)
-		}
-		f.rules = append(f.rules, u)
+	words := constantsIn(records, outputs)
+	for _, r := range records {
+		n := len(groupBy(outputs[r.ID()], verbatim))
+		f.Most, f.alike = max(f.Most, n), f.alike || len(groupBy(outputs[r.ID()], words.signer(r))) < n
 	}
 	return f
 }
 
-// commonWords returns those that occur in the outputs of all records with the most outputs.
-func commonWords(sample Records, outputs map[string][]Effect) (common map[string]bool) {
-	most := slices.Max(xslices.Map(sample, func(r Record) int { return len(outputs[r.ID()]) }))
-	for _, r := range xslices.Filter(sample, func(r Record) bool { return len(outputs[r.ID()]) == most }) {
-		own := map[string]bool{}
-		for _, x := range outputs[r.ID()] {
-			for _, word := range plainWords(x.content()) {
-				own[word] = own[word] || common == nil || common[word]
-			}
-		}
-		common = own
+// Fewer reports whether a record has some outputs, but fewer than one before the first fault had.
+func (f Fanout) Fewer(records Records, effects []Effect) bool {
+	return f.Most > 1 && slices.ContainsFunc(slices.Collect(maps.Values(countable(records, effects))), func(own []Effect) bool {
+		return len(groupBy(own, verbatim)) < f.Most
+	})
+}
+
+// Different returns how many outputs a record has without its duplicates, and at least 1. all are the records of the run.
+func (f Fanout) Different(r Record, all Records, effects []Effect) int {
+	if f.Most <= 1 || f.alike {
+		return max(f.Most, 1)
 	}
-	return common
-}
-
-// fitList looks for an array in the input whose length explains the counts, as the items of an order do.
-func (u *fanoutRule) fitList(sample Records, counts []int) bool {
-	for _, path := range arraysIn([]byte(sample[0].Value), nil) {
-		base, fits := counts[0]-elementsAt(sample[0], path), true
-		for i, r := range sample {
-			fits = fits && counts[i] == base+elementsAt(r, path)
-		}
-		if fits {
-			u.base, u.list = base, path
-			return true
-		}
-	}
-	return false
-}
-
-// Several reports whether a record may need more than one output.
-func (f Fanout) Several() bool {
-	return slices.ContainsFunc(f.rules, func(u fanoutRule) bool { return u.base > 1 || u.list != nil || u.variants > 0 })
-}
-
-// IsLoose reports whether a duplicate could pass for a further output.
-func (f Fanout) IsLoose() bool {
-	return f.Unchecked != "" || slices.ContainsFunc(f.rules, func(u fanoutRule) bool { return u.variants > 0 })
-}
-
-// tally is what a record with a rule has had.
-type tally struct {
-	rule   *fanoutRule
-	need   int
-	sign   func(content string) string
-	groups [][]Effect // of equal outputs
-}
-
-func (t tally) isShort() bool { return len(t.groups) < t.need }
-
-// tallies returns those of the records that have outputs with a rule, by id.
-func (f Fanout) tallies(records Records, effects []Effect) map[string]tally {
-	if len(f.rules) == 0 {
-		return nil
-	}
-	all, outputs := map[string]tally{}, countable(records, effects)
-	for _, r := range records {
-		own := outputs[r.ID()]
-		if u := xslices.Find(f.rules, func(u *fanoutRule) bool { return own != nil && u.to == own[0].destination() }); u != nil {
-			sign := u.signer(r)
-			t := tally{u, max(u.need(r), 1), sign, groupBy(own, sign)}
-			if u.variants > 0 && !t.isShort() {
-				t = tally{u, u.variants, verbatim, groupBy(own, verbatim)}
-			}
-			all[r.ID()] = t
-		}
-	}
-	return all
-}
-
-// Short returns the records that have some of their outputs, but not all.
-func (f Fanout) Short(records Records, effects []Effect) Records {
-	if !f.Several() {
-		return nil
-	}
-	all := f.tallies(records, effects)
-	return xslices.Filter(records, func(r Record) bool { return all[r.ID()].isShort() })
-}
-
-// Needs returns how many outputs some records must have together.
-func (f Fanout) Needs(records Records, effects []Effect) (n int) {
-	all := f.tallies(records, effects)
-	for _, r := range records {
-		n += max(all[r.ID()].need, 1)
-	}
-	return n
-}
-
-// origin says where the number of outputs comes from.
-func (t tally) origin() string {
-	each := phrase.Count(t.need, "different output")
-	if t.rule.list != nil {
-		each = "an output for each element of " + strings.Join(t.rule.list, ".")
-		if t.rule.base != 0 {
-			each = "a number of outputs that followed the length of " + strings.Join(t.rule.list, ".")
-		}
-	} else if t.need > 1 {
-		each = "at least " + each
-	}
-	return fmt.Sprintf("before any fault, each of %d records had %s", t.rule.sample, each)
+	own := xslices.Filter(effects, func(x Effect) bool { return x.ID == r.ID() && isOwn(x) })
+	return max(len(groupBy(own, constantsIn(all, countable(all, effects)).signer(r))), 1)
 }

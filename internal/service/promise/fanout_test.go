@@ -1,105 +1,180 @@
 package promise
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"trial/clock"
+	"trial/internal/verdict"
+	"trial/internal/wiretap"
 )
 
-// picking returns orders with some items, and a call for each item. An item that begins with a dash is skipped, and one with a plus is
-// repeated. Each call has a timestamp.
-func picking(items ...string) (Records, []Effect) {
-	var records Records
+// shop returns a check in which app-1 makes a call for each word of each order, one order every ten seconds. A word that begins with a
+// dash is attempted in vain. Each call has a timestamp and a generated id.
+func shop(kind Kind, run int, orders ...string) *Check {
 	var log Log
-	for i, list := range items {
-		id, names := fmt.Sprint("order-", 100+i), strings.Fields(list)
-		plain := strings.Fields(strings.NewReplacer("-", "", "+", "").Replace(list))
-		records = append(records, Record{Topic: "orders", Offset: int64(i), Key: id, Value: `{"cart":{"items":["` + strings.Join(plain, `","`) + `"]}}`})
-		for k, name := range names {
-			for range map[byte]int{'+': 1, '-': -1}[name[0]] + 1 {
-				log.Add(Effect{ID: id, Content: fmt.Sprintf("pick %s of %s at %d", plain[k], id, 5000+log.added)})
+	calls := map[string][]Call{}
+	b := &Check{Kind: kind, Others: true, Sent: func() Records { return nil }, Calls: func(id string) []Call { return calls[id] }}
+	for i, words := range orders {
+		id, at := fmt.Sprint("order-", 100+i), time.Duration(i+1)*10*time.Second
+		b.Records = append(b.Records, Record{Topic: "orders", Offset: int64(i), Key: id, Value: `{"items":["bolt","nut"]}`, At: at})
+		for k, word := range strings.Fields(words) {
+			word, failed := strings.CutPrefix(word, "-")
+			content := fmt.Sprintf("%s %s at 2027-01-05T03:%02d:%02dZ id %d", word, id, run, k, 10_000_000*run+log.added)
+			calls[id] = append(calls[id], Call{Content: content, Effect: !failed})
+			if !failed {
+				log.Add(Effect{ID: id, Content: content, Machine: "app-1", At: at + time.Millisecond})
 			}
 		}
 	}
-	return records.By(Key), log.Effects
+	b.Records, b.Effects = b.Records.By(Key), log.Effects
+	return b
 }
 
-func TestOutputsAreCounted(t *testing.T) {
-	equal, byLength := []string{"a b c", "a b c", "d e f", "a b c"}, []string{"a", "a b c", "d e", "b"}
+// dependency is Disturbances in which a dependency has failed or not.
+type dependency struct {
+	Disturbances
+	failed bool
+}
+
+func (d dependency) HitOthers([]string, time.Duration, time.Duration) bool { return d.failed }
+
+func TestARecordIsComparedWithItself(t *testing.T) {
+	const two, killed = "reserved confirmed", 50*time.Second + 5*time.Millisecond
 	for name, c := range map[string]struct {
-		first     []string
-		last      string
-		kind      Kind
-		confirmed bool
-		want      Symptom
+		kind                 Kind
+		usual, reversed, got string // of the fifth order; the others have two outputs
+		kill                 time.Duration
+		outage               bool
+		want                 outputVerdict
+		symptom              Symptom
+		references           int
 	}{
-		"all outputs":                      {equal, "x y z", AtLeastOnce, true, ""},
-		"duplicates are allowed":           {equal, "+x y +z", AtLeastOnce, true, ""},
-		"one is missing":                   {equal, "x -y z", AtLeastOnce, true, Lost},
-		"a duplicate does not replace it":  {equal, "+x y -z", AtLeastOnce, true, Lost},
-		"no reference confirms it":         {equal, "x y", AtLeastOnce, false, ""},
-		"the number follows an array":      {byLength, "v w x y z", AtLeastOnce, true, ""},
-		"one element of the array is lost": {byLength, "v w x y -z", AtLeastOnce, true, Lost},
-		"they differ in computed values":   {[]string{"+a", "+b", "+c", "+d"}, "x", AtLeastOnce, true, Lost},
-		"too few records to learn from":    {equal[:3], "x -y z", AtLeastOnce, true, ""},
-		"once allows different outputs":    {equal, "x y z", Once, true, ""},
-		"once forbids a duplicate":         {equal, "x +y z", Once, true, Repeated},
-		"once requires all":                {equal, "x y -z", Once, true, Lost},
-		"at-most-once requires none":       {[]string{"a", "b", "c", "d"}, "-x", AtMostOnce, true, ""},
+		"all outputs":                 {usual: two, got: two},
+		"duplicates":                  {usual: two, got: two + " reserved"},
+		"fewer by design":             {usual: "reserved", got: "reserved", kill: killed, references: 1},
+		"interrupted":                 {usual: two, got: "reserved", kill: killed, want: outputLost, symptom: Lost, references: 2},
+		"a duplicate replaces none":   {usual: two, got: "reserved reserved", kill: killed, want: outputLost, symptom: Lost, references: 2},
+		"attempted":                   {usual: two, got: "reserved -confirmed", want: outputLost, symptom: Lost, references: 2},
+		"another one was retried":     {usual: two, got: "-reserved reserved", want: outputMissing, references: 2},
+		"nothing shows why":           {usual: two, got: "reserved", want: outputMissing, references: 2},
+		"the process had moved on":    {usual: two, got: "reserved", kill: 65 * time.Second, want: outputMissing, references: 2},
+		"an outage explains it too":   {usual: two, got: "reserved", kill: killed, outage: true, want: outputMissing, references: 2},
+		"another outcome":             {usual: two, got: "declined", kill: killed, want: outputReplaced, references: 1},
+		"it depends on other records": {usual: two, reversed: "reserved", got: "reserved", kill: killed, want: outputVaries, references: 2},
+		"once allows them":            {kind: Once, usual: two, got: two},
+		"once allows a rare third":    {kind: Once, usual: two + " review", got: two + " review", references: 1},
+		"once allows another outcome": {kind: Once, usual: two, got: "declined", want: outputReplaced, references: 1},
+		"once forbids a new id":       {kind: Once, usual: two, got: two + " confirmed", symptom: Repeated},
+		"once requires all":           {kind: Once, usual: two, got: "reserved", kill: killed, want: outputLost, symptom: Lost, references: 2},
 	} {
 		t.Run(name, func(t *testing.T) {
-			records, effects := picking(c.first...)
-			b := Check{Kind: c.kind, Fanout: LearnFanout("picks", records, effects), Lacks: func(string) bool { return c.confirmed }, Others: true}
-			b.Records, b.Effects = picking(append(c.first[:len(c.first):len(c.first)], c.last)...)
-			if b.Broken(); b.symptom != c.want || b.Fanout.Unchecked != "" {
-				t.Errorf("the symptom is %q, want %q; unchecked: %q", b.symptom, c.want, b.Fanout.Unchecked)
+			w, asked := &Witness{Tap: wiretap.New()}, 0
+			run := func(n int, fifth string) *Check {
+				return shop(cmp.Or(c.kind, AtLeastOnce), n, two, two, two, two, fifth, two)
+			}
+			b, first := run(1, c.got), shop(AtLeastOnce, 1, two, two)
+			var faults Faults
+			if c.kill > 0 {
+				faults.Add(clock.Instant(c.kill), 0, "kill app-1", nil)
+			}
+			b.Fanout = LearnFanout(first.Records, first.Effects)
+			b.Compared = b.CompareOutputs(w, faults, dependency{failed: c.outage}, func(reversed bool) Reference {
+				asked++
+				if reversed {
+					return run(3, cmp.Or(c.reversed, c.usual)).Reference(w)
+				}
+				return run(2, c.usual).Reference(w)
+			})
+			b.Broken()
+			if got := b.Compared.byID["order-104"].verdict; got != c.want || b.symptom != c.symptom || asked != c.references {
+				t.Errorf("verdict %d, symptom %q and %d references; want %d, %q and %d", got, b.symptom, asked, c.want, c.symptom, c.references)
+			}
+			if warns := b.MissingOutputs("") != nil; warns != (c.want == outputMissing) {
+				t.Errorf("a warning: %v", warns)
 			}
 		})
 	}
 }
 
-func TestOutputsThatCannotBeCountedAreReported(t *testing.T) {
-	for name, first := range map[string][]string{
-		"their number varies":                  {"a b -c", "a b c", "a -b -c", "a b c"},
-		"that of the indistinguishable varies": {"+a", "b", "+c", "+d"},
-	} {
-		records, effects := picking(first...)
-		if f := LearnFanout("picks", records, effects); f.Unchecked == "" || f.Several() {
-			t.Errorf("%s: %+v", name, f)
+func TestOutputsThatDifferInComputedValuesAreAllRequired(t *testing.T) {
+	w, all := &Witness{Tap: wiretap.New()}, shop(AtLeastOnce, 2, "rate rate", "rate rate", "rate rate")
+	b := shop(AtLeastOnce, 1, "rate rate", "rate rate", "rate -rate")
+	b.Fanout = LearnFanout(all.Records, all.Effects)
+	b.Compared = b.CompareOutputs(w, nil, dependency{}, func(bool) Reference { return all.Reference(w) })
+	if !b.Broken() || b.symptom != Lost {
+		t.Errorf("the symptom is %q", b.symptom)
+	}
+}
+
+func TestOnceSaysThatItCannotTellOutputsApart(t *testing.T) {
+	if b := shop(Once, 1, "rate rate", "rate rate"); !b.Broken() || !b.repeatsLookAlike() {
+		t.Errorf("the symptom is %q, without a caveat", b.symptom)
+	}
+	if b := shop(Once, 1, "part1 part2", "part1 part2", "bolt nut"); b.Broken() {
+		t.Error(b.headline)
+	}
+}
+
+func TestWithoutAReferenceOnceAllowsNoFurtherOutput(t *testing.T) {
+	b := shop(Once, 1, "paid", "paid", "paid refunded")
+	b.Fanout = Fanout{Most: 1}
+	b.Compared = b.CompareOutputs(&Witness{Tap: wiretap.New()}, nil, dependency{}, func(bool) Reference { return nil })
+	if !b.Broken() || !slices.ContainsFunc(b.OutputNotes(""), func(n verdict.Note) bool { return n.Code == NotCounted }) {
+		t.Errorf("the symptom is %q, and the notes are %v", b.symptom, b.OutputNotes(""))
+	}
+}
+
+func TestTwoOutcomesFromTwoDeliveriesFailOnce(t *testing.T) {
+	for _, again := range []bool{false, true} {
+		s := newScene(t, "a", "b")
+		var log Log
+		output := func(id, content string) {
+			s.now += time.Second
+			log.Add(Effect{ID: id, Content: content, Machine: "app-1", At: s.now})
+		}
+		s.fetch("app-1", 0)
+		output("a", "confirmed")
+		s.fetch("app-1", 1)
+		output("b", "confirmed")
+		b := &Check{Kind: Once, Records: s.w.Sent().By(Key), Effects: log.Effects, Sent: s.w.Sent, Fanout: Fanout{Most: 1}}
+		usual := b.Reference(s.w)
+		if again {
+			s.fetch("app-1", 1)
+		}
+		output("b", "declined")
+		b.Effects = log.Effects
+		b.Compared = b.CompareOutputs(s.w, nil, dependency{}, func(bool) Reference { return usual })
+		if b.Broken() != again {
+			t.Errorf("with a second delivery: %v; the symptom is %q", again, b.symptom)
 		}
 	}
 }
 
-func TestFirstRecordsWithoutVarietyRequireFewerOutputs(t *testing.T) {
-	records, effects := picking("a b", "c d", "a b", "e f", "a b c d")
-	first, all := LearnFanout("picks", records[:4], effects), LearnFanout("picks", records, effects)
-	if got := [2]int{first.Needs(records, effects), all.Needs(records, effects)}; got != [2]int{10, 12} {
-		t.Errorf("the rules of the first records and of all require %v outputs, want 10 and 12", got)
-	}
-}
-
 func TestASignTellsOutputsApart(t *testing.T) {
-	sign := (&fanoutRule{common: map[string]bool{"minus": true}}).signer(Record{Key: "rec-7", Value: `{"cents":250}`})
-	if debit := sign(`rec-7 {"cents":-250}`); debit == sign(`rec-7 {"cents":250}`) {
-		t.Errorf("a debit and its credit both have the words %q", debit)
+	sign := constants{}.signer(Record{Key: "rec-7", Value: `{"cents":250}`})
+	if debit := sign(Output{Content: `rec-7 {"cents":-250}`}); debit == sign(Output{Content: `rec-7 {"cents":250}`}) {
+		t.Errorf("a debit and its credit both have the words %q", debit.Content)
 	}
 }
 
 func TestEqualElementsMayHaveEqualOutputs(t *testing.T) {
-	if records, _ := picking("a a b", "a b"); !repeatsElement(records[0]) || repeatsElement(records[1]) {
+	if !repeatsElement(Record{Value: `{"cart":{"items":["a","a","b"]}}`}) || repeatsElement(Record{Value: `{"items":["a","b"]}`}) {
 		t.Error("only the first order repeats an item")
 	}
 }
 
-func TestARecordWithAMergedOutputIsNotCounted(t *testing.T) {
-	records, effects := picking("a b", "a b", "a b", "a b")
-	f := LearnFanout("picks", records, effects)
-	records, effects = picking("a -b", "a -b")
-	if short := f.Short(records, effects); len(short) != 2 {
-		t.Errorf("%d records lack an output, want 2", len(short))
+func TestARecordWithAMergedOutputIsNotCompared(t *testing.T) {
+	b := shop(AtLeastOnce, 1, "reserved", "reserved")
+	if !(Fanout{Most: 2}).Fewer(b.Records, b.Effects) {
+		t.Error("both records lack an output")
 	}
-	effects[1].n = effects[0].n
-	if short := f.Short(records, effects); len(short) != 0 {
-		t.Errorf("%v share their output, and yet lack one", short)
+	b.Effects[1].n = b.Effects[0].n
+	if (Fanout{Most: 2}).Fewer(b.Records, b.Effects) {
+		t.Error("the records share their output, and yet lack one")
 	}
 }

@@ -63,7 +63,7 @@ func (b *Check) example() string {
 		return r + " is not in " + b.Output + late
 	case b.symptom == Lost:
 		return "the side effect of " + r + " is missing" + late
-	case len(b.tallies) > 0 && b.Fanout.Several():
+	case len(b.tallies) > 0 && b.Fanout.Most > 1:
 		return r + " has too many outputs in " + b.Name
 	case b.Output != "":
 		return r + " is in " + b.Output + " more than once"

@@ -1,6 +1,7 @@
 package promise
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -10,12 +11,45 @@ import (
 // A record with several outputs is done when it has the last one. So a check sets the earlier ones aside, and the comparison, the
 // story and the crash windows then treat that last output as the record's only effect.
 
-// lastOutputs returns the effects without those earlier outputs. A record that lacks an output keeps none, if Lacks confirms that.
-func (b *Check) lastOutputs() []Effect {
-	if b.Kind == InOrderByKey || b.Kind == AtMostOnce {
-		return b.Effects
+// tally is what a record with several outputs has had.
+type tally struct {
+	need   int
+	key    outputKey
+	groups [][]Effect // of equal outputs
+}
+
+// forbidsRepeats reports whether the check allows each output of a record only once.
+func (b *Check) forbidsRepeats() bool { return b.Kind == Once && !b.MayRepeat }
+
+// tallyOutputs returns the tallies of the records that have or lack further outputs, by id.
+func (b *Check) tallyOutputs() map[string]tally {
+	if b.Kind == InOrderByKey || b.Kind == AtMostOnce || b.Fanout.Most == 1 && !b.forbidsRepeats() && len(b.Compared.byID) == 0 {
+		return nil
 	}
-	b.tallies = b.Fanout.tallies(b.Records, b.Effects)
+	all, outputs := map[string]tally{}, countable(b.Records, b.Effects)
+	if !hasSeveral(outputs) && len(b.Compared.byID) == 0 {
+		return nil
+	}
+	words := constantsIn(b.Records, outputs)
+	for _, r := range b.Records {
+		id, t := r.ID(), tally{key: words.signer(r)}
+		if b.isPartial(id) {
+			t.need, t.key = b.Compared.byID[id].need, b.Compared.byID[id].key
+		} else if b.Fanout.alike && !b.forbidsRepeats() {
+			t.need, t.key = b.Fanout.Most, verbatim
+		}
+		t.groups = groupBy(outputs[id], t.key)
+		t.need = cmp.Or(t.need, len(t.groups))
+		if len(t.groups) > 0 && t.need > 1 {
+			all[id] = t
+		}
+	}
+	return all
+}
+
+// lastOutputs returns the effects without those earlier outputs. A record that has lost an output keeps none.
+func (b *Check) lastOutputs() []Effect {
+	b.tallies = b.tallyOutputs()
 	if len(b.tallies) == 0 {
 		return b.Effects
 	}
@@ -28,37 +62,39 @@ func (b *Check) lastOutputs() []Effect {
 			aside[x.n] = false
 		}
 	}
-	return xslices.Filter(b.Effects, func(x Effect) bool { return !aside[x.n] || x.Mention || b.tallies[x.ID].rule == nil })
+	return xslices.Filter(b.Effects, func(x Effect) bool { return !aside[x.n] || x.Mention || b.tallies[x.ID].need == 0 })
 }
 
 // decisive returns the outputs of a record that decide the check: none if one is missing, and several if there are too many.
 func (b *Check) decisive(id string, t tally) []Effect {
-	all, copies := slices.Concat(t.groups...), 1+b.resent[id]
-	repeated := xslices.Find(t.groups, func(g *[]Effect) bool { return len(*g) > copies })
-	switch isOnce := b.Kind == Once && !b.MayRepeat; {
-	case b.isPartial(id):
+	repeated := xslices.Find(t.groups, func(g *[]Effect) bool { return len(*g) > 1+b.resent[id] })
+	switch d := b.Compared.byID[id]; {
+	case d.verdict == outputLost:
 		return nil
-	case isOnce && len(all) > copies*t.need && repeated != nil:
+	case b.forbidsRepeats() && repeated != nil:
 		return *repeated
-	case isOnce && len(all) > copies*t.need:
-		return all[t.need-1:]
+	case d.verdict == outputRepeated:
+		return d.outputs
 	}
 	return t.groups[min(t.need, len(t.groups))-1][:1]
 }
 
 // isPartial reports whether a record has lost some of its outputs, but not all.
-func (b *Check) isPartial(id string) bool {
-	return b.tallies[id].isShort() && b.Lacks != nil && b.Lacks(id)
-}
+func (b *Check) isPartial(id string) bool { return b.Compared.byID[id].verdict == outputLost }
 
 // isEarlier reports whether an attempt with some content is for an output that was set aside.
 func (b *Check) isEarlier(id, content string) bool {
 	t := b.tallies[id]
-	if t.rule == nil {
-		return false
-	}
-	earlier, own := t.groups[:min(t.need-1, len(t.groups))], t.sign(content)
-	return b.symptom == Lost && slices.ContainsFunc(earlier, func(g []Effect) bool { return t.sign(g[0].content()) == own })
+	return b.symptom == Lost && t.need > 0 && slices.ContainsFunc(t.groups[:min(t.need-1, len(t.groups))], func(g []Effect) bool {
+		return t.key(g[0].output()).Content == t.key(Output{Content: content}).Content
+	})
+}
+
+// repeatsLookAlike reports whether the failure that Broken has found may be two intended outputs: they differ, but only as a repetition
+// with a new timestamp or id would.
+func (b *Check) repeatsLookAlike() bool {
+	return b.symptom == Repeated && b.forbidsRepeats() && b.Fanout.Most != 1 && b.Compared.byID[b.record.ID()].verdict != outputRepeated &&
+		len(groupBy(b.at, verbatim)) > 1
 }
 
 // withoutRepeats returns the first effect of each record at each of its ends.
@@ -82,7 +118,7 @@ func (b *Check) lacksPart() bool { return b.symptom == Lost && b.isPartial(b.rec
 // partlyLost explains why a record lacks one of its outputs.
 func (s *recordStory) partlyLost(r Record) {
 	t := s.check.tallies[r.ID()]
-	s.fact(FactOutputsCounted, "%s. %s", t.origin(), NewCheck)
+	s.fact(FactOutputsCounted, "%s. %s", s.check.describeMissing(r.ID()), NewCheck)
 	if s.check.Untimed { // statements don't show which of the rows they are for
 		s.sent(r)
 		return

@@ -40,12 +40,14 @@ const (
 	WithoutFault   Code = "duplicate-without-fault"
 )
 
-// Disturbances tells Check.Surplus what has happened to the services between two times.
+// Disturbances tells a check what has happened to the services between two times.
 type Disturbances interface {
 	// Any reports whether a fault has lasted, or a process has ended. With ofLoad, a change of the workload also counts.
 	Any(from, to time.Duration, ofLoad bool) bool
 	// Hinder reports whether a fault may have kept a machine from answering its group in time.
 	Hinder(machine string, from, to time.Duration) bool
+	// HitOthers reports whether a fault has hit a node other than some services and brokers, such as a database.
+	HitOthers(except []string, from, to time.Duration) bool
 }
 
 // surplusFinder compares the deliveries of duplicated records with their commits.

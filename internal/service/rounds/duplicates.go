@@ -42,6 +42,22 @@ func (d Disturbances) Any(from, to time.Duration, ofLoad bool) bool {
 		slices.ContainsFunc(d.between(from, to), func(f loggedFault) bool { return ofLoad || !changesLoad(f) })
 }
 
+// HitOthers implements promise.Disturbances.
+func (d Disturbances) HitOthers(except []string, from, to time.Duration) bool {
+	isOther := func(node string) bool {
+		return !slices.Contains(except, node) && !slices.Contains(except, promise.ServiceOf(node))
+	}
+	return slices.ContainsFunc(d.between(from, to), func(f loggedFault) bool { return !service.IsEvent(f.Fault) && slices.ContainsFunc(f.nodes, isOther) })
+}
+
+// Warning returns a suspicion as a warning of some kind, or none for nil.
+func Warning(kind exits.Kind, x *promise.Suspicion) []exits.Warning {
+	if x == nil {
+		return nil
+	}
+	return []exits.Warning{{Kind: kind, Service: x.Service, Subject: x.Subject, Headline: x.Headline, At: x.At, Stack: x.Details}}
+}
+
 // Hinder implements promise.Disturbances. A rebalance, a backlog and slow responses are the conditions that a member must cope with.
 func (d Disturbances) Hinder(machine string, from, to time.Duration) bool {
 	isPeer := func(node string) bool {

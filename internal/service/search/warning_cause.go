@@ -21,7 +21,7 @@ func CauseOfRepair(w exits.Warning) (WarningCause, promise.Harm) {
 	switch w.Kind {
 	case exits.Standstill:
 		return c, promise.Standstill
-	case exits.Duplicates:
+	case exits.Duplicates, exits.MissingOutput:
 		return c, promise.WrongEffect
 	case exits.SideLoss:
 		return c, promise.SilentLoss

@@ -83,6 +83,10 @@ func (s testService) picks(order *kgo.Record) (list []*kgo.Record) {
 		items = items[:1]
 	case s.is("rarely-fewer") && number > 45 && number%7 == 0, os.Getenv("RELEASE") == "2":
 		items = items[:2]
+	case s.is("declines-late") && time.Since(order.Timestamp) > 3*time.Second:
+		items = []string{"declined"}
+	case s.is("hurries") && time.Since(order.Timestamp) > 3*time.Second:
+		items = items[:1]
 	}
 	for _, item := range items {
 		value := fmt.Sprintf(`{"order":%q,"item":%q,"at":%d}`, order.Key, item, time.Now().UnixNano())

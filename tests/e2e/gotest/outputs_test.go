@@ -50,14 +50,16 @@ var pickerTopics = []simtest.Topic{{Name: "orders", Partitions: 2}, {Name: "pick
 
 func TestLiveFindsAMissingOutput(t *testing.T) {
 	cfg := simtest.Config{Topics: pickerTopics, Situations: "picker: kill after commit", WantFailure: "only 1 of its 3 outputs", ShrinkRuns: -1}
-	simtest.Live(t, cfg, picker(true, func(string) int { return 3 }))
+	simtest.Live(t, cfg, picker(true, rarelyFewer))
+}
+
+func rarelyFewer(order string) int {
+	if order == "order-40" {
+		return 2
+	}
+	return 3
 }
 
 func TestLiveAllowsALaterRecordFewerOutputs(t *testing.T) {
-	simtest.Live(t, simtest.Config{Topics: pickerTopics, Situations: "picker: kill before commit"}, picker(false, func(order string) int {
-		if order == "order-40" {
-			return 2
-		}
-		return 3
-	}))
+	simtest.Live(t, simtest.Config{Topics: pickerTopics, Situations: "picker: kill before commit"}, picker(false, rarelyFewer))
 }

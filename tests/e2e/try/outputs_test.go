@@ -19,7 +19,11 @@ func TestARecordNeedsAllItsOutputs(t *testing.T) {
 		want           string
 	}{
 		"a commit between outputs": {"commits-between", "at-least-once", cli.ExitFail, "broken: {kind: lost, cause: early-release, facts: [{code: outputs-counted}]}"},
-		"a rare record has fewer":  {"rarely-fewer", "at-least-once", cli.ExitPass, "remarks: [{code: outputs-not-counted}]"},
+		"a rare record has fewer":  {"rarely-fewer", "at-least-once", cli.ExitPass, "verdict: pass"},
+		"that excuses no other":    {"rarely-fewer commits-between", "at-least-once", cli.ExitFail, "broken: {kind: lost}"},
+		"once allows fewer":        {"rarely-fewer", "once", cli.ExitPass, "verdict: pass"},
+		"another outcome":          {"declines-late", "at-least-once", cli.ExitPass, "remarks: [{code: other-outcome}]"},
+		"nothing shows why":        {"hurries", "at-least-once", cli.ExitFail, "remarks: [{code: missing-output, subject: invoices}]"},
 		"a cache decides":          {"announces", "at-least-once", cli.ExitPass, "remarks: [{code: outputs-not-counted}]"},
 		"once allows them":         {"", "once", cli.ExitPass, "verdict: pass"},
 		"another topic":            {"audits-late", "at-least-once", cli.ExitFail, "remarks: [{code: unguarded-loss, subject: 'dead, consumed, after a crash'}]"},

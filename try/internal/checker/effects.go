@@ -31,13 +31,14 @@ type Flow struct {
 	While string
 
 	// See promise.Check for these.
-	Aborted  promise.Records
-	IDs      func(promise.Record) []string
-	CallsFor func(id string) []promise.Call
-	Stores   []string
-	LastSeen map[string]time.Duration
-	Fanout   promise.Fanout
-	Lacking  map[string]bool
+	Aborted            promise.Records
+	IDs                func(promise.Record) []string
+	CallsFor           func(id string) []promise.Call
+	Stores             []string
+	LastSeen           map[string]time.Duration
+	Fanout             promise.Fanout
+	Compared           promise.Compared
+	Unguarded, Suspect bool
 }
 
 // Works requires that the promise has something to compare, and that some record has had an effect.
@@ -129,7 +130,7 @@ func (f Flow) check(r Run) *promise.Check {
 	b := r.Surroundings
 	b.Name, b.Title, b.Kind, b.Output, b.Untimed, b.Unknown = f.Target(), spec.Name(f.Kind), f.Kind, f.Topic, f.Rows != nil, true
 	b.IDs, b.Calls, b.Stores, b.LastSeen = f.IDs, f.CallsFor, f.Stores, f.LastSeen
-	b.Aborted, b.Fanout, b.Lacks = f.Aborted, f.Fanout, func(id string) bool { return f.Lacking[id] }
+	b.Aborted, b.Fanout, b.Compared, b.Unguarded, b.Suspect = f.Aborted, f.Fanout, f.Compared, f.Unguarded, f.Suspect
 	b.HowToMatch = fmt.Sprintf(`The id of a record is its %s. Select another one with "by", and that of an effect with "as". `+
 		"A number within a text does not count as an id, because it may be an amount", r.Spec.IDOf(f.Promise).Text)
 	b.HowToCount = `select another id with "by"`

@@ -12,33 +12,34 @@ import (
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/try/internal/checker"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
-// counting tracks how many outputs the records of one guarantee have.
+// counting tracks the outputs of the records of one guarantee, if they have several.
 type counting struct {
-	fanout          promise.Fanout
-	isUnpredictable bool // records have several outputs, which once can't tell from duplicates
-	// lacking has the ids of the records that have more outputs in a run without faults, and exceptional those that don't.
-	lacking, exceptional map[string]bool
+	fanout   promise.Fanout
+	compared promise.Compared
+	// awaited has the ids of the records that lack one of their usual outputs while the run waits for it. givenUp has those of earlier waits.
+	awaited, givenUp map[string]bool
 	// sides follow the same records to the side topics: those that no guarantee names, but that each record reaches without faults.
 	sides []*flow
 	of    *flow // the guarantee's flow, if this one is for a side topic
 
-	version int // grows with each change of the log or the fanout
-	// short caches Tracker.short, which waits call often. shortOf must change with everything that Tracker.records reads.
-	short   promise.Records
-	shortOf [6]int
+	version, comparedVersion int // grows with each change of the log
 }
 
-// Complete lists the ids of the records that have all their outputs, by guarantee and topic.
-type Complete map[string]map[string]bool
+// Reference has the outputs of a run without faults, by guarantee and topic.
+type Reference map[string]promise.Reference
 
-func (f *flow) key() string { return f.From + " " + f.EffectsKey() }
+// References is promise.References for all guarantees.
+type References func(reversed bool) Reference
+
+func (t *Tracker) referenceKey(f *flow) string {
+	return fmt.Sprint(slices.Index(t.flows, cmp.Or(f.of, f)), " ", f.Topic)
+}
 
 // withSides returns the flows, each followed by those of its side topics.
 func withSides(flows []*flow) (list []*flow) {
@@ -84,7 +85,7 @@ func (t *Tracker) records(f *flow) promise.Records {
 		usual = f.of.tookUsualWay()
 	}
 	return xslices.Filter(main.covered(t.traffic).By(f.by.ID), func(x promise.Record) bool {
-		return !main.exempt[x.ID()] && !main.excused[x.ID()] && !f.exceptional[x.ID()] && !t.HasExpired(x) && usual(x.ID())
+		return !main.exempt[x.ID()] && !main.excused[x.ID()] && !t.HasExpired(x) && usual(x.ID())
 	})
 }
 
@@ -95,165 +96,168 @@ func (f *flow) tookUsualWay() func(id string) bool {
 		was, seen := usual[x.ID]
 		usual[x.ID] = x.IsBeside(f.log.Effects[0]) && (was || !seen)
 	}
-	return func(id string) bool { return usual[id] }
+	return func(id string) bool { return usual[id] && !f.compared.Replaced(id) }
 }
 
-// short returns the records that lack an output, and are not simply missing.
-func (t *Tracker) short(f *flow) promise.Records {
-	if f.of == nil && !f.fanout.Several() {
-		return nil
-	}
-	main := cmp.Or(f.of, f)
-	state := [...]int{f.version, main.version, main.acked, len(main.exempt) + len(main.excused), len(f.exceptional), len(t.expiry.records)}
-	if state == f.shortOf {
-		return f.short
+// hasFewer reports whether a record has fewer outputs than one of the first records. It may just be of another kind.
+func (t *Tracker) hasFewer(f *flow) bool {
+	if f.of == nil && f.fanout.Most <= 1 {
+		return false
 	}
 	records := t.records(f)
-	f.short, f.shortOf = f.fanout.Short(records, f.log.Effects), state
-	if f.of != nil {
-		f.short = append(f.short, xslices.Filter(records, func(x promise.Record) bool { return !f.has[x.ID()] })...)
-	}
-	return f.short
+	return f.fanout.Fewer(records, f.log.Effects) || f.of != nil && slices.ContainsFunc(records, f.lacksAll)
 }
 
-// isShort reports whether a record lacks an output that no reference run has confirmed yet.
-func (t *Tracker) isShort() bool {
-	return slices.ContainsFunc(t.counted(), func(f *flow) bool {
-		return slices.ContainsFunc(t.short(f), func(x promise.Record) bool { return !f.lacking[x.ID()] })
-	})
-}
+func (f *flow) lacksAll(x promise.Record) bool { return !f.has[x.ID()] }
 
-// LearnOutputs counts the outputs of the records so far, which no fault may have disturbed.
-func (t *Tracker) LearnOutputs() (v ruling.Ruling) {
-	t.learnFanouts()
+// hasSeveral reports whether any record has more than one effect.
+func (f *flow) hasSeveral() bool { return len(f.log.Effects) > len(f.has) }
+
+// LearnOutputs looks at the outputs of the records so far, which no fault may have disturbed.
+func (t *Tracker) LearnOutputs() {
+	const leastSample = 4 // records that must all reach a side topic
+	t.readOutputs()
 	t.learned = true
 	for _, f := range t.flows {
-		f.sides = xslices.Filter(f.sides, func(side *flow) bool { return len(t.records(side)) >= promise.LeastSample && len(t.short(side)) == 0 })
-		if f.fanout.Unchecked != "" {
-			v.Notes = append(v.Notes, verdict.Note{Code: "outputs-not-counted", Text: f.fanout.Unchecked})
-		}
+		f.sides = xslices.Filter(f.sides, func(side *flow) bool {
+			records := t.records(side)
+			return len(records) >= leastSample && !slices.ContainsFunc(records, side.lacksAll)
+		})
 	}
-	return v
+	for _, f := range t.counted() {
+		f.fanout = promise.LearnFanout(t.records(f), f.log.Effects)
+	}
 }
 
-func (t *Tracker) learnFanouts() {
+func (t *Tracker) readOutputs() {
 	t.Update()
-	if slices.ContainsFunc(t.flows, func(f *flow) bool { return f.Rows != nil && len(f.log.Effects) > len(f.has) }) && t.query() == nil {
+	if slices.ContainsFunc(t.flows, func(f *flow) bool { return f.Rows != nil && f.hasSeveral() }) && t.query() == nil {
 		t.Update() // the last query may have come between two rows of a record
 	}
-	for _, f := range t.counted() {
-		f.fanout = promise.LearnFanout(f.Target(), t.records(f), f.log.Effects)
-		f.version++
-		f.isUnpredictable = f.Kind == promise.Once && f.fanout.IsLoose()
-		if f.isUnpredictable || f.Kind == promise.Once && t.w.Witness.DeliveredTwice(t.records(f)) {
-			f.fanout = promise.Fanout{} // a duplicate could pass for a further output
-		}
-	}
 }
 
-// Completed waits for further outputs, and returns the records that have them all. It omits a topic in which any record has fewer.
-func (t *Tracker) Completed() Complete {
-	if t.isShort() {
-		t.Settle(true)
-	}
-	all := Complete{}
+// Reference waits for the last outputs of a run without faults, and returns those of each record.
+func (t *Tracker) Reference() Reference {
+	t.Settle(true)
+	all := Reference{}
 	for _, f := range t.counted() {
-		ids := map[string]bool{}
-		for _, x := range t.records(f) {
-			ids[x.ID()] = f.has[x.ID()]
-		}
-		if len(t.short(f)) == 0 { // otherwise the number may depend on state, such as a cache, which faults rightly change
-			all[f.key()] = ids
-		}
+		all[t.referenceKey(f)] = checker.UsualOutputs(t.observeOutputs(f))
 	}
 	return all
 }
 
-// AwaitOutputs waits for the records that have only some of their outputs. Later records may rightly have fewer than the first ones,
-// so they count only if no record has fewer in reference, a run with the same records and no faults.
-func (t *Tracker) AwaitOutputs(reference func() Complete) (v ruling.Ruling) {
-	const onTheirWay = 2 * time.Second
-	if t.w.Round() == 0 || !t.isShort() {
-		return v
+// observeOutputs is observeFlow for the records that must have all their outputs.
+func (t *Tracker) observeOutputs(f *flow) (checker.Run, checker.Flow) {
+	run, flow := t.observeFlow(f)
+	flow.Records, flow.Unguarded = t.records(f), f.of != nil
+	return run, flow
+}
+
+// compare compares the outputs of a flow with the references, and returns the ids of the records that newly lack one.
+func (t *Tracker) compare(f *flow) (lacking []string) {
+	f.compared, f.comparedVersion = promise.Compared{}, f.version
+	if f.of == nil && f.fanout.Most <= 1 && !f.hasSeveral() && !slices.ContainsFunc(f.sides, t.hasFewer) {
+		return nil
 	}
-	t.w.Await(onTheirWay, func() bool { t.Update(); return !t.isShort() })
-	if t.isShort() {
-		v = t.Settle(true)
-	}
-	if v.Failed() || t.w.Over() || !t.isShort() {
-		return v
-	}
-	complete, doubt := t.compareWith(reference)
-	for _, f := range t.counted() {
-		for _, x := range t.short(f) {
-			if complete[f.key()][x.ID()] {
-				f.lacking[x.ID()] = true
-				continue
+	var references promise.References
+	if t.w.Round() > 0 {
+		references = func(reversed bool) promise.Reference {
+			if t.whyNoReference() != "" {
+				return nil
 			}
-			f.exceptional[x.ID()] = true
-			if f.of == nil {
-				v.Notes = xslices.AppendNew(v.Notes, verdict.Notef("outputs-not-counted",
-					"some records have fewer outputs in %s than the first ones. Trial accepts that, because %s", f.Target(), doubt))
-			}
+			return t.references(reversed)[t.referenceKey(f)]
 		}
 	}
-	if t.Update() > 0 {
-		v.Add(t.Settle(false))
+	run, flow := t.observeOutputs(f)
+	flow.Suspect = slices.ContainsFunc(f.sides, t.hasFewer) // another outcome here explains a missing output there
+	f.compared = checker.CompareOutputs(run, flow, t.w.Disturbances(), references)
+	return xslices.Filter(xslices.Map(flow.Records, promise.Record.ID), func(id string) bool { return f.compared.Lacks(id) && !f.givenUp[id] })
+}
+
+// whyNoReference returns "" if a run without faults shows the outputs that this run should have.
+func (t *Tracker) whyNoReference() string {
+	switch {
+	case t.w.Rolled() && t.w.Spec.HasPrevious():
+		return "the other release may write different outputs"
+	case t.w.RealTime: // two runs would need the same ports
+		return "it can't repeat the same input without faults in real time"
 	}
-	t.w.Await(world.SettleLimit+t.w.Witness.Pace.Slack(), func() bool {
-		t.Update()
-		return v.Failed() || !slices.ContainsFunc(t.counted(), func(f *flow) bool { return f.of != nil && len(t.short(f)) > 0 })
-	})
+	return ""
+}
+
+// AwaitOutputs compares suspect records with the same records in a run without faults, and waits for those that lack an output.
+func (t *Tracker) AwaitOutputs(references References) (v ruling.Ruling) {
+	const onTheirWay = 2 * time.Second
+	t.references = references
+	if t.w.Round() > 0 && slices.ContainsFunc(t.counted(), t.hasFewer) {
+		t.w.Await(onTheirWay, func() bool { t.Update(); return !slices.ContainsFunc(t.counted(), t.hasFewer) })
+	}
+	if !t.w.Over() && xslices.Count(t.counted(), func(f *flow) bool { return len(t.compare(f)) > 0 }) > 0 {
+		v = t.Settle(true)
+		if !v.Failed() && !t.w.Over() {
+			v.Add(t.awaitLacking())
+		}
+	}
+	for _, f := range xslices.Filter(t.counted(), func(f *flow) bool { return f.of == nil && f.compared.HasFindings() }) {
+		run, flow := t.observeOutputs(f)
+		v.Notes = append(v.Notes, checker.OutputNotes(run, flow, cmp.Or(t.whyNoReference(), "a run with the same input and no faults failed"))...)
+	}
 	return v
 }
 
-// compareWith runs the reference if it can decide. doubt says why a record that isn't complete there may rightly have fewer outputs.
-func (t *Tracker) compareWith(reference func() Complete) (complete Complete, doubt string) {
-	switch {
-	case t.w.Rolled() && t.w.Spec.HasPrevious():
-		return nil, "the other release may write different outputs"
-	case t.w.RealTime: // two runs would need the same ports
-		return nil, "it can't repeat the same input without faults in real time"
-	}
-	complete = reference()
-	if complete == nil {
-		return nil, "a run with the same input and no faults failed, so there is nothing to compare with"
-	}
-	return complete, "the number also varies without faults"
-}
-
-// updateLacking keeps the records that lack an output among the missing ones. It reports whether one has got all.
-func (t *Tracker) updateLacking(f *flow) (progress bool) {
-	if len(f.lacking) == 0 {
-		return false
-	}
-	was := f.lacking
-	f.lacking = map[string]bool{}
-	for _, x := range t.short(f) {
-		if was[x.ID()] {
-			f.lacking[x.ID()], f.missing[x.ID()] = true, true
+// awaitLacking waits for the outputs that records lack as long as it would for a missing record.
+func (t *Tracker) awaitLacking() (v ruling.Ruling) {
+	for _, f := range t.counted() {
+		for _, id := range t.compare(f) {
+			f.awaited[id] = true
 		}
 	}
-	for id := range was { // unordered: the result is the same
-		if !f.lacking[id] && f.has[id] {
+	if t.Update() > 0 {
+		v = t.Settle(false)
+	}
+	t.w.Await(world.SettleLimit+t.w.Witness.Pace.Slack(), func() bool {
+		t.Update()
+		return v.Failed() || !slices.ContainsFunc(t.counted(), func(f *flow) bool { return f.of != nil && len(f.awaited) > 0 })
+	})
+	for _, f := range t.counted() {
+		for id := range f.awaited { // unordered: the results are sets
+			f.givenUp[id] = true
+			delete(f.missing, id)
+		}
+		clear(f.awaited)
+		t.compare(f) // a process may have ended meanwhile
+	}
+	return v
+}
+
+// updateAwaited keeps the records that lack an output among the missing ones. It reports whether one has got all.
+func (t *Tracker) updateAwaited(f *flow) (progress bool) {
+	if len(f.awaited) > 0 && f.version != f.comparedVersion {
+		t.compare(f)
+	}
+	for id := range f.awaited { // unordered: the result is the same
+		if f.missing[id] = true; !f.compared.Lacks(id) && f.has[id] {
 			progress = true
+			delete(f.awaited, id)
 			delete(f.missing, id)
 		}
 	}
 	return progress
 }
 
-// Warnings reports the avoidable duplicates of a passing run, and its losses in side topics.
+// Warnings reports the avoidable duplicates of a passing run, its missing outputs, and its losses in side topics.
 func (t *Tracker) Warnings() (list []exits.Warning) {
 	for _, f := range t.counted() {
-		if f.of == nil && len(f.log.Effects) > len(f.has) {
+		if f.of == nil && f.hasSeveral() {
 			run, flow := t.observeFlow(f)
 			list = append(list, checker.Duplicates(run, flow, t.w.Disturbances())...)
 		}
-		if f.of == nil || !slices.ContainsFunc(t.short(f), func(x promise.Record) bool { return f.lacking[x.ID()] }) {
+		if !f.compared.HasFindings() {
 			continue
 		}
-		if v, _ := checker.Effects(t.observeSide(f, true)); v.Failure != nil {
+		if f.of == nil {
+			list = append(list, checker.MissingOutputs(t.observeOutputs(f))...)
+		} else if v, _ := checker.Effects(t.observeSide(f, true)); v.Failure != nil {
 			list = append(list, t.sideLoss(f, v.Failure))
 		}
 	}
@@ -263,7 +267,12 @@ func (t *Tracker) Warnings() (list []exits.Warning) {
 // observeSide is observeFlow for a side topic. Unless withLosses is set, it omits the records that lack an output there.
 func (t *Tracker) observeSide(f *flow, withLosses bool) (checker.Run, checker.Flow) {
 	run, flow := t.observeFlow(f)
-	flow.Records = xslices.Filter(t.records(f), func(x promise.Record) bool { return f.has[x.ID()] || withLosses && f.lacking[x.ID()] })
+	flow.Records = xslices.Filter(t.records(f), func(x promise.Record) bool {
+		if f.compared.Lacks(x.ID()) {
+			return withLosses
+		}
+		return f.has[x.ID()]
+	})
 	flow.Aborted = nil
 	return run, flow
 }

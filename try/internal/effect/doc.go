@@ -32,12 +32,13 @@
 // not match it. A service that commits that topic's records without forwarding any gets a warning. So does a record
 // that goes to another partition or topic than without faults, except in runs where the workload chooses partitions.
 //
-// # Counting outputs
+// # Records with several outputs
 //
-// The first records show how many outputs a record has (promise.Fanout). A record with fewer counts as lost only if no
-// record has fewer in a reference run, which gets the same records and no faults. So neither a rare record nor a cache
-// causes a false alarm. In real time and after a rollout to another release there is no such run, so missing outputs
-// only get a note. GET and HEAD calls aren't counted. With once, a varying number of outputs counts as duplicates.
+// If a record has fewer outputs than another one, or more than once may allow, a reference run gets the same records and
+// no faults, and each record is compared with itself (promise.Check.CompareOutputs). If one lacks an output, a second
+// reference gets the records in reverse order, so that an output that depends on a cache causes no false alarm. In real
+// time and after a rollout to another release there is no such run, so missing outputs only get a note, and once allows
+// no more outputs than the first records had. GET and HEAD calls aren't compared.
 //
 // # Exceptions
 //

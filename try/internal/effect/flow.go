@@ -54,7 +54,7 @@ type sighting struct {
 }
 
 func newFlow(s *spec.Spec, p *spec.Promise) *flow {
-	return &flow{Promise: p, counting: counting{lacking: map[string]bool{}, exceptional: map[string]bool{}}, by: s.IDOf(p), plain: s.PlainStrings, known: map[string]bool{}, missing: map[string]bool{}, has: map[string]bool{}, hasFirst: map[string]bool{},
+	return &flow{Promise: p, counting: counting{awaited: map[string]bool{}, givenUp: map[string]bool{}}, by: s.IDOf(p), plain: s.PlainStrings, known: map[string]bool{}, missing: map[string]bool{}, has: map[string]bool{}, hasFirst: map[string]bool{},
 		places: map[string]string{}, letters: map[string]bool{}, exempt: map[string]bool{}, excused: map[string]bool{}, undecided: map[string][]string{}, lastRow: map[string]time.Duration{}, log: promise.Log{Name: p.Target()}}
 
 }
@@ -180,7 +180,7 @@ func (f *flow) update(t *load.Traffic) (progress bool) {
 			}
 			part.Mention, part.End = i > 0 && !found.listed && f.As.ID == nil, x.end
 			parts = append(parts, part)
-			progress = progress || f.missing[id] && !f.lacking[id] || f.known[id] && !f.has[id] && f.Rows == nil
+			progress = progress || f.missing[id] && !f.awaited[id] || f.known[id] && !f.has[id] && f.Rows == nil
 			f.has[id] = true
 			delete(f.missing, id)
 		}

@@ -6,7 +6,6 @@ import (
 
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/try/internal/checker"
 	"trial/try/internal/load"
@@ -27,7 +26,7 @@ func (t *Tracker) observeFlow(f *flow) (checker.Run, checker.Flow) {
 	t.exemptCopies(f)
 	t.exemptSuspended(r, f)
 	seen := checker.Flow{Promise: f.Promise, Acked: len(t.traffic.Acked[f.From]), Refusal: t.traffic.Refusal, Records: f.covered(t.traffic).By(f.by.ID),
-		Effects: f.log.Effects, Known: f.known, Exempt: f.exempt, IDs: f.ids, Fanout: f.fanout, Lacking: f.lacking}
+		Effects: f.log.Effects, Known: f.known, Exempt: f.exempt, IDs: f.ids, Fanout: f.fanout, Compared: f.compared}
 	seen.Aborted = xslices.Filter(t.traffic.Aborted(f.From).By(f.by.ID), func(x promise.Record) bool {
 		return xslices.Count(t.traffic.Tried[f.From], func(y promise.Record) bool { return f.by.ID(y) == x.ID() }) == 1
 	})
@@ -75,9 +74,11 @@ func (t *Tracker) Judge() (v ruling.Ruling) {
 	}) {
 		v = t.Settle(true)
 	}
-	if t.w.Round() == 0 && !t.learned && slices.ContainsFunc(t.flows, func(f *flow) bool { return f.Kind == promise.Once && !checker.Holds(t.observeFlow(f)) }) {
+	if t.w.Round() == 0 && !t.learned && slices.ContainsFunc(t.flows, func(f *flow) bool {
+		return f.Kind == promise.Once && (f.hasSeveral() || !checker.Holds(t.observeFlow(f)))
+	}) {
 		t.Watch(Silence) // a second effect may be another output, and then more may follow
-		t.learnFanouts()
+		t.readOutputs()
 	}
 	return t.eachFlow(v, t.judge)
 }
@@ -93,10 +94,6 @@ func (t *Tracker) judge(f *flow) ruling.Ruling {
 		run, flow = t.observeFlow(f)
 	}
 	v, excuse := checker.Effects(run, flow)
-	if v.Failed() && f.isUnpredictable {
-		v.Notes = append(v.Notes, verdict.Notef("outputs-not-counted", "the outputs of a record differ, but once allows several only if their number is "+
-			"predictable and they differ in constants or in values from the input; if they are intended, use at-least-once or same-result"))
-	}
 	v.Gaps = t.fieldGaps(f)
 	for _, x := range excuse.Records {
 		f.excused[x.ID()] = true

@@ -23,8 +23,9 @@ type Tracker struct {
 	Outputs outputs
 	Outage  rounds.Outage
 	// Measures says that the run is for the pace, so it reads rows more often, and waits for effects that no promise needs.
-	Measures bool
-	learned  bool // see LearnOutputs
+	Measures   bool
+	learned    bool       // see LearnOutputs
+	references References // see AwaitOutputs
 
 	reader         *promise.Reader
 	endpoint       endpoint
@@ -147,12 +148,13 @@ func (t *Tracker) Update() (missing int) {
 	t.followTopics()
 	for _, f := range t.flows {
 		t.selectRecords(f)
-		if progress := f.update(t.traffic); t.updateLacking(f) || progress {
+		if progress := f.update(t.traffic); t.updateAwaited(f) || progress {
 			t.progress = t.w.Now()
 		}
 		t.w.NoDeadline = t.w.NoDeadline || len(f.adopted) > 0 // other instances may notice the new topic minutes later
 		for _, side := range f.sides {
 			side.update(t.traffic)
+			t.updateAwaited(side)
 		}
 		if t.w.Round() == 0 {
 			f.noteFirst()

@@ -24,7 +24,7 @@ func (t *Tracker) exemptCopies(f *flow) {
 		effects, need := 0, 1
 		for _, x := range c.Control() {
 			effects += xslices.Count(f.log.Effects, func(e promise.Effect) bool { return e.ID == f.by.ID(x) && !e.Mention })
-			need = f.fanout.Needs(promise.Records{x}.By(f.by.ID), f.log.Effects)
+			need = f.fanout.Different(promise.Records{x}.By(f.by.ID)[0], t.records(f), f.log.Effects)
 			f.leaveOut(x)
 		}
 		for _, x := range c.Raced() {

@@ -29,7 +29,7 @@ type Errand struct {
 	Previous bool
 	// sample makes it send a load of its own.
 	sample bool
-	// counts makes it find the records that have all their outputs, in place of a result.
+	// counts makes it collect the outputs of each record, in place of a result.
 	counts bool
 	sends  []load.Send
 	steps  []load.Send   // of a series
@@ -52,7 +52,7 @@ type Reference struct {
 	inputs   []compare.Row  // of a sample
 	answers  map[int]string // by the number of a unit; see unit.why
 	chatty   bool
-	complete effect.Complete
+	outputs  effect.Reference
 	standstill
 	err error
 }
@@ -89,7 +89,7 @@ func (c *Reader) Play(e Errand, playSingle func()) (*Reference, ruling.Ruling) {
 		return nil, v
 	}
 	if e.counts {
-		x.complete = c.effects.Completed()
+		x.outputs = c.effects.Reference()
 		return x, v
 	}
 	sent := c.w.Now()

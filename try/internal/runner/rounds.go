@@ -52,7 +52,7 @@ func (r *run) warmUp() *rounds.Replicas {
 	r.addSpares()
 	r.w.Sleep(firstRest)
 	if !r.w.Over() {
-		r.w.Accept(r.effects.LearnOutputs())
+		r.effects.LearnOutputs()
 	}
 	r.w.KeepRunning()
 	r.w.SetMap(r.drawMap())
@@ -245,7 +245,7 @@ func (r *run) settle(thorough bool) {
 }
 
 func (r *run) judge() {
-	r.w.Accept(r.effects.AwaitOutputs(r.results.CompleteWithoutFaults))
+	r.w.Accept(r.effects.AwaitOutputs(r.results.OutputsWithoutFaults))
 	r.w.Accept(r.effects.Judge())
 }
 

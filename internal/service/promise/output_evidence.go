@@ -1,0 +1,154 @@
+package promise
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"trial/checks/history"
+	"trial/internal/wiretap"
+	"trial/internal/xslices"
+)
+
+// A service may leave out an output by design, such as an offer while its API is down. So a missing output is a failure only if the
+// run shows that the service meant to write it, or that something cut the record's processing short.
+
+// outputEvidence answers questions about records with several outputs. It reads the history of the run at the first question.
+type outputEvidence struct {
+	check        *Check
+	w            *Witness
+	faults       Faults
+	disturbances Disturbances
+	outputs      map[string][]Effect
+
+	written    map[string][]Effect // the outputs with their writers, in the order of time
+	attempts   map[string][]Output
+	deliveries map[position][]*ClientEvent
+	revoked    []*ClientEvent
+}
+
+func (e *outputEvidence) read() {
+	if e.written != nil {
+		return
+	}
+	b, sent := e.check, e.check.Sent()
+	e.written, e.attempts, e.deliveries = map[string][]Effect{}, map[string][]Output{}, e.w.deliveries()
+	e.revoked = e.w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Revoked || k == history.Lost })
+	all, topics := xslices.Filter(b.spread(), func(x Effect) bool { return isOwn(x) && e.outputs[x.ID] != nil }), map[string]bool{}
+	for _, x := range all {
+		topics[x.destination().topic] = true
+	}
+	for _, x := range slices.SortedStableFunc(slices.Values(attribute(all, sent)), func(x, y Effect) int { return cmp.Compare(x.At, y.At) }) {
+		e.written[x.ID] = append(e.written[x.ID], x)
+	}
+	for _, x := range xslices.Filter(sent, func(x Record) bool { return topics[x.Topic] && b.IDs != nil }) {
+		for _, id := range b.IDs(x) {
+			e.attempts[id] = append(e.attempts[id], Output{Topic: x.Topic, Content: contentOf(x)})
+		}
+	}
+}
+
+// redeliveries returns the deliveries of a record to a service that has had it before.
+func redeliveries(all []*ClientEvent) (again []*ClientEvent) {
+	for i, d := range all {
+		if slices.ContainsFunc(all[:i], func(old *ClientEvent) bool { return ServiceOf(old.Machine) == ServiceOf(d.Machine) }) {
+			again = append(again, d)
+		}
+	}
+	return again
+}
+
+// spansDeliveries reports whether the outputs of a record come from more than one delivery.
+func (e *outputEvidence) spansDeliveries(r Record) bool {
+	if len(e.outputs[r.ID()]) < 2 {
+		return false
+	}
+	e.read()
+	own := e.written[r.ID()]
+	first, last := own[0], own[len(own)-1]
+	// A paused instance may write its output after the new owner has.
+	twoInstances := slices.ContainsFunc(own, func(x Effect) bool {
+		return x.Machine != first.Machine && ServiceOf(x.Machine) == ServiceOf(first.Machine)
+	})
+	return slices.ContainsFunc(redeliveries(e.deliveries[placeOf(r)]), func(d *ClientEvent) bool {
+		return e.check.Untimed || twoInstances || first.At < d.At && d.At <= last.At
+	})
+}
+
+// isIndirect reports whether the last output of a record comes from a service that hasn't consumed the record itself. Its deliveries
+// then don't show how often that service got the work.
+func (e *outputEvidence) isIndirect(r Record) bool {
+	e.read()
+	own := e.written[r.ID()]
+	return !slices.ContainsFunc(e.deliveries[placeOf(r)], func(d *ClientEvent) bool { return d.Machine == own[len(own)-1].Machine })
+}
+
+// showsLoss reports whether a missing output was attempted, or the record was interrupted.
+func (e *outputEvidence) showsLoss(r Record, d difference, words constants) bool {
+	e.read()
+	id, b := r.ID(), e.check
+	tried := e.attempts[id]
+	if b.Calls != nil {
+		tried = append(xslices.Map(b.Calls(id), func(c Call) Output { return Output{Content: c.Content} }), tried...)
+	}
+	// A failed attempt at an output that has succeeded later may differ from it by a timestamp.
+	key := words.signer(r)
+	has := xslices.Map(e.outputs[id], Effect.output)
+	if len(distinct(append(slices.Clip(has), d.missing...), key)) < len(distinct(has, key))+len(d.missing) {
+		key = verbatim
+	}
+	isMissing := func(x Output) bool {
+		x.End = d.missing[0].End
+		return len(words.ofOtherType([]Output{x}, d.missing)) == 0 && !slices.Contains(xslices.Map(has, key), key(x))
+	}
+	isFailedWrite := func(x *wiretap.Statement) bool {
+		return x.Writes && !x.Took() && (HasID(id, x.Text) || HasID(id, x.Args...))
+	}
+	return slices.ContainsFunc(tried, isMissing) || b.Untimed && slices.ContainsFunc(e.w.Tap.Stores.Statements, isFailedWrite) || e.wasInterrupted(r, d.need)
+}
+
+const (
+	// stillWorking is how long after a record's last output the next one may be due, although later records are complete.
+	stillWorking = time.Second
+	// circuitOpen is how long a service may avoid a dependency that has failed.
+	circuitOpen = time.Minute
+)
+
+// wasInterrupted reports whether a process ended or lost the partition while it worked on a record, and nothing else explains the
+// missing output.
+func (e *outputEvidence) wasInterrupted(r Record, need int) bool {
+	story, last := recordStory{faults: e.faults, check: e.check}, e.written[r.ID()][len(e.written[r.ID()])-1]
+	consumer, from := last.Machine, r.At
+	if r.IsRequest() {
+		consumer, from = cmp.Or(r.sent.broker, consumer), r.sent.at
+	}
+	for i, d := range e.deliveries[placeOf(r)] {
+		if d.At <= last.At && (i == 0 || !e.check.Untimed) { // a row has only the time at which it was found
+			consumer, from = d.Machine, d.At
+		}
+	}
+	if e.check.Untimed {
+		last.At = from
+	}
+	end := forever
+	for _, machine := range xslices.Filter([]string{consumer, last.Machine}, func(name string) bool { return name != "" }) {
+		end = min(end, story.firstEnd(machine, from))
+	}
+	if x := xslices.Find(e.revoked, func(x **ClientEvent) bool {
+		return (*x).Machine == consumer && (*x).in == r.partition() && (*x).At >= from
+	}); x != nil {
+		end = min(end, (*x).At)
+	}
+	until := end
+	if !last.InTopic() { // the dependency that fails next may be the one that takes the outputs
+		until = last.At
+	}
+	own := append(xslices.Map([]string{consumer, last.Machine}, ServiceOf), e.w.compounds.brokers...)
+	if end == forever || e.disturbances.HitOthers(own, from-circuitOpen, until) {
+		return false
+	}
+	return end <= last.At+stillWorking || !slices.ContainsFunc(e.check.Records, func(other Record) bool {
+		later := e.written[other.ID()] // a complete one shows that the process had moved on
+		return len(later) >= need && later[0].Machine == last.Machine && later[0].At > last.At && later[len(later)-1].At < end
+	})
+}
