@@ -24,6 +24,7 @@ type Use struct {
 	Steps          []Step
 	Library        string        // as its client names itself
 	Clients        []string      // the first ids of its clients, and the names of their assignors
+	Assignors      []string      // only the latter
 	Session        time.Duration // that it has asked its group for; 0 if the broker decides
 	Rebalance      time.Duration // how long its group waits for its next poll
 	Transaction    time.Duration // the timeout of its transactions
@@ -162,6 +163,7 @@ func (t *Tap) noteUse(c *conn, request kmsg.Request) {
 		u.Static = u.Static || req.InstanceID != nil
 		for _, p := range req.Protocols {
 			u.noteClient(&p.Name)
+			addNew(&u.Assignors, p.Name)
 		}
 	case *kmsg.HeartbeatRequest:
 		member(req.Group)

@@ -68,8 +68,12 @@ func (s *Standstill) Bug(symptom Symptom) *Bug {
 	return nil
 }
 
-// usesOnlyKafkaGo relies on kafka-go sending no software name, which the other clients for Go do.
-func usesOnlyKafkaGo(u wiretap.Use) bool { return row{library: kafkaGo}.concerns(u) && u.Library == "" }
+// usesOnlyKafkaGo requires that no client has a software name, which kafka-go never sends, or the id of another library. Sarama sends its
+// name only if Config.Version is at least 2.4. kafka-go's Writer has no id by default.
+func usesOnlyKafkaGo(u wiretap.Use) bool {
+	isOther := func(id string) bool { return id != "" && !kafkaGo.MatchString(id) && !slices.Contains(u.Assignors, id) }
+	return row{library: kafkaGo}.concerns(u) && u.Library == "" && !slices.ContainsFunc(u.Clients, isOther)
+}
 
 // readsAborted requires that no other library may have read the record.
 func (s suspect) readsAborted(x Symptom) bool {

@@ -42,11 +42,16 @@ func TestKafkaGoIsBlamedOnlyWithoutAnotherLibrary(t *testing.T) {
 		send := func(req kmsg.Request) {
 			s.Tap.Sent(0, 1, wire.AppendRequest(nil, req, 1, new("app (github.com/segmentio/kafka-go)")))
 		}
+		send(&kmsg.JoinGroupRequest{Group: "g", Protocols: []kmsg.JoinGroupRequestProtocol{{Name: "range"}}})
 		send(&kmsg.FetchRequest{Version: 4, Topics: []kmsg.FetchRequestTopic{{Topic: "in"}}})
 		if b := s.Bug(symptom); b == nil || !b.Unavoidable || s.Bug(known.Symptom{AbortedIn: "other", RetriedBy: "app-2"}) != nil {
 			t.Errorf("%+v: %+v", symptom, b)
 		}
-		send(&kmsg.ApiVersionsRequest{Version: 3, ClientSoftwareName: "sarama"})
+		if symptom.AbortedIn != "" {
+			send(&kmsg.ApiVersionsRequest{Version: 3, ClientSoftwareName: "sarama"})
+		} else { // older versions send no name
+			s.Tap.Sent(0, 1, wire.AppendRequest(nil, &kmsg.MetadataRequest{}, 2, new("sarama")))
+		}
 		if b := s.Bug(symptom); b != nil {
 			t.Errorf("%+v beside sarama: %+v", symptom, b)
 		}

@@ -107,10 +107,16 @@ func UsesKafkaJS(u wiretap.Use) bool { return row{library: kafkaJS}.concerns(u) 
 // fetchInFlight is how long a fetch of the previous assignment may still return records.
 const fetchInFlight = 5 * time.Second
 
+// endsOffsetFetch reports whether librdkafka gives up an OffsetFetch after an error. It retries the other retriable ones, such as
+// COORDINATOR_LOAD_IN_PROGRESS (rd_kafka_handle_OffsetFetch).
+func endsOffsetFetch(code int16) bool {
+	return code == kerr.NotCoordinator.Code || code == kerr.CoordinatorNotAvailable.Code
+}
+
 func (s suspect) gaveUpOffsetFetch() string {
 	at, err := s.lastError(kmsg.OffsetFetch)
 	hasRecovered := s.lastEvent(history.GroupOffset) > at || s.lastEvent(history.Positioned, history.Delivered) > at+fetchInFlight
-	if at <= s.Started || !err.Retriable || hasRecovered {
+	if at <= s.Started || !endsOffsetFetch(err.Code) || hasRecovered {
 		return ""
 	}
 	return fmt.Sprintf("%s got %s for an OffsetFetch at %.3fs. librdkafka does not retry that request, so the consumer stalls "+
@@ -189,6 +195,6 @@ func (s suspect) seeksMetadata() string {
 // the evidence of gaveUpOffsetFetch advises.
 func ForcesExit(tap *wiretap.Tap, machine string, from, to time.Duration) bool {
 	return row{library: librdkafka}.concerns(tap.UseOf(machine)) && slices.ContainsFunc(tap.Errors(), func(e wiretap.ErrorSeries) bool {
-		return e.Machine == machine && e.API == kmsg.OffsetFetch.Name() && e.Within(from, to)
+		return e.Machine == machine && e.API == kmsg.OffsetFetch.Name() && endsOffsetFetch(e.Code) && e.Within(from, to)
 	})
 }

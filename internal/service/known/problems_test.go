@@ -46,6 +46,8 @@ func play(library, steps string) *known.Standstill {
 			call(3, &kmsg.SyncGroupRequest{Group: "g", MemberID: "m"}, &kmsg.SyncGroupResponse{MemberAssignment: a.AppendTo(nil)})
 		case "refused":
 			call(5, &kmsg.OffsetFetchRequest{Group: "g"}, &kmsg.OffsetFetchResponse{ErrorCode: kerr.NotCoordinator.Code})
+		case "loading":
+			call(5, &kmsg.OffsetFetchRequest{Group: "g"}, &kmsg.OffsetFetchResponse{ErrorCode: kerr.CoordinatorLoadInProgress.Code})
 		case "offsets":
 			call(5, &kmsg.OffsetFetchRequest{Group: "g"},
 				&kmsg.OffsetFetchResponse{Topics: []kmsg.OffsetFetchResponseTopic{{Topic: "in", Partitions: []kmsg.OffsetFetchResponseTopicPartition{{Partition: 1}}}}})
@@ -85,6 +87,7 @@ func TestAProblemExplainsOnlyItsOwnSymptomInItsOwnLibrary(t *testing.T) {
 		{"confluent-kafka-python", "gets-1 refused", "NOT_COORDINATOR"},
 		{"kgo", "gets-1 refused", ""},
 		{"librdkafka", "gets-1", ""},
+		{"librdkafka", "gets-1 loading", ""},
 		{"librdkafka", "gets-1 refused offsets", ""},
 		{"librdkafka", "gets-1 refused restart", ""},
 		{"librdkafka", "gets-1 commits refused", ""},
@@ -122,5 +125,13 @@ func TestAProblemExplainsOnlyItsOwnSymptomInItsOwnLibrary(t *testing.T) {
 func TestOnlyLibrdkafkaStopsAtTheFirstLoad(t *testing.T) {
 	if !known.StopsAtFirstLoad(wiretap.Use{Clients: []string{"rdkafka"}}) || known.StopsAtFirstLoad(wiretap.Use{Library: "kgo"}) {
 		t.Fail()
+	}
+}
+
+func TestOnlyAnOffsetFetchThatIsNotRetriedForcesAnExit(t *testing.T) {
+	for steps, want := range map[string]bool{"gets-1 refused": true, "gets-1 loading": false} {
+		if s := play("librdkafka", steps); known.ForcesExit(s.Tap, "app-1", 0, s.Now) != want {
+			t.Errorf("%s: want %v", steps, want)
+		}
 	}
 }
