@@ -22,6 +22,18 @@ func TestADoubtAboutAnImageMakesAPassIncomplete(t *testing.T) {
 	}
 }
 
+func TestAReplayThatOutlivesAnAcceptedFailureIsNotSaidToDiffer(t *testing.T) {
+	s, file := &spec.Spec{}, filepath.Join(t.TempDir(), "run.json")
+	text, err := json.Marshal(Record{Format: recordFormat, Faults: spec.FaultsText(s.Schedule, s.Brief), Hash: "0x1"})
+	err = errors.Join(err, os.WriteFile(file, text, 0o666))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := New(s, Options{Recorded: file}).compare(&Run{AcceptedRounds: 1}); len(got) != 1 || got[0].Code != "replay-not-compared" {
+		t.Errorf("notes: %v", got)
+	}
+}
+
 func TestAReplayWithTheSameHashNamesAChangedImage(t *testing.T) {
 	s, run, file := &spec.Spec{}, &Run{}, filepath.Join(t.TempDir(), "run.json")
 	record := Record{

@@ -98,7 +98,8 @@ func (r *Report) counts(isShort bool) (list []string) {
 	if r.Situations.Tried() > 0 {
 		list = append(list, scenarioCounts(r.Situations))
 	} else {
-		add(r.Rounds, fmt.Sprintf("%d of %s passed", r.RoundsPassed, phrase.Count(r.Rounds, "fault round")))
+		add(r.Rounds, fmt.Sprintf("%d of %s passed", r.RoundsPassed-r.acceptedRounds, phrase.Count(r.Rounds, "fault round")))
+		count(r.acceptedRounds, "accepted")
 	}
 	add(r.Untried, phrase.Count(r.Untried, "scenario")+" skipped for lack of time")
 	if r.BudgetEnded && r.Untried == 0 {

@@ -94,6 +94,8 @@ func (r *Report) compare(o *Run) []verdict.Note {
 	case was.Hash == hashText(o.Hash):
 		same := verdict.Notef("replay-identical", "this run is identical to the recorded one, bit for bit")
 		return append([]verdict.Note{same}, differs.Each(spec.CompareImages(was.Images, r.spec.RecordImages())...)...)
+	case o.AcceptedRounds > 0:
+		return []verdict.Note{verdict.Notef("replay-not-compared", "this run continued after an accepted failure, so its hash is not compared with the recorded one")}
 	}
 	now := newRecord(r.spec, o)
 	now.Environment = r.spec.RecordVariables(was.Format)

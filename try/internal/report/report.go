@@ -144,6 +144,7 @@ type Report struct {
 	options              Options
 	account              ruling.Account
 	kills                service.Kills
+	acceptedRounds       int                 // among RoundsPassed
 	unaccepted           []verdict.Shortfall // the values of Shortfalls
 	isStrict             bool                // see ApplyStrict
 	lacksTime            bool                // the budget of a merged shard has left work undone
@@ -261,6 +262,7 @@ func NotStarted() *Report {
 // Add adds a run.
 func (r *Report) Add(o *Run) {
 	r.Runs = append(r.Runs, o.Summary())
+	r.acceptedRounds += min(o.AcceptedRounds, r.passedOf(o))
 	r.Cover(o)
 	r.noteRun(o, overview.Failed)
 	r.noteShareGroups(o)

@@ -28,6 +28,8 @@ type Run struct {
 	Alone      []string // the services from which Trial has taken its second replica
 	Origin     Origin   // of a failure that was shrunk
 	Unrepeated string   // says that a failure was not seen without the aids of Trial, if that is no reason for doubt
+	// AcceptedRounds have had a failure that the baseline accepts. The run went on after it.
+	AcceptedRounds int
 
 	Roles    service.Roles     // of the brokers, before the faults
 	Owners   []service.Roles   // likewise, of the replicas of each service

@@ -60,6 +60,7 @@ func (r *run) entryOf(f ruling.Failure) baseline.Entry {
 // bookAccepted keeps the account from saying that a promise has held where its failure was accepted.
 func (r *run) bookAccepted(o *outcome) {
 	o.met = r.met
+	o.AcceptedRounds = len(xslices.Union(xslices.Map(r.met.Accepted, func(a search.Acceptance) int { return a.Round })))
 	for _, a := range r.met.Accepted {
 		for i, x := range o.Account {
 			if x.Number == a.Round && x.Promise.String() == a.Entry.Promise {
