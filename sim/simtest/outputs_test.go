@@ -16,10 +16,11 @@ func invoicing(early bool, check func(*simtest.Effects, simtest.Records)) func(*
 		c.Service("billing", 1, func(p *simtest.Process) error {
 			in, out := p.GroupConsumer("billing", "orders", simtest.Earliest, simtest.ManualCommit), p.Producer()
 			for {
-				for _, order := range in.Poll(time.Second) {
+				orders := in.Poll(time.Second)
+				for _, order := range orders {
 					out.Send("events", order.Value, "invoiced")
 					c.Await(out.Settled())
-					if early {
+					if early && len(orders) == 1 {
 						in.Commit()
 					}
 					if strings.ContainsAny(order.Value, "369") {
