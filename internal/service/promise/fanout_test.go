@@ -25,7 +25,7 @@ func shop(kind Kind, run int, orders ...string) *Check {
 		for k, word := range strings.Fields(words) {
 			word, failed := strings.CutPrefix(word, "-")
 			content := fmt.Sprintf("%s %s at 2027-01-05T03:%02d:%02dZ id %d", word, id, run, k, 10_000_000*run+log.added)
-			calls[id] = append(calls[id], Call{Content: content, Effect: !failed})
+			calls[id] = append(calls[id], Call{At: at, Content: content, Effect: !failed})
 			if !failed {
 				log.Add(Effect{ID: id, Content: content, Machine: "app-1", At: at + time.Millisecond})
 			}

@@ -22,7 +22,7 @@ type outputEvidence struct {
 	outputs      map[string][]Effect
 
 	written    map[string][]Effect // the outputs with their writers, in the order of time
-	attempts   map[string][]Output
+	attempts   map[string]Records
 	deliveries map[position][]*ClientEvent
 	revoked    []*ClientEvent
 }
@@ -32,7 +32,7 @@ func (e *outputEvidence) read() {
 		return
 	}
 	b, sent := e.check, e.check.Sent()
-	e.written, e.attempts, e.deliveries = map[string][]Effect{}, map[string][]Output{}, e.w.deliveries()
+	e.written, e.attempts, e.deliveries = map[string][]Effect{}, map[string]Records{}, e.w.deliveries()
 	e.revoked = e.w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Revoked || k == history.Lost })
 	all, topics := xslices.Filter(b.spread(), func(x Effect) bool { return isOwn(x) && e.outputs[x.ID] != nil }), map[string]bool{}
 	for _, x := range all {
@@ -43,7 +43,7 @@ func (e *outputEvidence) read() {
 	}
 	for _, x := range xslices.Filter(sent, func(x Record) bool { return topics[x.Topic] && b.IDs != nil }) {
 		for _, id := range b.IDs(x) {
-			e.attempts[id] = append(e.attempts[id], Output{Topic: x.Topic, Content: contentOf(x)})
+			e.attempts[id] = append(e.attempts[id], x)
 		}
 	}
 }
@@ -79,17 +79,42 @@ func (e *outputEvidence) spansDeliveries(r Record) bool {
 // then don't show how often that service got the work.
 func (e *outputEvidence) isIndirect(r Record) bool {
 	e.read()
-	own := e.written[r.ID()]
-	return !slices.ContainsFunc(e.deliveries[placeOf(r)], func(d *ClientEvent) bool { return d.Machine == own[len(own)-1].Machine })
+	return !slices.ContainsFunc(e.deliveries[placeOf(r)], func(d *ClientEvent) bool { return d.Machine == e.lastOutput(r).Machine })
+}
+
+func (e *outputEvidence) lastOutput(r Record) Effect {
+	return e.written[r.ID()][len(e.written[r.ID()])-1]
+}
+
+// lastTry returns the machine and the time of the delivery that has led to a record's last output.
+func (e *outputEvidence) lastTry(r Record) (consumer string, from time.Duration) {
+	last := e.lastOutput(r)
+	consumer, from = last.Machine, r.At
+	if r.IsRequest() {
+		consumer, from = cmp.Or(r.sent.broker, consumer), r.sent.at
+	}
+	for i, d := range e.deliveries[placeOf(r)] {
+		if d.At <= last.At && (i == 0 || !e.check.Untimed) { // a row has only the time at which it was found
+			consumer, from = d.Machine, d.At
+		}
+	}
+	return consumer, from
 }
 
 // showsLoss reports whether a missing output was attempted, or the record was interrupted.
 func (e *outputEvidence) showsLoss(r Record, d difference, words constants) bool {
 	e.read()
 	id, b := r.ID(), e.check
-	tried := e.attempts[id]
+	// Only the last try counts: after a redelivery, the service may rightly decide against an output that it had attempted.
+	_, from := e.lastTry(r)
+	var tried []Output
+	for _, x := range xslices.Filter(e.attempts[id], func(x Record) bool { return x.sent.at >= from }) {
+		tried = append(tried, Output{Topic: x.Topic, Content: contentOf(x)})
+	}
 	if b.Calls != nil {
-		tried = append(xslices.Map(b.Calls(id), func(c Call) Output { return Output{Content: c.Content} }), tried...)
+		for _, c := range xslices.Filter(b.Calls(id), func(c Call) bool { return c.At >= from }) {
+			tried = append(tried, Output{Content: c.Content})
+		}
 	}
 	// A failed attempt at an output that has succeeded later may differ from it by a timestamp.
 	key := words.signer(r)
@@ -117,16 +142,8 @@ const (
 // wasInterrupted reports whether a process ended or lost the partition while it worked on a record, and nothing else explains the
 // missing output.
 func (e *outputEvidence) wasInterrupted(r Record, need int) bool {
-	story, last := recordStory{faults: e.faults, check: e.check}, e.written[r.ID()][len(e.written[r.ID()])-1]
-	consumer, from := last.Machine, r.At
-	if r.IsRequest() {
-		consumer, from = cmp.Or(r.sent.broker, consumer), r.sent.at
-	}
-	for i, d := range e.deliveries[placeOf(r)] {
-		if d.At <= last.At && (i == 0 || !e.check.Untimed) { // a row has only the time at which it was found
-			consumer, from = d.Machine, d.At
-		}
-	}
+	story, last := recordStory{faults: e.faults, check: e.check}, e.lastOutput(r)
+	consumer, from := e.lastTry(r)
 	if e.check.Untimed {
 		last.At = from
 	}

@@ -86,7 +86,7 @@ func (s testService) picks(order *kgo.Record) (list []*kgo.Record) {
 	case s.is("declines-late") && time.Since(order.Timestamp) > 3*time.Second:
 		items = []string{"declined"}
 	case s.is("hurries") && time.Since(order.Timestamp) > 3*time.Second:
-		items = items[:1]
+		items = items[2:]
 	}
 	for _, item := range items {
 		value := fmt.Sprintf(`{"order":%q,"item":%q,"at":%d}`, order.Key, item, time.Now().UnixNano())

@@ -24,7 +24,7 @@ func TestARecordNeedsAllItsOutputs(t *testing.T) {
 		"once allows fewer":        {"rarely-fewer", "once", cli.ExitPass, "verdict: pass"},
 		"another outcome":          {"declines-late", "at-least-once", cli.ExitPass, "remarks: [{code: other-outcome}]"},
 		"nothing shows why":        {"hurries", "at-least-once", cli.ExitFail, "remarks: [{code: missing-output, subject: invoices}]"},
-		"a cache decides":          {"announces", "at-least-once", cli.ExitPass, "remarks: [{code: outputs-not-counted}]"},
+		"a cache decides":          {"announces", "at-least-once", cli.ExitPass, "verdict: pass"},
 		"once allows them":         {"", "once", cli.ExitPass, "verdict: pass"},
 		"another topic":            {"audits-late", "at-least-once", cli.ExitFail, "remarks: [{code: unguarded-loss, subject: 'dead, consumed, after a crash'}]"},
 	} {
@@ -35,6 +35,21 @@ func TestARecordNeedsAllItsOutputs(t *testing.T) {
 			trytest.ExpectJSON(t, code, output, c.code, c.want)
 		})
 	}
+}
+
+func TestAnOutputThatDependsOnACacheMayBeMissing(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	code, output := trials.Service(t, "--out,invoices,--strict,--faults,brief: 0s stop app-1 for 9s", "picks announces")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{code: outputs-not-counted}]")
+}
+
+func TestAnAttemptBeforeARedeliveryProvesNoLoss(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	const faults = "brief: 1s hold produce from app-1 for 7s; 7.5s reset app-1 | rest; 7.5s kill app-1 for 1s"
+	code, output := trials.Service(t, "--out,invoices,--faults,"+faults, "picks hurries")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{code: missing-output}]")
 }
 
 func TestFewerOutputsAfterARolloutGetANote(t *testing.T) {
