@@ -101,6 +101,15 @@ func TestARecordIsComparedWithItself(t *testing.T) {
 	}
 }
 
+func TestAnInterruptionProvesNothingIfOtherRecordsLackTheOutputToo(t *testing.T) {
+	w, all := &Witness{Tap: wiretap.New()}, shop(AtLeastOnce, 2, "paid pushed", "paid pushed", "paid pushed", "paid pushed")
+	b, faults := shop(AtLeastOnce, 1, "paid pushed", "paid", "paid pushed", "paid"), Faults{{At: clock.Instant(40*time.Second + 5*time.Millisecond), Text: "kill app-1"}}
+	b.Compared = b.CompareOutputs(w, faults, dependency{}, func(bool) Reference { return all.Reference(w) })
+	if b.Broken() || b.MissingOutputs("") == nil {
+		t.Errorf("want only a warning; the symptom is %q", b.symptom)
+	}
+}
+
 func TestOutputsThatDifferInComputedValuesAreAllRequired(t *testing.T) {
 	w, all := &Witness{Tap: wiretap.New()}, shop(AtLeastOnce, 2, "rate rate", "rate rate", "rate rate")
 	b := shop(AtLeastOnce, 1, "rate rate", "rate rate", "rate -rate")

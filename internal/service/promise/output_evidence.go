@@ -101,8 +101,8 @@ func (e *outputEvidence) lastTry(r Record) (consumer string, from time.Duration)
 	return consumer, from
 }
 
-// showsLoss reports whether a missing output was attempted, or the record was interrupted.
-func (e *outputEvidence) showsLoss(r Record, d difference, words constants) bool {
+// wasAttempted reports whether the service tried to write an output that a record lacks.
+func (e *outputEvidence) wasAttempted(r Record, d difference, words constants) bool {
 	e.read()
 	id, b := r.ID(), e.check
 	// Only the last try counts: after a redelivery, the service may rightly decide against an output that it had attempted.
@@ -129,7 +129,7 @@ func (e *outputEvidence) showsLoss(r Record, d difference, words constants) bool
 	isFailedWrite := func(x *wiretap.Statement) bool {
 		return x.Writes && !x.Took() && (HasID(id, x.Text) || HasID(id, x.Args...))
 	}
-	return slices.ContainsFunc(tried, isMissing) || b.Untimed && slices.ContainsFunc(e.w.Tap.Stores.Statements, isFailedWrite) || e.wasInterrupted(r, d.need)
+	return slices.ContainsFunc(tried, isMissing) || b.Untimed && slices.ContainsFunc(e.w.Tap.Stores.Statements, isFailedWrite)
 }
 
 const (
@@ -142,6 +142,7 @@ const (
 // wasInterrupted reports whether a process ended or lost the partition while it worked on a record, and nothing else explains the
 // missing output.
 func (e *outputEvidence) wasInterrupted(r Record, need int) bool {
+	e.read()
 	story, last := recordStory{faults: e.faults, check: e.check}, e.lastOutput(r)
 	consumer, from := e.lastTry(r)
 	if e.check.Untimed {

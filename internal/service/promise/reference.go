@@ -169,16 +169,33 @@ func (c *outputComparer) compare(records Records, references References) {
 	if len(short) == 0 {
 		return
 	}
-	varying := c.varyingTypes(records, reference, references(true))
+	c.weigh(short, c.varyingTypes(records, reference, references(true)))
+}
+
+// weigh decides which of the records that lack an output have lost it.
+func (c *outputComparer) weigh(short Records, varying map[Output]bool) {
+	var interrupted Records
+	omitted := map[Output]bool{} // the types that the service also leaves out when nothing interrupts it
 	for _, r := range short {
 		d := c.byID[r.ID()]
-		reliable := xslices.Filter(d.missing, func(x Output) bool { return !varying[c.words.typeOf(x)] })
-		if len(reliable) == 0 {
+		switch d.missing = xslices.Filter(d.missing, func(x Output) bool { return !varying[c.words.typeOf(x)] }); {
+		case len(d.missing) == 0:
 			d.verdict = outputVaries
-		} else if d.missing = reliable; len(c.outputs[r.ID()]) > 0 && (c.Unguarded || c.evidence.showsLoss(r, d, c.words)) {
+		case len(c.outputs[r.ID()]) == 0: // it is simply lost
+		case c.Unguarded || c.evidence.wasAttempted(r, d, c.words):
 			d.verdict = outputLost
+		case c.evidence.wasInterrupted(r, d.need):
+			interrupted = append(interrupted, r)
+		default:
+			omitted[c.words.typeOf(d.missing[0])] = true
 		}
 		c.byID[r.ID()] = d
+	}
+	for _, r := range interrupted {
+		if d := c.byID[r.ID()]; !omitted[c.words.typeOf(d.missing[0])] {
+			d.verdict = outputLost
+			c.byID[r.ID()] = d
+		}
 	}
 }
 
