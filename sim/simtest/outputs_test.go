@@ -14,13 +14,12 @@ func invoicing(early bool, check func(*simtest.Effects, simtest.Records)) func(*
 	return func(c *simtest.Cluster) {
 		events := c.Topic("events", simtest.Key)
 		c.Service("billing", 1, func(p *simtest.Process) error {
-			in, out := p.GroupConsumer("billing", "orders", simtest.Earliest, simtest.ManualCommit), p.Producer()
+			in, out := p.GroupConsumer("billing", "orders", simtest.Earliest, simtest.ManualCommit, oneAtATime), p.Producer()
 			for {
-				orders := in.Poll(time.Second)
-				for _, order := range orders {
+				for _, order := range in.Poll(time.Second) {
 					out.Send("events", order.Value, "invoiced")
 					c.Await(out.Settled())
-					if early && len(orders) == 1 {
+					if early {
 						in.Commit()
 					}
 					if strings.ContainsAny(order.Value, "369") {
@@ -39,6 +38,8 @@ func invoicing(early bool, check func(*simtest.Effects, simtest.Records)) func(*
 		check(events, c.Acked("orders"))
 	}
 }
+
+func oneAtATime(cfg *simtest.GroupConfig) { cfg.Consumer.MaxPollRecords = 1 }
 
 var invoicingTopics = []simtest.Topic{{Name: "orders"}, {Name: "events"}}
 
