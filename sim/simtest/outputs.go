@@ -177,7 +177,7 @@ func (c *Cluster) noteOutputs(b *promise.Check) {
 	if c.live != nil && len(b.Records) > 0 {
 		found = append(found, c.disturbances().Duplicates(b, c.saw, c.db.committed())...)
 	}
-	notes := b.OutputNotes("it has no fault-free run with the same records")
+	notes := rounds.OutputNotes(b, "it has no fault-free run with the same records")
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.seen.Repaired.Notes = append(c.seen.Repaired.Notes, notes...)

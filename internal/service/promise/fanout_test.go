@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/internal/verdict"
 	"trial/internal/wiretap"
 )
 
@@ -133,7 +132,7 @@ func TestWithoutAReferenceOnceAllowsNoFurtherOutput(t *testing.T) {
 	b := shop(Once, 1, "paid", "paid", "paid refunded")
 	b.Fanout = Fanout{Most: 1}
 	b.Compared = b.CompareOutputs(&Witness{Tap: wiretap.New()}, nil, dependency{}, func(bool) Reference { return nil })
-	if !b.Broken() || !slices.ContainsFunc(b.OutputNotes(""), func(n verdict.Note) bool { return n.Code == NotCounted }) {
+	if !b.Broken() || !slices.ContainsFunc(b.OutputNotes(""), func(n Remark) bool { return n.Code == notCounted }) {
 		t.Errorf("the symptom is %q, and the notes are %v", b.symptom, b.OutputNotes(""))
 	}
 }

@@ -2,10 +2,10 @@ package promise
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"trial/internal/phrase"
-	"trial/internal/verdict"
 )
 
 // Suspicion is a warning about a check that has passed.
@@ -18,8 +18,9 @@ type Suspicion struct {
 
 // The codes of the notes about outputs.
 const (
-	NotCounted   = "outputs-not-counted"
-	otherOutcome = "other-outcome"
+	notCounted       Code = "outputs-not-counted"
+	additionalOutput Code = "additional-output"
+	OtherOutcome     Code = "other-outcome"
 )
 
 // lookAlike explains a failure of once that may be a false alarm.
@@ -56,19 +57,17 @@ func (b *Check) MissingOutputs(advice string) *Suspicion {
 
 // OutputNotes describes the differences that are neither failures nor warnings. A note names no record, so that all runs share it.
 // whyIncomplete says why a reference may be missing.
-func (b *Check) OutputNotes(whyIncomplete string) (notes []verdict.Note) {
+func (b *Check) OutputNotes(whyIncomplete string) (notes []Remark) {
 	has := func(v outputVerdict) bool { _, n := b.firstWith(v); return n > 0 }
-	if b.Compared.Incomplete {
-		notes = append(notes, verdict.Notef(NotCounted, "records have different numbers of outputs in %s, and Trial can't tell whether any are missing, because %s", b.Name, whyIncomplete))
+	note := func(applies bool, code Code, format string) {
+		if applies {
+			notes = append(notes, Remark{Code: code, Text: strings.Replace(format, "%s", b.Name, 1)})
+		}
 	}
-	if has(outputVaries) {
-		notes = append(notes, verdict.Notef(NotCounted, "some records lack an output in %s that they have without faults. Trial accepts that, because it varies between fault-free runs too", b.Name))
-	}
-	if has(outputReplaced) {
-		notes = append(notes, verdict.Detailf(otherOutcome, "under faults, some records had another outcome in %s than without faults", b.Name))
-	}
-	if has(outputAdded) && b.forbidsRepeats() {
-		notes = append(notes, verdict.Notef(otherOutcome, "under faults, some records had an additional output in %s. It differs from their usual ones and came from the same delivery, so once allows it", b.Name))
-	}
+	note(b.Compared.Incomplete, notCounted, "records have different numbers of outputs in %s, and Trial can't tell whether any are missing, because "+whyIncomplete)
+	note(has(outputVaries), notCounted, "some records lack an output in %s that they have without faults. Trial accepts that, because it varies between fault-free runs too")
+	note(has(outputReplaced), OtherOutcome, "under faults, some records had another outcome in %s than without faults")
+	note(has(outputAdded) && b.forbidsRepeats(), additionalOutput,
+		"under faults, some records had an additional output in %s. It differs from their usual ones and came from the same delivery, so once allows it")
 	return notes
 }

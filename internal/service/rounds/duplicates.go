@@ -9,6 +9,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
+	"trial/internal/verdict"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
@@ -48,6 +49,13 @@ func (d Disturbances) HitOthers(except []string, from, to time.Duration) bool {
 		return !slices.Contains(except, node) && !slices.Contains(except, promise.ServiceOf(node))
 	}
 	return slices.ContainsFunc(d.between(from, to), func(f loggedFault) bool { return !service.IsEvent(f.Fault) && slices.ContainsFunc(f.nodes, isOther) })
+}
+
+// OutputNotes returns promise.Check.OutputNotes. Another outcome needs no action, so only a verbose report shows it.
+func OutputNotes(b *promise.Check, whyIncomplete string) []verdict.Note {
+	return xslices.Map(b.OutputNotes(whyIncomplete), func(x promise.Remark) verdict.Note {
+		return verdict.Note{Code: string(x.Code), Text: x.Text, Verbose: x.Code == promise.OtherOutcome}
+	})
 }
 
 // Warning returns a suspicion as a warning of some kind, or none for nil.

@@ -19,7 +19,7 @@ func CompareOutputs(r Run, f Flow, d rounds.Disturbances, references promise.Ref
 
 // OutputNotes is promise.Check.OutputNotes.
 func OutputNotes(r Run, f Flow, whyIncomplete string) []verdict.Note {
-	return f.check(r).OutputNotes(whyIncomplete)
+	return rounds.OutputNotes(f.check(r), whyIncomplete)
 }
 
 // MissingOutputs returns the warning about records that lack an output for no visible reason.

@@ -99,7 +99,7 @@ func (r *Report) counts(isShort bool) (list []string) {
 		list = append(list, scenarioCounts(r.Situations))
 	} else {
 		add(r.Rounds, fmt.Sprintf("%d of %s passed", r.RoundsPassed-r.acceptedRounds, phrase.Count(r.Rounds, "fault round")))
-		count(r.acceptedRounds, "accepted")
+		add(r.acceptedRounds, fmt.Sprint(r.acceptedRounds, " accepted"))
 	}
 	add(r.Untried, phrase.Count(r.Untried, "scenario")+" skipped for lack of time")
 	if r.BudgetEnded && r.Untried == 0 {
