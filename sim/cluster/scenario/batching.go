@@ -69,3 +69,17 @@ func drawLightLoad(p *plan.Plan, s *engine.Stream) {
 		}
 	}
 }
+
+// fitCoordinatorWrites lets the writes of coordinators outlast the fetch of a follower that waits for more bytes. If each write times
+// out, a share group never gets its partitions, and a transaction never commits its offsets.
+func fitCoordinatorWrites(p *plan.Plan) {
+	if p.SettingOr("replica.fetch.min.bytes", 1) <= 1 {
+		return
+	}
+	least := 3 * p.SettingOr("replica.fetch.wait.max.ms", 500)
+	for _, key := range []string{"offsets.commit.timeout.ms", "share.coordinator.write.timeout.ms"} {
+		if p.SettingOr(key, least) < least {
+			p.Set(key, strconv.FormatInt(least, 10))
+		}
+	}
+}

@@ -116,7 +116,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	}
 	drawLastFeatures(&p, sc, &o)
 	if len(o.Set) == 0 {
-		fitShareWrites(&p)
+		fitCoordinatorWrites(&p)
 	}
 	if len(o.Set) == 0 && o.Engine == nil { // the table is that of Trial's engine, and a synonym could replace a config of the caller
 		sc.maybe(withTableConfigs, &p, drawConfigs)
@@ -193,7 +193,7 @@ func drawBase(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 func Refit(p *plan.Plan) {
 	fitRenewals(p)
 	fitAssignors(p)
-	fitShareWrites(p)
+	fitCoordinatorWrites(p)
 	if wrongClocks(p) {
 		p.Settings = slices.DeleteFunc(p.Settings, func(c plan.Setting) bool { return c.Key == producerExpiration })
 	}

@@ -97,20 +97,6 @@ func shareSettings(p *plan.Plan, s *engine.Stream) (lock int64) {
 	return set(group+"record.lock.duration.ms", 1000, 4000)
 }
 
-// fitShareWrites lets the writes of coordinators outlast the fetch of a follower that waits for more bytes. If each write times
-// out, a share group never gets its partitions.
-func fitShareWrites(p *plan.Plan) {
-	if !p.Shares() || p.SettingOr("replica.fetch.min.bytes", 1) <= 1 {
-		return
-	}
-	least := 3 * p.SettingOr("replica.fetch.wait.max.ms", 500)
-	for _, key := range []string{"offsets.commit.timeout.ms", "share.coordinator.write.timeout.ms"} {
-		if p.SettingOr(key, least) < least {
-			p.Set(key, strconv.FormatInt(least, 10))
-		}
-	}
-}
-
 // addShareClient adds a client of a share group. It works on after the faults.
 func addShareClient(p *plan.Plan, s *engine.Stream, role workload.Role, group int) *plan.Client {
 	c := administrator(p, s)
