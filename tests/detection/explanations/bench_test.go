@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
 
+	"trial/internal/xslices"
 	"trial/tests/internal/suite"
 	"trial/tests/internal/usertest"
 )
@@ -75,17 +75,24 @@ func (b *bench) cases(t *testing.T, s service) []string {
 	if err == nil {
 		return strings.Split(strings.TrimSpace(string(data)), "\n")
 	}
-	var failing []string
+	var found []string
 	for _, c := range s.search(t, b, s.name) {
-		if !slices.Contains(failing, c) && b.report(t, s, c).Failed {
-			failing = append(failing, c)
-		}
+		found = xslices.AppendNew(found, c)
 	}
-	if len(failing) == 0 {
+	if len(found) == 0 {
 		t.Fatal("the search found no failure")
 	}
-	usertest.Must(t, os.WriteFile(file, []byte(strings.Join(failing, "\n")+"\n"), 0o666))
-	return failing
+	usertest.Must(t, os.WriteFile(file, []byte(strings.Join(found, "\n")+"\n"), 0o666))
+	return found
+}
+
+// spread returns at most n cases, evenly spaced.
+func spread(cases []string, n int) (list []string) {
+	n = min(n, len(cases))
+	for i := range n {
+		list = append(list, cases[i*len(cases)/n])
+	}
+	return list
 }
 
 // The groups of services.

@@ -1,8 +1,9 @@
 // Package explanations measures how often a report names the right cause and the right line. Each faulty example service has one
 // known bug, so its reports can be graded by their codes; truth_test.go says what is true of each service.
 //
-// testdata/cases has the seeds and faults with which each service has failed, and a measurement replays them without shrinking.
-// If a change of timing makes many of them pass, delete the service's file, and the next measurement searches again:
+// testdata/cases has the seeds and faults with which each service has failed, and a measurement replays up to ten of each service
+// without shrinking. If a change of timing makes many of them pass, delete the service's file, and the next measurement
+// searches again:
 //
 //   - simrun try runs for 45 seconds with --keep-going. The faults of the failing scenarios are then tried with further seeds.
 //   - A Go test runs all its scenarios and seeds.
@@ -55,12 +56,15 @@ func installClients(t *testing.T, b *bench) {
 	t.Setenv("PATH", dir+"/bin:"+os.Getenv("PATH"))
 }
 
+// mostCases limits the cost of a service, and its weight in the table. Some services fail in 40 scenarios, and others in one.
+const mostCases = 10
+
 func TestAllServices(t *testing.T) {
 	b := benchOf(t)
 	installClients(t, b)
 	names := xslices.Map(services, func(s service) string { return s.name })
 	rows, whole := detect.Rows(t, names, func(t *testing.T, i int) []report {
-		cases := b.cases(t, services[i])
+		cases := spread(b.cases(t, services[i]), mostCases)
 		reports := failingReports(t, b, services[i], cases)
 		if 2*len(reports) < len(cases) {
 			t.Errorf("only %d of %d cases still fail; delete %s.txt in testdata/cases", len(reports), len(cases), names[i])
@@ -87,13 +91,12 @@ func TestAllServices(t *testing.T) {
 var sample = []string{"fetch-error", "pool-commit", "split-event", "try-blackout",
 	"commit-after-work", "commit-before-work", "removed-member-writes", "run-retention", "run-compaction", "run-unclean-election"}
 
-// .ci/run runs this test. It replays the first cases of each service in the sample.
+// .ci/run runs this test. It replays a few cases of each service in the sample.
 func TestASample(t *testing.T) {
 	const casesEach = 3
 	b, total := benchOf(t), tally{}
 	for _, s := range xslices.Filter(services, func(s service) bool { return slices.Contains(sample, s.name) }) {
-		cases := b.cases(t, s)
-		for _, r := range failingReports(t, b, s, cases[:min(len(cases), casesEach)]) {
+		for _, r := range failingReports(t, b, s, spread(b.cases(t, s), casesEach)) {
 			total.add(s, r)
 		}
 	}

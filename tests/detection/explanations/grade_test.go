@@ -66,7 +66,9 @@ func (x tally) add(s service, r report) {
 		x[row] = c
 	}
 	count(allCauses, s.gradeCause(r))
-	if r.Code != "" {
+	if strings.HasPrefix(r.Code, "redelivered-") {
+		count("redelivered-*", s.gradeCause(r))
+	} else if r.Code != "" {
 		count(r.Code, s.gradeCause(r))
 	}
 	if _, isGoTest := s.tester.(goTest); !isGoTest {
