@@ -237,7 +237,7 @@ func (e *Effects) report(compare func() *promise.Check) {
 		c.reviewOutage(compare)
 		return
 	}
-	b.Crashes = crashesOf(c.hosted())
+	b.Crashes, b.Transactions = crashesOf(c.hosted()), c.db.committed()
 	defer c.own()()
 	c.mu.Lock()
 	faults := c.script.story

@@ -5,6 +5,8 @@ import (
 	"math/big"
 	"slices"
 	"time"
+
+	"trial/internal/wiretap"
 )
 
 // Kind is what a service guarantees for its effects.
@@ -36,6 +38,8 @@ type Check struct {
 	// was there last.
 	Stores   []string
 	LastSeen map[string]time.Duration
+	// Transactions are the committed ones of a database that the tap does not see.
+	Transactions []*wiretap.Statement
 	// Lacking are the topics that lack records of a run without faults.
 	Lacking []string
 	// Crashes are the ends of programs that no fault has caused.

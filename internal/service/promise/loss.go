@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"trial/checks/history"
@@ -162,7 +163,15 @@ func (s *recordStory) withoutAttempt(machine string) (Loss, reason) {
 	if s.check.Output != "" || s.check.lacksPart() {
 		unseen = machine + " " + releaseVerbs[t.Release.Via] + " without sending the missing output"
 	}
+	marker := xslices.Find(s.check.Transactions, func(x **wiretap.Statement) bool {
+		return names(*x, t.ID) && s.firstEnd((*x).Machine, (*x).Sent) < min((*x).Sent+recently, t.From)
+	})
 	switch {
+	case marker != nil && !t.Release.Early:
+		x := *marker
+		s.tell(x.Sent, s.statementData(EvStatement, x), "%s committed a database transaction that set (%s)", x.Machine, strings.Join(s.values(x.Args, t.ID), ", "))
+		s.told.releaseDoubt = ""
+		return GivenUp, s.markedBy(x)
 	case t.Release.Early:
 		return CommittedEarly, s.releasedEarly(machine)
 	case t.Ended > 0 && t.Ended < t.Release.At+lingering && s.w.Rerun != RerunLost: // the record may have been in flight, or dropped

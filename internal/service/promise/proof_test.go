@@ -13,6 +13,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
 
@@ -107,6 +108,16 @@ func TestAMarkerIsBlamedAlthoughTheLastStatementOnlyReadsIt(t *testing.T) {
 	s.fault("kill app-1 for 1s", time.Second)
 	s.fetch("app-2", 1)
 	s.redis("app-2", ":1", "EXISTS", "b")
+	s.commit("app-2", 2, 0)
+	cites(t, s.broken(AtLeastOnce), whyMarkedEarly, EvStatement, EvFault)
+}
+
+func TestAMarkerInTheSimulatedDatabaseIsBlamed(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	s.check.Transactions = []*wiretap.Statement{{Machine: "app-1", Sent: s.now + 2*latency, Writes: true, Args: []string{"b", "seen"}}}
+	s.fault("kill app-1 for 1s", time.Second)
+	s.fetch("app-2", 1)
 	s.commit("app-2", 2, 0)
 	cites(t, s.broken(AtLeastOnce), whyMarkedEarly, EvStatement, EvFault)
 }

@@ -209,14 +209,19 @@ func (s *recordStory) stored(id string) bool {
 		s.blameStatement(all[i], "the statement that stored "+id+" before the record had its effect")
 		s.trail.Marked = true
 		if i == lastIndex(all, (*wiretap.Statement).Took) { // otherwise the work on the record went on
-			s.marked = reasonf(whyMarkedEarly, "%s committed a database write for the record and %s before the %s existed; nothing made up for it afterwards",
-				all[i].Machine, s.howEnded(all[i].Machine, s.firstEnd(all[i].Machine, all[i].Sent)), s.effectNoun())
+			s.marked = s.markedBy(all[i])
 		}
 	}
 	if !s.w.Tap.Stores.Partial {
 		s.fact(factNoStatement, "no statement after %s mentions %s in its text, parameters or result", When(last.Sent), id)
 	}
 	return true
+}
+
+// markedBy returns the reason for a loss whose process ended right after a write that marked the record as done.
+func (s *recordStory) markedBy(x *wiretap.Statement) reason {
+	return reasonf(whyMarkedEarly, "%s committed a database write for the record and %s before the %s existed; nothing made up for it afterwards",
+		x.Machine, s.howEnded(x.Machine, s.firstEnd(x.Machine, x.Sent)), s.effectNoun())
 }
 
 // cameAgain reports whether a machine could still have finished the record of the story after a statement: the record was delivered
