@@ -84,6 +84,9 @@ func (t *Tap) fetched(at time.Duration, k readerKey, next int64, committed bool,
 		if next >= batch.NextOffset() {
 			continue
 		}
+		if batch.Control() {
+			t.Markers = append(t.Markers, Marker{at, t.Machine(&history.Event{Client: k.client}), k.p, batch.LastOffset()})
+		}
 		if !r.skips(batch) {
 			_ = batch.Each(func(x record.Record) error { // compaction leaves gaps in a batch
 				if x.Offset >= next {
@@ -98,6 +101,14 @@ func (t *Tap) fetched(at time.Duration, k readerKey, next int64, committed bool,
 		next = batch.NextOffset()
 		t.readers[k] = next
 	}
+}
+
+// Marker is a transaction marker in a fetch response. A consumer must not pass it to its user.
+type Marker struct {
+	At      time.Duration
+	Machine string
+	Partition
+	Offset int64
 }
 
 // reading follows a consumer through the transactions in fetched batches.

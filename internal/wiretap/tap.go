@@ -26,6 +26,8 @@ type Tap struct {
 	History history.History
 	// Shares has what the clients observed of share groups. PartitionOf and MachineOf translate its ids.
 	Shares Shares
+	// Markers has the transaction markers that clients have fetched, in the order of time.
+	Markers []Marker
 	// Stores has the statements that clients have sent to databases.
 	Stores Stores
 	// KeepBatches keeps the batches for SentBatches and AckedBatches, and the statements of Stores.

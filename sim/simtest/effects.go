@@ -150,6 +150,7 @@ func (e *Effects) Within(d time.Duration, of Records) {
 		return b
 	})
 	e.keepReference(records)
+	e.c.awaitCommits(records)
 }
 
 func (e *Effects) check(p promise.Kind, records Records) {
@@ -167,6 +168,9 @@ func (e *Effects) awaitAndReport(waitFor, p promise.Kind, of promise.Records) {
 	}
 	e.keepReference(of)
 	e.report(func() *promise.Check { return e.compare(p, of) })
+	if p != promise.AtMostOnce && p != promise.InOrderByKey {
+		e.c.awaitCommits(of)
+	}
 }
 
 func (e *Effects) compare(p promise.Kind, of promise.Records) *promise.Check {

@@ -177,11 +177,39 @@ func (c *Cluster) noteOutputs(b *promise.Check) {
 	if c.live != nil && len(b.Records) > 0 {
 		found = append(found, c.disturbances().Duplicates(b, c.saw, c.db.committed())...)
 	}
+	var disturbed time.Duration
+	if s := c.situation; s != nil && !s.odd && len(s.Injections) > 0 {
+		disturbed = s.Injections[0].Due
+	}
+	found = append(found, rounds.Warning(exits.PhantomInput, b.Phantoms(c.saw, b.Strays(), disturbed))...)
 	notes := rounds.OutputNotes(b, "it has no fault-free run with the same records")
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.seen.Repaired.Notes = append(c.seen.Repaired.Notes, notes...)
+	c.warn(found)
+}
+
+// warn adds warnings to the run. The caller holds c.mu.
+func (c *Cluster) warn(found []exits.Warning) {
 	for _, w := range found {
 		(*exits.Told)(&c.seen.Repaired.Outputs).Add(w)
 	}
+}
+
+// awaitCommits follows a check that has found the effects of some records, and waits if a partition looks stuck.
+func (c *Cluster) awaitCommits(of promise.Records) {
+	if c.Failed() || len(c.hosted()) == 0 {
+		return
+	}
+	leave := c.own()
+	stuck := c.saw.AwaitCommits(of, func(d time.Duration) bool {
+		leave()
+		c.judge(c.runFor(d))
+		leave = c.own()
+		return true
+	})
+	leave()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.warn(rounds.Warning(exits.StuckCommit, stuck))
 }

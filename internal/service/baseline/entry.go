@@ -84,7 +84,7 @@ const (
 // warnings are the kinds of mistakes in runs that have kept their promises.
 var warnings = []promise.Symptom{Misplaced, Incomplete, promise.Symptom(exits.Crash), promise.Symptom(exits.HangingStop), promise.Symptom(exits.Standstill),
 	promise.Symptom(exits.NeedlessExit), promise.Symptom(exits.DataRace), promise.Symptom(exits.Duplicates), promise.Symptom(exits.SideLoss),
-	promise.Symptom(exits.MissingOutput)}
+	promise.Symptom(exits.MissingOutput), promise.Symptom(exits.PhantomInput), promise.Symptom(exits.StuckCommit)}
 
 // FailsNoRun reports whether the mistake is a warning about a run that has kept its promises.
 func (e Entry) FailsNoRun() bool { return slices.Contains(warnings, e.Kind) }

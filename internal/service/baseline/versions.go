@@ -14,7 +14,7 @@ import (
 var laterChecks = map[promise.Symptom]int{
 	Incomplete: 2, promise.Symptom(exits.NeedlessExit): 2, promise.Symptom(exits.DataRace): 2,
 	promise.Symptom(exits.Duplicates): 3, promise.Symptom(exits.SideLoss): 3,
-	promise.Symptom(exits.MissingOutput): 4,
+	promise.Symptom(exits.MissingOutput): 4, promise.Symptom(exits.PhantomInput): 4, promise.Symptom(exits.StuckCommit): 4,
 }
 
 func checkVersion(kind promise.Symptom) int { return max(laterChecks[kind], 1) }

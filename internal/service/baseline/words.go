@@ -21,7 +21,7 @@ var (
 		Misplaced: "writes to a wrong topic or partition", Incomplete: "has a coverage gap", "crash": "crashes",
 		"hanging-stop": "hangs during graceful shutdown", "standstill": "stalls for too long", "exit": "exits during transient faults", "data-race": "has a data race",
 		"avoidable-duplicates": "duplicates outputs needlessly", "unguarded-loss": "loses outputs that no guarantee covers",
-		"missing-output": "omits outputs under faults",
+		"missing-output": "omits outputs under faults", "phantom-input": "processes input that no producer sent", "stuck-commit": "stops committing a partition",
 	}
 	causeWords = map[promise.Cause]string{
 		Dropped:                       "it drops them after an error",

@@ -20,6 +20,8 @@ const (
 	Duplicates    Kind = "avoidable-duplicates" // the subject is a cause; see promise.Surplus
 	SideLoss      Kind = "unguarded-loss"       // the subject is a topic that no promise names
 	MissingOutput Kind = "missing-output"       // the subject is the name of the outputs
+	PhantomInput  Kind = "phantom-input"        // likewise
+	StuckCommit   Kind = "stuck-commit"         // the subject is the input topic
 )
 
 // Warning is a bug that has broken no promise, because Trial has restarted or killed the program, or ended a fault.

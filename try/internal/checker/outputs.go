@@ -2,6 +2,7 @@ package checker
 
 import (
 	"fmt"
+	"time"
 
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
@@ -30,4 +31,9 @@ func MissingOutputs(r Run, f Flow) []exits.Warning {
 			"To make this output optional, select only the others. To require it, add a guarantee that selects it.", f.Topic)
 	}
 	return rounds.Warning(exits.MissingOutput, f.check(r).MissingOutputs(advice))
+}
+
+// Phantoms returns the warning about outputs for input that no producer sent; see promise.Check.Phantoms.
+func Phantoms(r Run, f Flow, strays []promise.Effect, disturbed time.Duration) []exits.Warning {
+	return rounds.Warning(exits.PhantomInput, f.check(r).Phantoms(r.Witness, strays, disturbed))
 }

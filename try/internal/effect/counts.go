@@ -11,6 +11,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	"trial/try/internal/checker"
@@ -245,8 +246,13 @@ func (t *Tracker) updateAwaited(f *flow) (progress bool) {
 	return progress
 }
 
-// Warnings reports the avoidable duplicates of a passing run, its missing outputs, and its losses in side topics.
-func (t *Tracker) Warnings() (list []exits.Warning) {
+// Warnings reports the avoidable duplicates of a passing run, its missing and stray outputs, its losses in side topics, and a
+// stuck commit.
+func (t *Tracker) Warnings() []exits.Warning {
+	list := rounds.Warning(exits.StuckCommit, t.stuck)
+	for _, f := range t.flows {
+		list = append(list, t.phantoms(f)...)
+	}
 	for _, f := range t.counted() {
 		if f.of == nil && f.hasSeveral() {
 			run, flow := t.observeFlow(f)

@@ -146,6 +146,17 @@ func (t *Tracker) Watch(d time.Duration) {
 	})
 }
 
+// AwaitCommits follows the last check, and waits if the services seem to have stopped committing a partition.
+func (t *Tracker) AwaitCommits() {
+	if t.w.Over() || t.w.Waiting.Hasty() || t.w.RealTime {
+		return
+	}
+	t.stuck = t.w.Witness.AwaitCommits(t.traffic.Inputs(), func(d time.Duration) bool {
+		t.Watch(d)
+		return !t.w.Over()
+	})
+}
+
 // Services that have been silent for longer than the interval of automatic commits have no backlog.
 const Silence, longestBacklog = 6 * time.Second, 10 * time.Minute
 

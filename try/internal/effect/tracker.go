@@ -24,8 +24,9 @@ type Tracker struct {
 	Outage  rounds.Outage
 	// Measures says that the run is for the pace, so it reads rows more often, and waits for effects that no promise needs.
 	Measures   bool
-	learned    bool       // see LearnOutputs
-	references References // see AwaitOutputs
+	learned    bool               // see LearnOutputs
+	references References         // see AwaitOutputs
+	stuck      *promise.Suspicion // see AwaitCommits
 
 	reader         *promise.Reader
 	endpoint       endpoint

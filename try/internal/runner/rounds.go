@@ -95,6 +95,7 @@ func (r *run) play() {
 			r.judge()
 		}
 		r.checkResult()
+		r.effects.AwaitCommits()
 	}
 	// Some trouble takes more than the first records. This comes last, so that a plain crash loop keeps its usual report.
 	if len(slices.Concat(r.a.Schedule...)) == 0 && r.traffic.Sent > sent {
