@@ -16,8 +16,13 @@ func (l *lister) uncommittedWork() {
 		return
 	}
 	commits := l.of.has(faults.CommitRequest)
-	if commits { // the held fetches make one large batch
-		l.require(rankIf(l.MindsRepeats).at(afterHead), Load, "a kill before the commit of a backlog", "0s hold fetch from {A} for 1.6s; 0.6s burst for 1s; 1.6s kill {A} before commit for 1s")
+	if commits {
+		// The held fetches make one large batch, which overflows a cache of 1,000 ids. A commit by timer could split it, so commits are held too.
+		kill := "1.8s hold offset-commit from {A} for 14s; 15s reset {A} | rest; 15s kill {A} for 1s"
+		if l.of.Transactional || !slices.Contains(l.of.Requests, "offset-commit") {
+			kill = "1.8s kill {A} before commit for 1s"
+		}
+		l.require(rankIf(l.MindsRepeats).at(afterHead), Load, "a kill before the commit of a backlog", "0s hold fetch from {all} for 1.8s; 0.6s burst for 1.2s; %s", kill)
 	}
 	if (!commits || l.of.LeavesUncommitted) && !l.forQuick { // it joins the quick list without displacing another scenario
 		wait := LongestPace + clock.Minute
@@ -33,6 +38,16 @@ func (l *lister) uncommittedWork() {
 // slowRecord is how long a record takes in slowBacklog. The 500 records of one poll still fit into the default max.poll.interval.ms.
 const slowRecord = 450 * clock.Millisecond
 
+// busiestLink returns the node whose link slows the service down most, and its round trips for each record.
+func (l *lister) busiestLink() (side string, trips int) {
+	peers := l.peers()
+	if len(peers) == 0 {
+		return faults.Rest, 2
+	}
+	busiest := slices.MaxFunc(peers, func(a, b Peer) int { return a.Calls - b.Calls })
+	return busiest.Name, max(busiest.Calls, 1)
+}
+
 // slowBacklog lets one instance work on a backlog that outlasts the rebalance timeout, and then starts a rebalance. A member that
 // drains its buffers first is evicted.
 func (l *lister) slowBacklog() {
@@ -40,12 +55,8 @@ func (l *lister) slowBacklog() {
 	if !l.readsLoad(*l.of) || !l.of.has(faults.JoinRequest) || timeout == 0 || timeout > longestTimeout/2 {
 		return
 	}
-	// Without a peer, only the link to the brokers can slow it down, and most producers don't wait for each record.
-	side, trips, rank := faults.Rest, 2, rare
-	if peers := l.peers(); len(peers) > 0 {
-		busiest := slices.MaxFunc(peers, func(a, b Peer) int { return a.Calls - b.Calls })
-		side, trips, rank = busiest.Name, max(busiest.Calls, 1), likely
-	}
+	side, trips := l.busiestLink()
+	rank := rankIf(side != faults.Rest) // most producers don't wait for each record
 	partitions := slices.Max(xslices.Map(l.Topics, func(t Topic) int { return t.Partitions }))
 	workers := 1
 	if timeout <= clock.Minute { // the default of the Go clients, whose users often give each partition a goroutine

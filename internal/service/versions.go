@@ -37,6 +37,10 @@ var additions = []addition{
 	{3, WholeList, "a rebalance during a slow backlog"},
 	{3, WholeList, "one retriable error for leave-group"},
 	{3, WholeList, "it may not consume for some seconds"},
+
+	{4, WholeList, "a kill before the commit of a backlog"},
+	{4, WholeList, "partitions return to their earlier owner"},
+	{4, WholeList, "partitions return before their backlog has drained"},
 }
 
 // Since returns the first version in which the selection ran a scenario as it does today. A scenario that is derived from another

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -19,7 +20,7 @@ import (
 func (s testService) runPicking() {
 	cl := fatal(kgo.NewClient(kgo.SeedBrokers(strings.Split(os.Getenv("KAFKA_BOOTSTRAP_SERVERS"), ",")...), kgo.ConsumerGroup("g"), kgo.ConsumeTopics("orders"),
 		kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(), kgo.ProducerLinger(0), kgo.SessionTimeout(6*time.Second), kgo.RebalanceTimeout(20*time.Second),
-		kgo.HeartbeatInterval(time.Second), kgo.AdjustFetchOffsetsFn(s.adjustOffsets)))
+		kgo.HeartbeatInterval(time.Second), kgo.AdjustFetchOffsetsFn(s.adjustOffsets), kgo.WithHooks(&fetchedUpTo)))
 	defer cl.CloseAllowingRebalance()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
@@ -63,10 +64,21 @@ func remember(order *kgo.Record) (isNew bool) {
 	return true
 }
 
+// fetchedUpTo has the end of the last fetch of each partition, which the client may have discarded at a revocation.
+var fetchedUpTo positions
+
+type positions struct{ sync.Map }
+
+// OnFetchRecordBuffered implements kgo.HookFetchRecordBuffered.
+func (p *positions) OnFetchRecordBuffered(r *kgo.Record) { p.Store(r.Partition, r.Offset+1) }
+
 func (s testService) adjustOffsets(_ context.Context, offsets map[string]map[int32]kgo.Offset) (map[string]map[int32]kgo.Offset, error) {
 	for partition, o := range offsets["orders"] { // unordered: each is changed by itself
 		if at := o.EpochOffset().Offset; s.is("rewinds") && at > 0 {
 			offsets["orders"][partition] = kgo.NewOffset().At(at - 1)
+		}
+		if end, ok := fetchedUpTo.Load(partition); ok && s.is("keeps-position") {
+			offsets["orders"][partition] = kgo.NewOffset().At(end.(int64))
 		}
 	}
 	return offsets, nil

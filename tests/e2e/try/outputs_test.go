@@ -78,3 +78,21 @@ func TestOnlyAvoidableDuplicatesWarn(t *testing.T) {
 		})
 	}
 }
+
+func TestAHandoverShowsAStalePosition(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	for scenario, want := range map[string]string{
+		"partitions return to their earlier owner":           "remarks: [{code: avoidable-duplicates, subject: resumed-below-commit}]",
+		"partitions return before their backlog has drained": "broken: {kind: lost}",
+	} {
+		t.Run(scenario, func(t *testing.T) {
+			t.Parallel()
+			flags := "--out,invoices,--strict,--shrink-runs,0,--situations,app: " + scenario
+			code, output := trials.Service(t, flags, "picks single keeps-position")
+			trytest.ExpectJSON(t, code, output, cli.ExitFail, want)
+			code, output = trials.Service(t, flags, "picks single")
+			trytest.ExpectJSON(t, code, output, cli.ExitPass, "verdict: pass")
+		})
+	}
+}
