@@ -198,7 +198,7 @@ func (c *Cluster) warn(found []exits.Warning) {
 
 // awaitCommits follows a check that has found the effects of some records, and waits if a partition looks stuck.
 func (c *Cluster) awaitCommits(of promise.Records) {
-	if c.Failed() || len(c.hosted()) == 0 {
+	if c.Failed() || len(c.hosted()) == 0 || c.Now() > 2*promise.LongestPace { // several waits must not exceed the limit of a run
 		return
 	}
 	leave := c.own()

@@ -9,7 +9,6 @@ import (
 	"trial/clock"
 	"trial/internal/service"
 	"trial/internal/wiretap"
-	"trial/internal/xslices"
 )
 
 // Pace is the part of service.Pace that the waits of a run follow.
@@ -128,15 +127,6 @@ func (w *Witness) deliveries() map[position][]*ClientEvent {
 		all[p] = append(all[p], e)
 	}
 	return all
-}
-
-// DeliveredTwice reports whether a service has received one of the records more than once.
-func (w *Witness) DeliveredTwice(records Records) bool {
-	all := w.deliveries()
-	return slices.ContainsFunc(records, func(r Record) bool {
-		services := xslices.Map(all[placeOf(r)], func(e *ClientEvent) string { return ServiceOf(e.Machine) })
-		return len(xslices.Union(services)) < len(services)
-	})
 }
 
 // AsDelivered returns records with the times of their last deliveries. Their waits then leave out the start of a service.
