@@ -136,23 +136,7 @@ func openTrace(ro *run.RunOptions, path string, stdout io.Writer) (func() error,
 func describe(w io.Writer, r run.Result, stories string, verbose, isWritten bool) error {
 	out := cli.NewScreen(w)
 	if stories != "" && !verbose {
-		isLoss := r.First() == run.LossRule
-		if isLoss {
-			out.Say(4, out.Verdict(headline(&r)))
-		}
-		fmt.Fprint(out.W, stories)
-		out.Say(4, fmt.Sprintf("hash %s, %s records acknowledged; -v prints more", plan.SeedString(r.Hash), group(r.Acked)))
-		if isWritten {
-			printMissed(out, r.Missed, true)
-		}
-		_, notes := splitNotes(r.Notes)
-		printEngineLimits(out, notes, nil)
-		printLogs(out, "", &r)
-		if isLoss { // the story has told it
-			printUnsafe(out, "", r.Risks)
-		} else {
-			out.Say(4, out.Verdict(r.Sentence()))
-		}
+		describeByStories(out, &r, stories, isWritten)
 		return cli.ErrVerdict
 	}
 	if verbose {
@@ -209,6 +193,27 @@ func describe(w io.Writer, r run.Result, stories string, verbose, isWritten bool
 		return cli.ErrVerdict
 	}
 	return nil
+}
+
+// describeByStories prints a failure whose stories tell what happened.
+func describeByStories(out *cli.Screen, r *run.Result, stories string, isWritten bool) {
+	isLoss := r.First() == run.LossRule
+	if isLoss {
+		out.Say(4, out.Verdict(headline(r)))
+	}
+	fmt.Fprint(out.W, stories)
+	out.Say(4, fmt.Sprintf("hash %s, %s records acknowledged; -v prints more", plan.SeedString(r.Hash), group(r.Acked)))
+	if isWritten {
+		printMissed(out, r.Missed, true)
+	}
+	_, notes := splitNotes(r.Notes)
+	printEngineLimits(out, notes, nil)
+	printLogs(out, "", r)
+	if isLoss { // the story has told it
+		printUnsafe(out, "", r.Risks)
+	} else {
+		out.Say(4, out.Verdict(r.Sentence()))
+	}
 }
 
 // printMissed prints the faults and actions that had no effect, or only their number. A seed generates many that the
