@@ -56,6 +56,6 @@ func (b *Broker) removeRewriteFiles() {
 // unopened reports whether the replica has a log on this volume that is not open yet: it
 // waits for the next start, or is a future log that is being opened.
 func (p *hosted) unopened(v *volume) bool {
-	return slices.ContainsFunc(p.kept, func(f foundAt) bool { return f.v == v }) ||
+	return slices.ContainsFunc(p.kept, func(f foundAt) bool { return f.v == v }) || p.resume.v == v ||
 		p.future != nil && p.future.vol == v.id && p.future.stage == moveCreating
 }

@@ -92,6 +92,8 @@ func (f *futureLog) onRenamed(err error) {
 		return
 	}
 	if p.phase != online { // the volume of the old log has just failed: the next start finds the new one
+		// If the topic is deleted first, the copy must go too. A new topic with the same name would open it.
+		p.kept = append(p.kept, foundAt{&foundDir{name: p.dir}, &b.volumes[f.vol]})
 		f.log.Close(func(error) { f.end() })
 		return
 	}

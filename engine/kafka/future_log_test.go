@@ -79,6 +79,29 @@ func TestARemovedReplicaLosesTheCopyOfItsInterruptedMove(t *testing.T) {
 	}
 }
 
+func TestTheCopyOfAnInterruptedMoveIsStillToBeRewritten(t *testing.T) {
+	c, p, _ := interruptedMove(t, 5, 0)
+	if !p.unopened(&c.broker(1).volumes[1]) {
+		t.Error("the marker of a failed sync could be removed before the copy was opened")
+	}
+}
+
+func TestARemovedReplicaLosesTheCopyThatItsFailedVolumeLeftBehind(t *testing.T) {
+	c, id := moving(t)
+	c.produceAll(id, "a")
+	b := c.broker(1)
+	p := b.parts.get(id, 0)
+	b.alterLogDir(topicPartition{"t", 0}, "/volume-1", func(int16) {})
+	c.Until("the copy is being renamed", 10*clock.Second, func() bool { return p.future != nil && p.future.stage == moveRenaming })
+	b.partitionsOffline(0)
+	c.Until("the move ends", 10*clock.Second, func() bool { return p.future == nil })
+	b.unhost(p)
+	c.Run(clock.Second)
+	if left := c.dirsOf(1, "t-0"); slices.Contains(left, "1/t-0") {
+		t.Errorf("a new topic with the same name would open one of %v", left)
+	}
+}
+
 func TestNoMoveStartsDuringAShutdown(t *testing.T) {
 	c, id := moving(t)
 	b := c.broker(1)
