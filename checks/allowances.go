@@ -46,6 +46,8 @@ type Allowances struct {
 	Lagging  []LaggingOffset
 	// GenerationLost, if not 0, is when a coordinator first lacked an uncommitted generation that a member had received.
 	GenerationLost clock.Instant
+	// RevocationMissed, if not 0, is when a delayed join first released a partition that its member went on consuming.
+	RevocationMissed clock.Instant
 }
 
 // KnownTopic is a topic that existed during a run.

@@ -77,6 +77,7 @@ type Fetch struct {
 
 	Done          bool
 	Stale         bool // the response came too late to be used
+	Redirected    bool // it names a preferred read replica, so the leader hasn't read its log at Offset
 	Err           error
 	Code          int16
 	HighWatermark int64

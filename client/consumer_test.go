@@ -230,7 +230,14 @@ func TestConsumerReadsFromThePreferredReplica(t *testing.T) {
 		}
 		return none
 	}
-	r := startConsumer(w, func(cfg *client.ConsumerConfig) { cfg.Rack, cfg.MetadataMaxAge = "b", 10*clock.Second })
+	r := startConsumer(w, func(cfg *client.ConsumerConfig) {
+		cfg.Rack, cfg.MetadataMaxAge = "b", 10*clock.Second
+		cfg.OnFetch = func(f *client.Fetch) {
+			if f.Done && p.near != 0 && f.Redirected == f.FromFollower {
+				t.Errorf("each response of the leader, and no other, must redirect: %+v", f)
+			}
+		}
+	})
 	r.w.After(0, func() { r.k.Assign("t", 0, 0) })
 	w.runUntil(clock.Instant(5*clock.Second), func() bool { return r.at(0) == 12 })
 	if from[1] != 1 || from[2] == 0 || len(r.got[0]) != 12 {

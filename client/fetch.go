@@ -293,6 +293,7 @@ func (k *Consumer) onPartition(s *fetchPartition, r *Reply, resp *kmsg.FetchResp
 		s.info.Code = codeNetworkException // the response lacks the partition
 	default:
 		s.info.Code, s.info.HighWatermark, s.info.LogStart = p.ErrorCode, p.HighWatermark, p.LogStartOffset
+		s.info.Redirected = p.PreferredReadReplica >= 0
 	}
 	if s.info.Err == nil && s.info.Code != codeNone {
 		s.info.Err = kafkaError(s.info.Code)

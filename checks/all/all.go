@@ -44,6 +44,7 @@ type Panel struct {
 	recovered  clock.Instant      // when all partitions must have leaders after the last fault; 0 during faults
 	background background.Checker
 	downgrades downgrades
+	listed     listedBrokers
 	groupID    func(number int32) string // see NameGroups
 	quorum     *liveness.Quorum
 	outside    *Outside               // nil unless FromOutside was called
@@ -80,6 +81,7 @@ func (p *Panel) AddAccess(c *access.Checker) { p.access = c }
 func (p *Panel) OnFact(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact) {
 	p.requests.onFact(at, node, f)
 	p.downgrades.onFact(at, f)
+	p.listed.onFact(f)
 	if p.outside != nil {
 		if _, leftOut := f.(view.TxnMarkerLeftOut); !leftOut {
 			p.elections.OnFact(at, int32(node), f)

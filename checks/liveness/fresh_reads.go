@@ -52,6 +52,10 @@ func (f *freshReads) onEvent(e *history.Event) {
 		delete(f.sends, e.Op)
 	case e.Kind == history.Delivered:
 		f.positions[reader{e.Client, part}] = position{e.Offset + 1, e.At}
+	case e.Kind == history.Positioned && e.Why == history.WhyReset: // retention may delete the goal while it waits at a stale follower
+		if r := (reader{e.Client, part}); e.Offset > f.positions[r].next {
+			f.positions[r] = position{e.Offset, e.At}
+		}
 	case e.Kind == history.DeliveredAgain:
 		f.positions[reader{e.Client, part}] = position{e.Offset + e.Query, e.At}
 	}

@@ -116,14 +116,14 @@ func (c *Checker) groupComplete(v *View, g *Group) stall {
 		position, readers, outdated := int64(-1), 0, false
 		for k := range g.Members {
 			for _, r := range g.Members[k].Reads {
-				needNotRead := r.Position >= c.backlog[p.Name].end || r.Outdated || p.AfterLoss
+				needNotRead := r.Position >= c.backlog[p.Name].end || r.Outdated || p.AfterLoss || p.Withheld
 				if r.Partition == p.Name && (g.Members[k].Client != g.impaired || needNotRead) {
 					position, readers, outdated = max(position, r.Position), readers+1, outdated || r.Outdated
 				}
 			}
 		}
 		switch {
-		case readers == 0 && p.Added && g.skipped(p.Name), readers == 0 && g.missed(p.Name):
+		case readers == 0 && p.Added && g.skipped(p.Name), readers != 1 && g.missed(p.Name):
 			continue
 		case g.impaired != 0 && c.read[g.Name+" "+p.Name]:
 		case readers == 0 && (c.f.Described || g.impaired != 0): // this has other causes than two owners, so it is another kind of failure

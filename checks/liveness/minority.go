@@ -35,6 +35,9 @@ type Outage struct {
 	Readers []int32 // consumers without a group
 	// FollowerAge is the longest metadata.max.age.ms of the clients with a rack. They stay with a stale follower for so long.
 	FollowerAge clock.Duration
+	// Rebootstrap is the time after which a client leaves silent nodes if it knows no others, because those were fenced when it got
+	// its metadata. It is 0 if that can't have happened.
+	Rebootstrap clock.Duration
 }
 
 // Minority checks V17: clients make progress while a minority of the nodes stays down. It requires only what clients see,
@@ -150,7 +153,7 @@ func (m *Minority) extraTime(recordsStall bool) (extra clock.Duration) {
 	if len(m.outage.Durable) > 0 { // a consumer must have the time to count as stuck
 		extra = max(extra, m.fresh.patience)
 	}
-	return extra + m.outage.FollowerAge
+	return extra + m.outage.FollowerAge + m.outage.Rebootstrap
 }
 
 // writers finds a producer that has not even begun a send, for example because it gets no metadata.

@@ -72,12 +72,15 @@ func TestAConsumerMustReachARecordOfTheOutage(t *testing.T) {
 	const writer, consumer = 101, 102
 	for name, c := range map[string]struct {
 		offset func(second int64) int64 // of the record that the consumer gets, or -1
+		reset  int64                    // its position after 10 s, or 0
 		fails  bool
 	}{
-		"it reaches the record":      {offset: func(int64) int64 { return 5000 }},
-		"it is slow":                 {offset: func(s int64) int64 { return s }},
-		"it stays at old records":    {offset: func(s int64) int64 { return map[bool]int64{true: s, false: -1}[s < 5] }, fails: true},
-		"it gets it only much later": {offset: func(s int64) int64 { return map[bool]int64{true: 5000, false: -1}[s > 240] }, fails: true},
+		"retention deletes the record":  {offset: func(int64) int64 { return -1 }, reset: 5001},
+		"retention deletes old records": {offset: func(int64) int64 { return -1 }, reset: 5000, fails: true},
+		"it reaches the record":         {offset: func(int64) int64 { return 5000 }},
+		"it is slow":                    {offset: func(s int64) int64 { return s }},
+		"it stays at old records":       {offset: func(s int64) int64 { return map[bool]int64{true: s, false: -1}[s < 5] }, fails: true},
+		"it gets it only much later":    {offset: func(s int64) int64 { return map[bool]int64{true: 5000, false: -1}[s > 240] }, fails: true},
 	} {
 		m := liveness.NewMinority(0, liveness.Outage{Durable: []int32{writer}, Readers: []int32{consumer}}, checks.Timeouts{})
 		m.OnEvent(&history.Event{Client: writer, Kind: history.SendInvoked, Op: 1, Partition: 1})
@@ -85,6 +88,9 @@ func TestAConsumerMustReachARecordOfTheOutage(t *testing.T) {
 		v := &liveness.View{Partitions: []liveness.Partition{{Name: "t-1", Leader: 1, Consumers: []int32{consumer}}}}
 		for s := int64(1); !m.Observe(v); s++ {
 			v.At = v.At.Add(clock.Second)
+			if s == 10 {
+				m.OnEvent(&history.Event{At: v.At, Client: consumer, Kind: history.Positioned, Why: history.WhyReset, Partition: 1, Offset: c.reset})
+			}
 			if offset := c.offset(s); offset >= 0 {
 				m.OnEvent(&history.Event{At: v.At, Client: consumer, Kind: history.Delivered, Partition: 1, Offset: offset})
 			}
@@ -96,20 +102,20 @@ func TestAConsumerMustReachARecordOfTheOutage(t *testing.T) {
 }
 
 func TestAnImpairedMemberMayKeepAPartitionThatItCannotRead(t *testing.T) {
-	for _, outdated := range []bool{false, true} {
+	for _, why := range []string{"", "outdated", "withheld"} {
 		m := liveness.NewMinority(0, liveness.Outage{Member: 102}, checks.Timeouts{})
 		members := []liveness.Member{
-			{Client: 102, Generation: 1, Reads: []liveness.Reading{{Partition: "t-0", Outdated: outdated}}},
+			{Client: 102, Generation: 1, Reads: []liveness.Reading{{Partition: "t-0", Outdated: why == "outdated"}}},
 			{Client: 103, Generation: 1, Topics: []string{"t"}},
 		}
 		v := &liveness.View{
-			Partitions: []liveness.Partition{{Name: "t-0", Leader: 1, HW: 5, LastFetch: 1}},
+			Partitions: []liveness.Partition{{Name: "t-0", Leader: 1, HW: 5, LastFetch: 1, Withheld: why == "withheld"}},
 			Groups:     []liveness.Group{{Name: "g1", Topics: []string{"t"}, Members: members}},
 		}
 		m.Observe(v)
 		v.At = clock.Instant(clock.Hour)
-		if m.Observe(v); m.Findings().Failed() == outdated {
-			t.Errorf("with a position in a deleted topic: %v; violations: %v", outdated, m.Findings().Violations())
+		if m.Observe(v); m.Findings().Failed() != (why == "") {
+			t.Errorf("with the reason %q the violations are %v", why, m.Findings().Violations())
 		}
 	}
 }

@@ -109,7 +109,7 @@ func Observed(kind history.Kind, r *client.Record) history.Event {
 func (w *consumer) onFetch(f *client.Fetch) {
 	if !f.Done {
 		f.Tag = w.run.History.Len()
-	} else if f.Err == nil && !f.FromFollower { // a follower may have an older high watermark than the leader
+	} else if f.Err == nil && !f.FromFollower && !f.Redirected { // a follower may have an older high watermark than the leader
 		w.fetches[w.index(f.Topic, f.Partition)].Add(w.h.Now(), history.TopicID(f.TopicID), f.Partition, f.Offset, f.HighWatermark, f.LeaderEpoch, f.Tag, w.add)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"trial/client"
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
@@ -86,10 +87,12 @@ func compactCoordinatorLogs(p *plan.Plan, s *engine.Stream) {
 	p.Set("log.cleaner.min.cleanable.ratio", "0.01")
 }
 
-// keepTxnTombstones keeps tombstones for the whole run if transactional ids expire. A replica that misses one loads an old
-// transaction again when it becomes the coordinator, as in Kafka.
-func keepTxnTombstones(p *plan.Plan) {
-	if p.Setting("transactional.id.expiration.ms") != "" {
+// keepTombstones keeps tombstones for the whole run if transactional ids expire, or if a client uses the consumer protocol. A replica
+// that misses one loads an old transaction or member again when it becomes the coordinator, as in Kafka. A classic group has a single
+// record, so it survives that.
+func keepTombstones(p *plan.Plan) {
+	hasMemberRecords := func(c plan.Client) bool { return c.Protocol == client.ConsumerProtocol || c.Role == workload.Requester }
+	if p.Setting("transactional.id.expiration.ms") != "" || slices.ContainsFunc(p.ClientVersions(), hasMemberRecords) {
 		p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool { return s.Key == "log.cleaner.delete.retention.ms" })
 	}
 }

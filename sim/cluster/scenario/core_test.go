@@ -46,10 +46,11 @@ func TestEachSubjectFitsTheOptions(t *testing.T) {
 	}
 }
 
-func TestCoreKeepsTheTombstonesOfTransactionalIDs(t *testing.T) {
+func TestCoreKeepsTheTombstonesOfTransactionalIDsAndMembers(t *testing.T) {
 	for seed := range uint64(250) {
 		p, err := Draw(seed, Options{Scenario: plan.Core})
-		if err != nil || p.Setting("transactional.id.expiration.ms") != "" && p.Setting("log.cleaner.delete.retention.ms") != "" {
+		hasMembers := slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Protocol == client.ConsumerProtocol })
+		if err != nil || (hasMembers || p.Setting("transactional.id.expiration.ms") != "") && p.Setting("log.cleaner.delete.retention.ms") != "" {
 			t.Errorf("seed %d: %v, with the configs %v", seed, err, p.Settings)
 		}
 	}

@@ -122,7 +122,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 		sc.maybe(withTableConfigs, &p, drawConfigs)
 		fitStart(&p)
 		if sc.Name == plan.Core {
-			keepTxnTombstones(&p)
+			keepTombstones(&p)
 		}
 	}
 	fitLossless(&p, sc, &o)

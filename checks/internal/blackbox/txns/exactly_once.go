@@ -101,6 +101,9 @@ func (c *checker) finishExactlyOnce() {
 	if c.anyEnd < c.h.Len() {
 		return // offsets, inputs or outputs may be lost
 	}
+	if c.a.RevocationMissed > 0 {
+		return // two members in the current epoch have had one partition, and Kafka accepts the offsets of both
+	}
 	for _, by := range c.plain { // unordered: each one lowers a minimum
 		c.plainCommit(by)
 	}

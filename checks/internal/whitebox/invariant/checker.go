@@ -248,6 +248,7 @@ func (c *Checker) AddTo(a *checks.Allowances) {
 		a.Partitions[key] = checks.KnownPartition{StateExpired: p.expiredReturned, Surplus: p.retained.surplus, Moved: p.partialLed}
 	}
 	a.Ends, a.Missed, a.GenerationLost = slices.Concat(a.Ends, c.divergent, c.corruptLoads), c.assignments.list(), c.generationLost
+	a.RevocationMissed = c.assignments.revocation
 }
 
 // OnFact checks one fact. Facts of one node arrive in the order in which it emitted them.
@@ -256,7 +257,7 @@ func (c *Checker) OnFact(now clock.Instant, id engine.NodeID, inc engine.Incarna
 		c.endFollowed()
 	}
 	c.now = now
-	if len(c.assignments.late)+len(c.assignments.missed) > 0 {
+	if _, isChange := f.(view.GroupMemberChanged); isChange || len(c.assignments.late)+len(c.assignments.missed) > 0 {
 		c.assignments.onFact(now, id, f)
 	}
 	if !c.muted {

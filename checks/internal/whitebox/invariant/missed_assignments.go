@@ -11,11 +11,13 @@ import (
 	"trial/engine/kafka/view"
 )
 
-// LateHeartbeat is a ConsumerGroupHeartbeat that reached a broker after the client had closed the connection.
+// LateHeartbeat is a ConsumerGroupHeartbeat or JoinGroup that reached a broker after the client had closed the connection.
 type LateHeartbeat struct {
 	Node, Client      engine.NodeID
 	Group             int32 // number of the group in the history
 	GroupID, MemberID string
+	// Joins is set for a heartbeat in member epoch 0, and for a JoinGroup, which is also Classic.
+	Joins, Classic bool
 }
 
 // missedAssignments finds the partitions that a coordinator has assigned in the response to a LateHeartbeat. The
@@ -24,11 +26,19 @@ type LateHeartbeat struct {
 type missedAssignments struct {
 	late   []lateHeartbeat
 	missed []missedAssignment
+
+	owned map[[2]string][]view.TP // by group and member, with the partitions that it must still revoke
+	// revocation, if not 0, is when a late join first released a partition that its member went on consuming.
+	revocation clock.Instant
 }
+
+// longestWrite is the default of offsets.commit.timeout.ms. A later change of a member has another cause than a late join.
+const longestWrite = 5 * clock.Second
 
 type lateHeartbeat struct {
 	LateHeartbeat
-	handled clock.Instant // when the coordinator handled it; clock.Never before
+	handled  clock.Instant // when the coordinator handled it; clock.Never before
+	released []view.TP     // that the member goes on consuming
 }
 
 type missedAssignment struct {
@@ -43,7 +53,7 @@ func (h *LateHeartbeat) of(group, member string) bool {
 
 // OnLateHeartbeat is called before the broker receives the request.
 func (c *Checker) OnLateHeartbeat(h LateHeartbeat) {
-	c.assignments.late = append(c.assignments.late, lateHeartbeat{h, clock.Never})
+	c.assignments.late = append(c.assignments.late, lateHeartbeat{LateHeartbeat: h, handled: clock.Never})
 }
 
 func (a *missedAssignments) onFact(at clock.Instant, node engine.NodeID, f engine.Fact) {
@@ -62,13 +72,48 @@ func (a *missedAssignments) onFact(at clock.Instant, node engine.NodeID, f engin
 			return h.Node == node && h.of(f.Group, f.Member.ID) && int64(h.handled) == f.Handled
 		})
 		if i >= 0 {
-			a.missed = append(a.missed, missedAssignment{a.late[i].LateHeartbeat, f.Member.Assigned, at, clock.Never})
-			a.late = slices.Delete(a.late, i, i+1)
+			a.miss(i, f.Member.Assigned, at)
 		}
+	case view.GroupMemberChanged:
+		a.onChanged(at, node, &f)
 	case view.GroupMemberRemoved:
 		a.end(at, f.Group, f.ID)
 		a.late = slices.DeleteFunc(a.late, func(h lateHeartbeat) bool { return h.of(f.Group, f.ID) })
 	}
+}
+
+// onChanged finds the effects of a late join. For example, a member joins with no partitions, retries, and gets t-0. The first
+// request arrives after the target assignment has changed. It reports no partitions, so the coordinator gives t-0 to another member
+// at once (CurrentAssignmentBuilder.ownsRevokedPartitions), and the first one is never told.
+func (a *missedAssignments) onChanged(at clock.Instant, node engine.NodeID, f *view.GroupMemberChanged) {
+	if a.owned == nil {
+		a.owned = map[[2]string][]view.TP{}
+	}
+	key, now := [2]string{f.Group, f.ID}, slices.Concat(f.Assigned, f.Revoking)
+	before := a.owned[key]
+	a.owned[key] = now
+	if slices.ContainsFunc(a.missed, func(m missedAssignment) bool { return m.Classic && m.of(f.Group, f.ID) }) {
+		a.end(at, f.Group, f.ID) // a classic member learns of this change in its SyncGroup
+	}
+	i := slices.IndexFunc(a.late, func(h lateHeartbeat) bool {
+		return h.Joins && h.Node == node && h.of(f.Group, f.ID) && h.handled <= at && at.Sub(h.handled) <= longestWrite
+	})
+	if i < 0 {
+		return
+	}
+	a.late[i].released = slices.DeleteFunc(before, func(p view.TP) bool { return slices.Contains(now, p) })
+	if a.revocation == 0 && len(a.late[i].released) > 0 {
+		a.revocation = at
+	}
+	if a.late[i].Classic {
+		a.miss(i, f.Assigned, at)
+	}
+}
+
+// miss notes that the response to the late request with an index has listed some partitions.
+func (a *missedAssignments) miss(i int, assigned []view.TP, at clock.Instant) {
+	a.missed = append(a.missed, missedAssignment{a.late[i].LateHeartbeat, slices.Concat(assigned, a.late[i].released), at, clock.Never})
+	a.late = slices.Delete(a.late, i, i+1)
 }
 
 func (a *missedAssignments) end(at clock.Instant, group, member string) {

@@ -45,3 +45,32 @@ func TestMissedAssignments(t *testing.T) {
 		}
 	}
 }
+
+func TestALateJoinChangesAnAssignmentUnnoticed(t *testing.T) {
+	seen, one := view.GroupMemberSeen{Group: "g", ID: "m"}, []view.TP{{Topic: "t", Partition: 1}}
+	has := func(assigned, revoking []view.TP) engine.Fact {
+		return view.GroupMemberChanged{Group: "g", ID: "m", Assigned: assigned, Revoking: revoking}
+	}
+	for _, c := range []struct {
+		name            string
+		joins, classic  bool
+		facts           []engine.Fact // one in each second
+		missed, revoked bool
+	}{
+		{"it releases a partition", true, false, []engine.Fact{has(one, nil), seen, has(nil, nil)}, false, true},
+		{"the coordinator awaits the revocation", true, false, []engine.Fact{has(one, nil), seen, has(nil, one)}, false, false},
+		{"another heartbeat confirms a revocation", false, false, []engine.Fact{has(nil, one), seen, has(nil, nil)}, false, false},
+		{"a JoinGroup gets a partition", true, true, []engine.Fact{seen, has(one, nil)}, true, false},
+		{"the member joins again", true, true, []engine.Fact{seen, has(one, nil), seen, has(one, nil)}, false, false},
+		{"the change comes much later", true, true, []engine.Fact{seen, nil, nil, nil, nil, nil, has(one, nil)}, false, false},
+	} {
+		p := &Checker{}
+		p.OnLateHeartbeat(LateHeartbeat{Node: 1, Client: 101, GroupID: "g", MemberID: "m", Joins: c.joins, Classic: c.classic})
+		for i, f := range c.facts {
+			p.assignments.onFact(clock.Instant(clock.Ms(1000*int64(i))), 1, f)
+		}
+		if missed, revoked := p.MissedAssignment(101) != nil, p.assignments.revocation > 0; missed != c.missed || revoked != c.revoked {
+			t.Errorf("%s: missed an assignment: %v, and a revocation: %v", c.name, missed, revoked)
+		}
+	}
+}

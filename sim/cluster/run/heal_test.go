@@ -1,0 +1,23 @@
+package run
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"trial/sim/cluster/plan"
+)
+
+func TestABrokerRestartsAfterALateRegistration(t *testing.T) {
+	text, err := os.ReadFile("../../../seeds/simulator/late-registration-fences-the-running-broker.plan")
+	ok(t, err)
+	p, err := plan.ParsePlan(string(text))
+	ok(t, err)
+	var trace strings.Builder
+	r := Run(p, RunOptions{Trace: &trace})
+	_, afterFaults, _ := strings.Cut(trace.String(), "fault heal-all")
+	restarted := strings.Contains(afterFaults, "n1 fault kill")
+	if r.Verdict != Pass || !restarted {
+		t.Errorf("%s; a broker was restarted after the faults: %v", r.Sentence(), restarted)
+	}
+}
