@@ -31,7 +31,7 @@ type Setting struct {
 	ReplicaLag   clock.Duration // replica.lag.time.max.ms
 	Controller   bool           // faults can find the controller
 	Kinds        []string       // of faults; see FaultKinds
-	// Executor says how the services run. It decides which situations are possible, but changes none of them.
+	// Executor says how the services run. It decides which situations are possible and likely, but changes none of them.
 	Executor catalog.Place
 	Spared   []string // machines that no generated fault may hit
 	Deployed []Deployment

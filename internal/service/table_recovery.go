@@ -1,7 +1,6 @@
 package service
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -84,16 +83,4 @@ func (r Round) WithoutReturn(machine string) Round {
 		}
 	}
 	return nil
-}
-
-// handovers gives partitions back to a process that has had them before, and may still have their old positions or state. Only {B}
-// stops, because a restart of {A} would erase that. An old position repeats records if {B} has passed it, and otherwise skips some.
-func (l *lister) handovers() {
-	if !l.readsLoad(*l.of) || !l.of.has(faults.JoinRequest) {
-		return
-	}
-	l.vary(rare, Sequences, "partitions return to their earlier owner", "0s stop {B} for 4s; 14s stop {B} for 6s")
-	side, trips := l.busiestLink()
-	l.vary(rare, Sequences, "partitions return before their backlog has drained", "0s stop {B} for 5s",
-		fmt.Sprintf("4s slow {all} | %s by %v for 14s", side, clock.Ms(slowRecord.Ms()/int64(4*trips))), "4.2s burst for 0.25s; 13s stop {B} for 6s")
 }

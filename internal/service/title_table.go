@@ -147,6 +147,7 @@ var composedTitles = []wording{
 	{"{service}: {scenario}", "{service}: {scenario}"},
 	{"{scenario}; {service}: kill in a window", "{scenario}; {service}: kill in a crash window"},
 	{"{scenario}; {service}: kill in a long window", "{scenario}; {service}: kill in a long crash window"},
+	{"{scenario}" + handoverSuffix, "{scenario}" + handoverSuffix},
 	{"{scenario}; the fault goes on after {text}", "{scenario}; the fault continues after {text}"},
 	{"{scenario}; the replica is killed at {text}", "{scenario}; the instance is killed at {text}"},
 	{"{scenario}; the replica is paused beyond the session at {text}", "{scenario}; the instance is paused beyond the session timeout at {text}"},

@@ -41,6 +41,7 @@ var additions = []addition{
 	{4, WholeList, "a kill before the commit of a backlog"},
 	{4, WholeList, "partitions return to their earlier owner"},
 	{4, WholeList, "partitions return before their backlog has drained"},
+	{4, WholeList, "{text}" + handoverSuffix},
 }
 
 // Since returns the first version in which the selection ran a scenario as it does today. A scenario that is derived from another

@@ -4,9 +4,11 @@ import (
 	"slices"
 	"time"
 
+	"trial/checks/history"
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/internal/wiretap"
+	"trial/internal/xslices"
 )
 
 // groupState is the state of a consumer group, as its coordinator reports it.
@@ -70,6 +72,21 @@ func (w *Witness) Settled(now time.Duration) bool {
 		}
 	}
 	return true
+}
+
+// HasLostPartition reports whether a machine has had a partition since a time that its group has given to another one last.
+func (w *Witness) HasLostPartition(machine string, since time.Duration) bool {
+	all := w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Assigned })
+	for i, had := range all {
+		if had.Machine != machine || had.At < since {
+			continue
+		}
+		later := xslices.Filter(all[i:], func(e *ClientEvent) bool { return e.Group == had.Group && e.in == had.in })
+		if later[len(later)-1].Machine != machine {
+			return true
+		}
+	}
+	return false
 }
 
 // longestRestart is the longest time until a service that has failed starts again (bubble.Cluster.Service).

@@ -35,6 +35,8 @@ type Attempt struct {
 	Branch, Hasty, Spares bool
 	// Counts says that the run may decide the verdict. Confirms says that it repeats such a run.
 	Counts, Confirms bool
+	// HandsOver asks for Outcome.Handover. Only simrun try has one.
+	HandsOver bool
 
 	Rerun promise.Rerun // see Search.Explained
 

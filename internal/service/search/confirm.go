@@ -16,6 +16,7 @@ func (s *Search) Confirmed(ctx context.Context, a Attempt) *Outcome {
 }
 
 func (s *Search) confirmed(ctx context.Context, a Attempt) (o *Outcome) {
+	a.HandsOver = s.handsOver(a)
 	saver, saves := s.Executor.(Saver)
 	if saves {
 		o = saver.Recall(a)

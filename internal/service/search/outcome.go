@@ -53,6 +53,7 @@ type Outcome struct {
 	Standstill service.Standstill
 	Windows    service.Windows
 	Warnings   []exits.Warning // about its outputs
+	Handover   Handover
 
 	Failure
 	Judgment

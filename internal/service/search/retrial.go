@@ -83,7 +83,9 @@ func (r *retrial) aimAfter(parent service.Situation) {
 	r.trySituations([]service.Situation{parent})
 	o := r.passed
 	r.occurred, r.hasStruck, r.passed = occurred, hasStruck, nil
-	if o != nil {
+	if o != nil && service.NamesHandover(r.Situation) && o.Handover.Stops != nil {
+		r.trySituations([]service.Situation{parent.WithHandover(o.Handover.Stops)})
+	} else if o != nil {
 		r.trySituations(r.Search.Situations.Aimed(r.Situation, parent, o.Seen.Behaviour))
 	}
 }

@@ -48,6 +48,9 @@ type Search struct {
 
 	windows     []windowTrial
 	windowCount service.WindowCount
+
+	handovers     []plannedHandover
+	handoversDone int
 }
 
 // Run tries the services without faults, and then the kept failures, the situations and the seeds. It ends soon after ctx. With the
@@ -66,6 +69,7 @@ func (s *Search) Run(ctx context.Context) {
 	} else {
 		s.trySeeds(nil)
 	}
+	s.tryHandovers()
 	s.tryWindows()
 	if s.Replays || s.Reruns {
 		s.tryShortTimeouts(s.Last, func(o *Outcome) {
@@ -164,6 +168,7 @@ func (s *Search) tryStage(attempts []Attempt) {
 	for _, part := range [][]Attempt{attempts[:quick], attempts[quick:]} {
 		if len(part) > 0 {
 			s.Try(part...)
+			s.tryHandovers()
 			s.tryWindows()
 		}
 	}
@@ -301,6 +306,7 @@ func (s *Search) add(o *Outcome) {
 func (s *Search) report(o *Outcome) {
 	s.Kills.Join(service.Kills{Met: o.Killed})
 	s.noteWindows(o)
+	s.noteHandover(o)
 	s.noteLater(o)
 	s.Observer.Ran(o)
 	s.warnOfRepairs(o)

@@ -96,3 +96,29 @@ func TestAHandoverShowsAStalePosition(t *testing.T) {
 		})
 	}
 }
+
+func TestAHandoverFollowsAScenarioThatMovedAPartition(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	const moves, pause = "app: partitions move away and come back", "app: pause beyond the session before commit"
+	for name, c := range map[string]struct {
+		flags, service string
+		exit           int
+		want           string
+	}{
+		"stale position": {"--situations," + moves, "keeps-position", cli.ExitFail,
+			"{remarks: [{subject: resumed-below-commit}], situations: [{name: '" + moves + "; then a handover', result: occurred}]}"},
+		"by its name":     {"--situations," + moves + "; then a handover", "keeps-position", cli.ExitFail, "remarks: [{subject: resumed-below-commit}]"},
+		"correct service": {"--situations," + moves, "", cli.ExitPass, "rounds: 1"},
+		"after a pause":   {"--situations," + pause, "keeps-position", cli.ExitFail, "rounds: 2"},
+		"only crashes":    {"--faults,crashes,--situations," + pause, "keeps-position", cli.ExitPass, "rounds: 1"},
+		"unless":          {"--unless,deployments,--situations," + pause, "keeps-position", cli.ExitPass, "rounds: 1"},
+		"replay":          {"--faults,brief: 1s stop app-2 for 4s", "keeps-position", cli.ExitPass, "rounds: 1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			code, output := trials.Service(t, "--out,invoices,--strict,--shrink-runs,0,"+c.flags, "picks single "+c.service)
+			trytest.ExpectJSON(t, code, output, c.exit, c.want)
+		})
+	}
+}

@@ -118,6 +118,7 @@ type passedRun struct {
 	Killed    []string
 	Windows   service.Windows
 	Warnings  []exits.Warning
+	Handover  search.Handover
 }
 
 func keyOf(a search.Attempt) string {
@@ -136,6 +137,7 @@ func (x *executor) Recall(a search.Attempt) *search.Outcome {
 	}
 	o := attempt{Attempt: a}.outcome()
 	o.missed, o.asPlanned, o.killed, o.windows, o.warnings, o.reused = p.Missed, p.AsPlanned, p.Killed, p.Windows, p.Warnings, true
+	o.handover = p.Handover
 	p.Run.Restore(x.spec, &o.Run)
 	x.progress(o.Passed, "")
 	return x.judged(o)
@@ -148,7 +150,7 @@ func (x *executor) Record(a search.Attempt, passed *search.Outcome) {
 		return
 	}
 	var b bytes.Buffer
-	err := gob.NewEncoder(&b).Encode(passedRun{report.PassedRunOf(x.spec, &o.Run), o.missed, o.asPlanned, o.killed, o.windows, o.warnings})
+	err := gob.NewEncoder(&b).Encode(passedRun{report.PassedRunOf(x.spec, &o.Run), o.missed, o.asPlanned, o.killed, o.windows, o.warnings, o.handover})
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if err == nil && j.size < journalLimit {

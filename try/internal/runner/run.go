@@ -34,6 +34,7 @@ type outcome struct {
 	killed   []string // see search.Outcome
 	windows  service.Windows
 	warnings []exits.Warning
+	handover search.Handover
 	reused   bool // it is from the journal
 }
 
@@ -144,6 +145,9 @@ func (r *run) all() outcome {
 		r.w.Arrive()
 	}
 	o.Outcome = r.w.Outcome()
+	if judged && r.a.HandsOver && !r.w.Over() && len(r.met.Accepted)+len(r.met.Surveyed) == 0 {
+		o.handover = r.handOver(&o)
+	}
 	if r.w.Ctx.Err() != nil {
 		o.Err, o.Interrupted = nil, o.Failure == nil
 	} else if judged && o.Err == nil && !((r.w.Waiting.Hasty() || o.Unconfirmed) && o.Failure != nil) {

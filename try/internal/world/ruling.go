@@ -67,6 +67,9 @@ func (w *World) AbortIfLacking(m *program.Machine, command string, err error) {
 // Outcome returns a copy of the outcome so far.
 func (w *World) Outcome() Outcome { return w.outcome }
 
+// Restore replaces the outcome with an earlier copy.
+func (w *World) Restore(o Outcome) { w.outcome = o }
+
 func (w *World) note(n verdict.Note) { w.outcome.Notes = xslices.AppendNew(w.outcome.Notes, n) }
 
 // failWithStory ends the run with the failure of a promise. An effect that a jump of the clocks may have delayed gives no verdict.

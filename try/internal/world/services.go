@@ -62,7 +62,9 @@ func (w *World) FindConsumer() {
 }
 
 // Ready reports whether no machine is starting.
-func (w *World) Ready() bool { return !slices.ContainsFunc(w.Machines, (*program.Machine).Starting) }
+func (w *World) Ready() bool {
+	return !slices.ContainsFunc(w.Machines, func(m *program.Machine) bool { return m.Starting() && !slices.Contains(w.Retired, m.Name()) })
+}
 
 // Environment returns the variables of a machine.
 func (w *World) Environment(v *spec.Service, m *program.Machine) []string {

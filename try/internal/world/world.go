@@ -55,6 +55,8 @@ type World struct {
 	Reprieve *Reprieve
 	// NoDeadline says that the guarantee within only requires the outputs, because its time is meant for the usual load and cluster.
 	NoDeadline bool
+	// Retired has the machines that a handover has stopped for the rest of the run.
+	Retired []string
 
 	Config
 	compiled map[string][]string // the results of goFiles, which each record of an accepted mistake needs
