@@ -295,6 +295,13 @@ func TestCoordinatorsOfTransactions(t *testing.T) {
 			w.goes(toCommit, 0, soloA)
 			w.fact(1, view.TxnEndConfirmed{Epoch: -1, ID: "x", ProducerID: 4})
 		})},
+		{name: "a paused coordinator responds after its successor has let the id expire", cfg: single(), events: tell(func(w *world) {
+			w.coordinatedBy(w.node(1), checks.TxnTopic, 0, 0).led = 1
+			w.fact(1, view.TxnEndConfirmed{ID: "x", ProducerID: 5})
+		})},
+		{name: "T9 a producer of an unknown id gets a producer id", cfg: single(), want: []string{"T9"}, events: tell(func(w *world) {
+			w.fact(1, view.TxnEndConfirmed{ID: "x", ProducerID: 5})
+		})},
 		{name: "T9 a producer gets another producer id", cfg: single(), want: []string{"T9"}, events: tell(func(w *world) {
 			w.goes(empty, 0)
 			w.goes(ongoing, 0, soloA)

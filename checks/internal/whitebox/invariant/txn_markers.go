@@ -256,8 +256,8 @@ func (c *Checker) named(at bytes.NamedPartition) *partition {
 // they are those in the log. A paused coordinator may answer old requests after another broker has
 // taken over. These responses are skipped.
 func (c *Checker) onTxnProducer(n int, f *view.TxnEndConfirmed) {
-	t := c.txns.ids[f.ID]
-	if !c.txnsComplete() || c.coordinatedBy(n, checks.TxnTopic, f.Partition, f.Epoch) == nil || t != nil && f.Epoch < t.by {
+	t, p := c.txns.ids[f.ID], c.coordinatedBy(n, checks.TxnTopic, f.Partition, f.Epoch)
+	if !c.txnsComplete() || p == nil || t != nil && f.Epoch < t.by || t == nil && f.Epoch < p.led { // the id may have expired since
 		return
 	}
 	c.r.t9.Evaluated++
