@@ -156,7 +156,7 @@ func (l *lister) linksFail() {
 		l.require(rare, PeerFails, class+" is held briefly", "0s hold %s from {A} for 6s", class)
 		l.require(rare, PeerFails, class+" is held beyond the session", "0s hold %s from {A} for %v", class, session)
 	}
-	l.require(likely, PeerFails, "all brokers are away beyond the session", "0s cut {A} | rest for %v", session)
+	l.vary(likely, PeerFails, "all brokers are away beyond the session", "0s cut {A} | rest for "+session.String())
 	l.require(rare, PeerFails, "all brokers are away briefly", "0s cut {A} | rest for 12s")
 	l.require(rare, PeerFails, "all brokers are slow", "0s slow {A} | rest by 0.4s for 6s")
 	if c := l.of.Coordinator; c != "" {
@@ -255,7 +255,7 @@ func (l *lister) backlog() {
 	if len(l.of.Machines) == 1 {
 		down = "0s stop {A} for 8s"
 	}
-	l.require(first.at(backlogAfterDowntime), Load, "a backlog after downtime", "%s; 4s burst for 1.5s", down)
+	l.require(first.at(backlogAfterDowntime), Load, "a backlog after downtime", "%s; 4s burst for 1.05s", down) // more than two polls of the Java client
 	l.require(rare, Load, "a long backlog", "%s; 2s burst for 5s", down)
 	l.require(rare, Load, "a backlog of large records", "%s; 0s large-records for 8s", down)
 	l.require(rare, Load, "a kill during a burst", "0s burst for 0.2s; 0.15s kill {A} for 1s")
@@ -282,7 +282,7 @@ func (l *lister) loads() {
 func (l *lister) operations() {
 	l.require(rankIf(!l.losesReplica()), Operations, "a replica is removed, and added again later", "0s stop {B} for %v", l.of.beyondSession())
 	if len(l.of.Groups) > 0 && len(l.of.Machines) > 1 { // other services may rely on the number of their replicas
-		l.require(likely, Operations, "a replica is added", "0s add-replica %s", l.of.Name)
+		l.vary(likely, Operations, "a replica is added", "0s add-replica "+l.of.Name)
 	}
 	// Clients notice new partitions after minutes, or at a restart. The records of new ones have no committed offset. A framework
 	// with a state store refuses to start, because its changelog topic keeps the old partition count.

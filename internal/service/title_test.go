@@ -62,7 +62,7 @@ func everyName() (all []string) {
 			all = append(all, parent+"; "+fmt.Sprintf(c.name, "request LeaveGroup"))
 		}
 		handler := parent + "; POST /charge fails before the handler at app.py:50"
-		all = append(all, handler, handler+" in an unusual way", handler+endings[0].name,
+		all = append(all, handler, handler+" in an unusual way", handler+endings[0].name, parent+handoverSuffix,
 			parent+"; "+Window{WindowKind: WindowKind{Service: "app"}}.Name(false),
 			parent+"; "+Window{WindowKind: WindowKind{Service: "app"}, Length: clock.Second}.Name(false))
 	}

@@ -39,6 +39,9 @@ var additions = []addition{
 	{3, WholeList, "it may not consume for some seconds"},
 
 	{4, WholeList, "a kill before the commit of a backlog"},
+	{4, WholeList, "a backlog after downtime"},
+	{4, WholeList, "a replica is added"},
+	{4, WholeList, "all brokers are away beyond the session"},
 	{4, WholeList, "partitions return to their earlier owner"},
 	{4, WholeList, "partitions return before their backlog has drained"},
 	{4, WholeList, "{text}" + handoverSuffix},

@@ -60,6 +60,11 @@
 // appears in statements to PostgreSQL, MySQL or Redis. Other outputs, and whole results such as same-result, are
 // reported as unchecked. For rows in a service's own volume, the search still tries a commit that precedes each write.
 //
+// # Handovers
+//
+// A required scenario of simrun try that has moved a partition ends with a handover; handover.go says how it is confirmed.
+// A run in which a baseline has accepted a failure gets none, and neither does a kill in a window.
+//
 // # Confirmation
 //
 // Runs first use short waits and prestarted processes to save time. A failure that relies on either is refuted only by

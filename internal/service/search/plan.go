@@ -66,6 +66,8 @@ type Plan struct {
 	History int
 	// MayKill says that generated faults include kills, and that a run repeats exactly. Only then are windows tried.
 	MayKill bool
+	// CostlyStarts says that a cold restart costs more than the rest of a run.
+	CostlyStarts bool
 	// HasDeadline is set with the guarantee within. Before version 3, such tests ran no scenario that lifts the deadline.
 	HasDeadline bool
 	// OnlyList ends the search after Calm. No verdict is green then.

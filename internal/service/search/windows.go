@@ -74,7 +74,10 @@ func (s *Search) noteWindows(o *Outcome) {
 		kind := windowKind{WindowKind: w.WindowKind, hindered: hindered && w.Line == "" && (w.Edge == 0 || !w.Guarded && !w.Repeats)}
 		kind.advisory = o.WarnsOnly() && !slices.ContainsFunc(s.windows, func(t windowTrial) bool { return t.windowKind == kind && t.settled >= sizeOf(w) })
 		t := xslices.FindOrAdd(&s.windows, windowTrial{windowKind: kind}, func(t *windowTrial) bool { return t.windowKind == kind })
-		isBetter := t.next != nil && (sizeOf(w) > sizeOf(*t.next.Window) || sizeOf(w) == sizeOf(*t.next.Window) && t.next.Spares && !o.Spares)
+		// A failure with spares must be repeated cold. But a correct service has windows of these kinds too, so they mostly pass.
+		prefersSpares := s.CostlyStarts && (w.Guarded || w.Repeats)
+		isCheaper := t.next != nil && t.next.Spares != o.Spares && o.Spares == prefersSpares
+		isBetter := t.next != nil && (sizeOf(w) > sizeOf(*t.next.Window) || sizeOf(w) == sizeOf(*t.next.Window) && isCheaper)
 		if isBetter || t.next == nil && sizeOf(w) > t.settled && s.mayTry(t) {
 			t.next, t.isLeast = new(s.into(o, w, hindered)), t.isLeast || !kind.advisory && len(s.undoneRuns()) > 0
 		}

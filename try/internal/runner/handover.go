@@ -34,7 +34,7 @@ func (r *run) handOver(o *outcome) (h search.Handover) {
 	r.w.Await(world.SettleLimit, func() bool {
 		return !slices.ContainsFunc(r.w.Retired, func(name string) bool { return r.w.Machine(name).Running() })
 	})
-	r.traffic.SendFor(lastLoad)
+	r.traffic.SendFor(trickle)
 	r.settle(false)
 	r.judge()
 	r.checkResult()

@@ -26,7 +26,7 @@ func (t *trial) newPlan() search.Plan {
 			p.Given = cmp.Or(was.Origin.Situation, p.Given)
 		}
 	} else if !o.RealTime {
-		p.ShrinkRuns, p.MayKill = o.ShrinkRuns, s.Setting(false).Has(service.Crashes)
+		p.ShrinkRuns, p.MayKill, p.CostlyStarts = o.ShrinkRuns, s.Setting(false).Has(service.Crashes), hasCostlyStarts(s)
 	}
 	return p
 }
