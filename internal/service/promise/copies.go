@@ -8,6 +8,7 @@ import (
 	"trial/checks/history"
 	"trial/internal/service"
 	"trial/internal/wiretap"
+	"trial/internal/xslices"
 )
 
 // The record that a check names need not be the one that caused an effect. A retry or an aborted transaction leaves a
@@ -50,7 +51,11 @@ func (s *recordStory) copies(r Record, mentions bool) (out Records) {
 func (s *recordStory) reaching(r Record, x Effect) []*delivery {
 	all := s.deliveries(s.copies(r, false))
 	if cause(all, x, nil) == nil {
-		return s.deliveries(s.copies(r, true))
+		all = s.deliveries(s.copies(r, true))
+	}
+	// A service may read its own outputs, such as to restore a cache. A redelivery of the input is the likelier cause then.
+	if inputs := xslices.Filter(all, func(d *delivery) bool { return d.record.Topic != s.check.Output }); len(inputs) > 1 && cause(inputs, x, nil) != nil {
+		return inputs
 	}
 	return all
 }

@@ -28,6 +28,9 @@ func (b *Check) explain(s *recordStory) *Failure {
 	}
 	if b.repeatsLookAlike() {
 		f.Facts = append(f.Facts, f.remark(FactOutputsCounted, lookAlike))
+		if f.Code == whyTwicePerDelivery { // that is what Trial can't tell
+			f.WithdrawCause()
+		}
 	}
 	if n := s.w.Tap.Undecoded(); n > 0 {
 		f.Facts = append(f.Facts, f.remark(factUndecoded, "%s of clients could not be decoded, so records may be missing here", phrase.Count(n, "frame")))

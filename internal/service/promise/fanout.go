@@ -69,6 +69,20 @@ func plainWords(text string) []string {
 	return strings.FieldsFunc(text, func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) })
 }
 
+// token matches a long id with separators, such as a nanoid.
+var token = regexp.MustCompile(`[\w-]{20,}`)
+
+// wordsWithoutIDs omits the parts of generated values. Short ones recur by chance, and would pass for constants.
+func wordsWithoutIDs(text string) []string {
+	const longestPart = 3
+	return plainWords(token.ReplaceAllStringFunc(generated.ReplaceAllString(text, " "), func(id string) string {
+		if id == strings.ToLower(id) || id == strings.ToUpper(id) { // a name in snake case
+			return id
+		}
+		return strings.Join(xslices.Filter(plainWords(id), func(word string) bool { return len(word) > longestPart }), " ")
+	}))
+}
+
 func digitsIn(word string) int { return xslices.Count([]rune(word), unicode.IsDigit) }
 
 func inputWords(r Record) map[string]bool {
@@ -93,7 +107,7 @@ func constantsIn(records Records, outputs map[string][]Effect, references ...Ref
 			all = append(all, reference[id].Outputs...)
 		}
 		for _, x := range all {
-			for _, word := range plainWords(x.Content) {
+			for _, word := range wordsWithoutIDs(x.Content) {
 				if other, seen := firstID[word]; !seen && !ofInput[word] {
 					firstID[word] = id
 				} else if other != id && !ofInput[word] && digitsIn(word) <= mostDigits {
@@ -111,7 +125,7 @@ type outputKey func(Output) Output
 func verbatim(x Output) Output { return x }
 
 func (c constants) typeOf(x Output) Output {
-	x.Content = strings.Join(xslices.Filter(plainWords(x.Content), func(word string) bool { return c[word] && digitsIn(word) == 0 }), " ")
+	x.Content = strings.Join(xslices.Filter(wordsWithoutIDs(x.Content), func(word string) bool { return c[word] && digitsIn(word) == 0 }), " ")
 	return x
 }
 

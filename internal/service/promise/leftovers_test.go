@@ -28,11 +28,14 @@ func TestAStuckCommitIsToldFromASlowOne(t *testing.T) {
 		commits func(topic string, offset int64) bool
 		stuck   bool
 	}{
-		"each record":           {func(string, int64) bool { return true }, false},
-		"offsets are elsewhere": {func(string, int64) bool { return false }, false},
-		"by count, unevenly":    {func(topic string, n int64) bool { return topic == "out" || n%16 == 15 }, false},
-		"it ends for one":       {func(topic string, n int64) bool { return topic == "out" || n < 10 }, true},
-		"it ends for all":       {func(_ string, n int64) bool { return n < 10 }, false},
+		"each record":                  {func(string, int64) bool { return true }, false},
+		"offsets are elsewhere":        {func(string, int64) bool { return false }, false},
+		"by count, unevenly":           {func(topic string, n int64) bool { return topic == "out" || n%16 == 15 }, false},
+		"by count, rarely":             {func(topic string, n int64) bool { return n == 19 || topic == "out" && n > 26 }, false},
+		"it ends for one with a timer": {func(topic string, n int64) bool { return topic == "out" && n%3 == 0 || n == 1 || n == 4 }, true},
+		"it ends for one":              {func(topic string, n int64) bool { return topic == "out" || n < 10 }, true},
+		"a lookup table":               {func(topic string, _ int64) bool { return topic == "out" }, false},
+		"it ends for all":              {func(_ string, n int64) bool { return n < 10 }, false},
 	} {
 		s, records := commitScene(t, c.commits)
 		if got := s.w.AwaitCommits(records, func(time.Duration) bool { return true }); (got != nil) != c.stuck {
@@ -76,5 +79,13 @@ func TestOnlySomeStrayOutputsShowAPhantomInput(t *testing.T) {
 		if got := shop(AtLeastOnce, 1, "paid", "paid").Phantoms(w, []Effect{{At: c.at, Content: c.content}}, fault); (got != nil) != c.want {
 			t.Errorf("%s: %+v", name, got)
 		}
+	}
+}
+
+func TestAHeartbeatHidesNoPhantomInput(t *testing.T) {
+	const fault = time.Minute
+	strays := []Effect{{At: time.Second, Content: "alive"}, {At: fault + time.Second, Content: "paid at 2027-01-05T03:01:00Z id 10000099"}}
+	if shop(AtLeastOnce, 1, "paid", "paid").Phantoms(&Witness{Tap: wiretap.New()}, strays, fault) == nil {
+		t.Error("no warning")
 	}
 }

@@ -22,9 +22,23 @@ func (b *Check) Phantoms(w *Witness, strays []Effect, disturbed time.Duration) *
 	if len(strays) == 0 {
 		return nil
 	}
+	if x := b.phantomsAmong(w, strays, disturbed); x != nil {
+		return x
+	}
+	// Heartbeats in the same topic must not hide the others.
+	words := constantsIn(b.Records, countable(b.Records, b.Effects))
+	for _, ofType := range groupBy(strays, words.typeOf) {
+		if x := b.phantomsAmong(w, ofType, disturbed); x != nil {
+			return x
+		}
+	}
+	return nil
+}
+
+func (b *Check) phantomsAmong(w *Witness, strays []Effect, disturbed time.Duration) *Suspicion {
 	first, count := strays[0], phrase.Count(len(strays), "output")
 	x := &Suspicion{Subject: b.Name, At: first.At,
-		Details: []string{fmt.Sprintf("%s  the first is %s", When(first.At), b.excerpt(Output{Content: strings.TrimSpace(cmp.Or(first.content(), first.ID))}))}}
+		Details: []string{fmt.Sprintf("%s  the first such output is %s", When(first.At), b.excerpt(Output{Content: strings.TrimSpace(cmp.Or(first.content(), first.ID))}))}}
 	if m := b.markerBefore(w, strays); m != nil {
 		x.Headline = fmt.Sprintf("%s processed transaction markers as records, which caused %s in %s", ServiceOf(m.Machine), count, b.Name)
 		x.Details = slices.Insert(x.Details, 0, fmt.Sprintf("%s  %s fetched the marker %s-%d@%d", When(m.At), m.Machine, m.Topic, m.Number, m.Offset))

@@ -13,8 +13,8 @@ import (
 )
 
 // A commit overtakes a record if the same process commits a newer record of another partition first. A service that commits by count,
-// or by a timer for each partition, does that all the time. So a partition is stuck only if it was overtaken far more often than any
-// record that was committed in the end. A service that keeps its offsets outside Kafka overtakes nothing.
+// or by a timer for each partition, does that all the time. So a partition is stuck only if it was overtaken far more often, or has
+// waited far longer, than any record that was committed in the end. A service that keeps its offsets outside Kafka overtakes nothing.
 
 // advance is a confirmed commit that has moved the offset of a partition.
 type advance struct {
@@ -70,25 +70,32 @@ func (g *groupCommits) overtaking(d *ClientEvent, until time.Duration) (list []a
 	return list
 }
 
-// habits returns how often a record was overtaken before its commit, and how many records one commit has covered, at most.
-func (g *groupCommits) habits() (overtaken, batch int) {
-	for _, a := range g.advances {
-		batch = max(batch, int(a.Offset-a.from))
-		if oldest := g.delivered[position{a.in, a.from}]; oldest != nil {
-			overtaken = max(overtaken, len(g.overtaking(oldest, a.At)))
-		}
-	}
-	return overtaken, batch
+// habit has the maxima of the commits that have happened.
+type habit struct {
+	overtaken int           // how often a record was overtaken before its commit
+	waited    time.Duration // from its delivery to that commit
+	batch     int           // records that one commit has covered
 }
 
-// stuck returns a suspicion if the committed offset is at a record, and at least so many commits have overtaken it.
-func (g *groupCommits) stuck(r Record, least int) *Suspicion {
+func (g *groupCommits) habit() (h habit) {
+	for _, a := range g.advances {
+		h.batch = max(h.batch, int(a.Offset-a.from))
+		if oldest := g.delivered[position{a.in, a.from}]; oldest != nil {
+			h.overtaken, h.waited = max(h.overtaken, len(g.overtaking(oldest, a.At))), max(h.waited, a.At-oldest.At)
+		}
+	}
+	return h
+}
+
+// stuck returns a suspicion if the committed offset is at a record that commits have overtaken. A final one needs more evidence.
+func (g *groupCommits) stuck(r Record, final bool) *Suspicion {
 	first, p := g.delivered[placeOf(r)], r.partition()
-	if first == nil || r.Offset == 0 || g.offsets[p] != r.Offset || g.asked[p].Offset > r.Offset { // a commit may have failed
+	if first == nil || g.offsets[p] != r.Offset || g.asked[p] != nil && g.asked[p].Offset > r.Offset { // a commit may have failed
 		return nil
 	}
 	others, last, behind := g.overtaking(first, forever), first, 0
-	if len(others) < least {
+	// A service may read a whole topic without ever committing it, as for a lookup table.
+	if len(others) == 0 || r.Offset == 0 && !slices.ContainsFunc(others, func(a advance) bool { return a.in.Topic == r.Topic }) {
 		return nil
 	}
 	for at, d := range g.delivered { // unordered: a count and a maximum
@@ -100,13 +107,14 @@ func (g *groupCommits) stuck(r Record, least int) *Suspicion {
 	}
 	// A commit of every tenth record can miss a partition for a long time by chance. These factors make that negligible.
 	const moreOften, moreRecords = 5, 2
-	if overtaken, batch := g.habits(); last.At <= others[0].At || overtaken > 0 && (len(others) <= moreOften*(overtaken+1) || behind <= moreRecords*batch) {
+	h, latest := g.habit(), others[len(others)-1]
+	isUnusual := h.overtaken == 0 || len(others) > moreOften*(h.overtaken+1) || latest.At-first.At > moreOften*h.waited
+	if last.At <= others[0].At || !isUnusual || final && (len(others) < 2 || behind <= moreRecords*h.batch) {
 		return nil
 	}
-	latest := others[len(others)-1]
 	return &Suspicion{Service: ServiceOf(first.Machine), Subject: r.Topic, At: first.At,
-		Headline: fmt.Sprintf("%s stopped committing %s-%d at offset %d, although it processed %s from there on and kept committing other partitions",
-			first.Machine, r.Topic, r.Partition, r.Offset, phrase.Count(behind, "record")),
+		Headline: fmt.Sprintf("%s stopped committing %s-%d at offset %d, although it processed that record, got %s, and kept committing other partitions",
+			first.Machine, r.Topic, r.Partition, r.Offset, phrase.Count(behind-1, "later one")),
 		Details: []string{
 			fmt.Sprintf("%s  %s fetched %s", When(first.At), first.Machine, r.place()),
 			fmt.Sprintf("%s  %s committed offset %d of %s-%d, the last of %s of newer records", When(latest.At), latest.Machine, latest.Offset,
@@ -116,7 +124,7 @@ func (g *groupCommits) stuck(r Record, least int) *Suspicion {
 }
 
 // stuckCommit returns the first partition of some finished records that is stuck, or nil.
-func (w *Witness) stuckCommit(records Records, least int) *Suspicion {
+func (w *Witness) stuckCommit(records Records, final bool) *Suspicion {
 	events := xslices.Filter(w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool {
 		return k == history.Delivered || k == history.CommitInvoked
 	}), func(e *ClientEvent) bool { return !e.shared })
@@ -127,7 +135,7 @@ func (w *Witness) stuckCommit(records Records, least int) *Suspicion {
 	for _, group := range groups {
 		g := readCommits(events, group)
 		for _, r := range records {
-			if x := g.stuck(r, least); x != nil {
+			if x := g.stuck(r, final); x != nil {
 				return x
 			}
 		}
@@ -137,11 +145,12 @@ func (w *Witness) stuckCommit(records Records, least int) *Suspicion {
 
 // AwaitCommits follows the checks that have shown some records to be finished. If a partition looks stuck, it calls sleep until that
 // ends, or for as long as the slowest commit timer takes. It returns the warning, or nil. sleep reports whether the run goes on.
+// It should send further records if it can, which a service that commits by count needs.
 func (w *Witness) AwaitCommits(records Records, sleep func(time.Duration) bool) *Suspicion {
 	for waited, pause := time.Duration(0), 5*time.Second; waited < LongestPace; waited, pause = waited+pause, min(2*pause, 2*time.Minute) {
-		if w.stuckCommit(records, 1) == nil || !sleep(pause) {
+		if w.stuckCommit(records, false) == nil || !sleep(pause) {
 			return nil
 		}
 	}
-	return w.stuckCommit(records, 2)
+	return w.stuckCommit(records, true)
 }

@@ -20,7 +20,8 @@ import (
 func (s testService) runPicking() {
 	cl := fatal(kgo.NewClient(kgo.SeedBrokers(strings.Split(os.Getenv("KAFKA_BOOTSTRAP_SERVERS"), ",")...), kgo.ConsumerGroup("g"), kgo.ConsumeTopics("orders"),
 		kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(), kgo.ProducerLinger(0), kgo.SessionTimeout(6*time.Second), kgo.RebalanceTimeout(20*time.Second),
-		kgo.HeartbeatInterval(time.Second), kgo.AdjustFetchOffsetsFn(s.adjustOffsets), kgo.WithHooks(&fetchedUpTo)))
+		kgo.HeartbeatInterval(time.Second), kgo.AdjustFetchOffsetsFn(s.adjustOffsets), kgo.WithHooks(&fetchedUpTo),
+		kgo.OnPartitionsRevoked(markRevoked)))
 	defer cl.CloseAllowingRebalance()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
@@ -43,6 +44,9 @@ func (s testService) runPicking() {
 				}
 			}
 		}
+		if s.is("stays-revoked") {
+			orders = slices.DeleteFunc(orders, func(r *kgo.Record) bool { _, was := revoked.Load(r.Partition); return was })
+		}
 		if !s.is("never-commits") {
 			_ = cl.CommitRecords(context.Background(), orders...) // they come again
 		}
@@ -62,6 +66,15 @@ func remember(order *kgo.Record) (isNew bool) {
 	}
 	fatal(0, os.WriteFile("data/seen", fmt.Appendln(text, string(order.Key)), 0o666))
 	return true
+}
+
+// revoked has the partitions that this process has ever given up.
+var revoked sync.Map
+
+func markRevoked(_ context.Context, _ *kgo.Client, partitions map[string][]int32) {
+	for _, p := range partitions["orders"] {
+		revoked.Store(p, true)
+	}
 }
 
 // fetchedUpTo has the end of the last fetch of each partition, which the client may have discarded at a revocation.

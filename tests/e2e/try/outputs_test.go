@@ -108,6 +108,7 @@ func TestAHandoverFollowsAScenarioThatMovedAPartition(t *testing.T) {
 	}{
 		"stale position": {"--situations," + moves, "keeps-position", cli.ExitFail,
 			"{remarks: [{subject: resumed-below-commit}], situations: [{name: '" + moves + "; then a handover', result: occurred}]}"},
+		"stuck commit":    {"--situations," + moves, "stays-revoked", cli.ExitFail, "remarks: [{code: stuck-commit}]"},
 		"by its name":     {"--situations," + moves + "; then a handover", "keeps-position", cli.ExitFail, "remarks: [{subject: resumed-below-commit}]"},
 		"correct service": {"--situations," + moves, "", cli.ExitPass, "rounds: 1"},
 		"after a pause":   {"--situations," + pause, "keeps-position", cli.ExitFail, "rounds: 2"},

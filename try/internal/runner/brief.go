@@ -63,6 +63,9 @@ func (r *run) briefRound(round service.Round) {
 		}
 		r.w.Sleep(trickle)
 	}
+	if r.proof.given && slices.ContainsFunc(round, func(f faults.Fault) bool { return f.Action == faults.Stop }) {
+		r.effects.AwaitCommits() // an instance that returns would take over a stuck partition, and commit it
+	}
 	r.w.EndFaults()
 }
 

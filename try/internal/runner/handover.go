@@ -32,22 +32,28 @@ func (r *run) handOver(o *outcome) (h search.Handover) {
 		return f
 	}))
 	r.w.Await(world.SettleLimit, func() bool {
-		return !slices.ContainsFunc(r.w.Retired, func(name string) bool { return r.w.Machine(name).Running() })
+		return !slices.ContainsFunc(r.w.Retired, func(name string) bool { return r.w.Machine(name).Running() }) && r.w.Witness.Settled(r.w.Now())
 	})
 	r.traffic.SendFor(trickle)
 	r.settle(false)
 	r.judge()
 	r.checkResult()
+	r.checkCommits()
 
 	r.w.SumUp()
 	after := r.w.Outcome()
 	if after.Failure != nil {
 		h.Damage = after.Failure.Key()
 	}
-	known := slices.Concat(o.warnings, exits.Warnings(o.Exits, nil))
+	known, isStuck := slices.Concat(o.warnings, exits.Warnings(o.Exits, nil)), false
 	for _, w := range slices.Concat(r.effects.Warnings(), exits.Warnings(after.Exits, nil)) {
 		if !slices.ContainsFunc(known, func(old exits.Warning) bool { return old.Kind == w.Kind && old.Subject == w.Subject }) {
-			h.Damage = cmp.Or(h.Damage, string(w.Kind)+" "+w.Subject)
+			h.Damage, isStuck = cmp.Or(h.Damage, string(w.Kind)+" "+w.Subject), isStuck || w.Kind == exits.StuckCommit
+		}
+	}
+	if isStuck { // that shows only while the others stay away
+		for i := range h.Stops {
+			h.Stops[i].For = service.ForGood
 		}
 	}
 	return h

@@ -95,11 +95,21 @@ func (r *run) play() {
 			r.judge()
 		}
 		r.checkResult()
-		r.effects.AwaitCommits()
+		r.checkCommits()
 	}
 	// Some trouble takes more than the first records. This comes last, so that a plain crash loop keeps its usual report.
 	if len(slices.Concat(r.a.Schedule...)) == 0 && r.traffic.Sent > sent {
 		r.checkHealth()
+	}
+}
+
+// checkCommits looks for a stuck commit, and checks the records that this has needed.
+func (r *run) checkCommits() {
+	sent := r.traffic.Sent
+	r.effects.AwaitCommits()
+	if r.traffic.Sent > sent {
+		r.settle(false)
+		r.judge()
 	}
 }
 
