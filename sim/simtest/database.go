@@ -101,6 +101,7 @@ type database struct {
 	mu     sync.Mutex
 	values map[string]*string
 	log    []*wiretap.Statement // the committed transactions, with their keys and values
+	failed []*wiretap.Statement // after ErrUnknownOutcome
 	calls  map[string]int       // by machine
 	unsure map[string][]bool    // by machine: whether its next transactions, whose outcome is unknown, are committed
 }
@@ -138,6 +139,11 @@ func (c *Cluster) commit(tx *Tx, machine string, err error) (done bool, _ error)
 		db.unsure[machine], err = next[1:], ErrUnknownOutcome
 		c.line("%s gets ErrUnknownOutcome for a transaction that is %s", machine, map[bool]string{true: "committed", false: "not committed"}[next[0]])
 		if !next[0] {
+			failed := tx.statement(machine, c.Now())
+			for _, x := range tx.effects {
+				failed.Args = append(failed.Args, x.id)
+			}
+			db.failed = append(db.failed, failed)
 			return true, err
 		}
 	}
@@ -163,6 +169,11 @@ func (tx *Tx) statement(machine string, at time.Duration) *wiretap.Statement {
 func (db *database) committed() []*wiretap.Statement {
 	defer db.lock()()
 	return slices.Clip(db.log)
+}
+
+func (db *database) rolledBack() []*wiretap.Statement {
+	defer db.lock()()
+	return slices.Clip(db.failed)
 }
 
 // disconnect breaks the connections of the machines that a fault has separated from the rest.

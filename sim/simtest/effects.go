@@ -241,7 +241,7 @@ func (e *Effects) report(compare func() *promise.Check) {
 		c.reviewOutage(compare)
 		return
 	}
-	b.Crashes, b.Transactions = crashesOf(c.hosted()), c.db.committed()
+	b.Crashes, b.Transactions, b.RolledBack = crashesOf(c.hosted()), c.db.committed(), c.db.rolledBack()
 	defer c.own()()
 	c.mu.Lock()
 	faults := c.script.story

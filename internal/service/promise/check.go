@@ -40,6 +40,8 @@ type Check struct {
 	LastSeen map[string]time.Duration
 	// Transactions are the committed ones of a database that the tap does not see.
 	Transactions []*wiretap.Statement
+	// RolledBack are its transactions whose connection broke before their commit. They also name the ids of their side effects.
+	RolledBack []*wiretap.Statement
 	// Lacking are the topics that lack records of a run without faults.
 	Lacking []string
 	// Crashes are the ends of programs that no fault has caused.

@@ -49,6 +49,7 @@ const (
 	whyNotFetching     Code = "not-fetching"      // the owner never fetched the record
 	whyRetrying        Code = "still-retrying"    // the service still attempts the output
 	whyStalled         Code = "stalled"           // it received the record, and attempts nothing now
+	whyThreadExited    Code = "thread-exited"     // a thread printed an error and exited, and no record was processed after that
 	whyErrorThenSkip   Code = "error-then-skip"   // the same, and instrumented code shows an error for the record
 	whyNotProducing    Code = "stopped-producing" // it stopped producing while input kept arriving
 	whyNoRejoin        Code = "did-not-rejoin"    // an instance never asked to rejoin its group

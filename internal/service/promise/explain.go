@@ -93,6 +93,10 @@ func (s *recordStory) failure() *Failure {
 	}
 	f.Story = s.story()
 	s.verify(f)
+	if s.onlySymptom && f.Code != "" { // it says where the work has stopped, and not why
+		f.Facts = append(f.Facts, f.remark(f.Code, "%s", f.Reason))
+		f.WithdrawCause()
+	}
 	f.trim()
 	if only := xslices.Filter(s.faults, Fault.isPlanned); len(only) == 1 && time.Duration(only[0].At) <= cmp.Or(f.WrongEvent().At, forever) {
 		f.TellNeeded(only)

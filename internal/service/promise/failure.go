@@ -220,8 +220,8 @@ func (f *Failure) BlamesError() bool { return f.Code == whyErrorThenCommit }
 
 // MetError adds that the work on a record has ended with an exception.
 func (f *Failure) MetError() {
-	if f.Code == whyStalled && !f.CodeIsAside {
-		f.withdrawn = f.Code
+	if cmp.Or(f.Code, f.withdrawn) == whyStalled && !f.CodeIsAside {
+		f.withdrawn = whyStalled
 		f.because(reasonf(whyErrorThenSkip, "%s hit an error while processing the record, and neither retried it nor went back to its offset", f.trail.Machine))
 	}
 	if f.CodeIsAside || !f.mayBlameCode || f.BlamesBrokers() {
@@ -236,8 +236,8 @@ func (f *Failure) MetError() {
 
 // KeepsRetrying adds what the code shows about a stall: the same error still recurs for one record, also without any request.
 func (f *Failure) KeepsRetrying() {
-	if f.Code == whyStalled && !f.CodeIsAside {
-		f.withdrawn = f.Code
+	if cmp.Or(f.Code, f.withdrawn) == whyStalled && !f.CodeIsAside {
+		f.withdrawn = whyStalled
 		f.because(reasonf(whyRetrying, "%s keeps retrying one record, and fails with the same error each time", f.trail.Machine))
 	}
 }

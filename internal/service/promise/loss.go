@@ -177,8 +177,9 @@ func (s *recordStory) withoutAttempt(machine string) (Loss, reason) {
 	case t.Ended > 0 && t.Ended < t.Release.At+lingering && s.w.Rerun != RerunLost: // the record may have been in flight, or dropped
 		return CommittedEarly, reason{}
 	case t.Ended == 0 && s.check.missingToTheEnd() && s.lastEffect(machine) < t.From+longIdle && s.gotFresh():
-		s.stalled = true
-		return CommittedEarly, reasonf(whyCommitThenStall, "%s; it is still running, but processed no later record of the partition either", unseen)
+		s.stalled, s.onlySymptom = true, true
+		why := reasonf(whyCommitThenStall, "%s; it is still running, but processed no later record of the partition either", unseen)
+		return CommittedEarly, s.afterTrouble(machine, s.lastEffect(machine), why)
 	}
 	if age := t.From - t.Record.At; age > Heartbeats && t.Record.At > 0 { // a service may skip old records
 		s.fact(factOld, "the record was %v old at its delivery", age.Round(time.Second))

@@ -41,6 +41,7 @@ var proofs = []proofOf{
 	{[]Code{whyShareRejected, whyShareLimit}, []claim{fetched, is(EvShareAck, EvShareEnd)}},
 	{[]Code{whyAcks0, whyReusedSequence, whyKeyReused, whyRetrying, whyNotProducing}, []claim{attempted}},
 	{[]Code{whyOpenTransaction, whyNoConsumer}, []claim{is(EvBlocked, EvNotConsumed)}},
+	{[]Code{whyThreadExited}, []claim{is(EvThreadEnd)}},
 	{[]Code{whyExits}, []claim{is(EvExited)}},
 	{[]Code{whyMembersRemoved, whySharedID}, []claim{is(EvRemoved, EvFenced)}},
 	{[]Code{whyDown, whyNotFetching}, []claim{is(EvAssigned, EvConsumed)}},

@@ -213,13 +213,15 @@ func TestAStallStartsFromTheErrorAndTheThreadThatExited(t *testing.T) {
 	}
 	s.now += time.Hour
 	f := s.broken(AtLeastOnce)
-	cites(t, f, whyStalled, EvConsumed, EvError, EvOutput, EvThreadEnd)
-	tells(t, f, "why stalled: [^\n]*UNKNOWN_MEMBER_ID", "output app-1 x1 consumer failed\nthread-end")
+	cites(t, f, whyThreadExited, EvError, EvOutput, EvThreadEnd)
+	tells(t, f, "why thread-exited: [^\n]*UNKNOWN_MEMBER_ID", "output app-1 x1 consumer failed\nthread-end")
 
 	s.commit("app-1", 1, 0)
 	s.check.Printed = nil
 	f = s.broken(AtLeastOnce)
-	cites(t, f, whyStalled, EvConsumed) // it has got over that error
+	if f.Code != "" || f.withdrawn != whyStalled || len(f.Facts) == 0 { // it has got over that error
+		t.Errorf("the cause is %q, with the facts %v", f.Code, f.Facts)
+	}
 	retrying := *f
 	retrying.KeepsRetrying()
 	cites(t, &retrying, whyRetrying, EvConsumed)

@@ -1,11 +1,13 @@
 package promise
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
 
 	"trial/checks/history"
+	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
 
@@ -99,7 +101,7 @@ func (s *recordStory) assigned(e *ClientEvent) {
 // overtaken gives the reason why one record has had its effect before an earlier one, if the attempts show it.
 func (s *recordStory) overtaken(b *Check) {
 	early, other := b.record, *b.before
-	switch failed := s.firstFailure(other, b.at[1].At); {
+	switch failed := cmp.Or(s.firstFailure(other, b.at[1].At), s.rolledBack(other, b.at[1].At)); {
 	case early.Offset < other.Offset:
 		if own := s.firstFailure(early, b.at[0].At); own != "" {
 			s.because(whyRetryOvertaken, "%s overtook the retry of %s%s", other.place(), early.place(), own)
@@ -110,6 +112,17 @@ func (s *recordStory) overtaken(b *Check) {
 	case b.at[0].Machine != "" && b.at[0].Machine == b.at[1].Machine:
 		s.because(whyOutOfOrder, "%s processed %s before %s", b.at[0].Machine, early.place(), other.place())
 	}
+}
+
+// rolledBack is firstFailure for a database that the tap does not see. It also tells that attempt.
+func (s *recordStory) rolledBack(r Record, before time.Duration) string {
+	i := slices.IndexFunc(s.check.RolledBack, func(x *wiretap.Statement) bool { return x.Sent < before && slices.Contains(x.Args, r.ID()) })
+	if i < 0 {
+		return ""
+	}
+	x := s.check.RolledBack[i]
+	s.tell(x.Sent, EvDBRollback.by(x.Machine), "%s's database transaction for %s was not committed, because its connection broke", x.Machine, r.place())
+	return ", after its database transaction failed"
 }
 
 // owned reports whether a machine has had the partition at or before a time.

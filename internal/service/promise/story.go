@@ -20,30 +20,31 @@ import (
 // recordStory explains a wrong effect by the events of its record, in order. It contains only what frames, brokers,
 // faults and the output of programs show.
 type recordStory struct {
-	w          *Witness
-	losses     []checks.Loss
-	faults     Faults
-	effects    []Effect
-	records    Records
-	check      *Check
-	all        Records        // every attempt to send a record, of all topics
-	events     []*ClientEvent // of the partition
-	group      string         // the consumer group of the service; "" if there is none
-	lines      []Event        // in the order of telling
-	work       work           // its machine is empty if none has got the record
-	should     Advice         // what the service should have done instead of the wrong act
-	now        time.Duration  // the end of the story
-	running    func(machine string) bool
-	told       Story // without its events
-	trail      Trail
-	why        reason   // see because
-	replaced   Code     // the cause that earlier releases gave instead; see Failure.Released
-	jump       reason   // how a consumer has come to a position beyond the record
-	reuse      reason   // how the brokers' loss of other records or of a commit made the group skip the record
-	marked     reason   // how a statement made the service skip the record
-	redelivery reason   // see cameAgainBecause
-	gone       bool     // the brokers lost the record itself
-	mixed      []string // the groups for which one machine reads the partition, if there are several
+	w           *Witness
+	losses      []checks.Loss
+	faults      Faults
+	effects     []Effect
+	records     Records
+	check       *Check
+	all         Records        // every attempt to send a record, of all topics
+	events      []*ClientEvent // of the partition
+	group       string         // the consumer group of the service; "" if there is none
+	lines       []Event        // in the order of telling
+	work        work           // its machine is empty if none has got the record
+	should      Advice         // what the service should have done instead of the wrong act
+	now         time.Duration  // the end of the story
+	running     func(machine string) bool
+	told        Story // without its events
+	trail       Trail
+	why         reason   // see because
+	replaced    Code     // the cause that earlier releases gave instead; see Failure.Released
+	onlySymptom bool     // the cause is printed as a fact
+	jump        reason   // how a consumer has come to a position beyond the record
+	reuse       reason   // how the brokers' loss of other records or of a commit made the group skip the record
+	marked      reason   // how a statement made the service skip the record
+	redelivery  reason   // see cameAgainBecause
+	gone        bool     // the brokers lost the record itself
+	mixed       []string // the groups for which one machine reads the partition, if there are several
 	ofLoss
 
 	focus    *focus

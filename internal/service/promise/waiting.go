@@ -62,16 +62,30 @@ func (s *recordStory) waiting(writes []write) reason {
 		since = min(since, max(time.Duration(s.faults[0].At), min(r.At, s.lastProgress(machine))-recently))
 	}
 	s.hit(machine, since, r.At)
-	if first := s.firstTrouble(machine, since); first != "" && why.code != whyRetrying {
-		why.text = first + ". " + why.text
-	}
 	why.text += "; " + activity(s.w.Tap, machine, s.now)
+	if why.code == whyRetrying {
+		s.firstTrouble(machine, since)
+		return why
+	}
+	s.onlySymptom = why.code == whyStalled && len(writes) == 0
+	return s.afterTrouble(machine, since, why)
+}
+
+// afterTrouble begins the reason for a stall with what has preceded it.
+func (s *recordStory) afterTrouble(machine string, since time.Duration, why reason) reason {
+	first, threadExited := s.firstTrouble(machine, since)
+	if first != "" {
+		why.text, s.onlySymptom = first+". "+why.text, false
+	}
+	if threadExited {
+		s.replaced, why.code = why.code, whyThreadExited
+	}
 	return why
 }
 
 // firstTrouble tells the last error response and the last error message of a stalled machine since a time. If it has made no progress
 // after them, it returns a sentence about that, and otherwise "".
-func (s *recordStory) firstTrouble(machine string, since time.Duration) string {
+func (s *recordStory) firstTrouble(machine string, since time.Duration) (text string, threadExited bool) {
 	var steps []string
 	progress := s.lastProgress(machine)
 	for _, e := range lastError(s.w.Tap, machine, since) {
@@ -83,13 +97,14 @@ func (s *recordStory) firstTrouble(machine string, since time.Duration) string {
 			steps = append(steps, fmt.Sprintf("it got %s for %s", e.Error, e.API))
 		}
 	}
-	if exited := s.lastWords(machine, since); exited >= progress && exited > 0 {
+	exited := s.lastWords(machine, since)
+	if threadExited = exited >= progress && exited > 0; threadExited {
 		steps = append(steps, "one of its threads printed an error and exited")
 	}
 	if len(steps) == 0 {
-		return ""
+		return "", false
 	}
-	return machine + " made no progress after " + strings.Join(steps, ", and ")
+	return machine + " made no progress after " + strings.Join(steps, ", and "), threadExited
 }
 
 // lastWords tells the last error message of a machine since a time. It prefers the last line of a thread that has exited, and then

@@ -50,7 +50,7 @@ var services = []service{
 		lines: []string{"main.go:24", "main.go:27", "main.go:28", "main.go:30"}},
 	{name: "sigterm-buffer", tester: script{}, causes: early, lines: []string{"buffered.py:27", "buffered.py:29"}},
 	{name: "split-event", tester: script{}, causes: early, lines: []string{"main.go:20", "main.go:21", "main.go:24", "main.go:25"}},
-	{name: "thread-dies", tester: script{}, heldOut: true, symptoms: waiting, lines: []string{"worker.py:16", "worker.py:19"}},
+	{name: "thread-dies", tester: script{}, heldOut: true, causes: []string{"thread-exited"}, symptoms: waiting, lines: []string{"worker.py:16", "worker.py:19"}},
 
 	// examples/services, with Live
 	{name: "alerts", tester: live("alerts", ""), causes: []string{"reset-to-latest", "jumped-to-end"}},
