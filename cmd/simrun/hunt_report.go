@@ -304,7 +304,7 @@ func tierText(t *hunt.Tier) string {
 	case t.Unconfirmed != "":
 		return "Unconfirmed: the run had " + t.Unconfirmed + ". Over half of all false alarms follow such an event."
 	case t.Gate:
-		return "The default simrun run covers plans like this one, so this is a bug."
+		return "The default simrun run covers plans like this one, and rarely raises a false alarm."
 	}
 	const named = 4
 	list := t.Outside
