@@ -46,7 +46,7 @@ func (r *Run) marker(t promise.Trail) (found *Finding, written time.Duration) {
 		case e.At >= t.From:
 			isLookedUp = true
 		case k >= 0:
-			text := who(e) + " stored the record here, before it had its effect"
+			text := who(e) + " stored the record here, before its output or side effect"
 			found, written = &Finding{Machine: t.Machine, Code: "marker", Text: text, Places: places(Statement, e.Frames), OnlyShown: true}, writes[k]
 		}
 	}

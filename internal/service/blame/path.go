@@ -65,7 +65,7 @@ func (c *comparison) withUnusual(all []Finding) []Finding {
 	isExplained := slices.ContainsFunc(all, func(f Finding) bool { return f.Dropped })
 	if steps := c.unusual(c.isForRecord); steps != nil {
 		first := steps[0]
-		others := "but for no successful one"
+		others := "and never for a record that succeeded"
 		if first.Of.Cut || slices.ContainsFunc(first.Of.Steps, isAnonymous) {
 			others = "and was not seen to run it for a successful one"
 		}

@@ -30,8 +30,8 @@ func TestThePathOfARecordIsComparedWithThoseOfHealthyRecords(t *testing.T) {
 		name, places, text string
 		play               func(*scene)
 	}{
-		{"alone", "unusual:5 further:6", "for no successful one", func(s *scene) { s.step(21, 5, 7); s.step(21, 6, 7); s.step(22, 5, 8) }},
-		{"shared retry", "unusual:6", "for no successful one", func(s *scene) { s.step(21, 5, 7); s.step(21, 6, 7); s.step(22, 5, 2) }},
+		{"alone", "unusual:5 further:6", "never for a record that succeeded", func(s *scene) { s.step(21, 5, 7); s.step(21, 6, 7); s.step(22, 5, 8) }},
+		{"shared retry", "unusual:6", "never for a record that succeeded", func(s *scene) { s.step(21, 5, 7); s.step(21, 6, 7); s.step(22, 5, 2) }},
 		{"long", "unusual:1 further:4 further:6 further:9", "", func(s *scene) {
 			for _, line := range []int{1, 2, 3, 4, 20, 6, 20, 8, 9} {
 				s.step(21, line, 7)

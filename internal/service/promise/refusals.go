@@ -37,7 +37,7 @@ func (s *recordStory) refusals(w work) {
 				text += ", only for " + x.Fault.Topic
 			}
 			if x.AfterItsEffect(q.Error) {
-				text += ", after the request had its effect"
+				text += ", although it had applied the request"
 			}
 			s.tell(at, Data{Kind: EvInjected, Machine: x.Client, Peer: q.Broker, API: fmt.Sprint(x.API), Error: fmt.Sprint(q.Error), Topic: x.Fault.Topic, Executed: x.AfterItsEffect(q.Error)}, "%s", text)
 			break

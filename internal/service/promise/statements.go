@@ -206,7 +206,7 @@ func (s *recordStory) stored(id string) bool {
 		return x.Took() && s.firstEnd(x.Machine, x.Sent) < x.Txn.Ended+recently
 	}
 	if i := lastIndex(all, interrupted); i >= 0 && !s.trail.Marked && !s.check.Untimed && s.cameAgain(all[i]) {
-		s.blameStatement(all[i], "the statement that stored "+id+" before the record had its effect")
+		s.blameStatement(all[i], "the statement that stored "+id+" before its output or side effect")
 		s.trail.Marked = true
 		if i == lastIndex(all, (*wiretap.Statement).Took) { // otherwise the work on the record went on
 			s.marked = s.markedBy(all[i])
@@ -220,7 +220,7 @@ func (s *recordStory) stored(id string) bool {
 
 // markedBy returns the reason for a loss whose process ended right after a write that marked the record as done.
 func (s *recordStory) markedBy(x *wiretap.Statement) reason {
-	return reasonf(whyMarkedEarly, "%s committed a database write for the record and %s before the %s existed; nothing made up for it afterwards",
+	return reasonf(whyMarkedEarly, "%s committed a database write for the record and %s before the %s existed, and never completed that work afterwards",
 		x.Machine, s.howEnded(x.Machine, s.firstEnd(x.Machine, x.Sent)), s.effectNoun())
 }
 

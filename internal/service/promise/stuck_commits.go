@@ -117,7 +117,7 @@ func (g *groupCommits) stuck(r Record, final bool) *Suspicion {
 			first.Machine, r.Topic, r.Partition, r.Offset, phrase.Count(behind-1, "later one")),
 		Details: []string{
 			fmt.Sprintf("%s  %s fetched %s", When(first.At), first.Machine, r.place()),
-			fmt.Sprintf("%s  %s committed offset %d of %s-%d, the last of %s of newer records", When(latest.At), latest.Machine, latest.Offset,
+			fmt.Sprintf("%s  %s still committed offset %d of %s-%d (%s of other partitions since then)", When(latest.At), latest.Machine, latest.Offset,
 				latest.in.Topic, latest.in.Number, phrase.Count(len(others), "commit")),
 			"The lag keeps growing, and the next rebalance repeats these records. Mark each record as done on every path, also after an error.",
 		}}

@@ -1,6 +1,7 @@
 package explanations
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -81,7 +82,7 @@ type measurement map[string]tally
 
 func table(before, now measurement) evidence.Table {
 	t := evidence.Table{Name: "explanations"}
-	t.Add("right/wrong/none", "tuned, before", "now", "held out, before", "now")
+	t.Add("right/wrong/none, before→now", "tuned", "held out")
 	columns := []tally{before[tuned], now[tuned], before[heldOut], now[heldOut]}
 	all := tally{}
 	for _, column := range columns {
@@ -94,9 +95,16 @@ func table(before, now measurement) evidence.Table {
 		if strings.Contains(row, " ") {
 			title = "**" + row + "**"
 		}
-		t.Add(title, columns[0][row], columns[1][row], columns[2][row], columns[3][row])
+		t.Add(title, change(columns[0][row], columns[1][row]), change(columns[2][row], columns[3][row]))
 	}
 	return t
+}
+
+func change(before, now counts) string {
+	if before == (counts{}) && now == (counts{}) {
+		return ""
+	}
+	return cmp.Or(before.String(), "0") + "→" + cmp.Or(now.String(), "0")
 }
 
 func TestGrades(t *testing.T) {
