@@ -27,7 +27,7 @@ type remark struct {
 }
 
 // stalls has the codes of a process that is alive but makes no progress. Each of them also gives the tag <stall>.
-var stalls = []string{"no-progress", "commit-then-stall", "did-not-rejoin", "rejoin-fails", "hanging-stop"}
+var stalls = []string{"stalled", "thread-exited", "no-progress", "commit-then-stall", "did-not-rejoin", "rejoin-fails", "hanging-stop"}
 
 // tags returns a line with the codes of a failure, so that a symptom does not depend on the wording of a report. Its order is
 // the kind, <stall>, the cause, the facts and the events:
