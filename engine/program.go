@@ -87,7 +87,8 @@ type Host interface {
 	// response and can be dropped.
 	Queued(c ConnID) int64
 	// Unmute frees one place in the request window of an accepted connection, for a request without
-	// a response (Produce with acks=0).
+	// a response, such as a Raft message or Produce with acks=0. Until the program calls Send or Unmute,
+	// the next frame of that connection is not delivered; see SetWindow.
 	Unmute(c ConnID)
 	// SetWindow sets the request window of an accepted connection: how many frames the program gets
 	// before it has responded to the first of them. The default is 1, as Kafka mutes a connection

@@ -21,8 +21,8 @@
 //   - system.go: the description for Trial, in one struct; bugs.go: mistakes that the
 //     tests must find
 //
-// The library takes its random election timeouts from crypto/rand, so a run could not
-// be replayed. The store does not use them: election.go has its own timeouts.
+// The library takes its random election timeouts from crypto/rand, which follows the seed
+// only in tests. So that cmd/raftkv can replay a run too, election.go has its own timeouts.
 //
 // Not here: membership changes.
 package raftkv

@@ -14,7 +14,7 @@ const (
 )
 
 // patience starts elections, in place of the library. RawNode.Tick would start them
-// after a random time from crypto/rand, and such a run could not be replayed. So only a
+// after a random time from crypto/rand, which only trialtest can replay. So only a
 // leader calls Tick, where it uses no random numbers. All other servers count ticks
 // here. After electionTicks without a message from the leader, a server calls
 // ForgetLeader; before that, it refuses to vote for others. After some more ticks it

@@ -105,7 +105,7 @@ var reasons = [...]string{
 	Proposals:      "leaders propose ISR changes only from Kafka 2.7 on",
 	Admin:          "this change needs a controller and the admin requests of Kafka 2.4",
 	Logs:           "the files of the engine are not in Kafka's format",
-	Kafka:          "only a Kafka cluster knows when a node is ready, which errors it may return, and which losses and skews are allowed",
+	Kafka:          "only a Kafka cluster knows when a node is ready, which errors it may return, and which losses and delays are allowed",
 	UnderTest:      "a backing service is not under test",
 }
 

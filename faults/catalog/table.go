@@ -5,7 +5,7 @@ var (
 	crashes       = everywhere("crashes")
 	powerFailures = everywhere("power failures").but(LostData, RealTime, Live)
 	links         = everywhere("faults of links")
-	clocks        = everywhere("clock changes").but(VirtualClocks, RealTime).but(Program, Live, Simulated).but(Clocks, Engines).but(Kafka, OwnSystem)
+	clocks        = everywhere("clock changes").but(VirtualClocks, RealTime).but(Program, Live, Simulated).but(Clocks, Engines)
 	volumes       = everywhere("faults of volumes").but(VirtualFiles, RealTime).but(Program, Live, Simulated)
 	brokerDisks   = onBrokers("faults of disks")
 	corruption    = onBrokers("corrupt logs").but(Repair, Engines).but(Kafka, OwnSystem)

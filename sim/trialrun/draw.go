@@ -2,6 +2,7 @@ package trialrun
 
 import (
 	"cmp"
+	"slices"
 
 	"trial/clock"
 	"trial/engine"
@@ -80,19 +81,77 @@ func (s *System) drawFaults(p *Plan, draw *engine.Stream) {
 		Brokers: p.ServerNames(), Clients: p.ClientNames(), Partitions: s.Groups, Classes: s.Classes,
 		From: clock.Instant(min(faultsFrom, p.For/4)), Until: clock.Instant(p.For), Hard: true,
 	}
-	c := faults.DrawClimate(draw, scope)
-	for {
-		keep := xslices.Filter(c.Weights, func(w faults.Weight) bool { return s.generates(w.Action) })
-		if len(keep) > 0 {
-			c.Weights = keep
-			break
-		}
+	clocks := engine.NewStream(p.Seed, "plan/clocks")
+	var c faults.Climate
+	for len(c.Weights) == 0 {
 		c = faults.DrawClimate(draw, scope)
+		for _, a := range clockFaults {
+			if slices.Contains(s.Actions, a) && clocks.Chance(1, 2) {
+				c.Weights = append(c.Weights, faults.Weight{Action: a, Share: clocks.Between(10, 40)})
+			}
+		}
+		c.Weights = s.generated(c.Weights)
 	}
 	p.Faults = faults.Draw(draw, c, scope)
+	p.Faults = append(p.Faults, s.drawSyncCrashes(p, c, scope)...).Sorted()
 	for i := range p.Faults {
-		p.Faults[i].Left = s.replaceController(p.Faults[i].Left)
-		p.Faults[i].Right = s.replaceController(p.Faults[i].Right)
+		f := &p.Faults[i]
+		f.Left, f.Right = s.replaceController(f.Left), s.replaceController(f.Right)
+		separateSides(f, scope.Brokers)
+		if slices.Contains(clockFaults, f.Action) {
+			f.By <<= clocks.N(8) // from milliseconds to almost a minute, so that some errors exceed a lease
+		}
+	}
+}
+
+// clockFaults are generated only on request, because a design may assume correct clocks.
+var clockFaults = []faults.Action{faults.ClockAhead, faults.ClockBack}
+
+func (s *System) generated(weights []faults.Weight) []faults.Weight {
+	return xslices.Filter(weights, func(w faults.Weight) bool { return s.generates(w.Action) })
+}
+
+// drawSyncCrashes generates, for half of the plans, a few crashes that wait for a server's next sync. A sync is so short that
+// crashes at random times rarely hit one. They add to the other faults, because a server without a disk skips them.
+func (s *System) drawSyncCrashes(p *Plan, c faults.Climate, scope faults.Scope) faults.Schedule {
+	draw := engine.NewStream(p.Seed, "plan/syncs")
+	if draw.Chance(1, 2) {
+		return nil
+	}
+	c.Weights = s.generated([]faults.Weight{{Action: faults.Power, Share: 3}, {Action: faults.Kill, Share: 1}})
+	c.Gap, c.Flaps, scope.Clients = max(c.Gap, p.For/4), 0, nil
+	crashes := faults.Draw(draw, c, scope)
+	for i := range crashes {
+		at := faults.FileFault{When: faults.Before, Op: faults.ToSync}
+		if draw.Chance(1, 3) {
+			at.When = faults.After
+		}
+		if draw.Chance(1, 5) {
+			at.Op = faults.ToDirSync
+		}
+		crashes[i].File = at
+	}
+	return crashes
+}
+
+// separateSides changes a network fault whose sides may be the same server. Only names, and the two roles of one group, are
+// certain to differ.
+func separateSides(f *faults.Fault, servers []string) {
+	if len(f.Right) == 0 {
+		return
+	}
+	a, b := &f.Left[0], &f.Right[0]
+	if a.Of == "" {
+		a, b = b, a // the role, if there is one, stays
+	}
+	switch {
+	case a.Of == "" && *a == *b:
+		a.Node = servers[(slices.Index(servers, b.Node)+1)%len(servers)]
+	case a.Of == "" || b.Of == "" && !slices.Contains(servers, b.Node): // two names, or a role and "rest" or clients
+	case a.Node == faults.Leader:
+		*b = faults.Target{Node: faults.Follower, Of: a.Of}
+	default:
+		*b = faults.Target{Node: faults.Leader, Of: a.Of}
 	}
 }
 

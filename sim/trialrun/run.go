@@ -9,6 +9,7 @@ import (
 	"trial/engine"
 	"trial/faults"
 	"trial/sim"
+	"trial/sim/internal/seededrand"
 )
 
 // RunOptions select the output of a run. They do not change the run.
@@ -57,10 +58,13 @@ func (s *System) Run(p Plan, o RunOptions) Result {
 }
 
 // runUnexplained is Run without the reason for a violation of LIN, which may take longer to find than the run itself.
-func (s *System) runUnexplained(p Plan, o RunOptions) Result {
-	r := s.newRun(p, o)
-	r.whole = r.until(clock.Instant(p.For)) && r.heal() && r.progress() && r.drain() && r.rest()
-	return r.result()
+func (s *System) runUnexplained(p Plan, o RunOptions) (res Result) {
+	seededrand.With(p.Seed, func() {
+		r := s.newRun(p, o)
+		r.whole = r.until(clock.Instant(p.For)) && r.heal() && r.progress() && r.drain() && r.rest()
+		res = r.result()
+	})
+	return res
 }
 
 // newRun builds the simulation and starts all nodes.

@@ -32,7 +32,8 @@ type System struct {
 	// word. Resolve returns the node that currently has the role faults.Leader or faults.Follower.
 	Groups  []string
 	Resolve func(w *sim.World, p *Plan, role, of string) (engine.NodeID, bool)
-	// Actions are the fault types used in generated plans. Empty means all faults that the system supports.
+	// Actions are the fault types used in generated plans. Empty means all faults that the system supports,
+	// except clock faults: list faults.ClockAhead and faults.ClockBack, or use faults.Actions(), to step Host.WallMs.
 	Actions []faults.Action
 	// Classes are the kinds of frames that a hold fault can name. Class returns the kind of a
 	// frame, or "".

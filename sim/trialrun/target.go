@@ -14,12 +14,14 @@ type target struct {
 	r     *run
 	ids   map[string]engine.NodeID
 	flips *engine.Stream // chooses the bytes that frame corruption changes
+
+	skews map[engine.NodeID]int // counts the clock faults of each node
 }
 
 var _ faults.World = (*target)(nil)
 
 func newTarget(r *run) *target {
-	t := &target{r: r, ids: map[string]engine.NodeID{}, flips: engine.NewStream(r.plan.Seed, "world/flips")}
+	t := &target{r: r, ids: map[string]engine.NodeID{}, flips: engine.NewStream(r.plan.Seed, "world/flips"), skews: map[engine.NodeID]int{}}
 	t.Devices = inject.New(r.world, func(name string) engine.NodeID { return t.ids[name] }, func(c inject.Change) { t.tell(c.Action, c.Ends, c.Node, c.Peer) })
 	for _, id := range r.nodeIDs() {
 		t.ids[Name(id)] = id
@@ -105,6 +107,24 @@ func (t *target) SetPaused(node string, paused bool) {
 	if paused && t.r.world.Pause(id) || !paused && t.r.world.Resume(id) {
 		t.tell(faults.Pause, !paused, id, 0)
 	}
+}
+
+// SetClock steps the wall clock of a node. See faults.Clocks.
+func (t *target) SetClock(node string, ahead clock.Duration) (correct func(), why string) {
+	id, action := t.ids[node], faults.ClockAhead
+	if ahead < 0 {
+		action = faults.ClockBack
+	}
+	t.skews[id]++
+	this := t.skews[id]
+	t.r.world.SkewClock(id, ahead)
+	t.tell(action, false, id, 0)
+	return func() {
+		if t.skews[id] == this {
+			t.r.world.SkewClock(id, 0)
+			t.tell(action, true, id, 0)
+		}
+	}, ""
 }
 
 // Flip corrupts one frame from one node to another before the given time: the first one for which

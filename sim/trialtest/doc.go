@@ -16,6 +16,10 @@
 // With -artifacts, a failure also leaves its plan, its trace, and porcupine's visualization of a history that is not linearizable.
 // [Fuzz] lets Go's fuzzer choose the faults, and package trial/sim/trialtest/gen lets rapid choose them.
 //
+// Importing this package replaces crypto/rand.Reader, so that it follows the seed inside a run, also in parallel tests. It stays
+// random everywhere else. Key generation and the global functions of math/rand are not seeded, nor is a copy of the reader that
+// a package made earlier. For github.com/google/uuid, call uuid.SetRand(nil) in TestMain to renew its copy.
+//
 // # Invariants
 //
 //   - only the verdict trialrun.Pass passes, and a test that -timeout cuts short fails

@@ -13,6 +13,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/verdict"
 	"trial/sim/internal/gotest"
+	"trial/sim/internal/seededrand"
 	"trial/sim/trialrun"
 )
 
@@ -37,6 +38,8 @@ type Config struct {
 }
 
 const defaultSeeds = 100
+
+func init() { seededrand.Install() }
 
 // Run runs the regression cases of a test and then its seeds, each as a subtest, until one fails.
 func Run(t *testing.T, cfg Config, sys *trialrun.System) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/faults"
 	"trial/sim/trialrun"
 )
 
@@ -39,7 +40,10 @@ func Plan(sys *trialrun.System, o trialrun.Options, seed uint64, choices []byte)
 		other, err := sys.Draw(uint64(binary.BigEndian.Uint16(c)), o)
 		if err != nil {
 			return p, err
-		} else if len(other.Faults) == 0 {
+		}
+		// Crashes at syncs are left out, so that inputs stored by earlier releases select the same faults.
+		other.Faults = slices.DeleteFunc(other.Faults, func(f faults.Fault) bool { return f.File.When != "" })
+		if len(other.Faults) == 0 {
 			continue
 		}
 		const grades, shortestMs = 256, 50

@@ -37,6 +37,8 @@ func Of(r *trialrun.Result, how string) string {
 		}
 	} else if r.Verdict == trialrun.Nondeterministic {
 		b.WriteString("fix:    use only engine.Host for time and randomness, iterate over no map, and create all state in System.New\n")
+		b.WriteString("note:   crypto/rand.Reader follows the seed, but check libraries for math/rand, key generation, " +
+			"or a copy of the reader from before the test (google/uuid: call uuid.SetRand(nil))\n")
 	}
 	b.WriteString(phrase.Count(len(r.Plan.Faults), "fault") + " in the plan" + how)
 	if len(r.Plan.Faults) > 0 {
