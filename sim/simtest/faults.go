@@ -66,6 +66,9 @@ func (s *script) faultSteps(list promise.Faults) (steps []explain.Step) {
 // tell notes that a fault has begun.
 func (c *Cluster) tell(at clock.Instant, own int, text string, nodes []string, f faults.Fault) {
 	c.note(note{Kind: noteFault, At: at, Own: own, Text: text, Nodes: nodes, Fault: c.kindOf(f, nodes)})
+	if c.live != nil && (f.Action == faults.Power || f.Action == faults.Lose) {
+		c.notePowerFailure(nodes)
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.faultLog.Add(time.Duration(at), f, nodes)

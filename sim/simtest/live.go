@@ -144,7 +144,8 @@ func (c *LiveCluster) Dial(network, addr string) (net.Conn, error) {
 //
 // Each process gets its own copy of http.DefaultTransport, and HTTP_PROXY doesn't apply to simulated hosts. Any other
 // transport in a package variable would share connections between processes. Addresses are *net.TCPAddr, but
-// connections are not *net.TCPConn, and socket options are ignored.
+// connections are not *net.TCPConn, listeners are not *net.TCPListener, and socket options are ignored. If a type
+// assertion panics because of that, the test gets no verdict.
 //
 // net.DialTCP, net.ListenTCP, UDP and Unix sockets are real, and can't reach simulated hosts. While a goroutine waits
 // on a real socket, virtual time and all other goroutines stop. A client of a real server must therefore alternate
@@ -154,11 +155,15 @@ func (c *LiveCluster) Dial(network, addr string) (net.Conn, error) {
 //
 // # Files
 //
-// Files are real, so a simulated power failure doesn't affect them. With the deterministic runtime on Unix, ending a
-// process closes the files, pipes and real sockets that its goroutines opened. If a file must stay open across a kill,
-// open it in the test function. On Linux, flock and fcntl locks are released too, and instances wait for locks in
-// virtual time. Unlike with real processes, descriptors from syscall.Open lose their locks but stay open, and anything
-// that C code opened or locked is left alone. F_SETLK locks don't exclude other instances; flock and F_OFD_SETLK do.
+// Files are real, so a simulated power failure loses nothing. A pass is therefore INCOMPLETE if an instance lost power
+// while it had a file that it had written and not synced. Standard output, deleted files, directory entries and writes
+// to memory mappings don't count. Outside Linux, any opened file counts. Use package trial/try to test the loss.
+//
+// With the deterministic runtime on Unix, ending a process closes the files, pipes and real sockets that its goroutines
+// opened. If a file must stay open across a kill, open it in the test function. On Linux, flock and fcntl locks are
+// released too, and instances wait for locks in virtual time. Unlike with real processes, descriptors from syscall.Open
+// lose their locks but stay open, and anything that C code opened, wrote or locked goes unnoticed. F_SETLK locks don't
+// exclude other instances; flock and F_OFD_SETLK do.
 //
 // # Time
 //
@@ -232,6 +237,8 @@ type live struct {
 	probe       *probe
 	ends        []processEnd // the owner of the simulation uses them
 	hasFiles    func() bool
+	disks       sync.Map          // from the name of a machine to its *process.Disk
+	trace       string            // the path of the trace, or ""
 	mains       map[string]string // see mainGoroutine
 	stacksBelow func(main string) []string
 
@@ -312,7 +319,7 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 			return
 		}
 		c.live = &live{b: b, halt: make(chan struct{}), overtime: newOvertime(a.spared), probe: probe, hasFiles: sync.OnceValue(hasFiles),
-			mains: map[string]string{}, stacksBelow: r.stacksBelow}
+			mains: map[string]string{}, stacksBelow: r.stacksBelow, trace: files.Trace}
 		c.live.ctx, c.live.cancel = context.WithCancel(b.Context())
 		c.rng = rand.New(&lockedSource{src: rand.NewPCG(a.plan.Seed, 1)})
 		_ = b.Do(func(s *cluster.Stage) {

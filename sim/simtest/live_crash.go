@@ -14,6 +14,9 @@ import (
 // crashed adds the failure of a run whose process ended before the run did.
 func (r *runner) crashed(o *outcome, at clock.Instant, output, crash, status string) {
 	what, stacks := message(crash), parseStacks(crash)
+	if i := strings.LastIndex(output, "fatal error: "); i >= 0 && strings.HasPrefix(what, "goroutine ") {
+		what = message(output[i:]) // the runtime prints this line before it begins to write the crash file
+	}
 	f := failure{at: at}
 	switch {
 	case frozen(what) && strings.Contains(what, "librdkafka"): // earlier failures are its result

@@ -9,6 +9,7 @@ import (
 	"time"
 	"unsafe"
 
+	"trial/internal/process"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/simtest/internal/memory"
@@ -62,6 +63,8 @@ func (c *Cluster) followStarts(run func(context.Context, *Machine) error) func(c
 	}
 	return func(ctx context.Context, m *Machine) error {
 		c.note(note{Kind: noteStart, Nodes: []string{m.Name()}, Text: strings.Fields(string(debug.Stack()))[1], Variables: p.atStart(c.Now)})
+		disk, _ := c.live.disks.LoadOrStore(m.Name(), &process.Disk{})
+		disk.(*process.Disk).Attach()
 		if p == nil || !p.AtReturn {
 			return run(ctx, m)
 		}

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -15,8 +16,10 @@ const (
 	realClockText = "the test depends on the real clock, which simtest.Run does not simulate: time.Now, timers and the deadlines of contexts do not follow " +
 		"virtual time, and the run differs if they do. Use Cluster.Now and Process.Sleep, or simtest.Live, where package time is virtual"
 	realProcessText = "Code with such state needs real processes: use try.Test, or c.Program in place of c.Service"
-	outerGroupText  = "a sync.WaitGroup that is a package variable, or is used outside the run"
-	noDiallerText   = "no service reached a broker. Without the deterministic runtime, clients must connect with m.DialContext (docs/reference/go.md)"
+	limitPanicText  = "a limit of Live caused this panic: its sockets don't have the types of package net, and goroutines from before the run " +
+		"can't use the run's channels or timers. Run the program with simrun try or try.Test instead"
+	outerGroupText = "a sync.WaitGroup that is a package variable, or is used outside the run"
+	noDiallerText  = "no service reached a broker. Without the deterministic runtime, clients must connect with m.DialContext (docs/reference/go.md)"
 )
 
 // nameUnsimulated replaces a failure by its cause, if that is outside the simulation. t may be nil if the runs are processes.
@@ -26,6 +29,8 @@ func (r *runner) nameUnsimulated(t testing.TB, a attempt, o *outcome) {
 	case !r.live:
 		r.checkClock(t, a, o)
 	case o.key() == clientLock || o.key() == "":
+	case strings.HasPrefix(o.key(), "panic ") && limitPanic.MatchString(o.fails[0].text):
+		o.fails = noVerdict(limitPanicText + "\n  " + o.fails[0].text)
 	case o.blocked.state != "":
 		r.blameObstacle(o)
 	case o.Broken == "":
@@ -44,6 +49,17 @@ func (r *runner) nameUnsimulated(t testing.TB, a attempt, o *outcome) {
 		r.blameVariables(a, o)
 	}
 }
+
+// limitPanic matches the panics that only happen in Live; a crashed process leaves nothing but their text. An assertion that a real
+// socket fails too, such as one to *tls.Conn, is the user's bug.
+var limitPanic = regexp.MustCompile(strings.Join([]string{
+	`is \*bubble\.\w*[lL]istener, not \*net\.TCPListener`,
+	`is \*?bubble\.\w*(Conn|Stream), not \*net\.TCPConn`,
+	`is bubble\.addr, not \*net\.TCPAddr`,
+	`bubble\.\w+ is not .*: missing method (AcceptTCP|Close(Read|Write)|File|ReadFrom|WriteTo|SyscallConn)\b`,
+	`bubble\.\w+ is not .*: missing method Set(Deadline|KeepAlive|Linger|NoDelay|ReadBuffer|WriteBuffer)`,
+	`fatal error: .*(from outside bubble|inside and outside synctest bubble)`,
+}, "|"))
 
 // blameObstacle replaces the failure of a run whose virtual time has stopped, if the service may be correct.
 func (r *runner) blameObstacle(o *outcome) {

@@ -19,6 +19,8 @@ func TestPlainGoTestInAnotherModule(t *testing.T) {
 	m.Subtest(t, "red stays red", redStaysRed)
 	m.Subtest(t, "windows", windows)
 	m.Subtest(t, "shared memory", sharedMemory)
+	m.Subtest(t, "unsynced files", unsyncedFiles)
+	m.Subtest(t, "panics", panicsOfLimits)
 	m.Subtest(t, "a Go package", goPackage)
 	m.Subtest(t, "accepted", accepted)
 }

@@ -8,6 +8,12 @@ var detLockHook func(trap, fd, how uintptr, lock unsafe.Pointer) Errno
 //go:linkname detOnFileLock
 func detOnFileLock(f func(trap, fd, how uintptr, lock unsafe.Pointer) Errno) { detLockHook = f }
 
+// detCallHook is called after each successful system call. The stack may move, so it must not use an argument as a pointer.
+var detCallHook func(trap, a1, a3 uintptr)
+
+//go:linkname detOnCall
+func detOnCall(f func(trap, a1, a3 uintptr)) { detCallHook = f }
+
 // detLocks reports whether a system call sets a file lock.
 //
 //go:nosplit

@@ -1,0 +1,41 @@
+package simtest
+
+import (
+	"os"
+	"runtime"
+	"slices"
+
+	"trial/internal/process"
+	"trial/internal/service/promise"
+	"trial/internal/verdict"
+)
+
+// notePowerFailure records a coverage gap for each machine that might have lost data. Files are real, so it loses none.
+func (c *Cluster) notePowerFailure(machines []string) {
+	for _, machine := range machines {
+		disk, isService := c.live.disks.Load(machine)
+		if !isService {
+			continue
+		}
+		if paths := slices.DeleteFunc(disk.(*process.Disk).TakeUnsynced(), c.live.isOutput); len(paths) > 0 {
+			c.line("%s lost power, but kept the unsynced file %s", machine, slices.Min(paths))
+		} else if runtime.GOOS == "linux" || !process.HasOpenedFiles() { // elsewhere syncs are invisible
+			continue
+		}
+		service := promise.ServiceOf(machine)
+		text := service + " lost power with unsynced files (on Linux, -v names one). Live keeps their contents, so their loss " +
+			"was not tested: sync them, or run the program with a volume in simrun try"
+		c.mu.Lock()
+		c.seen.Gaps = append(c.seen.Gaps, verdict.Shortfall{Subject: "unsynced files of " + service, Text: text})
+		c.mu.Unlock()
+	}
+}
+
+// isOutput reports whether a file is where this process prints, or records its run.
+func (l *live) isOutput(path string) bool {
+	file, err := os.Stat(path)
+	return err == nil && slices.ContainsFunc([]string{"/dev/stdout", "/dev/stderr", l.trace, runDir + "/" + fileNotes}, func(name string) bool {
+		output, err := os.Stat(name)
+		return err == nil && os.SameFile(file, output)
+	})
+}
