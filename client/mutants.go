@@ -52,9 +52,7 @@ func (p *Producer) bugIDM10(s *sequence, next int32) {
 	if !mutant.Enabled || p.cfg.Mutant != mutant.IDM10 {
 		return
 	}
-	p.h.Probe("mutant.reached")
-	if next != s.next {
-		p.h.Probe("mutant.infected")
+	if mutant.Infects(p.h, next != s.next) {
 		s.next = next
 	}
 }
@@ -65,9 +63,7 @@ func (m *consumerMember) bugGRP10() bool {
 	if !mutant.Enabled || m.k.cfg.Mutant != mutant.GRP10 {
 		return false
 	}
-	m.h.Probe("mutant.reached")
-	m.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(m.h, true)
 }
 
 // bugGRP13 is the mutant GRP-13 (KAFKA-13419). Members do not send the generation in which they
@@ -118,9 +114,7 @@ func (k *Consumer) bugSynL6(a *assignment, c *completedFetch) {
 	if !mutant.Enabled || k.cfg.Mutant != mutant.SynL6 {
 		return
 	}
-	k.h.Probe("mutant.reached")
-	if c.hw > a.offset {
-		k.h.Probe("mutant.infected")
+	if mutant.Infects(k.h, c.hw > a.offset) {
 		a.offset = c.hw
 	}
 }

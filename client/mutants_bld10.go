@@ -9,10 +9,5 @@ func (m *Member) bugBLD10() bool {
 	if !mutant.Enabled || m.k.cfg.Mutant != mutant.BLD10 {
 		return false
 	}
-	m.h.Probe("mutant.reached")
-	if len(m.commits) == 0 {
-		return false
-	}
-	m.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(m.h, len(m.commits) > 0)
 }

@@ -8,9 +8,5 @@ func (m *consumerMember) bugBLD11() bool {
 	if !mutant.Enabled || m.k.cfg.Mutant != mutant.BLD11 {
 		return false
 	}
-	m.h.Probe("mutant.reached")
-	if m.heartbeatInFlight {
-		m.h.Probe("mutant.infected")
-	}
-	return m.heartbeatInFlight
+	return mutant.Infects(m.h, m.heartbeatInFlight)
 }

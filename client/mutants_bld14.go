@@ -21,10 +21,5 @@ func (m *classicMember) bugBLD14(code int16) bool {
 	if !mutant.Enabled || m.k.cfg.Mutant != mutant.BLD14 || code != kerr.UnstableOffsetCommit.Code && !retriable(code) {
 		return false
 	}
-	m.h.Probe("mutant.reached")
-	if m.h.Now().Sub(m.offsetsSince) < clock.Second {
-		return false
-	}
-	m.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(m.h, m.h.Now().Sub(m.offsetsSince) >= clock.Second)
 }

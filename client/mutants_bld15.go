@@ -8,7 +8,5 @@ func (t *txn) bugBLD15(code int16) bool {
 	if !mutant.Enabled || t.p.cfg.Mutant != mutant.BLD15 || code != codeRequestTimedOut && code != codeUnknownTopic {
 		return false
 	}
-	t.p.h.Probe("mutant.reached")
-	t.p.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(t.p.h, true)
 }

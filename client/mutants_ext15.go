@@ -12,9 +12,6 @@ func (p *Producer) bugEXT15(q *sendQueue, t *topicMeta) {
 	if t == nil || t.known || t.err != codeUnknownTopic || t.id == (TopicID{}) {
 		return
 	}
-	p.h.Probe("mutant.reached")
-	if q.seq.next != p.cfg.FirstSequence {
-		p.h.Probe("mutant.infected")
-	}
+	mutant.Infects(p.h, q.seq.next != p.cfg.FirstSequence)
 	q.seq = newSequence()
 }

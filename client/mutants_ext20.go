@@ -9,9 +9,6 @@ func (k *Consumer) bugEXT20(a *assignment, next int64) bool {
 	if !mutant.Enabled || k.cfg.Mutant != mutant.EXT20 {
 		return false
 	}
-	k.h.Probe("mutant.reached")
-	if a.offset < next {
-		k.h.Probe("mutant.infected")
-	}
+	mutant.Infects(k.h, a.offset < next)
 	return true
 }

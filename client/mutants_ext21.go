@@ -8,10 +8,5 @@ func (k *Consumer) bugEXT21(q positionQuery) bool {
 	if !mutant.Enabled || k.cfg.Mutant != mutant.EXT21 || k.closed {
 		return false
 	}
-	k.h.Probe("mutant.reached")
-	if q.a.state != needsOffset || q.asked == q.a.query {
-		return false
-	}
-	k.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(k.h, q.a.state == needsOffset && q.asked != q.a.query)
 }

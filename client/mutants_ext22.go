@@ -8,9 +8,7 @@ func (m *classicMember) bugEXT22() {
 	if !mutant.Enabled || m.k.cfg.Mutant != mutant.EXT22 {
 		return
 	}
-	m.h.Probe("mutant.reached")
-	if m.topicsChanged() {
-		m.h.Probe("mutant.infected")
+	if mutant.Infects(m.h, m.topicsChanged()) {
 		m.partitionCounts = m.counts()
 	}
 }

@@ -11,12 +11,7 @@ func (p *Producer) bugCLI03(q *sendQueue) bool {
 	if q.waiting[0].attempts == 0 || !p.h.Now().Before(q.waiting[0].retryAt) {
 		return false
 	}
-	p.h.Probe("mutant.reached")
-	if len(q.waiting) < 2 {
-		return false
-	}
-	p.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(p.h, len(q.waiting) >= 2)
 }
 
 // bugIDM08 is the mutant IDM-08 (KAFKA-14359). A broker without state of the producer accepts
@@ -29,9 +24,7 @@ func (p *Producer) bug(id string) bool {
 	if !mutant.Enabled || p.cfg.Mutant != id {
 		return false
 	}
-	p.h.Probe("mutant.reached")
-	p.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(p.h, true)
 }
 
 // bugSynV8 is the mutant SYN-V8: a batch that expires while it waits for a retry is dropped without
@@ -40,7 +33,5 @@ func (p *Producer) bugSynV8(b *batch) bool {
 	if !mutant.Enabled || p.cfg.Mutant != mutant.SynV8 || b.attempts == 0 {
 		return false
 	}
-	p.h.Probe("mutant.reached")
-	p.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(p.h, true)
 }

@@ -77,8 +77,7 @@ func (b *Broker) bugOFF01(one *kmsg.OffsetFetchRequestGroup, code int16) (resp k
 	if !mutant.Enabled || b.cfg.Mutant != mutant.OFF01 || code != kerr.CoordinatorLoadInProgress.Code {
 		return resp, false
 	}
-	b.h.Probe("mutant.reached")
-	b.h.Probe("mutant.infected")
+	mutant.Infects(b.h, true)
 	t := b.image.Topic(groupTopic)
 	partition := coordinatorPartition(t, one.Group)
 	p := b.parts.get(t.ID, partition)
@@ -108,10 +107,7 @@ func (f *delayedFetch) bugREP19(s *fetchSlot) {
 	if !mutant.Enabled || f.b.cfg.Mutant != mutant.REP19 {
 		return
 	}
-	f.b.h.Probe("mutant.reached")
-	if s.part != nil && s.args.CurrentEpoch >= 0 && s.args.CurrentEpoch != s.part.LeaderEpoch() {
-		f.b.h.Probe("mutant.infected")
-	}
+	mutant.Infects(f.b.h, s.part != nil && s.args.CurrentEpoch >= 0 && s.args.CurrentEpoch != s.part.LeaderEpoch())
 	s.args.Unfenced = true
 }
 
@@ -121,10 +117,7 @@ func (b *Broker) bugREP29(same bool) bool {
 	if !mutant.Enabled || b.cfg.Mutant != mutant.REP29 {
 		return same
 	}
-	b.h.Probe("mutant.reached")
-	if !same {
-		b.h.Probe("mutant.infected")
-	}
+	mutant.Infects(b.h, !same)
 	return true
 }
 
@@ -134,9 +127,7 @@ func (f files) bugLOG02() bool {
 	if !mutant.Enabled || f.mutant != mutant.LOG02 {
 		return false
 	}
-	f.h.Probe("mutant.reached")
-	f.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(f.h, true)
 }
 
 // bugTXN01 is the mutant TXN-01 in the broker: it asks no transaction coordinator before the first
@@ -148,8 +139,7 @@ func (f *delayedFetch) bugSynV16() clock.Duration {
 	if !mutant.Enabled || f.b.cfg.Mutant != mutant.SynV16 || f.follower >= 0 {
 		return 0
 	}
-	f.b.h.Probe("mutant.reached")
-	f.b.h.Probe("mutant.infected")
+	mutant.Infects(f.b.h, true)
 	return 2 * clock.Second
 }
 
@@ -158,12 +148,7 @@ func (f *delayedFetch) bugSynR6(s *fetchSlot) bool {
 	if !mutant.Enabled || f.b.cfg.Mutant != mutant.SynR6 || f.follower >= 0 || !s.args.Committed {
 		return false
 	}
-	f.b.h.Probe("mutant.reached")
-	if s.res.HW <= s.res.LSO || s.res.Bytes > 0 {
-		return false
-	}
-	f.b.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(f.b.h, s.res.HW > s.res.LSO && s.res.Bytes <= 0)
 }
 
 // bugSyn33 is the mutant SYN-33: FindCoordinator asks whether the preferred leader of a group's partition is fenced, and not only

@@ -10,10 +10,5 @@ func (b *Broker) bugSynA4(im *image.Image) bool {
 	if !mutant.Enabled || b.cfg.Mutant != mutant.SynA4 {
 		return false
 	}
-	b.h.Probe("mutant.reached")
-	if len(im.Credentials()) >= len(b.accessImage.Credentials()) {
-		return false
-	}
-	b.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(b.h, len(im.Credentials()) < len(b.accessImage.Credentials()))
 }

@@ -11,10 +11,7 @@ func (b *Broker) bugBLD04(p *hosted) bool {
 	if !mutant.Enabled || b.cfg.Mutant != mutant.BLD04 || !b.stopping || p.reg.Leader == b.cfg.NodeID {
 		return false
 	}
-	b.h.Probe("mutant.reached")
-	if p.part.Role() == replica.RoleLeader {
-		b.h.Probe("mutant.infected")
-	}
+	mutant.Infects(b.h, p.part.Role() == replica.RoleLeader)
 	b.updateCoordinator(p)
 	return true
 }

@@ -9,9 +9,6 @@ func (b *Broker) bugBLD25(p *hosted, right int64) int64 {
 	if !mutant.Enabled || b.cfg.Mutant != mutant.BLD25 {
 		return right
 	}
-	b.h.Probe("mutant.reached")
-	if p.cleaned != right {
-		b.h.Probe("mutant.infected")
-	}
+	mutant.Infects(b.h, p.cleaned != right)
 	return p.cleaned
 }

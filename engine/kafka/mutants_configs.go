@@ -16,10 +16,7 @@ func (b *Broker) bugSyn14(changed []image.ResourceKey, p *hosted, now plog.Confi
 	if !mutant.Enabled || b.cfg.Mutant != mutant.Syn14 || slices.Contains(changed, image.ResourceKey{Type: image.ResourceTopic, Name: p.tp.Topic}) {
 		return false
 	}
-	b.h.Probe("mutant.reached")
-	if p.log.Config() != now {
-		b.h.Probe("mutant.infected")
-	}
+	mutant.Infects(b.h, p.log.Config() != now)
 	return true
 }
 
@@ -27,10 +24,7 @@ func (b *Broker) bugSyn14(changed []image.ResourceKey, p *hosted, now plog.Confi
 // broker itself.
 func (b *Broker) bugSyn15(l configs.Lookup) configs.Lookup {
 	if mutant.Enabled && b.cfg.Mutant == mutant.Syn15 {
-		b.h.Probe("mutant.reached")
-		if len(b.image.Configs(image.ResourceBroker, image.BrokerResource(b.cfg.NodeID))) > 0 {
-			b.h.Probe("mutant.infected")
-		}
+		mutant.Infects(b.h, len(b.image.Configs(image.ResourceBroker, image.BrokerResource(b.cfg.NodeID))) > 0)
 		l.Node = -1
 	}
 	return l
@@ -41,9 +35,6 @@ func (b *Broker) bugSyn16(c *checkpoint, p *hosted, offset int64) int64 {
 	if !mutant.Enabled || b.cfg.Mutant != mutant.Syn16 || c.name != format.HighWatermarks {
 		return offset
 	}
-	b.h.Probe("mutant.reached")
-	if p.log.End() > offset {
-		b.h.Probe("mutant.infected")
-	}
+	mutant.Infects(b.h, p.log.End() > offset)
 	return p.log.End()
 }

@@ -8,10 +8,7 @@ func (c *cleaner) bugEXT01(p *hosted, right int64) int64 {
 	if !mutant.Enabled || c.b.cfg.Mutant != mutant.EXT01 {
 		return right
 	}
-	c.b.h.Probe("mutant.reached")
 	limit := p.log.Stable(p.log.End())
-	if limit > right {
-		c.b.h.Probe("mutant.infected")
-	}
+	mutant.Infects(c.b.h, limit > right)
 	return limit
 }

@@ -9,9 +9,6 @@ func (b *Broker) bugEXT02(p *hosted, c *checkpoint, higher bool) bool {
 	if !mutant.Enabled || b.cfg.Mutant != mutant.EXT02 || c != &b.volumes[p.vol].checkpoints.recovery {
 		return higher
 	}
-	b.h.Probe("mutant.reached")
-	if higher {
-		b.h.Probe("mutant.infected")
-	}
+	mutant.Infects(b.h, higher)
 	return false
 }

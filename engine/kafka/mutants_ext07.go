@@ -12,7 +12,5 @@ func (b *Broker) bugEXT07(reg *image.Partition) bool {
 	if !mutant.Enabled || b.cfg.Mutant != mutant.EXT07 || reg == nil {
 		return false
 	}
-	b.h.Probe("mutant.reached")
-	b.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(b.h, true)
 }

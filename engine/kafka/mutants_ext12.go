@@ -13,7 +13,6 @@ func (b *Broker) bugEXT12(right int16) int16 {
 	if !mutant.Enabled || b.cfg.Mutant != mutant.EXT12 {
 		return right
 	}
-	b.h.Probe("mutant.reached")
-	b.h.Probe("mutant.infected")
+	mutant.Infects(b.h, true)
 	return kerr.UnsupportedForMessageFormat.Code
 }

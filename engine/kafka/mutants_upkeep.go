@@ -7,11 +7,7 @@ func (b *Broker) bugSyn25(p *hosted) bool {
 	if !mutant.Enabled || b.cfg.Mutant != mutant.Syn25 {
 		return false
 	}
-	b.h.Probe("mutant.reached")
-	if p.log.Start() > 0 {
-		b.h.Probe("mutant.infected")
-	}
-	return p.log.Start() > 0
+	return mutant.Infects(b.h, p.log.Start() > 0)
 }
 
 // bugSyn26 is the mutant SYN-26: the log cleaner stays busy after a compaction, like a cleaner thread that has died.
@@ -19,7 +15,5 @@ func (b *Broker) bugSyn26() bool {
 	if !mutant.Enabled || b.cfg.Mutant != mutant.Syn26 {
 		return false
 	}
-	b.h.Probe("mutant.reached")
-	b.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(b.h, true)
 }

@@ -34,11 +34,7 @@ func (c *controller) bugSynV2(s *session) bool {
 	if !mutant.Enabled || c.cfg.Mutant != mutant.SynV2 {
 		return false
 	}
-	c.h.Probe("mutant.reached")
-	if s.expired {
-		c.h.Probe("mutant.infected")
-	}
-	return s.expired
+	return mutant.Infects(c.h, s.expired)
 }
 
 // bugSynV3 is the mutant SYN-V3: when a broker returns, the controller elects no leader
@@ -47,10 +43,7 @@ func (c *controller) bugSynV3() bool {
 	if !mutant.Enabled || c.cfg.Mutant != mutant.SynV3 {
 		return false
 	}
-	c.h.Probe("mutant.reached")
-	if c.leadsAny(image.NoLeader) {
-		c.h.Probe("mutant.infected")
-	}
+	mutant.Infects(c.h, c.leadsAny(image.NoLeader))
 	return true
 }
 
@@ -60,9 +53,7 @@ func (a *applier) bugSynC3(delta *image.Delta) bool {
 	if !mutant.Enabled || a.n.cfg.Mutant != mutant.SynC3 || a.n.c.active || !delta.Empty() {
 		return false
 	}
-	a.n.h.Probe("mutant.reached")
-	a.n.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(a.n.h, true)
 }
 
 // bugCTL11 is the mutant CTL-11 (KAFKA-14275): applying a record fails on a standby controller,
@@ -71,8 +62,7 @@ func (a *applier) bugCTL11(offset int64) bool {
 	if !mutant.Enabled || a.n.cfg.Mutant != mutant.CTL11 || a.n.c.active || offset%64 != 63 {
 		return false
 	}
-	a.n.h.Probe("mutant.reached")
-	a.n.h.Probe("mutant.infected")
+	mutant.Infects(a.n.h, true)
 	a.n.h.Logf(engine.Warn, "error while applying the record at offset %d", offset)
 	return true
 }
@@ -86,9 +76,7 @@ func (c *controller) bug(id string) bool {
 	if !mutant.Enabled || c.cfg.Mutant != id {
 		return false
 	}
-	c.h.Probe("mutant.reached")
-	c.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(c.h, true)
 }
 
 // bugREP09 is the mutant REP-09: the controller adds fenced brokers, and those in controlled
@@ -97,10 +85,7 @@ func (c *controller) bugREP09(eligible bool) bool {
 	if !mutant.Enabled || c.cfg.Mutant != mutant.REP09 {
 		return eligible
 	}
-	c.h.Probe("mutant.reached")
-	if !eligible {
-		c.h.Probe("mutant.infected")
-	}
+	mutant.Infects(c.h, !eligible)
 	return true
 }
 
@@ -110,10 +95,7 @@ func (c *controller) bugCTL10(same bool) bool {
 	if !mutant.Enabled || c.cfg.Mutant != mutant.CTL10 {
 		return same
 	}
-	c.h.Probe("mutant.reached")
-	if !same {
-		c.h.Probe("mutant.infected")
-	}
+	mutant.Infects(c.h, !same)
 	return true
 }
 
@@ -147,10 +129,7 @@ func (a *applier) bugCTL09(hw int64) int64 {
 	if !mutant.Enabled || a.n.cfg.Mutant != mutant.CTL09 {
 		return hw
 	}
-	a.n.h.Probe("mutant.reached")
-	if a.n.log.End() > hw {
-		a.n.h.Probe("mutant.infected")
-	}
+	mutant.Infects(a.n.h, a.n.log.End() > hw)
 	return a.n.log.End()
 }
 

@@ -10,8 +10,7 @@ func (a *applier) bugSynA1(old, im *image.Image, delta *image.Delta) {
 	if !mutant.Enabled || a.n.cfg.Mutant != mutant.SynA1 || !delta.ACLs {
 		return
 	}
-	if a.n.h.Probe("mutant.reached"); len(im.ACLs()) < len(old.ACLs()) {
-		a.n.h.Probe("mutant.infected")
+	if mutant.Infects(a.n.h, len(im.ACLs()) < len(old.ACLs())) {
 		delta.ACLs = false
 	}
 }
@@ -21,8 +20,7 @@ func (a *applier) bugSynA2(delta *image.Delta) {
 	if !mutant.Enabled || a.n.cfg.Mutant != mutant.SynA2 {
 		return
 	}
-	if a.n.h.Probe("mutant.reached"); delta.ACLs && a.image.Offset() > 0 {
-		a.n.h.Probe("mutant.infected")
+	if mutant.Infects(a.n.h, delta.ACLs && a.image.Offset() > 0) {
 		delta.ACLs = false
 	}
 }
@@ -32,11 +30,7 @@ func (c *controller) bugSynA3(d *decision, change *credentialChange) bool {
 	if !mutant.Enabled || c.cfg.Mutant != mutant.SynA3 || change.set == nil {
 		return false
 	}
-	if c.h.Probe("mutant.reached"); d.image().Credential(change.user, change.set.Mechanism) == nil {
-		return false
-	}
-	c.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(c.h, d.image().Credential(change.user, change.set.Mechanism) != nil)
 }
 
 // bugSynA5 is the mutant SYN-A5: a node does not apply the removal of a quota.
@@ -44,8 +38,7 @@ func (a *applier) bugSynA5(old, im *image.Image, delta *image.Delta) {
 	if !mutant.Enabled || a.n.cfg.Mutant != mutant.SynA5 || !delta.ClientQuotas {
 		return
 	}
-	if a.n.h.Probe("mutant.reached"); len(im.ClientQuotas()) < len(old.ClientQuotas()) {
-		a.n.h.Probe("mutant.infected")
+	if mutant.Infects(a.n.h, len(im.ClientQuotas()) < len(old.ClientQuotas())) {
 		delta.ClientQuotas = false
 	}
 }

@@ -9,9 +9,7 @@ func (ch *Channel) bugSyn32() bool {
 	if !mutant.Enabled || ch.n.cfg.Mutant != mutant.Syn32 || ch.conn == nil {
 		return false
 	}
-	ch.n.h.Probe("mutant.reached")
-	ch.n.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(ch.n.h, true)
 }
 
 // bugSyn32Move leaves the old controller when that has refused a request.

@@ -13,10 +13,7 @@ func (c *controller) bugEXT09(d *decision, b *image.Broker) bool {
 	if !mutant.Enabled || c.cfg.Mutant != mutant.EXT09 {
 		return false
 	}
-	c.h.Probe("mutant.reached")
-	if len(d.records) > 0 {
-		c.h.Probe("mutant.infected")
-	}
+	mutant.Infects(c.h, len(d.records) > 0)
 	alone := c.decide()
 	c.fence(alone, b)
 	for _, value := range alone.records {

@@ -9,10 +9,7 @@ func (c *controller) bugEXT10(at, registered int64) int64 {
 	if !mutant.Enabled || c.cfg.Mutant != mutant.EXT10 {
 		return registered
 	}
-	c.h.Probe("mutant.reached")
 	last := max(c.n.q.HW()-1, registered)
-	if at >= registered && at < last {
-		c.h.Probe("mutant.infected")
-	}
+	mutant.Infects(c.h, at >= registered && at < last)
 	return last
 }

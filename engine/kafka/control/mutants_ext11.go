@@ -8,7 +8,6 @@ func (e *emitter) bugEXT11(end int64) int64 {
 	if !mutant.Enabled || e.n.cfg.Mutant != mutant.EXT11 || end < 2 {
 		return end
 	}
-	e.n.h.Probe("mutant.reached")
-	e.n.h.Probe("mutant.infected")
+	mutant.Infects(e.n.h, true)
 	return end - 1
 }

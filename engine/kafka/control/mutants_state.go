@@ -19,10 +19,7 @@ func (c *controller) bugSyn09() bool {
 	if !mutant.Enabled || c.cfg.Mutant != mutant.Syn09 {
 		return false
 	}
-	c.h.Probe("mutant.reached")
-	if c.workingImage.Offset() > c.committedEnd() {
-		c.h.Probe("mutant.infected")
-	}
+	mutant.Infects(c.h, c.workingImage.Offset() > c.committedEnd())
 	return true
 }
 
@@ -38,12 +35,7 @@ func (c *controller) bugSyn13(req *kmsg.BrokerHeartbeatRequest) bool {
 	if !mutant.Enabled || c.cfg.Mutant != mutant.Syn13 {
 		return false
 	}
-	c.h.Probe("mutant.reached")
-	if req.CurrentMetadataOffset+1 >= c.workingImage.Offset() {
-		return false
-	}
-	c.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(c.h, req.CurrentMetadataOffset+1 < c.workingImage.Offset())
 }
 
 // bugSyn17 is the mutant SYN-17: a reassignment that adds no replica ends only with the next change of the

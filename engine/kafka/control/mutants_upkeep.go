@@ -10,12 +10,8 @@ func (e *emitter) bugSyn23(r image.Record) bool {
 	if !mutant.Enabled || e.n.cfg.Mutant != mutant.Syn23 {
 		return false
 	}
-	e.n.h.Probe("mutant.reached")
 	_, config := r.(*image.ConfigRecord)
-	if config {
-		e.n.h.Probe("mutant.infected")
-	}
-	return config
+	return mutant.Infects(e.n.h, config)
 }
 
 // bugSyn24 is the mutant SYN-24: after a failover the active controller elects no preferred leaders.

@@ -54,7 +54,5 @@ func (s *Shard) bugSyn29() bool {
 	if !mutant.Enabled || s.settings().Mutant != mutant.Syn29 {
 		return false
 	}
-	s.h.Probe("mutant.reached")
-	s.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(s.h, true)
 }

@@ -31,10 +31,7 @@ func (c *Coordinator) bug(id string, differs bool) bool {
 	if !mutant.Enabled || c.mutant != id {
 		return false
 	}
-	c.env.Probe("mutant.reached")
-	if differs {
-		c.env.Probe("mutant.infected")
-	}
+	mutant.Infects(c.env, differs)
 	return true
 }
 

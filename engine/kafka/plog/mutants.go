@@ -11,14 +11,7 @@ import (
 
 // bugLOG01 is mutant LOG-01: the file of a new segment is synced, but not the directory that
 // contains its name (KAFKA-3968).
-func (l *Log) bugLOG01() bool {
-	if !mutant.Enabled || l.cfg.Mutant != mutant.LOG01 {
-		return false
-	}
-	l.h.Probe("mutant.reached")
-	l.h.Probe("mutant.infected")
-	return true
-}
+func (l *Log) bugLOG01() bool { return l.bug(mutant.LOG01) }
 
 // bugLOG18 is mutant LOG-18 (Redpanda PR 1826): a flush does not wait for the one in
 // progress, and the flush that ends last sets the durable offset.
@@ -65,10 +58,7 @@ func (l *Log) bugLOG07(a *Append) bool {
 	if !mutant.Enabled || l.cfg.Mutant != mutant.LOG07 {
 		return false
 	}
-	l.h.Probe("mutant.reached")
-	if a.op.N < len(a.op.Data) {
-		l.h.Probe("mutant.infected")
-	}
+	mutant.Infects(l.h, a.op.N < len(a.op.Data))
 	return true
 }
 
@@ -84,8 +74,7 @@ func (l *Log) bugLOG08(a *Append) bool {
 	if !mutant.Enabled || l.cfg.Mutant != mutant.LOG08 {
 		return false
 	}
-	l.h.Probe("mutant.reached")
-	l.h.Probe("mutant.infected")
+	mutant.Infects(l.h, true)
 	s, lost := a.seg, len(a.op.Data)-a.op.N
 	for _, p := range slices.Clone(s.pages) {
 		kept := p.entries[:0]
@@ -172,10 +161,7 @@ func (l *Log) bugIDM06() bool {
 	if !mutant.Enabled || l.cfg.Mutant != mutant.IDM06 {
 		return false
 	}
-	l.h.Probe("mutant.reached")
-	if len(l.producers.byID) > 0 {
-		l.h.Probe("mutant.infected")
-	}
+	mutant.Infects(l.h, len(l.producers.byID) > 0)
 	return true
 }
 

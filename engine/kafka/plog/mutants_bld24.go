@@ -14,11 +14,8 @@ func (r *compaction) bugBLD24(add func([]Aborted)) func([]Aborted) {
 		return add
 	}
 	return func(list []Aborted) {
-		r.l.h.Probe("mutant.reached")
 		covered := slices.DeleteFunc(slices.Clone(list), func(a Aborted) bool { return a.First >= r.c.Keys.End() })
-		if len(covered) < len(list) {
-			r.l.h.Probe("mutant.infected")
-		}
+		mutant.Infects(r.l.h, len(covered) < len(list))
 		add(covered)
 	}
 }

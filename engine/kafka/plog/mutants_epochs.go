@@ -19,17 +19,12 @@ func (l *Log) bugREP15(newNext, offset int64) bool {
 // all its batches. It is also mutant LOG-13: leader epoch 0 counts as no epoch (KAFKA-10432).
 func (r *recovery) bugSynW19(e *entry, first bool) bool {
 	if mutant.Enabled && r.l.cfg.Mutant == mutant.LOG13 && e.epoch == 0 {
-		r.l.h.Probe("mutant.reached")
-		r.l.h.Probe("mutant.infected")
-		return true
+		return mutant.Infects(r.l.h, true)
 	}
 	if !mutant.Enabled || r.l.cfg.Mutant != mutant.SynW19 || first {
 		return false
 	}
-	r.l.h.Probe("mutant.reached")
-	if e.epoch != r.scan.epoch {
-		r.l.h.Probe("mutant.infected")
-	}
+	mutant.Infects(r.l.h, e.epoch != r.scan.epoch)
 	return true
 }
 

@@ -11,9 +11,6 @@ func (l *Log) bugEXT23(b record.Batch, version int16) int16 {
 	if !mutant.Enabled || l.cfg.Mutant != mutant.EXT23 {
 		return version
 	}
-	l.h.Probe("mutant.reached")
-	if l.producers.checkMarker(b, version) != l.producers.checkMarker(b, 1) {
-		l.h.Probe("mutant.infected")
-	}
+	mutant.Infects(l.h, l.producers.checkMarker(b, version) != l.producers.checkMarker(b, 1))
 	return 1
 }

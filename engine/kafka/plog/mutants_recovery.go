@@ -10,10 +10,7 @@ func (r *recovery) bugLOG05(s *segment) bool {
 	if !mutant.Enabled || r.l.cfg.Mutant != mutant.LOG05 {
 		return false
 	}
-	r.l.h.Probe("mutant.reached")
-	if s.size > 0 {
-		r.l.h.Probe("mutant.infected")
-	}
+	mutant.Infects(r.l.h, s.size > 0)
 	return true
 }
 

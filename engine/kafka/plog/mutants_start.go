@@ -8,12 +8,7 @@ func (r *recovery) bugLOG12() bool {
 	if !mutant.Enabled || r.l.cfg.Mutant != mutant.LOG12 {
 		return false
 	}
-	r.l.h.Probe("mutant.reached")
-	if r.next == 0 || r.l.Size() > 0 {
-		return false
-	}
-	r.l.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(r.l.h, r.next != 0 && r.l.Size() <= 0)
 }
 
 // bugIDM07 is mutant IDM-07: when the last record of a producer leaves the log, its

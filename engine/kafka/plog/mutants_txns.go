@@ -7,9 +7,7 @@ func (l *Log) bug(id string) bool {
 	if !mutant.Enabled || l.cfg.Mutant != id {
 		return false
 	}
-	l.h.Probe("mutant.reached")
-	l.h.Probe("mutant.infected")
-	return true
+	return mutant.Infects(l.h, true)
 }
 
 // bugTXN01 is mutant TXN-01 (KIP-890, KAFKA-12671): any batch may begin a transaction, even a

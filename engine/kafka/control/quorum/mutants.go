@@ -42,10 +42,7 @@ func (m *Member) bugSynW14(voters, right int) int {
 	if len(first) == 0 || len(first)/2 == right {
 		return right
 	}
-	m.h.Probe("mutant.reached")
-	if len(first) < voters {
-		m.h.Probe("mutant.infected")
-	}
+	mutant.Infects(m.h, len(first) < voters)
 	return min(len(first)/2, voters-1)
 }
 

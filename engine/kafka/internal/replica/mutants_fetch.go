@@ -9,8 +9,7 @@ func (p *Partition) bugREP17(a *FetchArgs) {
 		return
 	}
 	if f := p.follower(a.Follower); f != nil {
-		p.h.Probe("mutant.reached")
-		p.h.Probe("mutant.infected")
+		mutant.Infects(p.h, true)
 		failed := *a
 		failed.Offset = -1
 		p.updateFetchState(f, &failed, -1)
@@ -132,8 +131,7 @@ func (f *Fetcher) bugREP27(p *Partition) bool {
 // replication of all its partitions.
 func (f *Fetcher) bugREP28() {
 	if mutant.Enabled && f.cfg.Mutant == mutant.REP28 {
-		f.h.Probe("mutant.reached")
-		f.h.Probe("mutant.infected")
+		mutant.Infects(f.h, true)
 		f.dead = true
 	}
 }

@@ -22,9 +22,7 @@ func (p *Partition) bugSynL5() {
 	if !mutant.Enabled || p.mutant != mutant.SynL5 {
 		return
 	}
-	p.h.Probe("mutant.reached")
-	if !p.waiting.empty() {
-		p.h.Probe("mutant.infected")
+	if mutant.Infects(p.h, !p.waiting.empty()) {
 		p.failWaiting(codeNotEnoughReplicas)
 	}
 }
@@ -46,10 +44,7 @@ func (p *Partition) bugREP01Truncate() bool {
 		return false
 	}
 	p.mutantState.truncHW = false
-	p.h.Probe("mutant.reached")
-	if p.hw < p.log.End() {
-		p.h.Probe("mutant.infected")
-	}
+	mutant.Infects(p.h, p.hw < p.log.End())
 	p.truncate(p.hw)
 	return true
 }

@@ -24,9 +24,7 @@ func (w *window) bug(id string, differs bool) bool {
 		return false
 	}
 	if m.host != nil {
-		if m.host.Probe("mutant.reached"); differs {
-			m.host.Probe("mutant.infected")
-		}
+		mutant.Infects(m.host, differs)
 	}
 	return true
 }

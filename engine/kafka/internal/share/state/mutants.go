@@ -7,9 +7,7 @@ func (c *Coordinator) bug(id string, differs bool) bool {
 	if !mutant.Enabled || c.settings.Mutant != id {
 		return false
 	}
-	if c.env.Probe("mutant.reached"); differs {
-		c.env.Probe("mutant.infected")
-	}
+	mutant.Infects(c.env, differs)
 	return true
 }
 
