@@ -100,24 +100,8 @@ func singleError(req kmsg.Request, code int16, text *string) kmsg.Response {
 		resp.ErrorCode, resp.Generation = code, -1
 	case *kmsg.SyncGroupResponse:
 		resp.ErrorCode, resp.MemberAssignment = code, []byte{}
-	case *kmsg.HeartbeatResponse:
-		resp.ErrorCode = code
-	case *kmsg.LeaveGroupResponse:
-		resp.ErrorCode = code
-	case *kmsg.OffsetDeleteResponse:
-		resp.ErrorCode = code
 	case *kmsg.InitProducerIDResponse:
 		resp.ErrorCode, resp.ProducerID, resp.ProducerEpoch = code, -1, -1
-	case *kmsg.AddOffsetsToTxnResponse:
-		resp.ErrorCode = code
-	case *kmsg.EndTxnResponse:
-		resp.ErrorCode = code
-	case *kmsg.ConsumerGroupHeartbeatResponse:
-		resp.ErrorCode = code
-	case *kmsg.DescribeLogDirsResponse:
-		resp.ErrorCode = code
-	case *kmsg.ListConfigResourcesResponse:
-		resp.ErrorCode = code
 	case *kmsg.DescribeACLsResponse:
 		resp.ErrorCode, resp.ErrorMessage = code, text
 	case *kmsg.DescribeClientQuotasResponse:
@@ -126,32 +110,21 @@ func singleError(req kmsg.Request, code int16, text *string) kmsg.Response {
 		resp.ErrorCode, resp.ErrorMessage = code, text
 	case *kmsg.DescribeClusterResponse:
 		resp.ErrorCode, resp.ErrorMessage = code, text
-	case *kmsg.FetchResponse:
-		resp.ErrorCode = code
-	case *kmsg.ShareFetchResponse:
-		resp.ErrorCode = code
-	case *kmsg.ShareAcknowledgeResponse:
-		resp.ErrorCode = code
-	case *kmsg.FetchSnapshotResponse:
-		resp.ErrorCode = code
-	case *kmsg.VoteResponse:
-		resp.ErrorCode = code
-	case *kmsg.BeginQuorumEpochResponse:
-		resp.ErrorCode = code
-	case *kmsg.EndQuorumEpochResponse:
-		resp.ErrorCode = code
-	case *kmsg.UpdateRaftVoterResponse:
-		resp.ErrorCode = code
-	case *kmsg.EnvelopeResponse:
-		resp.ErrorCode = code
 	case *kmsg.CreateDelegationTokenResponse:
 		resp.PrincipalType, resp.PrincipalName = splitPrincipal(acl.Anonymous)
 		resp.TokenRequesterPrincipalType, resp.TokenRequesterPrincipalName = splitPrincipal(acl.Anonymous)
 		resp.ErrorCode, resp.IssueTimestamp, resp.ExpiryTimestamp, resp.MaxTimestamp = code, -1, -1, -1
-	case *kmsg.ListOffsetsResponse, *kmsg.OffsetForLeaderEpochResponse, *kmsg.DeleteRecordsResponse, *kmsg.DescribeProducersResponse,
-		*kmsg.DescribeGroupsResponse, *kmsg.DeleteGroupsResponse, *kmsg.ConsumerGroupDescribeResponse, *kmsg.DescribeConfigsResponse,
+	case *kmsg.HeartbeatResponse, *kmsg.LeaveGroupResponse, *kmsg.OffsetDeleteResponse,
+		*kmsg.AddOffsetsToTxnResponse, *kmsg.EndTxnResponse, *kmsg.ConsumerGroupHeartbeatResponse,
+		*kmsg.DescribeLogDirsResponse, *kmsg.ListConfigResourcesResponse, *kmsg.FetchResponse,
+		*kmsg.ShareFetchResponse, *kmsg.ShareAcknowledgeResponse, *kmsg.FetchSnapshotResponse, *kmsg.VoteResponse,
+		*kmsg.BeginQuorumEpochResponse, *kmsg.EndQuorumEpochResponse, *kmsg.UpdateRaftVoterResponse,
+		*kmsg.EnvelopeResponse, *kmsg.ListOffsetsResponse, *kmsg.OffsetForLeaderEpochResponse,
+		*kmsg.DeleteRecordsResponse, *kmsg.DescribeProducersResponse, *kmsg.DescribeGroupsResponse,
+		*kmsg.DeleteGroupsResponse, *kmsg.ConsumerGroupDescribeResponse, *kmsg.DescribeConfigsResponse,
 		*kmsg.ListGroupsResponse, *kmsg.ListTransactionsResponse, *kmsg.DescribeTopicPartitionsResponse,
-		*kmsg.RenewDelegationTokenResponse, *kmsg.ExpireDelegationTokenResponse, *kmsg.DescribeDelegationTokenResponse:
+		*kmsg.RenewDelegationTokenResponse, *kmsg.ExpireDelegationTokenResponse,
+		*kmsg.DescribeDelegationTokenResponse:
 		return ondemand.Errors(req, code, false)
 	default:
 		return shareOrStreamsError(req, code, text)

@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -37,39 +38,11 @@ func handleIncrementalAlterConfigs(r *request) {
 		list[i] = alteration{key: image.ResourceKey{Type: int8(in.ResourceType), Name: in.ResourceName}, ops: in.Configs}
 	}
 	r.b.preprocess(list)
-	r.checkStores(list, func() { forwardIncrementalAlterConfigs(r, req, list) })
-}
-
-// forwardIncrementalAlterConfigs forwards the changes whose result is not known yet.
-func forwardIncrementalAlterConfigs(r *request, req *kmsg.IncrementalAlterConfigsRequest, list []alteration) {
-	rest := *req
-	rest.Resources = nil
-	for i := range list {
-		if !list[i].done {
-			rest.Resources = append(rest.Resources, req.Resources[i])
-		}
-	}
-	answer := func(resp kmsg.Response) kmsg.Response {
-		got := resp.(*kmsg.IncrementalAlterConfigsResponse)
-		all := make([]kmsg.IncrementalAlterConfigsResponseResource, 0, len(list))
-		for i := range list {
-			a, out := &list[i], kmsg.NewIncrementalAlterConfigsResponseResource()
-			if !a.done && len(got.Resources) > 0 { // the controller answers in the order of the request
-				out, got.Resources = got.Resources[0], got.Resources[1:]
-			} else if a.code != 0 {
-				out.ErrorCode, out.ErrorMessage = a.code, &a.why
-			}
-			out.ResourceType, out.ResourceName = req.Resources[i].ResourceType, req.Resources[i].ResourceName
-			all = append(all, out)
-		}
-		got.Resources = all
-		return got
-	}
-	if len(rest.Resources) == 0 {
-		r.reply(answer(req.ResponseKind()))
-		return
-	}
-	forwardAs(r, &rest, answer)
+	r.checkStores(list, func() {
+		rest := *req
+		rest.Resources = undecided(req.Resources, list)
+		forwardAlterations(r, &rest, list)
+	})
 }
 
 // handleAlterConfigs does the same for AlterConfigs, the older API.
@@ -84,39 +57,55 @@ func handleAlterConfigs(r *request) {
 		}
 	}
 	r.b.preprocess(list)
-	r.checkStores(list, func() { forwardAlterConfigs(r, req, list) })
+	r.checkStores(list, func() {
+		rest := *req
+		rest.Resources = undecided(req.Resources, list)
+		forwardAlterations(r, &rest, list)
+	})
 }
 
-// forwardAlterConfigs forwards the changes whose result is not known yet.
-func forwardAlterConfigs(r *request, req *kmsg.AlterConfigsRequest, list []alteration) {
-	rest := *req
-	rest.Resources = nil
+// undecided returns the resources of a request whose result is not known yet.
+func undecided[R any](resources []R, list []alteration) (rest []R) {
 	for i := range list {
 		if !list[i].done {
-			rest.Resources = append(rest.Resources, req.Resources[i])
+			rest = append(rest, resources[i])
 		}
 	}
+	return rest
+}
+
+// forwardAlterations forwards a request with the undecided changes, and responds with the results of all.
+func forwardAlterations(r *request, rest kmsg.Request, list []alteration) {
 	answer := func(resp kmsg.Response) kmsg.Response {
-		got := resp.(*kmsg.AlterConfigsResponse)
-		all := make([]kmsg.AlterConfigsResponseResource, 0, len(list))
-		for i := range list {
-			a, out := &list[i], kmsg.NewAlterConfigsResponseResource()
-			if !a.done && len(got.Resources) > 0 {
-				out, got.Resources = got.Resources[0], got.Resources[1:]
-			} else if a.code != 0 {
-				out.ErrorCode, out.ErrorMessage = a.code, &a.why
-			}
-			out.ResourceType, out.ResourceName = req.Resources[i].ResourceType, req.Resources[i].ResourceName
-			all = append(all, out)
+		switch got := resp.(type) {
+		case *kmsg.AlterConfigsResponse:
+			got.Resources = allResults(list, got.Resources)
+		case *kmsg.IncrementalAlterConfigsResponse:
+			got.Resources = allResults(list, got.Resources)
 		}
-		got.Resources = all
-		return got
+		return resp
 	}
-	if len(rest.Resources) == 0 {
-		r.reply(answer(req.ResponseKind()))
+	if !slices.ContainsFunc(list, func(a alteration) bool { return !a.done }) {
+		r.reply(answer(rest.ResponseKind()))
 		return
 	}
-	forwardAs(r, &rest, answer)
+	forwardAs(r, rest, answer)
+}
+
+// allResults merges the broker's results with those of the controller, which answers in the order of the request.
+func allResults[R kmsg.AlterConfigsResponseResource | kmsg.IncrementalAlterConfigsResponseResource](list []alteration, got []R) []R {
+	all := make([]R, 0, len(list))
+	for i := range list {
+		a, out := &list[i], kmsg.NewAlterConfigsResponseResource()
+		if !a.done && len(got) > 0 {
+			out, got = kmsg.AlterConfigsResponseResource(got[0]), got[1:]
+		} else if a.code != 0 {
+			out.ErrorCode, out.ErrorMessage = a.code, &a.why
+		}
+		out.ResourceType, out.ResourceName = kmsg.ConfigResourceType(a.key.Type), a.key.Name
+		all = append(all, R(out))
+	}
+	return all
 }
 
 // preprocess rejects invalid changes that need not be sent to the controller.

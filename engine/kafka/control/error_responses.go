@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/engine/kafka/ondemand"
 	"trial/internal/xkerr"
 )
 
@@ -27,30 +28,6 @@ func Refusal(req kmsg.Request, code int16) kmsg.Response {
 			resp.Topics = append(resp.Topics, o)
 		}
 		return resp
-	case *kmsg.CreatePartitionsRequest:
-		resp := r.ResponseKind().(*kmsg.CreatePartitionsResponse)
-		for _, t := range r.Topics {
-			o := kmsg.NewCreatePartitionsResponseTopic()
-			o.Topic, o.ErrorCode = t.Topic, code
-			resp.Topics = append(resp.Topics, o)
-		}
-		return resp
-	case *kmsg.IncrementalAlterConfigsRequest:
-		resp := r.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
-		for _, t := range r.Resources {
-			o := kmsg.NewIncrementalAlterConfigsResponseResource()
-			o.ResourceType, o.ResourceName, o.ErrorCode = t.ResourceType, t.ResourceName, code
-			resp.Resources = append(resp.Resources, o)
-		}
-		return resp
-	case *kmsg.AlterConfigsRequest:
-		resp := r.ResponseKind().(*kmsg.AlterConfigsResponse)
-		for _, t := range r.Resources {
-			o := kmsg.NewAlterConfigsResponseResource()
-			o.ResourceType, o.ResourceName, o.ErrorCode = t.ResourceType, t.ResourceName, code
-			resp.Resources = append(resp.Resources, o)
-		}
-		return resp
 	case *kmsg.AlterClientQuotasRequest:
 		resp := r.ResponseKind().(*kmsg.AlterClientQuotasResponse)
 		for i := range r.Entries {
@@ -67,10 +44,16 @@ func Refusal(req kmsg.Request, code int16) kmsg.Response {
 		return TokenRefusal(&kmsg.CreateDelegationTokenRequest{Version: r.Version}, anonymous, code)
 	case *kmsg.CreateACLsRequest, *kmsg.DeleteACLsRequest:
 		return refuseACLs(req, code)
+	case *kmsg.CreatePartitionsRequest, *kmsg.IncrementalAlterConfigsRequest, *kmsg.AlterConfigsRequest,
+		*kmsg.BrokerRegistrationRequest, *kmsg.BrokerHeartbeatRequest, *kmsg.ControllerRegistrationRequest,
+		*kmsg.UnregisterBrokerRequest, *kmsg.UnregisterControllerRequest, *kmsg.AlterPartitionRequest,
+		*kmsg.AssignReplicasToDirsRequest, *kmsg.AllocateProducerIDsRequest, *kmsg.ElectLeadersRequest,
+		*kmsg.AlterPartitionAssignmentsRequest, *kmsg.UpdateFeaturesRequest, *kmsg.ListPartitionReassignmentsRequest,
+		*kmsg.DescribeQuorumRequest, *kmsg.AddRaftVoterRequest, *kmsg.RemoveRaftVoterRequest,
+		*kmsg.RenewDelegationTokenRequest, *kmsg.ExpireDelegationTokenRequest:
+		return ondemand.Errors(req, code, false)
 	}
-	resp := req.ResponseKind()
-	setCode(resp, code)
-	return resp
+	return req.ResponseKind()
 }
 
 func refuseACLs(req kmsg.Request, code int16) kmsg.Response {
@@ -93,46 +76,6 @@ func refuseACLs(req kmsg.Request, code int16) kmsg.Response {
 		return resp
 	}
 	return nil
-}
-
-// setCode sets the error code of a response that has only one.
-func setCode(resp kmsg.Response, code int16) {
-	switch r := resp.(type) {
-	case *kmsg.BrokerRegistrationResponse:
-		r.ErrorCode = code
-	case *kmsg.BrokerHeartbeatResponse:
-		r.ErrorCode = code
-	case *kmsg.ControllerRegistrationResponse:
-		r.ErrorCode = code
-	case *kmsg.UnregisterBrokerResponse:
-		r.ErrorCode = code
-	case *kmsg.UnregisterControllerResponse:
-		r.ErrorCode = code
-	case *kmsg.AlterPartitionResponse:
-		r.ErrorCode = code
-	case *kmsg.AssignReplicasToDirsResponse:
-		r.ErrorCode = code
-	case *kmsg.AllocateProducerIDsResponse:
-		r.ErrorCode = code
-	case *kmsg.ElectLeadersResponse:
-		r.ErrorCode = code
-	case *kmsg.AlterPartitionAssignmentsResponse:
-		r.ErrorCode = code
-	case *kmsg.UpdateFeaturesResponse:
-		r.ErrorCode = code
-	case *kmsg.ListPartitionReassignmentsResponse:
-		r.ErrorCode = code
-	case *kmsg.DescribeQuorumResponse:
-		r.ErrorCode = code
-	case *kmsg.AddRaftVoterResponse:
-		r.ErrorCode = code
-	case *kmsg.RemoveRaftVoterResponse:
-		r.ErrorCode = code
-	case *kmsg.RenewDelegationTokenResponse:
-		r.ErrorCode = code
-	case *kmsg.ExpireDelegationTokenResponse:
-		r.ErrorCode = code
-	}
 }
 
 // codeOf is the error code with which a response rejects the whole request: the top-level code,

@@ -8,6 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/ondemand"
 	"trial/internal/timers"
 	"trial/internal/wire"
 	"trial/internal/xkerr"
@@ -20,80 +21,40 @@ type Responder interface{ Respond(resp kmsg.Response) }
 func (m *Member) Handle(c Responder, req kmsg.Request) bool {
 	switch r := req.(type) {
 	case *kmsg.VoteRequest:
-		if m.running {
-			m.onVoteRequest(c, r)
-			return true
-		}
+		serve(m, c, r, m.onVoteRequest)
 	case *kmsg.BeginQuorumEpochRequest:
-		if m.running {
-			m.onBegin(c, r)
-			return true
-		}
+		serve(m, c, r, m.onBegin)
 	case *kmsg.EndQuorumEpochRequest:
-		if m.running {
-			m.onEnd(c, r)
-			return true
-		}
+		serve(m, c, r, m.onEnd)
 	case *kmsg.FetchRequest:
 		if !fetchesMetadata(r) {
 			return false
 		}
-		if m.running {
-			m.onFetchRequest(c, r)
-			return true
-		}
+		serve(m, c, r, m.onFetchRequest)
 	case *kmsg.FetchSnapshotRequest:
-		if m.running {
-			m.onFetchSnapshot(c, r)
-			return true
-		}
+		serve(m, c, r, m.onFetchSnapshot)
 	case *kmsg.AddRaftVoterRequest:
-		if m.running {
-			m.onAddVoter(c, r)
-			return true
-		}
+		serve(m, c, r, m.onAddVoter)
 	case *kmsg.RemoveRaftVoterRequest:
-		if m.running {
-			m.onRemoveVoter(c, r)
-			return true
-		}
+		serve(m, c, r, m.onRemoveVoter)
 	case *kmsg.UpdateRaftVoterRequest:
-		if m.running {
-			m.onUpdateVoter(c, r)
-			return true
-		}
+		serve(m, c, r, m.onUpdateVoter)
 	case *kmsg.DescribeQuorumRequest:
 		m.onDescribe(c, r)
-		return true
 	default:
 		return false
 	}
-	m.notReady(c, req)
 	return true
 }
 
-// notReady responds with an error while the log and the vote are being read, and after Stop.
-func (m *Member) notReady(c Responder, req kmsg.Request) {
-	resp := req.ResponseKind()
-	switch r := resp.(type) {
-	case *kmsg.VoteResponse:
-		r.ErrorCode = kerr.BrokerNotAvailable.Code
-	case *kmsg.BeginQuorumEpochResponse:
-		r.ErrorCode = kerr.BrokerNotAvailable.Code
-	case *kmsg.EndQuorumEpochResponse:
-		r.ErrorCode = kerr.BrokerNotAvailable.Code
-	case *kmsg.FetchResponse:
-		r.ErrorCode = kerr.BrokerNotAvailable.Code
-	case *kmsg.FetchSnapshotResponse:
-		r.ErrorCode = kerr.BrokerNotAvailable.Code
-	case *kmsg.AddRaftVoterResponse:
-		r.ErrorCode = kerr.BrokerNotAvailable.Code
-	case *kmsg.RemoveRaftVoterResponse:
-		r.ErrorCode = kerr.BrokerNotAvailable.Code
-	case *kmsg.UpdateRaftVoterResponse:
-		r.ErrorCode = kerr.BrokerNotAvailable.Code
+// serve calls the handler of a request. It responds with an error while the log and the vote are being read, and after
+// Stop.
+func serve[R kmsg.Request](m *Member, c Responder, req R, handler func(Responder, R)) {
+	if !m.running {
+		c.Respond(ondemand.Errors(req, kerr.BrokerNotAvailable.Code, false))
+		return
 	}
-	c.Respond(resp)
+	handler(c, req)
 }
 
 // toldEpoch is the epoch for responses. An epoch that this node has begun must be durable first, as in Kafka. Otherwise a
