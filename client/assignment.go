@@ -89,7 +89,6 @@ type responseBuffer struct {
 type completedFetch struct {
 	frame   *responseBuffer
 	data    []byte
-	gen     int64
 	arrival uint64       // see pollState.arrivals
 	aborted []abortedTxn // by first offset, without those before the current batch
 	inTxn   []int64      // ids of producers with an open aborted transaction at the current batch

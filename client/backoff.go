@@ -18,9 +18,7 @@ func backoff(base, max clock.Duration, failures int, rng *engine.Stream) clock.D
 	for i := 0; i < failures && d < max; i++ {
 		d *= 2
 	}
-	if d > max {
-		d = max
-	}
+	d = min(d, max)
 	fifth := int64(d) / 5
 	return min(clock.Duration(rng.Between(int64(d)-fifth, int64(d)+fifth)), max)
 }

@@ -13,7 +13,7 @@ func newCompletedFetch(a *assignment, p *kmsg.FetchResponseTopicPartition, fr *r
 	fr.refs++
 	c := &a.fetched
 	a.k.poll.arrivals++
-	*c = completedFetch{frame: fr, data: p.RecordBatches, gen: a.gen, arrival: a.k.poll.arrivals, hw: p.HighWatermark, inTxn: c.inTxn[:0]}
+	*c = completedFetch{frame: fr, data: p.RecordBatches, arrival: a.k.poll.arrivals, hw: p.HighWatermark, inTxn: c.inTxn[:0]}
 	if committed {
 		for _, t := range p.AbortedTransactions {
 			c.aborted = append(c.aborted, abortedTxn{t.ProducerID, t.FirstOffset})

@@ -21,6 +21,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"slices"
 )
 
 // HeaderBytes is the size of a v2 batch without its records.
@@ -199,10 +200,5 @@ func ReadableEnd(segments []Segment) int64 {
 }
 
 func zeros(p []byte) bool {
-	for _, c := range p {
-		if c != 0 {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(p, func(c byte) bool { return c != 0 })
 }

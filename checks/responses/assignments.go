@@ -148,13 +148,8 @@ func (a *assignment) neededMoves() (moves int) {
 }
 
 // lost returns the number of partitions that a member had before, and has no longer.
-func (a *assignment) lost(before *assignment, member int) (n int) {
-	for _, p := range before.parts[member] {
-		if !slices.Contains(a.parts[member], p) {
-			n++
-		}
-	}
-	return n
+func (a *assignment) lost(before *assignment, member int) int {
+	return xslices.Count(before.parts[member], func(p view.TP) bool { return !slices.Contains(a.parts[member], p) })
 }
 
 func (a *assignment) movedMore(before *assignment, needed int) string {

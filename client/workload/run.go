@@ -86,7 +86,7 @@ func New(run *Run, cfg Config) Program {
 	admin := adminBase{program: p}
 	switch cfg.Role {
 	case Setup:
-		p.role = &topicSetup{program: p, cfg: settings[SetupSettings](&cfg)}
+		p.role = &topicSetup{adminBase: admin, cfg: settings[SetupSettings](&cfg)}
 	case Producer:
 		p.role = &producer{program: p, cfg: settings[ProducerSettings](&cfg)}
 	case Consumer:

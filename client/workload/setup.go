@@ -3,7 +3,6 @@ package workload
 import (
 	"strconv"
 
-	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
 )
@@ -25,15 +24,9 @@ type SetupSettings struct {
 // topicSetup creates the main topics, one after the other. The other clients wait until their metadata
 // has them.
 type topicSetup struct {
-	*program
+	adminBase
 	cfg  SetupSettings
-	a    *client.Admin
 	next int
-}
-
-func (w *topicSetup) boot() (err error) {
-	w.a, err = w.newAdmin()
-	return err
 }
 
 func (w *topicSetup) begin() {
@@ -41,11 +34,10 @@ func (w *topicSetup) begin() {
 		return
 	}
 	name := TopicName(w.next)
-	op := w.run.History.NewOp()
-	w.add(history.Event{Kind: history.AdminInvoked, Op: op, Why: "create " + name})
+	done := w.invoke("create " + name)
 	spec := client.TopicSpec{Name: name, Partitions: int32(w.common.Partitions), Replicas: int16(w.cfg.Replicas), Configs: w.settings()}
 	w.a.CreateTopic(spec, func(r client.AdminReply) {
-		w.add(history.Event{Kind: history.AdminDone, Op: op, Outcome: r.Outcome, Err: r.Code, Why: "create " + name})
+		done(r)
 		if r.Err == nil || r.Code == codeTopicExists {
 			w.next++
 		}
@@ -72,10 +64,3 @@ func (w *topicSetup) settings() (list []client.ConfigChange) {
 }
 
 func (w *topicSetup) finished() bool { return w.next >= w.common.Topics }
-
-func (w *topicSetup) close(then func()) {
-	if w.a != nil {
-		w.a.Close()
-	}
-	then()
-}

@@ -2,6 +2,7 @@ package osdisk
 
 import (
 	"os"
+	"slices"
 	"time"
 )
 
@@ -101,10 +102,5 @@ func (d *Disk) isOpen(f *os.File, fi os.FileInfo) bool {
 	if !keyed {
 		return true
 	}
-	for _, v := range d.vols {
-		if v.files[key] != nil {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(d.vols, func(v *volume) bool { return v.files[key] != nil })
 }

@@ -16,6 +16,7 @@ import (
 	"trial/engine/kafka/coord"
 	"trial/engine/kafka/group"
 	"trial/engine/kafka/group/assign"
+	"trial/internal/xslices"
 )
 
 // groupEnv gives group coordinators access to their broker.
@@ -118,11 +119,8 @@ func groupTopicOf(t *image.Topic) (group.Topic, bool) {
 }
 
 // TopicNames implements group.Env.
-func (e groupEnv) TopicNames() (names []string) {
-	for _, t := range e.b.image.Topics() {
-		names = append(names, t.Name)
-	}
-	return names
+func (e groupEnv) TopicNames() []string {
+	return xslices.Map(e.b.image.Topics(), func(t *image.Topic) string { return t.Name })
 }
 
 // MetadataOffset implements group.Env.
@@ -450,9 +448,7 @@ func handleDeleteGroups(r *request) {
 	resp := kmsg.NewPtrDeleteGroupsResponse()
 	var ids []string // a group that is named twice is deleted and answered once
 	for _, id := range req.Groups {
-		if !slices.Contains(ids, id) {
-			ids = append(ids, id)
-		}
+		ids = xslices.AppendNew(ids, id)
 	}
 	resp.Groups = make([]kmsg.DeleteGroupsResponseGroup, len(ids))
 	left := len(ids) + 1

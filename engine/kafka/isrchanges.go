@@ -120,7 +120,7 @@ func alterResults(resp kmsg.Response, err error) func(topicIDPartition) replica.
 			}
 			return replica.AlterResult{
 				Code: p.ErrorCode, Leader: p.LeaderID, LeaderEpoch: p.LeaderEpoch, PartitionEpoch: p.PartitionEpoch,
-				ISR: p.ISR, Recovering: p.LeaderRecoveryState != 0,
+				ISR: p.ISR,
 			}
 		}
 	}

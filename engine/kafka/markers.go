@@ -134,7 +134,6 @@ func (b *Broker) markedPartition(topic string, partition int32) *hosted {
 
 // markerAppend is a marker that is being written to a partition.
 type markerAppend struct {
-	b     *Broker
 	part  *replica.Partition
 	w     replica.ProduceWaiter
 	timer engine.Timer
@@ -154,7 +153,7 @@ func (b *Broker) writeMarker(p *hosted, m replica.Marker, done func(code int16))
 			done(code)
 		})
 	default:
-		w := &markerAppend{b: b, part: p.part, done: done}
+		w := &markerAppend{part: p.part, done: done}
 		w.w.Done = func(*replica.ProduceWaiter) {
 			b.h.StopTimer(&w.timer)
 			w.done(w.w.Code)

@@ -144,7 +144,7 @@ func (b *Broker) applyRegistration(p *hosted) {
 	b.removeFromOtherFetcher(p, reg.Leader)
 	p.part.Apply(replica.Registration{
 		Leader: reg.Leader, LeaderEpoch: reg.LeaderEpoch, PartitionEpoch: reg.PartitionEpoch,
-		Replicas: reg.Replicas, ISR: reg.ISR, ELR: reg.ELR, Recovering: reg.RecoveryState != 0,
+		Replicas: reg.Replicas, ISR: reg.ISR, ELR: reg.ELR,
 	})
 	b.updateCoordinator(p)
 	if reg.LeaderEpoch != was {

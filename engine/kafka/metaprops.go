@@ -8,6 +8,7 @@ import (
 
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/plog/format"
+	"trial/internal/wire"
 )
 
 // metaProperties is the file meta.properties of a volume: the node and the cluster
@@ -152,18 +153,7 @@ func parsePartitionDir(dir string) (topic string, partition int32, ok bool) {
 }
 
 // validTopicName is Kafka's Topic.validate.
-func validTopicName(name string) bool {
-	if name == "" || name == "." || name == ".." || len(name) > 249 {
-		return false
-	}
-	for i := 0; i < len(name); i++ {
-		c := name[i]
-		if !(c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '.' || c == '_' || c == '-') {
-			return false
-		}
-	}
-	return true
-}
+func validTopicName(name string) bool { return wire.InvalidTopicName(name) == "" }
 
 // internalTopic reports whether a topic is internal to Kafka (Topic.isInternal).
 func internalTopic(name string) bool {

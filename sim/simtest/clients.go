@@ -10,6 +10,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/internal/service/promise"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
@@ -175,13 +176,7 @@ func (p *Producer) Sent() []*Sent {
 // AckedRecords returns the records acknowledged so far, in the order of sending.
 func (p *Producer) AckedRecords() []*Sent {
 	defer p.c.own()()
-	var out []*Sent
-	for _, s := range p.sent {
-		if s.Acked() {
-			out = append(out, s)
-		}
-	}
-	return out
+	return xslices.Filter(p.sent, (*Sent).Acked)
 }
 
 // Acked holds once n records have been acknowledged.

@@ -11,6 +11,7 @@ import (
 	"trial/faults"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
+	"trial/internal/xslices"
 )
 
 // Effects records a service's side effects, such as charges, messages or database rows. Its checks match them by id
@@ -82,13 +83,7 @@ func (e *Effects) Taking(d time.Duration) func(ctx context.Context, id string) e
 
 // Count returns how often the effect with this id has happened so far.
 func (e *Effects) Count(id string) int {
-	n := 0
-	for _, x := range e.all() {
-		if x.ID == id {
-			n++
-		}
-	}
-	return n
+	return xslices.Count(e.all(), func(x promise.Effect) bool { return x.ID == id })
 }
 
 // all returns the effects so far, in order.

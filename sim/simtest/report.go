@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"trial/internal/escape"
+	"trial/internal/phrase"
 	"trial/internal/report/overview"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
@@ -258,12 +259,7 @@ func (o *outcome) reduced(sizes []size) string {
 // fewFaults is the number of faults that are printed even if they were not shrunk.
 const fewFaults = 3
 
-func count(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
-}
+func count(n int, what string) string { return phrase.Count(n, what) }
 
 // line returns the command that runs this test with the given environment variable.
 func (r *runner) line(env string) string {

@@ -9,6 +9,7 @@ import (
 
 	"trial/client"
 	"trial/clock"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
@@ -69,11 +70,8 @@ func sharedRecord(r cluster.ShareRecord) ShareRecord {
 	return ShareRecord{deliveredRecords([]cluster.Record{r.Record})[0], int(r.Deliveries), &r}
 }
 
-func sharedRecords(all []cluster.ShareRecord) (out []ShareRecord) {
-	for _, r := range all {
-		out = append(out, sharedRecord(r))
-	}
-	return out
+func sharedRecords(all []cluster.ShareRecord) []ShareRecord {
+	return xslices.Map(all, sharedRecord)
 }
 
 // ShareConsumer is a simulated share group member (KIP-932). If it is killed, the group redelivers the records it held,

@@ -8,6 +8,7 @@ import (
 
 	"trial/engine/kafka"
 	"trial/engine/kafka/control/configs"
+	"trial/internal/wire"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
@@ -199,20 +200,13 @@ func (l *loader) readTopic(res resource) {
 			}
 		}
 	}
-	if !legalTopic(t.t.Name) {
+	if wire.InvalidTopicName(t.t.Name) != "" {
 		res.nameAt.fail("%q is not a valid topic name: use up to 249 of the characters a-z A-Z 0-9 . _ -", t.t.Name)
 	}
 	if res.marked("managed", false) || res.marked("pause-reconciliation", true) {
 		l.cluster.unmanaged = append(l.cluster.unmanaged, t.t.Name)
 	}
 	l.topics = append(l.topics, t)
-}
-
-func legalTopic(name string) bool {
-	illegal := func(r rune) bool {
-		return !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '_' || r == '-')
-	}
-	return name != "" && name != "." && name != ".." && len(name) <= 249 && strings.IndexFunc(name, illegal) < 0
 }
 
 func (l *loader) topicConfig(t *cluster.Topic, kv field) {

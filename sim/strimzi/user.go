@@ -9,6 +9,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"trial/engine/kafka/setup"
+	"trial/internal/wire"
 )
 
 // User is a KafkaUser.
@@ -38,7 +39,7 @@ const maxCommonName = 64
 // unless it is in another namespace than the cluster.
 func (l *loader) readUser(res resource) {
 	u := User{Name: res.name}
-	if !legalTopic(u.Name) { // the name becomes that of a folder
+	if wire.InvalidTopicName(u.Name) != "" { // the name becomes that of a folder
 		res.nameAt.fail("%q is not a valid name of a KafkaUser: use up to 249 of the characters a-z 0-9 . -", u.Name)
 		return
 	}

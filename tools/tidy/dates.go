@@ -10,6 +10,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -48,7 +49,7 @@ func (t *Tree) Dates() ([]string, error) {
 			text, err := fs.ReadFile(files, name)
 			for i, line := range strings.Split(string(text), "\n") {
 				if readsDate.MatchString(line) {
-					bad = append(bad, name+":"+itoa(i+1)+whyNoDate)
+					bad = append(bad, name+":"+strconv.Itoa(i+1)+whyNoDate)
 				}
 			}
 			return err

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -59,7 +60,7 @@ func (t *Tree) Documents() ([]string, error) {
 		}
 		for i, line := range strings.Split(string(text), "\n") {
 			for _, why := range t.unknown(doc, line, exported) {
-				bad = append(bad, doc+":"+itoa(i+1)+": "+why)
+				bad = append(bad, doc+":"+strconv.Itoa(i+1)+": "+why)
 			}
 		}
 		if doc == mapOfPackages {
@@ -132,7 +133,7 @@ func anchors(page string) []string {
 		title := strings.ToLower(strings.TrimSpace(mdLink.ReplaceAllString(m[1], "")))
 		anchor := strings.ReplaceAll(notInAnchor.ReplaceAllString(title, ""), " ", "-")
 		if seen[anchor]++; seen[anchor] > 1 {
-			anchor += "-" + itoa(seen[anchor]-1)
+			anchor += "-" + strconv.Itoa(seen[anchor]-1)
 		}
 		list = append(list, anchor)
 	}

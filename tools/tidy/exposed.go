@@ -4,6 +4,7 @@ import (
 	"go/token"
 	"go/types"
 	"path/filepath"
+	"strconv"
 	"strings"
 )
 
@@ -126,6 +127,6 @@ func (x *exposure) name(o types.Object, name string, t *types.TypeName) {
 			p.Filename = filepath.ToSlash(rel)
 		}
 	}
-	x.bad = append(x.bad, p.Filename+":"+itoa(p.Line)+": "+strings.TrimPrefix(name, Module+"/")+" shows the internal type "+t.Pkg().Path()+"."+t.Name()+
+	x.bad = append(x.bad, p.Filename+":"+strconv.Itoa(p.Line)+": "+strings.TrimPrefix(name, Module+"/")+" shows the internal type "+t.Pkg().Path()+"."+t.Name()+
 		": another module cannot write it down")
 }

@@ -1,6 +1,7 @@
 package tidy
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -121,7 +122,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"host"}, May: []string{"engine", "clock", "clock/real", "net/tcpnet", "disk/osdisk", "internal/must"}, Third: []string{"golang.org/x/sys"},
 		Why: "the real host is engine-neutral"},
 	{Of: []string{"sim/cluster/where"}, May: []string{"faults"}, Why: "it is a table that plans, runs and searches read"},
-	{Of: []string{"sim/cluster/plan"}, May: []string{"sim/cluster/where", "client/ask", "internal/phrase", "internal/javahash", "sim/climate", "faults", "engine/kafka", "engine/kafka/setup", "engine/kafka/plog/format", "engine/kafka/control/configs", "engine/kafka/control/image", "client", "client/workload", "checks", "clock", "internal/mutant", "internal/spell", "internal/textfile", "internal/timers", "internal/xslices"},
+	{Of: []string{"sim/cluster/plan"}, May: []string{"sim/cluster/where", "client/ask", "internal/phrase", "internal/javahash", "sim/climate", "faults", "engine/kafka", "engine/kafka/setup", "engine/kafka/plog/format", "engine/kafka/control/configs", "engine/kafka/control/image", "client", "client/workload", "checks", "clock", "internal/mutant", "internal/spell", "internal/textfile", "internal/timers", "internal/wire", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg/kmsg"}, Why: "a plan is a value: it knows neither how it was generated nor how it is run"},
 	{Of: []string{"sim/cluster/situation"}, May: []string{"sim/cluster/plan", "faults", "engine", "client/workload", "clock", "internal/must", "internal/xslices"},
 		Why: "it chooses faults for brokers, and runs nothing"},
@@ -166,7 +167,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"internal/report/overview"}, May: []string{"internal/report/timeline", "internal/service", "internal/service/baseline", "internal/service/promise", "internal/service/coverage", "internal/escape", "internal/page", "internal/phrase", "internal/xslices"}, Why: "trials and Go tests share their page, so it knows neither"},
 	{Of: []string{"tools/site"}, May: []string{"internal/page"}, Why: "it writes files, and the Go command builds the simulator"},
 	{Of: []string{"tools/site/worker"}, May: []string{"internal/lessons/play", "internal/lessons/stories", "internal/report/recording", "internal/report/timeline", "clock"}, Why: "a host of the session, as simrun play is"},
-	{Of: []string{"sim/strimzi"}, May: []string{"internal/report", "internal/amount", "internal/kubeyaml", "internal/spell", "internal/textfile", "sim/cluster", "sim/cluster/plan", "faults", "engine", "engine/kafka/...", "client/workload", "clock", "internal/xslices", "internal/phrase"}, Third: []string{"go.yaml.in/yaml/v3", "github.com/twmb/franz-go/pkg"},
+	{Of: []string{"sim/strimzi"}, May: []string{"internal/report", "internal/amount", "internal/kubeyaml", "internal/spell", "internal/textfile", "sim/cluster", "sim/cluster/plan", "faults", "engine", "engine/kafka/...", "client/workload", "clock", "internal/wire", "internal/xslices", "internal/phrase"}, Third: []string{"go.yaml.in/yaml/v3", "github.com/twmb/franz-go/pkg"},
 		Why: "a description of a cluster becomes plans; running them is others' work"},
 	{Of: []string{"internal/testkit/servetest"}, May: []string{"engine/kafka"}, Third: []string{"github.com/twmb/franz-go", "go.uber.org/goleak"}, Why: "it uses a cluster that the test has started"},
 	{Of: []string{"internal/testkit/tlstest"}, Why: "it makes certificates and knows nothing of their use"},
@@ -303,10 +304,5 @@ func (r *ImportRule) allows(pkg, imported string) bool {
 	if first, _, _ := strings.Cut(imported, "/"); !strings.Contains(first, ".") {
 		return true // the standard library: see Banned
 	}
-	for _, third := range r.Third {
-		if strings.HasPrefix(imported, third) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(r.Third, func(third string) bool { return strings.HasPrefix(imported, third) })
 }

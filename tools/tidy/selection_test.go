@@ -3,6 +3,7 @@ package tidy
 import (
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -30,7 +31,7 @@ func checkRule(t *testing.T, rule func(*Tree) ([]string, error), texts map[strin
 	}
 	for name, text := range texts {
 		for i, line := range strings.Split(text, "\n") {
-			reported := slices.ContainsFunc(bad, func(s string) bool { return strings.HasPrefix(s, name+":"+itoa(i+1)+":") })
+			reported := slices.ContainsFunc(bad, func(s string) bool { return strings.HasPrefix(s, name+":"+strconv.Itoa(i+1)+":") })
 			if reported != strings.HasSuffix(line, "wrong") {
 				t.Errorf("%s: %q is reported: %t", name, line, reported)
 			}

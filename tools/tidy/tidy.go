@@ -19,6 +19,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -114,14 +115,7 @@ func (t *Tree) Pos(n ast.Node) string {
 	if err != nil {
 		rel = p.Filename
 	}
-	return filepath.ToSlash(rel) + ":" + itoa(p.Line)
-}
-
-func itoa(n int) string {
-	if n < 10 {
-		return string(rune('0' + n))
-	}
-	return itoa(n/10) + string(rune('0'+n%10))
+	return filepath.ToSlash(rel) + ":" + strconv.Itoa(p.Line)
 }
 
 // under reports whether package pkg matches one of the patterns. "a/b" matches only itself,

@@ -40,7 +40,6 @@ type Channel struct {
 }
 
 type channelCall struct {
-	ch    *Channel
 	req   kmsg.Request
 	until clock.Instant
 	done  func(kmsg.Response, error)
@@ -65,7 +64,7 @@ func (ch *Channel) Send(req kmsg.Request, timeout clock.Duration, done func(resp
 	if ch.closed {
 		return
 	}
-	w := &channelCall{ch: ch, req: req, until: ch.n.h.Now().Add(timeout), done: done}
+	w := &channelCall{req: req, until: ch.n.h.Now().Add(timeout), done: done}
 	w.timer.Class, w.timer.Fire = timers.RequestTimeout, func() { ch.expire(w) }
 	ch.n.h.SetTimer(&w.timer, w.until)
 	ch.calls = append(ch.calls, w)

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -312,12 +313,7 @@ func (c *controller) writeNoOp() {
 }
 
 func (c *controller) wasClean(id int32, epoch int64) bool {
-	for _, e := range c.clean {
-		if e.id == id && e.epoch == epoch {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(c.clean, func(e cleanEpoch) bool { return e.id == id && e.epoch == epoch })
 }
 
 // handle processes a request for the active controller. It returns false for any other request.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"trial/engine/kafka/control/image"
+	"trial/internal/xslices"
 )
 
 // election determines which replicas may become leader.
@@ -35,7 +36,6 @@ type partitionChange struct {
 	removing  []int32
 	adding    []int32
 	targetELR []int32
-	lastKnown []int32
 }
 
 // newChange starts a change of a partition, based on its state in the decision so far. The
@@ -43,7 +43,7 @@ type partitionChange struct {
 func (c *controller) newChange(d *decision, t *image.Topic, id int32, p *image.Partition, skip int32) *partitionChange {
 	im := d.image()
 	x := &partitionChange{c: c, topic: t.ID, id: id, p: p, uncleanShutdownReplica: image.NoLeader, isr: p.ISR, recovery: p.RecoveryState,
-		replicas: p.Replicas, removing: p.Removing, adding: p.Adding, targetELR: p.ELR, lastKnown: p.LastKnownELR}
+		replicas: p.Replicas, removing: p.Removing, adding: p.Adding, targetELR: p.ELR}
 	x.acceptable = func(r int32) bool {
 		b := im.Broker(r)
 		return r != skip && b.Active() && b.DirOnline(p)
@@ -117,14 +117,12 @@ func (x *partitionChange) populateELR() {
 		return
 	}
 	if len(x.isr) >= x.minISR {
-		x.targetELR, x.lastKnown = nil, nil
+		x.targetELR = nil
 		return
 	}
 	all := slices.Clone(x.bugSyn30(x.targetELR))
 	for _, r := range x.p.ISR {
-		if !slices.Contains(all, r) {
-			all = append(all, r)
-		}
+		all = xslices.AppendNew(all, r)
 	}
 	x.targetELR = nil
 	for _, r := range all {
@@ -224,13 +222,7 @@ func containsAll(set, of []int32) bool {
 }
 
 func without(v []int32, gone ...int32) []int32 {
-	var out []int32
-	for _, r := range v {
-		if !slices.Contains(gone, r) {
-			out = append(out, r)
-		}
-	}
-	return out
+	return xslices.Filter(v, func(r int32) bool { return !slices.Contains(gone, r) })
 }
 
 // removedReplica is a broker to remove from ISRs. unclean, unless it is NoLeader, is a broker to

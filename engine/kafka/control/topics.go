@@ -13,6 +13,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/internal/wire"
+	"trial/internal/xslices"
 )
 
 // apiError is the error for one part of a request.
@@ -157,13 +158,7 @@ func (c *controller) addPartition(d *decision, topic image.UUID, id int32, repli
 }
 
 func activeReplicas(im *image.Image, replicas []int32) []int32 {
-	var out []int32
-	for _, r := range replicas {
-		if im.Broker(r).Active() {
-			out = append(out, r)
-		}
-	}
-	return out
+	return xslices.Filter(replicas, func(r int32) bool { return im.Broker(r).Active() })
 }
 
 // checkTopicName checks Kafka's rules for topic names (Topic.validate, collisions of '.' with

@@ -11,6 +11,7 @@ import (
 	"trial/engine/kafka/view"
 	"trial/internal/javahash"
 	"trial/internal/must"
+	"trial/internal/xslices"
 )
 
 // phase is the state of a classic group (ClassicGroupState). There is none for a deleted group,
@@ -160,13 +161,7 @@ func (g *classicGroup) hasAllMembersJoined() bool {
 }
 
 func (g *classicGroup) numAwaitingJoin() int {
-	n := 0
-	for _, m := range g.members {
-		if m.awaitingJoin != nil {
-			n++
-		}
-	}
-	return n
+	return xslices.Count(g.members, func(m *classicMember) bool { return m.awaitingJoin != nil })
 }
 
 // rebalanceTimeout is the time that the group waits for its members: the longest rebalance

@@ -152,12 +152,7 @@ func (po *partitionOffsets) hasTopicID(id [16]byte) bool {
 	if po.committed != nil && !differentTopics(po.committed.topicID, id) {
 		return true
 	}
-	for _, o := range po.pending {
-		if !differentTopics(o.topicID, id) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(po.pending, func(o *offset) bool { return !differentTopics(o.topicID, id) })
 }
 
 // OffsetDelete deletes offsets of topics that the group does not subscribe to (KIP-496).

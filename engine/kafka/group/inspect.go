@@ -1,6 +1,9 @@
 package group
 
-import "trial/engine/kafka/view"
+import (
+	"trial/engine/kafka/view"
+	"trial/internal/xslices"
+)
 
 // Summary is the current state of a group, for people. It includes changes that are not committed yet.
 type Summary struct {
@@ -33,11 +36,8 @@ type OffsetSummary struct {
 }
 
 // Summaries returns all groups without their members and offsets, sorted by id. It changes nothing and emits no facts.
-func (c *Coordinator) Summaries() (list []Summary) {
-	for _, id := range c.groupIDs() {
-		list = append(list, c.summary(id, false))
-	}
-	return list
+func (c *Coordinator) Summaries() []Summary {
+	return xslices.Map(c.groupIDs(), func(id string) Summary { return c.summary(id, false) })
 }
 
 func (c *Coordinator) summary(id string, members bool) Summary {

@@ -17,10 +17,7 @@ type topicPartition struct {
 }
 
 func compareTopicPartitions(a, b topicPartition) int {
-	if d := cmp.Compare(a.topic, b.topic); d != 0 {
-		return d
-	}
-	return cmp.Compare(a.partition, b.partition)
+	return cmp.Or(cmp.Compare(a.topic, b.topic), cmp.Compare(a.partition, b.partition))
 }
 
 // offset is a committed offset of a group for one partition (OffsetAndMetadata).

@@ -2,6 +2,7 @@ package group
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -43,16 +44,7 @@ func allAssigned[K comparable](owned map[K]bool, assigned map[K]int32) bool {
 }
 
 func sameKeys[K comparable](a, b map[K]int32) bool {
-	if len(a) != len(b) {
-		return false
-	}
-	// unordered: it checks whether all are
-	for p := range a {
-		if _, ok := b[p]; !ok {
-			return false
-		}
-	}
-	return true
+	return maps.EqualFunc(a, b, func(_, _ int32) bool { return true })
 }
 
 func sameSet(a, b []topicIDPartition) bool {

@@ -3,6 +3,7 @@ package group
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -162,12 +163,7 @@ func (g *classicGroup) syncResponse(m *classicMember) kmsg.SyncGroupResponse {
 }
 
 func (g *classicGroup) anyPendingSync() bool {
-	for _, m := range g.members {
-		if m.pendingSync {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(g.members, func(m *classicMember) bool { return m.pendingSync })
 }
 
 // onSyncTimeout removes members that have not sent a SyncGroup in time. The other members may be

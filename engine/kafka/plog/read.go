@@ -113,9 +113,6 @@ func (l *Log) BatchAt(offset int64) (view.Batch, bool) {
 	return view.Batch{}, false
 }
 
-// LastBatch returns the last visible batch.
-func (l *Log) LastBatch() (view.Batch, bool) { return l.BatchAt(l.end - 1) }
-
 // Batches returns the visible batches after the last one that is not in memory. For a small log
 // that was just recovered these are all batches.
 func (l *Log) Batches() []view.Batch {

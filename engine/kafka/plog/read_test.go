@@ -196,7 +196,7 @@ func TestBatchesAreServedByteForByte(t *testing.T) {
 	if !bytes.Equal(buf, x) {
 		t.Fatal("bytes differ")
 	}
-	v, _ := b.l.LastBatch()
+	v, _ := b.l.BatchAt(b.l.end - 1)
 	if v.CRC != x.CRC() || v.LeaderEpoch != 4 || v.Base != 0 || v.Last != 2 {
 		t.Fatalf("%+v", v)
 	}

@@ -35,8 +35,6 @@ type LogServer struct {
 	// Careless reports a sync without doing one: a bug that power failures must reveal.
 	Careless bool
 
-	// Refused counts the appends that failed on the disk.
-	Refused int
 	// Ready is set when recovery has ended and the listener is open.
 	Ready bool
 }
@@ -217,7 +215,6 @@ func (s *LogServer) appended(c engine.ConnID, op *engine.DiskOp, pos int64) {
 		s.answer(c, 'a', s.end)
 	} else {
 		s.broken = true
-		s.Refused++
 		s.answer(c, 'f', s.end)
 	}
 	if s.broken && s.under == 0 {

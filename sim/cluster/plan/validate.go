@@ -11,6 +11,7 @@ import (
 	"trial/faults"
 	"trial/internal/mutant"
 	"trial/internal/spell"
+	"trial/internal/wire"
 	"trial/sim/climate"
 )
 
@@ -97,10 +98,7 @@ func (p *Plan) validateTopics() error {
 
 // validTopicName applies Kafka's rule for topic names (org.apache.kafka.common.internals.Topic).
 func validTopicName(name string) error {
-	legal := func(r rune) bool {
-		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '_' || r == '-'
-	}
-	if name == "" || name == "." || name == ".." || len(name) > 249 || strings.IndexFunc(name, func(r rune) bool { return !legal(r) }) >= 0 {
+	if wire.InvalidTopicName(name) != "" {
 		return fmt.Errorf("topic %q: a name is 1 to 249 of the characters a-z A-Z 0-9 . _ -, and not . or .. alone", name)
 	}
 	if name == "__cluster_metadata" {

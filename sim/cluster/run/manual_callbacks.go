@@ -49,7 +49,7 @@ func sentValue(w *world.Cluster, value []byte) []byte {
 	if !w.SharesTopics() {
 		value = history.UnwrapPayload(value)
 	}
-	return copied(value)
+	return slices.Clone(value)
 }
 
 // sentHeaders is sentValue for headers. A tombstone has its payload there.
@@ -129,7 +129,7 @@ func producerCallbacks(w *world.Cluster, user client.ProducerConfig) client.Prod
 	if user.OnAttempt != nil {
 		cfg.OnAttempt = func(m *client.Message, a client.Attempt) {
 			sent := &client.Message{
-				Topic: m.Topic, Partition: m.Partition, Key: copied(m.Key), Value: sentValue(w, m.Value), Headers: sentHeaders(w, m.Headers), TimestampMs: m.TimestampMs,
+				Topic: m.Topic, Partition: m.Partition, Key: slices.Clone(m.Key), Value: sentValue(w, m.Value), Headers: sentHeaders(w, m.Headers), TimestampMs: m.TimestampMs,
 			}
 			callUser("OnAttempt", func() { user.OnAttempt(sent, a) })
 		}
@@ -147,7 +147,7 @@ type checkedPartitioner struct {
 }
 
 func (p checkedPartitioner) Partition(topic string, key, value []byte, n int32, available []int32) (chosen int32) {
-	callUser("Partitioner", func() { chosen = p.user.Partition(topic, copied(key), sentValue(p.w, value), n, available) })
+	callUser("Partitioner", func() { chosen = p.user.Partition(topic, slices.Clone(key), sentValue(p.w, value), n, available) })
 	if chosen < 0 || chosen >= n {
 		panic(fmt.Sprintf("its Partitioner returned %d for the key %q, but topic %s has the partitions 0 to %d", chosen, key, topic, n-1))
 	}

@@ -507,12 +507,11 @@ func drawSnapshots(p *plan.Plan, s *engine.Stream) {
 	if !s.Chance(1, 3) {
 		return
 	}
-	between := func(lo, hi int64) string { return strconv.FormatInt(s.Between(lo, hi), 10) }
-	p.Set("metadata.log.max.record.bytes.between.snapshots", between(1500, 10_000))
-	p.Set("metadata.max.retention.bytes", between(1000, 15_000))
-	p.Set("internal.metadata.log.segment.bytes", between(1000, 6000))
+	setBetween(p, s, "metadata.log.max.record.bytes.between.snapshots", 1500, 10_000)
+	setBetween(p, s, "metadata.max.retention.bytes", 1000, 15_000)
+	setBetween(p, s, "internal.metadata.log.segment.bytes", 1000, 6000)
 	if s.Chance(1, 3) {
-		p.Set("metadata.log.max.snapshot.interval.ms", between(1000, 10_000))
+		setBetween(p, s, "metadata.log.max.snapshot.interval.ms", 1000, 10_000)
 	}
 }
 

@@ -15,15 +15,14 @@ import (
 // and deletes the offsets of a group without members.
 func memberships(p *plan.Plan, s *engine.Stream) {
 	transactions(p, s)
-	between := func(lo, hi int64) string { return strconv.FormatInt(s.Between(lo, hi), 10) }
-	p.Set("offsets.topic.num.partitions", between(1, 2))
-	p.Set("offsets.retention.check.interval.ms", between(300, 3000))
-	p.Set("offset.metadata.max.bytes", between(20, 60))
+	setBetween(p, s, "offsets.topic.num.partitions", 1, 2)
+	setBetween(p, s, "offsets.retention.check.interval.ms", 300, 3000)
+	setBetween(p, s, "offset.metadata.max.bytes", 20, 60)
 	if s.Chance(2, 3) { // so that coordinators load tombstones of deleted groups and offsets
-		p.Set("internal.segment.bytes", between(smallestSegment(p), 2*smallestSegment(p)))
-		p.Set("log.cleaner.backoff.ms", between(50, 500))
+		setBetween(p, s, "internal.segment.bytes", smallestSegment(p), 2*smallestSegment(p))
+		setBetween(p, s, "log.cleaner.backoff.ms", 50, 500)
 		p.Set("log.cleaner.min.cleanable.ratio", "0.01")
-		p.Set("log.cleaner.delete.retention.ms", between(5000, 30_000))
+		setBetween(p, s, "log.cleaner.delete.retention.ms", 5000, 30_000)
 	}
 	p.Clients = slices.DeleteFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Consumer || c.Role == workload.Lister })
 	producers(p, func(c *plan.Client) { c.Rate = min(c.Rate, 10) })
@@ -61,7 +60,7 @@ func memberships(p *plan.Plan, s *engine.Stream) {
 	}
 	fitBatches(p)
 	if s.Chance(1, 2) { // so that loading the state takes long
-		p.Set("offsets.load.buffer.size", between(1, 1000))
+		setBetween(p, s, "offsets.load.buffer.size", 1, 1000)
 	}
 	drawAutoCommit(p, s)
 }

@@ -123,16 +123,15 @@ func drawZombies(p *plan.Plan, s *engine.Stream) {
 
 // coordinatorSettings chooses the settings of the group and transaction coordinators.
 func coordinatorSettings(p *plan.Plan, s *engine.Stream) {
-	between := func(lo, hi int64) string { return strconv.FormatInt(s.Between(lo, hi), 10) }
 	replicas := strconv.Itoa(int(min(3, p.Brokers)))
-	p.Set("offsets.topic.num.partitions", between(1, 3))
+	setBetween(p, s, "offsets.topic.num.partitions", 1, 3)
 	p.Set("offsets.topic.replication.factor", replicas)
-	p.Set("transaction.state.log.num.partitions", between(1, 3))
+	setBetween(p, s, "transaction.state.log.num.partitions", 1, 3)
 	p.Set("transaction.state.log.replication.factor", replicas)
 	p.Set("transaction.state.log.min.isr", strconv.Itoa(int(min(2, p.Brokers))))
 	p.Set("group.min.session.timeout.ms", "500")
-	p.Set("group.initial.rebalance.delay.ms", between(0, 1000))
-	p.Set("transaction.abort.timed.out.transaction.cleanup.interval.ms", between(200, 2000))
+	setBetween(p, s, "group.initial.rebalance.delay.ms", 0, 1000)
+	setBetween(p, s, "transaction.abort.timed.out.transaction.cleanup.interval.ms", 200, 2000)
 	p.Set("producer.id.expiration.check.interval.ms", "2000")
 	// Each new segment needs syncs. They delay the writes of votes, so with smaller segments no
 	// controller would be elected within the short timeouts of quick.
@@ -140,16 +139,16 @@ func coordinatorSettings(p *plan.Plan, s *engine.Stream) {
 		p.Set("internal.segment.bytes", strconv.FormatInt(least, 10))
 	}
 	if s.Chance(1, 2) { // writes of coordinators time out before they are committed
-		p.Set("offsets.commit.timeout.ms", between(100, 2000))
-		p.Set("request.timeout.ms", between(500, 5000))
+		setBetween(p, s, "offsets.commit.timeout.ms", 100, 2000)
+		setBetween(p, s, "request.timeout.ms", 500, 5000)
 	}
 	if s.Chance(1, 2) { // coordinators load compacted logs
-		p.Set("internal.segment.bytes", between(smallestSegment(p), 4*smallestSegment(p)))
-		p.Set("log.cleaner.backoff.ms", between(50, 2000))
+		setBetween(p, s, "internal.segment.bytes", smallestSegment(p), 4*smallestSegment(p))
+		setBetween(p, s, "log.cleaner.backoff.ms", 50, 2000)
 		p.Set("log.cleaner.min.cleanable.ratio", "0.1")
-		p.Set("log.cleaner.delete.retention.ms", between(0, 8000))
+		setBetween(p, s, "log.cleaner.delete.retention.ms", 0, 8000)
 	} else if n, err := strconv.ParseInt(p.Setting("internal.segment.bytes"), 10, 64); err == nil && n < smallestSegment(p) {
-		p.Set("internal.segment.bytes", between(smallestSegment(p), 4*smallestSegment(p)))
+		setBetween(p, s, "internal.segment.bytes", smallestSegment(p), 4*smallestSegment(p))
 	}
 }
 

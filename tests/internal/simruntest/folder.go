@@ -40,11 +40,7 @@ func (f *Folder) Path(name string) string {
 // Read returns the text of a file.
 func (f *Folder) Read(name string) string {
 	f.t.Helper()
-	data, err := os.ReadFile(f.Path(name))
-	if err != nil {
-		f.t.Fatal(err)
-	}
-	return string(data)
+	return trytest.ReadText(f.t, f.Path(name))
 }
 
 // Write saves a file, and returns its name.

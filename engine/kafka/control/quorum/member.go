@@ -272,9 +272,6 @@ func (m *Member) Leader() int32 {
 // HW is the high watermark: every record below it is committed.
 func (m *Member) HW() int64 { return m.hw }
 
-// Log is the metadata log.
-func (m *Member) Log() *plog.Log { return m.log }
-
 // fatal stops the member: a node must not continue with a volume that has failed.
 func (m *Member) fatal(err error) {
 	if m.failed {

@@ -28,10 +28,7 @@ type Partition struct {
 
 // Compare orders partitions by topic id, then by index.
 func Compare(a, b Partition) int {
-	if d := bytes.Compare(a.Topic[:], b.Topic[:]); d != 0 {
-		return d
-	}
-	return cmp.Compare(a.Index, b.Index)
+	return cmp.Or(bytes.Compare(a.Topic[:], b.Topic[:]), cmp.Compare(a.Index, b.Index))
 }
 
 // Topic is an existing topic.

@@ -57,9 +57,6 @@ func (m *OffsetMap) Reset(offsets int64) {
 // Len is the number of keys in the map.
 func (m *OffsetMap) Len() int { return m.n }
 
-// Limit is the number of keys that the map has room for.
-func (m *OffsetMap) Limit() int { return m.limit }
-
 // End is the end of the range that the map covers. Records at or above it are not in the map.
 // The next round starts there.
 func (m *OffsetMap) End() int64 { return m.end }

@@ -59,7 +59,7 @@ func TestOffsetMapHasTheCapacityOfKafkas(t *testing.T) {
 		{1, DefaultLoadFactor, 1},
 		{math.MaxInt64, One, math.MaxInt32 / 24},
 	} {
-		if got := NewOffsetMap(c.bytes, c.load).Limit(); got != c.limit {
+		if got := NewOffsetMap(c.bytes, c.load).limit; got != c.limit {
 			t.Errorf("%d bytes filled to %d: %d keys, want %d", c.bytes, c.load, got, c.limit)
 		}
 	}

@@ -196,7 +196,7 @@ func (c *cluster) applyMetadata(n *node) {
 		}
 		return
 	}
-	if n.f == nil || n.f.Leader() != c.reg.Leader {
+	if n.f == nil || n.f.leader != c.reg.Leader {
 		if n.f != nil {
 			n.f.Close()
 		}

@@ -15,8 +15,6 @@ type DeleteWaiter struct {
 	// Done is called exactly once, with the result in the fields below, at the end of the call
 	// to DeleteRecords or later.
 	Done func(w *DeleteWaiter)
-	// Tag is for the caller.
-	Tag any
 
 	Code int16
 	Low  int64 // the low watermark, -1 after an error other than a timeout

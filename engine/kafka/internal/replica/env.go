@@ -70,7 +70,6 @@ type AlterResult struct {
 	Leader                      int32
 	LeaderEpoch, PartitionEpoch int32
 	ISR                         []int32
-	Recovering                  bool
 }
 
 // Registration is the state of a partition in the committed metadata image. The
@@ -79,5 +78,4 @@ type Registration struct {
 	Leader                      int32 // -1 none
 	LeaderEpoch, PartitionEpoch int32
 	Replicas, ISR, ELR          []int32
-	Recovering                  bool
 }

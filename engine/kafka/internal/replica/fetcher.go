@@ -90,9 +90,6 @@ func NewFetcher(env Env, self, leader int32, t Transport, cfg FetcherConfig) *Fe
 	return f
 }
 
-// Leader is the broker that this fetcher follows.
-func (f *Fetcher) Leader() int32 { return f.leader }
-
 // Len is the number of partitions.
 func (f *Fetcher) Len() int { return len(f.partitions) }
 

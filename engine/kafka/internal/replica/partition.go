@@ -138,9 +138,6 @@ func (p *Partition) LeaderEpoch() int32 { return p.leaderEpoch }
 // PartitionEpoch is the partition epoch in the last registration.
 func (p *Partition) PartitionEpoch() int32 { return p.partitionEpoch }
 
-// EpochStart is the log end offset at which the epoch of this leader began.
-func (p *Partition) EpochStart() int64 { return p.epochStart }
-
 // HW is the high watermark.
 func (p *Partition) HW() int64 { return p.hw }
 

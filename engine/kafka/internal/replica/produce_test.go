@@ -163,8 +163,8 @@ func TestLosingLeadershipFailsEveryWaitingProduce(t *testing.T) {
 	if appending.written != 1 || leaderOnly.written != 1 {
 		t.Fatal("the data was not given back")
 	}
-	if n.p.Role() != RoleLeader || n.p.EpochStart() != 3 {
-		t.Fatalf("role %v, epoch start %d, want leader from 3", n.p.Role(), n.p.EpochStart())
+	if n.p.Role() != RoleLeader || n.p.epochStart != 3 {
+		t.Fatalf("role %v, epoch start %d, want leader from 3", n.p.Role(), n.p.epochStart)
 	}
 	c.probed("replica.produce.step-down")
 }
