@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/acl"
@@ -88,6 +89,11 @@ func errorResponse(req kmsg.Request, code int16) kmsg.Response {
 		return ondemand.Errors(req, code, req.Version < 2)
 	}
 	return singleError(req, code, text)
+}
+
+// topicsDenied returns the response to a request in which each partition has TOPIC_AUTHORIZATION_FAILED.
+func topicsDenied[R kmsg.Response](req kmsg.Request) R {
+	return ondemand.Errors(req, kerr.TopicAuthorizationFailed.Code, true).(R)
 }
 
 // singleError returns the response of an API that has one error code for everything.

@@ -40,14 +40,8 @@ func guardOffsetCommit(r *request) bool {
 	}
 	answer := func(resp kmsg.Response) {
 		out := resp.(*kmsg.OffsetCommitResponse)
-		for i := range refused {
-			t := kmsg.NewOffsetCommitResponseTopic()
-			t.Topic, t.TopicID = refused[i].Topic, refused[i].TopicID
-			for _, p := range refused[i].Partitions {
-				t.Partitions = append(t.Partitions, kmsg.OffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: kerr.TopicAuthorizationFailed.Code})
-			}
-			out.Topics = append(out.Topics, t)
-		}
+		errs := topicsDenied[*kmsg.OffsetCommitResponse](&kmsg.OffsetCommitRequest{Topics: refused})
+		out.Topics = append(out.Topics, errs.Topics...)
 	}
 	r.whenAnswered(answer)
 	if len(req.Topics) == 0 {
@@ -125,14 +119,8 @@ func (r *request) guardOldOffsetFetch(req *kmsg.OffsetFetchRequest) bool {
 			return
 		}
 		out.Topics = slices.DeleteFunc(out.Topics, func(t kmsg.OffsetFetchResponseTopic) bool { return !r.seesTopic(t.Topic) })
-		for i := range refused {
-			t := kmsg.NewOffsetFetchResponseTopic()
-			t.Topic = refused[i].Topic
-			for _, id := range refused[i].Partitions {
-				t.Partitions = append(t.Partitions, kmsg.OffsetFetchResponseTopicPartition{Partition: id, Offset: -1, LeaderEpoch: -1, Metadata: new(string), ErrorCode: kerr.TopicAuthorizationFailed.Code})
-			}
-			out.Topics = append(out.Topics, t)
-		}
+		errs := topicsDenied[*kmsg.OffsetFetchResponse](&kmsg.OffsetFetchRequest{Topics: refused})
+		out.Topics = append(out.Topics, errs.Topics...)
 	})
 	return true
 }
@@ -151,14 +139,8 @@ func guardOffsetDelete(r *request) bool {
 		if out.ErrorCode != 0 {
 			return
 		}
-		for i := range refused {
-			t := kmsg.NewOffsetDeleteResponseTopic()
-			t.Topic = refused[i].Topic
-			for _, p := range refused[i].Partitions {
-				t.Partitions = append(t.Partitions, kmsg.OffsetDeleteResponseTopicPartition{Partition: p.Partition, ErrorCode: kerr.TopicAuthorizationFailed.Code})
-			}
-			out.Topics = append(out.Topics, t)
-		}
+		errs := topicsDenied[*kmsg.OffsetDeleteResponse](&kmsg.OffsetDeleteRequest{Topics: refused})
+		out.Topics = append(out.Topics, errs.Topics...)
 	})
 	return true
 }

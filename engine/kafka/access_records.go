@@ -23,16 +23,8 @@ func guardProduce(r *request) bool {
 	r.deniedProduce = req.Acks == 0
 	r.whenAnswered(func(resp kmsg.Response) {
 		out := resp.(*kmsg.ProduceResponse)
-		for i := range refused {
-			t := kmsg.NewProduceResponseTopic()
-			t.Topic, t.TopicID = refused[i].Topic, refused[i].TopicID
-			for j := range refused[i].Partitions {
-				p := kmsg.NewProduceResponseTopicPartition()
-				p.Partition, p.ErrorCode, p.BaseOffset = refused[i].Partitions[j].Partition, kerr.TopicAuthorizationFailed.Code, -1
-				t.Partitions = append(t.Partitions, p)
-			}
-			out.Topics = append(out.Topics, t)
-		}
+		errs := topicsDenied[*kmsg.ProduceResponse](&kmsg.ProduceRequest{Topics: refused})
+		out.Topics = append(out.Topics, errs.Topics...)
 	})
 	return true
 }
@@ -54,16 +46,8 @@ func guardListOffsets(r *request) bool {
 	refused := denied(&req.Topics, func(t *kmsg.ListOffsetsRequestTopic) bool { return r.allowedTopic(kmsg.ACLOperationDescribe, t.Topic) })
 	r.whenAnswered(func(resp kmsg.Response) {
 		out := resp.(*kmsg.ListOffsetsResponse)
-		for i := range refused {
-			t := kmsg.NewListOffsetsResponseTopic()
-			t.Topic = refused[i].Topic
-			for j := range refused[i].Partitions {
-				p := kmsg.NewListOffsetsResponseTopicPartition()
-				p.Partition, p.ErrorCode, p.Offset, p.Timestamp = refused[i].Partitions[j].Partition, kerr.TopicAuthorizationFailed.Code, -1, -1
-				t.Partitions = append(t.Partitions, p)
-			}
-			out.Topics = append(out.Topics, t)
-		}
+		errs := topicsDenied[*kmsg.ListOffsetsResponse](&kmsg.ListOffsetsRequest{Topics: refused})
+		out.Topics = append(out.Topics, errs.Topics...)
 	})
 	return true
 }
@@ -78,16 +62,8 @@ func guardOffsetForLeaderEpoch(r *request) bool {
 	})
 	r.whenAnswered(func(resp kmsg.Response) {
 		out := resp.(*kmsg.OffsetForLeaderEpochResponse)
-		for i := range refused {
-			t := kmsg.NewOffsetForLeaderEpochResponseTopic()
-			t.Topic = refused[i].Topic
-			for j := range refused[i].Partitions {
-				p := kmsg.NewOffsetForLeaderEpochResponseTopicPartition()
-				p.Partition, p.ErrorCode, p.LeaderEpoch, p.EndOffset = refused[i].Partitions[j].Partition, kerr.TopicAuthorizationFailed.Code, -1, -1
-				t.Partitions = append(t.Partitions, p)
-			}
-			out.Topics = append(out.Topics, t)
-		}
+		errs := topicsDenied[*kmsg.OffsetForLeaderEpochResponse](&kmsg.OffsetForLeaderEpochRequest{Topics: refused})
+		out.Topics = append(out.Topics, errs.Topics...)
 	})
 	return true
 }
@@ -97,16 +73,8 @@ func guardDeleteRecords(r *request) bool {
 	refused := denied(&req.Topics, func(t *kmsg.DeleteRecordsRequestTopic) bool { return r.allowedTopic(kmsg.ACLOperationDelete, t.Topic) })
 	r.whenAnswered(func(resp kmsg.Response) {
 		out := resp.(*kmsg.DeleteRecordsResponse)
-		for i := range refused {
-			t := kmsg.NewDeleteRecordsResponseTopic()
-			t.Topic = refused[i].Topic
-			for j := range refused[i].Partitions {
-				p := kmsg.NewDeleteRecordsResponseTopicPartition()
-				p.Partition, p.ErrorCode, p.LowWatermark = refused[i].Partitions[j].Partition, kerr.TopicAuthorizationFailed.Code, -1
-				t.Partitions = append(t.Partitions, p)
-			}
-			out.Topics = append(out.Topics, t)
-		}
+		errs := topicsDenied[*kmsg.DeleteRecordsResponse](&kmsg.DeleteRecordsRequest{Topics: refused})
+		out.Topics = append(out.Topics, errs.Topics...)
 	})
 	return true
 }

@@ -90,14 +90,8 @@ func guardTxnOffsetCommit(r *request) bool {
 	}
 	r.whenAnswered(func(resp kmsg.Response) {
 		out := resp.(*kmsg.TxnOffsetCommitResponse)
-		for i := range refused {
-			t := kmsg.NewTxnOffsetCommitResponseTopic()
-			t.Topic, t.TopicID = refused[i].Topic, refused[i].TopicID
-			for _, p := range refused[i].Partitions {
-				t.Partitions = append(t.Partitions, kmsg.TxnOffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: kerr.TopicAuthorizationFailed.Code})
-			}
-			out.Topics = append(out.Topics, t)
-		}
+		errs := topicsDenied[*kmsg.TxnOffsetCommitResponse](&kmsg.TxnOffsetCommitRequest{Topics: refused})
+		out.Topics = append(out.Topics, errs.Topics...)
 	})
 	if len(req.Topics) == 0 {
 		r.Respond(req.ResponseKind())
