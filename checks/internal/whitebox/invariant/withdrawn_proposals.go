@@ -1,10 +1,9 @@
 package invariant
 
-import (
-	"github.com/twmb/franz-go/pkg/kerr"
+import "trial/engine/kafka/view"
 
-	"trial/engine/kafka/view"
-)
+// ineligibleReplica is Kafka's error code INELIGIBLE_REPLICA.
+const ineligibleReplica = 107
 
 // A leader withdraws an ISR expansion when the controller responds with INELIGIBLE_REPLICA. If that was the response to a
 // retry, the first request can still arrive, and succeed. The ISR then has a replica that the leader doesn't wait for until
@@ -19,7 +18,7 @@ func (c *Checker) onProposed(f *view.ISRProposed) {
 }
 
 func (c *Checker) onChangeFailed(f *view.ISRChangeFailed) {
-	if f.Code != kerr.IneligibleReplica.Code {
+	if f.Code != ineligibleReplica {
 		return
 	}
 	p := c.part(&f.TP)
