@@ -177,7 +177,7 @@ func (s *recordStory) withoutAttempt(machine string) (Loss, reason) {
 	case t.Ended > 0 && t.Ended < t.Release.At+lingering && s.w.Rerun != RerunLost: // the record may have been in flight, or dropped
 		return CommittedEarly, reason{}
 	case t.Ended == 0 && s.check.missingToTheEnd() && s.lastEffect(machine) < t.From+longIdle && s.gotFresh():
-		s.stalled, s.onlySymptom = true, true
+		s.stalled = true
 		why := reasonf(whyCommitThenStall, "%s; it is still running, but processed no later record of the partition either", unseen)
 		return CommittedEarly, s.afterTrouble(machine, s.lastEffect(machine), why)
 	}

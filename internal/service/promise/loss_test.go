@@ -99,7 +99,7 @@ var losses = map[string]struct {
 		s.fetch("app-1", 0)
 		s.unanswered("app-1", 0)
 		s.now += time.Hour
-	}, StillWaiting, "why stalled: app-1[^\n]*no requests"},
+	}, StillWaiting, "fact stalled: app-1[^\n]*no requests"},
 	"an owner that does not fetch": {func(s *scene) { s.assign("app-1", false) }, StillWaiting, "why not-fetching"},
 	"no consumer":                  {func(*scene) {}, StillWaiting, "why no-consumer: [^\n]*in-0"},
 }

@@ -216,8 +216,12 @@ func TestAStallStartsFromTheErrorAndTheThreadThatExited(t *testing.T) {
 	cites(t, f, whyThreadExited, EvError, EvOutput, EvThreadEnd)
 	tells(t, f, "why thread-exited: [^\n]*UNKNOWN_MEMBER_ID", "output app-1 x1 consumer failed\nthread-end")
 
-	s.commit("app-1", 1, 0)
 	s.check.Printed = nil
+	if f = s.broken(AtLeastOnce); f.Code != "" || f.withdrawn != whyStalled {
+		t.Errorf("an error alone gave the stall the cause %q", f.Code)
+	}
+
+	s.commit("app-1", 1, 0)
 	f = s.broken(AtLeastOnce)
 	if f.Code != "" || f.withdrawn != whyStalled || len(f.Facts) == 0 { // it has got over that error
 		t.Errorf("the cause is %q, with the facts %v", f.Code, f.Facts)

@@ -67,7 +67,6 @@ func (s *recordStory) waiting(writes []write) reason {
 		s.firstTrouble(machine, since)
 		return why
 	}
-	s.onlySymptom = why.code == whyStalled && len(writes) == 0
 	return s.afterTrouble(machine, since, why)
 }
 
@@ -75,11 +74,13 @@ func (s *recordStory) waiting(writes []write) reason {
 func (s *recordStory) afterTrouble(machine string, since time.Duration, why reason) reason {
 	first, threadExited := s.firstTrouble(machine, since)
 	if first != "" {
-		why.text, s.onlySymptom = first+". "+why.text, false
+		why.text = first + ". " + why.text
 	}
 	if threadExited {
 		s.replaced, why.code = why.code, whyThreadExited
 	}
+	// An error that precedes a stall is often only a consequence of the bug, so it is printed as a fact.
+	s.onlySymptom = !threadExited && why.code != whyNotFetching
 	return why
 }
 
