@@ -2,6 +2,7 @@ package faults
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -33,6 +34,8 @@ const (
 	TimedOut      RequestKind = "timeout"   // the program has closed a connection on which it waited for Text: a request, or a node
 	Exited        RequestKind = "exit"      // the program exited on its own
 	GaveUp        RequestKind = "give-up"   // the program no longer waits with its work: it commits past it, leaves its group, or exits
+	Renamed       RequestKind = "rename"    // the program has renamed a file or a directory on one of its volumes
+	Acknowledged  RequestKind = "ack"       // a client has learned that its write succeeded, from whichever instance
 )
 
 // momentSyntax describes the moments of a kind.
@@ -45,7 +48,7 @@ type momentSyntax struct {
 var momentSyntaxes = []momentSyntax{
 	{kind: SendRequest}, {kind: CommitRequest}, {kind: FetchRequest}, {kind: JoinRequest}, {kind: CallRequest}, {kind: SyncRequest},
 	{NamedRequest, "", "LeaveGroup"}, {StatementSent, After, "ROLLBACK"}, {LinePrinted, After, `"send failed"`}, {LineReached, Before, "billing.py:41"},
-	{TimedOut, After, "Produce"}, {Exited, After, ""}, {GaveUp, After, ""},
+	{TimedOut, After, "Produce"}, {Exited, After, ""}, {GaveUp, After, ""}, {Renamed, After, ""}, {Acknowledged, After, ""},
 }
 
 func (k RequestKind) syntax() (momentSyntax, bool) {
@@ -139,8 +142,11 @@ func (p *parser) request(f *Fault) (found bool, err error) {
 	if _, known := kind.syntax(); when != Before && when != After || !known {
 		return false, nil
 	}
-	if kind == SyncRequest && (!mayBeMachine(f.Left) || len(p.words) > 2 && p.words[2] == "of") {
+	if (kind == SyncRequest || kind == Renamed) && (!mayBeMachine(f.Left) || len(p.words) > 2 && p.words[2] == "of") {
 		return false, nil // the same words are a FileFault of a broker
+	}
+	if kind == Renamed && isSimulatedClient(f.Left[0].Node) {
+		return false, nil // likewise for a client with a simulated disk
 	}
 	f.Request, err = p.clientMoment(Moment(p.next()))
 	return true, err
@@ -178,6 +184,9 @@ func (p *parser) clientMoment(when Moment) (r RequestFault, err error) {
 	if p.peek() == "of" && len(p.words) > 1 {
 		r.Of, p.words = p.words[1], p.words[2:]
 	}
+	if r.Kind == Acknowledged && r.Of != "" {
+		return r, errors.New(`"after ack" matches an acknowledgement from any instance, so it takes no "of"`)
+	}
 	if p.peek() == "within" && len(p.words) > 1 {
 		if d, err := clock.Parse(p.words[1]); err == nil && d > 0 {
 			r.Within, p.words = d, p.words[2:]
@@ -200,10 +209,17 @@ func mayBeMachine(ts []Target) bool {
 	return base != "n" || number == ""
 }
 
+func isSimulatedClient(name string) bool {
+	base, number := splitNumber(name)
+	return base == "c" && number != ""
+}
+
 // MachineOf returns the targets that must be the machine of one of the fault's moments.
 func (f Fault) MachineOf(moment RequestFault) []Target {
 	if moment.Of != "" {
 		return []Target{{Node: moment.Of}}
+	} else if moment.Kind == Acknowledged { // every machine reaches it, so the first one stands for all targets
+		return f.Left[:min(len(f.Left), 1)]
 	}
 	return f.Left
 }

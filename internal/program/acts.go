@@ -49,6 +49,15 @@ func (n *Node) awaits(kind faults.RequestKind) bool {
 	return slices.ContainsFunc(run.Awaited(n.w.live.Stage(), n.name), func(m faults.RequestFault) bool { return m.Kind == kind })
 }
 
+// Acknowledged starts the faults that wait for a client to learn that its write succeeded.
+func (w *World) Acknowledged() {
+	for _, n := range w.nodes {
+		if n.machine != nil && n.awaits(faults.Acknowledged) {
+			w.later(func() { n.reach(newAct(faults.After, faults.Acknowledged, "")) })
+		}
+	}
+}
+
 // retried counts what a program does while a fault waits until it gives up.
 func (n *Node) retried() {
 	if n.machine == nil {

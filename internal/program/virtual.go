@@ -122,7 +122,7 @@ func (c virtualComputer) replace(old computer) time.Duration {
 func (v *virtual) configOf(m *Machine) supervisor.MachineConfig {
 	home, _ := os.UserHomeDir() // programs look for their libraries there
 	cfg := supervisor.MachineConfig{Name: m.name, IP: v.w.ip(m.name), Net: m.Node, Hosts: v.w.hosts, Domains: v.w.domains, Home: home}
-	cfg.AtSync, cfg.Root, cfg.Hostname = m.atSync, m.Release().Root, m.hostname()
+	cfg.AtSync, cfg.AtRename, cfg.Root, cfg.Hostname = m.atSync, m.atRename, m.Release().Root, m.hostname()
 	cfg.Files, cfg.Volumes = m.filesByPath(), m.volumePaths()
 	cfg.MemoryLimit = m.Service.MemoryLimit
 	if m.watches() {

@@ -19,3 +19,12 @@ func (m *Machine) atSync(done bool) (waits bool) {
 	m.later(func() { run.AtSync(stage, m.name, when) })
 	return true
 }
+
+// atRename lets a fault begin after the rename of a file; see supervisor.MachineConfig.
+func (m *Machine) atRename() (waits bool) {
+	waits = m.awaits(faults.Renamed)
+	if waits {
+		m.later(func() { m.reach(newAct(faults.After, faults.Renamed, "")) })
+	}
+	return waits
+}

@@ -224,7 +224,7 @@ func (s *Search) dense() *denseRounds {
 	d := &denseRounds{whole: s.Setting.spaceOf(s.Map, rare), odd: xslices.Filter(s.Setting.Situations(s.Map, s.Seed, false), Situation.isOddAlone)}
 	s.rounds = d
 	p := s.Setting.spaceOf(s.Map, likely)
-	if len(p) < 2 {
+	if len(p) < 2 || s.Setting.hasOnlyClusters() { // the scenarios of a cluster already combine faults
 		return d
 	}
 	rows := p.pairs(nil)

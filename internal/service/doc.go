@@ -34,6 +34,8 @@
 // pattern. One scenario creates topics with similar names and restarts the service. If the service reads one of them,
 // another scenario expects it to discover such a topic within five minutes, without a restart.
 //
+// A cluster, such as etcd, gets scenarios for each of its instances (table_cluster.go), and its own random faults.
+//
 // # Combinations
 //
 // Many bugs need two or three ordinary conditions at once. Each scenario of the family dense takes at most one

@@ -13,6 +13,8 @@ import (
 // Map has what runs have shown of the services on trial, and what their load allows.
 type Map struct {
 	Services []Service `json:"services"`
+	// WithoutKafka says that one of the services is a cluster, and that no program or workload uses the brokers.
+	WithoutKafka bool `json:"withoutKafka,omitempty"`
 	// Events are those that the load can have without breaking a correct service.
 	Events []faults.Action `json:"-"`
 	// Inputs are the variations of records that the load allows.
@@ -41,6 +43,13 @@ type Service struct {
 	WeakAcks      []string             `json:"weakAcks,omitempty"`    // the topics that it writes without acks=all
 	LogsIn        bool                 `json:"logsIn,omitempty"`      // with SASL
 	MemoryLimit   int64                `json:"memoryLimit,omitempty"` // in bytes
+	// Cluster says that its instances connect to one another and don't use Kafka.
+	Cluster bool `json:"cluster,omitempty"`
+	// OnlyClient says that it is the client of the guarantee linearizable, and not under test itself.
+	OnlyClient bool `json:"onlyClient,omitempty"`
+	// RenamesAtWork and RenamesInRecovery say that a cluster renames files on its volumes without faults, and after them.
+	RenamesAtWork     bool `json:"renamesAtWork,omitempty"`
+	RenamesInRecovery bool `json:"renamesInRecovery,omitempty"`
 	// Transactions is the number of calls for a record to the database of a Go test, which is no node.
 	Transactions int `json:"transactions,omitempty"`
 	// TxnCoordinator is that of the first replica with transactions, before the faults.
@@ -109,7 +118,7 @@ func (m *Map) Join(other *Map) {
 		s.Reads, s.Writes, s.Groups = xslices.Union(s.Reads, o.Reads), xslices.Union(s.Writes, o.Writes), xslices.Union(s.Groups, o.Groups)
 		s.Requests, s.Transactional = xslices.Union(s.Requests, o.Requests), s.Transactional || o.Transactional
 		s.CommitsSeldom = s.CommitsSeldom || o.has(faults.CommitRequest) && !s.has(faults.CommitRequest)
-		s.ListsOffsets = s.ListsOffsets || o.ListsOffsets
+		s.ListsOffsets, s.RenamesInRecovery = s.ListsOffsets || o.ListsOffsets, s.RenamesInRecovery || o.RenamesInRecovery
 		s.Steps = xslices.Union(s.Steps, o.Steps)
 		for _, p := range o.Peers {
 			xslices.FindOrAdd(&s.Peers, p, func(known *Peer) bool { return known.Name == p.Name })
@@ -129,6 +138,9 @@ func (s Service) String() string {
 		if len(names) > 0 {
 			parts = append(parts, verb+" "+phrase.List(names, "and"))
 		}
+	}
+	if s.Cluster {
+		parts = append(parts, "is a cluster of "+phrase.Count(len(s.Machines), "instance"))
 	}
 	add("reads", s.Reads)
 	add("is in group", s.Groups)

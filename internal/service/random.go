@@ -122,7 +122,7 @@ func (s *Setting) Draw(seed uint64, rounds int) (schedule Schedule) {
 		}
 		schedule = append(schedule, Round(round.Sorted()))
 	}
-	return schedule
+	return s.withClusterRounds(seed, schedule)
 }
 
 // History generates the rounds of the long run that follows the situations. It skips the first rounds, whose kills the

@@ -77,7 +77,7 @@ func (o *Observer) Complete(p *Peer, service string) {
 
 func (m *Map) unreadPeers() (names []string) {
 	for _, v := range m.Services {
-		for _, p := range xslices.Filter(v.Peers, func(p Peer) bool { return p.Unread }) {
+		for _, p := range xslices.Filter(v.Peers, func(p Peer) bool { return p.Unread && !v.OnlyClient }) {
 			names = xslices.AppendNew(names, p.Name)
 		}
 	}

@@ -35,6 +35,9 @@ type Setting struct {
 	Executor catalog.Place
 	Spared   []string // machines that no generated fault may hit
 	Deployed []Deployment
+	// Clusters are the services that get faults between their instances. WithoutKafka rules out faults of brokers. See For.
+	Clusters     []Service
+	WithoutKafka bool
 	// OpenPartitions says that the user has not fixed the partitions, and OpenReplicas has the services whose replicas are not fixed.
 	OpenPartitions bool
 	OpenReplicas   []string

@@ -58,6 +58,7 @@ type Situation struct {
 	lateInQuick bool         // the quick list of version 1 was too short for it
 	paced       bool         // its faults follow a slow service
 	lateShape   bool         // before version 3, same-result kept it out of the short list
+	ofCluster   bool         // it is written for a cluster
 	wasWide     bool         // version 2 ran it in the wide cluster
 	usualSize   bool         // it never runs in the wide cluster
 	forWide     bool         // it is written for the wide cluster
@@ -194,9 +195,14 @@ func (l *lister) addAs(x Situation, text string) {
 	known := slices.ContainsFunc(l.list, func(s Situation) bool { return s.Name == x.Name })
 	if len(round) > 0 && !known && !slices.ContainsFunc(round, func(f faults.Fault) bool { return !l.allows(f) }) {
 		x.Round = l.of.Paced(round)
+		if l.isCostlyForCluster(x) {
+			x.rank = rare
+		}
 		x.lateShape = l.Compares && x.hasShape()
 		x.paced = l.of != nil && l.of.Pace != Pace{} && x.Round.String() != round.String()
-		l.list = append(l.list, x)
+		if !l.forQuick || x.Likely() {
+			l.list = append(l.list, x)
+		}
 	}
 }
 
@@ -218,7 +224,7 @@ func (s *Service) roundOf(text string, replica int) Round {
 
 // allows reports whether a fault is of a selected kind, and possible.
 func (l *lister) allows(f faults.Fault) bool {
-	if l.gap(f).Need != catalog.Nothing {
+	if l.gap(f).Need != catalog.Nothing || !l.suitsClusters(f) {
 		return false
 	}
 	if IsShape(f) {

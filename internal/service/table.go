@@ -15,7 +15,7 @@ import (
 // fails in it: package known excuses the symptom of that library.
 var (
 	serviceRows = []func(*lister){
-		(*lister).ends, (*lister).pairs, (*lister).peersRefuse, (*lister).brokersRefuse, (*lister).volumesRefuse,
+		(*lister).cluster, (*lister).ends, (*lister).pairs, (*lister).peersRefuse, (*lister).brokersRefuse, (*lister).volumesRefuse,
 		(*lister).requestsFail, (*lister).permissions, (*lister).memory,
 		(*lister).peersFail, (*lister).linksFail, (*lister).weakAcks,
 		(*lister).uncleanElections, (*lister).sequences, (*lister).backlog, (*lister).operations,

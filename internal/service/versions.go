@@ -59,6 +59,9 @@ func (s Selection) Since(x Situation) int {
 	if x.wasWide || x.lateShape && list == LikelyList {
 		since = 3
 	}
+	if x.ofCluster {
+		since = 4
+	}
 	name := strings.TrimPrefix(x.Name, x.Service+": ")
 	parent, _, _ := strings.Cut(name, "; ")
 	for _, a := range additions {

@@ -45,6 +45,12 @@ func (c *conflict[I, O]) Error() string {
 	return b.String()
 }
 
+// Labels implements linsearch.Conflict.
+func (c *conflict[I, O]) Labels() (labels []linsearch.Label, others int) {
+	c.once.Do(c.minimize)
+	return xslices.Map(c.core, func(o operation[I, O]) linsearch.Label { return o.label }), c.rest
+}
+
 // micros formats a time with a fixed number of digits.
 func micros(at clock.Instant) string {
 	d := clock.Duration(at)

@@ -40,6 +40,7 @@ type operation[I, O comparable] struct {
 	call, ret            int64
 	calledAt, returnedAt clock.Instant
 	discarded            bool
+	label                linsearch.Label // nil unless its host is one
 }
 
 func (o *operation[I, O]) isKnown() bool { return o.ret != never }
@@ -65,7 +66,8 @@ func begin[R any, I, O comparable](h *history[I, O], host engine.Host, in I, con
 	defer h.mu.Unlock()
 	h.events++
 	i := len(h.ops)
-	h.ops = append(h.ops, operation[I, O]{client: host.Node(), in: in, call: h.events, ret: never, calledAt: host.Now()})
+	label, _ := host.(linsearch.Label)
+	h.ops = append(h.ops, operation[I, O]{client: host.Node(), in: in, call: h.events, ret: never, calledAt: host.Now(), label: label})
 	end := func(change func(o *operation[I, O])) {
 		h.mu.Lock()
 		defer h.mu.Unlock()

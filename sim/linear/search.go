@@ -3,6 +3,7 @@ package linear
 import (
 	"fmt"
 	"hash/maphash"
+	"html"
 	"math"
 	"slices"
 	"strings"
@@ -148,10 +149,13 @@ func newProblem[S, I, O comparable](init S, step func(S, I) (S, O), ops []operat
 			Hash:  func(state any) uint64 { return state.(*worlds[S]).hash(seed) },
 			DescribeOperation: func(input, _ any) string {
 				o := input.(*operation[I, O])
+				if o.label != nil {
+					return o.label.OperationText()
+				}
 				return fmt.Sprintf("%s at %s: %s", trialrun.Name(o.client), micros(o.calledAt), describe(o))
 			},
-			DescribeState: func(state any) string {
-				return strings.Join(xslices.Map(state.(*worlds[S]).list, func(w world[S]) string { return fmt.Sprintf("%+v", w.state) }), " or ")
+			DescribeState: func(state any) string { // the page inserts it as HTML
+				return html.EscapeString(strings.Join(xslices.Map(state.(*worlds[S]).list, func(w world[S]) string { return fmt.Sprintf("%+v", w.state) }), " or "))
 			},
 		}
 	}

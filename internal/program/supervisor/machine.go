@@ -34,6 +34,8 @@ type MachineConfig struct {
 	// AtSync, unless it is nil, is called when a sync on a volume begins, and when it has succeeded. If it returns true, Step returns
 	// before the thread continues.
 	AtSync func(done bool) (waits bool)
+	// AtRename is like AtSync, for a rename on a volume that has succeeded.
+	AtRename func() (waits bool)
 	// OnAgent, unless it is nil, returns the reply to a message of an agent; see AgentPath.
 	OnAgent func(c AgentCall, message string) string
 	// OnAgentFlags, unless it is nil, gets the address of a table of flags that an agent has passed to pwrite.

@@ -283,7 +283,13 @@ func (t *thread) rename(a, b at, flags int) int64 {
 	if no != 0 {
 		return fail(no)
 	}
-	t.p.m.moveEntry(from, to, exchanges)
+	m := t.p.m
+	m.moveEntry(from, to, exchanges)
+	m.volumeUse.Renames += when(from.dir.volume, 1)
+	waits := from.dir.volume && m.cfg.AtRename != nil && m.cfg.AtRename()
+	if waits {
+		return t.continueIn(callTakes, succeed)
+	}
 	return 0
 }
 

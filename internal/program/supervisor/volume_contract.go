@@ -29,8 +29,9 @@ type VolumeFault struct {
 
 // VolumeUse counts what the programs of a machine have asked of its volumes, in all its lives.
 type VolumeUse struct {
-	Writes int // system calls; writes through a mapping are not seen
-	Syncs  int // of files, of directories and of all volumes
+	Writes  int // system calls; writes through a mapping are not seen
+	Syncs   int // of files, of directories and of all volumes
+	Renames int
 }
 
 // FileWrite is a write to a file in a volume.

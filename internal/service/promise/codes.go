@@ -119,6 +119,7 @@ const (
 	FactOutputsCounted Code = "outputs-counted"      // why a record needs several outputs, or may have only one
 	FactBrokerAway     Code = "broker-unavailable"   // the failure came during a sustained outage of one broker, after the failover
 	FactInstanceAway   Code = "instance-unavailable" // or of one instance
+	FactDiverged       Code = "instance-differs"     // from the other instances of its service
 	FactWaited         Code = "waited-past-timeouts" // how long Trial waited during that outage
 )
 

@@ -25,6 +25,7 @@ const (
 	EvLookup     EventKind = "offset-fetch" // the coordinator returned Offset, which is -1 if it had none
 	EvTxnEnd     EventKind = "transaction"  // a Kafka transaction ended: Transaction, and the output's Topic, Partition and Offset
 	EvRetries    EventKind = "repeats"      // Count further events of the kind Of
+	EvOperation  EventKind = "operation"    // a client's read, write or cas returned: API, Args (the key and its values), Outcome
 	EvCall       EventKind = "call"         // a failed call of the endpoint: Status, Outcome, Executed
 
 	EvStatement  EventKind = "statement"   // Peer, Statement, Args, Rows, Writes, Outcome, Error, Count (of changed rows)

@@ -28,10 +28,13 @@ const (
 	Stopped     Symptom = "stopped"     // a replica has worked, and does so no more
 	NotWorking  Symptom = "not-working" // a service does not get so far that a promise can be checked
 	BrokenRule  Symptom = "broken-rule" // of the brokers
+	// NotLinearizable says that no order of the clients' operations explains their results.
+	NotLinearizable Symptom = "not-linearizable"
 )
 
 // Symptoms has all symptoms.
-var Symptoms = []Symptom{Lost, Repeated, Reordered, Uncommitted, Stray, Unmatched, WrongResult, Crashing, Rebalancing, OutOfMemory, Stopped, NotWorking, BrokenRule}
+var Symptoms = []Symptom{Lost, Repeated, Reordered, Uncommitted, Stray, Unmatched, WrongResult, Crashing, Rebalancing, OutOfMemory, Stopped, NotWorking, BrokenRule,
+	NotLinearizable}
 
 // Failure is a broken promise, with what the run shows about it.
 type Failure struct {

@@ -122,6 +122,8 @@ func (e Fault) Sentence() string {
 		from, to := targetWords(f.Left, first, "the brokers"), targetWords(f.Right, "", others)
 		if link = "between " + from + " and " + to; f.OneWay {
 			link = "from " + from + " to " + to
+		} else if len(f.Left)+len(f.Right) > 2 { // "between a and b and c" would hide the sides
+			link = "between " + from + " on one side and " + to + " on the other"
 		}
 	}
 	is, s := "is", "s"
@@ -190,7 +192,7 @@ var pointNouns = map[faults.RequestKind]string{
 	faults.SendRequest: "a send", faults.CommitRequest: "a commit", faults.FetchRequest: "a fetch", faults.JoinRequest: "a group join",
 	faults.CallRequest: "an external call", faults.SyncRequest: "an fsync", faults.NamedRequest: `the request "…"`, faults.StatementSent: `the statement "…"`,
 	faults.LinePrinted: `the log line "…"`, faults.LineReached: "the line …", faults.TimedOut: "a timeout of …", faults.Exited: "an exit",
-	faults.GaveUp: "the service gives up",
+	faults.GaveUp: "the service gives up", faults.Renamed: "renaming a file", faults.Acknowledged: "a write was acknowledged",
 }
 
 // pointWords names an injection point.

@@ -27,6 +27,15 @@ func (s *recordStory) vanished(r Record) bool {
 	return true
 }
 
+// KeepOnlyStoreLoss withdraws the cause of a cluster's failure, unless its row was seen to vanish. The other causes assume that one
+// process does all the work on a request, but Trial can't read what the instances of a cluster tell each other.
+func (f *Failure) KeepOnlyStoreLoss() {
+	if f.Code != whyStoreLoss {
+		f.WithdrawCause()
+		f.CodeIsAside, f.releaseDoubt = true, ""
+	}
+}
+
 // doubtStores tells the faults of the stores. One may have destroyed an effect before anyone looked for it.
 func (s *recordStory) doubtStores(r Record) {
 	ended := s.endedStores(r.At)

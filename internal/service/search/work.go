@@ -127,7 +127,7 @@ func (s *Search) selectsKills() bool {
 // expectKills notes the services that the selected lists must kill at a step. If these have no such kill, all services lack one.
 func (s *Search) expectKills() {
 	e := s.Situations
-	if !s.selectsKills() || !e.Setting.Has(service.Crashes) {
+	if !s.selectsKills() || !e.Setting.Has(service.Crashes) || e.Setting.WithoutKafka {
 		return
 	}
 	for _, x := range e.Selected() {

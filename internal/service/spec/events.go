@@ -36,8 +36,10 @@ func (s *Spec) whyNotEvent(event faults.Action) string {
 		if s.OtherEngine() {
 			return where.Of(catalog.Engines, event).Need.String()
 		}
-	case event == service.Silence || event == service.SingleRecords || event == service.AddReplica || event == service.EndLoad || event == service.ShortTCPTimeouts:
+	case event == service.AddReplica || event == service.ShortTCPTimeouts:
 		return ""
+	case event == service.Silence || event == service.SingleRecords || event == service.EndLoad:
+		return needs(func(*Load) bool { return true }, "a workload that Trial sends")
 	case event == service.EndHalfLoad && !slices.ContainsFunc(s.Loads, (*Load).RepeatsKeys):
 		return "it needs an unbounded workload whose keys repeat, as with keys: 10"
 	case event == service.EndHalfLoad:

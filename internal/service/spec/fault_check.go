@@ -165,7 +165,7 @@ func (s *Spec) isGuest(t faults.Target) bool {
 
 // volumeTargets returns the targets that need the volumes of a service for a fault.
 func (s *Spec) volumeTargets(f faults.Fault) []faults.Target {
-	if f.Request.Kind != faults.SyncRequest && !catalog.Of(f.Action).HitsVolumes() {
+	if f.Request.Kind != faults.SyncRequest && f.Request.Kind != faults.Renamed && !catalog.Of(f.Action).HitsVolumes() {
 		return nil
 	}
 	return xslices.Filter(f.Left, s.isGuest)

@@ -45,6 +45,7 @@ func (v value) promise(name string) *Promise {
 		"ends":   func(v value) { v.items(func(v value) { p.Ends = append(p.Ends, v.ending()) }) },
 		"lines":  func(v value) { p.Lines = v.pattern() },
 		"rows":   func(v value) { p.Rows = v.command() },
+		"each":   func(v value) { p.EachInstance = v.yes() },
 		"calls": func(v value) {
 			if p.Calls = new(v.text()); !strings.HasPrefix(*p.Calls, "/") {
 				v.failf("calls needs a path prefix, such as /charge, or / for all calls")

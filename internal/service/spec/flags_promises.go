@@ -53,7 +53,9 @@ func (f *Flags) changePromises(s *Spec) error {
 }
 
 // isMain reports whether --promise with this kind replaces the promises of a file. The other kinds are added to those.
-func isMain(k promise.Kind) bool { return IsAboutResult(k) || HasEffects(k) && k != promise.Within }
+func isMain(k promise.Kind) bool {
+	return IsAboutResult(k) || k == Linearizable || HasEffects(k) && k != promise.Within
+}
 
 func (p *Promise) hasTarget() bool { return !IsAboutResult(p.Kind) && p.Target() != "" }
 
@@ -153,7 +155,7 @@ func (f *Flags) changeKeys(s *Spec, like *Promise) error {
 			continue
 		}
 		if like.hasTarget() {
-			p.Topic, p.Calls, p.Lines, p.Ends, p.Rows, p.On = like.Topic, like.Calls, like.Lines, nil, nil, ""
+			p.Topic, p.Calls, p.Lines, p.Ends, p.Rows, p.On, p.EachInstance = like.Topic, like.Calls, like.Lines, nil, nil, "", false
 		}
 		if f.By != "" {
 			p.By = like.By

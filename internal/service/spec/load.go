@@ -123,7 +123,7 @@ var (
 )
 
 func (s *Spec) completeLoads() error {
-	if len(s.Loads) == 0 && s.isOfFile() { // the flags of a command always give a load
+	if len(s.Loads) == 0 && s.isOfFile() && !s.Promised(Linearizable) { // the flags of a command always give a load
 		return input.Errorf("there is no workload; give --in orders or --load-command ./smoke-test.sh, or add one to the file, as in: load: [{topic: orders}]")
 	}
 	for _, l := range s.Loads {

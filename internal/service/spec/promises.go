@@ -34,10 +34,12 @@ type Promise struct {
 	Lines *regexp.Regexp // of the output of programs
 	Rows  []string       // that this command prints
 
-	On         string // the service of Lines and Rows
-	As         Selector
-	DeadLetter string
-	Within     time.Duration
+	On string // the service of Lines and Rows
+	// EachInstance checks the rows of each instance separately, instead of all rows together.
+	EachInstance bool `json:",omitempty"`
+	As           Selector
+	DeadLetter   string
+	Within       time.Duration
 	// Unless has the kinds and families of faults under which the promise need not hold.
 	Unless []string
 
@@ -51,7 +53,11 @@ const Requests = "requests"
 // Kinds are all kinds of promises.
 var Kinds = append([]promise.Kind{
 	promise.AtLeastOnce, promise.Once, promise.AtMostOnce, promise.InOrderByKey, promise.Within, promise.NoCrashLoop, promise.NoEndlessRebalancing,
+	Linearizable,
 }, ResultKinds...)
+
+// Linearizable is the guarantee that the operations which clients print are those of a linearizable key-value store.
+const Linearizable promise.Kind = "Linearizable"
 
 // Name returns the name of a kind in files and flags: at-least-once for AtLeastOnce.
 func Name(k promise.Kind) string {
@@ -97,7 +103,7 @@ func ParseSelector(text string) (Selector, error) {
 
 // HasEffects reports whether a kind compares records with effects.
 func HasEffects(k promise.Kind) bool {
-	return k != promise.NoCrashLoop && k != promise.NoEndlessRebalancing && !IsAboutResult(k)
+	return k != promise.NoCrashLoop && k != promise.NoEndlessRebalancing && k != Linearizable && !IsAboutResult(k)
 }
 
 func (p *Promise) fromTopic() string {
@@ -133,6 +139,9 @@ func (p *Promise) String() string {
 		text += fmt.Sprintf(" from %s to %s", p.From, p.Target())
 	} else {
 		return text
+	}
+	if p.EachInstance {
+		text += " of each instance"
 	}
 	if p.Where != nil {
 		text += " where " + p.Where.Text
@@ -191,6 +200,8 @@ func (s *Spec) completePromise(p *Promise) error {
 	switch n := xslices.Count([]bool{p.Topic != "", p.Ends != nil, p.Calls != nil, p.Lines != nil, p.Rows != nil}, func(b bool) bool { return b }); {
 	case n != 1:
 		return p.Errorf("%s needs exactly one kind of output: topic, calls, lines, rows or ends", Name(p.Kind))
+	case p.EachInstance && p.Rows == nil:
+		return p.Errorf("each: needs rows: with a command that prints the data of one instance")
 	case p.From == "":
 		return p.Errorf("%s needs from: with a topic or %s", Name(p.Kind), Requests)
 	case p.From == Requests && !slices.Contains(sources, Requests):

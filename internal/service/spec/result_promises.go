@@ -28,7 +28,7 @@ func IsAboutResult(k promise.Kind) bool { return slices.Contains(ResultKinds, k)
 // addDefaultPromise adds SameResult to a trial that promises nothing about effects. A file with only no-crash-loop has always
 // meant just that, so it stays so without images and load commands.
 func (s *Spec) addDefaultPromise() {
-	named := slices.ContainsFunc(s.Promises, func(p *Promise) bool { return HasEffects(p.Kind) || IsAboutResult(p.Kind) })
+	named := slices.ContainsFunc(s.Promises, func(p *Promise) bool { return HasEffects(p.Kind) || isMain(p.Kind) })
 	isProject := slices.ContainsFunc(s.Loads, (*Load).IsCommand) || slices.ContainsFunc(s.Services, func(v *Service) bool { return v.Container != nil })
 	if len(s.Promises) == 0 && len(s.Loads) > 0 || !named && isProject {
 		s.Promises = append(s.Promises, &Promise{Place: "the default guarantee", Kind: SameResult})
@@ -91,7 +91,7 @@ func (p *Promise) aboutResult() string {
 // a real database.
 func (s *Spec) checkResultsInRealTime() error {
 	for _, p := range s.Promises {
-		if IsAboutResult(p.Kind) {
+		if IsAboutResult(p.Kind) || p.Kind == Linearizable {
 			return p.Errorf("%s needs virtual time; in real time name an output, as in: promises: [at-least-once: {topic: invoices}]", Name(p.Kind))
 		}
 	}

@@ -42,11 +42,11 @@ var table = []row{
 	// The moments of a service.
 	{"faults at steps", yes, yes, yes, yes, yes, yes, words(faults.SendRequest, faults.CommitRequest, faults.FetchRequest, faults.JoinRequest,
 		faults.CallRequest)},
-	{"faults of volumes", yes, catalog.VirtualFiles, catalog.Program, catalog.Program, yes, yes, words(faults.SyncRequest)},
+	{"faults of volumes", yes, catalog.VirtualFiles, catalog.Program, catalog.Program, yes, yes, words(faults.SyncRequest, faults.Renamed)},
 	{"long faults", yes, yes, yes, catalog.RealClient, yes, yes, words(faults.GaveUp)},
 	{"faults at lines of code", yes, catalog.VirtualLines, catalog.Program, catalog.Program, yes, yes, words(faults.LineReached)},
 	{"faults at reactions", yes, yes, catalog.Program, catalog.Program, yes, yes, words(faults.NamedRequest, faults.StatementSent, faults.LinePrinted,
-		faults.TimedOut, faults.Exited)},
+		faults.TimedOut, faults.Exited, faults.Acknowledged)},
 
 	// Triggers, and the changes that a late message waits for. They happen in the cluster, so no executor lacks them.
 	{"triggers", yes, yes, yes, yes, yes, yes, words(faults.Ack, faults.AckOne, faults.AckAll, faults.HWMove, faults.ISRShrink,

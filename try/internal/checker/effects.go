@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/phrase"
 	"trial/internal/service"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
@@ -29,6 +30,11 @@ type Flow struct {
 	Resent promise.Records
 	// While names a fault that still lasts, or is "".
 	While string
+	// Instance is the one whose rows are checked, with the key each. Agreeing then lists the others that have an id exactly once.
+	Instance string
+	Agreeing func(id string) []string
+	// OfCluster says that the rows are those of a cluster.
+	OfCluster bool
 
 	// See promise.Check for these.
 	Aborted            promise.Records
@@ -99,11 +105,42 @@ func Effects(r Run, f Flow) (ruling.Ruling, Excuse) {
 	if len(b.Records) > 0 {
 		broken := b.Broken()
 		if broken {
-			return ruling.Ruling{Failure: ruling.OfPromise(f.Promise, b.Explain(r.Witness, r.Faults))}, e
+			failure := ruling.OfPromise(f.Promise, b.Explain(r.Witness, r.Faults))
+			f.tellInstances(r, failure)
+			return ruling.Ruling{Failure: failure}, e
 		}
 		e.Records, e.Note = b.Excused()
 	}
 	return ruling.Ruling{Account: []ruling.Round{f.account(r, b, e.Records)}}, e
+}
+
+// tellInstances adjusts a failure whose rows come from several instances.
+func (f Flow) tellInstances(r Run, x *ruling.Failure) {
+	if f.Instance != "" || f.OfCluster {
+		x.KeepOnlyStoreLoss()
+	}
+	if f.Instance == "" {
+		if x.Kind == promise.Repeated && len(f.Stores) > 1 && len(r.Witness.Tap.UseOf(f.Stores[0]).Requests) == 0 {
+			x.Facts = append(x.Facts, "these are the rows of all instances of "+f.On+" together; "+HowToCheckEach)
+		}
+		return
+	}
+	x.Suspect = append(x.Suspect, f.Instance)
+	if others := f.Agreeing(x.Record.ID()); len(others) > 0 {
+		x.Replica = f.Instance
+		x.AddFact(promise.FactDiverged, "%s differs from %s, whose rows have this id once", f.Instance, phrase.List(others, "and"))
+	}
+}
+
+// HowToCheckEach is the advice for rows that may be the replicas of a cluster.
+const HowToCheckEach = "if they are replicas of the same data, add each: true to check every instance separately"
+
+// Target names the outputs, and their instance if each one is checked.
+func (f Flow) Target() string {
+	if f.Instance != "" {
+		return f.Promise.Target() + " of " + f.Instance
+	}
+	return f.Promise.Target()
 }
 
 // Tolerated returns the ids of the records whose failures are tolerated, up to the first other failure.

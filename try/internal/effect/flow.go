@@ -11,6 +11,7 @@ import (
 	"trial/internal/program"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
+	"trial/internal/xslices"
 	"trial/try/internal/load"
 	"trial/try/internal/world"
 )
@@ -20,6 +21,7 @@ type flow struct {
 	*spec.Promise
 	selection
 	counting
+	instance  string // whose rows it checks, with the key each; else ""
 	by        spec.Selector
 	plain     func(value string, isID func(string) bool) []string
 	known     map[string]bool // the ids of all records that were sent
@@ -53,6 +55,18 @@ type sighting struct {
 	end     int // of Promise.Ends, from 1
 }
 
+// newFlows returns the flow of a guarantee, or with the key each one flow for every instance.
+func newFlows(s *spec.Spec, p *spec.Promise) []*flow {
+	if !p.EachInstance {
+		return []*flow{newFlow(s, p)}
+	}
+	return xslices.Map(s.Service(p.On).Machines(), func(name string) *flow {
+		f := newFlow(s, p)
+		f.instance, f.log.Name = name, p.Target()+" of "+name
+		return f
+	})
+}
+
 func newFlow(s *spec.Spec, p *spec.Promise) *flow {
 	return &flow{Promise: p, counting: counting{awaited: map[string]bool{}, givenUp: map[string]bool{}}, by: s.IDOf(p), plain: s.PlainStrings, known: map[string]bool{}, missing: map[string]bool{}, has: map[string]bool{}, hasFirst: map[string]bool{},
 		places: map[string]string{}, letters: map[string]bool{}, exempt: map[string]bool{}, excused: map[string]bool{}, undecided: map[string][]string{}, lastRow: map[string]time.Duration{}, log: promise.Log{Name: p.Target()}}
@@ -71,6 +85,7 @@ func (t *Tracker) read(x promise.Record) {
 }
 
 func (t *Tracker) printed(m *program.Machine, l program.Line) {
+	t.OnLine(l)
 	ofLoad := t.traffic.Printed(m, l)
 	if ofLoad {
 		return
@@ -209,7 +224,7 @@ func (t *Tracker) query() error {
 		if f.Rows == nil {
 			continue
 		}
-		key := fmt.Sprintf("%s %q", f.On, f.Rows)
+		key := fmt.Sprintf("%s %s %q", f.On, f.instance, f.Rows)
 		if _, done := results[key]; !done {
 			rows, err := t.rows(f)
 			if err != nil {
@@ -223,13 +238,17 @@ func (t *Tracker) query() error {
 }
 
 func (t *Tracker) rows(f *flow) (rows []string, err error) {
+	var each [][]string
 	for _, m := range t.w.Services[f.On].Machines() {
+		if f.instance != "" && f.instance != m.Name() {
+			continue
+		}
 		if !m.Ready() {
 			return nil, fmt.Errorf("%s is not ready", m.Name())
 		}
 		done := false
 		t.w.TellWait("waiting for rows from " + f.Rows[0])
-		m.Exec(t.w.Spec.Expand(m, f.Rows), func(lines []string, failed error) { rows, err, done = append(rows, lines...), failed, true })
+		m.Exec(t.w.Spec.Expand(m, f.Rows), func(lines []string, failed error) { each, err, done = append(each, lines), failed, true })
 		if !t.w.Await(world.LongestQuery, func() bool { return done }) {
 			return nil, fmt.Errorf("%s did not finish within %v", f.Rows[0], world.LongestQuery)
 		} else if err != nil {
@@ -237,5 +256,6 @@ func (t *Tracker) rows(f *flow) (rows []string, err error) {
 			return nil, err
 		}
 	}
-	return rows, nil
+	t.rowsDiffer[f.On] = slices.ContainsFunc(each, func(lines []string) bool { return !slices.Equal(xslices.Union(lines), xslices.Union(each[0])) })
+	return slices.Concat(each...), nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/try/internal/checker"
 	"trial/try/internal/load"
@@ -40,8 +41,21 @@ func (t *Tracker) observeFlow(f *flow) (checker.Run, checker.Flow) {
 	}
 	if f.Rows != nil {
 		seen.Stores, seen.LastSeen = t.w.Services[f.On].Names, f.lastRow
+		seen.Instance, seen.Agreeing, seen.OfCluster = f.instance, t.agreeing(f), t.w.IsCluster(f.On)
 	}
 	return r, seen
+}
+
+// agreeing returns a function that lists the other instances that have a row for an id exactly once.
+func (t *Tracker) agreeing(f *flow) func(id string) []string {
+	return func(id string) (names []string) {
+		for _, o := range t.flows {
+			if o != f && o.Promise == f.Promise && xslices.Count(o.log.Effects, func(x promise.Effect) bool { return x.ID == id }) == 1 {
+				names = append(names, o.instance)
+			}
+		}
+		return names
+	}
 }
 
 // eachFlow joins the rulings about the flows, up to the first one that ends the run.
@@ -95,6 +109,9 @@ func (t *Tracker) judge(f *flow) ruling.Ruling {
 	}
 	v, excuse := checker.Effects(run, flow)
 	v.Gaps = t.fieldGaps(f)
+	if flow.OfCluster && !f.EachInstance && t.rowsDiffer[f.On] {
+		v.Notes = append(v.Notes, verdict.Notef("rows-differ", "the instances of %s printed different rows, and Trial checked them together; %s", f.On, checker.HowToCheckEach))
+	}
 	for _, x := range excuse.Records {
 		f.excused[x.ID()] = true
 		delete(f.missing, x.ID())

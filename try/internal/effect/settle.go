@@ -10,6 +10,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
+	"trial/internal/service/spec"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 	"trial/try/internal/ruling"
@@ -22,6 +23,7 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 	begun, recovered := t.w.Now(), time.Duration(0)
 	asked, certain := begun, false // whether the missing records are lost; it is costly to ask
 	q := querying{begun: begun, every: 2 * time.Second}
+	hasCluster := slices.ContainsFunc(t.w.Spec.Services, func(v *spec.Service) bool { return t.w.IsCluster(v.Name) })
 	defer t.w.TellWait("")
 	for ; !t.w.Over(); t.w.Sleep(2 * world.Tick) {
 		t.reader.Refresh()
@@ -46,6 +48,9 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 			Limit: t.w.WaitLimit(), Assumed: t.assumedPace()}
 		if missing > 0 {
 			wait.Active = max(wait.Active, t.CallsHangUntil, t.w.Programs.Unsettled())
+		}
+		if (missing > 0 || q.err != nil) && !wait.Hasty && hasCluster { // no request tells the timeouts of a cluster
+			wait.Active = max(wait.Active, recovered+world.RecoveryLimit)
 		}
 		if t.w.Waiting.Haste == world.HasteIfCommitted && missing > 0 && wait.Assumed.Effects == 0 && now >= max(t.progress, asked)+Silence {
 			asked, certain = now, t.committedPast()

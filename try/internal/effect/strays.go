@@ -76,7 +76,8 @@ func (t *Tracker) belongs(to *flow, x promise.Record) bool {
 			followed = append(followed, f.From)
 		}
 	}
-	if !slices.ContainsFunc(t.w.Spec.Loads, func(l *spec.Load) bool { return !slices.Contains(followed, l.Source()) }) {
+	// A command reports only the ids of the writes that were acknowledged, but the others may have succeeded too.
+	if !slices.ContainsFunc(t.w.Spec.Loads, func(l *spec.Load) bool { return l.IsCommand() || !slices.Contains(followed, l.Source()) }) {
 		return false
 	}
 	n, err := strconv.Atoi(strings.TrimPrefix(spec.GeneratedID.FindString(x.Key+" "+x.Value), "rec-"))

@@ -22,6 +22,8 @@ type Tracker struct {
 	flows   []*flow
 	Outputs outputs
 	Outage  rounds.Outage
+	// OnLine gets each line that a program prints.
+	OnLine func(program.Line)
 	// Measures says that the run is for the pace, so it reads rows more often, and waits for effects that no promise needs.
 	Measures   bool
 	learned    bool               // see LearnOutputs
@@ -35,12 +37,13 @@ type Tracker struct {
 	excused        string        // see Totals
 	expiry         expiry
 	inOutage       querying
-	overdue        time.Duration // during JudgeOverdue, later records do not count; else 0
+	rowsDiffer     map[string]bool // by service: its instances printed different rows in the last query
+	overdue        time.Duration   // during JudgeOverdue, later records do not count; else 0
 }
 
 // New adds the endpoint to a world. Follow comes next.
 func New(w *world.World) (*Tracker, error) {
-	t := &Tracker{w: w}
+	t := &Tracker{w: w, rowsDiffer: map[string]bool{}}
 	t.endpoint = endpoint{t: t, keys: map[string]bool{}}
 	return t, w.Serve(spec.EndpointNode, spec.EndpointPort, t.endpoint.handle, t.endpoint.refuse)
 }
@@ -54,7 +57,7 @@ func (t *Tracker) Follow(sent *load.Traffic) (err error) {
 	}
 	for _, p := range t.w.Spec.Promises {
 		if spec.HasEffects(p.Kind) {
-			t.flows = append(t.flows, newFlow(t.w.Spec, p))
+			t.flows = append(t.flows, newFlows(t.w.Spec, p)...)
 			t.reader.Add(p.Topic)
 			t.reader.Add(p.DeadLetter)
 			for _, e := range p.Ends {

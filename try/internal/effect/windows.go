@@ -24,7 +24,7 @@ func (t *Tracker) Windows(newLines map[string][]promise.Printed) (all service.Wi
 		return max(since, t.w.Began(round)), ok && round > 0 && mortal[machine]
 	}}
 	exposure.MayHold = t.w.Spec.Setting(false).Has(service.Network)
-	for _, f := range xslices.Filter(t.flows, func(f *flow) bool { return !f.ExceptsCrashes() }) {
+	for _, f := range xslices.Filter(t.flows, func(f *flow) bool { return !f.ExceptsCrashes() && !t.w.IsCluster(f.On) }) {
 		run, flow := t.observeFlow(f)
 		all.Join(checker.Windows(run, flow, exposure))
 		for _, side := range f.sides {

@@ -7,6 +7,7 @@ import (
 
 	"trial/internal/service"
 	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
 )
 
@@ -139,4 +140,7 @@ func (t *Traffic) acknowledge(u *unit, source string, x promise.Record) {
 		return
 	}
 	u.records, t.Acked[source] = append(u.records, x), append(t.Acked[source], x)
+	if source == spec.Requests { // Collect sees the acknowledgements of brokers too late for an injection point
+		t.w.Programs.Acknowledged()
+	}
 }

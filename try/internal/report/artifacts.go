@@ -32,7 +32,7 @@ import (
 const (
 	timelineFile, outputFile, recordFile = "timeline.html", "output.log", "run.json"
 	situationsFile, stacksFile           = overview.FileName, "stacks.txt"
-	lcovFile                             = "lcov.info"
+	lcovFile, historyFile                = "lcov.info", "history.html"
 	// lockFile exists while a trial writes to a folder. One that is older than lockTime is left from a trial that was killed.
 	lockFile = ".lock"
 	lockTime = time.Minute
@@ -91,6 +91,11 @@ func (r *Report) writeTo(dir string, o *Run) (err error) {
 		if files[timelineFile], err = o.Timeline("simrun try", r.Replay); err != nil {
 			delete(files, timelineFile)
 		}
+	}
+	if f := o.Failure; f != nil && f.Visualization != nil {
+		var html bytes.Buffer
+		err = errors.Join(err, f.Visualization(&html))
+		files[historyFile] = html.Bytes()
 	}
 	if r.lcov != nil {
 		files[lcovFile] = r.lcov
@@ -161,7 +166,9 @@ func removeArtifacts(dir, recorded string) {
 	}
 	for _, e := range entries {
 		info, _ := e.Info()
-		if name := e.Name(); (name == timelineFile || name == situationsFile || name == recordFile || name == stacksFile || name == lcovFile || brokerLog.MatchString(name)) && !os.SameFile(info, kept) {
+		name := e.Name()
+		isOurs := slices.Contains([]string{timelineFile, situationsFile, recordFile, stacksFile, lcovFile, historyFile}, name) || brokerLog.MatchString(name)
+		if isOurs && !os.SameFile(info, kept) {
 			_ = os.Remove(filepath.Join(dir, name))
 		}
 	}

@@ -56,7 +56,7 @@ const notInstrumented = "not-instrumented"
 // noteGoExecutables says how the code of a Go program gets watched.
 func (r *Report) noteGoExecutables() {
 	for _, v := range r.spec.Services {
-		if _, wanted := r.coverage.code[v.Name]; wanted && v.IsGoExecutable() {
+		if _, wanted := r.coverage.code[v.Name]; wanted && v.IsGoExecutable() && !r.spec.Promised(spec.Linearizable) { // that guarantee blames no line
 			r.Notes = append(r.Notes, verdict.Notef(notInstrumented, "%s is not instrumented, so failures show no source lines; run its Go package instead of the binary, as in go run ./cmd/app", v.Name))
 			return
 		}

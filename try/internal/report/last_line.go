@@ -8,6 +8,7 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/service"
+	"trial/internal/service/spec"
 	"trial/internal/xslices"
 )
 
@@ -117,11 +118,17 @@ func (r *Report) counts(isShort bool) (list []string) {
 		add(r.Search.Runs, phrase.Count(r.Search.Runs, "more run"))
 	}
 	if r.Verdict == Pass || len(list) == 0 {
-		records := 0
+		records, unit := 0, "record"
 		for _, p := range r.Account { // several promises check the same records
-			records = max(records, p.Records.Checked)
+			if p.Records.Checked <= records {
+				continue
+			}
+			records, unit = p.Records.Checked, "record"
+			if p.Promise == spec.Name(spec.Linearizable) {
+				unit = "operation"
+			}
 		}
-		list = append(list, phrase.Count(records, "record")+" checked")
+		list = append(list, phrase.Count(records, unit)+" checked")
 	}
 	return list
 }

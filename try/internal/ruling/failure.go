@@ -2,6 +2,7 @@ package ruling
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -28,6 +29,8 @@ type Failure struct {
 	// Interrupting has the place of FirstLoss.Kill, if a rerun without it may show the cause.
 	Interrupting []service.Place
 	Worked       bool // the service has had effects, although no promise could be checked
+	// Visualization, unless it is nil, writes porcupine's page for a history that is not linearizable.
+	Visualization func(io.Writer) error
 	// Refusals are calls that the simulation has refused. They may be the cause, so there is no verdict about the service.
 	Refusals []supervisor.Refusal
 	// Known, unless it is nil, is a cause in a library, in Kafka or in Trial.
@@ -86,7 +89,8 @@ const (
 	NoInputAccepted  promise.Code = "no-input-accepted"
 	NoSideEffects    promise.Code = "no-side-effects"
 	RowsFailed       promise.Code = "rows-command-failed"
-	NoResult         promise.Code = "no-result" // for same-result to compare
+	NoOperations     promise.Code = "no-operations" // for linearizable to check
+	NoResult         promise.Code = "no-result"     // for same-result to compare
 )
 
 // NotWorking returns the failure of a service that does not get so far that a promise can be checked.

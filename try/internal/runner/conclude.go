@@ -63,7 +63,7 @@ func (x *executor) play() {
 	}
 	if e := s.Situations; e != nil && len(s.Selection) > 0 {
 		rep.Map, rep.Situations, rep.Families, rep.Pairs = e.Map, e.Coverage, e.Coverage.Tallies(), e.Coverage.Pairs()
-	} else if e != nil && x.spec.Rounds >= defaultRounds && e.Setting.Has(service.Crashes) {
+	} else if e != nil && x.spec.Rounds >= defaultRounds && e.Setting.Has(service.Crashes) && !e.Setting.WithoutKafka {
 		s.ExpectKill()
 	}
 	rep.Rounds, rep.Search, rep.FailedAgain, rep.Notes = rep.Rounds+s.Rounds, s.Further, s.FailedAgain, append(rep.Notes, s.Notes...)

@@ -35,9 +35,12 @@ func (t *trial) Declare(calm *search.Outcome) (*service.Setting, *service.Map) {
 	if t.o.RealTime || t.spec.Rounds == 0 {
 		return nil, nil
 	}
-	calm.Seen.Inputs = t.spec.Variations()
-	return t.spec.Setting(false), calm.Seen
+	calm.Seen.Inputs, t.calmMap = t.spec.Variations(), calm.Seen
+	return t.setting(), calm.Seen
 }
+
+// setting returns what generated faults may hit. It knows the clusters once the fault-free run has passed.
+func (t *trial) setting() *service.Setting { return t.spec.Setting(t.o.RealTime).For(t.calmMap) }
 
 // Parse implements search.Executor.
 func (t *trial) Parse(seed uint64, faults string) (a search.Attempt, err error) {

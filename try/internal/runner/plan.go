@@ -61,13 +61,13 @@ func (t *trial) seeds() search.Seeds {
 		hasLongFile := slices.ContainsFunc(s.Loads, func(l *spec.Load) bool { return l.Lines() > firstShare(l) })
 		rounds := s.Situations.HistoryRounds(t.perSeed, hasLongFile)
 		return search.Seeds{Count: min(rounds, 1), Draw: func(int) search.Attempt {
-			return search.Attempt{Seed: first, Schedule: t.paced(s.Setting(false).History(first, rounds)), Branch: true}
+			return search.Attempt{Seed: first, Schedule: t.paced(t.setting().History(first, rounds)), Branch: true}
 		}}
 	}
 	seedsFor := func(rounds int) int { return (rounds + t.perSeed - 1) / t.perSeed }
 	return search.Seeds{Count: seedsFor(s.Rounds), Least: seedsFor(min(s.Rounds, defaultRounds)), Draw: func(i int) search.Attempt {
 		a := search.Attempt{Seed: first + uint64(i)}
-		a.Schedule = t.paced(s.Setting(t.o.RealTime).Draw(a.Seed, min(t.perSeed, s.Rounds-i*t.perSeed)))
+		a.Schedule = t.paced(t.setting().Draw(a.Seed, min(t.perSeed, s.Rounds-i*t.perSeed)))
 		if t.o.RealTime { // no second run can make the timeline
 			a.Purpose = search.Showing
 		}

@@ -47,6 +47,7 @@ func (r *run) warmUp() *rounds.Replicas {
 	r.begin()
 	r.endIfRepeated()
 	r.judge()
+	r.warm = r.usage()
 	r.effects.FollowSides()
 	r.basePoint()
 	r.addSpares()
@@ -258,6 +259,7 @@ func (r *run) settle(thorough bool) {
 func (r *run) judge() {
 	r.w.Accept(r.effects.AwaitOutputs(r.results.OutputsWithoutFaults))
 	r.w.Accept(r.effects.Judge())
+	r.w.Accept(r.history.Check())
 }
 
 // checkResult checks the promises about the whole result, for the load so far.

@@ -13,6 +13,7 @@ import (
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
 	"trial/try/internal/look"
+	"trial/try/internal/operations"
 	"trial/try/internal/report"
 	"trial/try/internal/result"
 	"trial/try/internal/world"
@@ -48,6 +49,7 @@ type run struct {
 	traffic *load.Traffic
 	effects *effect.Tracker
 	results *result.Reader
+	history *operations.Checker
 
 	trial       *trial
 	a           attempt
@@ -57,6 +59,7 @@ type run struct {
 	observer    service.Observer
 	newLines    map[string][]promise.Printed // see promise.Exposure
 	atStart     map[string]usage             // before the first record of the release
+	warm        map[string]usage             // after the first records; a cluster may still be starting before them
 	sentAtStart int
 	firstSent   time.Duration            // when the first record of the release was sent
 	archives    map[string]world.Archive // of the previous releases, in the run that makes them
@@ -180,6 +183,8 @@ func (r *run) open() error {
 	r.w.Witness.Aim, r.w.Witness.Rerun = r.a.Window, r.a.Rerun
 	r.watchReactions()
 	r.effects.Outage = r.newOutage()
+	r.history = operations.NewChecker(r.w)
+	r.effects.OnLine = r.history.Printed
 	r.results = result.NewReader(r.w, r.traffic, r.effects, r.trial.referencesFor(r.a.Schedule.Shape()), r.playErrand)
 	return cmp.Or(r.effects.Follow(r.traffic), r.w.AddServices(), r.traffic.AddCommanders(r.trial.habits))
 }
@@ -218,6 +223,7 @@ func (r *run) sumUp(o *outcome) {
 		j.see(r.w.Programs.HostLooks())
 	}
 	o.Load, o.Effects, o.Result = r.traffic.Totals(), r.effects.Totals(), r.results.Comparison
+	o.Load.Records += r.history.Completed()
 	o.Archived, o.branched, o.spareFailed = len(r.w.Archives) > 0, r.branched, r.w.Programs.SpareFailed
 	o.Alone = r.trial.alone
 	o.Schedule, o.Roles, o.Owners, o.StandIns, o.killed = r.a.Schedule, r.roles, r.owners, r.standIns, r.killed
@@ -228,7 +234,7 @@ func (r *run) sumUp(o *outcome) {
 		seen := r.w.Outcome().Seen
 		seen.Join(r.drawMap())
 		seen.Behaviour = r.behaviour()
-		o.missed, o.asPlanned = r.w.Injector.Missed(r.effects.Work()), r.w.Injector.Deviation() == ""
+		o.missed, o.asPlanned = r.w.Injector.Missed(append(r.effects.Work(), r.history.Work()...)), r.w.Injector.Deviation() == ""
 		if r.a.instead == nil && !r.w.RealTime {
 			o.windows = r.effects.Windows(r.newLines)
 		}

@@ -89,7 +89,7 @@ func (s *Seeds) Choose(ctx context.Context, seed uint64) func(context.Context) S
 	case s.further != nil:
 		a = s.further.Next()
 	case a.Schedule == nil:
-		a.Schedule = t.paced(t.spec.Setting(false).Draw(seed, min(t.perSeed, t.spec.Rounds)))
+		a.Schedule = t.paced(t.setting().Draw(seed, min(t.perSeed, t.spec.Rounds)))
 	}
 	return func(ctx context.Context) SeedRun {
 		s.running.RLock()

@@ -14,8 +14,8 @@ import (
 
 // usage is what the machines of a service have done beside their requests to brokers.
 type usage struct {
-	calls         []clusterrun.Calls
-	writes, syncs int // of volumes
+	calls                  []clusterrun.Calls
+	writes, syncs, renames int // of volumes
 }
 
 // usage returns that of each service so far.
@@ -25,7 +25,7 @@ func (r *run) usage() map[string]usage {
 		u := usage{calls: rounds.Calls(r.w.Stage, v.Machines(), r.peerOf)}
 		for _, m := range r.w.Services[v.Name].Machines() {
 			files := m.VolumeUse()
-			u.writes, u.syncs = u.writes+files.Writes, u.syncs+files.Syncs
+			u.writes, u.syncs, u.renames = u.writes+files.Writes, u.syncs+files.Syncs, u.renames+files.Renames
 		}
 		all[v.Name] = u
 	}
@@ -49,7 +49,23 @@ func (r *run) drawMap() *service.Map {
 			m.Services = append(m.Services, r.mapOf(v, r.atStart[v.Name], used[v.Name]))
 		}
 	}
+	m.WithoutKafka = slices.ContainsFunc(m.Services, func(s service.Service) bool { return s.Cluster }) && !r.usesKafka()
 	return m
+}
+
+// usesKafka reports whether the test has a topic, or a program has sent a request to a broker.
+func (r *run) usesKafka() bool {
+	tap := r.w.Witness.Tap
+	return len(r.w.Spec.Topics) > 0 || len(tap.SentBatches()) > 0 ||
+		slices.ContainsFunc(r.w.Machines, func(m *program.Machine) bool { return len(tap.UseOf(m.Name()).Requests) > 0 })
+}
+
+// callsItself reports whether one of some machines has called another one.
+func (r *run) callsItself(machines []string) bool {
+	return slices.ContainsFunc(machines, func(name string) bool {
+		others := rounds.Calls(r.w.Stage, []string{name}, func(node string) string { return node })
+		return slices.ContainsFunc(others, func(c clusterrun.Calls) bool { return slices.Contains(machines, c.Peer) })
+	})
 }
 
 // mapOf describes a service. Each restart repeats the calls and syncs of the start, so after faults only new kinds of them count.
@@ -59,6 +75,11 @@ func (r *run) mapOf(v *spec.Service, start, now usage) service.Service {
 	s.Alone, s.Lines = v.RunsAlone(), r.observer.Lines(v.Name)
 	s.MemoryLimit, s.LogsIn = v.MemoryLimit, slices.ContainsFunc(r.w.Services[v.Name].Machines(), func(m *program.Machine) bool { return m.LoggedIn })
 	s.Volumes, s.WritesFiles = v.Volumes, isNew(start.writes, now.writes)
+	s.Cluster = len(s.Requests) == 0 && r.callsItself(s.Machines)
+	s.OnlyClient = !s.Cluster && len(s.Requests) == 0 && v.Port == 0 && slices.ContainsFunc(s.Machines, r.history.IsClient)
+	if s.Cluster && now.renames > r.warm[v.Name].renames {
+		s.RenamesAtWork, s.RenamesInRecovery = r.w.Round() == 0, r.w.Round() > 0
+	}
 	if isNew(start.syncs, now.syncs) {
 		s.Steps = append(s.Steps, faults.SyncRequest)
 	}

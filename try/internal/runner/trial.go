@@ -72,6 +72,7 @@ const defaultRounds, realTimeRounds, seedRounds = 20, 4, 10
 
 // trial has what all runs share.
 type trial struct {
+	calmMap   *service.Map // nil until the fault-free run has passed
 	spec      *spec.Spec
 	o         Options
 	epoch     time.Time

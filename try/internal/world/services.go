@@ -17,6 +17,14 @@ import (
 // StartLimit is how long the services may take to become ready, beside the times of their health checks.
 const StartLimit = 5 * time.Minute
 
+// RecoveryLimit is how long a cluster may take to elect a leader and bring its instances up to date, after the faults have ended.
+const RecoveryLimit = 5 * time.Minute
+
+// IsCluster reports whether the instances of a service connect to one another. It is false until the first records are checked.
+func (w *World) IsCluster(name string) bool {
+	return w.outcome.Seen != nil && slices.ContainsFunc(w.outcome.Seen.Services, func(s service.Service) bool { return s.Name == name && s.Cluster })
+}
+
 // AddServices adds the machines of all services.
 func (w *World) AddServices() error {
 	w.outcome.Notes = append(w.outcome.Notes, verdict.Note{Code: "config"}.Each(w.Spec.Notes...)...)

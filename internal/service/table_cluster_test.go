@@ -1,0 +1,55 @@
+package service
+
+import (
+	"regexp"
+	"slices"
+	"testing"
+
+	"trial/faults"
+	"trial/faults/catalog"
+)
+
+func clusterSearch(volumes ...string) *Search {
+	store := Service{Name: "db", Machines: []string{"db-1", "db-2", "db-3", "db-4", "db-5"}, Cluster: true, Volumes: volumes}
+	client := Service{Name: "client", Machines: []string{"client-1"}, OnlyClient: true, Peers: []Peer{{Name: "db-1", Calls: 1}}}
+	m := &Map{Services: []Service{store, client}, WithoutKafka: true}
+	s := &Setting{Machines: slices.Concat(store.Machines, client.Machines), Brokers: 3, Controller: true, Kinds: []string{AllFaults}}
+	return &Search{Seed: 1, Selection: Selection{WholeList}, Map: m, Setting: s.For(m)}
+}
+
+func TestClusterFaultsSpareBrokersClientsAndTheLastCopy(t *testing.T) {
+	outside := regexp.MustCompile(`\bn\d|rest|leader|controller|client`)
+	for _, volumes := range [][]string{nil, {"data"}} {
+		s := clusterSearch(volumes...)
+		listed, drawn := Round{}, slices.Concat(s.Setting.Draw(1, 300)...)
+		for _, x := range s.Selected() {
+			listed = append(listed, x.Round...)
+		}
+		for _, all := range []Round{listed, drawn} {
+			endsAll := false
+			for _, f := range all {
+				if outside.MatchString(f.String()) || slices.ContainsFunc(f.Left, func(n faults.Target) bool { return slices.Contains(f.Right, n) }) {
+					t.Errorf("generated %v", f)
+				}
+				endsAll = endsAll || len(f.Left) > 1 && catalog.Of(f.Action).EndsProcess()
+			}
+			if endsAll != (volumes != nil) {
+				t.Errorf("with the volumes %v, several instances end at once: %v", volumes, endsAll)
+			}
+		}
+	}
+}
+
+func TestEachInstanceOfAClusterIsIsolatedByDefault(t *testing.T) {
+	s := clusterSearch()
+	s.Selection = Selection{LikelyList}
+	for _, name := range s.Map.Services[0].Machines {
+		isolates := func(x Situation) bool {
+			f := x.Round[0]
+			return f.Action == faults.Cut && !f.OneWay && len(f.Right) == 4 && f.Left[0].Node == name && s.Selection.Since(x) == Version
+		}
+		if !slices.ContainsFunc(s.Selected(), isolates) {
+			t.Errorf("no new scenario isolates %s", name)
+		}
+	}
+}

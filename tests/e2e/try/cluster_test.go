@@ -1,0 +1,80 @@
+package try
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"trial/internal/cli"
+	"trial/internal/testkit/trytest"
+	"trial/tests/internal/suite"
+	"trial/tests/internal/trials"
+)
+
+const (
+	storeService = `services:
+  store: {command: STORE, environment: {BUG: "BUGS"}, replicas: 3, port: 8080, volumes: [data]}
+`
+	withClient = storeService + `  client: {command: STORE client, environment: {BUG: "BUGS"}, replicas: 1, depends_on: [store]}
+promises: [linearizable]
+`
+	withRows = storeService + `load: [{service: store, request: "PUT /{{id}}?1", rate: 3}]
+promises: [once: {rows: STORE keys, on: store, each: true}]
+`
+)
+
+// tryStore tests the program in testdata/store with one of its bugs.
+func tryStore(t *testing.T, file, bug string, flags ...string) (code int, output string) {
+	t.Helper()
+	trytest.NeedVirtualTime(t)
+	text := strings.NewReplacer("STORE", suite.Build(t, "tests/e2e/try/testdata/store"), "BUGS", bug).Replace(file)
+	return trials.File(t, text, nil, append([]string{"--shrink-runs=0"}, flags...)...)
+}
+
+func TestACorrectClusterPassesWithoutBrokerFaultsOrGaps(t *testing.T) {
+	t.Parallel()
+	code, output := tryStore(t, withClient, "exits-without-primary", "--strict", "--situations", "quick,store: store-1 loses power after a rename")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "shortfalls: [], exits: {not: null}, map: {withoutKafka: true}",
+		`situations: {not: [{faults: '~\bn\d|rest|client'}]}`,
+		`situations: [{name: "store: all instances lose power after an acknowledgement", result: occurred}, {name: "store: store-3 is isolated", result: occurred}]`,
+		`situations: [{name: "store: store-1 loses power after a rename", result: occurred}]`)
+}
+
+func TestAStaleReadIsNotLinearizable(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	code, output := tryStore(t, withClient, "stale-reads", "--faults=network", "--artifacts", dir)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: not-linearizable, expected: '~<b>', events: [{kind: fault}, {kind: operation, api: read}]}")
+	if page := trytest.ReadText(t, filepath.Join(dir, "history.html")); !strings.Contains(page, "client-1") || strings.Contains(page, `"StateDescription":"\u003cb`) {
+		t.Error("the visualization lacks the client's name, or has a value as HTML")
+	}
+}
+
+func TestLinearizableNeedsProgressAndAnHonestClient(t *testing.T) {
+	t.Parallel()
+	const restart = "--faults=1s kill store-1 for 1s"
+	code, output := tryStore(t, withClient, "read-only-after-restart", restart)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: stopped, promise: linearizable}")
+	code, output = tryStore(t, withClient, "client-ends", restart)
+	trytest.ExpectJSON(t, code, output, cli.ExitStuck, "verdict: stuck")
+	code, output = tryStore(t, withClient, "late-invoke", restart)
+	trytest.Expect(t, code, output, cli.ExitUsage, "client-1", "invoke")
+}
+
+func TestAPowerFailureOfAllInstancesLosesAnUnsyncedWrite(t *testing.T) {
+	t.Parallel()
+	code, output := tryStore(t, withClient, "no-sync", "--situations=sequences")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: not-linearizable, events: [{kind: fault, fault: '~^power'}]}")
+}
+
+func TestEachChecksEveryInstanceSeparately(t *testing.T) {
+	t.Parallel()
+	const isolation = "--faults=1s cut store-3 | store-1, store-2 for 5s"
+	code, output := tryStore(t, withRows, "", isolation)
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "shortfalls: []")
+	code, output = tryStore(t, withRows, "stops-copying", isolation)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: lost, replica: store-3, code: null, facts: [{code: instance-differs}]}")
+	joined := strings.NewReplacer(", each: true", "", "once:", "at-least-once:").Replace(withRows)
+	code, output = tryStore(t, joined, "stops-copying", isolation)
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{code: rows-differ}]")
+}

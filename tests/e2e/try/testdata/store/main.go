@@ -1,0 +1,152 @@
+// Command store is a key-value store whose instances forward all requests to store-1, and copy its data twice a second. With the
+// argument "client" it is a client of that store. The variable BUG selects what is wrong.
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"log"
+	"maps"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+var (
+	bug  = os.Getenv("BUG")
+	web  = http.Client{Timeout: 500 * time.Millisecond, Transport: &http.Transport{DisableKeepAlives: true}}
+	mu   sync.Mutex
+	data = map[string]string{}
+)
+
+func main() {
+	saved, err := os.ReadFile("data/state")
+	restarted := err == nil
+	_ = json.Unmarshal(saved, &data)
+	switch name, _ := os.Hostname(); {
+	case slices.Contains(os.Args, "client"):
+		client()
+	case slices.Contains(os.Args, "keys"):
+		fmt.Println(strings.Join(slices.Sorted(maps.Keys(data)), "\n"))
+	case name == "store-1":
+		log.Fatal(http.ListenAndServe(":8080", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { primary(w, r, restarted) })))
+	default:
+		go follow()
+		log.Fatal(http.ListenAndServe(":8080", http.HandlerFunc(forward)))
+	}
+}
+
+func call(host, method, target string) (string, bool) {
+	q, _ := http.NewRequest(method, "http://"+host+":8080"+target, nil)
+	resp, err := web.Do(q)
+	if err != nil {
+		return "", false
+	}
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
+	return string(body), err == nil && resp.StatusCode == http.StatusOK
+}
+
+func primary(w http.ResponseWriter, r *http.Request, restarted bool) {
+	mu.Lock()
+	defer mu.Unlock()
+	switch key := r.URL.Path[1:]; {
+	case key == "":
+		_ = json.NewEncoder(w).Encode(data)
+	case r.Method == http.MethodGet:
+		fmt.Fprint(w, data[key])
+	case bug == "read-only-after-restart" && restarted:
+		w.WriteHeader(http.StatusServiceUnavailable)
+	default:
+		data[key] = r.URL.RawQuery
+		save()
+	}
+}
+
+func save() {
+	f, _ := os.Create("data/next")
+	_ = json.NewEncoder(f).Encode(data)
+	if bug != "no-sync" {
+		_ = f.Sync()
+	}
+	f.Close()
+	_ = os.Rename("data/next", "data/state")
+	if dir, _ := os.Open("data"); bug != "no-sync" {
+		_ = dir.Sync()
+		dir.Close()
+	}
+}
+
+func forward(w http.ResponseWriter, r *http.Request) {
+	body, ok := call("store-1", r.Method, r.RequestURI)
+	if !ok && r.Method == http.MethodGet && bug == "stale-reads" {
+		mu.Lock()
+		defer mu.Unlock()
+		body, ok = data[r.URL.Path[1:]], true
+	}
+	if !ok {
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}
+	fmt.Fprint(w, body)
+}
+
+func follow() {
+	for failures, worked := 0, false; ; time.Sleep(500 * time.Millisecond) {
+		body, ok := call("store-1", http.MethodGet, "/")
+		if ok {
+			mu.Lock()
+			_ = json.Unmarshal([]byte(body), &data)
+			save()
+			mu.Unlock()
+			worked = true
+		} else if failures++; worked && bug == "stops-copying" {
+			return
+		} else if failures > 3 && bug == "exits-without-primary" {
+			log.Fatal("store-1 is unreachable")
+		}
+	}
+}
+
+func client() {
+	for process := range 3 {
+		go func() {
+			for n := 0; bug != "client-ends" || n < 8; n++ {
+				operate(process, fmt.Sprintf("<b>%d-%d", process, n))
+				time.Sleep(400 * time.Millisecond)
+			}
+		}()
+	}
+	time.Sleep(24 * time.Hour)
+}
+
+func operate(process int, fresh string) {
+	key, method := fmt.Sprint("k", rand.N(2)), http.MethodPut
+	line := map[string]any{"process": process, "type": "invoke", "f": "write", "key": key, "value": fresh}
+	if rand.N(2) == 0 {
+		line["f"], method = "read", http.MethodGet
+	}
+	invoke, _ := json.Marshal(line)
+	if bug != "late-invoke" {
+		fmt.Println(string(invoke))
+	}
+	web := http.Client{Timeout: time.Second, Transport: web.Transport} // it outlasts a forwarded request
+	q, _ := http.NewRequest(method, fmt.Sprintf("http://store-%d:8080/%s?%s", process+1, key, fresh), nil)
+	resp, err := web.Do(q)
+	line["type"] = "info"
+	if err == nil {
+		body, err := io.ReadAll(resp.Body)
+		resp.Body.Close()
+		if err == nil && resp.StatusCode == http.StatusOK {
+			line["type"], line["value"] = "ok", string(body)
+		}
+	}
+	if bug == "late-invoke" {
+		fmt.Println(string(invoke))
+	}
+	_ = json.NewEncoder(os.Stdout).Encode(line)
+}

@@ -1,0 +1,183 @@
+package operations
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"sort"
+	"time"
+
+	"trial/clock"
+	"trial/engine"
+	"trial/internal/linsearch"
+	"trial/internal/phrase"
+	"trial/internal/service/promise"
+	"trial/internal/xslices"
+	"trial/sim/linear"
+)
+
+// caller is the host that sim/linear gets with an operation. That package asks a host only for its node and its time.
+type caller struct {
+	engine.Host
+	*operation
+	node engine.NodeID
+	now  time.Duration
+}
+
+func (c *caller) Node() engine.NodeID { return c.node }
+
+func (c *caller) Now() clock.Instant { return clock.Instant(c.now) }
+
+// OperationText implements linsearch.Label.
+func (c *caller) OperationText() string {
+	return fmt.Sprintf("%v at %s: %v %s", c.client, promise.When(c.called), c.operation, c.outcome())
+}
+
+// replay returns the history of some lines. An operation whose return isn't among them has an unknown outcome.
+func replay(lines []*operation) *linear.KV {
+	kv, nodes, returns := linear.NewKV(), map[client]engine.NodeID{}, map[*operation]func(){}
+	for _, o := range lines {
+		if end := returns[o]; end != nil {
+			end()
+			continue
+		} else if o.result == failed {
+			continue
+		}
+		if nodes[o.client] == 0 {
+			nodes[o.client] = engine.NodeID(len(nodes) + 1)
+		}
+		host := &caller{operation: o, node: nodes[o.client], now: o.called}
+		var call *linear.Op[string]
+		switch o.f {
+		case read:
+			call = kv.Get(host, o.key)
+		case write:
+			call = kv.Put(host, o.key, o.value)
+		default:
+			call = kv.Swap(host, o.key, o.old, o.value)
+		}
+		returns[o] = func() {
+			if host.now = o.returned; o.result == succeeded {
+				call.Return(o.found())
+			}
+		}
+	}
+	return kv
+}
+
+// found returns the value that a read or cas saw, if it succeeded.
+func (o *operation) found() string {
+	if o.f == cas {
+		return o.old
+	}
+	return o.value
+}
+
+func conflictIn(lines []*operation) (linsearch.Conflict, bool) {
+	return errors.AsType[linsearch.Conflict](replay(lines).Check())
+}
+
+// firstConflict cuts a history that is not linearizable after the first impossible result, and keeps only the lines of that key.
+// Later results are often wrong only because of that one.
+func firstConflict(lines []*operation) []*operation {
+	end := sort.Search(len(lines)-1, func(i int) bool {
+		_, conflicts := conflictIn(lines[:i+1])
+		return conflicts
+	})
+	own := xslices.Filter(lines[:end+1], func(o *operation) bool { return o.key == lines[end].key })
+	if _, conflicts := conflictIn(own); !conflicts { // the search gave up on a shorter history
+		return lines
+	}
+	return own
+}
+
+// mostPossible limits the results that a report lists. Each write with an unknown outcome adds one.
+const mostPossible = 5
+
+// possibleValues returns what the last operation of some lines could have found instead, the latest write first.
+func possibleValues(lines []*operation) (values []string) {
+	last := lines[len(lines)-1]
+	writes := xslices.Filter(distinct(lines), func(o *operation) bool { return o != last && o.f != read && o.result != failed })
+	overwritten := -1 // every write that returned before this line was overwritten before last was called
+	for _, o := range writes {
+		if o.result == succeeded && o.ret < last.call {
+			overwritten = max(overwritten, o.call)
+		}
+	}
+	writes = slices.DeleteFunc(writes, func(o *operation) bool { return o.result == succeeded && o.ret < overwritten })
+	slices.Reverse(writes)
+	for _, value := range distinct(append(xslices.Map(writes, func(o *operation) string { return o.value }), "")) {
+		instead := *last
+		instead.f, instead.value = read, value
+		changed := slices.Clone(lines)
+		changed[slices.Index(lines, last)], changed[len(lines)-1] = &instead, &instead
+		if value != last.found() && replay(changed).Check() == nil { // a read can see the old value of a cas that another cas has won
+			values = append(values, value)
+		}
+		if len(values) > mostPossible {
+			break
+		}
+	}
+	return values
+}
+
+// explain describes the first conflict of a history that is not linearizable, and returns the part of the history that has it.
+func explain(all []*operation) (promise.Failure, *linear.KV) {
+	lines := firstConflict(all)
+	conflict, _ := conflictIn(lines)
+	labels, others := conflict.Labels()
+	ops := xslices.Map(labels, func(l linsearch.Label) *operation { return l.(*caller).operation })
+	last := ops[len(ops)-1]
+	f := promise.Failure{Kind: promise.NotLinearizable, Headline: fmt.Sprintf("%v %s, which no order of the operations explains", last, last.outcome())}
+	if last == lines[len(lines)-1] && last.f != write {
+		f.Expected, f.Actual = valueList(possibleValues(lines)), shown(last.found())
+	}
+	// A write with an unknown outcome is in no conflict, but the reader must see where each value came from.
+	for _, o := range slices.Clone(ops) {
+		sources := xslices.Filter(distinct(lines), func(w *operation) bool { return w.f != read && w.key == o.key && w.value == o.found() })
+		if o.f != write && len(sources) == 1 {
+			ops = xslices.AppendNew(ops, sources[0])
+		}
+	}
+	for _, o := range ops {
+		f.Add(o.event(o == last))
+	}
+	if others > 0 {
+		f.Facts = append(f.Facts, phrase.Count(others, "earlier operation")+" may be part of the conflict")
+	}
+	return f, replay(lines)
+}
+
+// distinct returns the first occurrence of each element.
+func distinct[T comparable](list []T) []T {
+	seen := map[T]bool{}
+	return xslices.Filter(list, func(x T) bool {
+		isNew := !seen[x]
+		seen[x] = true
+		return isNew
+	})
+}
+
+func valueList(values []string) string {
+	list := xslices.Map(values, shown)
+	if len(list) > mostPossible {
+		list[mostPossible] = "another value whose write may have been in progress"
+	}
+	return phrase.List(list, "or")
+}
+
+// event shows the operation at the time of its call.
+func (o *operation) event(wrong bool) promise.Event {
+	text, args := fmt.Sprintf("%v: %v %s", o.client, o, o.outcome()), []string{o.key, o.value}
+	if o.result == succeeded || o.result == failed {
+		text += " at " + promise.When(o.returned)
+	}
+	if o.f == cas {
+		args = []string{o.key, o.old, o.value}
+	}
+	data := promise.Data{Kind: promise.EvOperation, Machine: o.machine, API: o.f, Args: args, Outcome: "no-response"}
+	if o.result == succeeded || o.result == failed {
+		data.Outcome = map[string]string{succeeded: "ok", failed: "rejected"}[o.result]
+	}
+	return promise.Event{At: o.called, Text: text, Wrong: wrong, Data: data}
+}

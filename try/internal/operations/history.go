@@ -1,0 +1,153 @@
+package operations
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"trial/internal/program"
+)
+
+// The values of "type" and "f" in a line. They are Jepsen's.
+const (
+	invoke, succeeded, failed, unknown = "invoke", "ok", "fail", "info"
+	read, write, cas                   = "read", "write", "cas"
+)
+
+// operation is a call of a client, and its result.
+type operation struct {
+	client
+	f, key string
+	// value is the result of a read, or what a write or cas stores. old is what a cas expects. "" stands for null.
+	value, old       string
+	result           string // "" until it returns
+	called, returned time.Duration
+	// call and ret are the positions of its lines in the history, which order those of one instant.
+	call, ret int
+}
+
+// client is a thread that calls one operation at a time.
+type client struct{ machine, process string }
+
+// history has the operations of a run.
+type history struct {
+	ops     []*operation // in the order of their calls
+	lines   []*operation // has each one at its call, and again at its return
+	pending map[client]*operation
+}
+
+// looksLikeOperation matches a line that must be an operation, even if it is not valid JSON. Other output is the program's own.
+var looksLikeOperation = regexp.MustCompile(`['"]type['"]\s*:\s*['"]invoke['"]|^\s*\{.*("type"\s*:.*"f"\s*:|"f"\s*:.*"type"\s*:)`)
+
+// add reads a line of output. It returns nil if that is about no operation.
+func (h *history) add(l program.Line) (*operation, error) {
+	if !strings.Contains(l.Text, "type") || !looksLikeOperation.MatchString(l.Text) {
+		return nil, nil
+	}
+	kind, o, err := parse(l)
+	if err != nil {
+		return nil, err
+	}
+	if kind == invoke { // an earlier operation of this client stays unknown, as after a crash of the program
+		o.called, o.call = l.At, len(h.lines)
+		h.ops, h.lines, h.pending[o.client] = append(h.ops, o), append(h.lines, o), o
+		return o, nil
+	}
+	called := h.pending[o.client]
+	switch {
+	case called == nil:
+		return nil, errors.New(`no "invoke" line precedes it; concurrent threads need different values of "process"`)
+	case called.f != o.f || o.key != "" && called.key != o.key:
+		return nil, fmt.Errorf(`the last "invoke" of its process was %v; concurrent threads need different values of "process"`, called)
+	case o.f == read && kind == succeeded:
+		called.value = o.value
+	}
+	called.result, called.returned, called.ret = kind, l.At, len(h.lines)
+	h.lines = append(h.lines, called)
+	delete(h.pending, o.client)
+	return called, nil
+}
+
+// parse returns the type of a line, and its other fields as an operation.
+func parse(l program.Line) (kind string, o *operation, err error) {
+	var fields struct {
+		Type, F             string
+		Process, Key, Value json.RawMessage
+	}
+	if err := json.Unmarshal([]byte(l.Text), &fields); err != nil {
+		return "", nil, fmt.Errorf("it is not one JSON object (%v); threads must print whole lines, with no prefix", err)
+	}
+	kind, o = fields.Type, &operation{client: client{l.Machine, textOf(fields.Process)}, f: fields.F, key: textOf(fields.Key)}
+	needsValue := kind == invoke && o.f != read || kind == succeeded && o.f == read
+	switch {
+	case !slices.Contains([]string{invoke, succeeded, failed, unknown}, kind):
+		return "", nil, errors.New(`"type" must be "invoke", "ok", "fail" (it had no effect) or "info" (its outcome is unknown)`)
+	case !slices.Contains([]string{read, write, cas}, o.f):
+		return "", nil, errors.New(`"f" must be "read", "write" or "cas"`)
+	case !needsValue:
+	case fields.Value == nil:
+		return "", nil, errors.New(`it needs a "value", which is null for a key that doesn't exist`)
+	case o.f == cas:
+		var pair []json.RawMessage
+		if json.Unmarshal(fields.Value, &pair) != nil || len(pair) != 2 {
+			return "", nil, errors.New(`the "value" of a cas must be [old, new]`)
+		}
+		o.old, o.value = textOf(pair[0]), textOf(pair[1])
+	default:
+		o.value = textOf(fields.Value)
+	}
+	return kind, o, nil
+}
+
+// textOf returns the same text for 7 and "7", because most stores return strings, and for objects whose keys have another order.
+func textOf(raw json.RawMessage) string {
+	var value any
+	decoder := json.NewDecoder(strings.NewReader(string(raw)))
+	decoder.UseNumber()
+	_ = decoder.Decode(&value) // it is valid JSON, or missing
+	if text, isString := value.(string); isString || value == nil {
+		return text
+	}
+	text, _ := json.Marshal(value)
+	return string(text)
+}
+
+// shown returns a value for a report.
+func shown(value string) string {
+	if value == "" {
+		return "null"
+	}
+	return fmt.Sprintf("%.80q", value)
+}
+
+// String describes the call, as in: cas x from "3" to "4".
+func (o *operation) String() string {
+	text := strings.TrimSpace(fmt.Sprintf("%s %.80s", o.f, o.key))
+	switch o.f {
+	case write:
+		return text + " = " + shown(o.value)
+	case cas:
+		return text + " from " + shown(o.old) + " to " + shown(o.value)
+	}
+	return text
+}
+
+// outcome describes the result.
+func (o *operation) outcome() string {
+	if o.f == read && o.result == succeeded {
+		return "returned " + shown(o.value)
+	}
+	return cmp.Or(map[string]string{succeeded: "succeeded", failed: "failed"}[o.result], "has an unknown outcome")
+}
+
+func (c client) String() string {
+	if c.process == "" {
+		return c.machine
+	}
+	return c.machine + " (process " + c.process + ")"
+}

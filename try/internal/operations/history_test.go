@@ -1,0 +1,82 @@
+package operations
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"trial/internal/program"
+	"trial/internal/service/promise"
+	"trial/internal/xslices"
+)
+
+// record reads lines, one a millisecond. A line that isn't JSON stands for "PROCESS TYPE F KEY [VALUE]".
+func record(lines ...string) (*history, error) {
+	h := &history{pending: map[client]*operation{}}
+	for i, line := range lines {
+		if w := strings.Fields(line); !strings.Contains(line, "{") {
+			fields := map[string]any{"process": w[0], "type": w[1], "f": w[2], "key": w[3]}
+			if len(w) > 4 {
+				fields["value"] = json.RawMessage(w[4])
+			}
+			text, _ := json.Marshal(fields)
+			line = string(text)
+		}
+		if _, err := h.add(program.Line{At: time.Duration(i) * time.Millisecond, Machine: "client", Text: line}); err != nil {
+			return nil, err
+		}
+	}
+	return h, nil
+}
+
+func TestHistories(t *testing.T) {
+	const write1, write2 = "a invoke write x 1; a ok write x; ", "a invoke write x 2; a ok write x; "
+	for _, c := range []struct {
+		lines    string
+		expected string   // "" if it is linearizable
+		calls    []string // of the report, with the wrong one last
+	}{
+		{lines: write1 + `b invoke read x; b ok read x "1"; b invoke read y; b ok read y null`},
+		{lines: "a invoke write x 1; a info write x; b invoke read x; b ok read x null; b invoke read x; b ok read x 1"},
+		{lines: "a invoke write x 1; a invoke read x; a ok read x 1"}, // the client has restarted
+		{lines: write1 + "b invoke cas x [1,2]; b ok cas x; b invoke cas x [1,3]; b fail cas x; b invoke read x; b ok read x 2"},
+		{write1 + write2 + "c invoke write x 3; b invoke read x; b ok read x 1; b invoke read x; b ok read x 7", `"3" or "2"`, []string{"write [x 1]", "write [x 2]", "read [x 1]"}},
+		{write1 + "b invoke read x; b ok read x null", `"1"`, []string{"write [x 1]", "read [x ]"}},
+		{"a invoke write x 1; a fail write x; b invoke read x; b ok read x 1", "null", []string{"write [x 1]", "read [x 1]"}},
+		{write1 + "a invoke cas x [1,2]; b invoke cas x [1,3]; a ok cas x; b ok cas x", `"2"`, []string{"write [x 1]", "cas [x 1 2]", "cas [x 1 3]"}},
+	} {
+		h, err := record(strings.Split(c.lines, "; ")...)
+		if err != nil {
+			t.Fatalf("%s: %v", c.lines, err)
+		}
+		if _, conflicts := conflictIn(h.lines); conflicts != (c.expected != "") {
+			t.Errorf("%s: has a conflict: %v", c.lines, conflicts)
+		} else if conflicts {
+			f, _ := explain(h.lines)
+			calls := xslices.Map(f.Events, func(e promise.Event) string { return fmt.Sprint(e.API, " ", e.Args) })
+			if diff := cmp.Diff(c.calls, calls); diff != "" || f.Expected != c.expected || !f.Events[len(calls)-1].Wrong {
+				t.Errorf("%s: expected %s, want %s; calls (-want +got):\n%s", c.lines, f.Expected, c.expected, diff)
+			}
+		}
+	}
+}
+
+func TestALineThatLooksLikeAnOperationIsNeverIgnored(t *testing.T) {
+	const invoke = `{"type":"invoke","f":"read"}`
+	for _, lines := range []string{
+		invoke + invoke, "INFO " + invoke, `{'type': 'invoke', 'f': 'read'}`, `{"type":"invoke","op":"read"}`,
+		"a invoke add x 1", "a invoke write x", "a invoke cas x 1", "a ok read x 1",
+		"a invoke read x; a unknown read x", "a invoke read x; a ok read x", "a invoke read x; a ok read y 1", "a invoke read x; b ok read x 1",
+	} {
+		if _, err := record(strings.Split(lines, "; ")...); err == nil {
+			t.Errorf("%s: no error", lines)
+		}
+	}
+	if h, err := record(`{"level":"info","type":"ok","msg":"ready"}`, "{ type: invoke"); err != nil || len(h.ops) > 0 {
+		t.Errorf("a log line was taken for an operation: %v", err)
+	}
+}
