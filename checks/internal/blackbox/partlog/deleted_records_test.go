@@ -331,6 +331,26 @@ func TestASecondCopyAfterTheFirstWasDeleted(t *testing.T) {
 	run(t, testCase{name: "by the same leader", topic: keep, want: []string{"L2"}, events: tell})
 }
 
+func TestARetryMayGetTheOffsetOfADeletedRecord(t *testing.T) {
+	keep := checks.Topic{Retention: checks.Retention{ByTime: true, Time: 10 * clock.Second}}
+	twice := All
+	twice.Attempts = 2
+	ackAfter := func(wait clock.Duration) func(h *H) {
+		return func(h *H) {
+			op := h.Send(a, twice)
+			h.Sent(b, All, 0)
+			h.Later(wait)
+			h.Ack(op, 0)
+			h.Later(11 * clock.Second)
+			h.Sent(c, All, 1)
+			h.Dump(Hole, At(c, 0))
+		}
+	}
+	run(t, testCase{name: "after an election", topic: keep, chg: 1, events: ackAfter(11 * clock.Second)})
+	run(t, testCase{name: "by the same leader", topic: keep, want: []string{"L1"}, events: ackAfter(11 * clock.Second)})
+	run(t, testCase{name: "before the deletion", topic: keep, chg: 1, want: []string{"L1"}, events: ackAfter(clock.Second)})
+}
+
 // The last stable offset is never below the log start offset, which a new leader may have set back.
 func TestLastStableOffsetAtTheLogStart(t *testing.T) {
 	decrease := func(deleted int64) func(h *H) {

@@ -83,6 +83,10 @@ func (c *checker) onAck(e *history.Event, o *op) {
 		c.observeWeak(p, e.Offset, pos) // the record may belong to the old or to the new era; the final read decides
 		return
 	}
+	if c.mayRepeatDeletedBatch(p, o, e) {
+		c.observeWeak(p, e.Offset, pos)
+		return
+	}
 	c.r.l4.Evaluated++
 	if floor := p.clamp(o.floor, e.Seq); e.Offset <= floor {
 		c.r.l4.As("acked-below-committed").FailWith(e.Seq, e.At, p.objects(e.Offset), []string{c.event(o.inv), Describe(e)},
@@ -91,6 +95,14 @@ func (c *checker) onAck(e *history.Event, o *op) {
 	}
 	c.observe(p, e.Offset, pos, -1, 0)
 	p.maxAcked = max(p.maxAcked, e.Offset)
+}
+
+// mayRepeatDeletedBatch reports whether an acknowledgement may come from the producer state of a batch that was never committed.
+// For example, a deposed leader appends the batch at offset 0, and the new leader commits another one there. Retention then deletes
+// offset 0 with its leader epoch, so the old leader's next fetch shows no divergence (LeaderEpochFileCache.endOffsetFor). When that
+// broker leads again, it takes a retry for a duplicate and returns offset 0.
+func (c *checker) mayRepeatDeletedBatch(p *part, o *op, e *history.Event) bool {
+	return o.idem && o.attempts > 1 && c.mayHaveMoved(p) && c.mayBeDeleted(p, e.Offset, o, e.At)
 }
 
 // deposed reports whether a leader of that epoch had a log whose records at the offset were removed by
