@@ -15,6 +15,64 @@ import (
 	"trial/internal/input"
 )
 
+// JUnitSuite is the only suite of a JUnit XML file. Add keeps its counts.
+type JUnitSuite struct {
+	Name     string      `xml:"name,attr"`
+	Tests    int         `xml:"tests,attr"`
+	Failures int         `xml:"failures,attr"`
+	Errors   int         `xml:"errors,attr"`
+	Skipped  int         `xml:"skipped,attr"`
+	Time     string      `xml:"time,attr"`
+	Cases    []JUnitCase `xml:"testcase"`
+	Out      string      `xml:"system-out,omitempty"`
+}
+
+// JUnitCase is a test case. It has passed unless it has a problem.
+type JUnitCase struct {
+	Name    string        `xml:"name,attr"`
+	Class   string        `xml:"classname,attr"`
+	Failure *JUnitProblem `xml:"failure"`
+	Error   *JUnitProblem `xml:"error"`
+	Skipped *JUnitProblem `xml:"skipped"`
+}
+
+// JUnitProblem says why a case has not passed.
+type JUnitProblem struct {
+	Message string `xml:"message,attr"`
+	Text    string `xml:",chardata"`
+}
+
+// NewJUnitProblem escapes the control characters in a message and its details.
+func NewJUnitProblem(message, text string) *JUnitProblem {
+	return &JUnitProblem{escape.Text(message), escape.Text(text)}
+}
+
+// Add appends and counts a case. Its class is the name of the suite.
+func (s *JUnitSuite) Add(c JUnitCase) {
+	c.Class = s.Name
+	s.Cases, s.Tests = append(s.Cases, c), s.Tests+1
+	switch {
+	case c.Failure != nil:
+		s.Failures++
+	case c.Error != nil:
+		s.Errors++
+	case c.Skipped != nil:
+		s.Skipped++
+	}
+}
+
+// Write writes the XML document.
+func (s *JUnitSuite) Write(w io.Writer) error {
+	text, err := xml.MarshalIndent(struct {
+		XMLName xml.Name    `xml:"testsuites"`
+		Suite   *JUnitSuite `xml:"testsuite"`
+	}{Suite: s}, "", "  ")
+	if err == nil {
+		_, err = fmt.Fprintf(w, "%s%s\n", xml.Header, text)
+	}
+	return err
+}
+
 // JUnitFile is the file of --junit. From the start of a command it is valid XML, and never the
 // result of an earlier run.
 type JUnitFile struct {
@@ -60,16 +118,12 @@ func (j *JUnitFile) Write(result func(io.Writer) error) error {
 }
 
 func junitError(cmd *cobra.Command, why string) []byte {
-	var message bytes.Buffer
-	_ = xml.EscapeText(&message, []byte(escape.Text(why))) // a buffer does not fail
-	return fmt.Appendf(nil, `%s<testsuites>
-  <testsuite name="%[2]s" tests="1" failures="0" errors="1" skipped="0" time="0">
-    <testcase name="the command has a result" classname="%[2]s">
-      <error message="%[2]s has no result: %[3]s"></error>
-    </testcase>
-  </testsuite>
-</testsuites>
-`, xml.Header, cmd.CommandPath(), &message)
+	name := cmd.CommandPath()
+	suite := JUnitSuite{Name: name, Time: "0"}
+	suite.Add(JUnitCase{Name: "the command has a result", Error: NewJUnitProblem(name+" has no result: "+why, "")})
+	var b bytes.Buffer
+	_ = suite.Write(&b) // a buffer does not fail
+	return b.Bytes()
 }
 
 // replaceable is false for a pipe or a terminal, such as /dev/stdout, which must get only one document.

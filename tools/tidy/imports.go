@@ -184,7 +184,7 @@ var ImportRules = []ImportRule{
 		Why: "the one place where Kafka meets the real host"},
 	{Of: []string{"host/clients"}, May: []string{"client/ask", "internal/textfile", "host", "host/internal/tlsconf", "internal/configfile", "internal/wire", "client", "client/workload", "checks/history", "engine", "engine/kafka/sasl", "clock"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it talks to any broker by wire; of the engine it uses only the parser of JAAS"},
-	{Of: []string{"cmd/simrun/internal/check"}, May: []string{"client/ask", "internal/textfile", "internal/input", "host/clients", "client", "client/workload", "checks", "checks/history", "checks/all", "clock", "internal/report", "internal/report/timeline", "internal/escape", "internal/phrase", "internal/xslices"},
+	{Of: []string{"cmd/simrun/internal/check"}, May: []string{"client/ask", "internal/textfile", "internal/input", "host/clients", "client", "client/workload", "checks", "checks/history", "checks/all", "clock", "internal/report", "internal/report/timeline", "internal/cli", "internal/phrase", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it knows a cluster only by its responses"},
 	{Of: []string{"cmd/simrun/internal/bench"}, May: []string{"client/ask", "internal/input", "host/clients", "client", "checks/history", "clock", "engine", "internal/amount", "internal/freeport", "internal/kafkadist", "internal/phrase", "internal/record", "internal/textfile"},
 		Third: []string{"github.com/twmb/franz-go/pkg/kmsg", "github.com/HdrHistogram", "golang.org/x/sys/unix"}, Why: "every broker is another process, Trial's own too"},

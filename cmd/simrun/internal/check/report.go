@@ -1,12 +1,12 @@
 package check
 
 import (
-	"encoding/xml"
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
 
-	"trial/internal/escape"
+	"trial/internal/cli"
 	"trial/internal/phrase"
 	"trial/internal/report"
 	"trial/internal/xslices"
@@ -115,41 +115,16 @@ func (r *Report) Text() string {
 
 // WriteJUnit writes the report as JUnit XML: a case for the verdict, and a skipped one for each part that was left out.
 func (r *Report) WriteJUnit(w io.Writer) error {
-	const name = "simrun check"
-	type problem struct {
-		XMLName xml.Name
-		Message string `xml:"message,attr"`
-		Text    string `xml:",chardata"`
-	}
-	type testcase struct {
-		Name    string `xml:"name,attr"`
-		Class   string `xml:"classname,attr"`
-		Problem *problem
-	}
-	suite := struct {
-		Name     string     `xml:"name,attr"`
-		Tests    int        `xml:"tests,attr"`
-		Failures int        `xml:"failures,attr"`
-		Errors   int        `xml:"errors,attr"`
-		Skipped  int        `xml:"skipped,attr"`
-		Time     float64    `xml:"time,attr"`
-		Cases    []testcase `xml:"testcase"`
-	}{Name: name, Tests: 1 + len(r.LeftOut), Skipped: len(r.LeftOut), Time: r.Seconds, Cases: []testcase{{Name: "the guarantees of Kafka", Class: name}}}
-	found := &problem{Message: escape.Text(r.Headline()), Text: escape.Text(r.Text())}
-	if r.Verdict == None {
-		found.XMLName.Local, suite.Cases[0].Problem, suite.Errors = "error", found, 1
+	suite := cli.JUnitSuite{Name: "simrun check", Time: strconv.FormatFloat(r.Seconds, 'g', -1, 64)}
+	c := cli.JUnitCase{Name: "the guarantees of Kafka"}
+	if found := cli.NewJUnitProblem(r.Headline(), r.Text()); r.Verdict == None {
+		c.Error = found
 	} else if r.Verdict != Pass {
-		found.XMLName.Local, suite.Cases[0].Problem, suite.Failures = "failure", found, 1
+		c.Failure = found
 	}
+	suite.Add(c)
 	for _, l := range r.LeftOut {
-		suite.Cases = append(suite.Cases, testcase{l.What, name, &problem{XMLName: xml.Name{Local: "skipped"}, Message: escape.Text(l.Why)}})
+		suite.Add(cli.JUnitCase{Name: l.What, Skipped: cli.NewJUnitProblem(l.Why, "")})
 	}
-	text, err := xml.MarshalIndent(struct {
-		XMLName xml.Name `xml:"testsuites"`
-		Suite   any      `xml:"testsuite"`
-	}{Suite: suite}, "", "  ")
-	if err == nil {
-		_, err = fmt.Fprintf(w, "%s%s\n", xml.Header, text)
-	}
-	return err
+	return suite.Write(w)
 }
