@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -124,9 +125,7 @@ func (c *caller) close() {
 
 func httpRequest(target *url.URL, own http.Header) []byte {
 	q := http.Request{Method: http.MethodGet, URL: target, Host: own.Get("Host"), Close: true, Header: http.Header{"User-Agent": {"kube-probe/1.34"}, "Accept": {"*/*"}}}
-	for name, values := range own {
-		q.Header[name] = values
-	}
+	maps.Copy(q.Header, own)
 	var b bytes.Buffer
 	_ = q.Write(&b) // a buffer does not fail
 	return b.Bytes()

@@ -2,6 +2,7 @@ package program
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"syscall"
@@ -102,9 +103,7 @@ func (m *Machine) File(name string) string { return m.computer.file(name) }
 func (m *Machine) files() map[string][]byte {
 	files := map[string][]byte{CAFile: m.w.authority.PEM(), javaFlagsFile: []byte(m.javaFlags())}
 	m.addAgentFiles(files)
-	for name, content := range m.Release().Files {
-		files[name] = content
-	}
+	maps.Copy(files, m.Release().Files)
 	m.addDebuggerFiles(files)
 	return files
 }

@@ -305,7 +305,7 @@ func (k *Consumer) Delivered(n int) Condition {
 // HasAllOf holds once the consumer has received every record that was acknowledged to p.
 func (k *Consumer) HasAllOf(p *Producer) Condition {
 	seen, next := received{}, 0
-	missing := func() (n int) {
+	missing := func() int {
 		rs := k.k.Records()
 		if next > len(rs) { // the consumer was restarted
 			clear(seen)
@@ -314,12 +314,7 @@ func (k *Consumer) HasAllOf(p *Producer) Condition {
 		for ; next < len(rs); next++ {
 			seen.add(&rs[next])
 		}
-		for _, s := range p.sent {
-			if s.Acked() && !seen.has(s.s) {
-				n++
-			}
-		}
-		return n
+		return xslices.Count(p.sent, func(s *Sent) bool { return s.Acked() && !seen.has(s.s) })
 	}
 	return Condition{
 		what:  fmt.Sprintf("all acknowledged records of %s delivered to %s", p.p.Name(), k.k.Name()),

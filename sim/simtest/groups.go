@@ -10,6 +10,7 @@ import (
 	"trial/client"
 	"trial/clock"
 	"trial/internal/service/promise"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
@@ -286,12 +287,8 @@ func missingOf(p Sender, news func(got func(*cluster.Record))) func() int {
 		if !changed {
 			return n
 		}
-		acks, n = p.acks(), 0
-		for _, s := range p.written() {
-			if !seen.has(s.s) {
-				n++
-			}
-		}
+		acks = p.acks()
+		n = xslices.Count(p.written(), func(s *Sent) bool { return !seen.has(s.s) })
 		return n
 	}
 }

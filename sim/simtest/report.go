@@ -195,13 +195,7 @@ func (r *runner) traced(a attempt, files artifacts) (outcome, error) {
 
 // struck returns the faults of the report, without the lines that end faults.
 func (o *outcome) struck() promise.Faults {
-	var out promise.Faults
-	for _, e := range o.script.story {
-		if e.Own >= 0 {
-			out = append(out, e)
-		}
-	}
-	return out
+	return xslices.Filter(o.script.story, func(e promise.Fault) bool { return e.Own >= 0 })
 }
 
 // faults counts and lists the faults of a failure. used is shrinking.runs.

@@ -10,6 +10,7 @@ import (
 	"trial/checks/history"
 	"trial/client"
 	"trial/internal/wiretap"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
@@ -215,13 +216,10 @@ func (t *TransactionalProducer) Committed() []*Sent {
 }
 
 func (t *TransactionalProducer) written() []*Sent {
-	var out []*Sent
-	for _, s := range t.p.sent {
-		if _, ok := t.p.ackedAt(s); ok {
-			out = append(out, s)
-		}
-	}
-	return out
+	return xslices.Filter(t.p.sent, func(s *Sent) bool {
+		_, ok := t.p.ackedAt(s)
+		return ok
+	})
 }
 
 func (t *TransactionalProducer) name() string { return t.t.Name() }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/internal/input"
+	"trial/internal/xslices"
 	"trial/try/internal/report"
 )
 
@@ -91,9 +92,7 @@ func withVariables(saved, given []string) []string {
 				all[i] = x
 			}
 		}
-		if !slices.Contains(all, x) {
-			all = append(all, x)
-		}
+		all = xslices.AppendNew(all, x)
 	}
 	return all
 }

@@ -3,6 +3,7 @@ package baseline
 import (
 	"trial/internal/service/promise"
 	"trial/internal/verdict"
+	"trial/internal/xslices"
 )
 
 // Incomplete is the kind of an entry that accepts a shortfall.
@@ -15,10 +16,5 @@ func OfShortfall(trial string, s verdict.Shortfall) Entry {
 
 // Excusing returns the entry that accepts a shortfall, or nil.
 func (l List) Excusing(s verdict.Shortfall) *Entry {
-	for _, e := range l.Accepted() {
-		if e.Kind == Incomplete && e.Subject == s.Subject {
-			return &e
-		}
-	}
-	return nil
+	return xslices.Find(l.Accepted(), func(e *Entry) bool { return e.Kind == Incomplete && e.Subject == s.Subject })
 }

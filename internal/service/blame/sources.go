@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"trial/internal/program"
+	"trial/internal/xslices"
 )
 
 // File is a text of the user.
@@ -99,9 +100,7 @@ func (b *Behaviour) search(files []File, loaded bool) (lines []Place, prevented 
 			wrong = open
 		}
 		for _, p := range wrong {
-			if !slices.Contains(lines, p) {
-				lines = append(lines, p)
-			}
+			lines = xslices.AppendNew(lines, p)
 		}
 	}
 	return lines, prevented

@@ -10,6 +10,7 @@ import (
 	"trial/internal/service/blame"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
+	"trial/internal/xslices"
 )
 
 // Handle leads to the code of a program in a run. A bubble.Program embeds one. It exports nothing, so it adds nothing to that API.
@@ -33,14 +34,9 @@ func (h Handle) handle() Handle { return h }
 type Holder interface{ handle() Handle }
 
 // CrashesInStops returns the defects with which a program has ended after its stop signal. The world must stand still.
-func CrashesInStops(p Holder) (list []exits.Exit) {
+func CrashesInStops(p Holder) []exits.Exit {
 	h := p.handle()
-	for _, e := range h.world.Endings {
-		if e.Service == h.service.Name && e.Stopping && e.Counts() {
-			list = append(list, e)
-		}
-	}
-	return list
+	return xslices.Filter(h.world.Endings, func(e exits.Exit) bool { return e.Service == h.service.Name && e.Stopping && e.Counts() })
 }
 
 // Explain returns the lines of a report about the code of a program, and corrects the cause of the failure by them.

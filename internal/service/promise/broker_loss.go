@@ -266,12 +266,9 @@ const mostLosses = 3
 
 // allowedAt returns the decision of an election at this time to allow the loss of a committed record, or nil.
 func (s *recordStory) allowedAt(at time.Duration, r Record) *checks.Loss {
-	for i := range s.losses {
-		if l := &s.losses[i]; time.Duration(l.At) == at && l.Offset <= r.Offset && r.Offset < l.Committed && l.Name == fmt.Sprintf("%s-%d", r.Topic, r.Partition) {
-			return l
-		}
-	}
-	return nil
+	return xslices.Find(s.losses, func(l *checks.Loss) bool {
+		return time.Duration(l.At) == at && l.Offset <= r.Offset && r.Offset < l.Committed && l.Name == fmt.Sprintf("%s-%d", r.Topic, r.Partition)
+	})
 }
 
 // writer returns the broker that appended a record, and when it had become leader. It may not have known that another

@@ -129,7 +129,7 @@ func (s *recordStory) isBeside(x Record) bool {
 		return false
 	}
 	if s.focus.beside == nil {
-		first, beside := s.firstEffects(), map[string]bool{}
+		first, beside := firstEffects(s.effects), map[string]bool{}
 		for _, r := range s.check.Records {
 			if id, _ := foreignID(r, s.check.record); id != "" && (first[id].ID != "" || slices.ContainsFunc(s.outputs(id), Record.acked)) {
 				for _, y := range s.all {

@@ -202,7 +202,7 @@ func (s *recordStory) follow(r Record) (last Record, stopped bool) {
 
 // source returns the topic whose records cause the effects for the records of a topic; "" if no effect shows it.
 func (s *recordStory) source(topic string) string {
-	first := s.firstEffects()
+	first := firstEffects(s.effects)
 	for _, r := range s.records {
 		if x, has := first[r.ID()]; has && r.Topic == topic {
 			if got := cause(s.reaching(r, x), x, nil); got != nil {

@@ -185,11 +185,6 @@ func (s *Story) AddFact(code Code, format string, args ...any) {
 	s.Facts = append(s.Facts, s.remark(code, format, args...))
 }
 
-// AddDoubt adds to Doubts, with a code for JSON.
-func (s *Story) AddDoubt(code Code, text string) {
-	s.Doubts = append(s.Doubts, s.remark(code, "%s", text))
-}
-
 // remark notes the code of a fact or a doubt, and returns its text. Copies of the story keep their codes.
 func (s *Story) remark(code Code, format string, args ...any) string {
 	text, codes := fmt.Sprintf(format, args...), map[string]Code{}

@@ -129,8 +129,7 @@ func (s *recordStory) unanswered(r Record) {
 		return
 	}
 	if server != "" {
-		s.hit(server, r.sent.at, forever)
-		s.crashed(server, r.sent.at, forever)
+		s.hitOrCrashed(server, r.sent.at, forever)
 	}
 	answer := func(x Record) (release, bool) { return release{x.sent.broker, x.sent.answered, x.sent.answered}, true }
 	own, _ := answer(r)

@@ -39,11 +39,8 @@ func (w *Witness) group(at time.Duration, fact engine.Fact) {
 	w.groups[id], w.lastMove = next, at
 }
 
-func memberIDs(members []view.GroupMember) (ids []string) {
-	for _, m := range members {
-		ids = append(ids, m.ID)
-	}
-	return ids
+func memberIDs(members []view.GroupMember) []string {
+	return xslices.Map(members, func(m view.GroupMember) string { return m.ID })
 }
 
 // Heartbeats is a time in which each member sends at least one heartbeat, with the defaults of all clients.

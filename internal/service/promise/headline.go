@@ -90,7 +90,7 @@ func (s *recordStory) stillWaiting(f *Failure) Records {
 	if f.Kind != Lost || s.group == "" || s.trail.Record.Topic != b.record.Topic || s.shares() || len(s.w.deletions) > 0 {
 		return nil
 	}
-	commitOf, done, reached := s.commitsOf(b.record.Topic), s.firstEffects(), map[int]int64{}
+	commitOf, done, reached := s.commitsOf(b.record.Topic), firstEffects(s.effects), map[int]int64{}
 	for _, r := range b.Records {
 		if _, has := done[r.ID()]; has && r.Topic == b.record.Topic {
 			reached[r.Partition] = max(reached[r.Partition], r.Offset)

@@ -100,8 +100,7 @@ func (e *ClientEvent) release() release {
 // kept tells what has happened to the last machine that got a record, which no commit has passed since.
 func (s *recordStory) kept(r Record, got *ClientEvent) {
 	s.trail.Kept = true
-	s.hit(got.Machine, got.At, forever)
-	s.crashed(got.Machine, got.At, forever)
+	s.hitOrCrashed(got.Machine, got.At, forever)
 	s.revoked(got.Machine, got.At, forever)
 	s.thrownOut(got.Machine, got.At, forever)
 	if s.group != "" {
@@ -121,8 +120,7 @@ func (s *recordStory) passed(r Record, got, commit *ClientEvent) {
 	if next != nil {
 		end = next.At
 	}
-	s.hit(commit.Machine, got.At, end)
-	s.crashed(commit.Machine, got.At, end)
+	s.hitOrCrashed(commit.Machine, got.At, end)
 	did, d := fmt.Sprintf("%s committed offset %d", commit.Machine, commit.Offset), EvCommitted.of(commit)
 	isStored := slices.ContainsFunc(s.statementsWith(id), func(x *wiretap.Statement) bool { return x.Took() && x.Txn.Ended <= own.at })
 	if commit.Done == 0 && (next == nil || next.Offset < commit.Offset) {
@@ -182,9 +180,9 @@ func (s *recordStory) undelivered(r Record, commit *ClientEvent) {
 }
 
 // firstEffects returns the first effect for each id.
-func (s *recordStory) firstEffects() map[string]Effect {
+func firstEffects(effects []Effect) map[string]Effect {
 	first := map[string]Effect{}
-	for _, x := range slices.Backward(s.effects) {
+	for _, x := range slices.Backward(effects) {
 		first[x.ID] = x
 	}
 	return first
@@ -233,7 +231,7 @@ func (s *recordStory) covered(r Record, commit *ClientEvent) Records {
 // doneAt says whether the later records that a commit has passed had their effects at a time, and uses a verb for that. It tells a commit
 // before all work from one that skips unfinished records.
 func (s *recordStory) doneAt(r Record, commit *ClientEvent, at time.Duration, verb string) string {
-	all, first := s.covered(r, commit), s.firstEffects()
+	all, first := s.covered(r, commit), firstEffects(s.effects)
 	if len(all) <= 1 || s.check.Untimed && at != forever {
 		return ""
 	}
@@ -252,8 +250,7 @@ func (s *recordStory) unread(r Record) {
 	s.tell(owner.At, EvAssigned.of(owner), "%s was the last member to be assigned partition %s-%d", owner.Machine, r.Topic, r.Partition)
 	s.latest().aside = true
 	s.work, s.trail.Kept = work{owner.Machine, max(owner.At, r.At-recently), forever}, true
-	s.hit(owner.Machine, max(owner.At, r.At-recently), forever)
-	s.crashed(owner.Machine, max(owner.At, r.At-recently), forever)
+	s.hitOrCrashed(owner.Machine, max(owner.At, r.At-recently), forever)
 	s.thrownOut(owner.Machine, owner.At, forever)
 	s.standsStill(owner.Machine, r.At)
 	if g := s.w.groups[s.group]; g.rebalancing > 0 && len(g.members) > 0 {

@@ -45,10 +45,7 @@ func longestOfWorkers(waits map[worker][]wait) (longest time.Duration) {
 // EffectWait returns the longest time for which the oldest record of a replica has waited for its first effect. A record without
 // one does not count.
 func EffectWait(records Records, effects []Effect) time.Duration {
-	first, waits := map[string]Effect{}, map[worker][]wait{}
-	for _, x := range slices.Backward(effects) {
-		first[x.ID] = x
-	}
+	first, waits := firstEffects(effects), map[worker][]wait{}
 	for _, r := range records {
 		if x, has := first[r.ID()]; has {
 			by := cmp.Or(worker{machine: x.Machine}, worker{in: r.partition()})

@@ -94,15 +94,11 @@ func addClients(rec *recording.Recording, tap *wiretap.Tap) {
 
 // effects returns the effects of all services, with the records that caused them.
 func (p *Page) effects() (out []timeline.TestEffect) {
-	byValue, readers := map[string]Record{}, map[string][]*ClientEvent{}
+	byValue, readers := map[string]Record{}, p.Witness.deliveries()
 	for _, r := range slices.Backward(p.Sent) {
 		if first, known := byValue[r.Value]; !known || first.sent.id != r.sent.id || r.Offset >= 0 {
 			byValue[r.Value] = r
 		}
-	}
-	for _, e := range p.Witness.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Delivered }) {
-		place := Record{Topic: e.in.Topic, Partition: e.in.Number, Offset: e.Offset}.place()
-		readers[place] = append(readers[place], e)
 	}
 	for _, e := range p.Logs {
 		causes, wrong := byValue, []Effect(nil)
@@ -118,7 +114,7 @@ func (p *Page) effects() (out []timeline.TestEffect) {
 			if r.sent != nil {
 				shown.Record = r.sent.id
 			}
-			for _, got := range readers[r.place()] { // with plain go test, effects do not name their machine
+			for _, got := range readers[placeOf(r)] { // with plain go test, effects do not name their machine
 				if x.Machine == "" && got.At <= x.At {
 					shown.Machine = got.Machine
 				}

@@ -104,12 +104,7 @@ func withoutRepeats(effects []Effect) []Effect {
 		end     int
 		mention bool
 	}
-	seen := map[reached]bool{}
-	return xslices.Filter(effects, func(x Effect) bool {
-		key := reached{x.ID, x.End, x.Mention}
-		defer func() { seen[key] = true }()
-		return !seen[key]
-	})
+	return distinct(effects, func(x Effect) reached { return reached{x.ID, x.End, x.Mention} })
 }
 
 // lacksPart reports whether the failure is about a record that lacks some of its outputs.

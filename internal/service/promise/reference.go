@@ -199,10 +199,10 @@ func (c *outputComparer) weigh(short Records, varying map[Output]bool) {
 	}
 }
 
-// distinct returns one output for each key.
-func distinct(outputs []Output, key outputKey) []Output {
-	seen := map[Output]bool{}
-	return xslices.Filter(outputs, func(x Output) bool {
+// distinct returns the first element for each key.
+func distinct[T any, K comparable](list []T, key func(T) K) []T {
+	seen := map[K]bool{}
+	return xslices.Filter(list, func(x T) bool {
 		k := key(x)
 		defer func() { seen[k] = true }()
 		return !seen[k]

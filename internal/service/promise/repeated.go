@@ -40,8 +40,7 @@ func (s *recordStory) repeated(b *Check) {
 		s.unrelated(b.record, second)
 	}
 	if first.Machine != "" {
-		s.hit(first.Machine, first.At, second.At)
-		s.crashed(first.Machine, first.At, second.At)
+		s.hitOrCrashed(first.Machine, first.At, second.At)
 	}
 	for _, f := range s.faults { // a pause may have made the second machine a zombie before the record existed
 		if at := time.Duration(f.At); second.Machine != "" && f.Action() == faults.Pause && at < first.At && s.lastsUntil(f, first.At) {
@@ -234,8 +233,7 @@ func (s *recordStory) twice(r Record, all []*delivery, first, second Effect) (fo
 		}
 		s.receipt(again.ClientEvent, true)
 		found = s.uncommitted(got.record, got.ClientEvent, again.ClientEvent)
-		s.hit(got.Machine, got.At, again.At)
-		s.crashed(got.Machine, got.At, again.At)
+		s.hitOrCrashed(got.Machine, got.At, again.At)
 		s.thrownOut(got.Machine, got.At, again.At)
 	}
 	if got.Machine == again.Machine && first.At > again.At && !s.check.Untimed { // both effects may be of the second delivery

@@ -156,8 +156,7 @@ func (s *recordStory) nearFault(got *delivery, word string) {
 	if attempts := s.outputs(r.ID()); len(attempts) > 0 {
 		s.attempts(attempts)
 	}
-	s.hit(got.Machine, got.At, s.work.to)
-	s.crashed(got.Machine, got.At, s.work.to)
+	s.hitOrCrashed(got.Machine, got.At, s.work.to)
 }
 
 // overlap tells two updates of a database that have begun with the same values.

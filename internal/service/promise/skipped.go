@@ -65,14 +65,12 @@ func (s *recordStory) skippedLater(r Record, got, commit *ClientEvent) bool {
 	if !isReset { // the service keeps its position elsewhere, so the rest of the story tells what it has stored
 		s.jump = reasonf(whyRestartedPast, "%s stopped at %s before it had processed the record, and %s then started at offset %d, which was never committed to Kafka",
 			got.Machine, When(ended), began.Machine, began.Offset)
-		s.hit(got.Machine, ended, ended)
-		s.crashed(got.Machine, ended, ended)
+		s.hitOrCrashed(got.Machine, ended, ended)
 		s.tell(began.At, EvPositioned.of(began), "%s started reading at offset %d", began.Machine, began.Offset)
 		return false
 	}
 	s.trail.skipped, s.newlyExplained, s.work.to = true, true, ended
-	s.hit(got.Machine, got.At, ended)
-	s.crashed(got.Machine, got.At, ended)
+	s.hitOrCrashed(got.Machine, got.At, ended)
 	s.jumped(began)
 	return true
 }

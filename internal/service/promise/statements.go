@@ -195,8 +195,7 @@ func (s *recordStory) stored(id string) bool {
 	}
 	last := all[len(all)-1]
 	s.work = work{last.Machine, last.Sent, min(last.Sent+recently, s.firstEnd(last.Machine, last.Sent))}
-	s.hit(last.Machine, last.Sent, s.work.to)
-	s.crashed(last.Machine, last.Sent, s.work.to)
+	s.hitOrCrashed(last.Machine, last.Sent, s.work.to)
 	if s.check.Output != "" && !slices.ContainsFunc(all, func(x *wiretap.Statement) bool { return HasID(id, x.Values...) }) {
 		for _, x := range all {
 			s.readers(x)

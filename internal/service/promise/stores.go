@@ -51,8 +51,7 @@ func (s *recordStory) doubtStores(r Record) {
 // endedStores tells the faults of the stores since a time, and returns the machines whose programs have ended.
 func (s *recordStory) endedStores(from time.Duration) (ended []string) {
 	for _, machine := range s.check.Stores {
-		s.hit(machine, from, forever)
-		s.crashed(machine, from, forever)
+		s.hitOrCrashed(machine, from, forever)
 		if s.firstEnd(machine, from) != forever {
 			ended = append(ended, machine)
 		}

@@ -356,8 +356,7 @@ func (s *recordStory) earlier(all []*ClientEvent) {
 		}
 		s.receipt(got, i > 0)
 		until := all[i+1].At
-		s.hit(got.Machine, got.At, until)
-		s.crashed(got.Machine, got.At, until)
+		s.hitOrCrashed(got.Machine, got.At, until)
 		s.thrownOut(got.Machine, got.At, until)
 		s.wrote(got.Machine, got.At, min(until, s.firstEnd(got.Machine, got.At)))
 	}

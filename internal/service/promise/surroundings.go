@@ -71,8 +71,8 @@ func (s *recordStory) surroundings() {
 const lingering = time.Minute
 
 // during tells the faults of a machine that were in progress between two times. Without one, it tells the latest fault whose
-// effect may have lasted. It returns false if there is none.
-func (s *recordStory) during(machine string, from, to time.Duration) bool {
+// effect may have lasted.
+func (s *recordStory) during(machine string, from, to time.Duration) {
 	for _, since := range []time.Duration{from, from - lingering} {
 		told := 0
 		for _, f := range slices.Backward(s.faults) {
@@ -82,10 +82,9 @@ func (s *recordStory) during(machine string, from, to time.Duration) bool {
 			}
 		}
 		if told > 0 {
-			return true
+			return
 		}
 	}
-	return false
 }
 
 // lastsUntil reports whether a fault has not ended before a time.
@@ -94,13 +93,18 @@ func (s *recordStory) lastsUntil(f Fault, until time.Duration) bool {
 	return at >= until || slices.ContainsFunc(s.w.spans, func(x span) bool { return x.from == at && x.to >= until })
 }
 
-// crashed tells the first end of a machine's program between two times that no fault has caused. It returns false without one.
-func (s *recordStory) crashed(machine string, from, to time.Duration) bool {
+// crashed tells the first end of a machine's program between two times that no fault has caused.
+func (s *recordStory) crashed(machine string, from, to time.Duration) {
 	i := slices.IndexFunc(s.check.Crashes, func(c Crash) bool { return c.Machine == machine && from <= c.At && c.At <= to })
 	if i >= 0 {
 		s.exited(s.check.Crashes[i])
 	}
-	return i >= 0
+}
+
+// hitOrCrashed tells the faults of a machine between two times, and its first crash.
+func (s *recordStory) hitOrCrashed(machine string, from, to time.Duration) {
+	s.hit(machine, from, to)
+	s.crashed(machine, from, to)
 }
 
 func (s *recordStory) exited(c Crash) {

@@ -224,7 +224,7 @@ func (s *recordStory) completeTrail() Trail {
 	if t.Lost && (t.Release != nil || t.Kept) {
 		s.blameLastWrite()
 	}
-	first := s.firstEffects()
+	first := firstEffects(s.effects)
 	t.Finished = func(topic string, partition int, offset int64) bool {
 		return slices.ContainsFunc(b.Records, func(r Record) bool {
 			return r.Topic == topic && r.Partition == partition && r.Offset == offset && first[r.ID()].ID != ""
@@ -237,20 +237,11 @@ func (s *recordStory) completeTrail() Trail {
 
 // withRedeliveries sets Healthy.Again.
 func (w *Witness) withRedeliveries(list []Healthy) []Healthy {
-	type position struct {
-		topic     string
-		partition int
-		offset    int64
-	}
-	times := map[position][]time.Duration{}
-	for _, e := range w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Delivered }) {
-		p := position{e.in.Topic, e.in.Number, e.Offset}
-		times[p] = append(times[p], e.At)
-	}
+	deliveries := w.deliveries()
 	for i, h := range list {
-		all := times[position{h.Record.Topic, h.Record.Partition, h.Record.Offset}]
-		if k := slices.IndexFunc(all, func(at time.Duration) bool { return at > h.Finished }); k > 0 {
-			list[i].Again = all[k]
+		all := deliveries[placeOf(h.Record)]
+		if k := slices.IndexFunc(all, func(e *ClientEvent) bool { return e.At > h.Finished }); k > 0 {
+			list[i].Again = all[k].At
 		}
 	}
 	return list

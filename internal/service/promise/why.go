@@ -85,8 +85,7 @@ func (s *recordStory) conclude(f *Failure) {
 		f.onlySend = all[0].sent.batch
 	}
 	if t := &s.trail; f.Loss == CommittedEarly && t.Ended > 0 {
-		s.hit(t.Machine, t.Ended, t.Ended)
-		s.crashed(t.Machine, t.Ended, t.Ended)
+		s.hitOrCrashed(t.Machine, t.Ended, t.Ended)
 	}
 	decided := s.decidedAt() + time.Second
 	for i, e := range s.lines {

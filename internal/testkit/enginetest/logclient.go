@@ -71,12 +71,9 @@ func (c *LogClient) Closed(engine.ConnID, error) {
 // Done reports whether the file has the requested length, as far as the client knows.
 func (c *LogClient) Done() bool { return c.Until > 0 && c.End >= c.Until }
 
-func (c *LogClient) ask(kind byte, numbers ...uint64) {
+func (c *LogClient) ask(kind byte) {
 	b := c.h.Buf(32)
 	b.B = append(b.B, kind)
-	for _, n := range numbers {
-		b.B = binary.BigEndian.AppendUint64(b.B, n)
-	}
 	c.send(b)
 }
 
