@@ -14,7 +14,7 @@ func TestTheHelpGroupsCommandsByTask(t *testing.T) {
 		last = strings.Split(m[1], ", ")
 		first, all = append(first, last[0]), append(all, last...)
 	}
-	if want := []string{"try", "matrix", "serve", "run", "explain", "story", "version"}; !slices.Equal(first, want) {
+	if want := []string{"run", "try", "matrix", "serve", "explain", "story", "version"}; !slices.Equal(first, want) {
 		t.Errorf("the groups begin with %q, want %q", first, want)
 	}
 	if want := []string{"version", "help", "completion"}; !slices.Equal(last, want) {
@@ -27,14 +27,14 @@ func TestTheHelpGroupsCommandsByTask(t *testing.T) {
 	}
 }
 
-func TestTheHelpFitsOneScreenAndBeginsWithTry(t *testing.T) {
+func TestTheHelpFitsOneScreenAndBeginsWithTheSimulator(t *testing.T) {
 	for _, arg := range []string{"--help", "-h", "help"} {
 		code, help, _ := simrun(t, arg)
 		if lines := strings.Count(help, "\n"); code != 0 || lines >= 24 || strings.Contains(help, "--seeds") {
 			t.Errorf("%s: status %d and %d lines; want room for a prompt in 24 lines, and no flags of run:\n%s", arg, code, lines, help)
 		}
-		if !regexp.MustCompile(`\n  simrun try --in .*\n\nMain commands:\n  try `).MatchString(help) {
-			t.Errorf("%s does not begin with try:\n%s", arg, help)
+		if !regexp.MustCompile(`^.*cluster simulator.*\n.*\n  simrun run\n  simrun try --in .*\n\nMain commands:\n  run `).MatchString(help) {
+			t.Errorf("%s does not begin with the cluster simulator:\n%s", arg, help)
 		}
 	}
 }

@@ -32,10 +32,10 @@ func newRoot() *cobra.Command {
 	r := &runCommand{}
 	root := &cobra.Command{
 		Use:   "simrun",
-		Short: "Test your service and Kafka under faults",
-		Long: `Trial finds where a Kafka service or broker loses, duplicates or stalls records,
-and replays the failure. Your service runs unmodified, in any language:
-
+		Short: "A deterministic Kafka cluster simulator",
+		Long: `Trial is a deterministic Kafka cluster simulator: it injects faults, checks the
+results, and replays any failure. Test simulated clusters, or your own service:
+  simrun run
   simrun try --in orders --out invoices -- java -jar billing.jar`,
 		Args:          noArgs,
 		SilenceErrors: true,
@@ -52,10 +52,10 @@ and replays the failure. Your service runs unmodified, in any language:
 	r.flags(root)
 	root.SetFlagErrorFunc(cli.FlagError)
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), "Flags.FlagUsages ", fmt.Sprintf("Flags.FlagUsagesWrapped %d ", cli.LineWidth)))
+	addGroup(root, "Search for failures", newRun(), newHunt(), newCollect(), newScenarios())
 	addGroup(root, "Test your service", command.Try(), command.Keep(), command.Accept(), newTest(), newOverlay())
 	addGroup(root, "Check your cluster", newMatrix(), newDelivery(), newCheck(), newBench(), newSize())
 	addGroup(root, "Replace a Kafka container", newServe(), newCtl(), newWait(), newContainer())
-	addGroup(root, "Search for failures", newRun(), newHunt(), newCollect(), newScenarios())
 	addGroup(root, "Understand a failure", newExplain(), newShow(), newShrink(), newWhy(), newReplay(), newCompare())
 	addGroup(root, "Learn Kafka", newStory(), newPlay())
 	root.AddCommand(newVersion())
