@@ -5,7 +5,9 @@ export async function unpack<T>(packed: string): Promise<T> {
   const bytes = new Uint8Array(text.length);
   for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
   const unpacked = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'));
-  return JSON.parse(await new Response(unpacked).text()) as T;
+  // A direction control in a name would reorder the text around it, so it becomes a visible escape, as on the terminal.
+  const json = (await new Response(unpacked).text()).replace(/\p{Bidi_Control}/gu, (c) => '\\\\u' + c.charCodeAt(0).toString(16).padStart(4, '0'));
+  return JSON.parse(json) as T;
 }
 
 export const load = <T>(): Promise<T> => unpack(document.getElementById('data')!.textContent!);
