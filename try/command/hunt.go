@@ -54,8 +54,7 @@ func ReadHunt(f HuntFlags) (*Hunt, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, why := runner.Prepare(trial, &o)
-	if why != nil {
+	if _, why := runner.Prepare(trial, &o); why != nil {
 		return nil, input.Errorf("--try needs virtual time: %w", why)
 	}
 	return &Hunt{Trial: trial, options: o}, nil

@@ -3,6 +3,7 @@ package command
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"trial/internal/cli"
@@ -35,4 +36,27 @@ func TestOnlyAFallbackToRealTimeIsAShortfall(t *testing.T) {
 			t.Errorf("%v: %v", why, x.dropped)
 		}
 	}
+}
+
+func TestEachRefusalOfVirtualTimeHasItsReason(t *testing.T) {
+	why := errors.New("process_vm_readv is forbidden")
+	for flag, isRefused := range map[string]bool{
+		"--shard=1/2": true, "--list": true, "--for=1m": true, "--verify": true, "--debug": true, "--at=1s": true, "--situations=quick": true,
+		"--verify=false": false, "--budget=1m": false,
+	} {
+		x := &tryCommand{}
+		flags := x.command().Flags()
+		trytest.Must(0, flags.Parse([]string{flag}))
+		x.RealTime, x.trial = true, &spec.Spec{Situations: x.situations}
+		err := x.checkVirtualTime(flags, why)
+		if (err != nil) != isRefused || isRefused && !strings.Contains(err.Error(), why.Error()) {
+			t.Errorf("%s: %v", flag, err)
+		}
+	}
+}
+
+func TestAShardInRealTimeBlamesThatFlag(t *testing.T) {
+	t.Chdir(t.TempDir())
+	code, output := tryService(t, "--out,invoices,--shard=1/2,--real-time", "")
+	trytest.Expect(t, code, trytest.Unbroken(output), cli.ExitUsage, "leave out --real-time")
 }

@@ -156,13 +156,13 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	rounds, why := runner.Prepare(trial, &t.Options)
+	if err := t.checkVirtualTime(cmd.Flags(), why); err != nil {
+		return err
+	}
 	if question != nil {
 		return t.ask(ctx, cmd, *question)
 	}
 	t.noteUnusedRounds(rounds)
-	if t.RealTime && trial.ComposeFiles != nil {
-		return input.Errorf("host names from a Compose file work only in virtual time: %v", cmp.Or(why, errors.New("leave out --real-time")))
-	}
 	err = cmp.Or(t.checkOutputs(), t.checkSearch(), t.checkScope(cmd.Flags(), started))
 	if err != nil {
 		return err
@@ -184,6 +184,29 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	return t.print(cmd, rep, time.Since(begun))
 }
 
+// checkVirtualTime refuses whatever needs virtual time if the test runs in real time. why is nil if the user asked for real time.
+func (t *tryCommand) checkVirtualTime(f *pflag.FlagSet, why error) error {
+	if !t.RealTime {
+		return nil
+	}
+	why = cmp.Or(why, errors.New("leave out --real-time"))
+	flags := []string{"debug", "at", "verify"}
+	if !t.test.replayed { // a replay ignores the flags of the search
+		flags = append(flags, "shard", "list", "for")
+	}
+	for _, name := range flags {
+		if flag := f.Lookup(name); flag.Value.String() != flag.DefValue {
+			return input.Errorf("--%s needs virtual time: %v", name, why)
+		}
+	}
+	if t.trial.ComposeFiles != nil {
+		return input.Errorf("host names from a Compose file work only in virtual time: %v", why)
+	} else if err := t.trial.CheckRealTime(); err != nil {
+		return input.Errorf("%w. Virtual time is off: %v", err, why)
+	}
+	return nil
+}
+
 // noteUnusedRounds says if --rounds is not the number of rounds that the trial has.
 func (t *tryCommand) noteUnusedRounds(rounds int) {
 	if t.rounds > 0 && t.rounds != rounds && !t.test.replayed {
@@ -195,7 +218,7 @@ func (t *tryCommand) noteUnusedRounds(rounds int) {
 func (t *tryCommand) noteFallback(why error) {
 	if why != nil && t.trial.Rounds > 0 {
 		t.dropped = append(t.dropped, verdict.Shortfall{Code: "no-virtual-time", Subject: "virtual time",
-			Text: "virtual time is unavailable on this computer, and real time finds fewer bugs; pass --real-time to accept that"})
+			Text: fmt.Sprintf("virtual time is unavailable on this computer (%v), and real time finds fewer bugs; pass --real-time to accept that", why)})
 	}
 }
 
@@ -230,11 +253,9 @@ func (t *tryCommand) showProgress(cmd *cobra.Command, rounds int) *cli.Progress 
 	return status
 }
 
-// checkSearch checks --verify, --for and --corpus. The replay of a test keeps the flags of that test, and ignores the last two.
+// checkSearch checks --for and --corpus. The replay of a test keeps the flags of that test, and ignores these two.
 func (t *tryCommand) checkSearch() error {
 	switch {
-	case t.Verify && t.RealTime:
-		return input.Errorf("--verify needs virtual time: a real-time run is not deterministic")
 	case t.test.replayed:
 	case t.For < 0:
 		return input.Errorf("--for must be above 0, as in --for 10m")

@@ -86,7 +86,9 @@ func (t *tryCommand) why(cmd *cobra.Command, args []string, futures int) error {
 	if err := t.read(ctx, cmd, args); err != nil {
 		return err
 	}
-	_, _ = runner.Prepare(t.trial, &t.Options) // Why refuses real time
+	if _, why := runner.Prepare(t.trial, &t.Options); why != nil {
+		return input.Errorf("why needs virtual time: %v", why)
+	}
 	status := cli.StartStatus(cmd.ErrOrStderr(), 0, "futures")
 	t.Progress = func(_ int, doing string) { status.Does(doing) }
 	search := why.Options{Futures: futures, Each: parallel.Each, Progress: func(runs int) { status.Set(runs, "") }, Stop: func() bool { return ctx.Err() != nil }}

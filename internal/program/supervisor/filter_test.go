@@ -85,7 +85,7 @@ var _ = addGuests(map[string]func(){
 func TestAForbiddenCallIsNamedWithTheRemedy(t *testing.T) {
 	for _, call := range []string{"ptrace", "process_vm_readv", "process_vm_writev", "seccomp", "memfd_create"} {
 		got := string(ok(self("without a call", call).Output()))
-		if !strings.Contains(got, call+" is not allowed") || !strings.Contains(got, "--cap-add SYS_PTRACE") {
+		if !strings.Contains(got, call+" is not allowed") || !strings.Contains(got, "--cap-add SYS_PTRACE") || !strings.Contains(got, "containerd 1.7") {
 			t.Errorf("without %s: %s", call, got)
 		}
 	}

@@ -67,7 +67,7 @@ type forbidden struct {
 // Error includes the remedy. Without SYS_PTRACE, Docker 20.10 refuses process_vm_readv and process_vm_writev, and older profiles
 // also ptrace. Only a custom profile refuses the other calls.
 func (e *forbidden) Error() string {
-	return e.what + " is not allowed here: " + e.err.Error() + ". Start a container with --cap-add SYS_PTRACE and the default seccomp profile"
+	return e.what + " is not allowed here: " + e.err.Error() + ". Start a container with --cap-add SYS_PTRACE and the default seccomp profile; in Kubernetes, that profile needs containerd 1.7"
 }
 
 func (e *forbidden) Unwrap() error { return e.err }
