@@ -52,6 +52,8 @@ different code or settings, and says what differs.`,
 					return usagef("these are shards of simrun try; collect them separately from hunts")
 				}
 				return shards.Print(cmd.OutOrStdout())
+			} else if err == nil && r == nil {
+				return usagef("no shard of simrun try has printed a report; were they killed, or are they still running?")
 			}
 			if err == nil && output != "" {
 				err = r.WritePlans(output)
@@ -120,6 +122,9 @@ func printCollected(out *cli.Screen, r *hunt.Report) {
 	}
 	if len(r.Unfinished) > 0 {
 		out.Say(4, "did not finish: "+strings.Join(r.Unfinished, ", "))
+	}
+	for _, text := range r.Errors {
+		out.Say(4, text)
 	}
 	if len(r.Missing) > 0 {
 		out.Say(4, "no output from: "+strings.Join(r.Missing, ", "))

@@ -190,3 +190,66 @@ func TestOnePartDoesNotEndTheJob(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+// podLog returns both outputs of a command as kubectl logs --prefix prints them.
+func podLog(t *testing.T, line string) (log string) {
+	t.Helper()
+	_, out, errs := simrun(t, strings.Fields(line)...)
+	for text := range strings.Lines(out + errs) {
+		if !json.Valid([]byte(text)) {
+			t.Errorf("%s: not JSON: %s", line, text)
+		}
+		log += "[pod/x/simrun] " + text
+	}
+	return log
+}
+
+func TestCollectQuotesWhyAShardExited(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const (
+		hunted = `{"shard":"0/2","seed":"0x1","hash":"0x1","verdict":"pass"}` + "\n" + `{"type":"summary","shard":"0/2","runs":1}` + "\n"
+		tried  = `{"verdict":"pass","part":{"number":2,"of":2,"checksum":"1"},"roundsPassed":1}` + "\n"
+	)
+	for _, c := range []struct{ line, other, want string }{
+		{"hunt --json --shard 1/2 --try absent.yaml", hunted, "absent.yaml"},
+		{"hunt --mistyped 3 --json --shard=1/2", hunted, "--mistyped"},
+		{"hunt --json --shard=$(INDEX)/2", hunted, "$(INDEX)"},
+		{"try --json --shard 1/2 absent.yaml", tried, "absent.yaml"},
+		{"try --mistyped --json=true --shard=1/2", tried, "--mistyped"},
+		{"try --json --shard=$(INDEX)/2 absent.yaml", tried, "absent.yaml"},
+	} {
+		log := podLog(t, c.line)
+		for _, other := range []string{"", c.other} {
+			for _, format := range []string{"--json=false", "--json"} {
+				code, out, errs := simrun(t, "collect", format, fileWith(t, other+log))
+				if code != cli.ExitFail || !strings.Contains(out, c.want) {
+					t.Errorf("%s: exit %d, want %q in:\n%s%s", c.line, code, c.want, out, errs)
+				}
+			}
+		}
+	}
+}
+
+func TestTheLogOfAShardIsNoResult(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const (
+		tryLog  = `{"type":"log","command":"try","shard":"1/1","text":"3 scenarios after 10s"}` + "\n"
+		report  = `{"verdict":"pass","part":{"number":1,"of":1,"checksum":"1"},"roundsPassed":1,"situations":[{"name":"s","result":"occurred"}]}` + "\n"
+		huntLog = `{"type":"log","command":"hunt","shard":"0/1","text":"3 runs after 10s"}` + "\n"
+	)
+	for log, want := range map[string]int{tryLog + report + tryLog: cli.ExitPass, tryLog: cli.ExitUsage, huntLog: cli.ExitFail} {
+		if code, out, errs := simrun(t, "collect", fileWith(t, log)); code != want {
+			t.Errorf("%s: exit %d, want %d:\n%s%s", log, code, want, out, errs)
+		}
+	}
+}
+
+func TestOnlyShardsWithJSONLogAsJSON(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, line := range []string{"try --json", "try --shard 1/2", "try --json=false --shard 1/2", "try --json --shard 1/2 --attached", "try --json -- app --shard 1/2"} {
+		args := strings.Fields(strings.Replace(line, "try", "try --mistyped", 1))
+		if code, _, errs := simrun(t, args...); code != cli.ExitUsage || strings.HasPrefix(errs, "{") {
+			t.Errorf("%s: exit %d, %s", line, code, errs)
+		}
+	}
+}

@@ -13,6 +13,7 @@
 // include "hunt". The remaining objects have a "type":
 //
 //   - start, only with --shard: "shard" and "host".
+//   - log and error, on the standard error of a shard, also in try: "command", "shard" and "text". An error ends it.
 //   - progress, every 100 runs: "shard", "runs", "seeds" (including those of earlier hunts), "plans", "situations" (the
 //     number of coverage points), "failures" and "cpuSeconds".
 //   - failure: "kind", "rule", "reason", "known", "file", "plan", and the "runs" and "cpuSeconds" until it was found.

@@ -154,16 +154,10 @@ func (r *Report) story() overview.Story {
 // wholeEvidence returns the evidence of a concluded report, without secrets.
 func (r *Report) wholeEvidence() *overview.Evidence {
 	e := r.evidence.With(nil)
-	for i, s := range e.Stories {
-		for _, o := range r.Offers {
-			if name := r.spec.Hide(s.Rows[0]); o.Warning && (o.entry.Situation == name || slices.Contains(o.entry.Situations, name)) {
-				e.Stories[i].AddCommand("Accept", o.Accept)
-			}
-		}
-	}
 	for _, rep := range r.failures() {
 		s := rep.story()
-		html, _ := os.ReadFile(rep.Artifacts["timeline"]) // not each failure has one
+		s.Commands = slices.DeleteFunc(s.Commands, func(c overview.Labelled) bool { return c.Text != rep.Replay }) // the others need local files
+		html, _ := os.ReadFile(rep.Artifacts["timeline"])                                                          // not each failure has one
 		s.SetTimeline(html)
 		e.Stories = append(e.Stories, s)
 	}

@@ -99,7 +99,7 @@ type Offer struct {
 // commented returns the command that accepts a warning, with a comment that names it.
 func (o Offer) commented() string {
 	about := o.Mistake
-	if o.entry.Kind != "" { // the offer of a shard has no entry
+	if o.entry.Kind != "" { // the offer of an older shard has no entry
 		about = cmp.Or(o.entry.Known, strings.Join(xslices.Map(o.entry.Situations, service.Title), ", "), o.entry.Sentence())
 	}
 	return o.Accept + "  # " + strings.Join(strings.Fields(about), " ")
@@ -186,12 +186,17 @@ func (r *Report) simrun(args ...string) string {
 	return strings.TrimSuffix(r.options.Line.Command, " try") + " " + escape.ShellLine(args)
 }
 
-// writeOffers writes the files of the offers, and gives these their commands.
-func (r *Report) writeOffers() {
+// writeOffers writes the files of the offers, and gives these their commands. dir is the folder of the trial.
+func (r *Report) writeOffers(dir string) {
 	for i := range r.Offers {
 		o := &r.Offers[i]
+		if k := slices.IndexFunc(r.entries, func(e baseline.Entry) bool { return e.ID() == o.ID }); k >= 0 {
+			o.entry = r.entries[k]
+		} else if o.entry.Kind == "" { // from an older shard
+			continue
+		}
 		file := baseline.FileOf(r.options.Artifacts, o.entry)
-		err := baseline.Offer{Folder: r.spec.Dir, Entry: o.entry, Gap: r.OfferGap}.Write(file)
+		err := baseline.Offer{Folder: dir, Entry: o.entry, Gap: r.OfferGap}.Write(file)
 		if err != nil { // the other files of the run fail too, and leave a note
 			r.Offers = nil
 			return
@@ -201,7 +206,7 @@ func (r *Report) writeOffers() {
 			o.Keep = r.simrun("keep", file)
 		}
 	}
-	r.joinExitOffers()
+	r.joinExitOffers(dir)
 }
 
 // printMemory prints what a report says about its Memory.
@@ -238,7 +243,7 @@ func (r *Report) printOffers(p *printer, isShort bool) {
 }
 
 // joinExitOffers gives the exits of a service, which share a warning, one command that accepts them all.
-func (r *Report) joinExitOffers() {
+func (r *Report) joinExitOffers(dir string) {
 	for i, o := range r.Offers {
 		isAlike := func(x Offer) bool {
 			return x.Warning && x.entry.Kind == promise.Symptom(exits.NeedlessExit) && x.entry.Service == o.entry.Service
@@ -248,7 +253,7 @@ func (r *Report) joinExitOffers() {
 			continue
 		}
 		file := baseline.FileOfGroup(r.options.Artifacts, alike[0].entry)
-		all := baseline.Offer{Folder: r.spec.Dir, Gap: r.OfferGap, All: xslices.Map(alike, func(x Offer) baseline.Entry { return x.entry })}
+		all := baseline.Offer{Folder: dir, Gap: r.OfferGap, All: xslices.Map(alike, func(x Offer) baseline.Entry { return x.entry })}
 		if all.Write(file) == nil { // otherwise each keeps its own command
 			r.Offers[i].together = fmt.Sprintf("%s  # %d kinds of exits of %s", r.simrun("accept", file, baseline.ReasonPlaceholder), len(alike), o.entry.Service)
 		}

@@ -11,10 +11,12 @@ import (
 	"trial/internal/program"
 	"trial/internal/report/overview"
 	"trial/internal/service"
+	"trial/internal/service/baseline"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/internal/yamlfile"
 )
 
 // Merge returns the report of a whole trial from those of its shards, as JSON has them. problems are sentences about shards that are
@@ -92,6 +94,9 @@ func (r *Report) mergeSituations(s *Report) {
 
 func (r *Report) mergeMemory(s *Report) {
 	r.Kept, r.Reused, r.Untried, r.BudgetEnded = append(r.Kept, s.Kept...), r.Reused+s.Reused, r.Untried+s.Untried, r.BudgetEnded || s.BudgetEnded
+	var offers baseline.Offer
+	_, _ = yamlfile.Decode(s.Part.Values.Offers, &offers) // without them, the shard's own commands stay
+	r.entries, r.OfferGap = append(r.entries, offers.All...), cmp.Or(r.OfferGap, offers.Gap)
 	for _, a := range s.Accepted {
 		unseen := a
 		unseen.Runs = 0
@@ -120,7 +125,7 @@ func (r *Report) mergeWarnings(s *Report) {
 	maps.Copy(r.Harms, s.Harms)
 	maps.Copy(r.causes, s.Part.Values.Causes)
 	for _, o := range xslices.Filter(s.Offers, func(o Offer) bool { return o.Warning }) {
-		xslices.FindOrAdd(&r.Offers, o, func(old *Offer) bool { return old.Accept == o.Accept })
+		xslices.FindOrAdd(&r.Offers, o, func(old *Offer) bool { return cmp.Or(old.ID, old.Accept) == cmp.Or(o.ID, o.Accept) })
 	}
 }
 

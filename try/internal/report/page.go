@@ -65,7 +65,12 @@ func (r *Report) overview(title string) overview.Trial {
 	t := overview.Trial{Evidence: *r.Page.With(nil), Account: r.Account, Map: r.Map, Situations: r.Situations, Untried: r.Untried}
 	t.Head = overview.Head{Title: title, Facts: r.pageFacts(), Verdict: string(r.Verdict), Words: r.verdictWords(), Headline: r.Headline, Shortfalls: r.Shortfalls}
 	t.Stories = r.reportedStories(t.Stories)
-	for i := range t.Stories {
+	for i, s := range t.Stories {
+		for _, o := range r.Offers {
+			if o.Warning && s.Warning && len(s.Rows) > 0 && (o.entry.Situation == s.Rows[0] || slices.Contains(o.entry.Situations, s.Rows[0])) {
+				t.Stories[i].AddCommand("Accept", o.Accept)
+			}
+		}
 		t.Stories[i].AddCommand("Accept all", r.AcceptAll)
 	}
 	for _, a := range r.Accepted {
@@ -109,14 +114,16 @@ func (r *Report) reportedStories(list []overview.Story) []overview.Story {
 	for i, s := range list {
 		list[i].Repeats = !slices.ContainsFunc(r.Situations, func(x service.Result) bool { return s.Warning && x.Apart() && slices.Contains(s.Rows, x.Name) })
 	}
-	tell := func(s overview.Story) {
+	tell := func(s overview.Story) *overview.Story {
 		own := xslices.FindOrAdd(&list, s, func(old *overview.Story) bool {
 			return old.Repeats && old.Warning == s.Warning && old.Headline == s.Headline
 		})
 		own.Repeats = false
+		return own
 	}
 	for _, rep := range r.failures() {
-		tell(rep.story())
+		s := rep.story()
+		tell(s).Commands = s.Commands
 	}
 	for _, text := range r.Warnings {
 		s := overview.StoryOfText(text)

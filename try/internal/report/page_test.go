@@ -39,7 +39,7 @@ func TestThePageHasTheFinalVerdictAndNoSecret(t *testing.T) {
 
 func TestTheJSONOfAShardGivesTheSamePage(t *testing.T) {
 	r, read := failedWith(t, Options{Artifacts: t.TempDir()}), new(Report)
-	r.Part = &Part{}
+	r.Part, r.saved = &Part{}, false // a saved run would shorten the commands, which collect must print in full
 	r.WritePage("a shard")
 	data, _ := json.Marshal(r)
 	err := json.Unmarshal(data, read)

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"os"
 	"regexp"
 	"slices"
 	"time"
@@ -42,8 +43,9 @@ type partValues struct {
 	FoundBy    []service.Coverage     `json:"foundBy,omitempty"` // of the report, and of each of Others
 	SameResult string                 `json:"sameResult,omitempty"`
 	Kills      service.Kills          `json:"kills,omitzero"`
-	Gaps       []verdict.Shortfall    `json:"gaps,omitempty"` // also the accepted ones
-	Home       string                 `json:"home,omitempty"` // the folder of the trial, from the working directory
+	Gaps       []verdict.Shortfall    `json:"gaps,omitempty"`   // also the accepted ones
+	Offers     string                 `json:"offers,omitempty"` // the file with all offers, because collect may not get the folder
+	Home       string                 `json:"home,omitempty"`   // the folder of the trial, from the working directory
 }
 
 // packedLines is the coverage of a file with a bit for each flag, so that the report of a large service stays small.
@@ -110,7 +112,8 @@ func (r *Report) EndPart(strict bool) {
 	}
 	v.Notes, v.MinorNotes, v.Causes, v.Kills = r.coverage.notes, r.quiet, r.causes, r.kills
 	v.Gaps, v.Home = r.account.AllGaps(), baseline.HomeOf(r.spec.Dir)
-	v.Repairs = map[int]exits.Warning{}
+	offers, _ := os.ReadFile(baseline.FileOfAll(r.options.Artifacts, r.Part.Shard)) // a shard without offers has none
+	v.Offers, v.Repairs = string(offers), map[int]exits.Warning{}
 	for k, i := range r.ofRepairs {
 		v.Repairs[i] = r.repairs[k]
 	}

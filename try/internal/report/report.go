@@ -15,6 +15,7 @@ import (
 	"trial/internal/program"
 	"trial/internal/report/overview"
 	"trial/internal/service"
+	"trial/internal/service/baseline"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
@@ -149,6 +150,7 @@ type Report struct {
 	isStrict             bool                // see ApplyStrict
 	lacksTime            bool                // the budget of a merged shard has left work undone
 	home                 string              // see partValues.Home
+	entries              baseline.List       // that the merged shards offer
 	coverage             coverage
 	evidence             evidence
 	quiet                []string         // the assumptions that a short report leaves out
@@ -330,7 +332,7 @@ func (r *Report) Conclude(o *Run) error {
 		r.Notes = append(r.Notes, verdict.Note{Code: "timing-dependent", Text: o.Unrepeated, Verbose: true})
 	}
 	r.coverage.report(r)
-	r.writeOffers()
+	r.writeOffers(r.spec.Dir)
 	if r.options.Replays && r.RecordedOn == "" {
 		r.LeaveOut(verdict.Shortfall{Code: "replay", Subject: "replay", Text: onlyReplayed})
 	}

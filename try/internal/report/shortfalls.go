@@ -53,12 +53,15 @@ func (r *Report) OfferShortfalls(trial string) bool {
 	return len(r.offerShortfalls(trial, r.spec.Dir)) > 0
 }
 
-// OfferMerged is OfferShortfalls and OfferAll for a merged report. o has its folder and the command.
+// OfferMerged writes the offers of a merged report, so that their commands need no file of a shard. o has its folder and the command.
 func (r *Report) OfferMerged(trial string, o Options) bool {
-	r.options.Artifacts, r.options.Line = o.Artifacts, o.Line
-	all := baseline.Offer{Folder: r.home}
+	for _, x := range append([]*Report{r}, r.Others...) {
+		x.options.Artifacts, x.options.Line, x.entries, x.OfferGap = o.Artifacts, o.Line, r.entries, r.OfferGap
+		x.writeOffers(r.home)
+	}
+	all := baseline.Offer{Folder: r.home, All: r.entries, Gap: r.OfferGap}
 	if r.home != "" { // older shards cannot read such entries
-		all.All = r.offerShortfalls(trial, r.home)
+		all.All = append(all.All, r.offerShortfalls(trial, r.home)...)
 	}
 	return r.saveAll(all, service.Shard{}) != ""
 }

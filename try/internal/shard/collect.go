@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -21,14 +20,15 @@ type Collection struct {
 	groups []group
 	// places has the index of the group for each digest so far. Most shards have the same one, and need no comparison with all others.
 	places map[[sha256.Size]byte]int
-	// Each file with the name of a report is expected to have one. So is an input with a report that was voided.
-	expected map[source]bool
+	// Each file with the name of a report is expected to have one. So is an input with a voided report, or with a shard's error.
+	expected []source
 }
 
 // source is a shard in an input.
 type source struct {
 	file string
 	service.Shard
+	why string // a sentence with its error, if that is known
 }
 
 // group has the reports of one trial. A shard may have several.
@@ -38,23 +38,30 @@ type group []*report.Report
 func (c *Collection) Open(file string) bool {
 	s, isReport := ofFile(file)
 	if isReport {
-		c.expect(source{file, s})
+		c.expected = xslices.AppendNew(c.expected, source{file: file, Shard: s})
 	}
 	return isReport
 }
 
-func (c *Collection) expect(s source) {
-	if c.expected == nil {
-		c.expected = map[source]bool{}
+// takeLog reads a line from a shard's standard error.
+func (c *Collection) takeLog(file, line string) bool {
+	var l struct{ Type, Command, Shard, Text string }
+	_, object, _ := strings.Cut(line, "{")
+	if json.Unmarshal([]byte("{"+object), &l) != nil || l.Command != "try" {
+		return false
 	}
-	c.expected[s] = true
+	if l.Type == "error" {
+		s, _ := service.ParseShard(l.Shard) // a wrong value matches no shard, and still fails the test
+		c.expected = xslices.AppendNew(c.expected, source{file, s, fmt.Sprintf("shard %s exited with an error: %s", l.Shard, l.Text)})
+	}
+	return true
 }
 
-// Take adds a line of a file if it is the report of a shard.
+// Take adds a line of a file if it comes from a shard.
 func (c *Collection) Take(file, line string) bool {
 	start := strings.Index(line, `{"verdict":`)
 	if start < 0 {
-		return false
+		return c.takeLog(file, line)
 	}
 	r := new(report.Report)
 	err := json.Unmarshal([]byte(line[start:]), r)
@@ -66,11 +73,11 @@ func (c *Collection) Take(file, line string) bool {
 		return false
 	}
 	if r.Part.Checksum == "" {
-		c.expect(source{file, r.Part.Shard})
+		c.expected = xslices.AppendNew(c.expected, source{file: file, Shard: r.Part.Shard})
 		return true
 	}
 	if s, isReport := ofFile(file); isReport {
-		delete(c.expected, source{file, s})
+		c.expected = slices.DeleteFunc(c.expected, func(x source) bool { return x == source{file: file, Shard: s} })
 		findArtifacts(r, file)
 	}
 	c.add(r)
@@ -94,7 +101,7 @@ func (c *Collection) add(r *report.Report) {
 	c.places[key], c.groups[i] = i, append(c.groups[i], r)
 }
 
-// IsEmpty reports whether the inputs contain no shard's report, not even a voided one.
+// IsEmpty reports whether the inputs contain no shard's error or report, not even a voided one.
 func (c *Collection) IsEmpty() bool { return len(c.groups)+len(c.expected) == 0 }
 
 func (g group) differences(other group) (names []string) {
@@ -146,7 +153,7 @@ type Trial struct {
 	Differences []string `json:"differences,omitempty"`
 	// BudgetEnded are the shards that have not tried all their situations.
 	BudgetEnded []string `json:"budgetEnded,omitempty"`
-	// WithMistakes has the folders of the shards that offer a mistake to accept.
+	// WithMistakes has the folders with mistakes to accept. Only older shards need their own, because their reports lack the entries.
 	WithMistakes []string `json:"-"`
 	*report.Report
 }
@@ -156,7 +163,7 @@ const unfinished = "the shard exited with an error, was killed, or is still runn
 
 // Trials merges the reports.
 func (c *Collection) Trials(verbose bool) (list []Trial) {
-	voids := slices.SortedFunc(maps.Keys(c.expected), func(a, b source) int { return cmp.Or(cmp.Compare(a.file, b.file), a.Number-b.Number) })
+	voids := slices.SortedFunc(slices.Values(c.expected), func(a, b source) int { return cmp.Or(cmp.Compare(a.file, b.file), a.Number-b.Number) })
 	left := slices.Clone(c.groups)
 	slices.SortStableFunc(left, func(a, b group) int { return len(b) - len(a) }) // the majority stands for a trial
 	for len(left) > 0 {
@@ -175,16 +182,15 @@ func (c *Collection) Trials(verbose bool) (list []Trial) {
 		list = append(list, t)
 	}
 	if len(voids) > 0 {
-		t := Trial{Shards: voids[0].Of, Missing: xslices.Union(xslices.Map(voids, source.String))}
-		headline := fmt.Sprintf("the report of shard %s is missing", phrase.List(t.Missing, "and"))
-		t.merge(nil, append([]string{headline}, xslices.Map(voids, source.problem)...), verbose)
+		t := Trial{Shards: voids[0].Of, Missing: xslices.Union(xslices.Map(xslices.Filter(voids, func(s source) bool { return s.Of > 0 }), source.String))}
+		t.merge(nil, xslices.Map(voids, source.problem), verbose)
 		list = append(list, t)
 	}
 	return list
 }
 
 func (s source) problem() string {
-	return fmt.Sprintf("%s has no result for shard %v: %s", s.file, s.Shard, unfinished)
+	return cmp.Or(s.why, fmt.Sprintf("%s has no result for shard %v: %s", s.file, s.Shard, unfinished))
 }
 
 // explainByOthers looks for the missing shards in other groups that are not complete either, the most similar first. It removes
@@ -239,7 +245,9 @@ func (t *Trial) differ(a, b group) string {
 }
 
 func (t *Trial) merge(reports group, problems []string, verbose bool) {
-	for _, r := range xslices.Filter(reports, func(r *report.Report) bool { return len(r.Offers) > 0 && r.Part.Folder != "" }) {
+	for _, r := range xslices.Filter(reports, func(r *report.Report) bool {
+		return len(r.Offers) > 0 && r.Part.Folder != "" && r.Part.Values.Offers == ""
+	}) {
 		t.WithMistakes = xslices.AppendNew(t.WithMistakes, r.Part.Folder)
 	}
 	t.BudgetEnded = group(xslices.Filter(reports, func(r *report.Report) bool { return r.BudgetEnded })).names()

@@ -25,7 +25,7 @@ import (
 type Shards interface {
 	// Open reports whether a file must have the report of a shard.
 	Open(file string) bool
-	// Take reports whether a line is such a report.
+	// Take reports whether a line comes from such a shard.
 	Take(file, line string) bool
 }
 
@@ -114,8 +114,7 @@ func (c *collector) read(name string, stdin io.Reader) error {
 		}
 		defer f.Close()
 		c.input = path
-		isTaken := c.shards != nil && c.shards.Open(path)
-		if isTaken {
+		if c.shards != nil && c.shards.Open(path) {
 			c.taken++
 		}
 		return c.lines(f)
@@ -159,7 +158,7 @@ func (c *collector) lines(r io.Reader) error {
 
 // anyLine has the fields of all objects that hunt and run print.
 type anyLine struct {
-	Type, Shard                    string
+	Type, Shard, Text              string
 	Seed, Hash, Verdict, Reason    string
 	Rules                          []string
 	Changed, Interrupted, Hunt     bool
@@ -178,8 +177,7 @@ func (c *collector) line(text string) {
 	if strings.TrimSpace(text) == "" {
 		return
 	}
-	isTaken := c.shards != nil && c.shards.Take(c.input, text)
-	if isTaken {
+	if c.shards != nil && c.shards.Take(c.input, text) {
 		c.taken++
 		return
 	}
@@ -203,6 +201,10 @@ func (c *collector) line(text string) {
 		c.result(&l)
 	case "start":
 		c.part(&l).start()
+	case "log", "error": // either shows that the shard has started
+		if p := c.part(&l); p.shard && l.Type == "error" {
+			c.Errors = xslices.AppendNew(c.Errors, fmt.Sprintf("shard %s exited with an error: %s", l.Shard, l.Text))
+		}
 	case "progress":
 		c.part(&l).progress(&l)
 	case "failure":

@@ -24,6 +24,7 @@ type Report struct {
 	Missing    []string     `json:"missing"`          // parts without any output
 	AbsentRuns int          `json:"absentRuns"`       // runs whose lines are missing, because the beginning of an output is
 	Undone     []string     `json:"undone,omitempty"` // what the parts lack of their least work
+	Errors     []string     `json:"errors,omitempty"` // with which shards have exited
 	// Engines maps the name of an engine to the rules that were not checked on it. Trial's own engine is not listed.
 	Engines map[string][]string `json:"engines,omitempty"`
 
