@@ -13,6 +13,7 @@ import (
 	"trial/engine"
 	"trial/internal/program/clientlink"
 	"trial/internal/program/supervisor"
+	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/world"
 )
@@ -21,6 +22,8 @@ import (
 type Node struct {
 	// OnRefuse, if it is not nil, makes the server of the node respond with errors; see faults.Refuser.
 	OnRefuse func(class, errorName string) (end func())
+	// DatagramPeers has the nodes to which it has sent UDP datagrams.
+	DatagramPeers []string
 	logins
 
 	w          *World
@@ -193,6 +196,7 @@ func (n *Node) Path(to netip.Addr) supervisor.Path {
 	} else if host == "" {
 		return supervisor.Path{}
 	}
+	n.DatagramPeers = xslices.AppendNew(n.DatagramPeers, host)
 	return n.net.Path(n.w.live.Stage().NodeID(host))
 }
 

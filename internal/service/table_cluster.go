@@ -32,7 +32,10 @@ func (s *Setting) For(m *Map) *Setting {
 		if v.OnlyClient {
 			own.Machines = xslices.Filter(own.Machines, func(name string) bool { return !slices.Contains(v.Machines, name) })
 			own.Spared = slices.Concat(own.Spared, v.Machines)
-		} else if v.Cluster && slices.Contains(s.Machines, v.Machines[0]) {
+		} else if v.Cluster && !slices.Contains(s.Spared, v.Machines[0]) {
+			// If each instance is a service of its own, those that others depend on are under test too.
+			own.Dependencies = xslices.Filter(own.Dependencies, func(name string) bool { return !slices.Contains(v.Machines, name) })
+			own.Machines = slices.Concat(own.Machines, xslices.Filter(v.Machines, func(name string) bool { return !slices.Contains(own.Machines, name) }))
 			own.Clusters = append(own.Clusters, v)
 		}
 	}

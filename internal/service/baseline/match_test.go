@@ -150,8 +150,8 @@ func TestANewerCheckOrScenarioSaysSo(t *testing.T) {
 }
 
 func TestEachKindKnowsItsVersion(t *testing.T) {
-	const ofVersion1 = 17
-	if len(kinds)-len(laterChecks) != ofVersion1 {
+	const ofVersion1, optional = 17, 1 // only the guarantee linearizable has the kind not-linearizable
+	if len(kinds)-len(laterChecks) != ofVersion1+optional {
 		t.Error("add the new kind of failure or warning to laterChecks")
 	}
 	for kind := range laterChecks {

@@ -10,7 +10,8 @@ import (
 	"trial/internal/xslices"
 )
 
-// laterChecks has the service.Version that added a kind of failure or warning. The other kinds are from version 1.
+// laterChecks has the service.Version that added a kind of failure or warning. The other kinds are from version 1, or
+// belong to a guarantee that the user must ask for.
 var laterChecks = map[promise.Symptom]int{
 	Incomplete: 2, promise.Symptom(exits.NeedlessExit): 2, promise.Symptom(exits.DataRace): 2,
 	promise.Symptom(exits.Duplicates): 3, promise.Symptom(exits.SideLoss): 3,

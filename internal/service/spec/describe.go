@@ -31,7 +31,8 @@ func (s *Spec) Describe() string {
 	} else if len(s.Kinds) > 0 {
 		faults = phrase.Count(s.Rounds, "round") + " of random faults (" + strings.Join(s.Kinds, ", ") + ")"
 	}
-	if len(s.Topics) == 0 && s.Promised(Linearizable) { // the brokers are idle
+	hasRows := slices.ContainsFunc(s.Promises, func(p *Promise) bool { return p.Rows != nil })
+	if len(s.Topics) == 0 && (hasRows || s.Promised(Linearizable)) && !s.OtherEngine() { // the brokers may be idle
 		return phrase.List(services, "and") + ", " + faults
 	}
 	return fmt.Sprintf("%s with %s, %s", phrase.List(services, "and"), phrase.Count(s.Brokers, "broker")+s.OfEngine(), faults)

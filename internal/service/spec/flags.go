@@ -231,6 +231,9 @@ func (f *Flags) setLoadCommand(s *Spec) (err error) {
 }
 
 func (f *Flags) changeLoads(s *Spec) error {
+	if f.Rate != 0 && len(s.Loads) == 0 && s.Promised(Linearizable) {
+		return Place("--rate").Errorf("it applies to workloads, and there is none; the client of linearizable sets its own pace")
+	}
 	for _, l := range s.Loads {
 		l.Rate = cmp.Or(f.Rate, l.Rate)
 	}

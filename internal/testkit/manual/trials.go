@@ -21,7 +21,8 @@ var (
 	otherFileKey  = regexp.MustCompile(`(?m)^( +image|node):`)
 )
 
-// Trials returns the blocks with a key of a trial, except the files for Compose itself and the descriptions of engines.
+// Trials returns the blocks with a key of a trial, except the files for Compose itself and the descriptions of engines. It also
+// leaves out quotes from examples/clusters, which tests/detection/clusters runs.
 func Trials(t *testing.T, root string) (trials []Trial) {
 	docs := Pages(t, root)
 	for _, doc := range slices.Sorted(maps.Keys(docs)) {
@@ -29,7 +30,7 @@ func Trials(t *testing.T, root string) (trials []Trial) {
 		for _, m := range headingOrYAML.FindAllStringSubmatch(docs[doc], -1) {
 			if m[1] != "" {
 				heading = m[1]
-			} else if trialKey.MatchString(m[3]) && !otherFileKey.MatchString(m[3]) {
+			} else if trialKey.MatchString(m[3]) && !otherFileKey.MatchString(m[3]) && !isClusterExample(root, m[3]) {
 				trials = append(trials, Trial{filepath.Base(doc) + ":" + heading, m[3]})
 			}
 		}
@@ -38,6 +39,14 @@ func Trials(t *testing.T, root string) (trials []Trial) {
 		t.Fatalf("the manual has an example and four recipes, but only %d were found", len(trials))
 	}
 	return trials
+}
+
+func isClusterExample(root, text string) bool {
+	files, _ := filepath.Glob(filepath.Join(root, "examples/clusters/*/trial.yaml"))
+	return slices.ContainsFunc(files, func(file string) bool {
+		example, _ := os.ReadFile(file)
+		return strings.Contains(string(example), text)
+	})
 }
 
 // exampleBuilds has the folders of examples/programs in which trials of the manual run, with a file that such a trial names.

@@ -50,6 +50,22 @@ func TestAStaleReadIsNotLinearizable(t *testing.T) {
 	}
 }
 
+func TestAStoreGetsFaultsWithoutReplicas(t *testing.T) {
+	t.Parallel()
+	const node = `: {command: STORE, environment: {BUG: "BUGS"}, replicas: 1, port: 8080, volumes: [data]}` + "\n  "
+	client := `client: {command: STORE client, environment: {BUG: "BUGS"}, replicas: 1, depends_on: [store-1]}` + "\npromises: [linearizable]\n"
+	code, output := tryStore(t, "services:\n  store-1"+node+"store-2"+node+"store-3"+node+client, "stale-reads", "--faults=network")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: not-linearizable}, map: {services: [{cluster: true, machines: [store-1, store-2-1, store-3-1]}]}")
+	code, output = tryStore(t, "services:\n  store-1"+node+client, "read-only-after-restart")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: stopped}, map: {withoutKafka: true}")
+}
+
+func TestInstancesThatUseOnlyUDPAreACluster(t *testing.T) {
+	t.Parallel()
+	code, output := tryStore(t, storeService+`load: [{service: store, request: "PUT /{{id}}"}]`+"\npromises: [no-crash-loop]\n", "gossips", "--situations=store: store-1 is isolated")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "map: {services: [{cluster: true}]}")
+}
+
 func TestLinearizableNeedsProgressAndAnHonestClient(t *testing.T) {
 	t.Parallel()
 	const restart = "--faults=1s kill store-1 for 1s"

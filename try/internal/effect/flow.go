@@ -85,7 +85,9 @@ func (t *Tracker) read(x promise.Record) {
 }
 
 func (t *Tracker) printed(m *program.Machine, l program.Line) {
-	t.OnLine(l)
+	if t.OnLine != nil {
+		t.OnLine(l)
+	}
 	ofLoad := t.traffic.Printed(m, l)
 	if ofLoad {
 		return

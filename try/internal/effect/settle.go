@@ -69,7 +69,10 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 		if q.err == nil && complete() {
 			return v
 		} else if waited && q.err != nil {
-			v.Failure = ruling.NotWorking(ruling.RowsFailed, nil, "the command for the rows has failed: %v", q.err)
+			if hasCluster { // an instance that can't start is why its rows can't be read
+				v.Add(t.WatchCrashes())
+			}
+			v.Add(ruling.Ruling{Failure: ruling.NotWorking(ruling.RowsFailed, nil, "the command for the rows has failed: %v", q.err)})
 			return v
 		} else if waited && t.progress <= now {
 			v.Unconfirmed, v.Notes = early, append(v.Notes, t.slowerNotes(now-begun)...)

@@ -42,11 +42,11 @@ type history struct {
 }
 
 // looksLikeOperation matches a line that must be an operation, even if it is not valid JSON. Other output is the program's own.
-var looksLikeOperation = regexp.MustCompile(`['"]type['"]\s*:\s*['"]invoke['"]|^\s*\{.*("type"\s*:.*"f"\s*:|"f"\s*:.*"type"\s*:)`)
+var looksLikeOperation = regexp.MustCompile(`(?i)['"]type['"]\s*:\s*['"]invoke['"]|^\s*\{.*("type"\s*:.*"f"\s*:|"f"\s*:.*"type"\s*:)`)
 
 // add reads a line of output. It returns nil if that is about no operation.
 func (h *history) add(l program.Line) (*operation, error) {
-	if !strings.Contains(l.Text, "type") || !looksLikeOperation.MatchString(l.Text) {
+	if !strings.Contains(l.Text, "ype") || !looksLikeOperation.MatchString(l.Text) {
 		return nil, nil
 	}
 	kind, o, err := parse(l)
@@ -104,7 +104,7 @@ func parse(l program.Line) (kind string, o *operation, err error) {
 	return kind, o, nil
 }
 
-// textOf returns the same text for 7 and "7", because most stores return strings, and for objects whose keys have another order.
+// textOf returns the same text for 7, 7.0 and "7", because most stores return strings, and for objects whose keys have another order.
 func textOf(raw json.RawMessage) string {
 	var value any
 	decoder := json.NewDecoder(strings.NewReader(string(raw)))
@@ -114,7 +114,7 @@ func textOf(raw json.RawMessage) string {
 		return text
 	}
 	text, _ := json.Marshal(value)
-	return string(text)
+	return strings.TrimSuffix(string(text), ".0")
 }
 
 // shown returns a value for a report.

@@ -41,6 +41,8 @@ func TestHistories(t *testing.T) {
 		calls    []string // of the report, with the wrong one last
 	}{
 		{lines: write1 + `b invoke read x; b ok read x "1"; b invoke read y; b ok read y null`},
+		{lines: write1 + `{"Type":"invoke","F":"read","Key":"x"}; {"Type":"ok","F":"read","Value":1.0}`},
+		{write1 + `{"Type":"invoke","F":"read","Key":"x"}; {"Type":"ok","F":"read","Value":null}`, `"1"`, []string{"write [x 1]", "read [x ]"}},
 		{lines: "a invoke write x 1; a info write x; b invoke read x; b ok read x null; b invoke read x; b ok read x 1"},
 		{lines: "a invoke write x 1; a invoke read x; a ok read x 1"}, // the client has restarted
 		{lines: write1 + "b invoke cas x [1,2]; b ok cas x; b invoke cas x [1,3]; b fail cas x; b invoke read x; b ok read x 2"},

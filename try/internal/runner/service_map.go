@@ -1,7 +1,9 @@
 package runner
 
 import (
+	"regexp"
 	"slices"
+	"strings"
 
 	"trial/faults"
 	"trial/internal/program"
@@ -45,12 +47,68 @@ func (r *run) drawMap() *service.Map {
 	m, used := &service.Map{Events: r.w.Spec.HarmlessEvents()}, r.usage()
 	m.Guards = r.observer.Guards()
 	for _, v := range r.w.Spec.Services {
-		if !v.Single && !v.Fragile && !r.w.HasCompleted(v) {
+		if members := r.membersWith(v); len(members) > 1 {
+			if v == members[0] {
+				m.Services = append(m.Services, r.mapOfMembers(members, used))
+			}
+		} else if !v.Single && !v.Fragile && !r.w.HasCompleted(v) {
 			m.Services = append(m.Services, r.mapOf(v, r.atStart[v.Name], used[v.Name]))
 		}
 	}
-	m.WithoutKafka = slices.ContainsFunc(m.Services, func(s service.Service) bool { return s.Cluster }) && !r.usesKafka()
+	hasCluster := slices.ContainsFunc(m.Services, func(s service.Service) bool { return s.Cluster })
+	m.WithoutKafka = (hasCluster || r.w.Spec.Promised(spec.Linearizable)) && !r.usesKafka()
+	for i := range m.Services { // any other store gets its faults as a dependency of the client
+		m.Services[i].OnlyClient = m.Services[i].OnlyClient && hasCluster
+	}
 	return m
+}
+
+// membersWith returns the services that form one cluster with v, as etcd1, etcd2 and etcd3 of a Compose file do. They run the same
+// program, and either call each other, or one calls another that has the same port. A client with that program does neither.
+func (r *run) membersWith(v *spec.Service) []*spec.Service {
+	if r.usesKafka() {
+		return nil
+	}
+	calls := func(a, b *spec.Service) bool { return a != b && r.calls(a.Machines(), b.Machines()) }
+	alike := xslices.Filter(r.w.Spec.Services, func(o *spec.Service) bool { return !o.Spared && !o.Fragile && programOf(o) == programOf(v) })
+	members := xslices.Filter(alike, func(a *spec.Service) bool {
+		return slices.ContainsFunc(alike, func(b *spec.Service) bool {
+			return calls(a, b) && calls(b, a) || a.Port != 0 && a.Port == b.Port && (calls(a, b) || calls(b, a))
+		})
+	})
+	if !slices.Contains(members, v) {
+		return nil
+	}
+	return members
+}
+
+var scriptName = regexp.MustCompile(`\S+\.(py|[cm]?js|jar|rb|sh)\b`)
+
+// programOf names what a service runs, without the arguments that tell the nodes of a cluster apart.
+func programOf(v *spec.Service) string {
+	script := " " + scriptName.FindString(strings.Join(v.Command, " "))
+	switch {
+	case v.Container == nil:
+		return v.Command[0] + script
+	case v.Container.Build != nil:
+		return v.Container.Build.Context + script
+	}
+	return v.Container.Image + script
+}
+
+// mapOfMembers describes several services as one cluster, which has the name of the first.
+func (r *run) mapOfMembers(members []*spec.Service, used map[string]usage) service.Service {
+	s := r.mapOf(members[0], r.atStart[members[0].Name], used[members[0].Name])
+	for _, v := range members[1:] {
+		o := r.mapOf(v, r.atStart[v.Name], used[v.Name])
+		s.Machines, s.Steps = slices.Concat(s.Machines, o.Machines), xslices.Union(s.Steps, o.Steps)
+		if len(o.Volumes) == 0 {
+			s.Volumes = nil
+		}
+	}
+	s.Peers = xslices.Filter(s.Peers, func(p service.Peer) bool { return !slices.Contains(s.Machines, p.Name) })
+	s.Alone = true // no further instance is described
+	return s
 }
 
 // usesKafka reports whether the test has a topic, or a program has sent a request to a broker.
@@ -60,11 +118,14 @@ func (r *run) usesKafka() bool {
 		slices.ContainsFunc(r.w.Machines, func(m *program.Machine) bool { return len(tap.UseOf(m.Name()).Requests) > 0 })
 }
 
-// callsItself reports whether one of some machines has called another one.
-func (r *run) callsItself(machines []string) bool {
+// calls reports whether one of some machines has called a different one of the others, over TCP or UDP.
+func (r *run) calls(machines, others []string) bool {
 	return slices.ContainsFunc(machines, func(name string) bool {
-		others := rounds.Calls(r.w.Stage, []string{name}, func(node string) string { return node })
-		return slices.ContainsFunc(others, func(c clusterrun.Calls) bool { return slices.Contains(machines, c.Peer) })
+		peers := xslices.Map(clusterrun.CallsOf(r.w.Stage, name), func(c clusterrun.Calls) string { return c.Peer })
+		if m := r.w.Machine(name); m != nil {
+			peers = append(peers, m.DatagramPeers...)
+		}
+		return slices.ContainsFunc(peers, func(peer string) bool { return peer != name && slices.Contains(others, peer) })
 	})
 }
 
@@ -75,7 +136,7 @@ func (r *run) mapOf(v *spec.Service, start, now usage) service.Service {
 	s.Alone, s.Lines = v.RunsAlone(), r.observer.Lines(v.Name)
 	s.MemoryLimit, s.LogsIn = v.MemoryLimit, slices.ContainsFunc(r.w.Services[v.Name].Machines(), func(m *program.Machine) bool { return m.LoggedIn })
 	s.Volumes, s.WritesFiles = v.Volumes, isNew(start.writes, now.writes)
-	s.Cluster = len(s.Requests) == 0 && r.callsItself(s.Machines)
+	s.Cluster = len(s.Requests) == 0 && (r.calls(s.Machines, s.Machines) || len(r.membersWith(v)) > 1)
 	s.OnlyClient = !s.Cluster && len(s.Requests) == 0 && v.Port == 0 && slices.ContainsFunc(s.Machines, r.history.IsClient)
 	if s.Cluster && now.renames > r.warm[v.Name].renames {
 		s.RenamesAtWork, s.RenamesInRecovery = r.w.Round() == 0, r.w.Round() > 0

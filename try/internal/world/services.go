@@ -22,7 +22,9 @@ const RecoveryLimit = 5 * time.Minute
 
 // IsCluster reports whether the instances of a service connect to one another. It is false until the first records are checked.
 func (w *World) IsCluster(name string) bool {
-	return w.outcome.Seen != nil && slices.ContainsFunc(w.outcome.Seen.Services, func(s service.Service) bool { return s.Name == name && s.Cluster })
+	v := w.Services[name]
+	return v != nil && w.outcome.Seen != nil &&
+		slices.ContainsFunc(w.outcome.Seen.Services, func(s service.Service) bool { return s.Cluster && slices.Contains(s.Machines, v.Names[0]) })
 }
 
 // AddServices adds the machines of all services.

@@ -9,6 +9,7 @@ import (
 	"log"
 	"maps"
 	"math/rand/v2"
+	"net"
 	"net/http"
 	"os"
 	"slices"
@@ -29,6 +30,8 @@ func main() {
 	restarted := err == nil
 	_ = json.Unmarshal(saved, &data)
 	switch name, _ := os.Hostname(); {
+	case bug == "gossips":
+		gossip()
 	case slices.Contains(os.Args, "client"):
 		client()
 	case slices.Contains(os.Args, "keys"):
@@ -108,6 +111,19 @@ func follow() {
 			return
 		} else if failures > 3 && bug == "exits-without-primary" {
 			log.Fatal("store-1 is unreachable")
+		}
+	}
+}
+
+// gossip talks to the other instances only over UDP.
+func gossip() {
+	go func() {
+		log.Fatal(http.ListenAndServe(":8080", http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})))
+	}()
+	for ; ; time.Sleep(time.Second) {
+		if c, err := net.Dial("udp", "store-1:7946"); err == nil {
+			fmt.Fprint(c, "ping")
+			c.Close()
 		}
 	}
 }
