@@ -13,7 +13,6 @@ import (
 	"trial/engine"
 	"trial/internal/program/clientlink"
 	"trial/internal/program/supervisor"
-	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/world"
 )
@@ -196,7 +195,9 @@ func (n *Node) Path(to netip.Addr) supervisor.Path {
 	} else if host == "" {
 		return supervisor.Path{}
 	}
-	n.DatagramPeers = xslices.AppendNew(n.DatagramPeers, host)
+	if !slices.Contains(n.DatagramPeers, host) {
+		n.DatagramPeers = append(n.DatagramPeers, host)
+	}
 	return n.net.Path(n.w.live.Stage().NodeID(host))
 }
 
