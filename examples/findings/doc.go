@@ -43,17 +43,4 @@
 // Many passes warn about malformed input, which the pipelines don't handle. Two other warnings show documented
 // behaviour: Flink (connector 5.0.0) loses records if it is down for longer than transaction.timeout.ms, and Spring
 // Kafka stops a listener after an authorization error unless authExceptionRetryInterval is set.
-//
-// # The Trial commit that first recorded each result
-//
-//   - 4f37a529: aiokafka, franz-go, sarama and Java's consumer protocol (at least once); Java's classic protocol;
-//     confluent-kafka for Python and Quix Streams (exactly once)
-//   - 4fb3a5f2: aiokafka and kafka-python 3.0.12 (exactly once); Bytewax, faust-streaming, KafkaJS and Pathway (at
-//     least once)
-//   - 38c990f3: confluent-kafka for JavaScript and FastStream (at least once)
-//   - a13d7cfd: Flink, franz-go, sarama and Java's consumer protocol (exactly once); kafka-go, kafka-python and
-//     Platformatic (at least once)
-//   - ff54dfcf: Spring Kafka with futures
-//   - cf10c8ed: all other pipelines
-//   - ae6c5f99: Apache Kafka; 68f6ea93: ZooKeeper, with 3.9.1
 package findings

@@ -4,8 +4,8 @@
 // workload acks-all has one idempotent producer. Outside the raw workloads, the client takes up to half of the CPU
 // time.
 //
-// simrun size assumes Trial's CPU time with acks=all and two followers: 0.32 ms per batch and 3.2 s per GB (AMD EPYC,
-// 874b587e). A replica needs 7 to 10 kB of memory (go test ./cmd/simrun -bench Elections, d8905c16).
+// simrun size assumes Trial's CPU time with acks=all and two followers: 0.32 ms per batch and 3.2 s per GB on AMD EPYC.
+// A replica needs 7 to 10 kB of memory (go test ./cmd/simrun -bench Elections).
 package broker
 
 import (
@@ -21,7 +21,7 @@ import (
 )
 
 const benchFlags = "--engine kafka:4.4.0 --engine trial --engine trial,processes=3 --rounds 7 " +
-	"--workloads acks-all,raw-produce,raw-acks-all,raw-fetch,both,partitions,latency"
+	"--workloads acks-all,raw-acks-all,raw-fetch"
 
 // shown are the metrics of the table. One with workloads is shown only for those.
 var shown = map[string]struct {
@@ -29,12 +29,8 @@ var shown = map[string]struct {
 	unit      float64
 	workloads []string
 }{
-	"recordsPerSecond":           {"thousand records a second", 1e3, nil},
-	"brokerCpuSecondsPerMillion": {"CPU seconds for a million", 1, []string{"acks-all", "raw-fetch"}},
-	"memoryBytes":                {"memory in MB", 1e6, []string{"acks-all"}},
-	"writableMs":                 {"ms until all are writable", 1, []string{"partitions"}},
-	"p50Ms":                      {"median in ms", 1, nil},
-	"p99Ms":                      {"99th percentile in ms", 1, nil},
+	"recordsPerSecond": {"thousand records a second", 1e3, nil},
+	"memoryBytes":      {"memory in MB", 1e6, []string{"acks-all"}},
 }
 
 func BenchmarkThroughput(b *testing.B) {

@@ -61,20 +61,11 @@ func BenchmarkReadme(b *testing.B) {
 	c.publish()
 }
 
-// suiteStep matches the steps that run a suite, in the summary of .ci/run.
-var suiteStep = regexp.MustCompile(`(?m)^ *(\d+) s +(\d+) CPU s +ok +go test (\S+)`)
-
-var suiteNames = map[string]string{"./...": "the unit suite", "-C": "the end-to-end suite"}
-
 // The caches of downloads are empty, too.
 func BenchmarkCI(b *testing.B) {
 	c := newClone(b, "ci")
 	c.env = append(c.env, "GOFLAGS=-modcacherw", "GOMODCACHE="+c.caches+"/mod", "npm_config_cache="+c.caches+"/npm",
 		"MAVEN_OPTS="+os.Getenv("MAVEN_OPTS")+" -Dmaven.repo.local="+c.caches+"/maven")
-	output := c.measure("`.ci/run`", ".ci/run")
-	b.Log(output)
-	for _, step := range suiteStep.FindAllStringSubmatch(output, -1) {
-		c.table.Add("of that, "+suiteNames[step[3]]+" with its builds", step[1], step[2])
-	}
+	b.Log(c.measure("`.ci/run`", ".ci/run"))
 	c.publish()
 }

@@ -5,7 +5,6 @@ import (
 
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
-	"trial/tools/evidence"
 )
 
 // defaultSeeds is the number of seeds of simrun run.
@@ -17,12 +16,9 @@ func BenchmarkDefaultRun(b *testing.B) {
 	if !whole {
 		return
 	}
-	table := evidence.Table{Name: "default-run"}
-	table.Add("seeds", "mutants found")
 	for _, limit := range []uint64{10, defaultSeeds} {
-		table.Add(limit, share(found, func(seed uint64) bool { return seed != 0 && seed <= limit }))
+		b.Logf("%d seeds find %s mutants", limit, share(found, func(seed uint64) bool { return seed != 0 && seed <= limit }))
 	}
-	publish(b, table)
 }
 
 // firstFailure returns the first default seed that fails only with the mutant, or 0.

@@ -1,5 +1,5 @@
-// Package mutants measures how often and by which rules Trial finds the mutants. The rates take hours. A benchmark writes its
-// table into the evidence only after it has measured all mutants:
+// Package mutants measures how often and by which rules Trial finds the mutants. The rates take hours. A benchmark reports its
+// totals only after it has measured all mutants:
 //
 //	go test -C tests -tags mutants -timeout 0 -bench Rates ./benchmarks/mutants
 //	go test -C tests -tags mutants -bench Rates/REP-01 ./benchmarks/mutants
@@ -15,8 +15,6 @@ import (
 	"trial/internal/mutant"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
-	"trial/tests/internal/suite"
-	"trial/tools/evidence"
 )
 
 func init() { lessgc.Set() }
@@ -42,14 +40,6 @@ func each[T any](b *testing.B, measure func(*testing.B, *cluster.Quarry) T) (res
 		})
 	}
 	return results, len(results) == len(cluster.Quarries) && !b.Failed()
-}
-
-func publish(b *testing.B, table evidence.Table) {
-	table.Command = command(b)
-	err := table.Write(suite.Path())
-	if err != nil {
-		b.Fatal(err)
-	}
 }
 
 // share returns a text such as "3 of 5".

@@ -51,11 +51,8 @@ func BenchmarkRates(b *testing.B) {
 		return
 	}
 	found := xslices.Filter(rates, func(r rate) bool { return r.found > 0 })
-	table := evidence.Table{Name: "mutant-rates"}
-	table.Add("what", "result")
-	table.Add("mutants found by black-box rules alone", share(found, func(r rate) bool { return r.blackFound > 0 }))
-	table.Add(fmt.Sprintf("failing schedules that shrink to 5 faults or fewer within %d runs", cluster.ShrinkBudget), share(found, rate.shrinksWell))
-	publish(b, table)
+	b.Log("found by black-box rules alone:", share(found, func(r rate) bool { return r.blackFound > 0 }))
+	b.Logf("shrunk to 5 faults or fewer within %d runs: %s", cluster.ShrinkBudget, share(found, rate.shrinksWell))
 	writeRates(b, rates)
 	if 2*xslices.Count(found, rate.shrinksWell) < len(found) {
 		b.Errorf("%s failing schedules shrink well, want half of them", share(found, rate.shrinksWell))

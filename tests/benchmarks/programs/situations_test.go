@@ -1,12 +1,4 @@
 // Package programs measures the speed of trials of the example services. It needs the tools of tests/platforms/runtimes.
-//
-// Results on two shared AMD EPYC cores:
-//
-//   - A branch takes 47 % of the time of a cold run for Python and Java, and 27 % for PostgreSQL and Apache Kafka, with
-//     equal hashes (go test -C tests -timeout 1h -run TestBranches ./platforms/runtimes, 0bc4d133).
-//   - BenchmarkIdle simulates 1,409 seconds per CPU second for Python, and 459 for Java (8a235b15).
-//   - A prestarted process shortens a fault scenario with a kill from 4.7 to 1.6 s for Spring, and from 0.22 to 0.15 s
-//     for Python. Go gains nothing, and prestarting costs Spring 21 s once (8dbb7c48).
 package programs
 
 import (

@@ -15,7 +15,6 @@ import (
 
 	"trial/tests/internal/suite"
 	"trial/tests/internal/usertest"
-	"trial/tools/evidence"
 )
 
 const (
@@ -32,8 +31,6 @@ func BenchmarkSeeds(b *testing.B) {
 	}
 	old := b.TempDir()
 	suite.Must(b, exec.Command("sh", "-c", `git -C "$0" archive `+release+` | tar -x -C "$1"`, suite.Path(), old))
-	table := evidence.Table{Name: "seeds-a-second", Command: "go test -C tests -timeout 1h -bench Seeds ./benchmarks/seeds"}
-	table.Add("seeds/s", "`"+release+"`", "now", "now, with `Parallel`", "`Parallel` ÷ `"+release+"`")
 	for _, field := range []string{"Lossless: true", "Lossless: false"} {
 		build := func(trial, fields string) string { return usertest.BuildReadmeTest(b, trial, "Lossless: true", fields) }
 		binaries := []string{build(old, field), build(suite.Path(), field), build(suite.Path(), field+", Parallel: true")}
@@ -50,10 +47,6 @@ func BenchmarkSeeds(b *testing.B) {
 			b.Errorf("one core and all cores give different results:\n%s\n%s", outputs[1], outputs[2])
 		}
 		median := func(i int) float64 { return slices.Sorted(slices.Values(rates[i]))[rounds/2] }
-		text := func(x float64) string { return fmt.Sprintf("%.1f", x) }
-		table.Add("`"+field+"`", text(median(0)), text(median(1)), text(median(2)), text(median(2)/median(0)))
-	}
-	if err := table.Write(suite.Path()); err != nil {
-		b.Fatal(err)
+		b.Logf("%s: %.1f seeds/s at %s, %.1f now, %.1f with Parallel", field, median(0), release, median(1), median(2))
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"trial/internal/testkit/fleet"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/suite"
-	"trial/tools/evidence"
 )
 
 // envNumber reads a number from the environment.
@@ -30,13 +29,6 @@ func TestNothingIsLostWhenProcessesAreKilled(t *testing.T) {
 	t.Parallel()
 	kills, seed := int(envNumber(t, "SIM_KILLS", 25)), envNumber(t, "SIM_SEED", detect.FreshSeed(t))
 	t.Logf("SIM_SEED=%#x SIM_KILLS=%d", seed, kills)
-	acked, whole := detect.Rows(t, []string{"three brokers"}, func(t *testing.T, _ int) int64 {
-		return fleet.Storm(t, suite.Simrun(t), kills, seed)
-	})
-	if whole {
-		table := evidence.Table{Name: "killed-processes"}
-		table.Add("kills", "acknowledged records, none lost, duplicated or reordered")
-		table.Add(kills, *acked[0])
-		detect.Publish(t, table)
-	}
+	detect.Resume(t)
+	t.Log(fleet.Storm(t, suite.Simrun(t), kills, seed), "records were acknowledged")
 }

@@ -11,7 +11,6 @@ import (
 	"trial/tests/internal/detect"
 	"trial/tests/internal/suite"
 	"trial/tests/internal/usertest"
-	"trial/tools/evidence"
 )
 
 const clientsTrial = `topics: {orders: {}, bills: {}}
@@ -42,17 +41,17 @@ var clientMistakes = []struct{ name, promise, load, peer string }{
 }
 
 // searches are the four searches of each mistake. want matches the output.
-var searches = []struct{ kind, as, title, want string }{
-	{"Mistake", "function", "found in-process", `replay: .*--- FAIL: TestMistake/`},
-	{"Mistake", "program", "found as program", `(^|\n)FAIL: .*\nstatus 1\n`},
-	{"Correction", "function", "fix passes in-process", `--- PASS: TestCorrection/.*` + usertest.EndsGreen},
-	{"Correction", "program", "fix passes as program", `(^|\n)PASS.*\nstatus 0\n`},
+var searches = []struct{ kind, as, want string }{
+	{"Mistake", "function", `replay: .*--- FAIL: TestMistake/`},
+	{"Mistake", "program", `(^|\n)FAIL: .*\nstatus 1\n`},
+	{"Correction", "function", `--- PASS: TestCorrection/.*` + usertest.EndsGreen},
+	{"Correction", "program", `(^|\n)PASS.*\nstatus 0\n`},
 }
 
 // The services of examples/services/clients run as functions and as programs, each time with the likely situations.
 func TestFunctionsAndProgramsGetTheSameVerdicts(t *testing.T) {
 	m, binary := examples(t), filepath.Join(t.TempDir(), "clients.test")
-	// One run makes both builds, so that the times of the table do not include them.
+	// One run makes both builds, so that the searches can run the binary.
 	m.Passes(t, goTest+"./clients -run Correction/acks/without_faults -o "+escape.ShellWord(binary))
 	var names []string
 	for _, row := range clientMistakes {
@@ -60,7 +59,7 @@ func TestFunctionsAndProgramsGetTheSameVerdicts(t *testing.T) {
 			names = append(names, s.kind+"/"+row.name+"/"+s.as)
 		}
 	}
-	times, whole := detect.Rows(t, names, func(t *testing.T, i int) time.Duration {
+	detect.Rows(t, names, func(t *testing.T, i int) time.Duration {
 		row, s, user := clientMistakes[i/len(searches)], searches[i%len(searches)], usertest.Temp(t)
 		name := s.kind + "/" + row.name
 		usertest.Must(t, os.Link(binary, filepath.Join(user.Dir, "clients.test")))
@@ -73,9 +72,6 @@ func TestFunctionsAndProgramsGetTheSameVerdicts(t *testing.T) {
 		r.Match(t, s.want)
 		return r.CPU
 	})
-	if whole {
-		detect.Publish(t, clientsTable(times))
-	}
 }
 
 // searchFunction returns the CPU time of a test. The replay line of its failure must fail, too.
@@ -88,20 +84,4 @@ func searchFunction(t *testing.T, user usertest.Folder, name, want string) time.
 		user.Says(t, variables+line, want)
 	}
 	return r.CPU
-}
-
-func clientsTable(times []*time.Duration) evidence.Table {
-	titles := []string{"bug"}
-	for _, s := range searches {
-		titles = append(titles, s.title)
-	}
-	table := evidence.Table{Name: "go-clients", Rows: [][]string{titles}}
-	for i, row := range clientMistakes {
-		cells := []any{row.name}
-		for j := range searches {
-			cells = append(cells, fmt.Sprintf("%.0f s", times[i*len(searches)+j].Seconds()))
-		}
-		table.Add(cells...)
-	}
-	return table
 }

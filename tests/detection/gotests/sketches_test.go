@@ -15,11 +15,10 @@ import (
 	"trial/tests/internal/detect"
 	"trial/tests/internal/sketches"
 	"trial/tests/internal/usertest"
-	"trial/tools/evidence"
 )
 
-// eachMistake searches each mistake or its correction with each group protocol. It returns the numbers of seeds that have run.
-func eachMistake(t *testing.T, wrong bool) (seeds []*int, whole bool) {
+// eachMistake searches each mistake or its correction with each group protocol.
+func eachMistake(t *testing.T, wrong bool) {
 	protocols := []client.Protocol{client.ClassicProtocol, client.ConsumerProtocol}
 	var names []string
 	for _, m := range sketches.Mistakes {
@@ -27,7 +26,7 @@ func eachMistake(t *testing.T, wrong bool) (seeds []*int, whole bool) {
 			names = append(names, m.Name+"/"+p.String())
 		}
 	}
-	return detect.Rows(t, names, func(t *testing.T, i int) int {
+	detect.Rows(t, names, func(t *testing.T, i int) int {
 		m, cfg, seen := sketches.Mistakes[i/2], sketches.Config, map[uint64]bool{}
 		if wrong {
 			cfg.WantFailure, cfg.KeepGoing = m.Failure, true // a stored failure would replace the search
@@ -36,22 +35,12 @@ func eachMistake(t *testing.T, wrong bool) (seeds []*int, whole bool) {
 			seen[c.Seed()] = true
 			m.Test(sketches.Variant{Wrong: wrong, Protocol: protocols[i%2]}, c)
 		})
+		t.Log(len(seen), "seeds")
 		return len(seen)
 	})
 }
 
-func TestRandomFaultsFindEachMistake(t *testing.T) {
-	seeds, whole := eachMistake(t, true)
-	if !whole {
-		return
-	}
-	table := evidence.Table{Name: "go-simulated-clients"}
-	table.Add("bug", "seeds to failure: classic protocol", "consumer protocol")
-	for i, m := range sketches.Mistakes {
-		table.Add(m.Name, *seeds[2*i], *seeds[2*i+1])
-	}
-	detect.Publish(t, table)
-}
+func TestRandomFaultsFindEachMistake(t *testing.T) { eachMistake(t, true) }
 
 func TestCorrectionsPass(t *testing.T) { eachMistake(t, false) }
 

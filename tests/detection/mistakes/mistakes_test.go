@@ -5,8 +5,10 @@ import (
 	"math"
 	"os"
 	"os/exec"
+	"slices"
 	"testing"
 
+	"trial/internal/xslices"
 	"trial/tests/internal/detect"
 	"trial/tests/internal/suite"
 	"trial/tools/evidence"
@@ -38,9 +40,10 @@ func TestTheBoardOfTheExamples(t *testing.T) {
 		return
 	}
 	table := evidence.Table{Name: "mistakes"}
-	table.Add("service", "bug found", "fix passes")
-	for i, r := range rows {
-		table.Add("`"+names[i]+"`", math.Ceil(r.Seconds), math.Ceil(r.TwinSeconds))
-	}
+	found := xslices.Map(rows, func(r *board.Result) float64 { return math.Ceil(r.Seconds) })
+	passed := xslices.Map(rows, func(r *board.Result) float64 { return math.Ceil(r.TwinSeconds) })
+	table.Add("twelve small services", "bug found", "fix passes")
+	table.Add("fastest", slices.Min(found), slices.Min(passed))
+	table.Add("slowest", slices.Max(found), slices.Max(passed))
 	detect.Publish(t, table)
 }

@@ -4,16 +4,8 @@
 // A search uses a general scenario's faults, and none written for the mutant. Every search starts with the same seeds.
 // If those miss, it resumes at a seed from testdata/searches.txt, unless no search has ever found that mutant.
 //
-// In the blind test (169e6008), a model reverted four Kafka fixes each in replication, groups and transactions. Four of
-// the missed bugs never take effect in the default seeds. The other four change something that no rule checks: a fetch
-// by a broker without the replica, a needless election, an OffsetFetch error code, and the unloading of a coordinator.
-//
-// tools/mutation planted 200 of about 15,800 possible mutations (40e5d267). It detected 64 % of those that change a
-// value (95 % confidence: 56 to 72 %): 82 by the hunt and 14 by Kafka's recorded responses. Some survivors change only
-// a log line or a cache (model-labelled).
-//
-// The default seeds send a stale epoch or id in 60 combinations of API and field, but never in FetchSnapshot or streams
-// groups (SIM_RUNS=125 go test -v -run MeetEachFence ./sim/cluster/run, b262330f).
+// The default seeds send no stale epoch or id in FetchSnapshot or streams groups. To list the fields that they do cover, run
+// SIM_RUNS=125 go test -v -run MeetEachFence ./sim/cluster/run.
 package mutants
 
 import (

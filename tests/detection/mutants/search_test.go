@@ -151,16 +151,12 @@ func summary(found []*uint64) evidence.Table {
 	table.Add("what", "result")
 	table.Add("found at all", below(math.MaxUint64))
 	table.Add(fmt.Sprintf("found within %d seeds", commonSeeds), below(firstSeed+commonSeeds))
-	table.Add("found by the first seed", below(firstSeed+1))
+	var missed []string
 	for i, q := range cluster.Quarries {
-		if *found[i] != 0 {
-			continue
+		if *found[i] == 0 {
+			missed = append(missed, q.ID)
 		}
-		reason := "reason unknown"
-		if q.Lacks != "" {
-			reason = "seeds lack " + q.Lacks
-		}
-		table.Add("**not found:** "+q.ID+", "+q.What, reason)
 	}
+	table.Add("**not found**", strings.Join(missed, ", "))
 	return table
 }

@@ -1,8 +1,5 @@
 // Package security shows with a fresh seed that real brokers refuse each attempt with a flaw in its credential, certificate,
 // permission or handshake. SIM_RUNS sets the number of attempts, and SIM_SEED the seed.
-//
-// The attempts have 65 kinds of flaws. Separately, 22 fuzz targets such as FuzzHandshake in engine/kafka tried 394
-// million inputs with libFuzzer, for only 6 to 21 CPU minutes each (AMD EPYC, c2e62522).
 package security
 
 import (

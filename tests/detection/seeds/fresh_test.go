@@ -1,14 +1,10 @@
 // Package seeds shows that the correct engine passes: with fresh seeds, with each stored plan twice, and in the wide runs of the
 // unit tests' sweeps.
 //
-// The fresh seeds derive from a checksum of the sources. The false alarm rate in docs/inside/evidence.md comes from a
-// build that added the two workloads that the default run avoids (2c6cdbd4). Its one false alarm in the default run was
-// among 251 seeds with a recreated topic. The hunt figure is from 20,000 plans of the scenario all (cb7cea89); nearly
-// every failure had a different cause.
+// The fresh seeds derive from a checksum of the sources.
 //
-// Each of 68 engine fixes was disabled alone, and the unit test that its plan names failed (c9055620). W18, W16, G9 and
-// V12 are the white-box rules that appear most often in stored failures (38c990f3). They stay, because no other rule
-// detects some mutants; BenchmarkOnlyOneRule in tests/benchmarks/mutants lists those.
+// The white-box rules W18, W16, G9 and V12 cause the most false alarms. They stay, because no other rule detects some mutants;
+// BenchmarkOnlyOneRule in tests/benchmarks/mutants lists those.
 package seeds
 
 import (
