@@ -68,20 +68,17 @@ func (sh *shrinker) fewerFaults(s Schedule) Schedule {
 		for i := 0; i < len(s); {
 			end := min(i+size, len(s))
 			cand := slices.Concat(s[:i], s[end:])
-			if len(cand) < len(s) && len(cand) > 0 && sh.try(cand) {
+			if len(cand) > 0 && sh.try(cand) {
 				s, removed = cand, true
 				continue
 			}
 			i = end
 		}
-		if removed && size > 1 {
-			size = min(size, (len(s)+1)/2)
-			continue
-		}
 		if removed {
-			continue
+			size = min(size, (len(s)+1)/2)
+		} else {
+			size /= 2
 		}
-		size /= 2
 	}
 	return s
 }

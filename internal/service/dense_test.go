@@ -141,7 +141,7 @@ func TestADenseRoundShrinksToAnyTwoFaults(t *testing.T) {
 	round := slices.MaxFunc(shopSearch(LikelyList, Shard{}).dense().listed, func(a, b Situation) int { return len(a.Round) - len(b.Round) }).Round
 	for i, a := range round {
 		for _, b := range round[:i] {
-			got, _ := Shrink(Failure{Schedule: Schedule{round}}, defaultRuns, failsWith(WithTime(a), WithTime(b)))
+			got, _ := shrinkTo(Failure{Schedule: Schedule{round}}, defaultRuns, WithTime(a), WithTime(b))
 			if got.Count() != 2 {
 				t.Errorf("%v and %v: %v", a, b, got)
 			}

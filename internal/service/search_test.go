@@ -71,7 +71,7 @@ func TestTheShortListIsBoundedAndKeepsEachFamilyOfEachService(t *testing.T) {
 }
 
 func TestAPowerFailureShrinksToAKill(t *testing.T) {
-	got, runs := Shrink(Failure{Schedule: parse(t, "1.23s power app-1 for 3s")}, 20, failsWith("app-1"))
+	got, runs := shrinkTo(Failure{Schedule: parse(t, "1.23s power app-1 for 3s")}, 20, "app-1")
 	if got.String() != "1.23s kill app-1 for 3s" || runs != 2 {
 		t.Errorf("%v after %d runs", got, runs)
 	}

@@ -20,22 +20,21 @@ type Failure struct {
 // Place is a fault of a schedule: its round, from 1, and its index there.
 type Place struct{ Round, Index int }
 
-// Runner runs candidates in their order, until one fails in the same way. It returns how many it has run, and how many rounds the
-// last one has begun.
-type Runner func(candidates []Schedule) (runs, rounds int, fails bool)
+// Runner runs a candidate. It returns how many rounds have begun, and whether the run fails in the same way. It keeps the budget:
+// once that is spent, no candidate fails.
+type Runner func(candidate Schedule) (rounds int, fails bool)
 
 // shrinker looks for fewer faults with which a run fails in the same way. Each run costs seconds, so it tries the likely
 // candidates first: a single fault of the round in which the record was sent, as the only round of a run.
 type shrinker struct {
 	run   Runner
-	left  int // runs
 	best  Schedule
 	tried map[string]bool
 }
 
-// Shrink returns the smallest failing schedule that it finds in at most so many runs, and the number of its runs.
-func Shrink(f Failure, most int, run Runner) (Schedule, int) {
-	s := &shrinker{run: run, left: most, best: f.Schedule, tried: map[string]bool{}}
+// Shrink returns the smallest failing schedule that it finds.
+func Shrink(f Failure, run Runner) Schedule {
+	s := &shrinker{run: run, best: f.Schedule, tried: map[string]bool{}}
 	s.try(atUsualSize(s.best)) // the further runs are cheaper then
 	if len(f.Schedule) > 1 {
 		found := s.try(f.likely())
@@ -55,7 +54,7 @@ func Shrink(f Failure, most int, run Runner) (Schedule, int) {
 	if len(s.best) == 1 {
 		s.simplify()
 	}
-	return s.best, most - s.left
+	return s.best
 }
 
 // thin tries once to remove each fault of a dense round, two at a time at first. Most of them do not matter, and a new beginning after
@@ -99,20 +98,18 @@ func (s *shrinker) repeat(smaller func(Schedule) []Schedule) {
 
 // try keeps the first candidate that fails in the same way, and reports whether there is one.
 func (s *shrinker) try(candidates []Schedule) bool {
-	candidates = slices.DeleteFunc(candidates, func(c Schedule) bool {
-		known := s.tried[c.String()] || c.String() == s.best.String()
+	s.tried[s.best.String()] = true
+	for _, c := range candidates {
+		if s.tried[c.String()] {
+			continue
+		}
 		s.tried[c.String()] = true
-		return known
-	})
-	runs, rounds, fails := s.run(candidates[:min(len(candidates), s.left)])
-	s.left -= runs
-	for _, c := range candidates[runs:] {
-		delete(s.tried, c.String())
+		if rounds, fails := s.run(c); fails {
+			s.best = c[:max(rounds, 1)]
+			return true
+		}
 	}
-	if fails {
-		s.best = candidates[runs-1][:max(rounds, 1)]
-	}
-	return fails
+	return false
 }
 
 // shifts move a round against the records and the timers of the programs. Earlier rounds have done that in the failed run.

@@ -28,16 +28,16 @@ func TestShrinkingRemovesFaultsOfEveryRound(t *testing.T) {
 	}
 }
 
-// failsWith returns a Runner whose runs fail if they have all of some faults.
-func failsWith(needed ...string) Runner {
-	return func(candidates []Schedule) (int, int, bool) {
-		for i, c := range candidates {
-			if !slices.ContainsFunc(needed, func(f string) bool { return !strings.Contains(c.String(), f) }) {
-				return i + 1, len(c), true
-			}
+// shrinkTo shrinks a failure whose runs fail if they have all of some faults. It makes at most so many runs, and counts them.
+func shrinkTo(f Failure, most int, needed ...string) (small Schedule, runs int) {
+	small = Shrink(f, func(c Schedule) (int, bool) {
+		if runs == most {
+			return 0, false
 		}
-		return len(candidates), 0, false
-	}
+		runs++
+		return len(c), !slices.ContainsFunc(needed, func(f string) bool { return !strings.Contains(c.String(), f) })
+	})
+	return small, runs
 }
 
 func TestShrinkingBeginsWithTheSuspects(t *testing.T) {
@@ -52,7 +52,7 @@ func TestShrinkingBeginsWithTheSuspects(t *testing.T) {
 		{[]string{killDB, stopApp}, 20, 15, killDB + " / " + stopApp},
 		{[]string{killDB, stopApp}, 2, 2, f.Schedule.String()},
 	} {
-		got, runs := Shrink(f, c.most, failsWith(c.needed...))
+		got, runs := shrinkTo(f, c.most, c.needed...)
 		if got.String() != c.want || runs > c.runs {
 			t.Errorf("%q: %v after %d runs, want %s after at most %d", c.needed, got, runs, c.want, c.runs)
 		}
@@ -74,7 +74,7 @@ func TestShrinkingFindsTheOneLineWhoseDelayMatters(t *testing.T) {
 	m.Services[0].Lines = strings.Fields("a.py:1 a.py:2 a.py:3 a.py:4 a.py:5 a.py:6 a.py:7 a.py:8 a.py:9 a.py:10 a.py:11 a.py:12")
 	each := xslices.Find(s.Situations(m, 1, false), func(x *Situation) bool { return len(x.Round) == 12 })
 	for _, line := range []string{"a.py:4 ", "a.py:9 "} {
-		got, runs := Shrink(Failure{Schedule: Schedule{each.Round}, Round: 1}, 20, failsWith(line))
+		got, runs := shrinkTo(Failure{Schedule: Schedule{each.Round}, Round: 1}, 20, line)
 		if got.Count() != 1 || !strings.Contains(got.String(), line) {
 			t.Errorf("%s: %v after %d runs", line, got, runs)
 		}

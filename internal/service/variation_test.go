@@ -59,7 +59,7 @@ func TestEachVariationIsInOneSituation(t *testing.T) {
 func TestShrinkingHalvesVariedRecords(t *testing.T) {
 	f := Failure{Schedule: Schedule{variedRows(1, manyInputs(48))[0].Round}, Round: 1}
 	for most, needed := range map[int][]string{12: {"f47="}, 8: {"f0="}, 40: {"f3=", "f40="}} {
-		if got, runs := Shrink(f, 100, failsWith(needed...)); got.Count() != len(needed) || runs > most {
+		if got, runs := shrinkTo(f, 100, needed...); got.Count() != len(needed) || runs > most {
 			t.Errorf("%q: %v after %d runs", needed, got, runs)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"trial/faults"
 	"trial/internal/xslices"
 )
 
@@ -64,9 +63,7 @@ func TestTheDivisionDependsOnNeitherTheSeedNorOtherRows(t *testing.T) {
 
 func TestShrinkingTriesTheUsualSizeFirst(t *testing.T) {
 	wide := parse(t, "0s start-with 8 brokers; 0s start-with 30 partitions; 1s kill app-1 for 1s")
-	best, _ := Shrink(Failure{Schedule: wide}, 1, func(list []Schedule) (int, int, bool) {
-		return len(list), 1, len(list) > 0 && slices.ContainsFunc(list[0][0], func(f faults.Fault) bool { return f.Action == faults.Kill })
-	})
+	best, _ := shrinkTo(Failure{Schedule: wide}, 1, "kill")
 	if best.Count() != 1 {
 		t.Errorf("one run has left %v", best)
 	}

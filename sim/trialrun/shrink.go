@@ -57,22 +57,23 @@ func (s *shrinker) try(p Plan) bool {
 	return smaller
 }
 
+// edit tries a changed copy of the best plan.
+func (s *shrinker) edit(change func(*Plan)) bool {
+	p := s.best.Clone()
+	change(&p)
+	return s.try(p)
+}
+
 func (s *shrinker) faults() {
 	faults.Shrink(s.best.Faults, max(0, s.budget-s.used), func(f faults.Schedule) bool {
-		p := s.best.Clone()
-		p.Faults = slices.Clone(f)
-		return s.try(p)
+		return s.edit(func(p *Plan) { p.Faults = slices.Clone(f) })
 	})
 }
 
 // clients removes the last client as long as no fault names it.
 func (s *shrinker) clients() {
-	for s.best.Clients > 0 {
-		p := s.best.Clone()
-		p.Clients--
-		if !s.try(p) {
-			return
-		}
+	for removed := true; removed && s.best.Clients > 0; {
+		removed = s.edit(func(p *Plan) { p.Clients-- })
 	}
 }
 
@@ -81,12 +82,7 @@ func (s *shrinker) time() {
 	end := clock.Duration(s.best.Faults.End())
 	for _, d := range []clock.Duration{end, end + 2*clock.Second, s.best.For / 2} {
 		d = (d + clock.Second - 1) / clock.Second * clock.Second
-		if d <= 0 || d >= s.best.For {
-			continue
-		}
-		p := s.best.Clone()
-		p.For = d
-		if s.try(p) {
+		if 0 < d && d < s.best.For && s.edit(func(p *Plan) { p.For = d }) {
 			return
 		}
 	}
@@ -95,16 +91,11 @@ func (s *shrinker) time() {
 // plain sets parameters to their defaults, one by one.
 func (s *shrinker) plain() {
 	for _, k := range s.sys.Knobs {
-		if s.best.Knob(k.Name) == k.Default {
-			continue
+		if s.best.Knob(k.Name) != k.Default {
+			s.edit(func(p *Plan) { p.SetKnob(k.Name, k.Default) })
 		}
-		p := s.best.Clone()
-		p.SetKnob(k.Name, k.Default)
-		s.try(p)
 	}
 	if s.best.Buggify {
-		p := s.best.Clone()
-		p.Buggify = false
-		s.try(p)
+		s.edit(func(p *Plan) { p.Buggify = false })
 	}
 }

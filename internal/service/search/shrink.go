@@ -185,23 +185,16 @@ func (k *Shrinker) Try(a Attempt) bool {
 	return result.fails
 }
 
-// Rounds is the pass that removes and simplifies the faults in the schedule of an attempt. It returns those that are left.
-func (k *Shrinker) Rounds(a Attempt) service.Schedule {
+// Rounds is the pass that removes and simplifies the faults in the schedule of an attempt.
+func (k *Shrinker) Rounds(a Attempt) {
 	f := service.Failure{Schedule: a.Schedule, Round: k.found.Round, Suspects: k.found.Suspects}
-	best := a.Schedule
-	service.Shrink(f, math.MaxInt, func(candidates []service.Schedule) (runs, rounds int, fails bool) {
-		for i, c := range candidates {
-			a.Schedule = c
-			fails = k.Try(a)
-			if fails {
-				best = k.Best.Schedule
-				if best.Sudden() != nil { // the candidate may have it in a later round
-					return i + 1, len(c), true
-				}
-				return i + 1, len(best), true
-			}
+	service.Shrink(f, func(c service.Schedule) (rounds int, fails bool) {
+		a.Schedule = c
+		if !k.Try(a) {
+			return 0, false
+		} else if k.Best.Schedule.Sudden() != nil { // the candidate may have it in a later round
+			return len(c), true
 		}
-		return len(candidates), 0, false
+		return len(k.Best.Schedule), true
 	})
-	return best
 }
