@@ -23,13 +23,7 @@ func (in *Injector) setClock(f Fault, n string) bool {
 		}
 		correct, why = w.SetClock(n, ahead)
 	}
-	if correct == nil {
-		in.skip(f, []string{n}, why)
-		return false
-	}
-	in.log(f, []string{n}, "", false)
-	in.until(f, []string{n}, correct)
-	return true
+	return in.lastUntilEnd(f, n, correct, why)
 }
 
 // ClockErrors returns how far the faults of the schedule set a wall clock forward and back at most.

@@ -11,6 +11,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
 	"trial/internal/spell"
+	"trial/internal/xslices"
 )
 
 // Validate checks broker configs: each key must be one of Kafka's, and each value one that
@@ -64,12 +65,7 @@ func Suggest(name string) string {
 	} else if g != nil {
 		return fmt.Sprintf("; %s is a group configuration, so set it for each group", name)
 	}
-	best, dist := "", len(name)/3+1
-	for _, known := range configs.Brokers() {
-		if d := spell.Distance(name, known.Name); d < dist {
-			best, dist = known.Name, d
-		}
-	}
+	best := spell.Closest(name, xslices.Map(configs.Brokers(), func(d configs.Def) string { return d.Name }), len(name)/3+1)
 	if best == "" {
 		return ""
 	}

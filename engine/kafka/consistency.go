@@ -9,6 +9,7 @@ import (
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 )
 
 // inspection is the latest change of the metadata that Inconsistency has not seen.
@@ -80,14 +81,7 @@ func (b *Broker) inconsistentPartition(p *hosted, except func(string) view.Excep
 }
 
 func (b *Broker) inconsistentCounts() string {
-	count := func(is func(*hosted) bool) (n int) {
-		for _, p := range b.parts.list {
-			if is(p) {
-				n++
-			}
-		}
-		return n
-	}
+	count := func(is func(*hosted) bool) int { return xslices.Count(b.parts.list, is) }
 	for _, f := range b.fetchers {
 		if f.parts != count(func(p *hosted) bool { return p.fetcher == f }) {
 			return "the partitions of a fetcher are miscounted"

@@ -141,24 +141,15 @@ func (b *Broker) addPartitions(c *txn.Coordinator, code, version int16, t *kmsg.
 		c.AddPartitions(version, t, done)
 		return
 	}
-	resp := kmsg.NewAddPartitionsToTxnResponseTransaction()
-	resp.TransactionalID = t.TransactionalID
-	for i := range t.Topics { // all or none: the partitions that exist get OPERATION_NOT_ATTEMPTED
-		out := kmsg.NewAddPartitionsToTxnResponseTransactionTopic()
-		out.Topic = t.Topics[i].Topic
-		for _, p := range t.Topics[i].Partitions {
-			c := code
-			switch {
-			case b.image.Topic(out.Topic).Partition(p) == nil:
-				c = kerr.UnknownTopicOrPartition.Code
-			case missing:
-				c = kerr.OperationNotAttempted.Code
-			}
-			out.Partitions = append(out.Partitions, kmsg.AddPartitionsToTxnResponseTransactionTopicPartition{Partition: p, ErrorCode: c})
+	done(txn.TransactionResult(t, func(topic string, p int32) int16 {
+		switch {
+		case b.image.Topic(topic).Partition(p) == nil:
+			return kerr.UnknownTopicOrPartition.Code
+		case missing: // all or none
+			return kerr.OperationNotAttempted.Code
 		}
-		resp.Topics = append(resp.Topics, out)
-	}
-	done(resp)
+		return code
+	}))
 }
 
 func handleAddOffsetsToTxn(r *request) {

@@ -7,6 +7,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 )
 
 // volume is one log directory (JBOD).
@@ -194,22 +195,12 @@ func (b *Broker) anyOffline() bool {
 
 // volumeOf finds the online volume of a directory id; nil if there is none.
 func (b *Broker) volumeOf(dir image.UUID) *volume {
-	for i := range b.volumes {
-		if v := &b.volumes[i]; !v.offline && !v.metadataOnly && v.dir == dir {
-			return v
-		}
-	}
-	return nil
+	return xslices.Find(b.volumes, func(v *volume) bool { return !v.offline && !v.metadataOnly && v.dir == dir })
 }
 
 // volumeNamed finds the volume of a path in log.dirs; nil if there is none.
 func (b *Broker) volumeNamed(name string) *volume {
-	for i := range b.volumes {
-		if v := &b.volumes[i]; !v.metadataOnly && v.name == name {
-			return v
-		}
-	}
-	return nil
+	return xslices.Find(b.volumes, func(v *volume) bool { return !v.metadataOnly && v.name == name })
 }
 
 func sortUUIDs(ids [][16]byte) {

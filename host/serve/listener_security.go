@@ -52,13 +52,7 @@ func sslConfigs(set map[string]string, listener, protocol string) (getter, error
 		if name == "ssl.client.auth" && protocol == "SASL_SSL" {
 			return "none" // only the config with the prefix applies (ChannelBuilders)
 		}
-		if v, ok := set[name]; ok {
-			return strings.TrimSpace(v)
-		}
-		if d := configs.Broker(name); d != nil {
-			return d.Default
-		}
-		return ""
+		return configsOf(set)(name)
 	}, nil
 }
 

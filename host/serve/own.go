@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"crypto/sha256"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -98,13 +97,7 @@ func (p *identity) clusterID() string {
 		addrs = append(addrs, v.Addr)
 	}
 	slices.Sort(addrs)
-	sum := sha256.Sum256([]byte(strings.ToLower(strings.Join(slices.Compact(addrs), ","))))
-	for {
-		if id, ok := formatClusterID([16]byte(sum[:16])); ok {
-			return id
-		}
-		sum = sha256.Sum256(sum[:])
-	}
+	return clusterIDFrom(strings.ToLower(strings.Join(slices.Compact(addrs), ",")))
 }
 
 // quorumVoters returns the voters at the start of the node. A controller without

@@ -109,12 +109,15 @@ func commonID(peers []Peer) string {
 	for _, p := range peers[:min(len(peers), firstVoters)] {
 		fmt.Fprintf(&text, "%d@%s/%d\n", p.ID, strings.ToLower(p.Addr()), p.ControllerPort)
 	}
-	sum := sha256.Sum256([]byte(text.String()))
-	for {
+	return clusterIDFrom(text.String())
+}
+
+// clusterIDFrom derives a cluster id from a text.
+func clusterIDFrom(text string) string {
+	for sum := sha256.Sum256([]byte(text)); ; sum = sha256.Sum256(sum[:]) {
 		if id, ok := formatClusterID([16]byte(sum[:16])); ok {
 			return id
 		}
-		sum = sha256.Sum256(sum[:])
 	}
 }
 

@@ -8,6 +8,16 @@
 // callers).
 package spell
 
+// Closest returns the first of the known words that has the smallest distance to a word. It returns "" if no distance is below a limit.
+func Closest(word string, known []string, limit int) (best string) {
+	for _, k := range known {
+		if d := Distance(word, k); d < limit {
+			best, limit = k, d
+		}
+	}
+	return best
+}
+
 // Distance returns the Levenshtein distance of two words in bytes: the smallest number of
 // insertions, deletions and replacements. So a swap of two adjacent bytes counts as two.
 func Distance(a, b string) int {

@@ -36,9 +36,7 @@ func (c *controller) onIncrementalAlterConfigs(to Responder, req *kmsg.Increment
 		}
 		recs, bad := c.incremental(d.image(), key, r.Configs)
 		if bad = c.addChanges(d, key, times[key], recs, bad); bad != nil {
-			if out.ErrorCode = bad.code; bad.why != "" {
-				out.ErrorMessage = &bad.why
-			}
+			out.ErrorCode, out.ErrorMessage = bad.code, bad.message()
 		}
 		resp.Resources = append(resp.Resources, out)
 	}
@@ -72,9 +70,7 @@ func (c *controller) onAlterConfigs(to Responder, req *kmsg.AlterConfigsRequest)
 			}
 		}
 		if bad := c.addChanges(d, key, times[key], recs, nil); bad != nil {
-			if out.ErrorCode = bad.code; bad.why != "" {
-				out.ErrorMessage = &bad.why
-			}
+			out.ErrorCode, out.ErrorMessage = bad.code, bad.message()
 		}
 		resp.Resources = append(resp.Resources, out)
 	}

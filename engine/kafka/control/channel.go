@@ -4,7 +4,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
@@ -155,7 +154,7 @@ func (ch *Channel) onResponse(w *channelCall, resp kmsg.Response, err error) {
 	if i < 0 || !w.sent {
 		return
 	}
-	if err != nil || codeOf(resp) == kerr.NotController.Code {
+	if err != nil || Moved(resp) {
 		w.sent = false
 		if !ch.retry.Armed() {
 			pause := min(firstBackoff<<min(ch.failures, 8), lastBackoff)

@@ -42,22 +42,6 @@ func Refusal(req kmsg.Request, code int16) kmsg.Response {
 		return resp
 	case *kmsg.CreateDelegationTokenRequest:
 		return TokenRefusal(&kmsg.CreateDelegationTokenRequest{Version: r.Version}, anonymous, code)
-	case *kmsg.CreateACLsRequest, *kmsg.DeleteACLsRequest:
-		return refuseACLs(req, code)
-	case *kmsg.CreatePartitionsRequest, *kmsg.IncrementalAlterConfigsRequest, *kmsg.AlterConfigsRequest,
-		*kmsg.BrokerRegistrationRequest, *kmsg.BrokerHeartbeatRequest, *kmsg.ControllerRegistrationRequest,
-		*kmsg.UnregisterBrokerRequest, *kmsg.UnregisterControllerRequest, *kmsg.AlterPartitionRequest,
-		*kmsg.AssignReplicasToDirsRequest, *kmsg.AllocateProducerIDsRequest, *kmsg.ElectLeadersRequest,
-		*kmsg.AlterPartitionAssignmentsRequest, *kmsg.UpdateFeaturesRequest, *kmsg.ListPartitionReassignmentsRequest,
-		*kmsg.DescribeQuorumRequest, *kmsg.AddRaftVoterRequest, *kmsg.RemoveRaftVoterRequest,
-		*kmsg.RenewDelegationTokenRequest, *kmsg.ExpireDelegationTokenRequest:
-		return ondemand.Errors(req, code, false)
-	}
-	return req.ResponseKind()
-}
-
-func refuseACLs(req kmsg.Request, code int16) kmsg.Response {
-	switch r := req.(type) {
 	case *kmsg.CreateACLsRequest:
 		resp := r.ResponseKind().(*kmsg.CreateACLsResponse)
 		for range r.Creations {
@@ -74,82 +58,32 @@ func refuseACLs(req kmsg.Request, code int16) kmsg.Response {
 			resp.Results = append(resp.Results, o)
 		}
 		return resp
+	case *kmsg.CreatePartitionsRequest, *kmsg.IncrementalAlterConfigsRequest, *kmsg.AlterConfigsRequest,
+		*kmsg.BrokerRegistrationRequest, *kmsg.BrokerHeartbeatRequest, *kmsg.ControllerRegistrationRequest,
+		*kmsg.UnregisterBrokerRequest, *kmsg.UnregisterControllerRequest, *kmsg.AlterPartitionRequest,
+		*kmsg.AssignReplicasToDirsRequest, *kmsg.AllocateProducerIDsRequest, *kmsg.ElectLeadersRequest,
+		*kmsg.AlterPartitionAssignmentsRequest, *kmsg.UpdateFeaturesRequest, *kmsg.ListPartitionReassignmentsRequest,
+		*kmsg.DescribeQuorumRequest, *kmsg.AddRaftVoterRequest, *kmsg.RemoveRaftVoterRequest,
+		*kmsg.RenewDelegationTokenRequest, *kmsg.ExpireDelegationTokenRequest:
+		return ondemand.Errors(req, code, false)
 	}
-	return nil
+	return req.ResponseKind()
 }
 
 // codeOf is the error code with which a response rejects the whole request: the top-level code,
 // or that of the first part.
 func codeOf(resp kmsg.Response) int16 {
 	switch r := resp.(type) {
-	case *kmsg.BrokerRegistrationResponse:
-		return r.ErrorCode
-	case *kmsg.BrokerHeartbeatResponse:
-		return r.ErrorCode
-	case *kmsg.ControllerRegistrationResponse:
-		return r.ErrorCode
-	case *kmsg.UnregisterBrokerResponse:
-		return r.ErrorCode
-	case *kmsg.UnregisterControllerResponse:
-		return r.ErrorCode
-	case *kmsg.AlterPartitionResponse:
-		return r.ErrorCode
-	case *kmsg.AssignReplicasToDirsResponse:
-		return r.ErrorCode
-	case *kmsg.AllocateProducerIDsResponse:
-		return r.ErrorCode
-	case *kmsg.ElectLeadersResponse:
-		return r.ErrorCode
-	case *kmsg.AlterPartitionAssignmentsResponse:
-		return r.ErrorCode
-	case *kmsg.UpdateFeaturesResponse:
-		return r.ErrorCode
-	case *kmsg.ListPartitionReassignmentsResponse:
-		return r.ErrorCode
-	case *kmsg.CreateTopicsResponse:
-		if len(r.Topics) > 0 {
-			return r.Topics[0].ErrorCode
-		}
-	case *kmsg.DeleteTopicsResponse:
-		if len(r.Topics) > 0 {
-			return r.Topics[0].ErrorCode
-		}
-	case *kmsg.CreatePartitionsResponse:
-		if len(r.Topics) > 0 {
-			return r.Topics[0].ErrorCode
-		}
-	case *kmsg.IncrementalAlterConfigsResponse:
-		if len(r.Resources) > 0 {
-			return r.Resources[0].ErrorCode
-		}
-	case *kmsg.AlterConfigsResponse:
-		if len(r.Resources) > 0 {
-			return r.Resources[0].ErrorCode
-		}
-	case *kmsg.AlterClientQuotasResponse:
-		if len(r.Entries) > 0 {
-			return r.Entries[0].ErrorCode
-		}
-	case *kmsg.AlterUserSCRAMCredentialsResponse:
-		if len(r.Results) > 0 {
-			return r.Results[0].ErrorCode
-		}
-	case *kmsg.CreateACLsResponse:
-		if len(r.Results) > 0 {
-			return r.Results[0].ErrorCode
-		}
-	case *kmsg.DeleteACLsResponse:
-		if len(r.Results) > 0 {
-			return r.Results[0].ErrorCode
-		}
-	case *kmsg.CreateDelegationTokenResponse:
-		return r.ErrorCode
-	case *kmsg.RenewDelegationTokenResponse:
-		return r.ErrorCode
-	case *kmsg.ExpireDelegationTokenResponse:
-		return r.ErrorCode
-	case *kmsg.EnvelopeResponse:
-		return r.ErrorCode
+	case *kmsg.BrokerRegistrationResponse, *kmsg.BrokerHeartbeatResponse, *kmsg.ControllerRegistrationResponse,
+		*kmsg.UnregisterBrokerResponse, *kmsg.UnregisterControllerResponse, *kmsg.AlterPartitionResponse,
+		*kmsg.AssignReplicasToDirsResponse, *kmsg.AllocateProducerIDsResponse, *kmsg.ElectLeadersResponse,
+		*kmsg.AlterPartitionAssignmentsResponse, *kmsg.UpdateFeaturesResponse, *kmsg.ListPartitionReassignmentsResponse,
+		*kmsg.CreateTopicsResponse, *kmsg.DeleteTopicsResponse, *kmsg.CreatePartitionsResponse,
+		*kmsg.IncrementalAlterConfigsResponse, *kmsg.AlterConfigsResponse, *kmsg.AlterClientQuotasResponse,
+		*kmsg.AlterUserSCRAMCredentialsResponse, *kmsg.CreateACLsResponse, *kmsg.DeleteACLsResponse,
+		*kmsg.CreateDelegationTokenResponse, *kmsg.RenewDelegationTokenResponse, *kmsg.ExpireDelegationTokenResponse,
+		*kmsg.EnvelopeResponse:
+		return ondemand.FirstCode(resp)
 	case *kmsg.AddRaftVoterResponse:
 		return notController(r.ErrorCode)
 	case *kmsg.RemoveRaftVoterResponse:

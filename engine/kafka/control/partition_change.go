@@ -213,12 +213,7 @@ func (x *partitionChange) recordLastKnown(rec *image.PartitionChange) {
 func nonNil(v []int32) []int32 { return append([]int32{}, v...) }
 
 func containsAll(set, of []int32) bool {
-	for _, r := range of {
-		if !slices.Contains(set, r) {
-			return false
-		}
-	}
-	return true
+	return len(without(of, set...)) == 0
 }
 
 func without(v []int32, gone ...int32) []int32 {

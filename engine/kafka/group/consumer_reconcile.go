@@ -13,6 +13,7 @@ import (
 	"trial/engine/kafka/group/assign"
 	"trial/engine/kafka/view"
 	"trial/internal/xkerr"
+	"trial/internal/xslices"
 )
 
 // regexRefreshInterval is the minimum time between two evaluations of a regular expression
@@ -47,12 +48,7 @@ func (d *draft) resolveRegex(regex, previous string) *requestError {
 		return newRequestError(xkerr.InvalidRegularExpression, "SubscribedTopicRegex `%s` is not a valid regular expression: %s.", regex, why)
 	}
 	re := regexp.MustCompile("^(?:" + regex + ")$")
-	var topics []string
-	for _, name := range d.c.env.TopicNames() {
-		if re.MatchString(name) {
-			topics = append(topics, name)
-		}
-	}
+	topics := xslices.Filter(d.c.env.TopicNames(), re.MatchString)
 	slices.Sort(topics)
 	check := regexCheck{version: version, atMs: now}
 	if d.sees != nil {

@@ -10,6 +10,7 @@ import (
 	"trial/engine/kafka/coord"
 	"trial/engine/kafka/view"
 	"trial/internal/xkerr"
+	"trial/internal/xslices"
 )
 
 // expire deletes offsets whose retention has ended, and empty groups without offsets (KIP-211,
@@ -129,12 +130,9 @@ func (c *Coordinator) OnTopicsDeleted(topics []DeletedTopic) {
 		if c.bugSyn20(group) {
 			continue
 		}
-		var deleted []topicPartition
-		for _, p := range offsets.partitions() {
-			if slices.ContainsFunc(topics, func(t DeletedTopic) bool { return t.Name == p.topic && offsets[p].hasTopicID(t.ID) }) {
-				deleted = append(deleted, p)
-			}
-		}
+		deleted := xslices.Filter(offsets.partitions(), func(p topicPartition) bool {
+			return slices.ContainsFunc(topics, func(t DeletedTopic) bool { return t.Name == p.topic && offsets[p].hasTopicID(t.ID) })
+		})
 		r.addOffsets(group, deleted)
 		if owner, ok := c.groups[group].(stateOwner); ok {
 			r.records = append(r.records, owner.forgetTopics(topics)...)

@@ -52,6 +52,21 @@ func addErrors(in, out reflect.Value, code int16, inner bool) {
 	}
 }
 
+// FirstCode returns the top-level error code of a response. If its API has none, it returns that of the first part, or 0.
+// It is not for APIs that have their codes only in partitions.
+func FirstCode(resp kmsg.Response) int16 {
+	v := reflect.ValueOf(resp).Elem()
+	if own := v.FieldByName("ErrorCode"); own.IsValid() {
+		return int16(own.Int())
+	}
+	for _, name := range [...]string{"Topics", "Resources", "Entries", "Results"} {
+		if length(v, name) > 0 {
+			return int16(v.FieldByName(name).Index(0).FieldByName("ErrorCode").Int())
+		}
+	}
+	return 0
+}
+
 // newPart returns a part of a response for an element of a list of the request.
 func newPart(typ reflect.Type, in reflect.Value, list string) reflect.Value {
 	p := reflect.New(typ)

@@ -48,16 +48,13 @@ func (c *epochCache) insert(e view.EpochStart) {
 	}
 }
 
-// truncateFromEnd removes the epochs that start at or above an offset. It reports whether there
-// were any.
-func (c *epochCache) truncateFromEnd(offset int64) bool {
+// truncateFromEnd removes the epochs that start at or above an offset.
+func (c *epochCache) truncateFromEnd(offset int64) {
 	n := len(c.entries)
 	for n > 0 && c.entries[n-1].Start >= offset {
 		n--
 	}
-	changed := n < len(c.entries)
 	c.entries = c.entries[:n]
-	return changed
 }
 
 func (c *epochCache) endOffsetFor(epoch int32, logEnd int64) (int32, int64) {

@@ -9,11 +9,11 @@ import (
 
 // transactionError returns the result for a transaction with the same code for all partitions.
 func transactionError(req *kmsg.AddPartitionsToTxnRequestTransaction, code int16) kmsg.AddPartitionsToTxnResponseTransaction {
-	return transactionResult(req, func(partition) int16 { return code })
+	return TransactionResult(req, func(string, int32) int16 { return code })
 }
 
-// transactionResult returns the result for a transaction, with a code for each partition.
-func transactionResult(req *kmsg.AddPartitionsToTxnRequestTransaction, code func(partition) int16) kmsg.AddPartitionsToTxnResponseTransaction {
+// TransactionResult returns the result for a transaction, with a code for each partition.
+func TransactionResult(req *kmsg.AddPartitionsToTxnRequestTransaction, code func(topic string, id int32) int16) kmsg.AddPartitionsToTxnResponseTransaction {
 	out := kmsg.NewAddPartitionsToTxnResponseTransaction()
 	out.TransactionalID = req.TransactionalID
 	for i := range req.Topics {
@@ -21,7 +21,7 @@ func transactionResult(req *kmsg.AddPartitionsToTxnRequestTransaction, code func
 		t.Topic = req.Topics[i].Topic
 		for _, id := range req.Topics[i].Partitions {
 			p := kmsg.NewAddPartitionsToTxnResponseTransactionTopicPartition()
-			p.Partition, p.ErrorCode = id, code(partition{t.Topic, id})
+			p.Partition, p.ErrorCode = id, code(t.Topic, id)
 			t.Partitions = append(t.Partitions, p)
 		}
 		out.Topics = append(out.Topics, t)
@@ -47,14 +47,15 @@ func (c *Coordinator) AddPartitions(version int16, req *kmsg.AddPartitionsToTxnR
 	sender := producer{req.ProducerID, req.ProducerEpoch}
 	switch {
 	case missing: // all or nothing
-		done(transactionResult(req, func(p partition) int16 {
-			if _, _, exists := c.env.Leader(p.topic, p.id); exists {
+		done(TransactionResult(req, func(topic string, id int32) int16 {
+			if _, _, exists := c.env.Leader(topic, id); exists {
 				return kerr.OperationNotAttempted.Code
 			}
 			return kerr.UnknownTopicOrPartition.Code
 		}))
 	case req.VerifyOnly:
-		done(transactionResult(req, c.verify(req.TransactionalID, sender)))
+		verify := c.verify(req.TransactionalID, sender)
+		done(TransactionResult(req, func(topic string, id int32) int16 { return verify(partition{topic, id}) }))
 	default:
 		clientVersion := int16(0)
 		if version > 3 { // TransactionVersion.transactionVersionForAddPartitionsToTxn

@@ -13,6 +13,7 @@ import (
 	"trial/client/requests"
 	"trial/engine/kafka"
 	"trial/internal/record"
+	"trial/internal/xslices"
 )
 
 // These functions recognize the cause of a deviation, from the requests and from Kafka's responses.
@@ -61,13 +62,10 @@ func requestOf[R kmsg.Request](x *Exchange) (R, bool) {
 }
 
 // earlier returns the requests of the sequence up to the later one of the two responses.
-func (d *Difference) earlier() (list []*Exchange) {
-	for _, x := range d.replay.Exchanges {
-		if x.Sequence == d.Sequence && x.At <= d.At.Add(max(d.Took, d.own().Took)) {
-			list = append(list, x)
-		}
-	}
-	return list
+func (d *Difference) earlier() []*Exchange {
+	return xslices.Filter(d.replay.Exchanges, func(x *Exchange) bool {
+		return x.Sequence == d.Sequence && x.At <= d.At.Add(max(d.Took, d.own().Took))
+	})
 }
 
 // own returns the outcome at Trial's engine.

@@ -123,12 +123,7 @@ func checkName(key string) error {
 	for _, d := range slices.Concat(configs.Brokers(), configs.Groups()) {
 		known = append(known, d.Name)
 	}
-	best, least := "", len(key)/3+1
-	for _, name := range known {
-		if d := spell.Distance(key, name); d < least {
-			best, least = name, d
-		}
-	}
+	best := spell.Closest(key, known, len(key)/3+1)
 	if best == "" {
 		return fmt.Errorf("%s: clients, topics and brokers have no such config", key)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"trial/checks/history"
 	"trial/internal/wiretap"
+	"trial/internal/xslices"
 )
 
 // Trail has the steps of a story to which a line of code or a setting may belong.
@@ -161,12 +162,9 @@ func (s *recordStory) blameEffect(r Record, x Effect, got *delivery, what string
 		s.blameWrite(write{machine: machine, from: x.At, via: BySend}, r, id, since, what)
 		return
 	}
-	var found []write
-	for _, w := range s.writes(r, id) {
-		if w.done && (s.check.Untimed && w.via == ByStatement && w.from >= since || w.via == ByCall && w.from == x.At) {
-			found = append(found, w)
-		}
-	}
+	found := xslices.Filter(s.writes(r, id), func(w write) bool {
+		return w.done && (s.check.Untimed && w.via == ByStatement && w.from >= since || w.via == ByCall && w.from == x.At)
+	})
 	if len(found) == 0 && s.check.Untimed && got != nil { // the store is a file, or its protocol is not read
 		s.trail.Acts = append(s.trail.Acts, Act{Via: ByStatement, Machine: machine, From: since, At: x.At, Record: r, ID: id, Writes: true,
 			What: "the last statement for " + r.place()})

@@ -35,7 +35,7 @@ type LogClient struct {
 	// State of the file as far as the client knows.
 	End, Acked, Synced int64
 	// Counters.
-	Appends, Refused, ReadBytes, Lost int64
+	Refused, ReadBytes, Lost int64
 }
 
 // Boot dials the server.
@@ -92,7 +92,6 @@ func (c *LogClient) Frame(_ engine.ConnID, b *engine.Buf) {
 	case 'e', 'x':
 		c.learn(n)
 	case 'a':
-		c.Appends++
 		c.sinceSync++
 		c.reads = c.Reads
 		c.Acked = max(c.Acked, n)

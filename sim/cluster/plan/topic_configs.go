@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"trial/engine/kafka/control/configs"
@@ -48,11 +49,6 @@ func nearTopicWord(key string) string {
 	for _, d := range configs.Topics() {
 		words = append(words, d.Name)
 	}
-	best, least := "", 3
-	for _, w := range words {
-		if d := spell.Distance(strings.TrimPrefix(strings.TrimPrefix(key, "log."), "num."), w); d < least && w != key {
-			best, least = w, d
-		}
-	}
-	return best
+	words = slices.DeleteFunc(words, func(w string) bool { return w == key })
+	return spell.Closest(strings.TrimPrefix(strings.TrimPrefix(key, "log."), "num."), words, 3)
 }

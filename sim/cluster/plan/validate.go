@@ -139,13 +139,7 @@ func (c *Client) validate(topics []Topic) error {
 
 // unknownMutant suggests the mutant whose ID is most similar. Without a similar one it lists all.
 func unknownMutant(id string) error {
-	best, least := "", 3
-	for _, known := range mutant.All() {
-		if d := spell.Distance(strings.ToUpper(id), known); d < least {
-			best, least = known, d
-		}
-	}
-	if best != "" {
+	if best := spell.Closest(strings.ToUpper(id), mutant.All(), 3); best != "" {
 		return fmt.Errorf("unknown mutant %q; did you mean %s?", id, best)
 	}
 	return fmt.Errorf("unknown mutant %q; known are %s", id, strings.Join(mutant.All(), ", "))

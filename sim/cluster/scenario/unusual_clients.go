@@ -9,6 +9,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -193,12 +194,9 @@ func drawFewConfigs(p *plan.Plan, s *engine.Stream) {
 // drawSecondOperator adds an operator with the same work as another one.
 // A change can then be requested while the one before is in progress.
 func drawSecondOperator(p *plan.Plan, s *engine.Stream) {
-	var operators []plan.Client
-	for _, c := range p.Clients {
-		if c.Role == workload.Operator && c.Recreate == 0 && c.Throttle == 0 { // these two undo their own work at the end
-			operators = append(operators, c)
-		}
-	}
+	operators := xslices.Filter(p.Clients, func(c plan.Client) bool {
+		return c.Role == workload.Operator && c.Recreate == 0 && c.Throttle == 0 // these two undo their own work at the end
+	})
 	if len(operators) == 0 {
 		return
 	}

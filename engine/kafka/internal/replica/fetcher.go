@@ -11,6 +11,7 @@ import (
 	"trial/engine"
 	"trial/internal/timers"
 	"trial/internal/wire"
+	"trial/internal/xslices"
 )
 
 // The versions of the requests that followers send: Fetch with topic ids and the
@@ -95,13 +96,7 @@ func (f *Fetcher) Len() int { return len(f.partitions) }
 
 // NumFailed is the number of partitions that wait for new metadata.
 func (f *Fetcher) NumFailed() int {
-	n := 0
-	for _, it := range f.partitions {
-		if it.state == failed {
-			n++
-		}
-	}
-	return n
+	return xslices.Count(f.partitions, func(it *fetchedPartition) bool { return it.state == failed })
 }
 
 // Add starts or restarts following p. Partition.Apply must have made p a follower

@@ -1,0 +1,22 @@
+package ondemand
+
+import (
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+func TestFirstCodeIsTheTopLevelOneOrThatOfTheFirstPart(t *testing.T) {
+	for want, resp := range []kmsg.Response{
+		&kmsg.CreateTopicsResponse{},
+		&kmsg.AlterPartitionResponse{ErrorCode: 1, Topics: []kmsg.AlterPartitionResponseTopic{{}}},
+		&kmsg.CreateTopicsResponse{Topics: []kmsg.CreateTopicsResponseTopic{{ErrorCode: 2}, {ErrorCode: 9}}},
+		&kmsg.AlterConfigsResponse{Resources: []kmsg.AlterConfigsResponseResource{{ErrorCode: 3}}},
+		&kmsg.AlterClientQuotasResponse{Entries: []kmsg.AlterClientQuotasResponseEntry{{ErrorCode: 4}}},
+		&kmsg.DeleteACLsResponse{Results: []kmsg.DeleteACLsResponseResult{{ErrorCode: 5}}},
+	} {
+		if got := FirstCode(resp); int(got) != want {
+			t.Errorf("%T: code %d, want %d", resp, got, want)
+		}
+	}
+}
