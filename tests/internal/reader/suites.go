@@ -46,8 +46,6 @@ var notRun = map[string]string{
 
 // benchmarks lists the commands without mutants that belong to Detection.
 var benchmarks = map[string]string{
-	"go test ./cmd/simrun -run xxx -bench Elections -benchtime 3x":               "10,000 partitions",
-	"go test ./sim/cluster -run xxx -bench Failover":                             "a thousand partitions",
 	"SIM_SEED=random SIM_RUNS=1000 go test ./examples/cluster -run AtLeastOnce$": "a thousand seeds",
 	"go test ./examples/property -fuzz Billing -fuzztime 1m":                     "it compiles every package again",
 }
