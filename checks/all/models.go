@@ -11,11 +11,20 @@ import (
 	"trial/engine"
 )
 
+// model is a reference model. The interface hides its generic types, which each importer of Panel would compile again.
+type model interface {
+	OnFact(at clock.Instant, node int32, f engine.Fact)
+	OnFault(e *checks.FaultEvent)
+	OnRequest(x *traffic.Exchange)
+	OnResponse(x *traffic.Exchange)
+	Findings() *checks.Findings
+}
+
 // Requests are the reference models that read requests. They do nothing before Panel.StartModels.
 type Requests struct {
 	panel   *Panel
-	fencing *fencing.Model
-	members *membership.Model // nil without the facts of Trial's own engine
+	fencing model
+	members model // nil without the facts of Trial's own engine
 }
 
 // Requests returns the observer of the requests of all clients and nodes.
@@ -33,8 +42,9 @@ func (p *Panel) StartModels(b traffic.Brokers) {
 	}
 	if p.outside == nil {
 		cfg.Members = membership.New(b, cfg.Trusted)
+		p.requests.members = cfg.Members
 	}
-	p.requests = Requests{p, fencing.New(cfg), cfg.Members}
+	p.requests.panel, p.requests.fencing = p, fencing.New(cfg)
 	p.requests.fencing.Findings().Described = p.outside != nil && p.outside.Described
 }
 
@@ -60,7 +70,7 @@ func (r *Requests) OnResponse(x *traffic.Exchange) {
 }
 
 // Met returns how often requests have had a value that must be refused.
-func (r *Requests) Met() map[fencing.Case]int { return r.fencing.Met() }
+func (r *Requests) Met() map[fencing.Case]int { return r.fencing.(*fencing.Model).Met() }
 
 func (r *Requests) onFact(at clock.Instant, node engine.NodeID, f engine.Fact) {
 	if !r.active() {

@@ -66,8 +66,10 @@ func (t *Table[I, T]) Put(i I, row T) {
 	}
 }
 
-// Insert adds a row before index i.
-func (t *Table[I, T]) Insert(i I, row T) { t.rows = slices.Insert(t.rows, int(i), row) }
+// Insert adds a row before index i. It is not a method, because each package that can reach a Table compiles all its methods.
+func Insert[I ~int | ~int32 | ~int64, T any](t *Table[I, T], i I, row T) {
+	t.rows = slices.Insert(t.rows, int(i), row)
+}
 
 // Truncate removes the rows from index n on.
 func (t *Table[I, T]) Truncate(n I) { t.rows = t.rows[:min(n, t.Len())] }

@@ -9,7 +9,7 @@ func TestRowsBeyondTheEnd(t *testing.T) {
 	var tb Table[int64, string]
 	tb.Put(2, "c")
 	tb.Put(-1, "ignored")
-	tb.Insert(0, "a")
+	Insert(&tb, 0, "a")
 	tb.Reserve(1)
 	tb.Extend(6, "x")
 	tb.Reserve(100)

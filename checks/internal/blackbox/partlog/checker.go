@@ -223,7 +223,8 @@ func Check(h *history.History, a *checks.Allowances) *Result {
 			f.Rule("L8"), f.Rule("L9"), f.Rule("L10"), f.Rule("L11"), f.Rule("C5")},
 		limit: h.Len()*16 + 1<<20,
 	}
-	c.design, c.removals.Jumps = designRules(f, c.r), a.Jumps
+	c.design = designRules(f, c.r)
+	c.removals.SetJumps(a.Jumps)
 	c.ops.Reserve(int32(h.Ops()) + 1) // most operations are sends
 	c.opOf.Reserve(h.Ops() + 1)
 	c.ops.Append(op{})

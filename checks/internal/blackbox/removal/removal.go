@@ -30,9 +30,7 @@ import (
 // Account computes allowed deletions from a history. It reads new events only when it is queried, so it
 // costs nothing in a run without deletions.
 type Account struct {
-	// Jumps count for the age of records.
-	Jumps checks.Jumps
-
+	jumps   checks.Jumps
 	h       *history.History
 	epochMs int64 // checks.Config.EpochMs
 	first   int64 // checks.Config.FirstOffset
@@ -157,6 +155,9 @@ func (a *Account) catchUp() {
 // maxRecords is an upper bound for the number of records that were sent. Larger counters and offsets are invalid.
 func (a *Account) maxRecords() int64 { return a.h.Len()*16 + 1<<20 }
 
+// SetJumps sets the jumps of the wall clocks, which count for the age of records.
+func (a *Account) SetJumps(jumps checks.Jumps) { a.jumps = jumps }
+
 // Allow permits the deletion of the records below an offset. See checks.KnownPartition.Surplus.
 func (a *Account) Allow(key checks.Part, surplus int64) { a.partOf(key).surplus = surplus }
 
@@ -245,7 +246,7 @@ func (a *Account) onDeleted(e *history.Event) {
 func (a *Account) MayBeGone(key checks.Part, keep checks.Retention, offset int64, sent Sent, at clock.Instant) bool {
 	a.catchUp()
 	// The clocks of leader and producer both have a resolution of one millisecond.
-	expired := keep.ByTime && a.Jumps.Wall(at).Sub(a.Jumps.Wall(sent.At)) > keep.Time-clock.Millisecond
+	expired := keep.ByTime && a.jumps.Wall(at).Sub(a.jumps.Wall(sent.At)) > keep.Time-clock.Millisecond
 	p := a.parts[key]
 	if p == nil {
 		return expired // all its records were sent to a deleted topic with the same name (case R)

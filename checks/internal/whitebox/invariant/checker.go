@@ -34,7 +34,6 @@ import (
 
 	"trial/checks"
 	"trial/checks/bytes"
-	"trial/checks/internal/blackbox/removal"
 	"trial/checks/internal/pace"
 	"trial/clock"
 	"trial/engine"
@@ -47,9 +46,9 @@ type Checker struct {
 	MarkedByClient func(producer int64) bool
 
 	cfg      checks.Config
-	disk     checks.Disk      // the disks without their damage; nil: no access, see ReadFrom
-	rawDisk  checks.Disk      // the disks as the brokers read them
-	gone     *removal.Account // nil: deletions from the front of a log are not checked, see Follow
+	disk     checks.Disk // the disks without their damage; nil: no access, see ReadFrom
+	rawDisk  checks.Disk // the disks as the brokers read them
+	gone     Removals    // nil: deletions from the front of a log are not checked, see Follow
 	jumps    checks.Jumps
 	f        checks.Findings
 	r        rules

@@ -154,7 +154,7 @@ func (l *logModel) register(node int, b view.Batch) (o *knownBatch, conflict *kn
 		e.batches.Append(knownBatch{Batch: b})
 		o = e.batches.At(i)
 	} else {
-		e.batches.Insert(i, knownBatch{Batch: b})
+		table.Insert(&e.batches, i, knownBatch{Batch: b})
 		o = e.batches.At(i)
 	}
 	o.copies |= 1 << node

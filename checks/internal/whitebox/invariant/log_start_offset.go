@@ -2,12 +2,20 @@ package invariant
 
 import (
 	"trial/checks"
-	"trial/checks/internal/blackbox/removal"
+	"trial/clock"
 	"trial/engine/kafka/view"
 )
 
+// Removals is a *removal.Account. The interface hides its generic types, which each importer of Checker would compile again.
+type Removals interface {
+	SetJumps(jumps checks.Jumps)
+	Allow(key checks.Part, surplus int64)
+	FirstRequired(key checks.Part, keep checks.Retention, from, to, before int64, at clock.Instant) (offset int64, found bool)
+	RequiredBelow(key checks.Part, keep checks.Retention, start int64, at clock.Instant) (offset int64, found bool)
+}
+
 // Follow tells the checker which records may be deleted from the front of a log.
-func (c *Checker) Follow(a *removal.Account) { c.gone = a }
+func (c *Checker) Follow(a Removals) { c.gone = a }
 
 // retained has the latest batches of leaders, as far as retention.bytes must keep them.
 type retained struct {

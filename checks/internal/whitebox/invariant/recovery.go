@@ -23,7 +23,7 @@ func (c *Checker) OnFault(e *checks.FaultEvent) {
 	c.pace.OnFault(e)
 	c.jumps.OnFault(e)
 	if c.gone != nil {
-		c.gone.Jumps = c.jumps
+		c.gone.SetJumps(c.jumps)
 	}
 	if e.Node != 0 {
 		c.nodes[c.node(e.Node)].noteDamagedSnapshots(e)
