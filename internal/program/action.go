@@ -1,16 +1,9 @@
 package program
 
 import (
-	"bufio"
-	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
-	"io"
-	"maps"
-	"net/http"
 	"net/netip"
-	"net/url"
 	"syscall"
 	"time"
 
@@ -35,9 +28,19 @@ type Action struct {
 	Command []string // see Service.Arguments
 	Port    int
 	Path    string // of a request, or the name of a gRPC service
-	Headers http.Header
+	Headers map[string][]string
 	Sleep   time.Duration
 }
+
+// HTTPCodec is an httpcodec.Codec. It is an interface so that Go tests, which have no probes, need not compile net/http.
+type HTTPCodec interface {
+	Get(host, path string, headers map[string][]string) (request []byte, parse ResponseParser, err error)
+	CheckHealth(host, service string) (request []byte, parse ResponseParser)
+	StatusText(code int) string
+}
+
+// ResponseParser reads all that a server has sent so far. Once done, the action ends with err, or repeats at the path redirect.
+type ResponseParser = func(in []byte, closed bool) (done bool, redirect string, err error)
 
 // act calls done with the result of an action, unless the program ends before it.
 func (m *Machine) act(a *Action, timeout time.Duration, done func(error)) {
@@ -70,8 +73,8 @@ func (m *Machine) act(a *Action, timeout time.Duration, done func(error)) {
 // kubelet is the address from which actions reach an image.
 var kubelet = netip.AddrFrom4([4]byte{10, 0, 255, 4})
 
-// The kubelet follows mostRedirects, and reads longestBody of a response.
-const mostRedirects, longestBody = 10, 10 << 10
+// mostRedirects is the number of redirects that the kubelet follows.
+const mostRedirects = 10
 
 // caller makes the connections of one action. The kubelet runs on the node of its pod, so they do not cross the simulated network.
 type caller struct {
@@ -96,22 +99,21 @@ func (c *caller) call(path string) {
 	}
 	c.conn = conn
 	host := fmt.Sprint(m.w.ip(m.name), ":", a.Port)
+	var request []byte
+	var parse ResponseParser
+	var err error
 	switch a.Kind {
 	case HTTPAction:
-		target := &url.URL{Scheme: "http", Host: host}
-		target, err := target.Parse(cmp.Or(path, "/"))
-		if err != nil {
-			c.finish(err)
-			return
-		}
-		conn.changed = func() { c.readHTTP(target) }
-		conn.peer.Data(httpRequest(target, a.Headers))
+		request, parse, err = m.Service.HTTP.Get(host, path, a.Headers)
 	case GRPCAction:
-		conn.changed = c.readGRPC
-		conn.peer.Data(grpcRequest(host, path))
-	default:
-		c.finish(nil)
+		request, parse = m.Service.HTTP.CheckHealth(host, path)
 	}
+	if parse == nil { // for TCPAction the connection is the result
+		c.finish(err)
+		return
+	}
+	conn.changed = func() { c.read(parse) }
+	conn.peer.Data(request)
 }
 
 func (c *caller) close() {
@@ -123,43 +125,23 @@ func (c *caller) close() {
 	}
 }
 
-func httpRequest(target *url.URL, own http.Header) []byte {
-	q := http.Request{Method: http.MethodGet, URL: target, Host: own.Get("Host"), Close: true, Header: http.Header{"User-Agent": {"kube-probe/1.34"}, "Accept": {"*/*"}}}
-	maps.Copy(q.Header, own)
-	var b bytes.Buffer
-	_ = q.Write(&b) // a buffer does not fail
-	return b.Bytes()
-}
-
 var errNoResponse = errors.New("the connection was closed without a response")
 
-// readHTTP ends the action when the response is complete. A status from 200 to 399 is a success.
-func (c *caller) readHTTP(target *url.URL) {
-	resp, err := http.ReadResponse(bufio.NewReader(bytes.NewReader(c.conn.in)), nil)
-	if err != nil {
-		if c.conn.ended {
-			c.finish(errNoResponse)
-		}
-		return
-	}
-	body, err := io.ReadAll(resp.Body)
-	whole := err == nil && (resp.ContentLength >= 0 || resp.TransferEncoding != nil)
-	if !whole && !c.conn.ended && len(body) < longestBody {
-		return
-	}
-	next, err := target.Parse(resp.Header.Get("Location"))
-	moved := resp.StatusCode/100 == 3 && resp.Header.Get("Location") != "" && err == nil && next.Scheme == target.Scheme && next.Host == target.Host
+// read ends the action or follows a redirect, once the response is complete.
+func (c *caller) read(parse ResponseParser) {
+	done, redirect, err := parse(c.conn.in, c.conn.ended)
 	switch {
-	case moved && c.redirects == mostRedirects:
+	case !done && c.conn.ended:
+		c.finish(errNoResponse)
+	case !done:
+	case redirect == "":
+		c.finish(err)
+	case c.redirects == mostRedirects:
 		c.finish(fmt.Errorf("more than %d redirects", mostRedirects))
-	case moved:
+	default:
 		c.redirects++
 		c.close()
-		c.call(next.RequestURI())
-	case resp.StatusCode < http.StatusOK || resp.StatusCode >= http.StatusBadRequest:
-		c.finish(fmt.Errorf("status %d", resp.StatusCode))
-	default:
-		c.finish(nil)
+		c.call(redirect)
 	}
 }
 

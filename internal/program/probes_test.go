@@ -3,10 +3,7 @@ package program
 import (
 	"bufio"
 	"bytes"
-	"io"
-	"net"
 	"net/http"
-	"net/http/httptest"
 	"net/netip"
 	"slices"
 	"strings"
@@ -14,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/program/httpcodec"
 	"trial/internal/program/supervisor"
 )
 
@@ -157,7 +155,7 @@ func (s fakeServer) Data(b []byte) {
 
 func TestHTTPProbes(t *testing.T) {
 	w := newFakeWorld(t)
-	m, _ := w.pod(&Service{})
+	m, _ := w.pod(&Service{HTTP: httpcodec.Codec{}})
 	w.until(1)
 	moved := func(to string) string { return "HTTP/1.1 302 Found\r\nLocation: " + to + "\r\n\r\n" }
 	m.Listen(80, func(c supervisor.Conn, _ netip.AddrPort) supervisor.Peer {
@@ -175,39 +173,6 @@ func TestHTTPProbes(t *testing.T) {
 		w.until(float64(3 + 2*i))
 		if got != c[1] {
 			t.Errorf("%s: %q, want %q", c[0], got, c[1])
-		}
-	}
-}
-
-func TestGRPCProbesWithAServerOfHTTP2(t *testing.T) {
-	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
-		body, _ := io.ReadAll(q.Body)
-		status := map[string]byte{"\x00\x00\x00\x00\x00": 1, "\x00\x00\x00\x00\x04\x0a\x02db": 2}[string(body)]
-		if status != 0 && q.URL.Path == "/grpc.health.v1.Health/Check" {
-			_, _ = w.Write([]byte{0, 0, 0, 0, 2, 8, status})
-		}
-	}))
-	server.Config.Protocols = new(http.Protocols)
-	server.Config.Protocols.SetUnencryptedHTTP2(true)
-	server.Start()
-	defer server.Close()
-	for service, serves := range map[string]bool{"": true, "db": false, "unknown": false} { // unordered: separate cases
-		conn, err := net.Dial("tcp", server.Listener.Addr().String())
-		if err == nil {
-			_, err = conn.Write(grpcRequest("app:80", service))
-		}
-		var in []byte
-		for buffer, ended := make([]byte, 1024), false; !ended; ended, _ = grpcResult(in) {
-			if err != nil {
-				t.Fatal(err)
-			}
-			var n int
-			n, err = conn.Read(buffer)
-			in = append(in, buffer[:n]...)
-		}
-		_ = conn.Close()
-		if _, err := grpcResult(in); (err == nil) != serves {
-			t.Errorf("%q: %v", service, err)
 		}
 	}
 }

@@ -3,7 +3,6 @@ package program
 import (
 	"bytes"
 	"fmt"
-	"net/http"
 	"regexp"
 	"slices"
 	"strconv"
@@ -152,7 +151,11 @@ func (l *link) refusesResponse(b []byte) bool {
 // respondWithError also ends the connection, so the rest of the request and of the true response can be dropped.
 func (l *link) respondWithError() {
 	code, _ := strconv.Atoi(l.proxy.status)
+	reason := ""
+	if codec := l.n.machine.Service.HTTP; codec != nil {
+		reason = codec.StatusText(code)
+	}
 	l.proxy.refused = true
-	l.send(clientlink.Message{Data: fmt.Appendf(nil, "HTTP/1.1 %d %s\r\nContent-Length: 0\r\nConnection: close\r\n\r\n", code, http.StatusText(code))})
+	l.send(clientlink.Message{Data: fmt.Appendf(nil, "HTTP/1.1 %d %s\r\nContent-Length: 0\r\nConnection: close\r\n\r\n", code, reason)})
 	l.send(clientlink.Message{Kind: clientlink.End})
 }

@@ -72,6 +72,7 @@ type Service struct {
 	KnowsBrokers bool
 
 	Probes Probes
+	HTTP   HTTPCodec // required for HTTP and gRPC actions; it also gives refused calls their reason phrase
 	// Arguments completes the command of an action for a machine.
 	Arguments func(m *Machine, command []string) []string
 	// AsPod gives the restarts after crashes the back-off of the kubelet.

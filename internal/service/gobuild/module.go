@@ -2,11 +2,11 @@ package gobuild
 
 import (
 	"context"
-	"go/build"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // moduleFlag matches the flags that let the go command write a go.mod, or read another one.
@@ -16,7 +16,8 @@ var moduleFlag = regexp.MustCompile(`(^|\s)--?(mod=mod|modfile=\S+)\b`)
 // a nested module gets the application with the versions, the vendor folder and the workspace of production.
 func (p Package) InOwnModule(ctx context.Context, from string) Package {
 	first := p.Names[0]
-	isPath := build.IsLocalImport(filepath.ToSlash(first)) || filepath.IsAbs(first) || isGoFile(first)
+	top, _, _ := strings.Cut(filepath.ToSlash(first), "/") // build.IsLocalImport would make each Go test compile go/parser
+	isPath := top == "." || top == ".." || filepath.IsAbs(first) || isGoFile(first)
 	ours, theirs := moduleOf(from), moduleOf(resolve(p.Dir, first))
 	if !isPath || theirs == "" || theirs == ours {
 		return p

@@ -10,16 +10,19 @@
 package goprogram
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
+	"os/exec"
 	"reflect"
 	"slices"
 	"strings"
 	"sync"
 
+	"trial/internal/detruntime"
 	"trial/internal/program"
 	"trial/internal/service/gobuild"
-	"trial/internal/service/gocode"
 	"trial/internal/xslices"
 )
 
@@ -91,7 +94,31 @@ func (r Request) Build(ctx context.Context) (Result, error) {
 	return result, ctx.Err()
 }
 
+// Instrument is gocode.Build. It is nil without the deterministic runtime, so that a plain test need not compile go/types.
+var Instrument func(ctx context.Context, p gobuild.Package, plain string, code *program.CodeSetting) (string, error)
+
+// buildFlag, followed by a Request, makes a binary with the deterministic runtime print the Result and exit. Both are JSON.
+const buildFlag = "-simtest.build"
+
+// buildInTwin leaves the build to the twin of this test binary, which has Instrument.
+func (r Request) buildInTwin(ctx context.Context, twin string) (result Result) {
+	request, _ := json.Marshal(r) // strings always encode
+	out, err := exec.CommandContext(ctx, twin, buildFlag, string(request)).Output()
+	if err == nil {
+		err = json.Unmarshal(out[bytes.LastIndexByte(out, '\n')+1:], &result) // the init functions of other packages may print first
+	}
+	if err != nil {
+		return Result{Request: r, Error: fmt.Sprintf("cannot build %s: %v", strings.Join(r.Words, " "), err)}
+	}
+	return result
+}
+
 func (r Request) build(ctx context.Context) Result {
+	if Instrument == nil {
+		if twin, err := detruntime.FindTwin(); err == nil {
+			return r.buildInTwin(ctx, twin)
+		}
+	}
 	named, _, _ := gobuild.OfCommand(r.From, r.Words)
 	if named == nil {
 		return Result{Request: r, Error: fmt.Sprintf("%s exists only during a run; a Go package must be in your project", r.Words[0])}
@@ -101,8 +128,10 @@ func (r Request) build(ctx context.Context) Result {
 	plain, err := p.Build(ctx)
 	if err != nil {
 		return Result{Request: r, Error: err.Error()}
+	} else if Instrument == nil {
+		return Result{Request: r, Path: plain, Unwatched: "source lines need the deterministic runtime"}
 	}
-	watched, err := gocode.Build(ctx, p, plain, &program.CodeSetting{})
+	watched, err := Instrument(ctx, p, plain, &program.CodeSetting{})
 	if err != nil {
 		return Result{Request: r, Path: plain, Unwatched: err.Error()}
 	}

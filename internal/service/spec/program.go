@@ -1,13 +1,16 @@
 package spec
 
-import "trial/internal/program"
+import (
+	"trial/internal/program"
+	"trial/internal/program/httpcodec"
+)
 
 // Program returns a complete service as package program runs it. earlier has the services on which it depends, and environment
 // returns the variables of a machine.
 func (s *Spec) Program(v *Service, earlier map[string]*program.Service, realTime bool, environment func(*program.Machine) []string) *program.Service {
 	p := &program.Service{Name: v.Name, Names: v.Machines(), Dir: v.Dir, Volumes: v.Volumes, Port: v.Port, Dependency: v.Single, Job: v.Job,
 		Restart: v.Restart, MostRestarts: v.MostRestarts, StopSignal: v.StopSignal, Grace: v.Grace, ReadyLine: v.ReadyLine, Health: v.Health,
-		MemoryLimit: v.MemoryLimit, Probes: v.Probes, Strategy: v.RolloutStrategy(), AsPod: v.IsPod()}
+		MemoryLimit: v.MemoryLimit, Probes: v.Probes, Strategy: v.RolloutStrategy(), AsPod: v.IsPod(), HTTP: httpcodec.Codec{}}
 	if v.Container != nil {
 		p.Root = v.Container.Root
 	}

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"trial/internal/service/gocode"
 	"trial/internal/service/goprogram"
 	"trial/tests/internal/example"
 )
@@ -25,6 +26,9 @@ func folderWith(t *testing.T, files map[string]string) string {
 	example.Must(0, os.CopyFS(dir, tree))
 	return dir
 }
+
+// This test binary has the standard runtime, so it links the instrumenter itself.
+func init() { goprogram.Instrument = gocode.Build }
 
 // buildGo builds the package of a command. A process builds only once for the same words.
 func buildGo(t *testing.T, dir, command string, env ...string) goprogram.Result {
@@ -101,5 +105,16 @@ func TestSourcesHaveEmbeddedFilesAndReplacedModules(t *testing.T) {
 	language := fmt.Sprintf("%.6x", sha256.Sum256([]byte("1.22")))
 	if strings.Join(files, " ") != "app/main.go app/sql/a.sql app/tagged.go example.com/lib/lib.go" || given["the module app of app"] != language {
 		t.Error(given)
+	}
+}
+
+func TestWithoutASecondBuildThePlainProgramRuns(t *testing.T) {
+	goprogram.Instrument = nil
+	defer func() { goprogram.Instrument = gocode.Build }()
+	dir := t.TempDir()
+	t.Setenv("TRIAL_CACHE", t.TempDir())
+	example.Must(0, os.CopyFS(dir, fstest.MapFS{"go.mod": {Data: []byte("module app")}, "main.go": {Data: []byte("package main\nfunc main() {}")}}))
+	if built := buildGo(t, dir, "go run ."); built.Path == "" || built.Error != "" || built.Unwatched == "" {
+		t.Errorf("%+v", built)
 	}
 }

@@ -1,4 +1,4 @@
-package program
+package httpcodec
 
 import (
 	"bytes"
@@ -10,8 +10,8 @@ import (
 	"golang.org/x/net/http2/hpack"
 )
 
-// grpcRequest returns all that a client sends for grpc.health.v1.Health/Check, without TLS.
-func grpcRequest(host, service string) []byte {
+// CheckHealth returns all that a client sends for grpc.health.v1.Health/Check, without TLS.
+func (Codec) CheckHealth(host, service string) ([]byte, parser) {
 	var headers bytes.Buffer
 	encoder := hpack.NewEncoder(&headers)
 	for _, h := range [][2]string{{":method", "POST"}, {":scheme", "http"}, {":path", "/grpc.health.v1.Health/Check"}, {":authority", host},
@@ -27,29 +27,19 @@ func grpcRequest(host, service string) []byte {
 	_ = frames.WriteSettings()
 	_ = frames.WriteHeaders(http2.HeadersFrameParam{StreamID: 1, BlockFragment: headers.Bytes(), EndHeaders: true})
 	_ = frames.WriteData(1, true, append(binary.BigEndian.AppendUint32([]byte{0}, uint32(len(message))), message...))
-	return out.Bytes()
+	return out.Bytes(), grpcResult
 }
 
 // The tags of the only fields of HealthCheckRequest and HealthCheckResponse, the status SERVING, and the size of gRPC's prefix.
 const serviceField, statusField, serving, grpcPrefix = 0x0a, 0x08, 1, 5
 
-// readGRPC ends the action when the call has ended.
-func (c *caller) readGRPC() {
-	ended, err := grpcResult(c.conn.in)
-	if ended {
-		c.finish(err)
-	} else if c.conn.ended {
-		c.finish(errNoResponse)
-	}
-}
-
-// grpcResult reads what a server has sent for grpcRequest. A call that ends with an error has no message.
-func grpcResult(in []byte) (ended bool, err error) {
+// grpcResult reads what a server has sent for CheckHealth. A call that ends with an error has no message.
+func grpcResult(in []byte, _ bool) (ended bool, redirect string, err error) {
 	var data []byte
 	for frames := http2.NewFramer(nil, bytes.NewReader(in)); !ended; {
 		frame, err := frames.ReadFrame()
 		if err != nil {
-			return false, nil
+			return false, "", nil
 		}
 		switch f := frame.(type) {
 		case *http2.DataFrame:
@@ -61,14 +51,14 @@ func grpcResult(in []byte) (ended bool, err error) {
 		}
 	}
 	if len(data) < grpcPrefix {
-		return true, errors.New("the gRPC call has ended with an error")
+		return true, "", errors.New("the gRPC call has ended with an error")
 	}
 	var status byte
 	if message := data[grpcPrefix:]; len(message) > 1 && message[0] == statusField {
 		status = message[1]
 	}
 	if status != serving {
-		return true, fmt.Errorf("gRPC's health status is %d, not SERVING", status)
+		return true, "", fmt.Errorf("gRPC's health status is %d, not SERVING", status)
 	}
-	return true, nil
+	return true, "", nil
 }
