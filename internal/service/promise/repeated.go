@@ -409,6 +409,7 @@ func (s *recordStory) unconfirmed(tried, again *ClientEvent, until time.Duration
 		s.cameAgainBecause(whyTransactionOpen, "%s started "+state, again.Machine, tried.Machine)
 	case tried.Done > 0:
 		s.tell(tried.At, EvCommitted.of(tried), "%s sent a commit of offset %d, which was confirmed only at %s", tried.Machine, tried.Offset, When(tried.Done))
+		resumed()
 		s.cameAgainBecause(whyCommitLate, "%s started before the offset commit was confirmed", again.Machine)
 	default:
 		coordinator := s.w.Tap.Coordinator(s.group, tried.At)

@@ -202,6 +202,8 @@ func (s *Spec) completePromise(p *Promise) error {
 		return p.Errorf("%s needs exactly one kind of output: topic, calls, lines, rows or ends", Name(p.Kind))
 	case p.EachInstance && p.Rows == nil:
 		return p.Errorf("each: needs rows: with a command that prints the data of one instance")
+	case p.EachInstance && s.Service(p.On) != nil && len(s.Service(p.On).Machines()) == 1:
+		return p.Errorf("each: checks the instances of one service, and %s has only one; for separate services, write the guarantee once for each", p.On)
 	case p.From == "":
 		return p.Errorf("%s needs from: with a topic or %s", Name(p.Kind), Requests)
 	case p.From == Requests && !slices.Contains(sources, Requests):

@@ -27,10 +27,10 @@ func TestTryFamiliesOfSituations(t *testing.T) {
 	}{
 		"a correct service": {"--out,invoices,--situations,sequences", "", 0,
 			[]string{pass, "map: {services: [{name: app, reads: [orders], groups: [g], writes: [invoices]}]}",
-				"families: [{family: sequences, occurred: 19, failed: 0, notReached: 0, notTried: 0}], situations: [{result: not tried}]"}},
-		// The service sends no idempotency key. That is one mistake, whether a lost response or a refused commit repeats the call.
-		"two mistakes": {"--calls,/charge,--promise,once,--situations,peer-refuses,--keep-going", "call checks-status ignores-429", 1,
-			[]string{"broken: {kind: lost, promise: ~^once, events: [{kind: call, status: 429}]}, replay: ~^simrun try, families: [{family: peer-refuses}], others: '<2'",
+				"families: [{family: sequences, occurred: 21, failed: 0, notReached: 0, notTried: 0}], situations: [{result: not tried}]"}},
+		// The service sends no idempotency key. A lost response and a late commit both repeat the call, but they are different causes.
+		"three causes": {"--calls,/charge,--promise,once,--situations,peer-refuses,--keep-going", "call checks-status ignores-429", 1,
+			[]string{"broken: {kind: lost, promise: ~^once, events: [{kind: call, status: 429}]}, replay: ~^simrun try, families: [{family: peer-refuses}], others: '<3'",
 				"others: [{broken: {kind: repeated}, faults: [~refuse call-answer], replay: ~^simrun try}], situations: [{result: failed, name: ~after the effect}]"}},
 		"odd input that is required": {"--out,invoices,--situations,odd-input", "parses", 1, []string{"verdict: fail, situations: [{name: malformed-record, result: failed, advisory: null}]"}},
 	} {

@@ -40,6 +40,12 @@ func TestACorrectClusterPassesWithoutBrokerFaultsOrGaps(t *testing.T) {
 		`situations: [{name: "store: store-1 loses power after a rename", result: occurred}]`)
 }
 
+func TestAnInstanceMayExitThroughoutAPartition(t *testing.T) {
+	t.Parallel()
+	code, output := tryStore(t, withClient, "exits-without-primary", "--faults=1s cut store-3 | store-1, store-2 for 45s")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "verdict: pass")
+}
+
 func TestAStaleReadIsNotLinearizable(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -90,6 +96,10 @@ func TestEachChecksEveryInstanceSeparately(t *testing.T) {
 	trytest.ExpectJSON(t, code, output, cli.ExitPass, "shortfalls: []")
 	code, output = tryStore(t, withRows, "stops-copying", isolation)
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: lost, replica: store-3, code: null, facts: [{code: instance-differs}]}")
+	code, output = tryStore(t, withRows, "applies-early", isolation)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: wrong-result, replica: store-3}")
+	code, output = tryStore(t, strings.Replace(withRows, "replicas: 3", "replicas: 1", 1), "")
+	trytest.Expect(t, code, output, cli.ExitUsage, "each")
 	joined := strings.NewReplacer(", each: true", "", "once:", "at-least-once:").Replace(withRows)
 	code, output = tryStore(t, joined, "stops-copying", isolation)
 	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{code: rows-differ}]")

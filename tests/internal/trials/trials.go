@@ -47,7 +47,7 @@ func JSON(t *testing.T, args ...string) (code int, output string) {
 		args = slices.Concat(args[:1], []string{"--json"}, args[1:])
 	}
 	code, stdout, stderr := Simrun(t, args...)
-	return code, stdout + stderr
+	return code, stderr + stdout // the report must be the last JSON line, and a shard also logs JSON
 }
 
 // Read returns the report in an output of [JSON].

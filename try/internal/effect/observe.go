@@ -94,7 +94,9 @@ func (t *Tracker) Judge() (v ruling.Ruling) {
 		t.Watch(Silence) // a second effect may be another output, and then more may follow
 		t.readOutputs()
 	}
-	return t.eachFlow(v, t.judge)
+	v = t.eachFlow(v, t.judge)
+	v.Add(t.judgeDivergence())
+	return v
 }
 
 // judge checks a flow, and ends the wait for its excused records.

@@ -27,12 +27,12 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 	defer t.w.TellWait("")
 	for ; !t.w.Over(); t.w.Sleep(2 * world.Tick) {
 		t.reader.Refresh()
-		now, missing := t.w.Now(), t.Update()
+		now, missing := t.w.Now(), t.Update()+len(t.divergences())
 		if recovered == 0 && (t.w.Live.Ready() && t.w.Ready() || now > begun+world.StartLimit) {
 			recovered = now
 			t.w.Witness.Calmed(now)
 		}
-		v.Add(t.CheckStarts(t.progress > 0))
+		v.Add(t.CheckStarts(t.progress > 0 || t.w.Round() > 0 && (hasCluster || t.w.Spec.Promised(spec.Linearizable))))
 		if !v.Failed() {
 			v.Add(t.eachFlow(t.CheckRest(), t.checkDeadline))
 		}
@@ -64,7 +64,7 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 		waited := now >= end && !(missing > 0 && !wait.Hasty && wait.Limit == 0 && t.holdsBack())
 		complete := func() bool { return missing == 0 && !thorough && (settled || now >= recovered+world.SettleLimit) }
 		if q.due(t, now, last, waited || complete()) {
-			missing = t.Update()
+			missing = t.Update() + len(t.divergences())
 		}
 		if q.err == nil && complete() {
 			return v

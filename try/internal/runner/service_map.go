@@ -63,23 +63,29 @@ func (r *run) drawMap() *service.Map {
 	return m
 }
 
-// membersWith returns the services that form one cluster with v, as etcd1, etcd2 and etcd3 of a Compose file do. They run the same
-// program, and either call each other, or one calls another that has the same port. A client with that program does neither.
+// membersWith returns v and the services that form one cluster with it, as etcd1, etcd2 and etcd3 of a Compose file do.
 func (r *run) membersWith(v *spec.Service) []*spec.Service {
 	if r.usesKafka() {
 		return nil
 	}
-	calls := func(a, b *spec.Service) bool { return a != b && r.calls(a.Machines(), b.Machines()) }
-	alike := xslices.Filter(r.w.Spec.Services, func(o *spec.Service) bool { return !o.Spared && !o.Fragile && programOf(o) == programOf(v) })
-	members := xslices.Filter(alike, func(a *spec.Service) bool {
-		return slices.ContainsFunc(alike, func(b *spec.Service) bool {
-			return calls(a, b) && calls(b, a) || a.Port != 0 && a.Port == b.Port && (calls(a, b) || calls(b, a))
-		})
-	})
-	if !slices.Contains(members, v) {
-		return nil
+	members := []*spec.Service{v}
+	for i := 0; i < len(members); i++ {
+		for _, o := range r.w.Spec.Services {
+			if !slices.Contains(members, o) && r.arePeers(members[i], o) {
+				members = append(members, o)
+			}
+		}
 	}
-	return members
+	return xslices.Filter(r.w.Spec.Services, func(o *spec.Service) bool { return slices.Contains(members, o) })
+}
+
+// arePeers reports whether one service calls another as its equal. That takes two of three signs: the other calls back, it has the
+// same port, or it runs the same program. One sign also fits a client, or an application and its database.
+func (r *run) arePeers(a, b *spec.Service) bool {
+	there, back := r.calls(a.Machines(), b.Machines()), r.calls(b.Machines(), a.Machines())
+	signs := []bool{there && back, a.Port != 0 && a.Port == b.Port, programOf(a) == programOf(b)}
+	isSpared := a.Spared || a.Fragile || b.Spared || b.Fragile
+	return (there || back) && !isSpared && xslices.Count(signs, func(has bool) bool { return has }) >= 2
 }
 
 var scriptName = regexp.MustCompile(`\S+\.(py|[cm]?js|jar|rb|sh)\b`)

@@ -86,6 +86,11 @@ func save() {
 }
 
 func forward(w http.ResponseWriter, r *http.Request) {
+	if bug == "applies-early" && r.Method == http.MethodPut {
+		mu.Lock()
+		data[r.URL.Path[1:]] = r.URL.RawQuery
+		mu.Unlock()
+	}
 	body, ok := call("store-1", r.Method, r.RequestURI)
 	if !ok && r.Method == http.MethodGet && bug == "stale-reads" {
 		mu.Lock()
