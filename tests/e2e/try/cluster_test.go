@@ -96,6 +96,8 @@ func TestEachChecksEveryInstanceSeparately(t *testing.T) {
 	trytest.ExpectJSON(t, code, output, cli.ExitPass, "shortfalls: []")
 	code, output = tryStore(t, withRows, "stops-copying", isolation)
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: lost, replica: store-3, code: null, facts: [{code: instance-differs}]}")
+	code, output = tryStore(t, withRows, "cannot-list", isolation)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {code: rows-command-failed, replica: store-3}")
 	code, output = tryStore(t, withRows, "applies-early", isolation)
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: wrong-result, replica: store-3}")
 	code, output = tryStore(t, strings.Replace(withRows, "replicas: 3", "replicas: 1", 1), "")

@@ -245,6 +245,7 @@ func (t *Tracker) rows(f *flow) (rows []string, err error) {
 		if f.instance != "" && f.instance != m.Name() {
 			continue
 		}
+		t.queried = m.Name()
 		if !m.Ready() {
 			return nil, fmt.Errorf("%s is not ready", m.Name())
 		}

@@ -69,10 +69,13 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 		if q.err == nil && complete() {
 			return v
 		} else if waited && q.err != nil {
-			if hasCluster { // an instance that can't start is why its rows can't be read
-				v.Add(t.WatchCrashes())
+			f := ruling.NotWorking(ruling.RowsFailed, nil, "the command for the rows has failed: %v", q.err)
+			if hasCluster {
+				f = ruling.NotWorking(ruling.RowsFailed, []string{t.queried}, "the command for the rows has failed on %s: %v", t.queried, q.err)
+				f.Replica = t.queried
+				v.Add(t.WatchCrashes()) // an instance that can't start says more
 			}
-			v.Add(ruling.Ruling{Failure: ruling.NotWorking(ruling.RowsFailed, nil, "the command for the rows has failed: %v", q.err)})
+			v.Add(ruling.Ruling{Failure: f})
 			return v
 		} else if waited && t.progress <= now {
 			v.Unconfirmed, v.Notes = early, append(v.Notes, t.slowerNotes(now-begun)...)

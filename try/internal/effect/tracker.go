@@ -37,6 +37,7 @@ type Tracker struct {
 	excused        string        // see Totals
 	expiry         expiry
 	inOutage       querying
+	queried        string          // the machine on which a command for rows ran last
 	rowsDiffer     map[string]bool // by service: its instances printed different rows in the last query
 	overdue        time.Duration   // during JudgeOverdue, later records do not count; else 0
 }

@@ -129,13 +129,16 @@ func explain(all []*operation) (promise.Failure, *linear.KV) {
 	ops := xslices.Map(labels, func(l linsearch.Label) *operation { return l.(*caller).operation })
 	last := ops[len(ops)-1]
 	f := promise.Failure{Kind: promise.NotLinearizable, Headline: fmt.Sprintf("%v %s, which no order of the operations explains", last, last.outcome())}
+	values := xslices.Map(xslices.Filter(ops, func(o *operation) bool { return o.f != write }), (*operation).found)
 	if last == lines[len(lines)-1] && last.f != write {
-		f.Expected, f.Actual = valueList(possibleValues(lines)), shown(last.found())
+		possible := possibleValues(lines)
+		f.Expected, f.Actual = valueList(possible), shown(last.found())
+		values = append(values, possible[:min(len(possible), mostPossible)]...)
 	}
 	// A write with an unknown outcome is in no conflict, but the reader must see where each value came from.
-	for _, o := range slices.Clone(ops) {
-		sources := xslices.Filter(distinct(lines), func(w *operation) bool { return w.f != read && w.key == o.key && w.value == o.found() })
-		if o.f != write && len(sources) == 1 {
+	for _, value := range values {
+		sources := xslices.Filter(distinct(lines), func(w *operation) bool { return w.f != read && w.key == last.key && w.value == value })
+		if len(sources) == 1 {
 			ops = xslices.AppendNew(ops, sources[0])
 		}
 	}

@@ -46,7 +46,7 @@ func TestHistories(t *testing.T) {
 		{lines: "a invoke write x 1; a info write x; b invoke read x; b ok read x null; b invoke read x; b ok read x 1"},
 		{lines: "a invoke write x 1; a invoke read x; a ok read x 1"}, // the client has restarted
 		{lines: write1 + "b invoke cas x [1,2]; b ok cas x; b invoke cas x [1,3]; b fail cas x; b invoke read x; b ok read x 2"},
-		{write1 + write2 + "c invoke write x 3; b invoke read x; b ok read x 1; b invoke read x; b ok read x 7", `"3" or "2"`, []string{"write [x 1]", "write [x 2]", "read [x 1]"}},
+		{write1 + write2 + "c invoke write x 3; b invoke read x; b ok read x 1; b invoke read x; b ok read x 7", `"3" or "2"`, []string{"write [x 1]", "write [x 2]", "write [x 3]", "read [x 1]"}},
 		{write1 + "b invoke read x; b ok read x null", `"1"`, []string{"write [x 1]", "read [x ]"}},
 		{"a invoke write x 1; a fail write x; b invoke read x; b ok read x 1", "null", []string{"write [x 1]", "read [x 1]"}},
 		{write1 + "a invoke cas x [1,2]; b invoke cas x [1,3]; a ok cas x; b ok cas x", `"2"`, []string{"write [x 1]", "cas [x 1 2]", "cas [x 1 3]"}},

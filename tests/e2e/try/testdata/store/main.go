@@ -34,6 +34,8 @@ func main() {
 		gossip()
 	case slices.Contains(os.Args, "client"):
 		client()
+	case slices.Contains(os.Args, "keys") && bug == "cannot-list" && name == "store-3" && len(data) > 10:
+		log.Fatal("too many keys")
 	case slices.Contains(os.Args, "keys"):
 		fmt.Println(strings.Join(slices.Sorted(maps.Keys(data)), "\n"))
 	case name == "store-1":
