@@ -182,6 +182,13 @@ func TestEveryRuleReportsAViolationButNotTheNearestAllowedCase(t *testing.T) {
 			h.Sent(x, One, 0)
 			h.Dump(At(x, 0), At(a, 0))
 		}},
+		{name: "L4a allowed: a late attempt gets the offset that a deposed leader acknowledged", chg: 1, events: func(h *H) {
+			twice := One
+			twice.Attempts = 2
+			h.Sent(a, twice, 1)
+			h.Sent(x, One, 0)
+			h.Dump(At(x, 0), At(a, 0))
+		}},
 		{name: "L4a allowed: acks=1 offset used again after a leader change", chg: 1, fault: checks.Kill, events: func(h *H) {
 			h.Sent(b, All, 0)
 			h.Sent(a, One, 1)

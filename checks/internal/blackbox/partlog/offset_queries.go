@@ -261,7 +261,9 @@ func (c *checker) secondAck(e *history.Event, o *op) {
 		if o.attempts <= 1 || !o.idem && len(p.ends) == 0 {
 			p.raiseEpoch(epoch, o.acked)
 		}
-	} else if o.acks != 0 {
+	} else if o.acks != 0 && (o.attempts <= 1 || !c.mayHaveMoved(p)) {
+		// After an election, the copy in the final log may be another attempt, which reached the new leader late and happened
+		// to get the offset that the deposed leader had acknowledged.
 		p.weakMax = max(p.weakMax, o.acked)
 	}
 }
