@@ -49,7 +49,7 @@ func failureReplays(t *testing.T, m usertest.Folder) {
 	usertest.Find(t, told, `^(shop_test\.go:\d+: timed out after 1m0s of virtual time, waiting for: all acknowledged records of shop delivered to audit \(\d+ are missing\))`)
 	usertest.Find(t, told, `(records? \w+ lost, as the configuration permits\b.* orders-\d@\d+ \(value "order \d+"\))`)
 	usertest.Find(t, told, `\n\s+\d+\.\d{3}s  (.* sent orders-\d@\d+ \(value "order \d+"\) to n\d, the leader of orders-\d \(acks=1\))`)
-	if !isShrunk(t, out, 3) {
+	if !isShrunk(t, out, 1+3) { // the test's own fault, and generated ones
 		t.Error(out)
 	}
 	replay := usertest.Find(t, out, `replay: (SIM_SEED=0x[0-9a-f]{16} SIM_SHRUNK='.+' go test -run '\^TestOrders\$' example\.com/shop/user)\n`)
