@@ -126,7 +126,10 @@ func (c *checker) finishSend(p *part, pos int32) {
 		c.add(tallyCompacted, p, at, o)
 		return
 	}
-	if c.marks.Excuse("L3", 0, p.key, marks.All) {
+	// An outdated broker can make a producer go back to the deleted topic of this name, and then acknowledge the record there. The
+	// history has no offset for that, because it is one of another topic.
+	wentBack := at < 0 && p.replaces && !o.careful
+	if wentBack || c.marks.Excuse("L3", 0, p.key, marks.All) {
 		c.add(tallyRemoved, p, at, o)
 		return
 	}

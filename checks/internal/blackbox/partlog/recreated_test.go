@@ -71,3 +71,19 @@ func TestARecordMayBeInADeletedTopicAndInTheNewOne(t *testing.T) {
 		t.Errorf("violations %v", r.Findings.Violations())
 	}
 }
+
+func TestAnOutdatedBrokerMayAcknowledgeARecordInTheDeletedTopic(t *testing.T) {
+	for topic, fails := range map[history.TopicID]bool{{8}: false, {}: true} {
+		h := New()
+		h.Sent(b, All, 0)
+		h.Topic = topic
+		if !fails {
+			h.Sent(x, All, 0)
+		}
+		h.Sent(a, All, -1)
+		h.Dump(At(map[bool]history.RecordID{false: x, true: b}[fails], 0))
+		if r := Check(&h.History, &checks.Allowances{Default: checks.Topic{Name: "t"}}); r.Findings.Failed() != fails {
+			t.Errorf("topic %v: violations %v", topic, r.Findings.Violations())
+		}
+	}
+}
