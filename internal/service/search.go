@@ -164,8 +164,9 @@ func (s *Search) Selected() []Situation {
 
 // List adds the situations of the present map to the coverage. It returns the selected ones of the shard that have not run.
 func (s *Search) List() []Situation {
-	s.admit(s.all())
-	return xslices.Filter(s.Shard.own(s.Selected()), func(x Situation) bool { return s.Coverage.Of(x).Result == NotTried })
+	all := s.all()
+	s.admit(all)
+	return xslices.Filter(s.Shard.own(xslices.Filter(all, s.Selection.has)), func(x Situation) bool { return s.Coverage.Of(x).Result == NotTried })
 }
 
 // Admit adds a situation to the coverage that the search has not handed out.
