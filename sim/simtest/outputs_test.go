@@ -44,10 +44,9 @@ func oneAtATime(cfg *simtest.GroupConfig) { cfg.Consumer.MaxPollRecords = 1 }
 var invoicingTopics = []simtest.Topic{{Name: "orders"}, {Name: "events"}}
 
 func TestRunComparesARecordWithItself(t *testing.T) {
-	t.Chdir(t.TempDir()) // the run stores its failure
 	cfg := simtest.Config{Topics: invoicingTopics, Faults: simtest.Crashes, FaultsFor: 12 * time.Second, Seeds: 10, ShrinkRuns: -1, Strict: true}
 	t.Run("correct", func(t *testing.T) { simtest.Run(t, cfg, invoicing(false, (*simtest.Effects).AtLeastOnce)) })
-	cfg.WantFailure = "only 1 of its 2 outputs"
+	cfg.WantFailure, cfg.KeepGoing = "only 1 of its 2 outputs", true // otherwise the failure is stored in the tree
 	t.Run("early commit", func(t *testing.T) { simtest.Run(t, cfg, invoicing(true, (*simtest.Effects).AtLeastOnce)) })
 }
 

@@ -21,7 +21,7 @@ def is_wanted(order: Message) -> bool:
     """Filters the orders."""
     if BUG == "marker":
         return db.execute("insert or ignore into seen values (?)", [order.key()]).rowcount > 0
-    if BUG == "age" and time.time() > order.timestamp()[1] / 1000 + 4:
+    if BUG == "age" and time.time() > order.timestamp()[1] / 1000 + 4:  # noqa: SIM103 - the ground truth names the next line
         return False
     return True
 
