@@ -12,15 +12,15 @@ import (
 	"trial/try/internal/ruling"
 )
 
-// divergence is a write that was never acknowledged, and that only some instances have. Either outcome is allowed, but under the key
-// each it must be the same on all of them.
+// divergence is a write that was never acknowledged, and that only some instances have. Such a write may succeed or fail, but with
+// "each: true" all instances must agree.
 type divergence struct {
 	promise       *spec.Promise
 	id            string
 	with, without []string // instances
 }
 
-// divergences returns those of the last query.
+// divergences compares the rows that the instances printed in the last query.
 func (t *Tracker) divergences() (all []divergence) {
 	for _, p := range t.w.Spec.Promises {
 		if !p.EachInstance || len(p.Unless) > 0 || p.Kind != promise.Once && p.Kind != promise.AtLeastOnce {

@@ -21,7 +21,7 @@ type flow struct {
 	*spec.Promise
 	selection
 	counting
-	instance  string // whose rows it checks, with the key each; else ""
+	instance  string // whose rows it checks under "each: true"; otherwise ""
 	by        spec.Selector
 	plain     func(value string, isID func(string) bool) []string
 	known     map[string]bool // the ids of all records that were sent
@@ -55,7 +55,7 @@ type sighting struct {
 	end     int // of Promise.Ends, from 1
 }
 
-// newFlows returns the flow of a guarantee, or with the key each one flow for every instance.
+// newFlows returns the flow of a guarantee, or one flow per instance if it has "each: true".
 func newFlows(s *spec.Spec, p *spec.Promise) []*flow {
 	if !p.EachInstance {
 		return []*flow{newFlow(s, p)}

@@ -65,7 +65,7 @@ func replay(lines []*operation) *linear.KV {
 	return kv
 }
 
-// found returns the value that a read or cas saw, if it succeeded.
+// found returns the value that a successful read returned, or the one that a successful compare-and-set replaced.
 func (o *operation) found() string {
 	if o.f == cas {
 		return o.old
@@ -136,8 +136,9 @@ func explain(all []*operation) (promise.Failure, *linear.KV) {
 		values = append(values, possible[:min(len(possible), mostPossible)]...)
 	}
 	// A write with an unknown outcome is in no conflict, but the reader must see where each value came from.
+	writes := xslices.Filter(distinct(lines), func(w *operation) bool { return w.f != read && w.key == last.key })
 	for _, value := range values {
-		sources := xslices.Filter(distinct(lines), func(w *operation) bool { return w.f != read && w.key == last.key && w.value == value })
+		sources := xslices.Filter(writes, func(w *operation) bool { return w.value == value })
 		if len(sources) == 1 {
 			ops = xslices.AppendNew(ops, sources[0])
 		}
@@ -172,14 +173,12 @@ func valueList(values []string) string {
 // event shows the operation at the time of its call.
 func (o *operation) event(wrong bool) promise.Event {
 	text, args := fmt.Sprintf("%v: %v %s", o.client, o, o.outcome()), []string{o.key, o.value}
-	if o.result == succeeded || o.result == failed {
-		text += " at " + promise.When(o.returned)
-	}
 	if o.f == cas {
 		args = []string{o.key, o.old, o.value}
 	}
 	data := promise.Data{Kind: promise.EvOperation, Machine: o.machine, API: o.f, Args: args, Outcome: "no-response"}
 	if o.result == succeeded || o.result == failed {
+		text += " at " + promise.When(o.returned)
 		data.Outcome = map[string]string{succeeded: "ok", failed: "rejected"}[o.result]
 	}
 	return promise.Event{At: o.called, Text: text, Wrong: wrong, Data: data}

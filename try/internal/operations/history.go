@@ -44,7 +44,7 @@ type history struct {
 // looksLikeOperation matches a line that must be an operation, even if it is not valid JSON. Other output is the program's own.
 var looksLikeOperation = regexp.MustCompile(`(?i)['"]type['"]\s*:\s*['"]invoke['"]|^\s*\{.*("type"\s*:.*"f"\s*:|"f"\s*:.*"type"\s*:)`)
 
-// add reads a line of output. It returns nil if that is about no operation.
+// add parses a line of a program's output and appends it to the history. It returns nil for an ordinary log line.
 func (h *history) add(l program.Line) (*operation, error) {
 	if !strings.Contains(l.Text, "ype") || !looksLikeOperation.MatchString(l.Text) {
 		return nil, nil

@@ -63,7 +63,7 @@ func (r *run) drawMap() *service.Map {
 	return m
 }
 
-// membersWith returns v and the services that form one cluster with it, as etcd1, etcd2 and etcd3 of a Compose file do.
+// membersWith returns the members of v's cluster when each node is a separate service, such as etcd1, etcd2 and etcd3 in a Compose file.
 func (r *run) membersWith(v *spec.Service) []*spec.Service {
 	if r.usesKafka() {
 		return nil

@@ -79,9 +79,9 @@ func TestOnlyTheWholeIsIncomplete(t *testing.T) {
 		"account":[{"promise":"p","rounds":{%[3]q:1},"entries":[{"situation":"s%[1]d","status":%[3]q,"rounds":1}]}]}`
 	const judged = `{"verdict":"fail","strict":true,"shortfalls":["\"p\" was broken in each round that checked it"],` // as older shards have done
 	for want, second := range map[string]string{
-		"PASS":                         fmt.Sprintf(line, 2, 9, "checked"),
-		"only the first 5 of the 9":    fmt.Sprintf(line, 2, 5, "checked"),
-		"gap:      \"p\" was violated": fmt.Sprintf(line, 2, 9, "broken"),
+		"PASS":                      fmt.Sprintf(line, 2, 9, "checked"),
+		"only the first 5 of the 9": fmt.Sprintf(line, 2, 5, "checked"),
+		"1 coverage gap; no guarantee was violated\ngap:      \"p\" was violated": fmt.Sprintf(line, 2, 9, "broken"),
 	} {
 		var c shard.Collection
 		c.Take("log", judged+fmt.Sprintf(line, 1, 3, "broken")[1:])
