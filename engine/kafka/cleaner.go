@@ -62,7 +62,7 @@ func (c *cleaner) findDirtiest(todo []*hosted, i int, best candidate) {
 			c.busy = false
 			return
 		}
-		c.clean(best)
+		c.clean(best.p)
 		return
 	}
 	p := todo[i]
@@ -108,15 +108,22 @@ func (c *cleaner) applyConfigs() {
 	c.work.Pace.PerSecond = c.b.number("log.cleaner.io.max.bytes.per.second")
 }
 
-func (c *cleaner) clean(n candidate) {
-	b, p := c.b, n.p
+// clean compacts a log. It finds the dirty part again, because the log may have been truncated or replaced while the
+// others were measured.
+func (c *cleaner) clean(p *hosted) {
+	b := c.b
 	c.applyConfigs()
-	if p.future != nil {
+	if p.phase != online || p.future != nil {
+		c.busy = false
+		return
+	}
+	dirty, wanted := c.dirtyPart(p)
+	if !wanted {
 		c.busy = false
 		return
 	}
 	c.current = p
-	p.log.Compact(&c.work, n.dirty, func(next int64, err error) {
+	p.log.Compact(&c.work, dirty, func(next int64, err error) {
 		c.busy, c.current = b.bugSyn26(), nil
 		switch {
 		case errors.Is(err, plog.ErrDamaged):

@@ -520,3 +520,25 @@ func TestCleanerConfigsCanChangeAtRunTime(t *testing.T) {
 		t.Errorf("a round with a buffer of %d and %d bytes a second", b.cleaner.size, b.cleaner.work.Pace.PerSecond)
 	}
 }
+
+// Measuring the logs takes time. Meanwhile, a follower may truncate the one that was the dirtiest.
+func TestTheCleanerSkipsALogThatWasTruncatedAfterItWasMeasured(t *testing.T) {
+	s := newCompactedCluster(t, 1, compacted...)
+	s.cluster.alter(kmsg.ConfigResourceTypeBroker, "", "log.cleaner.backoff.ms", "3600000")
+	s.Run(clock.Second)
+	s.put(200)
+	b, p := s.broker(1), s.hosted(1)
+	dirtiest := candidate{p: p}
+	s.Until("the log is dirty", 120*clock.Second, func() (wanted bool) {
+		dirtiest.dirty, wanted = b.cleaner.dirtyPart(p)
+		return wanted
+	})
+	s.Call(1, func(engine.Host) {
+		b.cleaner.busy = true
+		p.log.TruncateTo(2, func(error) { b.cleaner.findDirtiest(nil, 0, dirtiest) })
+	})
+	s.Run(100 * clock.Millisecond) // not longer: this broker is the leader, and would notice the missing records
+	if b.cleaner.busy || b.metrics.CleanerRounds != 0 || p.log.End() != 2 {
+		t.Errorf("busy=%t rounds=%d log end=%d, want false, 0 and 2", b.cleaner.busy, b.metrics.CleanerRounds, p.log.End())
+	}
+}
