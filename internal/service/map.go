@@ -13,7 +13,7 @@ import (
 // Map has what runs have shown of the services on trial, and what their load allows.
 type Map struct {
 	Services []Service `json:"services"`
-	// WithoutKafka says that one of the services is a cluster, and that no program or workload uses the brokers.
+	// WithoutKafka says that the run tests a cluster or a linearizable store, and that no program or workload uses the brokers.
 	WithoutKafka bool `json:"withoutKafka,omitempty"`
 	// Events are those that the load can have without breaking a correct service.
 	Events []faults.Action `json:"-"`

@@ -71,6 +71,22 @@ func AppendNew[T comparable](s []T, v T) []T {
 	return append(s, v)
 }
 
+// Distinct returns the first occurrence of each element.
+func Distinct[T comparable](s []T) []T {
+	return DistinctBy(s, func(v T) T { return v })
+}
+
+// DistinctBy returns the first element for each key.
+func DistinctBy[T any, K comparable](s []T, key func(T) K) []T {
+	seen := map[K]bool{}
+	return Filter(s, func(v T) bool {
+		k := key(v)
+		isNew := !seen[k]
+		seen[k] = true
+		return isNew
+	})
+}
+
 // Union returns the elements of some lists, sorted and each once.
 func Union[T cmp.Ordered](lists ...[]T) []T {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(lists...))))

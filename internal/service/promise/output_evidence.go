@@ -119,7 +119,7 @@ func (e *outputEvidence) wasAttempted(r Record, d difference, words constants) b
 	// A failed attempt at an output that has succeeded later may differ from it by a timestamp.
 	key := words.signer(r)
 	has := xslices.Map(e.outputs[id], Effect.output)
-	if len(distinct(append(slices.Clip(has), d.missing...), key)) < len(distinct(has, key))+len(d.missing) {
+	if len(xslices.DistinctBy(append(slices.Clip(has), d.missing...), key)) < len(xslices.DistinctBy(has, key))+len(d.missing) {
 		key = verbatim
 	}
 	isMissing := func(x Output) bool {

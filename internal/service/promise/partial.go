@@ -104,7 +104,7 @@ func withoutRepeats(effects []Effect) []Effect {
 		end     int
 		mention bool
 	}
-	return distinct(effects, func(x Effect) reached { return reached{x.ID, x.End, x.Mention} })
+	return xslices.DistinctBy(effects, func(x Effect) reached { return reached{x.ID, x.End, x.Mention} })
 }
 
 // lacksPart reports whether the failure is about a record that lacks some of its outputs.

@@ -199,16 +199,6 @@ func (c *outputComparer) weigh(short Records, varying map[Output]bool) {
 	}
 }
 
-// distinct returns the first element for each key.
-func distinct[T any, K comparable](list []T, key func(T) K) []T {
-	seen := map[K]bool{}
-	return xslices.Filter(list, func(x T) bool {
-		k := key(x)
-		defer func() { seen[k] = true }()
-		return !seen[k]
-	})
-}
-
 // unmatched returns the outputs of a that remain when each output of b cancels one of its type. Identical ones cancel first.
 func (c constants) unmatched(a, b []Output) []Output {
 	left := map[Output]int{}
@@ -232,11 +222,11 @@ func (c constants) ofOtherType(a, b []Output) []Output {
 
 func (c *outputComparer) compareRecord(r Record, usual []Output) {
 	own := c.outputs[r.ID()]
-	usual, got := distinct(usual, verbatim), distinct(xslices.Map(own, Effect.output), verbatim)
+	usual, got := xslices.DistinctBy(usual, verbatim), xslices.DistinctBy(xslices.Map(own, Effect.output), verbatim)
 	d, sign := difference{need: len(usual), key: verbatim}, c.words.signer(r)
 	// After a redelivery, a duplicate with a new timestamp must not stand in for a missing output of the same type.
-	if len(got) > 1 && len(distinct(got, sign)) < len(got) && len(distinct(usual, sign)) == len(usual) && c.evidence.spansDeliveries(r) {
-		got, d.key = distinct(got, sign), sign
+	if len(got) > 1 && len(xslices.DistinctBy(got, sign)) < len(got) && len(xslices.DistinctBy(usual, sign)) == len(usual) && c.evidence.spansDeliveries(r) {
+		got, d.key = xslices.DistinctBy(got, sign), sign
 	}
 	d.missing = c.words.unmatched(usual, got)
 	extra, foreign := c.words.unmatched(got, usual), c.words.ofOtherType(got, usual)

@@ -77,7 +77,7 @@ func (s *idSet) in(texts ...string) (ids []string) {
 
 // readCopies finds the records that services have passed on to other topics.
 func (f *windowFinder) readCopies(sent Records) {
-	firsts := distinct(f.Records, func(r Record) string { return r.Topic }) // of each topic, because joined lists can have different ids
+	firsts := xslices.DistinctBy(f.Records, func(r Record) string { return r.Topic }) // of each topic, because joined lists can have different ids
 	for _, r := range sent {
 		if r.Topic == f.Output || r.sent.batch == nil || !r.acked() || f.carriers[placeOf(r)] != nil {
 			continue

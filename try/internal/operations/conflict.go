@@ -97,7 +97,7 @@ const mostPossible = 5
 // possibleValues returns what the last operation of some lines could have found instead, the latest write first.
 func possibleValues(lines []*operation) (values []string) {
 	last := lines[len(lines)-1]
-	writes := xslices.Filter(distinct(lines), func(o *operation) bool { return o != last && o.f != read && o.result != failed })
+	writes := xslices.Filter(xslices.Distinct(lines), func(o *operation) bool { return o != last && o.f != read && o.result != failed })
 	overwritten := -1 // every write that returned before this line was overwritten before last was called
 	for _, o := range writes {
 		if o.result == succeeded && o.ret < last.call {
@@ -106,7 +106,7 @@ func possibleValues(lines []*operation) (values []string) {
 	}
 	writes = slices.DeleteFunc(writes, func(o *operation) bool { return o.result == succeeded && o.ret < overwritten })
 	slices.Reverse(writes)
-	for _, value := range distinct(append(xslices.Map(writes, func(o *operation) string { return o.value }), "")) {
+	for _, value := range xslices.Distinct(append(xslices.Map(writes, func(o *operation) string { return o.value }), "")) {
 		instead := *last
 		instead.f, instead.value = read, value
 		changed := slices.Clone(lines)
@@ -136,7 +136,7 @@ func explain(all []*operation) (promise.Failure, *linear.KV) {
 		values = append(values, possible[:min(len(possible), mostPossible)]...)
 	}
 	// A write with an unknown outcome is in no conflict, but the reader must see where each value came from.
-	writes := xslices.Filter(distinct(lines), func(w *operation) bool { return w.f != read && w.key == last.key })
+	writes := xslices.Filter(xslices.Distinct(lines), func(w *operation) bool { return w.f != read && w.key == last.key })
 	for _, value := range values {
 		sources := xslices.Filter(writes, func(w *operation) bool { return w.value == value })
 		if len(sources) == 1 {
@@ -150,16 +150,6 @@ func explain(all []*operation) (promise.Failure, *linear.KV) {
 		f.Facts = append(f.Facts, phrase.Count(others, "earlier operation")+" may be part of the conflict")
 	}
 	return f, replay(lines)
-}
-
-// distinct returns the first occurrence of each element.
-func distinct[T comparable](list []T) []T {
-	seen := map[T]bool{}
-	return xslices.Filter(list, func(x T) bool {
-		isNew := !seen[x]
-		seen[x] = true
-		return isNew
-	})
 }
 
 func valueList(values []string) string {
