@@ -188,15 +188,36 @@ func (w *Cluster) metadataBefore(path string) []byte {
 // metadataSegments returns the segments of all nodes that start below an offset.
 func (w *Cluster) metadataSegments(end int64) (out []bytes.Segment) {
 	w.EachVolume(func(_ engine.NodeID, vol *simdisk.Volume) {
+		var own []bytes.Segment
 		for _, f := range vol.SnapshotOf(bytes.MetadataDir) {
 			if _, base, ok := bytes.SplitPath(f.Path); ok && base < end {
 				if data, err := readUndamaged(vol, f.Path); err == nil {
-					out = append(out, bytes.Segment{Base: base, Path: f.Path, Data: data})
+					own = append(own, bytes.Segment{Base: base, Path: f.Path, Data: data})
 				}
 			}
 		}
+		out = append(out, joinSegments(own)...)
 	})
 	return out
+}
+
+// joinSegments joins the segments of one log that continue each other. So fill knows which batch precedes the first one of a
+// segment, even if all nodes have rolled their logs there.
+func joinSegments(segments []bytes.Segment) (joined []bytes.Segment) {
+	next := int64(-1)
+	for _, s := range segments {
+		if s.Base == next {
+			last := &joined[len(joined)-1]
+			last.Data = slices.Concat(last.Data, s.Data)
+		} else {
+			joined = append(joined, s)
+		}
+		next = -1
+		if log := bytes.DecodeLog([]bytes.Segment{s}); log.Tail == nil {
+			next = log.End(s.Base)
+		}
+	}
+	return joined
 }
 
 // readUndamaged reads a file without its corruption, which may have hit every copy of a committed batch.

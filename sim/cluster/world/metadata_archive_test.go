@@ -68,3 +68,14 @@ func TestTheArchiveKeepsASegmentAfterAGap(t *testing.T) {
 		t.Errorf("the archive ends at %d, and offset 2 has leader epoch %d", a.end(), log.Batches[2].LeaderEpoch)
 	}
 }
+
+// The uncommitted batches of a former leader end where the other nodes have rolled their logs.
+func TestTheArchiveFollowsALogAcrossItsSegments(t *testing.T) {
+	var a metadataArchive
+	a.add(segment(0, 1))
+	current := joinSegments([]bytes.Segment{segment(1, 2, 2), segment(3, 2, 2)})
+	a.fill(append([]bytes.Segment{segment(1, 1, 1)}, current...), 5)
+	if log := bytes.DecodeLog([]bytes.Segment{{Data: a.data}}); a.end() != 5 || log.Batches[1].LeaderEpoch != 2 {
+		t.Errorf("the archive ends at %d, and offset 1 has leader epoch %d", a.end(), log.Batches[1].LeaderEpoch)
+	}
+}
