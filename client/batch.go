@@ -35,6 +35,7 @@ type batch struct {
 	seq        int32
 	ordinal    int64 // position among the batches of its partition that got a sequence number
 	refused    bool  // a broker rejected the sequence number, so the batch is not in its log
+	refusedAt  int32 // epochAt of that attempt
 	deposed    bool  // that broker led an earlier leader epoch than one that may have the batch
 	splitLate  bool  // part of a batch that a broker may have appended, so no broker recognizes it as a duplicate
 	retried    bool  // was queued for another attempt

@@ -192,6 +192,9 @@ func (p *Producer) observe(pc *produceCall) {
 	}
 	for _, b := range pc.batches {
 		a := Attempt{Renumbered: b.renumbered, Disputed: b.disputed, Again: b.attempts > 1, Careful: p.cfg.Careful, ProducerEpoch: -1, Sequence: -1, Batch: -1}
+		if b.disputed {
+			a.DisputedIn = b.refusedAt
+		}
 		for i, m := range b.msgs {
 			if b.sequenced {
 				a.ProducerEpoch, a.Sequence, a.Batch = b.epoch, record.AddSequence(b.seq, int32(i)), b.seq

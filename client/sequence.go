@@ -79,7 +79,7 @@ func (b *batch) answered(code int16, outcome history.Outcome) {
 	case code == codeOutOfOrderSequence || code == codeUnknownProducerID:
 		// After the client has used bootstrap.servers again, it accepts metadata with an earlier leader epoch, as
 		// Java's client does (Metadata.updateLatestMetadata).
-		b.refused, b.deposed = true, b.unknown && b.epochAt < b.newestAt
+		b.refused, b.refusedAt, b.deposed = true, b.epochAt, b.unknown && b.epochAt < b.newestAt
 	case outcome == history.Info:
 		b.refused, b.unknown = false, true
 		b.newestAt = max(b.newestAt, b.epochAt)

@@ -17,7 +17,7 @@ func (p *Producer) splitBatch(q *sendQueue, b *batch) {
 	for _, part := range parts {
 		part.closed, part.split, part.created = true, true, b.created
 		part.unknown, part.refused, part.renumbered, part.disputed = b.unknown, b.refused, b.renumbered, b.disputed
-		part.newestAt, part.deposed, part.splitLate = b.newestAt, b.deposed, b.unknown
+		part.newestAt, part.refusedAt, part.deposed, part.splitLate = b.newestAt, b.refusedAt, b.deposed, b.unknown
 		if b.sequenced {
 			part.setSequence(b.pid, b.epoch, seq)
 			part.ordinal, seq = b.ordinal, part.nextSeq()

@@ -173,8 +173,9 @@ type Event struct {
 	// outcome of an earlier attempt is unknown. So the log may contain it twice.
 	Renumbered bool
 	// Disputed, on a SendAttempt: like Renumbered, but a broker has rejected a retry since the attempt
-	// with the unknown outcome. The log can contain the record twice only if a request arrived late, or
-	// if the broker had already removed the batch from its recent batches of this producer.
+	// with the unknown outcome. The log can contain the record twice only if a request arrived late, if
+	// the broker had already removed the batch from its recent batches of this producer, or if it was
+	// no longer the leader. LeaderEpoch is the one that the producer had in its metadata at that retry.
 	Disputed bool
 	// Careful, on a SendAttempt: the producer follows stricter rules than Java's
 	// (client.ProducerConfig.Careful).

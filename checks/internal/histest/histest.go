@@ -59,9 +59,10 @@ type How struct {
 	Idempotent bool
 	InFlight   int16
 	Attempts   int
-	Renumbered bool // the last attempt had a new sequence number
-	Disputed   bool // the same, after a broker had rejected an attempt
-	Moved      bool // the last attempt had a new sequence number, and all earlier attempts were rejected
+	Renumbered bool  // the last attempt had a new sequence number
+	Disputed   bool  // the same, after a broker had rejected an attempt
+	DisputedIn int32 // leader epoch that the producer had at that attempt
+	Moved      bool  // the last attempt had a new sequence number, and all earlier attempts were rejected
 	Careful    bool
 	Batch      int64
 	Key        string
@@ -101,7 +102,7 @@ func (h *H) Send(id history.RecordID, o How) int64 {
 	for i := range o.Attempts {
 		e := history.Event{Kind: history.SendAttempt, Op: op, Careful: o.Careful, Query: o.Batch, Offset: o.Number}
 		if i == o.Attempts-1 {
-			e.Renumbered, e.Disputed = o.Renumbered, o.Disputed
+			e.Renumbered, e.Disputed, e.LeaderEpoch = o.Renumbered, o.Disputed, o.DisputedIn
 			if o.Renumbered || o.Disputed || o.Moved {
 				e.Offset = 1 << 32
 			}

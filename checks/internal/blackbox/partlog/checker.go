@@ -77,12 +77,14 @@ type op struct {
 	// outcome. That broker did not have the record then, or had removed it from its recent batches. It
 	// may have appended the record later (arrivedLate).
 	disputed bool
-	retried  int64 // event of the second attempt
-	serial   bool  // max.in.flight.requests.per.connection=1
-	careful  bool  // the producer waits where Java's producer does not
-	moved    bool  // sent with different sequence numbers
-	number   int64 // producer epoch and sequence number of the last attempt
-	batch    int64 // the same of its batch
+	// disputedIn is the leader epoch in which the producer took that broker for the leader.
+	disputedIn int32
+	retried    int64 // event of the second attempt
+	serial     bool  // max.in.flight.requests.per.connection=1
+	careful    bool  // the producer waits where Java's producer does not
+	moved      bool  // sent with different sequence numbers
+	number     int64 // producer epoch and sequence number of the last attempt
+	batch      int64 // the same of its batch
 }
 
 // slot is the state of one offset in the current era.
@@ -306,7 +308,9 @@ func (c *checker) onEvent(e *history.Event) {
 			o.moved = o.moved || o.attempts > 1 && o.number != e.Offset
 			o.number, o.batch, o.careful = e.Offset, e.Query, e.Careful
 			o.renumbered = o.renumbered || e.Renumbered
-			o.disputed = o.disputed || e.Disputed
+			if e.Disputed && !o.disputed {
+				o.disputed, o.disputedIn = true, e.LeaderEpoch
+			}
 		}
 	case history.SendDone:
 		c.onDone(e)

@@ -6,6 +6,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/internal/xslices"
 )
 
 // WrongOffset replaces the offset of an acknowledgement that cannot be trusted. Like -1, it means that the offset is unknown.
@@ -170,7 +171,7 @@ func (c *checker) count(p *part, pos int32, offset int64) {
 	}
 	attempts := max(o.attempts, 1)
 	switch {
-	case o.idem && !((p.stateLost(o) || c.copyDeleted(p, o) || o.renumbered || o.disputed && (c.arrivedLate(o) || c.evicted(p, o, offset))) && o.copies <= attempts):
+	case o.idem && !((p.stateLost(o) || c.copyDeleted(p, o) || o.renumbered || o.disputed && c.mayRejectRetry(p, o, offset)) && o.copies <= attempts):
 		c.r.l2.As("idempotent").FailWith(c.seq, c.ev.At, p.objects(offset), []string{c.event(o.inv), c.firstObservation(p, o.first, 0), Describe(c.ev)},
 			"%s of an idempotent producer is in %s twice, at offsets %d and %d", o.id.Name(), p.name, o.first, offset)
 	case o.copies > attempts:
@@ -191,6 +192,29 @@ func (p *part) stateLost(o *op) bool {
 		return true
 	}
 	return slices.ContainsFunc(p.ends, func(e end) bool { return o.inv < e.seen })
+}
+
+// mayRejectRetry reports whether a correct broker can have rejected the retry of a record that is in the log (case H).
+func (c *checker) mayRejectRetry(p *part, o *op, offset int64) bool {
+	return c.arrivedLate(o) || c.evicted(p, o, offset) || p.rejectedByFormerLeader(o, offset)
+}
+
+// rejectedByFormerLeader reports whether the broker that rejected the retry led an earlier leader epoch than the broker that
+// appended the first copy. The producer can't tell, because a Produce request has no leader epoch.
+func (p *part) rejectedByFormerLeader(o *op, offset int64) bool {
+	first := min(o.first, offset)
+	if first >= p.slots.Len() {
+		return false
+	}
+	appendedIn := p.slots.At(first).epoch
+	if o.disputedIn < 0 || o.disputedIn >= appendedIn {
+		return false
+	}
+	leadership := func(epoch int32) *checks.LeaderEpoch {
+		return xslices.Find(p.Epochs, func(e *checks.LeaderEpoch) bool { return e.Epoch == epoch })
+	}
+	former, later := leadership(o.disputedIn), leadership(appendedIn)
+	return former == nil || later == nil || former.Leader != later.Leader
 }
 
 // arrivedLate reports whether a request with the record reached a broker after the client had closed the
