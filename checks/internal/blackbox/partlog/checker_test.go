@@ -483,28 +483,6 @@ func TestEveryRuleReportsAViolationButNotTheNearestAllowedCase(t *testing.T) {
 	}
 }
 
-// A former leader lacks the batches of later leader epochs, so it rejects their retries as out of order.
-func TestARetryThatAFormerLeaderRejectedMayBeDuplicated(t *testing.T) {
-	for _, c := range []struct {
-		name       string
-		disputedIn int32
-		want       []string
-	}{
-		{"another broker, in an earlier epoch", 1, nil},
-		{"the same broker, in an earlier epoch", 0, []string{"L2"}},
-		{"the same epoch", 2, []string{"L2"}},
-		{"a later epoch", 3, []string{"L2"}},
-	} {
-		h, o := New(), All
-		o.Attempts, o.Disputed, o.DisputedIn = 2, true, c.disputedIn
-		h.Sent(a, o, 1)
-		h.Dump(At(a, 2), At(a, 2))
-		if got := broken(t, &h.History, with(ledBy(1, 2, 1, 3))); !slices.Equal(got, c.want) {
-			t.Errorf("%s: broken rules %v, want %v", c.name, got, c.want)
-		}
-	}
-}
-
 func TestAllowedOutcomesAreCounted(t *testing.T) {
 	h := New()
 	h.Sent(a, One, 0)

@@ -1,6 +1,7 @@
 package partlog
 
 import (
+	"slices"
 	"testing"
 
 	"trial/checks"
@@ -63,6 +64,28 @@ func TestAFollowerThatCrashedBeforeADeletionMayRestoreRecords(t *testing.T) {
 		k := &checker{a: &checks.Allowances{Faults: []checks.FaultEvent{{Kind: checks.Kill, Node: c.killed, Seq: 10}}}}
 		if got := k.mayRestore(&part{KnownPartition: ledBy(1, -1, c.last)}, 0, 2, 11, 20); got != c.want {
 			t.Errorf("%+v: %v", c, got)
+		}
+	}
+}
+
+// A former leader lacks the batches of later leader epochs, so it rejects their retries as out of order.
+func TestARetryThatAFormerLeaderRejectedMayBeDuplicated(t *testing.T) {
+	for _, c := range []struct {
+		name       string
+		disputedIn int32
+		want       []string
+	}{
+		{"another broker, in an earlier epoch", 1, nil},
+		{"the same broker, in an earlier epoch", 0, []string{"L2"}},
+		{"the same epoch", 2, []string{"L2"}},
+		{"a later epoch", 3, []string{"L2"}},
+	} {
+		h, o := New(), All
+		o.Attempts, o.Disputed, o.DisputedIn = 2, true, c.disputedIn
+		h.Sent(a, o, 1)
+		h.Dump(At(a, 2), At(a, 2))
+		if got := broken(t, &h.History, with(ledBy(1, 2, 1, 3))); !slices.Equal(got, c.want) {
+			t.Errorf("%s: broken rules %v, want %v", c.name, got, c.want)
 		}
 	}
 }

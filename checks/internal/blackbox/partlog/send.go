@@ -6,7 +6,6 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
-	"trial/internal/xslices"
 )
 
 // WrongOffset replaces the offset of an acknowledgement that cannot be trusted. Like -1, it means that the offset is unknown.
@@ -210,11 +209,8 @@ func (p *part) rejectedByFormerLeader(o *op, offset int64) bool {
 	if o.disputedIn < 0 || o.disputedIn >= appendedIn {
 		return false
 	}
-	leadership := func(epoch int32) *checks.LeaderEpoch {
-		return xslices.Find(p.Epochs, func(e *checks.LeaderEpoch) bool { return e.Epoch == epoch })
-	}
-	former, later := leadership(o.disputedIn), leadership(appendedIn)
-	return former == nil || later == nil || former.Leader != later.Leader
+	former := p.leader(o.disputedIn)
+	return former < 0 || former != p.leader(appendedIn)
 }
 
 // arrivedLate reports whether a request with the record reached a broker after the client had closed the
