@@ -68,8 +68,6 @@ type Attempt struct {
 	// had rejected the last attempt, so it did not have the batch at that time. The earlier request
 	// may still be in the buffers of a paused broker.
 	Disputed bool
-	// DisputedIn is the leader epoch that the client had in its metadata when that broker rejected the attempt.
-	DisputedIn int32
 	// Again: it is a retry.
 	Again bool
 	// Careful: the producer has ProducerConfig.Careful.
@@ -78,6 +76,8 @@ type Attempt struct {
 	// All are -1 without idempotence.
 	ProducerEpoch   int16
 	Sequence, Batch int32
+
+	disputedIn int32 // with Disputed: leader epoch in the client's metadata at the rejected attempt
 }
 
 // Event returns the attempt as an event of a history. op is the operation that sends the message.
@@ -85,7 +85,7 @@ func (a Attempt) Event(op int64) history.Event {
 	epoch := int64(a.ProducerEpoch) << 32
 	return history.Event{
 		Kind: history.SendAttempt, Op: op, Renumbered: a.Renumbered, Disputed: a.Disputed, Again: a.Again, Careful: a.Careful,
-		Offset: epoch | int64(a.Sequence), Query: epoch | int64(a.Batch), LeaderEpoch: a.DisputedIn,
+		Offset: epoch | int64(a.Sequence), Query: epoch | int64(a.Batch), LeaderEpoch: a.disputedIn,
 	}
 }
 

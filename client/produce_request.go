@@ -193,7 +193,7 @@ func (p *Producer) observe(pc *produceCall) {
 	for _, b := range pc.batches {
 		a := Attempt{Renumbered: b.renumbered, Disputed: b.disputed, Again: b.attempts > 1, Careful: p.cfg.Careful, ProducerEpoch: -1, Sequence: -1, Batch: -1}
 		if b.disputed {
-			a.DisputedIn = b.refusedAt
+			a.disputedIn = b.refusedAt
 		}
 		for i, m := range b.msgs {
 			if b.sequenced {
