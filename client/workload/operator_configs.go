@@ -24,6 +24,10 @@ const (
 	LeastRetentionBytes = 5000
 )
 
+// LeastMaxCompactionLagMs is the smallest max.compaction.lag.ms that a topic may have beside an operator with Configs. The operator
+// may change the brokers' minimum lag before the topic exists, and Kafka creates no topic whose maximum is below that.
+const LeastMaxCompactionLagMs = 500
+
 // changedConfigs are the dynamic configs that affect this engine. Their ranges keep a cluster usable: a fetch
 // response has data of one segment only, so followers would fall behind with very small segments. Missing is
 // producer.id.expiration.ms, which checkers assume to be constant.
@@ -43,7 +47,7 @@ var changedConfigs = []changedConfig{
 	{topic: "message.timestamp.before.max.ms", broker: "log.message.timestamp.before.max.ms", from: math.MaxInt64 - 10, to: math.MaxInt64},
 	{topic: "message.timestamp.type", broker: "log.message.timestamp.type", words: []string{"CreateTime", "LogAppendTime"}},
 	{topic: "min.cleanable.dirty.ratio", broker: "log.cleaner.min.cleanable.ratio", words: []string{"0", "0.01", "0.5", "1"}},
-	{topic: "min.compaction.lag.ms", broker: "log.cleaner.min.compaction.lag.ms", from: 0, to: 4000},
+	{topic: "min.compaction.lag.ms", broker: "log.cleaner.min.compaction.lag.ms", from: 0, to: LeastMaxCompactionLagMs},
 	{topic: "preallocate", broker: "log.preallocate", words: []string{"true", "false"}},
 	{topic: "retention.bytes", broker: "log.retention.bytes", from: LeastRetentionBytes, to: 1 << 20},
 	{topic: "retention.ms", broker: "log.retention.ms", from: LeastRetentionMs, to: 60_000},

@@ -130,6 +130,6 @@ func compact(t *plan.Topic, s *engine.Stream, segment int64) {
 		put(plan.MinCompactionLag, lag)
 	}
 	if s.Chance(1, 2) {
-		put("max.compaction.lag.ms", max(lag, s.Between(500, 10_000)))
+		put("max.compaction.lag.ms", max(lag, s.Between(workload.LeastMaxCompactionLagMs, 10_000)))
 	}
 }
