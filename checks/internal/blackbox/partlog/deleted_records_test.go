@@ -365,5 +365,29 @@ func TestLastStableOffsetAtTheLogStart(t *testing.T) {
 	}
 	topic := checks.Topic{Transactional: true}
 	run(t, testCase{name: "the first result may be the log start offset", topic: topic, events: decrease(2)})
-	run(t, testCase{name: "the log starts below the first result", topic: topic, want: []string{"L8"}, events: decrease(1)})
+	run(t, testCase{name: "the log starts below both results", topic: topic, want: []string{"L8"}, events: decrease(0)})
+}
+
+// A replica that copied the log after the records of an open transaction were deleted does not know that transaction. The next
+// leader may, and then its last stable offset is its log start offset.
+func TestTheLastStableOffsetMayReturnToTheLogStart(t *testing.T) {
+	decreases := func(to int64, epoch int32) func(h *H) {
+		return func(h *H) {
+			h.Sent(a, All, 0)
+			h.Sent(b, All, 1)
+			h.Sent(x, All, 2)
+			h.Delete(1, 1, 0)
+			h.Told(h.Query(-1, true), 3, 0)
+			h.Told(h.Query(-1, true), to, epoch)
+			h.Dump(Hole, At(b, 0), At(x, 0))
+		}
+	}
+	topic := checks.Topic{Transactional: true}
+	for _, s := range []testCase{
+		{name: "with the next leader", topic: topic, chg: 1, events: decreases(1, 1)},
+		{name: "with the same leader", topic: topic, chg: 1, events: decreases(1, 0), want: []string{"L8"}},
+		{name: "above the log start", topic: topic, chg: 1, events: decreases(2, 1), want: []string{"L8"}},
+	} {
+		run(t, s)
+	}
 }

@@ -111,11 +111,15 @@ func (c *checker) onResponse(e *history.Event) {
 	case -1:
 		c.r.l8.Evaluated++
 		iso := isolation(q.committed)
-		c.notDecreasing(p, e, q, q.latest[iso], "latest offset", "")
+		earlier, atLogStart := q.latest[iso], q.committed && c.mayBeLogStart(p, q.value, e)
+		if atLogStart { // an earlier leader may not know an open transaction whose records were deleted before it copied the log
+			earlier = slices.DeleteFunc(slices.Clone(earlier), func(m epochMax) bool { return m.epoch != q.epoch })
+		}
+		c.notDecreasing(p, e, q, earlier, "latest offset", "")
 		if !q.committed {
 			c.notDecreasing(p, e, q, q.latest[1], "latest offset", " with read_committed")
 		}
-		if q.committed && c.mayBeLogStart(p, q.value, e) {
+		if atLogStart {
 			iso = 0 // it is a lower bound of the high watermark only
 		}
 		p.latest[iso] = raise(p.latest[iso], q.epoch, q.value)
