@@ -2,6 +2,7 @@ package world
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"sort"
 	"strings"
@@ -19,8 +20,8 @@ type metadataArchive struct {
 	data []byte
 	ends []archivedEnd // end of each batch
 	// removed are segments that are kept to fill gaps in data later. They have two sources: a node deleted, truncated
-	// or lost them without a rename, or they began above the end of data when they were added.
-	removed []bytes.Segment
+	// or lost them without a rename, or they began above the end of data when they were added. Each is a log of its own.
+	removed [][]bytes.Segment
 }
 
 type archivedEnd struct {
@@ -56,7 +57,7 @@ func (w *Cluster) watchMetadata() {
 func (w *Cluster) KeepMetadata(vol *simdisk.Volume, path string) {
 	if dir, base, ok := bytes.SplitPath(path); ok && dir == bytes.MetadataDir {
 		if data, err := readUndamaged(vol, path); err == nil {
-			w.archive.removed = append(w.archive.removed, bytes.Segment{Base: base, Path: path, Data: data})
+			w.archive.removed = append(w.archive.removed, []bytes.Segment{{Base: base, Path: path, Data: data}})
 		}
 	}
 }
@@ -73,7 +74,7 @@ func (w *Cluster) EachVolume(visit func(node engine.NodeID, vol *simdisk.Volume)
 // add appends the batches of a deleted segment that continue the archive. If there is a gap before the segment, fill needs it later.
 func (a *metadataArchive) add(s bytes.Segment) {
 	if s.Base > a.end() {
-		a.removed = append(a.removed, s)
+		a.removed = append(a.removed, []bytes.Segment{s})
 		return
 	}
 	log := bytes.DecodeLog([]bytes.Segment{s})
@@ -89,30 +90,27 @@ func (a *metadataArchive) take(data []byte, b *bytes.Batch) {
 	}
 }
 
-// fill appends the committed batches below an offset from segments that nodes still have. A log may end with
+// fill appends the committed batches below an offset from the logs that nodes still have. A log may end with
 // batches that were never committed, even with a higher leader epoch than the committed batch at the same
 // offset: a new leader commits the batches that it has from earlier epochs (Raft, section 5.4.2). So fill takes
 // the continuation that reaches the highest offset and, there, the highest leader epoch.
-func (a *metadataArchive) fill(segments []bytes.Segment, end int64) {
+func (a *metadataArchive) fill(logs [][]bytes.Segment, end int64) {
 	var all []*continuation
 	known := map[continuationKey]*continuation{}
 	starts := map[int64][]*continuation{} // by base offset
-	firsts := map[int64][]*continuation{} // the first batches of segments, by base offset
-	for _, s := range segments {
+	firsts := map[int64][]*continuation{} // the first batches of logs and the first after gaps, by base offset
+	for _, log := range logs {
 		var before *continuation
-		for _, b := range bytes.DecodeLog([]bytes.Segment{s}).Batches {
-			if b.Last >= end {
-				break
-			}
+		for data, b := range batchesBelow(log, end) {
 			k := continuationKey{b.Base, b.Last, b.LeaderEpoch, b.CRC}
 			c := known[k]
 			if c == nil {
-				c = &continuation{batch: b, data: s.Data}
+				c = &continuation{batch: b, data: data}
 				known[k] = c
 				all = append(all, c)
 				starts[b.Base] = append(starts[b.Base], c)
 			}
-			if before != nil {
+			if before != nil && before.batch.Last+1 == b.Base {
 				before.next, c.follows = append(before.next, c), true
 			} else {
 				firsts[b.Base] = append(firsts[b.Base], c)
@@ -137,12 +135,25 @@ func (a *metadataArchive) fill(segments []bytes.Segment, end int64) {
 	}
 }
 
+// batchesBelow yields the batches of a log that end below an offset, each with the data of its segment.
+func batchesBelow(log []bytes.Segment, end int64) iter.Seq2[[]byte, bytes.Batch] {
+	return func(yield func([]byte, bytes.Batch) bool) {
+		for _, s := range log {
+			for _, b := range bytes.DecodeLog([]bytes.Segment{s}).Batches {
+				if b.Last >= end || !yield(s.Data, b) {
+					return
+				}
+			}
+		}
+	}
+}
+
 // continuation is a batch with the batches that follow it in some log.
 type continuation struct {
 	batch   bytes.Batch
 	data    []byte
 	next    []*continuation
-	follows bool  // a segment shows the batch before it, which is the same in all logs (Raft, section 5.3)
+	follows bool  // a log shows the batch before it, which is the same in all logs (Raft, section 5.3)
 	reach   int64 // last offset of the longest log from here
 	epoch   int32 // leader epoch at that offset
 }
@@ -176,7 +187,7 @@ func (w *Cluster) metadataBefore(path string) []byte {
 	a := &w.archive
 	_, base, _ := bytes.SplitPath(path)
 	if a.end() < base {
-		a.fill(append(w.metadataSegments(base), a.removed...), base)
+		a.fill(append(w.metadataLogs(base), a.removed...), base)
 	}
 	i := sort.Search(len(a.ends), func(i int) bool { return a.ends[i].offset > base })
 	if i == 0 {
@@ -185,8 +196,8 @@ func (w *Cluster) metadataBefore(path string) []byte {
 	return a.data[:a.ends[i-1].pos]
 }
 
-// metadataSegments returns the segments of all nodes that start below an offset.
-func (w *Cluster) metadataSegments(end int64) (out []bytes.Segment) {
+// metadataLogs returns the segments that start below an offset, for each node.
+func (w *Cluster) metadataLogs(end int64) (logs [][]bytes.Segment) {
 	w.EachVolume(func(_ engine.NodeID, vol *simdisk.Volume) {
 		var own []bytes.Segment
 		for _, f := range vol.SnapshotOf(bytes.MetadataDir) {
@@ -196,28 +207,9 @@ func (w *Cluster) metadataSegments(end int64) (out []bytes.Segment) {
 				}
 			}
 		}
-		out = append(out, joinSegments(own)...)
+		logs = append(logs, own)
 	})
-	return out
-}
-
-// joinSegments joins the segments of one log that continue each other. So fill knows which batch precedes the first one of a
-// segment, even if all nodes have rolled their logs there.
-func joinSegments(segments []bytes.Segment) (joined []bytes.Segment) {
-	next := int64(-1)
-	for _, s := range segments {
-		if s.Base == next {
-			last := &joined[len(joined)-1]
-			last.Data = slices.Concat(last.Data, s.Data)
-		} else {
-			joined = append(joined, s)
-		}
-		next = -1
-		if log := bytes.DecodeLog([]bytes.Segment{s}); log.Tail == nil {
-			next = log.End(s.Base)
-		}
-	}
-	return joined
+	return logs
 }
 
 // readUndamaged reads a file without its corruption, which may have hit every copy of a committed batch.

@@ -26,7 +26,7 @@ func TestTheArchiveHasCommittedMetadataOnly(t *testing.T) {
 	var a metadataArchive
 	a.add(segment(0, 1, 1))
 	stale, current := segment(1, 1, 2, 2, 2, 2), segment(2, 2, 3, 3, 4)
-	for _, order := range [][]bytes.Segment{{stale, current}, {current, stale}} {
+	for _, order := range [][][]bytes.Segment{{{stale}, {current}}, {{current}, {stale}}} {
 		a := metadataArchive{data: a.data, ends: a.ends[:len(a.ends):len(a.ends)]}
 		a.fill(order, 5)
 		log := bytes.DecodeLog([]bytes.Segment{{Data: a.data}})
@@ -47,7 +47,7 @@ func TestTheArchiveContinuesWithTheLogOfTheNextLeader(t *testing.T) {
 	var a metadataArchive
 	a.add(segment(0, 1, 2))
 	former, next := segment(1, 2, 3), segment(1, 2, 2, 4, 4)
-	for _, order := range [][]bytes.Segment{{former, next}, {next, former}} {
+	for _, order := range [][][]bytes.Segment{{{former}, {next}}, {{next}, {former}}} {
 		a := metadataArchive{data: a.data, ends: a.ends[:len(a.ends):len(a.ends)]}
 		a.fill(order, 5)
 		log := bytes.DecodeLog([]bytes.Segment{{Data: a.data}})
@@ -63,7 +63,7 @@ func TestTheArchiveKeepsASegmentAfterAGap(t *testing.T) {
 	var a metadataArchive
 	a.add(segment(0, 1))
 	a.add(segment(2, 2, 2, 2, 2))
-	a.fill(append(a.removed, segment(1, 1, 1, 1, 1), segment(1, 2, 2), segment(4, 2, 2)), 6)
+	a.fill(append(a.removed, [][]bytes.Segment{{segment(1, 1, 1, 1, 1)}, {segment(1, 2, 2)}, {segment(4, 2, 2)}}...), 6)
 	if log := bytes.DecodeLog([]bytes.Segment{{Data: a.data}}); a.end() != 6 || log.Batches[2].LeaderEpoch != 2 {
 		t.Errorf("the archive ends at %d, and offset 2 has leader epoch %d", a.end(), log.Batches[2].LeaderEpoch)
 	}
@@ -73,8 +73,7 @@ func TestTheArchiveKeepsASegmentAfterAGap(t *testing.T) {
 func TestTheArchiveFollowsALogAcrossItsSegments(t *testing.T) {
 	var a metadataArchive
 	a.add(segment(0, 1))
-	current := joinSegments([]bytes.Segment{segment(1, 2, 2), segment(3, 2, 2)})
-	a.fill(append([]bytes.Segment{segment(1, 1, 1)}, current...), 5)
+	a.fill([][]bytes.Segment{{segment(1, 1, 1)}, {segment(1, 2, 2), segment(3, 2, 2)}}, 5)
 	if log := bytes.DecodeLog([]bytes.Segment{{Data: a.data}}); a.end() != 5 || log.Batches[1].LeaderEpoch != 2 {
 		t.Errorf("the archive ends at %d, and offset 1 has leader epoch %d", a.end(), log.Batches[1].LeaderEpoch)
 	}
