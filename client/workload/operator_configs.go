@@ -24,8 +24,9 @@ const (
 	LeastRetentionBytes = 5000
 )
 
-// LeastMaxCompactionLagMs is the smallest max.compaction.lag.ms that a topic may have beside an operator with Configs. The operator
-// may change the brokers' minimum lag before the topic exists, and Kafka creates no topic whose maximum is below that.
+// LeastMaxCompactionLagMs is the smallest max.compaction.lag.ms for a topic in a plan whose operator changes configs. The operator
+// may raise log.cleaner.min.compaction.lag.ms to this value before the topic exists, and CreateTopics fails with INVALID_CONFIG if
+// the maximum is below the minimum.
 const LeastMaxCompactionLagMs = 500
 
 // changedConfigs are the dynamic configs that affect this engine. Their ranges keep a cluster usable: a fetch

@@ -135,7 +135,7 @@ func (t *watch) mayTimeOut(w *liveness.Wait) bool {
 	if t.isHindered(id, w.From) || t.restricted(engine.NodeID(id)) || t.mayBeBlocked(id) || c.ThinkMs > 0 || c.Huge+c.EdgeBytes > 0 {
 		return true
 	}
-	if w.Kind == liveness.Delivery && (queueOutlastsRequests(t.w.Plan, c) || outrunsFollowers(t.w.Plan, c)) {
+	if w.Kind == liveness.Delivery && fetchWaitMayTimeOut(t.w.Plan, c) {
 		return true
 	}
 	if w.Kind == liveness.Delivery && c.TxnID == 0 && !c.FirstAlone() && t.stall(id) > 0 {
@@ -205,21 +205,20 @@ func (t *watch) noteDeleted(im *image.Image) {
 	}
 }
 
-// queueOutlastsRequests reports whether a producer's pipelined requests can time out in a healthy cluster. With replica.fetch.min.bytes
-// each small acks=all request waits for the followers' fetches to expire, and a broker handles one request of a connection at a time.
-func queueOutlastsRequests(p *plan.Plan, c *plan.Client) bool {
+// fetchWaitMayTimeOut reports whether replica.fetch.min.bytes can make a producer time out in a healthy cluster. A small acks=all
+// request then waits for replica.fetch.wait.max.ms, and a broker handles one request of a connection at a time. So the requests in
+// flight can exceed request.timeout.ms, and a producer that fills a small batch in each wait builds up a backlog.
+func fetchWaitMayTimeOut(p *plan.Plan, c *plan.Client) bool {
 	usual := client.DefaultProducerConfig()
-	queue := clock.Ms(p.SettingOr("replica.fetch.wait.max.ms", 500) * int64(cmp.Or(c.MaxInFlight, usual.MaxInFlight)))
-	return p.SettingOr("replica.fetch.min.bytes", 1) > 1 && queue >= timeoutOr(c.RequestMs, usual.RequestTimeout)
-}
-
-// outrunsFollowers reports whether a producer's backlog can grow in a healthy cluster. With replica.fetch.min.bytes, a partition
-// acknowledges only one small batch for each fetch that expires.
-func outrunsFollowers(p *plan.Plan, c *plan.Client) bool {
-	batchBytes := cmp.Or(c.BatchBytes, client.DefaultProducerConfig().BatchSize)
+	minBytes, waitMs := p.SettingOr("replica.fetch.min.bytes", 1), p.SettingOr("replica.fetch.wait.max.ms", 500)
+	queue := clock.Ms(waitMs * int64(cmp.Or(c.MaxInFlight, usual.MaxInFlight)))
+	if minBytes > 1 && queue >= timeoutOr(c.RequestMs, usual.RequestTimeout) {
+		return true
+	}
+	batchBytes := cmp.Or(c.BatchBytes, usual.BatchSize)
 	recordsPerBatch := int64(max(1, batchBytes/max(1, c.RecordBytes)))
-	recordsPerFetch := int64(c.Rate) * p.SettingOr("replica.fetch.wait.max.ms", 500) / 1000
-	return c.Role == workload.Producer && int64(batchBytes) < p.SettingOr("replica.fetch.min.bytes", 1) && recordsPerFetch >= recordsPerBatch
+	recordsPerWait := int64(c.Rate) * waitMs / 1000
+	return c.Role == workload.Producer && int64(batchBytes) < minBytes && recordsPerWait >= recordsPerBatch
 }
 
 // mayLosePlace reports whether a member can lose its partitions long after the faults, through no timeout of its own. A downgrade,

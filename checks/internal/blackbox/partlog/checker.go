@@ -77,7 +77,8 @@ type op struct {
 	// outcome. That broker did not have the record then, or had removed it from its recent batches. It
 	// may have appended the record later (arrivedLate).
 	disputed bool
-	// disputedIn is the leader epoch in which the producer took that broker for the leader.
+	// disputedIn is the leader epoch in the producer's metadata when it got OUT_OF_ORDER_SEQUENCE_NUMBER
+	// or UNKNOWN_PRODUCER_ID for that retry.
 	disputedIn int32
 	retried    int64 // event of the second attempt
 	serial     bool  // max.in.flight.requests.per.connection=1

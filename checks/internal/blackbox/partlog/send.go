@@ -199,13 +199,10 @@ func (c *checker) mayRejectRetry(p *part, o *op, offset int64) bool {
 }
 
 // rejectedByFormerLeader reports whether the broker that rejected the retry led an earlier leader epoch than the broker that
-// appended the first copy. The producer can't tell, because a Produce request has no leader epoch.
+// appended the first copy. The producer can't tell, because a Produce request has no leader epoch. If the leader of the earlier
+// epoch is unknown, the history doesn't prove a violation.
 func (p *part) rejectedByFormerLeader(o *op, offset int64) bool {
-	first := min(o.first, offset)
-	if first >= p.slots.Len() {
-		return false
-	}
-	appendedIn := p.slots.At(first).epoch
+	appendedIn := p.slot(min(o.first, offset)).epoch
 	if o.disputedIn < 0 || o.disputedIn >= appendedIn {
 		return false
 	}
