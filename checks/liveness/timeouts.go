@@ -28,7 +28,8 @@ type Wait struct {
 	To      clock.Instant // 0 while it lasts
 	Timeout clock.Duration
 	// Unanswered is since when a transaction's requests have been without success, or clock.Never while it has none in flight.
-	// An application may keep a transaction open for as long as it likes, so only this time counts.
+	// An application may keep a transaction open for as long as it likes, so only this time counts. For a delivery, it is
+	// the time of the last acknowledgement of an earlier record.
 	Unanswered clock.Instant
 	// Excused is the time after the last fault that still counts as faulty. For example, a killed member delays a rebalance until
 	// its session expires.

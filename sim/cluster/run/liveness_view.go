@@ -57,7 +57,8 @@ type partitionWatch struct {
 	transactors []int32             // clients that have sent in a transaction
 	writers     []int32             // clients that have sent at any time
 	consumers   []int32             // clients that have had a position
-	shortened   bool                // by an allowed loss
+	acks        []lastAck
+	shortened   bool // by an allowed loss
 	read        clock.Instant
 	atEnd       clock.Instant
 	ends        logEnds
@@ -147,9 +148,7 @@ func (t *watch) catchUp() {
 				t.failed[e.Client] = true
 			}
 			if op, found := t.open.end(e.Op); found {
-				if e.Outcome != history.OK {
-					t.noteSendFailure(e, op.Invoked, t.part(op.topic, op.partition))
-				}
+				t.noteSendResult(e, op.Invoked, t.part(op.topic, op.partition))
 				tooLarge := e.Err == kerr.RecordListTooLarge.Code || e.Err == kerr.MessageTooLarge.Code // R3 checks the size
 				t.part(op.topic, op.partition).answered(op.Client, e.At, op.healed, e.Outcome == history.OK || tooLarge)
 			}

@@ -29,8 +29,20 @@ func timeoutOr(ms int, standard clock.Duration) clock.Duration {
 	return cmp.Or(clock.Ms(int64(ms)), standard)
 }
 
-// noteSendFailure adds the wait of a send that has failed.
-func (t *watch) noteSendFailure(e *history.Event, invoked clock.Instant, p *partitionWatch) {
+// lastAck is the latest send of a client that a partition has acknowledged.
+type lastAck struct {
+	client      int32
+	invoked, at clock.Instant
+}
+
+// noteSendResult adds the wait of a send that has failed. While the partition acknowledged earlier sends of the client, this one
+// waited in the producer's own backlog, which is no stall.
+func (t *watch) noteSendResult(e *history.Event, invoked clock.Instant, p *partitionWatch) {
+	last := xslices.FindOrAdd(&p.acks, lastAck{client: e.Client}, func(a *lastAck) bool { return a.client == e.Client })
+	if e.Outcome == history.OK {
+		last.invoked, last.at = invoked, e.At
+		return
+	}
 	c := t.planClient(e.Client)
 	if c == nil || t.gaveUp[e.Client] { // after a failed batch, Java's producer may stall by itself; see liveness.Producer
 		return
@@ -40,7 +52,11 @@ func (t *watch) noteSendFailure(e *history.Event, invoked clock.Instant, p *part
 		return
 	}
 	timeout := timeoutOr(c.DeliveryMs, client.DefaultProducerConfig().DeliveryTimeout)
-	t.waits = append(t.waits, liveness.Wait{Kind: liveness.Delivery, Client: e.Client, From: invoked, To: e.At, Timeout: timeout})
+	w := liveness.Wait{Kind: liveness.Delivery, Client: e.Client, From: invoked, To: e.At, Timeout: timeout}
+	if last.invoked <= invoked {
+		w.Unanswered = last.at
+	}
+	t.waits = append(t.waits, w)
 }
 
 // noteWait follows the transactions and group memberships of the plan's clients.
@@ -135,7 +151,7 @@ func (t *watch) mayTimeOut(w *liveness.Wait) bool {
 	if t.isHindered(id, w.From) || t.restricted(engine.NodeID(id)) || t.mayBeBlocked(id) || c.ThinkMs > 0 || c.Huge+c.EdgeBytes > 0 {
 		return true
 	}
-	if w.Kind == liveness.Delivery && fetchWaitMayTimeOut(t.w.Plan, c) {
+	if w.Kind == liveness.Delivery && queueOutlastsRequests(t.w.Plan, c) {
 		return true
 	}
 	if w.Kind == liveness.Delivery && c.TxnID == 0 && !c.FirstAlone() && t.stall(id) > 0 {
@@ -205,20 +221,12 @@ func (t *watch) noteDeleted(im *image.Image) {
 	}
 }
 
-// fetchWaitMayTimeOut reports whether replica.fetch.min.bytes can make a producer time out in a healthy cluster. A small acks=all
-// request then waits for replica.fetch.wait.max.ms, and a broker handles one request of a connection at a time. So the requests in
-// flight can exceed request.timeout.ms, and a producer that fills a small batch in each wait builds up a backlog.
-func fetchWaitMayTimeOut(p *plan.Plan, c *plan.Client) bool {
+// queueOutlastsRequests reports whether a producer's pipelined requests can time out in a healthy cluster. With replica.fetch.min.bytes
+// each small acks=all request waits for the followers' fetches to expire, and a broker handles one request of a connection at a time.
+func queueOutlastsRequests(p *plan.Plan, c *plan.Client) bool {
 	usual := client.DefaultProducerConfig()
-	minBytes, waitMs := p.SettingOr("replica.fetch.min.bytes", 1), p.SettingOr("replica.fetch.wait.max.ms", 500)
-	queue := clock.Ms(waitMs * int64(cmp.Or(c.MaxInFlight, usual.MaxInFlight)))
-	if minBytes > 1 && queue >= timeoutOr(c.RequestMs, usual.RequestTimeout) {
-		return true
-	}
-	batchBytes := cmp.Or(c.BatchBytes, usual.BatchSize)
-	recordsPerBatch := int64(max(1, batchBytes/max(1, c.RecordBytes)))
-	recordsPerWait := int64(c.Rate) * waitMs / 1000
-	return c.Role == workload.Producer && int64(batchBytes) < minBytes && recordsPerWait >= recordsPerBatch
+	queue := clock.Ms(p.SettingOr("replica.fetch.wait.max.ms", 500) * int64(cmp.Or(c.MaxInFlight, usual.MaxInFlight)))
+	return p.SettingOr("replica.fetch.min.bytes", 1) > 1 && queue >= timeoutOr(c.RequestMs, usual.RequestTimeout)
 }
 
 // mayLosePlace reports whether a member can lose its partitions long after the faults, through no timeout of its own. A downgrade,
