@@ -1,6 +1,6 @@
 module example.com/raftkv
 
-go 1.26.0
+go 1.27.0
 
 require (
 	go.etcd.io/raft/v3 v3.7.0
@@ -10,7 +10,7 @@ require (
 
 require (
 	github.com/anishathalye/porcupine v1.3.1 // indirect
-	golang.org/x/sys v0.48.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
 )
 
 replace trial => ../..

@@ -279,8 +279,8 @@ var shapeFetchRequestTopic = shape{
 }
 
 var shapeFetchRequestForgottenTopic = shape{
-	{min: 7, max: 12, tag: -1, kind: str},                 // Topic
-	{min: 13, max: 32767, tag: -1, kind: fixed, size: 16}, // TopicID
+	{min: 7, max: 12, tag: -1, kind: str},                                                                            // Topic
+	{min: 13, max: 32767, tag: -1, kind: fixed, size: 16},                                                            // TopicID
 	{min: 0, max: 32767, tag: -1, kind: array, sub: shape{{max: 32767, tag: -1, kind: fixed, size: 4}}, plain: true}, // Partitions
 }
 
