@@ -9,11 +9,13 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/format"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -104,8 +106,7 @@ func (g *gen) declarations(f *ast.File) {
 	}
 }
 
-// statements reads the encoder of a struct. A field is a block that begins with "v := v.Field" or
-// its address. The condition before the block has its versions.
+// statements reads the encoder of a struct. Each field has a block, and the condition before the block gives its versions.
 func (g *gen) statements(list []ast.Stmt, owner string) {
 	for _, s := range list {
 		switch s := s.(type) {
@@ -131,21 +132,27 @@ func (g *gen) statements(list []ast.Stmt, owner string) {
 }
 
 func (g *gen) block(list []ast.Stmt, owner string, versions span) {
-	if len(list) > 0 {
-		if a, ok := list[0].(*ast.AssignStmt); ok && len(a.Rhs) == 1 {
-			rhs := a.Rhs[0]
-			if addr, ok := rhs.(*ast.UnaryExpr); ok && addr.Op == token.AND {
-				rhs = addr.X
-			}
-			if sel, ok := rhs.(*ast.SelectorExpr); ok && sel.X.(*ast.Ident).Name == "v" {
-				g.versions[owner+"."+sel.Sel.Name] = versions
-				if inner := g.fieldStruct(owner, sel.Sel.Name); inner != "" {
-					owner = inner
-				}
+	if field := encodedField(list); field != "" {
+		g.versions[owner+"."+field] = versions
+		owner = cmp.Or(g.fieldStruct(owner, field), owner)
+	}
+	g.statements(list, owner)
+}
+
+// encodedField returns the field that a block encodes, or "". Such a block begins with an assignment that reads the field, as in
+// "v := v.Topics" or "dst = appendInt16(dst, v.Acks)".
+func encodedField(block []ast.Stmt) string {
+	if len(block) == 0 {
+		return ""
+	}
+	if first, ok := block[0].(*ast.AssignStmt); ok {
+		for node := range ast.Preorder(first) {
+			if sel, ok := node.(*ast.SelectorExpr); ok && types.ExprString(sel.X) == "v" {
+				return sel.Sel.Name
 			}
 		}
 	}
-	g.statements(list, owner)
+	return ""
 }
 
 // condition parses "version >= a" and "version >= a && version <= b".
