@@ -244,7 +244,13 @@ func (k *conn) write(call *call) {
 	call.corr = k.corr
 	call.deadline = k.c.h.Now().Add(call.timeout)
 	b := k.c.h.Buf(requestSize(call.req) + len(k.c.cfg.ClientID))
-	b.B = wire.AppendRequest(b.B, call.req, call.corr, &k.c.cfg.ClientID)
+	frame := wire.AppendRequest(b.B, call.req, call.corr, &k.c.cfg.ClientID)
+	if frame == nil {
+		k.c.h.Release(b)
+		k.c.later(func() { call.done(&Reply{Err: wire.ErrLongString, Node: k.node.id}) })
+		return
+	}
+	b.B = frame
 	if !call.oneWay {
 		k.inFlight = append(k.inFlight, call)
 	}

@@ -337,9 +337,9 @@ func (a *authentication) complete() error {
 
 func (a *authentication) send(hdr wire.Header, resp kmsg.Response) {
 	resp.SetVersion(hdr.Version)
-	buf := a.c.b.h.Buf(replySizeHint)
-	buf.B = wire.AppendResponse(buf.B, hdr.CorrelationID, resp)
-	a.c.b.h.Send(a.c.id, buf)
+	if buf := a.c.encode(hdr, resp); buf != nil {
+		a.c.b.h.Send(a.c.id, buf)
+	}
 }
 
 // fail sends the response of a failed authentication, if it has one, and closes the connection, both after

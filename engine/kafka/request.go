@@ -89,8 +89,10 @@ func (r *request) reply(resp kmsg.Response) {
 	if !r.finish() {
 		return
 	}
-	buf := r.b.h.Buf(replySizeHint)
-	buf.B = wire.AppendResponse(buf.B, r.hdr.CorrelationID, resp)
+	buf := r.conn.encode(r.hdr, resp)
+	if buf == nil {
+		return
+	}
 	if r.delayed() {
 		r.sendLater(buf)
 		return
@@ -100,6 +102,21 @@ func (r *request) reply(resp kmsg.Response) {
 		return
 	}
 	r.b.h.Send(r.conn.id, buf)
+}
+
+// encode returns the frame of a response. If a string in it is too long, such as an error message that quotes a long name, it
+// closes the connection as Kafka does, and returns nil.
+func (c *conn) encode(hdr wire.Header, resp kmsg.Response) *engine.Buf {
+	buf := c.b.h.Buf(replySizeHint)
+	frame := wire.AppendResponse(buf.B, hdr.CorrelationID, resp)
+	if frame == nil {
+		c.b.h.Release(buf)
+		c.b.h.Logf(engine.Debug, "closing connection of %s: %v", c.peer, wire.ErrLongString)
+		c.close()
+		return nil
+	}
+	buf.B = frame
+	return buf
 }
 
 // replySizeHint is enough for most small responses.

@@ -22,6 +22,8 @@ var (
 	ErrTrailing = errors.New("wire: bytes after the end of the message")
 	ErrBody     = errors.New("wire: malformed message")
 	ErrLimit    = errors.New("wire: message has too many elements")
+
+	ErrLongString = errors.New("wire: a string is longer than 32767 bytes")
 )
 
 // ParseRequest splits a request frame into its header and its body.
@@ -71,7 +73,8 @@ func (p *Parser) Request(frame []byte) (h Header, body []byte, err error) {
 	return h, r.b, r.err
 }
 
-// AppendRequest appends a complete request frame for req at the version set in it.
+// AppendRequest appends a complete request frame for req at the version set in it. It returns nil for a request with a
+// string that is too long ([ErrLongString]).
 func AppendRequest(dst []byte, req kmsg.Request, correlationID int32, clientID *string) []byte {
 	key, version := req.Key(), req.GetVersion()
 	dst = binary.BigEndian.AppendUint16(dst, uint16(key))
@@ -95,7 +98,7 @@ func AppendRequest(dst []byte, req kmsg.Request, correlationID int32, clientID *
 	return req.AppendTo(dst)
 }
 
-// AppendResponse appends a complete response frame for resp at the version set in it.
+// AppendResponse appends a complete response frame for resp at the version set in it. It returns nil like [AppendRequest].
 func AppendResponse(dst []byte, correlationID int32, resp kmsg.Response) []byte {
 	dst = AppendResponseHeader(dst, correlationID, resp.Key(), resp.GetVersion())
 	if dst, ok := appendOnePass(dst, resp); ok {

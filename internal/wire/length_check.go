@@ -1,10 +1,16 @@
 package wire
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+	"math"
+)
 
 // MaxElements limits the array elements and unknown tags of one message. It is higher than the
 // number of partitions of a cluster, but low enough for the memory of a decoded message.
 const MaxElements = 1 << 18
+
+// maxString is the most bytes that Kafka reads or writes in a string, also in the compact encoding.
+const maxString = math.MaxInt16
 
 // guard checks a message without decoding it: the message must have enough bytes for every length
 // and count in it. kmsg's decoder allocates an array by its count and loops over up to 2^32 tags,
@@ -49,10 +55,12 @@ func (w *walker) value(f *field) {
 	case fixed:
 		w.skip(int64(f.size))
 	case str:
-		if w.flexible {
-			w.skip(w.compact())
-		} else {
+		if !w.flexible {
 			w.skip(int64(w.int16()))
+		} else if n := w.compact(); n <= maxString {
+			w.skip(n)
+		} else {
+			w.fail(ErrLongString)
 		}
 	case blob:
 		if w.flexible {

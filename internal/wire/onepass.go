@@ -134,9 +134,16 @@ func (s *scanner) bytes() []byte {
 	return b
 }
 
+// text returns the bytes of a nullable string.
+func (s *scanner) text() []byte {
+	b := s.bytes()
+	s.general = s.general || len(b) > maxString
+	return b
+}
+
 // string returns a string that must not be null.
 func (s *scanner) string() string {
-	b := s.bytes()
+	b := s.text()
 	s.general = s.general || b == nil
 	return string(b)
 }
@@ -145,7 +152,7 @@ func (s *scanner) nullableString() *string { return s.sameOrNew(nil) }
 
 // sameOrNew reads a nullable string. It returns old if that has the same value.
 func (s *scanner) sameOrNew(old *string) *string {
-	b := s.bytes()
+	b := s.text()
 	if b == nil {
 		return nil
 	}

@@ -13,7 +13,7 @@ const (
 
 // sameString reads a non-nullable string. It returns old if the value is equal, which avoids an allocation.
 func (s *scanner) sameString(old string) string {
-	b := s.bytes()
+	b := s.text()
 	if s.general = s.general || b == nil; old == string(b) {
 		return old
 	}

@@ -164,7 +164,7 @@ func (c *Coordinator) writeOffsets(id string, by committer, commits []partitionC
 		b.Records = append(b.Records, offsetRecord(id, topicPartition{pc.topic.Name, pc.partition}, &pc.offset))
 		accepted = append(accepted, pc)
 	}
-	if len(accepted) == 0 && c.groups[id] == nil && !b.Transactional && len(id) <= maxKeyName {
+	if len(accepted) == 0 && c.groups[id] == nil && !b.Transactional {
 		// Kafka creates the group before it checks the offsets. It has it only in memory; here every group has a record.
 		b.Records = append(b.Records, emptyGroupRecord(id, c.env.WallMs()))
 	}

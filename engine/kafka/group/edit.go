@@ -23,8 +23,6 @@ func newEdit[G managedGroup](c *Coordinator, g G) *edit[G] { return &edit[G]{c: 
 func editGroup[G managedGroup](c *Coordinator, k *groupKind, create func(string) G, id string, creates bool) (*edit[G], *requestError) {
 	found := c.groups[id]
 	switch {
-	case len(id) > maxKeyName:
-		return nil, errorFor(invalidGroup)
 	case found == nil && creates:
 		return newEdit(c, create(id)), nil
 	case found == nil:

@@ -14,9 +14,6 @@ import (
 
 // The parts of records that several kinds of managed groups have.
 
-// maxKeyName is the longest name that the key of a record can have, in bytes.
-const maxKeyName = 1<<15 - 1
-
 var errMalformed = errors.New("malformed record of a group")
 
 // tombstoneOf is the tombstone for a key: the id of a group and, for some kinds, the

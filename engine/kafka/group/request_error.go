@@ -42,11 +42,8 @@ func blank(s *string) bool { return s != nil && strings.TrimSpace(*s) == "" }
 // validateIDs checks the ids in a heartbeat. Those that are nil are not checked.
 func validateIDs(member, group, instance, rack *string) *requestError {
 	for i, id := range [...]*string{member, group, instance, rack} {
-		switch name := [...]string{"MemberId", "GroupId", "InstanceId", "RackId"}[i]; {
-		case blank(id):
-			return invalidRequest(name + " can't be empty.")
-		case len(orEmpty(id)) > maxKeyName:
-			return newRequestError(kerr.InvalidRequest, "%s can't be longer than %d bytes.", name, maxKeyName)
+		if blank(id) {
+			return invalidRequest([...]string{"MemberId", "GroupId", "InstanceId", "RackId"}[i] + " can't be empty.")
 		}
 	}
 	return nil

@@ -2,7 +2,6 @@ package state
 
 import (
 	"container/list"
-	"math"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -148,8 +147,6 @@ func (c *Coordinator) check(op *Op) Result {
 	e := c.entries[op.Key]
 	reads, writes := op.API == kmsg.ReadShareGroupState, op.API == kmsg.WriteShareGroupState
 	switch {
-	case len(op.Key.Group) > math.MaxInt16:
-		return invalid("The group id cannot be longer than 32767 bytes.")
 	case op.Key.Partition < 0:
 		return invalid("The partition id cannot be a negative number.")
 	case op.LeaderEpoch < 0:
