@@ -213,6 +213,7 @@ func (s testService) commit(ctx context.Context, cl *kgo.Client, orders []*kgo.R
 // call calls the endpoint for an order, and reports whether that is done.
 func (s testService) call(order *kgo.Record) bool {
 	q := fatal(http.NewRequest(http.MethodPost, os.Getenv("ENDPOINT_URL")+"/charge/"+string(order.Key), nil))
+	q.Close = true // on a reused connection, a call would survive a network partition and a kill, in the send buffer
 	if s.is("keyed") {
 		q.Header.Set("Idempotency-Key", string(order.Key))
 	}

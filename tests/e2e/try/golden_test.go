@@ -23,13 +23,14 @@ func TestGoldenReports(t *testing.T) {
 	t.Parallel()
 	const ordinary = 16 // the most lines of an ordinary failure, apart from expected: and actual:
 	const stop, sum = "--faults,brief: 1s stop app-1 for 1s", "sum: {of: value.amount, in: invoices}"
+	const singly = "load: {topic: orders, keys: 5, rate: 1}" // so slow that the kill repeats one record in any schedule
 	for name, c := range map[string]struct {
 		flags, words, file string
 		mostLines          int
 	}{
 		"lost":       {flags: "--situations,app: kill after commit,--,go,run," + suite.Path("examples/programs/billing"), mostLines: ordinary},
 		"duplicate":  {flags: "--promise,once,--replicas,1,--faults," + trials.Repeating, mostLines: ordinary},
-		"wrong-sum":  {flags: "--faults," + trials.Repeating, file: trytest.ResultFile("sums", trials.FewKeys, sum), mostLines: ordinary + 2},
+		"wrong-sum":  {flags: "--faults," + trials.Repeating, file: trytest.ResultFile("sums", singly, sum), mostLines: ordinary + 2},
 		"crash-loop": {flags: "--replicas,1,--faults,calm", words: "poison"},
 		"warning":    {flags: stop, words: "closes-twice"},
 		"strict":     {flags: "--strict,--faults,brief: 1s stop app-1 for 8s", words: "quits-at-revoke"},

@@ -1,6 +1,7 @@
 package try
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -38,16 +39,13 @@ func TestTrySaysThatAFailureNeedsTheShortcuts(t *testing.T) {
 func TestALossAmongIdleReplicasRepeatsWithoutTheShortcuts(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
-	const flags = "--out,invoices,--replicas,5,--partitions,1,--shrink-runs,0,--situations,app: kill after commit,--seed,"
-	failures := 0
-	for _, seed := range []string{"1", "2", "6"} { // the kill of a seed may wait for an idle replica
-		code, output := trials.Service(t, flags+seed, "commit-first")
-		if code != cli.ExitPass {
-			failures++
+	// Only the owner commits, so the kill of one of the five loses a record, whoever that is.
+	for replica := 1; replica <= 5; replica++ {
+		flags := fmt.Sprintf("--out,invoices,--replicas,5,--partitions,1,--shrink-runs,0,--faults,brief: 1s kill app-%d after commit for 1s", replica)
+		if code, output := trials.Service(t, flags, "commit-first"); code != cli.ExitPass {
 			trytest.ExpectJSON(t, code, output, cli.ExitFail, lostOrder, "broken: {caveats: []}, remarks: {not: [{code: timing-dependent}]}")
+			return
 		}
 	}
-	if failures == 0 {
-		t.Error("no seed lost a record")
-	}
+	t.Error("no kill lost a record")
 }
