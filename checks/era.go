@@ -21,10 +21,6 @@ type EraEnd struct {
 	Part
 	Epoch  int32
 	Offset int64
-	// Until is the leader epoch of a later unclean election that may have restored the records.
-	//
-	// Deprecated: the checkers neither set it nor read it.
-	Until int32
 	// FromSeq is a lower bound: the era ended after this history event.
 	FromSeq int64
 	// Ranges are the offsets whose loss is allowed, sorted; nil allows every loss at and above Offset.
@@ -39,11 +35,6 @@ type EraEnd struct {
 type Range struct{ From, To int64 }
 
 func (r Range) has(offset int64) bool { return r.From <= offset && offset < r.To }
-
-// Interim reports whether an epoch lies between Epoch and Until.
-//
-// Deprecated: see Until.
-func (c *EraEnd) Interim(epoch int32) bool { return c.Epoch <= epoch && epoch < c.Until }
 
 // Covers reports whether the loss of offset o is allowed.
 func (c *EraEnd) Covers(o int64) bool {

@@ -4,20 +4,15 @@ import (
 	"iter"
 	"slices"
 
-	"trial/disk/spill"
 	"trial/internal/prefetch"
 )
 
-const (
-	blockEvents = 128 // events that are packed together
-	eventBytes  = 192 // about the size of an Event
-)
+const blockEvents = 128 // events that are packed together
 
 // oldEvents are the events before History.Events, packed in blocks.
 type oldEvents struct {
 	packer
-	file   *spill.File // for FileOf
-	keep   int         // History.Events has at most this many events
+	keep   int // History.Events has at most this many events
 	blocks [][]byte
 	buf    []byte
 	recent [32]*unpacked // by the number of the block, for At
@@ -31,24 +26,6 @@ type unpacked struct {
 // Pack reduces the memory of a long history: old events are packed to about 10 bytes each. Events then has at most
 // keep events, the latest ones, so readers must use All, From and At. Call it before the first event is added.
 func Pack(h *History, keep int) { h.old = &oldEvents{keep: max(keep, 2*blockEvents)} }
-
-// Spill is Pack for three times the limit of the file, in bytes.
-//
-// Deprecated: call Pack.
-func Spill(h *History, f *spill.File) {
-	Pack(h, 3*f.Limit()/eventBytes)
-	h.old.file = f
-}
-
-// FileOf returns the file that Spill got, or nil.
-//
-// Deprecated: the file stores nothing.
-func FileOf(h *History) *spill.File {
-	if h == nil || h.old == nil {
-		return nil
-	}
-	return h.old.file
-}
 
 // packOld packs the events except the latest ones, which readers that follow the run have not seen yet.
 func (h *History) packOld() {

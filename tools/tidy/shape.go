@@ -5,8 +5,6 @@ import (
 	"go/ast"
 	"slices"
 	"strings"
-
-	"trial/tools/api"
 )
 
 // The limits on size. A function may be longer than the limit if splitting it would make it harder
@@ -46,15 +44,22 @@ func (t *Tree) Docs() []string {
 		case !strings.Contains(d, "Not here:") && !strings.HasPrefix(p, "cmd/") && !strings.HasPrefix(p, "examples/"):
 			bad = append(bad, p+`: the package doc lacks its "Not here:" line`)
 		case strings.Contains(strings.SplitN(d, "\n", 2)[0], " (internal) ") != onlyForTrial(p):
-			bad = append(bad, p+`: the first line of the package doc begins with "Package NAME (internal)" unless tools/api lists the package as one for users`)
+			bad = append(bad, p+`: the first line of the package doc begins with "Package NAME (internal)" unless it is among the Supported packages`)
 		}
 	}
 	return bad
 }
 
+// Supported are the packages for users, as docs/reference/go.md lists them.
+var Supported = []string{
+	"checks", "checks/history", "client", "clock", "engine", "faults", "host", "host/serve", "seeds",
+	"sim/bubble", "sim/bubble/acked", "sim/bubble/kfake", "sim/cluster", "sim/linear", "sim/simtest", "sim/simtest/gen", "sim/simtest/realbroker", "sim/strimzi", "sim/trialrun",
+	"sim/trialtest", "sim/trialtest/gen", "try",
+}
+
 // onlyForTrial reports whether users should not import a package although Go allows it.
 func onlyForTrial(pkg string) bool {
-	return !under(pkg, api.Packages...) && !under(pkg, "cmd/...", "examples/...") && !strings.Contains("/"+pkg+"/", "/internal/")
+	return !under(pkg, Supported...) && !under(pkg, "cmd/...", "examples/...") && !strings.Contains("/"+pkg+"/", "/internal/")
 }
 
 // selfExplaining are methods that are described by the interface that they implement.

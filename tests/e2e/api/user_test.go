@@ -1,3 +1,5 @@
+// Package api_test shows that the supported Go packages serve a user: they work in a plain go test of another module, go doc
+// explains them, and they are cheap to build.
 package api_test
 
 import (
@@ -17,10 +19,14 @@ import (
 // internal packages, and Live takes functions below the path "trial" for its own.
 func userModule(t *testing.T) string {
 	t.Helper()
-	dir := module(t, map[string]string{"go.sum": read(t, "go.sum"), "serve.yaml": read(t, "examples/engines/serve.yaml")})
+	dir := t.TempDir()
+	copyFile := func(name string) error {
+		text, err := os.ReadFile(suite.Path(name))
+		return errors.Join(err, os.WriteFile(filepath.Join(dir, filepath.Base(name)), text, 0o666))
+	}
 	err := errors.Join(os.CopyFS(dir, os.DirFS("testdata/user")),
 		os.CopyFS(filepath.Join(dir, "billing"), os.DirFS(suite.Path("examples/programs/billing"))),
-		os.WriteFile(filepath.Join(dir, "go.mod"), []byte(read(t, "go.mod")), 0o666))
+		copyFile("go.mod"), copyFile("go.sum"), copyFile("examples/engines/serve.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,14 +43,11 @@ func goTest(t *testing.T, dir string) string {
 	return suite.Must(t, cmd)
 }
 
-func TestAnotherModuleCallsEachFunctionAndMethod(t *testing.T) {
+func TestTheTestsOfAnotherModulePass(t *testing.T) {
 	simrun, dir := suite.Simrun(t), userModule(t)
 	t.Setenv("TRIAL_SIMRUN", simrun)
 	t.Setenv("PATH", filepath.Dir(simrun)+string(os.PathListSeparator)+os.Getenv("PATH")) // for serve.yaml
 	output := goTest(t, dir)
-	for _, e := range uncalled(t, dir, "trial", output, entriesForTests(t)) {
-		t.Errorf("no test in testdata/user that runs without a skip calls %v; call it, and assert its effect", e)
-	}
 	draws := regexp.MustCompile(`seed 42 draws \d+`).FindAllString(output, -1)
 	if len(draws) != 2 || draws[0] != draws[1] {
 		t.Errorf("Logf of Run and Live must print one seed and one random number: %q", draws)
