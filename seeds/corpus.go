@@ -22,7 +22,8 @@ import (
 	"trial/checks"
 	"trial/internal/xslices"
 	"trial/seeds/expect"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // File is one stored plan with its expected result.
@@ -31,7 +32,7 @@ type File struct {
 	Expect  []string // "pass", or the rules of which one must be violated first
 	Loses   []string // loss cases that must occur
 	Reaches []string // probes that must be reached
-	Plan    cluster.Plan
+	Plan    plan.Plan
 }
 
 var directive = regexp.MustCompile(`^# (expect|loses|reaches)( .*)?$`)
@@ -83,7 +84,7 @@ func Parse(text string) (File, error) {
 		return f, fmt.Errorf("# loses and # reaches are for plans that pass: # expect pass")
 	}
 	var err error
-	f.Plan, err = cluster.ParsePlan(text)
+	f.Plan, err = plan.ParsePlan(text)
 	return f, err
 }
 
@@ -93,6 +94,6 @@ var rows = xslices.Map(checks.LossCases(), func(c checks.LossCase) string { retu
 // Run runs the plan twice and returns an error if the result is not as expected. A plan with a mutant needs a binary
 // built with the tag mutants.
 func (f *File) Run() error {
-	r := cluster.Verify(f.Plan, cluster.RunOptions{})
+	r := run.Verify(f.Plan, run.RunOptions{})
 	return expect.Result(&r, f.Expect, f.Loses, f.Reaches)
 }

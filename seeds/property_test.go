@@ -13,7 +13,8 @@ import (
 
 	"trial/clock"
 	"trial/internal/testkit/sweep"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 	"trial/sim/simtest/gen"
 )
 
@@ -25,14 +26,14 @@ const drawnChecks = 4
 // back, gives the same result in two runs, and violates no rule.
 func passes(t *rapid.T) {
 	p := gen.Plan(gen.Options{For: 8 * clock.Second}).Draw(t, "plan")
-	back, err := cluster.ParsePlan(p.String())
+	back, err := plan.ParsePlan(p.String())
 	if err != nil {
 		t.Fatalf("%v\n%s", err, p)
 	}
 	if diff := cmp.Diff(p, back); diff != "" {
 		t.Fatalf("the plan does not read back as printed (-want +got):\n%s", diff)
 	}
-	if r := cluster.Verify(p, cluster.RunOptions{}); r.Failed() {
+	if r := run.Verify(p, run.RunOptions{}); r.Failed() {
 		t.Fatalf("%s\nreplay: simrun replay FILE, with this in it:\n%s", r.Sentence(), p)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"trial/checks"
 	"trial/seeds"
 	"trial/seeds/expect"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 	"trial/tools/storedplans"
 )
 
@@ -26,7 +26,7 @@ func TestASampleOfPlans(t *testing.T) {
 	for _, p := range sample {
 		t.Run(p.Name(), func(t *testing.T) {
 			t.Parallel()
-			p.Check(t, cluster.Run)
+			p.Check(t, run.Run)
 		})
 	}
 }
@@ -45,7 +45,7 @@ func TestOurEngineHasTheLossesOfApacheKafka(t *testing.T) {
 	for _, p := range storedplans.WithPrefix(t, "kafka/loss-") {
 		f := p.Parse(t)
 		f.Plan.Engine = nil
-		r := cluster.Run(f.Plan, cluster.RunOptions{})
+		r := run.Run(f.Plan, run.RunOptions{})
 		err := errors.Join(expect.Result(&r, f.Expect, f.Loses, f.Reaches), expect.Waivers(&r, p.Text))
 		if err != nil {
 			t.Errorf("%v\nreplay: simrun replay seeds/%s --engine trial", err, p.Path)
@@ -57,13 +57,13 @@ func TestStoredDeletionsPreventAMissedDeletion(t *testing.T) {
 	f := storedplans.WithPrefix(t, "kafka/loss-s-missed-deletion")[0].Parse(t)
 	f.Plan.Engine = nil
 	f.Plan.Set("trial.delete.records.stored", "true")
-	if r := cluster.Run(f.Plan, cluster.RunOptions{}); r.Failed() || r.Shows("S") {
+	if r := run.Run(f.Plan, run.RunOptions{}); r.Failed() || r.Shows("S") {
 		t.Errorf("%s; allowed: %+v", r.Sentence(), r.Allowed)
 	}
 }
 
 func TestAPlanMustWaiveTheRulesThatItNames(t *testing.T) {
-	r := cluster.Result{}
+	r := run.Result{}
 	r.Excused.Add(checks.Excused{"T": {"V7": 1}})
 	for line, ok := range map[string]bool{"# waives T V7": true, "# waives T V7 G3": false, "# waives R V7": false} {
 		if err := expect.Waivers(&r, "# A story.\n"+line+"\n"); (err == nil) != ok {

@@ -11,7 +11,7 @@ import (
 	"trial/faults"
 	"trial/faults/catalog"
 	"trial/internal/testkit/faulttest"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // With this argument the test binary is a service that keeps reading its clock, and using its volume in every way that can fail.
@@ -71,7 +71,7 @@ func runWithFault(t *testing.T, dir string, realTime bool, fault string) (trace,
 		}
 	}
 	var events strings.Builder
-	live := openCalmCluster(t, cluster.RunOptions{Trace: &events})
+	live := openCalmCluster(t, run.RunOptions{Trace: &events})
 	w, err := Open(live, Config{Epoch: time.Unix(1e9, 0), RealTime: realTime})
 	must(err)
 	defer w.Close()
@@ -81,7 +81,7 @@ func runWithFault(t *testing.T, dir string, realTime bool, fault string) (trace,
 	must(w.Add(&Service{Name: "app", Names: []string{"app-1"}, Dir: dir, Volumes: []string{"data"},
 		Command: func(*Machine) ([]string, []string) { return []string{self, asVolumeUser}, nil }}))
 	must(w.Run(w.Now() + 10*time.Millisecond))
-	live.Stage().OnFault(func(s cluster.Struck) { skipped += s.Skipped })
+	live.Stage().OnFault(func(s run.Struck) { skipped += s.Skipped })
 	if fault != "" {
 		if err := live.Fault(fault); err != nil {
 			return "", err.Error()

@@ -10,7 +10,9 @@ import (
 
 	"trial/clock"
 	"trial/internal/program/supervisor"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
 )
 
 // fakeWorld has a real cluster of one broker, and computers whose processes do what a test says.
@@ -25,14 +27,14 @@ type fakeWorld struct {
 }
 
 // openCalmCluster starts one broker without faults.
-func openCalmCluster(t *testing.T, o cluster.RunOptions) *cluster.Live {
+func openCalmCluster(t *testing.T, o run.RunOptions) *run.Live {
 	t.Helper()
-	p, err := cluster.Draw(1, cluster.Options{Scenario: "calm", Mode: cluster.Unbounded, Brokers: 1, NoClients: true})
+	p, err := scenario.Draw(1, scenario.Options{Scenario: "calm", Mode: plan.Unbounded, Brokers: 1, NoClients: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	p.Faults = nil
-	live, err := cluster.OpenLive(p, o, 0)
+	live, err := run.OpenLive(p, o, 0)
 	if err == nil {
 		err = live.Advance(clock.Instant(time.Second))
 	}
@@ -44,7 +46,7 @@ func openCalmCluster(t *testing.T, o cluster.RunOptions) *cluster.Live {
 
 func newFakeWorld(t *testing.T) *fakeWorld {
 	t.Helper()
-	w := &fakeWorld{World: newWorld(openCalmCluster(t, cluster.RunOptions{})), t: t, programs: map[string]func(*fakeProcess){}}
+	w := &fakeWorld{World: newWorld(openCalmCluster(t, run.RunOptions{})), t: t, programs: map[string]func(*fakeProcess){}}
 	w.computers, w.clock, w.began = fakeComputers{w}, w.clusterTime(), w.clusterTime()
 	t.Cleanup(w.Close)
 	return w

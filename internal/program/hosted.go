@@ -8,7 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"
 )
 
@@ -56,7 +56,7 @@ type timer struct {
 
 // Host returns a World for the brokers and the services of the cluster's engine, before any node runs. It locks the goroutine to its
 // thread for good. The caller ends with Close.
-func Host(live *cluster.Live, cfg Hosting) (w *World, err error) {
+func Host(live *run.Live, cfg Hosting) (w *World, err error) {
 	w = newWorld(live)
 	cfg.Go = func(f func()) { go f() }
 	w.host = &host{Hosting: cfg, w: w, armed: clock.Never}

@@ -56,7 +56,7 @@ type idle struct {
 
 	since              time.Duration // the latest news
 	moved              time.Duration // see wiretap.Tap.LastMove
-	operations, faults int64         // see cluster.Live.Changes
+	operations, faults int64         // see run.Live.Changes
 	dozes              bool          // the brokers
 	holding            []*link
 }

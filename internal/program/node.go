@@ -13,7 +13,6 @@ import (
 	"trial/engine"
 	"trial/internal/program/clientlink"
 	"trial/internal/program/supervisor"
-	"trial/sim/cluster"
 	"trial/sim/cluster/world"
 )
 
@@ -52,7 +51,7 @@ func (w *World) add(n *Node, service bool) error {
 		n.net, w.nodes = clientlink.Hosted(w.live.Stage(), n.id, &w.tap.Stores), append(w.nodes, n)
 		return nil
 	}
-	number, err := w.live.AddGuest(cluster.Guest{Name: n.name, Program: process{n}, Service: service})
+	number, err := w.live.AddGuest(world.Guest{Name: n.name, Program: process{n}, Service: service})
 	if err == nil {
 		n.id, n.net = world.GuestID(number), clientlink.Client(w.live.Stage(), number)
 		w.nodes = append(w.nodes, n)

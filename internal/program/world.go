@@ -11,7 +11,6 @@ import (
 	"trial/internal/service/exits"
 	"trial/internal/tlsend"
 	"trial/internal/wiretap"
-	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"
 )
@@ -67,7 +66,7 @@ type World struct {
 	// SpareFailed says that a program has ended by itself just after its spare has continued; see Machine.AddSpare.
 	SpareFailed bool
 
-	live      *cluster.Live
+	live      *run.Live
 	cluster   *world.Cluster
 	host      *host // nil unless the cluster runs the programs
 	tap       *wiretap.Tap
@@ -142,7 +141,7 @@ type computer interface {
 }
 
 // Open adds programs to a run. In virtual time it locks the goroutine to its thread for good. The caller ends with Close.
-func Open(live *cluster.Live, cfg Config) (w *World, err error) {
+func Open(live *run.Live, cfg Config) (w *World, err error) {
 	w = newWorld(live)
 	w.users, w.debugger = cfg.Users, cfg.Debugger
 	w.watchCoordinators()
@@ -157,7 +156,7 @@ func Open(live *cluster.Live, cfg Config) (w *World, err error) {
 	return w, err
 }
 
-func newWorld(live *cluster.Live) *World {
+func newWorld(live *run.Live) *World {
 	p := live.Stage().Plan()
 	w := &World{live: live, cluster: run.ClusterOf(live.Stage()), tap: run.TapOf(live.Stage()), brokers: p.BrokerNames(),
 		routes: map[Endpoint]Endpoint{}, scram: map[scramKey]sasl.ScramCredential{}}

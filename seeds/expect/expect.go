@@ -11,11 +11,11 @@ import (
 	"strings"
 
 	"trial/checks"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // Result returns an error unless the run has one of the accepted results, all these loss cases and all these probes.
-func Result(r *cluster.Result, accepted, loses, reaches []string) error {
+func Result(r *run.Result, accepted, loses, reaches []string) error {
 	if got := r.First(); !slices.Contains(accepted, got) {
 		return fmt.Errorf("%s\nfirst was %s, want %s", r.Sentence(), got, strings.Join(accepted, " or "))
 	}
@@ -42,7 +42,7 @@ var waivesLine = regexp.MustCompile(`(?m)^# waives (\S+) (.+)$`)
 
 // Waivers returns an error unless the run has waived the rules that its plan names. The line "# waives T V7" requires that
 // loss case T excuses a check of rule V7. It is for cases that affect no record.
-func Waivers(r *cluster.Result, plan string) error {
+func Waivers(r *run.Result, plan string) error {
 	for _, m := range waivesLine.FindAllStringSubmatch(plan, -1) {
 		for _, rule := range strings.Fields(m[2]) {
 			if r.Excused[m[1]][rule] == 0 {
@@ -53,7 +53,7 @@ func Waivers(r *cluster.Result, plan string) error {
 	return nil
 }
 
-func shown(r *cluster.Result) []string {
+func shown(r *run.Result) []string {
 	var list []string
 	for _, c := range checks.LossCases() {
 		if r.Shows(c.Name) {

@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 func TestAResultMustHaveAllThatIsExpected(t *testing.T) {
-	passed := &cluster.Result{Verdict: cluster.Pass}
+	passed := &run.Result{Verdict: run.Pass}
 	for _, c := range []struct{ accepted, loses, reaches, want string }{
 		{"W2 pass", "", "", "<nil>"},
 		{"W2 L3", "", "", "first was pass, want W2 or L3"},

@@ -15,6 +15,7 @@ import (
 	"trial/internal/tlsend"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/world"
 )
 
 // Config configures Run.
@@ -126,13 +127,13 @@ func start(ctx context.Context, cfg Config, w *watchdog) (*Cluster, error) {
 	c.ctx, c.cancel = context.WithCancelCause(ctx)
 	c.d = &driver{box: c.box, limit: cfg.Limit, every: cfg.every, observe: cfg.Observe, watch: w, ended: make(chan struct{}), start: time.Now()}
 	c.d.onBroken, c.d.onOverdue, c.d.onEnd = c.cancel, cfg.OnOverdue, cfg.OnEnd
-	var guests []cluster.Guest
+	var guests []world.Guest
 	for i, name := range cfg.Machines {
 		n := &node{c: c, d: c.d, name: name, index: i, taken: map[string]*listener{}}
 		c.addNode(n)
-		guests = append(guests, cluster.Guest{Name: name, Program: n})
+		guests = append(guests, world.Guest{Name: name, Program: n})
 	}
-	live, err := cluster.OpenLive(cfg.Plan, cfg.Options, c.d.start.UnixMilli(), guests...)
+	live, err := run.OpenLive(cfg.Plan, cfg.Options, c.d.start.UnixMilli(), guests...)
 	if err != nil {
 		return nil, err
 	}
@@ -311,5 +312,5 @@ func Draw(seed uint64, o cluster.Options) (cluster.Plan, error) {
 	if err != nil {
 		return p, err
 	}
-	return cluster.WithoutClients(p), nil
+	return run.WithoutClients(p), nil
 }

@@ -12,12 +12,12 @@ import (
 	"trial/internal/process"
 	"trial/internal/program"
 	"trial/internal/wiretap"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // driver owns the world and keeps its time equal to the bubble's clock.
 type driver struct {
-	live      *cluster.Live
+	live      *run.Live
 	box       *box
 	nodes     []*node
 	services  []*Service

@@ -11,8 +11,9 @@ import (
 
 	"trial/checks"
 	"trial/sim/bubble"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
 )
 
 func newClient(t *testing.T, c *bubble.Cluster, opts ...kgo.Opt) *kgo.Client {
@@ -25,16 +26,16 @@ func newClient(t *testing.T, c *bubble.Cluster, opts ...kgo.Opt) *kgo.Client {
 }
 
 // quick returns a plan with three brokers, short timeouts and no faults.
-func quick(t *testing.T, seed uint64) cluster.Plan {
+func quick(t *testing.T, seed uint64) plan.Plan {
 	t.Helper()
-	p, err := bubble.Draw(seed, cluster.Options{Scenario: "elections"})
+	p, err := bubble.Draw(seed, scenario.Options{Scenario: "elections"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	p.Topics[0].Partitions = 3
 	p.Faults = nil
 	// franz-go closes its zstd decoders in finalizers. With Go's own runtime those run outside the bubble, which is a fatal error.
-	p.Topics[0].Configs = slices.DeleteFunc(p.Topics[0].Configs, func(s cluster.Setting) bool { return s.Key == "compression.type" && s.Value == "zstd" })
+	p.Topics[0].Configs = slices.DeleteFunc(p.Topics[0].Configs, func(s plan.Setting) bool { return s.Key == "compression.type" && s.Value == "zstd" })
 	return p
 }
 
@@ -58,7 +59,7 @@ func TestAnUnmodifiedClientProducesAndReads(t *testing.T) {
 			n += fs.NumRecords()
 		}
 	})
-	if res.Verdict != cluster.Pass || res.Open != 0 {
+	if res.Verdict != run.Pass || res.Open != 0 {
 		t.Errorf("%v, %d connections open", res.Sentence(), res.Open)
 	}
 	for _, rule := range []string{"W1", "V1", "V4", "C1", "L1", "L3", "L7"} { // the checkers have run
@@ -81,7 +82,7 @@ func TestZstdWorksInSeveralBubbles(t *testing.T) {
 				t.Fatal(err)
 			}
 		})
-		if res.Verdict != cluster.Pass {
+		if res.Verdict != run.Pass {
 			t.Error(res.Sentence())
 		}
 	}

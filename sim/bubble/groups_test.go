@@ -12,14 +12,15 @@ import (
 
 	"trial/clock"
 	"trial/sim/bubble"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // An unmodified client, a member of a group, copies one topic into another exactly once,
 // while the leader of its input topic crashes.
 func TestAnUnmodifiedClientCopiesExactlyOnce(t *testing.T) {
 	p := quick(t, 3)
-	out := cluster.Plan{Topics: p.Topics}.Clone().Topics[0]
+	out := plan.Plan{Topics: p.Topics}.Clone().Topics[0]
 	out.Name, p.Txn, p.For = "u", 2, 5*clock.Minute
 	p.Topics = append(p.Topics, out)
 	p.Set("offsets.topic.num.partitions", "1")
@@ -82,7 +83,7 @@ func TestAnUnmodifiedClientCopiesExactlyOnce(t *testing.T) {
 			}
 		}
 	})
-	if res.Verdict != cluster.Pass {
+	if res.Verdict != run.Pass {
 		t.Error(res.Sentence())
 	}
 }

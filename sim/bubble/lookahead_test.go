@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/cluster"
+	"trial/sim/cluster/scenario"
 )
 
 // ping sends ApiVersions requests to a broker, one at a time, and reconnects when the
@@ -45,7 +45,7 @@ func answered(conn net.Conn) bool {
 // client with one goroutine, the hash must be the same as with a driver that wakes for
 // every event, and the same in every run.
 func TestSleepingOverTheBrokersTalkChangesNothing(t *testing.T) {
-	p, err := Draw(5, cluster.Options{Scenario: "elections", For: 20_000_000_000})
+	p, err := Draw(5, scenario.Options{Scenario: "elections", For: 20_000_000_000})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +79,7 @@ func TestSleepingOverTheBrokersTalkChangesNothing(t *testing.T) {
 // If a client does not read, the client node stops reading, too. The client must
 // receive all data when it continues.
 func TestASlowReaderClosesTheWindow(t *testing.T) {
-	p, err := Draw(1, cluster.Options{Scenario: "calm"})
+	p, err := Draw(1, scenario.Options{Scenario: "calm"})
 	if err != nil {
 		t.Fatal(err)
 	}

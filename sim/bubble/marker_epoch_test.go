@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/sim/bubble"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // A franz-go consumer reports lost records although none are lost, as docs/reference/go.md describes. Its
@@ -48,7 +48,7 @@ func TestFranzReportsLossAfterSkippedBatches(t *testing.T) {
 			t.Errorf("franz-go reported %v, want a loss from offset 2 to 4", losses)
 		}
 	})
-	if res.Verdict != cluster.Pass {
+	if res.Verdict != run.Pass {
 		t.Error(res.Sentence())
 	}
 }

@@ -14,11 +14,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/sim/bubble"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
 )
 
 func TestARunThatEndsEarlyEndsItsClients(t *testing.T) {
-	cfg := bubble.Config{Plan: quick(t, 1), Options: cluster.RunOptions{Until: 5000}}
+	cfg := bubble.Config{Plan: quick(t, 1), Options: run.RunOptions{Until: 5000}}
 	bubble.Run(t, cfg, func(t *testing.T, c *bubble.Cluster) {
 		conn := dial(t, c, "n1:9092")
 		defer conn.Close()
@@ -42,7 +43,7 @@ func TestARunThatEndsEarlyEndsItsClients(t *testing.T) {
 // The plan's own clients and faults run at the same time as a user's client, which has
 // its own topic.
 func TestThePlanGoesOnBesideTheClient(t *testing.T) {
-	p, err := cluster.Draw(11, cluster.Options{Scenario: "acks-all", For: 20_000_000_000})
+	p, err := scenario.Draw(11, scenario.Options{Scenario: "acks-all", For: 20_000_000_000})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,7 +61,7 @@ func TestThePlanGoesOnBesideTheClient(t *testing.T) {
 	if res.Acked == 0 || res.Delivered == 0 || res.Faults == 0 {
 		t.Errorf("the plan's clients had %d records acknowledged and %d delivered, %d faults", res.Acked, res.Delivered, res.Faults)
 	}
-	if res.Verdict != cluster.Pass {
+	if res.Verdict != run.Pass {
 		t.Error(res.Sentence())
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/process"
-	"trial/sim/cluster"
+	"trial/sim/cluster/world"
 )
 
 // Service is a function that runs as processes on its own machines. Faults kill, pause and restart it, as they do
@@ -76,7 +76,7 @@ func (c *Cluster) Service(name string, replicas int, run func(ctx context.Contex
 func (s *Service) add(name string) (err error) {
 	n := &node{c: s.c, d: s.c.d, name: name, taken: map[string]*listener{}}
 	n.rep = &replica{s: s, n: n}
-	n.index, err = s.c.d.live.AddGuest(cluster.Guest{Name: name, Program: n, Service: true})
+	n.index, err = s.c.d.live.AddGuest(world.Guest{Name: name, Program: n, Service: true})
 	if err != nil {
 		return err
 	}

@@ -13,13 +13,13 @@ import (
 
 	"trial/engine"
 	"trial/internal/process"
-	"trial/sim/cluster"
+	"trial/sim/cluster/scenario"
 )
 
 // runCalm runs f with a cluster that has no faults.
 func runCalm(t *testing.T, f func(t *testing.T, c *Cluster)) Result {
 	t.Helper()
-	p, err := Draw(1, cluster.Options{Scenario: "calm"})
+	p, err := Draw(1, scenario.Options{Scenario: "calm"})
 	if err != nil {
 		t.Fatal(err)
 	}

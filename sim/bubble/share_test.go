@@ -13,7 +13,7 @@ import (
 	"trial/clock"
 	"trial/internal/testkit/sweep"
 	"trial/sim/bubble"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // No rule checks share groups, but the other rules must accept what brokers do for them: retries, the deletion of
@@ -29,7 +29,7 @@ func TestAShareConsumerViolatesNoRule(t *testing.T) {
 			p.Set("share.coordinator.state.topic.prune.interval.ms", "2000")
 			p.Set("share.coordinator.cold.partition.snapshot.interval.ms", "2000")
 			p.Set("errors.deadletterqueue.auto.create.topics.enable", "true")
-			if res := bubble.Run(t, bubble.Config{Plan: p}, rejectEverything); res.Verdict != cluster.Pass {
+			if res := bubble.Run(t, bubble.Config{Plan: p}, rejectEverything); res.Verdict != run.Pass {
 				t.Error(res.Sentence())
 			}
 		})

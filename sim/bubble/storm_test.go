@@ -15,7 +15,7 @@ import (
 	"trial/internal/process"
 	"trial/internal/testkit/sweep"
 	"trial/sim/bubble"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // storm injects faults while a client works. It returns when all faults have ended.
@@ -25,10 +25,10 @@ type storm func(t *testing.T, c *bubble.Cluster, rng *rand.Rand)
 // storm. It checks Kafka's guarantee: every record is in the log, once.
 func testStorm(t *testing.T, weather storm) {
 	for _, seed := range sweep.Seeds(t, 1, 1) {
-		t.Run(cluster.SeedString(seed), func(t *testing.T) {
+		t.Run(plan.SeedString(seed), func(t *testing.T) {
 			p := quick(t, seed)
 			// The consumer waits for every record, so retention must not delete one during an outage.
-			p.Topics[0].Configs = slices.DeleteFunc(p.Topics[0].Configs, func(s cluster.Setting) bool { return strings.HasPrefix(s.Key, "retention.") })
+			p.Topics[0].Configs = slices.DeleteFunc(p.Topics[0].Configs, func(s plan.Setting) bool { return strings.HasPrefix(s.Key, "retention.") })
 			p.Set("internal.segment.bytes", "1048576") // a batch that has grown during an outage must fit into a segment
 			hashes := make([]uint64, 1)
 			if process.CanKill { // a second run in one process must also be the same in all processes

@@ -17,14 +17,15 @@ import (
 	"trial/clock"
 	"trial/internal/testkit/sweep"
 	"trial/sim/bubble"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
 )
 
 // Members of a streams group come and go, hang and commit late, during the faults of a plan. Rule G12 must follow them.
 func TestTheTasksOfAStreamsGroupViolateNoRule(t *testing.T) {
 	for _, seed := range sweep.Seeds(t, 0, 2) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			p, err := bubble.Draw(seed, cluster.Options{Scenario: "elections"})
+			p, err := bubble.Draw(seed, scenario.Options{Scenario: "elections"})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -46,7 +47,7 @@ func TestTheTasksOfAStreamsGroupViolateNoRule(t *testing.T) {
 				threads.Wait()
 			})
 			i := slices.IndexFunc(res.Evaluations, func(e checks.Evaluation) bool { return e.Rule == "G12" })
-			if t.Log(res.Evaluations[i]); res.Verdict != cluster.Pass || sweep.Fixed() && res.Evaluations[i].Evaluated == 0 {
+			if t.Log(res.Evaluations[i]); res.Verdict != run.Pass || sweep.Fixed() && res.Evaluations[i].Evaluated == 0 {
 				t.Error(res.Sentence())
 			}
 		})

@@ -7,6 +7,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/internal/testkit/sweep"
+	"trial/sim/cluster/plan"
 )
 
 // syncsFirst reports whether all in-sync replicas sync a record before the producer gets its
@@ -52,7 +53,7 @@ func TestPowerFailures(t *testing.T) {
 		}
 		if r.Failed() || first && r.Lost > 0 {
 			t.Errorf("seed %s, synced before acknowledged: %v; %s, %d acknowledged records lost %v\nreplay: %s",
-				SeedString(seed), first, r.Sentence(), r.Lost, r.Losses, ReplayLine("replay", seed, o))
+				plan.SeedString(seed), first, r.Sentence(), r.Lost, r.Losses, ReplayLine("replay", seed, o))
 		}
 	}
 	t.Logf("%d power failures in %d runs, %d recoveries compared; %d records were synced before they were acknowledged, in %d runs, and none is missing; of %d others the configuration allowed %d to be lost",

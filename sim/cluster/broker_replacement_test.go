@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"trial/internal/testkit/sweep"
+	"trial/sim/cluster/plan"
 )
 
 // Brokers join, leave and are replaced during the fault phase without a violation.
@@ -12,12 +13,12 @@ func TestFleetsChange(t *testing.T) {
 	left, dead := 0, 0
 	for _, mode := range []Mode{Budget, Unbounded} {
 		for _, seed := range sweep.Seeds(t, 1, 3) {
-			p, err := Draw(seed, Options{Scenario: Fleet, Mode: mode})
+			p, err := Draw(seed, Options{Scenario: plan.Fleet, Mode: mode})
 			if err != nil {
 				t.Fatal(err)
 			}
 			if again, err := ParsePlan(p.String()); err != nil || again.String() != p.String() {
-				t.Fatalf("seed %s does not read back: %v", SeedString(seed), err)
+				t.Fatalf("seed %s does not read back: %v", plan.SeedString(seed), err)
 			}
 			for _, f := range p.Faults {
 				if f.For == p.For {
@@ -26,7 +27,7 @@ func TestFleetsChange(t *testing.T) {
 			}
 			r := Run(p, RunOptions{})
 			if r.Failed() {
-				t.Errorf("%s seed %s: %s", mode, SeedString(seed), r.Sentence())
+				t.Errorf("%s seed %s: %s", mode, plan.SeedString(seed), r.Sentence())
 			}
 			if len(r.Stayed) == 0 {
 				left++

@@ -12,6 +12,7 @@ import (
 	"trial/internal/testkit/faulttest"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // The two restarts make the broker truncate, rename and delete files, so that faults such as failtruncate can fire.
@@ -51,7 +52,7 @@ func TestTheClusterAppliesEachFaultThatItClaims(t *testing.T) {
 				p.SetEngine(other)
 			}
 			var text strings.Builder
-			cluster.Run(p, cluster.RunOptions{Trace: &text, OnFault: func(s cluster.Struck) {
+			cluster.Run(p, cluster.RunOptions{Trace: &text, OnFault: func(s run.Struck) {
 				if extra != nil && s.Fault.At == extra[0].At {
 					skipped += s.Skipped
 				}

@@ -14,8 +14,8 @@ import (
 func TestWhatDeliveryIsWorth(t *testing.T) {
 	t.Parallel()
 	lost, twice := map[string]int64{}, map[string]int64{}
-	var basic, others []DeliveryCase
-	for _, c := range DeliveryCases() {
+	var basic, others []scenario.DeliveryCase
+	for _, c := range scenario.DeliveryCases() {
 		if strings.HasSuffix(c.Key, "/nothing") || strings.HasSuffix(c.Key, "/consumer-killed") {
 			basic = append(basic, c)
 		} else {
@@ -45,7 +45,7 @@ func TestWhatDeliveryIsWorth(t *testing.T) {
 		if r.Failed() || r.Handled.Records < 400 {
 			t.Errorf("%s: %s; %v", c.Key, r.Sentence(), r.Handled)
 		}
-		if strings.HasSuffix(c.Key, "/nothing") && (r.Handled.Lost+r.Handled.Twice > 0 || r.Handled.Late > 0 && c.Promise != AutoCommitAsync && !strings.HasPrefix(c.Promise, "share-")) {
+		if strings.HasSuffix(c.Key, "/nothing") && (r.Handled.Lost+r.Handled.Twice > 0 || r.Handled.Late > 0 && c.Promise != scenario.AutoCommitAsync && !strings.HasPrefix(c.Promise, "share-")) {
 			t.Errorf("%s: %v", c.Key, r.Handled)
 		}
 		if noLoss, noRepetition := c.Excludes(); noLoss && r.Handled.Lost > 0 || noRepetition && r.Handled.Twice > 0 {
@@ -54,7 +54,7 @@ func TestWhatDeliveryIsWorth(t *testing.T) {
 		lost[c.Promise] += r.Handled.Lost
 		twice[c.Promise] += r.Handled.Twice
 	}
-	if lost["at-most-once"] == 0 || twice["at-least-once"] == 0 || lost[AutoCommit] == 0 || twice[AutoCommit] == 0 || lost[AutoCommitAsync] == 0 {
+	if lost["at-most-once"] == 0 || twice["at-least-once"] == 0 || lost[scenario.AutoCommit] == 0 || twice[scenario.AutoCommit] == 0 || lost[scenario.AutoCommitAsync] == 0 {
 		t.Errorf("no price was paid: lost %v, twice %v", lost, twice)
 	}
 	if lost[scenario.ShareAtLeastOnce] > 0 {
@@ -68,7 +68,7 @@ func TestWhatDeliveryIsWorth(t *testing.T) {
 // Only a member that outlives its lock may repeat a record that it has accepted first.
 func TestWhenAShareGroupIsNotAtMostOnce(t *testing.T) {
 	var repeating []string
-	for _, c := range DeliveryCases() {
+	for _, c := range scenario.DeliveryCases() {
 		if _, twice := c.Excludes(); c.Promise == scenario.ShareAtMostOnce && !twice {
 			repeating = append(repeating, c.Key)
 		}

@@ -11,14 +11,11 @@
 //
 // A [Plan] is everything that a run depends on: brokers, configs, topics, clients and faults. [Draw] generates one from
 // a seed; package simtest/gen generates one with rapid. [Run] executes a plan. Its [Result] contains the checkers'
-// verdict, and counts acknowledged, lost and duplicated records. To drive a run step by step instead, call [Open] and
-// use the [Stage] to start clients, inject faults and advance time.
+// verdict, and counts acknowledged, lost and duplicated records. [Shrink] reduces a failing plan to a smaller one that
+// violates the same rule (invariant).
 //
-// [Shrink] reduces a failing plan to a smaller one that violates the same rule (invariant). [Hunt] tests the checkers:
-// it enables a mutant, which is a deliberate bug in the broker, and runs seeds until a checker detects it.
-//
-// Most types are aliases for types in subpackages, and their comments list the main fields and methods. Import only
-// this package, because only its names stay compatible between releases.
+// The types are aliases for types in subpackages, and their comments list the supported fields and methods. Import only
+// this package: the subpackages are internal.
 //
 // # Invariants
 //

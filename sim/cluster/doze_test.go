@@ -14,7 +14,7 @@ func TestADozingClusterHasFewerEventsAndKeepsItsRules(t *testing.T) {
 			t.Fatal(err)
 		}
 		p.Settings, p.Faults = nil, nil
-		live, err := OpenLive(p, RunOptions{}, 0)
+		live, err := run.OpenLive(p, RunOptions{}, 0)
 		if err != nil {
 			t.Fatal(err)
 		}

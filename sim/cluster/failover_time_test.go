@@ -7,6 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/internal/testkit/sweep"
+	"trial/sim/cluster/plan"
 )
 
 // After a leader was killed, its partition gets a new leader within the bounds that follow from the
@@ -20,7 +21,7 @@ func TestAPartitionHasALeaderAgainInTime(t *testing.T) {
 		}
 		measured := 0
 		for _, seed := range sweep.Seeds(t, 1, 1) {
-			p, err := Draw(seed, Options{Scenario: Failover, Set: set})
+			p, err := Draw(seed, Options{Scenario: plan.Failover, Set: set})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -29,14 +30,14 @@ func TestAPartitionHasALeaderAgainInTime(t *testing.T) {
 			}
 			r := Run(p, RunOptions{})
 			if r.Failed() || sweep.Fixed() && len(r.Recoveries) == 0 {
-				t.Errorf("timeouts %v, seed %s: %s, %d leaders were replaced", timeouts, SeedString(seed), r.Sentence(), len(r.Recoveries))
+				t.Errorf("timeouts %v, seed %s: %s, %d leaders were replaced", timeouts, plan.SeedString(seed), r.Sentence(), len(r.Recoveries))
 			}
 			least, greatest := p.RecoveryBounds()
 			for _, x := range r.Recoveries {
 				measured++
 				if x.Length() < least || x.Length() > greatest {
 					t.Errorf("timeouts %v, seed %s: %s-%d had no leader for %v from %v on, want %v to %v",
-						timeouts, SeedString(seed), x.Topic, x.Partition, x.Length(), x.From, least, greatest)
+						timeouts, plan.SeedString(seed), x.Topic, x.Partition, x.Length(), x.From, least, greatest)
 				}
 			}
 		}
@@ -46,7 +47,7 @@ func TestAPartitionHasALeaderAgainInTime(t *testing.T) {
 
 // RecoveryBounds computes the formula in docs/reference/rules.md.
 func TestRecoveryBoundsAreTheFormula(t *testing.T) {
-	p := Plan{Net: Net{Latency: clock.Ms(1), Jitter: clock.Ms(2), TailOneIn: 100, Tail: clock.Ms(7)}, Disk: Disk{Sync: clock.Ms(5)}}
+	p := Plan{Net: plan.Net{Latency: clock.Ms(1), Jitter: clock.Ms(2), TailOneIn: 100, Tail: clock.Ms(7)}, Disk: plan.Disk{Sync: clock.Ms(5)}}
 	p.Set("broker.session.timeout.ms", "8000")
 	p.Set("broker.heartbeat.interval.ms", "500")
 	const trip = 2*(1+2+7) + 4*5
@@ -59,7 +60,7 @@ func TestRecoveryBoundsAreTheFormula(t *testing.T) {
 func BenchmarkFailover(b *testing.B) {
 	for _, n := range []int32{10, 100, 1000} {
 		b.Run(fmt.Sprintf("partitions=%d", n), func(b *testing.B) {
-			p, err := Draw(1, Options{Scenario: Failover})
+			p, err := Draw(1, Options{Scenario: plan.Failover})
 			if err != nil {
 				b.Fatal(err)
 			}

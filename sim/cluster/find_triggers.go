@@ -6,6 +6,7 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"
 )
@@ -270,6 +271,6 @@ func concerns(e faults.Event, f faults.Fault, nodes []string) bool {
 // other latencies.
 func (s *shrinker) extend() {
 	p := s.best.Clone()
-	p.For = min(MaxFor, (p.For+p.For/2+clock.Second-1)/clock.Second*clock.Second)
+	p.For = min(plan.MaxFor, (p.For+p.For/2+clock.Second-1)/clock.Second*clock.Second)
 	s.try(p)
 }

@@ -193,19 +193,19 @@ func TestPlansRefuseAnchorsOnNobody(t *testing.T) {
 // with them, too.
 func foreignClimates(p Plan) []Plan {
 	var out []Plan
-	add := func(f func(n *Net, d *Disk)) {
+	add := func(f func(n *plan.Net, d *plan.Disk)) {
 		q := p.Clone()
 		f(&q.Net, &q.Disk)
 		out = append(out, q)
 	}
-	add(func(n *Net, _ *Disk) { n.Latency, n.Jitter = 3*n.Latency, 2*n.Jitter })
-	add(func(n *Net, _ *Disk) { n.Latency += clock.Ms(3) })
-	add(func(n *Net, _ *Disk) { n.Jitter = n.Jitter / 3 })
-	add(func(n *Net, d *Disk) { n.Latency, d.Sync = clock.Ms(5), clock.Ms(5) })
-	add(func(_ *Net, d *Disk) { d.Latency, d.Sync = 3*d.Latency, 3*d.Sync })
-	add(func(_ *Net, d *Disk) { d.Sync, d.Jitter = d.Sync/3, 2*d.Jitter })
-	add(func(n *Net, d *Disk) { n.Latency, d.Sync = n.Latency+clock.Ms(1), d.Sync+clock.Ms(10) })
-	add(func(n *Net, _ *Disk) { n.TailOneIn, n.Tail = 500, 20*clock.Millisecond })
+	add(func(n *plan.Net, _ *plan.Disk) { n.Latency, n.Jitter = 3*n.Latency, 2*n.Jitter })
+	add(func(n *plan.Net, _ *plan.Disk) { n.Latency += clock.Ms(3) })
+	add(func(n *plan.Net, _ *plan.Disk) { n.Jitter = n.Jitter / 3 })
+	add(func(n *plan.Net, d *plan.Disk) { n.Latency, d.Sync = clock.Ms(5), clock.Ms(5) })
+	add(func(_ *plan.Net, d *plan.Disk) { d.Latency, d.Sync = 3*d.Latency, 3*d.Sync })
+	add(func(_ *plan.Net, d *plan.Disk) { d.Sync, d.Jitter = d.Sync/3, 2*d.Jitter })
+	add(func(n *plan.Net, d *plan.Disk) { n.Latency, d.Sync = n.Latency+clock.Ms(1), d.Sync+clock.Ms(10) })
+	add(func(n *plan.Net, _ *plan.Disk) { n.TailOneIn, n.Tail = 500, 20*clock.Millisecond })
 	return out
 }
 

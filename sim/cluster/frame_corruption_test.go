@@ -5,6 +5,7 @@ import (
 
 	"trial/faults"
 	"trial/internal/testkit/sweep"
+	"trial/sim/cluster/plan"
 )
 
 // A correct engine detects every corrupted frame and continues.
@@ -22,7 +23,7 @@ func TestFlippedRecordsAreRefused(t *testing.T) {
 		}
 		r := Run(p, RunOptions{})
 		if r.Failed() {
-			t.Errorf("seed %s: %s", SeedString(seed), r.Sentence())
+			t.Errorf("seed %s: %s", plan.SeedString(seed), r.Sentence())
 		}
 		corrupt += r.Probe("replica.fetcher.corrupt")
 		struck += r.Faults

@@ -6,12 +6,13 @@ import (
 	"testing"
 
 	"trial/internal/mutant"
+	"trial/sim/cluster/scenario"
 )
 
 // The list of mutant specs has every mutant of this build, and no other.
 func TestEveryMutantIsHunted(t *testing.T) {
 	var ids []string
-	for _, q := range Quarries {
+	for _, q := range scenario.Quarries {
 		ids = append(ids, q.ID)
 		if q.What == "" || len(q.Rules) == 0 {
 			t.Errorf("%s: it must say what it is and which rules may find it", q.ID)
@@ -21,7 +22,7 @@ func TestEveryMutantIsHunted(t *testing.T) {
 				t.Errorf("%s: rule %s is added without a reason", q.ID, a.Rule)
 			}
 		}
-		if q.Scenario != "" && q.Difficulty != Hard {
+		if q.Scenario != "" && q.Difficulty != scenario.Hard {
 			t.Errorf("%s: only bugs that are hard have a climate of their own", q.ID)
 		}
 	}

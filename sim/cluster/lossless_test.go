@@ -64,7 +64,7 @@ func TestTheAimedPowerFailureSeparatesSafeFromUnsafe(t *testing.T) {
 			} else if r.Failed() {
 				t.Errorf("%+v: %s", x, r.Sentence())
 			}
-			risks := strings.Join(xslices.Map(r.Risks, func(r Risk) string { return r.Setting }), " ")
+			risks := strings.Join(xslices.Map(r.Risks, func(r run.Risk) string { return r.Setting }), " ")
 			if r.Margin.Copies != x.copies || risks != x.risk || r.Blackouts != 1 {
 				t.Errorf("%+v: margin %+v, %d power failures, risks %q", x, r.Margin, r.Blackouts, risks)
 			}
@@ -105,7 +105,7 @@ func TestAFailedShutdownCountsAsACrash(t *testing.T) {
 }
 
 func TestMeasuringTheMarginChangesNoRun(t *testing.T) {
-	p, err := Draw(3, Options{For: DefaultFor / 3})
+	p, err := Draw(3, Options{For: plan.DefaultFor / 3})
 	if err != nil {
 		t.Fatal(err)
 	}

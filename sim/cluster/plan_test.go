@@ -11,12 +11,13 @@ import (
 	"trial/client/workload"
 	"trial/faults"
 	"trial/internal/testkit/sweep"
+	"trial/sim/cluster/scenario"
 )
 
 func TestPlansPrintAndParseBack(t *testing.T) {
 	t.Parallel()
 	for _, seed := range sweep.Seeds(t, 0, 6) {
-		for _, sc := range Scenarios {
+		for _, sc := range scenario.Scenarios {
 			o := Options{Scenario: sc.Name, Mode: [...]Mode{Budget, Unbounded}[seed%2]}
 			want, err := Draw(seed, o)
 			if err != nil {

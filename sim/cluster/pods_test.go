@@ -9,6 +9,7 @@ import (
 	"trial/engine"
 	"trial/faults"
 	"trial/internal/testkit/sweep"
+	"trial/sim/cluster/plan"
 )
 
 // podPlan changes a generated plan: nodes have separate or combined roles, racks, and several
@@ -31,7 +32,7 @@ func podPlan(t *testing.T, seed uint64, mode Mode) Plan {
 			}
 		}
 		for range n.Volumes {
-			n.Storage = append(n.Storage, []string{Persistent, Ephemeral, Ephemeral}[s.Pick(3)])
+			n.Storage = append(n.Storage, []string{plan.Persistent, plan.Ephemeral, plan.Ephemeral}[s.Pick(3)])
 		}
 		p.Nodes = append(p.Nodes, n)
 	}
@@ -59,14 +60,14 @@ func TestPodsComeAndGoWithoutFalseAlarms(t *testing.T) {
 			p := podPlan(t, seed, mode)
 			again, err := ParsePlan(p.String())
 			if err != nil {
-				t.Fatalf("seed %s: the plan does not read back: %v\n%s", SeedString(seed), err, p)
+				t.Fatalf("seed %s: the plan does not read back: %v\n%s", plan.SeedString(seed), err, p)
 			}
 			r := Verify(again, RunOptions{})
 			if r.Failed() {
-				t.Errorf("%s seed %s: %s\n%s", mode, SeedString(seed), r.Sentence(), p)
+				t.Errorf("%s seed %s: %s\n%s", mode, plan.SeedString(seed), r.Sentence(), p)
 			}
 			if mode == Budget && r.Lost > 0 && r.Acked == r.Lost {
-				t.Errorf("seed %s: everything was lost within the budget", SeedString(seed))
+				t.Errorf("seed %s: everything was lost within the budget", plan.SeedString(seed))
 			}
 			emptied += len(r.Emptied)
 			if r.Forgot != "" {
@@ -83,8 +84,8 @@ func TestPodsComeAndGoWithoutFalseAlarms(t *testing.T) {
 func TestNodesOfAPlan(t *testing.T) {
 	p := podPlan(t, 1, Budget)
 	p.Nodes = []Node{
-		{ID: 1, Roles: ControllerOnly}, {ID: 2, Roles: BothRoles, Zone: "x", Storage: []string{Ephemeral}},
-		{ID: 3, Roles: BrokerOnly, Rack: "a", Volumes: 2, Storage: []string{Persistent, Ephemeral}},
+		{ID: 1, Roles: ControllerOnly}, {ID: 2, Roles: BothRoles, Zone: "x", Storage: []string{plan.Ephemeral}},
+		{ID: 3, Roles: BrokerOnly, Rack: "a", Volumes: 2, Storage: []string{plan.Persistent, plan.Ephemeral}},
 	}
 	p.Faults = nil
 	if err := p.Validate(); err != nil {

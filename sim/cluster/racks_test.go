@@ -1,6 +1,10 @@
 package cluster
 
-import "testing"
+import (
+	"testing"
+
+	"trial/sim/cluster/plan"
+)
 
 // With racks, consumers read from followers, also while leaders fail. Some fetch sessions are rejected
 // because the cache is full. The rules L7 and W6 are checked.
@@ -19,7 +23,7 @@ func TestConsumersReadNearTheirRack(t *testing.T) {
 		p.Set("max.incremental.fetch.session.cache.slots", "3")
 		r := Run(p, RunOptions{})
 		if r.Failed() {
-			t.Errorf("seed %s: %s", SeedString(seed), r.Sentence())
+			t.Errorf("seed %s: %s", plan.SeedString(seed), r.Sentence())
 		}
 		sent, read = sent+r.Probe("client.fetch.preferred-replica"), read+r.Probe("replica.fetch.from-follower")
 		lost, refused = lost+r.Probe("client.fetch.session-lost"), refused+r.Probe("broker.fetch-session.refused")

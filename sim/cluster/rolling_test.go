@@ -9,6 +9,8 @@ import (
 	"trial/engine"
 	"trial/faults"
 	"trial/internal/testkit/sweep"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // rolled runs a rolling restart in a cluster without other faults. It returns the restarted nodes, the writes
@@ -25,7 +27,7 @@ func rolled(t *testing.T, seed uint64, minISR string) (r Result, restarted, tooF
 	}
 	p.Faults = faults.Schedule{f}
 	lives := map[engine.NodeID]engine.Incarnation{}
-	s := Open(p, RunOptions{
+	s := run.Open(p, RunOptions{
 		OnFact: func(_ clock.Instant, node engine.NodeID, inc engine.Incarnation, _ engine.Fact) { lives[node] = inc },
 		OnProbe: func(at clock.Instant, _ engine.NodeID, name string) {
 			if at >= f.At && strings.HasPrefix(name, "replica.produce.too-few") { // a cluster may also reject writes while it starts
@@ -33,10 +35,10 @@ func rolled(t *testing.T, seed uint64, minISR string) (r Result, restarted, tooF
 			}
 		},
 	})
-	s.OnFault(func(f Struck) {
+	s.OnFault(func(f run.Struck) {
 		done = done || f.Ended
 		if f.Skipped != "" {
-			t.Errorf("seed %s: the roll was skipped: %s", SeedString(seed), f.Skipped)
+			t.Errorf("seed %s: the roll was skipped: %s", plan.SeedString(seed), f.Skipped)
 		}
 	})
 	_ = s.RunFor(p.For) // the result contains the error, too
@@ -56,7 +58,7 @@ func TestARollStallsNoWrite(t *testing.T) {
 	for _, seed := range sweep.Seeds(t, 1, 2) {
 		r, restarted, tooFew, done := rolled(t, seed, "2")
 		if r.Failed() || r.Lost > 0 || tooFew > 0 || restarted != 3 || !done {
-			t.Errorf("seed %s: %s; %d lost, NOT_ENOUGH_REPLICAS %d times, %d nodes restarted, done %v", SeedString(seed), r.Sentence(), r.Lost, tooFew, restarted, done)
+			t.Errorf("seed %s: %s; %d lost, NOT_ENOUGH_REPLICAS %d times, %d nodes restarted, done %v", plan.SeedString(seed), r.Sentence(), r.Lost, tooFew, restarted, done)
 		}
 	}
 }
@@ -75,7 +77,7 @@ func TestARollThatCannotSpareAnybodyGoesOn(t *testing.T) {
 // text reads back.
 func TestPlansHaveRolls(t *testing.T) {
 	t.Parallel()
-	for scenario, want := range map[string][2]int{Mixed: {20, 60}, Rolling: {300, 300}} { // unordered: the cases are alone
+	for scenario, want := range map[string][2]int{plan.Mixed: {20, 60}, plan.Rolling: {300, 300}} { // unordered: the cases are alone
 		with := 0
 		for seed := uint64(1); seed <= 300; seed++ {
 			p, err := Draw(seed, Options{Scenario: scenario})
@@ -84,7 +86,7 @@ func TestPlansHaveRolls(t *testing.T) {
 			}
 			text := p.String()
 			if again, err := ParsePlan(text); err != nil || again.String() != text {
-				t.Fatalf("seed %s does not read back: %v", SeedString(seed), err)
+				t.Fatalf("seed %s does not read back: %v", plan.SeedString(seed), err)
 			}
 			if strings.Contains(text, " roll n") {
 				with++

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"trial/internal/testkit/sweep"
+	"trial/sim/cluster/plan"
 )
 
 // The correct engine violates no rule, in either mode, and two runs of a seed have the same hash. The
@@ -29,7 +30,7 @@ func TestCorrectEnginePasses(t *testing.T) {
 				}
 				r := run(p, RunOptions{})
 				if r.Failed() {
-					t.Errorf("seed %s: %s\nreplay: %s", SeedString(seed), r.Sentence(), ReplayLine("replay", seed, o))
+					t.Errorf("seed %s: %s\nreplay: %s", plan.SeedString(seed), r.Sentence(), ReplayLine("replay", seed, o))
 				}
 				runs++
 				acked += min(1, int(r.Acked/200))
@@ -78,10 +79,10 @@ func TestCalmRunsAreExact(t *testing.T) {
 		r := Run(p, RunOptions{})
 		// With other seeds, a producer without idempotence may retry a record even without faults.
 		if r.Failed() || r.Lost != 0 || sweep.Fixed() && r.Duplicated != 0 || r.Faults != 0 {
-			t.Errorf("seed %s: %s; %d lost, %d duplicated, %d faults", SeedString(seed), r.Sentence(), r.Lost, r.Duplicated, r.Faults)
+			t.Errorf("seed %s: %s; %d lost, %d duplicated, %d faults", plan.SeedString(seed), r.Sentence(), r.Lost, r.Duplicated, r.Faults)
 		}
 		if sweep.Fixed() && r.Acked < 100 {
-			t.Errorf("seed %s: only %d records acknowledged", SeedString(seed), r.Acked)
+			t.Errorf("seed %s: only %d records acknowledged", plan.SeedString(seed), r.Acked)
 		}
 	}
 }

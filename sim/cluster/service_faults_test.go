@@ -6,6 +6,9 @@ import (
 
 	"trial/engine"
 	"trial/faults"
+	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
+	"trial/sim/cluster/world"
 )
 
 // The option Services only adds faults. They name services, and are about as many as the other faults.
@@ -14,7 +17,7 @@ func TestFaultsForServicesAreAdded(t *testing.T) {
 	seen := map[faults.Action]int{}
 	together, withBroker, long := 0, 0, 0
 	for seed := range uint64(200) {
-		o := Options{Mode: GenericMode(seed), NoClients: true}
+		o := Options{Mode: scenario.GenericMode(seed), NoClients: true}
 		was, err := Draw(seed, o)
 		if err != nil {
 			t.Fatal(err)
@@ -71,8 +74,8 @@ func TestServicesAreGuests(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	live, err := OpenLive(p, RunOptions{}, 1_700_000_000_000,
-		Guest{Name: "app", Program: &idle{}}, Guest{Name: "pay-2", Program: &idle{}, Service: true}, Guest{Name: "pay-1", Program: &idle{}, Service: true})
+	live, err := run.OpenLive(p, RunOptions{}, 1_700_000_000_000,
+		world.Guest{Name: "app", Program: &idle{}}, world.Guest{Name: "pay-2", Program: &idle{}, Service: true}, world.Guest{Name: "pay-1", Program: &idle{}, Service: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,13 +1,9 @@
 package cluster
 
-import (
-	"trial/sim/cluster/run"
-	"trial/sim/cluster/world"
-)
+import "trial/sim/cluster/run"
 
-// Stage is a run that you control step by step. Open creates it, with the same cluster and checkers as Run. Virtual
-// time passes only while you wait. Use it from one goroutine; the same calls always give the same run. Package simtest
-// adds seeds, shrinking and reports to it. Its main methods:
+// Stage is the run behind a simtest.Cluster, from its method Stage or from LiveCluster.Do. Virtual time passes only
+// while you wait. Use it from one goroutine; the same calls always give the same run. Its main methods:
 //
 //	AwaitReady                              waits until the topics have leaders and are in sync
 //	RunFor, Await                           let time pass; they return an error if a rule is violated
@@ -17,51 +13,32 @@ import (
 //	Kill, Stop, PowerFail, Pause, Cut       inject faults without an end
 //	Start, Resume, Heal, Calm               end one of them, or all
 //	Now, Leader, ISR, Controller, Up        return the state of the cluster
-//	Finish                                  ends all faults, runs the last checks and returns the Result
 type Stage = run.Stage
 
-// RunOptions say how a run is observed. The zero value checks all rules. The main fields:
+// GroupConsumerConfig is the configuration of a simtest.GroupConsumer, with Java's defaults. Its main fields:
 //
-//	Trace               gets a line for each event
-//	Until               stops the run after this number of events
-//	BlackBox            turns off the checkers that read the state of brokers and disks
-//	OnHistory, OnFault  are called for what clients observe, and for each fault
-type RunOptions = run.RunOptions
+//	Topics                             the subscribed topics
+//	Protocol                           group.protocol: classic, or client.ConsumerProtocol
+//	InstanceID                         group.instance.id
+//	SessionTimeout, HeartbeatInterval  45 s and 3 s; only for the classic protocol
+//	MaxPollInterval                    max.poll.interval.ms, 5 minutes
+//	AutoCommit, AutoCommitInterval     enable.auto.commit, every 5 s
+//	ManualPoll                         you poll; otherwise the consumer polls all the time
+//	Assignor                           one of Kafka's, such as client.CooperativeSticky
+//	Assign, Cooperative                your own assignor, a client.AssignFunc
+//	OnAssigned, OnRevoked, OnLost      optional; the last two must call their argument "then"
+//	Consumer.AutoOffsetReset           auto.offset.reset, latest
+//	Consumer.ReadCommitted             isolation.level
+//	Consumer.MaxPollRecords            max.poll.records, 500
+//
+// Durations use clock.Duration, as in 6 * clock.Second. The remaining fields come from client.GroupConfig, and those
+// under Consumer from client.ConsumerConfig.
+type GroupConsumerConfig = run.GroupConsumerConfig
 
-// Branch forks a run at the time At. The run is identical until then, and Future selects its random choices afterwards.
-type Branch = run.Branch
+// ShareConsumerConfig is the configuration of a simtest.ShareConsumer. With ManualPoll you poll. Otherwise each record
+// takes the WorkTime, and with Explicit the function Handle chooses its acknowledgement. The other fields are those of
+// client.ShareConfig.
+type ShareConsumerConfig = run.ShareConsumerConfig
 
-// Live is a Stage with guests, which are nodes for external clients. It comes from OpenLive. Its caller uses Advance to
-// keep virtual time in step with another clock, and ends it with Finish. Tests use simtest.Live, which does that.
-type Live = run.Live
-
-// LimitError is the error of Stage.Await if the condition What was not met within the Limit.
-type LimitError = run.LimitError
-
-// NoTargetError reports that a valid Fault had no effect. Why gives the reason: no node currently holds the role, or
-// the node is already in that state.
-type NoTargetError = run.NoTargetError
-
-// Struck reports that a Fault hit some Nodes, was Skipped, or Ended.
-type Struck = run.Struck
-
-// Acted reports that an Action was executed. Err is its error, if any.
-type Acted = run.Acted
-
-// TopicState is a topic as the controller has committed it: its Name, ID, Configs and Partitions.
-type TopicState = run.TopicState
-
-// PartitionState is a partition as the controller has committed it: its Leader, LeaderEpoch, Replicas and ISR.
-type PartitionState = run.PartitionState
-
-// ReplicaState is a replica on a running Node, with the offsets Start, HW (the high watermark) and End.
-type ReplicaState = run.ReplicaState
-
-// MemberState is one member's view of its Group: its Generation, and the partitions that it Owns.
-type MemberState = run.MemberState
-
-// PartitionOffset is an Offset in a Partition of a Topic.
-type PartitionOffset = run.PartitionOffset
-
-// Guest is an extra node in a Live run, outside the plan. Name identifies it, and its Program hosts an external client.
-type Guest = world.Guest
+// ShareRecord is the record that ShareConsumerConfig.Handle gets, with the number of its Deliveries.
+type ShareRecord = run.ShareRecord

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"trial/internal/testkit/sweep"
+	"trial/sim/cluster/plan"
 )
 
 // Reassignments are throttled in one of two plans, at the leader and at the follower. After the fault
@@ -19,7 +20,7 @@ func TestThrottlesAreFeltAndLifted(t *testing.T) {
 		operatorOf(&p).Throttle = 1000
 		r := Run(p, RunOptions{})
 		if r.Failed() {
-			t.Errorf("seed %s: %s", SeedString(seed), r.Sentence())
+			t.Errorf("seed %s: %s", plan.SeedString(seed), r.Sentence())
 		}
 		for _, side := range []string{"broker.throttle.leader", "broker.throttle.follower"} {
 			if r.Reached(side) {

@@ -25,7 +25,7 @@ func TestTopicsChangeUnderLoad(t *testing.T) {
 			t.Fatal(err)
 		}
 		at := clock.Instant(10 * clock.Second)
-		p.Updates = []Update{{At: at, Topic: "orders", Setting: Setting{Key: "partitions", Value: "5"}}, {At: at, Topic: "orders", Setting: Setting{Key: "retention.ms", Value: "600000"}}}
+		p.Updates = []plan.Update{{At: at, Topic: "orders", Setting: Setting{Key: "partitions", Value: "5"}}, {At: at, Topic: "orders", Setting: Setting{Key: "retention.ms", Value: "600000"}}}
 		for i := range p.Clients {
 			p.Clients[i].MetadataAgeMs = 2000
 		}
@@ -42,16 +42,16 @@ func TestTopicsChangeUnderLoad(t *testing.T) {
 			}
 		}})
 		if r.Failed() {
-			t.Errorf("seed %s: %s", SeedString(seed), r.Sentence())
+			t.Errorf("seed %s: %s", plan.SeedString(seed), r.Sentence())
 		}
 		for _, part := range []string{"orders-2", "orders-3", "orders-4", "returns-0", "returns-1", "returns-2"} {
 			if sweep.Fixed() && acked[part] == 0 { // the producers of another seed may skip a partition
-				t.Errorf("seed %s: no record was acknowledged by %s", SeedString(seed), part)
+				t.Errorf("seed %s: no record was acknowledged by %s", plan.SeedString(seed), part)
 			}
 		}
 		endedEarly := last < p.Topics[1].Until-clock.Instant(clock.Second)
 		if r.Lost > 0 || sweep.Fixed() && endedEarly || last > p.Topics[1].Until.Add(5*clock.Second) {
-			t.Errorf("seed %s: %d records were lost; the topic deleted at %v took writes until %v", SeedString(seed), r.Lost, p.Topics[1].Until, last)
+			t.Errorf("seed %s: %d records were lost; the topic deleted at %v took writes until %v", plan.SeedString(seed), r.Lost, p.Topics[1].Until, last)
 		}
 	}
 }

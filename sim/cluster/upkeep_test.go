@@ -15,12 +15,12 @@ func TestUpkeepBreaksNothing(t *testing.T) {
 	t.Parallel()
 	for _, mode := range []Mode{Budget, Unbounded} {
 		for _, seed := range sweep.Seeds(t, 1, 1) {
-			p, err := Draw(seed, Options{Scenario: Upkeep, Mode: mode})
+			p, err := Draw(seed, Options{Scenario: plan.Upkeep, Mode: mode})
 			if err != nil {
 				t.Fatal(err)
 			}
 			if r := Run(p, RunOptions{}); r.Failed() {
-				t.Errorf("%s seed %s: %s", mode, SeedString(seed), r.Sentence())
+				t.Errorf("%s seed %s: %s", mode, plan.SeedString(seed), r.Sentence())
 			}
 		}
 	}
@@ -42,29 +42,29 @@ func TestUpkeepKeepsToThePlan(t *testing.T) {
 	lower, unclean := 0, 0
 	for seed := uint64(1); seed <= 60; seed++ {
 		for _, mode := range []Mode{Budget, Unbounded} {
-			p, err := Draw(seed, Options{Scenario: Upkeep, Mode: mode})
+			p, err := Draw(seed, Options{Scenario: plan.Upkeep, Mode: mode})
 			if err != nil {
 				t.Fatal(err)
 			}
 			c, topic := operatorOf(&p), p.CheckerConfig().Topics[0]
 			if int(topic.MinISR) > c.MinISR || !topic.MinISRChanges || c.Unclean != 0 && !topic.Unclean {
-				t.Errorf("%s seed %s: the judges hear of %+v, the operator is %v", mode, SeedString(seed), topic, c.Config)
+				t.Errorf("%s seed %s: the judges hear of %+v, the operator is %v", mode, plan.SeedString(seed), topic, c.Config)
 			}
 			if mode == Unbounded && c.MinISR < p.MinISR("t") {
 				lower++
 			}
 			unclean += c.Unclean
 		}
-		p, err := Draw(seed, Options{Scenario: Upkeep, Mode: Unbounded, Set: []Setting{{Key: plan.MinISR, Value: "2"}, {Key: plan.UncleanElection, Value: "false"}}})
+		p, err := Draw(seed, Options{Scenario: plan.Upkeep, Mode: Unbounded, Set: []Setting{{Key: plan.MinISR, Value: "2"}, {Key: plan.UncleanElection, Value: "false"}}})
 		if c := operatorOf(&p); err != nil || c.MinISR != 2 || c.Replicas != 2 || c.Unclean != 0 {
-			t.Errorf("seed %s: min.insync.replicas was fixed, the operator is %v (%v)", SeedString(seed), c.Config, err)
+			t.Errorf("seed %s: min.insync.replicas was fixed, the operator is %v (%v)", plan.SeedString(seed), c.Config, err)
 		}
 	}
 	if lower == 0 || unclean == 0 {
 		t.Errorf("min.insync.replicas was lowered in %d plans, unclean elections were asked for in %d", lower, unclean)
 	}
 	for words, want := range map[string]string{" unclean=1": "need mode unbounded", " min.isr=1": "has min.insync.replicas=2"} { // unordered: the cases are alone
-		p, err := Draw(1, Options{Scenario: Upkeep})
+		p, err := Draw(1, Options{Scenario: plan.Upkeep})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -18,7 +18,7 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/scenario"
 	"trial/sim/internal/gotest"
 )
 
@@ -231,7 +231,7 @@ func (x *executor) writeOffers() {
 			t.Errorf("cannot write the file for simrun accept: %v", err)
 			return
 		}
-		t.Logf("accept: simrun accept %s %s  # %s", cluster.ShellWord(file), baseline.ReasonPlaceholder, escape.Text(strings.Join(strings.Fields(about), " ")))
+		t.Logf("accept: simrun accept %s %s  # %s", scenario.ShellWord(file), baseline.ReasonPlaceholder, escape.Text(strings.Join(strings.Fields(about), " ")))
 	}
 	for _, e := range x.offers {
 		write(baseline.FileOf(dir, e), baseline.Title(e.Sentence(), e.Place()), baseline.Offer{Entry: e})

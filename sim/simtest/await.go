@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"trial/internal/service/rounds"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // Condition is something that [Cluster.Await] can wait for. Creating a condition doesn't wait.
@@ -129,7 +129,7 @@ func (c *Cluster) await(limit time.Duration, conds []Condition) {
 	}
 	c.script.call(c, "Await %s", strings.Join(words, ", "))
 	err := c.until("", limit, func() bool { return c.hold(conds) })
-	var late *cluster.LimitError
+	var late *run.LimitError
 	if !errors.As(err, &late) {
 		c.judge(err)
 		return

@@ -14,9 +14,9 @@ import (
 	reports "trial/internal/report/failure"
 	"trial/internal/service/search"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
 	"trial/sim/internal/gotest"
 )
 
@@ -85,17 +85,17 @@ func (c Config) engineToCheck() (*plan.Engine, error) {
 	return e, reports.ReadAccepted(e)
 }
 
-func (c Config) draw(seed uint64) (cluster.Plan, error) {
-	o := cluster.Options{Scenario: c.scenarios[seed%uint64(len(c.scenarios))], Brokers: int32(c.Brokers), For: c.faultPhase(), Set: settings(c.Set)}
+func (c Config) draw(seed uint64) (plan.Plan, error) {
+	o := scenario.Options{Scenario: c.scenarios[seed%uint64(len(c.scenarios))], Brokers: int32(c.Brokers), For: c.faultPhase(), Set: settings(c.Set)}
 	o.Engine, _ = c.engine() // it is loaded
 	if c.Faults == Unbounded {
-		o.Mode = cluster.Unbounded
+		o.Mode = plan.Unbounded
 	}
-	return cluster.Draw(seed, o)
+	return scenario.Draw(seed, o)
 }
 
 // generate returns the plan of a seed in CheckEngine.
-func (c Config) generate(seed uint64) (cluster.Plan, error) {
+func (c Config) generate(seed uint64) (plan.Plan, error) {
 	p, err := c.draw(seed)
 	if err != nil || c.Plan == nil {
 		return p, err
@@ -181,7 +181,7 @@ func (c *engineCheck) tell(t *testing.T, in input, res run.Result) string {
 	}
 	if in.stored != "" {
 		text += gotest.KeptLine(in.stored)
-		in.replay = gotest.EnvPlan + "=" + cluster.ShellWord(filepath.ToSlash(in.stored))
+		in.replay = gotest.EnvPlan + "=" + scenario.ShellWord(filepath.ToSlash(in.stored))
 	}
 	text += "replay: " + c.line(cmp.Or(in.replay, gotest.SeedVariable(in.plan.Seed)))
 	if !gotest.KeepsArtifacts() {
@@ -194,7 +194,7 @@ func (c *engineCheck) tell(t *testing.T, in input, res run.Result) string {
 		t.Errorf("cannot write the artifacts: %v", err)
 	}
 	if offer != "" {
-		text += "\naccept: simrun accept " + cluster.ShellWord(offer) + " REASON"
+		text += "\naccept: simrun accept " + scenario.ShellWord(offer) + " REASON"
 	}
 	return text + "\nlogs:   " + dir
 }

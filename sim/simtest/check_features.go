@@ -6,8 +6,8 @@ import (
 
 	"trial/internal/escape"
 	reports "trial/internal/report/failure"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scenario"
 	"trial/sim/internal/gotest"
 )
 
@@ -37,5 +37,5 @@ func offerFeature(t *testing.T, f reports.Feature) string {
 	if err != nil {
 		return "cannot write the artifacts: " + err.Error()
 	}
-	return "accept: simrun accept " + cluster.ShellWord(file) + " REASON"
+	return "accept: simrun accept " + scenario.ShellWord(file) + " REASON"
 }

@@ -8,7 +8,7 @@ import (
 	"trial/faults"
 	"trial/internal/service"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
 
@@ -25,7 +25,7 @@ type clientFaults struct {
 const untilCalm = 1000 * clock.Hour
 
 // splitFaults returns the plan for the simulation, and the faults that the test injects itself.
-func splitFaults(p cluster.Plan) (cluster.Plan, clientFaults) {
+func splitFaults(p plan.Plan) (plan.Plan, clientFaults) {
 	ofClient := func(f faults.Fault) bool { return service.HitsService(f) && !f.Anchored() }
 	list := xslices.Filter(p.Faults, ofClient)
 	p.Faults = slices.DeleteFunc(slices.Clone(p.Faults), ofClient)

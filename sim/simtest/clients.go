@@ -11,7 +11,6 @@ import (
 	"trial/clock"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
 
@@ -19,12 +18,12 @@ import (
 // minutes.
 type Producer struct {
 	c    *Cluster
-	p    *cluster.Producer
+	p    *run.Producer
 	sent []*Sent
 	due  int // records of SendEvery that are not sent yet
 
-	required int16                          // acks
-	txns     *cluster.TransactionalProducer // nil without transactions
+	required int16                      // acks
+	txns     *run.TransactionalProducer // nil without transactions
 }
 
 // ackedAt returns when a record was acknowledged, or the commit of its transaction. ok is false if it was not.
@@ -39,7 +38,7 @@ func (p *Producer) ackedAt(s *Sent) (at clock.Instant, ok bool) {
 type Sent struct {
 	Topic, Key, Value string
 	c                 *Cluster
-	s                 *cluster.Sent
+	s                 *run.Sent
 	at                time.Duration // when it was sent
 	txn               *transaction  // nil without a transaction
 }
@@ -106,7 +105,7 @@ func (p *Producer) send(topic string, partition int, key, value string) *Sent {
 }
 
 // add notes a record that was passed to the client.
-func (p *Producer) add(topic, key, value string, s *cluster.Sent) *Sent {
+func (p *Producer) add(topic, key, value string, s *run.Sent) *Sent {
 	at := time.Duration(p.c.stage.Now()) // during an event of the cluster, the clock of the goroutines may be ahead
 	m := &Sent{Topic: topic, Key: key, Value: value, c: p.c, at: at, s: s}
 	p.sent = append(p.sent, m)
@@ -245,7 +244,7 @@ func (s *Sent) Offset() int64 {
 // beginning again.
 type Consumer struct {
 	c *Cluster
-	k *cluster.Consumer
+	k *run.Consumer
 }
 
 // Consumer starts a consumer that belongs to no group, and reads all partitions of the topics from the beginning. It
@@ -262,7 +261,7 @@ func (c *Cluster) Consumer(name string, topics ...string) *Consumer {
 			c.fatal(c.where(), "consumer %s: there is no topic %s", name, t)
 		}
 		for p := range n {
-			k.Assign(t, int32(p), cluster.FromStart)
+			k.Assign(t, int32(p), run.FromStart)
 		}
 	}
 	return &Consumer{c: c, k: k}
@@ -284,7 +283,7 @@ func (k *Consumer) Records() []Record {
 }
 
 // deliveredRecords converts records of package cluster.
-func deliveredRecords(rs []cluster.Record) []Record {
+func deliveredRecords(rs []run.Record) []Record {
 	var out []Record
 	for _, r := range rs {
 		got := promise.Record{Topic: r.Topic, Partition: int(r.Partition), Offset: r.Offset, At: time.Duration(r.At)}

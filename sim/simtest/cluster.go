@@ -27,7 +27,7 @@ type Cluster struct {
 	stage      *cluster.Stage
 	live       *live // nil in a run of Run
 	rng        *rand.Rand
-	admin      *cluster.Admin
+	admin      *run.Admin
 	producers  []*Producer
 	feeds      []*feed
 	where      func() string
@@ -145,7 +145,7 @@ func (c *Cluster) step(advance func() error) error {
 	return cmp.Or(c.ended(), err)
 }
 
-// until lets virtual time pass until a condition is true. It returns a cluster.LimitError after the limit.
+// until lets virtual time pass until a condition is true. It returns a run.LimitError after the limit.
 func (c *Cluster) until(what string, limit time.Duration, cond func() bool) error {
 	if c.live != nil {
 		return c.live.until(what, limit, cond)
@@ -234,20 +234,20 @@ func (c *Cluster) Stage() *cluster.Stage { return c.stage }
 func (c *Cluster) CreateTopic(t Topic) error {
 	c.script.call(c, "CreateTopic %s", t.Name)
 	c.noteSettings(settings(t.Set)...)
-	return c.ask(func(a *cluster.Admin) *cluster.Asked { return a.CreateTopic(c.cfg.topic(t)) })
+	return c.ask(func(a *run.Admin) *run.Asked { return a.CreateTopic(c.cfg.topic(t)) })
 }
 
 // DeleteTopic deletes a topic and waits for the result.
 func (c *Cluster) DeleteTopic(name string) error {
 	c.script.call(c, "DeleteTopic %s", name)
-	return c.ask(func(a *cluster.Admin) *cluster.Asked { return a.DeleteTopic(name) })
+	return c.ask(func(a *run.Admin) *run.Asked { return a.DeleteTopic(name) })
 }
 
 // CreatePartitions increases the number of partitions of a topic to count and waits for
 // the result.
 func (c *Cluster) CreatePartitions(topic string, count int) error {
 	c.script.call(c, "CreatePartitions %s %d", topic, count)
-	return c.ask(func(a *cluster.Admin) *cluster.Asked { return a.CreatePartitions(topic, int32(count)) })
+	return c.ask(func(a *run.Admin) *run.Asked { return a.CreatePartitions(topic, int32(count)) })
 }
 
 // SetTopicConfig sets a config of a topic and waits for the result. The value "" restores the default. The checkers
@@ -255,7 +255,7 @@ func (c *Cluster) CreatePartitions(topic string, count int) error {
 func (c *Cluster) SetTopicConfig(topic, key, value string) error {
 	c.script.call(c, "SetTopicConfig %s %s=%s", topic, key, value)
 	c.noteSettings(cluster.Setting{Key: key, Value: value})
-	return c.ask(func(a *cluster.Admin) *cluster.Asked { return a.SetTopicConfig(topic, key, value) })
+	return c.ask(func(a *run.Admin) *run.Asked { return a.SetTopicConfig(topic, key, value) })
 }
 
 // SetGroupConfig sets a config of a group, such as share.delivery.count.limit, and waits for the result. The value ""
@@ -263,7 +263,7 @@ func (c *Cluster) SetTopicConfig(topic, key, value string) error {
 func (c *Cluster) SetGroupConfig(group, key, value string) error {
 	c.script.call(c, "SetGroupConfig %s %s=%s", group, key, value)
 	c.noteSettings(cluster.Setting{Key: key, Value: value})
-	return c.ask(func(a *cluster.Admin) *cluster.Asked {
+	return c.ask(func(a *run.Admin) *run.Asked {
 		return a.SetGroupConfigs(group, cluster.Setting{Key: key, Value: value})
 	})
 }
@@ -273,7 +273,7 @@ func (c *Cluster) configureGroups() {
 	const attempts = 5
 	for _, g := range c.cfg.Groups {
 		c.noteSettings(settings(g.Set)...)
-		set := func(a *cluster.Admin) *cluster.Asked { return a.SetGroupConfigs(g.Name, settings(g.Set)...) }
+		set := func(a *run.Admin) *run.Asked { return a.SetGroupConfigs(g.Name, settings(g.Set)...) }
 		err := c.ask(set)
 		for n := 1; err != nil && n < attempts; n++ {
 			c.judge(c.runFor(10 * time.Second))
@@ -286,7 +286,7 @@ func (c *Cluster) configureGroups() {
 // adminName is the name of the client node that sends the admin requests.
 const adminName = "admin"
 
-func (c *Cluster) ask(what func(*cluster.Admin) *cluster.Asked) error {
+func (c *Cluster) ask(what func(*run.Admin) *run.Asked) error {
 	c.disturb()
 	asked := c.start(what)
 	c.must(c.until(asked.What, c.cfg.Limit, func() bool { defer c.own()(); return asked.Done() }))
@@ -298,7 +298,7 @@ func (c *Cluster) ask(what func(*cluster.Admin) *cluster.Asked) error {
 }
 
 // start begins a request of the admin client.
-func (c *Cluster) start(what func(*cluster.Admin) *cluster.Asked) *cluster.Asked {
+func (c *Cluster) start(what func(*run.Admin) *run.Asked) *run.Asked {
 	defer c.own()()
 	if c.admin == nil {
 		a, err := c.stage.Admin(adminName, c.stage.AsSuperUser)

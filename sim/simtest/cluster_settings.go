@@ -10,14 +10,13 @@ import (
 
 	"trial/engine/kafka/control/configs"
 	"trial/sim/climate"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
 // settings sorts configs by name. It normalizes numbers and booleans, such as " 2" to "2" and "TRUE" to "true",
 // because Kafka accepts both forms and the checkers compare config values as strings.
-func settings(m map[string]string) []cluster.Setting {
-	var out []cluster.Setting
+func settings(m map[string]string) []plan.Setting {
+	var out []plan.Setting
 	for _, key := range slices.Sorted(maps.Keys(m)) {
 		value := m[key]
 		def := cmp.Or(configs.Broker(key), configs.Topic(key), configs.Group(key))
@@ -26,14 +25,14 @@ func settings(m map[string]string) []cluster.Setting {
 				value = parsed
 			}
 		}
-		out = append(out, cluster.Setting{Key: key, Value: value})
+		out = append(out, plan.Setting{Key: key, Value: value})
 	}
 	return out
 }
 
 // topic completes a topic with the defaults in Config.Set, or else with those of simtest.
-func (c Config) topic(t Topic) cluster.Topic {
-	given := cluster.Plan{Brokers: int32(min(c.Brokers, plan.MaxBrokers)), Settings: settings(c.Set)}
+func (c Config) topic(t Topic) plan.Topic {
+	given := plan.Plan{Brokers: int32(min(c.Brokers, plan.MaxBrokers)), Settings: settings(c.Set)}
 	partitions, replicas := plan.TopicDefaults(&given, 1, int32(min(3, c.Brokers)))
 	own := map[string]string{}
 	for key, value := range c.Set {
@@ -42,7 +41,7 @@ func (c Config) topic(t Topic) cluster.Topic {
 		}
 	}
 	maps.Copy(own, t.Set)
-	return cluster.Topic{Name: t.Name, Partitions: cmp.Or(int32(t.Partitions), partitions), Replicas: cmp.Or(int32(t.Replicas), replicas), Configs: settings(own)}
+	return plan.Topic{Name: t.Name, Partitions: cmp.Or(int32(t.Partitions), partitions), Replicas: cmp.Or(int32(t.Replicas), replicas), Configs: settings(own)}
 }
 
 // hasRandomConfigs reports whether the seed chooses the settings that the user leaves open. In Run, the fault modes
@@ -55,7 +54,7 @@ func (c Config) hasRandomConfigs() bool {
 func (c Config) mirrorsKafka() bool { return !c.RandomConfigs && !c.services && c.Faults == NoFaults }
 
 // removeSurprises takes the random choices out of a plan that a user of Kafka could mistake for Kafka's behaviour.
-func (c Config) removeSurprises(p *cluster.Plan, e *plan.Engine) {
+func (c Config) removeSurprises(p *plan.Plan, e *plan.Engine) {
 	if c.mirrorsKafka() {
 		p.Buggify = false // short fetch responses and late ISR changes
 		p.Net.TCPTimeout = climate.UsualTCPTimeout()
@@ -74,13 +73,13 @@ const (
 
 // rollByIndex replaces a random segment size by an index size that rolls the topics' segments about as often. Brokers
 // reject a batch that is larger than a segment, whereas a full index only starts the next one.
-func rollByIndex(p *cluster.Plan, e *plan.Engine) {
+func rollByIndex(p *plan.Plan, e *plan.Engine) {
 	size := p.SettingOr(configs.InternalSegmentBytes, 0)
-	p.Settings = slices.DeleteFunc(p.Settings, func(s cluster.Setting) bool { return s.Key == configs.InternalSegmentBytes })
+	p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool { return s.Key == configs.InternalSegmentBytes })
 	if size == 0 || e != nil && !e.KafkaLogs {
 		return
 	}
-	decides := func(s cluster.Setting) bool {
+	decides := func(s plan.Setting) bool {
 		return slices.Contains([]string{
 			"segment.bytes", configs.InternalSegmentBytes, "segment.index.bytes", "log.index.size.max.bytes", "index.interval.bytes", "log.index.interval.bytes",
 		}, s.Key)

@@ -14,7 +14,6 @@ import (
 	"trial/faults"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
@@ -83,7 +82,7 @@ func otherValue(d configs.Def) (string, bool) {
 }
 
 // effectiveValues returns the values that a broker uses for itself and for the first topic of a plan.
-func effectiveValues(p *cluster.Plan) map[string]string {
+func effectiveValues(p *plan.Plan) map[string]string {
 	values, look := p.BrokerSettings(), configs.Lookup{Image: image.Empty(), Node: -1, Static: p.BrokerSettings()}
 	for _, d := range configs.Topics() {
 		values["topic "+d.Name] = look.Inherited(&d).Value
@@ -169,7 +168,7 @@ func TestSettingsThatAreNotSimulatedGetANote(t *testing.T) {
 func TestAFaultFromConfigPlanThatNeverFiresGetsANote(t *testing.T) {
 	written, err := faults.Parse("3s kill leader of order-0 for 1s\n4s pause n1 for 1s\n20s pause n2 for 1s")
 	must(t, err)
-	cfg := Config{Topics: plainTopic, Plan: func(p *cluster.Plan) { p.Faults = append(p.Faults, written...) }}
+	cfg := Config{Topics: plainTopic, Plan: func(p *plan.Plan) { p.Faults = append(p.Faults, written...) }}
 	notes := notesOf(t, cfg, func(c *Cluster) { c.RunFor(10 * time.Second) })
 	if len(notes) != 2 || !strings.Contains(notes[0].Text, written[0].String()) || !strings.Contains(notes[1].Text, written[2].String()) {
 		t.Errorf("got the notes %v, want one for the first and one for the last fault", notes)

@@ -11,7 +11,7 @@ import (
 	"trial/internal/testcache"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 )
 
@@ -188,7 +188,7 @@ func (r *runner) complaints(t testing.TB) (list []verdict.Shortfall) {
 		add("faults of clients", fmt.Sprintf("no fault hit a client in %d runs, so Config.Faults was not tested: "+
 			"start a Service and send it records before Calm, or use simtest.Brokers", r.passes), !r.live && r.drawn == nil) // only their faults wait for work
 	}
-	if risks := r.durability.risks; len(risks) > 0 && r.cfg.cluster().Mode == cluster.Lossless {
+	if risks := r.durability.risks; len(risks) > 0 && r.cfg.cluster().Mode == plan.Lossless {
 		add("unsafe settings", "no acknowledged record was lost, but these settings allow it: "+listRisks(risks), false)
 	}
 	if n := len(r.incomplete); n > 0 {

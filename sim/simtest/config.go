@@ -148,9 +148,9 @@ func (c Config) withDefaults() Config {
 		c.Engine = loadedOnce(sync.OnceValues(c.Engine.Load))
 	}
 	if e, _ := c.engine(); e != nil { // the plan has the error
-		def(&c.Brokers, min(int(e.MaxBrokers), cluster.DefaultBrokers))
+		def(&c.Brokers, min(int(e.MaxBrokers), plan.DefaultBrokers))
 	}
-	def(&c.Brokers, cluster.DefaultBrokers)
+	def(&c.Brokers, plan.DefaultBrokers)
 	c.minimizes = c.ShrinkRuns == 0 && c.ShrinkTime == 0 && !c.realBrokers()
 	seeds, shrinkTime := 10, 4*time.Hour
 	if c.hitsSimulatedClients() { // a seed has only a few of their many kinds of faults, and one of these is mostly enough
@@ -165,7 +165,7 @@ func (c Config) withDefaults() Config {
 	}
 	def(&c.ShrinkRuns, 100)
 	if c.FaultsFor == 0 {
-		c.FaultsFor = time.Duration(cluster.DefaultFor)
+		c.FaultsFor = time.Duration(plan.DefaultFor)
 	}
 	c.ShrinkTime, c.Patience = cmp.Or(c.ShrinkTime, shrinkTime), cmp.Or(c.Patience, 10*time.Second)
 	if debugged() { // a breakpoint stops virtual time

@@ -12,7 +12,6 @@ import (
 	"trial/faults"
 	"trial/internal/process"
 	"trial/internal/wiretap"
-	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
 
@@ -177,7 +176,7 @@ func (db *database) rolledBack() []*wiretap.Statement {
 }
 
 // disconnect breaks the connections of the machines that a fault has separated from the rest.
-func (db *database) disconnect(s cluster.Struck) {
+func (db *database) disconnect(s run.Struck) {
 	isRest := func(t faults.Target) bool { return t.Node == faults.Rest }
 	if f := s.Fault; (f.Action == faults.Cut || f.Action == faults.Reset) && slices.ContainsFunc(f.Right, isRest) {
 		defer db.lock()()
@@ -210,7 +209,7 @@ func (c *Cluster) atCall(when faults.Moment) (machine string) {
 		return ""
 	}
 	machine = c.live.b.Caller()
-	c.judge(c.live.b.Do(func(s *cluster.Stage) {
+	c.judge(c.live.b.Do(func(s *run.Stage) {
 		run.Reached(s, machine, faults.RequestFault{When: when, Kind: faults.CallRequest})
 	}))
 	return machine

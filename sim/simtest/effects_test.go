@@ -13,7 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/internal/service/promise"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // liveOutcome runs a function once, with the first seed of the test.
@@ -24,7 +25,7 @@ func liveOutcome(t *testing.T, cfg Config, fn func(*LiveCluster)) (o outcome) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.inBubble(t, attempt{plan: p}, cluster.RunOptions{}, artifacts{}, "", func(done outcome) { o = done })
+	r.inBubble(t, attempt{plan: p}, run.RunOptions{}, artifacts{}, "", func(done outcome) { o = done })
 	return o
 }
 
@@ -221,9 +222,9 @@ func TestAnEffectThatTakesTimeNeedsItsContext(t *testing.T) {
 
 // The only replica loses a committed record and leads again. The story has the decision that allows this.
 func TestAnEffectThatAnAllowedLossRemoved(t *testing.T) {
-	cfg := Config{Topics: []Topic{{Name: "orders", Replicas: 1, Set: map[string]string{"min.insync.replicas": "1"}}}, Plan: func(p *cluster.Plan) {
+	cfg := Config{Topics: []Topic{{Name: "orders", Replicas: 1, Set: map[string]string{"min.insync.replicas": "1"}}}, Plan: func(p *plan.Plan) {
 		for id := int32(1); id <= p.Brokers; id++ {
-			p.Nodes = append(p.Nodes, cluster.Node{ID: id, Roles: cluster.BothRoles, Volumes: 1, Storage: []string{cluster.Ephemeral}})
+			p.Nodes = append(p.Nodes, plan.Node{ID: id, Roles: plan.BothRoles, Volumes: 1, Storage: []string{plan.Ephemeral}})
 		}
 	}}
 	o, f := liveViolation(t, cfg, func(c *LiveCluster) {

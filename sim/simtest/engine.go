@@ -8,7 +8,6 @@ import (
 
 	"trial/internal/brokers/inprocess"
 	"trial/internal/phrase"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
@@ -69,7 +68,7 @@ func (c Config) realBrokers() bool {
 
 // fit puts a plan on an engine, without the choices of the seed that the engine cannot run. What the config names stays, so that
 // Validate refuses it.
-func (c Config) fit(p *cluster.Plan, e *plan.Engine) {
+func (c Config) fit(p *plan.Plan, e *plan.Engine) {
 	if e == nil {
 		return
 	}
@@ -86,7 +85,7 @@ func (c Config) fit(p *cluster.Plan, e *plan.Engine) {
 
 // adopt puts the plan of a file on the engine of the config, with all its faults. The name in a file loads nothing, because it
 // could be that of any program.
-func (c Config) adopt(p *cluster.Plan) error {
+func (c Config) adopt(p *plan.Plan) error {
 	e, err := c.engine()
 	switch {
 	case err != nil || e == nil && p.Engine == nil:

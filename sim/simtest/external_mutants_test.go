@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/internal/mutant"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // With the checkers of the brokers' state disabled, only what franz-go observed shows the bugs.
@@ -63,7 +63,7 @@ func TestRulesFindMutantsThroughAnExternalClient(t *testing.T) {
 				t.Fatal(err)
 			}
 			p.Mutant = x.mutant
-			r.inBubble(t, attempt{plan: p}, cluster.RunOptions{BlackBox: true}, artifacts{}, "", func(o outcome) {
+			r.inBubble(t, attempt{plan: p}, run.RunOptions{BlackBox: true}, artifacts{}, "", func(o outcome) {
 				var rules []string
 				for _, v := range o.result.Violations {
 					rules = append(rules, v.Rule)

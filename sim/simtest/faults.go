@@ -15,7 +15,6 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
 
@@ -87,7 +86,7 @@ func (c *Cluster) tellEnd(at clock.Instant, text string, nodes []string) {
 }
 
 // struck is called for each fault of the plan and of Fault.
-func (c *Cluster) struck(f cluster.Struck) {
+func (c *Cluster) struck(f run.Struck) {
 	if f.Skipped == "" && !f.Ended {
 		c.noteKill(f)
 		c.tell(f.At, c.script.own, promise.TextOf(c.clientFaults.occurred(f.Fault)), f.Nodes, f.Fault)
@@ -127,7 +126,7 @@ func (c *Cluster) checkFault(line string) error {
 }
 
 // noteKill notes the services that a fault has killed at a step.
-func (c *Cluster) noteKill(f cluster.Struck) {
+func (c *Cluster) noteKill(f run.Struck) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, node := range f.Nodes {
@@ -300,7 +299,7 @@ func (c *Cluster) inject(n int, do func() error) (err error) {
 		f()
 		return err
 	}
-	if gone := c.live.b.Do(func(*cluster.Stage) { f() }); gone != nil {
+	if gone := c.live.b.Do(func(*run.Stage) { f() }); gone != nil {
 		return gone
 	}
 	return err
@@ -326,7 +325,7 @@ func (c *Cluster) took(err error) bool {
 	if err == nil {
 		return true
 	}
-	var none *cluster.NoTargetError
+	var none *run.NoTargetError
 	if errors.As(err, &none) {
 		c.line("%v", err)
 		return false

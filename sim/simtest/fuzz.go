@@ -13,7 +13,7 @@ import (
 	"trial/internal/escape"
 	"trial/internal/service"
 	"trial/internal/service/coverage"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 )
 
@@ -152,7 +152,7 @@ func (x *executor) reportFound(f *testing.F) {
 	}
 }
 
-func (c Config) choices(p *cluster.Plan) service.Choices {
+func (c Config) choices(p *plan.Plan) service.Choices {
 	return service.ChoicesOf(p, c.Faults.kind())
 }
 
@@ -169,8 +169,8 @@ func (c Config) guided() Config {
 const momentWait = 20 * clock.Second
 
 // guidedPlan returns the plan with the faults that rapid or the fuzzer chooses.
-func (c Config) guidedPlan(seed uint64, choose func(service.Choices) faults.Schedule) (cluster.Plan, error) {
-	return c.planWith(seed, func(p *cluster.Plan) {
+func (c Config) guidedPlan(seed uint64, choose func(service.Choices) faults.Schedule) (plan.Plan, error) {
+	return c.planWith(seed, func(p *plan.Plan) {
 		p.Faults = choose(c.choices(p))
 		if !c.services {
 			return

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"trial/internal/service/rounds"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // givenFaults tracks the written and the random faults up to the next Calm, in a run of Live without a situation. Those
@@ -18,7 +18,7 @@ type givenFaults struct {
 }
 
 // followGiven is called for each fault that has begun.
-func (c *Cluster) followGiven(s cluster.Struck) {
+func (c *Cluster) followGiven(s run.Struck) {
 	if c.live == nil || c.situation != nil {
 		return
 	}

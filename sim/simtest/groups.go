@@ -74,7 +74,7 @@ func StaticMember(id string) func(*GroupConfig) {
 // compares it with Java's consumer.
 type GroupConsumer struct {
 	c *Cluster
-	g *cluster.GroupConsumer
+	g *run.GroupConsumer
 
 	pollErr error // of the latest Poll
 	closed  bool
@@ -146,7 +146,7 @@ func (g *GroupConsumer) Poll(timeout time.Duration) []Record {
 		g.pollErr = p.Err
 		return p.Done || broken && c.thread != nil && c.thread.stopping
 	})
-	var late *cluster.LimitError
+	var late *run.LimitError
 	if errors.As(err, &late) {
 		c.fatal(c.where(), "Poll of %s has not returned for %v of virtual time: its process is paused", g.g.Name(), c.cfg.Limit+timeout)
 	}
@@ -169,7 +169,7 @@ func (g *GroupConsumer) polled(records []Record) []Record {
 	return records
 }
 
-func (g *GroupConsumer) startPoll(timeout time.Duration) *cluster.Polled {
+func (g *GroupConsumer) startPoll(timeout time.Duration) *run.Polled {
 	defer g.c.own()()
 	g.c.script.call(g.c, "%s polls for %v", g.g.Name(), timeout)
 	if g.closed {
@@ -279,11 +279,11 @@ type Sender interface {
 
 // missingOf returns a function that counts the acknowledged records of a producer that a group lacks. It is called after each
 // event of the simulation, so news passes on only the records that the group has received since its last call.
-func missingOf(p Sender, news func(got func(*cluster.Record))) func() int {
+func missingOf(p Sender, news func(got func(*run.Record))) func() int {
 	seen, acks, n := received{}, -1, 0
 	return func() int {
 		changed := acks != p.acks()
-		news(func(r *cluster.Record) { seen.add(r); changed = true })
+		news(func(r *run.Record) { seen.add(r); changed = true })
 		if !changed {
 			return n
 		}
@@ -296,7 +296,7 @@ func missingOf(p Sender, news func(got func(*cluster.Record))) func() int {
 // HasAllOf holds once the group as a whole has received every record that was acknowledged to p.
 func (g *GroupConsumer) HasAllOf(p Sender) Condition {
 	next := map[string]int{}
-	missing := missingOf(p, func(got func(*cluster.Record)) {
+	missing := missingOf(p, func(got func(*run.Record)) {
 		for _, m := range g.g.Members() {
 			rs := m.Records()
 			for i := next[m.Name()]; i < len(rs); i++ {
@@ -320,7 +320,7 @@ func (g *GroupConsumer) HasAllOf(p Sender) Condition {
 }
 
 // trouble names the usual reasons why a consumer does not get records.
-func trouble(g *cluster.GroupConsumer) string {
+func trouble(g *run.GroupConsumer) string {
 	text := ""
 	if err := g.Err(); err != nil {
 		text += fmt.Sprintf("; %s has left its group: %v", g.Name(), err)

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/internal/service/promise"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // restless charges each order, and calls after for each batch.
@@ -100,7 +100,7 @@ func underFaults(t *testing.T, faults string, fn func(*LiveCluster)) (got promis
 	if err := in.applyShrunk("situation " + faults); err != nil {
 		t.Fatal(err)
 	}
-	r.inBubble(t, in.attempt, cluster.RunOptions{}, artifacts{}, "", func(o outcome) {
+	r.inBubble(t, in.attempt, run.RunOptions{}, artifacts{}, "", func(o outcome) {
 		if o.key() != "" {
 			got = r.mistakesAt(&o, o.key())[0].Kind
 		}

@@ -11,7 +11,6 @@ import (
 	"trial/internal/escape"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
@@ -35,8 +34,8 @@ func faultKey(f faults.Fault) string {
 }
 
 // watching wraps Config.Plan, to learn what it adds to a plan.
-func (r *runner) watching(change func(*cluster.Plan)) func(*cluster.Plan) {
-	return func(p *cluster.Plan) {
+func (r *runner) watching(change func(*plan.Plan)) func(*plan.Plan) {
+	return func(p *plan.Plan) {
 		generated := xslices.Map(p.Faults, faultKey)
 		change(p)
 		r.ignored.addWritten(p, generated)
@@ -44,7 +43,7 @@ func (r *runner) watching(change func(*cluster.Plan)) func(*cluster.Plan) {
 }
 
 // addWritten notes a plan that the user has written or changed. generated are the faults that it had before.
-func (x *ignoredInput) addWritten(p *cluster.Plan, generated []string) {
+func (x *ignoredInput) addWritten(p *plan.Plan, generated []string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for _, key := range xslices.Map(p.Faults, faultKey) {
@@ -58,7 +57,7 @@ func (x *ignoredInput) addWritten(p *cluster.Plan, generated []string) {
 }
 
 // addRun notes a run that has ended.
-func (x *ignoredInput) addRun(p *cluster.Plan, o *outcome) {
+func (x *ignoredInput) addRun(p *plan.Plan, o *outcome) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.notes = xslices.Union(x.notes, slices.Concat(plan.SettingNotes(p), o.SettingNotes))
@@ -103,7 +102,7 @@ func (r *runner) printIgnored(t testing.TB) {
 }
 
 // noteSettings records which of the configs that a test sets during its run aren't simulated.
-func (c *Cluster) noteSettings(list ...cluster.Setting) {
+func (c *Cluster) noteSettings(list ...plan.Setting) {
 	defer c.own()()
 	p := c.stage.Plan()
 	c.mu.Lock()

@@ -9,7 +9,7 @@ import (
 	"trial/internal/escape"
 	"trial/internal/service"
 	"trial/internal/service/search"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 )
 
@@ -36,7 +36,7 @@ func (in *input) must(t *testing.T) {
 
 func (r *runner) inputOf(seed uint64) input {
 	p, err := r.cfg.plan(seed)
-	return input{attempt: attempt{plan: p}, name: cluster.SeedString(seed), err: err}
+	return input{attempt: attempt{plan: p}, name: plan.SeedString(seed), err: err}
 }
 
 // withRound returns the input of a seed with a round in place of its faults.

@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
 
@@ -45,7 +44,7 @@ func TestRetentionFirstRunsAfterTheInitialTaskDelay(t *testing.T) {
 			shop := c.Producer("shop")
 			shop.Send("orders", "", "old")
 			c.Await(shop.Settled())
-			for c.query(func(a *cluster.Admin) *cluster.Asked { return run.LogOffset(a, "orders", 0, cluster.FromStart) }) == 0 && c.Now() < time.Minute {
+			for c.query(func(a *run.Admin) *run.Asked { return run.LogOffset(a, "orders", 0, run.FromStart) }) == 0 && c.Now() < time.Minute {
 				c.RunFor(time.Second / 2)
 			}
 			c.Check(c.Now() >= want && c.Now() < want+4*time.Second, "the record was deleted at %v, want about %v", c.Now(), want)

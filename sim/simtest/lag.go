@@ -7,7 +7,6 @@ import (
 
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
 
@@ -18,7 +17,7 @@ func (c *Cluster) CommittedOffset(group, topic string, partition int) int64 {
 	if partition < 0 || partition >= c.Partitions(topic) {
 		c.misuse("CommittedOffset: there is no partition %s-%d", topic, partition)
 	}
-	return c.query(func(a *cluster.Admin) *cluster.Asked { return run.CommittedOffset(a, group, topic, int32(partition)) })
+	return c.query(func(a *run.Admin) *run.Asked { return run.CommittedOffset(a, group, topic, int32(partition)) })
 }
 
 // Lag returns how far a group is behind in a topic: the high watermark minus the [Cluster.CommittedOffset], summed over
@@ -31,19 +30,19 @@ func (c *Cluster) Lag(group, topic string) (lag int64) {
 	}
 	for p := range partitions {
 		offset := func(which int64) int64 {
-			return c.query(func(a *cluster.Admin) *cluster.Asked { return run.LogOffset(a, topic, int32(p), which) })
+			return c.query(func(a *run.Admin) *run.Asked { return run.LogOffset(a, topic, int32(p), which) })
 		}
 		from := c.CommittedOffset(group, topic, p)
 		if from < 0 {
-			from = offset(cluster.FromStart)
+			from = offset(run.FromStart)
 		}
-		lag += max(offset(cluster.FromEnd)-from, 0)
+		lag += max(offset(run.FromEnd)-from, 0)
 	}
 	return lag
 }
 
 // query repeats a request of the admin client until it returns an offset.
-func (c *Cluster) query(what func(*cluster.Admin) *cluster.Asked) int64 {
+func (c *Cluster) query(what func(*run.Admin) *run.Asked) int64 {
 	const backoff = 100 * time.Millisecond
 	for end := c.Now() + c.cfg.Limit; ; c.judge(c.runFor(backoff)) {
 		asked := c.start(what)

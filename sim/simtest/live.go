@@ -15,6 +15,7 @@ import (
 	"trial/internal/service/promise"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // Machine is a node of the simulated network on which clients or services run.
@@ -273,7 +274,7 @@ func (l *live) until(what string, limit time.Duration, cond func() bool) error {
 	for pause := time.Millisecond; !cond(); pause = min(pause*5/4, longestPause) {
 		now := l.b.Now()
 		if now >= end {
-			return &cluster.LimitError{What: what, Limit: clock.Duration(limit), At: clock.Instant(now)}
+			return &run.LimitError{What: what, Limit: clock.Duration(limit), At: clock.Instant(now)}
 		}
 		if err := l.sleep(min(pause, end-now)); err != nil {
 			return err

@@ -19,7 +19,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/goprogram"
 	"trial/internal/service/promise"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // envRun names the folder of one run. Only the processes that Live starts have it. The patched runtime
@@ -115,7 +115,7 @@ func (r *runner) asChild(t *testing.T) {
 	if err := debug.SetCrashOutput(crash, debug.CrashOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	opts := cluster.RunOptions{}
+	opts := run.RunOptions{}
 	if o.Trace != "" {
 		f, err := os.Create(o.Trace) // without a buffer, so that a crash loses nothing
 		if err != nil {
@@ -153,7 +153,7 @@ func (r *runner) asChild(t *testing.T) {
 }
 
 // untilResult runs an attempt of Live. Its bubble then stands still for good, because the goroutines of a test need not end.
-func (r *runner) untilResult(t *testing.T, a attempt, opts cluster.RunOptions) outcome {
+func (r *runner) untilResult(t *testing.T, a attempt, opts run.RunOptions) outcome {
 	noteServers := func() {
 		for _, address := range realPeers() {
 			r.sink(note{Kind: noteOutside, Text: address})
@@ -204,7 +204,7 @@ type summary struct {
 	Stack, Ends                      []string
 	Survey                           *survey
 	Skipped                          bool
-	Restricted                       []cluster.Restriction
+	Restricted                       []run.Restriction
 }
 
 func (o *outcome) summary() *summary {
@@ -219,7 +219,7 @@ func (o *outcome) summary() *summary {
 
 // finish adds the summary to an outcome.
 func (o *outcome) finish(s *summary) {
-	o.result = cluster.Result{Hash: s.Hash, Events: s.Events, Acked: s.Acked, Delivered: s.Delivered, Faults: s.Faults, Virtual: s.Virtual, Restricted: s.Restricted}
+	o.result = run.Result{Hash: s.Hash, Events: s.Events, Acked: s.Acked, Delivered: s.Delivered, Faults: s.Faults, Virtual: s.Virtual, Restricted: s.Restricted}
 	o.written, o.stack, o.ends, o.skipped, o.fails = s.Written, s.Stack, s.Ends, s.Skipped, nil
 	o.survey, o.seen = s.Survey, s.Seen
 	for _, f := range s.Fails {

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/faults"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // A service sends a record each second. A kill before its request keeps the record from the broker, and a kill after the response
@@ -23,7 +23,7 @@ func TestAFaultBeginsWithAMomentOfAService(t *testing.T) {
 		line := "kill sender-1 " + c.moment + " for 30s"
 		cfg := Config{Topics: orders, Seeds: 1}
 		if c.inPlan {
-			cfg.Plan = func(p *cluster.Plan) { p.Faults, _ = faults.Parse("5s kill service 1 " + c.moment + " for 30s") }
+			cfg.Plan = func(p *plan.Plan) { p.Faults, _ = faults.Parse("5s kill service 1 " + c.moment + " for 30s") }
 		}
 		Live(t, cfg, func(lc *LiveCluster) {
 			acked := lc.Effects("acknowledgements")

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"trial/internal/escape"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 	"trial/sim/internal/gotest"
 )
 
@@ -88,7 +88,7 @@ func (r *runner) here(t *testing.T, a attempt, files artifacts) (o outcome) {
 		}
 	}()
 	o = r.withReferences(a, func(a attempt) outcome {
-		r.inBubble(t, a, cluster.RunOptions{}, files, "", func(done outcome) { o = done })
+		r.inBubble(t, a, run.RunOptions{}, files, "", func(done outcome) { o = done })
 		return o
 	}, func(a attempt) outcome { return r.here(t, a, artifacts{}) })
 	hasEnded = true

@@ -11,7 +11,7 @@ import (
 	"trial/internal/service/exits"
 	"trial/internal/service/search"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // sparedStop selects the overdue stop of a run that gets no kill; see package exits.
@@ -106,7 +106,7 @@ func (c *Cluster) stopping() (machines []string) {
 // judgeStop takes the place of the kill. It returns nil unless the stop hangs.
 func (r *runner) judgeStop(c *Cluster) *exits.Warning {
 	o, stack := c.live.overtime, []string(nil)
-	await := func(meanwhile func(*cluster.Stage)) func(time.Duration, func() bool) bool {
+	await := func(meanwhile func(*run.Stage)) func(time.Duration, func() bool) bool {
 		return func(limit time.Duration, done func() bool) bool {
 			for end := c.Now() + limit; c.Now() < end && c.ended() == nil; time.Sleep(10 * time.Second) {
 				if done() {
@@ -118,14 +118,14 @@ func (r *runner) judgeStop(c *Cluster) *exits.Warning {
 			return done()
 		}
 	}
-	x := exits.Overtime{Await: await(c.repeatLatest), Rest: await(func(*cluster.Stage) {}), EndFaults: c.endFaults,
+	x := exits.Overtime{Await: await(c.repeatLatest), Rest: await(func(*run.Stage) {}), EndFaults: c.endFaults,
 		Ended: func() bool { return !slices.Contains(c.stopping(), o.stop.Machine) },
 		FaultsLast: func() (lasts bool) {
-			_ = c.live.b.Do(func(*cluster.Stage) { lasts = c.situation != nil && c.situation.Lasts(c.Now()) })
+			_ = c.live.b.Do(func(*run.Stage) { lasts = c.situation != nil && c.situation.Lasts(c.Now()) })
 			return lasts
 		},
 	}
-	_ = c.live.b.Do(func(*cluster.Stage) { x.Timeout, x.Slack = c.saw.Tap.Timeout(), c.saw.Pace.Slack() })
+	_ = c.live.b.Do(func(*run.Stage) { x.Timeout, x.Slack = c.saw.Tap.Timeout(), c.saw.Pace.Slack() })
 	w := x.Judge(o.stop)
 	if w == nil || c.ended() != nil {
 		return nil
@@ -135,7 +135,7 @@ func (r *runner) judgeStop(c *Cluster) *exits.Warning {
 }
 
 // repeatLatest sends a record to each partition of the load, because many loops notice their stop only with the next one.
-func (c *Cluster) repeatLatest(s *cluster.Stage) {
+func (c *Cluster) repeatLatest(s *run.Stage) {
 	for _, f := range c.feeds {
 		for partition := range s.Partitions(f.topic) {
 			f.p.p.Send(f.topic, partition, keyBytes(f.latest.key), []byte(f.latest.value))

@@ -10,7 +10,7 @@ import (
 	"trial/clock"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
 
@@ -25,15 +25,15 @@ var riskCode = strings.NewReplacer(".", "-", "=", "-", " ", "-")
 
 // durability is what a run shows about the safety of its acknowledged records.
 type durability struct {
-	Margin cluster.Margin
-	Risks  []cluster.Risk
+	Margin run.Margin
+	Risks  []run.Risk
 	Lost   bool // records of clients or of coordinators
 	Aimed  bool // the run has also passed with a power failure at its margin
 }
 
 // judgeLosses fails a run that has violated no rule, but has lost records. Without Config.Lossless it reports them only as a
 // possible cause of another failure.
-func (c *Cluster) judgeLosses(r *cluster.Result) {
+func (c *Cluster) judgeLosses(r *run.Result) {
 	text := ""
 	switch hasFailed := len(c.fails) > 0; {
 	case r.OutsideModel:
@@ -77,7 +77,7 @@ func (o *outcome) followsLoss(i int) bool { return i == 1 && o.key() == lossless
 func (r *runner) aimed(a attempt, o *outcome, isSample bool) (attempt, bool) {
 	d := o.Durability
 	isDue := isSample || d.Margin.Copies == 1 || len(d.Risks) > 0
-	if !a.aims || !isDue || a.plan.Mode != cluster.Lossless || o.key() != "" || o.skipped || !r.repeats() {
+	if !a.aims || !isDue || a.plan.Mode != plan.Lossless || o.key() != "" || o.skipped || !r.repeats() {
 		return a, false
 	}
 	var ok bool
@@ -90,8 +90,8 @@ func (r *runner) aimed(a attempt, o *outcome, isSample bool) (attempt, bool) {
 func (x *executor) followUp(first *ran) (next *ran, ok bool) {
 	in := first.in
 	in.twice = false
-	if in.given && in.plan.Mode == cluster.Lossless && first.key() == "" {
-		in.plan.Mode = cluster.Budget // released replay lines of such tests have that budget, and do not say so
+	if in.given && in.plan.Mode == plan.Lossless && first.key() == "" {
+		in.plan.Mode = plan.Budget // released replay lines of such tests have that budget, and do not say so
 		return &ran{in: in}, first.differs == ""
 	}
 	in.attempt, ok = x.aimed(in.attempt, &first.outcome, first.in.twice)
@@ -129,7 +129,7 @@ func (r *runner) onceAimed(t testing.TB, a *attempt, rewind func()) outcome {
 type durabilityTotals struct {
 	copies int // the fewest; 0 if they are not known
 	aimed  int // runs
-	risks  []cluster.Risk
+	risks  []run.Risk
 	// internal are the topics of coordinators that have lost records, such as committed offsets. Lossless does not cover those.
 	internal []string
 }
@@ -145,7 +145,7 @@ func (t *durabilityTotals) add(d durability) {
 		internal := xslices.Filter(risk.Topics, func(name string) bool { return strings.HasPrefix(name, "__") })
 		if len(internal) > 0 && len(internal) == len(risk.Topics) {
 			t.internal = xslices.Union(t.internal, internal)
-		} else if !slices.ContainsFunc(t.risks, func(known cluster.Risk) bool { return known.Setting == risk.Setting }) {
+		} else if !slices.ContainsFunc(t.risks, func(known run.Risk) bool { return known.Setting == risk.Setting }) {
 			t.risks = append(t.risks, risk)
 		}
 	}
@@ -157,7 +157,7 @@ func (r *runner) durabilityText() (text string) {
 	if r.cfg.Lossless && t.copies > 0 {
 		text = "\nmargin: every acknowledged record was on at least " + count(t.copies, "broker") + " that could become leader, except during crash recovery"
 	}
-	if len(t.risks) > 0 && r.cfg.cluster().Mode != cluster.Lossless {
+	if len(t.risks) > 0 && r.cfg.cluster().Mode != plan.Lossless {
 		text += "\nnote: one broker failure can lose acknowledged records (Config.Lossless with broker faults tests that): " + listRisks(t.risks)
 	}
 	if len(t.internal) > 0 {
@@ -166,6 +166,6 @@ func (r *runner) durabilityText() (text string) {
 	return text
 }
 
-func listRisks(risks []cluster.Risk) string {
-	return strings.Join(xslices.Map(risks, cluster.Risk.String), ". ")
+func listRisks(risks []run.Risk) string {
+	return strings.Join(xslices.Map(risks, run.Risk.String), ". ")
 }

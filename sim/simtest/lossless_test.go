@@ -13,8 +13,8 @@ import (
 	"trial/faults"
 	"trial/internal/service"
 	"trial/internal/service/search"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 func lossless(set ...string) Config {
@@ -101,7 +101,7 @@ func TestAPassStatesItsMarginOrTheLossesThatItAllows(t *testing.T) {
 func TestNoSeedTurnsOffAFeature(t *testing.T) {
 	for seed := range uint64(60) {
 		p, err := Config{Topics: orders, Faults: []Faults{NoFaults, Budget, Unbounded}[seed%3]}.withDefaults().plan(seed)
-		if err != nil || !p.ELR || p.Txn != 2 || slices.ContainsFunc(p.Settings, func(s cluster.Setting) bool { return plan.ChangesGuarantees(s.Key) }) {
+		if err != nil || !p.ELR || p.Txn != 2 || slices.ContainsFunc(p.Settings, func(s plan.Setting) bool { return plan.ChangesGuarantees(s.Key) }) {
 			t.Fatalf("%v:\n%v", err, p)
 		}
 	}
@@ -111,7 +111,7 @@ func TestNoSeedTurnsOffAFeature(t *testing.T) {
 func TestACrashOfTheTestBesideARandomOneIsNoFalseAlarm(t *testing.T) {
 	run := func(drawn string, own ...string) outcome {
 		cfg := lossless()
-		cfg.Plan = func(p *cluster.Plan) {
+		cfg.Plan = func(p *plan.Plan) {
 			p.Seed = 1
 			p.Faults, _ = faults.Parse("4s stop n2 for 25s\n6s hold replication from n3 for 25s\n" + drawn)
 		}
@@ -221,7 +221,7 @@ func TestOnlyTheCauseOfALossIsWanted(t *testing.T) {
 
 func TestLostCommitsAloneAreNoUnsafeSetting(t *testing.T) {
 	var sum durabilityTotals
-	sum.add(durability{Risks: []cluster.Risk{{Setting: "min.insync.replicas=1", Topics: []string{"__consumer_offsets"}}}})
+	sum.add(durability{Risks: []run.Risk{{Setting: "min.insync.replicas=1", Topics: []string{"__consumer_offsets"}}}})
 	if sum.risks != nil || len(sum.internal) != 1 {
 		t.Errorf("%+v", sum)
 	}

@@ -9,7 +9,7 @@ import (
 	"trial/faults"
 	"trial/internal/service"
 	"trial/internal/textfile"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 )
 
@@ -126,7 +126,7 @@ func parsePlan(text string) (a attempt, err error) {
 			lines[i] = "" // the line numbers of the plan must not change
 		}
 	}
-	a.plan, err = cluster.ParsePlan(strings.Join(lines, "\n"))
+	a.plan, err = plan.ParsePlan(strings.Join(lines, "\n"))
 	return a, err
 }
 

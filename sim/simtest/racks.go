@@ -1,7 +1,7 @@
 package simtest
 
 import (
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // ClientRack sets client.rack. The consumer then fetches from a replica in its rack (KIP-392), if the brokers have
@@ -12,11 +12,11 @@ func ClientRack(rack string) func(*GroupConfig) {
 }
 
 // setRacks gives the brokers of a plan the racks of the config, in place of those that the seed has chosen.
-func (c Config) setRacks(p *cluster.Plan) {
+func (c Config) setRacks(p *plan.Plan) {
 	if len(c.Racks) == 0 {
 		return
 	}
-	var nodes []cluster.Node
+	var nodes []plan.Node
 	for i := range p.Brokers {
 		n := p.Node(i + 1)
 		n.Rack, n.Zone = c.Racks[int(i)%len(c.Racks)], ""

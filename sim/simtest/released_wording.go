@@ -4,14 +4,13 @@ import (
 	"fmt"
 	"strings"
 
-	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
 
 // Config.WantFailure must match what earlier releases printed, so this file is frozen. See promise.Released for violated guarantees.
 
 // releasedLoss returns what releases printed for a run in which the brokers lost records.
-func releasedLoss(r *cluster.Result) string {
+func releasedLoss(r *run.Result) string {
 	text := fmt.Sprintf("%d acknowledged records are lost, as the configuration permits", r.Lost)
 	if r.Lost == 1 {
 		text += "\n1 acknowledged record is lost, as the configuration permits"

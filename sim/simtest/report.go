@@ -17,7 +17,7 @@ import (
 	"trial/internal/report/overview"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 )
 
@@ -26,7 +26,7 @@ import (
 func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (shown *outcome) {
 	t.Helper()
 	a, replay := in.attempt, cmp.Or(in.replay, in.variables())
-	name := filepath.Join(t.ArtifactDir(), cluster.SeedString(a.plan.Seed))
+	name := filepath.Join(t.ArtifactDir(), plan.SeedString(a.plan.Seed))
 	o := was
 	if (gotest.KeepsArtifacts() || how.runs > 0 || !r.live) && r.repeats() && !was.endsTest() {
 		files := r.files(t, a.plan.Seed, replay)
@@ -128,7 +128,7 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 
 // files returns the artifacts of a failed run, in the folder that go test gives to the test.
 func (r *runner) files(t testing.TB, seed uint64, replay string) artifacts {
-	a := artifacts{Trace: filepath.Join(t.ArtifactDir(), cluster.SeedString(seed)+".trace"), Story: !r.live}
+	a := artifacts{Trace: filepath.Join(t.ArtifactDir(), plan.SeedString(seed)+".trace"), Story: !r.live}
 	if gotest.KeepsArtifacts() {
 		a.Page, a.Title, a.Replay = filepath.Join(t.ArtifactDir(), pageName), t.Name(), r.line(replay)
 	}

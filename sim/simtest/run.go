@@ -25,7 +25,7 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
 	"trial/internal/verdict"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/gotest"
 	"trial/sim/simtest/internal/property"
@@ -108,7 +108,7 @@ type runner struct {
 
 // attempt is the input of one run, except the function.
 type attempt struct {
-	plan cluster.Plan
+	plan plan.Plan
 	skip []int // faults of the function that are left out, counted from 1
 	// needs has the names of the settings that the failure needs, for its report. It is nil if they are not known.
 	needs []string
@@ -134,7 +134,7 @@ type attempt struct {
 // outcome is the result of one run.
 type outcome struct {
 	seen
-	result cluster.Result
+	result run.Result
 	fails  []failure // the first one determines the verdict
 	script script
 	lines  []string
@@ -263,7 +263,7 @@ func (r *runner) runWith(a attempt, trace io.Writer, files artifacts, want strin
 func (r *runner) simulate(a attempt, trace io.Writer, files artifacts, want string) outcome {
 	done := make(chan outcome)
 	go func() {
-		opts := cluster.RunOptions{Trace: trace}
+		opts := run.RunOptions{Trace: trace}
 		rec := files.record(&opts)
 		opts.Margin = true
 		c := r.cluster(a)
@@ -286,9 +286,9 @@ func (r *runner) simulate(a attempt, trace io.Writer, files artifacts, want stri
 }
 
 // open starts the simulation of a run of Run.
-func (c *Cluster) open(a attempt, opts cluster.RunOptions) {
+func (c *Cluster) open(a attempt, opts run.RunOptions) {
 	a.plan, c.clientFaults = splitFaults(a.plan)
-	c.stage = cluster.Open(a.plan, opts)
+	c.stage = run.Open(a.plan, opts)
 	run.TapClients(c.stage)
 	c.saw = promise.Watch(c.stage)
 	c.saw.Rerun = a.rerun
@@ -314,7 +314,7 @@ func (c *Cluster) finish(want string) outcome {
 		o.result = c.stage.Finish()
 		c.verdict(&o.result)
 		// Refused records are not an error here: the function decides whether they are.
-		c.bookTraffic(o.result.Verdict != cluster.Empty || o.result.Acked > 0 || o.result.Delivered > 0, "no record was acknowledged or delivered")
+		c.bookTraffic(o.result.Verdict != run.Empty || o.result.Acked > 0 || o.result.Delivered > 0, "no record was acknowledged or delivered")
 		c.surveyServices()
 	}
 	for _, s := range c.services {
@@ -418,7 +418,7 @@ func (c *Cluster) ending() {
 }
 
 // verdict adds the violations that the checkers reported.
-func (c *Cluster) verdict(r *cluster.Result) {
+func (c *Cluster) verdict(r *run.Result) {
 	at := clock.Instant(r.Virtual)
 	c.noteUnfired()
 	if len(c.fails) > 0 && r.Reached("txn.marker.left.out") {
@@ -427,7 +427,7 @@ func (c *Cluster) verdict(r *cluster.Result) {
 	c.seen.Durability = durability{Margin: r.Margin, Risks: r.Risks, Lost: r.Lost > 0 || len(r.LossesIn) > 0}
 	onlyLost := r.First() == run.LossRule
 	switch {
-	case r.Verdict == cluster.Empty:
+	case r.Verdict == run.Empty:
 	case len(r.Violations) > 0 && !onlyLost:
 		v := r.Violations[0]
 		f := failure{v.Rule, v.At, fmt.Sprintf("rule %s: %s", checks.RuleTitle(v.Rule), c.named(v.Reason))}

@@ -13,7 +13,6 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/wire"
 	"trial/internal/wiretap"
-	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
 
@@ -111,7 +110,7 @@ func (c *Cluster) readLog(topic string) topicLog {
 	c.must(err)
 	for p := range log {
 		log[p] = map[int64]history.RecordID{}
-		reader.Assign(topic, int32(p), cluster.FromStart)
+		reader.Assign(topic, int32(p), run.FromStart)
 	}
 	c.await(c.limitForGroups(), []Condition{{
 		what:  name + " at the end of " + topic + ", past all open transactions",

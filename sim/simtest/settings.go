@@ -6,14 +6,13 @@ import (
 
 	"trial/internal/service/rounds"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
 
 // differences returns the settings of a plan that differ from Kafka's defaults, except for those that each run of the test has.
-func (c Config) differences(p *cluster.Plan) rounds.Differences {
-	usual := cluster.Plan{Brokers: int32(c.Brokers), Settings: settings(c.cluster().Usual())}
+func (c Config) differences(p *plan.Plan) rounds.Differences {
+	usual := plan.Plan{Brokers: int32(c.Brokers), Settings: settings(c.cluster().Usual())}
 	usual.ServeShareGroups()
 	return slices.DeleteFunc(rounds.DifferencesOf(p), func(d rounds.Difference) bool { return d.Topic == "" && d.Value == usual.Setting(d.Key) })
 }
@@ -50,7 +49,7 @@ func (s *shrinker) needs() (names []string) {
 // allowsLoss reports whether the brokers have lost records in a way that only this setting allows. Such losses rarely recur on other seeds.
 func (s *shrinker) allowsLoss(d rounds.Difference) bool {
 	o := ranOf(s.found)
-	return slices.ContainsFunc(o.Durability.Risks, func(r cluster.Risk) bool { return r.Setting == d.Key+"="+d.Value && run.Allows(r, &o.result) })
+	return slices.ContainsFunc(o.Durability.Risks, func(r run.Risk) bool { return r.Setting == d.Key+"="+d.Value && run.Allows(r, &o.result) })
 }
 
 // decidesOnOtherSeeds reports whether most other seeds fail with a setting, and none fails without it. Any setting can change the

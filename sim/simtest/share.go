@@ -12,6 +12,7 @@ import (
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // ShareConfig is the configuration of a ShareConsumer, with Kafka's names and the defaults of Java's share consumer.
@@ -67,7 +68,7 @@ type ShareRecord struct {
 }
 
 func sharedRecord(r cluster.ShareRecord) ShareRecord {
-	return ShareRecord{deliveredRecords([]cluster.Record{r.Record})[0], int(r.Deliveries), &r}
+	return ShareRecord{deliveredRecords([]run.Record{r.Record})[0], int(r.Deliveries), &r}
 }
 
 func sharedRecords(all []cluster.ShareRecord) []ShareRecord {
@@ -78,7 +79,7 @@ func sharedRecords(all []cluster.ShareRecord) []ShareRecord {
 // and it restarts as a new member.
 type ShareConsumer struct {
 	c *Cluster
-	s *cluster.ShareConsumer
+	s *run.ShareConsumer
 }
 
 // ShareConsumer starts a share group member on its own node, which faults can target by name. By default it polls
@@ -118,7 +119,7 @@ func (s *ShareConsumer) Poll(timeout time.Duration) []ShareRecord {
 		defer c.own()()
 		return p.Done
 	})
-	if errors.As(err, new(*cluster.LimitError)) {
+	if errors.As(err, new(*run.LimitError)) {
 		c.fatal(c.where(), "Poll of %s has not returned for %v of virtual time: its process is paused", s.s.Name(), c.cfg.Limit+timeout)
 	}
 	if c.judge(err); p.Err != nil {
@@ -127,7 +128,7 @@ func (s *ShareConsumer) Poll(timeout time.Duration) []ShareRecord {
 	return sharedRecords(p.Records)
 }
 
-func (s *ShareConsumer) startPoll(timeout time.Duration) *cluster.SharePolled {
+func (s *ShareConsumer) startPoll(timeout time.Duration) *run.SharePolled {
 	defer s.c.own()()
 	s.needPolls("Poll")
 	s.c.script.call(s.c, "%s polls for %v", s.s.Name(), timeout)
@@ -151,7 +152,7 @@ func (s *ShareConsumer) Acknowledge(r ShareRecord, how Acknowledgement) {
 	if r.held != nil {
 		err = s.s.Acknowledge(*r.held, how)
 	}
-	if err != nil && !errors.Is(err, cluster.ErrCrashed) {
+	if err != nil && !errors.Is(err, run.ErrCrashed) {
 		s.c.fatal(s.c.where(), "%s cannot acknowledge %v: %v", s.s.Name(), r.Record, err)
 	}
 	s.c.script.call(s.c, "%s: %v %s-%d@%d", s.s.Name(), how, r.Topic, r.Partition, r.Offset)
@@ -222,7 +223,7 @@ func (s *ShareConsumer) Delivered(n int) Condition {
 // HasAllOf holds once the group as a whole has received every record that was acknowledged to p.
 func (s *ShareConsumer) HasAllOf(p Sender) Condition {
 	next := map[string]int{}
-	missing := missingOf(p, func(got func(*cluster.Record)) {
+	missing := missingOf(p, func(got func(*run.Record)) {
 		for _, m := range s.s.Members() {
 			rs := m.Records()
 			for i := next[m.Name()]; i < len(rs); i++ {

@@ -9,7 +9,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/search"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // shrinking says how a reported attempt was shrunk.
@@ -57,7 +57,7 @@ func (x *executor) shrink(found *search.Outcome) (attempt, shrinking) {
 		}
 	}
 	// Without some faults a record has the fewest copies at another time, so each candidate gets its own power failure.
-	aims := run.Durability.Lost && s.best.plan.Mode == cluster.Lossless
+	aims := run.Durability.Lost && s.best.plan.Mode == plan.Lossless
 	s.best.aims = aims
 	reduce(search.Cost{Runs: x.cfg.ShrinkRuns, Virtual: x.cfg.ShrinkTime}, func() { s.passes(&run.outcome) })
 	how = shrinking{s.Used.Runs, s.limitNote()}

@@ -17,7 +17,7 @@ import (
 
 	"trial/client"
 	"trial/faults"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 )
 
@@ -298,7 +298,7 @@ func TestConfigsThatCannotBe(t *testing.T) {
 		{Config{Topics: []Topic{{Name: "no blanks"}}}, "a name is 1 to 249"},
 		{Config{Topics: []Topic{{Name: "t", Replicas: 5}}}, "with 3 brokers 1 to 3 are possible"},
 		{Config{Topics: orders, Set: map[string]string{"min.insync.replica": "2"}}, "min.insync.replica"},
-		{Config{Topics: orders, Plan: func(p *cluster.Plan) {
+		{Config{Topics: orders, Plan: func(p *plan.Plan) {
 			p.Faults = faults.Schedule{{Action: faults.Kill, Left: []faults.Target{{Node: "n7"}}, For: 1}}
 		}}, "n7"},
 	} {

@@ -11,7 +11,7 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // The times of a fault that stays.
@@ -92,7 +92,7 @@ func (w *outageWatch) repeat(pause time.Duration, look func(now time.Duration) b
 
 // endFaults does not wait for the cluster. The function of the test notices if the run has ended.
 func (c *Cluster) endFaults() {
-	_ = c.live.b.Do(func(s *cluster.Stage) { _ = s.Calm() })
+	_ = c.live.b.Do(func(s *run.Stage) { _ = s.Calm() })
 }
 
 // look reports whether the fault ends now.

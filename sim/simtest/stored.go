@@ -14,7 +14,7 @@ import (
 	"trial/internal/service/baseline"
 	"trial/internal/service/search"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 )
 
@@ -95,7 +95,7 @@ func (r *runner) readStored(file string) (attempt, error) {
 		return a, err
 	}
 	a.plan.Faults, a.needs = stored, nil
-	if mode == cluster.Budget && a.plan.Mode == cluster.Lossless { // the other budget may skip a fault that the failure needs
+	if mode == plan.Budget && a.plan.Mode == plan.Lossless { // the other budget may skip a fault that the failure needs
 		a.plan.Mode = mode
 	}
 	return a, a.plan.Validate()

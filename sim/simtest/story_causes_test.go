@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // hasInOrder requires that a report matches patterns in this order.
@@ -59,7 +59,7 @@ func TestACheckThatFailsOnALostRecordShowsTheLossOnce(t *testing.T) {
 
 func TestABlackoutNamesAllBrokersAndSuggestsFlushing(t *testing.T) {
 	cfg := Config{Topics: []Topic{{Name: "orders"}}, Lossless: true, Faults: Unbounded, Set: map[string]string{"min.insync.replicas": "2"}}
-	cfg.Plan = func(p *cluster.Plan) { p.Faults = nil }
+	cfg.Plan = func(p *plan.Plan) { p.Faults = nil }
 	o, _ := runTold(t, cfg, 1, func(c *Cluster) {
 		shop := c.Producer("shop")
 		shop.SendEvery(10*time.Millisecond, 50, "orders", func(int) (string, string) { return "", "order" })

@@ -9,7 +9,6 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/sim/bubble"
-	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
 
@@ -183,7 +182,7 @@ func (t *thread) until(what string, limit time.Duration, cond func() bool) error
 		t.yield(over)
 	}
 	if !met {
-		return &cluster.LimitError{What: what, Limit: clock.Duration(limit), At: t.c.now()}
+		return &run.LimitError{What: what, Limit: clock.Duration(limit), At: t.c.now()}
 	}
 	return nil
 }
@@ -192,7 +191,7 @@ func (t *thread) until(what string, limit time.Duration, cond func() bool) error
 const errorTime = 10 * time.Millisecond
 
 // operation returns the operation of a client. A service waits for its result.
-func (c *Cluster) operation(a *cluster.Asked) *Operation {
+func (c *Cluster) operation(a *run.Asked) *Operation {
 	t := c.thread
 	for t != nil && !a.Done() {
 		_ = t.until("", c.cfg.Limit, a.Done) // the client has its own timeouts

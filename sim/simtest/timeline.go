@@ -13,7 +13,8 @@ import (
 	"trial/engine"
 	"trial/internal/report/recording"
 	"trial/internal/service/promise"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // artifacts are the files that a run writes, "" for none.
@@ -34,7 +35,7 @@ type recorder struct {
 }
 
 // record makes a run fill a recording. It returns nil if neither a timeline nor a story is wanted.
-func (a artifacts) record(o *cluster.RunOptions) *recorder {
+func (a artifacts) record(o *run.RunOptions) *recorder {
 	if a.Page == "" && !a.Story {
 		return nil
 	}
@@ -53,7 +54,7 @@ func (a artifacts) record(o *cluster.RunOptions) *recorder {
 }
 
 // write writes the timeline of a failed run. An error is part of the output of the run.
-func (r *recorder) write(c *Cluster, p cluster.Plan, o *outcome) {
+func (r *recorder) write(c *Cluster, p plan.Plan, o *outcome) {
 	if r == nil || o.key() == "" {
 		return
 	}
@@ -84,7 +85,7 @@ const (
 )
 
 // beforeCrash writes the timeline repeatedly until the process crashes, because afterwards the recording is lost.
-func (r *recorder) beforeCrash(c *Cluster, p cluster.Plan) {
+func (r *recorder) beforeCrash(c *Cluster, p plan.Plan) {
 	if r == nil || r.Crash == nil {
 		return
 	}
@@ -98,7 +99,7 @@ func (r *recorder) beforeCrash(c *Cluster, p cluster.Plan) {
 		c.mu.Lock()
 		o := outcome{fails: []failure{{r.Crash.Key, r.Crash.At, r.Crash.Text}}, script: c.script}
 		c.mu.Unlock()
-		o.result = cluster.Result{Verdict: cluster.Failed, Virtual: clock.Duration(max(at, r.Crash.At))}
+		o.result = run.Result{Verdict: run.Failed, Virtual: clock.Duration(max(at, r.Crash.At))}
 		r.write(c, p, &o)
 	}
 	if c.live != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"trial/internal/report/timeline"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // readPage returns the data of a timeline page.
@@ -71,7 +71,7 @@ func TestTheTimelineOfATestFollowsTheWrongRecord(t *testing.T) {
 		t.Fatal(err)
 	}
 	files := artifacts{Page: filepath.Join(t.TempDir(), pageName), Title: "orders", Replay: "go test"}
-	r.inBubble(t, attempt{plan: p}, cluster.RunOptions{}, files, "", func(o outcome) {
+	r.inBubble(t, attempt{plan: p}, run.RunOptions{}, files, "", func(o outcome) {
 		if !strings.HasPrefix(o.key(), "AtLeastOnce") {
 			t.Errorf("%q, %v", o.key(), o.fails)
 		}

@@ -5,7 +5,7 @@ import (
 
 	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // SendTombstone is Send for a record with a null value; Send with the value "" sends an empty one. In a topic with
@@ -65,12 +65,12 @@ type receipt struct {
 	offset            int64
 }
 
-func (seen received) add(r *cluster.Record) {
+func (seen received) add(r *run.Record) {
 	seen[receiptOf(r.Topic, r.Partition, r.Offset, r.Key, r.Value)] = true
 	seen[receiptOf(r.Topic, r.Partition, -1, r.Key, r.Value)] = true // with acks=0 the producer knows no offset
 }
 
-func (seen received) has(s *cluster.Sent) bool {
+func (seen received) has(s *run.Sent) bool {
 	return seen[receiptOf(s.Topic, s.Partition, s.Offset, s.Key, s.Value)]
 }
 

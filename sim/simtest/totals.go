@@ -12,7 +12,7 @@ import (
 	"trial/internal/service/coverage"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // totals is what the runs of one test have shown so far.
@@ -139,6 +139,6 @@ func (x *executor) notes() []verdict.Note {
 func (r *runner) assumedSettings() string {
 	cfg := r.cfg
 	cfg.Plan = nil // the user knows those changes, and may count the calls
-	_, differences, _ := cfg.build(r.firstSeed, func(*cluster.Plan) {})
-	return fmt.Sprintf("%s (seed %s)", differences.Assumption(), cluster.SeedString(r.firstSeed))
+	_, differences, _ := cfg.build(r.firstSeed, func(*plan.Plan) {})
+	return fmt.Sprintf("%s (seed %s)", differences.Assumption(), plan.SeedString(r.firstSeed))
 }

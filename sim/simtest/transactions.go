@@ -11,7 +11,6 @@ import (
 	"trial/client"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
 
@@ -20,7 +19,7 @@ import (
 // c.Await(op.Settled()).
 type Operation struct {
 	c *Cluster
-	a *cluster.Asked
+	a *run.Asked
 }
 
 // Settled holds once the operation has a result.
@@ -59,19 +58,19 @@ func (o *Operation) Err() error {
 // (initTransactions).
 type TransactionalProducer struct {
 	p *Producer // the records of all transactions
-	t *cluster.TransactionalProducer
+	t *run.TransactionalProducer
 
 	latest *transaction
 }
 
 // transaction has the calls that tried to end a transaction.
 type transaction struct {
-	commits []*cluster.Asked
-	abort   *cluster.Asked // the latest one, or nil
+	commits []*run.Asked
+	abort   *run.Asked // the latest one, or nil
 }
 
 // broken returns the latest call that tried to end a transaction, if that has failed. x may be nil.
-func (x *transaction) broken() *cluster.Asked {
+func (x *transaction) broken() *run.Asked {
 	if x == nil {
 		return nil
 	}
@@ -90,9 +89,9 @@ func (x *transaction) state() *wiretap.Txn {
 	switch {
 	case x == nil:
 		return nil
-	case slices.ContainsFunc(x.commits, (*cluster.Asked).OK):
+	case slices.ContainsFunc(x.commits, (*run.Asked).OK):
 		return &wiretap.Txn{State: wiretap.TxnCommitted}
-	case slices.ContainsFunc(x.commits, func(a *cluster.Asked) bool { return a.Outcome != history.Fail }):
+	case slices.ContainsFunc(x.commits, func(a *run.Asked) bool { return a.Outcome != history.Fail }):
 		return &wiretap.Txn{State: wiretap.TxnEnding}
 	case x.abort != nil && x.abort.OK():
 		return &wiretap.Txn{State: wiretap.TxnAborted, Ended: time.Duration(x.abort.At)}

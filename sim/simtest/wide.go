@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"trial/internal/service"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // allowWide says which numbers the test has left open. Its own faults and a changed plan are meant for the usual cluster.
@@ -20,7 +20,7 @@ func (x *executor) allowWide(s *service.Setting, calm *ran) {
 }
 
 // shapedPlan returns the plan with the brokers and partitions that the round of the attempt names.
-func (a attempt) shapedPlan() cluster.Plan {
+func (a attempt) shapedPlan() plan.Plan {
 	p := a.plan
 	p.Topics = slices.Clone(p.Topics)
 	for _, f := range a.round {

@@ -13,7 +13,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/setup"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // anonymous is Kafka's name for clients without authentication.
@@ -124,7 +124,7 @@ func (c *Cluster) Secured() bool {
 }
 
 func (c *Cluster) topicNames() []string {
-	return xslices.Map(c.Topics, func(t cluster.Topic) string { return t.Name })
+	return xslices.Map(c.Topics, func(t plan.Topic) string { return t.Name })
 }
 
 // Describe returns the encryption and the authentication of a listener in words.

@@ -8,8 +8,8 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/faults"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 const (
@@ -25,9 +25,9 @@ const (
 // acknowledged record has the fewest copies on brokers that could become leader. It returns the first run's result,
 // unless a repeat lost records or violated a rule, and the number of repeats. Updates and runs on other engines aren't
 // repeated.
-func (c *Cluster) Run(q Question, p cluster.Plan) (r cluster.Result, aimed int) {
+func (c *Cluster) Run(q Question, p plan.Plan) (r run.Result, aimed int) {
 	if p.Engine != nil || q.change != nil {
-		return cluster.Run(p, q.RunOptions(&p)), 0
+		return run.Run(p, q.RunOptions(&p)), 0
 	}
 	s := &scout{q: q, p: &p, fault: p.Faults[len(p.Faults)-1]}
 	r = s.first()
@@ -48,25 +48,25 @@ func (c *Cluster) Run(q Question, p cluster.Plan) (r cluster.Result, aimed int) 
 	return r, aimed
 }
 
-func isBrief(e cluster.Exposure) bool { return e.Copies == 1 && e.Until.Sub(e.From) < briefExposure }
+func isBrief(e run.Exposure) bool { return e.Copies == 1 && e.Until.Sub(e.From) < briefExposure }
 
 // scout watches the runs of a plan, to find where its last fault is most likely to lose a record.
 type scout struct {
 	q     Question
-	p     *cluster.Plan
+	p     *plan.Plan
 	fault faults.Fault
 
-	exposures []cluster.Exposure
+	exposures []run.Exposure
 	struck    []string         // the nodes that the fault has hit
 	giver     engine.NodeID    // the first broker that it has made hand over a partition; 0 if there is none
 	delays    []clock.Duration // from its start to that handover, in each run so far
 }
 
 // first runs the plan as it is.
-func (s *scout) first() cluster.Result {
+func (s *scout) first() run.Result {
 	o := s.q.RunOptions(s.p)
-	o.Margin, o.OnExposure = true, func(e cluster.Exposure) { s.exposures = append(s.exposures, e) }
-	o.OnFault = func(x cluster.Struck) {
+	o.Margin, o.OnExposure = true, func(e run.Exposure) { s.exposures = append(s.exposures, e) }
+	o.OnFault = func(x run.Struck) {
 		if x.At == s.fault.At && !x.Ended && x.Skipped == "" {
 			s.struck = append(s.struck, x.Nodes...)
 		}
@@ -75,7 +75,7 @@ func (s *scout) first() cluster.Result {
 	if !s.q.machines {
 		o.OnFact = h.onFact
 	}
-	r := cluster.Run(*s.p, o)
+	r := run.Run(*s.p, o)
 	s.giver = h.from
 	s.addDelay(h)
 	return r
@@ -102,7 +102,7 @@ func (s *scout) delay() clock.Duration {
 func (s *scout) choosesLeader() bool { return s.q.when == nil && s.fault.Left[0].Node == faults.Leader }
 
 // canHit reports whether the fault can hit the broker of an exposure.
-func (s *scout) canHit(e cluster.Exposure) bool {
+func (s *scout) canHit(e run.Exposure) bool {
 	switch {
 	case s.choosesLeader():
 		return true
@@ -116,7 +116,7 @@ func (s *scout) canHit(e cluster.Exposure) bool {
 
 // riskiest returns the exposures that the fault can hit, those with the fewest copies first. Later ones than the effect of the
 // fault do not count, because they are not part of a run in which it comes at another time.
-func (s *scout) riskiest() (list []cluster.Exposure) {
+func (s *scout) riskiest() (list []run.Exposure) {
 	first := earliestAim
 	if n := len(s.p.Faults); n > 1 {
 		first = s.p.Faults[n-2].At + 1
@@ -127,14 +127,14 @@ func (s *scout) riskiest() (list []cluster.Exposure) {
 			list = append(list, e)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b cluster.Exposure) int {
+	slices.SortStableFunc(list, func(a, b run.Exposure) int {
 		return cmp.Or(a.Copies-b.Copies, a.ISR-b.ISR, cmp.Compare(b.Until-b.From, a.Until-a.From))
 	})
 	return list
 }
 
 // repeat runs the plan with its fault aimed at an exposure. It cancels the run when that can no longer show a loss.
-func (s *scout) repeat(e cluster.Exposure) cluster.Result {
+func (s *scout) repeat(e run.Exposure) run.Result {
 	effect := (e.From + e.Until) / 2
 	p := s.p.Clone()
 	f := &p.Faults[len(p.Faults)-1]
@@ -153,7 +153,7 @@ func (s *scout) repeat(e cluster.Exposure) cluster.Result {
 		w.onFact(at, fact)
 		h.onFact(at, node, inc, fact)
 	}
-	r := cluster.Run(p, o)
+	r := run.Run(p, o)
 	s.addDelay(h)
 	return r
 }

@@ -4,14 +4,15 @@ import (
 	"slices"
 	"testing"
 
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // smallCluster has a broker and a controller in each of three zones.
-func smallCluster(storage string, topics ...cluster.Topic) *Cluster {
+func smallCluster(storage string, topics ...plan.Topic) *Cluster {
 	return &Cluster{Name: "small", ELR: true, HasTopics: true, Topics: topics, Pools: []Pool{
-		{Name: "broker", Roles: cluster.BrokerOnly, Storage: []string{storage}, IDs: []int32{0, 1, 2}},
-		{Name: "controller", Roles: cluster.ControllerOnly, Storage: []string{cluster.Persistent}, IDs: []int32{3, 4, 5}},
+		{Name: "broker", Roles: plan.BrokerOnly, Storage: []string{storage}, IDs: []int32{0, 1, 2}},
+		{Name: "controller", Roles: plan.ControllerOnly, Storage: []string{plan.Persistent}, IDs: []int32{3, 4, 5}},
 	}}
 }
 
@@ -24,13 +25,13 @@ func runAimed(t *testing.T, c *Cluster, key string, seed uint64) (Word, int) {
 		t.Fatal(err)
 	}
 	r, aimed := c.Run(q, p)
-	return c.Judge(q, []cluster.Result{r}).Word, aimed
+	return c.Judge(q, []run.Result{r}).Word, aimed
 }
 
-var safeTopic = cluster.Topic{Name: "orders", Partitions: 3, Replicas: 3, Configs: []cluster.Setting{{Key: "min.insync.replicas", Value: "2"}}}
+var safeTopic = plan.Topic{Name: "orders", Partitions: 3, Replicas: 3, Configs: []plan.Setting{{Key: "min.insync.replicas", Value: "2"}}}
 
 func TestASafeClusterSurvivesAimedFaults(t *testing.T) {
-	c := smallCluster(cluster.Persistent, safeTopic)
+	c := smallCluster(plan.Persistent, safeTopic)
 	for _, key := range []string{"node-restart-leader", "pod-restart-leader", "zone-loss-a"} {
 		if word, aimed := runAimed(t, c, key, 1); word != Survives || aimed == 0 {
 			t.Errorf("%s: %s after %d aimed runs", key, word, aimed)
@@ -39,7 +40,7 @@ func TestASafeClusterSurvivesAimedFaults(t *testing.T) {
 }
 
 func TestTheFaultOfALeaderFindsTheWeakestPartition(t *testing.T) {
-	c := smallCluster(cluster.Ephemeral, safeTopic, cluster.Topic{Name: "audit", Partitions: 1, Replicas: 1})
+	c := smallCluster(plan.Ephemeral, safeTopic, plan.Topic{Name: "audit", Partitions: 1, Replicas: 1})
 	for seed := range uint64(4) {
 		if word, _ := runAimed(t, c, "pod-restart-leader", seed); word != Loses {
 			t.Errorf("seed %d: %s", seed, word)

@@ -8,7 +8,8 @@ import (
 
 	"trial/clock"
 	"trial/internal/phrase"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // Word is the one-word verdict for a scenario.
@@ -32,10 +33,10 @@ type Answer struct {
 	Word     Word
 	Lost     int64
 	Acked    int64
-	Write    cluster.Span // the longest time in which a partition could not be written
-	Read     cluster.Span // the longest time in which a partition could not be read
-	Reason   string       // "" if there is nothing to explain
-	Plan     cluster.Plan // plan of the worst run
+	Write    run.Span  // the longest time in which a partition could not be written
+	Read     run.Span  // the longest time in which a partition could not be read
+	Reason   string    // "" if there is nothing to explain
+	Plan     plan.Plan // plan of the worst run
 	// LostZooKeeper means that ZooKeeper lost all its data. The counts and times are then unset.
 	LostZooKeeper bool
 	// Restricted lists the clients of users that were denied or throttled, in any of the runs.
@@ -45,7 +46,7 @@ type Answer struct {
 }
 
 // Judge returns the verdict for a scenario, based on the worst of its runs.
-func (c *Cluster) Judge(q Question, runs []cluster.Result) Answer {
+func (c *Cluster) Judge(q Question, runs []run.Result) Answer {
 	worst := Answer{}
 	var restricted []Restriction
 	for i := range runs {
@@ -68,7 +69,7 @@ func (a *Answer) worse(b *Answer) bool {
 func (a *Answer) outage() clock.Duration { return max(a.Write.Length(), a.Read.Length()) }
 
 // one returns the result of one run.
-func (c *Cluster) one(q Question, r *cluster.Result) Answer {
+func (c *Cluster) one(q Question, r *run.Result) Answer {
 	a := Answer{Question: q, Word: Survives, Lost: r.Lost, Acked: r.Acked, Plan: r.Plan}
 	// Running brokers can hide this loss until they restart, and no rule holds after it.
 	if gone := zooKeeperEmptied(q, r); len(gone) > 0 && len(gone) == len(r.Plan.Voters()) {
@@ -78,7 +79,7 @@ func (c *Cluster) one(q Question, r *cluster.Result) Answer {
 	} else if 2*len(gone) > len(r.Plan.Voters()) {
 		a.Assumptions = []Assumption{{ID: "zookeeper-majority", Text: "ZooKeeper keeps its data, although " + list(gone) + " return empty. They are a majority, and can elect a leader without it."}}
 	}
-	var stuck *cluster.Outage
+	var stuck *run.Outage
 	for i := range r.Outages {
 		o := &r.Outages[i]
 		if k := topicAt(r.Plan.Topics, o.Topic); k >= 0 && r.Plan.Topics[k].Until > 0 {
@@ -144,7 +145,7 @@ func firstOf(names []string, n int) string {
 }
 
 // Seconds formats the length of a span in seconds.
-func Seconds(s cluster.Span) string {
+func Seconds(s run.Span) string {
 	if s.Length() == 0 {
 		return "-"
 	}

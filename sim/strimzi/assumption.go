@@ -9,7 +9,7 @@ import (
 	"trial/faults"
 	"trial/internal/report"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // Assumption is a statement on which a verdict depends, and which was not simulated or is not in the files.
@@ -141,7 +141,7 @@ func (c *Cluster) assumedOf(q Question) (out []assumption) {
 	}
 	add(&quickShutdown, hurried(1))
 	add(&ownMachines, c.nodes() > 1 && !q.All && !c.onOwnMachines())
-	add(&volumesReturn, slices.ContainsFunc(c.Pools, func(p Pool) bool { return slices.Contains(p.Storage, cluster.Persistent) }))
+	add(&volumesReturn, slices.ContainsFunc(c.Pools, func(p Pool) bool { return slices.Contains(p.Storage, plan.Persistent) }))
 	if q.zones > 0 {
 		text := c.placementAssumed(q.zones)
 		add(&subject{"zones", zoneLost, text}, text != "")

@@ -6,13 +6,13 @@ import (
 	"strings"
 
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // whyBlocked explains why a partition was not available, from the state of the cluster
 // during the outage.
-func (c *Cluster) whyBlocked(q Question, r *cluster.Result, o *cluster.Outage) string {
+func (c *Cluster) whyBlocked(q Question, r *run.Result, o *run.Outage) string {
 	if o == nil || o.State == nil {
 		return "a partition waited for nodes that were down"
 	}
@@ -38,7 +38,7 @@ func (c *Cluster) whyBlocked(q Question, r *cluster.Result, o *cluster.Outage) s
 }
 
 // effectiveMinISR returns the number of replicas that acks=all needs. Kafka limits it to those that the partition has.
-func effectiveMinISR(r *cluster.Result, o *cluster.Outage) int {
+func effectiveMinISR(r *run.Result, o *run.Outage) int {
 	p := &r.Plan
 	if len(p.Updates) > 0 {
 		updated := p.Updated()
@@ -57,11 +57,11 @@ func minISRConfig(topic string) string {
 
 // whyNoCommits explains why groups or transactions waited for longer than a failover; "" if none did. If the run has
 // another cause already, it names only internal topics that cannot spare any replica.
-func (c *Cluster) whyNoCommits(q Question, r *cluster.Result, explained bool) string {
+func (c *Cluster) whyNoCommits(q Question, r *run.Result, explained bool) string {
 	var why []string
 	for i := range coordinators {
 		k := &coordinators[i]
-		var worst *cluster.Outage
+		var worst *run.Outage
 		for i := range r.Commits {
 			o := &r.Commits[i]
 			if o.Topic != k.topic || o.Write.Length() < c.Failover() {
@@ -91,13 +91,13 @@ func (c *Cluster) whyNoCommits(q Question, r *cluster.Result, explained bool) st
 }
 
 // available reports whether a partition could be written with acks=all.
-func available(s *cluster.Availability, minISR int) bool {
+func available(s *run.Availability, minISR int) bool {
 	return slices.Contains(s.Running, s.Leader) && len(s.InSync) >= minISR && len(without(s.InSync, s.Running)) == 0
 }
 
 // tooFew explains an outage of a partition that had running replicas, but fewer than
 // acks=all needs.
-func tooFew(name string, s *cluster.Availability, config string, minISR int) string {
+func tooFew(name string, s *run.Availability, config string, minISR int) string {
 	n := len(s.Replicas)
 	if n <= minISR {
 		return fmt.Sprintf("%s has %d replicas and %s=%d: when one is down, acks=all waits for it", name, n, config, minISR)
@@ -106,7 +106,7 @@ func tooFew(name string, s *cluster.Availability, config string, minISR int) str
 }
 
 // zoneHint names the missing racks if the lost zone had more replicas of a partition than racks would have put there.
-func (c *Cluster) zoneHint(q Question, p *cluster.Plan, s *cluster.Availability) string {
+func (c *Cluster) zoneHint(q Question, p *plan.Plan, s *run.Availability) string {
 	zones := xslices.Map(p.Hosts(), func(id int32) string { return p.Node(id).Zone })
 	n, spread := len(s.Replicas), len(slices.Compact(slices.Sorted(slices.Values(zones))))
 	if q.zones == 0 || c.Rack || n-len(s.Running) <= (n+spread-1)/spread {
@@ -116,7 +116,7 @@ func (c *Cluster) zoneHint(q Question, p *cluster.Plan, s *cluster.Availability)
 }
 
 // noQuorum describes which controllers were missing.
-func noQuorum(s *cluster.Availability) string {
+func noQuorum(s *run.Availability) string {
 	switch {
 	case s.Voters == 1:
 		return "the only controller was down: no leader could be elected"
@@ -127,7 +127,7 @@ func noQuorum(s *cluster.Availability) string {
 }
 
 // waitsFor explains an outage of a partition that had enough replicas and controllers.
-func waitsFor(name string, s *cluster.Availability, minISR int) string {
+func waitsFor(name string, s *run.Availability, minISR int) string {
 	inSync := xslices.Count(s.InSync, func(id int32) bool { return slices.Contains(s.Running, id) })
 	switch {
 	case available(s, minISR):

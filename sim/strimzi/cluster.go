@@ -7,7 +7,6 @@ import (
 
 	"trial/engine/kafka/setup"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
@@ -21,8 +20,8 @@ type Cluster struct {
 	Pools     []Pool // sorted by name, because Strimzi assigns node ids in this order
 	Rack      bool   // spec.kafka.rack is set: brokers know their zone
 	ELR       bool   // eligible leader replicas are enabled, according to the metadata version
-	Settings  []cluster.Setting
-	Topics    []cluster.Topic
+	Settings  []plan.Setting
+	Topics    []plan.Topic
 	// HasTopics is true if the files contain KafkaTopics. Then the cluster has no other
 	// topics.
 	HasTopics bool
@@ -31,7 +30,7 @@ type Cluster struct {
 
 	// Moot lists configs that have no effect in a simulation. A change of such a config
 	// may still restart nodes.
-	Moot []cluster.Setting
+	Moot []plan.Setting
 	// Ignored lists the parts of the files that have no effect in a simulation.
 	// Each of them cannot change a verdict (Neutral), or is an assumption (Assumptions).
 	Ignored []string
@@ -76,7 +75,7 @@ type operator struct {
 // Pool is a KafkaNodePool.
 type Pool struct {
 	Name    string
-	Roles   cluster.Roles
+	Roles   plan.Roles
 	Storage []string // type of each volume; the volume with the metadata log comes first
 	IDs     []int32  // Strimzi's node ids
 }
@@ -113,7 +112,7 @@ func (c *Cluster) podName(p *Pool, id int32) string {
 		return p.Name
 	case c.composed:
 		return fmt.Sprint(p.Name, "-", slices.Index(p.IDs, id)+1)
-	case c.onZooKeeper() && p.Roles == cluster.ControllerOnly:
+	case c.onZooKeeper() && p.Roles == plan.ControllerOnly:
 		id = int32(slices.Index(p.IDs, id))
 	}
 	return fmt.Sprintf("%s-%s-%d", c.Name, p.Name, id)
@@ -125,11 +124,11 @@ func zoneName(i int) string { return string(rune('a' + i)) }
 // MaxZones is the maximum number of zones.
 const MaxZones = 26
 
-func (c *Cluster) brokers() int32 { return c.nodesExcept(cluster.ControllerOnly) }
+func (c *Cluster) brokers() int32 { return c.nodesExcept(plan.ControllerOnly) }
 
-func (c *Cluster) controllers() int32 { return c.nodesExcept(cluster.BrokerOnly) }
+func (c *Cluster) controllers() int32 { return c.nodesExcept(plan.BrokerOnly) }
 
-func (c *Cluster) nodesExcept(roles cluster.Roles) (n int32) {
+func (c *Cluster) nodesExcept(roles plan.Roles) (n int32) {
 	for i := range c.Pools {
 		if c.Pools[i].Roles != roles {
 			n += int32(len(c.Pools[i].IDs))
@@ -141,12 +140,12 @@ func (c *Cluster) nodesExcept(roles cluster.Roles) (n int32) {
 // Ephemeral reports whether any node has an ephemeral volume, which is deleted with its
 // pod.
 func (c *Cluster) Ephemeral() bool {
-	return slices.ContainsFunc(c.Pools, func(p Pool) bool { return slices.Contains(p.Storage, cluster.Ephemeral) })
+	return slices.ContainsFunc(c.Pools, func(p Pool) bool { return slices.Contains(p.Storage, plan.Ephemeral) })
 }
 
 // Set sets a broker config, in place of the one in the files.
 func (c *Cluster) Set(key, value string) {
-	p := cluster.Plan{Settings: c.Settings}
+	p := plan.Plan{Settings: c.Settings}
 	p.Set(key, value)
 	c.Settings = p.Settings
 	for i := range c.Topics {
@@ -164,7 +163,7 @@ func (c *Cluster) SetELR(enabled bool) { c.ELR, c.statedELR = enabled, true }
 
 // has reports whether a broker config is set.
 func (c *Cluster) has(key string) bool {
-	return slices.ContainsFunc(c.Settings, func(s cluster.Setting) bool { return s.Key == key })
+	return slices.ContainsFunc(c.Settings, func(s plan.Setting) bool { return s.Key == key })
 }
 
 // setting returns the value of a broker config, or def if it is not set.
@@ -189,9 +188,9 @@ func (c *Cluster) Lines(zones int) []string {
 			k++
 		}
 		what := string(m.Pool.Roles)
-		if m.Pool.Roles == cluster.BothRoles {
+		if m.Pool.Roles == plan.BothRoles {
 			what = "broker and controller"
-		} else if m.Pool.Roles == cluster.ControllerOnly {
+		} else if m.Pool.Roles == plan.ControllerOnly {
 			what = c.controllerWord()
 		}
 		out = append(out, fmt.Sprintf("%s: %s, %s", span(members[i:k]), what, storageWords(m.Pool.Storage)))
@@ -235,7 +234,7 @@ func span(ms []Member) string {
 }
 
 func storageWords(storage []string) string {
-	ephemeral := xslices.Count(storage, func(s string) bool { return s == cluster.Ephemeral })
+	ephemeral := xslices.Count(storage, func(s string) bool { return s == plan.Ephemeral })
 	volumes := "1 volume"
 	if n := len(storage); n > 1 {
 		volumes = fmt.Sprintf("%d volumes", n)

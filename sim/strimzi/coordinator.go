@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"trial/clock"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
@@ -17,7 +16,7 @@ type coordinator struct {
 	partitionsConfig, replicasConfig string
 	minISRConfig                     string
 	verb                             string // of the action that starts a client
-	configure                        func(c *Cluster, a *plan.Action, name string, t *cluster.Topic)
+	configure                        func(c *Cluster, a *plan.Action, name string, t *plan.Topic)
 }
 
 var coordinators = []coordinator{
@@ -48,7 +47,7 @@ const maxCoordinators = (plan.MaxStarted - maxUserClients*3/2) / 2
 
 // coordinate adds consumer groups and transactional producers. The internal topics get one partition for each broker, and
 // each partition gets a client, so that every failure of a broker hits a coordinator, as it does with Kafka's 50 partitions.
-func (c *Cluster) coordinate(p *cluster.Plan) {
+func (c *Cluster) coordinate(p *plan.Plan) {
 	t := sturdiest(p)
 	if !c.coordinated || t == nil {
 		return
@@ -91,7 +90,7 @@ func spreadNames(prefix string, partitions int32) []string {
 
 // sturdiest returns the topic that stays writable with the most replicas down, so that an outage of the clients is one of
 // their coordinator. It returns nil if no topic exists during the whole run.
-func sturdiest(p *cluster.Plan) (best *cluster.Topic) {
+func sturdiest(p *plan.Plan) (best *plan.Topic) {
 	most := 0
 	for i := range p.Topics {
 		t := &p.Topics[i]
@@ -104,7 +103,7 @@ func sturdiest(p *cluster.Plan) (best *cluster.Topic) {
 }
 
 // member configures the only member of a group. It commits every two seconds.
-func (c *Cluster) member(a *plan.Action, name string, t *cluster.Topic) {
+func (c *Cluster) member(a *plan.Action, name string, t *plan.Topic) {
 	session := min(max(45_000, c.whole("group.min.session.timeout.ms", 0)), c.whole("group.max.session.timeout.ms", 1_800_000))
 	a.Set("group.id", name)
 	a.Set("topics", t.Name)
@@ -118,7 +117,7 @@ func (c *Cluster) member(a *plan.Action, name string, t *cluster.Topic) {
 }
 
 // transactor configures a producer that commits one record every two seconds.
-func (c *Cluster) transactor(a *plan.Action, name string, t *cluster.Topic) {
+func (c *Cluster) transactor(a *plan.Action, name string, t *plan.Topic) {
 	a.Set("transactional.id", name)
 	a.Set("topic", t.Name)
 	a.Set(plan.AutoCreate, "false")
@@ -131,7 +130,7 @@ func (c *Cluster) transactor(a *plan.Action, name string, t *cluster.Topic) {
 }
 
 // committers returns the names of the clients that coordinate has added.
-func committers(p *cluster.Plan) (names []string) {
+func committers(p *plan.Plan) (names []string) {
 	for _, a := range p.Actions {
 		if len(a.Args) == 1 && slices.ContainsFunc(coordinators, func(k coordinator) bool { return strings.HasPrefix(a.Args[0], k.id+"-") }) {
 			names = append(names, a.Args[0])

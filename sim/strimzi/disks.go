@@ -9,7 +9,6 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/internal/amount"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
@@ -35,7 +34,7 @@ type WriteRate struct {
 
 // stored is a topic as the question about disks needs it.
 type stored struct {
-	cluster.Topic
+	plan.Topic
 	amount.Retention
 	compacted bool    // no retention applies to it
 	rate      float64 // of one partition; negative if it is not known
@@ -47,7 +46,7 @@ func (c *Cluster) storedTopics(rates []WriteRate) []stored {
 	if len(topics) == 0 {
 		topics = c.topics()
 	}
-	look := configs.Lookup{Image: image.Empty(), Node: -1, Static: (&cluster.Plan{Settings: c.Settings}).BrokerSettings()}
+	look := configs.Lookup{Image: image.Empty(), Node: -1, Static: (&plan.Plan{Settings: c.Settings}).BrokerSettings()}
 	var out []stored
 	for _, t := range topics {
 		text := func(name string) string {
@@ -120,7 +119,7 @@ func (c *Cluster) disks(topics []stored, zones int) (all []*disk) {
 	}
 	var brokers []*broker
 	for _, m := range c.Members(zones) {
-		if m.Pool.Roles == cluster.ControllerOnly {
+		if m.Pool.Roles == plan.ControllerOnly {
 			continue
 		}
 		b, volumes := &broker{rack: m.Pod}, c.podsOf(m.Pool).volumes

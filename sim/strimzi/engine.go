@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"trial/engine/kafka/control/configs"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
@@ -84,7 +83,7 @@ var (
 )
 
 // takes reports whether the engine gets a broker config that has no effect on Trial's own.
-func (c *Cluster) takes(s cluster.Setting) bool {
+func (c *Cluster) takes(s plan.Setting) bool {
 	switch {
 	case securityConfig.MatchString(s.Key) || pluginConfig.MatchString(s.Key) || providerReference.MatchString(s.Value) || strings.ContainsAny(s.Value, " \t\r\n"):
 		return false
@@ -96,7 +95,7 @@ func (c *Cluster) takes(s cluster.Setting) bool {
 
 // passConfigs decides again which configs the plans have.
 func (c *Cluster) passConfigs() {
-	c.Moot = slices.DeleteFunc(c.Moot, func(s cluster.Setting) bool {
+	c.Moot = slices.DeleteFunc(c.Moot, func(s plan.Setting) bool {
 		if !c.has(s.Key) && c.takes(s) {
 			c.Set(s.Key, s.Value)
 		}
@@ -105,7 +104,7 @@ func (c *Cluster) passConfigs() {
 		}
 		return c.has(s.Key)
 	})
-	c.Settings = slices.DeleteFunc(c.Settings, func(s cluster.Setting) bool {
+	c.Settings = slices.DeleteFunc(c.Settings, func(s plan.Setting) bool {
 		if !securityConfig.MatchString(s.Key) {
 			return false
 		}
@@ -122,9 +121,9 @@ func (c *Cluster) passConfigs() {
 
 // formerConfig is a config of a topic that Kafka 4.0 has removed.
 type formerConfig struct {
-	topic *cluster.Topic
+	topic *plan.Topic
 	field string
-	cluster.Setting
+	plan.Setting
 }
 
 // configField returns the name of a broker config in assumptions.
@@ -148,7 +147,7 @@ func (c *Cluster) runZooKeeper() {
 		c.assumed = append(c.assumed, assumption{&zooKeeperSetup, field})
 	}
 	for i := range c.Pools {
-		if p := &c.Pools[i]; p.Roles == cluster.ControllerOnly && !c.composed {
+		if p := &c.Pools[i]; p.Roles == plan.ControllerOnly && !c.composed {
 			c.pods["zookeeper"], p.Name = c.pods[p.Name], "zookeeper"
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // asList formats the documents of a file like kubectl get -o yaml: as items of one
@@ -65,7 +65,7 @@ func TestTopicConfigsAreThoseOfTheTopicOperator(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []cluster.Setting{{Key: "cleanup.policy", Value: "compact,delete"}, {Key: "segment.bytes", Value: "104857600"},
+	want := []plan.Setting{{Key: "cleanup.policy", Value: "compact,delete"}, {Key: "segment.bytes", Value: "104857600"},
 		{Key: "unclean.leader.election.enable", Value: "false"}, {Key: "compression.type", Value: "gzip"}}
 	if d := cmp.Diff(want, c.Topics[0].Configs); d != "" {
 		t.Errorf("-want +got:\n%s", d)
@@ -95,8 +95,8 @@ spec:
 		t.Fatal(err)
 	}
 	want := []Pool{
-		{Name: "controller", Roles: cluster.ControllerOnly, Storage: []string{"ephemeral"}, IDs: []int32{4, 5, 6}},
-		{Name: "kafka", Roles: cluster.BrokerOnly, Storage: []string{"persistent"}, IDs: []int32{0, 1, 2, 3}},
+		{Name: "controller", Roles: plan.ControllerOnly, Storage: []string{"ephemeral"}, IDs: []int32{4, 5, 6}},
+		{Name: "kafka", Roles: plan.BrokerOnly, Storage: []string{"persistent"}, IDs: []int32{0, 1, 2, 3}},
 	}
 	if d := cmp.Diff(want, c.Pools); d != "" {
 		t.Errorf("-want +got:\n%s", d)

@@ -10,7 +10,6 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/internal/wire"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
@@ -116,7 +115,7 @@ func (l *loader) readConfig(f field) {
 		}
 		l.config = append(l.config, kv)
 		if strings.HasPrefix(kv.name, "listener.name.") { // the simulation has one listener for clients
-			l.cluster.Moot = append(l.cluster.Moot, cluster.Setting{Key: kv.name, Value: v})
+			l.cluster.Moot = append(l.cluster.Moot, plan.Setting{Key: kv.name, Value: v})
 			continue
 		}
 		d := configs.Setting(kv.name)
@@ -153,7 +152,7 @@ func (l *loader) fromProvider(kv field, v string) bool {
 		return false
 	}
 	l.warn("%s comes from a config provider (%s), so its value is unknown; Kafka's default applies, unless --set gives the value", kv.name, v)
-	l.cluster.Moot = append(l.cluster.Moot, cluster.Setting{Key: kv.name, Value: v})
+	l.cluster.Moot = append(l.cluster.Moot, plan.Setting{Key: kv.name, Value: v})
 	return true
 }
 
@@ -174,7 +173,7 @@ func (l *loader) strangeConfig(kv field) {
 	}
 	l.ignore(kv.path + note)
 	v, _ := kv.nodeConfig()
-	l.cluster.Moot = append(l.cluster.Moot, cluster.Setting{Key: kv.name, Value: v})
+	l.cluster.Moot = append(l.cluster.Moot, plan.Setting{Key: kv.name, Value: v})
 }
 
 func brokerConfigs() []string {
@@ -184,7 +183,7 @@ func brokerConfigs() []string {
 
 // readTopic reads a KafkaTopic.
 func (l *loader) readTopic(res resource) {
-	t := topic{res: res, t: cluster.Topic{Name: res.name}}
+	t := topic{res: res, t: plan.Topic{Name: res.name}}
 	for _, f := range res.spec.open([]string{"partitions", "replicas", "config", "topicName"}) {
 		switch f.name {
 		case "partitions":
@@ -209,7 +208,7 @@ func (l *loader) readTopic(res resource) {
 	l.topics = append(l.topics, t)
 }
 
-func (l *loader) topicConfig(t *cluster.Topic, kv field) {
+func (l *loader) topicConfig(t *plan.Topic, kv field) {
 	v, ok := kv.topicConfig()
 	if !ok {
 		l.ignore(kv.of + kv.path + " (no value: not set)")
@@ -217,7 +216,7 @@ func (l *loader) topicConfig(t *cluster.Topic, kv field) {
 	}
 	d := configs.Topic(kv.name)
 	if d == nil && slices.Contains(plan.FormerTopicConfigs, kv.name) {
-		l.cluster.former = append(l.cluster.former, formerConfig{t, kv.of + kv.path, cluster.Setting{Key: kv.name, Value: v}})
+		l.cluster.former = append(l.cluster.former, formerConfig{t, kv.of + kv.path, plan.Setting{Key: kv.name, Value: v}})
 		l.ignore(kv.of + kv.path + " (removed in Kafka 4.0)")
 		return
 	}
@@ -239,5 +238,5 @@ func (l *loader) topicConfig(t *cluster.Topic, kv field) {
 		kv.fail("%s = %q: spaces are not allowed", kv.name, v)
 		return
 	}
-	t.Configs = append(t.Configs, cluster.Setting{Key: kv.name, Value: v})
+	t.Configs = append(t.Configs, plan.Setting{Key: kv.name, Value: v})
 }

@@ -7,7 +7,6 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
@@ -34,7 +33,7 @@ type Listener struct {
 	Authentication Authentication
 	// Configs are the broker configs of its authentication, without the prefix listener.name.NAME.
 	// Key stores are not among them.
-	Configs []cluster.Setting
+	Configs []plan.Setting
 	// Unsupported is the reason why Trial's brokers cannot have this listener, or "" if they can.
 	Unsupported string
 }
@@ -175,6 +174,6 @@ func (l *Listener) readAuthentication(f field) {
 }
 
 func (l *Listener) set(key, value string) {
-	l.Configs = slices.DeleteFunc(l.Configs, func(s cluster.Setting) bool { return s.Key == key })
-	l.Configs = append(l.Configs, cluster.Setting{Key: key, Value: value})
+	l.Configs = slices.DeleteFunc(l.Configs, func(s plan.Setting) bool { return s.Key == key })
+	l.Configs = append(l.Configs, plan.Setting{Key: key, Value: value})
 }

@@ -10,7 +10,7 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 const (
@@ -66,7 +66,7 @@ func (l *loader) warn(format string, args ...any) {
 type pool struct {
 	res       resource
 	replicas  int64
-	roles     cluster.Roles
+	roles     plan.Roles
 	volumes   []volume
 	has       []int32 // node ids of running nodes, from its status
 	wants     []int32 // node ids for new nodes, from its annotation
@@ -78,7 +78,7 @@ type topic struct {
 	res                  resource
 	partitions, replicas int64 // 0: Kafka's default
 	replicasAt           value
-	t                    cluster.Topic
+	t                    plan.Topic
 }
 
 // Load reads files that describe one cluster. It reports all errors, not only the
@@ -357,8 +357,8 @@ func (l *loader) placePools() {
 		l.kafka.nameAt.fail("no KafkaNodePool of %s has the role controller", c.Name)
 	case c.brokers() == 0:
 		l.kafka.nameAt.fail("no KafkaNodePool of %s has the role broker", c.Name)
-	case total > cluster.MaxBrokers:
-		l.kafka.nameAt.fail("the pools of %s have %d nodes; at most %d can be simulated", c.Name, total, cluster.MaxBrokers)
+	case total > plan.MaxBrokers:
+		l.kafka.nameAt.fail("the pools of %s have %d nodes; at most %d can be simulated", c.Name, total, plan.MaxBrokers)
 	case len(c.zoneNames(1)) > MaxZones:
 		l.kafka.nameAt.fail("the pools of %s name %d zones; at most %d can be simulated", c.Name, len(c.zones), MaxZones)
 	}
@@ -386,7 +386,7 @@ func (c *Cluster) nodes() (n int) {
 // addTopic adds a topic, with defaults for its missing fields.
 func (l *loader) addTopic(t *topic) {
 	c := &l.cluster
-	if slices.ContainsFunc(c.Topics, func(o cluster.Topic) bool { return o.Name == t.t.Name }) {
+	if slices.ContainsFunc(c.Topics, func(o plan.Topic) bool { return o.Name == t.t.Name }) {
 		t.res.nameAt.fail("a second KafkaTopic for the topic %s", t.t.Name)
 		return
 	}

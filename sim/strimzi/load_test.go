@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // exported compares clusters without their functions and positions in files.
@@ -42,13 +42,13 @@ func TestShopIsRead(t *testing.T) {
 	want := &Cluster{
 		Name: "shop", Version: "4.3.0", ELR: true,
 		Pools: []Pool{
-			{Name: "ctl", Roles: cluster.ControllerOnly, Storage: []string{"persistent"}, IDs: []int32{0, 1, 2}},
-			{Name: "data", Roles: cluster.BrokerOnly, Storage: []string{"persistent", "persistent"}, IDs: []int32{3, 4, 5}},
+			{Name: "ctl", Roles: plan.ControllerOnly, Storage: []string{"persistent"}, IDs: []int32{0, 1, 2}},
+			{Name: "data", Roles: plan.BrokerOnly, Storage: []string{"persistent", "persistent"}, IDs: []int32{3, 4, 5}},
 		},
-		Settings:  []cluster.Setting{{Key: "default.replication.factor", Value: "3"}, {Key: "min.insync.replicas", Value: "2"}, {Key: "offsets.topic.replication.factor", Value: "3"}},
+		Settings:  []plan.Setting{{Key: "default.replication.factor", Value: "3"}, {Key: "min.insync.replicas", Value: "2"}, {Key: "offsets.topic.replication.factor", Value: "3"}},
 		HasTopics: true,
-		Topics: []cluster.Topic{
-			{Name: "orders", Partitions: 6, Replicas: 3, Configs: []cluster.Setting{{Key: "min.insync.replicas", Value: "2"}, {Key: "retention.ms", Value: "604800000"}}},
+		Topics: []plan.Topic{
+			{Name: "orders", Partitions: 6, Replicas: 3, Configs: []plan.Setting{{Key: "min.insync.replicas", Value: "2"}, {Key: "retention.ms", Value: "604800000"}}},
 			{Name: "audit", Partitions: 2, Replicas: 1},
 		},
 		Listeners: []Listener{{Name: "plain", Port: 9092, Type: "internal"}},
@@ -71,7 +71,7 @@ func TestShopIsRead(t *testing.T) {
 // metadata version.
 func TestSixIsRead(t *testing.T) {
 	c := load(t, "six.yaml")
-	want := []Pool{{Name: "both", Roles: cluster.BothRoles, Storage: []string{"persistent", "ephemeral"}, IDs: []int32{10, 11, 12, 13, 14, 15}}}
+	want := []Pool{{Name: "both", Roles: plan.BothRoles, Storage: []string{"persistent", "ephemeral"}, IDs: []int32{10, 11, 12, 13, 14, 15}}}
 	if d := cmp.Diff(want, c.Pools); d != "" || c.ELR || !c.Rack {
 		t.Errorf("ELR %v, rack %v; -want +got:\n%s", c.ELR, c.Rack, d)
 	}

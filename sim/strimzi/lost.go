@@ -5,38 +5,38 @@ import (
 	"strings"
 
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // losses returns the partitions that lost acknowledged records in a run.
-func losses(r *cluster.Result) (out []cluster.PartitionLoss) {
+func losses(r *run.Result) (out []run.PartitionLoss) {
 	occurred := func(name string) bool {
-		return slices.ContainsFunc(r.Losses, func(l cluster.LossLine) bool { return l.Case == name && l.Lost > 0 })
+		return slices.ContainsFunc(r.Losses, func(l run.LossLine) bool { return l.Case == name && l.Lost > 0 })
 	}
 	for _, l := range r.LossesIn {
 		// No client reads the internal topics, so only the logs show their losses.
-		if occurred(l.Case) || slices.ContainsFunc(r.Commits, func(o cluster.Outage) bool { return o.Topic == l.Topic }) {
+		if occurred(l.Case) || slices.ContainsFunc(r.Commits, func(o run.Outage) bool { return o.Topic == l.Topic }) {
 			out = append(out, l)
 		}
 	}
 	for _, o := range r.Outages { // partitions that never got a leader again
 		if occurred("W") && o.Write.Open && emptied(r, o.Topic, o.Partition) != nil {
-			out = append(out, cluster.PartitionLoss{Topic: o.Topic, Partition: o.Partition, Case: "W"})
+			out = append(out, run.PartitionLoss{Topic: o.Topic, Partition: o.Partition, Case: "W"})
 		}
 	}
 	for _, l := range r.Losses {
-		if l.Lost > 0 && !slices.ContainsFunc(out, func(o cluster.PartitionLoss) bool { return o.Case == l.Case }) {
-			out = append(out, cluster.PartitionLoss{Case: l.Case})
+		if l.Lost > 0 && !slices.ContainsFunc(out, func(o run.PartitionLoss) bool { return o.Case == l.Case }) {
+			out = append(out, run.PartitionLoss{Case: l.Case})
 		}
 	}
 	return out
 }
 
 // emptied returns the replicas of a partition that restarted with empty volumes.
-func emptied(r *cluster.Result, topic string, partition int32) (names []string) {
-	for _, outages := range [][]cluster.Outage{r.Outages, r.Commits} {
-		i := slices.IndexFunc(outages, func(o cluster.Outage) bool { return o.Topic == topic && o.Partition == partition && o.State != nil })
+func emptied(r *run.Result, topic string, partition int32) (names []string) {
+	for _, outages := range [][]run.Outage{r.Outages, r.Commits} {
+		i := slices.IndexFunc(outages, func(o run.Outage) bool { return o.Topic == topic && o.Partition == partition && o.State != nil })
 		if i >= 0 {
 			for _, id := range outages[i].State.Replicas {
 				if slices.Contains(r.Emptied, plan.NodeName(id)) {
@@ -49,7 +49,7 @@ func emptied(r *cluster.Result, topic string, partition int32) (names []string) 
 }
 
 // whyLost names the cause of each loss, with the topics that it hit.
-func whyLost(r *cluster.Result, all []cluster.PartitionLoss) string {
+func whyLost(r *run.Result, all []run.PartitionLoss) string {
 	if r.Forgot != "" {
 		return "the cluster lost the metadata of its topics: the ephemeral volumes of " + list(r.Emptied) + " were empty after their pods were replaced, including those of a majority of the controllers"
 	}
@@ -81,7 +81,7 @@ func whyLost(r *cluster.Result, all []cluster.PartitionLoss) string {
 }
 
 // causeOf explains one loss. NODES stands for the replicas whose volumes were emptied.
-func causeOf(p *cluster.Plan, l cluster.PartitionLoss) string {
+func causeOf(p *plan.Plan, l run.PartitionLoss) string {
 	const (
 		wiped    = "the ephemeral volumes of NODES were empty after their pods were replaced"
 		unsynced = "Kafka does not sync each record, except with log.flush.interval.messages=1"
@@ -128,7 +128,7 @@ func causeOf(p *cluster.Plan, l cluster.PartitionLoss) string {
 
 // zooKeeperEmptied returns the ZooKeeper servers of a run that have lost their volumes together. In a rolling update each
 // one copies its data from the others, if there are any.
-func zooKeeperEmptied(q Question, r *cluster.Result) []string {
+func zooKeeperEmptied(q Question, r *run.Result) []string {
 	servers := xslices.Map(r.Plan.Voters(), plan.NodeName)
 	if !r.Plan.UsesZooKeeper() || len(servers) > 1 && (q.turns > 0 || q.change != nil) {
 		return nil

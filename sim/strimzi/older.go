@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // older holds the node settings of a Kafka resource without node pools: brokers in
@@ -32,11 +32,11 @@ func (l *loader) migrate() bool {
 		}
 		return true
 	}
-	if !l.hasRole(cluster.ControllerOnly) {
+	if !l.hasRole(plan.ControllerOnly) {
 		fields := o.zookeeper.open([]string{"replicas", "storage"})
 		replicas, _ := find(fields, "replicas")
 		storage, _ := find(fields, "storage")
-		if !l.addOlder(olderControllers, cluster.ControllerOnly, o.zookeeper.key, replicas, storage) {
+		if !l.addOlder(olderControllers, plan.ControllerOnly, o.zookeeper.key, replicas, storage) {
 			return false
 		}
 		l.cluster.zooKeeper = true
@@ -49,31 +49,31 @@ func (l *loader) migrate() bool {
 	} else {
 		l.ignore("spec.zookeeper (simulated with KRaft)")
 	}
-	return l.hasRole(cluster.BrokerOnly) || l.addOlder(olderBrokers, cluster.BrokerOnly, l.kafka.nameAt, o.replicas, o.storage)
+	return l.hasRole(plan.BrokerOnly) || l.addOlder(olderBrokers, plan.BrokerOnly, l.kafka.nameAt, o.replicas, o.storage)
 }
 
-func (l *loader) hasRole(r cluster.Roles) bool {
-	return slices.ContainsFunc(l.pools, func(p pool) bool { return p.roles == r || p.roles == cluster.BothRoles })
+func (l *loader) hasRole(r plan.Roles) bool {
+	return slices.ContainsFunc(l.pools, func(p pool) bool { return p.roles == r || p.roles == plan.BothRoles })
 }
 
 // addOlder adds a pool for nodes that the Kafka resource itself describes.
-func (l *loader) addOlder(name string, roles cluster.Roles, at value, replicas, storage field) bool {
+func (l *loader) addOlder(name string, roles plan.Roles, at value, replicas, storage field) bool {
 	if replicas.name == "" || storage.name == "" {
 		at.fail("without KafkaNodePool resources spec.kafka and spec.zookeeper need replicas and storage")
 		return false
 	}
 	p := pool{res: resource{name: name, nameAt: at}, roles: roles}
-	if p.zookeeper = roles == cluster.ControllerOnly; p.zookeeper {
+	if p.zookeeper = roles == plan.ControllerOnly; p.zookeeper {
 		p.res.spec = l.older.zookeeper
 	}
 	var ok bool
-	if p.replicas, ok = replicas.number(1, cluster.MaxBrokers); !ok {
+	if p.replicas, ok = replicas.number(1, plan.MaxBrokers); !ok {
 		return false
 	}
 	if p.volumes = l.readStorage(storage.value); p.volumes == nil {
 		return false
 	}
-	if roles == cluster.BrokerOnly { // the broker ids of such a cluster start at 0
+	if roles == plan.BrokerOnly { // the broker ids of such a cluster start at 0
 		for id := range int32(p.replicas) {
 			p.has = append(p.has, id)
 		}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // zoneNames returns the names of the zones a, b, c ...: first those of the files, sorted, then "" up to the given number.
@@ -45,7 +45,7 @@ func (c *Cluster) place(running, members []Member, names []string) {
 	slices.SortStableFunc(order, func(a, b *Member) int { return len(c.allowed(a.Pool, names)) - len(c.allowed(b.Pool, names)) })
 	for _, m := range order {
 		// peers counts the nodes of a zone that share a role with m. The role is given by the pools that lack it.
-		peers := func(z int, lacking cluster.Roles) (n int) {
+		peers := func(z int, lacking plan.Roles) (n int) {
 			for _, o := range placed {
 				if o.Zone == zoneName(z) && o.Pool.Roles != lacking && m.Pool.Roles != lacking {
 					n++
@@ -54,7 +54,7 @@ func (c *Cluster) place(running, members []Member, names []string) {
 			return n
 		}
 		m.Zone = zoneName(slices.MinFunc(c.allowed(m.Pool, names), func(a, b int) int {
-			return cmp.Or(peers(a, cluster.BrokerOnly)-peers(b, cluster.BrokerOnly), peers(a, cluster.ControllerOnly)-peers(b, cluster.ControllerOnly))
+			return cmp.Or(peers(a, plan.BrokerOnly)-peers(b, plan.BrokerOnly), peers(a, plan.ControllerOnly)-peers(b, plan.ControllerOnly))
 		}))
 		placed = append(placed, *m)
 	}

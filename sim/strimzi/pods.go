@@ -7,7 +7,7 @@ import (
 
 	"trial/clock"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // pods is what the files say about the pods of a pool, beyond Pool.
@@ -117,8 +117,8 @@ func (l *loader) podLabels(p *pool, pod value) map[string]string {
 	for pair := range slices.Chunk([]string{
 		clusterLabel, name, "strimzi.io/kind", "Kafka", "strimzi.io/name", name + "-" + component, "strimzi.io/component-type", component,
 		"strimzi.io/pool-name", p.res.name, "strimzi.io/controller", "strimzipodset", "strimzi.io/controller-name", name + "-" + p.res.name,
-		"strimzi.io/broker-role", strconv.FormatBool(p.roles != cluster.ControllerOnly),
-		"strimzi.io/controller-role", strconv.FormatBool(p.roles != cluster.BrokerOnly),
+		"strimzi.io/broker-role", strconv.FormatBool(p.roles != plan.ControllerOnly),
+		"strimzi.io/controller-role", strconv.FormatBool(p.roles != plan.BrokerOnly),
 		"app.kubernetes.io/name", component, "app.kubernetes.io/instance", name, "app.kubernetes.io/part-of", "strimzi-" + name,
 		"app.kubernetes.io/managed-by", "strimzi-cluster-operator",
 	}, 2) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"trial/internal/kubeyaml"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // readPool reads a KafkaNodePool.
@@ -21,7 +21,7 @@ func (l *loader) readPool(res resource) {
 	for _, f := range list {
 		switch f.name {
 		case "replicas":
-			p.replicas, _ = f.number(0, cluster.MaxBrokers)
+			p.replicas, _ = f.number(0, plan.MaxBrokers)
 		case "roles":
 			p.roles = readRoles(f)
 		case "storage":
@@ -39,7 +39,7 @@ func (l *loader) readPool(res resource) {
 	l.pools = append(l.pools, p)
 }
 
-func readRoles(f field) cluster.Roles {
+func readRoles(f field) plan.Roles {
 	var got []string
 	for _, v := range f.list() {
 		if s, ok := v.oneOf("controller", "broker"); ok {
@@ -48,16 +48,16 @@ func readRoles(f field) cluster.Roles {
 	}
 	switch {
 	case slices.Contains(got, "controller") && slices.Contains(got, "broker"):
-		return cluster.BothRoles
+		return plan.BothRoles
 	case slices.Contains(got, "controller"):
-		return cluster.ControllerOnly
+		return plan.ControllerOnly
 	case slices.Contains(got, "broker"):
-		return cluster.BrokerOnly
+		return plan.BrokerOnly
 	}
 	if len(f.node.Content) == 0 {
 		f.fail("spec.roles is empty; name controller, broker or both")
 	}
-	return cluster.DefaultRoles
+	return plan.DefaultRoles
 }
 
 // volume is one volume of a node.
@@ -92,8 +92,8 @@ func (l *loader) readStorage(v value) []volume {
 			v.fail("%s is jbod and has no volumes", v.path)
 			return nil
 		}
-		if n := len(list.node.Content); n > cluster.MaxVolumes {
-			list.fail("%s names %d volumes; at most %d can be simulated", list.path, n, cluster.MaxVolumes)
+		if n := len(list.node.Content); n > plan.MaxVolumes {
+			list.fail("%s names %d volumes; at most %d can be simulated", list.path, n, plan.MaxVolumes)
 			return nil
 		}
 		for _, e := range list.list() {
@@ -125,9 +125,9 @@ func (l *loader) readStorage(v value) []volume {
 // readVolume reads one volume and adds it to the list.
 func (l *loader) readVolume(list []volume, v value, kind string, numbered bool) []volume {
 	used := []string{"type", "id", "kraftMetadata"}
-	vol, size := volume{at: v, storage: cluster.Ephemeral}, v.at("sizeLimit")
+	vol, size := volume{at: v, storage: plan.Ephemeral}, v.at("sizeLimit")
 	if kind == "persistent-claim" {
-		vol.storage, size = cluster.Persistent, v.at("size")
+		vol.storage, size = plan.Persistent, v.at("size")
 		used = append(used, "size")
 	}
 	if vol.size = kubeyaml.Quantity(size.scalar()); vol.size == 0 && size.node != nil {

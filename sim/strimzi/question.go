@@ -9,7 +9,8 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // Question is one scenario to test: an event that may block the cluster or lose data.
@@ -37,8 +38,8 @@ type Question struct {
 }
 
 // RunOptions returns the options that a run of this question needs.
-func (q Question) RunOptions(p *cluster.Plan) cluster.RunOptions {
-	o := cluster.RunOptions{Availability: true, OutagesOfWorkload: true, Commits: committers(p)}
+func (q Question) RunOptions(p *plan.Plan) run.RunOptions {
+	o := run.RunOptions{Availability: true, OutagesOfWorkload: true, Commits: committers(p)}
 	if q.when != nil { // the faults before the last one only prepare it
 		o.OutagesFrom = p.Faults[len(p.Faults)-1].At
 	}
@@ -76,7 +77,7 @@ func (c *Cluster) Questions(zones int) []Question {
 	}
 	members := c.Members(zones)
 	for _, m := range slices.Backward(members) { // the server with the highest id usually wins the first election
-		if c.onZooKeeper() && m.Pool.Roles == cluster.ControllerOnly {
+		if c.onZooKeeper() && m.Pool.Roles == plan.ControllerOnly {
 			qs = append(qs, Question{Key: "node-loss-zookeeper", Name: "node loss, a ZooKeeper server", happens: fixed(fmt.Sprint("lose n", m.ID)), machines: true})
 			break
 		}
@@ -125,8 +126,8 @@ func (c *Cluster) Failover() clock.Duration {
 func (c *Cluster) away() clock.Duration { return c.Failover() + awayLonger }
 
 // Plan returns the plan that simulates a scenario with the given seed.
-func (c *Cluster) Plan(q Question, seed uint64, zones int) (cluster.Plan, error) {
-	p := cluster.Plan{Seed: seed, Scenario: cluster.Mixed, Mode: cluster.Unbounded, ELR: c.ELR, Settings: slices.Clone(c.Settings)}
+func (c *Cluster) Plan(q Question, seed uint64, zones int) (plan.Plan, error) {
+	p := plan.Plan{Seed: seed, Scenario: plan.Mixed, Mode: plan.Unbounded, ELR: c.ELR, Settings: slices.Clone(c.Settings)}
 	if c.engine == nil && c.metadata == (version{4, 4}) {
 		p.Kafka = "4.4"
 	}
@@ -170,12 +171,12 @@ func (c *Cluster) Plan(q Question, seed uint64, zones int) (cluster.Plan, error)
 }
 
 // finish adds what depends on the final topics of a plan.
-func (c *Cluster) finish(p cluster.Plan) (cluster.Plan, error) {
+func (c *Cluster) finish(p plan.Plan) (plan.Plan, error) {
 	for i := range p.Topics {
 		t := &p.Topics[i]
-		t.Configs = slices.DeleteFunc(slices.Clone(t.Configs), func(s cluster.Setting) bool { return tiered(s.Key) })
+		t.Configs = slices.DeleteFunc(slices.Clone(t.Configs), func(s plan.Setting) bool { return tiered(s.Key) })
 	}
-	p.Updates = slices.DeleteFunc(p.Updates, func(u cluster.Update) bool { return tiered(u.Key) })
+	p.Updates = slices.DeleteFunc(p.Updates, func(u plan.Update) bool { return tiered(u.Key) })
 	c.coordinate(&p)
 	return p, p.Validate()
 }
@@ -189,19 +190,19 @@ func tiered(key string) bool {
 }
 
 // replicated returns the topics that have followers.
-func replicated(topics []cluster.Topic) []cluster.Topic {
-	return slices.DeleteFunc(slices.Clone(topics), func(t cluster.Topic) bool { return t.Replicas < 2 })
+func replicated(topics []plan.Topic) []plan.Topic {
+	return slices.DeleteFunc(slices.Clone(topics), func(t plan.Topic) bool { return t.Replicas < 2 })
 }
 
 func (c *Cluster) replicated() bool { return len(replicated(c.topics())) > 0 }
 
 // node converts a member for a plan.
-func (c *Cluster) node(m *Member) cluster.Node {
-	n := cluster.Node{ID: m.ID, Roles: m.Pool.Roles, Zone: m.Zone, Volumes: int32(len(m.Pool.Storage)), Grace: c.podsOf(m.Pool).grace}
-	if c.Rack && m.Pool.Roles != cluster.ControllerOnly {
+func (c *Cluster) node(m *Member) plan.Node {
+	n := plan.Node{ID: m.ID, Roles: m.Pool.Roles, Zone: m.Zone, Volumes: int32(len(m.Pool.Storage)), Grace: c.podsOf(m.Pool).grace}
+	if c.Rack && m.Pool.Roles != plan.ControllerOnly {
 		n.Rack, n.Zone = m.Zone, ""
 	}
-	if slices.Contains(m.Pool.Storage, cluster.Ephemeral) {
+	if slices.Contains(m.Pool.Storage, plan.Ephemeral) {
 		n.Storage = slices.Compact(slices.Clone(m.Pool.Storage))
 		if len(n.Storage) > 1 {
 			n.Storage = slices.Clone(m.Pool.Storage)
@@ -215,9 +216,9 @@ func (c *Cluster) node(m *Member) cluster.Node {
 const MaxPartitions = 60
 
 // topics returns the topics of the files, or one topic with Kafka's defaults.
-func (c *Cluster) topics() []cluster.Topic {
+func (c *Cluster) topics() []plan.Topic {
 	if len(c.Topics) == 0 {
-		return []cluster.Topic{{Name: "test", Partitions: int32(c.whole("num.partitions", 3)), Replicas: int32(c.whole("default.replication.factor", 1))}}
+		return []plan.Topic{{Name: "test", Partitions: int32(c.whole("num.partitions", 3)), Replicas: int32(c.whole("default.replication.factor", 1))}}
 	}
 	out := slices.Clone(c.Topics)
 	for share := max(1, c.mostPartitions()/int32(len(out))); ; share-- {
@@ -244,10 +245,10 @@ func (c *Cluster) Shortened() string {
 }
 
 // climate chooses the timing profile of links and disks, as in a data centre.
-func (c *Cluster) climate(p *cluster.Plan, s *engine.Stream) {
+func (c *Cluster) climate(p *plan.Plan, s *engine.Stream) {
 	us := func(lo, hi int64) clock.Duration { return clock.Duration(s.Between(lo, hi)) * clock.Microsecond }
-	p.Net = cluster.Net{Latency: us(100, 1000), Jitter: us(0, 500), BytesPerMs: 100_000, TCPTimeout: 15 * clock.Second}
-	p.Disk = cluster.Disk{Latency: us(10, 100), Jitter: us(0, 100), Sync: us(500, 5000), BytesPerMs: 200_000}
+	p.Net = plan.Net{Latency: us(100, 1000), Jitter: us(0, 500), BytesPerMs: 100_000, TCPTimeout: 15 * clock.Second}
+	p.Disk = plan.Disk{Latency: us(10, 100), Jitter: us(0, 100), Sync: us(500, 5000), BytesPerMs: 200_000}
 }
 
 // keysEach is the number of keys per partition. It is large enough for every partition
@@ -262,13 +263,13 @@ const (
 )
 
 // clients adds two producers with acks=all and a consumer, for all topics.
-func (c *Cluster) clients(p *cluster.Plan) {
+func (c *Cluster) clients(p *plan.Plan) {
 	total := 0
 	for i := range p.Topics {
 		total += int(p.Topics[i].Partitions)
 	}
-	add := func(name string, role workload.Role) *cluster.Client {
-		p.Clients = append(p.Clients, cluster.Client{Name: name, Config: workload.Default(role)})
+	add := func(name string, role workload.Role) *plan.Client {
+		p.Clients = append(p.Clients, plan.Client{Name: name, Config: workload.Default(role)})
 		k := &p.Clients[len(p.Clients)-1]
 		k.Topics, k.Partitions = len(p.Topics), int(p.Topics[0].Partitions)
 		k.RequestMs, k.DeliveryMs = int(clientRequest.Ms()), int(clientDelivery.Ms())
@@ -283,7 +284,7 @@ func (c *Cluster) clients(p *cluster.Plan) {
 		if c.engine != nil {
 			k.Rate = (total + engineTurnSeconds - 1) / engineTurnSeconds
 		}
-		if slices.ContainsFunc(p.Topics, func(t cluster.Topic) bool { return p.Compacts(&t) }) {
+		if slices.ContainsFunc(p.Topics, func(t plan.Topic) bool { return p.Compacts(&t) }) {
 			k.Spread, k.Keys = workload.SpreadKeys, keysEach*total // brokers reject records without a key in compacted topics
 		}
 	}

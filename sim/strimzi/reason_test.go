@@ -5,7 +5,8 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 func TestInternalTopicsShowInTheVerdict(t *testing.T) {
@@ -49,41 +50,41 @@ func TestUncleanElectionsInInternalTopics(t *testing.T) {
 }
 
 func TestLostCommitsAreALoss(t *testing.T) {
-	r := cluster.Result{Verdict: cluster.Pass, Commits: []cluster.Outage{{Topic: "__consumer_offsets"}}, LossesIn: []cluster.PartitionLoss{{Topic: "__consumer_offsets", Case: "E"}}}
-	if a := new(Cluster).Judge(Question{}, []cluster.Result{r}); a.Word != Loses {
+	r := run.Result{Verdict: run.Pass, Commits: []run.Outage{{Topic: "__consumer_offsets"}}, LossesIn: []run.PartitionLoss{{Topic: "__consumer_offsets", Case: "E"}}}
+	if a := new(Cluster).Judge(Question{}, []run.Result{r}); a.Word != Loses {
 		t.Errorf("%s (%s)", a.Word, a.Reason)
 	}
 }
 
 // The loss cases of the checkers say what is allowed. The reason must name what has happened.
 func TestReasonsOfLossesComeFromTheRun(t *testing.T) {
-	p := cluster.Plan{Topics: []cluster.Topic{{Name: "one", Replicas: 1}, {Name: "three", Replicas: 3}}}
+	p := plan.Plan{Topics: []plan.Topic{{Name: "one", Replicas: 1}, {Name: "three", Replicas: 3}}}
 	for _, x := range []struct {
-		loss      cluster.PartitionLoss
+		loss      run.PartitionLoss
 		want, not string
 	}{
-		{cluster.PartitionLoss{Topic: "one", Case: "C3", Copies: 1}, "the topic has one replica", "min.insync.replicas"},
-		{cluster.PartitionLoss{Topic: "one", Case: "D"}, "the topic has one replica", "unclean"},
-		{cluster.PartitionLoss{Topic: "three", Case: "C2", Copies: 1}, "min.insync.replicas=1", "has one replica"},
-		{cluster.PartitionLoss{Topic: "three", Case: "C3", Copies: 3}, "(lost: three)", "min.insync.replicas"},
-		{cluster.PartitionLoss{Topic: "__consumer_offsets", Case: "C2", Copies: 1}, "(lost: the committed offsets in", "has one replica"},
-		{cluster.PartitionLoss{Topic: "three", Case: "W", Copies: 3}, "ephemeral volumes of n2", "one replica"},
+		{run.PartitionLoss{Topic: "one", Case: "C3", Copies: 1}, "the topic has one replica", "min.insync.replicas"},
+		{run.PartitionLoss{Topic: "one", Case: "D"}, "the topic has one replica", "unclean"},
+		{run.PartitionLoss{Topic: "three", Case: "C2", Copies: 1}, "min.insync.replicas=1", "has one replica"},
+		{run.PartitionLoss{Topic: "three", Case: "C3", Copies: 3}, "(lost: three)", "min.insync.replicas"},
+		{run.PartitionLoss{Topic: "__consumer_offsets", Case: "C2", Copies: 1}, "(lost: the committed offsets in", "has one replica"},
+		{run.PartitionLoss{Topic: "three", Case: "W", Copies: 3}, "ephemeral volumes of n2", "one replica"},
 	} {
-		r := cluster.Result{Plan: p, Verdict: cluster.Pass, Lost: 5, Emptied: []string{"n2"}, Losses: []cluster.LossLine{{Case: x.loss.Case, Lost: 5}}, LossesIn: []cluster.PartitionLoss{x.loss}}
-		if a := new(Cluster).Judge(Question{}, []cluster.Result{r}); !strings.Contains(a.Reason, x.want) || strings.Contains(a.Reason, x.not) {
+		r := run.Result{Plan: p, Verdict: run.Pass, Lost: 5, Emptied: []string{"n2"}, Losses: []run.LossLine{{Case: x.loss.Case, Lost: 5}}, LossesIn: []run.PartitionLoss{x.loss}}
+		if a := new(Cluster).Judge(Question{}, []run.Result{r}); !strings.Contains(a.Reason, x.want) || strings.Contains(a.Reason, x.not) {
 			t.Errorf("%+v: %s", x.loss, a.Reason)
 		}
 	}
 }
 
 func TestMissingRacksAreBlamedOnlyIfRacksWouldHelp(t *testing.T) {
-	state := &cluster.Availability{Replicas: []int32{1, 2, 3}, Running: []int32{2}, Voters: 1, VotersRunning: 1}
+	state := &run.Availability{Replicas: []int32{1, 2, 3}, Running: []int32{2}, Voters: 1, VotersRunning: 1}
 	for zones, blamed := range map[string]bool{"aba": false, "abac": true} { // unordered: separate cases
-		r := cluster.Result{Plan: cluster.Plan{Brokers: int32(len(zones)), Settings: []cluster.Setting{{Key: "min.insync.replicas", Value: "2"}}}}
+		r := run.Result{Plan: plan.Plan{Brokers: int32(len(zones)), Settings: []plan.Setting{{Key: "min.insync.replicas", Value: "2"}}}}
 		for i, z := range zones {
-			r.Plan.Nodes = append(r.Plan.Nodes, cluster.Node{ID: int32(i + 1), Zone: string(z)})
+			r.Plan.Nodes = append(r.Plan.Nodes, plan.Node{ID: int32(i + 1), Zone: string(z)})
 		}
-		if why := new(Cluster).whyBlocked(Question{zones: 3}, &r, &cluster.Outage{Topic: "t", State: state}); strings.Contains(why, "rack") != blamed {
+		if why := new(Cluster).whyBlocked(Question{zones: 3}, &r, &run.Outage{Topic: "t", State: state}); strings.Contains(why, "rack") != blamed {
 			t.Errorf("zones %s: %s", zones, why)
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
@@ -17,8 +16,8 @@ type Composition struct {
 	Name, Version string
 	ZooKeeper     bool // the services with only the role controller are ZooKeeper servers
 	Services      []Service
-	Topics        []cluster.Topic // 0 partitions or replicas: the default of the brokers
-	Unread        []string        // parts of the file that may change a verdict
+	Topics        []plan.Topic // 0 partitions or replicas: the default of the brokers
+	Unread        []string     // parts of the file that may change a verdict
 	Notes         []string
 }
 
@@ -26,7 +25,7 @@ type Composition struct {
 type Service struct {
 	Name     string
 	Replicas int
-	Roles    cluster.Roles
+	Roles    plan.Roles
 	Storage  []string          // as in Pool
 	Configs  map[string]string // as in a server.properties
 	Grace    clock.Duration    // for a shutdown
@@ -54,8 +53,8 @@ func (x *Composition) Cluster() (*Cluster, error) {
 		c.assumed = append(c.assumed, assumption{&unreadParts, field})
 	}
 	for _, s := range x.Services {
-		if s.Replicas > cluster.MaxBrokers-c.nodes() || len(s.Storage) > cluster.MaxVolumes {
-			return nil, fmt.Errorf("service %s: at most %d nodes with %d volumes each can be simulated", s.Name, cluster.MaxBrokers, cluster.MaxVolumes)
+		if s.Replicas > plan.MaxBrokers-c.nodes() || len(s.Storage) > plan.MaxVolumes {
+			return nil, fmt.Errorf("service %s: at most %d nodes with %d volumes each can be simulated", s.Name, plan.MaxBrokers, plan.MaxVolumes)
 		}
 		c.addService(s)
 		c.addConfigs(s, x.Services)
@@ -67,7 +66,7 @@ func (x *Composition) Cluster() (*Cluster, error) {
 		return nil, fmt.Errorf("no service is a ZooKeeper server or has the role controller")
 	case len(c.zones) > MaxZones:
 		return nil, fmt.Errorf("the services name %d racks; at most %d can be simulated", len(c.zones), MaxZones)
-	case c.Rack && slices.ContainsFunc(x.Services, func(s Service) bool { return s.Roles != cluster.ControllerOnly && s.Configs["broker.rack"] == "" }):
+	case c.Rack && slices.ContainsFunc(x.Services, func(s Service) bool { return s.Roles != plan.ControllerOnly && s.Configs["broker.rack"] == "" }):
 		return nil, fmt.Errorf("only some brokers have broker.rack; set it for all of them or for none")
 	}
 	for _, t := range x.Topics {
@@ -114,12 +113,12 @@ func (c *Cluster) addConfigs(s Service, all []Service) {
 		case configs.Setting(key) != nil && !providerReference.MatchString(value):
 			c.Set(key, value)
 		default:
-			c.Moot = append(c.Moot, cluster.Setting{Key: key, Value: value})
+			c.Moot = append(c.Moot, plan.Setting{Key: key, Value: value})
 			assume(&otherConfigs)
 		}
 		if slices.ContainsFunc(all, func(o Service) bool {
 			other, set := o.Configs[key]
-			return other != value && (set || o.Roles != cluster.ControllerOnly)
+			return other != value && (set || o.Roles != plan.ControllerOnly)
 		}) {
 			c.assumed = append(c.assumed, assumption{&equalConfigs, key + " of " + s.Name})
 		}

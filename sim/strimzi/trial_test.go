@@ -4,7 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // ask simulates one question with a few seeds.
@@ -14,17 +15,17 @@ func ask(t *testing.T, c *Cluster, key string, seeds ...uint64) Answer {
 		if q.Key != key {
 			continue
 		}
-		var runs []cluster.Result
+		var runs []run.Result
 		for _, seed := range seeds {
 			p, err := c.Plan(q, seed, 3)
 			if err != nil {
 				t.Fatal(err)
 			}
-			again, err := cluster.ParsePlan(p.String())
+			again, err := plan.ParsePlan(p.String())
 			if err != nil || again.String() != p.String() {
 				t.Fatalf("the plan does not read back: %v\n%s", err, p)
 			}
-			runs = append(runs, cluster.Run(again, q.RunOptions(&again)))
+			runs = append(runs, run.Run(again, q.RunOptions(&again)))
 		}
 		return c.Judge(q, runs)
 	}
@@ -53,14 +54,14 @@ func TestAKilledProcessKeepsItsEphemeralVolumes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r := cluster.Run(p, cluster.RunOptions{}); r.Failed() || r.Lost > 0 || r.Emptied != nil {
+	if r := run.Run(p, run.RunOptions{}); r.Failed() || r.Lost > 0 || r.Emptied != nil {
 		t.Errorf("%s; lost %d, emptied %v", r.Sentence(), r.Lost, r.Emptied)
 	}
 }
 
 func TestTopicsWithManyPartitionsAreShortened(t *testing.T) {
 	c := load(t, "shop-persistent.yaml")
-	c.Topics = []cluster.Topic{{Name: "big", Partitions: 500, Replicas: 3}, {Name: "small", Partitions: 2, Replicas: 3}}
+	c.Topics = []plan.Topic{{Name: "big", Partitions: 500, Replicas: 3}, {Name: "small", Partitions: 2, Replicas: 3}}
 	if got, want := c.Shortened(), "big (30 of 500)"; got != want {
 		t.Errorf("%s, want %s", got, want)
 	}

@@ -10,7 +10,6 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
@@ -46,7 +45,7 @@ type ConfigChange struct {
 // configs.
 type TopicChange struct {
 	Name    string
-	Created *cluster.Topic // nil if the topic already exists
+	Created *plan.Topic // nil if the topic already exists
 	Deleted bool
 	From    int32 // current number of partitions
 	To      int32 // new number of partitions, 0 if it stays
@@ -106,7 +105,7 @@ func (ch *Change) compareConfigs(c, to *Cluster) {
 		if moot {
 			was, will = c.Moot, to.Moot
 		}
-		keys := xslices.Map(slices.Concat(was, will), func(s cluster.Setting) string { return s.Key })
+		keys := xslices.Map(slices.Concat(was, will), func(s plan.Setting) string { return s.Key })
 		slices.Sort(keys)
 		for _, key := range slices.Compact(keys) {
 			x := ConfigChange{Key: key, From: valueOf(was, key), To: valueOf(will, key), AtRunTime: configs.Dynamic(key) != nil, Moot: moot}
@@ -119,7 +118,7 @@ func (ch *Change) compareConfigs(c, to *Cluster) {
 }
 
 // valueOf returns the value of a config, else its default, else "".
-func valueOf(list []cluster.Setting, key string) string {
+func valueOf(list []plan.Setting, key string) string {
 	for _, s := range list {
 		if s.Key == key {
 			return s.Value
@@ -175,12 +174,12 @@ func (ch *Change) compareTopics(c, to *Cluster, refuse func(string, ...any)) {
 	}
 }
 
-func topicAt(list []cluster.Topic, name string) int {
-	return slices.IndexFunc(list, func(t cluster.Topic) bool { return t.Name == name })
+func topicAt(list []plan.Topic, name string) int {
+	return slices.IndexFunc(list, func(t plan.Topic) bool { return t.Name == name })
 }
 
 // compareTopic finds new partitions and changed configs of a topic.
-func compareTopic(was, will *cluster.Topic) TopicChange {
+func compareTopic(was, will *plan.Topic) TopicChange {
 	x := TopicChange{Name: was.Name, From: was.Partitions}
 	if will.Partitions > was.Partitions {
 		x.To = will.Partitions
@@ -246,12 +245,12 @@ func (ch *Change) Question() Question {
 }
 
 // put adds the change to a plan, from the given time on.
-func (ch *Change) put(c *Cluster, p *cluster.Plan, at clock.Instant, members []Member) {
+func (ch *Change) put(c *Cluster, p *plan.Plan, at clock.Instant, members []Member) {
 	for _, x := range ch.Configs {
 		if x.Moot {
 			continue
 		}
-		p.Updates = append(p.Updates, cluster.Update{At: at, Setting: cluster.Setting{Key: x.Key, Value: x.To}})
+		p.Updates = append(p.Updates, plan.Update{At: at, Setting: plan.Setting{Key: x.Key, Value: x.To}})
 	}
 	ch.putTopics(p, at)
 	if c.engine == nil {
@@ -266,10 +265,10 @@ const metadataAge = 5 * clock.Second
 
 // putTopics adds topic changes to the plan: created and deleted topics, new partitions and
 // configs.
-func (ch *Change) putTopics(p *cluster.Plan, at clock.Instant) {
+func (ch *Change) putTopics(p *plan.Plan, at clock.Instant) {
 	share := int32(max(1, MaxPartitions/len(p.Topics)))
 	update := func(topic, key, value string) {
-		p.Updates = append(p.Updates, cluster.Update{At: at, Topic: topic, Setting: cluster.Setting{Key: key, Value: value}})
+		p.Updates = append(p.Updates, plan.Update{At: at, Topic: topic, Setting: plan.Setting{Key: key, Value: value}})
 	}
 	for _, x := range ch.Topics {
 		if x.Created != nil {

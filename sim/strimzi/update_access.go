@@ -10,7 +10,6 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/setup"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
@@ -120,7 +119,7 @@ const userOperatorLead = 3 * clock.Second
 
 // putAccess adds the security of both clusters to a plan. The clients of the old files keep running, and
 // those that only the new files allow start at the given time.
-func (ch *Change) putAccess(c *Cluster, p *cluster.Plan, at clock.Instant) {
+func (ch *Change) putAccess(c *Cluster, p *plan.Plan, at clock.Instant) {
 	if len(ch.Access) == 0 || !c.Secured() && !ch.to.Secured() {
 		c.secure(p)
 		return

@@ -7,8 +7,8 @@ import (
 
 	"trial/clock"
 	"trial/faults"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // poolNamed returns a pool of the cluster, or nil.
@@ -30,7 +30,7 @@ func (ch *Change) compareRemoved(c, to *Cluster, zones int, refuse func(string, 
 		if will != nil {
 			leaving = removedIDs(was.IDs, len(will.IDs), to.podsOf(will).removes)
 		}
-		if len(leaving) > 0 && was.Roles != cluster.BrokerOnly {
+		if len(leaving) > 0 && was.Roles != plan.BrokerOnly {
 			refuse(fixedControllers, was.Name)
 			continue
 		}
@@ -81,7 +81,7 @@ func (ch *Change) compareAdded(c, to *Cluster, zones int, refuse func(string, ..
 				refuse("KafkaNodePool %s: the operator does not make persistent volumes smaller", will.Name)
 			}
 		}
-		if len(will.IDs) > has && will.Roles != cluster.BrokerOnly {
+		if len(will.IDs) > has && will.Roles != plan.BrokerOnly {
 			refuse(fixedControllers, will.Name)
 			continue
 		}
@@ -102,15 +102,15 @@ func (ch *Change) compareAdded(c, to *Cluster, zones int, refuse func(string, ..
 		names = append(names, "")
 	}
 	to.place(members, ch.Added, names)
-	if total := len(members) + len(ch.Added); total > cluster.MaxBrokers || len(names) > MaxZones {
-		refuse("the cluster would have %d nodes in %d zones; at most %d in %d can be simulated", total, len(names), cluster.MaxBrokers, MaxZones)
+	if total := len(members) + len(ch.Added); total > plan.MaxBrokers || len(names) > MaxZones {
+		refuse("the cluster would have %d nodes in %d zones; at most %d in %d can be simulated", total, len(names), plan.MaxBrokers, MaxZones)
 	}
 }
 
 // shrinksTo reports whether a persistent volume is smaller in the other pods.
 func (x *pods) shrinksTo(other *pods) bool {
 	return slices.ContainsFunc(x.volumes, func(was volume) bool {
-		return was.storage == cluster.Persistent &&
+		return was.storage == plan.Persistent &&
 			slices.ContainsFunc(other.volumes, func(will volume) bool { return will.id == was.id && will.size > 0 && will.size < was.size })
 	})
 }
@@ -194,7 +194,7 @@ func (ch *Change) nodeLines() (out []string) {
 }
 
 // putNodes adds the changes of nodes to a plan, and sets its duration.
-func (ch *Change) putNodes(c *Cluster, p *cluster.Plan, at clock.Instant, members []Member) {
+func (ch *Change) putNodes(c *Cluster, p *plan.Plan, at clock.Instant, members []Member) {
 	roll := faults.Fault{At: at, Action: faults.Roll, For: c.away()}
 	for _, name := range p.RollOrder() {
 		m := members[slices.Index(p.BrokerNames(), name)]
@@ -214,7 +214,7 @@ func (ch *Change) putNodes(c *Cluster, p *cluster.Plan, at clock.Instant, member
 		if volumes := c.podsOf(m.Pool).volumes; slices.ContainsFunc(volumes, func(v volume) bool { return v.deleted }) {
 			n.Storage = nil
 			for _, v := range volumes {
-				n.Storage = append(n.Storage, map[bool]string{false: v.storage, true: cluster.Ephemeral}[v.deleted])
+				n.Storage = append(n.Storage, map[bool]string{false: v.storage, true: plan.Ephemeral}[v.deleted])
 			}
 		}
 	}
@@ -234,7 +234,7 @@ func (ch *Change) putNodes(c *Cluster, p *cluster.Plan, at clock.Instant, member
 }
 
 // whyIncomplete explains a scale-down that leaves the cluster in another state than the files describe; "" if there is none.
-func (ch *Change) whyIncomplete(r *cluster.Result) string {
+func (ch *Change) whyIncomplete(r *run.Result) string {
 	if ch == nil {
 		return ""
 	}

@@ -4,10 +4,11 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
-func updateOf(t *testing.T, from, to *Cluster) (*Change, cluster.Plan) {
+func updateOf(t *testing.T, from, to *Cluster) (*Change, plan.Plan) {
 	t.Helper()
 	ch, err := from.Update(to, 3)
 	if err != nil {
@@ -76,7 +77,7 @@ func TestAScaleDownThatLeavesReplicasDoesNotSurvive(t *testing.T) {
 		from, to := files(4), files(3)
 		to.skipsCheck = x.skips
 		ch, p := updateOf(t, from, to)
-		if a := from.Judge(ch.Question(), []cluster.Result{cluster.Run(p, ch.Question().RunOptions(&p))}); a.Word != x.want || !strings.Contains(a.Reason, x.reason) {
+		if a := from.Judge(ch.Question(), []run.Result{run.Run(p, ch.Question().RunOptions(&p))}); a.Word != x.want || !strings.Contains(a.Reason, x.reason) {
 			t.Errorf("%s (%s), want %s (%s)", a.Word, a.Reason, x.want, x.reason)
 		}
 	}

@@ -9,8 +9,8 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/setup"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // The clients c1 to c3 measure the cluster, as a super user without quotas. So a verdict does not depend
@@ -36,7 +36,7 @@ func planLogin(login string) string {
 // access is what a plan has of the security of a cluster.
 type access struct {
 	rights []rights
-	users  []cluster.User
+	users  []plan.User
 	acls   []string // each with one operation
 	quotas []setup.Quota
 }
@@ -44,7 +44,7 @@ type access struct {
 // access converts the users that can connect, for these topics.
 func (c *Cluster) access(topics []string) (a access) {
 	for _, r := range c.rights(topics) {
-		u := cluster.User{Name: planLogin(r.login), Password: firstPassword, Mechanism: scramMechanism}
+		u := plan.User{Name: planLogin(r.login), Password: firstPassword, Mechanism: scramMechanism}
 		if r.login != r.name || r.name == anonymous {
 			u.Password, u.Mechanism = "", plan.TLS
 		}
@@ -79,7 +79,7 @@ func (a *access) addACL(rule setup.ACL) {
 }
 
 // lastingTopics returns the topics that exist during the whole run. The clients of users keep to these.
-func lastingTopics(p *cluster.Plan) (names []string) {
+func lastingTopics(p *plan.Plan) (names []string) {
 	for _, t := range p.Topics {
 		if t.From == 0 && t.Until == 0 {
 			names = append(names, t.Name)
@@ -89,7 +89,7 @@ func lastingTopics(p *cluster.Plan) (names []string) {
 }
 
 // secure adds the users, ACLs and quotas of the cluster to a plan, and starts the clients of the users.
-func (c *Cluster) secure(p *cluster.Plan) {
+func (c *Cluster) secure(p *plan.Plan) {
 	if !c.Secured() || c.engine != nil {
 		return
 	}
@@ -100,10 +100,10 @@ func (c *Cluster) secure(p *cluster.Plan) {
 }
 
 // put sets the users, ACLs and quotas with which a cluster starts.
-func (a *access) put(p *cluster.Plan) {
+func (a *access) put(p *plan.Plan) {
 	p.Users, p.ACLs = slices.Clone(a.users), slices.Clone(a.acls)
 	if len(p.Users) == 0 { // without a user c1 to c3 would not log in
-		p.Users = []cluster.User{{Name: anonymous, Mechanism: plan.TLS}}
+		p.Users = []plan.User{{Name: anonymous, Mechanism: plan.TLS}}
 	}
 	own := setup.Quota{User: plan.SuperUser}
 	for _, name := range quotaNames {
@@ -116,7 +116,7 @@ func (a *access) put(p *cluster.Plan) {
 }
 
 // put sets the configs of the authorizer, if there is one. Only super users with clients matter.
-func (a *Authorization) put(p *cluster.Plan, all []rights) {
+func (a *Authorization) put(p *plan.Plan, all []rights) {
 	if a == nil {
 		return
 	}
@@ -161,7 +161,7 @@ func (a *access) clients() (out []userClient) {
 }
 
 // startClients adds the actions that start at most limit clients.
-func startClients(p *cluster.Plan, at clock.Instant, clients []userClient, limit int) {
+func startClients(p *plan.Plan, at clock.Instant, clients []userClient, limit int) {
 	for _, k := range clients[:min(len(clients), limit)] {
 		a := plan.Action{At: at, Verb: "consumer"}
 		if k.group != "" {
@@ -201,13 +201,13 @@ func (r Restriction) String() string {
 		what = append(what, "was denied with "+list(r.Errors))
 	}
 	if r.Throttled > 0 {
-		what = append(what, "was throttled for "+Seconds(cluster.Span{To: clock.Instant(r.Throttled)})+" by its quota (the sum for all brokers)")
+		what = append(what, "was throttled for "+Seconds(run.Span{To: clock.Instant(r.Throttled)})+" by its quota (the sum for all brokers)")
 	}
 	return fmt.Sprintf("%s, as %s, %s", r.User, r.Client, list(what))
 }
 
 // restrictions returns the clients of users that a run has denied or throttled.
-func restrictions(r *cluster.Result) (out []Restriction) {
+func restrictions(r *run.Result) (out []Restriction) {
 	for _, a := range r.Plan.Actions {
 		for _, x := range r.Restricted {
 			if len(a.Args) != 1 || a.Args[0] != x.Client || a.Value("user", "") == "" {

@@ -5,7 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // changedShop returns the secure shop with these replacements in its file.
@@ -59,12 +60,12 @@ func TestAnUpdateChangesPermissions(t *testing.T) {
 		}
 		p, err := x.from.Plan(ch.Question(), 1, 3)
 		if err == nil {
-			p, err = cluster.ParsePlan(p.String())
+			p, err = plan.ParsePlan(p.String())
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
-		a := x.from.Judge(ch.Question(), []cluster.Result{cluster.Run(p, ch.Question().RunOptions(&p))})
+		a := x.from.Judge(ch.Question(), []run.Result{run.Run(p, ch.Question().RunOptions(&p))})
 		got := textsOf(a.Restricted)
 		if a.Word != Survives || len(without(x.restricted, got)) > 0 || slices.ContainsFunc(got, func(s string) bool {
 			return strings.Contains(s, "billing") || strings.Contains(s, "checkout, as producer to invoices")

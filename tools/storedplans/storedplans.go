@@ -14,7 +14,8 @@ import (
 
 	"trial/seeds"
 	"trial/seeds/expect"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // OtherEngines are the folders with plans that do not run on Trial's engine.
@@ -93,10 +94,10 @@ func (p Plan) Parse(t testing.TB) seeds.File {
 }
 
 // Check runs the plan with cluster.Run or cluster.Verify. The test fails unless the result is as expected.
-func (p Plan) Check(t testing.TB, run func(cluster.Plan, cluster.RunOptions) cluster.Result) {
+func (p Plan) Check(t testing.TB, execute func(plan.Plan, run.RunOptions) run.Result) {
 	t.Helper()
 	f := p.Parse(t)
-	r := run(f.Plan, cluster.RunOptions{})
+	r := execute(f.Plan, run.RunOptions{})
 	err := expect.Result(&r, f.Expect, f.Loses, f.Reaches)
 	if err != nil {
 		t.Errorf("%v\nreplay: simrun replay seeds/%s", err, p.Path)

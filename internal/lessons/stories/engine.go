@@ -7,7 +7,6 @@ import (
 
 	"trial/clock"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"
@@ -69,7 +68,7 @@ func (t tree) cell(text func(world.ZNode) string) string {
 
 // readTree runs the stage up to an instant, and returns what the first ZooKeeper server has shortly before. It is empty
 // without an answer.
-func (r *Run) readTree(stage *cluster.Stage, at clock.Instant) (t tree) {
+func (r *Run) readTree(stage *run.Stage, at clock.Instant) (t tree) {
 	const lead = 200 * clock.Millisecond
 	if tools := run.ToolsOf(stage); tools != nil && stage.RunTo(at.Add(-lead)) == nil {
 		tools.ReadZooKeeper(r.Plan.Voters()[0], r.Story.znodes, func(found []world.ZNode) { t = found })
@@ -80,18 +79,18 @@ func (r *Run) readTree(stage *cluster.Stage, at clock.Instant) (t tree) {
 
 // leaders returns the leader of each partition of a topic.
 func (p phase) leaders(topic string) []string {
-	return xslices.Map(p.partitions(topic), func(s cluster.PartitionState) string { return s.Leader + when(s.Leader == "", "-") })
+	return xslices.Map(p.partitions(topic), func(s run.PartitionState) string { return s.Leader + when(s.Leader == "", "-") })
 }
 
 // inSync returns the number of partitions of a topic that have a broker in their ISR.
 func (p phase) inSync(topic, broker string) int {
-	return xslices.Count(p.partitions(topic), func(s cluster.PartitionState) bool { return slices.Contains(s.ISR, broker) })
+	return xslices.Count(p.partitions(topic), func(s run.PartitionState) bool { return slices.Contains(s.ISR, broker) })
 }
 
 // ackedIn returns the records of a producer that were acknowledged after a caption and before the next one.
 func (r *Run) ackedIn(producer string, caption int) int {
 	const onTheirWay = 100 * clock.Millisecond // responses from before the caption
-	return xslices.Count(r.acknowledged(producer), func(s *cluster.Sent) bool {
+	return xslices.Count(r.acknowledged(producer), func(s *run.Sent) bool {
 		return s.At > r.before(caption).at.Add(onTheirWay) && s.At <= r.before(caption+1).at.Add(onTheirWay)
 	})
 }

@@ -6,7 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/internal/lessons/play"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // Menu returns what a session can show: a running cluster, and the stories.
@@ -35,8 +35,8 @@ func Entries() []play.Entry {
 }
 
 // keepSending removes the number of records from an action that starts a slow producer.
-func keepSending(a *cluster.Action) {
+func keepSending(a *plan.Action) {
 	if rate, err := strconv.Atoi(a.Value("rate", "")); a.Verb == "producer" && err == nil && rate <= 20 {
-		a.With = slices.DeleteFunc(slices.Clone(a.With), func(s cluster.Setting) bool { return s.Key == "records" })
+		a.With = slices.DeleteFunc(slices.Clone(a.With), func(s plan.Setting) bool { return s.Key == "records" })
 	}
 }

@@ -10,13 +10,14 @@ import (
 	"trial/clock"
 	"trial/internal/report/recording"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // Run is a finished run of a story.
 type Run struct {
 	Story     *Story
-	Plan      cluster.Plan
+	Plan      plan.Plan
 	Recording *recording.Recording
 	Answer    Answer
 
@@ -26,7 +27,7 @@ type Run struct {
 	history   []history.Event
 	facts     []recording.Fact
 	calls     []recording.Request // see clientAPIs
-	useless   []cluster.Acted     // actions without an effect
+	useless   []run.Acted         // actions without an effect
 	printed   []string            // the records that old consumers have printed
 }
 
@@ -34,7 +35,7 @@ type Run struct {
 type phase struct {
 	at         clock.Instant
 	members    []member
-	topics     []cluster.TopicState
+	topics     []run.TopicState
 	controller string
 	tree       tree // see Story.znodes
 }
@@ -43,32 +44,32 @@ type phase struct {
 type member struct {
 	name, group string
 	owns        []string
-	worked      []cluster.Record // the records that it has processed so far
-	working     int              // records that it has received and not processed
-	positions   []cluster.PartitionOffset
-	skipped     []string // see cluster.GroupConsumer.Skipped
+	worked      []run.Record // the records that it has processed so far
+	working     int          // records that it has received and not processed
+	positions   []run.PartitionOffset
+	skipped     []string // see run.GroupConsumer.Skipped
 	err         error
 	up          bool
-	received    []cluster.ShareRecord // of a share consumer
-	shares      bool                  // it is a member of a share group
+	received    []run.ShareRecord // of a share consumer
+	shares      bool              // it is a member of a share group
 }
 
 // producer is a producer with its records.
 type producer struct {
 	name string
-	sent []cluster.Sent
+	sent []run.Sent
 }
 
 // Run runs a plan of the story and answers its question.
-func (s *Story) Run(p cluster.Plan) *Run {
+func (s *Story) Run(p plan.Plan) *Run {
 	r := &Run{Story: s, Plan: p, Recording: &recording.Recording{Plan: p}}
 	o := r.Recording.Options()
-	o.OnAction = func(a cluster.Acted) {
+	o.OnAction = func(a run.Acted) {
 		if a.Err != nil && a.At <= clock.Instant(p.For) {
 			r.useless = append(r.useless, a)
 		}
 	}
-	stage := cluster.Open(p, o)
+	stage := run.Open(p, o)
 	for _, c := range s.oldConsumers {
 		c.schedule(r, stage)
 	}
@@ -81,7 +82,7 @@ func (s *Story) Run(p cluster.Plan) *Run {
 	r.keepState(stage)
 	r.Recording.Result = stage.Finish()
 	r.Recording.Checked = r.Recording.Result
-	if v := r.Recording.Result.Verdict; v != cluster.Pass && v != cluster.Empty { // a run with acks=0 and no consumer is empty
+	if v := r.Recording.Result.Verdict; v != run.Pass && v != run.Empty { // a run with acks=0 and no consumer is empty
 		r.Answer.surprise("The run did not end as it should: " + r.Recording.Result.Sentence())
 	}
 	if whole {
@@ -95,7 +96,7 @@ func (s *Story) Run(p cluster.Plan) *Run {
 }
 
 // keepState copies what the rest of the run would change.
-func (r *Run) keepState(stage *cluster.Stage) {
+func (r *Run) keepState(stage *run.Stage) {
 	r.history, r.facts, r.calls = r.Recording.History, r.Recording.Facts, r.Recording.Requests(0, forever, clientAPIs...)
 	for _, p := range stage.Producers() {
 		own := producer{name: p.Name()}
@@ -109,7 +110,7 @@ func (r *Run) keepState(stage *cluster.Stage) {
 // Captions returns what happened in the run, with its settings.
 func (r *Run) Captions() []Caption { return r.Story.captions(r.Plan, r) }
 
-func phaseOf(stage *cluster.Stage, t tree) phase {
+func phaseOf(stage *run.Stage, t tree) phase {
 	p := phase{at: stage.Now(), topics: stage.Topics(), tree: t}
 	p.controller, _ = stage.Controller()
 	for _, g := range stage.Members() {
@@ -167,8 +168,8 @@ func (p phase) group(consumer string) []member {
 }
 
 // partitions returns the partitions of a topic.
-func (p phase) partitions(topic string) []cluster.PartitionState {
-	if i := slices.IndexFunc(p.topics, func(t cluster.TopicState) bool { return t.Name == topic }); i >= 0 {
+func (p phase) partitions(topic string) []run.PartitionState {
+	if i := slices.IndexFunc(p.topics, func(t run.TopicState) bool { return t.Name == topic }); i >= 0 {
 		return p.topics[i].Partitions
 	}
 	return nil

@@ -10,17 +10,17 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/control/configs"
 	"trial/internal/spell"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scenario"
 )
 
 // PlanWith returns the plan of the story with another seed and other settings, by Kafka's names. A setting of producers
 // or consumers counts for all of them, and so does one of topics or groups. It refuses settings with which the story would
 // be another one.
-func (s *Story) PlanWith(seed uint64, set []cluster.Setting) (cluster.Plan, error) {
+func (s *Story) PlanWith(seed uint64, set []plan.Setting) (plan.Plan, error) {
 	p := s.Plan()
 	p.Seed = seed
-	var others []cluster.Setting
+	var others []plan.Setting
 	for _, kv := range set {
 		if kv.Key == plan.ZooKeeperSession && s.Engine != "" {
 			kv.Key = plan.BrokerSession
@@ -48,20 +48,20 @@ func (s *Story) PlanWith(seed uint64, set []cluster.Setting) (cluster.Plan, erro
 			return p, fmt.Errorf("%s has no effect: the story has no %s with this setting", kv.Key, cmp.Or(when(groups, "share group"), "client"))
 		}
 	}
-	if err := short(cluster.Override(&p, cluster.Options{Set: others}), p.Actions); err != nil {
+	if err := short(scenario.Override(&p, scenario.Options{Set: others}), p.Actions); err != nil {
 		return p, err
 	}
 	return p, checkSize(&p)
 }
 
-func configuresGroup(a *cluster.Action) bool { return a.Verb == "config" && a.Args[0] == "group" }
+func configuresGroup(a *plan.Action) bool { return a.Verb == "config" && a.Args[0] == "group" }
 
 // PerClient reports whether each client adds its name to the value of a setting. Clients with equal values would fence
 // each other.
 func PerClient(key string) bool { return key == "group.instance.id" || key == "transactional.id" }
 
 // checkClients returns an error if a setting would change who writes to whom, or needs a part that stories lack.
-func (s *Story) checkClients(p *cluster.Plan, kv cluster.Setting) error {
+func (s *Story) checkClients(p *plan.Plan, kv plan.Setting) error {
 	key := kv.Key
 	var groups []string
 	for _, a := range p.Actions {
@@ -92,10 +92,10 @@ const (
 )
 
 // checkSize returns an error if the run of a valid plan would be too large.
-func checkSize(p *cluster.Plan) error {
+func checkSize(p *plan.Plan) error {
 	records := 0
 	for _, a := range p.Actions {
-		if l := (cluster.Load{}); a.Verb == "producer" && a.SetLoad(&l) == nil && l.Every > 0 {
+		if l := (plan.Load{}); a.Verb == "producer" && a.SetLoad(&l) == nil && l.Every > 0 {
 			n := int((p.For - clock.Duration(a.At)) / l.Every)
 			records += min(n, cmp.Or(l.Records, n))
 		}
@@ -131,7 +131,7 @@ func checkName(key string) error {
 }
 
 // short replaces the line of the plan at the beginning of an error by the name of the client.
-func short(err error, actions []cluster.Action) error {
+func short(err error, actions []plan.Action) error {
 	if err == nil {
 		return nil
 	}

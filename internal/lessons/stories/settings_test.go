@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"trial/internal/testkit/sweep"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // tried has values that change a run, for each setting of clients and for those of topics and brokers that stories touch.
@@ -36,10 +36,10 @@ var tried = strings.Fields(`
 	offsets.topic.replication.factor=1 offsets.topic.replication.factor=5 offsets.topic.num.partitions=100000 max.connections=0 num.io.threads=1
 `)
 
-func settings(text string) (set []cluster.Setting) {
+func settings(text string) (set []plan.Setting) {
 	for _, s := range strings.Split(text, "+") {
 		key, value, _ := strings.Cut(s, "=")
-		set = append(set, cluster.Setting{Key: key, Value: value})
+		set = append(set, plan.Setting{Key: key, Value: value})
 	}
 	return set
 }
@@ -140,10 +140,10 @@ func TestEveryStoryWithEverySetting(t *testing.T) {
 }
 
 // contradiction returns why an explanation cannot be right for a run, or "".
-func contradiction(r *Run, text string, set []cluster.Setting) string {
+func contradiction(r *Run, text string, set []plan.Setting) string {
 	result := &r.Recording.Result
 	switch {
-	case result.Failed() && result.Verdict != cluster.Empty:
+	case result.Failed() && result.Verdict != run.Empty:
 		return result.Sentence()
 	case aboutNothing.MatchString(text):
 		return "it explains nothing"

@@ -9,7 +9,7 @@ import (
 	"trial/internal/lessgc"
 	"trial/internal/lessons/play"
 	"trial/internal/testkit/sweep"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 func init() { lessgc.Set() }
@@ -64,7 +64,7 @@ func TestCaptionsHaveTheSettingsOfTheRun(t *testing.T) {
 		{"two-consumers", "time", "1500ms", "c1 needs 1500 ms"},
 	} {
 		s := Find(c.story)
-		p, err := s.PlanWith(1, []cluster.Setting{{Key: c.key, Value: c.value}})
+		p, err := s.PlanWith(1, []plan.Setting{{Key: c.key, Value: c.value}})
 		if text := fmt.Sprint(s.captions(p, nil)); err != nil || !strings.Contains(text, c.want) {
 			t.Errorf("%s with %s=%s: %v, captions %s; want %q", c.story, c.key, c.value, err, text, c.want)
 		}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"trial/clock"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
@@ -82,8 +81,8 @@ func (s *Story) text() string {
 const DefaultSeed = 1
 
 // Plan returns the plan of the story.
-func (s *Story) Plan() cluster.Plan {
-	p, err := cluster.ParsePlan(s.text())
+func (s *Story) Plan() plan.Plan {
+	p, err := plan.ParsePlan(s.text())
 	if err != nil {
 		panic("story " + s.Name + ": " + err.Error()) // a test parses all stories
 	}
@@ -99,7 +98,7 @@ var caption = regexp.MustCompile(`(?m)^# ([0-9.]+m?s) +(.*)$`)
 func (s *Story) Captions() []Caption { return s.captions(s.Plan(), nil) }
 
 // captions returns what happens in the story with the settings of a plan. r is its run, or nil before the run.
-func (s *Story) captions(p cluster.Plan, r *Run) (list []Caption) {
+func (s *Story) captions(p plan.Plan, r *Run) (list []Caption) {
 	for _, m := range caption.FindAllStringSubmatch(s.script, -1) {
 		at, err := clock.Parse(m[1])
 		if err != nil {

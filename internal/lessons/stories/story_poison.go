@@ -8,7 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/view"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 var poison = Story{
@@ -60,7 +60,7 @@ do 18s send shop orders key=anna value=poison
 
 // try is a delivery to a share consumer.
 type try struct {
-	cluster.ShareRecord
+	run.ShareRecord
 	consumer, result string
 }
 

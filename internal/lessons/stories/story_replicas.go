@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 var replicas = Story{
@@ -42,7 +42,7 @@ do 33s consumer reader group.id=readers topics=logs,orders auto.offset.reset=ear
 		for i, name := range []string{"logger", "shop"} {
 			t := &r.Plan.Topics[i]
 			partitions := r.before(2).partitions(t.Name)
-			alone = alone && len(partitions) > 0 && !slices.ContainsFunc(partitions, func(p cluster.PartitionState) bool { return !slices.Equal(p.ISR, []string{"n1"}) })
+			alone = alone && len(partitions) > 0 && !slices.ContainsFunc(partitions, func(p run.PartitionState) bool { return !slices.Equal(p.ISR, []string{"n1"}) })
 			least, sent, lost := r.Plan.MinISR(t.Name), len(r.sent(name)), len(r.lost(name))
 			a.row(t.Name, least, sent, r.acked(name), lost)
 			rejected, observed := r.got(name, kerr.NotEnoughReplicas), t.Name+": "+r.lossOf(name)

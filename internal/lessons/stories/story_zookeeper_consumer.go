@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"trial/clock"
-	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"
 )
@@ -68,7 +67,7 @@ type scalaConsumer struct {
 }
 
 // schedule makes the consumer run on a stage. It prints a checksum for each record.
-func (c scalaConsumer) schedule(r *Run, stage *cluster.Stage) {
+func (c scalaConsumer) schedule(r *Run, stage *run.Stage) {
 	args := strings.Fields("kafka.tools.ConsoleConsumer --zookeeper n2:2181 --topic orders --group billing --formatter kafka.tools.ChecksumMessageFormatter")
 	for _, config := range []string{"consumer.id=" + c.name, "auto.commit.interval.ms=5000", "zookeeper.session.timeout.ms=6000", "fetch.wait.max.ms=500"} {
 		args = append(args, "--consumer-property", config)

@@ -13,7 +13,8 @@ import (
 	"trial/engine/kafka/view"
 	"trial/internal/xkerr"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // Events that only some stories expect; see Story.expects. Kafka's error codes are such events, too, by their names.
@@ -97,7 +98,7 @@ func (r *Run) producerSurprises(name string) (texts []string) {
 	if len(sent) == 0 {
 		return []string{name + " sent no record."}
 	}
-	failed := slices.DeleteFunc(slices.Clone(sent), func(s *cluster.Sent) bool {
+	failed := slices.DeleteFunc(slices.Clone(sent), func(s *run.Sent) bool {
 		return s.Err == nil || r.expects(sendTimeouts) && errors.Is(s.Err, client.ErrDeliveryTimeout)
 	})
 	if len(failed) > 0 {
@@ -105,15 +106,15 @@ func (r *Run) producerSurprises(name string) (texts []string) {
 	}
 	const long = 2 * clock.Second
 	recent := func(at clock.Instant) bool { return r.end().at.Sub(at) <= long }
-	active := slices.ContainsFunc(sent, func(s *cluster.Sent) bool { return s.Done() && recent(s.At) })
-	waits := func(s *cluster.Sent) bool { // a record has no time of its own before the client has accepted it
+	active := slices.ContainsFunc(sent, func(s *run.Sent) bool { return s.Done() && recent(s.At) })
+	waits := func(s *run.Sent) bool { // a record has no time of its own before the client has accepted it
 		at, accepted := times[s.Record]
 		return !s.Done() && (accepted && !recent(at) || !accepted && !active)
 	}
 	if n := xslices.Count(sent, waits); n > 0 {
 		texts = append(texts, fmt.Sprintf("%s of %s still had no result when the story ended.", count(n, "record"), name))
 	}
-	if n := xslices.Count(sent, func(s *cluster.Sent) bool { return len(stored[s.Record]) > 1 }); n > 0 {
+	if n := xslices.Count(sent, func(s *run.Sent) bool { return len(stored[s.Record]) > 1 }); n > 0 {
 		texts = append(texts, fmt.Sprintf("The log has %s of %s more than once.", count(n, "record"), name))
 	}
 	return texts
@@ -142,7 +143,7 @@ func (r *Run) memberSurprise(m member) string {
 
 // disturbed reports whether the story kills, pauses or closes a node, or breaks its disk.
 func (r *Run) disturbed(name string) bool {
-	return slices.ContainsFunc(r.Plan.Actions, func(a cluster.Action) bool {
+	return slices.ContainsFunc(r.Plan.Actions, func(a plan.Action) bool {
 		return slices.Contains([]string{"kill", "pause", "close", "losedisk"}, a.Verb) && (slices.Contains(a.Args, name) || slices.Contains(a.Args, name+","))
 	})
 }

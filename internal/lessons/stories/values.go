@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"trial/clock"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // placeholder is a setting in a caption: its owner, its name, its default, and its form. {c1 max.poll.records 500} is
@@ -22,7 +22,7 @@ var placeholder = regexp.MustCompile(`\{([\w-]+) ([\w.]+)(?: ([^ }]+))?(?: (s|ke
 var outcome = regexp.MustCompile(`\[(\w+):([^\]]*)\]`)
 
 // fill replaces the placeholders in a text by the settings of a plan. With a run r, the text has only what happened in it.
-func fill(text string, p *cluster.Plan, r *Run) string {
+func fill(text string, p *plan.Plan, r *Run) string {
 	text = outcome.ReplaceAllStringFunc(text, func(s string) string {
 		m := outcome.FindStringSubmatch(s)
 		return when(r == nil || r.Answer.shown[m[1]], m[2])
@@ -50,7 +50,7 @@ func fill(text string, p *cluster.Plan, r *Run) string {
 }
 
 // settingOf returns a setting of a client, a group or a topic with this name, or else of the brokers.
-func settingOf(p *cluster.Plan, owner, key, def string) string {
+func settingOf(p *plan.Plan, owner, key, def string) string {
 	for _, a := range p.Actions {
 		if a.StartsClient() && a.Args[0] == owner || configuresGroup(&a) && a.Args[1] == owner {
 			return a.Value(key, def)

@@ -9,8 +9,10 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
+	"trial/sim/cluster/world"
 )
 
 func TestFramesDoNotDependOnTheSizeOfWrites(t *testing.T) {
@@ -75,12 +77,12 @@ func (p *peer) expect(t *testing.T, want ...string) {
 
 // newPeers returns the guests app and db, which listens at db:80.
 func newPeers(t *testing.T, f Framing) (app, db *peer) {
-	p, err := cluster.Draw(1, cluster.Options{Scenario: "calm", Mode: cluster.Unbounded, Brokers: 1, NoClients: true})
+	p, err := scenario.Draw(1, scenario.Options{Scenario: "calm", Mode: plan.Unbounded, Brokers: 1, NoClients: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	app, db, p.Faults = &peer{}, &peer{}, nil
-	live, err := cluster.OpenLive(p, cluster.RunOptions{}, 0, cluster.Guest{Name: "app", Program: app}, cluster.Guest{Name: "db", Program: db})
+	live, err := run.OpenLive(p, run.RunOptions{}, 0, world.Guest{Name: "app", Program: app}, world.Guest{Name: "db", Program: db})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,14 +7,14 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/internal/report/recording"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // allowedLoss tells the story of a record whose loss the configuration allows. Of several losses it chooses the
 // one with the strongest acks.
 func allowedLoss(r *recording.Recording) (Story, bool) {
 	losses := slices.Clone(r.Result.Losses)
-	slices.SortStableFunc(losses, func(a, b cluster.LossLine) int { return promised(r, a.First) - promised(r, b.First) })
+	slices.SortStableFunc(losses, func(a, b run.LossLine) int { return promised(r, a.First) - promised(r, b.First) })
 	for _, x := range losses {
 		s, err := Record(r, notDeleted(r, x.First))
 		if err != nil {

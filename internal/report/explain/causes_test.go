@@ -13,7 +13,7 @@ import (
 	"trial/internal/report/recording"
 	"trial/internal/wire"
 	"trial/sim"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 var t0 = view.TP{Topic: "t"}
@@ -25,7 +25,7 @@ func at(ms int, node engine.NodeID, f engine.Fact) recording.Fact {
 
 // explained explains the violation of a rule by the last fact.
 func explained(rule string, offset int64, r *recording.Recording) Story {
-	r.Plan = cluster.Plan{Brokers: 3}
+	r.Plan = plan.Plan{Brokers: 3}
 	last := r.Facts[len(r.Facts)-1]
 	return Violation(r, checks.Violation{Rule: rule, Seq: -1, At: last.At, Partition: "t-0", Offset: offset, Node: int32(last.Node), Fact: last.Fact.FactName()})
 }
@@ -118,7 +118,7 @@ func TestAnOutdatedCommitNamesBothGenerations(t *testing.T) {
 		}
 		return f
 	}
-	r := &recording.Recording{Plan: cluster.Plan{Brokers: 3}, Facts: []recording.Fact{
+	r := &recording.Recording{Plan: plan.Plan{Brokers: 3}, Facts: []recording.Fact{
 		at(1, 2, formed(1, "a", "b")),
 		at(2, 2, view.GroupRebalanceStarted{Group: "g", Generation: 1}),
 		at(3, 2, view.GroupMemberRemoved{Group: "g", Generation: 1, ID: "b", Why: "expired"}),
@@ -132,7 +132,7 @@ func TestAnOutdatedCommitNamesBothGenerations(t *testing.T) {
 // A group coordinator that has another committed offset than its log.
 func TestTheRecordThatACoordinatorLostIsTheCause(t *testing.T) {
 	commit := view.GroupOffsetsCommitted{Group: "g", Offsets: []view.GroupOffset{{TP: t0, Offset: 3}}}
-	r := &recording.Recording{Plan: cluster.Plan{Brokers: 3}, Facts: []recording.Fact{
+	r := &recording.Recording{Plan: plan.Plan{Brokers: 3}, Facts: []recording.Fact{
 		at(1, 1, view.GroupOffsetsRemoved{Group: "g", Partitions: []view.TP{t0}}),
 		at(2, 1, commit),
 		at(3, 2, view.GroupCoordinatorState{Loaded: true}),
@@ -159,7 +159,7 @@ func TestTheMarkerThatDidNotCountIsTheCause(t *testing.T) {
 }
 
 func TestTheSkippedMetadataRecordIsTheCause(t *testing.T) {
-	r := &recording.Recording{Plan: cluster.Plan{Brokers: 3}, Facts: []recording.Fact{
+	r := &recording.Recording{Plan: plan.Plan{Brokers: 3}, Facts: []recording.Fact{
 		at(1, 1, view.MetadataApplied{Offset: 7, Hash: 1}),
 		at(1, 2, view.MetadataApplied{Offset: 7, Hash: 1}),
 		at(2, 1, view.PartitionRegistered{TP: t0, Offset: 7, Leader: 1, ISR: []int32{1}}),
@@ -196,7 +196,7 @@ func TestTheNextSequenceNumberIsNamed(t *testing.T) {
 }
 
 func TestAnExpiredOffsetNamesItsCommitAndItsReader(t *testing.T) {
-	r := &recording.Recording{Plan: cluster.Plan{Brokers: 3}, Facts: []recording.Fact{
+	r := &recording.Recording{Plan: plan.Plan{Brokers: 3}, Facts: []recording.Fact{
 		at(1, 2, view.GroupAssigned{Group: "g", Generation: 1, Members: []view.GroupMember{{ID: "a"}, {ID: "b", Assigned: []view.TP{t0}}}}),
 		at(2000, 2, view.GroupOffsetsCommitted{Group: "g", Offsets: []view.GroupOffset{{TP: t0, Offset: 51}}}),
 		at(4000, 2, view.GroupOffsetsRemoved{Group: "g", Why: "expiry", Partitions: []view.TP{t0}}),
@@ -206,7 +206,7 @@ func TestAnExpiredOffsetNamesItsCommitAndItsReader(t *testing.T) {
 }
 
 func TestTheMissingProducerEpochIsNamed(t *testing.T) {
-	r := &recording.Recording{Plan: cluster.Plan{Brokers: 3}, Facts: []recording.Fact{
+	r := &recording.Recording{Plan: plan.Plan{Brokers: 3}, Facts: []recording.Fact{
 		at(1, 3, view.TxnChanged{Txn: view.Txn{ID: "x", State: "Ongoing", ProducerEpoch: 38}}),
 		at(2, 3, view.TxnTimedOut{ID: "x", StartMs: 1000, NowMs: 11_600, TimeoutMs: 10_000}),
 		at(3, 3, view.HWMoved{Leader: true}),

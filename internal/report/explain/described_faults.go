@@ -13,7 +13,8 @@ import (
 	"trial/faults/catalog"
 	"trial/internal/report/recording"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"
 )
 
@@ -104,9 +105,9 @@ func (t *teller) unlistedEnds(end clock.Instant) (steps []Step) {
 }
 
 // onlyBystanders reports whether a fault hits only consumers that are not in the story, or their links. They write nothing.
-func (e *evidence) onlyBystanders(f cluster.Struck) bool {
+func (e *evidence) onlyBystanders(f run.Struck) bool {
 	bystander := func(name string) bool {
-		reads := slices.ContainsFunc(e.r.Plan.Clients, func(c cluster.Client) bool { return c.Name == name && c.Role == workload.Consumer })
+		reads := slices.ContainsFunc(e.r.Plan.Clients, func(c plan.Client) bool { return c.Name == name && c.Role == workload.Consumer })
 		return reads && name != e.r.Name(e.v.Client) && !slices.ContainsFunc(e.shown, func(q *recording.Request) bool { return e.r.Name(q.From) == name })
 	}
 	only := func(side []faults.Target) bool {

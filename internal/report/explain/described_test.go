@@ -12,7 +12,8 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/report/recording"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 func atSecond(n int) clock.Instant { return clock.Instant(n) * clock.Instant(clock.Second) }
@@ -43,7 +44,7 @@ func TestTheDecidingRequestOfADuplicateWasAnsweredWrongly(t *testing.T) {
 
 func TestABriefStoryHasWhatMayMatter(t *testing.T) {
 	r := &recording.Recording{
-		Plan:    cluster.Plan{Brokers: 1, Clients: []cluster.Client{{Name: "c1", Config: workload.Config{Role: workload.Consumer}}}},
+		Plan:    plan.Plan{Brokers: 1, Clients: []plan.Client{{Name: "c1", Config: workload.Config{Role: workload.Consumer}}}},
 		Changes: []checks.FaultEvent{{At: atSecond(6), Kind: checks.Kill, Node: 1}},
 	}
 	for _, text := range []string{"2s fulldisk n1 for 2s", "3s pause c1 for 1s"} {
@@ -51,7 +52,7 @@ func TestABriefStoryHasWhatMayMatter(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.Faults = append(r.Faults, cluster.Struck{At: f.At, Fault: f, Nodes: []string{f.Left[0].Node}})
+		r.Faults = append(r.Faults, run.Struck{At: f.At, Fault: f, Nodes: []string{f.Left[0].Node}})
 	}
 	for i, text := range []string{`WARN no zone for "worker" c1`, "ERROR no space", `WARN no zone for "lister" c2`, "WARN idle"} {
 		r.Log = append(r.Log, recording.Line{At: atSecond(i + 1), Node: 1, Text: text})

@@ -13,7 +13,8 @@ import (
 	"trial/faults"
 	"trial/internal/report/recording"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"
 )
 
@@ -76,14 +77,14 @@ func TestEvidenceShowsTheRequestsThatMatter(t *testing.T) {
 }
 
 func TestAStoryHasTheCrashAfterItsRequest(t *testing.T) {
-	r := &recording.Recording{Plan: cluster.Plan{Brokers: 1}}
+	r := &recording.Recording{Plan: plan.Plan{Brokers: 1}}
 	for _, text := range []string{"1s stop n1 for 1s", "1s stop n1 for 1s", "1s failsync n1 for 1s", "1s failsync n1 for 2s", "1s failsync n1 for 3s",
 		"2s pause n1 for 1s", "4s pause n1 for 1s", "30s power n1 for 1s"} {
 		f, err := faults.ParseFault(text)
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.Faults = append(r.Faults, cluster.Struck{At: f.At, Fault: f, Nodes: []string{"n1"}})
+		r.Faults = append(r.Faults, run.Struck{At: f.At, Fault: f, Nodes: []string{"n1"}})
 	}
 	r.Changes = []checks.FaultEvent{{At: clock.Instant(30 * clock.Second), Kind: checks.PowerFail, Node: 1}}
 	steps := (&teller{r: r}).faultsNear(&evidence{r: r}, clock.Instant(clock.Second), clock.Never)
@@ -106,7 +107,7 @@ func TestLinesOfAJSONLogDifferByTheirMessage(t *testing.T) {
 func TestAStoppedBrokerHasNotEndedByItself(t *testing.T) {
 	status := errors.New("exit status 0")
 	for err, want := range map[error]bool{status: true, world.UncleanStop{Err: status}: false} {
-		r := &recording.Recording{Plan: cluster.Plan{Brokers: 1}, Exits: []recording.Exit{{Node: 1, Err: err}}}
+		r := &recording.Recording{Plan: plan.Plan{Brokers: 1}, Exits: []recording.Exit{{Node: 1, Err: err}}}
 		if got := (&teller{r: r}).firstExit(clock.Never) != nil; got != want {
 			t.Errorf("%T is told: %v", err, got)
 		}

@@ -7,7 +7,7 @@ import (
 	"trial/faults"
 	"trial/internal/report/recording"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // A late fault holds a message, may end the process of a node, and then releases the message. A story that has one of these steps
@@ -17,8 +17,8 @@ import (
 var crashKinds = map[faults.ChangeKind]checks.FaultKind{faults.Killed: checks.Kill, faults.PoweredOff: checks.PowerFail, faults.Restarted: checks.Stop}
 
 // lateFault returns the late fault to which an entry of the fault log belongs, or nil.
-func (t *teller) lateFault(e *checks.FaultEvent) *cluster.Struck {
-	return xslices.Find(t.r.Faults, func(s *cluster.Struck) bool {
+func (t *teller) lateFault(e *checks.FaultEvent) *run.Struck {
+	return xslices.Find(t.r.Faults, func(s *run.Struck) bool {
 		if s.At != e.At || s.Fault.Action != faults.Late || s.Skipped != "" || s.Ended {
 			return false
 		}
@@ -26,7 +26,7 @@ func (t *teller) lateFault(e *checks.FaultEvent) *cluster.Struck {
 	})
 }
 
-func (t *teller) isCrashOf(late *cluster.Struck, e *checks.FaultEvent) bool {
+func (t *teller) isCrashOf(late *run.Struck, e *checks.FaultEvent) bool {
 	if e.At != late.At || e.Kind != crashKinds[late.Fault.After.Kind] {
 		return false
 	}
@@ -43,26 +43,26 @@ func (t *teller) isCrashOf(late *cluster.Struck, e *checks.FaultEvent) bool {
 }
 
 // crashOf returns the end of a process that a late fault caused, as an index of Changes, or -1.
-func (t *teller) crashOf(late *cluster.Struck) int {
+func (t *teller) crashOf(late *run.Struck) int {
 	return slices.IndexFunc(t.r.Changes, func(e checks.FaultEvent) bool { return t.isCrashOf(late, &e) })
 }
 
 // heldMessage names the message of a late fault. The text follows the name of its sender.
-func heldMessage(late *cluster.Struck) string {
+func heldMessage(late *run.Struck) string {
 	return "'s " + recording.MessageName(late.Fault.Class) + " to " + late.Nodes[1]
 }
 
-func (t *teller) tellHeld(weight int, late *cluster.Struck) {
+func (t *teller) tellHeld(weight int, late *run.Struck) {
 	t.tellOfSender(weight, late, late, " was held")
 }
 
 // tellAfterHold adds the crash and the release that followed a held message.
-func (t *teller) tellAfterHold(weight int, late *cluster.Struck) {
+func (t *teller) tellAfterHold(weight int, late *run.Struck) {
 	if i := t.crashOf(late); i >= 0 {
 		e := &t.r.Changes[i]
 		t.tellFault(weight, i, e.Node, t.words(e, e.Node))
 	}
-	if end := xslices.Find(t.r.Faults, func(s *cluster.Struck) bool {
+	if end := xslices.Find(t.r.Faults, func(s *run.Struck) bool {
 		return s.Ended && late.At <= s.At && s.At <= t.at && s.Fault.String() == late.Fault.String() && slices.Equal(s.Nodes, late.Nodes)
 	}); end != nil {
 		t.tellOfSender(weight-2, late, end, " was released")
@@ -70,7 +70,7 @@ func (t *teller) tellAfterHold(weight int, late *cluster.Struck) {
 }
 
 // tellOfSender adds a step about the message of a late fault, at the time of an event of that fault.
-func (t *teller) tellOfSender(weight int, late, event *cluster.Struck, what string) {
+func (t *teller) tellOfSender(weight int, late, event *run.Struck, what string) {
 	if e := xslices.Find(t.r.Changes, func(e *checks.FaultEvent) bool {
 		return e.At == late.At && e.Kind == checks.Slow && t.node(e.Node) == late.Nodes[0]
 	}); e != nil {

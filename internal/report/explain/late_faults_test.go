@@ -9,7 +9,8 @@ import (
 	"trial/faults"
 	"trial/internal/report/recording"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 func TestALateFaultIsToldAsItsSteps(t *testing.T) {
@@ -17,8 +18,8 @@ func TestALateFaultIsToldAsItsSteps(t *testing.T) {
 	f := faults.Fault{Action: faults.Late, Class: "metadata-answer", After: faults.Change{Kind: faults.PoweredOff, Of: faults.Target{Node: faults.Sender}}}
 	ends := []string{"n2", "n1"}
 	tell := &teller{at: released, r: &recording.Recording{
-		Plan:    cluster.Plan{Brokers: 3},
-		Faults:  []cluster.Struck{{At: began, Fault: f, Nodes: ends}, {At: released, Fault: f, Nodes: ends, Ended: true}},
+		Plan:    plan.Plan{Brokers: 3},
+		Faults:  []run.Struck{{At: began, Fault: f, Nodes: ends}, {At: released, Fault: f, Nodes: ends, Ended: true}},
 		Changes: []checks.FaultEvent{{At: began, Kind: checks.PowerFail, Node: 2}, {At: began, Kind: checks.Slow, Node: 2}},
 	}}
 	tell.fault(9, 2, 0, released, "")

@@ -8,7 +8,7 @@ import (
 
 	"trial/clock"
 	"trial/internal/report/recording"
-	"trial/sim/cluster"
+	"trial/sim/cluster/scenario"
 )
 
 // The explanation of a planted bug names its cause.
@@ -24,11 +24,11 @@ func TestExplanationsNameTheCauseOfMutants(t *testing.T) {
 	} {
 		t.Run(mutant, func(t *testing.T) {
 			t.Parallel()
-			q, _ := cluster.FindQuarry(mutant)
+			q, _ := scenario.FindQuarry(mutant)
 			for seed := uint64(1); seed < 20; seed++ {
 				o := q.Options(seed)
 				o.For = 3 * clock.Second
-				p, err := cluster.Draw(seed, o)
+				p, err := scenario.Draw(seed, o)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -8,7 +8,7 @@ import (
 
 	"trial/checks/history"
 	"trial/clock"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 	"trial/sim/cluster/world"
 )
 
@@ -36,7 +36,7 @@ func (t *teller) withPlan(steps []Step) []Step {
 const planWeight = 99
 
 // faultText describes an injected fault in the words of the plan, with the nodes that its roles stood for.
-func faultText(f cluster.Struck) string {
+func faultText(f run.Struck) string {
 	text := f.Fault.String()
 	if slices.ContainsFunc(f.Nodes, func(n string) bool { return !strings.Contains(text, n) }) {
 		text += " (" + enumerate(f.Nodes) + ")"

@@ -7,11 +7,11 @@ import (
 	"trial/clock"
 	"trial/internal/report/recording"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 func TestAStoryHasEachActionOfAShortPlan(t *testing.T) {
-	p, err := cluster.ParsePlan(`plan 1
+	p, err := plan.ParsePlan(`plan 1
 seed 1
 for 8s
 brokers 3

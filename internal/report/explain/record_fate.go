@@ -10,7 +10,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/view"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // replicated tells when the record was committed, and how it was lost.
@@ -227,7 +227,7 @@ func (l *life) lost() bool {
 
 // isCounted reports whether the checkers name the record as an example of a loss.
 func (l *life) isCounted() bool {
-	return slices.ContainsFunc(l.r.Result.Losses, func(x cluster.LossLine) bool { return x.First == l.id })
+	return slices.ContainsFunc(l.r.Result.Losses, func(x run.LossLine) bool { return x.First == l.id })
 }
 
 // fate says in one sentence what became of the record, and why that is allowed.

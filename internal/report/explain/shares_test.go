@@ -7,12 +7,12 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/internal/report/recording"
-	"trial/sim/cluster"
+	"trial/sim/cluster/scenario"
 )
 
 func TestStoriesOfAShareGroup(t *testing.T) {
 	t.Parallel()
-	p, err := cluster.Draw(1, cluster.Options{Scenario: "share", For: 6 * clock.Second})
+	p, err := scenario.Draw(1, scenario.Options{Scenario: "share", For: 6 * clock.Second})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,8 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/view"
 	"trial/internal/report/recording"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scenario"
 )
 
 // texts joins the headline and the steps of a story.
@@ -57,7 +58,7 @@ func TestTheReasonOfALossIsWhatRemovedTheCopies(t *testing.T) {
 // The story of a record says where it was written and who received it. That of an unknown record says which
 // records there are.
 func TestStoriesOfRecordsPartitionsAndGroups(t *testing.T) {
-	p, err := cluster.Draw(4, cluster.Options{Scenario: "groups", For: 3 * clock.Second})
+	p, err := scenario.Draw(4, scenario.Options{Scenario: "groups", For: 3 * clock.Second})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -96,7 +97,7 @@ func TestStoriesOfRecordsPartitionsAndGroups(t *testing.T) {
 
 // A deleted topic is no outage, and its leader in a new topic with the same name was not elected.
 func TestADeletedTopicIsNoOutage(t *testing.T) {
-	r := &recording.Recording{Plan: cluster.Plan{Brokers: 3}}
+	r := &recording.Recording{Plan: plan.Plan{Brokers: 3}}
 	for i, f := range []view.PartitionRegistered{
 		{TP: view.TP{ID: view.TopicID{1}}, Leader: 1, ISR: []int32{1, 2}},
 		{TP: view.TP{ID: view.TopicID{1}}, Leader: -1, Removed: true},

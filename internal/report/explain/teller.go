@@ -18,7 +18,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/report/recording"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // teller collects what an explanation consists of.
@@ -117,7 +117,7 @@ func (t *teller) tell(weight int, at clock.Instant, node int32, format string, a
 func (t *teller) sentence(s string) string {
 	first, _, _ := strings.Cut(s, " ")
 	first = strings.TrimSuffix(first, "'s")
-	own := slices.ContainsFunc(t.r.Plan.Clients, func(c cluster.Client) bool { return c.Name == first })
+	own := slices.ContainsFunc(t.r.Plan.Clients, func(c plan.Client) bool { return c.Name == first })
 	for _, name := range t.r.Nodes { // unordered: any of them
 		own = own || name == first
 	}

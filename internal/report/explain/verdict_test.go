@@ -7,7 +7,8 @@ import (
 
 	"trial/clock"
 	"trial/internal/report/recording"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scenario"
 )
 
 // recorded runs a plan of seeds/.
@@ -17,7 +18,7 @@ func recorded(t *testing.T, name string) *recording.Recording {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := cluster.ParsePlan(string(text))
+	p, err := plan.ParsePlan(string(text))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +26,7 @@ func recorded(t *testing.T, name string) *recording.Recording {
 }
 
 func TestARunWithoutViolationsKeptAllGuarantees(t *testing.T) {
-	p, err := cluster.Draw(7, cluster.Options{For: 3 * clock.Second})
+	p, err := scenario.Draw(7, scenario.Options{For: 3 * clock.Second})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,6 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
@@ -39,7 +38,7 @@ func (r *Recording) GroupName(number int32) string {
 const firstStarted = 501
 
 // client returns the client of the plan on a node, also one that an action has started, or nil.
-func (r *Recording) client(node int32) *cluster.Client {
+func (r *Recording) client(node int32) *plan.Client {
 	if i := int(node) - firstClient; i >= 0 && i < len(r.Plan.Clients) {
 		return &r.Plan.Clients[i]
 	}

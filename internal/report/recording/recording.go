@@ -18,18 +18,19 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // Recording is one run with all its events.
 type Recording struct {
-	Plan    cluster.Plan
-	Result  cluster.Result
-	Checked cluster.Result // the result of the run itself: without the time after Ended
+	Plan    plan.Plan
+	Result  run.Result
+	Checked run.Result // the result of the run itself: without the time after Ended
 	Facts   []Fact
 	History []history.Event
 	Changes []checks.FaultEvent // what faults and the operator did to nodes, links and disks
-	Faults  []cluster.Struck    // the faults of the schedule
+	Faults  []run.Struck        // the faults of the schedule
 	Exits   []Exit              // the processes that ended by themselves
 	Log     []Line
 
@@ -47,7 +48,7 @@ type Recording struct {
 	Contents map[history.RecordID]string
 
 	frames  frames
-	clients []cluster.Client // started by actions
+	clients []plan.Client // started by actions
 	names   names
 }
 
@@ -75,9 +76,9 @@ type Line struct {
 }
 
 // Run runs a plan and records it.
-func Run(p cluster.Plan) *Recording {
+func Run(p plan.Plan) *Recording {
 	r := &Recording{Plan: p}
-	r.Result = cluster.Run(p, r.Options())
+	r.Result = run.Run(p, r.Options())
 	r.Checked = r.Result
 	if v := r.Result.Violations; len(v) == 0 || p.Engine != nil || !readsFacts(v[0].Rule) {
 		return r
@@ -85,7 +86,7 @@ func Run(p cluster.Plan) *Recording {
 	long := &Recording{Plan: p, Ended: r.Result.Violations[0].At, Checked: r.Result}
 	o := long.Options()
 	o.BlackBox = true
-	long.Result = cluster.Run(p, o)
+	long.Result = run.Run(p, o)
 	if long.Result.Virtual <= r.Result.Virtual {
 		return r
 	}
@@ -95,9 +96,9 @@ func Run(p cluster.Plan) *Recording {
 }
 
 // RunWith runs a plan with some options, and records it. The recording ends where the run ends.
-func RunWith(p cluster.Plan, o cluster.RunOptions) *Recording {
+func RunWith(p plan.Plan, o run.RunOptions) *Recording {
 	r := &Recording{Plan: p}
-	r.Result = cluster.Run(p, Along(r, o))
+	r.Result = run.Run(p, Along(r, o))
 	r.Checked = r.Result
 	return r
 }
@@ -110,10 +111,10 @@ func readsFacts(rule string) bool {
 }
 
 // Options returns the options that make a run fill the recording.
-func (r *Recording) Options() cluster.RunOptions { return Along(r, cluster.RunOptions{}) }
+func (r *Recording) Options() run.RunOptions { return Along(r, run.RunOptions{}) }
 
 // Along returns options that fill a recording, and still call the functions of o.
-func Along(r *Recording, o cluster.RunOptions) cluster.RunOptions {
+func Along(r *Recording, o run.RunOptions) run.RunOptions {
 	all := o
 	all.OnFact = both4(o.OnFact, func(at clock.Instant, node engine.NodeID, _ engine.Incarnation, f engine.Fact) {
 		if a, ok := f.(view.Appended); ok {
@@ -125,7 +126,7 @@ func Along(r *Recording, o cluster.RunOptions) cluster.RunOptions {
 	all.OnMetadata = both4(o.OnMetadata, func(clock.Instant, engine.NodeID, engine.Fact, engine.Fact) { r.Facts[len(r.Facts)-1].New = true })
 	all.OnHistory = both(o.OnHistory, func(e history.Event) { r.History = append(r.History, e) })
 	all.OnChange = both(o.OnChange, func(e checks.FaultEvent) { r.Changes = append(r.Changes, e) })
-	all.OnFault = both(o.OnFault, func(s cluster.Struck) { r.Faults = append(r.Faults, s) })
+	all.OnFault = both(o.OnFault, func(s run.Struck) { r.Faults = append(r.Faults, s) })
 	if e := r.Plan.Engine; e != nil && e.Described {
 		r.frames.described = engine.NodeID(r.Plan.Brokers)
 	}

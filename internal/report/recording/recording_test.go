@@ -7,17 +7,19 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/view"
 	"trial/internal/report/recording"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
 )
 
 // A recording does not change the run, and contains the events of brokers, clients and faults.
 func TestARecordingHasTheWholeRun(t *testing.T) {
-	p, err := cluster.Draw(7, cluster.Options{For: 4 * clock.Second})
+	p, err := scenario.Draw(7, scenario.Options{For: 4 * clock.Second})
 	if err != nil {
 		t.Fatal(err)
 	}
 	r := recording.Run(p)
-	if want := cluster.Run(p, cluster.RunOptions{}).Hash; r.Result.Hash != want {
+	if want := run.Run(p, run.RunOptions{}).Hash; r.Result.Hash != want {
 		t.Errorf("the recorded run has the hash %x, the run without a recording %x", r.Result.Hash, want)
 	}
 	leaders, acked := 0, int64(0)
@@ -38,7 +40,7 @@ func TestARecordingHasTheWholeRun(t *testing.T) {
 
 // Clients that actions have started have their names, and so have their groups.
 func TestARecordingKnowsTheClientsOfActions(t *testing.T) {
-	p, err := cluster.Draw(7, cluster.Options{Scenario: "calm", For: 4 * clock.Second})
+	p, err := scenario.Draw(7, scenario.Options{Scenario: "calm", For: 4 * clock.Second})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +49,7 @@ func TestARecordingKnowsTheClientsOfActions(t *testing.T) {
 		"config brokers num.replica.fetchers=2", "consumer billing-1 group.id=billing topics=" + p.Topics[0].Name,
 		"producer shop acks=1 rate=50 topic=" + p.Topics[0].Name,
 	} {
-		a, err := cluster.ParseAction(text)
+		a, err := plan.ParseAction(text)
 		if err != nil {
 			t.Fatal(err)
 		}

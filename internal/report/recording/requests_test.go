@@ -8,12 +8,12 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/internal/report/recording"
-	"trial/sim/cluster"
+	"trial/sim/cluster/scenario"
 )
 
 // The requests of a run agree with what its clients observed, and name clients by member and producer id.
 func TestRequestsAgreeWithTheHistory(t *testing.T) {
-	p, err := cluster.Draw(4, cluster.Options{Scenario: "groups", For: 3 * clock.Second})
+	p, err := scenario.Draw(4, scenario.Options{Scenario: "groups", For: 3 * clock.Second})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ import (
 	"trial/engine/kafka/view"
 	"trial/internal/report/explain"
 	"trial/internal/report/recording"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // Extra has what the recording of a run does not contain: what a test knows about its own clients and services.
@@ -94,7 +94,7 @@ func us(t clock.Instant) int64 { return int64(t) / 1000 }
 func (b *builder) runInfo() {
 	p, res := &b.r.Plan, &b.r.Result
 	b.doc.Run = RunInfo{
-		Seed: cluster.SeedString(p.Seed), Scenario: p.Scenario, Mode: string(p.Mode), Mutant: p.Mutant,
+		Seed: plan.SeedString(p.Seed), Scenario: p.Scenario, Mode: string(p.Mode), Mutant: p.Mutant,
 		Verdict: string(res.Verdict), Sentence: res.Sentence(), Hash: fmt.Sprintf("0x%016x", res.Hash), Events: res.Events,
 		End: b.end, Ended: us(b.r.Ended), Acked: res.Acked, Plan: p.String(),
 	}
@@ -165,7 +165,7 @@ func (b *builder) findPartitions() {
 		}
 	}
 	inPlan := func(topic string) int {
-		i := slices.IndexFunc(b.r.Plan.Topics, func(t cluster.Topic) bool { return t.Name == topic })
+		i := slices.IndexFunc(b.r.Plan.Topics, func(t plan.Topic) bool { return t.Name == topic })
 		return cmp.Or(i+1, len(b.r.Plan.Topics)+1)
 	}
 	slices.SortStableFunc(b.parts, func(x, y *part) int {

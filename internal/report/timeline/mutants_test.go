@@ -7,17 +7,17 @@ import (
 
 	"trial/clock"
 	"trial/internal/report/recording"
-	"trial/sim/cluster"
+	"trial/sim/cluster/scenario"
 )
 
 // found returns the timeline of the first seed that detects a mutant.
 func found(t *testing.T, mutant string) *Doc {
 	t.Helper()
-	q, _ := cluster.FindQuarry(mutant)
+	q, _ := scenario.FindQuarry(mutant)
 	for seed := uint64(1); seed < 20; seed++ {
 		o := q.Options(seed)
 		o.For = 3 * clock.Second
-		p, err := cluster.Draw(seed, o)
+		p, err := scenario.Draw(seed, o)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,7 +11,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // States of Node.Life.
@@ -28,7 +28,7 @@ func (b *builder) findNodes() {
 	p := &b.r.Plan
 	for id := int32(1); id <= p.Brokers; id++ {
 		n := Node{Kind: "broker", Life: [][2]int64{{0, up}}, Fence: [][2]int64{{0, 1}}}
-		if p.Node(id).Roles == cluster.ControllerOnly {
+		if p.Node(id).Roles == plan.ControllerOnly {
 			n.Kind, n.Fence = "controller", nil
 		}
 		if from := us(p.Node(id).From); from > 0 {

@@ -8,7 +8,7 @@ import (
 
 	"trial/engine/kafka/view"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // part is a partition while the timeline is made.
@@ -222,7 +222,7 @@ func (b *builder) quorumLeaders() {
 }
 
 // minISR sets min.insync.replicas from the plan, if no leader has reported the effective value.
-func (p *part) minISR(plan *cluster.Plan) {
+func (p *part) minISR(plan *plan.Plan) {
 	if p.MinISR > 0 || p.Quorum {
 		return
 	}

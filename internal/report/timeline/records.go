@@ -7,7 +7,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/internal/wiretap"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // The fates of a record.
@@ -213,7 +213,7 @@ func (b *builder) removes(s *send) bool {
 	if !slices.ContainsFunc(b.r.Result.Allowed, func(a checks.Allowed) bool { return a.Case == checks.CaseDeletedRecords }) {
 		return false
 	}
-	i := slices.IndexFunc(b.r.Plan.Topics, func(t cluster.Topic) bool { return t.Name == p.Topic })
+	i := slices.IndexFunc(b.r.Plan.Topics, func(t plan.Topic) bool { return t.Name == p.Topic })
 	return i < 0 || b.r.Plan.Compacts(&b.r.Plan.Topics[i]) || slices.ContainsFunc(p.Starts, func(x [3]int64) bool { return x[2] > s.offset })
 }
 

@@ -6,7 +6,8 @@ import (
 	"testing"
 
 	"trial/internal/report/recording"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // The leader of t-0 is cut off from the other brokers. It still acknowledges records with acks=1, and truncates them
@@ -30,9 +31,9 @@ faults
   3s cut leader of t-0 | rest for 5s
 `
 
-func timelineOf(t *testing.T, plan string) (*recording.Recording, *Doc) {
+func timelineOf(t *testing.T, text string) (*recording.Recording, *Doc) {
 	t.Helper()
-	p, err := cluster.ParsePlan(plan)
+	p, err := plan.ParsePlan(text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,7 +53,7 @@ func sum(d []int64) []int64 {
 
 func TestALossAfterACutIsVisibleInEveryLane(t *testing.T) {
 	r, d := timelineOf(t, lossWithAcks1)
-	if r.Result.Verdict != cluster.Pass || r.Result.Lost == 0 {
+	if r.Result.Verdict != run.Pass || r.Result.Lost == 0 {
 		t.Fatalf("%s, %d records lost", r.Result.Sentence(), r.Result.Lost)
 	}
 	p := d.Partitions[0]

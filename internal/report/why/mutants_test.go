@@ -9,7 +9,7 @@ import (
 
 	"trial/internal/report/explain"
 	"trial/internal/report/recording"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 //go:embed testdata/truncation.plan
@@ -17,7 +17,7 @@ var truncation string
 
 // With this bug a follower truncates committed records when it gets a new leader. So the end of the old leader decides.
 func TestTheEndOfTheLeaderDecides(t *testing.T) {
-	p, err := cluster.ParsePlan(truncation)
+	p, err := plan.ParsePlan(truncation)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,7 +5,7 @@ import (
 	"sort"
 
 	"trial/clock"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // grain is how exactly SearchRuns finds a turn between two events.
@@ -14,7 +14,7 @@ const grain = clock.Instant(clock.Millisecond)
 // SearchRuns finds the turn of a run that no plan describes, such as one with programs. fails reports whether a future fails in
 // the same way. Such runs are expensive, so it first tries the times of a few events, which must include the end of the run. It
 // searches between two of them only if the failure was inevitable before the later one.
-func SearchRuns(events []clock.Instant, fails func(cluster.Branch) bool, o Options) Turn {
+func SearchRuns(events []clock.Instant, fails func(run.Branch) bool, o Options) Turn {
 	o.run = fails
 	s := searchWith(o)
 	s.turn.Whole = true

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"trial/clock"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 func TestSearchRunsFindsTheTurnAtAndBetweenEvents(t *testing.T) {
@@ -14,7 +14,7 @@ func TestSearchRunsFindsTheTurnAtAndBetweenEvents(t *testing.T) {
 		decided, within clock.Instant
 		mostRuns        int
 	}{{-1, 1, 24}, {10 * second, 0, 28}, {60 * second, 0, 20}, {13*second + 7, grain, 140}} {
-		turn := SearchRuns(events, func(b cluster.Branch) bool { return b.At > c.decided || !b.Quiet }, Options{})
+		turn := SearchRuns(events, func(b run.Branch) bool { return b.At > c.decided || !b.Quiet }, Options{})
 		if late := turn.After.At - c.decided; late < 0 || late > c.within || turn.Runs > c.mostRuns || turn.After.Fails != Futures {
 			t.Errorf("decided at %v: %+v", c.decided, turn)
 		}

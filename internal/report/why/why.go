@@ -19,7 +19,7 @@ import (
 	"trial/internal/report/explain"
 	"trial/internal/report/recording"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // Futures is the default number of futures that are tried for one time.
@@ -31,7 +31,7 @@ type Options struct {
 	Each     func(n int, f func(i int)) // calls f for 0 to n-1, possibly at the same time; nil for one after the other
 	Progress func(runs int)             // if not nil, called after every run
 	Stop     func() bool                // if not nil, the search ends when it returns true
-	run      func(cluster.Branch) bool  // whether a future fails in the same way
+	run      func(run.Branch) bool      // whether a future fails in the same way
 }
 
 // Tally is how many futures after a time failed in the same way as the run.
@@ -100,8 +100,8 @@ func newSearch(r *recording.Recording, o Options) *search {
 	s := searchWith(o)
 	s.turn.Rule = r.Checked.First()
 	if s.run == nil {
-		s.run = func(b cluster.Branch) bool {
-			res := cluster.Run(r.Plan, cluster.RunOptions{Branch: &b})
+		s.run = func(b run.Branch) bool {
+			res := run.Run(r.Plan, run.RunOptions{Branch: &b})
 			return res.First() == s.turn.Rule // as in a search for a smaller plan
 		}
 	}
@@ -175,11 +175,11 @@ func (s *search) try(at clock.Instant, all bool) bool {
 }
 
 // future returns the branch number n after a time: with and without later faults in turn.
-func future(at clock.Instant, n int) cluster.Branch {
+func future(at clock.Instant, n int) run.Branch {
 	if at > 0 {
 		at++ // the events of this time still happen
 	}
-	return cluster.Branch{At: at, Future: uint64(n/2 + 1), Quiet: n%2 == 0}
+	return run.Branch{At: at, Future: uint64(n/2 + 1), Quiet: n%2 == 0}
 }
 
 func (s *search) end() Turn {

@@ -8,7 +8,7 @@ import (
 	"trial/engine/kafka/view"
 	"trial/internal/report/explain"
 	"trial/internal/report/recording"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // failing returns the recording of a run with an event in every millisecond.
@@ -25,7 +25,7 @@ func failing(events int) *recording.Recording {
 func TestSearchFindsTheFirstTimeAfterWhichEveryFutureFails(t *testing.T) {
 	for _, ms := range []int64{1, 2, 500, 999, 1000} {
 		decided := clock.Instant(clock.Ms(ms))
-		turn := Search(failing(1000), Options{run: func(b cluster.Branch) bool { return b.At > decided || b.Future == 1 && b.Quiet }})
+		turn := Search(failing(1000), Options{run: func(b run.Branch) bool { return b.At > decided || b.Future == 1 && b.Quiet }})
 		if turn.After.At != decided || turn.After.Fails != Futures {
 			t.Errorf("decided at %v: the search returns %v", decided, turn.After)
 		}
@@ -39,7 +39,7 @@ func TestSearchFindsTheFirstTimeAfterWhichEveryFutureFails(t *testing.T) {
 }
 
 func TestSearchOfAPlanThatAlwaysFails(t *testing.T) {
-	turn := Search(failing(10), Options{run: func(cluster.Branch) bool { return true }})
+	turn := Search(failing(10), Options{run: func(run.Branch) bool { return true }})
 	if turn.After.At != 0 || turn.Runs != Futures || !turn.Whole {
 		t.Errorf("%+v", turn)
 	}
@@ -48,7 +48,7 @@ func TestSearchOfAPlanThatAlwaysFails(t *testing.T) {
 func TestSearchStops(t *testing.T) {
 	runs := 0
 	turn := Search(failing(1000), Options{
-		run: func(b cluster.Branch) bool { return b.At > 0 }, Progress: func(n int) { runs = n }, Stop: func() bool { return runs >= 10 },
+		run: func(b run.Branch) bool { return b.At > 0 }, Progress: func(n int) { runs = n }, Stop: func() bool { return runs >= 10 },
 	})
 	if turn.Whole || turn.Runs > 11 {
 		t.Errorf("%+v", turn)
@@ -58,7 +58,7 @@ func TestSearchStops(t *testing.T) {
 func TestMarkNamesTheDecisiveStep(t *testing.T) {
 	at := func(ms int64) clock.Instant { return clock.Instant(clock.Ms(ms)) }
 	s := explain.Story{Tone: explain.Broken, Steps: []explain.Step{{At: at(10), Text: "one."}, {At: at(20), Text: "two."}, {At: at(30), Text: "three."}, {At: at(40), Text: "wrong."}}}
-	Mark(&s, failing(50), Options{run: func(b cluster.Branch) bool { return b.At > at(15) }})
+	Mark(&s, failing(50), Options{run: func(b run.Branch) bool { return b.At > at(15) }})
 	if s.Steps[0].Text != "one." || s.Steps[1].Text != "two. From here on, the failure was inevitable." || s.Steps[2].Text != "three." {
 		t.Errorf("%+v", s.Steps)
 	}

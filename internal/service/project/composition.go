@@ -21,7 +21,7 @@ import (
 	"trial/internal/textfile"
 	"trial/internal/xslices"
 	"trial/internal/yamlfile"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/strimzi"
 )
 
@@ -132,9 +132,9 @@ func (s *Service) addTopicsTo(x *strimzi.Composition, n node) error {
 		x.Unread = append(x.Unread, s.Name+".command")
 	}
 	for _, from := range append(topics, valid...) {
-		t := cluster.Topic{Name: from.Name, Partitions: int32(min(from.Partitions, math.MaxInt32)), Replicas: int32(min(from.Replicas, math.MaxInt32))}
+		t := plan.Topic{Name: from.Name, Partitions: int32(min(from.Partitions, math.MaxInt32)), Replicas: int32(min(from.Replicas, math.MaxInt32))}
 		for _, key := range slices.Sorted(maps.Keys(from.Configs)) {
-			t.Configs = append(t.Configs, cluster.Setting{Key: key, Value: from.Configs[key]})
+			t.Configs = append(t.Configs, plan.Setting{Key: key, Value: from.Configs[key]})
 		}
 		x.Topics = append(x.Topics, t)
 	}
@@ -143,7 +143,7 @@ func (s *Service) addTopicsTo(x *strimzi.Composition, n node) error {
 
 // addNodeTo adds a broker, a controller or a server of ZooKeeper.
 func (s *Service) addNodeTo(x *strimzi.Composition, n node) error {
-	node := strimzi.Service{Name: s.Name, Roles: cluster.ControllerOnly, Replicas: s.GetScale(), Grace: 10 * clock.Second}
+	node := strimzi.Service{Name: s.Name, Roles: plan.ControllerOnly, Replicas: s.GetScale(), Grace: 10 * clock.Second}
 	if s.StopGracePeriod != nil {
 		node.Grace = clock.Duration(*s.StopGracePeriod)
 	}
@@ -183,9 +183,9 @@ func (s *Service) readKafka(node *strimzi.Service, n node) error {
 	node.Configs = n.Configs
 	switch roles := strings.Join(slices.Sorted(slices.Values(configs.List(n.Configs["process.roles"]))), ","); {
 	case n.ZooKeeper || roles == "broker":
-		node.Roles = cluster.BrokerOnly
+		node.Roles = plan.BrokerOnly
 	case roles == "" || roles == "broker,controller":
-		node.Roles = cluster.BothRoles
+		node.Roles = plan.BothRoles
 	case roles != "controller":
 		return fmt.Errorf("process.roles is %q; write broker, controller or both", roles)
 	}
@@ -194,7 +194,7 @@ func (s *Service) readKafka(node *strimzi.Service, n node) error {
 		node.Storage = append(node.Storage, s.storage(n.image, dir))
 	}
 	if len(dirs) == 0 && n.byHostname && s.Hostname == "" {
-		node.Storage = []string{cluster.Ephemeral}
+		node.Storage = []string{plan.Ephemeral}
 	} else if len(dirs) == 0 {
 		node.Storage = []string{s.storage(n.image, n.data...)}
 	}
@@ -222,9 +222,9 @@ func (s *Service) storage(im image, dirs ...string) string {
 		return deepest.Source == ""
 	}
 	if slices.ContainsFunc(dirs, lost) || !slices.ContainsFunc(mounts, func(m volume) bool { return m.Source != "" && !isSocket(m.Target) }) {
-		return cluster.Ephemeral
+		return plan.Ephemeral
 	}
-	return cluster.Persistent
+	return plan.Persistent
 }
 
 // neutralKeys are read, or cannot change a verdict about a cluster beyond the assumptions that every file has.

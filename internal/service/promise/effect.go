@@ -6,7 +6,7 @@ import (
 
 	"trial/checks/history"
 	"trial/client"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // Effect is something that a service did to the outside world.
@@ -104,14 +104,14 @@ func attribute(effects []Effect, sent Records) []Effect {
 
 // Reader reads topics as a consumer with isolation.level=read_committed does, and passes on each record once.
 type Reader struct {
-	stage    *cluster.Stage
-	consumer *cluster.Consumer
+	stage    *run.Stage
+	consumer *run.Consumer
 	topics   []string
 	next     map[lane]int64 // the offset after the last record, for each assigned partition
 }
 
 // NewReader starts a simulated consumer on a node with this name.
-func NewReader(s *cluster.Stage, name string, got func(Record)) (r *Reader, err error) {
+func NewReader(s *run.Stage, name string, got func(Record)) (r *Reader, err error) {
 	r = &Reader{stage: s, next: map[lane]int64{}}
 	r.consumer, err = s.Consumer(name, func(cfg *client.ConsumerConfig) {
 		cfg.ReadCommitted = true
@@ -141,7 +141,7 @@ func (r *Reader) Refresh() {
 			k := lane{topic: topic, partition: int(p)}
 			if _, reads := r.next[k]; !reads {
 				r.next[k] = 0
-				r.consumer.Assign(topic, p, cluster.FromStart)
+				r.consumer.Assign(topic, p, run.FromStart)
 			}
 		}
 	}

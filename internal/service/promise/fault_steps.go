@@ -10,7 +10,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/report/recording"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // The syntax of a compound fault says what Trial waits for, and not what happened: in "late metadata-answer from rest after
@@ -62,12 +62,12 @@ type compounds struct {
 
 	steps  FaultSteps
 	active []*compound
-	latest cluster.Struck // the fault that began last
+	latest run.Struck // the fault that began last
 }
 
 // compound is a compound fault that may have further steps.
 type compound struct {
-	cluster.Struck
+	run.Struck
 	targets []string // the nodes whose processes it may end
 	down    []string // those that have not restarted yet
 	over    bool     // it ends no more processes
@@ -83,7 +83,7 @@ func (t *compounds) add(c *compound, x FaultStep, format string, args ...any) {
 }
 
 // struck is called when a fault begins, is skipped or ends.
-func (t *compounds) struck(s cluster.Struck) {
+func (t *compounds) struck(s run.Struck) {
 	switch {
 	case s.Skipped != "" || len(s.Nodes) == 0 && !s.Ended:
 	case s.Ended:
@@ -175,7 +175,7 @@ func (t *compounds) beginChange(c *compound) {
 }
 
 // end adds the last step of a fault, unless that is a restart.
-func (t *compounds) end(s cluster.Struck) {
+func (t *compounds) end(s run.Struck) {
 	i := slices.IndexFunc(t.active, func(c *compound) bool {
 		return !c.over && c.Fault.At == s.Fault.At && c.Fault.String() == s.Fault.String() && (s.Nodes == nil || slices.Equal(c.Nodes, s.Nodes))
 	})

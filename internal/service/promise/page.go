@@ -13,7 +13,7 @@ import (
 	"trial/internal/report/recording"
 	"trial/internal/report/timeline"
 	"trial/internal/wiretap"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // Page has what the timeline of a failed run shows beside its recording.
@@ -60,7 +60,7 @@ func (p *Page) Write(w io.Writer, rec *recording.Recording) error {
 const lastNode = 1000
 
 // AddNames adds the names of clients and groups that the plan does not contain to a recording.
-func AddNames(rec *recording.Recording, s *cluster.Stage) {
+func AddNames(rec *recording.Recording, s *run.Stage) {
 	rec.Nodes, rec.Groups = map[int32]string{}, map[int32]string{}
 	for id := int32(len(rec.Plan.Clients)) + firstClient; id < lastNode; id++ {
 		if name := s.ClientName(id); name != "" {

@@ -12,7 +12,7 @@ import (
 	"trial/client"
 	"trial/internal/wire"
 	"trial/internal/wiretap"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // Record is one record that was delivered to a consumer or acknowledged to a producer, or a request that a service has accepted.
@@ -181,7 +181,7 @@ func headerMap(list []client.Header) map[string]string {
 }
 
 // OfProducer returns a record that a simulated producer got at a time. txn is nil without a transaction.
-func OfProducer(producer string, acks int16, at time.Duration, s *cluster.Sent, txn *wiretap.Txn) Record {
+func OfProducer(producer string, acks int16, at time.Duration, s *run.Sent, txn *wiretap.Txn) Record {
 	sent := &sending{
 		at: at, producer: producer, attempts: s.Attempts, id: s.Record, sum: history.ContentLabel(s.Key, s.Value), headers: headerMap(s.Headers),
 		acks: acks, outcome: cmp.Or(s.Outcome, history.Info), answered: time.Duration(s.At), txn: txn,

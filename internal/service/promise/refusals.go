@@ -4,12 +4,11 @@ import (
 	"fmt"
 	"time"
 
-	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
 
 // HasRefused reports whether this is a fault for the Kafka requests of some clients, and has met one.
-func (e Fault) HasRefused(stage *cluster.Stage) bool {
+func (e Fault) HasRefused(stage *run.Stage) bool {
 	for _, x := range run.RefusalsOf(stage) {
 		if len(x.Requests) > 0 && x.Fault.At == e.At && TextOf(x.Fault) == e.Text {
 			return true

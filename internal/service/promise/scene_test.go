@@ -17,7 +17,7 @@ import (
 	"trial/internal/wire"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // scene plays the frames of a service that reads partition in-0 as group g, and writes out-0. Each step takes a second.
@@ -179,7 +179,7 @@ func (s *scene) redis(machine, reply string, words ...string) {
 func (s *scene) fault(text string, lasts time.Duration) {
 	s.now += time.Second
 	s.faults.Add(clock.Instant(s.now), 0, text, nil)
-	struck := cluster.Struck{At: clock.Instant(s.now)}
+	struck := run.Struck{At: clock.Instant(s.now)}
 	struck.Fault.For = clock.Duration(lasts)
 	s.w.struck(struck)
 }

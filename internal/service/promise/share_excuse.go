@@ -8,7 +8,7 @@ import (
 	"trial/engine/kafka/view"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // A share group gives up on a record after some deliveries. If faults have used them up, no code of a service could have
@@ -17,7 +17,7 @@ import (
 // span is the time of a fault.
 type span struct{ from, to time.Duration }
 
-func (w *Witness) struck(s cluster.Struck) {
+func (w *Witness) struck(s run.Struck) {
 	if s.Skipped == "" && !s.Ended {
 		w.spans = append(w.spans, span{time.Duration(s.At), time.Duration(s.At.Add(s.Fault.For))})
 	} else if s.Ended && s.Fault.Until.When != "" {

@@ -13,7 +13,6 @@ import (
 	"trial/engine/kafka/view"
 	"trial/internal/service"
 	"trial/internal/wiretap"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
@@ -29,7 +28,7 @@ type Witness struct {
 	// Pace is that of the services. All waits for their progress follow it.
 	Pace Pace
 
-	stage  *cluster.Stage
+	stage  *run.Stage
 	engine *plan.Engine // nil for Trial's own
 	events []brokerEvent
 	// dataLosses are the faults that can remove records from a log: power failures and emptied volumes.
@@ -45,7 +44,7 @@ type Witness struct {
 }
 
 // Watch starts to follow a run with guests.
-func Watch(s *cluster.Stage) *Witness {
+func Watch(s *run.Stage) *Witness {
 	w := &Witness{Tap: run.TapOf(s), stage: s, engine: run.EngineOf(s), groups: map[string]groupState{}, polls: map[string][]handover{}}
 	w.Tap.KeepBatches = true
 	p := s.Plan()

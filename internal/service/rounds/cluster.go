@@ -7,15 +7,15 @@ import (
 
 	"trial/engine/kafka/control/configs"
 	"trial/net/simnet"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scenario"
 )
 
 // Cluster describes the brokers beside which services run. What it does not name has Kafka's default, except that the internal topics
 // have three partitions: 100 would make each run several times slower.
 type Cluster struct {
 	// Options have the brokers, the topics, the user's configs, and the scenario of the random faults.
-	cluster.Options
+	scenario.Options
 	// Production selects what a cluster of three brokers on Linux usually has, so that no service is blamed for records in a topic with
 	// one replica. Released Go tests may rely on Kafka's min.insync.replicas of 1, and their stored runs on the TCP timeout of the seed.
 	Production bool
@@ -26,14 +26,14 @@ type Cluster struct {
 	// Defaults replace those of Kafka, unless the user names them.
 	Defaults map[string]string
 	// Complete adds the engine, the groups, and whatever else only the caller knows.
-	Complete func(*cluster.Plan) error
+	Complete func(*plan.Plan) error
 }
 
 // QuickRestart is the config that spares a broker of Trial the wait for its old session after a graceful shutdown.
 const QuickRestart = configs.ShutdownEndsSession
 
 // Build returns the plan of a seed, and where it differs from Kafka's defaults although the user has not asked for that.
-func (c Cluster) Build(seed uint64) (cluster.Plan, Differences, error) {
+func (c Cluster) Build(seed uint64) (plan.Plan, Differences, error) {
 	p, err := c.draw(seed)
 	if err != nil {
 		return p, nil, err
@@ -52,14 +52,14 @@ func (c Cluster) Build(seed uint64) (cluster.Plan, Differences, error) {
 	return p, append(slices.DeleteFunc(DifferencesOf(&p), c.names), tcpDifference(&p)...), err
 }
 
-func (c Cluster) draw(seed uint64) (cluster.Plan, error) {
+func (c Cluster) draw(seed uint64) (plan.Plan, error) {
 	c.NoClients = true
 	if !c.Production {
-		return cluster.Draw(seed, c.Options)
+		return scenario.Draw(seed, c.Options)
 	}
 	topics, set := slices.Clone(c.Topics), c.Set
 	c.Topics, c.Set = nil, nil // they would change what a released seed draws
-	p, err := cluster.Draw(seed, c.Options)
+	p, err := scenario.Draw(seed, c.Options)
 	if err != nil {
 		return p, err
 	}
@@ -68,7 +68,7 @@ func (c Cluster) draw(seed uint64) (cluster.Plan, error) {
 	for key, value := range c.Usual() {
 		p.Set(key, value)
 	}
-	return p, cluster.Override(&p, cluster.Options{Set: set})
+	return p, scenario.Override(&p, scenario.Options{Set: set})
 }
 
 // Usual returns the configs that each plan of the cluster has, unless the user names them.
@@ -90,11 +90,11 @@ func (c Cluster) Usual() map[string]string {
 
 // names reports whether the user has asked for a setting, or a mutant needs it.
 func (c Cluster) names(d Difference) bool {
-	mutant, mutated := cluster.FindQuarry(c.Mutant)
-	ofTopic := slices.ContainsFunc(c.Topics, func(t cluster.Topic) bool { return t.Name == d.Topic && hasKey(t.Configs, d.Key) })
+	mutant, mutated := scenario.FindQuarry(c.Mutant)
+	ofTopic := slices.ContainsFunc(c.Topics, func(t plan.Topic) bool { return t.Name == d.Topic && hasKey(t.Configs, d.Key) })
 	return ofTopic || hasKey(c.Set, d.Key) || mutated && d.Key == mutant.Needs
 }
 
-func hasKey(list []cluster.Setting, key string) bool {
-	return slices.ContainsFunc(list, func(s cluster.Setting) bool { return s.Key == key })
+func hasKey(list []plan.Setting, key string) bool {
+	return slices.ContainsFunc(list, func(s plan.Setting) bool { return s.Key == key })
 }

@@ -9,7 +9,6 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/internal/xslices"
 	"trial/net/simnet"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 )
 
@@ -17,7 +16,7 @@ import (
 type Difference struct {
 	Topic               string // "" for the brokers
 	Key, Value, Default string
-	Reset               func(p *cluster.Plan) // to the default
+	Reset               func(p *plan.Plan) // to the default
 }
 
 // Differences is a list of them.
@@ -29,12 +28,12 @@ func (list Differences) Assumption() string {
 }
 
 // tcpDifference returns the time after which a connection without acknowledgements breaks, unless that is the usual one.
-func tcpDifference(p *cluster.Plan) Differences {
+func tcpDifference(p *plan.Plan) Differences {
 	usual := simnet.DefaultLimits().UserTimeout
 	if p.Net.TCPTimeout == usual || p.Net.TCPTimeout == 0 {
 		return nil
 	}
-	return Differences{{"", "TCP timeout", p.Net.TCPTimeout.String(), usual.String(), func(p *cluster.Plan) { p.Net.TCPTimeout = usual }}}
+	return Differences{{"", "TCP timeout", p.Net.TCPTimeout.String(), usual.String(), func(p *plan.Plan) { p.Net.TCPTimeout = usual }}}
 }
 
 // Name identifies the setting in one word.
@@ -49,23 +48,23 @@ func (s Difference) String() string {
 }
 
 // DifferencesOf returns the settings of a plan that differ from Kafka's defaults.
-func DifferencesOf(p *cluster.Plan) (all Differences) {
-	without := func(list []cluster.Setting, key string) []cluster.Setting {
-		return slices.DeleteFunc(list, func(s cluster.Setting) bool { return s.Key == key })
+func DifferencesOf(p *plan.Plan) (all Differences) {
+	without := func(list []plan.Setting, key string) []plan.Setting {
+		return slices.DeleteFunc(list, func(s plan.Setting) bool { return s.Key == key })
 	}
 	for _, s := range p.Settings {
 		def := defaultOf(cmp.Or(configs.Broker(s.Key), configs.Topic(s.Key)))
-		all = append(all, Difference{"", s.Key, s.Value, def, func(p *cluster.Plan) { p.Settings = without(p.Settings, s.Key) }})
+		all = append(all, Difference{"", s.Key, s.Value, def, func(p *plan.Plan) { p.Settings = without(p.Settings, s.Key) }})
 	}
 	for i, t := range p.Topics {
 		for _, s := range t.Configs {
-			reset := func(p *cluster.Plan) { p.Topics[i].Configs = without(p.Topics[i].Configs, s.Key) }
+			reset := func(p *plan.Plan) { p.Topics[i].Configs = without(p.Topics[i].Configs, s.Key) }
 			all = append(all, Difference{t.Name, s.Key, s.Value, defaultOf(configs.Topic(s.Key)), reset})
 		}
 	}
-	all = append(all, Difference{"", plan.TxnFeature, strconv.Itoa(p.Txn), "2", func(p *cluster.Plan) { p.Txn = 2 }})
+	all = append(all, Difference{"", plan.TxnFeature, strconv.Itoa(p.Txn), "2", func(p *plan.Plan) { p.Txn = 2 }})
 	if !p.ELR {
-		all = append(all, Difference{"", plan.ELRFeature, "0", "1", func(p *cluster.Plan) { p.ELR = true }})
+		all = append(all, Difference{"", plan.ELRFeature, "0", "1", func(p *plan.Plan) { p.ELR = true }})
 	}
 	var racks []string
 	for _, n := range p.Nodes {
@@ -73,7 +72,7 @@ func DifferencesOf(p *cluster.Plan) (all Differences) {
 			racks = append(racks, n.Rack)
 		}
 	}
-	all = append(all, Difference{"", "broker.rack", strings.Join(racks, ","), "", func(p *cluster.Plan) {
+	all = append(all, Difference{"", "broker.rack", strings.Join(racks, ","), "", func(p *plan.Plan) {
 		for i := range p.Nodes {
 			p.Nodes[i].Rack = ""
 		}

@@ -11,12 +11,12 @@ import (
 	"trial/internal/service/exits"
 	"trial/internal/service/known"
 	"trial/internal/wiretap"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // ExitJudge tells from the faults of a run that has ended whether a service had a reason to exit.
 type ExitJudge struct {
-	Stage  *cluster.Stage
+	Stage  *run.Stage
 	Tap    *wiretap.Tap
 	Faults FaultLog
 	// Machines are those of the service. HasStore says that it uses a database that is no node.

@@ -9,15 +9,15 @@ import (
 	"strings"
 
 	"trial/internal/service"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // obstacle is a cause of a standstill outside the code of the services. The zero value stands for none.
 type obstacle struct{ subject, text string }
 
 // failover reports whether Kafka serves the topics of some services without a broker. If it never can, why says so.
-func failover(stage *cluster.Stage, services []service.Service, broker string) (done bool, why obstacle) {
+func failover(stage *run.Stage, services []service.Service, broker string) (done bool, why obstacle) {
 	p, done := stage.Plan(), stage.Fenced(broker)
 	for _, t := range stage.Topics() {
 		isUsed := strings.HasPrefix(t.Name, "__") || slices.ContainsFunc(services, func(s service.Service) bool {

@@ -13,8 +13,8 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // Host is the part of a run that differs between programs and Go tests.
@@ -33,7 +33,7 @@ type Host interface {
 
 // Injector injects the faults of rounds, and notes what becomes of them.
 type Injector struct {
-	Stage *cluster.Stage
+	Stage *run.Stage
 	Host  Host
 	// OnEnd, if it is not nil, gets each fault that has lasted until a moment.
 	OnEnd func(hit promise.Fault)
@@ -123,7 +123,7 @@ func (j *Injector) strike(in *Injection) {
 	}
 	if service.IsEvent(in.Fault) {
 		j.Host.Cause(in)
-		j.hit(in, cluster.Struck{At: now, Fault: in.Fault})
+		j.hit(in, run.Struck{At: now, Fault: in.Fault})
 		return
 	}
 	line := in.String()
@@ -138,13 +138,13 @@ func (j *Injector) pass(in *Injection, line string) {
 	j.striking = in
 	err := j.Stage.Fault(line)
 	j.striking = nil
-	if err != nil && !errors.As(err, new(*cluster.NoTargetError)) { // Struck has got the reason of that one
+	if err != nil && !errors.As(err, new(*run.NoTargetError)) { // Struck has got the reason of that one
 		j.Host.Invalid(err)
 	}
 }
 
 // Struck must be called for each fault of the cluster; see cluster.Stage.OnFault.
-func (j *Injector) Struck(s cluster.Struck) {
+func (j *Injector) Struck(s run.Struck) {
 	if s.Ended {
 		j.ended(s)
 		return
@@ -170,7 +170,7 @@ func (j *Injector) Struck(s cluster.Struck) {
 }
 
 // Follow adds a fault that has begun without a round, so that an Outage can watch it.
-func (j *Injector) Follow(s cluster.Struck) {
+func (j *Injector) Follow(s run.Struck) {
 	in := &Injection{Fault: s.Fault, Place: service.Place{Round: j.round}, Due: time.Duration(s.At), nodes: slices.Clone(s.Nodes), passed: true}
 	in.Hits.Add(s.At, 0, promise.TextOf(s.Fault), s.Nodes)
 	j.Injections = append(j.Injections, in)
@@ -183,7 +183,7 @@ func (in *Injection) explainMissed(m faults.RequestFault) {
 }
 
 // ended notes the end of a fault that has waited for a moment. A service that never gives up has survived its fault.
-func (j *Injector) ended(s cluster.Struck) {
+func (j *Injector) ended(s run.Struck) {
 	for _, in := range j.Injections {
 		f := s.Fault
 		f.For, f.Request = in.For, in.Request
@@ -201,7 +201,7 @@ func (j *Injector) ended(s cluster.Struck) {
 	}
 }
 
-func (j *Injector) hit(in *Injection, s cluster.Struck) {
+func (j *Injector) hit(in *Injection, s run.Struck) {
 	f := s.Fault
 	f.At = s.At
 	counts := j.Host.Hit(in, f, s.Nodes)
@@ -239,7 +239,7 @@ func (j *Injector) injectionOf(f faults.Fault) *Injection {
 	return cmp.Or(found, &Injection{})
 }
 
-func (j *Injector) whySkipped(s cluster.Struck) string {
+func (j *Injector) whySkipped(s run.Struck) string {
 	if len(s.Nodes) > 0 {
 		return strings.Join(s.Nodes, ", ") + ": " + s.Skipped
 	}

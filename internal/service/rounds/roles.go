@@ -7,12 +7,12 @@ import (
 	"trial/internal/service"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // Roles returns what each broker now does for some machines and topics. The coordinators come first.
-func Roles(stage *cluster.Stage, tap *wiretap.Tap, machines, topics []string) service.Roles {
+func Roles(stage *run.Stage, tap *wiretap.Tap, machines, topics []string) service.Roles {
 	roles, p := service.Roles{}, stage.Plan()
 	for _, name := range p.BrokerNames() {
 		roles[name] = nil

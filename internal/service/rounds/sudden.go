@@ -8,7 +8,7 @@ import (
 	"trial/faults"
 	"trial/internal/service"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // suddenFaults are kept apart from Injector.Injections until they strike, so that nothing in the run depends on them before that.
@@ -34,7 +34,7 @@ func (j *Injector) strikeSudden(in *Injection) {
 }
 
 // keepsSudden handles the news about a sudden kill. It reports whether that kill still waits, because only the other faults have ended.
-func (j *Injector) keepsSudden(in *Injection, s cluster.Struck) bool {
+func (j *Injector) keepsSudden(in *Injection, s run.Struck) bool {
 	if !slices.Contains(j.sudden, in) || slices.Contains(j.Injections, in) {
 		return false
 	} else if s.Skipped != "" && j.striking != in && len(s.Nodes) == 1 && j.Stage.Up(s.Nodes[0]) {
@@ -46,7 +46,7 @@ func (j *Injector) keepsSudden(in *Injection, s cluster.Struck) bool {
 }
 
 // StruckSuddenly is Struck for an injector that has only sudden faults. It ignores all others.
-func (j *Injector) StruckSuddenly(s cluster.Struck) {
+func (j *Injector) StruckSuddenly(s run.Struck) {
 	if s.Ended || slices.Contains(j.sudden, j.injectionOf(s.Fault)) {
 		j.Struck(s)
 	}

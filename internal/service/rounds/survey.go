@@ -13,7 +13,6 @@ import (
 	"trial/internal/service"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
@@ -81,7 +80,7 @@ func SentRequests(tap *wiretap.Tap, machines []string, class string) (n int) {
 }
 
 // Calls returns the calls of some machines to others than brokers. peerOf returns the name under which a node counts.
-func Calls(stage *cluster.Stage, machines []string, peerOf func(node string) string) (list []run.Calls) {
+func Calls(stage *run.Stage, machines []string, peerOf func(node string) string) (list []run.Calls) {
 	for _, machine := range machines {
 		for _, c := range run.CallsOf(stage, machine) {
 			if peer := peerOf(c.Peer); !slices.Contains(machines, peer) {

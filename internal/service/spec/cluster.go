@@ -5,12 +5,12 @@ import (
 
 	"trial/internal/input"
 	"trial/internal/service/rounds"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scenario"
 )
 
 // Plan returns the cluster of a seed. It has no faults: the run injects them.
-func (s *Spec) Plan(seed uint64) (cluster.Plan, error) {
+func (s *Spec) Plan(seed uint64) (plan.Plan, error) {
 	p, _, err := s.buildCluster(seed)
 	return p, err
 }
@@ -35,20 +35,20 @@ func (s *Spec) SettingNotes() []string {
 	return notes
 }
 
-func (s *Spec) buildCluster(seed uint64) (cluster.Plan, rounds.Differences, error) {
+func (s *Spec) buildCluster(seed uint64) (plan.Plan, rounds.Differences, error) {
 	c := rounds.Cluster{Production: true, Release: s.Release}
 	if s.LoadedEngine == nil {
 		c.Defaults = map[string]string{rounds.QuickRestart: "true"}
 	}
-	c.Options = cluster.Options{Scenario: "calm", Mode: cluster.Unbounded, Brokers: int32(s.Brokers), Set: SortedSettings(s.Configs)}
+	c.Options = scenario.Options{Scenario: "calm", Mode: plan.Unbounded, Brokers: int32(s.Brokers), Set: SortedSettings(s.Configs)}
 	for _, t := range s.Topics {
-		c.Topics = append(c.Topics, cluster.Topic{Name: t.Name, Partitions: int32(t.Partitions), Replicas: int32(t.Replicas), Configs: SortedSettings(t.Configs)})
+		c.Topics = append(c.Topics, plan.Topic{Name: t.Name, Partitions: int32(t.Partitions), Replicas: int32(t.Replicas), Configs: SortedSettings(t.Configs)})
 	}
 	if len(c.Topics) == 0 {
-		c.Topics = []cluster.Topic{{Name: "unused", Partitions: 1, Replicas: 1}} // a plan must have one
+		c.Topics = []plan.Topic{{Name: "unused", Partitions: 1, Replicas: 1}} // a plan must have one
 	}
 	isValid := false
-	c.Complete = func(p *cluster.Plan) error {
+	c.Complete = func(p *plan.Plan) error {
 		isValid = true
 		return s.complete(p)
 	}
@@ -59,7 +59,7 @@ func (s *Spec) buildCluster(seed uint64) (cluster.Plan, rounds.Differences, erro
 	return p, differences, err
 }
 
-func (s *Spec) complete(p *cluster.Plan) error {
+func (s *Spec) complete(p *plan.Plan) error {
 	for i, t := range s.Topics {
 		for _, c := range SortedSettings(t.Configs) { // they have priority
 			p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, c.Key, c.Value)
@@ -83,7 +83,7 @@ type Group struct {
 const deadLetterPrefix = "dlq."
 
 // prepareGroups checks the configs of the groups, and gives the plan what share groups need.
-func (s *Spec) prepareGroups(p *cluster.Plan) error {
+func (s *Spec) prepareGroups(p *plan.Plan) error {
 	if s.LoadedEngine == nil || s.LoadedEngine.Since(4, 2) {
 		p.ServeShareGroups()
 	}

@@ -10,7 +10,6 @@ import (
 	"trial/faults/catalog"
 	"trial/internal/brokers"
 	"trial/internal/service"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/where"
 )
@@ -45,7 +44,7 @@ func (s *Spec) loadEngine() (err error) {
 }
 
 // putOnEngine gives a plan the engine of the spec, with the features that it has.
-func (s *Spec) putOnEngine(p *cluster.Plan) error {
+func (s *Spec) putOnEngine(p *plan.Plan) error {
 	if s.LoadedEngine == nil {
 		return nil
 	}

@@ -10,17 +10,18 @@ import (
 
 	"trial/sim/bubble"
 	"trial/sim/bubble/acked"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scenario"
 )
 
 // isolated produces records while the leader of t-0 is cut off from the other brokers,
 // but not from the client. It returns the result of Check.
 func isolated(t *testing.T, acks kgo.Acks, more ...kgo.Opt) error {
-	p, err := bubble.Draw(3, cluster.Options{Scenario: "elections", Mode: cluster.Unbounded})
+	p, err := bubble.Draw(3, scenario.Options{Scenario: "elections", Mode: plan.Unbounded})
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.Faults, p.Topics[0].Partitions, p.Topics[0].Configs = nil, 1, []cluster.Setting{{Key: "min.insync.replicas", Value: "2"}}
+	p.Faults, p.Topics[0].Partitions, p.Topics[0].Configs = nil, 1, []plan.Setting{{Key: "min.insync.replicas", Value: "2"}}
 	p.Set("unclean.leader.election.enable", "false")
 	var verdict error
 	bubble.Run(t, bubble.Config{Plan: p}, func(t *testing.T, c *bubble.Cluster) {

@@ -14,7 +14,7 @@ import (
 	"trial/clock"
 	"trial/host/serve"
 	"trial/sim/bubble"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // brokers are the brokers of a cluster: simulated ones in a synctest bubble, and real ones elsewhere.
@@ -44,10 +44,10 @@ func simulate(c *config) (*simulated, error) {
 	if c.dataDir != "" {
 		return nil, errors.New("kfake: DataDir: disks are simulated in a synctest bubble; use DataDir outside of a bubble only")
 	}
-	p := cluster.Plan{
-		Seed: 1, Scenario: "calm", Mode: cluster.Unbounded, For: cluster.MaxFor, Brokers: int32(c.brokers), Kafka: "4.4", KRaft: 1, Txn: 2, ELR: true,
-		Net:  cluster.Net{Latency: 100 * clock.Microsecond, BytesPerMs: 1_000_000, TCPTimeout: 30 * clock.Second},
-		Disk: cluster.Disk{Latency: 10 * clock.Microsecond, Sync: 100 * clock.Microsecond, BytesPerMs: 1_000_000},
+	p := plan.Plan{
+		Seed: 1, Scenario: "calm", Mode: plan.Unbounded, For: plan.MaxFor, Brokers: int32(c.brokers), Kafka: "4.4", KRaft: 1, Txn: 2, ELR: true,
+		Net:  plan.Net{Latency: 100 * clock.Microsecond, BytesPerMs: 1_000_000, TCPTimeout: 30 * clock.Second},
+		Disk: plan.Disk{Latency: 10 * clock.Microsecond, Sync: 100 * clock.Microsecond, BytesPerMs: 1_000_000},
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.settings)) {
 		p.Set(name, c.settings[name])
@@ -57,7 +57,7 @@ func simulate(c *config) (*simulated, error) {
 		partitions = map[string]int32{placeholder: 1}
 	}
 	for _, name := range slices.Sorted(maps.Keys(partitions)) {
-		p.Topics = append(p.Topics, cluster.Topic{Name: name, Partitions: partitions[name], Replicas: int32(min(3, c.brokers))})
+		p.Topics = append(p.Topics, plan.Topic{Name: name, Partitions: partitions[name], Replicas: int32(min(3, c.brokers))})
 	}
 	sim, err := bubble.Join(bubble.Config{Plan: p, Limit: longestTest})
 	if err != nil {

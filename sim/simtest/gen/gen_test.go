@@ -8,7 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/faults"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 func TestDrawnPlansAreValidAndReadBack(t *testing.T) {
@@ -17,7 +17,7 @@ func TestDrawnPlansAreValidAndReadBack(t *testing.T) {
 		if err := p.Validate(); err != nil {
 			t.Fatal(err)
 		}
-		back, err := cluster.ParsePlan(p.String())
+		back, err := plan.ParsePlan(p.String())
 		if err != nil {
 			t.Fatalf("%v\n%s", err, p)
 		}
@@ -72,7 +72,7 @@ func TestZeroDrawsAreTame(t *testing.T) {
 	rapid.MakeFuzz(func(t *rapid.T) {
 		ran = true
 		p := Plan(Options{}).Draw(t, "plan")
-		if p.Brokers != 1 || len(p.Faults) != 0 || p.Mode != cluster.Budget || p.Buggify || len(p.Topics) != 1 || len(p.Clients) != 3 || p.Net.TailOneIn != 0 {
+		if p.Brokers != 1 || len(p.Faults) != 0 || p.Mode != plan.Budget || p.Buggify || len(p.Topics) != 1 || len(p.Clients) != 3 || p.Net.TailOneIn != 0 {
 			t.Errorf("not the tamest plan:\n%s", p)
 		}
 	})(t, make([]byte, 8<<10))

@@ -8,7 +8,7 @@ import (
 
 	"trial/client"
 	"trial/client/workload"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // The range of session timeouts, in milliseconds. They are short, so that a session can end within the fault phase.
@@ -19,7 +19,7 @@ const (
 
 // coordinated adds the clients that need a coordinator: groups, which copy the first topic to one more topic, and
 // producers of transactions.
-func coordinated(t *rapid.T, p *cluster.Plan) {
+func coordinated(t *rapid.T, p *plan.Plan) {
 	groups, transactors := rapid.IntRange(0, 2).Draw(t, "groups"), rapid.IntRange(0, 2).Draw(t, "transactional producers")
 	if groups+transactors == 0 {
 		return
@@ -51,7 +51,7 @@ func coordinated(t *rapid.T, p *cluster.Plan) {
 }
 
 // coordinatorSettings fits the internal topics to a small cluster.
-func coordinatorSettings(p *cluster.Plan) {
+func coordinatorSettings(p *plan.Plan) {
 	for _, topic := range []string{"offsets.topic", "transaction.state.log"} {
 		p.Set(topic+".num.partitions", "1")
 		p.Set(topic+".replication.factor", strconv.Itoa(int(min(3, p.Brokers))))
@@ -63,7 +63,7 @@ func coordinatorSettings(p *cluster.Plan) {
 }
 
 // sessionSettings lets the members of both protocols have a session timeout.
-func sessionSettings(p *cluster.Plan, ms int) {
+func sessionSettings(p *plan.Plan, ms int) {
 	session, heartbeat := strconv.Itoa(ms), strconv.Itoa(ms/4)
 	p.Set("group.initial.rebalance.delay.ms", "0")
 	p.Set("group.min.session.timeout.ms", session)
@@ -73,7 +73,7 @@ func sessionSettings(p *cluster.Plan, ms int) {
 	p.Set("group.consumer.heartbeat.interval.ms", heartbeat)
 }
 
-func group(t *rapid.T, p *cluster.Plan, number, session int) {
+func group(t *rapid.T, p *plan.Plan, number, session int) {
 	promises := map[string]int{"at least once": workload.AtLeastOnce, "exactly once": workload.ExactlyOnce, "at most once": workload.AtMostOnce}
 	promise := promises[rapid.SampledFrom([]string{"at least once", "exactly once", "at most once"}).Draw(t, "promise")]
 	protocol := rapid.SampledFrom([]client.Protocol{client.ClassicProtocol, client.ConsumerProtocol}).Draw(t, "group.protocol")
@@ -90,7 +90,7 @@ func group(t *rapid.T, p *cluster.Plan, number, session int) {
 }
 
 // addWriter adds a client that writes records and commits them at intervals.
-func addWriter(t *rapid.T, p *cluster.Plan, role workload.Role) *cluster.Client {
+func addWriter(t *rapid.T, p *plan.Plan, role workload.Role) *plan.Client {
 	c := addClient(t, p, role)
 	c.EveryMs = rapid.IntRange(300, 1500).Draw(t, "every.ms")
 	c.DeliveryMs = c.RequestMs + rapid.IntRange(3000, 15_000).Draw(t, "delivery.ms")
@@ -98,7 +98,7 @@ func addWriter(t *rapid.T, p *cluster.Plan, role workload.Role) *cluster.Client 
 	return c
 }
 
-func transactional(t *rapid.T, c *cluster.Client, id int) {
+func transactional(t *rapid.T, c *plan.Client, id int) {
 	c.TxnID, c.TxnTimeoutMs = id, rapid.IntRange(4000, 8000).Draw(t, "txn.timeout.ms")
 	c.Aborts = rapid.SampledFrom([]int{0, 4, 2}).Draw(t, "aborts one in")
 }

@@ -9,7 +9,8 @@ import (
 	"trial/client/workload"
 	"trial/faults"
 	"trial/internal/testkit/sweep"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 func TestPlansHaveGroupsTransactionsAndFaultsOfClients(t *testing.T) {
@@ -38,12 +39,12 @@ func TestStalledHeartbeatsEndSessions(t *testing.T) {
 			t.Fatalf("members have lost their partitions only with %v", lost)
 		}
 		p := Plan(Options{}).Example(seed)
-		i := slices.IndexFunc(p.Clients, func(c cluster.Client) bool { return c.Role == workload.Worker && !lost[c.Protocol.String()] })
+		i := slices.IndexFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Worker && !lost[c.Protocol.String()] })
 		p.Faults = slices.DeleteFunc(p.Faults, func(f faults.Fault) bool {
 			return i < 0 || f.Action != faults.Hold || f.Left[0].Node != p.Clients[i].Name
 		})
 		if len(p.Faults) > 0 {
-			cluster.Run(p, cluster.RunOptions{OnHistory: func(e history.Event) {
+			run.Run(p, run.RunOptions{OnHistory: func(e history.Event) {
 				if e.Kind == history.Lost {
 					lost[p.Clients[i].Protocol.String()] = true
 				}
@@ -56,10 +57,10 @@ func TestGeneratedPlansPass(t *testing.T) {
 	for seed := range sweep.Runs(t, 4) {
 		lossless, o := seed%2 == 0, Options{}
 		if lossless {
-			o = Options{Mode: cluster.Budget, Acked: true}
+			o = Options{Mode: plan.Budget, Acked: true}
 		}
 		p := Plan(o).Example(seed)
-		if r := cluster.Run(p, cluster.RunOptions{}); r.Failed() || lossless && r.Lost > 0 {
+		if r := run.Run(p, run.RunOptions{}); r.Failed() || lossless && r.Lost > 0 {
 			t.Errorf("example %d: %s, %d records lost\n%s", seed, r.Sentence(), r.Lost, p)
 		}
 	}

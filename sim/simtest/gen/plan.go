@@ -8,6 +8,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // Options fix parts of the plan that should not be random.
@@ -32,7 +33,7 @@ func Plan(o Options) *rapid.Generator[cluster.Plan] {
 	}
 	return rapid.Custom(func(t *rapid.T) cluster.Plan {
 		p := cluster.Plan{
-			Scenario: cluster.Mixed, Mode: o.Mode, For: o.For, Inspect: true,
+			Scenario: plan.Mixed, Mode: o.Mode, For: o.For, Inspect: true,
 			Seed:    rapid.Uint64().Draw(t, "seed"),
 			Brokers: rapid.Int32Range(1, 4).Draw(t, "brokers"),
 			Buggify: rapid.Bool().Draw(t, "buggify"),
@@ -59,9 +60,9 @@ func us(t *rapid.T, name string, lo, hi int64) clock.Duration {
 	return clock.Duration(rapid.Int64Range(lo, hi).Draw(t, name)) * clock.Microsecond
 }
 
-func net() *rapid.Generator[cluster.Net] {
-	return rapid.Custom(func(t *rapid.T) cluster.Net {
-		return cluster.Net{
+func net() *rapid.Generator[plan.Net] {
+	return rapid.Custom(func(t *rapid.T) plan.Net {
+		return plan.Net{
 			Latency: us(t, "latency", 50, 2000), Jitter: us(t, "jitter", 0, 3000), Tail: us(t, "tail", 5000, 200_000),
 			TailOneIn:  rapid.SampledFrom([]int64{0, 4000, 1000, 100}).Draw(t, "tail one in"),
 			BytesPerMs: 100_000, TCPTimeout: clock.Ms(rapid.Int64Range(4000, 30_000).Draw(t, "tcp timeout")),
@@ -69,9 +70,9 @@ func net() *rapid.Generator[cluster.Net] {
 	})
 }
 
-func disk() *rapid.Generator[cluster.Disk] {
-	return rapid.Custom(func(t *rapid.T) cluster.Disk {
-		return cluster.Disk{
+func disk() *rapid.Generator[plan.Disk] {
+	return rapid.Custom(func(t *rapid.T) plan.Disk {
+		return plan.Disk{
 			Latency: us(t, "latency", 5, 100), Jitter: us(t, "jitter", 0, 300), Sync: us(t, "sync", 200, 20_000), BytesPerMs: 200_000,
 		}
 	})

@@ -11,6 +11,7 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // Scope limits the targets and times of a generated schedule.
@@ -103,9 +104,9 @@ func Fault(s Scope) *rapid.Generator[faults.Fault] {
 			case "C":
 				w = class().Draw(t, "class")
 			case "K":
-				w = rapid.SampledFrom(cluster.FileKinds).Draw(t, "kind of file").Name
+				w = rapid.SampledFrom(plan.FileKinds).Draw(t, "kind of file").Name
 			case "T":
-				w = rapid.SampledFrom(cluster.TimerClasses).Draw(t, "class of timers")
+				w = rapid.SampledFrom(plan.TimerClassNames()).Draw(t, "class of timers")
 			case "M":
 				w = string(rapid.SampledFrom(faults.ChangeKinds()).Draw(t, "change"))
 			case "X":
@@ -186,7 +187,7 @@ func other(s Scope) *rapid.Generator[string] {
 
 func class() *rapid.Generator[string] {
 	var names []string
-	for _, c := range cluster.HoldClasses {
+	for _, c := range plan.HoldClasses {
 		names = append(names, c.Name, c.Name+"-answer")
 	}
 	return rapid.SampledFrom(names)

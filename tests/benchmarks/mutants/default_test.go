@@ -3,8 +3,9 @@ package mutants
 import (
 	"testing"
 
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
 )
 
 // defaultSeeds is the number of seeds of simrun run.
@@ -22,15 +23,15 @@ func BenchmarkDefaultRun(b *testing.B) {
 }
 
 // firstFailure returns the first default seed that fails only with the mutant, or 0.
-func firstFailure(b *testing.B, q *cluster.Quarry) uint64 {
+func firstFailure(b *testing.B, q *scenario.Quarry) uint64 {
 	for seed := uint64(1); seed <= defaultSeeds; seed++ {
-		p := draw(b, seed, cluster.Options{Scenario: plan.Core, Mutant: q.ID})
-		r := cluster.Run(p, cluster.RunOptions{})
+		p := draw(b, seed, scenario.Options{Scenario: plan.Core, Mutant: q.ID})
+		r := run.Run(p, run.RunOptions{})
 		if !r.Failed() {
 			continue
 		}
 		p.Mutant = ""
-		r = cluster.Run(p, cluster.RunOptions{})
+		r = run.Run(p, run.RunOptions{})
 		if r.Failed() {
 			b.Fatalf("not even the correct engine passes seed %d: %s", seed, r.Sentence())
 		}

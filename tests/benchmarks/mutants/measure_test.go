@@ -14,7 +14,9 @@ import (
 	"trial/internal/lessgc"
 	"trial/internal/mutant"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scenario"
+	"trial/tests/internal/mutanthunt"
 )
 
 func init() { lessgc.Set() }
@@ -24,11 +26,11 @@ func command(b *testing.B) string {
 }
 
 // each measures each mutant in a benchmark of its own. whole reports that all have run, and that none has failed.
-func each[T any](b *testing.B, measure func(*testing.B, *cluster.Quarry) T) (results []T, whole bool) {
+func each[T any](b *testing.B, measure func(*testing.B, *scenario.Quarry) T) (results []T, whole bool) {
 	if !mutant.Enabled {
 		b.Fatal("this benchmark needs the mutants: " + command(b))
 	}
-	for _, q := range cluster.Quarries {
+	for _, q := range scenario.Quarries {
 		var once sync.Once // a measurement counts seeds and not time, so a repetition has the same result
 		b.Run(q.ID, func(b *testing.B) {
 			once.Do(func() {
@@ -39,7 +41,7 @@ func each[T any](b *testing.B, measure func(*testing.B, *cluster.Quarry) T) (res
 			b.ReportMetric(0, "ns/op")
 		})
 	}
-	return results, len(results) == len(cluster.Quarries) && !b.Failed()
+	return results, len(results) == len(scenario.Quarries) && !b.Failed()
 }
 
 // share returns a text such as "3 of 5".
@@ -47,16 +49,16 @@ func share[T any](list []T, counts func(T) bool) string {
 	return fmt.Sprintf("%d of %d", xslices.Count(list, counts), len(list))
 }
 
-func draw(b *testing.B, seed uint64, o cluster.Options) cluster.Plan {
-	p, err := cluster.Draw(seed, o)
+func draw(b *testing.B, seed uint64, o scenario.Options) plan.Plan {
+	p, err := scenario.Draw(seed, o)
 	if err != nil {
 		b.Fatal(err)
 	}
 	return p
 }
 
-func hunt(b *testing.B, q *cluster.Quarry, first uint64, limit int, o cluster.HuntOptions) cluster.Hunted {
-	h, err := cluster.Hunt(q.ID, first, limit, o)
+func hunt(b *testing.B, q *scenario.Quarry, first uint64, limit int, o mutanthunt.HuntOptions) mutanthunt.Hunted {
+	h, err := mutanthunt.Hunt(q.ID, first, limit, o)
 	if err != nil {
 		b.Fatal(err)
 	}

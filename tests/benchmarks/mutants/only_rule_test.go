@@ -8,8 +8,10 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
+	"trial/tests/internal/mutanthunt"
 )
 
 // BenchmarkOnlyOneRule runs a seed that finds each mutant to its end. It lists for each rule the mutants that violate no other one.
@@ -21,7 +23,7 @@ func BenchmarkOnlyOneRule(b *testing.B) {
 	alone := map[string][]string{}
 	for i, rules := range violated {
 		if len(rules) == 1 {
-			alone[rules[0]] = append(alone[rules[0]], cluster.Quarries[i].ID)
+			alone[rules[0]] = append(alone[rules[0]], scenario.Quarries[i].ID)
 		}
 	}
 	for _, rule := range slices.SortedFunc(maps.Keys(alone), checks.CompareRules) {
@@ -30,8 +32,8 @@ func BenchmarkOnlyOneRule(b *testing.B) {
 }
 
 // violatedToEnd returns all rules that the first detecting seed violates, or none if no seed finds the mutant.
-func violatedToEnd(b *testing.B, q *cluster.Quarry) []string {
-	for seed := uint64(1); seed <= cluster.Within; seed++ {
+func violatedToEnd(b *testing.B, q *scenario.Quarry) []string {
+	for seed := uint64(1); seed <= mutanthunt.Within; seed++ {
 		p := draw(b, seed, q.Options(seed))
 		with := runToEnd(p)
 		if !slices.ContainsFunc(with.Rules(), q.Counts) {
@@ -46,8 +48,8 @@ func violatedToEnd(b *testing.B, q *cluster.Quarry) []string {
 	return nil
 }
 
-func runToEnd(p cluster.Plan) cluster.Result {
-	s := run.Open(p, cluster.RunOptions{})
+func runToEnd(p plan.Plan) run.Result {
+	s := run.Open(p, run.RunOptions{})
 	run.OutliveViolations(s)
 	_ = s.RunTo(clock.Instant(p.For)) // the result has the failure
 	return s.Finish()

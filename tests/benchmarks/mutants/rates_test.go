@@ -10,6 +10,9 @@ import (
 
 	"trial/internal/xslices"
 	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scenario"
+	"trial/tests/internal/mutanthunt"
 	"trial/tools/evidence"
 )
 
@@ -38,8 +41,8 @@ func (r rate) shrinksWell() bool { return r.shrunkFaults <= 5 && r.shrinkRuns <=
 
 // BenchmarkRates fails for a mutant that is found less than half as often as ratesFile says. Remove its row to accept that.
 func BenchmarkRates(b *testing.B) {
-	recorded, clean := readRates(b), cluster.CleanSeeds{}
-	rates, whole := each(b, func(b *testing.B, q *cluster.Quarry) rate {
+	recorded, clean := readRates(b), mutanthunt.CleanSeeds{}
+	rates, whole := each(b, func(b *testing.B, q *scenario.Quarry) rate {
 		r := measureRate(b, q, clean)
 		want := recorded[q.ID] * float64(r.trials)
 		if want > 0 && r.found == 0 || want >= 20 && float64(r.found) < want/2 {
@@ -59,29 +62,29 @@ func BenchmarkRates(b *testing.B) {
 	}
 }
 
-func measureRate(b *testing.B, q *cluster.Quarry, clean cluster.CleanSeeds) rate {
-	var h cluster.Hunted
-	for len(h.Trials) < cluster.Within && len(h.Found()) < enoughFound {
-		more := hunt(b, q, 1+uint64(len(h.Trials)), batchSeeds, cluster.HuntOptions{All: true, Clean: clean})
+func measureRate(b *testing.B, q *scenario.Quarry, clean mutanthunt.CleanSeeds) rate {
+	var h mutanthunt.Hunted
+	for len(h.Trials) < mutanthunt.Within && len(h.Found()) < enoughFound {
+		more := hunt(b, q, 1+uint64(len(h.Trials)), batchSeeds, mutanthunt.HuntOptions{All: true, Clean: clean})
 		h.Trials = append(h.Trials, more.Trials...)
 	}
 	r := rate{
 		trials:   h.Judged(),
 		found:    len(h.Found()),
-		reached:  xslices.Count(h.Trials, func(x cluster.Trial) bool { return !x.Dirty && x.Reached > 0 }),
-		infected: xslices.Count(h.Trials, func(x cluster.Trial) bool { return !x.Dirty && x.Infected > 0 }),
+		reached:  xslices.Count(h.Trials, func(x mutanthunt.Trial) bool { return !x.Dirty && x.Reached > 0 }),
+		infected: xslices.Count(h.Trials, func(x mutanthunt.Trial) bool { return !x.Dirty && x.Infected > 0 }),
 	}
 	if r.found == 0 {
 		return r
 	}
-	for _, e := range h.FirstRules(func(x *cluster.Trial) bool { return x.Found }) {
+	for _, e := range h.FirstRules(func(x *mutanthunt.Trial) bool { return x.Found }) {
 		r.firstRules = append(r.firstRules, fmt.Sprint(e.Rule, " ", e.Failed))
 	}
 
-	limit := max(blackBoxSeeds, min(cluster.Within/10, 2*r.trials/r.found))
-	black := hunt(b, q, 1, limit, cluster.HuntOptions{All: true, BlackBox: true, Clean: clean})
+	limit := max(blackBoxSeeds, min(mutanthunt.Within/10, 2*r.trials/r.found))
+	black := hunt(b, q, 1, limit, mutanthunt.HuntOptions{All: true, BlackBox: true, Clean: clean})
 	r.blackTrials = black.Judged()
-	r.blackFound = xslices.Count(black.Trials, func(x cluster.Trial) bool { return !x.Dirty && x.ByClients() != "" })
+	r.blackFound = xslices.Count(black.Trials, func(x mutanthunt.Trial) bool { return !x.Dirty && x.ByClients() != "" })
 
 	seed := h.Found()[0].Seed
 	p := draw(b, seed, q.Options(seed))
@@ -118,12 +121,12 @@ func writeRates(b *testing.B, rates []rate) {
 	table.Add("mutant", "bug", "scenario", "trials", "found", "reached", "infected", "first rules",
 		"black-box trials", "black-box found", "faults", "shrunk faults", "shrink runs")
 	for i, r := range rates {
-		q := cluster.Quarries[i]
+		q := scenario.Quarries[i]
 		infected := ""
 		if r.infected >= r.found {
 			infected = fmt.Sprint(r.infected)
 		}
-		table.Add(q.ID, q.What, cmp.Or(q.Scenario, cluster.Mixed), r.trials, r.found, r.reached, infected, strings.Join(r.firstRules, ", "),
+		table.Add(q.ID, q.What, cmp.Or(q.Scenario, plan.Mixed), r.trials, r.found, r.reached, infected, strings.Join(r.firstRules, ", "),
 			r.blackTrials, r.blackFound, r.faults, r.shrunkFaults, r.shrinkRuns)
 	}
 	var text strings.Builder

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/client"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/simtest"
 	"trial/sim/simtest/gen"
 	"trial/tests/internal/detect"
@@ -48,7 +48,7 @@ func TestTheDefaultFindsARelayWithWeakAcks(t *testing.T) {
 	detect.Resume(t)
 	t.Chdir(t.TempDir())
 	cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders"}, {Name: "bills", Partitions: 3}}, Faults: simtest.Everywhere, Seeds: 1, WantFailure: "(acks=1)"}
-	cfg.Plan = func(p *cluster.Plan) { p.Faults = nil }
+	cfg.Plan = func(p *plan.Plan) { p.Faults = nil }
 	for partition := range 3 {
 		simtest.Run(t, cfg, func(c *simtest.Cluster) {
 			c.Service("relay", 1, func(p *simtest.Process) error {

@@ -16,7 +16,7 @@ import (
 	"trial/internal/lessgc"
 	"trial/internal/mutant"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 	"trial/tests/internal/detect"
 	"trial/tools/storedplans"
 )
@@ -39,7 +39,7 @@ func TestPlansOfMutants(t *testing.T) {
 		t.Run(p.Name(), func(t *testing.T) {
 			detect.Resume(t)
 			t.Parallel()
-			p.Check(t, cluster.Verify)
+			p.Check(t, run.Verify)
 		})
 	}
 }

@@ -10,8 +10,11 @@ import (
 
 	"trial/internal/mutant"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
 	"trial/tests/internal/detect"
+	"trial/tests/internal/mutanthunt"
 	"trial/tools/evidence"
 )
 
@@ -31,9 +34,9 @@ type seedRange struct {
 
 func TestPlantedBugsAreFound(t *testing.T) {
 	further := furtherSeeds(t)
-	ids := xslices.Map(cluster.Quarries, func(q cluster.Quarry) string { return q.ID })
+	ids := xslices.Map(scenario.Quarries, func(q scenario.Quarry) string { return q.ID })
 	found, whole := detect.Rows(t, ids, func(t *testing.T, i int) uint64 {
-		q := &cluster.Quarries[i]
+		q := &scenario.Quarries[i]
 		seed := search(t, q, further[q.ID])
 		if seed != 0 && slices.Equal(q.Rules, []string{"V17"}) {
 			showsOnlyWhileAMinorityIsDown(t, q, seed)
@@ -55,7 +58,7 @@ func TestTheCommonSeedsFindASample(t *testing.T) {
 	for _, id := range sample {
 		t.Run(id, func(t *testing.T) {
 			t.Parallel()
-			if q, _ := cluster.FindQuarry(id); hunt(t, q, seedRange{firstSeed, commonSeeds}) == 0 {
+			if q, _ := scenario.FindQuarry(id); hunt(t, q, seedRange{firstSeed, commonSeeds}) == 0 {
 				t.Errorf("not found in %d seeds; have the faults or a checker become weaker?", commonSeeds)
 			}
 		})
@@ -63,7 +66,7 @@ func TestTheCommonSeedsFindASample(t *testing.T) {
 }
 
 // search returns a seed that finds the mutant, or 0 for one that is recorded as missed.
-func search(t *testing.T, q *cluster.Quarry, further seedRange) uint64 {
+func search(t *testing.T, q *scenario.Quarry, further seedRange) uint64 {
 	seed := hunt(t, q, seedRange{firstSeed, commonSeeds})
 	if further.limit == 0 && seed != 0 {
 		t.Errorf("seed %d finds it now; remove its line from %s", seed, searchesFile)
@@ -82,8 +85,8 @@ func search(t *testing.T, q *cluster.Quarry, further seedRange) uint64 {
 }
 
 // hunt returns the first seed of a range that finds the mutant, or 0.
-func hunt(t *testing.T, q *cluster.Quarry, r seedRange) uint64 {
-	h, err := cluster.Hunt(q.ID, r.first, r.limit, cluster.HuntOptions{})
+func hunt(t *testing.T, q *scenario.Quarry, r seedRange) uint64 {
+	h, err := mutanthunt.Hunt(q.ID, r.first, r.limit, mutanthunt.HuntOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -96,20 +99,20 @@ func hunt(t *testing.T, q *cluster.Quarry, r seedRange) uint64 {
 			t.Logf("seed %d: %s came first, which its spec does not expect", x.Seed, x.First)
 		case x.Dirty && q.Scenario != "kip-890": // this scenario violates guarantees without a mutant, too
 			t.Errorf("not even the correct engine passes seed %d\nreplay: %s", x.Seed,
-				cluster.ReplayLine("replay", x.Seed, cluster.Options{Scenario: q.Scenario, Mode: x.Mode}))
+				scenario.ReplayLine("replay", x.Seed, scenario.Options{Scenario: q.Scenario, Mode: x.Mode}))
 		}
 	}
 	return 0
 }
 
 // showsOnlyWhileAMinorityIsDown requires that a seed which finds the mutant passes without that phase.
-func showsOnlyWhileAMinorityIsDown(t *testing.T, q *cluster.Quarry, seed uint64) {
-	p, err := cluster.Draw(seed, q.Options(seed))
+func showsOnlyWhileAMinorityIsDown(t *testing.T, q *scenario.Quarry, seed uint64) {
+	p, err := scenario.Draw(seed, q.Options(seed))
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.Minority = cluster.Minority{}
-	r := cluster.Run(p, cluster.RunOptions{})
+	p.Minority = plan.Minority{}
+	r := run.Run(p, run.RunOptions{})
 	if r.Failed() {
 		t.Errorf("seed %d without its minority: %s", seed, r.Sentence())
 	}
@@ -122,8 +125,8 @@ func furtherSeeds(t *testing.T) map[string]seedRange {
 		t.Fatal(err)
 	}
 	byID := map[string]seedRange{}
-	for _, q := range cluster.Quarries {
-		byID[q.ID] = seedRange{firstSeed + commonSeeds, cluster.Within}
+	for _, q := range scenario.Quarries {
+		byID[q.ID] = seedRange{firstSeed + commonSeeds, mutanthunt.Within}
 	}
 	for line := range strings.Lines(string(text)) {
 		id, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
@@ -152,7 +155,7 @@ func summary(found []*uint64) evidence.Table {
 	table.Add("found at all", below(math.MaxUint64))
 	table.Add(fmt.Sprintf("found within %d seeds", commonSeeds), below(firstSeed+commonSeeds))
 	var missed []string
-	for i, q := range cluster.Quarries {
+	for i, q := range scenario.Quarries {
 		if *found[i] == 0 {
 			missed = append(missed, q.ID)
 		}

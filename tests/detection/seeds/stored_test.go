@@ -5,7 +5,7 @@ import (
 
 	"trial/internal/lessgc"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 	"trial/tests/internal/detect"
 	"trial/tools/storedplans"
 )
@@ -15,7 +15,7 @@ func init() { lessgc.Set() }
 func TestEachStoredPlanRepeats(t *testing.T) {
 	plans := storedplans.WithoutMutants(t)
 	detect.Rows(t, xslices.Map(plans, storedplans.Plan.Name), func(t *testing.T, i int) struct{} {
-		plans[i].Check(t, cluster.Verify)
+		plans[i].Check(t, run.Verify)
 		return struct{}{}
 	})
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/simtest"
 	"trial/tests/internal/sketches"
 )
@@ -41,7 +41,7 @@ func TestReportsHaveTheDecisiveEvent(t *testing.T) {
 		{3, "deny write to service 1 before send for 0.1s", "right: billing-1 should have gone back to its committed offsets"},
 		{4, "pause service 1 before commit 5 for 60s", "fault: pause payments-1"},
 	} {
-		simtest.Run(t, simtest.Config{Topics: sketches.Config.Topics, Seeds: 1, WantFailure: x.want, Plan: func(p *cluster.Plan) {
+		simtest.Run(t, simtest.Config{Topics: sketches.Config.Topics, Seeds: 1, WantFailure: x.want, Plan: func(p *plan.Plan) {
 			f, _ := faults.ParseFault("0s " + x.fault)
 			p.Faults = faults.Schedule{f}
 		}}, func(c *simtest.Cluster) { sketches.Mistakes[x.mistake].Test(sketches.Variant{Wrong: true}, c) })

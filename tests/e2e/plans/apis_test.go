@@ -11,8 +11,8 @@ import (
 
 	"trial/client/workload"
 	"trial/sim"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // apis checks that late faults can name every request that the stored plans send, and know its senders.
@@ -22,9 +22,9 @@ type apis struct {
 }
 
 // options returns the options of one run. A plan with a requester or a zombie does not count: they also send requests of brokers.
-func (a *apis) options(t *testing.T, p *plan.Plan) cluster.RunOptions {
+func (a *apis) options(t *testing.T, p *plan.Plan) run.RunOptions {
 	if slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Requester || c.Role == workload.Zombie }) {
-		return cluster.RunOptions{}
+		return run.RunOptions{}
 	}
 	seen := map[int16]plan.Senders{}
 	t.Cleanup(func() {
@@ -34,7 +34,7 @@ func (a *apis) options(t *testing.T, p *plan.Plan) cluster.RunOptions {
 			a.seen[key] |= from
 		}
 	})
-	return cluster.RunOptions{OnFrame: func(f sim.Frame) {
+	return run.RunOptions{OnFrame: func(f sim.Frame) {
 		if f.Response || len(f.Data) < 2 {
 			return
 		}

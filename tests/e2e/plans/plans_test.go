@@ -6,8 +6,8 @@ import (
 
 	"trial/internal/lessgc"
 	"trial/internal/testcache"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 	"trial/tests/internal/planrun"
 	"trial/tools/storedplans"
 )
@@ -23,8 +23,8 @@ func TestCorpus(t *testing.T) {
 	for _, stored := range storedplans.WithoutMutants(t) {
 		t.Run(stored.Name(), func(t *testing.T) {
 			t.Parallel()
-			stored.Check(t, func(p cluster.Plan, _ cluster.RunOptions) cluster.Result {
-				return cluster.Run(p, requests.options(t, &p))
+			stored.Check(t, func(p plan.Plan, _ run.RunOptions) run.Result {
+				return run.Run(p, requests.options(t, &p))
 			})
 		})
 	}

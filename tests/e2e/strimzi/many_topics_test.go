@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 	"trial/sim/strimzi"
 	"trial/tests/internal/suite"
 )
@@ -29,13 +29,13 @@ func manyTopics(t testing.TB, n int) *strimzi.Cluster {
 }
 
 // runFirst runs the first question of a cluster.
-func runFirst(t testing.TB, c *strimzi.Cluster) (strimzi.Question, cluster.Result) {
+func runFirst(t testing.TB, c *strimzi.Cluster) (strimzi.Question, run.Result) {
 	q := c.Questions(3)[0]
 	p, err := c.Plan(q, 1, 3)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := cluster.Run(p, q.RunOptions(&p))
+	r := run.Run(p, q.RunOptions(&p))
 	if r.Failed() {
 		t.Fatal(r.Sentence())
 	}
@@ -50,7 +50,7 @@ func TestOneWeakTopicAmongManyIsFound(t *testing.T) {
 		c.Topics[100*i+1].Replicas = 1
 	}
 	q, r := runFirst(t, c)
-	if a := c.Judge(q, []cluster.Result{r}); a.Word == strimzi.Survives || r.Events > 300_000 {
+	if a := c.Judge(q, []run.Result{r}); a.Word == strimzi.Survives || r.Events > 300_000 {
 		t.Errorf("%s after %d events", a.Word, r.Events)
 	}
 }

@@ -7,7 +7,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"trial/internal/testkit/sweep"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 	"trial/sim/strimzi"
 )
 
@@ -18,17 +19,17 @@ func ask(t *testing.T, c *strimzi.Cluster, key string, seeds ...uint64) strimzi.
 		if q.Key != key {
 			continue
 		}
-		var runs []cluster.Result
+		var runs []run.Result
 		for _, seed := range seeds {
 			p, err := c.Plan(q, seed, 3)
 			if err != nil {
 				t.Fatal(err)
 			}
-			again, err := cluster.ParsePlan(p.String())
+			again, err := plan.ParsePlan(p.String())
 			if err != nil || again.String() != p.String() {
 				t.Fatalf("the plan does not read back: %v\n%s", err, p)
 			}
-			runs = append(runs, cluster.Run(again, q.RunOptions(&again)))
+			runs = append(runs, run.Run(again, q.RunOptions(&again)))
 		}
 		return c.Judge(q, runs)
 	}
@@ -56,7 +57,7 @@ func TestEphemeralAndPersistentAreToldApart(t *testing.T) {
 			shop := load(t, v.file, "topics.yaml")
 			for _, topic := range shop.Topics {
 				if topic.Name == c.topic {
-					shop.Topics = []cluster.Topic{topic}
+					shop.Topics = []plan.Topic{topic}
 				}
 			}
 			a := ask(t, shop, c.question, sweep.Seeds(t, 1, 1)...)
@@ -79,7 +80,7 @@ func TestSafeSettingsShowWhileFollowersLag(t *testing.T) {
 		why             string
 	}{{"2", "false", strimzi.Survives, ""}, {"1", "true", strimzi.Loses, "unclean.leader.election.enable=true"}} {
 		cl := load(t, "shop-persistent.yaml")
-		cl.Topics = []cluster.Topic{{Name: "orders", Partitions: 2, Replicas: 3}}
+		cl.Topics = []plan.Topic{{Name: "orders", Partitions: 2, Replicas: 3}}
 		cl.Set("min.insync.replicas", c.minISR)
 		cl.Set("unclean.leader.election.enable", c.unclean)
 		if a := ask(t, cl, "pod-restart-leader-lagging", 1); a.Word != c.want || !strings.Contains(a.Reason, c.why) {
@@ -92,7 +93,7 @@ func TestSafeSettingsShowWhileFollowersLag(t *testing.T) {
 // two of three replicas.
 func TestRacksDecideWhatAZoneLossBlocks(t *testing.T) {
 	six := load(t, "six.yaml")
-	six.Topics = []cluster.Topic{{Name: "orders", Partitions: 12, Replicas: 3}}
+	six.Topics = []plan.Topic{{Name: "orders", Partitions: 12, Replicas: 3}}
 	six.Set("min.insync.replicas", "2")
 	worst := map[bool]strimzi.Word{}
 	for _, known := range []bool{true, false} {

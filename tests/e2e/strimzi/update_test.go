@@ -9,7 +9,8 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/internal/testkit/sweep"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 	"trial/sim/strimzi"
 )
 
@@ -23,22 +24,22 @@ func TestUpdatesAreSurvived(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		from.Topics = []cluster.Topic{{Name: "orders", Partitions: 6, Replicas: 3}}
+		from.Topics = []plan.Topic{{Name: "orders", Partitions: 6, Replicas: 3}}
 		from.Set("replica.lag.time.max.ms", "9000") // this config needs a restart of the nodes
 		ch, err := from.Update(to, 3)
 		if err != nil {
 			t.Fatal(err)
 		}
-		var runs []cluster.Result
+		var runs []run.Result
 		for _, seed := range sweep.Seeds(t, 1, 1) {
 			p, err := from.Plan(ch.Question(), seed, 3)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if again, err := cluster.ParsePlan(p.String()); err != nil || again.String() != p.String() {
+			if again, err := plan.ParsePlan(p.String()); err != nil || again.String() != p.String() {
 				t.Fatalf("the plan does not read back: %v\n%s", err, p)
 			}
-			runs = append(runs, cluster.Run(p, cluster.RunOptions{}))
+			runs = append(runs, run.Run(p, run.RunOptions{}))
 		}
 		if a := from.Judge(ch.Question(), runs); a.Word != strimzi.Survives || !ch.Rolls {
 			t.Errorf("%s: %s (%s), no writes for %v", c.name, a.Word, a.Reason, a.Write.Length())
@@ -50,20 +51,20 @@ func TestUpdatesAreSurvived(t *testing.T) {
 // block, and the new partitions must receive records.
 func TestUpdatesOfTopicsAreSurvived(t *testing.T) {
 	shop, to := load(t, "shop-persistent.yaml", "topics.yaml"), load(t, "shop-persistent.yaml", "topics.yaml")
-	to.Topics = []cluster.Topic{{Name: "orders", Partitions: 9, Replicas: 3, Configs: to.Topics[0].Configs}, {Name: "returns", Partitions: 3, Replicas: 3}}
-	to.Topics[0].Configs = append(to.Topics[0].Configs, cluster.Setting{Key: "segment.ms", Value: "600000"})
+	to.Topics = []plan.Topic{{Name: "orders", Partitions: 9, Replicas: 3, Configs: to.Topics[0].Configs}, {Name: "returns", Partitions: 3, Replicas: 3}}
+	to.Topics[0].Configs = append(to.Topics[0].Configs, plan.Setting{Key: "segment.ms", Value: "600000"})
 	ch, err := shop.Update(to, 3)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var runs []cluster.Result
+	var runs []run.Result
 	for seed := uint64(1); seed <= 2; seed++ {
 		p, err := shop.Plan(ch.Question(), seed, 3)
 		if err != nil {
 			t.Fatal(err)
 		}
 		reached := map[string]bool{}
-		runs = append(runs, cluster.Run(p, cluster.RunOptions{OnFact: func(_ clock.Instant, _ engine.NodeID, _ engine.Incarnation, f engine.Fact) {
+		runs = append(runs, run.Run(p, run.RunOptions{OnFact: func(_ clock.Instant, _ engine.NodeID, _ engine.Incarnation, f engine.Fact) {
 			if a, ok := f.(view.ProduceAcked); ok {
 				reached[fmt.Sprintf("%s-%d", a.Topic, a.Partition)] = true
 			}

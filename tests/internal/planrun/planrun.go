@@ -16,7 +16,8 @@ import (
 	"trial/internal/brokers"
 	"trial/internal/testcache"
 	"trial/seeds/expect"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 	"trial/tools/storedplans"
 )
 
@@ -27,17 +28,17 @@ var (
 
 // OnKafka runs each plan in a subtest.
 func OnKafka(t *testing.T, plans []storedplans.Plan) {
-	each(t, plans, func(r *cluster.Result) bool {
+	each(t, plans, func(r *run.Result) bool {
 		return slices.Contains(r.Unchecked, "W2") && strings.Contains(r.Logs[0], "Kafka")
 	})
 }
 
 // OnZooKeeper runs each plan in a subtest.
 func OnZooKeeper(t *testing.T, plans []storedplans.Plan) {
-	each(t, plans, func(r *cluster.Result) bool { return r.Acked > 0 })
+	each(t, plans, func(r *run.Result) bool { return r.Acked > 0 })
 }
 
-func each(t *testing.T, plans []storedplans.Plan, ranOnEngine func(*cluster.Result) bool) {
+func each(t *testing.T, plans []storedplans.Plan, ranOnEngine func(*run.Result) bool) {
 	testcache.Avoid()
 	for _, p := range plans {
 		t.Run(p.Name(), func(t *testing.T) {
@@ -47,7 +48,7 @@ func each(t *testing.T, plans []storedplans.Plan, ranOnEngine func(*cluster.Resu
 			}
 			r := runOn(t, f.Plan, f.Plan.Engine.Name)
 			err := errors.Join(expect.Result(&r, f.Expect, f.Loses, f.Reaches), expect.Waivers(&r, p.Text))
-			if rarely.MatchString(p.Text) && r.Verdict == cluster.Pass {
+			if rarely.MatchString(p.Text) && r.Verdict == run.Pass {
 				t.Log("this run does not show the failure")
 				err = nil
 			}
@@ -64,7 +65,7 @@ func each(t *testing.T, plans []storedplans.Plan, ranOnEngine func(*cluster.Resu
 	}
 }
 
-func runOn(t *testing.T, p cluster.Plan, engine string) cluster.Result {
+func runOn(t *testing.T, p plan.Plan, engine string) run.Result {
 	t.Helper()
 	e, err := brokers.Load(engine, io.Discard)
 	if err != nil {
@@ -76,5 +77,5 @@ func runOn(t *testing.T, p cluster.Plan, engine string) cluster.Result {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return cluster.Run(p, cluster.RunOptions{})
+	return run.Run(p, run.RunOptions{})
 }

@@ -16,7 +16,9 @@ import (
 	"trial/internal/program"
 	"trial/internal/program/supervisor"
 	"trial/internal/service/rounds"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
 	"trial/tests/internal/example"
 	"trial/tests/internal/suite"
 )
@@ -25,7 +27,7 @@ import (
 type shop struct {
 	*program.World
 	t      *testing.T
-	live   *cluster.Live
+	live   *run.Live
 	m      *program.Machine
 	file   string
 	source string
@@ -65,12 +67,12 @@ func eachShop(t *testing.T, test func(t *testing.T, start func(mode string, code
 
 // openShop returns a world with the topics of a shop, and no machine.
 func openShop(t *testing.T, b *supervisor.Branch, file, source string) *shop {
-	c := rounds.Cluster{Production: true, Options: cluster.Options{Scenario: "calm", Mode: cluster.Unbounded, Brokers: 3}}
-	c.Topics = []cluster.Topic{{Name: "orders", Partitions: 1, Replicas: 3}, {Name: "invoices", Partitions: 1, Replicas: 3}}
-	c.Complete = func(*cluster.Plan) error { return nil }
+	c := rounds.Cluster{Production: true, Options: scenario.Options{Scenario: "calm", Mode: plan.Unbounded, Brokers: 3}}
+	c.Topics = []plan.Topic{{Name: "orders", Partitions: 1, Replicas: 3}, {Name: "invoices", Partitions: 1, Replicas: 3}}
+	c.Complete = func(*plan.Plan) error { return nil }
 	p, _, err := c.Build(1)
 	example.Must(0, err)
-	x := &shop{t: t, live: example.Must(cluster.OpenLive(p, cluster.RunOptions{}, 1e12)), file: file, source: source}
+	x := &shop{t: t, live: example.Must(run.OpenLive(p, run.RunOptions{}, 1e12)), file: file, source: source}
 	example.Must(0, x.live.Advance(clock.Instant(time.Second)))
 	x.World = example.Must(program.Open(x.live, program.Config{Epoch: time.Unix(1e9, 0), Patience: time.Minute, Branch: b}))
 	x.OnCode = func(_ *program.Machine, l program.CodeLine) { x.first = append(x.first, l.Text) }

@@ -9,7 +9,7 @@ import (
 	"trial/internal/service/known"
 	"trial/internal/service/promise"
 	"trial/internal/verdict"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 	"trial/try/internal/ruling"
 )
 
@@ -18,10 +18,10 @@ import (
 //
 // The violation of another engine replaces the failure of a promise, which it may have caused. That of Trial's own brokers is a bug
 // in them or in their checkers, so the services keep their verdict.
-func Brokers(r ruling.Ruling, res *cluster.Result, round int, cutShort bool) ruling.Ruling {
+func Brokers(r ruling.Ruling, res *run.Result, round int, cutShort bool) ruling.Ruling {
 	isOwn := res.Plan.Engine == nil
 	r.Notes = append(r.Notes, verdict.Note{Code: "brokers"}.Each(res.Notes...)...)
-	if res.Verdict == cluster.Stuck && r.Failure == nil && (cutShort || !isOwn) { // the service has no verdict then
+	if res.Verdict == run.Stuck && r.Failure == nil && (cutShort || !isOwn) { // the service has no verdict then
 		r.Err = errors.New(res.Note)
 	}
 	if len(res.Violations) == 0 {

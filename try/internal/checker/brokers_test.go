@@ -6,14 +6,14 @@ import (
 
 	"trial/checks"
 	"trial/internal/service/promise"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 	"trial/try/internal/ruling"
 )
 
 func TestARuleOfTrialsOwnBrokersDoesNotFailAService(t *testing.T) {
 	after := func(engine *plan.Engine, f *ruling.Failure, cutShort bool) ruling.Ruling {
-		return Brokers(ruling.Ruling{Failure: f}, &cluster.Result{Plan: cluster.Plan{Engine: engine}, Verdict: cluster.Failed, Violations: []checks.Violation{{Rule: "V12"}}}, 1, cutShort)
+		return Brokers(ruling.Ruling{Failure: f}, &run.Result{Plan: plan.Plan{Engine: engine}, Verdict: run.Failed, Violations: []checks.Violation{{Rule: "V12"}}}, 1, cutShort)
 	}
 	lost := func() *ruling.Failure { return &ruling.Failure{Failure: promise.Failure{Kind: promise.Lost}} }
 	if o := after(nil, nil, false); o.Failed() || len(o.Notes) != 1 || o.Notes[0].Code != "trial-bug" {
@@ -31,7 +31,7 @@ func TestARuleOfTrialsOwnBrokersDoesNotFailAService(t *testing.T) {
 }
 
 func TestAClusterThatEndsEarlyIsNoPass(t *testing.T) {
-	o := Brokers(ruling.Ruling{}, &cluster.Result{Verdict: cluster.Stuck, Note: "too many events"}, 1, true)
+	o := Brokers(ruling.Ruling{}, &run.Result{Verdict: run.Stuck, Note: "too many events"}, 1, true)
 	if o.Err == nil {
 		t.Error("the run has passed")
 	}

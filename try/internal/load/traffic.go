@@ -18,7 +18,7 @@ import (
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 	"trial/try/internal/checker"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
@@ -35,7 +35,7 @@ type Traffic struct {
 	variations
 	txns transactions
 
-	producer    *cluster.Producer
+	producer    *run.Producer
 	commanders  []*commander
 	setups      map[int]*setup  // by load
 	counts      []int           // by load
@@ -77,7 +77,7 @@ func (t *Traffic) configure(c *client.ProducerConfig) {
 
 // SentRecord is a record of a load, or odd input.
 type SentRecord struct {
-	*cluster.Sent
+	*run.Sent
 	At     time.Duration
 	source string // the topic of its load, also if it went to a new one
 	unit   *unit

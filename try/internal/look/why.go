@@ -10,12 +10,12 @@ import (
 	"trial/internal/report/why"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 	"trial/try/internal/world"
 )
 
 // Future returns the detour that gives a run another future.
-func Future(b cluster.Branch) world.Detour {
+func Future(b run.Branch) world.Detour {
 	return world.Detour{At: time.Duration(b.At), Take: func(w *world.World) {
 		w.Programs.Diverge(b.Future)
 		if b.Quiet {

@@ -15,7 +15,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 	"trial/try/internal/checker"
 	"trial/try/internal/ruling"
 )
@@ -184,7 +184,7 @@ func idleWitness(t *testing.T, s *spec.Spec) *promise.Witness {
 	if err != nil {
 		t.Fatal(err)
 	}
-	live, err := cluster.OpenLive(plan, cluster.RunOptions{}, spec.DefaultDate.UnixMilli())
+	live, err := run.OpenLive(plan, run.RunOptions{}, spec.DefaultDate.UnixMilli())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 	"trial/internal/service/search"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
+	clusterrun "trial/sim/cluster/run"
 	"trial/try/internal/look"
 	"trial/try/internal/report"
 	"trial/try/internal/world"
@@ -171,7 +171,7 @@ func Why(ctx context.Context, s *spec.Spec, o Options, options why.Options) (*Ca
 	}
 	t.progress(0, "")
 	times := xslices.Map(look.Story(&found.Outcome), func(s explain.Step) clock.Instant { return s.At })
-	c.Turn = why.SearchRuns(append(times, clock.Instant(found.Virtual)), func(b cluster.Branch) bool {
+	c.Turn = why.SearchRuns(append(times, clock.Instant(found.Virtual)), func(b clusterrun.Branch) bool {
 		other := t.execute(ctx, t.replayWith(look.Future(b)))
 		return found.FailsLike(&other.Outcome)
 	}, options)

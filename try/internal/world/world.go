@@ -18,7 +18,6 @@ import (
 	"trial/internal/service/rounds"
 	"trial/internal/service/spec"
 	"trial/sim"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/try/internal/ruling"
@@ -62,8 +61,8 @@ type World struct {
 	compiled map[string][]string // the results of goFiles, which each record of an accepted mistake needs
 
 	Ctx       context.Context
-	Live      *cluster.Live
-	Stage     *cluster.Stage
+	Live      *run.Live
+	Stage     *run.Stage
 	Programs  *program.World
 	Witness   *promise.Witness
 	Recording recording.Recording
@@ -81,7 +80,7 @@ type World struct {
 	host          Host
 
 	client   *program.Node
-	admin    *cluster.Admin // see adminClient
+	admin    *run.Admin // see adminClient
 	registry *formats.Registry
 	phase    string
 	status   status
@@ -115,7 +114,7 @@ func (w *World) Open(host Host) (err error) {
 	if err != nil {
 		return err
 	}
-	var options cluster.RunOptions
+	var options run.RunOptions
 	if w.Recorded {
 		options = rec.Options()
 	}
@@ -127,7 +126,7 @@ func (w *World) Open(host Host) (err error) {
 			recorded(e)
 		}
 	}
-	w.Live, err = cluster.OpenLive(rec.Plan, options, w.Epoch.UnixMilli())
+	w.Live, err = run.OpenLive(rec.Plan, options, w.Epoch.UnixMilli())
 	if err != nil {
 		return err
 	}
@@ -226,7 +225,7 @@ func (w *World) Machine(name string) *program.Machine {
 }
 
 // AdminClient starts the client for changes of the cluster when it is first needed.
-func (w *World) AdminClient() (_ *cluster.Admin, err error) {
+func (w *World) AdminClient() (_ *run.Admin, err error) {
 	if w.admin == nil {
 		w.admin, err = w.Stage.Admin(plan.AdminName)
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"trial/internal/report"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // Assumptions returns what the verdicts of some rows take for granted. They affect the keys of the columns.
@@ -30,7 +30,7 @@ func Assumptions(rows []Row, columns []Fault) []report.Assumption {
 	// Eligible leader replicas decide who leads after a replica has lost data.
 	elections := func(version string) func(Row, *Fault) bool {
 		return func(r Row, f *Fault) bool {
-			return r.Get(elr) == version && r.Get(replicas) != "1" && (f.power || r.Get("storage") == cluster.Ephemeral)
+			return r.Get(elr) == version && r.Get(replicas) != "1" && (f.power || r.Get("storage") == plan.Ephemeral)
 		}
 	}
 	if slices.ContainsFunc(rows, func(r Row) bool { return r.Get(elr) != rows[0].Get(elr) }) {

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 	"trial/sim/strimzi"
 )
 
@@ -29,7 +31,7 @@ var titles = []struct{ key, title, does string }{
 
 // Faults returns the columns.
 func Faults() []Fault {
-	all := append(Row{{Key: replicas, Value: "3"}, {Key: "storage", Value: cluster.Persistent}}.cluster().Questions(1), strimzi.PowerFailure())
+	all := append(Row{{Key: replicas, Value: "3"}, {Key: "storage", Value: plan.Persistent}}.cluster().Questions(1), strimzi.PowerFailure())
 	var out []Fault
 	for _, t := range titles {
 		for _, q := range all {
@@ -66,20 +68,20 @@ type Cell struct {
 	Sent    int64 // acknowledged records of the same run; with acks=0, records that were sent
 	BlockMs int64 // the longest time without writes or reads
 	Reason  string
-	Plan    cluster.Plan // the worst run
-	Logs    string       // the directory with its logs on another engine, if the caller has saved them
+	Plan    plan.Plan // the worst run
+	Logs    string    // the directory with its logs on another engine, if the caller has saved them
 }
 
 // Runs returns the number of runs behind the verdict.
 func (c *Cell) Runs() int { return c.Seeds + c.Aimed }
 
 // Run runs the plan of a cell for one seed, as strimzi.Cluster.Run does.
-func Run(r Row, f *Fault, p cluster.Plan) (worst cluster.Result, aimed int) {
+func Run(r Row, f *Fault, p plan.Plan) (worst run.Result, aimed int) {
 	return r.cluster().Run(f.question, p)
 }
 
 // Judge returns the cell for the results of its runs.
-func Judge(r Row, f *Fault, runs []cluster.Result) Cell {
+func Judge(r Row, f *Fault, runs []run.Result) Cell {
 	c := r.cluster()
 	a := c.Judge(f.question, runs)
 	cell := Cell{
@@ -102,14 +104,14 @@ func Judge(r Row, f *Fault, runs []cluster.Result) Cell {
 
 // whyLost names the causes of a loss with acks=0 or acks=1. The checkers put all such losses down to acks, also if the
 // partition lost committed records, which acks=all would not have saved. Result.LossesIn has these.
-func whyLost(c *strimzi.Cluster, f *Fault, r Row, run cluster.Result) string {
+func whyLost(c *strimzi.Cluster, f *Fault, r Row, result run.Result) string {
 	var causes []string
-	run.Losses = nil
-	for _, l := range run.LossesIn {
-		run.Losses = append(run.Losses, cluster.LossLine{Case: l.Case, Lost: run.Lost})
+	result.Losses = nil
+	for _, l := range result.LossesIn {
+		result.Losses = append(result.Losses, run.LossLine{Case: l.Case, Lost: result.Lost})
 	}
-	if len(run.Losses) > 0 {
-		causes = append(causes, c.Judge(f.question, []cluster.Result{run}).Reason)
+	if len(result.Losses) > 0 {
+		causes = append(causes, c.Judge(f.question, []run.Result{result}).Reason)
 	}
 	if r.Get("acks") == "0" {
 		causes = append(causes, "acks=0 waits for no response, so the producer does not notice records that never arrive")
@@ -120,9 +122,9 @@ func whyLost(c *strimzi.Cluster, f *Fault, r Row, run cluster.Result) string {
 }
 
 // Shrink returns the smallest plan with the same verdict. It uses at most the given number of runs.
-func (c *Cell) Shrink(runs int) cluster.Plan {
-	best, _, _ := cluster.ShrinkWith(c.Plan, cluster.ShrinkOptions{Budget: runs, KeepTimes: true, Showing: func(r *cluster.Result) bool {
-		return Judge(c.Row, c.Fault, []cluster.Result{*r}).Verdict == c.Verdict
+func (c *Cell) Shrink(runs int) plan.Plan {
+	best, _, _ := cluster.ShrinkWith(c.Plan, cluster.ShrinkOptions{Budget: runs, KeepTimes: true, Showing: func(r *run.Result) bool {
+		return Judge(c.Row, c.Fault, []run.Result{*r}).Verdict == c.Verdict
 	}})
 	return best
 }

@@ -17,8 +17,8 @@ import (
 
 	"trial/client/workload"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/scenario"
 	"trial/sim/strimzi"
 )
 
@@ -35,7 +35,7 @@ var Settings = []Setting{
 	{minISR, []string{"1", "2", "3"}},
 	{"unclean.leader.election.enable", []string{"false", "true"}},
 	{"log.flush.interval.messages", []string{never, "1"}},
-	{"storage", []string{cluster.Persistent, cluster.Ephemeral}},
+	{"storage", []string{plan.Persistent, plan.Ephemeral}},
 	{elr, []string{"1", "0"}},
 }
 
@@ -50,11 +50,11 @@ const (
 )
 
 // Row is a combination of settings: name -> value. Other broker and topic configs are allowed, too.
-type Row []cluster.Setting
+type Row []plan.Setting
 
 // Default returns the row with the first value of each setting.
 func Default() Row {
-	return xslices.Map(Settings, func(s Setting) cluster.Setting { return cluster.Setting{Key: s.Name, Value: s.Values[0]} })
+	return xslices.Map(Settings, func(s Setting) plan.Setting { return plan.Setting{Key: s.Name, Value: s.Values[0]} })
 }
 
 // Get returns the value of a setting, or "" if the row does not have it.
@@ -74,11 +74,11 @@ func (r Row) String() string {
 
 // Rows returns all combinations of the settings that vary. given has fixed values, and configs of other names.
 // Combinations with more min.insync.replicas than replicas are left out, unless there are no others.
-func Rows(vary []string, given []cluster.Setting) ([]Row, error) {
+func Rows(vary []string, given []plan.Setting) ([]Row, error) {
 	rows := []Row{nil}
 	for _, s := range Settings {
 		values := s.Values[:1]
-		if i := slices.IndexFunc(given, func(g cluster.Setting) bool { return g.Key == s.Name }); i >= 0 {
+		if i := slices.IndexFunc(given, func(g plan.Setting) bool { return g.Key == s.Name }); i >= 0 {
 			values = []string{given[i].Value}
 		} else if slices.Contains(vary, s.Name) {
 			values = s.Values
@@ -86,7 +86,7 @@ func Rows(vary []string, given []cluster.Setting) ([]Row, error) {
 		var next []Row
 		for _, r := range rows {
 			for _, v := range values {
-				next = append(next, append(slices.Clone(r), cluster.Setting{Key: s.Name, Value: v}))
+				next = append(next, append(slices.Clone(r), plan.Setting{Key: s.Name, Value: v}))
 			}
 		}
 		rows = next
@@ -120,8 +120,8 @@ func (r Row) check() error {
 	if v := r.Get("acks"); !slices.Contains(Settings[0].Values, v) {
 		return fmt.Errorf("acks=%s: must be 0, 1 or all", v)
 	}
-	if v := r.Get("storage"); v != cluster.Persistent && v != cluster.Ephemeral {
-		return fmt.Errorf("storage=%s: must be %s or %s", v, cluster.Persistent, cluster.Ephemeral)
+	if v := r.Get("storage"); v != plan.Persistent && v != plan.Ephemeral {
+		return fmt.Errorf("storage=%s: must be %s or %s", v, plan.Persistent, plan.Ephemeral)
 	}
 	if v := r.Get(elr); v != "0" && v != "1" {
 		return fmt.Errorf("%s=%s: must be 1 (on) or 0 (off)", elr, v)
@@ -140,8 +140,8 @@ func (r Row) check() error {
 func (r Row) cluster() *strimzi.Cluster {
 	c := &strimzi.Cluster{Name: "matrix", ELR: r.Get(elr) != "0", HasTopics: true}
 	c.Pools = []strimzi.Pool{
-		{Name: "broker", Roles: cluster.BrokerOnly, Storage: []string{r.Get("storage")}, IDs: []int32{0, 1, 2}},
-		{Name: "controller", Roles: cluster.ControllerOnly, Storage: []string{cluster.Persistent}, IDs: []int32{3, 4, 5}},
+		{Name: "broker", Roles: plan.BrokerOnly, Storage: []string{r.Get("storage")}, IDs: []int32{0, 1, 2}},
+		{Name: "controller", Roles: plan.ControllerOnly, Storage: []string{plan.Persistent}, IDs: []int32{3, 4, 5}},
 	}
 	p, _ := r.configured() // check has reported wrong values
 	c.Settings, c.Topics = p.Settings, p.Topics
@@ -149,20 +149,20 @@ func (r Row) cluster() *strimzi.Cluster {
 }
 
 // configured returns a plan with the topic and the configs of the row.
-func (r Row) configured() (cluster.Plan, error) {
-	p, err := cluster.Draw(1, cluster.Options{NoClients: true}) // Override needs a valid plan
+func (r Row) configured() (plan.Plan, error) {
+	p, err := scenario.Draw(1, scenario.Options{NoClients: true}) // Override needs a valid plan
 	if err != nil {
 		return p, err
 	}
-	p.Settings, p.Topics = nil, []cluster.Topic{{Name: "t", Partitions: 3, Replicas: int32(number(r.Get(replicas)))}}
-	configs := xslices.Filter(r, func(s cluster.Setting) bool {
+	p.Settings, p.Topics = nil, []plan.Topic{{Name: "t", Partitions: 3, Replicas: int32(number(r.Get(replicas)))}}
+	configs := xslices.Filter(r, func(s plan.Setting) bool {
 		return s.Key != "acks" && s.Key != "storage" && s.Key != replicas && s.Key != elr && s.Value != never
 	})
-	return p, cluster.Override(&p, cluster.Options{Set: configs})
+	return p, scenario.Override(&p, scenario.Options{Set: configs})
 }
 
 // Plan returns the plan of a cell for a seed.
-func Plan(r Row, f *Fault, seed uint64) (cluster.Plan, error) {
+func Plan(r Row, f *Fault, seed uint64) (plan.Plan, error) {
 	p, err := r.cluster().Plan(f.question, seed, 1)
 	if err != nil {
 		return p, err

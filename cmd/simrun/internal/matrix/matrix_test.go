@@ -8,7 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 func TestRowsCombineWhatVaries(t *testing.T) {
@@ -27,10 +28,10 @@ func TestRowsCombineWhatVaries(t *testing.T) {
 		{nil, "default.replication.factor=4", "error default.replication.factor=4: must be 1 to 3, the number of brokers"},
 		{nil, "storage=cloud", "error storage=cloud: must be persistent or ephemeral"},
 	} {
-		var given []cluster.Setting
+		var given []plan.Setting
 		for _, s := range strings.Fields(c.given) {
 			k, v, _ := strings.Cut(s, "=")
-			given = append(given, cluster.Setting{Key: k, Value: v})
+			given = append(given, plan.Setting{Key: k, Value: v})
 		}
 		rows, err := Rows(c.vary, given)
 		got := fmt.Sprintf("error %v", err)
@@ -69,12 +70,12 @@ func TestPlansOfAllCells(t *testing.T) {
 }
 
 func TestTopicConfigs(t *testing.T) {
-	rows, err := Rows(nil, []cluster.Setting{{Key: "segment.ms", Value: "5000"}, {Key: "replica.lag.time.max.ms", Value: "9000"}})
+	rows, err := Rows(nil, []plan.Setting{{Key: "segment.ms", Value: "5000"}, {Key: "replica.lag.time.max.ms", Value: "9000"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	p, err := Plan(rows[0], &Faults()[0], 1)
-	if err != nil || p.Setting("replica.lag.time.max.ms") != "9000" || p.Topics[0].Configs[0] != (cluster.Setting{Key: "segment.ms", Value: "5000"}) {
+	if err != nil || p.Setting("replica.lag.time.max.ms") != "9000" || p.Topics[0].Configs[0] != (plan.Setting{Key: "segment.ms", Value: "5000"}) {
 		t.Errorf("%v\n%v", err, &p)
 	}
 }
@@ -83,22 +84,22 @@ func TestTopicConfigs(t *testing.T) {
 func TestJudge(t *testing.T) {
 	rows, _ := Rows(nil, nil)
 	f := Faults()[0]
-	run := func(seed uint64, lost int64) cluster.Result {
-		r := cluster.Result{Verdict: cluster.Pass, Lost: lost, Acked: 100, Losses: []cluster.LossLine{{Case: "C2", Lost: lost}}}
+	result := func(seed uint64, lost int64) run.Result {
+		r := run.Result{Verdict: run.Pass, Lost: lost, Acked: 100, Losses: []run.LossLine{{Case: "C2", Lost: lost}}}
 		r.Plan.Seed = seed
 		return r
 	}
-	c := Judge(rows[0], &f, []cluster.Result{run(1, 0), run(2, 7), run(3, 3)})
+	c := Judge(rows[0], &f, []run.Result{result(1, 0), result(2, 7), result(3, 3)})
 	if c.Verdict != Loses || c.Lost != 7 || c.Bad != 2 || c.Seeds != 3 || c.Plan.Seed != 2 || c.Reason == "" {
 		t.Errorf("%+v", c)
 	}
-	if c := Judge(rows[0], &f, []cluster.Result{run(1, 0)}); c.Verdict != Safe || c.Bad != 0 {
+	if c := Judge(rows[0], &f, []run.Result{result(1, 0)}); c.Verdict != Safe || c.Bad != 0 {
 		t.Errorf("%+v", c)
 	}
 }
 
 // cell runs one cell with one seed.
-func cell(t *testing.T, fault string, given ...cluster.Setting) Cell {
+func cell(t *testing.T, fault string, given ...plan.Setting) Cell {
 	t.Helper()
 	rows, err := Rows(nil, given)
 	if err != nil {
@@ -111,11 +112,11 @@ func cell(t *testing.T, fault string, given ...cluster.Setting) Cell {
 		t.Fatal(err)
 	}
 	r, _ := Run(rows[0], f, p)
-	return Judge(rows[0], f, []cluster.Result{r})
+	return Judge(rows[0], f, []run.Result{r})
 }
 
 func TestReasonsComeFromTheRun(t *testing.T) {
-	set := func(key, value string) cluster.Setting { return cluster.Setting{Key: key, Value: value} }
+	set := func(key, value string) plan.Setting { return plan.Setting{Key: key, Value: value} }
 	for want, c := range map[string]Cell{
 		"one replica":               cell(t, "restart", set("acks", "1"), set(replicas, "1")),
 		"does not sync each record": cell(t, "power", set("acks", "1"), set(minISR, "2")),
@@ -131,18 +132,18 @@ func TestReasonsComeFromTheRun(t *testing.T) {
 // At a random time these faults lose a record of acks=1 in fewer than one of 20 seeds.
 func TestAimedFaultsFindRareLosses(t *testing.T) {
 	for _, fault := range []string{"restart", "away", "again", "pod", "roll"} {
-		c := cell(t, fault, cluster.Setting{Key: "acks", Value: "1"}, cluster.Setting{Key: minISR, Value: "2"})
+		c := cell(t, fault, plan.Setting{Key: "acks", Value: "1"}, plan.Setting{Key: minISR, Value: "2"})
 		if c.Verdict != Loses {
 			t.Errorf("%s with acks=1: %s", fault, c.Verdict)
 		}
 		if fault == "roll" { // too long to repeat
 			continue
 		}
-		saved, err := cluster.ParsePlan(c.Plan.String())
+		saved, err := plan.ParsePlan(c.Plan.String())
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r := cluster.Run(saved, cluster.RunOptions{}); r.Lost != c.Lost {
+		if r := run.Run(saved, run.RunOptions{}); r.Lost != c.Lost {
 			t.Errorf("%s: the plan of the cell loses %d records, not %d", fault, r.Lost, c.Lost)
 		}
 	}
@@ -152,10 +153,10 @@ func TestAssumptionsNameTheirColumns(t *testing.T) {
 	for _, c := range []struct{ key, value, want string }{
 		{"acks", "all", "are on [restart lag away again power]"},
 		{elr, "0", "are off [restart lag away again power]"},
-		{"storage", cluster.Ephemeral, "are on []"},
+		{"storage", plan.Ephemeral, "are on []"},
 		{replicas, "1", ""},
 	} {
-		rows, _ := Rows(nil, []cluster.Setting{{Key: c.key, Value: c.value}})
+		rows, _ := Rows(nil, []plan.Setting{{Key: c.key, Value: c.value}})
 		got := ""
 		if a := Assumptions(rows, Faults())[0]; a.ID == "elr" {
 			got = fmt.Sprint(regexp.MustCompile(`are o(n|ff)`).FindString(a.Text), " ", a.Affects)
@@ -168,7 +169,7 @@ func TestAssumptionsNameTheirColumns(t *testing.T) {
 
 // Text in a cell stays text, and the page has every plan.
 func TestPage(t *testing.T) {
-	rows, _ := Rows([]string{"acks"}, []cluster.Setting{{Key: "storage", Value: "persistent"}})
+	rows, _ := Rows([]string{"acks"}, []plan.Setting{{Key: "storage", Value: "persistent"}})
 	faults := Faults()
 	var cells []Cell
 	for _, r := range rows {

@@ -8,7 +8,7 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/internal/amount"
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 )
 
 // Model is the simulated cluster. It has the values of the real one, as far as the limits of a simulation allow.
@@ -113,29 +113,29 @@ func (s *Size) Changes(m *Model) (list []string) {
 const topic = "t"
 
 // plan returns the plan of the model, without the failure.
-func (m *Model) plan(seed uint64) (cluster.Plan, error) {
+func (m *Model) plan(seed uint64) (plan.Plan, error) {
 	perMs := func(perSecond float64) int64 { return int64(min(max(1, math.Round(perSecond/1000)), 1e8)) }
-	p := cluster.Plan{Seed: seed, Scenario: cluster.Mixed, Mode: cluster.Unbounded, For: longestRun, Brokers: int32(Controllers + m.Brokers), ELR: true}
-	p.Net = cluster.Net{Latency: 500 * clock.Microsecond, Jitter: 200 * clock.Microsecond, BytesPerMs: perMs(m.link), TCPTimeout: 15 * clock.Second}
-	p.Disk = cluster.Disk{Latency: 50 * clock.Microsecond, Jitter: 50 * clock.Microsecond, Sync: clock.Millisecond, BytesPerMs: perMs(m.disk)}
+	p := plan.Plan{Seed: seed, Scenario: plan.Mixed, Mode: plan.Unbounded, For: longestRun, Brokers: int32(Controllers + m.Brokers), ELR: true}
+	p.Net = plan.Net{Latency: 500 * clock.Microsecond, Jitter: 200 * clock.Microsecond, BytesPerMs: perMs(m.link), TCPTimeout: 15 * clock.Second}
+	p.Disk = plan.Disk{Latency: 50 * clock.Microsecond, Jitter: 50 * clock.Microsecond, Sync: clock.Millisecond, BytesPerMs: perMs(m.disk)}
 	for id := int32(1); id <= p.Brokers; id++ {
-		n := cluster.Node{ID: id, Roles: cluster.BrokerOnly}
+		n := plan.Node{ID: id, Roles: plan.BrokerOnly}
 		if id <= Controllers {
-			n.Roles = cluster.ControllerOnly
+			n.Roles = plan.ControllerOnly
 		}
 		p.Nodes = append(p.Nodes, n)
 	}
 	p.Set("offsets.topic.num.partitions", "1")
 	p.Set("offsets.topic.replication.factor", strconv.Itoa(min(3, m.Brokers)))
 	p.Set("group.initial.rebalance.delay.ms", "500")
-	p.Topics = []cluster.Topic{{Name: topic, Partitions: int32(m.Partitions), Replicas: int32(m.Replicas),
-		Configs: []cluster.Setting{{Key: "min.insync.replicas", Value: strconv.Itoa(minISR(m.Replicas))}}}}
+	p.Topics = []plan.Topic{{Name: topic, Partitions: int32(m.Partitions), Replicas: int32(m.Replicas),
+		Configs: []plan.Setting{{Key: "min.insync.replicas", Value: strconv.Itoa(minISR(m.Replicas))}}}}
 	for i := range min(producers, m.Rate) {
 		p.Clients = append(p.Clients, m.producer(i))
 	}
 	for g := range m.Groups {
 		for k := range m.Consumers {
-			a, err := cluster.ParseAction(fmt.Sprintf("consumer g%d-%d group.id=g%d topics=%s auto.offset.reset=earliest max.poll.records=20 time=%v", g, k, g, topic, m.work))
+			a, err := plan.ParseAction(fmt.Sprintf("consumer g%d-%d group.id=g%d topics=%s auto.offset.reset=earliest max.poll.records=20 time=%v", g, k, g, topic, m.work))
 			if err != nil {
 				return p, err
 			}
@@ -151,9 +151,9 @@ func (m *Model) plan(seed uint64) (cluster.Plan, error) {
 const producers = 4
 
 // producer returns one of the producers.
-func (m *Model) producer(i int) cluster.Client {
+func (m *Model) producer(i int) plan.Client {
 	const recordOverhead, batchOverhead, defaultBatchSize = 12, 61, 16 << 10
-	c := cluster.Client{Name: "p" + strconv.Itoa(i+1), Config: workload.Default(workload.Producer)}
+	c := plan.Client{Name: "p" + strconv.Itoa(i+1), Config: workload.Default(workload.Producer)}
 	c.Topics, c.Partitions, c.StartMs, c.Rate, c.RecordBytes, c.MaxOutstanding = 1, m.Partitions, int(loadAt.Ms()), (m.Rate+producers-1-i)/producers, m.Record, 100_000
 	c.Spread, c.BatchBytes = workload.SpreadTurns, max(defaultBatchSize, m.Record+recordOverhead+batchOverhead)
 	if n := m.Batch / m.Record; n > 1 { // the records of a batch are sent together, to one partition

@@ -8,7 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 )
 
 // Simulated is the result of the simulated cluster.
@@ -84,7 +84,7 @@ func (s *Size) Simulate(seed uint64) (Simulated, error) {
 // meter measures a run.
 type meter struct {
 	Simulated
-	stage   *cluster.Stage
+	stage   *run.Stage
 	sends   []send
 	open    map[int64]int // index in sends, by operation
 	acked   int
@@ -157,7 +157,7 @@ func (m *Model) run(seed uint64) (Simulated, error) {
 		return Simulated{}, err
 	}
 	t := &meter{Simulated: Simulated{Model: *m}, open: map[int64]int{}, offline: make([]bool, m.Partitions)}
-	t.stage = cluster.Open(p, cluster.RunOptions{OnHistory: t.onHistory})
+	t.stage = run.Open(p, run.RunOptions{OnHistory: t.onHistory})
 	t.stage.OnFact(t.onFact)
 	t.runTo(clock.Instant(lossAt))
 	t.Calm = t.latency(clock.Instant(calmAt), 99)

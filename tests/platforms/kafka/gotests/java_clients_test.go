@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/simtest"
 	"trial/tests/internal/clientscripts"
 	"trial/tests/internal/suite"
@@ -73,8 +73,8 @@ func compilePlayer(t *testing.T) []string {
 
 func playInJava(t *testing.T, java []string, s clientscripts.Script) (results []string) {
 	cfg := clientscripts.Config
-	cfg.AllowCrashLoops = true                             // some commits are rejected on purpose
-	cfg.Plan = func(p *cluster.Plan) { p.Buggify = false } // no short fetch responses, as in Run
+	cfg.AllowCrashLoops = true                          // some commits are rejected on purpose
+	cfg.Plan = func(p *plan.Plan) { p.Buggify = false } // no short fetch responses, as in Run
 	simtest.Live(t, cfg, func(c *simtest.LiveCluster) {
 		results = s.FollowProgram(c.Cluster, c.Program("app", 1, slices.Concat(java, []string{s.Protocol.String()}, s.Calls)...))
 	})

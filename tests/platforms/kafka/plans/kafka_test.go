@@ -9,7 +9,7 @@ import (
 
 	"trial/internal/brokers"
 	"trial/internal/lessgc"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/tests/internal/planrun"
 	"trial/tools/storedplans"
@@ -33,11 +33,11 @@ func TestRoundsOnApacheKafkaPassAndRepeat(t *testing.T) {
 			if e.Upgrade != "" {
 				seed = 1 // its rolling update begins while no broker has a fault; the budget may skip one that does not
 			}
-			p, err := cluster.Draw(seed, cluster.Options{Engine: e, For: scenario.Rounds(4)})
+			p, err := scenario.Draw(seed, scenario.Options{Engine: e, For: scenario.Rounds(4)})
 			if err != nil {
 				t.Fatal(err)
 			}
-			r := cluster.Verify(p, cluster.RunOptions{})
+			r := run.Verify(p, run.RunOptions{})
 			if r.Failed() || e.Upgrade != "" && !slices.Contains(r.Notes, "all nodes were upgraded to "+e.Upgrade) {
 				t.Errorf("%s; notes: %q", r.Sentence(), r.Notes)
 			}

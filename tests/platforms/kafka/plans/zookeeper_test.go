@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"trial/internal/brokers"
-	"trial/sim/cluster"
+	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
 	"trial/tests/internal/planrun"
 	"trial/tools/storedplans"
@@ -20,11 +20,11 @@ func TestRoundsOnZooKeeperPassAndRepeat(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := cluster.Draw(1, cluster.Options{Engine: e, For: scenario.Rounds(2)})
+	p, err := scenario.Draw(1, scenario.Options{Engine: e, For: scenario.Rounds(2)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := cluster.Verify(p, cluster.RunOptions{})
+	r := run.Verify(p, run.RunOptions{})
 	if r.Failed() || r.Faults == 0 {
 		t.Errorf("%s, after %d faults", r.Sentence(), r.Faults)
 	}

@@ -1,4 +1,6 @@
-package cluster
+// Package mutanthunt tests the checkers: it enables a mutant, which is a deliberate bug in the broker, and runs seeds until
+// a checker detects it.
+package mutanthunt
 
 import (
 	"cmp"
@@ -10,6 +12,9 @@ import (
 	"trial/clock"
 	"trial/internal/mutant"
 	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+	"trial/sim/cluster/scenario"
 )
 
 // Within is the largest number of seeds that a seed search may need to detect a mutant.
@@ -28,7 +33,7 @@ type HuntOptions struct {
 }
 
 // CleanSeeds contains the verdicts of runs without a mutant, by plan.
-type CleanSeeds map[cleanKey]Verdict
+type CleanSeeds map[cleanKey]run.Verdict
 
 type cleanKey struct {
 	seed     uint64
@@ -39,8 +44,8 @@ type cleanKey struct {
 // Trial is the result of one seed in a [Hunt].
 type Trial struct {
 	Seed    uint64
-	Mode    Mode
-	Verdict Verdict
+	Mode    plan.Mode
+	Verdict run.Verdict
 	First   string   // rule that was violated first, or the verdict
 	Rules   []string // all violated rules
 
@@ -62,13 +67,13 @@ type Trial struct {
 
 // Hunted is the result of a seed search.
 type Hunted struct {
-	Quarry
+	scenario.Quarry
 	Trials []Trial
 }
 
 // Hunt runs seeds with a mutant until it is detected, or to the last seed.
 func Hunt(id string, first uint64, seeds int, o HuntOptions) (Hunted, error) {
-	q, ok := FindQuarry(id)
+	q, ok := scenario.FindQuarry(id)
 	if !ok {
 		return Hunted{}, fmt.Errorf("unknown mutant %q; known are %v", id, mutant.All())
 	}
@@ -92,23 +97,23 @@ func Hunt(id string, first uint64, seeds int, o HuntOptions) (Hunted, error) {
 	return h, nil
 }
 
-func try(q *Quarry, seed uint64, o *HuntOptions) (Trial, error) {
-	p, err := Draw(seed, q.Options(seed))
+func try(q *scenario.Quarry, seed uint64, o *HuntOptions) (Trial, error) {
+	p, err := scenario.Draw(seed, q.Options(seed))
 	if err != nil {
 		return Trial{}, err
 	}
-	r := Run(p, RunOptions{BlackBox: o.BlackBox})
+	r := run.Run(p, run.RunOptions{BlackBox: o.BlackBox})
 	t := Trial{
 		Seed: seed, Mode: p.Mode, Verdict: r.Verdict, First: r.First(), Rules: r.Rules(),
 		Reached: r.Probe("mutant.reached"), Infected: r.Probe("mutant.infected"), Events: r.Events, Virtual: r.Virtual,
 	}
-	if r.Verdict == Pass {
+	if r.Verdict == run.Pass {
 		return t, nil
 	}
 	switch {
-	case o.Clean.verdict(p, o.BlackBox) != Pass:
+	case o.Clean.verdict(p, o.BlackBox) != run.Pass:
 		t.Dirty = true
-	case r.Verdict == Failed && q.Counts(t.First):
+	case r.Verdict == run.Failed && q.Counts(t.First):
 		t.Found = true
 	default:
 		t.Other = true
@@ -117,12 +122,12 @@ func try(q *Quarry, seed uint64, o *HuntOptions) (Trial, error) {
 }
 
 // verdict returns the verdict of the plan without the mutant.
-func (c CleanSeeds) verdict(p Plan, blackBox bool) Verdict {
+func (c CleanSeeds) verdict(p plan.Plan, blackBox bool) run.Verdict {
 	k := cleanKey{p.Seed, p.Scenario, blackBox}
 	v, known := c[k]
 	if !known {
 		p.Mutant = ""
-		v = Run(p, RunOptions{BlackBox: blackBox}).Verdict
+		v = run.Run(p, run.RunOptions{BlackBox: blackBox}).Verdict
 		c[k] = v
 	}
 	return v
