@@ -1,5 +1,5 @@
 // Package evidence (internal) writes and reads the measured tables of docs/inside/evidence.md. A table stands between the
-// lines <!-- NAME --> and <!-- end -->, and ends with its command, its commit and its computer.
+// lines <!-- NAME --> and <!-- end -->, and ends with its command, its Go version and its computer.
 //
 // Not here: the measurements (tests/detection, tests/benchmarks).
 package evidence
@@ -52,13 +52,7 @@ func (t Table) markdown(origin string) string {
 }
 
 // Write replaces the table in the page of the project at root.
-func (t Table) Write(root string) error {
-	origin, err := originOf(root)
-	if err != nil {
-		return err
-	}
-	return t.write(root, origin)
-}
+func (t Table) Write(root string) error { return t.write(root, origin()) }
 
 func (t Table) write(root, origin string) error {
 	before, _, after, err := split(root, t.Name)

@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"fmt"
+	"go/version"
 	"os"
 	"os/exec"
 	"regexp"
@@ -12,28 +13,16 @@ import (
 // Sources are the pathspecs of git for the files that a measurement can depend on.
 var Sources = []string{".", ":!*.md", ":!docs"}
 
-// originOf names the commit of the project at root, and this computer.
-func originOf(root string) (string, error) {
-	commit, err := Git(root, "rev-parse", "--short=8", "HEAD")
-	if err != nil {
-		return "", err
-	}
-	changes, err := Git(root, append([]string{"status", "--porcelain", "--"}, Sources...)...)
-	if err != nil {
-		return "", err
-	}
-	origin := "at `" + commit + "`"
-	if changes != "" {
-		origin += " with uncommitted changes"
-	}
-	return fmt.Sprintf("%s, on %d cores of %s", origin, runtime.NumCPU(), processor()), nil
+// origin names the toolchain and the computer of a measurement. The page's history in git has its commit.
+func origin() string {
+	return fmt.Sprintf("with Go %s, on %d cores of %s", strings.TrimPrefix(version.Lang(runtime.Version()), "go"), runtime.NumCPU(), processor())
 }
 
 // Git returns the output of a git command in the project at root.
 func Git(root string, args ...string) (string, error) {
 	output, err := exec.Command("git", append([]string{"-C", root}, args...)...).Output()
 	if err != nil {
-		return "", fmt.Errorf("a measurement names its commit, so it needs git and a clone: git %s: %w", args[0], err)
+		return "", fmt.Errorf("a measurement needs git and a clone: git %s: %w", args[0], err)
 	}
 	return strings.TrimSpace(string(output)), nil
 }

@@ -30,9 +30,9 @@ var (
 	notInAnchor = regexp.MustCompile(`[^\pL\pN _-]`)
 )
 
-// pages lists the README, CONTRIBUTING.md and the documents below docs.
+// pages lists the README, CONTRIBUTING.md, the changelog and the documents below docs.
 func (t *Tree) pages() ([]string, error) {
-	docs := []string{"README.md", "CONTRIBUTING.md"}
+	docs := []string{"README.md", "CONTRIBUTING.md", "CHANGELOG.md"}
 	err := filepath.WalkDir(filepath.Join(t.Root, "docs"), func(p string, d fs.DirEntry, err error) error {
 		rel, _ := filepath.Rel(t.Root, p)
 		if err == nil && strings.HasSuffix(p, ".md") && !t.ignores(filepath.ToSlash(rel)) {

@@ -15,6 +15,7 @@ func TestALinkNeedsItsHeading(t *testing.T) {
 			"[a](main.go#L3) [a](https://example.test/a.md#gone)\n" +
 			"[a](#limits) [a](docs/a.md#limits-2) [a](docs/a.md#a-comment)\n")},
 		"CONTRIBUTING.md": {},
+		"CHANGELOG.md":    {},
 		"docs/a.md": {Data: []byte("# Kafka's errors\r\n## The `--strict` flag\n## Limits\n```sh\n# a comment\n```\n### Limits\n" +
 			"## See [top](../README.md#top)\n")},
 		"main.go": {},

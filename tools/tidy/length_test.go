@@ -29,6 +29,7 @@ func TestOneWordTooManyIsReported(t *testing.T) {
 		err := os.CopyFS(tree.Root, fstest.MapFS{
 			"README.md":       page(mostReadmeWords),
 			"CONTRIBUTING.md": page(mostPageWords),
+			"CHANGELOG.md":    {},
 			"docs/guide/a.md": page(mostPageWords),
 			ruleCatalogue:     page(2 * mostPageWords),
 		})

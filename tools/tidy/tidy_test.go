@@ -101,6 +101,7 @@ func Now() int64 {
 	write("clock/clock.go", "// Package clock (internal) is a dummy.\n//\n// Not here: all.\npackage clock\n")
 	write("sim/sim.go", "package sim\n\nimport (\n\t\"runtime\"\n\t_ \"testing\"\n)\n\nvar N = runtime.NumCPU()\n")
 	write("CONTRIBUTING.md", "")
+	write("CHANGELOG.md", "")
 	write("README.md", "[a](docs/gone.md) and `faults/gone.go` and `faults.Gone` and `faults.Now`, [docs](docs)\n\n    go run ./cmd/gone\n")
 	write("docs/inside/architecture.md", "`faults`, `engine/...`, `sim/...`, `net`, `clock`, `internal/...`\n")
 	tree := load(t, dir)
@@ -138,6 +139,7 @@ func TestFilesThatGitIgnoresChangeNoResult(t *testing.T) {
 		".gitignore":            {Data: []byte("/billing\n/dist/\n")},
 		"README.md":             {Data: []byte("`dist/python`\n./billing")},
 		"CONTRIBUTING.md":       {},
+		"CHANGELOG.md":          {},
 		"docs/.gitignore":       {Data: []byte("simrun-*/\r\n")},
 		"docs/simrun-try/a.md":  {Data: []byte("[a](missing.md)")},
 		"billing":               {},

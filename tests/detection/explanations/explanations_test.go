@@ -12,7 +12,7 @@
 // that the bug has in other runs but not in this one.
 //
 // With EXPLANATIONS=FOLDER, the test binaries and the reports stay in that folder, and a later run only grades them again.
-// testdata/before.json is the measurement.json of such a folder, from commit 6514e04b.
+// Its measurement.json has the grades for each code.
 package explanations
 
 import (
@@ -74,7 +74,7 @@ func TestAllServices(t *testing.T) {
 	if !whole {
 		return
 	}
-	before, now := measurement{}, measurement{tuned: {}, heldOut: {}}
+	now := measurement{tuned: {}, heldOut: {}}
 	for i, s := range services {
 		for _, r := range *rows[i] {
 			now[s.group()].add(s, r)
@@ -83,8 +83,7 @@ func TestAllServices(t *testing.T) {
 	data, err := json.Marshal(now)
 	usertest.Must(t, err)
 	usertest.Must(t, os.WriteFile(filepath.Join(b.dir, "measurement.json"), append(data, '\n'), 0o666))
-	usertest.Must(t, json.Unmarshal([]byte(usertest.Read(t, suite.Path(testdata, "before.json"))), &before))
-	detect.Publish(t, table(before, now))
+	detect.Publish(t, table(now))
 }
 
 // sample has tuned services that need neither Python nor the deterministic runtime.

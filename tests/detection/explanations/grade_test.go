@@ -1,9 +1,7 @@
 package explanations
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -80,31 +78,13 @@ func (x tally) add(s service, r report) {
 // measurement has a tally for each group of services.
 type measurement map[string]tally
 
-func table(before, now measurement) evidence.Table {
+func table(m measurement) evidence.Table {
 	t := evidence.Table{Name: "explanations"}
-	t.Add("right/wrong/none, before→now", "tuned", "held out")
-	columns := []tally{before[tuned], now[tuned], before[heldOut], now[heldOut]}
-	all := tally{}
-	for _, column := range columns {
-		maps.Copy(all, column)
-	}
-	delete(all, allCauses)
-	delete(all, allLines)
-	for _, row := range append([]string{allCauses, allLines}, slices.Sorted(maps.Keys(all))...) {
-		title := "`" + row + "`"
-		if strings.Contains(row, " ") {
-			title = "**" + row + "**"
-		}
-		t.Add(title, change(columns[0][row], columns[1][row]), change(columns[2][row], columns[3][row]))
+	t.Add("right/wrong/none", "tuned", "held out")
+	for _, row := range []string{allCauses, allLines} {
+		t.Add(row, m[tuned][row], m[heldOut][row])
 	}
 	return t
-}
-
-func change(before, now counts) string {
-	if before == (counts{}) && now == (counts{}) {
-		return ""
-	}
-	return cmp.Or(before.String(), "0") + "→" + cmp.Or(now.String(), "0")
 }
 
 func TestGrades(t *testing.T) {
