@@ -85,6 +85,24 @@ func TestCollectNamesWhatItLacks(t *testing.T) {
 	}
 }
 
+func TestCollectDecodesLogsAndReplacesNoByte(t *testing.T) {
+	const log = `{"shard":"0/1","seed":"0x8","hash":"0x1","verdict":"pass","reason":"fine"}` + "\r\n" + `{"type":"summary","shard":"0/1","runs":1}` + "\r\n"
+	for text, want := range map[string]int{
+		"\ufeff" + log: cli.ExitPass,
+		"\xff\xfe" + strings.Join(strings.Split(log, ""), "\x00") + "\x00": cli.ExitPass,
+		"caf\xe9\n[caf\xe9] " + log:                                        cli.ExitPass,
+		strings.Replace(log, "fine", "caf\xe9", 1):                         cli.ExitUsage,
+	} {
+		name := filepath.Join(t.TempDir(), "part.log")
+		if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if code, out, errs := simrun(t, "collect", name); code != want {
+			t.Errorf("%q: exit %d, want %d:\n%s%s", text, code, want, out, errs)
+		}
+	}
+}
+
 func TestManifest(t *testing.T) {
 	code, text, errs := simrun(t, "hunt", "--manifest", "--completions", "200", "--for", "20m", "--corpus", "x", "--set", "num.partitions=3", "--image", `a"b: c`)
 	if code != cli.ExitPass {

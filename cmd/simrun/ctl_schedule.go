@@ -11,7 +11,6 @@ import (
 	"trial/cmd/simrun/internal/control"
 	"trial/cmd/simrun/internal/planfile"
 	"trial/internal/input"
-	"trial/internal/textfile"
 )
 
 func drawFlags(f *pflag.FlagSet, d *control.Draw, seedUsage string) {
@@ -80,5 +79,5 @@ func (c *ctlCommand) runFile(stdin io.Reader, name string) error {
 	if err != nil {
 		return input.Wrong(err)
 	}
-	return c.Inject(textfile.Text(text) + "\n") // an empty file is a schedule without faults
+	return c.Inject(text + "\n") // an empty file is a schedule without faults
 }

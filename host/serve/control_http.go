@@ -107,7 +107,11 @@ func read(r *http.Request, into any) error {
 	if err != nil {
 		return err
 	}
-	d := json.NewDecoder(strings.NewReader(textfile.Text(string(body)))) // it may be a file
+	text, err := textfile.UTF8(string(body)) // it may be a file
+	if err != nil {
+		return fmt.Errorf("the request is not valid JSON of this API: %w", err)
+	}
+	d := json.NewDecoder(strings.NewReader(text))
 	d.DisallowUnknownFields()
 	var wrong *json.UnmarshalTypeError
 	if err := d.Decode(into); errors.As(err, &wrong) && wrong.Field != "" {

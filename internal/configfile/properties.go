@@ -10,7 +10,6 @@
 package configfile
 
 import (
-	"bytes"
 	"fmt"
 
 	"github.com/magiconair/properties"
@@ -31,13 +30,18 @@ func Read(path string) (map[string]string, error) {
 	return set, err
 }
 
-// parse parses the content of a properties file. Unlike Java, it also accepts UTF-16 and a byte order mark.
+// parse parses the content of a properties file. Unlike Java, it accepts a byte order mark, which overrides the encoding.
 func parse(path string, data []byte, encoding properties.Encoding) (map[string]string, error) {
-	if bytes.IndexByte(data, 0) >= 0 { // Text converts UTF-16
-		encoding = properties.UTF8
+	decode := textfile.CheckedText
+	if hasMark := textfile.Decode(string(data)) != string(data); hasMark || encoding == properties.UTF8 {
+		decode, encoding = textfile.UTF8, properties.UTF8
+	}
+	text, err := decode(string(data))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	loader := properties.Loader{Encoding: encoding, DisableExpansion: true}
-	p, err := loader.LoadBytes([]byte(textfile.Text(string(data)) + "\n")) // a backslash may be the last character
+	p, err := loader.LoadBytes([]byte(text + "\n")) // a backslash may be the last character
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}

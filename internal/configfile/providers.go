@@ -115,7 +115,7 @@ func (a allowedPaths) read(path string) ([]byte, error) {
 			return nil, noValue("the file is not in allowed.paths")
 		}
 	}
-	f, err := textfile.Open(path)
+	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
@@ -153,5 +153,8 @@ func (a allowedPaths) content(dir, key string) (string, error) {
 		return "", noValue("the directory has no such file")
 	}
 	data, err := a.read(path)
-	return string(data), err
+	if err != nil {
+		return "", err
+	}
+	return textfile.UTF8(string(data))
 }

@@ -39,7 +39,7 @@ func Secret(flag, file, variable string) (string, error) {
 	if file == "" {
 		return strings.TrimSpace(os.Getenv(variable)), nil
 	}
-	f, err := textfile.Open(file)
+	f, err := os.Open(file)
 	if err != nil {
 		return "", Errorf("%s: %w", flag, err)
 	}
@@ -48,7 +48,11 @@ func Secret(flag, file, variable string) (string, error) {
 	if err != nil {
 		return "", Errorf("%s %s: %w", flag, file, err)
 	}
-	secret := strings.TrimSpace(textfile.Text(string(data)))
+	text, err := textfile.CheckedText(string(data))
+	if err != nil {
+		return "", Errorf("%s %s: %w", flag, file, err)
+	}
+	secret := strings.TrimSpace(text)
 	if secret == "" || len(data) > maxSecret {
 		return "", Errorf("%s %s must have 1 to %d bytes, such as the output of: openssl rand -hex 32", flag, file, maxSecret)
 	}

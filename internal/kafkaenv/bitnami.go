@@ -62,8 +62,10 @@ func newBitnami(n *Node, env map[string]string, readFile func(string) ([]byte, e
 		delete(env, name+"_FILE")
 		if data, err := readFile(file); err != nil {
 			n.warn("%s_FILE is not used: it names no readable file", name)
+		} else if text, err := textfile.CheckedText(string(data)); err != nil {
+			n.warn("%s_FILE is not used: %v", name, err)
 		} else {
-			env[name] = strings.TrimRight(textfile.Text(string(data)), "\n")
+			env[name] = strings.TrimRight(text, "\n")
 		}
 	}
 	return b

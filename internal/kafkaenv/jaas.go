@@ -84,7 +84,11 @@ func (n *Node) readJAAS(file string, readFile func(string) ([]byte, error)) erro
 	if err != nil {
 		return fmt.Errorf("KAFKA_OPTS names a JAAS file: %w", err)
 	}
-	sections, err := parseJAASFile(textfile.Text(string(data)))
+	text, err := textfile.CheckedText(string(data))
+	if err != nil {
+		return fmt.Errorf("%s: %w", file, err)
+	}
+	sections, err := parseJAASFile(text)
 	if err != nil {
 		return fmt.Errorf("%s:%w", file, err)
 	}

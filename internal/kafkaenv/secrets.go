@@ -59,7 +59,11 @@ func (n *Node) readStore(secrets []secret, required bool, env map[string]string,
 		case err != nil:
 			return fmt.Errorf("%s must be the name of a readable file in %s that contains the password", s.variable, secretsDir)
 		default:
-			set[s.config] = strings.TrimRight(textfile.Text(string(data)), "\n")
+			text, err := textfile.CheckedText(string(data))
+			if err != nil {
+				return fmt.Errorf("the file that %s names: %w", s.variable, err)
+			}
+			set[s.config] = strings.TrimRight(text, "\n")
 		}
 	}
 	if !required {

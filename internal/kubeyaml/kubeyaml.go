@@ -4,22 +4,17 @@
 package kubeyaml
 
 import (
+	"errors"
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
-	"trial/internal/textfile"
 	"trial/internal/yamlfile"
 )
-
-// Text returns the text of a file. Like kubectl it accepts bytes that are not UTF-8, as in a comment in an old code page. Files that
-// were joined by cat can have a byte order mark at the start of any line.
-func Text(data []byte) string {
-	return strings.ReplaceAll(strings.ToValidUTF8(textfile.Text(string(data)), "\ufffd"), "\n\ufeff", "\n")
-}
 
 // MostValues keeps the parser below 1 GB of memory. It needs about 200 bytes for each value and comment.
 const MostValues = 1_500_000
@@ -39,8 +34,22 @@ func Values(text string) (n int) {
 	return n
 }
 
-// Documents returns the JSON objects of a text, or else its YAML documents before the first syntax error.
-func Documents(text string) (docs []*yaml.Node, err error) {
+// Documents returns the JSON objects of a text, or else its YAML documents before the first syntax error. Like kubectl it accepts
+// a comment that is not UTF-8. It refuses such a key or value, which kubectl would change.
+func Documents(text string) ([]*yaml.Node, error) {
+	valid := strings.ToValidUTF8(text, "\ufffd")
+	docs, err := parse(valid)
+	if valid != text && slices.ContainsFunc(docs, hasReplacement) {
+		return nil, errors.New("a key or a value is not UTF-8")
+	}
+	return docs, err
+}
+
+func hasReplacement(n *yaml.Node) bool {
+	return strings.Contains(n.Value, "\ufffd") || slices.ContainsFunc(n.Content, hasReplacement)
+}
+
+func parse(text string) (docs []*yaml.Node, err error) {
 	if objects, isJSON := jsonValues(text); isJSON {
 		return objects, nil
 	}

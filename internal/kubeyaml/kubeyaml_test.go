@@ -16,8 +16,8 @@ func TestQuantitiesOfKubernetes(t *testing.T) {
 }
 
 func TestDocumentsOfYAMLAndJSON(t *testing.T) {
-	for _, text := range []string{"\ufeffkind: A\r\n---\r\n# comment\r\nkind: B\r\n", `{"kind": "A"} {"kind": "B"}`} {
-		docs, err := Documents(Text([]byte(text)))
+	for _, text := range []string{"kind: A\n---\n# caf\xe9\nkind: B\n", `{"kind": "A"} {"kind": "B"}`} {
+		docs, err := Documents(text)
 		if err != nil || len(docs) != 2 || docs[1].Content[1].Value != "B" {
 			t.Errorf("%q: %d documents, %v", text, len(docs), err)
 		}
@@ -28,7 +28,8 @@ func TestExplainNamesTheLineAndTheTool(t *testing.T) {
 	for _, c := range []struct {
 		text, want string
 		line       int
-	}{{"a: 1\n{{- if .Values.b }}\nb: 2\n", "helm template NAME CHART > out", 2}, {"a:\n  b: 1\n\tc: 2\n", "a tab", 3}, {"a: 1\nb: c: d\n", "not valid YAML", 2}} {
+	}{{"a: 1\n{{- if .Values.b }}\nb: 2\n", "helm template NAME CHART > out", 2}, {"a:\n  b: 1\n\tc: 2\n", "a tab", 3}, {"a: 1\nb: c: d\n", "not valid YAML", 2},
+		{"a: 1\nb: [caf\xe9]\n", "UTF-8", 2}, {"{\n\"a\": \"caf\xe9\"}", "UTF-8", 2}} {
 		_, err := Documents(c.text)
 		if m := Explain(c.text, err, "> out"); m.Line != c.line || !strings.Contains(m.Reason, c.want) {
 			t.Errorf("%q: %+v", c.text, m)

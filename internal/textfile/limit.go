@@ -5,8 +5,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"strings"
-	"time"
 )
 
 // MiB is the unit of limits.
@@ -27,9 +25,9 @@ func ReadAll(r io.Reader, what string, limit int) ([]byte, error) {
 	return data, err
 }
 
-// Read is Open and ReadAll. Each error names the file.
+// Read is ReadAll for a file. Each error names the file.
 func Read(name, what string, limit int) ([]byte, error) {
-	f, err := Open(name)
+	f, err := os.Open(name)
 	if err != nil {
 		return nil, err
 	}
@@ -41,40 +39,25 @@ func Read(name, what string, limit int) ([]byte, error) {
 	return data, err
 }
 
-// ReadText is Read and Text.
+// ReadText is Read and CheckedText.
 func ReadText(name, what string, limit int) (string, error) {
+	return readWith(CheckedText, name, what, limit)
+}
+
+// ReadUTF8 is Read and UTF8.
+func ReadUTF8(name, what string, limit int) (string, error) { return readWith(UTF8, name, what, limit) }
+
+func readWith(decode func(string) (string, error), name, what string, limit int) (string, error) {
 	data, err := Read(name, what, limit)
-	return Text(string(data)), err
+	if err != nil {
+		return "", err
+	}
+	text, err := decode(string(data))
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", name, err)
+	}
+	return text, nil
 }
 
 // ReadSmall is Read for a file with configs, keys or certificates.
 func ReadSmall(name string) ([]byte, error) { return Read(name, "such a file", 16*MiB) }
-
-// patience is the time in which a named pipe or a device must end. Tests shorten it.
-var patience = 5 * time.Second
-
-// Open opens a file that a user has named. A named pipe or a device may never end, so reads from it fail after a few seconds.
-// A descriptor of the shell, as for <(command), may take as long as its command.
-func Open(name string) (io.ReadCloser, error) {
-	info, err := os.Stat(name)
-	if err != nil || info.Mode()&(fs.ModeNamedPipe|fs.ModeDevice) == 0 || isDescriptor(name) {
-		return os.Open(name)
-	}
-	r, w := io.Pipe()
-	endless := fmt.Errorf("it is a pipe or a device, and has not ended within %v; save its content in a file, and name that", patience)
-	limit := time.AfterFunc(patience, func() { w.CloseWithError(endless) })
-	go func() { // even opening a pipe waits for its writer
-		defer limit.Stop()
-		f, err := os.Open(name)
-		if err == nil {
-			defer f.Close()
-			_, err = io.Copy(w, f)
-		}
-		w.CloseWithError(err)
-	}()
-	return r, nil
-}
-
-func isDescriptor(name string) bool {
-	return name == "/dev/stdin" || strings.HasPrefix(name, "/dev/fd/") || strings.HasPrefix(name, "/proc/self/fd/")
-}

@@ -8,19 +8,13 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 )
 
-func newPipe(t *testing.T) string {
+func TestANamedPipeIsRead(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "pipe")
 	if err := syscall.Mkfifo(name, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	return name
-}
-
-func TestANamedPipeIsRead(t *testing.T) {
-	name := newPipe(t)
 	go func() { _ = os.WriteFile(name, []byte("a\r\n"), 0) }()
 	if text, err := ReadText(name, "a plan", MiB); text != "a\n" || err != nil {
 		t.Errorf("%q, %v", text, err)
@@ -36,15 +30,4 @@ func TestAFileWithoutAnEndIsRefusedByItsName(t *testing.T) {
 	}
 	refused("/dev/zero", "the limit for a plan is 1 MiB")
 	refused(t.TempDir(), "directory")
-
-	defer func(usual time.Duration) { patience = usual }(patience)
-	patience = time.Millisecond
-	refused(newPipe(t), "has not ended")
-	silent := newPipe(t)
-	writer, err := os.OpenFile(silent, os.O_RDWR, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer writer.Close()
-	refused(silent, "has not ended")
 }

@@ -3,57 +3,76 @@
 // # Invariants
 //
 //   - a file in UTF-8 without byte order mark and with line feeds is returned unchanged
+//   - bytes that are not UTF-8 are kept or refused, never replaced
 //   - lines keep their numbers
-//   - Read ends, also for a device or a named pipe
 //
 // Not here: the meaning of the lines (the callers).
 package textfile
 
 import (
-	"encoding/binary"
+	"fmt"
+	"io"
 	"strings"
-	"unicode/utf16"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
-// Text returns the content of a file in UTF-8, with line feeds at the ends of lines and without a
-// byte order mark. Windows PowerShell writes UTF-16 when output is redirected to a file.
+// decoder removes a byte order mark, and converts the UTF-16 that it announces. Windows PowerShell writes that when output is
+// redirected to a file.
+func decoder() transform.Transformer { return unicode.BOMOverride(transform.Nop) }
+
+// NewReader decodes a stream.
+func NewReader(r io.Reader) io.Reader { return transform.NewReader(r, decoder()) }
+
+// NewUTF8Reader decodes a stream, and fails at the first byte that is not UTF-8.
+func NewUTF8Reader(r io.Reader) io.Reader {
+	return transform.NewReader(NewReader(r), encoding.UTF8Validator)
+}
+
+// Decode decodes the content of a file, and keeps its line endings.
+func Decode(data string) string {
+	text, _, _ := transform.String(decoder(), data) // this decoder has no errors
+	return text
+}
+
+// Text is Decode with line feeds at the ends of lines. Files that were joined by cat have a byte order mark in a later line, which
+// a parser would take for a part of a key.
 func Text(data string) string {
-	switch {
-	case strings.HasPrefix(data, "\xff\xfe"):
-		data = wide(data[2:], binary.LittleEndian)
-	case strings.HasPrefix(data, "\xfe\xff"):
-		data = wide(data[2:], binary.BigEndian)
-	case isWideASCII(data, 1):
-		data = wide(data, binary.LittleEndian)
-	case isWideASCII(data, 0):
-		data = wide(data, binary.BigEndian)
-	default:
-		data = strings.TrimPrefix(data, "\xef\xbb\xbf")
+	text := Decode(data)
+	for _, end := range []string{"\r\n", "\r", "\n\ufeff"} {
+		text = strings.ReplaceAll(text, end, "\n")
 	}
-	if !strings.Contains(data, "\r") {
-		return data
-	}
-	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(data)
+	return text
 }
 
-// isWideASCII reports whether a text begins with four characters of ASCII in UTF-16, without a byte order mark. zero is the
-// position of the first byte that is 0 then.
-func isWideASCII(data string, zero int) bool {
-	if len(data) < 8 {
-		return false
+// CheckedText is Text, but refuses binary data, and UTF-16 that is damaged or has no byte order mark.
+func CheckedText(data string) (string, error) {
+	const replacement = string(utf8.RuneError)
+	text := Text(data)
+	if before, _, found := strings.Cut(text, "\x00"); found {
+		return "", wrongLine(before, "has a NUL byte, as in binary data or in UTF-16 without a byte order mark")
 	}
-	for i := range 8 {
-		if (data[i] == 0) != (i%2 == zero) {
-			return false
-		}
+	if before, _, found := strings.Cut(text, replacement); found && !strings.Contains(data, replacement) {
+		return "", wrongLine(before, "has a damaged UTF-16 character")
 	}
-	return true
+	return text, nil
 }
 
-func wide(data string, order binary.ByteOrder) string {
-	units := make([]uint16, len(data)/2)
-	for i := range units {
-		units[i] = order.Uint16([]byte(data[2*i : 2*i+2]))
+// UTF8 is CheckedText, but also refuses bytes that are not UTF-8. It is for parsers that would replace them, such as encoding/json.
+func UTF8(data string) (string, error) {
+	text, err := CheckedText(data)
+	if err != nil {
+		return "", err
 	}
-	return string(utf16.Decode(units))
+	if _, n, err := transform.String(encoding.UTF8Validator, text); err != nil {
+		return "", wrongLine(text[:n], "has a character in an old encoding")
+	}
+	return text, nil
+}
+
+func wrongLine(before, why string) error {
+	return fmt.Errorf("line %d %s; save the file as UTF-8", 1+strings.Count(before, "\n"), why)
 }

@@ -54,7 +54,10 @@ func Documents(text string) (docs []*yaml.Node, err error) {
 
 // Parse returns the only document of a file. That of an empty file has no content.
 func Parse(data string) (*yaml.Node, error) {
-	text := textfile.Text(data)
+	text, err := textfile.CheckedText(data)
+	if err != nil {
+		return nil, err
+	}
 	if e := conflict.find(text); e != nil { // YAML may take a marker for a text
 		return nil, e
 	}

@@ -39,7 +39,11 @@ func (r *reader) admit(f File) (string, bool) {
 		r.errs = append(r.errs, &Error{File: f.Name, Reason: textfile.TooLarge("all Strimzi files together", MaxBytes).Error()})
 		return "", false
 	}
-	text := kubeyaml.Text(f.Data)
+	text, err := textfile.CheckedText(string(f.Data))
+	if err != nil {
+		r.errs = append(r.errs, &Error{File: f.Name, Reason: err.Error()})
+		return "", false
+	}
 	u.values += kubeyaml.Values(text)
 	if u.values > maxValues {
 		r.errs = append(r.errs, &Error{File: f.Name, Reason: fmt.Sprintf("it is too large: the limit for all Strimzi files together is %d values", maxValues)})

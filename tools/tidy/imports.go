@@ -18,7 +18,8 @@ type ImportRule struct {
 // package without a rule is an error.
 var ImportRules = []ImportRule{
 	{Of: []string{"clock"}, Why: "time is a value and knows nobody"},
-	{Of: []string{"internal/atomicfile", "internal/testcache", "internal/verdict", "internal/must", "internal/mutant", "internal/spell", "internal/javahash", "internal/textfile", "internal/amount", "internal/escape", "internal/lessgc", "internal/reuse", "internal/prefetch", "internal/phrase", "internal/xslices", "internal/parallel"}, Why: "words that everybody may use, using nobody"},
+	{Of: []string{"internal/atomicfile", "internal/testcache", "internal/verdict", "internal/must", "internal/mutant", "internal/spell", "internal/javahash", "internal/amount", "internal/escape", "internal/lessgc", "internal/reuse", "internal/prefetch", "internal/phrase", "internal/xslices", "internal/parallel"}, Why: "words that everybody may use, using nobody"},
+	{Of: []string{"internal/textfile"}, Third: []string{"golang.org/x/text"}, Why: "it turns bytes into text, and knows no format"},
 	{Of: []string{xkerrPackage}, Third: []string{kerrPackage}, Why: "it completes kerr, so whoever may import kerr may import it"},
 	{Of: []string{"internal/linsearch"}, Third: []string{"github.com/anishathalye/porcupine"}, Why: "it bounds a search, and knows no model"},
 	{Of: []string{"sim/internal/gotest"}, May: []string{"internal/detruntime", "internal/escape", "internal/testcache", "sim/climate"}, Why: "it knows go test, and no plan or run"},
@@ -37,7 +38,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"internal/program/classfile"}, Why: "it turns bytes into bytes"},
 	{Of: []string{"internal/program/jvmcode"}, May: []string{"internal/program/classfile"}, Why: "it reads and rewrites classes, and does not know how a JVM runs"},
 	{Of: []string{"internal/yamlfile"}, May: []string{"internal/phrase", "internal/spell", "internal/textfile"}, Third: []string{"go.yaml.in/yaml/v3"}, Why: "it parses files, and knows no key"},
-	{Of: []string{"internal/kubeyaml"}, May: []string{"internal/yamlfile", "internal/textfile"}, Third: []string{"go.yaml.in/yaml/v3"}, Why: "it parses files, and knows no kind of resource"},
+	{Of: []string{"internal/kubeyaml"}, May: []string{"internal/yamlfile"}, Third: []string{"go.yaml.in/yaml/v3"}, Why: "it parses files, and knows no kind of resource"},
 	{Of: []string{"internal/tlsend"}, Why: "it turns bytes into bytes"},
 	{Of: []string{"tools/mutation/planted"}, Why: "every package of a mutated engine imports it"},
 	{Of: []string{"tools/mutation/runner"}, May: []string{"tools/mutation/planted", "internal/brokers/oracle", "internal/lessgc", "sim/cluster/plan", "sim/cluster/run", "sim/cluster/scenario"}, Why: "it is compiled for each sample, so it has only what a run needs"},

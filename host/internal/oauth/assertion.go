@@ -73,7 +73,11 @@ func (a *assertions) sign() (string, error) {
 		if err != nil {
 			return "", err
 		}
-		if json.Unmarshal([]byte(textfile.Text(string(data))), &template) != nil {
+		text, err := textfile.UTF8(string(data))
+		if err != nil {
+			return "", fmt.Errorf("%s: %s: %w", assertionTemplate, a.template, err)
+		}
+		if json.Unmarshal([]byte(text), &template) != nil {
 			return "", fmt.Errorf(`%s: %s is not JSON of the form {"header":{...},"payload":{...}}`, assertionTemplate, a.template)
 		}
 		delete(template.Header, "alg")

@@ -6,6 +6,7 @@ import (
 	"crypto/rsa"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -21,8 +22,12 @@ const minRSABits = 2048
 // parseKeys returns the keys of a JWKS that can verify signatures. It skips the others, as RFC 7517 recommends: providers also publish
 // keys for encryption, and keys of new types.
 func parseKeys(data []byte) (keys []jose.JSONWebKey, err error) {
+	text, err := textfile.UTF8(string(data))
+	if err != nil {
+		return nil, fmt.Errorf("the content is not a JWKS: %w", err)
+	}
 	var set struct{ Keys []map[string]any }
-	if err := json.Unmarshal([]byte(textfile.Text(string(data))), &set); err != nil || set.Keys == nil {
+	if err := json.Unmarshal([]byte(text), &set); err != nil || set.Keys == nil {
 		return nil, errors.New(`the content is not a JWKS, which is JSON of the form {"keys":[{"kty":"RSA",...}]}`)
 	}
 	for _, members := range set.Keys {

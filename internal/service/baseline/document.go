@@ -21,7 +21,6 @@ import (
 // document is a file of mistakes as its lines. An edit changes as few of them as it can, because an encoder of YAML would move
 // comments, and would change quotes and line ends.
 type document struct {
-	mark  string   // of the byte order
 	lines []string // with their ends
 	end   string   // of new lines
 	root  *yaml.Node
@@ -29,29 +28,22 @@ type document struct {
 	nodes []*yaml.Node // of list
 }
 
-const byteOrderMark = "\xef\xbb\xbf"
-
 var wholeLine, lineEnd = regexp.MustCompile(`[^\r\n]*(\r\n|\r|\n)|[^\r\n]+`), regexp.MustCompile(`\r\n|\r|\n`)
 
 func parse(data string) (d document, err error) {
-	text := textfile.Text(data)
-	if strings.Contains(data, "\x00") { // git cannot merge UTF-16, so such a file becomes UTF-8
-		data = text
-	} else if strings.HasPrefix(data, byteOrderMark) {
-		d.mark = byteOrderMark
-	}
-	d.lines, d.end = wholeLine.FindAllString(data[len(d.mark):], -1), cmp.Or(lineEnd.FindString(data), "\n")
+	text := textfile.Decode(data) // an edited file is saved as UTF-8, because git cannot merge UTF-16
+	d.lines, d.end = wholeLine.FindAllString(text, -1), cmp.Or(lineEnd.FindString(text), "\n")
 	if n := len(d.lines); n > 0 && !lineEnd.MatchString(d.lines[n-1]) {
 		d.lines[n-1] += d.end
 	}
-	d.root, err = yamlfile.Decode(text, &d.list)
+	d.root, err = yamlfile.Decode(data, &d.list)
 	if err == nil && len(d.list) > 0 {
 		d.nodes = xslices.Filter(d.root.Content[0].Content, func(n *yaml.Node) bool { return n.ShortTag() != "!!null" })
 	}
 	return d, err
 }
 
-func (d document) text() string { return d.mark + strings.Join(d.lines, "") }
+func (d document) text() string { return strings.Join(d.lines, "") }
 
 // span is a range of indexes of lines.
 type span struct{ from, to int }
@@ -135,7 +127,7 @@ type edit struct {
 // apply makes edits that do not overlap, and keeps the comments of the replaced lines. It fails unless the result has the entries want.
 func (d document) apply(want List, edits ...edit) (document, error) {
 	slices.SortStableFunc(edits, func(a, b edit) int { return cmp.Or(a.from-b.from, a.to-b.to) })
-	parts, done := []string{d.mark}, 0
+	parts, done := []string{}, 0
 	for _, e := range edits {
 		if e.from < done {
 			return d, errLayout

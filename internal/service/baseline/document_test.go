@@ -30,7 +30,7 @@ func TestAnUpdateChangesOnlyItsLines(t *testing.T) {
 	again.Accepted = "soon"
 	before := added(t, "# all\n", dropped(""))
 	after := strings.NewReplacer("later", "soon", "    - kill at a.py:3\n", "    - a stop\n    - kill at a.py:3\n  unproven: true\n").Replace(before)
-	for _, form := range [][2]string{{"\n", "\r\n"}, {"\n", "\r"}, {"^", byteOrderMark}, {"(?m)^(.)", "  $1"}, {"    -", "  -"}, {"^", "---\n"}, {"$", "...\n"},
+	for _, form := range [][2]string{{"\n", "\r\n"}, {"\n", "\r"}, {"(?m)^(.)", "  $1"}, {"    -", "  -"}, {"^", "---\n"}, {"$", "...\n"},
 		{"(later|soon|lost|py:3|situations:)\n", "$1 # why\n"}, {"  (accepted|needs)", "  # above\n$0"}, {"lost", `"lost"`}, {"- id", "-\n  id"}} {
 		saved := func(text string) string { return regexp.MustCompile(form[0]).ReplaceAllString(text, form[1]) }
 		if got := added(t, saved(before), again); got != saved(after) {
@@ -38,6 +38,16 @@ func TestAnUpdateChangesOnlyItsLines(t *testing.T) {
 		}
 		if got := added(t, saved(before), dropped("call"), dropped("file"), dropped("harm")); !strings.Contains(got, strings.Trim(saved(before)[strings.Index(saved(before), "id:"):], ".\n")) {
 			t.Errorf("%q with new entries:\n%s", form, got)
+		}
+	}
+}
+
+func TestAnEditedFileIsSavedAsUTF8(t *testing.T) {
+	before := added(t, "# all\n", dropped(""))
+	want := added(t, before, dropped("call"))
+	for _, saved := range []string{"\ufeff" + before, "\xff\xfe" + strings.Join(strings.Split(before, ""), "\x00") + "\x00"} {
+		if got := added(t, saved, dropped("call")); got != want {
+			t.Errorf("%q became:\n%s", saved, got)
 		}
 	}
 }

@@ -84,9 +84,11 @@ func Read(file, message string) (*Schema, error) {
 		return nil, err
 	}
 	s := &Schema{source: sourceIn(file, text)}
-	switch {
-	case s.kind == sr.TypeProtobuf:
-		err = s.readProtobuf(file, message)
+	if s.kind == sr.TypeProtobuf { // protoc accepts any bytes in a comment
+		return s, s.readProtobuf(file, message)
+	}
+	switch _, err = textfile.UTF8(text); {
+	case err != nil:
 	case message != "":
 		err = errors.New("only a .proto file has messages to select from")
 	case s.kind == sr.TypeAvro:

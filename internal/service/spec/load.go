@@ -249,8 +249,7 @@ func (l *Load) parse(text string, like Template) error {
 		}
 	}
 	for n, line := range strings.Split(text, "\n") {
-		// Files that were joined have a byte order mark in a later line.
-		if line = strings.TrimSpace(strings.TrimPrefix(line, "\ufeff")); line == "" {
+		if line = strings.TrimSpace(line); line == "" {
 			continue
 		}
 		at := Place(fmt.Sprint(l.File, ":", n+1))

@@ -74,7 +74,7 @@ func (v value) openManifest(name string) (resources []value) {
 		v.failf("manifest needs the path of a file, as in: manifest: k8s/deployment.yaml")
 		return nil
 	}
-	data, err := textfile.ReadText(v.r.spec.path(name), "a manifest", largestManifest)
+	text, err := textfile.ReadText(v.r.spec.path(name), "a manifest", largestManifest)
 	if err != nil {
 		v.failf("%v; name one file with a Deployment or a StatefulSet. For a folder, %s", err, kubeyaml.RenderKustomize+useOfRendered)
 		return nil
@@ -82,7 +82,7 @@ func (v value) openManifest(name string) (resources []value) {
 	if !filepath.IsAbs(name) {
 		name = filepath.Join(filepath.Dir(v.r.root.file), name)
 	}
-	file, text := value{r: v.r, file: name, line: 1, literal: true, ignored: new([]string)}, kubeyaml.Text([]byte(data))
+	file := value{r: v.r, file: name, line: 1, literal: true, ignored: new([]string)}
 	if kubeyaml.Values(text) > kubeyaml.MostValues {
 		file.failf("it has more than %d values; keep only the resources of the service", kubeyaml.MostValues)
 		return nil

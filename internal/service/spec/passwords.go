@@ -2,7 +2,6 @@ package spec
 
 import (
 	"archive/zip"
-	"bytes"
 	"io"
 	"iter"
 	"os"
@@ -11,6 +10,7 @@ import (
 	"strings"
 
 	"trial/internal/program"
+	"trial/internal/textfile"
 )
 
 // users reads the key users of kafka. Such a user replaces the one of a Compose file.
@@ -107,8 +107,9 @@ func passwordsInJar(name string) (list []string) {
 // settingsOf returns the content of a small file with text, and "" for other files.
 func settingsOf(r io.Reader) string {
 	data, err := io.ReadAll(io.LimitReader(r, largestSettings+1))
-	if err != nil || len(data) > largestSettings || bytes.IndexByte(data, 0) >= 0 {
+	if err != nil || len(data) > largestSettings {
 		return ""
 	}
-	return string(data)
+	text, _ := textfile.CheckedText(string(data))
+	return text
 }

@@ -16,6 +16,7 @@ import (
 	"trial/internal/service/blame"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
+	"trial/internal/textfile"
 	"trial/internal/xslices"
 	"trial/try/internal/ruling"
 )
@@ -114,7 +115,7 @@ func (x *Sources) lines(file string) []string {
 }
 
 func splitLines(text []byte) []string {
-	return xslices.Map(slices.Collect(strings.Lines(string(text))), func(line string) string { return strings.TrimRight(line, " \t\r\n") })
+	return xslices.Map(slices.Collect(strings.Lines(textfile.Decode(string(text)))), func(line string) string { return strings.TrimRight(line, " \t\r\n") })
 }
 
 // unusedFile matches the files of tests and documents, which no service reads.

@@ -137,7 +137,7 @@ func ReadRecord(name string) (r Record, err error) {
 	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() { // it is read several times
 		return r, fmt.Errorf("%s is no regular file", name)
 	}
-	text, err := textfile.ReadText(name, "a record", 64*textfile.MiB)
+	text, err := textfile.ReadUTF8(name, "a record", 64*textfile.MiB)
 	if err == nil {
 		err = json.Unmarshal([]byte(text), &r)
 	}

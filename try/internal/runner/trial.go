@@ -18,6 +18,7 @@ import (
 	"trial/internal/service/baseline"
 	"trial/internal/service/search"
 	"trial/internal/service/spec"
+	"trial/internal/textfile"
 	"trial/internal/verdict"
 	"trial/try/internal/load"
 	"trial/try/internal/report"
@@ -223,7 +224,7 @@ func firstValidDay(date time.Time, files []string) (_ time.Time, name string) {
 			continue
 		}
 		text, _ := os.ReadFile(file)
-		if block, _ := pem.Decode(text); block != nil {
+		if block, _ := pem.Decode([]byte(textfile.Text(string(text)))); block != nil {
 			if c, err := x509.ParseCertificate(block.Bytes); err == nil && c.NotBefore.After(date) {
 				date, name = c.NotBefore.Truncate(time.Hour).Add(time.Hour), file
 			}

@@ -197,7 +197,7 @@ const largestResult = 256 << 20
 
 // Read reads a result from its JSON.
 func Read(path string) (*Result, error) {
-	text, err := textfile.ReadText(path, "a result", largestResult)
+	text, err := textfile.ReadUTF8(path, "a result", largestResult)
 	if err != nil {
 		return nil, err
 	}

@@ -140,7 +140,7 @@ func (s *Saved) write(artifacts string) (path string, err error) {
 
 // Read reads a saved history, compressed or not.
 func Read(path string) (*Saved, error) {
-	f, err := textfile.Open(path)
+	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
@@ -159,12 +159,13 @@ func read(file *bufio.Reader) (s *Saved, err error) {
 			return nil, err
 		}
 	}
-	in := json.NewDecoder(text)
+	in := json.NewDecoder(textfile.NewUTF8Reader(text))
 	s = &Saved{history: &history.History{}}
 	if err = in.Decode(s); s.Format > format {
 		return nil, fmt.Errorf("it has format %d, and this version of simrun reads format %d: use a newer one", s.Format, format)
 	} else if err != nil || s.Format != format || !s.plausible() {
-		return nil, errors.New("it is not a history saved by simrun check, such as simrun-check/ID/history.jsonl.gz")
+		return nil, errors.New("it is not a history saved by simrun check, such as simrun-check/ID/history.jsonl.gz, " +
+			"or it is neither UTF-8 nor UTF-16 with a byte order mark")
 	}
 	history.Pack(s.history, 1<<14)
 	for last := clock.Instant(0); ; {

@@ -75,22 +75,51 @@ func TestVerdictsOfASavedHistory(t *testing.T) {
 	}
 }
 
-func TestWrongFilesAreRejected(t *testing.T) {
-	packed, _ := os.ReadFile(formatOne)
+// storedHistory returns the file formatOne, and its text.
+func storedHistory(t *testing.T) (packed []byte, text string) {
+	packed, _ = os.ReadFile(formatOne)
 	z, err := gzip.NewReader(bytes.NewReader(packed))
 	if err != nil {
 		t.Fatal(err)
 	}
 	all, _ := io.ReadAll(z)
-	text := string(all)
+	return packed, string(all)
+}
+
+func TestAHistoryIsReadHoweverItWasSaved(t *testing.T) {
+	_, text := storedHistory(t)
+	want, err := Read(formatOne)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wide := "\xff\xfe" + strings.Join(strings.Split(strings.ReplaceAll(text, "\n", "\r\n"), ""), "\x00") + "\x00"
+	var packed bytes.Buffer
+	z := gzip.NewWriter(&packed)
+	_, _ = z.Write([]byte(wide)) // a buffer has no errors
+	_ = z.Close()
+	for name, content := range map[string]string{"byte order mark": "\ufeff" + text, "UTF-16": wide, "packed UTF-16": packed.String()} {
+		file := filepath.Join(t.TempDir(), "history")
+		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := Read(file); err != nil || got.ID != want.ID || got.history.Len() != want.Events {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestWrongFilesAreRejected(t *testing.T) {
+	packed, text := storedHistory(t)
 	for content, want := range map[string]string{
 		"":                             "not a history saved by simrun check",
 		string(packed[:len(packed)/2]): "damaged after",
-		text[:strings.LastIndex(text, `{"kind"`)]:                   "damaged after",
-		strings.Replace(text, `"format":1`, `"format":2`, 1):        "use a newer one",
-		strings.Replace(text, `"id":"`, `"id":"../`, 1):             "not a history saved by simrun check",
-		strings.Replace(text, `"op":1,`, `"op":99999999999999,`, 1): "is damaged",
-		strings.Replace(text, `"send-done"`, `"sent"`, 1):           "is damaged",
+		text[:strings.LastIndex(text, `{"kind"`)]:                          "damaged after",
+		strings.Replace(text, `"format":1`, `"format":2`, 1):               "use a newer one",
+		strings.Replace(text, `"id":"`, `"id":"../`, 1):                    "not a history saved by simrun check",
+		strings.Replace(text, `"op":1,`, `"op":99999999999999,`, 1):        "is damaged",
+		strings.Replace(text, `"send-done"`, `"sent"`, 1):                  "is damaged",
+		strings.Replace(text, `"op":1,`, "\"note\":\"\xf6\",\"op\":1,", 1): "invalid UTF-8",
+		strings.Join(strings.Split(text, ""), "\x00"):                      "UTF-16 with a byte order mark",
 	} {
 		file := filepath.Join(t.TempDir(), "history")
 		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {

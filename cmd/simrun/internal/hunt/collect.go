@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"trial/internal/input"
 	"trial/internal/report/failure"
@@ -108,7 +109,7 @@ func (c *collector) read(name string, stdin io.Reader) error {
 		if isBesideShard(path) && path != name {
 			return nil
 		}
-		f, err := textfile.Open(path)
+		f, err := os.Open(path)
 		if err != nil {
 			return err
 		}
@@ -127,26 +128,20 @@ func isBesideShard(path string) bool {
 	return err == nil && slices.Contains([]string{"output.log", "report.txt", "situations.html", "timeline.html"}, filepath.Base(path))
 }
 
-// Limits of what collect reads. A line can have two plans.
-const (
-	maxLine  = 4 * plan.MaxBytes
-	maxUTF16 = 128 * textfile.MiB
-)
+// maxLine has room for two plans.
+const maxLine = 4 * plan.MaxBytes
 
 // lines reads one output. A part that was killed may have ended in the middle of a line.
 func (c *collector) lines(r io.Reader) error {
-	b := bufio.NewReader(r)
-	if start, _ := b.Peek(1); len(start) == 1 && start[0] >= 0xfe { // UTF-16, as Windows PowerShell writes it
-		all, err := textfile.ReadAll(b, "a file in UTF-16", maxUTF16)
-		if err != nil {
-			return fmt.Errorf("%s: %w", c.input, err)
-		}
-		b = bufio.NewReader(strings.NewReader(textfile.Text(string(all))))
-	}
-	lines := bufio.NewScanner(b)
+	lines := bufio.NewScanner(textfile.NewReader(r))
 	lines.Buffer(nil, maxLine)
-	for lines.Scan() {
-		c.line(lines.Text())
+	for n := 1; lines.Scan(); n++ {
+		line, before := lines.Text(), c.objects
+		c.line(line)
+		// The rest of a log may have any bytes, but encoding/json has replaced those of a result.
+		if _, object, _ := strings.Cut(line, "{"); c.objects > before && !utf8.ValidString(object) {
+			return fmt.Errorf("%s: line %d has a character in an old encoding; save the file as UTF-8", c.input, n)
+		}
 	}
 	if errors.Is(lines.Err(), bufio.ErrTooLong) {
 		return fmt.Errorf("%s: %w", c.input, textfile.TooLarge("a line", maxLine))

@@ -18,6 +18,7 @@ import (
 	"trial/cmd/simrun/internal/planfile"
 	"trial/internal/atomicfile"
 	"trial/internal/input"
+	"trial/internal/textfile"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
 )
@@ -215,13 +216,14 @@ func readPlan(dir, name string, o *explore.Options) (plan.Plan, error) {
 // another version of simrun.
 func (c *corpusFiles) readIndex() index {
 	name := filepath.Join(c.dir, corpusIndex)
-	text, err := os.ReadFile(name)
+	file, err := os.Open(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return index{}
 	}
 	var x index
 	if err == nil {
-		err = json.Unmarshal(text, &x)
+		defer file.Close()
+		err = json.NewDecoder(textfile.NewUTF8Reader(file)).Decode(&x)
 	}
 	if err != nil {
 		fmt.Fprintf(c.warnings, "simrun: %s cannot be read, so all plans run again: %v\n", name, err)

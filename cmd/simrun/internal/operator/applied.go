@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"trial/engine/kafka/setup"
 	"trial/host/serve"
+	"trial/internal/textfile"
 )
 
 // applied lists the users, ACLs and quotas that a start has set, so that the next start can remove those
@@ -79,12 +79,12 @@ func (o *Operator) Reconcile(ctx context.Context, c *serve.Cluster) error {
 		}
 		var old applied
 		path := filepath.Join(dir, appliedFile)
-		switch data, err := os.ReadFile(path); {
+		switch text, err := textfile.ReadUTF8(path, "this file", 256*textfile.MiB); {
 		case errors.Is(err, fs.ErrNotExist):
 			continue
 		case err != nil:
 			return err
-		case json.Unmarshal(data, &old) != nil:
+		case json.Unmarshal([]byte(text), &old) != nil:
 			return fmt.Errorf("%s is damaged; without this file the users, ACLs and quotas of earlier starts stay", path)
 		}
 		if err := c.Remove(ctx, missing(old.Users, a.Users), missing(old.ACLs, a.ACLs), missing(old.Quotas, a.Quotas)); err != nil {

@@ -101,7 +101,11 @@ func (f *secretsFolder) password(folder, name string) (string, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", err
 	}
-	password := strings.TrimRight(textfile.Text(string(data)), "\r\n")
+	text, err := textfile.UTF8(string(data))
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", filepath.Join(folder, name), err)
+	}
+	password := strings.TrimRight(text, "\n")
 	if password != "" && !inherited {
 		return password, nil
 	}
@@ -126,7 +130,7 @@ func (f *secretsFolder) copyCA(folder string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return f.write(folder, "ca.crt", string(ca))
+	return f.write(folder, "ca.crt", textfile.Text(string(ca)))
 }
 
 // clientConfigs collects the same settings for the Java client and for librdkafka.

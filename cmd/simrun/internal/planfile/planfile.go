@@ -16,14 +16,22 @@ import (
 	"strings"
 
 	"trial/internal/input"
+	"trial/internal/textfile"
 	"trial/sim/cluster/plan"
 	"trial/sim/strimzi"
 )
 
 // Read reads a plan or a schedule of faults.
 func Read(stdin io.Reader, name string) (string, error) {
-	text, err := input.Read(stdin, name, "a plan", plan.MaxBytes)
-	return string(text), err
+	data, err := input.Read(stdin, name, "a plan", plan.MaxBytes)
+	if err != nil {
+		return "", err
+	}
+	text, err := textfile.CheckedText(string(data))
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", input.Name(name), err)
+	}
+	return text, nil
 }
 
 // Strimzi reads the files, folders and standard input that a flag names.
