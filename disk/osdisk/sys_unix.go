@@ -3,11 +3,14 @@
 package osdisk
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"io/fs"
 	"os"
 	"syscall"
+
+	"github.com/gofrs/flock"
 )
 
 // fileKey is the identity of a file in the operating system.
@@ -41,19 +44,11 @@ func links(fi fs.FileInfo) uint64 {
 // lockDir locks the directory itself, so that it needs no lock file. The kernel releases the lock
 // when the process ends.
 func lockDir(dir string) (io.Closer, error) {
-	f, err := os.Open(dir)
-	if err != nil {
-		return nil, err
+	lock := flock.New(dir, flock.SetFlag(os.O_RDONLY))
+	if locked, err := lock.TryLock(); !locked {
+		return nil, cmp.Or(err, errInUse)
 	}
-	err = retry(func() error { return syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) })
-	if err != nil {
-		f.Close()
-		if errors.Is(err, syscall.EWOULDBLOCK) {
-			err = errInUse
-		}
-		return nil, err
-	}
-	return f, nil
+	return lock, nil
 }
 
 // writeOnce writes with one system call, which may write only a part.

@@ -21,6 +21,7 @@ type volume struct {
 	disk *Disk
 	dir  string
 	root *os.Root
+	top  *os.File // the directory of root, for openBeneath
 	lock io.Closer
 
 	broken error // why it cannot be used; then the fields below are not set
@@ -62,6 +63,10 @@ func openVolume(d *Disk, dir string) (*volume, error) {
 	}
 	v := &volume{disk: d, dir: dir, root: root, lock: lock, files: make(map[fileKey]*file), paths: make(map[string]map[*file]struct{}), durable: make(map[string]bool)}
 	v.cond, v.names.vol = sync.NewCond(&d.mu), v
+	if v.top, err = root.Open("."); err != nil {
+		v.close()
+		return nil, fmt.Errorf("cannot open directory %s: %w", dir, err)
+	}
 	if err := v.probe(); err != nil {
 		v.close()
 		return nil, fmt.Errorf("directory %s is not writable: %w", dir, err)
@@ -105,6 +110,7 @@ func (v *volume) close() {
 	v.allFiles.close()
 	if v.root != nil {
 		v.root.Close()
+		v.top.Close()
 	}
 	if v.lock != nil {
 		v.lock.Close()
@@ -160,10 +166,8 @@ func (v *volume) tryName(op *engine.DiskOp) error {
 
 // openPath opens a file or a directory of the volume.
 func (v *volume) openPath(name string, flag int) (*os.File, error) {
-	if dir, ok := v.lock.(*os.File); ok { // the directory itself, see lockDir
-		if f, unsupported, err := openBeneath(dir, name, flag); !unsupported {
-			return f, err
-		}
+	if f, unsupported, err := openBeneath(v.top, name, flag); !unsupported {
+		return f, err
 	}
 	return v.root.OpenFile(name, flag, 0o644)
 }

@@ -20,7 +20,7 @@ type data struct {
 	temporary string // removed at the end; empty if there is none
 	clusterID string
 	voters    []int32 // voters of the metadata quorum according to the directories; empty if unknown
-	locks     []*os.File
+	locks     []heldLock
 	found     int // number of nodes with a folder in the directories, from n1 on
 }
 
@@ -221,21 +221,29 @@ func (d *data) prepare() error {
 
 var errInUse = errors.New("in use by another process")
 
+type fileLock interface {
+	Stat() (os.FileInfo, error)
+	Close() error
+}
+
+type heldLock struct {
+	fileLock
+	path string
+}
+
 // lock locks the file .lock, as Kafka does in each log directory.
 func (d *data) lock(dir string) error {
 	path := filepath.Join(dir, lockFile)
 	for {
-		f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o644)
-		if err != nil {
+		f, err := tryLock(path, true)
+		if errors.Is(err, errInUse) {
+			return fmt.Errorf("data directory %s is %w", dir, err)
+		} else if err != nil {
 			return err
-		}
-		if err := flock(f); err != nil {
-			_ = f.Close()
-			return fmt.Errorf("data directory %s is %w: %w", dir, errInUse, err)
 		}
 		now, err := os.Stat(path)
 		if mine, _ := f.Stat(); err == nil && os.SameFile(mine, now) {
-			d.locks = append(d.locks, f)
+			d.locks = append(d.locks, heldLock{f, path})
 			return nil
 		}
 		_ = f.Close() // its owner removed it between open and lock
@@ -279,8 +287,8 @@ func (d *data) identify(dir string, node int32, props map[string]string) error {
 
 func (d *data) close() {
 	for _, f := range d.locks {
-		_ = os.Remove(f.Name()) // as Kafka does
-		_ = f.Close()           // releases the lock
+		_ = os.Remove(f.path) // as Kafka does
+		_ = f.Close()         // releases the lock
 	}
 	d.locks = nil
 	if d.temporary != "" {

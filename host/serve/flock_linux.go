@@ -1,21 +1,28 @@
 package serve
 
 import (
+	"fmt"
 	"os"
-	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
-// ofdSetLock is F_OFD_SETLK. The lock belongs to the open file, not to the process, so it also
-// excludes a second cluster in this process.
-const ofdSetLock = 37
-
-// flock takes an exclusive lock, which is released at the end of the process at the latest. It also
-// excludes Apache Kafka, which takes an ordinary lock on the same file.
-func flock(f *os.File) error {
-	return syscall.FcntlFlock(f.Fd(), ofdSetLock, &syscall.Flock_t{Type: syscall.F_WRLCK})
-}
-
-// flockShared takes a lock that excludes only flock. The file may be read-only.
-func flockShared(f *os.File) error {
-	return syscall.FcntlFlock(f.Fd(), ofdSetLock, &syscall.Flock_t{Type: syscall.F_RDLCK})
+// tryLock locks a file until it is closed or the process ends. Only an exclusive lock creates the file.
+//
+// Apache Kafka locks with fcntl, which on Linux does not see the locks of package flock. An OFD lock excludes Kafka, and also a second
+// cluster in this process.
+func tryLock(path string, exclusive bool) (fileLock, error) {
+	flag, lock := os.O_RDONLY, unix.Flock_t{Type: unix.F_RDLCK}
+	if exclusive {
+		flag, lock.Type = os.O_CREATE|os.O_RDWR, unix.F_WRLCK
+	}
+	f, err := os.OpenFile(path, flag, 0o644)
+	if err != nil {
+		return nil, err
+	}
+	if err := unix.FcntlFlock(f.Fd(), unix.F_OFD_SETLK, &lock); err != nil {
+		_ = f.Close()
+		return nil, fmt.Errorf("%w: %w", errInUse, err)
+	}
+	return f, nil
 }

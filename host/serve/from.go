@@ -177,11 +177,10 @@ func copyAll(list []transfer, sync bool) (err error) {
 	var locks data
 	defer locks.close()
 	for _, t := range list {
-		if f, err := os.Open(filepath.Join(t.from, lockFile)); err == nil {
+		if f, err := tryLock(filepath.Join(t.from, lockFile), false); err == nil {
 			defer f.Close()
-			if flockShared(f) != nil {
-				return fmt.Errorf("%s is %w: stop its broker, because the copy would be inconsistent", t.from, errInUse)
-			}
+		} else if errors.Is(err, errInUse) {
+			return fmt.Errorf("%s is %w: stop its broker, because the copy would be inconsistent", t.from, errInUse)
 		}
 		if err := t.create(); err != nil {
 			return err

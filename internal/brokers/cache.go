@@ -8,7 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
+
+	"github.com/gofrs/flock"
 
 	"trial/internal/atomicfile"
 	"trial/internal/kafkadist"
@@ -29,12 +30,9 @@ func cached(kind, key string, content func() ([]byte, error)) (string, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return "", err
 	}
-	lock, err := os.Create(path + ".lock")
-	if err != nil {
-		return "", err
-	}
+	lock := flock.New(path+".lock", flock.SetFlag(os.O_CREATE|os.O_RDWR), flock.SetPermissions(0o666))
 	defer lock.Close()
-	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil || exists() {
+	if err := lock.Lock(); err != nil || exists() {
 		return path, err
 	}
 	data, err := content()

@@ -17,6 +17,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/gofrs/flock"
 )
 
 // firstUser is the environment before a test could change it.
@@ -121,7 +123,10 @@ func (o *origin) build(ctx context.Context, target string, slow func()) error {
 		slow()
 	}
 	defer time.AfterFunc(slowBuild, slow).Stop()
-	defer lock(ctx, moduleOf(o.dir))() // else each package of go test ./... would compile the standard library
+	// Without the lock each package of go test ./... would compile the standard library. That is only slower, so errors are ignored.
+	lock := flock.New(moduleOf(o.dir), flock.SetFlag(os.O_RDONLY))
+	defer lock.Close()
+	_, _ = lock.TryLockContext(ctx, 100*time.Millisecond)
 	_, err = o.run(ctx, cmd)
 	return err
 }

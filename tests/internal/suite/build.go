@@ -7,8 +7,9 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
+
+	"github.com/gofrs/flock"
 
 	"trial/internal/testcache"
 )
@@ -51,12 +52,9 @@ func build(program, folder, tags string) error {
 	if err != nil {
 		return err
 	}
-	lock, err := os.Open(filepath.Dir(program))
-	if err != nil {
-		return err
-	}
+	lock := flock.New(filepath.Dir(program), flock.SetFlag(os.O_RDONLY))
 	defer lock.Close()
-	err = syscall.Flock(int(lock.Fd()), syscall.LOCK_EX) // go test runs several packages at a time
+	err = lock.Lock() // go test runs several packages at a time
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,6 @@ built_for() { GOOS=$1 GOARCH=$2 go build -gcflags="all=$quick -N -l" -o "$scratc
 step go test -tags portable ./disk/osdisk
 step go test -tags portable -run TestSeveralLogDirectories ./host/serve
 step env GOOS=windows go vet ./disk/osdisk
-step env GOOS=windows go vet host/serve/flock_windows.go
 step env GOOS=darwin go vet ./disk/osdisk
 step env GOARCH=arm64 go build ./internal/program/supervisor
 step built_for windows amd64

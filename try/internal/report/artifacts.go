@@ -15,6 +15,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gofrs/flock"
+
 	"trial/clock"
 	"trial/internal/escape"
 	"trial/internal/page"
@@ -33,9 +35,8 @@ const (
 	timelineFile, outputFile, recordFile = "timeline.html", "output.log", "run.json"
 	situationsFile, stacksFile           = overview.FileName, "stacks.txt"
 	lcovFile, historyFile                = "lcov.info", "history.html"
-	// lockFile exists while a trial writes to a folder. One that is older than lockTime is left from a trial that was killed.
+	// lockFile exists while a trial writes to a folder.
 	lockFile = ".lock"
-	lockTime = time.Minute
 )
 
 var brokerLog = regexp.MustCompile(`^n\d+\.log$`)
@@ -57,9 +58,9 @@ func (r *Report) writeArtifacts(o *Run) {
 	if r.options.Artifacts == "" {
 		return
 	}
-	dir, err := claimFolder(r.options.Artifacts, r.options.Begun)
+	dir, release, err := claimFolder(r.options.Artifacts, r.options.Begun)
 	if err == nil {
-		defer os.Remove(filepath.Join(dir, lockFile))
+		defer release()
 		removeArtifacts(dir, r.options.Recorded)
 		err = r.writeTo(dir, o)
 	}
@@ -129,26 +130,22 @@ func (r *Report) safeContent(name string, content []byte) ([]byte, error) {
 
 // claimFolder locks and returns the first of the folders root, root/2, root/3 and so on to which no other trial has written
 // since this one began. So a trial replaces the files of an earlier one, but not those of one that runs beside it.
-func claimFolder(root string, begun time.Time) (string, error) {
+func claimFolder(root string, begun time.Time) (dir string, release func(), err error) {
 	for dir, n := root, 2; ; dir, n = filepath.Join(root, strconv.Itoa(n)), n+1 {
 		if err := os.MkdirAll(dir, 0o777); err != nil {
-			return "", err
+			return "", nil, err
 		}
-		lock := filepath.Join(dir, lockFile)
-		if !changedSince(lock, time.Now().Add(-lockTime)) && changedSince(lock, time.Time{}) {
-			_ = os.Remove(lock)
-		}
-		f, err := os.OpenFile(lock, os.O_CREATE|os.O_EXCL, 0o666)
-		if errors.Is(err, fs.ErrExist) {
+		lock := flock.New(filepath.Join(dir, lockFile), flock.SetFlag(os.O_CREATE|os.O_RDWR), flock.SetPermissions(0o666))
+		if locked, err := lock.TryLock(); err != nil {
+			return "", nil, err
+		} else if !locked {
 			continue
-		} else if err != nil {
-			return "", err
 		}
-		_ = f.Close()
+		release := func() { _, _ = os.Remove(lock.Path()), lock.Close() }
 		if !changedSince(filepath.Join(dir, outputFile), begun) {
-			return dir, nil
+			return dir, release, nil
 		}
-		_ = os.Remove(lock)
+		release()
 	}
 }
 

@@ -23,19 +23,21 @@ func touch(t *testing.T, at time.Time, dir string, names ...string) {
 
 func TestTrialsThatOverlapGetFoldersOfTheirOwn(t *testing.T) {
 	root, begun := t.TempDir(), time.Now().Add(-time.Hour)
-	claim := func(want string) {
+	claim := func(want string) (release func()) {
 		t.Helper()
-		if dir, err := claimFolder(root, begun); err != nil || dir != filepath.Join(root, want) {
-			t.Errorf("%s, %v, want %q", dir, err, want)
+		dir, release, err := claimFolder(root, begun)
+		if err != nil || dir != filepath.Join(root, want) {
+			t.Fatalf("%s, %v, want %q", dir, err, want)
 		}
+		t.Cleanup(release)
+		return release
 	}
-	touch(t, begun.Add(-time.Second), root, outputFile, lockFile) // of a trial that was killed long ago
-	claim("")
+	touch(t, begun.Add(-time.Second), root, outputFile)
+	touch(t, time.Now(), root, lockFile) // of a trial that was just killed
+	release := claim("")
 	claim("2") // the first one still writes
 	touch(t, begun.Add(time.Second), root, outputFile)
-	if err := os.Remove(filepath.Join(root, lockFile)); err != nil {
-		t.Fatal(err)
-	}
+	release()
 	claim("3")
 	begun = time.Now()
 	claim("")
