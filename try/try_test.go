@@ -56,7 +56,7 @@ func TestEachTrialOfATestHasItsOwnName(t *testing.T) {
 
 func TestTheCommandOfATestSelectsOnlyThatTest(t *testing.T) {
 	got := testCommand("TestA/it's_(1)")
-	if want := ` -run '^TestA$/^it'\''s_\(1\)$' trial/try`; !strings.HasSuffix(got, want) {
+	if want := ` -run '^TestA$/^it'"'"'s_\(1\)$' trial/try`; !strings.HasSuffix(got, want) {
 		t.Errorf("%s, want the end %s", got, want)
 	}
 }

@@ -221,7 +221,7 @@ func TestScenariosAndCompletionPrint(t *testing.T) {
 }
 
 func TestPlanFilesAreNotTakenForSeedsOrFlags(t *testing.T) {
-	for file, want := range map[string]string{"a.plan": "a.plan", "my plans/a.plan": "'my plans/a.plan'", "12": "./12", "-x": "./-x", "it's": `'it'\''s'`} {
+	for file, want := range map[string]string{"a.plan": "a.plan", "my plans/a.plan": "'my plans/a.plan'", "12": "./12", "-x": "./-x", "it's": `'it'"'"'s'`} {
 		if got := planArg(file); got != want {
 			t.Errorf("%s: %s, want %s", file, got, want)
 		}

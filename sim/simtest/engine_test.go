@@ -109,7 +109,7 @@ func TestAFailureOnAGoEngineReplays(t *testing.T) {
 	}
 	dir := t.TempDir()
 	out := engineCase(t, dir, "hasty")
-	told := regexp.MustCompile(`(rule L.*)(?s:.*)engine: hasty, (?s:.*)SIM_SEED=(\S+) SIM_SHRUNK='([^']*)'`).FindStringSubmatch(out)
+	told := regexp.MustCompile(`(rule L.*)(?s:.*)engine: hasty, (?s:.*)SIM_SEED=(\S+) SIM_SHRUNK='?([^']*?)'? go test`).FindStringSubmatch(out)
 	if told == nil {
 		t.Fatal(out)
 	}

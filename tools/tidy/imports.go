@@ -18,8 +18,9 @@ type ImportRule struct {
 // package without a rule is an error.
 var ImportRules = []ImportRule{
 	{Of: []string{"clock"}, Why: "time is a value and knows nobody"},
-	{Of: []string{"internal/atomicfile", "internal/testcache", "internal/verdict", "internal/must", "internal/mutant", "internal/spell", "internal/javahash", "internal/amount", "internal/escape", "internal/lessgc", "internal/reuse", "internal/prefetch", "internal/phrase", "internal/xslices", "internal/parallel"}, Why: "words that everybody may use, using nobody"},
+	{Of: []string{"internal/atomicfile", "internal/testcache", "internal/verdict", "internal/must", "internal/mutant", "internal/spell", "internal/javahash", "internal/amount", "internal/lessgc", "internal/reuse", "internal/prefetch", "internal/phrase", "internal/xslices", "internal/parallel"}, Why: "words that everybody may use, using nobody"},
 	{Of: []string{"internal/textfile"}, Third: []string{"golang.org/x/text"}, Why: "it turns bytes into text, and knows no format"},
+	{Of: []string{"internal/escape"}, Third: []string{"al.essio.dev/pkg/shellescape"}, Why: "it turns text into text"},
 	{Of: []string{xkerrPackage}, Third: []string{kerrPackage}, Why: "it completes kerr, so whoever may import kerr may import it"},
 	{Of: []string{"internal/linsearch"}, Third: []string{"github.com/anishathalye/porcupine"}, Why: "it bounds a search, and knows no model"},
 	{Of: []string{"sim/internal/gotest"}, May: []string{"internal/detruntime", "internal/escape", "internal/testcache", "sim/climate"}, Why: "it knows go test, and no plan or run"},

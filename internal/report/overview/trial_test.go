@@ -44,7 +44,7 @@ func TestEachSituationHasASentenceAndACommand(t *testing.T) {
 		1: "lost replay",
 		2: "Only accepted failures occurred: an early commit. simrun try --situations stop -- app",
 		3: "The faults did not happen as planned, because it calls nobody. simrun try --situations call -- app",
-		5: `This scenario was not selected. simrun try --situations 'it'\''s late' -- app`,
+		5: `This scenario was not selected. simrun try --situations 'it'"'"'s late' -- app`,
 	} {
 		if got := d.Rows[i].Sentence + " " + d.Rows[i].Command; got != want {
 			t.Errorf("got %s, want %s", got, want)

@@ -20,7 +20,7 @@ func Command(variables, test, pkg string) string {
 	if variables != "" {
 		command = variables + " " + command
 	}
-	return command + Tags() + " -run " + quoted(Exactly(test)) + " " + pkg
+	return command + Tags() + " -run " + escape.ShellWord(Exactly(test)) + " " + pkg
 }
 
 // SeedVariable returns the assignment of SIM_SEED.
@@ -28,7 +28,7 @@ func SeedVariable(seed uint64) string { return EnvSeed + "=" + seedString(seed) 
 
 // ShrunkVariables returns the assignments of SIM_SEED and SIM_SHRUNK for a shell.
 func ShrunkVariables(seed uint64, shrunk string) string {
-	return SeedVariable(seed) + " " + EnvShrunk + "=" + quoted(shrunk)
+	return SeedVariable(seed) + " " + EnvShrunk + "=" + escape.ShellWord(shrunk)
 }
 
 // GivenPlan returns the file in SIM_PLAN or "", and an assignment that selects this file from any folder.
@@ -44,8 +44,6 @@ func GivenPlan() (file, variable string) {
 }
 
 func seedString(seed uint64) string { return fmt.Sprintf("0x%016x", seed) }
-
-func quoted(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }
 
 // Exactly returns the value of -run that selects one test or subtest.
 func Exactly(test string) string {

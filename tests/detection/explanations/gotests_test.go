@@ -47,7 +47,7 @@ func (g goTest) search(t *testing.T, b *bench, _ string) (cases []string) {
 	}
 	// A test that injects its own faults runs its first seed twice.
 	return xslices.Filter(cases, func(c string) bool {
-		seed, isCalm := strings.CutSuffix(c, " SIM_SHRUNK='calm'")
+		seed, isCalm := strings.CutSuffix(c, " SIM_SHRUNK=calm")
 		return !isCalm || !slices.Contains(cases, seed)
 	})
 }

@@ -39,7 +39,7 @@ func TestAMutantIsFoundAndReplays(t *testing.T) {
 	if !isShrunk(t, out, 4) {
 		t.Error(out)
 	}
-	replay := usertest.Find(t, out, `replay: (SIM_SEED=\S+ SIM_SHRUNK='.+' go test -tags mutants -run \S+ example\.com/shop/user)\n`)
+	replay := usertest.Find(t, out, `replay: (SIM_SEED=\S+ SIM_SHRUNK=.+ go test -tags mutants -run \S+ example\.com/shop/user)\n`)
 	m.Replays(t, usertest.WithBinary(t, "mutants.test", replay), told)
 }
 
@@ -52,7 +52,7 @@ func failureReplays(t *testing.T, m usertest.Folder) {
 	if !isShrunk(t, out, 1+3) { // the test's own fault, and generated ones
 		t.Error(out)
 	}
-	replay := usertest.Find(t, out, `replay: (SIM_SEED=0x[0-9a-f]{16} SIM_SHRUNK='.+' go test -run '\^TestOrders\$' example\.com/shop/user)\n`)
+	replay := usertest.Find(t, out, `replay: (SIM_SEED=0x[0-9a-f]{16} SIM_SHRUNK=.+ go test -run '\^TestOrders\$' example\.com/shop/user)\n`)
 	m.Replays(t, replay, told)
 	for _, file := range []string{usertest.Find(t, out, `SIM_PLAN=(\S+\.plan)`), usertest.Find(t, out, `trace:\s+(\S+\.trace)`)} {
 		if st, err := os.Stat(file); err != nil || st.Size() == 0 {

@@ -18,7 +18,7 @@ func TestAUsersTests(t *testing.T) {
 
 func documentedResult(t *testing.T, r usertest.Result) {
 	r.Expect(t, usertest.Lost.After("committed payments-1", "fault payments-1").Saying(`--- FAIL: TestCharges.*payments-1 is killed just after a commit.*`+
-		`kept: +testdata/simtest/TestCharges/0x000000000000002a.plan .*replay: SIM_SEED=0x000000000000002a SIM_SHRUNK='`))
+		`kept: +testdata/simtest/TestCharges/0x000000000000002a.plan .*replay: SIM_SEED=0x000000000000002a SIM_SHRUNK=`))
 }
 
 // The runs of Live are processes of their own, so nothing that a service does ends the test.
@@ -32,7 +32,7 @@ func liveResults(t *testing.T, m usertest.Folder) {
 		`shop_test\.go:\d+: panic: runtime error: index out of range \[8\] with length 8 \(at \d+\.\d+s\)\n\s+shop_test\.go:\d+ user\.TestPaymentsPanic\.func1\.1\n`,
 		`exit status 1: .*os\.Exit.* \(at (?s).*output: .* cannot pay order 20\n`,
 		`shop_test\.go:\d+: cannot pay \(at \d+\.\d+s\)\n\s+order 20\n`,
-		`replay: SIM_SEED=0x[0-9a-f]{16} SIM_SHRUNK='[^']+' go test -run '\^TestPaymentsPanic\$' example\.com/shop/user\n`,
+		`replay: SIM_SEED=0x[0-9a-f]{16} SIM_SHRUNK=(calm|'[^']+') go test -run '\^TestPaymentsPanic\$' example\.com/shop/user\n`,
 	} {
 		if !regexp.MustCompile(want).MatchString(out) {
 			t.Errorf("nothing matches %s in:\n%s", want, out)

@@ -86,7 +86,7 @@ func TestAFailureStaysATest(t *testing.T) {
 	if isUser {
 		return
 	}
-	m := u.run("wrong", `(charges.AtMostOnce: [^\n]*).*kept:   testdata\S+(0x\w+.plan) .*replay: (SIM_SEED=\S+) SIM_SHRUNK='(.*?)'`)
+	m := u.run("wrong", `(charges.AtMostOnce: [^\n]*).*kept:   testdata\S+(0x\w+.plan) .*replay: (SIM_SEED=\S+) SIM_SHRUNK='?(.*?)'? go test`)
 	failure, first := regexp.QuoteMeta(m[1]), `^=== RUN +\w+\n=== RUN +\w+/`+m[2]
 	u.run("wrong", failure, m[3], "SIM_SHRUNK="+m[4])
 	u.run("wrong random", first+`\n[^\n]*`+failure)

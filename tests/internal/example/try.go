@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/escape"
 	"trial/internal/testkit/trytest"
 	"trial/tests/internal/suite"
 )
@@ -86,7 +87,7 @@ func (r Result) Occurred() (names []string) {
 
 // Situations returns the flag that selects some situations, with quotes for a shell and a final space.
 func Situations(names ...string) string {
-	return "--situations '" + strings.ReplaceAll(strings.Join(names, ","), "'", `'\''`) + "' "
+	return "--situations " + escape.ShellWord(strings.Join(names, ",")) + " "
 }
 
 // MustPassIn requires that a situation occurs in a corrected service, and that the service passes it. A correction often has no
