@@ -55,7 +55,6 @@ var ImportRules = []ImportRule{
 	{Of: []string{"internal/testkit/testapp"}, Third: []string{"github.com/twmb/franz-go/pkg", "golang.org/x/sys"}, Why: "a service on trial knows nothing of Trial"},
 	{Of: []string{"internal/testkit/trytest"}, May: []string{"internal/testkit/testapp"}, Third: []string{"go.yaml.in/yaml/v3"}, Why: "its caller decides how simrun runs"},
 	{Of: []string{"internal/testkit/sweep"}, May: []string{"internal/escape", "internal/testcache"}, Why: "it knows nothing of what the seeds test"},
-	{Of: []string{"internal/moved", "internal/release", "internal/site", "internal/image", "internal/dev/..."}, May: []string{"internal/moved"}, Why: "released paths only start their tools"},
 	{Of: []string{"tools/evidence"}, May: []string{"internal/atomicfile"}, Why: "it writes tables, and measures nothing"},
 	{Of: []string{"tools/storedplans"}, May: []string{"seeds/...", "sim/cluster/plan", "sim/cluster/run"}, Why: "it reads and runs stored plans for tests"},
 	{Of: []string{"tools/scoreboard/..."}, May: []string{"tools/scoreboard/board"}, Why: "it reads the JSON of any release of simrun"},

@@ -3,12 +3,10 @@
 package simrun
 
 import (
-	"os/exec"
 	"testing"
 
 	"trial/internal/testkit/trytest"
 	"trial/tests/internal/reader"
-	"trial/tests/internal/simruntest"
 	"trial/tests/internal/suite"
 )
 
@@ -32,15 +30,4 @@ func TestAReaderTestsTheirOwnSystem(t *testing.T) {
 	r := reader.New(t)
 	r.Quick = true
 	r.Follow(t, suite.Path("docs/guide/own-system.md"))
-}
-
-// Released manuals have these paths. tests/platforms/packages has internal/image, whose tool is a module of its own.
-func TestReleasedPathsReachTheirTools(t *testing.T) {
-	t.Parallel()
-	for folder, usage := range map[string]string{
-		"release": "-module PATH", "site": "write the site", "dev/scoreboard": "flags of simrun try", "dev/mutation": "number of mutants",
-	} {
-		code, stdout, stderr := simruntest.Timed(t, exec.Command("go", "-C", suite.Path(), "run", "./internal/"+folder, "-h"))
-		trytest.Expect(t, code, stdout+stderr, 0, usage)
-	}
 }

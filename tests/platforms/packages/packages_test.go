@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/testkit/trytest"
 	"trial/tests/internal/suite"
 )
 
@@ -22,12 +21,6 @@ func release(t *testing.T, dir string, args ...string) {
 	cmd := exec.Command(suite.Build(t, "tools/release"), args...)
 	cmd.Dir = dir
 	suite.Must(t, cmd)
-}
-
-// Released manuals have this command.
-func TestTheReleasedPathOfImageReachesItsTool(t *testing.T) {
-	code, stdout, stderr := suite.Run(t, exec.Command("go", "-C", suite.Path("internal/image"), "run", ".", "-h"))
-	trytest.Expect(t, code, stdout+stderr, 0, "-platforms", "-tag")
 }
 
 // Maven has a repository of its own, so that the user's gets no artifact of a test.

@@ -1,6 +1,0 @@
-// Command site starts tools/site. Released manuals have this path.
-package main
-
-import "trial/internal/moved"
-
-func main() { moved.Go("run", "trial/tools/site") }
