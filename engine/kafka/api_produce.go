@@ -207,7 +207,6 @@ func onProduced(w *replica.ProduceWaiter) {
 	b := s.op.r.b
 	s.traffic.countProduce(w.Code, s.size, s.records)
 	if w.Code != 0 {
-		b.metrics.FailedProduceRequests++
 		if omitsLogStart(w.Code) {
 			s.out.LogStartOffset = -1
 		}

@@ -19,7 +19,6 @@ type Metrics struct {
 
 	BytesIn, BytesOut, MessagesIn           int64
 	ReplicationBytesIn, ReplicationBytesOut int64
-	FailedProduceRequests                   int64
 	Requests                                int64
 	RefusedFrames                           int64 // requests that ended their connection
 	FailedAuthentications                   int64
@@ -35,48 +34,6 @@ type Metrics struct {
 	OfflinePartitionsCount, PreferredReplicaImbalanceCount        int
 	FencedBrokerCount, ActiveBrokerCount                          int
 	LastAppliedRecordOffset, UncleanLeaderElections               int64
-}
-
-// Each calls f with the metrics under their released names, which have the form of Kafka's
-// MBeans. Counters only grow.
-func (m *Metrics) Each(f func(name string, counter bool, value int64)) {
-	gauge := func(name string, v int) { f(name, false, int64(v)) }
-	count := func(name string, v int64) { f(name, true, v) }
-	gauge("kafka_server_ReplicaManager_PartitionCount", m.PartitionCount)
-	gauge("kafka_server_ReplicaManager_LeaderCount", m.LeaderCount)
-	gauge("kafka_server_ReplicaManager_UnderReplicatedPartitions", m.UnderReplicatedPartitions)
-	gauge("kafka_server_ReplicaManager_UnderMinIsrPartitionCount", m.UnderMinISRPartitionCount)
-	gauge("kafka_server_ReplicaManager_AtMinIsrPartitionCount", m.AtMinISRCount)
-	gauge("kafka_server_ReplicaManager_OfflineReplicaCount", m.OfflineReplicaCount)
-	gauge("kafka_log_LogManager_OfflineLogDirectoryCount", m.OfflineLogDirectoryCount)
-	count("kafka_server_ReplicaManager_IsrShrinksPerSec", m.ISRShrinks)
-	count("kafka_server_ReplicaManager_IsrExpandsPerSec", m.ISRExpands)
-	gauge("kafka_server_ReplicaFetcherManager_FailedPartitionsCount", m.FailedPartitions)
-	count("kafka_server_BrokerTopicMetrics_MessagesInPerSec", m.MessagesIn)
-	count("kafka_server_BrokerTopicMetrics_BytesInPerSec", m.BytesIn)
-	count("kafka_server_BrokerTopicMetrics_BytesOutPerSec", m.BytesOut)
-	count("kafka_server_BrokerTopicMetrics_ReplicationBytesInPerSec", m.ReplicationBytesIn)
-	count("kafka_server_BrokerTopicMetrics_ReplicationBytesOutPerSec", m.ReplicationBytesOut)
-	count("kafka_server_BrokerTopicMetrics_FailedProduceRequestsPerSec", m.FailedProduceRequests)
-	count("kafka_network_RequestMetrics_RequestsPerSec", m.Requests)
-	count("kafka_network_SocketServer_RefusedRequests", m.RefusedFrames)
-	count("kafka_network_SocketServer_FailedAuthentications", m.FailedAuthentications)
-	gauge("kafka_network_SocketServer_ConnectionCount", m.Connections)
-	count("kafka_log_LogCleaner_CompactionsPerSec", m.CleanerRounds)
-	count("kafka_log_LogManager_DamagedReplicas", m.DamagedReplicas)
-	gauge("kafka_log_LogCleanerManager_UncleanablePartitionsCount", m.UncleanablePartitions)
-	gauge("kafka_server_DelayedOperationPurgatory_FetchPurgatorySize", m.DelayedFetches)
-	gauge("kafka_server_FetchSessionCache_NumIncrementalFetchSessions", m.FetchSessions)
-	gauge("kafka_server_FetchSessionCache_NumIncrementalFetchPartitionsCached", m.FetchSessionPartitions)
-	count("kafka_server_FetchSessionCache_IncrementalFetchSessionEvictionsPerSec", m.FetchSessionEvictions)
-	gauge("kafka_controller_KafkaController_ActiveControllerCount", m.ActiveControllerCount)
-	gauge("kafka_controller_KafkaController_GlobalPartitionCount", m.GlobalPartitionCount)
-	gauge("kafka_controller_KafkaController_GlobalTopicCount", m.GlobalTopicCount)
-	gauge("kafka_controller_KafkaController_OfflinePartitionsCount", m.OfflinePartitionsCount)
-	gauge("kafka_controller_KafkaController_PreferredReplicaImbalanceCount", m.PreferredReplicaImbalanceCount)
-	gauge("kafka_controller_KafkaController_FencedBrokerCount", m.FencedBrokerCount)
-	gauge("kafka_controller_KafkaController_ActiveBrokerCount", m.ActiveBrokerCount)
-	f("kafka_controller_KafkaController_LastAppliedRecordOffset", false, m.LastAppliedRecordOffset)
 }
 
 // Metrics returns the counters, and the gauges as they are now.

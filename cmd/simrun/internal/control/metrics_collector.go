@@ -60,18 +60,14 @@ func (l labels) and(name, value string) labels {
 
 // put sends a sample. A name that ends with _total is that of a counter.
 func put[V int | int32 | int64 | float64](s *scrape, name string, l labels, value V, help string) {
-	s.send(name, strings.HasSuffix(name, "_total"), l, float64(value), help)
-}
-
-func (s *scrape) send(name string, counter bool, l labels, value float64, help string) {
 	if s.descs[name] == nil {
 		s.descs[name] = prometheus.NewDesc(name, help, l.names, nil)
 	}
 	kind := prometheus.GaugeValue
-	if counter {
+	if strings.HasSuffix(name, "_total") {
 		kind = prometheus.CounterValue
 	}
-	s.out <- prometheus.MustNewConstMetric(s.descs[name], kind, value, l.values...)
+	s.out <- prometheus.MustNewConstMetric(s.descs[name], kind, float64(value), l.values...)
 }
 
 // flag returns 1 for true.

@@ -50,9 +50,6 @@ func number(n int32) string { return strconv.Itoa(int(n)) }
 
 func (s *scrape) node(n *node) {
 	l, m := label("broker", number(n.id)), &n.metrics
-	m.Each(func(name string, counter bool, value int64) {
-		s.send(name, counter, l, float64(value), releasedHelp(name, counter))
-	})
 	put(s, "kafka_network_requestmetrics_requests_total", l, m.Requests, "Requests of all APIs.")
 	put(s, "kafka_server_socket_server_metrics_failed_authentication_total", l, m.FailedAuthentications, "Failed logins at all listeners.")
 	put(s, "trial_refused_requests_total", l, m.RefusedFrames, "Requests that caused the broker to close the connection.")
@@ -74,28 +71,6 @@ func (s *scrape) node(n *node) {
 			}
 		}
 	}
-}
-
-// renamed has the released names whose current name does not follow from the rules of the JMX exporter.
-var renamed = map[string]string{
-	"kafka_network_SocketServer_RefusedRequests":                "trial_refused_requests_total",
-	"kafka_network_SocketServer_FailedAuthentications":          "kafka_server_socket_server_metrics_failed_authentication_total",
-	"kafka_network_SocketServer_ConnectionCount":                "kafka_server_socket_server_metrics_connection_count",
-	"kafka_log_LogCleaner_CompactionsPerSec":                    "trial_compactions_total",
-	"kafka_log_LogManager_DamagedReplicas":                      "trial_damaged_replicas_total",
-	"kafka_log_LogCleanerManager_UncleanablePartitionsCount":    "kafka_log_logcleanermanager_uncleanable_partitions_count",
-	"kafka_server_DelayedOperationPurgatory_FetchPurgatorySize": "kafka_server_delayedoperationpurgatory_purgatorysize",
-}
-
-func releasedHelp(name string, counter bool) string {
-	current, ok := renamed[name]
-	if !ok {
-		current = strings.ToLower(strings.Replace(name, "PerSec", "_total", 1))
-	}
-	if counter {
-		return "A total, not a rate. Prefer " + current + "."
-	}
-	return "Prefer " + current + "."
 }
 
 func (s *scrape) broker(l labels, m *kafka.Metrics) {

@@ -116,7 +116,7 @@ func TestValuesOfOneBroker(t *testing.T) {
 	c, admin := used(t, 1, "g", "not UTF-8: \xff\"\n")
 	const topic = ` topic="t"`
 	all := expect(t, c, map[string]float64{
-		topicMetrics + "messagesin_total" + topic: 10, topicMetrics + `messagesin_total topic=""`: 10, "kafka_server_BrokerTopicMetrics_MessagesInPerSec": 10,
+		topicMetrics + "messagesin_total" + topic: 10, topicMetrics + `messagesin_total topic=""`: 10,
 		topicMetrics + "totalproducerequests_total" + topic: 10, topicMetrics + "failedproducerequests_total" + topic: 0,
 		"kafka_topic_partition_current_offset" + topic: 10, "kafka_topic_partitions" + topic: 2, "kafka_brokers": 1,
 		`kafka_consumergroup_lag consumergroup="g" partition="0"` + topic: 6, "kafka_consumergroup_lag_sum" + topic: 12, "kafka_consumergroup_current_offset": 8,
@@ -157,7 +157,7 @@ func TestValuesWhenABrokerStops(t *testing.T) {
 	expect(t, c, want)
 }
 
-// The page has a row for each prefix, with the rest of the names. Released names point to their current ones.
+// The page has a row for each prefix, with the rest of the names.
 func TestThePageListsExactlyTheMetrics(t *testing.T) {
 	page, err := os.ReadFile("../../../../docs/reference/serve.md")
 	must(t, err)
@@ -171,9 +171,9 @@ func TestThePageListsExactlyTheMetrics(t *testing.T) {
 	c, _ := used(t, 1, "g")
 	_, text := read(t, c)
 	served := map[string]bool{}
-	for _, m := range regexp.MustCompile(`(?m)^# HELP ((?:kafka|trial)_\w+) (?:.*Prefer (\w+))?`).FindAllStringSubmatch(text, -1) {
-		if served[m[1]] = true; !listed[m[1]] && !listed[m[2]] {
-			t.Errorf("the page lacks %s %s", m[1], m[2])
+	for _, m := range regexp.MustCompile(`(?m)^# HELP ((?:kafka|trial)_\w+) `).FindAllStringSubmatch(text, -1) {
+		if served[m[1]] = true; !listed[m[1]] {
+			t.Errorf("the page lacks %s", m[1])
 		}
 	}
 	for name := range listed {
