@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, mkdtempSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import test from "node:test";
 import { simrunPath, startBroker, TrialError, TrialFailure, trial } from "trial-kafka";
@@ -36,6 +36,21 @@ test("a failure has its story and repeats", async (t) => {
 test("a script has the Node of the test", async () => {
   const options = { node: "--version", in: "a", out: "b", replicas: 1 };
   await assert.rejects(trial(options), { name: "TrialFailure", message: new RegExp(process.version) });
+});
+
+test("a file is found in cwd", async () => {
+  const cwd = mkdtempSync("trial-");
+  const promises = [{ "at-least-once": { topic: "invoices" } }];
+  const file = { services: { app: { command: billing.command } }, load: { topic: "orders" }, promises };
+  writeFileSync(`${cwd}/trial.yaml`, JSON.stringify(file));
+  assert.equal((await trial({ cwd, faults: "none", test: "a file" })).verdict, "pass");
+  await assert.rejects(trial({ file: "missing.yaml" }), { name: "TrialError", message: /missing\.yaml/ });
+});
+
+test("options become flags", async () => {
+  const flags = { ...billing, faults: "none", env: { A: 1 }, deadLetter: undefined, strict: true, debug: false };
+  assert.equal((await trial({ ...flags, response: { "/stock": "200 true" } })).verdict, "pass");
+  await assert.rejects(trial({ ...flags, response: ["FETCH /stock=200", "/card=404"] }), /FETCH/);
 });
 
 test("no verdict is an error", async () => {
@@ -73,8 +88,9 @@ test("a debugger is invited despite a timeout", async (t) => {
 });
 
 test("brokers run side by side until they are stopped", async () => {
-  const both = await Promise.all([startBroker({ topic: ["orders"] }), startBroker()]);
+  const both = await Promise.all([startBroker({ topic: ["orders"], brokers: 2 }), startBroker()]);
   for (const broker of both) {
+    assert.equal(broker.brokers.join(), broker.bootstrapServers);
     assert.equal(spawnSync(simrunPath(), ["wait", broker.bootstrapServers]).status, 0);
     await broker.stop();
     assert.throws(() => process.kill(broker.addresses.pid, 0), { code: "ESRCH" });

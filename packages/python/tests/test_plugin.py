@@ -13,7 +13,7 @@ from types import FrameType
 
 import pytest
 
-from trial_kafka import Broker, Trial, TrialError, TrialFailure, simrun_path
+from trial_kafka import Broker, Flag, IncompleteTrial, Trial, TrialError, TrialFailure, simrun_path
 
 pytest_plugins = ["pytester"]
 
@@ -57,7 +57,31 @@ def test_a_script_has_the_interpreter_of_the_test(trial: Trial, tmp_path: Path) 
     (tmp_path / "my app.py").write_text("import os, sys; sys.exit(os.environ['GREETING'] + sys.prefix)")
     with pytest.raises(TrialFailure, match=re.escape("it is " + sys.prefix)) as failure:
         trial.python("my app.py", cwd=tmp_path, in_="a", out="b", replicas=1, env={"GREETING": "it is "})
+    assert isinstance(failure.value, AssertionError)
     assert failure.value.report["verdict"] == "broken"
+
+
+def test_the_class_tests_a_file(tmp_path: Path) -> None:
+    (tmp_path / "trial.yaml").write_text(
+        f"services: {{app: {{command: [{BILLING!r}]}}}}\n"
+        "load: {topic: orders}\npromises: [at-least-once: {topic: invoices}]"
+    )
+    lines: list[str] = []
+    trial = Trial("a file", progress=lines.append, artifacts="")
+    assert trial.file(cwd=tmp_path, faults="none")["verdict"] == "pass"
+    assert lines
+    with pytest.warns(IncompleteTrial):
+        trial.file(tmp_path / "trial.yaml", faults="brief: 1s kill app-1 before call for 1s")
+
+
+def test_keywords_become_flags(trial: Trial) -> None:
+    flags: dict[str, Flag] = {"in_": ["orders"], "out": "invoices", "faults": "none", "dead_letter": None}
+    report = trial.command(BILLING, cwd=None, response={"/stock": "200 true"}, strict=True, debug=False, **flags)
+    assert report["verdict"] == "pass"
+    with pytest.raises(TrialError, match="FETCH"):
+        trial.command(BILLING, cwd=None, response=["FETCH /stock=200", "/card=404"], **flags)
+    with pytest.raises(TrialError, match="--for"):
+        trial.command(BILLING, cwd=None, for_="1s", **flags)
 
 
 def test_no_verdict_is_an_error(trial: Trial) -> None:
@@ -117,6 +141,13 @@ def test_a_broker_has_the_flags_of_the_marker(trial_broker: Broker) -> None:
         trial_broker.close()
     with pytest.raises(ProcessLookupError):
         os.kill(trial_broker.addresses["pid"], 0)
+
+
+def test_a_broker_ends_with_its_block() -> None:
+    with Broker(topic="orders", set={"num.partitions": 2}) as broker:
+        connect(broker.bootstrap_servers).close()
+    with pytest.raises(ProcessLookupError):
+        os.kill(broker.addresses["pid"], 0)
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux can wait for the child of another process")

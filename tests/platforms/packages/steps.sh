@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# The packages' own tests, with the calls of each release. Run this after a change of packages, or of the flags that they pass on.
+# The packages' own tests. Run this after a change of packages, or of the flags that they pass on.
 
 built_packages() {
   go run ./tools/release -local -packages python,npm,ci -o "$packages_dir/dist" &&

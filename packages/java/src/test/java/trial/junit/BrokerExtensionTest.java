@@ -31,6 +31,14 @@ class BrokerExtensionTest {
         new Socket(address[0], Integer.parseInt(address[1])).close();
     }
 
+    @Test
+    void aTestStartsABrokerOfItsOwn(Broker ofClass) {
+        try (Broker own = Broker.start("--topic=orders")) {
+            assertEquals(own.bootstrapServers(), own.addresses().get("bootstrapServers"));
+            assertNotEquals(ofClass.bootstrapServers(), own.bootstrapServers());
+        }
+    }
+
     @Nested
     class WithoutAnnotation {
         @Test
@@ -40,7 +48,7 @@ class BrokerExtensionTest {
     }
 
     @Nested
-    @TrialBroker
+    @TrialBroker(flags = "--brokers=1")
     class WithAnnotation {
         @Test
         void hasItsOwnBrokerAndContext(Broker broker, @Autowired Environment inner) {

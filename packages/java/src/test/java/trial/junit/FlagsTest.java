@@ -14,4 +14,13 @@ class FlagsTest {
         flags.add("--in=d", "--cold=false", "--faults", "none");
         assertEquals("--in=a --out=c --in=d --cold=false --faults none", String.join(" ", flags.forRun()));
     }
+
+    @Test
+    void aLaterRunReplacesTheShardAndKeepsResponses() {
+        Flags flags = new Flags();
+        flags.add("--shard=1/2", "--response=/stock=200");
+        flags.forRun();
+        flags.add("--shard=2/2", "--response=/card=404");
+        assertEquals("--response=/stock=200 --shard=2/2 --response=/card=404", String.join(" ", flags.forRun()));
+    }
 }

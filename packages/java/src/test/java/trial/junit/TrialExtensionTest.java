@@ -18,6 +18,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** $BILLING is the program of examples/programs/billing, and $FIXED its correction. */
 class TrialExtensionTest {
@@ -52,8 +54,16 @@ class TrialExtensionTest {
 
     @TrialTest
     void aPassReturnsItsReport(Trial trial) {
-        trial.in("orders").out("invoices").promise("once").flags("--faults=none");
+        trial.in("orders").out("invoices").promise("once").env("A", "1").flags("--faults=none");
         assertEquals("pass", trial.runCommand(BILLING).get("verdict"));
+    }
+
+    @Test
+    @ExtendWith(TrialExtension.class)
+    void aPlainTestRunsAFile(Trial trial, @TempDir Path dir) throws IOException {
+        Path file = Files.writeString(dir.resolve("trial.yaml"), "services: {app: {command: ['" + BILLING + "']}}\n"
+            + "load: {topic: orders}\npromises: [at-least-once: {topic: invoices}]\nfaults: none\n");
+        assertEquals("pass", trial.runFile(file).get("verdict"));
     }
 
     static class Greeter {
