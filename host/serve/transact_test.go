@@ -40,19 +40,6 @@ type reader struct {
 	t    *testing.T
 	cl   *kgo.Client
 	seen []string // sorted
-	next [2]int64 // for each partition, the offset after the last record that was read
-}
-
-// failed returns the first error of the fetches. It ignores a data loss that concerns only
-// batches without a record for this reader: franz-go reports it falsely (docs/reference/go.md).
-func (r *reader) failed(fetches kgo.Fetches) (err error) {
-	fetches.EachError(func(_ string, partition int32, e error) {
-		loss, ok := errors.AsType[*kgo.ErrDataLoss](e)
-		if err == nil && !(ok && loss.ResetTo >= r.next[partition]) {
-			err = e
-		}
-	})
-	return err
 }
 
 // awaitValues waits until the reader has read exactly these records from both partitions.
@@ -63,11 +50,11 @@ func (r *reader) awaitValues(values ...string) {
 	defer cancel()
 	for len(r.seen) < len(values) {
 		fetches := r.cl.PollFetches(ctx)
-		if err := r.failed(fetches); err != nil {
+		if err := fetches.Err(); err != nil {
 			r.t.Fatalf("read %q, want %q: %v", r.seen, values, err)
 		}
 		fetches.EachRecord(func(rec *kgo.Record) {
-			r.seen, r.next[rec.Partition] = append(r.seen, string(rec.Value)), rec.Offset+1
+			r.seen = append(r.seen, string(rec.Value))
 		})
 	}
 	slices.Sort(r.seen)

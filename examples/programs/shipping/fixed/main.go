@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"log"
 	"os"
 	"os/signal"
@@ -18,18 +17,6 @@ import (
 // largestBatch is the default limit of the brokers. That of the client is lower, so one large order would stop the service for good.
 const largestBatch = 1048588
 
-// watchdog works around a bug of franz-go 1.22.2. After some errors the client takes broker 0 for the leader of a partition, and
-// never reads that partition again. Only its log shows that, and only a new client helps. Release 1.22.3 corrects it.
-type watchdog struct{}
-
-func (watchdog) Level() kgo.LogLevel { return kgo.LogLevelInfo }
-
-func (watchdog) Log(_ kgo.LogLevel, _ string, details ...any) {
-	if strings.Contains(fmt.Sprint(details...), "hint points to broker not in NodeEndpoints") {
-		log.Fatal("the client has lost the leader of a partition")
-	}
-}
-
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
@@ -42,7 +29,6 @@ func main() {
 		kgo.ShareGroup("shipping"),
 		kgo.ConsumeTopics("orders"),
 		kgo.ProducerBatchMaxBytes(largestBatch),
-		kgo.WithLogger(watchdog{}),
 	)
 	if err != nil {
 		log.Fatal(err)
