@@ -43,7 +43,7 @@ services:
       debezium: {condition: service_healthy}
 
   kafka:
-    image: apache/kafka:3.9.1
+    image: apache/kafka:4.4.0
     environment:
       KAFKA_NODE_ID: 1
       KAFKA_PROCESS_ROLES: broker,controller

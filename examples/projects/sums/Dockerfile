@@ -1,5 +1,5 @@
 # The job with Flink's libraries, which run it in one process. mvn package builds it.
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 RUN install -d -o nobody /checkpoints
 WORKDIR /job
 COPY target/*.jar payment.avsc ./

@@ -17,7 +17,7 @@ services:
     depends_on: [kafka]
 
   kafka:
-    image: apache/kafka:3.9.1
+    image: apache/kafka:4.4.0
     environment:
       KAFKA_NODE_ID: 1
       KAFKA_PROCESS_ROLES: broker,controller

@@ -1,5 +1,5 @@
 # Kafka Connect with Debezium's connector for PostgreSQL. mvn package downloads the jars.
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 WORKDIR /connect
 COPY target/*.jar lib/
 COPY *.properties outbox.json start.sh ./

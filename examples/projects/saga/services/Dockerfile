@@ -1,5 +1,5 @@
-FROM debian:bookworm-slim
-RUN apt-get update && apt-get install -y --no-install-recommends python3-confluent-kafka python3-psycopg2
+FROM python:3.15-slim
+RUN pip install --no-cache-dir confluent-kafka==2.16.2 psycopg2-binary==2.9.13
 WORKDIR /app
 COPY *.py ./
 USER nobody

@@ -1,4 +1,5 @@
-# Stand-ins for the official images that the examples name, from Debian's packages. With them the test needs no public registry.
+# Stand-ins for the official images that the examples name, from Debian, conda-forge and this computer's JDK.
+# With them the test needs no public registry.
 FROM debian:bookworm-slim AS postgres
 RUN groupadd -r -g 999 postgres && useradd -r -g postgres -u 999 -d /var/lib/postgresql -s /bin/bash postgres \
  && mkdir -p /etc/postgresql-common/createcluster.d /docker-entrypoint-initdb.d \
@@ -14,5 +15,10 @@ ENTRYPOINT ["docker-entrypoint.sh"]
 CMD ["postgres"]
 
 FROM debian:bookworm-slim AS java
-RUN apt-get install -y --no-install-recommends openjdk-17-jre-headless
-ENV JAVA_HOME=/usr/lib/jvm/java-17-openjdk-amd64 LANG=C.UTF-8
+COPY --from=jdk . /opt/java/openjdk
+ENV JAVA_HOME=/opt/java/openjdk PATH=/opt/java/openjdk/bin:$PATH LANG=C.UTF-8
+
+FROM debian:bookworm-slim AS python
+COPY --from=conda . /usr/local
+COPY --from=certificates ca-certificates.crt /etc/ssl/certs/
+ENV PIP_CERT=/etc/ssl/certs/ca-certificates.crt LANG=C.UTF-8
