@@ -73,7 +73,7 @@ func TestRulesNoticeViolations(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	write("go.mod", "module trial\n\ngo 1.26\n")
+	write("go.mod", "module trial\n\ngo 1.27\n")
 	write("faults/bad.go", `package faults
 
 import (

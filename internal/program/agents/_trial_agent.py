@@ -113,7 +113,7 @@ class Rewriter:
 
     def flag(self, site: int) -> "Any":
         index: Any = ast.Constant(site, **self.at)
-        if sys.version_info < (3, 9):  # noqa: UP036
+        if sys.version_info < (3, 9):
             index = ast.Index(index)
         return ast.Subscript(self.name("__trial__"), index, ast.Load(), **self.at)
 

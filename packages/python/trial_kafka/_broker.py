@@ -31,7 +31,7 @@ class Broker:
         """Stop the cluster, and remove its temporary data."""
         self._simrun.stop()
 
-    def __enter__(self) -> "Broker":
+    def __enter__(self) -> Broker:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -1,6 +1,4 @@
 # shellcheck shell=bash
-step debian mvn maven
-step debian javac default-jdk-headless
 step debian pg_ctlcluster postgresql
 step debian g++ build-essential # with the next two for Confluent's client for Node, if it finds no binary
 step debian /usr/include/openssl/ssl.h libssl-dev

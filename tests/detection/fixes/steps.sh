@@ -1,4 +1,2 @@
 # shellcheck shell=bash
-step debian mvn maven
-step debian javac default-jdk-headless
 step go -C examples/fixes/go vet ./...

@@ -43,7 +43,7 @@ func TestAPackageOfAnotherModuleHasItsOwnVersions(t *testing.T) {
 		lib     = "module example.com/lib"
 		broken  = "package lib\nvar _ = in_"
 		require = "\nrequire example.com/lib v1.0.0\n"
-		ofTest  = "module test\ngo 1.26" + require + "replace example.com/lib => ../../new\n"
+		ofTest  = "module test\ngo 1.27" + require + "replace example.com/lib => ../../new\n"
 		usesApp = ofTest + "require app v0.0.0\nreplace app => ..\n"
 	)
 	usualFlags := os.Getenv("GOFLAGS")
@@ -62,7 +62,7 @@ func TestAPackageOfAnotherModuleHasItsOwnVersions(t *testing.T) {
 		"vendor":     {"go run ..", "-mod=mod", "vendor", vendored},
 		"required":   {"go run ..", "", "old", files{"app/test/go.mod": usesApp}},
 		"incomplete": {"go run ..", "", "new", files{"app/test/go.mod": usesApp, "app/go.mod": "module app"}},
-		"workspaces": {"go run ..", "", "new", files{"app/go.work": "go 1.22\nuse .\nuse ../new", "app/test/go.work": "go 1.26\nuse ."}},
+		"workspaces": {"go run ..", "", "new", files{"app/go.work": "go 1.22\nuse .\nuse ../new", "app/test/go.work": "go 1.27\nuse ."}},
 	} {
 		all := files{"app/go.mod": "module app" + require + "replace example.com/lib => ../old", "app/main.go": main, "app/cmd/x/main.go": main,
 			"app/test/go.mod": ofTest, "old/go.mod": lib, "old/lib.go": broken + "old", "new/go.mod": lib, "new/lib.go": broken + "new"}

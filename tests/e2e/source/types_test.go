@@ -31,7 +31,7 @@ func report(t *testing.T, bad []string) {
 func TestMapOrderIsNoticed(t *testing.T) {
 	dir := t.TempDir()
 	err := os.CopyFS(dir, fstest.MapFS{
-		"go.mod":        {Data: []byte("module trial\n\ngo 1.26\n")},
+		"go.mod":        {Data: []byte("module trial\n\ngo 1.27\n")},
 		"faults/bad.go": {Data: []byte("package faults\nfunc First(m map[int]int) int { for k := range m { return k }; return 0 }")},
 	})
 	if err != nil {
@@ -63,7 +63,7 @@ func TestNoInternalTypeIsShownOutside(t *testing.T) {
 func TestShownInternalTypesAreNoticed(t *testing.T) {
 	dir := t.TempDir()
 	for path, text := range map[string]string{
-		"go.mod":               "module trial\n\ngo 1.26\n",
+		"go.mod":               "module trial\n\ngo 1.27\n",
 		"internal/secret/s.go": "package secret\n\ntype Key struct{}\n\ntype Name = string\n",
 		"shop/shop.go": `package shop
 

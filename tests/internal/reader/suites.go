@@ -20,6 +20,7 @@ const (
 var notRun = map[string]string{
 	"simrun try --in orders --out invoices -- java -jar billing.jar":                      "the example in Java has a test",
 	"simrun try --strict --budget 3m --in orders --out invoices -- python billing.py":     "it needs the reader's service",
+	"simrun try --in orders --out invoices --junit trial.xml -- python3.9 billing.py":     "it needs the reader's service",
 	"simrun serve --brokers 3 --topic orders:3:3 --metrics 127.0.0.1:9404":                "the port may be in use",
 	"simrun ctl fail Produce --topic orders --error NOT_LEADER_OR_FOLLOWER --times 2":     "TestCtlControlsARunningCluster has a cluster",
 	"simrun ctl kill leader of orders-0 for 5s":                                           "TestCtlControlsARunningCluster has a cluster",

@@ -1,6 +1,4 @@
 # shellcheck shell=bash
-step debian mvn maven
-step debian javac default-jdk-headless
 step debian pg_ctlcluster postgresql
 step debian redis-server redis-server
 step debian sqlite3 sqlite3

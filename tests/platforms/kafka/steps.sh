@@ -1,6 +1,4 @@
 # shellcheck shell=bash
-step debian mvn maven || return
-step debian javac default-jdk-headless || return
 step debian kcat kcat
 step debian g++ build-essential # with the next two for Confluent's client for Node, which compiles librdkafka
 step debian /usr/include/openssl/ssl.h libssl-dev

@@ -106,7 +106,7 @@ func install(t *testing.T, src, packages string) {
 // testsWith writes a test in the user's module, and adds simrun as a tool of the module.
 func testsWith(t *testing.T, u *user) {
 	t.Helper()
-	releasetest.Write(t, u.dir, map[string]string{"go.mod": "module example.com/shop\n\ngo 1.26\n", "shop_test.go": `package shop
+	releasetest.Write(t, u.dir, map[string]string{"go.mod": "module example.com/shop\n\ngo 1.27\n", "shop_test.go": `package shop
 
 import (
 	"testing"
@@ -170,7 +170,7 @@ func TestTheSourceIsUsedFromAGitAddress(t *testing.T) {
 	commit := releasetest.Git(t, src, "rev-parse", "HEAD")
 	u := newUser(t, append(host(t, src), "GOPROXY=direct")...)
 	releasetest.Write(t, u.dir, map[string]string{
-		"go.mod":  "module example.com/shop\n\ngo 1.26\n\nrequire small v0.0.0\n\nreplace small => " + address + " " + commit + "\n",
+		"go.mod":  "module example.com/shop\n\ngo 1.27\n\nrequire small v0.0.0\n\nreplace small => " + address + " " + commit + "\n",
 		"shop.go": "package shop\n\nimport _ \"small/sim/simtest\"\n",
 	})
 	u.sh(t, "go mod tidy")

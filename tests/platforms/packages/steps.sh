@@ -26,8 +26,6 @@ java_package() {
 
 github_action() { in_packages runner && ../ci/test.sh ../dist/ci/action; }
 
-step debian mvn maven
-step debian javac default-jdk-headless
 step debian curl curl
 step built_packages || return
 step tested python_package

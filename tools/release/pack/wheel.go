@@ -73,7 +73,7 @@ func (r *Release) metadata() string {
 		"Summary: " + summary,
 		"License: " + license,
 		"Classifier: Framework :: Pytest",
-		"Requires-Python: >=3.10",
+		"Requires-Python: >=3.15",
 		"Description-Content-Type: text/markdown",
 	}
 	if r.Homepage != "" {

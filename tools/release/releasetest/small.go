@@ -14,7 +14,7 @@ import (
 // Small is a repository with a small module. It has everything that a release needs from this
 // module, and compiles quickly.
 var Small = map[string]string{
-	"go.mod":     "module small\n\ngo 1.26\n",
+	"go.mod":     "module small\n\ngo 1.27\n",
 	"LICENSE":    "License of small\n",
 	"NOTICE":     "small\n",
 	".gitignore": "*.log\n",

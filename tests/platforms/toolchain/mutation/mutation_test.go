@@ -37,7 +37,7 @@ func TestMutantsWithKnownFates(t *testing.T) {
 	dir := t.TempDir()
 	trytest.Must(0, os.CopyFS(dir, os.DirFS("testdata")))
 	trytest.Must(0, os.CopyFS(filepath.Join(dir, "tools/mutation/planted"), os.DirFS(suite.Path("tools/mutation/planted"))))
-	trytest.Must(0, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module trial\n\ngo 1.26\n"), 0o666))
+	trytest.Must(0, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module trial\n\ngo 1.27\n"), 0o666))
 	args := strings.Fields("-seed 1 -mutants 100 -seeds 3 -packages ./toy -out out.json")
 	const survivor = "survived    2x toy/account.go:18 Pay: drop a.Payments++"
 	expect(t, tool(t, dir, args...), 0, "8 of 11 possible", "seed 1 fails without a mutant: false alarm\n  replay 1", survivor,

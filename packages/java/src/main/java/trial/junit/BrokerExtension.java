@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /** Starts and stops the brokers of classes with {@link TrialBroker}. */
+@SuppressWarnings("deprecation") // JUnit 5 lacks the replacements for getOrComputeIfAbsent and CloseableResource
 final class BrokerExtension implements BeforeAllCallback, ParameterResolver {
     /** It is static, because Spring has no ExtensionContext and may ask before JUnit does. */
     private static final Map<Class<?>, Broker> RUNNING = new ConcurrentHashMap<>();

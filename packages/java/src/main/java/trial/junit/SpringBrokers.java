@@ -20,28 +20,12 @@ final class SpringBrokers implements ContextCustomizerFactory {
     }
 
     /** It is a part of the key of Spring's cache, so classes with different brokers share no context. */
-    private static final class Address implements ContextCustomizer {
-        private final Class<?> owner;
-
-        Address(Class<?> owner) {
-            this.owner = owner;
-        }
-
+    private record Address(Class<?> owner) implements ContextCustomizer {
         @Override
         public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration merged) {
             String servers = BrokerExtension.brokerOf(owner).bootstrapServers();
             Map<String, Object> properties = Map.of("spring.kafka.bootstrap-servers", servers);
             context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("trial", properties));
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Address && ((Address) other).owner == owner;
-        }
-
-        @Override
-        public int hashCode() {
-            return owner.hashCode();
         }
     }
 }

@@ -37,6 +37,7 @@ public final class TrialExtension implements ParameterResolver, AfterEachCallbac
         trialsOf(context).forEach(Trial::awaitDebugger);
     }
 
+    @SuppressWarnings("deprecation") // JUnit 5 lacks the replacement for getOrComputeIfAbsent
     private static List<Trial> trialsOf(ExtensionContext context) {
         ExtensionContext.Store store = context.getStore(ExtensionContext.Namespace.create(TrialExtension.class));
         return store.getOrComputeIfAbsent(context.getUniqueId(), id -> new Trials(), Trials.class).list;

@@ -1,3 +1,0 @@
-# shellcheck shell=bash
-step debian mvn maven
-step debian javac default-jdk-headless
