@@ -10,11 +10,15 @@
 //
 // With a table bugs.txt beside it, the script has one service for each row, whose name is its first argument. Such a
 // service is correct, its library has a bug, and its twin has the fixed release. Libraries have further bugs, so only a
-// failure or a warning with the row's symptom counts. The twin runs only the situation that has shown the symptom.
+// failure or a warning with the row's symptom counts. The twin runs only the situation that has shown the symptom,
+// or without faults if none has.
+//
+// A service can't run if it or its twin fails to install, crashes at start-up or processes no record. It is then neither
+// found nor missed, and the totals leave it out. If that is the bug itself, begin its symptom with <not-working>.
 //
 // The board has a row for each service: the verdict, the situation that has shown the mistake, its position among the
-// runs with faults, and the CPU time of all processes, without shrinking. The exit status is 1 if a twin fails or a
-// trial has no verdict, and 2 for a wrong command line. A missed mistake is a result, and no error.
+// runs with faults, and the CPU time of all processes, without shrinking. The exit status is 1 if a twin fails, a
+// service can't run or a trial has no verdict, and 2 for a wrong command line. A missed mistake is a result, and no error.
 package main
 
 import (

@@ -1,7 +1,8 @@
 // Package fixes runs the default trial for each real bug of examples/fixes, and compares the result with that of its README.
 //
 // Each bug gets one run with one seed, and the times include the builds. A failure or warning counts if it shows the
-// bug's symptom, and the fixed release runs the same fault scenario without it.
+// bug's symptom, and the fixed release runs the same fault scenario without it. A bug that can't run fails the test,
+// which then publishes no table.
 //
 // These remarks are model-labelled, and date from d3e6ab57:
 //
@@ -41,7 +42,7 @@ func TestTheBoardOfFixedBugs(t *testing.T) {
 			t.Fatal(err)
 		}
 		if !r.Decided && !r.Cut { // a cut trial counts as a miss
-			t.Error("a trial has no verdict")
+			t.Error("the bug can't run, or a trial has no verdict")
 		}
 		return r
 	})

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // outcome is a verdict of the board.
@@ -18,6 +19,7 @@ const (
 	missed    outcome = "missed"
 	bothFail  outcome = "both fail"
 	noVerdict outcome = "no verdict"
+	cannotRun outcome = "can't run"
 
 	passes         outcome = "passes"
 	incomplete     outcome = "incomplete"
@@ -40,14 +42,14 @@ func (r row) mistake() (outcome, find) {
 		twin = r.twin.report
 	}
 	switch own := r.faulty.report; {
+	case !r.canRun():
+		return cannotRun, find{}
 	case !own.decided():
 		return noVerdict, find{}
 	case r.bug != nil:
 		return r.bug.outcome(own, twin)
 	case own.failed() && twin.failed() && own.failure().situation == twin.failure().situation:
 		return bothFail, own.failure()
-	case own.Verdict == "broken" && !twin.decided(): // only a twin can show that the set-up works
-		return noVerdict, own.failure()
 	case own.failed():
 		return found, own.failure()
 	}
@@ -56,6 +58,20 @@ func (r row) mistake() (outcome, find) {
 		return warned, warning
 	}
 	return missed, find{}
+}
+
+// canRun reports whether both forms of the service work, or the faulty one doesn't because of its mistake.
+func (r row) canRun() bool {
+	switch own := r.faulty.report; {
+	case r.twin != nil && !r.twin.report.works():
+		return false
+	case own.works():
+		return true
+	case r.bug != nil:
+		return r.bug.isIn(own)
+	default: // without a symptom, a crash at start-up can't be told from a missing package
+		return own.Verdict == "broken" && own.Broken.Code != "exits-at-each-start"
+	}
 }
 
 // needsTwin reports whether the faulty service alone proves nothing: most services get some warning, and a broken
@@ -70,6 +86,8 @@ func (r row) correction() outcome {
 	switch {
 	case r.twin == nil:
 		return notRun
+	case !r.twin.report.works():
+		return cannotRun
 	case !r.twin.report.decided():
 		return noVerdict
 	case r.bug != nil && r.bug.isIn(r.twin.report):
@@ -85,8 +103,12 @@ func (r row) correction() outcome {
 }
 
 func (r row) invalid() bool {
+	return !r.decided() || r.correction() == fails
+}
+
+func (r row) decided() bool {
 	mistake, _ := r.mistake()
-	return mistake == noVerdict || r.correction() == noVerdict || r.correction() == fails
+	return mistake != cannotRun && mistake != noVerdict && r.correction() != noVerdict
 }
 
 const columns = "%-24s %-10s %8s %6s  %-10s %6s  %s\n"
@@ -102,8 +124,8 @@ func (r row) print(w io.Writer) {
 		position = strconv.Itoa(at.position)
 	}
 	fmt.Fprintf(w, columns, printable(r.name), mistake, position, seconds(r.faulty), r.correction(), seconds(r.twin), printable(at.situation))
-	if mistake == noVerdict {
-		fmt.Fprintf(w, "  %s\n", printable(cmp.Or(r.faulty.problem, r.faulty.report.Headline)))
+	if mistake == noVerdict || mistake == cannotRun {
+		printIndented(w, cmp.Or(r.faulty.problem, r.faulty.report.Headline))
 	}
 	if mistake == missed && r.faulty.report.failed() {
 		fmt.Fprintf(w, "  without the symptom: %s\n", printable(r.faulty.report.Headline))
@@ -112,10 +134,16 @@ func (r row) print(w io.Writer) {
 		fmt.Fprintf(w, "  the budget has ended the trial at run %d\n", len(r.faulty.report.Runs))
 	}
 	switch r.correction() {
-	case noVerdict:
-		fmt.Fprintf(w, "  twin: %s\n", printable(r.twin.problem))
+	case noVerdict, cannotRun:
+		printIndented(w, "twin: "+r.twin.problem)
 	case fails, failsOtherwise:
 		fmt.Fprintf(w, "  twin: %s: %s\n", printable(r.twin.report.failure().situation), printable(r.twin.report.Headline))
+	}
+}
+
+func printIndented(w io.Writer, text string) {
+	for line := range strings.Lines(text) {
+		fmt.Fprintf(w, "  %s\n", printable(strings.TrimSuffix(line, "\n")))
 	}
 }
 
@@ -132,7 +160,16 @@ func printable(text string) string {
 	return quoted[1 : len(quoted)-1]
 }
 
-func printTotals(w io.Writer, rows []row) {
+func printTotals(w io.Writer, all []row) {
+	var rows []row
+	var unable []string
+	for _, r := range all {
+		if r.canRun() {
+			rows = append(rows, r)
+		} else {
+			unable = append(unable, printable(r.name))
+		}
+	}
 	mistakes, twins := map[outcome]int{}, map[outcome]int{}
 	var faultySeconds, twinSeconds float64
 	for _, r := range rows {
@@ -150,6 +187,9 @@ func printTotals(w io.Writer, rows []row) {
 	fmt.Fprintf(w, "%d twins were tried: %d pass, %d are incomplete, %d fail, in %.0f CPU s\n",
 		len(rows)-twins[notRun], twins[passes], twins[incomplete], twins[fails]+twins[failsOtherwise], twinSeconds)
 	printSets(w, rows)
+	if len(unable) > 0 {
+		fmt.Fprintf(w, "%d of %d can't run, and aren't counted above: %s\n", len(unable), len(all), strings.Join(unable, ", "))
+	}
 }
 
 // printSets gives the result of each set of bugs.

@@ -26,6 +26,7 @@ var bugName = regexp.MustCompile(`^\w[\w.-]*$`)
 type bug struct {
 	set     string
 	symptom *regexp.Regexp
+	fatal   bool     // the service doesn't work even without faults
 	source  string   // the file or folder of its service
 	setup   []string // the columns that the trial depends on
 }
@@ -66,7 +67,8 @@ func parseBug(line string) (name string, b *bug, err error) {
 		return "", nil, fmt.Errorf("the symptom must be a regular expression: %w", err)
 	}
 	source, _, _ := strings.Cut(cells[serviceColumn], " ")
-	return name, &bug{set: cells[setColumn], symptom: symptom, source: source, setup: cells[:setColumn]}, nil
+	fatal := strings.HasPrefix(cells[symptomColumn], "<not-working>")
+	return name, &bug{set: cells[setColumn], symptom: symptom, fatal: fatal, source: source, setup: cells[:setColumn]}, nil
 }
 
 // Documented returns the result that the README of a folder has for a bug. That is the first word of its last column.
@@ -85,6 +87,9 @@ func Documented(folder, name string) (string, error) {
 
 // shownBy returns the first complaint of a report that has the symptom.
 func (b *bug) shownBy(r report) (complaint, bool) {
+	if !r.works() && !b.fatal { // the stack trace of a failed import can match a symptom by accident
+		return complaint{}, false
+	}
 	for _, c := range r.complaints() {
 		if b.symptom.MatchString(c.text) {
 			return c, true
@@ -102,13 +107,11 @@ func (b *bug) isIn(r report) bool {
 func (b *bug) outcome(own, fixed report) (outcome, find) {
 	shown, ok := b.shownBy(own)
 	switch {
-	case !ok && own.Verdict == "broken":
-		return noVerdict, own.failure()
 	case !ok:
 		return missed, find{}
 	case b.isIn(fixed):
 		return bothFail, shown.find
-	case !fixed.decided() || fixed.Verdict == "broken" || len(fixed.Shortfalls) > 0:
+	case !fixed.decided() || len(fixed.Shortfalls) > 0:
 		return noVerdict, shown.find
 	}
 	return shown.outcome, shown.find

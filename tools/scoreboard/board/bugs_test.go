@@ -36,13 +36,10 @@ func TestOnlyASymptomThatTheFixRemovesCounts(t *testing.T) {
 		"a window":             {strings.ReplaceAll(hanging, "cut", "app: kill in a window"), passing, `hang +found +2 `, "--artifacts ", 0},
 		"a hanging stop":       {hangingStop, passing, `warned +1 .*0 of 1 found, 1 warned`, "--situations stop", 0},
 		"an advisory run":      {hangingOdd, passing, `warned +- `, "--situations tombstone", 0},
-		"without faults":       {`{"verdict":"broken","failure":"never"}`, passing, `found +0 `, "--faults none", 0},
-		"another failure":      {failing, passing, `hang +missed .*without the symptom: lost`, "--artifacts ", 0},
-		"a short budget":       {`{"verdict":"pass","budgetEnded":true}`, passing, `the budget has ended`, "--artifacts ", 0},
-		"a broken set-up":      {notWorking, passing, `no verdict`, "--artifacts ", 1},
+		"another failure":      {failing, passing, `hang +missed .*without the symptom: lost`, "--faults none", 0},
+		"a short budget":       {`{"verdict":"pass","budgetEnded":true}`, passing, `the budget has ended`, "--faults none", 0},
 		"no fix":               {hanging, hanging, `both fail .*0 of 1`, "cut", 1},
 		"a further bug":        {hanging, failing, `hang +found .*other bug`, "cut", 0},
-		"a broken twin":        {hanging, notWorking, `no verdict .*0 of 1`, "cut", 1},
 		"a twin without a run": {hanging, `{"verdict":"pass","shortfalls":["x"]}`, `no verdict .*0 of 1`, "cut", 1},
 	} {
 		root := printing(t, c.faulty, c.twin)
@@ -54,6 +51,52 @@ func TestOnlyASymptomThatTheFixRemovesCounts(t *testing.T) {
 		calls, _ := os.ReadFile(filepath.Join(root, "calls"))
 		if !strings.HasPrefix(string(calls), "lib-hang ") || !strings.HasSuffix(string(calls), c.lastFlags+"\n") {
 			t.Errorf("%s: want the name first and %q last in\n%s", name, c.lastFlags, calls)
+		}
+	}
+}
+
+func TestABugThatCannotRunIsNeitherFoundNorMissed(t *testing.T) {
+	for name, c := range map[string]struct{ faulty, twin string }{
+		"no report":                             {"", passing},
+		"no record processed":                   {notWorking, passing},
+		"a crash that matches the symptom":      {crashing, passing},
+		"a budget that ends at start-up":        {cutAtStart, passing},
+		"a simulation that can't start":         {`{"verdict":"stuck"}`, passing},
+		"a find, and no report of the fix":      {hanging, ""},
+		"a find, and a fix that doesn't work":   {hanging, notWorking},
+		"a warning, and a fix that crashes":     {hangingStop, crashing},
+		"a miss, and no report of the fix":      {passing, ""},
+		"another bug, and a fix that crashes":   {failing, crashing},
+		"a cut trial, and no report of the fix": {cutLater, ""},
+	} {
+		root, reports := printing(t, c.faulty, c.twin), t.TempDir()
+		writeTable(t, root, hangRow)
+		r, err := Score(t.Context(), "/bin/sh", root, "lib-hang", "")
+		if err != nil || r.Mistake != string(cannotRun) || r.Decided || r.Cut {
+			t.Errorf("%s: %+v, %v", name, r, err)
+		}
+		out, status := board(t, "-twins=false", "-out", reports, root)
+		if status != 1 || !strings.Contains(out, "0 found, 0 warned of, 0 missed") || strings.Contains(out, "set open") || !strings.Contains(out, "1 of 1 can't run") {
+			t.Errorf("%s: status %d\n%s", name, status, out)
+		}
+		kept, _ := os.ReadDir(reports)
+		for _, file := range kept {
+			stored, err := readTrial(filepath.Join(reports, file.Name()))
+			if err != nil || !stored.report.works() {
+				t.Errorf("%s: %s would be reused after the machine is repaired: %v", name, file.Name(), err)
+			}
+		}
+	}
+}
+
+func TestASymptomCanBeThatTheServiceDoesNotWork(t *testing.T) {
+	for symptom, want := range map[string]outcome{"<not-working>.*never": found, "<not-working>.*another error": cannotRun} {
+		root := printing(t, crashing, passing)
+		writeTable(t, root, "lib||||||open|"+symptom)
+		r, err := Score(t.Context(), "/bin/sh", root, "lib", "", "--for", "1m")
+		calls, _ := os.ReadFile(filepath.Join(root, "calls"))
+		if err != nil || r.Mistake != string(want) || want == found && !strings.HasSuffix(string(calls), "--artifacts  --faults none\n") {
+			t.Errorf("%s: %+v, %v\n%s", symptom, r, err, calls)
 		}
 	}
 }
@@ -88,10 +131,17 @@ func TestASymptomMatchesCodesWhateverTheWording(t *testing.T) {
 func TestANewSymptomNeedsNoNewTrialButANewReleaseDoes(t *testing.T) {
 	root, out := printing(t, passing, passing), t.TempDir()
 	for _, c := range []struct {
-		table string
-		calls int
-	}{{hangRow, 1}, {strings.Replace(hangRow, "never", "spins", 1), 1}, {strings.Replace(hangRow, "1.0", "0.9", 1), 2}} {
+		table, python string
+		calls         int
+	}{
+		{hangRow, "3.11", 2}, {strings.Replace(hangRow, "never", "spins", 1), "3.11", 2}, {hangRow, "3.12", 4},
+		{strings.Replace(hangRow, "1.0", "0.9", 1), "3.12", 6},
+	} {
 		writeTable(t, root, c.table)
+		err := os.WriteFile(filepath.Join(root, "a set", "shop", ".python-version"), []byte(c.python), 0o666)
+		if err != nil {
+			t.Fatal(err)
+		}
 		board(t, "-out", out, root)
 		calls, _ := os.ReadFile(filepath.Join(root, "calls"))
 		if strings.Count(string(calls), "\n") != c.calls {
@@ -124,7 +174,7 @@ func TestScoreReturnsOneRow(t *testing.T) {
 		root := printing(t, hanging, twin)
 		writeTable(t, root, "lib-hang-2||||||first|other\n"+hangRow)
 		r, err := Score(t.Context(), "/bin/sh", root, "lib-hang", "")
-		if err != nil || r.Set != "open" || r.Situation != "cut" || r.Decided != decided || (r.Mistake == "found") != decided {
+		if err != nil || r.Set != "open" || (r.Situation == "cut") != decided || r.Decided != decided || (r.Mistake == "found") != decided {
 			t.Errorf("with the twin %s: %+v, %v", twin, r, err)
 		}
 	}
@@ -146,7 +196,7 @@ func TestEachFixedBugHasItsServiceAndItsRow(t *testing.T) {
 }
 
 func TestScoreTellsACutTrialFromAStuckOne(t *testing.T) {
-	for report, isCut := range map[string]bool{`{"verdict":"stuck","budgetEnded":true}`: true, `{"verdict":"stuck"}`: false} {
+	for report, isCut := range map[string]bool{cutLater: true, strings.Replace(cutLater, "true", "false", 1): false} {
 		root := printing(t, report, passing)
 		writeTable(t, root, hangRow)
 		r, err := Score(t.Context(), "/bin/sh", root, "lib-hang", "")

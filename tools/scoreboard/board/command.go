@@ -3,6 +3,7 @@
 // # Invariants
 //
 //   - a warning counts only if the twin does not give it, and so does a failure if the twin has run
+//   - a service that can't run, or whose twin can't, is neither found nor missed
 //
 // Not here: whether a report names the right cause. A reader judges that from the files of -out.
 package board

@@ -28,9 +28,9 @@ type situation struct {
 }
 
 type trialRun struct {
-	Failed          bool
-	Rounds          int
-	Situation, Hash string
+	Failed, Interrupted bool
+	Rounds, Records     int
+	Situation, Hash     string
 }
 
 // The parts of a trial that are no family of situations.
@@ -60,6 +60,14 @@ func (s situation) warns() bool { return s.Replay != "" }
 
 func (r report) failed() bool  { return r.Verdict == "fail" || r.Verdict == "broken" }
 func (r report) decided() bool { return r.failed() || r.Verdict == "pass" }
+
+// works reports whether the service has started and processed records.
+func (r report) works() bool {
+	if r.decided() {
+		return r.Verdict != "broken"
+	}
+	return slices.ContainsFunc(r.Runs, func(run trialRun) bool { return run.Records > 0 && !run.Failed && !run.Interrupted })
+}
 
 // at describes Runs[i]. The run without faults is listed only if no other follows it.
 func (r report) at(i int) find {

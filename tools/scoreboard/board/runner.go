@@ -19,11 +19,14 @@ import (
 type variant struct {
 	name, variable string
 	flags          []string
+	alone          bool // it ignores the board's flags, which may select other runs
 }
 
 var (
 	faulty = variant{name: "faulty", variable: "FIXED=0"}
 	twin   = variant{name: "twin", variable: "FIXED=1"}
+
+	twinWithoutFaults = variant{name: twin.name, variable: twin.variable, flags: []string{"--faults", "none"}, alone: true}
 )
 
 // trialFlags make the costs comparable. Without artifacts, no trial reuses an earlier one.
@@ -36,7 +39,7 @@ type trial struct {
 	JSON    json.RawMessage `json:"report"`
 
 	report  report
-	problem string // why there is no verdict
+	problem string // why there is no verdict, or the service doesn't work
 }
 
 // runner starts the scripts.
@@ -80,6 +83,8 @@ func (r *runner) score(ctx context.Context, s service) (row, error) {
 		shown, ok := s.bug.shownBy(own.report)
 		if ok {
 			next.twin, err = r.result(ctx, s, twinAt(shown.find))
+		} else if next.canRun() { // a miss counts only if the fixed release can run, too
+			next.twin, err = r.result(ctx, s, twinWithoutFaults)
 		}
 	case r.twins || next.needsTwin():
 		next.twin, err = r.result(ctx, s, twin)
@@ -97,14 +102,14 @@ func twinAt(at find) variant {
 	switch {
 	case at.situation == randomRounds, windowName.MatchString(at.situation):
 	case at.situation == withoutFaults:
-		v.flags = []string{"--faults", "none"}
+		return twinWithoutFaults
 	default:
 		v.flags = []string{"--situations", at.situation}
 	}
 	return v
 }
 
-// result returns the stored trial of a service, or else runs it. A trial without a verdict is not stored.
+// result returns the stored trial of a service, or else runs it. A trial with a problem is not stored: its cause may be the machine.
 func (r *runner) result(ctx context.Context, s service, v variant) (*trial, error) {
 	if r.out == "" {
 		return r.start(ctx, s, v)
@@ -141,7 +146,11 @@ func readTrial(file string) (*trial, error) {
 }
 
 func (r *runner) start(ctx context.Context, s service, v variant) (*trial, error) {
-	cmd := exec.CommandContext(ctx, "sh", slices.Concat(s.command(), trialFlags, r.flags, v.flags)...)
+	flags := v.flags
+	if !v.alone {
+		flags = slices.Concat(r.flags, flags)
+	}
+	cmd := exec.CommandContext(ctx, "sh", slices.Concat(s.command(), trialFlags, flags)...)
 	cmd.Dir = s.folder
 	cmd.Env = append(cmd.Environ(), "SIMRUN="+r.simrun, v.variable)
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // simrun then ends its programs
@@ -161,8 +170,8 @@ func (r *runner) start(ctx context.Context, s service, v variant) (*trial, error
 	switch {
 	case err != nil:
 		t.problem = fmt.Sprintf("no report, %s: %s", state, strings.TrimSpace(stderr.String()))
-	case !t.report.decided():
-		t.problem = t.report.Verdict + ": " + t.report.Headline
+	case !t.report.decided() || !t.report.works():
+		t.problem = t.report.Verdict + ": " + t.report.Headline + "\n" + strings.Join(t.report.Output, "\n")
 	}
 	return t, nil
 }

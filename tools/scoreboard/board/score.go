@@ -12,8 +12,8 @@ type Result struct {
 	Mistake, Twin        string
 	Situation            string // that has shown the mistake
 	Seconds, TwinSeconds float64
-	Decided              bool   // each of its trials has a verdict
-	Cut                  bool   // --budget has ended the trial of the mistake
+	Decided              bool   // it can run, and each of its trials has a verdict
+	Cut                  bool   // it can run, but --budget has ended its trial before a find
 	Text                 string // as the command prints it
 }
 
@@ -54,7 +54,8 @@ func (r row) result() Result {
 	mistake, at := r.mistake()
 	result := Result{
 		Mistake: string(mistake), Twin: string(r.correction()), Situation: at.situation, Seconds: r.faulty.Seconds,
-		Decided: mistake != noVerdict && r.correction() != noVerdict, Cut: r.faulty.report.BudgetEnded, Text: text.String(),
+		Decided: r.decided(), Text: text.String(),
+		Cut: r.faulty.report.BudgetEnded && r.canRun() && r.correction() != noVerdict && at == find{},
 	}
 	if r.bug != nil {
 		result.Set = r.bug.set

@@ -18,6 +18,10 @@ const (
 		"situations":[{"family":"odd-input","name":"tombstone","replay":"simrun try"},{"family":"replica-ends","name":"kill"}]}`
 	failingAtRandom = `{"verdict":"fail","runs":[{"rounds":4,"failed":true}]}`
 	notWorking      = `{"verdict":"broken","runs":[{"failed":true}]}`
+	crashing        = `{"verdict":"broken","broken":{"kind":"not-working","code":"exits-at-each-start"},"runs":[{"failed":true}],
+		"output":["ImportError: it never closes"]}`
+	cutAtStart = `{"verdict":"stuck","budgetEnded":true,"runs":[{"records":5,"interrupted":true}]}`
+	cutLater   = `{"verdict":"stuck","budgetEnded":true,"runs":[{"rounds":1,"records":20}]}`
 )
 
 // printing returns a folder with a service whose script prints the reports, and logs its arguments.
@@ -54,11 +58,13 @@ func TestRows(t *testing.T) {
 		"a warning":                 {warning, passing, `warned +- .* tombstone`, 0},
 		"a warning of both":         {warning, warning, `shop +missed`, 0},
 		"a failure of both":         {failing, failing, `both fail .* FAILS (?s).*twin: kill: lost\\x1b.* 0 found`, 1},
-		"a broken set-up":           {notWorking, notWorking, `both fail +0 `, 1},
+		"a broken set-up":           {notWorking, notWorking, `shop +can't run `, 1},
 		"a mistake without faults":  {notWorking, passing, `found +0 .* without faults`, 0},
 		"an incomplete twin":        {failing, `{"verdict":"pass","shortfalls":["x"]}`, `0 pass, 1 are incomplete`, 0},
-		"no report":                 {"", passing, `no verdict .*\n  no report`, 1},
-		"a stuck twin":              {failing, `{"verdict":"stuck"}`, `twin: stuck`, 1},
+		"no report":                 {"", passing, `can't run .*\n  no report`, 1},
+		"a stuck twin":              {failing, cutLater, `found .* no verdict .*\n  twin: stuck`, 1},
+		"a crash at start-up":       {crashing, passing, `can't run (?s).*ImportError.*\n0 mistakes`, 1},
+		"a crashing twin":           {failing, crashing, `can't run .* can't run (?s).*\n0 mistakes`, 1},
 	} {
 		out, status := board(t, printing(t, c.faulty, c.twin))
 		if status != c.status || !regexp.MustCompile(c.want).MatchString(out) {

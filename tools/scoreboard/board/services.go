@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -27,13 +28,14 @@ func (s service) command() []string {
 	return []string{path, s.name}
 }
 
-// checksum hashes the files in the service's folder. For a fixed bug it hashes try.sh, its row of bugs.txt and its service.
+// checksum hashes the files in the service's folder. For a fixed bug it hashes try.sh, its row of bugs.txt, its service
+// and the version of its interpreter.
 func (s service) checksum() string {
 	sum := sha256.New()
 	patterns := []string{"*"}
 	if s.bug != nil {
 		fmt.Fprintf(sum, "%q", s.bug.setup)
-		patterns = []string{script, s.bug.source, s.bug.source + "/*"}
+		patterns = []string{script, s.bug.source, s.bug.source + "/*", path.Join(path.Dir(s.bug.source), ".python-version")}
 	}
 	folder := os.DirFS(s.folder)
 	for _, pattern := range patterns {
