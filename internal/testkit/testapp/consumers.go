@@ -60,7 +60,7 @@ func (s testService) withHabit(ctx context.Context, cl *kgo.Client) {
 				s.process(cl, order)
 			}
 		}
-		if time.Since(due) > time.Second {
+		if time.Since(due) > time.Second || s.is("commits") {
 			_ = cl.CommitRecords(context.Background(), orders...)
 		}
 		count += len(orders)

@@ -18,6 +18,8 @@ func TestTryKnowsHabitsThatTheFirstRecordsHide(t *testing.T) {
 		want           string
 	}{
 		{"late-batch", "--faults,calm", cli.ExitPass, passed},
+		{"late-batch commits", "--faults,calm,--within,6m", cli.ExitPass, passed},
+		{"late-batch commits", "--faults,calm,--within,4m", cli.ExitFail, "broken: {kind: lost, promise: ~^at-least-once}"},
 		{"pattern", newTopics, cli.ExitPass, passed},
 		{"pattern one-handler", newTopics, cli.ExitFail, "remarks: [{level: warning, code: misplaced, text: '~orders-new'}]"},
 	} {

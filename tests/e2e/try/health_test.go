@@ -1,6 +1,7 @@
 package try
 
 import (
+	"fmt"
 	"testing"
 
 	"trial/internal/cli"
@@ -83,4 +84,25 @@ func TestAFaultCanNameAnAddedInstance(t *testing.T) {
 	if code, output = trials.Service(t, "--out,invoices,--faults,brief: 1s add-replica app; 5s stop app-4 for 1s", ""); code != cli.ExitUsage {
 		t.Errorf("exit code %d:\n%s", code, output)
 	}
+}
+
+func TestTombstonesWithoutAnIDAreAGap(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	var users string
+	for _, name := range []string{"ann", "bob", "cy"} {
+		users += fmt.Sprintf(`{"key":%[1]q,"value":{"name":%[1]q}}`+"\n"+`{"key":%[1]q,"value":null}`+"\n", name)
+	}
+	// Trial's producer sends the tombstones in orders, and the service's own client those in invoices.
+	const file = `topics: [orders, invoices]
+services:
+  app: {command: SERVICE, replicas: 1}
+load: {topic: orders, file: users.jsonl}
+promises:
+  - once: {from: orders, topic: invoices, by: field name, as: field name}
+  - once: {from: invoices, topic: orders, by: field name, as: field name}
+`
+	code, output := trials.File(t, file, map[string]string{"users.jsonl": users}, "--faults", "none")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{level: gap, code: tombstones-without-id, subject: tombstones of orders}]",
+		"remarks: [{level: gap, code: tombstones-without-id, subject: tombstones of invoices}]")
 }

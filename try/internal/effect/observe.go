@@ -110,7 +110,7 @@ func (t *Tracker) judge(f *flow) ruling.Ruling {
 		run, flow = t.observeFlow(f)
 	}
 	v, excuse := checker.Effects(run, flow)
-	v.Gaps = t.fieldGaps(f)
+	v.Gaps = append(t.fieldGaps(f), t.tombstoneGaps(f)...)
 	if flow.OfCluster && !f.EachInstance && t.rowsDiffer[f.On] {
 		v.Notes = append(v.Notes, verdict.Notef("rows-differ", "the instances of %s printed different rows, and Trial checked them together; %s", f.On, checker.HowToCheckEach))
 	}
@@ -122,10 +122,15 @@ func (t *Tracker) judge(f *flow) ruling.Ruling {
 	return v
 }
 
+// awaitsDeadline reports whether a "within" guarantee still allows the missing effects of a flow to come.
+func (t *Tracker) awaitsDeadline(f *flow) bool {
+	acked := t.traffic.Acked[f.From]
+	return f.Kind == promise.Within && len(f.missing) > 0 && t.w.Now() < max(t.w.Calmed(), acked[len(acked)-1].At)+f.Within
+}
+
 // checkDeadline checks a promise of a time, if its deadline has passed.
 func (t *Tracker) checkDeadline(f *flow) ruling.Ruling {
-	acked := t.traffic.Acked[f.From]
-	if f.Kind != promise.Within || t.w.NoDeadline || len(f.missing) == 0 || t.w.Now() < max(t.w.Calmed(), acked[len(acked)-1].At)+f.Within {
+	if f.Kind != promise.Within || t.w.NoDeadline || len(f.missing) == 0 || t.awaitsDeadline(f) {
 		return ruling.Ruling{}
 	}
 	if f.Rows != nil {

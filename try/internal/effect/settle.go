@@ -22,6 +22,7 @@ import (
 func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 	begun, recovered := t.w.Now(), time.Duration(0)
 	asked, certain := begun, false // whether the missing records are lost; it is costly to ask
+	extended := false              // only a deadline keeps the wait going
 	q := querying{begun: begun, every: 2 * time.Second}
 	hasCluster := slices.ContainsFunc(t.w.Spec.Services, func(v *spec.Service) bool { return t.w.IsCluster(v.Name) })
 	defer t.w.TellWait("")
@@ -34,7 +35,10 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 		}
 		v.Add(t.CheckStarts(t.progress > 0 || t.w.Round() > 0 && (hasCluster || t.w.Spec.Promised(spec.Linearizable))))
 		if !v.Failed() {
-			v.Add(t.eachFlow(t.CheckRest(), t.checkDeadline))
+			v.Add(t.CheckRest())
+		}
+		if !extended { // otherwise the wait ends at the deadline, and the records count as lost, not just as late
+			v = t.eachFlow(v, t.checkDeadline)
 		}
 		if v.Failed() {
 			return v
@@ -61,7 +65,10 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 		if missing > 0 && end-last > rounds.ChatterLimit && now > last+world.SettleLimit {
 			t.w.TellWait(t.awaited(true) + fmt.Sprintf("; client timeouts and the processing delay allow %v more (--within sets a limit)", (end-now).Round(time.Minute)))
 		}
-		waited := now >= end && !(missing > 0 && !wait.Hasty && wait.Limit == 0 && t.holdsBack())
+		isPatient := missing > 0 && !wait.Hasty && wait.Limit == 0
+		waited := now >= end && !(isPatient && t.holdsBack())
+		extended = waited && isPatient && slices.ContainsFunc(t.flows, t.awaitsDeadline)
+		waited = waited && !extended
 		complete := func() bool { return missing == 0 && !thorough && (settled || now >= recovered+world.SettleLimit) }
 		if q.due(t, now, last, waited || complete()) {
 			missing = t.Update() + len(t.divergences())

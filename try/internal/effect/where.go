@@ -1,6 +1,7 @@
 package effect
 
 import (
+	"fmt"
 	"slices"
 
 	"trial/internal/service/promise"
@@ -11,10 +12,11 @@ import (
 	"trial/try/internal/load"
 )
 
-// selection is the state of a flow with Where or Ends.
+// selection says which records a flow covers.
 type selection struct {
-	matched promise.Records // the acknowledged records that meet Where
+	matched promise.Records // the acknowledged records that meet Where, without the tombstones that have no id
 	tested  int
+	skipped bool            // it has left out such a tombstone
 	inEnds  promise.Records // the records in the topics of the Ends that have a condition
 }
 
@@ -29,17 +31,22 @@ func (t *Tracker) meets(p *spec.Promise, condition *spec.ItemFormula, x promise.
 
 // selectRecords tests the new records of a flow.
 func (t *Tracker) selectRecords(f *flow) {
-	if f.Where == nil {
-		return
-	}
 	acked := t.traffic.Acked[f.From]
-	f.matched = append(f.matched, xslices.Filter(acked[f.tested:], func(x promise.Record) bool { return t.meets(f.Promise, f.Where, x) })...)
+	for _, x := range acked[f.tested:] {
+		switch {
+		case f.Where != nil && !t.meets(f.Promise, f.Where, x):
+		case x.IsTombstone() && f.by.ID(x) == "": // they would all count as one record
+			f.skipped = true
+		default:
+			f.matched = append(f.matched, x)
+		}
+	}
 	f.tested = len(acked)
 }
 
 // covered returns the records for which the promise must hold.
 func (f *flow) covered(t *load.Traffic) promise.Records {
-	if f.Where == nil {
+	if f.Where == nil && !f.skipped {
 		return t.Acked[f.From]
 	}
 	return f.matched
@@ -62,4 +69,13 @@ func (t *Tracker) fieldGaps(f *flow) []verdict.Shortfall {
 		gaps = append(gaps, checker.FieldGaps(e.Topic, xslices.Filter(f.inEnds, func(x promise.Record) bool { return x.Topic == e.Topic }), e.Where)...)
 	}
 	return gaps
+}
+
+// tombstoneGaps reports the tombstones that a flow could not check. A service may pass on the one that a scenario injected.
+func (t *Tracker) tombstoneGaps(f *flow) []verdict.Shortfall {
+	if !f.skipped || len(t.traffic.Odd) > 0 {
+		return nil
+	}
+	return []verdict.Shortfall{{Code: "tombstones-without-id", Subject: "tombstones of " + f.From,
+		Text: fmt.Sprintf(`the tombstones in %s have no %s, so %q can't check them; select their id with "by", or exclude them with "where"`, f.From, f.by.Text, f.Promise)}}
 }
