@@ -89,8 +89,8 @@
 // or log line, a timeout, an exit, or a new line of code. A long fault lasts until the service gives up, but at most 30
 // minutes. The report says so if the service never gave up, because it may have a longer timeout that wasn't tested.
 //
-// The search doesn't aim faults at reactions by itself. Users and regression cases can, with a name such as "SCENARIO;
-// the fault ends at line billing.py:41". A corpus (--corpus) keeps the failures and the runs with new reactions.
+// The search doesn't aim faults at reactions, but a written fault can: "until line billing.py:41".
+// A corpus (--corpus) keeps the failures and the runs with new reactions.
 //
 // # Invariants
 //

@@ -150,10 +150,8 @@ func (s *Search) situationsAt(a handlerAim, required bool) (probe Situation, end
 
 // situationsAfter is situationsAt for lines that only a fault leads to. The request fails when a thread is there.
 func (s *Search) situationsAfter(a handlerAim, like Situation, name string, w failing) (probe Situation, ended [][]Situation, ok bool) {
-	line := faults.RequestFault{When: faults.Before, Kind: faults.LineReached, Text: a.Line}
-	at := aim{observed: &observed{Situation: a.parent}, Reaction: Reaction{Machine: a.Machine, Moment: line, At: a.At}}
 	probe = like
-	probe.Name, probe.Round = a.parent.Name+"; "+name, at.with(strings.NewReplacer("%", "%%", "{A}", a.Machine).Replace(w.fault)+" %[2]v for 3s")
+	probe.Name, probe.Round = a.parent.Name+"; "+name, a.withFaultAt(w.fault)
 	kill := faults.Fault{At: clock.Instant(clock.Ms(a.At.Ms()) + wayLasts), Action: faults.Kill, Left: []faults.Target{{Node: a.Machine}}, For: clock.Second}
 	like.Name, like.Round = probe.Name+endings[0].name, append(slices.Clone(probe.Round), kill).sorted()
 	if s.survivable(like.Round) {
@@ -261,31 +259,18 @@ func (s *Search) aimAtHandlers(required bool, later int, yield func(Stage) bool)
 	return run(ended[:min(len(ended), s.mostHandlers())])
 }
 
-// aim is a reaction in a run.
-type aim struct {
-	*observed
-	Reaction
-	setting *Setting
-	of      *Service
-}
-
-// moment returns the moment of the reaction for a fault that waits from a time on.
-func (a aim) moment(from clock.Instant) faults.RequestFault {
-	m := a.Moment
-	m.Of, m.Within = a.Machine, (max(a.At-clock.Duration(from), 0)*5/4/clock.Second+10)*clock.Second // other timing delays it
-	return m
-}
-
-// with returns the round with one more fault. In its format the arguments are the machine, the moment, the node and the class.
-// It returns nil if the fault needs a node or a class that the reaction lacks.
-func (a aim) with(format string) Round {
-	from := a.Round[0].At
-	f, err := ParseEntry(fmt.Sprintf("%[5]v "+format, a.Machine, a.moment(from), a.Node, a.Class, from))
+// withFaultAt returns the parent's round with one more fault, which strikes the machine when it reaches the guarded line.
+// It returns nil if the fault cannot have such a trigger.
+func (a handlerAim) withFaultAt(fault string) Round {
+	from := a.parent.Round[0].At
+	line := faults.RequestFault{When: faults.Before, Kind: faults.LineReached, Text: a.Line, Of: a.Machine}
+	line.Within = (max(a.At-clock.Duration(from), 0)*5/4/clock.Second + 10) * clock.Second // other timing delays it
+	f, err := ParseEntry(fmt.Sprintf("%v %s %v for 3s", from, strings.ReplaceAll(fault, "{A}", a.Machine), line))
 	if err != nil {
 		return nil
 	}
 	if f.Left[0].Node == a.Machine {
 		f.Request.Of = ""
 	}
-	return append(slices.Clone(a.Round), f).sorted()
+	return append(slices.Clone(a.parent.Round), f).sorted()
 }

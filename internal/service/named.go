@@ -66,10 +66,9 @@ func (s *Search) Parents(name string) []Situation {
 	return xslices.Map(s.Named(parent, false), Situation.AtUsualSize)
 }
 
-// Aimed returns the situations that a name may mean, among those that aim at the reactions of a parent's run.
+// Aimed returns the situations that a name may mean, among those that aim at the error handlers of a parent's run.
 func (s *Search) Aimed(name string, parent Situation, b Behaviour) []Situation {
-	list := s.atReactions(name, &observed{parent, b})
-	return like(append(list, s.atGuards(b.Guards, parent)...), name)
+	return like(s.atGuards(b.Guards, parent), name)
 }
 
 // Stretched returns a pair whose second fault comes later, so that a longer interval of commits or flushes ends before it.

@@ -96,16 +96,6 @@ func TestASearchReportsReactionsAndAimsAtNone(t *testing.T) {
 	}
 }
 
-func TestAFaultOfSeveralReplicasNamesTheOneAtWhoseReactionItEnds(t *testing.T) {
-	setting, _ := shop(AllFaults)
-	r := act(faults.LinePrinted, "timeout", "")
-	r.At = 3 * clock.Second
-	run := &observed{Situation: Situation{Round: parse(t, "1s cut app-1, app-2 | n1 for 40s")[0]}}
-	if got := (aim{observed: run, Reaction: r, setting: setting}).faultEnds(); len(got) != 1 || got[0].Until.Of != "app-1" {
-		t.Errorf("the fault must end at the output of app-1: %v", got)
-	}
-}
-
 func TestAFurtherSearchRepeatsAndHasOnlyWhatCorrectServicesSurvive(t *testing.T) {
 	draw := func() (list []string) {
 		s, run, _ := reactingSearch(t)
@@ -128,31 +118,5 @@ func TestAFurtherSearchRepeatsAndHasOnlyWhatCorrectServicesSurvive(t *testing.T)
 	all := strings.Join(first, "\n")
 	if !slices.Equal(first, draw()) || len(xslices.Union(first)) != len(first) || !strings.Contains(all, "for 77s") || strings.Contains(all, "clockahead") {
 		t.Error(all)
-	}
-}
-
-func TestReleasedNamesOfSituationsAtReactionsKeepTheirFaults(t *testing.T) {
-	parent := Situation{Name: "app: db is away", Round: parse(t, "1s cut app-1 | db for 12s")[0]}
-	line, request := act(faults.LineReached, "a.py:8", ""), act(faults.NamedRequest, "OffsetFetch", "offset-fetch")
-	line.At, request.At = 3*clock.Second, 3*clock.Second
-	b := Behaviour{Reactions: []Reaction{line, request}, Ended: 13 * clock.Second}
-	for change, want := range map[string]string{
-		"the fault ends at line a.py:5":                           "db until line a.py:8", // an edit has moved the line
-		"the fault goes on after line a.py:8":                     "until give-up",
-		"the fault happens again after line a.py:8":               "for 12s; ",
-		"the replica is killed at line a.py:8":                    "kill app-1 before line a.py:8",
-		"the replica is paused beyond the session at line a.py:8": "pause app-1 before line a.py:8",
-		"the partitions move at line a.py:8":                      "stop app-2 before line a.py:8 of app-1",
-		"request OffsetFetch is held":                             "hold offset-fetch from app-1",
-		"the response to request OffsetFetch is held":             "hold offset-fetch-answer from n1",
-		"request OffsetFetch is refused":                          "refuse offset-fetch at n1",
-		"the node that gets request OffsetFetch is killed":        "kill n1 before request OffsetFetch",
-		"line a.py:8 is held":                                     "",
-		"the fault ends at line b.py:8":                           "",
-	} {
-		list := shopSearch(LikelyList, Shard{}).Aimed(parent.Name+"; "+change, parent, b)
-		if len(list) != min(len(want), 1) || want != "" && (list[0].Advisory || !strings.Contains(list[0].Round.String(), want)) {
-			t.Errorf("%s: %v, want %q", change, list, want)
-		}
 	}
 }

@@ -1,7 +1,6 @@
 package service
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -58,9 +57,6 @@ func everyName() (all []string) {
 		}
 	}
 	for _, parent := range []string{"app: n2 is away for minutes", "together: slow links + odd records", "tombstone"} {
-		for _, c := range changes {
-			all = append(all, parent+"; "+fmt.Sprintf(c.name, "request LeaveGroup"))
-		}
 		handler := parent + "; POST /charge fails before the handler at app.py:50"
 		all = append(all, handler, handler+" in an unusual way", handler+endings[0].name, parent+handoverSuffix,
 			parent+"; "+Window{WindowKind: WindowKind{Service: "app"}}.Name(false),

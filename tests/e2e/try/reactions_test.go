@@ -21,14 +21,6 @@ func TestAFaultBeginsAndEndsAtWhatAProgramDoes(t *testing.T) {
 		`skippedFaults: [{fault: 1s kill n1 after exit of app-1 for 1s, happened: true, why: '~app-1 .*"after exit".* 6s'}]`)
 }
 
-func TestTheReleasedNameOfASituationAtAReactionStillFindsItsMistake(t *testing.T) {
-	trytest.NeedVirtualTime(t)
-	t.Parallel()
-	const name = `app: endpoint responds with 503; the fault ends at output "has failed"`
-	code, output := trials.TryReacting(t, "stumbles", "--situations", name)
-	trytest.ExpectJSON(t, code, output, cli.ExitFail, foundBy(name))
-}
-
 func TestASearchWithATimeKeepsItsCorpus(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
