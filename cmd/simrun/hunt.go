@@ -84,7 +84,6 @@ and the exit status is 3.`,
 	f.StringVar(&h.plan.acks, "acks", "", "acks of every producer: 0, 1 or all (default: chosen by the seed)")
 	f.StringVar(&h.plan.mutant, "mutant", "", "`ID` of a mutant, a historical bug (needs a binary built with -tags mutants)")
 	f.BoolVar(&h.unreached, "unreached", false, "at the end, list the rare code paths and rules that no run covered")
-	f.Bool("guided", false, "no effect; accepted for backward compatibility")
 	h.shards.register(f)
 	return cmd
 }

@@ -46,10 +46,3 @@ func TestHuntRejectsFlags(t *testing.T) {
 		}
 	}
 }
-
-func TestAGuidedHuntRunsNewSeeds(t *testing.T) {
-	code, out, errs := simrun(t, "hunt", "--guided", "--scenario", "calm", "--virtual", "1s", "--seeds", "10", "--jobs", "1")
-	if code != cli.ExitPass || !strings.Contains(trytest.Unbroken(out), "0 of 10 seeds failed") {
-		t.Errorf("exit %d:\n%s%s", code, out, errs)
-	}
-}

@@ -214,11 +214,6 @@ func (x *executor) writeOffers() {
 			t.Log("note:   " + escape.Text(o.WhyNew))
 		}
 	}
-	for _, n := range s.Newer(s.Offers) {
-		if t.Failed() {
-			t.Log("note:   " + escape.Text(n.Text))
-		}
-	}
 	if !gotest.KeepsArtifacts() || x.found || len(x.offers) == 0 {
 		return
 	}

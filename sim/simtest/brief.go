@@ -12,14 +12,14 @@ import (
 	"trial/internal/xslices"
 )
 
-// brief is a violated guarantee as go test prints it. Config.WantFailure and the HTML report use the whole text of the failure.
+// brief is a violated guarantee as go test prints it. The HTML report uses the whole text of the failure.
 type brief struct {
 	Text   string
 	Faults promise.Faults // that its events show
 	// TellsLoss is set if its cause and events already show how the brokers lost a record.
 	TellsLoss bool
 	Told      *overview.Story // for the HTML report
-	Identity  identity
+	Codes     []string        // for Config.WantCode
 }
 
 // violate fails the run with a violated guarantee. place precedes the headline, and code has the lines that explain the program's part.
@@ -33,16 +33,12 @@ func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
 	head := place + f.Title() + promise.Labelled("expected", f.Expected) + promise.Labelled("actual", f.Actual) +
 		promise.Labelled("cause", f.Why()) + promise.Labelled("fix", f.Should()) + code
 	text, told := head+f.Story.Details(), new(overview.StoryOf(f))
-	id, lines := identity{Codes: f.Codes()}, slices.Concat([]string{head}, f.Brief(), c.stalledGoroutines(f))
-	if c.cfg.WantFailure != "" {
-		id.Released = f.Released()
-		id.Released.Text = place + strings.TrimSpace(id.Released.Text)
-	}
+	lines := slices.Concat([]string{head}, f.Brief(), c.stalledGoroutines(f))
 	c.mu.Lock()
 	if c.seen.Briefs == nil {
 		c.seen.Briefs = map[string]brief{}
 	}
-	c.seen.Briefs[text] = brief{strings.Join(lines, "\n  "), f.Faults(), f.BlamesWeakAcks(), told, id}
+	c.seen.Briefs[text] = brief{strings.Join(lines, "\n  "), f.Faults(), f.BlamesWeakAcks(), told, f.Codes()}
 	if len(c.fails) == 0 {
 		c.seen.Told, c.seen.FirstLoss = told, f.FirstLoss()
 	}
@@ -64,22 +60,23 @@ func (c *Cluster) stalledGoroutines(f *promise.Failure) []string {
 	return append([]string{"the goroutines of " + machine + ":"}, xslices.Map(stacks, func(line string) string { return "  " + line })...)
 }
 
-// briefOf returns a failure with the text that go test prints.
-func (o *outcome) briefOf(f failure) failure {
-	f.text = cmp.Or(o.Briefs[f.text].Text, f.text)
+// printed returns the failure with an index as go test prints it. Config.WantFailure matches this text.
+func (o *outcome) printed(i int) failure {
+	f := o.fails[i]
+	switch {
+	case o.followsLoss(i):
+		f.text = o.BrokenClaim + " fails on the lost records"
+	case i == 1 && o.repeatsLoss(): // keep only its count and its unsafe settings
+		f.text = afterLossCount.ReplaceAllString(f.text, "$1")
+	default:
+		f.text = cmp.Or(o.Briefs[f.text].Text, f.text)
+	}
 	return f
 }
 
-// withoutRepeatedLoss returns an outcome for printing. If the first failure explains how the brokers lost a record, the failure
-// for that loss keeps only its count and its unsafe settings.
-func (o *outcome) withoutRepeatedLoss() *outcome {
-	if len(o.fails) != 2 || o.fails[1].key != losslessKey || !o.Briefs[o.fails[0].text].TellsLoss {
-		return o
-	}
-	short, loss := *o, o.fails[1]
-	loss.text = afterLossCount.ReplaceAllString(loss.text, "$1")
-	short.fails, short.story = []failure{o.fails[0], loss}, ""
-	return &short
+// repeatsLoss reports whether the second failure is a loss of records that the first one already explains.
+func (o *outcome) repeatsLoss() bool {
+	return len(o.fails) == 2 && o.fails[1].key == losslessKey && o.Briefs[o.fails[0].text].TellsLoss
 }
 
 var afterLossCount = regexp.MustCompile(`^(.*?` + permittedLoss + `).*`)

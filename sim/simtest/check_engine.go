@@ -153,7 +153,7 @@ func (c *engineCheck) tellRun(o *search.Outcome) {
 	switch {
 	case !res.Failed():
 		t.Logf("pass: %d records acknowledged, %d delivered, %s", res.Acked, res.Delivered, count(int(res.Faults), "fault"))
-	case c.cfg.wants(res.Sentence(), identity{Codes: []string{res.First()}}):
+	case c.cfg.wants(res.Sentence(), res.First()):
 		t.Log("the wanted failure: ", escape.Text(res.Sentence()))
 		c.found = true
 	default:

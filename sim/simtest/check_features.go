@@ -18,7 +18,7 @@ func (c Config) reportFeatures(t *testing.T, e *plan.Engine) (wanted bool) {
 		return false
 	}
 	for _, f := range reports.BrokenFeatures(e) {
-		if c.wants(f.Reason, identity{}) {
+		if c.wants(f.Reason) {
 			t.Log("the wanted failure: ", escape.Text(f.Reason))
 			wanted = true
 		} else {

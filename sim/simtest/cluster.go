@@ -46,8 +46,6 @@ type Cluster struct {
 	calmed    time.Duration    // when Calm has returned last
 	found     *promise.Failure // the first broken promise
 
-	sentTombstones bool // the test has called SendTombstone
-
 	db database
 
 	// Only for Live.

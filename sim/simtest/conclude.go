@@ -127,7 +127,7 @@ func (x *executor) complain(shortfalls []verdict.Shortfall) {
 	for _, shortfall := range shortfalls {
 		x.leaveOut(t, shortfall.Subject, shortfall.Text)
 	}
-	if i := slices.IndexFunc(complaints, func(c verdict.Shortfall) bool { return x.cfg.wants(c.Text, identity{}) }); i >= 0 {
+	if i := slices.IndexFunc(complaints, func(c verdict.Shortfall) bool { return x.cfg.wants(c.Text) }); i >= 0 {
 		t.Log("the wanted failure: ", escape.Text(complaints[i].Text))
 		x.found = true
 		return

@@ -117,7 +117,7 @@ func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map
 // Parse implements search.Executor. The faults are a value of SIM_SHRUNK.
 func (x *executor) Parse(seed uint64, faults string) (search.Attempt, error) {
 	in := x.inputOf(seed)
-	in.final, in.given = true, true
+	in.final = true
 	if in.err == nil {
 		in.err = in.applyShrunk(faults)
 	}
@@ -167,7 +167,7 @@ func (x *executor) Run(ctx context.Context, a search.Attempt) *search.Outcome {
 	x.execute(a, run, stop)
 	if next, ok := x.followUp(run); ok && len(a.Schedule) == 0 && !isNeedless() {
 		x.execute(a, next, stop)
-		if run.takeFollowUp(&next.outcome, !run.in.given) {
+		if run.takeFollowUp(&next.outcome) {
 			run = next
 		}
 	}

@@ -100,19 +100,14 @@ func (c *Cluster) GroupConsumer(name, group, topic string, change ...func(*Group
 	return &GroupConsumer{c: c, g: g}
 }
 
-// checkSession refuses the times of a classic session with the consumer protocol, as Kafka does. Released tests may set them
-// for both protocols, so a test that uses neither a Service nor faults of its members only gets a line in its log.
+// checkSession refuses the times of a classic session with the consumer protocol, as Kafka does.
 func (c *Cluster) checkSession(name string, cfg *GroupConfig) {
 	const text = "%s: SessionTimeout and HeartbeatInterval have no effect with group.protocol=consumer: " +
 		"set the broker configs group.consumer.session.timeout.ms and group.consumer.heartbeat.interval.ms, " +
 		"and for short times also group.consumer.min.session.timeout.ms and group.consumer.min.heartbeat.interval.ms"
 	usual := client.DefaultGroupConfig("")
-	switch {
-	case cfg.Protocol != client.ConsumerProtocol, cfg.SessionTimeout == usual.SessionTimeout && cfg.HeartbeatInterval == usual.HeartbeatInterval:
-	case c.thread != nil || c.cfg.hitsSimulatedClients():
+	if cfg.Protocol == client.ConsumerProtocol && (cfg.SessionTimeout != usual.SessionTimeout || cfg.HeartbeatInterval != usual.HeartbeatInterval) {
 		c.misuse(text, name)
-	default:
-		c.line(text, name)
 	}
 }
 

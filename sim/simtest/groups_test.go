@@ -36,12 +36,19 @@ func shortSession(cfg *GroupConfig) {
 	cfg.SessionTimeout, cfg.HeartbeatInterval = 6*clock.Second, clock.Second
 }
 
+func TestSessionTimesAreRefusedWithTheConsumerProtocol(t *testing.T) {
+	text := failureOf(t, func(c *Cluster) { c.GroupConsumer("billing-1", "billing", "orders", NewProtocol, shortSession) })
+	if !strings.Contains(text, "group.consumer.session.timeout.ms") {
+		t.Errorf("the failure is %q", text)
+	}
+}
+
 // A member is killed, and the other one takes over. After a restart it continues at the committed offsets.
 func TestAGroupSharesATopic(t *testing.T) {
-	for _, protocol := range []func(*GroupConfig){func(*GroupConfig) {}, NewProtocol} {
+	for _, protocol := range []func(*GroupConfig){shortSession, NewProtocol} {
 		passes(t, Config{Topics: orders, Set: map[string]string{"group.consumer.session.timeout.ms": "45000"}}, func(c *Cluster) {
-			a := c.GroupConsumer("billing-1", "billing", "orders", Earliest, shortSession, protocol)
-			b := c.GroupConsumer("billing-2", "billing", "orders", Earliest, shortSession, protocol)
+			a := c.GroupConsumer("billing-1", "billing", "orders", Earliest, protocol)
+			b := c.GroupConsumer("billing-2", "billing", "orders", Earliest, protocol)
 			c.Await(a.GroupStable(), That("a partition for each member", func() bool { return len(a.Assignment()) == 1 && len(b.Assignment()) == 1 }))
 			shop := sendOrders(c, 100)
 			c.Await(a.Delivered(20), b.Delivered(20))

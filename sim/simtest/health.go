@@ -55,7 +55,7 @@ func (c *Cluster) disturb() {
 func (c *Cluster) noteOldRequests() {
 	note := func(name string, machines ...string) {
 		if gap, has := rounds.OldRequests(c.saw.Tap, name, machines); has {
-			gap.Text += ". Update its client, or configure a newer protocol version. " + promise.NewCheck
+			gap.Text += ". Update its client, or configure a newer protocol version"
 			c.line("%s", gap.Text)
 			c.seen.Gaps = append(c.seen.Gaps, gap)
 		}

@@ -18,7 +18,6 @@ type input struct {
 	attempt
 	name      string
 	replay    string // the environment variables that select it; "" for those that list its faults
-	given     bool   // its faults are those of a replay line
 	final     bool   // it is neither shrunk nor stored again
 	stored    string // its file in testdata, if it has one
 	isVariant bool   // of that file; see aimAgain
@@ -72,7 +71,7 @@ func (r *runner) replayed(t testing.TB) (in input, replays bool) {
 	if in.err == nil {
 		in.err = in.applyShrunk(shrunk)
 	}
-	in.final, in.given = true, true
+	in.final = true
 	return in, true
 }
 

@@ -53,11 +53,11 @@ func (c *Cluster) judgeLosses(r *run.Result) {
 	default:
 		return
 	}
-	c.seen.Loss = identity{Codes: []string{string(promise.Lost)}, Released: promise.Released{Text: releasedLoss(r)}}
+	c.seen.LossCodes = []string{string(promise.Lost)}
 	for _, risk := range r.Risks {
 		if run.Allows(risk, r) { // a test must not be able to expect the others
 			text += "\n  unsafe: " + risk.String()
-			c.seen.Loss.Codes = append(c.seen.Loss.Codes, riskCode.Replace(risk.Setting))
+			c.seen.LossCodes = append(c.seen.LossCodes, riskCode.Replace(risk.Setting))
 		} else {
 			c.line("also unsafe, but not the cause of this loss: %v", risk)
 		}
@@ -90,20 +90,16 @@ func (r *runner) aimed(a attempt, o *outcome, isSample bool) (attempt, bool) {
 func (x *executor) followUp(first *ran) (next *ran, ok bool) {
 	in := first.in
 	in.twice = false
-	if in.given && in.plan.Mode == plan.Lossless && first.key() == "" {
-		in.plan.Mode = plan.Budget // released replay lines of such tests have that budget, and do not say so
-		return &ran{in: in}, first.differs == ""
-	}
 	in.attempt, ok = x.aimed(in.attempt, &first.outcome, first.in.twice)
 	return &ran{in: in}, ok && first.differs == ""
 }
 
 // takeFollowUp reports whether the run that has followed a pass replaces it. Otherwise it adds that run to the pass.
-func (o *outcome) takeFollowUp(next *outcome, isAimed bool) (replaces bool) {
+func (o *outcome) takeFollowUp(next *outcome) (replaces bool) {
 	if next.key() != "" {
 		return next.key() != clientLock
 	}
-	if m := next.Durability.Margin; isAimed && m.Copies > 0 {
+	if m := next.Durability.Margin; m.Copies > 0 {
 		o.Durability.Aimed, o.Durability.Margin.Copies = true, min(o.Durability.Margin.Copies, m.Copies)
 	}
 	return false
@@ -118,7 +114,7 @@ func (r *runner) onceAimed(t testing.TB, a *attempt, rewind func()) outcome {
 		return o
 	}
 	rewind()
-	if next := r.once(t, aimed); o.takeFollowUp(&next, true) {
+	if next := r.once(t, aimed); o.takeFollowUp(&next) {
 		*a = aimed
 		return next
 	}

@@ -65,7 +65,7 @@ func (x *executor) planReplayOrKept() {
 	p := &x.search.Plan
 	x.t.Helper()
 	in, replays := x.replayed(x.t)
-	in.twice, x.drawsFaults = true, in.byNumber || x.seeds.Single && !replays && !x.cfg.drawsNoFaults()
+	in.twice, x.drawsFaults = true, x.seeds.Single && !replays && !x.cfg.drawsNoFaults()
 	if replays {
 		p.Replays, p.Given, p.Baseline = true, in.shrunk(), false
 		p.Seeds = search.Seeds{Count: 1, Least: 1, Draw: func(int) search.Attempt { return x.withWindow(in).planned() }}

@@ -22,7 +22,7 @@ const (
 	needsKey     = "needs"         // the settings that the failure needs, if any: needs connections.max.idle.ms orders:retention.ms
 	situationKey = "situation"     // a fault or an event of one: situation 12s kill payments-1 after commit for 1s
 	paceKey      = "pace"          // how long a record waits for its effect without faults: pace 2m0s
-	outputsKey   = "outputs"       // only earlier releases write it: outputs picks
+	outputsKey   = "outputs"       // only old files have it: outputs picks
 	orderLine    = "order arrival" // goroutines run in the order in which they became ready
 )
 
@@ -65,7 +65,7 @@ func (a attempt) choices() (lines []string) {
 	return lines
 }
 
-// noSetting stands for an empty list after needsKey. Only earlier releases write it.
+// noSetting stands for an empty list after needsKey. Only old files have it.
 const noSetting = "no-setting"
 
 // parseChoice reads a line of choices. It returns false for other lines.

@@ -84,22 +84,21 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	var b strings.Builder
 	r.ignored.addRun(&a.plan, o)
-	o = o.withoutRepeatedLoss()
-	fmt.Fprintf(&b, "%v\n", o.briefOf(o.fails[0]))
+	fmt.Fprintf(&b, "%v\n", o.printed(0))
 	for _, l := range o.stack {
 		b.WriteString("  " + l + "\n")
 	}
 	if o.key() == losslessKey {
 		b.WriteString(o.story)
 	}
-	for i, f := range o.fails[1:] {
-		if o.followsLoss(i + 1) {
-			fmt.Fprintf(&b, "also:   %s fails on the lost records\n", o.BrokenClaim)
+	for i := 1; i < len(o.fails); i++ {
+		if o.followsLoss(i) { // it has no time of its own
+			fmt.Fprintf(&b, "also:   %s\n", o.printed(i).text)
 		} else {
-			fmt.Fprintf(&b, "also:   %v\n", o.briefOf(f))
+			fmt.Fprintf(&b, "also:   %v\n", o.printed(i))
 		}
 	}
-	if o.key() != losslessKey {
+	if o.key() != losslessKey && !o.repeatsLoss() {
 		b.WriteString(o.story)
 	}
 	b.WriteString(r.durationNotes(o.TinyDurations))

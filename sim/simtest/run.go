@@ -114,7 +114,6 @@ type attempt struct {
 	needs []string
 
 	round      service.Round // of a situation
-	byNumber   bool          // a replay line has selected faults of the seed by their numbers
 	tolerance  *tolerance    // nil if each wrong record fails the run
 	aims       bool          // a pass may be repeated with a power failure; see aimed
 	references references
@@ -178,7 +177,7 @@ type seen struct {
 	Broken     string
 	Mistakes   map[string][]baseline.Entry // by the keys of their failures
 	Briefs     map[string]brief            // by the texts of their failures
-	Loss       identity                    // of the failure with losslessKey
+	LossCodes  []string                    // of the failure with losslessKey
 	Met        search.Met
 	Killed     []string // see search.Outcome
 	Windows    service.Windows

@@ -22,17 +22,12 @@ func TestTheReplayLineHasTheShrunkAttempt(t *testing.T) {
 			a.plan.Faults[kept] = milder
 			text, b := a.shrunk(), attempt{plan: p}
 			must(t, b.applyShrunk(text))
-			if b.text("") != a.text("") || !slices.Equal(b.needs, a.needs) || strings.Contains(text, keepKey) {
+			if b.text("") != a.text("") || !slices.Equal(b.needs, a.needs) {
 				t.Errorf("%q gives\n%s\ninstead of\n%s", text, b.text(""), a.text(""))
 			}
 		}
 	}
-	old := attempt{plan: p}
-	must(t, old.applyShrunk("needs no-setting; keep 2-4"))
-	if old.needs == nil || len(old.needs) > 0 || old.plan.Faults.String() != p.Faults[1:4].String() || !old.byNumber {
-		t.Errorf("the line of an earlier release gives %v", old.plan.Faults)
-	}
-	for _, wrong := range []string{"keep 1-9999", "keep 0-1", "keep x", "1s explode n1", "replicas 1", "1s kill n9 for 1s"} {
+	for _, wrong := range []string{"keep 2-4", "1s explode n1", "replicas 1", "1s kill n9 for 1s"} {
 		if b := (attempt{plan: p}); b.applyShrunk(wrong) == nil {
 			t.Errorf("%q is accepted", wrong)
 		}
@@ -56,8 +51,8 @@ func shrinkRun(t *testing.T, r *runner, a attempt, o outcome) (attempt, shrinkin
 
 func TestAReplayHasThePace(t *testing.T) {
 	var a attempt
-	err := a.applyPart(attempt{pace: 2 * time.Minute}.shrunk(), nil)
-	if err != nil || a.pace != 2*time.Minute || a.applyPart("pace -1s", nil) == nil {
+	err := a.applyPart(attempt{pace: 2 * time.Minute}.shrunk())
+	if err != nil || a.pace != 2*time.Minute || a.applyPart("pace -1s") == nil {
 		t.Errorf("%v, %v", a.pace, err)
 	}
 }

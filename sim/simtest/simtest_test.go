@@ -171,7 +171,7 @@ func TestPermittedLossesFailLosslessTests(t *testing.T) {
 		t.Errorf("without Lossless: %v, %d lost", o.fails, o.result.Lost)
 	}
 	r, a, o := try(t, Config{Topics: orders, Lossless: true}, lose)
-	if o.key() != "lossless" || o.result.Lost != 1 || !(Config{WantFailure: "1 acknowledged records are lost"}).isWanted(&o) {
+	if o.key() != "lossless" || o.result.Lost != 1 || !(Config{WantFailure: "1 acknowledged record is lost"}).isWanted(&o) {
 		t.Errorf("with Lossless: %v", o.fails)
 	}
 	o = r.runWith(a, nil, artifacts{Story: true}, "")

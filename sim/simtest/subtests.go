@@ -112,7 +112,7 @@ func (x *executor) tellRun(judged *search.Outcome) {
 			x.leaveOut(t, "checks after "+judged.Mistake.Subject, "an accepted failure aborts the test function, so its later checks do not run; use Errorf instead of Fatalf, or accept this gap too")
 		}
 		x.showRun(in, o, overview.Known)
-		x.skip = fmt.Sprintf("%s accepts this failure: %v", baseline.FileName, o.briefOf(o.fails[0]))
+		x.skip = fmt.Sprintf("%s accepts this failure: %v", baseline.FileName, o.printed(0))
 	case judged.WarnsOnly():
 		w := x.warningOfFailure(judged)
 		x.addWarning(w)

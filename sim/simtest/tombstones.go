@@ -32,18 +32,16 @@ func (p *Producer) noteTombstone(topic, key string) {
 	if key == "" {
 		p.c.misuse("SendTombstone of %s: a tombstone needs a key", p.name())
 	}
-	p.c.sentTombstones = true
 }
 
 // withoutNamelessTombstones leaves out the tombstones whose id is empty, and reports that gap. They would count as one
-// record, so a lost one would go unnoticed and two processed ones would look like a duplicate. Released tests in which
-// only real clients send tombstones keep that result.
+// record, so a lost one would go unnoticed and two processed ones would look like a duplicate.
 func (e *Effects) withoutNamelessTombstones(of Records) Records {
 	c := e.c
 	rest := slices.DeleteFunc(slices.Clone(of), func(r Record) bool { return r.IsTombstone() && r.ID() == "" })
 	defer c.own()()
-	if !c.sentTombstones || len(rest) == len(of) {
-		return of
+	if len(rest) == len(of) || c.situation != nil && c.situation.odd { // a service may pass on the tombstone that a scenario injected
+		return rest
 	}
 	text := "the tombstones have an empty id, so " + e.name + " can't check them; select an id with Acked(...).By(...), or remove them with Record.IsTombstone"
 	if len(rest) == 0 {

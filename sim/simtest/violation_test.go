@@ -92,7 +92,7 @@ func (v violation) check(t *testing.T, o outcome, f *promise.Failure) {
 	text := o.fails[0].text
 	if isZeroOr(v.kind, f.Kind) && isZeroOr(v.record, promise.Place(f.Record)) && isZeroOr(v.affected, f.Affected) &&
 		(v.cause == "" || matchesGlob(string(v.cause), string(f.Code))) && v.hasEvents(f.Events) && regexp.MustCompile(v.text).MatchString(text) &&
-		strings.Contains(o.briefOf(o.fails[0]).text, f.Why()) {
+		strings.Contains(o.printed(0).text, f.Why()) {
 		return
 	}
 	events := xslices.Map(f.Events, func(e promise.Event) string { return strings.Join(valuesOf(e), " ") })

@@ -10,16 +10,9 @@ import (
 	"trial/checks"
 	"trial/internal/escape"
 	"trial/internal/report/overview"
-	"trial/internal/service/promise"
 	"trial/internal/service/search"
 	"trial/internal/xslices"
 )
-
-// identity is what a test can expect of a failure, beside its text.
-type identity struct {
-	Codes    []string         // for Config.WantCode
-	Released promise.Released // for Config.WantFailure
-}
 
 func (c Config) expectsFailure() bool { return c.WantCode != "" || c.WantFailure != "" }
 
@@ -40,23 +33,20 @@ func (c Config) notFoundText() string {
 	return "Config." + field + ": no run failed with " + value
 }
 
-// wants reports whether a failure is the one that the test expects.
-func (c Config) wants(text string, id identity) bool {
-	if !c.expectsFailure() || c.WantCode != "" && !slices.Contains(id.Codes, c.WantCode) {
-		return false
-	}
-	return id.Released.Contains(text, c.WantFailure) || strings.Contains(releasedWording.Replace(text), c.WantFailure)
+// wants reports whether a failure with this printed text and these codes is the one that the test expects.
+func (c Config) wants(printed string, codes ...string) bool {
+	return c.expectsFailure() && (c.WantCode == "" || slices.Contains(codes, c.WantCode)) && strings.Contains(printed, c.WantFailure)
 }
 
-// identityOf returns that of one of the run's failures. Those that the test reports itself have no code.
-func (o *outcome) identityOf(f failure) identity {
+// codesOf returns the codes of one of the run's failures. Those that the test reports itself have none.
+func (o *outcome) codesOf(f failure) []string {
 	switch {
 	case f.key == losslessKey:
-		return o.Loss
+		return o.LossCodes
 	case checks.RuleTitle(f.key) != f.key:
-		return identity{Codes: []string{f.key}}
+		return []string{f.key}
 	}
-	return o.Briefs[f.text].Identity
+	return o.Briefs[f.text].Codes
 }
 
 // codeLine returns the line of a report with the codes that Config.WantCode accepts, or "".
@@ -64,7 +54,7 @@ func (o *outcome) codeLine() string {
 	var codes []string
 	for i, f := range o.fails {
 		if o.isPartOfFirst(i) {
-			for _, code := range o.identityOf(f).Codes {
+			for _, code := range o.codesOf(f) {
 				codes = xslices.AppendNew(codes, code)
 			}
 		}
@@ -84,7 +74,7 @@ func (o *outcome) isPartOfFirst(i int) bool {
 // isWanted reports whether a run has the failure that the test expects.
 func (c Config) isWanted(o *outcome) bool {
 	for i, f := range o.fails {
-		if o.isPartOfFirst(i) && c.wants(f.text, o.identityOf(f)) {
+		if o.isPartOfFirst(i) && c.wants(o.printed(i).text, o.codesOf(f)...) {
 			return true
 		}
 	}

@@ -37,7 +37,7 @@ func (x *executor) warningOfFailure(judged *search.Outcome) warning {
 	if run.Broken == "" { // a panic or a failed check, which its key locates
 		w.cause.Raised = run.key()
 	}
-	w.headline, w.details = promise.Lines(run.briefOf(run.fails[0]).text)
+	w.headline, w.details = promise.Lines(run.printed(0).text)
 	return w
 }
 

@@ -75,18 +75,6 @@ func TestAnExitAmongTheEventsIsNotLoggedAgain(t *testing.T) {
 	}
 }
 
-func TestWantFailureMatchesTheWordingOfEarlierReleases(t *testing.T) {
-	for released, today := range map[string]string{
-		"called FailNow of a testing.T; call Fatalf of the Cluster instead, so that": failNowText,
-		"the trigger or the moment of this fault has not come":                       neverCame,
-		"there is no verdict about the service, because no service has reached":      noVerdict(noDiallerText)[0].text,
-	} {
-		if !(Config{WantFailure: released}).wants(today, identity{}) {
-			t.Errorf("%q does not match %q", released, today)
-		}
-	}
-}
-
 func TestRunWarnsOfAStuckCommit(t *testing.T) {
 	for _, isStuck := range []bool{false, true} {
 		_, _, o := try(t, Config{Topics: []Topic{{Name: "orders"}, {Name: "refunds"}}}, func(c *Cluster) error {

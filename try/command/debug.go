@@ -56,8 +56,7 @@ func (l *lookFlags) debugging(cmd *cobra.Command, args []string) (*debugger.Opti
 		if err != nil {
 			return nil, input.Errorf("--at: %v", err)
 		} else if at == look.End {
-			// The released tests of the packages match "needs a moment before the end".
-			return nil, input.Errorf("--debug needs a moment before the end of the run, as in --at 12.345s; without --at the debugger attaches at the start")
+			return nil, input.Errorf("--debug needs a time before the end of the run, as in --at 12.345s; without --at the debugger attaches at the start")
 		}
 		o.At = time.Duration(at)
 	}

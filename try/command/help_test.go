@@ -39,6 +39,14 @@ func TestTheHelpOfWhyHasNoFlagWithoutAUse(t *testing.T) {
 	}
 }
 
+func TestWhyTakesTheFlagsOfAReplayLineButNotThoseOfASearch(t *testing.T) {
+	for name, want := range map[string]bool{"keep-output": true, "real-time": true, "init": false, "for": false, "corpus": false, "confirm": false} {
+		if has := WhyTry().Flags().Lookup(name) != nil; has != want {
+			t.Errorf("why has --%s: %t", name, has)
+		}
+	}
+}
+
 func TestTheHelpBeginsWithARequiredCheckAndTenFlags(t *testing.T) {
 	_, help, _ := simrun(t, "try", "--help")
 	head, rest, _ := strings.Cut(help, "\nCommon flags:\n")

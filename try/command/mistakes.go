@@ -132,7 +132,7 @@ func addMistakes(cmd *cobra.Command, file string, entries ...baseline.Entry) err
 		if e.Accepted == "" || !e.IsExact() {
 			return escape.Text(e.Title())
 		}
-		return escape.Text(e.Title()) + ", in " + phrase.Count(len(e.Situations), "situation")
+		return escape.Text(e.Title()) + ", in " + phrase.Count(len(e.Situations), "scenario")
 	})
 	what, list := names[0], ""
 	if len(names) > 1 {

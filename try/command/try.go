@@ -260,8 +260,7 @@ func (t *tryCommand) checkSearch() error {
 	case t.For < 0:
 		return input.Errorf("--for must be above 0, as in --for 10m")
 	case t.For > 0 && len(t.trial.Situations) == 0:
-		// The released tests of the packages match "goes on after the situations".
-		return input.Errorf("--for goes on after the situations (fault scenarios), so it needs virtual time, and cannot be combined with --rounds or explicit faults")
+		return input.Errorf("--for continues the search after the fault scenarios, so it needs virtual time, and cannot be combined with --rounds or explicit faults")
 	case t.Corpus != "" && t.For == 0:
 		return input.Errorf("--corpus saves the runs of a longer search, so it needs --for, as in --for 10m")
 	case t.Corpus != "":

@@ -54,7 +54,7 @@ func TestDebuggingSaysWhatIsWrong(t *testing.T) {
 	for flags, want := range map[string]string{
 		"--debug=70000":            "give a port from 1 to 65535",
 		"--debug 5005":             "write the port as --debug=5005",
-		"--debug --at end":         "needs a moment before the end",
+		"--debug --at end":         "needs a time before the end",
 		"--debug --on n1":          "which are app-1",
 		"--debug --on app-1,app-2": "one machine at one point in time",
 		"--debug --at 1s --shell":  "leave out --shell",

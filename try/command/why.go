@@ -21,10 +21,11 @@ import (
 const serviceFutures = 4
 
 // notForWhy are the flags of simrun try that say how to search and what to write.
-var notForWhy = append([]string{"rounds", "situations", "list", "budget", "shard", "strict", "keep-going", "shrink-runs", "verify", "json", "junit", "summary", "test-command", "attached"}, lookFlagNames...)
+var notForWhy = append([]string{"rounds", "situations", "list", "budget", "shard", "strict", "keep-going", "shrink-runs", "verify", "json", "junit", "summary", "test-command", "attached",
+	"init", "for", "corpus", "confirm"}, lookFlagNames...)
 
-// hiddenInWhy are the flags that why accepts, as earlier releases did, but that have no use there.
-var hiddenInWhy = []string{"init", "real-time", "keep-output", "for", "corpus", "confirm"}
+// hiddenInWhy have no use in why, but a replay line may contain them.
+var hiddenInWhy = []string{"real-time", "keep-output"}
 
 // WhyTry returns the command why try.
 func WhyTry() *cobra.Command {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"trial/internal/service"
+	"trial/internal/service/exits"
 	"trial/internal/service/known"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
@@ -23,10 +24,11 @@ var unnamedProblems = []string{"librdkafka-static-fenced", "kafka-go-frozen-brok
 
 // guessedVersion is 2 for an entry with something that version 1 never wrote. Other entries of the two versions look alike.
 func (e Entry) guessedVersion() int {
-	if len(e.Under) > 0 || slices.ContainsFunc(e.Situations, service.NamesWindow) {
+	kinds := []promise.Symptom{Incomplete, promise.Symptom(exits.NeedlessExit), promise.Symptom(exits.DataRace)}
+	if len(e.Under) > 0 || slices.ContainsFunc(e.Situations, service.NamesWindow) || slices.Contains(kinds, e.Kind) {
 		return 2
 	}
-	return min(checkVersion(e.Kind), 2)
+	return 1
 }
 
 // diagnosed returns the mistake of a run as those releases saw it.

@@ -9,7 +9,6 @@ import (
 
 	"trial/clock"
 	"trial/internal/service"
-	"trial/internal/service/exits"
 	"trial/internal/service/promise"
 )
 
@@ -127,36 +126,6 @@ func TestOnlyAnExemptionAsksForARefresh(t *testing.T) {
 		o := Occurrence{Entry: observed("failed")}
 		if o.Add(observed(run), nil); o.Later != want {
 			t.Error(run)
-		}
-	}
-}
-
-func TestANewerCheckOrScenarioSaysSo(t *testing.T) {
-	exit, crash := Entry{Kind: promise.Symptom(exits.NeedlessExit), Since: 1}, Entry{Kind: promise.Symptom(exits.Crash), Since: 1}
-	laterCrash := crash
-	laterCrash.Since = service.Version
-	old, present := List{dropped("")}, List{observed("failed")}
-	for i, c := range []struct {
-		baseline, found List
-		notes           int
-	}{
-		{nil, List{exit}, 1}, {old, List{exit}, 1}, {present, List{exit}, 0}, {old, List{crash}, 0},
-		{nil, List{laterCrash}, 0}, {old, List{laterCrash}, 1}, {present, List{laterCrash}, 0}, {old, List{laterCrash, crash}, 0},
-	} {
-		if got := c.baseline.Newer(c.found); len(got) != c.notes {
-			t.Errorf("case %d: %v", i, got)
-		}
-	}
-}
-
-func TestEachKindKnowsItsVersion(t *testing.T) {
-	const ofVersion1, optional = 17, 1 // only the guarantee linearizable has the kind not-linearizable
-	if len(kinds)-len(laterChecks) != ofVersion1+optional {
-		t.Error("add the new kind of failure or warning to laterChecks")
-	}
-	for kind := range laterChecks {
-		if kindWords[kind] == "" {
-			t.Errorf("kindWords lacks %s", kind)
 		}
 	}
 }

@@ -100,7 +100,6 @@ const (
 )
 
 // Facts hold for the whole run. A fact can also have the code of a cause, if it explains a redelivery or a jump but not the failure.
-// Earlier releases also printed revoked-during-work, not-committed, no-idempotence and transaction-coordinator.
 const (
 	factNoOutput       Code = "no-output"            // no record with the id was sent to the output topic
 	factNoCall         Code = "no-call"              // the endpoint got no call for the record

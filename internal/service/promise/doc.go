@@ -8,7 +8,6 @@
 //   - its events are in the order of the run, and nothing edits its printed text
 //   - a cause is printed only if the timeline has the events that prove it (proof.go); advice needs a premise that the run proves
 //   - codes and wording are only displayed: what a report withdraws, Mistake keeps, so that stored baselines still match
-//   - any sentence may be reworded: the WantFailure texts of released tests match Released, which needs only codes and values
 //   - a record with an unknown outcome may have an effect or none
 //   - so may a record that a share group has archived because of faults
 //

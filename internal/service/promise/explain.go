@@ -71,7 +71,7 @@ func (s *recordStory) failure() *Failure {
 	b, trail := s.check, s.completeTrail()
 	f := &Failure{Kind: b.symptom, Promise: b.Title, Record: b.record, Headline: b.headline, Advice: s.should,
 		Affected: b.affected, Checked: b.checked,
-		check: b, withdrawn: s.replaced, group: s.group, work: s.work, trail: trail, steps: s.w.compounds.steps}
+		check: b, group: s.group, work: s.work, trail: trail, steps: s.w.compounds.steps}
 	f.Observed = s.signs()
 	s.conclude(f)
 	events := s.story().Events

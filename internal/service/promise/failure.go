@@ -76,7 +76,7 @@ type Failure struct {
 	steps     FaultSteps // of the run
 	ofVaried  bool       // Record is a varied one
 	firstStep *Step      // see retell
-	withdrawn Code       // the cause that WithdrawCause removed; releases may have printed it
+	withdrawn Code       // the cause that WithdrawCause removed
 	isRefuted bool
 	ofLoss
 }
@@ -98,19 +98,6 @@ func advise(cause Cause, machine, format string, args ...any) Advice {
 // evident returns the advice for a mistake whose reason already says what to change.
 func evident(cause Cause, machine string) Advice {
 	return Advice{Cause: cause, machine: machine, settled: true}
-}
-
-// EvidentFix returns the fix that the reason of such a cause already implies, or "". JSON has it, and the text of a report omits it.
-func (c Cause) EvidentFix() string {
-	switch c {
-	case earlyRelease:
-		return "commit, accept or respond only after the work on the record is done"
-	case notDurable:
-		return "make the side effect durable before the commit, so that it survives a restart"
-	case reusedSequence:
-		return "use a client library that gives each batch its own sequence numbers"
-	}
-	return ""
 }
 
 // Text returns the headline, the cause and the whole story.
@@ -224,7 +211,6 @@ func (f *Failure) BlamesError() bool { return f.Code == whyErrorThenCommit }
 // MetError adds that the work on a record has ended with an exception.
 func (f *Failure) MetError() {
 	if cmp.Or(f.Code, f.withdrawn) == whyStalled && !f.CodeIsAside {
-		f.withdrawn = whyStalled
 		f.because(reasonf(whyErrorThenSkip, "%s hit an error while processing the record, and neither retried it nor went back to its offset", f.trail.Machine))
 	}
 	if f.CodeIsAside || !f.mayBlameCode || f.BlamesBrokers() {
@@ -240,7 +226,6 @@ func (f *Failure) MetError() {
 // KeepsRetrying adds what the code shows about a stall: the same error still recurs for one record, also without any request.
 func (f *Failure) KeepsRetrying() {
 	if cmp.Or(f.Code, f.withdrawn) == whyStalled && !f.CodeIsAside {
-		f.withdrawn = whyStalled
 		f.because(reasonf(whyRetrying, "%s keeps retrying one record, and fails with the same error each time", f.trail.Machine))
 	}
 }

@@ -11,11 +11,8 @@ import (
 	"trial/internal/xslices"
 )
 
-// NewCheck tells users why an unchanged service may turn red after an upgrade.
-const NewCheck = "Earlier releases of Trial did not check this"
-
 // HealthRule explains the failures of [Health.Check].
-const HealthRule = "crashes, fencing, rebalances and rejected commits must not keep recurring without faults. " + NewCheck
+const HealthRule = "crashes, fencing, rebalances and rejected commits must not keep recurring without faults"
 
 // Health is the fault-free part of a run. Unlike after faults, progress excuses nothing there.
 type Health struct {

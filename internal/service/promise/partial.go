@@ -113,7 +113,7 @@ func (b *Check) lacksPart() bool { return b.symptom == Lost && b.isPartial(b.rec
 // partlyLost explains why a record lacks one of its outputs.
 func (s *recordStory) partlyLost(r Record) {
 	t := s.check.tallies[r.ID()]
-	s.fact(FactOutputsCounted, "%s. %s", s.check.describeMissing(r.ID()), NewCheck)
+	s.fact(FactOutputsCounted, "%s", s.check.describeMissing(r.ID()))
 	if s.check.Untimed { // statements don't show which of the rows they are for
 		s.sent(r)
 		return

@@ -87,9 +87,7 @@ func (s *recordStory) blameRevocation(r Record, first Effect, again redelivery) 
 	s.revoked(e.Machine, e.At, e.At)
 	s.latest().blame("", e.Machine)
 	advice := "process less per poll (max.poll.records), or raise max.poll.interval.ms"
-	if s.why.code == whyEvicted {
-		s.replaced = whyRevoked
-	} else {
+	if s.why.code != whyEvicted {
 		s.because(whyRevoked, redelivered+"%s gave up the partition without committing offset %d", e.Machine, again.Offset+1)
 		advice = "finish in-flight records and commit their offsets before giving up a partition"
 	}

@@ -134,7 +134,7 @@ func (s *recordStory) jumped(began *ClientEvent) {
 		s.jump = reasonf(whyJump, "%s skipped ahead to an offset that is neither the group's committed offset nor the end of the partition", who)
 	}
 	if failed.isKnown() {
-		s.jump, s.replaced, s.should.Text = failed, s.jump.code, retryLookup
+		s.jump, s.should.Text = failed, retryLookup
 	}
 	if isCommit {
 		s.tell(began.At, EvCommitted.of(began), "%s committed offset %d", who, began.Offset)

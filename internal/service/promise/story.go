@@ -37,7 +37,6 @@ type recordStory struct {
 	told        Story // without its events
 	trail       Trail
 	why         reason   // see because
-	replaced    Code     // the cause that earlier releases gave instead; see Failure.Released
 	onlySymptom bool     // the cause is printed as a fact
 	jump        reason   // how a consumer has come to a position beyond the record
 	reuse       reason   // how the brokers' loss of other records or of a commit made the group skip the record

@@ -77,7 +77,7 @@ func (s *recordStory) afterTrouble(machine string, since time.Duration, why reas
 		why.text = first + ". " + why.text
 	}
 	if threadExited {
-		s.replaced, why.code = why.code, whyThreadExited
+		why.code = whyThreadExited
 	}
 	// An error that precedes a stall is often only a consequence of the bug, so it is printed as a fact.
 	s.onlySymptom = !threadExited && why.code != whyNotFetching

@@ -17,7 +17,7 @@ type Cluster struct {
 	// Options have the brokers, the topics, the user's configs, and the scenario of the random faults.
 	scenario.Options
 	// Production selects what a cluster of three brokers on Linux usually has, so that no service is blamed for records in a topic with
-	// one replica. Released Go tests may rely on Kafka's min.insync.replicas of 1, and their stored runs on the TCP timeout of the seed.
+	// one replica. Otherwise min.insync.replicas is Kafka's 1, and the seed draws the TCP timeout.
 	Production bool
 	// Release is the release of Kafka that Trial's brokers follow in such a cluster, or "".
 	Release string
@@ -54,21 +54,16 @@ func (c Cluster) Build(seed uint64) (plan.Plan, Differences, error) {
 
 func (c Cluster) draw(seed uint64) (plan.Plan, error) {
 	c.NoClients = true
-	if !c.Production {
-		return scenario.Draw(seed, c.Options)
-	}
-	topics, set := slices.Clone(c.Topics), c.Set
-	c.Topics, c.Set = nil, nil // they would change what a released seed draws
 	p, err := scenario.Draw(seed, c.Options)
-	if err != nil {
+	if err != nil || !c.Production {
 		return p, err
 	}
-	p.Settings, p.Topics, p.Nodes, p.Faults, p.ELR, p.Txn, p.Kafka = nil, topics, nil, nil, true, 2, c.Release
+	p.Settings, p.Topics, p.Nodes, p.Faults, p.ELR, p.Txn, p.Kafka = nil, slices.Clone(c.Topics), nil, nil, true, 2, c.Release
 	p.Net.TCPTimeout = simnet.DefaultLimits().UserTimeout
 	for key, value := range c.Usual() {
 		p.Set(key, value)
 	}
-	return p, scenario.Override(&p, scenario.Options{Set: set})
+	return p, scenario.Override(&p, scenario.Options{Set: c.Set})
 }
 
 // Usual returns the configs that each plan of the cluster has, unless the user names them.

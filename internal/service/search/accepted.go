@@ -9,7 +9,6 @@ import (
 	"trial/internal/service/baseline"
 	"trial/internal/service/known"
 	"trial/internal/service/promise"
-	"trial/internal/verdict"
 	"trial/internal/xslices"
 )
 
@@ -114,11 +113,6 @@ func (s *Search) noteLater(o *Outcome) {
 	if slices.ContainsFunc(o.Met.Accepted, func(a Acceptance) bool { return a.Later }) {
 		s.Notes = xslices.AppendNew(s.Notes, baseline.RefreshNote())
 	}
-}
-
-// Newer returns the notes for those offers that come from a newer check or scenario than the baseline.
-func (p *Plan) Newer(offers []Offer) []verdict.Note {
-	return p.Mistakes.Newer(xslices.Map(offers, func(o Offer) baseline.Entry { return o.Entry }))
 }
 
 // EndsRun reports whether no check can follow a failure. After a standstill, later checks would only find other symptoms of it, such as

@@ -77,7 +77,7 @@ func (c *corpus) write(prefix, what string, round service.Round) {
 
 func (c *corpus) notes() (list []verdict.Note) {
 	if c.unfit > 0 {
-		list = append(list, verdict.Notef("corpus-skipped", "left out %s of the corpus, whose faults do not apply to these services", phrase.Count(c.unfit, "file")))
+		list = append(list, verdict.Notef("corpus-skipped", "skipped %s in the corpus, whose faults do not apply to these services", phrase.Count(c.unfit, "file")))
 	}
 	if c.err != nil {
 		first, _, _ := strings.Cut(c.err.Error(), "\n")

@@ -256,7 +256,7 @@ func (m *manifestReader) readContainer(v value) {
 	s := m.s
 	s.namedPorts = map[string]int{}
 	limits := func(v value) {
-		v.fields("limits", fields{"memory": m.memory, "cpu": func(v value) { v.ignore("the limit of the CPU") }})
+		v.fields("limits", fields{"memory": m.memory, "cpu": func(v value) { v.ignore("the CPU limit") }})
 	}
 	known := fields{
 		"resources": func(v value) { v.fields("resources", fields{"limits": limits, "requests": nil}) },

@@ -72,7 +72,7 @@ func TestAManifestGivesItsFacts(t *testing.T) {
 	if got := v.RolloutStrategy(); got != (program.Strategy{MaxSurge: 2, MaxUnavailable: 1, Overlaps: true, MinReady: 7 * time.Second}) {
 		t.Errorf("%+v", got)
 	}
-	if len(notes) != 1 || !strings.HasSuffix(notes[0], "k8s.yaml:10: in the Deployment prod-shop-app, Trial does not simulate initContainers, env, the limit of the CPU and the container envoy") {
+	if len(notes) != 1 || !strings.HasSuffix(notes[0], "k8s.yaml:10: in the Deployment prod-shop-app, Trial does not simulate initContainers, env, the CPU limit and the container envoy") {
 		t.Error(notes)
 	}
 	v, _ = readService(t, "command: app\nmanifest: {file: k8s.yaml, name: prod-shop-store}", "k8s.yaml", rendered)

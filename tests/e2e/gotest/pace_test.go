@@ -52,5 +52,5 @@ func TestASlowSinkPasses(t *testing.T) {
 }
 
 func TestAKillMeetsTheCommitOfASlowSink(t *testing.T) {
-	simtest.Live(t, simtest.Config{Topics: sketches.Orders, Situations: "sink: kill after commit", WantFailure: "after commit", ShrinkRuns: -1}, slowSink(true))
+	simtest.Live(t, simtest.Config{Topics: sketches.Orders, Situations: "sink: kill after commit", WantFailure: "after a commit", ShrinkRuns: -1}, slowSink(true))
 }

@@ -32,14 +32,13 @@ func TestFaultsHitAServiceWhileItSleeps(t *testing.T) {
 	})
 }
 
-// The texts are those of an earlier release, which WantFailure must still match.
 func TestReportsHaveTheDecisiveEvent(t *testing.T) {
 	for _, x := range []struct {
 		mistake     int
 		fault, want string
 	}{
-		{3, "deny write to service 1 before send for 0.1s", "right: billing-1 should have gone back to its committed offsets"},
-		{4, "pause service 1 before commit 5 for 60s", "fault: pause payments-1"},
+		{3, "deny write to service 1 before send for 0.1s", "billing-1 aborted the transaction"},
+		{4, "pause service 1 before commit 5 for 60s", "FAULT: payments-1 is frozen"},
 	} {
 		simtest.Run(t, simtest.Config{Topics: sketches.Config.Topics, Seeds: 1, WantFailure: x.want, Plan: func(p *plan.Plan) {
 			f, _ := faults.ParseFault("0s " + x.fault)

@@ -126,15 +126,15 @@ var Mistakes = []struct {
 	Name, Failure string
 	Test          func(Variant, *simtest.Cluster)
 }{
-	{"commit-before-work", "no effect", func(v Variant, c *simtest.Cluster) {
+	{"commit-before-work", "is missing", func(v Variant, c *simtest.Cluster) {
 		v.charging(c, choose(v, chargeAnyway, chargeFirst)).AtLeastOnce(SendOrders(c))
 	}},
-	{"commit-after-work", "more than one effect", func(v Variant, c *simtest.Cluster) {
+	{"commit-after-work", "happened more than once", func(v Variant, c *simtest.Cluster) {
 		v.charging(c, choose(v, chargeFirst, commitFirst)).AtMostOnce(SendOrders(c))
 	}},
 	{"offsets-outside", "in bills more than once", func(v Variant, c *simtest.Cluster) { v.billing(c, !v.Wrong, true) }},
 	{"no-rewind", "not in bills", func(v Variant, c *simtest.Cluster) { v.billing(c, true, !v.Wrong) }},
-	{"removed-member-writes", "more than one effect", func(v Variant, c *simtest.Cluster) {
+	{"removed-member-writes", "happened more than once", func(v Variant, c *simtest.Cluster) {
 		v.charging(c, choose(v, chargeAnyway, commitFirst)).AtMostOnce(SendOrders(c))
 	}},
 }

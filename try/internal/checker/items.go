@@ -48,6 +48,6 @@ func fieldGap(source string, records promise.Records, field formula.Field, expre
 	}
 	return []verdict.Shortfall{{Code: "unknown-field", Subject: fmt.Sprintf("field %v of %s", field, source),
 		Closed: slices.ContainsFunc(records, func(x promise.Record) bool { return field.In(itemOf(x)) }),
-		Text: fmt.Sprintf("no record in %s had the field %v, so that part of %q checks nothing. Fix its spelling, or compare it with nil if it is optional. %s",
-			source, field, expression, promise.NewCheck)}}
+		Text: fmt.Sprintf("no record in %s had the field %v, so that part of %q checks nothing. Fix its spelling, or compare it with nil if it is optional",
+			source, field, expression)}}
 }

@@ -6,7 +6,6 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/service"
-	"trial/internal/service/baseline"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 )
@@ -69,9 +68,6 @@ func (r *Report) decide() {
 		}
 		if len(f.Shortfalls) > 0 {
 			reasons = append(reasons, "INCOMPLETE: "+phrase.Count(len(r.Shortfalls), "coverage gap"))
-		}
-		for i, n := range r.Notes {
-			r.Notes[i].Verbose = n.Verbose && n.Code != baseline.NewCheck
 		}
 		r.Verdict, r.Strict, r.Headline = Fail, true, "--strict: "+strings.Join(reasons, "; ")
 		if !slices.ContainsFunc(r.Situations, service.Result.Apart) && len(r.Accepted) == 0 {

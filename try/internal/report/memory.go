@@ -279,7 +279,7 @@ func (r *Report) triedTexts() (list []string) {
 // keptText says in one line what has become of the kept mistakes. It is "" if none was tried.
 func keptText(list []Kept) string {
 	if i := slices.IndexFunc(list, Kept.HasFailed); i >= 0 {
-		return "a regression case fails again: the situation of " + list[i].Mistake
+		return "the regression case for " + list[i].Mistake + " fails again"
 	} else if !slices.ContainsFunc(list, func(k Kept) bool { return k.Result != service.NotTried }) {
 		return ""
 	}

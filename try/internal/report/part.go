@@ -129,13 +129,12 @@ func (r *Report) EndPart(strict bool) {
 	r.hideSecrets()
 }
 
-// olderUndone matches the shortfalls in which earlier releases have stored undone work. Their reports have no value for it.
+// olderUndone matches the shortfalls in which earlier releases have stored undone work. Their reports have no value for it,
+// and would otherwise merge into a pass.
 var olderUndone = regexp.MustCompile(`^the (time )?budget has ended |^the trial was interrupted before |, because the trial has ended before$`)
 
-// olderExits matches the note in which earlier releases have counted the exits of a shard.
-var olderExits = regexp.MustCompile(`^\S+ has ended by itself `)
-
 // olderDerived matches the sentences that earlier releases have made from the values of one shard, and that have other words now.
+// Another shard may close such a gap, so keeping it would fail --strict for no reason.
 var olderDerived = regexp.MustCompile(`was broken in each round that checked it$|^each round had an exception of | rounds, and suspended in \d+$|` +
 	`^no result with faults was compared|had nothing to check|unknown outcome may have changed$|, because of unless$|meet no faults, unless the rate is higher$`)
 

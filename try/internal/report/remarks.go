@@ -3,7 +3,6 @@ package report
 import (
 	"slices"
 
-	"trial/internal/service/exits"
 	"trial/internal/service/promise"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
@@ -46,9 +45,6 @@ type Remark struct {
 // Published returns a copy of the report with the fields that only its JSON has.
 func (r Report) Published() *Report {
 	r.NoteTexts, r.Remarks = noteTexts(r.Notes), nil
-	if r.Should == "" && r.Broken != nil {
-		r.Should = r.Broken.Cause.EvidentFix()
-	}
 	for i, group := range r.warningGroups() {
 		for _, w := range group {
 			r.Remarks = append(r.Remarks, w.remark(i+1))
@@ -72,14 +68,9 @@ func (r Report) Published() *Report {
 // readNotes undoes Published for a shard and its other failures. The notes of earlier releases get no code.
 func (r *Report) readNotes() {
 	for _, own := range append([]*Report{r}, r.Others...) {
-		if own.Broken != nil && own.Should == own.Broken.Cause.EvidentFix() {
-			own.Should = ""
-		}
 		own.Notes = xslices.Map(own.NoteTexts, func(text string) verdict.Note {
 			if x := xslices.Find(own.Remarks, func(x *Remark) bool { return x.Level == NoteLevel && x.Text == text }); x != nil {
 				return x.Note
-			} else if olderExits.MatchString(text) {
-				return verdict.Note{Code: exits.ExitsNote, Text: text}
 			}
 			return verdict.Note{Text: text, Verbose: slices.Contains(r.Part.Values.MinorNotes, text)}
 		})

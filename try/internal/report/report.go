@@ -93,8 +93,8 @@ type Report struct {
 	Hash       string   `json:"hash,omitempty"`
 	Faults     []string `json:"faults,omitempty"`       // that have happened, with their times
 	Before     int      `json:"faultsBefore,omitempty"` // shrinking
-	ShrinkRuns int      `json:"shrinkRuns"`             // also 0, because programs expect it in each failure of a baseline
-	Output     []string `json:"output,omitempty"`       // the last lines of the programs that matter
+	ShrinkRuns int      `json:"shrinkRuns,omitempty"`
+	Output     []string `json:"output,omitempty"` // the last lines of the programs that matter
 	Replay     string   `json:"replay,omitempty"`
 	Rerun      string   `json:"rerun,omitempty"`        // how a test of another framework replays it
 	Look       string   `json:"look,omitempty"`         // the replay line that opens a shell at the failure

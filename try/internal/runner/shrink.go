@@ -46,10 +46,6 @@ func tellShrinking(rep *report.Report, found, small *search.Outcome) {
 
 // offer lets a report print the commands that keep or accept some mistakes.
 func (x *executor) offer(rep *report.Report, areWarnings bool, offers ...search.Offer) {
-	for _, n := range x.plan.Newer(offers) {
-		n.Verbose = areWarnings // unless --strict fails them
-		rep.Notes = xslices.AppendNew(rep.Notes, n)
-	}
 	for _, o := range offers {
 		rep.Offer(o.Entry, areWarnings)
 		if o.WhyNew != "" {

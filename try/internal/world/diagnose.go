@@ -187,7 +187,6 @@ func (w *World) noteOldClients() {
 		if has && w.outcome.Failure != nil {
 			w.note(verdict.Note{Code: gap.Code, Text: gap.Text})
 		} else if has {
-			gap.Text += ". " + promise.NewCheck
 			w.outcome.Gaps = append(w.outcome.Gaps, gap)
 		}
 	}
