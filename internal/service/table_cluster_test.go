@@ -46,7 +46,7 @@ func TestEachInstanceOfAClusterIsIsolatedByDefault(t *testing.T) {
 	for _, name := range s.Map.Services[0].Machines {
 		isolates := func(x Situation) bool {
 			f := x.Round[0]
-			return f.Action == faults.Cut && !f.OneWay && len(f.Right) == 4 && f.Left[0].Node == name && s.Selection.Since(x) == Version
+			return f.Action == faults.Cut && !f.OneWay && len(f.Right) == 4 && f.Left[0].Node == name && s.Selection.Since(x) == 4
 		}
 		if !slices.ContainsFunc(s.Selected(), isolates) {
 			t.Errorf("no new scenario isolates %s", name)

@@ -7,8 +7,8 @@ import (
 	"trial/faults"
 )
 
-// Version counts the releases of the search: 1 is 82ad257d and all before it, 2 is f086df7b, and 3 is f4e5b492. A baseline entry
-// records it, because the entry cannot list the scenarios that a later version adds.
+// Version counts the releases of the search: 1 is 82ad257d and all before it, 2 is f086df7b, 3 is f4e5b492, and 4 is 1a918d49.
+// A baseline entry records it, because the entry cannot list the scenarios that a later version adds.
 const Version = 4
 
 // addition says that a version added the scenarios with a name to a list, or changed their faults.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -87,7 +88,9 @@ func TestEachScenarioKnowsItsVersion(t *testing.T) {
 				}
 			}
 			// A row of additions holds for all services, so it may be later than this sample needs, if another sample needs that.
-			if got := (Selection{list}).Since(x); got < want {
+			if got := (Selection{list}).Since(x); got > Version {
+				t.Errorf("%q is from version %d, so raise Version", key, got)
+			} else if got < want {
 				t.Errorf("%q is in the list %s, with these faults, since version %d and not %d; add it to additions in versions.go", key, list, want, got)
 			} else if got > want && !isNewInAnotherSample(today, released, x.Name, got) {
 				t.Errorf("%q is in the list %s since version %d and not %d, so baselines would hide new bugs there", key, list, want, got)
@@ -105,13 +108,11 @@ func isNewInAnotherSample(today map[string]Situation, released map[string][]stri
 	return false
 }
 
-// releasedCells reads versionsFile. With UPDATE_GOLDEN it first adds the column of the version that has just been released.
+// releasedCells reads versionsFile. With UPDATE_GOLDEN it first adds the column of the newest version that has a stored baseline.
 func releasedCells(t *testing.T) map[string][]string {
-	const releasesOfVersion1 = 5
-	releases, _ := os.ReadDir("../../tests/e2e/simrun/testdata/released")
-	if want := len(releases) - releasesOfVersion1 + 2; len(releases) > 0 && Version != want {
-		t.Fatalf("after a release, set Version to %d, and run this test with UPDATE_GOLDEN=1", want)
-	}
+	const unversioned = 2 // versions that wrote no number
+	stored, _ := filepath.Glob("../../tests/e2e/simrun/testdata/stored/baselines/version-*")
+	newest := unversioned + len(stored)
 	text, err := os.ReadFile(versionsFile)
 	if err != nil {
 		t.Fatal(err)
@@ -127,10 +128,10 @@ func releasedCells(t *testing.T) map[string][]string {
 			cells[key] = slices.Repeat([]string{"-"}, columns)
 		}
 	}
-	if columns == Version-1 {
+	if columns >= newest {
 		return cells
 	} else if os.Getenv("UPDATE_GOLDEN") == "" {
-		t.Fatalf("%s lacks version %d; run this test with UPDATE_GOLDEN=1", versionsFile, Version-1)
+		t.Fatalf("%s lacks version %d; run this test with UPDATE_GOLDEN=1", versionsFile, newest)
 	}
 	text = nil
 	for _, key := range slices.Sorted(maps.Keys(cells)) {

@@ -104,6 +104,16 @@ func TestAFailureIsShrunkReplayedAndStored(t *testing.T) {
 	u.run(run, false)
 }
 
+// Commit f4e5b492 wrote the plan in testdata/stored.
+func TestAStoredPlanShowsItsFailure(t *testing.T) {
+	u := newUser(t)
+	if err := os.CopyFS(filepath.Join(u.dir, "testdata/simtest/TestUser"), os.DirFS("testdata/stored")); err != nil {
+		t.Fatal(err)
+	}
+	u.find(u.run("BUG=forgets"+run, false), `(?s)rule LIN.*--- FAIL: TestUser/0x254cb6a11ca24990\.plan`)
+	u.find(u.run(run, true), `--- PASS: TestUser/0x254cb6a11ca24990\.plan`)
+}
+
 func TestOnlyACheckedRunPasses(t *testing.T) {
 	for _, c := range []struct {
 		line, want    string

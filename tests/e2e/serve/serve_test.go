@@ -1,4 +1,4 @@
-// Package serve_test shows the main paths of brokers on real sockets and files: the data of each release, transactions and
+// Package serve_test shows the main paths of brokers on real sockets and files: stored data directories, transactions and
 // share groups during kills, logins, and Kafka's assignments.
 package serve_test
 

@@ -1,3 +1,0 @@
-services: {app: {command: ./billing}}
-load: {topic: orders}
-promises: [at-least-once: {topic: invoices}]

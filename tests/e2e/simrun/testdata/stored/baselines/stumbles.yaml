@@ -1,0 +1,3 @@
+services: {app: {command: ./app -reacting-service stumbles, replicas: 1}}
+load: {topic: orders}
+promises: [at-least-once: {calls: /charge}]
