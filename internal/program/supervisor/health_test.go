@@ -52,7 +52,7 @@ func TestOnlyLikelyRefusalsExplainAFailure(t *testing.T) {
 		for _, r := range l.Refusals() {
 			got = append(got, r.What)
 		}
-		if !slices.Equal(got, want) || !slices.Contains(l.Refused(), "the system call io_uring_setup") {
+		if !slices.Equal(got, want) || !slices.Equal(l.Refused(), want) {
 			t.Errorf("%s: the suspects are %q of %q, want %q", how, got, l.Refused(), want)
 		}
 		if got := l.Ignored(); !slices.Equal(got, []string{"a limit of processor time (setrlimit)"}) {

@@ -219,8 +219,12 @@ func TestOptionsWithoutEffectAreNamed(t *testing.T) {
 	l := newLab(t, Config{}, newDir(t))
 	defer l.Close()
 	l.run("socket-notes")
-	if got, want := append(l.Ignored(), l.Refused()...), []string{"setsockopt with SO_BINDTODEVICE", "setsockopt with SO_ZEROCOPY"}; !slices.Equal(got, want) {
+	if got, want := append(l.Ignored(), l.Refused()...), []string{"setsockopt with SO_BINDTODEVICE"}; !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
+	}
+	// The program has done without this option, so it would be named only after a failure.
+	if all := l.notes.refusals; len(all) != 1 || all[0].What != "setsockopt with SO_ZEROCOPY" {
+		t.Errorf("the refusals are %v", all)
 	}
 }
 

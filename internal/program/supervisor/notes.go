@@ -31,9 +31,10 @@ const (
 	callsBeforeFailure = 10
 )
 
-// Refused returns what programs have tried and did not get, although a real machine may offer it.
+// Refused returns what programs have tried and did not get, although a real machine may offer it. It leaves out the usual
+// probes that a program has done without.
 func (s *Supervisor) Refused() (list []string) {
-	for _, r := range s.notes.refusals {
+	for _, r := range s.Refusals() {
 		list = append(list, r.What)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(list)))
