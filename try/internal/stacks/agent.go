@@ -1,6 +1,7 @@
 package stacks
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"strconv"
@@ -8,7 +9,7 @@ import (
 )
 
 var (
-	agentThread = regexp.MustCompile(`^(?:(?:Current thread|Thread) (0x\w+).*|(.+)) \(most recent call first\):$`)
+	agentThread = regexp.MustCompile(`^(?:(?:Current thread|Thread) (0x\w+)(?: \[(.*)\])?|(.+)) \(most recent call first\):$`)
 	agentName   = regexp.MustCompile(`^Name (0x\w+) (.*)$`)
 	agentFrame  = regexp.MustCompile(`^  File "(.*)", line (\d+) in (.*)$`)
 	// agentLibrary matches the files of other packages.
@@ -18,11 +19,14 @@ var (
 // OfAgent reads what the agents for Python and Node print, which has the form of Python's faulthandler. own has the user's files.
 // source returns the content of a file, or nil.
 func OfAgent(dump string, own []string, source func(file string) []byte) (threads []Thread) {
+	byID := map[string]int{}
 	for line := range strings.SplitSeq(dump, "\n") {
-		if m := agentThread.FindStringSubmatch(line); m != nil && m[1] != "" {
-			threads = append(threads, Thread{Name: "thread " + m[1]})
-		} else if m != nil {
-			threads = append(threads, Thread{Name: m[2]})
+		if m := agentThread.FindStringSubmatch(line); m != nil {
+			name := cmp.Or(m[3], "thread "+m[1])
+			if m[2] != "" { // from Python 3.14 on; the agent adds the full name only if the main thread still runs Python
+				name = `"` + m[2] + `"`
+			}
+			byID[m[1]], threads = len(threads), append(threads, Thread{Name: name})
 		} else if m := agentFrame.FindStringSubmatch(line); m != nil && threads != nil && !strings.HasPrefix(m[1], "/run/trial/") {
 			t := &threads[len(threads)-1]
 			if t.Frames == nil {
@@ -30,10 +34,8 @@ func OfAgent(dump string, own []string, source func(file string) []byte) (thread
 			}
 			t.Frames = append(t.Frames, Frame{m[3] + " (" + path.Base(m[1]) + ":" + m[2] + ")", agentOrigin(m[1], own)})
 		} else if m := agentName.FindStringSubmatch(line); m != nil {
-			for i := range threads {
-				if threads[i].Name == "thread "+m[1] {
-					threads[i].Name = `"` + m[2] + `"`
-				}
+			if i, ok := byID[m[1]]; ok {
+				threads[i].Name = `"` + m[2] + `"`
 			}
 		}
 	}

@@ -31,6 +31,13 @@ Task Task-1 (most recent call first):
 	}
 }
 
+func TestAThreadKeepsItsNameIfTheMainThreadIsInNativeCode(t *testing.T) {
+	const dump = "Thread 0x00007f01 [poller] (most recent call first):\n  File \"/srv/app.py\", line 2 in run\n"
+	if threads := stacks.OfAgent(dump, nil, func(string) []byte { return nil }); threads[0].Name != `"poller"` {
+		t.Error(threads)
+	}
+}
+
 func TestPythonsSourceShowsAWaitForALock(t *testing.T) {
 	const dump = "Thread 0x01 (most recent call first):\n  File \"/site-packages/a.py\", line 2 in run\n"
 	threads := stacks.OfAgent(dump, nil, func(string) []byte { return []byte("def run(self):\n    with self._lock:\n") })
