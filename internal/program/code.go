@@ -107,7 +107,7 @@ func (f FileCoverage) Add(other FileCoverage) {
 }
 
 // Coverage has the files that were loaded, by service and path. A service has no files if no agent has found code of the user,
-// and no entry if it got no agents.
+// and no entry if it got no agents or has not started.
 type Coverage map[string]map[string]FileCoverage
 
 // Add adds the coverage of another run.
@@ -136,12 +136,13 @@ type serviceCode struct {
 	coverage map[string]FileCoverage // without the previous release
 	kept     map[string][]byte       // see keep
 	loaders  map[string]jvmLoaders   // by the properties of a launch
+	leftOut  []Uninstrumented
 }
 
 // Coverage returns which lines of the user's code have run, without the previous releases.
 func (w *World) Coverage() (c Coverage) {
 	for _, s := range w.services {
-		if slices.ContainsFunc(s.machines, (*Machine).watches) {
+		if slices.ContainsFunc(s.machines, func(m *Machine) bool { return m.watches() && m.Starts > 0 }) {
 			c.Add(Coverage{s.Name: s.code.coverage})
 		}
 	}

@@ -93,7 +93,7 @@ func (m *Machine) agentPrefixes() (prefixes []supervisor.Prefix) {
 			a.prefix.Refuses = func(machine fs.FS, program string, args, env []string) bool {
 				why := a.whyNot(machine, program, args, env)
 				if why != "" {
-					m.addProblem(path.Base(program) + " is not instrumented: " + why)
+					m.addProblem(path.Base(program), why)
 				}
 				return why != ""
 			}

@@ -112,10 +112,10 @@ func (m *Machine) onJVM(c supervisor.AgentCall, op, text string) string {
 // leaveOutClass notes a class that runs as it is. Its lines must not count as never reached.
 func (m *Machine) leaveOutClass(j *jvm, name, reason string) {
 	if name == "" {
-		m.addProblem("its JVM is not instrumented: " + reason)
+		m.addProblem("its JVM", reason)
 	} else if j != nil && j.paths[name] != "" {
 		delete(m.Service.code.coverage, j.paths[name])
-		m.addProblem(fmt.Sprintf("%s is not instrumented: %s", j.paths[name], reason))
+		m.addProblem(j.paths[name], reason)
 	}
 }
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"encoding/hex"
 	"encoding/json"
-	"slices"
+	"errors"
 	"strconv"
 	"time"
 
@@ -34,14 +34,14 @@ type message struct {
 	Op      string
 	Signal  int     // hello: the agent prints the stacks at this signal
 	Worker  bool    // hello: the flags of this thread end with it
-	Path    string  // owns, file, serve; keep, recall: a key
+	Path    string  // owns, file, serve, problem; keep, recall: a key
 	Library *string // owns: see CodeSetting.owns
 	Sites   []site  // file
 	// Flags has two meanings. In the message "file" it is the address of the table of flags; an agent that cannot know this address
 	// passes the table to pwrite instead. In the message "hit" it is the flag of the site that was reached.
 	Flags      uint64
 	File, Site int    // hit, raised, uncaught: the reply to the message file, and an index of its sites
-	Text       string // problem: a note; serve, keep: a part of the content, in hexadecimal
+	Text       string // problem: why Path runs as it is; failure: an error of the agent; serve, keep: a part of the content, in hexadecimal
 	Call, Ends string
 	Goroutine  int    // the sender, in Go
 	Trimmed    string // file, in Go: the path with -trimpath
@@ -94,7 +94,8 @@ type machineCode struct {
 func (m *Machine) onAgent(c supervisor.AgentCall, text string) string {
 	var x message
 	err := json.Unmarshal([]byte(text), &x)
-	if err != nil {
+	if _, isBroken := errors.AsType[*json.SyntaxError](err); isBroken { // a variable of the user may be too large for its field
+		m.agentFailed("it sent an invalid message: " + err.Error())
 		return "invalid"
 	}
 	part, known := m.partOf(&x)
@@ -125,7 +126,9 @@ func (m *Machine) onAgent(c supervisor.AgentCall, text string) string {
 	case "recall":
 		return m.recall(c, x.Path)
 	case "problem":
-		m.addProblem(x.Text)
+		m.addProblem(x.Path, x.Text)
+	case "failure":
+		m.agentFailed(x.Text)
 	case "hit":
 		if known {
 			return m.hit(part, x.Site, byte(x.Flags), x.details, c)
@@ -143,9 +146,7 @@ func (m *Machine) onAgent(c supervisor.AgentCall, text string) string {
 			m.exitsIn(part.place(x.Site), c)
 		}
 	case "uncaught", "call":
-		e := m.newEvent(map[string]CodeEventKind{"uncaught": Uncaught, "call": Called}[x.Op], x.details, c)
-		e.Call, e.Ends = x.Call, x.Ends
-		m.w.addEvent(e)
+		m.addCallOrUncaught(&x, c)
 		if known {
 			m.countEvent(part, x.Site)
 		}
@@ -162,10 +163,12 @@ func (m *Machine) onAgent(c supervisor.AgentCall, text string) string {
 	return "ok"
 }
 
-// addProblem notes why some code is not watched.
-func (m *Machine) addProblem(text string) {
-	if note := m.Service.Name + ": " + text; !slices.Contains(m.w.notes, note) {
-		m.w.notes = append(m.w.notes, note)
+func (m *Machine) addCallOrUncaught(x *message, c supervisor.AgentCall) {
+	e := m.newEvent(map[string]CodeEventKind{"uncaught": Uncaught, "call": Called}[x.Op], x.details, c)
+	e.Call, e.Ends = x.Call, x.Ends
+	m.w.addEvent(e)
+	if len(e.Frames) > 0 && !m.Watched() { // a file with a single statement may have no site
+		m.cover(e.Place.Path, e.Place.Line, LineCoverage{Reached: true})
 	}
 }
 

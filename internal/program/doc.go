@@ -48,11 +48,13 @@
 //   - Agents are appended to JAVA_TOOL_OPTIONS, PYTHONPATH and NODE_OPTIONS, whose existing values keep working.
 //   - A JVM needs the module java.instrument, and classes with line numbers. One that writes a class archive or uses an
 //     AOT cache isn't instrumented.
-//   - Compiled TypeScript, and bundles of up to 1 MB, need a source map. TypeScript that is compiled at startup is
-//     instrumented only if it becomes CommonJS. Before Node 24.16, the same applies to code loaded after a call to
-//     module.register.
-//   - Line numbers never change. In Node a column may, and the source line that an uncaught error quotes may contain
-//     the agent's text.
+//   - Compiled TypeScript, and bundles of up to 1 MB, need a source map. TypeScript whose types Node strips needs none,
+//     but --experimental-transform-types disables its instrumentation. Before Node 24.16, ES modules that pass through
+//     module.register aren't instrumented.
+//   - python -I, -E and -S disable instrumentation. Subinterpreters, and files that a custom import hook compiles,
+//     aren't instrumented.
+//   - Line numbers never change. In Node a column may, the source line that an uncaught error quotes may contain the
+//     agent's text, and the stack trace of a loading CommonJS file may have a frame of the agent.
 //
 // By default, the user's code is everything except the standard library, site-packages, node_modules, the output of pip
 // install --target, and generated Protobuf files. In a JVM it is class directories, BOOT-INF/classes and the jar with

@@ -1,18 +1,18 @@
 """Trial's agent for Python. code_messages.go describes its messages.
 
 It imports only modules that are built in or loaded already, because another one could hide a module of the user. It runs no
-code of the user, keeps no object of the user, and leaves no frame in a traceback.
+code of the user, keeps no object of the user, and leaves no frame in a traceback. It must run on Python 3.8.
 """
 
 import _ast as ast
 import _imp
 import atexit
 import builtins
-import faulthandler
-import marshal
 import os
 import sys
-from posix import pwrite, readlink
+from marshal import dumps, loads
+from os.path import abspath
+from posix import listdir, pwrite, readlink
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -32,6 +32,9 @@ SITES_IN_MESSAGE = 400
 STANDARD_LIBRARY = os.path.dirname(os.__file__) + "/"
 # These decorators compile the bytecode of a function, and would not understand a site.
 COMPILERS = {"jit", "njit", "cfunc", "vectorize", "guvectorize", "stencil"}
+# A loader with other versions of these does not simply compile its file.
+LOADER_METHODS = {name: getattr(importer.SourceFileLoader, name) for name in ("get_filename", "get_data", "source_to_code")}
+MAPPINGS: "Any" = {dict, getattr(builtins, "frozendict", dict)}
 CONTROL_CHARACTERS = dict.fromkeys(range(32), " ")
 
 flags = bytearray(MOST_SITES)
@@ -57,8 +60,45 @@ def send(op: str, fields: str) -> str:
     """Returns Trial's reply. Other threads run while this one waits for it."""
     try:
         return readlink(f'/run/trial/agent/{{"op":"{op}",{fields}}}'.encode("utf-8", "replace")).decode()
-    except OSError:
+    except OSError as error:
+        if error.filename is None:  # a signal handler has raised it
+            raise
         return ""
+
+
+def leave_out(path: str, reason: str) -> None:
+    """Tells Trial that a file runs as it is."""
+    send("problem", f'"path":{quote(path)},"text":{quote(reason)}')
+
+
+def entry_point(function: "Any") -> "Any":
+    """Wraps a function that the program calls. An error of the agent goes to Trial, and the program gets None."""
+
+    def guarded(*args: "Any") -> "Any":
+        try:
+            return function(*args)
+        except (RecursionError, MemoryError):  # the program is at a limit, and goes on without the event
+            return None
+        except Exception as error:
+            if is_from_signal_handler(error):
+                raise
+            send("failure", '"text":' + quote(f"{type(error).__name__} in {function.__name__}: {error}"))
+            return None
+
+    return guarded
+
+
+def is_from_signal_handler(error: Exception) -> bool:
+    """A handler runs on top of whatever its signal interrupts. It may have unregistered itself, or deleted its arguments."""
+    handlers = [getattr(signals.getsignal(n), "__code__", None) for n in range(1, signals.NSIG)]
+    trace = error.__traceback__
+    while trace:
+        frame, trace = trace.tb_frame, trace.tb_next
+        if frame.f_globals is not globals():
+            arguments = [item for value in frame.f_locals.values() for item in (value if type(value) is tuple else (value,))]
+            if frame.f_code in handlers or frame.f_back and any(item is frame.f_back for item in arguments):
+                return True
+    return False
 
 
 def recall(key: str) -> "Any":
@@ -68,13 +108,13 @@ def recall(key: str) -> "Any":
         return None
     try:
         with open(path, "rb", 0) as file:
-            return marshal.loads(file.read())
+            return loads(file.read())
     except OSError:
         return None
 
 
 def keep(key: str, value: "Any") -> None:
-    send_bytes("keep", quote(key), marshal.dumps(value))
+    send_bytes("keep", quote(key), dumps(value))
     send("keep", '"path":' + quote(key))
 
 
@@ -95,6 +135,7 @@ class Rewriter:
         self.function = "<module>"
         self.parameters: list[str] = []
         self.line = 0
+        self.is_unwinding = False  # the block is in an except or finally clause
         self.at: dict[str, Any] = {}
 
     def add(self, node: "Any", line: int, handler: bool = False, call: str = "", guarded: int = 0) -> int:
@@ -118,18 +159,23 @@ class Rewriter:
         return ast.Subscript(self.name("__trial__"), index, ast.Load(), **self.at)
 
     def probe(self, site: int, *error: "Any") -> "Any":
+        if self.is_unwinding:
+            return self.tell("__trial_hit__", site, *error)
         return ast.If(self.flag(site), [ast.Expr(self.call("__trial_hit__", site, *error), **self.at)], [], **self.at)
+
+    def tell(self, function: str, site: int, *more: "Any") -> "Any":
+        """Calls a function if a flag is set. During a RecursionError the stack may have no room for that call."""
+        at = self.at
+        too_deep = ast.ExceptHandler(self.name("RecursionError"), None, [ast.Pass(**at)], **at)
+        return ast.If(self.flag(site), [ast.Try([ast.Expr(self.call(function, site, *more), **at)], [too_deep], [], [], **at)], [], **at)
 
     def guard(self, body: "list[Any]", function: str, site: int) -> "list[Any]":
         """Calls a function when an exception leaves the body. A bare raise adds nothing to the traceback."""
         if not body:
             return body
         self.move(body[0])
-        at = self.at
-        too_deep = ast.ExceptHandler(self.name("RecursionError"), None, [ast.Pass(**at)], **at)
-        tell = ast.Try([ast.Expr(self.call(function, site), **at)], [too_deep], [], [], **at)
-        handler = ast.ExceptHandler(None, None, [ast.If(self.flag(site), [tell], [], **at), ast.Raise(None, None, **at)], **at)
-        return [ast.Try(body, [handler], [], [], **at)]
+        handler = ast.ExceptHandler(None, None, [self.tell(function, site), ast.Raise(None, None, **self.at)], **self.at)
+        return [ast.Try(body, [handler], [], [], **self.at)]
 
     def scope(self, node: "Any") -> None:
         """Rewrites a module or a function."""
@@ -138,7 +184,10 @@ class Rewriter:
         while start < len(body) and type(body[start]) is ast.ImportFrom and body[start].module == "__future__":
             start += 1
         rest = self.block(body[start:])
-        if rest and not self.function.endswith("__"):  # special methods answer with exceptions
+        if rest and type(node) is ast.Module:  # inside a try statement no import is lazy
+            guard = self.call("__trial_module__", self.add(rest[0], 0))
+            rest = [ast.With([ast.withitem(guard, None)], rest, **self.at)]
+        elif rest and not self.function.endswith("__"):  # special methods answer with exceptions
             rest = self.guard(rest, "__trial_left__", self.add(rest[0], 0))
         node.body = body[:start] + rest
 
@@ -162,8 +211,10 @@ class Rewriter:
         if kind in (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef):
             self.define(node)
             return
+        outer = self.is_unwinding
         for field in node._fields:
             children: Any = getattr(node, field, None)
+            self.is_unwinding = outer or field in ("handlers", "finalbody")
             if field in ("body", "orelse", "finalbody"):
                 error = self.tested_error(node.test) if kind is ast.If and field == "body" else None
                 setattr(node, field, self.block(children, error))
@@ -175,6 +226,7 @@ class Rewriter:
                     site = self.add(handler, handler.lineno, True, guarded=node.lineno)
                     probe, self.line = self.probe(site, ast.Constant(..., **self.at)), handler.lineno
                     handler.body = [probe, *self.guard(self.block(handler.body), "__trial_raised__", site)]
+        self.is_unwinding = outer
 
     def define(self, node: "Any") -> None:
         if any(dotted(getattr(d, "func", d)).rpartition(".")[2] in COMPILERS for d in node.decorator_list):
@@ -230,8 +282,8 @@ def dotted(node: "Any") -> str:
     return str(getattr(node, "id", ""))
 
 
-def rewrite(name: str, path: str) -> "CodeType | None":
-    """Returns the code of a file with its sites. Python itself reports a file that it cannot read or parse."""
+def rewrite(name: str, path: str, options: "dict[str, Any]") -> "CodeType | None":
+    """Returns the code of a file with its sites. options are for compile. Python itself reports a file that it cannot read or parse."""
     try:
         with open(name, "rb", 0) as file:
             source = file.read()
@@ -239,11 +291,11 @@ def rewrite(name: str, path: str) -> "CodeType | None":
         return None
     first = len(sites)
     key = f"{sys.hexversion} {sys.flags.optimize} {first} {_imp.source_hash(0, source).hex()} {name}"
-    result = recall(key) or compile_with_sites(source, name, path, first, key)
+    result = recall(key) or compile_with_sites(source, name, path, first, key, options)
     if not result:
         return None
     if first != len(sites):  # another thread has loaded a file meanwhile
-        return rewrite(name, path)
+        return rewrite(name, path, options)
     code: CodeType = result[0]
     own = result[1]
     sites.extend([(0, 0, "")] * len(own))
@@ -253,21 +305,18 @@ def rewrite(name: str, path: str) -> "CodeType | None":
     return code
 
 
-def compile_with_sites(source: bytes, name: str, path: str, first: int, key: str) -> "Any":
+def compile_with_sites(source: bytes, name: str, path: str, first: int, key: str, options: "dict[str, Any]") -> "Any":
     """Returns the code and its sites, or None. It keeps both for later starts."""
-    try:
-        tree: Any = compile(source, name, "exec", ast.PyCF_ONLY_AST, dont_inherit=True)
-    except (SyntaxError, ValueError, RecursionError):
-        return None
     rewriter = Rewriter(first)
     try:
+        tree: Any = compile(source, name, "exec", ast.PyCF_ONLY_AST, dont_inherit=True, **options)
         rewriter.scope(tree)
-        result = compile(tree, name, "exec", dont_inherit=True), rewriter.sites
+        result = compile(tree, name, "exec", dont_inherit=True, **options), rewriter.sites
         if first + len(rewriter.sites) > MOST_SITES:
             raise ValueError("the program has too many lines")
         keep(key, result)
-    except (SyntaxError, ValueError, TypeError, RecursionError) as e:
-        send("problem", '"text":' + quote(f"{path} is not watched: {e}"))
+    except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
+        leave_out(path, str(error))
         return None
     return result
 
@@ -313,7 +362,7 @@ def installed_in(folder: str) -> "set[str] | None":
         return None
     names: set[str] = set()
     try:
-        for name in os.listdir(folder):
+        for name in listdir(folder):
             if name.endswith(".dist-info"):
                 with open(f"{folder}/{name}/RECORD", "rb") as file:
                     names.update(os.fsdecode(top).partition(",")[0] for top in {line.partition(b"/")[0] for line in file})
@@ -329,18 +378,35 @@ class GetCode:
         self.original = importer.SourceFileLoader.get_code
 
     def __get__(self, loader: "Any", kind: "Any" = None) -> "Any":
-        if type(loader) is importer.SourceFileLoader and type(loader.path) is str:
-            if loader.name == "multiprocessing.spawn":  # its children compile the script through runpy
-                vars(__import__("runpy"))["compile"] = compile_script
-            path = os.path.abspath(loader.path)
-            code = owns(path, library_of(path, loader.name)) and rewrite(loader.path, path)
-            if code:
-                return lambda fullname: code
-        return self.original.__get__(loader, kind)
+        code = module_code(loader)
+        return (lambda *args, **options: code) if code else self.original.__get__(loader, kind)
 
 
-def script_code(name: str) -> "CodeType | None":
-    path = os.path.abspath(name)
+@entry_point
+def module_code(loader: "Any") -> "CodeType | None":
+    name, module = attributes(loader).get("path"), attributes(loader).get("name")
+    if type(name) is not str or type(module) is not str:
+        return None
+    # runpy compiles scripts without a loader, also for the children of multiprocessing. It may be frozen, so its import is not seen.
+    if module == "multiprocessing.spawn" or "runpy" in sys.modules:
+        vars(sys.modules.get("runpy") or __import__("runpy")).setdefault("compile", compile_script)
+    path = abspath(name)
+    if not owns(path, library_of(path, module)):
+        return None
+    if any(getattr(getattr(loader, method), "__func__", None) is not usual for method, usual in LOADER_METHODS.items()):
+        leave_out(path, "a custom import hook compiles it")
+        return None
+    return rewrite(name, path, naming(module))
+
+
+def naming(module: str) -> "dict[str, Any]":
+    """Returns the option of compile by which filters of warnings know a module."""
+    return {"module": module} if sys.version_info >= (3, 15) else {}
+
+
+@entry_point
+def script_code(name: str, options: "dict[str, Any]") -> "CodeType | None":
+    path = abspath(name)
     try:
         with open(name, "rb") as file:
             head = file.read(1000)
@@ -350,11 +416,13 @@ def script_code(name: str) -> "CodeType | None":
     launches = path.rpartition("/")[0].endswith("/bin") and (b"sys.argv[0] = " in head or b"sys.exit(" in head and head.count(b"\n") < 12)
     if b"\0" in head or not owns(path, path.rpartition("/")[0] if launches else library_of(path, "__main__")):
         return None
-    return rewrite(name, path)
+    return rewrite(name, path, options)
 
 
-def compile_script(source: "Any", name: str, mode: str) -> "Any":
-    return script_code(name) or compile(source, name, mode, dont_inherit=True)
+def compile_script(source: "Any", filename: "Any", mode: str, *args: "Any", **options: "Any") -> "Any":
+    """Replaces compile in runpy."""
+    is_plain = type(filename) is str and mode == "exec" and not args and not {"flags", "dont_inherit"} & set(options)
+    return is_plain and script_code(filename, options) or builtins.compile(source, filename, mode, *args, **options)
 
 
 def serve_script() -> None:
@@ -364,10 +432,10 @@ def serve_script() -> None:
         return
     if sys.version_info >= (3, 9) and not name.startswith("/"):
         name = os.getcwd() + "/" + name
-    first, code = len(sites), script_code(name)
+    first, code = len(sites), script_code(name, naming("__main__"))
     if code and len(sites) > first:
-        path = quote("/" + os.path.abspath(name).lstrip("/"))
-        send_bytes("serve", path, importer.MAGIC_NUMBER + bytes(12) + marshal.dumps(code))
+        path = quote("/" + abspath(name).lstrip("/"))
+        send_bytes("serve", path, importer.MAGIC_NUMBER + bytes(12) + dumps(code))
         script.append((path, name, first))
 
 
@@ -380,6 +448,7 @@ def begin_script() -> None:
 # Events
 
 
+@entry_point
 def hit(site: int, error: "Any" = None) -> None:
     """error is ... in an except block."""
     flag = flags[site]
@@ -389,20 +458,36 @@ def hit(site: int, error: "Any" = None) -> None:
     file, index, receiver = sites[site]
     fields = f'"file":{file},"site":{index},"flags":{flag}'
     if flag & DETAILS:
-        fields += details(sys._getframe(1), sys.exc_info()[1] if error is ... else error, receiver)
+        fields += details(sys._getframe(2), sys.exc_info()[1] if error is ... else error, receiver)
     reply = send("hit", fields)
     if reply == "step":
-        send("step", fields + details(sys._getframe(1), None, ""))
+        send("step", fields + details(sys._getframe(2), None, ""))
 
 
+@entry_point
 def raised(site: int) -> None:
     if flags[site] & DETAILS:
         send("raised", f'"file":{sites[site][0]},"site":{sites[site][1]},"error":{error_text(sys.exc_info()[1])}')
 
 
-def left(site: int) -> None:
+class ModuleGuard:
+    """Is the context manager around the statements of a module."""
+
+    def __init__(self, site: int) -> None:
+        self.site = site
+
+    def __enter__(self) -> None:
+        pass
+
+    def __exit__(self, kind: object, *_: object) -> None:
+        if kind is not None:
+            left(self.site, 3)
+
+
+@entry_point
+def left(site: int, depth: int = 2) -> None:
     """Reports an exception that leaves a function of the user, unless the caller is the user's, too."""
-    frame, error = sys._getframe(1), sys.exc_info()[1]
+    frame, error = sys._getframe(depth), sys.exc_info()[1]
     caller = frame.f_back.f_code.co_filename if frame.f_back else ""
     if caller in paths or not flags[site] & DETAILS or not isinstance(error, Exception) or isinstance(error, (StopIteration, StopAsyncIteration)):
         return
@@ -419,7 +504,7 @@ def left(site: int) -> None:
 
 
 def frames_text(frames: "list[tuple[FrameType, int]]") -> str:
-    return "[" + ",".join([f'{{"path":{paths[f.f_code.co_filename]},"line":{n or 0},"function":"{f.f_code.co_name}"}}' for f, n in frames]) + "]"
+    return "[" + ",".join([f'{{"path":{paths[f.f_code.co_filename]},"line":{n or 0},"function":{quote(f.f_code.co_name)}}}' for f, n in frames]) + "]"
 
 
 def is_printed_by_user(error: "Any") -> bool:
@@ -433,8 +518,9 @@ def is_printed_by_user(error: "Any") -> bool:
             values.extend((value.args, attributes(value)))
         elif hasattr(kind, "__dataclass_fields__"):
             values.append(attributes(value))
-        elif issubclass(kind, dict):
-            values.extend((*dict.keys(value), *dict.values(value)))
+        for mapping in MAPPINGS:
+            if issubclass(kind, mapping):
+                values.extend((*mapping.keys(value), *mapping.values(value)))
         for container in (tuple, list, set, frozenset):
             if issubclass(kind, container):
                 values.extend(container.__iter__(value))
@@ -503,7 +589,9 @@ def type_of(expression: str, variables: "Any", module: "Any") -> str:
     for name in rest:
         value = attributes(value).get(name)
     kind = type(value)
-    return "" if value is None else str(attributes(value).get("__name__")) if kind is type(sys) else kind.__module__ + "." + kind.__name__
+    if value is None or kind.__name__ == "lazy_import":
+        return ""
+    return str(attributes(value).get("__name__")) if kind is type(sys) else kind.__module__ + "." + kind.__name__
 
 
 class Values:
@@ -544,6 +632,7 @@ class Values:
 # Stacks
 
 
+@entry_point
 def print_tasks(*_: "Any") -> None:
     """Adds the names of the threads and the tasks of asyncio to the stacks that faulthandler has printed, in the same form."""
     lines = [f"Name {ident:#018x} {thread.name}" for ident, thread in list(getattr(sys.modules.get("threading"), "_active", {}).items())]
@@ -559,6 +648,7 @@ def print_tasks(*_: "Any") -> None:
 # Start and end
 
 
+@entry_point
 def at_exit() -> None:
     """Python removes the names of the agent from builtins before it runs the last destructors."""
     for module in list(sys.modules.values()):
@@ -567,15 +657,21 @@ def at_exit() -> None:
             names["__trial__"] = bytes(MOST_SITES)
 
 
+@entry_point
 def start() -> None:
     global asks_for_libraries
     notable.update(send("hello", f'"signal":{STACK_SIGNAL}').split())
     if not notable:
         return
+    vars(builtins).update(__trial__=flags, __trial_hit__=hit, __trial_raised__=raised, __trial_left__=left, __trial_module__=ModuleGuard)
+    try:
+        signals.signal(STACK_SIGNAL, print_tasks)
+    except ValueError:
+        # Trial would write to the flags of a subinterpreter after its end. Functions that it gets from the main one find them all zero.
+        leave_out("code in subinterpreters", "Trial instruments only the main interpreter")
+        return
+    __import__("faulthandler").register(STACK_SIGNAL, 2, all_threads=True, chain=True)
     asks_for_libraries = send("settings", '"path":""') != "guess"
-    vars(builtins).update(__trial__=flags, __trial_hit__=hit, __trial_raised__=raised, __trial_left__=left)
     atexit.register(at_exit)
-    signals.signal(STACK_SIGNAL, print_tasks)
-    faulthandler.register(STACK_SIGNAL, 2, all_threads=True, chain=True)
     importer.SourceFileLoader.get_code = GetCode()
     serve_script()

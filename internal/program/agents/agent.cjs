@@ -1,9 +1,11 @@
 // Trial's agent for Node. code_messages.go describes its messages. rewrite.cjs is loaded with the first file of the user.
+// Both must run on Node 16.
 "use strict";
 
 const fs = require("fs");
 const Module = /** @type {any} */ (require("module"));
 const { fileURLToPath } = require("url");
+const { isProxy } = require("util").types;
 const { readlinkSync, writeSync } = fs;
 const { stringify } = JSON;
 
@@ -28,6 +30,16 @@ const files = new Map();
 const owned = new Map();
 /** V8 makes the text of a stack when it is first read. So the agent must not read it if the program changes messages afterwards. */
 let changesMessages = false;
+/** Whether the program has called module.registerHooks. */
+let hasOwnHooks = false;
+/** The file that the loader of CommonJS has last read through the agent. */
+let lastRead = "";
+const { ".js": usualLoader, ".ts": usualTypeScriptLoader } = Module._extensions;
+const usualStackTrace = Error.prepareStackTrace;
+const [major, minor] = process.versions.node.split(".").map(Number);
+/** In earlier versions any hook of module.registerHooks takes require.cache from imported CommonJS, and breaks module.register. */
+const hooksWork = major >= 26 || (major === 24 && minor >= 16);
+const TYPESCRIPT = /\.[cm]?tsx?$/;
 
 /** Returns Trial's reply. @param {object} message */
 function send(message) {
@@ -38,6 +50,22 @@ function send(message) {
   }
 }
 
+/** Wraps a function that the program calls. An error of the agent goes to Trial, and the program gets undefined.
+ * @template {unknown[]} A @template R @param {(...args: A) => R} body @returns {(...args: A) => R | undefined} */
+function entryPoint(body) {
+  return (...args) => {
+    try {
+      return body(...args);
+    } catch (error) {
+      // After a stack overflow the program goes on without the event.
+      if (!(error instanceof RangeError)) send({ op: "failure", text: `${String(error)} (in ${body.name})` });
+    }
+  };
+}
+
+/** Tells Trial that a file runs as it is. @param {string} path @param {string} text the reason */
+const leaveOut = (path, text) => void send({ op: "problem", path, text });
+
 /** @param {string} path */
 function owns(path) {
   if (!owned.has(path)) owned.set(path, !(guesses && path.includes("/node_modules/")) && send({ op: "owns", path }) === "yes");
@@ -46,25 +74,34 @@ function owns(path) {
 
 // Loading
 
-/** Returns the source of a file with its sites. @param {string} file @param {string} source @returns {string} */
-function watched(file, source) {
+/** Returns the source of a file with its sites, if it can have any.
+ * @param {string} file @param {string} source @param {boolean} hasTypes Node is going to strip them @returns {string} */
+const watched = (file, source, hasTypes) => tryToRewrite(file, source, hasTypes) ?? source;
+
+const tryToRewrite = entryPoint(function rewriteFile(/** @type {string} */ file, /** @type {string} */ source, /** @type {boolean} */ hasTypes) {
   const known = files.get(file);
-  if (known && (known.source === source || known.text === source)) return known.text;
+  if (known?.source === source) return known.text;
+  if (known && source.includes("/*<*/")) return source; // it has passed the agent on its way through the loader
+  if (source.length > LONGEST_SOURCE) return leaveOut(file, "it is larger than 1 MB");
+  if (hasTypes && (process.features.typescript !== "strip" || !Module.stripTypeScriptTypes)) return leaveOut(file, "Node transforms its types, or is older than 22.13");
+  if (!hasTypes && TYPESCRIPT.test(file) && !/\/\/# source(Mapping)?URL=/.test(source)) return leaveOut(file, "its compiler gives no source map");
+  const { rewrite, withoutTypes } = rewriter();
   try {
-    if (source.length > LONGEST_SOURCE) throw new Error("it is larger than 1 MB");
-    const { rewrite, locator } = require("./rewrite.cjs");
-    const locate = locator(file, source, owns);
-    const result = rewrite(source, locate, notable);
-    if (sites.length + result.sites.length > MOST_SITES) throw new Error("the program has too many lines");
+    const result = rewrite(file, hasTypes ? withoutTypes(source) : source, owns, notable);
+    if (sites.length + result.sites.length > MOST_SITES) return leaveOut(file, "the program has too many lines");
     declare(result.sites);
     changesMessages ||= /\b(e|ex|err|error)\.(message|name)\s*\+?=[^=]/.test(source);
-    files.set(file, { source, text: result.text(), locate });
+    files.set(file, { source, ...result.finish() });
+    return files.get(file)?.text;
   } catch (error) {
-    send({ op: "problem", text: `${file} is not watched: ${/** @type {Error} */ (error).message}` });
+    if (error instanceof SyntaxError || error instanceof RangeError) return leaveOut(file, error.message);
+    throw error;
   }
-  const result = files.get(file);
-  return result?.source === source ? result.text : source;
-}
+});
+
+/** @type {typeof import("./rewrite.cjs") | undefined} */
+let loadedRewriter;
+const rewriter = () => (loadedRewriter ??= require("./rewrite.cjs"));
 
 /** Gives the sites their flags. A bundle has those of several files. @param {Site[]} all */
 function declare(all) {
@@ -101,7 +138,16 @@ function callers(above, most) {
 
 /** Reports whether a loader of Node has called a function to read a file of the user. @param {Function} reader @param {string} file */
 function loads(reader, file) {
-  return /\.[cm]?js$|\/[^./]+$/.test(file) && callers(reader, 1)[0]?.getFileName()?.startsWith("node:internal/modules/") && owns(file);
+  return /\.[cm]?[jt]s$|\/[^./]+$/.test(file) && callers(reader, 1)[0]?.getFileName()?.startsWith("node:internal/modules/") && owns(file);
+}
+
+/** Reports whether a hook or a compiler of the program may change CommonJS after it is read. Those must get the file as it is. */
+const isCompiledLater = () => hasOwnHooks || Module._extensions[".js"] !== usualLoader || Module._extensions[".ts"] !== usualTypeScriptLoader;
+
+/** Returns what a loader of Node gets for a file that it has read. @param {string} file @param {string} source */
+function afterRead(file, source) {
+  const hasTypes = TYPESCRIPT.test(file);
+  return hasTypes && hasOwnHooks ? (leaveOut(file, "hooks that compile TypeScript need Node 24.16") ?? source) : watched(file, source, hasTypes);
 }
 
 /** Replaces readFileSync for one call, or else until the loader of ECMAScript modules has taken it. @param {boolean} once */
@@ -114,9 +160,14 @@ function hookReads(once) {
     const source = read.apply(fs, args);
     const file = typeof source === "string" ? args[0] : fileOfURL(args);
     if (typeof file !== "string" || !loads(readFileSync, file)) return source;
-    if (typeof source === "string") return watched(file, source);
+    if (typeof source === "string") {
+      if (isCompiledLater()) return source;
+      const text = afterRead(file, source);
+      lastRead = file;
+      return text;
+    }
     remove();
-    return Buffer.from(watched(file, textOf(source)));
+    return hooksWork ? source : Buffer.from(afterRead(file, textOf(source)));
   }
   return Object.assign(fs, { readFileSync }).readFileSync;
 }
@@ -124,48 +175,68 @@ function hookReads(once) {
 /** Returns the file for the arguments of a read, if they are as those of the loader of ECMAScript modules. @param {any[]} args */
 const fileOfURL = (args) => args.length === 1 && args[0]?.protocol === "file:" && fileURLToPath(args[0]);
 
-/** Changes what the loader of CommonJS reads. A hook around the compilation would be a frame in stack traces. */
+/** Changes what the loader of CommonJS reads, or else what it compiles. Only the latter adds a frame to stack traces. */
 function watchCommonJS() {
   const { _nodeModulePaths: paths, prototype } = Module;
   const compile = prototype._compile;
   /** @type {unknown} */
   let hook;
   // The loader calls this just before it reads a file.
-  Module._nodeModulePaths = function (/** @type {string} */ folder) {
+  Module._nodeModulePaths = function (/** @type {string} */ folder, /** @type {unknown[]} */ ...more) {
+    const result = paths.call(this, folder, ...more);
+    lastRead = "";
     if (fs.readFileSync !== hook && !(guesses && folder.includes("/node_modules/"))) hook = hookReads(true);
-    if (Module._extensions[".ts"] && prototype._compile === compile) {
-      // A compiler such as ts-node passes its result here.
-      prototype._compile = function (/** @type {string} */ source, /** @type {string} */ file, /** @type {unknown[]} */ ...more) {
-        const compiled = /\.[cm]?tsx?$/.test(file) && source.includes("sourceMappingURL=") && owns(file);
-        return compile.call(this, compiled ? watched(file, source) : source, file, ...more);
-      };
-    }
-    return paths.call(this, folder);
+    return result;
   };
+  /** @param {unknown} file */
+  const isMissed = (file) => typeof file === "string" && file.startsWith("/") && file !== lastRead && owns(file);
+  /** Gets the result of a compiler such as ts-node, and files that an ECMAScript module imports. @this {any} @param {any[]} args */
+  function _compile(...args) {
+    const [source, file, format] = args;
+    if (typeof source === "string" && file === this.filename && isMissed(file)) args[0] = watched(file, source, /typescript$/.test(format));
+    return compile.apply(this, args);
+  }
+  Object.defineProperty(prototype, "_compile", {
+    get() {
+      return this === prototype || isMissed(this.filename) ? _compile : compile;
+    },
+    set(value) {
+      Object.defineProperty(this, "_compile", { value, writable: true, enumerable: true, configurable: true });
+    },
+  });
 }
 
 /** Changes what the loader of ECMAScript modules reads. */
 function watchModules() {
-  const [major, minor] = process.versions.node.split(".").map(Number);
-  // In earlier versions any such hook takes require.cache from imported CommonJS, and breaks module.register.
-  const hooksWork = major >= 26 || (major === 24 && minor >= 16);
-  if (hooksWork) {
-    Module.registerHooks({
-      load(/** @type {string} */ url, /** @type {unknown} */ context, /** @type {Function} */ next) {
-        const result = next(url, context);
-        const file = result.format === "module" && result.source && url.startsWith("file:") && fileURLToPath(url);
-        return file && owns(file) ? { ...result, source: watched(file, textOf(result.source)) } : result;
-      },
-    });
-    return;
+  const { registerHooks } = Module;
+  const hooks = {
+    load(/** @type {string} */ url, /** @type {any} */ context, /** @type {Function} */ next) {
+      const result = next(url, context);
+      const skipsCompile = major < 26 && result.format === "commonjs-typescript" && [...context.conditions].includes("import");
+      const file = (skipsCompile || /^module(-typescript)?$/.test(result.format)) && result.source && url.startsWith("file:") && fileURLToPath(url);
+      return file && owns(file) ? { ...result, source: watched(file, textOf(result.source), result.format !== "module") } : result;
+    },
+  };
+  let registered = hooksWork ? registerHooks(hooks) : undefined;
+  if (registerHooks) {
+    // The latest hook is the outermost. There the agent gets what those of the program make of a file.
+    Module.registerHooks = function (/** @type {unknown[]} */ ...args) {
+      rewriter(); // they must not see it
+      const result = registerHooks.apply(this, args);
+      hasOwnHooks = true;
+      registered?.deregister();
+      registered &&= registerHooks(hooks);
+      return result;
+    };
   }
-  if (major >= 24) hookReads(false);
+  if (hooksWork) return;
+  if (major >= 22) hookReads(false);
   const promises = /** @type {any} */ (fs.promises);
   const read = promises.readFile;
   promises.readFile = function readFile(/** @type {any[]} */ ...args) {
     const result = read.apply(this, args);
     const file = fileOfURL(args);
-    return file && loads(readFile, file) ? result.then((/** @type {Buffer} */ source) => Buffer.from(watched(file, textOf(source)))) : result;
+    return file && loads(readFile, file) ? result.then((/** @type {Buffer} */ source) => Buffer.from(afterRead(file, textOf(source)))) : result;
   };
 }
 
@@ -174,10 +245,14 @@ const textOf = (source) => (typeof source === "string" ? source : Buffer.from(so
 
 // Events
 
-/** @param {string} file a path or a URL @param {number} line @param {number} column @param {string | null} name @returns {Frame[]} */
-function frameAt(file, line, column, name) {
+/** @param {string} file a path or a URL @param {number} line @param {number} column @param {string | null} name
+ * @param {boolean} [isMapped] source maps are applied to the stack @returns {Frame[]} */
+function frameAt(file, line, column, name, isMapped) {
   const path = file.startsWith("file:") ? fileURLToPath(file) : file;
-  const place = files.has(path) ? files.get(path)?.locate(line, column) : owned.get(path) && { path, line }; // a source map was applied
+  const located = files.get(path)?.locate(line, column);
+  // A compiler that runs at startup gives its result the name of the source.
+  const isOriginal = !files.has(path) || (isMapped && (located?.path ?? path) === path);
+  const place = isOriginal ? owned.get(path) && { path, line } : located;
   return place ? [{ ...place, function: name || "<anonymous>" }] : [];
 }
 
@@ -194,14 +269,14 @@ const field = (object, name) => Object.getOwnPropertyDescriptor(object, name)?.v
 function describe(error, mayEscape) {
   if (typeof error !== "object" || error === null) return error === undefined ? undefined : { type: typeof error, message: String(error).slice(0, 500) };
   const lines = !mayEscape && !changesMessages && typeof error.stack === "string" ? [...error.stack.matchAll(/^ +at (?:async )?(?:(.*?) \()?((?:file:|\/).*):(\d+):(\d+)\)?$/gm)] : [];
-  const frames = lines.flatMap(([, name, file, line, column]) => frameAt(file, Number(line), Number(column), name));
+  const mapsStacks = process.sourceMapsEnabled || Error.prepareStackTrace !== usualStackTrace; // as with tsx and ts-node
+  const frames = lines.flatMap(([, name, file, line, column]) => frameAt(file, Number(line), Number(column), name, mapsStacks));
   const message = typeof error.message === "string" ? error.message.slice(0, 500) : "";
   return { type: String(error.constructor?.name), message, frames: frames.slice(0, MOST_FRAMES) };
 }
 
 /** Returns the texts among some values, and the place of the first record. @param {unknown[]} variables */
 function valuesOf(variables) {
-  const { isProxy } = require("util").types;
   /** @type {string[]} */
   const parts = [];
   /** @type {{topic?: string, partition?: number, offset?: number}} */
@@ -259,6 +334,13 @@ function left(flag, variables, error) {
   send({ op: "uncaught", file: sites[flag].file, site: sites[flag].index, ends: awaited ? "call" : "task", ...result });
 }
 
+/** @param {unknown} error */
+function uncaught(error) {
+  if (process.listenerCount("uncaughtException") > 0) return;
+  const result = /** @type {any} */ (details([], error));
+  send({ op: "uncaught", ends: isMainThread ? "process" : "thread", ...result, frames: result.error?.frames });
+}
+
 /** Moves a call from one await to the next. @param {number | undefined} from @param {number} to */
 function wait(from, to) {
   waiting[from ?? 0]--;
@@ -286,7 +368,7 @@ const { isMainThread, parentPort } = require("worker_threads");
 const notable = new Set(send({ op: "hello", signal: STACK_SIGNAL_NUMBER, worker: !isMainThread }).split(" "));
 const guesses = send({ op: "settings" }) === "guess";
 if (!notable.has("") && !("__trial__" in globalThis)) {
-  const names = { __trial__: flags, __trial_hit__: hit, __trial_raised__: raised, __trial_left__: left, __trial_wait__: wait };
+  const names = { __trial__: flags, __trial_hit__: entryPoint(hit), __trial_raised__: entryPoint(raised), __trial_left__: entryPoint(left), __trial_wait__: wait };
   for (const [name, value] of Object.entries(names)) Object.defineProperty(globalThis, name, { value });
   // Programs send the text of functions to browsers and databases.
   const { toString: original } = Function.prototype;
@@ -297,12 +379,9 @@ if (!notable.has("") && !("__trial__" in globalThis)) {
       return text.includes("/*<*/") ? text.replace(/\/\*<\*\/.*?(\/\*>\*\/|$)/g, "") : text; // an arrow function ends within its last insertion
     },
   }.toString;
-  process.on("uncaughtExceptionMonitor", (error) => {
-    if (process.listenerCount("uncaughtException") > 0) return;
-    const result = /** @type {any} */ (details([], error));
-    send({ op: "uncaught", ends: isMainThread ? "process" : "thread", ...result, frames: result.error?.frames });
-  });
-  if (isMainThread) process.on(STACK_SIGNAL, () => printStacks([]));
+  process.on("uncaughtExceptionMonitor", entryPoint(uncaught));
+  if (isMainThread) process.on(STACK_SIGNAL, () => entryPoint(printStacks)([]));
   watchCommonJS();
   if (isMainThread || parentPort) watchModules(); // the thread of module.register reads modules for a thread with other flags
+  else if (!hooksWork) leaveOut("ES module code after module.register", "that needs Node 24.16");
 }

@@ -5,7 +5,8 @@
 // function only if its own function does. Otherwise a timer that needs one variable would keep all others alive.
 "use strict";
 
-const fs = require("fs");
+const { existsSync, readFileSync } = require("fs");
+const { SourceMap, stripTypeScriptTypes } = require("module");
 const { dirname, resolve } = require("path");
 
 /** @typedef {import("./agent.cjs").Site} Site */
@@ -21,21 +22,66 @@ const acorn = /** @type {any} */ ({});
   require("vm").compileFunction(source, ["exports", "module"])(acorn, {});
 }
 
-/** Returns what finds the user's line for a place in a file, by its source map if it has one.
- * @param {string} file @param {string} source @param {(path: string) => unknown} owns @returns {Locate} */
-function locator(file, source, owns) {
+/** Returns the source map of a file, with absolute paths, if it has one. @param {string} file @param {string} source */
+function mapOf(file, source) {
   const url = /^\/\/# sourceMappingURL=(\S+)\s*$/.exec(source.slice(source.lastIndexOf("//# sourceMappingURL=")))?.[1] ?? "";
   const mapFile = url.startsWith("data:") ? file : resolve(dirname(file), url);
-  if (!url || !fs.existsSync(mapFile)) return (line) => ({ path: file, line });
-  const payload = JSON.parse(String(mapFile === file ? Buffer.from(url.slice(url.indexOf(",") + 1), "base64") : fs.readFileSync(mapFile)));
-  const map = new (require("module").SourceMap)(payload);
+  if (!url || !existsSync(mapFile)) return undefined;
+  try {
+    const map = JSON.parse(String(mapFile === file ? Buffer.from(url.slice(url.indexOf(",") + 1), "base64") : readFileSync(mapFile)));
+    const absolute = (/** @type {string?} */ name) => name && (/^\w+:/.test(name) ? name : resolve(dirname(mapFile), map.sourceRoot ?? "", name));
+    return { folder: resolve(dirname(mapFile), map.sourceRoot ?? ""), payload: { ...map, sourceRoot: "", sources: map.sources?.map(absolute) } };
+  } catch (error) {
+    throw new SyntaxError(`its source map is invalid: ${/** @type {Error} */ (error).message}`);
+  }
+}
+
+/** Returns what finds the user's line for a place in a file.
+ * @param {string} file @param {ReturnType<typeof mapOf>} map @param {(path: string) => unknown} owns @returns {Locate} */
+function locator(file, map, owns) {
+  if (!map) return (line) => ({ path: file, line });
+  /** @type {any} */
+  let entries;
   return (line, column) => {
-    const entry = /** @type {any} */ (map.findEntry(line - 1, column - 1));
+    try {
+      entries ??= new SourceMap(map.payload);
+    } catch {
+      throw new SyntaxError("its source map is invalid");
+    }
+    const entry = entries.findEntry(line - 1, column - 1);
     if (entry.generatedLine !== line - 1 || !entry.originalSource) return undefined;
-    const name = entry.originalSource.replace(/^file:\/\/|^webpack:\/\/[^/]*\//, "");
-    const path = resolve(dirname(mapFile), payload.sourceRoot ?? "", name);
+    const path = resolve(map.folder, entry.originalSource.replace(/^file:\/\/|^webpack:\/\/[^/]*\//, ""));
     return owns(path) ? { path, line: entry.originalLine + 1 } : undefined;
   };
+}
+
+const BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+
+/** Moves the columns in one line of a source map behind the inserted texts. A segment begins with its distance from the one
+ * before, as a VLQ: five bits in each digit, the lowest first, and the sign in the lowest bit.
+ * @param {string} segments @param {{column: number, length: number}[]} insertions */
+function shifted(segments, insertions) {
+  let [column, next] = [0, 0];
+  return segments.replace(/(?<=^|,)[g-z0-9+/]*[A-Za-f]/g, (digits) => {
+    let distance = [...digits].reduceRight((sum, digit) => 32 * sum + (BASE64.indexOf(digit) & 31), 0);
+    if (distance & 1) return digits; // segments out of order
+    column += distance / 2;
+    for (; insertions[next]?.column <= column; next++) distance += 2 * insertions[next].length;
+    let text = "";
+    for (; distance >= 32; distance >>= 5) text += BASE64[32 + (distance & 31)];
+    return text + BASE64[distance];
+  });
+}
+
+/** Replaces the types by spaces, as Node does, so all positions stay. @param {string} source */
+function withoutTypes(source) {
+  const { emitWarning } = process;
+  process.emitWarning = () => {}; // the function is experimental
+  try {
+    return stripTypeScriptTypes(source);
+  } finally {
+    process.emitWarning = emitWarning;
+  }
 }
 
 const WITHOUT_CODE = /^(Import|ExportAll|Function)Declaration$|^(Empty|Block)Statement$/;
@@ -100,13 +146,15 @@ function parse(source) {
     return { before, tree: acorn.parse(source, { ...options, sourceType: "module" }) };
   } catch {
     end = 0;
-    return { before, tree: acorn.parse(source, { ...options, allowReturnOutsideFunction: true }) };
+    return { before, tree: acorn.parse(source, { ...options, sourceType: "commonjs", allowReturnOutsideFunction: true }) };
   }
 }
 
 /** Returns the sites of a file, and what makes its new text after they have got their flags.
- * @param {string} source @param {Locate} locate @param {Set<string>} notable */
-function rewrite(source, locate, notable) {
+ * @param {string} file @param {string} source @param {(path: string) => unknown} owns @param {Set<string>} notable */
+function rewrite(file, source, owns, notable) {
+  const map = mapOf(file, source);
+  const locate = locator(file, map, owns);
   const { tree, before } = parse(source);
   /** @type {Site[]} */
   const sites = [];
@@ -130,14 +178,15 @@ function rewrite(source, locate, notable) {
    * @param {string} name @param {Site} site @param {string} values @param {string} [error] */
   function tell(name, site, values, error) {
     const call = (/** @type {string} */ list) => `${name}(${site.flag},${list}${error ? `,${error}` : ""})`;
-    return values === "[]" ? call(values) : `try{${call(values)}}catch{${call("[]")}}`;
+    const text = values === "[]" ? call(values) : `try{${call(values)}}catch{${call("[]")}}`;
+    return error === undefined ? text : `try{${text}}catch{}`; // the error may be a stack overflow, which leaves no room for the call
   }
 
   /** Finds the notable calls and the awaits of a statement, without those of its inner statements. @param {any} node */
   function search(node, found = { calls: /** @type {string[]} */ ([]), awaits: false }) {
     const name = node.type === "MemberExpression" && !node.computed ? node.property.name : node.type === "CallExpression" && node.callee.name;
     if (name && notable.has(name.replaceAll("_", "").toLowerCase())) found.calls.push(dotted(node.callee ?? node));
-    found.awaits ||= node.type === "AwaitExpression" || node.await === true;
+    found.awaits ||= node.type === "AwaitExpression" || node.await === true || node.kind === "await using";
     for (const child of childrenOf(node)) {
       if (!isFunction(child) && child.type !== "ClassBody" && (!isStatement(child) || child === node.declaration)) search(child, found);
     }
@@ -161,7 +210,8 @@ function rewrite(source, locate, notable) {
   /** @param {any} node @param {boolean} alone it is the body of another statement @param {string} [error] it begins a handler */
   function statement(node, alone, error) {
     const at = before.get(node.start) || node.start;
-    const beginsLine = /[\r\n]/.test(source.slice(at, node.start));
+    // A compiler such as tsx puts all statements on one line.
+    const beginsLine = /[\r\n]/.test(source.slice(at, node.start)) || (map && locate(node.loc.start.line, node.loc.start.column + 1)?.line !== sites.at(-1)?.line);
     const hasCode = !node.directive && !WITHOUT_CODE.test((node.declaration ?? node).type) && (node.type !== "ExportNamedDeclaration" || node.declaration);
     const { calls, awaits } = hasCode ? search(node) : { calls: [], awaits: false };
     const wanted = hasCode && (beginsLine || (alone && JUMP.test(node.type)) || calls.length > 0 || awaits || error !== undefined);
@@ -203,7 +253,7 @@ function rewrite(source, locate, notable) {
     scope.inHandler ||= Boolean(wraps);
     block(body.body);
     scope.inHandler = outer;
-    if (site && wraps) insert(body.end - 1, () => `;__trial_done=1}finally{__trial_done||__trial_raised__(${site.flag})}`);
+    if (site && wraps) insert(body.end - 1, () => `;__trial_done=1}finally{try{__trial_done||__trial_raised__(${site.flag})}catch{}}`);
   }
 
   /** @param {any} node @param {string} name @param {boolean} getsErrors */
@@ -269,15 +319,29 @@ function rewrite(source, locate, notable) {
 
   block(tree.body);
   if (moduleAwaits) insert(tree.body.at(-1).end, () => ";__trial_wait__(__trial_at,0);");
-  const text = () => {
-    let [result, done] = ["", 0];
+  /** Returns the new text, and what finds the user's lines in it. If mapped code has moved, the text ends with a new source map. */
+  function finish() {
+    /** @type {{column: number, length: number}[][]} By line, from 0. */
+    const moves = [];
+    let [text, done, line, column] = ["", 0, 0, 0];
     for (const edit of edits.sort((a, b) => a.at - b.at)) {
-      result += `${source.slice(done, edit.at)}/*<*/${edit.text()}/*>*/`;
+      const [kept, inserted] = [source.slice(done, edit.at), `/*<*/${edit.text()}/*>*/`];
+      text += kept + inserted;
       done = edit.at;
+      if (!map?.payload.mappings) continue;
+      const lines = kept.split(/\r\n?|[\n\u2028\u2029]/);
+      line += lines.length - 1;
+      column = (lines.length > 1 ? 0 : column) + lines[lines.length - 1].length;
+      if (!/[\r\n]/.test(source[done])) (moves[line] ??= []).push({ column, length: inserted.length });
     }
-    return result + source.slice(done);
-  };
-  return { sites, text };
+    text += source.slice(done);
+    if (!map || moves.length === 0) return { text, locate };
+    const mappings = String(map.payload.mappings).split(";").map((segments, n) => (moves[n] ? shifted(segments, moves[n]) : segments));
+    const payload = { ...map.payload, mappings: mappings.join(";") };
+    text += `\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(JSON.stringify(payload)).toString("base64")}`;
+    return { text, locate: locator(file, { ...map, payload }, owns) };
+  }
+  return { sites, finish };
 }
 
-module.exports = { locator, rewrite };
+module.exports = { rewrite, withoutTypes };

@@ -9,6 +9,7 @@ if sys.version_info >= (3, 8) and sys.implementation.name == "cpython":
     # Only the first start of a service in a run compiles the agent.
     key = "agent " + str(sys.hexversion)
     agent = type(sys)("_trial_agent")
+    vars(agent)["__builtins__"] = dict(vars(__import__("builtins")))  # the program may replace open, for example
     try:
         kept = __import__("posix").readlink('/run/trial/agent/{"op":"recall","path":"' + key + '"}')
     except OSError:

@@ -86,8 +86,8 @@ func TestCodeOfAJVMIsWatched(t *testing.T) {
 			t.Errorf("the branch has the hash %x, and the cold run %x; %v", x.Hash(), want, snapshot.Err())
 		}
 	}))
-	if cold.m.Starts != 2 || !strings.Contains(cold.output(), "stalls for 2s") || len(cold.Notes()) > 0 {
-		t.Fatalf("%d starts, the lines %q, the notes %q, and the output\n%v", cold.m.Starts, cold.first, cold.Notes(), cold.Output)
+	if cold.m.Starts != 2 || !strings.Contains(cold.output(), "stalls for 2s") || len(cold.Notes())+len(cold.Uninstrumented()) > 0 {
+		t.Fatalf("%d starts, the lines %q, the notes %q %q, and the output\n%v", cold.m.Starts, cold.first, cold.Notes(), cold.Uninstrumented(), cold.Output)
 	}
 	checkJavaShop(t, cold)
 }

@@ -5,20 +5,15 @@ package runtimes
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"trial/clock"
 	"trial/internal/program"
 	"trial/internal/program/supervisor"
-	"trial/internal/service/rounds"
-	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
-	"trial/sim/cluster/scenario"
 	"trial/tests/internal/example"
 	"trial/tests/internal/suite"
 )
@@ -46,8 +41,8 @@ func eachShop(t *testing.T, test func(t *testing.T, start func(mode string, code
 	for _, c := range shops {
 		t.Run(c.name, func(t *testing.T) {
 			tool, dir := suite.Tool(t, c.tool), t.TempDir()
-			if c.tool == "python3" { // it may be a slow script that chooses a version
-				tool = strings.TrimSpace(string(example.Must(exec.Command(tool, "-c", "import sys; print(sys.executable)").Output())))
+			if c.tool == "python3" {
+				tool = example.Python(t)
 			}
 			source := string(example.Must(os.ReadFile("testdata/" + c.from)))
 			example.Must(0, os.MkdirAll(dir+"/lib/vendored-1.dist-info", 0o777))
@@ -67,14 +62,8 @@ func eachShop(t *testing.T, test func(t *testing.T, start func(mode string, code
 
 // openShop returns a world with the topics of a shop, and no machine.
 func openShop(t *testing.T, b *supervisor.Branch, file, source string) *shop {
-	c := rounds.Cluster{Production: true, Options: scenario.Options{Scenario: "calm", Mode: plan.Unbounded, Brokers: 3}}
-	c.Topics = []plan.Topic{{Name: "orders", Partitions: 1, Replicas: 3}, {Name: "invoices", Partitions: 1, Replicas: 3}}
-	c.Complete = func(*plan.Plan) error { return nil }
-	p, _, err := c.Build(1)
-	example.Must(0, err)
-	x := &shop{t: t, live: example.Must(run.OpenLive(p, run.RunOptions{}, 1e12)), file: file, source: source}
-	example.Must(0, x.live.Advance(clock.Instant(time.Second)))
-	x.World = example.Must(program.Open(x.live, program.Config{Epoch: time.Unix(1e9, 0), Patience: time.Minute, Branch: b}))
+	x := &shop{t: t, file: file, source: source}
+	x.World, x.live = example.OpenWorld(b)
 	x.OnCode = func(_ *program.Machine, l program.CodeLine) { x.first = append(x.first, l.Text) }
 	return x
 }
@@ -109,7 +98,7 @@ func (x *shop) event(kind program.CodeEventKind, comment string) program.CodeEve
 		return e.Kind == kind && (comment == "" || e.Place.Line == x.line(comment))
 	})
 	if i < 0 {
-		x.t.Fatalf("no event of kind %d at %q; the notes are %q, and the output is\n%s", kind, comment, x.Notes(), x.output())
+		x.t.Fatalf("no event of kind %d at %q; the notes are %q, and the output is\n%s", kind, comment, x.Uninstrumented(), x.output())
 	}
 	return x.CodeEvents()[i]
 }

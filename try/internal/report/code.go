@@ -13,6 +13,7 @@ import (
 	"trial/internal/program"
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
+	"trial/internal/xslices"
 )
 
 // Code says which parts of the user's code have run in any run of a trial. It counts the files that programs have loaded.
@@ -31,11 +32,7 @@ type Code struct {
 func (r *Report) addCode(c program.Coverage) {
 	sources, files := NewSources(r.spec), map[string]program.FileCoverage{}
 	for _, v := range r.spec.Services {
-		own, wanted := c[v.Name]
-		if wanted && len(own) == 0 && !v.IsGoPackage() && !v.IsGoExecutable() { // these have notes of their own
-			r.noteUnwatched(v)
-		}
-		for path, lines := range own {
+		for path, lines := range c[v.Name] {
 			name := cmp.Or(sources.Find(v.Name, path), path)
 			if files[name] == nil {
 				files[name] = program.FileCoverage{}
@@ -53,21 +50,43 @@ func (r *Report) addCode(c program.Coverage) {
 // notInstrumented is the code of the notes about a service whose lines Trial cannot see.
 const notInstrumented = "not-instrumented"
 
-// noteGoExecutables says how the code of a Go program gets watched.
-func (r *Report) noteGoExecutables() {
+// noteUninstrumented names the code of each service that has run without instrumentation, and gives the best known reason.
+func (r *Report) noteUninstrumented() {
+	c, hasEnded := &r.coverage, r.Verdict != Stuck && r.Verdict != Interrupted
 	for _, v := range r.spec.Services {
-		if _, wanted := r.coverage.code[v.Name]; wanted && v.IsGoExecutable() && !r.spec.Promised(spec.Linearizable) { // that guarantee blames no line
-			r.Notes = append(r.Notes, verdict.Notef(notInstrumented, "%s is not instrumented, so failures show no source lines; run its Go package instead of the binary, as in go run ./cmd/app", v.Name))
-			return
+		files, wanted := c.code[v.Name]
+		leftOut := xslices.Filter(c.leftOut, func(x program.Uninstrumented) bool { return x.Service == v.Name })
+		switch {
+		case len(leftOut) > 0:
+			r.noteLeftOut(v, leftOut)
+		case !wanted || len(files) > 0 || v.IsGoPackage(): // the build of a Go package has its own note
+		case v.IsGoExecutable():
+			if !r.spec.Promised(spec.Linearizable) { // that guarantee blames no line
+				r.Notes = append(r.Notes, verdict.Notef(notInstrumented, "%s is not instrumented, so Trial can't see which of its lines run; run its Go package instead of the binary, as in go run ./cmd/app", v.Name))
+			}
+		case hasEnded: // otherwise the service may not have reached its code yet
+			note := verdict.Notef(notInstrumented, "%s is not instrumented: it loaded no code of yours, its runtime did not load Trial's agent, or --code must name its folders or packages", v.Name)
+			note.Verbose = len(v.Code) == 0 && v.Container == nil && !c.hasRuntime // the user can change nothing then
+			r.Notes = append(r.Notes, note)
 		}
 	}
 }
 
-// noteUnwatched adds a note. It is only a detail if no program has a runtime with an agent, because the user can change nothing then.
-func (r *Report) noteUnwatched(v *spec.Service) {
-	note := verdict.Notef(notInstrumented, "%s is not instrumented: its runtime did not load Trial's agent, or --code must name its folders or packages", v.Name)
-	note.Verbose = len(v.Code) == 0 && v.Container == nil && !r.coverage.hasRuntime
-	r.Notes = append(r.Notes, note)
+// noteLeftOut adds one note for each reason.
+func (r *Report) noteLeftOut(v *spec.Service, all []program.Uninstrumented) {
+	const mostNames = 3
+	sources := NewSources(r.spec)
+	for len(all) > 0 {
+		reason := all[0].Reason
+		hasReason := func(x program.Uninstrumented) bool { return x.Reason == reason }
+		names := xslices.Map(xslices.Filter(all, hasReason), func(x program.Uninstrumented) string { return cmp.Or(sources.Find(v.Name, x.Code), x.Code) })
+		verb := map[bool]string{true: "is", false: "are"}[len(names) == 1]
+		if more := len(names) - mostNames; more > 0 {
+			names = append(names[:mostNames], fmt.Sprint(more, " more"))
+		}
+		r.Notes = append(r.Notes, verdict.Notef(notInstrumented, "%s: %s %s not instrumented: %s", v.Name, phrase.List(names, "and"), verb, reason))
+		all = slices.DeleteFunc(all, hasReason)
+	}
 }
 
 // summarize returns the counts of some files, and their LCOV. It has each handler also as a branch, which tools show on a line that has run.

@@ -28,6 +28,7 @@ type coverage struct {
 	loads      []load.LoadCount // the most of any run that has passed
 	results    comparisons
 	code       program.Coverage
+	leftOut    []program.Uninstrumented
 	hasRuntime bool                // a run has started a JVM, Node or Python
 	refused    []verdict.Shortfall // about a run without faults whose load was not all accepted
 }
@@ -43,8 +44,7 @@ type LoadFile struct {
 
 func (c *coverage) add(o *Run) {
 	c.addLimits(o.Limits)
-	c.code.Add(o.Code)
-	c.hasRuntime = c.hasRuntime || slices.ContainsFunc(o.Files, debugger.Supports)
+	c.addCode(o)
 	c.skipped, c.faults = append(c.skipped, o.Skipped...), c.faults+o.Schedule[:o.Rounds].Count()
 	c.exits.Add(o.name(), o.Exits)
 	if o.Failed() || o.Interrupted { // conclude adds the notes of the run that it reports
@@ -71,6 +71,14 @@ func (c *coverage) add(o *Run) {
 	}
 }
 
+func (c *coverage) addCode(o *Run) {
+	c.code.Add(o.Code)
+	for _, x := range o.Uninstrumented {
+		c.leftOut = xslices.AppendNew(c.leftOut, x)
+	}
+	c.hasRuntime = c.hasRuntime || slices.ContainsFunc(o.Files, debugger.Supports)
+}
+
 // addLimits adds notes of a World. Those in the form "heading: a; b" are joined if they have the same heading.
 func (c *coverage) addLimits(notes []string) {
 	for _, note := range notes {
@@ -87,6 +95,7 @@ func (c *coverage) addLimits(notes []string) {
 // notesWith returns the notes of a report that ends with a run. A failure is about that run alone.
 func (c *coverage) notesWith(last *Run) []verdict.Note {
 	c.addLimits(last.Limits)
+	c.addCode(last)
 	limit := verdict.Note{Code: "not-simulated"}
 	if last.Verdict() == Pass {
 		return slices.Concat(c.notes.OfAll(), limit.Each(c.limits...))
@@ -116,7 +125,7 @@ func (c *coverage) report(rep *Report) {
 	case rep.Verdict == Pass && c.faults == 0 && rep.RoundsPassed > 0 && s.Schedule == nil:
 		rep.LeaveOut(verdict.Shortfall{Code: "no-faults", Subject: "generated faults", Text: "no fault was generated, because the selected kinds of faults apply to no machine"})
 	}
-	rep.noteGoExecutables()
+	rep.noteUninstrumented()
 	if rep.Verdict != Pass {
 		return
 	}

@@ -32,6 +32,7 @@ type PassedRun struct {
 	Account                 []passedRound
 	Checks                  map[string]int64
 	Code                    program.Coverage
+	Uninstrumented          []program.Uninstrumented
 	Load                    load.Totals
 	Effects                 effect.Totals
 	Result                  result.Comparison
@@ -50,7 +51,7 @@ type passedRound struct {
 // PassedRunOf returns the lasting form of a run.
 func PassedRunOf(s *spec.Spec, o *Run) PassedRun {
 	p := PassedRun{o.Hash, o.Virtual, o.Jumps, o.Shares, o.Archived, o.Rounds, o.Passed, o.Faults, o.Skipped, o.Seen, o.Notes, o.Limits, o.Gaps,
-		nil, o.Checks, o.Code, o.Load, o.Effects, o.Result, o.Exits, o.Overdue}
+		nil, o.Checks, o.Code, o.Uninstrumented, o.Load, o.Effects, o.Result, o.Exits, o.Overdue}
 	for _, x := range o.Account {
 		if i := slices.IndexFunc(s.Promises, func(p *spec.Promise) bool { return p == x.Promise }); i >= 0 {
 			p.Account = append(p.Account, passedRound{i, x.Number, x.Status, x.Why, x.Records})
@@ -64,7 +65,7 @@ func (p PassedRun) Restore(s *spec.Spec, o *Run) {
 	o.Outcome = world.Outcome{Hash: p.Hash, Virtual: p.Virtual, Jumps: p.Jumps, Shares: p.Shares, Rounds: p.Rounds, Passed: p.Passed, Faults: p.Faults,
 		Skipped: p.Skipped, Seen: p.Seen, Ruling: ruling.Ruling{Notes: p.Notes, Gaps: p.Gaps}, Limits: p.Limits, Checks: p.Checks, Code: p.Code}
 	o.Archived, o.Load, o.Effects, o.Result = p.Archived, p.Load, p.Effects, p.Result
-	o.Exits, o.Overdue = p.Exits, p.Overdue
+	o.Exits, o.Overdue, o.Uninstrumented = p.Exits, p.Overdue, p.Uninstrumented
 	for _, x := range p.Account {
 		o.Account = append(o.Account, ruling.Round{Promise: s.Promises[x.Promise], Number: x.Number, Status: x.Status, Why: x.Why, Records: x.Records})
 	}

@@ -14,6 +14,7 @@ import (
 	"trial/internal/service/search"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -122,6 +123,25 @@ func TestUnwatchedCodeIsADetailWithoutARuntime(t *testing.T) {
 		match(t, r.FullText(), "is not instrumented")
 		if strings.Contains(r.Text(), "is not instrumented") != shown {
 			t.Errorf("with %s:\n%s", file, r.Text())
+		}
+	}
+}
+
+func TestUninstrumentedCodeHasOneNoteInPassesAndFailures(t *testing.T) {
+	const large = "it is larger than 1 MB"
+	for want, leftOut := range map[string][]program.Uninstrumented{
+		"app is not instrumented: it loaded no code":        nil,
+		"app: a.js is not instrumented: " + large:           {{Service: "app", Code: "a.js", Reason: large}},
+		"app: a.js and b.js are not instrumented: " + large: {{Service: "app", Code: "a.js", Reason: large}, {Service: "app", Code: "b.js", Reason: large}},
+	} {
+		for _, failure := range []*ruling.Failure{nil, {}} {
+			r, o := sketch(t, "none"), world.Outcome{Code: program.Coverage{"app": nil}, Files: []string{"/usr/bin/node"}, Uninstrumented: leftOut}
+			first := ended(o)
+			o.Failure = failure
+			concluded(t, r, first, ended(o))
+			if text := r.Text(); strings.Count(text, "not instrumented") != 1 || !strings.Contains(text, want) {
+				t.Errorf("want one note %q:\n%s", want, text)
+			}
 		}
 	}
 }

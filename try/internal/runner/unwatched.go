@@ -2,17 +2,23 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"slices"
 
+	"trial/internal/program"
 	"trial/internal/service/search"
 	"trial/internal/verdict"
 	"trial/try/internal/report"
 )
 
 // unwatchedIfBroken calls play. If the services work only without the agents that watch their code, it calls play again without these.
+// An agent that has reported its own failure leaves the trial without a verdict instead.
 func (t *trial) unwatchedIfBroken(ctx context.Context, play func() outcome) outcome {
 	o := play()
 	if v := o.Verdict(); v != report.Broken && v != report.Stuck || o.Rounds > 0 || len(o.Code) == 0 || ctx.Err() != nil {
+		return o
+	}
+	if _, hasFailed := errors.AsType[*program.AgentError](o.Err); hasFailed {
 		return o
 	}
 	t.progress(0, "repeating the first run without instrumentation")
@@ -23,6 +29,6 @@ func (t *trial) unwatchedIfBroken(ctx context.Context, play func() outcome) outc
 	t.warm.release()
 	t.unwatched = true
 	t.o.Line.Flags = append(slices.DeleteFunc(slices.Clone(t.o.Line.Flags), func(f report.Flag) bool { return f.Name == "code" }), report.Flag{Name: "code", Value: "off"})
-	t.notes = append(t.notes, verdict.Notef("not-instrumented", "no code is instrumented, because the services fail with Trial's instrumentation; --code off skips that attempt"))
+	t.notes = append(t.notes, verdict.Notef("not-instrumented", "no code is instrumented, because Trial's instrumentation breaks the services; --code off skips that attempt"))
 	return play()
 }

@@ -36,12 +36,14 @@ type Outcome struct {
 	Files      []string          // of the host that programs have read
 	Code       program.Coverage
 	Fixed      program.FixedAddresses
+
+	Uninstrumented []program.Uninstrumented
 }
 
 // SumUp completes the outcome with the state of the programs and the faults.
 func (w *World) SumUp() {
 	w.rejectWrongLines()
-	w.outcome.Code = w.Programs.Coverage()
+	w.outcome.Code, w.outcome.Uninstrumented = w.Programs.Coverage(), w.Programs.Uninstrumented()
 	w.outcome.Hash, w.outcome.Virtual, w.outcome.Files, w.outcome.Shares = w.Programs.Hash(), w.Now(), w.Programs.HostFiles(), w.Witness.UsesShareGroups()
 	w.outcome.Jumps, w.outcome.Fixed = w.Jumped() > 0, w.Programs.Fixed
 	w.outcome.Output, w.outcome.Limits, w.outcome.Skipped = w.Programs.Lines(), w.Programs.Notes(), w.skippedFaults(!w.Over())
