@@ -40,3 +40,14 @@ func TestAServiceThatCannotRunWithAnAgentIsTriedWithout(t *testing.T) {
 	code, output := trials.Service(t, "--out,invoices,--faults,brief: 1s kill app-1 after commit for 1s", "shy commit-first")
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, lostOrder, "remarks: [{code: not-instrumented, text: '~--code off'}], replay: '~ --code off '")
 }
+
+func TestAServiceThatAnAgentBreaksPassesOnlyWithCodeOff(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	for _, flags := range []string{"--out,invoices,--faults,calm", "--out,invoices,--rounds,1", "--out,invoices,--situations,app: kill after commit"} {
+		code, output := trials.Service(t, flags, "shy")
+		trytest.ExpectJSON(t, code, output, cli.ExitStuck, "undone: ['~--code off']")
+	}
+	code, output := trials.Service(t, "--out,invoices,--faults,calm,--code,off", "shy")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, passed)
+}

@@ -77,6 +77,9 @@ func (r *Report) decide() {
 	}
 }
 
+// BrokenByAgents is the undone work of a trial that had to run without instrumentation.
+const BrokenByAgents = "the services start only with --code off, so no fault was aimed at their code"
+
 // remedy says how a trial with undone work gets a verdict.
 func (r *Report) remedy() string {
 	switch isMerged := r.spec == nil; {
@@ -84,6 +87,8 @@ func (r *Report) remedy() string {
 		return "rerun the shards with a larger --budget, or use more shards"
 	case isMerged:
 		return "rerun these shards, and let them finish"
+	case slices.Contains(r.Undone, BrokenByAgents):
+		return "pass --code off to test them without instrumentation"
 	case r.BudgetEnded:
 		return "raise --budget"
 	}

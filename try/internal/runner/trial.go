@@ -181,6 +181,9 @@ func (t *trial) newReport() *report.Report { return report.New(t.spec, t.o.Optio
 func (t *trial) conclude(rep *report.Report, last outcome) error {
 	rep.Notes = slices.Concat(rep.Notes, verdict.Note{Code: "host-limit"}.Each(t.hostNotes()...), t.notes,
 		verdict.Note{Code: "cold-start"}.Each(t.warm.coldNotes()...))
+	if t.unwatched && !t.o.List {
+		rep.LeaveUndone(report.BrokenByAgents)
+	}
 	return rep.Conclude(&last.Run)
 }
 

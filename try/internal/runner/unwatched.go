@@ -12,7 +12,7 @@ import (
 )
 
 // unwatchedIfBroken calls play. If the services work only without the agents that watch their code, it calls play again without these.
-// An agent that has reported its own failure leaves the trial without a verdict instead.
+// Such a trial can fail, but not pass. An agent that has reported its own failure ends the trial at once.
 func (t *trial) unwatchedIfBroken(ctx context.Context, play func() outcome) outcome {
 	o := play()
 	if v := o.Verdict(); v != report.Broken && v != report.Stuck || o.Rounds > 0 || len(o.Code) == 0 || ctx.Err() != nil {
