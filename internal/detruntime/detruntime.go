@@ -40,7 +40,6 @@ type edit struct {
 	anchor string // text that the file must have
 	count  int    // how often it has the anchor; 1 if zero
 	text   string // replaces the anchor, if it is not empty
-	since  int    // first Go 1.x that has the anchor; all if zero
 	before string // is inserted before the anchor
 	after  string // is inserted after the anchor
 }
@@ -70,9 +69,6 @@ func Patch(tool Toolchain) (map[string]string, error) {
 	files := map[string]string{}
 	var missing []string
 	for _, e := range edits {
-		if e.since > tool.minor() {
-			continue
-		}
 		n, err := e.apply(src, files)
 		if err != nil {
 			return nil, err

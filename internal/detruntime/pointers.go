@@ -76,11 +76,9 @@ var pointerEdits = []edit{
 	},
 }
 
-// fastHash edits maps whose keys have 32 or 64 bits. Since Go 1.27 they call the hash function of
-// the key directly.
+// fastHash edits maps whose keys have 32 or 64 bits. They call the hash function of the key directly.
 func fastHash(bits string) edit {
 	return edit{
-		since:  27,
 		file:   "internal/runtime/maps/runtime_fast" + bits + ".go",
 		why:    "pointers as keys of maps",
 		anchor: "\tif memHashAESImplemented && UseAeshash {\n\t\thash = memHash" + bits + "AES(",

@@ -40,14 +40,6 @@ func findToolchain(dir string, env []string) (Toolchain, error) {
 	return t, json.Unmarshal(out, &t)
 }
 
-// minor returns x of Go 1.x, also for a development version.
-func (t Toolchain) minor() (x int) {
-	if _, after, ok := strings.Cut(t.Version, "go1."); ok {
-		fmt.Sscan(after, &x)
-	}
-	return x
-}
-
 // outsideModCache returns the toolchain under a path outside the module cache. If go.mod or GOTOOLCHAIN
 // selects another Go than the installed one, the go command downloads it into the module cache, and allows
 // no overlay for files there.
