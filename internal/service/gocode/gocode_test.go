@@ -32,7 +32,7 @@ func shopSources(t *testing.T) []*source {
 		{ImportPath: "example.com/lib", Dir: dir + "/lib", GoFiles: []string{"lib.go"}},
 		{ImportPath: ofFiles, Dir: dir + "/shop", GoFiles: []string{"main.go"}, CgoFiles: []string{"tagged.go"}, Imports: []string{"fmt"}},
 	}
-	for _, name := range strings.Fields("context errors fmt io iter path runtime slices") {
+	for _, name := range strings.Fields("context errors fmt io io/fs iter path runtime slices") {
 		p := must(build.ImportDir(filepath.Join(build.Default.GOROOT, "src", name), 0))
 		packages = append(packages, listed{ImportPath: name, Dir: p.Dir, GoFiles: p.GoFiles})
 	}
@@ -74,7 +74,7 @@ func TestSomeFlagsPreventWatching(t *testing.T) {
 }
 
 func TestNewerSyntaxIsAcceptedIfItIsUnderstood(t *testing.T) {
-	for text, understood := range map[string]bool{"func (box) Map[T any](x T) T { return x }": true, "enum color { red }": false} {
+	for text, understood := range map[string]bool{"type mapper interface{ Map[T any](x T) T }": true, "enum color { red }": false} {
 		_, err := parse(token.NewFileSet(), "main.go", []byte("package main\n"+text))
 		if (err == nil) != understood {
 			t.Errorf("%s: %v", text, err)

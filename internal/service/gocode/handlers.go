@@ -8,6 +8,7 @@ import (
 	"go/types"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // handler is code that runs because of an error.
@@ -67,6 +68,10 @@ func (r *rewriter) handlerIf(condition ast.Expr, holds bool, before []ast.Stmt) 
 		if holds && isCallOf(e, "errors.Is", "errors.As") {
 			return r.handlerOf(e.Args[0], before)
 		}
+	case *ast.Ident:
+		if holds {
+			return r.handlerOfAsType(e, before)
+		}
 	case *ast.BinaryExpr:
 		switch e.Op {
 		case token.LAND, token.LOR:
@@ -78,6 +83,23 @@ func (r *rewriter) handlerIf(condition ast.Expr, holds bool, before []ast.Stmt) 
 		}
 	}
 	return nil
+}
+
+// handlerOfAsType is handlerIf for the ok of: e, ok := errors.AsType[*MyError](err).
+func (r *rewriter) handlerOfAsType(ok *ast.Ident, before []ast.Stmt) *handler {
+	a := r.assignment(r.holderOf(ok), before)
+	if a == nil || len(a.Rhs) != 1 {
+		return nil
+	}
+	call, isCall := a.Rhs[0].(*ast.CallExpr)
+	if !isCall || !strings.HasPrefix(types.ExprString(call.Fun), "errors.AsType[") {
+		return nil
+	}
+	h := r.handlerOf(call.Args[0], before)
+	if h != nil && !token.IsIdentifier(h.value) { // its pointers may have changed since the call
+		h.value = "nil"
+	}
+	return h
 }
 
 // handlerOfEitherSide is handlerIf for a condition with && or ||.

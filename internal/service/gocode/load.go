@@ -117,7 +117,7 @@ func load(packages []listed, code *program.CodeSetting) (all []*source, err erro
 	return all, nil
 }
 
-// parse accepts the syntax of a newer Go if the parser still understands all of the file, as with a generic method.
+// parse accepts the syntax of a newer Go if the parser still understands all of the file.
 func parse(fset *token.FileSet, path string, text []byte) (*ast.File, error) {
 	tree, err := parser.ParseFile(fset, path, text, parser.ParseComments|parser.SkipObjectResolution|parser.AllErrors)
 	if err == nil || !tree.Pos().IsValid() {
