@@ -1,9 +1,7 @@
 package bubble
 
 import (
-	"bytes"
 	"iter"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -12,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"trial/internal/traceback"
 )
 
 // A bubble's clock stops while a goroutine waits for a mutex, because testing/synctest does not count it as
@@ -33,7 +33,7 @@ type lockDetector struct {
 	standIns *standIns
 
 	beats  atomic.Int64  // changes whenever the driver does something
-	bubble []byte        // how stacks name the bubble: "synctest bubble 1]"
+	bubble int           // its number in tracebacks
 	stacks []byte        // of the latest look
 	again  chan struct{} // made outside of the bubble: for every time except the first
 
@@ -100,7 +100,7 @@ func (l *lockDetector) keepCovering() {
 // enter prepares the detector inside the bubble.
 func (l *lockDetector) enter() {
 	l.locked = make(chan struct{}, 1)
-	l.bubble = bubbleName.Find(stacks(false))
+	l.bubble = traceback.Current().Bubble()
 	if l.standIns != nil {
 		l.standIns.enter()
 	}
@@ -126,8 +126,6 @@ func (l *lockDetector) leave() {
 	l.stop()
 }
 
-var bubbleName = regexp.MustCompile(`synctest bubble \d+\]`)
-
 // waits says what the goroutines of a bubble do.
 type waits struct {
 	forLocks int  // so many wait for a mutex
@@ -139,17 +137,16 @@ type waits struct {
 func (w waits) stuck() bool { return !w.busy && w.forLocks > w.standIns }
 
 func (l *lockDetector) look() (w waits) {
-	l.stacks = stacksIn(l.stacks, true)
-	for g := range bytes.SplitSeq(l.stacks, []byte("\n\n")) {
-		head, _, _ := bytes.Cut(g, []byte("\n"))
-		standsIn := bytes.Contains(g, []byte("(*standIns).serve("))
+	l.stacks = stacksIn(l.stacks)
+	for _, g := range traceback.Parse(string(l.stacks)) {
+		standsIn := strings.Contains(g.Stack, "(*standIns).serve(")
 		switch {
-		case !bytes.Contains(head, l.bubble), bytes.Contains(g, []byte("(*lockDetector)")):
-		case standsIn && bytes.Contains(head, []byte("[chan receive")):
-		case standsIn && bytes.Contains(head, []byte("(durable)")):
+		case !l.watches(g):
+		case standsIn && g.Status() == "chan receive":
+		case standsIn && g.Durable():
 			w.standIns++
-		case bytes.Contains(head, []byte("(durable)")):
-		case waitsForLock.Match(head):
+		case g.Durable():
+		case waitsForLock(g):
 			w.forLocks++
 		default:
 			w.busy = true
@@ -158,7 +155,14 @@ func (l *lockDetector) look() (w waits) {
 	return w
 }
 
-var waitsForLock = regexp.MustCompile(`\[sync\.(RW)?Mutex\.R?Lock`)
+// watches reports whether a goroutine is in the bubble, and is not one of the detector's.
+func (l *lockDetector) watches(g traceback.Goroutine) bool {
+	return g.Bubble() != 0 && g.Bubble() == l.bubble && !strings.Contains(g.Stack, "(*lockDetector)")
+}
+
+func waitsForLock(g traceback.Goroutine) bool {
+	return slices.Contains([]string{"sync.Mutex.Lock", "sync.RWMutex.Lock", "sync.RWMutex.RLock"}, g.Status())
+}
 
 // wake wakes the driver, from outside the bubble.
 func (l *lockDetector) wake() {
@@ -179,7 +183,7 @@ func (l *lockDetector) wake() {
 // inBubble is synctest.Test. It ignores the goroutine that the detector leaves behind.
 func (l *lockDetector) inBubble(t *testing.T, f func(t *testing.T)) {
 	defer func() {
-		if !l.used || len(l.others()) > 0 {
+		if !l.used || slices.ContainsFunc(traceback.Parse(string(stacks())), l.watches) {
 			return // with the panic, if there is one
 		}
 		if recover() != nil && t.Failed() {
@@ -190,28 +194,14 @@ func (l *lockDetector) inBubble(t *testing.T, f func(t *testing.T)) {
 	synctest.Test(t, f)
 }
 
-// others returns the stacks of the bubble's goroutines, except for those of the detector and the caller of
-// synctest.Test.
-func (l *lockDetector) others() (left []string) {
-	for _, g := range strings.Split(string(stacks(true)), "\n\n") {
-		head, _, _ := strings.Cut(g, "\n")
-		if strings.Contains(head, string(l.bubble)) && !strings.Contains(g, "(*lockDetector)") {
-			left = append(left, g)
-		}
-	}
-	return left
-}
-
-// stacks returns the stacks of the caller or of all goroutines.
-func stacks(all bool) []byte {
-	return stacksIn(nil, all)
-}
+// stacks returns the stacks of all goroutines.
+func stacks() []byte { return stacksIn(nil) }
 
 // stacksIn is stacks with the memory of an earlier result.
-func stacksIn(b []byte, all bool) []byte {
+func stacksIn(b []byte) []byte {
 	for size := max(cap(b), 1<<16); ; size *= 4 {
 		b = slices.Grow(b[:0], size)[:size]
-		if n := runtime.Stack(b, all); n < size {
+		if n := runtime.Stack(b, true); n < size {
 			return b[:n]
 		}
 	}

@@ -5,12 +5,14 @@ import (
 	"os"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"trial/internal/process"
+	"trial/internal/traceback"
 )
 
 // watchdog runs outside the bubble, in real time. It ends the process if virtual time
@@ -96,10 +98,10 @@ func (w *watchdog) run(patience time.Duration, stop <-chan struct{}) {
 			last, since, cpu = v, time.Now(), cpuTime()
 			continue
 		}
-		if runtime.NumCgoCall() != calls && inLibrdkafka(stacks(true)) {
+		if runtime.NumCgoCall() != calls && inLibrdkafka(stacks()) {
 			w.fail(time.Duration(last), "a goroutine waits in librdkafka, and a client that uses cgo cannot work in a bubble: C code has threads, sockets and a clock of its own")
 		}
-		if !process.CanKill && inAnyBubble(stacks(true), realTicker) {
+		if !process.CanKill && inAnyBubble(stacks(), realTicker) {
 			w.fail(time.Duration(last), "the metrics of a client wait for real time; set metrics.UseNilMetrics = true of go-metrics in an init function")
 		}
 		if exhausted(patience, time.Since(since), cpuTime()-cpu) {
@@ -118,24 +120,24 @@ func exhausted(patience, real, cpu time.Duration) bool {
 var librdkafka = regexp.MustCompile(`\._Cfunc_rd_kafka_|/confluent-kafka-go\S*\._Cfunc_`)
 
 // inLibrdkafka reports whether a goroutine of a bubble is in a call of librdkafka.
-func inLibrdkafka(stacks []byte) bool { return inAnyBubble(stacks, librdkafka) }
+func inLibrdkafka(stacks []byte) bool {
+	return inAnyBubble(stacks, func(g traceback.Goroutine) bool { return librdkafka.MatchString(g.Stack) })
+}
 
-// realTicker matches the goroutine of go-metrics, which sarama uses, if its ticker was made outside the bubble.
-var realTicker = regexp.MustCompile(`\[(chan receive|select), .*\n.*go-metrics\.\(\*meterArbiter\)\.tick\(`)
+// realTicker reports whether g is the goroutine of go-metrics, which sarama uses, and its ticker was made outside the bubble.
+func realTicker(g traceback.Goroutine) bool {
+	innermost, _, _ := strings.Cut(g.Stack, "\n")
+	return (g.Status() == "chan receive" || g.Status() == "select") && !g.Durable() && strings.Contains(innermost, "go-metrics.(*meterArbiter).tick(")
+}
 
-// inAnyBubble reports whether the stack of a goroutine of a bubble matches.
-func inAnyBubble(stacks []byte, stack *regexp.Regexp) bool {
-	for g := range strings.SplitSeq(string(stacks), "\n\n") {
-		if head, _, _ := strings.Cut(g, "\n"); strings.Contains(head, "synctest bubble") && stack.MatchString(g) {
-			return true
-		}
-	}
-	return false
+// inAnyBubble reports whether a goroutine of a bubble matches.
+func inAnyBubble(stacks []byte, matches func(traceback.Goroutine) bool) bool {
+	return slices.ContainsFunc(traceback.Parse(string(stacks)), func(g traceback.Goroutine) bool { return g.Bubble() != 0 && matches(g) })
 }
 
 // fail ends the process, because virtual time does not advance.
 func (w *watchdog) fail(at time.Duration, why string) {
-	all := stacks(true)
+	all := stacks()
 	fmt.Fprintf(os.Stderr, "%s\n", all)
 	panic(fmt.Sprintf("bubble: virtual time has not advanced from %v: %s%s; all stacks are above%s", at, why, clientHint(all), lockHint()))
 }
@@ -147,10 +149,9 @@ var settings = []struct{ function, setting string }{
 
 // clientHint names the setting of a client that avoids the mutex for which its goroutines wait.
 func clientHint(stacks []byte) string {
-	for _, g := range strings.Split(string(stacks), "\n\n") {
-		head, _, _ := strings.Cut(g, "\n")
+	for _, g := range traceback.Parse(string(stacks)) {
 		for _, s := range settings {
-			if waitsForLock.MatchString(head) && strings.Contains(g, s.function) {
+			if waitsForLock(g) && strings.Contains(g.Stack, s.function) {
 				return ", or " + s.setting
 			}
 		}

@@ -20,10 +20,10 @@ func TestABusyMachineGetsMorePatience(t *testing.T) {
 func TestOnlyLibrdkafkaInABubbleEndsTheRun(t *testing.T) {
 	const poll = "github.com/confluentinc/confluent-kafka-go/v2/kafka._Cfunc__rk_queue_poll(0x1)\n"
 	for stack, want := range map[string]bool{
-		"goroutine 7 [syscall, synctest bubble 1]:\n" + poll:                                       true,
-		"goroutine 7 [syscall, synctest bubble 1]:\nexample.com/mine._Cfunc_rd_kafka_flush(0x1)\n": true,
-		"goroutine 7 [syscall, synctest bubble 1]:\nexample.com/kafka._Cfunc_sqlite3_step(0x1)\n":  false,
-		"goroutine 6 [sleep, synctest bubble 1]:\nmain.f()\n\ngoroutine 7 [syscall]:\n" + poll:     false,
+		"goroutine 7 [syscall, synctest bubble 1]:\n" + poll:                                                              true,
+		"goroutine 7 [syscall, synctest bubble 1]:\nexample.com/mine._Cfunc_rd_kafka_flush(0x1)\n":                        true,
+		"goroutine 7 [syscall, synctest bubble 1]:\nexample.com/kafka._Cfunc_sqlite3_step(0x1)\n":                         false,
+		"goroutine 6 [sleep, synctest bubble 1]:\nmain.f()\n\ngoroutine 7 [syscall] {a: \"synctest bubble 1\"}:\n" + poll: false,
 	} {
 		if got := inLibrdkafka([]byte(stack)); got != want {
 			t.Errorf("%v for\n%s", got, stack)

@@ -9,6 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/internal/escape"
+	"trial/internal/traceback"
 )
 
 // crashed adds the failure of a run whose process ended before the run did.
@@ -119,7 +120,7 @@ func (r *runner) blame(all []goroutine, guilty func(goroutine) bool) goroutine {
 
 // hindrance returns the goroutine that stops virtual time. One that runs comes first, because others may wait for it.
 func (r *runner) hindrance(stacks string) goroutine {
-	if g := r.blame(parseStacks(stacks), func(g goroutine) bool { return hinders(g) && g.runs() }); g.state != "" {
+	if g := r.blame(parseStacks(stacks), func(g goroutine) bool { return hinders(g) && g.Runs() }); g.State != "" {
 		return g
 	}
 	return r.blame(parseStacks(stacks), hinders)
@@ -137,14 +138,13 @@ func (r *runner) place(f *failure, g goroutine) []string {
 
 // obstacle says why a goroutine stops virtual time.
 func (g goroutine) obstacle(patience time.Duration, deterministic bool) string {
-	state, _, _ := strings.Cut(g.state, ",")
 	slow := fmt.Sprintf(" for %v. If it is only slow, raise Config.Patience", patience)
 	switch {
 	case slices.ContainsFunc(g.frames, func(f frame) bool { return strings.Contains(f.fn, "._Cfunc_") }):
 		return "this goroutine is in C code (cgo), which has threads, sockets and a clock outside the simulation," + slow
-	case g.runs() && !deterministic:
+	case g.Runs() && !deterministic:
 		return "this goroutine runs without waiting" + slow + ". If it polls the clock, a channel or a context, the deterministic runtime lets time pass"
-	case g.runs():
+	case g.Runs():
 		return "this goroutine runs without waiting" + slow
 	case g.waitsForGroup():
 		return "this goroutine waits for " + outerGroupText
@@ -153,23 +153,21 @@ func (g goroutine) obstacle(patience time.Duration, deterministic bool) string {
 	case g.waitsForLock():
 		return "this goroutine waits for a lock that a goroutine outside the simulation may hold"
 	}
-	return "this goroutine waits for something outside the simulation (" + state + "), such as a socket, or a channel that was made before the run. " + realServerText
+	return "this goroutine waits for something outside the simulation (" + g.Status() + "), such as a socket, or a channel that was made before the run. " + realServerText
 }
 
-func (g goroutine) runs() bool { return strings.HasPrefix(g.state, "runn") } // running or runnable
+func (g goroutine) waitsForLock() bool { return strings.HasPrefix(g.State, "sync.") }
 
-func (g goroutine) waitsForLock() bool { return strings.HasPrefix(g.state, "sync.") }
-
-func (g goroutine) waitsForGroup() bool { return strings.HasPrefix(g.state, "sync.WaitGroup") }
+func (g goroutine) waitsForGroup() bool { return strings.HasPrefix(g.State, "sync.WaitGroup") }
 
 func (g goroutine) waitsForChannel() bool {
-	return strings.HasPrefix(g.state, "chan ") || strings.HasPrefix(g.state, "select")
+	return strings.HasPrefix(g.State, "chan ") || strings.HasPrefix(g.State, "select")
 }
 
 // hinders reports whether a goroutine stops virtual time: it runs, or waits for something outside the bubble. With
 // the patched runtime, a goroutine that only waits for its turn is queued.
 func hinders(g goroutine) bool {
-	return strings.Contains(g.state, "synctest bubble") && !strings.Contains(g.state, "(durable)") && !strings.HasPrefix(g.state, "queued") &&
+	return g.Bubble() != 0 && !g.Durable() && g.Status() != "queued" &&
 		!slices.ContainsFunc(g.frames, func(f frame) bool {
 			return strings.HasSuffix(f.fn, "bubble.(*driver).loop") || strings.Contains(f.fn, "bubble.(*lockDetector)") || strings.Contains(f.fn, "bubble.(*standIns)")
 		})
@@ -232,7 +230,7 @@ func (r *runner) raced(o *outcome, output string) {
 	for i, part := range strings.Split(report, "\n\n") {
 		what, stack, _ := strings.Cut(part, "\n")
 		if access, _, ok := strings.Cut(what, " at "); ok && i < 2 {
-			at, _ := r.shorten(parseStacks("goroutine 1 [race]:\n" + stack)[0].frames)
+			at, _ := r.shorten(sourceFrames(traceback.Frames(stack)))
 			f.text += map[int]string{0: ": ", 1: ", "}[i] + strings.ToLower(access) + " at " + at
 		}
 	}

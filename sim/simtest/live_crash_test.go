@@ -10,7 +10,7 @@ import (
 
 func TestWhatStopsVirtualTimeIsNamed(t *testing.T) {
 	stack := func(state, frames string) string {
-		return "goroutine 5 [select (durable), synctest bubble 1]:\ntrial/examples/a.wait()\n\t/a/wait.go:1 +0x1\n\ngoroutine 7 [" + state + ", synctest bubble 1]:\n" +
+		return "goroutine 5 [select (durable), synctest bubble 1]:\ntrial/examples/a.wait()\n\t/a/wait.go:1 +0x1\n\ngoroutine 7 [" + state + ", synctest bubble 1] {process: 2, step: \"(durable)\"}:\n" +
 			frames + "trial/examples/a.(*B).run(0x1, {0x2, 0x3})\n\t/a/b.go:42 +0x104\ncreated by trial/examples/a.Start in goroutine 5\n\t/a/a.go:7 +0x1\n\n"
 	}
 	const crash = "panic: bubble: virtual time has not advanced from 1s: for 20s of real time, a goroutine\n\ngoroutine 2 [running]:\n"

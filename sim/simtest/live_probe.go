@@ -2,8 +2,8 @@ package simtest
 
 import (
 	"context"
-	"runtime/debug"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -11,6 +11,7 @@ import (
 
 	"trial/internal/process"
 	"trial/internal/service/promise"
+	"trial/internal/traceback"
 	"trial/internal/xslices"
 	"trial/sim/simtest/internal/memory"
 )
@@ -62,7 +63,7 @@ func (c *Cluster) followStarts(run func(context.Context, *Machine) error) func(c
 		p.mains = append(p.mains, *(*unsafe.Pointer)(unsafe.Pointer(&run)))
 	}
 	return func(ctx context.Context, m *Machine) error {
-		c.note(note{Kind: noteStart, Nodes: []string{m.Name()}, Text: strings.Fields(string(debug.Stack()))[1], Variables: p.atStart(c.Now)})
+		c.note(note{Kind: noteStart, Nodes: []string{m.Name()}, Text: strconv.Itoa(traceback.Current().ID), Variables: p.atStart(c.Now)})
 		disk, _ := c.live.disks.LoadOrStore(m.Name(), &process.Disk{})
 		disk.(*process.Disk).Attach()
 		if p == nil || !p.AtReturn {

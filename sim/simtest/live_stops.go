@@ -4,6 +4,7 @@ import (
 	"context"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -155,14 +156,13 @@ func (r *runner) stacksBelow(main string) (lines []string) {
 	const mostGoroutines = 12
 	text := make([]byte, 4<<20)
 	all := parseStacks(string(text[:runtime.Stack(text, true)]))
-	family := xslices.Filter(all, func(g goroutine) bool { return g.id == main })
+	family := xslices.Filter(all, func(g goroutine) bool { return strconv.Itoa(g.ID) == main })
 	for i := 0; i < len(family) && len(lines) < mostGoroutines; i++ {
 		g := family[i]
-		family = append(family, xslices.Filter(all, func(child goroutine) bool { return child.parent == g.id })...)
+		family = append(family, xslices.Filter(all, func(child goroutine) bool { return child.Parent() == g.ID })...)
 		if i == 0 || slices.ContainsFunc(g.frames, r.owns) {
 			_, stack := r.shorten(g.frames)
-			state, _, _ := strings.Cut(strings.ReplaceAll(g.state, " (durable)", ""), ",")
-			lines = xslices.AppendNew(lines, state+" at "+strings.Join(stack, ", called from "))
+			lines = xslices.AppendNew(lines, g.Status()+" at "+strings.Join(stack, ", called from "))
 		}
 	}
 	return lines

@@ -31,7 +31,7 @@ func (r *runner) nameUnsimulated(t testing.TB, a attempt, o *outcome) {
 	case o.key() == clientLock || o.key() == "":
 	case strings.HasPrefix(o.key(), "panic ") && limitPanic.MatchString(o.fails[0].text):
 		o.fails = noVerdict(limitPanicText + "\n  " + o.fails[0].text)
-	case o.blocked.state != "":
+	case o.blocked.State != "":
 		r.blameObstacle(o)
 	case o.Broken == "":
 		r.blameVariables(a, o)

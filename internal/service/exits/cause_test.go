@@ -15,20 +15,20 @@ func endingWith(output string) Ending {
 	return e
 }
 
-func traceback(file, failure string) string {
+func pythonError(file, failure string) string {
 	return "Traceback (most recent call last):\n  File \"/app/main.py\", line 1, in <module>\n    run()\n  File \"" + file + "\", line 7, in run\n" + failure + "\n"
 }
 
 func goPanic(message, file string) string {
-	return message + "\n\ngoroutine 9 [running]:\npanic({0x1, 0x2})\n\t/go/src/runtime/panic.go:8 +0x1\nshop.(*T).run(0x0)\n\t" + file + ":7 +0x1d\n"
+	return message + "\n\ngoroutine 9 [running] {job: \"a:\"}:\npanic({0x1, 0x2})\n\t/go/src/runtime/panic.go:8 +0x1\nshop.(*T).run(0x0)\n\t" + file + ":7 +0x1d\n"
 }
 
 var inC = goPanic("SIGSEGV: segmentation violation", "_cgo_gotypes.go") + "kafka.poll(...)\n\t/mod/kafka@v1.8.2/event.go:168\n"
 
-var wrapped = traceback("/lib/sender.py", "AssertionError") + "\nDuring handling of the above exception, another exception occurred:\n\n" + traceback("app.py", "errors.KafkaError: unexpected")
+var wrapped = pythonError("/lib/sender.py", "AssertionError") + "\nDuring handling of the above exception, another exception occurred:\n\n" + pythonError("app.py", "errors.KafkaError: unexpected")
 
-var handled = traceback("pool.py", "IndexError: pop from empty list") + "\nDuring handling of the above exception, another exception occurred:\n\n" +
-	traceback("app.py", "ConnectionError: too many")
+var handled = pythonError("pool.py", "IndexError: pop from empty list") + "\nDuring handling of the above exception, another exception occurred:\n\n" +
+	pythonError("app.py", "ConnectionError: too many")
 
 func inTaskGroup(member string) string {
 	return "  + Exception Group Traceback (most recent call last):\n  |   File \"/lib/taskgroups.py\", line 1, in __aexit__\n" +
@@ -49,16 +49,16 @@ func TestRuntimesTellDefectsFromChosenExits(t *testing.T) {
 		{goPanic("fatal error: concurrent map writes", "/app/main.go"), "fatal error at main.go:7", true},
 		{goPanic("panic: negative count", "/mod/segmentio/kafka-go@v0.4.1/reader.go"), "panic at reader.go:7", true},
 		{goPanic("panic: no database", "/mod/go.uber.org/zap@v1.2.0/entry.go"), "panic at entry.go:7", false},
-		{traceback("app.py", "TimeoutError: late"), "TimeoutError at app.py:7 (late)", false},
-		{traceback("app.py", "AttributeError: 'NoneType' object has no attribute 'x'"), "AttributeError at app.py:7", true},
+		{pythonError("app.py", "TimeoutError: late"), "TimeoutError at app.py:7 (late)", false},
+		{pythonError("app.py", "AttributeError: 'NoneType' object has no attribute 'x'"), "AttributeError at app.py:7", true},
 		{handled, "ConnectionError at app.py:7", false},
-		{inTaskGroup(traceback("app.py", "AssertionError")), "AssertionError at app.py:7", true},
+		{inTaskGroup(pythonError("app.py", "AssertionError")), "AssertionError at app.py:7", true},
 		{inTaskGroup(handled), "ConnectionError at app.py:7", false},
 		{goPanic("SIGSEGV: segmentation violation\nPC=0x4 m=0 sigcode=1\nsignal arrived during cgo execution", "/app/main.go"), "SIGSEGV at main.go:7", true},
 		{inC + "main.route()\n\t/app/router.go:111 +0x1\n", "SIGSEGV at router.go:111", true},
 		{inC, "SIGSEGV at event.go:168", true},
 		{wrapped, "AssertionError at sender.py:7", true},
-		{traceback("app.py", "OSError") + "Exception ignored in: <function __del__>\n" + traceback("c.py", "TypeError: 'NoneType' object is not callable"), "OSError", false},
+		{pythonError("app.py", "OSError") + "Exception ignored in: <function __del__>\n" + pythonError("c.py", "TypeError: 'NoneType' object is not callable"), "OSError", false},
 		{"Exception in thread \"main\" a.Failed: x\n\tat a.B.main(B.java:3)\nCaused by: java.lang.NullPointerException\n\tat a.C.f(C.java:7)", "java.lang.NullPointerException at C.java:7", true},
 		{"a.Logged: x\n\tat a.B.main(B.java:3)\nCaused by: java.lang.NullPointerException\n\tat a.C.f(C.java:7)", "exit status 1", false},
 		{"a.b\n  ^\n\nTypeError: Cannot read properties of null (reading 'b')\n    at f (/app/a.js:7:3)\n\nNode.js v22.1.0", "TypeError at a.js:7", true},

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/internal/traceback"
 	"trial/internal/xslices"
 )
 
@@ -26,7 +27,7 @@ func lines(pattern string) *regexp.Regexp { return regexp.MustCompile("(?m)" + p
 
 var formats = []format{
 	{ // Go; it names only the signal if that has come in C code
-		report: lines(`^(?P<type>panic|fatal error|SIG(?:SEGV|BUS|FPE|ILL|ABRT)): (?P<message>.*)\n(?:.*\n){0,20}?goroutine \d+ .*:\n(?P<stack>(?:.+\n)+)`),
+		report: lines(`^(?P<type>panic|fatal error|SIG(?:SEGV|BUS|FPE|ILL|ABRT)): (?P<message>.*)\n(?:.*\n){0,20}?` + traceback.HeaderPattern + `\n(?P<stack>(?:.+\n)+)`),
 		frame:  lines(`^(?P<function>.+)\(.*\)\n\t(?P<file>.+):(?P<line>\d+)`), final: true,
 	},
 	{ // Python; the group ignored has the errors of finalizers, tasks and other threads

@@ -6,13 +6,12 @@ import (
 	"fmt"
 	"maps"
 	"net"
-	"runtime"
 	"slices"
-	"strings"
 	"time"
 
 	"trial/clock"
 	"trial/host/serve"
+	"trial/internal/traceback"
 	"trial/sim/bubble"
 	"trial/sim/cluster/plan"
 )
@@ -29,11 +28,7 @@ type brokers interface {
 
 // inBubble reports whether the caller runs in a synctest bubble. Package synctest has no function for this, but the
 // first line of a stack names the bubble.
-func inBubble() bool {
-	stack := make([]byte, 200)
-	first, _, _ := strings.Cut(string(stack[:runtime.Stack(stack, false)]), "\n")
-	return strings.Contains(first, "synctest bubble")
-}
+func inBubble() bool { return traceback.Current().Bubble() != 0 }
 
 type simulated struct{ *bubble.Cluster }
 

@@ -1,16 +1,15 @@
 package stacks
 
 import (
+	"fmt"
 	"path"
 	"regexp"
 	"strings"
+
+	"trial/internal/traceback"
 )
 
 var (
-	goThread = regexp.MustCompile(`^(goroutine \d+) [^\[]*\[(.*)\]:$`)
-	goCall   = regexp.MustCompile(`^(\S+)\(.*\)$`)
-	goPlace  = regexp.MustCompile(`^\t(.+?:\d+)( |$)`)
-
 	// goRuntime matches the packages of the standard library in which goroutines wait.
 	goRuntime = regexp.MustCompile(`^(runtime|internal|sync|syscall|time|os|io|bufio|net|context|crypto|database|encoding|compress|fmt|log|reflect|unique|iter)[./]`)
 	// goBlocked matches the states of a goroutine that has work, and cannot go on with it.
@@ -21,16 +20,12 @@ var (
 
 // OfGo reads what a Go program prints at a fatal signal.
 func OfGo(dump string) (threads []Thread) {
-	previous := ""
-	for line := range strings.SplitSeq(dump, "\n") {
-		if m := goThread.FindStringSubmatch(line); m != nil {
-			threads = append(threads, Thread{Name: m[1], State: m[2], Blocked: goBlocked.MatchString(m[2]), Runs: strings.HasPrefix(m[2], "runn")})
+	for _, g := range traceback.Parse(dump) {
+		t := Thread{Name: fmt.Sprint("goroutine ", g.ID), State: g.State, Blocked: goBlocked.MatchString(g.State), Runs: g.Runs()}
+		for _, f := range g.Calls() {
+			t.Frames = append(t.Frames, Frame{fmt.Sprintf("%s (%s:%d)", path.Base(f.Function), path.Base(f.File), f.Line), goOrigin(f.Function, f.File)})
 		}
-		if call, place := goCall.FindStringSubmatch(previous), goPlace.FindStringSubmatch(line); call != nil && place != nil && threads != nil {
-			t := &threads[len(threads)-1]
-			t.Frames = append(t.Frames, Frame{path.Base(call[1]) + " (" + path.Base(place[1]) + ")", goOrigin(call[1], place[1])})
-		}
-		previous = line
+		threads = append(threads, t)
 	}
 	return threads
 }
