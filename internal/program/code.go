@@ -172,7 +172,7 @@ func (m *Machine) Source(path string) []byte {
 	return nil
 }
 
-// HasThread reports whether the thread of a CodeEvent still runs. The end of a goroutine is not known.
+// HasThread reports whether the thread of a CodeEvent still runs. The end of a goroutine or a virtual thread is not known.
 func (m *Machine) HasThread(id int) bool {
 	c, ok := m.agentHost()
 	return ok && (id < 0 || c.HasThread(id))

@@ -19,7 +19,7 @@ type agent struct {
 	// prefix makes the runtime load it. Only the command of the service gets it, and no health check.
 	prefix supervisor.Prefix
 	// whyNot, unless it is nil, returns why a program must start without the agent, or "".
-	whyNot func(machine fs.FS, program string, args, env []string) string
+	whyNot func(machine fs.FS, dir, program string, args, env []string) string
 	// handle, unless it is nil, returns the reply to a message that only this agent sends, or "".
 	handle func(m *Machine, c supervisor.AgentCall, op, message string) string
 }
@@ -90,8 +90,8 @@ func (m *Machine) agentPrefixes() (prefixes []supervisor.Prefix) {
 	}
 	for _, a := range agents {
 		if a.whyNot != nil {
-			a.prefix.Refuses = func(machine fs.FS, program string, args, env []string) bool {
-				why := a.whyNot(machine, program, args, env)
+			a.prefix.Refuses = func(machine fs.FS, dir, program string, args, env []string) bool {
+				why := a.whyNot(machine, dir, program, args, env)
 				if why != "" {
 					m.addProblem(path.Base(program), why)
 				}

@@ -4,22 +4,25 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"trial/internal/program/supervisor"
+	"trial/internal/traceback"
 )
 
 // A Go program has its agent from its build (internal/service/gocode). Its errors are values, and this file gives them what the
 // exceptions of other languages have.
 
-// goroutineCall is a call whose thread is a goroutine. These have negative ids.
-type goroutineCall struct {
+// userThreadCall is the call of a goroutine or a virtual thread, which the supervisor can't see. These have negative ids.
+type userThreadCall struct {
 	supervisor.AgentCall
-	id int
+	kind string
+	id   int
 }
 
-func (c goroutineCall) Thread() (int, string) { return -c.id, fmt.Sprint("goroutine ", c.id) }
+func (c userThreadCall) Thread() (int, string) { return -c.id, fmt.Sprint(c.kind, c.id) }
+
+const goroutine, virtualThread = "goroutine ", "virtual thread #"
 
 // fromGoroutine completes a message of Go's agent about a site, and returns its call.
 func (m *Machine) fromGoroutine(c supervisor.AgentCall, x *message, s site) supervisor.AgentCall {
@@ -32,7 +35,7 @@ func (m *Machine) fromGoroutine(c supervisor.AgentCall, x *message, s site) supe
 			e.Frames = inner.Raised.Frames
 		}
 	}
-	return goroutineCall{c, x.Goroutine}
+	return userThreadCall{c, goroutine, x.Goroutine}
 }
 
 func isCauseOf(inner, outer *CodeError) bool {
@@ -62,8 +65,7 @@ func (m *Machine) exitsIn(handler CodeFrame, c supervisor.AgentCall) {
 
 var (
 	goPunctuation = strings.NewReplacer("(*", "", ")", "", "[...]", "")
-	goPanic       = regexp.MustCompile(`(?s)(?:^|\n)(panic|fatal error): ([^\n]*).*?\ngoroutine (\d+) [^\n]*\[running[^\n]*(.*?)(\n\n|\ncreated by |$)`)
-	goFrame       = regexp.MustCompile(`\n(.+)\(.*\)\n\t(.+):(\d+)`)
+	goPanic       = regexp.MustCompile(`(?s)^.*\n(panic|fatal error): ([^\n]*)(.*)`) // the last one
 )
 
 // nameFunctions shortens names such as example.com/shop.(*Store).Save.func1 to those of sites, such as Store.Save.func.
@@ -90,21 +92,23 @@ func (m *Machine) notePanic() {
 			output.WriteString("\n" + l.Text)
 		}
 	}
-	all := goPanic.FindAllStringSubmatch(output.String(), -1)
-	if all == nil {
+	last := goPanic.FindStringSubmatch(output.String())
+	if last == nil {
 		return
 	}
-	last := all[len(all)-1]
+	all := traceback.Parse(last[3])
+	running := slices.IndexFunc(all, traceback.Goroutine.Runs)
+	if running < 0 {
+		return
+	}
 	e := &CodeError{Type: last[1], Message: last[2]}
-	for _, f := range goFrame.FindAllStringSubmatch(last[4], -1) {
-		if i := slices.IndexFunc(m.code.parts, func(p *codePart) bool { return p.path == f[2] || p.trimmed == f[2] }); i >= 0 {
-			line, _ := strconv.Atoi(f[3])
-			e.Frames = append(e.Frames, CodeFrame{m.code.parts[i].path, line, f[1]})
+	for _, f := range all[running].Calls() {
+		if i := slices.IndexFunc(m.code.parts, func(p *codePart) bool { return p.path == f.File || p.trimmed == f.File }); i >= 0 {
+			e.Frames = append(e.Frames, CodeFrame{m.code.parts[i].path, f.Line, f.Function})
 		}
 	}
 	nameFunctions(e.Frames)
-	id, _ := strconv.Atoi(last[3])
-	event := m.newEvent(Uncaught, details{Frames: e.Frames, Error: e}, goroutineCall{id: id})
+	event := m.newEvent(Uncaught, details{Frames: e.Frames, Error: e}, userThreadCall{kind: goroutine, id: all[running].ID})
 	event.Ends = "process"
 	m.w.addEvent(event)
 }

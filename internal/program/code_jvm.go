@@ -3,6 +3,7 @@ package program
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"sort"
 	"strconv"
 	"strings"
@@ -24,6 +25,7 @@ type jvmMessage struct {
 	Loader        string // class: the type of its class loader
 	Site          int
 	Flags         byte
+	VirtualThread int // the id of the sender, if it is one
 	Stack         jvmStack
 	// Caller is the first class below the method of the site that is not the runtime's.
 	Caller    string
@@ -155,6 +157,11 @@ func (j *jvm) noteLoader(class, loader string) {
 	code.loaders[j.properties] = jvmLoaders{seen.hasLibrary || j.paths[class] == "", seen.hasOther || loader != applicationLoader}
 }
 
+// isFromSource reports whether a class that the agent has handed over was compiled by the launcher, as for "java Main.java".
+func (j *jvm) isFromSource(class string) bool {
+	return j.paths[class] == "" && !slices.Contains(jvmcode.Libraries(), class)
+}
+
 func (j *jvm) owns(path string, guess bool) bool {
 	setting := j.m.Service.Code
 	if guess {
@@ -174,6 +181,8 @@ func (j *jvm) load(c supervisor.AgentCall, name string, data []byte) []byte {
 		j.m.leaveOutClass(j, name, fmt.Sprintf("the JVM has loaded more than %d lines; --code can leave some out", j.room))
 		return nil
 	case len(class.Sites) == 0:
+		return nil
+	case j.isFromSource(name) && !j.owns(class.Path, true):
 		return nil
 	}
 	sites, flags := make([]site, len(class.Sites)), make([]byte, len(class.Sites))
@@ -205,6 +214,9 @@ func (j *jvm) report(c supervisor.AgentCall, op string, x *jvmMessage) {
 	if class.dormant {
 		class.dormant = false
 		j.m.coverPart(class.part)
+	}
+	if x.VirtualThread != 0 {
+		c = userThreadCall{c, virtualThread, x.VirtualThread}
 	}
 	index := x.Site - class.first
 	x.Frames = j.frames(x.Stack)

@@ -257,6 +257,9 @@ func (m *Machine) hit(part *codePart, index int, flag byte, d details, c supervi
 		}
 		m.countEvent(part, index)
 	}
+	if flag&flagStacks != 0 { // calls of an agent take no time, so a loop that kept this flag would never let the dump end
+		c.ChangeFlag(part.table, index, 0, flagStacks)
+	}
 	if flag&flagAwaited != 0 {
 		m.reachLine(part.place(index), c)
 	}

@@ -19,11 +19,17 @@ var Agent []byte
 // excludesAgents matches the options with which a JVM writes an archive of classes, or uses an AOT cache.
 var excludesAgents = regexp.MustCompile(`-XX:(\+AutoCreateSharedArchive|ArchiveClassesAtExit|AOTCache\w*|AOTConfiguration)|-Xshare:dump`)
 
+// optionFile matches the arguments that name a file with more options.
+var optionFile = regexp.MustCompile(`(?:^|\s)(?:@|-XX:VMOptionsFile=)(\S+)`)
+
+// comment matches a comment in such a file.
+var comment = regexp.MustCompile(`(?m)(^|\s)#.*`)
+
 // optionVariables are the variables from which a JVM takes options.
 var optionVariables = []string{"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"}
 
 // WhyNoAgent returns why a program is a JVM that would exit or print errors at the option -javaagent, or "".
-func WhyNoAgent(machine fs.FS, program string, args, env []string) string {
+func WhyNoAgent(machine fs.FS, dir, program string, args, env []string) string {
 	has := func(name string) bool {
 		_, err := fs.Stat(machine, inside(path.Dir(program), "../lib/"+name))
 		return err == nil
@@ -39,6 +45,10 @@ func WhyNoAgent(machine fs.FS, program string, args, env []string) string {
 		if name, value, _ := strings.Cut(x, "="); slices.Contains(optionVariables, name) {
 			options += " " + value
 		}
+	}
+	for _, m := range optionFile.FindAllStringSubmatch(options, -1) {
+		text, _ := fs.ReadFile(machine, inside(dir, m[1])) // the JVM reports a missing file
+		options += " " + comment.ReplaceAllString(string(text), "")
 	}
 	if option := excludesAgents.FindString(options); option != "" {
 		return "its option " + option + " does not work with an agent"

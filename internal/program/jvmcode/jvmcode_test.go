@@ -129,15 +129,19 @@ func TestCopyOfAnInlineClassHasTheCallersLines(t *testing.T) {
 }
 
 func TestAJVMThatWouldFailGetsNoAgent(t *testing.T) {
-	machine := fstest.MapFS{"jdk/lib/modules": {}, "jdk/lib/libinstrument.so": {}, "small/lib/modules": {}}
+	machine := fstest.MapFS{"jdk/lib/modules": {}, "jdk/lib/libinstrument.so": {}, "small/lib/modules": {},
+		"app/aot": {Data: []byte("-ea\n-XX:AOTCache=a.aot\n")}, "app/plain": {Data: []byte("# -XX:AOTCache=a.aot\n")}}
 	for _, c := range []struct{ program, arg, env, want string }{
 		{"/jdk/bin/java", "-XX:SharedArchiveFile=a.jsa", "UNUSED=-XX:AOTCache=a.aot", ""},
 		{"/bin/sh", "java -XX:AOTCache=a.aot", "", ""},
+		{"/jdk/bin/java", "@aot", "", "AOTCache"},
+		{"/jdk/bin/java", "", "JAVA_TOOL_OPTIONS=-XX:VMOptionsFile=/app/aot", "AOTCache"},
+		{"/jdk/bin/java", "@plain", "", ""},
 		{"/small/bin/java", "", "", "java.instrument"},
 		{"/jdk/bin/java", "-XX:+AutoCreateSharedArchive", "", "AutoCreateSharedArchive"},
 		{"/jdk/bin/java", "", "JDK_JAVA_OPTIONS=-ea -XX:AOTCache=a.aot", "AOTCache"},
 	} {
-		if got := WhyNoAgent(machine, c.program, []string{c.arg}, []string{c.env}); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+		if got := WhyNoAgent(machine, "/app", c.program, []string{c.arg}, []string{c.env}); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%+v: %q", c, got)
 		}
 	}

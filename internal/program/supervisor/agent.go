@@ -145,10 +145,10 @@ func (t *thread) servedFile(a at) *found {
 }
 
 // environmentOf returns an environment with the prefixes that a program accepts.
-func (m *Machine) environmentOf(program found, args, env []string, prefixes []Prefix) []string {
+func (m *Machine) environmentOf(dir *inode, program found, args, env []string, prefixes []Prefix) []string {
 	env = WithPrefixes(env, prefixes)
 	for _, p := range prefixes {
-		if p.Refuses == nil || program.inode == nil || !p.Refuses(view{m}, path.Join(program.dir.path(), program.name), args, env) {
+		if p.Refuses == nil || program.inode == nil || !p.Refuses(view{m}, dir.path(), path.Join(program.dir.path(), program.name), args, env) {
 			continue
 		}
 		for i, x := range env {
@@ -166,7 +166,7 @@ func (m *Machine) firstEnvironment(c Command) []string {
 		return c.Env
 	}
 	_ = m.s.guard(func() { // the start reports a failure
-		c.Env = m.environmentOf(m.programOf(c), c.Args, c.Env, c.Prefixes)
+		c.Env = m.environmentOf(m.directory(c.Dir), m.programOf(c), c.Args, c.Env, c.Prefixes)
 	})
 	return c.Env
 }
@@ -193,7 +193,7 @@ func (t *thread) withPrefixes(args, env uint64, f found) uint64 {
 	if args != 0 {
 		arguments = t.stringsAt(t.loadPointers(args))
 	}
-	wanted := t.p.m.environmentOf(f, arguments, given, t.p.prefixes)
+	wanted := t.p.m.environmentOf(t.p.cwd, f, arguments, given, t.p.prefixes)
 	if t.faulted || len(wanted) > mostVariables || slices.Equal(given, wanted) {
 		return env
 	}

@@ -43,8 +43,9 @@ type Prefix struct {
 	Variable, Value, Separator string
 	// StaysFirst moves the Value to the front again if a program has put something before it.
 	StaysFirst bool
-	// Refuses, unless it is nil, reports whether a program would fail with the prefix. It then gets the variable without.
-	Refuses func(machine fs.FS, program string, args, env []string) bool
+	// Refuses, unless it is nil, reports whether a program that starts in dir would fail with the prefix.
+	// It then gets the variable without.
+	Refuses func(machine fs.FS, dir, program string, args, env []string) bool
 }
 
 // WithPrefixes returns a copy of env in which the Value of each prefix stands before the value of its variable. A variable that already

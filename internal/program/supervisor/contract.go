@@ -133,6 +133,8 @@ type Dump struct {
 	PID     int
 	Runtime Runtime
 	Text    string
+	// Partial says that a JVM has not listed all of its virtual threads.
+	Partial bool
 }
 
 // ErrInterrupted is the error of a run after Interrupt.

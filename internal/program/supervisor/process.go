@@ -4,6 +4,7 @@ package supervisor
 
 import (
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -104,7 +105,8 @@ func (t *thread) exit() int64 {
 	if len(p.threads) == 1 {
 		return t.exitGroup()
 	}
-	if t.printed > 0 {
+	// An idle worker of this pool exits while the virtual thread or the task that has printed lives on.
+	if t.printed > 0 && !strings.HasPrefix(t.name, "ForkJoinPool") {
 		if p.m.threadExits == nil {
 			p.m.threadExits = map[time.Duration]time.Duration{}
 		}

@@ -26,10 +26,13 @@ func (m *Machine) Stacks() (dumps []Dump) {
 	s := m.s
 	s.cfg.Patience = dumpPatience
 	for _, p := range slices.Clone(m.processes) {
-		s.forgetStuck()
 		d := Dump{Program: p.exe, PID: p.id, Runtime: p.runtime()}
 		if d.Runtime != "" {
-			d.Text = p.dump(d.Runtime)
+			d.Text = p.capture(1+when(d.Runtime != JVM, 1), longestDump, func() { p.askForStacks(d.Runtime) })
+		}
+		if d.Runtime == JVM && hasVirtualThreads.MatchString(d.Text) {
+			text, complete := p.virtualThreads()
+			d.Text, d.Partial = d.Text+text, !complete
 		}
 		if d.Text != "" {
 			dumps = append(dumps, d)
@@ -58,17 +61,18 @@ func (p *Process) runtime() Runtime {
 	return when(err == nil, Go)
 }
 
-// dump asks a runtime for its stacks, and returns what it prints.
-func (p *Process) dump(r Runtime) string {
+// capture calls ask, and returns what the process then writes to a descriptor. It stops soon after the limit.
+func (p *Process) capture(fd, limit int, ask func()) string {
 	var text []byte
 	out := p.m.newStream(screen{show: func(b []byte) { text = append(text, b...) }}, unix.O_WRONLY)
-	s, fd := p.m.s, 1+when(r != JVM, 1)
+	s := p.m.s
+	s.forgetStuck()
 	for _, t := range p.threads { // a loop that is slowed down would respond too late
 		t.debt = debt{}
 	}
 	_ = s.guard(func() { // without it the text stays empty
 		p.install(fd, out)
-		p.askForStacks(r)
+		ask()
 	})
 	s.runFor(dumpTakes)
 	if len(text) == 0 { // a JVM waits until its running threads have reached a safepoint
@@ -76,7 +80,7 @@ func (p *Process) dump(r Runtime) string {
 			t.wake()
 		}
 	}
-	for before := -1; len(text) > before && len(text) < longestDump; {
+	for before := -1; len(text) > before && len(text) < limit; {
 		before = len(text)
 		s.runFor(dumpTakes)
 	}

@@ -64,7 +64,7 @@ func TestAgentIsUpToDate(t *testing.T) {
 			t.Fatal(err)
 		}
 	} else if !bytes.Equal(built, jvmcode.Agent) {
-		t.Error("agent.jar is not what javac makes of its sources: run this test with UPDATE_GOLDEN=1 and JDK 17")
+		t.Error("agent.jar is not what javac makes of its sources: run this test with UPDATE_GOLDEN=1 and JDK 25")
 	}
 }
 

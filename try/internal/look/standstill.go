@@ -101,6 +101,9 @@ func (all Dumps) Summary(hide func(string) string) (list []string) {
 		}
 		if lines := stacks.Summary(d.threads); lines != nil {
 			list = append(append(list, "the threads of "+d.title()+":"), xslices.Map(lines, hide)...)
+			if d.Partial {
+				list = append(list, "  virtual threads may be missing: the JVM did not finish Thread.dump_to_file")
+			}
 		}
 	}
 	return list
@@ -109,7 +112,7 @@ func (all Dumps) Summary(hide func(string) string) (list []string) {
 // Text returns the whole stacks.
 func (all Dumps) Text() (text string) {
 	for _, d := range all {
-		text += fmt.Sprintf("== %s\n\n%s\n\n", d.title(), strings.TrimSpace(d.Text))
+		text += fmt.Sprintf("== %s\n\n%s\n\n", d.title(), strings.TrimSpace(stacks.Abridge(d.Text)))
 	}
 	return escape.Text(text)
 }

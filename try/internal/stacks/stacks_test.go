@@ -36,7 +36,7 @@ JNI global refs: 9, weak refs: 0
 	at shop.Billing.main(Billing.java:23)
 `
 
-const goWorker = ` gp=0xc0 m=nil [chan send, 2 minutes]:
+const goWorker = ` gp=0xc0 m=nil [chan send, 2 minutes] {service: billing, step: "[running]"}:
 runtime.gopark(0x0?, 0x0?)
 	/go/src/runtime/proc.go:460 +0xce fp=0xc0
 runtime.chansend1(...)
@@ -109,5 +109,32 @@ func TestAStuckHandlerComesBeforeIdleThreads(t *testing.T) {
 	got := strings.Join(stacks.Summary(stacks.OfGo(dump)), "\n")
 	if !strings.HasPrefix(got, "  goroutine 3: chan receive\n    lib.await") || strings.Contains(got, "dispatch") {
 		t.Error(got)
+	}
+}
+
+// tests/e2e/languages has the dumps of a real Java 25.
+func TestVirtualThreadsOfOtherDumps(t *testing.T) {
+	const carrier = `"ForkJoinPool-1-worker-1" #22 [120] daemon prio=5 tid=0x01  [0x02]
+   Carrying virtual thread #21
+	at jdk.internal.vm.Continuation.run(java.base@25/Continuation.java:251)
+`
+	const mounted = "   Mounted virtual thread #21\n\tat shop.Billing.spin(Billing.java:9)\n"
+	const ofJava21 = `
+JNI global refs: 9, weak refs: 0
+#22 "ForkJoinPool-1-worker-1"
+      java.base/jdk.internal.vm.Continuation.run(Continuation.java:251)
+
+#21 "" virtual
+      java.base/java.util.concurrent.locks.ReentrantLock.lock(ReentrantLock.java:3)
+      app/shop@1.0/shop.Billing.bill(Billing.java:17)
+      shop.Billing$$Lambda/0x0001.run(Unknown Source)
+`
+	for dump, want := range map[string]string{
+		carrier + mounted:  "  virtual thread #21\n    shop.Billing.spin (Billing.java:9)",
+		carrier + ofJava21: "  virtual thread #21\n    java.util.concurrent.locks.ReentrantLock.lock (ReentrantLock.java:3)\n    shop.Billing.bill (Billing.java:17)",
+	} {
+		if got := strings.Join(stacks.Summary(stacks.OfJVM(dump)), "\n"); got != want+"\n  and 1 other thread" {
+			t.Errorf("got\n%s\nwant\n%s", got, want)
+		}
 	}
 }

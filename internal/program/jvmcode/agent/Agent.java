@@ -51,7 +51,9 @@ public final class Agent implements ClassFileTransformer {
                 instrumentation.addTransformer(agent);
             }
         } catch (Throwable e) {
-            report("", e.toString());
+            if (!Channel.fail(e)) {
+                report("", e.toString());
+            }
         }
     }
 
@@ -84,10 +86,11 @@ public final class Agent implements ClassFileTransformer {
         if (loader == null || name == null || !wanted.contains(name) && !loader.getClass().getName().startsWith(SOURCE_LAUNCHER)) {
             return null;
         }
+        if (!seesAgent(loader)) {
+            report(name, "its class loader hides the agent");
+            return null;
+        }
         try {
-            if (Class.forName(Probes.class.getName(), false, loader) != Probes.class) {
-                throw new ClassNotFoundException();
-            }
             StringBuilder message = Channel.begin("class");
             Channel.field(message, "class", name);
             Channel.field(message, "loader", loader.getClass().getName());
@@ -96,12 +99,20 @@ public final class Agent implements ClassFileTransformer {
                 Details.OWN.add(name.replace('/', '.'));
             }
             return rewritten;
-        } catch (ClassNotFoundException e) {
-            report(name, "its class loader hides the agent");
         } catch (Throwable e) {
-            report(name, e.toString());
+            if (!Channel.fail(e)) {
+                report(name, e.toString());
+            }
+            return null;
         }
-        return null;
+    }
+
+    private static boolean seesAgent(ClassLoader loader) {
+        try {
+            return Class.forName(Probes.class.getName(), false, loader) == Probes.class;
+        } catch (ClassNotFoundException | LinkageError | RuntimeException e) {
+            return false;
+        }
     }
 
     private static void report(String name, String reason) {

@@ -33,6 +33,20 @@ final class Channel {
         }
     }
 
+    /**
+     * Reports an error in the agent, which ends the run without a verdict. If the program has only run out of memory or stack, or
+     * forbids what the agent does, it goes on without the event, and the result is false.
+     */
+    static boolean fail(Throwable error) {
+        if (error instanceof VirtualMachineError || error instanceof SecurityException || error.getClass().getName().equals("java.lang.ThreadDeath")) {
+            return false;
+        }
+        StringBuilder message = new StringBuilder("{\"op\":\"failure\"");
+        field(message, "text", error.toString());
+        send(message.append('}').toString());
+        return true;
+    }
+
     /** Gives Trial some bytes, and returns its answer, or null if it has none. */
     static synchronized byte[] exchange(StringBuilder message, byte[] question) throws ReflectiveOperationException {
         String complete = withBuffer(message, question.length);

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -66,7 +67,8 @@ final class Details {
             String name = stack[i].getClassName();
             boolean isRuntime = name.startsWith("java.") || name.startsWith("jdk.") || name.startsWith("sun.") || name.startsWith("com.sun.");
             if (name.equals("java.util.concurrent.FutureTask") || name.startsWith("java.util.concurrent.CompletableFuture")
-                || name.equals("java.util.concurrent.ForkJoinTask") || !isRuntime && !name.equals(stack[0].getClassName()) && !name.contains("$$")) {
+                || name.equals("java.util.concurrent.ForkJoinTask") || name.startsWith("java.util.concurrent.StructuredTaskScope")
+                || !isRuntime && !name.equals(stack[0].getClassName()) && !name.contains("$$")) {
                 Channel.field(json, "caller", name);
                 return;
             }
@@ -90,7 +92,7 @@ final class Details {
     /** Returns an exception and its causes. */
     static List<Throwable> causes(Throwable exception) {
         List<Throwable> all = new ArrayList<>();
-        for (Throwable t = exception; t != null && all.size() < MOST_CAUSES; t = t.getCause()) {
+        for (Throwable t = exception; t != null && all.size() < MOST_CAUSES; t = cause(t)) {
             all.add(t);
         }
         return all;
@@ -102,7 +104,7 @@ final class Details {
         Throwable root = exception;
         for (Throwable cause : causes(exception)) {
             root = cause;
-            StackTraceElement[] stack = cause.getStackTrace();
+            StackTraceElement[] stack = stackOf(cause);
             for (StackTraceElement frame : stack) {
                 origin = OWN.contains(frame.getClassName()) ? stack : origin;
             }
@@ -118,9 +120,30 @@ final class Details {
         json.append('}');
     }
 
+    // An exception of the user may override the methods below, and fail in them. That is no failure of the agent.
+
     private static String message(Throwable exception) {
-        String message = exception.getMessage();
-        return message == null ? "" : message;
+        try {
+            return Objects.toString(exception.getMessage(), "");
+        } catch (Throwable e) {
+            return "";
+        }
+    }
+
+    private static Throwable cause(Throwable exception) {
+        try {
+            return exception.getCause();
+        } catch (Throwable e) {
+            return null;
+        }
+    }
+
+    private static StackTraceElement[] stackOf(Throwable exception) {
+        try {
+            return exception.getStackTrace().clone();
+        } catch (Throwable e) {
+            return new StackTraceElement[0];
+        }
     }
 
     /** Adds the texts and numbers in a value, in records, and in the user's objects. */

@@ -54,12 +54,12 @@ public final class Probes {
         try {
             state.caught = null;
             if ((FLAGS.get(site) & WANTS_DETAILS) != 0 && exception != null) {
-                StringBuilder message = Channel.begin("raised").append(",\"site\":").append(site);
+                StringBuilder message = begin("raised", site);
                 Details.error(message, (Throwable) exception);
                 Channel.send(message.append('}').toString());
             }
         } catch (Throwable e) {
-            // The program goes on without the event.
+            Channel.fail(e);
         } finally {
             state.busy = false;
         }
@@ -81,7 +81,7 @@ public final class Probes {
             }
             send(site, (Throwable) exception, arguments, stack);
         } catch (Throwable e) {
-            // The program goes on without the event.
+            Channel.fail(e);
         } finally {
             state.busy = false;
         }
@@ -90,7 +90,21 @@ public final class Probes {
     /** Notices that a method which the latest handler has called throws that handler's exception again, perhaps as a cause. */
     private static void passed(Throwable exception) {
         State state = STATE.get();
-        if (state != null && state.caught != null && !state.busy && Details.causes(exception).contains(state.caught.get())) {
+        if (state == null || state.caught == null || state.busy) {
+            return;
+        }
+        boolean again = false;
+        state.busy = true;
+        try {
+            for (Throwable cause : Details.causes(exception)) {
+                again |= cause == state.caught.get(); // equals could be code of the user
+            }
+        } catch (Throwable e) {
+            Channel.fail(e);
+        } finally {
+            state.busy = false;
+        }
+        if (again) {
             raised(exception, state.handler);
         }
     }
@@ -108,7 +122,7 @@ public final class Probes {
             }
             send(site, exception, values, (FLAGS.get(site) & WANTS_DETAILS) == 0 ? null : Details.stack());
         } catch (Throwable e) {
-            // The program goes on without the event.
+            Channel.fail(e);
         } finally {
             state.busy = false;
         }
@@ -117,11 +131,21 @@ public final class Probes {
     private static void send(int site, Throwable exception, Object[] values, StackTraceElement[] stack) {
         int flags = FLAGS.get(site);
         FLAGS.put(site, (byte) (flags & ~NOT_REACHED));
-        StringBuilder message = Channel.begin("hit").append(",\"site\":").append(site).append(",\"flags\":").append(flags);
+        StringBuilder message = begin("hit", site).append(",\"flags\":").append(flags);
         if (stack != null) {
             Details.describe(message, stack, exception, values);
         }
         Channel.send(message.append('}').toString());
+    }
+
+    /** Begins a message about a site. Trial sees only the carrier of a virtual thread, so the message identifies that thread. */
+    private static StringBuilder begin(String op, int site) {
+        StringBuilder message = Channel.begin(op).append(",\"site\":").append(site);
+        Thread thread = Thread.currentThread();
+        if (thread.getClass().getName().equals("java.lang.VirtualThread")) {
+            message.append(",\"virtualThread\":").append(thread.getId());
+        }
+        return message;
     }
 
     /** Returns the state of this thread and makes it busy, or returns null if it is busy already. */
