@@ -120,3 +120,21 @@ func TestUnreadableExportDataChangesNoSite(t *testing.T) {
 		t.Error("the types from the sources give another program")
 	}
 }
+
+func TestAPanicInAGenericMethodWithLabelsHasItsLine(t *testing.T) {
+	dir := folderWith(t, map[string]string{"go.mod": "module app\ngo 1.27", "main.go": `package main
+import ("context"; "runtime/pprof")
+type queue[T any] struct{ items []T }
+func (q *queue[T]) first[U any](f func(T) U) U {
+	return f(q.items[0])
+}
+func main() {
+	pprof.Do(context.Background(), pprof.Labels("step", "[select]:\n"), func(context.Context) {
+		new(queue[int]).first(func(int) string { return "" })
+	})
+}`})
+	r := example.Try(t, dir, example.Copies+"--replicas 1 --faults none -- go run .")
+	if !strings.Contains(r.Text, "main.go:5 in queue.first:") || !strings.Contains(r.Text, "main.go:9 in main.func:") {
+		t.Error("want the line of the panic, and that of its caller")
+	}
+}
