@@ -118,6 +118,8 @@ func (m *Machine) leaveOutClass(j *jvm, name, reason string) {
 	} else if j != nil && j.paths[name] != "" {
 		delete(m.Service.code.coverage, j.paths[name])
 		m.addProblem(j.paths[name], reason)
+	} else if j != nil && j.isFromSource(name) {
+		m.addProblem("the class "+strings.ReplaceAll(name, "/", "."), reason)
 	}
 }
 

@@ -48,6 +48,8 @@
 //   - Agents are appended to JAVA_TOOL_OPTIONS, PYTHONPATH and NODE_OPTIONS, whose existing values keep working.
 //   - A JVM needs the module java.instrument, and classes with line numbers. One that writes a class archive or uses an
 //     AOT cache isn't instrumented.
+//   - Stalling a virtual thread stalls its carrier, and so the other virtual threads. A thread dump may lack them if the
+//     JVM has -XX:+DisableAttachMechanism or is in a busy loop, and the report then says so.
 //   - Compiled TypeScript, and bundles of up to 1 MB, need a source map. TypeScript whose types Node strips needs none,
 //     but --experimental-transform-types disables its instrumentation. Before Node 24.16, ES modules that pass through
 //     module.register aren't instrumented.

@@ -1,0 +1,65 @@
+//go:build linux && (amd64 || arm64)
+
+package languages
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"trial/internal/program"
+	"trial/internal/xslices"
+	"trial/tests/internal/example"
+)
+
+// withoutGreeting returns the output of a JVM without the line in which it repeats Trial's options.
+func withoutGreeting(w *program.World) (lines []string) {
+	for _, l := range w.Output {
+		if l.Stream != 0 && !program.IsJavaGreeting(l.Text) {
+			lines = append(lines, l.Text)
+		}
+	}
+	return lines
+}
+
+// The launcher compiles three source files: a compact one with an instance main method, and one with code before super().
+func TestInstrumentationDoesNotChangeWhatJava25Does(t *testing.T) {
+	dir := javaPrograms(t, "true")
+	w, m, err := runScript(t, dir, commandOf(t, "java source/Main.java"), &program.CodeSetting{})
+	const want = "ann orders 1 item|odd|ann orders no x|odd|end|error: blocked"
+	if got := strings.Join(withoutGreeting(w), "|"); got != want || err != nil || len(w.Uninstrumented()) > 0 {
+		t.Fatalf("the output is %s, want %s; %v, %v", got, want, err, w.Uninstrumented())
+	}
+	for _, file := range []string{"Main.java", "shop/Order.java"} {
+		if lines := w.Coverage()["app"][file]; !lines[lineWith(dir, "source/"+file, "handler")].Handled {
+			t.Errorf("the handler of %s was not reported: %v", file, w.Coverage())
+		}
+	}
+	caught := xslices.Filter(w.CodeEvents(), func(e program.CodeEvent) bool { return e.Kind == program.Caught && e.Place.Path == "Main.java" })
+	if len(caught) != 2 || caught[0].Thread == caught[1].Thread || !strings.HasPrefix(caught[0].ThreadName, "virtual thread #") {
+		t.Errorf("want the handler in two virtual threads, got %+v", caught)
+	}
+	printed := w.Output[len(w.Output)-1].At
+	example.Must(0, w.Run(w.Now()+2*time.Minute)) // an idle carrier exits after 30s
+	if at := m.ThreadExit(printed); at != 0 {
+		t.Errorf("the blocked virtual thread is said to exit at %v", at)
+	}
+}
+
+func TestAFailureOfTheJavaAgentEndsTheRun(t *testing.T) {
+	dir := javaPrograms(t, quickJavac+"Breaks.java")
+	w, _, err := runScript(t, dir, commandOf(t, "java -cp classes Breaks"), &program.CodeSetting{})
+	if _, ok := errors.AsType[*program.AgentError](err); !ok || strings.Contains(outputOf(w), "Exception") {
+		t.Errorf("the run ends with %v, after\n%s", err, outputOf(w))
+	}
+}
+
+// With the agent this JVM would refuse to start.
+func TestAJVMWithAnAOTCacheRunsUninstrumented(t *testing.T) {
+	dir := javaPrograms(t, quickJavac+"Hello.java && jar cfe hello.jar Hello -C classes . && java -XX:AOTCacheOutput=hello.aot -jar hello.jar")
+	w, _, err := runScript(t, dir, commandOf(t, "java @aot.options -jar hello.jar"), &program.CodeSetting{})
+	if got := withoutGreeting(w); strings.Join(got, "|") != "hello" || err != nil || len(w.Uninstrumented()) != 1 {
+		t.Errorf("the output is %q; %v, %v", got, err, w.Uninstrumented())
+	}
+}
