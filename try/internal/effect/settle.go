@@ -76,13 +76,7 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 		if q.err == nil && complete() {
 			return v
 		} else if waited && q.err != nil {
-			f := ruling.NotWorking(ruling.RowsFailed, nil, "the command for the rows has failed: %v", q.err)
-			if hasCluster {
-				f = ruling.NotWorking(ruling.RowsFailed, []string{t.queried}, "the command for the rows has failed on %s: %v", t.queried, q.err)
-				f.Replica = t.queried
-				v.Add(t.WatchCrashes()) // an instance that can't start says more
-			}
-			v.Add(ruling.Ruling{Failure: f})
+			t.failRows(&v, q.err, hasCluster)
 			return v
 		} else if waited && t.progress <= now {
 			v.Unconfirmed, v.Notes = early, append(v.Notes, t.slowerNotes(now-begun)...)
@@ -90,6 +84,17 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 		}
 	}
 	return v
+}
+
+// failRows fails a ruling because the command for the rows still fails at the end of the wait.
+func (t *Tracker) failRows(v *ruling.Ruling, err error, hasCluster bool) {
+	f := ruling.NotWorking(ruling.RowsFailed, nil, "the command for the rows has failed: %v", err)
+	if hasCluster {
+		f = ruling.NotWorking(ruling.RowsFailed, []string{t.queried}, "the command for the rows has failed on %s: %v", t.queried, err)
+		f.Replica = t.queried
+		v.Add(t.WatchCrashes()) // an instance that can't start says more
+	}
+	v.Add(ruling.Ruling{Failure: f})
 }
 
 // committedPast reports whether each missing record is below the offsets of all groups that read it. Only a program that still has
