@@ -23,7 +23,6 @@ type Cluster struct {
 	anyQueue      []*call // requests for any broker that can be reached
 	closed        bool
 
-	clusterID  string
 	versions   kmsg.ApiVersionsResponse // memory for the responses of all connections
 	offered    []versionRange           // by the broker of the newest connection
 	controller int32                    // in the newest metadata, -1: none

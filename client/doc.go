@@ -1,6 +1,7 @@
 // Package client provides Trial's own Kafka clients: a [Producer] (transactional if it has a transactional id), a
 // [Consumer] for assigned partitions, a consumer group [Member] for either protocol, a [ShareConsumer] and an [Admin].
-// Their configs use Kafka's names and defaults. Tests written with package simtest need only those config types.
+// Their configs use Kafka's names and defaults. Tests written with package simtest need only those config types,
+// such as [ProducerConfig], with the errors and [UnsecuredToken]. The clients themselves are internal, and may change.
 //
 // The clients are event-driven state machines that run inside an engine.Program, on a simulated or real host. Create
 // them in Boot, and call them only from the program's events:

@@ -53,14 +53,6 @@ func (c *Cluster) Want(topic string) {
 	}
 }
 
-// Forget removes a topic from those whose metadata is kept up to date.
-func (c *Cluster) Forget(topic string) {
-	if i, found := c.findTopic(topic); found {
-		c.topics = append(c.topics[:i], c.topics[i+1:]...)
-		c.version++
-	}
-}
-
 func (c *Cluster) findTopic(name string) (int, bool) {
 	i := sort.Search(len(c.topics), func(i int) bool { return c.topics[i].name >= name })
 	return i, i < len(c.topics) && c.topics[i].name == name
@@ -102,9 +94,6 @@ func (c *Cluster) Leader(topic string, partition int32) (node, epoch int32, ok b
 	return p.leader, p.epoch, p.leader >= 0 && c.broker(p.leader) != nil
 }
 
-// ClusterID returns the id of the cluster, "" before the first response.
-func (c *Cluster) ClusterID() string { return c.clusterID }
-
 // Brokers returns the ids of the brokers in the newest metadata, ascending.
 func (c *Cluster) Brokers() (ids []int32) {
 	for _, n := range c.brokers {
@@ -124,9 +113,6 @@ func (c *Cluster) apply(resp *kmsg.MetadataResponse) (news bool) {
 	c.answers++
 	c.version++
 	news = c.applyBrokers(resp.Brokers)
-	if resp.ClusterID != nil {
-		c.clusterID = *resp.ClusterID
-	}
 	for i := range resp.Topics {
 		rt := &resp.Topics[i]
 		if rt.Topic == nil {

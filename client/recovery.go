@@ -34,7 +34,7 @@ func (c *Cluster) rebootstrap() {
 	}
 	c.h.Probe("client.rebootstrap")
 	c.h.Logf(engine.Info, "client %s: no metadata from the known brokers, using bootstrap.servers again", c.cfg.ClientID)
-	c.bootstrapping, c.clusterID = true, ""
+	c.bootstrapping = true
 	c.version++
 	for _, n := range c.brokers {
 		n.removed = true

@@ -40,7 +40,6 @@ type ShareConsumer struct {
 	gaps     []*ShareRecord // the internal records of the last poll
 	renewing int            // number of records whose renewal has no result yet
 	renewed  []*ShareRecord // the next poll returns them again
-	lockTime clock.Duration
 
 	polled  func([]*ShareRecord) // nil: no poll is in progress
 	pollEnd clock.Instant
@@ -88,9 +87,6 @@ func ParseAcknowledgement(s string) (Acknowledgement, bool) {
 	return Acknowledgement(max(i, 0)), i > 0
 }
 
-// Acknowledged returns the last acknowledgement of the record, if it has one.
-func (r *ShareRecord) Acknowledged() (Acknowledgement, bool) { return r.ack, r.acked }
-
 // ShareResult is the result of acknowledgements in one partition. They succeed or fail together.
 type ShareResult struct {
 	TopicPartition
@@ -128,9 +124,6 @@ func (k *ShareConsumer) Member() (id string, epoch int32) { return k.member.id, 
 
 // Assignment returns the partitions from which the consumer fetches. Other members may have them, too.
 func (k *ShareConsumer) Assignment() []TopicPartition { return k.member.names() }
-
-// LockDuration returns for how long a leader locks records, or 0 before the first response.
-func (k *ShareConsumer) LockDuration() clock.Duration { return k.lockTime }
 
 // Subscribe replaces the subscribed topics. There must be at least one.
 func (k *ShareConsumer) Subscribe(topics ...string) {

@@ -168,7 +168,6 @@ func (k *ShareConsumer) onFetched(s *shareSession, acks []*shareAcks, r *Reply) 
 		k.completeAll(acks, err)
 		return
 	}
-	k.lockTime = clock.Ms(int64(resp.AcquisitionLockTimeoutMillis))
 	for _, n := range resp.NodeEndpoints {
 		k.c.addBroker(n.NodeID, address(n.Host, n.Port))
 	}

@@ -3,6 +3,9 @@
 // swarm testing), applies them within a fault budget ([Apply]), and shrinks them. docs/reference/faults.md lists all
 // faults.
 //
+// Tests need only [Action], [Actions], roles such as [Leader], [Fault], [Schedule] and [Parse]. The other names serve
+// Trial's simulators, and may change.
+//
 // A schedule is written with one fault per line:
 //
 //	2.1s  kill leader of t-0 for 3s

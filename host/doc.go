@@ -12,7 +12,8 @@
 //	err = n.Stop(ctx)
 //
 // A [Node] is one incarnation of a program, from its start until it exits. A [Group] is a set of nodes that can be
-// killed and restarted with the same addresses and data.
+// killed and restarted with the same addresses and data. [Limits], [TLS] and [DescriptorsEach] serve package
+// host/serve, and may change.
 //
 // Each node runs one event loop. Socket I/O (net/tcpnet), file I/O (disk/osdisk) and long computations run on other
 // goroutines, which send their results back in batches. The loop performs small writes itself, unless the disk is slow.

@@ -1,5 +1,4 @@
-// Package seeds holds Trial's regression cases: plan files, each with a description and an expected result. You can use
-// the same format for your own plans:
+// Package seeds (internal) holds Trial's regression cases: plan files, each with a description and an expected result:
 //
 //	f, err := seeds.Parse(text)
 //	if err == nil {

@@ -1,5 +1,6 @@
-// Package history records what clients observed during a run, as input for the checkers. A [History] is an append-only
-// list of events: for example, [SendInvoked] when a send starts, and another event if it completes. [History.All] reads it.
+// Package history (internal) records what clients observed during a run, as input for the checkers. A [History] is an
+// append-only list of events: for example, [SendInvoked] when a send starts, and another event if it completes.
+// [History.All] reads it.
 //
 // # Invariants
 //

@@ -11,9 +11,9 @@ import (
 	"trial/checks"
 	"trial/internal/cli"
 	"trial/internal/report/recording"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/shrink"
 )
 
 const (
@@ -93,7 +93,7 @@ func shrinkFound(ctx context.Context, found *run.Result, progress io.Writer) *sh
 	watch := cli.StartProgress(progress, 0, "runs")
 	defer watch.End()
 	watch.Does("shrinking seed " + shortSeed(found.Plan.Seed) + ", Ctrl-C prints the report at once")
-	_, small, _ := cluster.ShrinkWith(found.Plan, cluster.ShrinkOptions{Budget: reportBudget, Minimal: true, KeepTimes: true, Stop: stop,
+	_, small, _ := shrink.Plan(found.Plan, shrink.Options{Budget: reportBudget, Minimal: true, KeepTimes: true, Stop: stop,
 		Progress: func(used int, best plan.Plan) {
 			watch.Set(used, fmt.Sprintf("%d of %d faults left", len(best.Faults), len(found.Plan.Faults)))
 		}})

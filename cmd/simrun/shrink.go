@@ -11,9 +11,9 @@ import (
 	"trial/cmd/simrun/internal/hunt"
 	"trial/internal/brokers"
 	"trial/internal/cli"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/shrink"
 )
 
 func newShrink() *cobra.Command {
@@ -52,7 +52,7 @@ On another engine the defaults are --keep-times and --budget ` + fmt.Sprint(hunt
 			ctx, stop := cli.Interruptible(cmd)
 			defer stop()
 			watch := cli.StartProgress(cmd.ErrOrStderr(), 0, "runs")
-			o := cluster.ShrinkOptions{Budget: budget, Minimal: p.Engine == nil && !f.Changed("budget"), KeepTimes: keepTimes, Stop: func() bool { return ctx.Err() != nil }}
+			o := shrink.Options{Budget: budget, Minimal: p.Engine == nil && !f.Changed("budget"), KeepTimes: keepTimes, Stop: func() bool { return ctx.Err() != nil }}
 			if !o.Minimal {
 				watch.Expect(budget)
 			}
@@ -67,7 +67,7 @@ On another engine the defaults are --keep-times and --budget ` + fmt.Sprint(hunt
 			o.Progress = func(used int, best plan.Plan) {
 				watch.Set(used, fmt.Sprintf("%d of %d faults left", len(best.Faults), len(p.Faults)))
 			}
-			err = shrink(cli.NewScreen(cmd.OutOrStdout()), p, o, show, out, watch.End)
+			err = shrinkPlan(cli.NewScreen(cmd.OutOrStdout()), p, o, show, out, watch.End)
 			if shared, why := series.Shared(); why != nil {
 				fmt.Fprintf(cmd.ErrOrStderr(), "only %d of the runs started from a snapshot of the brokers: %v\n", shared, why)
 			}
@@ -78,7 +78,7 @@ On another engine the defaults are --keep-times and --budget ` + fmt.Sprint(hunt
 		},
 	}
 	cmd.Flags().StringVarP(&out, "output", "o", "", "write the shrunk plan to `FILE`")
-	cmd.Flags().IntVar(&budget, "budget", cluster.ShrinkBudget, "maximum number of candidate runs; without this flag, single faults are removed beyond it")
+	cmd.Flags().IntVar(&budget, "budget", shrink.DefaultBudget, "maximum number of candidate runs; without this flag, single faults are removed beyond it")
 	cmd.Flags().BoolVar(&keepTimes, "keep-times", false, "keep the times of the faults: no triggers such as \"after 3 acks of t-0\"")
 	cmd.Flags().BoolVar(&cold, "cold", false, "with --engine: start the brokers afresh for each run, not from a snapshot")
 	cmd.Flags().StringVar(&show.row, "loses", "", "shrink a plan that passes and shows this loss `CASE`, as in C2")
@@ -121,12 +121,12 @@ func (s shrinkGoal) directives() string {
 	return text
 }
 
-// shrink looks for a smaller plan and prints it. It calls searched when the search has ended.
-func shrink(w *cli.Screen, p plan.Plan, o cluster.ShrinkOptions, show shrinkGoal, out string, searched func()) error {
+// shrinkPlan looks for a smaller plan and prints it. It calls searched when the search has ended.
+func shrinkPlan(w *cli.Screen, p plan.Plan, o shrink.Options, show shrinkGoal, out string, searched func()) error {
 	if show.set() {
 		o.Showing = show.by
 	}
-	best, res, used := cluster.ShrinkWith(p, o)
+	best, res, used := shrink.Plan(p, o)
 	if searched(); res.Verdict == hunt.Interrupted {
 		return cli.ErrInterrupted
 	}
@@ -160,7 +160,7 @@ func shrink(w *cli.Screen, p plan.Plan, o cluster.ShrinkOptions, show shrinkGoal
 }
 
 // printLimit says if the search has used all its runs.
-func printLimit(w *cli.Screen, used int, o cluster.ShrinkOptions) {
+func printLimit(w *cli.Screen, used int, o shrink.Options) {
 	if used >= o.Budget && !o.Minimal {
 		w.Say(4, fmt.Sprintf("shrinking reached its limit (--budget %d): there may be a smaller plan", o.Budget))
 	}

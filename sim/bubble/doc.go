@@ -16,6 +16,8 @@
 // example_test.go contains the complete test. Runs are reproducible only on the deterministic Go runtime, so run such
 // tests with "simrun test" or "go tool simtest".
 //
+// Tests need only [Draw], [Run], [Config], [Cluster] and [Result]. The other names serve simtest and kfake, and may change.
+//
 // # Plans and faults
 //
 // [Draw] generates a plan without clients. If your plan does include clients, its topics are reserved for them, and you

@@ -4,6 +4,7 @@ import (
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/cluster/shrink"
 )
 
 // Options pin parts of the plan that Draw generates. The seed determines the rest. The main fields:
@@ -44,4 +45,11 @@ func Verify(p Plan, o RunOptions) Result { return run.Verify(p, o) }
 // differ from the defaults, because the plan depends on them.
 func ReplayLine(verb string, seed uint64, o Options) string {
 	return scenario.ReplayLine(verb, seed, o)
+}
+
+// Shrink looks for the smallest plan that violates the same rule first as p does, in at most budget runs. It returns
+// that plan, its result and the number of runs. Faults get triggers in place of times if the plan then still fails.
+// progress, if not nil, is called after every run.
+func Shrink(p Plan, budget int, progress func(used int, best Plan)) (Plan, Result, int) {
+	return shrink.Plan(p, shrink.Options{Budget: budget, Progress: progress})
 }

@@ -14,6 +14,7 @@ import (
 	"trial/internal/mutant"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/shrink"
 )
 
 // anchoredPlan returns a plan of the scenario calm with the given faults.
@@ -251,7 +252,7 @@ func outlives(t *testing.T, file, rule string) {
 	}
 	const budget = 200
 	most := 0
-	anchored, r, used := ShrinkWith(timed, ShrinkOptions{Budget: budget, Progress: func(used int, _ Plan) { most = max(most, used) }})
+	anchored, r, used := shrink.Plan(timed, shrink.Options{Budget: budget, Progress: func(used int, _ Plan) { most = max(most, used) }})
 	if r.First() != rule {
 		t.Fatalf("the planted bug is not seen: %s", r.Sentence())
 	}
@@ -275,7 +276,7 @@ func outlives(t *testing.T, file, rule string) {
 	if old >= with || with < 7 {
 		t.Errorf("of 8 other climates the timed plan fails in %d and the anchored one in %d; want at least 7, and more than by times", old, with)
 	}
-	if kept, _, _ := ShrinkWith(timed, ShrinkOptions{Budget: 20, KeepTimes: true}); kept.Faults.Anchored() {
+	if kept, _, _ := shrink.Plan(timed, shrink.Options{Budget: 20, KeepTimes: true}); kept.Faults.Anchored() {
 		t.Error("there are anchors although the times were to be kept")
 	}
 }

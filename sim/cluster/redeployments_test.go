@@ -11,6 +11,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/shrink"
 )
 
 // twoMembers is a group whose static member c2 restarts twice.
@@ -72,7 +73,7 @@ func TestShrinkingRemovesTheSettingsOfARestart(t *testing.T) {
 	needed := func(r *Result) bool {
 		return len(r.Plan.Clients) == 3 && strings.Contains(r.Plan.Clients[1].Then, "protocol")
 	}
-	small, _, _ := ShrinkWith(p, ShrinkOptions{Budget: 100, KeepTimes: true, Showing: needed, Run: func(p Plan) Result { return Result{Plan: p, Verdict: Pass} }})
+	small, _, _ := shrink.Plan(p, shrink.Options{Budget: 100, KeepTimes: true, Showing: needed, Run: func(p Plan) Result { return Result{Plan: p, Verdict: Pass} }})
 	if got := []string{small.Clients[0].Then, small.Clients[1].Then}; !slices.Equal(got, []string{"", "protocol=consumer"}) {
 		t.Errorf("the shrunk plan has %q", got)
 	}

@@ -42,3 +42,10 @@ type ShareConsumerConfig = run.ShareConsumerConfig
 
 // ShareRecord is the record that ShareConsumerConfig.Handle gets, with the number of its Deliveries.
 type ShareRecord = run.ShareRecord
+
+// Errors of the simulated clients.
+var (
+	ErrDown       = run.ErrDown       // the client's process is not running
+	ErrCrashed    = run.ErrCrashed    // the client crashed before the response arrived
+	ErrNotInGroup = run.ErrNotInGroup // the consumer was removed from its group, or has not joined yet
+)

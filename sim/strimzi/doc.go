@@ -1,6 +1,6 @@
-// Package strimzi loads Strimzi resources (Kafka, KafkaNodePool, KafkaTopic, KafkaUser) and tests the cluster that they
-// describe in simulation. It reports which events make the cluster unavailable or lose data: restarting a node or pod,
-// losing a node or zone, a rolling update, or restarting all nodes. Each such scenario is a [Question]:
+// Package strimzi (internal) loads Strimzi resources (Kafka, KafkaNodePool, KafkaTopic, KafkaUser) and tests the cluster
+// that they describe in simulation. It reports which events make the cluster unavailable or lose data: restarting a node
+// or pod, losing a node or zone, a rolling update, or restarting all nodes. Each such scenario is a [Question]:
 //
 //	const zones, seed = 3, 1
 //	c, err := strimzi.Load(strimzi.File{Name: "kafka.yaml", Data: data})
@@ -9,7 +9,7 @@
 //		plan, err := c.Plan(q, seed, zones)
 //		...
 //		r, _ := c.Run(q, plan)
-//		fmt.Println(q.Name, c.Judge(q, []cluster.Result{r}).Word) // survives, blocks, loses or broken
+//		fmt.Println(q.Name, c.Judge(q, []run.Result{r}).Word) // survives, blocks, loses or broken
 //	}
 //
 // [Cluster.Update] tests applying changed files to a running cluster, and [Cluster.JudgeDisks] computes whether a disk

@@ -3,6 +3,9 @@ package tidy
 import (
 	"fmt"
 	"go/ast"
+	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -17,6 +20,10 @@ const (
 // Docs reports packages without a package doc, and exported identifiers without a doc comment. It also
 // reports package docs that lack the line "Not here:" or are wrong about "(internal)".
 func (t *Tree) Docs() []string {
+	supported, err := Supported(t.Root)
+	if err != nil {
+		return []string{err.Error()}
+	}
 	docs := map[string]string{}
 	commands := map[string]bool{}
 	var pkgs []string
@@ -43,23 +50,29 @@ func (t *Tree) Docs() []string {
 		case commands[p], under(p, "tests/..."): // no user can import them
 		case !strings.Contains(d, "Not here:") && !strings.HasPrefix(p, "cmd/") && !strings.HasPrefix(p, "examples/"):
 			bad = append(bad, p+`: the package doc lacks its "Not here:" line`)
-		case strings.Contains(strings.SplitN(d, "\n", 2)[0], " (internal) ") != onlyForTrial(p):
-			bad = append(bad, p+`: the first line of the package doc begins with "Package NAME (internal)" unless it is among the Supported packages`)
+		case strings.Contains(strings.SplitN(d, "\n", 2)[0], " (internal) ") != onlyForTrial(p, supported):
+			bad = append(bad, p+`: the first line of the package doc begins with "Package NAME (internal)" unless docs/reference/go.md lists the package as supported`)
 		}
 	}
 	return bad
 }
 
-// Supported are the packages for users, as docs/reference/go.md lists them.
-var Supported = []string{
-	"checks", "checks/history", "client", "clock", "engine", "faults", "host", "host/serve", "seeds",
-	"sim/bubble", "sim/bubble/acked", "sim/bubble/kfake", "sim/cluster", "sim/linear", "sim/simtest", "sim/simtest/gen", "sim/simtest/realbroker", "sim/strimzi", "sim/trialrun",
-	"sim/trialtest", "sim/trialtest/gen", "try",
+var supportedRow = regexp.MustCompile("(?m)^[|] `([a-z/]+)` [|]")
+
+// Supported returns the packages for users, from their table in the manual of the module at root.
+func Supported(root string) (pkgs []string, err error) {
+	page, err := os.ReadFile(filepath.Join(root, "docs/reference/go.md"))
+	_, section, _ := strings.Cut(string(page), "\n## The supported API\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	for _, row := range supportedRow.FindAllStringSubmatch(section, -1) {
+		pkgs = append(pkgs, row[1])
+	}
+	return pkgs, err
 }
 
 // onlyForTrial reports whether users should not import a package although Go allows it.
-func onlyForTrial(pkg string) bool {
-	return !under(pkg, Supported...) && !under(pkg, "cmd/...", "examples/...") && !strings.Contains("/"+pkg+"/", "/internal/")
+func onlyForTrial(pkg string, supported []string) bool {
+	return !under(pkg, supported...) && !under(pkg, "cmd/...", "examples/...") && !strings.Contains("/"+pkg+"/", "/internal/")
 }
 
 // selfExplaining are methods that are described by the interface that they implement.

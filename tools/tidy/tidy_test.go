@@ -102,6 +102,7 @@ func Now() int64 {
 	write("sim/sim.go", "package sim\n\nimport (\n\t\"runtime\"\n\t_ \"testing\"\n)\n\nvar N = runtime.NumCPU()\n")
 	write("CONTRIBUTING.md", "")
 	write("CHANGELOG.md", "")
+	write("docs/reference/go.md", "\n## The supported API\n\n| `clock` | all |\n")
 	write("README.md", "[a](docs/gone.md) and `faults/gone.go` and `faults.Gone` and `faults.Now`, [docs](docs)\n\n    go run ./cmd/gone\n")
 	write("docs/inside/architecture.md", "`faults`, `engine/...`, `sim/...`, `net`, `clock`, `internal/...`\n")
 	tree := load(t, dir)

@@ -14,9 +14,9 @@ import (
 	"trial/internal/report/explain"
 	"trial/internal/report/recording"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/shrink"
 )
 
 // ShrinkTime is the default of Options.Time.
@@ -135,7 +135,7 @@ func (r *Report) shrink(o Options) {
 		return rec.Result
 	}
 	stop := func() bool { return o.stopped() || time.Until(end) < took && !insists() }
-	r.Plan, r.Result, r.Runs = cluster.ShrinkWith(found.Plan, cluster.ShrinkOptions{Budget: budget, KeepTimes: true, Stop: stop, Run: func(p plan.Plan) run.Result {
+	r.Plan, r.Result, r.Runs = shrink.Plan(found.Plan, shrink.Options{Budget: budget, KeepTimes: true, Stop: stop, Run: func(p plan.Plan) run.Result {
 		if p.String() == found.Plan.String() {
 			return found
 		}

@@ -72,16 +72,6 @@ func (l *Live) AddGuest(g world.Guest) (int, error) {
 // NetworkOf gives the simulator of a run to internal/program/clientlink.
 func NetworkOf(s *Stage) *sim.World { return s.run.World }
 
-// AddListener adds an address to a guest. The guest opens it with Host.Listen.
-func (l *Live) AddListener(guest int, addr string) engine.ListenerID {
-	return l.s.run.AddListener(world.GuestID(guest), addr)
-}
-
-// CloseListener closes an address of a guest.
-func (l *Live) CloseListener(guest int, id engine.ListenerID) {
-	l.s.run.CloseListener(world.GuestID(guest), id)
-}
-
 // StartGuest starts a guest that is not running.
 func (l *Live) StartGuest(guest int) { l.s.targets().Start(l.s.run.Guests[guest].Name) }
 
@@ -164,17 +154,6 @@ func (l *Live) Wake() { l.s.run.Wake() }
 // Call runs f as an event of a guest. It returns false if the guest is not running.
 func (l *Live) Call(guest int, f func(h engine.Host)) bool {
 	return l.s.run.Call(world.GuestID(guest), f)
-}
-
-// Unsent returns the number of bytes that a guest has sent on a connection and the broker has not
-// received yet.
-func (l *Live) Unsent(guest int, c engine.ConnID) int64 {
-	return l.s.run.Unsent(world.GuestID(guest), c)
-}
-
-// SetReading sets whether a guest reads from a connection.
-func (l *Live) SetReading(guest int, c engine.ConnID, on bool) {
-	l.s.run.SetReading(world.GuestID(guest), c, on)
 }
 
 // Resolve returns the nodes that a target means now, such as "n2", "leader of t-0" or "controller".

@@ -5,7 +5,6 @@ import (
 
 	"trial/clock"
 	"trial/engine"
-	"trial/sim/cluster/plan"
 )
 
 // worker is an application that polls, processes the records one after the other, and commits. It exists once for
@@ -98,9 +97,6 @@ func (l *groupProgram) stopWork() (wait bool) {
 	l.w.closes = true
 	return true
 }
-
-// Work returns what the application of the consumer does with its records, or nil if the caller processes them.
-func (g *GroupConsumer) Work() *plan.Work { return g.work }
 
 // Worked returns the records that the application has processed, in order. A record that was processed again is there
 // again.

@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
+	"trial/sim/cluster/shrink"
 	"trial/tests/internal/mutanthunt"
 	"trial/tools/evidence"
 )
@@ -37,7 +37,7 @@ type rate struct {
 	faults, shrunkFaults, shrinkRuns int // of one failing schedule
 }
 
-func (r rate) shrinksWell() bool { return r.shrunkFaults <= 5 && r.shrinkRuns <= cluster.ShrinkBudget }
+func (r rate) shrinksWell() bool { return r.shrunkFaults <= 5 && r.shrinkRuns <= shrink.DefaultBudget }
 
 // BenchmarkRates fails for a mutant that is found less than half as often as ratesFile says. Remove its row to accept that.
 func BenchmarkRates(b *testing.B) {
@@ -55,7 +55,7 @@ func BenchmarkRates(b *testing.B) {
 	}
 	found := xslices.Filter(rates, func(r rate) bool { return r.found > 0 })
 	b.Log("found by black-box rules alone:", share(found, func(r rate) bool { return r.blackFound > 0 }))
-	b.Logf("shrunk to 5 faults or fewer within %d runs: %s", cluster.ShrinkBudget, share(found, rate.shrinksWell))
+	b.Logf("shrunk to 5 faults or fewer within %d runs: %s", shrink.DefaultBudget, share(found, rate.shrinksWell))
 	writeRates(b, rates)
 	if 2*xslices.Count(found, rate.shrinksWell) < len(found) {
 		b.Errorf("%s failing schedules shrink well, want half of them", share(found, rate.shrinksWell))
@@ -88,7 +88,7 @@ func measureRate(b *testing.B, q *scenario.Quarry, clean mutanthunt.CleanSeeds) 
 
 	seed := h.Found()[0].Seed
 	p := draw(b, seed, q.Options(seed))
-	shrunk, _, runs := cluster.Shrink(p, cluster.ShrinkBudget, nil)
+	shrunk, _, runs := shrink.Plan(p, shrink.Options{Budget: shrink.DefaultBudget})
 	r.faults, r.shrunkFaults, r.shrinkRuns = len(p.Faults), len(shrunk.Faults), runs
 	return r
 }

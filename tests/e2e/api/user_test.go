@@ -20,18 +20,20 @@ import (
 func userModule(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
-	copyFile := func(name string) error {
-		text, err := os.ReadFile(suite.Path(name))
-		return errors.Join(err, os.WriteFile(filepath.Join(dir, filepath.Base(name)), text, 0o666))
-	}
 	err := errors.Join(os.CopyFS(dir, os.DirFS("testdata/user")),
 		os.CopyFS(filepath.Join(dir, "billing"), os.DirFS(suite.Path("examples/programs/billing"))),
-		copyFile("go.mod"), copyFile("go.sum"), copyFile("examples/engines/serve.yaml"))
+		copyTo(dir, suite.Path("go.mod")), copyTo(dir, suite.Path("go.sum")), copyTo(dir, suite.Path("examples/engines/serve.yaml")))
 	if err != nil {
 		t.Fatal(err)
 	}
-	suite.Must(t, exec.Command("go", "mod", "edit", "-C", dir, "-module=example.com/shop", "-require=trial@v0.0.0", "-replace=trial="+suite.Path()))
+	suite.Must(t, exec.Command("go", "mod", "edit", "-C", dir, "-module=example.com/shop", "-require=trial@v0.0.0", "-replace=trial="+suite.Path(),
+		"-require=example.com/ownengine@v0.0.0", "-replace=example.com/ownengine="+suite.Path("examples/ownengine")))
 	return dir
+}
+
+func copyTo(dir, file string) error {
+	text, err := os.ReadFile(file)
+	return errors.Join(err, os.WriteFile(filepath.Join(dir, filepath.Base(file)), text, 0o666))
 }
 
 // goTest runs the tests of a module without the variables that change runs, and returns their output.

@@ -12,10 +12,10 @@ import (
 	"trial/internal/parallel"
 	"trial/internal/report/failure"
 	"trial/internal/xslices"
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/cluster/scenario"
+	"trial/sim/cluster/shrink"
 	"trial/sim/cluster/situation"
 )
 
@@ -191,7 +191,7 @@ func (h *Hunt) shrink(ctx context.Context) {
 		return
 	}
 	slices.SortStableFunc(list, func(a, b *Failure) int { return strings.Compare(a.Weakness, b.Weakness) }) // weaknesses get the time that is left
-	budget := cluster.ShrinkBudget
+	budget := shrink.DefaultBudget
 	if h.end.IsZero() {
 		budget = max(shrinkMin, min(shrinkOne, shrinkAll/len(list)))
 	}
@@ -211,7 +211,7 @@ func (h *Hunt) shrink(ctx context.Context) {
 		if f.Report != nil {
 			return f.shrinkReport(ctx, share)
 		}
-		o := cluster.ShrinkOptions{Budget: budget, Stop: stop, Progress: func(used int, best plan.Plan) { h.out.Shrinking(&f, used, &best) }}
+		o := shrink.Options{Budget: budget, Stop: stop, Progress: func(used int, best plan.Plan) { h.out.Shrinking(&f, used, &best) }}
 		from, isolating := f.Plan, 0
 		if f.result != nil {
 			var series brokers.Series
@@ -222,7 +222,7 @@ func (h *Hunt) shrink(ctx context.Context) {
 				return res.First() == f.Rule
 			})
 		}
-		best, res, used := cluster.ShrinkWith(from, o)
+		best, res, used := shrink.Plan(from, o)
 		if f.Limited = used >= o.Budget || stop(); f.result != nil {
 			f.result = &res
 		}

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
+	"trial/sim/cluster/shrink"
 	"trial/sim/strimzi"
 )
 
@@ -123,7 +123,7 @@ func whyLost(c *strimzi.Cluster, f *Fault, r Row, result run.Result) string {
 
 // Shrink returns the smallest plan with the same verdict. It uses at most the given number of runs.
 func (c *Cell) Shrink(runs int) plan.Plan {
-	best, _, _ := cluster.ShrinkWith(c.Plan, cluster.ShrinkOptions{Budget: runs, KeepTimes: true, Showing: func(r *run.Result) bool {
+	best, _, _ := shrink.Plan(c.Plan, shrink.Options{Budget: runs, KeepTimes: true, Showing: func(r *run.Result) bool {
 		return Judge(c.Row, c.Fault, []run.Result{*r}).Verdict == c.Verdict
 	}})
 	return best

@@ -11,6 +11,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/view"
 	"trial/sim/cluster"
 	"trial/sim/simtest"
 	"trial/sim/simtest/gen"
@@ -86,6 +87,9 @@ func TestGenerators(t *testing.T) {
 	equal(t, "the longest schedule", slices.Max(lengths), scope.Most)
 	equal(t, "the examples differ", min(len(keys), len(values), len(faults)) > 5, true)
 }
+
+// A broker in another module can name the events that Trial's broker emits.
+var _ engine.Fact = view.ACLAdded{}
 
 func TestAnEngineInGo(t *testing.T) {
 	var starts atomic.Int64

@@ -1,4 +1,7 @@
-package cluster
+// Package shrink (internal) reduces a plan to a smaller one with the same result.
+//
+// Not here: how a fault schedule is shrunk (faults), how a plan runs (sim/cluster/run).
+package shrink
 
 import (
 	"math"
@@ -12,36 +15,29 @@ import (
 	"trial/sim/cluster/run"
 )
 
-// ShrinkBudget is the default limit on the runs of Shrink.
-const ShrinkBudget = 500
+// DefaultBudget is the default limit on the runs of Plan.
+const DefaultBudget = 500
 
-// ShrinkOptions are the options of ShrinkWith.
-type ShrinkOptions struct {
-	Budget    int                       // largest number of runs
-	Minimal   bool                      // go on beyond Budget, until no single fault can be removed
-	KeepTimes bool                      // faults keep their times and get no triggers
-	Progress  func(used int, best Plan) // if not nil, called after every run
-	Stop      func() bool               // if not nil, the search ends when it returns true, with the best plan so far
+// Options are the options of Plan.
+type Options struct {
+	Budget    int                            // largest number of runs
+	Minimal   bool                           // go on beyond Budget, until no single fault can be removed
+	KeepTimes bool                           // faults keep their times and get no triggers
+	Progress  func(used int, best plan.Plan) // if not nil, called after every run
+	Stop      func() bool                    // if not nil, the search ends when it returns true, with the best plan so far
 
 	// Showing, if not nil, replaces the violated rule: a smaller plan must pass, and Showing must
 	// return true for its result.
-	Showing func(*Result) bool
+	Showing func(*run.Result) bool
 	// Run, if not nil, runs the plans, except in the search for triggers. It may know a result already, or give up early.
-	Run func(Plan) Result
+	Run func(plan.Plan) run.Result
 }
 
-// Shrink looks for the smallest plan that violates the same rule first as p does. Faults get
-// triggers in place of times if the plan then still fails. progress, if not nil, is called after
-// every run.
-func Shrink(p Plan, budget int, progress func(used int, best Plan)) (Plan, Result, int) {
-	return ShrinkWith(p, ShrinkOptions{Budget: budget, Progress: progress})
-}
-
-// ShrinkWith is Shrink with options. It first removes and simplifies faults, then removes clients, edge-case data and
-// planned changes, shortens the run, and tries the faults again. At the end it looks for triggers. For a loss in mode
-// lossless, each candidate that passes is repeated with a power failure at the instant when a record has the fewest
-// copies.
-func ShrinkWith(p Plan, o ShrinkOptions) (Plan, Result, int) {
+// Plan looks for the smallest plan that violates the same rule first as p does. It first removes and simplifies faults,
+// then removes clients, edge-case data and planned changes, shortens the run, and tries the faults again. At the end it
+// looks for triggers. For a loss in mode lossless, each candidate that passes is repeated with a power failure at the
+// instant when a record has the fewest copies.
+func Plan(p plan.Plan, o Options) (plan.Plan, run.Result, int) {
 	s := &shrinker{budget: o.Budget, progress: o.Progress, best: p.Clone(), showing: o.Showing, stop: o.Stop, runner: o.Run}
 	s.result = s.run(p)
 	s.rule = s.result.First()
@@ -56,7 +52,7 @@ func ShrinkWith(p Plan, o ShrinkOptions) (Plan, Result, int) {
 		s.shorten(lossWithin)
 	}
 	if p.Minority.Action != "" {
-		s.edit(func(p *Plan) { p.Minority = plan.Minority{} })
+		s.edit(func(p *plan.Plan) { p.Minority = plan.Minority{} })
 	}
 	s.faults()
 	s.clients()
@@ -79,22 +75,22 @@ func ShrinkWith(p Plan, o ShrinkOptions) (Plan, Result, int) {
 }
 
 type shrinker struct {
-	best     Plan
-	result   Result
+	best     plan.Plan
+	result   run.Result
 	rule     string
 	used     int
 	budget   int
-	progress func(int, Plan)
-	showing  func(*Result) bool
+	progress func(int, plan.Plan)
+	showing  func(*run.Result) bool
 	stop     func() bool
-	runner   func(Plan) Result
+	runner   func(plan.Plan) run.Result
 	steady   int  // number of disturbances with which the best plan still fails
 	aims     bool // candidates get an aimed power failure, which is in result.Plan but not in best
 }
 
 // same reports whether a result has what the search must keep: the rule that was violated first, or
 // a pass for which showing returns true.
-func (s *shrinker) same(r *Result) bool {
+func (s *shrinker) same(r *run.Result) bool {
 	if s.showing != nil {
 		return !r.Failed() && s.showing(r)
 	}
@@ -104,18 +100,18 @@ func (s *shrinker) same(r *Result) bool {
 	return r.Failed() && r.First() == s.rule
 }
 
-func (s *shrinker) run(p Plan) Result {
+func (s *shrinker) run(p plan.Plan) run.Result {
 	if s.aims { // without some faults or clients, a record has the fewest copies at another time
 		return run.WithAim(p, s.runOnce)
 	}
 	return s.runOnce(p)
 }
 
-func (s *shrinker) runOnce(p Plan) Result {
+func (s *shrinker) runOnce(p plan.Plan) run.Result {
 	if s.runner != nil {
 		return s.runner(p)
 	}
-	return Run(p, RunOptions{})
+	return run.Run(p, run.RunOptions{})
 }
 
 // lossWithin allows for the time of a loss, which is that of the record, and so is before the fault.
@@ -127,7 +123,7 @@ func (s *shrinker) shorten(after clock.Duration) {
 		return
 	}
 	if end := (clock.Duration(s.result.Violations[0].At) + after) / clock.Second * clock.Second; end < s.best.For {
-		s.edit(func(p *Plan) {
+		s.edit(func(p *plan.Plan) {
 			endFaultsAt(p, end)
 			p.Faults = slices.DeleteFunc(p.Faults, func(f faults.Fault) bool { return f.At >= clock.Instant(end) })
 		})
@@ -138,7 +134,7 @@ func (s *shrinker) shorten(after clock.Duration) {
 func (s *shrinker) spent() bool { return s.used >= s.budget || s.stop != nil && s.stop() }
 
 // try runs a plan, and keeps it if it has the same result.
-func (s *shrinker) try(p Plan) bool {
+func (s *shrinker) try(p plan.Plan) bool {
 	if s.spent() || p.Validate() != nil {
 		return false
 	}
@@ -175,14 +171,14 @@ func (s *shrinker) keepAimed(minimal bool) {
 	s.time()
 }
 
-// singles removes faults one at a time until the plan is 1-minimal. It ignores ShrinkOptions.Budget.
+// singles removes faults one at a time until the plan is 1-minimal. It ignores Options.Budget.
 func (s *shrinker) singles() {
 	defer func(budget int) { s.budget = budget }(s.budget)
 	s.budget = math.MaxInt
 	for before := -1; before != len(s.best.Faults); {
 		before = len(s.best.Faults)
 		for i := before - 1; i >= 0; i-- {
-			s.edit(func(p *Plan) { p.Faults = slices.Delete(p.Faults, i, i+1) })
+			s.edit(func(p *plan.Plan) { p.Faults = slices.Delete(p.Faults, i, i+1) })
 		}
 	}
 }
@@ -190,12 +186,12 @@ func (s *shrinker) singles() {
 // clients removes clients that no fault names, one by one, and then the settings that change at their restarts.
 func (s *shrinker) clients() {
 	for i := len(s.best.Clients) - 1; i >= 0; i-- {
-		s.edit(func(p *Plan) { p.Clients = slices.Delete(p.Clients, i, i+1) })
+		s.edit(func(p *plan.Plan) { p.Clients = slices.Delete(p.Clients, i, i+1) })
 	}
 	for i := range s.best.Clients {
-		s.edit(func(p *Plan) { p.Clients[i].Then = "" })
+		s.edit(func(p *plan.Plan) { p.Clients[i].Then = "" })
 		for k := len(strings.Fields(s.best.Clients[i].Then)) - 1; k >= 0; k-- {
-			s.edit(func(p *Plan) {
+			s.edit(func(p *plan.Plan) {
 				p.Clients[i].Then = strings.Join(slices.Delete(strings.Fields(p.Clients[i].Then), k, k+1), " ")
 			})
 		}
@@ -207,20 +203,20 @@ func (s *shrinker) access() {
 	if !s.best.Audited() {
 		return
 	}
-	s.edit(func(p *Plan) {
+	s.edit(func(p *plan.Plan) {
 		p.Users, p.ACLs, p.Quotas = nil, nil, nil
 		for i := range p.Clients {
 			p.Clients[i].User = ""
 		}
 	})
 	for i := len(s.best.Quotas) - 1; i >= 0; i-- {
-		s.edit(func(p *Plan) { p.Quotas = slices.Delete(p.Quotas, i, i+1) })
+		s.edit(func(p *plan.Plan) { p.Quotas = slices.Delete(p.Quotas, i, i+1) })
 	}
 	for i := len(s.best.Users) - 1; i >= 0; i-- {
-		s.edit(func(p *Plan) { plan.RemoveUser(p, p.Users[i].Name) })
+		s.edit(func(p *plan.Plan) { plan.RemoveUser(p, p.Users[i].Name) })
 	}
 	for i := len(s.best.ACLs) - 1; i >= 0; i-- {
-		s.edit(func(p *Plan) { p.ACLs = slices.Delete(p.ACLs, i, i+1) })
+		s.edit(func(p *plan.Plan) { p.ACLs = slices.Delete(p.ACLs, i, i+1) })
 	}
 }
 
@@ -228,7 +224,7 @@ func (s *shrinker) access() {
 func (s *shrinker) actions() {
 	for n := len(s.best.Actions); n > 0; n /= 2 {
 		for end := len(s.best.Actions); end > 0; end -= n {
-			s.edit(func(p *Plan) { p.Actions = slices.Delete(p.Actions, max(0, end-n), end) })
+			s.edit(func(p *plan.Plan) { p.Actions = slices.Delete(p.Actions, max(0, end-n), end) })
 		}
 	}
 }
@@ -236,10 +232,10 @@ func (s *shrinker) actions() {
 // changes removes the planned changes of the cluster, one by one.
 func (s *shrinker) changes() {
 	for i := len(s.best.Updates) - 1; i >= 0; i-- {
-		s.edit(func(p *Plan) { p.Updates = slices.Delete(p.Updates, i, i+1) })
+		s.edit(func(p *plan.Plan) { p.Updates = slices.Delete(p.Updates, i, i+1) })
 	}
 	for i := range s.best.Nodes {
-		s.edit(func(p *Plan) { p.Nodes[i].From, p.Nodes[i].Until = 0, 0 })
+		s.edit(func(p *plan.Plan) { p.Nodes[i].From, p.Nodes[i].Until = 0, 0 })
 	}
 }
 
@@ -264,7 +260,7 @@ func (s *shrinker) time() {
 
 // endFaultsAt shortens the fault phase, and with it the work of operators. Their elections after the faults would violate
 // the rules of progress, so the shrunk plan would still fail when its bug is fixed.
-func endFaultsAt(p *Plan, end clock.Duration) {
+func endFaultsAt(p *plan.Plan, end clock.Duration) {
 	p.For = end
 	for i := range p.Clients {
 		if c := &p.Clients[i]; c.Role == workload.Operator {

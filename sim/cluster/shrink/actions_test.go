@@ -1,7 +1,10 @@
-package cluster
+package shrink
 
 import (
 	"testing"
+
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 const manyActions = `plan 1
@@ -23,11 +26,11 @@ faults
 
 // A shrunk plan has only the actions that its result needs.
 func TestActionsAreShrunk(t *testing.T) {
-	p, err := ParsePlan(manyActions)
+	p, err := plan.ParsePlan(manyActions)
 	if err != nil {
 		t.Fatal(err)
 	}
-	small, _, _ := ShrinkWith(p, ShrinkOptions{Budget: 30, KeepTimes: true, Showing: func(r *Result) bool { return r.Acked > 100 && r.Faults > 0 }})
+	small, _, _ := Plan(p, Options{Budget: 30, KeepTimes: true, Showing: func(r *run.Result) bool { return r.Acked > 100 && r.Faults > 0 }})
 	if len(small.Actions) != 2 || small.Actions[0].Args[0] != "shop" || small.Actions[1].Verb != "kill" {
 		t.Errorf("shrunk to\n%v", small)
 	}

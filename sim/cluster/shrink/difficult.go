@@ -1,4 +1,4 @@
-package cluster
+package shrink
 
 import (
 	"regexp"
@@ -15,33 +15,35 @@ func (s *shrinker) data() {
 	if s.try(harmless(s.best)) {
 		return
 	}
-	s.edit(func(p *Plan) { *p = withTopicNames(*p) })
-	s.edit(func(p *Plan) { p.Start = plan.Start{} })
+	s.edit(func(p *plan.Plan) { *p = withTopicNames(*p) })
+	s.edit(func(p *plan.Plan) { p.Start = plan.Start{} })
 	for _, n := range slices.Clone(s.best.Names) {
-		s.edit(func(p *Plan) { p.Names = slices.DeleteFunc(p.Names, func(o Setting) bool { return o.Key == n.Key }) })
+		s.edit(func(p *plan.Plan) {
+			p.Names = slices.DeleteFunc(p.Names, func(o plan.Setting) bool { return o.Key == n.Key })
+		})
 	}
 	for kind := range workload.DifficultKinds() {
-		s.edit(func(p *Plan) {
+		s.edit(func(p *plan.Plan) {
 			for i := range p.Clients {
 				p.Clients[i].Difficult &^= 1 << kind
 			}
 		})
 	}
 	for i := range s.best.Clients {
-		s.edit(func(p *Plan) { p.Clients[i].Difficult = 0 })
-		s.edit(func(p *Plan) { p.Clients[i].EdgeBytes = 0 })
+		s.edit(func(p *plan.Plan) { p.Clients[i].Difficult = 0 })
+		s.edit(func(p *plan.Plan) { p.Clients[i].EdgeBytes = 0 })
 	}
 }
 
 // edit tries a changed copy of the best plan, unless it is the same plan.
-func (s *shrinker) edit(change func(*Plan)) {
+func (s *shrinker) edit(change func(*plan.Plan)) {
 	p := s.best.Clone()
 	if change(&p); p.String() != s.best.String() {
 		s.try(p)
 	}
 }
 
-func harmless(p Plan) Plan {
+func harmless(p plan.Plan) plan.Plan {
 	p = withTopicNames(p.Clone())
 	p.Names, p.Start = nil, plan.Start{}
 	for i := range p.Clients {
@@ -54,7 +56,7 @@ var topicWord = regexp.MustCompile(`[A-Za-z0-9._-]+`)
 
 // withTopicNames gives the topics of a plan the default names. Faults, triggers and updates name them, too.
 // It returns p itself if that is not possible.
-func withTopicNames(p Plan) Plan {
+func withTopicNames(p plan.Plan) plan.Plan {
 	names, inFaults := map[string]string{}, false
 	for i := range p.Topics {
 		names[p.Topics[i].Name] = workload.TopicName(i)
@@ -78,7 +80,7 @@ func withTopicNames(p Plan) Plan {
 		}
 		inFaults = inFaults || key == "faults"
 	}
-	renamed, err := ParsePlan(strings.Join(lines, "\n"))
+	renamed, err := plan.ParsePlan(strings.Join(lines, "\n"))
 	if err != nil {
 		return p
 	}

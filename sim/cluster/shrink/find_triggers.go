@@ -1,4 +1,4 @@
-package cluster
+package shrink
 
 import (
 	"slices"
@@ -57,7 +57,7 @@ func (s *shrinker) removeNeedless() {
 }
 
 // findTrigger looks for a trigger of one fault with which try succeeds.
-func (s *shrinker) findTrigger(i int, try func(Plan) bool) {
+func (s *shrinker) findTrigger(i int, try func(plan.Plan) bool) {
 	rec := s.record()
 	if rec == nil {
 		return
@@ -72,14 +72,14 @@ func (s *shrinker) findTrigger(i int, try func(Plan) bool) {
 }
 
 // disturbances change latencies. A plan with good triggers still fails with them.
-var disturbances = [...]func(*Plan){
-	func(p *Plan) { p.Net.Latency, p.Net.Jitter = 2*p.Net.Latency, 2*p.Net.Jitter },
-	func(p *Plan) { p.Disk.Latency, p.Disk.Sync = 2*p.Disk.Latency, 2*p.Disk.Sync },
-	func(p *Plan) { p.Net.Latency, p.Disk.Sync = p.Net.Latency/2, p.Disk.Sync/2 },
+var disturbances = [...]func(*plan.Plan){
+	func(p *plan.Plan) { p.Net.Latency, p.Net.Jitter = 2*p.Net.Latency, 2*p.Net.Jitter },
+	func(p *plan.Plan) { p.Disk.Latency, p.Disk.Sync = 2*p.Disk.Latency, 2*p.Disk.Sync },
+	func(p *plan.Plan) { p.Net.Latency, p.Disk.Sync = p.Net.Latency/2, p.Disk.Sync/2 },
 }
 
 // steadiness returns the number of disturbances with which a plan still fails by the same rule.
-func (s *shrinker) steadiness(p Plan) int {
+func (s *shrinker) steadiness(p plan.Plan) int {
 	n := 0
 	for _, disturb := range disturbances {
 		q := p.Clone()
@@ -88,7 +88,7 @@ func (s *shrinker) steadiness(p Plan) int {
 			return n
 		}
 		s.used++
-		if r := Run(q, RunOptions{}); s.same(&r) {
+		if r := run.Run(q, run.RunOptions{}); s.same(&r) {
 			n++
 		}
 	}
@@ -97,10 +97,10 @@ func (s *shrinker) steadiness(p Plan) int {
 
 // trySteadier accepts a plan with more steadiness than the best one, trySteady one with at least as
 // much.
-func (s *shrinker) trySteadier(p Plan) bool { return s.tryAt(p, s.steady+1) }
-func (s *shrinker) trySteady(p Plan) bool   { return s.tryAt(p, s.steady) }
+func (s *shrinker) trySteadier(p plan.Plan) bool { return s.tryAt(p, s.steady+1) }
+func (s *shrinker) trySteady(p plan.Plan) bool   { return s.tryAt(p, s.steady) }
 
-func (s *shrinker) tryAt(p Plan, least int) bool {
+func (s *shrinker) tryAt(p plan.Plan, least int) bool {
 	best, result := s.best, s.result
 	if !s.try(p) {
 		return false

@@ -1,4 +1,4 @@
-package cluster
+package shrink
 
 import (
 	"slices"
@@ -24,7 +24,7 @@ func (s *shrinker) cheapen() {
 	s.time()
 	for n := len(s.best.Clients) / 2; n > 1; n /= 2 {
 		for end := len(s.best.Clients); end >= n; end -= n {
-			s.edit(func(p *Plan) { p.Clients = slices.Delete(p.Clients, end-n, end) })
+			s.edit(func(p *plan.Plan) { p.Clients = slices.Delete(p.Clients, end-n, end) })
 		}
 	}
 	s.clients()
@@ -68,7 +68,7 @@ func (s *shrinker) oneRound() bool {
 // dropEarlyRounds tries the plan without the faults long before its violation.
 func (s *shrinker) dropEarlyRounds() {
 	first := roundAt(min(s.result.Violations[0].At, clock.Instant(s.best.For))) - 1
-	s.edit(func(p *Plan) {
+	s.edit(func(p *plan.Plan) {
 		p.Faults = slices.DeleteFunc(p.Faults, func(f faults.Fault) bool { return roundAt(f.At) < first })
 	})
 }
