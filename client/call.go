@@ -19,9 +19,9 @@ type Reply struct {
 	buf *engine.Buf
 }
 
-// Take keeps the buffer of the response after the callback. The caller releases it; it is nil if
+// take keeps the buffer of the response after the callback. The caller releases it; it is nil if
 // there was no response.
-func (r *Reply) Take() *engine.Buf {
+func (r *Reply) take() *engine.Buf {
 	b := r.buf
 	r.buf = nil
 	return b

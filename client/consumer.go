@@ -73,10 +73,10 @@ func (k *Consumer) assign(topic string, partition int32, offset int64, why strin
 	k.moveTo(a, offset, why)
 }
 
-// AssignAfter is Assign for an offset that was stored with the leader epoch of the record before
+// assignAfter is Assign for an offset that was stored with the leader epoch of the record before
 // it, -1 if unknown. The consumer does not fetch until its metadata has that epoch, and it detects
 // a log that has lost the record (KIP-320).
-func (k *Consumer) AssignAfter(topic string, partition int32, offset int64, epoch int32) {
+func (k *Consumer) assignAfter(topic string, partition int32, offset int64, epoch int32) {
 	k.Assign(topic, partition, offset)
 	if a := k.find(topic, partition); a != nil && a.state == fetchable {
 		a.offsetEpoch = epoch

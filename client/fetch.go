@@ -241,7 +241,7 @@ func (f *fetchCall) onReply(r *Reply) {
 		f.session.Failed()
 	} else {
 		usable = f.session.Answered(resp)
-		fr.buf = r.Take()
+		fr.buf = r.take()
 		for i := range resp.Brokers {
 			b := &resp.Brokers[i]
 			k.c.addBroker(b.NodeID, address(b.Host, b.Port))

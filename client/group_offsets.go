@@ -113,7 +113,7 @@ func (m *Member) begin(given []TopicPartition, offsets []GroupOffset) {
 		i := slices.IndexFunc(offsets, func(o GroupOffset) bool { return o.TopicPartition == p && o.Offset >= 0 })
 		switch {
 		case i >= 0:
-			m.k.AssignAfter(p.Topic, p.Partition, offsets[i].Offset, offsets[i].LeaderEpoch)
+			m.k.assignAfter(p.Topic, p.Partition, offsets[i].Offset, offsets[i].LeaderEpoch)
 		case m.k.cfg.AutoOffsetReset == ResetNone:
 			m.failWith(fmt.Errorf("%s-%d: %w", p.Topic, p.Partition, ErrNoOffset)) // NoOffsetForPartitionException
 			return

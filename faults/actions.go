@@ -103,7 +103,7 @@ func (in *Injector) begin(f Fault) {
 		}
 		return
 	}
-	if f.WaitsForFile() {
+	if f.waitsForFile() {
 		in.awaitFile(f)
 		return
 	}

@@ -53,8 +53,8 @@ const (
 	Between Moment = "between" // just before the following sync that would make it durable
 )
 
-// WaitsForFile reports whether the fault begins with an operation on a file, and not at its time.
-func (f Fault) WaitsForFile() bool {
+// waitsForFile reports whether the fault begins with an operation on a file, and not at its time.
+func (f Fault) waitsForFile() bool {
 	return catalog.Of(f.Action).Syntax.Has(catalog.NextOp) || f.File.Kind != "" || f.File.When != ""
 }
 

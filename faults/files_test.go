@@ -89,7 +89,7 @@ func TestFaultsOnFilesDoNotChangeTheOthers(t *testing.T) {
 		with := scope
 		with.Files, with.FileDraw = []FileKind{{"log", Operations()}}, engine.NewStream(seed, "files")
 		all := draw(with)
-		rest := slices.DeleteFunc(slices.Clone(all), Fault.WaitsForFile)
+		rest := slices.DeleteFunc(slices.Clone(all), Fault.waitsForFile)
 		if d := cmp.Diff(draw(scope).Sorted(), rest.Sorted()); d != "" {
 			t.Fatalf("seed %d (-without +with):\n%s", seed, d)
 		}

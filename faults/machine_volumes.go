@@ -20,7 +20,7 @@ func VolumeActions() []Action { return actionsThat((*catalog.Fault).HitsVolumes)
 // hitsMachineVolumes reports whether a fault is for the files of a machine of a service.
 func (in *Injector) hitsMachineVolumes(f Fault, node string) bool {
 	w, ok := in.world.(MachineVolumes)
-	return ok && (catalog.Of(f.Action).Target == catalog.Disk || f.WaitsForFile()) && w.IsMachine(node)
+	return ok && (catalog.Of(f.Action).Target == catalog.Disk || f.waitsForFile()) && w.IsMachine(node)
 }
 
 // breakVolumes injects a disk fault into a machine. A service may not use its volumes for a long time, so the fault counts only from

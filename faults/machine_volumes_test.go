@@ -33,7 +33,7 @@ func TestAFaultOfVolumesCountsWhenItMeetsAnOperation(t *testing.T) {
 func TestASyncIsAStepOfAMachineAndAnOperationOfABroker(t *testing.T) {
 	for target, isStep := range map[string]bool{"app-1": true, "service 2": true, "n": true, "n1": false, "leader of t-0": false, "n1, n2": false} {
 		f, err := ParseFault("1s power " + target + " after sync for 1s")
-		if err != nil || (f.Request.Kind == SyncRequest) != isStep || f.WaitsForFile() == isStep {
+		if err != nil || (f.Request.Kind == SyncRequest) != isStep || f.waitsForFile() == isStep {
 			t.Errorf("%s: %+v, %+v, %v", target, f.Request, f.File, err)
 		}
 	}

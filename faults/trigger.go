@@ -34,11 +34,11 @@ func (f Fault) When() string {
 	if !f.Anchored() {
 		return f.At.String()
 	}
-	return f.Anchor() + ":"
+	return f.anchor() + ":"
 }
 
-// Anchor returns the trigger of the fault without its colon; "" without one.
-func (f Fault) Anchor() string {
+// anchor returns the trigger of the fault without its colon; "" without one.
+func (f Fault) anchor() string {
 	if !f.Anchored() {
 		return ""
 	}

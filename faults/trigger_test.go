@@ -51,7 +51,7 @@ func TestTriggersParseAndPrint(t *testing.T) {
 			t.Errorf("%q: %v", in, err)
 			continue
 		}
-		if got := f.Anchor(); got != want {
+		if got := f.anchor(); got != want {
 			t.Errorf("%q prints as %q, want %q", in, got, want)
 		}
 		again, err := ParseFault(f.When() + " " + f.String())

@@ -164,9 +164,9 @@ func bench(b *testing.B, s *store, f *flow) {
 	}
 	run(100)
 	b.ResetTimer()
-	before, stats := cpu(), server.Stats()
+	before, stats := cpu(), server.stats()
 	run(b.N)
-	used, after := cpu()-before, server.Stats()
+	used, after := cpu()-before, server.stats()
 	b.ReportMetric(float64(used.Microseconds())/float64(b.N), "cpu-µs/op")
 	b.ReportMetric(float64(after.Sleeps-stats.Sleeps)/float64(b.N), "sleeps/op")
 }

@@ -77,8 +77,8 @@ func (n *Node) Stop(ctx context.Context) error {
 	}
 }
 
-// AskStop requests a graceful shutdown, without waiting for it.
-func (n *Node) AskStop() {
+// askStop requests a graceful shutdown, without waiting for it.
+func (n *Node) askStop() {
 	n.m.in.post(event{kind: evStop})
 	n.Resume()
 }
@@ -114,7 +114,7 @@ func (n *Node) Exited() (bool, error) {
 }
 
 // Do runs f as an event of the program and waits for it. It returns ErrEnded if the node ends
-// before, and ErrPaused if it is paused.
+// before, and errPaused if it is paused.
 func (n *Node) Do(f func()) error {
 	ran := make(chan struct{})
 	if err := n.postFunc(func() { f(); close(ran) }); err != nil {
@@ -133,8 +133,8 @@ func (n *Node) Do(f func()) error {
 	}
 }
 
-// Stats holds a node's counters.
-type Stats struct {
+// stats holds a node's counters.
+type stats struct {
 	Events    int64 // delivered to the program
 	Batches   int64 // batches of events from other goroutines
 	Sleeps    int64 // how often the event loop had nothing to do
@@ -143,10 +143,10 @@ type Stats struct {
 	Usage     tcpnet.Usage
 }
 
-// Stats returns the counters, which may be some microseconds old.
-func (n *Node) Stats() Stats {
+// stats returns the counters, which may be some microseconds old.
+func (n *Node) stats() stats {
 	c := &n.m.published
-	return Stats{
+	return stats{
 		c.events.Load(), c.batches.Load(), c.sleeps.Load(), c.framesIn.Load(), c.framesOut.Load(),
 		n.m.edge.Budget.Usage(),
 	}

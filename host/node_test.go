@@ -165,11 +165,11 @@ func TestTenThousandPipelinedFrames(t *testing.T) {
 	if got := c.read(want.Len()); !bytes.Equal(got, want.Bytes()) {
 		t.Error("the frames did not come back as they were")
 	}
-	s := n.Stats()
+	s := n.stats()
 	if s.FramesIn != 10_000 || s.FramesOut != 10_000 {
 		// The counters are published when the event loop has nothing to do.
 		time.Sleep(10 * time.Millisecond)
-		s = n.Stats()
+		s = n.stats()
 	}
 	if s.FramesIn != 10_000 || s.FramesOut != 10_000 || s.Usage.Requests != 0 {
 		t.Errorf("stats %+v", s)
@@ -310,7 +310,7 @@ func TestASlowReaderUsesNoMoreThanTheBudget(t *testing.T) {
 	time.Sleep(300 * time.Millisecond)
 	// Only the requests that the program had when the limit was reached get their response, which is
 	// ten times as large. Without the limit it would be 2 GB.
-	u := n.Stats().Usage
+	u := n.stats().Usage
 	if u.PeakOutput < 1<<20 || u.PeakOutput > 12<<20 || u.PeakRequests > 2<<20 {
 		t.Errorf("usage of a node whose peer does not read: %+v", u)
 	}

@@ -8,8 +8,8 @@ import (
 	"trial/engine"
 )
 
-// ErrPaused is returned by calls on a node that is paused.
-var ErrPaused = errors.New("node is paused")
+// errPaused is returned by calls on a node that is paused.
+var errPaused = errors.New("node is paused")
 
 // pause is the state of a paused event loop.
 type pause struct {
@@ -44,7 +44,7 @@ func (n *Node) Pause() {
 // that f starts wait for the end of the pause.
 func (n *Node) Visit(f func()) error {
 	for {
-		if err := n.Do(f); !errors.Is(err, ErrPaused) {
+		if err := n.Do(f); !errors.Is(err, errPaused) {
 			return err
 		}
 		n.pause.mu.Lock()
@@ -80,7 +80,7 @@ func (n *Node) postFunc(f func()) error {
 	n.pause.mu.Lock()
 	defer n.pause.mu.Unlock()
 	if n.pause.end != nil {
-		return ErrPaused
+		return errPaused
 	}
 	if !n.m.in.post(event{kind: evFunc, x: f}) {
 		return ErrEnded

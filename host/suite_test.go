@@ -59,7 +59,7 @@ func (h *harness) Start(n engine.NodeID) {
 }
 
 func (h *harness) Kill(n engine.NodeID) { h.nodes[n].Kill() }
-func (h *harness) Stop(n engine.NodeID) { h.nodes[n].AskStop() }
+func (h *harness) Stop(n engine.NodeID) { h.nodes[n].askStop() }
 
 func (h *harness) Ended(n engine.NodeID) (bool, error) { return h.nodes[n].Exited() }
 

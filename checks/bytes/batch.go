@@ -24,8 +24,8 @@ import (
 	"slices"
 )
 
-// HeaderBytes is the size of a v2 batch without its records.
-const HeaderBytes = 61
+// headerBytes is the size of a v2 batch without its records.
+const headerBytes = 61
 
 // overhead is the size of base offset and length, which the length field does not include.
 const overhead = 12
@@ -71,11 +71,11 @@ var (
 
 // Decode decodes the batch at the start of p.
 func Decode(p []byte) (b Batch, err error) {
-	if len(p) < HeaderBytes {
+	if len(p) < headerBytes {
 		return b, errShort
 	}
 	length := int64(int32(binary.BigEndian.Uint32(p[8:])))
-	if length < HeaderBytes-overhead {
+	if length < headerBytes-overhead {
 		return b, errShape
 	}
 	if p[16] != 2 {
@@ -96,7 +96,7 @@ func Decode(p []byte) (b Batch, err error) {
 		ProducerEpoch: int16(binary.BigEndian.Uint16(p[51:])),
 		BaseSequence:  int32(binary.BigEndian.Uint32(p[53:])),
 		NumRecords:    int32(binary.BigEndian.Uint32(p[57:])),
-		Len:           end, RecordsEncoded: p[HeaderBytes:end],
+		Len:           end, RecordsEncoded: p[headerBytes:end],
 	}
 	if crc32.Checksum(p[21:end], castagnoli) != b.CRC {
 		return b, errCRC
@@ -172,9 +172,9 @@ func walk(segments []Segment, f func(*Batch)) (at string, err error) {
 func countBatches(segments []Segment) int {
 	n := 0
 	for _, s := range segments {
-		for pos := 0; len(s.Data)-pos >= HeaderBytes; n++ {
+		for pos := 0; len(s.Data)-pos >= headerBytes; n++ {
 			size := int64(int32(binary.BigEndian.Uint32(s.Data[pos+8:])))
-			if size < HeaderBytes-overhead || size > int64(len(s.Data)-pos-overhead) {
+			if size < headerBytes-overhead || size > int64(len(s.Data)-pos-overhead) {
 				break
 			}
 			pos += overhead + int(size)

@@ -50,7 +50,7 @@ func TestRawSnappyIsReadAndDamageIsAnError(t *testing.T) {
 	w.Add(1, nil, bytes.Repeat([]byte("value"), 30))
 	plain := w.Batch()
 	with := func(attributes byte, records []byte) Batch {
-		raw := append(bytes.Clone(plain[:HeaderBytes]), records...)
+		raw := append(bytes.Clone(plain[:headerBytes]), records...)
 		raw[22] = attributes
 		binary.BigEndian.PutUint32(raw[8:], uint32(len(raw)-overhead))
 		binary.BigEndian.PutUint32(raw[17:], crc32.Checksum(raw[21:], castagnoli))
@@ -61,12 +61,12 @@ func TestRawSnappyIsReadAndDamageIsAnError(t *testing.T) {
 		return b
 	}
 	var got []Record
-	b := with(2, snappy.Encode(nil, plain[HeaderBytes:]))
+	b := with(2, snappy.Encode(nil, plain[headerBytes:]))
 	if err := b.Each(func(r Record) { got = append(got, r) }); err != nil || len(got) != 1 || len(got[0].Value) != 150 {
 		t.Errorf("%v, %v", got, err)
 	}
 	for attributes := byte(1); attributes < 8; attributes++ {
-		b := with(attributes, plain[HeaderBytes:])
+		b := with(attributes, plain[headerBytes:])
 		if err := b.Each(func(Record) {}); err == nil {
 			t.Errorf("codec %d reads records that are not compressed", attributes)
 		}

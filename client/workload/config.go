@@ -332,7 +332,7 @@ func (c *Config) set(word string) error {
 		}
 	case "difficult":
 		var err error
-		c.Difficult, err = ParseDifficult(value)
+		c.Difficult, err = parseDifficult(value)
 		return err
 	}
 	i := slices.IndexFunc(fields, func(f field) bool { return f.name == name })

@@ -34,8 +34,8 @@ func (d Difficult) String() string {
 	return strings.Join(names, ",")
 }
 
-// ParseDifficult is the inverse of String.
-func ParseDifficult(s string) (d Difficult, err error) {
+// parseDifficult is the inverse of String.
+func parseDifficult(s string) (d Difficult, err error) {
 	for name := range strings.SplitSeq(s, ",") {
 		i := slices.Index(difficultNames, name)
 		if i < 0 {

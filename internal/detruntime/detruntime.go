@@ -5,7 +5,7 @@
 // every process.
 //
 // Each edit has an anchor: a text that a file of Go's source must contain a given number of times.
-// If an anchor is missing in a Go version, Patch reports it, and nothing is written. The new
+// If an anchor is missing in a Go version, patch reports it, and nothing is written. The new
 // code is in _src, in the directories of the packages to which it belongs. The build tag Tag
 // selects the code that calls it.
 //
@@ -62,9 +62,9 @@ func (e *UnsupportedError) Error() string {
 	return fmt.Sprintf("%d of %d edits do not fit the source of this Go version:\n%s", len(e.Missing), e.Edits, strings.Join(e.Missing, "\n"))
 }
 
-// Patch returns the files that differ from those of the toolchain, by their slash-separated path below
+// patch returns the files that differ from those of the toolchain, by their slash-separated path below
 // src. The error is an *UnsupportedError if an anchor is missing.
-func Patch(tool Toolchain) (map[string]string, error) {
+func patch(tool Toolchain) (map[string]string, error) {
 	src := os.DirFS(filepath.Join(tool.Root, "src"))
 	files := map[string]string{}
 	var missing []string
@@ -127,7 +127,7 @@ func (e edit) apply(src fs.FS, files map[string]string) (found int, err error) {
 // already are checked and kept, so that several processes can call Write at the same time.
 // more has the replacements of the user's own overlay.
 func Write(dir string, tool Toolchain, more map[string]string) (overlay string, err error) {
-	files, err := Patch(tool)
+	files, err := patch(tool)
 	if err != nil {
 		return "", err
 	}

@@ -18,7 +18,7 @@ var installed = Toolchain{Root: build.Default.GOROOT, Version: runtime.Version()
 // which the go command downloads.
 func TestEveryEditFitsTheInstalledGo(t *testing.T) {
 	tool := installed
-	files, err := Patch(tool)
+	files, err := patch(tool)
 	if err != nil {
 		t.Fatalf("%s: %v", tool.Version, err)
 	}
@@ -58,7 +58,7 @@ func TestAnotherGoSourceIsReported(t *testing.T) {
 func sourceWithout(t *testing.T, tool Toolchain, text string) string {
 	t.Helper()
 	root := t.TempDir()
-	files, err := Patch(tool)
+	files, err := patch(tool)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -186,8 +186,8 @@ func (m *Machine) ThreadExit(printed time.Duration) time.Duration {
 	return 0
 }
 
-// CodeText returns a line as moments and reports name it.
-func (w *World) CodeText(path string, line int) string {
+// codeText returns a line as moments and reports name it.
+func (w *World) codeText(path string, line int) string {
 	var all []string
 	for _, s := range w.services {
 		all = slices.AppendSeq(all, maps.Keys(s.code.files)) // unordered: the result does not depend on the order

@@ -127,7 +127,7 @@ func (m *Machine) sendsWithinGuards(a Act) {
 	}
 	for _, v := range c.visits {
 		if v.file == "" {
-			v.file, _ = splitLine(m.w.CodeText(v.path, v.line))
+			v.file, _ = splitLine(m.w.codeText(v.path, v.line))
 		}
 		for clause, line := range v.handlers {
 			m.cover(v.path, line, LineCoverage{Guards: true})

@@ -241,7 +241,7 @@ func (m *Machine) hit(part *codePart, index int, flag byte, d details, c supervi
 		thread, _ := c.Thread()
 		m.code.atNewLine(m.w.Now(), thread, part.place(index))
 		if m.w.OnCode != nil {
-			m.w.OnCode(m, CodeLine{part.path, s.Line, s.Function, s.Handler, m.w.CodeText(part.path, s.Line)})
+			m.w.OnCode(m, CodeLine{part.path, s.Line, s.Function, s.Handler, m.w.codeText(part.path, s.Line)})
 		}
 	}
 	if flag&flagDetails != 0 {

@@ -218,7 +218,7 @@ func (m *Machine) print(stream int, text string) {
 func (m *Machine) probe() {
 	s := m.Service
 	again := func() { m.whileRunning(probeEvery+(m.w.Now()-m.begun)/8, m.probe) }
-	switch probe, _ := m.AwaitsProbe(); {
+	switch probe, _ := m.awaitsProbe(); {
 	case !m.printed || probe != "" || m.awaitsPort():
 		again()
 	case s.ReadyCommand != nil:

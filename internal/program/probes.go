@@ -212,9 +212,9 @@ func (m *Machine) Available() bool { return m.ready && !m.stopping && !m.probes.
 // Withdrawn reports whether the machine has a readiness probe, and is not available. No new request reaches it then.
 func (m *Machine) Withdrawn() bool { return m.Release().Probes.Readiness != nil && !m.Available() }
 
-// AwaitsProbe returns the name of the probe that keeps a running program from being available, and its last error. The name is ""
+// awaitsProbe returns the name of the probe that keeps a running program from being available, and its last error. The name is ""
 // if there is none.
-func (m *Machine) AwaitsProbe() (name string, last error) {
+func (m *Machine) awaitsProbe() (name string, last error) {
 	switch {
 	case !m.Running():
 		return "", nil

@@ -79,7 +79,7 @@ func (m *Machine) NotReady() string {
 	} else if s.Job {
 		return "it must end, because it is a job"
 	}
-	if probe, last := m.AwaitsProbe(); last != nil && probe != "" {
+	if probe, last := m.awaitsProbe(); last != nil && probe != "" {
 		return fmt.Sprintf("it must pass its %s probe; the last result: %v", probe, last)
 	}
 	var wants []string

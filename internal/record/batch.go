@@ -63,12 +63,12 @@ const MaxUncompressed = 128 << 20
 var (
 	ErrShort      = errors.New("record: batch ends early")
 	ErrLength     = errors.New("record: invalid batch length")
-	ErrMagic      = errors.New("record: magic is not 2")
+	errMagic      = errors.New("record: magic is not 2")
 	ErrCRC        = errors.New("record: CRC does not match")
-	ErrCount      = errors.New("record: invalid offsets or record count")
+	errCount      = errors.New("record: invalid offsets or record count")
 	ErrCodec      = errors.New("record: unknown compression codec")
 	ErrMalformed  = errors.New("record: malformed record")
-	ErrCompressed = errors.New("record: batch is compressed")
+	errCompressed = errors.New("record: batch is compressed")
 )
 
 // Batch is a view of one record batch, from its base offset to its last byte.
@@ -127,14 +127,14 @@ func (b Batch) CheckHeader() error {
 	case b.Size() < HeaderBytes:
 		return ErrLength
 	case b.Magic() != 2:
-		return ErrMagic
+		return errMagic
 	case !b.Codec().Known():
 		return ErrCodec
 	}
 	delta, n := b.LastOffsetDelta(), b.NumRecords()
 	if delta < 0 || n < 0 || int64(n) > int64(delta)+1 || b.BaseOffset() < 0 ||
 		b.BaseOffset() > math.MaxInt64-int64(delta)-1 {
-		return ErrCount
+		return errCount
 	}
 	return nil
 }

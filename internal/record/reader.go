@@ -119,7 +119,7 @@ func (b Batch) Iter() (Iter, error) {
 		return Iter{}, ErrShort
 	}
 	if b.Codec() != None {
-		return Iter{}, ErrCompressed
+		return Iter{}, errCompressed
 	}
 	return b.Walk(b[HeaderBytes:]), nil
 }
@@ -192,7 +192,7 @@ func (b Batch) Scan() (Stats, error) {
 	case len(b) < HeaderBytes:
 		return Stats{}, ErrShort
 	case b.Codec() != None:
-		return Stats{}, ErrCompressed
+		return Stats{}, errCompressed
 	}
 	return b.Examine(b[HeaderBytes:])
 }

@@ -200,13 +200,13 @@ func TestHeaderChecks(t *testing.T) {
 		edit func(b Batch)
 		want error
 	}{
-		"magic 1":           {func(b Batch) { b[atMagic] = 1 }, ErrMagic},
+		"magic 1":           {func(b Batch) { b[atMagic] = 1 }, errMagic},
 		"codec 5":           {func(b Batch) { b[atAttributes+1] = 5 }, ErrCodec},
-		"negative delta":    {func(b Batch) { b[atLastDelta] = 0x80 }, ErrCount},
-		"more than offsets": {func(b Batch) { b[atNumRecords+3] = 3 }, ErrCount},
-		"negative count":    {func(b Batch) { b[atNumRecords] = 0xff }, ErrCount},
-		"negative offset":   {func(b Batch) { b.SetBaseOffset(-1) }, ErrCount},
-		"offset overflow":   {func(b Batch) { b.SetBaseOffset(math.MaxInt64 - 1) }, ErrCount},
+		"negative delta":    {func(b Batch) { b[atLastDelta] = 0x80 }, errCount},
+		"more than offsets": {func(b Batch) { b[atNumRecords+3] = 3 }, errCount},
+		"negative count":    {func(b Batch) { b[atNumRecords] = 0xff }, errCount},
+		"negative offset":   {func(b Batch) { b.SetBaseOffset(-1) }, errCount},
+		"offset overflow":   {func(b Batch) { b.SetBaseOffset(math.MaxInt64 - 1) }, errCount},
 		"length too long":   {func(b Batch) { b[atLength+3]++ }, ErrLength},
 		"fewer records":     {func(b Batch) { b[atNumRecords+3] = 1; b.SetCRC() }, nil},
 	} {
@@ -234,7 +234,7 @@ func TestScanRejectsInvalidRecords(t *testing.T) {
 	}
 	b = sample()
 	b[atAttributes+1] = byte(LZ4)
-	if _, err := b.Scan(); !errors.Is(err, ErrCompressed) {
+	if _, err := b.Scan(); !errors.Is(err, errCompressed) {
 		t.Errorf("compressed: %v", err)
 	}
 }

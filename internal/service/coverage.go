@@ -115,8 +115,8 @@ func (c Coverage) Tallies() []Tally {
 	})
 }
 
-// Covered counts the situations that were tried, by family.
-func (c Coverage) Covered() string {
+// covered counts the situations that were tried, by family.
+func (c Coverage) covered() string {
 	var families []string
 	for _, f := range Families {
 		if own := c.In(f); own.Tried() > 0 {
@@ -152,7 +152,7 @@ func (c Coverage) Text(m *Map, option func(name string) string) string {
 		line("service", "%v", s)
 	}
 	if c.Tried() > 0 {
-		line("covered", "%s", c.Covered())
+		line("covered", "%s", c.covered())
 	}
 	if pairs := c.Pairs(); pairs != nil {
 		line("dense", "%v pairs of conditions were tested together and passed", pairs)

@@ -94,7 +94,7 @@ const laterCalls = 3
 
 // Variants aims the faults of a kept failure again: at other brokers, at other times, and at the next calls of the service.
 func (s *Setting) Variants(schedule Schedule) []Schedule {
-	list := s.Rotations(schedule)
+	list := s.rotations(schedule)
 	for _, by := range otherTimings {
 		list = append(list, xslices.Map(schedule, func(round Round) Round { return round.Shifted(by) }))
 	}
@@ -111,8 +111,8 @@ func (s *Setting) Variants(schedule Schedule) []Schedule {
 	return list
 }
 
-// Rotations returns a schedule once for each other broker that may have the role of one that it names.
-func (s *Setting) Rotations(schedule Schedule) (list []Schedule) {
+// rotations returns a schedule once for each other broker that may have the role of one that it names.
+func (s *Setting) rotations(schedule Schedule) (list []Schedule) {
 	brokers := (&lister{Setting: s}).brokers()
 	for by := 1; by < len(brokers); by++ {
 		text := faultWord.ReplaceAllStringFunc(schedule.String(), func(word string) string {
@@ -129,15 +129,15 @@ func (s *Setting) Rotations(schedule Schedule) (list []Schedule) {
 	return list
 }
 
-// IsName reports whether a word of a selection may be the name of one situation. Only a run shows whether it exists.
-func IsName(word string) bool {
+// isName reports whether a word of a selection may be the name of one situation. Only a run shows whether it exists.
+func isName(word string) bool {
 	return strings.Contains(strings.TrimSpace(word), " ") || slices.Contains(events, faults.Action(word))
 }
 
 // Names returns the words that name single situations, without the family that a report prints after a name. It turns a title
 // into the stored name.
 func (s Selection) Names() []string {
-	return xslices.Map(xslices.Filter(s, IsName), func(name string) string {
+	return xslices.Map(xslices.Filter(s, isName), func(name string) string {
 		for _, f := range Families {
 			name = strings.TrimSuffix(strings.TrimSpace(name), " ("+string(f)+")")
 		}
@@ -146,7 +146,7 @@ func (s Selection) Names() []string {
 }
 
 // Lists returns the words that name lists and families.
-func (s Selection) Lists() Selection { return slices.DeleteFunc(slices.Clone(s), IsName) }
+func (s Selection) Lists() Selection { return slices.DeleteFunc(slices.Clone(s), isName) }
 
 // HasOnlyNames reports whether the selection has single situations, and no list or family.
 func (s Selection) HasOnlyNames() bool { return len(s) > 0 && len(s.Lists()) == 0 }
@@ -156,7 +156,7 @@ var listedName = regexp.MustCompile(`(?:"(?:[^"\\]|\\.)*"|, |[^,])+`)
 // ParseSelection reads a list with commas. The names of situations have quotes, and commas before spaces.
 func ParseSelection(text string) Selection {
 	return xslices.Map(listedName.FindAllString(text, -1), func(word string) string {
-		if IsName(word) {
+		if isName(word) {
 			return word
 		}
 		return strings.Trim(word, `"`) // as in other lists

@@ -116,7 +116,7 @@ func insertedIn(list []insertion, from, to clock.Instant) (sum clock.Duration) {
 
 // AwaitsRequest reports whether the duration of a fault is only the limit of its wait for a single request.
 func AwaitsRequest(f faults.Fault) bool {
-	return f.Action == faults.Refuse && strings.HasPrefix(f.Class, plan.OnePrefix) && f.For > ShortRefusal && f.Until.When == ""
+	return f.Action == faults.Refuse && strings.HasPrefix(f.Class, plan.OnePrefix) && f.For > shortRefusal && f.Until.When == ""
 }
 
 // insertions keep the order of a round: a fault that follows an outage or a moment still follows it.

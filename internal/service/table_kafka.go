@@ -95,12 +95,12 @@ func (l *lister) partitionFor(class string) string {
 	return plan.PartitionName(several[engine.NewStream(l.seed, "service/refusals/"+class).Pick(len(several))].Name, 0)
 }
 
-// ShortRefusal is the longest refusal of one request that a round always outlasts. A longer one ends with its request.
-const ShortRefusal = 20 * clock.Second
+// shortRefusal is the longest refusal of one request that a round always outlasts. A longer one ends with its request.
+const shortRefusal = 20 * clock.Second
 
 // requestWait is how long the refusal of one request waits for it. Each earlier error may end the replica, and the group then waits
 // for its old session.
-func (t Timeouts) requestWait() clock.Duration { return ShortRefusal + 3*t.beyondSession() }
+func (t Timeouts) requestWait() clock.Duration { return shortRefusal + 3*t.beyondSession() }
 
 // singleErrors returns one fault for each error of a kind. Each refuses one request of {A}, so they meet a request and its retries.
 func (l *lister) singleErrors(class string, kind plan.ErrorKind) []string {

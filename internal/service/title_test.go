@@ -83,7 +83,7 @@ func TestTitlesAreUniqueAndUseStandardTerms(t *testing.T) {
 		}
 		named[title] = name
 		for _, typed := range []string{name, title, title + " (pairs)"} {
-			if got := ParseSelection("quick," + typed).Names(); IsName(typed) && !slices.Equal(got, []string{name}) {
+			if got := ParseSelection("quick," + typed).Names(); isName(typed) && !slices.Equal(got, []string{name}) {
 				t.Errorf("%q selects %q, want %q", typed, got, name)
 			}
 		}

@@ -17,18 +17,18 @@ type Header struct {
 // Errors of invalid messages.
 var (
 	ErrShort    = errors.New("wire: frame ends early")
-	ErrKey      = errors.New("wire: unknown API key")
+	errKey      = errors.New("wire: unknown API key")
 	ErrVersion  = errors.New("wire: version is not supported")
-	ErrTrailing = errors.New("wire: bytes after the end of the message")
+	errTrailing = errors.New("wire: bytes after the end of the message")
 	ErrBody     = errors.New("wire: malformed message")
-	ErrLimit    = errors.New("wire: message has too many elements")
+	errLimit    = errors.New("wire: message has too many elements")
 
 	ErrLongString = errors.New("wire: a string is longer than 32767 bytes")
 )
 
 // ParseRequest splits a request frame into its header and its body.
 //
-// After ErrKey and ErrVersion only the key, the version and the correlation id of the header are
+// After errKey and ErrVersion only the key, the version and the correlation id of the header are
 // valid. That is enough to respond with UNSUPPORTED_VERSION (in body version 0 for ApiVersions,
 // KIP-511). A version counts as supported if it can be decoded; a broker may support fewer.
 func ParseRequest(frame []byte) (h Header, body []byte, err error) {
@@ -50,13 +50,13 @@ func (p *Parser) Request(frame []byte) (h Header, body []byte, err error) {
 	h.CorrelationID = int32(binary.BigEndian.Uint32(frame[4:]))
 	newest, ok := MaxVersion(h.Key)
 	if !ok {
-		return h, nil, ErrKey
+		return h, nil, errKey
 	}
 	if h.Version < 0 || h.Version > newest {
 		return h, nil, ErrVersion
 	}
 	r := reader{b: frame[8:]}
-	version := RequestHeaderVersion(h.Key, h.Version)
+	version := requestHeaderVersion(h.Key, h.Version)
 	if version >= 1 {
 		// The client id has its old format even in header version 2.
 		if id, ok := r.nullableString(); ok {
@@ -80,7 +80,7 @@ func AppendRequest(dst []byte, req kmsg.Request, correlationID int32, clientID *
 	dst = binary.BigEndian.AppendUint16(dst, uint16(key))
 	dst = binary.BigEndian.AppendUint16(dst, uint16(version))
 	dst = binary.BigEndian.AppendUint32(dst, uint32(correlationID))
-	header := RequestHeaderVersion(key, version)
+	header := requestHeaderVersion(key, version)
 	if header >= 1 {
 		if clientID == nil {
 			dst = append(dst, 0xff, 0xff)
@@ -110,7 +110,7 @@ func AppendResponse(dst []byte, correlationID int32, resp kmsg.Response) []byte 
 // AppendResponseHeader appends the header of a response to a request of that key and version.
 func AppendResponseHeader(dst []byte, correlationID int32, key, version int16) []byte {
 	dst = binary.BigEndian.AppendUint32(dst, uint32(correlationID))
-	if ResponseHeaderVersion(key, version) >= 1 {
+	if responseHeaderVersion(key, version) >= 1 {
 		dst = append(dst, 0) // no tags
 	}
 	return dst
@@ -131,7 +131,7 @@ func DecodeNext(old kmsg.Request, h Header, body []byte) (kmsg.Request, error) {
 	}
 	req := kmsg.RequestForKey(h.Key)
 	if req == nil {
-		return nil, ErrKey
+		return nil, errKey
 	}
 	if h.Version < 0 || h.Version > req.MaxVersion() {
 		return nil, ErrVersion
@@ -140,7 +140,7 @@ func DecodeNext(old kmsg.Request, h Header, body []byte) (kmsg.Request, error) {
 	if _, ok := decodeOnePass(req, body); ok {
 		return req, nil
 	}
-	if err := guard(requestShape(h.Key), body, h.Version, flexible(h.Key, h.Version)); err != nil && !errors.Is(err, ErrTrailing) {
+	if err := guard(requestShape(h.Key), body, h.Version, flexible(h.Key, h.Version)); err != nil && !errors.Is(err, errTrailing) {
 		return nil, err
 	}
 	if err := req.ReadFrom(body); err != nil {
@@ -170,7 +170,7 @@ func ParseResponse(frame []byte, resp kmsg.Response) (correlationID int32, err e
 	}
 	key, version := resp.Key(), resp.GetVersion()
 	r := reader{b: frame[4:]}
-	if ResponseHeaderVersion(key, version) >= 1 {
+	if responseHeaderVersion(key, version) >= 1 {
 		r.tags()
 	}
 	if r.err != nil {

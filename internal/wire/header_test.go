@@ -24,7 +24,7 @@ func TestRequestFramesComeBack(t *testing.T) {
 				if err != nil || h.Key != key || h.Version != version || h.CorrelationID != -5 {
 					t.Fatalf("key %d v%d: %+v, %v", key, version, h, err)
 				}
-				if RequestHeaderVersion(key, version) > 0 && (clientID == nil) != (h.ClientID == nil) {
+				if requestHeaderVersion(key, version) > 0 && (clientID == nil) != (h.ClientID == nil) {
 					t.Fatalf("key %d v%d: client id", key, version)
 				}
 				if !bytes.Equal(body, req.AppendTo(nil)) {
@@ -45,10 +45,10 @@ func TestHeaderVersions(t *testing.T) {
 		{7, 0, 0, 0}, {7, 1, 1, 0}, {7, 3, 2, 1}, {17, 1, 1, 0}, {18, 2, 1, 0}, {18, 3, 2, 0}, {18, 4, 2, 0},
 		{36, 1, 1, 0}, {36, 2, 2, 1}, {52, 0, 2, 1}, {56, 0, 2, 1}, {62, 0, 2, 1},
 	} {
-		if got := RequestHeaderVersion(c.key, c.version); got != c.request {
+		if got := requestHeaderVersion(c.key, c.version); got != c.request {
 			t.Errorf("request header of key %d v%d is %d, want %d", c.key, c.version, got, c.request)
 		}
-		if got := ResponseHeaderVersion(c.key, c.version); got != c.resp {
+		if got := responseHeaderVersion(c.key, c.version); got != c.resp {
 			t.Errorf("response header of key %d v%d is %d, want %d", c.key, c.version, got, c.resp)
 		}
 	}
@@ -63,7 +63,7 @@ func TestUnknownKeysAndVersionsKeepTheCorrelationID(t *testing.T) {
 	for _, c := range []struct {
 		key, version int16
 		want         error
-	}{{18, 99, ErrVersion}, {18, -1, ErrVersion}, {0, 500, ErrVersion}, {1000, 0, ErrKey}, {-3, 0, ErrKey}, {95, 0, ErrKey}} {
+	}{{18, 99, ErrVersion}, {18, -1, ErrVersion}, {0, 500, ErrVersion}, {1000, 0, errKey}, {-3, 0, errKey}, {95, 0, errKey}} {
 		h, _, err := ParseRequest(frame(c.key, c.version))
 		if !errors.Is(err, c.want) || h.CorrelationID != 9 || h.Key != c.key || h.Version != c.version {
 			t.Errorf("key %d v%d: %+v, %v", c.key, c.version, h, err)
@@ -130,12 +130,12 @@ func TestHostileCountsAreCheap(t *testing.T) {
 func TestTooManyElementsAreRefused(t *testing.T) {
 	req := kmsg.NewPtrMetadataRequest()
 	req.Version = 9
-	req.Topics = make([]kmsg.MetadataRequestTopic, MaxElements+1)
+	req.Topics = make([]kmsg.MetadataRequestTopic, maxElements+1)
 	for i := range req.Topics {
 		req.Topics[i].Topic = kmsg.StringPtr("")
 	}
 	h := Header{Key: 3, Version: 9}
-	if _, err := DecodeRequest(h, req.AppendTo(nil)); !errors.Is(err, ErrLimit) {
+	if _, err := DecodeRequest(h, req.AppendTo(nil)); !errors.Is(err, errLimit) {
 		t.Errorf("one too many: %v", err)
 	}
 	req.Topics = req.Topics[1:]

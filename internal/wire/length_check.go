@@ -5,9 +5,9 @@ import (
 	"math"
 )
 
-// MaxElements limits the array elements and unknown tags of one message. It is higher than the
+// maxElements limits the array elements and unknown tags of one message. It is higher than the
 // number of partitions of a cluster, but low enough for the memory of a decoded message.
-const MaxElements = 1 << 18
+const maxElements = 1 << 18
 
 // maxString is the most bytes that Kafka reads or writes in a string, also in the compact encoding.
 const maxString = math.MaxInt16
@@ -22,7 +22,7 @@ func guard(s shape, body []byte, version int16, flexible bool) error {
 	case w.err != nil:
 		return w.err
 	case len(w.b) != 0:
-		return ErrTrailing
+		return errTrailing
 	}
 	return nil
 }
@@ -112,8 +112,8 @@ func (w *walker) count(n int64) bool {
 		w.fail(ErrShort)
 		return false
 	}
-	if w.elements += int(n); w.elements > MaxElements {
-		w.fail(ErrLimit)
+	if w.elements += int(n); w.elements > maxElements {
+		w.fail(errLimit)
 		return false
 	}
 	return true

@@ -112,7 +112,7 @@ func (s *scanner) uvarint() int {
 // count returns the length of an array whose elements have at least size bytes; -1: null.
 func (s *scanner) count(size int) int {
 	n := s.uvarint() - 1
-	if s.elements += max(n, 0); n*size > len(s.b) || s.elements > MaxElements/8 { // the limit counts tagged fields, too
+	if s.elements += max(n, 0); n*size > len(s.b) || s.elements > maxElements/8 { // the limit counts tagged fields, too
 		s.general = true
 		return 0
 	}

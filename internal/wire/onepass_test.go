@@ -92,7 +92,7 @@ func compareDecoders(t interface{ Fatalf(string, ...any) }, like message, versio
 		shape = requestShape(like.Key())
 	}
 	err := guard(shape, body, version, flexible(like.Key(), version))
-	if err != nil && !errors.Is(err, ErrTrailing) || errors.Is(err, ErrTrailing) != (len(rest) > 0) {
+	if err != nil && !errors.Is(err, errTrailing) || errors.Is(err, errTrailing) != (len(rest) > 0) {
 		t.Fatalf("%T v%d: one pass leaves %d bytes, the general decoder says: %v", like, version, len(rest), err)
 	}
 	if err := general.ReadFrom(body); err != nil {

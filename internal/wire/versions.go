@@ -41,9 +41,9 @@ func MaxVersion(key int16) (version int16, ok bool) {
 	return apiKeys[key].maxVersion, true
 }
 
-// RequestHeaderVersion returns 2 for flexible versions (KIP-482) and otherwise 1. Only
+// requestHeaderVersion returns 2 for flexible versions (KIP-482) and otherwise 1. Only
 // ControlledShutdown version 0 has header version 0, without a client id.
-func RequestHeaderVersion(key, version int16) int {
+func requestHeaderVersion(key, version int16) int {
 	switch {
 	case key == keyControlledShutdown && version == 0:
 		return 0
@@ -53,9 +53,9 @@ func RequestHeaderVersion(key, version int16) int {
 	return 1
 }
 
-// ResponseHeaderVersion returns 1 for flexible versions and otherwise 0. It is always 0 for
+// responseHeaderVersion returns 1 for flexible versions and otherwise 0. It is always 0 for
 // ApiVersions, because the client does not know the broker's versions yet (KIP-511).
-func ResponseHeaderVersion(key, version int16) int {
+func responseHeaderVersion(key, version int16) int {
 	if key != keyApiVersions && flexible(key, version) {
 		return 1
 	}

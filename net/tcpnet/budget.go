@@ -42,8 +42,8 @@ func (c *counter) add(n int64) {
 	}
 }
 
-// NewBudget returns a budget that is completely free.
-func NewBudget(l BudgetLimits) *Budget {
+// newBudget returns a budget that is completely free.
+func newBudget(l BudgetLimits) *Budget {
 	b := &Budget{requests: counter{limit: l.Requests}, output: counter{limit: l.Output}, appends: counter{limit: l.Appends}}
 	b.cond = sync.NewCond(&b.mu)
 	return b

@@ -78,7 +78,7 @@ type Edge struct {
 // NewEdge returns an Edge without connections.
 func NewEdge(opt Options) *Edge {
 	opt = opt.withDefaults()
-	e := &Edge{Pool: NewPool(opt.Poison), Budget: NewBudget(opt.Budget), opt: opt, open: make(map[*Conn]struct{})}
+	e := &Edge{Pool: newPool(opt.Poison), Budget: newBudget(opt.Budget), opt: opt, open: make(map[*Conn]struct{})}
 	e.ctx, e.cancel = context.WithCancel(context.Background())
 	return e
 }

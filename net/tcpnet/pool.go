@@ -12,8 +12,8 @@ type Pool struct {
 	pool engine.Pool
 }
 
-// NewPool returns an empty pool. Poison is for tests: see engine.Pool.
-func NewPool(poison bool) *Pool { return &Pool{pool: engine.Pool{Poison: poison}} }
+// newPool returns an empty pool. Poison is for tests: see engine.Pool.
+func newPool(poison bool) *Pool { return &Pool{pool: engine.Pool{Poison: poison}} }
 
 // Get returns an empty buffer with room for at least n bytes.
 func (p *Pool) Get(n int) *engine.Buf {

@@ -135,7 +135,7 @@ func (c *Cluster) assumedOf(q Question) (out []assumption) {
 		})
 	}
 	// Eligible leader replicas decide which replica leads after one has lost data, or after the ISR has shrunk.
-	if !c.statedELR && c.replicated() && (q.machines || q.when != nil || q.scope()&podStops != 0 && (c.Ephemeral() || hurried(0))) {
+	if !c.statedELR && c.replicated() && (q.machines || q.when != nil || q.scope()&podStops != 0 && (c.ephemeral() || hurried(0))) {
 		add(&hasELR, c.ELR)
 		add(&lacksELR, !c.ELR)
 	}

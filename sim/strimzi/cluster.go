@@ -137,9 +137,9 @@ func (c *Cluster) nodesExcept(roles plan.Roles) (n int32) {
 	return n
 }
 
-// Ephemeral reports whether any node has an ephemeral volume, which is deleted with its
+// ephemeral reports whether any node has an ephemeral volume, which is deleted with its
 // pod.
-func (c *Cluster) Ephemeral() bool {
+func (c *Cluster) ephemeral() bool {
 	return slices.ContainsFunc(c.Pools, func(p Pool) bool { return slices.Contains(p.Storage, plan.Ephemeral) })
 }
 

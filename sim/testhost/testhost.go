@@ -33,9 +33,9 @@ import (
 
 // The default options: the wall clock at the start, and the durations.
 const (
-	EpochMs  = 1_700_000_000_000
-	Latency  = 200 * clock.Microsecond // of a packet, in one direction
-	DiskTime = 10 * clock.Microsecond  // of every disk operation
+	epochMs  = 1_700_000_000_000
+	latency  = 200 * clock.Microsecond // of a packet, in one direction
+	diskTime = 10 * clock.Microsecond  // of every disk operation
 )
 
 func init() { lessgc.Set() }
@@ -79,17 +79,17 @@ func New(t T, opt sim.Options) *World {
 	w := &World{t: t}
 	opt.Poison = true
 	if opt.Net == (simnet.Climate{}) {
-		opt.Net = simnet.Climate{Base: Latency}
+		opt.Net = simnet.Climate{Base: latency}
 	}
 	if opt.EpochMs == 0 {
-		opt.EpochMs = EpochMs
+		opt.EpochMs = epochMs
 	}
 	if opt.Limits == (simnet.Limits{}) {
 		opt.Limits = simnet.DefaultLimits()
 		opt.Limits.HalfOpen = 0 // both ends notice a reset at once
 	}
 	if opt.Disk == (simdisk.Climate{}) {
-		c := simdisk.Cost{Base: DiskTime}
+		c := simdisk.Cost{Base: diskTime}
 		opt.Disk = simdisk.Climate{Write: c, Read: c, Sync: c, Name: c}
 	}
 	if opt.Service == (sim.Service{}) {

@@ -28,7 +28,7 @@ func TestAHostIsUsedBetweenEvents(t *testing.T) {
 	h.SetTimer(&engine.Timer{Fire: func() { fired = h.Now() }}, h.Now().Add(clock.Millisecond))
 	h.Disk(&engine.DiskOp{Kind: engine.OpCreate, Path: "f", Done: func(*engine.DiskOp) { created = h.Now() }})
 	w.Until("the timer fires", clock.Second, func() bool { return fired > 0 })
-	if at := clock.Instant(clock.Second); fired != at.Add(clock.Millisecond) || created != at.Add(DiskTime) {
+	if at := clock.Instant(clock.Second); fired != at.Add(clock.Millisecond) || created != at.Add(diskTime) {
 		t.Errorf("the timer fired at %v, the file was created at %v", fired, created)
 	}
 	h.SetTimer(&engine.Timer{Fire: func() { t.Error("a timer of a dead process fires") }}, h.Now())

@@ -226,9 +226,9 @@ func (a *Authorizer) AllowsAny(c Client, op kmsg.ACLOperation, typ kmsg.ACLResou
 	})
 }
 
-// Operations returns the operations that Kafka knows for a type of resource
+// operations returns the operations that Kafka knows for a type of resource
 // (AclEntry.supportedOperations).
-func Operations(typ kmsg.ACLResourceType) []kmsg.ACLOperation {
+func operations(typ kmsg.ACLResourceType) []kmsg.ACLOperation {
 	switch typ {
 	case kmsg.ACLResourceTypeTopic:
 		return []kmsg.ACLOperation{kmsg.ACLOperationRead, kmsg.ACLOperationWrite, kmsg.ACLOperationCreate, kmsg.ACLOperationDescribe,
@@ -246,7 +246,7 @@ func Operations(typ kmsg.ACLResourceType) []kmsg.ACLOperation {
 // AllowedOperations returns the operations that the client may use on a resource, as the bits of
 // Kafka's responses. A nil authorizer allows all.
 func (a *Authorizer) AllowedOperations(c Client, typ kmsg.ACLResourceType, name string) (bits int32) {
-	for _, op := range Operations(typ) {
+	for _, op := range operations(typ) {
 		if a == nil || a.Allows(c, op, typ, name) {
 			bits |= 1 << op
 		}
@@ -261,7 +261,7 @@ func SuperUsers(value string) (list []string, bad string) {
 		if p = strings.TrimSpace(p); p == "" {
 			continue
 		}
-		if !IsPrincipal(p) {
+		if !isPrincipal(p) {
 			return nil, p
 		}
 		list = append(list, p)
@@ -269,9 +269,9 @@ func SuperUsers(value string) (list []string, bad string) {
 	return list, ""
 }
 
-// IsPrincipal reports whether s has the form of a principal, as in User:alice
+// isPrincipal reports whether s has the form of a principal, as in User:alice
 // (SecurityUtils.parseKafkaPrincipal).
-func IsPrincipal(s string) bool {
+func isPrincipal(s string) bool {
 	typ, name, ok := strings.Cut(s, ":")
 	return ok && typ != "" && name != ""
 }

@@ -12,8 +12,8 @@ import (
 	"trial/internal/timers"
 )
 
-// ErrTimeout means that no active controller responded within the timeout.
-var ErrTimeout = errors.New("control: no response from the active controller within the timeout")
+// errTimeout means that no active controller responded within the timeout.
+var errTimeout = errors.New("control: no response from the active controller within the timeout")
 
 // The pause before a retry doubles from firstBackoff to lastBackoff. It is short because a
 // newly elected controller becomes active within milliseconds.
@@ -56,7 +56,7 @@ func (n *Node) Channel(clientID string) *Channel {
 	return ch
 }
 
-// Send sends req, whose version must be set. done is called in a later event, with ErrTimeout
+// Send sends req, whose version must be set. done is called in a later event, with errTimeout
 // or with a response other than NOT_CONTROLLER. The byte slices of the response are valid only
 // until done returns.
 func (ch *Channel) Send(req kmsg.Request, timeout clock.Duration, done func(resp kmsg.Response, err error)) {
@@ -173,6 +173,6 @@ func (ch *Channel) onResponse(w *channelCall, resp kmsg.Response, err error) {
 func (ch *Channel) expire(w *channelCall) {
 	if i := slices.Index(ch.calls, w); i >= 0 {
 		ch.calls = slices.Delete(ch.calls, i, i+1)
-		w.done(nil, ErrTimeout)
+		w.done(nil, errTimeout)
 	}
 }

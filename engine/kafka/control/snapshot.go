@@ -13,9 +13,9 @@ import (
 	"trial/internal/record"
 )
 
-// ErrSnapshot means that the beginning of the metadata log was deleted and no snapshot replaces
+// errSnapshot means that the beginning of the metadata log was deleted and no snapshot replaces
 // it.
-var ErrSnapshot = errors.New("control: no metadata snapshot")
+var errSnapshot = errors.New("control: no metadata snapshot")
 
 // restore loads the newest readable snapshot that ends at start or later. None is needed while
 // the log is complete. done gets the end of the image and the epoch of the last record before
@@ -33,7 +33,7 @@ func (n *Node) restore(start int64, done func(end int64, epoch int32, err error)
 func (n *Node) restoreFrom(list []quorum.Snapshot, start int64, failed error, done func(end int64, epoch int32, err error)) {
 	if len(list) == 0 {
 		if start > 0 && failed == nil {
-			failed = fmt.Errorf("%w: the log in %s starts at offset %d, but the directory has no snapshot up to there", ErrSnapshot, n.cfg.Dir, start)
+			failed = fmt.Errorf("%w: the log in %s starts at offset %d, but the directory has no snapshot up to there", errSnapshot, n.cfg.Dir, start)
 		} else if start == 0 {
 			failed = nil
 		}

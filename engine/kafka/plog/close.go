@@ -35,7 +35,7 @@ func (l *Log) Delete(done func(err error)) {
 				done(err)
 				return
 			}
-			RemoveDir(l.h, l.vol, gone, done)
+			removeDir(l.h, l.vol, gone, done)
 		}, steps...)
 	}
 	if l.state == closing || l.state == closed {
@@ -184,9 +184,9 @@ func (l *Log) closeSteps(allow error) []step {
 	return steps
 }
 
-// RemoveDir removes the directory of a log with its files, for example one that a crash during
+// removeDir removes the directory of a log with its files, for example one that a crash during
 // Delete left.
-func RemoveDir(h engine.Host, vol engine.VolumeID, dir string, done func(err error)) {
+func removeDir(h engine.Host, vol engine.VolumeID, dir string, done func(err error)) {
 	l := New(h, vol, dir, Config{})
 	var files []engine.DirEntry
 	l.run(func(err error) {

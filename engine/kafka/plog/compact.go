@@ -106,7 +106,7 @@ type compaction struct {
 //
 //   - ErrDamaged: the log cannot be cleaned; next is the start of the damaged segment
 //   - ErrTruncated: the log was changed in the meantime
-//   - ErrKept: cleanup.policy was changed in the meantime
+//   - errKept: cleanup.policy was changed in the meantime
 func (l *Log) Compact(c *Compactor, d clean.Dirty, done func(next int64, err error)) {
 	if l.producers.stale { // the last batches of the producers, which must stay, are not known
 		done(d.Start, ErrTruncated)
@@ -136,7 +136,7 @@ func (r *compaction) endIfStale(err error) bool {
 		}
 	}
 	if err == nil && !l.cfg.Keyed && !r.policyIgnored {
-		err = ErrKept
+		err = errKept
 	}
 	for _, g := range r.groups {
 		if err == nil && slices.ContainsFunc(g, func(s *segment) bool { return s.removed }) {

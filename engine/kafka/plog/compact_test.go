@@ -268,7 +268,7 @@ func TestCompactionEndsWithItsPolicy(t *testing.T) {
 	cfg.Keyed = false
 	b.l.SetConfig(cfg)
 	b.h.settle()
-	if !errors.Is(got, ErrKept) || b.l.Size() != size {
+	if !errors.Is(got, errKept) || b.l.Size() != size {
 		t.Errorf("compaction ended with %v, the log went from %d to %d bytes", got, size, b.l.Size())
 	}
 }
@@ -389,7 +389,7 @@ func TestACancelledCompactionReportsAFileThatItCannotDelete(t *testing.T) {
 	cfg.Keyed = false
 	b.l.SetConfig(cfg)
 	b.h.settle()
-	if !errors.Is(result, ErrKept) || b.offline != 1 {
+	if !errors.Is(result, errKept) || b.offline != 1 {
 		t.Errorf("compaction ended with %v, and the log went offline %d times", result, b.offline)
 	}
 }

@@ -7,11 +7,11 @@ var (
 	ErrOffline    = errors.New("plog: log is offline")
 	ErrClosed     = errors.New("plog: log is closed")
 	ErrTruncated  = errors.New("plog: log was truncated during the operation")
-	ErrOutOfRange = errors.New("plog: offset out of range")
+	errOutOfRange = errors.New("plog: offset out of range")
 	ErrOutOfOrder = errors.New("plog: batch does not continue the log")
 	ErrCold       = errors.New("plog: the index of these batches is not in memory")
 	ErrDamaged    = errors.New("plog: the log is damaged")
-	ErrKept       = errors.New("plog: the log is no longer compacted: cleanup.policy has changed")
+	errKept       = errors.New("plog: the log is no longer compacted: cleanup.policy has changed")
 )
 
 // DamagedSegment is an ErrDamaged for which the segment is known.

@@ -300,7 +300,7 @@ func (w *world) readSome() {
 	s, err := w.log.Locate(offset, maxBytes, limit, rapid.Bool().Draw(w.t, "min one"))
 	if err == ErrCold {
 		w.log.Load(offset, func(err error) {
-			if _, again := w.log.Locate(offset, maxBytes, limit, false); err != nil || again != nil && again != ErrOutOfRange {
+			if _, again := w.log.Locate(offset, maxBytes, limit, false); err != nil || again != nil && again != errOutOfRange {
 				w.t.Fatalf("load %d: %v, then %v", offset, err, again)
 			}
 		})

@@ -25,7 +25,7 @@ type Slice struct {
 // Locate finds complete visible batches, beginning with the one that contains offset. They end
 // at or below limit, are in one segment and have at most maxBytes. With minOne the first batch
 // is returned even if it is larger (KIP-74). The slice is empty at the log end, or if no batch
-// fits. ErrOutOfRange: offset is not in [Start, End]. ErrCold: call Load for this offset, then
+// fits. errOutOfRange: offset is not in [Start, End]. ErrCold: call Load for this offset, then
 // Locate again.
 func (l *Log) Locate(offset int64, maxBytes int, limit int64, minOne bool) (Slice, error) {
 	if l.failure != nil {
@@ -35,7 +35,7 @@ func (l *Log) Locate(offset int64, maxBytes int, limit int64, minOne bool) (Slic
 		return Slice{}, ErrClosed
 	}
 	if offset < l.Start() || offset > l.end {
-		return Slice{}, ErrOutOfRange
+		return Slice{}, errOutOfRange
 	}
 	limit = min(limit, l.end)
 	empty := Slice{Base: offset, Next: offset, Gen: l.gen}

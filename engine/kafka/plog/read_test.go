@@ -55,7 +55,7 @@ func TestLocateGivesWholeBatchesWithinItsBounds(t *testing.T) {
 		}
 	}
 	for _, offset := range []int64{-1, 31, math.MaxInt64} {
-		if _, err := b.l.Locate(offset, 100, 100, true); err != ErrOutOfRange {
+		if _, err := b.l.Locate(offset, 100, 100, true); err != errOutOfRange {
 			t.Errorf("offset %d: %v", offset, err)
 		}
 	}

@@ -87,7 +87,7 @@ func TestRaisedStart(t *testing.T) {
 	if b.l.RaiseStart(11) || b.l.RaiseStart(0) || !b.l.RaiseStart(5) {
 		t.Fatal("the start moves up, within the log")
 	}
-	if _, err := b.l.Locate(4, 1000, 10, true); err != ErrOutOfRange {
+	if _, err := b.l.Locate(4, 1000, 10, true); err != errOutOfRange {
 		t.Errorf("what was deleted is served: %v", err)
 	}
 	if s, err := b.l.Locate(5, 1, 10, true); err != nil || s.Base != 4 {

@@ -116,7 +116,7 @@ func TestNothingBelowTheStartIsServed(t *testing.T) {
 	if !b.l.RaiseStart(7) || b.l.RaiseStart(7) || b.l.RaiseStart(3) || b.l.RaiseStart(21) {
 		t.Error("the start moves up only, and not beyond the end")
 	}
-	if _, err := b.l.Locate(6, 1000, 20, true); err != ErrOutOfRange {
+	if _, err := b.l.Locate(6, 1000, 20, true); err != errOutOfRange {
 		t.Error(err)
 	}
 	s, err := b.l.Locate(7, 1000, 20, true) // batches are always served complete

@@ -87,7 +87,7 @@ func (d *Difference) values(key kmsg.Key, field string) map[string]bool {
 // endedBy returns the later request of the sequence at whose arrival Trial has responded, or nil.
 func (d *Difference) endedBy() *Exchange {
 	for _, x := range d.earlier() {
-		if after := d.At.Add(d.own().Took).Sub(x.At); x.At > d.At && after >= 0 && after < Tolerance/2 {
+		if after := d.At.Add(d.own().Took).Sub(x.At); x.At > d.At && after >= 0 && after < tolerance/2 {
 			return x
 		}
 	}
@@ -112,7 +112,7 @@ func endsInsideBatch(d *Difference) bool {
 
 func beyondReadableEnd(d *Difference) bool {
 	req, ok := requestOf[*kmsg.FetchRequest](d.Exchange)
-	if !ok || len(req.Topics) != 1 || req.ReplicaID >= 0 || d.Took > Tolerance {
+	if !ok || len(req.Topics) != 1 || req.ReplicaID >= 0 || d.Took > tolerance {
 		return false
 	}
 	return slices.ContainsFunc(d.fetched(d.Outcome), func(got kmsg.FetchResponseTopicPartition) bool {
@@ -229,7 +229,7 @@ func wokenByRelease(d *Difference) bool {
 
 // sooner reports whether Trial has responded while Kafka was still waiting.
 func (d *Difference) sooner() bool {
-	return d.own().Response != nil && d.Took > d.own().Took+Tolerance/2
+	return d.own().Response != nil && d.Took > d.own().Took+tolerance/2
 }
 
 func (d *Difference) hasPeers() bool { return len(d.values(kmsg.BrokerRegistration, "BrokerID")) > 0 }
@@ -248,7 +248,7 @@ func wokenByNewSegment(d *Difference) bool {
 	for _, p := range d.fetched(d.Outcome) {
 		size += len(p.RecordBatches)
 	}
-	return ok && size > 0 && size < int(req.MinBytes) && d.Took > Tolerance/2 && d.own().Took > d.Took
+	return ok && size > 0 && size < int(req.MinBytes) && d.Took > tolerance/2 && d.own().Took > d.Took
 }
 
 // followerKeepsDeleted reports whether a follower has fetched with a log start offset below that of its leader.
@@ -270,9 +270,9 @@ func afterUnstoredAcks(d *Difference) bool {
 
 // endedByRefusedUpgrade reports whether Kafka has responded when it refused a ConsumerGroupHeartbeat.
 func endedByRefusedUpgrade(d *Difference) bool {
-	return d.Took > Tolerance && slices.ContainsFunc(d.earlier(), func(x *Exchange) bool {
+	return d.Took > tolerance && slices.ContainsFunc(d.earlier(), func(x *Exchange) bool {
 		resp, ok := x.Decode(x.Outcome).(*kmsg.ConsumerGroupHeartbeatResponse)
-		return ok && resp.ErrorCode != 0 && d.At.Add(d.Took).Sub(x.At)/(Tolerance/2) == 0
+		return ok && resp.ErrorCode != 0 && d.At.Add(d.Took).Sub(x.At)/(tolerance/2) == 0
 	})
 }
 

@@ -16,14 +16,14 @@ import (
 	"trial/sim"
 )
 
-// Tolerance is by how much the delays of two responses, and the times in them, may differ.
-const Tolerance = 110 * clock.Millisecond
+// tolerance is by how much the delays of two responses, and the times in them, may differ.
+const tolerance = 110 * clock.Millisecond
 
 // Result is the result of a replay.
 type Result struct {
 	Requests    int
 	Compared    map[kmsg.Key]int // the others come after a difference that has ended their sequence
-	Waited      int              // compared requests whose response Kafka has delayed by more than Tolerance
+	Waited      int              // compared requests whose response Kafka has delayed by more than tolerance
 	Deviations  map[string]int   // responses by the reason for their difference
 	Deviating   []int            // the indexes of their exchanges
 	Differences []*Difference    // without a reason; at most one of each sequence
@@ -99,7 +99,7 @@ func (r *replay) compare() *Result {
 			continue
 		}
 		res.Compared[x.Key()]++
-		if x.Took > Tolerance {
+		if x.Took > tolerance {
 			res.Waited++
 		}
 		ended[x.Sequence] = res.add(r.differences(i))
@@ -111,7 +111,7 @@ func (r *replay) compare() *Result {
 func (r *replay) order() []int {
 	var order []int
 	for i, x := range r.Exchanges {
-		if x.Request != nil && x.Sequence != Preparation {
+		if x.Request != nil && x.Sequence != preparation {
 			order = append(order, i)
 		}
 	}
@@ -163,7 +163,7 @@ func (r *replay) differences(i int) (list []*Difference) {
 		maskUnusedIDs(kafka, trial)
 		r.compareFields(fieldsOf(kafka, x.Sequence), fieldsOf(trial, x.Sequence), report)
 	}
-	if max(x.Took-own.Took, own.Took-x.Took) > Tolerance {
+	if max(x.Took-own.Took, own.Took-x.Took) > tolerance {
 		report(delay, x.Took.String(), own.Took.String())
 	}
 	return list
@@ -215,7 +215,7 @@ func (r *replay) equivalent(path, kafka, trial string) bool {
 		k, _ := strconv.ParseInt(a, 10, 64) // a number that is too long is no time and no id
 		t, _ := strconv.ParseInt(b, 10, 64)
 		ofRun := k > sim.DefaultEpochMs && k <= sim.DefaultEpochMs+clock.Duration(r.End).Ms()
-		return a == b || ofRun && max(k-t, t-k) <= 2*Tolerance.Ms() || message && t > 0 && r.ids.toTrial[number{producerID, k}] == t
+		return a == b || ofRun && max(k-t, t-k) <= 2*tolerance.Ms() || message && t > 0 && r.ids.toTrial[number{producerID, k}] == t
 	}
 	return slices.Equal(digits.Split(kafka, -1), digits.Split(trial, -1)) && slices.EqualFunc(digits.FindAllString(kafka, -1), digits.FindAllString(trial, -1), same)
 }

@@ -147,7 +147,7 @@ var deviations = []deviation{
 	{
 		why:  "A Produce that waits has the log start offset of its append in Kafka, and that of its response in Trial.",
 		apis: apis{kmsg.Produce},
-		fits: func(d *Difference) bool { return d.in("LogStartOffset") && d.Took > Tolerance && d.afterDeletion() },
+		fits: func(d *Difference) bool { return d.in("LogStartOffset") && d.Took > tolerance && d.afterDeletion() },
 	},
 
 	// Groups.
@@ -191,7 +191,7 @@ var deviations = []deviation{
 		why:  "Several locks expire at once while a ShareFetch waits. Kafka responds after the first one, and Trial after all.",
 		apis: apis{kmsg.ShareFetch},
 		fits: func(d *Difference) bool {
-			return d.under("Records") && d.Took > Tolerance/2 && (d.Took-d.own().Took)/Tolerance == 0 && d.endedBy() == nil
+			return d.under("Records") && d.Took > tolerance/2 && (d.Took-d.own().Took)/tolerance == 0 && d.endedBy() == nil
 		},
 		ends: true,
 	},
@@ -199,7 +199,7 @@ var deviations = []deviation{
 		why:  "Kafka needs more than a second for its first look-up of the lag of a share partition.",
 		apis: apis{kmsg.DescribeShareGroupOffsets},
 		fits: func(d *Difference) bool {
-			return (d.Path == delay || d.in("Lag")) && d.Took > Tolerance && d.own().Took < Tolerance
+			return (d.Path == delay || d.in("Lag")) && d.Took > tolerance && d.own().Took < tolerance
 		},
 	},
 	{

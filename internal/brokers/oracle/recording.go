@@ -68,8 +68,8 @@ type Outcome struct {
 // LogDir is the log directory of the node.
 const LogDir = "/var/lib/trial/0"
 
-// Preparation is the sequence that creates the internal topics. Its responses are not compared.
-const Preparation = 0
+// preparation is the sequence that creates the internal topics. Its responses are not compared.
+const preparation = 0
 
 // Suffix returns the end of all names of a sequence. Its responses are compared without what belongs to other sequences.
 func Suffix(sequence int) string { return fmt.Sprintf("%s%03d", suffixMark, sequence) }

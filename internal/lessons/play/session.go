@@ -108,7 +108,7 @@ func (s *Session) Greet() *State {
 	s.changed = true
 	state := s.State()
 	s.changed = true // other readers get the next state
-	state.Stories = s.Stories()
+	state.Stories = s.stories()
 	return state
 }
 
@@ -354,8 +354,8 @@ func (s *Session) State() *State {
 	return out
 }
 
-// Stories returns the menu, for the first state of a connection.
-func (s *Session) Stories() []Story {
+// stories returns the menu, for the first state of a connection.
+func (s *Session) stories() []Story {
 	return xslices.Map(s.entries, func(e Entry) Story { return e.Story })
 }
 

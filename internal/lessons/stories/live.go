@@ -10,14 +10,14 @@ import (
 )
 
 // Menu returns what a session can show: a running cluster, and the stories.
-func Menu() []play.Entry { return append([]play.Entry{play.Cluster(clusterSeed)}, Entries()...) }
+func Menu() []play.Entry { return append([]play.Entry{play.Cluster(clusterSeed)}, entries()...) }
 
 const clusterSeed = 0x2a
 
-// Entries returns the stories for the menu of a session that a person controls. The clusters have longer latencies, so
+// entries returns the stories for the menu of a session that a person controls. The clusters have longer latencies, so
 // that records can be seen on their way. Producers with few records a second do not stop, so that there is something to
 // see after the answer.
-func Entries() []play.Entry {
+func entries() []play.Entry {
 	var list []play.Entry
 	for _, s := range all {
 		e := play.Entry{Story: play.Story{Name: s.Name, Title: s.Title, Question: s.Question, Hints: s.Hints}, Plan: s.Plan()}

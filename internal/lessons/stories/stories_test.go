@@ -77,10 +77,10 @@ func TestCaptionsHaveTheSettingsOfTheRun(t *testing.T) {
 }
 
 func TestAPersonCanPlayEveryStory(t *testing.T) {
-	if _, err := play.New(Entries()); err != nil {
+	if _, err := play.New(entries()); err != nil {
 		t.Fatal(err)
 	}
-	for _, e := range Entries() {
+	for _, e := range entries() {
 		if err := e.Plan.Validate(); err != nil {
 			t.Errorf("%s: %v", e.Name, err)
 		}

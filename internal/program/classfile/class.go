@@ -14,8 +14,8 @@ import (
 
 var be = binary.BigEndian
 
-// ErrMalformed is the error for bytes that are no class file.
-var ErrMalformed = errors.New("the class file is malformed")
+// errMalformed is the error for bytes that are no class file.
+var errMalformed = errors.New("the class file is malformed")
 
 // Flags of classes and methods.
 const (
@@ -95,7 +95,7 @@ const poolAt = 10
 func Parse(data []byte) (*Class, error) {
 	r, c := &reader{b: data}, &Class{data: data, added: map[string]int{}}
 	if string(r.bytes(4)) != "\xca\xfe\xba\xbe" {
-		return nil, ErrMalformed
+		return nil, errMalformed
 	}
 	r.u2()
 	c.major = r.u2()
@@ -118,7 +118,7 @@ func Parse(data []byte) (*Class, error) {
 		}
 	}
 	if r.failed {
-		return nil, ErrMalformed
+		return nil, errMalformed
 	}
 	return c, nil
 }
@@ -133,7 +133,7 @@ func (c *Class) readPool(r *reader) error {
 		if tag == tagText {
 			size = r.u2()
 		} else if !known {
-			return fmt.Errorf("%w: it has a constant of the unknown kind %d", ErrMalformed, tag)
+			return fmt.Errorf("%w: it has a constant of the unknown kind %d", errMalformed, tag)
 		}
 		r.bytes(size)
 		c.pool = append(c.pool, r.b[from:r.at])
@@ -143,7 +143,7 @@ func (c *Class) readPool(r *reader) error {
 	}
 	c.poolEnd = r.at
 	if r.failed || len(c.pool) != count {
-		return ErrMalformed
+		return errMalformed
 	}
 	return nil
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// ErrTooLarge is the error for a method that has no room for the inserted code.
-var ErrTooLarge = errors.New("it is too large")
+// errTooLarge is the error for a method that has no room for the inserted code.
+var errTooLarge = errors.New("it is too large")
 
 // Call is a call of a static method without a result. Its last parameter is an int.
 type Call struct {
@@ -91,7 +91,7 @@ func (m *Method) rewritten() ([]byte, error) {
 	l := m.layout()
 	end := l.label(m.size)
 	if end+len(m.atThrow) > math.MaxInt16 || m.stack+callStack > math.MaxUint16 { // so each jump keeps its size
-		return nil, ErrTooLarge
+		return nil, errTooLarge
 	}
 	out := be.AppendUint32(u2(nil, m.stack+callStack, m.locals), uint32(end+len(m.atThrow)))
 	for _, i := range m.Code {
@@ -114,7 +114,7 @@ func (m *Method) rewritten() ([]byte, error) {
 		out = append(be.AppendUint32(u2(out, a.index), uint32(len(a.data))), a.data...)
 	}
 	if l.failed {
-		return nil, ErrMalformed
+		return nil, errMalformed
 	}
 	return out, nil
 }

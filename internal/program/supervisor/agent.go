@@ -84,7 +84,7 @@ func (c *agentCall) Serve(name string, content []byte) {
 
 // readLinkOrCall is readlink. arg is the argument with the buffer.
 func (t *thread) readLinkOrCall(a at, arg int) int64 {
-	message, isCall := strings.CutPrefix(a.name, AgentPath)
+	message, isCall := strings.CutPrefix(a.name, agentPath)
 	if !isCall || t.p.m.cfg.OnAgent == nil {
 		return t.on(a, false, t.readlink(arg))
 	}
@@ -181,8 +181,8 @@ func (m *Machine) programOf(c Command) found {
 	return found{}
 }
 
-// withPrefixes returns the address of the environment for a new program. Start scripts often set a variable without its old value.
-func (t *thread) withPrefixes(args, env uint64, f found) uint64 {
+// WithPrefixes returns the address of the environment for a new program. Start scripts often set a variable without its old value.
+func (t *thread) WithPrefixes(args, env uint64, f found) uint64 {
 	const mostVariables, longestVariable = 2000, 8000 // they must fit into the scratch area
 	if len(t.p.prefixes) == 0 || env == 0 {
 		return env

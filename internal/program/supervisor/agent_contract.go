@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// AgentPath begins the paths by which an agent in a program calls MachineConfig.OnAgent. The agent reads the link
-// AgentPath+MESSAGE, and the target is the reply. Such a call needs no descriptor, takes no time, and is no event.
-const AgentPath = "/run/trial/agent/"
+// agentPath begins the paths by which an agent in a program calls MachineConfig.OnAgent. The agent reads the link
+// agentPath+MESSAGE, and the target is the reply. Such a call needs no descriptor, takes no time, and is no event.
+const agentPath = "/run/trial/agent/"
 
 // AgentCall is a call of an agent.
 type AgentCall interface {

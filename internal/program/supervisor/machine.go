@@ -36,7 +36,7 @@ type MachineConfig struct {
 	AtSync func(done bool) (waits bool)
 	// AtRename is like AtSync, for a rename on a volume that has succeeded.
 	AtRename func() (waits bool)
-	// OnAgent, unless it is nil, returns the reply to a message of an agent; see AgentPath.
+	// OnAgent, unless it is nil, returns the reply to a message of an agent; see agentPath.
 	OnAgent func(c AgentCall, message string) string
 	// OnAgentFlags, unless it is nil, gets the address of a table of flags that an agent has passed to pwrite.
 	OnAgentFlags func(c AgentCall, table int, address uint64)

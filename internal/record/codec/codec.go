@@ -50,8 +50,8 @@ const QuickLevel = math.MinInt32
 
 // Errors of decompression.
 var (
-	ErrUnknown  = errors.New("codec: unknown compression codec")
-	ErrCorrupt  = errors.New("codec: damaged data")
+	errUnknown  = errors.New("codec: unknown compression codec")
+	errCorrupt  = errors.New("codec: damaged data")
 	ErrTooLarge = errors.New("codec: data decompresses to more than the limit")
 )
 

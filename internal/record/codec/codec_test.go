@@ -194,18 +194,18 @@ func TestDamageIsAnErrorAndNeverAPanic(t *testing.T) {
 		for i := range packed {
 			bad := bytes.Clone(packed)
 			bad[i] ^= 0x55
-			if _, err := s.Decompress(nil, bad, c, limit); err != nil && err != ErrTooLarge && !errors.Is(err, ErrCorrupt) {
+			if _, err := s.Decompress(nil, bad, c, limit); err != nil && err != ErrTooLarge && !errors.Is(err, errCorrupt) {
 				t.Errorf("%s: %v is neither of our errors", c, err)
 			}
 		}
 		if got, err := s.Decompress(nil, packed, c, limit); err != nil || !bytes.Equal(got, src) {
 			t.Errorf("%s: after damaged data sound data fails: %v", c, err)
 		}
-		if _, err := s.Decompress(nil, nil, c, limit); !errors.Is(err, ErrCorrupt) {
+		if _, err := s.Decompress(nil, nil, c, limit); !errors.Is(err, errCorrupt) {
 			t.Errorf("%s: nothing at all: %v", c, err)
 		}
 	}
-	if _, err := s.Decompress(nil, src, 5, limit); err != ErrUnknown {
+	if _, err := s.Decompress(nil, src, 5, limit); err != errUnknown {
 		t.Error(err)
 	}
 }

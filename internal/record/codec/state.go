@@ -79,13 +79,13 @@ func (s *state) decompress(dst, src []byte, c ID, limit int) (out []byte, err er
 	case Zstd:
 		out, err = s.unzstd(dst, src, limit)
 	default:
-		return dst, ErrUnknown
+		return dst, errUnknown
 	}
 	if out == nil {
 		out = dst
 	}
 	if err != nil && err != ErrTooLarge {
-		err = fmt.Errorf("%w: %s: %v", ErrCorrupt, c, err)
+		err = fmt.Errorf("%w: %s: %v", errCorrupt, c, err)
 	}
 	return out, err
 }

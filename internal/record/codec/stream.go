@@ -49,7 +49,7 @@ func Stream(src []byte, c ID) io.ReadCloser {
 		s.err = err
 		s.r = &blocks{next: func(dst []byte) ([]byte, bool, error) { return x.next(dst, math.MaxInt32) }}
 	default:
-		s.err = ErrUnknown
+		s.err = errUnknown
 	}
 	return s
 }
@@ -66,10 +66,10 @@ func (s *stream) Read(p []byte) (n int, err error) {
 		n, s.err = s.r.Read(p)
 	}
 	switch s.err {
-	case nil, io.EOF, ErrUnknown:
+	case nil, io.EOF, errUnknown:
 		return n, s.err
 	}
-	return n, fmt.Errorf("%w: %s: %v", ErrCorrupt, s.codec, s.err)
+	return n, fmt.Errorf("%w: %s: %v", errCorrupt, s.codec, s.err)
 }
 
 func (s *stream) Close() error {

@@ -25,7 +25,7 @@ func TestStreamsReadWhatDecompressReads(t *testing.T) {
 		if (err == nil) != (bad == nil) || err == nil && !bytes.Equal(got, want) {
 			t.Fatalf("%s: %d bytes, %v, want %d, %v", c, len(got), err, len(want), bad)
 		}
-		if err != nil && !errors.Is(err, ErrCorrupt) {
+		if err != nil && !errors.Is(err, errCorrupt) {
 			t.Fatalf("%s: %v is not our error", c, err)
 		}
 	})

@@ -18,9 +18,9 @@ const Anywhere = ".../"
 // roles are sorted by how precisely they locate a mistake. One wrong setting or handler may serve the calls of many files.
 var roles = []string{"handler", "setting", "acknowledgement", "commit", "exception", "send", "call", "statement"}
 
-// Covers reports whether c has all files that a run blames. Runs with one mistake show different parts of it, so only the first role
+// covers reports whether c has all files that a run blames. Runs with one mistake show different parts of it, so only the first role
 // that both have counts.
-func (c Code) Covers(seen Code) bool {
+func (c Code) covers(seen Code) bool {
 	for _, role := range roles {
 		isNew := func(file string) bool {
 			return !slices.ContainsFunc(c[role], func(own string) bool { return standsFor(own, file) || standsFor(file, own) })

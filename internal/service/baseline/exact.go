@@ -62,8 +62,8 @@ func (e Entry) underWith(other Entry) (smallest [][]service.Family) {
 	return smallest
 }
 
-// Fits reports whether a run has the harm of an entry, and proves no other cause or place.
-func (e Entry) Fits(seen Entry) bool {
+// fits reports whether a run has the harm of an entry, and proves no other cause or place.
+func (e Entry) fits(seen Entry) bool {
 	return e.Resembles(seen) && e.Known == seen.Known && agree(e.Harm, seen.Harm) && (seen.Cause == "" || seen.Cause == e.Cause) && !e.isElsewhere(seen)
 }
 
@@ -97,7 +97,7 @@ func (e Entry) hasDecidingPlace() bool {
 }
 
 // Survives reports whether a run with fewer faults still shows the mistake. It may prove more, but not less.
-func (e Entry) Survives(small Entry) bool { return small.Fits(e) }
+func (e Entry) Survives(small Entry) bool { return small.fits(e) }
 
 // Shrunk returns the entry with the faults of such a run, and with what only that run proves.
 func (e Entry) Shrunk(small Entry) Entry {
@@ -147,7 +147,7 @@ func Grouped(seen List) (groups []Group) {
 	slices.SortStableFunc(order, func(a, b int) int { return slices.Compare(rank(seen[a]), rank(seen[b])) })
 	// A record without a proof belongs to a mistake that other records prove in the same situation.
 	beside := func(e Entry) *Group {
-		return xslices.Find(groups, func(g *Group) bool { return g.Fits(e) && slices.ContainsFunc(e.Situations, g.Lists) })
+		return xslices.Find(groups, func(g *Group) bool { return g.fits(e) && slices.ContainsFunc(e.Situations, g.Lists) })
 	}
 	add := func(i int) {
 		e := seen[i]
@@ -178,5 +178,5 @@ func (e Entry) Explains(seen Entry) bool {
 	// A call that loses records needs one entry, whichever fault makes it fail.
 	isSameCall := seen.Kind == promise.Lost && len(seen.At) > 0 && slices.Contains(effectRoles, seen.At[0].Role) && hasPlaces(e.At, seen.At)
 	hasEvidence := seen.Cause != "" || seen.Known != "" || seen.hasDecidingPlace() || isSameCall && e.Cause == ""
-	return e.Fits(seen) && (hasEvidence || (e.Cause == "" || e.Unproven) && includes(seen.Needs, e.Needs))
+	return e.fits(seen) && (hasEvidence || (e.Cause == "" || e.Unproven) && includes(seen.Needs, e.Needs))
 }

@@ -74,7 +74,7 @@ func TestAnEntryOfAnEarlierReleaseKeepsItsMeaning(t *testing.T) {
 	old := changed(func(e *Entry) { e.Accepted, e.Code = "later", Code{"handler": {"pay.py"}} })
 	elsewhere := dropped("")
 	elsewhere.Code = Code{"handler": {"other.py"}}
-	if !old.IsWide() || !old.Covers(dropped("unlisted")) || !old.CoversFurther(dropped("refusal")) || old.CoversFurther(elsewhere) {
+	if !old.isWide() || !old.Covers(dropped("unlisted")) || !old.CoversFurther(dropped("refusal")) || old.CoversFurther(elsewhere) {
 		t.Error("it must accept each situation, but only its files")
 	}
 	old.Known = "a known bug of librdkafka"

@@ -136,7 +136,7 @@ func (e Entry) replaces(old Entry) bool {
 	switch {
 	case !e.IsExact():
 		// A kept warning runs in one situation, so it replaces only an entry that has this one.
-		return old.identity() == e.identity() && old.Code.Covers(e.Code) && (old.Covers(e) || old.Accepted != "" && e.Accepted != "")
+		return old.identity() == e.identity() && old.Code.covers(e.Code) && (old.Covers(e) || old.Accepted != "" && e.Accepted != "")
 	case !agree(old.Trial, e.Trial):
 		return false
 	case !old.IsExact():

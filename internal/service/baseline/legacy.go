@@ -62,7 +62,7 @@ func (e Entry) coversByCause(seen Entry) bool {
 	switch {
 	case e.Known != seen.Known, e.Cause == "" && seen.Cause != "":
 		return false
-	case e.Accepted != "" && !e.Code.Covers(seen.Code):
+	case e.Accepted != "" && !e.Code.covers(seen.Code):
 		return false
 	case len(e.Only) > 0 && !slices.Contains(e.Only, seen.Situation):
 		return false
@@ -74,7 +74,7 @@ func (e Entry) coversByCause(seen Entry) bool {
 
 func (e Entry) accepts(seen Entry) bool {
 	switch {
-	case !e.Fits(seen), e.Cause != seen.Cause && !e.Unproven:
+	case !e.fits(seen), e.Cause != seen.Cause && !e.Unproven:
 		return false
 	case slices.ContainsFunc(seen.Situations, e.Lists), e.hasCauseAndLineOf(seen):
 		return true
@@ -89,10 +89,10 @@ func (e Entry) acceptsLater(seen Entry) bool {
 	if !e.predates(seen) {
 		return false
 	} else if seen.Cause == "" || seen.Cause == e.Cause { // the service may have exited, so the faults tell little
-		return e.Fits(seen)
+		return e.fits(seen)
 	}
 	seen.Cause = ""
-	return e.Fits(seen) && e.MayOccurUnder(seen.Needs)
+	return e.fits(seen) && e.MayOccurUnder(seen.Needs)
 }
 
 func (e Entry) hasCauseAndLineOf(seen Entry) bool {
@@ -118,7 +118,7 @@ func (e Entry) acceptsWindow(seen Entry) bool {
 		seen.Needs = slices.Concat(seen.Needs, e.Needs)
 		return needsEnd && e.coversByCause(seen)
 	}
-	return e.Fits(seen) && (seen.Cause != "" || needsEnd || e.Cause.IsEarlyRelease()) && !isLonger
+	return e.fits(seen) && (seen.Cause != "" || needsEnd || e.Cause.IsEarlyRelease()) && !isLonger
 }
 
 // inOwnTerms returns the mistake of a run as the release that has written e would name it.
@@ -135,7 +135,7 @@ func (e Entry) inOwnTerms(seen Entry) Entry {
 // CoversFurther reports whether an entry that is not exact covers a further record, after it has covered one in the same round. Not each
 // story proves its cause, so such a record is another mistake only with another symptom, a cause, or other files.
 func (e Entry) CoversFurther(seen Entry) bool {
-	return !e.IsExact() && e.Kind == seen.Kind && e.Promise == seen.Promise && e.Subject == seen.Subject && e.inOwnTerms(seen).Cause == "" && e.Code.Covers(seen.Code)
+	return !e.IsExact() && e.Kind == seen.Kind && e.Promise == seen.Promise && e.Subject == seen.Subject && e.inOwnTerms(seen).Cause == "" && e.Code.covers(seen.Code)
 }
 
 // overrulesByCause reports whether a regression case fits a run better than e.
@@ -156,11 +156,11 @@ func (e Entry) differenceByCause(seen Entry) string {
 		return " only in the files after code:"
 	case !e.IsExact() || !e.isRelated(seen):
 		return ""
-	case e.Fits(seen) && slices.ContainsFunc(seen.Situations, e.Lists):
+	case e.fits(seen) && slices.ContainsFunc(seen.Situations, e.Lists):
 		return ", but this run does not show that cause"
-	case e.Fits(seen) && e.isLimited():
+	case e.fits(seen) && e.isLimited():
 		return defersMore
-	case e.Fits(seen):
+	case e.fits(seen):
 		return ", but not in this scenario, and this run does not prove the same cause at the same line"
 	}
 	return otherCause
@@ -173,10 +173,10 @@ func (e Entry) isRelated(seen Entry) bool {
 	switch {
 	case !e.Resembles(seen):
 		return false
-	case seen.hasDecidingPlace() && hasPlaces(e.At, seen.At), isListed && e.Fits(seen):
+	case seen.hasDecidingPlace() && hasPlaces(e.At, seen.At), isListed && e.fits(seen):
 		return true
 	case e.Cause == "":
-		return e.Fits(seen) && e.MayOccurUnder(seen.Needs)
+		return e.fits(seen) && e.MayOccurUnder(seen.Needs)
 	}
-	return e.Cause == seen.Cause && (isListed || e.Fits(seen))
+	return e.Cause == seen.Cause && (isListed || e.fits(seen))
 }

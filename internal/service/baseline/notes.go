@@ -7,8 +7,8 @@ import (
 	"trial/internal/xslices"
 )
 
-// IsWide reports whether an entry accepts a broken promise by the rules of earlier releases, which may hide other mistakes.
-func (e Entry) IsWide() bool {
+// isWide reports whether an entry accepts a broken promise by the rules of earlier releases, which may hide other mistakes.
+func (e Entry) isWide() bool {
 	return e.Accepted != "" && !e.IsExact() && !e.FailsNoRun() && !e.isOfBroker()
 }
 
@@ -24,7 +24,7 @@ func (l List) Notes() (notes []verdict.Note) {
 			notes = append(notes, verdict.Notef(OldBaseline, "%s accepts %s %s; to tighten that, %s", FileName, phrase.Count(n, noun), risk, howToRefresh))
 		}
 	}
-	add(Entry.IsWide, "failure", "without a situations: list, which may hide new bugs")
+	add(Entry.isWide, "failure", "without a situations: list, which may hide new bugs")
 	add(Entry.isWideEarlyCommit, "early commit", "without an under: list, which may hide new losses in other scenarios")
 	add(func(e Entry) bool {
 		return e.Accepted != "" && e.IsExact() && e.Kind == promise.WrongResult && e.Version == 0

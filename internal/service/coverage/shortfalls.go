@@ -27,7 +27,7 @@ func (a *Account[F]) AllGaps() []verdict.Shortfall { return slices.Clone(a.gaps)
 func (a *Account[F]) Shortfalls() []verdict.Shortfall {
 	list := a.Gaps()
 	for _, p := range a.Promises {
-		list = append(list, p.Shortfalls(a.Passed)...)
+		list = append(list, p.shortfalls(a.Passed)...)
 	}
 	return list
 }
@@ -41,11 +41,11 @@ func Texts(list []verdict.Shortfall) (texts []string) {
 }
 
 // Shortfall returns the text of the first of Shortfalls, or "".
-func (p *PromiseAccount) Shortfall(rounds int) string { return cmp.Or(Texts(p.Shortfalls(rounds))...) }
+func (p *PromiseAccount) Shortfall(rounds int) string { return cmp.Or(Texts(p.shortfalls(rounds))...) }
 
-// Shortfalls says what the passed rounds have left unchecked about the promise. A subject also says how far the other rounds have
+// shortfalls says what the passed rounds have left unchecked about the promise. A subject also says how far the other rounds have
 // checked it, so that accepting a few suspended rounds does not accept a promise that no round checks.
-func (p *PromiseAccount) Shortfalls(rounds int) (list []verdict.Shortfall) {
+func (p *PromiseAccount) shortfalls(rounds int) (list []verdict.Shortfall) {
 	first := func(s Status) *Entry { return xslices.Find(p.Entries, func(e *Entry) bool { return e.Status == s }) }
 	held, extent := p.Rounds[Checked]+p.Rounds[Partly], "in some rounds"
 	switch {

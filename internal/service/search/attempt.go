@@ -83,8 +83,8 @@ func At(x service.Situation, seed uint64, p Purpose) Attempt {
 	return a
 }
 
-// With returns the attempt with another purpose and other faults. It keeps the limit of the waits, because a failure names that.
-func (a Attempt) With(p Purpose, schedule service.Schedule) Attempt {
+// with returns the attempt with another purpose and other faults. It keeps the limit of the waits, because a failure names that.
+func (a Attempt) with(p Purpose, schedule service.Schedule) Attempt {
 	return Attempt{Purpose: p, Limit: a.Limit, Seed: a.Seed, Schedule: schedule, Situation: a.Situation, Length: a.Length, Own: a.Own,
 		Surveys: a.Surveys, Seeks: a.Seeks, Window: a.Window, source: a.source, since: a.since}
 }

@@ -70,7 +70,7 @@ func (s *Search) findingOf(e baseline.Entry, members []sighting, show func(*Outc
 	x := cmp.Or(explained, xslices.Find(members, func(x *sighting) bool { return !x.hidden }), &members[0])
 	f := &Finding{Found: x.run, Hidden: x.hidden}
 	if x.hidden {
-		a := x.run.With(Showing, x.run.Schedule)
+		a := x.run.with(Showing, x.run.Schedule)
 		a.Branch, a.Seeks = true, x.Survives
 		f.Found = s.Executor.Run(s.ctx, a)
 		if f.Found.Result != Fail || !x.Survives(s.EntryOf(f.Found)) { // the mistake that hides it fails the trial

@@ -106,7 +106,7 @@ func (o *Outcome) isOpen() bool { return o.Result == Interrupted && o.Unconfirme
 
 // Probe returns an attempt that only tells whether a failure occurs with other faults.
 func (o *Outcome) Probe(p Purpose, schedule service.Schedule) Attempt {
-	a := o.With(p, schedule)
+	a := o.with(p, schedule)
 	if a.Length == WholeLoad && !o.InRemainder {
 		a.Length = OnlyRounds
 	}

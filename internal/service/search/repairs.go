@@ -98,7 +98,7 @@ func (s *Search) hangingStops(o *Outcome) []exits.Warning {
 		o.Overdue[i].Idle = len(o.Schedule) == 1 && o.Schedule[0].WithoutReturn(stop.Machine) != nil
 	}
 	return s.stops.Examine(o.Overdue, func(index int) *exits.Warning {
-		stop, a := o.Overdue[index], o.With(Judging, o.Schedule)
+		stop, a := o.Overdue[index], o.with(Judging, o.Schedule)
 		if stop.Idle {
 			a.Schedule = service.Schedule{o.Schedule[0].WithoutReturn(stop.Machine)}
 		}

@@ -45,7 +45,7 @@ func (s *Search) Explained(ctx context.Context, o *Outcome) *Outcome {
 		return o
 	}
 	s.Observer.Doing("a run failed; rerunning it without its kill")
-	kill, control, a := o.Interruption[0], o.With(Shrinking, slices.Clone(o.Schedule)), o.Attempt
+	kill, control, a := o.Interruption[0], o.with(Shrinking, slices.Clone(o.Schedule)), o.Attempt
 	control.Schedule[kill.Round-1] = slices.Delete(slices.Clone(o.Schedule[kill.Round-1]), kill.Index, kill.Index+1)
 	control.Branch, control.Window, a.Counts = o.Branch, nil, false
 	switch without := s.Executor.Run(ctx, control); {
@@ -76,7 +76,7 @@ func (s *Search) smallest(ctx context.Context, o *Outcome) *Outcome {
 		return o
 	}
 	s.Observer.Doing("rerunning the shrunk failure")
-	a := o.With(Showing, k.Best.Schedule)
+	a := o.with(Showing, k.Best.Schedule)
 	a.Branch, a.Window = true, k.Best.Window
 	if o.WarnsOnly() {
 		a.Purpose = Advising

@@ -6,7 +6,7 @@ func (s *Search) tryShortTimeouts(passed *Outcome, add func(*Outcome)) {
 	if passed == nil || passed.Result != Pass || !passed.DependsOnTCP || s.HasEnded() {
 		return
 	}
-	a := passed.With(Showing, passed.Schedule.WithShortTCPTimeouts())
+	a := passed.with(Showing, passed.Schedule.WithShortTCPTimeouts())
 	a.Branch, a.Required = passed.Branch, passed.Required
 	ended := s.each(s.ctx, []Attempt{a}, func(o *Outcome) {
 		if o.Result != Pass {

@@ -99,7 +99,7 @@ func (s *Search) mayTry(t *windowTrial) bool {
 
 // into returns the attempt that repeats a run with the kill of one of its windows.
 func (s *Search) into(o *Outcome, w service.Window, hindered bool) Attempt {
-	a := o.With(Judging, o.Schedule.Into(w))
+	a := o.with(Judging, o.Schedule.Into(w))
 	a.Situation = &service.Situation{Family: service.Ends, Name: w.Name(hindered), Service: w.Service, Round: a.Schedule[w.Round-1]}
 	if o.WarnsOnly() && o.Situation != nil {
 		a.Purpose, a.Situation.Family, a.Situation.Advisory = Advising, o.Situation.Family, true

@@ -102,7 +102,7 @@ func (s *Spec) WriteInputs(h io.Writer) error {
 		t.ValueFormat.writeText(h)
 	}
 	for _, v := range s.releases() {
-		fmt.Fprintf(h, "%q\n", WithVariables(slices.Concat(v.Command, v.HealthCommand), nil))
+		fmt.Fprintf(h, "%q\n", withVariables(slices.Concat(v.Command, v.HealthCommand), nil))
 	}
 	calm := *s
 	calm.Faults, calm.FaultsPlace, calm.Rounds, calm.Situations, calm.SituationsPlace, calm.Notes = "", "", 0, nil, "", nil

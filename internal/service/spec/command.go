@@ -151,8 +151,8 @@ var RegistryVariables = []string{"SCHEMA_REGISTRY_URL", "KAFKA_SCHEMA_REGISTRY_U
 // lateVariable matches what interpolation has left of a variable that Trial sets.
 var lateVariable = regexp.MustCompile(`\{\{\$(\w+)\}\}`)
 
-// WithVariables gives the late variables in arguments their values: those in env, or else those of this process.
-func WithVariables(args, env []string) []string {
+// withVariables gives the late variables in arguments their values: those in env, or else those of this process.
+func withVariables(args, env []string) []string {
 	return xslices.Map(args, func(arg string) string {
 		return lateVariable.ReplaceAllStringFunc(arg, func(whole string) string {
 			name := lateVariable.FindStringSubmatch(whole)[1]

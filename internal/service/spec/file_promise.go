@@ -11,7 +11,7 @@ import (
 )
 
 func (v value) promise(name string) *Promise {
-	kind, err := ParseKind(name)
+	kind, err := parseKind(name)
 	v.check(err)
 	p := &Promise{Place: v.place(), Kind: kind}
 	switch {
@@ -33,7 +33,7 @@ func (v value) promise(name string) *Promise {
 	text := func(to *string) func(value) { return func(v value) { *to = v.text() } }
 	selector := func(to *Selector) func(value) {
 		return func(v value) {
-			*to, err = ParseSelector(v.text())
+			*to, err = parseSelector(v.text())
 			v.check(err)
 		}
 	}

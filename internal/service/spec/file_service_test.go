@@ -82,7 +82,7 @@ func TestCommandsMeanWhatTheyMeanInCompose(t *testing.T) {
 			t.Errorf("%s\ngives %q and %q, want %q", keys, s.Command, notes, want)
 		}
 	}
-	if got := WithVariables([]string{"-p{{$PORT}}", "{{$WHO}}"}, []string{"PORT_2=1", "PORT=80"}); !slices.Equal(got, []string{"-p80", "alice"}) {
+	if got := withVariables([]string{"-p{{$PORT}}", "{{$WHO}}"}, []string{"PORT_2=1", "PORT=80"}); !slices.Equal(got, []string{"-p80", "alice"}) {
 		t.Errorf("the machine gets %q", got)
 	}
 }

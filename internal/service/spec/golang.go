@@ -54,7 +54,7 @@ func (s *Spec) buildGo(v *Service) error {
 	if p == nil {
 		return err
 	}
-	p.Names, p.Env = WithVariables(p.Names, []string{"PWD=" + v.Dir}), xslices.Filter(v.Env, gobuild.IsVariable)
+	p.Names, p.Env = withVariables(p.Names, []string{"PWD=" + v.Dir}), xslices.Filter(v.Env, gobuild.IsVariable)
 	defer time.AfterFunc(quietBuild, func() { fmt.Fprintln(os.Stderr, "go builds", v.ReleaseName()) }).Stop()
 	*p = p.InOwnModule(context.Background(), v.Dir)
 	plain, err := p.Build(context.Background())

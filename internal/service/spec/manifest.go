@@ -283,7 +283,7 @@ func (m *manifestReader) memory(v value) {
 	}
 	v.checkRendered()
 	bytes := kubeyaml.Quantity(v.raw())
-	if v.raw() != "0" && (bytes < LeastMemoryLimit || bytes > 1<<60) {
+	if v.raw() != "0" && (bytes < leastMemoryLimit || bytes > 1<<60) {
 		v.failf("%q is not a quantity of at least 6Mi; write one such as 256Mi or 1.5Gi", v.raw())
 	}
 	m.s.MemoryLimit = int64(bytes)

@@ -9,8 +9,8 @@ import (
 	"trial/internal/service/project"
 )
 
-// LeastMemoryLimit is the smallest limit that Docker accepts.
-const LeastMemoryLimit = 6 << 20
+// leastMemoryLimit is the smallest limit that Docker accepts.
+const leastMemoryLimit = 6 << 20
 
 // memoryLimit reads a size as Compose does, where 1m is 1024 times 1024 bytes. It also takes the 128Mi of Kubernetes.
 func (v value) memoryLimit(s *Service) {
@@ -20,7 +20,7 @@ func (v value) memoryLimit(s *Service) {
 	}
 	var n types.UnitBytes
 	switch err := n.DecodeMapstructure(text); {
-	case err != nil || n != 0 && n < LeastMemoryLimit:
+	case err != nil || n != 0 && n < leastMemoryLimit:
 		v.failf("%q is not a size of at least 6m; write one with its unit, such as 256m or 1.5g", v.text())
 	case s.MemoryLimit != 0 && s.MemoryLimit != int64(n):
 		v.failf("mem_limit and deploy.resources.limits.memory differ; keep one of them")
@@ -45,7 +45,7 @@ func memoryLimitOf(at Place, c *project.Service) (int64, error) {
 	if c.Deploy != nil && c.Deploy.Resources.Limits != nil {
 		limit = cmp.Or(c.Deploy.Resources.Limits.MemoryBytes, limit)
 	}
-	if limit > 0 && limit < LeastMemoryLimit {
+	if limit > 0 && limit < leastMemoryLimit {
 		return 0, at.Errorf("the memory limit of %s is %d bytes; write at least 6m, with its unit, such as 256m", c.Name, limit)
 	}
 	return max(int64(limit), 0), nil

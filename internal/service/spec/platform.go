@@ -51,8 +51,8 @@ func (x Share) of(replicas, remainder int) int {
 	return x.N
 }
 
-// RolloutStrategy returns the strategy for the replicas of a complete service. Kubernetes rounds the surge up, and the rest down.
-func (v *Service) RolloutStrategy() program.Strategy {
+// rolloutStrategy returns the strategy for the replicas of a complete service. Kubernetes rounds the surge up, and the rest down.
+func (v *Service) rolloutStrategy() program.Strategy {
 	x := cmp.Or(v.Strategy, &Strategy{})
 	return program.Strategy{Recreate: x.Recreate, MaxSurge: x.MaxSurge.of(v.Replicas, 99), MaxUnavailable: x.MaxUnavailable.of(v.Replicas, 0),
 		Overlaps: v.Strategy != nil && !x.Recreate && v.StatefulSet == "", MinReady: v.MinReady, LastFirst: v.StatefulSet != "", OrderedStart: v.OrderedStart}
@@ -99,7 +99,7 @@ func (s *Spec) completePlatform() error {
 		if err != nil {
 			return err
 		}
-		if v.RolloutStrategy().Overlaps && len(v.Volumes) > 0 && !v.Single {
+		if v.rolloutStrategy().Overlaps && len(v.Volumes) > 0 && !v.Single {
 			s.Notes = append(s.Notes, fmt.Sprintf("%s: maxSurge is not simulated, and old and new pods do not overlap, because each instance of %s has its own volumes", v.Place, v.Name))
 		}
 	}
@@ -145,7 +145,7 @@ func (s *Spec) checkPlatformInRealTime() error {
 func (s *Spec) deployments() []service.Deployment {
 	return xslices.Map(s.Services, func(v *Service) service.Deployment {
 		return service.Deployment{Service: v.Name, Previous: v.Previous != nil, Rolls: v.Rolls(),
-			Recreate: v.RolloutStrategy().Recreate, Liveness: clock.Duration(v.Probes.Liveness.Notices())}
+			Recreate: v.rolloutStrategy().Recreate, Liveness: clock.Duration(v.Probes.Liveness.Notices())}
 	})
 }
 
@@ -165,7 +165,7 @@ func (s *Spec) whyNotOnPlatform(f faults.Fault) string {
 			return fmt.Sprintf("there is no service %q; write one such as %s", t.Node, s.Services[len(s.Services)-1].Name)
 		case f.Action == service.WatchLiveness && v.Probes.Liveness == nil:
 			return v.Name + " has no livenessProbe"
-		case f.Action == service.RollHalfway && (v.Replicas < 2 || v.RolloutStrategy().Recreate):
+		case f.Action == service.RollHalfway && (v.Replicas < 2 || v.rolloutStrategy().Recreate):
 			return v.Name + " needs at least two instances, and a strategy other than Recreate"
 		case (f.Action == service.RollBack || f.Action == service.RollHalfway) && v.Previous == nil:
 			return v.Name + " has no previous release; " + name

@@ -69,14 +69,14 @@ func TestAManifestGivesItsFacts(t *testing.T) {
 	if !reflect.DeepEqual(v.Probes, want) || v.Replicas != 5 || v.Grace != 45*time.Second || v.MemoryLimit != 3<<29 {
 		t.Errorf("%+v with %+v, %+v and %+v", v, v.Probes.Liveness, v.Probes.Readiness, v.Probes.PreStop)
 	}
-	if got := v.RolloutStrategy(); got != (program.Strategy{MaxSurge: 2, MaxUnavailable: 1, Overlaps: true, MinReady: 7 * time.Second}) {
+	if got := v.rolloutStrategy(); got != (program.Strategy{MaxSurge: 2, MaxUnavailable: 1, Overlaps: true, MinReady: 7 * time.Second}) {
 		t.Errorf("%+v", got)
 	}
 	if len(notes) != 1 || !strings.HasSuffix(notes[0], "k8s.yaml:10: in the Deployment prod-shop-app, Trial does not simulate initContainers, env, the CPU limit and the container envoy") {
 		t.Error(notes)
 	}
 	v, _ = readService(t, "command: app\nmanifest: {file: k8s.yaml, name: prod-shop-store}", "k8s.yaml", rendered)
-	if got := v.RolloutStrategy(); got != (program.Strategy{MaxUnavailable: 1, LastFirst: true, OrderedStart: true}) || v.Replicas != 1 || v.Grace != 30*time.Second {
+	if got := v.rolloutStrategy(); got != (program.Strategy{MaxUnavailable: 1, LastFirst: true, OrderedStart: true}) || v.Replicas != 1 || v.Grace != 30*time.Second {
 		t.Errorf("the StatefulSet has %+v, %d replicas and %v", got, v.Replicas, v.Grace)
 	}
 }

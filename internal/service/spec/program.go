@@ -10,16 +10,16 @@ import (
 func (s *Spec) Program(v *Service, earlier map[string]*program.Service, realTime bool, environment func(*program.Machine) []string) *program.Service {
 	p := &program.Service{Name: v.Name, Names: v.Machines(), Dir: v.Dir, Volumes: v.Volumes, Port: v.Port, Dependency: v.Single, Job: v.Job,
 		Restart: v.Restart, MostRestarts: v.MostRestarts, StopSignal: v.StopSignal, Grace: v.Grace, ReadyLine: v.ReadyLine, Health: v.Health,
-		MemoryLimit: v.MemoryLimit, Probes: v.Probes, Strategy: v.RolloutStrategy(), AsPod: v.IsPod(), HTTP: httpcodec.Codec{}}
+		MemoryLimit: v.MemoryLimit, Probes: v.Probes, Strategy: v.rolloutStrategy(), AsPod: v.IsPod(), HTTP: httpcodec.Codec{}}
 	if v.Container != nil {
 		p.Root = v.Container.Root
 	}
 	p.Command = func(m *program.Machine) ([]string, []string) {
 		env := environment(m)
-		return WithVariables(s.Expand(m, v.On(m).CommandLine(p.Code != nil && !realTime)), env), env
+		return withVariables(s.Expand(m, v.On(m).CommandLine(p.Code != nil && !realTime)), env), env
 	}
 	p.Arguments = func(m *program.Machine, command []string) []string {
-		return WithVariables(s.Expand(m, command), environment(m))
+		return withVariables(s.Expand(m, command), environment(m))
 	}
 	if v.ReadyCommand != nil {
 		p.ReadyCommand = func(m *program.Machine) []string { return s.Expand(m, v.ReadyCommand) }

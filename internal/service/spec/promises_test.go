@@ -56,14 +56,14 @@ func TestAPromiseThatWouldCheckNothingIsRefused(t *testing.T) {
 func TestNamesOfPromisesAndSelectorsAreParsed(t *testing.T) {
 	for _, kind := range Kinds {
 		for _, name := range []string{Name(kind), string(kind)} {
-			if got, err := ParseKind(name); got != kind {
+			if got, err := parseKind(name); got != kind {
 				t.Errorf("%s: %q, %v", name, got, err)
 			}
 		}
 	}
 	x := promise.Text(0, "k", `{"a":{"b":7}}`, map[string]string{"trace": "t"})
 	for text, want := range map[string]string{"key": "k", "value": x.Value, "header trace": "t", "header:trace": "t", "field $.a.b": "7", "field": "", "key a": "", "id": ""} {
-		if s, err := ParseSelector(text); (err != nil) != (want == "") || err == nil && s.ID(x) != want {
+		if s, err := parseSelector(text); (err != nil) != (want == "") || err == nil && s.ID(x) != want {
 			t.Errorf("%s: %v, want %q", text, err, want)
 		}
 	}

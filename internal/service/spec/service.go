@@ -219,7 +219,7 @@ func (v *Service) findProgram(args []string) error {
 }
 
 func (v *Service) programOf(args []string) (string, error) {
-	return supervisor.LookPath(supervisor.Command{Args: WithVariables(args, []string{"PWD=" + v.Dir}), Env: append(program.Inherited(), v.Env...), Dir: v.Dir})
+	return supervisor.LookPath(supervisor.Command{Args: withVariables(args, []string{"PWD=" + v.Dir}), Env: append(program.Inherited(), v.Env...), Dir: v.Dir})
 }
 
 // NoteShells names the services whose shell gets the signals in real time. In virtual time its commands get them.

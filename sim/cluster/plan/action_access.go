@@ -7,8 +7,8 @@ import (
 	"trial/engine/kafka/setup"
 )
 
-// Administers reports whether the admin client of the run executes an action.
-func (a *Action) Administers() bool {
+// administers reports whether the admin client of the run executes an action.
+func (a *Action) administers() bool {
 	return slices.Contains([]string{"create", "extend", "delete", "config", "elect", "acl", "user", "quota"}, a.Verb)
 }
 

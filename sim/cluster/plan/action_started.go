@@ -15,7 +15,7 @@ func (p *Plan) Started() []Client {
 	var started []Client
 	for i := range p.Actions {
 		a := &p.Actions[i]
-		if a.Administers() && !slices.ContainsFunc(started, func(k Client) bool { return k.Name == AdminName }) {
+		if a.administers() && !slices.ContainsFunc(started, func(k Client) bool { return k.Name == AdminName }) {
 			started = append(started, Client{Name: AdminName, Config: workload.Default(workload.Admin)})
 		}
 		if n := len(c.clients); c.Add(a) == nil && len(c.clients) > n {

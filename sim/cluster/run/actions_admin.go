@@ -62,7 +62,7 @@ func (s *Stage) administer(a *plan.Action) (err error) {
 			if len(a.Args) == 2 {
 				broker = int32(s.run.NodeID(a.Args[1]))
 			}
-			s.follow(a, c.SetBrokerConfig(broker, set.Key, set.Value))
+			s.follow(a, c.setBrokerConfig(broker, set.Key, set.Value))
 		}
 	}
 	return nil

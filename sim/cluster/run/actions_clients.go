@@ -79,7 +79,7 @@ func (s *Stage) useClient(a *plan.Action) error {
 		if err := a.SetLoad(&l); err != nil {
 			return err
 		}
-		p.SetLoad(l)
+		p.setLoad(l)
 		return nil
 	case i >= 0:
 		return s.transact(s.transactional[i], a)

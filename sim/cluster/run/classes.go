@@ -21,13 +21,13 @@ type Accepted struct {
 	By *checks.Acceptance
 }
 
-// FaultKinds are the results of FaultKind.
+// FaultKinds are the results of faultKind.
 func FaultKinds() []string {
 	return xslices.Map(catalog.Kinds(), func(k catalog.Kind) string { return string(k) })
 }
 
-// FaultKind returns a word for all faults that tend to show the same bugs. Files of mistakes have these words.
-func FaultKind(f *faults.Fault) string { return string(catalog.Of(f.Action).Kind) }
+// faultKind returns a word for all faults that tend to show the same bugs. Files of mistakes have these words.
+func faultKind(f *faults.Fault) string { return string(catalog.Of(f.Action).Kind) }
 
 // setDifferencesAside moves the differences of a described engine out of the violations.
 func (r *Result) setDifferencesAside() {
@@ -44,7 +44,7 @@ func (r *Result) accept(faultKinds []string) {
 		return
 	}
 	if down := r.Plan.Minority.Action; down != "" {
-		faultKinds = append(faultKinds, FaultKind(&faults.Fault{Action: down}))
+		faultKinds = append(faultKinds, faultKind(&faults.Fault{Action: down}))
 	}
 	if slices.Contains(faultKinds, "power") { // it also ends the process
 		faultKinds = append(faultKinds, "crash")

@@ -116,8 +116,8 @@ func (a *Admin) SetGroupConfigs(group string, set ...plan.Setting) *Asked {
 	})
 }
 
-// SetBrokerConfig sets a dynamic config of a broker. Broker 0 stands for all brokers.
-func (a *Admin) SetBrokerConfig(broker int32, key, value string) *Asked {
+// setBrokerConfig sets a dynamic config of a broker. Broker 0 stands for all brokers.
+func (a *Admin) setBrokerConfig(broker int32, key, value string) *Asked {
 	name := ""
 	if broker > 0 {
 		name = strconv.Itoa(int(broker))

@@ -23,8 +23,8 @@ func (d *load) next(name string) (key, value []byte) {
 
 func (d *load) over() bool { return d == nil || d.Every == 0 || d.Records > 0 && d.sent >= d.Records }
 
-// SetLoad changes what the producer sends by itself.
-func (p *Producer) SetLoad(l plan.Load) {
+// setLoad changes what the producer sends by itself.
+func (p *Producer) setLoad(l plan.Load) {
 	sent := 0
 	if p.load != nil {
 		sent = p.load.sent

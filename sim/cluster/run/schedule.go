@@ -47,7 +47,7 @@ func (r *run) onFault(f faults.Fault, nodes []string, skipped string, ended bool
 		r.Triggers.OnFault(f, nodes)
 		r.activity.onInjected(&f)
 		r.precursors.onFault(r.Now(), &f)
-		r.faultKinds = xslices.AppendNew(r.faultKinds, FaultKind(&f))
+		r.faultKinds = xslices.AppendNew(r.faultKinds, faultKind(&f))
 		r.inspection.flips = r.inspection.flips || catalog.Of(f.Action).Harm.Has(catalog.Garbles)
 		at := ""
 		if f.File.Hit != "" {

@@ -237,7 +237,7 @@ func TestAnAdminOnAStage(t *testing.T) {
 	do(admin.CreateTopic(plan.Topic{Name: "bills", Partitions: 1, Replicas: 3, Configs: []plan.Setting{{Key: "min.insync.replicas", Value: "2"}}}))
 	do(admin.CreatePartitions("bills", 3))
 	do(admin.SetTopicConfig("bills", "segment.ms", "60000"))
-	do(admin.SetBrokerConfig(0, "log.roll.ms", "60000"))
+	do(admin.setBrokerConfig(0, "log.roll.ms", "60000"))
 	ok(t, s.AwaitReady(clock.Minute))
 	for i := range int32(3) {
 		shop.Send("bills", i, nil, []byte("bill"))

@@ -68,7 +68,7 @@ func drawConfigs(p *plan.Plan, s *engine.Stream) {
 			p.Set(name, value)
 		}
 	}
-	Refit(p)
+	refit(p)
 }
 
 // oddsOfConfig raises the odds of a config in the few plans that use its feature. In the others it has no effect.

@@ -65,7 +65,7 @@ type sequence struct {
 func drawSequence(p *plan.Plan, s *engine.Stream) {
 	q := &sequence{p: p, s: s, drawn: p.Faults, at: situation.First(p)}
 	p.Faults = nil
-	sc, _ := FindScenario(p.Scenario)
+	sc, _ := findScenario(p.Scenario)
 	if sc.calm {
 		return
 	}

@@ -135,7 +135,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 
 // scenarioOf returns the scenario of the options, with the subject and the choices of a seed.
 func scenarioOf(seed uint64, o *Options) (*Scenario, error) {
-	sc, ok := FindScenario(o.Scenario)
+	sc, ok := findScenario(o.Scenario)
 	if !ok {
 		return nil, fmt.Errorf("unknown scenario %q; known are %s", o.Scenario, scenarioNames())
 	}
@@ -188,9 +188,9 @@ func drawBase(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 	}
 }
 
-// Refit adapts a generated plan to faults or settings from another plan. Some workloads are only safe in Kafka
+// refit adapts a generated plan to faults or settings from another plan. Some workloads are only safe in Kafka
 // without certain faults.
-func Refit(p *plan.Plan) {
+func refit(p *plan.Plan) {
 	fitRenewals(p)
 	fitAssignors(p)
 	fitCoordinatorWrites(p)

@@ -132,7 +132,7 @@ func lighten(p *plan.Plan) {
 // drawRoundOrSituation makes every third round an outage with a second fault, unless the scenario has only some kinds of faults.
 func drawRoundOrSituation(p *plan.Plan, s *engine.Stream, drawn faults.Schedule, round int) faults.Schedule {
 	start := clock.Instant(Rounds(round))
-	sc, _ := FindScenario(p.Scenario)
+	sc, _ := findScenario(p.Scenario)
 	if round%3 != 2 || sc.calm || sc.faultMix != nil || sc.ownFaults != nil {
 		return drawRound(p, s, drawn, start)
 	}

@@ -79,8 +79,8 @@ const flawed = "kip-890"
 // Includes reports whether the plans of the scenario other belong to a search in the scenario name.
 func Includes(name, other string) bool { return name == other || name == plan.All && other != flawed }
 
-// FindScenario finds a scenario by name.
-func FindScenario(name string) (*Scenario, bool) {
+// findScenario finds a scenario by name.
+func findScenario(name string) (*Scenario, bool) {
 	s := xslices.Find(Scenarios, func(s *Scenario) bool { return s.Name == name })
 	return s, s != nil
 }

@@ -17,8 +17,8 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// SetupRule is the rule that a run violates if it cannot create a topic as its plan declares it.
-const SetupRule = "SETUP"
+// setupRule is the rule that a run violates if it cannot create a topic as its plan declares it.
+const setupRule = "SETUP"
 
 // Setup creates the topics of the plan, one after the other.
 type Setup struct {
@@ -156,7 +156,7 @@ func (s *Setup) Unfinished() *sim.Violation {
 }
 
 func (w *Cluster) setupFailure(format string, args ...any) *sim.Violation {
-	return &sim.Violation{Rule: SetupRule, At: w.Now(), Node: SetupID, Reason: fmt.Sprintf(format, args...)}
+	return &sim.Violation{Rule: setupRule, At: w.Now(), Node: SetupID, Reason: fmt.Sprintf(format, args...)}
 }
 
 // Finished reports whether all topics have been created.

@@ -21,7 +21,7 @@ func TestAFailureBeginsWithItsCauseAlsoAfterJSON(t *testing.T) {
 	rep, _ := concluded(t, made, ended(world.Outcome{Faults: promise.Faults{{Text: "kill n1"}}, Ruling: ruling.Ruling{Failure: &ruling.Failure{Failure: f}}}))
 	rep.InCode = []Finding{{Text: "the setting"}, {Text: "by chance", Aside: true}}
 	want := "FAIL: a is lost\ncause:    " + f.Why() + "\nfix:      begin earlier\ncode:     the setting\n"
-	if short, full := rep.Text(), rep.FullText(); !strings.HasPrefix(short, want) || strings.Contains(short, "by chance") || !strings.Contains(full, "by chance") {
+	if short, full := rep.Text(), rep.fullText(); !strings.HasPrefix(short, want) || strings.Contains(short, "by chance") || !strings.Contains(full, "by chance") {
 		t.Errorf("%s\n%s", short, full)
 	}
 	if history, _, _ := strings.Cut(rep.Text(), "replay:"); strings.Count(history, "n1 is killed") != 1 || !strings.Contains(history, "1.000s  load sent a") {

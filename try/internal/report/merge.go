@@ -283,7 +283,7 @@ func (r *Report) hasFailedRun() bool {
 
 // WriteMerged saves the page and the coverage of a merged report in a folder.
 func (r *Report) WriteMerged(dir, title string) error {
-	html, err := r.HTML(title)
+	html, err := r.html(title)
 	r.Page = nil // only the page needs it
 	if err == nil {
 		err = r.addArtifact(dir, situationsFile, html)

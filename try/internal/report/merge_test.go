@@ -22,7 +22,7 @@ func TestShardsShareTheirWarningsAndAddUpTheirCounts(t *testing.T) {
 	r := Merge([]*Report{shard(1, "a crash at 1s"), shard(2, "a crash at 2s")}, nil, false)
 	if !slices.Equal(r.Code.NeverRun, []string{"a.py:3"}) || len(r.Warnings) != 1 ||
 		r.Exits.Total() != 3 || !slices.Equal(noteTexts(r.Notes), noteTexts(r.Exits.Notes())) {
-		t.Error(r.FullText())
+		t.Error(r.fullText())
 	}
 }
 

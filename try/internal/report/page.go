@@ -32,7 +32,7 @@ func (r *Report) WritePage(title string) {
 	} else if dir == "" || r.options.Rerun == nil {
 		return
 	}
-	html, err := r.HTML(r.spec.Hide(title))
+	html, err := r.html(r.spec.Hide(title))
 	if err == nil {
 		err = r.addArtifact(dir, situationsFile, html)
 	}
@@ -58,8 +58,8 @@ func (r *Report) addArtifact(dir, name string, content []byte) error {
 	return nil
 }
 
-// HTML returns the page. It needs only what the JSON of a shard has.
-func (r *Report) HTML(title string) ([]byte, error) { return r.overview(title).HTML() }
+// html returns the page. It needs only what the JSON of a shard has.
+func (r *Report) html(title string) ([]byte, error) { return r.overview(title).HTML() }
 
 func (r *Report) overview(title string) overview.Trial {
 	t := overview.Trial{Evidence: *r.Page.With(nil), Account: r.Account, Map: r.Map, Situations: r.Situations, Untried: r.Untried}

@@ -12,10 +12,10 @@ import (
 	"trial/internal/xslices"
 )
 
-// Text returns the report for people: the verdict, one line for each finding, and what to do next. A verbose trial gets FullText.
+// Text returns the report for people: the verdict, one line for each finding, and what to do next. A verbose trial gets fullText.
 func (r *Report) Text() string {
 	if r.options.Verbose {
-		return r.FullText()
+		return r.fullText()
 	}
 	p := &printer{columns: r.columns}
 	if r.Verdict == Pass && r.Map == nil && len(r.Runs) == 1 { // users compare the hashes of single runs
@@ -34,8 +34,8 @@ func (r *Report) Text() string {
 	return p.String()
 }
 
-// FullText returns the report with all details, and with all commands.
-func (r *Report) FullText() string {
+// fullText returns the report with all details, and with all commands.
+func (r *Report) fullText() string {
 	p := &printer{columns: r.columns}
 	for _, s := range r.Runs {
 		if !s.Failed && !s.Interrupted && s.Situation == "" {
@@ -97,7 +97,7 @@ func (r *Report) printPointer(p *printer) {
 
 // printEnd prints the confirmations, the further failures and the result.
 func (r *Report) printEnd(p *printer, isShort bool) {
-	textOf := (*Report).FullText
+	textOf := (*Report).fullText
 	if isShort {
 		textOf = (*Report).Text
 	}

@@ -98,7 +98,7 @@ func (r *Report) printNotes(p *printer, isShort bool) {
 	p.prose(string(NoteLevel), noteTexts(xslices.Filter(r.Notes, func(n verdict.Note) bool { return !isShort || !n.Verbose }))...)
 }
 
-// RemarksText returns the lines of FullText with the warnings, the given faults that were skipped, and the notes.
+// RemarksText returns the lines of fullText with the warnings, the given faults that were skipped, and the notes.
 func (r *Report) RemarksText() string {
 	p := &printer{columns: r.columns}
 	r.printWarnings(p, false)

@@ -44,7 +44,7 @@ func TestAPassKeepsItsExitsForVerboseAndJSON(t *testing.T) {
 	r.Promises, r.Compared = []string{"same-result"}, []string{"table db.stock"}
 	r.noteExits(exits.Tally{{Service: "app", Cause: exits.Cause{Error: "KeyError"}, Times: 2}})
 	match(t, r.Text(), `^PASS: same-result: [^\n]*table db.stock is the same with and without faults\nresult: [^\n]*\n$`)
-	match(t, r.FullText(), "note: .*KeyError")
+	match(t, r.fullText(), "note: .*KeyError")
 	match(t, fmt.Sprint(r.Published().Remarks), "KeyError")
 }
 
@@ -62,7 +62,7 @@ result:   PASS, with a SILENT LOSS of ordinary records (w1); 1 of 5 fault scenar
 	if r.Text() != want {
 		t.Errorf("got\n%swant\n%s", r.Text(), want)
 	}
-	match(t, r.FullText(), `(?s)w1: headline\n  story\n[^\n]*long command.*w2.*w0.*assumed:.*\nresult: [^\n]*\n$`)
+	match(t, r.fullText(), `(?s)w1: headline\n  story\n[^\n]*long command.*w2.*w0.*assumed:.*\nresult: [^\n]*\n$`)
 	match(t, fmt.Sprint(r.overview("").Doc().Stories[1]), `w1.*headline.*story.*long command`)
 	match(t, warned(promise.OddLoss, promise.Standstill).Text(), `\nresult:   PASS; `)
 }
@@ -76,7 +76,7 @@ func TestEachFindingHasItsOwnLine(t *testing.T) {
 	}
 	for i := range many {
 		match(t, r.Text(), fmt.Sprintf(`(?s)\nwarning: [^\n]*w%d: headline\n.*gap: +hole %[1]d\n.*: column %[1]d\n.*note: +advice %[1]d\n`, i))
-		match(t, r.FullText(), fmt.Sprintf(`\nnote: +detail %d\n`, i))
+		match(t, r.fullText(), fmt.Sprintf(`\nnote: +detail %d\n`, i))
 	}
 	if strings.Contains(r.Text(), "detail") {
 		t.Errorf("a short report has a note that the user cannot act on:\n%s", r.Text())
@@ -97,7 +97,7 @@ func TestWarningsWithOneCauseShareALine(t *testing.T) {
 	if want := []int{1, 1, 2, 2, 3, 4, 4, 5}; !slices.Equal(groups, want) {
 		t.Errorf("groups %v, want %v", groups, want)
 	}
-	if short, full := strings.Count(r.Text(), "\nwarning:"), strings.Count(r.FullText(), "\nwarning:"); short != 5 || full != 8 {
+	if short, full := strings.Count(r.Text(), "\nwarning:"), strings.Count(r.fullText(), "\nwarning:"); short != 5 || full != 8 {
 		t.Errorf("%d lines, and %d with -v:\n%s", short, full, r.Text())
 	}
 }
@@ -120,7 +120,7 @@ func TestUnwatchedCodeIsADetailWithoutARuntime(t *testing.T) {
 	for file, shown := range map[string]bool{"/srv/billing": false, "/usr/bin/python3": true} {
 		r := sketch(t, "none")
 		concluded(t, r, ended(world.Outcome{Code: program.Coverage{"app": nil}, Files: []string{file}}))
-		match(t, r.FullText(), "is not instrumented")
+		match(t, r.fullText(), "is not instrumented")
 		if strings.Contains(r.Text(), "is not instrumented") != shown {
 			t.Errorf("with %s:\n%s", file, r.Text())
 		}

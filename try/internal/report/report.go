@@ -176,7 +176,7 @@ type Options struct {
 	RealTime bool
 	// NoShortcuts gives each wait its exact length; see program.NoShortcuts.
 	NoShortcuts bool
-	// Verbose makes Text return FullText.
+	// Verbose makes Text return fullText.
 	Verbose bool
 	// Artifacts is the folder for the files of a run that fails or is interrupted; "" for none.
 	Artifacts string

@@ -101,8 +101,8 @@ func (w *World) rootOf(v *spec.Service) *supervisor.Root {
 	return &root
 }
 
-// KeepsIn returns the dependencies and volumes that the service of a machine has used before the faults.
-func (w *World) KeepsIn(machine string) (names []string) {
+// keepsIn returns the dependencies and volumes that the service of a machine has used before the faults.
+func (w *World) keepsIn(machine string) (names []string) {
 	if w.outcome.Seen == nil {
 		return nil
 	}

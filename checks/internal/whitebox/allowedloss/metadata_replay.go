@@ -8,9 +8,9 @@ import (
 	"trial/checks/bytes"
 )
 
-// ReadMetadata replays the longest metadata log on the nodes' disks. If several are equally long,
+// readMetadata replays the longest metadata log on the nodes' disks. If several are equally long,
 // it takes the one that begins first. A snapshot has the records from before that.
-func ReadMetadata(d checks.Disk, nodes []int32) *Metadata { return new(replay).read(d, nodes) }
+func readMetadata(d checks.Disk, nodes []int32) *Metadata { return new(replay).read(d, nodes) }
 
 // replay continues the previous replay of the metadata log, if the log has only grown. A long run replays it
 // after each crash.
@@ -26,7 +26,7 @@ type replayedEnd struct {
 	offset int64 // after its last record
 }
 
-// read is ReadMetadata. The next call may change the result, except for the Changes that it already has.
+// read is readMetadata. The next call may change the result, except for the Changes that it already has.
 func (r *replay) read(d checks.Disk, nodes []int32) *Metadata {
 	var best []bytes.Segment
 	node, end, first := int32(-1), int64(0), int64(0)

@@ -22,7 +22,7 @@ func TestMetadataStartsWithASnapshot(t *testing.T) {
 		},
 	}
 	key := checks.Part{Topic: id}
-	m := ReadMetadata(d, []int32{1})
+	m := readMetadata(d, []int32{1})
 	p := m.Partition(key)
 	if p == nil || len(m.Problems) > 0 {
 		t.Fatalf("partition %v, problems %v", p, m.Problems)
@@ -31,7 +31,7 @@ func TestMetadataStartsWithASnapshot(t *testing.T) {
 		t.Errorf("%s: %+v", p.Name(), p.Changes)
 	}
 	d[2] = map[string][]byte{bytes.MetadataDir + "/00000000000000000000.log": append(made, elected...)}
-	if m = ReadMetadata(d, []int32{1, 2}); m.Node != 2 || m.Partition(key).Changes[0].Offset != 1 {
+	if m = readMetadata(d, []int32{1, 2}); m.Node != 2 || m.Partition(key).Changes[0].Offset != 1 {
 		t.Errorf("n%d is believed, which knows less of the past", m.Node)
 	}
 }
@@ -54,7 +54,7 @@ func TestAContinuedReplayEqualsANewOne(t *testing.T) {
 		{first: slices.Concat(made, elect(2, -1))}, // diverged
 	} {
 		d := bytestest.Disk{1: files}
-		got, want := r.read(d, []int32{1}), ReadMetadata(d, []int32{1})
+		got, want := r.read(d, []int32{1}), readMetadata(d, []int32{1})
 		log := bytes.DecodeLog(bytes.Segments(d, 1, bytes.MetadataDir))
 		if got.End != log.End(0) || !reflect.DeepEqual(got.Partitions, want.Partitions) {
 			t.Errorf("step %d: %+v up to offset %d, want %+v up to offset %d", i, got.Partitions, got.End, want.Partitions, log.End(0))
@@ -79,7 +79,7 @@ func TestALeaderHasRejoinedOnlyIfItWasFencedOutsideTheISR(t *testing.T) {
 		w := newSimulation(checks.Topic{})
 		w.records(append(c.records, bytestest.PartitionChange(id, 0, nil, 2))...)
 		w.decide()
-		epochs := w.log.epochs(ReadMetadata(w.disk, []int32{1}).Partition(t0))
+		epochs := w.log.epochs(readMetadata(w.disk, []int32{1}).Partition(t0))
 		if len(epochs) != 2 || epochs[0].Rejoined != 0 || (epochs[1].Rejoined > 0) != c.want {
 			t.Errorf("%s: %+v", c.name, epochs)
 		}

@@ -144,7 +144,7 @@ func (l *Tracker) Losses(elections []checks.Loss, d checks.Disk) *Losses {
 	if f != nil {
 		nodes = f.without // the longest metadata log may be one that no voter follows any more
 	}
-	b := &Losses{Entries: slices.Clone(elections), Metadata: ReadMetadata(d, nodes)}
+	b := &Losses{Entries: slices.Clone(elections), Metadata: readMetadata(d, nodes)}
 	if f != nil {
 		if len(l.quorumLosses) > 0 { // a later fault may have removed the evidence of the first loss
 			f.Seq = min(f.Seq, l.quorumLosses[0].Seq)

@@ -10,8 +10,8 @@ import (
 	"trial/clock"
 )
 
-// Percentiles are those of Sample.LatencyMs.
-var Percentiles = []float64{0, 25, 50, 75, 90, 95, 98, 99, 99.5, 99.8, 99.9, 100}
+// percentiles are those of Sample.LatencyMs.
+var percentiles = []float64{0, 25, 50, 75, 90, 95, 98, 99, 99.5, 99.8, 99.9, 100}
 
 // shortestTick limits how often the sender wakes at high rates.
 const shortestTick = 100 * time.Microsecond
@@ -68,7 +68,7 @@ func (m *measurement) latency() error {
 	if err := m.endWrites(); err != nil {
 		return err
 	}
-	for _, percent := range Percentiles {
+	for _, percent := range percentiles {
 		m.sample.LatencyMs = append(m.sample.LatencyMs, float64(max(histogram.ValueAtPercentile(percent), histogram.Min()))/1000)
 	}
 	return nil

@@ -142,10 +142,10 @@ func (r *Result) latencyPlot() *plot {
 		XTicks: []tick{{nines(50), "50"}, {nines(90), "90"}, {nines(99), "99"}, {nines(99.9), "99.9"}, {nines(100), "100"}}}
 	for colour, t := range r.Targets {
 		l := line{Colour: colour}
-		for i, percent := range Percentiles {
+		for i, percent := range percentiles {
 			var values []float64
 			for _, s := range r.Samples {
-				if s.Target == t.Name && len(s.LatencyMs) == len(Percentiles) {
+				if s.Target == t.Name && len(s.LatencyMs) == len(percentiles) {
 					values = append(values, s.LatencyMs[i])
 				}
 			}

@@ -69,7 +69,7 @@ type Sample struct {
 
 	CreatedMs  float64   `json:"createdMs,omitempty"`  // from CreateTopics until the metadata has all leaders and replicas
 	WritableMs float64   `json:"writableMs,omitempty"` // until all replicas of each partition have a record
-	LatencyMs  []float64 `json:"latencyMs,omitempty"`  // at Percentiles
+	LatencyMs  []float64 `json:"latencyMs,omitempty"`  // at percentiles
 	Growth     []Point   `json:"growth,omitempty"`
 }
 
@@ -120,9 +120,9 @@ var Times = []struct{ Metric, Title string }{
 // metrics returns the values of a sample. Those that it does not have are 0.
 func (s *Sample) metrics(w *Description) map[string]float64 {
 	m := map[string]float64{Memory: float64(s.Memory), "createdMs": s.CreatedMs, "writableMs": s.WritableMs}
-	if len(s.LatencyMs) == len(Percentiles) { // its rate is fixed
+	if len(s.LatencyMs) == len(percentiles) { // its rate is fixed
 		for metric, percent := range map[string]float64{"p50Ms": 50, "p99Ms": 99, "p99.9Ms": 99.9, "maxMs": 100} {
-			m[metric] = s.LatencyMs[slices.Index(Percentiles, percent)]
+			m[metric] = s.LatencyMs[slices.Index(percentiles, percent)]
 		}
 	} else if records := float64(s.Records); records > 0 && s.Seconds > 0 {
 		m[Rate], m[Bandwidth] = records/s.Seconds, records*float64(w.ValueBytes)/s.Seconds

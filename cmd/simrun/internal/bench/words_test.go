@@ -18,7 +18,7 @@ func TestNotesNameWorkloadsThatClientsLimit(t *testing.T) {
 }
 
 func TestNotesNameATargetThatSaturatesTheMachineDuringLatency(t *testing.T) {
-	some := make([]float64, len(Percentiles))
+	some := make([]float64, len(percentiles))
 	r := &Result{Machine: Machine{Cores: 2}, Targets: []Target{{Name: "heavy"}, {Name: "light"}}, Samples: []Sample{
 		{Target: "heavy", Seconds: 2, BrokerCPU: 3, ClientCPU: 0.6, LatencyMs: some},
 		{Target: "light", Seconds: 2, BrokerCPU: 1, ClientCPU: 0.6, LatencyMs: some},
@@ -32,7 +32,7 @@ func TestNotesNameATargetThatSaturatesTheMachineDuringLatency(t *testing.T) {
 
 func TestNotesSayWhatTheFiguresLack(t *testing.T) {
 	r := &Result{Rounds: 3, Targets: []Target{{Name: "cluster", Kind: kindCluster, Source: "kafka:9092", Brokers: 1}},
-		Samples: []Sample{{Workload: "latency", Target: "cluster", Records: 7, Verified: 7, LatencyMs: make([]float64, len(Percentiles))}}}
+		Samples: []Sample{{Workload: "latency", Target: "cluster", Records: 7, Verified: 7, LatencyMs: make([]float64, len(percentiles))}}}
 	notes := strings.Join(r.Notes(), "\n")
 	for _, want := range []string{"7 records were read", "kafka:9092, with 1 broker", "only 1 replica", "too few for its high percentiles", "from fewer measurements"} {
 		if !strings.Contains(notes, want) {

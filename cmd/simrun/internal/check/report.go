@@ -73,8 +73,8 @@ type Rule struct {
 	First     string `json:"first,omitempty"` // violation
 }
 
-// Headline returns the verdict with its reason.
-func (r *Report) Headline() string { return fmt.Sprintf("%s: %s", r.Verdict, r.Reason) }
+// headline returns the verdict with its reason.
+func (r *Report) headline() string { return fmt.Sprintf("%s: %s", r.Verdict, r.Reason) }
 
 // Text returns the report without its files and leftovers. Its lines are not wrapped.
 func (r *Report) Text() string {
@@ -84,7 +84,7 @@ func (r *Report) Text() string {
 			fmt.Fprintf(&b, "\n%s\n  - %s\n", title, strings.Join(items, "\n  - "))
 		}
 	}
-	fmt.Fprintf(&b, "%s\n", r.Headline())
+	fmt.Fprintf(&b, "%s\n", r.headline())
 	if len(r.Topics) == 0 { // see Unjudged
 		return b.String()
 	}
@@ -117,7 +117,7 @@ func (r *Report) Text() string {
 func (r *Report) WriteJUnit(w io.Writer) error {
 	suite := cli.JUnitSuite{Name: "simrun check", Time: strconv.FormatFloat(r.Seconds, 'g', -1, 64)}
 	c := cli.JUnitCase{Name: "the guarantees of Kafka"}
-	if found := cli.NewJUnitProblem(r.Headline(), r.Text()); r.Verdict == None {
+	if found := cli.NewJUnitProblem(r.headline(), r.Text()); r.Verdict == None {
 		c.Error = found
 	} else if r.Verdict != Pass {
 		c.Failure = found

@@ -69,7 +69,7 @@ func TestVerdictsOfASavedHistory(t *testing.T) {
 		for _, change := range c.changes {
 			change(s)
 		}
-		if r, err := s.Judge("", t.TempDir()); err != nil || !strings.HasPrefix(r.Headline(), c.want) {
+		if r, err := s.Judge("", t.TempDir()); err != nil || !strings.HasPrefix(r.headline(), c.want) {
 			t.Errorf("%s: %v, want %q:\n%s", c.name, err, c.want, r.Text())
 		}
 	}

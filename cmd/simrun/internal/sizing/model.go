@@ -44,8 +44,8 @@ const (
 	mergedRecord = 1000
 )
 
-// Model returns the cluster that Simulate runs, at the peak of the load.
-func (s *Size) Model() Model {
+// model returns the cluster that Simulate runs, at the peak of the load.
+func (s *Size) model() Model {
 	l := &s.Load
 	m := Model{Brokers: min(s.Brokers, mostBrokers), Groups: min(l.Groups, mostGroups)}
 	m.Replicas = min(l.Replicas, m.Brokers)

@@ -46,7 +46,7 @@ const slow = clock.Second
 // Failover returns the shortest and the longest time without a leader after the failure of a broker, with Kafka's default
 // timeouts.
 func (s *Size) Failover() (least, most clock.Duration, err error) {
-	m := s.Model()
+	m := s.model()
 	p, err := m.plan(1)
 	least, most = p.RecoveryBounds()
 	return least, most, err
@@ -56,7 +56,7 @@ func (s *Size) Failover() (least, most clock.Duration, err error) {
 // find the cause.
 func (s *Size) Simulate(seed uint64) (Simulated, error) {
 	const faster = 10
-	m := s.Model()
+	m := s.model()
 	out, err := m.run(seed)
 	if err != nil || out.Holds() {
 		return out, err

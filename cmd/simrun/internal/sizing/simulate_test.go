@@ -28,7 +28,7 @@ func TestTheModelOfAnyInputIsWithinTheLimits(t *testing.T) {
 		if !ok {
 			continue
 		}
-		m := s.Model()
+		m := s.model()
 		_, err := m.plan(1)
 		if err != nil || m.Rate > mostRecords || m.Partitions*m.Replicas > mostReplicas || float64(m.Rate*m.Record*(m.Replicas+m.Groups)) > 1.01*mostCopied {
 			t.Errorf("seed %d: %v: %+v for %+v", seed, err, m, s)
@@ -40,14 +40,14 @@ func TestTheModelFollowsTheInput(t *testing.T) {
 	l := load(1e6)
 	l.Record, l.Batch, l.Replicas, l.Groups, l.Consumer = 5000, 20_000, 2, 2, 0.4e6
 	s := of(t, l, machine())
-	m := s.Model()
+	m := s.model()
 	if m.Rate != 200 || m.Record != 5000 || m.Batch != 20_000 || m.Replicas != 2 || m.Groups != 2 || m.Consumers != 4 || m.work.Ms() != 12 || s.Changes(&m) != nil {
 		t.Errorf("%+v, %q", m, s.Changes(&m))
 	}
 	l = load(1e6)
 	l.Record, l.Groups = 2e6, 5
 	s = of(t, l, machine())
-	m = s.Model()
+	m = s.model()
 	if got := strings.Join(s.Changes(&m), "; "); !strings.Contains(got, "4 of 5 groups") || !strings.Contains(got, "records of 571 kB instead of 2 MB") {
 		t.Error(got)
 	}

@@ -185,11 +185,11 @@ func TestUnusedRecordsAndUnknownTagsAreSkipped(t *testing.T) {
 	if rec, err = Decode(b); err != nil || rec.(*RemoveTopic).TopicID != (UUID{1}) {
 		t.Errorf("unknown tag: %+v, %v", rec, err)
 	}
-	if rec, err = Decode(append(b, 0)); !errors.Is(err, ErrMalformed) {
+	if rec, err = Decode(append(b, 0)); !errors.Is(err, errMalformed) {
 		t.Errorf("bytes behind the record: %+v, %v", rec, err)
 	}
 	huge := kbin.AppendUvarint(append([]byte{1, 3, 2}, make([]byte, 20)...), 1<<31)
-	if _, err = Decode(huge); !errors.Is(err, ErrMalformed) {
+	if _, err = Decode(huge); !errors.Is(err, errMalformed) {
 		t.Errorf("a huge array: %v", err)
 	}
 }

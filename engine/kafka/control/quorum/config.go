@@ -78,14 +78,14 @@ func (c Config) normal() Config {
 	return c
 }
 
-// Dynamic reports whether a new quorum stores its voters in the log from the start.
-func (c *Config) Dynamic() bool { return len(c.Voters) == 0 || c.Voters[0].DirectoryID != [16]byte{} }
+// dynamic reports whether a new quorum stores its voters in the log from the start.
+func (c *Config) dynamic() bool { return len(c.Voters) == 0 || c.Voters[0].DirectoryID != [16]byte{} }
 
 // configured are the voters in the configuration.
 func (c *Config) configured() (set voterSet) {
 	for _, v := range c.Voters {
 		has := levels{} // unknown until the voter sends them (VoterSet.fromInetSocketAddresses)
-		if c.Dynamic() {
+		if c.dynamic() {
 			has = ownLevels
 		}
 		set = set.with(voter{ReplicaKey{v.ID, v.DirectoryID}, listenerAt(v.Addr), has})

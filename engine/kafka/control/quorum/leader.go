@@ -61,8 +61,8 @@ func (p *replicaState) updateFetchState(offset, end int64, now, before clock.Ins
 // ErrNotLeader is returned by Append on a node that is not the leader.
 var ErrNotLeader = errors.New("quorum: not the leader")
 
-// ErrTooLarge is returned by Append for records that do not fit into one batch.
-var ErrTooLarge = errors.New("quorum: records do not fit into one batch")
+// errTooLarge is returned by Append for records that do not fit into one batch.
+var errTooLarge = errors.New("quorum: records do not fit into one batch")
 
 // Leading reports whether this node is the leader and may append.
 func (m *Member) Leading() bool { return m.role == Leader && m.leading.active }
@@ -171,7 +171,7 @@ func (m *Member) appendBatch(b record.Batch) error {
 	_, code := m.log.AppendLeader(a, m.epoch)
 	switch {
 	case code == kerr.MessageTooLarge.Code || code == kerr.RecordListTooLarge.Code:
-		return ErrTooLarge
+		return errTooLarge
 	case code != 0:
 		return xkerr.ErrorForCode(code)
 	}

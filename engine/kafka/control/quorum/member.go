@@ -102,7 +102,7 @@ func New(h engine.Host, cfg Config, log *plog.Log) *Member {
 	cfg = cfg.normal()
 	m := &Member{h: h, cfg: cfg, log: log, rng: h.Stream("quorum"), leader: -1, vote: noReplica}
 	m.me = voter{ReplicaKey{cfg.NodeID, cfg.DirectoryID}, listenerAt(cfg.Addr), ownLevels}
-	if !cfg.Dynamic() {
+	if !cfg.dynamic() {
 		m.staticVoters = cfg.configured()
 	}
 	m.OnChange, m.OnCommit, m.OnFatal = func() {}, func() {}, func(error) {}

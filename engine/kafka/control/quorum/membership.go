@@ -98,7 +98,7 @@ func (m *Member) addrOf(id int32) string {
 			known = v.Addr
 		}
 	}
-	if v := m.voters().find(id); v != nil && (known == "" || m.cfg.Dynamic()) {
+	if v := m.voters().find(id); v != nil && (known == "" || m.cfg.dynamic()) {
 		return v.addr()
 	}
 	return known
@@ -150,7 +150,7 @@ func (m *Member) connTo(addr string) *peer.Conn {
 // format writes the first snapshot of an empty directory if the voters are to be in the log.
 // The snapshot has no metadata records, only the voters (Formatter.writeDynamicQuorumSnapshot).
 func (m *Member) format(done func(err error)) {
-	if !m.cfg.Dynamic() || len(m.cfg.Voters) == 0 || m.stateFound || len(m.snaps) > 0 || m.log.Next() > 0 {
+	if !m.cfg.dynamic() || len(m.cfg.Voters) == 0 || m.stateFound || len(m.snaps) > 0 || m.log.Next() > 0 {
 		done(nil)
 		return
 	}

@@ -24,21 +24,21 @@ type SnapshotID struct {
 	Epoch int32
 }
 
-// SnapshotSuffix is the suffix of metadata snapshots, "OFFSET-EPOCH.checkpoint" (Snapshots).
-const SnapshotSuffix = format.MetadataSnapshot
+// snapshotSuffix is the suffix of metadata snapshots, "OFFSET-EPOCH.checkpoint" (Snapshots).
+const snapshotSuffix = format.MetadataSnapshot
 
 // partSuffix is appended to the name of a snapshot while it is being written.
 const partSuffix = ".part"
 
 // FileName is the name of the snapshot's file in the directory of the metadata log.
 func (s SnapshotID) FileName() string {
-	return fmt.Sprintf("%020d-%010d%s", s.End, s.Epoch, SnapshotSuffix)
+	return fmt.Sprintf("%020d-%010d%s", s.End, s.Epoch, snapshotSuffix)
 }
 
-// ParseSnapshotName parses the name of a snapshot. ok is false for any other file, also for an
+// parseSnapshotName parses the name of a snapshot. ok is false for any other file, also for an
 // incomplete snapshot.
-func ParseSnapshotName(name string) (s SnapshotID, ok bool) {
-	stem, ok := strings.CutSuffix(name, SnapshotSuffix)
+func parseSnapshotName(name string) (s SnapshotID, ok bool) {
+	stem, ok := strings.CutSuffix(name, snapshotSuffix)
 	if !ok || len(stem) != 31 || stem[20] != '-' {
 		return s, false
 	}
@@ -184,12 +184,12 @@ func (m *Member) validate(offset int64, epoch int32) validity {
 func (m *Member) listSnapshots(done func(err error)) {
 	m.h.Disk(&engine.DiskOp{Kind: engine.OpList, Volume: m.cfg.Volume, Path: m.cfg.Dir, Done: func(op *engine.DiskOp) {
 		for _, f := range op.Entries {
-			id, ok := ParseSnapshotName(f.Name)
+			id, ok := parseSnapshotName(f.Name)
 			switch {
 			case f.Dir:
 			case ok:
 				m.snaps = append(m.snaps, Snapshot{SnapshotID: id, Bytes: f.Size})
-			case strings.HasSuffix(f.Name, SnapshotSuffix+partSuffix):
+			case strings.HasSuffix(f.Name, snapshotSuffix+partSuffix):
 				m.removeFile(f.Name)
 			}
 		}

@@ -20,7 +20,7 @@ const FeatureName = "kraft.version"
 // addresses for a while, and must then still contain the original addresses.
 func (m *Member) ownEntryOutdated() bool {
 	v := m.voters().find(m.cfg.NodeID)
-	return m.cfg.Dynamic() && v != nil && v.ReplicaKey == m.me.ReplicaKey && !v.equal(&m.me)
+	return m.cfg.dynamic() && v != nil && v.ReplicaKey == m.me.ReplicaKey && !v.equal(&m.me)
 }
 
 // voterUpdateRequest is the request with which a follower adds, removes or updates its own entry

@@ -102,7 +102,7 @@ func BenchmarkFilterClean(b *testing.B) {
 
 func benchFilter(b *testing.B, keys *OffsetMap, log []byte, offsets int64) {
 	var g Filter
-	out := make([]byte, 0, 4*StepBytes)
+	out := make([]byte, 0, 4*stepBytes)
 	perBatch(b, log, func() {
 		g.Start(Round{Keys: keys, End: offsets})
 		g.Group(nil, -1)

@@ -29,7 +29,7 @@ func (f *Fill) Start(keys *OffsetMap, start, end int64) {
 // batch fed. Other transactions and repeated ones have no effect.
 func (f *Fill) Aborted(list []format.Aborted) { f.txns.add(list) }
 
-// Feed reads complete batches at the start of src, about StepBytes per call. The first batch
+// Feed reads complete batches at the start of src, about stepBytes per call. The first batch
 // may be before the dirty range, because an offset index points there. An error means that the
 // log cannot be cleaned (Kafka marks the partition uncleanable).
 func (f *Fill) Feed(src []byte) (s Step, err error) { return f.feed(src, f.batch) }

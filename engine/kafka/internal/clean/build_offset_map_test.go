@@ -113,11 +113,11 @@ func TestDamageEndsTheRound(t *testing.T) {
 	}
 }
 
-// A call returns after about StepBytes, however long its input is.
+// A call returns after about stepBytes, however long its input is.
 func TestStepsAreBounded(t *testing.T) {
 	var log []byte
 	var w record.Builder
-	for len(log) < 5*StepBytes {
+	for len(log) < 5*stepBytes {
 		w.Reset(nil)
 		w.SetBase(int64(len(log)), 0)
 		w.Add(0, []byte("k"), make([]byte, 30_000))
@@ -133,7 +133,7 @@ func TestStepsAreBounded(t *testing.T) {
 		"fill":   f.Feed,
 		"filter": func(b []byte) (Step, error) { _, s, err := g.Feed(nil, b); return s, err },
 	} {
-		if s, err := feed(log); err != nil || s.Read < StepBytes || s.Read > StepBytes+40_000 {
+		if s, err := feed(log); err != nil || s.Read < stepBytes || s.Read > stepBytes+40_000 {
 			t.Errorf("%s: %+v, %v", name, s, err)
 		}
 		if s, err := feed(log[:100]); err != nil || s != (Step{Want: record.Batch(log).Size()}) {

@@ -15,7 +15,7 @@
 //  4. The new segments replace the old ones, and OffsetMap.End is the checkpoint for the next
 //     round.
 //
-// Fill and Filter read the log in pieces of any size and return after about StepBytes. Pace.Wait
+// Fill and Filter read the log in pieces of any size and return after about stepBytes. Pace.Wait
 // returns how long to wait before the next piece.
 //
 // # Invariants

@@ -70,7 +70,7 @@ func (f *Filter) Aborted(list []format.Aborted) { f.txns.add(list) }
 // Kept returns the transaction index of the new segment that Group began.
 func (f *Filter) Kept() []format.Aborted { return f.txns.kept }
 
-// Feed reads complete batches at the start of src, about StepBytes per call, and appends the
+// Feed reads complete batches at the start of src, about stepBytes per call, and appends the
 // batches that stay to dst. An error means that the log cannot be cleaned (Kafka marks the
 // partition uncleanable).
 func (f *Filter) Feed(dst, src []byte) (out []byte, s Step, err error) {

@@ -6,9 +6,9 @@ import (
 	"trial/internal/record"
 )
 
-// StepBytes is the number of bytes of records after which Fill.Feed and Filter.Feed return.
+// stepBytes is the number of bytes of records after which Fill.Feed and Filter.Feed return.
 // They complete the batch that reaches this limit.
-const StepBytes = 1 << 20
+const stepBytes = 1 << 20
 
 // keepBytes is the largest buffer that is reused.
 const keepBytes = 4 << 20
@@ -63,10 +63,10 @@ func (r *reader) next(src []byte) (b record.Batch, records []byte, want int64, e
 	return b, records, 0, nil
 }
 
-// feed passes the complete batches at the start of src to take, until about StepBytes are
+// feed passes the complete batches at the start of src to take, until about stepBytes are
 // processed or take is full.
 func (r *reader) feed(src []byte, take func(b record.Batch, records []byte) (full bool, err error)) (s Step, err error) {
-	for work := 0; work < StepBytes && s.Read < len(src); {
+	for work := 0; work < stepBytes && s.Read < len(src); {
 		b, records, want, err := r.next(src[s.Read:])
 		if err != nil {
 			return s, err

@@ -24,12 +24,12 @@ import (
 	"trial/internal/wire"
 )
 
-// ErrTimeout is the error of a request without a response in time, and of all requests after
+// errTimeout is the error of a request without a response in time, and of all requests after
 // it.
-var ErrTimeout = errors.New("peer: request timed out")
+var errTimeout = errors.New("peer: request timed out")
 
-// ErrGarbled is the error of a connection that received a malformed response.
-var ErrGarbled = errors.New("peer: malformed response")
+// errGarbled is the error of a connection that received a malformed response.
+var errGarbled = errors.New("peer: malformed response")
 
 // Conn is a connection to one address. It connects when first needed, and again after each
 // disconnect.
@@ -117,7 +117,7 @@ func (c *Conn) onDeadline() {
 	if c.id != 0 {
 		c.h.Close(c.id)
 	}
-	c.fail(ErrTimeout)
+	c.fail(errTimeout)
 }
 
 // fail resets the connection and fails all pending requests. done may call Send again.
@@ -184,5 +184,5 @@ func (c *Conn) failMalformed() {
 		c.h.Emit(view.DamageFound{In: view.DamagedResponse, Of: "a response of " + c.addr})
 	}
 	c.h.Close(c.id)
-	c.fail(ErrGarbled)
+	c.fail(errGarbled)
 }

@@ -6,8 +6,8 @@ import (
 	"trial/engine/kafka/view"
 )
 
-// ToHighWatermark is the offset in a deletion that means the high watermark.
-const ToHighWatermark int64 = -1
+// toHighWatermark is the offset in a deletion that means the high watermark.
+const toHighWatermark int64 = -1
 
 // DeleteWaiter is one partition of a DeleteRecords request, from the call of
 // Partition.DeleteRecords to the result. The caller owns it and may use it again after Done.
@@ -31,7 +31,7 @@ type DeleteWaiter struct {
 // which is when the low watermark has reached the offset.
 func (p *Partition) DeleteRecords(w *DeleteWaiter, offset int64) {
 	w.p, w.Code, w.Low, w.to = p, 0, -1, offset
-	if offset == ToHighWatermark {
+	if offset == toHighWatermark {
 		w.to = p.hw
 	}
 	switch {

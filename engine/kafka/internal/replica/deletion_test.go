@@ -79,7 +79,7 @@ func TestInvalidDeletionsAreRejected(t *testing.T) {
 	c.settings.Undeletable = true
 	c.leader().delete(1).want(t, codePolicyViolation, -1)
 	c.settings.Undeletable = false
-	d := c.leader().delete(ToHighWatermark)
+	d := c.leader().delete(toHighWatermark)
 	c.w.Until("answered", clock.Minute, func() bool { return d.answered > 0 })
 	if d.Code != 0 || d.Low < 2 {
 		t.Errorf("up to the high watermark: code %d, low watermark %d", d.Code, d.Low)

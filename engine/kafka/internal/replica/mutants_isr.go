@@ -8,7 +8,7 @@ func (p *Partition) bugBLD16(before int) bool {
 	if !mutant.Enabled || len(p.isr.committed) >= before || !p.bugReached(mutant.BLD16) {
 		return false
 	}
-	if p.hw < p.log.End() && !p.UnderMinISR() {
+	if p.hw < p.log.End() && !p.underMinISR() {
 		p.h.Probe("mutant.infected")
 	}
 	return true

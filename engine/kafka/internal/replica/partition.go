@@ -161,9 +161,9 @@ func (p *Partition) MaximalISR() []int32 {
 	return append([]int32(nil), p.isr.maximal()...)
 }
 
-// UnderMinISR reports whether the ISR of this leader is smaller than the effective
+// underMinISR reports whether the ISR of this leader is smaller than the effective
 // min.insync.replicas.
-func (p *Partition) UnderMinISR() bool {
+func (p *Partition) underMinISR() bool {
 	return p.role == RoleLeader && len(p.isr.committed) < p.minISR()
 }
 

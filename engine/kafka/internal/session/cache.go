@@ -11,14 +11,14 @@ import (
 	"trial/engine"
 )
 
-// EvictAfter is the age from which a session can be replaced by a more important one, and the
+// evictAfter is the age from which a session can be replaced by a more important one, and the
 // time after which an unused session can be replaced by any new one
 // (KafkaServer.MIN_INCREMENTAL_FETCH_SESSION_EVICTION_MS).
-const EvictAfter = 120 * clock.Second
+const evictAfter = 120 * clock.Second
 
-// MaxBytes limits the memory of all sessions. Kafka has no such limit: a client can add
+// maxBytes limits the memory of all sessions. Kafka has no such limit: a client can add
 // partitions, even ones that do not exist, until the broker is out of memory.
-const MaxBytes = 64 << 20
+const maxBytes = 64 << 20
 
 // Cache contains the fetch sessions of a broker (FetchSessionCacheShard). It needs no shards,
 // because the broker has a single event loop.
@@ -52,7 +52,7 @@ func (c *Cache) Partitions() int {
 // Open creates a session for size partitions. The caller adds them and then calls CheckSize.
 // Open returns nil if there is no free slot or memory.
 func (c *Cache) Open(now clock.Instant, follower, byID bool, size int) *Session {
-	if size > (MaxBytes-c.bytes)/sizeOf(Key{}) || len(c.list) >= c.slots && !c.evict(now, follower, size) {
+	if size > (maxBytes-c.bytes)/sizeOf(Key{}) || len(c.list) >= c.slots && !c.evict(now, follower, size) {
 		return nil
 	}
 	s := &Session{
@@ -68,7 +68,7 @@ func (c *Cache) Open(now clock.Instant, follower, byID bool, size int) *Session 
 // It returns 0 and removes the session if it is too large.
 func (c *Cache) CheckSize(s *Session) int32 {
 	c.bytes += s.bytes
-	if c.bytes > MaxBytes {
+	if c.bytes > maxBytes {
 		c.remove(s)
 		return 0
 	}
@@ -119,11 +119,11 @@ func (c *Cache) Resume(now clock.Instant, req *kmsg.FetchRequest) (s *Session, c
 		c.remove(s)
 		return nil, 0
 	}
-	if c.bytes > MaxBytes { // the client continues with full requests
+	if c.bytes > maxBytes { // the client continues with full requests
 		c.remove(s)
 		return nil, kerr.FetchSessionIDNotFound.Code
 	}
-	s.used, s.evictable = now, now.Sub(s.created) > EvictAfter
+	s.used, s.evictable = now, now.Sub(s.created) > evictAfter
 	s.Epoch = Next(s.Epoch)
 	return s, 0
 }
@@ -155,7 +155,7 @@ func (s *Session) update(req *kmsg.FetchRequest) {
 }
 
 // evict removes a session to make room for a new one, if possible. The first choice is the
-// session that was unused for the longest time, if that is more than EvictAfter. Otherwise it
+// session that was unused for the longest time, if that is more than evictAfter. Otherwise it
 // is the least important session that the new one may replace, but only if the new one is more
 // important. A session of a follower is more important than one of a consumer. After that, more
 // partitions are more important.
@@ -172,7 +172,7 @@ func (c *Cache) evict(now clock.Instant, follower bool, size int) bool {
 	switch {
 	case oldest == nil:
 		return false
-	case now.Sub(oldest.used) > EvictAfter:
+	case now.Sub(oldest.used) > evictAfter:
 		c.remove(oldest)
 	case leastImportant == nil || leastImportant.compareImportance(follower, size, 0) > 0:
 		return false

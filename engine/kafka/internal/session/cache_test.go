@@ -135,7 +135,7 @@ func TestEpochAfterTheLargestIsOne(t *testing.T) {
 
 // The rules of FetchSessionCacheShard.tryEvict.
 func TestEviction(t *testing.T) {
-	const young, old = 10 * clock.Second, EvictAfter + clock.Second
+	const young, old = 10 * clock.Second, evictAfter + clock.Second
 	type was struct {
 		follower bool
 		size     int
@@ -189,7 +189,7 @@ func TestSessionMemoryIsLimited(t *testing.T) {
 			addFetch(req, long, n*100+i, 0)
 		}
 		_, code := c.Resume(0, req)
-		if c.bytes > MaxBytes {
+		if c.bytes > maxBytes {
 			t.Fatalf("%d bytes", c.bytes)
 		}
 		if code == kerr.FetchSessionIDNotFound.Code {
@@ -202,7 +202,7 @@ func TestSessionMemoryIsLimited(t *testing.T) {
 	if c.Len() != 0 || c.bytes != 0 || c.open(t, 0, false, 1) == nil {
 		t.Errorf("%d sessions of %d bytes are left, or there is no room", c.Len(), c.bytes)
 	}
-	if c.Open(0, true, true, MaxBytes) != nil {
+	if c.Open(0, true, true, maxBytes) != nil {
 		t.Error("opened a session that is too large")
 	}
 }

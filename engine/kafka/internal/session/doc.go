@@ -4,7 +4,7 @@
 //
 // # Invariants
 //
-//   - a cache never has more sessions than slots, and they never use more than MaxBytes
+//   - a cache never has more sessions than slots, and they never use more than maxBytes
 //   - a session accepts a request only with the epoch after that of the previous request
 //   - a session contains the partitions that its client fetches now, without those that the
 //     client has removed

@@ -83,7 +83,7 @@ type Session struct {
 	ByID  bool  // requests identify topics by id
 
 	follower      bool // the client is a follower; Kafka: privileged
-	evictable     bool // was used after the age of EvictAfter, so more important sessions may replace it
+	evictable     bool // was used after the age of evictAfter, so more important sessions may replace it
 	created, used clock.Instant
 	index         int // index in Cache.list
 
