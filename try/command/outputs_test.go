@@ -6,6 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"trial/internal/service/baseline"
+	"trial/internal/service/oci"
 	"trial/internal/service/spec"
 )
 
@@ -16,7 +17,7 @@ func TestBuildsSeeNothingThatTheCommandWrites(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	trial := &spec.Spec{Services: []*spec.Service{{Container: &spec.Container{Build: &spec.Build{}}}}}
+	trial := &spec.Spec{Services: []*spec.Service{{Container: &spec.Container{Build: &oci.Build{}}}}}
 	c.hideOutputs(trial)
 	if diff := cmp.Diff([]string{"failed", "results.xml", "kept", baseline.FileName}, trial.HiddenFromBuilds()); diff != "" {
 		t.Errorf("hidden from builds (-want +got):\n%s", diff)

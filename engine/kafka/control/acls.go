@@ -9,11 +9,12 @@ import (
 
 	"trial/engine/kafka/acl"
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/control/quorum"
 )
 
 // onCreateACLs adds access control entries (AclApis.handleCreateAcls, AclControlManager.createAcls). An
 // entry that exists is not added again, and that is no error.
-func (c *controller) onCreateACLs(to Responder, req *kmsg.CreateACLsRequest) {
+func (c *controller) onCreateACLs(to quorum.Responder, req *kmsg.CreateACLsRequest) {
 	resp := req.ResponseKind().(*kmsg.CreateACLsResponse)
 	d := c.decide()
 	known := map[image.AccessControlEntry]bool{} // without ids
@@ -101,7 +102,7 @@ func (c *controller) checkEntry(in *kmsg.CreateACLsRequestCreation) *apiError {
 }
 
 // onDeleteACLs removes the entries that filters select (AclControlManager.deleteAcls).
-func (c *controller) onDeleteACLs(to Responder, req *kmsg.DeleteACLsRequest) {
+func (c *controller) onDeleteACLs(to quorum.Responder, req *kmsg.DeleteACLsRequest) {
 	resp := req.ResponseKind().(*kmsg.DeleteACLsResponse)
 	d := c.decide()
 	removed := map[image.UUID]bool{} // an entry that two filters select is in both results

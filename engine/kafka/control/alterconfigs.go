@@ -10,13 +10,14 @@ import (
 
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/control/quorum"
 	"trial/internal/wire"
 )
 
 const minISRConfig = "min.insync.replicas"
 
 // onIncrementalAlterConfigs changes individual configs of resources (KIP-339).
-func (c *controller) onIncrementalAlterConfigs(to Responder, req *kmsg.IncrementalAlterConfigsRequest) {
+func (c *controller) onIncrementalAlterConfigs(to quorum.Responder, req *kmsg.IncrementalAlterConfigsRequest) {
 	resp := req.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
 	d, times := c.decide(), map[image.ResourceKey]int{}
 	for i := range req.Resources {
@@ -48,7 +49,7 @@ func (c *controller) onIncrementalAlterConfigs(to Responder, req *kmsg.Increment
 }
 
 // onAlterConfigs replaces all configs of resources (the older API).
-func (c *controller) onAlterConfigs(to Responder, req *kmsg.AlterConfigsRequest) {
+func (c *controller) onAlterConfigs(to quorum.Responder, req *kmsg.AlterConfigsRequest) {
 	resp := req.ResponseKind().(*kmsg.AlterConfigsResponse)
 	d, times := c.decide(), map[image.ResourceKey]int{}
 	for i := range req.Resources {

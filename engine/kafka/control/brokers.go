@@ -9,13 +9,14 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/view"
 	"trial/internal/xkerr"
 )
 
 // onRegister registers a new incarnation of a broker (ClusterControlManager.registerBroker).
 // The offset of the registration record becomes the broker epoch.
-func (c *controller) onRegister(to Responder, req *kmsg.BrokerRegistrationRequest) {
+func (c *controller) onRegister(to quorum.Responder, req *kmsg.BrokerRegistrationRequest) {
 	resp := req.ResponseKind().(*kmsg.BrokerRegistrationResponse)
 	resp.BrokerEpoch = -1
 	old := c.workingImage.Broker(req.BrokerID)
@@ -155,7 +156,7 @@ const (
 
 // onHeartbeat processes a heartbeat and moves the broker to its next state
 // (BrokerHeartbeatManager. calculateNextBrokerState).
-func (c *controller) onHeartbeat(to Responder, req *kmsg.BrokerHeartbeatRequest) {
+func (c *controller) onHeartbeat(to quorum.Responder, req *kmsg.BrokerHeartbeatRequest) {
 	resp := req.ResponseKind().(*kmsg.BrokerHeartbeatResponse)
 	resp.IsFenced = true
 	if resp.ErrorCode = c.checkEpoch(req.BrokerID, req.BrokerEpoch); resp.ErrorCode != 0 {
@@ -307,7 +308,7 @@ func (c *controller) fenceStaleBrokers() {
 }
 
 // onUnregister removes a broker permanently.
-func (c *controller) onUnregister(to Responder, req *kmsg.UnregisterBrokerRequest) {
+func (c *controller) onUnregister(to quorum.Responder, req *kmsg.UnregisterBrokerRequest) {
 	resp := req.ResponseKind().(*kmsg.UnregisterBrokerResponse)
 	resp.ErrorMessage = kmsg.StringPtr("")
 	b := c.workingImage.Broker(req.BrokerID)
@@ -332,7 +333,7 @@ func (c *controller) onUnregister(to Responder, req *kmsg.UnregisterBrokerReques
 // (ProducerIdsBlock).
 const producerIDBlock = 1000
 
-func (c *controller) onAllocateProducerIDs(to Responder, req *kmsg.AllocateProducerIDsRequest) {
+func (c *controller) onAllocateProducerIDs(to quorum.Responder, req *kmsg.AllocateProducerIDsRequest) {
 	resp := req.ResponseKind().(*kmsg.AllocateProducerIDsResponse)
 	if resp.ErrorCode = c.checkEpoch(req.BrokerID, req.BrokerEpoch); resp.ErrorCode == 0 {
 		start := c.bugBLD05(c.workingImage.NextProducerID())

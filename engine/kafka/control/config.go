@@ -7,19 +7,16 @@ import (
 	"trial/engine/kafka/control/quorum"
 )
 
-// Voter is a member of the metadata quorum and the address of its controller listener.
-type Voter = quorum.Voter
-
 // Config identifies a node and configures its quorum and controller. A zero duration or count
 // means Kafka's default.
 type Config struct {
 	NodeID           int32
 	ClusterID        string
-	Voters           []Voter  // as in quorum.Config, like the next three fields
-	BootstrapServers []string // controller.quorum.bootstrap.servers
-	AutoJoin         bool     // controller.quorum.auto.join.enable
-	Addr             string   // address of this node's controller listener
-	Controller       bool     // register as a controller also while this node is not a voter
+	Voters           []quorum.Voter // as in quorum.Config, like the next three fields
+	BootstrapServers []string       // controller.quorum.bootstrap.servers
+	AutoJoin         bool           // controller.quorum.auto.join.enable
+	Addr             string         // address of this node's controller listener
+	Controller       bool           // register as a controller also while this node is not a voter
 
 	DirectoryID [16]byte        // id of the log directory with the metadata log
 	Volume      engine.VolumeID // volume of the metadata log and its quorum-state file

@@ -11,6 +11,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/view"
 	"trial/internal/must"
 	"trial/internal/timers"
@@ -49,7 +50,7 @@ type controller struct {
 // pendingResponse is a response that waits until all records below end are committed.
 type pendingResponse struct {
 	end  int64
-	c    Responder
+	c    quorum.Responder
 	req  kmsg.Request
 	resp kmsg.Response
 }
@@ -258,7 +259,7 @@ func (d *decision) commit() bool {
 
 // commitAndRespond commits the decision on an administrator's request, unless the request only
 // validates, and responds. If the records do not fit into one batch, the response is an error.
-func (c *controller) commitAndRespond(d *decision, to Responder, req kmsg.Request, resp kmsg.Response, validateOnly bool) {
+func (c *controller) commitAndRespond(d *decision, to quorum.Responder, req kmsg.Request, resp kmsg.Response, validateOnly bool) {
 	if !validateOnly && (d.size() > maxBatchBytes || !d.commit()) {
 		resp = Refusal(req, kerr.PolicyViolation.Code)
 	}
@@ -267,7 +268,7 @@ func (c *controller) commitAndRespond(d *decision, to Responder, req kmsg.Reques
 
 // respond sends resp once all records that were appended so far are committed. This also applies
 // to a response without own records: it may depend on state that is not committed yet.
-func (c *controller) respond(to Responder, req kmsg.Request, resp kmsg.Response) {
+func (c *controller) respond(to quorum.Responder, req kmsg.Request, resp kmsg.Response) {
 	if c.h.Observed() {
 		assertEffects(c.workingImage, req, resp)
 	}
@@ -317,7 +318,7 @@ func (c *controller) wasClean(id int32, epoch int64) bool {
 }
 
 // handle processes a request for the active controller. It returns false for any other request.
-func (c *controller) handle(to Responder, req kmsg.Request) bool {
+func (c *controller) handle(to quorum.Responder, req kmsg.Request) bool {
 	f := c.handler(req)
 	if f == nil {
 		return false
@@ -330,56 +331,56 @@ func (c *controller) handle(to Responder, req kmsg.Request) bool {
 	return true
 }
 
-func (c *controller) handler(req kmsg.Request) func(Responder) {
+func (c *controller) handler(req kmsg.Request) func(quorum.Responder) {
 	switch r := req.(type) {
 	case *kmsg.BrokerRegistrationRequest:
-		return func(to Responder) { c.onRegister(to, r) }
+		return func(to quorum.Responder) { c.onRegister(to, r) }
 	case *kmsg.BrokerHeartbeatRequest:
-		return func(to Responder) { c.onHeartbeat(to, r) }
+		return func(to quorum.Responder) { c.onHeartbeat(to, r) }
 	case *kmsg.ControllerRegistrationRequest:
-		return func(to Responder) { c.onRegisterController(to, r) }
+		return func(to quorum.Responder) { c.onRegisterController(to, r) }
 	case *kmsg.UnregisterControllerRequest:
-		return func(to Responder) { c.onUnregisterController(to, r) }
+		return func(to quorum.Responder) { c.onUnregisterController(to, r) }
 	case *kmsg.UnregisterBrokerRequest:
-		return func(to Responder) { c.onUnregister(to, r) }
+		return func(to quorum.Responder) { c.onUnregister(to, r) }
 	case *kmsg.AlterPartitionRequest:
-		return func(to Responder) { c.onAlterPartition(to, r) }
+		return func(to quorum.Responder) { c.onAlterPartition(to, r) }
 	case *kmsg.AssignReplicasToDirsRequest:
-		return func(to Responder) { c.onAssignDirs(to, r) }
+		return func(to quorum.Responder) { c.onAssignDirs(to, r) }
 	case *kmsg.AllocateProducerIDsRequest:
-		return func(to Responder) { c.onAllocateProducerIDs(to, r) }
+		return func(to quorum.Responder) { c.onAllocateProducerIDs(to, r) }
 	case *kmsg.CreateTopicsRequest:
-		return func(to Responder) { c.onCreateTopics(to, r) }
+		return func(to quorum.Responder) { c.onCreateTopics(to, r) }
 	case *kmsg.DeleteTopicsRequest:
-		return func(to Responder) { c.onDeleteTopics(to, r) }
+		return func(to quorum.Responder) { c.onDeleteTopics(to, r) }
 	case *kmsg.CreatePartitionsRequest:
-		return func(to Responder) { c.onCreatePartitions(to, r) }
+		return func(to quorum.Responder) { c.onCreatePartitions(to, r) }
 	case *kmsg.IncrementalAlterConfigsRequest:
-		return func(to Responder) { c.onIncrementalAlterConfigs(to, r) }
+		return func(to quorum.Responder) { c.onIncrementalAlterConfigs(to, r) }
 	case *kmsg.AlterConfigsRequest:
-		return func(to Responder) { c.onAlterConfigs(to, r) }
+		return func(to quorum.Responder) { c.onAlterConfigs(to, r) }
 	case *kmsg.UpdateFeaturesRequest:
-		return func(to Responder) { c.onUpdateFeatures(to, r) }
+		return func(to quorum.Responder) { c.onUpdateFeatures(to, r) }
 	case *kmsg.CreateACLsRequest:
-		return func(to Responder) { c.onCreateACLs(to, r) }
+		return func(to quorum.Responder) { c.onCreateACLs(to, r) }
 	case *kmsg.DeleteACLsRequest:
-		return func(to Responder) { c.onDeleteACLs(to, r) }
+		return func(to quorum.Responder) { c.onDeleteACLs(to, r) }
 	case *kmsg.AlterClientQuotasRequest:
-		return func(to Responder) { c.onAlterClientQuotas(to, r) }
+		return func(to quorum.Responder) { c.onAlterClientQuotas(to, r) }
 	case *kmsg.AlterUserSCRAMCredentialsRequest:
-		return func(to Responder) { c.onAlterCredentials(to, r) }
+		return func(to quorum.Responder) { c.onAlterCredentials(to, r) }
 	case *kmsg.CreateDelegationTokenRequest:
-		return func(to Responder) { c.onCreateToken(to, r) }
+		return func(to quorum.Responder) { c.onCreateToken(to, r) }
 	case *kmsg.RenewDelegationTokenRequest:
-		return func(to Responder) { c.onRenewToken(to, r) }
+		return func(to quorum.Responder) { c.onRenewToken(to, r) }
 	case *kmsg.ExpireDelegationTokenRequest:
-		return func(to Responder) { c.onExpireToken(to, r) }
+		return func(to quorum.Responder) { c.onExpireToken(to, r) }
 	case *kmsg.ElectLeadersRequest:
-		return func(to Responder) { c.onElectLeaders(to, r) }
+		return func(to quorum.Responder) { c.onElectLeaders(to, r) }
 	case *kmsg.AlterPartitionAssignmentsRequest:
-		return func(to Responder) { c.onReassign(to, r) }
+		return func(to quorum.Responder) { c.onReassign(to, r) }
 	case *kmsg.ListPartitionReassignmentsRequest:
-		return func(to Responder) { c.onListReassignments(to, r) }
+		return func(to quorum.Responder) { c.onListReassignments(to, r) }
 	}
 	return nil
 }

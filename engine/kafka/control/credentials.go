@@ -5,6 +5,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/setup"
 )
 
@@ -16,7 +17,7 @@ const (
 )
 
 // onAlterCredentials sets and removes SCRAM credentials (ScramControlManager).
-func (c *controller) onAlterCredentials(to Responder, req *kmsg.AlterUserSCRAMCredentialsRequest) {
+func (c *controller) onAlterCredentials(to quorum.Responder, req *kmsg.AlterUserSCRAMCredentialsRequest) {
 	resp := req.ResponseKind().(*kmsg.AlterUserSCRAMCredentialsResponse)
 	d := c.decide()
 	resp.Results = []kmsg.AlterUserSCRAMCredentialsResponseResult{}

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/control/quorum"
 	"trial/internal/wire"
 )
 
@@ -36,7 +37,7 @@ type anyone struct{}
 func (anyone) MayDelete(string) (describe, remove bool) { return true, true }
 
 // onDeleteTopics deletes topics by name or by id (ControllerApis.deleteTopics).
-func (c *controller) onDeleteTopics(to Responder, req *kmsg.DeleteTopicsRequest) {
+func (c *controller) onDeleteTopics(to quorum.Responder, req *kmsg.DeleteTopicsRequest) {
 	if strings.EqualFold(strings.TrimSpace(c.cfg.Settings["delete.topic.enable"]), "false") {
 		code := kerr.TopicDeletionDisabled.Code
 		if req.Version < 3 { // this version does not have that code

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/control/quorum"
 )
 
 // defaultDir is the log directory of a new replica: the only one of the broker, else
@@ -59,7 +60,7 @@ func (c *controller) dirsCordoned(d *decision, req *kmsg.BrokerHeartbeatRequest)
 }
 
 // onAssignDirs stores in which log directories a broker has its replicas (KIP-858).
-func (c *controller) onAssignDirs(to Responder, req *kmsg.AssignReplicasToDirsRequest) {
+func (c *controller) onAssignDirs(to quorum.Responder, req *kmsg.AssignReplicasToDirsRequest) {
 	resp := req.ResponseKind().(*kmsg.AssignReplicasToDirsResponse)
 	if resp.ErrorCode = c.checkEpoch(req.BrokerID, req.BrokerEpoch); resp.ErrorCode != 0 {
 		c.respond(to, req, resp)

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/control/quorum"
 	"trial/internal/wire"
 )
 
@@ -50,7 +51,7 @@ func (c *controller) onUncleanCheck() {
 
 // onElectLeaders elects leaders at the request of an administrator (KIP-460): preferred
 // leaders, or unclean ones for partitions without a leader.
-func (c *controller) onElectLeaders(to Responder, req *kmsg.ElectLeadersRequest) {
+func (c *controller) onElectLeaders(to quorum.Responder, req *kmsg.ElectLeadersRequest) {
 	resp := req.ResponseKind().(*kmsg.ElectLeadersResponse)
 	if req.Topics != nil && len(req.Topics) == 0 { // as in QuorumController, which checks nothing then
 		c.respond(to, req, resp)

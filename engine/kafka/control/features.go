@@ -26,7 +26,7 @@ const (
 
 // onUpdateFeatures finalizes feature levels: either all levels in the request or none
 // (FeatureControlManager.updateFeatures).
-func (c *controller) onUpdateFeatures(to Responder, req *kmsg.UpdateFeaturesRequest) {
+func (c *controller) onUpdateFeatures(to quorum.Responder, req *kmsg.UpdateFeaturesRequest) {
 	resp := req.ResponseKind().(*kmsg.UpdateFeaturesResponse)
 	d, why := c.updateFeatures(req)
 	if i := slices.IndexFunc(req.FeatureUpdates, func(u kmsg.UpdateFeaturesRequestFeatureUpdate) bool {

@@ -8,12 +8,13 @@ import (
 
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/control/quorum"
 	"trial/engine/kafka/view"
 )
 
 // onAlterPartition handles the ISR changes that a leader requests
 // (ReplicationControlManager.alterPartition, versions 2 and 3).
-func (c *controller) onAlterPartition(to Responder, req *kmsg.AlterPartitionRequest) {
+func (c *controller) onAlterPartition(to quorum.Responder, req *kmsg.AlterPartitionRequest) {
 	resp := req.ResponseKind().(*kmsg.AlterPartitionResponse)
 	if resp.ErrorCode = c.checkEpoch(req.BrokerID, req.BrokerEpoch); resp.ErrorCode != 0 {
 		c.respond(to, req, resp)

@@ -10,9 +10,6 @@ import (
 	"trial/internal/wire"
 )
 
-// Responder takes the response to a request, once, in this event or a later one.
-type Responder = quorum.Responder
-
 // Node contains one node's member of the metadata quorum, its metadata image and its
 // controller, which is active while the node leads the quorum.
 type Node struct {
@@ -129,7 +126,7 @@ func (n *Node) Stop(done func()) {
 
 // Handle processes a request of the controller listener. It returns false for a request that
 // does not belong here: then nothing was done, and there will be no response.
-func (n *Node) Handle(c Responder, _ wire.Header, req kmsg.Request) bool {
+func (n *Node) Handle(c quorum.Responder, _ wire.Header, req kmsg.Request) bool {
 	if n.q.Handle(c, req) {
 		return true
 	}

@@ -1,6 +1,10 @@
 package control
 
-import "github.com/twmb/franz-go/pkg/kerr"
+import (
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"trial/engine/kafka/control/quorum"
+)
 
 // PartitionQuota is implemented by a Responder whose client may have a quota for the partitions that it
 // creates and deletes (controller_mutation_rate).
@@ -10,7 +14,7 @@ type PartitionQuota interface {
 }
 
 // decideFor starts a decision on a request that creates or deletes partitions.
-func (c *controller) decideFor(to Responder) *decision {
+func (c *controller) decideFor(to quorum.Responder) *decision {
 	d := c.decide()
 	d.quota, _ = to.(PartitionQuota)
 	return d

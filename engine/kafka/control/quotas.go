@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/control/quorum"
 )
 
 // The types of quota entities.
@@ -21,7 +22,7 @@ const (
 )
 
 // onAlterClientQuotas sets and removes client quotas (ClientQuotaControlManager).
-func (c *controller) onAlterClientQuotas(to Responder, req *kmsg.AlterClientQuotasRequest) {
+func (c *controller) onAlterClientQuotas(to quorum.Responder, req *kmsg.AlterClientQuotasRequest) {
 	resp := req.ResponseKind().(*kmsg.AlterClientQuotasResponse)
 	d := c.decide()
 	at := map[string]int{} // position of an entity in the response

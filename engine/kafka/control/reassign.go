@@ -7,12 +7,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/control/quorum"
 )
 
 // onReassign starts or cancels reassignments of partitions (KIP-455,
 // ReplicationControlManager.alterPartitionReassignments). A reassignment is complete when the
 // new replicas are in sync, see partitionChange.completeReassignment.
-func (c *controller) onReassign(to Responder, req *kmsg.AlterPartitionAssignmentsRequest) {
+func (c *controller) onReassign(to quorum.Responder, req *kmsg.AlterPartitionAssignmentsRequest) {
 	resp := req.ResponseKind().(*kmsg.AlterPartitionAssignmentsResponse)
 	resp.AllowReplicationFactorChange = req.AllowReplicationFactorChange
 	resp.Topics = []kmsg.AlterPartitionAssignmentsResponseTopic{}
@@ -127,7 +128,7 @@ func sortedDifference(of, in []int32) []int32 {
 }
 
 // onListReassignments lists the reassignments in progress.
-func (c *controller) onListReassignments(to Responder, req *kmsg.ListPartitionReassignmentsRequest) {
+func (c *controller) onListReassignments(to quorum.Responder, req *kmsg.ListPartitionReassignmentsRequest) {
 	resp := req.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
 	resp.Topics = []kmsg.ListPartitionReassignmentsResponseTopic{}
 	c.eachPartition(c.decide(), func(t *image.Topic, id int32, p *image.Partition) {

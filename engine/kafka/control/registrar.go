@@ -7,6 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/control/quorum"
 	"trial/internal/timers"
 	"trial/internal/xkerr"
 )
@@ -84,7 +85,7 @@ func (r *registrar) request() *kmsg.ControllerRegistrationRequest {
 
 // onRegisterController stores a registration unchanged
 // (ClusterControlManager.registerController).
-func (c *controller) onRegisterController(to Responder, req *kmsg.ControllerRegistrationRequest) {
+func (c *controller) onRegisterController(to quorum.Responder, req *kmsg.ControllerRegistrationRequest) {
 	resp := req.ResponseKind().(*kmsg.ControllerRegistrationResponse)
 	rec := &image.RegisterController{ControllerID: req.ControllerID, IncarnationID: req.IncarnationID}
 	for _, l := range req.Listeners {
@@ -103,7 +104,7 @@ func (c *controller) onRegisterController(to Responder, req *kmsg.ControllerRegi
 
 // onUnregisterController removes the registration of a controller that has left for good. It would otherwise prevent
 // upgrades of features (KIP-1312).
-func (c *controller) onUnregisterController(to Responder, req *kmsg.UnregisterControllerRequest) {
+func (c *controller) onUnregisterController(to quorum.Responder, req *kmsg.UnregisterControllerRequest) {
 	resp := req.ResponseKind().(*kmsg.UnregisterControllerResponse)
 	var bad *apiError
 	switch {

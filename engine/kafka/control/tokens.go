@@ -15,6 +15,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/control/quorum"
 )
 
 // Delegation tokens (KIP-48, KIP-900, DelegationTokenControlManager). The metadata log has no secret: each node computes the
@@ -29,7 +30,7 @@ type Requester interface {
 	Principal() string
 }
 
-func principalOf(to Responder) string {
+func principalOf(to quorum.Responder) string {
 	if r, ok := to.(Requester); ok {
 		return r.Principal()
 	}
@@ -94,7 +95,7 @@ func (c *controller) after(now, requested int64, config string) int64 {
 
 func addMs(now, period int64) int64 { return now + min(period, math.MaxInt64-max(now, 0)) }
 
-func (c *controller) onCreateToken(to Responder, req *kmsg.CreateDelegationTokenRequest) {
+func (c *controller) onCreateToken(to quorum.Responder, req *kmsg.CreateDelegationTokenRequest) {
 	requester, now := principalOf(to), c.h.WallMs()
 	token := &image.DelegationToken{Owner: TokenOwner(req, requester), Requester: requester, IssueTimestamp: now}
 	resp := tokenResponse(req, requester)
@@ -147,7 +148,7 @@ func mayRenew(t *image.DelegationToken, principal string) bool {
 	return t.Owner == principal || slices.Contains(t.Renewers, principal)
 }
 
-func (c *controller) onRenewToken(to Responder, req *kmsg.RenewDelegationTokenRequest) {
+func (c *controller) onRenewToken(to quorum.Responder, req *kmsg.RenewDelegationTokenRequest) {
 	resp, d, now := req.ResponseKind().(*kmsg.RenewDelegationTokenResponse), c.decide(), c.h.WallMs()
 	switch token, code := c.findToken(req.HMAC); {
 	case code != 0:
@@ -165,7 +166,7 @@ func (c *controller) onRenewToken(to Responder, req *kmsg.RenewDelegationTokenRe
 }
 
 // onExpireToken removes a token if the period is negative. Otherwise it sets the expiry, also to a later time.
-func (c *controller) onExpireToken(to Responder, req *kmsg.ExpireDelegationTokenRequest) {
+func (c *controller) onExpireToken(to quorum.Responder, req *kmsg.ExpireDelegationTokenRequest) {
 	resp, d, now := req.ResponseKind().(*kmsg.ExpireDelegationTokenResponse), c.decide(), c.h.WallMs()
 	switch token, code := c.findToken(req.HMAC); {
 	case code != 0:

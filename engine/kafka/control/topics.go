@@ -12,6 +12,7 @@ import (
 
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/control/quorum"
 	"trial/internal/wire"
 	"trial/internal/xslices"
 )
@@ -37,7 +38,7 @@ func (r *apiError) message() *string {
 
 // onCreateTopics creates topics. Each topic succeeds or fails independently; the records of all
 // are in one batch (ReplicationControlManager.createTopics).
-func (c *controller) onCreateTopics(to Responder, req *kmsg.CreateTopicsRequest) {
+func (c *controller) onCreateTopics(to quorum.Responder, req *kmsg.CreateTopicsRequest) {
 	resp := req.ResponseKind().(*kmsg.CreateTopicsResponse)
 	if len(req.Topics) > maxRecords {
 		c.respond(to, req, Refusal(req, kerr.PolicyViolation.Code))
@@ -317,7 +318,7 @@ func checkAssignment(im *image.Image, id int32, replicas []int32, factor int) *a
 }
 
 // onCreatePartitions adds partitions to topics.
-func (c *controller) onCreatePartitions(to Responder, req *kmsg.CreatePartitionsRequest) {
+func (c *controller) onCreatePartitions(to quorum.Responder, req *kmsg.CreatePartitionsRequest) {
 	resp := req.ResponseKind().(*kmsg.CreatePartitionsResponse)
 	named := countTopics(req.Topics, func(t *kmsg.CreatePartitionsRequestTopic) string { return t.Topic })
 	d := c.decideFor(to)

@@ -241,9 +241,9 @@ type option func(*Config)
 
 func newWorld(t testing.TB, seed uint64, voters, all int, brokers bool, opts ...option) *testWorld {
 	w := &testWorld{t: t, configs: map[engine.NodeID]Config{}, brokers: brokers, previous: map[int32]int64{}, rules: newRules(t, voters), rng: engine.NewStream(seed, "test")}
-	var vs []Voter
+	var vs []quorum.Voter
 	for i := 1; i <= voters; i++ {
-		vs = append(vs, Voter{ID: int32(i), Addr: fmt.Sprintf("n%d:9093", i)})
+		vs = append(vs, quorum.Voter{ID: int32(i), Addr: fmt.Sprintf("n%d:9093", i)})
 	}
 	opt := testhost.Realistic(seed)
 	for i := 1; i <= all; i++ {

@@ -64,7 +64,7 @@ func (g *classicGroup) inconsistency() string {
 }
 
 func (g *consumerGroup) inconsistency(c *Coordinator, overwritten bool) string {
-	owners, statics := map[topicIDPartition]int{}, map[string]string{}
+	owners, statics := map[assign.Partition]int{}, map[string]string{}
 	for _, id := range g.memberIDs() {
 		m, t := g.members[id], g.timers[id]
 		for _, p := range append(sortedPartitions(m.assigned), sortedPartitions(m.revoking)...) {
@@ -96,7 +96,7 @@ func (g *consumerGroup) inconsistency(c *Coordinator, overwritten bool) string {
 
 // inconsistentTarget checks a target assignment that is up to date: each partition goes to one subscriber.
 func (g *consumerGroup) inconsistentTarget(c *Coordinator) string {
-	partitions, targets := map[assign.TopicID]int32{}, map[topicIDPartition]bool{}
+	partitions, targets := map[assign.TopicID]int32{}, map[assign.Partition]bool{}
 	total, upgraded := 0, false
 	for _, id := range g.memberIDs() {
 		m := g.members[id]

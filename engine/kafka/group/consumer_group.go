@@ -16,8 +16,8 @@ type consumerMember struct {
 	regex      string   // regular expression for subscribed topics
 	assignor   *string
 
-	assigned map[topicIDPartition]int32 // assigned partitions, each with the epoch of its assignment
-	revoking map[topicIDPartition]int32 // partitions that the member must revoke
+	assigned map[assign.Partition]int32 // assigned partitions, each with the epoch of its assignment
+	revoking map[assign.Partition]int32 // partitions that the member must revoke
 }
 
 // resolvedRegex contains the topics that match a regular expression.
@@ -30,10 +30,10 @@ type resolvedRegex struct {
 // consumerGroup is a consumer group in which the coordinator computes the assignment (KIP-848,
 // ConsumerGroup).
 type consumerGroup struct {
-	roster[*consumerMember, []topicIDPartition] // a target assignment has the order of its record
+	roster[*consumerMember, []assign.Partition] // a target assignment has the order of its record
 
 	regexes map[string]resolvedRegex
-	owners  map[topicIDPartition]int // number of members that have a partition or have not revoked it yet
+	owners  map[assign.Partition]int // number of members that have a partition or have not revoked it yet
 
 	checkedMetadata int64 // metadata offset of the last check of the topics
 	regexChecks     map[string]regexCheck
@@ -48,8 +48,8 @@ type regexCheck struct {
 
 func newConsumerGroup(id string) *consumerGroup {
 	return &consumerGroup{
-		roster:  newRoster[*consumerMember, []topicIDPartition](consumerKind, id, 0),
-		regexes: map[string]resolvedRegex{}, owners: map[topicIDPartition]int{}, checkedMetadata: -1, regexChecks: map[string]regexCheck{},
+		roster:  newRoster[*consumerMember, []assign.Partition](consumerKind, id, 0),
+		regexes: map[string]resolvedRegex{}, owners: map[assign.Partition]int{}, checkedMetadata: -1, regexChecks: map[string]regexCheck{},
 	}
 }
 
@@ -65,7 +65,7 @@ func (g *consumerGroup) protocolKind() string { return consumerType }
 func (g *consumerGroup) put(m *consumerMember) {
 	g.releasePartitions(g.members[m.id])
 	g.roster.put(m)
-	for _, partitions := range []map[topicIDPartition]int32{m.assigned, m.revoking} {
+	for _, partitions := range []map[assign.Partition]int32{m.assigned, m.revoking} {
 		// unordered: it only counts
 		for p := range partitions {
 			g.owners[p]++
@@ -77,7 +77,7 @@ func (g *consumerGroup) releasePartitions(m *consumerMember) {
 	if m == nil {
 		return
 	}
-	for _, partitions := range []map[topicIDPartition]int32{m.assigned, m.revoking} {
+	for _, partitions := range []map[assign.Partition]int32{m.assigned, m.revoking} {
 		// unordered: it only counts
 		for p := range partitions {
 			if g.owners[p]--; g.owners[p] == 0 {
@@ -110,7 +110,7 @@ func (g *consumerGroup) subscribes(topic string) bool {
 
 func (g *consumerGroup) validateOffsetCommit(_ *Coordinator, by committer) (func(Topic, int32) int16, int16) {
 	return g.validateCommit(by, func(m *consumerMember, t Topic, partition int32) (int32, bool) {
-		return heldSince(m.assigned, m.revoking, topicIDPartition{Topic: t.ID, Index: partition})
+		return heldSince(m.assigned, m.revoking, assign.Partition{Topic: t.ID, Index: partition})
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/clock"
+	"trial/engine/kafka/group/assign"
 	"trial/engine/kafka/view"
 )
 
@@ -28,7 +29,7 @@ func printConsumerGroups(c *Coordinator) string {
 		for _, id := range g.memberIDs() {
 			m := *g.members[id]
 			fmt.Fprintf(&b, "  %s epoch %d/%d state %d instance %s %v %q has", id, m.epoch, m.previousEpoch, m.state, orEmpty(m.instance), m.topicNames, m.regex)
-			for _, held := range []map[topicIDPartition]int32{m.assigned, m.revoking} {
+			for _, held := range []map[assign.Partition]int32{m.assigned, m.revoking} {
 				for _, p := range sortedPartitions(held) {
 					fmt.Fprintf(&b, " %v@%d", p, held[p])
 				}
@@ -90,7 +91,7 @@ func TestConsumersNeverShareAPartition(t *testing.T) {
 					k.epoch = epochLeaveStatic
 				}
 				if k.heartbeat(); k.code == 0 || k.code == unknownMember {
-					k.epoch, k.owned = 0, map[topicIDPartition]bool{}
+					k.epoch, k.owned = 0, map[assign.Partition]bool{}
 					return
 				}
 				k.epoch = epoch
@@ -122,7 +123,7 @@ func TestConsumersNeverShareAPartition(t *testing.T) {
 						t.Fatalf("W22: partition %v has %d owners\n%s", p, n, printConsumerGroups(w.c))
 					}
 				}
-				owner := map[topicIDPartition]string{}
+				owner := map[assign.Partition]string{}
 				for _, k := range all {
 					if m := g.members[k.id]; m == nil || m.epoch == epochLeaveStatic {
 						continue // it is not a member, even if it does not know that yet

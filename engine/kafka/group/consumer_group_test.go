@@ -11,6 +11,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/coord"
+	"trial/engine/kafka/group/assign"
 	"trial/engine/kafka/view"
 )
 
@@ -25,7 +26,7 @@ type consumerClient struct {
 	regex            *string
 	assignor         *string
 	epoch            int32
-	owned            map[topicIDPartition]bool
+	owned            map[assign.Partition]bool
 	fullRequest      bool // the next heartbeat contains all fields
 	neverRevokes     bool // the consumer does not revoke partitions
 	code             int16
@@ -33,7 +34,7 @@ type consumerClient struct {
 }
 
 func (w *world) consumerClient(group, id string, topics ...string) *consumerClient {
-	return &consumerClient{w: w, group: group, id: id, topics: topics, owned: map[topicIDPartition]bool{}}
+	return &consumerClient{w: w, group: group, id: id, topics: topics, owned: map[assign.Partition]bool{}}
 }
 
 func (k *consumerClient) request() *kmsg.ConsumerGroupHeartbeatRequest {
@@ -46,7 +47,7 @@ func (k *consumerClient) request() *kmsg.ConsumerGroupHeartbeatRequest {
 		}
 	}
 	req.Topics = []kmsg.ConsumerGroupHeartbeatRequestTopic{}
-	owned := map[topicIDPartition]int32{}
+	owned := map[assign.Partition]int32{}
 	for p := range k.owned {
 		owned[p] = 0
 	}
@@ -65,16 +66,16 @@ func (k *consumerClient) heartbeat() int16 {
 		k.awaitingResponse, k.code = false, r.ErrorCode
 		switch {
 		case r.ErrorCode == kerr.FencedMemberEpoch.Code || r.ErrorCode == unknownMember:
-			k.epoch, k.owned = 0, map[topicIDPartition]bool{}
+			k.epoch, k.owned = 0, map[assign.Partition]bool{}
 		case r.ErrorCode != 0:
 			k.fullRequest = true
 		default:
 			k.epoch = r.MemberEpoch
 			if r.Assignment != nil && !k.neverRevokes {
-				k.owned = map[topicIDPartition]bool{}
+				k.owned = map[assign.Partition]bool{}
 				for _, t := range r.Assignment.Topics {
 					for _, p := range t.Partitions {
-						k.owned[topicIDPartition{Topic: t.TopicID, Index: p}] = true
+						k.owned[assign.Partition{Topic: t.TopicID, Index: p}] = true
 					}
 				}
 			}
@@ -87,7 +88,7 @@ func (k *consumerClient) heartbeat() int16 {
 // printOwned prints the partitions that the consumer owns: "a0 a1".
 func (k *consumerClient) printOwned() string {
 	s := ""
-	owned := map[topicIDPartition]int32{}
+	owned := map[assign.Partition]int32{}
 	for p := range k.owned {
 		owned[p] = 0
 	}
@@ -232,7 +233,7 @@ func TestPreviousEpochIsAcceptedAfterALostResponse(t *testing.T) {
 	a.epoch--
 	w.want("previous epoch", a.heartbeat(), 0)
 	a.epoch = now - 1
-	a.owned[topicIDPartition{Topic: [16]byte{9}}] = true
+	a.owned[assign.Partition{Topic: [16]byte{9}}] = true
 	w.want("previous epoch with a partition of another member", a.heartbeat(), kerr.FencedMemberEpoch.Code)
 	a.epoch = now + 1
 	w.want("future epoch", a.heartbeat(), kerr.FencedMemberEpoch.Code)

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/engine/kafka/group/assign"
 	"trial/engine/kafka/view"
 	"trial/internal/javahash"
 )
@@ -252,14 +253,14 @@ func (d *draft) replaceStaticMember(old *consumerMember, id string) *consumerMem
 
 // ownedPartitions are the partitions that a member reports as owned; nil if the request has no
 // list.
-func ownedPartitions(topics []kmsg.ConsumerGroupHeartbeatRequestTopic) map[topicIDPartition]bool {
+func ownedPartitions(topics []kmsg.ConsumerGroupHeartbeatRequestTopic) map[assign.Partition]bool {
 	if topics == nil {
 		return nil
 	}
-	set := map[topicIDPartition]bool{}
+	set := map[assign.Partition]bool{}
 	for _, t := range topics {
 		for _, p := range t.Partitions {
-			set[topicIDPartition{Topic: t.TopicID, Index: p}] = true
+			set[assign.Partition{Topic: t.TopicID, Index: p}] = true
 		}
 	}
 	return set

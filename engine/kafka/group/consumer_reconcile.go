@@ -164,7 +164,7 @@ func (d *draft) assignmentOrder() (ids []string) {
 // member revokes partitions that are no longer in its target, and stays in its epoch until it
 // has reported that. Then it enters the epoch of the target, and gets the partitions that are
 // free.
-func (d *draft) reconcile(id string, owned map[topicIDPartition]bool, resubscribed bool) {
+func (d *draft) reconcile(id string, owned map[assign.Partition]bool, resubscribed bool) {
 	g := d.g
 	old := g.members[id]
 	if old.state == memberStable && old.epoch == g.targetEpoch && (!resubscribed || d.c.bugSyn28()) {
@@ -201,11 +201,11 @@ func (d *draft) subscribedTopicIDs(m *consumerMember) map[assign.TopicID]bool {
 
 // revokeUnsubscribed revokes the partitions of topics that a member no longer subscribes to,
 // without a change of its epoch.
-func (d *draft) revokeUnsubscribed(m *consumerMember, owned map[topicIDPartition]bool) {
+func (d *draft) revokeUnsubscribed(m *consumerMember, owned map[assign.Partition]bool) {
 	subscribed := d.subscribedTopicIDs(m)
-	keeps, revoking := map[topicIDPartition]int32{}, maps.Clone(m.revoking)
+	keeps, revoking := map[assign.Partition]int32{}, maps.Clone(m.revoking)
 	if revoking == nil {
-		revoking = map[topicIDPartition]int32{}
+		revoking = map[assign.Partition]int32{}
 	}
 	// unordered: it makes sets
 	for p, epoch := range m.assigned {
@@ -224,10 +224,10 @@ func (d *draft) revokeUnsubscribed(m *consumerMember, owned map[topicIDPartition
 	}
 }
 
-func (d *draft) computeNextAssignment(m *consumerMember, owned map[topicIDPartition]bool, subscribed map[assign.TopicID]bool) {
+func (d *draft) computeNextAssignment(m *consumerMember, owned map[assign.Partition]bool, subscribed map[assign.TopicID]bool) {
 	g := d.g
-	keeps, revoking := map[topicIDPartition]int32{}, maps.Clone(m.assigned)
-	var added []topicIDPartition
+	keeps, revoking := map[assign.Partition]int32{}, maps.Clone(m.assigned)
+	var added []assign.Partition
 	waits := false
 	for _, p := range g.target[m.id] {
 		if !subscribed[p.Topic] {

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kbin"
 
 	"trial/engine/kafka/coord"
+	"trial/engine/kafka/group/assign"
 )
 
 // The kinds of records of consumer groups (KIP-848, CoordinatorRecordType). Their values have
@@ -53,7 +54,7 @@ func memberRecord(group string, m *consumerMember) coord.Record {
 	return withValue(tombstoneOf(kindConsumerGroupMemberMetadata, group, m.id), b, tag)
 }
 
-func targetAssignmentRecord(group, member string, parts []topicIDPartition) coord.Record {
+func targetAssignmentRecord(group, member string, parts []assign.Partition) coord.Record {
 	b := appendPartitions(nil, parts, nil)
 	return withValue(tombstoneOf(kindConsumerGroupTargetMember, group, member), b)
 }
@@ -62,7 +63,7 @@ func currentAssignmentRecord(group string, m *consumerMember) coord.Record {
 	b := kbin.AppendInt32(nil, m.epoch)
 	b = kbin.AppendInt32(b, m.previousEpoch)
 	b = kbin.AppendInt8(b, m.state)
-	for _, partitions := range []map[topicIDPartition]int32{m.assigned, m.revoking} {
+	for _, partitions := range []map[assign.Partition]int32{m.assigned, m.revoking} {
 		b = appendPartitions(b, sortedPartitions(partitions), partitions)
 	}
 	return withValue(tombstoneOf(kindConsumerGroupCurrentAssignment, group, m.id), b)

@@ -201,7 +201,7 @@ func (c *Coordinator) emitOffsetsRemoved(id, why string, end int64, partitions [
 }
 
 // viewPartitions converts partitions with topic ids into those with topic names, for checkers.
-func (c *Coordinator) viewPartitions(parts []topicIDPartition) []view.TP {
+func (c *Coordinator) viewPartitions(parts []assign.Partition) []view.TP {
 	list := make([]view.TP, len(parts))
 	for i, p := range parts {
 		t, _ := c.env.TopicByID(p.Topic)
@@ -351,11 +351,11 @@ func (g *consumerGroup) loadedView(c *Coordinator) view.GroupState {
 }
 
 // emitTarget reports a new target assignment. offered returns the partitions of a topic that can be assigned.
-func (c *Coordinator) emitTarget(f view.GroupTargetAssigned, members []assign.Member, target map[string][]topicIDPartition, offered func(string) []topicIDPartition) {
+func (c *Coordinator) emitTarget(f view.GroupTargetAssigned, members []assign.Member, target map[string][]assign.Partition, offered func(string) []assign.Partition) {
 	if !c.env.Observed() {
 		return
 	}
-	named := func(parts []topicIDPartition) (list []view.TP) {
+	named := func(parts []assign.Partition) (list []view.TP) {
 		for _, p := range parts {
 			t, _ := c.env.TopicByID(p.Topic)
 			list = append(list, view.TP{Topic: t.Name, ID: p.Topic, Partition: p.Index})
@@ -373,10 +373,10 @@ func (c *Coordinator) emitTarget(f view.GroupTargetAssigned, members []assign.Me
 	c.env.Emit(f)
 }
 
-func (c *Coordinator) allPartitions(topic string) (list []topicIDPartition) {
+func (c *Coordinator) allPartitions(topic string) (list []assign.Partition) {
 	t, _ := c.env.Topic(topic)
 	for i := range t.Partitions {
-		list = append(list, topicIDPartition{Topic: t.ID, Index: i})
+		list = append(list, assign.Partition{Topic: t.ID, Index: i})
 	}
 	return list
 }

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"trial/engine/kafka/group/assign"
 	"trial/engine/kafka/view"
 	"trial/internal/xslices"
 )
@@ -82,13 +83,13 @@ func (g *classicGroup) summarize(c *Coordinator, s *Summary, members bool) {
 }
 
 func (g *consumerGroup) summarize(c *Coordinator, s *Summary, members bool) {
-	g.summarizeWith(c, s, members, g.preferredAssignor(c.env.Settings().ConsumerAssignors), func(m *consumerMember) []topicIDPartition {
+	g.summarizeWith(c, s, members, g.preferredAssignor(c.env.Settings().ConsumerAssignors), func(m *consumerMember) []assign.Partition {
 		return append(sortedPartitions(m.assigned), sortedPartitions(m.revoking)...)
 	})
 }
 
 // summarizeWith implements group.summarize. reads returns the partitions of a member.
-func (g *roster[M, T]) summarizeWith(c *Coordinator, s *Summary, members bool, assignor string, reads func(M) []topicIDPartition) {
+func (g *roster[M, T]) summarizeWith(c *Coordinator, s *Summary, members bool, assignor string, reads func(M) []assign.Partition) {
 	s.Epoch, s.Size = g.epoch, len(g.members)
 	if !members {
 		return

@@ -6,6 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/engine/kafka/group/assign"
 )
 
 // This file is about members of the classic protocol in a consumer group (KIP-848). They send
@@ -100,7 +102,7 @@ func (c *Coordinator) writeClassicJoin(g *consumerGroup, d *draft, j *joinReques
 // classic protocol, and all others use it already. The members must join again only if the
 // assignment is out of date. The joining member then keeps its epoch, which is 0 if it has
 // restarted.
-func (c *Coordinator) downgradeOnJoin(d *draft, j *joinRequest, id string, owned map[topicIDPartition]bool) {
+func (c *Coordinator) downgradeOnJoin(d *draft, j *joinRequest, id string, owned map[assign.Partition]bool) {
 	why := ""
 	if d.g.targetEpoch < d.g.epoch {
 		why = "Downgrade group " + d.g.id + " from consumer to classic with stale assignment."
@@ -165,12 +167,12 @@ func (c *Coordinator) findOrCreateClassicMember(g *consumerGroup, j *joinRequest
 
 // ownedByClassicMember returns the partitions that a member of the classic protocol reports as
 // owned.
-func (c *Coordinator) ownedByClassicMember(subscription kmsg.ConsumerMemberMetadata) map[topicIDPartition]bool {
-	set := map[topicIDPartition]bool{}
+func (c *Coordinator) ownedByClassicMember(subscription kmsg.ConsumerMemberMetadata) map[assign.Partition]bool {
+	set := map[assign.Partition]bool{}
 	for _, t := range subscription.OwnedPartitions {
 		if topic, ok := c.env.Topic(t.Topic); ok {
 			for _, p := range t.Partitions {
-				set[topicIDPartition{Topic: topic.ID, Index: p}] = true
+				set[assign.Partition{Topic: topic.ID, Index: p}] = true
 			}
 		}
 	}
@@ -243,7 +245,7 @@ func (c *Coordinator) heartbeatConsumerGroup(g *consumerGroup, req *kmsg.Heartbe
 // waitsForPartitions reports whether other members still have partitions from a member's target
 // assignment.
 func (g *consumerGroup) waitsForPartitions(m *consumerMember) bool {
-	return slices.ContainsFunc(g.target[m.id], func(p topicIDPartition) bool {
+	return slices.ContainsFunc(g.target[m.id], func(p assign.Partition) bool {
 		_, has := m.assigned[p]
 		return !has && g.owners[p] > 0
 	})

@@ -9,6 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/coord"
+	"trial/engine/kafka/group/assign"
 )
 
 // classicMetadata is the additional state of a consumer group member (KIP-848) that uses the
@@ -93,8 +94,8 @@ func (c *Coordinator) upgrade(cg *classicGroup) (*draft, *requestError) {
 // currentPartitions returns the partitions that the group leader assigned to a member, without
 // those that no longer exist. If a custom assignor has added user data, the upgrade is rejected,
 // because the data would be lost.
-func (c *Coordinator) currentPartitions(m *classicMember, generation int32) (assigned map[topicIDPartition]int32, refused string) {
-	assigned = map[topicIDPartition]int32{}
+func (c *Coordinator) currentPartitions(m *classicMember, generation int32) (assigned map[assign.Partition]int32, refused string) {
+	assigned = map[assign.Partition]int32{}
 	if len(m.assignment) == 0 {
 		return assigned, ""
 	}
@@ -108,7 +109,7 @@ func (c *Coordinator) currentPartitions(m *classicMember, generation int32) (ass
 	for _, t := range a.Topics {
 		if topic, ok := c.env.Topic(t.Topic); ok {
 			for _, p := range t.Partitions {
-				assigned[topicIDPartition{Topic: topic.ID, Index: p}] = generation
+				assigned[assign.Partition{Topic: topic.ID, Index: p}] = generation
 			}
 		}
 	}
@@ -183,7 +184,7 @@ func (d *draft) joinOrder() (ids []string) {
 }
 
 // encodeAssignment encodes an assignment for members of the classic protocol.
-func (c *Coordinator) encodeAssignment(m *consumerMember, parts []topicIDPartition) []byte {
+func (c *Coordinator) encodeAssignment(m *consumerMember, parts []assign.Partition) []byte {
 	a := kmsg.NewConsumerMemberAssignment()
 	if subscription, ok := readSubscription(m.classic.protocols[0].metadata); ok {
 		a.Version = min(subscription.Version, 3)

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
+	"trial/engine/kafka/group/assign"
 )
 
 // heartbeatOrRejoin sends the next requests of a client of the classic protocol in a group
@@ -319,7 +320,7 @@ func TestStaticClassicMemberRestartsWithTheConsumerProtocol(t *testing.T) {
 	back.instance = new("i1")
 	w.want("join after the restart", back.heartbeat(), 0)
 	for _, n := range had {
-		if !back.owned[topicIDPartition{Topic: [16]byte{1}, Index: n}] {
+		if !back.owned[assign.Partition{Topic: [16]byte{1}, Index: n}] {
 			t.Errorf("had partitions %v, after the restart %s", had, back.printOwned())
 		}
 	}

@@ -47,24 +47,24 @@ func readTaggedInt64(b *kbin.Reader) int64 {
 }
 
 // sortedPartitions returns the partitions of a set, sorted.
-func sortedPartitions(set map[topicIDPartition]int32) []topicIDPartition {
+func sortedPartitions(set map[assign.Partition]int32) []assign.Partition {
 	return slices.SortedFunc(maps.Keys(set), assign.Compare)
 }
 
-func readPartitions(b *kbin.Reader, epoch int32) map[topicIDPartition]int32 {
-	parts := map[topicIDPartition]int32{}
-	eachPartition(b, epoch, func(p topicIDPartition, epoch int32) { parts[p] = epoch })
+func readPartitions(b *kbin.Reader, epoch int32) map[assign.Partition]int32 {
+	parts := map[assign.Partition]int32{}
+	eachPartition(b, epoch, func(p assign.Partition, epoch int32) { parts[p] = epoch })
 	return parts
 }
 
 // eachPartition decodes partitions with their epochs. Brokers before 4.3 wrote no epochs.
-func eachPartition(b *kbin.Reader, epoch int32, found func(topicIDPartition, int32)) {
+func eachPartition(b *kbin.Reader, epoch int32, found func(assign.Partition, int32)) {
 	for range b.CompactArrayLen() {
 		if !b.Ok() {
 			break
 		}
 		id := b.Uuid()
-		eachIndex(b, epoch, func(index, epoch int32) { found(topicIDPartition{Topic: id, Index: index}, epoch) })
+		eachIndex(b, epoch, func(index, epoch int32) { found(assign.Partition{Topic: id, Index: index}, epoch) })
 	}
 }
 
@@ -138,7 +138,7 @@ type topicIndexes struct {
 }
 
 // byTopic groups adjacent partitions of the same topic.
-func byTopic(parts []topicIDPartition) (topics []topicIndexes) {
+func byTopic(parts []assign.Partition) (topics []topicIndexes) {
 	for _, p := range parts {
 		if n := len(topics); n == 0 || topics[n-1].id != p.Topic {
 			topics = append(topics, topicIndexes{id: p.Topic})
@@ -151,10 +151,10 @@ func byTopic(parts []topicIDPartition) (topics []topicIndexes) {
 
 // appendPartitions encodes partitions, grouped by topic, in the given order. If epochs is not
 // nil, it adds the epoch of each partition.
-func appendPartitions(b []byte, parts []topicIDPartition, epochs map[topicIDPartition]int32) []byte {
+func appendPartitions(b []byte, parts []assign.Partition, epochs map[assign.Partition]int32) []byte {
 	return appendList(b, byTopic(parts), func(b []byte, t topicIndexes) []byte {
 		return appendIndexes(kbin.AppendUuid(b, t.id), t.indexes, epochs != nil, func(i int32) int32 {
-			return epochs[topicIDPartition{Topic: t.id, Index: i}]
+			return epochs[assign.Partition{Topic: t.id, Index: i}]
 		})
 	})
 }
@@ -182,7 +182,7 @@ func eachIndex(b *kbin.Reader, epoch int32, found func(index, epoch int32)) {
 }
 
 // readPartitionList decodes partitions in the order of the record.
-func readPartitionList(b *kbin.Reader) (parts []topicIDPartition) {
-	eachPartition(b, 0, func(p topicIDPartition, _ int32) { parts = append(parts, p) })
+func readPartitionList(b *kbin.Reader) (parts []assign.Partition) {
+	eachPartition(b, 0, func(p assign.Partition, _ int32) { parts = append(parts, p) })
 	return parts
 }

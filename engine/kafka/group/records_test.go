@@ -6,15 +6,16 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/coord"
+	"trial/engine/kafka/group/assign"
 )
 
 // The records have the encoding of GroupCoordinatorRecordSerde in Apache Kafka 4.3.0, which
 // parsed each of them and wrote the same bytes.
 func TestRecordsHaveKafkasEncoding(t *testing.T) {
-	a := topicIDPartition{Topic: [16]byte{1}, Index: 3}
+	a := assign.Partition{Topic: [16]byte{1}, Index: 3}
 	m := &consumerMember{
 		memberState: memberState{id: "m", epoch: 7, previousEpoch: 6, state: unrevokedPartitions, instance: new("i"), client: Client{"app", "/10.0.0.1"}, rebalanceTimeoutMs: 30_000},
-		topicNames:  []string{"a", "b"}, regex: "b.*", assigned: map[topicIDPartition]int32{a: 5}, revoking: map[topicIDPartition]int32{{Topic: [16]byte{2}}: 4},
+		topicNames:  []string{"a", "b"}, regex: "b.*", assigned: map[assign.Partition]int32{a: 5}, revoking: map[assign.Partition]int32{{Topic: [16]byte{2}}: 4},
 	}
 	g := &classicGroup{id: "g", phaseStartMs: 99, protocolType: "consumer", protocol: "range", generation: 2, leader: "m"}
 	g.members = []*classicMember{{id: "m", instance: new("i"), client: Client{"app", "/h"}, sessionTimeout: 10 * clock.Second, rebalanceTimeout: clock.Minute, protocols: []protocol{{"range", []byte{1}}}, assignment: []byte{2}}}
@@ -41,7 +42,7 @@ func TestRecordsHaveKafkasEncoding(t *testing.T) {
 			"000500016700016d 000000000101010100000009000100110100000008020672616e67650301020000"},
 		{"target epoch", targetEpochRecord(consumerKind, "g", 3, 99),
 			"0006000167 0000000000030100080000000000000063"},
-		{"target of a member", targetAssignmentRecord("g", "m", []topicIDPartition{a}),
+		{"target of a member", targetAssignmentRecord("g", "m", []assign.Partition{a}),
 			"000700016700016d 0000020100000000000000000000000000000002000000030000"},
 		{"current assignment of a member", currentAssignmentRecord("g", m),
 			"000800016700016d 000000000007000000060102010000000000000000000000000000000200000003010005020000000502020000000000000000000000000000000200000000010005020000000400"},

@@ -12,9 +12,6 @@ import (
 
 // An assignment is a set of partitions or tasks, each with the member epoch in which it was assigned.
 
-// topicIDPartition is a partition, identified by topic id.
-type topicIDPartition = assign.Partition
-
 // heldSince returns the epoch in which a member got something that it has, or has not revoked yet.
 func heldSince[K comparable](assigned, revoking map[K]int32, k K) (epoch int32, held bool) {
 	if epoch, held = assigned[k]; !held {
@@ -47,15 +44,15 @@ func sameKeys[K comparable](a, b map[K]int32) bool {
 	return maps.EqualFunc(a, b, func(_, _ int32) bool { return true })
 }
 
-func sameSet(a, b []topicIDPartition) bool {
-	order := func(list []topicIDPartition) []topicIDPartition {
+func sameSet(a, b []assign.Partition) bool {
+	order := func(list []assign.Partition) []assign.Partition {
 		return slices.SortedFunc(slices.Values(list), assign.Compare)
 	}
 	return len(a) == len(b) && slices.Equal(order(a), order(b))
 }
 
 // describeAssignment groups partitions by topic for a response, without those of deleted topics.
-func (c *Coordinator) describeAssignment(parts []topicIDPartition) kmsg.Assignment {
+func (c *Coordinator) describeAssignment(parts []assign.Partition) kmsg.Assignment {
 	a := kmsg.NewAssignment()
 	for _, p := range parts {
 		topic, ok := c.env.TopicByID(p.Topic)

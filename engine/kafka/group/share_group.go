@@ -16,20 +16,20 @@ var shareKind = &groupKind{name: "share", memberRecord: 10, epochRecord: 11, tar
 type shareMember struct {
 	memberState
 	topicNames []string // subscribed topics, sorted
-	assigned   []topicIDPartition
+	assigned   []assign.Partition
 }
 
 // shareGroup is a group whose members acquire single records (KIP-932, ShareGroup). Several members may have one
 // partition, so none waits for a revocation. Share coordinators store its progress, and it has no committed offsets.
 type shareGroup struct {
-	roster[*shareMember, []topicIDPartition]
+	roster[*shareMember, []assign.Partition]
 	partitions        sharePartitions
 	hasPartitions     bool          // the record of partitions exists
 	initializingSince clock.Instant // when partitions last began to initialize, or the group was loaded; in no record
 }
 
 func newShareGroup(id string) *shareGroup {
-	return &shareGroup{roster: newRoster[*shareMember, []topicIDPartition](shareKind, id, 1)}
+	return &shareGroup{roster: newRoster[*shareMember, []assign.Partition](shareKind, id, 1)}
 }
 
 func (g *shareGroup) clone() managedGroup {
@@ -71,7 +71,7 @@ func (g *shareGroup) resume(c *Coordinator) {
 }
 
 func (g *shareGroup) summarize(c *Coordinator, s *Summary, members bool) {
-	g.summarizeWith(c, s, members, assign.NameSimple, func(m *shareMember) []topicIDPartition { return m.assigned })
+	g.summarizeWith(c, s, members, assign.NameSimple, func(m *shareMember) []assign.Partition { return m.assigned })
 }
 
 // ShareDescribe returns one group of a ShareGroupDescribe response.

@@ -9,17 +9,18 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/clock"
+	"trial/engine/kafka/group/assign"
 )
 
 // shareCoordinator stands for all share coordinators. Requests wait until answer is called.
 type shareCoordinator struct {
-	starts  map[topicIDPartition]int64
+	starts  map[assign.Partition]int64
 	waiting []func(code int16)
 }
 
 func (s *shareCoordinator) ask(change func(), done func(int16, string)) {
 	if s.starts == nil {
-		s.starts = map[topicIDPartition]int64{}
+		s.starts = map[assign.Partition]int64{}
 	}
 	s.waiting = append(s.waiting, func(code int16) {
 		if code == 0 {
@@ -29,11 +30,11 @@ func (s *shareCoordinator) ask(change func(), done func(int16, string)) {
 	})
 }
 
-func (w *world) InitializeShareState(_ string, p topicIDPartition, _ int32, start int64, done func(int16, string)) {
+func (w *world) InitializeShareState(_ string, p assign.Partition, _ int32, start int64, done func(int16, string)) {
 	w.shares.ask(func() { w.shares.starts[p] = start }, done)
 }
 
-func (w *world) DeleteShareState(_ string, p topicIDPartition, done func(int16, string)) {
+func (w *world) DeleteShareState(_ string, p assign.Partition, done func(int16, string)) {
 	w.shares.ask(func() { delete(w.shares.starts, p) }, done)
 }
 

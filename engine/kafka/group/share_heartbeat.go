@@ -119,7 +119,7 @@ func (d shareEdit) updateMember(req *kmsg.ShareGroupHeartbeatRequest, from Clien
 }
 
 // assignable returns the initialized partitions of a topic.
-func (d shareEdit) assignable(topic string) []topicIDPartition {
+func (d shareEdit) assignable(topic string) []assign.Partition {
 	t, ok := d.c.env.Topic(topic)
 	if !ok {
 		return nil
@@ -129,7 +129,7 @@ func (d shareEdit) assignable(topic string) []topicIDPartition {
 
 // hasUnassigned reports whether partitions of these topics were initialized after the last assignment.
 func (d shareEdit) hasUnassigned(topics []string) bool {
-	assigned := map[topicIDPartition]bool{}
+	assigned := map[assign.Partition]bool{}
 	// unordered: it makes a set
 	for _, parts := range d.g.target {
 		for _, p := range parts {
@@ -137,7 +137,7 @@ func (d shareEdit) hasUnassigned(topics []string) bool {
 		}
 	}
 	return slices.ContainsFunc(topics, func(topic string) bool {
-		return slices.ContainsFunc(d.assignable(topic), func(p topicIDPartition) bool { return !assigned[p] })
+		return slices.ContainsFunc(d.assignable(topic), func(p assign.Partition) bool { return !assigned[p] })
 	})
 }
 
@@ -166,7 +166,7 @@ func (d shareEdit) reconcile(id string) *shareMember {
 	if m.epoch != d.g.targetEpoch {
 		m.previousEpoch, m.epoch = m.epoch, d.g.targetEpoch
 	}
-	m.assigned = slices.DeleteFunc(slices.Clone(d.g.target[id]), func(p topicIDPartition) bool {
+	m.assigned = slices.DeleteFunc(slices.Clone(d.g.target[id]), func(p assign.Partition) bool {
 		t, exists := d.c.env.TopicByID(p.Topic)
 		_, subscribed := slices.BinarySearch(m.topicNames, t.Name)
 		return !exists || !subscribed

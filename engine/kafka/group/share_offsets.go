@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/engine/kafka/group/assign"
 	"trial/internal/wire"
 )
 
@@ -48,7 +49,7 @@ func (c *Coordinator) AlterShareOffsets(req *kmsg.AlterShareGroupOffsetsRequest,
 			for _, t := range resp.Topics {
 				for i := range t.Partitions {
 					p := &t.Partitions[i]
-					if r := failed[topicIDPartition{Topic: t.TopicID, Index: p.Partition}]; r != nil {
+					if r := failed[assign.Partition{Topic: t.TopicID, Index: p.Partition}]; r != nil {
 						p.ErrorCode, p.ErrorMessage = r.withText()
 					}
 				}
@@ -59,8 +60,8 @@ func (c *Coordinator) AlterShareOffsets(req *kmsg.AlterShareGroupOffsetsRequest,
 }
 
 // requestedStarts returns the existing partitions of a request with their offsets. It adds all partitions to the response.
-func (c *Coordinator) requestedStarts(req *kmsg.AlterShareGroupOffsetsRequest, resp *kmsg.AlterShareGroupOffsetsResponse) (topics shareTopics, starts map[topicIDPartition]int64) {
-	starts = map[topicIDPartition]int64{}
+func (c *Coordinator) requestedStarts(req *kmsg.AlterShareGroupOffsetsRequest, resp *kmsg.AlterShareGroupOffsetsResponse) (topics shareTopics, starts map[assign.Partition]int64) {
+	starts = map[assign.Partition]int64{}
 	for _, asked := range req.Topics {
 		t, exists := c.env.Topic(asked.Topic)
 		to := kmsg.AlterShareGroupOffsetsResponseTopic{Topic: asked.Topic, TopicID: t.ID}
@@ -70,7 +71,7 @@ func (c *Coordinator) requestedStarts(req *kmsg.AlterShareGroupOffsetsRequest, r
 			if r := errorFor(partitionError(t, p.Partition, 0)); r != nil {
 				a.ErrorCode, a.ErrorMessage = r.withText()
 			} else {
-				indexes, starts[topicIDPartition{Topic: t.ID, Index: p.Partition}] = append(indexes, p.Partition), p.StartOffset
+				indexes, starts[assign.Partition{Topic: t.ID, Index: p.Partition}] = append(indexes, p.Partition), p.StartOffset
 			}
 			to.Partitions = append(to.Partitions, a)
 		}

@@ -6,6 +6,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/coord"
+	"trial/engine/kafka/group/assign"
 	"trial/internal/wire"
 )
 
@@ -46,10 +47,10 @@ func (s shareTopics) get(id [16]byte) ShareTopic {
 	return ShareTopic{}
 }
 
-func (s shareTopics) partitions() (list []topicIDPartition) {
+func (s shareTopics) partitions() (list []assign.Partition) {
 	for _, t := range s {
 		for _, i := range t.Partitions {
-			list = append(list, topicIDPartition{Topic: t.ID, Index: i})
+			list = append(list, assign.Partition{Topic: t.ID, Index: i})
 		}
 	}
 	return list
@@ -101,8 +102,8 @@ func (d shareEdit) uninitialized() (missing shareTopics) {
 
 // startsOfAdded lets further partitions of a known topic start at offset 0, so that their first records are not skipped.
 // As in Kafka, a topic is also known if its first initialization was interrupted.
-func (s sharePartitions) startsOfAdded(added shareTopics) map[topicIDPartition]int64 {
-	starts := map[topicIDPartition]int64{}
+func (s sharePartitions) startsOfAdded(added shareTopics) map[assign.Partition]int64 {
+	starts := map[assign.Partition]int64{}
 	for _, p := range added.partitions() {
 		if s.initialized.index(p.Topic) >= 0 || s.initializing.index(p.Topic) >= 0 {
 			starts[p] = 0
@@ -124,7 +125,7 @@ func (d shareEdit) writeInitializing(topics shareTopics, done func(code int16)) 
 }
 
 // partitionErrors are the errors of share coordinators.
-type partitionErrors map[topicIDPartition]*requestError
+type partitionErrors map[assign.Partition]*requestError
 
 // first returns the error code of the first partition that has one, or 0.
 func (e partitionErrors) first(topics ...ShareTopic) int16 {
@@ -138,7 +139,7 @@ func (e partitionErrors) first(topics ...ShareTopic) int16 {
 
 // askShareCoordinators sends a request for each partition, and calls done when all have ended. If this coordinator is
 // unloaded first, done gets an error code at that time.
-func (c *Coordinator) askShareCoordinators(topics shareTopics, ask func(topicIDPartition, func(int16, string)), done func(partitionErrors, int16)) {
+func (c *Coordinator) askShareCoordinators(topics shareTopics, ask func(assign.Partition, func(int16, string)), done func(partitionErrors, int16)) {
 	failed, parts := partitionErrors{}, topics.partitions()
 	left := len(parts)
 	if left == 0 {
@@ -173,9 +174,9 @@ func (c *Coordinator) updatePartitions(id string, change func(*sharePartitions),
 
 // initialize creates the state of partitions that are initializing. A partition without an offset in starts begins where
 // share.auto.offset.reset says. If one fails, the next heartbeat tries all again.
-func (c *Coordinator) initialize(id string, epoch int32, topics shareTopics, starts map[topicIDPartition]int64, done func(partitionErrors, int16)) {
+func (c *Coordinator) initialize(id string, epoch int32, topics shareTopics, starts map[assign.Partition]int64, done func(partitionErrors, int16)) {
 	topics = topics.minus(nil) // without topics that have no partitions
-	c.askShareCoordinators(topics, func(p topicIDPartition, done func(int16, string)) {
+	c.askShareCoordinators(topics, func(p assign.Partition, done func(int16, string)) {
 		start, ok := starts[p]
 		if !ok {
 			start = -1
@@ -206,7 +207,7 @@ func (c *Coordinator) deleteTopicState(id string, topics shareTopics, done func(
 			done(nil, code)
 			return
 		}
-		c.askShareCoordinators(topics, func(p topicIDPartition, done func(int16, string)) { c.env.DeleteShareState(id, p, done) }, done)
+		c.askShareCoordinators(topics, func(p assign.Partition, done func(int16, string)) { c.env.DeleteShareState(id, p, done) }, done)
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kbin"
 
 	"trial/engine/kafka/coord"
+	"trial/engine/kafka/group/assign"
 )
 
 // nextEpochRecord raises the group epoch.
@@ -18,7 +19,7 @@ func (g *shareGroup) memberRecord(m *shareMember) coord.Record {
 	return withValue(tombstoneOf(shareKind.memberRecord, g.id, m.id), appendNames(b, m.topicNames))
 }
 
-func (g *shareGroup) targetRecord(member string, parts []topicIDPartition) coord.Record {
+func (g *shareGroup) targetRecord(member string, parts []assign.Partition) coord.Record {
 	return withValue(tombstoneOf(shareKind.targetRecord, g.id, member), appendPartitions(nil, parts, nil))
 }
 

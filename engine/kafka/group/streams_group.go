@@ -116,7 +116,7 @@ func (g *streamsGroup) stop(c *Coordinator, code int16) {
 }
 
 // inputPartitions returns the existing partitions that the tasks of some roles read.
-func (g *streamsGroup) inputPartitions(c *Coordinator, tasks taskSet, roles ...int) (parts []topicIDPartition) {
+func (g *streamsGroup) inputPartitions(c *Coordinator, tasks taskSet, roles ...int) (parts []assign.Partition) {
 	for _, role := range roles {
 		for _, ids := range tasks.ids(role) {
 			s := xslices.Find(g.subtopologies(), func(s *subtopology) bool { return s.SubtopologyID == ids.SubtopologyID })
@@ -127,7 +127,7 @@ func (g *streamsGroup) inputPartitions(c *Coordinator, tasks taskSet, roles ...i
 				t, _ := c.env.Topic(name)
 				for _, i := range ids.Partitions {
 					if i < t.Partitions {
-						parts = append(parts, topicIDPartition{Topic: t.ID, Index: i})
+						parts = append(parts, assign.Partition{Topic: t.ID, Index: i})
 					}
 				}
 			}
@@ -137,7 +137,7 @@ func (g *streamsGroup) inputPartitions(c *Coordinator, tasks taskSet, roles ...i
 }
 
 func (g *streamsGroup) summarize(c *Coordinator, s *Summary, members bool) {
-	g.summarizeWith(c, s, members, assign.NameSticky, func(m *streamsMember) []topicIDPartition {
+	g.summarizeWith(c, s, members, assign.NameSticky, func(m *streamsMember) []assign.Partition {
 		return append(g.inputPartitions(c, m.assigned, activeRole), g.inputPartitions(c, m.revoking, activeRole)...)
 	})
 }

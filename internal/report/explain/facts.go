@@ -10,8 +10,6 @@ import (
 	"trial/internal/report/recording"
 )
 
-type fact = recording.Fact
-
 // factsUntil returns the facts up to an instant, with those of the instant itself.
 func factsUntil(facts []recording.Fact, at clock.Instant) []recording.Fact {
 	end, _ := slices.BinarySearchFunc(facts, at+1, func(f recording.Fact, at clock.Instant) int { return cmp.Compare(f.At, at) })

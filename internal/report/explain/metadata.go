@@ -5,6 +5,7 @@ import (
 
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/report/recording"
 )
 
 // skippedRecord explains different metadata of two nodes by a record that only one of them has applied.
@@ -66,7 +67,7 @@ func (t *teller) lastEqual(a, b int32) (offset int64) {
 }
 
 // metadataRecord returns the offset of the metadata record that a fact is about, or -1, and what it changed.
-func metadataRecord(x *fact) (int64, string) {
+func metadataRecord(x *recording.Fact) (int64, string) {
 	switch f := x.Fact.(type) {
 	case view.PartitionRegistered:
 		leader := chosen(f.Leader > 0, fmt.Sprintf("leader n%d", f.Leader), "no leader")

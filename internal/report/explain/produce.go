@@ -50,7 +50,7 @@ func refused(t *teller) {
 	if at < 0 {
 		return
 	}
-	later := xslices.Count(t.past, func(x fact) bool {
+	later := xslices.Count(t.past, func(x recording.Fact) bool {
 		a, ok := x.Fact.(view.Appended)
 		return ok && a.AsLeader && a.Base > first.Base && a.Producer.ID == f.Producer.ID && !a.Control && t.part.is(&a.TP)
 	})

@@ -9,6 +9,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/report/recording"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
@@ -170,7 +171,7 @@ func (l *life) unsynced(weight int, node int32, until clock.Instant) bool {
 }
 
 // earliest returns the first fact of type F from a time on for which ok is true.
-func earliest[F any](facts []fact, ok func(node int32, f *F) bool, from clock.Instant) (found F, at clock.Instant, node int32) {
+func earliest[F any](facts []recording.Fact, ok func(node int32, f *F) bool, from clock.Instant) (found F, at clock.Instant, node int32) {
 	for _, x := range facts {
 		if f, is := x.Fact.(F); is && x.At >= from && ok(int32(x.Node), &f) {
 			return f, x.At, int32(x.Node)

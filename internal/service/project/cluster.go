@@ -17,7 +17,7 @@ import (
 type Cluster struct {
 	Brokers int               // of the file
 	Configs map[string]string // that apply to Trial's brokers
-	Topics  []Topic
+	Topics  []serve.Topic
 	Users   []User
 	// OldRelease is that of the image, if it has versions of requests that Kafka 4 has removed (KIP-896).
 	OldRelease string
@@ -30,9 +30,6 @@ type Cluster struct {
 	ignored []string // configs and protocols
 	quorum  []string // the controllers or servers of ZooKeeper
 }
-
-// Topic is a topic that the project creates at its start.
-type Topic = serve.Topic
 
 // FewestBrokers is the size of a cluster that survives faults. A smaller one is for development, and stands for one of this size.
 const FewestBrokers = 3
@@ -142,9 +139,9 @@ func (c *Cluster) addRedpanda(s *Service, script string) {
 	}
 }
 
-func (c *Cluster) addTopics(topics ...Topic) {
+func (c *Cluster) addTopics(topics ...serve.Topic) {
 	for _, t := range topics {
-		if !slices.ContainsFunc(c.Topics, func(x Topic) bool { return x.Name == t.Name }) {
+		if !slices.ContainsFunc(c.Topics, func(x serve.Topic) bool { return x.Name == t.Name }) {
 			c.Topics = append(c.Topics, t)
 		}
 	}

@@ -122,7 +122,7 @@ func compositionOf(model *types.Project) (*strimzi.Composition, error) {
 func (s *Service) addTopicsTo(x *strimzi.Composition, n node) error {
 	topics, err := n.topics()
 	effect := interpret(s)
-	valid := xslices.Filter(effect.topics, func(t Topic) bool {
+	valid := xslices.Filter(effect.topics, func(t serve.Topic) bool {
 		_, err := serve.ParseTopic(t.Name)
 		return err == nil
 	})

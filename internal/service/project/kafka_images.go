@@ -96,7 +96,7 @@ func (s *Service) asNode() (n node, err error) {
 }
 
 // topics returns those of KAFKA_CREATE_TOPICS.
-func (n node) topics() (list []Topic, err error) {
+func (n node) topics() (list []serve.Topic, err error) {
 	for _, f := range n.Flags {
 		if f.Name != "topic" {
 			continue

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/host/serve"
 	"trial/internal/xslices"
 )
 
@@ -106,7 +107,7 @@ func (p *Project) assignRole(s *Service, o Options) error {
 	}
 	isRedpanda := redpanda.MatchString(s.product())
 	effect := interpret(s)
-	slices.SortFunc(effect.topics, func(a, b Topic) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(effect.topics, func(a, b serve.Topic) int { return strings.Compare(a.Name, b.Name) })
 	p.Cluster.Users = append(p.Cluster.Users, effect.users...)
 	if effect.setsACLs {
 		p.Cluster.ignored = xslices.AppendNew(p.Cluster.ignored, "ACLs")

@@ -18,6 +18,7 @@ import (
 	"mvdan.cc/sh/v3/interp"
 	"mvdan.cc/sh/v3/syntax"
 
+	"trial/host/serve"
 	"trial/internal/textfile"
 	"trial/internal/xslices"
 )
@@ -27,7 +28,7 @@ import (
 
 // effect is what the command of a service does to the cluster.
 type effect struct {
-	topics []Topic // in the order of their creation
+	topics []serve.Topic // in the order of their creation
 	users  []User
 	// setsACLs says that it calls kafka-acls.
 	setsACLs bool

@@ -9,6 +9,7 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
+	"trial/host/serve"
 	"trial/internal/xslices"
 )
 
@@ -30,7 +31,7 @@ func (p *Project) Summary() []Line {
 	return []Line{
 		{"replaced by the simulated cluster", names(Broker, Controller, TopicMaker)},
 		{"with the configs", configs},
-		{"with the topics", xslices.Map(p.Cluster.Topics, func(t Topic) string { return t.Name })},
+		{"with the topics", xslices.Map(p.Cluster.Topics, func(t serve.Topic) string { return t.Name })},
 		{"without", p.Cluster.ignored},
 		{"replaced by Trial's schema registry", names(Registry)},
 		{"left out as user interfaces", names(Interface)},

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 	"mvdan.cc/sh/v3/interp"
 
+	"trial/host/serve"
 	"trial/internal/xslices"
 )
 
@@ -58,7 +59,7 @@ func newFlags() *pflag.FlagSet {
 
 // topics is kafka-topics and rpk topic.
 func (x *script) topics(h interp.HandlerContext, args []string) error {
-	t, f := Topic{Configs: map[string]string{}}, newFlags()
+	t, f := serve.Topic{Configs: map[string]string{}}, newFlags()
 	create, list, describe := f.Bool("create", false, ""), f.Bool("list", false, ""), f.Bool("describe", false, "")
 	names, configs := f.StringArray("topic", nil, ""), f.StringArrayP("config", "c", nil, "")
 	f.IntVarP(&t.Partitions, "partitions", "p", 0, "")
@@ -92,7 +93,7 @@ func (x *script) topics(h interp.HandlerContext, args []string) error {
 	return nil
 }
 
-func (x *script) create(like Topic, names []string) {
+func (x *script) create(like serve.Topic, names []string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for _, like.Name = range names {
@@ -103,7 +104,7 @@ func (x *script) create(like Topic, names []string) {
 func (x *script) existing() []string {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return xslices.Map(x.cluster.Topics, func(t Topic) string { return t.Name })
+	return xslices.Map(x.cluster.Topics, func(t serve.Topic) string { return t.Name })
 }
 
 // grep is enough to look for a topic in a list.

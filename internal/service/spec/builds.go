@@ -19,7 +19,7 @@ import (
 )
 
 // composedBuild returns the build of a service of a project. known has the builds so far, and nil for those in progress.
-func composedBuild(p *project.Project, service string, known map[string]*Build) (_ *Build, err error) {
+func composedBuild(p *project.Project, service string, known map[string]*oci.Build) (_ *oci.Build, err error) {
 	if b, begun := known[service]; b != nil {
 		return b, nil
 	} else if begun {
@@ -27,10 +27,10 @@ func composedBuild(p *project.Project, service string, known map[string]*Build) 
 	}
 	known[service] = nil
 	c := p.Build(service)
-	b := &Build{Context: c.Context, Dockerfile: c.Dockerfile, Inline: c.DockerfileInline, Target: c.Target, Args: assignments(c.Args.ToMapping())}
+	b := &oci.Build{Context: c.Context, Dockerfile: c.Dockerfile, Inline: c.DockerfileInline, Target: c.Target, Args: assignments(c.Args.ToMapping())}
 	c.Context, c.Dockerfile, c.DockerfileInline, c.Target, c.Args = "", "", "", "", nil
 	if !reflect.ValueOf(c).IsZero() {
-		b.More = &oci.MoreKeys{BuildConfig: c, Sources: types.Secrets{}, Services: map[string]*Build{}}
+		b.More = &oci.MoreKeys{BuildConfig: c, Sources: types.Secrets{}, Services: map[string]*oci.Build{}}
 	}
 	for _, secret := range c.Secrets {
 		b.More.Sources[secret.Source] = p.Secrets()[secret.Source]

@@ -3,6 +3,8 @@ package spec
 import (
 	"github.com/compose-spec/compose-go/v2/types"
 	"go.yaml.in/yaml/v3"
+
+	"trial/internal/service/oci"
 )
 
 // container returns the Container of a service, which the first key about it makes.
@@ -23,11 +25,11 @@ func (s *Service) imageKeys() fields {
 	}
 }
 
-func (v value) build() *Build {
+func (v value) build() *oci.Build {
 	if v.Kind != yaml.MappingNode {
-		return &Build{Context: v.text()}
+		return &oci.Build{Context: v.text()}
 	}
-	b := &Build{}
+	b := &oci.Build{}
 	v.fields("build", fields{
 		"context":           func(v value) { b.Context = v.text() },
 		"dockerfile":        func(v value) { b.Dockerfile = v.text() },

@@ -27,7 +27,7 @@ type Container struct {
 	// Image is a reference as in Compose, or oci:DIR[:TAG], oci-archive:FILE or docker-archive:FILE.
 	Image string
 	// Build makes the image. Image is then only its tag.
-	Build *Build
+	Build *oci.Build
 	// Entrypoint replaces ENTRYPOINT and CMD unless it is nil.
 	Entrypoint []string
 	User       string // NAME or ID, and optionally :GROUP
@@ -46,9 +46,6 @@ type Container struct {
 	// lacksBytecode says that each start of Python would compile its standard library.
 	lacksBytecode bool
 }
-
-// Build is the key build of Compose.
-type Build = oci.Build
 
 // Mount is a bind mount. The machine sees a file or directory of the host at Target, and its changes stay in the machine.
 type Mount struct {

@@ -12,6 +12,7 @@ import (
 
 	"trial/internal/program"
 	"trial/internal/program/supervisor"
+	"trial/internal/service/oci"
 	"trial/internal/service/project"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
@@ -88,7 +89,7 @@ func composedService(at Place, p *project.Project, c *project.Service) (v *Servi
 		Container: containerOf(c), Grace: containerGrace}
 	v.ofProject = ofProject{Composed: c, GuessedPort: true, Fragile: c.Role == project.Server}
 	if c.Build != nil {
-		v.Container.Build, err = composedBuild(p, c.Name, map[string]*Build{})
+		v.Container.Build, err = composedBuild(p, c.Name, map[string]*oci.Build{})
 		if err != nil {
 			return nil, at.Errorf("%v", err)
 		}

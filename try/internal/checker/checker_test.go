@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"trial/internal/service/compare"
+	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
@@ -54,7 +55,7 @@ func outcome(v ruling.Ruling) string {
 	} else if v.Failure != nil {
 		return string(v.Failure.Kind)
 	}
-	return strings.Join(xslices.Map(v.Account, func(x ruling.Round) string { return fmt.Sprint(x.Status, " ", x.Records) }), ", ")
+	return strings.Join(xslices.Map(v.Account, func(x coverage.Round) string { return fmt.Sprint(x.Status, " ", x.Records) }), ", ")
 }
 
 func TestEffects(t *testing.T) {
@@ -190,7 +191,7 @@ func TestSameResult(t *testing.T) {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
 		}
 	}
-	if v := (checker.Compared{Status: ruling.Checked, Doubts: []string{"db.rows.version"}}).Ruling(r, p, nil, nil); len(v.Gaps) != 1 {
+	if v := (checker.Compared{Status: coverage.Checked, Doubts: []string{"db.rows.version"}}).Ruling(r, p, nil, nil); len(v.Gaps) != 1 {
 		t.Errorf("a field that differs leaves a plain pass: %+v", v)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/service"
+	"trial/internal/service/coverage"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
@@ -111,7 +112,7 @@ func Effects(r Run, f Flow) (ruling.Ruling, Excuse) {
 		}
 		e.Records, e.Note = b.Excused()
 	}
-	return ruling.Ruling{Account: []ruling.Round{f.account(r, b, e.Records)}}, e
+	return ruling.Ruling{Account: []coverage.Round{f.account(r, b, e.Records)}}, e
 }
 
 // tellInstances adjusts a failure whose rows come from several instances.
@@ -195,16 +196,16 @@ func (f Flow) check(r Run) *promise.Check {
 }
 
 // account counts the records of the current round.
-func (f Flow) account(r Run, b *promise.Check, excused promise.Records) ruling.Round {
+func (f Flow) account(r Run, b *promise.Check, excused promise.Records) coverage.Round {
 	inRound := func(in promise.Record) bool { return r.RoundAt(in.At) == r.Round() }
-	x := ruling.Comparison{
+	x := coverage.Comparison{
 		Check: b, Excused: excused, InRound: inRound,
 		WithoutIDs: fmt.Sprintf(`the records of %q have no %s; select their ids with "by"`, f.Promise, r.Spec.IDOf(f.Promise).Text),
 	}.Round()
 	x.Promise, x.Number = f.Promise, r.Round()
 	x.Records.Suspended = xslices.Count(f.Records, inRound) - x.Records.Checked - x.Records.Unreadable
 	if r.SuspendedUntil(f.Promise) > r.Now {
-		x.Status, x.Why = ruling.Suspended, WhySuspended
+		x.Status, x.Why = coverage.Suspended, WhySuspended
 	}
 	return x
 }

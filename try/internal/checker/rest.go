@@ -3,6 +3,7 @@ package checker
 import (
 	"time"
 
+	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
@@ -23,7 +24,7 @@ func Rest(r Run, kind promise.Kind, since time.Duration) (v ruling.Ruling) {
 	}
 	if f == nil {
 		for _, p := range xslices.Filter(r.Spec.Promises, func(p *spec.Promise) bool { return p.Kind == kind }) {
-			v.Account = append(v.Account, r.Book(p, r.Round(), nil, ruling.Checked, ""))
+			v.Account = append(v.Account, r.Book(p, r.Round(), nil, coverage.Checked, ""))
 		}
 		return v
 	}

@@ -3,6 +3,7 @@ package checker
 import (
 	"time"
 
+	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
@@ -66,15 +67,15 @@ func (r Run) SuspendedUntil(p *spec.Promise) time.Duration {
 const WhySuspended = "an exception has suspended the promise"
 
 // Book returns the account of a round in which all inputs of a promise have had one status.
-func (r Run) Book(p *spec.Promise, round int, inputs promise.Records, status ruling.Status, why string) ruling.Round {
-	x := ruling.Round{Promise: p, Number: round, Status: status, Why: why}
+func (r Run) Book(p *spec.Promise, round int, inputs promise.Records, status coverage.Status, why string) coverage.Round {
+	x := coverage.Round{Promise: p, Number: round, Status: status, Why: why}
 	n := xslices.Count(inputs, func(in promise.Record) bool { return r.RoundAt(in.At) == round })
 	switch {
 	case status.Held():
 		x.Records.Checked = n
-	case status == ruling.Suspended:
+	case status == coverage.Suspended:
 		x.Records.Suspended = n
-	case status == ruling.Unreadable:
+	case status == coverage.Unreadable:
 		x.Records.Unreadable = n
 	}
 	return x

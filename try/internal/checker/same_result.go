@@ -9,6 +9,7 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/service/compare"
+	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
@@ -45,18 +46,18 @@ type Results struct {
 // Compared says how two results differ, and how far they could be compared.
 type Compared struct {
 	Differences []compare.Difference
-	Status      ruling.Status
+	Status      coverage.Status
 	Why         string
 	Doubts      []string // see compare.Model.Doubts
 }
 
 // Uncompared returns the result of a comparison whose reference has failed.
 func Uncompared(err error) Compared {
-	return Compared{Status: ruling.Unreadable, Why: fmt.Sprintf("a result was not compared, because its load fails without faults (%v)", err)}
+	return Compared{Status: coverage.Unreadable, Why: fmt.Sprintf("a result was not compared, because its load fails without faults (%v)", err)}
 }
 
 func partly(list []compare.Difference) Compared {
-	return Compared{Differences: list, Status: ruling.Partly}
+	return Compared{Differences: list, Status: coverage.Partly}
 }
 
 // SameResult compares a result with those without faults.
@@ -75,7 +76,7 @@ func SameResult(x Results) Compared {
 	}
 	doubtful := most.Doubtful()
 	if len(doubtful) == 0 {
-		return Compared{Differences: differences, Status: ruling.Checked}
+		return Compared{Differences: differences, Status: coverage.Checked}
 	}
 	least := x.Without(doubtful)
 	if least.Err != nil {
@@ -88,9 +89,9 @@ func SameResult(x Results) Compared {
 
 func (x Results) equalTo(ref Reference) Compared {
 	if x.HasOddInput {
-		return Compared{Status: ruling.Checked}
+		return Compared{Status: coverage.Checked}
 	}
-	return Compared{Status: ruling.Checked, Doubts: x.Model.Doubts(x.Got, ref.Result)}
+	return Compared{Status: coverage.Checked, Doubts: x.Model.Doubts(x.Got, ref.Result)}
 }
 
 // compareOthers compares the effects of the units that are not loose. least is the reference without the loose ones.

@@ -11,6 +11,7 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/service/compare"
+	"trial/internal/service/coverage"
 	"trial/internal/service/formula"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
@@ -50,17 +51,17 @@ type statement struct {
 // Statement checks a promise such as sum, always or judge. An objection may still vanish, so only Objection.Failure makes a story.
 func Statement(r Run, p *spec.Promise, seen Result) (ruling.Ruling, *Objection) {
 	s := &statement{Result: seen, spec: r.Spec, p: p}
-	found, status := s.object(), ruling.Empty
+	found, status := s.object(), coverage.Empty
 	if s.used && s.partly {
-		status = ruling.Partly
+		status = coverage.Partly
 	} else if s.used {
-		status = ruling.Checked
+		status = coverage.Checked
 	}
 	if found != nil && !slices.Contains(s.Topics, p.In) && !strings.HasPrefix(p.In, "/") {
 		found.table = tableName(p.In)
 	}
 	if found == nil && s.ruling.Err == nil {
-		s.ruling.Account = []ruling.Round{r.Book(p, r.Round(), seen.Inputs, status, s.why)}
+		s.ruling.Account = []coverage.Round{r.Book(p, r.Round(), seen.Inputs, status, s.why)}
 	}
 	return s.ruling, found
 }

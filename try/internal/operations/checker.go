@@ -11,6 +11,7 @@ import (
 	"trial/internal/input"
 	"trial/internal/linsearch"
 	"trial/internal/program"
+	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
 	"trial/internal/service/spec"
@@ -112,7 +113,7 @@ func (c *Checker) checkHistory(isFinal bool) (v ruling.Ruling) {
 		v.Err = fmt.Errorf("linearizable: %s. Use more keys or longer pauses, and write each value only once", why)
 	} else if isFinal {
 		inRound := xslices.Count(c.ops, func(o *operation) bool { return o.isOK() && o.called >= c.w.Began(c.w.Round()) })
-		v.Account = []ruling.Round{{Promise: c.promise, Number: c.w.Round(), Status: ruling.Checked, Records: ruling.Records{Checked: inRound}}}
+		v.Account = []coverage.Round{{Promise: c.promise, Number: c.w.Round(), Status: coverage.Checked, Records: coverage.Records{Checked: inRound}}}
 	}
 	return v
 }

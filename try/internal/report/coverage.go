@@ -8,18 +8,18 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/program"
+	"trial/internal/service/coverage"
 	"trial/internal/service/exits"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/try/internal/debugger"
 	"trial/try/internal/load"
-	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
-// coverage collects what the runs of a trial have left out or not simulated, so that the verdict claims no more than was tried.
-type coverage struct {
-	notes      ruling.Notes
+// omissions collects what the runs of a trial have left out or not simulated, so that the verdict claims no more than was tried.
+type omissions struct {
+	notes      coverage.Notes
 	exits      exits.Tally
 	limits     []string
 	hasStrays  bool // the first run with some has left its notes about them
@@ -42,7 +42,7 @@ type LoadFile struct {
 	InRounds int `json:"inRounds,omitempty"`
 }
 
-func (c *coverage) add(o *Run) {
+func (c *omissions) add(o *Run) {
 	c.addLimits(o.Limits)
 	c.addCode(o)
 	c.skipped, c.faults = append(c.skipped, o.Skipped...), c.faults+o.Schedule[:o.Rounds].Count()
@@ -71,7 +71,7 @@ func (c *coverage) add(o *Run) {
 	}
 }
 
-func (c *coverage) addCode(o *Run) {
+func (c *omissions) addCode(o *Run) {
 	c.code.Add(o.Code)
 	for _, x := range o.Uninstrumented {
 		c.leftOut = xslices.AppendNew(c.leftOut, x)
@@ -80,7 +80,7 @@ func (c *coverage) addCode(o *Run) {
 }
 
 // addLimits adds notes of a World. Those in the form "heading: a; b" are joined if they have the same heading.
-func (c *coverage) addLimits(notes []string) {
+func (c *omissions) addLimits(notes []string) {
 	for _, note := range notes {
 		heading, items, isList := strings.Cut(note, ": ")
 		known := xslices.FindOrAdd(&c.limits, note, func(s *string) bool { return *s == note || isList && strings.HasPrefix(*s, heading+": ") })
@@ -93,7 +93,7 @@ func (c *coverage) addLimits(notes []string) {
 }
 
 // notesWith returns the notes of a report that ends with a run. A failure is about that run alone.
-func (c *coverage) notesWith(last *Run) []verdict.Note {
+func (c *omissions) notesWith(last *Run) []verdict.Note {
 	c.addLimits(last.Limits)
 	c.addCode(last)
 	limit := verdict.Note{Code: "not-simulated"}
@@ -104,7 +104,7 @@ func (c *coverage) notesWith(last *Run) []verdict.Note {
 }
 
 // report adds the coverage to a report that has its verdict.
-func (c *coverage) report(rep *Report) {
+func (c *omissions) report(rep *Report) {
 	s := rep.spec
 	rep.SkippedFaults, rep.Exits = c.skipped, c.exits
 	switch text := c.aboutFaults(); {
@@ -146,11 +146,11 @@ func (c *coverage) report(rep *Report) {
 	}
 }
 
-func (c *coverage) aboutGiven() string {
+func (c *omissions) aboutGiven() string {
 	return fmt.Sprintf("of %s, %s", phrase.Count(c.faults, "given fault"), c.aboutFaults())
 }
 
-func (c *coverage) aboutFaults() string {
+func (c *omissions) aboutFaults() string {
 	var parts []string
 	otherwise := xslices.Count(c.skipped, func(f world.SkippedFault) bool { return f.Happened })
 	if n := len(c.skipped) - otherwise; n > 0 {

@@ -14,6 +14,7 @@ import (
 	"trial/internal/report/timeline"
 	"trial/internal/service"
 	"trial/internal/service/baseline"
+	"trial/internal/service/coverage"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
@@ -60,7 +61,7 @@ func (r *Report) noteRun(o *Run, ifFailed overview.State) {
 		x.Why, _ = r.tellError(o.Err)
 	case o.Failure != nil:
 		x.State, x.Why = ifFailed, o.Failure.Title()
-	case slices.ContainsFunc(o.Account, func(x ruling.Round) bool { return x.Status == ruling.Broken }):
+	case slices.ContainsFunc(o.Account, func(x coverage.Round) bool { return x.Status == coverage.Broken }):
 		x.State = overview.Known
 	case o.Rounds > 0 && o.Unchecked() != "":
 		x.State, x.Why = overview.Unchecked, o.Unchecked()

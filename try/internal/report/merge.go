@@ -14,6 +14,7 @@ import (
 	"trial/internal/service/baseline"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
+	"trial/internal/service/search"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/internal/yamlfile"
@@ -72,8 +73,8 @@ func (r *Report) mergeRuns(s *Report) {
 		r.Standstill = s.Standstill
 	}
 	if x := s.Search; x != nil { // the shards do not say which triples and reactions they have in common
-		sum := cmp.Or(r.Search, &Search{})
-		r.Search = &Search{Runs: sum.Runs + x.Runs, Seconds: max(sum.Seconds, x.Seconds), NewReactions: max(sum.NewReactions, x.NewReactions)}
+		sum := cmp.Or(r.Search, &search.Tally{})
+		r.Search = &search.Tally{Runs: sum.Runs + x.Runs, Seconds: max(sum.Seconds, x.Seconds), NewReactions: max(sum.NewReactions, x.NewReactions)}
 	}
 }
 

@@ -9,11 +9,11 @@ import (
 	"trial/internal/program"
 	"trial/internal/service"
 	"trial/internal/service/baseline"
+	"trial/internal/service/coverage"
 	"trial/internal/service/digest"
 	"trial/internal/service/exits"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/try/internal/ruling"
 )
 
 // Part identifies a shard.
@@ -32,8 +32,8 @@ type Part struct {
 
 // partValues are the values behind the sentences of a report. Merge makes the sentences of the whole trial from them.
 type partValues struct {
-	Took  time.Duration `json:"took,omitempty"`
-	Notes ruling.Notes  `json:"notes,omitzero"`
+	Took  time.Duration  `json:"took,omitempty"`
+	Notes coverage.Notes `json:"notes,omitzero"`
 	// MinorNotes are the assumptions that a short report leaves out. Earlier releases have listed such notes here, and one assumption in Settings.
 	MinorNotes []string               `json:"minorNotes,omitempty"`
 	Settings   string                 `json:"settings,omitempty"`

@@ -6,6 +6,7 @@ import (
 
 	"trial/internal/program"
 	"trial/internal/service"
+	"trial/internal/service/coverage"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
@@ -43,9 +44,9 @@ type PassedRun struct {
 // passedRound is a ruling.Round with the index of its promise.
 type passedRound struct {
 	Promise, Number int
-	Status          ruling.Status
+	Status          coverage.Status
 	Why             string
-	Records         ruling.Records
+	Records         coverage.Records
 }
 
 // PassedRunOf returns the lasting form of a run.
@@ -67,6 +68,6 @@ func (p PassedRun) Restore(s *spec.Spec, o *Run) {
 	o.Archived, o.Load, o.Effects, o.Result = p.Archived, p.Load, p.Effects, p.Result
 	o.Exits, o.Overdue, o.Uninstrumented = p.Exits, p.Overdue, p.Uninstrumented
 	for _, x := range p.Account {
-		o.Account = append(o.Account, ruling.Round{Promise: s.Promises[x.Promise], Number: x.Number, Status: x.Status, Why: x.Why, Records: x.Records})
+		o.Account = append(o.Account, coverage.Round{Promise: s.Promises[x.Promise], Number: x.Number, Status: x.Status, Why: x.Why, Records: x.Records})
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"trial/clock"
 	"trial/internal/service"
+	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/sim/cluster/run"
@@ -150,13 +151,13 @@ func TestAVerdictClaimsWhatItsRunsHaveObserved(t *testing.T) {
 }
 
 func (g *generator) checkCounts(rep *Report) {
-	sum := func(r ruling.Records) int { return r.Checked + r.Suspended + r.Unreadable }
+	sum := func(r coverage.Records) int { return r.Checked + r.Suspended + r.Unreadable }
 	for i, p := range rep.Account {
-		rounds, records := -p.Rounds[ruling.Broken], 0
+		rounds, records := -p.Rounds[coverage.Broken], 0
 		for _, e := range p.Entries {
 			rounds, records = rounds+e.Rounds, records+sum(e.Records)
 		}
-		got := truth{p.Rounds[ruling.Checked], p.Rounds[ruling.Suspended], p.Rounds[ruling.Unreadable], sum(p.Records)}
+		got := truth{p.Rounds[coverage.Checked], p.Rounds[coverage.Suspended], p.Rounds[coverage.Unreadable], sum(p.Records)}
 		if got != g.truths[i] || records != got.records || rounds != g.passed || rep.RoundsPassed != g.passed {
 			g.Fatalf("%+v after %d rounds, want %+v after %d", p, rep.RoundsPassed, g.truths[i], g.passed)
 		}

@@ -16,6 +16,7 @@ import (
 	"trial/internal/report/overview"
 	"trial/internal/service"
 	"trial/internal/service/baseline"
+	"trial/internal/service/coverage"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
@@ -51,7 +52,7 @@ type Report struct {
 	RoundsPassed int       `json:"roundsPassed"`
 
 	// Account says where and how each promise was checked.
-	Account []ruling.PromiseAccount `json:"account,omitempty"`
+	Account []coverage.PromiseAccount `json:"account,omitempty"`
 	// Shortfalls say what a pass has not checked or tried, such as a suspended promise or a given fault.
 	Shortfalls    []string             `json:"shortfalls,omitempty"`
 	SkippedFaults []world.SkippedFault `json:"skippedFaults,omitempty"`
@@ -78,7 +79,7 @@ type Report struct {
 	Situations service.Coverage `json:"situations,omitempty"`
 	Families   []service.Tally  `json:"families,omitempty"`
 	Pairs      *service.Tuples  `json:"pairs,omitempty"`  // of the values of dense rounds
-	Search     *Search          `json:"search,omitempty"` // that has gone on after them
+	Search     *search.Tally    `json:"search,omitempty"` // that has gone on after them
 
 	// Undone says why runs that have passed give no verdict: each sentence is about a part of the least work.
 	Undone []string `json:"undone,omitempty"`
@@ -151,7 +152,7 @@ type Report struct {
 	lacksTime            bool                // the budget of a merged shard has left work undone
 	home                 string              // see partValues.Home
 	entries              baseline.List       // that the merged shards offer
-	coverage             coverage
+	coverage             omissions
 	evidence             evidence
 	quiet                []string         // the assumptions that a short report leaves out
 	causes               map[string]cause // of the warnings in Situations, by their names
@@ -167,9 +168,6 @@ type Report struct {
 	took                 *time.Duration // see End
 	last                 *Run           // see Conclude
 }
-
-// Search counts the runs after the situations. Runs has only those of them that have failed.
-type Search = search.Tally
 
 // Options say how a trial has run, and what its report writes.
 type Options struct {

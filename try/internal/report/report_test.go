@@ -18,6 +18,7 @@ import (
 	"trial/internal/program"
 	"trial/internal/program/supervisor"
 	"trial/internal/service"
+	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
@@ -96,10 +97,10 @@ func concluded(t *testing.T, made *Report, runs ...Run) (rep *Report, problems s
 }
 
 // allChecked returns the account of a run that has checked each promise in each round.
-func allChecked(s *spec.Spec, rounds int) (list []ruling.Round) {
+func allChecked(s *spec.Spec, rounds int) (list []coverage.Round) {
 	for n := range rounds + 1 {
 		for _, p := range s.Promises {
-			list = append(list, ruling.Round{Promise: p, Number: n, Status: ruling.Checked})
+			list = append(list, coverage.Round{Promise: p, Number: n, Status: coverage.Checked})
 		}
 	}
 	return list

@@ -6,10 +6,10 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/service/compare"
+	"trial/internal/service/coverage"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	"trial/try/internal/result"
-	"trial/try/internal/ruling"
 )
 
 // comparisons joins those of the runs that have passed.
@@ -52,7 +52,7 @@ func (all *comparisons) report(rep *Report) {
 
 // uncompared counts the rounds in which the promise same-result, which has this name, has not compared all.
 func (r *Report) uncompared(name string) (list []string) {
-	p := xslices.Find(r.Account, func(p *ruling.PromiseAccount) bool { return p.Promise == name })
+	p := xslices.Find(r.Account, func(p *coverage.PromiseAccount) bool { return p.Promise == name })
 	if p == nil {
 		return nil
 	}
@@ -62,10 +62,10 @@ func (r *Report) uncompared(name string) (list []string) {
 		}
 		return fmt.Sprintf("%d of %s", n, phrase.Count(r.RoundsPassed, "round"))
 	}
-	if n := p.Rounds[ruling.Partly]; n > 0 {
+	if n := p.Rounds[coverage.Partly]; n > 0 {
 		list = append(list, "in "+part(n)+", values that unacknowledged inputs may have changed")
 	}
-	if n := p.Rounds[ruling.Suspended]; n > 0 {
+	if n := p.Rounds[coverage.Suspended]; n > 0 {
 		list = append(list, part(n)+", which had faults listed in unless")
 	}
 	return list

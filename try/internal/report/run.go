@@ -6,6 +6,7 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/service"
+	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
@@ -14,7 +15,6 @@ import (
 	"trial/try/internal/load"
 	"trial/try/internal/look"
 	"trial/try/internal/result"
-	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -117,7 +117,7 @@ func (o *Run) name() string {
 	case o.Situation != nil:
 		return o.Situation.Name
 	case o.Rounds == 0:
-		return ruling.WithoutFaults
+		return coverage.WithoutFaults
 	}
 	return fmt.Sprintf("%s of seed %d", phrase.Count(o.Rounds, "round"), o.Seed)
 }

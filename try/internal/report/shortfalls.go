@@ -5,9 +5,9 @@ import (
 
 	"trial/internal/service"
 	"trial/internal/service/baseline"
+	"trial/internal/service/coverage"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/try/internal/ruling"
 )
 
 // LeaveOut makes a pass incomplete, because something was asked for and not tried.
@@ -42,7 +42,7 @@ func (r *Report) readAccount() {
 			r.Accepted[i].Runs, r.unaccepted = len(r.unaccepted)-len(others), others
 		}
 	}
-	r.Shortfalls = ruling.Texts(r.unaccepted)
+	r.Shortfalls = coverage.Texts(r.unaccepted)
 }
 
 // OfferShortfalls saves an offer for each shortfall of a report that has its verdict, and reports whether there is any.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"trial/internal/service/compare"
+	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
@@ -45,14 +46,14 @@ func (c *Reader) CheckSameResult() ruling.Ruling {
 	x := &comparer{Reader: c, promise: p, base: b, model: b.model, gaps: append(sample.gaps(p), c.unknownStores(p)...)}
 	c.Comparison.Scopes = b.model.Scopes(sample.Result)
 	x.ruling = checker.Comparable(c.effects.Observe(), p, checker.Sample{Model: b.model, Before: b.sample.before.Result, After: sample.Result,
-		Answers: b.sample.answers, Unread: ruling.Texts(x.gaps), Standstill: b.sample.standsStill(b.model)})
+		Answers: b.sample.answers, Unread: coverage.Texts(x.gaps), Standstill: b.sample.standsStill(b.model)})
 	if x.ruling.Failed() || c.w.Over() {
 		return x.ruling
 	}
 	compared := x.await()
 	c.nextLoad = 0
 	if len(x.gaps) > 0 && compared.Status.Held() {
-		compared.Status, compared.Why = ruling.Unreadable, x.gaps[0].Text
+		compared.Status, compared.Why = coverage.Unreadable, x.gaps[0].Text
 	}
 	v := ruling.Ruling{Gaps: x.gaps}
 	v.Add(x.ruling)
@@ -73,9 +74,9 @@ func (c *Reader) storesByService() map[string][]string {
 // and if three more references agree with each other about it.
 func (c *comparer) await() (compared checker.Compared) {
 	if c.w.Round() == 0 { // the baseline has compared the runs without faults
-		return checker.Compared{Status: ruling.Checked}
+		return checker.Compared{Status: coverage.Checked}
 	} else if c.effects.Observe().SuspendedUntil(c.promise) > 0 {
-		return checker.Compared{Status: ruling.Suspended, Why: checker.WhySuspended}
+		return checker.Compared{Status: coverage.Suspended, Why: checker.WhySuspended}
 	}
 	c.errand = Errand{Seed: c.w.Seed, sends: load.Packed(c.w.Spec, c.traffic.Sends()), rests: []time.Duration{c.base.rest}, chatty: c.base.chatty}
 	if c.w.Rolled() && c.w.Spec.HasPrevious() {

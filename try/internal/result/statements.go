@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
@@ -75,7 +76,7 @@ func (c *Reader) checkStatement(p *spec.Promise) (ruling.Ruling, *checker.Object
 		unread = append(unread, c.unknownStores(p)...)
 	}
 	if found == nil && needsTables && len(unread) > 0 {
-		v.Add(ruling.Ruling{Gaps: unread, Account: []ruling.Round{run.Book(p, run.Round(), seen.Inputs, ruling.Unreadable, unread[0].Text)}})
+		v.Add(ruling.Ruling{Gaps: unread, Account: []coverage.Round{run.Book(p, run.Round(), seen.Inputs, coverage.Unreadable, unread[0].Text)}})
 	}
 	return v, found
 }

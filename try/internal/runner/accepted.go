@@ -5,6 +5,7 @@ import (
 
 	"trial/internal/service"
 	"trial/internal/service/baseline"
+	"trial/internal/service/coverage"
 	"trial/internal/service/search"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
@@ -64,7 +65,7 @@ func (r *run) bookAccepted(o *outcome) {
 	for _, a := range r.met.Accepted {
 		for i, x := range o.Account {
 			if x.Number == a.Round && x.Promise.String() == a.Entry.Promise {
-				o.Account[i].Status = ruling.Broken
+				o.Account[i].Status = coverage.Broken
 			}
 		}
 	}

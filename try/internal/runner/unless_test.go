@@ -3,10 +3,10 @@ package runner
 import (
 	"testing"
 
+	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/try/internal/report"
-	"trial/try/internal/ruling"
 )
 
 func TestAPromiseWithExceptionsHoldsInTheOtherRounds(t *testing.T) {
@@ -33,7 +33,7 @@ func TestAPromiseWithExceptionsHoldsInTheOtherRounds(t *testing.T) {
 			t.Parallel()
 			c.stand.faults, c.stand.unless = c.faults, []string{c.unless}
 			o := c.run(t).ended
-			checked := xslices.Count(o.Account, func(x ruling.Round) bool { return x.Number > 0 && x.Status == ruling.Checked })
+			checked := xslices.Count(o.Account, func(x coverage.Round) bool { return x.Number > 0 && x.Status == coverage.Checked })
 			if o.Verdict() != c.verdict || checked != c.checked && c.verdict == report.Pass {
 				t.Errorf("%s with %+v, want %s and %d checked rounds: %+v", o.Verdict(), o.Account, c.verdict, c.checked, o.Failure)
 			}
