@@ -46,6 +46,7 @@ func (h *huntCommand) runService(cmd *cobra.Command, found *hunt.Hunt) error {
 	if err := cmp.Or(err, unreported); err != nil {
 		return err
 	}
+	found.Undone = all.Undone
 	if seeds.Trial.OtherEngine() {
 		h.engine = seeds.Trial.Engine
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/testapp"
 	"trial/internal/testkit/trytest"
 	"trial/tests/internal/trials"
 )
@@ -47,6 +48,11 @@ func TestAServiceThatAnAgentBreaksPassesOnlyWithCodeOff(t *testing.T) {
 	for _, flags := range []string{"--out,invoices,--faults,calm", "--out,invoices,--rounds,1", "--out,invoices,--situations,app: kill after commit"} {
 		code, output := trials.Service(t, flags, "shy")
 		trytest.ExpectJSON(t, code, output, cli.ExitStuck, "undone: ['~--code off']")
+	}
+	file := filepath.Join(t.TempDir(), "trial.yaml")
+	trytest.Must(0, os.WriteFile(file, []byte("services: {app: {command: "+trials.App(t)+" "+testapp.Service+" shy}}"+trials.OrdersToInvoices), 0o666))
+	if code, stdout, stderr := trials.Simrun(t, "hunt", "--try", file, "--seeds", "1"); code != cli.ExitStuck {
+		t.Errorf("a hunt exits with %d:\n%s%s", code, stdout, stderr)
 	}
 	code, output := trials.Service(t, "--out,invoices,--faults,calm,--code,off", "shy")
 	trytest.ExpectJSON(t, code, output, cli.ExitPass, passed)

@@ -52,6 +52,7 @@ type Hunt struct {
 	Failures []*Failure
 	Summary  failure.Summary   // of a described engine
 	Broken   []failure.Feature // of a described engine; the caller sets it
+	Undone   []string          // why the runs of a service give no verdict; the caller sets it
 
 	cfg    Config
 	files  *corpusFiles

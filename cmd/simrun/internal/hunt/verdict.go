@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"fmt"
+	"slices"
 
 	"trial/internal/phrase"
 	"trial/internal/verdict"
@@ -34,7 +35,7 @@ func (h *Hunt) Failing() int {
 
 // Facts returns what the verdict of the hunt depends on.
 func (h *Hunt) Facts() verdict.Facts {
-	f := verdict.Facts{Failed: h.Failing() > 0}
+	f := verdict.Facts{Failed: h.Failing() > 0, Undone: slices.Clone(h.Undone)}
 	undone := func(format string, args ...any) { f.Undone = append(f.Undone, fmt.Sprintf(format, args...)) }
 	least, why := h.leastRuns(), ""
 	if h.files != nil {
