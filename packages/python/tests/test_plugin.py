@@ -2,12 +2,12 @@
 
 import os
 import re
-import select
 import signal
 import socket
 import subprocess
 import sys
 import threading
+import time
 from pathlib import Path
 from types import FrameType
 
@@ -158,9 +158,9 @@ def test_a_broker_ends_with_a_killed_test(tmp_path: Path) -> None:
         [sys.executable, "-c", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=env
     ) as test:
         assert test.stdout
-        broker = os.pidfd_open(int(test.stdout.readline()))
-        assert list(tmp_path.iterdir())
+        broker = Path(f"/proc/{int(test.stdout.readline())}/exe")  # some builds of Python lack os.pidfd_open
+        assert broker.exists() and list(tmp_path.iterdir())
         test.kill()
-    select.select([broker], [], [])
-    os.close(broker)
+    while broker.exists():
+        time.sleep(0.01)
     assert not list(tmp_path.iterdir())
