@@ -9,10 +9,9 @@
 //   - Bytewax: the docstring of KafkaSink ("can support at-least-once processing").
 //   - Debezium: connection.restart.on.errors. The retry (DefaultRecordWriter.java:253, added by pull request 6754) uses
 //     the task's only session (JdbcSinkConnectorTask.java:129). The pipeline uses Kafka Connect 4.4.0, PostgreSQL (not
-//     as root in real time), Hibernate 7.2.19 instead of 7.2.6, and a higher flush.max.retries. Version 3.7 wasn't
-//     tried.
-//   - FastStream: AckPolicy.NACK_ON_ERROR reprocesses a failed message. The cause is in aiokafka 0.14.0 and 0.15.0
-//     (producer/message_accumulator.py:445). Trial can't revoke a permission on Apache Kafka, so it couldn't confirm
+//     as root in real time), Hibernate 7.4.10 instead of 7.2.6, and a higher flush.max.retries.
+//   - FastStream: AckPolicy.NACK_ON_ERROR reprocesses a failed message. The cause is in aiokafka 0.15.0
+//     (producer/message_accumulator.py:538). Trial can't revoke a permission on Apache Kafka, so it couldn't confirm
 //     the failure there.
 //   - faust-streaming: the default processing_guarantee is at_least_once. The error only reaches the future that send
 //     returns (topics.py:473); an agent that awaits that future too wasn't tried.
@@ -41,6 +40,6 @@
 // 1,200s, 300s and 120s).
 //
 // Many passes warn about malformed input, which the pipelines don't handle. Two other warnings show documented
-// behaviour: Flink (connector 5.0.0) loses records if it is down for longer than transaction.timeout.ms, and Spring
-// Kafka stops a listener after an authorization error unless authExceptionRetryInterval is set.
+// behaviour: Flink 2.2.1 (connector 5.0.0) loses records if it is down for longer than transaction.timeout.ms, and
+// Spring Kafka 4.2.0 stops a listener after an authorization error unless authExceptionRetryInterval is set.
 package findings
