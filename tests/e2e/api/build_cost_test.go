@@ -17,7 +17,7 @@ func TestSimtestImportsLittle(t *testing.T) {
 	const mostPackages = 140 // of Trial
 	modules := []string{"trial", "github.com/anishathalye/porcupine", "github.com/klauspost/compress", "github.com/pierrec/lz4/v4",
 		"github.com/twmb/franz-go", "github.com/twmb/franz-go/pkg/kmsg", "github.com/xdg-go/scram", "github.com/xdg-go/stringprep",
-		"go.yaml.in/yaml/v3", "golang.org/x/net", "golang.org/x/sys", "golang.org/x/text"}
+		"al.essio.dev/pkg/shellescape", "github.com/gofrs/flock", "go.yaml.in/yaml/v3", "golang.org/x/net", "golang.org/x/sys", "golang.org/x/text"}
 	costly := []string{"go/ast", "go/types", "net/http", "text/template", "github.com/twmb/franz-go/pkg/kgo", "trial/internal/service/spec"}
 
 	list := exec.Command("go", "list", "-deps", "-tags=", "-f", "{{.ImportPath}} {{with .Module}}{{.Path}}{{end}}", "trial/sim/simtest")
