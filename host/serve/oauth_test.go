@@ -3,6 +3,7 @@ package serve_test
 import (
 	"encoding/base64"
 	"encoding/pem"
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl"
@@ -83,7 +85,7 @@ func TestClientsAndNodesAuthenticateWithTokens(t *testing.T) {
 		"another key": oauthtest.NewKey("k").Sign(claims), "no signature": claims.Unsecured(),
 		"another audience": key.Sign(claims.With("aud", "other")), "an expiry in the past": key.Sign(claims.With("iat", 1).With("exp", 2)),
 	} {
-		if err := with(oauth.Auth{Token: token}.AsMechanism()).Ping(t.Context()); err == nil || !strings.Contains(err.Error(), "oauth") {
+		if err := with(oauth.Auth{Token: token}.AsMechanism()).Ping(t.Context()); !errors.Is(err, kerr.SaslAuthenticationFailed) {
 			t.Errorf("a token with %s: %v", name, err)
 		}
 	}
