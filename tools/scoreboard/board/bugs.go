@@ -113,6 +113,8 @@ func (b *bug) outcome(own, fixed report) (outcome, find) {
 		return bothFail, shown.find
 	case !fixed.decided() || len(fixed.Shortfalls) > 0:
 		return noVerdict, shown.find
+	case fixed.failed() && fixed.failure().situation == withoutFaults && shown.situation != withoutFaults:
+		return noVerdict, shown.find // another bug has ended the twin before the scenario
 	}
 	return shown.outcome, shown.find
 }

@@ -32,15 +32,16 @@ func TestOnlyASymptomThatTheFixRemovesCounts(t *testing.T) {
 		faulty, twin, want, lastFlags string
 		status                        int
 	}{
-		"the second mistake":   {hanging, passing, `lib-hang +found +2 .*set open: 1 of 1`, "--situations cut", 0},
-		"a window":             {strings.ReplaceAll(hanging, "cut", "app: kill in a window"), passing, `hang +found +2 `, "--artifacts ", 0},
-		"a hanging stop":       {hangingStop, passing, `warned +1 .*0 of 1 found, 1 warned`, "--situations stop", 0},
-		"an advisory run":      {hangingOdd, passing, `warned +- `, "--situations tombstone", 0},
-		"another failure":      {failing, passing, `hang +missed .*without the symptom: lost`, "--faults none", 0},
-		"a short budget":       {`{"verdict":"pass","budgetEnded":true}`, passing, `the budget has ended`, "--faults none", 0},
-		"no fix":               {hanging, hanging, `both fail .*0 of 1`, "cut", 1},
-		"a further bug":        {hanging, failing, `hang +found .*other bug`, "cut", 0},
-		"a twin without a run": {hanging, `{"verdict":"pass","shortfalls":["x"]}`, `no verdict .*0 of 1`, "cut", 1},
+		"the second mistake":     {hanging, passing, `lib-hang +found +2 .*set open: 1 of 1`, "--situations cut", 0},
+		"a window":               {strings.ReplaceAll(hanging, "cut", "app: kill in a window"), passing, `hang +found +2 `, "--artifacts ", 0},
+		"a hanging stop":         {hangingStop, passing, `warned +1 .*0 of 1 found, 1 warned`, "--situations stop", 0},
+		"an advisory run":        {hangingOdd, passing, `warned +- `, "--situations tombstone", 0},
+		"another failure":        {failing, passing, `hang +missed .*without the symptom: lost`, "--faults none", 0},
+		"a short budget":         {`{"verdict":"pass","budgetEnded":true}`, passing, `the budget has ended`, "--faults none", 0},
+		"no fix":                 {hanging, hanging, `both fail .*0 of 1`, "cut", 1},
+		"a further bug":          {hanging, failing, `hang +found .*other bug`, "cut", 0},
+		"a twin that ends early": {hanging, `{"verdict":"fail","runs":[{"failed":true}]}`, `no verdict .*0 of 1`, "cut", 1},
+		"a twin without a run":   {hanging, `{"verdict":"pass","shortfalls":["x"]}`, `no verdict .*0 of 1`, "cut", 1},
 	} {
 		root := printing(t, c.faulty, c.twin)
 		writeTable(t, root, "# a comment\n"+hangRow+strings.Replace(hangRow, "lib-hang", "other", 1))
