@@ -42,7 +42,7 @@ var agents = []agent{
 		// A file in the place of the cache keeps Python from writing one, which would count as a file of the service.
 		files: map[string][]byte{"python/sitecustomize.py": pythonStart, "python/_trial_agent.py": pythonAgent, "python/__pycache__": {}}},
 	{prefix: supervisor.Prefix{Variable: "NODE_OPTIONS", Value: "--require " + path.Join(filesAt, "node/agent.cjs"), Separator: " "},
-		files: map[string][]byte{"node/agent.cjs": nodeAgent, "node/rewrite.cjs": nodeRewriter}},
+		files: map[string][]byte{"node/agent.cjs": nodeAgent, "node/rewrite.cjs": nodeRewriter}, whyNot: whyNoNodeAgent},
 }
 
 // notableCalls are the methods whose calls a report may show. Agents compare names in lower case, and without underscores.

@@ -52,9 +52,8 @@ func (m *Machine) baseVariables() []string {
 	return Inherited()
 }
 
-// Environment returns the variables for a program of the machine. own has priority over all others, and java has the options for
-// an archive of classes in virtual time.
-func (m *Machine) Environment(java string, own ...string) (env []string) {
+// Environment returns the variables for a program of the machine. own has priority over all others.
+func (m *Machine) Environment(own ...string) (env []string) {
 	// Python would keep its output in a buffer, which a kill loses.
 	all := append(m.baseVariables(), "HOSTNAME="+cmp.Or(m.hostname(), m.name), "PWD="+m.computer.dir(), "PYTHONUNBUFFERED=1")
 	for _, name := range BrokerVariables {
@@ -74,7 +73,7 @@ func (m *Machine) Environment(java string, own ...string) (env []string) {
 	}
 	values := mergeVariables(append(all, own...), m.Release().Root != nil)
 	if !inRealTime {
-		m.addJavaOptions(values, java)
+		m.addJavaOptions(values)
 	}
 	return sortedVariables(values)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"trial/internal/program/supervisor"
 )
@@ -20,20 +21,27 @@ func valueIn(env []string, name string) string {
 
 func TestAllJVMsKnowTheOptionsThatTheyRead(t *testing.T) {
 	ofJava8 := strings.Fields("IgnoreUnrecognizedVMOptions TieredStopAtLevel UsePerfData UnlockDiagnosticVMOptions GuaranteedSafepointInterval UseAVX Flags")
-	m, _ := newFakeWorld(t).start(&Service{Name: "app", Root: &supervisor.Root{}})
 	const archive = "-Xlog:cds*=off -XX:SharedArchiveFile=/a"
-	for option := range strings.FieldsSeq(valueIn(m.Environment(archive), toolOptions)) {
+	m, _ := newFakeWorld(t).start(&Service{Name: "app", Root: &supervisor.Root{}, JavaArchive: func(*Machine) string { return archive }})
+	for option := range strings.FieldsSeq(valueIn(m.Environment(), toolOptions)) {
 		if name, _, _ := strings.Cut(strings.TrimLeft(strings.TrimPrefix(option, "-XX:"), "+-"), "="); !slices.Contains(ofJava8, name) {
 			t.Errorf("Java 8 may exit at %s", option)
 		}
 	}
-	for own, want := range map[string]string{
-		launcherOptions + "=-Xmx1g":               archive + " -Xmx1g",
-		toolOptions + "=-Xmx1g":                   archive,
-		toolOptions + "=-XX:SharedArchiveFile=/b": "",
+	files := fstest.MapFS{"options": {Data: []byte("-XX:AOTCache=a.aot")}}
+	for _, c := range []struct {
+		arg, variable string
+		getsArchive   bool
+	}{
+		{"-Xmx1g", launcherOptions + "=-Xmx1g", true},
+		{"-Xmx1g", toolOptions + "=-XX:SharedArchiveFile=/b", false},
+		{"-XX:AOTCache=a.aot", "A=b", false},
+		{"@options", "A=b", false},
 	} {
-		if got := valueIn(m.Environment(archive, own), launcherOptions); got != want {
-			t.Errorf("with %s the launcher gets %q, want %q", own, got, want)
+		prefixes := m.archivePrefixes()
+		env := supervisor.WithPrefixes(m.Environment(c.variable), prefixes)
+		if prefixes[0].Refuses(files, "/", "java", []string{"java", c.arg}, env) == c.getsArchive || !strings.HasPrefix(valueIn(env, launcherOptions), archive) {
+			t.Errorf("%+v: the environment is %q", c, env)
 		}
 	}
 	if !IsJavaGreeting("NOTE: Picked up JDK_JAVA_OPTIONS: -Xlog") || IsJavaGreeting("Picked up order 7") {
@@ -43,9 +51,9 @@ func TestAllJVMsKnowTheOptionsThatTheyRead(t *testing.T) {
 
 func TestOnlyTheFirstMachinesHaveTheGivenHostnames(t *testing.T) {
 	m, _ := newFakeWorld(t).start(&Service{Name: "app", Hostnames: []string{"worker7"}})
-	first := valueIn(m.Environment(""), "HOSTNAME")
+	first := valueIn(m.Environment(), "HOSTNAME")
 	m.Replica++
-	if second := valueIn(m.Environment(""), "HOSTNAME"); first != "worker7" || second != "app" {
+	if second := valueIn(m.Environment(), "HOSTNAME"); first != "worker7" || second != "app" {
 		t.Error(first, second)
 	}
 }
@@ -53,7 +61,7 @@ func TestOnlyTheFirstMachinesHaveTheGivenHostnames(t *testing.T) {
 func TestEachReleaseOfDotNetIsAskedToHideAVX512(t *testing.T) {
 	m, _ := newFakeWorld(t).start(&Service{Name: "app", Root: &supervisor.Root{}})
 	for _, name := range []string{"DOTNET_EnableAVX512F", "DOTNET_EnableAVX512"} {
-		if hidden := valueIn(m.Environment(""), name) == "0"; hidden != (runtime.GOARCH == "amd64") {
+		if hidden := valueIn(m.Environment(), name) == "0"; hidden != (runtime.GOARCH == "amd64") {
 			t.Errorf("%s is set: %v", name, hidden)
 		}
 	}

@@ -1,8 +1,12 @@
 package program
 
 import (
+	"io/fs"
 	"regexp"
 	"strings"
+
+	"trial/internal/program/jvmcode"
+	"trial/internal/program/supervisor"
 )
 
 // quickJava saves processor time of JVMs, most of which is for their starts. They get only the quick compiler, and use it later,
@@ -33,11 +37,24 @@ const toolOptions, launcherOptions = "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"
 // ownArchive matches the options by which a user decides about archives of classes.
 var ownArchive = regexp.MustCompile(`-Xshare|SharedArchive|ArchiveClassesAtExit|-XX:AOT`)
 
-// addJavaOptions puts Trial's options before those of the user, which so have priority.
-func (m *Machine) addJavaOptions(values map[string]string, archive string) {
-	if archive != "" && !ownArchive.MatchString(values[toolOptions]) {
-		values[launcherOptions] = strings.TrimSpace(archive + " " + values[launcherOptions])
+// archivePrefixes gives Trial's archive of classes to each JVM that has no such option of its own. Java 25 refuses to start with both
+// an archive and an AOT cache.
+func (m *Machine) archivePrefixes() []supervisor.Prefix {
+	if m.Service.JavaArchive == nil {
+		return nil
 	}
+	archive := m.Service.JavaArchive(m)
+	if archive == "" {
+		return nil
+	}
+	hasOwn := func(machine fs.FS, dir, _ string, args, env []string) bool {
+		return ownArchive.MatchString(strings.ReplaceAll(jvmcode.Options(machine, dir, args, env), archive, ""))
+	}
+	return []supervisor.Prefix{{Variable: launcherOptions, Value: archive, Separator: " ", Refuses: hasOwn}}
+}
+
+// addJavaOptions puts Trial's options before those of the user, which so have priority.
+func (m *Machine) addJavaOptions(values map[string]string) {
 	values[toolOptions] = strings.TrimSpace(quickJava + " -XX:Flags=" + m.File(javaFlagsFile) + " " + values[toolOptions])
 }
 

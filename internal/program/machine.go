@@ -194,7 +194,7 @@ func (m *Machine) boot() {
 
 func (m *Machine) command() supervisor.Command {
 	args, env := m.Service.Command(m)
-	return supervisor.Command{Args: args, Env: env, Prefixes: m.agentPrefixes(), Dir: m.Release().Dir, Output: m.print, Exited: func(status supervisor.Status) {
+	return supervisor.Command{Args: args, Env: env, Prefixes: append(m.agentPrefixes(), m.archivePrefixes()...), Dir: m.Release().Dir, Output: m.print, Exited: func(status supervisor.Status) {
 		m.later(func() { m.exited(status) })
 	}}
 }

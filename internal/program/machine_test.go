@@ -180,9 +180,9 @@ func TestEnvironment(t *testing.T) {
 		t.Setenv(name, value)
 	}
 	m, _ := newFakeWorld(t).start(&Service{Name: "app", Port: 8080})
-	env := m.Environment("-Xshare:on", "REPLACED=own", "KAFKA_BROKER=own")
+	env := m.Environment("REPLACED=own", "KAFKA_BROKER=own")
 	for _, want := range []string{"KEPT=1", "REPLACED=own", "KAFKA_BROKER=own", "PORT=8080", "HOSTNAME=app", "PWD=/work", "KAFKA_BROKERS=" + m.Brokers(),
-		"JAVA_TOOL_OPTIONS=" + quickJava + " -XX:Flags=" + m.File(javaFlagsFile) + " -Xmx1g", "JDK_JAVA_OPTIONS=-Xshare:on"} {
+		"JAVA_TOOL_OPTIONS=" + quickJava + " -XX:Flags=" + m.File(javaFlagsFile) + " -Xmx1g"} {
 		if !slices.Contains(env, want) {
 			t.Errorf("%s is missing", want)
 		}
@@ -197,9 +197,9 @@ func TestEnvironment(t *testing.T) {
 			t.Errorf("the machine does not set %s", name)
 		}
 	}
-	given := m.Environment("", "LATER=1")
+	given := m.Environment("LATER=1")
 	t.Setenv("LATER", "1")
-	if !slices.Equal(given, m.Environment("", "LATER=1")) {
+	if !slices.Equal(given, m.Environment("LATER=1")) {
 		t.Error("it matters whether a variable is also inherited")
 	}
 }

@@ -33,6 +33,8 @@ type Service struct {
 	Root *supervisor.Root
 	// Command returns the arguments and the environment for a machine.
 	Command func(m *Machine) (args, env []string)
+	// JavaArchive, unless it is nil, returns the options that make or use an archive of classes, or "". It needs virtual time.
+	JavaArchive func(m *Machine) string
 	// Volumes are the directories whose files outlast a restart. They may be relative to Dir.
 	Volumes []string
 	// Files are further files, by name; see Machine.File. In virtual time a name may also be an absolute path.

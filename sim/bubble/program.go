@@ -54,7 +54,7 @@ func (c *Cluster) Program(name string, replicas int, command ...string) (*Progra
 		for _, arg := range command {
 			args = append(args, strings.ReplaceAll(arg, "{{brokers}}", m.Brokers()))
 		}
-		return args[first:], m.Environment("", args[:first]...)
+		return args[first:], m.Environment(args[:first]...)
 	}
 	c.act(&err, func() {
 		if err = c.d.openPrograms(); err == nil {

@@ -40,6 +40,14 @@ func WhyNoAgent(machine fs.FS, dir, program string, args, env []string) string {
 	if has("modules") && !has("libinstrument.so") {
 		return "it lacks the module java.instrument"
 	}
+	if option := excludesAgents.FindString(Options(machine, dir, args, env)); option != "" {
+		return "its option " + option + " does not work with an agent"
+	}
+	return ""
+}
+
+// Options returns a text with all options of a JVM that starts in dir: those in its arguments, its variables and the files that they name.
+func Options(machine fs.FS, dir string, args, env []string) string {
 	options := strings.Join(args, " ")
 	for _, x := range env {
 		if name, value, _ := strings.Cut(x, "="); slices.Contains(optionVariables, name) {
@@ -50,8 +58,5 @@ func WhyNoAgent(machine fs.FS, dir, program string, args, env []string) string {
 		text, _ := fs.ReadFile(machine, inside(dir, m[1])) // the JVM reports a missing file
 		options += " " + comment.ReplaceAllString(string(text), "")
 	}
-	if option := excludesAgents.FindString(options); option != "" {
-		return "its option " + option + " does not work with an agent"
-	}
-	return ""
+	return options
 }

@@ -151,11 +151,13 @@ func (m *Machine) environmentOf(dir *inode, program found, args, env []string, p
 		if p.Refuses == nil || program.inode == nil || !p.Refuses(view{m}, dir.path(), path.Join(program.dir.path(), program.name), args, env) {
 			continue
 		}
+		name := p.Variable + "="
 		for i, x := range env {
-			if strings.HasPrefix(x, p.Variable+"=") {
+			if strings.HasPrefix(x, name) {
 				env[i] = strings.ReplaceAll(x, p.Value, "")
 			}
 		}
+		env = slices.DeleteFunc(env, func(x string) bool { return x == name }) // an empty variable would still override a program's files
 	}
 	return env
 }
@@ -197,14 +199,20 @@ func (t *thread) WithPrefixes(args, env uint64, f found) uint64 {
 	if t.faulted || len(wanted) > mostVariables || slices.Equal(given, wanted) {
 		return env
 	}
-	for i, x := range wanted {
-		if i >= len(given) {
-			pointers = append(pointers, t.scratch(x))
-		} else if x != given[i] && len(x) <= longestVariable {
-			pointers[i] = t.scratch(x)
+	var result []uint64
+	for _, x := range wanted {
+		i := slices.Index(given, x)
+		if i < 0 && len(x) > longestVariable { // it stays as it is
+			name, _, _ := strings.Cut(x, "=")
+			i = slices.IndexFunc(given, func(old string) bool { return strings.HasPrefix(old, name+"=") })
+		}
+		if i < 0 {
+			result = append(result, t.scratch(x))
+		} else {
+			result = append(result, pointers[i])
 		}
 	}
-	return t.s.shared.scratch(words(append(pointers, 0)...))
+	return t.s.shared.scratch(words(append(result, 0)...))
 }
 
 func (t *thread) stringsAt(pointers []uint64) (texts []string) {

@@ -143,7 +143,7 @@ func (s *Spec) enginePrograms() (list []*program.Service) {
 	earlier := map[string]*program.Service{}
 	for _, v := range s.Services {
 		p := s.Program(v, earlier, false, func(m *program.Machine) []string {
-			return m.Environment("", s.Expand(m, slices.Concat(v.ImageVariables(), v.Env))...)
+			return m.Environment(s.Expand(m, slices.Concat(v.ImageVariables(), v.Env))...)
 		})
 		p.Dependency, p.KnowsBrokers, p.AnyPort = true, true, v.showsNothing()
 		earlier[v.Name], list = p, append(list, p)

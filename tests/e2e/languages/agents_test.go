@@ -41,7 +41,7 @@ func runScript(t *testing.T, dir string, command []string, code *program.CodeSet
 	w, _ := example.OpenWorld(nil)
 	t.Cleanup(w.Close)
 	s := &program.Service{Name: "app", Names: []string{"app"}, Dir: dir, Code: code, Restart: program.Never,
-		Command: func(m *program.Machine) ([]string, []string) { return command, m.Environment("") }}
+		Command: func(m *program.Machine) ([]string, []string) { return command, m.Environment() }}
 	example.Must(0, w.Add(s))
 	return w, s.Machines()[0], w.Run(w.Now() + 10*time.Second)
 }
@@ -66,6 +66,9 @@ func TestInstrumentationDoesNotChangeWhatAProgramDoes(t *testing.T) {
 		{"node typed.mts", "typed.mts price.ts legacy.cts reexport.cjs worker.ts", ""},
 		{"node typed.cts", "typed.cts price.ts legacy.cts", ""},
 		{"node --enable-source-maps minified.mjs", "mapped.ts", ""},
+		{"node --env-file=options.env options.cjs", "", "node"},
+		{"node --no-warnings --experimental-config-file=options.json options.cjs", "", "node"},
+		{"node options.cjs in-a-child", "", "node"},
 		{"node --no-warnings hooks.mjs", "price.ts legacy.cts", "worker.ts"},
 	} {
 		t.Run(c.command, func(t *testing.T) {

@@ -71,7 +71,7 @@ func openShop(t *testing.T, b *supervisor.Branch, file, source string) *shop {
 // add starts a command on a new machine.
 func (x *shop) add(name, dir string, code *program.CodeSetting, command ...string) *program.Machine {
 	s := &program.Service{Name: name, Names: []string{name}, Dir: dir, Code: code, Restart: program.Never,
-		Command: func(m *program.Machine) ([]string, []string) { return command, m.Environment("") }}
+		Command: func(m *program.Machine) ([]string, []string) { return command, m.Environment() }}
 	example.Must(0, x.Add(s))
 	return s.Machines()[0]
 }

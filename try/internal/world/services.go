@@ -43,6 +43,7 @@ func (w *World) AddServices() error {
 			}
 		}
 		s.Files = w.Archives[v.Name]
+		s.JavaArchive = func(m *program.Machine) string { return w.javaOptions(v.On(m), m) }
 		if !w.MakesArchives && !w.Unwatched {
 			s.Code = v.Watch()
 		}
@@ -85,7 +86,7 @@ func (w *World) Environment(v *spec.Service, m *program.Machine) []string {
 			own = append(own, name+"={{registry}}")
 		}
 	}
-	return m.Environment(w.javaOptions(v, m), w.Spec.Expand(m, slices.Concat(own, v.ImageVariables(), v.Env, w.pythonVariables(v)))...)
+	return m.Environment(w.Spec.Expand(m, slices.Concat(own, v.ImageVariables(), v.Env, w.pythonVariables(v)))...)
 }
 
 // rootOf returns the files of a service's machines, or nil for those of the host.

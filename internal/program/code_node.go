@@ -1,0 +1,36 @@
+package program
+
+import (
+	"io/fs"
+	"path"
+	"regexp"
+	"strings"
+)
+
+var (
+	nodeEnvFile     = regexp.MustCompile(`\x00--env-file(?:-if-exists)?[=\x00]([^\x00]+)`)
+	nodeConfigFile  = regexp.MustCompile(`\x00(--(?:experimental-(?:default-)?)?config-file)\b`)
+	setsNodeOptions = regexp.MustCompile(`(?m)^[\s\x{feff}]*(export\s+)?NODE_OPTIONS\s*=`)
+)
+
+// whyNoNodeAgent returns why a program is a Node that takes options from a file, or "". Node ignores those if NODE_OPTIONS is set, as
+// it is for the agent.
+func whyNoNodeAgent(machine fs.FS, dir, program string, args, _ []string) string {
+	if name := path.Base(program); name != "node" && name != "nodejs" {
+		return ""
+	}
+	line := strings.Join(args, "\x00")
+	if m := nodeConfigFile.FindStringSubmatch(line); m != nil {
+		return "its option " + m[1] + " does not work with an agent"
+	}
+	for _, m := range nodeEnvFile.FindAllStringSubmatch(line, -1) {
+		file := m[1]
+		if !path.IsAbs(file) {
+			file = path.Join(dir, file)
+		}
+		if text, _ := fs.ReadFile(machine, path.Clean(file)[1:]); setsNodeOptions.Match(text) { // Node reports a missing file
+			return "an agent would override NODE_OPTIONS of " + m[1] + "; set that variable in the service's environment instead"
+		}
+	}
+	return ""
+}
