@@ -96,8 +96,8 @@ type Config struct {
 	// "reordered", "still-waiting"), the cause ("commit-before-work", "acks-1") or the violated rule ("L3"), and never
 	// change. If random faults caused the failure, its plan is saved and runs first from then on.
 	WantCode string
-	// WantFailure is like WantCode, but expects a part of the failure as the report prints it. Use it for your own
-	// messages, as from Errorf, because Trial's wording may change. If both fields are set, one failure must match both.
+	// WantFailure is like WantCode, but expects a part of a run's first failure as the report prints it. Use it for your
+	// own messages, as from Errorf, because Trial's wording may change. If both fields are set, one failure must match both.
 	WantFailure string
 
 	// ShrinkRuns and ShrinkTime limit the number of runs spent on shrinking, and their total virtual time. By default,

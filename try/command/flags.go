@@ -55,6 +55,8 @@ func (o *trialFlags) apply(f *pflag.FlagSet, trial *spec.Spec) error {
 	switch {
 	case o.Replicas < 1 || o.Partitions < 1 || o.Partitions > 1000 || o.Rate <= 0:
 		return input.Errorf("--replicas and --rate must be above 0, and --partitions from 1 to 1000")
+	case f.Changed("within") && o.Within == 0:
+		return input.Errorf("--within needs a time above 0, such as 2m")
 	case o.Port < 0 || o.Port > 65535:
 		return input.Errorf("--port must be from 1 to 65535")
 	}

@@ -173,6 +173,7 @@ func TestTryRefusesWrongFlags(t *testing.T) {
 	const kill = "--faults,1s kill app-1 for 1s"
 	for _, c := range []struct{ flags, want string }{
 		{"--confirm", "--confirm needs a specific run"},
+		{"--within,0s", "--within needs a time"},
 		{kill + ",--replicas,1,--confirm,--at,1s,--shell", "leave out --at"},
 		{"--group-config,share.delivery.count.limit=2", "write the group, a colon"},
 		{"--group-config,g:share.delivery.count.limit=20", "group g: share.delivery.count.limit must be"},
