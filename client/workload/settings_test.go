@@ -45,7 +45,7 @@ func collect(t *testing.T, settings reflect.Value, read map[string]bool) {
 }
 
 // Plans of earlier releases have these names, in this order, on clients of any role.
-func TestReleasedSettingsKeepTheirNames(t *testing.T) {
+func TestSettingsOfStoredPlansKeepTheirNames(t *testing.T) {
 	const names = "topics partitions start.ms until.ms replicas min.isr unclean segment.bytes segment.ms flush.messages max.message.bytes " +
 		"rate records record.bytes spread keys deletes acks idempotent max.in.flight batch.bytes linger.ms max.outstanding sync " +
 		"delivery.ms first.together first.sequence headers session.ms fetch.wait.ms fetch.bytes partition.bytes max.poll committed rack " +

@@ -70,7 +70,7 @@ func TestAnExactEntryAcceptsOnlyItsMistake(t *testing.T) {
 	}
 }
 
-func TestAnEntryOfAnEarlierReleaseKeepsItsMeaning(t *testing.T) {
+func TestAStoredEntryKeepsItsMeaning(t *testing.T) {
 	old := changed(func(e *Entry) { e.Accepted, e.Code = "later", Code{"handler": {"pay.py"}} })
 	elsewhere := dropped("")
 	elsewhere.Code = Code{"handler": {"other.py"}}

@@ -6,7 +6,7 @@ import (
 	"trial/internal/service/promise"
 )
 
-func TestAReleasedEntryAcceptsItsLossAfterThatHasGotACause(t *testing.T) {
+func TestAStoredEntryAcceptsItsLossAfterThatHasGotACause(t *testing.T) {
 	old := Entry{Accepted: "known", Kind: promise.Lost, Harm: "standstill", Situations: []string{"app: partitions are added"}}
 	seen := Entry{Kind: promise.Lost, Harm: "silent-loss", Step: "delivery", Cause: "starts-at-end", Situations: old.Situations}
 	if old.Covers(seen) {
@@ -22,7 +22,7 @@ func TestAReleasedEntryAcceptsItsLossAfterThatHasGotACause(t *testing.T) {
 	}
 }
 
-func TestAReleasedEntryAcceptsItsBugOnlyInLaterScenarios(t *testing.T) {
+func TestAStoredEntryAcceptsItsBugOnlyInLaterScenarios(t *testing.T) {
 	undiagnosed := dropped("no-cause guessed pair") // of version 1 or 2
 	for _, c := range []struct {
 		entry Entry

@@ -23,7 +23,7 @@ func failedInShape(t *testing.T) *outcome {
 	return o
 }
 
-func TestAReleasedEntryAcceptsAFailureInAnotherShape(t *testing.T) {
+func TestAStoredEntryAcceptsAFailureInAnotherShape(t *testing.T) {
 	o := failedInShape(t)
 	o.blameShape()
 	released := baseline.Entry{Accepted: "later", Kind: promise.NotWorking, Known: "it may rely on its numbers of partitions and replicas"}

@@ -8,7 +8,7 @@ import (
 )
 
 // Releases have stored these values. A file must stay readable even if no report has one of them any more.
-func TestReleasedCausesAndStepsStayReadable(t *testing.T) {
+func TestStoredCausesAndStepsStayReadable(t *testing.T) {
 	const causes = `early-release starts-at-end weak-acks not-durable no-dead-letters missed-truncation no-rewind reused-sequence
 		not-idempotent changing-idempotency-key producer-not-idempotent no-commit-at-revocation commit-too-low no-transaction
 		output-outside-transaction offsets-outside-transaction written-again no-fencing reads-uncommitted works-after-revocation
