@@ -20,6 +20,8 @@ type agent struct {
 	prefix supervisor.Prefix
 	// whyNot, unless it is nil, returns why a program must start without the agent, or "".
 	whyNot func(machine fs.FS, dir, program string, args, env []string) string
+	// missed, unless it is nil, returns the code that a program runs without loading the agent, and why, or "".
+	missed func(dir, program string, args []string) (code, why string)
 	// handle, unless it is nil, returns the reply to a message that only this agent sends, or "".
 	handle func(m *Machine, c supervisor.AgentCall, op, message string) string
 }
@@ -38,7 +40,7 @@ var (
 var agents = []agent{
 	jvmAgent,
 	// Python loads only the first sitecustomize, and launchers such as opentelemetry-instrument bring their own.
-	{prefix: supervisor.Prefix{Variable: "PYTHONPATH", Value: path.Join(filesAt, "python"), Separator: ":", StaysFirst: true},
+	{prefix: supervisor.Prefix{Variable: "PYTHONPATH", Value: path.Join(filesAt, "python"), Separator: ":", StaysFirst: true}, missed: isolatedPython,
 		// A file in the place of the cache keeps Python from writing one, which would count as a file of the service.
 		files: map[string][]byte{"python/sitecustomize.py": pythonStart, "python/_trial_agent.py": pythonAgent, "python/__pycache__": {}}},
 	{prefix: supervisor.Prefix{Variable: "NODE_OPTIONS", Value: "--require " + path.Join(filesAt, "node/agent.cjs"), Separator: " "},
@@ -96,6 +98,14 @@ func (m *Machine) agentPrefixes() (prefixes []supervisor.Prefix) {
 					m.addProblem(path.Base(program), why)
 				}
 				return why != ""
+			}
+		}
+		if a.missed != nil {
+			a.prefix.Refuses = func(_ fs.FS, dir, program string, args, _ []string) bool {
+				if code, why := a.missed(dir, program, args); why != "" && (!path.IsAbs(code) || m.Service.Code.Owns(code)) {
+					m.addProblem(code, why)
+				}
+				return false
 			}
 		}
 		prefixes = append(prefixes, a.prefix)

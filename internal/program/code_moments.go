@@ -108,9 +108,12 @@ func (m *Machine) CheckLine(text string) error {
 	slices.Sort(lines)
 	lines = slices.Compact(lines)
 	i, found := slices.BinarySearch(lines, line)
+	leftOut := slices.IndexFunc(s.code.leftOut, func(x Uninstrumented) bool { return endsWith(x.Code, file) || endsWith(x.Code, file+"c") }) // .pyc
 	switch {
 	case found:
 		return nil
+	case len(lines) == 0 && leftOut >= 0:
+		return fmt.Errorf("faults cannot be injected at the lines of %s: %s", file, s.code.leftOut[leftOut].Reason)
 	case len(all) == 0:
 		return fmt.Errorf("%s is not instrumented, so faults cannot be injected at its lines; --code names its folders or packages", s.Name)
 	case len(lines) == 0:

@@ -2,7 +2,10 @@ package program
 
 import (
 	"fmt"
+	"path"
+	"regexp"
 	"slices"
+	"strings"
 )
 
 // Uninstrumented is code of the user that an agent has left as it is.
@@ -24,6 +27,40 @@ func (m *Machine) addProblem(code, reason string) {
 	if x, c := (Uninstrumented{m.Service.Name, code, reason}), &m.Service.code; !slices.Contains(c.leftOut, x) {
 		c.leftOut = append(c.leftOut, x)
 	}
+}
+
+var (
+	pythonProgram = regexp.MustCompile(`^python[\d.]*t?$`)
+	// pythonOptions matches an argument such as -Iu or -uWignore: the flags, an option that takes a value, and that value.
+	pythonOptions = regexp.MustCompile(`(?s)^-([^-cmWX]*)([cmWX]?)(.*)`)
+)
+
+// isolatedPython returns the code that Python runs with a flag that disables the agent, and the reason.
+func isolatedPython(dir, program string, args []string) (code, why string) {
+	if !pythonProgram.MatchString(path.Base(program)) {
+		return "", ""
+	}
+	for i := 1; i < len(args); i++ {
+		option := pythonOptions.FindStringSubmatch(args[i])
+		if option == nil {
+			if path.IsAbs(args[i]) {
+				return args[i], why
+			}
+			return path.Join(dir, args[i]), why
+		}
+		if at := strings.IndexAny(option[1], "IES"); at >= 0 {
+			why = fmt.Sprintf("python -%c doesn't load Trial's agent", option[1][at])
+		}
+		switch {
+		case option[2] == "c" || option[2] == "m":
+			return "the code of python -" + option[2], why
+		case option[2] != "" && option[3] == "", args[i] == "--check-hash-based-pycs":
+			i++
+		case args[i] == "-":
+			return "the script on stdin", why
+		}
+	}
+	return "", ""
 }
 
 // AgentError ends a run in which an agent has failed. Such a run says nothing about the service.

@@ -53,8 +53,10 @@
 //   - Compiled TypeScript, and bundles of up to 1 MB, need a source map. TypeScript whose types Node strips needs none,
 //     but --experimental-transform-types disables its instrumentation. Before Node 24.16, ES modules that pass through
 //     module.register aren't instrumented.
-//   - python -I, -E and -S disable instrumentation. Subinterpreters, and files that a custom import hook compiles,
-//     aren't instrumented.
+//   - python -I, -E and -S disable instrumentation. Subinterpreters, zip archives, .pyc files without source, and
+//     files that a custom import hook compiles aren't instrumented. Code that runs with other builtins works as usual,
+//     but its lines aren't reported.
+//   - Node's single executables, and workers whose env option lacks NODE_OPTIONS, aren't instrumented.
 //   - Line numbers never change. In Node a column may, the source line that an uncaught error quotes may contain the
 //     agent's text, and the stack trace of a loading CommonJS file may have a frame of the agent.
 //

@@ -6,7 +6,6 @@ code of the user, keeps no object of the user, and leaves no frame in a tracebac
 
 import _ast as ast
 import _imp
-import atexit
 import builtins
 import os
 import sys
@@ -35,6 +34,10 @@ COMPILERS = {"jit", "njit", "cfunc", "vectorize", "guvectorize", "stencil"}
 # A loader with other versions of these does not simply compile its file.
 LOADER_METHODS = {name: getattr(importer.SourceFileLoader, name) for name in ("get_filename", "get_data", "source_to_code")}
 MAPPINGS: "Any" = {dict, getattr(builtins, "frozendict", dict)}
+NO_SOURCE = "Python loads bytecode without its source"
+# These expressions read no name, so they work with any builtins.
+HAS_AGENT = '"__trial__" in (_ for _ in ()).gi_frame.f_builtins'
+NULL_CONTEXT = '().__class__.__class__("", (), {"__enter__": lambda *_: None, "__exit__": lambda *_: None})()'
 CONTROL_CHARACTERS = dict.fromkeys(range(32), " ")
 
 flags = bytearray(MOST_SITES)
@@ -127,7 +130,11 @@ def send_bytes(op: str, path: str, data: bytes) -> None:
 
 
 class Rewriter:
-    """Puts a site before each statement that begins a line. All nodes keep their positions."""
+    """Puts a site before each statement that begins a line. All nodes keep their positions.
+
+    A site does nothing where the builtins lack the agent's names: in a sandbox, in a process that got the code from cloudpickle,
+    and in the last destructors at exit.
+    """
 
     def __init__(self, first: int) -> None:
         self.first = first
@@ -158,16 +165,37 @@ class Rewriter:
             index = ast.Index(index)
         return ast.Subscript(self.name("__trial__"), index, ast.Load(), **self.at)
 
+    def expression(self, text: str) -> "Any":
+        tree: Any = compile(text, "", "eval", ast.PyCF_ONLY_AST, dont_inherit=True)
+        nodes = [tree.body]
+        for node in nodes:
+            if isinstance(node, list):
+                nodes.extend(node)
+            elif isinstance(node, ast.AST):
+                vars(node).update(self.at if node._attributes else {})
+                nodes.extend(vars(node).values())
+        return tree.body
+
+    def if_agent(self, statement: "Any", otherwise: "Any" = None) -> "Any":
+        """Runs a statement if the agent's names exist. The handler is bare, because the name NameError may be missing, too."""
+        handler = ast.ExceptHandler(None, None, [otherwise or ast.Pass(**self.at)], **self.at)
+        return ast.Try([ast.Expr(self.name("__trial__"), **self.at)], [handler], [statement], [], **self.at)
+
+    def if_flag(self, site: int, statement: "Any") -> "Any":
+        # Old versions run signal handlers between any two instructions, and the bare handler must not swallow their errors.
+        reraise = self.if_agent(ast.Raise(None, None, **self.at)) if sys.version_info < (3, 11) else None
+        return self.if_agent(ast.If(self.flag(site), [statement], [], **self.at), reraise)
+
     def probe(self, site: int, *error: "Any") -> "Any":
         if self.is_unwinding:
             return self.tell("__trial_hit__", site, *error)
-        return ast.If(self.flag(site), [ast.Expr(self.call("__trial_hit__", site, *error), **self.at)], [], **self.at)
+        return self.if_flag(site, ast.Expr(self.call("__trial_hit__", site, *error), **self.at))
 
     def tell(self, function: str, site: int, *more: "Any") -> "Any":
         """Calls a function if a flag is set. During a RecursionError the stack may have no room for that call."""
         at = self.at
         too_deep = ast.ExceptHandler(self.name("RecursionError"), None, [ast.Pass(**at)], **at)
-        return ast.If(self.flag(site), [ast.Try([ast.Expr(self.call(function, site, *more), **at)], [too_deep], [], [], **at)], [], **at)
+        return self.if_flag(site, ast.Try([ast.Expr(self.call(function, site, *more), **at)], [too_deep], [], [], **at))
 
     def guard(self, body: "list[Any]", function: str, site: int) -> "list[Any]":
         """Calls a function when an exception leaves the body. A bare raise adds nothing to the traceback."""
@@ -186,6 +214,7 @@ class Rewriter:
         rest = self.block(body[start:])
         if rest and type(node) is ast.Module:  # inside a try statement no import is lazy
             guard = self.call("__trial_module__", self.add(rest[0], 0))
+            guard = ast.IfExp(self.expression(HAS_AGENT), guard, self.expression(NULL_CONTEXT), **self.at)
             rest = [ast.With([ast.withitem(guard, None)], rest, **self.at)]
         elif rest and not self.function.endswith("__"):  # special methods answer with exceptions
             rest = self.guard(rest, "__trial_left__", self.add(rest[0], 0))
@@ -260,7 +289,7 @@ class Rewriter:
             self.search(node.body, calls)
             if calls:
                 site = self.add(node.body, node.body.lineno, False, " ".join(calls))
-                probe = ast.BoolOp(ast.And(), [self.flag(site), self.call("__trial_hit__", site)], **self.at)
+                probe = ast.BoolOp(ast.And(), [self.expression(HAS_AGENT), self.flag(site), self.call("__trial_hit__", site)], **self.at)
                 node.body = ast.BoolOp(ast.Or(), [probe, node.body], **self.at)
             return
         if kind in (ast.Name, ast.Constant, ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef):
@@ -372,10 +401,10 @@ def installed_in(folder: str) -> "set[str] | None":
 
 
 class GetCode:
-    """Replaces SourceFileLoader.get_code. It does its work before the call, so that no error passes a frame of the agent."""
+    """Replaces get_code of a loader. It does its work before the call, so that no error passes a frame of the agent."""
 
-    def __init__(self) -> None:
-        self.original = importer.SourceFileLoader.get_code
+    def __init__(self, kind: "Any") -> None:
+        self.original = kind.get_code
 
     def __get__(self, loader: "Any", kind: "Any" = None) -> "Any":
         code = module_code(loader)
@@ -393,10 +422,34 @@ def module_code(loader: "Any") -> "CodeType | None":
     path = abspath(name)
     if not owns(path, library_of(path, module)):
         return None
+    if isinstance(loader, importer.SourcelessFileLoader):
+        leave_out(path, NO_SOURCE)
+        return None
     if any(getattr(getattr(loader, method), "__func__", None) is not usual for method, usual in LOADER_METHODS.items()):
         leave_out(path, "a custom import hook compiles it")
         return None
     return rewrite(name, path, naming(module))
+
+
+def watch_archives() -> None:
+    """Wraps the function by which zipimport looks for a module. It returns whether that is a package, or None."""
+    zipimport: Any = __import__("zipimport")
+    find = zipimport._get_module_info
+
+    def module_info(*args: "Any", **options: "Any") -> "Any":
+        is_package = find(*args, **options)
+        if is_package is not None:
+            found_in_archive(is_package, *args)
+        return is_package
+
+    zipimport._get_module_info = module_info
+
+
+@entry_point
+def found_in_archive(is_package: bool, loader: "Any", module: str, *_: "Any") -> None:
+    path = abspath(f"{loader.archive}/{loader.prefix}{module.rpartition('.')[2]}{'/__init__' if is_package else ''}.py")
+    if owns(path, library_of(path, module)):
+        leave_out(path, "Python imports from a zip archive; unpack it")
 
 
 def naming(module: str) -> "dict[str, Any]":
@@ -414,9 +467,11 @@ def script_code(name: str, options: "dict[str, Any]") -> "CodeType | None":
         return None
     # Installers write such scripts for commands like gunicorn.
     launches = path.rpartition("/")[0].endswith("/bin") and (b"sys.argv[0] = " in head or b"sys.exit(" in head and head.count(b"\n") < 12)
-    if b"\0" in head or not owns(path, path.rpartition("/")[0] if launches else library_of(path, "__main__")):
+    if not owns(path, path.rpartition("/")[0] if launches else library_of(path, "__main__")):
         return None
-    return rewrite(name, path, options)
+    if head.startswith(importer.MAGIC_NUMBER):
+        leave_out(path, NO_SOURCE)
+    return None if b"\0" in head else rewrite(name, path, options)
 
 
 def compile_script(source: "Any", filename: "Any", mode: str, *args: "Any", **options: "Any") -> "Any":
@@ -645,16 +700,7 @@ def print_tasks(*_: "Any") -> None:
     os.write(2, "\n".join(["", *lines, ""]).encode("utf-8", "replace"))
 
 
-# Start and end
-
-
-@entry_point
-def at_exit() -> None:
-    """Python removes the names of the agent from builtins before it runs the last destructors."""
-    for module in list(sys.modules.values()):
-        names = attributes(module)
-        if type(names.get("__file__")) is str and names["__file__"] in paths or module is sys.modules.get("__main__"):
-            names["__trial__"] = bytes(MOST_SITES)
+# Start
 
 
 @entry_point
@@ -663,15 +709,16 @@ def start() -> None:
     notable.update(send("hello", f'"signal":{STACK_SIGNAL}').split())
     if not notable:
         return
-    vars(builtins).update(__trial__=flags, __trial_hit__=hit, __trial_raised__=raised, __trial_left__=left, __trial_module__=ModuleGuard)
     try:
         signals.signal(STACK_SIGNAL, print_tasks)
     except ValueError:
-        # Trial would write to the flags of a subinterpreter after its end. Functions that it gets from the main one find them all zero.
-        leave_out("code in subinterpreters", "Trial instruments only the main interpreter")
+        # Trial would write to the flags of a subinterpreter after its end.
+        leave_out("code in subinterpreters", "Trial instruments only the main interpreter, and stall reports omit the stacks of the others")
         return
+    vars(builtins).update(__trial__=flags, __trial_hit__=hit, __trial_raised__=raised, __trial_left__=left, __trial_module__=ModuleGuard)
     __import__("faulthandler").register(STACK_SIGNAL, 2, all_threads=True, chain=True)
     asks_for_libraries = send("settings", '"path":""') != "guess"
-    atexit.register(at_exit)
-    importer.SourceFileLoader.get_code = GetCode()
+    for kind in (importer.SourceFileLoader, importer.SourcelessFileLoader):
+        kind.get_code = GetCode(kind)
+    watch_archives()
     serve_script()

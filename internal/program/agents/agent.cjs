@@ -240,6 +240,23 @@ function watchModules() {
   };
 }
 
+/** Names the workers that start without the agent. Adding it to their env would change what the program sees. */
+function watchWorkers() {
+  const check = entryPoint(function checkWorker(/** @type {string | URL} */ file, /** @type {any} */ options) {
+    const env = options?.env;
+    if (!env || typeof env !== "object" || options.eval || String(env.NODE_OPTIONS).includes(__filename) || String(file).startsWith("data:")) return;
+    const path = typeof file === "string" ? require("path").resolve(file) : fileURLToPath(file);
+    if (owns(path)) leaveOut(path, "the env option of the Worker drops NODE_OPTIONS; add ...process.env to it");
+  });
+  threads.Worker = threads.Worker.prototype.constructor = new Proxy(threads.Worker, {
+    construct(target, args, newTarget) {
+      const worker = Reflect.construct(target, args, newTarget);
+      check(args[0], args[1]);
+      return worker;
+    },
+  });
+}
+
 /** @param {string | Uint8Array} source */
 const textOf = (source) => (typeof source === "string" ? source : Buffer.from(source).toString());
 
@@ -364,7 +381,8 @@ function printStacks(running) {
 
 // Start
 
-const { isMainThread, parentPort } = require("worker_threads");
+const threads = /** @type {any} */ (require("worker_threads"));
+const { isMainThread, parentPort } = threads;
 const notable = new Set(send({ op: "hello", signal: STACK_SIGNAL_NUMBER, worker: !isMainThread }).split(" "));
 const guesses = send({ op: "settings" }) === "guess";
 if (!notable.has("") && !("__trial__" in globalThis)) {
@@ -382,6 +400,8 @@ if (!notable.has("") && !("__trial__" in globalThis)) {
   process.on("uncaughtExceptionMonitor", entryPoint(uncaught));
   if (isMainThread) process.on(STACK_SIGNAL, () => entryPoint(printStacks)([]));
   watchCommonJS();
+  watchWorkers();
+  if (process.getBuiltinModule?.("node:sea")?.isSea()) leaveOut("the embedded script", "it is part of a single executable; run it with node");
   if (isMainThread || parentPort) watchModules(); // the thread of module.register reads modules for a thread with other flags
   else if (!hooksWork) leaveOut("ES module code after module.register", "that needs Node 24.16");
 }

@@ -63,6 +63,9 @@ func TestInstrumentationDoesNotChangeWhatAProgramDoes(t *testing.T) {
 		{"python syntax.py", "syntax.py", ""},
 		{"python interpreters.py", "interpreters.py", "code in subinterpreters"},
 		{"python hostile.py", "hostile.py", "launched.py"},
+		{"python sandboxed.py", "sandboxed.py", "the code of python -c"},
+		{"python packed.py", "packed.py", "zipped.py, compiled.pyc, noisy.py, compiled.pyc"},
+		{"node workers.mjs", "workers.mjs", "quiet.mjs"},
 		{"node typed.mts", "typed.mts price.ts legacy.cts reexport.cjs worker.ts", ""},
 		{"node typed.cts", "typed.cts price.ts legacy.cts", ""},
 		{"node --enable-source-maps minified.mjs", "mapped.ts", ""},
@@ -90,6 +93,15 @@ func TestInstrumentationDoesNotChangeWhatAProgramDoes(t *testing.T) {
 				t.Errorf("left out %q, want %q; the notes are %q", w.Uninstrumented(), c.leftOut, w.Notes())
 			}
 		})
+	}
+}
+
+func TestALineFaultInUninstrumentedCodeGivesTheReason(t *testing.T) {
+	_, m, _ := runScript(t, scripts(t), commandOf(t, "python packed.py"), &program.CodeSetting{})
+	for line, want := range map[string]string{"zipped.py:1": "zip archive", "compiled.py:1": "without its source", "noisy.py:1": "python -E"} {
+		if err := m.CheckLine(line); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", line, err, want)
+		}
 	}
 }
 

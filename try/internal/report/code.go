@@ -64,10 +64,13 @@ func (r *Report) noteUninstrumented() {
 			if !r.spec.Promised(spec.Linearizable) { // that guarantee blames no line
 				r.Notes = append(r.Notes, verdict.Notef(notInstrumented, "%s is not instrumented, so Trial can't see which of its lines run; run its Go package instead of the binary, as in go run ./cmd/app", v.Name))
 			}
-		case hasEnded: // otherwise the service may not have reached its code yet
-			note := verdict.Notef(notInstrumented, "%s is not instrumented: it loaded no code of yours, its runtime did not load Trial's agent, or --code must name its folders or packages", v.Name)
-			note.Verbose = len(v.Code) == 0 && v.Container == nil && !c.hasRuntime // the user can change nothing then
-			r.Notes = append(r.Notes, note)
+		case !hasEnded: // the service may not have reached its code yet
+		case len(v.Code) == 0 && v.Container == nil && !c.hasRuntime:
+			if !r.spec.Promised(spec.Linearizable) {
+				r.Notes = append(r.Notes, verdict.Notef(notInstrumented, "%s is not instrumented: that needs a JVM, Python, Node, or a command that only runs a Go package, as in go run ./cmd/app", v.Name))
+			}
+		default:
+			r.Notes = append(r.Notes, verdict.Notef(notInstrumented, "%s is not instrumented: it loaded no code of yours, its runtime did not load Trial's agent, or --code must name its folders or packages", v.Name))
 		}
 	}
 }

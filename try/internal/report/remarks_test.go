@@ -116,14 +116,11 @@ func TestEachTrialEndsWithItsVerdict(t *testing.T) {
 	}
 }
 
-func TestUnwatchedCodeIsADetailWithoutARuntime(t *testing.T) {
-	for file, shown := range map[string]bool{"/srv/billing": false, "/usr/bin/python3": true} {
+func TestAnUninstrumentedServiceHasANoteThatFitsItsRuntime(t *testing.T) {
+	for file, advice := range map[string]string{"/srv/billing": "go run", "/usr/bin/python3": "--code"} {
 		r := sketch(t, "none")
 		concluded(t, r, ended(world.Outcome{Code: program.Coverage{"app": nil}, Files: []string{file}}))
-		match(t, r.fullText(), "is not instrumented")
-		if strings.Contains(r.Text(), "is not instrumented") != shown {
-			t.Errorf("with %s:\n%s", file, r.Text())
-		}
+		match(t, r.Text(), "is not instrumented.*"+advice)
 	}
 }
 
