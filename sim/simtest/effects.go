@@ -196,7 +196,7 @@ func (e *Effects) compare(p promise.Kind, of promise.Records) *promise.Check {
 	e.c.mu.Unlock()
 	e.c.ordered = e.c.ordered || p == promise.InOrderByKey
 	b.Unknown = len(of) > 0 && of[0].IsRequest() // requests without a 2xx are not among the records
-	if s := e.c.situation; s != nil && s.odd {
+	if e.c.sentOdd() {
 		b.Unknown = true
 	}
 	if e.topic != nil {
@@ -215,6 +215,9 @@ func (e *Effects) violated(compare func() *promise.Check) *promise.Check {
 	}
 	if len(b.Records) > 0 && b.Broken() {
 		return b
+	}
+	if !c.sentOdd() && len(b.AmbiguousIDs()) > 0 {
+		e.noteTombstoneGap(false)
 	}
 	excused, note := b.Excused()
 	c.bookPromise(b, excused)

@@ -1,8 +1,11 @@
 package simtest
 
 import (
+	"slices"
 	"testing"
 	"time"
+
+	"trial/internal/xslices"
 )
 
 func TestChecksOfEffectsWithTombstones(t *testing.T) {
@@ -29,6 +32,40 @@ func TestChecksOfEffectsWithTombstones(t *testing.T) {
 				}
 			}
 			rows.Once(c.Acked("orders").By(x.id))
+			return nil
+		})
+		if (o.key() != "") != x.fails || (len(o.Gaps) > 0) != x.gap {
+			t.Errorf("%s: failures %v, gaps %v", x.name, o.fails, o.Gaps)
+		}
+	}
+}
+
+func TestATombstoneWithTheIDOfAnotherRecordIsAGap(t *testing.T) {
+	all, none := func(Record) bool { return true }, func(Record) bool { return false }
+	isValue := func(r Record) bool { return !r.IsTombstone() }
+	for _, x := range []struct {
+		name                      string
+		checked, processed, twice func(Record) bool
+		fails, gap                bool
+	}{
+		{"a correct service", all, all, none, false, true},
+		{"it drops the tombstone", all, isValue, none, false, true},
+		{"it drops both records of the key", all, func(r Record) bool { return r.Key != "a" }, none, true, false},
+		{"it duplicates another key", all, all, func(r Record) bool { return r.Key == "b" }, true, false},
+		{"it processes a tombstone that the check leaves out", isValue, all, none, false, true},
+		{"both leave the tombstone out", isValue, isValue, none, false, false},
+		{"it drops the tombstone, and the check has no values", Record.IsTombstone, isValue, none, false, true},
+	} {
+		_, _, o := try(t, Config{Brokers: 1, Topics: []Topic{{Name: "orders"}}, Limit: time.Minute}, func(c *Cluster) error {
+			shop, in, rows := c.Producer("shop"), c.Consumer("in", "orders"), c.Effects("rows")
+			shop.Send("orders", "a", "1")
+			shop.Send("orders", "b", "2")
+			shop.SendTombstone("orders", "a")
+			c.Await(shop.Settled(), in.Delivered(3))
+			for _, r := range slices.Concat(xslices.Filter(in.Records(), x.processed), xslices.Filter(in.Records(), x.twice)) {
+				rows.Add(r.Key)
+			}
+			rows.Once(Records(xslices.Filter(c.Acked("orders"), x.checked)).By(Key))
 			return nil
 		})
 		if (o.key() != "") != x.fails || (len(o.Gaps) > 0) != x.gap {

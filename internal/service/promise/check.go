@@ -135,10 +135,16 @@ func (b *Check) Broken() bool {
 	case b.Kind == InOrderByKey:
 		return b.order(byID)
 	}
-	isLost, isRepeated := func(id string, n int) bool { return n == 0 && !b.isPartial(id) }, func(_ string, n int) bool { return n > 1 }
+	isLost := func(id string, n int) bool { return n == 0 && !b.isPartial(id) }
 	lacksOutputs := func(id string, _ int) bool { return b.isPartial(id) }
 	return b.Kind != AtMostOnce && (b.count(Lost, isLost, byID) || b.count(Lost, lacksOutputs, byID)) ||
-		b.Kind != AtLeastOnce && b.Kind != Within && (b.count(Repeated, isRepeated, byID) || b.foreign())
+		b.Kind != AtLeastOnce && b.Kind != Within && (b.duplicated(byID) || b.foreign())
+}
+
+// duplicated looks for records with several effects.
+func (b *Check) duplicated(byID map[string][]Effect) bool {
+	ambiguous := b.AmbiguousIDs()
+	return b.count(Repeated, func(id string, n int) bool { return n > 1 && !ambiguous[id] }, byID)
 }
 
 // foreign looks for effects without a record.

@@ -18,7 +18,7 @@ func TestTombstonesOfARealClientAreAGap(t *testing.T) {
 		return
 	}
 	for _, code := range []string{"wrong", "right"} {
-		user{t, t.TempDir()}.run(code, `tombstones have an empty id.*`+usertest.EndsGreen)
+		user{t, t.TempDir()}.run(code, `tombstones have no unique id.*`+usertest.EndsGreen)
 	}
 }
 

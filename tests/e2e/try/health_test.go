@@ -86,6 +86,26 @@ func TestAFaultCanNameAnAddedInstance(t *testing.T) {
 	}
 }
 
+func TestTombstonesThatShareAnIDAreAGap(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	const users = `{"key":"ann","value":{"id":"{{id}}"}}` + "\n" + `{"key":"ann","value":null}` + "\n"
+	const file = `topics: [orders, invoices]
+services:
+  app: {command: SERVICE, replicas: 1}
+load: {topic: orders, file: users.jsonl}
+promises:
+  - once:
+      from: orders
+      topic: invoices
+`
+	files := map[string]string{"users.jsonl": users}
+	code, output := trials.File(t, file, files, "--faults", "none")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{level: gap, code: tombstones-without-id, subject: tombstones of orders}]")
+	code, output = trials.File(t, file+`      where: value != ""`, files, "--faults", "none") // as the gap advises
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "shortfalls: []")
+}
+
 func TestTombstonesWithoutAnIDAreAGap(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()

@@ -73,6 +73,9 @@ func Works(r Run, f Flow) ruling.Ruling {
 // Holds reports whether Effects would find no failure. It makes no story.
 func Holds(r Run, f Flow) bool { return !f.check(r).Broken() }
 
+// HasAmbiguousIDs reports whether promise.Check.AmbiguousIDs finds any.
+func HasAmbiguousIDs(r Run, f Flow) bool { return len(f.check(r).AmbiguousIDs()) > 0 }
+
 // Windows returns those of a promise that holds.
 func Windows(r Run, f Flow, e promise.Exposure) service.Windows {
 	b := f.check(r)

@@ -39,7 +39,7 @@ func TestAnOutputWithSeveralIDsIsAnEffectOfEach(t *testing.T) {
 		}
 		r.missed()
 		f := r.flows[0]
-		b := promise.Check{Kind: promise.Once, Records: f.covered(r.traffic).By(f.by.ID), Effects: f.log.Effects}
+		b := promise.Check{Kind: promise.Once, Records: f.covered(r.traffic).By(f.by.ID), Effects: f.log.Effects, Sent: func() promise.Records { return nil }}
 		if b.Broken() == c.once {
 			t.Errorf("%s: the promise is broken: %v", c.outputs, b.Broken())
 		}

@@ -110,7 +110,7 @@ func (t *Tracker) judge(f *flow) ruling.Ruling {
 		run, flow = t.observeFlow(f)
 	}
 	v, excuse := checker.Effects(run, flow)
-	v.Gaps = append(t.fieldGaps(f), t.tombstoneGaps(f)...)
+	v.Gaps = append(t.fieldGaps(f), t.tombstoneGaps(f, run, flow)...)
 	if flow.OfCluster && !f.EachInstance && t.rowsDiffer[f.On] {
 		v.Notes = append(v.Notes, verdict.Notef("rows-differ", "the instances of %s printed different rows, and Trial checked them together; %s", f.On, checker.HowToCheckEach))
 	}

@@ -72,10 +72,11 @@ func (t *Tracker) fieldGaps(f *flow) []verdict.Shortfall {
 }
 
 // tombstoneGaps reports the tombstones that a flow could not check. A service may pass on the one that a scenario injected.
-func (t *Tracker) tombstoneGaps(f *flow) []verdict.Shortfall {
-	if !f.skipped || len(t.traffic.Odd) > 0 {
+func (t *Tracker) tombstoneGaps(f *flow, run checker.Run, seen checker.Flow) []verdict.Shortfall {
+	if len(t.traffic.Odd) > 0 || !f.skipped && !checker.HasAmbiguousIDs(run, seen) {
 		return nil
 	}
 	return []verdict.Shortfall{{Code: "tombstones-without-id", Subject: "tombstones of " + f.From,
-		Text: fmt.Sprintf(`the tombstones in %s have no %s, so %q can't check them; select their id with "by", or exclude them with "where"`, f.From, f.by.Text, f.Promise)}}
+		Text: fmt.Sprintf(`the tombstones in %s have no unique id, so %q can't check them; select a header that is unique to each record with "by", `+
+			`or take the id from the value and exclude them with where: value != ""`, f.From, f.Promise)}}
 }

@@ -1,0 +1,60 @@
+package promise
+
+import "slices"
+
+// AmbiguousIDs returns the ids whose effects may be those of a tombstone or of another record, as with the key of a deleted record.
+// A dropped tombstone then goes unnoticed, and a processed one looks like a duplicate. So Broken requires only that such an id has
+// some effect, and the caller reports a coverage gap.
+func (b *Check) AmbiguousIDs() map[string]bool {
+	count, topics, effects := map[string]int{}, map[string]Record{}, map[string][]Effect{}
+	for _, r := range b.Records {
+		count[r.ID()]++
+		topics[r.Topic] = r
+	}
+	for _, x := range b.Effects {
+		effects[x.ID] = append(effects[x.ID], x)
+	}
+	// Equal records in a topic are duplicates. Equal lines or calls may also be those of a value and its tombstone.
+	hasSeveral := func(r Record) bool {
+		all := own(effects[r.ID()])
+		return len(all) > 1 && (!all[0].InTopic() || len(groupBy(all, verbatim)) > 1)
+	}
+	checksTombstones := slices.ContainsFunc(b.Records, Record.IsTombstone)
+	if !checksTombstones && !slices.ContainsFunc(b.Records, hasSeveral) {
+		return nil // Sent is costly
+	}
+	// A service also processes the records that the check leaves out.
+	ofTombstone, ofValue := map[string]bool{}, map[string]bool{}
+	for _, r := range b.Sent() {
+		if like, isInput := topics[r.Topic]; isInput && r.tombstone {
+			for _, id := range b.effectIDs(r, like) {
+				ofTombstone[id] = true
+			}
+		} else if isInput && checksTombstones {
+			id, _ := foreignID(r, like)
+			ofValue[id] = true
+		}
+	}
+	ambiguous := map[string]bool{}
+	for _, r := range b.Records {
+		id := r.ID()
+		// The output of an earlier value mentions the tombstone's id if it keeps the key.
+		onlyMentioned := len(effects[id]) > 0 && !slices.ContainsFunc(effects[id], isOwn)
+		if r.tombstone && (count[id] > 1 || ofValue[id] || onlyMentioned) || !r.tombstone && ofTombstone[id] && hasSeveral(r) {
+			ambiguous[id] = true
+		}
+	}
+	return ambiguous
+}
+
+// effectIDs returns the id of a tombstone, and those that it has if a service forwards it.
+func (b *Check) effectIDs(tombstone, like Record) (ids []string) {
+	if id, ok := foreignID(tombstone, like); ok {
+		ids = append(ids, id)
+	}
+	defer func() { _ = recover() }() // as in foreignID
+	if b.IDs != nil {
+		ids = append(ids, b.IDs(tombstone)...)
+	}
+	return ids
+}
