@@ -32,7 +32,8 @@ func (a *Authority) Accept(number uint64) *Server {
 	s.conn = tls.Server(&s.wire, &tls.Config{
 		Certificates: []tls.Certificate{a.brokers}, ClientCAs: a.pool, ClientAuth: tls.VerifyClientCertIfGiven, SessionTicketsDisabled: true,
 		CurvePreferences: []tls.CurveID{tls.X25519, tls.CurveP256}, // ML-KEM does not use Rand
-		Rand:             seeded{rand.NewChaCha8(sha256.Sum256(fmt.Append(nil, a.seed, number)))},
+		//lint:ignore SA1019 each connection needs its own seeded source; the alternative is global and needs a testing.T
+		Rand: seeded{rand.NewChaCha8(sha256.Sum256(fmt.Append(nil, a.seed, number)))},
 	})
 	// The handshake is a coroutine, because crypto/tls can only wait for bytes by blocking.
 	s.handshake, s.stop = iter.Pull(func(yield func(struct{}) bool) {
