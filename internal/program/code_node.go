@@ -13,8 +13,8 @@ var (
 	setsNodeOptions = regexp.MustCompile(`(?m)^[\s\x{feff}]*(export\s+)?NODE_OPTIONS\s*=`)
 )
 
-// whyNoNodeAgent returns why a program is a Node that takes options from a file, or "". Node ignores those if NODE_OPTIONS is set, as
-// it is for the agent.
+// whyNoNodeAgent returns why Node must start without the agent, or "". The agent is loaded through NODE_OPTIONS, and that variable
+// makes Node ignore the options in its --env-file and its config file.
 func whyNoNodeAgent(machine fs.FS, dir, program string, args, _ []string) string {
 	if name := path.Base(program); name != "node" && name != "nodejs" {
 		return ""
@@ -24,11 +24,7 @@ func whyNoNodeAgent(machine fs.FS, dir, program string, args, _ []string) string
 		return "its option " + m[1] + " does not work with an agent"
 	}
 	for _, m := range nodeEnvFile.FindAllStringSubmatch(line, -1) {
-		file := m[1]
-		if !path.IsAbs(file) {
-			file = path.Join(dir, file)
-		}
-		if text, _ := fs.ReadFile(machine, path.Clean(file)[1:]); setsNodeOptions.Match(text) { // Node reports a missing file
+		if text, _ := fs.ReadFile(machine, path.Clean(absolutePath(dir, m[1]))[1:]); setsNodeOptions.Match(text) { // Node reports a missing file
 			return "an agent would override NODE_OPTIONS of " + m[1] + "; set that variable in the service's environment instead"
 		}
 	}

@@ -43,10 +43,7 @@ func isolatedPython(dir, program string, args []string) (code, why string) {
 	for i := 1; i < len(args); i++ {
 		option := pythonOptions.FindStringSubmatch(args[i])
 		if option == nil {
-			if path.IsAbs(args[i]) {
-				return args[i], why
-			}
-			return path.Join(dir, args[i]), why
+			return absolutePath(dir, args[i]), why
 		}
 		if at := strings.IndexAny(option[1], "IES"); at >= 0 {
 			why = fmt.Sprintf("python -%c doesn't load Trial's agent", option[1][at])
@@ -61,6 +58,14 @@ func isolatedPython(dir, program string, args []string) (code, why string) {
 		}
 	}
 	return "", ""
+}
+
+// absolutePath resolves a program's argument against its working directory.
+func absolutePath(dir, name string) string {
+	if path.IsAbs(name) {
+		return name
+	}
+	return path.Join(dir, name)
 }
 
 // AgentError ends a run in which an agent has failed. Such a run says nothing about the service.

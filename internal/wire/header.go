@@ -98,7 +98,7 @@ func AppendRequest(dst []byte, req kmsg.Request, correlationID int32, clientID *
 	return req.AppendTo(dst)
 }
 
-// AppendResponse appends a complete response frame for resp at the version set in it. It returns nil like [AppendRequest].
+// AppendResponse appends a complete response frame for resp at the version set in it. It returns nil if a string is too long.
 func AppendResponse(dst []byte, correlationID int32, resp kmsg.Response) []byte {
 	dst = AppendResponseHeader(dst, correlationID, resp.Key(), resp.GetVersion())
 	if dst, ok := appendOnePass(dst, resp); ok {

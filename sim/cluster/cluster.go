@@ -47,8 +47,9 @@ func ReplayLine(verb string, seed uint64, o Options) string {
 	return scenario.ReplayLine(verb, seed, o)
 }
 
-// Shrink looks for the smallest plan that violates the same rule first as p does, in at most budget runs. It returns
-// that plan, its result and the number of runs. Faults get triggers in place of times if the plan then still fails.
+// Shrink minimizes a failing plan in at most budget runs. It returns the smallest plan whose first violated invariant is
+// the same as p's, that plan's result, and the number of runs. Where the failure allows it, a fault fires on an event,
+// such as an acknowledgement, instead of at a fixed time.
 // progress, if not nil, is called after every run.
 func Shrink(p Plan, budget int, progress func(used int, best Plan)) (Plan, Result, int) {
 	return shrink.Plan(p, shrink.Options{Budget: budget, Progress: progress})

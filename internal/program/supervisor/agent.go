@@ -183,8 +183,8 @@ func (m *Machine) programOf(c Command) found {
 	return found{}
 }
 
-// WithPrefixes returns the address of the environment for a new program. Start scripts often set a variable without its old value.
-func (t *thread) WithPrefixes(args, env uint64, f found) uint64 {
+// withPrefixes returns the address of the environment for a new program. Start scripts often set a variable without its old value.
+func (t *thread) withPrefixes(args, env uint64, f found) uint64 {
 	const mostVariables, longestVariable = 2000, 8000 // they must fit into the scratch area
 	if len(t.p.prefixes) == 0 || env == 0 {
 		return env

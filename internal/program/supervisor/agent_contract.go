@@ -44,7 +44,7 @@ type Prefix struct {
 	// StaysFirst moves the Value to the front again if a program has put something before it.
 	StaysFirst bool
 	// Refuses, unless it is nil, reports whether a program that starts in dir would fail with the prefix.
-	// It then gets the variable without.
+	// The prefix is then removed, and so is the variable if nothing else is in it.
 	Refuses func(machine fs.FS, dir, program string, args, env []string) bool
 }
 

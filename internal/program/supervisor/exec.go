@@ -41,7 +41,7 @@ func (t *thread) execute(a at, args, env, flags uint64) int64 {
 	if len(t.p.mappings) > 0 { // afterwards the memory is gone
 		t.abandonLocks()
 	}
-	ret := t.loadFile(f, args, t.WithPrefixes(args, env, f.found))
+	ret := t.loadFile(f, args, t.withPrefixes(args, env, f.found))
 	if ret < 0 {
 		return ret
 	}

@@ -6,11 +6,7 @@ import "slices"
 // A dropped tombstone then goes unnoticed, and a processed one looks like a duplicate. So Broken requires only that such an id has
 // some effect, and the caller reports a coverage gap.
 func (b *Check) AmbiguousIDs() map[string]bool {
-	count, topics, effects := map[string]int{}, map[string]Record{}, map[string][]Effect{}
-	for _, r := range b.Records {
-		count[r.ID()]++
-		topics[r.Topic] = r
-	}
+	effects := map[string][]Effect{}
 	for _, x := range b.Effects {
 		effects[x.ID] = append(effects[x.ID], x)
 	}
@@ -22,6 +18,11 @@ func (b *Check) AmbiguousIDs() map[string]bool {
 	checksTombstones := slices.ContainsFunc(b.Records, Record.IsTombstone)
 	if !checksTombstones && !slices.ContainsFunc(b.Records, hasSeveral) {
 		return nil // Sent is costly
+	}
+	count, topics := map[string]int{}, map[string]Record{}
+	for _, r := range b.Records {
+		count[r.ID()]++
+		topics[r.Topic] = r
 	}
 	// A service also processes the records that the check leaves out.
 	ofTombstone, ofValue := map[string]bool{}, map[string]bool{}

@@ -171,7 +171,7 @@ func (s *shrinker) keepAimed(minimal bool) {
 	s.time()
 }
 
-// singles removes faults one at a time until the plan is 1-minimal. It ignores Options.Budget.
+// singles removes faults one at a time until the failure needs every remaining one. It ignores Options.Budget.
 func (s *shrinker) singles() {
 	defer func(budget int) { s.budget = budget }(s.budget)
 	s.budget = math.MaxInt

@@ -39,7 +39,7 @@ func TestTrySaysThatAFailureNeedsTheShortcuts(t *testing.T) {
 func TestALossAmongIdleReplicasRepeatsWithoutTheShortcuts(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
-	// Only the owner commits, so the kill of one of the five loses a record, whoever that is.
+	// Only the instance that is assigned the partition commits. Try a kill of each instance, because any may be that one.
 	for replica := 1; replica <= 5; replica++ {
 		flags := fmt.Sprintf("--out,invoices,--replicas,5,--partitions,1,--shrink-runs,0,--faults,brief: 1s kill app-%d after commit for 1s", replica)
 		if code, output := trials.Service(t, flags, "commit-first"); code != cli.ExitPass {

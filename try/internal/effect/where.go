@@ -12,7 +12,7 @@ import (
 	"trial/try/internal/load"
 )
 
-// selection says which records a flow covers.
+// selection holds the input records that one guarantee checks.
 type selection struct {
 	matched promise.Records // the acknowledged records that meet Where, without the tombstones that have no id
 	tested  int
