@@ -41,6 +41,9 @@ const (
 	// ShutdownEndsSession lets a broker register again at once after a graceful shutdown. In Kafka it waits
 	// until its old session has expired, as it does after a crash.
 	ShutdownEndsSession = Prefix + "shutdown.ends.session"
+	// WeaknessesRepaired turns off the weaknesses in Kafka's failure handling that have no setting of their own, such as
+	// leading before the registration. docs/reference/kafka.md lists them.
+	WeaknessesRepaired = Prefix + "weaknesses.repaired"
 )
 
 // trialDefs are the definitions of the settings above. All are off by default, so that a run has
@@ -56,6 +59,7 @@ var trialDefs = []Def{
 	trialSetting(ShareFromEarliest),
 	trialSetting(ShutdownEndsSession),
 	trialSetting(AwaitedMarkers),
+	trialSetting(WeaknessesRepaired),
 }
 
 func trialSetting(name string) Def {
