@@ -11,6 +11,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/internal/timers"
 	"trial/internal/xkerr"
@@ -357,8 +358,9 @@ func (l *lifecycle) failed(what string, code int16, err error) {
 		return
 	}
 	d := min(resendBackoff<<min(l.failures, 16), l.sessionTimeout())
-	if code == kerr.DuplicateBrokerRegistration.Code && l.b.cfg.Release != Release43 {
+	if code == kerr.DuplicateBrokerRegistration.Code && (l.b.cfg.Release != Release43 || !l.b.settings.bool(configs.ShutdownEndsSession)) {
 		// Kafka retries once per heartbeat interval, so a restarted broker returns soon after its old session has expired.
+		// Migrated plans of version 1 have both that release and that setting, and back off as they did when they were saved.
 		d = min(d, l.interval())
 	}
 	l.failures++

@@ -97,7 +97,7 @@ func prepare(d *description, progress io.Writer) (s *software, err error) {
 }
 
 // warmUp is the plan that loads the classes of a broker.
-const warmUp = `plan 1
+const warmUp = `plan 2
 for 30s
 brokers 2
 txn 2
@@ -119,7 +119,7 @@ faults
 `
 
 // ensembleWarmUp is warmUp for ZooKeeper alone. n1 first follows, and then leads because it has more transactions than n2.
-const ensembleWarmUp = `plan 1
+const ensembleWarmUp = `plan 2
 engine zookeeper:any
 for 30s
 brokers 3

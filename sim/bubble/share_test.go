@@ -22,7 +22,7 @@ func TestAShareConsumerViolatesNoRule(t *testing.T) {
 	for _, seed := range sweep.Seeds(t, 0, 1) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			p := quick(t, seed)
-			p.Kafka, p.For, p.Topics[0].Configs = "4.4", 10*clock.Minute, nil
+			p.For, p.Topics[0].Configs = 10*clock.Minute, nil
 			p.Set("offsets.topic.num.partitions", "1")
 			p.Set("share.coordinator.state.topic.num.partitions", "1")
 			p.Set("share.coordinator.snapshot.update.records.per.snapshot", "2")

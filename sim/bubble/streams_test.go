@@ -29,7 +29,7 @@ func TestTheTasksOfAStreamsGroupViolateNoRule(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			p.Kafka, p.Topics[0].Partitions = "4.4", 4
+			p.Topics[0].Partitions = 4
 			p.Set("offsets.topic.num.partitions", "1")
 			p.Set("group.streams.num.standby.replicas", "1")
 			p.Set("group.streams.initial.rebalance.delay.ms", "0")

@@ -44,8 +44,8 @@ func TestParsePlanSaysWhatIsWrongAndWhere(t *testing.T) {
 	}
 	good := p.String()
 	for _, c := range []struct{ old, new, want string }{
-		{"plan     1", "plan     2", "line 1: plan: this build reads plans of version 1"},
-		{"plan     1\n", "", "a plan begins with the line"},
+		{"plan     2", "plan     3", "line 1: plan: this build reads plans of versions 1 and 2"},
+		{"plan     2\n", "", "a plan begins with the line"},
 		{"brokers  3", "brokers  0", "a cluster has 1 to"},
 		{"brokers  3", "brokers  many", "line 6: brokers"},
 		{"mode     budget", "mode     reckless", "none of budget, lossless, unbounded"},

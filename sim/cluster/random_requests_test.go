@@ -23,7 +23,6 @@ func TestRandomRequestsOfEveryAPI(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.Kafka = "4.4"
 	p.Faults, p.Clients = nil, append(p.Clients, Client{Name: "c9", Config: c})
 	for _, name := range []string{"offsets.topic.num.partitions", "transaction.state.log.num.partitions", "share.coordinator.state.topic.num.partitions",
 		"group.initial.rebalance.delay.ms"} {

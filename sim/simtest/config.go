@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"trial/clock"
-	"trial/engine/kafka/control/configs"
 	"trial/internal/service"
 	"trial/internal/service/rounds"
 	"trial/internal/xslices"
@@ -268,9 +267,7 @@ func (c Config) build(seed uint64, setFaults func(*cluster.Plan)) (cluster.Plan,
 		brokers.Engine = e // for fewer faults
 	}
 	brokers.Complete = func(p *cluster.Plan) error {
-		if c.Mutant == "" { // the plan has the release that a mutant needs
-			p.ServeShareGroups()
-		}
+		p.ServeShareGroups()
 		p.Users, p.ACLs, p.Quotas = slices.Clone(c.Users), slices.Clone(c.ACLs), slices.Clone(c.Quotas)
 		for _, g := range c.Groups {
 			p.AllowDeadLetters(g.Set[plan.DeadLetterTopic])
@@ -293,10 +290,6 @@ func (c Config) build(seed uint64, setFaults func(*cluster.Plan)) (cluster.Plan,
 	return brokers.Build(seed)
 }
 
-// markersAwaited turns off a weakness of Kafka that no service can handle: a partition without a leader gets no marker, and its
-// transaction stays open (loss case T).
-const markersAwaited = "trial.transaction.markers.awaited"
-
 func (c Config) cluster() rounds.Cluster {
 	x := rounds.Cluster{Random: c.hasRandomConfigs(), Defaults: map[string]string{}}
 	x.Options = cluster.Options{
@@ -316,12 +309,6 @@ func (c Config) cluster() rounds.Cluster {
 	}
 	if !x.Random && !c.services {
 		x.Defaults["log.initial.task.delay.ms"] = "30000" // Kafka's default, which Trial's brokers shorten unless it is set
-	}
-	if !c.mirrorsKafka() && c.Engine == nil {
-		x.Defaults[configs.ShutdownEndsSession] = "true" // leaves time for more faults
-	}
-	if c.hitsSimulatedClients() && !c.realBrokers() {
-		x.Defaults[markersAwaited] = "true"
 	}
 	return x
 }

@@ -1,17 +1,27 @@
 package simtest
 
 import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"trial/engine/kafka/control/configs"
+	"trial/sim/cluster"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
 
 // Apache Kafka 4.4.0 gives the same answers in these tests.
 
 func TestAStoppedBrokerWaitsForItsSessionUnlessTheSettingEndsIt(t *testing.T) {
-	for value, waits := range map[string]bool{"": true, "true": false} {
+	for value, waits := range map[string]bool{"": true, "false": true, "true": false} {
 		cfg := Config{Topics: plainTopic, Idle: true, Seeds: 2}
+		if value == "false" {
+			cfg.Plan = func(p *cluster.Plan) { p.Kafka = "4.3" }
+		}
 		if value != "" {
 			cfg.Set = map[string]string{"trial.shutdown.ends.session": value}
 		}
@@ -26,6 +36,51 @@ func TestAStoppedBrokerWaitsForItsSessionUnlessTheSettingEndsIt(t *testing.T) {
 			took := c.Now() - start
 			c.Check(took > 6*time.Second == waits && took < 12*time.Second, "it rejoined the ISR after %v", took)
 		})
+	}
+}
+
+func TestNoSettingOfTrialIsOnByDefault(t *testing.T) {
+	for _, faults := range []Faults{NoFaults, Everywhere, Crashes, Network, Brokers, Budget, Unbounded} {
+		for seed := range uint64(20) {
+			cfg := Config{Topics: plainTopic, Faults: faults, services: seed%2 == 0, RandomConfigs: seed%4 > 1}.withDefaults()
+			p, err := cfg.plan(seed)
+			if err != nil {
+				t.Fatal(err)
+			}
+			isTrials := func(s plan.Setting) bool {
+				return strings.HasPrefix(s.Key, configs.Prefix) && s.Key != configs.ShareFromEarliest
+			}
+			if p.Release() != "4.4" || slices.ContainsFunc(p.Settings, isTrials) {
+				t.Errorf("faults %q, seed %d: release %s, %v", faults, seed, p.Release(), p.Settings)
+			}
+		}
+	}
+}
+
+func TestOnlyAnOldRegressionCaseRestartsBrokersQuickly(t *testing.T) {
+	for _, c := range []struct {
+		version string
+		cfg     Config
+		want    string
+	}{
+		{"1", Config{Faults: Everywhere}, "true"},
+		{"1", Config{Faults: Everywhere, Set: map[string]string{configs.ShutdownEndsSession: "false"}}, "false"},
+		{"1", Config{}, ""},
+		{"2", Config{Faults: Everywhere}, ""},
+	} {
+		file := filepath.Join(t.TempDir(), "0x1.plan")
+		if err := os.WriteFile(file, []byte("plan "+c.version+"\nkafka 4.4\ntopic t\nfaults\n5s stop n1 for 1s\n"), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		c.cfg.Topics = plainTopic
+		a, err := (&runner{cfg: c.cfg.withDefaults()}).readStored(file)
+		if got := a.plan.Setting(configs.ShutdownEndsSession); err != nil || got != c.want {
+			t.Errorf("plan %s with faults %q and %v: got %q and %v, want %q", c.version, c.cfg.Faults, c.cfg.Set, got, err, c.want)
+		}
+		replay := (&runner{cfg: c.cfg.withDefaults()}).inputOf(a.plan.Seed)
+		if err := replay.applyShrunk(a.shrunk()); err != nil || replay.plan.String() != a.plan.String() {
+			t.Errorf("the replay line %q selects another run: %v", a.shrunk(), err)
+		}
 	}
 }
 

@@ -16,14 +16,15 @@ import (
 // The first words of the lines of a plan file that are not part of the plan. They come before
 // it.
 const (
-	withoutKey   = "without"       // omitted faults of the function, counted from 1: without 1 3
-	countKey     = "count"         // a smaller result of a call of Count: count 2 10
-	copiesKey    = "replicas"      // fewer machines of a service: replicas payments 1
-	needsKey     = "needs"         // the settings that the failure needs, if any: needs connections.max.idle.ms orders:retention.ms
-	situationKey = "situation"     // a fault or an event of one: situation 12s kill payments-1 after commit for 1s
-	paceKey      = "pace"          // how long a record waits for its effect without faults: pace 2m0s
-	outputsKey   = "outputs"       // only old files have it: outputs picks
-	orderLine    = "order arrival" // goroutines run in the order in which they became ready
+	withoutKey   = "without"        // omitted faults of the function, counted from 1: without 1 3
+	countKey     = "count"          // a smaller result of a call of Count: count 2 10
+	copiesKey    = "replicas"       // fewer machines of a service: replicas payments 1
+	needsKey     = "needs"          // the settings that the failure needs, if any: needs connections.max.idle.ms orders:retention.ms
+	situationKey = "situation"      // a fault or an event of one: situation 12s kill payments-1 after commit for 1s
+	paceKey      = "pace"           // how long a record waits for its effect without faults: pace 2m0s
+	outputsKey   = "outputs"        // only old files have it: outputs picks
+	orderLine    = "order arrival"  // goroutines run in the order in which they became ready
+	restartsLine = "restarts quick" // see attempt.quickRestarts
 )
 
 // text formats the attempt as a plan file, with the failure report as comments at the
@@ -59,6 +60,9 @@ func (a attempt) choices() (lines []string) {
 	if a.inOrder {
 		lines = append(lines, orderLine)
 	}
+	if a.quickRestarts {
+		lines = append(lines, restartsLine)
+	}
 	if len(a.needs) > 0 {
 		lines = append(lines, needsKey+" "+strings.Join(a.needs, " "))
 	}
@@ -79,6 +83,8 @@ func (a *attempt) parseChoice(words []string) (is bool, err error) {
 		a.sizes = append(a.sizes, z)
 	case strings.Join(words, " ") == orderLine:
 		a.inOrder = true
+	case strings.Join(words, " ") == restartsLine:
+		a.quickRestarts = true
 	case words[0] == situationKey:
 		var f faults.Fault
 		f, err = service.ParseEntry(strings.Join(words[1:], " "))
@@ -114,7 +120,7 @@ func parsePlan(text string) (a attempt, err error) {
 		if len(words) == 0 {
 			continue
 		}
-		planned = planned || words[0] == "plan"
+		planned, a.quickRestarts = planned || words[0] == "plan", a.quickRestarts || plan.IsFirstVersion(words)
 		if planned && words[0] != withoutKey {
 			continue
 		}

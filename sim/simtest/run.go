@@ -112,6 +112,8 @@ type attempt struct {
 	skip []int // faults of the function that are left out, counted from 1
 	// needs has the names of the settings that the failure needs, for its report. It is nil if they are not known.
 	needs []string
+	// quickRestarts marks a regression case of plan version 1, which was saved when a stopped broker did not wait for its session.
+	quickRestarts bool
 
 	round      service.Round // of a situation
 	tolerance  *tolerance    // nil if each wrong record fails the run
@@ -421,7 +423,7 @@ func (c *Cluster) verdict(r *run.Result) {
 	at := clock.Instant(r.Virtual)
 	c.noteUnfired()
 	if len(c.fails) > 0 && r.Reached("txn.marker.left.out") {
-		c.line("a known weakness of Kafka may be the cause: a partition without a leader got no marker of a transaction. Set %s=true to exclude it", markersAwaited)
+		c.line("a known weakness of Kafka may be the cause: a partition without a leader got no marker of a transaction")
 	}
 	c.seen.Durability = durability{Margin: r.Margin, Risks: r.Risks, Lost: r.Lost > 0 || len(r.LossesIn) > 0}
 	onlyLost := r.First() == run.LossRule

@@ -230,7 +230,7 @@ func TestWhichClientsRandomFaultsHit(t *testing.T) {
 func TestNoSeedWeakensAGuarantee(t *testing.T) {
 	for seed := range uint64(100) {
 		p, err := Config{Topics: orders, Faults: Everywhere, RandomConfigs: true}.withDefaults().plan(seed)
-		if err != nil || p.Setting("producer.id.expiration.ms") != "" || p.Setting(markersAwaited) != "true" {
+		if err != nil || p.Setting("producer.id.expiration.ms") != "" {
 			t.Fatalf("%v\n%s", err, p.String())
 		}
 	}

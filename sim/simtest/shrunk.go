@@ -24,6 +24,9 @@ func (a *attempt) applyShrunk(text string) error {
 			return fmt.Errorf("%s: %q: %w", gotest.EnvShrunk, strings.TrimSpace(part), err)
 		}
 	}
+	if a.quickRestarts {
+		a.plan.ImplyQuickRestart()
+	}
 	if err := a.plan.Validate(); err != nil {
 		return fmt.Errorf("%s: %w", gotest.EnvShrunk, err)
 	}

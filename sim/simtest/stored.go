@@ -95,6 +95,10 @@ func (r *runner) readStored(file string) (attempt, error) {
 		return a, err
 	}
 	a.plan.Faults, a.needs = stored, nil
+	a.quickRestarts = a.quickRestarts && r.cfg.Engine == nil && !r.cfg.mirrorsKafka() // the other tests never had them
+	if a.quickRestarts {
+		a.plan.ImplyQuickRestart()
+	}
 	if mode == plan.Budget && a.plan.Mode == plan.Lossless { // the other budget may skip a fault that the failure needs
 		a.plan.Mode = mode
 	}

@@ -66,7 +66,7 @@ var (
 	unknownFields    = subject{"unknown", anywhere, "Fields and resources that Trial does not know have no effect."}
 	otherConfigs     = subject{"configs", anywhere, "Configs that are not simulated have no effect; those of Kafka keep their defaults."}
 	plugIns          = subject{"plug-ins", anywhere, "Plug-ins, which are not simulated, neither reject nor delay requests."}
-	kafkaVersion     = subject{"version", anyRun, "The nodes behave as those of Apache Kafka 4.3."}
+	kafkaVersion     = subject{"version", anyRun, "The nodes behave as those of Apache Kafka 4.3, or 4.4 for a later version."}
 	zooKeeper        = subject{"zookeeper", anyRun, "The cluster behaves as one with KRaft: controllers are simulated in place of ZooKeeper."}
 	capacity         = subject{"capacity", anyRun, "The nodes have enough processors, memory and threads, also when they take over from a failed one."}
 	probes           = subject{"probes", anyRun, "Probes do not kill a node while it starts or recovers its logs."}

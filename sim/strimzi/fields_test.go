@@ -149,15 +149,15 @@ func TestTheConfigsThatStrimziAllows(t *testing.T) {
 
 func TestTheFilesChooseTheRelease(t *testing.T) {
 	for fields, want := range map[string]string{
-		"version: 4.3.0": "", "version: 4.4.0": "4.4", "version: 4.4.0\n    metadataVersion: 4.4-IV2": "4.4", "version: 4.4.0\n    metadataVersion: 4.3-IV0": "",
+		"": "4.4", "version: 4.3.0": "4.3", "version: 4.4.0": "4.4", "version: 4.4.0\n    metadataVersion: 4.4-IV2": "4.4", "version: 4.4.0\n    metadataVersion: 4.3-IV0": "4.3",
 	} {
 		c, err := Load(File{"k.yaml", []byte(kafkaYAML + "    " + fields + "\n" + threeNodes)})
 		if err != nil {
 			t.Fatal(err)
 		}
 		q := c.Questions(3)[0]
-		if p, err := c.Plan(q, 1, 3); err != nil || p.Kafka != want {
-			t.Errorf("%q: got the release %q and %v, want %q", fields, p.Kafka, err, want)
+		if p, err := c.Plan(q, 1, 3); err != nil || p.Release() != want {
+			t.Errorf("%q: got the release %q and %v, want %q", fields, p.Release(), err, want)
 		}
 		if a, ok := assumedFor(t, c, q.Key)["version"]; ok {
 			t.Errorf("%q: the answer assumes %v", fields, a)

@@ -128,8 +128,8 @@ func (c *Cluster) away() clock.Duration { return c.Failover() + awayLonger }
 // Plan returns the plan that simulates a scenario with the given seed.
 func (c *Cluster) Plan(q Question, seed uint64, zones int) (plan.Plan, error) {
 	p := plan.Plan{Seed: seed, Scenario: plan.Mixed, Mode: plan.Unbounded, ELR: c.ELR, Settings: slices.Clone(c.Settings)}
-	if c.engine == nil && c.metadata == (version{4, 4}) {
-		p.Kafka = "4.4"
+	if c.engine == nil && c.metadata != (version{}) && c.metadata.before(version{4, 4}) {
+		p.Kafka = "4.3"
 	}
 	members := c.Members(zones)
 	for _, m := range members {

@@ -43,7 +43,7 @@ func AskWithLogs(e *plan.Engine, folder string) (*plan.Engine, error) {
 }
 
 // calmPlan has the configs that generated plans have, too, for a description that passes them on.
-const calmPlan = `plan 1
+const calmPlan = `plan 2
 seed 1
 for 10m
 brokers %d

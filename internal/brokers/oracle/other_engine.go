@@ -18,7 +18,7 @@ import (
 )
 
 // otherPlan is one node on a fast network, as in the recordings. Its topic shows when the node is ready.
-const otherPlan = `plan 1
+const otherPlan = `plan 2
 for 300s
 brokers 1
 net latency=0.00002s bytes.per.ms=1000000 tcp.timeout=15s
@@ -83,7 +83,7 @@ func (r *otherReplay) planFor(e *plan.Engine) (plan.Plan, error) {
 	if e != nil {
 		p.FitEngine()
 	} else {
-		p.Kafka, p.ELR = "4.4", true
+		p.ELR = true
 	}
 	return p, p.Validate()
 }

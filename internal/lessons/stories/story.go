@@ -56,7 +56,7 @@ func Find(name string) *Story {
 }
 
 // header begins each plan. Brokers and clients are in one data centre, and everything has Kafka's defaults.
-const header = `plan 1
+const header = `plan 2
 seed %#x
 mode unbounded
 for %v

@@ -20,7 +20,6 @@ var poison = Story{
 	Hints:    []string{"Send another record with the value poison.", "Let s1 reject its records."},
 	length:   30,
 	script: `
-kafka 4.4
 set share.coordinator.state.topic.num.partitions=3
 topic orders partitions=1 replicas=3 min.insync.replicas=2
 topic dlq.orders partitions=1 replicas=3 min.insync.replicas=2 errors.deadletterqueue.group.enable=true

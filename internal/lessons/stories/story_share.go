@@ -15,7 +15,6 @@ var shareConsumers = Story{
 	Hints:    []string{"Add a sixth consumer to each group.", "Pause s1. When do the others get its records?"},
 	length:   45,
 	script: `
-kafka 4.4
 set share.coordinator.state.topic.num.partitions=3
 topic orders partitions=4 replicas=3 min.insync.replicas=2
 do 1s config group shipping share.auto.offset.reset=earliest

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 
-	"trial/engine/kafka/control/configs"
 	"trial/net/simnet"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
@@ -28,9 +27,6 @@ type Cluster struct {
 	// Complete adds the engine, the groups, and whatever else only the caller knows.
 	Complete func(*plan.Plan) error
 }
-
-// QuickRestart is the config that spares a broker of Trial the wait for its old session after a graceful shutdown.
-const QuickRestart = configs.ShutdownEndsSession
 
 // Build returns the plan of a seed, and where it differs from Kafka's defaults although the user has not asked for that.
 func (c Cluster) Build(seed uint64) (plan.Plan, Differences, error) {

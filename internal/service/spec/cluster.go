@@ -37,9 +37,6 @@ func (s *Spec) SettingNotes() []string {
 
 func (s *Spec) buildCluster(seed uint64) (plan.Plan, rounds.Differences, error) {
 	c := rounds.Cluster{Production: true, Release: s.Release}
-	if s.LoadedEngine == nil {
-		c.Defaults = map[string]string{rounds.QuickRestart: "true"}
-	}
 	c.Options = scenario.Options{Scenario: "calm", Mode: plan.Unbounded, Brokers: int32(s.Brokers), Set: SortedSettings(s.Configs)}
 	for _, t := range s.Topics {
 		c.Topics = append(c.Topics, plan.Topic{Name: t.Name, Partitions: int32(t.Partitions), Replicas: int32(t.Replicas), Configs: SortedSettings(t.Configs)})

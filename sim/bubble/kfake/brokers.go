@@ -40,7 +40,7 @@ func simulate(c *config) (*simulated, error) {
 		return nil, errors.New("kfake: DataDir: disks are simulated in a synctest bubble; use DataDir outside of a bubble only")
 	}
 	p := plan.Plan{
-		Seed: 1, Scenario: "calm", Mode: plan.Unbounded, For: plan.MaxFor, Brokers: int32(c.brokers), Kafka: "4.4", KRaft: 1, Txn: 2, ELR: true,
+		Seed: 1, Scenario: "calm", Mode: plan.Unbounded, For: plan.MaxFor, Brokers: int32(c.brokers), KRaft: 1, Txn: 2, ELR: true,
 		Net:  plan.Net{Latency: 100 * clock.Microsecond, BytesPerMs: 1_000_000, TCPTimeout: 30 * clock.Second},
 		Disk: plan.Disk{Latency: 10 * clock.Microsecond, Sync: 100 * clock.Microsecond, BytesPerMs: 1_000_000},
 	}

@@ -93,7 +93,7 @@ func (a *Action) ShareConsumer(c *client.ShareConfig) (w ShareWork, err error) {
 func (p *Plan) CheckShareGroups() error {
 	switch {
 	case p.Engine == nil && p.Release() != kafka.Release44:
-		return errors.New("share groups need the release 4.4; add the line: kafka 4.4")
+		return errors.New("share groups need the release 4.4; write the line: kafka 4.4")
 	case p.Engine != nil && !p.Engine.Since(4, 2):
 		return errors.New("share groups need Kafka 4.2 or later")
 	}

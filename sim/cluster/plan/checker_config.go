@@ -126,12 +126,7 @@ func (p *Plan) Transacts() bool {
 func (p *Plan) Shares() bool { return p.hasRole(workload.Sharer, workload.ShareAdmin) }
 
 // Release returns the release whose protocol and features Trial's engine offers, see Plan.Kafka.
-func (p *Plan) Release() string {
-	if p.Kafka == "" && p.Shares() {
-		return kafka.Release44
-	}
-	return cmp.Or(p.Kafka, kafka.Release43)
-}
+func (p *Plan) Release() string { return cmp.Or(p.Kafka, kafka.Release44) }
 
 // LetterTopics returns the dead-letter topics that the admins of share groups create.
 func (p *Plan) LetterTopics() (list []Topic) {

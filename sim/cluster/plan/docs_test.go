@@ -16,9 +16,9 @@ func TestThePageOfActionsIsComplete(t *testing.T) {
 			t.Errorf("docs/reference/plans.md does not explain the action %s", v)
 		}
 	}
-	_, example, _ := strings.Cut(string(page), "```\nplan 1\n")
+	_, example, _ := strings.Cut(string(page), "```\nplan 2\n")
 	example, _, _ = strings.Cut(example, "```")
-	if p, err := ParsePlan("plan 1\n" + example); err != nil || len(p.Actions) != 5 {
+	if p, err := ParsePlan("plan 2\n" + example); err != nil || len(p.Actions) != 5 {
 		t.Errorf("the example of docs/reference/plans.md: %v", err)
 	}
 }

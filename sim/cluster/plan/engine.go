@@ -74,6 +74,9 @@ const SegmentBytes = "internal.segment.bytes"
 func (p *Plan) SetEngine(e *Engine) {
 	p.FileSystem = p.fileSystemOn(e)
 	p.Engine = e
+	if e != nil {
+		p.dropMigrated()
+	}
 	if p.UsesZooKeeper() && len(p.Voters()) == 0 {
 		for range e.ZooKeepers {
 			p.Brokers++

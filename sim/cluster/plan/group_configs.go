@@ -30,14 +30,10 @@ func (p *Plan) CheckGroupConfigs(set []Setting) error {
 	return configs.CheckGroup(own, configs.Lookup{Image: image.Empty(), Node: -1, Static: brokers})
 }
 
-// ServeShareGroups prepares a plan for share groups and streams groups that users bring: Trial's engine gets the newest
-// release, unless the plan names one. The topic of the share coordinators gets three partitions, and as many replicas as
+// ServeShareGroups prepares a plan for share groups and streams groups that users bring. The topic of the share coordinators gets three partitions, and as many replicas as
 // possible. A share group begins at the first record: share.auto.offset.reset is not in the code of a service, so the
 // service is not to blame for its default. Settings of the plan have priority.
 func (p *Plan) ServeShareGroups() {
-	if p.Kafka == "" && p.Engine == nil {
-		p.Kafka = kafka.Release44
-	}
 	const topic = "share.coordinator.state.topic."
 	replicas := min(3, len(p.Hosts()))
 	for _, s := range []Setting{

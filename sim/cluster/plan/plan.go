@@ -43,7 +43,7 @@ type Plan struct {
 	ELR      bool // eligible leader replicas (KIP-966), the default of new Kafka clusters
 
 	// Kafka is the release whose protocol and features Trial's engine offers. "4.3" lacks share groups and streams
-	// groups, and "4.4" has them. Empty is "4.3", unless clients of the plan use share groups.
+	// groups, and "4.4" has them. Empty is "4.4".
 	Kafka string
 
 	// FileSystem is that of another engine's volumes. Empty is Unordered, which Trial's own engine always has.

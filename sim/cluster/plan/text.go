@@ -13,8 +13,8 @@ import (
 	"trial/sim/climate"
 )
 
-// PlanVersion is the version of the plan text that this build reads and writes.
-const PlanVersion = 1
+// PlanVersion is the version of the plan text that this build writes. Plans of version 1 are migrated on loading.
+const PlanVersion = 2
 
 // String returns the text of the plan, which ParsePlan reads.
 func (p Plan) String() string {
@@ -107,6 +107,7 @@ func ParseFor(text, engine string) (Plan, error) {
 		return p, err
 	}
 	var keys []string
+	isOld := false
 	for i, raw := range lines {
 		words := strings.Fields(raw)
 		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
@@ -144,12 +145,16 @@ func ParseFor(text, engine string) (Plan, error) {
 		if err := p.parseLine(key, rest); err != nil {
 			return p, fmt.Errorf("line %d: %s: %w", i+1, key, err)
 		}
+		isOld = isOld || IsFirstVersion(words)
 	}
 	if keys == nil {
 		return p, fmt.Errorf("the plan is empty; it begins with the line: plan %d", PlanVersion)
 	}
 	p.fillTiming(keys)
 	p.fillTopicDefaults()
+	if isOld {
+		p.migrate()
+	}
 	moved := p
 	moved.Engine = &Engine{Name: engine}
 	if engine != "" && moved.mayHaveServices() {
@@ -219,8 +224,8 @@ func (p *Plan) parseLine(key string, rest []string) (err error) {
 func (p *Plan) parseValue(key, v string) (err error) {
 	switch key {
 	case "plan":
-		if v != strconv.Itoa(PlanVersion) {
-			return fmt.Errorf("this build reads plans of version %d, not %s", PlanVersion, v)
+		if v != strconv.Itoa(PlanVersion) && v != firstVersion {
+			return fmt.Errorf("this build reads plans of versions %s and %d, not %s", firstVersion, PlanVersion, v)
 		}
 	case "seed":
 		p.Seed, err = ParseSeed(v)

@@ -7,8 +7,6 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
-	"trial/engine/kafka"
-	"trial/engine/kafka/control/configs"
 	"trial/faults"
 	"trial/sim/cluster/plan"
 )
@@ -143,7 +141,6 @@ const shareSession = "group.share.session.timeout.ms"
 // shareInstead replaces the members of a consumer group by those of a share group, with the same session timeout.
 func shareInstead(p *plan.Plan, s *engine.Stream) {
 	session := int64(p.Clients[0].GroupSessionMs)
-	p.Kafka = kafka.Release44
 	for _, set := range []struct {
 		key   string
 		value int64
@@ -155,13 +152,16 @@ func shareInstead(p *plan.Plan, s *engine.Stream) {
 	} {
 		p.Set(set.key, strconv.FormatInt(set.value, 10))
 	}
-	p.Set(configs.ShareFromEarliest, "true")
 	for i := range p.Clients {
 		w, c := p.Clients[i].Config, workload.Default(workload.Sharer)
 		c.Topics, c.Partitions, c.Input, c.Output, c.Group, c.Promise = w.Topics, w.Partitions, w.Output, w.Output, 1, w.Promise
 		c.RecordBytes, c.RequestMs, c.RetryMs, c.EveryMs, c.Commits = w.RecordBytes, w.RequestMs, w.RetryMs, w.EveryMs, workload.CommitSync
+		c.StartMs = 1500 // after the admin has set share.auto.offset.reset=earliest
 		p.Clients[i].Config = c
 	}
+	admin := plan.Client{Name: "operator", Config: workload.Default(workload.ShareAdmin)}
+	admin.Group, admin.Topics, admin.Partitions, admin.EveryMs = 1, len(p.Topics), int(p.Topics[0].Partitions), 10_000
+	p.Clients = append(p.Clients, admin)
 }
 
 // Draw generates the plan of a case. It has one producer, and a group of two or three consumers

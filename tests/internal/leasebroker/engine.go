@@ -29,7 +29,7 @@ func Load(t *testing.T, text string) (*plan.Engine, error) {
 
 // Plan returns a plan with one producer and some faults.
 func Plan(e *plan.Engine, faults string) plan.Plan {
-	p := example.Must(plan.ParseFor(`plan 1
+	p := example.Must(plan.ParseFor(`plan 2
 for 14s
 brokers 1
 net latency=1ms bytes.per.ms=1000000 tcp.timeout=15s

@@ -56,7 +56,7 @@ var phases = []struct {
 
 // planOf returns a cluster of one node, with short timeouts. Periodic checks run either several times in a tick or never.
 func planOf(seed uint64) (plan.Plan, error) {
-	p, err := plan.ParsePlan(`plan 1
+	p, err := plan.ParsePlan(`plan 2
 mode unbounded
 for 200s
 brokers 1
@@ -108,7 +108,7 @@ func Record(seed uint64, e *plan.Engine) (rec *oracle.Recording, output string, 
 	if err != nil {
 		return nil, "", err
 	}
-	p.Engine, p.Kafka = e, "4.4"
+	p.Engine = e
 	w := world.New(&p, world.Hooks{Spare: 1, OnFault: func(checks.FaultEvent) {}})
 	run.StartEngine(w)
 	if v := w.Violation(); v != nil {

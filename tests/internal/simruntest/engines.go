@@ -9,7 +9,7 @@ import (
 	"trial/tests/internal/trials"
 )
 
-const enginePlan = `plan 1
+const enginePlan = `plan 2
 for 6s
 brokers 3
 elr true

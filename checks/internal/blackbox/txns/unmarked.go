@@ -50,7 +50,7 @@ func (c *checker) countUnmarked() []checks.Allowed {
 	if len(c.a.Unmarked) == 0 {
 		return nil
 	}
-	why := "a transaction coordinator omitted the marker for a partition without a leader (trial.transaction.markers.awaited=false)"
+	why := "a transaction coordinator omitted the marker for a partition without a leader"
 	if !slices.ContainsFunc(c.a.Unmarked, func(u checks.Unmarked) bool { return !u.Compacted }) {
 		why = "compaction removed a transaction marker before a follower had fetched it (delete.retention.ms)"
 	}
