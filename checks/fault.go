@@ -62,9 +62,15 @@ type FaultEvent struct {
 	By    clock.Duration
 	// Damaged says that the process has ended by itself because of a corrupt log, for Kill.
 	Damaged bool
+	// Starting says that the broker had not finished its start, for Stop: it did not accept clients yet.
+	Starting bool
 	// Lost lists the files that the event changed, for PowerFail, Corrupt and Wipe.
 	Lost []FileLoss
 }
+
+// Crash reports whether the broker may register as unclean after the event, and so leave every ELR. Kafka treats a stop during
+// a start like a kill.
+func (e *FaultEvent) Crash() bool { return e.Kind.Crash() || e.Starting }
 
 // Disturbs reports whether the event belongs to a fault. Every run starts its nodes and ends its fault phase.
 func (e *FaultEvent) Disturbs() bool { return e.Kind != HealAll && e.Kind != Restart }

@@ -32,6 +32,8 @@ type Copy struct {
 	// Corrupt or Wipe. Both are zero if it has lost none.
 	Lost Range
 	By   FaultKind
+	// Left is why the replica was not eligible as leader.
+	Left Departure
 }
 
 // String returns the loss in one line.

@@ -15,7 +15,10 @@ import (
 // The image may be outdated until the broker has registered. So the partitions get no role
 // yet, and no directory is created, renamed or removed.
 func (b *Broker) openEarly() {
-	if b.caughtUp || b.cfg.ControllerOnly || b.anyOffline() || b.image.Offset() < b.node.HW() {
+	if b.caughtUp || b.cfg.ControllerOnly || b.image.Offset() < b.node.HW() {
+		return
+	}
+	if b.removeCleanMarkers(); b.anyOffline() {
 		return
 	}
 	for i := range b.volumes {

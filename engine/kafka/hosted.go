@@ -143,7 +143,7 @@ func (b *Broker) openHosted(p *hosted) {
 	if at := p.at(); needsName && b.parts.blocked.await(at, at.isTwinOf, func() { b.openHosted(p) }) {
 		return
 	}
-	if b.openingNow >= maxOpening {
+	if b.openingNow >= maxOpening || b.removingMarkers {
 		b.openQueue = append(b.openQueue, func() { b.openHosted(p) })
 		return
 	}
@@ -269,11 +269,16 @@ func (b *Broker) onOpened(p *hosted) {
 	case p.phase == opening && b.volumes[p.vol].offline:
 		p.phase = failed
 		b.assignments.check(p)
-	case p.phase == opening && !b.caughtUp:
+	case p.phase == opening && (!b.caughtUp || b.closing):
 		p.phase = recovered
 	case p.phase == opening:
 		b.startServing(p)
 	}
+	b.openNext()
+}
+
+// openNext continues with whatever has waited for a log to be opened.
+func (b *Broker) openNext() {
 	if b.mayClose {
 		b.closeLogs()
 		return

@@ -72,6 +72,7 @@ func (b *Broker) metadataOffset() int64 { return b.image.Offset() - 1 }
 // the image decides which partitions are hosted here.
 func (b *Broker) onCaughtUp() {
 	b.caughtUp = true
+	b.removeCleanMarkers()
 	b.closeUnassigned()
 	for _, t := range b.image.Topics() {
 		for i, p := range t.Partitions {

@@ -5,23 +5,34 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/control/configs"
 	"trial/internal/timers"
 )
 
 // Stop shuts the broker down cleanly: the controller moves its leaderships to other
 // brokers, the logs are synced and closed, and the clean-shutdown marker is written
 // (BrokerServer.shutdown).
+//
+// Until its start has ended, Kafka skips all of that and just exits. It has deleted the marker when it began to load its
+// logs, so the next registration is unclean and removes the broker from every ELR.
 func (b *Broker) Stop() {
 	if b.stopping || b.stopped {
 		return
 	}
 	b.stopping = true
 	b.h.Logf(engine.Info, "broker %d is stopping", b.cfg.NodeID)
-	if b.settings.bool("controlled.shutdown.enable") && b.lifecycle.stop() {
-		return // onMayStop follows
-	}
 	if b.node == nil { // still reading the volumes: onVolumes ends the broker
 		return
+	}
+	if !b.listening && !b.cfg.ControllerOnly && !b.settings.bool(configs.WeaknessesRepaired) {
+		b.h.Probe("broker.stop.during-start")
+		b.closing, b.openQueue = true, nil
+		b.stopWork()
+		b.leaveQuorum() // the controller of a combined node does shut down
+		return
+	}
+	if b.settings.bool("controlled.shutdown.enable") && b.lifecycle.stop() {
+		return // onMayStop follows
 	}
 	if b.lifecycle.awaitEpoch() {
 		return // onMayStop follows
@@ -36,6 +47,12 @@ func (b *Broker) onMayStop(why string) {
 		return
 	}
 	b.h.Logf(engine.Info, "controlled shutdown: %s", why)
+	b.stopWork()
+	b.closeMoves()
+}
+
+// stopWork ends the requests to other nodes and the periodic tasks.
+func (b *Broker) stopWork() {
 	b.lifecycle.end()
 	b.heartbeats.Close()
 	b.isrChanges.channel.Close()
@@ -48,7 +65,6 @@ func (b *Broker) onMayStop(why string) {
 	}
 	b.h.StopTimer(&b.isrTimer)
 	b.stopPeriodicTasks()
-	b.closeMoves()
 }
 
 // closeMoves ends the moves to other log directories for this incarnation. It continues
@@ -64,27 +80,10 @@ func (b *Broker) closeMoves() {
 	all.done()
 }
 
-// endUnopened ends an incarnation that has opened no log. The volumes are unchanged, so it
-// restores their clean-shutdown markers. (Kafka does not, so that the controller may elect
-// a replica with fewer records.)
-func (b *Broker) endUnopened() {
-	all := b.whenAll(func() {
-		b.stopped = true
-		b.h.Exit(nil)
-	})
-	for i := range b.volumes {
-		if v := &b.volumes[i]; !v.offline && v.clean >= 0 {
-			all.add()
-			b.files.replace(v.id, cleanShutdownFile, encodeCleanShutdown(v.clean), func(error) { all.done() })
-		}
-	}
-	all.done()
-}
-
-// stillClean reports whether the log of a partition is not open yet, on a volume that had
+// stillClean reports whether the log of a partition is not open yet, and needs no recovery: it is new, or its volume had
 // a clean-shutdown marker at boot.
 func (b *Broker) stillClean(p *hosted) bool {
-	return p.phase == opening && p.vol != nowhere && b.volumes[p.vol].clean >= 0
+	return p.phase == opening && p.vol != nowhere && (p.created || b.volumes[p.vol].clean >= 0)
 }
 
 // closeLogs syncs and closes all open logs at the same time, and continues when the last
@@ -93,7 +92,7 @@ func (b *Broker) stillClean(p *hosted) bool {
 // (onOpened). Logs that still wait to be opened are not changed.
 func (b *Broker) closeLogs() {
 	b.openQueue = nil
-	b.mayClose = slices.ContainsFunc(b.parts.list, func(p *hosted) bool { return b.stillClean(p) && p.log != nil })
+	b.mayClose = b.removingMarkers || slices.ContainsFunc(b.parts.list, func(p *hosted) bool { return b.stillClean(p) && p.log != nil })
 	if b.mayClose {
 		return
 	}

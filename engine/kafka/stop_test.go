@@ -9,15 +9,56 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/plog/format"
 	"trial/engine/kafka/view"
 )
 
-// A clean shutdown may interrupt a start at any time. The next registration must then
+// A stop before Kafka loads its logs leaves the marker. From then until the end of the start it counts as a crash.
+func TestAStopDuringTheStartIsUnclean(t *testing.T) {
+	c := newCluster(t, 3, 1, nil)
+	c.up()
+	c.createTopic("t", 1, 3)
+	stop := func() int64 {
+		t.Helper()
+		c.Stop(3)
+		if err := c.AwaitExit(3, 30*clock.Second); err != nil {
+			t.Fatal(err)
+		}
+		return parseCleanShutdown(c.file(3, 0, cleanShutdownFile))
+	}
+	first := c.broker(3).lifecycle.epoch
+	stop()
+	c.Start(3)
+	c.Until("it has read its volumes", clock.Second, func() bool { return c.broker(3).node != nil })
+	if got := stop(); got != first {
+		t.Errorf("before the metadata are loaded: the marker has epoch %d, want %d", got, first)
+	}
+	for _, phase := range []struct {
+		name    string
+		reached func(b *Broker) bool
+	}{
+		{"it waits for its old session", func(b *Broker) bool { return b.lifecycle.duplicate && len(b.parts.list) > 0 && b.opening == 0 }},
+		{"it waits to be unfenced", func(b *Broker) bool { return b.lifecycle.readyToUnfence }},
+	} {
+		c.Start(3)
+		c.Until(phase.name, 30*clock.Second, func() bool { return phase.reached(c.broker(3)) })
+		if got := stop(); got != -1 {
+			t.Errorf("%s: the marker has epoch %d", phase.name, got)
+		}
+	}
+	c.Start(3)
+	c.Until("it runs", 30*clock.Second, func() bool { return c.broker(3).State() == Running })
+	if epoch := c.broker(3).lifecycle.epoch; stop() != epoch {
+		t.Error("the stop of a running broker is not clean")
+	}
+}
+
+// With the weakness repaired, a clean shutdown may interrupt a start at any time. The next registration must then
 // report that nothing is lost: the marker contains the broker epoch that the controller
 // has.
 func TestAShutdownDuringTheStartIsClean(t *testing.T) {
-	c := single(t)
+	c := single(t, configs.WeaknessesRepaired, "true")
 	id := c.createTopic("t", maxOpening/plainCost+8, 1) // more than are opened at the same time
 	c.conn(1).call(produceReq("t", id, 0, -1, batch("a")), 9)
 	known := c.broker(1).lifecycle.epoch
@@ -58,7 +99,7 @@ func TestAShutdownDuringTheStartIsClean(t *testing.T) {
 // A broker may stop after the controller has registered it and before the response arrives. The
 // marker contains the new epoch.
 func TestAShutdownWaitsForTheEpochOfTheRegistration(t *testing.T) {
-	c := newCluster(t, 3, 1, nil)
+	c := newCluster(t, 3, 1, func(cfg *Config) { cfg.Settings[configs.WeaknessesRepaired] = "true" })
 	c.up()
 	registered := func() int64 { return c.broker(1).Image().Broker(3).Epoch }
 	c.Stop(3)
@@ -168,6 +209,9 @@ func TestABrokerThatClosesItsLogsOpensNoOther(t *testing.T) {
 	b.host(view.TP{Topic: "t", ID: id, Partition: 2}, reg)
 	if err := c.AwaitExit(1, 20*clock.Second); err != nil {
 		t.Fatal(err)
+	}
+	if c.file(1, 0, cleanShutdownFile) == nil {
+		t.Error("a new partition has made the shutdown unclean")
 	}
 	if b.parts.get(id, 1).log != nil {
 		t.Error("the broker has opened t-1")

@@ -19,6 +19,7 @@ type volume struct {
 	metadataOnly bool       // it is only metadata.log.dir, not one of log.dirs
 	offline      bool       // remains true until the end of the incarnation
 	clean        int64      // broker epoch in the clean-shutdown marker, -1 without one
+	hasMarker    bool       // until removeCleanMarkers
 	rewrite      bool       // its logs may contain data that the disk does not have, see rewriteFile
 	found        []foundDir
 
@@ -99,11 +100,7 @@ func (b *Broker) loadVolume(v *volume, done func(error)) {
 			done(err)
 			return
 		}
-		b.takeCleanMarker(v, func(err error) {
-			if err != nil {
-				done(err)
-				return
-			}
+		b.readCleanMarker(v, func() {
 			b.readCheckpoints(v, func(err error) {
 				if err != nil {
 					done(err)
@@ -115,27 +112,38 @@ func (b *Broker) loadVolume(v *volume, done func(error)) {
 	})
 }
 
-// takeCleanMarker reads and removes the clean-shutdown marker, before any log is
-// opened. From then on, an end without Stop is unclean.
-func (b *Broker) takeCleanMarker(v *volume, done func(error)) {
+// readCleanMarker reads the clean-shutdown marker, whose broker epoch the registration reports.
+func (b *Broker) readCleanMarker(v *volume, done func()) {
 	b.files.readIfThere(v.id, cleanShutdownFile, func(data []byte, there bool, err error) {
-		switch {
+		switch v.hasMarker = there || err != nil; {
 		case err != nil: // like a marker without an epoch (CleanShutdownFileHandler.read)
 			b.h.Logf(engine.Warn, "log directory %s: %s cannot be read: %v", v.name, cleanShutdownFile, err)
 			if b.h.Observed() {
 				b.h.Emit(view.DamageFound{Of: cleanShutdownFile})
 			}
-		case !there:
-			done(nil)
-			return
-		default:
+		case there:
 			v.clean = parseCleanShutdown(data)
 		}
-		if b.bugLOG04() {
-			done(nil)
-			return
-		}
+		done()
+	})
+}
+
+// removeCleanMarkers removes the clean-shutdown markers, and lets no log be opened until they are gone. Kafka does that as soon
+// as it has loaded the metadata, whether or not it has registered (LogManager.loadLogs). From then on, only a complete shutdown
+// is clean.
+func (b *Broker) removeCleanMarkers() {
+	if b.removingMarkers || !slices.ContainsFunc(b.volumes, func(v volume) bool { return v.hasMarker && !v.offline }) || b.bugLOG04() {
+		return
+	}
+	b.removingMarkers = true
+	b.opening++
+	b.eachVolume(func(v *volume, done func(error)) {
+		v.hasMarker = false
 		b.files.remove(v.id, cleanShutdownFile, done)
+	}, func() {
+		b.removingMarkers = false
+		b.opening--
+		b.openNext()
 	})
 }
 

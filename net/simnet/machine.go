@@ -84,6 +84,12 @@ func (m *Machine) AddListener(addr string) engine.ListenerID {
 // Unlisten closes a listener. Its connections stay open.
 func (m *Machine) Unlisten(l engine.ListenerID) { m.open[l] = false }
 
+// Listens reports whether a process accepts connections at an address.
+func (n *Net) Listens(addr string) bool {
+	a, known := n.addrs[addr]
+	return known && a.m.open[a.l]
+}
+
 // Exit ends the process cleanly. Its connections still send their queued frames, except for frames
 // with regions of files.
 func (m *Machine) Exit() {

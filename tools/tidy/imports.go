@@ -86,7 +86,7 @@ var ImportRules = []ImportRule{
 		Why: "black-box checkers get a history and checks.Allowances, and know no engine, fact or disk"},
 	{Of: []string{"checks/internal/whitebox/invariant"}, May: []string{"internal/prefetch", "engine", "engine/kafka/view", "clock", "checks", "checks/...", "internal/javahash", "internal/table", "internal/timers", "internal/xslices"},
 		Why: "white-box judges see facts and views, not the engine"},
-	{Of: []string{"checks/internal/whitebox/allowedloss", "checks/internal/whitebox/background", "checks/all"}, May: []string{"engine", "engine/kafka/view", "clock", "checks", "checks/...", "internal/xslices"},
+	{Of: []string{"checks/internal/whitebox/allowedloss", "checks/internal/whitebox/eligible", "checks/internal/whitebox/background", "checks/all"}, May: []string{"engine", "engine/kafka/view", "clock", "checks", "checks/...", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "for another engine they get the facts that the network and the disks show"},
 	{Of: []string{"checks/internal/model/traffic", "checks/internal/model/fencing", "checks/internal/model/membership", "checks/internal/model/modeltest"},
 		May:   []string{"engine", "engine/kafka/view", "clock", "checks", "checks/bytes", "checks/internal/model/...", "checks/internal/pace", "internal/javahash", "internal/record", "internal/timers", "internal/wire", "internal/xslices"},

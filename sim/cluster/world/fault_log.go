@@ -30,7 +30,7 @@ func (l *FaultLog) event(kind checks.FaultKind, node, peer engine.NodeID, text s
 }
 
 var noteKinds = map[string]checks.FaultKind{
-	"stop": checks.Stop, "pause": checks.Pause, "resume": checks.Resume, "cut": checks.Cut, "mend": checks.Mend,
+	"pause": checks.Pause, "resume": checks.Resume, "cut": checks.Cut, "mend": checks.Mend,
 	"slow": checks.Slow, "recovered": checks.Recovered, "reset": checks.Reset, "disk": checks.DiskFail, "heal": checks.HealAll,
 }
 
@@ -43,6 +43,15 @@ func (l *FaultLog) Note(node, peer engine.NodeID, what string) {
 func (l *FaultLog) Kill(node engine.NodeID) {
 	l.w.noteCrash(node)
 	l.Emit(l.event(checks.Kill, node, 0, "kill"))
+}
+
+// stop reports the signal for a graceful shutdown.
+func (l *FaultLog) stop(node engine.NodeID, starting bool) {
+	e := l.event(checks.Stop, node, 0, "stop")
+	if e.Starting = starting; e.Crash() {
+		l.w.noteCrash(node)
+	}
+	l.Emit(e)
 }
 
 // Exit reports a process that has ended with an error. It counts as killed.

@@ -165,11 +165,11 @@ func (t Target) PowerFail(node string) {
 // Stop starts a clean shutdown of a node.
 func (t Target) Stop(node string) {
 	id := t.NodeID(node)
-	if t.World.Stop(id) {
+	if starting := t.starting(id); t.World.Stop(id) {
 		if id < FirstClientID {
 			t.Stopped[id-1] = t.Incarnation(id)
 		}
-		t.FaultLog.Note(id, 0, "stop")
+		t.FaultLog.stop(id, starting)
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 // oneCrash is the fault budget of mode lossless. It never looks at a config, so an unsafe configuration gets the same faults as a
 // safe one. Anything may be delayed, paused, partitioned or shut down cleanly. One node may crash, and no other one until it is
 // back in sync. A kill counts although it loses no data: the controller cannot tell it from a power failure, and drops the broker
-// from the eligible leader replicas.
+// from the eligible leader replicas. A stop during a start counts for the same reason.
 type oneCrash struct{ w *Cluster }
 
 var _ faults.Model = oneCrash{}
@@ -35,7 +35,7 @@ func (b oneCrash) Allow(a faults.Action, node string) (bool, string) {
 	if a.Damages() || catalog.Of(a).Target == catalog.Pod && w.hasEphemeralVolume(id) {
 		return false, "it destroys synced data"
 	}
-	if !a.Downs() || a == faults.Stop || a == faults.Replace {
+	if graceful := a == faults.Stop || a == faults.Replace; !a.Downs() || graceful && !w.starting(id) {
 		return true, ""
 	}
 	if other := w.Crashed(id); other != 0 {
@@ -43,6 +43,13 @@ func (b oneCrash) Allow(a faults.Action, node string) (bool, string) {
 	}
 	w.crashes.granted = id
 	return true, ""
+}
+
+// starting reports whether a KRaft broker runs, but has not finished its start. That includes the wait for its old session after
+// a quick restart. Opening the client listener is the last step, with every engine (BrokerServer.startup).
+func (w *Cluster) starting(id engine.NodeID) bool {
+	isKRaft := w.Other == nil || w.Plan.Engine.Metadata == plan.FromKRaft
+	return isKRaft && int32(id) <= w.Plan.Brokers && w.Plan.IsBroker(int32(id)) && w.Running(id) && !w.Net().Listens(w.brokerAddr(int32(id)))
 }
 
 // crashes follows the unclean shutdowns of brokers and controllers.

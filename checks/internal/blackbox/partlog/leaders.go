@@ -99,7 +99,7 @@ func (c *checker) endedUncleanly(broker int32, since, until int64) bool {
 		case checks.DiskFail:
 			failed = true
 		}
-		if (e.Kind.Crash() || stopped && failed) && since <= e.Seq && e.Seq <= until {
+		if (e.Crash() || stopped && failed) && since <= e.Seq && e.Seq <= until {
 			return true
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/checks/history"
+	"trial/checks/internal/whitebox/eligible"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
@@ -21,6 +22,7 @@ type Elections struct {
 	cfg       checks.Config
 	disk      checks.Disk // nil if the logs cannot be read
 	metadata  Metadata
+	eligible  eligible.Tracker
 	parts     []*followed // in the order of metadata.Partitions
 	losses    []checks.Loss
 	restored  []checks.EraEnd
@@ -56,6 +58,7 @@ func (e *Elections) OnFault(f *checks.FaultEvent) {
 	if e.disturbed < 0 && f.Disturbs() {
 		e.disturbed = f.Seq
 	}
+	e.eligible.OnFault(f)
 	if !f.Kind.Crash() {
 		return
 	}
@@ -72,7 +75,9 @@ func (e *Elections) OnFact(at clock.Instant, node int32, fact engine.Fact) {
 	switch f := fact.(type) {
 	case view.PartitionRegistered:
 		e.metadata.nowMs = e.cfg.EpochMs + at.Sub(0).Ms()
-		e.changed(&f)
+		e.changed(at, &f)
+	case view.BrokerRegistered:
+		e.eligible.OnBroker(&f)
 	case view.BecameLeader:
 		if m, p := e.find(f.TP); p != nil && f.LeaderEpoch >= p.led {
 			e.elected(at, node, m, p, &f)
@@ -103,11 +108,14 @@ func (e *Elections) find(tp view.TP) (*Partition, *followed) {
 	return nil, nil
 }
 
-func (e *Elections) changed(f *view.PartitionRegistered) {
+func (e *Elections) changed(at clock.Instant, f *view.PartitionRegistered) {
 	topic := Topic{Name: f.Topic, ID: history.TopicID(f.ID)}
 	xslices.FindOrAdd(&e.metadata.Topics, topic, func(t *Topic) bool { return t.ID == topic.ID }).Removed = f.Removed
 	if f.Removed {
 		return
+	}
+	if t := e.cfg.Topic(f.Topic); e.cfg.ELR {
+		e.eligible.OnPartition(at, f, int(t.Needed()), t.MinISRChanges)
 	}
 	e.metadata.created(f.Offset, &bytes.Partition{
 		Topic: f.ID, ID: f.Partition, Replicas: f.Replicas, ISR: f.ISR, ELR: f.ELR, Leader: f.Leader, LeaderEpoch: f.LeaderEpoch, PartitionEpoch: f.PartitionEpoch,
@@ -146,7 +154,7 @@ func (e *Elections) elected(at clock.Instant, node int32, m *Partition, p *follo
 	if lost {
 		for _, id := range slices.Sorted(slices.Values(m.Last().Replicas)) {
 			theirs, end := e.read(id, m.Name(), f.LeaderEpoch)
-			c := checks.Copy{Node: id, End: min(divergence(p.lineage, theirs, end), p.committed)}
+			c := checks.Copy{Node: id, End: min(divergence(p.lineage, theirs, end), p.committed), Left: e.eligible.Left(f.ID, f.Partition, id)}
 			if by := p.crashes[id].Kind; by != 0 && by != checks.Kill && c.End < p.committed {
 				c.Lost, c.By = checks.Range{From: c.End, To: p.committed}, by
 			}
@@ -164,6 +172,7 @@ func (e *Elections) elected(at clock.Instant, node int32, m *Partition, p *follo
 // explain names the case in which the new leader may lack committed records. It returns false if there is none.
 func (e *Elections) explain(l *checks.Loss, m *Partition, p *followed, isr []int32) bool {
 	topic, crash := e.cfg.Topic(m.TopicName), p.crashes[l.Leader]
+	dropped, refusal := e.eligible.Dropped(view.TopicID(m.Key.Topic), m.Key.Partition)
 	survived := func(id int32) bool { return p.crashes[id].Kind == 0 }
 	switch {
 	case topic.Lossless:
@@ -178,7 +187,7 @@ func (e *Elections) explain(l *checks.Loss, m *Partition, p *followed, isr []int
 		return true
 	case crash.Kind == 0, crash.Kind == checks.Kill, crash.Kind == checks.PowerFail && topic.FlushEach, slices.ContainsFunc(isr, survived):
 		return false
-	case e.cfg.ELR && len(p.crashes) < int(topic.Needed()) && !topic.MinISRChanges:
+	case e.cfg.ELR && !topic.MinISRChanges && (refusal != "" || len(xslices.Union(dropped, isr)) < int(topic.Needed())):
 		return false
 	}
 	hasMore := func(id int32) bool {

@@ -13,24 +13,28 @@ import (
 func TestElectionsAllowOnlyLossesWithACause(t *testing.T) {
 	type crashes = map[int32]checks.FaultKind
 	for name, c := range map[string]struct {
-		topic   checks.Topic
-		elr     bool
-		crashes crashes
-		isrs    [][]int32 // after the crashes; the last one is that of the election
-		want    string
+		topic    checks.Topic
+		elr      bool
+		starting bool // the stops hit brokers during their start
+		crashes  crashes
+		isrs     [][]int32 // after the crashes; the last one is that of the election
+		want     string
 	}{
-		"last in-sync replica":      {crashes: crashes{2: checks.PowerFail}, isrs: [][]int32{{2}}, want: "C1"},
-		"empty volume":              {crashes: crashes{2: checks.Wipe}, isrs: [][]int32{{2}}, want: "W"},
-		"only killed":               {crashes: crashes{2: checks.Kill}, isrs: [][]int32{{2}}},
-		"another one lost power":    {crashes: crashes{1: checks.PowerFail}, isrs: [][]int32{{2}}},
-		"intact replica in the ISR": {crashes: crashes{2: checks.PowerFail}, isrs: [][]int32{{2, 3}}},
-		"joined the ISR again":      {crashes: crashes{2: checks.Wipe}, isrs: [][]int32{{1}, {1, 2}, {2}}},
-		"all was flushed":           {topic: checks.Topic{FlushEach: true}, crashes: crashes{2: checks.PowerFail}, isrs: [][]int32{{2}}},
-		"one crash with ELR":        {elr: true, crashes: crashes{2: checks.PowerFail}, isrs: [][]int32{{2}}},
-		"two crashes with ELR":      {elr: true, crashes: crashes{2: checks.PowerFail, 1: checks.Kill}, isrs: [][]int32{{2}}, want: "C2"},
-		"unclean election":          {topic: checks.Topic{Unclean: true}, crashes: crashes{1: checks.Kill}, isrs: [][]int32{{1}, {2}}, want: "D"},
-		"unclean and not permitted": {crashes: crashes{1: checks.Kill}, isrs: [][]int32{{1}, {2}}},
-		"clean but permitted":       {topic: checks.Topic{Unclean: true}, crashes: crashes{1: checks.Kill}, isrs: [][]int32{{2}}},
+		"last in-sync replica":              {crashes: crashes{2: checks.PowerFail}, isrs: [][]int32{{2}}, want: "C1"},
+		"empty volume":                      {crashes: crashes{2: checks.Wipe}, isrs: [][]int32{{2}}, want: "W"},
+		"only killed":                       {crashes: crashes{2: checks.Kill}, isrs: [][]int32{{2}}},
+		"another one lost power":            {crashes: crashes{1: checks.PowerFail}, isrs: [][]int32{{2}}},
+		"intact replica in the ISR":         {crashes: crashes{2: checks.PowerFail}, isrs: [][]int32{{2, 3}}},
+		"joined the ISR again":              {crashes: crashes{2: checks.Wipe}, isrs: [][]int32{{1}, {1, 2}, {2}}},
+		"all was flushed":                   {topic: checks.Topic{FlushEach: true}, crashes: crashes{2: checks.PowerFail}, isrs: [][]int32{{2}}},
+		"one crash with ELR":                {elr: true, crashes: crashes{2: checks.PowerFail}, isrs: [][]int32{{2}}},
+		"two crashes with ELR":              {elr: true, crashes: crashes{2: checks.PowerFail, 1: checks.Kill}, isrs: [][]int32{{1, 2}, {2}}, want: "C2"},
+		"a crash and a stop during a start": {elr: true, starting: true, crashes: crashes{2: checks.PowerFail, 1: checks.Stop}, isrs: [][]int32{{1, 2}, {2}}, want: "C2"},
+		"a crash and a graceful stop":       {elr: true, crashes: crashes{2: checks.PowerFail, 1: checks.Stop}, isrs: [][]int32{{1, 2}, {2}}},
+		"a healthy replica is dropped":      {elr: true, crashes: crashes{2: checks.PowerFail, 3: checks.Kill}, isrs: [][]int32{{1, 2}, {2}}},
+		"unclean election":                  {topic: checks.Topic{Unclean: true}, crashes: crashes{1: checks.Kill}, isrs: [][]int32{{1}, {2}}, want: "D"},
+		"unclean and not permitted":         {crashes: crashes{1: checks.Kill}, isrs: [][]int32{{1}, {2}}},
+		"clean but permitted":               {topic: checks.Topic{Unclean: true}, crashes: crashes{1: checks.Kill}, isrs: [][]int32{{2}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.topic.MinISR, c.topic.Replication = 2, 3
@@ -43,7 +47,8 @@ func TestElectionsAllowOnlyLossesWithACause(t *testing.T) {
 			disk.Put(1, "t-0", first, bytestest.Batch(2, 0, bytestest.Strings("c", "d")...))
 			disk.Put(2, "t-0", first)
 			for node, kind := range c.crashes {
-				e.OnFault(&checks.FaultEvent{Kind: kind, Node: node})
+				e.OnFault(&checks.FaultEvent{Kind: kind, Node: node, Starting: c.starting && kind == checks.Stop})
+				e.OnFault(&checks.FaultEvent{Kind: checks.Restart, Node: node})
 			}
 			last := len(c.isrs) - 1
 			for _, isr := range c.isrs[:last] {

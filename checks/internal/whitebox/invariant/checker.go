@@ -35,6 +35,7 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/checks/internal/pace"
+	"trial/checks/internal/whitebox/eligible"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
@@ -69,6 +70,7 @@ type Checker struct {
 	logs         checks.LogStates
 	whyUntrusted string
 	losses       []checks.Loss
+	departures   eligible.Tracker
 	firstFault   fault
 
 	unmarked []checks.Unmarked       // transactions that were ended by the marker of a later one (case T)
@@ -483,7 +485,6 @@ func (r *replica) close() {
 		r.damage = noDamage // the next incarnation finds only the damage in the files
 	}
 	r.open, r.leading, r.hwGiven = false, false, false
-	r.crashed = r.crashed || r.seen
 	r.producers, r.groups = nil, nil
 }
 

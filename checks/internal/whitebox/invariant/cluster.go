@@ -64,10 +64,8 @@ func (c *Checker) onPartition(n int, f *view.PartitionRegistered) {
 			p.lastKnown = c.cfg.ELR && f.Leader == p.lastLeader
 		}
 	}
-	if p.topic.MinISRChanges && len(f.ELR) == 0 && slices.Equal(was.isr, f.ISR) {
-		for _, m := range was.elr { // a new min.insync.replicas clears the ELR, which has the effect of a crash (case C2)
-			p.rep(c.node(m)).crashed = true
-		}
+	if c.cfg.ELR {
+		c.departures.OnPartition(c.now, f, c.lowestMinISR(p), p.topic.MinISRChanges)
 	}
 	if f.Leader >= 0 {
 		p.lastLeader = f.Leader
@@ -206,6 +204,7 @@ func (c *Checker) onBroker(n int, f *view.BrokerRegistered) {
 		return
 	}
 	b.regOffset = f.Offset
+	c.departures.OnBroker(f)
 	if f.Offset == c.metaSeen+1 && (f.Removed || f.Fenced || f.Stopping) {
 		c.excludeFromElection(f.ID)
 	}

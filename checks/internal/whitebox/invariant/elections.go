@@ -145,10 +145,8 @@ func (r *replica) addedAgain() bool {
 }
 
 // refuseLastKnown is refuseLoss for case C2: ISR and ELR are empty, and the last known leader leads again.
-// The controller cannot distinguish a kill from a power failure, so both remove a replica from the
-// ELR, as does damage that the replica has found. The loss is allowed if at least
-// min.insync.replicas of the replicas with the records left the ELR in this way, and the leader
-// itself has lost the records.
+// The loss is allowed if at least min.insync.replicas of the replicas with the records were dropped
+// from the ELR for a cause (package eligible), and the leader itself has lost the records.
 func (c *Checker) refuseLastKnown(p *partition, r *replica, need int64) (refusal string) {
 	if r.addedAgain() {
 		return ""
@@ -158,6 +156,10 @@ func (c *Checker) refuseLastKnown(p *partition, r *replica, need int64) (refusal
 	}
 	if p.topic.FlushEach && !r.wiped {
 		return flushed
+	}
+	dropped, refusal := c.departures.Dropped(p.key.id, p.key.partition)
+	if refusal != "" {
+		return "the broker is the last known leader, but " + refusal
 	}
 	// A new replica gets only the batches that retention and compaction have left. It counts for the earlier ones, too.
 	holders := uint64(0)
@@ -169,7 +171,7 @@ func (c *Checker) refuseLastKnown(p *partition, r *replica, need int64) (refusal
 		if &p.reps[i] == r {
 			holders |= 1 << i
 		}
-		if o := &p.reps[i]; o.crashed || o.lossy && o.wiped {
+		if o := &p.reps[i]; o == r || has(dropped, c.id(i)) || o.lossy && o.wiped {
 			crashed |= 1 << i
 		}
 	}
@@ -178,7 +180,7 @@ func (c *Checker) refuseLastKnown(p *partition, r *replica, need int64) (refusal
 		// The cancellation of a reassignment removes the added replicas, even if too few others have the records.
 		needed := min(lowest, max(bits.OnesCount64(holders&(assigned|crashed)), 1))
 		if n := bits.OnesCount64(holders & crashed); n < needed {
-			return fmt.Sprintf("the broker is the last known leader, but only %d of the replicas with the records have crashed, and at least %d must", n, needed)
+			return fmt.Sprintf("the broker is the last known leader, but only %d of the replicas with the records have registered as unclean, and at least %d must", n, needed)
 		}
 	}
 	return ""

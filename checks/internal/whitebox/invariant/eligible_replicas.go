@@ -27,12 +27,10 @@ func (c *Checker) checkEligible(p *partition, was *registration, f *view.Partiti
 	}
 }
 
-// mayHaveLost reports whether a replica may have lost records, because its broker has restarted or its disk had a fault.
+// mayHaveLost reports whether a replica may have lost records, because its broker has crashed or its disk had a fault.
 // The controller may then remove it from the ELR.
 func (c *Checker) mayHaveLost(p *partition, id int32) bool {
-	n := c.node(id)
-	b := &c.nodes[n]
-	return b.incarnation > 1 || b.diskFailed || p.rep(n).wiped || p.rep(n).corruptedBy.kind != 0
+	return c.departures.MayRegisterUnclean(id) || p.rep(c.node(id)).wiped
 }
 
 // minISRChanged reports whether min.insync.replicas of the topic or of a broker has changed since the partition was

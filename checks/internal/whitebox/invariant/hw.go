@@ -73,10 +73,6 @@ func (c *Checker) advanced(n int, p *partition, r *replica, f *view.HWMoved) {
 	}
 	for _, m := range f.MaximalISR {
 		p.rep(c.node(m)).withdrawn = false
-		// A leader with old metadata may count a replica that the controller has removed because of its crash.
-		if o := p.rep(c.node(m)); o.open && (!p.reg.known || has(p.reg.isr, m)) {
-			o.crashed = false
-		}
 	}
 	for i := range p.reps {
 		if i != n && c.incomplete(p, i) {

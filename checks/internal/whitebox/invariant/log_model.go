@@ -63,7 +63,6 @@ type replica struct {
 	wiped         bool   // it lost synced records, too: the disk was emptied or damaged
 	damage        damage // noDamage if there is none
 	corruptedBy   fault  // the latest fault that damaged its files
-	crashed       bool   // its process ended since a leader last counted it for the high watermark
 	checkPoint    bool   // the next append compares its offset with the stored recovery point
 
 	// begun is the end offset of the metadata that the node had applied when it created the log.

@@ -93,11 +93,13 @@ func (c *Checker) newLoss(n int, p *partition, epoch int32) checks.Loss {
 		Name:   p.name, At: c.now, Leader: c.id(n), Committed: p.trueHW,
 	}
 	for i := range p.reps {
-		switch r := &p.reps[i]; {
-		case r.lossy:
-			l.Copies = append(l.Copies, checks.Copy{Node: c.id(i), End: r.match, Lost: checks.Range{From: r.lost, To: r.lostEnd}, By: r.lostBy.kind})
-		case r.seen:
-			l.Copies = append(l.Copies, checks.Copy{Node: c.id(i), End: r.match})
+		r := &p.reps[i]
+		own := checks.Copy{Node: c.id(i), End: r.match, Left: c.departures.Left(p.key.id, p.key.partition, c.id(i))}
+		if r.lossy {
+			own.Lost, own.By = checks.Range{From: r.lost, To: r.lostEnd}, r.lostBy.kind
+		}
+		if r.lossy || r.seen {
+			l.Copies = append(l.Copies, own)
 		}
 	}
 	slices.SortStableFunc(l.Copies, func(a, b checks.Copy) int { return cmp.Compare(a.Node, b.Node) })

@@ -113,6 +113,26 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.advance(1, 2, 2, 1)
 		}
 	}
+	stopsTwice := func(starting bool) func(w *world) { // the controller drops n2 from the ELR, and then n1 loses power
+		return func(w *world) {
+			onTwo(w)
+			w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Stop, Node: 2})
+			w.eligible(1, 0, []int32{1}, []int32{2})
+			w.reopen(2, true)
+			w.OnFault(&checks.FaultEvent{At: w.at, Kind: checks.Stop, Node: 2, Starting: starting})
+			w.reopen(2, false)
+			w.eligible(1, 0, []int32{1}, nil)
+			w.broker(2, 40, true, false)
+			w.OnPower(w.at, 1, loss(w, 1, 1))
+			w.eligible(-1, 1, nil, []int32{1})
+			w.reopen(1, false)
+			w.eligible(-1, 1, nil, nil)
+			w.broker(1, 50, true, false)
+			w.broker(1, 50, false, false)
+			w.isr(1, 2, 1)
+			w.lead(1, 2)
+		}
+	}
 	run(t, []testCase{
 		{name: "D unclean election without a live replica", loses: "D in 2 from 1", cfg: unclean, events: func(w *world) {
 			diesAlone(w)
@@ -314,7 +334,10 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.fetched(1, 0, 2)
 			w.advance(1, 0, 1, 1, 2)
 			w.fact(3, view.Appended{TP: tp, Batch: b})
-			w.OnKill(w.at, 3)
+			w.fetched(1, 0, 3)
+			w.isr(1, 0, 1, 2, 3)
+			w.isr(1, 0, 1, 3)
+			w.killAndStart(3)
 			w.isr(1, 0, 1)
 			w.OnPower(w.at, 1, loss(w, 1, 0))
 			w.isr(-1, 1)
@@ -345,6 +368,8 @@ func TestLossesThatTheConfigurationPermits(t *testing.T) {
 			w.isr(-1, 1)
 			w.returnAsLeader(1, 2)
 		}},
+		{name: "C2 the other replica was stopped during its start", loses: "C2 in 2 from 1 to 2", cfg: two, wholeELR: true, events: stopsTwice(true)},
+		{name: "not C2: it registers as unclean after a graceful stop", want: []string{"W2", "W29"}, cfg: two, wholeELR: true, events: stopsTwice(false)},
 		{name: "C2 another broker leads", cfg: elr, want: []string{"W2"}, events: func(w *world) {
 			alone(w)
 			w.OnPower(w.at, 1, loss(w, 1, 1))

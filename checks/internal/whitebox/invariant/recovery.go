@@ -22,6 +22,7 @@ func (c *Checker) OnFault(e *checks.FaultEvent) {
 	defer func() { c.subject = subject{} }()
 	c.pace.OnFault(e)
 	c.jumps.OnFault(e)
+	c.departures.OnFault(e)
 	if c.gone != nil {
 		c.gone.SetJumps(c.jumps)
 	}
@@ -195,10 +196,9 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 			old := *r
 			*r = noReplica()
 			r.readded = old.end > 0 || old.readded
-			r.crashed = old.crashed // its copies of committed records count as lost in a crash (case C2)
 			if old.lossy && old.wiped {
 				// The broker may have kept its log, because it became a replica again at once. Then the disk has lost it.
-				r.crashed, r.lossy, r.wiped, r.lost, r.lostEnd = true, true, true, old.lost, old.lostEnd
+				r.lossy, r.wiped, r.lost, r.lostEnd = true, true, old.lost, old.lostEnd
 				r.lostBy = old.lostBy
 			}
 		}
@@ -263,7 +263,7 @@ func (c *Checker) recovered(n int, l *logModel, r *replica, start, end int64, fo
 		readded: r.readded, eligibleEarly: r.eligibleEarly, withdrawn: r.withdrawn, begun: r.begun, dismissed: r.dismissed, dismissedEpoch: r.dismissedEpoch, partial: r.partial, differed: min(r.differed, end), differsFrom: r.differsFrom,
 		lostBy: r.lostBy, corruptedBy: r.corruptedBy, damage: noDamage,
 		seen: true, open: true, start: start, end: end, log: append(append(r.log[:0:0], older...), found[at(found, start):]...), pending: never, epoch: -1,
-		lossy: r.lossy, crashed: r.crashed, lost: r.lost, lostEnd: r.lostEnd, wiped: r.wiped, volume: r.volume, admitted: r.admitted, synced: min(r.synced, end),
+		lossy: r.lossy, lost: r.lost, lostEnd: r.lostEnd, wiped: r.wiped, volume: r.volume, admitted: r.admitted, synced: min(r.synced, end),
 	}
 	for _, b := range found {
 		clash.Evaluated++
