@@ -38,16 +38,13 @@ type Allowances struct {
 	// no such time.
 	Recovered clock.Instant
 
-	Ends     []EraEnd // ordered by leader epoch within a partition
-	Damage   []Damage
-	Unmarked []Unmarked
-	Late     []LateRequest // in order
-	Missed   []MissedAssignment
-	Lagging  []LaggingOffset
-	// GenerationLost, if not 0, is when a coordinator first lacked an uncommitted generation that a member had received.
-	GenerationLost clock.Instant
-	// RevocationMissed, if not 0, is when a delayed join first released a partition that its member went on consuming.
-	RevocationMissed clock.Instant
+	Ends   []EraEnd // ordered by leader epoch within a partition
+	Damage []Damage
+	Late   []LateRequest // in order
+	// Unmarked are the records of transactions that lack their own marker: they have that of another decision, or none yet.
+	Unmarked []Weakness
+	// Weaknesses are the other places where weaknesses took effect. Restored records are in Ends, and deleted topics in Topics.
+	Weaknesses []Weakness
 }
 
 // KnownTopic is a topic that existed during a run.
@@ -97,23 +94,6 @@ type Damage struct {
 
 func (d *Damage) explains(partition string, seq int64) bool {
 	return d.Partition == partition && d.Seq <= seq && (d.Until == 0 || seq < d.Until)
-}
-
-// MissedAssignment is a time in which a member of a group owned a partition without knowing it. The coordinator had
-// responded on a connection that the client had closed. A zero Part stands for any partition of a group whose
-// rebalance was lost in a failover.
-type MissedAssignment struct {
-	Group int32
-	Part
-	From, To clock.Instant
-}
-
-// LaggingOffset is a committed offset that a new coordinator has returned before its high watermark had reached that of
-// the previous one, or after a replica has missed a tombstone. A later commit or deletion may have been acknowledged already.
-type LaggingOffset struct {
-	At        clock.Instant
-	Partition string // its name
-	Offset    int64  // -1: none
 }
 
 // Topic returns the topic with an id.

@@ -234,24 +234,6 @@ func (f *Findings) Violations() []Violation {
 	return all
 }
 
-// Excused counts the checks that a weakness of Kafka has excused, by loss case and then by rule.
-type Excused map[string]map[string]int64
-
-// Add adds the counts of more.
-func (e *Excused) Add(more Excused) {
-	for lossCase, rules := range more { // unordered: it adds up
-		if *e == nil {
-			*e = Excused{}
-		}
-		if (*e)[lossCase] == nil {
-			(*e)[lossCase] = map[string]int64{}
-		}
-		for rule, n := range rules { // unordered: it adds up
-			(*e)[lossCase][rule] += n
-		}
-	}
-}
-
 // Evaluation is how often one rule was evaluated and violated.
 type Evaluation struct {
 	Rule      string

@@ -308,6 +308,7 @@ type Report struct {
 	Violations   []checks.Violation
 	Evaluations  []checks.Evaluation
 	Excused      checks.Excused
+	Weaknesses   []checks.Weakness
 	Losses       *allowedloss.Losses
 	Allowances   checks.Allowances // the input of the checkers of histories
 	Allowed      []checks.Allowed
@@ -345,7 +346,7 @@ func (p *Panel) End(e End) *Report {
 		}
 		found = append(found, converge.Check(e.At, bytes.Intact(e.Disk), p.replicas(losses, seen.History, a.Jumps.Until(e.At), stuck), e.Images))
 	}
-	r := &Report{Losses: losses, Allowances: a, Allowed: seen.Allowed, Excused: seen.Excused, Stats: seen.Stats, Logs: logs, WhyUntrusted: p.invariants.WhyUntrusted()}
+	r := &Report{Losses: losses, Allowances: a, Weaknesses: weaknessesOf(&a), Allowed: seen.Allowed, Excused: seen.Excused, Stats: seen.Stats, Logs: logs, WhyUntrusted: p.invariants.WhyUntrusted()}
 	if !e.NoSearch {
 		r.Allowed = append(r.Allowed, p.losses.Unreadable(losses, seen.History, e.Disk)...)
 		r.Search = seen.Search(e.Search)

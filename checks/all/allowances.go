@@ -10,6 +10,7 @@ import (
 	"trial/checks/internal/whitebox/invariant"
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/weakness"
 )
 
 // allowances returns what the checkers of histories may know of the plan, the facts and the disks.
@@ -24,7 +25,8 @@ func (p *Panel) allowances(e *End, losses *allowedloss.Losses) checks.Allowances
 		a.Ends = append(a.Ends, losses.Entries[i].EraEnd)
 	}
 	p.invariants.AddTo(&a)
-	a.Missed = append(a.Missed, p.lostRebalances()...)
+	a.Weaknesses = append(a.Weaknesses, p.downgrades.lost...)
+	p.numberGroups(a.Weaknesses, e.History)
 	p.losses.AddTo(&a, losses, e.Disk)
 	a.Unmarked = p.invariants.Unmarked(losses.Metadata.Named)
 	if p.outside != nil {
@@ -58,9 +60,8 @@ func (p *Panel) Coordinators(d checks.Disk) (groups, txns bool) {
 	return known && p.coordinated(d, losses, checks.GroupTopic), known && p.coordinated(d, losses, checks.TxnTopic)
 }
 
-// Withheld reports whether read_committed consumers of a partition may wait for an omitted marker
-// (case T).
-func (p *Panel) Withheld(name string) bool { return p.invariants.Withheld(name) }
+// Withheld returns the weakness by which read_committed consumers of a partition may wait for a marker, or "".
+func (p *Panel) Withheld(name string) weakness.Kind { return p.invariants.Withheld(name) }
 
 // OffsetsWithheld reports whether members of groups may wait for committed offsets: a coordinator
 // omitted the marker of a transactional offset commit (case T).
@@ -77,7 +78,7 @@ func (p *Panel) MissedAssignment(client engine.NodeID) []bytes.NamedPartition {
 // MissedAssignmentSince reports whether, at any time since the given one, a client didn't know its partitions because the
 // KIP-848 heartbeat that changed them was delayed.
 func (p *Panel) MissedAssignmentSince(client engine.NodeID, since clock.Instant) bool {
-	return p.invariants.MissedAssignmentSince(client, since)
+	return p.invariants.MissedAssignmentSince(client, since) && p.Excuse(weakness.DelayedHeartbeat, "V18")
 }
 
 // coordinated reports whether every partition of the coordinators' topics with a prefix can have a leader.

@@ -7,6 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 )
 
 // downgrades finds the groups whose rebalance was lost. A downgrade stores a stable classic group without the member that has left,
@@ -14,18 +15,13 @@ import (
 // before the members notice, the partitions of that member have no owner until the next rebalance.
 type downgrades struct {
 	groups map[string]*conversion
-	lost   []lostRebalance
+	lost   []checks.Weakness
 }
 
 // conversion is the state of a group that has been a consumer group, until its next classic generation.
 type conversion struct {
 	downgraded bool
 	generation int32 // of the downgrade
-}
-
-type lostRebalance struct {
-	group    string
-	from, to clock.Instant
 }
 
 func (d *downgrades) onFact(at clock.Instant, f engine.Fact) {
@@ -42,7 +38,7 @@ func (d *downgrades) onFact(at clock.Instant, f engine.Fact) {
 		case !c.downgraded: // a downgrade looks like a load
 			*c = conversion{true, f.Generation}
 		default:
-			d.lost = append(d.lost, lostRebalance{f.Group, at, clock.Never})
+			d.lost = append(d.lost, checks.Weakness{Kind: weakness.LostRebalance, At: at, Until: clock.Never, Group: f.Group})
 		}
 	}
 }
@@ -50,8 +46,8 @@ func (d *downgrades) onFact(at clock.Instant, f engine.Fact) {
 // reset handles an assignment of all partitions.
 func (d *downgrades) reset(at clock.Instant, group string, consumerGroup bool) {
 	for i := range d.lost {
-		if l := &d.lost[i]; l.group == group {
-			l.to = min(l.to, at)
+		if l := &d.lost[i]; l.Group == group {
+			l.Until = min(l.Until, at)
 		}
 	}
 	delete(d.groups, group)
@@ -66,20 +62,7 @@ func (d *downgrades) reset(at clock.Instant, group string, consumerGroup bool) {
 
 // LostRebalance reports whether partitions of a group may lack an owner now, because a failover has followed its downgrade.
 func (p *Panel) LostRebalance(group string) bool {
-	return slices.ContainsFunc(p.downgrades.lost, func(l lostRebalance) bool { return l.group == group && l.to == clock.Never })
-}
-
-// NameGroups tells the checkers the group.id of each group number in the history, or "" for an unknown number.
-func (p *Panel) NameGroups(id func(number int32) string) { p.groupID = id }
-
-// lostRebalances returns the lost rebalances for the checkers of histories.
-func (p *Panel) lostRebalances() (list []checks.MissedAssignment) {
-	for _, l := range p.downgrades.lost {
-		for _, number := range p.cfg.Migrating {
-			if p.groupID != nil && p.groupID(number) == l.group {
-				list = append(list, checks.MissedAssignment{Group: number, From: l.from, To: l.to})
-			}
-		}
-	}
-	return list
+	return slices.ContainsFunc(p.downgrades.lost, func(w checks.Weakness) bool {
+		return w.Group == group && w.Until == clock.Never && p.Excuse(w.Kind, "V7")
+	})
 }

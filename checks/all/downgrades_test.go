@@ -3,6 +3,7 @@ package all
 import (
 	"testing"
 
+	"trial/checks"
 	"trial/engine"
 	"trial/engine/kafka/view"
 )
@@ -21,7 +22,7 @@ func TestOnlyAFailoverAfterADowngradeLosesItsRebalance(t *testing.T) {
 		{"a failover after the rebalance", []engine.Fact{consumer, load, rebalance, load}, false},
 		{"a later rebalance", []engine.Fact{consumer, load, load, rebalance}, false},
 	} {
-		var p Panel
+		p := New(checks.Config{})
 		for _, f := range c.facts {
 			p.downgrades.onFact(1, f)
 		}

@@ -87,7 +87,7 @@ func (f *freshReads) behind(v *View) (found stall, stuck bool) {
 		goal := f.goals[part]
 		for _, id := range p.Consumers {
 			got := f.positions[reader{id, part}]
-			if got.next >= goal.next || !slices.Contains(f.readers, id) || p.MayBeOffline || p.AfterLoss || p.Withheld {
+			if got.next >= goal.next || !slices.Contains(f.readers, id) || p.MayBeOffline || p.AfterLoss || p.Withheld != "" { // V5 counts that excuse
 				continue
 			}
 			found = stall{"stale-read", fmt.Sprintf("client %d has not received offset %d of %s, which was acknowledged at %v", id, goal.next-1, p.Name, goal.at)}

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"trial/checks/internal/marks"
 	"trial/clock"
+	"trial/internal/weakness"
 )
 
 // Group is a consumer group, as its running members see it.
@@ -28,9 +28,10 @@ type Member struct {
 	// Skipped are the partitions that the member had in its metadata when it returned as static group leader of
 	// this generation, and so computed no assignment (KIP-814).
 	Skipped []string
-	// Missed are the partitions that the coordinator has last assigned to the member on a connection that the client had
-	// closed (KIP-848). For a classic group leader they are missing in the first of its two assignments for one generation.
+	// Missed are the partitions that are missing in the first of a classic group leader's two assignments for one generation.
 	Missed []string
+	// Unaware are the partitions that the coordinator has last assigned to the member on a connection that the client had closed.
+	Unaware []string
 	// StaleClaim means that it is a static group leader whose assignor fails, because a member claims a partition of a deleted
 	// topic. With Java's clients such a group makes no progress either.
 	StaleClaim bool
@@ -96,7 +97,7 @@ func (c *Checker) groupComplete(v *View, g *Group) stall {
 	}
 	for i := range g.Members {
 		m := &g.Members[i]
-		rejected := m.Uniform && m.Generation <= 0 && g.keepsDeletedPartition(v)
+		rejected := m.Uniform && m.Generation <= 0 && g.keepsDeletedPartition(v) && c.f.Excuse(weakness.DeletedTopic, "V7")
 		switch {
 		case g.impaired != 0:
 		case c.f.Described && m.Generation <= 0 && !rejected:
@@ -116,21 +117,21 @@ func (c *Checker) groupComplete(v *View, g *Group) stall {
 		position, readers, outdated := int64(-1), 0, false
 		for k := range g.Members {
 			for _, r := range g.Members[k].Reads {
-				needNotRead := r.Position >= c.backlog[p.Name].end || r.Outdated || p.AfterLoss || p.Withheld
+				needNotRead := r.Position >= c.backlog[p.Name].end || r.Outdated || p.AfterLoss || p.Withheld != ""
 				if r.Partition == p.Name && (g.Members[k].Client != g.impaired || needNotRead) {
 					position, readers, outdated = max(position, r.Position), readers+1, outdated || r.Outdated
 				}
 			}
 		}
 		switch {
-		case readers == 0 && p.Added && g.skipped(p.Name), readers != 1 && g.missed(p.Name):
+		case readers != 1 && c.f.Excuse(g.whyUnassigned(p, readers), "V7"):
 			continue
 		case g.impaired != 0 && c.read[g.Name+" "+p.Name]:
 		case readers == 0 && (c.f.Described || g.impaired != 0): // this has other causes than two owners, so it is another kind of failure
 			return stall{"no-owner", fmt.Sprintf("%s has no owner in generation %d", p.Name, newest)}
 		case readers != 1 && g.impaired == 0:
 			return stall{"two-owners", fmt.Sprintf("%s has %d owners in generation %d", p.Name, readers, newest)}
-		case position < c.backlog[p.Name].end && !p.AfterLoss && !outdated && !c.read[g.Name+" "+p.Name] && !(p.Withheld && marks.MissingMarker.Excuses("V7", &c.f)):
+		case position < c.backlog[p.Name].end && !p.AfterLoss && !c.read[g.Name+" "+p.Name] && !(outdated && c.f.Excuse(weakness.DeletedTopic, "V7")) && !c.f.Excuse(p.Withheld, "V7"):
 			return stall{"behind", fmt.Sprintf("it has read %s only up to offset %d, but the high watermark was %d when all faults had ended", p.Name, position, c.backlog[p.Name].end)}
 		}
 		c.read[g.Name+" "+p.Name] = true // the next reader may start again at the committed offset
@@ -138,11 +139,18 @@ func (c *Checker) groupComplete(v *View, g *Group) stall {
 	return stall{}
 }
 
-// skipped reports whether the group leader treats a partition as assigned, although it did not compute the
-// assignment. If the partition was added since, it has no owner until the next rebalance
-// (ConsumerCoordinator.onLeaderElected).
-func (g *Group) skipped(partition string) bool {
-	return slices.ContainsFunc(g.Members, func(m Member) bool { return slices.Contains(m.Skipped, partition) })
+// whyUnassigned returns the weakness by which a partition may have another number of readers than one, or "". A group leader that
+// has computed no assignment treats all partitions as assigned, also those that were added (ConsumerCoordinator.onLeaderElected).
+func (g *Group) whyUnassigned(p *Partition, readers int) weakness.Kind {
+	for _, m := range g.Members {
+		switch {
+		case readers == 0 && p.Added && slices.Contains(m.Skipped, p.Name), slices.Contains(m.Missed, p.Name):
+			return weakness.SkippedAssignment
+		case slices.Contains(m.Unaware, p.Name):
+			return weakness.DelayedHeartbeat
+		}
+	}
+	return ""
 }
 
 // keepsDeletedPartition reports whether a member owns a partition that its topic lacks, while the group leader sees no
@@ -155,11 +163,6 @@ func (g *Group) keepsDeletedPartition(v *View) bool {
 	}
 	return slices.ContainsFunc(g.Members, func(m Member) bool { return len(m.Skipped) > 0 || m.Sticky }) &&
 		slices.ContainsFunc(g.Members, func(m Member) bool { return slices.ContainsFunc(m.Reads, deleted) })
-}
-
-// missed reports whether the owner of a partition has not received its assignment.
-func (g *Group) missed(partition string) bool {
-	return slices.ContainsFunc(g.Members, func(m Member) bool { return slices.Contains(m.Missed, partition) })
 }
 
 // groupsDue returns the deadline of V7. After all partitions have leaders, the coordinator may have

@@ -8,6 +8,7 @@ import (
 	"trial/checks"
 	"trial/checks/liveness"
 	"trial/clock"
+	"trial/internal/weakness"
 )
 
 // gathering is a healthy cluster with a group of two members, one of which has read t-0 up to an
@@ -56,7 +57,7 @@ func TestAGroupMayWaitForAnOmittedMarker(t *testing.T) {
 	for position, generation := range map[int64]int32{4: 2, 5: 1} {
 		checker := liveness.New(heal, checks.Timeouts{})
 		v := gathering(heal, position)
-		v.Partitions[0].Withheld = true
+		v.Partitions[0].Withheld = weakness.MissingMarker
 		v.Groups[0].Members[1].Generation = generation
 		checker.Observe(v)
 		v.At = checker.Deadlines().V7
@@ -113,7 +114,7 @@ func TestAMemberMayHaveMissedItsAssignment(t *testing.T) {
 	for _, missed := range []string{"t-0", "t-1"} {
 		checker := liveness.New(heal, checks.Timeouts{})
 		v := gathering(heal, 5)
-		v.Groups[0].Members[0].Reads, v.Groups[0].Members[0].Missed = nil, []string{missed}
+		v.Groups[0].Members[0].Reads, v.Groups[0].Members[0].Unaware = nil, []string{missed}
 		checker.Observe(v)
 		v.At = checker.Deadlines().V7
 		if checker.Observe(v); checker.Findings().Failed() != (missed != "t-0") {

@@ -21,8 +21,8 @@ import (
 	"strings"
 
 	"trial/checks"
-	"trial/checks/internal/marks"
 	"trial/clock"
+	"trial/internal/weakness"
 )
 
 // View is the state of the simulation at one moment, as the runner reports it.
@@ -63,8 +63,8 @@ type Partition struct {
 	MayBeOffline bool  // it may be without a leader (case Q)
 	Idle         bool  // no producer writes to it now
 	Added        bool  // it may have been created after a group was formed
-	// Withheld says that read_committed consumers may wait for an omitted marker (case T).
-	Withheld bool
+	// Withheld is the weakness by which read_committed consumers may wait for a marker, or "".
+	Withheld weakness.Kind
 	// AfterLoss says that groups need not read to its end: an allowed loss may have removed that, or has left a transaction open.
 	AfterLoss bool
 	// CommittedOnly says that all its consumers use read_committed, so they wait for open transactions.
@@ -476,8 +476,8 @@ func (c *Checker) progress(v *View) stall {
 				idle = append(idle, fmt.Sprintf("no produce request of client %d to %s has succeeded", client.Client, p.Name))
 			}
 		}
-		unwritten := len(p.Producers) > 0 && !written && v.At >= c.due.V5                                                            // its producers stall, have ended, or were reported above
-		if p.LastFetch <= c.heal && !unwritten && !allLate && !allRead && !(p.Withheld && marks.MissingMarker.Excuses("V5", &c.f)) { // else there is nothing to read
+		unwritten := len(p.Producers) > 0 && !written && v.At >= c.due.V5                                 // its producers stall, have ended, or were reported above
+		if p.LastFetch <= c.heal && !unwritten && !allLate && !allRead && !c.f.Excuse(p.Withheld, "V5") { // else there is nothing to read
 			if p.CommittedOnly && v.At >= c.due.V5 && v.At < c.due.V5.Add(c.t.Transaction+markerRetry) {
 				c.stalled = true
 			} else {

@@ -10,6 +10,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/liveness"
 	"trial/clock"
+	"trial/internal/weakness"
 )
 
 func TestEachKindOfStandstillViolatesV17AtItsDeadline(t *testing.T) {
@@ -109,7 +110,7 @@ func TestAnImpairedMemberMayKeepAPartitionThatItCannotRead(t *testing.T) {
 			{Client: 103, Generation: 1, Topics: []string{"t"}},
 		}
 		v := &liveness.View{
-			Partitions: []liveness.Partition{{Name: "t-0", Leader: 1, HW: 5, LastFetch: 1, Withheld: why == "withheld"}},
+			Partitions: []liveness.Partition{{Name: "t-0", Leader: 1, HW: 5, LastFetch: 1, Withheld: map[string]weakness.Kind{"withheld": weakness.MissingMarker}[why]}},
 			Groups:     []liveness.Group{{Name: "g1", Topics: []string{"t"}, Members: members}},
 		}
 		m.Observe(v)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -86,7 +85,10 @@ func (r *textReport) printClaims() {
 			checked = append(checked, c.words)
 		}
 	}
-	excuses := xslices.Map(slices.Sorted(maps.Keys(r.total.Excused)), func(c string) string { return weaknesses[c] })
+	var excuses []string
+	if len(r.total.Excused) > 0 {
+		excuses = append(excuses, "known weaknesses of Kafka")
+	}
 	if r.suspended != nil {
 		excuses = append(excuses, "damaged internal logs")
 	}

@@ -8,6 +8,7 @@ import (
 
 	"trial/checks"
 	"trial/internal/cli"
+	"trial/internal/weakness"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
@@ -65,8 +66,13 @@ func checkedNothing(r *run.Result) (rules []string) {
 	return rules
 }
 
-var weaknesses = map[string]string{
-	checks.CaseDeletedTopic: "deleted or recreated topics", checks.CaseRestoredRecords: "restored records", checks.CaseMissingMarker: "missing transaction markers",
+// nameExcuse names the weakness behind a key of checks.Excused, with its loss case.
+func nameExcuse(key string) string {
+	rows := weakness.All()
+	if i := slices.IndexFunc(rows, func(r weakness.Row) bool { return r.Case == key }); i >= 0 {
+		return fmt.Sprintf("%s (loss case %s)", rows[i].Kind, key)
+	}
+	return key
 }
 
 // printExcused prints a line for each weakness of Kafka that has excused checks.
@@ -76,7 +82,7 @@ func printExcused(out *cli.Screen, indent string, excused checks.Excused) {
 		for _, rule := range slices.SortedFunc(maps.Keys(excused[c]), checks.CompareRules) {
 			counts = append(counts, fmt.Sprintf("%s (%s)", checks.RuleTitle(rule), group(excused[c][rule])))
 		}
-		out.Say(2*len(indent), fmt.Sprintf("%schecks waived after %s, a known weakness of Kafka (loss case %s): %s", indent, weaknesses[c], c, strings.Join(counts, "; ")))
+		out.Say(2*len(indent), fmt.Sprintf("%schecks waived after a known weakness of Kafka, %s: %s", indent, nameExcuse(c), strings.Join(counts, "; ")))
 	}
 }
 

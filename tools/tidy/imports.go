@@ -18,7 +18,7 @@ type ImportRule struct {
 // package without a rule is an error.
 var ImportRules = []ImportRule{
 	{Of: []string{"clock"}, Why: "time is a value and knows nobody"},
-	{Of: []string{"internal/atomicfile", "internal/testcache", "internal/verdict", "internal/must", "internal/mutant", "internal/spell", "internal/javahash", "internal/amount", "internal/lessgc", "internal/reuse", "internal/prefetch", "internal/phrase", "internal/xslices", "internal/parallel", "internal/traceback"}, Why: "words that everybody may use, using nobody"},
+	{Of: []string{"internal/atomicfile", "internal/testcache", "internal/verdict", "internal/must", "internal/mutant", "internal/weakness", "internal/spell", "internal/javahash", "internal/amount", "internal/lessgc", "internal/reuse", "internal/prefetch", "internal/phrase", "internal/xslices", "internal/parallel", "internal/traceback"}, Why: "words that everybody may use, using nobody"},
 	{Of: []string{"internal/textfile"}, Third: []string{"golang.org/x/text"}, Why: "it turns bytes into text, and knows no format"},
 	{Of: []string{"internal/escape"}, Third: []string{"al.essio.dev/pkg/shellescape"}, Why: "it turns text into text"},
 	{Of: []string{xkerrPackage}, Third: []string{kerrPackage}, Why: "it completes kerr, so whoever may import kerr may import it"},
@@ -301,6 +301,7 @@ func ruleFor(pkg string) *ImportRule {
 func (r *ImportRule) allows(pkg, imported string) bool {
 	if own, ok := strings.CutPrefix(imported, Module+"/"); ok {
 		return own == pkg || under(own, r.May...) || own == xkerrPackage && r.allows(pkg, kerrPackage) ||
+			own == "internal/weakness" && (pkg == "checks" || pkg == "engine/kafka/view" || under("checks", r.May...) || under("engine/kafka/view", r.May...)) ||
 			own == "faults/catalog" && (pkg == "faults" || under("faults", r.May...))
 	}
 	if first, _, _ := strings.Cut(imported, "/"); !strings.Contains(first, ".") {

@@ -66,9 +66,9 @@ func (f fromFirst) allowances(a checks.Allowances) checks.Allowances {
 			a.Unmarked[i].Commits[name] = converted
 		}
 	}
-	a.Lagging = slices.Clone(a.Lagging)
-	for i, l := range a.Lagging {
-		a.Lagging[i].Offset = f.offset(l.Offset)
+	a.Weaknesses = slices.Clone(a.Weaknesses)
+	for i, w := range a.Weaknesses {
+		a.Weaknesses[i].Ranges = f.ranges(w.Ranges)
 	}
 	return a
 }

@@ -18,7 +18,6 @@ type form struct {
 	// plan is in seeds/kafka. tests/platforms/kafka runs it on Apache Kafka, and package seeds runs those named loss-* on
 	// Trial's broker. It is empty if the form follows only from Kafka's source.
 	plan   string
-	kinds  []Kind   // the marks that it causes
 	alarms []string // the plans in seeds/checkers of the false alarms that it explains
 }
 
@@ -26,29 +25,29 @@ type form struct {
 const maxUnconfirmed = 5
 
 var forms = []form{
-	{"R: records for a deleted topic reach the new one", "loss-r", []Kind{Deleted}, []string{"retention-of-records-for-a-deleted-topic"}},
-	{"R: a group loses its offsets, and a member keeps its position", "loss-r-old-position", []Kind{DeletedOffsets, Recreated, OldPosition}, nil},
-	{"S: a crash before the checkpoint", "loss-s", []Kind{Restored, RestoredOutputs}, []string{"group-starts-after-restored-records"}},
-	{"S: a crash before the request", "loss-s-crash-before-the-request", nil, nil},
-	{"S: a follower misses the deletion", "loss-s-missed-deletion", nil, nil},
-	{"S: a crash restores divergent records", "loss-s-divergent-after-a-crash", nil, []string{
+	{"R: records for a deleted topic reach the new one", "loss-r", []string{"retention-of-records-for-a-deleted-topic"}},
+	{"R: a group loses its offsets, and a member keeps its position", "loss-r-old-position", nil},
+	{"S: a crash before the checkpoint", "loss-s", []string{"group-starts-after-restored-records"}},
+	{"S: a crash before the request", "loss-s-crash-before-the-request", nil},
+	{"S: a follower misses the deletion", "loss-s-missed-deletion", nil},
+	{"S: a crash restores divergent records", "loss-s-divergent-after-a-crash", []string{
 		"divergent-records-below-the-log-start-return", "follower-yields-to-restored-records", "follower-of-a-leader-with-restored-records",
 	}},
-	{"S: a divergent follower is elected after retention", "loss-s-divergent-after-retention", nil, []string{"divergent-follower-of-an-emptied-log-is-elected"}},
-	{"T: the partition has no leader", "loss-t", []Kind{MissingMarker, UncertainOutputs}, []string{"omitted-marker-in-compacted-topic"}},
-	{"T: __consumer_offsets has no leader", "loss-t-offsets", []Kind{UncertainOffsets}, []string{"offsets-without-a-marker", "keeper-commits-without-a-marker"}},
-	{"T: a verified batch follows the omitted marker", "loss-t-verified-batch", nil, []string{"verified-batch-follows-an-omitted-marker"}},
-	{"T: retention deletes the open transaction", "loss-t-retention", nil, []string{"retention-deletes-an-unmarked-transaction"}},
-	{"T: a follower misses a compacted marker", "loss-t-compacted-marker", nil, []string{"follower-misses-a-compacted-abort-marker"}},
+	{"S: a divergent follower is elected after retention", "loss-s-divergent-after-retention", []string{"divergent-follower-of-an-emptied-log-is-elected"}},
+	{"T: the partition has no leader", "loss-t", []string{"omitted-marker-in-compacted-topic"}},
+	{"T: __consumer_offsets has no leader", "loss-t-offsets", []string{"offsets-without-a-marker", "keeper-commits-without-a-marker"}},
+	{"T: a verified batch follows the omitted marker", "loss-t-verified-batch", []string{"verified-batch-follows-an-omitted-marker"}},
+	{"T: retention deletes the open transaction", "loss-t-retention", []string{"retention-deletes-an-unmarked-transaction"}},
+	{"T: a follower misses a compacted marker", "loss-t-compacted-marker", []string{"follower-misses-a-compacted-abort-marker"}},
 
 	// Kafka has this form after any such crash. Trial's broker has it only after compaction, so each engine has its own plan.
-	{"S: restored records lack their leader epochs", "restored-records-lack-their-epochs", nil, []string{"restored-leader-epoch-starts-late"}},
+	{"S: restored records lack their leader epochs", "restored-records-lack-their-epochs", []string{"restored-leader-epoch-starts-late"}},
 
 	// These excuse only rules that aren't checked on Kafka (T4, T6 and W17), so a run there can't report them.
-	{"R: an isolated leader commits a marker in a deleted partition", "", nil, []string{"marker-is-committed-in-a-deleted-partition"}},
-	{"S: a crash restores a record without its tombstone", "", nil, []string{"tombstone-below-the-log-start"}},
-	{"T: the omitted marker arrives late from an earlier coordinator", "", nil, []string{"omitted-marker-arrives-late"}},
-	{"T: a leader that missed a marker skips verification", "", nil, []string{"leader-without-a-marker-does-not-verify"}},
+	{"R: an isolated leader commits a marker in a deleted partition", "", []string{"marker-is-committed-in-a-deleted-partition"}},
+	{"S: a crash restores a record without its tombstone", "", []string{"tombstone-below-the-log-start"}},
+	{"T: the omitted marker arrives late from an earlier coordinator", "", []string{"omitted-marker-arrives-late"}},
+	{"T: a leader that missed a marker skips verification", "", []string{"leader-without-a-marker-does-not-verify"}},
 }
 
 func TestEachFormHasAPlanForBothEngines(t *testing.T) {
@@ -70,13 +69,8 @@ func TestEachFormHasAPlanForBothEngines(t *testing.T) {
 	}
 }
 
-// A new exception comes with a new kind of mark, or with the stored plan of its false alarm.
+// A new exception comes with the stored plan of its false alarm.
 func TestEachExceptionBelongsToAForm(t *testing.T) {
-	for k, row := range table {
-		if !slices.ContainsFunc(forms, func(f form) bool { return f.name[:1] == row.lossCase && slices.Contains(f.kinds, Kind(k)) }) {
-			t.Errorf("no form causes the mark %q", row.name)
-		}
-	}
 	paths, _ := filepath.Glob(seedsDir + "checkers/*.plan")
 	if len(paths) == 0 {
 		t.Fatal("found no plans")

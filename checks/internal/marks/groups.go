@@ -7,6 +7,8 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/clock"
+	"trial/internal/weakness"
 )
 
 // WithGroups returns the marks of partitions, and those of the groups in a history.
@@ -14,6 +16,14 @@ func WithGroups(h *history.History, a *checks.Allowances, f *checks.Findings) *S
 	s := Of(a, f)
 	s.addUncertainOffsets(h, a)
 	s.addDeletedInputs(h, a)
+	for _, w := range a.Weaknesses {
+		if w.Kind == weakness.DelayedJoin {
+			w.Until = s.addSharedInputs(h, &w)
+		}
+		if w.Group != "" || w.Kind == weakness.ReusedGeneration {
+			s.periods = append(s.periods, w)
+		}
+	}
 	return s
 }
 
@@ -24,7 +34,7 @@ func scopeOf(e *history.Event) scope {
 // addUncertainOffsets marks each commit whose marker is missing in __consumer_offsets. The group may continue at that
 // offset or at the one before, whatever the result of the transaction was.
 func (s *Set) addUncertainOffsets(h *history.History, a *checks.Allowances) {
-	missing := slices.DeleteFunc(slices.Clone(a.Unmarked), func(u checks.Unmarked) bool { return a.Topic(u.Topic).Name != checks.GroupTopic })
+	missing := slices.DeleteFunc(slices.Clone(a.Unmarked), func(u checks.Weakness) bool { return a.Topic(u.Topic).Name != checks.GroupTopic })
 	if len(missing) == 0 {
 		return
 	}
@@ -38,18 +48,46 @@ func (s *Set) addUncertainOffsets(h *history.History, a *checks.Allowances) {
 			delete(sent, e.Txn)
 		case e.Kind == history.CommitInvoked: // a keeper records its transactions as plain commits, of offsets in any order
 			name := a.Name(at.part)
-			if slices.ContainsFunc(missing, func(u checks.Unmarked) bool { return slices.Contains(u.Commits[name], e.Offset) }) {
-				s.Add(UncertainOffsets, at.group, at.part, e.Offset, e.Offset)
+			if i := slices.IndexFunc(missing, func(u checks.Weakness) bool { return slices.Contains(u.Commits[name], e.Offset) }); i >= 0 {
+				s.Add(Kind{missing[i].Kind, weakness.Offsets}, at.group, at.part, e.Offset, e.Offset)
 			}
 		case e.Kind == history.TxnOffsets:
 			sent[e.Txn] = append(sent[e.Txn], *e)
 			name := a.Name(at.part)
-			if slices.ContainsFunc(missing, func(u checks.Unmarked) bool { return u.Commits == nil || slices.Contains(u.Commits[name], e.Offset) }) {
-				s.Add(UncertainOffsets, at.group, at.part, min(committed[at], e.Offset), max(committed[at], e.Offset))
-				s.Add(UncertainOffsets, at.group, checks.Part{}, All, All) // a member waits for the offsets of all its partitions at once
+			if i := slices.IndexFunc(missing, func(u checks.Weakness) bool { return u.Commits == nil || slices.Contains(u.Commits[name], e.Offset) }); i >= 0 {
+				kind := Kind{missing[i].Kind, weakness.Offsets}
+				s.Add(kind, at.group, at.part, min(committed[at], e.Offset), max(committed[at], e.Offset))
+				s.Add(kind, at.group, checks.Part{}, All, All) // a member waits for the offsets of all its partitions at once
 			}
 		}
 	}
+}
+
+// addSharedInputs marks the inputs that two members may both process after a delayed join: the one that had the partition, and its
+// new owner. It returns when the first one gave the partition up.
+func (s *Set) addSharedInputs(h *history.History, w *checks.Weakness) (until clock.Instant) {
+	at, sessions := scope{w.GroupNumber, w.Part}, map[int32]bool{}
+	first, last, until := int64(math.MaxInt64), int64(-1), clock.Never
+	for e := range h.All() {
+		switch ours := scopeOf(e) == at; {
+		case ours && e.Kind == history.TxnOffsets:
+			last = max(last, e.Offset)
+		case e.At < w.At:
+		case ours && e.Kind == history.Assigned:
+			sessions[e.Session] = true
+		case e.Kind == history.Positioned && sessions[e.Session]:
+			first = min(first, e.Offset)
+		case e.Client == w.Node && (e.Kind == history.ClientCrashed || ours && (e.Kind == history.Revoked || e.Kind == history.Lost)):
+			until = e.At
+		}
+		if until != clock.Never {
+			break
+		}
+	}
+	if first <= last {
+		s.Add(Kind{w.Kind, weakness.Inputs}, at.group, at.part, first, last)
+	}
+	return until
 }
 
 // namedInput is a partition as a coordinator knows it: by the name of its topic.
@@ -112,10 +150,10 @@ func (s *Set) addDeletedInputs(h *history.History, a *checks.Allowances) {
 	for key, in := range inputs { // unordered: each one has its own scopes
 		for _, at := range in.scopes {
 			if a.Topic(at.part.Topic).Removed {
-				s.Add(DeletedOffsets, at.group, at.part, All, math.MaxInt64)
+				s.Add(Kind{weakness.DeletedTopic, weakness.Offsets}, at.group, at.part, All, math.MaxInt64)
 			}
 			if at.part.Topic != first[key.topic] {
-				s.Add(Recreated, at.group, at.part, 0, in.confused)
+				s.Add(Kind{weakness.DeletedTopic, weakness.Inputs}, at.group, at.part, 0, in.confused)
 			}
 		}
 	}

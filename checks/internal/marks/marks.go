@@ -1,24 +1,17 @@
-// Package marks says where a weakness of Kafka excuses a rule: missing markers (loss case T), restored records (S), and
-// topics that are deleted and created again (R).
+// Package marks turns the weaknesses that took effect in a run into ranges of a history, in which they excuse the rules that
+// package weakness lists for each scope.
 //
 // # Ranges
 //
-// The comments of the kinds give their ranges, with these refinements:
-//
-//   - MissingMarker covers the whole partition for V5, V7 and W17. After a missing marker in __consumer_offsets, no
-//     consumer has to reach the end of its partition until the marker arrives.
-//   - UncertainOffsets runs from the group's previous commit to the commit whose marker is missing. For G3 it covers
-//     the whole group.
-//   - Restored runs to the end of the deleted records that reappeared. If they differ from the committed ones, an era
+//   - Records of a transaction without its own marker: for V5, V7 and W17 the whole partition counts. After a missing marker in
+//     __consumer_offsets, no consumer has to reach the end of its partition until the marker arrives.
+//   - Offsets of such a transaction run from the group's previous commit to its own. For G3 they cover the whole group.
+//   - Restored records run to the end of the deleted records that reappeared. If they differ from the committed ones, an era
 //     ends for the log, linearizability and share group rules in that partition.
-//   - Deleted only lets a consumer move back under L6.
-//   - Recreated runs to the highest offset that the group had reached when a member last reset its position, or last
-//     used an assignment from the deleted topic.
-//
-// # Invariants
-//
-//   - a mark excuses only the rules of its row in the table, and only in its partition, group and range
-//   - each excuse is counted
+//   - A deleted partition only lets a consumer move back under L6.
+//   - Inputs of a recreated topic run to the highest offset that the group had reached when a member last reset its position, or
+//     last used an assignment from the deleted topic.
+//   - Inputs after a delayed join run from the position of the second owner to the highest commit before the first one gave up.
 //
 // Not here: the loss of committed records (checks.EraEnd), and damaged internal logs (checks.LogStates).
 package marks
@@ -29,6 +22,8 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/clock"
+	"trial/internal/weakness"
 )
 
 // All stands for all offsets of a partition. Only the mark of a whole partition covers it.
@@ -41,6 +36,12 @@ type scope struct {
 	part  checks.Part
 }
 
+// Kind is one scope of a weakness.
+type Kind struct {
+	Weakness weakness.Kind
+	Scope    weakness.Scope
+}
+
 type mark struct {
 	kind        Kind
 	first, last int64
@@ -49,27 +50,36 @@ type mark struct {
 // Set has the marks of a run for one checker.
 type Set struct {
 	marks    map[scope][]mark
+	periods  []checks.Weakness // those of groups
 	topics   map[history.TopicID]checks.KnownTopic
 	findings *checks.Findings
 }
 
 // Of returns the marks of partitions. Their excuses are counted in f.
 func Of(a *checks.Allowances, f *checks.Findings) *Set {
-	s := &Set{map[scope][]mark{}, a.Topics, f}
+	s := &Set{marks: map[scope][]mark{}, topics: a.Topics, findings: f}
 	for _, u := range a.Unmarked {
 		if u.Ranges == nil {
-			s.Add(MissingMarker, 0, u.Part, All, math.MaxInt64)
+			s.Add(Kind{u.Kind, weakness.Records}, 0, u.Part, All, math.MaxInt64)
 		}
 		for _, r := range u.Ranges {
-			s.Add(MissingMarker, 0, u.Part, r.From, r.To-1)
+			s.Add(Kind{u.Kind, weakness.Records}, 0, u.Part, r.From, r.To-1)
 		}
 	}
-	for _, e := range a.Ends {
-		if restores(e) { // the range may have had the markers of earlier records
-			s.Add(Restored, 0, e.Part, 0, e.Ranges[len(e.Ranges)-1].To-1)
-		}
+	for _, w := range Restored(a) {
+		s.Add(Kind{w.Kind, weakness.Records}, 0, w.Part, 0, w.Ranges[len(w.Ranges)-1].To-1) // the range may have had the markers of earlier records
 	}
 	return s
+}
+
+// Restored returns the deleted records that have reappeared.
+func Restored(a *checks.Allowances) (list []checks.Weakness) {
+	for _, e := range a.Ends {
+		if restores(e) {
+			list = append(list, checks.Weakness{Kind: weakness.RestoredRecords, Until: clock.Never, Part: e.Part, Name: a.Name(e.Part), Ranges: e.Ranges})
+		}
+	}
+	return list
 }
 
 func restores(e checks.EraEnd) bool { return e.Case == checks.CaseRestoredRecords && len(e.Ranges) > 0 }
@@ -92,12 +102,12 @@ func (s *Set) Add(k Kind, group int32, p checks.Part, first, last int64) {
 // Find returns the kind of a mark that would excuse a rule at an offset.
 func (s *Set) Find(rule string, group int32, p checks.Part, offset int64) (Kind, bool) {
 	for _, m := range s.marks[scope{group, p}] {
-		if m.first <= offset && offset <= m.last && slices.Contains(table[m.kind].rules, rule) {
+		if m.first <= offset && offset <= m.last && m.kind.Weakness.ExcusesIn(m.kind.Scope, rule) {
 			return m.kind, true
 		}
 	}
 	if group == 0 {
-		return Deleted, slices.Contains(table[Deleted].rules, rule) && s.topics[p.Topic].Removed
+		return Kind{weakness.DeletedTopic, weakness.Partition}, s.topics[p.Topic].Removed && weakness.DeletedTopic.ExcusesIn(weakness.Partition, rule)
 	}
 	return s.Find(rule, 0, p, offset)
 }
@@ -105,5 +115,14 @@ func (s *Set) Find(rule string, group int32, p checks.Part, offset int64) (Kind,
 // Excuse reports whether a mark excuses a rule at an offset, and counts that.
 func (s *Set) Excuse(rule string, group int32, p checks.Part, offset int64) bool {
 	k, found := s.Find(rule, group, p, offset)
-	return found && k.Excuses(rule, s.findings)
+	return found && s.findings.Excuse(k.Weakness, rule)
+}
+
+// ExcuseDuring reports whether a weakness of a group excuses a rule for one of its partitions at any time from one instant to
+// another, and counts that. The zero Part stands for the group itself.
+func (s *Set) ExcuseDuring(rule string, group int32, p checks.Part, from, to clock.Instant) bool {
+	return slices.ContainsFunc(s.periods, func(w checks.Weakness) bool {
+		inPlace := (w.Group == "" || w.GroupNumber == group) && (w.Part == checks.Part{} || w.Part == p)
+		return inPlace && w.At <= to && from <= w.Until && w.Kind.ExcusesIn(weakness.Group, rule) && s.findings.Excuse(w.Kind, rule)
+	})
 }

@@ -2,32 +2,20 @@ package marks
 
 import (
 	"fmt"
-	"os"
-	"strings"
 	"testing"
 
 	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/internal/histest"
+	"trial/clock"
+	"trial/internal/weakness"
 )
-
-func TestTheManualHasTheTable(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/inside/excused-checks.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, r := range table {
-		if row := fmt.Sprintf("| %s | %s | %s |", r.name, r.lossCase, strings.Join(r.rules, ", ")); !strings.Contains(string(page), row) {
-			t.Errorf("excused-checks.md lacks the row %s", row)
-		}
-	}
-}
 
 func TestAMarkExcusesOnlyItsRulesInItsPlace(t *testing.T) {
 	var f checks.Findings
 	p, other := checks.Part{Partition: 1}, checks.Part{Partition: 2}
-	s := Of(&checks.Allowances{Unmarked: []checks.Unmarked{{Part: p, Ranges: []checks.Range{{From: 2, To: 4}, {From: 5, To: 6}}}}}, &f)
-	s.Add(Recreated, 7, other, 0, 3)
+	s := Of(&checks.Allowances{Unmarked: []checks.Weakness{{Kind: weakness.MissingMarker, Part: p, Ranges: []checks.Range{{From: 2, To: 4}, {From: 5, To: 6}}}}}, &f)
+	s.Add(Kind{weakness.DeletedTopic, weakness.Inputs}, 7, other, 0, 3)
 	for _, c := range []struct {
 		rule   string
 		group  int32
@@ -80,10 +68,41 @@ func TestTheCommitOfAKeeperIsUncertainWithoutItsMarker(t *testing.T) {
 	a := &checks.Allowances{
 		Default:  checks.Topic{Name: "t"},
 		Topics:   map[history.TopicID]checks.KnownTopic{offsets: {Topic: checks.Topic{Name: checks.GroupTopic}}},
-		Unmarked: []checks.Unmarked{{Part: checks.Part{Topic: offsets}, Commits: map[string][]int64{"t-0": {30}}}},
+		Unmarked: []checks.Weakness{{Kind: weakness.MissingMarker, Part: checks.Part{Topic: offsets}, Commits: map[string][]int64{"t-0": {30}}}},
 	}
 	s := WithGroups(&h.History, a, &checks.Findings{})
 	if !s.Excuse("G10", 4, histest.Part, 30) || s.Excuse("G10", 4, histest.Part, 70) {
 		t.Errorf("only offset 30 is uncertain: %v", s.marks)
+	}
+}
+
+func TestADelayedJoinMarksOnlyWhatBothOwnersRead(t *testing.T) {
+	h, other := histest.New(), checks.Part{Topic: histest.Topic, Partition: 1}
+	add := func(at clock.Instant, client int32, kind history.Kind, offset int64) {
+		h.Add(history.Event{At: at, Client: client, Session: client, Kind: kind, Group: 3, Topic: histest.Topic, Offset: offset})
+	}
+	add(1, 101, history.Assigned, 0)
+	add(2, 101, history.TxnOffsets, 4)
+	add(11, 102, history.Assigned, 0)
+	add(12, 102, history.Positioned, 4)
+	add(13, 101, history.TxnOffsets, 9)
+	add(20, 101, history.Revoked, 0)
+	add(21, 102, history.TxnOffsets, 15)
+	join := checks.Weakness{Kind: weakness.DelayedJoin, At: 10, Until: clock.Never, Node: 101, Group: "g3", GroupNumber: 3, Part: histest.Part}
+	var f checks.Findings
+	s := WithGroups(&h.History, &checks.Allowances{Weaknesses: []checks.Weakness{join}}, &f)
+	for offset := range int64(15) {
+		if got, want := s.Excuse("T8", 3, histest.Part, offset), 4 <= offset && offset <= 9; got != want {
+			t.Errorf("offset %d is excused: %v", offset, got)
+		}
+	}
+	if s.Excuse("T8", 4, histest.Part, 5) || s.Excuse("T8", 3, other, 5) || s.ExcuseDuring("G5", 4, histest.Part, 15, 15) || s.ExcuseDuring("G5", 3, other, 15, 15) {
+		t.Error("another group or partition is excused")
+	}
+	if s.ExcuseDuring("G5", 3, histest.Part, 9, 9) || !s.ExcuseDuring("G5", 3, histest.Part, 15, 15) || s.ExcuseDuring("G5", 3, histest.Part, 21, 21) {
+		t.Error("G5 must be excused from the join to the revocation")
+	}
+	if got := fmt.Sprint(f.Excused); got != "map[delayed-join:map[G5:1 T8:6]]" {
+		t.Errorf("counted %s", got)
 	}
 }

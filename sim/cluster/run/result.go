@@ -57,8 +57,9 @@ type Result struct {
 
 	// LogStates are the states of the logs at the end. Its Suspended rules were not checked up to the end.
 	LogStates checks.LogStates
-	// Excused counts the checks that missing markers, restored records and recreated topics have excused.
-	Excused checks.Excused
+	// Weaknesses says where Kafka's weaknesses took effect, and Excused counts the checks that they have excused.
+	Weaknesses []checks.Weakness
+	Excused    checks.Excused
 
 	// These three are empty with Trial's own engine.
 	Unchecked []string // rules that cannot be checked on the engine

@@ -169,6 +169,11 @@ func (s *Stage) why() error {
 // AllowedLosses returns the losses of committed records that elections have allowed so far.
 func (s *Stage) AllowedLosses() []checks.Loss { return slices.Clone(s.run.panel.Losses()) }
 
+// Weaknesses returns where Kafka's weaknesses have taken effect so far. It is slow, so call it only to explain a failure.
+func (s *Stage) Weaknesses() []checks.Weakness {
+	return s.run.panel.Weaknesses(s.run.History, s.run.Disks())
+}
+
 // At calls f at a given time, between two events. f may send records and inject faults, but not
 // wait.
 func (s *Stage) At(at clock.Instant, f func()) { s.run.At(max(at, s.Now()), f) }

@@ -189,10 +189,11 @@ func (t *watch) noteHindered(p *liveness.Partition, topic string, users *partiti
 	if p.MayBeOffline {
 		t.hinder(users.writers...)
 	}
-	if p.AfterLoss || p.Withheld {
+	withheld := t.checkers.Excuse(p.Withheld, "V18")
+	if p.AfterLoss || withheld {
 		t.hinder(users.transactors...)
 	}
-	if !p.MayBeOffline && !p.Withheld {
+	if !p.MayBeOffline && !withheld {
 		return
 	}
 	for i, c := range t.w.Plan.Clients {

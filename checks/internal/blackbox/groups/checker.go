@@ -192,9 +192,6 @@ func Check(h *history.History, a *checks.Allowances) *checks.Findings {
 
 func (c *checker) onEvent(e *history.Event) {
 	c.at = e.At
-	if c.a.GenerationLost > 0 && e.At >= c.a.GenerationLost || c.a.RevocationMissed > 0 && e.At >= c.a.RevocationMissed {
-		c.lossAt = min(c.lossAt, e.Seq)
-	}
 	switch e.Kind {
 	case history.ClientStarted, history.ClientCrashed:
 		c.onRestart(e)

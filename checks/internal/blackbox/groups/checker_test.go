@@ -10,6 +10,7 @@ import (
 	"trial/checks/internal/blackbox/groups"
 	. "trial/checks/internal/histest"
 	"trial/clock"
+	"trial/internal/weakness"
 )
 
 var (
@@ -32,8 +33,7 @@ type testCase struct {
 	kept    clock.Duration
 	topic   checks.Topic
 	deleted history.TopicID
-	missed  []checks.MissedAssignment
-	lagging []checks.LaggingOffset
+	weak    []checks.Weakness
 }
 
 func run(t *testing.T, s testCase) {
@@ -43,7 +43,7 @@ func run(t *testing.T, s testCase) {
 		s.events(h)
 		s.topic.Name = "t"
 		in := &checks.Allowances{
-			Ends: s.ends, Missed: s.missed, Lagging: s.lagging, Timeouts: settlesInAMinute, Default: s.topic, OffsetsKept: map[int32]clock.Duration{h.Group: s.kept},
+			Ends: s.ends, Weaknesses: s.weak, Timeouts: settlesInAMinute, Default: s.topic, OffsetsKept: map[int32]clock.Duration{h.Group: s.kept},
 			Topics: map[history.TopicID]checks.KnownTopic{
 				offsets.Topic: {Topic: checks.Topic{Name: checks.GroupTopic}}, txnStates.Topic: {Topic: checks.Topic{Name: checks.TxnTopic}},
 			},
@@ -153,11 +153,11 @@ func TestPartitionsWithoutAnOwner(t *testing.T) {
 	run(t, testCase{name: "the group is not idle", topic: two, events: work(clock.Second, 0)})
 	run(t, testCase{name: "there are faults", topic: two, faulty: true, events: work(2*clock.Minute, 0)})
 
-	missed := func(partition int32) []checks.MissedAssignment {
-		return []checks.MissedAssignment{{Group: 3, Part: checks.Part{Topic: Topic, Partition: partition}, To: clock.Never}}
+	missed := func(partition int32) []checks.Weakness {
+		return []checks.Weakness{{Kind: weakness.DelayedHeartbeat, Group: "g3", GroupNumber: 3, Part: checks.Part{Topic: Topic, Partition: partition}, Until: clock.Never}}
 	}
-	run(t, testCase{name: "its owner has missed the assignment", topic: two, missed: missed(1), events: work(2*clock.Minute, 0)})
-	run(t, testCase{name: "another assignment was missed", want: "G3", topic: two, missed: missed(0), events: work(2*clock.Minute, 0)})
+	run(t, testCase{name: "its owner has missed the assignment", topic: two, weak: missed(1), events: work(2*clock.Minute, 0)})
+	run(t, testCase{name: "another assignment was missed", want: "G3", topic: two, weak: missed(0), events: work(2*clock.Minute, 0)})
 
 	lost := []checks.EraEnd{{Part: txnStates}}
 	pending := func(h *H) { h.Assign(1, 1, 1); h.CommitIn(1, 1, 0, history.OK); work(2*clock.Minute, 0)(h) }
@@ -266,8 +266,8 @@ func TestStartOffsetsOfNewOwners(t *testing.T) {
 		{name: "starts at the committed offset", events: begin(5, history.WhyStart, nil)},
 		{name: "starts at another offset", want: "G6", message: "group 3 got offset 3 of t-0, but the last committed offset is 5", events: begin(3, history.WhyStart, nil)},
 		{name: "starts at an older offset", want: "G6", events: begin(5, history.WhyStart, commit(history.OK))},
-		{name: "a new coordinator has lagged", lagging: []checks.LaggingOffset{{Partition: "t-0", Offset: 5}}, events: begin(5, history.WhyStart, commit(history.OK))},
-		{name: "it has returned another offset", want: "G6", lagging: []checks.LaggingOffset{{Partition: "t-0", Offset: 4}}, events: begin(5, history.WhyStart, commit(history.OK))},
+		{name: "a new coordinator has lagged", weak: stale(5), events: begin(5, history.WhyStart, commit(history.OK))},
+		{name: "it has returned another offset", want: "G6", weak: stale(4), events: begin(5, history.WhyStart, commit(history.OK))},
 		{name: "a commit of unknown outcome had no effect", events: begin(5, history.WhyStart, commit(history.Info))},
 		{name: "a commit of unknown outcome had an effect", events: begin(7, history.WhyStart, commit(history.Info))},
 		{name: "a rejected commit had an effect", want: "G6", events: begin(7, history.WhyStart, commit(history.Fail))},
@@ -509,4 +509,9 @@ func TestProcessedRecords(t *testing.T) {
 	} {
 		run(t, s)
 	}
+}
+
+// stale says that a coordinator has returned an old offset of group 3.
+func stale(offset int64) []checks.Weakness {
+	return []checks.Weakness{{Kind: weakness.StaleOffset, Group: "g3", GroupNumber: 3, Name: "t-0", Ranges: []checks.Range{{From: offset, To: offset + 1}}}}
 }

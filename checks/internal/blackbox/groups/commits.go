@@ -8,6 +8,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/internal/marks"
 	"trial/clock"
+	"trial/internal/weakness"
 )
 
 // commit is one commit of an offset. A transactional commit starts when the client requests the end of
@@ -117,7 +118,11 @@ func (c *checker) onCommitted(e *history.Event) {
 	}
 	c.r.g5.Evaluated++
 	c.r.g6.Evaluated++
-	if a.newer < 0 && a.fenced < 0 && a.owned {
+	rule := "G5"
+	if a.newer < 0 && a.fenced < 0 {
+		rule = "G6"
+	}
+	if rule == "G6" && a.owned || c.marks.ExcuseDuring(rule, s.group, s.part, c.h.At(a.seq).At, e.At) {
 		return
 	}
 	switch events := []string{c.event(a.newer), c.event(a.seq), c.event(e.Seq)}; {
@@ -221,7 +226,7 @@ func (c *checker) onPositioned(e *history.Event) {
 	kept = kept || x.ready && e.Why == history.WhyTruncation && e.Offset > x.next && len(c.sameName(s)) > 1
 	// Retention deleted the records at the position; checks/internal/blackbox/partlog checks that. They may be back in the final log (case S).
 	expired := x.ready && e.Why == history.WhyReset && c.a.Topic(s.part.Topic).Retention.Any()
-	if kept && marks.OldPosition.Excuses("G7", c.findings) || expired || x.ready && e.Why == history.WhyLatest || !x.ready && e.Why == history.WhyPolicy { // auto.offset.reset=latest skips the records below
+	if kept && c.findings.Excuse(weakness.DeletedTopic, "G7") || expired || x.ready && e.Why == history.WhyLatest || !x.ready && e.Why == history.WhyPolicy { // auto.offset.reset=latest skips the records below
 		s.skips = append(s.skips, skip{e.Seq, e.Offset})
 	}
 	if x.ready && e.Why == history.WhySeek && e.Offset > x.next {
@@ -299,7 +304,7 @@ func (c *checker) checkRead(s *groupPartition, r *read, latest []int64) {
 		return
 	}
 	done := &s.commits[last]
-	if r.none && done.unsettled && marks.OldPosition.Excuses("G10", c.findings) {
+	if r.none && done.unsettled && c.findings.Excuse(weakness.DeletedTopic, "G10") {
 		return
 	}
 	if !r.none && (c.excused("G6", s, done.offset) || c.excused("G6", s, r.offset)) {
@@ -310,6 +315,9 @@ func (c *checker) checkRead(s *groupPartition, r *read, latest []int64) {
 	age := e.At.Sub(done.keptFrom)
 	if !r.none && !r.final && age >= c.kept(s.group) {
 		return // the offset may have expired, so auto.offset.reset applies
+	}
+	if !r.none && c.marks.ExcuseDuring("G6", s.group, s.part, r.asked, e.At) {
+		return
 	}
 	if !r.none {
 		c.r.g6.As("wrong-offset").FailWith(e.Seq, e.At, c.objects(s, r.offset), events,
@@ -344,7 +352,7 @@ func (c *checker) explainedByUnknown(s *groupPartition, r *read) bool {
 	}
 	for _, i := range c.sameName(s) {
 		if o := &c.partitions[i]; o != s && slices.ContainsFunc(o.commits, func(done commit) bool { return done.inv < r.to && r.shows(done.offset) }) {
-			return marks.OldPosition.Excuses("G6", c.findings)
+			return c.findings.Excuse(weakness.DeletedTopic, "G6")
 		}
 	}
 	return false
@@ -352,8 +360,15 @@ func (c *checker) explainedByUnknown(s *groupPartition, r *read) bool {
 
 // lagged reports whether a new coordinator with a lagging high watermark has returned the result of a query.
 func (c *checker) lagged(s *groupPartition, r *read) bool {
-	return slices.ContainsFunc(c.a.Lagging, func(l checks.LaggingOffset) bool {
-		return l.Partition == c.part(s.part).name && r.shows(l.Offset) && r.asked <= l.At && l.At <= c.h.At(r.to).At
+	return slices.ContainsFunc(c.a.Weaknesses, func(w checks.Weakness) bool {
+		if w.Kind != weakness.StaleOffset || w.GroupNumber != s.group || w.Name != c.part(s.part).name {
+			return false
+		}
+		offset := int64(-1) // no range means that it has returned no offset
+		if len(w.Ranges) > 0 {
+			offset = w.Ranges[0].From
+		}
+		return r.shows(offset) && r.asked <= w.At && w.At <= c.h.At(r.to).At && c.findings.Excuse(w.Kind, "G6")
 	})
 }
 
@@ -368,7 +383,7 @@ func (c *checker) sameName(s *groupPartition) []int32 {
 func (c *checker) ownedDeleted(s *groupPartition, generation int32) bool {
 	return slices.ContainsFunc(c.sameName(s), func(i int32) bool {
 		o := &c.partitions[i]
-		return o != s && o.newest >= generation && c.a.Topics[o.part.Topic].Removed && marks.OldPosition.Excuses("G5", c.findings)
+		return o != s && o.newest >= generation && c.a.Topics[o.part.Topic].Removed && c.findings.Excuse(weakness.DeletedTopic, "G5")
 	})
 }
 

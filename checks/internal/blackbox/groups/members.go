@@ -142,7 +142,7 @@ func (c *checker) nextGeneration(g *group, m *member, e *history.Event) {
 	}
 	c.r.g4.Evaluated++
 	known := c.knownAt(g, clock.Instant(e.Timestamp))
-	if e.Generation >= known.generation || c.mayBeDeletedBetween(g, known.seq, e.Seq) {
+	if e.Generation >= known.generation || c.mayBeDeletedBetween(g, known.seq, e.Seq) || c.marks.ExcuseDuring("G4", g.id, checks.Part{}, e.At, e.At) {
 		return
 	}
 	c.r.g4.FailWith(e.Seq, e.At, nil, []string{c.event(g.seq), c.event(m.seq), c.event(e.Seq)},
@@ -227,7 +227,7 @@ func (c *checker) twoOwners(s *groupPartition, generation int32, o owner, e *his
 	if clock.Instant(first) < c.group(s.group).keptSince && clock.Duration(second-first) > shortestSession {
 		return
 	}
-	if c.a.Described && !c.joinedTogether(c.member(s.group, o.client).seq, e) {
+	if c.a.Described && !c.joinedTogether(c.member(s.group, o.client).seq, e) || c.marks.ExcuseDuring("G2", s.group, s.part, e.At, e.At) {
 		return
 	}
 	c.r.g2.As("two-owners").FailWith(e.Seq, e.At, c.objects(s, 0)[1:], []string{c.event(o.seq), c.event(e.Seq)},
@@ -303,23 +303,16 @@ func (c *checker) findUnassigned(g *group) int {
 		topics = append(topics, s.part.Topic)
 		for n := range c.a.Topic(s.part.Topic).Partitions {
 			key := groupPartitionKey{g.id, checks.Part{Topic: s.part.Topic, Partition: n}}
-			if c.a.Partitions[key.part].Missing || c.missed(g.id, key.part) {
+			if k, found := c.partitionOf[key]; c.a.Partitions[key.part].Missing || found && len(c.partitions[k].owners) > 0 {
 				continue
 			}
-			if k, found := c.partitionOf[key]; !found || len(c.partitions[k].owners) == 0 {
+			if !c.marks.ExcuseDuring("G3", g.id, key.part, c.at.Add(-c.settle), c.at) { // else its owner may have missed the assignment
 				g.missing, g.reader = key.part, i+1
 				return len(topics)
 			}
 		}
 	}
 	return len(topics)
-}
-
-// missed reports whether the owner of a partition has missed its assignment within the time that the group may need.
-func (c *checker) missed(group int32, k checks.Part) bool {
-	return slices.ContainsFunc(c.a.Missed, func(m checks.MissedAssignment) bool {
-		return m.Group == group && (m.Part == k || m.Part == checks.Part{}) && m.From <= c.at && c.at.Add(-c.settle) <= m.To
-	})
 }
 
 // shortestSession is the lowest group.min.session.timeout.ms in generated plans. A group is deleted only after its members have expired.

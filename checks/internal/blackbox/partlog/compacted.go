@@ -35,7 +35,7 @@ func (c *checker) mayReopen(p *part, pos int32) bool {
 	marked := func(offset int64) bool { return c.marks.Excuse("T1", 0, p.key, offset) }
 	if o.acked < 0 && o.first < 0 { // its offset is unknown, so any mark may cover it
 		marked = func(int64) bool {
-			return slices.ContainsFunc(c.a.Unmarked, func(u checks.Unmarked) bool { return u.Part == p.key })
+			return slices.ContainsFunc(c.a.Unmarked, func(u checks.Weakness) bool { return u.Part == p.key })
 		}
 	}
 	return o.txn != 0 && (len(p.ends) > 0 || c.logs[checks.TxnLog] != checks.Complete || marked(max(o.acked, o.first)))

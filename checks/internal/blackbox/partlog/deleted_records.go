@@ -6,8 +6,8 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/internal/blackbox/removal"
-	"trial/checks/internal/marks"
 	"trial/clock"
+	"trial/internal/weakness"
 )
 
 // mayDelete reports whether records at the start of the log may be deleted: by retention, or by a
@@ -95,7 +95,7 @@ func (c *checker) checkDeleted(p *part, e *history.Event, q *query, from int64) 
 	}
 	for _, d := range p.deleted {
 		if from < d.to && d.seq < q.seq {
-			if cause, ok := c.whyRestored(p, d, q.epoch, e); ok && marks.Restored.Excuses("L11", &c.res.Findings) {
+			if cause, ok := c.whyRestored(p, d, q.epoch, e); ok && c.res.Findings.Excuse(weakness.RestoredRecords, "L11") {
 				c.countRestored(p, checks.Range{From: from, To: d.to}, cause)
 				continue
 			}

@@ -7,6 +7,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/internal/marks"
+	"trial/internal/weakness"
 )
 
 func (c *checker) onDelivered(e *history.Event) {
@@ -206,7 +207,7 @@ func (c *checker) onPositioned(e *history.Event) {
 	// The validation of a position from a deleted topic returns the end of a leader epoch, which need not be committed.
 	carried := e.Why == history.WhySeek || e.Why == history.WhyTruncation && was < 0
 	old := e.Why == history.WhyRecreated || p.replaces && (e.Why == history.WhyStart || carried && e.Offset > p.maxAcked+1)
-	if old && marks.OldPosition.Excuses("L6", &c.res.Findings) {
+	if old && c.res.Findings.Excuse(weakness.DeletedTopic, "L6") {
 		next = -1 // the position, or the committed offset, may be from the deleted topic, and need not exist in the new one
 	}
 	*s = session{part: c.last, next: next, epoch: -1}
@@ -220,7 +221,7 @@ func (c *checker) onPositioned(e *history.Event) {
 	c.r.l6.Evaluated++
 	switch {
 	case e.Offset == was || len(p.ends) > 0 || e.Offset < was && p.unknownTo(e.LeaderEpoch, was):
-	case e.Offset < was && e.Lagging: // Java's consumer trusts a follower if its preferred read replica has expired during the fetch
+	case e.Offset < was && e.Lagging && c.res.Findings.Excuse(weakness.FollowerOffsetReset, "L6"):
 	case e.Offset < was && c.marks.Excuse("L6", 0, p.key, marks.All): // offset queries use names, so a new topic may have answered
 	case e.Why == history.WhyReset && p.mayDelete():
 		c.checkReset(p, e, was)

@@ -7,6 +7,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
+	"trial/internal/weakness"
 )
 
 // recovered reports whether the partition and the coordinators are whole again after the faults.
@@ -54,7 +55,7 @@ func (p *partition) stableOffset() int64 {
 
 // unfinished returns the offsets that members can get, and that are not final at the latest leader.
 func (p *partition) unfinished() (offsets []int64) {
-	if !p.recovered() || p.outdated || p.deletedLate() {
+	if !p.recovered() || (p.outdated || p.deletedLate()) && p.findings.Excuse(weakness.LateShareStateChange, "S9") {
 		return nil
 	}
 	end := p.log.HW

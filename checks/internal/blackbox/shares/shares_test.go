@@ -8,6 +8,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
+	"trial/internal/weakness"
 )
 
 // script writes the history of one share partition with one record. Each event takes 100 ms.
@@ -119,8 +120,8 @@ func TestADeletedOpenTransactionExplainsMissingProgress(t *testing.T) {
 		}}
 		s.begin()
 		s.At = s.now
-		deleted := checks.Unmarked{Part: part, Ranges: []checks.Range{{From: 0, To: 1}}, Open: open}
-		found := Check(&s.Run, &checks.Allowances{Recovered: 1, Unmarked: []checks.Unmarked{deleted}})
+		deleted := checks.Weakness{Kind: weakness.MissingMarker, Part: part, Ranges: []checks.Range{{From: 0, To: 1}}, Open: open}
+		found := Check(&s.Run, &checks.Allowances{Recovered: 1, Unmarked: []checks.Weakness{deleted}})
 		if explained := found.Rule("S9").Failed == 0; explained != open {
 			t.Errorf("the transaction is open: %v; violations %v", open, found.Violations())
 		}

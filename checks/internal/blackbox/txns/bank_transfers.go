@@ -30,7 +30,7 @@ func (c *checker) finishTransfers() {
 	}
 	for pos := int32(1); pos < c.records.Len(); pos++ {
 		r := c.records.At(pos)
-		if kind, found := c.uncertain(r); found && of[r.txn] != 0 && kind.Excuses("T8", c.findings) {
+		if kind, found := c.uncertain(r); found && of[r.txn] != 0 && c.findings.Excuse(kind.Weakness, "T8") {
 			of[r.txn] = 0
 		}
 	}

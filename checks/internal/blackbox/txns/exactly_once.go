@@ -101,9 +101,6 @@ func (c *checker) finishExactlyOnce() {
 	if c.anyEnd < c.h.Len() {
 		return // offsets, inputs or outputs may be lost
 	}
-	if c.a.RevocationMissed > 0 {
-		return // two members in the current epoch have had one partition, and Kafka accepts the offsets of both
-	}
 	for _, by := range c.plain { // unordered: each one lowers a minimum
 		c.plainCommit(by)
 	}
@@ -154,9 +151,9 @@ func (c *checker) excused(rule string, f *groupInput, offset int64) bool {
 	return c.marks.Excuse(rule, f.group, c.parts[f.part].key, offset)
 }
 
-// evaluate counts a check of T8, unless a mark keeps it from failing.
+// evaluate counts a check of T8, as excused if a mark keeps it from failing.
 func (c *checker) evaluate(f *groupInput, offset int64) {
-	if _, marked := c.marks.Find("T8", f.group, c.parts[f.part].key, offset); !marked {
+	if !c.excused("T8", f, offset) {
 		c.r.t8.Evaluated++
 	}
 }

@@ -5,7 +5,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
-	"trial/checks/internal/marks"
+	"trial/internal/weakness"
 )
 
 // cursor is the position of a consumer session.
@@ -69,7 +69,7 @@ func (c *checker) onPositioned(e *history.Event) {
 		// Offsets of a deleted topic count from Config.FirstOffset, and those of the new topic from 0. So a position that is
 		// truncated from the old topic to the new one can look like a move forward.
 		old := e.Why == history.WhyTruncation && slices.ContainsFunc(c.parts[:pi], func(o part) bool { return o.name == p.name })
-		excused := old && marks.OldPosition.Excuses("T3", c.findings)
+		excused := old && c.findings.Excuse(weakness.DeletedTopic, "T3")
 		if !excused {
 			p.gaps.Append(gap{at.next, e.Offset, e.Seq, e.Session})
 		}
@@ -78,7 +78,7 @@ func (c *checker) onPositioned(e *history.Event) {
 		c.skip(e, checks.Range{To: e.Offset}) // the log started here, at least on that leader
 	}
 	*c.cursor(e.Session) = cursor{pi + 1, e.Offset}
-	if e.Why == history.WhyRecreated && marks.OldPosition.Excuses("T3", c.findings) {
+	if e.Why == history.WhyRecreated && c.findings.Excuse(weakness.DeletedTopic, "T3") {
 		*c.cursor(e.Session) = cursor{} // the position need not exist in the new topic
 	}
 	c.onFirstPosition(e)

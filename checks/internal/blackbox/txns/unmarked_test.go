@@ -9,6 +9,7 @@ import (
 	"trial/checks/internal/blackbox/txns"
 	. "trial/checks/internal/histest"
 	"trial/clock"
+	"trial/internal/weakness"
 )
 
 // Producer 1 has one record in t-0 in each of two transactions. Another producer has the third record.
@@ -27,12 +28,12 @@ func threeTxns(h *H, first, second bool) {
 }
 
 func TestTransactionsWithoutAMarker(t *testing.T) {
-	shared := []checks.Unmarked{{Part: Part, Ranges: []checks.Range{{From: 0, To: 2}}}}
-	open := []checks.Unmarked{{Part: Part, Ranges: []checks.Range{{From: 0, To: 1}}, Open: true}}
+	shared := []checks.Weakness{{Kind: weakness.MissingMarker, Part: Part, Ranges: []checks.Range{{From: 0, To: 2}}}}
+	open := []checks.Weakness{{Kind: weakness.MissingMarker, Part: Part, Ranges: []checks.Range{{From: 0, To: 1}}, Open: true}}
 	all := []Slot{At(a, 0), At(b, 0), At(x, 0)}
 	for name, c := range map[string]struct {
 		tell     func(h *H)
-		unmarked []checks.Unmarked
+		unmarked []checks.Weakness
 		rules    []string
 		allowed  map[string]int64
 	}{
@@ -104,28 +105,28 @@ func TestTransactionsWithoutAMarker(t *testing.T) {
 func TestExactlyOnceHoldsOutsideAMark(t *testing.T) {
 	outputs := checks.Part{Topic: Part.Topic, Partition: 1}
 	at := func(offset int64) []checks.Range { return []checks.Range{{From: offset, To: offset + 1}} }
-	commit := func(partition string, offset int64) checks.Unmarked {
-		return checks.Unmarked{Part: offsets, Commits: map[string][]int64{partition: {offset}}}
+	commit := func(partition string, offset int64) checks.Weakness {
+		return checks.Weakness{Kind: weakness.MissingMarker, Part: offsets, Commits: map[string][]int64{partition: {offset}}}
 	}
 	for name, c := range map[string]struct {
-		missing  checks.Unmarked
+		missing  checks.Weakness
 		restored checks.Part
 		excuse   string // the loss case, or "" for a violation
 	}{
-		"no marker in another partition":  {missing: checks.Unmarked{Part: checks.Part{Topic: Part.Topic, Partition: 2}}},
-		"no marker for the output of y":   {missing: checks.Unmarked{Part: outputs, Ranges: at(2)}},
-		"no marker for an output of x":    {missing: checks.Unmarked{Part: outputs, Ranges: at(0)}, excuse: "T"},
+		"no marker in another partition":  {missing: checks.Weakness{Kind: weakness.MissingMarker, Part: checks.Part{Topic: Part.Topic, Partition: 2}}},
+		"no marker for the output of y":   {missing: checks.Weakness{Kind: weakness.MissingMarker, Part: outputs, Ranges: at(2)}},
+		"no marker for an output of x":    {missing: checks.Weakness{Kind: weakness.MissingMarker, Part: outputs, Ranges: at(0)}, excuse: "T"},
 		"no marker for another input":     {missing: commit("t-2", 1)},
 		"no marker for the commit of y":   {missing: commit("t-0", 2)},
 		"no marker for the commit of x":   {missing: commit("t-0", 1), excuse: "T"},
-		"no marker for an unknown commit": {missing: checks.Unmarked{Part: offsets}, excuse: "T"},
+		"no marker for an unknown commit": {missing: checks.Weakness{Kind: weakness.MissingMarker, Part: offsets}, excuse: "T"},
 		"another partition is restored":   {restored: checks.Part{Topic: Part.Topic, Partition: 2}},
 		"x is restored":                   {restored: Part, excuse: "S"},
 		"an output of x is restored":      {restored: outputs, excuse: "S"},
 	} {
 		h, in := New(), allowing(checks.EraEnd{Part: c.restored, Ranges: at(0), Case: checks.CaseRestoredRecords})
 		takeTwice(h)
-		in.Unmarked = []checks.Unmarked{c.missing}
+		in.Unmarked = []checks.Weakness{c.missing}
 		f, _ := txns.Check(&h.History, in)
 		if c.excuse == "" && f.Rule("T8").Failed == 0 || c.excuse != "" && (f.Failed() || f.Excused[c.excuse]["T8"] == 0) {
 			t.Errorf("%s: violations %v, excused %v", name, f.Violations(), f.Excused)

@@ -26,7 +26,7 @@ type Elections struct {
 	parts     []*followed // in the order of metadata.Partitions
 	losses    []checks.Loss
 	restored  []checks.EraEnd
-	unmarked  []checks.Unmarked
+	unmarked  []checks.Weakness
 	disturbed int64 // the history event of the first fault; -1 before it
 }
 

@@ -5,7 +5,9 @@ import (
 
 	"trial/checks"
 	"trial/checks/bytes"
+	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 )
 
 // written tracks a partition's leader epochs, log start offset and transaction markers, to detect loss cases S and T.
@@ -69,7 +71,7 @@ func (e *Elections) inspect(node int32, m *Partition, w *written, epoch int32, e
 		e.restored = append(e.restored, checks.EraEnd{Part: m.Key, Epoch: epoch, Offset: ranges[0].From, Ranges: ranges, Case: checks.CaseRestoredRecords})
 	}
 	if ranges := w.unmarked(log); ranges != nil {
-		e.unmarked = append(e.unmarked, checks.Unmarked{Part: m.Key, Ranges: ranges, Compacted: true})
+		e.unmarked = append(e.unmarked, checks.Weakness{Kind: weakness.CompactedMarker, Until: clock.Never, Node: node, Part: m.Key, Name: m.Name(), Ranges: ranges})
 	}
 }
 

@@ -73,14 +73,13 @@ type Checker struct {
 	departures   eligible.Tracker
 	firstFault   fault
 
-	unmarked []checks.Unmarked       // transactions that were ended by the marker of a later one (case T)
+	unmarked []checks.Weakness       // transactions that were ended by the marker of a later one (case T)
 	unplaced []view.TxnMarkerLeftOut // omitted markers whose partition or transaction is unknown
 
-	assignments    missedAssignments
-	generationLost clock.Instant   // see noteLostGenerations
-	divergent      []checks.EraEnd // see noteDivergentLeader
-	corruptLoads   []checks.EraEnd // see noteCorruptLoad
-	lagging        []checks.LaggingOffset
+	assignments  missedAssignments
+	weaknesses   []checks.Weakness // see note
+	divergent    []checks.EraEnd   // see noteDivergentLeader
+	corruptLoads []checks.EraEnd   // see noteCorruptLoad
 
 	followed followedHW
 
@@ -242,14 +241,13 @@ func (p *partition) member(id int32) bool {
 // AddTo adds to the allowances what only facts show: the topics and partitions that brokers have had, and the
 // weaknesses of Kafka that the run has reached.
 func (c *Checker) AddTo(a *checks.Allowances) {
-	a.Jumps, a.Lagging = c.jumps, c.lagging
+	a.Jumps = c.jumps
 	for _, p := range c.parts {
 		key := p.part()
 		a.Topics[key.Topic] = checks.KnownTopic{Topic: c.cfg.Topic(p.topic.Name)}
 		a.Partitions[key] = checks.KnownPartition{StateExpired: p.expiredReturned, Surplus: p.retained.surplus, Moved: p.partialLed}
 	}
-	a.Ends, a.Missed, a.GenerationLost = slices.Concat(a.Ends, c.divergent, c.corruptLoads), c.assignments.list(), c.generationLost
-	a.RevocationMissed = c.assignments.revocation
+	a.Ends, a.Weaknesses = slices.Concat(a.Ends, c.divergent, c.corruptLoads), slices.Concat(c.weaknesses, c.assignments.list())
 }
 
 // OnFact checks one fact. Facts of one node arrive in the order in which it emitted them.
@@ -296,6 +294,8 @@ func (c *Checker) onPartitionFact(n int, f engine.Fact) {
 		c.onAppended(n, &f)
 	case view.AppendDuplicate:
 		c.onDuplicate(n, &f)
+	case view.Weakness:
+		c.onWeakness(n, &f)
 	case view.LogOpening:
 		c.onOpening(n, &f)
 	case view.LogOpened:

@@ -8,9 +8,9 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/checks/history"
-	"trial/checks/internal/marks"
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 )
 
 // cleaned is the state of a partition whose topic is compacted. Which records may be missing from a
@@ -119,7 +119,7 @@ func (c *Checker) whyKept(log *cleaned, r *keyedRecord) string {
 		}
 	}
 	switch {
-	case r.key == 0, r.tombstone && expired, len(log.missedMarkers) > 0 && marks.MissingMarker.Excuses("W17", &c.f):
+	case r.key == 0, r.tombstone && expired, len(log.missedMarkers) > 0 && c.f.Excuse(weakness.CompactedMarker, "W17"):
 		return ""
 	case !r.tombstone:
 		return fmt.Sprintf("the record at offset %d, but min.compaction.lag.ms has not passed for any later record with its key", r.offset)
@@ -284,7 +284,7 @@ func (c *Checker) noteMissedMarker(n int, p *partition, marker *knownBatch) {
 	if len(ranges) > 0 {
 		slices.Reverse(ranges)
 		p.cleaned.missedMarkers = append(p.cleaned.missedMarkers, missedMarker{marker.Base, n})
-		c.unmarked = append(c.unmarked, checks.Unmarked{Part: p.part(), Ranges: ranges, Compacted: true})
+		c.unmarked = append(c.unmarked, c.place(p, checks.Weakness{Kind: weakness.CompactedMarker, Node: c.id(n), Ranges: ranges}))
 	}
 }
 
@@ -365,7 +365,7 @@ func (c *Checker) checkTombstones(n int, p *partition, log *bytes.Log, start int
 		o := p.origin(b)
 		for i := 0; o != nil && !o.aborted && b.Last < log.End(0) && p.rep(n).cleanedAt(b.Base) == nil && i < len(o.records); i++ {
 			r := &o.records[i]
-			if old, known := last[r.key]; r.tombstone && !there[r.offset] && known && old < r.offset && (r.offset >= p.highestStart || !marks.Restored.Excuses("W17", &c.f)) {
+			if old, known := last[r.key]; r.tombstone && !there[r.offset] && known && old < r.offset && (r.offset >= p.highestStart || !c.f.Excuse(weakness.RestoredRecords, "W17")) {
 				c.r.w17.Fail(-1, c.now, p.where(r.offset), "n%d %s %s without the tombstone at offset %d, but with the record at offset %d that it deletes",
 					c.id(n), what, p.name, r.offset, old)
 				return

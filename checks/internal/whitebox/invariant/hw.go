@@ -100,7 +100,7 @@ func (c *Checker) quorumSuperset(n int, p *partition, f *view.HWMoved) {
 	}
 	for _, list := range [2][]int32{p.reg.isr, p.reg.elr} {
 		for _, m := range list {
-			if !has(f.MaximalISR, m) && p.member(m) && !c.mayLag(p, c.node(m)) {
+			if !has(f.MaximalISR, m) && p.member(m) && !c.f.Excuse(c.whyLagging(p, c.node(m)), "W4") {
 				c.r.w4.Fail(-1, c.now, p.where(f.To),
 					"n%d moved the high watermark of %s to %d with the maximal ISR %v, but the controller's ISR or ELR (partition epoch %d) includes n%d",
 					c.id(n), p.name, f.To, f.MaximalISR, p.reg.partitionEpoch, m)

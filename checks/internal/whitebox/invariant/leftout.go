@@ -8,8 +8,9 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/checks/history"
-	"trial/checks/internal/marks"
+	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 )
 
 // omittedMarker is a marker that a coordinator omitted when it completed a transaction.
@@ -28,14 +29,14 @@ func (c *Checker) onMarkerLeftOut(n int, f *view.TxnMarkerLeftOut) {
 		return
 	}
 	c.r.t6.Evaluated++
-	if c.cfg.AwaitedMarkers || !slices.Contains(p.leaderless, f.LeaderEpoch) || !marks.MissingMarker.Excuses("T6", &c.f) {
+	if c.cfg.AwaitedMarkers || !slices.Contains(p.leaderless, f.LeaderEpoch) || !c.f.Excuse(weakness.MissingMarker, "T6") {
 		c.r.t6.Fail(-1, c.now, []string{p.name}, "n%d omitted the transaction marker of %q (producer id %d, producer epoch %d) in %s, but the partition has a leader in leader epoch %d, or the coordinator must wait for one",
 			c.id(n), f.ID, f.ProducerID, f.ProducerEpoch, p.name, f.LeaderEpoch)
 		return
 	}
 	c.txns.leftOut = append(c.txns.leftOut, *f)
 	if !c.txnsComplete() {
-		p.omit(f, c.txns.order)
+		c.omit(p, f)
 	}
 }
 
@@ -55,12 +56,30 @@ func (c *Checker) withoutMarker(f *view.TxnMarkerLeftOut) *partition {
 }
 
 // omit notes that the producer's transaction in this partition has no marker.
-func (p *partition) omit(f *view.TxnMarkerLeftOut, order int64) {
+func (c *Checker) omit(p *partition, f *view.TxnMarkerLeftOut) {
 	p.txns.make()
-	p.txns.left[f.ProducerID] = omittedMarker{order, f.LeaderEpoch, f.ProducerEpoch}
-	if t := p.txns.open[f.ProducerID]; t != nil {
-		t.unmarked = true
+	p.txns.left[f.ProducerID] = omittedMarker{c.txns.order, f.LeaderEpoch, f.ProducerEpoch}
+	if t := p.txns.open[f.ProducerID]; t != nil && t.unmarked == nil {
+		t.unmarked = new(c.place(p, checks.Weakness{Kind: weakness.MissingMarker, Txn: f.ID}))
 	}
+}
+
+// excuseOpen excuses T4 for the open transaction of a producer, which no coordinator may end.
+func (c *Checker) excuseOpen(p *partition, producer int64, t *openTxn, k weakness.Kind) {
+	if !c.f.Excuse(k, "T4") {
+		return
+	}
+	t.unmarked = new(c.place(p, checks.Weakness{Kind: k}))
+	if id := c.txns.byProducer[producer]; id != nil {
+		t.unmarked.Txn = id.ID
+	}
+}
+
+// weakness returns the records of a transaction without its own marker. Another marker has ended it at until, or clock.Never.
+func (t *openTxn) weakness(until clock.Instant) checks.Weakness {
+	w := *t.unmarked
+	w.Until, w.Open, w.Ranges, w.Commits = until, until == clock.Never, t.ranges, t.commits
+	return w
 }
 
 // registerAllOmitted is called when __transaction_state is no longer complete. From now on the checker cannot see when a
@@ -69,7 +88,7 @@ func (c *Checker) registerAllOmitted() {
 	for i := range c.txns.leftOut {
 		f := &c.txns.leftOut[i]
 		if p := c.withoutMarker(f); p != nil {
-			p.omit(f, c.txns.order)
+			c.omit(p, f)
 		}
 	}
 }
@@ -86,7 +105,7 @@ func (c *Checker) registerOmitted(o *knownBatch, was *bytes.TxnState) {
 		if f.Epoch != o.LeaderEpoch || f.ProducerEpoch != was.ProducerEpoch || q == nil {
 			return true
 		}
-		q.omit(&f, c.txns.order)
+		c.omit(q, &f)
 		return true
 	})
 }
@@ -101,12 +120,12 @@ func (p *partition) omits(producer, order int64) bool {
 // Unmarked returns the transactions for which a coordinator omitted a marker. A later marker of the
 // same producer has ended them, or none has followed yet. If their offsets are unknown, because the
 // checks were disabled, it returns the whole partition, which find looks up by name.
-func (c *Checker) Unmarked(find func(name bytes.NamedPartition) (checks.Part, bool)) []checks.Unmarked {
+func (c *Checker) Unmarked(find func(name bytes.NamedPartition) (checks.Part, bool)) []checks.Weakness {
 	list := slices.Clone(c.unmarked)
 	for _, p := range c.parts {
 		for _, t := range p.txns.open { // unordered: sorted below
-			if t.unmarked {
-				list = append(list, checks.Unmarked{Part: p.part(), Ranges: t.ranges, Commits: t.commits, Open: true})
+			if t.unmarked != nil {
+				list = append(list, t.weakness(clock.Never))
 			}
 		}
 	}
@@ -114,13 +133,13 @@ func (c *Checker) Unmarked(find func(name bytes.NamedPartition) (checks.Part, bo
 	if c.muted || !c.txnsComplete() {
 		unplaced = slices.Concat(unplaced, c.txns.leftOut)
 	}
-	for i := range unplaced {
-		if key, found := find(bytes.NamedPartition{Topic: unplaced[i].Topic, Partition: unplaced[i].Partition}); found {
-			list = append(list, checks.Unmarked{Part: key, Open: true})
+	for _, f := range unplaced {
+		if key, found := find(bytes.NamedPartition{Topic: f.Topic, Partition: f.Partition}); found {
+			list = append(list, checks.Weakness{Kind: weakness.MissingMarker, Until: clock.Never, Part: key, Name: partitionName(f.Topic, f.Partition), Txn: f.ID, Open: true})
 		}
 	}
-	slices.SortStableFunc(list, func(a, b checks.Unmarked) int {
-		first := func(u checks.Unmarked) int64 {
+	slices.SortStableFunc(list, func(a, b checks.Weakness) int {
+		first := func(u checks.Weakness) int64 {
 			if len(u.Ranges) == 0 {
 				return -1
 			}
@@ -131,34 +150,33 @@ func (c *Checker) Unmarked(find func(name bytes.NamedPartition) (checks.Part, bo
 	return list
 }
 
-// Withheld reports whether read_committed consumers of a partition may wait for an omitted marker.
-// If a partition of __consumer_offsets lacks the marker, that may concern every partition that a
-// group reads.
-func (c *Checker) Withheld(name string) bool {
+// Withheld returns the weakness by which read_committed consumers of a partition may wait for a marker, or "". If a partition of
+// __consumer_offsets lacks the marker, that may concern every partition that a group reads.
+func (c *Checker) Withheld(name string) weakness.Kind {
 	return c.lacksMarker(func(topic, of string) bool { return of == name || topic == checks.GroupTopic })
 }
 
-// OffsetsWithheld reports whether a partition of __consumer_offsets lacks an omitted marker. Members
+// OffsetsWithheld reports whether a partition of __consumer_offsets lacks a marker. Members
 // of groups then wait for offsets (RequireStable) until the same producer ends another transaction.
 func (c *Checker) OffsetsWithheld() bool {
-	return c.lacksMarker(func(topic, _ string) bool { return topic == checks.GroupTopic }) && marks.UncertainOffsets.Excuses("V7", &c.f)
+	return c.f.Excuse(c.lacksMarker(func(topic, _ string) bool { return topic == checks.GroupTopic }), "V7")
 }
 
-// lacksMarker reports whether one of the chosen partitions still lacks an omitted marker.
-func (c *Checker) lacksMarker(chosen func(topic, name string) bool) bool {
+// lacksMarker returns the weakness by which one of the chosen partitions still lacks a marker, or "".
+func (c *Checker) lacksMarker(chosen func(topic, name string) bool) (k weakness.Kind) {
 	for i := range c.unplaced {
-		if f := &c.unplaced[i]; chosen(f.Topic, fmt.Sprintf("%s-%d", f.Topic, f.Partition)) {
-			return true
+		if f := &c.unplaced[i]; chosen(f.Topic, partitionName(f.Topic, f.Partition)) {
+			return weakness.MissingMarker
 		}
 	}
 	for _, p := range c.parts {
-		for _, t := range p.txns.open { // unordered: whether there is any
-			if t.unmarked && chosen(p.topic.Name, p.name) {
-				return true
+		for _, t := range p.txns.open { // unordered: a maximum
+			if t.unmarked != nil && chosen(p.topic.Name, p.name) {
+				k = max(k, t.unmarked.Kind)
 			}
 		}
 	}
-	return false
+	return k
 }
 
 func (p *partition) part() checks.Part {

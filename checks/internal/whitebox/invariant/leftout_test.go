@@ -4,11 +4,13 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 )
 
 // gone makes partition a leaderless in leader epoch 1, and back gives it a leader in epoch 2.
@@ -124,31 +126,31 @@ func TestOmittedMarkers(t *testing.T) {
 func TestTransactionsThatShareAMarker(t *testing.T) {
 	w := newWorld(single())
 	find := func(bytes.NamedPartition) (checks.Part, bool) { return checks.Part{Partition: 9}, true }
-	want := func(what string, list ...checks.Unmarked) {
+	want := func(what string, list ...checks.Weakness) {
 		t.Helper()
-		if d := cmp.Diff(list, w.Checker.Unmarked(find)); d != "" {
+		if d := cmp.Diff(list, w.Checker.Unmarked(find), cmpopts.IgnoreFields(checks.Weakness{}, "At", "Until", "Name", "Txn")); d != "" {
 			t.Errorf("%s: %s", what, d)
 		}
 	}
 	key := w.Checker.part(&soloA).part()
 	withheld := func(a, b bool) {
 		t.Helper()
-		if w.Checker.Withheld("a-0") != a || w.Checker.Withheld("b-0") != b {
+		if (w.Checker.Withheld("a-0") != "") != a || (w.Checker.Withheld("b-0") != "") != b {
 			t.Errorf("withheld: a %v, b %v", w.Checker.Withheld("a-0"), w.Checker.Withheld("b-0"))
 		}
 	}
 	unmarkedA(w)
-	want("no marker", checks.Unmarked{Part: key, Ranges: []checks.Range{{From: 0, To: 1}}, Open: true})
+	want("no marker", checks.Weakness{Kind: weakness.MissingMarker, Part: key, Ranges: []checks.Range{{From: 0, To: 1}}, Open: true})
 	withheld(true, false)
 	next(w)
 	withheld(false, false)
-	want("the next marker", checks.Unmarked{Part: key, Ranges: []checks.Range{{From: 0, To: 2}}})
+	want("the next marker", checks.Weakness{Kind: weakness.MissingMarker, Part: key, Ranges: []checks.Range{{From: 0, To: 2}}})
 	w.goes(ongoing, 2, soloA)
 	w.writes(soloA, 2, 0)
-	want("another transaction", checks.Unmarked{Part: key, Ranges: []checks.Range{{From: 0, To: 2}}})
+	want("another transaction", checks.Weakness{Kind: weakness.MissingMarker, Part: key, Ranges: []checks.Range{{From: 0, To: 2}}})
 	w.distrustMetadata("for a test")
 	w.fact(1, leavesOut(3, 3))
-	want("the checks are disabled", checks.Unmarked{Part: checks.Part{Partition: 9}, Open: true}, checks.Unmarked{Part: key, Ranges: []checks.Range{{From: 0, To: 2}}})
+	want("the checks are disabled", checks.Weakness{Kind: weakness.MissingMarker, Part: checks.Part{Partition: 9}, Open: true}, checks.Weakness{Kind: weakness.MissingMarker, Part: key, Ranges: []checks.Range{{From: 0, To: 2}}})
 }
 
 // After the end of an era of the transaction log, the checker does not see when a transaction is
@@ -157,7 +159,7 @@ func TestOmittedMarkersWithoutTheTransactionLog(t *testing.T) {
 	w := newWorld(single())
 	withheld := func(want bool) {
 		t.Helper()
-		if w.Checker.Withheld("a-0") != want || w.Checker.Withheld("b-0") {
+		if (w.Checker.Withheld("a-0") != "") != want || w.Checker.Withheld("b-0") != "" {
 			t.Errorf("withheld: a %v, want %v; b %v, want false", w.Checker.Withheld("a-0"), want, w.Checker.Withheld("b-0"))
 		}
 	}

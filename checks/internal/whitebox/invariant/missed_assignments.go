@@ -9,6 +9,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 )
 
 // LateHeartbeat is a ConsumerGroupHeartbeat or JoinGroup that reached a broker after the client had closed the connection.
@@ -27,9 +28,8 @@ type missedAssignments struct {
 	late   []lateHeartbeat
 	missed []missedAssignment
 
-	owned map[[2]string][]view.TP // by group and member, with the partitions that it must still revoke
-	// revocation, if not 0, is when a late join first released a partition that its member went on consuming.
-	revocation clock.Instant
+	owned    map[[2]string][]view.TP // by group and member, with the partitions that it must still revoke
+	released []checks.Weakness       // partitions that a late join has released, and that its member goes on consuming
 }
 
 // longestWrite is the default of offsets.commit.timeout.ms. A later change of a member has another cause than a late join.
@@ -49,6 +49,13 @@ type missedAssignment struct {
 
 func (h *LateHeartbeat) of(group, member string) bool {
 	return h.GroupID == group && h.MemberID == member
+}
+
+func (h *LateHeartbeat) weakness(k weakness.Kind, p view.TP, from, to clock.Instant) checks.Weakness {
+	return checks.Weakness{
+		Kind: k, At: from, Until: to, Node: int32(h.Client), Group: h.GroupID, GroupNumber: h.Group,
+		Part: checks.Part{Topic: history.TopicID(p.ID), Partition: p.Partition}, Name: partitionName(p.Topic, p.Partition),
+	}
 }
 
 // OnLateHeartbeat is called before the broker receives the request.
@@ -102,8 +109,8 @@ func (a *missedAssignments) onChanged(at clock.Instant, node engine.NodeID, f *v
 		return
 	}
 	a.late[i].released = slices.DeleteFunc(before, func(p view.TP) bool { return slices.Contains(now, p) })
-	if a.revocation == 0 && len(a.late[i].released) > 0 {
-		a.revocation = at
+	for _, p := range a.late[i].released {
+		a.released = append(a.released, a.late[i].weakness(weakness.DelayedJoin, p, at, clock.Never))
 	}
 	if a.late[i].Classic {
 		a.miss(i, f.Assigned, at)
@@ -124,11 +131,12 @@ func (a *missedAssignments) end(at clock.Instant, group, member string) {
 	}
 }
 
-// list returns an entry for each missed partition.
-func (a *missedAssignments) list() (all []checks.MissedAssignment) {
+// list returns an entry for each released or missed partition.
+func (a *missedAssignments) list() []checks.Weakness {
+	all := slices.Clone(a.released)
 	for _, m := range a.missed {
 		for _, p := range m.partitions {
-			all = append(all, checks.MissedAssignment{Group: m.Group, Part: checks.Part{Topic: history.TopicID(p.ID), Partition: p.Partition}, From: m.from, To: m.to})
+			all = append(all, m.weakness(weakness.DelayedHeartbeat, p, m.from, m.to))
 		}
 	}
 	return all

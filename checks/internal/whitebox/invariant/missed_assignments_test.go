@@ -31,8 +31,8 @@ func TestMissedAssignments(t *testing.T) {
 		for i, f := range c.facts {
 			p.assignments.onFact(clock.Instant(i), 1, f)
 		}
-		then := slices.ContainsFunc(p.assignments.list(), func(m checks.MissedAssignment) bool {
-			return m.Group == 2 && m.Partition == 1 && m.From < 10 && m.To == clock.Never
+		then := slices.ContainsFunc(p.assignments.list(), func(m checks.Weakness) bool {
+			return m.GroupNumber == 2 && m.Partition == 1 && m.At < 10 && m.Until == clock.Never
 		})
 		if now := p.MissedAssignment(101) != nil; now != c.missed || then != c.missed {
 			t.Errorf("%s: missed %v and %v, want %v", c.name, now, then, c.missed)
@@ -69,7 +69,7 @@ func TestALateJoinChangesAnAssignmentUnnoticed(t *testing.T) {
 		for i, f := range c.facts {
 			p.assignments.onFact(clock.Instant(clock.Ms(1000*int64(i))), 1, f)
 		}
-		if missed, revoked := p.MissedAssignment(101) != nil, p.assignments.revocation > 0; missed != c.missed || revoked != c.revoked {
+		if missed, revoked := p.MissedAssignment(101) != nil, len(p.assignments.released) > 0; missed != c.missed || revoked != c.revoked {
 			t.Errorf("%s: missed an assignment: %v, and a revocation: %v", c.name, missed, revoked)
 		}
 	}

@@ -70,7 +70,7 @@ type partition struct {
 	led   int32         // highest leader epoch in which a broker has begun to lead
 	roles []appliedRole // by node, of its current incarnation
 
-	uncommittedGenerations []view.Batch // see noteUncommitted
+	uncommittedGenerations []uncommittedGeneration // see noteUncommitted
 
 	highestStart int64    // highest log start offset that a replica had
 	recreated    bool     // a deleted partition had the same name

@@ -6,6 +6,7 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 )
 
 // onOffsetFetch checks G9 for a response to OffsetFetch: it has the offsets that are in the log. If the
@@ -40,7 +41,11 @@ func (c *Checker) noteLaggingOffsets(n int, f *view.GroupOffsetsFetched) {
 		return
 	}
 	for _, o := range f.Offsets {
-		c.lagging = append(c.lagging, checks.LaggingOffset{At: c.now, Partition: partitionName(o.Topic, o.Partition), Offset: o.Offset})
+		w := checks.Weakness{Kind: weakness.StaleOffset, At: c.now, Until: c.now, Node: c.id(n), Group: f.Group, Name: partitionName(o.Topic, o.Partition)}
+		if o.Offset >= 0 {
+			w.Ranges = []checks.Range{{From: o.Offset, To: o.Offset + 1}}
+		}
+		c.weaknesses = append(c.weaknesses, w)
 	}
 }
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"trial/checks/bytes"
-	"trial/checks/internal/marks"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 	"trial/internal/xslices"
 )
 
@@ -102,7 +102,7 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 		r.removeDamaged(f.To)
 	case committed <= kept || beyond:
 	case p.cleaned != nil && len(r.log) == 0: // compaction has left no record below its log end offset
-	case c.withoutRestored(p, r, f.LeaderEpoch, committed) <= kept && marks.Restored.Excuses("W13", &c.f):
+	case c.withoutRestored(p, r, f.LeaderEpoch, committed) <= kept && c.f.Excuse(weakness.RestoredRecords, "W13"):
 	default:
 		c.r.w13.Fail(-1, c.now, p.where(f.To), "n%d truncated %s from %d to %d and removed committed records from %d on (leader epoch %d)",
 			c.id(n), p.name, r.end, f.To, f.To, f.LeaderEpoch)
@@ -157,7 +157,7 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 	if p.isComplete() {
 		c.checkCovered(n, p, f.HW, "became leader")
 	}
-	c.noteLostGenerations(p, r)
+	c.noteLostGenerations(n, p)
 	c.noteDivergentLeader(p, r, f)
 	r.eligibleEarly = false
 	p.led = max(p.led, f.LeaderEpoch)
@@ -210,14 +210,14 @@ func (c *Checker) incomplete(p *partition, n int) bool {
 		return false
 	}
 	r := &p.reps[n]
-	if !r.open || r.lossy || c.mayLag(p, n) || !p.member(c.id(n)) {
+	if !r.open || r.lossy || !p.member(c.id(n)) {
 		return false
 	}
 	if p.lastUncleanEpoch() > p.led {
 		return false // the leader of an unclean election has not applied it yet; W2 checks it when it does
 	}
 	c.r.w3.Evaluated++
-	return r.match < p.trueHW
+	return r.match < p.trueHW && !c.f.Excuse(c.whyLagging(p, n), "W3")
 }
 
 func (c *Checker) failComplete(p *partition, n int, when string) {

@@ -5,8 +5,8 @@ import (
 
 	"trial/checks"
 	"trial/checks/bytes"
-	"trial/checks/internal/marks"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 )
 
 // partitionTxns are the transactions of one partition, by the committed batches of its log.
@@ -27,13 +27,12 @@ type openTxn struct {
 	first    int64
 	epoch    int16
 	reported bool // a violation was reported: no coordinator will end it
-	// unmarked: the marker that should have ended it was omitted (case T). The next transaction of
-	// the producer continues in it.
-	unmarked bool
+	// unmarked is set if the marker that should end it is missing. The next transaction of the producer continues in it.
+	unmarked *checks.Weakness
 	// lacksRecords: it must be aborted, see mustAbort.
 	lacksRecords bool
 	ranges       []checks.Range     // offsets of its records
-	commits      map[string][]int64 // see checks.Unmarked
+	commits      map[string][]int64 // see checks.Weakness
 
 	batches []view.Batch // only for a compacted topic
 }
@@ -70,9 +69,9 @@ func (c *Checker) onTxnBatch(p *partition, o *knownBatch) {
 		if l, left := p.txns.left[id]; left && (o.LeaderEpoch < l.leaderEpoch || t.epoch <= l.epoch && c.whyHanging(p, id, t) != "") {
 			// The records were appended or verified before the partition lost its leader. So they belong to the
 			// transaction whose marker was omitted.
-			t.unmarked = marks.MissingMarker.Excuses("T4", &c.f)
+			c.excuseOpen(p, id, t, weakness.MissingMarker)
 		} else if p.appendedUnverified(o) && c.whyHanging(p, id, t) != "" {
-			t.unmarked = marks.MissingMarker.Excuses("T4", &c.f)
+			c.excuseOpen(p, id, t, weakness.CompactedMarker)
 		} else if p.isComplete() && c.txnsComplete() {
 			c.checkOpened(p, id, t)
 		}
@@ -125,7 +124,7 @@ func (c *Checker) whyHanging(p *partition, id int64, o *openTxn) string {
 // checkContinued checks T4 for later records of a transaction. Records with another producer epoch
 // belong to the next transaction, which must wait for the marker of this one.
 func (c *Checker) checkContinued(p *partition, o *knownBatch, t *openTxn) {
-	if !p.isComplete() || !c.txnsComplete() || t.reported || t.unmarked && marks.MissingMarker.Excuses("T4", &c.f) {
+	if !p.isComplete() || !c.txnsComplete() || t.reported || t.unmarked != nil && c.f.Excuse(t.unmarked.Kind, "T4") {
 		return
 	}
 	c.r.t4.Evaluated++
@@ -176,18 +175,18 @@ func (c *Checker) onMarker(p *partition, o *knownBatch) {
 	left, isLeft := p.txns.left[id]
 	delete(p.txns.left, id)
 	own := isLeft && o.LeaderEpoch < left.leaderEpoch // the marker that counts as omitted was appended before the partition lost its leader
-	if was != nil && was.unmarked && !own {
-		c.unmarked = append(c.unmarked, checks.Unmarked{Part: p.part(), Ranges: was.ranges, Commits: was.commits})
+	if was != nil && was.unmarked != nil && !own {
+		c.unmarked = append(c.unmarked, was.weakness(c.now))
 	}
 	mixed := again && last.repeatedBy(o.producer.Epoch, !m.Commit)
 	p.txns.marked[id] = marked{c.txns.order, o.Base, o.producer.Epoch, m.Commit, m.CoordinatorEpoch, mixed}
 	if !p.isComplete() || !c.txnsComplete() || was != nil && was.reported || own {
 		return
 	}
-	if isLeft && o.producer.Epoch == left.epoch && was != nil && was.epoch < left.epoch && marks.MissingMarker.Excuses("T6", &c.f) {
+	if isLeft && o.producer.Epoch == left.epoch && was != nil && was.epoch < left.epoch && c.f.Excuse(weakness.MissingMarker, "T6") {
 		return // an earlier coordinator has sent the omitted marker, and it has arrived late
 	}
-	if p.reg.removed && marks.Deleted.Excuses("T6", &c.f) {
+	if p.reg.removed && c.f.Excuse(weakness.DeletedTopic, "T6") {
 		return // a leader with old metadata has committed the marker, for which the coordinator did not wait
 	}
 	c.r.t6.Evaluated++

@@ -3,29 +3,36 @@ package invariant
 import (
 	"slices"
 
+	"trial/checks"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
+	"trial/internal/xslices"
 )
+
+type uncommittedGeneration struct {
+	view.Batch
+	group string
+}
 
 // noteUncommitted notes a generation of a classic group that a coordinator has loaded from an uncommitted batch, and has confirmed to a
 // member. The response to SyncGroup in a stable group does not wait for the high watermark (GroupMetadataManager.classicGroupSync).
-func (c *Checker) noteUncommitted(p *partition, n int, recordAt int64) {
+func (c *Checker) noteUncommitted(p *partition, n int, group string, recordAt int64) {
 	r := p.rep(n)
-	if b, there := batchAt(r.log, recordAt); there && recordAt >= p.trueHW && recordAt < r.epochStart && !slices.Contains(p.uncommittedGenerations, b) {
-		p.uncommittedGenerations = append(p.uncommittedGenerations, b)
+	if b, there := batchAt(r.log, recordAt); there && recordAt >= p.trueHW && recordAt < r.epochStart {
+		p.uncommittedGenerations = xslices.AppendNew(p.uncommittedGenerations, uncommittedGeneration{b, group})
 	}
 }
 
-// noteLostGenerations notes the first time at which a new leader lacks such a batch. After that time a group can use
-// a generation number twice.
-func (c *Checker) noteLostGenerations(p *partition, r *replica) {
-	p.uncommittedGenerations = slices.DeleteFunc(p.uncommittedGenerations, func(b view.Batch) bool {
-		i := p.committedAt(b.Base)
-		if i < p.committed.Len() && p.committed.At(i).Batch == b {
+// noteLostGenerations notes the groups whose batch a new leader lacks. They can use a generation number twice from now on.
+func (c *Checker) noteLostGenerations(n int, p *partition) {
+	p.uncommittedGenerations = slices.DeleteFunc(p.uncommittedGenerations, func(g uncommittedGeneration) bool {
+		if i := p.committedAt(g.Base); i < p.committed.Len() && p.committed.At(i).Batch == g.Batch {
 			return true
 		}
-		if own, _ := batchAt(r.log, b.Base); own != b && c.generationLost == 0 {
-			c.generationLost = c.now
+		own, _ := batchAt(p.rep(n).log, g.Base)
+		if own != g.Batch {
+			c.note(n, nil, checks.Weakness{Kind: weakness.ReusedGeneration, Group: g.group})
 		}
-		return false
+		return own != g.Batch
 	})
 }

@@ -1,13 +1,16 @@
 package invariant
 
-import "trial/engine/kafka/view"
+import (
+	"trial/engine/kafka/view"
+	"trial/internal/weakness"
+)
 
 // ineligibleReplica is Kafka's error code INELIGIBLE_REPLICA.
 const ineligibleReplica = 107
 
 // A leader withdraws an ISR expansion when the controller responds with INELIGIBLE_REPLICA. If that was the response to a
 // retry, the first request can still arrive, and succeed. The ISR then has a replica that the leader doesn't wait for until
-// it gets the new metadata. Kafka has this weakness too (Partition.handleAlterPartitionError), so W3 and W4 skip the replica.
+// it gets the new metadata. Kafka has this weakness too (Partition.handleAlterPartitionError).
 
 func (c *Checker) onProposed(f *view.ISRProposed) {
 	p := c.part(&f.TP)
@@ -27,8 +30,13 @@ func (c *Checker) onChangeFailed(f *view.ISRChangeFailed) {
 	}
 }
 
-// mayLag reports whether a member of the ISR or ELR may lack committed records, because its leader doesn't know that it is one.
-func (c *Checker) mayLag(p *partition, n int) bool {
-	r := p.rep(n)
-	return r.eligibleEarly || r.withdrawn && has(p.reg.isr, c.id(n))
+// whyLagging returns the weakness by which a member of the ISR or ELR may lack committed records, or "".
+func (c *Checker) whyLagging(p *partition, n int) weakness.Kind {
+	switch r := p.rep(n); {
+	case r.eligibleEarly:
+		return weakness.RaisedMinISR
+	case r.withdrawn && has(p.reg.isr, c.id(n)):
+		return weakness.DelayedISRChange
+	}
+	return ""
 }

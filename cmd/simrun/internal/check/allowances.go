@@ -13,6 +13,7 @@ import (
 	"trial/clock"
 	"trial/internal/phrase"
 	"trial/internal/report"
+	"trial/internal/weakness"
 	"trial/internal/xslices"
 )
 
@@ -112,14 +113,14 @@ func (s *Saved) excuses(seen signs, lost bool, violations []checks.Violation) (l
 		list = append(list, excuse{"Kafka omits the marker of a transaction for a partition without a leader (case T), and partitions may have had none.", func(a *checks.Allowances) {
 			for _, t := range slices.Concat(s.Topics, internal) {
 				for n := int32(0); n < t.Partitions && (t.Name == transactions || t.Name == checks.GroupTopic); n++ {
-					a.Unmarked = append(a.Unmarked, checks.Unmarked{Part: t.part(n)})
+					a.Unmarked = append(a.Unmarked, checks.Weakness{Kind: weakness.MissingMarker, Part: t.part(n)})
 				}
 			}
 		}})
 	}
 	if i := slices.IndexFunc(violations, func(v checks.Violation) bool { return v.Rule == "G2" || v.Rule == "G4" || v.Rule == "G5" }); i >= 0 && seen.elections > 1 {
 		list = append(list, excuse{"Kafka can use a generation of a classic group twice if its coordinator changes twice in a short time, and leaders have changed.", func(a *checks.Allowances) {
-			a.GenerationLost = max(violations[i].At.Add(-clock.Minute), 1)
+			a.Weaknesses = append(a.Weaknesses, checks.Weakness{Kind: weakness.ReusedGeneration, At: violations[i].At.Add(-clock.Minute), Until: clock.Never})
 		}})
 	}
 	return list

@@ -140,7 +140,7 @@ func (s *Saved) uncheckedRules(r *all.Report) []LeftOut {
 	if n := r.Search.Exhausted; n > 0 {
 		list = append(list, LeftOut{"the search in " + phrase.Count(n, "slice") + " of the history", "P1", "it has reached its limit; LIN has checked them"})
 	}
-	if len(r.Allowances.Ends)+len(r.Allowances.Unmarked) > 0 || r.Allowances.GenerationLost > 0 {
+	if len(r.Allowances.Ends)+len(r.Allowances.Unmarked)+len(r.Allowances.Weaknesses) > 0 {
 		list = append(list, LeftOut{"rules that need every earlier record", "most of L, T and G", "they do not hold after an allowed loss"})
 	}
 	return list
