@@ -9,7 +9,7 @@ import (
 	"trial/internal/xslices"
 )
 
-// ShortTCPTimeouts is an event that holds for its whole round. Silent connections of the services then fail after the timeouts of the
+// ShortTCPTimeouts is an event that holds for its whole round. Silent connections then fail after the timeouts of the
 // cluster's plan, and not after those of Linux. Earlier releases have found and stored their failures with these.
 const ShortTCPTimeouts faults.Action = "short-tcp-timeouts"
 

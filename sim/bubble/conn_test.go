@@ -107,7 +107,7 @@ func TestDialsFailAsOnARealMachine(t *testing.T) {
 		if _, err := c.Dial("tcp", "n2:9092"); !errors.Is(err, syscall.ECONNREFUSED) {
 			t.Errorf("a dead broker: %v", err)
 		}
-		strike(t, c, "cut app | n3 for 60s")
+		strike(t, c, "cut app | n3 for 140s")
 		begun := c.Now()
 		ctx, cancel := context.WithTimeout(c.Context(), 3*time.Second)
 		defer cancel()
@@ -118,8 +118,9 @@ func TestDialsFailAsOnARealMachine(t *testing.T) {
 		if took := c.Now() - begun; took != 3*time.Second {
 			t.Errorf("the dial took %v, its context allows 3s", took)
 		}
-		if _, err := c.Dial("tcp", "n3:9092"); !errors.Is(err, syscall.ETIMEDOUT) {
-			t.Errorf("a broker that is cut off, without a context: %v", err)
+		begun = c.Now()
+		if _, err := c.Dial("tcp", "n3:9092"); !errors.Is(err, syscall.ETIMEDOUT) || c.Now()-begun < 127*time.Second {
+			t.Errorf("a broker that is cut off, without a context: %v after %v, want a timeout after Linux's 127s", err, c.Now()-begun)
 		}
 		if err := c.Start("n2"); err != nil {
 			t.Fatal(err)

@@ -51,7 +51,7 @@ type Cluster struct {
 	// Only for Live.
 	noDeadline    bool // see service.Round.LiftsDeadline
 	given         givenFaults
-	tcp           tcpTimeouts
+	onLinux       bool            // service.ShortTCPTimeouts would change the TCP timeouts of this run
 	faultLog      rounds.FaultLog // guarded by mu
 	watchesOutage atomic.Bool
 	outages       []rounds.Ended // under the faults that have stayed

@@ -93,7 +93,7 @@ func (c *Cluster) struck(f run.Struck) {
 		c.saw.FollowSteps(func(x promise.FaultStep) { c.note(note{Kind: noteStep, Step: &x}) })
 		c.db.disconnect(f)
 		c.followGiven(f)
-		c.adaptTimeouts(f.Fault)
+		c.noteTimeouts(f.Fault)
 	}
 	waited := waits(f.Fault)
 	if f.Skipped != "" && waited && c.situation == nil {

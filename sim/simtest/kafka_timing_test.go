@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"trial/client"
+	"trial/clock"
 	"trial/engine/kafka/control/configs"
 	"trial/sim/cluster"
 	"trial/sim/cluster/plan"
@@ -81,6 +83,26 @@ func TestOnlyAnOldRegressionCaseRestartsBrokersQuickly(t *testing.T) {
 		if err := replay.applyShrunk(a.shrunk()); err != nil || replay.plan.String() != a.plan.String() {
 			t.Errorf("the replay line %q selects another run: %v", a.shrunk(), err)
 		}
+	}
+}
+
+// A short TCP timeout would drop the request, and tell the producer early that its leader is gone.
+func TestARequestOutlastsANetworkPartitionAsOnLinux(t *testing.T) {
+	for _, timeout := range []clock.Duration{0, 5 * clock.Second} {
+		cfg := Config{Topics: []Topic{{Name: "orders", Replicas: 1}}, Seeds: 2}
+		if timeout > 0 {
+			cfg.Plan = func(p *cluster.Plan) { p.Net.TCPTimeout = timeout }
+		}
+		Run(t, cfg, func(c *Cluster) {
+			shop := c.Producer("shop", func(p *client.ProducerConfig) {
+				p.EnableIdempotence, p.Retries, p.RequestTimeout, p.DeliveryTimeout = false, 0, 3*clock.Minute, 4*clock.Minute
+			})
+			c.Await(That("sent", shop.Send("orders", "", "first").Done))
+			c.Fault("cut shop | rest for 100s")
+			second := shop.Send("orders", "", "second")
+			c.RunFor(90 * time.Second)
+			c.Check(second.Done() == (timeout > 0), "with the timeout %v, the send has ended: %v", timeout, second.Done())
+		})
 	}
 }
 

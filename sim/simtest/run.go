@@ -294,8 +294,8 @@ func (c *Cluster) open(a attempt, opts run.RunOptions) {
 	c.saw = promise.Watch(c.stage)
 	c.saw.Rerun = a.rerun
 	c.stage.OnFault(c.struck)
-	if len(a.round) > 0 {
-		c.beginSituation(a.round)
+	if round := c.chooseTimeouts(a); len(round) > 0 {
+		c.beginSituation(round)
 	}
 	c.form()
 }

@@ -16,7 +16,7 @@ type Cluster struct {
 	// Options have the brokers, the topics, the user's configs, and the scenario of the random faults.
 	scenario.Options
 	// Production selects what a cluster of three brokers on Linux usually has, so that no service is blamed for records in a topic with
-	// one replica. Otherwise min.insync.replicas is Kafka's 1, and the seed draws the TCP timeout.
+	// one replica. Otherwise min.insync.replicas is Kafka's 1.
 	Production bool
 	// Release is the release of Kafka that Trial's brokers follow in such a cluster, or "".
 	Release string
@@ -45,7 +45,11 @@ func (c Cluster) Build(seed uint64) (plan.Plan, Differences, error) {
 		}
 	}
 	err = c.Complete(&p)
-	return p, append(slices.DeleteFunc(DifferencesOf(&p), c.names), tcpDifference(&p)...), err
+	differences := slices.DeleteFunc(DifferencesOf(&p), c.names)
+	if c.Random { // other runs use Linux's; see UseLinuxTimeouts
+		differences = append(differences, Difference{Key: "TCP timeout", Value: p.Net.TCPTimeout.String()})
+	}
+	return p, differences, err
 }
 
 func (c Cluster) draw(seed uint64) (plan.Plan, error) {

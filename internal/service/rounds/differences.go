@@ -8,7 +8,6 @@ import (
 
 	"trial/engine/kafka/control/configs"
 	"trial/internal/xslices"
-	"trial/net/simnet"
 	"trial/sim/cluster/plan"
 )
 
@@ -25,15 +24,6 @@ type Differences []Difference
 // Assumption returns the list as a verdict has it.
 func (list Differences) Assumption() string {
 	return "these settings are not Kafka's defaults: " + strings.Join(xslices.Map(list, func(d Difference) string { return d.Name() + "=" + d.Value }), ", ")
-}
-
-// tcpDifference returns the time after which a connection without acknowledgements breaks, unless that is the usual one.
-func tcpDifference(p *plan.Plan) Differences {
-	usual := simnet.DefaultLimits().UserTimeout
-	if p.Net.TCPTimeout == usual || p.Net.TCPTimeout == 0 {
-		return nil
-	}
-	return Differences{{"", "TCP timeout", p.Net.TCPTimeout.String(), usual.String(), func(p *plan.Plan) { p.Net.TCPTimeout = usual }}}
 }
 
 // Name identifies the setting in one word.

@@ -31,7 +31,7 @@ func TestACutHasTheTimeoutsOfLinuxAndItsReplayAlsoShortOnes(t *testing.T) {
 		simtest.Live(t, simtest.Config{Topics: []simtest.Topic{{Name: "orders"}}, Idle: true, ShrinkRuns: -1}, dialDuringACut)
 		return
 	}
-	for _, cut := range []string{"situation 12s cut app-1 | n1 for 140s", "12s cut n1 | clients for 4m"} {
+	for _, cut := range []string{"situation 12s cut app-1 | n1 for 140s", "12s cut n1 | clients for 4m", "12s cut n1 | clients for 135s"} {
 		cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$")
 		cmd.Dir = t.TempDir()
 		cmd.Env = append(os.Environ(), envChild+"=1", "SIM_SEED=1", "SIM_SHRUNK="+cut)
