@@ -20,6 +20,7 @@ type Shares struct {
 	fetching []*shareFetch               // without a response
 	members  map[ShareConn][]shareMember // that have used a session on a connection
 	groups   []string
+	topics   []Subscription
 	// served is called for each partition without an error in a response to ShareFetch. It may be nil.
 	served func(topic history.TopicID, partition int32)
 	moved  clock.Instant  // the latest delivery or confirmed acknowledgement, except renewals
@@ -142,6 +143,11 @@ func (s *Shares) Groups() []string { return s.groups }
 // heartbeat notes the assignments of members.
 func (s *Shares) heartbeat(_ ShareConn, e history.ShareEvent, request kmsg.Request) shareAnswer {
 	req := request.(*kmsg.ShareGroupHeartbeatRequest)
+	for _, topic := range req.SubscribedTopicNames {
+		if x := (Subscription{req.GroupID, topic}); !slices.Contains(s.topics, x) {
+			s.topics = append(s.topics, x)
+		}
+	}
 	return func(at clock.Instant, response kmsg.Response) {
 		resp := response.(*kmsg.ShareGroupHeartbeatResponse)
 		if resp.ErrorCode != 0 || resp.Assignment == nil {
@@ -156,6 +162,12 @@ func (s *Shares) heartbeat(_ ShareConn, e history.ShareEvent, request kmsg.Reque
 		}
 	}
 }
+
+// Subscription is a topic to which a member of a share group has subscribed.
+type Subscription struct{ Group, Topic string }
+
+// Subscriptions returns those of all heartbeats so far.
+func (s *Shares) Subscriptions() []Subscription { return s.topics }
 
 // describe notes start offsets and lags.
 func (s *Shares) describe(_ ShareConn, e history.ShareEvent, _ kmsg.Request) shareAnswer {

@@ -25,7 +25,6 @@ import (
 //     lose power. With the durability "isr" it then rejects Unbounded, and may report such a loss after faults that you
 //     inject.
 //
-// As in Kafka, a share group on another engine starts at the end of a topic unless share.auto.offset.reset is set.
 // Replay commands, SIM_PLAN and regression cases run on the engine in the Config; a file never selects an engine.
 type Engine interface {
 	// Load returns the engine for a plan, or nil for Trial's own. A test need not call it.

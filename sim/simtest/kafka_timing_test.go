@@ -50,7 +50,7 @@ func TestNoSettingOfTrialIsOnByDefault(t *testing.T) {
 				t.Fatal(err)
 			}
 			isTrials := func(s plan.Setting) bool {
-				return strings.HasPrefix(s.Key, configs.Prefix) && s.Key != configs.ShareFromEarliest
+				return strings.HasPrefix(s.Key, configs.Prefix)
 			}
 			if p.Release() != "4.4" || slices.ContainsFunc(p.Settings, isTrials) {
 				t.Errorf("faults %q, seed %d: release %s, %v", faults, seed, p.Release(), p.Settings)

@@ -101,6 +101,9 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	if o.key() != losslessKey && !o.repeatsLoss() {
 		b.WriteString(o.story)
 	}
+	for _, l := range o.SkippedShares {
+		b.WriteString("note:   " + l + " in Config.Groups\n")
+	}
 	b.WriteString(r.durationNotes(o.TinyDurations))
 	if len(o.outside) > 0 {
 		b.WriteString("note:   " + o.realServers() + "\n")

@@ -203,6 +203,8 @@ type seen struct {
 
 	DependsOnTCP bool // see search.Outcome
 
+	SkippedShares []string // of a failed run; see promise.Witness.SkippedShares
+
 	TinyDurations []string // of its clients; see tinyDurations
 
 	// For the page: the story of the first broken promise, the name of its claim, and the longest standstill.
@@ -422,6 +424,9 @@ func (c *Cluster) ending() {
 func (c *Cluster) verdict(r *run.Result) {
 	at := clock.Instant(r.Virtual)
 	c.noteUnfired()
+	if len(c.fails) > 0 {
+		c.seen.SkippedShares = c.saw.SkippedShares()
+	}
 	if len(c.fails) > 0 && r.Reached("txn.marker.left.out") {
 		c.line("a known weakness of Kafka may be the cause: a partition without a leader got no marker of a transaction")
 	}

@@ -84,7 +84,8 @@ type ShareConsumer struct {
 
 // ShareConsumer starts a share group member on its own node, which faults can target by name. By default it polls
 // continuously and accepts every record; options such as [Handler] and [Explicit] change that. Set ShareConfig.Topics
-// to subscribe to more topics.
+// to subscribe to more topics. As in Kafka, a new group skips the records that precede its first fetch, unless
+// Config.Groups sets share.auto.offset.reset=earliest.
 func (c *Cluster) ShareConsumer(name, group, topic string, change ...func(*ShareConfig)) *ShareConsumer {
 	defer c.own()()
 	c.script.call(c, "ShareConsumer %s of group %s, topic %s", name, group, topic)

@@ -43,6 +43,7 @@ func shipping(t *testing.T, set map[string]string, seventh kgo.AckStatus, check 
 func TestEffectsOfAShareGroup(t *testing.T) {
 	once := func(c *LiveCluster, e *Effects) { e.Once(c.Acked("orders")) }
 	orLetter := func(c *LiveCluster, e *Effects) { once(c, e.OrDeadLetter("dlq.orders", Value)) }
+	const reset = "share.auto.offset.reset"
 	for _, x := range []struct {
 		name    string
 		set     map[string]string
@@ -50,13 +51,13 @@ func TestEffectsOfAShareGroup(t *testing.T) {
 		check   func(*LiveCluster, *Effects)
 		want    violation
 	}{
-		{"it gets the earlier records", nil, kgo.AckAccept, once, violation{}},
-		{"latest", map[string]string{"share.auto.offset.reset": "latest"}, kgo.AckAccept, once,
+		{"it gets the earlier records", map[string]string{reset: "earliest"}, kgo.AckAccept, once, violation{}},
+		{"by default it skips them", nil, kgo.AckAccept, once,
 			violation{cause: "share-start-offset", events: "share-state n1 group=shipping offset=10", text: `share.auto.offset.reset=earliest`}},
-		{"limit", map[string]string{"share.delivery.count.limit": "2"}, kgo.AckRelease, once,
+		{"limit", map[string]string{reset: "earliest", "share.delivery.count.limit": "2"}, kgo.AckRelease, once,
 			violation{record: "orders-0@7", cause: "share-delivery-limit", events: "share-end app outcome=released\nshare-end outcome=archived", text: `cause: .*delivery 2 `}},
-		{"a letter without a value", map[string]string{"errors.deadletterqueue.topic.name": "dlq.orders"}, kgo.AckReject, orLetter, violation{}},
-		{"no letter", nil, kgo.AckReject, orLetter, violation{cause: "share-rejected", events: "share-ack app outcome=reject"}},
+		{"a letter without a value", map[string]string{reset: "earliest", "errors.deadletterqueue.topic.name": "dlq.orders"}, kgo.AckReject, orLetter, violation{}},
+		{"no letter", map[string]string{reset: "earliest"}, kgo.AckReject, orLetter, violation{cause: "share-rejected", events: "share-ack app outcome=reject"}},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			o, f := shipping(t, x.set, x.seventh, x.check)

@@ -14,7 +14,8 @@ import (
 // docs/reference/go.md links to this test.
 func TestAPoisonRecordBecomesADeadLetter(t *testing.T) {
 	cfg := Config{Topics: []Topic{{Name: "jobs", Partitions: 2}, {Name: "dlq.jobs"}}, Seeds: 2, Groups: []Group{{Name: "workers", Set: map[string]string{
-		"share.delivery.count.limit": "3", "errors.deadletterqueue.topic.name": "dlq.jobs", "errors.deadletterqueue.copy.record.enable": "true",
+		"share.auto.offset.reset": "earliest", "share.delivery.count.limit": "3",
+		"errors.deadletterqueue.topic.name": "dlq.jobs", "errors.deadletterqueue.copy.record.enable": "true",
 	}}}}
 	Run(t, cfg, func(c *Cluster) {
 		shop, letters, tries := c.Producer("shop"), c.Consumer("letters", "dlq.jobs"), []int{}
@@ -31,8 +32,29 @@ func TestAPoisonRecordBecomesADeadLetter(t *testing.T) {
 	})
 }
 
+func fromEarliest(group string) []Group {
+	return []Group{{Name: group, Set: map[string]string{"share.auto.offset.reset": "earliest"}}}
+}
+
+func TestAFailureNamesTheRecordsThatAShareGroupSkipped(t *testing.T) {
+	for _, groups := range [][]Group{nil, fromEarliest("g")} {
+		r, a, o := try(t, Config{Topics: orders, Groups: groups, Brokers: 1}, func(c *Cluster) error {
+			shop := c.Producer("shop")
+			shop.Send("orders", "", "order")
+			c.Await(shop.Settled())
+			w := c.ShareConsumer("w", "g", "orders")
+			c.RunFor(20 * time.Second)
+			return fmt.Errorf("it got %d", len(w.Records()))
+		})
+		report := r.describe(a, &o, &o, shrinking{})
+		if skips := groups == nil; strings.Contains(report, "it got 0") != skips || strings.Contains(report, "share.auto.offset.reset=earliest") != skips {
+			t.Errorf("with the groups %v:\n%s", groups, report)
+		}
+	}
+}
+
 func TestLocksOfAShareConsumer(t *testing.T) {
-	Run(t, Config{Topics: []Topic{{Name: "jobs"}}, Seeds: 2}, func(c *Cluster) {
+	Run(t, Config{Topics: []Topic{{Name: "jobs"}}, Groups: fromEarliest("workers"), Seeds: 2}, func(c *Cluster) {
 		c.Producer("shop").Send("jobs", "", "job")
 		w := c.ShareConsumer("w", "workers", "jobs", Explicit, RecordLimit(1))
 		next := func(count int) ShareRecord {
@@ -70,7 +92,7 @@ func TestLocksOfAShareConsumer(t *testing.T) {
 }
 
 func TestShareConsumersGetAllRecordsUnderFaults(t *testing.T) {
-	Run(t, Config{Topics: []Topic{{Name: "jobs", Partitions: 2}}, Faults: Budget, Seeds: 2}, func(c *Cluster) {
+	Run(t, Config{Topics: []Topic{{Name: "jobs", Partitions: 2}}, Groups: fromEarliest("workers"), Faults: Budget, Seeds: 2}, func(c *Cluster) {
 		shop, a := c.Producer("shop"), c.ShareConsumer("a", "workers", "jobs")
 		c.ShareConsumer("b", "workers", "jobs")
 		shop.SendEvery(200*time.Millisecond, 100, "jobs", func(i int) (key, value string) { return "", fmt.Sprint("job ", i) })
@@ -93,7 +115,7 @@ func TestMistakesWithShareConsumersAreExplained(t *testing.T) {
 			w.Acknowledge(w.Poll(time.Minute)[0], Accept)
 		},
 	} {
-		_, _, o := try(t, Config{Topics: orders, Brokers: 1}, func(c *Cluster) error {
+		_, _, o := try(t, Config{Topics: orders, Groups: fromEarliest("g"), Brokers: 1}, func(c *Cluster) error {
 			c.Producer("shop").Send("orders", "", "order")
 			f(c)
 			return nil

@@ -11,6 +11,7 @@ import (
 
 func TestEveryOrderGetsALabel(t *testing.T) {
 	cfg := simtest.Config{Topics: []simtest.Topic{{Name: "orders", Partitions: 4}}, Faults: simtest.Budget, Seeds: 30}
+	cfg.Groups = []simtest.Group{{Name: "shipping", Set: map[string]string{"share.auto.offset.reset": "earliest"}}} // or it skips the first orders
 	simtest.Live(t, cfg, func(c *simtest.LiveCluster) {
 		labels := c.Effects("labels")
 		c.Service("shipping", 3, func(ctx context.Context, m *simtest.Machine) error {

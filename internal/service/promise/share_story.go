@@ -124,7 +124,7 @@ func (s *recordStory) neverAcquired(r Record) {
 				return
 			}
 			s.jump = reasonf(whyShareStart, "share group %s started past the record, because no start offset was stored (share.auto.offset.reset)", s.group)
-			s.should = advise(startsAtEnd, "", "set the group config share.auto.offset.reset=earliest")
+			s.should = advise(startsAtEnd, "", startEarliest)
 			return
 		}
 	}

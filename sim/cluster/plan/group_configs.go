@@ -30,17 +30,15 @@ func (p *Plan) CheckGroupConfigs(set []Setting) error {
 	return configs.CheckGroup(own, configs.Lookup{Image: image.Empty(), Node: -1, Static: brokers})
 }
 
-// ServeShareGroups prepares a plan for share groups and streams groups that users bring. The topic of the share coordinators gets three partitions, and as many replicas as
-// possible. A share group begins at the first record: share.auto.offset.reset is not in the code of a service, so the
-// service is not to blame for its default. Settings of the plan have priority.
+// ServeShareGroups prepares a plan for share groups and streams groups that users bring. The topic of the share
+// coordinators gets three partitions, and as many replicas as possible. Settings of the plan have priority.
 func (p *Plan) ServeShareGroups() {
 	const topic = "share.coordinator.state.topic."
 	replicas := min(3, len(p.Hosts()))
 	for _, s := range []Setting{
 		{topic + "num.partitions", "3"}, {topic + "replication.factor", strconv.Itoa(replicas)}, {topic + "min.isr", strconv.Itoa(max(replicas-1, 1))},
-		{configs.ShareFromEarliest, "true"},
 	} {
-		if p.Setting(s.Key) == "" && p.Kafka != kafka.Release43 && (p.Engine == nil || s.Key != configs.ShareFromEarliest) {
+		if p.Setting(s.Key) == "" && p.Kafka != kafka.Release43 {
 			p.Set(s.Key, s.Value)
 		}
 	}

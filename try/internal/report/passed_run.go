@@ -20,25 +20,25 @@ import (
 
 // PassedRun has what a report and a search need of a run that has passed. Package gob can encode it.
 type PassedRun struct {
-	Hash                    uint64
-	Virtual                 time.Duration
-	Jumps, Shares, Archived bool
-	Rounds, Passed          int
-	Faults                  promise.Faults
-	Skipped                 []world.SkippedFault
-	Seen                    *service.Map
-	Notes                   []verdict.Note
-	Limits                  []string
-	Gaps                    []verdict.Shortfall
-	Account                 []passedRound
-	Checks                  map[string]int64
-	Code                    program.Coverage
-	Uninstrumented          []program.Uninstrumented
-	Load                    load.Totals
-	Effects                 effect.Totals
-	Result                  result.Comparison
-	Exits                   []exits.Exit
-	Overdue                 []exits.Stop
+	Hash            uint64
+	Virtual         time.Duration
+	Jumps, Archived bool
+	Rounds, Passed  int
+	Faults          promise.Faults
+	Skipped         []world.SkippedFault
+	Seen            *service.Map
+	Notes           []verdict.Note
+	Limits          []string
+	Gaps            []verdict.Shortfall
+	Account         []passedRound
+	Checks          map[string]int64
+	Code            program.Coverage
+	Uninstrumented  []program.Uninstrumented
+	Load            load.Totals
+	Effects         effect.Totals
+	Result          result.Comparison
+	Exits           []exits.Exit
+	Overdue         []exits.Stop
 }
 
 // passedRound is a ruling.Round with the index of its promise.
@@ -51,7 +51,7 @@ type passedRound struct {
 
 // PassedRunOf returns the lasting form of a run.
 func PassedRunOf(s *spec.Spec, o *Run) PassedRun {
-	p := PassedRun{o.Hash, o.Virtual, o.Jumps, o.Shares, o.Archived, o.Rounds, o.Passed, o.Faults, o.Skipped, o.Seen, o.Notes, o.Limits, o.Gaps,
+	p := PassedRun{o.Hash, o.Virtual, o.Jumps, o.Archived, o.Rounds, o.Passed, o.Faults, o.Skipped, o.Seen, o.Notes, o.Limits, o.Gaps,
 		nil, o.Checks, o.Code, o.Uninstrumented, o.Load, o.Effects, o.Result, o.Exits, o.Overdue}
 	for _, x := range o.Account {
 		if i := slices.IndexFunc(s.Promises, func(p *spec.Promise) bool { return p == x.Promise }); i >= 0 {
@@ -63,7 +63,7 @@ func PassedRunOf(s *spec.Spec, o *Run) PassedRun {
 
 // Restore completes a run that has only its input.
 func (p PassedRun) Restore(s *spec.Spec, o *Run) {
-	o.Outcome = world.Outcome{Hash: p.Hash, Virtual: p.Virtual, Jumps: p.Jumps, Shares: p.Shares, Rounds: p.Rounds, Passed: p.Passed, Faults: p.Faults,
+	o.Outcome = world.Outcome{Hash: p.Hash, Virtual: p.Virtual, Jumps: p.Jumps, Rounds: p.Rounds, Passed: p.Passed, Faults: p.Faults,
 		Skipped: p.Skipped, Seen: p.Seen, Ruling: ruling.Ruling{Notes: p.Notes, Gaps: p.Gaps}, Limits: p.Limits, Checks: p.Checks, Code: p.Code}
 	o.Archived, o.Load, o.Effects, o.Result = p.Archived, p.Load, p.Effects, p.Result
 	o.Exits, o.Overdue, o.Uninstrumented = p.Exits, p.Overdue, p.Uninstrumented

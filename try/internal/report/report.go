@@ -5,11 +5,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
-	"trial/engine/kafka/control/configs"
 	"trial/internal/input"
 	"trial/internal/phrase"
 	"trial/internal/program"
@@ -265,7 +263,6 @@ func (r *Report) Add(o *Run) {
 	r.acceptedRounds += min(o.AcceptedRounds, r.passedOf(o))
 	r.Cover(o)
 	r.noteRun(o, overview.Failed)
-	r.noteShareGroups(o)
 	r.addStandstill(o)
 	if len(r.Warnings) == len(r.repairs) { // the first run that has any is enough
 		for _, text := range o.Effects.Misplaced {
@@ -301,15 +298,6 @@ func (r *Report) AddWarning(o *Run) {
 	r.noteRun(o, overview.Known) // without situations, only an accepted failure gets here
 	r.account.Add(o.listedAs(), ruling.Ruling{Failure: o.Failure}, 0)
 	r.readAccount()
-}
-
-// noteShareGroups adds what a report must say about the share groups of a run.
-func (r *Report) noteShareGroups(o *Run) {
-	const earliest = "share groups start at the earliest offset here, while Kafka's default is latest; set the group config share.auto.offset.reset to choose"
-	chosen := slices.ContainsFunc(r.spec.Groups, func(g spec.Group) bool { return g.Configs["share.auto.offset.reset"] != "" })
-	if o.Shares && !chosen && r.spec.LoadedEngine == nil && r.spec.Configs[configs.ShareFromEarliest] != "false" {
-		r.Assumptions = xslices.AppendNew(r.Assumptions, earliest)
-	}
 }
 
 // onlyReplayed is the shortfall of a replay. After any change of a program the same faults hit other moments, and may miss its mistake.

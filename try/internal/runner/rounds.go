@@ -161,7 +161,8 @@ func (r *run) lastChecks(replicas *rounds.Replicas) {
 	}
 }
 
-// start waits until the services are ready and read all their input. With auto.offset.reset=latest they would skip earlier records.
+// start waits until the services are ready and read all their input. With auto.offset.reset=latest, or in a share group, they
+// would skip earlier records.
 func (r *run) start() {
 	r.w.Enter("starting the services")
 	r.w.Accept(r.effects.AwaitReady())
@@ -172,7 +173,7 @@ func (r *run) start() {
 	}
 	r.w.Await(joinLimit, func() bool {
 		r.w.Accept(r.effects.CheckStarts(false))
-		return r.w.Witness.Settled(r.w.Now()) && !slices.ContainsFunc(r.w.Spec.LoadsAndSteps(), func(l *spec.Load) bool { return r.w.Witness.Unread(l.Topic) })
+		return r.w.Witness.Settled(r.w.Now()) && r.w.Witness.SharesStarted() && !slices.ContainsFunc(r.w.Spec.LoadsAndSteps(), func(l *spec.Load) bool { return r.w.Witness.Unread(l.Topic) })
 	})
 }
 

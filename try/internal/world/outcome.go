@@ -32,7 +32,6 @@ type Outcome struct {
 	BrokerLogs map[string]string // of the machines of another engine
 	Limits     []string          // see program.World.Notes
 	Checks     map[string]int64  // evaluations by rule
-	Shares     bool              // a program has been a member of a share group
 	Files      []string          // of the host that programs have read
 	Code       program.Coverage
 	Fixed      program.FixedAddresses
@@ -44,7 +43,7 @@ type Outcome struct {
 func (w *World) SumUp() {
 	w.rejectWrongLines()
 	w.outcome.Code, w.outcome.Uninstrumented = w.Programs.Coverage(), w.Programs.Uninstrumented()
-	w.outcome.Hash, w.outcome.Virtual, w.outcome.Files, w.outcome.Shares = w.Programs.Hash(), w.Now(), w.Programs.HostFiles(), w.Witness.UsesShareGroups()
+	w.outcome.Hash, w.outcome.Virtual, w.outcome.Files = w.Programs.Hash(), w.Now(), w.Programs.HostFiles()
 	w.outcome.Jumps, w.outcome.Fixed = w.Jumped() > 0, w.Programs.Fixed
 	w.outcome.Output, w.outcome.Limits, w.outcome.Skipped = w.Programs.Lines(), w.Programs.Notes(), w.skippedFaults(!w.Over())
 	if f := w.outcome.Failure; f != nil {

@@ -19,7 +19,7 @@ func tombstones(records []simtest.Record) (all []bool) {
 }
 
 func TestATombstoneIsNoEmptyValue(t *testing.T) {
-	both(t, small(), func(c *simtest.Cluster) {
+	both(t, fromEarliest("s"), func(c *simtest.Cluster) {
 		shop, out := c.Producer("shop"), c.TransactionalProducer("out", "out")
 		in, shared := c.Consumer("in", "orders"), c.ShareConsumer("shared", "s", "orders")
 		shop.Send("orders", "a", "")

@@ -10,8 +10,17 @@ import (
 	"trial/sim/simtest"
 )
 
+// fromEarliest returns a config in which these share groups also get the records that precede them.
+func fromEarliest(groups ...string) simtest.Config {
+	cfg := small()
+	for _, name := range groups {
+		cfg.Groups = append(cfg.Groups, simtest.Group{Name: name, Set: map[string]string{"share.auto.offset.reset": "earliest"}})
+	}
+	return cfg
+}
+
 func TestAReleasedRecordComesAgain(t *testing.T) {
-	both(t, small(), func(c *simtest.Cluster) {
+	both(t, fromEarliest("g"), func(c *simtest.Cluster) {
 		applied(c, c.SetGroupConfig("g", "share.delivery.count.limit", "3"))
 		shop := placeOrders(c, 1)
 		w := c.ShareConsumer("w", "g", "orders", simtest.Handler(time.Second, func(simtest.ShareRecord) simtest.Acknowledgement { return simtest.Release }))
@@ -29,7 +38,7 @@ func TestAReleasedRecordComesAgain(t *testing.T) {
 
 func TestShareConsumersThatPoll(t *testing.T) {
 	equal(t, "an acknowledgement", simtest.Reject.String(), "reject")
-	simtest.Run(t, small(), func(c *simtest.Cluster) {
+	simtest.Run(t, fromEarliest("g", "h"), func(c *simtest.Cluster) {
 		placeOrders(c, 2)
 		explicit := c.ShareConsumer("explicit", "g", "orders", simtest.Explicit, simtest.RecordLimit(1), func(cfg *simtest.ShareConfig) {
 			c.Check(cfg.Validate() == nil && simtest.ShareConfig{}.Validate() != nil, "only an empty config is wrong")
