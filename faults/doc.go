@@ -127,8 +127,8 @@
 // Late messages. The message arrives once the change is in the committed metadata, plus the delay after "by", and at
 // the latest when the fault ends. Later messages on its connection wait, too. Without "after" it is only delayed. As
 // with TCP, it still arrives if its sender exited, and is lost if its receiver exited. A restarted node is down for
-// 0.1s, and after a crash it registers only when its old session has expired. create-partitions adds a partition to
-// each topic (up to four), create-topics adds a topic (up to two), and alter-configs changes index.interval.bytes.
+// 0.1s, and registers only when its old session has expired. create-partitions adds a partition to each
+// topic (up to four), create-topics adds a topic (up to two), and alter-configs changes index.interval.bytes.
 //
 // Backing services. A store-write is a statement that changes data or commits, an HTTP PUT, POST, PATCH or DELETE, or a
 // gRPC call whose name doesn't look like a read (Get, Range). Trial can't see writes in TLS, in other protocols, or

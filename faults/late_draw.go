@@ -120,8 +120,8 @@ func (c Climate) late(s *engine.Stream, sc Scope, class MessageClass) Fault {
 		}
 	}
 	f.For = clock.Ms(s.Between(2000, 8000))
-	if k := f.After.Kind; k == Killed || k == PoweredOff || k == Fenced || k == Resigned {
-		f.For += sessionTimeout // the controller notices them only then
+	if k := f.After.Kind; k == Killed || k == PoweredOff || k == Restarted || k == Fenced || k == Resigned {
+		f.For += sessionTimeout // the controller notices them, or accepts the new process, only then
 	}
 	return f
 }

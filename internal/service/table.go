@@ -201,7 +201,7 @@ func (l *lister) brokersFail() {
 	var restarts []string
 	for k, name := range l.brokers() {
 		l.require(rare, PeerFails, name+" is killed briefly", "0s kill %s for 2s", name)
-		restarts = append(restarts, fmt.Sprintf("%ds stop %s for 1s", 5*k, name))
+		restarts = append(restarts, fmt.Sprintf("%ds stop %s for 1s", 20*k, name)) // each waits for its old session, and then catches up
 	}
 	l.require(likely, PeerFails, "all brokers are killed", "0s kill %s for 2s", strings.Join(l.brokers(), ", "))
 	l.advise(rare, PeerFails, "all brokers are down for a minute", "0s kill %s for 70s", strings.Join(l.brokers(), ", "))

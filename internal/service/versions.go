@@ -9,7 +9,10 @@ import (
 
 // Version counts the releases of the search: 1 is 82ad257d and all before it, 2 is f086df7b, 3 is f4e5b492, and 4 is 1a918d49.
 // A baseline entry records it, because the entry cannot list the scenarios that a later version adds.
-const Version = 4
+const Version = 5
+
+// SessionsAwaited is the first version in which a gracefully stopped broker waits for its old session, as in Kafka.
+const SessionsAwaited = 5
 
 // addition says that a version added the scenarios with a name to a list, or changed their faults.
 type addition struct {
@@ -45,6 +48,8 @@ var additions = []addition{
 	{4, WholeList, "partitions return to their earlier owner"},
 	{4, WholeList, "partitions return before their backlog has drained"},
 	{4, WholeList, "{text}" + handoverSuffix},
+
+	{5, WholeList, "a rolling restart of brokers"},
 }
 
 // Since returns the first version in which the selection ran a scenario as it does today. A scenario that is derived from another

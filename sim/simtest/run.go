@@ -112,7 +112,7 @@ type attempt struct {
 	skip []int // faults of the function that are left out, counted from 1
 	// needs has the names of the settings that the failure needs, for its report. It is nil if they are not known.
 	needs []string
-	// quickRestarts marks a regression case of plan version 1, which was saved when a stopped broker did not wait for its session.
+	// quickRestarts marks a regression case that was saved when a stopped broker did not wait for its session.
 	quickRestarts bool
 
 	round      service.Round // of a situation

@@ -49,7 +49,9 @@ func (x *executor) keptFailures() (list []search.Kept) {
 	for _, e := range x.search.Mistakes.Kept() {
 		if e.Trial != "" { // the others are for the trials of programs in this folder
 			a, _ := x.Parse(e.Seed, e.Faults) // its run reports the error
-			add(e, a.Own.(input))
+			in := a.Own.(input)
+			x.cfg.migrate(&in.attempt, in.quickRestarts || e.Version < service.SessionsAwaited)
+			add(e, in)
 		}
 	}
 	return list
@@ -95,14 +97,18 @@ func (r *runner) readStored(file string) (attempt, error) {
 		return a, err
 	}
 	a.plan.Faults, a.needs = stored, nil
-	a.quickRestarts = a.quickRestarts && r.cfg.Engine == nil && !r.cfg.mirrorsKafka() // the other tests never had them
-	if a.quickRestarts {
-		a.plan.ImplyQuickRestart()
-	}
+	r.cfg.migrate(&a, a.quickRestarts)
 	if mode == plan.Budget && a.plan.Mode == plan.Lossless { // the other budget may skip a fault that the failure needs
 		a.plan.Mode = mode
 	}
 	return a, a.plan.Validate()
+}
+
+// migrate gives an old regression case the quick restarts that the test had by default when the case was saved.
+func (c Config) migrate(a *attempt, isOld bool) {
+	if a.quickRestarts = isOld && c.Engine == nil && !c.mirrorsKafka(); a.quickRestarts {
+		a.plan.ImplyQuickRestart()
+	}
 }
 
 // store writes a failure to testdata, unless it would not repeat.

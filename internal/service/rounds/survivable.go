@@ -125,7 +125,7 @@ func (v victim) leaveKafkaWorking(absences FaultLog) bool {
 	for i, f := range absences {
 		back := f.to + backAfterCrash
 		if f.Action == faults.Stop || f.Action == faults.Roll {
-			back = f.to + backAfterStop
+			back = max(f.to+backAfterStop, f.from+backAfterCrash) // it also waits for its old session
 		}
 		overlaps := func(next loggedFault) bool { return next.nodes[0] != f.nodes[0] && next.from < back }
 		if !v.failsOver(f.nodes[0]) || slices.ContainsFunc(absences[i+1:], overlaps) {

@@ -17,7 +17,7 @@ func TestAnExitIsJudgedByItsFaults(t *testing.T) {
 	for text, warns := range map[string]bool{ // the exit is at 300s
 		"299s kill n1 for 90m":                                                    true,
 		"9s cut n1 | rest, clients for 90m":                                       true,
-		"290s stop n1 for 1s; 295s stop n2 for 1s":                                true,
+		"275s stop n1 for 1s; 295s stop n2 for 1s":                                true,
 		"290s stop app-2 for 1s":                                                  true,
 		"200s pause app-2 for 99s":                                                true,
 		"299s reset app-1 | rest":                                                 true,
@@ -30,6 +30,7 @@ func TestAnExitIsJudgedByItsFaults(t *testing.T) {
 		"290s silence for 60s": false,
 		"299s kill n3 for 9s":  false,
 		"290s kill n1 for 9s; 295s kill n2 for 9s":                                    false,
+		"290s stop n1 for 1s; 295s stop n2 for 1s":                                    false,
 		"9s cut n1 | rest for 90m":                                                    false,
 		"299s cut app-1 | rest for 5s":                                                false,
 		"280s pause app-1 for 19s":                                                    false,

@@ -75,7 +75,7 @@ func (t Target) Change(kind faults.ChangeKind, node, peer string, visible func()
 const downFor = 100 * clock.Millisecond
 
 // changeIncarnation ends the process of a node and starts it again. A broker has changed when its new incarnation is
-// registered. After a crash, the controller accepts that only when the session of the old incarnation has expired.
+// registered. The controller accepts that only when the session of the old incarnation has expired.
 func (t Target) changeIncarnation(kind faults.ChangeKind, node string, visible func()) (why string) {
 	if !t.Up(node) {
 		return "its process is down already"
