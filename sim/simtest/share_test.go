@@ -53,6 +53,19 @@ func TestAFailureNamesTheRecordsThatAShareGroupSkipped(t *testing.T) {
 	}
 }
 
+// simrun try starts its workload on this condition.
+func TestAShareGroupThatHasStartedGetsEveryLaterRecord(t *testing.T) {
+	Run(t, Config{Topics: []Topic{{Name: "jobs", Partitions: 6}}, Seeds: 2}, func(c *Cluster) {
+		shop, early := c.Producer("shop"), c.ShareConsumer("early", "first", "jobs")
+		c.Await(early.Drained())
+		late := c.ShareConsumer("late", "second", "jobs")
+		c.Await(That("both groups have subscribed", func() bool { return len(c.saw.Tap.Shares.Subscriptions()) == 2 }))
+		c.Await(That("both groups have started", c.saw.SharesStarted))
+		shop.SendEvery(time.Millisecond, 30, "jobs", func(i int) (key, value string) { return fmt.Sprint(i), "job" })
+		c.Await(shop.Acked(30), late.HasAllOf(shop))
+	})
+}
+
 func TestLocksOfAShareConsumer(t *testing.T) {
 	Run(t, Config{Topics: []Topic{{Name: "jobs"}}, Groups: fromEarliest("workers"), Seeds: 2}, func(c *Cluster) {
 		c.Producer("shop").Send("jobs", "", "job")

@@ -10,7 +10,7 @@ import (
 const (
 	Copies   = "--in orders --out invoices "
 	Payments = "--in orders --calls /charge --promise once -- node "
-	labels   = "--in orders --out labels "
+	labels   = "--in orders --out labels --group-config shipping:share.auto.offset.reset=earliest "
 	totals   = "--in orders --out totals --promise once --volume state "
 )
 
