@@ -98,6 +98,35 @@ func TestAcknowledgedRecordsSurviveTheLeader(t *testing.T) {
 	})
 }
 
+func TestAFetcherOutlivesADeltaThatReplacesItsOnlyPartition(t *testing.T) {
+	c := newCluster(t, 3, 1, nil)
+	c.up()
+	id := c.createTopic("t", 3, 3) // each broker leads one partition
+	b := c.broker(1)
+	followed := slices.DeleteFunc([]int32{0, 1, 2}, func(i int32) bool { return b.image.Partition("t", i).Leader == 1 })
+	elect := func(leaders ...int32) {
+		e, end := b.image.Edit(), b.image.Offset()
+		for i, leader := range leaders {
+			change := image.NewPartitionChange(id, followed[i])
+			change.Leader = leader
+			if err := e.Apply(change, end+int64(i)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		next, delta := e.Done(end+int64(len(leaders)), 1)
+		c.Call(1, func(engine.Host) { b.onImage(b.image, next, delta) })
+		c.Run(clock.Millisecond)
+	}
+	first := b.image.Partition("t", followed[0]).Leader
+	other, fetcher := 5-first, b.fetcherOf(first)
+	if elect(other, first); b.fetcherOf(first) != fetcher {
+		t.Error("the fetcher was replaced, so its request in flight is gone")
+	}
+	if elect(other, other); b.fetcherOf(first) != nil {
+		t.Error("an idle fetcher stays open")
+	}
+}
+
 func TestAProduceOnAFollowerNamesTheLeader(t *testing.T) {
 	c, id := three(t, nil)
 	leader := c.leader()

@@ -57,11 +57,14 @@ func (b *Broker) onImage(old, new *image.Image, delta image.Delta) {
 		b.openEarly()
 		return
 	}
+	b.applyingDelta = true
 	for i := range delta.Partitions {
 		d := &delta.Partitions[i]
 		b.onPartition(d.TP, d.New)
 		b.logISR(d)
 	}
+	b.applyingDelta = false
+	b.closeIdleFetchers()
 	b.logRoles()
 }
 

@@ -55,8 +55,7 @@ func (b *Broker) removeFromOtherFetcher(p *hosted, leader int32) {
 	}
 }
 
-// removeFromFetcher removes a partition from its fetcher. A fetcher without partitions is
-// closed.
+// removeFromFetcher removes a partition from its fetcher.
 func (b *Broker) removeFromFetcher(p *hosted) {
 	f := p.fetcher
 	if f == nil {
@@ -64,14 +63,22 @@ func (b *Broker) removeFromFetcher(p *hosted) {
 	}
 	p.fetcher = nil
 	f.fetcher.Remove(p.part)
-	if f.parts--; f.parts > 0 {
-		return
+	if f.parts--; f.parts == 0 && !b.applyingDelta {
+		b.closeIdleFetchers()
 	}
-	f.fetcher.Close()
-	f.link.close()
-	if i := slices.Index(b.fetchers, f); i >= 0 {
-		b.fetchers = slices.Delete(b.fetchers, i, i+1)
-	}
+}
+
+// closeIdleFetchers closes the fetchers without partitions. Kafka does so only after a whole metadata delta
+// (ReplicaManager.applyDelta). So a fetcher that trades one partition for another keeps its connection, and waits
+// for a request that a dead leader will never answer.
+func (b *Broker) closeIdleFetchers() {
+	b.fetchers = slices.DeleteFunc(b.fetchers, func(f *leaderFetcher) bool {
+		if f.parts == 0 {
+			f.fetcher.Close()
+			f.link.close()
+		}
+		return f.parts == 0
+	})
 }
 
 func (b *Broker) fetcherConfig() replica.FetcherConfig {

@@ -24,8 +24,8 @@ func (c *controller) onRegister(to quorum.Responder, req *kmsg.BrokerRegistratio
 		c.respond(to, req, resp)
 		return
 	}
-	d := c.decide()
-	if !c.sameIncarnation(old, req) {
+	d, amends := c.decide(), c.sameIncarnation(old, req)
+	if !amends {
 		resp.BrokerEpoch = c.registerIncarnation(d, req, old)
 	} else {
 		// The same incarnation registers again: it did not get the response, or it updates its
@@ -38,7 +38,9 @@ func (c *controller) onRegister(to quorum.Responder, req *kmsg.BrokerRegistratio
 	if !d.commit() {
 		resp.BrokerEpoch, resp.ErrorCode = -1, kerr.UnknownServerError.Code
 	} else {
-		c.sess.open(req.BrokerID, c.h.Now())
+		if !amends {
+			c.sess.open(req.BrokerID)
+		}
 		c.emitContact(&kmsg.BrokerHeartbeatRequest{BrokerID: req.BrokerID, BrokerEpoch: resp.BrokerEpoch, CurrentMetadataOffset: -1})
 	}
 	c.respond(to, req, resp)
@@ -165,7 +167,7 @@ func (c *controller) onHeartbeat(to quorum.Responder, req *kmsg.BrokerHeartbeatR
 	}
 	c.emitContact(req)
 	if c.sess.of(req.BrokerID) == nil {
-		c.sess.open(req.BrokerID, c.h.Now())
+		c.sess.open(req.BrokerID)
 	}
 	b, s := c.workingImage.Broker(req.BrokerID), c.sess.of(req.BrokerID)
 	// Update the broker's own metadata offset first: nextBrokerState uses the lowest offset of all
@@ -231,7 +233,8 @@ func (c *controller) nextBrokerState(b *image.Broker, s *session, req *kmsg.Brok
 		}
 		return fenced, fenced
 	case b.InControlledShutdown:
-		if c.leadsAny(b.ID) || s.controlledShutdownOffset < 0 || s.controlledShutdownOffset > c.sess.lowestActive(c.workingImage) {
+		// A new controller doesn't know when the leaderships moved, and doesn't wait for the other brokers.
+		if c.leadsAny(b.ID) || s.controlledShutdownOffset > c.sess.lowestActive(c.workingImage) {
 			return controlledShutdown, controlledShutdown
 		}
 		return controlledShutdown, shutdownNow

@@ -136,6 +136,26 @@ func TestAnotherIncarnationIsRejectedDuringTheSession(t *testing.T) {
 	w.rules.check()
 }
 
+func TestASessionBeginsAtTheFirstHeartbeat(t *testing.T) {
+	w := newWorld(t, 3, 1, 1, true).start()
+	w.ready(clock.Second)
+	register := func(incarnation byte) *kmsg.BrokerRegistrationResponse {
+		return w.call(1, registerReq(7, [16]byte{9: incarnation}, -1)).(*kmsg.BrokerRegistrationResponse)
+	}
+	register(1)
+	second := register(2)
+	if second.ErrorCode != 0 {
+		t.Fatalf("after a process that sent no heartbeat: %v", kerr.ErrorForCode(second.ErrorCode))
+	}
+	hb := kmsg.NewPtrBrokerHeartbeatRequest()
+	hb.BrokerID, hb.BrokerEpoch, hb.WantFence = 7, second.BrokerEpoch, true
+	w.call(1, hb)
+	register(2) // a retry doesn't end the session
+	if code := register(3).ErrorCode; code != kerr.DuplicateBrokerRegistration.Code {
+		t.Errorf("after a heartbeat: %v", kerr.ErrorForCode(code))
+	}
+}
+
 func TestInvalidRegistrationsAreRejected(t *testing.T) {
 	w := newWorld(t, 4, 1, 1, true).start()
 	w.ready(clock.Second)
@@ -180,6 +200,22 @@ func TestControlledShutdownMovesLeadershipsFirst(t *testing.T) {
 	w.Start(leaver)
 	w.ready(3 * clock.Second) // at once: registration need not wait for a session to expire
 	w.rules.check()
+}
+
+func TestANewControllerAllowsAControlledShutdownAtOnce(t *testing.T) {
+	w := newWorld(t, 5, 3, 4, true).start()
+	w.ready(clock.Second)
+	w.create("t", 8, 3)
+	old, leaver := w.awaitLeader(clock.Second), &w.prog(4).broker
+	w.prog(old).broker.silent = true // the shutdown waits for its heartbeat
+	leaver.stopping = true
+	if !w.Reaches(3*clock.Second, func() bool { return w.image().Broker(4).InControlledShutdown }) || leaver.stopped {
+		t.Fatal("the shutdown doesn't wait")
+	}
+	w.Kill(old)
+	if !w.Reaches(7*clock.Second, func() bool { return leaver.stopped }) {
+		t.Error("the shutdown waits until the new controller has fenced the dead broker")
+	}
 }
 
 func TestTheLastMemberStaysInTheISRAndLeadsAgain(t *testing.T) {

@@ -32,7 +32,7 @@ func TestALargerMinISRCountsAfterTheLeaderHasAppliedIt(t *testing.T) {
 			partition(ctl, image.Partition{Replicas: ints(1, 2, 3), ISR: ints(1, 2, 3), Leader: 1}, minISRConfig, "2")
 			three := "3"
 			w.ask(ctl, alterConf(image.ResourceTopic, "t", entry(minISRConfig, 0, &three)))
-			ctl.sess.open(1, w.Now())
+			ctl.sess.open(1)
 			if c.knows {
 				ctl.sess.of(1).metadataOffset = ctl.workingImage.Offset()
 			}

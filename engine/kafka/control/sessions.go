@@ -12,7 +12,7 @@ import (
 // It is not in the log: a new controller starts a new session for each broker.
 type session struct {
 	id                       int32
-	lastContact              clock.Instant // time of the last heartbeat or of the registration
+	lastContact              clock.Instant // time of the last heartbeat
 	metadataOffset           int64         // the last metadata offset that the broker has applied
 	controlledShutdownOffset int64         // in controlled shutdown: offset of the last change that moved its leaderships; else -1
 	shutdownAllowed          bool          // the response allowed the shutdown: another incarnation may register at once
@@ -36,23 +36,18 @@ func (s *sessions) reset(brokers []*image.Broker, now clock.Instant) {
 		if b.Fenced { // its session has expired, or it will send a heartbeat soon: another incarnation need not wait
 			n.lastContact = noContact
 		}
-		if b.InControlledShutdown {
-			// An earlier controller moved the leaderships, at an offset that is unknown here.
-			// Wait until each active broker has sent a heartbeat and has applied at least the
-			// registration of this broker.
-			n.controlledShutdownOffset = b.Epoch
-		}
 		s.all = append(s.all, n)
 	}
 }
 
-// open starts a new session for a broker, and replaces an old one.
-func (s *sessions) open(id int32, now clock.Instant) {
+// open replaces the session of a broker. The new one is valid only from the first heartbeat on
+// (BrokerHeartbeatTracker), so a process that dies before that doesn't delay the next one.
+func (s *sessions) open(id int32) {
 	i, ok := s.idx(id)
 	if !ok {
 		s.all = slices.Insert(s.all, i, session{})
 	}
-	s.all[i] = session{id: id, lastContact: now, metadataOffset: -1, controlledShutdownOffset: -1}
+	s.all[i] = session{id: id, lastContact: noContact, metadataOffset: -1, controlledShutdownOffset: -1}
 }
 
 func (s *sessions) remove(id int32) {
