@@ -11,6 +11,8 @@ type TopicSpec struct {
 	Partitions int32
 	Replicas   int16
 	Configs    []ConfigChange
+	// Assignment has the replicas of each partition. If it is set, it replaces Partitions and Replicas.
+	Assignment [][]int32
 }
 
 // ConfigChange sets a config, or deletes it when Delete is set.
@@ -41,6 +43,10 @@ func (a *Admin) CreateTopic(spec TopicSpec, done func(AdminReply)) {
 			req.TimeoutMillis = int32(a.cfg.RequestTimeout.Ms())
 			rt := kmsg.NewCreateTopicsRequestTopic()
 			rt.Topic, rt.NumPartitions, rt.ReplicationFactor = spec.Name, spec.Partitions, spec.Replicas
+			for i, replicas := range spec.Assignment {
+				rt.NumPartitions, rt.ReplicationFactor = -1, -1
+				rt.ReplicaAssignment = append(rt.ReplicaAssignment, kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: int32(i), Replicas: replicas})
+			}
 			for _, c := range spec.Configs {
 				rc := kmsg.NewCreateTopicsRequestTopicConfig()
 				rc.Name, rc.Value = c.Name, kmsg.StringPtr(c.Value)

@@ -33,10 +33,14 @@ func newCompare() *cobra.Command {
 records, and write outages side by side. A plan generated from a seed uses only
 features that all the engines support.
 
-The engines agree if their verdicts and loss cases match. Counts, times and
-duplicates vary by chance, because one seed elects different leaders and tears
-different writes on each engine. Exit status: 0 if the engines agree and pass,
-1 if not, 2 for a usage error.
+With KRaft, all engines get the same replica placement, and compare also lists
+the partitions that differ in their leader, ISR or ELR, in their elections, in
+the time without a leader, or in whether acknowledged records were at risk.
+
+The engines agree if their verdicts and loss cases match. Counts and duplicates
+vary by chance, and so do the partitions if a fault races with a timeout. The
+scenario comparable has no such race, so there the partitions must match, too.
+Exit status: 0 if the engines agree and pass, 1 if not, 2 for a usage error.
 
 Without a seed or plan, compare sends about 16,000 recorded requests to one node
 of the engine, and lists the responses that differ from Apache Kafka 4.4. Each
@@ -50,6 +54,7 @@ broker gets in {{.Settings}}. If it ignores them, responses also differ wherever
 one of those timeouts expired.`,
 		Example: `  simrun compare --engine broker.yaml
   simrun compare loses.plan --engine kafka:4.4.0
+  simrun compare 7 --engine kafka:4.4.0 --scenario comparable --rounds 3
   simrun compare 7 --engine kafka:3.9.0,zookeeper=3 --engine kafka:4.4.0`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 && len(c.engines) == 1 {
@@ -79,11 +84,17 @@ func (c *compareCommand) run(cmd *cobra.Command, arg string) error {
 	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
 	watch := cli.StartProgress(cmd.ErrOrStderr(), len(plans), "engines")
-	var sides []*side
-	whole := parallel.InOrder(ctx, len(plans), 1, func(i int) *side { return runSide(plans[i]) }, func(s *side) {
-		sides = append(sides, s)
-		watch.Set(len(sides), "")
-	})
+	// The engine that a plan file names runs first and places the replicas, so that its run is the one that was saved.
+	first := max(0, slices.IndexFunc(plans, func(p plan.Plan) bool { return p.Engine != nil && p.Engine.Name == c.plan.savedEngine }))
+	sides, whole := make([]*side, len(plans)), true
+	for done := 0; done < len(plans) && whole; done++ {
+		i := (first + done) % len(plans)
+		if done > 0 && hasMetadataLog(&plans[i]) && engineFlag(plans[i].Engine) != engineFlag(plans[first].Engine) {
+			sides[first].Metadata.Place(&plans[i])
+		}
+		whole = parallel.InOrder(ctx, 1, 1, func(int) *side { return runSide(plans[i]) }, func(s *side) { sides[i] = s })
+		watch.Set(done+1, "")
+	}
 	if watch.End(); !whole {
 		return cli.ErrInterrupted
 	}

@@ -10,6 +10,7 @@ import (
 	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/internal/xslices"
+	"trial/sim/cluster/compare"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
@@ -19,7 +20,9 @@ type (
 	comparison struct {
 		Agree       bool     `json:"agree"`
 		Differences []string `json:"differences"`
-		Sides       []*side  `json:"runs"`
+		// Partitions are the differences between the first run and each other one, if their engines have a metadata log.
+		Partitions []compare.Difference `json:"partitions"`
+		Sides      []*side              `json:"runs"`
 	}
 	// side is the run on one engine.
 	side struct {
@@ -28,6 +31,7 @@ type (
 		NoWrites map[string]stallJSON `json:"noWrites"` // the longest time, by partition
 		Skipped  []string             `json:"skipped"`  // faults, with the reason
 		Plan     string               `json:"plan"`
+		Metadata compare.Observed     `json:"metadata,omitzero"`
 
 		result run.Result
 	}
@@ -37,14 +41,21 @@ type (
 	}
 )
 
+func hasMetadataLog(p *plan.Plan) bool { return p.Engine == nil || p.Engine.Metadata == plan.FromKRaft }
+
 func runSide(p plan.Plan) *side {
 	s := &side{Cases: map[string]int64{}, NoWrites: map[string]stallJSON{}, Skipped: []string{}, Plan: p.String()}
 	start := time.Now()
-	s.result = run.Run(p, run.RunOptions{OnFault: func(x run.Struck) {
+	var options run.RunOptions
+	if hasMetadataLog(&p) {
+		options = s.Metadata.Watch(&p)
+	}
+	options.OnFault = func(x run.Struck) {
 		if x.Skipped != "" {
 			s.Skipped = append(s.Skipped, fmt.Sprintf("%s %v: %s", x.Fault.When(), x.Fault, x.Skipped))
 		}
-	}})
+	}
+	s.result = run.Run(p, options)
 	s.seedJSON = newSeedJSON(&timed{Result: s.result, wall: time.Since(start)})
 	for _, a := range s.result.Allowed {
 		if a.Count > 0 {
@@ -67,7 +78,7 @@ func runSide(p plan.Plan) *side {
 }
 
 func compareSides(sides []*side) *comparison {
-	c := &comparison{Sides: sides, Differences: []string{}}
+	c := &comparison{Sides: sides, Differences: []string{}, Partitions: []compare.Difference{}}
 	if slices.ContainsFunc(sides, func(s *side) bool { return s.result.First() != sides[0].result.First() }) {
 		c.Differences = append(c.Differences, "verdict: "+strings.Join(xslices.Map(sides, func(s *side) string { return s.result.First() + " on " + s.Engine }), ", "))
 	}
@@ -76,9 +87,17 @@ func compareSides(sides []*side) *comparison {
 			c.Differences = append(c.Differences, name+": only on "+strings.Join(xslices.Map(with, func(s *side) string { return s.Engine }), " and "))
 		}
 	}
-	c.Agree = len(c.Differences) == 0
+	p := &sides[0].result.Plan
+	for _, s := range sides[1:] {
+		if sides[0].Metadata.Partitions != nil && s.Metadata.Partitions != nil {
+			c.Partitions = append(c.Partitions, compare.Differences(p, sides[0].run(), s.run())...)
+		}
+	}
+	c.Agree = len(c.Differences) == 0 && (p.Scenario != plan.Comparable || len(c.Partitions) == 0)
 	return c
 }
+
+func (s *side) run() compare.Run { return compare.Run{Engine: s.Engine, Observed: &s.Metadata} }
 
 // byChance reports whether a case comes from retries, which depend on the timing of each request.
 func byChance(name string) bool {
@@ -136,6 +155,13 @@ func (c *comparison) table(out *cli.Screen) (rows [][]string) {
 	for _, name := range c.stalled() {
 		row("longest without writes, "+name, func(s *side) string { return s.NoWrites[name].String() })
 	}
+	if !slices.ContainsFunc(c.Sides, func(s *side) bool { return s.Metadata.Partitions == nil }) {
+		row("elections (unclean)", func(s *side) string {
+			all, unclean := s.Metadata.Elections(&s.result.Plan)
+			return fmt.Sprintf("%d (%d)", all, unclean)
+		})
+		row("partitions with records at risk", func(s *side) string { return fmt.Sprint(len(s.Metadata.AtRisk(&s.result.Plan))) })
+	}
 	row("faults injected", func(s *side) string { return group(s.Faults) })
 	row("faults skipped", func(s *side) string { return group(s.result.Skipped) })
 	return rows
@@ -155,6 +181,7 @@ func (c *comparison) print(out *cli.Screen) {
 			out.Say(8, "logs: "+s.Logs)
 		}
 	}
+	c.printPartitions(out)
 	if c.Agree {
 		out.Say(0, "\nThe engines agree on the verdict and the loss cases.")
 		return
@@ -162,5 +189,28 @@ func (c *comparison) print(out *cli.Screen) {
 	out.Say(0, "\nThe engines differ in this run:")
 	for _, d := range c.Differences {
 		out.Say(4, "  "+d)
+	}
+	if len(c.Differences) == 0 {
+		out.Say(4, "  in the partitions above")
+	}
+}
+
+// mostDifferences is the number of differences between partitions that are printed. --json has all of them.
+const mostDifferences = 8
+
+func (c *comparison) printPartitions(out *cli.Screen) {
+	switch {
+	case len(c.Partitions) == 0:
+		return
+	case c.Sides[0].result.Plan.Scenario == plan.Comparable:
+		out.Say(0, "\nPartitions differ:")
+	default:
+		out.Say(0, "\nPartitions differ, which can be chance if a fault races with a timeout or hits the controller:")
+	}
+	for _, d := range c.Partitions[:min(len(c.Partitions), mostDifferences)] {
+		out.Say(4, "  "+d.Partition+": "+d.Text)
+	}
+	if more := len(c.Partitions) - mostDifferences; more > 0 {
+		out.Say(4, fmt.Sprintf("  and %d more; see --json", more))
 	}
 }

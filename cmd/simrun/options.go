@@ -28,6 +28,8 @@ type planFlags struct {
 	engine   string
 	rounds   int
 
+	savedEngine string // the engine that the plan file names, if any
+
 	brokersFlag, forFlag *pflag.Flag
 }
 
@@ -110,6 +112,9 @@ func (p *planFlags) override(f *pflag.FlagSet, plan *plan.Plan, file string) err
 		if f.Changed(name) {
 			return usagef("--%s has no effect on a plan: edit %s, or name a seed", name, file)
 		}
+	}
+	if plan.Engine != nil {
+		p.savedEngine = plan.Engine.Name
 	}
 	var err error
 	flags := *p

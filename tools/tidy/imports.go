@@ -134,6 +134,8 @@ var ImportRules = []ImportRule{
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it reads frames, and not the engine's table of permissions"},
 	{Of: []string{"sim/cluster/run"}, May: []string{"sim/cluster/where", "client/zookeeper", "internal/wiretap", "sim/cluster/internal/audit", "internal/reuse", "internal/table", "sim/cluster/plan", "sim/cluster/world", "sim", "faults", "engine", "engine/kafka/...", "client", "client/workload", "checks", "checks/...", "clock", "disk/simdisk", "internal/wire", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "a run takes any plan, whatever scenario it comes from"},
+	{Of: []string{"sim/cluster/compare"}, May: []string{"sim/cluster/plan", "sim/cluster/run", "engine", "engine/kafka/view", "checks", "clock", "internal/xslices"},
+		Why: "it reads runs of any engine, and starts none"},
 	{Of: []string{"cmd/simrun/internal/explore"}, May: []string{"internal/phrase", "sim/cluster/situation", "checks/bytes", "client/workload", "sim/cluster/plan", "sim/cluster/scenario", "sim/cluster/run", "sim/cluster/world", "sim", "faults", "engine", "engine/kafka/view", "checks", "clock"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it chooses plans and observes runs; others run them, and keep files"},
 	{Of: []string{"sim/cluster", "sim/cluster/shrink"}, May: []string{"sim/cluster/...", "faults", "engine", "engine/...", "client/...", "checks", "checks/...", "clock", "internal/mutant", "internal/must", "internal/record", "internal/textfile", "internal/wire", "net/simnet", "disk/simdisk", "internal/xslices"},

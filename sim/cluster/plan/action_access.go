@@ -9,7 +9,7 @@ import (
 
 // administers reports whether the admin client of the run executes an action.
 func (a *Action) administers() bool {
-	return slices.Contains([]string{"create", "extend", "delete", "config", "elect", "acl", "user", "quota"}, a.Verb)
+	return slices.Contains([]string{"create", "extend", "delete", "config", "elect", "reassign", "acl", "user", "quota"}, a.Verb)
 }
 
 // AccessChange returns what an "acl", "user" or "quota" action changes.

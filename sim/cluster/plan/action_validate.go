@@ -66,7 +66,7 @@ func (c *Cast) Add(a *Action) error {
 		return err
 	}
 	switch a.Verb {
-	case "create", "extend", "delete", "config", "elect":
+	case "create", "extend", "delete", "config", "elect", "reassign":
 		return c.admin(a)
 	case "acl", "user", "quota":
 		_, err := a.AccessChange()
@@ -125,6 +125,8 @@ func (c *Cast) admin(a *Action) error {
 		return p.validateTopics()
 	case "config":
 		return c.config(a)
+	case "reassign":
+		return c.reassign(a)
 	case "elect":
 		name, partition := SplitPartition(a.Args[1])
 		t, err := c.topic(name)

@@ -25,6 +25,7 @@ var actionVerbs = []actionVerb{
 	{name: "delete", args: 1, example: "delete orders"},
 	{name: "config", args: -1, any: true, example: "config topic orders min.insync.replicas=2, config group billing share.delivery.count.limit=3, config broker n1 ..., or config brokers ..."},
 	{name: "elect", args: 2, example: "elect preferred orders-0, or elect unclean orders-0"},
+	{name: "reassign", args: 2, example: "reassign orders-0 2:3:4, or reassign orders-0 cancel"},
 	{name: "acl", keys: []string{"add", "remove"}, example: `acl add="allow alice read topic orders", or acl remove="..."`},
 	{name: "user", keys: []string{"name", "password", "remove"}, example: "user name=alice password=secret, or user remove=alice"},
 	{name: "quota", keys: []string{"set", "remove"}, example: `quota set="user alice producer_byte_rate=1000", or quota remove="..."`},

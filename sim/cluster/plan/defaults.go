@@ -23,6 +23,9 @@ const (
 	Access   = "access"
 )
 
+// Comparable is the scenario whose plans have the same outcome on every engine that behaves like Kafka.
+const Comparable = "comparable"
+
 // Core is the scenario of simrun run without flags: replication, groups and transactions. A seed without a scenario still
 // means Mixed everywhere else, because printed replay lines rely on that.
 const Core = "core"

@@ -76,6 +76,8 @@ type Topic struct {
 	Partitions int32
 	Replicas   int32
 	Configs    []Setting
+	// Assignment places the replicas, and starts over if there are more partitions. Without it, the controller chooses.
+	Assignment Assignment
 	// From is the time when the topic is created, Until when it is deleted. 0 means the start and
 	// the end of the run.
 	From, Until clock.Instant
@@ -103,7 +105,7 @@ func (p Plan) Clone() Plan {
 	p.Settings, p.Updates = slices.Clone(p.Settings), slices.Clone(p.Updates)
 	p.Topics = slices.Clone(p.Topics)
 	for i := range p.Topics {
-		p.Topics[i].Configs = slices.Clone(p.Topics[i].Configs)
+		p.Topics[i].Configs = slices.Clone(p.Topics[i].Configs) // an Assignment never changes
 	}
 	p.Names = slices.Clone(p.Names)
 	p.Users, p.ACLs, p.Quotas = slices.Clone(p.Users), slices.Clone(p.ACLs), slices.Clone(p.Quotas)

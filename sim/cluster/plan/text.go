@@ -283,6 +283,9 @@ func parseLevel(key, v string, most int) (level int, err error) {
 // line returns the line of the topic in a plan, without its key.
 func (t *Topic) line() string {
 	words := fmt.Sprintf("%s partitions=%d replicas=%d", t.Name, t.Partitions, t.Replicas)
+	if t.Assignment != nil {
+		words += " assignment=" + t.Assignment.String()
+	}
 	for _, c := range t.Configs {
 		words += " " + c.Key + "=" + c.Value
 	}
@@ -305,6 +308,8 @@ func (p *Plan) parseTopic(words []string) error {
 			err = setInt(v, 32, func(n int64) { t.Partitions = int32(n) })
 		case "replicas":
 			err = setInt(v, 32, func(n int64) { t.Replicas = int32(n) })
+		case "assignment":
+			t.Assignment, err = parseAssignment(v)
 		case "from":
 			err = setInstant(v, &t.From)
 		case "until":

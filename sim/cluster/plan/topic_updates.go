@@ -40,6 +40,9 @@ func (t *Topic) update(s Setting) {
 // Spec returns the arguments with which a client creates the topic.
 func (t *Topic) Spec() client.TopicSpec {
 	s := client.TopicSpec{Name: t.Name, Partitions: t.Partitions, Replicas: int16(t.Replicas)}
+	for i := 0; t.Assignment != nil && i < int(t.Partitions); i++ {
+		s.Assignment = append(s.Assignment, t.Assignment[i%len(t.Assignment)])
+	}
 	for _, c := range t.Configs {
 		s.Configs = append(s.Configs, client.ConfigChange{Name: c.Key, Value: c.Value})
 	}

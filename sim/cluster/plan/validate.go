@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -88,7 +89,7 @@ func (p *Plan) validateTopics() error {
 		if err := validTopicName(t.Name); err != nil {
 			return err
 		}
-		if err := checkTopicConfigs(p.checkedConfigs(t.Configs), brokers); err != nil {
+		if err := cmp.Or(checkTopicConfigs(p.checkedConfigs(t.Configs), brokers), p.checkAssignment(t.Assignment, t.Replicas)); err != nil {
 			return fmt.Errorf("topic %s: %w", t.Name, err)
 		}
 		names[key] = t.Name

@@ -3,11 +3,13 @@ package run
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/checks/history"
 	"trial/client"
 	"trial/engine"
 	"trial/sim/cluster/plan"
@@ -48,6 +50,12 @@ func (s *Stage) administer(a *plan.Action) (err error) {
 		s.follow(a, c.DeleteTopic(topic))
 	case "elect":
 		s.follow(a, c.elect(a.Args[0] == "unclean", a.Args[1]))
+	case "reassign":
+		replicas, err := a.Replicas()
+		if err != nil {
+			return err
+		}
+		s.follow(a, c.reassign(a.Args[0], replicas))
 	case "config":
 		if topic == "group" {
 			s.follow(a, c.SetGroupConfigs(a.Args[1], a.With...))
@@ -91,5 +99,25 @@ func (a *Admin) elect(unclean bool, partition string) *Asked {
 			return
 		}
 		c.ElectPreferred(topic, p, done)
+	})
+}
+
+// reassign moves a partition, or cancels its reassignment if replicas is nil. Like kafka-reassign-partitions.sh it is
+// a new client each time, which the operator points at a broker that is up. A long-lived client could wait for a dead
+// broker instead, and the move would begin at a random time.
+func (a *Admin) reassign(partition string, replicas []int32) *Asked {
+	w, cfg := a.s.run.Cluster, a.cfg
+	if up := w.Plan.NodesWhere(func(id int32) bool { return w.Serves(w.NewestImage(), id) }); up != nil {
+		at := slices.IndexFunc(cfg.BootstrapServers, func(addr string) bool { return strings.HasPrefix(addr, plan.NodeName(up[0])+":") })
+		cfg.BootstrapServers = cfg.BootstrapServers[max(at, 0):][:1]
+	}
+	topic, p := plan.SplitPartition(partition)
+	return a.ask("reassign "+partition, func(_ *client.Admin, done func(client.AdminReply)) {
+		tool, err := client.NewAdmin(w.Host(a.node.ID), cfg)
+		if err != nil {
+			done(client.AdminReply{Outcome: history.Fail, Err: err})
+			return
+		}
+		tool.Reassign(topic, p, replicas, func(r client.AdminReply) { tool.Close(); done(r) })
 	})
 }

@@ -36,10 +36,12 @@ func drawForDescribed(seed uint64, o Options) (plan.Plan, error) {
 	}
 	fitPlan(&p, e)
 	s := engine.NewStream(seed, "plan/rounds")
-	if p.Scenario == Situations {
+	switch p.Scenario {
+	case plan.Comparable: // it keeps its faults
+	case Situations:
 		lightenSituations(&p)
 		drawSituations(&p, s)
-	} else {
+	default:
 		drawSequence(&p, s)
 	}
 	drawUpgrade(&p, s)
@@ -81,7 +83,7 @@ func lacksSubject(p *plan.Plan, e *plan.Engine) string {
 		return "only Trial's own engine runs with users, ACLs and quotas"
 	case p.Scenario == plan.Fleet && e.MaxBrokers > 0 && p.Brokers > e.MaxBrokers:
 		return "it adds a broker beyond max_brokers"
-	case p.Scenario == "voters" && e.OwnDesign():
+	case (p.Scenario == "voters" || p.Scenario == plan.Comparable) && e.OwnDesign():
 		return "it needs Kafka's metadata quorum"
 	case p.Scenario == "share" && !e.Since(4, 2):
 		return `it needs share groups; if the broker has them, write kafka: "4.2"`

@@ -75,6 +75,10 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	if err := p.CheckSize(); err != nil { // before generating anything that depends on the duration
 		return p, err
 	}
+	if sc.whole != nil {
+		sc.whole(&p, engine.NewStream(seed, "plan/whole"))
+		return p, override(&p, o)
+	}
 	drawBase(&p, seed, sc, &o)
 	if sc.shape != nil {
 		sc.shape(&p, engine.NewStream(seed, "plan/scenario"))
@@ -95,11 +99,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	if err := override(&p, o); err != nil {
 		return p, err
 	}
-	for i, t := range o.Topics {
-		for _, c := range t.Configs {
-			p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, c.Key, c.Value)
-		}
-	}
+	fixTopicConfigs(&p, o.Topics)
 	yieldToCaller(&p, &o)
 	if sc.calm {
 		fitUnacknowledged(&p)

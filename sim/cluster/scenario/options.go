@@ -41,6 +41,15 @@ func fixTopics(p *plan.Plan, topics []plan.Topic) {
 	}
 }
 
+// fixTopicConfigs restores the configs of the caller's topics, which have priority over Set.
+func fixTopicConfigs(p *plan.Plan, topics []plan.Topic) {
+	for i, t := range topics {
+		for _, c := range t.Configs {
+			p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, c.Key, c.Value)
+		}
+	}
+}
+
 // Override applies the options Mode, For, Set, Acks, Mutant and Engine to an existing plan, as Draw does.
 // It rejects the other options, because they only affect how a plan is generated.
 func Override(p *plan.Plan, o Options) error {

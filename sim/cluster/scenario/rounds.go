@@ -58,7 +58,9 @@ func drawForEngine(seed uint64, o Options) (plan.Plan, error) {
 		return p, err
 	}
 	fitPlan(&p, o.Engine)
-	drawRounds(&p, engine.NewStream(seed, "plan/rounds"))
+	if p.Scenario != plan.Comparable {
+		drawRounds(&p, engine.NewStream(seed, "plan/rounds"))
+	}
 	err = Override(&p, Options{Set: o.Set}) // what the user has asked for is not dropped, but refused
 	return p, err
 }

@@ -32,7 +32,7 @@ func TestGeneratedPlansFitTheirEngine(t *testing.T) {
 				if again.SetEngine(e); err != nil || again.String() != p.String() {
 					t.Fatalf("%s on %s, seed %d, changes when it is parsed: %v", sc.Name, e.Name, seed, err)
 				}
-				if len(p.Faults) > 3*mostPerRound+1 && sc.Name != Situations {
+				if len(p.Faults) > 3*mostPerRound+1 && sc.Name != Situations && sc.Name != plan.Comparable {
 					t.Errorf("%s has %d faults in three rounds", sc.Name, len(p.Faults))
 				}
 				hitsServer = hitsServer || slices.ContainsFunc(p.Faults, func(f faults.Fault) bool {

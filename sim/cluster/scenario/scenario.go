@@ -22,7 +22,8 @@ type Scenario struct {
 	plain      bool // no difficult data and no idle quorum
 	rollsAgain bool // rolling restarts repeat until the end of the fault phase
 	odds       odds
-	dimensions []dimension // from which each seed chooses the functions below
+	dimensions []dimension                          // from which each seed chooses the functions below
+	whole      func(p *plan.Plan, s *engine.Stream) // generates the entire plan, which is the same on every engine
 	shape      func(p *plan.Plan, s *engine.Stream)
 	faultMix   func(c *faults.Climate, s *engine.Stream)
 	ownFaults  func(p *plan.Plan, s *engine.Stream) // faults of its own, in place of a fault mix
@@ -46,6 +47,7 @@ var Scenarios = []Scenario{
 	}},
 	{Name: "elections", Doc: "leaders are killed, paused and isolated from the network, with short timeouts, so that there are many elections", shape: quick, faultMix: electionFaults},
 	{Name: plan.Failover, Doc: "leaders are killed, one at a time, without other faults: measures how long partitions have no leader (recoverMs)", shape: separateControllers, ownFaults: leaderKills},
+	{Name: plan.Comparable, Doc: "for simrun compare: stops, quick restarts, crashes, network partitions and reassignments, timed so that luck decides no election; always in mode unbounded", whole: drawComparable},
 	{Name: "power", Doc: "power failures and slow or failing disks", shape: quick, faultMix: powerFaults},
 	{Name: "disks", Doc: "disks with bit rot, misdirected writes, read errors or no free space, and lost disks, together with kills and power failures", shape: twoDisks, faultMix: diskFaults},
 	{Name: "compaction", Doc: "compacted topics whose keys are overwritten and deleted, in some runs in transactions, under all kinds of faults", shape: compactedTxns, odds: administered},

@@ -99,6 +99,10 @@ func (s *Setup) next() {
 		s.next()
 		return
 	}
+	if !s.w.unfenced(slices.Concat(t.Assignment...)) { // a fenced replica would start outside the ISR
+		s.h.SetTimer(&s.timer, s.h.Now().Add(clock.Ms(setupRetryMs)))
+		return
+	}
 	record := s.w.recorded(s.h, "create "+t.Name, func(bool) {})
 	declared := *t
 	declared.Configs = s.w.Plan.TopicConfigs(t)
@@ -113,6 +117,11 @@ func (s *Setup) next() {
 		s.h.Logf(engine.Warn, "creating topic %s: %v", t.Name, r.Err)
 		s.h.SetTimer(&s.timer, s.h.Now()+setupRetryMs*1_000_000)
 	})
+}
+
+// unfenced reports whether all these brokers are registered and unfenced.
+func (w *Cluster) unfenced(brokers []int32) bool {
+	return !slices.ContainsFunc(brokers, func(id int32) bool { return !w.NewestImage().Broker(id).Active() })
 }
 
 // noteError ends the run if the controller keeps refusing the topic. Too few brokers are no reason for that, because

@@ -1,0 +1,178 @@
+package compare
+
+import (
+	"fmt"
+	"slices"
+
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+)
+
+// Kind is what two runs are compared in.
+type Kind string
+
+// The kinds.
+const (
+	States     Kind = "state" // leader, replicas, ISR and ELR
+	Elections  Kind = "election"
+	Leaderless Kind = "leaderless"
+	AtRisk     Kind = "risk"
+)
+
+// Difference is the first difference of one kind in one partition.
+type Difference struct {
+	Kind      Kind   `json:"kind"`
+	Partition string `json:"partition"`
+	Text      string `json:"text"`
+}
+
+// Run is the run of a plan on one engine.
+type Run struct {
+	Engine string
+	*Observed
+}
+
+// tolerance says by how many milliseconds the phases of timers can shift a change.
+type tolerance struct {
+	shift int64 // of any change
+	lag   int64 // in addition, if the leader drops a lagging follower
+	brief int64 // a state that is shorter may be missing on the other engine
+}
+
+func newTolerance(p *plan.Plan) tolerance {
+	heartbeat := p.SettingOr("broker.heartbeat.interval.ms", 2000)
+	backoff := p.SettingOr("replica.fetch.backoff.ms", 1000)
+	return tolerance{
+		// A controlled shutdown takes up to two heartbeats, and the next process retries its registration once per
+		// heartbeat. A session begins at the last heartbeat, and is checked eight times. A follower may back off once.
+		shift: max(3*heartbeat, heartbeat+p.SettingOr("broker.session.timeout.ms", 9000)/8) + backoff,
+		lag:   p.SettingOr("replica.lag.time.max.ms", 30_000) / 2, // the period of the leader's check
+		// Followers join the ISR in any order, and a crashed broker may register before or after it is fenced.
+		brief: max(heartbeat, backoff) + 250,
+	}
+}
+
+// pair is a partition on two engines.
+type pair struct {
+	tolerance
+	engines [2]string
+	of      [2]history
+}
+
+// Differences compares two runs of a plan.
+func Differences(p *plan.Plan, a, b Run) (list []Difference) {
+	for _, name := range xslices.Union(a.names(), b.names()) {
+		x := pair{newTolerance(p), [2]string{a.Engine, b.Engine}, [2]history{a.history(p, name), b.history(p, name)}}
+		for _, d := range []Difference{{States, name, x.states()}, {Elections, name, x.elections()}, {Leaderless, name, x.leaderless()}, {AtRisk, name, x.atRisk()}} {
+			if d.Text != "" {
+				list = append(list, d)
+			}
+		}
+	}
+	return list
+}
+
+func seconds(ms int64) string { return fmt.Sprintf("%d.%ds", ms/1000, ms%1000/100) }
+
+// both describes the two sides of a difference.
+func (x *pair) both(side func(k int) string) string {
+	return fmt.Sprintf("%s on %s, but %s on %s", side(0), x.engines[0], side(1), x.engines[1])
+}
+
+// states describes the first time at which one engine has a state that the other lacks at about that time.
+func (x *pair) states() string {
+	at, found := x.unmatched(x.of[0], x.of[1])
+	if other, also := x.unmatched(x.of[1], x.of[0]); also && (!found || other < at) {
+		at, found = other, true
+	}
+	if !found {
+		return ""
+	}
+	return "at " + seconds(at) + ": " + x.both(func(k int) string {
+		text := "no partition"
+		for _, s := range x.of[k].states {
+			if s.Ms <= at {
+				text = s.text()
+			}
+		}
+		return text
+	})
+}
+
+// unmatched returns the first time at which a has a state that b doesn't have within the tolerance.
+func (x *pair) unmatched(a, b history) (ms int64, found bool) {
+	slack := func(lagged bool) int64 {
+		if lagged {
+			return x.shift + x.lag
+		}
+		return x.shift
+	}
+	for i := range a.states {
+		ms = a.states[i].Ms
+		if a.until(i)-ms < x.brief {
+			continue
+		}
+		for k := range b.states { // ms moves past the times that b covers
+			if b.states[k].equal(&a.states[i]) && b.states[k].Ms-slack(b.lagged(k) || a.lagged(i)) <= ms {
+				ms = max(ms, b.until(k)+slack(b.lagged(k+1) || a.lagged(i+1)))
+			}
+		}
+		if ms < a.until(i) {
+			return ms, true
+		}
+	}
+	return 0, false
+}
+
+// firstOther returns the first index at which two lists differ, or -1.
+func firstOther[T any](lists [2][]T, same func(a, b T) bool) int {
+	for i := range max(len(lists[0]), len(lists[1])) {
+		if i >= min(len(lists[0]), len(lists[1])) || !same(lists[0][i], lists[1][i]) {
+			return i
+		}
+	}
+	return -1
+}
+
+func (x *pair) elections() string {
+	lists := [2][]election{x.of[0].elections(), x.of[1].elections()}
+	i := firstOther(lists, func(a, b election) bool { return a.leader == b.leader && a.how == b.how })
+	if i < 0 {
+		return ""
+	}
+	return fmt.Sprintf("election %d: ", i+1) + x.both(func(k int) string {
+		if i >= len(lists[k]) {
+			return "none"
+		}
+		e := lists[k][i]
+		return fmt.Sprintf("%s %s at %s", plan.NodeName(e.leader), e.how, seconds(e.ms))
+	})
+}
+
+// leaderless compares the periods that overlap. One without a counterpart counts as a period of no length there.
+func (x *pair) leaderless() string {
+	lists := [2][]period{x.of[0].leaderless(), x.of[1].leaderless()}
+	for _, p := range slices.Concat(lists[0], lists[1]) {
+		length := func(k int) (ms int64) {
+			for _, q := range lists[k] {
+				if q.from <= p.to && p.from <= q.to {
+					ms += q.to - q.from
+				}
+			}
+			return ms
+		}
+		if d := length(0) - length(1); max(d, -d) > x.shift {
+			return "from " + seconds(p.from) + ", no leader for " + x.both(func(k int) string { return seconds(length(k)) })
+		}
+	}
+	return ""
+}
+
+func (x *pair) atRisk() string {
+	for k, h := range x.of {
+		if h.atRisk() && !x.of[1-k].atRisk() {
+			return "acknowledged records were at risk only on " + x.engines[k]
+		}
+	}
+	return ""
+}

@@ -1,0 +1,20 @@
+// Package compare (internal) finds what differs between the runs of one plan on two engines, for simrun compare.
+//
+// Both runs are read in the same way: from the committed changes of the metadata log, and from the faults. For each
+// partition of the plan's topics, the engines must agree on:
+//
+//   - its elections: who became leader, and whether from the ISR, from the ELR or uncleanly;
+//   - its states (leader, replicas, ISR and ELR): each must occur on the other engine at about the same time;
+//   - the length of each period without a running leader;
+//   - whether acknowledged records were at risk.
+//
+// The tolerances follow from the plan's heartbeat interval and timeouts; see newTolerance. They cover the phases of
+// timers, but not a race between two faults, nor a random replica placement. The scenario "comparable" has neither.
+//
+// # Invariants
+//
+//   - watching a run does not change it
+//   - the differences depend only on the plan and on two values of Observed, so a recorded run will do
+//
+// Not here: responses to single requests (internal/brokers/oracle), and the generation of plans (sim/cluster/scenario).
+package compare
