@@ -35,7 +35,7 @@ const (
 func (r Reason) Unclean() bool { return r >= RegisteredLate }
 
 var reasonTexts = [...]string{
-	NotNeeded:          "was out of the ISR while that was large enough, at %v",
+	NotNeeded:          "was outside the ISR at %v, when that had min.insync.replicas members",
 	Reassigned:         "was removed by a reassignment at %v",
 	MinISRChanged:      "left the ELR at %v, when a change of min.insync.replicas cleared it",
 	PassedOver:         "was unavailable for the unclean election at %v",
@@ -53,5 +53,5 @@ func (d Departure) String() string {
 	if d.Why == 0 {
 		return "was eligible"
 	}
-	return fmt.Sprintf(reasonTexts[d.Why], d.At)
+	return fmt.Sprintf(reasonTexts[d.Why], clock.Ms(d.At.Ms()))
 }

@@ -2,6 +2,8 @@ package checks
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"trial/clock"
 )
@@ -21,7 +23,7 @@ type Loss struct {
 	// Holders is the smallest number of replicas that have had one of the lost batches; 0 if it is not known.
 	Holders  int
 	Cause    string
-	Settings string // the configuration that permits the loss
+	Settings string // the settings that are to blame; "" if the faults defeat a safe configuration, too
 }
 
 // Copy is what one replica has of the committed log at an election.
@@ -45,5 +47,39 @@ func (l Loss) String() string {
 			what += fmt.Sprintf(" [%d,%d)", r.From, r.To)
 		}
 	}
-	return fmt.Sprintf("case %s: %s can miss %s since leader epoch %d: %s (%s)", l.Case, l.Name, what, l.Epoch, l.Cause, l.Settings)
+	text := fmt.Sprintf("case %s: %s can miss %s since leader epoch %d: %s", l.Case, l.Name, what, l.Epoch, l.Explanation())
+	if l.Settings != "" {
+		text += " (" + l.Settings + ")"
+	}
+	return text
+}
+
+// Explanation returns the cause, and why no other replica was elected.
+func (l Loss) Explanation() string {
+	if others := l.Others(); others != "" {
+		return l.Cause + ". " + others
+	}
+	return l.Cause
+}
+
+// Others tells why each of the other replicas had left the eligible leaders. It is empty without ELR.
+func (l Loss) Others() string {
+	var list []string
+	for _, c := range l.Copies {
+		if c.Node != l.Leader && c.Left.Why != 0 {
+			list = append(list, fmt.Sprintf("n%d %v", c.Node, c.Left))
+		}
+	}
+	if list == nil {
+		return ""
+	}
+	return "No other replica was eligible: " + strings.Join(list, "; ")
+}
+
+// Advice returns what an operator can do differently to avoid the loss, or "".
+func (l Loss) Advice() string {
+	if slices.ContainsFunc(l.Copies, func(c Copy) bool { return c.Left.Why == StoppedDuringStart }) {
+		return "let a restarted broker finish its start before you stop it again"
+	}
+	return ""
 }

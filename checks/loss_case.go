@@ -40,7 +40,7 @@ var lossCases = []LossCase{
 	{CaseAcksZero, "by acks=0", false},
 	{CaseAcksOne, "by acks=1", false},
 	{CaseLastInSync, "because eligible leader replicas are off: the last in-sync replica lost its unsynced bytes and became the leader again", true},
-	{CaseLastKnownLeader, "because at least min.insync.replicas replicas lost their unsynced bytes", true},
+	{CaseLastKnownLeader, "because at least min.insync.replicas replicas crashed or were stopped during their start, and the last leader lost its unsynced bytes", true},
 	{CaseMinISROne, "by min.insync.replicas=1", true},
 	{CaseUncleanElection, "by an unclean leader election", false},
 	{CaseAllUnsynced, "because every replica lost its unsynced bytes", true},
@@ -75,7 +75,8 @@ type LeaderLoss struct {
 	By       FaultKind // the fault that removed the records
 	ELR      bool      // eligible leader replicas are on
 	MinISR   int       // the lowest min.insync.replicas of the run
-	Survived bool      // another replica still has some of the records
+	Replicas int
+	Survived bool // another replica still has some of the records
 }
 
 // Case names the loss. It does not decide whether the loss is allowed.
@@ -93,6 +94,19 @@ func (l LeaderLoss) Case() string {
 		return CaseLastInSync
 	}
 	return CaseAllUnsynced
+}
+
+// Settings names the settings that let fewer faults cause the loss than a safe configuration needs, or returns "".
+func (l LeaderLoss) Settings() string {
+	switch {
+	case l.Replicas == 1:
+		return "replication factor 1"
+	case l.MinISR == 1:
+		return "min.insync.replicas=1"
+	case l.Case() == CaseLastInSync:
+		return "eligible.leader.replicas.version=0"
+	}
+	return ""
 }
 
 // ByUncleanElection names a loss whose leader was elected uncleanly.

@@ -251,7 +251,7 @@ var ruleTable = []RuleInfo{
 		Promise: "Each producer id is assigned once, also after a restart of a broker or a failover of the controller",
 		Source:  "KIP-98, KIP-730, KAFKA-15552", Packages: []string{"invariant"}},
 	{Code: "W29", Name: "wrong eligible leader replicas", Area: AreaReplication, Class: Difference, Needs: trustedMetadata,
-		Promise: "A replica that leaves an ISR with fewer than `min.insync.replicas` members is in the ELR, until its broker restarts or its log is damaged. No other replica is in the ELR",
+		Promise: "A replica that leaves an ISR with fewer than `min.insync.replicas` members is in the ELR, until its broker restarts after a crash, a disk fault or a stop during its start. No other replica is in the ELR",
 		Source:  "KIP-966, `PartitionChangeBuilder.maybePopulateTargetElr`", Packages: []string{"invariant"}},
 	{Code: "W30", Name: "ISR change without a cause", Area: AreaReplication, Class: Difference, Needs: trustedMetadata,
 		Promise: "A leader proposes to remove a follower from the ISR only if it lacks records and has not been caught up for `replica.lag.time.max.ms`. It proposes no change while the result of another one is unknown",

@@ -184,6 +184,9 @@ func (r *runCommand) choose(trials []*clusterTrial) error {
 	used := map[string]bool{}
 	for _, t := range trials {
 		all := t.c.Questions(r.cluster.zones)
+		if len(r.cluster.only) > 0 {
+			all = append(all, t.c.Drastic()...)
+		}
 		if t.change != nil {
 			if t.change.Nothing() {
 				return usagef("--update: the files contain no change")

@@ -16,7 +16,7 @@ func acknowledged(r *run.Result) string {
 	if r.Plan.Engine != nil && r.Lost+r.Duplicated == 0 && (r.Failed() || r.Accepted != nil) { // "0 lost" would seem to deny a violation
 		return fmt.Sprintf("%s records acknowledged, %s delivered", group(r.Acked), group(r.Delivered))
 	}
-	return fmt.Sprintf("%s records acknowledged, %s delivered, %d lost and %d duplicated within what the configuration allows",
+	return fmt.Sprintf("%s records acknowledged, %s delivered, %d lost and %d duplicated within what Kafka allows",
 		group(r.Acked), group(r.Delivered), r.Lost, r.Duplicated)
 }
 

@@ -79,7 +79,7 @@ func (o *outcome) repeatsLoss() bool {
 	return len(o.fails) == 2 && o.fails[1].key == losslessKey && o.Briefs[o.fails[0].text].TellsLoss
 }
 
-var afterLossCount = regexp.MustCompile(`^(.*?` + permittedLoss + `).*`)
+var afterLossCount = regexp.MustCompile(`^(.*? lost(?:` + permittedLoss + `)?)[.:].*`)
 
 // showsEvent reports whether a report has an event with the time and the text of a log line. Events pad their times with zeros.
 func showsEvent(report, line string) bool {

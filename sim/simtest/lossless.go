@@ -14,10 +14,10 @@ import (
 	"trial/sim/cluster/run"
 )
 
-// losslessKey is the key of a run in which the brokers have lost records as their configuration allows.
+// losslessKey is the key of a run in which the brokers have lost records without violating a rule.
 const losslessKey = "lossless"
 
-// permittedLoss follows the number of lost records in the text of that failure.
+// permittedLoss follows the number of lost records in the text of that failure, if a setting is to blame.
 const permittedLoss = ", as the configuration permits"
 
 // riskCode turns an unsafe setting into its code: acks=1 into acks-1, and min.insync.replicas=1 into min-insync-replicas-1.
@@ -34,22 +34,25 @@ type durability struct {
 // judgeLosses fails a run that has violated no rule, but has lost records. Without Config.Lossless it reports them only as a
 // possible cause of another failure.
 func (c *Cluster) judgeLosses(r *run.Result) {
-	text := ""
+	text, permitted := "", ""
+	if slices.ContainsFunc(r.Risks, func(risk run.Risk) bool { return run.Allows(risk, r) }) {
+		permitted = permittedLoss
+	}
 	switch hasFailed := len(c.fails) > 0; {
 	case r.OutsideModel:
 		c.fails, c.seen.Claims, c.seen.Broken = nil, nil, ""
 		c.line("this run is not checked: a random crash overlapped another unclean shutdown, such as one of the test, and Kafka may then lose records")
 		return
 	case r.Lost > 0 && (c.cfg.Lossless || hasFailed || r.First() == run.LossRule):
-		text = fmt.Sprintf("%d acknowledged records are lost", r.Lost) + permittedLoss
+		text = fmt.Sprintf("%d acknowledged records are lost", r.Lost) + permitted
 		if r.Lost == 1 {
-			text = "1 acknowledged record is lost" + permittedLoss
+			text = "1 acknowledged record is lost" + permitted
 		}
 		if len(r.Losses) > 0 {
 			text += ": " + c.named(r.Losses[0].Sentence)
 		}
 	case len(r.LossesIn) > 0 && hasFailed && c.cfg.Lossless && strings.HasPrefix(r.LossesIn[0].Topic, "__"):
-		text = "the brokers have lost records of " + r.LossesIn[0].Topic + permittedLoss
+		text = "the brokers have lost records of " + r.LossesIn[0].Topic + permitted
 	default:
 		return
 	}

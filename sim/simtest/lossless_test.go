@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"trial/checks"
 	"trial/faults"
 	"trial/internal/service"
 	"trial/internal/service/search"
@@ -133,6 +134,45 @@ func TestACrashOfTheTestBesideARandomOneIsNoFalseAlarm(t *testing.T) {
 	}
 	if o := run("", power, other); o.key() != losslessKey {
 		t.Errorf("with both crashes from the test: %v, %d records lost", o.fails, o.result.Lost)
+	}
+}
+
+// n2 is stopped again while it waits for its old session to expire. Then n1 loses power.
+func TestAStopDuringAStartCountsAsACrash(t *testing.T) {
+	steps := []string{"4.5s stop n3 for 22s", "5s stop n2 for 0.5s", "11s stop n2 for 0.5s", "12s power n1 for 1s"}
+	run := func(drawn, own []string) outcome {
+		cfg := lossless()
+		cfg.Plan = func(p *plan.Plan) {
+			p.Seed, p.Brokers = 1, 4
+			p.Nodes = []plan.Node{{ID: 1, Roles: plan.BrokerOnly}, {ID: 2, Roles: plan.BrokerOnly}, {ID: 3, Roles: plan.BrokerOnly}, {ID: 4, Roles: plan.ControllerOnly}}
+			p.Faults, _ = faults.Parse(strings.Join(drawn, "\n"))
+		}
+		_, _, o := try(t, cfg, func(c *Cluster) error {
+			c.Producer("shop").SendEvery(50*time.Millisecond, 60, "orders", func(i int) (key, value string) { return "", fmt.Sprint(i) })
+			for _, step := range own {
+				when, f, _ := strings.Cut(step, " ")
+				at, _ := time.ParseDuration(when)
+				c.RunFor(at - c.Now())
+				c.Fault(f)
+			}
+			c.RunFor(time.Minute)
+			return nil
+		})
+		return o
+	}
+	if o := run(steps, nil); o.key() != "" || o.result.Lost > 0 || o.result.Blackouts > 0 {
+		t.Errorf("random faults: %v, %d records lost in %d power failures", o.fails, o.result.Lost, o.result.Blackouts)
+	}
+	o := run(nil, steps)
+	if o.key() != losslessKey || strings.Contains(o.fails[0].text, permittedLoss) {
+		t.Fatalf("the test's own faults: %v", o.fails)
+	}
+	var got []checks.Reason
+	for _, c := range o.result.AllowedLosses[0].Copies {
+		got = append(got, c.Left.Why)
+	}
+	if want := []checks.Reason{checks.LostPower, checks.StoppedDuringStart, checks.NotNeeded}; !slices.Equal(got, want) || o.result.AllowedLosses[0].Settings != "" {
+		t.Errorf("reasons %v, want %v and no setting: %v", got, want, o.result.AllowedLosses[0])
 	}
 }
 

@@ -84,6 +84,7 @@ var (
 	volumesReturn    = subject{"volumes", nodeLost, "Persistent volumes outlive their machine and return with their data. Local volumes do not."}
 	rackIsZone       = subject{"rack", zoneLost | disksFill, "The rack of a broker is its zone."}
 	quickShutdown    = subject{"grace", podStops, "A node shuts down within its grace period. A broker with many partitions may need longer, and is then killed."}
+	startsFinish     = subject{"starts", nodeFails, "No broker is stopped while it is still starting. Kafka treats that as a crash, so one failed node can then lose records: try --only node-restart-leader-interrupted-start."}
 	tieredStorage    = subject{"tiered-storage", anywhere, "Tiered storage is not simulated. The remote storage and the topic of its metadata stay available, and copying keeps up."}
 	defaultTopics    = subject{"topics", anywhere, "All topics have the defaults of the brokers: the files have no KafkaTopic."}
 	manyCoordinators = subject{"coordinators", anyRun, "The failure hits a coordinator of the simulated groups and transactions. There are fewer of them than brokers."}
@@ -139,6 +140,7 @@ func (c *Cluster) assumedOf(q Question) (out []assumption) {
 		add(&hasELR, c.ELR)
 		add(&lacksELR, !c.ELR)
 	}
+	add(&startsFinish, c.ELR && q.when != nil && q.when.key == "node-away")
 	add(&quickShutdown, hurried(1))
 	add(&ownMachines, c.nodes() > 1 && !q.All && !c.onOwnMachines())
 	add(&volumesReturn, slices.ContainsFunc(c.Pools, func(p Pool) bool { return slices.Contains(p.Storage, plan.Persistent) }))

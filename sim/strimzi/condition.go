@@ -36,6 +36,21 @@ func (c *Cluster) nodeAway(d *draw, verb string, at clock.Duration) ([]string, c
 	return []string{fmt.Sprintf("%v %s follower of %s for %v", at, verb, d.partition, after+c.away())}, after
 }
 
+// interrupted leaves one follower in the ISR, and restarts it twice. The second stop comes while it waits for its old session to
+// expire, and the leader fails before that wait is over.
+func (c *Cluster) interrupted(d *draw, _ string, at clock.Duration) (faults []string, after clock.Duration) {
+	const handover = 3 * clock.Second // for a graceful shutdown
+	session := clock.Ms(c.whole("broker.session.timeout.ms", 9000))
+	restart := clock.Duration(d.replicas-2) * handover
+	after = restart + session*3/4
+	for since := clock.Duration(0); since < restart; since += handover {
+		faults = append(faults, fmt.Sprintf("%v stop follower of %s for %v", at+since, d.partition, after-since+c.away()))
+	}
+	return append(faults,
+		fmt.Sprintf("%v stop follower of %s for 0.5s", at+restart, d.partition),
+		fmt.Sprintf("after %v, after 1 registration message, %v later: stop sender for 0.5s", at+restart, session/4)), after
+}
+
 // again takes down the leader, and the next leader soon after its election. Both return at
 // the same time.
 func (c *Cluster) again(d *draw, verb string, at clock.Duration) ([]string, clock.Duration) {

@@ -117,6 +117,9 @@ func causeOf(p *plan.Plan, l run.PartitionLoss) string {
 	case "C3":
 		return ledAgain + ": " + unsynced
 	case "C2":
+		if l.Advice != "" {
+			return "a broker was stopped during its start, which Kafka treats as a crash, so the last leader was elected again without its unsynced records: " + l.Advice
+		}
 		return "the replicas with a copy failed, and the last leader was elected again although it had not written the records to disk: " + unsynced
 	case "E":
 		return "all nodes with a copy failed before they had written the records to disk: " + unsynced

@@ -49,7 +49,8 @@ func (q Question) RunOptions(p *plan.Plan) run.RunOptions {
 
 // draw holds the random choices of a seed.
 type draw struct {
-	partition string   // "orders-3"
+	partition string // "orders-3"
+	replicas  int32
 	leader    string   // "leader of orders-3"
 	all       []string // all nodes, in the order of a rolling update
 }
@@ -98,10 +99,16 @@ func (c *Cluster) Questions(zones int) []Question {
 	)
 }
 
-// PowerFailure returns the scenario in which all nodes lose power at once. [Cluster.Questions] doesn't include it.
-func PowerFailure() Question {
-	return Question{Key: "power-failure", Name: "power failure of all nodes at once", All: true, machines: true,
-		happens: func(d *draw) string { return "power " + strings.Join(d.all, ", ") }}
+// Drastic returns the scenarios that [Cluster.Questions] doesn't include, because Kafka survives them only if it syncs
+// every record.
+func (c *Cluster) Drastic() (qs []Question) {
+	if c.replicated() {
+		w := &condition{"interrupted-start", "after its last follower was stopped during a start", (*Cluster).interrupted}
+		qs = append(qs, Question{Key: "node-restart-leader-" + w.key, Name: "node restart, a leader, " + w.name, machines: true, when: w, verb: "power",
+			happens: func(d *draw) string { return "power " + d.leader }})
+	}
+	return append(qs, Question{Key: "power-failure", Name: "power failure of all nodes at once", All: true, machines: true,
+		happens: func(d *draw) string { return "power " + strings.Join(d.all, ", ") }})
 }
 
 // Durations of a run.
@@ -147,7 +154,7 @@ func (c *Cluster) Plan(q Question, seed uint64, zones int) (plan.Plan, error) {
 		topics = replicated(topics)
 	}
 	t := topics[s.Pick(len(topics))]
-	d := &draw{partition: fmt.Sprintf("%s-%d", t.Name, s.N(int64(t.Partitions))), all: p.RollOrder()}
+	d := &draw{partition: fmt.Sprintf("%s-%d", t.Name, s.N(int64(t.Partitions))), replicas: t.Replicas, all: p.RollOrder()}
 	d.leader = "leader of " + d.partition
 	at := clock.Ms(s.Between(firstFault*1000, firstFault*1500))
 	if q.change != nil {

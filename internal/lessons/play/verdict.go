@@ -22,7 +22,7 @@ func (x *snapshot) verdict() Verdict {
 	}
 	v := Verdict{Tone: "kept", Rule: "All acknowledged records are still there."}
 	if lost > 0 {
-		v.Tone, v.Rule = "allowed", fmt.Sprintf("%s %s lost so far, as the configuration allows.", phrase.Count(lost, "acknowledged record"), wasWere(lost))
+		v.Tone, v.Rule = "allowed", fmt.Sprintf("%s %s lost so far, as Kafka allows.", phrase.Count(lost, "acknowledged record"), wasWere(lost))
 		if l := x.w.sends.lost[len(x.w.sends.lost)-1]; x.now < l.at.Add(lossShown) {
 			v.Headline = l.sentence()
 			return v

@@ -47,9 +47,11 @@ func (l *life) why() string {
 			l.lastReplicaSetting(x), x.Leader, brokers(kept))
 	case len(failed) > 0 && onlyPower:
 		then := chosen(len(kept) > 0, fmt.Sprintf(". Then n%d became the leader without the record", x.Leader), "")
-		return fmt.Sprintf(". Kafka allows that: it acknowledges records before they are flushed to disk, and %s lost power before the flush%s. The topic config flush.messages=1 prevents this", brokers(failed), then)
+		then += chosen(len(kept) > 0 && x.Others() != "", ". "+x.Others(), "")
+		return fmt.Sprintf(". Kafka allows that: it acknowledges records before they are flushed to disk, and %s lost power before the flush%s. The topic config flush.messages=1 prevents this%s",
+			brokers(failed), then, chosen(x.Advice() != "", "; or "+x.Advice(), ""))
 	}
-	return fmt.Sprintf(". Kafka allows that (case %s): %s", x.Case, x.Cause)
+	return fmt.Sprintf(". Kafka allows that (case %s): %s", x.Case, x.Explanation())
 }
 
 // uncleanBy names the config only if the topic was created with it. An administrator can also request an unclean election.

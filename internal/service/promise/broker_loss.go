@@ -98,10 +98,12 @@ func (s *recordStory) electedWithout(r Record, leader string, e brokerEvent, got
 	s.hit(leader, min(r.sent.at, e.at)-recently, e.at)
 	s.wiped(e.node, r, e.at)
 	if allowed != nil {
-		s.tell(e.at, EvAllowedLoss.by("").outcome(string(allowed.Case)), "Kafka allows this loss (case %s): %s", allowed.Case, allowed.Cause)
-		s.why.text += ": " + allowed.Cause
+		s.tell(e.at, EvAllowedLoss.by("").outcome(string(allowed.Case)), "Kafka allows this loss (case %s): %s", allowed.Case, allowed.Explanation())
+		s.why.text += ": " + allowed.Explanation()
 		if !s.should.settled && !slices.ContainsFunc(allowed.Copies, func(c checks.Copy) bool { return c.By != checks.PowerFail }) && len(allowed.Copies) > 0 {
 			s.should.Text = "every replica lost power before it had flushed the record; to survive that, set flush.messages=1 on the topic"
+		} else if !s.should.settled && allowed.Advice() != "" {
+			s.should.Text = allowed.Advice() + ", or set flush.messages=1 on the topic"
 		}
 		s.latest().aside = true
 	}

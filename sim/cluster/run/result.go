@@ -42,7 +42,7 @@ type Result struct {
 	AckedOne   int64 // the part of Acked with acks=1
 	SentZero   int64 // records sent with acks=0
 	Delivered  int64 // records that consumers received
-	Lost       int64 // records of Acked and of SentZero that are lost, as the configuration allows
+	Lost       int64 // records of Acked and of SentZero that are lost, as Kafka allows
 	Duplicated int64 // duplicates that the configuration allows
 	Faults     int64 // injected faults
 	Blackouts  int64 // power failures of running brokers
@@ -75,7 +75,7 @@ type Result struct {
 
 	Losses        []LossLine       // descriptions of the allowed losses that occurred
 	Allowed       []checks.Allowed // number of allowed losses, duplicates and reorderings, by loss case
-	Ledger        []string         // losses that the configuration allows after these faults, with the reason
+	Ledger        []string         // losses that Kafka allows after these faults, with the reason
 	AllowedLosses []checks.Loss    // the same losses, as values
 	LossesIn      []PartitionLoss  // those of them that occurred, by partition
 	Commits       []Outage         // for each client of RunOptions.Commits, its coordinator and the longest time without a commit (Write)
@@ -115,6 +115,7 @@ type PartitionLoss struct {
 	Partition int32
 	Case      string // loss case, such as C3
 	Copies    int    // the smallest number of replicas that had one of the records; 0 if it is not known
+	Advice    string // see checks.Loss.Advice
 }
 
 // Probe is a rare situation, with the number of times that the run reached it.

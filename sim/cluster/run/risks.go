@@ -49,8 +49,12 @@ func Allows(risk Risk, r *Result) bool {
 	case riskUnclean.Setting:
 		cases = []string{checks.CaseUncleanElection}
 	}
-	return slices.ContainsFunc(r.Losses, func(l LossLine) bool { return slices.Contains(cases, l.Case) }) ||
-		slices.ContainsFunc(r.LossesIn, func(l PartitionLoss) bool { return slices.Contains(cases, l.Case) })
+	if risk.Topics == nil && slices.ContainsFunc(r.Losses, func(l LossLine) bool { return slices.Contains(cases, l.Case) }) {
+		return true
+	}
+	return slices.ContainsFunc(r.LossesIn, func(l PartitionLoss) bool {
+		return slices.Contains(cases, l.Case) && (risk.Topics == nil || slices.Contains(risk.Topics, l.Topic))
+	})
 }
 
 // riskList has one entry for each setting.

@@ -69,7 +69,7 @@ func (r *Result) addAllowed(report *all.Report) {
 			continue // the winner of the unclean election had all committed records
 		}
 		topic, partition := plan.SplitPartition(e.Name)
-		r.LossesIn = append(r.LossesIn, PartitionLoss{topic, partition, e.Case, e.Holders})
+		r.LossesIn = append(r.LossesIn, PartitionLoss{topic, partition, e.Case, e.Holders, e.Advice()})
 	}
 	r.Allowed = report.Allowed
 	for _, a := range report.Allowed {

@@ -68,6 +68,7 @@ type builder struct {
 	plan    *plan.Plan
 	choices *engine.Stream
 	words   *strings.Replacer
+	other   string         // the node of the placeholder OTHER
 	sender  string         // of the message of the step; "" for any node
 	outage  clock.Duration // the cluster gives up on a node within this time
 	down    clock.Duration // the session of a node has expired after this time
@@ -76,7 +77,7 @@ type builder struct {
 // build returns a situation that begins at a time. It returns false if the cluster or its engine cannot have it.
 func build(r recipe, p *plan.Plan, choices *engine.Stream, at clock.Instant) (Situation, bool) {
 	nodes := victims(r, p)
-	if len(nodes) == 0 || r.fault.faults == burst && !slices.Contains(p.ClientNames(), BurstClient) {
+	if len(nodes) == 0 || r.cause.is(lastEligible) && (len(nodes) < 2 || !p.ELR) || r.fault.faults == burst && !slices.Contains(p.ClientNames(), BurstClient) {
 		return Situation{}, false
 	}
 	choices.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
@@ -117,7 +118,7 @@ func (b *builder) setWords(other string) {
 		return strings.Join(xslices.Map(ids, plan.NodeName), ", ")
 	}
 	senders, timeout, absence := faults.Rest, b.outage, b.outage
-	b.sender = [...]string{theSame: b.victim, another: other}[b.recipe.step.by]
+	b.other, b.sender = other, [...]string{theSame: b.victim, another: other}[b.recipe.step.by]
 	if b.sender != "" {
 		senders = b.sender
 	}
@@ -133,6 +134,9 @@ func (b *builder) setWords(other string) {
 // addAll adds the cause, and then the faults at the step.
 func (b *builder) addAll() {
 	r, at := b.recipe, b.From
+	if r.cause.is(lastEligible) {
+		at = b.addInterruptedStart(at)
+	}
 	if r.cause != none {
 		b.add(at, nil, r.cause.faults)
 		b.back = at.Add(b.outage)
@@ -161,6 +165,21 @@ func (b *builder) addAll() {
 	default:
 		b.add(at, b.trigger(0), r.fault.faults)
 	}
+}
+
+// addInterruptedStart leaves the victim and one other broker in the ISRs, and restarts that one twice. The second stop hits it
+// while it waits for its old session, so it registers as unclean and leaves the ELR. It returns the time just after that stop.
+func (b *builder) addInterruptedStart(at clock.Instant) clock.Instant {
+	for _, id := range b.plan.Hosts() {
+		if n := plan.NodeName(id); n != b.victim && n != b.other {
+			b.add(at, nil, fmt.Sprint("hold replication from ", n, " for ", 3*b.outage))
+		}
+	}
+	first := at.Add(b.outage)
+	second := first.Add(b.plan.SessionTimeout() * 2 / 3)
+	b.add(first, nil, "stop OTHER for 0.1s")
+	b.add(second, nil, "stop OTHER for 0.1s")
+	return second.Add(2 * moment)
 }
 
 // addAcrossRestart keeps a message in flight while the victim restarts. An old message does harm only while it is wrong, so the

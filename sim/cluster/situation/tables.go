@@ -18,13 +18,14 @@ type row struct {
 type traits uint8
 
 const (
-	restarts   traits = 1 << iota // a process ends
-	onVoter                       // the victim is a controller or a ZooKeeper server, and not a broker
-	onNonVoter                    // only for a victim without a vote: Raft guarantees nothing after a voter has lost its disk
-	untargeted                    // the row has no TARGET
-	onMessage                     // only at a step that is a message
-	onRequest                     // only at a request, and not at its response
-	handsOver                     // other servers of an ensemble fail as this cause ends
+	restarts     traits = 1 << iota // a process ends
+	onVoter                         // the victim is a controller or a ZooKeeper server, and not a broker
+	onNonVoter                      // only for a victim without a vote: Raft guarantees nothing after a voter has lost its disk
+	untargeted                      // the row has no TARGET
+	onMessage                       // only at a step that is a message
+	onRequest                       // only at a request, and not at its response
+	lastEligible                    // the victim is first made the only eligible replica, see addInterruptedStart
+	handsOver                       // other servers of an ensemble fail as this cause ends
 )
 
 func (r *row) is(t traits) bool { return r.traits&t != 0 }
@@ -46,6 +47,7 @@ var causes = []row{
 	{2, "a broker loses its disk", "losedisk VICTIM for OUTAGE", restarts | onNonVoter},
 	{3, "the disk of a broker is slow", "slowdisk VICTIM by 0.2s for OUTAGE", 0},
 	{3, "the disk of a broker is full", "fulldisk VICTIM for OUTAGE", restarts},
+	{3, "a broker loses power after another was stopped during its start", "power VICTIM for OUTAGE", restarts | lastEligible},
 	{4, "all nodes lose power", "power rest for OUTAGE", restarts},
 }
 

@@ -451,7 +451,7 @@ func (c *checker) inFinalLog(p *part, o int64) string {
 func (c *checker) finishTallies() {
 	for i := range c.eras {
 		t := &c.eras[i]
-		cause := "committed records were lost by faults that the configuration does not survive (see the allowed losses)"
+		cause := "a replica without these committed records became leader (see the allowed losses)"
 		if t.name == checks.CaseRestoredRecords {
 			cause = "these records had been deleted, and a new leader has uncommitted records at their offsets"
 		}

@@ -194,13 +194,14 @@ func (e *Elections) explain(l *checks.Loss, m *Partition, p *followed, isr []int
 		_, end := e.read(id, m.Name(), l.Epoch)
 		return end > l.Offset
 	}
-	l.Case = checks.LeaderLoss{By: crash.Kind, ELR: e.cfg.ELR, MinISR: int(topic.Needed()), Survived: slices.ContainsFunc(m.Last().Replicas, hasMore)}.Case()
+	replicas := m.Last().Replicas
+	how := checks.LeaderLoss{By: crash.Kind, ELR: e.cfg.ELR, MinISR: int(topic.Needed()), Replicas: len(replicas), Survived: slices.ContainsFunc(replicas, hasMore)}
+	l.Case, l.Settings = how.Case(), how.Settings()
 	l.FromSeq, l.Ranges = crash.Seq, []checks.Range{{From: l.Offset, To: math.MaxInt64}}
 	if e.disk != nil {
 		l.Ranges[0].To = p.committed
 	}
 	l.Cause = fmt.Sprintf("n%d lost data at %v (%v) and became leader in leader epoch %d, when no other in-sync replica was left", l.Leader, crash.At, crash.Kind, l.Epoch)
-	l.Settings = fmt.Sprintf("min.insync.replicas=%d, %d replicas, no flush after each message", topic.Needed(), len(m.Last().Replicas))
 	return true
 }
 

@@ -6,9 +6,8 @@
 //
 // docs/reference/losses.md summarizes the cases. This package and package invariant decide them as follows.
 //
-//   - C2: replicas leave the ELR by a crash, a corrupt log or a reassignment. If min.insync.replicas changed, its
-//     lowest value counts, and replicas that were eligible until then count as having left. A reassignment may also
-//     have emptied the last known leader.
+//   - C2: package eligible decides which replicas have left the ELR for a cause. If min.insync.replicas changed, its
+//     lowest value counts. A reassignment may also have emptied the last known leader.
 //   - F: a replica truncates its log where it finds the corruption. Until then, a consumer may read the corrupt batch;
 //     a leader may not know the epoch of its first batch, so followers keep other records there; a batch with a corrupt
 //     base offset looks intact at another offset; and a coordinator, which verifies no checksum, can load any state,

@@ -42,6 +42,7 @@ type broker struct {
 
 type partition struct {
 	replicas, isr, elr []int32
+	lastLeader         int32
 	left               map[int32]checks.Departure
 }
 
@@ -138,6 +139,7 @@ func (t *Tracker) OnPartition(at clock.Instant, f *view.PartitionRegistered, min
 	grown := slices.ContainsFunc(f.ISR, func(id int32) bool { return !slices.Contains(p.isr, id) })
 	for _, id := range was {
 		b, d := t.broker(id), checks.Departure{At: at}
+		unclean := b.unclean(at)
 		switch {
 		case slices.Contains(f.ISR, id), slices.Contains(f.ELR, id):
 			continue
@@ -147,10 +149,10 @@ func (t *Tracker) OnPartition(at clock.Instant, f *view.PartitionRegistered, min
 			d.Why = checks.Reassigned
 		case mayChange && !b.restarted && len(f.ELR) == 0 && slices.Equal(p.isr, f.ISR):
 			d.Why = checks.MinISRChanged
-		case outsider && f.Recovering && !b.restarted:
+		case outsider && !b.restarted && (f.Leader != p.lastLeader || unclean.Why == checks.Unexplained):
 			d.Why = checks.PassedOver
 		default:
-			d = b.unclean(at)
+			d = unclean
 		}
 		p.left[id] = d
 	}
@@ -166,6 +168,9 @@ func (t *Tracker) OnPartition(at clock.Instant, f *view.PartitionRegistered, min
 	}
 	if enough { // former replicas don't matter any more
 		maps.DeleteFunc(p.left, func(id int32, _ checks.Departure) bool { return !slices.Contains(f.Replicas, id) })
+	}
+	if f.Leader >= 0 {
+		p.lastLeader = f.Leader
 	}
 	p.replicas, p.isr, p.elr = slices.Clone(f.Replicas), slices.Clone(f.ISR), slices.Clone(f.ELR)
 }
@@ -190,7 +195,7 @@ func (t *Tracker) Left(topic view.TopicID, partition, id int32) checks.Departure
 
 // Dropped returns the brokers that count for loss case C2: they were eligible while the ISR was too small, and then
 // registered as unclean or lost their place to an administrator's change. refusal is not empty if a replica was dropped
-// without a cause, which allows no loss.
+// without a cause, or by an unclean election.
 func (t *Tracker) Dropped(topic view.TopicID, partition int32) (brokers []int32, refusal string) {
 	p := t.partitions[key{topic, partition}]
 	if p == nil {
@@ -198,7 +203,7 @@ func (t *Tracker) Dropped(topic view.TopicID, partition int32) (brokers []int32,
 	}
 	for _, id := range slices.Sorted(maps.Keys(p.left)) {
 		switch d := p.left[id]; {
-		case d.Why == checks.Unexplained:
+		case d.Why == checks.Unexplained, d.Why == checks.PassedOver:
 			refusal = fmt.Sprintf("n%d %v", id, d)
 		case d.Why.Unclean(), d.Why == checks.MinISRChanged, d.Why == checks.Reassigned && slices.Contains(p.replicas, id):
 			brokers = append(brokers, id)

@@ -57,7 +57,8 @@ func (c *Checker) allow(n int, p *partition, epoch int32) {
 			as = "the last known leader, because ISR and ELR were empty"
 		}
 		survived := slices.ContainsFunc(p.reps, func(o replica) bool { return o.match > r.match })
-		l.Case = checks.LeaderLoss{By: r.lostBy.kind, ELR: c.cfg.ELR, MinISR: int(c.lowestMinISR(p)), Survived: survived}.Case()
+		how := checks.LeaderLoss{By: r.lostBy.kind, ELR: c.cfg.ELR, MinISR: c.lowestMinISR(p), Replicas: len(p.reg.replicas), Survived: survived}
+		l.Case, l.Settings = how.Case(), how.Settings()
 		l.FromSeq, l.Ranges = r.lostBy.seq, []checks.Range{{From: r.match, To: p.trueHW}}
 		for i := p.committedAt(r.match); i < p.committed.Len(); i++ {
 			had := bits.OnesCount64(p.holders(i))
@@ -68,7 +69,6 @@ func (c *Checker) allow(n int, p *partition, epoch int32) {
 		if c.cfg.ELR && r.addedAgain() {
 			l.Cause = fmt.Sprintf("n%d deleted its log when a reassignment removed it, was added again, and became leader in leader epoch %d as %s", l.Leader, epoch, as)
 		}
-		l.Settings = fmt.Sprintf("min.insync.replicas=%d, %d replicas, no flush after each message", c.lowestMinISR(p), len(p.reg.replicas))
 	}
 	c.losses = append(c.losses, l)
 }

@@ -24,14 +24,15 @@ var titles = []struct{ key, title, does string }{
 	{"node-restart-leader-lagging", "lag", "as restart, while the followers of the leader lag"},
 	{"node-restart-leader-node-away", "away", "as restart, while a follower is down"},
 	{"node-restart-leader-again", "again", "as restart, and soon afterwards the same happens to the next leader"},
+	{"node-restart-leader-interrupted-start", "twice", "as away, after the other follower was restarted twice: Kafka treats a stop during a start as a crash"},
 	{"pod-restart-leader", "pod", "the pod of a leader is deleted and replaced; its disk is kept, but is empty with storage=ephemeral"},
 	{"rolling-update", "roll", "the pods are replaced one after the other, as in an update"},
-	{strimzi.PowerFailure().Key, "power", "all nodes lose power at once"},
+	{"power-failure", "power", "all nodes lose power at once"},
 }
 
 // Faults returns the columns.
 func Faults() []Fault {
-	all := append(Row{{Key: replicas, Value: "3"}, {Key: "storage", Value: plan.Persistent}}.cluster().Questions(1), strimzi.PowerFailure())
+	all := Row{{Key: replicas, Value: "3"}, {Key: "storage", Value: plan.Persistent}}.questions()
 	var out []Fault
 	for _, t := range titles {
 		for _, q := range all {
@@ -43,9 +44,14 @@ func Faults() []Fault {
 	return out
 }
 
+func (r Row) questions() []strimzi.Question {
+	c := r.cluster()
+	return append(c.Questions(1), c.Drastic()...)
+}
+
 // Applies reports whether a fault can happen to a cluster with these settings. Some need a follower.
 func (f *Fault) Applies(r Row) bool {
-	return slices.ContainsFunc(append(r.cluster().Questions(1), strimzi.PowerFailure()), func(q strimzi.Question) bool { return q.Key == f.question.Key })
+	return slices.ContainsFunc(r.questions(), func(q strimzi.Question) bool { return q.Key == f.question.Key })
 }
 
 // The verdicts of a cell.

@@ -16,7 +16,7 @@ export function header(run: Run): void {
   const verdict = byId('verdict');
   const promised = story.promise && ` ${story.rule ? 'Kafka guarantees' : 'Expected'}: ${stop(story.promise)}`;
   if (story.tone === 'broken') add(verdict, el('b', {}, story.rule ? `✕ Rule ${story.rule} is violated` : '✕ The test failed'), '.', promised);
-  else if (story.tone === 'allowed') add(verdict, el('b', { class: 'allowed' }, '△ No rule is broken'), ', but the configuration allowed a loss.');
+  else if (story.tone === 'allowed') add(verdict, el('b', { class: 'allowed' }, '△ No rule is broken'), ', but Kafka allows a loss here.');
   else if (story.tone === 'open') add(verdict, el('b', { class: 'allowed' }, '? No verdict'), '.');
   else add(verdict, el('b', { class: 'kept' }, '✓ No rule is broken'), '.');
   add(byId('headline'), unbroken(story.headline));

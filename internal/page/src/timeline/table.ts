@@ -25,7 +25,7 @@ export function table(view: View, events: Event[], rows = first): void {
     run.sent.t.length && grid(['Producer', 'Partition', 'Sent', 'Acknowledged', 'Lost after that', 'Lost offsets'], sends(view)),
     doc.effects.length ? fold(`${plural(doc.effects.length, 'service output')}`, lines(view, doc.effects)) : null,
     doc.violations.length ? fold(`${plural(doc.violations.length, 'violation')} that checkers reported`, el('ol', {}, doc.violations.map((v) => el('li', {}, `${v.rule} at ${clock(v.at, 6)}: ${v.reason}`)))) : null,
-    doc.allowed.length ? fold('Losses that the configuration allows', el('ul', {}, doc.allowed.map((s) => el('li', {}, s)))) : null,
+    doc.allowed.length ? fold('Losses that Kafka allows', el('ul', {}, doc.allowed.map((s) => el('li', {}, s)))) : null,
     doc.output ? fold(`${plural(doc.output.length, 'line')} that programs printed`, lines(view, doc.output)) : null,
     doc.log.length ? fold(`${plural(doc.log.length, 'line')} that brokers logged`, lines(view, doc.log)) : null,
     doc.run.replay ? el('h2', { id: 'repeat' }, 'Repeat this run') : null,
