@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"trial/clock"
+	"trial/internal/weakness"
 )
 
 // Loss is the decision that a new leader may lack committed records. It is made once, when the leader takes over.
@@ -76,10 +77,13 @@ func (l Loss) Others() string {
 	return "No other replica was eligible: " + strings.Join(list, "; ")
 }
 
-// Advice returns what an operator can do differently to avoid the loss, or "".
-func (l Loss) Advice() string {
-	if slices.ContainsFunc(l.Copies, func(c Copy) bool { return c.Left.Why == StoppedDuringStart }) {
-		return "let a restarted broker finish its start before you stop it again"
+// Weakness returns the weakness of Kafka without which the faults would not have been enough for the loss, or "".
+func (l Loss) Weakness() weakness.Kind {
+	if l.Case == CaseLastKnownLeader && l.Settings == "" && slices.ContainsFunc(l.Copies, func(c Copy) bool { return c.Left.Why == StoppedDuringStart }) {
+		return weakness.InterruptedStart
 	}
 	return ""
 }
+
+// Advice returns what an operator can do differently to avoid the loss, or "".
+func (l Loss) Advice() string { return l.Weakness().Row().Helps }

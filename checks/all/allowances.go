@@ -26,6 +26,11 @@ func (p *Panel) allowances(e *End, losses *allowedloss.Losses) checks.Allowances
 	}
 	p.invariants.AddTo(&a)
 	a.Weaknesses = append(a.Weaknesses, p.downgrades.lost...)
+	for _, l := range losses.Entries {
+		if k := l.Weakness(); k != "" {
+			a.Weaknesses = append(a.Weaknesses, checks.Weakness{Kind: k, At: l.At, Until: clock.Never, Node: l.Leader, Part: l.Part, Name: l.Name, Ranges: l.Ranges})
+		}
+	}
 	p.numberGroups(a.Weaknesses, e.History)
 	p.losses.AddTo(&a, losses, e.Disk)
 	a.Unmarked = p.invariants.Unmarked(losses.Metadata.Named)

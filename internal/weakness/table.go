@@ -9,6 +9,7 @@ const (
 	UncommittedDecision  Kind = "uncommitted-decision"
 	ForgottenWrite       Kind = "forgotten-write"
 	UnregisteredLeader   Kind = "unregistered-leader"
+	InterruptedStart     Kind = "interrupted-start"
 	CorruptLeader        Kind = "corrupt-leader"
 	OfflineFollower      Kind = "offline-follower"
 	RemovedELRMember     Kind = "removed-elr-member"
@@ -62,6 +63,11 @@ var table = []Row{
 		Kind: UnregisteredLeader, Excuses: wrongMarker(in(Replica, "W1 W2 W3 C1"), in(Transaction, "T4 T6 T9")),
 		Effect: "a broker that restarts within its session leads before it has registered, so its coordinators can overwrite records that it lost",
 		Helps:  "after a power failure, start a broker only when broker.session.timeout.ms has passed",
+	},
+	{ // it excuses no rule: the stop counts as a crash, and the loss is an allowed one
+		Kind: InterruptedStart, Avoidable: true,
+		Effect: "a broker that is stopped during its start registers as unclean and leaves the ELR, so one more crash can lose acknowledged records",
+		Helps:  "let a restarted broker finish its start before you stop it again",
 	},
 	{
 		Kind: CorruptLeader, Case: "F", Excuses: []Excuse{in(Partition, "V3")},

@@ -14,6 +14,7 @@ import (
 	"trial/faults"
 	"trial/internal/service"
 	"trial/internal/service/search"
+	"trial/internal/weakness"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
@@ -166,6 +167,9 @@ func TestAStopDuringAStartCountsAsACrash(t *testing.T) {
 	o := run(nil, steps)
 	if o.key() != losslessKey || strings.Contains(o.fails[0].text, permittedLoss) {
 		t.Fatalf("the test's own faults: %v", o.fails)
+	}
+	if w := o.result.Weaknesses; len(w) == 0 || w[0].Kind != weakness.InterruptedStart || w[0].Ranges == nil {
+		t.Errorf("weaknesses: %+v", w)
 	}
 	var got []checks.Reason
 	for _, c := range o.result.AllowedLosses[0].Copies {

@@ -6,7 +6,10 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/weakness"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 func testPlan(t *testing.T) *plan.Plan {
@@ -114,5 +117,21 @@ func TestNoVoterLosesItsDisk(t *testing.T) {
 				t.Fatal(x.Faults)
 			}
 		}
+	}
+}
+
+func TestAStopDuringAStartLetsOneCrashLoseRecords(t *testing.T) {
+	p := testPlan(t)
+	p.Mode, p.ELR, p.For, p.Topics[0].Partitions = plan.Unbounded, true, 15*clock.Second, 3
+	p.Clients = p.Clients[:1]
+	p.Clients[0].Partitions = 3
+	p.Set(plan.MinISR, "2")
+	p.Set("replica.lag.time.max.ms", "1000")
+	cause := xslices.Find(causes, func(r *row) bool { return r.is(lastEligible) })
+	x, _ := build(recipe{Outages, step{}, cause, none, none}, p, engine.NewStream(1, "test"), WarmUp)
+	p.Faults = x.Faults
+	r := run.Run(*p, run.RunOptions{})
+	if r.Failed() || r.Lost == 0 || r.AllowedLosses[0].Weakness() != weakness.InterruptedStart {
+		t.Errorf("%s, %v with the faults\n%v", r.Sentence(), r.Ledger, x.Faults)
 	}
 }

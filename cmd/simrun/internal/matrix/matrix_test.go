@@ -121,6 +121,7 @@ func TestReasonsComeFromTheRun(t *testing.T) {
 		"one replica":               cell(t, "restart", set("acks", "1"), set(replicas, "1")),
 		"does not sync each record": cell(t, "power", set("acks", "1"), set(minISR, "2")),
 		"acks=1":                    cell(t, "lag", set("acks", "1"), set(minISR, "2")),
+		"stopped during its start":  cell(t, "twice", set(minISR, "2")),
 		"eligible leader replicas":  cell(t, "lag", set(minISR, "2"), set(elr, "0")),
 	} {
 		if c.Verdict != Loses || !strings.Contains(c.Reason, want) {
@@ -151,8 +152,8 @@ func TestAimedFaultsFindRareLosses(t *testing.T) {
 
 func TestAssumptionsNameTheirColumns(t *testing.T) {
 	for _, c := range []struct{ key, value, want string }{
-		{"acks", "all", "are on [restart lag away again power]"},
-		{elr, "0", "are off [restart lag away again power]"},
+		{"acks", "all", "are on [restart lag away again twice power]"},
+		{elr, "0", "are off [restart lag away again twice power]"},
 		{"storage", plan.Ephemeral, "are on []"},
 		{replicas, "1", ""},
 	} {
