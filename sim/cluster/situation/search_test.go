@@ -6,6 +6,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/control/configs"
 	"trial/internal/weakness"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
@@ -125,6 +126,7 @@ func TestAStopDuringAStartLetsOneCrashLoseRecords(t *testing.T) {
 	p.Mode, p.ELR, p.For, p.Topics[0].Partitions = plan.Unbounded, true, 15*clock.Second, 3
 	p.Clients = p.Clients[:1]
 	p.Clients[0].Partitions = 3
+	p.Set(configs.ShutdownEndsSession, "false")
 	p.Set(plan.MinISR, "2")
 	p.Set("replica.lag.time.max.ms", "1000")
 	cause := xslices.Find(causes, func(r *row) bool { return r.is(lastEligible) })

@@ -205,7 +205,7 @@ func (t *Tracker) Dropped(topic view.TopicID, partition int32) (brokers []int32,
 		switch d := p.left[id]; {
 		case d.Why == checks.Unexplained, d.Why == checks.PassedOver:
 			refusal = fmt.Sprintf("n%d %v", id, d)
-		case d.Why.Unclean(), d.Why == checks.MinISRChanged, d.Why == checks.Reassigned && slices.Contains(p.replicas, id):
+		case d.Why.Unclean(), d.Why == checks.MinISRChanged, d.Why == checks.Reassigned:
 			brokers = append(brokers, id)
 		}
 	}
