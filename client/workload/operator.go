@@ -40,8 +40,9 @@ type OperatorSettings struct {
 type operator struct {
 	adminBase
 	cfg       OperatorSettings
-	throttled bool // a replication throttle may be set
-	changed   bool // with Configs: config and topic are those of the last change
+	throttled bool   // a replication throttle may be set
+	closed    func() // of a close that waits for the removal of the throttle
+	changed   bool   // with Configs: config and topic are those of the last change
 	config    changedConfig
 	few       []changedConfig // with Few: the configs that it changes
 	topic     string
@@ -64,6 +65,8 @@ func (w *operator) begin() {
 	switch {
 	case w.throttled && (w.over() || w.rng.Chance(1, 3)):
 		w.removeThrottles()
+	case w.closed != nil:
+		w.adminBase.close(w.closed)
 	case len(w.missing) > 0:
 		w.createMissing()
 	case w.over():
@@ -81,6 +84,16 @@ func (w *operator) begin() {
 	default:
 		w.changeReplicas()
 	}
+}
+
+// close lets begin first remove a throttle that was set just before the end of the work. Otherwise the throttle would stay, and a
+// new replica would never catch up.
+func (w *operator) close(then func()) {
+	if w.throttled && w.over() {
+		w.closed = then
+		return
+	}
+	w.adminBase.close(then)
 }
 
 // changeReplicas reassigns a partition, cancels its reassignment, or elects its preferred leader.

@@ -17,10 +17,10 @@ func TestMessagesArriveAfterEveryChange(t *testing.T) {
 	}
 	p.Faults, err = faults.Parse(`
 		3s late produce from clients after kill of sender for 5s
+		3.1s late fetch from clients after create-partitions for 5s
+		3.2s late fetch-answer from rest after create-topics for 5s
 		4s late produce-answer from rest after stop of sender for 5s
 		5s late produce from clients after retry by 0.2s for 5s
-		5.5s late fetch from clients after create-partitions for 5s
-		5.6s late fetch-answer from rest after create-topics for 5s
 		5.7s late produce from clients after alter-configs for 5s
 		6s late fetch from clients after reset of receiver for 5s
 		7s late produce from clients after election of receiver by 0.02s for 5s

@@ -9,7 +9,6 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
-	"trial/net/simnet"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
@@ -255,7 +254,7 @@ func (c *Cluster) Shortened() string {
 // climate chooses the timing profile of links and disks, as in a data centre.
 func (c *Cluster) climate(p *plan.Plan, s *engine.Stream) {
 	us := func(lo, hi int64) clock.Duration { return clock.Duration(s.Between(lo, hi)) * clock.Microsecond }
-	p.Net = plan.Net{Latency: us(100, 1000), Jitter: us(0, 500), BytesPerMs: 100_000, TCPTimeout: simnet.LinuxUserTimeout}
+	p.Net = plan.Net{Latency: us(100, 1000), Jitter: us(0, 500), BytesPerMs: 100_000, TCPTimeout: 15 * clock.Minute} // as on Linux
 	p.Disk = plan.Disk{Latency: us(10, 100), Jitter: us(0, 100), Sync: us(500, 5000), BytesPerMs: 200_000}
 }
 

@@ -13,7 +13,6 @@ import (
 	"trial/host/serve"
 	"trial/internal/traceback"
 	"trial/sim/bubble"
-	"trial/sim/climate"
 	"trial/sim/cluster/plan"
 )
 
@@ -42,7 +41,7 @@ func simulate(c *config) (*simulated, error) {
 	}
 	p := plan.Plan{
 		Seed: 1, Scenario: "calm", Mode: plan.Unbounded, For: plan.MaxFor, Brokers: int32(c.brokers), KRaft: 1, Txn: 2, ELR: true,
-		Net:  plan.Net{Latency: 100 * clock.Microsecond, BytesPerMs: 1_000_000, TCPTimeout: climate.UsualTCPTimeout()},
+		Net:  plan.Net{Latency: 100 * clock.Microsecond, BytesPerMs: 1_000_000, TCPTimeout: 30 * clock.Second},
 		Disk: plan.Disk{Latency: 10 * clock.Microsecond, Sync: 100 * clock.Microsecond, BytesPerMs: 1_000_000},
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.settings)) {
