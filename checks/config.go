@@ -45,6 +45,8 @@ type Config struct {
 	// AwaitedMarkers means that transaction coordinators wait until a partition has a leader that can
 	// write the marker (trial.transaction.markers.awaited). Without it, see case T.
 	AwaitedMarkers bool
+	// Repaired means that brokers repair corrupt logs and avoid the weaknesses of trial.weaknesses.repaired.
+	Repaired bool
 	// LooseHW means that the high watermark may advance while the ISR is smaller than
 	// min.insync.replicas, as before KAFKA-15583.
 	LooseHW bool

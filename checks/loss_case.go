@@ -25,6 +25,7 @@ const (
 	CaseMissingMarker   = "T"
 	CaseUnreadable      = "U"
 	CaseEmptiedVolume   = "W"
+	CaseRemovedReplica  = "X"
 )
 
 // LossCase is one way in which Kafka may lose, repeat or reorder records.
@@ -55,6 +56,7 @@ var lossCases = []LossCase{
 	{Name: CaseMissingMarker},
 	{Name: CaseUnreadable},
 	{CaseEmptiedVolume, "because volumes were empty after their pods or disks were replaced", true},
+	{CaseRemovedReplica, "because a replica stayed eligible as leader while reassignments removed it and added it again", false},
 }
 
 // LossCases returns the cases that a run can report.

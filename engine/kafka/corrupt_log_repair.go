@@ -8,12 +8,13 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 )
 
 // corruption describes corrupt records that were found in the log of a replica. Data that was written and
 // synced may still change later, by bit rot or misdirected writes. In Kafka, clients have
 // to handle that, and a follower of such a leader cannot fetch past the corruption. Here a
-// corrupt replica is repaired from another one:
+// corrupt follower, and with trial.weaknesses.repaired a leader, too, is repaired from another replica:
 //
 //   - first the controller learns that the replica is lost (KIP-858 has that for failed
 //     directories): the replica leaves the ISR and the ELR, and another one becomes leader
@@ -26,6 +27,7 @@ type corruption struct {
 	offset    int64 // of the first corrupt batch that is known, or below it
 	truncated bool  // recovery has truncated the log there
 	checking  bool
+	served    bool // the leader has found it, and goes on as Kafka does
 }
 
 // onCorruption records corruption that a read has found.
@@ -33,12 +35,14 @@ func (b *Broker) onCorruption(p *hosted, offset int64, err error) {
 	if p.phase != online || p.corruption.found && p.corruption.offset <= offset {
 		return
 	}
-	b.h.Probe("broker.damage")
-	b.h.Logf(engine.Error, "log %s is corrupt at or after offset %d: %v", p.dir, offset, err)
-	if b.h.Observed() {
-		b.h.Emit(view.DamageFound{Of: p.dir})
+	if p.reg.Leader == b.cfg.NodeID && !p.corruption.found && b.imitates(view.Weakness{Kind: weakness.CorruptLeader, TP: p.tp, Replica: b.cfg.NodeID}) {
+		if !p.corruption.served {
+			p.corruption.served = true
+			b.logCorruption(p, offset, err)
+		}
+		return
 	}
-	b.metrics.DamagedReplicas++
+	b.logCorruption(p, offset, err)
 	p.corruption.found, p.corruption.offset = true, offset
 	b.repair(p)
 	if !p.corruption.found {
@@ -49,6 +53,15 @@ func (b *Broker) onCorruption(p *hosted, offset int64, err error) {
 		b.h.Probe("broker.damage.only-copy")
 		b.h.Logf(engine.Error, "log %s: no other replica can replace the damaged records: consumers that read them get CORRUPT_MESSAGE. Stop the broker and restore the segment file from a copy, or set the consumers to an offset after the damage", p.dir)
 	}
+}
+
+func (b *Broker) logCorruption(p *hosted, offset int64, err error) {
+	b.h.Probe("broker.damage")
+	b.h.Logf(engine.Error, "log %s is corrupt at or after offset %d: %v", p.dir, offset, err)
+	if b.h.Observed() {
+		b.h.Emit(view.DamageFound{Of: p.dir})
+	}
+	b.metrics.DamagedReplicas++
 }
 
 // repair restores a corrupt replica as far as that is possible now. A new registration of the
@@ -113,7 +126,7 @@ func (b *Broker) hasUnreportedLoss() bool {
 // a wrong checksum. A follower rejects a whole response if one batch is corrupt, so all
 // batches of the response are checked.
 func (b *Broker) checkRefetched(p *hosted, offset int64, bytes int) {
-	if p.corruption.checking || p.corruption.found || p.phase != online {
+	if p.corruption.checking || p.corruption.found || p.corruption.served || p.phase != online {
 		return
 	}
 	s, err := p.log.Locate(offset, min(bytes, maxRefetchCheck), p.log.End(), true)

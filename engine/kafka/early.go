@@ -12,8 +12,7 @@ import (
 // crash the registration waits until the old session has expired, and recovery can take as
 // long. Kafka loads its logs as soon as it has the metadata, too (LogManager.startup).
 //
-// The image may be outdated until the broker has registered. So the partitions get no role
-// yet, and no directory is created, renamed or removed.
+// The image may be outdated until the broker has registered, so no directory is created or removed yet.
 func (b *Broker) openEarly() {
 	if b.caughtUp || b.cfg.ControllerOnly || b.image.Offset() < b.node.HW() {
 		return
@@ -35,6 +34,24 @@ func (b *Broker) openEarly() {
 				b.opening++
 				b.openHosted(p)
 			}
+		}
+	}
+}
+
+// takeRolesEarly gives the open logs their roles before the broker has registered, as soon as it has the committed metadata
+// (BrokerServer.startup installs the metadata publishers first). After a restart within its session it is still in the ISR, so as
+// a follower it fetches again, and as a leader it runs coordinators in its old leader epoch. No client can connect yet.
+func (b *Broker) takeRolesEarly() {
+	if b.caughtUp || b.repaired() || !b.node.KnowsHW() || b.image.Offset() < b.node.HW() {
+		return
+	}
+	if !b.isrTimer.Armed() {
+		b.maybeShrinkISRs()
+	}
+	b.closeUnassigned()
+	for _, p := range b.parts.list {
+		if reg := b.image.TopicByID(p.tp.ID).Partition(p.tp.Partition); p.phase == recovered && !p.log.Doubted() || p.phase == online && reg != p.reg {
+			b.onPartition(p.tp, reg)
 		}
 	}
 }

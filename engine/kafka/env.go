@@ -4,6 +4,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 )
 
 // env gives partitions access to their broker.
@@ -34,7 +35,10 @@ func (e env) Eligible(tp view.TP, broker int32) (epoch int64, ok bool) {
 	if br == nil {
 		return -1, false
 	}
-	return br.Epoch, br.Active() && (p == nil || br.DirOnline(p))
+	if br.Active() && p != nil && !br.DirOnline(p) { // Partition.isReplicaIsrEligible ignores log directories
+		return br.Epoch, e.b.imitates(view.Weakness{Kind: weakness.OfflineFollower, TP: tp, Replica: broker})
+	}
+	return br.Epoch, br.Active()
 }
 
 // Rack implements replica.Env.

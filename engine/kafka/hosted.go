@@ -52,7 +52,7 @@ type phase uint8
 
 const (
 	opening   phase = iota // directory and log are being created or recovered
-	recovered              // openEarly has opened the log; part is nil until the broker has caught up
+	recovered              // openEarly has opened the log; part is nil until it has a role
 	online                 // part serves requests
 	failed                 // the volume is offline, or the name is taken: KAFKA_STORAGE_ERROR
 	deleting               // no longer a replica; the directory is being removed
@@ -284,6 +284,7 @@ func (b *Broker) openNext() {
 		return
 	}
 	if b.opening == 0 {
+		b.takeRolesEarly()
 		b.logRoles()
 	}
 	b.maybeReady()

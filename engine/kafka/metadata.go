@@ -7,10 +7,11 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 )
 
 // onImage applies a new committed image. Until the broker has caught up with its own
-// registration, it only opens logs. With an outdated image it could otherwise delete the
+// registration, it only uses the logs that it has. With an outdated image it could otherwise delete the
 // directory of a topic that was deleted and created again with the same name.
 //
 // A broker that closes its logs ignores new images. The log of a new partition would be
@@ -55,6 +56,7 @@ func (b *Broker) onImage(old, new *image.Image, delta image.Delta) {
 	b.emitAllConfigsUsed(delta.Resources)
 	if !b.caughtUp {
 		b.openEarly()
+		b.takeRolesEarly()
 		return
 	}
 	b.applyingDelta = true
@@ -144,6 +146,9 @@ func (b *Broker) applyRegistration(p *hosted) {
 	b.assignments.check(p)
 	if b.bugBLD04(p) {
 		return
+	}
+	if !b.caughtUp && reg.Leader == b.cfg.NodeID {
+		b.imitates(view.Weakness{Kind: weakness.UnregisteredLeader, TP: p.tp, LeaderEpoch: reg.LeaderEpoch, Replica: reg.Leader})
 	}
 	b.removeFromOtherFetcher(p, reg.Leader)
 	p.part.Apply(replica.Registration{

@@ -35,7 +35,7 @@ func (e txnEnv) Settings() txn.Settings {
 		MaxTimeoutMs: int32(s.long("transaction.max.timeout.ms")), ExpirationMs: s.long("transactional.id.expiration.ms"),
 		AbortEvery:    s.ms("transaction.abort.timed.out.transaction.cleanup.interval.ms"),
 		RemoveEvery:   s.ms("transaction.remove.expired.transaction.cleanup.interval.ms"),
-		AwaitsLeaders: s.bool(configs.AwaitedMarkers),
+		AwaitsLeaders: s.bool(configs.AwaitedMarkers), Repaired: e.b.repaired(),
 	}
 }
 

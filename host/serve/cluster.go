@@ -191,7 +191,7 @@ func (c *Cluster) settings(n *node) map[string]string {
 	if n.meta != "" {
 		own[metadataDir] = n.meta
 	}
-	for _, name := range []string{configs.AwaitTopicChanges, configs.ProducePipelining, configs.BatchedLogCreation, configs.ShutdownEndsSession} {
+	for _, name := range []string{configs.AwaitTopicChanges, configs.ProducePipelining, configs.BatchedLogCreation, configs.ShutdownEndsSession, configs.WeaknessesRepaired} {
 		if _, chosen := own[name]; !chosen {
 			own[name] = "true"
 		}

@@ -60,7 +60,7 @@ var table = []Row{
 		Helps:  "after a failed commit, retry only the commit, or start a new producer",
 	},
 	{
-		Kind: UnregisteredLeader, Excuses: wrongMarker(in(Replica, "W1 W2 W3 C1"), in(Transaction, "T4 T6 T9")),
+		Kind: UnregisteredLeader, Excuses: wrongMarker(in(Replica, "W1 W2 W3 W13 C1"), in(Transaction, "T4 T6 T9")),
 		Effect: "a broker that restarts within its session leads before it has registered, so its coordinators can overwrite records that it lost",
 		Helps:  "after a power failure, start a broker only when broker.session.timeout.ms has passed",
 	},
@@ -70,7 +70,7 @@ var table = []Row{
 		Helps:  "let a restarted broker finish its start before you stop it again",
 	},
 	{
-		Kind: CorruptLeader, Case: "F", Excuses: []Excuse{in(Partition, "V3")},
+		Kind: CorruptLeader, Case: "F", Excuses: []Excuse{in(Partition, "V4 V5 V7")},
 		Effect: "nothing repairs a corrupt batch, so followers and consumers can't fetch past it while its broker leads",
 		Helps:  "stop that broker and delete its copy of the partition",
 	},
@@ -80,7 +80,7 @@ var table = []Row{
 		Helps:  "stop a broker when one of its log directories fails",
 	},
 	{
-		Kind: RemovedELRMember, Excuses: []Excuse{in(Replica, "W2 W3 W4"), in(Partition, "V3")}, Avoidable: true,
+		Kind: RemovedELRMember, Case: "X", Excuses: []Excuse{in(Replica, "W2 W3 W4"), in(Partition, "V3")}, Avoidable: true,
 		Effect: "a replica that a reassignment removes stays in the ELR, where it can block an election, or win one with an empty log",
 		Helps:  "reassign a partition only while its ISR is full",
 	},

@@ -26,6 +26,17 @@ func (c *controller) trialSettingEnabled(setting string) bool {
 	return strings.EqualFold(c.cfg.Settings[setting], "true")
 }
 
+// imitates reports whether the controller has one of Kafka's weaknesses, and then tells the checkers that it takes effect.
+func (c *controller) imitates(w view.Weakness) bool {
+	if c.trialSettingEnabled(configs.WeaknessesRepaired) {
+		return false
+	}
+	if c.h.Observed() {
+		c.h.Emit(w)
+	}
+	return true
+}
+
 // controller is the active controller of this node. It does nothing while another node leads.
 type controller struct {
 	n   *Node

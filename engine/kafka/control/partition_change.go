@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 	"trial/internal/xslices"
 )
 
@@ -20,6 +22,7 @@ const (
 // it makes the record that also elects a leader, updates the ELR and completes reassignments.
 type partitionChange struct {
 	topic image.UUID
+	name  string
 	id    int32
 	p     *image.Partition
 
@@ -28,7 +31,7 @@ type partitionChange struct {
 	minISR                 int
 	elr                    bool // KIP-966 is enabled
 	uncleanShutdownReplica int32
-	c                      *controller // for mutants
+	c                      *controller
 
 	isr       []int32
 	recovery  int8
@@ -42,7 +45,7 @@ type partitionChange struct {
 // replica skip cannot become leader; with image.NoLeader all can.
 func (c *controller) newChange(d *decision, t *image.Topic, id int32, p *image.Partition, skip int32) *partitionChange {
 	im := d.image()
-	x := &partitionChange{c: c, topic: t.ID, id: id, p: p, uncleanShutdownReplica: image.NoLeader, isr: p.ISR, recovery: p.RecoveryState,
+	x := &partitionChange{c: c, topic: t.ID, name: t.Name, id: id, p: p, uncleanShutdownReplica: image.NoLeader, isr: p.ISR, recovery: p.RecoveryState,
 		replicas: p.Replicas, removing: p.Removing, adding: p.Adding, targetELR: p.ELR}
 	x.acceptable = func(r int32) bool {
 		b := im.Broker(r)
@@ -55,6 +58,10 @@ func (c *controller) newChange(d *decision, t *image.Topic, id int32, p *image.P
 	x.minISR = int(min(look.Int(t.Name, "min.insync.replicas"), int64(len(p.Replicas))))
 	x.elr = im.Feature(elrFeature) > 0
 	return x
+}
+
+func (x *partitionChange) imitates(k weakness.Kind, replica int32) bool {
+	return x.c.imitates(view.Weakness{Kind: k, TP: view.TP{Topic: x.name, ID: view.TopicID(x.topic), Partition: x.id}, Replica: replica})
 }
 
 // record returns the record of the change; nil if nothing changes.
@@ -126,9 +133,8 @@ func (x *partitionChange) populateELR() {
 	}
 	x.targetELR = nil
 	for _, r := range all {
-		// Also remove brokers that are no longer replicas: such a broker may become a replica
-		// again, with an empty log. (Kafka 4.3 keeps it in the ELR, and may then elect it.)
-		if !slices.Contains(x.isr, r) && r != x.uncleanShutdownReplica && slices.Contains(x.replicas, r) {
+		// Kafka keeps a broker that is no longer a replica, although it may become one again, with an empty log.
+		if !slices.Contains(x.isr, r) && r != x.uncleanShutdownReplica && (slices.Contains(x.replicas, r) || x.imitates(weakness.RemovedELRMember, r)) {
 			x.targetELR = append(x.targetELR, r)
 		}
 	}

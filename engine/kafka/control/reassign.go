@@ -6,8 +6,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/control/quorum"
+	"trial/internal/weakness"
 )
 
 // onReassign starts or cancels reassignments of partitions (KIP-455,
@@ -50,7 +52,7 @@ func (c *controller) reassign(d *decision, topic string, asked *kmsg.AlterPartit
 	}
 	x := c.newChange(d, t, asked.Partition, p, image.NoLeader)
 	if asked.Replicas == nil {
-		if bad := x.revert(t.Name); bad != nil {
+		if bad := x.revert(); bad != nil {
 			return bad
 		}
 	} else {
@@ -100,18 +102,23 @@ func (x *partitionChange) setTargetReplicas(replicas []int32) {
 
 // revert cancels a reassignment and restores the original replicas
 // (PartitionReassignmentRevert).
-func (x *partitionChange) revert(topic string) *apiError {
+func (x *partitionChange) revert() *apiError {
 	if !x.p.Reassigning() {
 		return apiErrorf(kerr.NoReassignmentInProgress, "")
 	}
 	x.replicas, x.isr = without(x.p.Replicas, x.p.Adding...), without(x.p.ISR, x.p.Adding...)
+	refusal := apiErrorf(kerr.InvalidReplicaAssignment, "Unable to revert partition assignment for %s:%d because it would require an unclean leader election.", x.name, x.id)
 	onlyNew := func(ids []int32) bool { return len(ids) > 0 && containsAll(x.p.Adding, ids) }
-	// Eligible replicas can still crash, and then only the last known leader can be elected.
-	if onlyNew(x.safeLeaders()) || len(x.p.ISR) == 0 && onlyNew(x.p.LastKnownELR) {
-		// No original replica is in sync or is the last known leader. (Kafka 4.3 puts the first
-		// one into the ISR, live or not.)
+	switch {
+	case len(x.isr) > 0:
+	case x.elect == electUnclean && x.imitates(weakness.UncleanCancellation, x.replicas[0]):
+		x.isr = []int32{x.replicas[0]} // live or not
+	case !x.c.trialSettingEnabled(configs.WeaknessesRepaired): // Kafka ignores the ELR here
+		return refusal
+	case onlyNew(x.safeLeaders()) || len(x.p.ISR) == 0 && onlyNew(x.p.LastKnownELR):
+		// Eligible replicas can still crash, and then only the last known leader can be elected.
 		if x.elect != electUnclean || !slices.ContainsFunc(x.replicas, x.acceptable) {
-			return apiErrorf(kerr.InvalidReplicaAssignment, "Unable to revert partition assignment for %s:%d because it would require an unclean leader election.", topic, x.id)
+			return refusal
 		}
 		x.targetELR = nil
 	}

@@ -11,6 +11,7 @@ import (
 	"trial/engine/kafka/view"
 	"trial/internal/must"
 	"trial/internal/timers"
+	"trial/internal/weakness"
 )
 
 // Coordinator is the transaction coordinator for one partition of __transaction_state
@@ -22,7 +23,7 @@ type Coordinator struct {
 	epoch    int32 // leader epoch of the partition
 	end      int64 // offset after the last applied record
 	loaded   bool
-	ready    bool // all loaded records are committed, so requests are served
+	ready    bool // requests are served
 	unloaded bool
 
 	txns map[string]*txn
@@ -54,6 +55,7 @@ type txn struct {
 	metadata              // state after all records of the log
 	committed    metadata // state after the committed records, which responses may show
 	pendingWrite bool     // the last change is not committed yet
+	offset       int64    // of its last record
 
 	// lastProducer is the producer id and epoch before their last change. If the producer did
 	// not receive the response, it repeats the request with these values (KIP-360). As in Kafka, they are
@@ -101,7 +103,7 @@ func (c *Coordinator) Apply(e *coord.Entry) {
 		c.txns[name] = t
 		c.all = append(c.all, t)
 	}
-	t.metadata = m
+	t.metadata, t.offset = m, e.Offset
 }
 
 // ApplyMarker does nothing: this partition has no transactional records.
@@ -115,32 +117,42 @@ func (c *Coordinator) removeID(t *txn) {
 	delete(c.txns, t.name)
 }
 
-// Loaded starts the coordinator after the log was loaded. The last records may not be committed yet and
-// may still be lost, but a marker cannot be undone. So the coordinator waits until they are committed.
-// (Kafka does not wait, see TransactionStateManager.loadTransactionsForTxnTopicPartition.)
+// Loaded starts the coordinator after the log was loaded. The last records may not be committed yet and may still be lost, but a
+// marker cannot be undone. Kafka does not wait for them (TransactionStateManager.loadTransactionsForTxnTopicPartition).
 func (c *Coordinator) Loaded(leaderEpoch int32) {
 	c.loaded, c.epoch = true, leaderEpoch
-	c.whenCommitted(func() {
-		c.ready = true
-		c.bugEXT13Loaded()
-		for _, t := range c.all {
-			t.committed = t.metadata
-			c.startRemoveTimer()
+	if c.env.Settings().Repaired {
+		c.whenCommitted(c.start)
+		return
+	}
+	for _, t := range c.all {
+		if t.offset >= c.log.Committed() {
+			c.emitWeakness(weakness.UncommittedDecision, t)
 		}
-		c.emitState()
-		c.findMisplaced()
-		for _, t := range c.all {
-			switch {
-			case t.misplaced:
-			case t.open():
-				c.startAbortTimer()
-			case t.prepared():
-				c.env.Probe("txn.decision.inherited")
-				c.startMarkers(t)
-			}
+	}
+	c.start()
+}
+
+func (c *Coordinator) start() {
+	c.ready = true
+	c.bugEXT13Loaded()
+	for _, t := range c.all {
+		t.committed = t.metadata
+		c.startRemoveTimer()
+	}
+	c.emitState()
+	c.findMisplaced()
+	for _, t := range c.all {
+		switch {
+		case t.misplaced:
+		case t.open():
+			c.startAbortTimer()
+		case t.prepared():
+			c.env.Probe("txn.decision.inherited")
+			c.startMarkers(t)
 		}
-		c.sendMarkers()
-	})
+	}
+	c.sendMarkers()
 }
 
 // Unload stops the coordinator.
@@ -161,13 +173,12 @@ func (c *Coordinator) Unload() {
 type change struct {
 	name string
 	metadata
-	misplaced bool // the id moves between two partitions, so every state is allowed
+	misplaced    bool     // the id moves between two partitions, so every state is allowed
+	lastProducer producer // that of the id before the change; write sets it
 }
 
 // write appends changes to the log, all or none, and reports whether it could. It calls respond with the
-// error code for the client. If a write times out, the changes remain in the log and may still be
-// committed, so the coordinator keeps them. Kafka returns to the old state then, although its log has the
-// new one.
+// error code for the client.
 func (c *Coordinator) write(respond func(code int16), changes ...change) bool {
 	b := coord.Batch{ProducerID: -1, ProducerEpoch: -1}
 	version := c.env.TransactionVersion()
@@ -175,7 +186,7 @@ func (c *Coordinator) write(respond func(code int16), changes ...change) bool {
 		m := &changes[i]
 		from := empty
 		if t := c.txns[m.name]; t != nil {
-			from = t.state
+			from, m.lastProducer = t.state, t.lastProducer
 			must.Hold(!t.pendingWrite, "transactional id %q: change to %v while another change is in progress", m.name, m.state)
 		}
 		must.Hold(m.misplaced || validTransition(from, m.state), "transactional id %q: invalid state transition from %v to %v", m.name, from, m.state)
@@ -189,8 +200,7 @@ func (c *Coordinator) write(respond func(code int16), changes ...change) bool {
 		case code == 0:
 			c.applyCommitted(changes)
 		case !c.bugTXN14(changes, true):
-			c.env.Probe("txn.write.uncertain")
-			c.whenCommitted(func() { c.applyCommitted(changes) })
+			c.onWriteTimeout(changes)
 		}
 		respond(code)
 	})
@@ -207,6 +217,29 @@ func (c *Coordinator) write(respond func(code int16), changes ...change) bool {
 		}
 	}
 	return true
+}
+
+// onWriteTimeout handles changes that remain in the log, and may still be committed. Kafka returns to the old state, except at the
+// end of a transaction, whose write it repeats (TransactionStateManager.appendTransactionToLog).
+func (c *Coordinator) onWriteTimeout(changes []change) {
+	c.env.Probe("txn.write.uncertain")
+	if first := c.txns[changes[0].name]; c.env.Settings().Repaired || changes[0].misplaced || first.committed.prepared() || first.offset < c.log.Committed() {
+		c.whenCommitted(func() { c.applyCommitted(changes) })
+		return
+	}
+	for i := range changes {
+		t := c.txns[changes[i].name]
+		c.emitWeakness(weakness.ForgottenWrite, t)
+		t.pendingWrite, t.metadata, t.lastProducer = false, t.committed, changes[i].lastProducer
+		switch {
+		case t.id < 0:
+			c.removeID(t)
+		case t.open():
+			c.startAbortTimer()
+		default:
+			c.startRemoveTimer()
+		}
+	}
 }
 
 // applyCommitted stores committed changes and starts what follows from them, such as the markers of a

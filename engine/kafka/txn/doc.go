@@ -12,6 +12,9 @@
 //   - a change is visible in responses and markers only after it is committed
 //   - a producer epoch that was assigned to a producer is never assigned to another one
 //
+// Unless Settings.Repaired is set, two weaknesses of Kafka break them: a new coordinator trusts all records in its log, and a
+// write that times out is forgotten although its record stays there.
+//
 // Not here: electing the leader of the partition and loading its log (engine/kafka), writing and
 // replicating records (packages coord, plog, replica), appending markers to a partition.
 package txn

@@ -17,6 +17,8 @@ type Settings struct {
 	// AwaitsLeaders: if a partition has no leader, its marker waits for the next leader
 	// (trial.transaction.markers.awaited). Otherwise the marker is left out, as in Kafka.
 	AwaitsLeaders bool
+	// Repaired (trial.weaknesses.repaired): the coordinator acts only on committed records, and on all of them.
+	Repaired bool
 }
 
 // Env contains the services of the broker for a coordinator. The first group is the same as in

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 )
 
 // changesPerState is the number of committed changes after which the checkers get the complete state
@@ -36,6 +37,13 @@ func (c *Coordinator) emitChange(t *txn, was *metadata) {
 	}
 	c.env.Emit(f)
 	c.changesSinceState++
+}
+
+// emitWeakness reports that the last record of a transactional id and the coordinator may disagree about its state.
+func (c *Coordinator) emitWeakness(k weakness.Kind, t *txn) {
+	if c.env.Observed() {
+		c.env.Emit(view.Weakness{Kind: k, TP: view.TP{Partition: c.log.Partition()}, LeaderEpoch: c.epoch, Offset: t.offset, Txn: t.name, ProducerID: t.id})
+	}
 }
 
 // emitProducerConfirmed emits a fact: a producer gets the producer id and epoch for its next

@@ -97,7 +97,7 @@ func (c *Coordinator) endMisplaced(t *txn) {
 }
 
 func (c *Coordinator) removeMisplaced(t *txn) {
-	if !c.write(func(int16) {}, change{t.name, metadata{state: dead}, true}) {
+	if !c.write(func(int16) {}, change{name: t.name, metadata: metadata{state: dead}, misplaced: true}) {
 		c.retryLater(func() { c.removeMisplaced(t) })
 	}
 }
@@ -121,7 +121,7 @@ func (c *Coordinator) Adopt(in Moved, done func(producerID int64, code int16)) {
 		respond(errorResult(kerr.InvalidRequest))
 	default:
 		m.epochShift = max(0, in.Epoch-c.epoch)
-		c.write(func(code int16) { respond(result{code, m.producer}) }, change{in.ID, m, true})
+		c.write(func(code int16) { respond(result{code, m.producer}) }, change{name: in.ID, metadata: m, misplaced: true})
 	}
 }
 

@@ -6,13 +6,14 @@ import "trial/internal/weakness"
 // that don't apply to its kind are zero.
 type Weakness struct {
 	Kind weakness.Kind
-	// TP has no topic id if it is a coordinator's own partition.
 	TP
 	LeaderEpoch int32
-	From, To    int64 // the offsets from From up to, but without, To
 	Replica     int32 // the broker whose replica is affected
-	Txn         string
-	ProducerID  int64
+
+	// A transaction coordinator names a record in its partition of __transaction_state, and sets only Partition in TP.
+	Offset     int64
+	Txn        string
+	ProducerID int64
 }
 
 func (Weakness) FactName() string { return "weakness" }

@@ -166,7 +166,8 @@ func (p *Plan) shareTopic() *Topic {
 // CheckerConfig returns the configuration of the checkers for this plan.
 func (p *Plan) CheckerConfig() checks.Config {
 	c := checks.Config{Timeouts: p.timeouts(), ELR: p.ELR, StoredDeletions: p.Setting(configs.StoredDeletions) == "true",
-		AwaitedMinISR: p.Setting(configs.AwaitedMinISR) == "true", AwaitedMarkers: p.Setting(configs.AwaitedMarkers) == "true"}
+		AwaitedMinISR: p.Setting(configs.AwaitedMinISR) == "true", AwaitedMarkers: p.Setting(configs.AwaitedMarkers) == "true",
+		Repaired: p.Setting(configs.WeaknessesRepaired) == "true"}
 	if all := p.allUpdates(); len(all) > 0 {
 		q := p.with(all)
 		c.Timeouts = c.Timeouts.Longer(q.timeouts())

@@ -15,8 +15,10 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 	"trial/internal/xslices"
 	"trial/sim/cluster/internal/audit"
 	"trial/sim/cluster/plan"
@@ -233,6 +235,10 @@ func (t *watch) view(idle bool) *liveness.View {
 				c.corruptAt = v.At
 			}
 			c.latent = latent
+			t.checkers.Excuse(t.w.Unelectable(p), "V3")
+			if stuck && t.w.Plan.Setting(configs.WeaknessesRepaired) != "true" {
+				t.checkers.Excuse(weakness.CorruptLeader, "V4")
+			}
 			v.Partitions = append(v.Partitions, liveness.Partition{
 				Name: name, Topic: topic.ID, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR,
 				MayBeOffline: t.w.MayBeOffline(p) || stuck, HW: e.hw, LEO: e.leo, Lag: lag(p, e), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, AtEnd: c.atEnd, Producers: c.producers, Damaged: c.corruptAt,

@@ -60,6 +60,9 @@ func drawConfigs(p *plan.Plan, s *engine.Stream) {
 		c := &drawnConfigs[i]
 		name := c.def.Name
 		own := engine.NewStream(p.Seed, "plan/config/"+name)
+		if strings.HasPrefix(name, configs.Prefix) && !isRepaired(p) {
+			continue
+		}
 		if !own.Chance(1, oddsOfConfig(p, name, in)) || p.Setting(name) != "" || c.unless != nil && c.unless(p) {
 			continue
 		}
@@ -77,7 +80,7 @@ func oddsOfConfig(p *plan.Plan, name string, in int64) int64 {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(name, w) })
 	}
 	randomRequests := slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Requester })
-	if about("share.", "deadletterqueue.") && p.Shares() || about("streams.", "delegation.", "quota.") && randomRequests {
+	if about("share.", "deadletterqueue.") && p.Shares() || about(configs.Prefix) || about("streams.", "delegation.", "quota.") && randomRequests {
 		return 3
 	}
 	return in

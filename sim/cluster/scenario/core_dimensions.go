@@ -8,7 +8,6 @@ import (
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
-	"trial/engine/kafka"
 	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
@@ -18,7 +17,6 @@ import (
 // partition in __consumer_offsets, no bug in choosing a group's partition can show. Choices that add nodes or requests are
 // rare, because they cost more. testdata/default-run.txt lists what is still pinned, and why.
 var coreDimensions = []dimension{
-	{"release", 2, []choice{{share: 1, shape: func(p *plan.Plan, _ *engine.Stream) { p.Kafka = kafka.Release44 }}}},
 	{"timeouts", 3, []choice{{share: 1, shape: otherTimeouts}}},
 	{"coordinators", 1, []choice{{share: 1, shape: severalCoordinatorPartitions}}},
 	{"cleaner", 3, []choice{{share: 1, shape: compactCoordinatorLogs}}},
@@ -36,6 +34,7 @@ var coreDimensions = []dimension{
 	{"disks", 11, []choice{{share: 1, faultMix: briefly(diskFaults), moreFaults: failStarts}}},
 	{"requests", 0, []choice{{share: 1, shape: sometimesRandomRequests}}},
 	{"configs", 0, []choice{{share: 1, odds: odds{withTableConfigs: always, withBatching: 6}}}},
+	repairs,
 }
 
 // allowsCoreDimensions reports whether plans may get coreDimensions and aimed faults. They don't on another engine, which runs

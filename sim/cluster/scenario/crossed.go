@@ -66,6 +66,7 @@ var dimensions = []dimension{
 		{share: 1, faultMix: groupFaults},
 		{share: 1, faultMix: networkFaults},
 	}},
+	repairs,
 }
 
 // crossedOdds are the features of the scenario all that have no alternatives. Most are administrators.

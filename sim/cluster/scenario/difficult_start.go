@@ -36,7 +36,7 @@ func drawStart(p *plan.Plan, s *engine.Stream) {
 // fitStart keeps a plan from having no records. A prepared cluster begins without leaders, and a change of
 // min.insync.replicas at that time would leave all partitions offline (case U).
 func fitStart(p *plan.Plan) {
-	if p.Start != (plan.Start{}) && slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Upkeep > 0 }) {
-		p.Set("trial.last.known.leader.kept", "true")
+	if p.Start != (plan.Start{}) && slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Upkeep > 0 }) && !isRepaired(p) {
+		p.Start = plan.Start{}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/faults"
+	"trial/internal/weakness"
 	"trial/sim/cluster/plan"
 )
 
@@ -131,15 +132,26 @@ func (t Target) mayRestartBroker(id int32) bool {
 	return true
 }
 
-// MayBeOffline reports whether a partition may stay without a leader. There are two cases. No
-// replica can be elected except in an unclean election (loss case U). Or all members of ISR and ELR
+// Unelectable returns the weakness by which a partition gets no leader except in an unclean election, or "".
+func (w *Cluster) Unelectable(p *image.Partition) weakness.Kind {
+	switch {
+	case p.Leader >= 0 || len(p.ISR) > 0:
+	case len(p.ELR)+len(p.LastKnownELR) == 0 && w.Plan.Setting(configs.KeptLastLeader) != "true":
+		return weakness.ClearedELR
+	case len(p.ELR) > 0 && !slices.ContainsFunc(p.ELR, func(id int32) bool { return slices.Contains(p.Replicas, id) }) && w.Plan.Setting(configs.WeaknessesRepaired) != "true":
+		return weakness.RemovedELRMember
+	}
+	return ""
+}
+
+// MayBeOffline reports whether a partition may stay without a leader. Either it is Unelectable, or all members of ISR and ELR
 // came back with empty volumes. These are new directories, and the controller elects no replica in
 // a directory that it does not know. It may not get to know the directory in time (KIP-858).
 func (w *Cluster) MayBeOffline(p *image.Partition) bool {
 	if w.Plan.Engine.Promise() != plan.InISR || w.Plan.Engine.OwnDesign() && w.Plan.Mode != plan.Unbounded {
 		return false
 	}
-	if p.Leader < 0 && len(p.ISR)+len(p.ELR)+len(p.LastKnownELR) == 0 && w.Plan.Setting(configs.KeptLastLeader) != "true" {
+	if w.Unelectable(p) != "" {
 		return true
 	}
 	if p.Leader >= 0 || !slices.ContainsFunc(p.Replicas, w.wasEmptied) {

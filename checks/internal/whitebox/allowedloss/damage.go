@@ -49,13 +49,16 @@ func (l *Tracker) damaged(e *checks.FaultEvent, d checks.Disk) {
 	}
 }
 
-// Stuck reports whether damage in the log of a partition's leader stops replication: no other replica
-// has the records after it, and followers cannot fetch them (case F). Only the last damage counts,
+// Stuck reports whether damage in the log of a partition's leader stops replication: followers and
+// consumers cannot fetch past it, and it isn't repaired, or no other replica has the later records (case F). Only the last damage counts,
 // because a follower that has passed earlier damage stops there.
 func (l *Tracker) Stuck(dir string, leader int32, replicas []int32, d checks.Disk) bool {
 	last := int64(-1)
 	for _, h := range l.damageOf(leader, dir, d) {
 		last = max(last, lastHidden(&h, d, leader, dir))
+	}
+	if last >= 0 && !l.cfg.Repaired {
+		return true
 	}
 	return last >= 0 && !slices.ContainsFunc(replicas, func(n int32) bool {
 		return n != leader && end(batches(d, n, dir)) > last

@@ -39,6 +39,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 )
 
 // Checker is the checker. It gets facts and faults in the order in which they happened.
@@ -73,7 +74,7 @@ type Checker struct {
 	departures   eligible.Tracker
 	firstFault   fault
 
-	unmarked []checks.Weakness       // transactions that were ended by the marker of a later one (case T)
+	unmarked []endedTxn
 	unplaced []view.TxnMarkerLeftOut // omitted markers whose partition or transaction is unknown
 
 	assignments  missedAssignments
@@ -247,7 +248,7 @@ func (c *Checker) AddTo(a *checks.Allowances) {
 		a.Topics[key.Topic] = checks.KnownTopic{Topic: c.cfg.Topic(p.topic.Name)}
 		a.Partitions[key] = checks.KnownPartition{StateExpired: p.expiredReturned, Surplus: p.retained.surplus, Moved: p.partialLed}
 	}
-	a.Ends, a.Weaknesses = slices.Concat(a.Ends, c.divergent, c.corruptLoads), slices.Concat(c.weaknesses, c.assignments.list())
+	a.Ends, a.Weaknesses = slices.Concat(a.Ends, xslices.Filter(c.divergent, func(e checks.EraEnd) bool { return e.Case != "" }), c.corruptLoads), slices.Concat(c.weaknesses, c.assignments.list())
 }
 
 // OnFact checks one fact. Facts of one node arrive in the order in which it emitted them.

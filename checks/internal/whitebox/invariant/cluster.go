@@ -52,6 +52,7 @@ func (c *Checker) onPartition(n int, f *view.PartitionRegistered) {
 		}
 		return
 	}
+	c.noteMisplaced(p, &was)
 	c.checkReassignment(p, &was, f)
 	if was.known {
 		c.epochsGrow(p, &was)
@@ -179,7 +180,7 @@ func (c *Checker) admission(p *partition, was *registration) {
 			continue
 		}
 		c.r.w9.Evaluated++
-		if r.admitted != b.epoch {
+		if r.admitted != b.epoch && !c.f.Excuse(r.misplaced, "W9") {
 			c.r.w9.Fail(-1, c.now, []string{p.name, nodeName(m)}, "n%d %s (partition epoch %d), but since its unclean shutdown it has not fetched up to the high watermark and the start of the leader epoch (broker epoch %d)",
 				m, p.admittedAs(was, m), p.reg.partitionEpoch, b.epoch)
 			r.admitted = b.epoch
@@ -273,7 +274,7 @@ func (c *Checker) admissionOf(id int32, unfenced bool) {
 			continue // the record that removes it from the ISR is in the same batch
 		}
 		c.r.w9.Evaluated++
-		if r.admitted != b.epoch {
+		if r.admitted != b.epoch && !c.f.Excuse(r.misplaced, "W9") {
 			c.r.w9.Fail(-1, c.now, []string{p.name, nodeName(id)}, "n%d was unfenced with broker epoch %d and is in the ISR %v of %s, but it has not caught up since its unclean shutdown",
 				id, b.epoch, p.reg.isr, p.name)
 			r.admitted = b.epoch
@@ -348,7 +349,7 @@ func (c *Checker) eligible(p *partition, m int32) {
 	if b.registered && !b.fenced && !b.stopping {
 		return
 	}
-	if !c.cfg.ELR && len(p.reg.isr) == 1 && p.reg.leader == -1 {
+	if !c.cfg.ELR && len(p.reg.isr) == 1 && p.reg.leader == -1 || c.f.Excuse(p.rep(c.node(m)).misplaced, "W10") {
 		return
 	}
 	state := "fenced"

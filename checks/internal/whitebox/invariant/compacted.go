@@ -284,7 +284,7 @@ func (c *Checker) noteMissedMarker(n int, p *partition, marker *knownBatch) {
 	if len(ranges) > 0 {
 		slices.Reverse(ranges)
 		p.cleaned.missedMarkers = append(p.cleaned.missedMarkers, missedMarker{marker.Base, n})
-		c.unmarked = append(c.unmarked, c.place(p, checks.Weakness{Kind: weakness.CompactedMarker, Node: c.id(n), Ranges: ranges}))
+		c.unmarked = append(c.unmarked, endedTxn{Weakness: c.place(p, checks.Weakness{Kind: weakness.CompactedMarker, Node: c.id(n), Ranges: ranges})})
 	}
 }
 

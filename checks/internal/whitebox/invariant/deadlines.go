@@ -50,6 +50,7 @@ func (c *Checker) serves(p *partition) bool {
 func (c *Checker) coordinates(n int, p *partition, f *view.TxnCoordinatorState) {
 	if c.noteCoordinator(n, p, f.Epoch) {
 		c.noteCorruptLoad(n, p, f.Epoch, f.End)
+		c.doubtLoaded(n, p, f)
 	}
 	for i := range f.Txns {
 		now := txnOf(&f.Txns[i])

@@ -9,6 +9,7 @@ import (
 
 	"trial/checks"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 )
 
 // checkElected checks W2: a new leader has everything that leaders of earlier epochs have committed. If it does not, a
@@ -67,6 +68,9 @@ const flushed = "every record was flushed before it was acknowledged (flush.mess
 // refuseLoss returns why a new leader must not lack committed records; "" if it may. After an unclean election the loss
 // cases are D, and C2 for the last known leader. After a clean one it is case N with ELR, and C1, C3 or E without.
 func (c *Checker) refuseLoss(n int, p *partition, r *replica, f *view.BecameLeader, need int64) (refusal string) {
+	if c.f.Excuse(r.misplaced, "W2") {
+		return ""
+	}
 	if p.unclean(f.LeaderEpoch) {
 		c.resolve(p)
 		switch {
@@ -80,7 +84,7 @@ func (c *Checker) refuseLoss(n int, p *partition, r *replica, f *view.BecameLead
 		return ""
 	}
 	switch {
-	case c.cfg.ELR && r.eligibleEarly:
+	case c.cfg.ELR && r.eligibleEarly && c.f.Excuse(weakness.RaisedMinISR, "W2"):
 	case c.cfg.ELR:
 		return "the election was clean"
 	case !r.lossy:

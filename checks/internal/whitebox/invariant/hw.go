@@ -37,7 +37,7 @@ func (c *Checker) onHW(n int, f *view.HWMoved) {
 		c.checkFollowed(n, p, f)
 	}
 	// After a move to another volume a leader restores its high watermark, and may commit more at once.
-	if f.Leader && f.To > f.From && (!c.justCopied(r) || p.current(f.LeaderEpoch) && f.To > p.trueHW) {
+	if f.Leader && f.To > f.From && !c.leadsWithoutRecords(p, r) && (!c.justCopied(r) || p.current(f.LeaderEpoch) && f.To > p.trueHW) {
 		c.advanced(n, p, r, f)
 	}
 }
@@ -117,6 +117,8 @@ func (c *Checker) onFetched(n int, f *view.FollowerFetched) {
 		return
 	}
 	m := c.node(f.Follower)
+	c.noteOverwritten(p, p.rep(m), f.Offset)
+	r = p.rep(n) // rep may have moved the replicas
 	if f.Offset >= r.hw && f.Offset >= r.epochStart {
 		e := f.BrokerEpoch
 		if e < 0 {

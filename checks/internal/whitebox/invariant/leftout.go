@@ -59,8 +59,8 @@ func (c *Checker) withoutMarker(f *view.TxnMarkerLeftOut) *partition {
 func (c *Checker) omit(p *partition, f *view.TxnMarkerLeftOut) {
 	p.txns.make()
 	p.txns.left[f.ProducerID] = omittedMarker{c.txns.order, f.LeaderEpoch, f.ProducerEpoch}
-	if t := p.txns.open[f.ProducerID]; t != nil && t.unmarked == nil {
-		t.unmarked = new(c.place(p, checks.Weakness{Kind: weakness.MissingMarker, Txn: f.ID}))
+	if t := p.txns.open[f.ProducerID]; t != nil && (t.unmarked == nil || t.doubt != nil) {
+		t.unmarked, t.doubt = new(c.place(p, checks.Weakness{Kind: weakness.MissingMarker, Txn: f.ID})), nil
 	}
 }
 
@@ -73,6 +73,16 @@ func (c *Checker) excuseOpen(p *partition, producer int64, t *openTxn, k weaknes
 	if id := c.txns.byProducer[producer]; id != nil {
 		t.unmarked.Txn = id.ID
 	}
+}
+
+// endedTxn is a transaction that the marker of another decision has ended, unless its doubt turns out harmless.
+type endedTxn struct {
+	checks.Weakness
+	doubt *doubt
+}
+
+func (t *openTxn) lacksMarker() bool {
+	return t.unmarked != nil && (t.doubt == nil || !t.doubt.harmless)
 }
 
 // weakness returns the records of a transaction without its own marker. Another marker has ended it at until, or clock.Never.
@@ -121,10 +131,15 @@ func (p *partition) omits(producer, order int64) bool {
 // same producer has ended them, or none has followed yet. If their offsets are unknown, because the
 // checks were disabled, it returns the whole partition, which find looks up by name.
 func (c *Checker) Unmarked(find func(name bytes.NamedPartition) (checks.Part, bool)) []checks.Weakness {
-	list := slices.Clone(c.unmarked)
+	var list []checks.Weakness
+	for _, t := range c.unmarked {
+		if t.doubt == nil || !t.doubt.harmless {
+			list = append(list, t.Weakness)
+		}
+	}
 	for _, p := range c.parts {
 		for _, t := range p.txns.open { // unordered: sorted below
-			if t.unmarked != nil {
+			if t.lacksMarker() {
 				list = append(list, t.weakness(clock.Never))
 			}
 		}
@@ -171,7 +186,7 @@ func (c *Checker) lacksMarker(chosen func(topic, name string) bool) (k weakness.
 	}
 	for _, p := range c.parts {
 		for _, t := range p.txns.open { // unordered: a maximum
-			if t.unmarked != nil && chosen(p.topic.Name, p.name) {
+			if t.lacksMarker() && chosen(p.topic.Name, p.name) {
 				k = max(k, t.unmarked.Kind)
 			}
 		}

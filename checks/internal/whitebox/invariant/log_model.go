@@ -11,6 +11,7 @@ import (
 	"trial/engine/kafka/view"
 	"trial/internal/prefetch"
 	"trial/internal/table"
+	"trial/internal/weakness"
 )
 
 // never is an offset above every real one.
@@ -83,7 +84,12 @@ type replica struct {
 	// eligibleEarly: the replica is in the ELR because of a new min.insync.replicas that its leader may
 	// not have applied yet. So it can lack committed records (case N).
 	eligibleEarly bool
-	withdrawn     bool // the leader has withdrawn its proposal to add the replica to the ISR, and hasn't counted it since
+	// misplaced is the weakness by which the replica is eligible without the committed records. announced is the one that a
+	// controller has reported for a decision which no node has applied yet.
+	misplaced, announced weakness.Kind
+	unregistered         int32        // 1 + the leader epoch in which it leads before its registration; else 0
+	overwritten          checks.Range // offsets at which such a leader has replaced records that it had lost
+	withdrawn            bool         // the leader has withdrawn its proposal to add the replica to the ISR, and hasn't counted it since
 
 	producers *producerState // state of the producers after all batches of log; nil until it is needed
 	groups    *groupReplay   // cache; reset by truncation, compaction and recovery
@@ -104,6 +110,7 @@ type logModel struct {
 	committed       knownBatches    // committed batches, by base offset
 	trueHW          int64           // end of committed: the highest high watermark that a leader had
 	era             int32           // leader epoch in which the current era began
+	twins           []*knownBatch   // batches of unregistered leaders with the leader epoch and offset of another one
 	reached         []epochEnd      // how far the leaders of each epoch committed, in the order of their first commit
 	reps            []replica       // by node index
 	cleaned         *cleaned        // nil: the log is not compacted, so no batch is missing in its middle
@@ -139,6 +146,10 @@ func (l *logModel) epochLog(epoch int32) *epochLog {
 // register notes that a node has the batch. If another batch already has this leader epoch and offset,
 // register returns that batch as conflict and notes nothing.
 func (l *logModel) register(node int, b view.Batch) (o *knownBatch, conflict *knownBatch) {
+	if o = l.twin(b); o != nil {
+		o.copies |= 1 << node
+		return o, nil
+	}
 	e := l.epochLog(b.LeaderEpoch)
 	n := e.batches.Len()
 	i := n
@@ -194,6 +205,9 @@ func search(batches *knownBatches, offset int64) int {
 
 // origin returns the origin of a batch; nil if it is unknown.
 func (l *logModel) origin(b view.Batch) *knownBatch {
+	if o := l.twin(b); o != nil {
+		return o
+	}
 	e := l.epochLog(b.LeaderEpoch)
 	if i := e.search(b.Base); i < e.batches.Len() {
 		if o := e.batches.At(i); o.Base == b.Base {
@@ -301,7 +315,7 @@ func (l *logModel) truncateLog(r *replica, to int64) {
 		r.log = r.log[:i]
 	}
 	r.end = min(r.end, to)
-	r.match, r.differed = min(r.match, to), min(r.differed, to)
+	r.match, r.differed, r.overwritten.To = min(r.match, to), min(r.differed, to), min(r.overwritten.To, to)
 }
 
 // committedBefore returns how far leaders of earlier epochs have committed. A new leader must have

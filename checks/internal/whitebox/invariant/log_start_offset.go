@@ -4,6 +4,7 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 )
 
 // Removals is a *removal.Account. The interface hides its generic types, which each importer of Checker would compile again.
@@ -92,7 +93,10 @@ func (r *replica) older(start int64, found []view.Batch) []view.Batch {
 func (c *Checker) DivergedBelow(k checks.Part) (offset int64) {
 	if p := c.index[partKey{view.TopicID(k.Topic), k.Partition}]; p != nil {
 		for i := range p.reps {
-			offset = max(offset, p.reps[i].differed)
+			r := &p.reps[i]
+			if offset = max(offset, r.differed); r.diverges() && c.f.Excuse(weakness.UnregisteredLeader, "C1") {
+				offset = max(offset, r.overwritten.To)
+			}
 		}
 	}
 	return offset
@@ -108,7 +112,9 @@ func (c *Checker) noteDivergentLeader(p *partition, r *replica, f *view.BecameLe
 	note := func(from, to int64, why string) {
 		c.divergent = append(c.divergent, checks.EraEnd{Part: p.part(), Epoch: f.LeaderEpoch, Offset: from, Ranges: []checks.Range{{From: from, To: to}}, Case: why})
 	}
-	if r.differed > f.LogStart {
+	if r.differed > f.LogStart && r.diverges() {
+		c.noteOverwrittenLeader(p, r, f)
+	} else if r.differed > f.LogStart {
 		note(r.differsFrom, r.differed, checks.CaseRestoredRecords)
 	}
 	for _, e := range f.Epochs {
@@ -133,6 +139,9 @@ func (c *Checker) followDivergent(p *partition, r *replica, leaderEpoch int32) {
 		if to := min(d.Ranges[0].To, r.end); d.Part == p.part() && d.Epoch == leaderEpoch && d.Offset <= r.match && r.match < to {
 			r.differs(to)
 			p.follow(r)
+			if d.Case == "" {
+				r.overwritten = d.Ranges[0]
+			}
 		}
 	}
 }

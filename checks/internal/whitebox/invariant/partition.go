@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
 	"trial/internal/weakness"
@@ -18,6 +19,9 @@ func (c *Checker) onAppended(n int, f *view.Appended) {
 	c.r.w1.Evaluated++
 	if p.cleaned != nil && !f.AsLeader {
 		c.checkCopied(n, p, r, f)
+	}
+	if f.AsLeader && r.unregistered > 0 {
+		c.onUnregisteredAppend(n, p, f.Batch)
 	}
 	o, other := p.register(n, f.Batch)
 	if other != nil {
@@ -102,6 +106,7 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 		r.removeDamaged(f.To)
 	case committed <= kept || beyond:
 	case p.cleaned != nil && len(r.log) == 0: // compaction has left no record below its log end offset
+	case r.diverges() && c.f.Excuse(weakness.UnregisteredLeader, "W13"):
 	case c.withoutRestored(p, r, f.LeaderEpoch, committed) <= kept && c.f.Excuse(weakness.RestoredRecords, "W13"):
 	default:
 		c.r.w13.Fail(-1, c.now, p.where(f.To), "n%d truncated %s from %d to %d and removed committed records from %d on (leader epoch %d)",
@@ -111,7 +116,7 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 		r.partial, r.damage = false, noDamage
 		r.log, r.cleanedBatches, r.groups, r.start, r.end = nil, nil, nil, f.To, f.To
 		r.producers = nil // the producer state is deleted, too
-		r.match, r.differed = min(f.To, p.trueHW), 0
+		r.match, r.differed, r.overwritten = min(f.To, p.trueHW), 0, checks.Range{}
 		p.follow(r)
 	} else {
 		p.truncateLog(r, f.To)
@@ -149,6 +154,12 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 		c.r.w6.Fail(-1, c.now, p.where(f.HW), "n%d became leader of %s in leader epoch %d with high watermark %d, but its log end offset is %d",
 			c.id(n), p.name, f.LeaderEpoch, f.HW, f.Start)
 	}
+	if r.unregistered != f.LeaderEpoch+1 {
+		r.unregistered = 0
+	}
+	if c.leadsWithoutRecords(p, r) {
+		return // no client or follower can reach it, and its registration ends its leader epoch
+	}
 	c.checkElected(n, p, r, f)
 	if p.unclean(f.LeaderEpoch) && f.HW > p.trueHW {
 		p.commit(r, f.LeaderEpoch, f.HW) // it restores records that an earlier unclean election had removed
@@ -159,7 +170,7 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 	}
 	c.noteLostGenerations(n, p)
 	c.noteDivergentLeader(p, r, f)
-	r.eligibleEarly = false
+	r.eligibleEarly, r.misplaced = false, ""
 	p.led = max(p.led, f.LeaderEpoch)
 	c.epochCache(n, p, r, &epochView{f.Epochs, f.LogStart, "when it became leader"}, f.LeaderEpoch)
 }
@@ -172,7 +183,7 @@ func (c *Checker) onFollower(n int, f *view.BecameFollower) {
 	p := c.part(&f.TP)
 	r := p.rep(n)
 	r.seen, r.open, r.leading, r.hwGiven = true, true, false, false
-	r.epoch, r.hw = f.LeaderEpoch, f.HW
+	r.epoch, r.hw, r.unregistered = f.LeaderEpoch, f.HW, 0
 	r.tookRole(f.PartitionEpoch)
 	if p.isComplete() {
 		c.checkCovered(n, p, f.HW, "became follower")

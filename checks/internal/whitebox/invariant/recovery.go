@@ -195,7 +195,7 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 		if r.dismissed > r.begun { // a reassignment removed the old replica, and this is a new one
 			old := *r
 			*r = noReplica()
-			r.readded = old.end > 0 || old.readded
+			r.readded, r.misplaced = old.end > 0 || old.readded, old.misplaced
 			if old.lossy && old.wiped {
 				// The broker may have kept its log, because it became a replica again at once. Then the disk has lost it.
 				r.lossy, r.wiped, r.lost, r.lostEnd = true, true, old.lost, old.lostEnd
@@ -260,6 +260,7 @@ func (c *Checker) recovered(n int, l *logModel, r *replica, start, end int64, fo
 	}
 	older := r.older(start, found)
 	*r = replica{
+		misplaced: r.misplaced, announced: r.announced, overwritten: checks.Range{From: r.overwritten.From, To: min(r.overwritten.To, end)},
 		readded: r.readded, eligibleEarly: r.eligibleEarly, withdrawn: r.withdrawn, begun: r.begun, dismissed: r.dismissed, dismissedEpoch: r.dismissedEpoch, partial: r.partial, differed: min(r.differed, end), differsFrom: r.differsFrom,
 		lostBy: r.lostBy, corruptedBy: r.corruptedBy, damage: noDamage,
 		seen: true, open: true, start: start, end: end, log: append(append(r.log[:0:0], older...), found[at(found, start):]...), pending: never, epoch: -1,

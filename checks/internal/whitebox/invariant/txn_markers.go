@@ -29,6 +29,7 @@ type openTxn struct {
 	reported bool // a violation was reported: no coordinator will end it
 	// unmarked is set if the marker that should end it is missing. The next transaction of the producer continues in it.
 	unmarked *checks.Weakness
+	doubt    *doubt // the cause of that, if it may still turn out harmless
 	// lacksRecords: it must be aborted, see mustAbort.
 	lacksRecords bool
 	ranges       []checks.Range     // offsets of its records
@@ -101,6 +102,10 @@ func (p *partition) appendedUnverified(o *knownBatch) bool {
 func (c *Checker) checkOpened(p *partition, id int64, o *openTxn) {
 	c.r.t4.Evaluated++
 	if why := c.whyHanging(p, id, o); why != "" {
+		if d := c.doubted("T4", "", id); d != nil {
+			c.doubtRecords(p, o, d)
+			return
+		}
 		o.reported = true
 		c.r.t4.Fail(-1, c.now, p.where(o.first), "a transaction of producer id %d (producer epoch %d) is open in %s from offset %d on, but no coordinator will end it: %s",
 			id, o.epoch, p.name, o.first, why)
@@ -124,7 +129,7 @@ func (c *Checker) whyHanging(p *partition, id int64, o *openTxn) string {
 // checkContinued checks T4 for later records of a transaction. Records with another producer epoch
 // belong to the next transaction, which must wait for the marker of this one.
 func (c *Checker) checkContinued(p *partition, o *knownBatch, t *openTxn) {
-	if !p.isComplete() || !c.txnsComplete() || t.reported || t.unmarked != nil && c.f.Excuse(t.unmarked.Kind, "T4") {
+	if !p.isComplete() || !c.txnsComplete() || t.reported || t.lacksMarker() && c.f.Excuse(t.unmarked.Kind, "T4") {
 		return
 	}
 	c.r.t4.Evaluated++
@@ -175,9 +180,11 @@ func (c *Checker) onMarker(p *partition, o *knownBatch) {
 	left, isLeft := p.txns.left[id]
 	delete(p.txns.left, id)
 	own := isLeft && o.LeaderEpoch < left.leaderEpoch // the marker that counts as omitted was appended before the partition lost its leader
-	if was != nil && was.unmarked != nil && !own {
-		c.unmarked = append(c.unmarked, was.weakness(c.now))
-	}
+	defer func() {
+		if was != nil && was.lacksMarker() && !own {
+			c.unmarked = append(c.unmarked, endedTxn{was.weakness(c.now), was.doubt})
+		}
+	}()
 	mixed := again && last.repeatedBy(o.producer.Epoch, !m.Commit)
 	p.txns.marked[id] = marked{c.txns.order, o.Base, o.producer.Epoch, m.Commit, m.CoordinatorEpoch, mixed}
 	if !p.isComplete() || !c.txnsComplete() || was != nil && was.reported || own {
@@ -195,6 +202,10 @@ func (c *Checker) onMarker(p *partition, o *knownBatch) {
 		what = "commit"
 	}
 	fail := func(format string, args ...any) {
+		if d := c.doubted("T6", "", id); d != nil {
+			c.doubtRecords(p, was, d)
+			return
+		}
 		c.r.t6.Fail(-1, c.now, p.where(o.Base), "the %s marker of producer id %d (producer epoch %d, coordinator epoch %d) in %s "+format,
 			append([]any{what, id, o.producer.Epoch, m.CoordinatorEpoch, p.name}, args...)...)
 	}
@@ -229,6 +240,10 @@ func (c *Checker) checkAllMarked(p *partition, o *knownBatch, t *txnID, was *byt
 		m := q.txns.marked[was.ProducerID]
 		byClient := c.MarkedByClient != nil && c.MarkedByClient(was.ProducerID) // its marker may follow that of the coordinator
 		if m.order <= t.decided || m.commit != t.commit && !byClient {
+			if d := c.doubted("T6", t.ID, -1); d != nil {
+				c.doubtRecords(q, q.txns.open[was.ProducerID], d)
+				continue
+			}
 			c.r.t6.Fail(-1, c.now, p.where(o.Base), "the coordinator of %q completed the transaction (%s), but %s does not have its marker",
 				t.ID, showTxn(was), q.name)
 		}
@@ -268,7 +283,7 @@ func (c *Checker) onTxnProducer(n int, f *view.TxnEndConfirmed) {
 	default:
 		id, epoch = t.ProducerID, t.ProducerEpoch
 	}
-	if f.ProducerID != id || f.ProducerEpoch != epoch {
+	if (f.ProducerID != id || f.ProducerEpoch != epoch) && c.doubted("T9", f.ID, -1) == nil {
 		c.r.t9.Fail(-1, c.now, nil, "n%d assigned to %q the producer id %d and producer epoch %d, but its log has producer id %d and producer epoch %d",
 			c.id(n), f.ID, f.ProducerID, f.ProducerEpoch, id, epoch)
 	}

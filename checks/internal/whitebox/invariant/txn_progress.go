@@ -24,6 +24,9 @@ func (c *Checker) checkApplied() {
 			if t.idleScans++; n.Deadline(timers.CoordinatorRetry, c.now, 0) > c.now {
 				t.idleScans = 0
 			}
+			if t.idleScans > idleScansLimit && c.doubted("V12", t.ID, -1) != nil {
+				t.idleScans = 0
+			}
 			if t.idleScans > idleScansLimit && (late == nil || t.ID < late.ID) {
 				late = t
 			}

@@ -63,7 +63,8 @@ func (p *partition) read(o *knownBatch, b *bytes.Batch) {
 type txnStates struct {
 	ids        map[string]*txnID
 	byProducer map[int64]*txnID
-	order      int64                   // counts committed batches over all partitions, so that decisions and markers can be compared
+	order      int64 // counts committed batches over all partitions, so that decisions and markers can be compared
+	doubts     []*doubt
 	leftOut    []view.TxnMarkerLeftOut // omitted markers that coordinators reported, of transactions that are not complete
 }
 
@@ -147,13 +148,14 @@ func (c *Checker) onTxnState(p *partition, o *knownBatch, now *bytes.TxnState) {
 	}
 	c.subject.txn = now.ID
 	c.r.t9.Evaluated++
-	if why := c.mayBecome(t, now); why != "" {
+	if why := c.mayBecome(t, now); why != "" && c.doubted("T9", now.ID, -1) == nil {
 		if strings.Contains(why, epochKept) {
 			c.subject.value = checks.Value{Name: "producer epoch", Of: stateName(now.State), Had: int64(now.ProducerEpoch), Want: int64(now.ProducerEpoch) + 1, Record: -1}
 			defer func() { c.subject.value = checks.Value{} }()
 		}
 		c.r.t9.Fail(-1, c.now, p.where(o.Base), "transactional id %q changed from (%s) to (%s): %s", now.ID, showTxn(&t.TxnState), showTxn(now), why)
 	}
+	defer c.settleDoubts(t, o)
 	was := t.TxnState
 	t.TxnState, t.by = *now, o.LeaderEpoch
 	t.log, t.touched, t.tried, t.holder, t.idleScans = p, c.now, 0, holder{}, 0
@@ -245,7 +247,7 @@ func (c *Checker) onTxnTimedOut(n int, f *view.TxnTimedOut) {
 	}
 	c.subject.txn, t.touched = f.ID, c.now
 	c.r.t9.Evaluated++
-	if timeout := t.timeoutOf(f.StartMs); f.NowMs-f.StartMs < timeout {
+	if timeout := t.timeoutOf(f.StartMs); f.NowMs-f.StartMs < timeout && c.doubted("T9", f.ID, -1) == nil {
 		c.r.t9.Fail(-1, c.now, nil, "n%d aborted a transaction of %q after %d ms, but its timeout is %d ms", c.id(n), f.ID, f.NowMs-f.StartMs, timeout)
 	}
 	if t.State == bytes.TxnOngoing && t.StartMs == f.StartMs {
@@ -263,7 +265,7 @@ func (c *Checker) onTxnChanged(n int, f *view.TxnChanged) {
 	}
 	c.subject.txn, t.touched, t.holder = f.Txn.ID, c.now, holder{c.id(n), f.Epoch}
 	c.r.t9.Evaluated++
-	if got := txnOf(&f.Txn); !sameTxn(&t.TxnState, &got) {
+	if got := txnOf(&f.Txn); !sameTxn(&t.TxnState, &got) && c.doubted("T9", f.Txn.ID, -1) == nil {
 		c.r.t9.Fail(-1, c.now, nil, "transactional id %q: n%d, its coordinator in leader epoch %d, has the state (%s), but the log has (%s)",
 			f.Txn.ID, c.id(n), f.Epoch, showTxn(&got), showTxn(&t.TxnState))
 	}
@@ -301,6 +303,10 @@ func (c *Checker) onTxns(n int, f *view.TxnCoordinatorState) {
 	for i := range f.Txns {
 		got := txnOf(&f.Txns[i])
 		t := want[got.ID]
+		if (t == nil || !sameTxn(t, &got)) && c.forgotten(got.ID) {
+			delete(want, got.ID)
+			continue
+		}
 		if t == nil {
 			fail(got.ID, "the state (%s), but its log has none", showTxn(&got))
 			return
@@ -312,8 +318,10 @@ func (c *Checker) onTxns(n int, f *view.TxnCoordinatorState) {
 		delete(want, got.ID)
 	}
 	for _, id := range slices.Sorted(maps.Keys(want)) {
-		fail(id, "no state, but its log has (%s)", showTxn(want[id]))
-		return
+		if !c.forgotten(id) {
+			fail(id, "no state, but its log has (%s)", showTxn(want[id]))
+			return
+		}
 	}
 }
 

@@ -6,19 +6,44 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 )
 
-// onWeakness handles the report that a broker or controller imitates one of Kafka's weaknesses.
+// onWeakness handles the report that a broker or controller imitates one of Kafka's weaknesses. A repaired one has no excuse.
 func (c *Checker) onWeakness(n int, f *view.Weakness) {
-	w := checks.Weakness{Kind: f.Kind, Txn: f.Txn}
-	if f.To > f.From {
-		w.Ranges = []checks.Range{{From: f.From, To: f.To}}
-	}
-	if f.ID == (view.TopicID{}) {
-		c.note(n, nil, w)
+	if c.cfg.Repaired {
 		return
 	}
-	c.note(n, c.part(&f.TP), w)
+	if f.Txn != "" {
+		c.onTxnWeakness(n, f)
+		return
+	}
+	p, affected := c.part(&f.TP), c.node(f.Replica)
+	switch f.Kind {
+	case weakness.UnregisteredLeader:
+		p.rep(n).unregistered = f.LeaderEpoch + 1
+		return // it has an effect only if the leader writes
+	case weakness.RemovedELRMember, weakness.UncleanCancellation:
+		p.rep(affected).announced = f.Kind
+		return // the decision may not be committed
+	}
+	c.note(affected, p, checks.Weakness{Kind: f.Kind})
+}
+
+// noteMisplaced follows the replicas that a reassignment has left in the ELR, or put into the ISR, without regard to their logs.
+func (c *Checker) noteMisplaced(p *partition, was *registration) {
+	for n := range p.reps {
+		r, id := &p.reps[n], c.id(n)
+		removed := r.announced == weakness.RemovedELRMember && has(p.reg.elr, id) && !has(p.reg.replicas, id)
+		inserted := r.announced == weakness.UncleanCancellation && len(was.adding) > 0 && len(p.reg.adding) == 0 && has(p.reg.isr, id) && !has(was.isr, id)
+		switch {
+		case removed || inserted:
+			r.misplaced, r.announced = r.announced, ""
+			c.note(n, p, checks.Weakness{Kind: r.misplaced})
+		case p.reg.leader != id && !has(p.reg.elr, id) && !(has(p.reg.isr, id) && p.reg.leader < 0) && was.leader != id:
+			r.misplaced = "" // it is no longer eligible, or has caught up with a leader
+		}
+	}
 }
 
 // note adds a weakness that takes effect now on a node, unless the list has it already. p may be nil.

@@ -33,6 +33,8 @@ func (c *Checker) onChangeFailed(f *view.ISRChangeFailed) {
 // whyLagging returns the weakness by which a member of the ISR or ELR may lack committed records, or "".
 func (c *Checker) whyLagging(p *partition, n int) weakness.Kind {
 	switch r := p.rep(n); {
+	case r.misplaced != "":
+		return r.misplaced
 	case r.eligibleEarly:
 		return weakness.RaisedMinISR
 	case r.withdrawn && has(p.reg.isr, c.id(n)):

@@ -67,6 +67,7 @@ type Member struct {
 	vote       ReplicaKey
 	term       uint64 // counts changes of role and epoch; a completion with an old term is ignored
 	hw         int64
+	knowsHW    bool // hw is from a leader, and not only from the files
 
 	storedState election // the quorum-state file as Start read it
 	stateFound  bool
@@ -272,6 +273,9 @@ func (m *Member) Leader() int32 {
 // HW is the high watermark: every record below it is committed.
 func (m *Member) HW() int64 { return m.hw }
 
+// KnowsHW reports whether a leader has raised the high watermark since the start.
+func (m *Member) KnowsHW() bool { return m.knowsHW }
+
 // fatal stops the member: a node must not continue with a volume that has failed.
 func (m *Member) fatal(err error) {
 	if m.failed {
@@ -435,7 +439,7 @@ func (m *Member) raiseHW(to int64, start int64) {
 		return
 	}
 	from := m.hw
-	m.hw = to
+	m.hw, m.knowsHW = to, true
 	if m.h.Observed() {
 		m.h.Emit(view.QuorumHW{Epoch: m.epoch, From: from, To: to, Leader: m.role == Leader, EpochStart: start})
 	}

@@ -25,7 +25,7 @@ type Env interface {
 	Settings(tp view.TP) Settings
 	// Eligible returns the broker's epoch in the metadata image (-1 if the broker is not
 	// there), and whether its replica may be in the ISR: the broker is registered,
-	// unfenced and not in controlled shutdown, and the log directory is online.
+	// unfenced and not in controlled shutdown.
 	Eligible(tp view.TP, broker int32) (epoch int64, ok bool)
 	// Rack is the rack of a broker; "" if it has none, or is fenced.
 	Rack(broker int32) string

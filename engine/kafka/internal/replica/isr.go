@@ -50,8 +50,7 @@ func (s *isrState) clear(h engine.Host) {
 
 // eligible reports whether a follower may join the ISR: it is unfenced, not in controlled
 // shutdown, and its last fetch is from the current incarnation of its broker (KIP-841,
-// KIP-903). Its log directory must be online, too. Kafka does not check that, and its high
-// watermark waits for such a replica for up to replica.lag.time.max.ms.
+// KIP-903).
 func (p *Partition) eligible(f *follower) bool {
 	epoch, ok := p.env.Eligible(p.tp, f.id)
 	return p.bugREP09(ok && f.brokerEpoch != noEpoch && (f.brokerEpoch == -1 || f.brokerEpoch == epoch))
