@@ -95,9 +95,33 @@ func tableOfNeeds() []string {
 	return rows
 }
 
+// tableOfWeaknesses lists what each weakness does, or which rules it excuses.
+func tableOfWeaknesses(excuses bool) []string {
+	rows := []string{"| weakness | in Kafka | what helps |", "|---|---|---|"}
+	if excuses {
+		rows = []string{"| weakness | excused rules, and where |", "|---|---|"}
+	}
+	var previous []weakness.Excuse
+	for _, w := range weakness.All() {
+		if !excuses {
+			rows = append(rows, fmt.Sprintf("| %s | %s | %s |", strings.TrimSuffix(fmt.Sprintf("`%s` (%s)", w.Kind, w.Case), " ()"), w.Effect, w.Helps))
+			continue
+		}
+		where := xslices.Map(w.Excuses, func(e weakness.Excuse) string { return fmt.Sprintf("%s: %s", e.Scope, strings.Join(e.Rules, ", ")) })
+		if reflect.DeepEqual(w.Excuses, previous) {
+			where = []string{"the same"}
+		}
+		rows, previous = append(rows, fmt.Sprintf("| `%s` | %s |", w.Kind, strings.Join(where, "; "))), w.Excuses
+	}
+	return rows
+}
+
 func tableOf(a checks.Area) []string {
 	if a == "needs" {
 		return tableOfNeeds()
+	}
+	if a == "weaknesses" || a == "excuses" {
+		return tableOfWeaknesses(a == "excuses")
 	}
 	rows := []string{"| rule | class | what must hold | source |", "|---|---|---|---|"}
 	if a == checks.AreaRun {
