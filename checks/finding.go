@@ -10,6 +10,7 @@ import (
 
 	"trial/checks/history"
 	"trial/clock"
+	"trial/internal/weakness"
 )
 
 // Violation reports that a rule does not hold. It is printed for the user.
@@ -120,15 +121,22 @@ func (r *Rule) fail(v Violation, format string, args ...any) {
 	if r.final != nil {
 		return
 	}
+	if r.of.Explain != nil {
+		where := v
+		where.locate()
+		if r.of.Excuse(r.of.Explain(r.Name, where.Partition), r.Name) {
+			return
+		}
+	}
 	r.Failed++
 	r.of.anyFailed = true
-	byKind := r.of != nil && r.of.Described
+	byKind := r.of.Described
 	if len(r.kept) >= keepPerRule && !byKind {
 		return
 	}
 	v.Rule, v.Reason = r.Name, fmt.Sprintf(format, args...)
 	v.locate()
-	if r.of != nil && r.of.Complete != nil {
+	if r.of.Complete != nil {
 		r.of.Complete(&v)
 	}
 	if byKind {
@@ -160,6 +168,8 @@ type Findings struct {
 	// Complete, if not nil, is called with each violation that is kept, and sets the fields that its objects do
 	// not name.
 	Complete func(*Violation)
+	// Explain, if not nil, returns the weakness that has taken effect where a rule is violated in a partition, or "".
+	Explain func(rule, partition string) weakness.Kind
 	// Described is for a described engine. The rules then keep each kind of violation, so that a frequent one, which its author
 	// may have accepted, hides no other.
 	Described bool

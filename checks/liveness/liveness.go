@@ -63,6 +63,8 @@ type Partition struct {
 	MayBeOffline bool  // it may be without a leader (case Q)
 	Idle         bool  // no producer writes to it now
 	Added        bool  // it may have been created after a group was formed
+	// Misaligned means that a replica can't fetch, because it has overwritten records as an unregistered leader.
+	Misaligned bool
 	// Withheld is the weakness by which read_committed consumers may wait for a marker, or "".
 	Withheld weakness.Kind
 	// AfterLoss says that groups need not read to its end: an allowed loss may have removed that, or has left a transaction open.
@@ -398,14 +400,16 @@ func (c *Checker) inSync(p *Partition, at clock.Instant) string {
 		c.moved[p.Name] = last
 	}
 	switch {
-	case p.MayBeOffline:
+	case p.MayBeOffline, p.Misaligned && c.f.Excuse(weakness.UnregisteredLeader, "V4"):
 	case len(p.ISR) != len(p.Replicas) && at >= c.due.V4 && p.Damaged > 0 && at < p.Damaged.Add(c.due.V4.Sub(c.due.V3)):
 		c.repairing = true
 	case len(p.ISR) != len(p.Replicas) && c.catchesUp(p, at):
 		c.repairing = true
 	case len(p.ISR) != len(p.Replicas):
 		return fmt.Sprintf("the ISR of %s is %v, but its replicas are %v", p.Name, p.ISR, p.Replicas)
-	case len(p.ELR) > 0:
+	case slices.ContainsFunc(p.ELR, func(id int32) bool {
+		return slices.Contains(p.Replicas, id) || !c.f.Excuse(weakness.RemovedELRMember, "V4")
+	}):
 		return fmt.Sprintf("%s still has eligible leader replicas %v", p.Name, p.ELR)
 	case p.Idle && p.HW != p.LEO && at.Sub(last.at) >= c.t.ReplicaLag:
 		return fmt.Sprintf("the high watermark of %s stays at %d, but the log end offset is %d", p.Name, p.HW, p.LEO)

@@ -42,10 +42,11 @@ func (b *Broker) openEarly() {
 // (BrokerServer.startup installs the metadata publishers first). After a restart within its session it is still in the ISR, so as
 // a follower it fetches again, and as a leader it runs coordinators in its old leader epoch. No client can connect yet.
 func (b *Broker) takeRolesEarly() {
-	if b.caughtUp || b.repaired() || !b.node.KnowsHW() || b.image.Offset() < b.node.HW() {
+	if b.caughtUp || !b.rolesEarly && (b.repaired() || !b.node.KnowsHW() || b.image.Offset() < b.node.HW()) {
 		return
 	}
-	if !b.isrTimer.Armed() {
+	if !b.rolesEarly {
+		b.rolesEarly = true
 		b.maybeShrinkISRs()
 	}
 	b.closeUnassigned()

@@ -60,7 +60,7 @@ var table = []Row{
 		Helps:  "after a failed commit, retry only the commit, or start a new producer",
 	},
 	{
-		Kind: UnregisteredLeader, Excuses: wrongMarker(in(Replica, "W1 W2 W3 W13 C1"), in(Transaction, "T4 T6 T9")),
+		Kind: UnregisteredLeader, Excuses: wrongMarker(in(Replica, "W1 W2 W3 W12 W13 W17 W19 W22 V4 C1"), in(Transaction, "T4 T6 T9")),
 		Effect: "a broker that restarts within its session leads before it has registered, so its coordinators can overwrite records that it lost",
 		Helps:  "after a power failure, start a broker only when broker.session.timeout.ms has passed",
 	},
@@ -80,7 +80,7 @@ var table = []Row{
 		Helps:  "stop a broker when one of its log directories fails",
 	},
 	{
-		Kind: RemovedELRMember, Case: "X", Excuses: []Excuse{in(Replica, "W2 W3 W4"), in(Partition, "V3")}, Avoidable: true,
+		Kind: RemovedELRMember, Case: "X", Excuses: []Excuse{in(Replica, "W2 W3 W4"), in(Partition, "V3 V4")}, Avoidable: true,
 		Effect: "a replica that a reassignment removes stays in the ELR, where it can block an election, or win one with an empty log",
 		Helps:  "reassign a partition only while its ISR is full",
 	},

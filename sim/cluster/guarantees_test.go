@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -16,6 +17,7 @@ import (
 	"trial/checks/responses"
 	"trial/checks/znodes"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 	"trial/internal/xslices"
 )
 
@@ -24,10 +26,11 @@ const (
 	excusedChecks = "../../docs/inside/excused-checks.md"
 )
 
-// The tables of rules in both pages are generated from checks.Rules. UPDATE_GOLDEN=1 writes them.
+// The tables of rules in these pages are generated from checks.Rules and weakness.All. UPDATE_GOLDEN=1 writes them.
 func TestGuaranteesAreGenerated(t *testing.T) {
 	checkRuleTables(t, guarantees)
 	checkRuleTables(t, excusedChecks)
+	checkRuleTables(t, "../../docs/reference/weaknesses.md")
 }
 
 func checkRuleTables(t *testing.T, page string) {

@@ -96,7 +96,7 @@ func (n *Node) Active() bool { return n.c.active }
 // HW is the high watermark of the metadata log on this node.
 func (n *Node) HW() int64 { return n.q.HW() }
 
-// KnowsHW reports whether a leader of the quorum has raised the high watermark since this node's start.
+// KnowsHW reports whether the high watermark has reached that of a leader since this node's start.
 func (n *Node) KnowsHW() bool { return n.q.KnowsHW() }
 
 // Voters are the ids of the voters according to the last voters record in this node's log.

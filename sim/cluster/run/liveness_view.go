@@ -244,7 +244,8 @@ func (t *watch) view(idle bool) *liveness.View {
 				MayBeOffline: t.w.MayBeOffline(p) || stuck, HW: e.hw, LEO: e.leo, Lag: lag(p, e), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, AtEnd: c.atEnd, Producers: c.producers, Damaged: c.corruptAt,
 				Ahead:     slices.ContainsFunc(p.Replicas, func(id int32) bool { return e.of(id) > e.leo }),
 				AfterLoss: c.shortened || t.mayStayOpen(c), Consumers: c.consumers,
-				Withheld: t.checkers.Withheld(name), CommittedOnly: committedOnly, DiskBusy: t.diskBusy(p), Removing: t.removing(c, name, p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
+				Misaligned: t.checkers.Misaligned(checks.Part{Topic: history.TopicID(topic.ID), Partition: int32(i)}),
+				Withheld:   t.checkers.Withheld(name), CommittedOnly: committedOnly, DiskBusy: t.diskBusy(p), Removing: t.removing(c, name, p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
 			})
 			t.noteHindered(&v.Partitions[len(v.Partitions)-1], topic.Name, c)
 		}

@@ -160,7 +160,7 @@ func New(cfg checks.Config) *Checker {
 		pace: pace.Nodes{}, active: activeController{epoch: -1},
 	}
 	c.cfg.Timeouts, c.f.Complete = cfg.Timeouts.WithDefaults(), c.complete
-	c.r = newRules(&c.f)
+	c.r, c.f.Explain = newRules(&c.f), c.explainByUnregistered
 	c.meta = newQuorum()
 	c.txns = txnStates{ids: map[string]*txnID{}, byProducer: map[int64]*txnID{}}
 	return c

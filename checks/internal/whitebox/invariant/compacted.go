@@ -167,7 +167,7 @@ func (c *Checker) mayLackBatch(n int, l *logModel, o *knownBatch, what string) b
 // original checks W17 for a batch that differs from the one that a leader appended at this offset:
 // a cleaner may have removed records, and nothing else may differ. It returns the leader's batch.
 func (c *Checker) original(n int, l *logModel, b view.Batch, data *bytes.Batch, what string) view.Batch {
-	o := l.origin(b)
+	o := l.compactedFrom(n, b)
 	if o == nil || o.CRC == b.CRC || o.Last != b.Last || o.Control != b.Control || o.records == nil && !o.Control || data == nil {
 		return b
 	}

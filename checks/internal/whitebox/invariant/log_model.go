@@ -89,6 +89,7 @@ type replica struct {
 	misplaced, announced weakness.Kind
 	unregistered         int32        // 1 + the leader epoch in which it leads before its registration; else 0
 	overwritten          checks.Range // offsets at which such a leader has replaced records that it had lost
+	wrongEpochs          bool         // such a leader has begun its epoch below the end of an earlier one
 	withdrawn            bool         // the leader has withdrawn its proposal to add the replica to the ISR, and hasn't counted it since
 
 	producers *producerState // state of the producers after all batches of log; nil until it is needed

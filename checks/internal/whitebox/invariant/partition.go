@@ -106,7 +106,6 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 		r.removeDamaged(f.To)
 	case committed <= kept || beyond:
 	case p.cleaned != nil && len(r.log) == 0: // compaction has left no record below its log end offset
-	case r.diverges() && c.f.Excuse(weakness.UnregisteredLeader, "W13"):
 	case c.withoutRestored(p, r, f.LeaderEpoch, committed) <= kept && c.f.Excuse(weakness.RestoredRecords, "W13"):
 	default:
 		c.r.w13.Fail(-1, c.now, p.where(f.To), "n%d truncated %s from %d to %d and removed committed records from %d on (leader epoch %d)",
@@ -116,7 +115,7 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 		r.partial, r.damage = false, noDamage
 		r.log, r.cleanedBatches, r.groups, r.start, r.end = nil, nil, nil, f.To, f.To
 		r.producers = nil // the producer state is deleted, too
-		r.match, r.differed, r.overwritten = min(f.To, p.trueHW), 0, checks.Range{}
+		r.match, r.differed, r.overwritten, r.wrongEpochs = min(f.To, p.trueHW), 0, checks.Range{}, false
 		p.follow(r)
 	} else {
 		p.truncateLog(r, f.To)
@@ -157,6 +156,7 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 	if r.unregistered != f.LeaderEpoch+1 {
 		r.unregistered = 0
 	}
+	r.wrongEpochs = r.wrongEpochs || r.unregistered > 0 && p.beginsEarly(f.LeaderEpoch, r.end)
 	if c.leadsWithoutRecords(p, r) {
 		return // no client or follower can reach it, and its registration ends its leader epoch
 	}

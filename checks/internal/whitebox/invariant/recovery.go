@@ -205,6 +205,7 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 		c.noteAbandonedLog(n, p)
 		r.begun = c.nodes[n].applied
 	}
+	c.noteUnreported(n, p)
 	var cut []cleanedBatch
 	c.placed(n, p, f)
 	if p.cleaned != nil && c.disk != nil {
@@ -260,7 +261,7 @@ func (c *Checker) recovered(n int, l *logModel, r *replica, start, end int64, fo
 	}
 	older := r.older(start, found)
 	*r = replica{
-		misplaced: r.misplaced, announced: r.announced, overwritten: checks.Range{From: r.overwritten.From, To: min(r.overwritten.To, end)},
+		wrongEpochs: r.wrongEpochs, misplaced: r.misplaced, announced: r.announced, overwritten: checks.Range{From: r.overwritten.From, To: min(r.overwritten.To, end)},
 		readded: r.readded, eligibleEarly: r.eligibleEarly, withdrawn: r.withdrawn, begun: r.begun, dismissed: r.dismissed, dismissedEpoch: r.dismissedEpoch, partial: r.partial, differed: min(r.differed, end), differsFrom: r.differsFrom,
 		lostBy: r.lostBy, corruptedBy: r.corruptedBy, damage: noDamage,
 		seen: true, open: true, start: start, end: end, log: append(append(r.log[:0:0], older...), found[at(found, start):]...), pending: never, epoch: -1,

@@ -15,9 +15,15 @@ type doubt struct {
 	id       string
 	producer int64
 	holder   holder
-	batches  []view.Batch // uncommitted ones that the coordinator has loaded or forgotten
-	// harmless means that the loaded batch was committed after all, so the coordinator's markers and verifications were right.
+	records  []recordAt // uncommitted ones that the coordinator has loaded or forgotten
+	// harmless means that the loaded record was committed after all, so the coordinator's markers and verifications were right.
 	harmless bool
+}
+
+// recordAt identifies a record of __transaction_state.
+type recordAt struct {
+	epoch  int32
+	offset int64
 }
 
 // onTxnWeakness handles a coordinator that has loaded a record above its high watermark, or has forgotten one that it wrote.
@@ -26,16 +32,16 @@ func (c *Checker) onTxnWeakness(n int, f *view.Weakness) {
 	if p == nil {
 		return
 	}
-	r := p.rep(n)
-	b, _ := batchAt(r.log, f.Offset)
-	if f.Offset < r.match { // another leader has committed it
-		if f.Kind == weakness.UncommittedDecision {
-			return
+	record := recordAt{f.LeaderEpoch, f.Offset} // on a slow disk, a write can time out before it is in the log
+	if f.Kind == weakness.UncommittedDecision {
+		if f.Offset < p.rep(n).match {
+			return // the previous leader had committed it
 		}
-		b = view.Batch{}
+		b, _ := batchAt(p.rep(n).log, f.Offset)
+		record.epoch = b.LeaderEpoch
 	}
 	d := c.doubt(n, p, f.LeaderEpoch, f.Kind, f.Txn, f.ProducerID)
-	d.batches = append(d.batches, b)
+	d.records = append(d.records, record)
 }
 
 // doubtLoaded doubts all ids of an unregistered coordinator that lacks committed records.
@@ -86,7 +92,7 @@ func (c *Checker) doubtRecords(p *partition, t *openTxn, d *doubt) {
 // with the transaction.
 func (c *Checker) settleDoubts(t *txnID, o *knownBatch) {
 	c.txns.doubts = slices.DeleteFunc(c.txns.doubts, func(d *doubt) bool {
-		switch own := slices.Contains(d.batches, o.Batch); {
+		switch own := slices.ContainsFunc(d.records, func(r recordAt) bool { return r.epoch == o.LeaderEpoch && o.Base <= r.offset && r.offset <= o.Last }); {
 		case d.id != t.ID:
 			return false
 		case d.kind == weakness.ForgottenWrite:

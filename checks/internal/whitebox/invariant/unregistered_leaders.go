@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"trial/checks"
+	"trial/checks/bytes"
 	"trial/engine/kafka/view"
 	"trial/internal/weakness"
 )
@@ -11,6 +12,32 @@ import (
 // A broker that restarts within its session leads in its old leader epoch until the controller fences it. Only its coordinators
 // write then. If it has lost records, they get the offsets and the leader epoch of the lost ones, so the next leader can't tell that
 // this replica differs from its own.
+
+// explainByUnregistered is checks.Findings.Explain. It covers the replica of the node whose fact is being checked.
+func (c *Checker) explainByUnregistered(rule, name string) weakness.Kind {
+	const k = weakness.UnregisteredLeader
+	n := slices.IndexFunc(c.nodes, func(o node) bool { return o.id == c.subject.node })
+	for _, p := range c.parts {
+		if p.name != name || n < 0 || n >= len(p.reps) || !k.ExcusesIn(weakness.Replica, rule) {
+			continue
+		}
+		if r := &p.reps[n]; r.diverges() || r.unregistered > 0 && r.leading && r.match < p.trueHW || r.wrongEpochs && rule == "W19" {
+			return k
+		}
+	}
+	return ""
+}
+
+// beginsEarly reports whether a leader begins its epoch below records of an earlier one. The first of those that it fetches later
+// replaces the true start of their epoch in its leader epoch cache (LeaderEpochFileCache.maybeTruncateNonMonotonicEntries).
+func (l *logModel) beginsEarly(epoch int32, start int64) bool {
+	for i := range l.epochs {
+		if e := &l.epochs[i]; e.epoch != epoch && e.batches.Len() > 0 && e.batches.At(e.batches.Len()-1).Last >= start {
+			return true
+		}
+	}
+	return false
+}
 
 // leadsWithoutRecords excuses W2 for an unregistered leader that lacks committed records.
 func (c *Checker) leadsWithoutRecords(p *partition, r *replica) bool {
@@ -31,6 +58,37 @@ func (c *Checker) onUnregisteredAppend(n int, p *partition, b view.Batch) {
 	c.note(n, p, checks.Weakness{Kind: weakness.UnregisteredLeader, Ranges: []checks.Range{{From: b.Base, To: b.Last + 1}}})
 }
 
+// noteUnreported finds the batches that an unregistered leader had written, but not reported, when its process ended.
+func (c *Checker) noteUnreported(n int, p *partition) {
+	r := p.rep(n)
+	if r.unregistered == 0 || c.disk == nil {
+		return
+	}
+	for _, b := range bytes.DecodeLog(c.segments(n, p)).Batches {
+		v := seen(&b)
+		if o := p.origin(v); v.Base >= r.end && v.LeaderEpoch+1 == r.unregistered && (o == nil || o.Batch != v) {
+			if c.onUnregisteredAppend(n, p, v); p.twin(v) != nil {
+				p.note(p.twin(v), &b)
+			}
+		}
+	}
+}
+
+// compactedFrom returns the batch that compaction may have turned into one of a node. Only a twin's holders have its remains.
+func (l *logModel) compactedFrom(n int, b view.Batch) *knownBatch {
+	o := l.origin(b)
+	if len(l.twins) == 0 || o != nil && o.Batch == b {
+		return o
+	}
+	for i := range l.reps {
+		own, _ := batchAt(l.reps[i].log, b.Base)
+		if t := l.twin(own); t != nil && own.Base == b.Base && own.LeaderEpoch == b.LeaderEpoch && (i == n || l.reps[i].leading && b.Base >= l.rep(n).end) {
+			return t
+		}
+	}
+	return o
+}
+
 func (l *logModel) twin(b view.Batch) *knownBatch {
 	if i := slices.IndexFunc(l.twins, func(o *knownBatch) bool { return o.Batch == b }); i >= 0 {
 		return l.twins[i]
@@ -40,6 +98,17 @@ func (l *logModel) twin(b view.Batch) *knownBatch {
 
 // diverges reports whether a replica has records of an unregistered leader in place of those that it had lost.
 func (r *replica) diverges() bool { return r.overwritten.From < r.overwritten.To }
+
+// Misaligned reports whether the committed log can't continue such records, so that their replica never fetches again
+// (UnexpectedAppendOffsetException).
+func (c *Checker) Misaligned(k checks.Part) bool {
+	p := c.index[partKey{view.TopicID(k.Topic), k.Partition}]
+	return p != nil && len(p.twins) > 0 && slices.ContainsFunc(p.reps, func(r replica) bool {
+		i := p.committedAt(r.end)
+		last, _ := batchAt(r.log, r.end-1)
+		return r.diverges() && i < p.committed.Len() && (p.committed.At(i).Base < r.end || p.committed.At(i).LeaderEpoch < last.LeaderEpoch)
+	})
+}
 
 // noteOverwritten excuses W3 for a follower that keeps such records, because its leader has accepted a fetch after them.
 func (c *Checker) noteOverwritten(p *partition, r *replica, fetched int64) {

@@ -67,7 +67,7 @@ type Member struct {
 	vote       ReplicaKey
 	term       uint64 // counts changes of role and epoch; a completion with an old term is ignored
 	hw         int64
-	knowsHW    bool // hw is from a leader, and not only from the files
+	knowsHW    bool // hw has reached that of a leader
 
 	storedState election // the quorum-state file as Start read it
 	stateFound  bool
@@ -273,7 +273,7 @@ func (m *Member) Leader() int32 {
 // HW is the high watermark: every record below it is committed.
 func (m *Member) HW() int64 { return m.hw }
 
-// KnowsHW reports whether a leader has raised the high watermark since the start.
+// KnowsHW reports whether the high watermark has reached that of a leader since the start.
 func (m *Member) KnowsHW() bool { return m.knowsHW }
 
 // fatal stops the member: a node must not continue with a volume that has failed.
@@ -435,11 +435,12 @@ func (m *Member) onLogIdle() {
 
 // raiseHW raises the high watermark; it never lowers it.
 func (m *Member) raiseHW(to int64, start int64) {
+	m.knowsHW = m.knowsHW || to > m.hw && to <= m.log.End()
 	if to = min(to, m.log.End()); to <= m.hw {
 		return
 	}
 	from := m.hw
-	m.hw, m.knowsHW = to, true
+	m.hw = to
 	if m.h.Observed() {
 		m.h.Emit(view.QuorumHW{Epoch: m.epoch, From: from, To: to, Leader: m.role == Leader, EpochStart: start})
 	}
