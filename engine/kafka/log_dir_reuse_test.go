@@ -10,10 +10,8 @@ import (
 	"trial/engine/kafka/view"
 )
 
-// A directory that was kept because the disk with the current one is offline belongs
-// only to its topic. When that topic is deleted and another one gets its name, the
-// directory is removed.
-func TestAnOldDirectoryIsNotUsedForANewTopic(t *testing.T) {
+// withUnopenedCopy returns a cluster whose broker 1 has crashed, and has not opened a log on volume 0, because volume 1 is offline.
+func withUnopenedCopy(t *testing.T) *cluster {
 	c, id := jbod(t)
 	c.fill(id, "old")
 	b := c.broker(1)
@@ -37,8 +35,25 @@ func TestAnOldDirectoryIsNotUsedForANewTopic(t *testing.T) {
 	if p := c.broker(1).parts.get(id, there.tp.Partition); p.vol != nowhere || len(c.dirsOf(1, there.dir)) == 0 {
 		t.Fatalf("%s is on volume %d; its directories are %v", p.dir, p.vol, c.dirsOf(1, p.dir))
 	}
+	return c
+}
+
+// With a marker, the next start would trust a log that the crash may have torn.
+func TestAVolumeWithAnUnrecoveredLogGetsNoCleanShutdownMarker(t *testing.T) {
+	c := withUnopenedCopy(t)
+	c.Stop(1)
+	if err := c.AwaitExit(1, 30*clock.Second); err != nil || c.file(1, 0, cleanShutdownFile) != nil {
+		t.Errorf("exit %v, marker %q", err, c.file(1, 0, cleanShutdownFile))
+	}
+}
+
+// A directory that was kept because the disk with the current one is offline belongs
+// only to its topic. When that topic is deleted and another one gets its name, the
+// directory is removed.
+func TestAnOldDirectoryIsNotUsedForANewTopic(t *testing.T) {
+	c := withUnopenedCopy(t)
 	deleteTopic(c, "t")
-	id = c.createTopic("t", 6, 3)
+	id := c.createTopic("t", 6, 3)
 	c.fill(id, "new")
 	c.awaitInSync("all is in sync")
 	c.Run(clock.Second)
