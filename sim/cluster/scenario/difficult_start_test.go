@@ -1,18 +1,21 @@
 package scenario
 
 import (
+	"strconv"
 	"testing"
 
+	"trial/client/workload"
+	"trial/engine/kafka/control/configs"
 	"trial/sim/cluster/plan"
 )
 
-// The operator of this seed changes min.insync.replicas before the prepared cluster has a leader.
-func TestAPreparedClusterKeepsItsLastKnownLeaders(t *testing.T) {
-	p, err := Draw(74002328, Options{Scenario: "all", Mode: plan.Unbounded})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if kept := p.Setting("trial.last.known.leader.kept"); p.Start == (plan.Start{}) || kept != "true" {
-		t.Errorf("the plan starts with %+v, and keeps its leaders: %q", p.Start, kept)
+// A change of min.insync.replicas before the prepared cluster has a leader would leave it without one, unless that is repaired.
+func TestAPreparedClusterGetsNoEarlyChangeOfMinISR(t *testing.T) {
+	for _, repaired := range []bool{false, true} {
+		p := plan.Plan{Start: plan.Start{Offset: 5}, Clients: []plan.Client{{Config: workload.Config{Upkeep: 1}}}}
+		p.Set(configs.WeaknessesRepaired, strconv.FormatBool(repaired))
+		if fitStart(&p); (p.Start.Offset == 5) != repaired {
+			t.Errorf("repaired: %v; the plan starts with %+v", repaired, p.Start)
+		}
 	}
 }

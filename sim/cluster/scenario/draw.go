@@ -86,7 +86,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	if sc.Name == Situations {
 		varySituationCluster(&p, &o)
 	}
-	if allowsBothProtocols(&o) {
+	if allowsBothProtocols(&o) && !isRepaired(&p) {
 		drawProtocols(&p, engine.NewStream(seed, "plan/protocols"))
 	}
 	growBatches(&p)

@@ -8,10 +8,10 @@ import (
 )
 
 // repairs gives a quarter of the plans brokers without Kafka's weaknesses, so that no bug can hide behind an excuse. These plans also
-// leave out what reaches the weaknesses that no broker can repair: deleted topics, and requests that outlive their sender.
+// leave out what reaches the weaknesses that no broker can repair: deleted topics, KIP-848 groups, and late requests.
 // All other plans have Kafka's behaviour throughout.
 var repairs = dimension{"repairs", 3, []choice{{
-	share: 1, shape: repair, possible: ownClientsAndEngine, odds: odds{withRecreation: never, withChurn: never, withLateMessages: never},
+	share: 1, shape: repair, possible: ownClientsAndEngine, odds: odds{withRecreation: never, withChurn: never, withLateMessages: never, withRedeployments: never},
 }}}
 
 func repair(p *plan.Plan, s *engine.Stream) {

@@ -117,8 +117,9 @@ func (c *Checker) onFetched(n int, f *view.FollowerFetched) {
 		return
 	}
 	m := c.node(f.Follower)
-	c.noteOverwritten(p, p.rep(m), f.Offset)
+	follower := p.rep(m)
 	r = p.rep(n) // rep may have moved the replicas
+	c.noteOverwritten(p, r, follower, f.Offset)
 	if f.Offset >= r.hw && f.Offset >= r.epochStart {
 		e := f.BrokerEpoch
 		if e < 0 {

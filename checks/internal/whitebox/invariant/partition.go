@@ -161,8 +161,8 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 		return // no client or follower can reach it, and its registration ends its leader epoch
 	}
 	c.checkElected(n, p, r, f)
-	if p.unclean(f.LeaderEpoch) && f.HW > p.trueHW {
-		p.commit(r, f.LeaderEpoch, f.HW) // it restores records that an earlier unclean election had removed
+	if (p.unclean(f.LeaderEpoch) || r.diverges()) && f.HW > p.trueHW {
+		p.commit(r, f.LeaderEpoch, f.HW) // it restores records that an earlier unclean election had removed, or that it alone had committed
 		p.rematch(r)                     // from its log start on
 	}
 	if p.isComplete() {

@@ -44,17 +44,16 @@ func (c *Checker) leadsWithoutRecords(p *partition, r *replica) bool {
 	return r.unregistered > 0 && r.match < p.trueHW && c.f.Excuse(weakness.UnregisteredLeader, "W2")
 }
 
-// onUnregisteredAppend excuses W1 for a batch that replaces one which the leader has lost.
+// onUnregisteredAppend notes a batch that takes the place of records which the leader has lost.
 func (c *Checker) onUnregisteredAppend(n int, p *partition, b view.Batch) {
 	r, known := p.rep(n), &p.epochLog(b.LeaderEpoch).batches
-	if known.Len() == 0 || known.At(known.Len()-1).Last < b.Base || !c.f.Excuse(weakness.UnregisteredLeader, "W1") {
+	reused := known.Len() > 0 && known.At(known.Len()-1).Last >= b.Base
+	if reused && c.f.Excuse(weakness.UnregisteredLeader, "W1") {
+		p.twins = append(p.twins, &knownBatch{Batch: b})
+	} else if r.match >= p.trueHW {
 		return
 	}
-	if !r.diverges() {
-		r.overwritten.From = b.Base
-	}
-	r.overwritten.To = b.Last + 1
-	p.twins = append(p.twins, &knownBatch{Batch: b})
+	r.overwrite(b)
 	c.note(n, p, checks.Weakness{Kind: weakness.UnregisteredLeader, Ranges: []checks.Range{{From: b.Base, To: b.Last + 1}}})
 }
 
@@ -96,7 +95,14 @@ func (l *logModel) twin(b view.Batch) *knownBatch {
 	return nil
 }
 
-// diverges reports whether a replica has records of an unregistered leader in place of those that it had lost.
+func (r *replica) overwrite(b view.Batch) {
+	if !r.diverges() {
+		r.overwritten = checks.Range{From: b.Base, To: b.Last + 1}
+	}
+	r.overwritten = checks.Range{From: min(r.overwritten.From, b.Base), To: max(r.overwritten.To, b.Last+1)}
+}
+
+// diverges reports whether a replica may differ from the others at offsets that an unregistered leader has overwritten.
 func (r *replica) diverges() bool { return r.overwritten.From < r.overwritten.To }
 
 // Misaligned reports whether the committed log can't continue such records, so that their replica never fetches again
@@ -110,8 +116,15 @@ func (c *Checker) Misaligned(k checks.Part) bool {
 	})
 }
 
-// noteOverwritten excuses W3 for a follower that keeps such records, because its leader has accepted a fetch after them.
-func (c *Checker) noteOverwritten(p *partition, r *replica, fetched int64) {
+// noteOverwritten excuses W3 for a follower whose leader has accepted a fetch after such records, although only one of them has them.
+func (c *Checker) noteOverwritten(p *partition, leader, r *replica, fetched int64) {
+	for _, t := range p.twins {
+		own, _ := batchAt(r.log, t.Base)
+		if theirs, _ := batchAt(leader.log, t.Base); theirs == t.Batch && own != t.Batch && own.LeaderEpoch <= t.LeaderEpoch && own.Last >= t.Base && max(own.Last, t.Last) < fetched {
+			r.overwrite(own)
+			r.overwrite(t.Batch)
+		}
+	}
 	if to := r.overwritten.To; r.diverges() && r.differed < to && to <= fetched && c.f.Excuse(weakness.UnregisteredLeader, "W3") {
 		r.differs(to)
 		p.follow(r)

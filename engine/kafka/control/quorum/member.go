@@ -435,7 +435,10 @@ func (m *Member) onLogIdle() {
 
 // raiseHW raises the high watermark; it never lowers it.
 func (m *Member) raiseHW(to int64, start int64) {
-	m.knowsHW = m.knowsHW || to > m.hw && to <= m.log.End()
+	if !m.knowsHW && to > m.hw && to <= m.log.End() { // a new leader has an old high watermark until it commits in its epoch
+		epoch, _ := m.log.EpochAt(to - 1)
+		m.knowsHW = epoch == m.epoch
+	}
 	if to = min(to, m.log.End()); to <= m.hw {
 		return
 	}
