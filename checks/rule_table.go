@@ -105,7 +105,7 @@ var ruleTable = []RuleInfo{
 		Promise: "A partition has one owner in a generation. It gets a new owner only after the old one has revoked it or is no longer a member. In a consumer group, a member that subscribes by name gets only partitions of these topics. In a streams group, an active task has one owner",
 		Source:  "KIP-429, KIP-848", Packages: []string{"groups", "invariant"}},
 	{Code: "G3", Name: "partition without an owner", Area: AreaGroups, Class: Guarantee, Needs: trustedMetadata,
-		Promise: "In an idle group every partition of the subscribed topics has an owner, unless the owner has [missed its assignment](kafka.md#the-simulated-consumer). The leader of a classic group joins again if its metadata has such a partition without an owner",
+		Promise: "In an idle group every partition of the subscribed topics has an owner, unless the owner has [missed its assignment](weaknesses.md). The leader of a classic group joins again if its metadata has such a partition without an owner",
 		Source:  "`ConsumerPartitionAssignor`, `ConsumerCoordinator.rejoinNeededOrPending`", Packages: []string{"groups", "invariant"}},
 	{Code: "G4", Name: "older generation after joining again", Area: AreaGroups, Class: Difference,
 		Promise: "A member that joins again does not get an older generation",

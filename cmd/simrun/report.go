@@ -458,7 +458,7 @@ func (r *textReport) printDuplicates() {
 // printUnmarked prints the effect of transactions without a marker (case T).
 func (r *textReport) printUnmarked() {
 	for _, c := range r.unmarked {
-		r.out.Say(4, fmt.Sprintf("  read_committed consumers: %s records were %s in %d of %d seeds, allowed because Kafka writes no transaction marker to a partition without a leader, and compacts markers that a follower still needs",
+		r.out.Say(4, fmt.Sprintf("  read_committed consumers: %s records were %s in %d of %d seeds, allowed because Kafka can leave a transaction without its own marker (loss case T)",
 			group(c.lost), c.of, c.seeds, r.seeds))
 		r.replay(4, "replay", c.example)
 	}

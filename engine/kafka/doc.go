@@ -44,8 +44,8 @@
 //
 // Recovery:
 //
-//   - A leader with a corrupt batch leaves the ISR and copies the segment from another replica. If no other replica can
-//     lead, it behaves as in Kafka.
+//   - With trial.weaknesses.repaired, a leader with a corrupt batch leaves the ISR and copies the segment from another
+//     replica, if one can lead.
 //   - A follower also copies the whole log again if its compacted log is truncated.
 //   - A log start offset from the checkpoint is used only if leader-epoch-checkpoint starts there, too. A damaged
 //     auxiliary file never removes or hides records: the broker logs a warning and rewrites it.
@@ -65,10 +65,8 @@
 //     coordinator, followers fetch new partitions at once, and a login waits up to 100 ms for a new SCRAM user or
 //     delegation token. The setting is off in simulations.
 //   - trial.produce.pipelining doesn't apply with acks=0, client quotas or faults on demand. Neither it nor
-//     trial.log.creation.batched changes when a record is acknowledged or synced. Only some plans of the scenario "all"
-//     enable them.
+//     trial.log.creation.batched changes when a record is acknowledged or synced.
 //   - With trial.share.from.earliest, DescribeConfigs still shows latest.
-//   - Cancelling the reassignment of a leaderless partition needs an original replica in the ELR.
 //
 // As in Kafka, a streams group can't change its topology or subscribe by pattern, only an empty group can change its
 // protocol, and a member that loses the response with its new tasks gets them only with their next change.
