@@ -3,6 +3,7 @@ package checks
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -19,7 +20,7 @@ func TestRuleTitle(t *testing.T) {
 
 // A rule is registered by the packages that the table names, and by no other.
 func TestRulesAreCheckedWhereTheTableSays(t *testing.T) {
-	sources := map[string]string{}
+	sources, asks := map[string]string{}, regexp.MustCompile(`\.(Allow\(|Excuse\([\w.]+, )"`) // for the needs or the excuses of a rule
 	files, err := filepath.Glob("*/*.go")
 	if err != nil || len(files) < 50 {
 		t.Fatalf("%d files, %v", len(files), err)
@@ -32,7 +33,7 @@ func TestRulesAreCheckedWhereTheTableSays(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		sources[filepath.Dir(f)] += strings.ReplaceAll(string(text), `.Allow("`, "") // that asks for the needs of a rule
+		sources[filepath.Dir(f)] += asks.ReplaceAllString(string(text), "")
 	}
 	seen := map[string]bool{}
 	for _, r := range Rules() {

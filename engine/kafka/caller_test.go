@@ -9,6 +9,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/engine/kafka/control/configs"
 	"trial/internal/record"
 	"trial/internal/wire"
 	"trial/sim"
@@ -63,6 +64,9 @@ func (c *cluster) configOf(id int) Config {
 }
 
 func (c *cluster) broker(id int32) *Broker { return c.brokers[id-1] }
+
+// withRepairs is a config for tests of behaviour that Kafka lacks.
+func withRepairs(cfg *Config) { cfg.Settings[configs.WeaknessesRepaired] = "true" }
 
 // up waits until all brokers serve.
 func (c *cluster) up() {

@@ -205,7 +205,7 @@ func (s *compactedCluster) inSync() {
 			return false
 		}
 		for id := range s.brokers {
-			if p := s.hosted(int32(id + 1)); p == nil || p.phase != online || p.log.End() != s.hosted(l).log.End() {
+			if p := s.hosted(int32(id + 1)); p == nil || !s.brokers[id].listening || p.phase != online || p.log.End() != s.hosted(l).log.End() {
 				return false
 			}
 		}

@@ -18,8 +18,13 @@ import (
 // corruptLeader returns a partition whose leader has a corrupt byte in its first
 // segment.
 func corruptLeader(t *testing.T, replicas, volumes int) (c *cluster, id [16]byte, leader int32, want []string) {
+	return corruptLeaderWith(t, replicas, volumes, withRepairs)
+}
+
+func corruptLeaderWith(t *testing.T, replicas, volumes int, config func(*Config)) (c *cluster, id [16]byte, leader int32, want []string) {
 	c = newCluster(t, replicas, volumes, func(cfg *Config) {
 		cfg.Settings = map[string]string{"internal.segment.bytes": "400", "auto.leader.rebalance.enable": "false"}
+		config(cfg)
 	})
 	c.up()
 	id = c.createTopic("t", 1, int16(replicas))
@@ -46,6 +51,18 @@ func TestACorruptLeaderIsRepairedFromAnotherReplica(t *testing.T) {
 	})
 	if got := c.readAll(id); !slices.Equal(got, want) {
 		t.Errorf("read %v", got)
+	}
+}
+
+func TestFollowersCannotFetchPastACorruptLeader(t *testing.T) {
+	c, id, leader, _ := corruptLeaderWith(t, 3, 1, func(*Config) {})
+	follower := engine.NodeID(leader%3 + 1)
+	c.Kill(follower)
+	c.Volume(follower, 0).RemoveAll("t-0")
+	c.Start(follower)
+	c.Run(clock.Minute)
+	if p := c.broker(int32(follower)).parts.get(id, 0); c.leader() != leader || p.log.End() != 0 || c.broker(leader).Metrics().DamagedReplicas != 1 {
+		t.Errorf("n%d leads after n%d, and the follower's log ends at %d", c.leader(), leader, p.log.End())
 	}
 }
 
@@ -97,6 +114,8 @@ func TestTheCleanerReportsTheSegmentThatIsDamaged(t *testing.T) {
 	s := newCompactedCluster(t, 1, "internal.segment.bytes", "1000")
 	s.put(30)
 	damaged := s.hosted(1).log.SegmentBase(20)
+	config := s.config
+	s.config = func(cfg *Config) { config(cfg); withRepairs(cfg) }
 	s.restartAfter(func() { s.Rot(1, 0, "t-0/"+format.SegmentName(damaged, format.Log), 100, 1) })
 	s.up()
 	s.alter("cleanup.policy", "compact")

@@ -23,7 +23,8 @@ func (stateless) Unload()                  {}
 
 // oneRecord returns a broker and its partition t-0, which has one record.
 func oneRecord(t *testing.T) (*cluster, *hosted) {
-	c := single(t)
+	c := newCluster(t, 1, 1, withRepairs)
+	c.up()
 	id := c.createTopic("t", 1, 1)
 	c.produceAll(id, "a")
 	return c, c.broker(1).parts.get(id, 0)

@@ -15,11 +15,14 @@ import (
 
 // jbod returns a cluster of three brokers with three volumes each, the last of them
 // for the metadata log, and a topic t of six partitions with three replicas.
-func jbod(t *testing.T) (*cluster, [16]byte) {
+func jbod(t *testing.T) (*cluster, [16]byte) { return jbodWith(t, withRepairs) }
+
+func jbodWith(t *testing.T, config func(*Config)) (*cluster, [16]byte) {
 	t.Helper()
 	c := newCluster(t, 3, 3, func(cfg *Config) {
 		cfg.LogDirs, cfg.Settings["metadata.log.dir"] = []string{"/a", "/b"}, "/meta"
 		cfg.Settings["log.dir.failure.timeout.ms"] = "5000"
+		config(cfg)
 	})
 	c.up()
 	return c, c.createTopic("t", 6, 3)
@@ -63,6 +66,18 @@ func (c *cluster) awaitInSync(what string) {
 		}
 		return true
 	})
+}
+
+// The leader takes a follower that was caught up for one that is about to join the ISR again.
+func TestAFollowerInAFailedDirectoryDelaysAcks(t *testing.T) {
+	c, id := jbodWith(t, func(cfg *Config) { cfg.Settings["replica.lag.time.max.ms"] = "10000" })
+	c.fill(id, "one")
+	c.failVolume(1, 1)
+	began := c.Now()
+	c.fill(id, "two")
+	if took := c.Now().Sub(began); took < 10*clock.Second {
+		t.Errorf("the records took only %v", took)
+	}
 }
 
 func TestAFailedDiskReturns(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 )
 
@@ -44,6 +45,7 @@ func TestReassignmentKeepsTheOnlyPossibleLeader(t *testing.T) {
 		"another one can, other target": {elr: ints(1, 2), to: ints(2), after: ints(2)},
 	} {
 		w, ctl := office(t)
+		ctl.cfg.Settings = map[string]string{configs.WeaknessesRepaired: "true"}
 		cluster(ctl, 3, 1)
 		partition(ctl, image.Partition{Replicas: ints(2, 3, 1), Adding: ints(3, 1), ELR: c.elr, LastKnownELR: c.known, Leader: image.NoLeader})
 		if got := w.reassign(ctl, 0, 0, c.to...); got != c.want {
@@ -51,6 +53,31 @@ func TestReassignmentKeepsTheOnlyPossibleLeader(t *testing.T) {
 		}
 		if p := ctl.workingImage.Partition("t", 0); fmt.Sprint(p.Replicas) != fmt.Sprint(c.after) {
 			t.Errorf("%s: replicas %v, want %v", name, p.Replicas, c.after)
+		}
+	}
+}
+
+// Broker 1 is fenced, and only the added replica 3 is in sync.
+func TestACancellationIgnoresWhoCanLead(t *testing.T) {
+	for _, c := range []struct {
+		unclean, repaired string
+		want              string
+	}{
+		{"false", "false", "refused"},
+		{"true", "false", "leader -1, ISR [1]"},
+		{"true", "true", "refused"},
+	} {
+		w, ctl := office(t)
+		ctl.cfg.Settings = map[string]string{"unclean.leader.election.enable": c.unclean, configs.WeaknessesRepaired: c.repaired}
+		cluster(ctl, 3, 1)
+		partition(ctl, image.Partition{Replicas: ints(3, 2, 1), Adding: ints(3, 2), Removing: ints(1), ISR: ints(3), Leader: 3})
+		got := "refused"
+		if w.reassign(ctl, 0, 0) == nil {
+			p := ctl.workingImage.Partition("t", 0)
+			got = fmt.Sprintf("leader %d, ISR %v", p.Leader, p.ISR)
+		}
+		if got != c.want {
+			t.Errorf("%+v: %s", c, got)
 		}
 	}
 }

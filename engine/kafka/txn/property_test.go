@@ -28,7 +28,7 @@ func runSchedule(t *rapid.T, bug string) {
 	w := newWorld(t, bug)
 	w.version = rapid.SampledFrom([]int16{2, 2, 1, 0}).Draw(t, "transaction.version")
 	w.highEpochs = rapid.Bool().Draw(t, "high epochs")
-	w.settings.AwaitsLeaders = true // otherwise transactions are not atomic, as in Kafka
+	w.settings.AwaitsLeaders, w.settings.Repaired = true, true // otherwise transactions are not atomic, as in Kafka
 	checker := &atomicityChecker{t: t, w: w, owners: map[producer]*txnClient{}, fenced: map[*txnClient]int{}, lastInit: map[string]int{}}
 	clients := make([]*txnClient, 4)
 	for i := range clients {

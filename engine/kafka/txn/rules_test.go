@@ -373,6 +373,7 @@ func TestUncommittedChangesAreNotVisible(t *testing.T) {
 // later.
 func TestTimedOutWriteCanStillBeCommitted(t *testing.T) {
 	w := newWorld(t, "")
+	w.settings.Repaired = true
 	x := w.beginTransaction(t, 3, a0)
 	w.log.blocked = true
 	want(t, "EndTxn", w.end(t, 5, "x", x, true).errorName(), "COORDINATOR_NOT_AVAILABLE")
@@ -382,6 +383,30 @@ func TestTimedOutWriteCanStillBeCommitted(t *testing.T) {
 	w.sim.Run(clock.Second)
 	want(t, "state", w.state("x"), "CompleteCommit")
 	want(t, "again", w.end(t, 5, "x", x, true), result{0, producer{x.id, x.epoch + 1}})
+}
+
+func TestOnlyTheNextCoordinatorKnowsATimedOutWrite(t *testing.T) {
+	w := newWorld(t, "")
+	x := w.beginTransaction(t, 3, a0)
+	w.log.blocked = true
+	want(t, "EndTxn", w.end(t, 5, "x", x, true).errorName(), "COORDINATOR_NOT_AVAILABLE")
+	w.log.unblock()
+	want(t, "state", w.state("x"), "Ongoing")
+	w.failover(0)
+	w.sim.Run(clock.Second)
+	want(t, "state after a failover", w.state("x"), "CompleteCommit")
+}
+
+func TestASecondFailoverUndoesADecisionAfterItsMarker(t *testing.T) {
+	w := newWorld(t, "")
+	x := w.beginTransaction(t, 3, a0)
+	w.log.blocked = true
+	w.c.EndTxn(endRequest(5, "x", x, true), func(*kmsg.EndTxnResponse) {})
+	w.failover(1) // the new leader has the decision, but it is not committed yet
+	w.sim.Run(clock.Second)
+	want(t, "ended transactions", w.parts[a0].ended, []endedTransaction{{[]string{"r"}, true}})
+	w.failover(0)
+	want(t, "state", w.state("x"), "Ongoing")
 }
 
 func TestFailedWriteChangesNothing(t *testing.T) {
@@ -397,6 +422,7 @@ func TestFailedWriteChangesNothing(t *testing.T) {
 
 func TestRequestsWaitUntilTheLogIsLoadedAndCommitted(t *testing.T) {
 	w := newWorld(t, "")
+	w.settings.Repaired = true
 	x := w.beginTransaction(t, 3, a0)
 	w.log.blocked = true
 	w.c.EndTxn(endRequest(5, "x", x, true), func(*kmsg.EndTxnResponse) {})

@@ -59,6 +59,10 @@ func TestNoReplicaPassesTheDamage(t *testing.T) {
 			}
 			w.rot(c.rots, "t-0", 2)
 			w.disk.Disk[1]["t-0/00000000000000000000.index"] = c.index
+			if got := w.log.Stuck("t-0", 1, []int32{1, 2, 3}, w.disk); got != (c.rots == 1) {
+				t.Errorf("stuck without repairs: %v", got)
+			}
+			w.log.cfg.Repaired = true
 			if got := w.log.Stuck("t-0", 1, []int32{1, 2, 3}, w.disk); got != c.want {
 				t.Errorf("stuck: %v, want %v", got, c.want)
 			}
