@@ -74,6 +74,9 @@ func (l Loss) Others() string {
 	if list == nil {
 		return ""
 	}
+	if len(list) < len(l.Copies)-1 {
+		return "Among the other replicas, " + strings.Join(list, "; ")
+	}
 	return "No other replica was eligible: " + strings.Join(list, "; ")
 }
 

@@ -3,6 +3,8 @@ package checks
 import (
 	"fmt"
 	"slices"
+
+	"trial/internal/weakness"
 )
 
 // The loss cases of docs/reference/losses.md. Their letters are in plans, reports and JSON.
@@ -121,4 +123,15 @@ func (l *Loss) ByUncleanElection() {
 func (l *Loss) ByRaisedMinISR() {
 	l.Case, l.Settings = CaseRaisedMinISR, "min.insync.replicas was raised"
 	l.Cause = fmt.Sprintf("n%d was elected from the ELR in leader epoch %d", l.Leader, l.Epoch)
+}
+
+// ByMisplaced names a loss whose leader became eligible by one of Kafka's weaknesses in reassignments.
+func (l *Loss) ByMisplaced(k weakness.Kind) {
+	if k == weakness.UncleanCancellation {
+		l.ByUncleanElection()
+		l.Cause += ", because the cancellation of a reassignment had put it into the ISR"
+		return
+	}
+	l.Case = CaseRemovedReplica
+	l.Cause = fmt.Sprintf("n%d stayed in the ELR when a reassignment removed it, was added again, and was elected in leader epoch %d without its old log", l.Leader, l.Epoch)
 }

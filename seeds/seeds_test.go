@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"trial/checks"
+	"trial/engine/kafka/control/configs"
+	"trial/internal/weakness"
 	"trial/seeds"
 	"trial/seeds/expect"
 	"trial/sim/cluster/run"
@@ -59,6 +61,30 @@ func TestStoredDeletionsPreventAMissedDeletion(t *testing.T) {
 	f.Plan.Set("trial.delete.records.stored", "true")
 	if r := run.Run(f.Plan, run.RunOptions{}); r.Failed() || r.Shows("S") {
 		t.Errorf("%s; allowed: %+v", r.Sentence(), r.Allowed)
+	}
+}
+
+// Apache Kafka ends this plan with different replicas, too.
+func TestAnUnregisteredLeaderOverwritesRecordsUnlessRepaired(t *testing.T) {
+	f := storedplans.WithPrefix(t, "kafka/leader-before-registration")[0].Parse(t)
+	f.Plan.Engine = nil
+	if r := run.Run(f.Plan, run.RunOptions{}); r.Failed() || r.Excused[weakness.UnregisteredLeader.Key()]["C1"] == 0 {
+		t.Errorf("%s; excused: %v", r.Sentence(), r.Excused)
+	}
+	f.Plan.Set(configs.WeaknessesRepaired, "true")
+	if r := run.Run(f.Plan, run.RunOptions{}); r.Failed() || len(r.Weaknesses)+len(r.Excused) > 0 {
+		t.Errorf("repaired: %s; weaknesses: %v; excused: %v", r.Sentence(), r.Weaknesses, r.Excused)
+	}
+}
+
+func TestRepairedReassignmentsKeepTheEligibleLeadersRight(t *testing.T) {
+	for _, name := range []string{"kafka/loss-x", "kafka/loss-d-cancelled"} {
+		f := storedplans.WithPrefix(t, name)[0].Parse(t)
+		f.Plan.Engine = nil
+		f.Plan.Set(configs.WeaknessesRepaired, "true")
+		if r := run.Run(f.Plan, run.RunOptions{}); r.Failed() || r.Lost > 0 || len(r.Excused) > 0 {
+			t.Errorf("%s: %s; %d lost; excused: %v", name, r.Sentence(), r.Lost, r.Excused)
+		}
 	}
 }
 

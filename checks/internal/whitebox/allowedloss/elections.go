@@ -12,6 +12,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/internal/weakness"
 	"trial/internal/xslices"
 )
 
@@ -38,8 +39,9 @@ type followed struct {
 	outsider  int32             // the latest epoch with a leader from outside ISR and ELR
 	eligible  int32             // the latest epoch with a leader from the ELR
 	// crashes has the latest crash of each replica that has not caught up since. A kill does not hide a loss before it.
-	crashes map[int32]checks.FaultEvent
-	written written
+	crashes   map[int32]checks.FaultEvent
+	written   written
+	misplaced map[int32]weakness.Kind // see eligible.Misplaced
 }
 
 // NewElections returns the decision for a run. Without a disk, a leader that may have lost data may lack any record.
@@ -121,12 +123,15 @@ func (e *Elections) changed(at clock.Instant, f *view.PartitionRegistered) {
 		Topic: f.ID, ID: f.Partition, Replicas: f.Replicas, ISR: f.ISR, ELR: f.ELR, Leader: f.Leader, LeaderEpoch: f.LeaderEpoch, PartitionEpoch: f.PartitionEpoch,
 	})
 	if len(e.parts) < len(e.metadata.Partitions) {
-		e.parts = append(e.parts, &followed{led: -1, outsider: -1, eligible: -1, crashes: map[int32]checks.FaultEvent{}})
+		e.parts = append(e.parts, &followed{led: -1, outsider: -1, eligible: -1, crashes: map[int32]checks.FaultEvent{}, misplaced: map[int32]weakness.Kind{}})
 		return
 	}
 	m, p := e.find(f.TP)
 	was := &m.Changes[len(m.Changes)-2]
 	m.Last().Elected = f.LeaderEpoch != was.LeaderEpoch
+	for _, id := range slices.Concat(f.Replicas, f.ELR, was.ELR) {
+		p.misplaced[id] = eligible.Misplaced(p.misplaced[id], id, eligible.State{Replicas: was.Replicas, ISR: was.ISR}, f)
+	}
 	for _, id := range f.ISR {
 		switch {
 		case slices.Contains(was.ISR, id):
@@ -166,6 +171,7 @@ func (e *Elections) elected(at clock.Instant, node int32, m *Partition, p *follo
 		e.losses, p.committed = append(e.losses, l), min(p.committed, l.Offset)
 	}
 	delete(p.crashes, node)
+	delete(p.misplaced, node)
 	p.led, p.lineage = f.LeaderEpoch, append(lineage, view.EpochStart{Epoch: f.LeaderEpoch, Start: end})
 }
 
@@ -182,6 +188,9 @@ func (e *Elections) explain(l *checks.Loss, m *Partition, p *followed, isr []int
 		return true
 	case l.Offset >= p.committed:
 		return false
+	case p.misplaced[l.Leader] == weakness.RemovedELRMember, p.misplaced[l.Leader] != "" && topic.Unclean:
+		l.ByMisplaced(p.misplaced[l.Leader])
+		return true
 	case p.eligible > p.led && topic.MinISRChanges:
 		l.ByRaisedMinISR()
 		return true

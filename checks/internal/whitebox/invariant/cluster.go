@@ -52,7 +52,7 @@ func (c *Checker) onPartition(n int, f *view.PartitionRegistered) {
 		}
 		return
 	}
-	c.noteMisplaced(p, &was)
+	c.noteMisplaced(p, &was, f)
 	c.checkReassignment(p, &was, f)
 	if was.known {
 		c.epochsGrow(p, &was)

@@ -8,7 +8,6 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/internal/weakness"
 )
 
 // fault is an event of the fault log.
@@ -45,12 +44,8 @@ func (c *Checker) allow(n int, p *partition, epoch int32) {
 	r := p.rep(n)
 	l := c.newLoss(n, p, epoch)
 	switch unclean := p.unclean(epoch); {
-	case r.misplaced == weakness.RemovedELRMember:
-		l.Case = checks.CaseRemovedReplica
-		l.Cause = fmt.Sprintf("n%d stayed in the ELR when a reassignment removed it, was added again, and was elected in leader epoch %d without its old log", l.Leader, epoch)
-	case r.misplaced == weakness.UncleanCancellation:
-		l.ByUncleanElection()
-		l.Cause += ", because the cancellation of a reassignment had put it into the ISR"
+	case r.misplaced != "":
+		l.ByMisplaced(r.misplaced)
 	case unclean && p.topic.Unclean:
 		l.ByUncleanElection()
 		l.Unclean = !p.lastKnown

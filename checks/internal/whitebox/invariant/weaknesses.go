@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"trial/checks"
+	"trial/checks/internal/whitebox/eligible"
 	"trial/clock"
 	"trial/engine/kafka/view"
 	"trial/internal/weakness"
@@ -30,18 +31,16 @@ func (c *Checker) onWeakness(n int, f *view.Weakness) {
 	c.note(affected, p, checks.Weakness{Kind: f.Kind})
 }
 
-// noteMisplaced follows the replicas that a reassignment has left in the ELR, or put into the ISR, without regard to their logs.
-func (c *Checker) noteMisplaced(p *partition, was *registration) {
+// noteMisplaced follows the replicas that a controller has announced as misplaced.
+func (c *Checker) noteMisplaced(p *partition, was *registration, f *view.PartitionRegistered) {
 	for n := range p.reps {
-		r, id := &p.reps[n], c.id(n)
-		removed := r.announced == weakness.RemovedELRMember && has(p.reg.elr, id) && !has(p.reg.replicas, id)
-		inserted := r.announced == weakness.UncleanCancellation && len(was.adding) > 0 && len(p.reg.adding) == 0 && has(p.reg.isr, id) && !has(was.isr, id)
-		switch {
-		case removed || inserted:
-			r.misplaced, r.announced = r.announced, ""
-			c.note(n, p, checks.Weakness{Kind: r.misplaced})
-		case p.reg.leader != id && !has(p.reg.elr, id) && !(has(p.reg.isr, id) && p.reg.leader < 0) && was.leader != id:
-			r.misplaced = "" // it is no longer eligible, or has caught up with a leader
+		r := &p.reps[n]
+		switch k := eligible.Misplaced(r.misplaced, c.id(n), eligible.State{Replicas: was.replicas, ISR: was.isr}, f); {
+		case k == "" && was.leader != c.id(n): // else it may still apply its election
+			r.misplaced = ""
+		case k != "" && k == r.announced:
+			r.misplaced, r.announced = k, ""
+			c.note(n, p, checks.Weakness{Kind: k})
 		}
 	}
 }
