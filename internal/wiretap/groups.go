@@ -13,6 +13,7 @@ import (
 type member struct {
 	id            string
 	client, group int32
+	generation    int32 // of its last SyncGroup
 	owned         []Partition
 	beat          time.Duration // time of its last heartbeat
 }
@@ -111,7 +112,9 @@ func (t *Tap) syncGroup(c *conn, _ time.Duration, request kmsg.Request) answer {
 		for _, rt := range a.Topics {
 			all = t.appendPartitions(all, rt.Topic, [16]byte{}, rt.Partitions)
 		}
-		t.assign(at, t.member(c, req.Group, req.MemberID), all)
+		m := t.member(c, req.Group, req.MemberID)
+		m.generation = req.Generation
+		t.assign(at, m, all)
 	}
 }
 
@@ -145,7 +148,7 @@ func (t *Tap) assign(at time.Duration, m *member, all []Partition) {
 		}
 		t.assigned[offsetKey{m.group, p}] = true
 		t.owners[offsetKey{m.group, p}], m.owned = m, append(m.owned, p)
-		t.add(at, m.client, p, history.Event{Kind: history.Assigned, Group: m.group, Why: m.id})
+		t.add(at, m.client, p, history.Event{Kind: history.Assigned, Group: m.group, Generation: m.generation, Why: m.id})
 		delete(t.readers, readerKey{m.client, p})
 	}
 }

@@ -7,7 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
+	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
 
@@ -18,6 +20,8 @@ type Condition struct {
 	group bool // it depends on a consumer group, see groupLimit
 	holds func(c *Cluster) bool
 	state func(c *Cluster) string // progress so far, for the failure message; may be nil
+	// blame returns the weakness of Kafka that keeps the condition from holding, or nil. It may be nil.
+	blame func(c *Cluster) *promise.Weakness
 }
 
 // That returns a custom condition. what describes it in failure messages, as in "the cart is empty".
@@ -30,6 +34,9 @@ func LeaderElected(topic string, partition int) Condition {
 	return Condition{
 		what:  fmt.Sprintf("a leader of %s-%d", topic, partition),
 		holds: func(c *Cluster) bool { return c.Leader(topic, partition) != "" },
+		blame: func(c *Cluster) *promise.Weakness {
+			return c.saw.Impairing(func(t string, p int) bool { return t == topic && p == partition })
+		},
 	}
 }
 
@@ -67,6 +74,7 @@ func ISRFull(topics ...string) Condition {
 		what:  strings.TrimSpace("all replicas in sync " + strings.Join(topics, ", ")),
 		holds: func(c *Cluster) bool { return short(c) == "" },
 		state: short,
+		blame: impaired(topics...),
 	}
 }
 
@@ -134,17 +142,16 @@ func (c *Cluster) await(limit time.Duration, conds []Condition) {
 		c.judge(err)
 		return
 	}
-	var missing []string
-	for i, x := range conds {
-		if c.hold(conds[i : i+1]) {
-			continue
-		}
-		missing = append(missing, x.what+c.progress(x))
+	unmet := xslices.Filter(conds, func(x Condition) bool { return !c.hold([]Condition{x}) })
+	missing := xslices.Map(unmet, func(x Condition) string { return x.what + c.progress(x) })
+	text := fmt.Sprintf("timed out after %v of virtual time, waiting for: %s", limit, strings.Join(missing, "; "))
+	if w := c.blameKafka(unmet); w != nil {
+		c.stalledBy(w, text)
 	}
 	c.mu.Lock()
-	c.seen.StandsStill = c.seen.StandsStill || len(c.fails) == 0
+	c.seen.StandsStill = c.seen.StandsStill || !c.hasOwnFailure()
 	c.mu.Unlock()
-	c.fatal(c.where(), "timed out after %v of virtual time, waiting for: %s%s", limit, strings.Join(missing, "; "), c.restrictions())
+	c.fatal(c.where(), "%s%s", text, c.restrictions())
 }
 
 // hold reports whether all conditions are true.

@@ -18,8 +18,9 @@ type brief struct {
 	Faults promise.Faults // that its events show
 	// TellsLoss is set if its cause and events already show how the brokers lost a record.
 	TellsLoss bool
-	Told      *overview.Story // for the HTML report
-	Codes     []string        // for Config.WantCode
+	Told      *overview.Story   // for the HTML report
+	Codes     []string          // for Config.WantCode
+	Weakness  *promise.Weakness // nil unless Kafka is to blame
 }
 
 // violate fails the run with a violated guarantee. place precedes the headline, and code has the lines that explain the program's part.
@@ -35,21 +36,27 @@ func (c *Cluster) violate(key, place string, f *promise.Failure, code string) {
 	text, told := head+f.Story.Details(), new(overview.StoryOf(f))
 	lines := slices.Concat([]string{head}, f.Brief(), c.stalledGoroutines(f))
 	c.mu.Lock()
-	if c.seen.Briefs == nil {
-		c.seen.Briefs = map[string]brief{}
-	}
-	c.seen.Briefs[text] = brief{strings.Join(lines, "\n  "), f.Faults(), f.BlamesWeakAcks(), told, f.Codes()}
-	if len(c.fails) == 0 {
+	key = keyWith(f.Weakness, key)
+	c.noteBrief(text, brief{strings.Join(lines, "\n  "), f.Faults(), f.BlamesWeakAcks(), told, f.Codes(), f.Weakness})
+	if c.placeOf(key) == 0 {
 		c.seen.Told, c.seen.FirstLoss = told, f.FirstLoss()
 	}
 	c.mu.Unlock()
 	c.failed(failure{key, c.now(), text})
 }
 
+// noteBrief adds the brief of the failure with a text. The caller holds c.mu.
+func (c *Cluster) noteBrief(text string, b brief) {
+	if c.seen.Briefs == nil {
+		c.seen.Briefs = map[string]brief{}
+	}
+	c.seen.Briefs[text] = b
+}
+
 // stalledGoroutines returns where a stalled service of Live waits in the user's code. Other failures get no lines.
 func (c *Cluster) stalledGoroutines(f *promise.Failure) []string {
 	owes, waits := f.Waits()
-	if c.live == nil || !waits && (f.Kind != promise.Stopped || f.Replica == "") {
+	if c.live == nil || f.Weakness != nil || !waits && (f.Kind != promise.Stopped || f.Replica == "") {
 		return nil
 	}
 	machine := cmp.Or(owes, f.Replica)

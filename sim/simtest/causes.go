@@ -29,18 +29,19 @@ func (c *Cluster) brokeAt(at time.Duration, key, title string, f *promise.Failur
 			replicas = append(replicas, known.Replica{Name: machine, Started: lastEnd(machine, c.script.story, crashes)})
 		}
 	}
-	p := coverage.Recognize(f, c.saw.Tap, at, xslices.Filter(replicas, func(r known.Replica) bool { return c.stage.Up(r.Name) }))
+	p := coverage.Recognize(f, c.saw, at, xslices.Filter(replicas, func(r known.Replica) bool { return c.stage.Up(r.Name) }))
 	if p != nil {
 		coverage.Explain(f, p)
 	} else {
 		coverage.NameBug(f, c.saw.Tap, at, replicas)
 	}
+	key = keyWith(f.Weakness, key)
 	c.noteMistake(key, search.MistakeOf(f, c.script.tally.families(), p))
-	if len(c.fails) == 0 {
+	if c.placeOf(key) == 0 {
 		c.seen.Broken = title
 		c.seen.BrokenClaim = claim
 		hasEnded := slices.ContainsFunc(replicas, func(r known.Replica) bool { return r.Started > 0 })
-		c.seen.StandsStill = f.MissingToTheEnd() || f.Kind == promise.Stopped
+		c.seen.StandsStill = f.Weakness == nil && (f.MissingToTheEnd() || f.Kind == promise.Stopped)
 		if c.live != nil && hasEnded && c.seen.StandsStill {
 			c.seen.Shared = sharedMemory()
 		}

@@ -251,7 +251,10 @@ func (e *Effects) report(compare func() *promise.Check) {
 	if c.found == nil && found.Record.Topic != "" {
 		c.found = found
 	}
-	code := c.codeOf(found, b.Crashes)
+	code := ""
+	if found.Weakness == nil {
+		code = c.codeOf(found, b.Crashes)
+	}
 	for _, f := range found.Suspects() {
 		c.note(note{Kind: noteSuspect, At: f.At, Text: f.Text})
 	}

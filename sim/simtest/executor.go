@@ -171,6 +171,10 @@ func (x *executor) Run(ctx context.Context, a search.Attempt) *search.Outcome {
 			run = next
 		}
 	}
+	run.finding = a.Counts && !a.Surveys && x.isFinding(run.in.attempt, &run.outcome, func(control attempt) outcome {
+		control.stop = stop
+		return x.once(x.testOfRuns(), control)
+	})
 	if isNeedless() {
 		return &search.Outcome{Attempt: a, Run: run}
 	}
@@ -216,14 +220,18 @@ func (x *executor) runAndCompare(run *ran, a attempt) {
 		}
 	}
 	if run.differs == "" && (run.in.twice || run.key() != "" || !x.isParallel()) { // see checkClock
-		t := x.root // with several jobs the subtest may change meanwhile
-		if x.search.Jobs == 1 {
-			t = x.t
-		}
-		x.nameUnsimulated(t, a, &run.outcome)
+		x.nameUnsimulated(x.testOfRuns(), a, &run.outcome)
 	} else if run.differs != "" && run.key() != "" && len(run.outside) > 0 {
 		run.fails, run.differs = run.blameRealServers(), ""
 	}
+}
+
+// testOfRuns returns the subtest of a run, or the test if there are several jobs, because the subtest may then change meanwhile.
+func (x *executor) testOfRuns() testing.TB {
+	if x.search.Jobs == 1 {
+		return x.t
+	}
+	return x.root
 }
 
 // firstFiles returns the artifacts of the first run of an input of Live.
@@ -263,7 +271,7 @@ func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
 	case key != "":
 		all := x.mistakesOf(run)
 		o.Result, o.Virtual = search.Fail, max(o.Virtual, time.Duration(run.fails[0].at)) // the run can end without a result
-		o.Failure = search.Failure{Key: key, Mistake: all[0], Further: all[1:], MayHideOthers: run.Broken != "", Independent: x.reportsEachSeed(run)}
+		o.Failure = search.Failure{Key: key, Mistake: all[0], Further: all[1:], MayHideOthers: run.Broken != "", Independent: x.reportsEachSeed(run), Unavoidable: run.finding}
 	}
 	if run.endsTest() { // it takes much real time in little virtual time
 		o.Virtual = x.cfg.ShrinkTime / 8

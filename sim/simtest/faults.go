@@ -251,7 +251,7 @@ func (c *Cluster) Calm() {
 	}))
 	c.tellEnd(c.now(), "calm", nil)
 	c.db.reconnect()
-	c.await(c.cfg.Limit, []Condition{{what: "a leader for every partition, and all replicas in sync", holds: func(*Cluster) bool { return c.stage.Ready() }}})
+	c.await(c.cfg.Limit, []Condition{{what: "a leader for every partition, and all replicas in sync", holds: func(*Cluster) bool { return c.stage.Ready() }, blame: impaired()}})
 	defer c.own()()
 	c.calmed = c.Now()
 	c.saw.Calmed(c.calmed)

@@ -102,11 +102,13 @@ func (x *executor) fuzzInWorker(t *testing.T, seed uint64, choices []byte) {
 		r.procs.deadline = time.Now().Add(fuzzerPatience)
 	}
 	o := r.onceAimed(t, &in.attempt, func() {})
-	switch o.key() {
-	case clientLock:
-	case timedOut:
+	switch key := o.key(); {
+	case key == clientLock:
+	case key == timedOut:
 		r.leave(t, in, &o, slowSuffix)
-	case "":
+	case r.isFinding(in.attempt, &o, func(control attempt) outcome { return r.once(t, control) }):
+		r.leave(t, in, &o, findingSuffix)
+	case key == "":
 		r.passed(t, in.attempt, &o)
 		if r.passes == coverage.EnoughRounds { // a worker has no end
 			x.t = t
@@ -118,8 +120,8 @@ func (x *executor) fuzzInWorker(t *testing.T, seed uint64, choices []byte) {
 	}
 }
 
-// slowSuffix marks the plan of a run that was too slow for the fuzzer.
-const slowSuffix = ".slow"
+// These mark the plan of a run that was too slow for the fuzzer, and of one that is a finding about Kafka.
+const slowSuffix, findingSuffix = ".slow", ".kafka"
 
 func (r *runner) leave(t *testing.T, in input, o *outcome, suffix string) {
 	t.Helper()
@@ -133,10 +135,18 @@ func (x *executor) reportFound(f *testing.F) {
 	if len(slow) > 0 {
 		r.leaveOut(f, "slow inputs", fmt.Sprintf("not checked: %s that took longer than the fuzzer allows; send fewer records", count(len(slow), "run")))
 	}
-	name := cmp.Or(append(failed, slow...)...) // a slow run may be one that hangs
-	if name == "" {
-		return
+	if findings := gotest.Left(findingSuffix); len(findings) > 0 {
+		x.repeatLeft(f, findings[0], true)
 	}
+	if name := cmp.Or(append(failed, slow...)...); name != "" { // a slow run may be one that hangs
+		x.repeatLeft(f, name, len(failed) > 0)
+	}
+}
+
+// repeatLeft reports the run in a file that a worker has left.
+func (x *executor) repeatLeft(f *testing.F, name string, hasFailed bool) {
+	f.Helper()
+	r := x.runner
 	a, err := r.readStored(name)
 	if err != nil {
 		f.Fatal(err)
@@ -144,9 +154,11 @@ func (x *executor) reportFound(f *testing.F) {
 	in := x.inputFor(input{attempt: a}.planned())
 	o := r.once(f, in.attempt)
 	r.nameUnsimulated(f, a, &o)
-	if o.key() != "" {
+	if r.isFinding(a, &o, func(control attempt) outcome { return r.once(f, control) }) {
+		x.tellFinding(f, x.judged(in.planned(), &ran{in: in, outcome: o}))
+	} else if o.key() != "" {
 		x.failed(x.judged(in.planned(), &ran{in: in, outcome: o}))
-	} else if len(failed) > 0 {
+	} else if hasFailed {
 		text, _ := os.ReadFile(name)
 		f.Errorf("cannot reproduce this failure:\n%s", escape.Text(string(text)))
 	}

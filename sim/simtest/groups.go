@@ -73,8 +73,9 @@ func StaticMember(id string) func(*GroupConfig) {
 // committed offsets. As in Kafka, a member whose request is lost in a power failure rejoins after 5 minutes. [Process]
 // compares it with Java's consumer.
 type GroupConsumer struct {
-	c *Cluster
-	g *run.GroupConsumer
+	c      *Cluster
+	g      *run.GroupConsumer
+	topics []string
 
 	pollErr error // of the latest Poll
 	closed  bool
@@ -87,8 +88,10 @@ func (c *Cluster) GroupConsumer(name, group, topic string, change ...func(*Group
 	defer c.own()()
 	c.script.call(c, "GroupConsumer %s of group %s, topic %s", name, group, topic)
 	c.newClient(name)
+	var topics []string
 	g, err := c.stage.GroupConsumer(name, group, []string{topic}, append(watchDurations(c, change), func(cfg *GroupConfig) {
 		c.checkSession(name, cfg)
+		topics = cfg.Topics
 		for _, t := range cfg.Topics {
 			if c.Partitions(t) == 0 {
 				c.misuse("group consumer %s: there is no topic %s", name, t)
@@ -97,7 +100,7 @@ func (c *Cluster) GroupConsumer(name, group, topic string, change ...func(*Group
 	})...)
 	c.must(err)
 	c.startedWorker()
-	return &GroupConsumer{c: c, g: g}
+	return &GroupConsumer{c: c, g: g, topics: topics}
 }
 
 // checkSession refuses the times of a classic session with the consumer protocol, as Kafka does.
@@ -261,6 +264,7 @@ func (g *GroupConsumer) Delivered(n int) Condition {
 		what:  fmt.Sprintf("%d records delivered to %s", n, g.g.Name()),
 		holds: func(*Cluster) bool { return len(g.g.Records()) >= n },
 		state: func(*Cluster) string { return fmt.Sprintf("%d are%s", len(g.g.Records()), trouble(g.g)) },
+		blame: g.withheld,
 	}
 }
 
@@ -304,6 +308,7 @@ func (g *GroupConsumer) HasAllOf(p Sender) Condition {
 		group: true,
 		what:  fmt.Sprintf("all acknowledged records of %s delivered to group %s", p.name(), g.g.Group()),
 		holds: func(*Cluster) bool { return missing() == 0 },
+		blame: g.withheld,
 		state: func(*Cluster) string {
 			text := fmt.Sprintf("%d are missing", missing())
 			for _, m := range g.g.Members() {

@@ -38,7 +38,7 @@ func (c *Cluster) judgeLosses(r *run.Result) {
 	if slices.ContainsFunc(r.Risks, func(risk run.Risk) bool { return run.Allows(risk, r) }) {
 		permitted = permittedLoss
 	}
-	switch hasFailed := len(c.fails) > 0; {
+	switch hasFailed := c.hasOwnFailure(); {
 	case r.OutsideModel:
 		c.fails, c.seen.Claims, c.seen.Broken = nil, nil, ""
 		c.line("this run is not checked: a random crash overlapped another unclean shutdown, such as one of the test, and Kafka may then lose records")

@@ -1,6 +1,8 @@
 package simtest
 
 import (
+	"slices"
+
 	"trial/clock"
 	"trial/internal/service/goprogram"
 	"trial/internal/service/promise"
@@ -61,7 +63,7 @@ func (c *Cluster) apply(n note) {
 	case noteLine:
 		c.lines = append(c.lines, n.Text)
 	case noteFail:
-		c.fails = append(c.fails, failure{n.Key, n.At, n.Text})
+		c.fails = slices.Insert(c.fails, c.placeOf(n.Key), failure{n.Key, n.At, n.Text})
 	case noteOutside:
 		c.outside = xslices.AppendNew(c.outside, n.Text)
 	case noteStart:
@@ -84,7 +86,7 @@ func (c *Cluster) apply(n note) {
 	case noteStep:
 		c.script.steps = append(c.script.steps, *n.Step)
 	case noteSuspect:
-		if len(c.fails) == 0 {
+		if !c.hasOwnFailure() {
 			c.script.suspects = append(c.script.suspects, promise.Fault{At: n.At, Text: n.Text})
 		}
 	case noteSize:

@@ -105,6 +105,16 @@ func (r *runner) runOrRecall(a attempt) outcome {
 		rewind = c.Mark()
 	}
 	o := r.onceAimed(c.Test, &a, rewind)
+	isRewound := false
+	o.finding = (r.live || c.Mark != nil) && r.isFinding(a, &o, func(control attempt) outcome {
+		rewind()
+		isRewound = !r.live
+		return r.once(c.Test, control)
+	})
+	if isRewound && !o.finding { // rapid must record the draws of the failure
+		rewind()
+		r.once(c.Test, a)
+	}
 	if o.key() == losslessKey && c.Mark != nil && !r.live { // only a recorded run has a story
 		rewind()
 		o.story = r.runWith(a, nil, artifacts{Story: true}, "").story
@@ -125,6 +135,11 @@ func (r *runner) judgeCase(a attempt, o *outcome) property.Outcome {
 		r.incomplete = append(r.incomplete, o.fails[0].String())
 	case o.skipped:
 		out.Empty = true
+	case o.finding: // rapid draws another case in its place
+		w := warningOfFinding("a rapid case", o, strings.TrimSpace(r.line("")+" "+r.drawn.Replay))
+		r.addWarning(w)
+		r.showFinding(w.text(), w.cause.Code, "", true)
+		out.Text, out.Empty = escape.Text(w.text()), true
 	case o.key() == "":
 		r.passed(r.drawn.Test, a, o)
 		r.showRun(input{name: fmt.Sprint("case ", r.passes)}, o, overview.Passed)

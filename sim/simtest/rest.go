@@ -55,6 +55,10 @@ func (c *Cluster) rests(kind promise.Kind, broken func([]hosted) *promise.Failur
 	c.script.call(c, "%s", kind)
 	for end := max(c.calmed+promise.RestTime, c.Now()); ; c.judge(c.runFor(time.Second)) {
 		if f := broken(c.hosted()); f != nil {
+			defer c.own()()
+			if c.saw.BlameKafka(f); f.Weakness != nil {
+				c.broke(string(kind)+" "+where, string(kind), f, nil)
+			}
 			c.violate(string(kind)+" "+where, where+": ", f, "")
 			return
 		} else if c.Now() >= end {

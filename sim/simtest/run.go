@@ -25,6 +25,7 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
 	"trial/internal/verdict"
+	"trial/internal/weakness"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/gotest"
@@ -137,9 +138,11 @@ type outcome struct {
 	seen
 	result run.Result
 	fails  []failure // the first one determines the verdict
-	script script
-	lines  []string
-	story  string // what led to the failure; only of a repeated run
+	// finding is the result of runner.isFinding.
+	finding bool
+	script  script
+	lines   []string
+	story   string // what led to the failure; only of a repeated run
 	// faultsInStory are those that story shows.
 	faultsInStory promise.Faults
 	ends          []string // of processes of services that no fault caused, and differences from real crashes
@@ -200,6 +203,8 @@ type seen struct {
 	StandsStill         bool       // the first failure is work that has ceased, or a wait that has timed out
 
 	FirstLoss promise.FirstLoss // of the first failure
+
+	Weaknesses []weakness.Kind // that have taken effect, and may affect clients
 
 	DependsOnTCP bool // see search.Outcome
 
@@ -427,9 +432,7 @@ func (c *Cluster) verdict(r *run.Result) {
 	if len(c.fails) > 0 {
 		c.seen.SkippedShares = c.saw.SkippedShares()
 	}
-	if len(c.fails) > 0 && r.Reached("txn.marker.left.out") {
-		c.line("a known weakness of Kafka may be the cause: a partition without a leader got no marker of a transaction")
-	}
+	c.noteWeaknesses(r.Weaknesses)
 	c.seen.Durability = durability{Margin: r.Margin, Risks: r.Risks, Lost: r.Lost > 0 || len(r.LossesIn) > 0}
 	onlyLost := r.First() == run.LossRule
 	switch {

@@ -115,6 +115,16 @@ func (c *Cluster) readLog(topic string) topicLog {
 	c.await(c.limitForGroups(), []Condition{{
 		what:  name + " at the end of " + topic + ", past all open transactions",
 		holds: func(*Cluster) bool { return len(complete) == len(log) },
+		blame: func(*Cluster) (w *promise.Weakness) {
+			for p := range log {
+				if complete[int32(p)] {
+					continue
+				} else if w = c.saw.Holding(topic, p); w == nil {
+					break
+				}
+			}
+			return w
+		},
 	}})
 	for e := range events.From(start) { // only the history has the ids, which tell equal records apart
 		if e.Kind == history.Delivered && c.stage.ClientName(e.Client) == name {

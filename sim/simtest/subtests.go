@@ -113,6 +113,8 @@ func (x *executor) tellRun(judged *search.Outcome) {
 		}
 		x.showRun(in, o, overview.Known)
 		x.skip = fmt.Sprintf("%s accepts this failure: %v", baseline.FileName, o.printed(0))
+	case judged.WarnsOnly() && judged.Unavoidable:
+		x.tellFinding(t, judged)
 	case judged.WarnsOnly():
 		w := x.warningOfFailure(judged)
 		x.addWarning(w)

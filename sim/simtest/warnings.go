@@ -49,7 +49,9 @@ func (x *executor) warningOfRepair(in input, repair exits.Warning) warning {
 
 func (w warning) line() string {
 	text := strings.TrimPrefix(service.Title(w.run)+": "+w.headline, ": ")
-	if w.cause.Known != "" {
+	if w.isFinding() {
+		text = "a finding about Kafka, not about your service: " + text
+	} else if w.cause.Known != "" {
 		text = "a known problem outside your service: " + text
 	}
 	if w.harm == promise.SilentLoss {
@@ -105,7 +107,10 @@ func (r *runner) printWarnings(t testing.TB) {
 
 // pointers returns the lines of a warning that say why it occurred, where, and how to reproduce it.
 func (w warning) pointers() []string {
-	return append(xslices.Filter(w.details, causeOrPlace.MatchString), "replay: "+w.replay)
+	isShown := func(line string) bool {
+		return causeOrPlace.MatchString(line) || w.isFinding() && strings.HasPrefix(line, "fix: ")
+	}
+	return append(xslices.Filter(w.details, isShown), "replay: "+w.replay)
 }
 
 var causeOrPlace = regexp.MustCompile(`^cause: |^ +\w+ at \S+:\d+`)

@@ -50,7 +50,7 @@ func (e Entry) whyWrong() string {
 		return "lacks its faults: or its harm:, perhaps after a bad merge; restore it, or remove it and accept the failure again"
 	}
 	problem := e.Known
-	if strings.Contains(problem, " ") { // earlier releases have written a sentence
+	if strings.Contains(problem, " ") || e.IsWeakness() { // earlier releases have written a sentence
 		problem = ""
 	}
 	return cmp.Or(unknown("kind", kinds, e.Kind), unknown("harm", promise.HarmNames, e.Harm), unknown("step", promise.LossSteps, e.Step),

@@ -9,6 +9,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
+	"trial/internal/weakness"
 	"trial/internal/xslices"
 )
 
@@ -85,6 +86,9 @@ const (
 var warnings = []promise.Symptom{Misplaced, Incomplete, promise.Symptom(exits.Crash), promise.Symptom(exits.HangingStop), promise.Symptom(exits.Standstill),
 	promise.Symptom(exits.NeedlessExit), promise.Symptom(exits.DataRace), promise.Symptom(exits.Duplicates), promise.Symptom(exits.SideLoss),
 	promise.Symptom(exits.MissingOutput), promise.Symptom(exits.PhantomInput), promise.Symptom(exits.StuckCommit)}
+
+// IsWeakness reports whether one of Kafka's weaknesses has caused the failure.
+func (e Entry) IsWeakness() bool { return weakness.Kind(e.Known).Row().Kind != "" }
 
 // FailsNoRun reports whether the mistake is a warning about a run that has kept its promises.
 func (e Entry) FailsNoRun() bool { return slices.Contains(warnings, e.Kind) }

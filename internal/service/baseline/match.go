@@ -12,7 +12,9 @@ import (
 
 // Covers reports whether e matches the mistake seen in a run.
 func (e Entry) Covers(seen Entry) bool {
-	if !e.matchesFacts() {
+	if e.IsWeakness() { // a bug of the service can have the same facts, and must not hide behind it
+		return e.Known == seen.Known && e.hasSymptomOf(seen)
+	} else if !e.matchesFacts() {
 		return e.coversByCause(seen)
 	}
 	isKnown := e.Known != "" && e.Known == seen.Known && e.hasSymptomOf(seen) // a library's bug has its own evidence

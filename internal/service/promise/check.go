@@ -89,7 +89,8 @@ type Check struct {
 
 	excused func(Record) bool // see Witness.Excuse; may be nil
 	spared  Records
-	resent  map[string]int // by id; see Witness.AllowResent
+	inRange map[string]bool // the ids of wrong records that Kafka's weaknesses explain; see blameKafka
+	resent  map[string]int  // by id; see Witness.AllowResent
 
 	record Record   // the first one with a wrong effect
 	before *Record  // for a wrong order: the other record
@@ -166,7 +167,7 @@ func (b *Check) foreign() bool {
 		id, ok := foreignID(r, b.Records[firstOf[r.Topic]])
 		switch {
 		case !ok || known[id]:
-		case r.sent.txn.Uncommitted():
+		case r.sent.txn.Uncommitted() && !b.inRange[id]:
 			uncommitted[id] = r
 		default:
 			known[id] = true
@@ -210,7 +211,7 @@ func (b *Check) count(symptom Symptom, wrong func(id string, n int) bool, byID m
 			continue
 		}
 		ids[id] = true
-		if x := own(byID[id]); wrong(id, len(x)) {
+		if x := own(byID[id]); wrong(id, len(x)) && !b.inRange[id] {
 			if len(x) == 0 && b.excused != nil && b.excused(r) {
 				b.spared = append(b.spared, r)
 				continue

@@ -58,7 +58,7 @@ const (
 	whySharedID        Code = "shared-id"         // several instances use one transactional.id or group.instance.id
 	whyCommitsRejected Code = "commits-rejected"  // the coordinator keeps rejecting an instance's commits without any fault
 
-	// KnownProblem is a problem in a library, in Kafka or in Trial. A caveat or the reason names it.
+	// KnownProblem is a problem in a library, in Kafka or in Trial. A caveat or the reason names it. The code of a Weakness is its kind.
 	KnownProblem Code = "known-problem"
 )
 

@@ -9,8 +9,13 @@ import (
 	"trial/internal/xslices"
 )
 
-// Explain returns the failure that Broken has found, with the story of its record.
-func (b *Check) Explain(w *Witness, faults Faults) *Failure { return b.explain(b.newStory(w, faults)) }
+// Explain returns the failure that Broken has found, with the story of its record. It prefers a record for which Kafka is not to blame.
+func (b *Check) Explain(w *Witness, faults Faults) *Failure {
+	weakness := b.blameKafka(w)
+	f := b.explain(b.newStory(w, faults))
+	f.Weakness = weakness
+	return f
+}
 
 func (b *Check) explain(s *recordStory) *Failure {
 	s.records = b.Records

@@ -64,6 +64,8 @@ type Failure struct {
 	Affected, Checked int
 	// NamesBug says that the reason ends with a known bug of a library.
 	NamesBug bool
+	// Weakness is nil unless the whole failure is inside the range of Kafka's weaknesses.
+	Weakness *Weakness
 	Story
 	Advice Advice
 	// CodeIsAside says that Trail is about another record or copy than the story, so its code explains nothing.

@@ -24,7 +24,7 @@ func (b *Check) order(byID map[string][]Effect) bool {
 	}
 	lanes := map[lane]Records{}
 	for _, r := range records {
-		if r.Key != "" && r.Offset >= 0 && ids[r.ID()] == 1 && len(byID[r.ID()]) > 0 {
+		if r.Key != "" && r.Offset >= 0 && ids[r.ID()] == 1 && len(byID[r.ID()]) > 0 && !b.inRange[r.ID()] {
 			l := lane{r.Topic, r.Partition, r.Key}
 			lanes[l] = append(lanes[l], r)
 		}

@@ -12,7 +12,7 @@ import (
 // aborted looks for an effect of a record that the load has aborted.
 func (b *Check) aborted(byID map[string][]Effect) bool {
 	for _, r := range b.Aborted {
-		if x := xslices.Find(byID[r.ID()], func(x *Effect) bool { return !x.Mention }); x != nil {
+		if x := xslices.Find(byID[r.ID()], func(x *Effect) bool { return !x.Mention }); x != nil && !b.inRange[r.ID()] {
 			b.uncommitted(r, *x)
 			return true
 		}

@@ -85,7 +85,9 @@ func (f *Failure) Mistake(needs []service.Family) Mistake {
 	if f.Kind != NotWorking { // its subject is the form of a message
 		m.Subject = f.Subject
 	}
-	if f.Missing() {
+	if f.Weakness != nil {
+		m.Service, m.Cause = "", ""
+	} else if f.Missing() {
 		m.Step = f.step()
 	}
 	return m

@@ -41,6 +41,7 @@ type Witness struct {
 	shares    sharing
 	spans     []span        // of the faults that end by themselves
 	lastMove  time.Duration // when a group changed last
+	known     knownWeaknesses
 }
 
 // Watch starts to follow a run with guests.

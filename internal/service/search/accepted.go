@@ -16,7 +16,9 @@ import (
 func MistakeOf(f *promise.Failure, needs []service.Family, problem *known.Problem) baseline.Entry {
 	e := baseline.Of(f.Mistake(needs))
 	e.Observed, e.Harm, e.NewlyExplained = f.Observed, f.Harm().Name(), f.IsNewlyExplained()
-	if problem != nil {
+	if f.Weakness != nil {
+		e.Known = string(f.Weakness.Kind)
+	} else if problem != nil {
 		e.Known = cmp.Or(problem.ID, problem.Name)
 	}
 	return e
@@ -153,13 +155,22 @@ func (s *Search) settled(o *Outcome) *Outcome {
 	return o
 }
 
-// excuse makes a run advisory if a known problem explains its failure. Given faults, random rounds without situations, and
-// a family that the user has named still fail.
-func (s *Search) excuse(o *Outcome) *Outcome {
-	if o.Mistake.Known == "" || o.WarnsOnly() || o.Required || len(s.Selection) == 0 {
-		return o
+// mayExcuse reports whether the known problem of a failed run is no matter of the service. The faults that the user has chosen always
+// fail. So do random rounds without situations, unless the problem is a weakness of Kafka.
+func (s *Search) mayExcuse(o *Outcome) bool {
+	seen := s.EntryOf(o)
+	if seen.IsWeakness() { // a regression case for another bug has the faults that a seed once drew
+		isKept := slices.ContainsFunc(s.Kept, func(k Kept) bool { return k.Known == seen.Known && k.Covers(seen) })
+		isNamed := o.Situation != nil && slices.Contains(s.named(), o.Situation.Name)
+		return o.Unavoidable && s.Given == "" && !isKept && !isNamed
 	}
-	if slices.ContainsFunc(s.Kept, func(k Kept) bool { return k.Known == "" && k.Covers(s.EntryOf(o)) }) { // kept before the problem had a name
+	isKept := slices.ContainsFunc(s.Kept, func(k Kept) bool { return k.Known == "" && k.Covers(seen) }) // before the problem had a name
+	return seen.Known != "" && !o.Required && len(s.Selection) > 0 && !isKept
+}
+
+// excuse makes a run advisory if a known problem explains its failure. A family that the user has named still fails.
+func (s *Search) excuse(o *Outcome) *Outcome {
+	if o.WarnsOnly() || !s.mayExcuse(o) {
 		return o
 	}
 	x := service.Situation{Family: service.Sequences, Name: s.EntryOf(o).Situations[0]}

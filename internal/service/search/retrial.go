@@ -170,7 +170,7 @@ func (r *retrial) whyMissed() string {
 	case r.Moot != "":
 		return r.Moot
 	case r.masked:
-		return "another bug ends its runs first"
+		return "another failure ends its runs first"
 	case r.passed != nil:
 		return cmp.Or(r.passed.Missed, r.passed.Unchecked)
 	}

@@ -43,6 +43,8 @@ type script struct {
 	selected func(name string) bool
 	// after, unless it is nil, changes the outcome of a run that would pass.
 	after func(*Outcome)
+	// as, unless it is nil, is the executor that wraps the script.
+	as Executor
 
 	mu      sync.Mutex
 	ended   map[string]bool // the names of whole runs
@@ -166,7 +168,7 @@ func (x *script) search(ctx context.Context, p Plan) *Search {
 		a, _ := x.Parse(uint64(i), "1s cut app-1 | n1 for 1s; 2s pause n2 for 1s / 1s stop n1 for 1s; 2s kill app-1 for 1s; 3s pause app-2 for 1s")
 		return a
 	}
-	s := &Search{Plan: p, Executor: x, Observer: x}
+	s := &Search{Plan: p, Executor: cmp.Or(x.as, Executor(x)), Observer: x}
 	s.Run(ctx)
 	return s
 }

@@ -285,6 +285,7 @@ func (s *Search) add(o *Outcome) {
 	if o.Excused {
 		s.Rounds -= len(o.Schedule)
 	}
+	s.countWeakness(o)
 	switch {
 	case o.WarnsOnly() && o.Result == Pass:
 		s.Rounds++

@@ -30,6 +30,7 @@ type Work struct {
 	interrupted                    bool                // a required run has not ended
 	unrefuted                      bool                // that run would have confirmed or refuted a failure
 	shortfalls                     []verdict.Shortfall
+	atWeakness, passed             int // runs under faults; see countWeakness
 }
 
 func (s *Search) isOutOfTime() bool {
@@ -58,6 +59,10 @@ func (s *Search) Facts() verdict.Facts {
 	if s.Deselected == 0 && slices.ContainsFunc(s.windows, windowTrial.isOpen) {
 		f.Shortfalls = append(f.Shortfalls, verdict.Shortfall{Code: "crash-window-untested", Subject: "windows", Text: "a crash at one point of a run could violate a guarantee, but no injected kill hit that point"})
 	}
+	if s.atWeakness > s.passed {
+		f.Shortfalls = append(f.Shortfalls, verdict.Shortfall{Code: "ended-at-weakness", Subject: "weaknesses of Kafka",
+			Text: "most runs with faults ended at a weakness of Kafka, so they say little about the service; run more seeds"})
+	}
 	if s.unrefuted {
 		f.Undone = append(f.Undone, "a run appeared to fail, and there was no time to confirm it")
 	}
@@ -67,6 +72,15 @@ func (s *Search) Facts() verdict.Facts {
 		f.Undone = append(f.Undone, "the search was interrupted")
 	}
 	return f
+}
+
+// countWeakness counts a run under faults. One that has ended at a weakness of Kafka vouches for nothing.
+func (s *Search) countWeakness(o *Outcome) {
+	if o.Excused && o.Mistake.IsWeakness() {
+		s.atWeakness++
+	} else if o.Result == Pass && o.Rounds > 0 {
+		s.passed++
+	}
 }
 
 // undone names the parts of the least work that have not run to their end.

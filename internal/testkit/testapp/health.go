@@ -73,7 +73,7 @@ func (s testService) copyInTransactions() {
 		fatal(0, session.Begin())
 		for _, order := range orders {
 			invoices := []*kgo.Record{{Topic: "invoices", Key: order.Key, Value: order.Value}}
-			if s.is("doubles-copies") && seen[string(order.Key)] {
+			if s.is("doubles-copies") && seen[string(order.Key)] || s.is("doubles-"+string(order.Key)) {
 				invoices = append(invoices, new(*invoices[0]))
 			}
 			seen[string(order.Key)] = true

@@ -64,6 +64,9 @@ func newCase(t *rapid.T) (c property.Case, ended func(property.Outcome)) {
 	if ok {
 		c.Draws, _ = json.Marshal(p.place) // it has only numbers
 	}
+	if ok && s.words == nil {
+		c.Replay = fmt.Sprint("-rapid.seed=", p.Start.Random.beforeWarmUp().B)
+	}
 	if ok && s.words != nil && p.Start.Words != nil {
 		c.Before, c.Ahead = fmt.Sprint(p.Check, p.Earlier, p.Start.Words[:len(p.Start.Words)-len(*s.words)]), s.ahead
 	}

@@ -96,10 +96,7 @@ func (s stream) start() (start, bool) {
 		first := (*uint64)(unsafe.Add(unsafe.Pointer(&(*s.words)[0]), -8*drawn))
 		return start{Words: slices.Clone(unsafe.Slice(first, drawn+len(*s.words)))}, true
 	}
-	g, seeded := *s.random, *s.random
-	for range warmUp {
-		seeded = seeded.previous()
-	}
+	g, seeded := *s.random, s.random.beforeWarmUp()
 	for range drawn + 1 {
 		if seeded == (generator{seedMark, seeded.B, seeded.B, seeded.B}) {
 			return start{Random: g}, true
@@ -107,6 +104,14 @@ func (s stream) start() (start, bool) {
 		g, seeded = g.previous(), seeded.previous()
 	}
 	return start{}, false
+}
+
+// beforeWarmUp undoes the rounds that follow the seeding.
+func (g generator) beforeWarmUp() generator {
+	for range warmUp {
+		g = g.previous()
+	}
+	return g
 }
 
 // previous undoes one step.

@@ -58,15 +58,23 @@ func (t *Tracker) agreeing(f *flow) func(id string) []string {
 	}
 }
 
-// eachFlow joins the rulings about the flows, up to the first one that ends the run.
+// eachFlow joins the rulings about the flows, up to the first one that ends the run. A failure for which Kafka is to blame counts only
+// if no flow has another one.
 func (t *Tracker) eachFlow(v ruling.Ruling, rule func(*flow) ruling.Ruling) ruling.Ruling {
 	for _, f := range t.flows {
-		if !v.Failed() && !t.w.Over() {
-			v.Add(rule(f))
+		if v.Failed() && !isUnavoidable(v) || t.w.Over() {
+			break
 		}
+		own := rule(f)
+		if own.Failed() && !isUnavoidable(own) {
+			v.Failure = nil
+		}
+		v.Add(own)
 	}
 	return v
 }
+
+func isUnavoidable(v ruling.Ruling) bool { return v.Failure != nil && v.Failure.Weakness.Unavoidable() }
 
 // CheckWorks returns a failure if a promise has nothing to compare, or if no record has had an effect.
 func (t *Tracker) CheckWorks() (v ruling.Ruling) {
@@ -95,7 +103,11 @@ func (t *Tracker) Judge() (v ruling.Ruling) {
 		t.readOutputs()
 	}
 	v = t.eachFlow(v, t.judge)
+	if isUnavoidable(v) {
+		t.ofKafka, v.Failure = cmp.Or(t.ofKafka, v.Failure), nil
+	}
 	v.Add(t.judgeDivergence())
+	v.Add(ruling.Ruling{Failure: t.ofKafka})
 	return v
 }
 
@@ -130,7 +142,7 @@ func (t *Tracker) awaitsDeadline(f *flow) bool {
 
 // checkDeadline checks a promise of a time, if its deadline has passed.
 func (t *Tracker) checkDeadline(f *flow) ruling.Ruling {
-	if f.Kind != promise.Within || t.w.NoDeadline || len(f.missing) == 0 || t.awaitsDeadline(f) {
+	if f.Kind != promise.Within || t.w.NoDeadline || len(f.missing) == 0 || t.awaitsDeadline(f) || t.ofKafka != nil {
 		return ruling.Ruling{}
 	}
 	if f.Rows != nil {
@@ -139,5 +151,9 @@ func (t *Tracker) checkDeadline(f *flow) ruling.Ruling {
 			t.Update()
 		}
 	}
-	return t.judge(f)
+	v := t.judge(f)
+	if isUnavoidable(v) { // the other guarantees still get their wait and their check
+		t.ofKafka, v.Failure = v.Failure, nil
+	}
+	return v
 }

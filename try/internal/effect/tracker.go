@@ -12,6 +12,7 @@ import (
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	"trial/try/internal/load"
+	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
 
@@ -29,6 +30,7 @@ type Tracker struct {
 	learned    bool               // see LearnOutputs
 	references References         // see AwaitOutputs
 	stuck      *promise.Suspicion // see AwaitCommits
+	ofKafka    *ruling.Failure    // inside the range of an unavoidable weakness; Judge returns it if it finds no other one
 
 	reader         *promise.Reader
 	endpoint       endpoint

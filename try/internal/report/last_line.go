@@ -89,6 +89,9 @@ func scenarioCounts(all service.Coverage) string {
 	return text + " (" + strings.Join(others, ", ") + ")"
 }
 
+// countsScenarios reports whether the trial has tried a list of scenarios.
+func (r *Report) countsScenarios() bool { return r.Situations.Tried() > 0 && !r.OnlyRounds }
+
 // counts are in situations if the trial has tried any, and else in rounds.
 func (r *Report) counts(isShort bool) (list []string) {
 	add := func(n int, text string) {
@@ -96,7 +99,7 @@ func (r *Report) counts(isShort bool) (list []string) {
 			list = append(list, text)
 		}
 	}
-	if r.Situations.Tried() > 0 {
+	if r.countsScenarios() {
 		list = append(list, scenarioCounts(r.Situations))
 	} else {
 		add(r.Rounds, fmt.Sprintf("%d of %s passed", r.RoundsPassed-r.acceptedRounds, phrase.Count(r.Rounds, "fault round")))

@@ -76,8 +76,10 @@ type Report struct {
 	Map        *service.Map     `json:"map,omitempty"`
 	Situations service.Coverage `json:"situations,omitempty"`
 	Families   []service.Tally  `json:"families,omitempty"`
-	Pairs      *service.Tuples  `json:"pairs,omitempty"`  // of the values of dense rounds
-	Search     *search.Tally    `json:"search,omitempty"` // that has gone on after them
+	// OnlyRounds says that the trial has run random rounds. Situations then has only those that have ended at a weakness of Kafka.
+	OnlyRounds bool            `json:"-"`
+	Pairs      *service.Tuples `json:"pairs,omitempty"`  // of the values of dense rounds
+	Search     *search.Tally   `json:"search,omitempty"` // that has gone on after them
 
 	// Undone says why runs that have passed give no verdict: each sentence is about a part of the least work.
 	Undone []string `json:"undone,omitempty"`

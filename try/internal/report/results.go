@@ -57,7 +57,7 @@ func (r *Report) uncompared(name string) (list []string) {
 		return nil
 	}
 	part := func(n int) string {
-		if r.Situations.Tried() > 0 { // the result counts scenarios, and a scenario can have several rounds
+		if r.countsScenarios() { // the result counts scenarios, and a scenario can have several rounds
 			return fmt.Sprintf("%d%% of the test", max(100*n/max(r.RoundsPassed, n), 1))
 		}
 		return fmt.Sprintf("%d of %s", n, phrase.Count(r.RoundsPassed, "round"))

@@ -36,6 +36,8 @@ type cause struct {
 	// Why is that cause in words, and NamesBug says that it ends with a known bug of a library.
 	Why      string `json:"why,omitempty"`
 	NamesBug bool   `json:"namesBug,omitempty"`
+	// Helps is what helps on real Kafka if one of its weaknesses is the cause.
+	Helps string `json:"helps,omitempty"`
 }
 
 // Warn keeps the harm, the cause and the code of a situation whose failure is only a warning.
@@ -58,6 +60,9 @@ func (r *Report) Warn(o *Run) {
 	if f.Known != nil {
 		c.Known = f.Known.Name
 	}
+	if f.Weakness != nil {
+		c.Helps = f.Should()
+	}
 	for _, found := range findings(r.spec, f) {
 		found.Situation = o.Situation.Name
 		r.InCode = append(r.InCode, found)
@@ -77,6 +82,9 @@ func (r *Report) warnings() (list []warning) {
 			w.harm = harm
 		}
 		_, w.details = promise.Lines(strings.TrimSuffix("\n"+x.Story, "\n"))
+		if w.Helps != "" {
+			w.details = slices.Insert(w.details, min(len(w.details), 1), "fix: "+w.Helps) // after the cause
+		}
 		list = append(list, w)
 	}
 	for i, text := range r.Warnings {
@@ -167,6 +175,9 @@ func (r *Report) pointers(w warning) (lines []string) {
 	}
 	if w.Why != "" {
 		lines = append(lines, "cause: "+w.Why)
+	}
+	if w.Helps != "" {
+		lines = append(lines, "fix: "+w.Helps)
 	}
 	isOwn := func(f *Finding) bool {
 		return w.situation != nil && f.Situation == w.scenario && !f.Aside && len(f.Places) > 0

@@ -13,7 +13,6 @@ import (
 	"trial/internal/service/known"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
-	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
 
@@ -120,11 +119,11 @@ func (f *Failure) ExplainBy(p *known.Problem) {
 }
 
 // Recognize explains a failure by a known problem, if one of the running replicas shows any.
-func (f *Failure) Recognize(tap *wiretap.Tap, replicas []known.Replica) {
-	if p := coverage.Recognize(&f.Failure, tap, f.At, replicas); p != nil {
+func (f *Failure) Recognize(w *promise.Witness, replicas []known.Replica) {
+	if p := coverage.Recognize(&f.Failure, w, f.At, replicas); p != nil {
 		f.ExplainBy(p)
 	} else {
-		coverage.NameBug(&f.Failure, tap, f.At, replicas)
+		coverage.NameBug(&f.Failure, w.Tap, f.At, replicas)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/search"
 	"trial/internal/verdict"
+	"trial/internal/xslices"
 	"trial/try/internal/report"
 )
 
@@ -63,8 +64,11 @@ func (x *executor) play() {
 	}
 	if e := s.Situations; e != nil && len(s.Selection) > 0 {
 		rep.Map, rep.Situations, rep.Families, rep.Pairs = e.Map, e.Coverage, e.Coverage.Tallies(), e.Coverage.Pairs()
-	} else if e != nil && x.spec.Rounds >= defaultRounds && e.Setting.Has(service.Crashes) && !e.Setting.WithoutKafka {
-		s.ExpectKill()
+	} else if e != nil {
+		rep.Situations, rep.OnlyRounds = xslices.Filter(e.Coverage, service.Result.Apart), true
+		if x.spec.Rounds >= defaultRounds && e.Setting.Has(service.Crashes) && !e.Setting.WithoutKafka {
+			s.ExpectKill()
+		}
 	}
 	rep.Rounds, rep.Search, rep.FailedAgain, rep.Notes = rep.Rounds+s.Rounds, s.Further, s.FailedAgain, append(rep.Notes, s.Notes...)
 	for _, k := range s.Retried {

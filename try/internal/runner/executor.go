@@ -78,7 +78,8 @@ func (t *trial) judged(o outcome) *search.Outcome {
 	if f := o.Failure; f != nil {
 		x.Failure = search.Failure{Key: string(o.Verdict()) + " " + f.Key(), Code: f.Code, Mistake: t.mistakeOf(f, o.attempt, x.Begun(), report.NewSources(t.spec)),
 			Round: f.Round, Blamed: o.BlamedRound(), Suspects: f.Causes, Interruption: f.Interrupting, Loss: f.FirstLoss(), InRemainder: o.Load.InRemainder, MayHideOthers: f.Traced() && !search.EndsRun(&f.Failure)}
-		if t.o.RealTime { // a rerun would have another timing
+		x.Unavoidable = f.Weakness.Unavoidable() && !t.o.RealTime // real time has no scenarios, and so no warnings
+		if t.o.RealTime {                                         // a rerun would have another timing
 			x.Interruption = nil
 		}
 	}

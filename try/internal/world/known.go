@@ -13,5 +13,5 @@ func (w *World) recognize(f *ruling.Failure) {
 			replicas = append(replicas, known.Replica{Name: m.Name(), Started: m.StartedAt()})
 		}
 	}
-	f.Recognize(w.Witness.Tap, replicas)
+	f.Recognize(w.Witness, replicas)
 }

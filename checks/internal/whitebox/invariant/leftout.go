@@ -11,6 +11,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/view"
 	"trial/internal/weakness"
+	"trial/internal/xslices"
 )
 
 // omittedMarker is a marker that a coordinator omitted when it completed a transaction.
@@ -89,6 +90,9 @@ func (t *openTxn) lacksMarker() bool {
 func (t *openTxn) weakness(until clock.Instant) checks.Weakness {
 	w := *t.unmarked
 	w.Until, w.Open, w.Ranges, w.Commits = until, until == clock.Never, t.ranges, t.commits
+	if len(t.groups) == 1 {
+		w.Group = t.groups[0]
+	}
 	return w
 }
 
@@ -206,7 +210,7 @@ func (t *openTxn) add(b *knownBatch) {
 		}
 		r := &b.content.groups[i]
 		name := fmt.Sprintf("%s-%d", r.At.Topic, r.At.Partition)
-		t.commits[name] = append(t.commits[name], r.Offset)
+		t.commits[name], t.groups = append(t.commits[name], r.Offset), xslices.AppendNew(t.groups, r.Group)
 	}
 	if n := len(t.ranges); n > 0 && t.ranges[n-1].To == b.Base {
 		t.ranges[n-1].To = b.Last + 1

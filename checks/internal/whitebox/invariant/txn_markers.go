@@ -34,6 +34,7 @@ type openTxn struct {
 	lacksRecords bool
 	ranges       []checks.Range     // offsets of its records
 	commits      map[string][]int64 // see checks.Weakness
+	groups       []string           // of these commits
 
 	batches []view.Batch // only for a compacted topic
 }

@@ -24,6 +24,8 @@ type Case struct {
 	// Draws and Flags let another process reach this case. Draws is nil if none can.
 	Draws []byte
 	Flags []string
+	// Replay is the flag of go test that draws this case first. It is "" if the case is stored or shrunk.
+	Replay string
 	// Before stands for the draws before the call, and Ahead has the words for those of the function. Both are for shrinking.
 	Before string
 	Ahead  func() []uint64
