@@ -39,7 +39,8 @@ the time without a leader, or in whether acknowledged records were at risk.
 
 The engines agree if their verdicts and loss cases match. Counts and duplicates
 vary by chance, and so do the partitions if a fault races with a timeout. The
-scenario comparable has no such race, so there the partitions must match, too.
+scenario comparable has no such race, so there the partitions must match, too,
+and a loss counts only if the records weren't at risk on all engines.
 Exit status: 0 if the engines agree and pass, 1 if not, 2 for a usage error.
 
 Without a seed or plan, compare sends about 16,000 recorded requests to one node

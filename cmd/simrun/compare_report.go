@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"trial/checks"
 	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/internal/xslices"
@@ -83,7 +84,7 @@ func compareSides(sides []*side) *comparison {
 		c.Differences = append(c.Differences, "verdict: "+strings.Join(xslices.Map(sides, func(s *side) string { return s.result.First() + " on " + s.Engine }), ", "))
 	}
 	for _, name := range c.cases() {
-		if with := xslices.Filter(sides, func(s *side) bool { return s.Cases[name] > 0 }); len(with) < len(sides) && !byChance(name) {
+		if with := xslices.Filter(sides, func(s *side) bool { return s.Cases[name] > 0 }); len(with) < len(sides) && !c.byChance(name) {
 			c.Differences = append(c.Differences, name+": only on "+strings.Join(xslices.Map(with, func(s *side) string { return s.Engine }), " and "))
 		}
 	}
@@ -99,9 +100,12 @@ func compareSides(sides []*side) *comparison {
 
 func (s *side) run() compare.Run { return compare.Run{Engine: s.Engine, Observed: &s.Metadata} }
 
-// byChance reports whether a case comes from retries, which depend on the timing of each request.
-func byChance(name string) bool {
-	return strings.HasPrefix(name, "duplicated") || strings.HasPrefix(name, "reordered")
+// byChance reports whether a case comes from retries, which depend on the timing of each request. In the scenario
+// comparable, so is the loss of records that were at risk on all engines.
+func (c *comparison) byChance(name string) bool {
+	p := &c.Sides[0].result.Plan
+	atRisk := strings.HasSuffix(name, "case "+checks.CaseAcksOne) || !slices.ContainsFunc(c.Sides, func(s *side) bool { return len(s.Metadata.AtRisk(p)) == 0 })
+	return strings.HasPrefix(name, "duplicated") || strings.HasPrefix(name, "reordered") || p.Scenario == plan.Comparable && atRisk
 }
 
 // cases returns the cases that any engine has shown.
@@ -182,6 +186,10 @@ func (c *comparison) print(out *cli.Screen) {
 		}
 	}
 	c.printPartitions(out)
+	if c.Agree && c.Sides[0].result.Plan.Scenario == plan.Comparable {
+		out.Say(0, "\nThe engines agree on the verdict and the partitions.")
+		return
+	}
 	if c.Agree {
 		out.Say(0, "\nThe engines agree on the verdict and the loss cases.")
 		return

@@ -37,6 +37,7 @@ type tolerance struct {
 	shift int64 // of any change
 	lag   int64 // in addition, if the leader drops a lagging follower
 	brief int64 // a state that is shorter may be missing on the other engine
+	join  int64 // the same for a state that ends when the ISR grows
 }
 
 func newTolerance(p *plan.Plan) tolerance {
@@ -47,8 +48,9 @@ func newTolerance(p *plan.Plan) tolerance {
 		// heartbeat. A session begins at the last heartbeat, and is checked eight times. A follower may back off once.
 		shift: max(3*heartbeat, heartbeat+p.SettingOr("broker.session.timeout.ms", 9000)/8) + backoff,
 		lag:   p.SettingOr("replica.lag.time.max.ms", 30_000) / 2, // the period of the leader's check
-		// Followers join the ISR in any order, and a crashed broker may register before or after it is fenced.
-		brief: max(heartbeat, backoff) + 250,
+		brief: heartbeat + 250,                                    // a crashed broker may register before or after it is fenced
+		// Followers join in any order. One may ask a new leader too early, and then backs off again after a truncation.
+		join: max(heartbeat, 2*backoff) + 250,
 	}
 }
 
@@ -109,7 +111,8 @@ func (x *pair) unmatched(a, b history) (ms int64, found bool) {
 	}
 	for i := range a.states {
 		ms = a.states[i].Ms
-		if a.until(i)-ms < x.brief {
+		grows := i+1 < len(a.states) && a.states[i+1].Leader == a.states[i].Leader && len(a.states[i+1].ISR) > len(a.states[i].ISR)
+		if lasts := a.until(i) - ms; lasts < x.brief || grows && lasts < x.join {
 			continue
 		}
 		for k := range b.states { // ms moves past the times that b covers

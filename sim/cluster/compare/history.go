@@ -112,8 +112,8 @@ func (h history) leaderless() (list []period) {
 }
 
 // atRisk reports whether a broker was elected that may lack acknowledged records: after an unclean election of another
-// broker than the last leader, or if it has lost unsynced data since it last copied a leader's log. Whether records are
-// then really lost depends on the writes that the power failure tore.
+// broker than the last leader, or if it has lost unsynced data or its replica since it last copied a leader's log.
+// Whether records are then really lost depends on luck, such as the writes that a power failure tore.
 func (h history) atRisk() bool {
 	if len(h.states) == 0 {
 		return false
@@ -127,7 +127,8 @@ func (h history) atRisk() bool {
 			}
 		}
 		if elected {
-			if _, lost := h.first(e.leader, copied[e.leader], e.ms, losesData...); lost || e.how == uncleanly && e.leader != last {
+			removed := slices.ContainsFunc(h.states[:i], func(was State) bool { return was.Ms > copied[e.leader] && !slices.Contains(was.Replicas, e.leader) })
+			if _, lost := h.first(e.leader, copied[e.leader], e.ms, losesData...); lost || removed || e.how == uncleanly && e.leader != last {
 				return true
 			}
 			last = e.leader
