@@ -343,7 +343,7 @@ func (l *lifecycle) onImage() {
 	}
 }
 
-// failed retries after a backoff that doubles up to the session timeout.
+// failed retries after one heartbeat interval (scheduleNextCommunicationAfterFailure).
 func (l *lifecycle) failed(what string, code int16, err error) {
 	if err == nil {
 		err = xkerr.ErrorForCode(code)
@@ -357,11 +357,10 @@ func (l *lifecycle) failed(what string, code int16, err error) {
 		l.b.onMayStop("no controller responded within the session timeout")
 		return
 	}
-	d := min(resendBackoff<<min(l.failures, 16), l.sessionTimeout())
-	if code == kerr.DuplicateBrokerRegistration.Code && (l.b.cfg.Release != Release43 || !l.b.settings.bool(configs.ShutdownEndsSession)) {
-		// Kafka retries once per heartbeat interval, so a restarted broker returns soon after its old session has expired.
+	d := l.interval()
+	if l.b.cfg.Release == Release43 && l.b.settings.bool(configs.ShutdownEndsSession) {
 		// Migrated plans of version 1 have both that release and that setting, and back off as they did when they were saved.
-		d = min(d, l.interval())
+		d = min(resendBackoff<<min(l.failures, 16), l.sessionTimeout())
 	}
 	l.failures++
 	l.after(d)

@@ -26,3 +26,19 @@ func TestACrashedBrokerLogsWhyItsRegistrationWaits(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailedHeartbeatIsRetriedAfterOneInterval(t *testing.T) {
+	c := newCluster(t, 3, 1, func(cfg *Config) { cfg.Release = Release44 })
+	c.up()
+	c.isolate(3)
+	l := &c.broker(3).lifecycle
+	for range 8 {
+		failures := l.failures
+		c.Until("a failure", clock.Minute, func() bool { return l.failures > failures })
+		failedAt := c.Now()
+		c.Until("a retry", clock.Minute, func() bool { return l.inFlight })
+		if waited := c.Now().Sub(failedAt); waited < l.interval()*9/10 || waited > l.interval()*11/10 {
+			t.Fatalf("retry %d after %v", l.failures, waited)
+		}
+	}
+}
