@@ -174,6 +174,7 @@ var causes = []cause{
 	{kerr.InvalidPartitions, creations, "the number adds no partition", badPartitionCount},
 	{kerr.InvalidReplicationFactor, placements, "there are too few brokers, or the factor is invalid or must not change", badFactor},
 	{kerr.InvalidReplicaAssignment, placements, "the replicas are not distinct, usable brokers for each partition", badAssignment},
+	{kerr.UnknownServerError, apis{kmsg.AlterPartitionAssignments}, "it adds a former replica that is still in the ELR", addsFormerReplica},
 	{kerr.NoReassignmentInProgress, apis{kmsg.AlterPartitionAssignments}, "it cancels a reassignment that does not exist", nothingToCancel},
 	{kerr.InvalidConfig, slices.Concat(alterConfigs, apis{kmsg.CreateTopics}), "the resulting configs are invalid", badConfigs},
 	{kerr.BrokerIDNotRegistered, slices.Concat(alterConfigs, apis{kmsg.UnregisterBroker}), "the broker is not registered", unknownBroker},

@@ -145,6 +145,15 @@ func nothingToCancel(r *refusal) bool {
 	})
 }
 
+func addsFormerReplica(r *refusal) bool {
+	return r.inPlacement(func(p placement, t *image.Topic, _ configs.Lookup) bool {
+		old := t.Partition(r.partition)
+		return old != nil && p.replicas != nil && slices.ContainsFunc(p.replicas[0], func(id int32) bool {
+			return slices.Contains(old.ELR, id) && !slices.Contains(old.Replicas, id)
+		})
+	})
+}
+
 // tooManyRecords compares an upper bound with a tenth of the controller's limit (QuorumController.MAX_RECORDS_PER_USER_OP).
 func tooManyRecords(r *refusal) bool {
 	return r.inConfigs(func(l configs.Lookup) bool {

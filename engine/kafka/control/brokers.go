@@ -298,13 +298,19 @@ func (c *controller) fenceStaleBrokers() {
 	c.arm(&c.staleTimer, c.cfg.SessionTimeout/8)
 	d := c.decide()
 	for _, b := range c.workingImage.Brokers() {
-		if !b.Fenced && !c.sess.valid(b.ID, c.h.Now(), c.cfg.SessionTimeout) {
+		switch s := c.sess.of(b.ID); {
+		case c.sess.valid(b.ID, c.h.Now(), c.cfg.SessionTimeout):
+		case !b.Fenced:
 			if !c.bugEXT09(d, b) {
 				c.fence(d, b)
 			}
-			if s := c.sess.of(b.ID); s != nil {
-				s.expired = true
+			if s != nil {
+				s.expired, s.lastContact = true, noContact
 			}
+		case s != nil && s.lastContact != noContact:
+			// It has shut down. Kafka fences it once more, and a cancelled reassignment may have put it into an ISR since.
+			s.lastContact = noContact
+			c.removeFromAllISRs(d, removedReplica{remove: b.ID, unclean: image.NoLeader})
 		}
 	}
 	d.commit()

@@ -64,9 +64,16 @@ func (c *controller) reassign(d *decision, topic string, asked *kmsg.AlterPartit
 		}
 		x.setTargetReplicas(asked.Replicas)
 	}
-	if rec := x.record(c); rec != nil {
-		d.add(rec)
+	rec := x.record(c)
+	if rec == nil {
+		return nil
 	}
+	if slices.Contains(p.ELR, rec.Leader) && !slices.Contains(p.Replicas, rec.Leader) {
+		// A former replica is still in the ELR, and would lead with an empty log. Kafka is saved by an exception here:
+		// LeaderAcceptor asks for the replica's directory.
+		return apiErrorf(kerr.UnknownServerError, "Replica %d is not assigned to this partition.", rec.Leader)
+	}
+	d.add(rec)
 	return nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/clock"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 )
@@ -79,6 +80,29 @@ func TestACancellationIgnoresWhoCanLead(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%+v: %s", c, got)
 		}
+	}
+}
+
+func TestAFormerReplicaInTheELRIsAddedOnlyIfItWouldNotLeadAtOnce(t *testing.T) {
+	for down, want := range map[int32]*kerr.Error{1: nil, 2: kerr.UnknownServerError} {
+		w, ctl := office(t, func(c *Config) { c.ELR = true })
+		cluster(ctl, 3, down, 3)
+		partition(ctl, image.Partition{Replicas: ints(3), ELR: ints(1, 3), Leader: image.NoLeader})
+		if got := w.reassign(ctl, 0, 0, 1); got != want || ctl.workingImage.Partition("t", 0).Leader != image.NoLeader {
+			t.Errorf("n%d is down: %v, want %v; %+v", down, got, want, ctl.workingImage.Partition("t", 0))
+		}
+	}
+}
+
+func TestAStoppedBrokerLeavesTheISRAgainWhenItsSessionExpires(t *testing.T) {
+	w, ctl := office(t, func(c *Config) { c.ELR = true })
+	cluster(ctl, 3, 2)
+	ctl.sess.open(2)
+	ctl.sess.of(2).lastContact = w.Now()
+	partition(ctl, image.Partition{Replicas: ints(2), ISR: ints(2), Leader: image.NoLeader}) // as after an unclean cancellation
+	w.Run(11 * clock.Second)
+	if p := ctl.workingImage.Partition("t", 0); len(p.ISR) > 0 || fmt.Sprint(p.ELR) != "[2]" {
+		t.Errorf("%+v", p)
 	}
 }
 

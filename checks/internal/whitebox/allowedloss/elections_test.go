@@ -64,6 +64,33 @@ func TestElectionsAllowOnlyLossesWithACause(t *testing.T) {
 	}
 }
 
+func TestALeaderFromTheELRMayLackRecordsOnlyIfItWasRemoved(t *testing.T) {
+	for name, c := range map[string]struct {
+		replicas, isr []int32 // while n1 is in the ELR, and then
+		losses        int
+	}{
+		"removed":                {[]int32{2, 3}, []int32{2}, 1},
+		"never removed":          {[]int32{1, 2}, []int32{2}, 0},
+		"removed, and caught up": {[]int32{2, 3}, []int32{1, 2}, 0},
+	} {
+		disk, tp, both := bytestest.Disk{}, view.TP{Topic: "t", ID: view.TopicID{1}}, []int32{1, 2}
+		e := NewElections(checks.Config{Default: checks.Topic{MinISR: 2, Replication: 2}, ELR: true}, disk)
+		disk.Put(2, "t-0", bytestest.Batch(0, 0, bytestest.Strings("a", "b")...))
+		e.OnFact(0, 2, view.PartitionRegistered{TP: tp, Leader: 2, Replicas: both, ISR: both})
+		e.OnFact(0, 2, view.BecameLeader{TP: tp, ISR: both})
+		e.OnFact(0, 2, view.HWMoved{TP: tp, To: 2, Leader: true})
+		e.OnFault(&checks.FaultEvent{Kind: checks.Stop, Node: 1})
+		e.OnFact(1, 2, view.PartitionRegistered{TP: tp, Leader: 2, Replicas: c.replicas, ISR: []int32{2}, ELR: []int32{1}})
+		e.OnFact(2, 2, view.PartitionRegistered{TP: tp, Leader: 2, Replicas: both, ISR: c.isr})
+		e.OnFact(3, 2, view.PartitionRegistered{TP: tp, Leader: -1, LeaderEpoch: 1, Replicas: both, ELR: both})
+		e.OnFact(4, 2, view.PartitionRegistered{TP: tp, Leader: 1, LeaderEpoch: 2, Replicas: both, ISR: []int32{1}, ELR: []int32{2}})
+		e.OnFact(4, 1, view.BecameLeader{TP: tp, LeaderEpoch: 2, ISR: []int32{1}})
+		if got := e.Losses(); len(got) != c.losses || c.losses > 0 && got[0].Case != checks.CaseRemovedReplica {
+			t.Errorf("%s: losses %v", name, got)
+		}
+	}
+}
+
 // leaders elects the nodes in the epochs 0, 1, and so on. After each election it calls the next function.
 func leaders(topic checks.Topic, disk bytestest.Disk, nodes []int32, after ...func(e *Elections, tp view.TP)) (a checks.Allowances) {
 	e, tp, all := NewElections(checks.Config{Default: topic}, disk), view.TP{Topic: "t", ID: view.TopicID{1}}, []int32{1, 2}

@@ -16,6 +16,9 @@ func (c *Checker) checkReassignment(p *partition, was *registration, f *view.Par
 	if missed := f.PartitionEpoch != was.partitionEpoch+1; len(f.ISR) == 1 && f.LeaderEpoch != was.leaderEpoch && (missed || has(was.elr, f.Leader)) {
 		return
 	}
+	if slices.Equal(f.ISR, was.isr) && slices.Equal(f.Replicas, was.replicas) && !slices.Equal(f.Dirs, was.dirs) {
+		return // it only assigns a directory; after such an election the reassignment is still pending
+	}
 	isr := slices.DeleteFunc(slices.Clone(f.ISR), func(m int32) bool { return has(f.Removing, m) })
 	c.r.v12.Evaluated++
 	if len(isr) == 0 || slices.ContainsFunc(f.Adding, func(m int32) bool { return !has(isr, m) }) {
