@@ -81,7 +81,7 @@ func TestALeaderFromTheELRMayLackRecordsOnlyIfItWasRemoved(t *testing.T) {
 		e.OnFact(0, 2, view.HWMoved{TP: tp, To: 2, Leader: true})
 		e.OnFault(&checks.FaultEvent{Kind: checks.Stop, Node: 1})
 		e.OnFact(1, 2, view.PartitionRegistered{TP: tp, Leader: 2, Replicas: c.replicas, ISR: []int32{2}, ELR: []int32{1}})
-		e.OnFact(2, 2, view.PartitionRegistered{TP: tp, Leader: 2, Replicas: both, ISR: c.isr})
+		e.OnFact(2, 2, view.PartitionRegistered{TP: tp, Leader: 2, Replicas: both, ISR: c.isr, ELR: []int32{1}[:2-len(c.isr)]})
 		e.OnFact(3, 2, view.PartitionRegistered{TP: tp, Leader: -1, LeaderEpoch: 1, Replicas: both, ELR: both})
 		e.OnFact(4, 2, view.PartitionRegistered{TP: tp, Leader: 1, LeaderEpoch: 2, Replicas: both, ISR: []int32{1}, ELR: []int32{2}})
 		e.OnFact(4, 1, view.BecameLeader{TP: tp, LeaderEpoch: 2, ISR: []int32{1}})
