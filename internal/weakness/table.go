@@ -70,12 +70,12 @@ var table = []Row{
 		Helps:  "let a restarted broker finish its start before you stop it again",
 	},
 	{
-		Kind: CorruptLeader, Case: "F", Excuses: []Excuse{in(Partition, "V4 V5 V7")},
+		Kind: CorruptLeader, Case: "F", Excuses: []Excuse{in(Partition, "V4 V5 V7 L3")},
 		Effect: "nothing repairs a corrupt batch, so followers and consumers can't fetch past it while its broker leads",
 		Helps:  "stop that broker and delete its copy of the partition",
 	},
 	{
-		Kind: OfflineFollower, Excuses: []Excuse{in(Partition, "V18")},
+		Kind:   OfflineFollower,
 		Effect: "a follower whose log directory has failed can rejoin the ISR, and then blocks acks=all for replica.lag.time.max.ms",
 		Helps:  "stop a broker when one of its log directories fails",
 	},

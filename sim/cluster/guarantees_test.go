@@ -110,6 +110,9 @@ func tableOfWeaknesses(excuses bool) []string {
 			rows = append(rows, fmt.Sprintf("| %s | %s | %s |", strings.TrimSuffix(fmt.Sprintf("`%s` (%s)", w.Kind, w.Case), " ()"), w.Effect, w.Helps))
 			continue
 		}
+		if w.Excuses == nil {
+			continue
+		}
 		where := xslices.Map(w.Excuses, func(e weakness.Excuse) string { return fmt.Sprintf("%s: %s", e.Scope, strings.Join(e.Rules, ", ")) })
 		if reflect.DeepEqual(w.Excuses, previous) {
 			where = []string{"the same"}

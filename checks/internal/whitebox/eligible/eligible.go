@@ -3,6 +3,8 @@
 //
 // The metadata don't show whether a broker registered as unclean, only that the controller dropped it. That counts as an
 // unclean registration if a fault explains it. Otherwise the broker or the controller has a bug.
+//
+// Not here: the content of logs, and whether a loss is allowed (invariant, allowedloss).
 package eligible
 
 import (
