@@ -173,9 +173,8 @@ func (in *Injector) Injected() int { return in.injected }
 // trigger did not occur.
 func (in *Injector) Skipped() int { return in.skipped }
 
-// Heal ends all faults. It starts and resumes every node and drops faults that are still to come.
-// Faults whose trigger did not occur are skipped.
-func (in *Injector) Heal() {
+// End ends all faults and drops those that are still to come. Faults whose trigger did not occur are skipped.
+func (in *Injector) End() {
 	in.stopped = true
 	for _, a := range in.triggers {
 		a.skip()
@@ -198,6 +197,11 @@ func (in *Injector) Heal() {
 		}
 	}
 	in.ends = nil
+}
+
+// Heal ends all faults, and starts and resumes every node.
+func (in *Injector) Heal() {
+	in.End()
 	for _, n := range slices.Concat(in.world.Brokers(), in.world.Clients()) {
 		if in.world.Paused(n) {
 			in.world.SetPaused(n, false)

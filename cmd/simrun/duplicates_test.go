@@ -38,7 +38,7 @@ func TestTheSummaryNamesTransactionsWithoutAMarker(t *testing.T) {
 		r.add(&run.Result{Plan: plan.Plan{Seed: uint64(seed)}, Allowed: allowed})
 	}
 	r.printUnmarked()
-	const why = "allowed because Kafka writes no transaction marker to a partition without a leader, and compacts markers that a follower still needs replay: simrun replay 0x1"
+	const why = "allowed because Kafka can leave a transaction without its own marker (loss case T) replay: simrun replay 0x1"
 	want := "read_committed consumers: 5 records were delivered although aborted in 2 of 3 seeds, " + why +
 		" read_committed consumers: 9 records were held back in 1 of 3 seeds, " + why
 	if trytest.Unbroken(out.String()) != want {

@@ -36,7 +36,7 @@ func TestShrinkWritesAFileOfTheCorpus(t *testing.T) {
 	if code != cli.ExitPass || !strings.Contains(said, "the plan still passes and shows loss case C3") || !strings.Contains(said, "shrinking reached its limit (--budget 5)") {
 		t.Fatalf("exit %d\n%s%s", code, said, errs)
 	}
-	if f = corpusFile(t, out); !slices.Equal(f.Loses, []string{"C3"}) || !strings.Contains(f.Story, "committed records were lost") {
+	if f = corpusFile(t, out); !slices.Equal(f.Loses, []string{"C3"}) || !strings.Contains(f.Story, "without these committed records") {
 		t.Errorf("the file says %q and loses %v", f.Story, f.Loses)
 	}
 	code, said, _ = simrun(t, "shrink", canary, "--loses", "D", "-o", filepath.Join(dir, "none.plan"))

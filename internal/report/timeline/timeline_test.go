@@ -116,8 +116,14 @@ func TestMovedReplicasAndDamagedDisks(t *testing.T) {
 			acked++
 		}
 	}
-	if acked != r.Result.Lost {
-		t.Errorf("%d acknowledged records are lost, the checkers found %d", acked, r.Result.Lost)
+	want := r.Result.Lost
+	for _, a := range r.Result.Allowed {
+		if a.Case == "A" && a.What == "lost" { // sent with acks=0
+			want -= a.Count
+		}
+	}
+	if acked != want || want == 0 {
+		t.Errorf("%d acknowledged records are lost, the checkers found %d", acked, want)
 	}
 }
 

@@ -434,14 +434,14 @@ func (s *Stage) Calm() error {
 	return nil
 }
 
-// endFaults ends the faults of the caller.
+// endFaults ends the faults of the caller. The run starts the stopped nodes after it has ended its own faults.
 func (s *Stage) endFaults() {
 	for len(s.cuts) > 0 {
 		c := s.cuts[len(s.cuts)-1]
 		s.cuts = s.cuts[:len(s.cuts)-1]
 		s.targets().Cut(c[0], c[1], false)
 	}
-	s.inj.Heal()
+	s.inj.End()
 }
 
 func (s *Stage) injector() *faults.Injector {

@@ -50,7 +50,7 @@ func TestAStageThatIsLeftAloneIsARun(t *testing.T) {
 		s := Open(p, RunOptions{})
 		_ = s.RunFor(3 * clock.Second)
 		_ = s.Await("nothing", 2*clock.Second, func() bool { return false })
-		_ = s.RunFor(clock.Duration(p.For) - clock.Duration(s.Now()) - 1) // a run ends its faults before the other events of that instant
+		_ = s.RunFor(clock.Duration(p.For) - clock.Duration(s.Now()))
 		got := s.Finish()
 		if got.Hash != want.Hash || got.Sentence() != want.Sentence() || got.Acked != want.Acked {
 			t.Errorf("seed %d: the stage came to %#x %s, the run to %#x %s", seed, got.Hash, got.Sentence(), want.Hash, want.Sentence())
