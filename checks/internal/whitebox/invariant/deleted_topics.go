@@ -8,6 +8,7 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/clock"
+	"trial/engine"
 	"trial/engine/kafka/view"
 )
 
@@ -26,6 +27,8 @@ type forgetting struct {
 	epoch int32
 	end   int64 // end of the log at that time
 	at    clock.Instant
+	// A broker that restarts within its session can load the log again in the same epoch, without the tombstones.
+	incarnation engine.Incarnation
 }
 
 // onTopicsDeleted notes the work of the coordinators on a node that has applied the deletion of topics.
@@ -43,7 +46,7 @@ func (c *Checker) onTopicsDeleted(n int) {
 			continue
 		}
 		for _, t := range gone {
-			c.forgetting = append(c.forgetting, forgetting{t, n, p, by.epoch, p.rep(n).end, c.now})
+			c.forgetting = append(c.forgetting, forgetting{t, n, p, by.epoch, p.rep(n).end, c.now, c.nodes[n].incarnation})
 		}
 	}
 }
@@ -64,7 +67,7 @@ func (c *Checker) checkForgotten(n int, p *partition, epoch int32, log *groupsOf
 		if t.log != p || t.at == c.now {
 			return false
 		}
-		if t.node != n || t.epoch != epoch || c.nodes[n].Halted() {
+		if t.node != n || t.epoch != epoch || t.incarnation != c.nodes[n].incarnation || c.nodes[n].Halted() {
 			return true
 		}
 		c.r.g10.Evaluated++
