@@ -10,7 +10,7 @@ import (
 
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // Violation reports that a rule does not hold. It is printed for the user.

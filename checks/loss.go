@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // Loss is the decision that a new leader may lack committed records. It is made once, when the leader takes over.

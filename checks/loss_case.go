@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // The loss cases of docs/reference/losses.md. Their letters are in plans, reports and JSON.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // Weakness says where one of Kafka's weaknesses took effect. Fields that don't apply to its kind are zero.

@@ -9,7 +9,7 @@ import (
 
 	"trial/checks"
 	"trial/engine/kafka/control/configs"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 	"trial/seeds"
 	"trial/seeds/expect"
 	"trial/sim/cluster/run"

@@ -10,7 +10,7 @@ import (
 	"trial/checks/internal/whitebox/invariant"
 	"trial/clock"
 	"trial/engine"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // allowances returns what the checkers of histories may know of the plan, the facts and the disks.

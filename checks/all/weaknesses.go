@@ -7,7 +7,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/internal/marks"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // Excuse is checks.Findings.Excuse for a check that the runner leaves out.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // Group is a consumer group, as its running members see it.

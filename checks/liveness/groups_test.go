@@ -8,7 +8,7 @@ import (
 	"trial/checks"
 	"trial/checks/liveness"
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // gathering is a healthy cluster with a group of two members, one of which has read t-0 up to an

@@ -22,7 +22,7 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // View is the state of the simulation at one moment, as the runner reports it.

@@ -10,7 +10,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/liveness"
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 func TestEachKindOfStandstillViolatesV17AtItsDeadline(t *testing.T) {

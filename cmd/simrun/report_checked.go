@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"trial/checks"
+	"trial/engine/kafka/weakness"
 	"trial/internal/cli"
-	"trial/internal/weakness"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )

@@ -8,7 +8,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/plog"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // corruption describes corrupt records that were found in the log of a replica. Data that was written and

@@ -4,7 +4,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // env gives partitions access to their broker.

@@ -7,7 +7,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // onImage applies a new committed image. Until the broker has caught up with its own

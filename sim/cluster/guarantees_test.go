@@ -17,7 +17,7 @@ import (
 	"trial/checks/responses"
 	"trial/checks/znodes"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 	"trial/internal/xslices"
 )
 

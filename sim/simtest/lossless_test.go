@@ -11,10 +11,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"trial/checks"
+	"trial/engine/kafka/weakness"
 	"trial/faults"
 	"trial/internal/service"
 	"trial/internal/service/search"
-	"trial/internal/weakness"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )

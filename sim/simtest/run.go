@@ -17,6 +17,7 @@ import (
 
 	"trial/checks"
 	"trial/clock"
+	"trial/engine/kafka/weakness"
 	"trial/internal/escape"
 	"trial/internal/lessgc"
 	"trial/internal/report/overview"
@@ -25,7 +26,6 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
 	"trial/internal/verdict"
-	"trial/internal/weakness"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/gotest"

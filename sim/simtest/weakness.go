@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"trial/checks"
+	"trial/engine/kafka/weakness"
 	"trial/internal/service/baseline"
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
-	"trial/internal/weakness"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 	"trial/internal/xslices"
 )
 

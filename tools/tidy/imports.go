@@ -18,7 +18,7 @@ type ImportRule struct {
 // package without a rule is an error.
 var ImportRules = []ImportRule{
 	{Of: []string{"clock"}, Why: "time is a value and knows nobody"},
-	{Of: []string{"internal/atomicfile", "internal/testcache", "internal/verdict", "internal/must", "internal/mutant", "internal/weakness", "internal/spell", "internal/javahash", "internal/amount", "internal/lessgc", "internal/reuse", "internal/prefetch", "internal/phrase", "internal/xslices", "internal/parallel", "internal/traceback"}, Why: "words that everybody may use, using nobody"},
+	{Of: []string{"internal/atomicfile", "internal/testcache", "internal/verdict", "internal/must", "internal/mutant", "engine/kafka/weakness", "internal/spell", "internal/javahash", "internal/amount", "internal/lessgc", "internal/reuse", "internal/prefetch", "internal/phrase", "internal/xslices", "internal/parallel", "internal/traceback"}, Why: "words that everybody may use, using nobody"},
 	{Of: []string{"internal/textfile"}, Third: []string{"golang.org/x/text"}, Why: "it turns bytes into text, and knows no format"},
 	{Of: []string{"internal/escape"}, Third: []string{"al.essio.dev/pkg/shellescape"}, Why: "it turns text into text"},
 	{Of: []string{xkerrPackage}, Third: []string{kerrPackage}, Why: "it completes kerr, so whoever may import kerr may import it"},
@@ -221,7 +221,7 @@ var ImportRules = []ImportRule{
 		Third: []string{"go.yaml.in/yaml/v3", "github.com/compose-spec/compose-go/v2", "golang.org/x/net/http/httpguts", "mvdan.cc/sh/v3/syntax"}, Why: "it describes a trial, and runs nothing"},
 	{Of: []string{"internal/service/blame"}, May: []string{"internal/wiretap", "internal/xslices", "internal/program", "internal/service/promise"}, Why: "it reads the events of a run that has ended"},
 	{Of: []string{"internal/service/search"}, May: []string{"sim/cluster/where", "clock", "faults", "internal/atomicfile", "internal/verdict", "internal/phrase", "internal/textfile", "internal/xslices", "internal/service/..."}, Why: "it knows runs only through its executor"},
-	{Of: []string{"internal/service/baseline"}, May: []string{"internal/weakness", "internal/yamlfile", "faults", "internal/verdict", "internal/phrase", "internal/atomicfile", "internal/input", "internal/textfile", "internal/xslices", "internal/service/..."}, Third: []string{"go.yaml.in/yaml/v3"}, Why: "it only reads and writes a file"},
+	{Of: []string{"internal/service/baseline"}, May: []string{"engine/kafka/weakness", "internal/yamlfile", "faults", "internal/verdict", "internal/phrase", "internal/atomicfile", "internal/input", "internal/textfile", "internal/xslices", "internal/service/..."}, Third: []string{"go.yaml.in/yaml/v3"}, Why: "it only reads and writes a file"},
 	{Of: []string{"try/internal/shard"}, May: []string{"internal/verdict", "internal/atomicfile", "try/internal/report", "internal/phrase", "internal/xslices", "internal/service/..."}, Why: "it only merges reports"},
 	{Of: []string{"try/internal/ruling"}, May: []string{"internal/verdict", "internal/wiretap", "internal/service/blame", "internal/service/spec", "internal/xslices", "internal/program/supervisor", "internal/service/..."}, Why: "it has only values"},
 	{Of: []string{"try/internal/checker"}, May: []string{"internal/verdict", "checks", "sim/cluster/run", "internal/service/formula", "internal/service/compare", "internal/service/spec", "try/internal/ruling", "internal/phrase", "internal/xslices", "internal/service/..."},
@@ -303,7 +303,7 @@ func ruleFor(pkg string) *ImportRule {
 func (r *ImportRule) allows(pkg, imported string) bool {
 	if own, ok := strings.CutPrefix(imported, Module+"/"); ok {
 		return own == pkg || under(own, r.May...) || own == xkerrPackage && r.allows(pkg, kerrPackage) ||
-			own == "internal/weakness" && (pkg == "checks" || pkg == "engine/kafka/view" || under("checks", r.May...) || under("engine/kafka/view", r.May...)) ||
+			own == "engine/kafka/weakness" && (pkg == "checks" || pkg == "engine/kafka/view" || under("checks", r.May...) || under("engine/kafka/view", r.May...)) ||
 			own == "faults/catalog" && (pkg == "faults" || under("faults", r.May...))
 	}
 	if first, _, _ := strings.Cut(imported, "/"); !strings.Contains(first, ".") {

@@ -8,7 +8,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // WithGroups returns the marks of partitions, and those of the groups in a history.

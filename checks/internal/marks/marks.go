@@ -23,7 +23,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // All stands for all offsets of a partition. Only the mark of a whole partition covers it.

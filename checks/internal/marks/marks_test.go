@@ -8,7 +8,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/internal/histest"
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 func TestAMarkExcusesOnlyItsRulesInItsPlace(t *testing.T) {

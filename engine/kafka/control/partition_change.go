@@ -5,7 +5,7 @@ import (
 
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 	"trial/internal/xslices"
 )
 

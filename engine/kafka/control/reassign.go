@@ -9,7 +9,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/control/quorum"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // onReassign starts or cancels reassignments of partitions (KIP-455,

@@ -9,9 +9,9 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/coord"
 	"trial/engine/kafka/view"
+	"trial/engine/kafka/weakness"
 	"trial/internal/must"
 	"trial/internal/timers"
-	"trial/internal/weakness"
 )
 
 // Coordinator is the transaction coordinator for one partition of __transaction_state

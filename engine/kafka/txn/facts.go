@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // changesPerState is the number of committed changes after which the checkers get the complete state

@@ -1,6 +1,6 @@
 package view
 
-import "trial/internal/weakness"
+import "trial/engine/kafka/weakness"
 
 // Weakness: a broker or controller imitates one of Kafka's weaknesses, where trial.weaknesses.repaired would act otherwise. Fields
 // that don't apply to its kind are zero.

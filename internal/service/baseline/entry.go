@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"trial/engine/kafka/weakness"
 	"trial/internal/service"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
-	"trial/internal/weakness"
 	"trial/internal/xslices"
 )
 

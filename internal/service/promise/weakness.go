@@ -7,7 +7,7 @@ import (
 
 	"trial/checks"
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 	"trial/internal/xslices"
 )
 

@@ -14,7 +14,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )

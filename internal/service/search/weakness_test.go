@@ -4,10 +4,10 @@ import (
 	"context"
 	"testing"
 
+	"trial/engine/kafka/weakness"
 	"trial/internal/service"
 	"trial/internal/service/baseline"
 	"trial/internal/verdict"
-	"trial/internal/weakness"
 )
 
 // unlucky is a correct service whose lost records are inside the range of a weakness.

@@ -18,7 +18,7 @@ import (
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 	"trial/internal/xslices"
 	"trial/sim/cluster/internal/audit"
 	"trial/sim/cluster/plan"

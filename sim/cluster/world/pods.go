@@ -8,8 +8,8 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/weakness"
 	"trial/faults"
-	"trial/internal/weakness"
 	"trial/sim/cluster/plan"
 )
 

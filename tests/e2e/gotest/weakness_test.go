@@ -10,10 +10,10 @@ import (
 	"pgregory.net/rapid"
 
 	"trial/client"
+	"trial/engine/kafka/weakness"
 	"trial/internal/escape"
 	"trial/internal/service/promise"
 	"trial/internal/testkit/trytest"
-	"trial/internal/weakness"
 	"trial/sim/simtest"
 	"trial/sim/simtest/gen"
 	"trial/tests/internal/usertest"

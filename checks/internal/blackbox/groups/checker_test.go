@@ -10,7 +10,7 @@ import (
 	"trial/checks/internal/blackbox/groups"
 	. "trial/checks/internal/histest"
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 var (

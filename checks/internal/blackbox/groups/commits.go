@@ -8,7 +8,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/internal/marks"
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // commit is one commit of an offset. A transactional commit starts when the client requests the end of

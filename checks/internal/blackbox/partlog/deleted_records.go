@@ -7,7 +7,7 @@ import (
 	"trial/checks/history"
 	"trial/checks/internal/blackbox/removal"
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // mayDelete reports whether records at the start of the log may be deleted: by retention, or by a

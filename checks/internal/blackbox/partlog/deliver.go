@@ -7,7 +7,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/checks/internal/marks"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 func (c *checker) onDelivered(e *history.Event) {

@@ -7,7 +7,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // recovered reports whether the partition and the coordinators are whole again after the faults.

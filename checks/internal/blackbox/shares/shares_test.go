@@ -8,7 +8,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // script writes the history of one share partition with one record. Each event takes 100 ms.

@@ -5,7 +5,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/history"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // cursor is the position of a consumer session.

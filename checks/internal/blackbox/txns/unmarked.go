@@ -6,7 +6,7 @@ import (
 
 	"trial/checks"
 	"trial/checks/internal/marks"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // unmarkedAt reports whether the transaction of the record at an offset lacks its own marker.

@@ -9,7 +9,7 @@ import (
 	"trial/checks/internal/blackbox/txns"
 	. "trial/checks/internal/histest"
 	"trial/clock"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // Producer 1 has one record in t-0 in each of two transactions. Another producer has the third record.

@@ -7,7 +7,7 @@ import (
 	"trial/checks/bytes"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // written tracks a partition's leader epochs, log start offset and transaction markers, to detect loss cases S and T.

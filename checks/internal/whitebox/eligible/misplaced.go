@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // Misplaced returns the weakness by which a reassignment has made a broker eligible without regard to its log, or "". before is

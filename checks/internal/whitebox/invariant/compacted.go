@@ -10,7 +10,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // cleaned is the state of a partition whose topic is compacted. Which records may be missing from a

@@ -9,7 +9,7 @@ import (
 
 	"trial/checks"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // checkElected checks W2: a new leader has everything that leaders of earlier epochs have committed. If it does not, a

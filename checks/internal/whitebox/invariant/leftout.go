@@ -10,7 +10,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 	"trial/internal/xslices"
 )
 

@@ -10,7 +10,7 @@ import (
 	"trial/checks/bytes"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // gone makes partition a leaderless in leader epoch 1, and back gives it a leader in epoch 2.

@@ -9,9 +9,9 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/engine/kafka/weakness"
 	"trial/internal/prefetch"
 	"trial/internal/table"
-	"trial/internal/weakness"
 )
 
 // never is an offset above every real one.

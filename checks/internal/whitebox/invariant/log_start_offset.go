@@ -4,7 +4,7 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // Removals is a *removal.Account. The interface hides its generic types, which each importer of Checker would compile again.

@@ -9,7 +9,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // LateHeartbeat is a ConsumerGroupHeartbeat or JoinGroup that reached a broker after the client had closed the connection.

@@ -6,7 +6,7 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // onOffsetFetch checks G9 for a response to OffsetFetch: it has the offsets that are in the log. If the

@@ -7,7 +7,7 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 	"trial/internal/xslices"
 )
 

@@ -6,7 +6,7 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // doubt is a transactional id whose coordinator acts on another state than the committed one, by one of Kafka's weaknesses.

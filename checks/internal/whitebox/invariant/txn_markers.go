@@ -6,7 +6,7 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // partitionTxns are the transactions of one partition, by the committed batches of its log.

@@ -6,7 +6,7 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // A broker that restarts within its session leads in its old leader epoch until the controller fences it. Only its coordinators

@@ -7,7 +7,7 @@ import (
 	"trial/checks/internal/whitebox/eligible"
 	"trial/clock"
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // onWeakness handles the report that a broker or controller imitates one of Kafka's weaknesses. A repaired one has no excuse.

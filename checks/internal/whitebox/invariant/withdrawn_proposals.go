@@ -2,7 +2,7 @@ package invariant
 
 import (
 	"trial/engine/kafka/view"
-	"trial/internal/weakness"
+	"trial/engine/kafka/weakness"
 )
 
 // ineligibleReplica is Kafka's error code INELIGIBLE_REPLICA.

@@ -11,9 +11,9 @@ import (
 	"trial/checks/history"
 	"trial/client"
 	"trial/clock"
+	"trial/engine/kafka/weakness"
 	"trial/internal/phrase"
 	"trial/internal/report"
-	"trial/internal/weakness"
 	"trial/internal/xslices"
 )
 

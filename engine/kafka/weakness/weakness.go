@@ -1,4 +1,4 @@
-// Package weakness is the table of Apache Kafka's known weaknesses: what each one does, what helps on real Kafka, and which
+// Package weakness (internal) is the table of Apache Kafka's known weaknesses: what each one does, what helps on real Kafka, and which
 // rules it excuses.
 //
 // A weakness excuses a rule only where it took effect. Trial's broker reports that at the branch that imitates Kafka
