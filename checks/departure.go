@@ -11,6 +11,8 @@ import (
 type Departure struct {
 	Why Reason
 	At  clock.Instant // of the fault, or else of the change in the metadata
+	// After is the crash that took a replica out of an ISR that didn't need it, or nil.
+	After *Departure
 }
 
 // Reason is the cause of a Departure.
@@ -52,6 +54,9 @@ var reasonTexts = [...]string{
 func (d Departure) String() string {
 	if d.Why == 0 {
 		return "was eligible"
+	}
+	if d.After != nil {
+		return fmt.Sprintf("%v and %v", d.After, Departure{Why: d.Why, At: d.At})
 	}
 	return fmt.Sprintf(reasonTexts[d.Why], clock.Ms(d.At.Ms()))
 }

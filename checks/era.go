@@ -46,6 +46,9 @@ func covers(list []Range, offset int64) bool {
 	return list == nil || slices.ContainsFunc(list, func(r Range) bool { return r.has(offset) })
 }
 
+// Withheld is Allowed.What for records of committed transactions that read_committed consumers never get.
+const Withheld = "withheld although committed"
+
 // Allowed counts outcomes that the configuration permits, for the summary of the run.
 type Allowed struct {
 	Case  string // loss case

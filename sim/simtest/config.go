@@ -68,10 +68,10 @@ type Config struct {
 	KeepGoing bool
 
 	// Lossless fails the test if the brokers lose an acknowledged record, even if the configuration allows the loss, as
-	// acks=1 and min.insync.replicas=1 do. Everywhere, Brokers and Budget then inject the same broker faults for every
-	// configuration: anything may be delayed, paused, partitioned or shut down gracefully, and one broker at a time may
-	// crash and lose its unsynced data. Passing runs are repeated with a power failure at the instant when a record has
-	// the fewest copies.
+	// acks=1 and min.insync.replicas=1 do. A committed record that read_committed consumers never get counts as lost.
+	// Everywhere, Brokers and Budget then inject the same broker faults for every configuration: anything may be delayed,
+	// paused, partitioned or shut down gracefully, and one broker at a time may crash and lose its unsynced data. Passing
+	// runs are repeated with a power failure at the instant when a record has the fewest copies.
 	Lossless bool
 	// Idle allows runs in which no record is acknowledged or delivered. By default a test fails if all its runs are
 	// like that, because it tested nothing.

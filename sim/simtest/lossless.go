@@ -34,6 +34,9 @@ type durability struct {
 // judgeLosses fails a run that has violated no rule, but has lost records. Without Config.Lossless it reports them only as a
 // possible cause of another failure.
 func (c *Cluster) judgeLosses(r *run.Result) {
+	if c.cfg.Lossless && r.Plan.Mode != plan.Lossless { // in that mode, the run has done it
+		r.CountWithheldAsLost()
+	}
 	text, permitted := "", ""
 	if slices.ContainsFunc(r.Risks, func(risk run.Risk) bool { return run.Allows(risk, r) }) {
 		permitted = permittedLoss

@@ -208,7 +208,7 @@ type seen struct {
 
 	DependsOnTCP bool // see search.Outcome
 
-	SkippedShares []string // of a failed run; see promise.Witness.SkippedShares
+	SkippedShares []string // see promise.Witness.SkippedShares
 
 	TinyDurations []string // of its clients; see tinyDurations
 
@@ -429,9 +429,7 @@ func (c *Cluster) ending() {
 func (c *Cluster) verdict(r *run.Result) {
 	at := clock.Instant(r.Virtual)
 	c.noteUnfired()
-	if len(c.fails) > 0 {
-		c.seen.SkippedShares = c.saw.SkippedShares()
-	}
+	c.seen.SkippedShares = c.saw.SkippedShares()
 	c.noteWeaknesses(r.Weaknesses)
 	c.seen.Durability = durability{Margin: r.Margin, Risks: r.Risks, Lost: r.Lost > 0 || len(r.LossesIn) > 0}
 	onlyLost := r.First() == run.LossRule

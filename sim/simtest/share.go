@@ -241,7 +241,8 @@ func (s *ShareConsumer) HasAllOf(p Sender) Condition {
 	}
 }
 
-// Drained holds once the group has accepted or archived every committed record in the consumer's topics.
+// Drained holds once the group has accepted or archived every committed record in the consumer's topics, from the group's
+// start offset on. By default that is the end of a partition at the group's first fetch.
 func (s *ShareConsumer) Drained() Condition {
 	open := func(c *Cluster) string {
 		for _, t := range s.s.Topics() {

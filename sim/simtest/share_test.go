@@ -53,6 +53,22 @@ func TestAFailureNamesTheRecordsThatAShareGroupSkipped(t *testing.T) {
 	}
 }
 
+func TestAPassNamesTheRecordsThatAShareGroupSkipped(t *testing.T) {
+	for _, groups := range [][]Group{nil, fromEarliest("g")} {
+		r, a, o := try(t, Config{Topics: orders, Groups: groups, Brokers: 1}, func(c *Cluster) error {
+			shop := c.Producer("shop")
+			shop.Send("orders", "", "order")
+			c.Await(shop.Settled())
+			c.ShareConsumer("w", "g", "orders")
+			c.RunFor(20 * time.Second)
+			return nil
+		})
+		if r.passed(t, a, &o); o.key() != "" || (r.unshared != nil) != (groups == nil) {
+			t.Errorf("with the groups %v: %v, %q", groups, o.fails, r.unshared)
+		}
+	}
+}
+
 // simrun try starts its workload on this condition.
 func TestAShareGroupThatHasStartedGetsEveryLaterRecord(t *testing.T) {
 	Run(t, Config{Topics: []Topic{{Name: "jobs", Partitions: 6}}, Seeds: 2}, func(c *Cluster) {

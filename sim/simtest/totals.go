@@ -26,6 +26,7 @@ type totals struct {
 	hasTargets bool // for the faults of services
 	hasServers bool // a run has used a real server
 	weakAcks   bool
+	unshared   []string       // seen.SkippedShares of the first run that has any
 	incomplete []string       // runs that Go's own runtime could not complete, each with the reason
 	skipped    int            // runs
 	facts      verdict.Facts  // beside those of the search
@@ -70,6 +71,9 @@ func (r *runner) passed(t testing.TB, a attempt, o *outcome) {
 		r.leaveOut(t, gap.Subject, gap.Text)
 	}
 	r.durability.add(o.Durability)
+	if r.unshared == nil {
+		r.unshared = o.SkippedShares
+	}
 	r.checkSurvivors(t, a, o)
 	if o.usesClock {
 		r.leaveOut(t, "real clock", realClockText)
@@ -126,6 +130,9 @@ func (x *executor) passText() string {
 func (x *executor) notes() []verdict.Note {
 	list := append(x.repairs.notes(), verdict.Detailf("windows", "").Each(x.search.Windows().String())...)
 	list = append(list, xslices.Filter(x.search.Notes, func(n verdict.Note) bool { return n.Code == baseline.OldBaseline })...)
+	for _, skipped := range x.unshared {
+		list = append(list, verdict.Notef("share-start-offset", "%s in Config.Groups", skipped))
+	}
 	if n := x.durability.aimed; n > 0 {
 		list = append(list, verdict.Detailf("aimed-power-failures", "%s also passed with a power failure at the instant when a record had the fewest copies", count(n, "run")))
 	}

@@ -9,6 +9,7 @@ import (
 
 	"trial/engine/kafka/weakness"
 	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
 )
 
 // biller copies orders to bills in transactions, one step at a time.
@@ -238,5 +239,22 @@ func TestOnlyFailuresInsideTheRangeOfAWeaknessNameIt(t *testing.T) {
 				t.Errorf("got %q, want %q:\n%s", got, x.want, report)
 			}
 		})
+	}
+}
+
+func TestLosslessFailsIfACommittedTransactionIsWithheld(t *testing.T) {
+	for _, faults := range []Faults{NoFaults, Unbounded} {
+		cfg := billerConfig("bills")
+		cfg.Lossless, cfg.Faults, cfg.Plan = true, faults, func(p *plan.Plan) { p.Faults = nil }
+		_, _, o := try(t, cfg, func(c *Cluster) error {
+			l := biller{Cluster: c, out: c.TransactionalProducer("out", "bank")}
+			l.out.Begin()
+			l.Await(That("sent", l.out.Send("bills", "key", "a").Done))
+			l.end(l.out.Commit, "bills")
+			return nil
+		})
+		if o.key() != losslessKey || o.result.Lost != 1 || strings.Contains(o.fails[0].text, permittedLoss) {
+			t.Errorf("faults %v: %d lost, %v", faults, o.result.Lost, o.fails)
+		}
 	}
 }

@@ -23,6 +23,9 @@ func (w *Witness) SharesStarted() bool {
 
 // SkippedShares returns a sentence for each share group that has started past records that are still in the log.
 func (w *Witness) SkippedShares() (list []string) {
+	if len(w.shares.loads) == 0 {
+		return nil
+	}
 	var groups []string
 	replicas := w.stage.ReplicaStates()
 	for _, l := range w.shares.loads {

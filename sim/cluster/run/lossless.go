@@ -17,6 +17,7 @@ func (r *run) checkLossless(res *Result) {
 	if r.Plan.Mode != plan.Lossless {
 		return
 	}
+	res.CountWithheldAsLost()
 	res.OutsideModel = r.CrashesOverlapped() && len(res.LossesIn) > 0
 	if res.Lost > 0 && !res.OutsideModel {
 		res.Violations = append(res.Violations, checks.Violation{Rule: LossRule, Seq: -1, At: r.Now(), Offset: -1, Record: res.Losses[0].First,
@@ -24,11 +25,24 @@ func (r *run) checkLossless(res *Result) {
 	}
 }
 
+// CountWithheldAsLost adds the records of committed transactions that lack their marker. They are in the log, but
+// read_committed consumers never get them.
+func (r *Result) CountWithheldAsLost() {
+	for _, a := range r.Allowed {
+		if a.What == checks.Withheld {
+			r.Lost += a.Count
+			r.Losses = append(r.Losses, LossLine{Case: a.Case, Lost: a.Count,
+				Sentence: "their transaction was committed, but read_committed consumers don't get them, because " + a.Sentence})
+		}
+	}
+}
+
 // addTo completes a result that has its allowed losses.
 func (m *marginWatch) addTo(res *Result) {
 	im := m.w.NewestImage()
 	for _, p := range m.parts {
-		if p.acked.end > 0 { // an unclean election can also lose older records
+		// An unclean election can also lose older records. A cluster that has lost its metadata creates topics anew, with other settings.
+		if p.acked.end > 0 && res.Forgot == "" {
 			m.risks.addTopic(m.w, im, p.state.Topic)
 		}
 		if p.state.Removed {

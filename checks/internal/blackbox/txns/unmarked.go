@@ -49,7 +49,7 @@ func (c *checker) countUnmarked() []checks.Allowed {
 		return nil
 	}
 	shown := checks.Allowed{Case: checks.CaseMissingMarker, What: "delivered although aborted"}
-	hidden := checks.Allowed{Case: checks.CaseMissingMarker, What: "withheld although committed"}
+	hidden := checks.Allowed{Case: checks.CaseMissingMarker, What: checks.Withheld}
 	waiting := checks.Allowed{Case: checks.CaseMissingMarker, What: "held back"}
 	count := func(a *checks.Allowed, p *part, offset int64) {
 		if a.Count++; a.Count == 1 {

@@ -147,6 +147,9 @@ func (t *Tracker) OnPartition(at clock.Instant, f *view.PartitionRegistered, min
 			continue
 		case enough && (grown || slices.Contains(p.isr, id)):
 			d.Why = checks.NotNeeded
+			if b.crash.Why != 0 {
+				d.After = new(b.crash)
+			}
 		case !slices.Contains(f.Replicas, id):
 			d.Why = checks.Reassigned
 		case mayChange && !b.restarted && len(f.ELR) == 0 && slices.Equal(p.isr, f.ISR):
