@@ -2,9 +2,12 @@ package run
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"trial/checks"
+	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/view"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
@@ -41,9 +44,8 @@ func (r *Result) CountWithheldAsLost() {
 func (m *marginWatch) addTo(res *Result) {
 	im := m.w.NewestImage()
 	for _, p := range m.parts {
-		// An unclean election can also lose older records. A cluster that has lost its metadata creates topics anew, with other settings.
-		if p.acked.end > 0 && res.Forgot == "" {
-			m.risks.addTopic(m.w, im, p.state.Topic)
+		if p.acked.end > 0 { // an unclean election can also lose older records
+			m.rate(im, p.state.Topic)
 		}
 		if p.state.Removed {
 			p.addDeletedLoss(res)
@@ -51,11 +53,24 @@ func (m *marginWatch) addTo(res *Result) {
 	}
 	for _, l := range res.LossesIn {
 		if strings.HasPrefix(l.Topic, "__") {
-			m.risks.addTopic(m.w, im, l.Topic)
+			m.rate(im, l.Topic)
 		}
 	}
 	m.risks.add(res.SentZero > 0, riskAcksZero)
 	res.Margin, res.Risks = m.result(), m.risks
+}
+
+// rate notes the risks of a topic. It skips one that was created automatically after the cluster had lost the metadata of the
+// first: nobody has chosen its settings.
+func (m *marginWatch) rate(im *image.Image, name string) {
+	t := im.Topic(name)
+	isForgotten := func(p *watchedPartition) bool {
+		return p.state.Topic == name && p.state.ID != view.TopicID(t.ID) && !p.state.Removed
+	}
+	mayForget := slices.Contains(m.w.Emptied, true) || m.w.MetadataCorrupted
+	if t != nil && !(mayForget && slices.ContainsFunc(m.parts, isForgotten)) {
+		m.risks.addTopic(m.w, im, name)
+	}
 }
 
 // addDeletedLoss adds the records that a partition has lost before its topic was deleted. The final read cannot show them.

@@ -157,7 +157,7 @@ func (m *marginWatch) onFact(node int32, fact engine.Fact) {
 			m.risks.add(f.Acks == 1, riskAcksOne)
 			if im := m.w.NewestImage(); im.Offset() != p.rated {
 				p.rated = im.Offset()
-				m.risks.addTopic(m.w, im, f.Topic)
+				m.rate(im, f.Topic)
 			}
 			if at := (logEnd{f.Batch.LeaderEpoch, f.Batch.Last + 1}); cmp.Or(cmp.Compare(at.epoch, p.acked.epoch), cmp.Compare(at.end, p.acked.end)) > 0 {
 				p.acked = at

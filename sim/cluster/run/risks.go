@@ -70,9 +70,6 @@ func (list *riskList) add(applies bool, risk Risk, topics ...string) {
 // addTopic adds the unsafe settings that a topic has now.
 func (list *riskList) addTopic(w *world.Cluster, im *image.Image, name string) {
 	t := im.Topic(name)
-	if t == nil {
-		return
-	}
 	look := configs.Lookup{Image: im, Node: -1, Static: w.Plan.SettingsAt(w.Now())}
 	single, unsynced := len(t.Partitions[0].Replicas) == 1, look.Int(name, "flush.messages") != 1
 	list.add(unsynced && single, riskReplicas, name)
