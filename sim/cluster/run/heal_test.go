@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/clock"
 	"trial/sim/cluster/plan"
 )
 
@@ -20,4 +21,18 @@ func TestABrokerRestartsAfterALateRegistration(t *testing.T) {
 	if r.Verdict != Pass || !restarted {
 		t.Errorf("%s; a broker was restarted after the faults: %v", r.Sentence(), restarted)
 	}
+}
+
+func TestCalmRestartsABrokerAfterALateRegistration(t *testing.T) {
+	text, err := os.ReadFile("../../../seeds/simulator/late-registration-fences-the-running-broker.plan")
+	ok(t, err)
+	p, err := plan.ParsePlan(string(text))
+	ok(t, err)
+	s := Open(p, RunOptions{})
+	ok(t, s.RunFor(clock.Duration(p.For)))
+	if s.Ready() {
+		t.Fatal("no broker is fenced")
+	}
+	ok(t, s.Calm())
+	ok(t, s.Await("all brokers", 60*clock.Second, s.Ready))
 }

@@ -429,6 +429,8 @@ func (s *Stage) Calm() error {
 	}
 	s.endFaults()
 	s.run.heal()
+	s.run.watchedUntil = s.Now().Add(lateFailures)
+	s.run.watchSuperseded()
 	s.run.manualFaults += s.inj.Injected()
 	s.inj = s.injector()
 	return nil
