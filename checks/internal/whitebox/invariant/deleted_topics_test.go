@@ -58,6 +58,12 @@ func TestOffsetsOfDeletedTopics(t *testing.T) {
 			w.fact(1, view.GroupRemovalRefused{})
 			later(w)
 		})},
+		{name: "a new process loads the log in the same epoch", cfg: single(), events: loaded(soloA.ID, func(w *world) {
+			remove(w)
+			w.inc[1]++
+			w.nodes[w.node(1)].incarnation = w.inc[1] // as if it had opened its logs, and led again
+			later(w)
+		})},
 		{name: "the coordinator was not loaded", cfg: single(), events: func(w *world) { w.alone(); w.commitsFor((*[16]byte)(&soloA.ID)); remove(w); later(w) }},
 		{name: "the response has the offset", cfg: single(), events: loaded(soloA.ID, gives(4, soloA.ID))},
 		{name: "the response has no offset of a deleted topic", cfg: single(), events: loaded(soloA.ID, gives(-1, view.TopicID{99}))},
