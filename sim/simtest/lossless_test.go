@@ -138,6 +138,24 @@ func TestACrashOfTheTestBesideARandomOneIsNoFalseAlarm(t *testing.T) {
 	}
 }
 
+// n2 can't read its clean-shutdown file, so it leaves the ELR. Then n1 must not lose power.
+func TestADiskErrorDuringAStartCountsAsACrash(t *testing.T) {
+	cfg := lossless()
+	cfg.Plan = func(p *plan.Plan) {
+		p.Seed, p.Brokers = 1, 4
+		p.Nodes = []plan.Node{{ID: 1, Roles: plan.BrokerOnly}, {ID: 2, Roles: plan.BrokerOnly}, {ID: 3, Roles: plan.BrokerOnly}, {ID: 4, Roles: plan.ControllerOnly}}
+		p.Faults, _ = faults.Parse("4s stop n3 for 22s\n5s stop n2 for 15s\n8s failread kafka_cleanshutdown of n2 for 0.01s\n20.3s power n1 for 1s")
+	}
+	_, _, o := try(t, cfg, func(c *Cluster) error {
+		c.Producer("shop").SendEvery(50*time.Millisecond, 60, "orders", func(i int) (key, value string) { return "", fmt.Sprint(i) })
+		c.RunFor(time.Minute)
+		return nil
+	})
+	if o.key() != "" || o.result.Lost > 0 || o.result.Blackouts > 0 {
+		t.Errorf("%v, %d records lost in %d power failures", o.fails, o.result.Lost, o.result.Blackouts)
+	}
+}
+
 // n2 is stopped again while it waits for its old session to expire. Then n1 loses power.
 func TestAStopDuringAStartCountsAsACrash(t *testing.T) {
 	steps := []string{"4.5s stop n3 for 22s", "5s stop n2 for 0.5s", "11s stop n2 for 0.5s", "12s power n1 for 1s"}

@@ -46,6 +46,9 @@ func (t Target) setFailing(id engine.NodeID, on bool) {
 	if i := int(id) - 1; i < len(t.failing) {
 		if t.failing[i] = on; on {
 			t.crashes.diskFaults = xslices.AppendNew(t.crashes.diskFaults, process{id, t.Incarnation(id)})
+			if t.starting(id) { // a broker that can't read its clean-shutdown file registers as unclean
+				t.noteCrash(id)
+			}
 		}
 	}
 }
