@@ -180,6 +180,9 @@ func (c *Checker) admission(p *partition, was *registration) {
 			continue
 		}
 		c.r.w9.Evaluated++
+		if r.admittedEarly != 0 && r.admittedEarly == b.incarnation {
+			r.admitted = b.epoch
+		}
 		if r.admitted != b.epoch && !c.f.Excuse(r.misplaced, "W9") {
 			c.r.w9.Fail(-1, c.now, []string{p.name, nodeName(m)}, "n%d %s (partition epoch %d), but since its unclean shutdown it has not fetched up to the high watermark and the start of the leader epoch (broker epoch %d)",
 				m, p.admittedAs(was, m), p.reg.partitionEpoch, b.epoch)

@@ -123,7 +123,7 @@ func (c *Checker) onFetched(n int, f *view.FollowerFetched) {
 	if f.Offset >= r.hw && f.Offset >= r.epochStart {
 		e := f.BrokerEpoch
 		if e < 0 {
-			e = c.nodes[m].epoch
+			e, follower.admittedEarly = c.nodes[m].epoch, c.nodes[m].incarnation
 		}
 		// A paused leader may process an old fetch that an earlier incarnation of the follower sent.
 		p.rep(m).admitted = max(p.rep(m).admitted, e)

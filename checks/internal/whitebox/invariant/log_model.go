@@ -8,6 +8,7 @@ import (
 
 	"trial/checks"
 	"trial/clock"
+	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/engine/kafka/weakness"
 	"trial/internal/prefetch"
@@ -72,11 +73,13 @@ type replica struct {
 	dismissedEpoch   int32 // partition epoch of that record
 	readded          bool  // it has deleted records after its removal, and is a replica again
 
-	leading        bool
-	epoch          int32
-	epochStart     int64
-	hwGiven        bool           // it has followed the leader's high watermark since the last role change, truncation or restart
-	admitted       int64          // broker epoch in which it last proved that it has all committed records; -1 none
+	leading    bool
+	epoch      int32
+	epochStart int64
+	hwGiven    bool  // it has followed the leader's high watermark since the last role change, truncation or restart
+	admitted   int64 // broker epoch in which it last proved that it has all committed records; -1 none
+	// admittedEarly is the latest process that caught up before it had registered, and so without a broker epoch.
+	admittedEarly  engine.Incarnation
 	synced         int64          // durable end of the log, as the broker reports it
 	copiedAt       clock.Instant  // when it switched to a copy on another volume
 	volume         int32          // 1 + the volume of the log; 0 unknown

@@ -470,3 +470,24 @@ func TestCrashAfterACleanShutdown(t *testing.T) {
 		{name: "W9 after it has opened a log", cfg: checks.Config{ELR: true}, want: []string{"W9"}, events: events(true)},
 	})
 }
+
+// A restarted broker fetches without a broker epoch while it waits for its old session to expire.
+func TestAFollowerMayCatchUpBeforeItRegisters(t *testing.T) {
+	events := func(fetches bool) func(w *world) {
+		return func(w *world) {
+			w.isr(1, 0, 1, 3)
+			w.killAndStart(2)
+			w.fact(2, view.LogOpened{TP: tp})
+			if fetches {
+				w.fact(1, view.FollowerFetched{TP: tp, Follower: 2, BrokerEpoch: -1})
+			}
+			w.broker(2, 60, true, false)
+			w.broker(2, 60, false, false)
+			w.isr(1, 0, 1, 2, 3)
+		}
+	}
+	run(t, []testCase{
+		{name: "it has fetched", events: events(true)},
+		{name: "W9 it has not", want: []string{"W9"}, events: events(false)},
+	})
+}
