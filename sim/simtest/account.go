@@ -62,6 +62,8 @@ var remedies = map[coverage.Reason]string{
 	coverage.NoEffect: ", so it tests nothing; pass this Effects to the service, or remove the check",
 	coverage.EqualIDs: "; send a different value in each record, or select another id with Acked(...).By(...)",
 	coverage.NoOrder:  "; send several different values with each key",
+
+	coverage.NoRequestOrder: "; record requests with Requests.Begin, and send several with each key, one after the other",
 }
 
 // claimName tells a promise from those at other lines of the test.

@@ -111,7 +111,7 @@ func (e *Effects) AtMostOnce(of Records) { e.check(promise.AtMostOnce, of) }
 // InOrderByKey fails the test if records with the same key and partition were processed out of log order. After a
 // fault, a service may rewind and repeat effects, but it must then repeat all later ones in order too; otherwise an old
 // value could overwrite a newer one. Records without a key or without an effect are ignored. To check that the log
-// itself has the order in which records were sent, use [Cluster.InSendOrder].
+// itself has the order in which records were sent, use [Cluster.InSendOrder]. For requests, see [Requests.Begin].
 func (e *Effects) InOrderByKey(of Records) { e.check(promise.InOrderByKey, of) }
 
 // Within fails the test if a record still has no effect d after Calm, or d after the last acknowledgement if that came

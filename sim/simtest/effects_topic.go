@@ -83,12 +83,28 @@ type Requests struct {
 func (c *LiveCluster) Requests() *Requests { return &Requests{c: c.Cluster} }
 
 // Add records the status of a response that has just arrived. id is the key and the value of the request's record. All
-// goroutines may call it.
+// goroutines may call it. To check the order of requests, use Begin instead.
 func (q *Requests) Add(id string, status int) {
+	q.add(promise.Request{Key: id, Body: id, Sent: q.c.Now(), Status: status})
+}
+
+// Begin records that a request with a key is about to be sent. Call the returned function with the status of the
+// response. If you retry the request, call Begin only before the first attempt. [Effects.InOrderByKey] then requires
+// that it takes effect after all requests with that key that had succeeded before Begin. id is the value of its record.
+func (q *Requests) Begin(key, id string) (answered func(status int)) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if now := q.c.Now(); status/100 == 2 {
-		r := promise.Request{Number: len(q.accepted), From: "the test", Key: id, Body: id, Sent: now, Answered: now, Status: status}
+	order := promise.Ordering{OrderKey: key, Began: q.c.Now(), Earlier: len(q.accepted)}
+	return func(status int) {
+		q.add(promise.Request{Key: key, Body: id, Sent: order.Began, Status: status, Ordering: order})
+	}
+}
+
+func (q *Requests) add(r promise.Request) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if r.Status/100 == 2 {
+		r.Number, r.From, r.Answered = len(q.accepted), "the test", q.c.Now()
 		q.accepted = append(q.accepted, Record(r.Record()))
 	}
 }

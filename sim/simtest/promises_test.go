@@ -120,6 +120,34 @@ func TestPromisesOfTopicsAndRequests(t *testing.T) {
 	}
 }
 
+func TestARequestFollowsThoseThatHadSucceeded(t *testing.T) {
+	for want, send := range map[string]func(q *Requests){
+		"": func(q *Requests) {
+			q.Begin("ann", "a")(200)
+			c, b := q.Begin("ann", "c"), q.Begin("ann", "b")
+			c(200)
+			b(200)
+		},
+		"request 1 came before request 0": func(q *Requests) {
+			q.Begin("ann", "c")(200)
+			q.Begin("ann", "b")(200)
+		},
+	} {
+		o := liveOutcome(t, Config{Topics: shopTopics}, func(c *LiveCluster) {
+			q, effects := c.Requests(), c.Effects("events")
+			send(q)
+			for _, id := range []string{"a", "b", "c"} {
+				effects.Add(id)
+			}
+			c.Calm()
+			effects.InOrderByKey(q.Accepted())
+		})
+		if (want == "") != (o.key() == "") || want != "" && !strings.Contains(o.fails[0].text, want) || want == "" && o.unchecked() != "" {
+			t.Errorf("%v, %s; want %q", o.fails, o.unchecked(), want)
+		}
+	}
+}
+
 func TestAKindHasOnlyItsFaults(t *testing.T) {
 	for kind, allowed := range map[Faults][]faults.Action{Deployments: {faults.Stop}, Crashes: {faults.Kill, faults.Power, faults.Pause}, Network: {faults.Cut, faults.Clog, faults.Slow, faults.Reset}, Brokers: nil} {
 		for seed := range uint64(5) {

@@ -23,6 +23,8 @@ const (
 	NoEffect Reason = "it saw no output"
 	EqualIDs Reason = "the ids of its records repeat, so earlier outputs would hide a loss"
 	NoOrder  Reason = "no two of its records share a key and differ in their ids"
+
+	NoRequestOrder Reason = "no request began after another one with the same key and a different id had succeeded"
 )
 
 // Round returns the account of the comparison, without its promise and its number. A record counts as checked only if a wrong
@@ -53,29 +55,15 @@ func (c Comparison) Round() Round {
 	case x.Records.Checked == 0:
 	case len(c.Effects) == 0:
 		x.Why = NoEffect
-	case c.Kind == promise.InOrderByKey && !hasOrder(c.Records):
+	case c.Kind == promise.InOrderByKey && !c.HasOrder():
 		x.Why = NoOrder
+		if c.Records[0].IsRequest() {
+			x.Why = NoRequestOrder
+		}
 	default:
 		x.Status = Checked
 		return x
 	}
 	x.Records = Records{Unreadable: x.Records.Checked + x.Records.Unreadable}
 	return x
-}
-
-// hasOrder reports whether two records of a log have one key, and each an id of its own.
-func hasOrder(records promise.Records) bool {
-	ids, keys := map[string]int{}, map[string]bool{}
-	for _, x := range records {
-		ids[x.ID()]++
-	}
-	for _, x := range records {
-		if x.Key == "" || x.Offset < 0 || ids[x.ID()] > 1 {
-			continue
-		} else if keys[x.Key] {
-			return true
-		}
-		keys[x.Key] = true
-	}
-	return false
 }

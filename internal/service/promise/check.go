@@ -92,6 +92,8 @@ type Check struct {
 	inRange map[string]bool // the ids of wrong records that Kafka's weaknesses explain; see blameKafka
 	resent  map[string]int  // by id; see Witness.AllowResent
 
+	hasOrder bool // see HasOrder
+
 	record Record   // the first one with a wrong effect
 	before *Record  // for a wrong order: the other record
 	at     []Effect // the effects of record, and for a wrong order those of both

@@ -90,13 +90,14 @@ const (
 
 // The causes of a wrong order and of a wrong result.
 const (
-	whyRetryOvertaken Code = "retry-overtaken"            // a later record was processed before an earlier one's retry
-	whyOutOfOrder     Code = "processed-out-of-order"     // one instance swapped two records, and Trial saw no failed attempt
-	whyLateWork       Code = "processed-after-revocation" // an instance kept working on a partition that it had lost
-	whyStoredLate     Code = "output-stored-late"         // two outputs were sent in one order, and stored in the other
-	whyShareOrder     Code = "share-group-order"          // a share group keeps no order
-	whyLostUpdate     Code = "lost-update"                // two transactions read the same value, and both wrote
-	whyStaleOverwrite Code = "stale-overwrite"            // an older record's values were written after a newer one's
+	whyRetryOvertaken  Code = "retry-overtaken"            // a later record was processed before an earlier one's retry
+	whyOutOfOrder      Code = "processed-out-of-order"     // one instance swapped two records, and Trial saw no failed attempt
+	whyLateWork        Code = "processed-after-revocation" // an instance kept working on a partition that it had lost
+	whyStoredLate      Code = "output-stored-late"         // two outputs were sent in one order, and stored in the other
+	whySwappedUpstream Code = "reordered-upstream"         // in a pipeline, an earlier topic already had the wrong order
+	whyShareOrder      Code = "share-group-order"          // a share group keeps no order
+	whyLostUpdate      Code = "lost-update"                // two transactions read the same value, and both wrote
+	whyStaleOverwrite  Code = "stale-overwrite"            // an older record's values were written after a newer one's
 )
 
 // Facts hold for the whole run. A fact can also have the code of a cause, if it explains a redelivery or a jump but not the failure.
@@ -109,7 +110,7 @@ const (
 	factNoProgress     Code = "no-progress"          // it runs, but neither produces nor commits
 	factOld            Code = "delivered-late"       // the record's age at its delivery
 	factOffsetsOutside Code = "offsets-outside"      // the group commits outside its transactions
-	factUnordered      Code = "different-partitions" // records with one id have no order
+	factUnordered      Code = "different-partitions" // two records with one id or key have no order
 	factSampleEffect   Code = "sample-effect-id"     // shown when no id matches
 	factSampleRecord   Code = "sample-record-id"     // likewise
 	factUndecoded      Code = "undecoded-frames"     // events may be missing

@@ -15,8 +15,37 @@ type lane struct {
 	key       string
 }
 
+// orderKey returns the key within which a record or a request has an order, or "".
+func (r Record) orderKey() string {
+	if r.IsRequest() {
+		return r.sent.order.OrderKey
+	}
+	return r.Key
+}
+
+// precedes reports whether r must have its effect before another record of its lane. For requests this is the partial
+// happens-before order: concurrent ones precede each other in neither direction.
+func (r Record) precedes(other Record) bool {
+	if !r.IsRequest() {
+		return r.Offset < other.Offset
+	}
+	o := other.sent.order
+	return r.At < o.Began || r.At == o.Began && r.Offset < int64(o.Earlier)
+}
+
+// byEnd sorts a lane so that the predecessors of each record are a prefix of it.
+func byEnd(a, b Record) int {
+	if a.IsRequest() && a.At != b.At {
+		return cmp.Compare(a.At, b.At)
+	}
+	return cmp.Compare(a.Offset, b.Offset)
+}
+
+// HasOrder reports whether Broken has compared the effects of two records of which one precedes the other.
+func (b *Check) HasOrder() bool { return b.hasOrder }
+
 // order looks for effects that are not in the order of their records. It allows that a service goes back in the
-// log. From there on, it must not leave out a record.
+// log. From there on, it must not leave out a record. A request that failed may take effect at any time, and is not among the records.
 func (b *Check) order(byID map[string][]Effect) bool {
 	ids, records := map[string]int{}, b.withoutRequeued(byID)
 	for _, r := range records {
@@ -24,20 +53,29 @@ func (b *Check) order(byID map[string][]Effect) bool {
 	}
 	lanes := map[lane]Records{}
 	for _, r := range records {
-		if r.Key != "" && r.Offset >= 0 && ids[r.ID()] == 1 && len(byID[r.ID()]) > 0 && !b.inRange[r.ID()] {
-			l := lane{r.Topic, r.Partition, r.Key}
+		if r.orderKey() != "" && r.Offset >= 0 && ids[r.ID()] == 1 && len(byID[r.ID()]) > 0 && !b.inRange[r.ID()] {
+			l := lane{r.Topic, r.Partition, r.orderKey()}
 			lanes[l] = append(lanes[l], r)
 		}
 	}
 	for _, rs := range lanes { // unordered: the earliest effect wins
-		slices.SortFunc(rs, func(a, b Record) int { return cmp.Compare(a.Offset, b.Offset) })
+		slices.SortFunc(rs, byEnd)
+		b.hasOrder = b.hasOrder || slices.ContainsFunc(rs, rs[0].precedes)
 		b.follow(rs, byID)
 	}
 	if b.before == nil {
 		return false
 	}
+	inputs := "records"
+	if earlier, later := b.record, *b.before; earlier.IsRequest() {
+		if later.precedes(earlier) {
+			earlier, later = later, earlier
+		}
+		inputs = "requests"
+		b.headline += fmt.Sprintf("; %s began at %s, after %s had succeeded at %s", later.place(), When(later.sent.order.Began), earlier.place(), When(earlier.At))
+	}
 	b.symptom = Reordered
-	b.headline = fmt.Sprintf("%s: records with the key %q were reordered: %s", b.Title, b.record.Key, b.headline)
+	b.headline = fmt.Sprintf("%s: %s with the key %q were reordered: %s", b.Title, inputs, b.record.orderKey(), b.headline)
 	return true
 }
 
@@ -78,33 +116,66 @@ func (b *Check) follow(rs Records, byID map[string][]Effect) {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b laneEffect) int { return cmp.Compare(a.n, b.n) })
-	last := laneEffect{at: -1}
-	for _, x := range all {
-		if x.at > last.at+1 {
-			b.misplace(rs, last, x, byID)
+	// A record is done from its effect until a predecessor has another one. All records below next are done, and none from end on.
+	done, next, end := make([]bool, len(rs)), 0, 0
+	for i, x := range all {
+		if next < len(rs) && rs[next].precedes(rs[x.at]) {
+			b.misplace(rs, rs[next], all[:i], x, byID)
 			return
 		}
-		last = x
+		done[x.at] = true
+		for j := x.at + 1; j < end; j++ {
+			if rs[x.at].precedes(rs[j]) {
+				done[j], next = false, min(next, j)
+			}
+		}
+		for end = max(end, x.at+1); !done[end-1]; {
+			end--
+		}
+		for next < len(rs) && done[next] {
+			next++
+		}
 	}
-	if end := len(rs) - 1; last.at != end {
-		newest := byID[rs[end].ID()]
-		b.wrongOrder(rs[last.at], rs[end], []Effect{last.Effect, newest[len(newest)-1]},
-			"%s came last, although %s is after it", rs[last.at].place(), rs[end].place())
+	for i, r := range slices.Backward(rs) {
+		if done[i] {
+			continue
+		}
+		last, newest := lastBefore(rs, r, all), byID[r.ID()]
+		format := "%s came last, although %s is after it"
+		if r.IsRequest() {
+			format = "%s had another output after the last one of %s"
+		}
+		b.wrongOrder(rs[last.at], r, []Effect{last.Effect, newest[len(newest)-1]}, format, rs[last.at].place(), r.place())
+		return
 	}
 }
 
-// misplace notes the effect x, which came too early after the effect last.
-func (b *Check) misplace(rs Records, last, x laneEffect, byID map[string][]Effect) {
-	skipped := rs[last.at+1]
-	if last.at < 0 {
-		b.wrongOrder(rs[x.at], skipped, []Effect{x.Effect, byID[skipped.ID()][0]}, "%s came before %s", rs[x.at].place(), skipped.place())
+// lastBefore returns the last of some effects whose record precedes r, or nil.
+func lastBefore(rs Records, r Record, effects []laneEffect) *laneEffect {
+	for _, x := range slices.Backward(effects) {
+		if rs[x.at].precedes(r) {
+			return &x
+		}
+	}
+	return nil
+}
+
+// misplace notes the effect x, which followed some earlier ones although its predecessor skipped was not done.
+func (b *Check) misplace(rs Records, skipped Record, earlier []laneEffect, x laneEffect, byID map[string][]Effect) {
+	r, last, first := rs[x.at], lastBefore(rs, skipped, earlier), byID[skipped.ID()][0]
+	if last == nil || r.IsRequest() && first.n > x.n {
+		b.wrongOrder(r, skipped, []Effect{x.Effect, first}, "%s came before %s", r.place(), skipped.place())
 		return
 	}
 	other, effect := rs[last.at], last.Effect
 	if i := slices.IndexFunc(byID[skipped.ID()], func(y Effect) bool { return y.n > x.n }); i >= 0 { // it shows why that record was late
 		other, effect = skipped, byID[skipped.ID()][i]
 	}
-	b.wrongOrder(rs[x.at], other, []Effect{x.Effect, effect}, "%s came directly after %s, without %s between them", rs[x.at].place(), rs[last.at].place(), skipped.place())
+	format := "%s came directly after %s, without %s between them"
+	if r.IsRequest() { // concurrent ones may be between them
+		format = "%s came after %s, without %s between them"
+	}
+	b.wrongOrder(r, other, []Effect{x.Effect, effect}, format, r.place(), rs[last.at].place(), skipped.place())
 }
 
 func (b *Check) wrongOrder(r, other Record, pair []Effect, format string, args ...any) {

@@ -140,7 +140,7 @@ var guarantees = map[Kind]string{
 	Once:         "Each record has exactly one effect.",
 	AtLeastOnce:  "Each record has an effect.",
 	AtMostOnce:   "No record has more than one effect, and no effect is without a record.",
-	InOrderByKey: "Records of a partition with the same key have their effects in the order of the log.",
+	InOrderByKey: "Inputs with the same key have their effects in order: records as in their partition, and a request after those that had already succeeded.",
 }
 
 // mostSteps is the number of faults in the story of a failure that has no other steps.

@@ -57,6 +57,7 @@ var proofs = []proofOf{
 	{[]Code{whyReadUncommitted}, []claim{is(EvProduced), is(EvConsumed)}},
 	{[]Code{whyRetryOvertaken}, []claim{failedAttempt}},
 	{[]Code{whyOutOfOrder}, []claim{is(EvProcessed), is(EvProcessed)}},
+	{[]Code{whySwappedUpstream}, []claim{is(EvProduced), is(EvProduced)}},
 	{[]Code{whyStoredLate}, []claim{is(EvProcessed), is(EvProcessed), is(EvStored)}},
 }
 

@@ -80,7 +80,8 @@ type sending struct {
 	err      string
 	txn      *wiretap.Txn // nil without a transaction
 
-	status int // of the response to a request; 0 for a record
+	status int      // of the response to a request; 0 for a record
+	order  Ordering // of a request
 }
 
 // Header returns the value of a header; "" if the record has none with this key. Records that simulated consumers
@@ -205,6 +206,16 @@ type Request struct {
 	Headers        map[string]string
 	Sent, Answered time.Duration
 	Status         int // 0 for SQL that the machine To has committed, and without To for what a client has reported
+	Ordering
+}
+
+// Ordering is what InOrderByKey needs to know about a request. In the zero value it has no order.
+type Ordering struct {
+	OrderKey string        // Request.Key can't serve, because that of a sequence of steps or of a command is its id
+	Began    time.Duration // its first attempt or step
+	// Earlier is for a client that takes no virtual time between a response and its next request. The requests with lower numbers
+	// had their responses before this one began.
+	Earlier int
 }
 
 // requests is the topic of all requests. No topic of Kafka can have this name.
@@ -212,7 +223,7 @@ const requests = "(requests)"
 
 // Record returns the request as a record, so that promises can be checked for it.
 func (q Request) Record() Record {
-	sent := &sending{at: q.Sent, producer: q.From, broker: q.To, outcome: history.OK, answered: q.Answered, status: q.Status, headers: q.Headers}
+	sent := &sending{at: q.Sent, producer: q.From, broker: q.To, outcome: history.OK, answered: q.Answered, status: q.Status, headers: q.Headers, order: q.Ordering}
 	return Record{Topic: requests, Offset: int64(q.Number), Key: q.Key, Value: q.Body, At: q.Answered, sent: sent}
 }
 

@@ -15,6 +15,15 @@ import (
 func (s *recordStory) misplaced(b *Check) {
 	to := max(b.at[0].At, b.at[1].At)
 	late := ""
+	if x, y := b.at[0].record, b.at[1].record; x != nil && y != nil {
+		s.splitKey(*x, *y)
+	}
+	if b.record.IsRequest() {
+		s.bothRequests(b, to)
+		if s.swappedUpstream(b) {
+			return
+		}
+	}
 	s.overtaken(b)
 	for i, r := range []Record{b.record, *b.before} {
 		x, id := b.at[i], r.ID()
@@ -44,21 +53,17 @@ func (s *recordStory) misplaced(b *Check) {
 		if b.Untimed && x.record == nil {
 			continue
 		}
-		did := "side effect of " + r.place()
-		if x.Machine != "" {
-			did = x.Machine + " processed " + r.place()
-			if now := s.owner(x.At); now != nil && now.Machine != x.Machine && !now.shared && s.owned(x.Machine, x.At) {
-				late = x.Machine
-				s.lateWork(did, x, got, now)
-			}
+		if now := s.owner(x.At); x.Machine != "" && now != nil && now.Machine != x.Machine && !now.shared && s.owned(x.Machine, x.At) {
+			late = x.Machine
+			s.lateWork(x.Machine+" processed "+r.place(), x, got, now)
 		}
-		s.tellFrom(origin{effectLog, x.n}, x.At, EvProcessed.by(x.Machine).record(r), "%s", did)
+		s.processed(r, x)
 		if i == 0 {
 			s.latest().blame("", x.Machine)
 		}
 		if other := b.at[1-i]; x.record != nil {
 			stored := s.storedLate(*x.record, x.Machine+"'s output for "+r.place())
-			if x.At < other.At && other.At < stored && other.record != nil && other.record.Offset < x.record.Offset && s.why.code != whyRetryOvertaken {
+			if x.At < other.At && other.At < stored && other.record != nil && other.record.isBelow(*x.record) && s.why.code != whyRetryOvertaken {
 				s.because(whyStoredLate, "%s sent its output for %s at %s, but the broker stored it only at %s, after a newer output", x.Machine, r.place(), When(x.At), When(stored))
 			}
 		}
@@ -69,6 +74,79 @@ func (s *recordStory) misplaced(b *Check) {
 		return
 	}
 	s.owners(min(b.at[0].At, b.at[1].At)-time.Minute, to, late)
+}
+
+// isBelow reports whether r has a lower offset in the partition of another record.
+func (r Record) isBelow(other Record) bool {
+	return r.partition() == other.partition() && r.Offset < other.Offset
+}
+
+// processed tells an effect. Requests have no offsets by which a reader could find their outputs, so it names those.
+func (s *recordStory) processed(r Record, x Effect) {
+	did := "side effect of " + r.place()
+	if x.Machine != "" {
+		did = x.Machine + " processed " + r.place()
+	}
+	if x.record != nil && s.check.record.IsRequest() {
+		did += ", and sent " + x.record.place()
+	}
+	s.tellFrom(origin{effectLog, x.n}, x.At, EvProcessed.by(x.Machine).record(r), "%s", did)
+}
+
+// splitKey says so if two outputs for one key are in different partitions.
+func (s *recordStory) splitKey(x, y Record) {
+	if x.partition() != y.partition() {
+		s.fact(factUnordered, "%s and %s are in different partitions, so a consumer may read them in either order", x.place(), y.place())
+	}
+}
+
+// bothRequests tells the two requests of a wrong order, and the faults of their servers until a time.
+func (s *recordStory) bothRequests(b *Check, to time.Duration) {
+	for _, r := range []Record{b.record, *b.before} {
+		s.sent(r)
+		if server := r.sent.broker; server != "" {
+			s.hitOrCrashed(server, r.sent.at, to)
+		}
+	}
+}
+
+// swappedUpstream explains a wrong order in a pipeline whose last service only followed the order of its input topic. It blames
+// the first service that wrote the records in the wrong order or to different partitions. It returns false if that is the last one.
+func (s *recordStory) swappedUpstream(b *Check) bool {
+	rs, xs := [2]Record{b.record, *b.before}, [2]Effect(b.at)
+	if xs[1].n < xs[0].n {
+		rs, xs = [2]Record{rs[1], rs[0]}, [2]Effect{xs[1], xs[0]}
+	}
+	isUpstream := false
+	for rs[1].precedes(rs[0]) { // otherwise a third record is missing between them
+		early, late := cause(s.reaching(rs[0], xs[0]), xs[0], nil), cause(s.reaching(rs[1], xs[1]), xs[1], nil)
+		if early == nil || late == nil || early.record.Topic != late.record.Topic || late.record.isBelow(early.record) || early.record.sent.at >= xs[0].At {
+			break
+		}
+		for i, got := range []*delivery{early, late} {
+			if !b.Untimed || xs[i].record != nil {
+				s.processed(got.record, xs[i])
+			}
+			xs[i] = Effect{At: got.record.sent.at, Machine: got.record.sent.producer, n: xs[i].n, record: &got.record}
+		}
+		isUpstream = true
+	}
+	if !isUpstream {
+		return false
+	}
+	for i, x := range xs {
+		s.blameEffect(rs[i], x, nil, "the record for "+rs[i].place())
+		s.sent(*x.record)
+		if s.latest().Text += ", for " + rs[i].place(); i == 0 {
+			s.latest().blame("", x.Machine)
+		}
+	}
+	if early, late := *xs[0].record, *xs[1].record; early.isBelow(late) {
+		s.because(whySwappedUpstream, "the order was already wrong in topic %s: %s is for %s, and %s for %s", early.Topic, early.place(), rs[0].place(), late.place(), rs[1].place())
+	} else {
+		s.splitKey(early, late)
+	}
+	return true
 }
 
 // lateWork blames the effect x, which a machine caused after the assignment now had moved the partition away. got may be nil.
@@ -102,14 +180,14 @@ func (s *recordStory) assigned(e *ClientEvent) {
 func (s *recordStory) overtaken(b *Check) {
 	early, other := b.record, *b.before
 	switch failed := cmp.Or(s.firstFailure(other, b.at[1].At), s.rolledBack(other, b.at[1].At)); {
-	case early.Offset < other.Offset:
+	case early.precedes(other):
 		if own := s.firstFailure(early, b.at[0].At); own != "" {
 			s.because(whyRetryOvertaken, "%s overtook the retry of %s%s", other.place(), early.place(), own)
 		}
 	case b.at[1].n < b.at[0].n: // the record between them has had its effect earlier
 	case failed != "":
 		s.because(whyRetryOvertaken, "%s overtook the retry of %s%s", early.place(), other.place(), failed)
-	case b.at[0].Machine != "" && b.at[0].Machine == b.at[1].Machine:
+	case b.at[0].Machine != "" && b.at[0].Machine == b.at[1].Machine && b.at[0].At <= b.at[1].At:
 		s.because(whyOutOfOrder, "%s processed %s before %s", b.at[0].Machine, early.place(), other.place())
 	}
 }

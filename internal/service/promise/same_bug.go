@@ -17,7 +17,7 @@ var relatives = [][]Code{
 	{whyUncommitted, whyRevoked, whyEvicted, whyCommitRejected, whyCommitUnanswered, whyCommitLate, whyTransactionFailed, whyTransactionOpen, whyOffsetsOutside},
 	{whyCommitIgnored, whyRewound},
 	{whyRetryStored, whyNoIdempotence, whyTwoCopies},
-	{whyRetryOvertaken, whyOutOfOrder, whyStoredLate},
+	{whyRetryOvertaken, whyOutOfOrder, whyStoredLate, whySwappedUpstream},
 }
 
 // NamesBug reports whether the cause tells a bug from others with the same symptom.

@@ -277,6 +277,25 @@ func (l *Load) HasDefaultValues() bool {
 	return l.Topic+l.Request != "" && l.Value+l.File+l.ValueFormat.File == ""
 }
 
+// HasKey reports whether a service can tell the keys of a load's units, or the user has given them keys without {{key}}.
+func (l *Load) HasKey() bool {
+	keys, sent := []string{}, slices.Concat([]string{l.Request, l.SQL}, l.Command, l.Env)
+	for _, t := range l.Templates {
+		keys = append(keys, t.Key.Text)
+		if l.Value+l.File != "" || l.Request != "" && !l.Reads() { // otherwise the default value is not sent
+			sent = append(sent, t.Value.Text)
+		}
+		for _, h := range t.Headers {
+			sent = append(sent, h.Value.Text)
+		}
+	}
+	return l.Topic != "" || !slices.ContainsFunc(keys, usesKey) || slices.ContainsFunc(sent, usesKey) || slices.ContainsFunc(l.Steps, (*Load).HasKey)
+}
+
+func usesKey(template string) bool {
+	return strings.Contains(Placeholder.ReplaceAllString(template, "{{$1}}"), defaultKey)
+}
+
 // Source returns the name by which promises know the records of the load.
 func (l *Load) Source() string { return cmp.Or(l.Topic, Requests) }
 

@@ -214,8 +214,8 @@ func (s *Spec) completePromise(p *Promise) error {
 		return p.Errorf("the input and the output are both in topic %s, so the guarantee checks nothing", p.From)
 	case p.Kind == promise.Within && p.Within <= 0:
 		return p.Errorf("within needs a time, such as 2m")
-	case p.Kind == promise.InOrderByKey && p.From == Requests:
-		return p.Errorf("requests have no order; check the order from a topic")
+	case p.Kind == promise.InOrderByKey && p.From == Requests && !slices.ContainsFunc(s.Loads, func(l *Load) bool { return l.Topic == "" && (l.HasKey() || l.IsCommand()) }):
+		return p.Errorf(`the requests have no key whose order could be checked; put {{key}} in their path, headers or body, as in body: {id: "{{id}}", account: "{{key}}"}`)
 	case p.On != "":
 		return cmp.Or(s.needService(p.Place, p.On), s.CheckPlaceholders(p.Place, p.Rows...))
 	case p.Rows != nil && len(s.Services) > 1:
@@ -274,7 +274,8 @@ func (s *Spec) IDOf(p *Promise) Selector {
 	}
 	find := generatedIDs()
 	for _, l := range s.Loads {
-		if p.From == l.Source() && !l.OwnKeys {
+		sharesKeys := !l.OwnKeys || p.Kind == promise.InOrderByKey && l.Steps != nil && usesKey(l.Key) // otherwise the key of steps is their id
+		if p.From == l.Source() && sharesKeys {
 			return Selector{"{{id}} or value", func(r promise.Record) string { return cmp.Or(find(r.Value), r.Value, r.Key) }}
 		}
 	}

@@ -1,6 +1,9 @@
 package spec
 
 import (
+	"cmp"
+	"fmt"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -49,6 +52,32 @@ func TestAPromiseThatWouldCheckNothingIsRefused(t *testing.T) {
 	} {
 		if _, err := promising(c.topics, &c.p); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%+v: %v, want %q", c.p, err, c.want)
+		}
+	}
+}
+
+func TestRequestsNeedAKeyForTheirOrder(t *testing.T) {
+	for load, hasKey := range map[string]bool{
+		`request: POST /a`:                                      true,
+		`request: "GET /a/{{ key }}"`:                           true,
+		`request: POST /a, body: x, headers: {To: "{{key}}"}`:   true,
+		`request: POST /a, body: "{{id}}", key: all`:            true,
+		`steps: [{request: POST /a, body: "{{id}} {{key}}"}]`:   true,
+		`request: GET /a`:                                       false,
+		`request: POST /a, body: "{{id}}", key: "{{key}}"`:      false,
+		`steps: [{request: POST /a, body: "{{id}}"}]`:           false,
+		`service: app, sql: "insert into a values ('{{key}}')"`: true,
+		`service: app, sql: "insert into a values ('{{id}}')"`:  false,
+	} {
+		file := t.TempDir() + "/trial.yaml"
+		text := fmt.Appendf(nil, "services: {app: {command: [%q], port: 80}}\nload: {%s}\npromises: [in-order-by-key: {topic: b}]", os.Args[0], load)
+		err := os.WriteFile(file, text, 0o666)
+		s, unread := ReadFile(file)
+		if err := cmp.Or(err, unread); err != nil {
+			t.Fatal(err)
+		}
+		if err := s.Complete(); (err == nil) != hasKey || err != nil && !strings.Contains(err.Error(), "no key") {
+			t.Errorf("%s: %v", load, err)
 		}
 	}
 }

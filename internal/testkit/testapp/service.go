@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"math/rand/v2"
 	"net"
 	"net/http"
 	"os"
@@ -304,7 +305,15 @@ func lockTwice(mu *sync.Mutex) {
 func (s testService) serve(cl *kgo.Client) {
 	log.Fatal(http.ListenAndServe(":"+os.Getenv("PORT"), http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
 		r := &kgo.Record{Topic: "orders", Value: fatal(io.ReadAll(q.Body))}
-		if s.is("at-once") && bytes.Contains(r.Value, []byte(seldomID)) {
+		if s.is("by-account") {
+			r.Key = []byte(q.URL.Path)
+		}
+		if s.is("dawdles") { // concurrent requests overtake each other
+			time.Sleep(rand.N(300 * time.Millisecond))
+		}
+		if s.is("defers") && bytes.Contains(r.Value, []byte(`"rec-7"`)) {
+			time.AfterFunc(2*time.Second, func() { cl.Produce(context.Background(), r, nil) })
+		} else if s.is("at-once") && bytes.Contains(r.Value, []byte(seldomID)) {
 			go cl.ProduceSync(context.Background(), r)
 		} else if s.is("early") || s.is("seldom") && bytes.Contains(r.Value, []byte(seldomID)) {
 			cl.Produce(context.Background(), r, nil)

@@ -32,6 +32,13 @@ func (t *Tracker) observeFlow(f *flow) (checker.Run, checker.Flow) {
 		return xslices.Count(t.traffic.Tried[f.From], func(y promise.Record) bool { return f.by.ID(y) == x.ID() }) == 1
 	})
 	seen.Resent = xslices.Map(t.traffic.Odd, func(x load.SentRecord) promise.Record { return t.w.Decoded(x.Record()) })
+	if f.Kind == promise.InOrderByKey && f.From == spec.Requests { // a failed attempt with the same id may take effect at any time
+		failed := map[string]bool{}
+		for _, x := range t.traffic.Unacknowledged(f.From) {
+			failed[f.by.ID(x)] = true
+		}
+		seen.Records = xslices.Filter(seen.Records, func(x promise.Record) bool { return !failed[x.ID()] })
+	}
 	if t.overdue > 0 {
 		seen.While = t.Outage.While()
 		seen.Records = xslices.Filter(seen.Records, func(x promise.Record) bool { return x.At <= t.overdue || !f.missing[x.ID()] })

@@ -165,6 +165,10 @@ func (t *Traffic) notePrinted(x *execution, match []string) {
 		return
 	}
 	q := promise.Request{Number: len(t.Tried[spec.Requests]) + 1, From: x.on.Name(), Key: match[1], Body: cmp.Or(match[len(match)-1], match[1]), Sent: x.begun, Answered: t.w.Now()}
+	q.Ordering = promise.Ordering{OrderKey: q.Key, Began: x.begun} // as in "acked KEY VALUE"
+	if l := t.w.Spec.Loads[x.load]; t.hasKey[x.load] {
+		q.OrderKey = l.Record(x.index, x.number, t.timeOf(x.unit)).Key.Text
+	}
 	x.tally.Printed++
 	t.Tried[spec.Requests] = append(t.Tried[spec.Requests], q.Record())
 	t.acknowledge(x.unit, spec.Requests, q.Record())

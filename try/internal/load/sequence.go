@@ -39,6 +39,7 @@ type sequence struct {
 	l       *spec.Load
 	u       *unit
 	setup   *setup
+	started time.Duration   // its first step
 	began   time.Duration   // the current step
 	written bool            // a step may have had an effect
 	last    promise.Request // stands for the unit in promises
@@ -53,7 +54,7 @@ func (t *Traffic) sendSteps(l *spec.Load, u *unit) {
 		t.setups[u.load] = &setup{session: session{values: map[string]string{}, cookies: map[string]string{}}}
 	}
 	t.requests++
-	s := &sequence{t: t, l: l, u: u, setup: t.setups[u.load]}
+	s := &sequence{t: t, l: l, u: u, setup: t.setups[u.load], started: t.w.Now()}
 	s.begin()
 }
 
@@ -251,6 +252,7 @@ func (s *sequence) fail(result unitResult, err error) {
 func (s *sequence) end(result unitResult, why string) {
 	t, q := s.t, s.last
 	q.Number, q.From, q.Key = s.u.number, spec.ClientNode, s.fill(cmp.Or(s.l.Key, "{{id}}"), asItIs)
+	q.Ordering = t.ordering(s.u, s.fill(cmp.Or(s.l.Key, "{{key}}"), asItIs), s.started)
 	t.requests, t.Tried[spec.Requests] = t.requests-1, append(t.Tried[spec.Requests], q.Record())
 	if result == unitAcked {
 		t.acknowledge(s.u, spec.Requests, q.Record())

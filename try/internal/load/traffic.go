@@ -38,6 +38,7 @@ type Traffic struct {
 	producer    *run.Producer
 	commanders  []*commander
 	setups      map[int]*setup  // by load
+	hasKey      []bool          // by load
 	counts      []int           // by load
 	inRounds    []int           // counts at the end of the last round; nil before that
 	inRemainder bool            // it has begun to send the lines of files that the rounds have left
@@ -63,7 +64,7 @@ type Traffic struct {
 func New(w *world.World) (t *Traffic, err error) {
 	t = &Traffic{w: w, counts: make([]int, len(w.Spec.Loads)), latest: make([]spec.Template, len(w.Spec.Loads)),
 		Tried: map[string]promise.Records{}, Acked: map[string]promise.Records{}, setups: map[int]*setup{}}
-	t.optionalIDs = map[string]bool{}
+	t.optionalIDs, t.hasKey = map[string]bool{}, xslices.Map(w.Spec.Loads, (*spec.Load).HasKey)
 	t.producer, err = w.Stage.Producer(spec.LoadNode, t.configure)
 	return t, err
 }
@@ -230,6 +231,7 @@ func (t *Traffic) sendRequest(l *spec.Load, u *unit) {
 	to := t.w.Services[l.Service].Pick(u.index + u.replica)
 	x := t.recordOf(l, u)
 	q := promise.Request{Number: u.number, From: spec.ClientNode, To: to.Name(), Key: x.Key.Text, Body: x.Value.Text, Headers: map[string]string{}, Sent: t.w.Now()}
+	q.Ordering = t.ordering(u, q.Key, q.Sent)
 	for _, h := range x.Headers {
 		q.Headers[h.Name] = h.Value.Text
 	}
@@ -252,6 +254,14 @@ func (t *Traffic) sendRequest(l *spec.Load, u *unit) {
 		}
 		t.endUnit(u, resultOfRequest(status, err), fmt.Sprint(cmp.Or(err, fmt.Errorf("status %d", status))))
 	})
+}
+
+// ordering returns the place of a unit's request in the order of a key. A varied request has none, because the varied field may be its key.
+func (t *Traffic) ordering(u *unit, key string, began time.Duration) promise.Ordering {
+	if u.change != nil || !t.hasKey[u.load] {
+		return promise.Ordering{}
+	}
+	return promise.Ordering{OrderKey: key, Began: began}
 }
 
 // resultOfRequest takes no status for a refusal, because a service may respond with any error after a part of its work.

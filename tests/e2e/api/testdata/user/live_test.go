@@ -124,6 +124,7 @@ func TestOnlyAcceptedRequestsCount(t *testing.T) {
 		requests := c.Requests()
 		requests.Add("a", 202)
 		requests.Add("b", 503)
+		requests.Begin("ann", "c")(503)
 		equal(c, "accepted", values(requests.Accepted()), "a")
 		equal(c, "a request", requests.Accepted()[0].IsRequest(), true)
 	})
