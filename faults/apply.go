@@ -104,14 +104,19 @@ func Apply(w World, s Schedule, b Budget, log Log) *Injector {
 		log = func(Fault, []string, string, bool) {}
 	}
 	in := &Injector{world: w, budget: b, log: log}
+	in.Schedule(s)
+	return in
+}
+
+// Schedule adds faults, to which the budget applies.
+func (in *Injector) Schedule(s Schedule) {
 	for _, f := range s.Sorted() {
 		if f.Anchored() {
 			in.await(f)
 			continue
 		}
-		w.At(f.At, func() { in.inject(f) })
+		in.world.At(f.At, func() { in.inject(f) })
 	}
-	return in
 }
 
 // Add adds a fault with a trigger.

@@ -47,6 +47,9 @@ func (t Timeouts) beyondSession() clock.Duration {
 	return beyond(cmp.Or(clock.Ms(t.SessionMs), defaultSession))
 }
 
+// BeyondSession returns the duration of a pause after which the group has removed the member.
+func BeyondSession(t Timeouts) clock.Duration { return t.beyondSession() }
+
 // beyondRetries outlasts the poll interval, and the retries of most code that gives up at some time.
 func (t Timeouts) beyondRetries() clock.Duration {
 	return beyond(max(clock.Ms(t.PollMs), 2*clock.Minute))

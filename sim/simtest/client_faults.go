@@ -18,7 +18,11 @@ type clientFaults struct {
 	list   faults.Schedule
 	begun  bool
 	calmed bool
-	until  clock.Instant // when those that have occurred end
+	origin clock.Instant // the start of the first service
+
+	// Also for Live.
+	scheduled clock.Instant // the start of the latest fault phase that has them
+	until     clock.Instant // when those that have occurred end
 }
 
 // untilCalm is longer than any run.
@@ -44,12 +48,16 @@ func (c *Cluster) beginClientFaults() {
 	if x.begun {
 		return
 	}
-	x.begun, x.until = true, c.now()
-	for _, f := range x.list {
+	x.begun, x.origin, x.scheduled, x.until = true, c.now(), c.now(), c.now()
+	c.scheduleClientFaults(x.list)
+}
+
+func (c *Cluster) scheduleClientFaults(list faults.Schedule) {
+	for _, f := range list {
 		if f.Request.When != "" && f.Request.Within == 0 {
 			f.Request.Within = untilCalm
 		}
-		c.stage.At(c.now().Add(clock.Duration(f.At)), func() { run.StrikeClient(c.stage, f) })
+		c.stage.At(c.clientFaults.origin.Add(clock.Duration(f.At)), func() { run.StrikeClient(c.stage, f) })
 	}
 }
 
@@ -74,8 +82,10 @@ const (
 // without this wait no member would be removed, and no fault would hit the work after a rebalance.
 func (c *Cluster) awaitClientFaults() {
 	x := &c.clientFaults
-	waits := x.begun && !x.calmed && len(x.list) > 0
+	leave := c.own()
+	waits := x.begun && !x.calmed && (len(x.list) > 0 || c.recordsSteps)
 	x.calmed = true
+	leave()
 	for from := c.Now(); waits; c.judge(c.runFor(time.Second)) {
 		now, faultsEnd := c.Now(), time.Duration(x.until)
 		moved, _ := c.saw.Quiet(now, true)

@@ -64,6 +64,8 @@ type Cluster struct {
 	halted       bool    // no thread continues
 	stepping     bool    // the simulation runs
 	clientFaults clientFaults
+	recordsSteps bool
+	steps        []serviceStep
 
 	mu       sync.Mutex // guards the fields below
 	script   script

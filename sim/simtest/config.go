@@ -49,8 +49,8 @@ type Config struct {
 	// Faults selects random faults, in addition to those that the test function injects. Everywhere hits both the
 	// brokers and your code.
 	Faults Faults
-	// FaultsFor is how long random faults are injected, from the start of the simulation. The default is 30s, or a
-	// minute in Live, because a group may need 45s to replace a dead member.
+	// FaultsFor limits random faults to this time from the start of the simulation. By default they follow the work
+	// until Calm: they last 30s, or a minute in Live, and repeat for records that are sent or consumed later.
 	FaultsFor time.Duration
 
 	// Situations makes Live run the fault scenarios of "simrun try", each as a subtest. Set it to LikelySituations,

@@ -171,6 +171,12 @@ func (x *executor) Run(ctx context.Context, a search.Attempt) *search.Outcome {
 			run = next
 		}
 	}
+	if failed := x.failBetweenSteps(a, run, func() bool { return ctx.Err() != nil }); failed != nil {
+		run = failed
+	}
+	if len(run.script.repeated) == 0 { // the plan alone gives the same run
+		run.in.repeatsFaults = false
+	}
 	run.finding = a.Counts && !a.Surveys && x.isFinding(run.in.attempt, &run.outcome, func(control attempt) outcome {
 		control.stop = stop
 		return x.once(x.testOfRuns(), control)

@@ -28,6 +28,8 @@ type script struct {
 	story promise.Faults
 	steps promise.FaultSteps // of the compound faults in story
 	tally tally
+	// repeated are the faults of later fault phases, as lines of a plan.
+	repeated []string
 	// suspects are the faults that the first failure names.
 	suspects promise.Faults
 

@@ -68,7 +68,7 @@ func Fuzz[F Function | LiveFunction](f *testing.F, cfg Config, fn F) {
 func (r *runner) decode(t *testing.T, seed uint64, choices []byte) input {
 	t.Helper()
 	p, err := r.cfg.guidedPlan(seed, func(from service.Choices) faults.Schedule { return from.Decode(choices) })
-	in := input{attempt: attempt{plan: p}, name: path.Base(t.Name()), err: err}
+	in := input{attempt: r.attemptOf(p), name: path.Base(t.Name()), err: err}
 	in.must(t)
 	in.twice, in.aims = !r.live && gotest.IsSampled(r.passes), true
 	return in

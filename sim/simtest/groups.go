@@ -9,6 +9,7 @@ import (
 
 	"trial/client"
 	"trial/clock"
+	"trial/faults"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
@@ -186,6 +187,7 @@ func (g *GroupConsumer) startPoll(timeout time.Duration) *run.Polled {
 func (g *GroupConsumer) Commit() *Operation {
 	defer g.c.own()()
 	g.c.script.call(g.c, "%s commits", g.g.Name())
+	g.c.noteStep(faults.CommitRequest)
 	return g.c.operation(g.g.Commit())
 }
 

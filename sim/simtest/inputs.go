@@ -24,6 +24,8 @@ type input struct {
 	err       error
 	want      string // the key of a failure that ends the run at once
 	twice     bool   // it is repeated although it has passed
+
+	aimsAtSteps bool // see failBetweenSteps
 }
 
 func (in *input) must(t *testing.T) {
@@ -35,7 +37,7 @@ func (in *input) must(t *testing.T) {
 
 func (r *runner) inputOf(seed uint64) input {
 	p, err := r.cfg.plan(seed)
-	return input{attempt: attempt{plan: p}, name: plan.SeedString(seed), err: err}
+	return input{attempt: r.attemptOf(p), name: plan.SeedString(seed), err: err}
 }
 
 // withRound returns the input of a seed with a round in place of its faults.
@@ -76,7 +78,7 @@ func (r *runner) replayed(t testing.TB) (in input, replays bool) {
 }
 
 // String tells inputs apart for the search.
-func (in input) String() string { return fmt.Sprint(in.text(""), in.aims) }
+func (in input) String() string { return fmt.Sprint(in.text(""), in.aims, in.aimsAtSteps) }
 
 // planned returns the input as the search has it.
 func (in input) planned() search.Attempt {

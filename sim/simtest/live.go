@@ -331,6 +331,7 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 			c.saw.Pace.Effects = a.pace
 			a.round = c.chooseTimeouts(a)
 			c.beginRound(a)
+			c.followWork(a)
 			rec.beforeCrash(c, a.plan)
 		})
 		o := r.play(t, c, want)

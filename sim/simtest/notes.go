@@ -22,6 +22,7 @@ type note struct {
 	Step      *promise.FaultStep `json:",omitempty"`
 	Size      int                `json:",omitempty"`
 	Variables []string           `json:",omitempty"` // that a probe has restored
+	Faults    []string           `json:",omitempty"` // of a fault phase
 	End       *summary           `json:",omitempty"`
 	Build     *goprogram.Request `json:",omitempty"`
 }
@@ -35,6 +36,7 @@ const (
 	noteOwn     noteKind = "own"     // the function injects its next fault, unless shrinking leaves it out
 	noteFault   noteKind = "fault"   // a fault starts or ends
 	noteStep    noteKind = "step"    // of a compound fault
+	notePhase   noteKind = "phase"   // the random faults repeat
 	noteSuspect noteKind = "suspect" // a fault that the next failure names
 	noteSize    noteKind = "size"    // the function chooses a size that shrinking may reduce
 	noteOutside noteKind = "outside" // a connection to a real server
@@ -85,6 +87,8 @@ func (c *Cluster) apply(n note) {
 		}
 	case noteStep:
 		c.script.steps = append(c.script.steps, *n.Step)
+	case notePhase:
+		c.script.repeated = append(c.script.repeated, n.Faults...)
 	case noteSuspect:
 		if !c.hasOwnFailure() {
 			c.script.suspects = append(c.script.suspects, promise.Fault{At: n.At, Text: n.Text})

@@ -92,6 +92,7 @@ func (x *executor) planRuns() {
 	p.Seeds = search.Seeds{Count: s.Count, Least: s.Count, For: s.Time, Draw: func(i int) search.Attempt {
 		in := x.inputOf(s.Seed(i))
 		in.twice, in.aims = i == 0 || !x.live && gotest.IsSampled(i), true
+		in.aimsAtSteps = i%aimedSeedEvery == 0
 		return in.planned()
 	}}
 	if len(p.Selection) == 0 {

@@ -25,6 +25,7 @@ const (
 	outputsKey   = "outputs"        // only old files have it: outputs picks
 	orderLine    = "order arrival"  // goroutines run in the order in which they became ready
 	restartsLine = "restarts quick" // see attempt.quickRestarts
+	repeatLine   = "faults repeat"  // see attempt.repeatsFaults
 )
 
 // text formats the attempt as a plan file, with the failure report as comments at the
@@ -63,6 +64,9 @@ func (a attempt) choices() (lines []string) {
 	if a.quickRestarts {
 		lines = append(lines, restartsLine)
 	}
+	if a.repeatsFaults && len(a.plan.Faults) > 0 {
+		lines = append(lines, repeatLine)
+	}
 	if len(a.needs) > 0 {
 		lines = append(lines, needsKey+" "+strings.Join(a.needs, " "))
 	}
@@ -85,6 +89,8 @@ func (a *attempt) parseChoice(words []string) (is bool, err error) {
 		a.inOrder = true
 	case strings.Join(words, " ") == restartsLine:
 		a.quickRestarts = true
+	case strings.Join(words, " ") == repeatLine:
+		a.repeatsFaults = true
 	case words[0] == situationKey:
 		var f faults.Fault
 		f, err = service.ParseEntry(strings.Join(words[1:], " "))

@@ -85,7 +85,7 @@ func runCase(c property.Case) (property.Outcome, error) {
 		return property.Outcome{Empty: true}, nil
 	}
 	r.prepare(c.Test)
-	a := attempt{plan: p}
+	a := r.attemptOf(p)
 	o := r.runOrRecall(a)
 	r.progress.afterCase(r.name, &o)
 	return r.judgeCase(a, &o), nil

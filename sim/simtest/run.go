@@ -18,6 +18,7 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/weakness"
+	"trial/faults"
 	"trial/internal/escape"
 	"trial/internal/lessgc"
 	"trial/internal/report/overview"
@@ -54,7 +55,7 @@ func Run[F Function](t *testing.T, cfg Config, fn F) {
 
 // newRunner returns the runner for a Function or a LiveFunction.
 func newRunner(name string, cfg Config, fn any) *runner {
-	r := &runner{name: name, totals: &totals{}}
+	r := &runner{name: name, totals: &totals{}, fixedPhase: cfg.FaultsFor != 0}
 	switch f := fn.(type) {
 	case func(*Cluster):
 		r.fn = func(c *Cluster) error { f(c); return nil }
@@ -93,6 +94,8 @@ type runner struct {
 	over   bool   // the process of a run has made it
 	found  bool   // the failure of Config.WantCode or Config.WantFailure
 
+	fixedPhase bool // the test has set Config.FaultsFor
+
 	*totals
 	drawn *property.Case // nil unless rapid has chosen the run
 	// syncClock, unless it is nil, gets the virtual time before code of the user runs; see compareClocks.
@@ -115,11 +118,15 @@ type attempt struct {
 	needs []string
 	// quickRestarts marks a regression case that was saved when a stopped broker did not wait for its session.
 	quickRestarts bool
+	// repeatsFaults makes the faults follow the work; see faultPhases. Without it they keep the times of the plan.
+	repeatsFaults bool
 
 	round      service.Round // of a situation
 	tolerance  *tolerance    // nil if each wrong record fails the run
 	aims       bool          // a pass may be repeated with a power failure; see aimed
 	references references
+
+	recordsSteps bool // for outcome.betweenSteps
 
 	rerun promise.Rerun // see runner.explained
 
@@ -151,6 +158,8 @@ type outcome struct {
 	effects  int
 	mains    []any // the functions of its services
 	panicked any
+	// betweenSteps has the faults to aim, if the attempt records steps.
+	betweenSteps faults.Schedule
 	// usesClock says that the run has passed, but differs with a virtual clock.
 	usesClock bool
 
@@ -295,12 +304,14 @@ func (r *runner) simulate(a attempt, trace io.Writer, files artifacts, want stri
 
 // open starts the simulation of a run of Run.
 func (c *Cluster) open(a attempt, opts run.RunOptions) {
-	a.plan, c.clientFaults = splitFaults(a.plan)
-	c.stage = run.Open(a.plan, opts)
+	var p plan.Plan
+	p, c.clientFaults = splitFaults(a.plan)
+	c.stage = run.Open(p, opts)
 	run.TapClients(c.stage)
 	c.saw = promise.Watch(c.stage)
 	c.saw.Rerun = a.rerun
 	c.stage.OnFault(c.struck)
+	c.followWork(a)
 	if round := c.chooseTimeouts(a); len(round) > 0 {
 		c.beginSituation(round)
 	}
@@ -309,7 +320,7 @@ func (c *Cluster) open(a attempt, opts run.RunOptions) {
 
 // finish ends a run of Run.
 func (c *Cluster) finish(want string) outcome {
-	o := outcome{panicked: c.exit.panicked, mains: c.mains}
+	o := outcome{panicked: c.exit.panicked, mains: c.mains, betweenSteps: c.faultsBetweenSteps()}
 	if c.clientFaults.begun {
 		c.seen.Machines = len(run.Machines(c.stage))
 	}
@@ -340,7 +351,7 @@ func (c *Cluster) finish(want string) outcome {
 func (r *runner) cluster(a attempt) *Cluster {
 	return &Cluster{
 		cfg: r.cfg, seed: a.plan.Seed, brokers: a.plan.BrokerNames(), rng: rand.New(rand.NewPCG(a.plan.Seed, 1)), script: script{skip: a.skip, limits: a.sizes}, where: locator(r.dirs), sink: r.sink,
-		syncClock: r.syncClock, tolerance: a.tolerance, dirs: r.dirs, references: a.references,
+		syncClock: r.syncClock, tolerance: a.tolerance, dirs: r.dirs, references: a.references, recordsSteps: a.recordsSteps,
 	}
 }
 

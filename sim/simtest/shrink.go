@@ -52,7 +52,7 @@ func (x *executor) shrink(found *search.Outcome) (attempt, shrinking) {
 	unlimited := search.Cost{Runs: math.MaxInt, Virtual: math.MaxInt64}
 	minimize := func() {
 		if x.cfg.minimizes && !s.Interrupted {
-			reduce(unlimited, s.singles)
+			reduce(unlimited, func() { s.singles(); s.unroll() })
 			how.runs += s.Used.Runs
 		}
 	}

@@ -18,7 +18,7 @@ func (a attempt) shrunk() string {
 
 // applyShrunk changes the attempt of a seed as a value of SIM_SHRUNK says.
 func (a *attempt) applyShrunk(text string) error {
-	a.plan.Faults = nil
+	a.plan.Faults, a.repeatsFaults = nil, false
 	for part := range strings.SplitSeq(text, ";") {
 		if err := a.applyPart(strings.TrimSpace(part)); err != nil {
 			return fmt.Errorf("%s: %q: %w", gotest.EnvShrunk, strings.TrimSpace(part), err)

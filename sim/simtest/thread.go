@@ -147,6 +147,9 @@ func (t *thread) outside(f func()) {
 
 // atEffect is the moment before or after an effect.
 func (t *thread) atEffect(when faults.Moment) {
+	if when == faults.Before {
+		t.c.noteStep(faults.CallRequest)
+	}
 	t.outside(func() {
 		run.Reached(t.c.stage, t.replica.name, faults.RequestFault{When: when, Kind: faults.CallRequest})
 	})

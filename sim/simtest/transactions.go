@@ -9,6 +9,7 @@ import (
 
 	"trial/checks/history"
 	"trial/client"
+	"trial/faults"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
@@ -179,6 +180,7 @@ func (t *TransactionalProducer) Abort() *Operation { return t.end("Abort", false
 func (t *TransactionalProducer) end(call string, commit bool) *Operation {
 	defer t.p.c.own()()
 	t.p.c.script.call(t.p.c, "%s: %s", t.name(), call)
+	t.p.c.noteStep(faults.CommitRequest)
 	a, err := t.t.End(commit)
 	if errors.Is(err, client.ErrNoTransaction) && t.latest.broken() != nil {
 		failed := *t.latest.broken()

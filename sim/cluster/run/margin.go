@@ -61,6 +61,8 @@ type marginWatch struct {
 	report func(Exposure) // may be nil
 	open   bool           // clients of the caller may create topics
 	risks  riskList
+
+	faultsEnd clock.Instant // of the fault phase
 }
 
 // logEnd is the end offset of a log or a batch, and the leader epoch of its last record.
@@ -110,7 +112,7 @@ func (w window) riskier(than window) bool {
 }
 
 func newMarginWatch(w *world.Cluster, o RunOptions) *marginWatch {
-	return &marginWatch{w: w, report: o.OnExposure, open: o.spare > 0, index: map[view.TP]*watchedPartition{}}
+	return &marginWatch{w: w, report: o.OnExposure, open: o.spare > 0, index: map[view.TP]*watchedPartition{}, faultsEnd: clock.Instant(w.Plan.For)}
 }
 
 // follows reports whether a topic is the user's. Coordinators and some generated clients have their own.
@@ -234,7 +236,7 @@ func (m *marginWatch) close(p *watchedPartition) {
 		return
 	}
 	m.fewest = min(cmp.Or(m.fewest, w.copies), w.copies)
-	w.until = min(w.until, clock.Instant(m.w.Plan.For))
+	w.until = min(w.until, m.faultsEnd)
 	if !m.healed && w.broker != 0 && w.until-w.from > 1 && w.riskier(m.best) {
 		m.best = w
 	}

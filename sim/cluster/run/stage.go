@@ -257,6 +257,19 @@ func StrikeClient(s *Stage, f faults.Fault) {
 	s.run.inj.Strike(f)
 }
 
+// ExtendFaults adds faults to those of the plan, within the same budget, and extends the fault phase until a given time. After
+// Calm it does nothing, and returns false.
+func ExtendFaults(s *Stage, list faults.Schedule, until clock.Instant) bool {
+	if s.run.healed {
+		return false
+	}
+	s.run.inj.Schedule(list)
+	if m := s.run.margin; m != nil {
+		m.faultsEnd = until
+	}
+	return true
+}
+
 // addTriggered adds a fault that waits for its trigger. It is not known yet whether the budget will
 // allow it.
 func (s *Stage) addTriggered(f faults.Fault) error {

@@ -1,0 +1,179 @@
+package simtest
+
+import (
+	"slices"
+
+	"trial/checks/history"
+	"trial/clock"
+	"trial/engine"
+	"trial/faults"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+)
+
+// faultPhases repeats a seed's random faults for work that their first phase missed: work that begins late, comes in bursts or
+// lasts long. Work is a new input record, or the first delivery of a record to a service. Retries, redeliveries and outputs
+// don't count, because faults cause them, and would then never end.
+type faultPhases struct {
+	c      *Cluster
+	faults faults.Schedule // of one phase
+	length clock.Duration
+	pauses *engine.Stream
+
+	began, ends clock.Instant // the latest phase
+	resumes     clock.Instant // the earliest next phase for steady work; the pause lets the test's waits succeed
+
+	firstWork, burstBegan, lastWork clock.Instant
+	consumers                       map[int32]bool               // the clients that have received a record
+	services                        map[int32]string             // by client
+	next                            map[topicUse]map[int32]int64 // by partition: the offset after the highest one delivered
+}
+
+// topicUse says that a service, or a client of the test, sends to a topic or consumes it.
+type topicUse struct {
+	service string
+	kind    history.Kind
+	topic   history.TopicID
+}
+
+// burstGap is the idle time after which further input counts as a new burst.
+const burstGap = 10 * clock.Second
+
+// attemptOf returns the attempt for a generated plan. Config.FaultsFor and faults from Config.Plan pin the times of its faults.
+func (r *runner) attemptOf(p plan.Plan) attempt {
+	return attempt{plan: p, repeatsFaults: !r.fixedPhase && r.cfg.scenarios == nil && r.cfg.keepsDrawnFaults(p)}
+}
+
+// keepsDrawnFaults reports whether Config.Plan has left the faults of a plan as they were.
+func (c Config) keepsDrawnFaults(p plan.Plan) bool {
+	if c.Plan == nil {
+		return true
+	}
+	c.Plan = nil
+	drawn, _ := c.plan(p.Seed) // it has its faults even if only Config.Plan makes it valid
+	return drawn.Faults.String() == p.Faults.String()
+}
+
+// followWork starts to watch the clients, if the faults of the attempt repeat.
+func (c *Cluster) followWork(a attempt) {
+	if !a.repeatsFaults {
+		return
+	}
+	x := &faultPhases{c: c, length: a.plan.For, pauses: engine.NewStream(a.plan.Seed, "simtest/fault-phases"),
+		consumers: map[int32]bool{}, services: map[int32]string{}, next: map[topicUse]map[int32]int64{}}
+	x.faults = xslices.Filter(a.plan.Faults, func(f faults.Fault) bool { return !f.Anchored() && f.At < clock.Instant(x.length) })
+	x.begin(0)
+	x.watch(run.ClusterOf(c.stage).History)
+	if c.live != nil { // only the tap sees real clients
+		x.watch(&c.saw.Tap.History)
+	}
+}
+
+func (x *faultPhases) watch(h *history.History) {
+	earlier := h.Watch
+	h.Watch = func(e *history.Event) {
+		if earlier != nil {
+			earlier(e)
+		}
+		if e.Kind == history.Delivered || e.Kind == history.SendInvoked && !x.consumers[e.Client] {
+			x.moved(e)
+		}
+	}
+}
+
+// moved handles an input record or a delivery. The first use of a topic begins a burst, too.
+func (x *faultPhases) moved(e *history.Event) {
+	if x.services[e.Client] == "" {
+		x.services[e.Client] = promise.ServiceOf(x.c.stage.NodeName(engine.NodeID(e.Client)))
+	}
+	now, use := x.c.stage.Now(), topicUse{x.services[e.Client], e.Kind, e.Topic}
+	next, isKnown := x.next[use]
+	if !isKnown {
+		next = map[int32]int64{}
+		x.next[use] = next
+	}
+	if e.Kind == history.SendInvoked {
+		x.worked(now, !isKnown || now >= x.lastWork.Add(burstGap))
+		return
+	}
+	x.consumers[e.Client] = true
+	isNew := e.Offset >= next[e.Partition] && !x.c.clientFaults.calmed // Calm waits for the backlog
+	next[e.Partition] = max(next[e.Partition], e.Offset+1)
+	if isNew || !isKnown {
+		x.worked(now, !isKnown)
+	}
+}
+
+// worked starts the next phase if it is due.
+func (x *faultPhases) worked(now clock.Instant, beginsBurst bool) {
+	if x.lastWork == 0 {
+		x.firstWork, beginsBurst = now, true
+	}
+	if x.lastWork = now; beginsBurst {
+		x.burstBegan = now
+	}
+	if now >= x.resumes || now >= x.ends && x.missed(x.began, x.burstBegan) {
+		x.repeat(now.Add(-clock.Duration(now)%clock.Millisecond + clock.Millisecond)) // plans count milliseconds
+	}
+}
+
+// missed reports whether work began too long after the start of a phase to meet most of its faults.
+func (x *faultPhases) missed(phase, work clock.Instant) bool { return work > phase.Add(x.length/3) }
+
+func (x *faultPhases) begin(at clock.Instant) {
+	x.began, x.ends = at, at.Add(x.length)
+	x.resumes = x.ends.Add(clock.Ms(x.pauses.N(2 * x.length.Ms())))
+}
+
+// repeat schedules a phase whose first faults can strike at a given time.
+func (x *faultPhases) repeat(at clock.Instant) {
+	c, clients := x.c, &x.c.clientFaults
+	x.begin(at.Add(-plan.FaultsFrom)) // the cluster has already formed
+	// A group needs a session timeout to recover from one fault of a service, so these would pile up if each phase had them.
+	missedWork := x.missed(clients.scheduled, x.firstWork)
+	hitsServices := missedWork || at >= max(clients.until, clients.scheduled).Add(clock.Duration(unstableRest))
+	var absolute, ofClients faults.Schedule
+	for _, f := range x.faults {
+		switch {
+		case service.HitsService(f) && !hitsServices:
+		case c.live != nil || !service.HitsService(f):
+			f.At = max(x.began.Add(clock.Duration(f.At)), at)
+			absolute = append(absolute, f)
+		case clients.begun && !(missedWork && f.Request.When != ""): // those are still waiting for their injection point
+			f.At = f.At.Add(clock.Ms(at.Sub(clients.origin).Ms() + 1))
+			ofClients = append(ofClients, f)
+		}
+	}
+	if !run.ExtendFaults(c.stage, absolute, x.ends) {
+		return
+	}
+	c.scheduleClientFaults(ofClients)
+	if hitsServices {
+		clients.scheduled = at
+	}
+	c.note(note{Kind: notePhase, Faults: xslices.Map(slices.Concat(absolute, ofClients), service.WithTime)})
+}
+
+// unroll replaces the repetition by the faults that it added, so that each can be removed on its own.
+func (s *shrinker) unroll() {
+	if !s.best.repeatsFaults || s.IsOver() {
+		return
+	}
+	a := s.best
+	a.plan, a.repeatsFaults = a.plan.Clone(), false
+	for _, line := range s.r.repeat(s.best, s.found.Key).script.repeated {
+		if err := a.applyPart(line); err != nil {
+			return
+		}
+	}
+	a.plan.Faults = a.plan.Faults.Sorted()
+	if len(a.plan.Faults) == len(s.best.plan.Faults) {
+		s.best = a
+	} else if s.try(a) {
+		s.drawn()
+		s.singles()
+	}
+}

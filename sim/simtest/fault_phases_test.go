@@ -1,0 +1,146 @@
+package simtest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"trial/faults"
+	"trial/internal/service"
+	"trial/internal/service/promise"
+	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
+)
+
+func sendFor(c *Cluster, shop *Producer, topic string, d time.Duration) {
+	shop.SendEvery(time.Second/2, int(2*d/time.Second), topic, func(i int) (key, value string) { return "", fmt.Sprint(i) })
+	c.Await(shop.Settled())
+}
+
+func TestBrokerFaultsFollowTheWork(t *testing.T) {
+	cfg := lossless()
+	cfg.Topics = append(cfg.Topics, Topic{Name: "unsafe", Set: map[string]string{plan.MinISR: "1"}})
+	for name, before := range map[string]func(*Cluster, *Producer){
+		"late":         func(c *Cluster, _ *Producer) { c.RunFor(40 * time.Second) },
+		"second burst": func(c *Cluster, shop *Producer) { sendFor(c, shop, "orders", 20*time.Second); c.RunFor(time.Minute) },
+		"second topic": func(c *Cluster, shop *Producer) { sendFor(c, shop, "orders", 40*time.Second) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			x, found := firstFailure(t, cfg, func(c *Cluster) {
+				shop := c.Producer("shop")
+				before(c, shop)
+				sendFor(c, shop, "unsafe", 20*time.Second)
+			})
+			failed := ranOf(found)
+			replay := x.inputOf(failed.in.plan.Seed).attempt
+			must(t, replay.applyShrunk(failed.in.shrunk()))
+			if again := x.run(replay, nil, ""); failed.key() != losslessKey || differ(&failed.outcome, &again) != "" {
+				t.Fatalf("failures %v, in the replay %v", failed.fails, again.fails)
+			}
+		})
+	}
+}
+
+func TestShrinkingKeepsOnlyTheRepetitionThatFails(t *testing.T) {
+	x := newRunner(t.Name(), Config{Topics: orders, Faults: Everywhere}, func(c *Cluster) {
+		c.RunFor(time.Minute)
+		c.Producer("shop").Send("orders", "", "")
+		c.RunFor(4 * time.Second)
+		c.Check(len(c.ISR("orders", 0)) == 3, "a broker is missing")
+	}).newExecutor(t)
+	in := x.inputOf(1)
+	must(t, in.applyShrunk(repeatLine+"; 5s stop n1 for 5s"))
+	small, _ := x.shrink(x.Run(x.ctx, in.planned()))
+	if list := small.plan.Faults; small.repeatsFaults || len(list) != 1 || time.Duration(list[0].At) < time.Minute {
+		t.Errorf("shrunk to %s", small.shrunk())
+	}
+}
+
+// sendLate sends for 20 s after two minutes.
+func sendLate(c *Cluster) {
+	c.RunFor(2 * time.Minute)
+	sendFor(c, c.Producer("shop"), "orders", 20*time.Second)
+}
+
+func hasLateFault(o outcome, action string) bool {
+	return slices.ContainsFunc(o.script.story, func(f promise.Fault) bool {
+		return f.Own == 0 && time.Duration(f.At) > 2*time.Minute && strings.HasPrefix(f.Text, action)
+	})
+}
+
+func TestWhichFaultsKeepTheirTimes(t *testing.T) {
+	stop, err := faults.ParseFault("5s stop n1 for 1s")
+	must(t, err)
+	for name, row := range map[string]struct {
+		cfg     Config
+		change  func(*attempt)
+		repeats bool
+	}{
+		"a seed":            {repeats: true},
+		"other Plan fields": {cfg: Config{Plan: func(p *plan.Plan) { p.Buggify = false }}, repeats: true},
+		"FaultsFor":         {cfg: Config{FaultsFor: 30 * time.Second}},
+		"written faults":    {cfg: Config{Plan: func(p *plan.Plan) { p.Faults = faults.Schedule{stop} }}},
+		"a replay":          {change: func(a *attempt) { must(t, a.applyShrunk(service.WithTime(stop))) }},
+		"a stored plan":     {change: func(a *attempt) { *a, _ = parsePlan(a.plan.String()) }},
+	} {
+		row.cfg.Topics, row.cfg.Faults = orders, Everywhere
+		r := newRunner(t.Name(), row.cfg, sendLate)
+		a := r.inputOf(1).attempt
+		if row.change != nil {
+			row.change(&a)
+		}
+		if o := r.run(a, nil, ""); hasLateFault(o, "") != row.repeats {
+			t.Errorf("%s: faults %v", name, o.script.story)
+		}
+	}
+}
+
+func TestFaultsFollowLateConsumersSteadyInputAndBursts(t *testing.T) {
+	consume := func(p *Process) error {
+		for in := p.GroupConsumer("g", "orders", Earliest); ; {
+			in.Poll(time.Second)
+		}
+	}
+	for fault, fn := range map[string]func(*Cluster){
+		"5s stop n1 for 1s": func(c *Cluster) {
+			sendFor(c, c.Producer("shop"), "orders", time.Second)
+			c.RunFor(2 * time.Minute)
+			c.Service("app", 1, consume)
+			c.RunFor(20 * time.Second)
+		},
+		"6s stop n1 for 1s": func(c *Cluster) { sendFor(c, c.Producer("shop"), "orders", 4*time.Minute) },
+		"0s stop service 1 after fetch for 1s": func(c *Cluster) {
+			c.Service("app", 1, consume)
+			sendFor(c, c.Producer("early"), "orders", time.Second)
+			sendLate(c)
+		},
+	} {
+		r := newRunner(t.Name(), Config{Topics: orders, Faults: Everywhere}, fn)
+		a := r.inputOf(1).attempt
+		must(t, a.applyShrunk(repeatLine+"; "+fault))
+		if o := r.run(a, nil, ""); !hasLateFault(o, "stop") {
+			t.Errorf("%s: faults %v", fault, o.script.story)
+		}
+	}
+}
+
+func TestFaultsFollowARealClient(t *testing.T) {
+	r := newRunner(t.Name(), Config{Topics: orders, Faults: Brokers}, func(c *LiveCluster) {
+		time.Sleep(2 * time.Minute)
+		shop := newClient(c)
+		defer shop.Close()
+		shop.ProduceSync(c.Context(), &kgo.Record{Topic: "orders"})
+		time.Sleep(10 * time.Second)
+	})
+	a := r.inputOf(1).attempt
+	must(t, a.applyShrunk(repeatLine+"; 5s stop n1 for 1s"))
+	var o outcome
+	r.inBubble(t, a, run.RunOptions{}, artifacts{}, "", func(done outcome) { o = done })
+	if !hasLateFault(o, "stop") {
+		t.Errorf("faults %v, failures %v", o.script.story, o.fails)
+	}
+}
