@@ -48,7 +48,7 @@ func (s Selection) isFixed() bool {
 	return !slices.ContainsFunc(s.Lists(), func(word string) bool { return word != QuickList })
 }
 
-// Requires reports whether the failure of a situation fails the trial. That of an advisory one does so only if its family is named.
+// Requires reports whether every failure of a situation fails the trial. That of an advisory one does so only if its family is named.
 func (s Selection) Requires(x Situation) bool {
 	return !x.Advisory || s.namesFamilyOf(x)
 }
@@ -89,7 +89,7 @@ type Stage struct {
 	Situations []Situation
 	// History says that the runs with random faults belong to this stage. Some mistakes need a history, or faults that no list has.
 	History bool
-	// Optional says that the verdict is known: no situation of this stage is required.
+	// Optional says that no situation of this stage is required.
 	Optional bool
 	// Later is about the number of situations in the later stages.
 	Later int
@@ -230,8 +230,8 @@ func (s *Search) Unchecked(x Situation, why string) {
 func (s *Search) Failed(x Situation, headline, story, replay string) {
 	s.admit([]Situation{x})
 	r := s.Coverage.Of(x)
-	r.Faults, r.Result, r.Why = x.Faults().String(), Failed, ""
-	if !s.Selection.Requires(x) {
-		r.Advisory, r.Why, r.Story, r.Replay = true, headline, strings.TrimPrefix(story, "\n"), replay
+	r.Faults, r.Result, r.Why, r.Advisory = x.Faults().String(), Failed, "", !s.Selection.Requires(x)
+	if r.Advisory {
+		r.Why, r.Story, r.Replay = headline, strings.TrimPrefix(story, "\n"), replay
 	}
 }

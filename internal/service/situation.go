@@ -46,7 +46,7 @@ type Situation struct {
 	Size Round
 	// Service is the one that it was listed for, or "". Fault and Step are those of a single fault at a step.
 	Service, Fault, Step string
-	// Advisory says that a failure is only a warning, unless the user requires the family.
+	// Advisory says that a failure is only a warning, unless it is a silent loss or the user requires the family.
 	Advisory bool
 	// Further says that it is from Search.Next. The coverage has such a situation only if it fails.
 	Further bool

@@ -78,7 +78,7 @@ func (x *executor) fail(kind, subject, text string) {
 }
 
 func (x *executor) remedy() string {
-	if !x.search.HasEnded() && x.search.LeftOut+len(x.facts.Undone) == 0 {
+	if !x.search.HasEnded() && len(x.facts.Undone) == 0 {
 		return "\nfix: make the fault-free run pass, and check at least one guarantee in it"
 	}
 	return "\nfix: raise -timeout, as in go test -timeout 30m; it also covers Live's rebuild and all earlier tests in the package\n" + x.lastWords

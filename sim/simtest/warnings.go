@@ -54,9 +54,6 @@ func (w warning) line() string {
 	} else if w.cause.Known != "" {
 		text = "a known problem outside your service: " + text
 	}
-	if w.harm == promise.SilentLoss {
-		return "SILENT LOSS: " + text
-	}
 	return text
 }
 

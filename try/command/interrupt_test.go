@@ -10,8 +10,6 @@ import (
 	"trial/internal/service/spec"
 	"trial/internal/testkit/testapp"
 	"trial/internal/testkit/trytest"
-	"trial/internal/verdict"
-	"trial/internal/xslices"
 	"trial/try/internal/report"
 	"trial/try/internal/runner"
 )
@@ -80,16 +78,12 @@ func interruptedAt(t *testing.T, text string, shard service.Shard) *report.Repor
 	return trytest.Must(runner.Run(ctx, trial, o))
 }
 
-func TestAnInterruptKeepsAVerdictThatIsKnown(t *testing.T) {
+func TestAnInterruptGivesNoVerdict(t *testing.T) {
 	t.Parallel()
 	r := interruptedAt(t, "without faults first", service.Shard{})
 	trytest.Expect(t, 0, r.Text(), 0, "^INTERRUPTED: 0 rounds")
 	r = interruptedAt(t, "tombstone", service.Shard{Number: 1, Of: 1000}) // it has one required situation, and the odd records
-	trytest.Expect(t, 0, r.Text(), 0, "^(seed[^\n]*\n)*PASS: at-least-once from orders to invoices\n")
-	if xslices.Count(r.Notes, func(n verdict.Note) bool { return n.Code == "interrupted" }) != 1 {
-		t.Errorf("want one note about the interrupt: %v", r.Notes)
-	}
-	if r.RoundsPassed != r.Rounds {
-		t.Errorf("%d of %d rounds", r.RoundsPassed, r.Rounds)
+	if r.Verdict != report.Interrupted {                                  // an advisory scenario may still lose a record
+		t.Error(r.Text())
 	}
 }

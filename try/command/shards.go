@@ -134,12 +134,10 @@ func (s *Shards) Print(out io.Writer) (err error) {
 	all.Text = all.Trials[0].Text()
 	if n := len(all.Trials); n > 1 {
 		var b strings.Builder
-		loss := ""
 		for i, t := range all.Trials {
 			fmt.Fprintf(&b, "Test %d of %d: %s\n%s\n", i+1, n, cmp.Or(t.Trial, "unknown"), t.Text())
-			loss = cmp.Or(loss, t.SilentLoss())
 		}
-		all.Text = fmt.Sprintf("%sresult:   %s%s; %d of %d tests passed\n", &b, word, loss, passed, n)
+		all.Text = fmt.Sprintf("%sresult:   %s; %d of %d tests passed\n", &b, word, passed, n)
 	}
 	all.Text = escape.Text(all.Text)
 	if s.JSON {

@@ -22,6 +22,7 @@ import (
 	"trial/internal/escape"
 	"trial/internal/input"
 	"trial/internal/parallel"
+	simprogram "trial/internal/program"
 	"trial/internal/service/search"
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
@@ -132,6 +133,11 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	if t.init {
 		return t.writeDraft(ctx, cmd, args)
+	}
+	if !t.RealTime && !runner.FallsBack {
+		if why := simprogram.VirtualTime(); why != nil {
+			return t.print(cmd, report.WithoutVirtualTime(why), 0)
+		}
 	}
 	question, err := t.look.question(cmd.Flags())
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"trial/internal/cli"
 	"trial/internal/input"
 	"trial/internal/parallel"
+	simprogram "trial/internal/program"
 	"trial/internal/report/why"
 	"trial/internal/service/promise"
 	"trial/try/internal/report"
@@ -84,12 +85,12 @@ func (t *tryCommand) why(cmd *cobra.Command, args []string, futures int) error {
 	}
 	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
-	if err := t.read(ctx, cmd, args); err != nil {
+	if why := simprogram.VirtualTime(); why != nil { // read may start the service, to detect its topics
+		return input.Errorf("why needs virtual time: %v", why)
+	} else if err := t.read(ctx, cmd, args); err != nil {
 		return err
 	}
-	if _, why := runner.Prepare(t.trial, &t.Options); why != nil {
-		return input.Errorf("why needs virtual time: %v", why)
-	}
+	_, _ = runner.Prepare(t.trial, &t.Options) // it has virtual time
 	status := cli.StartStatus(cmd.ErrOrStderr(), 0, "futures")
 	t.Progress = func(_ int, doing string) { status.Does(doing) }
 	search := why.Options{Futures: futures, Each: parallel.Each, Progress: func(runs int) { status.Set(runs, "") }, Stop: func() bool { return ctx.Err() != nil }}

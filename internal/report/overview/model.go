@@ -77,20 +77,19 @@ type Row struct {
 type Story struct {
 	Warning bool `json:"warning,omitempty"`
 	// Repeats is set if another story shows the same mistake. The list of findings then omits this one; its Rows still link to it.
-	Repeats    bool            `json:"repeats,omitempty"`
-	SilentLoss bool            `json:"silentLoss,omitempty"`
-	Rows       []string        `json:"rows,omitempty"` // the names of those that have shown it
-	Promise    string          `json:"promise,omitempty"`
-	Headline   string          `json:"headline"`
-	Cause      string          `json:"cause,omitempty"`
-	Intro      []string        `json:"intro,omitempty"`
-	Steps      []Step          `json:"steps,omitempty"`
-	Should     string          `json:"should,omitempty"`
-	Facts      []string        `json:"facts,omitempty"`
-	Code       []timeline.Code `json:"code,omitempty"`
-	Texts      []Labelled      `json:"texts,omitempty"` // whose lines matter, such as output and stacks
-	Commands   []Labelled      `json:"commands,omitempty"`
-	Timeline   string          `json:"timeline,omitempty"` // the data of a timeline page, as that page has it
+	Repeats  bool            `json:"repeats,omitempty"`
+	Rows     []string        `json:"rows,omitempty"` // the names of those that have shown it
+	Promise  string          `json:"promise,omitempty"`
+	Headline string          `json:"headline"`
+	Cause    string          `json:"cause,omitempty"`
+	Intro    []string        `json:"intro,omitempty"`
+	Steps    []Step          `json:"steps,omitempty"`
+	Should   string          `json:"should,omitempty"`
+	Facts    []string        `json:"facts,omitempty"`
+	Code     []timeline.Code `json:"code,omitempty"`
+	Texts    []Labelled      `json:"texts,omitempty"` // whose lines matter, such as output and stacks
+	Commands []Labelled      `json:"commands,omitempty"`
+	Timeline string          `json:"timeline,omitempty"` // the data of a timeline page, as that page has it
 
 	// Kind and Subject are as in a baseline entry, and CauseCode identifies Cause. Unlike the texts, they survive a new wording.
 	Kind      string       `json:"kind,omitempty"`

@@ -66,6 +66,8 @@ type Entry struct {
 	Diagnosis *Diagnosis `yaml:"-"`
 	// NewlyExplained says that the entry of an earlier release for this lost record has no cause, and may call it a standstill.
 	NewlyExplained bool `yaml:"-"`
+	// NewlyOdd says that earlier releases called this loss of an unusual record a silent loss.
+	NewlyOdd bool `yaml:"-"`
 	// Window is that of the sudden kill of the run, or nil. Source, unless it is nil, has the situation of the run without that kill.
 	Window *service.Window `yaml:"-"`
 	Source *Entry          `yaml:"-"`
@@ -89,6 +91,9 @@ var warnings = []promise.Symptom{Misplaced, Incomplete, promise.Symptom(exits.Cr
 
 // IsWeakness reports whether one of Kafka's weaknesses has caused the failure.
 func (e Entry) IsWeakness() bool { return weakness.Kind(e.Known).Row().Kind != "" }
+
+// IsSilentLoss reports whether an ordinary record was lost.
+func (e Entry) IsSilentLoss() bool { return e.Harm == promise.SilentLoss.Name() }
 
 // FailsNoRun reports whether the mistake is a warning about a run that has kept its promises.
 func (e Entry) FailsNoRun() bool { return slices.Contains(warnings, e.Kind) }

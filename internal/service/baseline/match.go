@@ -12,6 +12,9 @@ import (
 
 // Covers reports whether e matches the mistake seen in a run.
 func (e Entry) Covers(seen Entry) bool {
+	if seen.NewlyOdd && e.IsSilentLoss() {
+		seen.Harm = e.Harm
+	}
 	if e.IsWeakness() { // a bug of the service can have the same facts, and must not hide behind it
 		return e.Known == seen.Known && e.hasSymptomOf(seen)
 	} else if !e.matchesFacts() {

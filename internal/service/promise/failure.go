@@ -68,6 +68,8 @@ type Failure struct {
 	Weakness *Weakness
 	Story
 	Advice Advice
+	// BelongsToOdd says that Record is part of an unusual input or was derived from one, such as the payment for an order without items.
+	BelongsToOdd bool
 	// CodeIsAside says that Trail is about another record or copy than the story, so its code explains nothing.
 	CodeIsAside bool
 

@@ -9,7 +9,7 @@ type Harm int
 const (
 	SilentLoss  Harm = iota // an ordinary record has no effect, and will not come again
 	WrongEffect             // it is repeated, out of order, in a wrong place, or has a wrong value
-	OddLoss                 // a varied record has no effect, and will not come again
+	OddLoss                 // an unusual record has no effect, and will not come again
 	Standstill              // records wait, or the run does not show that they are gone
 	Restarts                // a program crashes, or its group rebalances
 	NoHarmShown             // the failure is not that of the service
@@ -18,7 +18,7 @@ const (
 // Harm returns what the run proves.
 func (f *Failure) Harm() Harm {
 	switch gone := f.isGone(); {
-	case gone && f.ofVaried:
+	case gone && (f.ofVaried || f.BelongsToOdd):
 		return OddLoss
 	case gone:
 		return SilentLoss
@@ -31,6 +31,9 @@ func (f *Failure) Harm() Harm {
 	}
 	return WrongEffect
 }
+
+// IsNewlyOdd reports whether the harm is OddLoss, and earlier releases called it SilentLoss.
+func (f *Failure) IsNewlyOdd() bool { return f.Harm() == OddLoss && !f.ofVaried }
 
 // isGone reports whether the record has no effect, and nothing will deliver it again.
 func (f *Failure) isGone() bool {

@@ -15,7 +15,7 @@ import (
 // MistakeOf returns the mistake of a failure under faults of some families. problem is nil unless it explains the failure.
 func MistakeOf(f *promise.Failure, needs []service.Family, problem *known.Problem) baseline.Entry {
 	e := baseline.Of(f.Mistake(needs))
-	e.Observed, e.Harm, e.NewlyExplained = f.Observed, f.Harm().Name(), f.IsNewlyExplained()
+	e.Observed, e.Harm, e.NewlyExplained, e.NewlyOdd = f.Observed, f.Harm().Name(), f.IsNewlyExplained(), f.IsNewlyOdd()
 	if f.Weakness != nil {
 		e.Known = string(f.Weakness.Kind)
 	} else if problem != nil {
@@ -148,6 +148,7 @@ func (s *Search) settled(o *Outcome) *Outcome {
 	}
 	accepting := xslices.Map(s.entriesOf(o), s.Mistakes.Accepting)
 	if slices.ContainsFunc(accepting, func(l baseline.List) bool { return len(l) == 0 }) {
+		s.escalate(o)
 		return s.excuse(o)
 	}
 	o.Met.accept(slices.Concat(accepting...), 0, s.EntryOf(o), nil)
@@ -156,7 +157,7 @@ func (s *Search) settled(o *Outcome) *Outcome {
 }
 
 // mayExcuse reports whether the known problem of a failed run is no matter of the service. The faults that the user has chosen always
-// fail. So do random rounds without situations, unless the problem is a weakness of Kafka.
+// fail. So do a silent loss and random rounds without situations, unless the problem is a weakness of Kafka.
 func (s *Search) mayExcuse(o *Outcome) bool {
 	seen := s.EntryOf(o)
 	if seen.IsWeakness() { // a regression case for another bug has the faults that a seed once drew
@@ -165,7 +166,7 @@ func (s *Search) mayExcuse(o *Outcome) bool {
 		return o.Unavoidable && s.Given == "" && !isKept && !isNamed
 	}
 	isKept := slices.ContainsFunc(s.Kept, func(k Kept) bool { return k.Known == "" && k.Covers(seen) }) // before the problem had a name
-	return seen.Known != "" && !o.Required && len(s.Selection) > 0 && !isKept
+	return seen.Known != "" && !seen.IsSilentLoss() && !o.Required && len(s.Selection) > 0 && !isKept
 }
 
 // excuse makes a run advisory if a known problem explains its failure. A family that the user has named still fails.

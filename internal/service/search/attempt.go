@@ -52,7 +52,7 @@ type Purpose int
 // The purposes.
 const (
 	Judging    Purpose = iota // its failure is that of the trial
-	Advising                  // its failure is a warning
+	Advising                  // its failure is a warning, unless it is a silent loss
 	Showing                   // its failure gets a timeline
 	Shrinking                 // it only tells whether fewer faults fail in the same way
 	OwnPurpose                // the first one that an executor defines

@@ -20,6 +20,9 @@ type sighting struct {
 	hidden bool // the run has ended at another mistake
 }
 
+// warnsOnly reports whether the mistake leaves the verdict as it is.
+func (x sighting) warnsOnly() bool { return x.run.WarnsOnly() || x.run.escalated && !x.IsSilentLoss() }
+
 func (s *Search) isNew(e baseline.Entry) bool { return len(s.Mistakes.Accepting(e)) == 0 }
 
 // sight collects the mistakes of a failed run. The search learns from its survey, so it goes on with the situations of the check.
@@ -71,7 +74,7 @@ func (s *Search) noteTried(o *Outcome) {
 	isListed := x != nil && !x.Further && !service.NamesWindow(x.Name) && !o.Excused && x.Family != service.OddInput // the harm of an odd record depends on no timing
 	if s.Baseline && isListed && !slices.ContainsFunc(s.attempts, func(a Attempt) bool { return a.Situation.Name == x.Name }) {
 		a := At(*x, o.Seed, Judging)
-		if o.WarnsOnly() && !s.Selection.Requires(*x) {
+		if !s.Selection.Requires(*x) {
 			a.Purpose = Advising
 		}
 		a.Spares, a.Own, a.retimed = o.Spares, o.Own, true
@@ -110,7 +113,7 @@ func (s *Search) mayHaveEscaped(a Attempt, g baseline.Group) bool {
 	// A mistake that only advisory situations show needs their unusual faults.
 	dependsOnList := slices.ContainsFunc(g.Members, func(i int) bool {
 		x := s.sightings[i]
-		return !g.IsProvedBy(x.Entry) && (!x.run.WarnsOnly() || a.WarnsOnly())
+		return !g.IsProvedBy(x.Entry) && (!x.run.WarnsOnly() && !x.run.escalated || a.WarnsOnly())
 	})
 	return dependsOnList && !g.Lists(s.hide(a.Situation.Name)) && g.MayOccurUnder(xslices.Map(a.Situation.Faults(), s.Situations.Setting.FamilyOf))
 }
@@ -123,7 +126,7 @@ func (s *Search) OfferGap(keepGoing, budget string) string {
 		return fmt.Sprintf("the time budget ran out, so a later run that gets further may still fail; rerun with %s and without %s, and accept again", keepGoing, budget)
 	case s.HasEnded() && !s.KeepGoing && s.Given == "":
 		return "the run stopped at its first failure, so other scenarios may still fail; use " + keepGoing + " to find and accept all current failures at once"
-	case s.KeepGoing && (s.HasEnded() || s.LeftOut > 0):
+	case s.KeepGoing && s.HasEnded():
 		return "the run stopped early, so other scenarios may still fail; let it finish, and accept again"
 	}
 	return ""

@@ -27,6 +27,9 @@ func (s *Search) confirmed(ctx context.Context, a Attempt) (o *Outcome) {
 		} else {
 			o = s.hastyFirst(ctx, a)
 		}
+		if saves { // other executors report all failures of a run, and limit no wait
+			o = s.checkedForLoss(ctx, o)
+		}
 		if saves && o.Result == Pass && o.survey == nil && len(o.Met.Accepted) == 0 {
 			saver.Record(a, o)
 		}
@@ -96,7 +99,7 @@ func (s *Search) confirming(ctx context.Context, a Attempt, first *Outcome) *Out
 	o := s.Executor.Run(ctx, a)
 	if o.Result == Interrupted {
 		isAccepted := first.failsUnderFaults() && !slices.ContainsFunc(s.entriesOf(first), s.isNew)
-		o.Unconfirmed = (first.Failed() || first.Unconfirmed) && !isAccepted
+		o.Unconfirmed, o.mayHaveLost = (first.Failed() || first.Unconfirmed) && !isAccepted, s.hasNewLoss(first)
 	}
 	return o
 }

@@ -56,9 +56,9 @@ func (c *corpus) read(parse func(seed uint64, faults string) (Attempt, error)) (
 func (c *corpus) keep(what string, round service.Round)        { c.write("reaction", what, round) }
 func (c *corpus) keepFailure(kind string, round service.Round) { c.write("failure", kind, round) }
 
-// keepInCorpus saves the round of a failure that comes before the further search.
+// keepInCorpus saves the round of a failure that comes before the further search. That search has no advisory runs.
 func (s *Search) keepInCorpus(o *Outcome) {
-	if n := o.Blamed; n > 0 && !o.WarnsOnly() && s.Further == nil {
+	if n := o.Blamed; n > 0 && !o.WarnsOnly() && !o.escalated && s.Further == nil {
 		c := corpus{dir: s.Corpus}
 		c.keepFailure(o.Key, o.Schedule[n-1].Announced())
 		s.Notes = append(s.Notes, c.notes()...)

@@ -26,6 +26,8 @@
 //   - Without --strict, such a coverage gap makes the pass INCOMPLETE.
 //   - Anything else passes.
 //
+// A failure in an advisory scenario is a warning, unless its harm is silent-loss (loss.go).
+//
 // A shard must do its share of the required runs, and simrun hunt --try one complete run under faults.
 //
 // Code that skips or limits work, or ignores an error, must record that in verdict.Facts, or explain in a comment why it

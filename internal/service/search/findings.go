@@ -62,7 +62,7 @@ func (s *Search) credit(f *Finding, o *Outcome) {
 
 // findingOf shrinks the run that shows a mistake best. It returns nil if no run fails the trial with it.
 func (s *Search) findingOf(e baseline.Entry, members []sighting, show func(*Outcome) *Outcome) *Finding {
-	members = xslices.Filter(members, func(x sighting) bool { return !x.run.WarnsOnly() && !(x.hidden && x.Known != "") })
+	members = xslices.Filter(members, func(x sighting) bool { return !x.warnsOnly() && !(x.hidden && x.Known != "") })
 	if len(members) == 0 {
 		return nil
 	}

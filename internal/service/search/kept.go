@@ -105,7 +105,7 @@ func (s *Search) tryLast() {
 	attempts := s.stored(*e, family)
 	for _, x := range s.Situations.Selected() {
 		isNew := len(attempts) == 0 || attempts[0].Schedule.String() != x.Round.String()
-		if isNew && service.MeansSame(x.Name, e.Situation) && s.Selection.Requires(x) {
+		if isNew && service.MeansSame(x.Name, e.Situation) && (s.Selection.Requires(x) || e.IsSilentLoss()) {
 			attempts = append(attempts, At(x.AtUsualSize(), s.Seed, Judging))
 		}
 	}
@@ -114,7 +114,8 @@ func (s *Search) tryLast() {
 		s.Observer.Doing("rerunning the last failure first")
 		a.Purpose = Showing
 		o := s.settled(s.aimed(s.ctx, a))
-		if o.Result == Fail && !o.WarnsOnly() {
+		// A loss may be from an advisory scenario, in which the corrected service may stall or crash.
+		if o.Result == Fail && !o.WarnsOnly() && (!e.IsSilentLoss() || s.hasNewLoss(o)) {
 			o.Recurs = e.Covers(s.EntryOf(o))
 			s.FailedAgain, s.Rounds = o.Recurs, s.Rounds+len(o.Schedule)
 			s.add(o)

@@ -92,8 +92,10 @@ type Judgment struct {
 	ShrunkFrom *Outcome
 	ShrinkRuns int
 
-	survey     *Outcome
-	unrepeated bool // it has passed, although its survey has had a wrong record after the whole wait
+	survey      *Outcome
+	unrepeated  bool // it has passed, although its survey has had a wrong record after the whole wait
+	escalated   bool // it was advisory until it lost an ordinary record
+	mayHaveLost bool // it was interrupted while it repeated such a loss
 }
 
 // Failed reports whether the run has ended at a failure or an error.

@@ -76,7 +76,7 @@ func TestRedStaysRed(t *testing.T) {
 		v := verdictOf(all...)
 		var reasons []string // against a green verdict
 		for name, fails := range x.failing {
-			isAccepted := accepted.Lists(name) && name != "calm" && x.habit(name) != losesAndRepeats && x.habit(name) != getsStuck
+			isAccepted := accepted.Lists(name) && name != "calm" && !slices.Contains([]habit{losesAndRepeats, getsStuck, repeats, repeatsAndLoses}, x.habit(name))
 			if fails && !isAccepted {
 				reasons = append(reasons, name+" has failed")
 			}

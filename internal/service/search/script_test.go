@@ -31,6 +31,9 @@ const (
 	hasKnownBug
 	missesMoments
 	getsStuck
+	repeats
+	repeatsAndLoses // only a run that goes on after the duplicate shows the loss
+	isLate          // it appears to lose a record if its waits are limited
 	habits
 )
 
@@ -109,10 +112,15 @@ func (x *script) Run(ctx context.Context, a Attempt) *Outcome {
 		o.Unconfirmed = a.Hasty
 	case h == losesAndRepeats:
 		o.Further = []baseline.Entry{{Kind: promise.Repeated}}
+	case h == repeatsAndLoses && a.Seeks != nil:
+	case h == repeatsAndLoses, h == repeats && a.Seeks == nil:
+		o.Failure = Failure{Key: "repeated", Mistake: baseline.Entry{Kind: promise.Repeated, Harm: promise.WrongEffect.Name()}, MayHideOthers: true}
+	case h == isLate && a.Limit > 0:
+		return o
 	case h == getsStuck:
 		o.Result = Stuck
 	case h == hasKnownBug:
-		o.Mistake.Known = "a bug"
+		o.Mistake.Known, o.Mistake.Harm = "a bug", promise.Standstill.Name()
 		return o
 	case h == isSlow && a.Hasty, h == failsBySpares && a.Spares:
 		o.Unconfirmed = h == isSlow
@@ -129,7 +137,7 @@ func (x *script) Run(ctx context.Context, a Attempt) *Outcome {
 		}
 		return o
 	}
-	x.failing[name] = x.failing[name] || a.Purpose == Judging || a.Purpose == Showing
+	x.failing[name] = x.failing[name] || a.Purpose == Judging || a.Purpose == Showing || a.Purpose == Advising && o.Result == Fail && o.Mistake.IsSilentLoss()
 	return o
 }
 

@@ -122,9 +122,7 @@ func (s *Search) explore() {
 	hasSeeds := e.Shard.IsLast()
 	s.Observer.Listed(s.list, len(s.list))
 	for stage := range e.Stages() {
-		if s.LeftOut == 0 { // a later stage does not count what an earlier one has left out
-			s.planned = max(e.Planned(stage), len(s.named()))
-		}
+		s.planned = max(e.Planned(stage), len(s.named()))
 		s.Observer.Listed(stage.Situations, s.planned)
 		if s.HasEnded() {
 			break
@@ -228,11 +226,7 @@ func (s *Search) Try(attempts ...Attempt) (ended int) {
 		return 0
 	}
 	ended = s.each(s.ctx, attempts, s.add)
-	switch {
-	case ended == len(attempts) || s.hasFailed():
-	case attempts[0].WarnsOnly():
-		s.LeftOut += len(attempts) - ended
-	default:
+	if ended < len(attempts) && !s.hasFailed() {
 		s.interrupted = true
 	}
 	return ended
@@ -243,7 +237,7 @@ func (s *Search) goesOn(o *Outcome) bool {
 	return s.KeepGoing && o.failsUnderFaults() || o.Result == Fail && o.Independent
 }
 
-// add adds a run to the coverage and to the report. An advisory one counts only if it has passed.
+// add adds a run to the coverage and to the report. One that only warns counts only if it has passed.
 func (s *Search) add(o *Outcome) {
 	if o.isOnlySurvey() { // the report has a failure of its situation
 		s.sightSurvey(o)
@@ -284,6 +278,8 @@ func (s *Search) add(o *Outcome) {
 	}
 	if o.Excused {
 		s.Rounds -= len(o.Schedule)
+	} else if o.escalated && !o.isForWindow() && !o.retimed { // noteKill and retime count their own runs
+		s.Rounds += len(o.Schedule)
 	}
 	s.countWeakness(o)
 	switch {
@@ -295,7 +291,7 @@ func (s *Search) add(o *Outcome) {
 	case o.Failed() || !s.interrupted:
 		s.Last, s.interrupted = o, o.Result == Interrupted
 	}
-	if o.isOpen() && o.WarnsOnly() {
+	if o.isOpen() && o.WarnsOnly() && !o.mayHaveLost {
 		s.leaveOut("warning-unconfirmed", "unconfirmed warning", "a scenario appeared to cause a warning, and there was no time to confirm it")
 	} else if o.isOpen() {
 		s.unrefuted = true
@@ -330,7 +326,7 @@ func (s *Search) notePassed(o *Outcome) {
 // noteFailed gives a situation the failure of a run.
 func (s *Search) noteFailed(x service.Situation, o *Outcome) {
 	headline, story, replay := s.Observer.Explain(o)
-	x.Advisory = x.Advisory && o.Result != Fatal
+	x.Advisory = x.Advisory && o.WarnsOnly()
 	if service.NamesWindow(x.Name) && s.planned > 0 && s.Situations.Coverage.Of(x) == nil { // it counts only if it fails
 		s.planned++
 		s.Observer.Listed(nil, s.planned)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/service"
 	"trial/internal/service/baseline"
 	"trial/internal/service/promise"
 	"trial/internal/verdict"
@@ -23,7 +24,7 @@ func TestVerdicts(t *testing.T) {
 	withSeed.Seeds.Count = 1
 	always := func(string) habit { return missesMoments }
 	accepted := loss
-	accepted.Accepted, accepted.Situations = "known", []string{afterCommit}
+	accepted.Accepted, accepted.Situations = "known", []string{afterCommit, "tombstone"}
 	baseline := Plan{Selection: []string{"quick"}, Mistakes: baseline.List{accepted}}
 	for name, c := range map[string]struct {
 		Plan
@@ -35,7 +36,11 @@ func TestVerdicts(t *testing.T) {
 		"a known problem in its family":   {of("replica-ends"), only(hasKnownBug, afterCommit), verdict.Fail},
 		"a known problem without a list":  {seeds, only(hasKnownBug, "seed 1"), verdict.Fail},
 		"seeds follow the quick list":     {withSeed, only(loses, "seed 0"), verdict.Fail},
-		"an advisory situation":           {of("likely"), only(loses, "tombstone"), verdict.Pass},
+		"an advisory situation":           {of("likely"), only(repeats, "tombstone"), verdict.Pass},
+		"a loss in an advisory one":       {of("likely"), only(loses, "tombstone"), verdict.Fail},
+		"a loss behind a warning":         {of("likely"), only(repeatsAndLoses, "tombstone"), verdict.Fail},
+		"a record after the limited wait": {of("likely"), only(isLate, "tombstone"), verdict.Pass},
+		"an accepted advisory loss":       {Plan{Selection: []string{"likely"}, Mistakes: baseline.Mistakes}, only(loses, "tombstone"), verdict.Pass},
 		"longer waits refute a failure":   {of("quick"), only(isSlow, afterCommit), verdict.Pass},
 		"a cold restart misses by chance": {of("quick"), only(losesByTiming, afterCommit), verdict.Fail},
 		"no kill meets a step":            {of("quick"), always, verdict.Incomplete},
@@ -70,6 +75,38 @@ func TestAnotherMistakeUnderTheFaultsOfTheLastFailureCounts(t *testing.T) {
 	s := x.search(t.Context(), Plan{Selection: []string{"quick"}})
 	if verdictOf(s) != verdict.Fail || s.FailedAgain {
 		t.Errorf("%v: %+v", x.order, s.Facts())
+	}
+}
+
+func TestTheLastLossDoesNotMakeItsAdvisoryScenarioRequired(t *testing.T) {
+	last := loss
+	last.Situation, last.Faults = "tombstone", "0s tombstone"
+	for h, want := range map[habit]verdict.Verdict{loses: verdict.Fail, repeats: verdict.Pass} {
+		s := (&script{habit: only(h, "tombstone"), last: &last}).search(t.Context(), Plan{Selection: []string{"likely"}})
+		if verdictOf(s) != want || s.FailedAgain != (h == loses) {
+			t.Errorf("habit %d: %+v", h, s.Facts())
+		}
+	}
+}
+
+func TestKeepGoingFailsOnlyOnTheLossOfAnAdvisoryRun(t *testing.T) {
+	s := (&script{habit: only(losesAndRepeats, "tombstone")}).search(t.Context(), Plan{Selection: []string{"likely"}, KeepGoing: true})
+	found := s.Findings(func(o *Outcome) *Outcome { return o })
+	if len(found) != 1 || !found[0].IsSilentLoss() || len(s.Offers) != 1 || s.Situations.Coverage.With(service.Failed)[0].Apart() {
+		t.Errorf("findings %v, warnings %v", found, s.Offers)
+	}
+}
+
+func TestAnInterruptAmongTheAdvisoryScenariosIsNoPass(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	x := &script{habit: only(works), after: func(o *Outcome) {
+		if o.WarnsOnly() {
+			cancel()
+		}
+	}}
+	if s := x.search(ctx, Plan{Selection: []string{"likely"}}); verdictOf(s) != verdict.None {
+		t.Errorf("%+v", s.Facts())
 	}
 }
 

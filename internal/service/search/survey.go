@@ -61,7 +61,7 @@ func (a Attempt) isReported(whole *Outcome) bool {
 // isOnlySurvey reports whether a run has wrong records, although it has not ended at one.
 func (o *Outcome) isOnlySurvey() bool { return o.survey == o }
 
-func (x sighting) failsTrial() bool { return !x.hidden && !x.run.WarnsOnly() }
+func (x sighting) failsTrial() bool { return !x.hidden && !x.warnsOnly() }
 
 // repeatsConfirmed reports whether a run proves the cause and the place of a mistake that whole waits have confirmed before. Without
 // that proof, its effect may only be late.

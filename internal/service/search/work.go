@@ -17,8 +17,6 @@ var ErrBudget = errors.New("the time budget ran out")
 
 // Work says how far a search has come. Its zero value has done nothing, so a path that forgets to count gives no pass.
 type Work struct {
-	// LeftOut counts the advisory situations that an interrupt or the budget has kept from running.
-	LeftOut int
 	// Deselected counts the runs that Observer.Frame has left out. A pass does not need them.
 	Deselected int
 
@@ -27,7 +25,7 @@ type Work struct {
 	list                           []service.Situation // with which the stages have begun
 	ended                          map[string]bool     // the situations that have had a whole run, or are deselected
 	planned                        int                 // situations, with those that have run
-	interrupted                    bool                // a required run has not ended
+	interrupted                    bool                // a run has not ended
 	unrefuted                      bool                // that run would have confirmed or refuted a failure
 	shortfalls                     []verdict.Shortfall
 	atWeakness, passed             int // runs under faults; see countWeakness
@@ -37,7 +35,7 @@ func (s *Search) isOutOfTime() bool {
 	return s.ctx != nil && errors.Is(context.Cause(s.ctx), ErrBudget)
 }
 
-func (s *Search) isCutShort() bool { return !s.hasFailed() && (s.interrupted || s.LeftOut > 0) }
+func (s *Search) isCutShort() bool { return !s.hasFailed() && s.interrupted }
 
 // BudgetEnded reports whether the budget has left out runs, and how many planned situations.
 func (s *Search) BudgetEnded() (untried int, ended bool) {
@@ -50,7 +48,7 @@ func (s *Search) BudgetEnded() (untried int, ended bool) {
 }
 
 // WasInterrupted reports whether the search was ended from outside before its verdict was known.
-func (s *Search) WasInterrupted() bool { return s.interrupted && !s.hasFailed() && !s.isOutOfTime() }
+func (s *Search) WasInterrupted() bool { return s.isCutShort() && !s.isOutOfTime() }
 
 // Facts returns what the search adds to the verdict. The caller adds its warnings, and the shortfalls of its promises and of Kills,
 // because another shard may have done that work.

@@ -173,5 +173,7 @@ func (t *Traffic) sendOdd(kind faults.Action) {
 // extraRecord returns a record of the k-th load with a new id, which belongs to no unit.
 func (t *Traffic) extraRecord(k int) spec.Template {
 	t.Sent++
-	return t.recordOf(t.w.Spec.Loads[k], &unit{index: t.counts[k], number: t.Sent, at: t.w.Now(), jumped: t.w.Jumped()})
+	l, u := t.w.Spec.Loads[k], &unit{index: t.counts[k], number: t.Sent, at: t.w.Now(), jumped: t.w.Jumped()}
+	t.noteOdd(l, u)
+	return t.recordOf(l, u)
 }

@@ -64,7 +64,7 @@ type Traffic struct {
 func New(w *world.World) (t *Traffic, err error) {
 	t = &Traffic{w: w, counts: make([]int, len(w.Spec.Loads)), latest: make([]spec.Template, len(w.Spec.Loads)),
 		Tried: map[string]promise.Records{}, Acked: map[string]promise.Records{}, setups: map[int]*setup{}}
-	t.optionalIDs, t.hasKey = map[string]bool{}, xslices.Map(w.Spec.Loads, (*spec.Load).HasKey)
+	t.oddIDs, t.hasKey = map[string]bool{}, xslices.Map(w.Spec.Loads, (*spec.Load).HasKey)
 	t.producer, err = w.Stage.Producer(spec.LoadNode, t.configure)
 	return t, err
 }

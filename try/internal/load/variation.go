@@ -23,10 +23,10 @@ type twist struct {
 
 // variations is what these events have sent.
 type variations struct {
-	varied      []func() promise.Varied // the place of a record is known only later
-	optionalIDs map[string]bool         // {{id}} of the varied units that are optional
-	hotUntil    time.Duration
-	Copies      []Copies
+	varied   []func() promise.Varied // the place of a record is known only later
+	oddIDs   map[string]bool         // {{id}} of the unusual units; true for the varied ones that are optional
+	hotUntil time.Duration
+	Copies   []Copies
 }
 
 // Copies are the records of the event service.ConcurrentCopies for one load. A service that gives Control one effect removes
@@ -79,16 +79,27 @@ func (t *Traffic) sendVaried(v service.Variation) {
 	if u.optional || len(l.Templates) > 1 { // with keys, all optional units have the first one, so that the others can be compared
 		u.index = c.Line
 	}
-	if u.optional {
-		id, _ := t.valuesOf(l, &u)("id")
-		t.optionalIDs[id] = true
-	}
+	t.noteOdd(l, &u)
 	sent := t.sendUnit(u)
 	t.sendFollowers(u)
 	if u.optional && l.IsEndless() && len(l.Templates) == 1 && l.Entity == "" {
 		t.later(followAfter, func() { t.follow(sent) })
 	}
 }
+
+// noteOdd marks all records of a unit as unusual, and those that services derive from them.
+func (t *Traffic) noteOdd(l *spec.Load, u *unit) {
+	id, _ := t.valuesOf(l, u)("id")
+	t.oddIDs[id] = u.optional
+}
+
+// IsOdd reports whether a record has the id of an unusual unit.
+func (t *Traffic) IsOdd(x promise.Record) bool {
+	_, isOdd := t.oddIDs[generatedID(x)]
+	return isOdd
+}
+
+func generatedID(x promise.Record) string { return spec.GeneratedID.FindString(x.Key + " " + x.Value) }
 
 // followAfter is enough for the acknowledgement of a record.
 const followAfter = 33 * time.Millisecond
@@ -136,11 +147,12 @@ func (t *Traffic) HasOptional() bool {
 
 // comesFromOptional reports whether a service has written a record for a varied one that it may skip. So may the next service.
 func (t *Traffic) comesFromOptional(x promise.Record) bool {
-	return len(t.optionalIDs) > 0 && t.optionalIDs[spec.GeneratedID.FindString(x.Key+" "+x.Value)]
+	return len(t.oddIDs) > 0 && t.oddIDs[generatedID(x)]
 }
 
 // TellVaried adds the varied records to the story of a failure. A failure without a record is about those before the first crash.
 func (t *Traffic) TellVaried(f *promise.Failure) {
+	f.BelongsToOdd = t.IsOdd(f.Record)
 	if !t.HasVaried() {
 		return
 	}
@@ -235,6 +247,7 @@ func (t *Traffic) sendReversed() {
 		}
 		u := t.next(k, twist{loose: true})
 		t.counts[k], t.Sent = u.index+1, u.number
+		t.noteOdd(l, &u)
 		parts := t.w.Spec.PartsOf(l)
 		for i, part := range slices.Backward(parts) {
 			before := time.Duration(len(parts) - 1 - i)

@@ -29,9 +29,6 @@ func (r *Report) isUndone() bool { return r.Verdict == Stuck && len(r.Undone) > 
 
 // ApplyStrict makes a pass with a warning or a shortfall a failure. Nothing may be added to the report after it.
 func (r *Report) ApplyStrict() {
-	if r.Unwarned {
-		r.LeaveUndone("interrupted before the scenarios that can give warnings, which --strict requires")
-	}
 	r.isStrict = true
 	r.decide()
 }
@@ -83,6 +80,8 @@ const BrokenByAgents = "the services start only with --code off, so no fault was
 // remedy says how a trial with undone work gets a verdict.
 func (r *Report) remedy() string {
 	switch isMerged := r.spec == nil; {
+	case r.lacksVirtualTime:
+		return "remove that obstacle, or pass --real-time, which lets the service change your files and reach your network"
 	case isMerged && r.lacksTime:
 		return "rerun the shards with a larger --budget, or use more shards"
 	case isMerged:

@@ -79,7 +79,7 @@ func (r *Report) TellWarning(situation string, o *Run) {
 	own := &Report{spec: r.spec, last: o, Replay: r.options.Line.Of(o).Text(r.spec)}
 	own.describeEnd(o)
 	s, e := own.story(), &r.evidence
-	s.Warning, s.Rows, s.SilentLoss = true, []string{situation}, o.Failure != nil && o.Failure.Harm() == promise.SilentLoss
+	s.Warning, s.Rows = true, []string{situation}
 	e.Stories = slices.DeleteFunc(e.Stories, func(old overview.Story) bool { return slices.Equal(old.Rows, s.Rows) })
 	if o.Failure != nil {
 		e.undrawn = []undrawn{{len(e.Stories), o.Failure}}

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -52,18 +51,6 @@ func (r *Report) verdictWords() string {
 		text += " [" + strings.Join(r.Broken.Caveats, "; ") + "]"
 	case len(r.Shortfalls) > 0:
 		text += " (INCOMPLETE)"
-	}
-	return text + r.SilentLoss()
-}
-
-// SilentLoss returns the words that follow a verdict if a warning is about the loss of ordinary records, or "".
-func (r *Report) SilentLoss() (text string) {
-	if losses := xslices.Filter(r.warnings(), warning.isSilentLoss); len(losses) > 0 {
-		where := cmp.Or(losses[0].where(), losses[0].Subject)
-		if len(losses) > 1 {
-			where += fmt.Sprintf(", and %d more", len(losses)-1)
-		}
-		text += ", with a SILENT LOSS of ordinary records (" + where + ")"
 	}
 	return text
 }

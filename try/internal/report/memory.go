@@ -34,8 +34,6 @@ type Memory struct {
 	Part        *Part `json:"part,omitempty"`
 	// Untried counts the planned situations that the budget has left out.
 	Untried int `json:"untried,omitempty"`
-	// Unwarned says that an interrupt has left out situations that may give warnings.
-	Unwarned bool `json:"-"`
 	// Strict says that the trial fails only because of its warnings or shortfalls.
 	Strict bool `json:"strict,omitempty"`
 }

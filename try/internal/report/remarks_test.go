@@ -48,23 +48,22 @@ func TestAPassKeepsItsExitsForVerboseAndJSON(t *testing.T) {
 	match(t, fmt.Sprint(r.Published().Remarks), "KeyError")
 }
 
-func TestASilentLossComesFirstAndIsInTheLastLine(t *testing.T) {
-	r := warned(promise.Restarts, promise.SilentLoss, promise.OddLoss)
+func TestTheMostHarmfulWarningComesFirst(t *testing.T) {
+	r := warned(promise.Restarts, promise.WrongEffect, promise.OddLoss)
 	want := `PASS: once
-warning:  SILENT LOSS: w1: headline
+warning:  w1: headline
   Replay: long command
 warning:  w2: headline
   Replay: long command
 warning:  w0: headline
   Replay: long command
-result:   PASS, with a SILENT LOSS of ordinary records (w1); 1 of 5 fault scenarios passed (3 gave a warning, 1 could check no guarantee), 3 warnings, 0 records checked, took 41s
+result:   PASS; 1 of 5 fault scenarios passed (3 gave a warning, 1 could check no guarantee), 3 warnings, 0 records checked, took 41s
 `
 	if r.Text() != want {
 		t.Errorf("got\n%swant\n%s", r.Text(), want)
 	}
 	match(t, r.fullText(), `(?s)w1: headline\n  story\n[^\n]*long command.*w2.*w0.*assumed:.*\nresult: [^\n]*\n$`)
 	match(t, fmt.Sprint(r.overview("").Doc().Stories[1]), `w1.*headline.*story.*long command`)
-	match(t, warned(promise.OddLoss, promise.Standstill).Text(), `\nresult:   PASS; `)
 }
 
 func TestEachFindingHasItsOwnLine(t *testing.T) {

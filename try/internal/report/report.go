@@ -149,9 +149,10 @@ type Report struct {
 	acceptedRounds       int                 // among RoundsPassed
 	unaccepted           []verdict.Shortfall // the values of Shortfalls
 	isStrict             bool                // see ApplyStrict
-	lacksTime            bool                // the budget of a merged shard has left work undone
-	home                 string              // see partValues.Home
-	entries              baseline.List       // that the merged shards offer
+	lacksVirtualTime     bool
+	lacksTime            bool          // the budget of a merged shard has left work undone
+	home                 string        // see partValues.Home
+	entries              baseline.List // that the merged shards offer
 	coverage             omissions
 	evidence             evidence
 	quiet                []string         // the assumptions that a short report leaves out
@@ -257,6 +258,15 @@ func New(s *spec.Spec, o Options) *Report {
 // NotStarted returns the report of a trial that was interrupted before its first run.
 func NotStarted() *Report {
 	return &Report{Verdict: Interrupted, Headline: "no run had started", Failure: "no run had started", Promises: []string{}, Runs: []Summary{}, Assumptions: []string{}}
+}
+
+// WithoutVirtualTime returns the report of a trial that has started no service, because the supervisor cannot run here.
+func WithoutVirtualTime(why error) *Report {
+	r := NotStarted()
+	r.Verdict, r.Undone = Stuck, []string{fmt.Sprint("virtual time is unavailable, so the service was not started: ", why)}
+	r.lacksVirtualTime = true
+	r.decide()
+	return r
 }
 
 // Add adds a run.

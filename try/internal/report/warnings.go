@@ -112,8 +112,6 @@ func (r *Report) warningGroups() (groups [][]warning) {
 	return groups
 }
 
-func (w warning) isSilentLoss() bool { return w.harm == promise.SilentLoss }
-
 // where names the situation of the warning, or is "".
 func (w warning) where() string {
 	if w.situation == nil {
@@ -128,9 +126,6 @@ func (w warning) text() string {
 		text = w.Known + ": " + strings.Replace(text, " ["+w.Known+"]", "", 1)
 	} else if w.NamesBug {
 		text = "a known bug of the client library: " + text
-	}
-	if w.isSilentLoss() {
-		return "SILENT LOSS: " + text
 	}
 	return text
 }

@@ -48,7 +48,7 @@ func (r *run) accepts(f *ruling.Failure) bool {
 
 // entryOf returns the mistake of a failure that has not ended the run.
 func (r *run) entryOf(f ruling.Failure) baseline.Entry {
-	f.Service = ""
+	f.Service, f.BelongsToOdd = "", r.traffic.IsOdd(f.Record)
 	if m := r.w.Machine(f.Replica); m != nil {
 		f.Service = m.Service.Name
 	}

@@ -84,10 +84,6 @@ func (x *executor) play() {
 func (x *executor) tellWork() {
 	s, rep := x.search, x.rep
 	rep.Untried, rep.BudgetEnded = s.BudgetEnded()
-	rep.Unwarned = s.LeftOut > 0 && !rep.BudgetEnded
-	if rep.Unwarned {
-		rep.Notes = append(rep.Notes, verdict.Notef("interrupted", "interrupted after the verdict was known; skipped %s that can only give warnings", phrase.Count(s.LeftOut, "scenario")))
-	}
 	facts := s.Facts()
 	for _, text := range facts.Undone {
 		if rep.BudgetEnded {

@@ -7,6 +7,7 @@ import (
 	"encoding/pem"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -127,11 +128,15 @@ func newTrial(ctx context.Context, s *spec.Spec, o Options) *trial {
 	return t
 }
 
-// Prepare decides whether a trial runs in real time, and returns the number of its rounds.
+// FallsBack says that a trial runs in real time wherever virtual time is unavailable. On Linux, users rely on the supervisor to protect
+// their files and local servers, so they must ask for real time.
+const FallsBack = runtime.GOOS != "linux"
+
+// Prepare decides whether a trial runs in real time, and returns the number of its rounds. why says why virtual time is unavailable.
 func Prepare(s *spec.Spec, o *Options) (rounds int, why error) {
 	if !o.RealTime {
 		why = program.VirtualTime()
-		o.RealTime = why != nil
+		o.RealTime = why != nil && FallsBack
 	}
 	if o.RealTime {
 		s.NoteShells()

@@ -60,7 +60,6 @@ export interface Story {
   warning?: boolean;
   /** Repeats is set if another story shows the same mistake. The list of findings then omits this one; its Rows still link to it. */
   repeats?: boolean;
-  silentLoss?: boolean;
   rows?: string[]; // the names of those that have shown it
   promise?: string;
   headline: string;

@@ -8,8 +8,7 @@ import { states, type Trial } from './trial.ts';
 
 export function Summary({ trial, route }: { trial: Trial; route: Route }) {
   const { head, promises } = trial.doc, text = headline(trial);
-  const doubtful = head.shortfalls || trial.stories.some((s) => s.silentLoss);
-  const state = ['fail', 'broken'].includes(head.verdict) ? 'failed' : head.verdict === 'pass' && !doubtful ? 'passed' : 'warned';
+  const state = ['fail', 'broken'].includes(head.verdict) ? 'failed' : head.verdict === 'pass' && !head.shortfalls ? 'passed' : 'warned';
   return <header>
     <p id="result" class={state}><Sign state={state} />{head.words}</p>
     <h1 class={text.length > 150 ? 'long' : undefined}><Headline text={text} /></h1>

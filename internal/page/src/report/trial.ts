@@ -17,13 +17,13 @@ export const states: Record<State, { words: string; sign: string; rank: number; 
 
 export class Trial {
   readonly rows: Row[];
-  /** The failures come first, and then the warnings about silent losses. */
+  /** The failures come first, and then the warnings. */
   readonly stories: Story[];
   /** The number of situations that the trial has planned. */
   readonly total: number;
 
   constructor(readonly doc: Doc) {
-    const weight = (s: Story) => s.repeats ? 3 : !s.warning ? 0 : s.silentLoss ? 1 : 2;
+    const weight = (s: Story) => s.repeats ? 2 : s.warning ? 1 : 0;
     this.rows = [...doc.rows ?? []].sort((a, b) => states[a.state].rank - states[b.state].rank);
     this.stories = [...doc.stories ?? []].sort((a, b) => weight(a) - weight(b));
     this.total = this.rows.length + (doc.unnamed ?? 0) - this.count('unselected');
@@ -46,7 +46,7 @@ export class Trial {
   /** A trial that is stuck or interrupted has a story too, which is no failure of the service. */
   kindOf(story: Story): { state: State; kind: string } {
     const [warning, failure] = this.doc.accepted ? ['New warning', 'New failure'] : ['Warning', 'Failure'];
-    if (story.warning) return { state: 'warned', kind: story.silentLoss ? `${warning}: silent loss` : warning };
+    if (story.warning) return { state: 'warned', kind: warning };
     const { verdict, headline } = this.doc.head;
     return ['stuck', 'interrupted'].includes(verdict) && story.headline === headline ? { state: 'unchecked', kind: 'No verdict' } : { state: 'failed', kind: failure };
   }
