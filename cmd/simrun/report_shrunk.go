@@ -31,7 +31,9 @@ func headline(r *run.Result) string {
 		return string(r.Verdict)
 	}
 	detail := "at " + r.Violations[0].At.String()
-	if r.First() == run.LossRule { // its time is the end of the run
+	if r.First() == run.LossRule && r.Lost == 0 { // its time is the end of the run
+		detail = "(in an internal topic)"
+	} else if r.First() == run.LossRule {
 		detail = fmt.Sprintf("(%s of %s)", group(r.Lost), group(r.Acked+r.SentZero))
 	}
 	return fmt.Sprintf("%s: rule %s %s", r.Verdict, checks.RuleTitle(r.First()), detail)

@@ -68,7 +68,9 @@ type Config struct {
 	KeepGoing bool
 
 	// Lossless fails the test if the brokers lose an acknowledged record, even if the configuration allows the loss, as
-	// acks=1 and min.insync.replicas=1 do. A committed record that read_committed consumers never get counts as lost.
+	// acks=1 and min.insync.replicas=1 do. A lost offset commit counts, and so does a committed record that
+	// read_committed consumers never get.
+	//
 	// Everywhere, Brokers and Budget then inject the same broker faults for every configuration: anything may be delayed,
 	// paused, partitioned or shut down gracefully, and one broker at a time may crash and lose its unsynced data. Passing
 	// runs are repeated with a power failure at the instant when a record has the fewest copies.

@@ -54,8 +54,11 @@ func (c *Cluster) judgeLosses(r *run.Result) {
 		if len(r.Losses) > 0 {
 			text += ": " + c.named(r.Losses[0].Sentence)
 		}
-	case len(r.LossesIn) > 0 && hasFailed && c.cfg.Lossless && strings.HasPrefix(r.LossesIn[0].Topic, "__"):
-		text = "the brokers have lost records of " + r.LossesIn[0].Topic + permitted
+	case r.CoordinatorLoss() != "" && (c.cfg.Lossless || r.First() == run.LossRule):
+		text = r.CoordinatorLoss() + permitted
+		if permitted != "" {
+			text += "\n  Topic.Set doesn't apply to internal topics, so use Config.Set"
+		}
 	default:
 		return
 	}
@@ -132,8 +135,6 @@ type durabilityTotals struct {
 	copies int // the fewest; 0 if they are not known
 	aimed  int // runs
 	risks  []run.Risk
-	// internal are the topics of coordinators that have lost records, such as committed offsets. Lossless does not cover those.
-	internal []string
 }
 
 func (t *durabilityTotals) add(d durability) {
@@ -144,12 +145,7 @@ func (t *durabilityTotals) add(d durability) {
 		t.aimed++
 	}
 	for _, risk := range d.Risks {
-		internal := xslices.Filter(risk.Topics, func(name string) bool { return strings.HasPrefix(name, "__") })
-		if len(internal) > 0 && len(internal) == len(risk.Topics) {
-			t.internal = xslices.Union(t.internal, internal)
-		} else if !slices.ContainsFunc(t.risks, func(known run.Risk) bool { return known.Setting == risk.Setting }) {
-			t.risks = append(t.risks, risk)
-		}
+		xslices.FindOrAdd(&t.risks, risk, func(known *run.Risk) bool { return known.Setting == risk.Setting })
 	}
 }
 
@@ -161,9 +157,6 @@ func (r *runner) durabilityText() (text string) {
 	}
 	if len(t.risks) > 0 && r.cfg.cluster().Mode != plan.Lossless {
 		text += "\nnote: one broker failure can lose acknowledged records (Config.Lossless with broker faults tests that): " + listRisks(t.risks)
-	}
-	if len(t.internal) > 0 {
-		text += "\nnote: the brokers lost records of " + strings.Join(t.internal, " and ") + "; Topic settings do not apply to internal topics, so use Config.Set"
 	}
 	return text
 }

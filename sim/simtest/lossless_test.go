@@ -16,7 +16,6 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/search"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/run"
 )
 
 func lossless(set ...string) Config {
@@ -281,11 +280,21 @@ func TestOnlyTheCauseOfALossIsWanted(t *testing.T) {
 	}
 }
 
-func TestLostCommitsAloneAreNoUnsafeSetting(t *testing.T) {
-	var sum durabilityTotals
-	sum.add(durability{Risks: []run.Risk{{Setting: "min.insync.replicas=1", Topics: []string{"__consumer_offsets"}}}})
-	if sum.risks != nil || len(sum.internal) != 1 {
-		t.Errorf("%+v", sum)
+func TestLostOffsetCommitsFail(t *testing.T) {
+	cfg := lossless(plan.MinISR, "1")
+	cfg.Topics[0].Set = map[string]string{plan.MinISR: "2"}
+	_, found := firstFailure(t, cfg, func(c *Cluster) {
+		c.Service("billing", 1, func(p *Process) error {
+			for in := p.GroupConsumer("billing", "orders", Earliest, ManualCommit); ; {
+				in.Poll(time.Second)
+				in.Commit()
+			}
+		})
+		produce("all")(c)
+	})
+	o := ranOf(found)
+	if risks := o.Durability.Risks; o.key() != losslessKey || len(risks) != 1 || !slices.Equal(risks[0].Topics, []string{"__consumer_offsets"}) {
+		t.Errorf("failures %v, risks %v", o.fails, risks)
 	}
 }
 

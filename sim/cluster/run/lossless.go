@@ -22,11 +22,29 @@ func (r *run) checkLossless(res *Result) {
 	}
 	res.CountWithheldAsLost()
 	res.OutsideModel = r.CrashesOverlapped() && len(res.LossesIn) > 0
-	if res.Lost > 0 && !res.OutsideModel {
-		res.Violations = append(res.Violations, checks.Violation{Rule: LossRule, Seq: -1, At: r.Now(), Offset: -1, Record: res.Losses[0].First,
-			Reason: fmt.Sprintf("%d acknowledged records are lost: %s", res.Lost, res.Losses[0].Sentence)})
+	v := checks.Violation{Rule: LossRule, Seq: -1, At: r.Now(), Offset: -1, Reason: res.CoordinatorLoss()}
+	if res.Lost > 0 {
+		v.Record, v.Reason = res.Losses[0].First, fmt.Sprintf("%d acknowledged records are lost: %s", res.Lost, res.Losses[0].Sentence)
+	}
+	if v.Reason != "" && !res.OutsideModel {
+		res.Violations = append(res.Violations, v)
 	}
 }
+
+// CoordinatorLoss describes the first loss in an internal topic, or returns "". Lost doesn't count those, because no client reads them.
+func (r *Result) CoordinatorLoss() string {
+	l := xslices.Find(r.LossesIn, func(l *PartitionLoss) bool { return isInternal(l.Topic) })
+	if l == nil {
+		return ""
+	}
+	what := "records"
+	if l.Topic == checks.GroupTopic {
+		what = "offset commits or group metadata"
+	}
+	return fmt.Sprintf("the brokers lost acknowledged %s in %s", what, plan.PartitionName(l.Topic, l.Partition))
+}
+
+func isInternal(topic string) bool { return strings.HasPrefix(topic, "__") }
 
 // CountWithheldAsLost adds the records of committed transactions that lack their marker. They are in the log, but
 // read_committed consumers never get them.
@@ -52,9 +70,12 @@ func (m *marginWatch) addTo(res *Result) {
 		}
 	}
 	for _, l := range res.LossesIn {
-		if strings.HasPrefix(l.Topic, "__") {
+		if isInternal(l.Topic) {
 			m.rate(im, l.Topic)
 		}
+	}
+	if m.w.Plan.Mode == plan.Lossless { // no power failure is aimed at offset commits, so their loss is rare
+		m.rate(im, checks.GroupTopic)
 	}
 	m.risks.add(res.SentZero > 0, riskAcksZero)
 	res.Margin, res.Risks = m.result(), m.risks

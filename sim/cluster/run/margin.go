@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"trial/clock"
 	"trial/engine"
@@ -117,7 +116,7 @@ func newMarginWatch(w *world.Cluster, o RunOptions) *marginWatch {
 
 // follows reports whether a topic is the user's. Coordinators and some generated clients have their own.
 func (m *marginWatch) follows(topic string) bool {
-	return m.open && !strings.HasPrefix(topic, "__") || slices.ContainsFunc(m.w.Plan.Topics, func(t plan.Topic) bool { return t.Name == topic })
+	return m.open && !isInternal(topic) || slices.ContainsFunc(m.w.Plan.Topics, func(t plan.Topic) bool { return t.Name == topic })
 }
 
 func (m *marginWatch) onMetadata(fact engine.Fact) {
