@@ -25,6 +25,10 @@
 // Scenarios with bursts, hot keys, single records or another cluster size check the guarantee within without its
 // deadline. Those of the wide cluster are then repeated at the usual size, with the deadline.
 //
+// Some scenarios aim at phases (table_phases.go). Those before the first commit begin with "start-with 0 records", which
+// omits the fault-free records that precede other scenarios. Those during a restore need a changelog, a topic that the
+// service reads back, a compacted topic beside its input, or a server that it calls only at startup.
+//
 // If a service produces with acks below all, each leader that it writes to restarts once while its followers lag.
 //
 // If a scenario never reaches one of the user's error handlers, the search fails the request that the handler guards,

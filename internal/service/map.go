@@ -43,6 +43,8 @@ type Service struct {
 	WeakAcks      []string             `json:"weakAcks,omitempty"`    // the topics that it writes without acks=all
 	LogsIn        bool                 `json:"logsIn,omitempty"`      // with SASL
 	MemoryLimit   int64                `json:"memoryLimit,omitempty"` // in bytes
+	// StartPeers are the servers that it calls only when it starts, as it would to load a snapshot.
+	StartPeers []string `json:"startPeers,omitempty"`
 	// Cluster says that its instances connect to one another and don't use Kafka.
 	Cluster bool `json:"cluster,omitempty"`
 	// OnlyClient says that it is the client of the guarantee linearizable, and not under test itself.

@@ -14,9 +14,17 @@ import (
 // These events give a whole run other numbers of brokers, partitions and replicas, from its start. They stand among the faults, so that replay
 // lines and kept failures have them, and shrinking tells whether they matter.
 const (
-	StartWith  faults.Action = "start-with"  // each topic has so many partitions, or the cluster so many brokers
+	StartWith  faults.Action = "start-with"  // each topic has so many partitions, the cluster so many brokers, or the input 0 records
 	StartAlone faults.Action = "start-alone" // the service that is its target has one replica
 )
+
+// noRecords is the detail of an event StartWith with which the first round sends the first records.
+const noRecords = "0 records"
+
+// StartsEmpty reports whether a round has that event, so that no partition has a committed offset when its faults begin.
+func (r Round) StartsEmpty() bool {
+	return slices.ContainsFunc(r, func(f faults.Fault) bool { return f.Action == StartWith && f.Detail == noRecords })
+}
 
 // MostPartitions limits the partitions of a topic, and MostBrokers the brokers of a cluster.
 const MostPartitions, MostBrokers = 1000, 9
@@ -60,8 +68,8 @@ func parseShape(line string, words []string) (faults.Fault, error) {
 	}
 	f.Detail = strings.Join(words[2:], " ")
 	partitions, brokers := PartitionsOf(f), BrokersOf(f)
-	if !hasTime || max(partitions, brokers) < 1 || partitions > MostPartitions || brokers > MostBrokers {
-		return f, fmt.Errorf("fault %q: write it with 1 to %d partitions or 1 to %d brokers, as in: 0s %s 12 partitions", line, MostPartitions, MostBrokers, StartWith)
+	if !hasTime || max(partitions, brokers) < 1 && f.Detail != noRecords || partitions > MostPartitions || brokers > MostBrokers {
+		return f, fmt.Errorf("fault %q: write it with 1 to %d partitions, 1 to %d brokers or %s, as in: 0s %s 12 partitions", line, MostPartitions, MostBrokers, noRecords, StartWith)
 	}
 	return f, nil
 }
@@ -71,7 +79,7 @@ func (l *lister) mayShape(f faults.Fault) bool {
 	if f.Action == StartAlone {
 		return slices.Contains(l.OpenReplicas, l.of.Name) && l.of.SharesGroups
 	}
-	return l.OpenPartitions && !slices.ContainsFunc(l.Services, Service.readsWithoutGroup)
+	return f.Detail == noRecords || l.OpenPartitions && !slices.ContainsFunc(l.Services, Service.readsWithoutGroup)
 }
 
 // readsWithoutGroup reports whether the service may be meant for fixed partitions.

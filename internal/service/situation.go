@@ -185,7 +185,10 @@ func (l *lister) addAs(x Situation, text string) {
 	if l.of != nil {
 		x.Service, x.Name = l.of.Name, l.of.Name+": "+x.Name
 	}
-	round := l.of.roundOf(text, replica).Shifted(from)
+	round := l.of.roundOf(text, replica)
+	if !round.StartsEmpty() { // its faults must meet the very first records
+		round = round.Shifted(from)
+	}
 	for i := range round {
 		f := &round[i]
 		if l.secondTry && f.Request.When != "" {

@@ -24,7 +24,7 @@ var (
 		(*lister).mixedReleases, (*lister).liveness, (*lister).ownLines,
 		(*lister).brokersStayAway, (*lister).replicaStaysAway, (*lister).heldRecoveries, (*lister).lonelyStops, (*lister).shapes,
 		(*lister).singleRecords, (*lister).newTopics, (*lister).repeatedTimeouts, (*lister).uncommittedWork, (*lister).slowBacklog,
-		(*lister).handovers,
+		(*lister).handovers, (*lister).firstCommits,
 	}
 	sharedRows = []func(*lister){(*lister).rollouts, (*lister).brokersFail, (*lister).loads, (*lister).calendar, (*lister).inputs, (*lister).oddInput}
 )

@@ -3,7 +3,6 @@ package service
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"trial/clock"
 	"trial/faults"
@@ -53,23 +52,4 @@ func (l *lister) stalledLoads() {
 		l.require(rankIf(i == 0), Load, "large records meet "+link, "0s large-records for 2s; 0.5s clog {A} | %s for 35s", side)
 		l.require(rankIf(i == 0).atIf(side != faults.Rest, backlogAtStalledPeer), Load, "a backlog meets "+link, "0s burst for 0.2s; 0.1s clog {A} | %s for 35s", side)
 	}
-}
-
-// IsChangelog reports whether a topic backs a state store of Kafka Streams, Faust or Quix Streams. It is read only to restore the
-// store, so it passes no record on.
-func IsChangelog(topic string) bool {
-	return strings.HasSuffix(topic, "-changelog") || strings.HasPrefix(topic, "changelog__")
-}
-
-// restores builds much state, and moves it over slow links. The partitions come back, or the replica is killed, during the restore.
-func (l *lister) restores() {
-	readsBack := slices.ContainsFunc(l.of.Writes, func(topic string) bool {
-		return strings.Contains(topic, "changelog") || slices.Contains(l.of.Reads, topic)
-	})
-	if !readsBack && len(l.of.Reads) < 2 && len(l.of.Volumes) == 0 {
-		return
-	}
-	const slowly = "0s burst for 1s; 5s slow {all} | rest by 0.4s for 40s; "
-	l.require(rankIf(readsBack), Load, "a slow restore of much state", slowly+"5s stop {A} for 8s")
-	l.require(rare, Load, "a kill during a slow restore of much state", slowly+"5s stop {A} for 1s; 16s kill {A} for 1s")
 }

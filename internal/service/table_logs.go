@@ -20,6 +20,8 @@ func (l *lister) logs() {
 		withMarkers, family = l.require, Load
 	}
 	withMarkers(likely, family, "its input ends with a transaction marker", "0s transactions for 5s; 2s stop {all} for 3s; 3.5s end-load")
+	// A restart would repair a consumer whose commits stop at a marker.
+	withMarkers(likely, family, "transaction markers in its input", "0s transactions for 2s")
 	withMarkers(rare, family, "a kill between transaction markers", "0s transactions for 12s; 8s kill {A} for 1s")
 	l.require(likely, Load, "aborted records in its input", "0s transactions for 4s; 1.5s aborted-record; 3s end-load; 3.5s aborted-record")
 	// Brokers look for logs to compact every 15 s.

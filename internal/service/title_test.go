@@ -41,6 +41,9 @@ func everyName() (all []string) {
 		func(_ *Search, v *Service) {
 			v.Requests, v.MemoryLimit, v.LeavesUncommitted = []string{"fetch", "produce", "offset-commit"}, 0, true
 		},
+		func(_ *Search, v *Service) {
+			v.Writes, v.StartPeers = []string{"sums-changelog"}, []string{"snapshots"}
+		},
 		func(s *Search, v *Service) { v.Groups, s.Setting.MayAddPartitions = nil, false },
 		func(s *Search, v *Service) {
 			s.Map.Services = append(s.Map.Services, Service{Name: "api", Machines: []string{"api-1"}})

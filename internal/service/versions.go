@@ -50,6 +50,11 @@ var additions = []addition{
 	{4, WholeList, "{text}" + handoverSuffix},
 
 	{5, WholeList, "a rolling restart of brokers"},
+	{5, WholeList, "{text} before the first commit"},
+	{5, WholeList, "transaction markers in its input"},
+	{5, WholeList, "a kill during a slow restore of much state"},
+	{5, WholeList, "a restore while {node} is away"},
+	{5, WholeList, "its state cannot be fetched after a restart"},
 }
 
 // Since returns the first version in which the selection ran a scenario as it does today. A scenario that is derived from another

@@ -30,10 +30,11 @@ type executor struct {
 	t      testing.TB // the subtest of the run that is being reported, or else the test
 	root   testing.TB // the test
 
-	base    input          // of the first seed
-	start   clock.Duration // of each situation in its run
-	first   string         // the first situation of the present stage
-	longest atomic.Int64   // the real time of a run that has passed
+	base      input          // of the first seed
+	start     clock.Duration // of each situation in its run
+	firstRead clock.Duration // the start of those that precede the first commit
+	first     string         // the first situation of the present stage
+	longest   atomic.Int64   // the real time of a run that has passed
 
 	yield   func(search.Attempt, func()) bool // see drive
 	reports []func()                          // see later
@@ -91,7 +92,7 @@ func (x *executor) Declare(calm *search.Outcome) (*service.Setting, *service.Map
 	if o.survey == nil || isBlind {
 		return nil, nil
 	}
-	x.start = clock.Duration(o.survey.Healthy)
+	x.start, x.firstRead = clock.Duration(o.survey.Healthy), clock.Duration(o.survey.FirstRead)
 	s := service.SettingOf(&x.base.plan)
 	s.Executor, s.Kinds, s.MindsRepeats = catalog.Live, []string{service.AllFaults}, true // the test may have checks of its own
 	if kind := string(x.cfg.Faults); slices.Contains(service.FaultKinds, kind) {
@@ -130,7 +131,9 @@ func (x *executor) Parse(seed uint64, faults string) (search.Attempt, error) {
 // inputFor returns the input of an attempt. The times of a listed situation count from when the services work.
 func (x *executor) inputFor(a search.Attempt) input {
 	in, isOwn := a.Own.(input)
-	if !isOwn {
+	if !isOwn && a.Schedule[0].StartsEmpty() {
+		in = x.base.withRound("", a.Schedule[0].Shifted(x.firstRead))
+	} else if !isOwn {
 		in = x.base.withRound("", a.Schedule[0].Shifted(x.start))
 	} else if len(a.Schedule) > 0 {
 		in.round = a.Schedule[0]

@@ -64,7 +64,7 @@ type LiveFunction interface {
 // With Config.Situations, each run injects one fault scenario. The test fails if no scenario could be applied.
 //
 //   - A scenario starts ten seconds after the first record, or after a third of the input. So send records for a
-//     minute.
+//     minute. The scenarios "before the first commit" start when a service gets its first record.
 //   - Calm and the checks wait until the scenario's faults end. After the test function returns, every service instance
 //     must rejoin its group.
 //   - Scenarios with bursts, idle periods or unusual input modify the records of [Producer.SendEvery]. If one gives a

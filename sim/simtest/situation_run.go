@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/checks/history"
 	"trial/clock"
 	"trial/faults"
 	"trial/faults/catalog"
@@ -21,6 +22,7 @@ type survey struct {
 	Timed     bool            // a check has a deadline
 	Deviates  bool            // see rounds.Injector.Deviation
 	Healthy   time.Duration   // a time at which the services work, and most of the load is still to come
+	FirstRead time.Duration   // just before a service got its first record
 	Missed    string          // see rounds.Injector.Missed
 	Outlasted bool            // see rounds.Injector.Outlasted
 	Misplaced []string        // see promise.Witness.Misplaced
@@ -232,6 +234,12 @@ func (c *Cluster) surveyOf(acked promise.Records) *survey {
 		first, last := acked[0], acked[len(acked)-1]
 		x.Healthy = (first.At + min(warmUp, (last.At-first.At)/3)).Round(time.Millisecond)
 		records = xslices.Count(acked, func(r promise.Record) bool { return r.Topic == first.Topic })
+	}
+	for e := range c.saw.Tap.History.All() {
+		if e.Kind == history.Delivered && slices.ContainsFunc(c.hosted(), func(v hosted) bool { return slices.Contains(v.Machines(), c.saw.Tap.Machine(e)) }) {
+			x.FirstRead = time.Duration(e.At).Truncate(time.Millisecond) - time.Millisecond
+			break
+		}
 	}
 	x.Events = c.harmlessEvents(acked)
 	for _, v := range c.hosted() {

@@ -66,6 +66,9 @@ func (s testService) client() *kgo.Client {
 		opts = append(opts, kgo.ConsumerGroup("g"), kgo.ConsumeTopics("orders", s.second()), kgo.DisableAutoCommit(),
 			kgo.SessionTimeout(6*time.Second), kgo.RebalanceTimeout(6*time.Second), kgo.HeartbeatInterval(time.Second))
 	}
+	if s.is("latest") {
+		opts = append(opts, kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()))
+	}
 	if s.is("pattern") {
 		opts = append(opts, kgo.ConsumeRegex())
 	}
@@ -144,6 +147,10 @@ func (s testService) run() {
 	}
 	if s.is("transactional") {
 		s.copyInTransactions()
+		return
+	}
+	if s.is("restores") {
+		s.copyUnseen()
 		return
 	}
 	if s.is("picks") {

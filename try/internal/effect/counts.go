@@ -130,6 +130,18 @@ func (t *Tracker) LearnOutputs() {
 	}
 }
 
+// Fanouts returns what LearnOutputs has found for each guarantee.
+func (t *Tracker) Fanouts() []promise.Fanout {
+	return xslices.Map(t.flows, func(f *flow) promise.Fanout { return f.fanout })
+}
+
+// AdoptFanouts replaces LearnOutputs in a run that has no undisturbed records.
+func (t *Tracker) AdoptFanouts(list []promise.Fanout) {
+	for i, fanout := range list {
+		t.flows[i].fanout = fanout
+	}
+}
+
 func (t *Tracker) readOutputs() {
 	t.Update()
 	if slices.ContainsFunc(t.flows, func(f *flow) bool { return f.Rows != nil && f.hasSeveral() }) && t.query() == nil {

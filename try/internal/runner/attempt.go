@@ -22,6 +22,9 @@ type attempt struct {
 	owners []service.Roles
 	tried  []service.StandIn // brokers that do not get the faults again
 
+	// profile is nil unless the run starts without records.
+	profile *profile
+
 	// depicts, unless it is nil, is the warning for whose timeline the run is repeated.
 	depicts *ruling.Failure
 

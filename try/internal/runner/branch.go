@@ -19,7 +19,7 @@ type beginning struct {
 	archives int
 	previous bool // see staysOnPrevious
 	spares   bool
-	size     string // of the wide cluster, or ""
+	size     string // of a shared shape, or ""
 }
 
 // warmState is the world of a beginning just before the first round.
@@ -105,6 +105,9 @@ func (t *trial) branches() bool {
 // execute runs an attempt. Several goroutines may call it.
 func (t *trial) execute(ctx context.Context, a attempt) outcome {
 	shape := a.Schedule.Shape()
+	if shape.StartsEmpty() {
+		a.profile = new(t.usualProfile(ctx, a.Branch))
+	}
 	if a.Branch && isShared(shape) && !t.o.Cold && !t.o.RealTime {
 		snapshot := t.warm.of(beginning{a.Seed, t.epoch.UnixNano(), len(t.archives), t.staysOnPrevious(a), a.Spares, shape.Numbers()})
 		o := t.executeFrom(ctx, a, snapshot)

@@ -36,7 +36,7 @@ type keptPace struct {
 
 // adoptPace follows the warm-up. The time of this run stands still meanwhile.
 func (r *run) adoptPace() {
-	if r.w.Over() || !r.mayBeSlow() {
+	if r.w.Over() || r.a.profile != nil || !r.mayBeSlow() {
 		return
 	}
 	m := r.pace()

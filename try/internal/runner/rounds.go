@@ -36,6 +36,11 @@ func (r *run) firstRecords() {
 	r.w.Enter("sending the first records")
 	r.enterPhase(service.Working)
 	r.atStart, r.sentAtStart, r.firstSent = r.usage(), r.traffic.Sent, r.w.Now()
+	if p := r.a.profile; p != nil {
+		r.effects.AdoptFanouts(p.fanouts)
+		r.w.Witness.Pace = p.pace
+		return
+	}
 	r.traffic.SendLoad(r.w.Now()+firstLoad, firstShare)
 	r.w.Sleep(firstLoad)
 	r.settle(false)
@@ -52,7 +57,7 @@ func (r *run) warmUp() *rounds.Replicas {
 	r.basePoint()
 	r.addSpares()
 	r.w.Sleep(firstRest)
-	if !r.w.Over() {
+	if !r.w.Over() && r.a.profile == nil {
 		r.effects.LearnOutputs()
 	}
 	r.w.KeepRunning()

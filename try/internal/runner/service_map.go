@@ -162,6 +162,8 @@ func (r *run) mapOf(v *spec.Service, start, now usage) service.Service {
 				r.observer.Complete(&peer, v.Name)
 			}
 			s.Peers = append(s.Peers, peer)
+		} else if before > 0 && r.w.Round() == 0 && r.w.Machine(c.Peer) != nil {
+			s.StartPeers = append(s.StartPeers, c.Peer)
 		}
 	}
 	return s

@@ -7,7 +7,9 @@ import (
 )
 
 // isShared reports whether enough runs have a shape to pay for its warm state.
-func isShared(shape service.Round) bool { return len(shape) == 0 || shape.IsWide() }
+func isShared(shape service.Round) bool {
+	return len(shape) == 0 || shape.IsWide() || len(shape) == 1 && shape.StartsEmpty()
+}
 
 // referencesFor returns the runs without faults for a shape. A result may have partitions and offsets, so each shape has its own.
 func (t *trial) referencesFor(shape service.Round) *result.References {

@@ -93,6 +93,7 @@ type trial struct {
 	repeating, alone []string
 
 	pace       keptPace
+	profile    keptProfile
 	interrupt  <-chan struct{} // of the whole trial
 	reporter   reporter
 	warm       warmStates
