@@ -33,7 +33,7 @@ func TestTryAimsAtPhases(t *testing.T) {
 			t.Parallel()
 			code, output := trials.File(t, `
 services: {app: `+c.service+`}
-topics: {orders: {partitions: 2}, invoices: {}, store-changelog: {}}
+topics: {orders: {partitions: 1}, invoices: {}, store-changelog: {}}
 load: [{topic: orders}]
 promises: [`+c.promise+`: {topic: invoices}]`, nil, "--situations", c.scenario, "--shrink-runs", "0")
 			trytest.ExpectJSON(t, code, output, c.code, c.want)
