@@ -188,6 +188,7 @@ func (g *GroupConsumer) Commit() *Operation {
 	defer g.c.own()()
 	g.c.script.call(g.c, "%s commits", g.g.Name())
 	g.c.noteStep(faults.CommitRequest)
+	g.c.noteCommit()
 	return g.c.operation(g.g.Commit())
 }
 

@@ -174,8 +174,8 @@ const optionalOutput = "If it is optional, accept this warning. To require it, c
 // noteOutputs adds the warnings and notes about a check that has passed. The caller owns the simulation.
 func (c *Cluster) noteOutputs(b *promise.Check) {
 	found := rounds.Warning(exits.MissingOutput, b.MissingOutputs(optionalOutput))
-	if c.live != nil && len(b.Records) > 0 {
-		found = append(found, c.disturbances().Duplicates(b, c.saw, c.db.committed())...)
+	if b.Crashes = crashesOf(c.hosted()); len(b.Records) > 0 && len(c.hosted()) > 0 {
+		found = slices.Concat(found, c.audit().Outputs(b, c.db.committed()), c.audit().Commits())
 	}
 	var disturbed time.Duration
 	if s := c.situation; s != nil && !s.odd && len(s.Injections) > 0 {
@@ -194,22 +194,4 @@ func (c *Cluster) warn(found []exits.Warning) {
 	for _, w := range found {
 		(*exits.Told)(&c.seen.Repaired.Outputs).Add(w)
 	}
-}
-
-// awaitCommits follows a check that has found the effects of some records, and waits if a partition looks stuck.
-func (c *Cluster) awaitCommits(of promise.Records) {
-	if c.Failed() || len(c.hosted()) == 0 || c.Now() > 2*promise.LongestPace { // several waits must not exceed the limit of a run
-		return
-	}
-	leave := c.own()
-	stuck := c.saw.AwaitCommits(of, func(d time.Duration) bool {
-		leave()
-		c.judge(c.runFor(d))
-		leave = c.own()
-		return true
-	})
-	leave()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.warn(rounds.Warning(exits.StuckCommit, stuck))
 }

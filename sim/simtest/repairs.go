@@ -38,14 +38,17 @@ func (c *Cluster) noteExits(s hosted) {
 	if p, ok := s.(*bubble.Program); ok && c.live.over.Load() { // otherwise the run only repeats a failure
 		list = append(list, goprogram.CrashesInStops(p)...)
 	}
-	// Simulated clients pass on errors that real ones retry. The simulation of a failed run may still go on.
-	isJudged := c.live != nil && !c.Failed()
+	isJudged := len(list) > 0 && !c.Failed() // the simulation of a failed run may still go on
 	j := rounds.ExitJudge{Stage: c.stage, Machines: s.Machines(), HasStore: isJudged && c.db.callsOf(s.Machines()) > 0}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if isJudged {
-		j.Tap, j.Faults = c.saw.Tap, c.faultLog
-		list = xslices.Map(list, j.Judge)
+		j.Tap, j.Faults, j.Working = c.saw.Tap, c.faultLog, c.saw.FirstRecord()
+		for i, e := range list {
+			if list[i] = j.Judge(e); c.live == nil { // simulated clients pass on errors that real ones retry
+				list[i].Under = nil
+			}
+		}
 	}
 	c.seen.Repaired.Exits = append(c.seen.Repaired.Exits, list...)
 }

@@ -74,33 +74,3 @@ func TestAnExitAmongTheEventsIsNotLoggedAgain(t *testing.T) {
 		}
 	}
 }
-
-func TestRunWarnsOfAStuckCommit(t *testing.T) {
-	for _, isStuck := range []bool{false, true} {
-		_, _, o := try(t, Config{Topics: []Topic{{Name: "orders"}, {Name: "refunds"}}}, func(c *Cluster) error {
-			rows, shop := c.Effects("rows"), c.Producer("shop")
-			c.Service("app", 1, func(p *Process) error {
-				readers := []*GroupConsumer{p.GroupConsumer("g", "orders", Earliest, ManualCommit), p.GroupConsumer("g", "refunds", Earliest, ManualCommit)}
-				for i := 0; ; i = 1 - i {
-					for _, r := range readers[i].Poll(100 * time.Millisecond) {
-						rows.Add(r.Value)
-						if !isStuck || i == 0 || r.Offset < 3 {
-							readers[i].Commit()
-						}
-					}
-				}
-			})
-			c.RunFor(15 * time.Second)
-			for i := range 20 {
-				shop.Send([]string{"orders", "refunds"}[i%2], "", fmt.Sprint("record-", i))
-				c.RunFor(time.Second)
-			}
-			rows.AtLeastOnce(c.Acked("orders", "refunds"))
-			return nil
-		})
-		warns := slices.ContainsFunc(o.Repaired.Outputs, func(w exits.Warning) bool { return w.Kind == exits.StuckCommit && w.Subject == "refunds" })
-		if o.key() != "" || warns != isStuck {
-			t.Errorf("stuck: %v; failures %v, warnings %v", isStuck, o.fails, o.Repaired.Outputs)
-		}
-	}
-}

@@ -19,7 +19,7 @@ var (
 		"wrong-result": "gives a wrong result", "crashing": "keeps crashing", "rebalancing": "keeps rebalancing", "out-of-memory": "runs out of memory",
 		"stopped": "stops working", "not-working": "fails a check", "broken-rule": "hits a broker bug",
 		Misplaced: "writes to a wrong topic or partition", Incomplete: "has a coverage gap", "crash": "crashes",
-		"hanging-stop": "hangs during graceful shutdown", "standstill": "stalls for too long", "exit": "exits during transient faults", "data-race": "has a data race",
+		"hanging-stop": "hangs during graceful shutdown", "standstill": "stalls for too long", "exit": "exits needlessly", "data-race": "has a data race",
 		"avoidable-duplicates": "duplicates outputs needlessly", "unguarded-loss": "loses outputs that no guarantee covers",
 		"missing-output": "omits outputs under faults", "phantom-input": "processes input that no producer sent", "stuck-commit": "stops committing a partition",
 		"not-linearizable": "is not linearizable",

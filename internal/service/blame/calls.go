@@ -1,6 +1,8 @@
 package blame
 
 import (
+	"fmt"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -156,6 +158,23 @@ func (x *inquiry) releaseCall() (e *program.CodeEvent, role Role, asked bool) {
 		e = sole(since)
 	}
 	return e, Commit, len(marked)+len(committed) > 0
+}
+
+// LastCommit returns the line at which a machine last marked a record as processed, or else committed, as in main.go:36. It
+// returns "" if no event by that time shows one.
+func LastCommit(events []program.CodeEvent, machine string, by time.Duration) string {
+	own := (&Run{Events: events}).between(machine, 0, by)
+	is := func(methods *regexp.Regexp) *program.CodeEvent {
+		return last(own, func(e *program.CodeEvent) bool { return len(e.Frames) > 0 && callsKafka(e, methods) })
+	}
+	e := is(marks)
+	if c := is(commits); e == nil || c != nil && c.At >= by-promptly && c.At > e.At { // a commit that has just been sent says more
+		e = c
+	}
+	if e == nil {
+		return ""
+	}
+	return fmt.Sprint(path.Base(e.Frames[0].Path), ":", e.Frames[0].Line)
 }
 
 // marked names the record that a call has marked, as far as its variables show it.

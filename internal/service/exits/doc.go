@@ -8,11 +8,12 @@
 //   - a crash: a failed assertion, a nil dereference, an index out of range, a runtime panic, or a signal such as
 //     SIGSEGV, even during shutdown
 //   - a report from Go's race detector, once per pair of functions, even if the process continues
+//   - a failure while no fault is active, once the aftermath of the last one is over
 //   - an exit with any status during routine faults (see package rounds), once per cause
 //
 // log.Fatal, panic(err), an exit in an error handler and other uncaught exceptions are deliberate exits, not crashes.
 // An exit's cause is its error, its file, and the words of its message that contain no digits. A cause that also occurs
-// without faults gives no warning. For exit status 0, Trial looks for that cause in a longer fault-free run as well.
+// without faults is not blamed on a routine fault. For exit status 0, Trial looks for that cause in a longer fault-free run as well.
 //
 // # Shutdowns
 //

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"trial/internal/phrase"
 	"trial/internal/xslices"
@@ -22,6 +23,8 @@ func Warnings(exits, calm []Exit) (list []Warning) {
 			list = append(list, e.race())
 		case e.Defect:
 			list = append(list, e.crash())
+		case e.Calm > 0 && !e.Clean && !e.Stopping:
+			list = append(list, e.withoutFault())
 		case len(e.Under) > 0 && !e.Stopping && !slices.ContainsFunc(habits, isHabit):
 			list = append(list, e.needless())
 		}
@@ -47,21 +50,32 @@ func (e Exit) race() Warning {
 	return e.warning(DataRace, e.Error, fmt.Sprintf("Go's race detector found a data race in %s at %s: %s", e.Machine, seconds(e.At), e.Message))
 }
 
-func (e Exit) needless() Warning {
-	const mostFaults = 4
+func (e Exit) deliberate(when string) Warning {
 	c := e.Cause
 	c.Message = e.words()
-	w := e.warning(NeedlessExit, e.subject(), fmt.Sprintf("%s exited at %s during a transient fault, instead of retrying or continuing: %v", e.Machine, seconds(e.At), c))
+	w := e.warning(NeedlessExit, e.subject(), fmt.Sprintf("%s exited at %s%s: %v", e.Machine, seconds(e.At), when, c))
+	for _, line := range e.LastWords {
+		w.Stack = append(w.Stack, e.Machine+" | "+line)
+	}
+	return w
+}
+
+func (e Exit) withoutFault() Warning {
+	if e.Unprovoked {
+		return e.deliberate(" without any fault")
+	}
+	return e.deliberate(fmt.Sprintf(", %v after the last fault had ended", e.Calm.Truncate(time.Second)))
+}
+
+func (e Exit) needless() Warning {
+	const mostFaults = 4
+	w := e.deliberate(" during a transient fault, instead of retrying or continuing")
 	earlier := max(len(e.Under)-mostFaults, 0)
 	under := "faults: " + strings.Join(e.Under[earlier:], "; ")
 	if earlier > 0 {
 		under += ", and " + phrase.Count(earlier, "earlier fault")
 	}
-	w.Stack = append(w.Stack, under)
-	for _, line := range e.LastWords {
-		w.Stack = append(w.Stack, e.Machine+" | "+line)
-	}
-	w.Stack = append(w.Stack, "Many client libraries return an error after only a few retries. The service must then retry or continue.")
+	w.Stack = append(w.Stack, under, "Many client libraries return an error after only a few retries. The service must then retry or continue.")
 	return w
 }
 

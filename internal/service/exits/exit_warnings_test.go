@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 func subjectsOf(exits, calm []Exit) (subjects []string) {
@@ -48,5 +49,19 @@ func TestARaceIsOneWarningInEitherOrderAndNoExit(t *testing.T) {
 	}
 	if got := subjectsOf(races, nil); len(races) != 2 || races[0].Counts() || !slices.Equal(got, []string{"main.run and shop.(*T).add"}) {
 		t.Errorf("%q of %v", got, races)
+	}
+}
+
+func TestOnlyAFailureWithoutAnActiveFaultWarns(t *testing.T) {
+	for _, c := range []struct {
+		exit Exit
+		want int
+	}{
+		{Exit{Calm: time.Minute}, 1}, {Exit{Calm: time.Minute, Unprovoked: true}, 1},
+		{Exit{}, 0}, {Exit{Calm: time.Minute, Clean: true}, 0}, {Exit{Calm: time.Minute, Stopping: true}, 0},
+	} {
+		if got := Warnings([]Exit{c.exit}, nil); len(got) != c.want {
+			t.Errorf("%+v: %+v", c.exit, got)
+		}
 	}
 }

@@ -24,6 +24,8 @@ type Exit struct {
 	// Under has the faults before it, if Kafka's clients normally survive all of them. Unprovoked says that the run has had none so far.
 	Under      []string
 	Unprovoked bool
+	// Calm is how long no fault had been active. It is 0 if a fault or its aftermath may have caused the exit.
+	Calm time.Duration
 }
 
 // Counts reports whether a program has ended by itself. A stop may end with any status, so only its defects count.

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"trial/internal/program"
 	"trial/internal/service/blame"
@@ -37,6 +38,11 @@ type Holder interface{ handle() Handle }
 func CrashesInStops(p Holder) []exits.Exit {
 	h := p.handle()
 	return xslices.Filter(h.world.Endings, func(e exits.Exit) bool { return e.Service == h.service.Name && e.Stopping && e.Counts() })
+}
+
+// LastCommit is blame.LastCommit for a machine of a program. The world must stand still.
+func LastCommit(p Holder, machine string, by time.Duration) string {
+	return blame.LastCommit(p.handle().world.CodeEvents(), machine, by)
 }
 
 // Explain returns the lines of a report about the code of a program, and corrects the cause of the failure by them.

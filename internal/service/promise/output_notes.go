@@ -14,6 +14,8 @@ type Suspicion struct {
 	Headline         string
 	At               time.Duration
 	Details          []string
+	// Committer is the machine whose commits are at fault, or "".
+	Committer string
 }
 
 // The codes of the notes about outputs.

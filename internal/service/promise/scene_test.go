@@ -184,16 +184,22 @@ func (s *scene) fault(text string, lasts time.Duration) {
 	s.w.struck(struck)
 }
 
-// broken requires that a promise is broken, and returns the failure.
-func (s *scene) broken(kind Kind) *Failure {
-	s.t.Helper()
+// checkOf returns the check of a promise about the records of the scene.
+func (s *scene) checkOf(kind Kind) *Check {
 	b := s.check
 	b.Name, b.Title, b.Kind, b.Effects, b.Sent, b.Output = "out", "p", kind, s.out.Effects, s.w.Sent, "out"
 	b.Records, b.IDs = s.w.Sent()[:len(s.keys)].By(Key), func(r Record) []string { return []string{r.Key} }
+	return &b
+}
+
+// broken requires that a promise is broken, and returns the failure.
+func (s *scene) broken(kind Kind) *Failure {
+	s.t.Helper()
+	b := s.checkOf(kind)
 	if !b.Broken() {
 		s.t.Fatalf("%s holds", kind)
 	}
-	return s.explain(&b)
+	return s.explain(b)
 }
 
 func (s *scene) explain(b *Check) *Failure {

@@ -80,6 +80,16 @@ func (w *Witness) Sent() (all Records) {
 	return all
 }
 
+// FirstRecord returns when a client first sent or received a record. Without one, the result is after every event.
+func (w *Witness) FirstRecord() time.Duration {
+	for e := range w.Tap.History.All() {
+		if e.Kind == history.SendInvoked || e.Kind == history.Delivered {
+			return time.Duration(e.At)
+		}
+	}
+	return forever
+}
+
 // ClientEvent is an event in the history of the user's clients, with names in place of numbers; see wiretap.Tap.
 type ClientEvent struct {
 	history.Event

@@ -22,9 +22,11 @@ type ExitJudge struct {
 	// Machines are those of the service. HasStore says that it uses a database that is no node.
 	Machines []string
 	HasStore bool
+	// Working is when the workload began. Until then a service may exit because its dependencies aren't up.
+	Working time.Duration
 }
 
-// Judge returns an exit of the service with its fields Under and Unprovoked.
+// Judge returns an exit of the service with its fields Under, Unprovoked and Calm.
 func (j ExitJudge) Judge(e exits.Exit) exits.Exit {
 	p, s := j.Stage.Plan(), Survey(j.Tap, e.Service, j.Machines)
 	v := victim{machine: e.Machine, replicas: j.Machines, brokers: p.BrokerNames(), hasStore: j.HasStore}
@@ -41,8 +43,12 @@ func (j ExitJudge) Judge(e exits.Exit) exits.Exit {
 	}
 	v.session = time.Duration(max(s.SessionMs, s.TransactionMs)) * time.Millisecond
 	e.Under, e.Unprovoked = v.survivable(j.Faults, e.At)
-	if len(s.Requests) == 0 || j.gotFatalError(e) {
+	isForced := j.gotFatalError(e)
+	if len(s.Requests) == 0 || isForced {
 		e.Under = nil
+	}
+	if e.At >= j.Working && (e.Unprovoked || !isForced) {
+		e.Calm = v.calm(j.Faults, e.At)
 	}
 	return e
 }

@@ -57,3 +57,15 @@ func TestAnExitIsJudgedByItsFaults(t *testing.T) {
 		}
 	}
 }
+
+func TestAnExitIsCalmOnlyAfterTheAftermathOfEachFault(t *testing.T) {
+	for _, c := range []struct{ from, to, want time.Duration }{ // in seconds; the exit is at 300s
+		{200, 225, 75}, {280, 281, 19}, {400, 401, 300}, {0, 160, 140},
+		{299, 310, 0}, {290, 291, 0}, {200, 260, 0},
+	} {
+		log := FaultLog{{faults.Fault{Action: faults.Kill}, []string{"db"}, c.from * time.Second, c.to * time.Second}}
+		if got := (victim{machine: "app-1", hasPeers: true}).calm(log, 300*time.Second); got != c.want*time.Second {
+			t.Errorf("%+v: %v", c, got)
+		}
+	}
+}

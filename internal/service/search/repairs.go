@@ -30,6 +30,13 @@ func (p *Plan) acceptingRepair(o *Outcome, w exits.Warning) baseline.List {
 	if w.Kind == exits.Standstill {
 		entries = append(entries, p.Mistakes.AcceptingStandstill(p.EntryOf(o))...)
 	}
+	isHandover := w.Kind == exits.Duplicates && w.Subject == string(promise.NoHandoverCommit)
+	for _, e := range p.Mistakes.Accepted() { // a service that commits too little shows that in several ways
+		isNever, isStuck := e.Kind == promise.Symptom(exits.Duplicates) && e.Subject == string(promise.NeverCommitted), e.Kind == promise.Symptom(exits.StuckCommit)
+		if isNever && w.Kind == exits.StuckCommit || isHandover && (isNever || isStuck) {
+			entries = append(entries, p.Mistakes.Accepting(p.repairEntry(o, exits.Warning{Kind: exits.Kind(e.Kind), Service: w.Service, Subject: e.Subject}))...)
+		}
+	}
 	if w.AsCrash != "" {
 		w.Kind, w.Subject = exits.Crash, w.AsCrash
 		entries = append(entries, p.Mistakes.Accepting(p.repairEntry(o, w))...)

@@ -87,13 +87,13 @@ func Windows(r Run, f Flow, e promise.Exposure) service.Windows {
 }
 
 // Duplicates returns the warnings about the avoidable duplicates of a promise that holds.
-func Duplicates(r Run, f Flow, d rounds.Disturbances) []exits.Warning {
+func Duplicates(r Run, f Flow, a rounds.Audit) []exits.Warning {
 	b := f.check(r)
 	broken := b.Broken()
 	if broken {
 		return nil
 	}
-	return d.Duplicates(b, r.Witness, nil)
+	return a.Outputs(b, nil)
 }
 
 // Excuse has the records that a share group has archived because of faults, and a note about them.

@@ -11,7 +11,6 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	"trial/try/internal/checker"
@@ -258,17 +257,18 @@ func (t *Tracker) updateAwaited(f *flow) (progress bool) {
 	return progress
 }
 
-// Warnings reports the avoidable duplicates of a passing run, its missing and stray outputs, its losses in side topics, and a
-// stuck commit.
+// Warnings reports the avoidable duplicates of a passing run, its missing and stray outputs, its losses in side topics, and
+// damaged commits.
 func (t *Tracker) Warnings() []exits.Warning {
-	list := rounds.Warning(exits.StuckCommit, t.stuck)
+	audit := t.w.Audit()
+	list := slices.Concat(t.stuck, audit.Commits())
 	for _, f := range t.flows {
 		list = append(list, t.phantoms(f)...)
 	}
 	for _, f := range t.counted() {
 		if f.of == nil && f.hasSeveral() {
 			run, flow := t.observeFlow(f)
-			list = append(list, checker.Duplicates(run, flow, t.w.Disturbances())...)
+			list = append(list, checker.Duplicates(run, flow, audit)...)
 		}
 		if !f.compared.HasFindings() {
 			continue

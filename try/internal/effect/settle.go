@@ -8,11 +8,9 @@ import (
 	"time"
 
 	"trial/internal/phrase"
-	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
 	"trial/internal/service/spec"
 	"trial/internal/wiretap"
-	"trial/internal/xslices"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
@@ -168,23 +166,6 @@ func (t *Tracker) Watch(d time.Duration) {
 	t.w.Await(d, func() bool {
 		t.Update()
 		return false
-	})
-}
-
-// AwaitCommits follows a check, and waits if the services seem to have stopped committing a partition.
-func (t *Tracker) AwaitCommits() {
-	if t.w.Over() || t.w.Waiting.Hasty() || t.w.RealTime || t.stuck != nil {
-		return
-	}
-	finished := xslices.Filter(t.traffic.Inputs(), func(x promise.Record) bool {
-		return !slices.ContainsFunc(t.flows, func(f *flow) bool { return f.From == x.Topic && f.missing[f.by.ID(x)] })
-	})
-	t.stuck = t.w.Witness.AwaitCommits(finished, func(d time.Duration) bool {
-		const longestLoad = 10 * time.Second
-		t.traffic.Resume()
-		t.traffic.SendFor(min(d, longestLoad))
-		t.Watch(d - min(d, longestLoad))
-		return !t.w.Over()
 	})
 }
 

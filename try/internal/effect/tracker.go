@@ -7,6 +7,7 @@ import (
 
 	"trial/internal/program"
 	"trial/internal/service"
+	"trial/internal/service/exits"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
 	"trial/internal/service/spec"
@@ -27,10 +28,10 @@ type Tracker struct {
 	OnLine func(program.Line)
 	// Measures says that the run is for the pace, so it reads rows more often, and waits for effects that no promise needs.
 	Measures   bool
-	learned    bool               // see LearnOutputs
-	references References         // see AwaitOutputs
-	stuck      *promise.Suspicion // see AwaitCommits
-	ofKafka    *ruling.Failure    // inside the range of an unavoidable weakness; Judge returns it if it finds no other one
+	learned    bool            // see LearnOutputs
+	references References      // see AwaitOutputs
+	stuck      []exits.Warning // see AwaitCommits
+	ofKafka    *ruling.Failure // inside the range of an unavoidable weakness; Judge returns it if it finds no other one
 
 	reader         *promise.Reader
 	endpoint       endpoint

@@ -4,7 +4,9 @@ import (
 	"time"
 
 	"trial/internal/program"
+	"trial/internal/service/blame"
 	"trial/internal/service/exits"
+	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 )
@@ -17,7 +19,10 @@ func (w *World) exits() (list []exits.Exit) {
 			e.Message, e.LastWords = w.Spec.Hide(e.Message), xslices.Map(e.LastWords, w.Spec.Hide)
 			machines := xslices.Filter(w.Machines, func(m *program.Machine) bool { return m.Service.Name == e.Service })
 			j := rounds.ExitJudge{Stage: w.Stage, Tap: w.Witness.Tap, Faults: w.faultLog, Machines: xslices.Map(machines, (*program.Machine).Name)}
-			list = append(list, j.Judge(e))
+			if e = j.Judge(e); w.Spec.AllowsCrashLoops {
+				e.Calm = 0
+			}
+			list = append(list, e)
 		}
 	}
 	return list
@@ -33,6 +38,17 @@ func (w *World) Disturbances() rounds.Disturbances {
 		}
 	}
 	return d
+}
+
+// Audit returns the audit of the commits of the services under test.
+func (w *World) Audit() rounds.Audit {
+	tested := xslices.Filter(w.Machines, func(m *program.Machine) bool { return !m.Service.Dependency })
+	return rounds.Audit{
+		Audit: promise.Audit{Witness: w.Witness, Machines: xslices.Map(tested, (*program.Machine).Name), Disturbances: func() promise.Disturbances { return w.Disturbances() }},
+		CommitLine: func(machine string, by time.Duration) string {
+			return blame.LastCommit(w.Programs.CodeEvents(), machine, by)
+		},
+	}
 }
 
 // Reprieve leaves out the kill for one of Outcome.Overdue, and makes a detour there.

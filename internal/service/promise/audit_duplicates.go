@@ -18,37 +18,15 @@ import (
 // At-least-once allows duplicates, but a healthy service has only those that a fault or a rebalance forces on it. Each rule here
 // needs positive evidence that a duplicate was avoidable, so one with a doubtful origin counts as justified.
 
-// Surplus is a kind of avoidable duplicates in a run.
-type Surplus struct {
-	Code     Code
-	Service  string
-	Headline string
-	At       time.Duration // of the first duplicate
-	Details  []string
-
-	output string // its name, if the cause does not lie in how the input is consumed
-}
-
-// Subject tells the kinds apart. Baselines store it.
-func (x Surplus) Subject() string { return strings.TrimSuffix(string(x.Code)+" in "+x.output, " in ") }
-
 // The causes of avoidable duplicates. Baselines store their values.
 const (
-	NeverCommitted Code = "offsets-never-committed"
-	BelowCommitted Code = "resumed-below-commit"
-	WorkedEvicted  Code = "worked-after-eviction"
-	WithoutFault   Code = "duplicate-without-fault"
+	NeverCommitted   Code = "offsets-never-committed"
+	NoHandoverCommit Code = "no-commit-at-handover"
+	staleCommit      Code = "stale-commit"
+	belowCommitted   Code = "resumed-below-commit"
+	workedEvicted    Code = "worked-after-eviction"
+	withoutFault     Code = "duplicate-without-fault"
 )
-
-// Disturbances tells a check what has happened to the services between two times.
-type Disturbances interface {
-	// Any reports whether a fault has lasted, or a process has ended. With ofLoad, a change of the workload also counts.
-	Any(from, to time.Duration, ofLoad bool) bool
-	// Hinder reports whether a fault may have kept a machine from answering its group in time.
-	Hinder(machine string, from, to time.Duration) bool
-	// HitOthers reports whether a fault has hit a node other than some services and brokers, such as a database.
-	HitOthers(except []string, from, to time.Duration) bool
-}
 
 // surplusFinder compares the deliveries of duplicated records with their commits.
 type surplusFinder struct {
@@ -57,41 +35,46 @@ type surplusFinder struct {
 	w      *Witness
 	events map[wiretap.Partition][]*ClientEvent // commits, lookups, assignments and positions
 	found  []*surplus
+	// latest has the previous delivery to each machine from each partition. avoidable are those that a handover repeated needlessly.
+	latest    map[worker]*hold
+	avoidable map[*hold]bool
 }
 
-// surplus is a Surplus that still gains records.
+// surplus is a kind of avoidable duplicates that still gains records.
 type surplus struct {
-	Surplus
+	Suspicion
 	ids   map[string]bool
 	least int                         // records for a warning
 	title func(records string) string // its headline
 }
 
-// Surplus returns the avoidable duplicates of a check that allows duplicates, and is not broken.
-func (b *Check) Surplus(w *Witness, d Disturbances, statements []*wiretap.Statement) (list []Surplus) {
-	all := *b
+// Duplicates returns the avoidable duplicates of a check that allows duplicates, and is not broken. statements are those of a database
+// that the tap does not see.
+func (a Audit) Duplicates(b *Check, statements []*wiretap.Statement) (list []Suspicion) {
+	all, w := *b, a.Witness
 	all.Effects = b.allEffects
 	repeated := all.repeatedIDs()
 	if len(repeated) == 0 || b.Kind != AtLeastOnce && b.Kind != Within && !b.MayRepeat {
 		return nil
 	}
-	f, sent := &surplusFinder{windowFinder: newWindowFinder(&all, Exposure{}), Disturbances: d, w: w}, b.Sent()
+	f := &surplusFinder{windowFinder: newWindowFinder(&all, Exposure{}), Disturbances: a.Disturbances(), w: w, latest: map[worker]*hold{}, avoidable: map[*hold]bool{}}
+	sent := b.Sent()
 	f.readCopies(sent)
 	f.readStatements(slices.Concat(w.Tap.Stores.Statements, statements))
 	f.readEffects(sent)
 	f.readEvents()
 	holds := map[*carrier][]*hold{}
-	for _, h := range readHolds(w.Tap, f.carriers) {
+	for _, h := range xslices.Filter(readHolds(w.Tap, f.carriers), func(h *hold) bool { return slices.Contains(a.Machines, h.machine) }) {
 		for _, id := range xslices.Filter(h.ids, func(id string) bool { return repeated[id] && !w.UsesShareGroups() }) {
 			f.examineHold(id, h, holds[h.carrier])
 		}
-		holds[h.carrier] = append(holds[h.carrier], h)
+		holds[h.carrier], f.latest[worker{h.machine, h.partition()}] = append(holds[h.carrier], h), h
 	}
 	f.withoutFault(repeated, sent)
 	for _, x := range f.found {
 		if len(x.ids) >= x.least {
 			x.Headline = x.title(phrase.Count(len(x.ids), "record"))
-			list = append(list, x.Surplus)
+			list = append(list, x.Suspicion)
 		}
 	}
 	return list
@@ -116,7 +99,7 @@ func (b *Check) repeatedIDs() map[string]bool {
 func (f *surplusFinder) readEvents() {
 	f.events = map[wiretap.Partition][]*ClientEvent{}
 	for _, e := range f.w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool {
-		return k == history.CommitInvoked || k == history.GroupOffset || k == history.Assigned || k == history.Positioned
+		return k == history.CommitInvoked || k == history.GroupOffset || k == history.Positioned || movesPartition(k)
 	}) {
 		f.events[e.in] = append(f.events[e.in], e)
 	}
@@ -125,12 +108,12 @@ func (f *surplusFinder) readEvents() {
 // note adds a record to the surplus with a cause. The first record describes it.
 func (f *surplusFinder) note(id string, x surplus) {
 	x.ids = map[string]bool{}
-	(*xslices.FindOrAdd(&f.found, &x, func(old **surplus) bool { return (*old).Code == x.Code && (*old).Service == x.Service })).ids[id] = true
+	(*xslices.FindOrAdd(&f.found, &x, func(old **surplus) bool { return (*old).Subject == x.Subject && (*old).Service == x.Service })).ids[id] = true
 }
 
-// work returns the first write that a delivery has led to, or nil.
-func (f *surplusFinder) work(id string, h *hold) *timedWrite {
-	return xslices.Find(slices.Concat(f.effects[id], f.copies[id]), func(x *timedWrite) bool {
+// work returns the writes that a delivery has led to.
+func (f *surplusFinder) work(id string, h *hold) []timedWrite {
+	return xslices.Filter(slices.Concat(f.effects[id], f.copies[id]), func(x timedWrite) bool {
 		return x.machine == h.machine && x.left >= h.got && (h.again == 0 || x.left < h.again)
 	})
 }
@@ -143,19 +126,19 @@ func (f *surplusFinder) isQuiet(from, to time.Duration, ofLoad bool) bool {
 // examineHold looks at a delivery of a duplicated record. earlier has the previous ones.
 func (f *surplusFinder) examineHold(id string, h *hold, earlier []*hold) {
 	did := f.work(id, h)
-	if did == nil {
+	if len(did) == 0 {
 		return
 	}
-	f.afterEviction(id, h, *did)
+	f.afterEviction(id, h, did[0])
 	for _, first := range earlier {
 		done := f.work(id, first)
-		if done == nil || done.done > h.got || ServiceOf(first.machine) != ServiceOf(h.machine) {
+		if len(done) == 0 || done[0].done > h.got || ServiceOf(first.machine) != ServiceOf(h.machine) {
 			continue
 		}
-		if first.freed != nil {
-			f.belowCommit(id, first, h, *done)
-		} else if !first.asked {
-			f.neverCommitted(id, first, h, *done)
+		if first.freed != nil && first.freed.confirmed <= h.got {
+			f.belowCommit(id, first, h, done[0])
+		} else {
+			f.uncommitted(id, first, h)
 		}
 		return
 	}
@@ -169,29 +152,6 @@ func (f *surplusFinder) last(h *hold, is func(*ClientEvent) bool) *ClientEvent {
 		}
 	}
 	return nil
-}
-
-// neverCommitted allows the slowest commit interval that Trial supports. The commits of one run can't show a shorter one for sure,
-// because a timer or a count may have ended by chance.
-func (f *surplusFinder) neverCommitted(id string, first, again *hold, done timedWrite) {
-	if again.got < done.done+LongestPace || !f.isQuiet(first.got, done.done+LongestPace, false) {
-		return
-	}
-	service := ServiceOf(first.machine)
-	ofService := func(kind history.Kind) func(*ClientEvent) bool {
-		return func(e *ClientEvent) bool { return e.Kind == kind && ServiceOf(e.Machine) == service }
-	}
-	began, resumed := xslices.Find(f.events[first.partition()], func(e **ClientEvent) bool { return ofService(history.Positioned)(*e) }), f.last(again, ofService(history.Positioned))
-	if began == nil || resumed == nil || f.last(again, ofService(history.CommitInvoked)) == nil && resumed.Offset > (*began).Offset {
-		return // it keeps its offsets elsewhere, where Trial can't see how often
-	}
-	f.note(id, surplus{Surplus: Surplus{Code: NeverCommitted, Service: service, At: again.got, Details: []string{
-		fmt.Sprintf("%s  %s processed %s", When(done.done), first.machine, first.place()),
-		fmt.Sprintf("%s  %s resumed at offset %d, and processed it again", When(resumed.At), resumed.Machine, resumed.Offset),
-		"Commit each offset after its record is processed.",
-	}}, title: func(records string) string {
-		return fmt.Sprintf("%s processed %s twice, because their offsets were never committed, not even after %d minutes", service, records, LongestPace/time.Minute)
-	}})
 }
 
 // settles is how long after a commit a service may still be saving the same offset in a store of its own.
@@ -217,7 +177,7 @@ func (f *surplusFinder) belowCommit(id string, first, again *hold, done timedWri
 	if why := story.failedLookup(resumed, f.last(again, func(e *ClientEvent) bool { return e.Kind == history.GroupOffset && e.Machine == again.machine })); why.isKnown() {
 		cause, advice = "its client ignored a failed OffsetFetch", why.text+". To fix that, "+retryLookup+"."
 	}
-	f.note(id, surplus{Surplus: Surplus{Code: BelowCommitted, Service: service, At: again.got, Details: []string{
+	f.note(id, surplus{Suspicion: Suspicion{Subject: string(belowCommitted), Service: service, At: again.got, Details: []string{
 		fmt.Sprintf("%s  %s processed %s", When(done.done), first.machine, first.place()),
 		fmt.Sprintf("%s  %s committed offset %d", When(commit.At), commit.Machine, commit.Offset),
 		fmt.Sprintf("%s  %s resumed at offset %d, and processed the record again", When(resumed.At), resumed.Machine, resumed.Offset),
@@ -225,6 +185,11 @@ func (f *surplusFinder) belowCommit(id string, first, again *hold, done timedWri
 	}}, title: func(records string) string {
 		return fmt.Sprintf("%s processed %s twice, because %s", service, records, cause)
 	}})
+}
+
+// hasCrashed reports whether the process that got a delivery crashed before a time.
+func (f *surplusFinder) hasCrashed(h *hold, until time.Duration) bool {
+	return slices.ContainsFunc(f.Crashes, func(c Crash) bool { return c.Machine == h.machine && h.got <= c.At && c.At <= until })
 }
 
 // An evicted member may finish the few records that it has begun, until a heartbeat tells it of the eviction.
@@ -238,15 +203,12 @@ func (f *surplusFinder) afterEviction(id string, h *hold, did timedWrite) {
 	evicted := xslices.Find(f.w.events, func(e *brokerEvent) bool {
 		return owner != nil && e.kind == removed && e.group == owner.Group && e.member == owner.Why && h.got < e.at && e.at+evictionNoticed < did.left
 	})
-	isNewProcess := func() bool {
-		return slices.ContainsFunc(f.Crashes, func(c Crash) bool { return c.Machine == h.machine && h.got <= c.At && c.At <= did.left })
-	}
-	if evicted == nil || f.Hinder(h.machine, h.got, did.left) || isNewProcess() {
+	if evicted == nil || f.Hinder(h.machine, h.got, did.left) || f.Stopped(h.machine, h.got, did.left) > 0 || f.hasCrashed(h, did.left) {
 		return
 	}
 	why := cmp.Or(map[string]string{"late": "removed %s, because it did not join the rebalance in time", "expired": "removed %s, because its session timed out"}[evicted.why],
 		"no longer had %s as a member")
-	f.note(id, surplus{least: leastAfterEviction, Surplus: Surplus{Code: WorkedEvicted, Service: ServiceOf(h.machine), At: did.left, Details: []string{
+	f.note(id, surplus{least: leastAfterEviction, Suspicion: Suspicion{Subject: string(workedEvicted), Service: ServiceOf(h.machine), At: did.left, Details: []string{
 		fmt.Sprintf("%s  %s fetched %s", When(h.got), h.machine, h.place()),
 		fmt.Sprintf("%s  group %s "+why, When(evicted.at), evicted.group, h.machine),
 		fmt.Sprintf("%s  %s still processed the record", When(did.left), h.machine),
@@ -261,20 +223,20 @@ func (f *surplusFinder) withoutFault(repeated map[string]bool, sent Records) {
 	if f.Untimed {
 		return
 	}
-	outputs := countable(f.Records, f.Effects)
+	outputs, subject := countable(f.Records, f.Effects), strings.TrimSuffix(string(withoutFault)+" in "+f.Name, " in ")
 	for _, r := range xslices.Filter(f.Records, func(r Record) bool { return repeated[r.ID()] && !repeatsElement(r) }) {
 		for _, same := range groupBy(outputs[r.ID()], verbatim) {
 			last := same[len(same)-1]
 			if len(same) < 2 || !f.isQuiet(r.At, last.At, true) || f.Any(r.At-f.w.Tap.Timeout()-longestAttempt, r.At, true) {
 				continue
 			}
-			if old := xslices.Find(f.found, func(x **surplus) bool { return (*x).Code == WithoutFault }); old != nil { // attribute is costly
+			if old := xslices.Find(f.found, func(x **surplus) bool { return (*x).Subject == subject }); old != nil { // attribute is costly
 				(*old).ids[r.ID()] = true
 				continue
 			}
 			same = attribute(same[:2], sent)
 			by := func(x Effect) string { return cmp.Or(x.Machine, "a service") }
-			f.note(r.ID(), surplus{Surplus: Surplus{Code: WithoutFault, output: f.Name, Service: ServiceOf(same[1].Machine), At: same[1].At, Details: []string{
+			f.note(r.ID(), surplus{Suspicion: Suspicion{Subject: subject, Service: ServiceOf(same[1].Machine), At: same[1].At, Details: []string{
 				fmt.Sprintf("%s  %s wrote an output for %s", When(same[0].At), by(same[0]), r.place()),
 				fmt.Sprintf("%s  %s wrote the same output again", When(same[1].At), by(same[1])),
 			}}, title: func(records string) string {

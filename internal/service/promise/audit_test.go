@@ -1,0 +1,176 @@
+package promise
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"trial/internal/xslices"
+)
+
+// oneStop is Disturbances with at most a graceful shutdown of app-1, and a fault that hinders all machines.
+type oneStop struct {
+	Disturbances
+	at      time.Duration
+	hinders bool
+}
+
+// Any also reports a changed workload, because the scenes hand over partitions without a rebalance that the tap counts.
+func (d oneStop) Any(from, to time.Duration, ofLoad bool) bool {
+	return ofLoad || d.hinders || d.Stopped("app-1", from, to) > 0
+}
+
+func (d oneStop) Hinder(string, time.Duration, time.Duration) bool { return d.hinders }
+
+func (d oneStop) Stopped(machine string, from, to time.Duration) time.Duration {
+	if machine != "app-1" || d.at < from || d.at > to {
+		return 0
+	}
+	return d.at
+}
+
+func (s *scene) audit(d *oneStop) Audit {
+	return Audit{Witness: s.w, Machines: []string{"app-1", "app-2"}, Disturbances: func() Disturbances { return *d }}
+}
+
+// awaitCommits returns the warning and the time that the wait has taken. meanwhile may be nil.
+func (s *scene) awaitCommits(d oneStop, meanwhile func(waited time.Duration)) (*Suspicion, time.Duration) {
+	s.now += time.Minute
+	since := s.now
+	x := s.audit(&d).AwaitCommits(CommitWait{Finished: func(string, int, int64) bool { return true }, Now: func() time.Duration { return s.now },
+		Sleep: func(d time.Duration) bool {
+			if s.now += d; meanwhile != nil {
+				meanwhile(s.now - since)
+			}
+			return true
+		}})
+	return x, s.now - since
+}
+
+// commitScene delivers 60 records to app-1, in turn from the topics in and out. commits says after which of them it commits at once.
+func commitScene(t *testing.T, commits func(topic string, offset int64) bool) *scene {
+	s := newScene(t)
+	for offset := range int64(30) {
+		for _, s.topic = range []string{"in", "out"} {
+			s.fetchWith("app-1", offset, s.holding(offset, "k"))
+			if commits(s.topic, offset) {
+				s.now -= time.Second - 2*time.Millisecond
+				s.commit("app-1", offset+1, 0)
+			}
+		}
+	}
+	return s
+}
+
+func TestAStuckCommitIsToldFromASlowOne(t *testing.T) {
+	for name, c := range map[string]struct {
+		commits func(topic string, offset int64) bool
+		stuck   bool
+	}{
+		"each record":                 {func(string, int64) bool { return true }, false},
+		"offsets are elsewhere":       {func(string, int64) bool { return false }, false},
+		"by count, unevenly":          {func(topic string, n int64) bool { return topic == "out" || n%16 == 15 }, false},
+		"by count, rarely":            {func(topic string, n int64) bool { return n == 19 || topic == "out" && n > 26 }, false},
+		"it ends for one that counts": {func(topic string, n int64) bool { return topic == "out" && n%3 == 0 || n == 1 || n == 4 }, true},
+		"it ends for one":             {func(topic string, n int64) bool { return topic == "out" || n < 10 }, true},
+		"a lookup table":              {func(topic string, _ int64) bool { return topic == "out" }, false},
+		"it ends for all":             {func(_ string, n int64) bool { return n < 10 }, true},
+		"it ends at the last record":  {func(_ string, n int64) bool { return n < 29 }, true},
+	} {
+		if got, waited := commitScene(t, c.commits).awaitCommits(oneStop{}, nil); (got != nil) != c.stuck || (waited > 0) != c.stuck {
+			t.Errorf("%s: after %v: %+v", name, waited, got)
+		}
+	}
+}
+
+func TestALateCommitOrAFaultEndsTheWait(t *testing.T) {
+	stuck := func(topic string, n int64) bool { return topic == "out" || n < 10 }
+	s := commitScene(t, stuck)
+	got, waited := s.awaitCommits(oneStop{}, func(waited time.Duration) {
+		if waited > 5*time.Minute {
+			s.topic = "in"
+			s.commit("app-1", 30, 0)
+		}
+	})
+	if got != nil || waited < 5*time.Minute || waited > 8*time.Minute {
+		t.Errorf("after %v: %+v", waited, got)
+	}
+	if got, waited := commitScene(t, stuck).awaitCommits(oneStop{hinders: true}, nil); got != nil || waited > 0 {
+		t.Errorf("during a fault, after %v: %+v", waited, got)
+	}
+}
+
+func TestOnlyAnotherMemberMakesACommitStale(t *testing.T) {
+	for name, c := range map[string]struct {
+		assigned bool
+		machine  string
+		offset   int64
+		code     int16
+		want     int
+	}{
+		"the former owner":     {true, "app-1", 3, 0, 1},
+		"the same offset":      {true, "app-1", 9, 0, 0},
+		"the owner rewinds":    {true, "app-2", 3, 0, 0},
+		"the group rejects it": {true, "app-1", 3, 22, 0},
+		"manual assignment":    {false, "app-1", 3, 0, 0},
+		"a client of the test": {true, "reset", 3, 0, 0},
+	} {
+		s := newScene(t)
+		if c.assigned {
+			s.assign("app-1", false)
+			s.assign("app-2", false)
+		}
+		s.commit("app-2", 9, 0)
+		s.commit(c.machine, c.offset, c.code)
+		if got := s.audit(&oneStop{}).StaleCommits(); len(got) != c.want {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
+func TestAHandoverRepeatsRecordsAvoidablyOnlyIfTheyCouldBeCommitted(t *testing.T) {
+	idle := func(s *scene) { s.now += 2 * time.Second }
+	for name, c := range map[string]struct {
+		written []int64 // by app-1, which has committed offset 1
+		then    func(*scene, *oneStop)
+		resume  int64
+		want    Code
+	}{
+		"a rebalance":         {[]int64{1, 2}, func(s *scene, _ *oneStop) { idle(s); s.leave("app-1") }, 1, NoHandoverCommit},
+		"a shutdown":          {[]int64{1, 2}, func(s *scene, d *oneStop) { d.at = s.now; s.leave("app-1") }, 1, NoHandoverCommit},
+		"no signal handler":   {[]int64{1, 2}, func(s *scene, d *oneStop) { idle(s); d.at = s.now }, 1, NoHandoverCommit},
+		"a quarter hour":      {[]int64{1, 2}, func(s *scene, _ *oneStop) { s.now += LongestPace }, 1, NeverCommitted},
+		"a kill":              {[]int64{1, 2}, func(s *scene, _ *oneStop) { idle(s) }, 1, ""},
+		"a fault":             {[]int64{1, 2}, func(s *scene, d *oneStop) { idle(s); s.leave("app-1"); d.hinders = true }, 1, ""},
+		"a rejected commit":   {[]int64{1, 2}, func(s *scene, _ *oneStop) { idle(s); s.commit("app-1", 3, 27); s.leave("app-1") }, 1, ""},
+		"an unfinished one":   {[]int64{2}, func(s *scene, _ *oneStop) { idle(s); s.leave("app-1") }, 1, ""},
+		"it may still work":   {[]int64{1}, func(s *scene, d *oneStop) { d.at = s.now; s.leave("app-1") }, 1, ""},
+		"offsets in a store":  {[]int64{1, 2}, func(s *scene, _ *oneStop) { idle(s); s.leave("app-1") }, 2, ""},
+		"a deliberate rewind": {[]int64{1, 2}, func(s *scene, _ *oneStop) { s.commit("app-1", 3, 0); s.commit("app-1", 1, 0); s.leave("app-1") }, 1, ""},
+	} {
+		s, d := newScene(t, "a", "b", "c"), &oneStop{}
+		s.assign("app-1", false)
+		for offset := range int64(3) {
+			s.fetch("app-1", offset)
+		}
+		s.write("app-1", 0)
+		s.commit("app-1", 1, 0)
+		for _, offset := range c.written {
+			s.write("app-1", offset)
+		}
+		c.then(s, d)
+		s.assign("app-2", false)
+		for offset := c.resume; offset < 3; offset++ {
+			s.fetch("app-2", offset)
+			s.write("app-2", offset)
+		}
+		b := s.checkOf(AtLeastOnce)
+		if b.Broken() {
+			t.Fatalf("%s: a record is lost", name)
+		}
+		got := xslices.Map(s.audit(d).Duplicates(b, nil), func(x Suspicion) Code { return Code(x.Subject) })
+		if !slices.Equal(got, xslices.Filter([]Code{c.want}, func(x Code) bool { return x != "" })) {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+	}
+}

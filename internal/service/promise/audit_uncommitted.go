@@ -1,0 +1,105 @@
+package promise
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"trial/checks/history"
+	"trial/internal/xslices"
+)
+
+// uncommitted examines a record that was processed again because its offset wasn't committed. That is avoidable if the first
+// machine missed a chance to commit: a graceful shutdown, a rebalance, or the slowest commit interval that Trial supports.
+func (f *surplusFinder) uncommitted(id string, first, again *hold) {
+	work, service := f.work(id, first), ServiceOf(first.machine)
+	done := slices.MaxFunc(work, func(a, b timedWrite) int { return cmp.Compare(a.done, b.done) }).done
+	hasTried := f.last(again, func(e *ClientEvent) bool {
+		return e.Kind == history.CommitInvoked && e.Machine == first.machine && e.At >= first.got && e.Offset > first.Offset
+	}) != nil
+	resumed := f.last(again, func(e *ClientEvent) bool { return e.Kind == history.Positioned && e.Machine == again.machine })
+	if hasTried || resumed == nil || len(work) < len(f.work(id, again)) { // with fewer writes, it hadn't finished the record
+		return
+	}
+	x := surplus{Suspicion: Suspicion{Service: service, At: again.got, Committer: first.machine}}
+	processed := fmt.Sprintf("%s  %s processed %s", When(done), first.machine, first.place())
+	repeated := fmt.Sprintf("%s  %s resumed at offset %d, and processed the record again", When(resumed.At), resumed.Machine, resumed.Offset)
+	// A commit stops at the first unfinished record, so only the finished ones before that count.
+	previous := f.latest[worker{again.machine, again.partition()}]
+	isNext := f.avoidable[previous] || (previous == nil || previous.got <= resumed.At) && f.resumesAtCommit(again, resumed)
+	switch at, how := f.handover(first, again, done); {
+	case !isNext:
+		return
+	case again.got >= done+LongestPace && f.isQuiet(first.got, done+LongestPace, false):
+		x.Subject, x.Details = string(NeverCommitted), []string{processed, repeated, "Commit each offset after its record is processed."}
+		x.title = func(records string) string {
+			return fmt.Sprintf("%s processed %s twice, because their offsets were never committed, not even after %d minutes", service, records, LongestPace/time.Minute)
+		}
+	case at > 0:
+		x.Subject, x.Details = string(NoHandoverCommit), []string{processed, fmt.Sprintf("%s  %s %s without committing offset %d", When(at), first.machine, how, first.Offset+1),
+			repeated, "Commit the offsets of finished records on SIGTERM, and when partitions are revoked."}
+		x.title = func(records string) string {
+			return fmt.Sprintf("%s processed %s twice, because %s %s without committing finished work", service, records, first.machine, how)
+		}
+	default:
+		return
+	}
+	f.avoidable[again] = true
+	f.note(id, x)
+}
+
+// resumesAtCommit is false for a service that keeps its offsets elsewhere, where Trial can't see when it saves them.
+func (f *surplusFinder) resumesAtCommit(again *hold, resumed *ClientEvent) bool {
+	ofService := func(e *ClientEvent) bool { return ServiceOf(e.Machine) == ServiceOf(again.machine) }
+	if c := f.last(again, func(e *ClientEvent) bool {
+		return e.Kind == history.CommitInvoked && e.Done > 0 && e.At <= resumed.At && ofService(e)
+	}); c != nil {
+		return resumed.Offset == c.Offset
+	}
+	began := xslices.Find(f.events[again.partition()], func(e **ClientEvent) bool { return (*e).Kind == history.Positioned && ofService(*e) })
+	return resumed.Offset <= (*began).Offset
+}
+
+// A record whose last write is older than finishing is finished, even if the service has steps that Trial doesn't see.
+const finishing = time.Second
+
+// handover returns when and how a machine gave up the partition of a finished record, although it could have committed. The time is
+// 0 if it didn't.
+func (f *surplusFinder) handover(first, again *hold, done time.Duration) (at time.Duration, how string) {
+	if f.Hinder(first.machine, first.got-lingering, again.got) || f.hasCrashed(first, again.got) {
+		return 0, ""
+	}
+	var revoked *ClientEvent
+	if e := xslices.Find(f.events[first.partition()], func(e **ClientEvent) bool {
+		return (*e).Kind == history.Revoked && (*e).Machine == first.machine && first.got <= (*e).At && (*e).At <= again.got
+	}); e != nil {
+		revoked = *e
+	}
+	isEvicted := func(b brokerEvent) bool {
+		return b.kind == removed && b.member == revoked.Why && b.at <= revoked.At+finishing
+	}
+	switch stopped := f.Stopped(first.machine, first.got, again.got); {
+	case stopped > 0 && revoked == nil: // it has no signal handler, or no group to leave
+		at, how = stopped, "shut down"
+	case stopped > 0 && stopped <= revoked.At:
+		if at, how = revoked.At, "shut down"; f.workedOnLater(first, at) {
+			return at, how
+		}
+	case revoked != nil && !slices.ContainsFunc(f.w.events, isEvicted):
+		at, how = revoked.At, "gave up a partition in a rebalance"
+	}
+	if done+finishing > at {
+		return 0, ""
+	}
+	return at, how
+}
+
+// workedOnLater reports whether a machine had written the outputs of a record and of the next one in its partition by a time.
+func (f *surplusFinder) workedOnLater(h *hold, by time.Duration) bool {
+	next := f.carriers[position{h.partition(), h.Offset + 1}]
+	return next != nil && !slices.ContainsFunc(slices.Concat(h.ids, next.ids), func(id string) bool {
+		work := f.work(id, h)
+		return len(work) == 0 || slices.ContainsFunc(work, func(x timedWrite) bool { return x.done > by })
+	})
+}
