@@ -101,8 +101,8 @@ func (e *Effects) Once(of Records) { e.check(promise.Once, of) }
 
 // AtLeastOnce fails the test if a record produced no effect. A record with several outputs in a [Cluster.Topic] is
 // compared with itself in an extra run without faults. A missing output fails the test if it was attempted, or if a
-// crash, stop or rebalance interrupted the record; otherwise it is a warning. Live also warns about duplicates that no
-// fault or rebalance justifies.
+// crash, stop or rebalance interrupted the record; otherwise it is a warning. So are avoidable duplicates, and offsets
+// that stay uncommitted.
 func (e *Effects) AtLeastOnce(of Records) { e.check(promise.AtLeastOnce, of) }
 
 // AtMostOnce fails the test if a record produced more than one effect, or if an effect matches no record.
