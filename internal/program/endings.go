@@ -40,7 +40,9 @@ func (m *Machine) noteEnding(status supervisor.Status) {
 			e.Handled = x.cause()
 		}
 	}
-	m.w.Endings = append(m.w.Endings, exits.Exit{At: e.At, Service: m.Service.Name, Machine: m.name, Stopping: m.stopping, Clean: !e.Failed, Cause: e.Cause(),
+	cause := e.Cause()
+	cause.Message, cause.Shown = m.w.Secrets.Text(cause.Message), m.w.Secrets.Text(cause.Shown)
+	m.w.Endings = append(m.w.Endings, exits.Exit{At: e.At, Service: m.Service.Name, Machine: m.name, Stopping: m.stopping, Clean: !e.Failed, Cause: cause,
 		LastWords: exits.LastWords(printed)})
 }
 

@@ -70,7 +70,7 @@ func (w *World) addLine(l Line) {
 	if l.Stream != 0 && !w.countOutput(l.At, l.Machine, l.Text) {
 		return
 	}
-	l.Text = escape.WithoutColours(l.Text) // reports quote these lines; promises and moments get the original
+	l.Text = w.Secrets.Text(escape.WithoutColours(l.Text)) // reports quote these lines; promises and moments get the original
 	if w.host != nil {
 		w.host.OnLine(l)
 		return

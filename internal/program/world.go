@@ -8,6 +8,7 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/sasl"
 	"trial/internal/program/supervisor"
+	"trial/internal/secret"
 	"trial/internal/service/exits"
 	"trial/internal/tlsend"
 	"trial/internal/wiretap"
@@ -55,6 +56,8 @@ type World struct {
 	AtLocalhost func(port uint16) string
 	// OnSurge, if it is not nil, gets each machine that a rollout adds.
 	OnSurge func(m *Machine)
+	// Secrets are hidden in Output and Endings.
+	Secrets secret.Redaction
 	// Changes has what rollouts and probes have done, in order.
 	Changes []Change
 	// Endings has the exits of the services on trial, with their causes.

@@ -12,6 +12,7 @@ import (
 
 	"trial/internal/process"
 	"trial/internal/program"
+	"trial/internal/secret"
 	"trial/internal/service/goprogram"
 )
 
@@ -59,7 +60,9 @@ func (c *Cluster) Program(name string, replicas int, command ...string) (*Progra
 	c.act(&err, func() {
 		if err = c.d.openPrograms(); err == nil {
 			c.d.world.AtLocalhost, p.code = c.fakeAt, goprogram.Watch(c.d.world, p.service, built)
-			err = c.d.world.Add(p.service)
+			secrets := secret.Find(secret.Sources{Variables: slices.Concat(os.Environ(), command[:first]), Commands: [][]string{command[first:]}, Public: []string{name}})
+			c.d.world.Secrets = c.d.world.Secrets.With(secrets)
+			err = secrets.Error(c.d.world.Add(p.service))
 		}
 		c.mu.Lock()
 		defer c.mu.Unlock()
@@ -173,7 +176,8 @@ func (p *Program) OnLine(f func(machine, line string)) {
 	p.c.do(func() { p.onLine = append(p.onLine, f) })
 }
 
-// Output returns the lines that the program has printed, each with its virtual time and its machine.
+// Output returns the lines that the program has printed, each with its virtual time and its machine. Secrets from its
+// command and variables are hidden.
 func (p *Program) Output() (lines []string) {
 	p.c.read(func() {
 		for _, l := range p.c.d.world.Output {

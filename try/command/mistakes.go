@@ -176,6 +176,13 @@ func defaultFile(trial *spec.Spec) string {
 func readMistakes(trial *spec.Spec, name string, o *runner.Options) error {
 	all, err := baseline.Read(mistakesOf(trial))
 	o.Name, o.Mistakes = name, all.For(name)
+	for i := range o.Mistakes {
+		e, stored := &o.Mistakes[i], trial.Redaction.Stored
+		e.Promise, e.Subject, e.Situation = stored(e.Promise), stored(e.Subject), stored(e.Situation)
+		for k, name := range e.Situations {
+			e.Situations[k] = stored(name)
+		}
+	}
 	o.Others = xslices.Filter(all, func(e baseline.Entry) bool { return e.Trial != "" && e.Trial != name })
 	if len(all) > 0 && len(o.Mistakes) == 0 {
 		trial.Notes = append(trial.Notes, fmt.Sprintf("no baseline entry or regression case belongs to this test; if it used to be named %q, %s", all[0].Trial, baseline.Repair(name)))

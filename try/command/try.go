@@ -23,6 +23,7 @@ import (
 	"trial/internal/input"
 	"trial/internal/parallel"
 	simprogram "trial/internal/program"
+	"trial/internal/secret"
 	"trial/internal/service/search"
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
@@ -74,7 +75,7 @@ func (t *tryCommand) command() *cobra.Command {
 reports which record was lost, duplicated or stalled, and the events behind it.`,
 		Example: tryExamples,
 		PreRunE: func(*cobra.Command, []string) error { return relaunch.BecomeUser() },
-		RunE:    t.run,
+		RunE:    func(cmd *cobra.Command, args []string) error { return t.redact(args, t.run(cmd, args)) },
 	}
 	f := cmd.Flags()
 	f.SortFlags = false
@@ -114,6 +115,15 @@ reports which record was lost, duplicated or stalled, and the events behind it.`
 	voidFirst(cmd)
 	groupFlags(cmd, tryFlagGroups, tryDetails)
 	return cmd
+}
+
+// redact hides the secrets in an error, which also goes to the JUnit file and the job summary. It may precede the spec.
+func (t *tryCommand) redact(args []string, err error) error {
+	if t.trial != nil {
+		return t.trial.Redaction.Error(err)
+	}
+	public := slices.Concat(t.In, []string{t.Out})
+	return secret.Find(secret.Sources{Variables: slices.Concat(os.Environ(), t.Env), Commands: [][]string{args, {t.LoadCommand}}, Public: public}).Error(err)
 }
 
 func (t *tryCommand) run(cmd *cobra.Command, args []string) error {

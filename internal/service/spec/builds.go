@@ -13,6 +13,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"trial/internal/kafkadist"
+	"trial/internal/secret"
 	"trial/internal/service/oci"
 	"trial/internal/service/project"
 	"trial/internal/xslices"
@@ -85,7 +86,7 @@ func (s *Spec) build(store *oci.Store, v *Service) (*oci.Image, error) {
 	})
 	im, err := store.Build(context.Background(), b, v.ReleaseName(), v.Container.Image, outputs)
 	if err != nil { // it quotes the output of the build
-		return nil, errors.New(newRedaction(nil, nil, s.declaredSecrets()...).Text(err.Error()))
+		return nil, errors.New(secret.Find(secret.Sources{Declared: s.declaredSecrets()}).Text(err.Error()))
 	}
 	return im, nil
 }

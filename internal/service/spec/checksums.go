@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"trial/internal/program"
+	"trial/internal/secret"
 )
 
 // NotRecorded stands in a record for what may be a secret, because a checksum confirms a guess.
@@ -42,7 +43,7 @@ func (s *Spec) RecordVariables(format int) map[string]string {
 	for _, v := range all {
 		name, value, _ := strings.Cut(v, "=")
 		sums[name] = Checksum(strings.NewReader(value))[:4]
-		if kind, _ := classify(name, value); format > 1 && (kind != plain || s.Redaction.Text(value) != value || slices.Contains(declared, v)) {
+		if format > 1 && (secret.Classify(name, value) != secret.Plain || s.Redaction.Text(value) != value || slices.Contains(declared, v)) {
 			sums[name] = NotRecorded
 		}
 	}

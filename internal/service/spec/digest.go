@@ -13,6 +13,7 @@ import (
 
 	"trial/internal/kafkadist"
 	"trial/internal/program/supervisor"
+	"trial/internal/secret"
 	"trial/internal/service/digest"
 	"trial/internal/textfile"
 	"trial/internal/xslices"
@@ -101,10 +102,10 @@ func (s *Spec) digestVariables(r *digest.Recorder, of string, env []string) {
 	for _, v := range env {
 		name, value, _ := strings.Cut(v, "=")
 		key := "the variable " + name + " of " + of
-		switch kind, _ := classify(name, value); {
-		case kind == secret || s.Hide(value) != value || slices.Contains(declared, v):
+		switch kind := secret.Classify(name, value); {
+		case kind == secret.Secret || s.Hide(value) != value || slices.Contains(declared, v):
 			r.Given[key] = ""
-		case kind == doubtful:
+		case kind == secret.Doubtful:
 			r.Given[key] = r.Text(key, value).Short(doubtfulDigits)
 		default:
 			r.Set(key, value)
@@ -154,8 +155,7 @@ func (s *Spec) DigestFiles(r *digest.Recorder, read []string) {
 		values, _ := new(variables).readFile(file, true, func(string) (string, bool) { return "", false }) // it may have another format
 		ofFile := xslices.Filter(assignments(values), func(v string) bool {
 			name, value, _ := strings.Cut(v, "=")
-			kind, _ := classify(name, value)
-			return kind != secret
+			return secret.Classify(name, value) != secret.Secret
 		})
 		r.AddText(file, strings.Join(ofFile, "\n"), doubtfulDigits)
 	}

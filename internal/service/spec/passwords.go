@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"trial/internal/program"
+	"trial/internal/secret"
 	"trial/internal/textfile"
 )
 
@@ -44,7 +45,7 @@ func Passwords(args, env []string, files func() []string) iter.Seq[string] {
 		for _, word := range slices.Concat(env, args) {
 			name, value, _ := strings.Cut(word, "=")
 			likely = append(likely, passwordsIn(word)...)
-			if kind, _ := classify(name, value); kind == secret {
+			if secret.Classify(name, value) == secret.Secret {
 				likely = append(likely, value)
 			}
 			others = append(others, value)

@@ -13,6 +13,7 @@ import (
 	"trial/internal/input"
 	"trial/internal/phrase"
 	"trial/internal/program"
+	"trial/internal/secret"
 	"trial/internal/service"
 	"trial/internal/service/project"
 	"trial/internal/service/promise"
@@ -67,8 +68,8 @@ type Spec struct {
 
 	outputs      []string // see HideFromBuilds
 	variables    *variables
-	Redaction    Redaction    `json:"-"`
-	LoadedEngine *plan.Engine `json:"-"`
+	Redaction    secret.Redaction `json:"-"`
+	LoadedEngine *plan.Engine     `json:"-"`
 	Kinds        []string
 	Schedule     service.Schedule // nil if the seed chooses the faults
 	Brief        bool             // the rounds of schedule are brief; see briefPrefix
@@ -119,6 +120,14 @@ var (
 
 // Complete checks a spec, and adds the defaults. It reads the files that the spec names.
 func (s *Spec) Complete() error {
+	err := s.completeAll()
+	if err != nil { // it may quote a command
+		s.findSecrets()
+	}
+	return s.Redaction.Error(err)
+}
+
+func (s *Spec) completeAll() error {
 	if err := s.loadEngine(); err != nil {
 		return err
 	}

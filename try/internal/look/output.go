@@ -7,18 +7,18 @@ import (
 	"strings"
 
 	"trial/internal/program"
-	"trial/internal/service/spec"
+	"trial/internal/secret"
 )
 
 // redactedOutput passes on the output of a command without secrets. It waits for whole lines, because a program may write a
 // secret in parts.
 type redactedOutput struct {
-	redaction spec.Redaction
+	redaction secret.Redaction
 	to        [2]*bufio.Writer
 	rest      [2][]byte
 }
 
-func newRedactedOutput(r spec.Redaction, stdout, stderr io.Writer) *redactedOutput {
+func newRedactedOutput(r secret.Redaction, stdout, stderr io.Writer) *redactedOutput {
 	return &redactedOutput{redaction: r, to: [2]*bufio.Writer{bufio.NewWriter(stdout), bufio.NewWriter(stderr)}}
 }
 

@@ -163,7 +163,7 @@ func (r *Report) wholeEvidence() *overview.Evidence {
 		e.Stories = append(e.Stories, s)
 	}
 	line := r.options.Line
-	e.Select = [2]string{line.Command + " " + r.spec.ShellLine(append(wordsOf(line.Flags, false), "--situations")), r.spec.ShellLine(line.Args)}
+	e.Select = [2]string{line.Command + " " + r.spec.Redaction.ShellLine(append(wordsOf(line.Flags, false), "--situations")), r.spec.Redaction.ShellLine(line.Args)}
 
 	data, _ := json.Marshal(e)
 	safe := new(overview.Evidence)

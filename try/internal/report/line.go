@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"trial/internal/phrase"
+	"trial/internal/secret"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
@@ -63,7 +65,7 @@ func (l Line) text(s *spec.Spec, onTerminal bool) string {
 	if l.Recorded != "" {
 		words = append(words, "--recorded", l.Recorded)
 	}
-	return l.Command + " " + s.ShellLine(append(words, l.Args...))
+	return l.Command + " " + s.Redaction.ShellLine(append(words, l.Args...))
 }
 
 func wordsOf(flags []Flag, onTerminal bool) []string {
@@ -96,8 +98,8 @@ func (f Flag) variable() string {
 
 func (f Flag) hidesValue(onTerminal bool) bool {
 	name, value, _ := strings.Cut(f.Value, "=")
-	stored, shown := spec.ShowVariable(name, value)
-	return f.Form == Variable && !stored && (!onTerminal || !shown)
+	kind := secret.Classify(name, value)
+	return f.Form == Variable && (kind == secret.Secret || kind == secret.Doubtful && !onTerminal)
 }
 
 func (r *Report) setReplay(o *Run, recorded string) {
@@ -154,6 +156,10 @@ func (r Report) ForTerminal(columns int) *Report {
 		if f.hidesValue(true) {
 			r.Notes = append(slices.Clip(r.Notes), verdict.Notef("secret-withheld", "the replay command reads %s from your environment, because it may be a secret", f.variable()))
 		}
+	}
+	if marks := secret.Marks(r.Replay); len(marks) > 0 {
+		r.Notes = append(slices.Clip(r.Notes), verdict.Notef("secret-withheld", "replace %s before you run the replay command; "+
+			"if you pass a secret in a variable, as in --password \"$DB_PASSWORD\", the command keeps that variable", phrase.List(marks, "and")))
 	}
 	return &r
 }

@@ -13,6 +13,7 @@ import (
 	"trial/internal/escape"
 	"trial/internal/program"
 	"trial/internal/report/timeline"
+	"trial/internal/secret"
 	"trial/internal/service/blame"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
@@ -187,7 +188,7 @@ func (x *Sources) place(f ruling.Finding, at blame.Place) Place {
 
 // safeSource returns a line without secrets and control characters, and not too long.
 func safeSource(s *spec.Spec, line string) string {
-	line = withoutSecrets(s.Hide(line))
+	line = secret.HideInSource(s.Hide(line))
 	if len(line) > longestSource {
 		line = strings.ToValidUTF8(line[:longestSource], "") + "..."
 	}

@@ -14,15 +14,15 @@ import (
 )
 
 func TestReportsAndPagesKeepTheirStructure(t *testing.T) {
-	t.Setenv("PASSWORD", "fail")
-	t.Setenv("TOKEN", "failure")
-	rep := &Report{spec: sketch(t, "none").spec, Verdict: Fail, Failure: "a fail", Output: []string{"failure"}, Seed: 1<<63 + 1, Artifacts: map[string]string{"output": "fail/a"}}
+	t.Setenv("PASSWORD", "sesame")
+	t.Setenv("TOKEN", "fail")
+	rep := &Report{spec: sketch(t, "none").spec, Verdict: Fail, Failure: "a sesame", Output: []string{"TOKEN=fail"}, Seed: 1<<63 + 1, Artifacts: map[string]string{"output": "sesame/a"}}
 	rep.hideSecrets()
-	if rep.Verdict != Fail || rep.Failure != "a [hidden PASSWORD]" || rep.Output[0] != "[hidden TOKEN]" || rep.Seed != 1<<63+1 || rep.Artifacts["output"] != "fail/a" {
+	if rep.Verdict != Fail || rep.Failure != "a [hidden PASSWORD]" || rep.Output[0] != "TOKEN=[hidden TOKEN]" || rep.Seed != 1<<63+1 || rep.Artifacts["output"] != "sesame/a" {
 		t.Errorf("%+v", rep)
 	}
 	var before, want bytes.Buffer
-	_, _ = page.Timeline(&before, []byte(`{"fail":["a\nfail"]}`)), page.Timeline(&want, []byte(`{"fail":["a\n[hidden PASSWORD]"]}`))
+	_, _ = page.Timeline(&before, []byte(`{"sesame":["a\nsesame"]}`)), page.Timeline(&want, []byte(`{"sesame":["a\n[hidden PASSWORD]"]}`))
 	if got, err := rep.safeContent(timelineFile, before.Bytes()); err != nil || !bytes.Equal(got, want.Bytes()) {
 		t.Errorf("the page is not the one without the secret: %v", err)
 	}

@@ -21,20 +21,15 @@ type SavedLine struct {
 // WithheldArgs stands for the arguments after the flags.
 const WithheldArgs = "--"
 
-func mayHaveSecret(s *spec.Spec, words ...string) bool {
-	text := strings.Join(words, " ")
-	return s.Hide(text) != text || withoutSecrets(text) != text || spec.MayHaveSecret(text)
-}
-
 func (l Line) saved(s *spec.Spec) *SavedLine {
 	saved := &SavedLine{Flags: map[string][]string{}}
 	for _, f := range l.Flags {
 		switch {
-		case f.Form == Variable && (f.hidesValue(false) || mayHaveSecret(s, f.Value)):
+		case f.Form == Variable && (f.hidesValue(false) || s.Redaction.Suspects(f.Value)):
 			f.Value = f.variable()
 		case f.Form == Bare && f.Value == "":
 			f.Value = "true"
-		case mayHaveSecret(s, f.Value):
+		case s.Redaction.Suspects(f.Value):
 			saved.Withheld = xslices.AppendNew(saved.Withheld, f.Name)
 		}
 		saved.Flags[f.Name] = append(saved.Flags[f.Name], f.Value)
@@ -45,7 +40,7 @@ func (l Line) saved(s *spec.Spec) *SavedLine {
 	if len(saved.Flags) == 0 {
 		saved.Flags = nil // as JSON reads it
 	}
-	if mayHaveSecret(s, l.Args...) {
+	if s.Redaction.Suspects(strings.Join(l.Args, " ")) {
 		saved.Withheld = append(saved.Withheld, WithheldArgs)
 	} else {
 		saved.Args = append(saved.Args, l.Args...)
@@ -73,5 +68,5 @@ func (r *Report) shortest(flags []Flag, whole string) string {
 	if slices.Contains(saved.Withheld, WithheldArgs) {
 		words = append(words, l.Args...)
 	}
-	return l.Command + " " + r.spec.ShellLine(words)
+	return l.Command + " " + r.spec.Redaction.ShellLine(words)
 }

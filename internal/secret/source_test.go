@@ -1,4 +1,4 @@
-package report
+package secret
 
 import (
 	"strings"
@@ -15,7 +15,7 @@ func TestSecretsInSourceAreHidden(t *testing.T) {
 		`DriverManager.getConnection(url, "shop", "sesame")`, `password = os.getenv("DB", "sesame")`, `x = os.getenv("DB_PASSWORD", "sesame")`,
 		`process.env.PASSWORD || 'sesame'`, `password = os.getenv("DB_PASSWORD") or "sesame"`, `{"password": os.getenv("DB_PASSWORD", "sesame")}`,
 	} {
-		if got := withoutSecrets(line); strings.Contains(got, "sesame") {
+		if got := HideInSource(line); strings.Contains(got, "sesame") {
 			t.Errorf("%s becomes %s", line, got)
 		}
 	}
@@ -23,7 +23,7 @@ func TestSecretsInSourceAreHidden(t *testing.T) {
 		`db.execute("insert into orders values (%s)", "rec-7")`, `post("http://pay:8080/charge", json={"to": "a@b"})`, `except OSError: pass`,
 		`save(author, "book")`, `send("orders", token)`,
 	} {
-		if got := withoutSecrets(line); got != line {
+		if got := HideInSource(line); got != line {
 			t.Errorf("%s becomes %s", line, got)
 		}
 	}
