@@ -8,7 +8,11 @@ import (
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"log/slog"
-	"slices"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -107,27 +111,60 @@ func TestUsersThatDoNotExistAreLogged(t *testing.T) {
 	}
 }
 
-func TestSecuredDataWithoutSecurityIsLogged(t *testing.T) {
+func TestProtectedDataIsOpenedOnlyOnPurpose(t *testing.T) {
 	t.Parallel()
-	users, acls := []serve.User{{Name: "alice", Password: "a"}}, []string{"allow alice read topic a"}
-	const noLogin, noACLs, open = "without authentication", "without an authorizer", "the same data without security"
-	for _, x := range []struct {
+	users, acls, ca := []serve.User{{Name: "alice", Password: "a"}}, []string{"allow alice read topic a"}, t.TempDir()
+	keys := filepath.Join(t.TempDir(), "keys")
+	write(t, keys, `{"keys": []}`)
+	const oauth = "listeners=SASL_PLAINTEXT://127.0.0.1:0\nsasl.enabled.mechanisms=OAUTHBEARER\nsasl.oauthbearer.expected.audience=a\nsasl.oauthbearer.expected.issuer=b\n" +
+		"listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;\n"
+	signed := properties(t, oauth+"sasl.oauthbearer.jwks.endpoint.url=file:"+filepath.ToSlash(keys))
+	for name, x := range map[string]struct {
 		first, then serve.Config
-		want        []string
+		off         []string
+		isOlder     bool // the data has no record of its protection
 	}{
-		{serve.Config{Users: users, ACLs: acls}, serve.Config{}, []string{noLogin, noACLs, open}},
-		{serve.Config{Users: users, ACLs: acls}, serve.Config{Users: users}, []string{noACLs}},
-		{serve.Config{TLS: t.TempDir()}, serve.Config{}, []string{open}},
-		{serve.Config{}, serve.Config{Topics: []serve.Topic{{Name: "a"}}}, nil},
+		"logins and ACLs": {serve.Config{Users: users, ACLs: acls}, serve.Config{}, []string{"sasl.enabled.mechanisms=", "authorizer.class.name="}, false},
+		"super users":     {serve.Config{Users: users, SuperUsers: []string{"alice"}}, serve.Config{Users: users}, []string{"authorizer.class.name="}, false},
+		"certificates":    {serve.Config{TLS: ca, Settings: map[string]string{"ssl.client.auth": "required"}}, serve.Config{TLS: ca}, []string{"ssl.client.auth=none"}, false},
+		"older":           {serve.Config{Users: users, ACLs: acls, TLS: t.TempDir()}, serve.Config{}, []string{"sasl.enabled.mechanisms=", "ssl.enabled.protocols=", "authorizer.class.name="}, true},
+		"signed tokens":   {serve.Config{Settings: signed}, serve.Config{Settings: properties(t, oauth)}, []string{"sasl.oauthbearer.jwks.endpoint.url="}, false},
+		"older and open":  {serve.Config{Credentials: users}, serve.Config{}, nil, true},
 	} {
-		x.first.Data = t.TempDir()
-		x.then.Data = x.first.Data
-		stop(t, start(t, x.first))
-		log, err := startLog(t, x.then)
-		for _, text := range []string{noLogin, noACLs, open} {
-			if err != nil || strings.Contains(log, text) != slices.Contains(x.want, text) {
-				t.Errorf("%v; want only %q in the log:\n%s", err, x.want, log)
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			x.first.Data = t.TempDir()
+			x.then.Data = x.first.Data
+			stop(t, start(t, x.first))
+			if x.isOlder {
+				if err := os.Remove(filepath.Join(x.first.Data, "n1", ".protection")); err != nil {
+					t.Fatal(err)
+				}
 			}
+			if x.off != nil {
+				advice := "off with: --set " + strings.Join(x.off, " --set ")
+				refusesToStart(t, x.then, advice)
+				refusesToStart(t, serve.Config{From: x.first.Data, Users: x.then.Users, TLS: x.then.TLS, Settings: x.then.Settings}, advice)
+			}
+			opened := x.then
+			opened.Settings = properties(t, "num.partitions=1\n"+strings.Join(x.off, "\n"))
+			maps.Copy(opened.Settings, x.then.Settings)
+			stop(t, start(t, opened))
+			stop(t, start(t, x.then))
+		})
+	}
+}
+
+func TestTheWebPageShowsProtectedRecordsOnlyWithAToken(t *testing.T) {
+	t.Parallel()
+	for token, want := range map[string]int{"": http.StatusBadRequest, "token": http.StatusOK} {
+		c := start(t, serve.Config{Users: []serve.User{{Name: "alice", Password: "a"}}, Topics: []serve.Topic{{Name: "a"}}, ControlToken: token})
+		request, response := httptest.NewRequest(http.MethodGet, "http://localhost/ctl/view/records?topic=a&partition=0", nil), httptest.NewRecorder()
+		request.RemoteAddr = "127.0.0.1:1"
+		request.SetBasicAuth("", token)
+		c.Control(false).ServeHTTP(response, request)
+		if response.Code != want {
+			t.Errorf("with the token %q: %d %s", token, response.Code, response.Body)
 		}
 	}
 }

@@ -75,6 +75,9 @@ func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
 	if err == nil && c.nodes[0].broker {
 		err = c.provide(ctx)
 	}
+	if err == nil {
+		err = c.recordProtection()
+	}
 	if err == nil && cfg.Prepare != nil {
 		err = cfg.Prepare(c)
 	}
@@ -84,7 +87,6 @@ func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
 	}
 	c.warnOfUnknownUsers()
 	c.warnIfBrokersLackCredential()
-	c.warnOfSecuredData()
 	c.open(ctx)
 	return c, nil
 }
@@ -133,6 +135,10 @@ func (c *Cluster) start(ctx context.Context) (err error) {
 
 // boot starts the nodes of this process.
 func (c *Cluster) boot(ctx context.Context, bound [][]host.Listener, voters []kafka.Voter) error {
+	if err := c.checkProtection(); err != nil {
+		closeAll(bound)
+		return err
+	}
 	for k, p := range c.nodes {
 		n := &c.data.nodes[k]
 		var links []string

@@ -99,7 +99,8 @@ type Config struct {
 	identity  *identity  // identity and addresses from Own; nil without Own
 	authority *authority // from TLS; nil without TLS
 	declared  declared
-	catchesUp bool // clients of brokers in this process wait until replicas have caught up
+	ignored   []string // the configs that UseProperties has left out
+	catchesUp bool     // clients of brokers in this process wait until replicas have caught up
 }
 
 // log returns the logger, never nil.

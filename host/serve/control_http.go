@@ -37,7 +37,8 @@ type wireRule struct {
 
 // Control serves the rules and faults of the cluster, and the data of its web page, as JSON below /ctl/. It accepts
 // only requests from this machine, unless anywhere is set. It never accepts those of other web sites, or those
-// without Config.ControlToken. It logs a warning if it bypasses logins or ACLs. docs/reference/serve.md has the paths.
+// without Config.ControlToken. Records behind logins or ACLs need that token, or anywhere.
+// docs/reference/serve.md has the paths.
 func (c *Cluster) Control(anywhere bool) http.Handler {
 	c.warnOfOpenControl(anywhere)
 	mux := http.NewServeMux()
@@ -79,8 +80,14 @@ func (c *Cluster) Control(anywhere bool) http.Handler {
 	})
 	m := monitor.New(monitored{c})
 	handle("GET "+viewPath, func(r *http.Request) (any, error) { return m.State(r.URL.Query()) })
-	handle("GET "+viewPath+"/records", func(r *http.Request) (any, error) { return m.Records(r.Context(), r.URL.Query()) })
-	handle("GET "+viewPath+"/bytes", func(r *http.Request) (any, error) { return m.Bytes(r.Context(), r.URL.Query()) })
+	handleRecords := func(path string, f func(*http.Request) (any, error)) {
+		if !anywhere && c.hasOpenControl() { // anywhere is the explicit choice to open them
+			f = func(*http.Request) (any, error) { return nil, errProtectedRecords }
+		}
+		handle("GET "+viewPath+path, f)
+	}
+	handleRecords("/records", func(r *http.Request) (any, error) { return m.Records(r.Context(), r.URL.Query()) })
+	handleRecords("/bytes", func(r *http.Request) (any, error) { return m.Bytes(r.Context(), r.URL.Query()) })
 	handle("GET "+viewPath+"/apis", func(*http.Request) (any, error) { return monitor.APIs(), nil })
 	return c.guard(anywhere, viewPath, mux)
 }

@@ -192,7 +192,7 @@ func TestControlOfASecuredCluster(t *testing.T) {
 	}
 	inject(t, c, "cut follower of t-0")
 	produceAll(t, cl, kgo.StringRecord("b")) // succeeds when the follower has left the ISR
-	api := c.Control(false)
+	api := c.Control(true)                   // otherwise protected records need a token
 	awaitState(t, "a smaller ISR", func() bool { return len(view[monitor.State](t, api, "view?topic=t").Topic.Chosen.ISR) == 2 })
 	if got := view[monitor.Records](t, api, "view/records?topic=t").Records; len(got) != 1 || got[0].Value.Text != "b" {
 		t.Errorf("records: %+v", got)

@@ -20,8 +20,8 @@ func TestControlWarnsIfItBypassesLoginsOrACLs(t *testing.T) {
 		var log lines
 		x.cfg.Logger = log.logger()
 		c := start(t, x.cfg)
-		for anywhere, who := range map[bool]string{false: "every program on this machine", true: "everybody who reaches the port"} {
-			if c.Control(anywhere); strings.Contains(log.String(), who+" can read all records") != x.want {
+		for anywhere, who := range map[bool]string{false: "every program on this machine can stop", true: "everybody who reaches the port can read all records"} {
+			if c.Control(anywhere); strings.Contains(log.String(), who) != x.want {
 				t.Errorf("want a warning: %v; the log has\n%s", x.want, log.String())
 			}
 		}

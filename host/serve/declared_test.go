@@ -131,13 +131,14 @@ func TestDeclarationsOnExistingData(t *testing.T) {
 		}
 		stop(t, c)
 	}
+	open := map[string]string{"sasl.enabled.mechanisms": "", "authorizer.class.name": ""}
 	for text, topic := range map[string]serve.Topic{
 		"exists with 2 partitions, not 3":          {Name: "orders", Partitions: 3},
 		"exists with retention.ms=86400000, not 1": {Name: "orders", Configs: map[string]string{"retention.ms": "1"}},
 	} {
-		refusesToStart(t, serve.Config{Data: cfg.Data, Topics: []serve.Topic{{Name: "other"}, topic}}, text)
+		refusesToStart(t, serve.Config{Data: cfg.Data, Settings: open, Topics: []serve.Topic{{Name: "other"}, topic}}, text)
 	}
-	if got := metadata(t, start(t, serve.Config{Data: cfg.Data}), 1); got != want {
+	if got := metadata(t, start(t, serve.Config{Data: cfg.Data, Settings: open}), 1); got != want {
 		t.Errorf("after the conflicts the broker has %s, want %s", got, want)
 	}
 }

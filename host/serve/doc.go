@@ -28,9 +28,9 @@
 //
 // # Existing and copied data
 //
-// After a restart, clients wait up to ten seconds for replicas to catch up. A start without the earlier SASL, TLS or
-// authorizer flags turns these off, with a warning. In a copy (--from), --user turns SASL on again, and the other
-// stored users can then log in with SCRAM.
+// After a restart, clients wait up to ten seconds for replicas to catch up. A start without the earlier logins, TLS or
+// authorizer fails, also for a copy (--from); its error names the configs that turn them off. One --user is enough to
+// keep SASL on, and the other stored users can then log in with SCRAM.
 //
 // If --data already holds the copy from an earlier start, nothing is copied; the file .copied-from names its source.
 // Any other data there is an error. A node started from a server.properties file needs its folder in the source,
@@ -44,6 +44,7 @@
 //   - no client is served before the declared topics, users, ACLs and quotas exist
 //   - a listener that this package adds for traffic between nodes accepts only nodes
 //   - a data directory belongs permanently to one cluster and one node
+//   - protected data is served without that protection only if a config asks for it
 //
 // Not here: the event loops (host), the broker (engine/kafka), flags (cmd/simrun).
 package serve

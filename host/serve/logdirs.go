@@ -114,17 +114,28 @@ func recordedVoters(dir string) (ids []int32, epoch int32, err error) {
 	if len(ids) > 0 {
 		return ids, state.LeaderEpoch, nil
 	}
-	for _, pattern := range []string{"*.checkpoint", "*.log"} { // in this order the newer records come last
-		files, _ := filepath.Glob(filepath.Join(dir, pattern)) // fails only for an invalid pattern
-		for _, path := range files {
-			data, err := os.ReadFile(path)
+	err = eachMetadataFile(dir, func(log []byte) {
+		if list := quorum.RecordedVoters(log); len(list) > 0 {
+			ids = list
+		}
+	})
+	return ids, state.LeaderEpoch, err
+}
+
+// eachMetadataFile passes the snapshots and segments of a metadata log to visit. The newer records come last.
+func eachMetadataFile(dir string, visit func(log []byte)) error {
+	entries, _ := os.ReadDir(dir) // a node that has never run has no log
+	for _, suffix := range []string{".checkpoint", ".log"} {
+		for _, e := range entries {
+			if filepath.Ext(e.Name()) != suffix {
+				continue
+			}
+			data, err := os.ReadFile(filepath.Join(dir, e.Name()))
 			if err != nil {
-				return nil, 0, err
+				return err
 			}
-			if list := quorum.RecordedVoters(data); len(list) > 0 {
-				ids = list
-			}
+			visit(data)
 		}
 	}
-	return ids, state.LeaderEpoch, nil
+	return nil
 }

@@ -56,17 +56,14 @@ func (c *Config) normalizeOwn() (err error) {
 		return err
 	}
 	c.Settings = engineSettings(plan.set, all, !c.asksForSecurity() && !slices.ContainsFunc(plan.all(), func(l *endpoint) bool { return l.private }))
-	if c.Data == "" {
-		logDirs := configs.Broker("log.dir").Default
-		for _, name := range []string{"log.dir", "log.dirs"} { // log.dirs overrides log.dir
-			if v := strings.TrimSpace(all[name]); v != "" {
-				logDirs = v
-			}
-		}
-		c.Data = logDirs
-	}
+	c.Data = cmp.Or(c.Data, logDirsOf(all), configs.Broker("log.dir").Default)
 	c.Settings["log.dirs"] = c.Data
 	return kafka.Validate(c.Settings)
+}
+
+// logDirsOf returns the configured log directories, or "".
+func logDirsOf(set map[string]string) string {
+	return cmp.Or(strings.TrimSpace(set["log.dirs"]), strings.TrimSpace(set["log.dir"]))
 }
 
 // checkValues checks a node's configs before any is used. Otherwise a mistyped value, such as process.roles=brokers,

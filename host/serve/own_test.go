@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -123,6 +124,16 @@ func TestFlagsOverrideAServerProperties(t *testing.T) {
 	three.UseProperties(file)
 	if three.Own != nil || three.Settings["num.partitions"] != "5" || three.Settings["offsets.topic.replication.factor"] != "1" || three.Settings["node.id"] != "" {
 		t.Errorf("%+v", three)
+	}
+	if !slices.Equal(three.Racks, []string{"a", "a", "a"}) || three.Data != file["log.dirs"] {
+		t.Errorf("racks %v, data %q", three.Racks, three.Data)
+	}
+	file["num.partition"] = "2"
+	named := serve.Config{Brokers: 1}
+	named.UseProperties(file)
+	log, err := startLog(t, named)
+	if err != nil || !strings.Contains(log, "node.id, process.roles") || !strings.Contains(log, "does not have: num.partition") {
+		t.Errorf("%v; the log is\n%s", err, log)
 	}
 }
 

@@ -26,6 +26,12 @@ type unsecured struct {
 	skew           time.Duration
 }
 
+// IsUnsecured reports whether a validator accepts tokens without a signature.
+func IsUnsecured(validator any) bool {
+	_, is := validator.(*unsecured)
+	return is
+}
+
 // scopeForm is scope-token of RFC 6749.
 var scopeForm = regexp.MustCompile(`^[\x21\x23-\x5B\x5D-\x7E]+$`)
 

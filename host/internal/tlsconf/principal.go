@@ -8,6 +8,9 @@ import (
 // AsksForCertificates reports whether clients of the listener can authenticate with certificates.
 func (c *Conf) AsksForCertificates() bool { return c.material().server.ClientAuth != tls.NoClientCert }
 
+// RequiresCertificates reports whether the listener rejects clients without a certificate.
+func (c *Conf) RequiresCertificates() bool { return c.get("ssl.client.auth") == "required" }
+
 // CanName reports whether the principal of some certificate may have this name. Without mapping
 // rules it must be a distinguished name.
 func (c *Conf) CanName(name string) bool {
