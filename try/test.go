@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/atomicfile"
 	"trial/internal/escape"
 )
 
@@ -60,7 +61,7 @@ func keepPage(t testing.TB, name, dir, page string) {
 	number := strings.ReplaceAll(strings.TrimPrefix(name, t.Name()), " ", "-")
 	html, err := os.ReadFile(page)
 	if err == nil {
-		err = os.WriteFile(filepath.Join(t.ArtifactDir(), "situations"+number+".html"), html, 0o666)
+		err = atomicfile.Save(filepath.Join(t.ArtifactDir(), "situations"+number+".html"), html)
 	}
 	if err != nil {
 		t.Errorf("cannot save the HTML report: %v", err)

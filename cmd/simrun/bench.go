@@ -16,6 +16,7 @@ import (
 
 	"trial/cmd/simrun/internal/bench"
 	"trial/internal/amount"
+	"trial/internal/atomicfile"
 	"trial/internal/cli"
 )
 
@@ -207,7 +208,7 @@ func (b *benchCommand) report(cmd *cobra.Command, r *bench.Result) error {
 		}
 		result, page := filepath.Join(dir, "result.json"), filepath.Join(dir, "result.html")
 		var html strings.Builder
-		if err := cmp.Or(r.WritePage(&html), os.WriteFile(result, text, 0o666), os.WriteFile(page, []byte(html.String()), 0o666)); err != nil {
+		if err := cmp.Or(r.WritePage(&html), atomicfile.Save(result, text), atomicfile.Save(page, []byte(html.String()))); err != nil {
 			return fmt.Errorf("--artifacts: the result is not saved: %w", err)
 		}
 		fmt.Fprintf(out.W, "JSON: %s\npage: %s\n", result, page)

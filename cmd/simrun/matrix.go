@@ -13,6 +13,7 @@ import (
 
 	"trial/cmd/simrun/internal/matrix"
 	"trial/cmd/simrun/internal/planfile"
+	"trial/internal/atomicfile"
 	"trial/internal/brokers"
 	"trial/internal/cli"
 	"trial/internal/parallel"
@@ -90,16 +91,10 @@ func (m *matrixCommand) run(cmd *cobra.Command) error {
 	if err := m.check(); err != nil {
 		return err
 	}
-	page := io.WriteCloser(nil)
 	if m.html != "" {
-		f, err := openPage(m.html, "")
-		if err != nil {
+		if err := checkPage(m.html, ""); err != nil {
 			return err
 		}
-		if err := f.Truncate(0); err != nil {
-			return usagef("--html: %w", err)
-		}
-		page = f
 	}
 	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
@@ -119,11 +114,8 @@ func (m *matrixCommand) run(cmd *cobra.Command) error {
 	}
 	t := matrix.NewTable(m.columns, cells)
 	t.Partial = !whole
-	if page != nil {
-		if err := matrix.WritePage(page, t); err != nil {
-			return err
-		}
-		if err := page.Close(); err != nil {
+	if m.html != "" {
+		if err := atomicfile.SaveFrom(m.html, func(w io.Writer) error { return matrix.WritePage(w, t) }); err != nil {
 			return err
 		}
 	}

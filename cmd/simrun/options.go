@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"trial/clock"
+	"trial/internal/atomicfile"
 	"trial/internal/brokers"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
@@ -173,7 +174,7 @@ func makeOutput(dir string) error {
 
 // writeOutput writes a file of -o.
 func writeOutput(path, text string) error {
-	return outputError(os.WriteFile(path, []byte(text), 0o644))
+	return outputError(atomicfile.Save(path, []byte(text)))
 }
 
 func outputError(err error) error {

@@ -16,6 +16,7 @@ import (
 
 	"trial/cmd/simrun/internal/planfile"
 	"trial/cmd/simrun/internal/playserver"
+	"trial/internal/atomicfile"
 	"trial/internal/cli"
 	"trial/internal/lessons/play"
 	"trial/internal/lessons/stories"
@@ -128,7 +129,7 @@ func servePlay(cmd *cobra.Command, s *play.Session, listen, save string, open bo
 	}
 	if save != "" {
 		p := s.Plan()
-		if err := os.WriteFile(save, []byte(p.String()), 0o644); err != nil {
+		if err := atomicfile.Save(save, []byte(p.String())); err != nil {
 			return fmt.Errorf("--save: %w", err)
 		}
 		cli.NewScreen(cmd.OutOrStdout()).Command(0, "replay", cli.Command("simrun replay "+planArg(save)))

@@ -2,13 +2,14 @@ package main
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"trial/internal/atomicfile"
 	"trial/internal/brokers"
 	"trial/internal/brokers/enginefile"
 	"trial/internal/cli"
@@ -119,18 +120,17 @@ func (s *storyCommand) run(cmd *cobra.Command, out *cli.Screen, story *stories.S
 	if s.html == "" {
 		return s.tell(out, story.Run(p), set)
 	}
-	f, err := openPage(s.html, "")
-	if err != nil {
+	if err := checkPage(s.html, ""); err != nil {
 		return err
 	}
 	r := story.Run(p)
 	if err := s.tell(out, r, set); err != nil {
-		return errors.Join(err, f.Close())
+		return err
 	}
 	d := timeline.Of(r.Recording)
 	d.Run.Title, d.Run.Replay = story.Title, s.line(story, set)
 	out.Say(0, "\ntimeline: "+s.html)
-	return errors.Join(f.Truncate(0), timeline.Write(f, d), f.Close())
+	return atomicfile.SaveFrom(s.html, func(w io.Writer) error { return timeline.Write(w, d) })
 }
 
 // onEngine loads the engine of a story that needs one.

@@ -3,12 +3,14 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"trial/internal/atomicfile"
 	"trial/internal/cli"
 	"trial/internal/phrase"
 	"trial/internal/report/failure"
@@ -37,8 +39,9 @@ simrun replay --html FILE.`,
 			if err != nil {
 				return err
 			}
+			_ = f.Close() // it only reserves the name
 			rec := recording.Run(p)
-			if err := writePage(cmd, f, rec, args[0]); err != nil {
+			if err := writePage(cmd, f.Name(), rec, args[0]); err != nil {
 				return err
 			}
 			out := cli.NewScreen(cmd.OutOrStdout())
@@ -55,7 +58,7 @@ simrun replay --html FILE.`,
 
 // replayWithPage runs a plan, describes the result, and writes its timeline.
 func replayWithPage(cmd *cobra.Command, p plan.Plan, o run.RunOptions, closeTrace func() error, path, arg string, verbose bool) error {
-	f, err := openPage(path, arg)
+	err := checkPage(path, arg)
 	if err != nil {
 		return errors.Join(err, closeTrace())
 	}
@@ -65,7 +68,7 @@ func replayWithPage(cmd *cobra.Command, p plan.Plan, o run.RunOptions, closeTrac
 	} else {
 		rec = recording.RunWith(p, o)
 	}
-	if err := errors.Join(closeTrace(), writePage(cmd, f, rec, arg)); err != nil {
+	if err := errors.Join(closeTrace(), writePage(cmd, path, rec, arg)); err != nil {
 		return err
 	}
 	err = describe(cmd.OutOrStdout(), rec.Checked, failure.Stories(rec, verbose), verbose, isPlanFile(arg))
@@ -73,28 +76,29 @@ func replayWithPage(cmd *cobra.Command, p plan.Plan, o run.RunOptions, closeTrac
 	return err
 }
 
-// openPage opens the file of a page before the run, so that a wrong path is reported at once.
-func openPage(path, plan string) (*os.File, error) {
+// checkPage checks the path of a page before the run, so that a wrong one is reported at once.
+func checkPage(path, plan string) error {
 	if path == "-" {
-		return nil, usagef("--html -: the page needs a file, as in --html run.html")
+		return usagef("--html -: the page needs a file, as in --html run.html")
 	}
 	if err := mayWrite("--html", path, "run.html"); err != nil {
-		return nil, err
+		return err
 	}
-	if info, err := os.Stat(path); err == nil {
-		if other, err := os.Stat(plan); err == nil && os.SameFile(info, other) {
-			return nil, usagef("--html %s would overwrite the plan: name another file", path)
-		}
-	}
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o644)
+	info, err := os.Stat(path)
 	if err != nil {
-		return nil, usagef("--html: %w", err)
+		if err := atomicfile.Save(path, nil); err != nil {
+			return usagef("--html: %w", err)
+		}
+		return os.Remove(path)
 	}
-	return f, nil
+	if other, err := os.Stat(plan); err == nil && os.SameFile(info, other) {
+		return usagef("--html %s would overwrite the plan: name another file", path)
+	}
+	return nil
 }
 
-// writePage writes the timeline of a run and closes the file.
-func writePage(cmd *cobra.Command, f *os.File, rec *recording.Recording, arg string) error {
+// writePage writes the timeline of a run.
+func writePage(cmd *cobra.Command, path string, rec *recording.Recording, arg string) error {
 	ctx, stop := cli.Interruptible(cmd)
 	defer stop()
 	d := timeline.OfTest(rec, timeline.Extra{Story: verdictStory(ctx, rec)})
@@ -106,7 +110,7 @@ func writePage(cmd *cobra.Command, f *os.File, rec *recording.Recording, arg str
 		d.Run.Title += " on " + e.Name
 		d.Run.Plan = "# not checked on this engine: " + phrase.Ranges(rec.Checked.Unchecked) + "\n" + d.Run.Plan
 	}
-	return errors.Join(f.Truncate(0), timeline.Write(f, d), f.Close())
+	return atomicfile.SaveFrom(path, func(w io.Writer) error { return timeline.Write(w, d) })
 }
 
 // replayLine returns the command that repeats the run, with the options that determine its plan.

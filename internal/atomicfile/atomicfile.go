@@ -9,9 +9,11 @@
 package atomicfile
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/rand"
 	"errors"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -46,6 +48,15 @@ func Save(name string, content []byte) error {
 		return os.WriteFile(name, content, 0o666)
 	}
 	return err
+}
+
+// SaveFrom is Save for content that a function writes. If the function fails, the file stays as it was.
+func SaveFrom(name string, write func(io.Writer) error) error {
+	var content bytes.Buffer
+	if err := write(&content); err != nil {
+		return err
+	}
+	return Save(name, content.Bytes())
 }
 
 // regularTarget follows the links of a name, and returns false unless they lead to a regular file.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"trial/faults"
+	"trial/internal/atomicfile"
 	"trial/internal/report/overview"
 	"trial/internal/service"
 	"trial/internal/service/baseline"
@@ -137,7 +138,7 @@ func (x *executor) writePage(t testing.TB) {
 	}
 	html, err := page.HTML()
 	if err == nil {
-		err = os.WriteFile(file, html, 0o666)
+		err = atomicfile.Save(file, html)
 	}
 	if err != nil {
 		t.Errorf("cannot write the HTML report: %v", err)

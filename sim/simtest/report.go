@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/internal/atomicfile"
 	"trial/internal/escape"
 	"trial/internal/phrase"
 	"trial/internal/report/overview"
@@ -61,7 +62,7 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 	}
 	b.WriteString("replay: " + r.line(replay))
 	story := escape.Text(b.String())
-	if err := os.WriteFile(name+".plan", []byte(a.text(story)), 0o666); err != nil {
+	if err := atomicfile.Save(name+".plan", []byte(a.text(story))); err != nil {
 		t.Errorf("cannot write the plan: %v", err)
 	}
 	if err := r.keepOutput(name, o); err != nil {
@@ -149,7 +150,7 @@ func (r *runner) keepOutput(name string, o *outcome) error {
 	if !gotest.KeepsArtifacts() || !r.live {
 		return nil
 	}
-	err := os.WriteFile(name+".log", []byte(strings.Join(o.output, "\n")+"\n"), 0o666)
+	err := atomicfile.Save(name+".log", []byte(strings.Join(o.output, "\n")+"\n"))
 	if r.repeats() && !o.endsTest() || o.files.Trace == "" {
 		return err
 	}
@@ -171,7 +172,7 @@ func move(from, to string) error {
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(to, b, 0o666)
+	return atomicfile.Save(to, b)
 }
 
 // pageName is the name of a timeline among the artifacts of a subtest.

@@ -1,9 +1,8 @@
 package simtest
 
 import (
-	"cmp"
 	"fmt"
-	"os"
+	"io"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/atomicfile"
 	"trial/internal/report/recording"
 	"trial/internal/service/promise"
 	"trial/sim/cluster/plan"
@@ -69,11 +69,7 @@ func (r *recorder) write(c *Cluster, p plan.Plan, o *outcome) {
 	if r.Page == "" {
 		return
 	}
-	f, err := os.Create(r.Page)
-	if err == nil {
-		err = cmp.Or(r.page(c, o).Write(f, r.rec), f.Close())
-	}
-	if err != nil {
+	if err := atomicfile.SaveFrom(r.Page, func(w io.Writer) error { return r.page(c, o).Write(w, r.rec) }); err != nil {
 		o.lines = append(o.lines, fmt.Sprintf("cannot write the timeline: %v", err))
 	}
 }

@@ -1,11 +1,8 @@
 package trialtest
 
 import (
-	"bufio"
-	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -13,6 +10,7 @@ import (
 
 	"trial/clock"
 	"trial/engine"
+	"trial/internal/atomicfile"
 	"trial/internal/escape"
 	"trial/internal/phrase"
 	"trial/sim/internal/gotest"
@@ -101,12 +99,7 @@ func (x *test) writeArtifacts(t testing.TB, r *trialrun.Result, text string) (li
 	write := func(label, suffix string, content func(w io.Writer) error) {
 		t.Helper()
 		file := filepath.Join(t.ArtifactDir(), trialrun.SeedString(r.Plan.Seed)+suffix)
-		f, err := os.Create(file)
-		if err == nil {
-			w := bufio.NewWriter(f)
-			err = errors.Join(content(w), w.Flush(), f.Close())
-		}
-		if err != nil {
+		if err := atomicfile.SaveFrom(file, content); err != nil {
 			t.Errorf("cannot write %s: %v", file, err)
 			return
 		}

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"trial/internal/atomicfile"
 	"trial/internal/cli"
 	"trial/internal/input"
 	"trial/internal/service/spec"
@@ -52,7 +52,7 @@ func (t *tryCommand) writeDraft(ctx context.Context, cmd *cobra.Command, args []
 	if ctx.Err() != nil {
 		return cli.ErrInterrupted
 	}
-	err = os.WriteFile(defaultTrial, []byte(trial.Draft(seen, load)), 0o666)
+	err = atomicfile.Save(defaultTrial, []byte(trial.Draft(seen, load)))
 	if err != nil {
 		return err
 	}

@@ -163,8 +163,9 @@ func (s *Shards) folder(i int) string {
 
 // writePages writes the page of each trial. Only a folder that the user has named must be writable.
 func (s *Shards) writePages(trials []shard.Trial) (unwritten error) {
+	uncleared := report.RemoveCollected(s.folder(0))
 	for i, t := range trials {
-		err := t.WriteMerged(s.folder(i), cmp.Or(t.Trial, "simrun collect"))
+		err := cmp.Or(t.WriteMerged(s.folder(i), cmp.Or(t.Trial, "simrun collect")), uncleared)
 		if err != nil {
 			t.Notes = append(t.Notes, verdict.Notef("write-failed", "cannot write the HTML report: %v", err))
 		}

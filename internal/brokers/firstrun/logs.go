@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"trial/internal/atomicfile"
 	"trial/internal/escape"
 	"trial/sim/cluster/plan"
 )
@@ -16,7 +17,7 @@ func saveLogs(root string, p *plan.Plan, logs []string) string {
 	err := os.MkdirAll(dir, 0o755)
 	for i, name := range plan.LogNames(p) {
 		if err == nil {
-			err = os.WriteFile(filepath.Join(dir, name+".log"), []byte(escape.Text(logs[i])), 0o644)
+			err = atomicfile.Save(filepath.Join(dir, name+".log"), []byte(escape.Text(logs[i])))
 		}
 	}
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"trial/internal/atomicfile"
 	"trial/internal/escape"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -14,7 +15,7 @@ func WriteLogs(dir string, r *run.Result) error {
 	err := os.MkdirAll(dir, 0o755)
 	write := func(name, text string) {
 		if err == nil {
-			err = os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644)
+			err = atomicfile.Save(filepath.Join(dir, name), []byte(text))
 		}
 	}
 	write("run.plan", r.Plan.String())

@@ -10,6 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"trial/internal/atomicfile"
 	"trial/internal/input"
 	"trial/internal/service"
 	"trial/internal/textfile"
@@ -68,7 +69,7 @@ func (o Offer) Write(file string) error {
 	o.SavedIn, o.Home, o.Folder = resolved(dir), HomeOf(o.Folder), relative(dir, o.Folder)
 	o.Entry, o.All = o.Entry.stored(), xslices.Map(o.All, Entry.stored)
 	text, _ := yaml.Marshal(o) // it has only texts and numbers
-	return cmp.Or(err, os.WriteFile(file, text, 0o666))
+	return cmp.Or(err, atomicfile.Save(file, text))
 }
 
 // HomeOf returns the Home of the trial in a folder.

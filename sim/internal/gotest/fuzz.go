@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"trial/internal/atomicfile"
 )
 
 // envFound names the folder in which the workers of the fuzzer leave the plans of their failures. A worker has no time for shrinking,
@@ -28,7 +30,7 @@ func PrepareFuzzer(f *testing.F) (startsWorkers bool) {
 // Leave passes a plan from a worker of the fuzzer to the process that has started it.
 func Leave(t *testing.T, text, suffix string) {
 	t.Helper()
-	err := os.WriteFile(filepath.Join(os.Getenv(envFound), fmt.Sprint(Hash(text), suffix)), []byte(text), 0o666)
+	err := atomicfile.Save(filepath.Join(os.Getenv(envFound), fmt.Sprint(Hash(text), suffix)), []byte(text))
 	if err != nil {
 		t.Fatal(err)
 	}

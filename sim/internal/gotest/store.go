@@ -11,6 +11,8 @@ import (
 	"sync"
 	"testing"
 	"unicode"
+
+	"trial/internal/atomicfile"
 )
 
 // PlanSuffix ends the name of a plan file.
@@ -75,14 +77,14 @@ func (s Store) Files() (files []string, err error) {
 	return files, nil
 }
 
-// Keep writes a regression case and returns its file. If it can't, it logs the reason and returns "".
+// Keep writes a regression case and returns its file. If it can't, it reports the reason and returns "".
 func (s Store) Keep(t testing.TB, seed uint64, text string) (file string) {
 	t.Helper()
 	file = filepath.Join(string(s), seedString(seed)+PlanSuffix)
 	err := os.MkdirAll(filepath.Join(FirstDir, string(s)), 0o777)
-	err = cmp.Or(err, os.WriteFile(filepath.Join(FirstDir, file), []byte(text), 0o666))
+	err = cmp.Or(err, atomicfile.Save(filepath.Join(FirstDir, file), []byte(text)))
 	if err != nil {
-		t.Logf("cannot save the regression case: %v", err)
+		t.Errorf("cannot save the regression case: %v", err)
 		return ""
 	}
 	return file

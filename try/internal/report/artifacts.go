@@ -19,6 +19,7 @@ import (
 
 	"trial/clock"
 	"trial/internal/escape"
+	"trial/internal/outdir"
 	"trial/internal/page"
 	"trial/internal/program"
 	"trial/internal/report/overview"
@@ -38,8 +39,6 @@ const (
 	// lockFile exists while a trial writes to a folder.
 	lockFile = ".lock"
 )
-
-var brokerLog = regexp.MustCompile(`^n\d+\.log$`)
 
 // RecordIn returns the file with the Record in a folder of artifacts.
 func RecordIn(dir string) string { return filepath.Join(dir, recordFile) }
@@ -61,8 +60,7 @@ func (r *Report) writeArtifacts(o *Run) {
 	dir, release, err := claimFolder(r.options.Artifacts, r.options.Begun)
 	if err == nil {
 		defer release()
-		removeArtifacts(dir, r.options.Recorded)
-		err = r.writeTo(dir, o)
+		err = errors.Join(outdir.Clear(dir, r.options.Recorded), r.writeTo(dir, o))
 	}
 	if err != nil {
 		r.Notes = append(r.Notes, verdict.Notef(writeFailed, "cannot write the files of this run: %v", err))
@@ -105,7 +103,7 @@ func (r *Report) writeTo(dir string, o *Run) (err error) {
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		content, failed := r.safeContent(name, files[name])
 		if failed == nil {
-			failed = os.WriteFile(filepath.Join(dir, name), content, 0o666)
+			failed = outdir.Save(dir, name, content)
 		}
 		err = errors.Join(err, failed)
 		if failed == nil {
@@ -135,18 +133,24 @@ func claimFolder(root string, begun time.Time) (dir string, release func(), err 
 		if err := os.MkdirAll(dir, 0o777); err != nil {
 			return "", nil, err
 		}
-		lock := flock.New(filepath.Join(dir, lockFile), flock.SetFlag(os.O_CREATE|os.O_RDWR), flock.SetPermissions(0o666))
-		if locked, err := lock.TryLock(); err != nil {
-			return "", nil, err
-		} else if !locked {
-			continue
+		if release, err := lockFolder(dir, begun); release != nil || err != nil {
+			return dir, release, err
 		}
-		release := func() { _, _ = os.Remove(lock.Path()), lock.Close() }
-		if !changedSince(filepath.Join(dir, outputFile), begun) {
-			return dir, release, nil
-		}
-		release()
 	}
+}
+
+// lockFolder locks a folder. release is nil if another trial writes to it, or has done so since this one began.
+func lockFolder(dir string, begun time.Time) (release func(), err error) {
+	lock := flock.New(filepath.Join(dir, lockFile), flock.SetFlag(os.O_CREATE|os.O_RDWR), flock.SetPermissions(0o666))
+	if locked, err := lock.TryLock(); !locked {
+		return nil, err
+	}
+	release = func() { _, _ = os.Remove(lock.Path()), lock.Close() }
+	if changedSince(filepath.Join(dir, outputFile), begun) {
+		release()
+		return nil, nil
+	}
+	return release, nil
 }
 
 func changedSince(file string, at time.Time) bool {
@@ -154,21 +158,61 @@ func changedSince(file string, at time.Time) bool {
 	return err == nil && info.ModTime().After(at)
 }
 
-// removeArtifacts removes the files of an earlier trial, except the record that this one replays.
-func removeArtifacts(dir, recorded string) {
-	kept, _ := os.Stat(recorded)
-	entries, _ := os.ReadDir(dir)
-	if !slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == outputFile }) {
-		return // the files are the user's
+// RemoveEarlier removes the files of earlier trials, so that they can't stand for this one. It spares those of other shards and of
+// trials that run beside this one.
+func (r *Report) RemoveEarlier() {
+	var err error
+	switch o := r.options; {
+	case o.Artifacts == "" || r.Part != nil && shardsIn(o.Artifacts) > 1:
+	case o.Recorded != "": // the further failures of the recorded trial may be replayed next
+		err = clearFolder(o.Artifacts, o.Recorded, o.Begun)
+	default:
+		err = clearFolders(o.Artifacts, o.Begun)
 	}
+	if err != nil {
+		r.Notes = append(r.Notes, verdict.Notef(writeFailed, "cannot remove the files of an earlier run: %v", err))
+	}
+}
+
+// RemoveCollected removes the pages of an earlier simrun collect, unless a shard uses the same folder.
+func RemoveCollected(root string) error {
+	if shardsIn(root) > 0 {
+		return nil
+	}
+	return clearFolders(root, time.Now())
+}
+
+// furtherFolder matches the folders of claimFolder, of --confirm and of simrun collect.
+var furtherFolder = regexp.MustCompile(`^([2-9]|[1-9]\d+|simulation|real-time|kafka|collected)$`)
+
+// clearFolders clears a folder of artifacts and its further folders. Users may number the folders of shards, too.
+func clearFolders(root string, begun time.Time) (err error) {
+	entries, _ := os.ReadDir(root) // it may not exist yet
 	for _, e := range entries {
-		info, _ := e.Info()
-		name := e.Name()
-		isOurs := slices.Contains([]string{timelineFile, situationsFile, recordFile, stacksFile, lcovFile, historyFile}, name) || brokerLog.MatchString(name)
-		if isOurs && !os.SameFile(info, kept) {
-			_ = os.Remove(filepath.Join(dir, name))
+		if dir := filepath.Join(root, e.Name()); e.IsDir() && furtherFolder.MatchString(e.Name()) && outdir.Has(dir) && shardsIn(dir) == 0 {
+			err = errors.Join(err, clearFolders(dir, begun))
+			_ = os.Remove(dir) // only if it is empty
 		}
 	}
+	return errors.Join(err, clearFolder(root, "", begun))
+}
+
+func clearFolder(dir, recorded string, begun time.Time) error {
+	if !outdir.Has(dir) {
+		return nil
+	}
+	release, err := lockFolder(dir, begun)
+	if release == nil {
+		return err
+	}
+	defer release()
+	return outdir.Clear(dir, recorded)
+}
+
+// shardsIn counts the reports of shards in a folder.
+func shardsIn(dir string) int {
+	reports, _ := fs.Glob(os.DirFS(dir), "shard-*-of-*.json") // the pattern is valid
+	return len(reports)
 }
 
 // Timeline returns what makes the page of a failure in a world whose cluster has ended. sent has all attempts to send a record.

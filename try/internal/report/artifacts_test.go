@@ -43,19 +43,17 @@ func TestTrialsThatOverlapGetFoldersOfTheirOwn(t *testing.T) {
 	claim("")
 }
 
-func TestOnlyTheFilesOfAnEarlierTrialAreRemoved(t *testing.T) {
-	dir := t.TempDir()
-	check := func(recorded string, want ...string) {
-		t.Helper()
-		removeArtifacts(dir, recorded)
-		entries, _ := os.ReadDir(dir)
-		if got := xslices.Map(entries, os.DirEntry.Name); !slices.Equal(got, want) {
-			t.Errorf("%q, want %q", got, want)
-		}
+func TestOnlyTheFilesOfEarlierTrialsAreRemoved(t *testing.T) {
+	root := t.TempDir()
+	for _, dir := range []string{root, filepath.Join(root, "2"), filepath.Join(root, "other-test")} {
+		failedWith(t, Options{Artifacts: dir, Begun: time.Now()}).WritePage("a failure")
 	}
-	touch(t, time.Now(), dir, "notes.txt", recordFile)
-	check("", "notes.txt", recordFile)
-	touch(t, time.Now(), dir, outputFile, timelineFile, "n1.log")
-	check(filepath.Join(dir, ".", recordFile), "notes.txt", outputFile, recordFile)
-	check("", "notes.txt", outputFile)
+	touch(t, time.Now(), root, lcovFile) // the user's
+	r := sketch(t, "none")
+	r.options = Options{Artifacts: root, Begun: time.Now()}
+	r.RemoveEarlier()
+	entries, _ := os.ReadDir(root)
+	if got := xslices.Map(entries, os.DirEntry.Name); !slices.Equal(got, []string{lcovFile, "other-test"}) {
+		t.Errorf("the folder has %q", got)
+	}
 }

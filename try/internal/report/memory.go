@@ -13,6 +13,7 @@ import (
 	"trial/internal/service/baseline"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
+	"trial/internal/verdict"
 	"trial/internal/xslices"
 )
 
@@ -174,6 +175,7 @@ func (r *Report) saveAll(all baseline.Offer, shard service.Shard) string {
 	}
 	err := all.Write(file)
 	if err != nil { // nothing gets accepted, so the verdict stays
+		r.Notes = append(r.Notes, verdict.Notef(writeFailed, "cannot write the file for simrun accept: %v", err))
 		return ""
 	}
 	return file
@@ -195,7 +197,8 @@ func (r *Report) writeOffers(dir string) {
 		}
 		file := baseline.FileOf(r.options.Artifacts, o.entry)
 		err := baseline.Offer{Folder: dir, Entry: o.entry, Gap: r.OfferGap}.Write(file)
-		if err != nil { // the other files of the run fail too, and leave a note
+		if err != nil {
+			r.Notes = append(r.Notes, verdict.Notef(writeFailed, "cannot write the file for simrun keep and accept: %v", err))
 			r.Offers = nil
 			return
 		}

@@ -3,12 +3,12 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"trial/internal/outdir"
 	"trial/internal/phrase"
 	"trial/internal/report/overview"
 	"trial/internal/report/timeline"
@@ -43,18 +43,13 @@ func (r *Report) WritePage(title string) {
 
 // addArtifact writes a file that has no secrets, and lists it in the report.
 func (r *Report) addArtifact(dir, name string, content []byte) error {
-	file := filepath.Join(dir, name)
-	err := os.MkdirAll(dir, 0o777)
-	if err == nil {
-		err = os.WriteFile(file, content, 0o666)
-	}
-	if err != nil {
+	if err := outdir.Save(dir, name, content); err != nil {
 		return err
 	}
 	if r.Artifacts == nil {
 		r.Artifacts = map[string]string{}
 	}
-	r.Artifacts[strings.TrimSuffix(name, filepath.Ext(name))] = file
+	r.Artifacts[strings.TrimSuffix(name, filepath.Ext(name))] = filepath.Join(dir, name)
 	return nil
 }
 

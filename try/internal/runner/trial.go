@@ -190,6 +190,9 @@ func (t *trial) conclude(rep *report.Report, last outcome) error {
 	if t.unwatched && !t.o.List {
 		rep.LeaveUndone(report.BrokenByAgents)
 	}
+	if !t.o.List {
+		rep.RemoveEarlier()
+	}
 	return rep.Conclude(&last.Run)
 }
 

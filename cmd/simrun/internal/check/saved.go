@@ -17,6 +17,7 @@ import (
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
+	"trial/internal/atomicfile"
 	"trial/internal/report/timeline"
 	"trial/internal/textfile"
 )
@@ -111,12 +112,8 @@ func (s *Saved) create(artifacts, name string, write func(io.Writer) error) (str
 	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
 		return "", err
 	}
-	f, err := os.Create(path)
-	if err != nil {
+	if err := atomicfile.SaveFrom(path, write); err != nil {
 		return "", err
-	}
-	if err := errors.Join(write(f), f.Close()); err != nil {
-		return "", fmt.Errorf("%s: %w", path, err)
 	}
 	return path, nil
 }

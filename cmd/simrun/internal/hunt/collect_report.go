@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"trial/cmd/simrun/internal/planfile"
+	"trial/internal/atomicfile"
 	"trial/internal/input"
 	"trial/internal/service/promise"
 	"trial/sim/cluster/plan"
@@ -80,7 +81,7 @@ func (r *Report) WritePlans(dir string) error {
 			continue
 		}
 		f.File = filepath.Join(dir, planfile.Name(f.Rule+"-"+hashName(f.Kind)))
-		if err := os.WriteFile(f.File, []byte(failureText(f.Reason, f.Rule, f.Plan)), 0o644); err != nil {
+		if err := atomicfile.Save(f.File, []byte(failureText(f.Reason, f.Rule, f.Plan))); err != nil {
 			return input.Errorf("-o: %w", err)
 		}
 	}
