@@ -304,3 +304,16 @@ func TestAHandlerThatMayBeHarmlessIsNoLead(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLastCommitIsAMarkUnlessACommitHasJustBeenSent(t *testing.T) {
+	s := newScene()
+	s.call(10, 5, -1, "consumer.commit")
+	s.call(20, 7, -1, "consumer.store_offsets")
+	s.call(30, 5, -1, "consumer.commit")
+	s.call(31, 9, -1, "db.commit")
+	for by, want := range map[time.Duration]string{9: "", 15: "app.py:5", 25: "app.py:7", 30: "app.py:5", 40: "app.py:7"} {
+		if got := LastCommit(s.Events, "app-1", by*time.Second); got != want {
+			t.Errorf("by %ds: %q, want %q", by, got, want)
+		}
+	}
+}

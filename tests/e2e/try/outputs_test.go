@@ -63,9 +63,10 @@ func TestOnlyAvoidableDuplicatesWarn(t *testing.T) {
 	trytest.NeedVirtualTime(t)
 	t.Parallel()
 	for words, c := range map[string]struct{ faults, cause string }{
-		"":        {"brief: 1s kill app-1 before commit for 1s", ""},
-		"rewinds": {killAfterCommit, "resumed-below-commit"},
-		"doubles": {"none", "duplicate-without-fault in invoices"},
+		"":              {"brief: 1s kill app-1 before commit for 1s", ""},
+		"rewinds":       {killAfterCommit, "resumed-below-commit"},
+		"never-commits": {"brief: 1s stop app-1 for 1s", "no-commit-at-handover"},
+		"doubles":       {"none", "duplicate-without-fault in invoices"},
 	} {
 		t.Run(words, func(t *testing.T) {
 			t.Parallel()
