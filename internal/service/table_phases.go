@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"trial/clock"
 	"trial/faults"
 	"trial/internal/xslices"
 )
@@ -86,12 +87,15 @@ func (l *lister) restores() {
 	const slowly = "0s burst for 1s; 5s slow {all} | rest by 0.4s for 40s; "
 	readsBack := slices.ContainsFunc(topics, func(name string) bool { return slices.Contains(l.of.Writes, name) })
 	l.require(rankIf(readsBack), Load, "a slow restore of much state", slowly+"5s stop {A} for 8s") // the partitions return meanwhile
-	// The instance has applied one response, and waits for those of other brokers.
-	l.require(rankIf(len(topics) > 0), Load, "a kill during a slow restore of much state",
+	// The instance has applied one response, and waits for those of other brokers. Only a volume keeps such a partial state; a commit
+	// during the restore opens a crash window, which gets its own kill.
+	l.require(rankIf(len(topics) > 0 && len(l.of.Volumes) > 0), Load, "a kill during a slow restore of much state",
 		"0s burst for 0.2s; 5s slow {A} | rest by 0.1s for 15s; 5s stop {A} for 1s; 6s kill {A} after fetch 2 within 65s for 1s")
-	// Only the input arrives, so a service that takes an empty poll for the end of its restore goes on without its state.
+	// Only the input arrives, so a service that takes an empty poll for the end of its restore goes on without its state. The other
+	// instances take over first, which takes a session if {A} doesn't leave its group, as in Kafka Streams. Its return is a rebalance.
+	away := l.of.beyondSession()
 	refusals := xslices.Map(topics, func(name string) string {
-		return "2s refuse fetch of " + name + " from {all} with NOT_LEADER_OR_FOLLOWER for 25s"
+		return fmt.Sprintf("2s refuse fetch of %s from {all} with NOT_LEADER_OR_FOLLOWER for %v", name, away+20*clock.Second)
 	})
-	l.refusalRow(likely, true, "its state cannot be fetched after a restart", refusals, "2s stop {A} for 1s")
+	l.refusalRow(likely, true, "its state cannot be fetched after a restart", refusals, "2s stop {A} for "+away.String())
 }
