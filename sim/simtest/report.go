@@ -114,7 +114,7 @@ func (r *runner) describe(a attempt, o, was *outcome, how shrinking) string {
 	b.WriteString(o.reduced(a.sizes))
 	b.WriteString(o.codeLine())
 	b.WriteString(how.note)
-	if numbers := a.round.Numbers(); numbers != "" {
+	if numbers := a.round.Numbers(); numbers != "" && !a.round.StartsEmpty() {
 		b.WriteString("config: this run used " + numbers + "; to prevent that, set these numbers in the Config\n")
 	}
 	b.WriteString(r.settings(a))
