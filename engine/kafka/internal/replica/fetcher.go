@@ -46,7 +46,7 @@ type Fetcher struct {
 	reviewAt  clock.Instant                    // from then on a round looks at all partitions again, see amend
 	siteAmend *engine.Site
 	inFlight  bool
-	appends   int    // appends of this round that are in progress
+	appends   int    // appends and offset resets of this round that are in progress
 	release   func() // releases the response of this round
 	free      []*fetchAppend
 	timer     engine.Timer

@@ -8,31 +8,40 @@ import (
 // of its range (AbstractFetcherThread.fetchOffsetAndTruncate). If the leader's log
 // is shorter, this log is truncated to its end. If this log ends below the
 // leader's log start, it restarts there.
+//
+// The round lasts until that is done, because Kafka's fetcher thread does it synchronously. A fetch of the other
+// partitions could wait for replica.fetch.wait.max.ms, and by then the leader's log start may have moved again.
 func (f *Fetcher) handleOutOfRange(item *roundItem) {
 	f.h.Probe("replica.fetcher.out-of-range")
 	it, gen, epoch := item.it, item.gen, item.epoch
 	it.state = resolving
+	f.appends++
 	f.listOffset(it, gen, epoch, QueryLatest, func(end int64) {
 		if end < it.p.log.End() {
-			f.resumeFetching(it)
-			it.p.truncate(end)
-			it.p.finish()
+			f.resumeAfter(it, func() { it.p.truncate(end) })
 			return
 		}
 		f.listOffset(it, gen, epoch, QueryEarliest, func(start int64) {
-			f.resumeFetching(it)
 			if start > it.p.log.End() || it.p.bugBLD19() {
-				it.p.truncateFully(start)
-				it.p.finish()
+				f.resumeAfter(it, func() { it.p.truncateFully(start) })
+			} else {
+				f.resumeFetching(it)
 			}
 		})
 	})
 }
 
-// resumeFetching allows fetches of the partition again.
+// resumeFetching allows fetches of the partition again, and lets the round end.
 func (f *Fetcher) resumeFetching(it *fetchedPartition) {
 	it.state = following
-	f.scheduleRound()
+	f.endAppend()
+}
+
+// resumeAfter is resumeFetching with a truncation first.
+func (f *Fetcher) resumeAfter(it *fetchedPartition, truncate func()) {
+	it.state, it.p.onIdle = following, f.endAppend
+	truncate()
+	it.p.finish()
 }
 
 // listOffset queries one offset of the leader. It calls then with the offset if the
@@ -51,6 +60,7 @@ func (f *Fetcher) listOffset(it *fetchedPartition, gen uint32, epoch int32, quer
 	}
 	f.t.ListOffsets(req, func(resp *kmsg.ListOffsetsResponse, err error) {
 		if it.removed || it.gen != gen || it.state != resolving {
+			f.endAppend()
 			return
 		}
 		if p.leaderEpoch != epoch || p.role != RoleFollower || p.ops > 0 || p.Gone() {

@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -17,6 +18,7 @@ type script struct {
 	fetches  []kmsg.FetchRequest
 	done     func(*kmsg.FetchResponse, func(), error)
 	released int
+	listed   func(*kmsg.ListOffsetsResponse, error) // ends the ListOffsets request in flight
 }
 
 func (s *script) Fetch(req *kmsg.FetchRequest, done func(*kmsg.FetchResponse, func(), error)) {
@@ -33,8 +35,8 @@ func (s *script) Fetch(req *kmsg.FetchRequest, done func(*kmsg.FetchResponse, fu
 	s.done = done
 }
 
-func (s *script) ListOffsets(*kmsg.ListOffsetsRequest, func(*kmsg.ListOffsetsResponse, error)) {
-	panic("not in this test")
+func (s *script) ListOffsets(_ *kmsg.ListOffsetsRequest, done func(*kmsg.ListOffsetsResponse, error)) {
+	s.listed = done
 }
 
 // answer completes the request in flight without a session. tps has the response by
@@ -215,5 +217,20 @@ func TestAFailedDiskTakesItsPartitionOutOfTheFetcher(t *testing.T) {
 	c.w.Run(clock.Millisecond)
 	if !parts[0].Offline() || numAsked(s) != 2 || s.released != 1 {
 		t.Fatalf("offline %v, %d partitions asked for, released %d", parts[0].Offline(), numAsked(s), s.released)
+	}
+}
+
+// A fetch without the partition would wait at the leader, whose log start offset can move again meanwhile.
+func TestTheNextFetchIncludesAPartitionThatWasOutOfRange(t *testing.T) {
+	c, _, _, s := followThree(t, "")
+	s.answer(map[int32]kmsg.FetchResponseTopicPartition{1: {ErrorCode: codeOutOfRange}})
+	for _, offset := range []int64{120, 100} { // the latest and the earliest
+		c.w.Run(clock.Millisecond)
+		s.listed(&kmsg.ListOffsetsResponse{Topics: []kmsg.ListOffsetsResponseTopic{{Partitions: []kmsg.ListOffsetsResponseTopicPartition{{Offset: offset}}}}}, nil)
+	}
+	c.w.Run(clock.Second)
+	restarted := func(p kmsg.FetchRequestTopicPartition) bool { return p.Partition == 1 && p.FetchOffset == 100 }
+	if len(s.fetches) != 2 || !slices.ContainsFunc(s.fetches[1].Topics[0].Partitions, restarted) {
+		t.Errorf("fetches: %+v", s.fetches)
 	}
 }
