@@ -239,6 +239,7 @@ func (p *Panel) immediate() []*checks.Findings {
 // QuorumDataLoss returns the committed metadata that the quorum has lost, because its voters lost their
 // disks; nil if there is none.
 func (p *Panel) QuorumDataLoss(d checks.Disk) *allowedloss.QuorumDataLoss {
+	p.losses.OnSplit(p.invariants.WhyUntrusted())
 	return p.losses.QuorumDataLoss(d)
 }
 
@@ -266,6 +267,7 @@ func (p *Panel) Losses() []checks.Loss {
 
 // allLosses adds the metadata, and the losses that the disks show.
 func (p *Panel) allLosses(d checks.Disk) *allowedloss.Losses {
+	p.losses.OnSplit(p.invariants.WhyUntrusted())
 	losses := p.losses.Losses(p.Losses(), d)
 	if p.outside != nil && !p.outside.KRaft {
 		losses.Metadata = p.elections.Metadata()
@@ -388,6 +390,9 @@ func (p *Panel) replicas(b *allowedloss.Losses, h *history.History, jumped clock
 			}
 			if t := p.cfg.Topic(part.TopicName); t.Compacted {
 				g.Compacted = &converge.Compacted{Topic: t, EpochMs: p.cfg.EpochMs + jumped.Ms(), Replaced: replaced(h, b, part.Key, g.Growing)}
+				if g.Growing || t.AppendTime || t.TimeTypeChanges { // brokers set the timestamps, and their clocks may be ahead
+					g.Compacted.EpochMs += p.cfg.ClockSkew.Ms()
+				}
 			}
 			list = append(list, g)
 		}

@@ -2,7 +2,6 @@ package bytes
 
 import (
 	"encoding/base64"
-	"slices"
 	"strings"
 
 	"trial/checks"
@@ -16,10 +15,18 @@ type Voter struct {
 
 // Exists reports whether the node still has the log directory of the voter.
 func (v Voter) Exists(d checks.Disk) bool {
-	id := "directory.id=" + base64.RawURLEncoding.EncodeToString(v.Dir[:])
-	return v.Dir == [16]byte{} || slices.ContainsFunc(d.Files(v.ID), func(f checks.FileRef) bool {
-		return f.Path == "meta.properties" && strings.Contains(string(d.Read(v.ID, f)), id)
-	})
+	return v.Dir == [16]byte{} || VolumeOf(d, v.ID, v.Dir) >= 0
+}
+
+// VolumeOf returns the volume of a node that has a directory id, or -1.
+func VolumeOf(d checks.Disk, node int32, dir [16]byte) int32 {
+	id := "directory.id=" + base64.RawURLEncoding.EncodeToString(dir[:])
+	for _, f := range d.Files(node) {
+		if f.Path == "meta.properties" && strings.Contains(string(d.Read(node, f)), id) {
+			return f.Volume
+		}
+	}
+	return -1
 }
 
 // Voters returns the voters of the metadata quorum if the batch contains a VotersRecord (control record

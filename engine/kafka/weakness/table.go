@@ -12,6 +12,7 @@ const (
 	InterruptedStart     Kind = "interrupted-start"
 	CorruptLeader        Kind = "corrupt-leader"
 	OfflineFollower      Kind = "offline-follower"
+	StaleLogDirectory    Kind = "stale-log-directory"
 	RemovedELRMember     Kind = "removed-elr-member"
 	UncleanCancellation  Kind = "unclean-cancellation"
 	RaisedMinISR         Kind = "raised-min-isr"
@@ -78,6 +79,11 @@ var table = []Row{
 		Kind:   OfflineFollower,
 		Effect: "a follower whose log directory has failed can rejoin the ISR, and then blocks acks=all for replica.lag.time.max.ms",
 		Helps:  "stop a broker when one of its log directories fails",
+	},
+	{
+		Kind: StaleLogDirectory, Excuses: []Excuse{in(Replica, "W18")},
+		Effect: "a broker starts an empty log if the old one is in a failed directory, and the metadata names another directory or none",
+		Helps:  "repair a failed log directory before you start its broker",
 	},
 	{
 		Kind: RemovedELRMember, Case: "X", Excuses: []Excuse{in(Replica, "W2 W3 W4"), in(Partition, "V3 V4")}, Avoidable: true,

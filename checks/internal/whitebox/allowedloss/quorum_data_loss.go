@@ -31,11 +31,15 @@ type QuorumDataLoss struct {
 	logs     [][]bytes.Batch // log of each voter, without the damage and before volumes were emptied
 	replaced bool            // a majority has written other records below End since
 
-	noMajority bool // see lostMajority
+	noMajority bool   // see lostMajority
+	split      string // see Tracker.OnSplit
 }
 
 // String returns the reason in one sentence.
 func (f *QuorumDataLoss) String() string {
+	if f.split != "" {
+		return f.split
+	}
 	if f.noMajority {
 		what := "had lost their log directories"
 		if !f.Empty {
@@ -233,7 +237,18 @@ func (l *Tracker) QuorumDataLoss(d checks.Disk) *QuorumDataLoss {
 		f.without = voters
 		return f
 	}
-	return l.lostMajority(d, stuck)
+	return cmp.Or(l.lostMajority(d, stuck), l.split)
+}
+
+// OnSplit is told why the quorum has violated Raft after voters lost their disks. Two quorums then elect leaders without
+// knowing of each other, with the same leader epochs. The disks need not show that later, because one log replaces the other.
+func (l *Tracker) OnSplit(why string) {
+	if why == "" || l.split != nil {
+		return
+	}
+	if e := xslices.Find(l.faults, func(e *checks.FaultEvent) bool { return e.Kind == checks.Wipe || e.Kind == checks.Corrupt }); e != nil {
+		l.split = &QuorumDataLoss{Node: e.Node, At: e.At, Seq: e.Seq, Empty: e.Kind == checks.Wipe, split: why, without: l.cfg.Brokers}
+	}
 }
 
 // clash reports whether the logs of two nodes have different batches with the same offset and

@@ -180,3 +180,21 @@ func TestAMajorityOfTheFormerVotersLosesTheMetadata(t *testing.T) {
 		}
 	}
 }
+
+func TestASplitQuorumLosesMetadataOnlyAfterALostDisk(t *testing.T) {
+	for _, c := range []struct {
+		wiped bool
+		why   string
+		lost  bool
+	}{{true, "two leaders", true}, {true, "", false}, {false, "two leaders", false}} {
+		w := newSimulation(checks.Topic{MinISR: 2})
+		if w.decide(); c.wiped {
+			w.wipe(1)
+			w.decide()
+		}
+		w.log.OnSplit(c.why)
+		if b := w.log.Losses(nil, w.disk); (b.QuorumDataLoss != nil) != c.lost {
+			t.Errorf("%+v: %v", c, b.QuorumDataLoss)
+		}
+	}
+}

@@ -59,7 +59,7 @@
 //
 // # Invariants
 //
-//   - no fact of an engine is used, because facts describe no single metadata log after case M
+//   - no fact of an engine is used, because facts describe no single metadata log after case M; only OnSplit relies on them
 //
 // Not here: the loss of committed records at an election (invariant). Cases A, B, H and I of single
 // records are counted by partlog, which sees every send.
@@ -79,6 +79,7 @@ type Tracker struct {
 	faults       []checks.FaultEvent
 	emptied      map[string]bool  // directories of logs that had records on a volume that was emptied
 	quorumLosses []QuorumDataLoss // committed metadata that the quorum may have lost
+	split        *QuorumDataLoss  // see OnSplit
 	past         []Partition      // partitions in that metadata, as far as any disk ever had them
 	damages      []checks.Damage  // all corruptions so far; only the disks show which ones are still there
 	stuckAtRead  []string         // the partitions that were stuck when the final read met their damage

@@ -15,7 +15,7 @@ import (
 // compacted alone, so their bytes differ, but the last record of each key must be the same.
 type Compacted struct {
 	Topic   checks.Topic
-	EpochMs int64 // checks.Config.EpochMs, with all jumps of the clocks
+	EpochMs int64 // checks.Config.EpochMs, with all jumps of the clocks, and the most that timestamps can be ahead
 	// Replaced reports whether a later record of the key may have existed and been lost when an era
 	// ended. A replica that was compacted before the loss lacks the older record, another replica may
 	// still have it. nil if no era has ended.

@@ -203,7 +203,7 @@ func (c *Checker) part(tp *view.TP) *partition {
 	p := c.index[key]
 	if p == nil {
 		p = &partition{key: key, topic: c.cfg.Topic(tp.Topic), led: -1, lastLeader: -1, generations: map[string]*bytes.GroupRecord{}, consumerGroups: consumerGroups{}}
-		p.name, p.cleaned = fmt.Sprintf("%s-%d", tp.Topic, tp.Partition), newCleaned(&c.cfg, p.topic)
+		p.name, p.cleaned = fmt.Sprintf("%s-%d", tp.Topic, tp.Partition), newCleaned(p.topic)
 		p.recreated = c.topicIDs[tp.Topic] != tp.ID && c.topicIDs[tp.Topic] != view.TopicID{}
 		if !p.recreated {
 			c.topicIDs[tp.Topic] = tp.ID

@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -25,7 +26,6 @@ type cleaned struct {
 	replicas checks.LogState
 	reached  int64 // the highest offset up to which a replica was compacted
 	topic    checks.Topic
-	epochMs  int64
 	byKey    map[uint64][]keyedRecord // committed records
 	last     map[int64]lastData
 }
@@ -47,15 +47,15 @@ type lastData struct {
 type keyedRecord struct {
 	offset    int64
 	key, sum  uint64 // hashes of the key, 0 without one, and of everything else
-	ms        int64
-	tombstone bool // a tombstone
+	ms        int64  // its timestamp
+	tombstone bool   // a tombstone
 }
 
-func newCleaned(c *checks.Config, t checks.Topic) *cleaned {
+func newCleaned(t checks.Topic) *cleaned {
 	if !t.Compacted {
 		return nil
 	}
-	return &cleaned{topic: t, epochMs: c.EpochMs, byKey: map[uint64][]keyedRecord{}, last: map[int64]lastData{}}
+	return &cleaned{topic: t, byKey: map[uint64][]keyedRecord{}, last: map[int64]lastData{}}
 }
 
 // keyedRecords returns the records of a batch; nil if it cannot be decoded, which other rules check.
@@ -73,7 +73,8 @@ func keyedRecords(b *bytes.Batch) []keyedRecord {
 }
 
 // note stores the records of a batch that a leader has appended.
-func (c *cleaned) note(o *knownBatch, b *bytes.Batch) {
+func (c *cleaned) note(o *knownBatch, b *bytes.Batch, nowMs int64) {
+	o.writtenMs = cmp.Or(o.writtenMs, nowMs)
 	if o.records == nil && !o.Control {
 		o.records = keyedRecords(b)
 	}
@@ -101,17 +102,18 @@ func (c *cleaned) replace(o *knownBatch) {
 	}
 }
 
-// whyKept returns why a record must still be there; "" if it may be missing.
-func (c *Checker) whyKept(log *cleaned, r *keyedRecord) string {
+// wallMs returns the time of a correct wall clock. The topics' durations allow for the errors of the brokers' clocks.
+func (c *Checker) wallMs() int64 { return c.cfg.EpochMs + c.jumps.Wall(c.now).Ms() }
+
+// whyKept returns why a record of a batch must still be there; "" if it may be missing. The cleaner counts
+// delete.retention.ms from its first cleaning and by its own clock, so a timestamp only delays that by min.compaction.lag.ms.
+func (c *Checker) whyKept(log *cleaned, o *knownBatch, r *keyedRecord) string {
 	if c.now < log.topic.CompactedFrom {
 		return fmt.Sprintf("the record at offset %d, but the topic was not compacted yet", r.offset)
 	}
-	now := log.epochMs + c.jumps.Wall(c.now).Ms()
+	now, kept := c.wallMs(), log.topic.DeleteRetention.Ms()
 	old := func(ms int64) bool { return log.topic.MinLag == 0 || ms+log.topic.MinLag.Ms() <= now }
-	expired := now >= r.ms+(log.topic.MinLag+log.topic.DeleteRetention).Ms()
-	if log.topic.FreeTimes { // the cleaner counts from its first cleaning, which was at any time of the run
-		expired = old(r.ms) && c.now.Ms() >= log.topic.DeleteRetention.Ms()
-	}
+	expired := o.writtenMs+kept <= now && (log.topic.MinLag == 0 || r.ms <= now-kept-log.topic.MinLag.Ms())
 	same := log.byKey[r.key]
 	for i := len(same) - 1; i >= 0; i-- {
 		if same[i].offset > r.offset && old(same[i].ms) {
@@ -128,9 +130,9 @@ func (c *Checker) whyKept(log *cleaned, r *keyedRecord) string {
 }
 
 // whyMarkerKept returns why the marker of a transaction must still be there; "" if it may be missing.
-// A marker stays as long as a tombstone with the same timestamp.
+// Its timestamp is no evidence, because the clock of its leader may have been ahead.
 func (c *Checker) whyMarkerKept(log *cleaned, o *knownBatch) string {
-	if o.content == nil || o.content.end == nil || o.producer.TimestampMs+log.topic.DeleteRetention.Ms() <= log.epochMs+c.jumps.Wall(c.now).Ms() {
+	if o.content == nil || o.content.end == nil || o.writtenMs+log.topic.DeleteRetention.Ms() <= c.wallMs() {
 		return ""
 	}
 	return fmt.Sprintf("the transaction marker at offset %d, but delete.retention.ms has not passed", o.Base)
@@ -149,7 +151,7 @@ func (c *Checker) mayLackBatch(n int, l *logModel, o *knownBatch, what string) b
 		return false
 	}
 	for i := 0; i < len(o.records) && !o.aborted; i++ {
-		if why := c.whyKept(l.cleaned, &o.records[i]); why != "" {
+		if why := c.whyKept(l.cleaned, o, &o.records[i]); why != "" {
 			c.r.w17.Fail(-1, c.now, l.where(o.records[i].offset), "n%d %s %s without %s", c.id(n), what, l.name, why)
 			return false
 		}
@@ -190,7 +192,7 @@ func (c *Checker) original(n int, l *logModel, b view.Batch, data *bytes.Batch, 
 			left = left[1:]
 			continue
 		}
-		if why := c.whyKept(l.cleaned, r); why != "" && !o.aborted && l.isComplete() {
+		if why := c.whyKept(l.cleaned, o, r); why != "" && !o.aborted && l.isComplete() {
 			fail(r.offset, "lacks "+why)
 			return o.Batch
 		}
@@ -415,7 +417,7 @@ func (c *Checker) checkCompactedDeletions(n int, p *partition, key checks.Part, 
 		if b := p.origin(p.committed.At(k).Batch); i < 0 || b != nil && b.aborted { // compaction removes aborted records
 			continue
 		}
-		if why := c.whyKept(p.cleaned, &p.committed.At(k).records[i]); why != "" {
+		if why := c.whyKept(p.cleaned, p.committed.At(k), &p.committed.At(k).records[i]); why != "" {
 			rule.Fail(-1, c.now, p.where(o), "n%d has %s only from offset %d on, without %s, and neither retention nor DeleteRecords permits its deletion", c.id(n), p.name, start, why)
 			return
 		}

@@ -17,10 +17,10 @@ func TestCompactionOfTransactions(t *testing.T) {
 	data := func(aborted bool) *knownBatch {
 		return &knownBatch{Batch: batch(0, 0), known: true, aborted: aborted, producer: view.ProducerBatch{ID: 5, First: -1, Transactional: true}, records: []keyedRecord{{key: 1}}}
 	}
-	marker := func(epoch int16, ms int64) *knownBatch {
+	marker := func(epoch int16, writtenMs, ms int64) *knownBatch {
 		b := batch(1, 0)
 		b.Control = true
-		return &knownBatch{Batch: b, known: true, producer: view.ProducerBatch{ID: 5, Epoch: epoch, First: -1, Transactional: true, TimestampMs: ms}, content: &content{end: &bytes.EndTxn{}}}
+		return &knownBatch{Batch: b, known: true, writtenMs: writtenMs, producer: view.ProducerBatch{ID: 5, Epoch: epoch, First: -1, Transactional: true, TimestampMs: ms}, content: &content{end: &bytes.EndTxn{}}}
 	}
 	for _, c := range []struct {
 		name string
@@ -28,18 +28,20 @@ func TestCompactionOfTransactions(t *testing.T) {
 		gone int // index in log of the batch that is missing
 		want string
 	}{
-		{"an aborted record", []*knownBatch{data(true), marker(1, 0)}, 0, ""},
-		{"W17 a committed one", []*knownBatch{data(false), marker(1, 0)}, 0, "W17"},
-		{"W16 the last batch in the producer's epoch", []*knownBatch{data(true), marker(0, 0)}, 0, "W16"},
-		{"an old marker", []*knownBatch{data(true), marker(1, 0)}, 1, ""},
-		{"W17 a young marker", []*knownBatch{data(true), marker(1, 1500)}, 1, "W17"},
+		{"an aborted record", []*knownBatch{data(true), marker(1, 0, 0)}, 0, ""},
+		{"W17 a committed one", []*knownBatch{data(false), marker(1, 0, 0)}, 0, "W17"},
+		{"W16 the last batch in the producer's epoch", []*knownBatch{data(true), marker(0, 0, 0)}, 0, "W16"},
+		{"an old marker", []*knownBatch{data(true), marker(1, 0, 0)}, 1, ""},
+		{"W17 a young marker", []*knownBatch{data(true), marker(1, 1500, 1500)}, 1, "W17"},
+		{"an old marker from a fast clock", []*knownBatch{data(true), marker(1, 500, 8400)}, 1, ""},
+		{"W17 a young marker from a slow clock", []*knownBatch{data(true), marker(1, 1500, 0)}, 1, "W17"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			checker := New(checks.Config{Topics: []checks.Topic{topic}})
 			checker.now = clock.Instant(2 * clock.Second)
 			p := checker.part(&groupAt)
 			for _, o := range c.log {
-				p.cleaned.note(o, &bytes.Batch{})
+				p.cleaned.note(o, &bytes.Batch{}, 0)
 			}
 			checker.mayLackBatch(checker.node(1), &p.logModel, c.log[c.gone], "has")
 			got := ""

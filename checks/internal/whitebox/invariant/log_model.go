@@ -21,13 +21,14 @@ const never = math.MaxInt64
 // knownBatch is a batch with its origin. A leader epoch and an offset identify it.
 type knownBatch struct {
 	view.Batch
-	copies   uint64 // replicas that ever appended it, a bit for each node index
-	producer view.ProducerBatch
-	known    bool          // producer is known
-	records  []keyedRecord // its records, if the topic is compacted
-	aborted  bool          // its transaction was aborted
-	marker   int64         // offset of the marker that ended its transaction, in a compacted log; 0: none yet
-	content  *content      // nil: it has no content for coordinators, or could not be decoded
+	copies    uint64 // replicas that ever appended it, a bit for each node index
+	producer  view.ProducerBatch
+	known     bool          // producer is known
+	records   []keyedRecord // its records, if the topic is compacted
+	writtenMs int64         // wallMs at its append, if the topic is compacted
+	aborted   bool          // its transaction was aborted
+	marker    int64         // offset of the marker that ended its transaction, in a compacted log; 0: none yet
+	content   *content      // nil: it has no content for coordinators, or could not be decoded
 }
 
 // knownBatches is a list of batches by base offset.

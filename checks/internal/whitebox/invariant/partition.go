@@ -33,7 +33,7 @@ func (c *Checker) onAppended(n int, f *view.Appended) {
 		}
 		if p.cleaned != nil && f.AsLeader || f.Control && o.content == nil {
 			if b, err := bytes.Decode(f.Data); err == nil {
-				p.note(o, &b)
+				p.note(o, &b, c.wallMs())
 			}
 		}
 	}

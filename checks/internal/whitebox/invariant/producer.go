@@ -112,7 +112,7 @@ func (c *Checker) readProducers(n int, p *partition, found []view.Batch) {
 		if b.BaseSequence >= 0 {
 			o.producer.Last = int32((int64(b.BaseSequence) + b.Last - b.Base) & (1<<31 - 1))
 		}
-		p.note(o, &b) // no cleaner has changed it yet
+		p.note(o, &b, c.wallMs()) // no cleaner has changed it yet
 	}
 }
 

@@ -202,7 +202,7 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 				r.lostBy = old.lostBy
 			}
 		}
-		c.noteAbandonedLog(n, p)
+		c.noteAbandonedLog(n, p, f.Volume)
 		r.begun = c.nodes[n].applied
 	}
 	c.noteUnreported(n, p)

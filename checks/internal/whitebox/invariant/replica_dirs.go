@@ -4,9 +4,11 @@ import (
 	"slices"
 
 	"trial/checks"
+	"trial/checks/bytes"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/engine/kafka/weakness"
 	"trial/internal/timers"
 )
 
@@ -73,13 +75,18 @@ func (b *node) hasRightDir(reg *registration, r *view.ReplicaDir) bool {
 	return (r.Offline || r.Corrupt) && b.lacks(reg)
 }
 
-// noteAbandonedLog handles an empty log that a broker has opened. If the old log is on an offline volume, and the controller
-// has not got its directory yet, the broker takes the replica for a new one (Partition.createLogInAssignedDirectoryId). The
-// records are then lost as with their disk.
-func (c *Checker) noteAbandonedLog(n int, p *partition) {
+// noteAbandonedLog handles an empty log that a broker has opened on a volume. The broker can't see a log on an offline volume.
+// So it takes the replica for a new one if the metadata has no directory for it yet, or names this one, for example after a
+// cancelled move (Partition.createLogInAssignedDirectoryId). The records are then lost as with their disk.
+func (c *Checker) noteAbandonedLog(n int, p *partition, volume int32) {
 	r, i := p.rep(n), slices.Index(p.reg.replicas, c.id(n))
-	unassigned := i >= 0 && i < len(p.reg.dirs) && p.reg.dirs[i] == [16]byte{}
-	if unassigned && slices.Contains(c.nodes[n].offline, r.volume-1) {
+	if i < 0 || i >= len(p.reg.dirs) || !slices.Contains(c.nodes[n].offline, r.volume-1) {
+		return
+	}
+	dir := p.reg.dirs[i]
+	stale := dir == [16]byte{} || c.disk != nil && bytes.VolumeOf(c.disk, c.id(n), dir) == volume
+	if stale && c.f.Excuse(weakness.StaleLogDirectory, "W18") {
+		c.note(n, p, checks.Weakness{Kind: weakness.StaleLogDirectory})
 		p.removeLost(r, 0, &checks.FaultEvent{Kind: checks.Wipe, At: c.now, Seq: c.firstFault.seq})
 		r.wiped, r.synced = r.wiped || r.lossy, 0
 	}

@@ -24,9 +24,9 @@ type content struct {
 }
 
 // note stores the content of a batch for later rules.
-func (p *partition) note(o *knownBatch, b *bytes.Batch) {
+func (p *partition) note(o *knownBatch, b *bytes.Batch, nowMs int64) {
 	if p.cleaned != nil {
-		p.cleaned.note(o, b)
+		p.cleaned.note(o, b, nowMs)
 	}
 	p.read(o, b)
 }

@@ -67,7 +67,7 @@ func (c *Checker) noteUnreported(n int, p *partition) {
 		v := seen(&b)
 		if o := p.origin(v); v.Base >= r.end && v.LeaderEpoch+1 == r.unregistered && (o == nil || o.Batch != v) {
 			if c.onUnregisteredAppend(n, p, v); p.twin(v) != nil {
-				p.note(p.twin(v), &b)
+				p.note(p.twin(v), &b, c.wallMs())
 			}
 		}
 	}
