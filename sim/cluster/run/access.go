@@ -6,7 +6,6 @@ import (
 
 	"trial/checks/access"
 	"trial/clock"
-	"trial/engine"
 	"trial/internal/xslices"
 	"trial/sim"
 	"trial/sim/cluster/internal/audit"
@@ -85,20 +84,4 @@ func (r *run) restrictions() []Restriction {
 		return nil
 	}
 	return xslices.Map(r.audit.Restricted(), func(c audit.Client) Restriction { return Restriction{c.Name, c.Errors, c.Throttled} })
-}
-
-// restricted reports whether a client was denied or throttled after the fault phase. The rules of progress expect
-// nothing of such a client. A2 and A5 check that the reason is right.
-func (t *watch) restricted(client engine.NodeID) bool {
-	return t.audit != nil && t.audit.RestrictedAfter(client, clock.Instant(t.w.Plan.For))
-}
-
-// anyRestricted reports whether a client of the plan that matches is restricted.
-func (t *watch) anyRestricted(matches func(c *plan.Client) bool) bool {
-	for i := range t.w.Plan.Clients {
-		if t.restricted(world.FirstClientID+engine.NodeID(i)) && matches(&t.w.Plan.Clients[i]) {
-			return true
-		}
-	}
-	return false
 }

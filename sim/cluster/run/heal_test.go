@@ -36,3 +36,14 @@ func TestCalmRestartsABrokerAfterALateRegistration(t *testing.T) {
 	ok(t, s.Calm())
 	ok(t, s.Await("all brokers", 60*clock.Second, s.Ready))
 }
+
+func TestARunWaitsForItsDeletedTopic(t *testing.T) {
+	text, err := os.ReadFile("../../../seeds/simulator/run-ends-without-its-topic.plan")
+	ok(t, err)
+	p, err := plan.ParsePlan(string(text))
+	ok(t, err)
+	r := newRun(p, RunOptions{})
+	if r.execute(); !hasTopics(&p, r.NewestImage()) {
+		t.Error("the run has ended without its topic")
+	}
+}

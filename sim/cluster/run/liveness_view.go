@@ -38,9 +38,10 @@ type watch struct {
 	index    map[checks.Part]int // in parts
 	last     int                 // index of the latest result of part
 	// blocked is the latest time at which a client waited for the metadata of a deleted topic; see noteBlocked.
-	blocked map[int32]clock.Instant
-	audit   *audit.Audit   // nil if the plan has no users, ACLs or quotas
-	failed  map[int32]bool // clients with a failed attempt to send
+	blocked    map[int32]clock.Instant
+	audit      *audit.Audit            // nil if the plan has no users, ACLs or quotas
+	replacedAt map[int32]clock.Instant // see replaceRestricted
+	failed     map[int32]bool          // clients with a failed attempt to send
 
 	healedAt clock.Instant
 	waits    []liveness.Wait // see takeWaits
@@ -196,11 +197,14 @@ func (t *watch) view(idle bool) *liveness.View {
 	t.catchUp()
 	v := &liveness.View{At: t.w.Now(), Nodes: make([]liveness.Node, 0, t.w.Plan.Brokers), Partitions: make([]liveness.Partition, 0, len(t.parts))}
 	im := t.w.NewestImage()
+	if !idle {
+		t.noteLosses(v.At, im)
+	}
+	blocked := t.findBlocked()
 	if idle {
 		v.Open = t.open.ops()
 	} else {
-		t.noteLosses(v.At, im)
-		v.Groups = t.groups()
+		v.Groups = t.groups(blocked)
 	}
 	if t.w.Plan.Recreates() {
 		t.noteBlocked(v.At, func(id history.TopicID) bool { return im.TopicByID(image.UUID(id)) != nil })
@@ -209,20 +213,18 @@ func (t *watch) view(idle bool) *liveness.View {
 		}
 	}
 	t.noteEnds(im, t.addNodes(v, im))
-	restricted := t.anyRestricted(func(c *plan.Client) bool { return c.Role == workload.Consumer })
+	unread := slices.ContainsFunc(blocked.clients, func(id int32) bool { return t.planClient(id).Role == workload.Consumer })
 	committedOnly := !mustDeliver(t.w.Plan.Clients, true)
 	for _, topic := range im.Topics() {
 		for i, p := range topic.Partitions {
 			c := t.part(history.TopicID(topic.ID), int32(i))
 			e := &c.ends
 			read := c.read
-			if restricted || !mustDeliver(t.w.Plan.Clients, t.mayStayOpen(c)) || t.w.Plan.PartitionAdded(topic.Name, i) {
+			if unread || !mustDeliver(t.w.Plan.Clients, t.mayStayOpen(c)) || t.w.Plan.PartitionAdded(topic.Name, i) {
 				read = v.At // no consumer of the plan reads this partition
 			}
 			name := topic.Name + "-" + strconv.Itoa(i)
-			c.producers = slices.DeleteFunc(c.producers, func(k liveness.Producer) bool {
-				return t.restricted(engine.NodeID(k.Client)) || t.mayBeBlocked(k.Client)
-			})
+			c.producers = slices.DeleteFunc(c.producers, func(k liveness.Producer) bool { return blocked.has(k.Client) })
 			for k := range c.producers {
 				c.producers[k].Stall = t.stall(c.producers[k].Client) + t.blockedFor(c.producers[k].Client)
 			}
@@ -251,7 +253,7 @@ func (t *watch) view(idle bool) *liveness.View {
 		}
 	}
 	t.noteDeleted(im)
-	v.Waits = t.takeWaits()
+	v.Waits = t.takeWaits(blocked)
 	return v
 }
 

@@ -9,7 +9,6 @@ import (
 	"trial/clock"
 	"trial/engine/kafka/control/image"
 	"trial/sim/cluster/plan"
-	"trial/sim/cluster/world"
 )
 
 // lossEffects says which progress allowed losses may prevent. No effect ends during a run. V5 and V7 leave out:
@@ -62,23 +61,12 @@ func (t *watch) mayStayOpen(p *partitionWatch) bool {
 	return len(p.transactors) > 0 && (p.shortened || t.losses.txnsMayHang)
 }
 
-// mayBeBlocked reports whether a client of the plan may wait for the end of one of its transactions forever.
-func (t *watch) mayBeBlocked(client int32) bool {
+// mayHangInTransaction reports whether a client of the plan may wait for the end of one of its transactions forever.
+func (t *watch) mayHangInTransaction(client int32) bool {
 	c := t.planClient(client)
 	if c == nil || c.Role == workload.Worker && c.Promise != workload.ExactlyOnce || c.Role != workload.Worker && c.TxnID == 0 {
 		return false
 	}
 	return t.losses.txnsMayHang || t.losses.offsetsWithheld ||
 		slices.ContainsFunc(t.parts, func(p partitionWatch) bool { return p.shortened && slices.Contains(p.transactors, client) })
-}
-
-// groupMayBeBlocked reports whether a client that commits for a group may be blocked. It then misses rebalances, and the other
-// members wait for its pending offsets.
-func (t *watch) groupMayBeBlocked(group int) bool {
-	for i := range t.w.Plan.Clients {
-		if t.w.Plan.Clients[i].Group == group && t.mayBeBlocked(int32(world.FirstClientID)+int32(i)) {
-			return true
-		}
-	}
-	return false
 }

@@ -32,8 +32,9 @@ func TestALossExcusesOnlyTheGroupsThatItCanBlock(t *testing.T) {
 		w := watch{w: &world.Cluster{Plan: p, Clients: p.Clients}, losses: c.losses, parts: make([]partitionWatch, 4)}
 		w.parts[1].transactors, w.parts[c.shortened].shortened = []int32{int32(world.FirstClientID)}, true
 		for i := 1; i <= 3; i++ {
-			if w.groupMayBeBlocked(i) != slices.Contains(c.blocked, i) || w.mayStayOpen(&w.parts[i]) != slices.Contains(c.open, i) {
-				t.Errorf("%s: group %d is blocked: %v; partition %[2]d stays open: %[4]v", name, i, w.groupMayBeBlocked(i), w.mayStayOpen(&w.parts[i]))
+			blocked := w.mayHangInTransaction(int32(world.FirstClientID) + int32(i-1))
+			if blocked != slices.Contains(c.blocked, i) || w.mayStayOpen(&w.parts[i]) != slices.Contains(c.open, i) {
+				t.Errorf("%s: group %d is blocked: %v; partition %[2]d stays open: %[4]v", name, i, blocked, w.mayStayOpen(&w.parts[i]))
 			}
 		}
 	}

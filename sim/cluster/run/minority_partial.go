@@ -84,13 +84,14 @@ func (r *run) partialOutageOf(nodes []int32) liveness.Outage {
 	default:
 		o.Text = names[0] + " can't reach " + peer
 	}
+	blocked := r.watch.findBlocked()
 	for i, c := range r.Plan.Clients {
 		id := int32(world.FirstClientID) + int32(i)
 		if slices.Contains(o.Writers, id) && c.Acks < 0 && c.TxnID == 0 {
 			o.Durable = append(o.Durable, id)
 		}
 		rewinds := c.SessionMs+c.SeekMs > 0 && (c.UntilMs == 0 || int64(c.UntilMs) > r.Now().Ms())
-		if c.Role == workload.Consumer && !rewinds && !r.watch.restricted(engine.NodeID(id)) {
+		if c.Role == workload.Consumer && !rewinds && !blocked.has(id) {
 			o.Readers = append(o.Readers, id)
 		}
 		if c.Rack != 0 {

@@ -20,7 +20,7 @@ const (
 func (r *run) retryRequests() bool {
 	i := slices.IndexFunc(r.Plan.Clients, func(c plan.Client) bool { return c.Role == workload.Requester })
 	id := world.FirstClientID + engine.NodeID(i)
-	if i < 0 || !r.checksWork() || !r.panel.Settled() || !r.unharmed() || r.Running(id) || r.watch.restricted(id) {
+	if i < 0 || !r.checksWork() || !r.panel.Settled() || !r.unharmed() || r.Running(id) || r.watch.findBlocked().has(int32(id)) {
 		return true
 	}
 	task, work := &workload.Retries{Left: retriedRequests}, r.panel.Background()

@@ -149,13 +149,12 @@ func (r *run) shareLog(p *view.PartitionRegistered, start int64) *all.ShareLog {
 	return log
 }
 
-// dueShares returns the share partitions that the workload must finish. A member that is denied or throttled keeps its
-// partitions, so nothing is expected of its group.
+// dueShares returns the share partitions that the workload must finish.
 func (r *run) dueShares() (due []all.ShareKey) {
+	blocked := r.watch.findBlocked()
 	for i := range r.Plan.Clients {
 		c := &r.Plan.Clients[i]
-		ofGroup := func(x *plan.Client) bool { return x.Role == workload.Sharer && x.Group == c.Group }
-		if c.Role != workload.Sharer || r.watch.anyRestricted(ofGroup) {
+		if c.Role != workload.Sharer || blocked.hasGroup(c) {
 			continue
 		}
 		group, topics := workload.ShareInputs(r.Program(world.FirstClientID + engine.NodeID(i)))

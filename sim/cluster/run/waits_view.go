@@ -135,9 +135,11 @@ func (t *watch) groupTimeouts(group int) (rebalance, session clock.Duration) {
 }
 
 // takeWaits returns the waits for a view, and forgets those that have ended. It leaves out clients that have a cause of their own.
-func (t *watch) takeWaits() (list []liveness.Wait) {
+func (t *watch) takeWaits(blocked blockedClients) (list []liveness.Wait) {
 	for _, w := range t.waits {
-		if t.w.Running(engine.NodeID(w.Client)) && !t.mayTimeOut(&w) {
+		c := t.planClient(w.Client)
+		excused := blocked.has(w.Client) || c.Role == workload.Worker && blocked.hasGroup(c)
+		if t.w.Running(engine.NodeID(w.Client)) && !excused && !t.mayTimeOut(&w) {
 			list = append(list, w)
 		}
 	}
@@ -148,7 +150,7 @@ func (t *watch) takeWaits() (list []liveness.Wait) {
 // mayTimeOut reports whether the plan or an allowed loss explains a timeout of this wait, even without a fault.
 func (t *watch) mayTimeOut(w *liveness.Wait) bool {
 	id, c := w.Client, t.planClient(w.Client)
-	if t.isHindered(id, w.From) || t.restricted(engine.NodeID(id)) || t.mayBeBlocked(id) || c.ThinkMs > 0 || c.Huge+c.EdgeBytes > 0 {
+	if t.isHindered(id, w.From) || c.ThinkMs > 0 || c.Huge+c.EdgeBytes > 0 {
 		return true
 	}
 	if w.Kind == liveness.Delivery && queueOutlastsRequests(t.w.Plan, c) {
@@ -165,7 +167,7 @@ func (t *watch) mayTimeOut(w *liveness.Wait) bool {
 			return true
 		}
 	}
-	return t.losses.noGroups || t.groupMayBeBlocked(c.Group) || !t.mayJoin(c) || t.joinTimesOut(c) || slices.ContainsFunc(t.w.Plan.Clients, func(o plan.Client) bool {
+	return t.losses.noGroups || t.joinTimesOut(c) || slices.ContainsFunc(t.w.Plan.Clients, func(o plan.Client) bool {
 		return o.Group == c.Group && (o.SlowMs > 0 || o.Role == workload.Keeper && o.Members != 0) // a keeper removes members
 	})
 }

@@ -112,7 +112,7 @@ func (w *Cluster) LogIn(node string, cfg *client.Config) error {
 
 // logInOfPlan is LogIn for the "client" lines of the plan and the final read. Their default is the super user.
 func (w *Cluster) logInOfPlan(node engine.NodeID, cfg *client.Config) {
-	if i := int(node - FirstClientID); i < len(w.Plan.Clients) {
+	if i := int(node - FirstClientID); i < len(w.Plan.Clients) && w.RunAs[w.Plan.Clients[i].Name] != plan.SuperUser {
 		cfg.Login.User = w.Plan.Clients[i].User
 	}
 	if cfg.Login.User == "" {
