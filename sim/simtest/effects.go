@@ -267,9 +267,10 @@ const step = 250 * time.Millisecond
 // await waits until every record has an effect or nothing changes anymore, and then for repetitions. It has a limit
 // that counts from the last record that got its effect. The error says why the run has ended.
 func (e *Effects) await(of promise.Records, p promise.Kind) error {
-	missing, ids := map[string]bool{}, map[string]string{}
+	missing, ids, earliest := map[string]bool{}, map[string]string{}, map[string]time.Duration{}
 	for _, r := range of {
-		missing[r.ID()], ids[promise.Place(r)] = true, r.ID()
+		id := r.ID()
+		missing[id], ids[promise.Place(r)], earliest[id] = true, id, r.EarliestEffect()
 	}
 	seen, progress, short, open := 0, e.c.Now(), e.shortCounter(of, p), len(missing)
 	for {
@@ -277,7 +278,9 @@ func (e *Effects) await(of promise.Records, p promise.Kind) error {
 		for _, x := range all[seen:] {
 			elements, _ := promise.Elements(x.ID)
 			for _, id := range append(elements, cmp.Or(ids[x.Letter], x.ID)) {
-				delete(missing, id)
+				if x.At >= earliest[id] {
+					delete(missing, id)
+				}
 				e.noteReached(id)
 			}
 		}

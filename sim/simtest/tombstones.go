@@ -15,6 +15,7 @@ import (
 // A tombstone has no value to serve as its id, so the checks of [Effects] leave it out and the pass is INCOMPLETE.
 // Select another id with [Records.By], or remove the tombstones from the list with [Record.IsTombstone]. The pass is
 // also INCOMPLETE if a tombstone shares its id with another record, as it does with the record that it deletes under [Key].
+// It then counts as lost only if no effect with that id follows it.
 func (p *Producer) SendTombstone(topic, key string) *Sent {
 	defer p.c.own()()
 	p.noteTombstone(topic, key)

@@ -74,6 +74,32 @@ func TestATombstoneWithTheIDOfAnotherRecordIsAGap(t *testing.T) {
 	}
 }
 
+func TestATombstoneWithASharedIDNeedsALaterEffect(t *testing.T) {
+	for _, drops := range []bool{false, true} {
+		_, _, o := try(t, Config{Brokers: 1, Topics: []Topic{{Name: "orders"}}, Limit: 2 * time.Minute}, func(c *Cluster) error {
+			shop, rows := c.Producer("shop"), c.Effects("rows")
+			c.Service("app", 1, func(p *Process) error {
+				for in := p.GroupConsumer("g", "orders", Earliest); ; {
+					for _, r := range in.Poll(time.Second) {
+						if p.Sleep(2 * time.Second); !drops || !r.IsTombstone() {
+							rows.Add(r.Key)
+						}
+					}
+				}
+			})
+			shop.Send("orders", "a", "1")
+			c.RunFor(20 * time.Second)
+			shop.SendTombstone("orders", "a")
+			c.Await(shop.Settled())
+			rows.AtLeastOnce(c.Acked("orders").By(Key))
+			return nil
+		})
+		if (o.Broken != "") != drops || (o.key() != "") != drops {
+			t.Errorf("drops %t: %v", drops, o.fails)
+		}
+	}
+}
+
 func TestHasAllOfWaitsForEachTombstone(t *testing.T) {
 	_, _, o := try(t, Config{Brokers: 1, Topics: []Topic{{Name: "orders"}}}, func(c *Cluster) error {
 		shop, in := c.Producer("shop"), c.GroupConsumer("in", "g", "orders", Earliest, ManualPoll)

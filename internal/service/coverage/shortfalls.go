@@ -40,6 +40,9 @@ func Texts(list []verdict.Shortfall) (texts []string) {
 	return texts
 }
 
+// GapCode returns the code of the gap about a guarantee with this status.
+func (s Status) GapCode() string { return "guarantee-" + string(s) }
+
 // Shortfall returns the text of the first of Shortfalls, or "".
 func (p *PromiseAccount) Shortfall(rounds int) string { return cmp.Or(Texts(p.shortfalls(rounds))...) }
 
@@ -57,7 +60,7 @@ func (p *PromiseAccount) shortfalls(rounds int) (list []verdict.Shortfall) {
 		extent = "and never checked as a whole"
 	}
 	add := func(s Status, text string) {
-		list = append(list, verdict.Shortfall{Code: "guarantee-" + string(s), Subject: fmt.Sprintf("check of %s, %s %s", p.Promise, s, extent), Text: text})
+		list = append(list, verdict.Shortfall{Code: s.GapCode(), Subject: fmt.Sprintf("check of %s, %s %s", p.Promise, s, extent), Text: text})
 	}
 	why := ""
 	if e := first(Empty); e != nil && e.Why != "" {

@@ -116,6 +116,7 @@ func (b *Check) Broken() bool {
 	}
 	b.Effects = b.spread()
 	b.Effects, b.spared = b.withLetters(), nil
+	b.isolateDroppedTombstones()
 	b.allEffects = b.Effects
 	b.Effects = b.lastOutputs()
 	b.Effects = b.withoutResent()

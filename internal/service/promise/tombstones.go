@@ -1,6 +1,11 @@
 package promise
 
-import "slices"
+import (
+	"slices"
+	"time"
+
+	"trial/internal/xslices"
+)
 
 // AmbiguousIDs returns the ids whose effects may be those of a tombstone or of another record, as with the key of a deleted record.
 // A dropped tombstone then goes unnoticed, and a processed one looks like a duplicate. So Broken requires only that such an id has
@@ -46,6 +51,45 @@ func (b *Check) AmbiguousIDs() map[string]bool {
 		}
 	}
 	return ambiguous
+}
+
+// EarliestEffect returns the time before which no effect can be that of the record. Only a tombstone needs one, because it often has the
+// id of the record that it deletes.
+func (r Record) EarliestEffect() time.Duration {
+	if !r.tombstone || r.sent == nil {
+		return 0
+	}
+	return r.sent.at
+}
+
+// isolateDroppedTombstones finds the tombstones whose id has had no effect since they were sent. It removes the earlier records and
+// effects with that id, which would hide the loss.
+func (b *Check) isolateDroppedTombstones() {
+	if b.Untimed || b.Kind == AtMostOnce || b.Kind == InOrderByKey || !slices.ContainsFunc(b.Records, Record.IsTombstone) {
+		return
+	}
+	last, latest, unmatched := map[string]Record{}, map[string]time.Duration{}, time.Duration(0)
+	for _, r := range b.Records {
+		last[r.ID()] = r
+	}
+	for _, x := range b.Effects {
+		if _, known := last[x.ID]; known {
+			latest[x.ID] = max(latest[x.ID], x.At)
+		} else { // a forwarded tombstone has no value that could hold the id
+			unmatched = max(unmatched, x.At)
+		}
+	}
+	dropped := map[string]bool{}
+	for id, r := range last { // unordered: the result is the same
+		since := max(latest[id], unmatched)
+		// The acknowledged batch of a real client may be the retry of one that the service has processed.
+		isEarlierAttempt := func(x Record) bool {
+			return x.tombstone && x.Topic == r.Topic && x.Key == r.Key && x.EarliestEffect() <= since
+		}
+		dropped[id] = since < r.EarliestEffect() && (r.sent.batch == nil || !slices.ContainsFunc(b.Sent(), isEarlierAttempt))
+	}
+	b.Records = xslices.Filter(b.Records, func(r Record) bool { return !dropped[r.ID()] || r == last[r.ID()] })
+	b.Effects = xslices.Filter(b.Effects, func(x Effect) bool { return !dropped[x.ID] })
 }
 
 // effectIDs returns the id of a tombstone, and those that it has if a service forwards it.

@@ -14,6 +14,26 @@ func TestAForwardedTombstoneIsNoDuplicateOfItsKey(t *testing.T) {
 	}
 }
 
+func TestAnEffectBeforeATombstoneIsNotItsOwn(t *testing.T) {
+	value, tombstone := Record{Topic: "t", Key: "k", Value: "v"}, Record{Topic: "t", Offset: 1, sent: &sending{at: 5}}.With([]byte("k"), nil)
+	for name, c := range map[string]struct {
+		effects []Effect
+		lost    bool
+	}{
+		"dropped":                  {[]Effect{{ID: "k", At: 4}}, true},
+		"processed":                {[]Effect{{ID: "k", At: 4}, {ID: "k", At: 6}}, false},
+		"one output for both":      {[]Effect{{ID: "k", At: 6}}, false},
+		"forwarded without the id": {[]Effect{{ID: "k", At: 4}, {At: 6}}, false},
+	} {
+		b := checkOf(AtLeastOnce, "a", "a")
+		b.Records, b.Effects = append(b.Records, Records{value, tombstone}.By(Key)...), append(b.Effects, c.effects...)
+		b.Effects[0].At = 1
+		if b.Broken() != c.lost || c.lost && (b.symptom != Lost || !b.record.tombstone) {
+			t.Errorf("%s: %q of %v", name, b.symptom, b.record)
+		}
+	}
+}
+
 func TestATombstoneNeedsAnEffectOfItsOwn(t *testing.T) {
 	own, mention := Effect{ID: "k"}, Effect{ID: "k", Mention: true}
 	for name, c := range map[string]struct {

@@ -282,6 +282,14 @@ func (s testService) process(cl *kgo.Client, order *kgo.Record) {
 			time.Sleep(time.Second)
 		}
 		return
+	case s.is("skips-tombstones") && order.Value == nil:
+		return
+	case s.is("table"): // a row has the key and the value of an order, until a tombstone deletes it
+		text, _ := os.ReadFile("data/rows")
+		rows := append(strings.Split(string(text), "\n"), fmt.Sprintf("%s %s", order.Key, order.Value))
+		rows = slices.DeleteFunc(rows, func(row string) bool { return order.Value == nil && strings.HasPrefix(row, string(order.Key)+" ") })
+		fatal(0, os.WriteFile("data/rows", []byte(strings.Join(rows, "\n")), 0o666))
+		return
 	case s.is("file"):
 		f := fatal(os.OpenFile("data/rows", os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o666))
 		defer f.Close()
@@ -312,6 +320,12 @@ func lockTwice(mu *sync.Mutex) {
 func (s testService) serve(cl *kgo.Client) {
 	log.Fatal(http.ListenAndServe(":"+os.Getenv("PORT"), http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
 		r := &kgo.Record{Topic: "orders", Value: fatal(io.ReadAll(q.Body))}
+		if s.is("deadlocks") {
+			apiLock.Lock()
+			if !bytes.Contains(r.Value, []byte(`"rec-10"`)) {
+				apiLock.Unlock()
+			}
+		}
 		if s.is("by-account") {
 			r.Key = []byte(q.URL.Path)
 		}
@@ -355,6 +369,8 @@ func giveUpAtAFailedDial() {
 		_ = conn.Close()
 	}
 }
+
+var apiLock sync.Mutex
 
 // hoard has what the test service never frees.
 var hoard [][]byte

@@ -40,7 +40,7 @@ func TestTryChecksResults(t *testing.T) {
 		"a count":            {"sums", `load: {topic: orders, keys: 5, value: {amount: 1}}`, "count: {in: invoices}", faultless, cli.ExitPass, "shortfalls: [], promises: [count from orders in invoices]"},
 		"a filter":           {"dead-letter", ownKeys, `once: {topic: dead, where: key endsWith "7"}`, faultless, cli.ExitPass, `shortfalls: [], promises: [once from orders to dead where key endsWith "7"]`},
 		"a wider filter":     {"dead-letter", ownKeys, "once: {topic: dead, where: value.n > 15}", faultless, cli.ExitFail, "broken: {kind: lost, promise: ~to dead, affected: 4, checked: 5}"},
-		"an empty filter":    {"dead-letter", ownKeys, "once: {topic: dead, where: value.n < 0}", faultless, cli.ExitPass, "remarks: [{level: gap, code: guarantee-empty}]"},
+		"an empty filter":    {"dead-letter", ownKeys, `once: {topic: dead, where: value.n < 0}, once: {topic: dead, where: key endsWith "7"}`, faultless, cli.ExitPass, "remarks: [{level: gap, code: guarantee-empty}]"},
 		"an absent field":    {"", ownKeys, "once: {topic: invoices, where: value.x > 0}", faultless, cli.ExitUsage, "trial.yaml:5.*invalid operation"},
 		"one end":            {"dead-letter", ownKeys, "at-least-once: {ends: [invoices, dead]}", trials.Repeating, cli.ExitPass, "verdict: pass"},
 		"no end":             {"dead-letter", ownKeys, "at-least-once: {ends: [invoices, {topic: dead, where: value.n > 7}]}", faultless, cli.ExitFail, "broken: {kind: lost, record: {key: rec-7}}"},

@@ -126,3 +126,46 @@ promises:
 	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{level: gap, code: tombstones-without-id, subject: tombstones of orders}]",
 		"remarks: [{level: gap, code: tombstones-without-id, subject: tombstones of invoices}]")
 }
+
+func TestWhatTombstonesRequire(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	var users string
+	for n := range 12 {
+		users += fmt.Sprintf(`{"key":"user-%[1]d","value":{"n":%[1]d}}`+"\n"+`{"key":"user-%[1]d","value":null}`+"\n", n)
+	}
+	users += `{"key":"last","value":{"n":12}}` + "\n"
+	const file, rows = "load: {topic: orders, file: users.jsonl}", "at-least-once: {rows: SERVICE rows, on: app, by: "
+	for name, c := range map[string]struct {
+		service, load, promise, faults string
+		code                           int
+		want                           string
+	}{
+		"forwarded":       {"", file, "at-least-once: {topic: invoices, by: key}", "none", cli.ExitPass, "remarks: [{code: tombstones-without-id}]"},
+		"dropped":         {"skips-tombstones", file, "at-least-once: {topic: invoices, by: key}", "none", cli.ExitFail, "broken: {kind: lost, headline: ~tombstone}"},
+		"deleted rows":    {"table", file, rows + "key}", "none", cli.ExitPass, "verdict: pass"},
+		"an injected one": {"table", "load: {topic: orders, keys: 3}", rows + "field id}", "brief: 1s tombstone", cli.ExitPass, "verdict: pass"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			code, output := trials.File(t, trytest.ResultFile(c.service, c.load, c.promise), map[string]string{"users.jsonl": users}, "--faults", c.faults, "--shrink-runs", "0", "--within", "20s")
+			trytest.ExpectJSON(t, code, output, c.code, c.want)
+		})
+	}
+}
+
+func TestADeadlockedAPIFailsWithItsStacks(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	const file = "topics: [orders]\nservices:\n  api: {command: SERVICE api %s, port: 8080, replicas: 1}\nload: {service: api, request: POST /orders}\npromises: [at-least-once: {topic: orders}]\n"
+	code, output := trials.File(t, fmt.Sprintf(file, "deadlocks"), nil, "--faults", "none")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: stopped, replica: api-1}, stacks: '>0'")
+	code, output = trials.File(t, fmt.Sprintf(file, ""), nil, "--faults", "brief: 1s pause api-1 for 100s")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "verdict: pass")
+}
+
+func TestATestThatChecksNothingHasNoVerdict(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	code, output := trials.File(t, trytest.ResultFile("", "load: {topic: orders}", "once: {topic: invoices, where: value.n < 0}, no-crash-loop"), nil, "--faults", "none")
+	trytest.ExpectJSON(t, code, output, cli.ExitStuck, "verdict: stuck, undone: [~nothing to check]")
+}

@@ -21,6 +21,7 @@ type flow struct {
 	*spec.Promise
 	selection
 	counting
+	deletions
 	instance  string // whose rows it checks under "each: true"; otherwise ""
 	by        spec.Selector
 	plain     func(value string, isID func(string) bool) []string
@@ -174,6 +175,7 @@ func (f *flow) setRows(at time.Duration, rows []string) {
 func (f *flow) update(t *load.Traffic) (progress bool) {
 	for _, x := range t.Tried[f.From][f.tried:] {
 		f.known[f.by.ID(x)] = true
+		f.followDeletions(x)
 	}
 	f.tried = len(t.Tried[f.From])
 	var early []sighting
@@ -210,7 +212,7 @@ func (f *flow) update(t *load.Traffic) (progress bool) {
 			f.places[place] = id
 		}
 		f.suspendIfNew(t, x)
-		if !f.has[id] && !f.letters[place] && !f.excused[id] && !f.exempt[id] {
+		if f.lacksEffect(x, id) && !f.letters[place] && !f.excused[id] && !f.exempt[id] {
 			f.missing[id] = true
 		}
 	}

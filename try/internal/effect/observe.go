@@ -39,6 +39,9 @@ func (t *Tracker) observeFlow(f *flow) (checker.Run, checker.Flow) {
 		}
 		seen.Records = xslices.Filter(seen.Records, func(x promise.Record) bool { return !failed[x.ID()] })
 	}
+	if len(f.deleted) > 0 {
+		seen.Records = xslices.Filter(seen.Records, func(x promise.Record) bool { return f.has[x.ID()] || !f.deleted[x.ID()] })
+	}
 	if t.overdue > 0 {
 		seen.While = t.Outage.While()
 		seen.Records = xslices.Filter(seen.Records, func(x promise.Record) bool { return x.At <= t.overdue || !f.missing[x.ID()] })

@@ -6,6 +6,9 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/service"
+	"trial/internal/service/coverage"
+	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 )
@@ -54,6 +57,10 @@ func (r *Report) decide() {
 	if !r.HasPassedRuns() {
 		return
 	}
+	if len(r.Undone) == 0 && r.Part == nil && !r.checkedAnything() {
+		r.Undone = coverage.Texts(r.guaranteeGaps())
+		r.checkedNothing = len(r.Undone) > 0
+	}
 	switch f := r.Facts(); verdict.Decide(f) {
 	case verdict.None:
 		r.Verdict, r.Headline, r.Shortfalls = Stuck, f.Undone[0], nil
@@ -74,12 +81,27 @@ func (r *Report) decide() {
 	}
 }
 
+// checkedAnything reports whether a guarantee about records or results has held in some run.
+func (r *Report) checkedAnything() bool {
+	ofHealth := []string{spec.Name(promise.NoCrashLoop), spec.Name(promise.NoEndlessRebalancing)}
+	return slices.ContainsFunc(r.Account, func(p coverage.PromiseAccount) bool { return p.Shown(0) && !slices.Contains(ofHealth, p.Promise) })
+}
+
+// guaranteeGaps returns the gaps about guarantees that had nothing to check, unless the baseline accepts them.
+func (r *Report) guaranteeGaps() []verdict.Shortfall {
+	return xslices.Filter(r.unaccepted, func(s verdict.Shortfall) bool {
+		return s.Code == coverage.Empty.GapCode() || s.Code == coverage.Unreadable.GapCode()
+	})
+}
+
 // BrokenByAgents is the undone work of a trial that had to run without instrumentation.
 const BrokenByAgents = "the services start only with --code off, so no fault was aimed at their code"
 
 // remedy says how a trial with undone work gets a verdict.
 func (r *Report) remedy() string {
 	switch isMerged := r.spec == nil; {
+	case r.checkedNothing:
+		return "change the workload or the guarantees, so that at least one guarantee has records to check"
 	case r.lacksVirtualTime:
 		return "remove that obstacle, or pass --real-time, which lets the service change your files and reach your network"
 	case isMerged && r.lacksTime:

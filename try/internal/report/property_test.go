@@ -139,6 +139,10 @@ func TestAVerdictClaimsWhatItsRunsHaveObserved(t *testing.T) {
 		if rep.Verdict == Fail {
 			g.checkStory(rep)
 			ends[string(rep.Broken.Kind)]++
+		} else if !slices.ContainsFunc(g.truths, func(x truth) bool { return x.checked > 0 }) {
+			if rep.Verdict != Stuck {
+				t.Fatalf("nothing was checked:\n%s", rep.Text())
+			}
 		} else if strings.Contains(rep.Text(), "INCOMPLETE") != unchecked {
 			t.Fatalf("%+v:\n%s", g.truths, rep.Text())
 		} else {

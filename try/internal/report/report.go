@@ -149,6 +149,7 @@ type Report struct {
 	acceptedRounds       int                 // among RoundsPassed
 	unaccepted           []verdict.Shortfall // the values of Shortfalls
 	isStrict             bool                // see ApplyStrict
+	checkedNothing       bool                // see checkedAnything
 	lacksVirtualTime     bool
 	lacksTime            bool          // the budget of a merged shard has left work undone
 	home                 string        // see partValues.Home

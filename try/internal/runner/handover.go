@@ -38,7 +38,7 @@ func (r *run) handOver(o *outcome) (h search.Handover) {
 	r.settle(false)
 	r.judge()
 	r.checkResult()
-	r.checkCommits()
+	r.checkWithMoreInput(r.effects.AwaitCommits)
 
 	r.w.SumUp()
 	after := r.w.Outcome()

@@ -101,7 +101,7 @@ func (r *run) play() {
 			r.judge()
 		}
 		r.checkResult()
-		r.checkCommits()
+		r.checkWithMoreInput(r.effects.AwaitCommits)
 	}
 	// Some trouble takes more than the first records. This comes last, so that a plain crash loop keeps its usual report.
 	if len(slices.Concat(r.a.Schedule...)) == 0 && r.traffic.Sent > sent {
@@ -109,10 +109,10 @@ func (r *run) play() {
 	}
 }
 
-// checkCommits looks for a stuck commit, and checks the records that this has needed.
-func (r *run) checkCommits() {
+// checkWithMoreInput makes a check that may send further records, and then checks those.
+func (r *run) checkWithMoreInput(check func()) {
 	sent := r.traffic.Sent
-	r.effects.AwaitCommits()
+	check()
 	if r.traffic.Sent > sent {
 		r.settle(false)
 		r.judge()
@@ -147,6 +147,7 @@ func (r *run) playRemainder() {
 func (r *run) lastChecks(replicas *rounds.Replicas) {
 	r.w.Enter("running the final checks")
 	r.w.Accept(r.effects.AwaitRollout())
+	r.checkWithMoreInput(func() { r.w.Accept(r.effects.CheckResponses()) })
 	if len(r.w.Faults()) > 0 {
 		r.w.Accept(r.effects.CheckAvailable())
 		r.w.Accept(r.effects.CheckReplicas(replicas))

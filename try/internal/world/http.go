@@ -110,8 +110,27 @@ func (c *serverConn) reply(h http.Handler, q *http.Request, body []byte) {
 	c.next()
 }
 
-// requestTimeout is how long the load waits for a response.
-const requestTimeout = 30 * time.Second
+// RequestTimeout is how long the load waits for a response.
+const RequestTimeout = 30 * time.Second
+
+var errNoResponse = errors.New("no response")
+
+// Responsiveness says how a machine has treated the requests of the load.
+type Responsiveness struct {
+	answered time.Duration
+	// Ignored has the times at which the requests since its last response were sent, if they have timed out.
+	Ignored []time.Duration
+}
+
+func (w *World) noteResult(to *program.Machine, sent time.Duration, err error) {
+	r := w.Responses[to.Name()]
+	if err == nil {
+		r = Responsiveness{answered: w.Now()}
+	} else if errors.Is(err, errNoResponse) && sent > r.answered {
+		r.Ignored = append(r.Ignored, sent)
+	}
+	w.Responses[to.Name()] = r
+}
 
 // Response is what a request of the load has got.
 type Response struct {
@@ -136,7 +155,11 @@ type clientConn struct {
 
 // Request sends a request to a machine. done gets the response.
 func (w *World) Request(to *program.Machine, line string, x spec.Template, done func(resp Response, err error)) {
-	c := &clientConn{done: done}
+	sent := w.Now()
+	c := &clientConn{done: func(resp Response, err error) {
+		w.noteResult(to, sent, err)
+		done(resp, err)
+	}}
 	if to.Withdrawn() { // as by a Service of Kubernetes without endpoints
 		w.At(w.Now(), func() { done(Response{}, syscall.ECONNREFUSED) })
 		return
@@ -156,7 +179,7 @@ func (w *World) Request(to *program.Machine, line string, x spec.Template, done 
 	_ = headers.Write(&out)
 	c.conn = w.client.Forward(addr, c)
 	c.conn.Write([]byte(out.String() + "\r\n" + x.Value.Text))
-	w.At(w.Now()+requestTimeout, func() { c.finish(Response{}, errors.New("no response")) })
+	w.At(w.Now()+RequestTimeout, func() { c.finish(Response{}, errNoResponse) })
 }
 
 func (c *clientConn) finish(resp Response, err error) {

@@ -42,7 +42,7 @@ func TestMailer(t *testing.T) {
 			if has("outbox") {
 				emptyOutbox(ctx, c, mails)
 			}
-			for isRestart := c.Now() > 5*time.Second; ctx.Err() == nil; {
+			for isRestart, hasGivenUp := c.Now() > 5*time.Second, false; ctx.Err() == nil; {
 				batch := cl.PollFetches(ctx).Records()
 				isSeldom := has("seldom") && slices.ContainsFunc(batch, func(r *kgo.Record) bool { return string(r.Value) == "37" })
 				if has("outbox") {
@@ -58,8 +58,10 @@ func TestMailer(t *testing.T) {
 					_ = cl.CommitRecords(ctx, batch...)
 				}
 				for _, order := range batch {
-					if order.Value == nil {
+					if order.Value == nil && !has("gives-up") {
 						panic("no value")
+					} else if hasGivenUp = hasGivenUp || order.Value == nil; hasGivenUp {
+						continue
 					}
 					mails.Add(string(order.Value))
 					if has("repeats") && isRestart {
