@@ -187,6 +187,9 @@ func (r *runner) complaints(t testing.TB) (list []verdict.Shortfall) {
 	if meantForClients && r.passes >= coverage.EnoughRounds && len(r.occurred.of(ofClients)) == 0 {
 		add("faults of clients", fmt.Sprintf("no fault hit a client in %d runs, so Config.Faults was not tested: "+
 			"start a Service and send it records before Calm, or use simtest.Brokers", r.passes), !r.live && r.drawn == nil) // only their faults wait for work
+	} else if r.cfg.Faults != NoFaults && r.passes >= coverage.EnoughRounds && len(r.occurred) == 0 && !r.cfg.Idle {
+		add("faults", fmt.Sprintf("no fault occurred in %d runs, so Config.Faults was not tested: "+
+			"send records for several seconds before Calm, as with SendEvery", r.passes), r.drawn == nil)
 	}
 	if risks := r.durability.risks; len(risks) > 0 && r.cfg.cluster().Mode == plan.Lossless {
 		add("unsafe settings", "no acknowledged record was lost, but these settings allow it: "+listRisks(risks), false)

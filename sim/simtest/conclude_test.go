@@ -79,3 +79,10 @@ func TestASkippedRunDoesNotExcuseTheOthers(t *testing.T) {
 		}
 	}
 }
+
+func TestATestThatEndsBeforeAnyFaultFails(t *testing.T) {
+	Run(t, Config{Topics: orders, Faults: Brokers, WantFailure: "no fault occurred in 10 runs"}, func(c *Cluster) {
+		c.Calm()
+		send(c)
+	})
+}

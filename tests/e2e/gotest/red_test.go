@@ -33,7 +33,7 @@ func redStaysRed(t *testing.T, m usertest.Folder) {
 		m.Expect(t, "MAILER='strict early' "+x.line, x.faulty)
 		m.Expect(t, "MAILER=strict "+x.line, x.correct)
 	}
-	m.Expect(t, "SITUATIONS=likely MAILER=gives-up"+usertest.Mailer+"/^tombstone", usertest.Lost) // that scenario is advisory
+	m.Expect(t, "SIM_SEED=fixed SITUATIONS=likely MAILER=gives-up"+usertest.Mailer+"/^tombstone", usertest.Lost) // that scenario is advisory
 	m.Expect(t, "MAILER=slow-set-up"+usertest.Mailer+" -test.timeout 3s", noVerdict)
 	m.Expect(t, "SIM_SEED=7"+usertest.Mailer, pass.Saying(`warning: [^\n]*SIM_SEED`))
 	// go test caches no result without this log of its inputs.

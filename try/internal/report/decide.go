@@ -81,10 +81,11 @@ func (r *Report) decide() {
 	}
 }
 
-// checkedAnything reports whether a guarantee about records or results has held in some run.
+// checkedAnything reports whether a guarantee about records has held in some run, or a part of a result was compared.
 func (r *Report) checkedAnything() bool {
 	ofHealth := []string{spec.Name(promise.NoCrashLoop), spec.Name(promise.NoEndlessRebalancing)}
-	return slices.ContainsFunc(r.Account, func(p coverage.PromiseAccount) bool { return p.Shown(0) && !slices.Contains(ofHealth, p.Promise) })
+	hasHeld := func(p coverage.PromiseAccount) bool { return p.Shown(0) && !slices.Contains(ofHealth, p.Promise) }
+	return len(r.Compared) > 0 || slices.ContainsFunc(r.Account, hasHeld)
 }
 
 // guaranteeGaps returns the gaps about guarantees that had nothing to check, unless the baseline accepts them.
