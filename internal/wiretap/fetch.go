@@ -94,6 +94,9 @@ func (t *Tap) fetched(at time.Duration, k readerKey, next int64, committed bool,
 					t.add(at, k.client, k.p, history.Event{
 						Kind: history.Delivered, Offset: x.Offset, Label: history.ContentLabel(x.Key, t.ValueOf(x.Value)), LeaderEpoch: batch.LeaderEpoch(), Committed: committed,
 					})
+					if t.OnDelivery != nil {
+						t.OnDelivery(x.Key, t.ValueOf(x.Value))
+					}
 				}
 				return nil
 			})

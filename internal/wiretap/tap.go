@@ -39,6 +39,9 @@ type Tap struct {
 	ValueOf func([]byte) []byte
 	// OnResponse, if not nil, is called after each frame that a client receives.
 	OnResponse func(at clock.Instant)
+	// OnEvent, if not nil, gets each new event of History. OnDelivery follows it for Delivered, with bytes that it must not keep.
+	OnEvent    func(history.Event, Partition)
+	OnDelivery func(key, value []byte)
 
 	names
 	conns     map[int]*conn
@@ -171,6 +174,9 @@ func (t *Tap) Closed(at time.Duration, id int) {
 func (t *Tap) add(at time.Duration, client int32, p Partition, e history.Event) {
 	e.At, e.Client, e.Topic, e.Partition = clock.Instant(at), client, t.ids[p.Topic], int32(p.Number)
 	t.History.AddCopy(&e)
+	if t.OnEvent != nil {
+		t.OnEvent(e, p)
+	}
 }
 
 // newOp returns the id of a new operation.

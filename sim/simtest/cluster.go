@@ -46,6 +46,10 @@ type Cluster struct {
 	calmed    time.Duration    // when Calm has returned last
 	found     *promise.Failure // the first broken promise
 
+	mindsLoops atomic.Bool   // the test has called NoEndlessRebalancing
+	loopWatch  time.Duration // how long awaitLoops has waited in this run
+	hasty      bool          // see attempt
+
 	db database
 
 	// Only for Live.
@@ -79,6 +83,7 @@ type Cluster struct {
 	sink     func(note)
 
 	disturbed time.Duration // see disturb; 0 before
+	changed   time.Duration // the latest such call
 	services  []hosted
 	effects   []*Effects
 }
@@ -131,7 +136,13 @@ func (c *Cluster) runFor(d time.Duration) error {
 		c.thread.sleep(d)
 		return nil
 	}
-	return c.step(func() error { return c.stage.RunFor(clock.Duration(d)) })
+	return c.step(func() (err error) {
+		const piece = 5 * time.Second // a service or a loop may end the run
+		for ; d > piece && err == nil && !c.halted; d -= piece {
+			err = c.stage.RunFor(clock.Duration(piece))
+		}
+		return cmp.Or(err, c.stage.RunFor(clock.Duration(min(d, piece))))
+	})
 }
 
 // step runs the simulation for the function of Run.

@@ -79,7 +79,8 @@ type Config struct {
 	// like that, because it tested nothing.
 	Idle bool
 	// AllowCrashLoops lets the services of Live keep crashing, fencing each other, rebalancing or having their commits
-	// rejected before any fault, like no-crash-loop: false in trial.yaml. NoCrashLoop and NoEndlessRebalancing still check.
+	// rejected before any fault, like no-crash-loop: false in trial.yaml. In Run too, it allows redelivery loops, as
+	// during an outage of a fake that Trial can't see. NoCrashLoop and NoEndlessRebalancing still check.
 	AllowCrashLoops bool
 
 	// RandomSeeds uses fresh seeds in each invocation. By default the seeds are derived from the test name.
@@ -105,7 +106,9 @@ type Config struct {
 	// shrinking continues until no single fault can be removed; on real brokers it stops after 5 runs.
 	ShrinkRuns int
 	ShrinkTime time.Duration
-	Limit      time.Duration // how long Await waits, in virtual time; default 5m, or 15m for consumer groups
+	// Limit is how long Await waits, in virtual time; default 5m, or 15m for consumer groups. If it is set, it is also
+	// how long a check waits for a missing effect.
+	Limit time.Duration
 	// Patience is how long, in real time, a service may compute or block outside the simulation while virtual time is
 	// stopped. The default is 10s. On a busy machine, Live allows a computation up to six times as long.
 	Patience time.Duration

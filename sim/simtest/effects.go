@@ -23,7 +23,8 @@ import (
 //	charges.AtLeastOnce(c.Acked("orders"))
 //
 // Each check waits until every record has its effect or progress stops, and then a little longer for late duplicates.
-// So call it after Calm. A check that had nothing to compare in any run fails the test.
+// So call it after Calm. Before it reports a loss, it waits 15 more virtual minutes; [Effects.Within] and Config.Limit
+// set another time. A check that had nothing to compare in any run fails the test.
 type Effects struct {
 	c    *Cluster
 	name string
@@ -123,7 +124,7 @@ func (e *Effects) Within(d time.Duration, of Records) {
 	e.c.allowed = max(e.c.allowed, d)
 	leave()
 	if e.c.noDeadline {
-		e.awaitAndReport(promise.AtLeastOnce, promise.Within, of.inner())
+		e.awaitAndReport(promise.AtLeastOnce, promise.Within, of.inner(), d)
 		return
 	}
 	records, from := of.inner(), e.c.calmed
@@ -146,26 +147,32 @@ func (e *Effects) Within(d time.Duration, of Records) {
 	})
 	e.keepReference(records)
 	e.c.awaitCommits(records)
+	e.c.awaitLoops(false)
 }
 
 func (e *Effects) check(p promise.Kind, records Records) {
 	e.c.script.call(e.c, "%s.%s of %d records", e.name, p, len(records))
 	e.c.outsideServices(string(p))
 	of := e.withoutNamelessTombstones(records).inner()
-	e.awaitAndReport(p, p, of)
+	e.awaitAndReport(p, p, of, 0)
 }
 
-// awaitAndReport waits as long as the guarantee waitFor requires, and then checks p.
-func (e *Effects) awaitAndReport(waitFor, p promise.Kind, of promise.Records) {
+// awaitAndReport waits as long as the guarantee waitFor requires, and then checks p. within is the time that the test allows for a
+// missing effect, or 0.
+func (e *Effects) awaitAndReport(waitFor, p promise.Kind, of promise.Records, within time.Duration) {
 	e.c.awaitSituation()
+	if !e.c.hasDefaultLimit() {
+		within = cmp.Or(within, e.c.cfg.Limit)
+	}
 	if len(of) > 0 {
-		e.c.judge(e.c.exposed(func() error { return e.await(of, waitFor) }))
+		e.c.judge(e.c.exposed(func() error { return e.await(of, waitFor, within) }))
 	}
 	e.keepReference(of)
 	e.report(func() *promise.Check { return e.compare(p, of) })
 	if p != promise.AtMostOnce && p != promise.InOrderByKey {
 		e.c.awaitCommits(of)
 	}
+	e.c.awaitLoops(false)
 }
 
 func (e *Effects) compare(p promise.Kind, of promise.Records) *promise.Check {
@@ -187,11 +194,7 @@ func (e *Effects) compare(p promise.Kind, of promise.Records) *promise.Check {
 	e.c.mu.Lock()
 	e.c.saw.Excuse(b, e.c.script.story)
 	if s := e.c.situation; s != nil {
-		var machines []string
-		for _, v := range e.c.services {
-			machines = append(machines, v.Machines()...)
-		}
-		e.c.saw.AllowResent(b, machines, s.resent)
+		e.c.saw.AllowResent(b, machinesOf(e.c.services), s.resent)
 	}
 	e.c.mu.Unlock()
 	e.c.ordered = e.c.ordered || p == promise.InOrderByKey
@@ -248,6 +251,10 @@ func (e *Effects) report(compare func() *promise.Check) {
 	found := b.Explain(c.saw, faults)
 	c.broke(found.Key()+" "+where, b.Title, found, b.Crashes)
 	c.tellVaried(found)
+	c.saw.TellWait(found, "Config.Limit")
+	c.mu.Lock()
+	c.seen.WaitedInVain, c.saw.Waited = c.seen.WaitedInVain || c.saw.Waited > 0, 0
+	c.mu.Unlock()
 	if c.found == nil && found.Record.Topic != "" {
 		c.found = found
 	}
@@ -266,7 +273,7 @@ const step = 250 * time.Millisecond
 
 // await waits until every record has an effect or nothing changes anymore, and then for repetitions. It has a limit
 // that counts from the last record that got its effect. The error says why the run has ended.
-func (e *Effects) await(of promise.Records, p promise.Kind) error {
+func (e *Effects) await(of promise.Records, p promise.Kind, within time.Duration) error {
 	missing, ids, earliest := map[string]bool{}, map[string]string{}, map[string]time.Duration{}
 	for _, r := range of {
 		id := r.ID()
@@ -294,10 +301,7 @@ func (e *Effects) await(of promise.Records, p promise.Kind) error {
 		if open == 0 && p == promise.AtLeastOnce {
 			return nil
 		}
-		idle := e.waitEnds(p, of, all, progress, open == 0) - now
-		if idle <= 0 && p != promise.AtMostOnce && e.holdsBack(of, missing) {
-			idle = progress + promise.Pace{Effects: promise.LongestPace}.NextWrite() - now
-		}
+		idle := e.waitEnds(p, of, all, progress, within, open == 0) - now
 		if idle <= 0 {
 			return nil
 		}
@@ -311,14 +315,8 @@ func (e *Effects) await(of promise.Records, p promise.Kind) error {
 	}
 }
 
-// holdsBack is promise.Witness.HoldsBack, unless the test limits its waits.
-func (e *Effects) holdsBack(of promise.Records, missing map[string]bool) bool {
-	defer e.c.own()()
-	return e.c.limitForEffects(false) == 0 && e.c.saw.HoldsBack(of, missing)
-}
-
 // waitEnds returns when the wait for effects ends, unless more happens.
-func (e *Effects) waitEnds(p promise.Kind, of promise.Records, all []promise.Effect, progress time.Duration, complete bool) time.Duration {
+func (e *Effects) waitEnds(p promise.Kind, of promise.Records, all []promise.Effect, progress, within time.Duration, complete bool) time.Duration {
 	defer e.c.own()()
 	for _, r := range e.readers {
 		r.Refresh()
@@ -337,6 +335,17 @@ func (e *Effects) waitEnds(p promise.Kind, of promise.Records, all []promise.Eff
 	if n := len(all); n > 0 {
 		wait.Active = all[n-1].At
 	}
+	if p != promise.AtMostOnce && p != promise.InOrderByKey { // those allow missing effects
+		// One such wait is enough for a run that has failed. Without services, only the function of Run itself could add an effect.
+		wait.Patient = within == 0 && wait.Assumed.Effects == 0 && !e.c.hasty && !e.c.Failed() && (e.c.live != nil || len(e.c.hosted()) > 0)
+		if within > 0 {
+			wait.Until = progress + within
+		}
+	}
 	_, end := wait.End(e.c.Now(), complete)
+	e.c.saw.Waited = 0
+	if now := e.c.Now(); now >= end && !complete && wait.Patient {
+		e.c.saw.Waited = now - progress
+	}
 	return end
 }

@@ -142,6 +142,9 @@ func (x *executor) inputFor(a search.Attempt) input {
 		in.window = a.Window
 	}
 	in.pace = max(in.pace, x.base.pace)
+	if in.want == "" { // a shrinker with a wanted key decides by itself
+		in.hasty = a.Hasty && a.Purpose == search.Shrinking
+	}
 	if a.Situation != nil {
 		in.name, in.twice = a.Situation.Name, a.Situation.Name == x.first
 	}

@@ -255,7 +255,9 @@ func (c *Cluster) Calm() {
 	c.db.reconnect()
 	c.await(c.cfg.Limit, []Condition{{what: "a leader for every partition, and all replicas in sync", holds: func(*Cluster) bool { return c.stage.Ready() }, blame: impaired()}})
 	defer c.own()()
+	c.mu.Lock()
 	c.calmed = c.Now()
+	c.mu.Unlock()
 	c.saw.Calmed(c.calmed)
 	if c.live != nil {
 		c.sudden.Shield(true)

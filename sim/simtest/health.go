@@ -19,13 +19,7 @@ func (c *Cluster) checkHealth() {
 	if len(acked) == 0 {
 		return
 	}
-	h := promise.Health{Witness: c.saw, From: acked[0].At, Name: func(k promise.Kind) string { return string(k) }}
-	for _, s := range services {
-		h.Machines = append(h.Machines, s.Machines()...)
-		for _, e := range s.Exits() {
-			h.Exits = append(h.Exits, promise.Crash{At: e.At, Machine: e.Machine})
-		}
-	}
+	h := promise.Health{Witness: c.saw, From: acked[0].At, Machines: machinesOf(services), Exits: exitsOf(services), Name: goName}
 	if c.cfg.Situations != "" { // other tests often inject their faults through a fake, which Trial cannot see
 		h.Crashes = crashesOf(services)
 	}
@@ -47,7 +41,7 @@ func (c *Cluster) disturb() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.services) > 0 {
-		c.disturbed = cmp.Or(c.disturbed, c.Now())
+		c.disturbed, c.changed = cmp.Or(c.disturbed, c.Now()), c.Now()
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"trial/clock"
 	"trial/internal/service"
 	"trial/internal/service/promise"
+	"trial/internal/service/rounds"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
@@ -303,7 +304,7 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 	rec := files.record(&opts)
 	opts.Margin = true
 	cfg := bubble.Config{Plan: a.plan, Options: opts, Patience: r.cfg.Patience, Clock: r.clock, InOrder: a.inOrder, OwnProcess: runDir != ""}
-	cfg.Limit = time.Hour + 2*lengthOf(a.round) + 16*a.pace // for the faults, and for a wait that times out after them
+	cfg.Limit = time.Hour + 2*lengthOf(a.round) + 16*a.pace + rounds.LastWait + promise.LongestLoopWatch // for the faults, and for the waits after them
 	if r.sink != nil {
 		cfg.OnRealDial = func(address string) { r.sink(note{Kind: noteOutside, Text: address}) }
 	}
@@ -328,6 +329,7 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 			s.OnFault(c.struck)
 			c.saw = promise.Watch(s)
 			c.saw.Rerun = a.rerun
+			c.watchLoops()
 			c.saw.Pace.Effects = a.pace
 			a.round = c.chooseTimeouts(a)
 			c.beginRound(a)

@@ -1,6 +1,8 @@
 package simtest
 
 import (
+	"cmp"
+	"errors"
 	"time"
 
 	"trial/internal/service/promise"
@@ -35,18 +37,38 @@ func crashesOf(services []hosted) (crashes []promise.Crash) {
 	return crashes
 }
 
-// NoEndlessRebalancing watches the services for three virtual minutes. It fails the test if, after Calm, a group keeps
-// rebalancing, or instances that share a transactional.id or group.instance.id keep fencing each other.
+// exitsOf is crashesOf with the clean exits.
+func exitsOf(services []hosted) (exits []promise.Crash) {
+	for _, s := range services {
+		for _, e := range s.Exits() {
+			exits = append(exits, promise.Crash{At: e.At, Machine: e.Machine, Why: cmp.Or(e.Err, errReturned).Error()})
+		}
+	}
+	return exits
+}
+
+var errReturned = errors.New("its function returned")
+
+func machinesOf(services []hosted) (machines []string) {
+	for _, s := range services {
+		machines = append(machines, s.Machines()...)
+	}
+	return machines
+}
+
+func goName(k promise.Kind) string { return string(k) }
+
+// NoEndlessRebalancing watches the services for three virtual minutes, and for as long as a member with uncommitted
+// records may still be evicted. It fails the test if, after Calm, a group keeps evicting its members or rebalancing, or
+// instances that share a transactional.id or group.instance.id keep fencing each other.
 func (c *Cluster) NoEndlessRebalancing() {
+	c.mindsLoops.Store(true)
 	c.rests(promise.NoEndlessRebalancing, func(services []hosted) *promise.Failure {
 		crashes := crashesOf(services)
 		defer c.own()()
-		machines := 0
-		for _, s := range services {
-			machines += len(s.Machines())
-		}
-		return c.saw.EndlessRebalancing(string(promise.NoEndlessRebalancing), c.calmed, machines, crashes)
+		return c.saw.EndlessRebalancing(string(promise.NoEndlessRebalancing), c.calmed, len(machinesOf(services)), crashes)
 	})
+	c.awaitLoops(true)
 }
 
 // rests waits until a promise of rest is broken, or until the services have been watched for long enough.

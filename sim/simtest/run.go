@@ -129,6 +129,7 @@ type attempt struct {
 	recordsSteps bool // for outcome.betweenSteps
 
 	rerun promise.Rerun // see runner.explained
+	hasty bool          // it does without rounds.LastWait, so a run without haste must confirm its failure
 
 	// Only for Live.
 	window  *service.Window // see search.Attempt
@@ -211,7 +212,8 @@ type seen struct {
 	Survivors, Examined []survivor // the latter are those of its probe
 	StandsStill         bool       // the first failure is work that has ceased, or a wait that has timed out
 
-	FirstLoss promise.FirstLoss // of the first failure
+	FirstLoss    promise.FirstLoss // of the first failure
+	WaitedInVain bool              // a check has failed after rounds.LastWait
 
 	Weaknesses []weakness.Kind // that have taken effect, and may affect clients
 
@@ -310,6 +312,7 @@ func (c *Cluster) open(a attempt, opts run.RunOptions) {
 	run.TapClients(c.stage)
 	c.saw = promise.Watch(c.stage)
 	c.saw.Rerun = a.rerun
+	c.watchLoops()
 	c.stage.OnFault(c.struck)
 	c.followWork(a)
 	if round := c.chooseTimeouts(a); len(round) > 0 {
@@ -351,7 +354,7 @@ func (c *Cluster) finish(want string) outcome {
 func (r *runner) cluster(a attempt) *Cluster {
 	return &Cluster{
 		cfg: r.cfg, seed: a.plan.Seed, brokers: a.plan.BrokerNames(), rng: rand.New(rand.NewPCG(a.plan.Seed, 1)), script: script{skip: a.skip, limits: a.sizes}, where: locator(r.dirs), sink: r.sink,
-		syncClock: r.syncClock, tolerance: a.tolerance, dirs: r.dirs, references: a.references, recordsSteps: a.recordsSteps,
+		syncClock: r.syncClock, tolerance: a.tolerance, dirs: r.dirs, references: a.references, recordsSteps: a.recordsSteps, hasty: a.hasty,
 	}
 }
 
@@ -445,7 +448,7 @@ func (c *Cluster) verdict(r *run.Result) {
 	c.seen.Durability = durability{Margin: r.Margin, Risks: r.Risks, Lost: r.Lost > 0 || len(r.LossesIn) > 0}
 	onlyLost := r.First() == run.LossRule
 	switch {
-	case r.Verdict == run.Empty:
+	case r.Verdict == run.Empty, r.Verdict == run.Exhausted && len(c.fails) > 0: // a loop leaves a long history
 	case len(r.Violations) > 0 && !onlyLost:
 		v := r.Violations[0]
 		f := failure{v.Rule, v.At, fmt.Sprintf("rule %s: %s", checks.RuleTitle(v.Rule), c.named(v.Reason))}

@@ -24,7 +24,7 @@ func (o *trialFlags) flags(f *pflag.FlagSet) {
 	f.StringVar(&o.Lines, "lines", "", "check printed lines instead of an output topic: those that match this `regexp`")
 	f.StringSliceVar(&o.Promises, "promise", nil, "`guarantees` to check: at-least-once (the default), once (exactly once), at-most-once, in-order-by-key, same-result, no-crash-loop, no-endless-rebalancing; no-crash-loop=false allows crash loops")
 	f.StringSliceVar(&o.Unless, "unless", nil, "don't check the output guarantees under these fault `kinds` or scenario families, such as crashes")
-	f.DurationVar(&o.Within, "within", 0, "also require each record's output within this `time` after the faults end")
+	f.DurationVar(&o.Within, "within", 0, "wait this `time` after the faults end for each record's output, and fail if it comes later")
 	f.StringVar(&o.By, "by", "", "which `part` of an input record is its id: key (the default), value, 'header NAME' or 'field PATH'")
 	f.StringVar(&o.As, "as", "", "which `part` of an output contains the input's id; same syntax as --by (default: anywhere)")
 	f.StringVar(&o.DeadLetter, "dead-letter", "", "dead-letter `topic`; a record that ends up there counts as processed")

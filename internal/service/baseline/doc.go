@@ -53,6 +53,8 @@
 //     uninstrumented code, an accepted early commit therefore hides a second one that only a short window exposes.
 //   - Faults that are drawn anew can't be listed: those of --rounds, --for, hunts and real time, and another seed's
 //     combinations. They count as listed if the sign is specific, or if they include the families in needs or under.
+//   - A redelivery loop (looping) also matches an entry for a stall, crashes, rebalances or a failed check of a Go test,
+//     in that entry's scenarios.
 //   - Warnings from passing runs (exits, races, shutdowns, stalls, misplaced records) match by kind, service and
 //     subject alone.
 //

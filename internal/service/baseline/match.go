@@ -17,11 +17,25 @@ func (e Entry) Covers(seen Entry) bool {
 	}
 	if e.IsWeakness() { // a bug of the service can have the same facts, and must not hide behind it
 		return e.Known == seen.Known && e.hasSymptomOf(seen)
+	} else if seen.Kind == promise.Looping && e.Kind != promise.Looping {
+		return e.coversLoop(seen)
 	} else if !e.matchesFacts() {
 		return e.coversByCause(seen)
 	}
 	isKnown := e.Known != "" && e.Known == seen.Known && e.hasSymptomOf(seen) // a library's bug has its own evidence
 	return isKnown || e.hasFactsOf(seen) && e.allowsScenario(seen)
+}
+
+// coversLoop is for an entry with the symptom that a loop has when the run goes on: a stall, crashes, rebalances, or a Go test whose wait
+// times out. Which limit comes first is chance, and earlier releases had none for loops.
+func (e Entry) coversLoop(seen Entry) bool {
+	isStall := e.Kind == promise.Lost && (e.Harm == promise.Standstill.Name() || e.Harm == "" && e.Cause == "" && (e.Step == "" || e.Step == "delivery"))
+	if !isStall && !slices.Contains([]promise.Symptom{promise.Crashing, promise.Rebalancing, promise.Stopped, promise.NotWorking}, e.Kind) || !agree(e.Service, seen.Service) {
+		return false
+	} else if !e.IsExact() {
+		return includes(seen.Needs, e.Needs) && (len(e.Only) == 0 || slices.Contains(e.Only, seen.Situation))
+	}
+	return e.allowsScenario(seen)
 }
 
 // matchesFacts is false for warnings, regression cases, and the entries of earlier releases.

@@ -73,6 +73,27 @@ func TestAnEntryMatchesFacts(t *testing.T) {
 	})
 }
 
+func TestAnAcceptedStallCoversTheLoopThatNowEndsItsRun(t *testing.T) {
+	for _, row := range []struct {
+		kind  promise.Symptom
+		harm  promise.Harm
+		words string
+		want  bool
+	}{
+		{promise.Lost, promise.Standstill, "", true},
+		{promise.Rebalancing, promise.Restarts, "", true},
+		{promise.Lost, promise.Standstill, "unlisted", false},
+		{promise.Lost, promise.SilentLoss, "", false},
+		{promise.Repeated, promise.WrongEffect, "", false},
+	} {
+		e, seen := observed("unwatched pending"), observed("unwatched "+row.words)
+		e.Kind, e.Harm, seen.Kind, seen.Promise = row.kind, row.harm.Name(), promise.Looping, "no-endless-redelivery"
+		if got := len(List{e}.Accepting(seen)) > 0; got != row.want {
+			t.Errorf("%+v: accepted is %t", row, got)
+		}
+	}
+}
+
 func TestReplacingEveryExplanationChangesNoMatch(t *testing.T) {
 	causes := append([]promise.Cause{"", Dropped}, promise.Causes...)
 	eachMatch(func(name string, e, seen Entry, want bool) {

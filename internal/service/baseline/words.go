@@ -17,7 +17,7 @@ var (
 		"lost": "loses records", "repeated": "duplicates outputs", "reordered": "reorders records",
 		"uncommitted": "processes uncommitted records", "stray": "has outputs that match no input", "unmatched": "has no output that matches an input",
 		"wrong-result": "gives a wrong result", "crashing": "keeps crashing", "rebalancing": "keeps rebalancing", "out-of-memory": "runs out of memory",
-		"stopped": "stops working", "not-working": "fails a check", "broken-rule": "hits a broker bug",
+		"looping": "gets a record again and again", "stopped": "stops working", "not-working": "fails a check", "broken-rule": "hits a broker bug",
 		Misplaced: "writes to a wrong topic or partition", Incomplete: "has a coverage gap", "crash": "crashes",
 		"hanging-stop": "hangs during graceful shutdown", "standstill": "stalls for too long", "exit": "exits needlessly", "data-race": "has a data race",
 		"avoidable-duplicates": "duplicates outputs needlessly", "unguarded-loss": "loses outputs that no guarantee covers",

@@ -16,7 +16,7 @@ func Recognize(f *promise.Failure, w *promise.Witness, now time.Duration, replic
 	if w.BlameKafka(f); f.Weakness != nil {
 		return &known.Problem{ID: string(f.Weakness.Kind), Name: f.Weakness.Name()}
 	}
-	if f.Kind != promise.Lost && f.Kind != promise.Stopped && !f.Missing() {
+	if f.Kind != promise.Lost && f.Kind != promise.Stopped && f.Kind != promise.Looping && !f.Missing() {
 		return nil
 	}
 	s := known.Standstill{Tap: w.Tap, Now: now, Partition: wiretap.Partition{Topic: f.Record.Topic, Number: f.Record.Partition}, Offset: f.Record.Offset}

@@ -15,7 +15,7 @@ func (f *Failure) Brief() []string {
 	s.Events, s.releaseDoubt = f.briefEvents(), ""
 	s.Facts = xslices.Filter(s.Facts, func(text string) bool {
 		code := s.codes[text]
-		return code == "" || f.Reason == "" && code != factMoreVaried || code == factUndecoded || code == factUnordered || code == factOld || code == FactOutputsCounted
+		return code == "" || f.Reason == "" && code != factMoreVaried || code == factUndecoded || code == factUnordered || code == factOld || code == factWaitedInVain || code == FactOutputsCounted
 	})
 	_, lines := Lines(s.Details())
 	return lines

@@ -42,21 +42,23 @@ const (
 
 // The causes of a record that still waits, and of a service that does not recover.
 const (
-	whyOpenTransaction Code = "open-transaction"  // it blocks a read_committed consumer
-	whyNoConsumer      Code = "no-consumer"       // no consumer was assigned the partition, or fetched from it
-	whyExits           Code = "process-exits"     // the process exits without a fault
-	whyDown            Code = "instance-down"     // the partition's last owner is not running
-	whyNotFetching     Code = "not-fetching"      // the owner never fetched the record
-	whyRetrying        Code = "still-retrying"    // the service still attempts the output
-	whyStalled         Code = "stalled"           // it received the record, and attempts nothing now
-	whyThreadExited    Code = "thread-exited"     // a thread printed an error and exited, and no record was processed after that
-	whyErrorThenSkip   Code = "error-then-skip"   // the same, and instrumented code shows an error for the record
-	whyNotProducing    Code = "stopped-producing" // it stopped producing while input kept arriving
-	whyNoRejoin        Code = "did-not-rejoin"    // an instance never asked to rejoin its group
-	whyRejoinFails     Code = "rejoin-fails"      // it asked, and no coordinator accepted it
-	whyMembersRemoved  Code = "members-removed"   // the group keeps removing members
-	whySharedID        Code = "shared-id"         // several instances use one transactional.id or group.instance.id
-	whyCommitsRejected Code = "commits-rejected"  // the coordinator keeps rejecting an instance's commits without any fault
+	whyOpenTransaction Code = "open-transaction"    // it blocks a read_committed consumer
+	whyNoConsumer      Code = "no-consumer"         // no consumer was assigned the partition, or fetched from it
+	whyExits           Code = "process-exits"       // the process exits without a fault
+	whyDown            Code = "instance-down"       // the partition's last owner is not running
+	whyNotFetching     Code = "not-fetching"        // the owner never fetched the record
+	whyRetrying        Code = "still-retrying"      // the service still attempts the output
+	whyStalled         Code = "stalled"             // it received the record, and attempts nothing now
+	whyThreadExited    Code = "thread-exited"       // a thread printed an error and exited, and no record was processed after that
+	whyErrorThenSkip   Code = "error-then-skip"     // the same, and instrumented code shows an error for the record
+	whyNotProducing    Code = "stopped-producing"   // it stopped producing while input kept arriving
+	whyNoRejoin        Code = "did-not-rejoin"      // an instance never asked to rejoin its group
+	whyRejoinFails     Code = "rejoin-fails"        // it asked, and no coordinator accepted it
+	whyMembersRemoved  Code = "members-removed"     // the group keeps removing members
+	whySharedID        Code = "shared-id"           // several instances use one transactional.id or group.instance.id
+	whySendRefused     Code = "send-refused"        // a broker refuses the output each time, and the service reads the record again
+	whyAborts          Code = "transaction-aborted" // likewise, after the service has aborted its transaction
+	whyCommitsRejected Code = "commits-rejected"    // the coordinator keeps rejecting an instance's commits without any fault
 
 	// KnownProblem is a problem in a library, in Kafka or in Trial. A caveat or the reason names it. The code of a Weakness is its kind.
 	KnownProblem Code = "known-problem"
@@ -114,6 +116,7 @@ const (
 	factSampleEffect   Code = "sample-effect-id"     // shown when no id matches
 	factSampleRecord   Code = "sample-record-id"     // likewise
 	factUndecoded      Code = "undecoded-frames"     // events may be missing
+	factWaitedInVain   Code = "waited-in-vain"       // how long Trial waited for a missing result
 	factMoreVaried     Code = "more-varied-records"  // than the events show
 
 	FactOutputsCounted Code = "outputs-counted"      // why a record needs several outputs, or may have only one

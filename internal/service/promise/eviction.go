@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/checks/history"
+	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
 
@@ -45,22 +46,27 @@ func (s *recordStory) eviction(got *ClientEvent, until time.Duration) string {
 	if b == nil || s.firstEnd(who, owner.At) <= b.at {
 		return ""
 	}
-	use, why := s.w.Tap.UseOf(who), ""
+	use := s.w.Tap.UseOf(who)
 	workedOn := slices.ContainsFunc(s.effects, func(x Effect) bool { return x.Machine == who && x.At >= b.at })
-	switch {
-	case b.why == "expired" && use.Session > 0:
-		why = fmt.Sprintf("the coordinator got no heartbeat for %v (session.timeout.ms)", use.Session)
-	case b.why == "expired":
-		why = "the coordinator got no heartbeat for a whole session (group.consumer.session.timeout.ms)"
-	case b.why == "late":
-		why = fmt.Sprintf("it did not finish a rebalance within %v (its rebalance timeout, usually max.poll.interval.ms)", use.Rebalance)
-	case b.why == "left" && use.Rebalance > 0 && b.at >= got.At+use.Rebalance && workedOn: // the client leaves by itself
-		why = fmt.Sprintf("it did not poll for %v (max.poll.interval.ms)", use.Rebalance)
-	default:
+	missedPoll := b.why == "left" && use.Rebalance > 0 && b.at >= got.At+use.Rebalance && workedOn // the client leaves by itself
+	if b.why != "expired" && b.why != "late" && !missedPoll {
 		return ""
 	}
 	s.thrownOut(who, b.at, b.at)
 	s.latest().Proves = true
 	s.during(who, b.at, b.at)
-	return fmt.Sprintf("%s was evicted from group %s, because %s", who, s.group, why)
+	return fmt.Sprintf("%s was evicted from group %s, because %s", who, s.group, evictionCause(b.why, use))
+}
+
+// evictionCause names the timeout behind the way in which a member was removed.
+func evictionCause(why string, use wiretap.Use) string {
+	switch {
+	case why == "expired" && use.Session > 0:
+		return fmt.Sprintf("the coordinator got no heartbeat for %v (session.timeout.ms)", use.Session)
+	case why == "expired":
+		return "the coordinator got no heartbeat for a whole session (group.consumer.session.timeout.ms)"
+	case why == "late":
+		return fmt.Sprintf("it did not finish a rebalance within %v (its rebalance timeout, usually max.poll.interval.ms)", use.Rebalance)
+	}
+	return fmt.Sprintf("it did not poll for %v (max.poll.interval.ms)", use.Rebalance)
 }

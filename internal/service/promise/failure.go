@@ -24,6 +24,7 @@ const (
 	WrongResult Symptom = "wrong-result"
 	Crashing    Symptom = "crashing"
 	Rebalancing Symptom = "rebalancing"
+	Looping     Symptom = "looping" // a record is redelivered without end
 	OutOfMemory Symptom = "out-of-memory"
 	Stopped     Symptom = "stopped"     // a replica has worked, and does so no more
 	NotWorking  Symptom = "not-working" // a service does not get so far that a promise can be checked
@@ -33,7 +34,7 @@ const (
 )
 
 // Symptoms has all symptoms.
-var Symptoms = []Symptom{Lost, Repeated, Reordered, Uncommitted, Stray, Unmatched, WrongResult, Crashing, Rebalancing, OutOfMemory, Stopped, NotWorking, BrokenRule,
+var Symptoms = []Symptom{Lost, Repeated, Reordered, Uncommitted, Stray, Unmatched, WrongResult, Crashing, Rebalancing, Looping, OutOfMemory, Stopped, NotWorking, BrokenRule,
 	NotLinearizable}
 
 // Failure is a broken promise, with what the run shows about it.

@@ -22,7 +22,7 @@ func (f *Failure) Harm() Harm {
 		return OddLoss
 	case gone:
 		return SilentLoss
-	case f.Missing(), f.Kind == Lost, f.Kind == Stopped, f.Kind == NotWorking:
+	case f.Missing(), f.Kind == Lost, f.Kind == Stopped, f.Kind == Looping, f.Kind == NotWorking:
 		return Standstill
 	case f.Kind == Crashing, f.Kind == Rebalancing, f.Kind == OutOfMemory:
 		return Restarts

@@ -17,6 +17,13 @@ type Pace struct{ Effects time.Duration }
 // LongestPace is service.LongestPace.
 const LongestPace = time.Duration(service.LongestPace)
 
+// TellWait adds how long Trial has waited for the missing or wrong result of a failure. setting is what changes that time.
+func (w *Witness) TellWait(f *Failure, setting string) {
+	if w.Waited > 0 && (f.Kind == Lost || f.Kind == WrongResult) {
+		f.AddFact(factWaitedInVain, "Trial waited %v of virtual time for a late result; %s sets this time", w.Waited.Round(time.Second), setting)
+	}
+}
+
 // NextWrite is the time within which the services write what they have received.
 func (p Pace) NextWrite() time.Duration {
 	return time.Duration(service.WithMargin(clock.Duration(p.Effects)))
@@ -89,25 +96,6 @@ func (w *Witness) Uncommitted(r Record) bool {
 		}
 	}
 	return len(offsets) == 0
-}
-
-// HoldsBack reports whether the services seem to keep some records for a later batch: they have finished later ones of the same
-// partition, and have committed none of those that lack an effect.
-func (w *Witness) HoldsBack(records Records, missing map[string]bool) bool {
-	first, isOvertaken := map[wiretap.Partition]int64{}, false
-	for _, r := range records {
-		from, waits := first[r.partition()]
-		switch {
-		case !missing[r.ID()]:
-			isOvertaken = isOvertaken || waits && r.Offset > from
-		case waits:
-		case len(w.Tap.Committed(r.partition())) == 0 || !w.Uncommitted(r):
-			return false
-		default:
-			first[r.partition()] = r.Offset
-		}
-	}
-	return isOvertaken
 }
 
 // position is the place of a record in a topic.

@@ -41,6 +41,8 @@ var proofs = []proofOf{
 	{[]Code{whyShareRejected, whyShareLimit}, []claim{fetched, is(EvShareAck, EvShareEnd)}},
 	{[]Code{whyAcks0, whyReusedSequence, whyKeyReused, whyRetrying, whyNotProducing}, []claim{attempted}},
 	{[]Code{whyOpenTransaction, whyNoConsumer}, []claim{is(EvBlocked, EvNotConsumed)}},
+	{[]Code{whySendRefused}, []claim{consumed, failedAttempt, consumed}},
+	{[]Code{whyAborts}, []claim{consumed, is(EvTxnEnd), consumed}},
 	{[]Code{whyThreadExited}, []claim{is(EvThreadEnd)}},
 	{[]Code{whyExits}, []claim{is(EvExited)}},
 	{[]Code{whyMembersRemoved, whySharedID}, []claim{is(EvRemoved, EvFenced)}},

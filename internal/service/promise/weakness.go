@@ -111,7 +111,7 @@ func (w *Witness) BlameKafka(f *Failure) {
 	if f.Kind == BrokenRule || len(w.weaknesses()) == 0 {
 		return
 	}
-	if slices.Contains([]Symptom{Stopped, Crashing, Rebalancing}, f.Kind) {
+	if slices.Contains([]Symptom{Stopped, Crashing, Rebalancing, Looping}, f.Kind) {
 		f.Weakness = w.blamed(xslices.Find(w.weaknesses(), func(x *checks.Weakness) bool { return w.waitsForOffsets(x, f.Replica) > 0 }))
 	}
 	if f.Weakness == nil {

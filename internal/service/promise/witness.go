@@ -27,6 +27,8 @@ type Witness struct {
 	Rerun Rerun
 	// Pace is that of the services. All waits for their progress follow it.
 	Pace Pace
+	// Waited is how long the latest wait has lasted in vain after the last new result. It is 0 if that wait has succeeded, or was cut short.
+	Waited time.Duration
 
 	stage  *run.Stage
 	engine *plan.Engine // nil for Trial's own
@@ -42,6 +44,9 @@ type Witness struct {
 	spans     []span        // of the faults that end by themselves
 	lastMove  time.Duration // when a group changed last
 	known     knownWeaknesses
+
+	rereads rereads
+	written writtenContent
 }
 
 // Watch starts to follow a run with guests.

@@ -48,6 +48,19 @@ func (l FaultLog) EndAt(at time.Duration, nodes []string) {
 	}
 }
 
+// recoveryTime is how long clients may still get errors after a fault has ended.
+const recoveryTime = 30 * time.Second
+
+// Recovered returns when the last fault or event has stopped mattering. That lies ahead while one lasts.
+func (l FaultLog) Recovered() (at time.Duration) {
+	for _, f := range l {
+		if at = max(at, f.to); !service.IsEvent(f.Fault) {
+			at = max(at, f.to+recoveryTime)
+		}
+	}
+	return at
+}
+
 // before returns the faults that may have caused something at a time: the one that has ended last, however long ago, and those
 // that have ended within an aftermath before it.
 func (l FaultLog) before(at, aftermath time.Duration) FaultLog {

@@ -21,12 +21,17 @@ type Wait struct {
 	Hasty bool
 	// Assumed stands for the pace of the witness while that is not known.
 	Assumed promise.Pace
+	// Until is the least end of a wait for a missing result, if the user has set one. Otherwise Patient adds LastWait.
+	Until   time.Duration
+	Patient bool
 }
 
 const (
 	// ChatterLimit is the least default of Wait.Limit.
 	ChatterLimit = 10 * time.Minute
-	hastyWait    = 20 * time.Second
+	// LastWait precedes the report of a loss. No request announces a timer of the service, such as the sweep of an outbox.
+	LastWait  = promise.LongestPace
+	hastyWait = 20 * time.Second
 	// partitionsNoticed is how long clients may take to notice new partitions. Sarama's default is the longest.
 	partitionsNoticed = 10 * time.Minute
 )
@@ -50,5 +55,13 @@ func (w Wait) End(now time.Duration, complete bool) (last, end time.Duration) {
 	if limit == 0 {
 		limit = max(2*rest, ChatterLimit) + slack
 	}
-	return last, min(last+rest+slack, w.Progress+limit)
+	end = min(last+rest+slack, w.Progress+limit)
+	switch {
+	case complete:
+	case w.Until > 0:
+		end = max(end, w.Until)
+	case w.Patient:
+		end += LastWait
+	}
+	return last, end
 }

@@ -51,10 +51,15 @@ func (s *Search) hastyFirst(ctx context.Context, a Attempt) *Outcome {
 	if !o.Unconfirmed || o.Result == Interrupted || len(o.Met.Accepted)+len(o.Met.Surveyed) > 0 && !o.Failed() {
 		return o
 	}
-	if o.failsUnderFaults() && len(o.Further) == 0 && a.repeatsConfirmed(s.EntryOf(o)) {
+	if s.isAccepted(o) || o.failsUnderFaults() && len(o.Further) == 0 && a.repeatsConfirmed(s.EntryOf(o)) {
 		return o
 	}
 	return s.patiently(ctx, o.Attempt, o)
+}
+
+// isAccepted reports whether a run has failed, and the baseline accepts all its mistakes.
+func (s *Search) isAccepted(o *Outcome) bool {
+	return o.failsUnderFaults() && !s.Replays && !slices.ContainsFunc(s.entriesOf(o), s.isNew)
 }
 
 // patiently runs an attempt with the whole waits, after a first run with short ones.
@@ -98,8 +103,7 @@ func (s *Search) confirming(ctx context.Context, a Attempt, first *Outcome) *Out
 	a.Spares, a.Confirms = false, true
 	o := s.Executor.Run(ctx, a)
 	if o.Result == Interrupted {
-		isAccepted := first.failsUnderFaults() && !slices.ContainsFunc(s.entriesOf(first), s.isNew)
-		o.Unconfirmed, o.mayHaveLost = (first.Failed() || first.Unconfirmed) && !isAccepted, s.hasNewLoss(first)
+		o.Unconfirmed, o.mayHaveLost = (first.Failed() || first.Unconfirmed) && !s.isAccepted(first), s.hasNewLoss(first)
 	}
 	return o
 }

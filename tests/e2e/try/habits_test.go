@@ -18,6 +18,10 @@ func TestTryKnowsHabitsThatTheFirstRecordsHide(t *testing.T) {
 		want           string
 	}{
 		{"late-batch", "--faults,calm", cli.ExitPass, passed},
+		{"late-batch commits", "--faults,calm", cli.ExitPass, passed},
+		{"late-batch commits", "--faults,calm,--promise,same-result", cli.ExitPass, passed},
+		{"drops", "--faults,calm", cli.ExitFail, "broken: {kind: lost, facts: [{code: waited-in-vain}]}"},
+		{"seeks-back", "--faults,calm", cli.ExitFail, "broken: {kind: looping, code: redelivered-after-seek, record: {key: rec-53}, events: [{kind: output, line: ~no such account}]}"},
 		{"late-batch commits", "--faults,calm,--within,6m", cli.ExitPass, passed},
 		{"late-batch commits", "--faults,calm,--within,4m", cli.ExitFail, "broken: {kind: lost, promise: ~^at-least-once}"},
 		{"pattern", newTopics, cli.ExitPass, passed},

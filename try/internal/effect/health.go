@@ -14,12 +14,9 @@ func (t *Tracker) CheckHealth(since time.Duration) (v ruling.Ruling, lastTrouble
 	if t.w.Spec.AllowsCrashLoops {
 		return v, 0
 	}
-	h := promise.Health{Witness: t.w.Witness, From: since, Until: t.w.Now(), Crashes: t.w.Crashes(), Name: spec.Name}
+	h := promise.Health{Witness: t.w.Witness, From: since, Until: t.w.Now(), Crashes: t.w.Crashes(), Exits: t.w.Exits(), Name: spec.Name}
 	for _, m := range t.w.Machines {
 		h.Machines = append(h.Machines, m.Name())
-		for _, e := range m.Exits {
-			h.Exits = append(h.Exits, promise.Crash{At: e.At, Machine: m.Name()})
-		}
 	}
 	f, lastTrouble := h.Check()
 	if f != nil {

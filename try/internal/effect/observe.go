@@ -3,6 +3,7 @@ package effect
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
@@ -112,7 +113,7 @@ func (t *Tracker) Judge() (v ruling.Ruling) {
 		t.Watch(Silence) // a second effect may be another output, and then more may follow
 		t.readOutputs()
 	}
-	v = t.eachFlow(v, t.judge)
+	v, t.waitedInVain = t.eachFlow(v, t.judge), false
 	if isUnavoidable(v) {
 		t.ofKafka, v.Failure = cmp.Or(t.ofKafka, v.Failure), nil
 	}
@@ -144,15 +145,28 @@ func (t *Tracker) judge(f *flow) ruling.Ruling {
 	return v
 }
 
-// awaitsDeadline reports whether a "within" guarantee still allows the missing effects of a flow to come.
-func (t *Tracker) awaitsDeadline(f *flow) bool {
+// deadline returns until when a "within" guarantee allows the effects of a flow to come, or 0 for another guarantee.
+func (t *Tracker) deadline(f *flow) time.Duration {
 	acked := t.traffic.Acked[f.From]
-	return f.Kind == promise.Within && len(f.missing) > 0 && t.w.Now() < max(t.w.Calmed(), acked[len(acked)-1].At)+f.Within
+	if f.Kind != promise.Within || len(acked) == 0 {
+		return 0
+	}
+	return max(t.w.Calmed(), acked[len(acked)-1].At) + f.Within
+}
+
+// Deadline returns the latest deadline of all guarantees, or 0. With onlyMissing, only those that lack an effect count.
+func (t *Tracker) Deadline(onlyMissing bool) (latest time.Duration) {
+	for _, f := range t.flows {
+		if !onlyMissing || len(f.missing) > 0 {
+			latest = max(latest, t.deadline(f))
+		}
+	}
+	return latest
 }
 
 // checkDeadline checks a promise of a time, if its deadline has passed.
 func (t *Tracker) checkDeadline(f *flow) ruling.Ruling {
-	if f.Kind != promise.Within || t.w.NoDeadline || len(f.missing) == 0 || t.awaitsDeadline(f) || t.ofKafka != nil {
+	if f.Kind != promise.Within || t.w.NoDeadline || len(f.missing) == 0 || t.w.Now() < t.deadline(f) || t.ofKafka != nil {
 		return ruling.Ruling{}
 	}
 	if f.Rows != nil {

@@ -52,13 +52,12 @@ func (t *Tracker) assumedPace() (p promise.Pace) {
 	return promise.Pace{Effects: max(promise.LongestPace, t.Outage.Allowed/2)}
 }
 
-// holdsBack reports whether a later batch may still bring the missing effects. The first records need not have shown its pace.
-func (t *Tracker) holdsBack() bool {
-	return !t.w.RealTime && t.w.Now() < max(t.progress, t.w.Calmed())+(promise.Pace{Effects: promise.LongestPace}).NextWrite() &&
-		slices.ContainsFunc(t.flows, func(f *flow) bool {
-			records := xslices.Filter(f.covered(t.traffic).By(f.by.ID), func(x promise.Record) bool { return !f.exempt[x.ID()] })
-			return t.w.Witness.HoldsBack(records, f.missing)
-		})
+// mayComeLate reports whether the missing effects deserve rounds.LastWait.
+func (t *Tracker) mayComeLate() bool {
+	return !t.waitedInVain && slices.ContainsFunc(t.flows, func(f *flow) bool {
+		first := xslices.Find(f.covered(t.traffic), func(x *promise.Record) bool { return f.missing[f.by.ID(*x)] })
+		return first != nil && f.needsEffects() && !t.w.HasKnownStall(*first)
+	})
 }
 
 // slowerNotes is called when effects are still missing before any fault. It returns a note if the services may only be slow.

@@ -20,9 +20,13 @@ import (
 func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 	begun, recovered := t.w.Now(), time.Duration(0)
 	asked, certain := begun, false // whether the missing records are lost; it is costly to ask
-	extended := false              // only a deadline keeps the wait going
+	extended := false              // the timeouts have passed, so only a deadline or the last wait keeps the wait going
+	mayComeLate := false           // it is costly to ask, too
 	q := querying{begun: begun, every: 2 * time.Second}
 	hasCluster := slices.ContainsFunc(t.w.Spec.Services, func(v *spec.Service) bool { return t.w.IsCluster(v.Name) })
+	if !t.waitedInVain {
+		t.w.Witness.Waited = 0
+	}
 	defer t.w.TellWait("")
 	for ; !t.w.Over(); t.w.Sleep(2 * world.Tick) {
 		t.reader.Refresh()
@@ -63,10 +67,16 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 		if missing > 0 && end-last > rounds.ChatterLimit && now > last+world.SettleLimit {
 			t.w.TellWait(t.awaited(true) + fmt.Sprintf("; client timeouts and the processing delay allow %v more (--within sets a limit)", (end-now).Round(time.Minute)))
 		}
-		isPatient := missing > 0 && !wait.Hasty && wait.Limit == 0
-		waited := now >= end && !(isPatient && t.holdsBack())
-		extended = waited && isPatient && slices.ContainsFunc(t.flows, t.awaitsDeadline)
-		waited = waited && !extended
+		timedOut := now >= end && missing > 0 && !wait.Hasty
+		if timedOut && !extended {
+			mayComeLate = t.mayComeLate()
+		}
+		if timedOut {
+			early = t.w.Extend(&wait, t.Deadline(true), mayComeLate)
+			_, end = wait.End(now, false)
+		}
+		waited := now >= end
+		extended = timedOut && !waited
 		complete := func() bool { return missing == 0 && !thorough && (settled || now >= recovered+world.SettleLimit) }
 		if q.due(t, now, last, waited || complete()) {
 			missing = t.Update() + len(t.divergences())
@@ -77,6 +87,9 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 			t.failRows(&v, q.err, hasCluster)
 			return v
 		} else if waited && t.progress <= now {
+			if wait.Patient {
+				t.w.Witness.Waited, t.waitedInVain = now-wait.Progress, true
+			}
 			v.Unconfirmed, v.Notes = early, append(v.Notes, t.slowerNotes(now-begun)...)
 			return v
 		}

@@ -37,6 +37,7 @@ type Tracker struct {
 	endpoint       endpoint
 	CallsHangUntil time.Duration // when the last call without a response should have timed out
 	progress       time.Duration // when a record last got its effect
+	waitedInVain   bool          // rounds.LastWait has passed since the last Judge
 	excused        string        // see Totals
 	expiry         expiry
 	inOutage       querying
@@ -55,6 +56,7 @@ func New(w *world.World) (*Tracker, error) {
 // Follow begins to read the effects of what the loads send.
 func (t *Tracker) Follow(sent *load.Traffic) (err error) {
 	t.traffic, sent.OnIncomplete, t.w.Programs.OnLine = sent, t.exempt, t.printed
+	t.watchLoops()
 	t.reader, err = promise.NewReader(t.w.Stage, spec.ReaderNode, func(x promise.Record) { t.read(t.w.Decoded(x)) })
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"trial/internal/service/spec"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
+	"trial/try/internal/ruling"
 	"trial/try/internal/stores"
 	"trial/try/internal/world"
 )
@@ -49,6 +50,7 @@ func (c *Reader) MarkWarm() {
 // awaitResult calls holds with growing pauses, until it returns true or nothing can change any more.
 func (c *Reader) awaitResult(holds func() bool) {
 	begun := c.w.Now()
+	c.w.Witness.Waited = 0
 	for pause := 4 * time.Second; !c.w.Over(); pause = min(2*pause, 2*time.Minute) {
 		held := holds()
 		wait := rounds.Wait{Witness: c.w.Witness, Active: max(c.effects.LastOutput(), c.effects.CallsHangUntil), Progress: begun, Grown: len(c.traffic.Grown) > 0, Hasty: c.w.Waiting.Hasty(),
@@ -56,9 +58,17 @@ func (c *Reader) awaitResult(holds func() bool) {
 		if c.w.Waiting.Hasty() {
 			wait.Limit = 2*world.SettleLimit + c.w.Witness.Pace.Slack()
 		}
+		if held {
+			return
+		}
+		isUnconfirmed := c.effects.Outage.Deadline() == 0 && c.w.Extend(&wait, c.effects.Deadline(false), true) // an outage has its own limit
 		_, end := wait.End(c.w.Now(), false)
 		end = max(end, c.effects.Outage.Deadline())
-		if held || c.w.Now() >= end {
+		if c.w.Now() >= end {
+			if wait.Patient {
+				c.w.Witness.Waited = c.w.Now() - begun
+			}
+			c.w.Accept(ruling.Ruling{Unconfirmed: isUnconfirmed})
 			return
 		}
 		c.w.TellWait("waits until the result is complete")

@@ -161,6 +161,7 @@ func (r *run) lastChecks(replicas *rounds.Replicas) {
 	}
 	r.w.Accept(r.effects.CheckMemory())
 	r.w.Accept(r.effects.WatchCrashes())
+	r.effects.AwaitLoops()
 	if r.w.Spec.MindsRepeats() && !r.w.Over() && r.a.Length != search.BriefRounds {
 		r.settle(true)
 		r.judge()

@@ -71,10 +71,15 @@ func (w *World) dependencies(machine string) []string {
 }
 
 // Crashes returns the failures of programs that no fault has caused.
-func (w *World) Crashes() (crashes []promise.Crash) {
+func (w *World) Crashes() []promise.Crash { return w.ends(program.Exit.Failed) }
+
+// Exits is Crashes with the clean exits.
+func (w *World) Exits() []promise.Crash { return w.ends(func(program.Exit) bool { return true }) }
+
+func (w *World) ends(counts func(program.Exit) bool) (crashes []promise.Crash) {
 	for _, m := range w.Machines {
 		for _, e := range m.Exits {
-			if e.Failed() {
+			if counts(e) {
 				crashes = append(crashes, promise.Crash{At: e.At, Machine: m.Name(), Why: e.String()})
 			}
 		}

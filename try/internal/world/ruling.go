@@ -78,6 +78,7 @@ func (w *World) failWithStory(f ruling.Failure) {
 		w.Abort(fmt.Errorf("outputs are missing, but Trial cannot tell whether the service is at fault: %w", err))
 		return
 	}
+	w.Witness.TellWait(&f.Failure, "--within")
 	f.Round = w.Round()
 	if f.Record.Topic != "" {
 		f.Round = w.Observe(nil).RoundAt(f.Record.At)

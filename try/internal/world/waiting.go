@@ -1,6 +1,10 @@
 package world
 
-import "time"
+import (
+	"time"
+
+	"trial/internal/service/rounds"
+)
 
 // Waiting is the policy by which a run waits for missing effects. The zero value outlasts all timeouts of the clients.
 type Waiting struct {
@@ -15,7 +19,7 @@ type Haste int
 // The degrees of haste.
 const (
 	NoHaste          Haste = iota
-	HasteIfCommitted       // for the records that no group can read again
+	HasteIfCommitted       // for the records that no group can read again, and rounds.LastWait
 	HasteAlways
 )
 
@@ -25,6 +29,18 @@ func (w *World) WaitLimit() time.Duration {
 		return 0
 	}
 	return w.Waiting.Limit + w.Witness.Pace.Slack()
+}
+
+// Extend decides how a wait for a missing result goes on after the timeouts: until the user's deadline, or else for rounds.LastWait. It
+// reports whether it leaves that to the run that confirms the failure. The first records have a longer wait of their own, and in real
+// time the user would have to sit through it.
+func (w *World) Extend(wait *rounds.Wait, deadline time.Duration, mayComeLate bool) (deferred bool) {
+	if wait.Hasty {
+		return false
+	}
+	isOwed := deadline == 0 && mayComeLate && w.Round() > 0 && !w.RealTime && w.Waiting.Limit == 0
+	wait.Until, wait.Patient = deadline, isOwed && w.Waiting.Haste == NoHaste
+	return isOwed && !wait.Patient
 }
 
 // Hasty reports whether all waits end early.

@@ -54,6 +54,8 @@ type World struct {
 	Reprieve *Reprieve
 	// NoDeadline says that the guarantee within only requires the outputs, because its time is meant for the usual load and cluster.
 	NoDeadline bool
+	// OnTick, unless it is nil, is called whenever a wait has let time pass.
+	OnTick func()
 	// Retired has the machines that a handover has stopped for the rest of the run.
 	Retired []string
 	// Responses has an entry for each machine that got a request of the load.
@@ -210,6 +212,9 @@ func (w *World) Await(limit time.Duration, done func() bool) bool {
 		err := cmp.Or(w.advance(min(w.Now()+Tick, end)), w.Ctx.Err())
 		if !errors.As(err, new(*sim.Violation)) { // Finish reports that
 			w.Abort(err)
+		}
+		if w.OnTick != nil {
+			w.OnTick()
 		}
 	}
 	return false
