@@ -149,6 +149,11 @@ func (t *tryCommand) run(cmd *cobra.Command, args []string) error {
 			return t.print(cmd, report.WithoutVirtualTime(why), 0)
 		}
 	}
+	return t.runHere(ctx, cmd, args, started)
+}
+
+// runHere reads the trial, runs it in this process, and prints its report.
+func (t *tryCommand) runHere(ctx context.Context, cmd *cobra.Command, args []string, started time.Time) error {
 	question, err := t.look.question(cmd.Flags())
 	if err != nil {
 		return err
