@@ -19,9 +19,7 @@ import (
 // repetitions.
 func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 	begun, recovered := t.w.Now(), time.Duration(0)
-	asked, certain := begun, false // whether the missing records are lost; it is costly to ask
-	extended := false              // the timeouts have passed, so only a deadline or the last wait keeps the wait going
-	mayComeLate := false           // it is costly to ask, too
+	p := patience{asked: begun}
 	q := querying{begun: begun, every: 2 * time.Second}
 	hasCluster := slices.ContainsFunc(t.w.Spec.Services, func(v *spec.Service) bool { return t.w.IsCluster(v.Name) })
 	if !t.waitedInVain {
@@ -39,7 +37,7 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 		if !v.Failed() {
 			v.Add(t.CheckRest())
 		}
-		if !extended { // otherwise the wait ends at the deadline, and the records count as lost, not just as late
+		if !p.extended { // otherwise the wait ends at the deadline, and the records count as lost, not just as late
 			v = t.eachFlow(v, t.checkDeadline)
 		}
 		if v.Failed() {
@@ -58,25 +56,7 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 		if (missing > 0 || q.err != nil) && !wait.Hasty && hasCluster { // no request tells the timeouts of a cluster
 			wait.Active = max(wait.Active, recovered+world.RecoveryLimit)
 		}
-		if t.w.Waiting.Haste == world.HasteIfCommitted && missing > 0 && wait.Assumed.Effects == 0 && now >= max(t.progress, asked)+Silence {
-			asked, certain = now, t.committedPast()
-		}
-		early := certain && asked > t.progress && !wait.Hasty
-		wait.Hasty = wait.Hasty || early
-		last, end := wait.End(now, missing == 0)
-		if missing > 0 && end-last > rounds.ChatterLimit && now > last+world.SettleLimit {
-			t.w.TellWait(t.awaited(true) + fmt.Sprintf("; client timeouts and the processing delay allow %v more (--within sets a limit)", (end-now).Round(time.Minute)))
-		}
-		timedOut := now >= end && missing > 0 && !wait.Hasty
-		if timedOut && !extended {
-			mayComeLate = t.mayComeLate()
-		}
-		if timedOut {
-			early = t.w.Extend(&wait, t.Deadline(true), mayComeLate)
-			_, end = wait.End(now, false)
-		}
-		waited := now >= end
-		extended = timedOut && !waited
+		last, waited := p.decide(t, &wait, missing > 0)
 		complete := func() bool { return missing == 0 && !thorough && (settled || now >= recovered+world.SettleLimit) }
 		if q.due(t, now, last, waited || complete()) {
 			missing = t.Update() + len(t.divergences())
@@ -90,11 +70,43 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 			if wait.Patient {
 				t.w.Witness.Waited, t.waitedInVain = now-wait.Progress, true
 			}
-			v.Unconfirmed, v.Notes = early, append(v.Notes, t.slowerNotes(now-begun)...)
+			v.Unconfirmed, v.Notes = p.early, append(v.Notes, t.slowerNotes(now-begun)...)
 			return v
 		}
 	}
 	return v
+}
+
+// patience decides when Settle gives up.
+type patience struct {
+	asked       time.Duration // when certain was computed, which is costly
+	certain     bool          // no group can read the missing records again
+	mayComeLate bool
+	extended    bool // the timeouts have passed, so only a deadline or rounds.LastWait keeps the wait going
+	early       bool // the wait is shortened, so another run must confirm a failure
+}
+
+// decide completes a wait. It returns when something moved last, and whether the wait is over.
+func (p *patience) decide(t *Tracker, wait *rounds.Wait, isMissing bool) (last time.Duration, isOver bool) {
+	now := t.w.Now()
+	if t.w.Waiting.Haste == world.HasteIfCommitted && isMissing && wait.Assumed.Effects == 0 && now >= max(t.progress, p.asked)+Silence {
+		p.asked, p.certain = now, t.committedPast()
+	}
+	p.early = p.certain && p.asked > t.progress && !wait.Hasty
+	wait.Hasty = wait.Hasty || p.early
+	last, end := wait.End(now, !isMissing)
+	timedOut := now >= end && isMissing && !wait.Hasty
+	if timedOut && !p.extended {
+		p.mayComeLate = t.mayComeLate()
+	}
+	if timedOut {
+		p.early = t.w.Extend(wait, t.Deadline(true), p.mayComeLate)
+		_, end = wait.End(now, false)
+	} else if isMissing && end-last > rounds.ChatterLimit && now > last+world.SettleLimit {
+		t.w.TellWait(t.awaited(true) + fmt.Sprintf("; client timeouts and the processing delay allow %v more (--within sets a limit)", (end-now).Round(time.Minute)))
+	}
+	p.extended = timedOut && now < end
+	return last, now >= end
 }
 
 // failRows fails a ruling because the command for the rows still fails at the end of the wait.
