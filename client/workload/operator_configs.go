@@ -88,6 +88,11 @@ func (w *operator) changeConfig() {
 		w.changed, w.config, w.topic = true, configs[w.rng.Pick(len(configs))], w.topicName(w.rng.Pick(w.numTopics()))
 	}
 	c := w.config
+	if w.run.protects(c.topic) || w.run.protects(c.broker) {
+		w.changed = false
+		w.again()
+		return
+	}
 	kind, resource, name := client.ResourceTopic, w.topic, c.topic
 	if brokers := w.a.Cluster().Brokers(); c.topic == "" || c.broker != "" && w.rng.Chance(1, 2) {
 		kind, resource, name = client.ResourceBroker, "", c.broker

@@ -55,8 +55,9 @@ func (w *operator) createMissing() {
 		spec.Partitions = int32(w.rng.Between(1, int64(w.partitionsOf(i)+maxAddedPartitions)))
 	}
 	if w.rng.Chance(1, 3) {
-		c := maintainedConfigs[w.rng.Pick(len(maintainedConfigs))]
-		spec.Configs = setConfig(spec.Configs, c.name, w.rng.Between(c.from, c.to))
+		if c := maintainedConfigs[w.rng.Pick(len(maintainedConfigs))]; !w.run.protects(c.name) {
+			spec.Configs = setConfig(spec.Configs, c.name, w.rng.Between(c.from, c.to))
+		}
 	}
 	end := w.invoke(fmt.Sprintf("create %s with %d partitions", spec.Name, spec.Partitions))
 	w.a.CreateTopic(spec, func(r client.AdminReply) {

@@ -46,6 +46,10 @@ func (w *operator) maintain() {
 }
 
 func (w *operator) setConfig(topic, name string, value int64) {
+	if w.run.protects(name) {
+		w.again()
+		return
+	}
 	change := client.ConfigChange{Name: name, Value: strconv.FormatInt(value, 10)}
 	end := w.invoke(fmt.Sprintf("set %s=%s for topic %s", name, change.Value, topic))
 	w.a.AlterConfigs(client.ResourceTopic, topic, []client.ConfigChange{change}, w.then(end))

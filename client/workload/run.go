@@ -52,6 +52,10 @@ type Run struct {
 	Users []User
 	// TopicConfigs are the configs that a requester may give to its own topics.
 	TopicConfigs []LegalConfig
+	// Protects, if not nil, reports whether operators must leave a config alone.
+	Protects func(config string) bool
+	// NeedsKeys, if not nil, reports whether a topic is compacted from the start, and so rejects records without a key.
+	NeedsKeys func(topic string) bool
 	// Retries, if not nil, is the task of a requester that starts now.
 	Retries *Retries
 	// OnFatal, if not nil, is called when a client gives up its consumer or producer because of an error. overdue means that its
@@ -145,6 +149,16 @@ func (r *Run) name(s string) string {
 		return other
 	}
 	return s
+}
+
+func (r *Run) protects(config string) bool { return r.Protects != nil && r.Protects(config) }
+
+// keyFor returns the key of a record that must outlast compaction: a unique one in a compacted topic, and otherwise the usual one.
+func (r *Run) keyFor(topic string, unique uint64, usual []byte) []byte {
+	if r.NeedsKeys == nil || !r.NeedsKeys(topic) {
+		return usual
+	}
+	return strconv.AppendUint([]byte("r"), unique, 36)
 }
 
 func (r *Run) hasGroup(number int) {

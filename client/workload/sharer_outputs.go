@@ -84,8 +84,9 @@ func (w *sharer) write(in *client.ShareRecord, done func()) {
 	o.counter++
 	m := &client.Message{Topic: t.Name, Partition: int32((int64(in.Partition) + in.Offset) % int64(t.Partitions)), TimestampMs: w.h.WallMs()}
 	plain := w.choose(&DataSettings{}, true)
-	m.Key = plain.key
-	plain.fill(m, w.run.InValue(history.MakeID(o.instance, o.counter)), t.ID, w.cfg.RecordBytes)
+	id := history.MakeID(o.instance, o.counter)
+	m.Key = w.run.keyFor(t.Name, uint64(id), plain.key)
+	plain.fill(m, w.run.InValue(id), t.ID, w.cfg.RecordBytes)
 	m.Done = func(_ *client.Message, r client.Result) {
 		if r.Outcome == history.OK || w.cfg.Promise == AtMostOnce {
 			done()

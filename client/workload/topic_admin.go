@@ -114,7 +114,7 @@ func (w *topicAdmin) fill(name string, partitions int) {
 	}
 	for i := range w.cfg.Records {
 		value := strconv.AppendInt(nil, w.rng.N(1<<40), 36)
-		m := &client.Message{Topic: name, Partition: int32(i % partitions), Value: value, Done: func(*client.Message, client.Result) {}}
+		m := &client.Message{Topic: name, Partition: int32(i % partitions), Key: w.run.keyFor(name, uint64(i), nil), Value: value, Done: func(*client.Message, client.Result) {}}
 		if w.p.Send(m) != nil {
 			return
 		}

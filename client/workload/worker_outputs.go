@@ -13,7 +13,7 @@ func (w *worker) write(in input) {
 	id := history.MakeID(w.instance, w.counter)
 	m := &client.Message{Topic: t.Name, Partition: int32((int64(in.Partition) + in.offset%int64(t.Partitions)) % int64(t.Partitions)), TimestampMs: w.h.WallMs()}
 	special := w.choose(&w.cfg.DataSettings, true)
-	m.Key = special.key
+	m.Key = w.run.keyFor(t.Name, uint64(id), special.key)
 	special.fill(m, w.run.InValue(id), t.ID, w.cfg.RecordBytes)
 	w.unacknowledged++
 	instance := w.instance

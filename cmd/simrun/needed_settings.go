@@ -10,18 +10,14 @@ import (
 )
 
 // neededSettings returns the configs of a failed run, as key=value for --set, that cannot be reset to Kafka's defaults without
-// ending its loss. It returns nil if stop ends the search.
+// ending its failure. It returns nil if stop ends the search.
 func neededSettings(failed *run.Result, stop func() bool) []string {
-	s := settingSearch{failed: failed, best: failed.Plan, stop: stop}
-	isMinISR := func(d rounds.Difference) bool { return d.Key == plan.MinISR }
-	all := rounds.DifferencesOf(&s.best)
-	needed := xslices.Filter(all, func(d rounds.Difference) bool { return !isMinISR(d) && d.Key != "broker.rack" }) // racks are topology
-	// One config can be needed only for another one, such as a heartbeat interval for a short session.
-	for before := -1; before != len(needed); {
-		before, needed = len(needed), s.reset(needed, s.hasSameCause)
-	}
-	// This default comes last, because it allows losses of its own, which would hide that this one needs another config.
-	needed = append(needed, s.reset(xslices.Filter(all, isMinISR), s.hasSameRule)...)
+	configs := slices.DeleteFunc(rounds.DifferencesOf(&failed.Plan), func(d rounds.Difference) bool { return d.Key == "broker.rack" }) // racks are topology
+	needed := configs.Needed(failed.Plan, func(p plan.Plan, reset rounds.Differences) bool {
+		return !stop() && failsWith(p, func(r *run.Result) bool {
+			return r.First() == failed.First() && (reset[0].Key == plan.MinISR || hasLossCases(r, failed))
+		})
+	})
 	if stop() {
 		return nil
 	}
@@ -30,33 +26,6 @@ func neededSettings(failed *run.Result, stop func() bool) []string {
 		list = xslices.AppendNew(list, d.Key+"="+d.Value)
 	}
 	return list
-}
-
-// settingSearch resets the configs of a failed plan as long as it fails.
-type settingSearch struct {
-	failed *run.Result
-	best   plan.Plan
-	stop   func() bool
-}
-
-// reset resets as many of the configs as it can, and returns the others.
-func (s *settingSearch) reset(configs rounds.Differences, same func(*run.Result) bool) rounds.Differences {
-	if len(configs) == 0 || s.stop() {
-		return configs
-	}
-	p := s.best.Clone()
-	for _, d := range configs {
-		d.Reset(&p)
-	}
-	if p.Validate() == nil && failsWith(p, same) {
-		s.best = p
-		return nil
-	}
-	if len(configs) == 1 {
-		return configs
-	}
-	half := len(configs) / 2
-	return slices.Concat(s.reset(configs[:half], same), s.reset(configs[half:], same))
 }
 
 // failsWith reports whether a plan fails. Other configs change the timing, so in mode lossless an aimed power failure may also
@@ -70,11 +39,9 @@ func failsWith(p plan.Plan, same func(*run.Result) bool) bool {
 	return same(&res)
 }
 
-func (s *settingSearch) hasSameRule(r *run.Result) bool { return r.First() == s.failed.First() }
-
-func (s *settingSearch) hasSameCause(r *run.Result) bool {
-	isMissing := func(want run.LossLine) bool {
+// hasLossCases reports whether a run has each kind of loss of another one.
+func hasLossCases(r, of *run.Result) bool {
+	return !slices.ContainsFunc(of.Losses, func(want run.LossLine) bool {
 		return !slices.ContainsFunc(r.Losses, func(l run.LossLine) bool { return l.Case == want.Case })
-	}
-	return s.hasSameRule(r) && !slices.ContainsFunc(s.failed.Losses, isMissing)
+	})
 }

@@ -371,6 +371,10 @@ func (r *textReport) printSeeds(wall time.Duration) {
 	}
 	r.out.Say(4, fmt.Sprintf("%s of %d seeds: %s brokers, scenario %s, mode %s, %v of faults each",
 		strings.Join(words, ", "), r.seeds, brokers, p.Scenario, p.Mode, p.For))
+	if len(r.opts.Set) > 0 {
+		r.printList("pinned by --set", p.Pinned(), ", ")
+		r.printList("left out for that", scenario.LeftOut(p), ", ")
+	}
 	if !r.verbose {
 		r.printBrief()
 		return

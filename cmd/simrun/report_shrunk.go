@@ -100,7 +100,7 @@ func shrinkFound(ctx context.Context, found *run.Result, progress io.Writer) *sh
 			watch.Set(used, fmt.Sprintf("%d of %d faults left", len(best.Faults), len(found.Plan.Faults)))
 		}})
 	f := &shrunkFailure{found: found, small: &small, interrupted: stop()}
-	if rule := small.First(); rule == run.LossRule || rule == "L3" {
+	if rule := small.First(); rule == run.LossRule || rule == "L3" || len(small.Plan.Pinned()) > 0 {
 		f.needs = neededSettings(&small, stop)
 	}
 	story := verdictStory(ctx, recording.Run(small.Plan))

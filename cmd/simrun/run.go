@@ -123,7 +123,7 @@ func (r *runCommand) run(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	if _, err := scenario.Draw(first, opts); err != nil { // wrong options fail with any seed
+	if err := checkOptions(first, r.seeds, opts); err != nil {
 		return input.Wrong(err)
 	}
 	noteIgnoredFlags(cmd, opts)

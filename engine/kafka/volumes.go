@@ -3,6 +3,7 @@ package kafka
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"trial/engine"
 	"trial/engine/kafka/control/image"
@@ -30,21 +31,34 @@ type volume struct {
 // volume is offline, or cannot be created.
 const nowhere engine.VolumeID = -1
 
+// Directories returns the path of each volume of a node, or the error with which the node refuses to start.
+func (c Config) Directories(volumes int) ([]string, error) {
+	names, meta := slices.Clone(c.LogDirs), strings.TrimSpace(c.Settings[metadataLogDir])
+	for i := 0; len(c.LogDirs) == 0 && i < volumes; i++ {
+		names = append(names, fmt.Sprintf("/volume-%d", i))
+	}
+	of := "log.dirs"
+	if meta != "" && !slices.Contains(names, meta) {
+		names, of = append(names, meta), of+" and "+metadataLogDir
+	}
+	if volumes == 0 || len(names) != volumes {
+		return nil, fmt.Errorf("the node has %d volumes for the log directories %q of %s: a broker needs one for each, and at least one", volumes, names, of)
+	}
+	return names, nil
+}
+
+const metadataLogDir = "metadata.log.dir"
+
 // nameVolumes sets the paths of the volumes and finds the volume of the metadata
 // log: metadata.log.dir, else the first of log.dirs (AbstractKafkaConfig).
 func (b *Broker) nameVolumes() error {
-	names, meta, n := slices.Clone(b.cfg.LogDirs), b.settings.str("metadata.log.dir"), b.h.Volumes()
-	for i := len(names); len(b.cfg.LogDirs) == 0 && i < n; i++ {
-		names = append(names, fmt.Sprintf("/volume-%d", i))
-	}
+	n, meta := b.h.Volumes(), b.settings.str(metadataLogDir)
 	b.volumes = make([]volume, n)
-	if meta != "" && !slices.Contains(names, meta) {
-		names = append(names, meta)
-		b.volumes[max(n-1, 0)].metadataOnly = true
+	names, err := b.cfg.Directories(n)
+	if err != nil {
+		return err
 	}
-	if n == 0 || len(names) != n {
-		return fmt.Errorf("the node has %d volumes for the log directories %q: a broker needs one for each, and at least one", n, names)
-	}
+	b.volumes[n-1].metadataOnly = len(b.cfg.LogDirs) == n-1 && n > 1
 	for i := range b.volumes {
 		v := &b.volumes[i]
 		v.id, v.name, v.clean = engine.VolumeID(i), names[i], -1

@@ -75,7 +75,7 @@ const (
 // reject a batch that is larger than a segment, whereas a full index only starts the next one.
 func rollByIndex(p *plan.Plan, e *plan.Engine) {
 	size := p.SettingOr(configs.InternalSegmentBytes, 0)
-	p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool { return s.Key == configs.InternalSegmentBytes })
+	p.Withdraw(configs.InternalSegmentBytes)
 	if size == 0 || e != nil && !e.KafkaLogs {
 		return
 	}
@@ -86,7 +86,7 @@ func rollByIndex(p *plan.Plan, e *plan.Engine) {
 	}
 	for i := range p.Topics {
 		if t := &p.Topics[i]; !slices.ContainsFunc(slices.Concat(t.Configs, p.Settings), decides) {
-			t.Configs = plan.SetConfig(t.Configs, "segment.index.bytes", strconv.FormatInt((size/indexInterval+1)*indexEntrySize, 10))
+			p.OfferTopic(t, "segment.index.bytes", strconv.FormatInt((size/indexInterval+1)*indexEntrySize, 10))
 		}
 	}
 }

@@ -19,30 +19,20 @@ func (c Config) differences(p *plan.Plan) rounds.Differences {
 
 // needs returns the names of the settings without which the best attempt does not fail in the same way.
 // The attempt keeps all its settings, because the test function may rely on them. These runs do not count for the limits of shrinking.
-func (s *shrinker) needs() (names []string) {
-	var check func(part rounds.Differences)
-	check = func(part rounds.Differences) {
+func (s *shrinker) needs() []string {
+	names := []string{}
+	fails := func(p plan.Plan, _ rounds.Differences) bool {
+		a := s.best
+		a.plan = p
+		return s.try(a)
+	}
+	for _, d := range s.r.cfg.differences(&s.best.plan).Needed(s.best.plan, fails) {
 		a := s.best
 		a.plan = a.plan.Clone()
-		for _, x := range part {
-			x.Reset(&a.plan)
-		}
-		switch {
-		case len(part) == 0 || s.try(a):
-		case len(part) == 1:
-			if s.allowsLoss(part[0]) || s.decidesOnOtherSeeds(s.best, a) {
-				names = append(names, part[0].Name())
-			}
-		default:
-			check(part[:len(part)/2])
-			check(part[len(part)/2:])
+		if d.Reset(&a.plan); s.allowsLoss(d) || s.decidesOnOtherSeeds(s.best, a) {
+			names = append(names, d.Name())
 		}
 	}
-	names = []string{}
-	// The default of min.insync.replicas allows losses of its own, which would hide that this one needs another setting.
-	all, isMinISR := s.r.cfg.differences(&s.best.plan), func(d rounds.Difference) bool { return d.Key == plan.MinISR }
-	check(slices.DeleteFunc(slices.Clone(all), isMinISR))
-	check(xslices.Filter(all, isMinISR))
 	return names
 }
 

@@ -124,7 +124,7 @@ var ImportRules = []ImportRule{
 	{Of: []string{"host"}, May: []string{"engine", "clock", "clock/real", "net/tcpnet", "disk/osdisk", "internal/must"}, Third: []string{"golang.org/x/sys"},
 		Why: "the real host is engine-neutral"},
 	{Of: []string{"sim/cluster/where"}, May: []string{"faults"}, Why: "it is a table that plans, runs and searches read"},
-	{Of: []string{"sim/cluster/plan"}, May: []string{"sim/cluster/where", "client/ask", "internal/phrase", "internal/javahash", "sim/climate", "faults", "engine/kafka", "engine/kafka/setup", "engine/kafka/plog/format", "engine/kafka/control/configs", "engine/kafka/control/image", "client", "client/workload", "checks", "clock", "internal/mutant", "internal/spell", "internal/textfile", "internal/timers", "internal/wire", "internal/xslices"},
+	{Of: []string{"sim/cluster/plan"}, May: []string{"sim/cluster/where", "client/ask", "internal/phrase", "internal/javahash", "sim/climate", "faults", "engine", "engine/kafka", "engine/kafka/setup", "engine/kafka/plog/format", "engine/kafka/control/configs", "engine/kafka/control/image", "client", "client/workload", "checks", "clock", "internal/mutant", "internal/spell", "internal/textfile", "internal/timers", "internal/wire", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg/kmsg"}, Why: "a plan is a value: it knows neither how it was generated nor how it is run"},
 	{Of: []string{"sim/cluster/situation"}, May: []string{"sim/cluster/plan", "faults", "engine", "client/workload", "clock", "internal/must", "internal/xslices"},
 		Why: "it chooses faults for brokers, and runs nothing"},

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"trial/internal/xslices"
 	"trial/net/simnet"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/scenario"
@@ -30,40 +31,43 @@ type Cluster struct {
 
 // Build returns the plan of a seed, and where it differs from Kafka's defaults although the user has not asked for that.
 func (c Cluster) Build(seed uint64) (plan.Plan, Differences, error) {
-	p, err := c.draw(seed)
+	c.NoClients = true
+	p, err := scenario.Draw(seed, c.Options)
 	if err != nil {
 		return p, nil, err
 	}
-	for _, d := range DifferencesOf(&p) {
-		if !c.names(d) && (!c.Random || d.Topic == "" && plan.ChangesGuarantees(d.Key)) {
-			d.Reset(&p)
-		}
-	}
+	c.removeDrawn(&p)
 	for key, value := range c.Usual() { // a plan sorts its settings
-		if !hasKey(c.Set, key) {
-			p.Set(key, value)
-		}
+		p.Offer(key, value)
 	}
+	given := p.Clone() // what Complete adds isn't the user's either
 	err = c.Complete(&p)
-	differences := slices.DeleteFunc(DifferencesOf(&p), c.names)
+	differences := slices.DeleteFunc(DifferencesOf(&p), func(d Difference) bool { return given.IsPinned(d.Topic, d.Key) })
 	if c.Random { // other runs use Linux's; see UseLinuxTimeouts
 		differences = append(differences, Difference{Key: "TCP timeout", Value: p.Net.TCPTimeout.String()})
 	}
 	return p, differences, err
 }
 
-func (c Cluster) draw(seed uint64) (plan.Plan, error) {
-	c.NoClients = true
-	p, err := scenario.Draw(seed, c.Options)
-	if err != nil || !c.Production {
-		return p, err
+// removeDrawn restores Kafka's defaults where the seed may not choose.
+func (c Cluster) removeDrawn(p *plan.Plan) {
+	if c.Production {
+		p.Nodes, p.Faults, p.Kafka, p.Net.TCPTimeout = nil, nil, c.Release, simnet.DefaultLimits().UserTimeout
 	}
-	p.Settings, p.Topics, p.Nodes, p.Faults, p.ELR, p.Txn, p.Kafka = nil, slices.Clone(c.Topics), nil, nil, true, 2, c.Release
-	p.Net.TCPTimeout = simnet.DefaultLimits().UserTimeout
-	for key, value := range c.Usual() {
-		p.Set(key, value)
+	p.Withdraw(xslices.Filter(p.Drawn, func(key string) bool { return !c.Random || plan.ChangesGuarantees(key) })...)
+	if p.Drawn.Has(plan.TxnFeature) {
+		p.Txn = 2
 	}
-	return p, scenario.Override(&p, scenario.Options{Set: c.Set})
+	p.ELR = p.ELR || p.Drawn.Has(plan.ELRFeature)
+	if c.Random {
+		return
+	}
+	for i := range p.Nodes {
+		p.Nodes[i].Rack = ""
+	}
+	for i := range p.Topics {
+		p.Topics[i].Withdraw(p.Topics[i].Drawn...)
+	}
 }
 
 // Usual returns the configs that each plan of the cluster has, unless the user names them.
@@ -81,15 +85,4 @@ func (c Cluster) Usual() map[string]string {
 	}
 	maps.Copy(usual, c.Defaults)
 	return usual
-}
-
-// names reports whether the user has asked for a setting, or a mutant needs it.
-func (c Cluster) names(d Difference) bool {
-	mutant, mutated := scenario.FindQuarry(c.Mutant)
-	ofTopic := slices.ContainsFunc(c.Topics, func(t plan.Topic) bool { return t.Name == d.Topic && hasKey(t.Configs, d.Key) })
-	return ofTopic || hasKey(c.Set, d.Key) || mutated && d.Key == mutant.Needs
-}
-
-func hasKey(list []plan.Setting, key string) bool {
-	return slices.ContainsFunc(list, func(s plan.Setting) bool { return s.Key == key })
 }

@@ -37,6 +37,45 @@ func (s Difference) String() string {
 	return text + " (default: " + cmp.Or(s.Default, "none") + ")"
 }
 
+// Needed returns the settings that a failing plan needs. It resets the others one group after the other, and keeps each reset
+// after which the plan still fails. fails gets the changed plan and its latest resets.
+func (list Differences) Needed(p plan.Plan, fails func(plan.Plan, Differences) bool) Differences {
+	var reset func(Differences) Differences // returns those that must stay
+	reset = func(part Differences) Differences {
+		q := p.Clone()
+		for _, d := range part {
+			d.Reset(&q)
+		}
+		switch half := len(part) / 2; {
+		case len(part) == 0 || q.Validate() == nil && fails(q, part):
+			p = q
+			return nil
+		case half > 0:
+			return slices.Concat(reset(part[:half]), reset(part[half:]))
+		}
+		return part
+	}
+	var drawn, pinned, minISR Differences
+	for _, d := range list {
+		switch {
+		case d.Key == plan.MinISR:
+			minISR = append(minISR, d)
+		case p.IsPinned(d.Topic, d.Key):
+			pinned = append(pinned, d)
+		default:
+			drawn = append(drawn, d)
+		}
+	}
+	// If either of two settings causes the failure, the user's is named. One setting can also be needed only for another one,
+	// such as a heartbeat interval for a short session.
+	needed := slices.Concat(drawn, pinned)
+	for before := -1; before != len(needed); {
+		before, needed = len(needed), reset(needed)
+	}
+	// This default comes last, because it allows losses of its own, which would hide that the failure needs another setting.
+	return slices.Concat(needed, reset(minISR))
+}
+
 // DifferencesOf returns the settings of a plan that differ from Kafka's defaults.
 func DifferencesOf(p *plan.Plan) (all Differences) {
 	without := func(list []plan.Setting, key string) []plan.Setting {

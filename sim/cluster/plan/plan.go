@@ -53,6 +53,7 @@ type Plan struct {
 	Start    Start     // numbers with which the cluster starts
 	Nodes    []Node    // nodes that differ from the default
 	Settings []Setting // broker configs, by Kafka's names, sorted by name
+	Drawn    Keys      // the Settings and Features that the seed has chosen; the others are the user's
 	Updates  []Update  // config changes of brokers and topics during the run
 	Topics   []Topic
 	Names    []Setting // other names for groups, transactional ids and so on, see workload.Run; sorted
@@ -76,6 +77,7 @@ type Topic struct {
 	Partitions int32
 	Replicas   int32
 	Configs    []Setting
+	Drawn      Keys // the Configs that the seed has chosen
 	// Assignment places the replicas, and starts over if there are more partitions. Without it, the controller chooses.
 	Assignment Assignment
 	// From is the time when the topic is created, Until when it is deleted. 0 means the start and
@@ -117,9 +119,6 @@ func (p Plan) Clone() Plan {
 
 // Setting returns the value of a broker config, or "".
 func (p *Plan) Setting(key string) string { return ConfigValue(p.Settings, key) }
-
-// Set sets a broker config. The configs stay sorted by name.
-func (p *Plan) Set(key, value string) { p.Settings = SetConfig(p.Settings, key, value) }
 
 // Config returns the value of a topic config. If the topic has none, it returns the broker config
 // of the same name, or "".

@@ -19,6 +19,14 @@ func (p *Plan) policy(t *Topic) []string {
 // topic.
 func (p *Plan) Compacts(t *Topic) bool { return slices.Contains(p.policy(t), "compact") }
 
+// NeedsKeys is Compacts for the name of a topic, which a client may create.
+func (p *Plan) NeedsKeys(topic string) bool {
+	if i := p.topic(topic); i >= 0 {
+		return p.Compacts(&p.Topics[i])
+	}
+	return p.Compacts(&Topic{})
+}
+
 // retention returns which records brokers may delete at the start of a topic's logs. The broker
 // configs have names and units of their own (ServerLogConfigs).
 func (p *Plan) retention(t *Topic) checks.Retention {

@@ -2,9 +2,11 @@ package plan
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 
+	"trial/engine"
 	"trial/engine/kafka"
 )
 
@@ -19,7 +21,45 @@ func (p *Plan) BrokerSettings() map[string]string {
 }
 
 func (p *Plan) validateSettings() error {
-	return errors.Join(kafka.Validate(p.checkedSettings()), kafka.OnlySettings(p.BrokerSettings()))
+	settings := p.checkedSettings()
+	if err := errors.Join(kafka.Validate(settings), kafka.OnlySettings(p.BrokerSettings())); err != nil || p.Engine != nil {
+		return err
+	}
+	for id := int32(1); id <= p.Brokers; id++ {
+		node, cfg := p.Node(id), p.BrokerConfig(id, settings)
+		_, err := cfg.Directories(node.NumVolumes())
+		if id == p.Voters()[0] && !p.Secured() { // the nodes of a secured plan log in as its super user
+			err = errors.Join(err, cfg.Validate())
+		}
+		if err != nil {
+			return fmt.Errorf("broker %s refuses to start: %w", NodeName(id), err)
+		}
+	}
+	return nil
+}
+
+// ClusterID is the id of every simulated cluster.
+const ClusterID = "trialtrialtrialtrialtw" // 22 characters of base64, as Kafka requires
+
+// BrokerConfig returns the configuration of a node, without its users and logins.
+func (p *Plan) BrokerConfig(id int32, settings map[string]string) kafka.Config {
+	node, elr := p.Node(id), int16(0)
+	if p.ELR {
+		elr = 1
+	}
+	cfg := kafka.Config{
+		NodeID: id, ClusterID: ClusterID, ControllerOnly: node.Roles == ControllerOnly, Rack: node.Rack,
+		Settings: settings, Mutant: p.Mutant, Release: p.Release(), Features: map[string]int16{ELRFeature: elr, TxnFeature: int16(p.Txn)},
+		Listeners: kafka.Listeners{Client: BrokerAddr(p.Engine, id), Controller: ControllerAddr(p.Engine, id)},
+	}
+	for _, id := range p.Voters() {
+		v := kafka.Voter{ID: id, Addr: ControllerAddr(p.Engine, id)}
+		if p.KRaft > 0 {
+			v.DirectoryID = engine.NewStream(p.Seed, "world/directories/"+strconv.Itoa(int(id))).UUID()
+		}
+		cfg.Voters = append(cfg.Voters, v)
+	}
+	return cfg
 }
 
 // The configs of compacted topics that checkers use.

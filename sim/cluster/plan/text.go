@@ -64,15 +64,7 @@ func (p Plan) String() string {
 	for _, n := range p.Nodes {
 		line("node", n.String())
 	}
-	for _, s := range p.Settings {
-		line("set", s.Key+"="+s.Value)
-	}
-	for _, u := range p.Updates {
-		line("update", u.String())
-	}
-	for _, t := range p.Topics {
-		line("topic", t.line())
-	}
+	p.printSettings(line)
 	for _, n := range p.Names {
 		line("name", n.Key+"="+encodeName(n.Value))
 	}
@@ -86,6 +78,22 @@ func (p Plan) String() string {
 	line("faults", "")
 	b.WriteString(p.Faults.String())
 	return strings.ReplaceAll(b.String(), " \n", "\n")
+}
+
+// printSettings prints the lines with configs, and their origins.
+func (p *Plan) printSettings(line func(key, value string)) {
+	for _, s := range p.Settings {
+		line("set", s.Key+"="+s.Value)
+	}
+	for _, u := range p.Updates {
+		line("update", u.String())
+	}
+	for _, t := range p.Topics {
+		line("topic", t.line())
+	}
+	if words := p.drawnWords(); len(words) > 0 {
+		line("drawn", strings.Join(words, " "))
+	}
 }
 
 // SeedString returns a seed as it is written in flags, plans and reports: 0x and 16 digits.
@@ -106,7 +114,7 @@ func ParseFor(text, engine string) (Plan, error) {
 	if err != nil {
 		return p, err
 	}
-	var keys []string
+	var keys, drawn []string
 	isOld := false
 	for i, raw := range lines {
 		words := strings.Fields(raw)
@@ -130,6 +138,10 @@ func ParseFor(text, engine string) (Plan, error) {
 			p.Faults = s
 			break
 		}
+		if key == "drawn" {
+			drawn = append(drawn, rest...)
+			continue
+		}
 		if key == "do" {
 			if err := p.parseAction(strings.TrimPrefix(strings.TrimSpace(raw), key)); err != nil {
 				return p, fmt.Errorf("line %d: do: %w", i+1, err)
@@ -150,6 +162,7 @@ func ParseFor(text, engine string) (Plan, error) {
 	if keys == nil {
 		return p, fmt.Errorf("the plan is empty; it begins with the line: plan %d", PlanVersion)
 	}
+	p.parseDrawn(drawn)
 	p.fillTiming(keys)
 	p.fillTopicDefaults()
 	if isOld {
@@ -266,7 +279,7 @@ func (p *Plan) parseValue(key, v string) (err error) {
 	case "name":
 		err = p.parseName(v)
 	default:
-		return fmt.Errorf("unknown key; known are plan, seed, scenario, engine, fs, mode, for, brokers, buggify, kafka, kraft, txn, elr, linger, inspect, rest, minority, mutant, start, net, disk, node, set, update, topic, name, user, acl, quota, client, do, faults")
+		return fmt.Errorf("unknown key; known are plan, seed, scenario, engine, fs, mode, for, brokers, buggify, kafka, kraft, txn, elr, linger, inspect, rest, minority, mutant, start, net, disk, node, set, update, topic, drawn, name, user, acl, quota, client, do, faults")
 	}
 	return err
 }

@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 
 	"trial/client"
@@ -31,9 +30,9 @@ func probedUsers(p *plan.Plan, s *engine.Stream) {
 }
 
 func frequentSnapshots(p *plan.Plan, s *engine.Stream) {
-	p.Set("metadata.log.max.record.bytes.between.snapshots", strconv.FormatInt(s.Between(1500, 3000), 10))
-	p.Set("metadata.max.retention.bytes", "1000")
-	p.Set("internal.metadata.log.segment.bytes", "1500")
+	p.Offer("metadata.log.max.record.bytes.between.snapshots", strconv.FormatInt(s.Between(1500, 3000), 10))
+	p.Offer("metadata.max.retention.bytes", "1000")
+	p.Offer("internal.metadata.log.segment.bytes", "1500")
 }
 
 // drawAccess gives the clients of a plan users with the permissions that they need. It adds an admin who changes the
@@ -62,14 +61,14 @@ func (o *Options) drawAccess(p *plan.Plan, s *engine.Stream) {
 	if s.Chance(1, 2) {
 		p.Quotas = append(p.Quotas, fmt.Sprintf("user ann producer_byte_rate=%d consumer_byte_rate=%d", s.Between(100, 1000), s.Between(100, 1000)))
 	}
-	drawAccessSettings(p, s, o)
+	drawAccessSettings(p, s)
 	admin := addAccessClient(p, workload.AccessAdmin, int(s.Between(50, 600)))
 	if s.Chance(1, 3) {
 		admin.Revoke, admin.UntilMs = 1, int(p.For.Ms()*2/3)
 		if ownClientsAndEngine(o) {
 			// A coordinator resolves a pattern subscription with the permissions of one member. If those are revoked at
 			// that moment, the whole group has no topics until the next refresh, by default 10 minutes later.
-			p.Set("group.consumer.regex.refresh.interval.ms", "10000")
+			p.Offer("group.consumer.regex.refresh.interval.ms", "10000")
 		}
 	}
 	for range s.Between(1, 3) {
@@ -77,20 +76,15 @@ func (o *Options) drawAccess(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
-func drawAccessSettings(p *plan.Plan, s *engine.Stream, o *Options) {
-	set := func(key, value string) {
-		if !slices.ContainsFunc(o.Set, func(c plan.Setting) bool { return c.Key == key }) {
-			p.Set(key, value)
-		}
+func drawAccessSettings(p *plan.Plan, s *engine.Stream) {
+	if s.Chance(1, 2) {
+		p.Offer(plan.MaxReauth, strconv.FormatInt(s.Between(3000, 20_000), 10))
 	}
 	if s.Chance(1, 2) {
-		set(plan.MaxReauth, strconv.FormatInt(s.Between(3000, 20_000), 10))
-	}
-	if s.Chance(1, 2) {
-		set("quota.window.num", strconv.FormatInt(s.Between(2, 5), 10))
+		p.Offer("quota.window.num", strconv.FormatInt(s.Between(2, 5), 10))
 	}
 	if s.Chance(1, 6) {
-		set(plan.AllowEveryone, "true")
+		p.Offer(plan.AllowEveryone, "true")
 	}
 }
 

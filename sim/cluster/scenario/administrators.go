@@ -18,7 +18,7 @@ func drawAdministrators(p *plan.Plan, sc *Scenario, o *Options) {
 			sc.maybe(withMoreBrokers, p, drawMoreBrokers)
 		}
 	})
-	if len(o.Set) == 0 && len(o.Topics) == 0 { // they would change what the caller has set
+	if freeTopics(o) || !o.NoClients {
 		sc.maybe(withConfigChanges, p, drawConfigChanges)
 	}
 	sc.maybe(withLateDeletions, p, drawDeletions)
@@ -77,21 +77,21 @@ func drawMoreBrokers(p *plan.Plan, s *engine.Stream) {
 
 // drawConfigChanges adds a client that sets and removes configs of topics, single brokers and all brokers.
 func drawConfigChanges(p *plan.Plan, s *engine.Stream) {
-	if p.Setting("log.flush.interval.messages") == "1" {
+	if syncsEachBatch(p) {
 		return
 	}
 	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Operator)}
 	c.Topics, c.Partitions, c.UntilMs, c.Configs = len(p.Topics), int(p.Topics[0].Partitions), int(p.For.Ms()), 1
 	c.EveryMs, c.RequestMs = int(s.Between(100, 2000)), int(s.Between(1000, 5000))
 	c.RetryMs, c.MetadataAgeMs = int(s.Between(20, 300)), int(s.Between(1000, 60_000))
-	if s.Chance(1, 2) { // batches that are larger than the new limit may be in the log
+	if s.Chance(1, 2) && !p.Pins("max.message.bytes") { // batches that are larger than the new limit may be in the log
 		c.MaxMessage = int(s.Between(leastMaxMessage(p), 20_000))
 	}
 	if p.Setting("log.retention.check.interval.ms") == "" {
-		p.Set("log.retention.check.interval.ms", strconv.FormatInt(s.Between(500, 4000), 10))
+		p.Offer("log.retention.check.interval.ms", strconv.FormatInt(s.Between(500, 4000), 10))
 	}
 	compacted := !slices.ContainsFunc(p.Topics, func(t plan.Topic) bool { return !p.Compacts(&t) })
-	if compacted && s.Chance(1, 2) {
+	if compacted && s.Chance(1, 2) && !p.Pins(plan.CleanupPolicy) {
 		c.Policies = 1
 	}
 	p.Clients = append(p.Clients, c)

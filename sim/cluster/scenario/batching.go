@@ -28,7 +28,7 @@ func drawBatching(p *plan.Plan, s *engine.Stream) {
 		}
 	}
 	if s.Chance(1, 4) {
-		p.Set("replica.fetch.min.bytes", strconv.FormatInt(s.Between(2, 2000), 10))
+		p.Offer("replica.fetch.min.bytes", strconv.FormatInt(s.Between(2, 2000), 10))
 	}
 }
 
@@ -44,7 +44,7 @@ func easeAfterFaults(p *plan.Plan) {
 
 // longFetches makes idle followers send few requests.
 func longFetches(p *plan.Plan, s *engine.Stream) {
-	p.Set("replica.fetch.wait.max.ms", ms(s, 500, 300, 500))
+	p.Offer("replica.fetch.wait.max.ms", ms(s, 500, 300, 500))
 }
 
 // drawLightLoad makes the clients of seven in eight plans send fewer requests. The CPU time of a run grows with their number,
@@ -79,7 +79,7 @@ func fitCoordinatorWrites(p *plan.Plan) {
 	least := 3 * p.SettingOr("replica.fetch.wait.max.ms", 500)
 	for _, key := range []string{"offsets.commit.timeout.ms", "share.coordinator.write.timeout.ms"} {
 		if p.SettingOr(key, least) < least {
-			p.Set(key, strconv.FormatInt(least, 10))
+			p.Offer(key, strconv.FormatInt(least, 10))
 		}
 	}
 }

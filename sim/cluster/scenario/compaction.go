@@ -15,22 +15,22 @@ import (
 // With small segments, a short cleaner backoff and a short tombstone retention, effects that take
 // minutes or days in a real cluster occur within seconds.
 func compaction(p *plan.Plan, s *engine.Stream) {
-	p.Set("log.cleaner.backoff.ms", strconv.FormatInt(s.Between(50, 2000), 10))
+	p.Offer("log.cleaner.backoff.ms", strconv.FormatInt(s.Between(50, 2000), 10))
 	if s.Chance(1, 4) { // so slow that faults occur during the cleaning
-		p.Set("log.cleaner.io.max.bytes.per.second", strconv.FormatInt(s.Between(10_000, 200_000), 10))
+		p.Offer("log.cleaner.io.max.bytes.per.second", strconv.FormatInt(s.Between(10_000, 200_000), 10))
 	}
 	if s.Chance(1, 3) && len(p.Topics) == 1 {
-		p.Topics = append(p.Topics, plan.Topic{Name: "u", Partitions: p.Topics[0].Partitions, Replicas: p.Topics[0].Replicas, Configs: slices.Clone(p.Topics[0].Configs)})
+		p.Topics = append(p.Topics, plan.Topic{Name: "u", Partitions: p.Topics[0].Partitions, Replicas: p.Topics[0].Replicas, Configs: slices.Clone(p.Topics[0].Configs), Drawn: p.Topics[0].Drawn})
 		for i := range p.Clients {
 			p.Clients[i].Topics = len(p.Topics)
 		}
 	}
 	for i := range p.Topics {
 		if i == 0 || s.Chance(1, 2) && len(groupsOf(p)) == 0 { // the outputs of groups must stay
-			compact(&p.Topics[i], s, smallestSegment(p))
+			compact(p, &p.Topics[i], s)
 		}
 	}
-	if s.Chance(1, 4) && !p.Transacts() {
+	if s.Chance(1, 4) && !p.Transacts() && !p.Pins(plan.CleanupPolicy) {
 		compactLater(p, s)
 		return
 	}
@@ -88,10 +88,10 @@ func addTransactors(p *plan.Plan, s *engine.Stream) {
 // records without a key, up to the end of the log.
 func compactLater(p *plan.Plan, s *engine.Stream) {
 	for i := range p.Topics {
-		c := &p.Topics[i].Configs
-		*c = plan.SetConfig(*c, plan.CleanupPolicy, "delete")
+		t := &p.Topics[i]
+		p.OfferTopic(t, plan.CleanupPolicy, "delete")
 		if s.Chance(1, 2) { // few batches in a segment, so that many segments end with records without a key
-			*c = plan.SetConfig(*c, "segment.ms", strconv.FormatInt(s.Between(1000, 5000), 10))
+			p.OfferTopic(t, "segment.ms", strconv.FormatInt(s.Between(1000, 5000), 10))
 		}
 	}
 	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Compacter)}
@@ -115,10 +115,11 @@ func smallestSegment(p *plan.Plan) int64 {
 	return 4096
 }
 
-func compact(t *plan.Topic, s *engine.Stream, segment int64) {
-	put := func(key string, n int64) { t.Configs = plan.SetConfig(t.Configs, key, strconv.FormatInt(n, 10)) }
-	t.Configs = plan.SetConfig(t.Configs, plan.CleanupPolicy, [...]string{"compact", "compact", "compact,delete"}[s.Pick(3)])
-	t.Configs = plan.SetConfig(t.Configs, "min.cleanable.dirty.ratio", [...]string{"0.01", "0.1", "0.3", "0.5"}[s.Pick(4)])
+func compact(p *plan.Plan, t *plan.Topic, s *engine.Stream) {
+	segment := smallestSegment(p)
+	put := func(key string, n int64) { p.OfferTopic(t, key, strconv.FormatInt(n, 10)) }
+	p.OfferTopic(t, plan.CleanupPolicy, [...]string{"compact", "compact", "compact,delete"}[s.Pick(3)])
+	p.OfferTopic(t, "min.cleanable.dirty.ratio", [...]string{"0.01", "0.1", "0.3", "0.5"}[s.Pick(4)])
 	put(configs.InternalSegmentBytes, s.Between(segment, 4*segment))
 	put("file.delete.delay.ms", s.Between(0, 5000))
 	if s.Chance(2, 3) {

@@ -28,11 +28,11 @@ func drawComparable(p *plan.Plan, s *engine.Stream) {
 	t := &timetable{p: p, s: s, heartbeat: 2 * clock.Second, session: 9 * clock.Second} // Kafka's defaults
 	if !s.Chance(1, 6) {
 		t.heartbeat, t.session = clock.Second/2, clock.Ms(1000*s.Between(4, 7))
-		p.Set("broker.heartbeat.interval.ms", strconv.FormatInt(t.heartbeat.Ms(), 10))
-		p.Set("broker.session.timeout.ms", strconv.FormatInt(t.session.Ms(), 10))
+		p.Offer("broker.heartbeat.interval.ms", strconv.FormatInt(t.heartbeat.Ms(), 10))
+		p.Offer("broker.session.timeout.ms", strconv.FormatInt(t.session.Ms(), 10))
 		if s.Chance(1, 4) {
 			t.lag = 2 * clock.Second
-			p.Set("replica.lag.time.max.ms", strconv.FormatInt(t.lag.Ms(), 10))
+			p.Offer("replica.lag.time.max.ms", strconv.FormatInt(t.lag.Ms(), 10))
 		}
 	}
 	drawPlacedTopics(p, s)
@@ -46,15 +46,16 @@ func drawPlacedTopics(p *plan.Plan, s *engine.Stream) {
 	p.Topics = []plan.Topic{{Replicas: 3}, {Replicas: int32(s.Between(2, 3))}}
 	for i := range p.Topics {
 		t := &p.Topics[i]
-		t.Name, t.Partitions, t.Configs = workload.TopicName(i), partitions, []plan.Setting{{Key: plan.MinISR, Value: "2"}}
+		t.Name, t.Partitions = workload.TopicName(i), partitions
+		p.OfferTopic(t, plan.MinISR, "2")
 		for range partitions {
 			t.Assignment = append(t.Assignment, drawReplicas(p, s, t.Replicas))
 		}
 	}
 	other := &p.Topics[1]
-	other.Configs = plan.SetConfig(other.Configs, plan.MinISR, strconv.FormatInt(s.Between(1, int64(other.Replicas)), 10))
+	p.OfferTopic(other, plan.MinISR, strconv.FormatInt(s.Between(1, int64(other.Replicas)), 10))
 	if s.Chance(1, 3) {
-		other.Configs = plan.SetConfig(other.Configs, plan.UncleanElection, "true")
+		p.OfferTopic(other, plan.UncleanElection, "true")
 	}
 }
 
@@ -78,8 +79,8 @@ func drawSteadyClients(p *plan.Plan, s *engine.Stream, lags bool) {
 		add(workload.Producer, func(c *plan.Client) { c.Rate, c.Acks, c.Idempotent = 24, 1, 0 })
 	}
 	if s.Chance(1, 3) {
-		p.Set("transaction.state.log.num.partitions", "3")
-		p.Set("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000")
+		p.Offer("transaction.state.log.num.partitions", "3")
+		p.Offer("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000")
 		add(workload.Transactor, func(c *plan.Client) { c.Rate, c.Records, c.EveryMs, c.TxnID, c.TxnTimeoutMs = 4, 3, 1600, 1, 4000 })
 	}
 }

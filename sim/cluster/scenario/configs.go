@@ -55,7 +55,7 @@ func exclusionOf(name string) string {
 // drawConfigs sets some of the broker configs that the plan has not set yet: few in most plans, many in some.
 func drawConfigs(p *plan.Plan, s *engine.Stream) {
 	in := [...]int64{4, 12, 12, 40}[s.Pick(4)]
-	p.Settings = slices.DeleteFunc(p.Settings, func(c plan.Setting) bool { return c.Key == "auto.create.topics.enable" }) // it has its default
+	p.Withdraw("auto.create.topics.enable") // it has its default
 	for i := range drawnConfigs {
 		c := &drawnConfigs[i]
 		name := c.def.Name
@@ -68,7 +68,7 @@ func drawConfigs(p *plan.Plan, s *engine.Stream) {
 		}
 		settings, value := p.BrokerSettings(), c.draw(own)
 		if settings[name] = value; c.def.Check(value) == nil && configs.CheckTogether(settings) == nil {
-			p.Set(name, value)
+			p.Offer(name, value)
 		}
 	}
 	refit(p)

@@ -26,9 +26,9 @@ func core(p *plan.Plan, s *engine.Stream) {
 	quick(p, s)
 	p.Txn = 2
 	coordinatorSettings(p, s)
-	p.Set("offsets.topic.num.partitions", "1")
-	p.Set("transaction.state.log.num.partitions", "1")
-	p.Set("broker.heartbeat.interval.ms", "400")
+	p.Offer("offsets.topic.num.partitions", "1")
+	p.Offer("transaction.state.log.num.partitions", "1")
+	p.Offer("broker.heartbeat.interval.ms", "400")
 	longFetches(p, s)
 	p.Topics[0].Partitions = int32(s.Between(2, 3))
 	out := plan.Plan{Topics: p.Topics}.Clone().Topics[0]

@@ -53,7 +53,7 @@ func briefly(mix func(*faults.Climate, *engine.Stream)) func(*faults.Climate, *e
 }
 
 func setBetween(p *plan.Plan, s *engine.Stream, key string, lo, hi int64) {
-	p.Set(key, strconv.FormatInt(s.Between(lo, hi), 10))
+	p.Offer(key, strconv.FormatInt(s.Between(lo, hi), 10))
 }
 
 // otherTimeouts changes the order in which the timeouts of quick expire.
@@ -77,13 +77,13 @@ func severalCoordinatorPartitions(p *plan.Plan, s *engine.Stream) {
 
 // compactCoordinatorLogs compacts the internal topics many times. They get too few records to fill segments, so these roll by time.
 func compactCoordinatorLogs(p *plan.Plan, s *engine.Stream) {
-	if p.Setting("offsets.topic.num.partitions") == "" {
+	if !usesCoordinators(p) {
 		return
 	}
 	setBetween(p, s, "log.roll.ms", 1000, 2000)
 	setBetween(p, s, "log.cleaner.backoff.ms", 200, 600)
 	setBetween(p, s, "log.cleaner.delete.retention.ms", 200, s.Between(1500, 10_000))
-	p.Set("log.cleaner.min.cleanable.ratio", "0.01")
+	p.Offer("log.cleaner.min.cleanable.ratio", "0.01")
 }
 
 // keepTombstones keeps tombstones for the whole run if transactional ids expire, or if a client uses the consumer protocol. A replica
@@ -92,7 +92,7 @@ func compactCoordinatorLogs(p *plan.Plan, s *engine.Stream) {
 func keepTombstones(p *plan.Plan) {
 	hasMemberRecords := func(c plan.Client) bool { return c.Protocol == client.ConsumerProtocol || c.Role == workload.Requester }
 	if p.Setting("transactional.id.expiration.ms") != "" || slices.ContainsFunc(p.ClientVersions(), hasMemberRecords) {
-		p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool { return s.Key == "log.cleaner.delete.retention.ms" })
+		p.Withdraw("log.cleaner.delete.retention.ms")
 	}
 }
 
@@ -103,7 +103,8 @@ func fewerCopies(p *plan.Plan, s *engine.Stream) {
 	replicas := min(int32(s.Between(2, 3)), p.Brokers)
 	for i := range p.Topics {
 		t := &p.Topics[i]
-		t.Replicas, t.Configs = replicas, plan.SetConfig(t.Configs, plan.MinISR, "1")
+		t.Replicas = replicas
+		p.OfferTopic(t, plan.MinISR, "1")
 	}
 }
 

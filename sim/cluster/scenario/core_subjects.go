@@ -88,11 +88,11 @@ func keepClients(p *plan.Plan, most map[workload.Role]int) {
 
 // fewRequests leaves few partitions, and makes idle nodes wait long. Producers send at most so many records a second.
 func fewRequests(p *plan.Plan, s *engine.Stream, partitions, rate int64) {
-	p.Set("broker.heartbeat.interval.ms", "500")
-	p.Set("replica.fetch.wait.max.ms", "500")
+	p.Offer("broker.heartbeat.interval.ms", "500")
+	p.Offer("replica.fetch.wait.max.ms", "500")
 	for _, key := range coordinatorPartitions {
 		if p.Setting(key) != "" {
-			p.Set(key, "1")
+			p.Offer(key, "1")
 		}
 	}
 	for i := range p.Topics {
@@ -120,7 +120,7 @@ func smallReplication(p *plan.Plan, s *engine.Stream) {
 	fewRequests(p, s, s.Between(1, 2), 8)
 	producers(p, func(c *plan.Client) { c.RecordBytes += 200 })
 	if s.Chance(1, 2) { // the leader removes a silent follower before the controller does
-		p.Set("broker.session.timeout.ms", strconv.FormatInt(s.Between(3000, 5000), 10))
+		p.Offer("broker.session.timeout.ms", strconv.FormatInt(s.Between(3000, 5000), 10))
 	}
 }
 
@@ -136,10 +136,10 @@ func smallCompaction(p *plan.Plan, s *engine.Stream) {
 	keepClients(p, map[workload.Role]int{workload.Consumer: 1, workload.Lister: 0})
 	compactedTxns(p, s)
 	fewRequests(p, s, 1, 12)
-	p.Set("log.cleaner.backoff.ms", strconv.FormatInt(s.Between(100, 500), 10))
+	p.Offer("log.cleaner.backoff.ms", strconv.FormatInt(s.Between(100, 500), 10))
 	t := &p.Topics[0]
-	t.Configs = plan.SetConfig(t.Configs, "segment.ms", strconv.FormatInt(s.Between(400, 1500), 10))
-	t.Configs = plan.SetConfig(t.Configs, "min.cleanable.dirty.ratio", "0.01")
+	p.OfferTopic(t, "segment.ms", strconv.FormatInt(s.Between(400, 1500), 10))
+	p.OfferTopic(t, "min.cleanable.dirty.ratio", "0.01")
 	for i := range p.Clients {
 		if c := &p.Clients[i]; c.Role == workload.Transactor { // a transaction spans segments
 			c.Rate, c.Records, c.Aborts = 10, int(s.Between(4, 12)), 2

@@ -150,7 +150,7 @@ func shareInstead(p *plan.Plan, s *engine.Stream) {
 		{"group.share.record.lock.duration.ms", s.Between(3000, 6000)}, {"group.share.min.record.lock.duration.ms", 1000},
 		{"share.coordinator.state.topic.num.partitions", 1},
 	} {
-		p.Set(set.key, strconv.FormatInt(set.value, 10))
+		p.Offer(set.key, strconv.FormatInt(set.value, 10))
 	}
 	for i := range p.Clients {
 		w, c := p.Clients[i].Config, workload.Default(workload.Sharer)

@@ -99,18 +99,14 @@ func withoutKafkasDesign(p *plan.Plan, o *Options) {
 		p.Brokers, p.Nodes = o.Brokers, nil
 	}
 	// The rules would rely on these configs, but they may not reach the broker.
-	p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool {
-		return (s.Key == "log.flush.interval.messages" || s.Key == producerExpiration) && plan.ConfigValue(o.Set, s.Key) == ""
-	})
+	p.Withdraw("log.flush.interval.messages", producerExpiration)
 	// One request may need many syncs, or many round trips to a store.
 	p.Net.Latency, p.Net.Jitter, p.Disk.Sync = min(p.Net.Latency, 2*clock.Millisecond), min(p.Net.Jitter, clock.Millisecond), min(p.Disk.Sync, 4*clock.Millisecond)
 	p.Names = nil
 	for i := range p.Topics {
 		if t := &p.Topics[i]; freeTopics(o) {
 			t.Name = workload.TopicName(i)
-			t.Configs = slices.DeleteFunc(t.Configs, func(s plan.Setting) bool {
-				return s.Key == plan.SegmentBytes || s.Key == "message.timestamp.after.max.ms"
-			})
+			t.Withdraw(plan.SegmentBytes, "message.timestamp.after.max.ms")
 		}
 	}
 	p.Faults = slices.DeleteFunc(p.Faults, func(f faults.Fault) bool { // it may name a topic by its former name

@@ -17,7 +17,9 @@ func drawAllDifficult(p *plan.Plan, seed uint64, o *Options) {
 	if !fixed && !o.NoClients {
 		drawStart(p, engine.NewStream(seed, "plan/start"))
 	}
-	drawNames(p, engine.NewStream(seed, "plan/names"), fixed || o.NoClients)
+	if maxMessage(p) >= roomForAnyRecord {
+		drawNames(p, engine.NewStream(seed, "plan/names"), fixed || o.NoClients)
+	}
 }
 
 // drawDifficult gives the clients of one in three plans difficult data: some of the kinds, and records
@@ -37,7 +39,7 @@ func drawDifficult(p *plan.Plan, s *engine.Stream, fixed bool) {
 	}
 	if kinds&workload.DifficultFarTimes != 0 {
 		for i := range p.Topics {
-			p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, "message.timestamp.after.max.ms", "9223372036854775807")
+			p.OfferTopic(&p.Topics[i], "message.timestamp.after.max.ms", "9223372036854775807")
 		}
 	}
 	edge := 0

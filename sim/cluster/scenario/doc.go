@@ -8,6 +8,7 @@
 //   - equal seeds and options give equal plans
 //   - each part of a plan has a named random stream of its own, so that a new choice in one part
 //     changes no other part
+//   - generators only offer configs (plan.Offer), so a setting of the user changes nothing but what depends on it
 //
 // Not here: the format of plans (sim/cluster/plan), and the fault mixes for all systems (faults).
 package scenario

@@ -70,7 +70,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	}
 	p := plan.Plan{
 		Seed: seed, Scenario: o.Scenario, Mode: cmp.Or(o.Mode, plan.Budget), For: cmp.Or(o.For, plan.DefaultFor),
-		Brokers: cmp.Or(o.Brokers, plan.DefaultBrokers), Mutant: o.Mutant, Inspect: sc.Name == plan.Core && o.Engine == nil,
+		Brokers: cmp.Or(o.Brokers, plan.DefaultBrokers), Mutant: o.Mutant, Inspect: sc.Name == plan.Core && o.Engine == nil, Drawn: plan.Features,
 	}
 	if err := p.CheckSize(); err != nil { // before generating anything that depends on the duration
 		return p, err
@@ -79,6 +79,11 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 		sc.whole(&p, engine.NewStream(seed, "plan/whole"))
 		return p, override(&p, o)
 	}
+	drawTopics(&p, engine.NewStream(seed, "plan/topics"))
+	fixTopics(&p, o.Topics)
+	if err := pin(&p, o.Set); err != nil {
+		return p, err
+	}
 	drawBase(&p, seed, sc, &o)
 	if sc.shape != nil {
 		sc.shape(&p, engine.NewStream(seed, "plan/scenario"))
@@ -86,7 +91,7 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	if sc.Name == Situations {
 		varySituationCluster(&p, &o)
 	}
-	if allowsBothProtocols(&o) && !isRepaired(&p) {
+	if allowsBothProtocols(&p) && !isRepaired(&p) {
 		drawProtocols(&p, engine.NewStream(seed, "plan/protocols"))
 	}
 	growBatches(&p)
@@ -96,11 +101,13 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 		drawIdleQuorum(&p, engine.NewStream(seed, "plan/idle-quorum"))
 	}
 	fixTopics(&p, o.Topics)
-	if err := override(&p, o); err != nil {
+	if err := override(&p, o); err != nil { // a shape may have replaced the topics or chosen the features
 		return p, err
 	}
 	fixTopicConfigs(&p, o.Topics)
-	yieldToCaller(&p, &o)
+	if freeTopics(&o) {
+		applyTopicDefaults(&p)
+	}
 	if sc.calm {
 		fitUnacknowledged(&p)
 	}
@@ -115,22 +122,12 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 		migrateEagerly(&p)
 	}
 	drawLastFeatures(&p, sc, &o)
-	if len(o.Set) == 0 {
-		fitCoordinatorWrites(&p)
-	}
-	if len(o.Set) == 0 && o.Engine == nil { // the table is that of Trial's engine, and a synonym could replace a config of the caller
-		sc.maybe(withTableConfigs, &p, drawConfigs)
-		fitStart(&p)
-		if sc.Name == plan.Core {
-			keepTombstones(&p)
-		}
-	}
+	drawLastConfigs(&p, sc, &o)
 	fitLossless(&p, sc, &o)
-	restoreCallersSettings(&p, &o)
 	if o.Services {
 		service.DrawInto(&p, service.AllFaults)
 	}
-	return p, nil
+	return p, checkRoom(&p)
 }
 
 // scenarioOf returns the scenario of the options, with the subject and the choices of a seed.
@@ -156,12 +153,23 @@ func drawLastFeatures(p *plan.Plan, sc *Scenario, o *Options) {
 	if o.Engine == nil { // the few runs of another engine all have a minority that is down
 		sc.maybe(withPartialOutage, p, drawPartialMinority)
 	}
-	sc.maybe(withOverlap, p, o.drawOverlap)
-	if len(o.Set) == 0 {
-		sc.maybe(withLongTimeouts, p, drawLongTimeouts)
-	}
-	if len(o.Set) == 0 && o.Engine == nil {
+	sc.maybe(withOverlap, p, drawOverlap)
+	sc.maybe(withLongTimeouts, p, drawLongTimeouts)
+	if o.Engine == nil {
 		sc.maybe(withRedeployments, p, drawRedeployments)
+	}
+}
+
+// drawLastConfigs adds the configs that no feature needs, and removes the combinations that cause false alarms.
+func drawLastConfigs(p *plan.Plan, sc *Scenario, o *Options) {
+	yieldToUser(p)
+	fitCoordinatorWrites(p)
+	if o.Engine == nil { // the table is that of Trial's engine
+		sc.maybe(withTableConfigs, p, drawConfigs)
+		fitStart(p)
+		if sc.Name == plan.Core {
+			keepTombstones(p)
+		}
 	}
 }
 
@@ -169,8 +177,6 @@ func drawLastFeatures(p *plan.Plan, sc *Scenario, o *Options) {
 func drawBase(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 	drawTiming(p, engine.NewStream(seed, "plan/climate"))
 	drawSettings(p, engine.NewStream(seed, "plan/settings"))
-	drawTopics(p, engine.NewStream(seed, "plan/topics"))
-	fixTopics(p, o.Topics)
 	drawClients(p, engine.NewStream(seed, "plan/clients"))
 	drawPatience(p, engine.NewStream(seed, "plan/patience"))
 	drawCodecs(p, engine.NewStream(seed, "plan/codecs"))
@@ -195,7 +201,7 @@ func refit(p *plan.Plan) {
 	fitAssignors(p)
 	fitCoordinatorWrites(p)
 	if wrongClocks(p) {
-		p.Settings = slices.DeleteFunc(p.Settings, func(c plan.Setting) bool { return c.Key == producerExpiration })
+		p.Withdraw(producerExpiration)
 	}
 }
 
@@ -234,9 +240,7 @@ func drawSchedule(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 			sc.maybe(withRetries, p, drawRetries)
 			sc.maybe(withAdminChanges, p, o.drawAdminChanges)
 			sc.maybe(withOldTxns, p, drawOldTransactions)
-			if len(o.Set) == 0 {
-				drawProducerExpiration(p, engine.NewStream(seed, "plan/producer-expiration"))
-			}
+			sc.maybe(withProducerExpiry, p, drawProducerExpiration)
 		}
 	}
 	sc.maybe(withZombie, p, o.addZombie)
@@ -248,12 +252,16 @@ func drawSchedule(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 // after an interruption: records expire before they are sent or while they are in flight, and later
 // records have to wait.
 func growBatches(p *plan.Plan) {
-	waits := p.Setting("log.flush.interval.messages") == "1"
+	waits := syncsEachBatch(p)
 	producers(p, func(c *plan.Client) {
 		if waits || c.Rate > 40 {
 			c.BatchBytes = max(c.BatchBytes, c.Rate*(c.RecordBytes+20)/4)
 		}
 	})
+}
+
+func syncsEachBatch(p *plan.Plan) bool {
+	return p.Setting("log.flush.interval.messages") == "1" || slices.ContainsFunc(p.Topics, func(t plan.Topic) bool { return p.Config(&t, "flush.messages") == "1" })
 }
 
 func drawTiming(p *plan.Plan, s *engine.Stream) {
@@ -274,32 +282,32 @@ func ms(s *engine.Stream, def, lo, hi int64) string {
 
 func drawSettings(p *plan.Plan, s *engine.Stream) {
 	// With Kafka's default of 30 s, the ISR would change in few runs.
-	p.Set("replica.lag.time.max.ms", ms(s, 6000, 1500, 10_000))
-	p.Set("replica.fetch.wait.max.ms", ms(s, 500, 50, 500))
-	p.Set("replica.fetch.backoff.ms", ms(s, 1000, 50, 1000))
-	p.Set("broker.session.timeout.ms", ms(s, 9000, 2000, 9000))
-	p.Set("broker.heartbeat.interval.ms", ms(s, 500, 200, 600))
-	p.Set("controller.quorum.election.timeout.ms", ms(s, 1000, 200, 1500))
+	p.Offer("replica.lag.time.max.ms", ms(s, 6000, 1500, 10_000))
+	p.Offer("replica.fetch.wait.max.ms", ms(s, 500, 50, 500))
+	p.Offer("replica.fetch.backoff.ms", ms(s, 1000, 50, 1000))
+	p.Offer("broker.session.timeout.ms", ms(s, 9000, 2000, 9000))
+	p.Offer("broker.heartbeat.interval.ms", ms(s, 500, 200, 600))
+	p.Offer("controller.quorum.election.timeout.ms", ms(s, 1000, 200, 1500))
 	// A fetch may wait 500 ms at the leader, and its request and response may both be slow.
-	p.Set("controller.quorum.fetch.timeout.ms", ms(s, 2000, 1000, 3000))
-	p.Set("internal.segment.bytes", ms(s, 1_048_576, 4_096, 65_536))
-	p.Set("auto.create.topics.enable", "true")
+	p.Offer("controller.quorum.fetch.timeout.ms", ms(s, 2000, 1000, 3000))
+	p.Offer("internal.segment.bytes", ms(s, 1_048_576, 4_096, 65_536))
+	p.Offer("auto.create.topics.enable", "true")
 	if s.Chance(1, 2) { // the preferred leader returns after different times, or never
-		p.Set("leader.imbalance.check.interval.seconds", strconv.FormatInt(s.Between(1, 10), 10))
+		p.Offer("leader.imbalance.check.interval.seconds", strconv.FormatInt(s.Between(1, 10), 10))
 	}
 	if p.Mode == plan.Unbounded && s.Chance(1, 3) {
-		p.Set("unclean.leader.election.enable", "true")
+		p.Offer("unclean.leader.election.enable", "true")
 	}
 	if s.Chance(1, 8) {
-		p.Set("log.flush.interval.messages", "1")
-		if p.Disk.Sync > 4*clock.Millisecond {
-			// A fetch response contains data of one segment only, and the follower syncs it.
-			// With small segments followers would fall behind.
-			p.Set("internal.segment.bytes", "1048576")
-		}
+		p.Offer("log.flush.interval.messages", "1")
+	}
+	if syncsEachBatch(p) && p.Disk.Sync > 4*clock.Millisecond {
+		// A fetch response contains data of one segment only, and the follower syncs it.
+		// With small segments followers would fall behind.
+		p.Offer("internal.segment.bytes", "1048576")
 	}
 	if s.Chance(1, 4) { // fetch sessions are evicted, or there are none
-		p.Set("max.incremental.fetch.session.cache.slots", strconv.FormatInt(s.N(5), 10))
+		p.Offer("max.incremental.fetch.session.cache.slots", strconv.FormatInt(s.N(5), 10))
 	}
 }
 
@@ -310,7 +318,7 @@ func drawRacks(p *plan.Plan, s *engine.Stream) {
 	for id := range p.Brokers {
 		nodeOf(p, id+1).Rack = workload.RackName(1 + int(id)%int(racks))
 	}
-	p.Set("replica.selector.class", configs.RackAwareSelector)
+	p.Offer("replica.selector.class", configs.RackAwareSelector)
 	for i := range p.Clients {
 		if c := &p.Clients[i]; c.Role == workload.Consumer {
 			c.Rack = 1 + s.Pick(int(racks))
@@ -323,7 +331,7 @@ func drawRacks(p *plan.Plan, s *engine.Stream) {
 func drawHuge(p *plan.Plan, s *engine.Stream) {
 	limit := int(s.Between(2000, workload.HugeBytes-1000))
 	for i := range p.Topics {
-		p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, "max.message.bytes", strconv.Itoa(limit))
+		p.OfferTopic(&p.Topics[i], "max.message.bytes", strconv.Itoa(limit))
 	}
 	producers(p, func(c *plan.Client) {
 		if c.Acks == 0 { // there is no response that would make it split a batch
@@ -340,10 +348,8 @@ func drawTopics(p *plan.Plan, s *engine.Stream) {
 	if p.Mode == plan.Unbounded && s.Chance(1, 3) {
 		minISR = 1
 	}
-	p.Topics = []plan.Topic{{
-		Name: "t", Partitions: int32(s.Between(1, s.Between(2, 6))), Replicas: rf,
-		Configs: []plan.Setting{{Key: "min.insync.replicas", Value: strconv.Itoa(int(minISR))}},
-	}}
+	p.Topics = []plan.Topic{{Name: "t", Partitions: int32(s.Between(1, s.Between(2, 6))), Replicas: rf}}
+	p.OfferTopic(&p.Topics[0], plan.MinISR, strconv.Itoa(int(minISR)))
 }
 
 func drawClients(p *plan.Plan, s *engine.Stream) {
@@ -411,7 +417,7 @@ func drawCodecs(p *plan.Plan, s *engine.Stream) {
 	for i := range p.Topics {
 		if s.Chance(1, 6) {
 			names := append(codecNames[:], "uncompressed", "uncompressed")
-			p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, "compression.type", names[s.Pick(len(names))])
+			p.OfferTopic(&p.Topics[i], "compression.type", names[s.Pick(len(names))])
 		}
 	}
 }
@@ -444,7 +450,7 @@ func drawLabels(p *plan.Plan, s *engine.Stream) {
 	}
 	for i := range p.Topics {
 		if s.Chance(1, 6) {
-			p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, "message.timestamp.type", "LogAppendTime")
+			p.OfferTopic(&p.Topics[i], "message.timestamp.type", "LogAppendTime")
 		}
 	}
 }
@@ -468,28 +474,28 @@ func drawChurn(p *plan.Plan, s *engine.Stream) {
 func drawRetention(p *plan.Plan, s *engine.Stream) {
 	between := func(lo, hi int64) string { return strconv.FormatInt(s.Between(lo, hi), 10) }
 	if s.Chance(1, 3) {
-		p.Set("log.flush.offset.checkpoint.interval.ms", between(200, 5000))
-		p.Set("log.flush.start.offset.checkpoint.interval.ms", between(200, 5000))
+		p.Offer("log.flush.offset.checkpoint.interval.ms", between(200, 5000))
+		p.Offer("log.flush.start.offset.checkpoint.interval.ms", between(200, 5000))
 	}
 	for i := range p.Topics {
-		c := &p.Topics[i].Configs
+		t := &p.Topics[i]
 		if s.Chance(1, 4) {
-			*c = plan.SetConfig(*c, "index.interval.bytes", between(0, 4096))
+			p.OfferTopic(t, "index.interval.bytes", between(0, 4096))
 		}
 		if s.Chance(1, 5) {
-			*c = plan.SetConfig(*c, "segment.ms", between(1000, 10_000))
+			p.OfferTopic(t, "segment.ms", between(1000, 10_000))
 		}
 		if !s.Chance(1, 4) {
 			continue
 		}
-		p.Set("log.retention.check.interval.ms", between(500, 4000))
-		*c = plan.SetConfig(*c, "file.delete.delay.ms", between(0, 5000))
+		p.Offer("log.retention.check.interval.ms", between(500, 4000))
+		p.OfferTopic(t, "file.delete.delay.ms", between(0, 5000))
 		which := s.Pick(3)
 		if which != 0 {
-			*c = plan.SetConfig(*c, "retention.ms", between(3000, 25_000))
+			p.OfferTopic(t, "retention.ms", between(3000, 25_000))
 		}
 		if which != 1 {
-			*c = plan.SetConfig(*c, "retention.bytes", between(5000, 100_000))
+			p.OfferTopic(t, "retention.bytes", between(5000, 100_000))
 		}
 	}
 }
@@ -498,11 +504,11 @@ func drawRetention(p *plan.Plan, s *engine.Stream) {
 // log that a snapshot replaces. A node that was down for long has to fetch a snapshot.
 func drawSnapshots(p *plan.Plan, s *engine.Stream) {
 	if p.For > 2*clock.Minute { // by default there is one in an hour, so each restart would take longer than the one before
-		p.Set("metadata.log.max.snapshot.interval.ms", "60000")
+		p.Offer("metadata.log.max.snapshot.interval.ms", "60000")
 		// The interval begins again at each start, and few nodes run for a minute. A start also reads all segments.
-		p.Set("metadata.log.max.record.bytes.between.snapshots", "30000")
-		p.Set("metadata.max.retention.bytes", "100000")
-		p.Set("internal.metadata.log.segment.bytes", "30000")
+		p.Offer("metadata.log.max.record.bytes.between.snapshots", "30000")
+		p.Offer("metadata.max.retention.bytes", "100000")
+		p.Offer("internal.metadata.log.segment.bytes", "30000")
 	}
 	if !s.Chance(1, 3) {
 		return
@@ -521,9 +527,9 @@ func drawSnapshots(p *plan.Plan, s *engine.Stream) {
 func drawIdleQuorum(p *plan.Plan, s *engine.Stream) {
 	switch s.Pick(3) {
 	case 1:
-		p.Set("metadata.max.idle.interval.ms", "0")
+		p.Offer("metadata.max.idle.interval.ms", "0")
 	case 2:
-		p.Set("metadata.max.idle.interval.ms", strconv.FormatInt(s.Between(1000, 10_000), 10))
+		p.Offer("metadata.max.idle.interval.ms", strconv.FormatInt(s.Between(1000, 10_000), 10))
 	}
 }
 

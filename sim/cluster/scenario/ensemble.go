@@ -50,7 +50,7 @@ func quickenEnsemble(p *plan.Plan, s *engine.Stream) {
 	p.Net = plan.Net{Latency: clock.Ms(s.Between(1, 4)), Jitter: clock.Millisecond, BytesPerMs: 100_000, TCPTimeout: 5 * clock.Second}
 	p.Disk = plan.Disk{Latency: 50 * clock.Microsecond, Sync: clock.Ms(s.Between(1, 20)), BytesPerMs: 500_000}
 	for _, c := range settingsOf("tickTime=200 syncLimit=3 initLimit=5 cnxTimeout=500") {
-		p.Set(c.Key, c.Value)
+		p.Offer(c.Key, c.Value)
 	}
 	for i := range p.Clients {
 		p.Clients[i].SessionMs, p.Clients[i].EveryMs = 1200, 200
@@ -77,10 +77,10 @@ func drawZNodeLoad(p *plan.Plan, s *engine.Stream) {
 		p.Clients = append(p.Clients, plan.Client{Name: fmt.Sprint("c", i+1), Config: c})
 	}
 	if s.Chance(1, 2) {
-		p.Set("snapCount", strconv.FormatInt(s.Between(20, 200), 10))
+		p.Offer("snapCount", strconv.FormatInt(s.Between(20, 200), 10))
 	}
 	if s.Chance(1, 4) { // a follower would have to miss 500 transactions for that
-		p.Set("forceSnapshotSync", "true")
+		p.Offer("forceSnapshotSync", "true")
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 // never the active controller. Preferred leader elections are disabled, because they could end the
 // time without a leader early.
 func separateControllers(p *plan.Plan, _ *engine.Stream) {
-	p.Set("auto.leader.rebalance.enable", "false")
+	p.Offer("auto.leader.rebalance.enable", "false")
 	if p.Brokers == plan.DefaultBrokers {
 		p.Brokers = 2 * plan.DefaultBrokers
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"trial/engine"
+	"trial/engine/kafka/control/configs"
 	"trial/sim/cluster/plan"
 )
 
@@ -49,9 +50,43 @@ const (
 	withShortTxns       feature = "txn-timeouts"
 	withSplitTxns       feature = "split-transactions"
 	withTxnExpiry       feature = "txn-expiration"
+	withProducerExpiry  feature = "producer-expiration"
 	withOldTxns         feature = "old-transactions"
 	withRedeployments   feature = "redeployments"
 )
+
+// requirement says that a feature needs a value of its own for a config, so no plan has it if the user has pinned that.
+type requirement struct {
+	feature
+	key, what string
+}
+
+var requirements = []requirement{
+	{withHugeRecords, "max.message.bytes", "oversized records"},
+	{withSplitTxns, "max.message.bytes", "batches that are split within transactions"},
+	{withOffsetExpiry, configs.InternalOffsetsRetention, "early expiry of offsets"},
+	{withTxnExpiry, "transactional.id.expiration.ms", "early expiry of transactional ids"},
+	{withProducerExpiry, producerExpiration, "early expiry of producer ids"},
+}
+
+// LeftOut describes what the user's settings remove from generated plans, apart from other values for the same configs.
+func LeftOut(p *plan.Plan) (list []string) {
+	for _, r := range requirements {
+		if p.Pins(r.key) {
+			list = append(list, r.what)
+		}
+	}
+	if p.Pins(plan.SegmentBytes) {
+		list = append(list, "random segment sizes")
+	}
+	if p.Pins("flush.messages") && syncsEachBatch(p) {
+		list = append(list, "operators that change configs")
+	}
+	if !allowsBothProtocols(&plan.Plan{Settings: p.Drawn.Others(p.Settings)}) {
+		list = append(list, "the consumer protocol")
+	}
+	return list
+}
 
 // odds say that one plan in so many has a feature.
 type odds map[feature]int64
@@ -66,7 +101,7 @@ var (
 	usualOdds = odds{
 		withChurn: 6, withDeletions: 6, withGroupChanges: 5, withSecondOperator: 3, withMoreBrokers: 2, withLateMessages: always, withRetries: always,
 		withSlowMembers: 5, withResubscriptions: 4, withInterruptions: 3, withImpatience: 8,
-		withImpatientTxns: 5, withShortTxns: 4, withSplitTxns: 6, withTxnExpiry: 6, withOldTxns: 3,
+		withImpatientTxns: 5, withShortTxns: 4, withSplitTxns: 6, withTxnExpiry: 6, withOldTxns: 3, withProducerExpiry: always,
 	}
 	// administered are the odds of scenarios that combine their workload with the work of administrators.
 	administered = odds{withReassignments: 5, withConfigChanges: 5, withRecreation: 6, withNewCopies: always, withAdminChanges: always}
@@ -91,6 +126,9 @@ func (sc *Scenario) maybe(f feature, p *plan.Plan, add func(*plan.Plan, *engine.
 	}
 	isAsked := in == always && p.Scenario != plan.Core && p.Scenario != plan.All // the scenario is about it
 	if p.Mode == plan.Lossless && slices.Contains(notLossless, f) && !isAsked {
+		return
+	}
+	if slices.ContainsFunc(requirements, func(r requirement) bool { return r.feature == f && p.Pins(r.key) }) {
 		return
 	}
 	if s := engine.NewStream(p.Seed, "plan/"+string(f)); in == always || in != never && s.Chance(1, in) {

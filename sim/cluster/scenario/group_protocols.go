@@ -35,11 +35,11 @@ const consumerSession = "group.consumer.session.timeout.ms"
 // setConsumerTimeouts sets the broker configs that replace the timeouts of members with the consumer protocol.
 func setConsumerTimeouts(p *plan.Plan, s *engine.Stream, session int) {
 	beat := strconv.Itoa(session / int(s.Between(3, 8)))
-	p.Set("group.consumer.min.session.timeout.ms", "500")
-	p.Set(consumerSession, strconv.Itoa(session))
-	p.Set("group.consumer.min.heartbeat.interval.ms", beat)
-	p.Set("group.consumer.heartbeat.interval.ms", beat)
-	p.Set("group.consumer.assignment.interval.ms", strconv.FormatInt(s.Between(0, 1000), 10))
+	p.Offer("group.consumer.min.session.timeout.ms", "500")
+	p.Offer(consumerSession, strconv.Itoa(session))
+	p.Offer("group.consumer.min.heartbeat.interval.ms", beat)
+	p.Offer("group.consumer.heartbeat.interval.ms", beat)
+	p.Offer("group.consumer.assignment.interval.ms", strconv.FormatInt(s.Between(0, 1000), 10))
 }
 
 // migratesUnsafely reports whether a client is a cooperative classic member that needs exactly-once in a group with both

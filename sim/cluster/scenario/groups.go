@@ -21,7 +21,7 @@ func memberships(p *plan.Plan, s *engine.Stream) {
 	if s.Chance(2, 3) { // so that coordinators load tombstones of deleted groups and offsets
 		setBetween(p, s, "internal.segment.bytes", smallestSegment(p), 2*smallestSegment(p))
 		setBetween(p, s, "log.cleaner.backoff.ms", 50, 500)
-		p.Set("log.cleaner.min.cleanable.ratio", "0.01")
+		p.Offer("log.cleaner.min.cleanable.ratio", "0.01")
 		setBetween(p, s, "log.cleaner.delete.retention.ms", 5000, 30_000)
 	}
 	p.Clients = slices.DeleteFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Consumer || c.Role == workload.Lister })

@@ -33,11 +33,11 @@ func drawSmallLimits(p *plan.Plan, s *engine.Stream) {
 	}
 	for _, l := range smallLimits {
 		if value := s.Between(l.from, l.to); s.Chance(1, 2) && p.Setting(l.name) == "" {
-			p.Set(l.name, strconv.FormatInt(value, 10))
+			p.Offer(l.name, strconv.FormatInt(value, 10))
 		}
 	}
 	// The offset map of the cleaner has at least 1 MB. With this load factor the default size is full with 5 to 100 keys.
-	p.Set("log.cleaner.io.buffer.load.factor", fmt.Sprintf("0.%06d", s.Between(1, 18)))
+	p.Offer("log.cleaner.io.buffer.load.factor", fmt.Sprintf("0.%06d", s.Between(1, 18)))
 }
 
 // drawSlowMoves throttles the moves between log directories in half of the plans that have them. A move then takes seconds,
@@ -45,7 +45,7 @@ func drawSmallLimits(p *plan.Plan, s *engine.Stream) {
 func drawSlowMoves(p *plan.Plan, s *engine.Stream) {
 	for i := range p.Clients {
 		if p.Clients[i].Role == workload.Mover && s.Chance(1, 2) {
-			p.Set("replica.alter.log.dirs.io.max.bytes.per.second", strconv.FormatInt(s.Between(30_000, 200_000), 10))
+			p.Offer("replica.alter.log.dirs.io.max.bytes.per.second", strconv.FormatInt(s.Between(30_000, 200_000), 10))
 		}
 	}
 }
@@ -60,7 +60,7 @@ func drawSplitTransactions(p *plan.Plan, s *engine.Stream) {
 		}
 	}
 	for i := range p.Topics {
-		p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, "max.message.bytes", strconv.Itoa(limit))
+		p.OfferTopic(&p.Topics[i], "max.message.bytes", strconv.Itoa(limit))
 	}
 	for i := range p.Clients {
 		if c := &p.Clients[i]; c.Role == workload.Transactor {
@@ -91,8 +91,8 @@ func drawProducerExpiration(p *plan.Plan, s *engine.Stream) {
 		return
 	}
 	expiration := s.Between(12_000, 20_000)
-	p.Set(producerExpiration, strconv.FormatInt(expiration, 10))
-	p.Set("producer.id.expiration.check.interval.ms", strconv.FormatInt(s.Between(200, 2000), 10))
+	p.Offer(producerExpiration, strconv.FormatInt(expiration, 10))
+	p.Offer("producer.id.expiration.check.interval.ms", strconv.FormatInt(s.Between(200, 2000), 10))
 	for i := range p.Clients {
 		if c := &p.Clients[i]; c.Numbers() {
 			c.RequestMs = min(cmp.Or(c.RequestMs, 30_000), 3000)

@@ -40,6 +40,6 @@ func drawLongTimeouts(p *plan.Plan, s *engine.Stream) {
 		}
 	}
 	if longSessions && p.Setting("group.consumer.session.timeout.ms") != "" {
-		p.Set("group.consumer.session.timeout.ms", "45000")
+		p.Offer("group.consumer.session.timeout.ms", "45000")
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -28,15 +29,9 @@ func fitLossless(p *plan.Plan, sc *Scenario, o *Options) {
 // keepGuarantees removes the configs with which the seed would change a guarantee. The topics of the coordinators become as safe
 // as a generated topic.
 func keepGuarantees(p *plan.Plan, o *Options) {
-	mutant, _ := FindQuarry(o.Mutant)
-	p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool {
-		return plan.ChangesGuarantees(s.Key) && plan.ConfigValue(o.Set, s.Key) == "" && (mutant == nil || mutant.Needs != s.Key)
-	})
-	if len(o.Topics) > 0 {
-		return
-	}
-	if plan.ConfigValue(o.Set, plan.MinISR) == "" {
-		p.Set(plan.MinISR, strconv.Itoa(int(min(2, p.Brokers))))
+	p.Withdraw(xslices.Filter(p.Drawn, plan.ChangesGuarantees)...)
+	if freeTopics(o) {
+		p.Offer(plan.MinISR, strconv.Itoa(int(min(2, p.Brokers))))
 	}
 }
 

@@ -87,5 +87,5 @@ func drawShortIdleTime(p *plan.Plan, s *engine.Stream) {
 	for i := range p.Clients {
 		wait = max(wait, int64(p.Clients[i].GroupSessionMs))
 	}
-	p.Set("connections.max.idle.ms", strconv.FormatInt(wait+s.Between(1500, 8000), 10))
+	p.Offer("connections.max.idle.ms", strconv.FormatInt(wait+s.Between(1500, 8000), 10))
 }

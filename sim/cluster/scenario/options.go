@@ -3,12 +3,9 @@ package scenario
 import (
 	"cmp"
 	"fmt"
-	"strconv"
 
 	"trial/client/workload"
 	"trial/clock"
-	"trial/engine/kafka"
-	"trial/engine/kafka/control/configs"
 	"trial/sim/cluster/plan"
 )
 
@@ -45,7 +42,7 @@ func fixTopics(p *plan.Plan, topics []plan.Topic) {
 func fixTopicConfigs(p *plan.Plan, topics []plan.Topic) {
 	for i, t := range topics {
 		for _, c := range t.Configs {
-			p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, c.Key, c.Value)
+			p.Topics[i].Set(c.Key, c.Value)
 		}
 	}
 }
@@ -74,43 +71,11 @@ func override(p *plan.Plan, o Options) error {
 	if q, ok := FindQuarry(o.Mutant); ok && q.Needs != "" {
 		p.Set(q.Needs, "true")
 	}
-	for _, kv := range o.Set {
-		if kv.Key == plan.TxnFeature {
-			n, err := strconv.Atoi(kv.Value)
-			if err != nil || n < 0 || n > 2 {
-				return fmt.Errorf("%s = %q: must be 0, 1 or 2", kv.Key, kv.Value)
-			}
-			p.Txn = n
-			continue
-		}
-		if kv.Key == plan.ELRFeature {
-			if kv.Value != "0" && kv.Value != "1" {
-				return fmt.Errorf("%s = %q: must be 1 (on) or 0 (off)", kv.Key, kv.Value)
-			}
-			p.ELR = kv.Value == "1"
-			continue
-		}
-		def := configs.Topic(kv.Key)
-		ofTopics := def != nil && kafka.Validate(map[string]string{kv.Key: kv.Value}) != nil && kv.Key != plan.MinISR && kv.Key != plan.UncleanElection
-		if ofTopics { // a topic config that brokers do not have under this name
-			if err := def.Check(kv.Value); err != nil {
-				return err
-			}
-		} else {
-			p.Set(kv.Key, kv.Value)
-		}
-		if n, err := strconv.Atoi(kv.Value); kv.Key == plan.MinISR && err == nil {
-			for i := range p.Clients { // also for topics that clients create
-				if c := &p.Clients[i]; c.Role == workload.Admin {
-					c.MinISR = n
-				}
-			}
-		}
-		for i := range p.Topics { // Set has priority over generated topic configs
-			if ofTopics || plan.ConfigValue(p.Topics[i].Configs, kv.Key) != "" {
-				p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, kv.Key, kv.Value)
-			}
-		}
+	if err := pin(p, o.Set); err != nil {
+		return err
+	}
+	if len(o.Set) > 0 && len(p.Drawn) > 0 { // the clients of a written plan are the user's
+		yieldToUser(p)
 	}
 	acks := map[string]int{"0": 0, "1": 1, "all": -1, "-1": -1}
 	if o.Acks == "" {

@@ -25,7 +25,7 @@ type overlap struct {
 }
 
 // drawOverlap replaces the faults of about ten seconds. The fault budget would reject most of them there.
-func (o *Options) drawOverlap(p *plan.Plan, s *engine.Stream) {
+func drawOverlap(p *plan.Plan, s *engine.Stream) {
 	scope := faultScope(p)
 	if p.For < plan.DefaultFor/2 || p.Brokers < plan.DefaultBrokers {
 		return
@@ -51,7 +51,7 @@ func (o *Options) drawOverlap(p *plan.Plan, s *engine.Stream) {
 		x.hold(x.from.Add(clock.Ms(s.N(4000))))
 	}
 	actions := []func(at clock.Instant){x.restart, x.restart, x.addClient}
-	if len(o.Set)+len(o.Topics) == 0 && p.Mode != plan.Lossless {
+	if p.Mode != plan.Lossless {
 		actions = append(actions, x.changeConfig)
 	}
 	actions = some(s, actions)
@@ -115,8 +115,10 @@ func (x *overlap) changeConfig(at clock.Instant) {
 	t := xslices.Find(p.Topics, func(t *plan.Topic) bool { return t.Name == topic })
 	// Administrators and a minority that stays down rely on the plan's value.
 	isFixed := p.Minority.Action != "" || slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Operator || c.Anew != 0 })
-	if t == nil || isFixed || plan.ChangesMinISR(p) {
-		p.Updates = append(p.Updates, plan.Update{At: at, Setting: plan.Setting{Key: "num.replica.fetchers", Value: strconv.Itoa(1 + (len(p.Updates)+1)%2)}})
+	if t == nil || isFixed || plan.ChangesMinISR(p) || p.Pins(plan.MinISR) {
+		if key := "num.replica.fetchers"; !p.Pins(key) {
+			p.Updates = append(p.Updates, plan.Update{At: at, Setting: plan.Setting{Key: key, Value: strconv.Itoa(1 + (len(p.Updates)+1)%2)}})
+		}
 		return
 	}
 	was, now := p.MinISR(topic), int(t.Replicas)

@@ -1,9 +1,7 @@
 package scenario
 
 import (
-	"slices"
 	"strconv"
-	"strings"
 
 	"trial/client/workload"
 	"trial/engine"
@@ -37,9 +35,9 @@ func pipelines(p *plan.Plan, s *engine.Stream) {
 	}
 }
 
-// noRetention removes the retention configs of all topics.
+// noRetention removes the drawn retention configs of all topics.
 func noRetention(p *plan.Plan) {
 	for i := range p.Topics {
-		p.Topics[i].Configs = slices.DeleteFunc(p.Topics[i].Configs, func(c plan.Setting) bool { return strings.HasPrefix(c.Key, "retention.") })
+		p.Topics[i].Withdraw("retention.ms", "retention.bytes")
 	}
 }

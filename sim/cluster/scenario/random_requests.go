@@ -17,7 +17,7 @@ func addRequester(p *plan.Plan, s *engine.Stream) {
 		coordinatorSettings(p, s)
 	}
 	if len(p.Users) > 0 && s.Chance(2, 3) {
-		p.Set("delegation.token.secret.key", "secret")
+		p.Offer("delegation.token.secret.key", "secret")
 	}
 	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Requester)}
 	c.Topics, c.Partitions, c.Replicas = len(p.Topics), int(p.Topics[0].Partitions), int(p.Topics[0].Replicas)

@@ -23,7 +23,7 @@ func drawRedeployments(p *plan.Plan, s *engine.Stream) {
 				members = append(members, c)
 			}
 		}
-		if mayMigrate(p, members) && s.Chance(3, 4) {
+		if allowsBothProtocols(p) && mayMigrate(p, members) && s.Chance(3, 4) {
 			switchProtocols(p, s, members)
 		} else {
 			switchAssignorLists(members)
@@ -32,6 +32,7 @@ func drawRedeployments(p *plan.Plan, s *engine.Stream) {
 	for i := range next {
 		if c := &next[i]; c.Role == workload.Worker || c.Role == workload.Transactor {
 			varyDeployment(c, s)
+			fitTimeouts(p, c)
 			if sharesTxnID(p, c) { // both need the same transaction version, see drawOldTransactions
 				c.Release = p.Clients[i].Release
 			}

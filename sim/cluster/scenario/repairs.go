@@ -16,7 +16,7 @@ var repairs = dimension{"repairs", 3, []choice{{
 
 func repair(p *plan.Plan, s *engine.Stream) {
 	for _, key := range []string{configs.WeaknessesRepaired, configs.AwaitedMarkers, configs.AwaitedMinISR, configs.KeptLastLeader, configs.StoredDeletions} {
-		p.Set(key, "true")
+		p.Offer(key, "true")
 	}
 	if s.Chance(1, 4) && !p.Shares() {
 		p.Kafka = kafka.Release43

@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"slices"
 	"strconv"
 
 	"trial/client/workload"
@@ -41,7 +40,7 @@ func replaced(p *plan.Plan, s *engine.Stream) {
 		p.Brokers = int32(s.Between(3, 5))
 	}
 	p.KRaft = 1
-	p.Set("controller.quorum.auto.join.enable", "true")
+	p.Offer("controller.quorum.auto.join.enable", "true")
 }
 
 func changeVoters(p *plan.Plan, s *engine.Stream) {
@@ -55,9 +54,7 @@ func changeVoters(p *plan.Plan, s *engine.Stream) {
 // drawUpkeep adds an admin workload that elects leaders, changes configs and adds partitions during
 // the fault phase. It does not change configs that the caller has set.
 func (o *Options) drawUpkeep(p *plan.Plan, s *engine.Stream) {
-	fixed := func(key string) bool {
-		return slices.ContainsFunc(o.Set, func(e plan.Setting) bool { return e.Key == key }) || len(o.Topics) > 0
-	}
+	fixed := func(key string) bool { return p.Pins(key) || !freeTopics(o) }
 	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Operator)}
 	c.Topics, c.Partitions, c.UntilMs, c.Upkeep = len(p.Topics), int(p.Topics[0].Partitions), int(p.For.Ms()), 1
 	promised := 0

@@ -76,7 +76,7 @@ func fitPlan(p *plan.Plan, e *plan.Engine) {
 	}
 	// Releases before 4.0 store the size as segment.bytes, and later ones do not start with less than 1 MiB there.
 	if e.Upgrade != "" && p.SettingOr("internal.segment.bytes", 1<<20) < 1<<20 {
-		p.Set("internal.segment.bytes", strconv.Itoa(1<<20))
+		p.Offer("internal.segment.bytes", strconv.Itoa(1<<20))
 	}
 }
 
@@ -121,7 +121,7 @@ func lighten(p *plan.Plan) {
 		}
 	}
 	if p.SettingOr("replica.fetch.wait.max.ms", shortestWaitMs) < shortestWaitMs {
-		p.Set("replica.fetch.wait.max.ms", strconv.Itoa(shortestWaitMs))
+		p.Offer("replica.fetch.wait.max.ms", strconv.Itoa(shortestWaitMs))
 	}
 	// A flush of Kafka syncs the log and its indexes one after the other, and a follower does that for all partitions in one
 	// thread. With slow syncs it never catches up.

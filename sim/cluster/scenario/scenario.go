@@ -110,7 +110,7 @@ func nodeOf(p *plan.Plan, id int32) *plan.Node {
 
 // light is the workload for measurements of speed: Kafka's defaults and six producers.
 func light(p *plan.Plan, _ *engine.Stream) {
-	p.Settings = nil
+	p.Withdraw(p.Drawn...)
 	p.Topics = []plan.Topic{{Name: "t", Partitions: 3, Replicas: min(3, p.Brokers)}}
 	p.Clients = nil
 	for _, name := range []string{"c1", "c2", "c3", "c4", "c5", "c6"} {
@@ -122,11 +122,11 @@ func light(p *plan.Plan, _ *engine.Stream) {
 
 // quick sets short timeouts, so that a short run contains many elections.
 func quick(p *plan.Plan, _ *engine.Stream) {
-	p.Set("replica.lag.time.max.ms", "1500")
-	p.Set("broker.session.timeout.ms", "2000")
-	p.Set("broker.heartbeat.interval.ms", "200")
-	p.Set("controller.quorum.election.timeout.ms", "300")
-	p.Set("controller.quorum.fetch.timeout.ms", "1000")
+	p.Offer("replica.lag.time.max.ms", "1500")
+	p.Offer("broker.session.timeout.ms", "2000")
+	p.Offer("broker.heartbeat.interval.ms", "200")
+	p.Offer("controller.quorum.election.timeout.ms", "300")
+	p.Offer("controller.quorum.fetch.timeout.ms", "1000")
 	for i := range p.Clients {
 		p.Clients[i].RequestMs = 2000
 	}
@@ -153,12 +153,12 @@ func manySegments(p *plan.Plan, s *engine.Stream) {
 	}
 	// A new segment waits for the directory syncs of earlier ones. With slow syncs, followers
 	// would fall behind a leader that rolls segments often.
-	if p.Disk.Sync <= 4*clock.Millisecond && p.Setting("log.flush.interval.messages") == "" {
-		p.Set("internal.segment.bytes", strconv.FormatInt(s.Between(2048, 8192), 10))
+	if p.Disk.Sync <= 4*clock.Millisecond && !syncsEachBatch(p) {
+		p.Offer("internal.segment.bytes", strconv.FormatInt(s.Between(2048, 8192), 10))
 	} else {
-		p.Set("internal.segment.bytes", "1048576")
+		p.Offer("internal.segment.bytes", "1048576")
 	}
-	p.Set("log.flush.offset.checkpoint.interval.ms", strconv.FormatInt(s.Between(50, 1000), 10))
+	p.Offer("log.flush.offset.checkpoint.interval.ms", strconv.FormatInt(s.Between(50, 1000), 10))
 }
 
 // syncBeforeAck makes the brokers of two in three plans sync before they acknowledge.
@@ -167,10 +167,10 @@ func syncBeforeAck(p *plan.Plan, s *engine.Stream) {
 	if s.Chance(1, 3) {
 		return
 	}
-	p.Set("log.flush.interval.messages", "1")
-	p.Set("unclean.leader.election.enable", "false")
+	p.Offer("log.flush.interval.messages", "1")
+	p.Offer("unclean.leader.election.enable", "false")
 	if p.Disk.Sync > 4*clock.Millisecond {
-		p.Set("internal.segment.bytes", "1048576") // see drawSettings
+		p.Offer("internal.segment.bytes", "1048576") // see drawSettings
 	}
 	producers(p, func(c *plan.Client) { c.Acks = -1 })
 }

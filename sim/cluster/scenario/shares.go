@@ -38,7 +38,7 @@ func hasShareGroups(o *Options) bool {
 // addShareGroups adds a share group with several members. Half of the plans have a second one, whose only member often
 // leaves, so that its administrator can reset it.
 func addShareGroups(p *plan.Plan, s *engine.Stream) {
-	if p.Setting("offsets.topic.num.partitions") == "" {
+	if !usesCoordinators(p) {
 		coordinatorSettings(p, s)
 	}
 	lock := shareSettings(p, s)
@@ -61,16 +61,16 @@ func addShareGroups(p *plan.Plan, s *engine.Stream) {
 func shareSettings(p *plan.Plan, s *engine.Stream) (lock int64) {
 	set := func(key string, lo, hi int64) int64 {
 		n := s.Between(lo, hi)
-		p.Set(key, strconv.FormatInt(n, 10))
+		p.Offer(key, strconv.FormatInt(n, 10))
 		return n
 	}
 	const group, coordinator = "group.share.", "share.coordinator."
 	set(coordinator+"state.topic.num.partitions", 1, 3)
-	p.Set(coordinator+"state.topic.replication.factor", strconv.Itoa(int(min(3, p.Brokers))))
-	p.Set(coordinator+"state.topic.min.isr", strconv.Itoa(int(min(2, p.Brokers))))
-	p.Set(group+"min.heartbeat.interval.ms", "100")
-	p.Set(group+"min.session.timeout.ms", "1000")
-	p.Set(group+"min.record.lock.duration.ms", "1000")
+	p.Offer(coordinator+"state.topic.replication.factor", strconv.Itoa(int(min(3, p.Brokers))))
+	p.Offer(coordinator+"state.topic.min.isr", strconv.Itoa(int(min(2, p.Brokers))))
+	p.Offer(group+"min.heartbeat.interval.ms", "100")
+	p.Offer(group+"min.session.timeout.ms", "1000")
+	p.Offer(group+"min.record.lock.duration.ms", "1000")
 	set(group+"heartbeat.interval.ms", 300, 900)
 	set(group+"session.timeout.ms", 2000, 6000)
 	set(group+"initialize.retry.interval.ms", 1000, 5000)

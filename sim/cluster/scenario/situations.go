@@ -69,10 +69,16 @@ func situationCluster(p *plan.Plan, s *engine.Stream) {
 	p.ELR, p.Txn, p.Buggify, p.Linger, p.Nodes, p.Topics = true, 2, false, false, nil, nil
 	p.Net = plan.Net{Latency: clock.Ms(s.Between(1, 4)), Jitter: clock.Millisecond, BytesPerMs: 100_000, TCPTimeout: 5 * clock.Second}
 	p.Disk = plan.Disk{Latency: 50 * clock.Microsecond, Sync: clock.Millisecond, BytesPerMs: 500_000}
-	p.Settings = settingsOf(situationSettings + fmt.Sprintf(` min.insync.replicas=%d transaction.state.log.min.isr=%[1]d
-		offsets.topic.replication.factor=%d transaction.state.log.replication.factor=%[2]d`, minISR, replicas))
+	p.Withdraw(p.Drawn...)
+	for _, c := range settingsOf(situationSettings + fmt.Sprintf(` min.insync.replicas=%d transaction.state.log.min.isr=%[1]d
+		offsets.topic.replication.factor=%d transaction.state.log.replication.factor=%[2]d`, minISR, replicas)) {
+		p.Offer(c.Key, c.Value)
+	}
 	for i, t := range situationTopics {
-		p.Topics = append(p.Topics, plan.Topic{Name: workload.TopicName(i), Partitions: t.partitions, Replicas: replicas, Configs: settingsOf(t.configs)})
+		p.Topics = append(p.Topics, plan.Topic{Name: workload.TopicName(i), Partitions: t.partitions, Replicas: replicas})
+		for _, c := range settingsOf(t.configs) {
+			p.OfferTopic(&p.Topics[i], c.Key, c.Value)
+		}
 	}
 	p.Clients = nil
 	assignor := s.Pick(3)
@@ -110,8 +116,8 @@ func varySituationCluster(p *plan.Plan, o *Options) {
 	every := func(n, at uint64) bool { return p.Seed%n == at }
 	since := func(major, minor int) bool { return e == nil || e.Since(major, minor) }
 	if since(3, 4) { // before, this config also removes the state of idempotent producers
-		p.Set("transactional.id.expiration.ms", "15000")
-		p.Set("transaction.remove.expired.transaction.cleanup.interval.ms", "2000")
+		p.Offer("transactional.id.expiration.ms", "15000")
+		p.Offer("transaction.remove.expired.transaction.cleanup.interval.ms", "2000")
 	}
 	if every(3, 2) {
 		drawCodecs(p, s)
@@ -123,14 +129,14 @@ func varySituationCluster(p *plan.Plan, o *Options) {
 		drawChurn(p, s)
 	}
 	if every(5, 3) && p.Mode == plan.Unbounded {
-		p.Set(plan.UncleanElection, "true")
+		p.Offer(plan.UncleanElection, "true")
 	}
 	if every(5, 4) {
-		p.Set(producerExpiration, "16000")
-		p.Set("producer.id.expiration.check.interval.ms", "2000")
+		p.Offer(producerExpiration, "16000")
+		p.Offer("producer.id.expiration.check.interval.ms", "2000")
 	}
 	if every(5, 0) { // the logs of coordinators are compacted, too
-		p.Set("log.roll.ms", strconv.FormatInt(s.Between(3000, 8000), 10))
+		p.Offer("log.roll.ms", strconv.FormatInt(s.Between(3000, 8000), 10))
 	}
 	for i := range p.Clients {
 		c := &p.Clients[i]

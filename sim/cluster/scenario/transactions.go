@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"slices"
 	"strconv"
 
 	"trial/client/workload"
@@ -121,22 +122,27 @@ func drawZombies(p *plan.Plan, s *engine.Stream) {
 	p.Faults = p.Faults.Sorted()
 }
 
+// usesCoordinators reports whether a plan has clients for which coordinatorSettings was called.
+func usesCoordinators(p *plan.Plan) bool {
+	return p.Transacts() || p.Shares() || slices.ContainsFunc(p.Clients, func(c plan.Client) bool { return c.Role == workload.Requester })
+}
+
 // coordinatorSettings chooses the settings of the group and transaction coordinators.
 func coordinatorSettings(p *plan.Plan, s *engine.Stream) {
 	replicas := strconv.Itoa(int(min(3, p.Brokers)))
 	setBetween(p, s, "offsets.topic.num.partitions", 1, 3)
-	p.Set("offsets.topic.replication.factor", replicas)
+	p.Offer("offsets.topic.replication.factor", replicas)
 	setBetween(p, s, "transaction.state.log.num.partitions", 1, 3)
-	p.Set("transaction.state.log.replication.factor", replicas)
-	p.Set("transaction.state.log.min.isr", strconv.Itoa(int(min(2, p.Brokers))))
-	p.Set("group.min.session.timeout.ms", "500")
+	p.Offer("transaction.state.log.replication.factor", replicas)
+	p.Offer("transaction.state.log.min.isr", strconv.Itoa(int(min(2, p.Brokers))))
+	p.Offer("group.min.session.timeout.ms", "500")
 	setBetween(p, s, "group.initial.rebalance.delay.ms", 0, 1000)
 	setBetween(p, s, "transaction.abort.timed.out.transaction.cleanup.interval.ms", 200, 2000)
-	p.Set("producer.id.expiration.check.interval.ms", "2000")
+	p.Offer("producer.id.expiration.check.interval.ms", "2000")
 	// Each new segment needs syncs. They delay the writes of votes, so with smaller segments no
 	// controller would be elected within the short timeouts of quick.
 	if least := smallestSegment(p); p.SettingOr("internal.segment.bytes", least) < least {
-		p.Set("internal.segment.bytes", strconv.FormatInt(least, 10))
+		p.Offer("internal.segment.bytes", strconv.FormatInt(least, 10))
 	}
 	if s.Chance(1, 2) { // writes of coordinators time out before they are committed
 		setBetween(p, s, "offsets.commit.timeout.ms", 100, 2000)
@@ -145,7 +151,7 @@ func coordinatorSettings(p *plan.Plan, s *engine.Stream) {
 	if s.Chance(1, 2) { // coordinators load compacted logs
 		setBetween(p, s, "internal.segment.bytes", smallestSegment(p), 4*smallestSegment(p))
 		setBetween(p, s, "log.cleaner.backoff.ms", 50, 2000)
-		p.Set("log.cleaner.min.cleanable.ratio", "0.1")
+		p.Offer("log.cleaner.min.cleanable.ratio", "0.1")
 		setBetween(p, s, "log.cleaner.delete.retention.ms", 0, 8000)
 	} else if n, err := strconv.ParseInt(p.Setting("internal.segment.bytes"), 10, 64); err == nil && n < smallestSegment(p) {
 		setBetween(p, s, "internal.segment.bytes", smallestSegment(p), 4*smallestSegment(p))

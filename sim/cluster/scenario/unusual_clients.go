@@ -24,20 +24,16 @@ func drawUnusualClients(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 	sc.maybe(withSlowMembers, p, drawSlowMembers)
 	drawFewConfigs(p, engine.NewStream(seed, "plan/few-configs"))
 	sc.maybe(withSecondOperator, p, drawSecondOperator)
-	if p.Transacts() && len(o.Set) == 0 {
+	if p.Transacts() {
 		sc.maybe(withTxnExpiry, p, drawShortTxnExpiration)
 		sc.maybe(withImpatientTxns, p, drawImpatientTransactors)
 		sc.maybe(withShortTxns, p, drawShortTxnTimeouts)
+		sc.maybe(withOffsetExpiry, p, drawShortOffsetRetention)
 	}
-	if len(o.Set) == 0 {
-		if p.Transacts() {
-			sc.maybe(withOffsetExpiry, p, drawShortOffsetRetention)
-		}
-		drawShortIdleTime(p, engine.NewStream(seed, "plan/idle-time"))
-		drawSmallLimits(p, engine.NewStream(seed, "plan/limits"))
-		drawSlowMoves(p, engine.NewStream(seed, "plan/slow-moves"))
-	}
-	if p.Transacts() && len(o.Set) == 0 && len(o.Topics) == 0 {
+	drawShortIdleTime(p, engine.NewStream(seed, "plan/idle-time"))
+	drawSmallLimits(p, engine.NewStream(seed, "plan/limits"))
+	drawSlowMoves(p, engine.NewStream(seed, "plan/slow-moves"))
+	if p.Transacts() && freeTopics(o) {
 		sc.maybe(withSplitTxns, p, drawSplitTransactions)
 	}
 	drawStickyAssignors(p, engine.NewStream(seed, "plan/sticky"))
@@ -130,8 +126,8 @@ func drawShortTxnExpiration(p *plan.Plan, s *engine.Stream) {
 	for i := range p.Clients {
 		session = max(session, p.Clients[i].GroupSessionMs)
 	}
-	p.Set("transactional.id.expiration.ms", strconv.FormatInt(2*int64(session)+s.Between(3000, 5000), 10))
-	p.Set("transaction.remove.expired.transaction.cleanup.interval.ms", strconv.FormatInt(s.Between(200, 2000), 10))
+	p.Offer("transactional.id.expiration.ms", strconv.FormatInt(2*int64(session)+s.Between(3000, 5000), 10))
+	p.Offer("transaction.remove.expired.transaction.cleanup.interval.ms", strconv.FormatInt(s.Between(200, 2000), 10))
 }
 
 // drawShortTxnTimeouts gives transactional producers a transaction.timeout.ms of less than a second. The coordinator uses
@@ -214,8 +210,8 @@ func drawShortOffsetRetention(p *plan.Plan, s *engine.Stream) {
 		c.Topics, c.Partitions = len(p.Topics), int(p.Topics[0].Partitions)
 		addClient(p, c)
 	}
-	p.Set(configs.InternalOffsetsRetention, strconv.FormatInt(s.Between(300, 6000), 10))
-	p.Set("offsets.retention.check.interval.ms", strconv.FormatInt(s.Between(100, 1000), 10))
+	p.Offer(configs.InternalOffsetsRetention, strconv.FormatInt(s.Between(300, 6000), 10))
+	p.Offer("offsets.retention.check.interval.ms", strconv.FormatInt(s.Between(100, 1000), 10))
 	for i := range p.Clients {
 		switch c := &p.Clients[i]; c.Role {
 		case workload.Worker:

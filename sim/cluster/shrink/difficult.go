@@ -85,5 +85,8 @@ func withTopicNames(p plan.Plan) plan.Plan {
 		return p
 	}
 	renamed.Engine = p.Engine // the text has only its name
+	for i := range renamed.Topics {
+		renamed.Topics[i].Drawn = p.Topics[i].Drawn
+	}
 	return renamed
 }

@@ -25,7 +25,7 @@ func TestHarmlessPlan(t *testing.T) {
 	text := hard.String()
 	for i, name := range []string{"a-0", "a-0-0"} {
 		old := hard.Topics[i].Name
-		text = strings.NewReplacer("topic    "+old+" ", "topic    "+name+" ", "of "+old+"-", "of "+name+"-").Replace(text)
+		text = strings.NewReplacer("topic    "+old+" ", "topic    "+name+" ", "of "+old+"-", "of "+name+"-", " "+old+":", " "+name+":").Replace(text)
 	}
 	hard, err = plan.ParsePlan(text)
 	if err != nil {

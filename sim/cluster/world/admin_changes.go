@@ -70,7 +70,7 @@ func (t Target) adminRequest(kind faults.ChangeKind, of *plan.Topic) (r adminReq
 		r.send = func(a *client.Admin, end func(client.AdminReply)) {
 			a.AlterConfigs(client.ResourceTopic, of.Name, []client.ConfigChange{c}, end)
 		}
-		return r, true
+		return r, !t.Plan.Protects(c.Name)
 	}
 	for n := 1; n <= maxAddedTopics; n++ {
 		if spec := (client.TopicSpec{Name: "added" + strconv.Itoa(n), Partitions: 1, Replicas: int16(of.Replicas)}); im.Topic(spec.Name) == nil {
