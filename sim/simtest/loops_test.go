@@ -119,7 +119,7 @@ func TestTheRuleForLoops(t *testing.T) {
 				fetchWait = 5 * clock.Second
 			}
 			_, _, o := try(t, Config{Topics: topics, Faults: NoFaults}, looping(row.work, fetchWait, row.wait))
-			if row.want == "" && o.Complete && o.Broken == "" { // a thousand seeks exhaust the linearizability check
+			if row.want == "" && len(o.fails) == 0 {
 				return
 			}
 			if row.want == "" || len(o.fails) != 1 || !regexp.MustCompile(row.want).MatchString(o.fails[0].text) || time.Duration(o.fails[0].at) > row.by {

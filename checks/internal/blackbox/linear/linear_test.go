@@ -243,13 +243,16 @@ func TestSlicesOfTheLogCarryTheState(t *testing.T) {
 	if o := Read(&tell(false).History, &checks.Allowances{}).Search(Options{MaxOps: 20, Every: 4}); o.Skipped == 0 || o.Slices == 0 {
 		t.Errorf("sampling: %v", o)
 	}
-	g := New() // one position with more operations than a slice may have
-	for range 50 {
-		g.Latest(0, 0)
-	}
-	g.Dump()
-	if o := Read(&g.History, &checks.Allowances{}).Search(Options{MaxOps: 20}); o.Exhausted != 1 || o.Findings.Failed() {
-		t.Errorf("too many operations at one place: %v", o)
+	for _, stale := range []int64{0, 1} { // one position with more operations than a slice may have
+		g := New()
+		g.Sent(ID(1, 0), All, 0)
+		for range 50 {
+			g.Latest(1-stale, 0)
+		}
+		g.Dump(At(ID(1, 0), 0))
+		if o := Read(&g.History, &checks.Allowances{}).Search(Options{MaxOps: 20}); o.Exhausted+int64(len(o.Findings.Violations())) != stale {
+			t.Errorf("too many operations at one place, stale by %d: %v", stale, o)
+		}
 	}
 }
 

@@ -28,7 +28,7 @@ type SearchResult struct {
 	Ops      int64
 	Steps    int64
 	// Exhausted counts slices that exceeded their step budget, and positions with more than MaxOps
-	// operations. They are neither passed nor failed.
+	// operations that need a search. They are neither passed nor failed.
 	Exhausted int64
 }
 
@@ -57,7 +57,7 @@ func (m *Partitions) Search(o Options) *SearchResult {
 			for w := range split(m.operations(p, d, queries), o.MaxOps) {
 				windows++
 				switch {
-				case len(w.ops) >= o.MaxOps: // this single position has too many operations
+				case len(w.ops) >= o.MaxOps && !w.ordered(): // this single position has too many operations for a search
 					op.Exhausted++
 				case o.skips(windows):
 					op.Skipped++
