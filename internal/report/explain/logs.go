@@ -83,7 +83,7 @@ func tooLate(t *teller) {
 				}
 			}
 			t.did = fmt.Sprintf("%s told %s that %s ends at offset %d, although offset %d had been acknowledged %v before.", cmp.Or(t.node(t.v.Node), "A broker"), t.client(e.Client), t.part.name, e.Offset, t.v.Offset, seconds(e.At.Sub(write.At)))
-			t.should = allTerms["L8"].should
+			t.should = fmt.Sprintf("It should have answered with an offset above %d, or with OFFSET_NOT_AVAILABLE.", t.v.Offset)
 			return
 		}
 	}

@@ -37,7 +37,7 @@ func TestExplanationsNameTheCauseOfMutants(t *testing.T) {
 					continue
 				}
 				s := Verdict(r)
-				if !regexp.MustCompile(cause).MatchString(texts(s)) || s.Should == "" {
+				if !regexp.MustCompile(cause).MatchString(texts(s)) {
 					t.Errorf("seed %d:\n%s", seed, s.Text())
 				}
 				return

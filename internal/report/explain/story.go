@@ -25,7 +25,7 @@ type Story struct {
 	Promise  string // what the rule guarantees, in one short sentence
 	Did      string // the wrong act; "" without a violation
 	Why      string // the cause of a violation of a described engine, or that it is unknown
-	Should   string // what would have been right instead
+	Should   string // what would have been right instead; empty unless the events of the run show that
 	Steps    []Step // what led there, oldest first
 	Log      []Step // what a described engine has printed at the time of the wrong act
 

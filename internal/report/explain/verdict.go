@@ -78,8 +78,7 @@ func kept(r *recording.Recording) Story {
 // Violation explains one violation of a run. The last step is the wrong act.
 func Violation(r *recording.Recording, v checks.Violation) Story {
 	t := newTeller(r, v)
-	terms := termsOf(v.Rule, v.Fact)
-	t.did, t.should, t.promise = t.sentence(t.names(v.Reason)), terms.should, terms.promise
+	t.did, t.promise = t.sentence(t.names(v.Reason)), promiseOf(v.Rule, v.Fact)
 	if r.Result.Described() {
 		return t.fromRequests()
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/checks"
 	"trial/clock"
 	"trial/internal/report/recording"
 	"trial/sim/cluster/plan"
@@ -36,9 +37,9 @@ func TestARunWithoutViolationsKeptAllGuarantees(t *testing.T) {
 }
 
 // A violation is explained by few steps in order. The last one is the wrong act.
-func TestAViolationHasStepsAndWhatWouldBeRight(t *testing.T) {
+func TestAViolationHasSteps(t *testing.T) {
 	s := Verdict(recorded(t, "kip-890-version-1"))
-	if s.Tone != Broken || s.Rule != "T2" || s.Should == "" || s.Promise == "" || len(s.Steps) == 0 || len(s.Steps) > mostSteps+mostPlanSteps {
+	if s.Tone != Broken || s.Rule != "T2" || s.Promise == "" || len(s.Steps) == 0 || len(s.Steps) > mostSteps+mostPlanSteps {
 		t.Fatalf("%+v", s)
 	}
 	if last := s.Steps[len(s.Steps)-1]; last.Text != s.Did || last.At == 0 || last.Node == "" {
@@ -53,5 +54,13 @@ func TestAViolationHasStepsAndWhatWouldBeRight(t *testing.T) {
 		if len([]rune(line)) > width {
 			t.Errorf("longer than %d columns: %s", width, line)
 		}
+	}
+}
+
+// A rule has many ways to fail, so no advice fits all of its violations.
+func TestAnUnexplainedViolationHasNoAdvice(t *testing.T) {
+	r := recorded(t, "kip-890-version-1")
+	if s := Violation(r, checks.Violation{Rule: "W23", Node: 1, Offset: -1, Reason: "n1 lost an entry of a checkpoint"}); s.Should != "" {
+		t.Errorf("the advice is %q", s.Should)
 	}
 }

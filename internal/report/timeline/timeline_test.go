@@ -150,7 +150,7 @@ func TestAViolationNamesPartitionAndRequest(t *testing.T) {
 		t.Errorf("transactions: %v", results)
 	}
 	v, s := d.Violations[0], d.Story
-	if v.Rule != "T2" || v.Rule != s.Rule || v.Partition < 0 || v.Partition != s.Partition || v.At != s.At || v.Name != s.Name || s.Promise == "" || s.Should == "" {
+	if v.Rule != "T2" || v.Rule != s.Rule || v.Partition < 0 || v.Partition != s.Partition || v.At != s.At || v.Name != s.Name || s.Promise == "" {
 		t.Errorf("violation %+v\nstory %+v", v, s)
 	}
 	p := d.Partitions[v.Partition]
