@@ -22,12 +22,16 @@ type precursor struct {
 	at     clock.Instant
 	what   string
 	reused string // the name of a recreated topic
+	lostIn string // the partition of an allowed loss
 }
 
 // mayAffect reports whether the event can have led to a violation. The temporary topics of admin clients are recreated all
-// the time, and no client copies their records to another topic.
+// the time, and no client copies their records to another topic. A loss in a client's topic doesn't change what a broker must do in other topics.
 func (x *precursor) mayAffect(v *checks.Violation, p *plan.Plan) bool {
 	topic, _ := plan.SplitPartition(v.Partition)
+	if lost, _ := plan.SplitPartition(x.lostIn); lost != "" && !strings.HasPrefix(lost, "__") && v.Seq < 0 && v.Node != 0 && topic != "" && topic != lost {
+		return false
+	}
 	isTemporary := x.reused != "" && !slices.ContainsFunc(p.Topics, func(t plan.Topic) bool { return t.Name == x.reused })
 	return x.at <= v.At && (!isTemporary || topic == "" || topic == x.reused)
 }
@@ -55,7 +59,7 @@ func (p *precursors) onMetadata(at clock.Instant, f engine.Fact) {
 		p.topicIDs = map[string][16]byte{}
 	}
 	if id, known := p.topicIDs[partition.Topic]; known && id != partition.ID {
-		p.list = append(p.list, precursor{at, "a new topic with the name of the deleted topic " + partition.Topic, partition.Topic})
+		p.list = append(p.list, precursor{at: at, what: "a new topic with the name of the deleted topic " + partition.Topic, reused: partition.Topic})
 	}
 	p.topicIDs[partition.Topic] = partition.ID
 }
@@ -66,7 +70,7 @@ func (p *precursors) before(res *Result) string {
 		return ""
 	}
 	losses := xslices.Map(res.AllowedLosses, func(l checks.Loss) precursor {
-		return precursor{at: l.At, what: "an allowed loss in " + l.Name}
+		return precursor{at: l.At, what: "an allowed loss in " + l.Name, lostIn: l.Name}
 	})
 	earlier := xslices.Filter(slices.Concat(p.list, losses), func(x precursor) bool { return x.mayAffect(&res.Violations[0], &res.Plan) })
 	if len(earlier) > 0 {

@@ -49,3 +49,16 @@ func TestATemporaryTopicIsNoPrecursorOfOtherPartitions(t *testing.T) {
 		}
 	}
 }
+
+func TestALossIsNoPrecursorOfABrokersActInAnotherTopic(t *testing.T) {
+	for _, c := range []struct {
+		lostIn string
+		seq    int64 // of a client's observation
+		want   bool
+	}{{"u-0", -1, false}, {"u-0", 7, true}, {"t-1", -1, true}, {"__transaction_state-0", -1, true}} {
+		x := precursor{lostIn: c.lostIn}
+		if got := x.mayAffect(&checks.Violation{Partition: "t-0", Node: 1, Seq: c.seq}, &plan.Plan{}); got != c.want {
+			t.Errorf("%+v: %v", c, got)
+		}
+	}
+}

@@ -37,6 +37,7 @@ type Failure struct {
 	Limited  bool // shrinking has used all its runs or its time
 
 	precursor string // see Tier
+	confirmed bool   // by any of its runs
 	unsafe    []string
 
 	// Only for a derived plan.
@@ -116,7 +117,9 @@ func (h *Hunt) judge(o *outcome) error {
 	case known && r.Accepted == nil:
 		h.Failures = append(h.Failures, &Failure{Kind: "passes " + file, Plan: t.Plan, File: file, Known: true, Fixed: true})
 	}
-	err := h.keep(h.Count(t.Origin == explore.Seed, kind), o, r, weakness, file)
+	first := h.Count(t.Origin == explore.Seed, kind)
+	h.confirm(kind, r)
+	err := h.keep(first, o, r, weakness, file)
 	if !r.Described() || len(r.Violations) == 0 {
 		return err
 	}

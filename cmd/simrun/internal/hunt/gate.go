@@ -43,7 +43,10 @@ func tierOf(p *plan.Plan) *Tier {
 // Tier returns that of the smallest plan.
 func (f *Failure) Tier() *Tier {
 	t := tierOf(cmp.Or(f.Shrunk, &f.Plan))
-	t.Unconfirmed, t.Unsafe = f.precursor, f.unsafe
+	t.Unsafe = f.unsafe
+	if !t.Gate && !f.confirmed { // the default run has such events all the time, and hardly any false alarm
+		t.Unconfirmed = f.precursor
+	}
 	return t
 }
 
@@ -57,10 +60,18 @@ func (f *Failure) label(r *run.Result) {
 	}
 }
 
+// confirm notes that a run shows a kind of failure without an event that often misleads the checkers, or with a plan that the default run covers.
+func (h *Hunt) confirm(kind string, r *run.Result) {
+	for _, f := range h.Failures {
+		if f.Kind == kind && !f.confirmed {
+			f.confirmed = r.Precursor == "" || tierOf(&r.Plan).Gate
+		}
+	}
+}
+
 // Ranked returns the failures in the order of their discovery, but the unconfirmed ones last.
 func (h *Hunt) Ranked() []*Failure {
-	rank := func(f *Failure) int { return (&Tier{Unconfirmed: f.precursor}).rank() }
-	return slices.SortedStableFunc(slices.Values(h.Failures), func(a, b *Failure) int { return rank(a) - rank(b) })
+	return slices.SortedStableFunc(slices.Values(h.Failures), func(a, b *Failure) int { return a.Tier().rank() - b.Tier().rank() })
 }
 
 // towardGate removes the traits outside the gate that a failure does not need: all at once, or else one by one.

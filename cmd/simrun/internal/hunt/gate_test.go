@@ -43,8 +43,34 @@ func TestAnExpectedLossIsNoBug(t *testing.T) {
 	}
 }
 
+func TestAnyTrustedRunConfirmsAFailure(t *testing.T) {
+	core, err := scenario.Draw(1, scenario.Options{Scenario: plan.Core})
+	if err != nil {
+		t.Fatal(err)
+	}
+	wild := core.Clone()
+	wild.Mode = plan.Unbounded
+	const event = "corrupt bytes"
+	for name, c := range map[string]struct {
+		first plan.Plan
+		again run.Result
+		want  string
+	}{
+		"every run has the event":    {wild, run.Result{Plan: wild, Precursor: event}, event},
+		"another run lacks it":       {wild, run.Result{Plan: wild}, ""},
+		"another run is a default":   {wild, run.Result{Plan: core, Precursor: event}, ""},
+		"the first run is a default": {core, run.Result{Plan: wild, Precursor: event}, ""},
+	} {
+		h := Hunt{Failures: []*Failure{{Kind: "k", Plan: c.first, precursor: event}}}
+		h.confirm("k", &c.again)
+		if got := h.Failures[0].Tier().Unconfirmed; got != c.want {
+			t.Errorf("%s: unconfirmed by %q, want %q", name, got, c.want)
+		}
+	}
+}
+
 func TestUnconfirmedFailuresComeLast(t *testing.T) {
-	h := Hunt{Failures: []*Failure{{Kind: "c", precursor: "corrupt bytes"}, {Kind: "a"}, {Kind: "b"}}}
+	h := Hunt{Failures: []*Failure{{Kind: "c", Plan: plan.Plan{Mode: plan.Unbounded}, precursor: "corrupt bytes"}, {Kind: "a"}, {Kind: "b"}}}
 	if got := h.Ranked(); got[0].Kind != "a" || got[1].Kind != "b" || got[2].Kind != "c" {
 		t.Errorf("the order is %s, %s, %s", got[0].Kind, got[1].Kind, got[2].Kind)
 	}
