@@ -65,6 +65,7 @@ func (r *Requests) OnRequest(x *traffic.Exchange) {
 func (r *Requests) OnResponse(x *traffic.Exchange) {
 	if r.members != nil {
 		r.members.OnResponse(x)
+		r.panel.invariants.OnResponse(x)
 	}
 	r.fencing.OnResponse(x)
 }

@@ -1,8 +1,9 @@
 // Package responses (internal) checks what brokers answer to clients: a refusal needs a cause, and a description agrees
 // with the state. It reads frames, so it works for any client. R1, R2 and R6 need nothing else, and hold for any engine. R3
 // compares with the metadata, configs and logs of Trial's own engine. G12, the rule for the tasks of streams groups, also
-// holds for any engine. The causes of retriable errors (R4), the deadlines of requests (V16) and the target assignments of
-// groups (G13) need Trial's own engine. R7 checks the errors after which a client of a generated plan gives up.
+// holds for any engine. The causes of retriable errors (R4), the roles that requests need (R5), the deadlines of requests (V16)
+// and the target assignments of groups (G13) need Trial's own engine. R7 checks the errors after which a client of a generated
+// plan gives up.
 //
 // # Invariants
 //
@@ -70,7 +71,7 @@ type Checker struct {
 	cfg            Config
 	findings       checks.Findings
 	r1, r2, r3, r4 *checks.Rule
-	r6, r7         *checks.Rule
+	r5, r6, r7     *checks.Rule
 	g12, g13, v16  *checks.Rule
 
 	frames
@@ -81,6 +82,8 @@ type Checker struct {
 	groups  map[string]*group
 	txns    map[string]*txn
 	codecs  codecs
+	shards  map[replicaKey]*shard
+	limits  map[replicaKey]recordLimits // by topic and node
 
 	rebalanceMs map[string]int64 // by group, see noteDeadlines
 	lastLeave   map[string]clock.Instant
@@ -98,6 +101,8 @@ type node struct {
 	damaged     bool          // an operation on its disks has failed
 	applied     tick          // when it last applied metadata
 	changedRole clock.Instant // in any partition
+	leadsQuorum bool
+	quorumRole  tick // when that last changed
 
 	incarnation engine.Incarnation
 	waiting     []waiting // in the order of arrival
@@ -114,6 +119,7 @@ func New(cfg Config) *Checker {
 	c.r1, c.r2, c.r3 = c.findings.Rule("R1"), c.findings.Rule("R2"), c.findings.Rule("R3")
 	c.g12, c.g13 = c.findings.Rule("G12"), c.findings.Rule("G13")
 	c.r4, c.r6, c.v16 = c.findings.Rule("R4"), c.findings.Rule("R6"), c.findings.Rule("V16")
+	c.r5, c.shards, c.limits = c.findings.Rule("R5"), map[replicaKey]*shard{}, map[replicaKey]recordLimits{}
 	c.r7, c.unsure = c.findings.Rule("R7"), map[int32]bool{}
 	c.rebalanceMs, c.lastLeave = map[string]int64{}, map[string]clock.Instant{}
 	c.codecs = codecs{topics: map[string]*topicCodec{}, names: map[[16]byte]string{}, appended: map[replicaKey]appended{}}
@@ -155,6 +161,11 @@ func (c *Checker) OnFact(at clock.Instant, node int32, f engine.Fact) {
 			c.codecs.onConfig(s.Name, s.Value)
 		}
 		c.nodes[node].static, c.cfg.Settings = static, append(c.cfg.Settings, static)
+		clear(c.limits)
+	case view.CoordinatorLog:
+		c.onCoordinatorLog(node, &f)
+	case view.QuorumRole:
+		c.nodes[node].leadsQuorum, c.nodes[node].quorumRole = f.Role == "leader", c.next()
 	case view.ConfigSet:
 		c.codecs.onConfig(f.Name, f.Value)
 	case view.MetadataApplied: // the node still has the image before this one

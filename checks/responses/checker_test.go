@@ -33,7 +33,10 @@ var tp = view.TP{Topic: "t", ID: [16]byte{1}}
 func (b *bench) Image(int32) *image.Image { return b.image }
 
 func (b *bench) Replicas(int32) []view.Replica {
-	return []view.Replica{{TP: tp, Phase: "online", Leading: true, ISR: []int32{1}, LogStart: 5, HW: 10, LEO: 10}}
+	return []view.Replica{
+		{TP: tp, Phase: "online", Leading: true, ISR: []int32{1}, LogStart: 5, HW: 10, LEO: 10},
+		{TP: view.TP{Topic: checks.GroupTopic, ID: [16]byte{byte(len(checks.GroupTopic))}}, Phase: "online", Leading: true},
+	}
 }
 
 func (b *bench) Producers(int32, view.TP) []view.Producer {

@@ -20,7 +20,7 @@ type Frame struct {
 	Incarnation  engine.Incarnation // of the node
 	Conn         engine.ConnID      // at the node
 	Data         []byte
-	OfNode       bool // a node has sent the request, so it is only for R6 and Config.Models
+	OfNode       bool // a node has sent the request, so it is only for R5, R6 and Config.Models
 }
 
 // tick orders the events that the checker sees. Several can have the same time.
@@ -81,7 +81,7 @@ func (c *Checker) OnRequest(f *Frame) {
 	if len(f.Data) < 8 {
 		return
 	}
-	if key := kmsg.Key(binary.BigEndian.Uint16(f.Data)); f.OfNode && key != kmsg.Fetch && !c.modelled(key) {
+	if key := kmsg.Key(binary.BigEndian.Uint16(f.Data)); f.OfNode && key != kmsg.Fetch && !ofShareState(key) && !c.modelled(key) {
 		return
 	}
 	var x *exchange
@@ -94,7 +94,7 @@ func (c *Checker) OnRequest(f *Frame) {
 	x.frame, x.node, x.client, x.arrived, x.began = append(x.frame[:0], f.Data...), f.Node, f.Client, f.At, c.next()
 	x.key, x.version = kmsg.Key(binary.BigEndian.Uint16(f.Data)), int16(binary.BigEndian.Uint16(f.Data[2:]))
 	x.changes, x.decoded, x.from, x.ofNode, x.resp = nil, nil, unknownOffset, f.OfNode, nil
-	if x.key != kmsg.Fetch && !x.ofNode { // no rule reads the metadata for it
+	if x.key != kmsg.Fetch { // no rule reads the earlier metadata for it
 		x.from = x.oldestOffset()
 	}
 	oldest, same := 0, 0
@@ -179,6 +179,9 @@ func (c *Checker) OnResponse(f *Frame) {
 	x := n.waiting[found].x
 	if x.now = f.At; x.decode(f.Data) {
 		x.show(traffic.Observer.OnResponse)
+		if x.cfg.State != nil {
+			x.checkRole()
+		}
 		if !x.ofNode && judged(x.key) {
 			x.check()
 		}
@@ -207,7 +210,7 @@ func (x *exchange) decode(frame []byte) bool {
 			x.resp = &kmsg.ApiVersionsResponse{ErrorCode: code}
 		}
 		return code != 0
-	case !judged(x.key) && !x.modelled(x.key):
+	case !judged(x.key) && !ofShareState(x.key) && !x.modelled(x.key):
 		return false
 	default:
 		x.resp = x.key.Response()

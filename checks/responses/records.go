@@ -22,9 +22,13 @@ func (x *exchange) checkProduce(resp *kmsg.ProduceResponse) {
 	for i := range resp.Topics {
 		t := &resp.Topics[i]
 		for j := range t.Partitions {
-			if p := &t.Partitions[j]; p.ErrorCode != 0 {
-				x.judge(p.ErrorCode, subject{topic: t.Topic, topicID: t.TopicID, partition: p.Partition})
-			} else if x.codecs.used {
+			p := &t.Partitions[j]
+			s := subject{topic: t.Topic, topicID: t.TopicID, partition: p.Partition}
+			if p.ErrorCode != 0 {
+				x.judge(p.ErrorCode, s)
+				continue
+			}
+			if x.checkAccepted(s); x.codecs.used {
 				x.checkStoredCodec(t, p)
 			}
 		}

@@ -2,17 +2,16 @@ package responses
 
 import (
 	"cmp"
-	"math"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks"
+	"trial/checks/internal/model/traffic"
 	"trial/checks/internal/pace"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
-	"trial/internal/javahash"
 	"trial/internal/wire"
 )
 
@@ -34,6 +33,7 @@ var passingCauses = []cause{
 	{kerr.RequestTimedOut, apis{kmsg.Produce, kmsg.DeleteRecords}, "the timeout of the request has passed", timedOut},
 	{kerr.NotCoordinator, toGroups, "it does not lead the partition of the group", notCoordinator(checks.GroupTopic)},
 	{kerr.NotCoordinator, toTxns, "it does not lead the partition of the transactional id", notCoordinator(checks.TxnTopic)},
+	{kerr.CoordinatorLoadInProgress, toGroups, "it has not loaded the partition of the group", loadsGroups},
 }
 
 // judgeRetriable checks R4: a retriable error ends when its cause does.
@@ -118,7 +118,19 @@ func notCoordinator(topic string) func(*refusal) bool {
 		if im == nil || im.Topic(topic) == nil || r.corrupted { // a coordinator that cannot load its log ends
 			return true
 		}
-		t, hash := im.Topic(topic), javahash.String(r.coordinatorKey())
-		return hash == math.MinInt32 || r.leader(t, max(hash, -hash)%int32(len(t.Partitions))) == nil
+		t := im.Topic(topic)
+		return r.leader(t, traffic.PartitionOf(r.coordinatorKey(), int32(len(t.Partitions)))) == nil
 	}
+}
+
+// loadsGroups has no counterpart for transactions, whose coordinator also waits until the loaded records are committed.
+func loadsGroups(r *refusal) bool {
+	im := r.current()
+	if im == nil || im.Topic(checks.GroupTopic) == nil {
+		return true
+	}
+	t := im.Topic(checks.GroupTopic)
+	index := traffic.PartitionOf(r.coordinatorKey(), int32(len(t.Partitions)))
+	s := r.shards[replicaKey{t.Name, r.node, index}]
+	return s == nil || s.ended || s.loaded > r.began || r.leader(t, index) == nil
 }

@@ -84,6 +84,9 @@ func (v *Volume) ReadFile(path string) ([]byte, error) {
 // the old name.
 func (v *Volume) OnRename(f func(from, to string)) { v.onRename = f }
 
+// OnWritten sets a function that is called when a program closes the handle with which it has created a file.
+func (v *Volume) OnWritten(f func(path string)) { v.onWritten = f }
+
 // OnCut sets a function that is called before an operation removes a file's name or truncates it.
 // The complete content can still be read.
 func (v *Volume) OnCut(f func(path string)) { v.onCut = f }

@@ -19,9 +19,10 @@ type inode struct {
 	filesIn string            // path of the directory in the paths of files
 	// unsyncedFrom is the number of the first change of its names since its last sync; 0: none.
 	unsyncedFrom int64
-	links        int    // names, 1 for a directory that has one
-	open         int    // handles
-	parent       *inode // with name: the latest place in the tree, also after the name was removed
+	links        int           // names, 1 for a directory that has one
+	open         int           // handles
+	creator      engine.FileID // the handle that has created the file
+	parent       *inode        // with name: the latest place in the tree, also after the name was removed
 	name         string
 	named        int64 // number of the change that has given it this place
 	firstNamed   int64 // number of the first change of its names

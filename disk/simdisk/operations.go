@@ -36,6 +36,9 @@ func (v *Volume) do(op *engine.DiskOp) {
 func (v *Volume) doFile(op *engine.DiskOp, f *inode) {
 	switch op.Kind {
 	case engine.OpClose:
+		if v.onWritten != nil && f.creator == op.File && f.links > 0 {
+			v.onWritten(f.path())
+		}
 		v.Release(op.File)
 	case engine.OpAppend:
 		if !fits(op, f) {
@@ -167,6 +170,7 @@ func (v *Volume) doName(op *engine.DiskOp) {
 			op.Err = engine.ErrNoSpace
 		} else if op.Err = v.makeNode(op.Path, ino); op.Err == nil {
 			op.File, op.Size = v.addHandle(ino), 0
+			ino.creator = op.File
 		}
 	case engine.OpMkdir:
 		switch ino := v.lookup(op.Path); {

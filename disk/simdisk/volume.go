@@ -86,9 +86,10 @@ type Volume struct {
 	striking  FaultKind                 // the failure that the watcher chose for the current operation
 	blocked   *queue                    // the queue of an operation that the watcher sees before its effect
 
-	refuse   func(op *engine.DiskOp) error // set by Refuse, otherwise nil
-	onRename func(from, to string)         // set by OnRename, otherwise nil
-	onCut    func(path string)             // set by OnCut, otherwise nil
+	refuse    func(op *engine.DiskOp) error // set by Refuse, otherwise nil
+	onRename  func(from, to string)         // set by OnRename, otherwise nil
+	onWritten func(path string)             // set by OnWritten, otherwise nil
+	onCut     func(path string)             // set by OnCut, otherwise nil
 
 	retired      [][]byte // chunks of forgotten files, see retire
 	retiredBytes int

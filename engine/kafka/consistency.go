@@ -70,6 +70,8 @@ func (b *Broker) inconsistentPartition(p *hosted, except func(string) view.Excep
 		return "the registration of the replica is not that of the metadata"
 	case p.fetcher != nil && (p.fetcher.leader != reg.Leader || p.part.Role() != replica.RoleFollower):
 		return "the replica fetches from a broker that is not its leader"
+	case p.fetcher == nil && reg.Leader >= 0 && reg.Leader != b.cfg.NodeID && !p.corruption.found && !b.stopping:
+		return "a follower does not fetch from its leader"
 	case p.shard != nil && reg.Leader != b.cfg.NodeID:
 		return "a follower has a coordinator"
 	}

@@ -19,6 +19,7 @@ func (c *Coordinator) Inconsistency(view.Exceptions) string {
 	case slices.ContainsFunc(c.markerQueues, func(q *markerQueue) bool { return len(q.queued) > 0 && !q.inFlight }):
 		return "markers wait, and none is being sent"
 	}
+	idle := len(c.retries) == 0 && !slices.ContainsFunc(c.markerQueues, func(q *markerQueue) bool { return q.inFlight })
 	for i, t := range c.all {
 		why := ""
 		switch {
@@ -32,6 +33,8 @@ func (c *Coordinator) Inconsistency(view.Exceptions) string {
 			why = "it cannot expire"
 		case len(t.unmarked) > 0 && t.state != prepareCommit && t.state != prepareAbort:
 			why = "markers are awaited without a decision"
+		case t.prepared() && !t.pendingWrite && !t.superseded && idle:
+			why = "its transaction is decided, and nothing completes it"
 		default:
 			continue
 		}

@@ -62,6 +62,7 @@ type txn struct {
 	// not in the log.
 	lastProducer producer
 	unmarked     []partition // partitions without a marker yet, after PrepareCommit or PrepareAbort
+	superseded   bool        // a partition has rejected its marker, so a newer coordinator completes the transaction
 	misplaced    bool        // the id belongs to another partition, see Moved
 	abandoned    bool        // mutant BLD-09: nothing ends the prepared transaction
 }

@@ -156,6 +156,7 @@ func (c *Coordinator) onMarkerResponse(list []txnMarkers, resp *kmsg.WriteTxnMar
 			case code == kerr.InvalidProducerEpoch.Code, code == kerr.TransactionCoordinatorFenced.Code:
 				// A newer coordinator has written to the partition and completes the transaction. This
 				// one does nothing more until it loads this partition of __transaction_state again.
+				m.t.superseded = true
 				c.env.Probe("txn.marker.outdated")
 				c.env.Logf(engine.Info, "transaction %q: the leader of %s-%d rejected the marker: %v", m.t.name, p.topic, p.id, xkerr.ErrorForCode(code))
 			case c.bugBLD20(code):

@@ -7,11 +7,25 @@ import (
 	"trial/engine"
 )
 
-// beforeRename passes a small file to the checkers when it gets its final name.
-func (r *run) beforeRename(node engine.NodeID, vol *simdisk.Volume, from, to string) {
-	if _, _, snapshot := bytes.MetadataSnapshotID(to); !snapshot && !bytes.IsSmallFile(to) {
-		return
+// watchStoredFiles passes the files beside the logs to the checkers: small files when they get their final name, and those
+// that are written in place when they are closed.
+func (r *run) watchStoredFiles() {
+	r.BeforeRename = func(node engine.NodeID, vol *simdisk.Volume, from, to string) {
+		if _, _, snapshot := bytes.MetadataSnapshotID(to); snapshot || bytes.IsSmallFile(to) {
+			r.onStored(node, vol, from, to)
+		}
 	}
+	r.EachVolume(func(node engine.NodeID, vol *simdisk.Volume) {
+		vol.OnWritten(func(path string) {
+			_, index := bytes.IndexAt(path)
+			if _, snapshot := bytes.ProducerSnapshotAt(path); snapshot || index {
+				r.onStored(node, vol, path, path)
+			}
+		})
+	})
+}
+
+func (r *run) onStored(node engine.NodeID, vol *simdisk.Volume, from, to string) {
 	data, err := vol.ReadFile(from)
 	if err != nil {
 		return

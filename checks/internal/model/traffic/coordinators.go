@@ -95,17 +95,22 @@ func (all *Coordinators[S]) Of(node int32, id string) *Coordinator[S] {
 		return nil
 	}
 	_, partitions := all.Brokers.Topic(node, all.Topic)
-	hash := javahash.String(id)
 	if partitions == 0 {
 		return nil
 	}
-	if hash == math.MinInt32 { // Utils.abs
-		hash = 0
-	}
-	if c := all.at(node, max(hash, -hash)%partitions); c != nil && c.Loaded != clock.Never {
+	if c := all.at(node, PartitionOf(id, partitions)); c != nil && c.Loaded != clock.Never {
 		return c
 	}
 	return nil
+}
+
+// PartitionOf returns the partition of a coordinator's topic that has a group, a transactional id or a share partition.
+func PartitionOf(key string, partitions int32) int32 {
+	hash := javahash.String(key)
+	if hash == math.MinInt32 { // Utils.abs
+		return 0
+	}
+	return max(hash, -hash) % partitions
 }
 
 func (all *Coordinators[S]) at(node, index int32) *Coordinator[S] {

@@ -11,9 +11,12 @@ import (
 
 // contact is what the active controller has received from a broker.
 type contact struct {
-	last     clock.Instant // its latest heartbeat or registration
-	ready    clock.Instant // its first heartbeat after which it must be unfenced
-	readyFor int64         // the metadata offset of the change that fenced it then
+	last           clock.Instant // its latest heartbeat or registration
+	heartbeat      clock.Instant // a repeated registration does not extend a session
+	ready          clock.Instant // its first heartbeat after which it must be unfenced
+	readyFor       int64         // the metadata offset of the change that fenced it then
+	leaving        bool          // its latest heartbeat asked to be fenced or to shut down
+	fenceableBelow int64         // see noteFenceable
 }
 
 // activeController is the controller that last received heartbeats or appended records.
@@ -52,7 +55,10 @@ func (c *Checker) onBrokerContact(n int, f *view.BrokerContact) {
 		return
 	}
 	b := &c.nodes[c.node(f.ID)]
-	b.contact.last = c.now
+	if b.contact.last = c.now; f.MetadataOffset >= 0 {
+		b.contact.heartbeat = c.now
+	}
+	b.contact.leaving = f.WantFence || f.WantShutdown
 	switch ready := f.MetadataOffset >= f.RegisteredAt && !f.WantFence && !f.WantShutdown; {
 	case !ready || !b.registered || !b.fenced || b.epoch != f.BrokerEpoch:
 		b.contact.readyFor = -1

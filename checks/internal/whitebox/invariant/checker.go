@@ -127,6 +127,8 @@ type registration struct {
 	replicas, isr, elr          []int32
 	adding                      []int32
 	dirs                        [][16]byte // log directory of each replica, in the order of replicas
+	movedDir                    bool       // the record assigned a directory, after which Kafka holds no election
+	unclean                     bool       // the record is an unclean election, and the checker has seen the one before it
 }
 
 type acceptedISR struct {
@@ -454,8 +456,11 @@ func (c *Checker) onQuorumFact(n int, f engine.Fact) {
 		c.onConfigsUsed(n, &f)
 	case view.ControllerImage:
 		c.decided = append(c.decided, decidedImage{f, n})
+		c.checkActive(n, "appended records")
 		c.noteOverdue(n, &f)
+		c.noteFenceable(n, &f)
 	case view.BrokerContact:
+		c.checkContact(n, &f)
 		c.onBrokerContact(n, &f)
 	case view.VolumeOffline:
 		c.onVolumeOffline(n, &f)

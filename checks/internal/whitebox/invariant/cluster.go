@@ -38,6 +38,7 @@ func (c *Checker) onPartition(n int, f *view.PartitionRegistered) {
 	p.reg = registration{
 		known: !f.Removed, removed: f.Removed, offset: f.Offset, leader: f.Leader, leaderEpoch: f.LeaderEpoch, partitionEpoch: f.PartitionEpoch,
 		replicas: slices.Clone(f.Replicas), isr: slices.Clone(f.ISR), elr: slices.Clone(f.ELR), adding: slices.Clone(f.Adding), dirs: f.Dirs,
+		movedDir: !slices.Equal(f.Dirs, was.dirs), unclean: f.Unclean && f.PartitionEpoch == was.partitionEpoch+1,
 	}
 	p.changedAt = c.now
 	if !f.Removed && (p.fewestReplicas == 0 || len(f.Replicas) < p.fewestReplicas) {
@@ -238,6 +239,9 @@ func (c *Checker) onBroker(n int, f *view.BrokerRegistered) {
 	} else if f.Incarnation != b.incarnID {
 		c.r.w8.Fail(-1, c.now, nil, "two incarnations of n%d have the same broker epoch %d (metadata offset %d)", f.ID, f.Epoch, f.Offset)
 	}
+	if !fresh {
+		c.checkFencing(b, f)
+	}
 	unfenced := b.fenced && !f.Fenced && b.registered
 	b.registered, b.epoch, b.incarnID, b.fenced, b.stopping, b.dirs = true, f.Epoch, f.Incarnation, f.Fenced, f.Stopping, f.Dirs
 	c.fencing = true
@@ -334,7 +338,7 @@ func (c *Checker) onMetadata(n int, f *view.MetadataApplied) {
 		if !p.reg.known {
 			continue
 		}
-		c.resolve(p)
+		c.checkLeadership(p)
 		for _, m := range p.reg.isr {
 			c.eligible(p, m)
 		}

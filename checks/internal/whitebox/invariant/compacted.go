@@ -427,7 +427,6 @@ func (c *Checker) checkCompactedDeletions(n int, p *partition, key checks.Part, 
 // AtEnd checks the compacted logs of all running brokers on their disks.
 func (c *Checker) AtEnd(at clock.Instant) {
 	c.now = at
-	c.checkProducerSnapshots()
 	for _, p := range c.parts {
 		for n := range p.reps {
 			r := &p.reps[n]

@@ -96,8 +96,11 @@ type replica struct {
 	wrongEpochs          bool         // such a leader has begun its epoch below the end of an earlier one
 	withdrawn            bool         // the leader has withdrawn its proposal to add the replica to the ISR, and hasn't counted it since
 
-	producers *producerState // state of the producers after all batches of log; nil until it is needed
-	groups    *groupReplay   // cache; reset by truncation, compaction and recovery
+	producers   *producerState // state of the producers after all batches of log; nil until it is needed
+	snapshotted *replayed      // see stateBelow
+	indexed     checks.Range   // the offsets of the segment whose index it has written last
+	storedHW    storedHW
+	groups      *groupReplay // cache; reset by truncation, compaction and recovery
 	// partial: the files may be of another log, with other batches below the start offset. That is a copy on another volume,
 	// or a log that the broker had begun to delete. A full truncation clears the flag.
 	partial bool

@@ -33,12 +33,12 @@ type node struct {
 	points           map[int32]map[string]int64 // recovery points in the file of each volume, see recoveryPoints
 	static           map[string]string          // configs with which the broker was started
 
-	diskFailed      bool            // a fault has made operations of its disks fail or write only a part
-	metadataDamaged bool            // a fault has corrupted a file in the directory of the metadata log
-	damaged         map[string]bool // paths of producer snapshots that a fault has changed
+	diskFailed      bool // a fault has made operations of its disks fail or write only a part
+	metadataDamaged bool // a fault has corrupted a file in the directory of the metadata log
 
 	*pace.Node
 	contact    contact
+	caughtUp   map[int64]bool // by broker epoch: whether a heartbeat has allowed a controller to unfence it
 	wrongDirs  wrongDirs
 	waiting    engine.Incarnation // its incarnation, while it has a request that V13 has not decided yet; else 0
 	unanswered clock.Instant      // arrival of the last request that V13 has reported

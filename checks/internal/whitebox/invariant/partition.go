@@ -83,7 +83,7 @@ func (c *Checker) onAppended(n int, f *view.Appended) {
 func (c *Checker) onTruncated(n int, f *view.Truncated) {
 	p := c.part(&f.TP)
 	r := p.rep(n)
-	r.checkPoint, r.hwGiven = true, false
+	r.checkPoint, r.hwGiven, r.storedHW, r.indexed = true, false, storedHW{}, checks.Range{}
 	c.r.w13.Evaluated++
 	if f.Leader {
 		c.r.w13.Fail(-1, c.now, p.where(f.To), "n%d truncated %s to offset %d, but it is the leader in leader epoch %d", c.id(n), p.name, f.To, f.LeaderEpoch)

@@ -3,6 +3,8 @@ package invariant
 import (
 	"slices"
 
+	"trial/checks/bytes"
+	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
 )
@@ -45,6 +47,8 @@ type vote struct {
 type voter struct {
 	emptied bool // it has lost its disk at some time
 	role    string
+	since   clock.Instant // when it took its role
+	stored  bytes.Election
 	epoch   int32
 	hw      int64
 	dir     [16]byte // id of the log directory with its metadata log
@@ -103,7 +107,9 @@ func (c *Checker) onRole(n int, f *view.QuorumRole) {
 	if f.Epoch < v.epoch {
 		c.r.w14.Fail(-1, c.now, nil, "the quorum epoch of n%d decreased from %d to %d", c.id(n), v.epoch, f.Epoch)
 	}
-	v.role, v.epoch = f.Role, f.Epoch
+	if v.role != f.Role || v.epoch != f.Epoch {
+		v.role, v.epoch, v.since = f.Role, f.Epoch, c.now
+	}
 	c.meta.rep(n).epoch = f.Epoch // appends may be in progress from now on
 	if f.Role == "candidate" {
 		c.checkVote(n, f.Epoch, c.id(n))
@@ -241,6 +247,7 @@ func (c *Checker) onQuorumOpened(n int, f *view.QuorumOpened) {
 			c.id(n), v.vote, v.voteEpoch, f.Vote)
 	}
 	v.epoch, v.role, v.hw, v.dir = f.Epoch, "", 0, f.Dir
+	v.stored = bytes.Election{Epoch: f.Epoch, Vote: f.Vote}
 }
 
 // onQuorumHW checks W14 for the high watermark of the metadata log. A leader commits only up to a

@@ -27,7 +27,7 @@ func (c *Checker) OnFault(e *checks.FaultEvent) {
 		c.gone.SetJumps(c.jumps)
 	}
 	if e.Node != 0 {
-		c.nodes[c.node(e.Node)].noteDamagedSnapshots(e)
+		c.nodes[c.node(e.Node)].noteDiskFault(e)
 	}
 	switch e.Kind {
 	case checks.Kill:

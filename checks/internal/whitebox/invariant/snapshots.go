@@ -11,72 +11,81 @@ import (
 	"trial/engine/kafka/view"
 )
 
-// checkProducerSnapshots checks W27 for the newest producer snapshot of each replica. W16 checks only the snapshots
-// that a broker loads.
-func (c *Checker) checkProducerSnapshots() {
-	if c.disk == nil || c.muted {
+// onProducerSnapshot checks W27 for a producer snapshot that a broker has written. A truncation or a torn file can make
+// any of them the one that recovery loads.
+func (c *Checker) onProducerSnapshot(n int, f *StoredFile, end int64) {
+	p := c.owner(n, f)
+	if p == nil {
 		return
 	}
-	for _, p := range c.parts {
-		for n := range p.reps {
-			r := &p.reps[n]
-			if p.cleaned != nil || !r.open || r.partial || r.damaged() || len(r.log) == 0 || !p.reg.known || !has(p.reg.replicas, c.id(n)) {
-				continue
-			}
-			var newest checks.FileRef
-			end := int64(0)
-			for _, f := range c.disk.FilesIn(c.id(n), p.name) {
-				if at, ok := bytes.ProducerSnapshotAt(f.Path); ok && at > end && at <= r.end && (r.volume == 0 || f.Volume+1 == r.volume) {
-					newest, end = f, at
-				}
-			}
-			if end <= r.log[0].Base {
-				continue
-			}
-			c.checkSnapshotFile(n, p, end, newest.Path, c.disk.Read(c.id(n), newest))
+	c.r.w27.Evaluated++
+	list, ok := bytes.DecodeProducerSnapshot(f.Data)
+	if !ok {
+		c.r.w27.Fail(-1, c.now, p.where(end), "the producer snapshot of n%d for %s at offset %d has a wrong version, checksum or length", f.Node, p.name, end)
+		return
+	}
+	if i := slices.IndexFunc(list, func(s bytes.SnapshotProducer) bool { return max(s.Last, s.TxnFirst) >= end }); i >= 0 {
+		c.r.w27.Fail(-1, c.now, p.where(end), "the producer snapshot of n%d for %s at offset %d has a later batch of producer id %d", f.Node, p.name, end, list[i].ID)
+		return
+	}
+	r := p.rep(n)
+	if m := p.stateBelow(r, end); m != nil {
+		c.checkProducerSnapshot(n, p, end, list, m)
+		if r.indexed.To == end {
+			c.checkTxnIndex(p, f, r.indexed, m)
 		}
 	}
 }
 
-// checkSnapshotFile checks a producer snapshot. It may be unreadable only if a fault may have damaged it, or if the
-// broker has created it and not written it yet.
-func (c *Checker) checkSnapshotFile(n int, p *partition, end int64, path string, data []byte) {
-	if list, ok := bytes.DecodeProducerSnapshot(data); ok {
-		c.checkProducerSnapshot(n, p, end, list)
-	} else if node := &c.nodes[n]; len(data) > 0 && !node.diskFailed && !node.damaged[path] {
-		c.r.w27.Evaluated++
-		c.failAs(subject{node: node.id}, c.r.w27, p.where(end), "the producer snapshot of n%d for %s at offset %d has a wrong version, checksum or length, but no fault has damaged it", node.id, p.name, end)
-	}
+// replayed is the producer state after the first batches of a reference log. Each snapshot continues it.
+type replayed struct {
+	producerState
+	batches     int
+	first, last view.Batch
 }
 
-// noteDamagedSnapshots notes which snapshots of a node a fault may have damaged.
-func (n *node) noteDamagedSnapshots(e *checks.FaultEvent) {
-	n.diskFailed = n.diskFailed || e.Kind == checks.DiskFail
-	n.metadataDamaged = n.metadataDamaged || e.Kind == checks.Corrupt && hitsMetadata(e)
-	for i := range e.Lost {
-		if _, ok := bytes.ProducerSnapshotAt(e.Lost[i].Path); ok && !e.Lost[i].Gone {
-			if n.damaged == nil {
-				n.damaged = map[string]bool{}
-			}
-			n.damaged[e.Lost[i].Path] = true
-		}
+// stateBelow returns the producer state of a replica's batches below an offset, or nil if it is unknown.
+func (p *partition) stateBelow(r *replica, end int64) *producerState {
+	log := r.log[:at(r.log, end)]
+	if p.cleaned != nil || r.partial || len(log) == 0 || end > r.end {
+		return nil
 	}
-}
-
-// checkProducerSnapshot compares a snapshot with the batches of a replica below its offset.
-func (c *Checker) checkProducerSnapshot(n int, p *partition, end int64, list []bytes.SnapshotProducer) {
-	m := producerState{byID: map[int64]*producer{}}
-	for _, b := range p.reps[n].log {
-		if b.Last >= end {
-			break
-		}
+	s := r.snapshotted
+	if s == nil || s.batches > len(log) || s.first != log[0] || s.last != log[s.batches-1] {
+		s = &replayed{producerState: producerState{byID: map[int64]*producer{}, complete: log[0].Base == 0}, first: log[0]}
+	}
+	r.snapshotted = nil
+	for _, b := range log[s.batches:] {
 		o := p.origin(b)
 		if o == nil || !o.known {
+			return nil
+		}
+		s.note(b, &o.producer, o.content)
+	}
+	s.batches, s.last, r.snapshotted = len(log), log[len(log)-1], s
+	return &s.producerState
+}
+
+// checkLeftSnapshots checks W27 for the first append after a truncation or a recovery. A producer snapshot above it describes
+// removed records, and recovery would load it when the log has reached its offset again.
+func (c *Checker) checkLeftSnapshots(n int, p *partition, r *replica, base int64) {
+	c.r.w27.Evaluated++
+	for _, f := range c.disk.FilesIn(c.id(n), p.name) {
+		if end, ok := bytes.ProducerSnapshotAt(f.Path); ok && end > base && f.Volume+1 == r.volume {
+			c.r.w27.Fail(-1, c.now, p.where(base), "n%d appended to %s at offset %d, but it still has the producer snapshot of removed records at offset %d", c.id(n), p.name, base, end)
 			return
 		}
-		m.note(b, &o.producer, o.content)
 	}
-	c.r.w27.Evaluated++
+}
+
+// noteDiskFault notes which files of a node a fault may have damaged.
+func (n *node) noteDiskFault(e *checks.FaultEvent) {
+	n.diskFailed = n.diskFailed || e.Kind == checks.DiskFail
+	n.metadataDamaged = n.metadataDamaged || e.Kind == checks.Corrupt && hitsMetadata(e)
+}
+
+// checkProducerSnapshot compares a snapshot with m, the state of a replica's batches below its offset.
+func (c *Checker) checkProducerSnapshot(n int, p *partition, end int64, list []bytes.SnapshotProducer, m *producerState) {
 	for _, id := range slices.Sorted(maps.Keys(m.byID)) {
 		want := m.byID[id]
 		last := view.ProducerSpan{LastSeq: -1, Base: -1, Last: -1}
@@ -94,7 +103,7 @@ func (c *Checker) checkProducerSnapshot(n int, p *partition, end int64, list []b
 			why = inTxn(list[i].TxnFirst, list[i].CoordinatorEpoch)
 		}
 		if why != "" {
-			c.failAs(subject{node: c.id(n)}, c.r.w27, p.where(end), "the producer snapshot of n%d for %s at offset %d has %s for producer id %d, but its log has %s, %s",
+			c.r.w27.Fail(-1, c.now, p.where(end), "the producer snapshot of n%d for %s at offset %d has %s for producer id %d, but its log has %s, %s",
 				c.id(n), p.name, end, why, id, spans(want.epoch, want.batches()), inTxn(want.txnFirst, want.coordinator))
 			return
 		}

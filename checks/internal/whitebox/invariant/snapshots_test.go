@@ -5,7 +5,6 @@ import (
 	"slices"
 	"testing"
 
-	"trial/checks"
 	"trial/checks/bytes"
 	"trial/checks/internal/bytestest"
 	"trial/engine/kafka/view"
@@ -20,7 +19,8 @@ func TestProducerSnapshots(t *testing.T) {
 			w.alone()
 			w.opensFirstTxn()
 			w.writes(soloA, 0, 1)
-			w.checkProducerSnapshot(w.node(1), w.Checker.part(&soloA), 1, list)
+			p := w.Checker.part(&soloA)
+			w.checkProducerSnapshot(w.node(1), p, 1, list, p.stateBelow(p.rep(w.node(1)), 1))
 		}
 	}
 	run(t, []testCase{
@@ -28,27 +28,6 @@ func TestProducerSnapshots(t *testing.T) {
 		{name: "W27 a later state", cfg: single(), want: []string{"W27"}, events: has(newer)},
 		{name: "W27 the open transaction is missing", cfg: single(), want: []string{"W27"}, events: has(ended)},
 		{name: "W27 the producer is missing", cfg: single(), want: []string{"W27"}, events: has()},
-	})
-}
-
-func TestUnreadableProducerSnapshots(t *testing.T) {
-	const path = "t-0/00000000000000000001.snapshot"
-	after := func(data string, e checks.FaultEvent) func(w *world) {
-		return func(w *world) {
-			e.At = w.at
-			w.OnFault(&e)
-			w.checkSnapshotFile(w.node(1), w.part(), 1, path, []byte(data))
-		}
-	}
-	power := func(path string) checks.FaultEvent {
-		return checks.FaultEvent{Kind: checks.PowerFail, Node: 1, Lost: []checks.FileLoss{{Path: path}}}
-	}
-	run(t, []testCase{
-		{name: "not written yet", events: after("", checks.FaultEvent{Kind: checks.HealAll})},
-		{name: "torn", events: after("x", power(path))},
-		{name: "a failed disk", events: after("x", checks.FaultEvent{Kind: checks.DiskFail, Node: 1})},
-		{name: "W27 another file was torn", want: []string{"W27"}, events: after("x", power("t-0/00000000000000000002.snapshot"))},
-		{name: "W27 a failed disk of another broker", want: []string{"W27"}, events: after("x", checks.FaultEvent{Kind: checks.DiskFail, Node: 2})},
 	})
 }
 

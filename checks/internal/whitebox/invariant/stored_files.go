@@ -1,12 +1,16 @@
 package invariant
 
 import (
+	"fmt"
+	"slices"
+
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/clock"
+	"trial/internal/xslices"
 )
 
-// StoredFile is a small file beside the logs that is about to get its final name.
+// StoredFile is a small file beside the logs that is about to get its final name, or an index or producer snapshot that was written.
 type StoredFile struct {
 	At           clock.Instant
 	Node, Volume int32
@@ -26,16 +30,31 @@ func (c *Checker) OnStored(f *StoredFile) {
 	c.subject = subject{node: f.Node}
 	defer func() { c.subject = subject{} }()
 	c.r.w23.Evaluated++
+	n := c.node(f.Node)
+	if index, ok := bytes.IndexAt(f.Path); ok {
+		c.onIndex(n, f, index)
+		return
+	}
+	if end, ok := bytes.ProducerSnapshotAt(f.Path); ok {
+		c.onProducerSnapshot(n, f, end)
+		return
+	}
 	if f.Synced < int64(len(f.Data)) {
 		c.r.w23.Fail(-1, c.now, nil, "n%d gave %s its final name, but has synced only %d of its %d bytes", f.Node, f.Path, f.Synced, len(f.Data))
 	}
-	switch n := c.node(f.Node); f.Path {
+	switch f.Path {
+	case bytes.CleanShutdown:
+		c.onCleanShutdown(n, f)
+	case bytes.QuorumState:
+		c.meta.voter(n).stored = bytes.DecodeElection(f.Data)
 	case bytes.RecoveryPoints:
 		c.onRecoveryPoints(n, f)
 	case bytes.HighWatermarks:
 		c.onHighWatermarks(n, f)
+		c.checkKeptEntries(n, f)
 	case bytes.LogStarts:
 		c.onLogStarts(n, f)
+		c.checkKeptEntries(n, f)
 	default:
 		c.onMetadataSnapshot(f)
 	}
@@ -45,13 +64,86 @@ func (c *Checker) OnStored(f *StoredFile) {
 // topic of the same name.
 func (r *replica) openOn(volume int32) bool { return r.open && (r.volume == 0 || r.volume == volume+1) }
 
+// hostedOn reports whether a node must keep its replica of a partition on a volume.
+func (p *partition) hostedOn(n int, volume int32) bool {
+	r := p.rep(n)
+	return r.volume == volume+1 && r.dismissed <= r.begun && !p.reg.removed
+}
+
+// storedHW is the high watermark that a replica had when the checkpoint of a volume was last replaced.
+type storedHW struct {
+	volume int32
+	offset int64
+}
+
+// entryOf returns the offset of a log in a checkpoint, or 0.
+func entryOf(list []bytes.StoredOffset, dir string) int64 {
+	if o := xslices.Find(list, func(o *bytes.StoredOffset) bool { return o.Dir == dir }); o != nil {
+		return o.Offset
+	}
+	return 0
+}
+
 // onHighWatermarks checks W23: a replica stores no high watermark above the committed records. After a restart it
-// would return uncommitted records.
+// would return uncommitted records. Nor does it store one that was already outdated when the previous file was complete.
 func (c *Checker) onHighWatermarks(n int, f *StoredFile) {
-	for _, o := range bytes.OffsetCheckpoint(f.Data) {
-		if p := c.nodes[n].dirOf[o.Dir]; p != nil && p.rep(n).openOn(f.Volume) && p.isComplete() && o.Offset > p.trueHW {
-			c.r.w23.Fail(-1, c.now, p.where(o.Offset), "n%d stored the high watermark %d for %s, but only the records below offset %d are committed", f.Node, o.Offset, p.name, p.trueHW)
-			return
+	list := bytes.OffsetCheckpoint(f.Data)
+	for _, p := range c.parts {
+		r := p.rep(n)
+		if !r.openOn(f.Volume) || c.nodes[n].dirOf[p.name] != p {
+			continue
+		}
+		switch stored := entryOf(list, p.name); {
+		case p.isComplete() && stored > p.trueHW:
+			c.r.w23.Fail(-1, c.now, p.where(stored), "n%d stored the high watermark %d for %s, but only the records below offset %d are committed", f.Node, stored, p.name, p.trueHW)
+		case p.hostedOn(n, f.Volume) && r.storedHW.volume == f.Volume && stored < min(r.storedHW.offset, r.hw):
+			c.r.w23.Fail(-1, c.now, p.where(stored), "n%d stored the high watermark %d for %s, but it was already %d before this checkpoint was begun", f.Node, stored, p.name, r.storedHW.offset)
+		}
+		if r.storedHW = (storedHW{f.Volume, r.hw}); r.mayHaveOldFiles() {
+			r.storedHW.offset = 0 // the file keeps the old value until the old log is gone
+		}
+	}
+}
+
+func (c *Checker) checkpoint(f *StoredFile, name string) []bytes.StoredOffset {
+	return bytes.OffsetCheckpoint(c.disk.Read(f.Node, checks.FileRef{Volume: f.Volume, Path: name}))
+}
+
+// checkKeptEntries checks W23: a checkpoint keeps the entries of the logs that the broker has not opened yet.
+func (c *Checker) checkKeptEntries(n int, f *StoredFile) {
+	unopened := func(p *partition) bool {
+		return !p.rep(n).open && p.hostedOn(n, f.Volume) && c.nodes[n].dirOf[p.name] == p
+	}
+	if c.disk == nil || c.nodes[n].diskFailed || !slices.ContainsFunc(c.parts, unopened) {
+		return
+	}
+	list := bytes.OffsetCheckpoint(f.Data)
+	for _, was := range c.checkpoint(f, f.Path) {
+		p := c.nodes[n].dirOf[was.Dir]
+		if p == nil || !unopened(p) || entryOf(list, p.name) >= was.Offset || p.rep(n).corruptedBy.kind != 0 || c.hasTwin(n, p) {
+			continue
+		}
+		if was.Offset <= bytes.ReadableEnd(bytes.Segments(oneVolume{c.disk, f.Volume}, f.Node, p.name)) { // else recovery lowers it
+			c.r.w23.Fail(-1, c.now, p.where(was.Offset), "n%d replaced %s before it had opened %s, and lost the offset %d of that log", f.Node, f.Path, p.name, was.Offset)
+		}
+	}
+}
+
+// onCleanShutdown checks W23 for the marker of a clean shutdown. The next start trusts all files of the volume, and
+// the controller keeps the broker in the ELR.
+func (c *Checker) onCleanShutdown(n int, f *StoredFile) {
+	if c.disk == nil {
+		return
+	}
+	starts := c.checkpoint(f, bytes.LogStarts)
+	for _, p := range c.parts {
+		r := p.rep(n)
+		if !r.open || !p.hostedOn(n, f.Volume) {
+			continue
+		}
+		c.checkTrusted(n, p, f, r.end, "marked its shutdown as clean")
+		if list := c.segments(n, p); len(list) > 0 && !c.nodes[n].diskFailed && max(list[0].Base, entryOf(starts, p.name)) < r.start {
+			c.r.w23.Fail(-1, c.now, p.where(r.start), "n%d marked its shutdown as clean, but has not stored the log start offset %d of %s", f.Node, r.start, p.name)
 		}
 	}
 }
@@ -75,7 +167,8 @@ func (c *Checker) onRecoveryPoints(n int, f *StoredFile) {
 			continue // not open yet
 		}
 		if old, ok := before[o.Dir]; !ok || old != o.Offset {
-			c.checkRecoveryPoint(n, p, f, o.Offset)
+			p.rep(n).checkPoint = true
+			c.checkTrusted(n, p, f, o.Offset, fmt.Sprintf("stored the recovery point %d", o.Offset))
 		}
 	}
 	c.nodes[n].points[f.Volume] = now
@@ -100,14 +193,14 @@ func (c *Checker) recoveryPoints(n int, volume int32) map[string]int64 {
 	return points
 }
 
-// checkRecoveryPoint checks W23: a power failure removes no record below the recovery point, because a
-// restart does not look for such losses. A recovery point above the log end is allowed until the next
+// checkTrusted checks W23: a power failure removes no record below the point up to which a restart trusts a log, because it
+// does not look for such losses. A recovery point above the log end is allowed until the next
 // append: the log may have been truncated since the file was begun (LogManager.truncateTo).
-func (c *Checker) checkRecoveryPoint(n int, p *partition, f *StoredFile, point int64) {
+func (c *Checker) checkTrusted(n int, p *partition, f *StoredFile, point int64, claim string) {
 	if c.disk == nil {
 		return
 	}
-	p.rep(n).checkPoint = true
+	c.checkEpochFile(n, p, f, point, claim)
 	c.r.w23.Evaluated++
 	for _, s := range c.disk.FilesIn(f.Node, p.name) {
 		_, base, ok := bytes.SplitPath(s.Path)
@@ -129,7 +222,7 @@ func (c *Checker) checkRecoveryPoint(n int, p *partition, f *StoredFile, point i
 			return lost == never && h.Last < point
 		})
 		if lost < point {
-			c.r.w23.Fail(-1, c.now, p.where(lost), "n%d stored the recovery point %d for %s, but a power failure can still remove its records from offset %d on", f.Node, point, p.name, lost)
+			c.r.w23.Fail(-1, c.now, p.where(lost), "n%d %s, but a power failure can still remove its records of %s from offset %d on", f.Node, claim, p.name, lost)
 			return
 		}
 	}
@@ -142,6 +235,7 @@ func (c *Checker) checkAppendPoint(n int, p *partition, r *replica, base int64) 
 	if c.disk == nil || r.volume == 0 {
 		return
 	}
+	c.checkLeftSnapshots(n, p, r, base)
 	c.r.w23.Evaluated++
 	if point := c.recoveryPoints(n, r.volume-1)[p.name]; base < point {
 		c.r.w23.Fail(-1, c.now, p.where(base), "n%d appended to %s at offset %d, but the stored recovery point is %d: a restart would not check the new records", c.id(n), p.name, base, point)

@@ -33,7 +33,7 @@ func TestStoredRecoveryPoint(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWorld(checks.Config{})
 			file, log := stored(0, 2, "a")
-			w.ReadFrom(disk{bytestest.Path("t-0"): file})
+			w.ReadFrom(disk{bytestest.Path("t-0"): file, "t-0/" + bytes.LeaderEpochs: []byte("0\n1\n0 0\n")})
 			w.fact(2, view.LogOpened{TP: tp, End: 2, Epochs: []view.EpochStart{{}}, Batches: log})
 			data := fmt.Appendf(nil, "0\n1\nt 0 %d\n", c.point)
 			w.OnStored(&StoredFile{
