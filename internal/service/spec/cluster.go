@@ -57,11 +57,6 @@ func (s *Spec) buildCluster(seed uint64) (plan.Plan, rounds.Differences, error) 
 }
 
 func (s *Spec) complete(p *plan.Plan) error {
-	for i, t := range s.Topics {
-		for _, c := range SortedSettings(t.Configs) { // they have priority
-			p.Topics[i].Configs = plan.SetConfig(p.Topics[i].Configs, c.Key, c.Value)
-		}
-	}
 	err := s.putOnEngine(p)
 	if err != nil {
 		return err

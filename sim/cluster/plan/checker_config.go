@@ -56,6 +56,11 @@ func (p *Plan) addAdminChanges(t *checks.Topic, deletes bool) {
 	}
 }
 
+// SyncsEachBatch reports whether brokers sync each batch of some topic.
+func (p *Plan) SyncsEachBatch() bool {
+	return p.Setting("log.flush.interval.messages") == "1" || slices.ContainsFunc(p.Topics, func(t Topic) bool { return p.Config(&t, "flush.messages") == "1" })
+}
+
 // checkAdminChanges returns an error if an admin workload makes changes after which Kafka does not guarantee
 // acknowledged records. Only mode unbounded may have them. recreate=1 is the opposite.
 func (p *Plan) checkAdminChanges(c *Client) error {
@@ -68,7 +73,7 @@ func (p *Plan) checkAdminChanges(c *Client) error {
 	if p.Mode != Budget || c.Role != workload.Operator {
 		return nil
 	}
-	if c.Configs != 0 && (p.Setting("log.flush.interval.messages") == "1" || slices.ContainsFunc(p.Topics, func(t Topic) bool { return p.Config(&t, "flush.messages") == "1" })) {
+	if c.Configs != 0 && p.SyncsEachBatch() {
 		return fmt.Errorf("configs=1: it changes flush.messages=1, after which less is guaranteed, so it needs mode %s", Unbounded)
 	}
 	if c.Upkeep == 0 {

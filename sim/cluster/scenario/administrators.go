@@ -77,7 +77,7 @@ func drawMoreBrokers(p *plan.Plan, s *engine.Stream) {
 
 // drawConfigChanges adds a client that sets and removes configs of topics, single brokers and all brokers.
 func drawConfigChanges(p *plan.Plan, s *engine.Stream) {
-	if syncsEachBatch(p) {
+	if p.SyncsEachBatch() {
 		return
 	}
 	c := plan.Client{Name: "c" + strconv.Itoa(len(p.Clients)+1), Config: workload.Default(workload.Operator)}

@@ -252,16 +252,12 @@ func drawSchedule(p *plan.Plan, seed uint64, sc *Scenario, o *Options) {
 // after an interruption: records expire before they are sent or while they are in flight, and later
 // records have to wait.
 func growBatches(p *plan.Plan) {
-	waits := syncsEachBatch(p)
+	waits := p.SyncsEachBatch()
 	producers(p, func(c *plan.Client) {
 		if waits || c.Rate > 40 {
 			c.BatchBytes = max(c.BatchBytes, c.Rate*(c.RecordBytes+20)/4)
 		}
 	})
-}
-
-func syncsEachBatch(p *plan.Plan) bool {
-	return p.Setting("log.flush.interval.messages") == "1" || slices.ContainsFunc(p.Topics, func(t plan.Topic) bool { return p.Config(&t, "flush.messages") == "1" })
 }
 
 func drawTiming(p *plan.Plan, s *engine.Stream) {
@@ -301,7 +297,7 @@ func drawSettings(p *plan.Plan, s *engine.Stream) {
 	if s.Chance(1, 8) {
 		p.Offer("log.flush.interval.messages", "1")
 	}
-	if syncsEachBatch(p) && p.Disk.Sync > 4*clock.Millisecond {
+	if p.SyncsEachBatch() && p.Disk.Sync > 4*clock.Millisecond {
 		// A fetch response contains data of one segment only, and the follower syncs it.
 		// With small segments followers would fall behind.
 		p.Offer("internal.segment.bytes", "1048576")

@@ -79,7 +79,7 @@ func LeftOut(p *plan.Plan) (list []string) {
 	if p.Pins(plan.SegmentBytes) {
 		list = append(list, "random segment sizes")
 	}
-	if p.Pins("flush.messages") && syncsEachBatch(p) {
+	if p.Pins("flush.messages") && p.SyncsEachBatch() {
 		list = append(list, "operators that change configs")
 	}
 	if !allowsBothProtocols(&plan.Plan{Settings: p.Drawn.Others(p.Settings)}) {

@@ -153,7 +153,7 @@ func manySegments(p *plan.Plan, s *engine.Stream) {
 	}
 	// A new segment waits for the directory syncs of earlier ones. With slow syncs, followers
 	// would fall behind a leader that rolls segments often.
-	if p.Disk.Sync <= 4*clock.Millisecond && !syncsEachBatch(p) {
+	if p.Disk.Sync <= 4*clock.Millisecond && !p.SyncsEachBatch() {
 		p.Offer("internal.segment.bytes", strconv.FormatInt(s.Between(2048, 8192), 10))
 	} else {
 		p.Offer("internal.segment.bytes", "1048576")
