@@ -61,7 +61,8 @@ func (c *Cluster) awaitCommits(of promise.Records) {
 		Finished: func(topic string, partition int, offset int64) bool {
 			return slices.ContainsFunc(of, func(r promise.Record) bool { return r.Topic == topic && r.Partition == partition && r.Offset == offset })
 		},
-		Now: func() time.Duration { return now },
+		NoSeeks: c.live == nil,
+		Now:     func() time.Duration { return now },
 		Sleep: func(d time.Duration) bool {
 			leave()
 			c.judge(c.runFor(d))

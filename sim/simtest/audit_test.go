@@ -21,6 +21,7 @@ func TestRunAuditsCommitsAndCrashes(t *testing.T) {
 		"correct":          {commits: func(Record) bool { return true }, stops: true},
 		"by count":         {commits: func(r Record) bool { return r.Offset%7 == 6 }},
 		"commits end":      {commits: func(r Record) bool { return r.Offset < 3 }, want: exits.Warning{Kind: exits.StuckCommit, Subject: "orders"}},
+		"no commit":        {commits: func(Record) bool { return false }, want: exits.Warning{Kind: exits.StuckCommit, Subject: "orders"}},
 		"none at shutdown": {commits: func(r Record) bool { return r.Offset%7 == 6 }, stops: true, want: exits.Warning{Kind: exits.Duplicates, Subject: string(promise.NoHandoverCommit)}},
 		"a crash":          {commits: func(Record) bool { return true }, crashes: true, want: exits.Warning{Kind: exits.NeedlessExit, Subject: "an error: out of luck"}},
 	} {
@@ -55,7 +56,7 @@ func TestRunAuditsCommitsAndCrashes(t *testing.T) {
 		if len(all) > 0 {
 			got = all[0]
 		}
-		hasLine := got.Kind == "" || c.crashes || strings.HasPrefix(got.Line, "audit_test.go:")
+		hasLine := got.Kind == "" || c.crashes || name == "no commit" || strings.HasPrefix(got.Line, "audit_test.go:")
 		if o.key() != "" || len(all) > 1 || got.Kind != c.want.Kind || got.Subject != c.want.Subject || !hasLine {
 			t.Errorf("%s: failures %v, warnings %+v", name, o.fails, all)
 		}

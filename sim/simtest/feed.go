@@ -133,7 +133,12 @@ func (f *feed) next() {
 }
 
 func (f *feed) change(event faults.Fault) {
-	sendOdd := func(value []byte) { f.p.p.Send(f.topic, -1, keyBytes(f.latest.key), value) }
+	sendOdd := func(value []byte) {
+		f.p.p.Send(f.topic, -1, keyBytes(f.latest.key), value)
+		for range min(2*int(f.p.c.stage.Partitions(f.topic)), len(f.left)/2) { // some follow it in its batch, which a service may abandon
+			f.next()
+		}
+	}
 	switch value := f.latest.value; event.Action {
 	case service.Silence:
 		f.silence = event.For

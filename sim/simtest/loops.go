@@ -45,6 +45,9 @@ func (c *Cluster) checkLoops() bool {
 func (c *Cluster) loops() promise.Loops {
 	services := c.hosted()
 	l := promise.Loops{Witness: c.saw, Now: c.Now(), Exits: exitsOf(services), Name: goName, Surroundings: promise.Check{Machines: machinesOf(services)}}
+	if l.Allowed = c.allowed; !c.hasDefaultLimit() {
+		l.Allowed = max(l.Allowed, c.cfg.Limit)
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	l.Recovered = c.faultLog.Recovered()

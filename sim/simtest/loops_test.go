@@ -102,10 +102,11 @@ func TestTheRuleForLoops(t *testing.T) {
 		},
 			waits(time.Hour), `exits before it commits the record: no such account`, 15 * time.Minute},
 
-		"twenty quick attempts":  {work: retries(20, 0), wait: waits(time.Minute)},
-		"a back-off of minutes":  {work: retries(10, 2*time.Minute), wait: waits(21 * time.Minute)},
-		"a delayed record":       {work: seeks(1200, 100*time.Millisecond), wait: waits(3 * time.Minute)},
-		"retries during a fault": {work: retries(1200, 0), wait: func(c *Cluster, _ *Effects) { c.Fault("cut n3 | n2 for 1s"); c.RunFor(time.Minute) }},
+		"twenty quick attempts":       {work: retries(20, 0), wait: waits(time.Minute)},
+		"a back-off of minutes":       {work: retries(10, 2*time.Minute), wait: waits(21 * time.Minute)},
+		"a delay within the deadline": {work: seeks(40, 30*time.Second), wait: func(c *Cluster, _ *Effects) { c.allowed = time.Hour; c.RunFor(21 * time.Minute) }},
+		"a delayed record":            {work: seeks(1200, 100*time.Millisecond), wait: waits(3 * time.Minute)},
+		"retries during a fault":      {work: retries(1200, 0), wait: func(c *Cluster, _ *Effects) { c.Fault("cut n3 | n2 for 1s"); c.RunFor(time.Minute) }},
 		"replays with new results": {wait: waits(40 * time.Second), work: func(p *Process, _ *GroupConsumer, charges *Effects, _ []Record, attempt int) (bool, error) {
 			charges.Add(fmt.Sprint(attempt / 100))
 			return attempt > 1200, nil
@@ -115,7 +116,7 @@ func TestTheRuleForLoops(t *testing.T) {
 			t.Parallel()
 			topics := []Topic{{Name: "orders", Partitions: 1}, {Name: "small", Partitions: 1, Set: map[string]string{"max.message.bytes": "1000"}}}
 			fetchWait := 10 * clock.Millisecond // a seek waits for the pending fetch
-			if row.by > 5*time.Minute || name == "a back-off of minutes" {
+			if row.by > 5*time.Minute || name == "a back-off of minutes" || name == "a delay within the deadline" {
 				fetchWait = 5 * clock.Second
 			}
 			_, _, o := try(t, Config{Topics: topics, Faults: NoFaults}, looping(row.work, fetchWait, row.wait))

@@ -70,7 +70,7 @@ func (a Audit) groups() []*groupCommits {
 	var names []string
 	members := map[[2]string]bool{}
 	for _, e := range events {
-		if e.Kind == history.CommitInvoked && slices.Contains(a.Machines, e.Machine) {
+		if e.Kind != history.Delivered && slices.Contains(a.Machines, e.Machine) {
 			names, members[[2]string{e.Group, e.Machine}] = xslices.AppendNew(names, e.Group), true
 		}
 	}

@@ -137,9 +137,8 @@ func (f *surplusFinder) examineHold(id string, h *hold, earlier []*hold) {
 		}
 		if first.freed != nil && first.freed.confirmed <= h.got {
 			f.belowCommit(id, first, h, done[0])
-		} else {
-			f.uncommitted(id, first, h)
 		}
+		f.uncommitted(id, first, h)
 		return
 	}
 }

@@ -20,22 +20,18 @@ type commitPattern struct {
 	needsInput bool
 }
 
-// pattern returns that of the group. Without a regular commit, its interval may be as long as any.
-func (g *groupCommits) pattern(d Disturbances) commitPattern {
+// pattern returns that of the group, and false if it has had no regular commit.
+func (g *groupCommits) pattern(d Disturbances) (p commitPattern, known bool) {
 	advances := xslices.Filter(g.advances, func(a advance) bool { return !d.Any(a.oldest, a.At, false) })
 	if len(advances) == 0 {
 		advances = g.advances
 	}
-	if len(advances) == 0 {
-		return commitPattern{interval: LongestPace}
-	}
-	var p commitPattern
 	for _, a := range advances {
 		p.interval, p.batch = max(p.interval, a.At-a.oldest), max(p.batch, a.records)
 		p.needsInput = p.needsInput || a.oldest < a.input
 	}
 	p.needsInput = p.needsInput && !slices.ContainsFunc(advances, func(a advance) bool { return a.At > a.input+settles }) // a timer
-	return p
+	return p, len(advances) > 0
 }
 
 // behind is a partition whose committed offset is overdue.
@@ -49,7 +45,11 @@ type behind struct {
 func (a Audit) firstBehind(w CommitWait, since time.Duration, batches int) *behind {
 	d, now := a.Disturbances(), w.Now()
 	for _, g := range a.groups() {
-		p, topics := g.pattern(d), map[string]bool{}
+		p, known := g.pattern(d)
+		if !known && !w.NoSeeks { // it may keep its offsets elsewhere
+			p.interval = LongestPace
+		}
+		topics := map[string]bool{}
 		for in := range g.committed { // unordered: the result is a set
 			topics[in.Topic] = true // a service may read another topic without ever committing it, as for a lookup table
 		}
@@ -58,7 +58,7 @@ func (a Audit) firstBehind(w CommitWait, since time.Duration, batches int) *behi
 			if c := g.committed[r.in]; c != nil {
 				open = open[countBelow(open, c.Offset):]
 			}
-			if len(open) == 0 || !topics[r.in.Topic] || p.needsInput && len(open) <= batches*p.batch {
+			if len(open) == 0 || !topics[r.in.Topic] && !(w.NoSeeks && g.owners[r.in] != nil) || p.needsInput && len(open) <= batches*p.batch {
 				continue
 			}
 			first := open[0]
@@ -79,6 +79,8 @@ type CommitWait struct {
 	Now      func() time.Duration
 	// Sleep reports whether the run goes on. So does Send, which sends records meanwhile. Send is nil in a Go test.
 	Sleep, Send func(time.Duration) bool
+	// NoSeeks says that the consumers can resume only at their committed offsets, so a group without any commit is behind too.
+	NoSeeks bool
 }
 
 // AwaitCommits waits while the committed offset of a partition is overdue, and returns a warning if it stays so. The result is
@@ -109,12 +111,12 @@ func (x *behind) suspicion() *Suspicion {
 	first := x.records[0]
 	partition := fmt.Sprintf("%s-%d", first.in.Topic, first.in.Number)
 	s := &Suspicion{Service: ServiceOf(first.Machine), Subject: first.in.Topic, At: first.At, Committer: first.Machine,
-		Headline: fmt.Sprintf("%s stopped committing %s at offset %d, and left %s uncommitted for %d minutes", first.Machine, partition, first.Offset,
-			phrase.Count(len(x.records), "consumed record"), LongestPace/time.Minute)}
+		Headline: fmt.Sprintf("%s left %s of %s uncommitted for %d minutes, from offset %d on", first.Machine,
+			phrase.Count(len(x.records), "consumed record"), partition, LongestPace/time.Minute, first.Offset)}
 	if c := x.committed[first.in]; c != nil {
 		s.Details = append(s.Details, fmt.Sprintf("%s  %s sent the last commit of %s, with offset %d", When(c.At), c.Machine, partition, c.Offset))
 	}
 	s.Details = append(s.Details, fmt.Sprintf("%s  %s fetched %s@%d", When(first.At), first.Machine, partition, first.Offset),
-		"The next rebalance repeats these records. Mark each record as done, also after an error, and expect gaps between offsets.")
+		"The next rebalance repeats these records. Commit each finished record, also after an error or a gap between offsets. A commit by count needs a timer too.")
 	return s
 }

@@ -159,6 +159,7 @@ func TestAHandoverRepeatsRecordsAvoidablyOnlyIfTheyCouldBeCommitted(t *testing.T
 			s.write("app-1", offset)
 		}
 		c.then(s, d)
+		s.stored = 1
 		s.assign("app-2", false)
 		for offset := c.resume; offset < 3; offset++ {
 			s.fetch("app-2", offset)

@@ -15,11 +15,21 @@ import (
 func (f *surplusFinder) uncommitted(id string, first, again *hold) {
 	work, service := f.work(id, first), ServiceOf(first.machine)
 	done := slices.MaxFunc(work, func(a, b timedWrite) int { return cmp.Compare(a.done, b.done) }).done
-	hasTried := f.last(again, func(e *ClientEvent) bool {
-		return e.Kind == history.CommitInvoked && e.Machine == first.machine && e.At >= first.got && e.Offset > first.Offset
-	}) != nil
-	resumed := f.last(again, func(e *ClientEvent) bool { return e.Kind == history.Positioned && e.Machine == again.machine })
-	if hasTried || resumed == nil || len(work) < len(f.work(id, again)) { // with fewer writes, it hadn't finished the record
+	resumed := f.last(again, func(e *ClientEvent) bool {
+		return e.Kind == history.Positioned && e.Machine == again.machine && e.Offset <= again.Offset
+	})
+	if resumed == nil || len(work) < len(f.work(id, again)) { // with fewer writes, it hadn't finished the record
+		return
+	}
+	// A process may read the partition in two groups. The one that counts has told it where to resume.
+	told := f.last(again, func(e *ClientEvent) bool {
+		return e.Kind == history.GroupOffset && e.Machine == again.machine && e.Offset == resumed.Offset
+	})
+	commit := f.last(again, func(e *ClientEvent) bool {
+		isOwn := e.Kind == history.CommitInvoked && e.Machine == first.machine && (told == nil || e.Group == told.Group)
+		return isOwn && e.At >= first.got && e.Offset > first.Offset
+	})
+	if commit != nil {
 		return
 	}
 	x := surplus{Suspicion: Suspicion{Service: service, At: again.got, Committer: first.machine}}
@@ -27,7 +37,7 @@ func (f *surplusFinder) uncommitted(id string, first, again *hold) {
 	repeated := fmt.Sprintf("%s  %s resumed at offset %d, and processed the record again", When(resumed.At), resumed.Machine, resumed.Offset)
 	// A commit stops at the first unfinished record, so only the finished ones before that count.
 	previous := f.latest[worker{again.machine, again.partition()}]
-	isNext := f.avoidable[previous] || (previous == nil || previous.got <= resumed.At) && f.resumesAtCommit(again, resumed)
+	isNext := f.avoidable[previous] || (previous == nil || previous.got <= resumed.At) && (told != nil || f.resumesAtStart(again, resumed))
 	switch at, how := f.handover(first, again, done); {
 	case !isNext:
 		return
@@ -39,8 +49,13 @@ func (f *surplusFinder) uncommitted(id string, first, again *hold) {
 	case at > 0:
 		x.Subject, x.Details = string(NoHandoverCommit), []string{processed, fmt.Sprintf("%s  %s %s without committing offset %d", When(at), first.machine, how, first.Offset+1),
 			repeated, "Commit the offsets of finished records on SIGTERM, and when partitions are revoked."}
+		cause := how + " without committing finished work"
+		if f.isOffByOne(first, done, again.got) {
+			cause = fmt.Sprintf("committed offset %d after it had processed that record, and not %d", first.Offset, first.Offset+1)
+			x.Details[len(x.Details)-1] = "Commit the offset of the next record to read: the last finished one plus 1."
+		}
 		x.title = func(records string) string {
-			return fmt.Sprintf("%s processed %s twice, because %s %s without committing finished work", service, records, first.machine, how)
+			return fmt.Sprintf("%s processed %s twice, because %s %s", service, records, first.machine, cause)
 		}
 	default:
 		return
@@ -49,15 +64,18 @@ func (f *surplusFinder) uncommitted(id string, first, again *hold) {
 	f.note(id, x)
 }
 
-// resumesAtCommit is false for a service that keeps its offsets elsewhere, where Trial can't see when it saves them.
-func (f *surplusFinder) resumesAtCommit(again *hold, resumed *ClientEvent) bool {
-	ofService := func(e *ClientEvent) bool { return ServiceOf(e.Machine) == ServiceOf(again.machine) }
-	if c := f.last(again, func(e *ClientEvent) bool {
-		return e.Kind == history.CommitInvoked && e.Done > 0 && e.At <= resumed.At && ofService(e)
-	}); c != nil {
-		return resumed.Offset == c.Offset
-	}
-	began := xslices.Find(f.events[again.partition()], func(e **ClientEvent) bool { return (*e).Kind == history.Positioned && ofService(*e) })
+// isOffByOne reports whether the offset of a record itself was first committed between the end of its work and its redelivery.
+func (f *surplusFinder) isOffByOne(h *hold, done, again time.Duration) bool {
+	c := xslices.Find(f.events[h.partition()], func(e **ClientEvent) bool { return (*e).Kind == history.CommitInvoked && (*e).Offset == h.Offset })
+	return c != nil && (*c).Machine == h.machine && done <= (*c).At && (*c).At <= again
+}
+
+// resumesAtStart reports whether a service went back to where it first began. One that resumes neither there nor at its group's offset
+// keeps its offsets elsewhere, where Trial can't see when it saves them.
+func (f *surplusFinder) resumesAtStart(again *hold, resumed *ClientEvent) bool {
+	began := xslices.Find(f.events[again.partition()], func(e **ClientEvent) bool {
+		return (*e).Kind == history.Positioned && ServiceOf((*e).Machine) == ServiceOf(again.machine)
+	})
 	return resumed.Offset <= (*began).Offset
 }
 

@@ -36,6 +36,8 @@ type Loops struct {
 	Now     time.Duration
 	// Recovered is when the latest fault has stopped mattering. It lies ahead while one lasts.
 	Recovered time.Duration
+	// Allowed is the longest time that the user allows for a result, or 0. A retry topic may hold a record back that long.
+	Allowed time.Duration
 	// Surroundings has the machines of the services, and may have their output.
 	Surroundings Check
 	Exits        []Crash // every end of a process that no fault caused, clean or not
@@ -105,7 +107,7 @@ func (l Loops) exceedsBound(s series) bool {
 		n > mostRetries && (aborted != nil || last.at <= laps[n-1-mostRetries].at+spinTime) ||
 		owesRecord && n > mostFailures && l.outputsDuring(laps) >= n-1 ||
 		owesRecord && n > mostRestarts && l.exitsOf(laps) > mostRestarts ||
-		owesRecord && n > mostSlowLaps && last.at > laps[0].at+LongestPace+l.Witness.Pace.Slack()
+		owesRecord && n > mostSlowLaps && last.at > laps[0].at+max(LongestPace, l.Allowed)+l.Witness.Pace.Slack()
 }
 
 // outputsDuring counts the records and side effects of the machines during some futile laps, which are all repetitions.

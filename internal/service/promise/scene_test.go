@@ -38,7 +38,8 @@ type scene struct {
 	losses []checks.Loss
 	silent bool // brokers do not respond
 
-	anonymous bool // transactions send their offsets without a member id
+	stored    int64 // the offset that assign reports as committed
+	anonymous bool  // transactions send their offsets without a member id
 }
 
 func newScene(t *testing.T, keys ...string) *scene {
@@ -152,7 +153,7 @@ func (s *scene) assign(machine string, stable bool) {
 	owned := kmsg.ConsumerMemberAssignment{Topics: []kmsg.ConsumerMemberAssignmentTopic{{Topic: s.topic, Partitions: []int32{0}}}}
 	s.exchange(machine, 3, &kmsg.SyncGroupRequest{Group: "g", MemberID: machine}, &kmsg.SyncGroupResponse{MemberAssignment: owned.AppendTo(nil)})
 	s.exchange(machine, 7, &kmsg.OffsetFetchRequest{Group: "g", RequireStable: stable},
-		&kmsg.OffsetFetchResponse{Topics: []kmsg.OffsetFetchResponseTopic{{Topic: s.topic, Partitions: []kmsg.OffsetFetchResponseTopicPartition{{}}}}})
+		&kmsg.OffsetFetchResponse{Topics: []kmsg.OffsetFetchResponseTopic{{Topic: s.topic, Partitions: []kmsg.OffsetFetchResponseTopicPartition{{Offset: s.stored}}}}})
 }
 
 // leave gives the partition up.

@@ -2,6 +2,7 @@ package testapp
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"os"
@@ -33,6 +34,9 @@ func (s testService) runPicking() {
 		orders := cl.PollRecords(ctx, most).Records()
 		var late []*kgo.Record
 		for _, order := range orders {
+			if s.is("abandons") && !json.Valid(order.Value) {
+				break
+			}
 			if s.is("remembers") && !remember(order) {
 				continue
 			}

@@ -254,6 +254,10 @@ func (s testService) process(cl *kgo.Client, order *kgo.Record) {
 		lockTwice(new(sync.Mutex))
 	case s.is("poison") && string(order.Key) == "rec-77":
 		log.Fatal("cannot parse the order")
+	case s.is("requeues") && !json.Valid(order.Value) && len(order.Headers) == 0:
+		out.Topic, out.Headers = order.Topic, []kgo.RecordHeader{{Key: "attempt"}}
+	case s.is("requeues") && !json.Valid(order.Value):
+		return
 	case s.is("parses") && !json.Valid(order.Value):
 		log.Fatal("cannot parse the order")
 	case s.is("parses") && len(order.Value) > 1_000_000:
@@ -320,9 +324,9 @@ func lockTwice(mu *sync.Mutex) {
 func (s testService) serve(cl *kgo.Client) {
 	log.Fatal(http.ListenAndServe(":"+os.Getenv("PORT"), http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
 		r := &kgo.Record{Topic: "orders", Value: fatal(io.ReadAll(q.Body))}
-		if s.is("deadlocks") {
+		if s.is("deadlocks") && q.URL.Path == "/orders" {
 			apiLock.Lock()
-			if !bytes.Contains(r.Value, []byte(`"rec-10"`)) {
+			if served++; served != 10 {
 				apiLock.Unlock()
 			}
 		}
@@ -370,7 +374,10 @@ func giveUpAtAFailedDial() {
 	}
 }
 
-var apiLock sync.Mutex
+var (
+	apiLock sync.Mutex
+	served  int // guarded by apiLock
+)
 
 // hoard has what the test service never frees.
 var hoard [][]byte

@@ -2,6 +2,7 @@ package try
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"trial/internal/cli"
@@ -159,6 +160,9 @@ func TestADeadlockedAPIFailsWithItsStacks(t *testing.T) {
 	const file = "topics: [orders]\nservices:\n  api: {command: SERVICE api %s, port: 8080, replicas: 1}\nload: {service: api, request: POST /orders}\npromises: [at-least-once: {topic: orders}]\n"
 	code, output := trials.File(t, fmt.Sprintf(file, "deadlocks"), nil, "--faults", "none")
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: stopped, replica: api-1}, stacks: '>0'")
+	twoRoutes := strings.Replace(file, "{service: api, request: POST /orders}", "[{service: api, request: POST /orders}, {service: api, request: POST /other, rate: 1}]", 1)
+	code, output = trials.File(t, fmt.Sprintf(twoRoutes, "deadlocks"), nil, "--faults", "none")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: stopped, replica: api-1}")
 	code, output = trials.File(t, fmt.Sprintf(file, ""), nil, "--faults", "brief: 1s pause api-1 for 100s")
 	trytest.ExpectJSON(t, code, output, cli.ExitPass, "verdict: pass")
 }
@@ -168,4 +172,14 @@ func TestATestThatChecksNothingHasNoVerdict(t *testing.T) {
 	t.Parallel()
 	code, output := trials.File(t, trytest.ResultFile("", "load: {topic: orders}", "once: {topic: invoices, where: value.n < 0}, no-crash-loop"), nil, "--faults", "none")
 	trytest.ExpectJSON(t, code, output, cli.ExitStuck, "verdict: stuck, undone: [~nothing to check]")
+}
+
+func TestAMalformedRecordIsExemptButTheRestOfItsBatchIsNot(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	const flags = "--out,invoices,--shrink-runs,0,--within,20s,--situations,malformed-record"
+	code, output := trials.Service(t, flags, "picks single drains abandons")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: lost}")
+	code, output = trials.Service(t, flags, "requeues")
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "verdict: pass")
 }

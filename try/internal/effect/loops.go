@@ -28,7 +28,11 @@ func (t *Tracker) watchLoops() {
 }
 
 func (t *Tracker) loops() promise.Loops {
-	return promise.Loops{Witness: t.w.Witness, Now: t.w.Now(), Recovered: t.w.Recovered(), Surroundings: t.Observe().Surroundings, Exits: t.w.Exits(), Name: spec.Name,
+	var allowed time.Duration
+	for _, f := range t.flows {
+		allowed = max(allowed, f.Within)
+	}
+	return promise.Loops{Witness: t.w.Witness, Now: t.w.Now(), Allowed: allowed, Recovered: t.w.Recovered(), Surroundings: t.Observe().Surroundings, Exits: t.w.Exits(), Name: spec.Name,
 		NewResult: func(string) time.Duration { return t.progress },
 		Effects: func() (all []promise.Effect) {
 			for _, log := range t.Logs() {

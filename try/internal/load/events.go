@@ -156,7 +156,7 @@ func (t *Traffic) sendOdd(kind faults.Action) {
 	})
 	l, x := t.w.Spec.Loads[k], t.latest[k]
 	if kind != service.RepeatedRecord {
-		x = t.extraRecord(k)
+		x = t.extraRecord(k, true)
 	}
 	switch kind {
 	case service.Tombstone:
@@ -166,14 +166,24 @@ func (t *Traffic) sendOdd(kind faults.Action) {
 	case service.OversizedRecord:
 		x.Value = oversized(x, t.w.Spec.SizeLimit(l.Topic))
 	}
-	sent := t.produce(l, x, nil)
-	t.Odd = append(t.Odd, sent)
+	// An ordinary record follows in the same batch, because a service may abandon the rest of a batch. With keys it has the same one.
+	next, partition := t.next(k, twist{}), t.partitionFor(l, nil)
+	isFollowed := kind != service.RepeatedRecord && t.w.Now() >= t.silentUntil && t.ending.event == "" && len(l.Templates) == 1 && l.Entity == ""
+	if isFollowed && t.mayPlace(l) {
+		partition = int32(t.Sent) % t.w.Stage.Partitions(l.Topic)
+		next.partition = partition + 1
+	}
+	t.Odd = append(t.Odd, t.produceIn(nil, l, x, nil, partition))
+	if isFollowed {
+		t.sendUnit(next)
+	}
 }
 
-// extraRecord returns a record of the k-th load with a new id, which belongs to no unit.
-func (t *Traffic) extraRecord(k int) spec.Template {
+// extraRecord returns a record of the k-th load with a new id, which belongs to no unit. If it is optional, so are the records that
+// services derive from it.
+func (t *Traffic) extraRecord(k int, optional bool) spec.Template {
 	t.Sent++
-	l, u := t.w.Spec.Loads[k], &unit{index: t.counts[k], number: t.Sent, at: t.w.Now(), jumped: t.w.Jumped()}
+	l, u := t.w.Spec.Loads[k], &unit{index: t.counts[k], number: t.Sent, at: t.w.Now(), jumped: t.w.Jumped(), twist: twist{optional: optional}}
 	t.noteOdd(l, u)
 	return t.recordOf(l, u)
 }

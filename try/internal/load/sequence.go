@@ -163,7 +163,7 @@ func (s *sequence) sendRequest(step *spec.Load, x spec.Template) {
 		x.Headers = append(x.Headers, spec.Header{Name: "Cookie", Value: spec.TextPart(strings.Join(slices.Sorted(maps.Values(s.cookies)), "; "))})
 	}
 	s.noteVaried(q)
-	t.w.Request(to, s.fill(step.Request, inURL), x, func(resp world.Response, err error) {
+	t.w.Request(to, step.Request, s.fill(step.Request, inURL), x, func(resp world.Response, err error) {
 		for _, c := range resp.Cookies {
 			s.cookies[c.Name] = c.Name + "=" + c.Value
 		}

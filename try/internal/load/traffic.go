@@ -198,7 +198,7 @@ func (t *Traffic) sendRecord(l *spec.Load, u *unit) {
 
 // produce sends a record to the topic of a load. u is nil for odd input.
 func (t *Traffic) produce(l *spec.Load, x spec.Template, u *unit) SentRecord {
-	return t.produceIn(nil, l, x, u)
+	return t.produceIn(nil, l, x, u, t.partitionFor(l, u))
 }
 
 func headersOf(x spec.Template) (headers []client.Header) {
@@ -209,7 +209,7 @@ func headersOf(x spec.Template) (headers []client.Header) {
 }
 
 // produceIn is produce in the open transaction, unless txn is nil.
-func (t *Traffic) produceIn(txn *transaction, l *spec.Load, x spec.Template, u *unit) SentRecord {
+func (t *Traffic) produceIn(txn *transaction, l *spec.Load, x spec.Template, u *unit, partition int32) SentRecord {
 	send, topic := t.producer.SendSkewed, t.topicFor(l)
 	if txn != nil {
 		send, topic = t.txns.send, l.Topic
@@ -218,7 +218,6 @@ func (t *Traffic) produceIn(txn *transaction, l *spec.Load, x spec.Template, u *
 	if u != nil {
 		skew = u.change.Skew(l)
 	}
-	partition := t.partitionFor(l, u)
 	t.Placed = t.Placed || partition >= 0
 	s := SentRecord{Sent: send(topic, partition, x.Key.Bytes(), x.Value.Bytes(), headersOf(x), skew), At: t.w.Now(), source: l.Topic, unit: u, txn: txn}
 	s.value = string(s.Value)
@@ -240,7 +239,7 @@ func (t *Traffic) sendRequest(l *spec.Load, u *unit) {
 	}
 	t.requests, t.Tried[spec.Requests] = t.requests+1, append(t.Tried[spec.Requests], q.Record())
 	t.noteVaried(l, u, q.Record)
-	t.w.Request(to, spec.Fill(l.Request, t.valuesOf(l, u)), x, func(resp world.Response, err error) {
+	t.w.Request(to, l.Request, spec.Fill(l.Request, t.valuesOf(l, u)), x, func(resp world.Response, err error) {
 		status := resp.Status
 		t.requests--
 		q.Answered, q.Status = t.w.Now(), status

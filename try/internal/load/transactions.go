@@ -111,7 +111,7 @@ func (t *Traffic) stepTransactions() {
 	case x.aborts > 0:
 		x.aborts--
 		k := slices.IndexFunc(t.w.Spec.Loads, (*spec.Load).CanAbort)
-		t.transact([]queued{{load: t.w.Spec.Loads[k], record: t.extraRecord(k)}}, false)
+		t.transact([]queued{{load: t.w.Spec.Loads[k], record: t.extraRecord(k, false)}}, false)
 		x.aborted = append(x.aborted, x.current.records...)
 	case len(x.queue) > 0:
 		t.transact(x.queue, true)
@@ -129,7 +129,7 @@ func (t *Traffic) transact(records []queued, commits bool) {
 	t.txns.current = c
 	t.w.Abort(t.txns.producer.Begin())
 	for _, q := range records {
-		c.records = append(c.records, t.produceIn(c, q.load, q.record, q.unit))
+		c.records = append(c.records, t.produceIn(c, q.load, q.record, q.unit, t.partitionFor(q.load, q.unit)))
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -17,6 +18,7 @@ import (
 	"trial/internal/program/supervisor"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
+	"trial/internal/xslices"
 )
 
 // peer has the events of a connection that HTTP does not need.
@@ -115,21 +117,25 @@ const RequestTimeout = 30 * time.Second
 
 var errNoResponse = errors.New("no response")
 
-// Responsiveness says how a machine has treated the requests of the load.
+// Route is a request of the load as the user wrote it, with the machine that gets it.
+type Route struct{ Machine, Request string }
+
+// Responsiveness says how a machine has treated the requests of a route.
 type Responsiveness struct {
+	Route
 	answered time.Duration
 	// Ignored has the times at which the requests since its last response were sent, if they have timed out.
 	Ignored []time.Duration
 }
 
-func (w *World) noteResult(to *program.Machine, sent time.Duration, err error) {
-	r := w.Responses[to.Name()]
+func (w *World) noteResult(to Route, sent time.Duration, err error) {
+	r := xslices.FindOrAdd(&w.Responses, Responsiveness{Route: to}, func(r *Responsiveness) bool { return r.Route == to })
+	isServed := func(x Responsiveness) bool { return x.Request == to.Request && x.answered > 0 } // otherwise it may be a long poll
 	if err == nil {
-		r = Responsiveness{answered: w.Now()}
-	} else if errors.Is(err, errNoResponse) && sent > r.answered {
+		r.answered, r.Ignored = w.Now(), nil
+	} else if errors.Is(err, errNoResponse) && sent > r.answered && slices.ContainsFunc(w.Responses, isServed) {
 		r.Ignored = append(r.Ignored, sent)
 	}
-	w.Responses[to.Name()] = r
 }
 
 // Response is what a request of the load has got.
@@ -153,11 +159,11 @@ type clientConn struct {
 	done func(resp Response, err error) // nil after its call
 }
 
-// Request sends a request to a machine. done gets the response.
-func (w *World) Request(to *program.Machine, line string, x spec.Template, done func(resp Response, err error)) {
+// Request sends a request to a machine. template is its line with the placeholders. done gets the response.
+func (w *World) Request(to *program.Machine, template, line string, x spec.Template, done func(resp Response, err error)) {
 	sent := w.Now()
 	c := &clientConn{done: func(resp Response, err error) {
-		w.noteResult(to, sent, err)
+		w.noteResult(Route{to.Name(), template}, sent, err)
 		done(resp, err)
 	}}
 	if to.Withdrawn() { // as by a Service of Kubernetes without endpoints

@@ -58,8 +58,8 @@ type World struct {
 	OnTick func()
 	// Retired has the machines that a handover has stopped for the rest of the run.
 	Retired []string
-	// Responses has an entry for each machine that got a request of the load.
-	Responses map[string]Responsiveness
+	// Responses has an entry for each route that has had a request.
+	Responses []Responsiveness
 
 	Config
 	compiled map[string][]string // the results of goFiles, which each record of an accepted mistake needs
@@ -105,7 +105,7 @@ func New(ctx context.Context, c Config) *World {
 	if c.RealTime {
 		c.Epoch = time.Now().Add(-formingTakes)
 	}
-	r := &World{Config: c, Ctx: ctx, Services: map[string]*program.Service{}, lastRoundWith: map[string]int{}, Responses: map[string]Responsiveness{}}
+	r := &World{Config: c, Ctx: ctx, Services: map[string]*program.Service{}, lastRoundWith: map[string]int{}}
 	r.Enter("starting the brokers")
 	return r
 }
