@@ -152,7 +152,7 @@ func (f *feed) change(event faults.Fault) {
 			f.next()
 		}
 	case service.RepeatedRecord:
-		sendOdd([]byte(value))
+		f.p.p.Send(f.topic, -1, keyBytes(f.latest.key), []byte(value))
 	case service.Tombstone:
 		sendOdd(nil)
 	case service.MalformedRecord:

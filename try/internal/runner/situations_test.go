@@ -38,7 +38,7 @@ func TestEventsChangeTheLoad(t *testing.T) {
 		"large records":  {count(2, sized(service.LargeSize)), 10},
 		"a silence":      {count(3, all), 12},
 		"new partitions": {count(4, func(x promise.Record) bool { return x.Partition > 0 }), 50},
-		"odd records":    {count(5, all), 104},
+		"odd records":    {count(5, all), 107},
 		"no JSON":        {count(5, func(x promise.Record) bool { return !json.Valid([]byte(x.Value)) }), 2},
 		"too large": {count(5, func(x promise.Record) bool {
 			return len(x.Value) > service.DefaultSizeLimit-200 && json.Valid([]byte(x.Value))
