@@ -157,7 +157,7 @@ func TestEveryCheckedRuleIsInTheTable(t *testing.T) {
 			listed = append(listed, r.Code)
 		}
 	}
-	slices.Sort(checked)
+	checked = slices.Compact(slices.Sorted(slices.Values(checked))) // two checkers may share a rule
 	slices.Sort(listed)
 	if !slices.Equal(checked, listed) {
 		t.Errorf("runs check the rules %v, the table has %v", checked, listed)

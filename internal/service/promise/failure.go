@@ -74,15 +74,16 @@ type Failure struct {
 	// CodeIsAside says that Trail is about another record or copy than the story, so its code explains nothing.
 	CodeIsAside bool
 
-	check     *Check // that has found it, or nil
-	group     string // of the service
-	work      work
-	trail     Trail
-	steps     FaultSteps // of the run
-	ofVaried  bool       // Record is a varied one
-	firstStep *Step      // see retell
-	withdrawn Code       // the cause that WithdrawCause removed
-	isRefuted bool
+	check      *Check // that has found it, or nil
+	fallsShort bool   // of a wrong result: it lacks a row, or a number is too low
+	group      string // of the service
+	work       work
+	trail      Trail
+	steps      FaultSteps // of the run
+	ofVaried   bool       // Record is a varied one
+	firstStep  *Step      // see retell
+	withdrawn  Code       // the cause that WithdrawCause removed
+	isRefuted  bool
 	ofLoss
 }
 

@@ -17,9 +17,9 @@ type Pace struct{ Effects time.Duration }
 // LongestPace is service.LongestPace.
 const LongestPace = time.Duration(service.LongestPace)
 
-// TellWait adds how long Trial has waited for the missing or wrong result of a failure. setting is what changes that time.
+// TellWait adds how long Trial has waited for the missing result of a failure. setting is what changes that time.
 func (w *Witness) TellWait(f *Failure, setting string) {
-	if w.Waited > 0 && (f.Kind == Lost || f.Kind == WrongResult) {
+	if w.Waited > 0 && (f.Kind == Lost || f.fallsShort) {
 		f.AddFact(factWaitedInVain, "Trial waited %v of virtual time for a late result; %s sets this time", w.Waited.Round(time.Second), setting)
 	}
 }

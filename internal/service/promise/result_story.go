@@ -18,7 +18,9 @@ import (
 // says what is wrong, in one or more lines. words are those of the result. missing says that it does not exist. Records must be those
 // of the load.
 func (b *Check) ExplainResult(w *Witness, faults Faults, what string, words []string, missing bool) *Failure {
-	return b.explainResult(b.newStory(w, faults), what, words, missing)
+	f := b.explainResult(b.newStory(w, faults), what, words, missing)
+	f.fallsShort = missing || b.Excess != nil && b.Excess.Sign() < 0
+	return f
 }
 
 func (b *Check) explainResult(s *recordStory, what string, words []string, missing bool) *Failure {

@@ -37,6 +37,12 @@ func (s testService) runPicking() {
 			if s.is("abandons") && !json.Valid(order.Value) {
 				break
 			}
+			if s.is("requeues") && !json.Valid(order.Value) { // once
+				if len(order.Headers) == 0 {
+					s.write(cl, &kgo.Record{Topic: order.Topic, Key: order.Key, Value: order.Value, Headers: []kgo.RecordHeader{{Key: "attempt"}}})
+				}
+				continue
+			}
 			if s.is("remembers") && !remember(order) {
 				continue
 			}

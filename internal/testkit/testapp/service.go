@@ -254,10 +254,6 @@ func (s testService) process(cl *kgo.Client, order *kgo.Record) {
 		lockTwice(new(sync.Mutex))
 	case s.is("poison") && string(order.Key) == "rec-77":
 		log.Fatal("cannot parse the order")
-	case s.is("requeues") && !json.Valid(order.Value) && len(order.Headers) == 0:
-		out.Topic, out.Headers = order.Topic, []kgo.RecordHeader{{Key: "attempt"}}
-	case s.is("requeues") && !json.Valid(order.Value):
-		return
 	case s.is("parses") && !json.Valid(order.Value):
 		log.Fatal("cannot parse the order")
 	case s.is("parses") && len(order.Value) > 1_000_000:

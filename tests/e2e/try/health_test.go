@@ -180,6 +180,6 @@ func TestAMalformedRecordIsExemptButTheRestOfItsBatchIsNot(t *testing.T) {
 	const flags = "--out,invoices,--shrink-runs,0,--within,20s,--situations,malformed-record"
 	code, output := trials.Service(t, flags, "picks single drains abandons")
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: lost}")
-	code, output = trials.Service(t, flags, "requeues")
+	code, output = trials.Service(t, flags, "picks single requeues")
 	trytest.ExpectJSON(t, code, output, cli.ExitPass, "verdict: pass")
 }

@@ -36,7 +36,7 @@ promises: [in-order-by-key: {topic: TOPIC}]`
 		"a deferred send in a pipeline": {"by-account defers", "", request, "none", "invoices", cli.ExitFail, "broken: {" + overtaken + ", service: api, code: reordered-upstream}"},
 		"a consumer that reorders":      {"by-account", "reversed", request, "2s pause app-1 for 3s; 2s pause app-2 for 3s", "invoices", cli.ExitFail, "broken: {kind: reordered, service: app}"},
 		"steps":                         {"by-account defers", "", "steps: [{" + request + "}]", "none", "orders", cli.ExitFail, "broken: {" + overtaken + "}"},
-		"keys that never repeat":        {"by-account", "", `key: "{{id}}", ` + request, "none", "orders", cli.ExitPass, "shortfalls: ['~no request began after']"},
+		"keys that never repeat":        {"by-account", "", `key: "{{id}}", ` + request, "none", "orders", cli.ExitStuck, "undone: ['~no request began after']"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
