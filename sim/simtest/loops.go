@@ -36,7 +36,7 @@ func (c *Cluster) checkLoops() bool {
 	if f != nil {
 		c.broke(f.Key(), f.Promise, f, crashes)
 		c.tellVaried(f)
-		c.violate(f.Key(), "", f, "")
+		c.violate(f.Key(), "", f, c.codeOf(f, crashes))
 	}
 	return f != nil
 }

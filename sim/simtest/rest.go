@@ -41,7 +41,7 @@ func crashesOf(services []hosted) (crashes []promise.Crash) {
 func exitsOf(services []hosted) (exits []promise.Crash) {
 	for _, s := range services {
 		for _, e := range s.Exits() {
-			exits = append(exits, promise.Crash{At: e.At, Machine: e.Machine, Why: cmp.Or(e.Err, errReturned).Error()})
+			exits = append(exits, promise.Crash{At: e.At, Machine: e.Machine, Why: withCause(cmp.Or(e.Err, errReturned))})
 		}
 	}
 	return exits

@@ -60,7 +60,9 @@ func Explain(p Holder, failure *promise.Failure, saw *promise.Witness, crashes [
 		machines[m.Name()], run.Machines[m.Name()] = m, blame.MachineOf(m, saw.Tap)
 	}
 	all := run.Story(failure.Trail())
-	blame.Refine(failure, all)
+	if failure.Traced() { // a loop has its own cause
+		blame.Refine(failure, all)
+	}
 	for _, f := range all {
 		m := machines[f.Machine]
 		if m == nil || failure.BlamesBrokers() {

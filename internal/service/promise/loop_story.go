@@ -50,6 +50,7 @@ func (l Loops) explain(loop series) *Failure {
 	f := s.failureOf(who, Looping, l.Name(kind), fmt.Sprintf("%s was redelivered %s in %v without a fault, a commit or a new result",
 		record.spelledOut(), phrase.Count(len(laps), "time"), (last.at-laps[0].at).Round(time.Millisecond)))
 	f.Record, f.Subject = record, record.Topic
+	f.trail = Trail{Record: record, Machine: who, From: previous.at, To: last.at, Kept: true}
 	if f.Advice.Text = "limit the retries, and then send the record to a dead-letter topic"; kind == NoEndlessRebalancing {
 		f.Advice.Text = "finish each batch within that timeout: lower max.poll.records, or raise the timeout"
 	}

@@ -63,8 +63,15 @@ func (w *World) goFiles(m *program.Machine) []string {
 	return nil
 }
 
-// blameStop returns the exception behind a failure without a story, if that is a crash or a dead consumer.
+// blameStop returns the exception behind a failure without a story, if that is a crash, a loop or a dead consumer.
 func (w *World) blameStop(f *ruling.Failure) []ruling.Finding {
+	if f.Kind == promise.Looping {
+		found := w.withSources(w.failedRun().Story(f.Trail()))
+		for i := range found {
+			found[i].OnlyShown = true
+		}
+		return found
+	}
 	if f.Kind != promise.Crashing && !slices.Contains([]string{"", rounds.ReplicasWork, RolloutCheck}, f.Promise) {
 		return nil
 	}
