@@ -103,11 +103,8 @@ func assignments(values map[string]string) (list []string) {
 	return list
 }
 
-var (
-	variableName = regexp.MustCompile(`^[A-Za-z_]\w*$`)
-	// bareVariable matches $$, and a variable without a default.
-	bareVariable = regexp.MustCompile(`\$\$|\$([A-Za-z_]\w*)|\$\{(\w+)\}`)
-)
+// bareVariable matches $$, and a variable without a default.
+var bareVariable = regexp.MustCompile(`\$\$|\$([A-Za-z_]\w*)|\$\{(\w+)\}`)
 
 // The braces of placeholders would confuse the search for the end of ${NAME:-{{brokers}}}, so these characters of Unicode's
 // private area stand for them meanwhile.
