@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"trial/client/workload"
 	"trial/clock"
 	"trial/sim/cluster/plan"
 )
@@ -38,12 +39,21 @@ func TestCalmRestartsABrokerAfterALateRegistration(t *testing.T) {
 }
 
 func TestARunWaitsForItsDeletedTopic(t *testing.T) {
-	text, err := os.ReadFile("../../../seeds/simulator/run-ends-without-its-topic.plan")
-	ok(t, err)
-	p, err := plan.ParsePlan(string(text))
-	ok(t, err)
-	r := newRun(p, RunOptions{})
-	if r.execute(); !hasTopics(&p, r.NewestImage()) {
-		t.Error("the run has ended without its topic")
+	p := restingPlan(t)
+	operator := workload.Default(workload.Operator)
+	operator.Recreate, operator.EveryMs, operator.UntilMs = 1, 200, 3000
+	p.Clients = append(p.Clients, plan.Client{Name: "c3", Config: operator})
+	for p.Seed = range uint64(30) {
+		r := newRun(p, RunOptions{})
+		r.start()
+		if !r.awaitSetup() || !r.until(r.faultsEnd()) || hasTopics(&p, r.NewestImage()) {
+			continue
+		}
+		before := r.acks.acked
+		if !r.awaitRecovery() || !hasTopics(&p, r.NewestImage()) || r.acks.acked == before {
+			t.Errorf("seed %d has recovered without its topic, or without a write", p.Seed)
+		}
+		return
 	}
+	t.Error("no seed lacks its topic when the faults end")
 }
