@@ -18,8 +18,11 @@ func (p *Panel) Excuse(k weakness.Kind, rule string) bool {
 // Forgot reports whether a transaction coordinator of a partition has another state than its log, and excuses C4 for it.
 func (p *Panel) Forgot(partition string) bool { return p.invariants.Forgot(partition) }
 
-// Misaligned reports whether an unregistered leader has left a replica of a partition unable to fetch.
-func (p *Panel) Misaligned(k checks.Part) bool { return p.invariants.Misaligned(k) }
+// MayStayPrepared reports whether a weakness explains that partitions reject the markers of a transactional id, and excuses V14 for it.
+func (p *Panel) MayStayPrepared(id string) bool { return p.invariants.MayStayPrepared(id) }
+
+// Misaligned counts the replicas of a partition that an unregistered leader has left unable to fetch.
+func (p *Panel) Misaligned(k checks.Part) int { return p.invariants.Misaligned(k) }
 
 // Weaknesses returns where Kafka's weaknesses have taken effect so far. It reads the metadata logs, so it is slow.
 func (p *Panel) Weaknesses(h *history.History, d checks.Disk) []checks.Weakness {

@@ -24,7 +24,7 @@ func (c *Coordinator) Owed(o *view.Owed) {
 			w.What = "apply the last change of the transactional id"
 		case t.prepared():
 			// After a loss the decision may be an old one. Partitions reject its markers, and Kafka gives up, too.
-			w.What, w.NeedsWholeLog = "complete the transaction of", len(t.unmarked) > 0
+			w.What, w.NeedsWholeLog, w.MarkerRejected = "complete the transaction of", len(t.unmarked) > 0, t.superseded
 		case t.state != ongoing:
 			w.What, w.WaitMs = "remove the expired transactional id", view.ExpiresIn(now-t.updatedMs, s.ExpirationMs, s.RemoveEvery.Ms())
 		case t.timeoutMs == math.MaxInt32:

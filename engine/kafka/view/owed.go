@@ -12,6 +12,8 @@ type Work struct {
 	Replicated bool
 	// NeedsWholeLog means that it may never end if its partition has lost committed records.
 	NeedsWholeLog bool
+	// MarkerRejected means that the coordinator has given up the transaction, because a partition has a newer epoch.
+	MarkerRejected bool
 }
 
 // Owed collects the work of a broker. Each component adds its own in a file owed.go. It derives the work from its state, and

@@ -5,12 +5,15 @@ import (
 	"slices"
 	"strings"
 
+	"trial/checks"
+	"trial/checks/history"
 	"trial/client"
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/control/configs"
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/weakness"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
@@ -121,20 +124,33 @@ func (t *watch) mayJoin(c *plan.Client) bool {
 }
 
 // stuckBelowMinISR reports whether a partition of a topic still rejects writes when V7 is due, because its followers cannot
-// fetch past a corrupt batch of the leader (loss case F).
+// fetch past a corrupt batch of the leader (loss case F), or past records that they have overwritten as unregistered leaders.
 func (t *watch) stuckBelowMinISR(im *image.Image, topic *image.Topic) bool {
 	now := t.w.Now()
 	due, _ := t.checkers.Deadlines()
 	if due.V7 == 0 || now < due.V7 {
 		return false
 	}
-	look := configs.Lookup{Image: im, Node: -1, Static: t.w.Plan.SettingsAt(now)}
-	minISR := int(look.Int(topic.Name, plan.MinISR))
+	minISR := t.minISR(im, topic)
 	for i, p := range topic.Partitions {
 		name := plan.PartitionName(topic.Name, int32(i))
 		if len(p.ISR) < min(minISR, len(p.Replicas)) && t.checkers.Stuck(name, p.Leader, p.Replicas, t.w.Disks()) {
 			return true
 		}
+		misaligned := t.checkers.Misaligned(checks.Part{Topic: history.TopicID(topic.ID), Partition: int32(i)})
+		if staysBelowMinISR(p, minISR, misaligned) && t.checkers.Excuse(weakness.UnregisteredLeader, "V7") {
+			return true
+		}
 	}
 	return false
+}
+
+func (t *watch) minISR(im *image.Image, topic *image.Topic) int {
+	look := configs.Lookup{Image: im, Node: -1, Static: t.w.Plan.SettingsAt(t.w.Now())}
+	return int(look.Int(topic.Name, plan.MinISR))
+}
+
+// staysBelowMinISR reports whether a partition with a leader rejects writes for good, because some replicas never fetch again.
+func staysBelowMinISR(p *image.Partition, minISR, misaligned int) bool {
+	return p.Leader >= 0 && max(len(p.ISR), len(p.Replicas)-misaligned) < min(minISR, len(p.Replicas))
 }

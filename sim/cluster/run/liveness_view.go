@@ -241,12 +241,14 @@ func (t *watch) view(idle bool) *liveness.View {
 			if stuck && t.w.Plan.Setting(configs.WeaknessesRepaired) != "true" {
 				t.checkers.Excuse(weakness.CorruptLeader, "V4")
 			}
+			misaligned := t.checkers.Misaligned(checks.Part{Topic: history.TopicID(topic.ID), Partition: int32(i)})
+			unwritable := misaligned > 0 && staysBelowMinISR(p, t.minISR(im, topic), misaligned) && t.checkers.Excuse(weakness.UnregisteredLeader, "V5")
 			v.Partitions = append(v.Partitions, liveness.Partition{
 				Name: name, Topic: topic.ID, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, ELR: p.ELR,
-				MayBeOffline: t.w.MayBeOffline(p) || stuck, HW: e.hw, LEO: e.leo, Lag: lag(p, e), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, AtEnd: c.atEnd, Producers: c.producers, Damaged: c.corruptAt,
+				MayBeOffline: t.w.MayBeOffline(p) || stuck || unwritable, HW: e.hw, LEO: e.leo, Lag: lag(p, e), Idle: idle, Probed: len(c.producers) > 0 && !idle, LastFetch: read, AtEnd: c.atEnd, Producers: c.producers, Damaged: c.corruptAt,
 				Ahead:     slices.ContainsFunc(p.Replicas, func(id int32) bool { return e.of(id) > e.leo }),
 				AfterLoss: c.shortened || t.mayStayOpen(c), Consumers: c.consumers,
-				Misaligned: t.checkers.Misaligned(checks.Part{Topic: history.TopicID(topic.ID), Partition: int32(i)}),
+				Misaligned: misaligned > 0,
 				Withheld:   t.checkers.Withheld(name), CommittedOnly: committedOnly, DiskBusy: t.diskBusy(p), Removing: t.removing(c, name, p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
 			})
 			t.noteHindered(&v.Partitions[len(v.Partitions)-1], topic.Name, c)

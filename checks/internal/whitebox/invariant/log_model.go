@@ -94,6 +94,7 @@ type replica struct {
 	unregistered         int32        // 1 + the leader epoch in which it leads before its registration; else 0
 	overwritten          checks.Range // offsets at which such a leader has replaced records that it had lost
 	wrongEpochs          bool         // such a leader has begun its epoch below the end of an earlier one
+	matchedBeforeLoss    int64        // match before a loss ended the era; its election restores these records
 	withdrawn            bool         // the leader has withdrawn its proposal to add the replica to the ISR, and hasn't counted it since
 
 	producers   *producerState // state of the producers after all batches of log; nil until it is needed
@@ -324,6 +325,7 @@ func (l *logModel) truncateLog(r *replica, to int64) {
 	}
 	r.end = min(r.end, to)
 	r.match, r.differed, r.overwritten.To = min(r.match, to), min(r.differed, to), min(r.overwritten.To, to)
+	r.matchedBeforeLoss = min(r.matchedBeforeLoss, to)
 }
 
 // committedBefore returns how far leaders of earlier epochs have committed. A new leader must have
@@ -376,7 +378,7 @@ func (l *logModel) endEra(to int64, epoch int32) {
 	}
 	for i := range l.reps {
 		r := &l.reps[i]
-		r.match = min(r.match, l.trueHW)
+		r.match, r.matchedBeforeLoss = min(r.match, l.trueHW), max(r.match, r.matchedBeforeLoss)
 		l.matched(r, r.match)
 	}
 }

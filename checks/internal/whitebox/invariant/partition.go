@@ -115,6 +115,7 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 		r.partial, r.damage = false, noDamage
 		r.log, r.cleanedBatches, r.groups, r.start, r.end = nil, nil, nil, f.To, f.To
 		r.producers = nil // the producer state is deleted, too
+		r.matchedBeforeLoss = 0
 		r.match, r.differed, r.overwritten, r.wrongEpochs = min(f.To, p.trueHW), 0, checks.Range{}, false
 		p.follow(r)
 	} else {
@@ -161,8 +162,8 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 		return // no client or follower can reach it, and its registration ends its leader epoch
 	}
 	c.checkElected(n, p, r, f)
-	if (p.unclean(f.LeaderEpoch) || r.diverges()) && f.HW > p.trueHW {
-		p.commit(r, f.LeaderEpoch, f.HW) // it restores records that an earlier unclean election had removed, or that it alone had committed
+	if (p.unclean(f.LeaderEpoch) || r.diverges() || f.HW <= r.matchedBeforeLoss) && f.HW > p.trueHW {
+		p.commit(r, f.LeaderEpoch, f.HW) // it restores records that an earlier election had lost, or that it alone had committed
 		p.rematch(r)                     // from its log start on
 	}
 	if p.isComplete() {

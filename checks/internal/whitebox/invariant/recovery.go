@@ -196,6 +196,9 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 			old := *r
 			*r = noReplica()
 			r.readded, r.misplaced = old.end > 0 || old.readded, old.misplaced
+			if old.misplaced != "" { // it has stayed eligible, so an earlier unclean shutdown doesn't count again
+				r.admitted = old.admitted
+			}
 			if old.lossy && old.wiped {
 				// The broker may have kept its log, because it became a replica again at once. Then the disk has lost it.
 				r.lossy, r.wiped, r.lost, r.lostEnd = true, true, old.lost, old.lostEnd
@@ -263,7 +266,7 @@ func (c *Checker) recovered(n int, l *logModel, r *replica, start, end int64, fo
 	*r = replica{
 		wrongEpochs: r.wrongEpochs, misplaced: r.misplaced, announced: r.announced, overwritten: checks.Range{From: r.overwritten.From, To: min(r.overwritten.To, end)},
 		readded: r.readded, eligibleEarly: r.eligibleEarly, withdrawn: r.withdrawn, begun: r.begun, dismissed: r.dismissed, dismissedEpoch: r.dismissedEpoch, partial: r.partial, differed: min(r.differed, end), differsFrom: r.differsFrom,
-		lostBy: r.lostBy, corruptedBy: r.corruptedBy, damage: noDamage,
+		lostBy: r.lostBy, corruptedBy: r.corruptedBy, damage: noDamage, matchedBeforeLoss: min(r.matchedBeforeLoss, end),
 		seen: true, open: true, start: start, end: end, log: append(append(r.log[:0:0], older...), found[at(found, start):]...), pending: never, epoch: -1,
 		lossy: r.lossy, lost: r.lost, lostEnd: r.lostEnd, wiped: r.wiped, volume: r.volume, admitted: r.admitted, synced: min(r.synced, end),
 	}

@@ -113,3 +113,8 @@ func (c *Checker) Forgot(partition string) bool {
 		return (t == nil || t.log.name == partition) && c.f.Excuse(d.kind, "C4")
 	})
 }
+
+// MayStayPrepared reports whether a coordinator has acted on an uncommitted state of a transactional id, and excuses V14 for it. Its
+// markers can have raised the producer epoch in the partitions. These then reject the markers of the committed decision, and Kafka
+// doesn't retry (TransactionMarkerRequestCompletionHandler).
+func (c *Checker) MayStayPrepared(id string) bool { return c.doubted("V14", id, -1) != nil }

@@ -105,15 +105,24 @@ func (r *replica) overwrite(b view.Batch) {
 // diverges reports whether a replica may differ from the others at offsets that an unregistered leader has overwritten.
 func (r *replica) diverges() bool { return r.overwritten.From < r.overwritten.To }
 
-// Misaligned reports whether the committed log can't continue such records, so that their replica never fetches again
+// Misaligned counts the replicas with such records that the committed log can't continue, so that they never fetch again
 // (UnexpectedAppendOffsetException).
-func (c *Checker) Misaligned(k checks.Part) bool {
+func (c *Checker) Misaligned(k checks.Part) int {
 	p := c.index[partKey{view.TopicID(k.Topic), k.Partition}]
-	return p != nil && len(p.twins) > 0 && slices.ContainsFunc(p.reps, func(r replica) bool {
+	if p == nil || len(p.twins) == 0 {
+		return 0
+	}
+	count := 0
+	for n := range p.reps {
+		r := &p.reps[n]
 		i := p.committedAt(r.end)
 		last, _ := batchAt(r.log, r.end-1)
-		return r.diverges() && i < p.committed.Len() && (p.committed.At(i).Base < r.end || p.committed.At(i).LeaderEpoch < last.LeaderEpoch)
-	})
+		if has(p.reg.replicas, c.id(n)) && r.diverges() && i < p.committed.Len() &&
+			(p.committed.At(i).Base < r.end || p.committed.At(i).LeaderEpoch < last.LeaderEpoch) {
+			count++
+		}
+	}
+	return count
 }
 
 // noteOverwritten excuses W3 for a follower whose leader has accepted a fetch after such records, although only one of them has them.

@@ -1,0 +1,95 @@
+package invariant
+
+import (
+	"slices"
+	"testing"
+
+	"trial/checks"
+	"trial/engine"
+	"trial/engine/kafka/view"
+	"trial/engine/kafka/weakness"
+)
+
+var withELR = checks.Config{ELR: true}
+
+// assigned commits a whole record of the partition.
+func (w *world) assigned(leader, epoch int32, replicas, isr, elr []int32) {
+	w.commit(func(o int64) engine.Fact {
+		w.pe++
+		return view.PartitionRegistered{TP: tp, Offset: o, Leader: leader, LeaderEpoch: epoch, PartitionEpoch: w.pe, Replicas: replicas, ISR: isr, ELR: elr}
+	})
+}
+
+// readdsELRMember removes n3, which stays in the ELR, and adds it again with an empty log.
+func (w *world) readdsELRMember() {
+	w.assigned(1, 0, []int32{1, 2, 3}, []int32{1}, []int32{2, 3})
+	w.fact(1, view.Weakness{Kind: weakness.RemovedELRMember, TP: tp, Replica: 3})
+	w.assigned(1, 0, []int32{1, 2}, []int32{1}, []int32{2, 3})
+	w.assigned(1, 0, []int32{1, 2, 3}, []int32{1}, []int32{2, 3})
+	w.fact(3, view.LogOpened{TP: tp})
+}
+
+// elects kills the leader and elects a member of the ELR.
+func (w *world) elects(old, n, epoch int32, elr ...int32) {
+	w.OnKill(w.at, old)
+	w.assigned(n, epoch, []int32{1, 2, 3}, []int32{n}, elr)
+}
+
+func TestARemovedELRMemberKeepsItsAdmission(t *testing.T) {
+	restart := func(w *world, epoch int64) {
+		w.killAndStart(3)
+		w.fact(3, view.LogOpened{TP: tp})
+		w.broker(3, epoch, true, false)
+		w.broker(3, epoch, false, false)
+	}
+	events := func(crashesAgain bool) func(w *world) {
+		return func(w *world) {
+			w.isr(1, 0, 1, 2)
+			restart(w, 60)
+			w.fetched(1, 0, 3)
+			w.isr(1, 0, 1, 2, 3)
+			w.readdsELRMember()
+			if crashesAgain {
+				restart(w, 70)
+			}
+			w.elects(1, 3, 1, 2)
+		}
+	}
+	run(t, []testCase{
+		{name: "it had caught up after its crash", cfg: withELR, events: events(false)},
+		{name: "W9 it has crashed since", cfg: withELR, want: []string{"W9"}, events: events(true)},
+	})
+}
+
+func TestACleanElectionRestoresLostRecords(t *testing.T) {
+	for hw, want := range map[int64][]string{1: nil, 2: {"W22"}} { // the second record was never committed
+		w := newWorld(withELR)
+		w.replicated(1, 0, 2, 3)
+		w.append(0, 1, 2)
+		w.readdsELRMember()
+		w.elects(1, 3, 1, 1, 2)
+		w.lead(3, 1)
+		w.reopen(1, false)
+		w.elects(3, 2, 2, 1)
+		w.fact(2, view.BecameLeader{TP: tp, LeaderEpoch: 2, PartitionEpoch: w.pe, Start: 2, HW: hw, ISR: []int32{2}, Epochs: []view.EpochStart{{}, {Epoch: 2, Start: 2}}})
+		w.follow(1, 2, 2)
+		w.fact(1, view.HWMoved{TP: tp, LeaderEpoch: 2, To: hw, End: 2})
+		if got := slices.DeleteFunc(w.broken(t), func(rule string) bool { return rule == "W29" }); !slices.Equal(got, want) {
+			t.Errorf("high watermark %d: broken rules %v, want %v", hw, got, want)
+		}
+	}
+}
+
+func TestOnlyAnUncommittedDecisionLetsATransactionStayPrepared(t *testing.T) {
+	for kind, want := range map[weakness.Kind]bool{weakness.UncommittedDecision: true, weakness.ForgottenWrite: false} {
+		w := newWorld(single())
+		w.alone()
+		w.opensFirstTxn()
+		w.uncommitted = true
+		w.goes(toCommit, 0, soloA)
+		w.fact(1, view.Weakness{Kind: kind, Offset: 2, Txn: "x", ProducerID: 5})
+		if w.MayStayPrepared("x") != want || w.MayStayPrepared("y") {
+			t.Errorf("%s: x: %v, y: %v", kind, w.MayStayPrepared("x"), w.MayStayPrepared("y"))
+		}
+	}
+}
