@@ -79,6 +79,11 @@ func TestRecoveryThatLosesALeaderEpochIsTheCause(t *testing.T) {
 		"should have the leader epochs 0 from offset 0, 2 from offset 5")
 }
 
+func TestAStoredLeaderEpochFileIsExplainedWithoutAFact(t *testing.T) {
+	v := checks.Violation{Rule: "W19", Seq: -1, Partition: "t-0", Node: 3, Reason: "n3 stored the recovery point 15"}
+	mustExplain(t, Violation(&recording.Recording{Plan: plan.Plan{Brokers: 3}}, v), "n3 stored the recovery point 15")
+}
+
 // The explanation says whether the transaction has an end marker, and which limit the broker used.
 func TestTheLimitOfAFetchIsTheCause(t *testing.T) {
 	r := &recording.Recording{Facts: []recording.Fact{

@@ -11,6 +11,9 @@ import (
 
 // epochCache explains a leader epoch cache that does not match the batches of the log.
 func epochCache(t *teller) {
+	if t.trigger == nil {
+		return // a stored file has violated the rule
+	}
 	var has []view.EpochStart
 	after := ""
 	switch f := t.trigger.Fact.(type) {
