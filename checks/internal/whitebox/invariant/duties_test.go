@@ -186,6 +186,11 @@ func TestFilesThatARestartTrusts(t *testing.T) {
 		{name: "a clean shutdown", events: stops("0\n1\n0 0\n", len(segment))},
 		{name: "W23 without a sync", want: []string{"W23"}, events: stops("0\n1\n0 0\n", second.Pos)},
 		{name: "W19 with an outdated leader epoch file", want: []string{"W19"}, events: stops("0\n2\n0 0\n1 1\n", len(segment))},
+		{name: "a move has renamed the directory", events: func(w *world) {
+			opens(w, disk{})
+			w.ReadFrom(disk{})
+			store(w, bytes.RecoveryPoints, []byte("0\n1\nt 0 2\n"), 0)
+		}},
 		{name: "a checkpoint keeps an unopened log", events: restartsAndStores("0\n1\nt 0 1\n")},
 		{name: "W23 it drops it", want: []string{"W23"}, events: restartsAndStores("0\n0\n")},
 		{name: "W23 a high watermark stays outdated", want: []string{"W23"}, events: func(w *world) {

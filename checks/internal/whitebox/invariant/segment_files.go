@@ -93,6 +93,9 @@ func (c *Checker) checkEpochFile(n int, p *partition, f *StoredFile, below int64
 	if !r.open || !p.hostedOn(n, f.Volume) || p.cleaned != nil || r.corruptedBy.kind != 0 || r.wrongEpochs || r.partial || min(below, r.end) <= r.start {
 		return
 	}
+	if len(oneVolume{c.disk, f.Volume}.FilesIn(f.Node, p.name)) == 0 { // a move to another volume has just renamed the directory
+		return
+	}
 	stored := bytes.EpochCheckpoint(c.disk.Read(f.Node, checks.FileRef{Volume: f.Volume, Path: p.name + "/" + bytes.LeaderEpochs}))
 	c.r.w19.Evaluated++
 	k := -1
