@@ -158,6 +158,7 @@ func (l *lifecycle) register() {
 			return
 		}
 		l.b.h.Logf(engine.Info, "registered with broker epoch %d", l.epoch)
+		l.b.assignments.send() // those that waited for a broker epoch
 		l.after(0)
 	})
 }

@@ -85,7 +85,6 @@ func (b *Broker) onCaughtUp() {
 		}
 	}
 	b.renameStrays()
-	b.assignments.send() // replicas on volumes that have failed before
 	b.maybeReady()
 	b.logRoles()
 }

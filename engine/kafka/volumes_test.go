@@ -80,6 +80,20 @@ func TestAFollowerInAFailedDirectoryDelaysAcks(t *testing.T) {
 	}
 }
 
+// The first heartbeat that finds the broker caught up can be seconds later.
+func TestLogDirectoriesAreSentRightAfterTheRegistration(t *testing.T) {
+	c, _ := jbodWith(t, func(*Config) {})
+	c.Kill(3)
+	c.requestTopic("u", 1, 3)
+	c.Start(3)
+	b := c.broker(3)
+	c.Until("a replica waits for its directory", 5*clock.Second, func() bool { return len(b.assignments.todo) > 0 })
+	c.Until("the broker is registered", 30*clock.Second, func() bool { return b.lifecycle.registered })
+	if b.caughtUp || b.assignments.sent == 0 {
+		t.Errorf("caught up: %v; %d requests", b.caughtUp, b.assignments.sent)
+	}
+}
+
 func TestAFailedDiskReturns(t *testing.T) {
 	for _, back := range []string{"healthy", "still broken", "empty"} {
 		t.Run(back, func(t *testing.T) {
