@@ -40,6 +40,11 @@ func (c Cluster) Build(seed uint64) (plan.Plan, Differences, error) {
 	for key, value := range c.Usual() { // a plan sorts its settings
 		p.Offer(key, value)
 	}
+	if c.Production { // Draw hasn't seen its release
+		if err := p.Validate(); err != nil {
+			return p, nil, err
+		}
+	}
 	given := p.Clone() // what Complete adds isn't the user's either
 	err = c.Complete(&p)
 	differences := slices.DeleteFunc(DifferencesOf(&p), func(d Difference) bool { return given.IsPinned(d.Topic, d.Key) })
