@@ -18,7 +18,8 @@ func (p *Panel) Excuse(k weakness.Kind, rule string) bool {
 // Forgot reports whether a transaction coordinator of a partition has another state than its log, and excuses C4 for it.
 func (p *Panel) Forgot(partition string) bool { return p.invariants.Forgot(partition) }
 
-// MayStayPrepared reports whether a weakness explains that partitions reject the markers of a transactional id, and excuses V14 for it.
+// MayStayPrepared reports whether a known Kafka weakness can leave a transaction stuck in PrepareCommit or PrepareAbort, because
+// partitions reject its markers. Rule V14 then doesn't require that transactional id to complete.
 func (p *Panel) MayStayPrepared(id string) bool { return p.invariants.MayStayPrepared(id) }
 
 // Misaligned counts the replicas of a partition that an unregistered leader has left unable to fetch.

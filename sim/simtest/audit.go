@@ -10,13 +10,12 @@ import (
 	"trial/internal/service/goprogram"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
-	"trial/internal/xslices"
 )
 
 // audit returns the audit of the services' commits. The caller owns the simulation.
 func (c *Cluster) audit() rounds.Audit {
-	machines := slices.Concat(xslices.Map(c.hosted(), hosted.Machines)...)
-	return rounds.Audit{Audit: promise.Audit{Witness: c.saw, Machines: machines, Disturbances: func() promise.Disturbances { return c.disturbances() }}, CommitLine: c.commitLine}
+	disturbances := func() promise.Disturbances { return c.disturbances() }
+	return rounds.Audit{Audit: promise.Audit{Witness: c.saw, Machines: machinesOf(c.hosted()), Disturbances: disturbances}, CommitLine: c.commitLine}
 }
 
 // commitLine implements rounds.Audit.CommitLine. The real client of a LiveCluster.Service commits on a goroutine of its own, so

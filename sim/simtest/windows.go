@@ -57,7 +57,7 @@ func (c *Cluster) noteWindows(b *promise.Check) {
 	if c.live == nil { // the tap does not see simulated clients
 		return
 	}
-	machines := slices.Concat(xslices.Map(c.hosted(), hosted.Machines)...)
+	machines := machinesOf(c.hosted())
 	e := promise.Exposure{MayHold: c.cfg.Faults.kind() != service.Crashes, Statements: c.db.committed(), At: func(machine string, at time.Duration) (time.Duration, bool) {
 		since, ok := c.sudden.Exposed(at)
 		return since, ok && slices.Contains(machines, machine)

@@ -54,7 +54,7 @@ func (c Cluster) Build(seed uint64) (plan.Plan, Differences, error) {
 	return p, differences, err
 }
 
-// removeDrawn restores Kafka's defaults where the seed may not choose.
+// removeDrawn resets randomly chosen configs to Kafka's defaults. With Random, it resets only those that change a guarantee.
 func (c Cluster) removeDrawn(p *plan.Plan) {
 	if c.Production {
 		p.Nodes, p.Faults, p.Kafka, p.Net.TCPTimeout = nil, nil, c.Release, simnet.DefaultLimits().UserTimeout

@@ -16,7 +16,7 @@ import (
 const (
 	// longestHang outlasts the 15 minutes for which Linux retransmits on a dead connection.
 	longestHang = 20 * time.Minute
-	// leastIgnored tells a deadlock from a single request that waits by design, such as a long poll.
+	// leastIgnored is how many requests in a row must time out to count as a deadlock. A single one may be a long poll.
 	leastIgnored = 3
 	probeEvery   = 5 * time.Second
 )
