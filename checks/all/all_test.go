@@ -110,6 +110,33 @@ func TestAllCheckersReport(t *testing.T) {
 	}
 }
 
+// The run ends after exactly delete.retention.ms, so n3 may lack a tombstone from its start, even if its timestamp is later.
+func TestCompactedReplicasAllowForTimestampsFromAFastClock(t *testing.T) {
+	for name, c := range map[string]struct {
+		appendTime bool
+		timestamp  int64
+		violated   bool
+	}{
+		"within the skew":       {true, 8000, false},
+		"beyond it":             {true, 8001, true},
+		"set by a sound client": {false, 8000, true},
+	} {
+		s := newScene()
+		s.p = all.New(checks.Config{
+			Brokers: []int32{1, 2, 3}, Voters: []int32{1, 2, 3}, ClockSkew: 8 * clock.Second,
+			Topics: []checks.Topic{{Name: "t", Replication: 3, MinISR: 2, Compacted: true, DeleteRetention: clock.Hour, AppendTime: c.appendTime}},
+		})
+		tombstone := bytestest.Keyed(0, 0, 0, -1, bytestest.Rec{Key: "k", Ms: c.timestamp})
+		other := bytestest.Keyed(1, 1, 0, -1, bytestest.Rec{Offset: 1, Key: "l", Value: "v"})
+		s.disk.Put(1, "t-0", tombstone, other)
+		s.disk.Put(2, "t-0", tombstone, other)
+		s.disk.Put(3, "t-0", other)
+		if got := rules(t, s.end()); slices.Contains(got, "C1") != c.violated {
+			t.Errorf("%s: broken rules %v", name, got)
+		}
+	}
+}
+
 // The last in-sync replica loses a committed record and leads again. The checkers of histories accept that only if W2 does.
 func TestHistoryCheckersGetTheAllowedLosses(t *testing.T) {
 	for _, copies := range []int32{2, 1} {
