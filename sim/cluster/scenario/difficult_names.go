@@ -109,11 +109,14 @@ func drawTopicNames(p *plan.Plan, s *engine.Stream, roomy bool) {
 }
 
 // longSize chooses a length at a limit: that of a topic name, of a byte, or of Kafka's strings. A member id
-// is 37 bytes longer than the client id.
+// is 37 bytes longer than the client id. Error messages quote the group id, and Kafka can't send one that is
+// too long, so an expired member would never learn that it must join again.
 func longSize(s *engine.Stream, kind string, roomy bool) int {
 	switch {
 	case kind == "i":
 		return 249
+	case roomy && kind == "g":
+		return [...]int{256, 1000, 1<<15 - 256}[s.Pick(3)]
 	case roomy:
 		return [...]int{256, 1000, 1<<15 - 38}[s.Pick(3)]
 	}

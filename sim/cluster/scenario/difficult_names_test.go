@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"math"
 	"testing"
 
 	"trial/client"
@@ -27,6 +28,17 @@ func TestLongGroupIDsFitIntoASegment(t *testing.T) {
 		}
 	}
 	if longest < 50 || 15*(longest+100) > 4096 {
+		t.Errorf("the longest group id has %d bytes", longest)
+	}
+}
+
+func TestLongGroupIDsFitIntoAnErrorMessage(t *testing.T) {
+	const message = "Member ihPS8VQASlW6IbfWZPDhrA is not a member of group ."
+	longest := 0
+	for seed := range uint64(100) {
+		longest = max(longest, longSize(engine.NewStream(seed, "names"), "g", true))
+	}
+	if longest < 32_000 || longest+len(message) > math.MaxInt16 {
 		t.Errorf("the longest group id has %d bytes", longest)
 	}
 }
