@@ -86,7 +86,7 @@ func (f *fetcher) hasNews(resp *kmsg.FetchResponse) bool {
 
 // isAhead reports whether a consumer asks for an offset beyond what it may read. Kafka takes that for a truncation, and doesn't wait.
 func (f *fetcher) isAhead(req *kmsg.FetchRequest) bool {
-	if fromNode(req) {
+	if fromFollower(req) {
 		return false
 	}
 	for _, p := range f.parts { // unordered: any match gives the same result
@@ -114,7 +114,7 @@ func (x *exchange) checkFetchWaited(conn engine.ConnID, resp *kmsg.FetchResponse
 	f.onRequest(req, resp.SessionID)
 	x.r6.Evaluated++
 	mayBeEarly := f.hasNews(resp) || req.MinBytes <= 0 || req.MaxBytes <= 0 || len(f.parts) == 0 || f.isAhead(req) ||
-		x.cfg.State != nil && x.Static(x.node)[configs.AwaitTopicChanges] == "true" && fromNode(req) // followers poll for a new partition
+		x.cfg.State != nil && x.Static(x.node)[configs.AwaitTopicChanges] == "true" && fromFollower(req) // followers poll for a new partition
 	if maxWait := clock.Ms(int64(req.MaxWaitMillis)); mayBeEarly || tookTime >= maxWait/2 {
 		f.early = 0
 	} else if f.early++; f.early == mostEarlyFetches+1 {

@@ -51,10 +51,16 @@ func (x *exchange) checkFetch(resp *kmsg.FetchResponse) {
 	}
 }
 
-// fromNode reports whether a client fetches as a follower does.
+// fromFollower reports whether a broker takes a request for a follower's fetch. Only the replica id decides that.
+func fromFollower(req kmsg.Request) bool {
+	f, ok := req.(*kmsg.FetchRequest)
+	return ok && (f.ReplicaID >= 0 || f.ReplicaState.ID >= 0)
+}
+
+// fromNode reports whether a fetch has any field or topic that only brokers and controllers send.
 func fromNode(req kmsg.Request) bool {
 	f, ok := req.(*kmsg.FetchRequest)
-	return ok && (f.ReplicaID >= 0 || f.ReplicaState.ID >= 0 || f.ClusterID != nil || slices.ContainsFunc(f.Topics, func(t kmsg.FetchRequestTopic) bool {
+	return ok && (fromFollower(f) || f.ClusterID != nil || slices.ContainsFunc(f.Topics, func(t kmsg.FetchRequestTopic) bool {
 		return wire.IsMetadataTopic(t.Topic, t.TopicID)
 	}))
 }

@@ -145,7 +145,7 @@ func (x *exchange) checkFetchRole(resp *kmsg.FetchResponse) {
 			case p != nil && p.Leader == x.node:
 			case p == nil || !slices.Contains(p.Replicas, x.node):
 				x.fail(x.r5, "success for %s-%d, although it has no replica in its own metadata", r.topicName(), got.Partition)
-			case x.version < 11 || fromNode(x.request()): // only newer consumers may read from a follower (KIP-392)
+			case x.version < 11 || fromFollower(x.request()): // only newer consumers may read from a follower (KIP-392)
 				x.fail(x.r5, "success for %s-%d, although it is not the leader in its own metadata", r.topicName(), got.Partition)
 			}
 		}

@@ -32,6 +32,13 @@ func TestDutiesToRefuse(t *testing.T) {
 	finds := func(b *bench, node int32) {
 		b.send(&kmsg.FindCoordinatorRequest{CoordinatorKey: "g"})(&kmsg.FindCoordinatorResponse{NodeID: node})
 	}
+	fetchesFromFollower := func(b *bench, replica int32) {
+		b.leads(2, "t", 1)
+		req := kmsg.NewPtrFetchRequest()
+		req.Version, req.ReplicaID, req.ClusterID = 12, replica, new("any")
+		req.Topics = []kmsg.FetchRequestTopic{{Topic: "t", Partitions: []kmsg.FetchRequestTopicPartition{{}}}}
+		b.send(req)(&kmsg.FetchResponse{Topics: []kmsg.FetchResponseTopic{{Topic: "t", Partitions: []kmsg.FetchResponseTopicPartition{{RecordBatches: batch(0)}}}}})
+	}
 	for _, c := range []struct {
 		name, want string
 		do         func(b *bench)
@@ -40,6 +47,8 @@ func TestDutiesToRefuse(t *testing.T) {
 		{"a former one", "R5", func(b *bench) { b.leads(2, "t", 1); b.produce(5)(0) }},
 		{"that led when it arrived", "", func(b *bench) { answer := b.produce(5); b.leads(2, "t", 1); answer(0) }},
 		{"a follower serves an old consumer", "R5", func(b *bench) { b.leads(2, "t", 1); b.fetch(5, 0) }},
+		{"a new one that sends a cluster id", "", func(b *bench) { fetchesFromFollower(b, -1) }},
+		{"another follower", "R5", func(b *bench) { fetchesFromFollower(b, 3) }},
 		{"a coordinator returns offsets", "", func(b *bench) { loads(b); offsets(b, 0) }},
 		{"a former one", "R5", func(b *bench) { loads(b); b.leads(2, checks.GroupTopic, 1); offsets(b, 0) }},
 		{"which refuses", "", func(b *bench) { loads(b); b.leads(2, checks.GroupTopic, 1); offsets(b, kerr.NotCoordinator.Code) }},

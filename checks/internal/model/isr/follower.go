@@ -24,7 +24,7 @@ type follower struct {
 	leaderEnd   int64 // at that fetch
 	fetchedAt   clock.Instant
 	caughtUpAt  clock.Instant // it has all that the leader had then
-	behindSince clock.Instant // when its offset last ceased to be the log end
+	behindSince clock.Instant // when its offset last ceased to be the log end, or it joined the ISR
 	dropped     bool          // since that fetch the leader has proposed its removal, so no unreported fetch keeps it caught up
 }
 

@@ -65,6 +65,11 @@ func (l *leader) use(partitionEpoch int32, isr []int32) {
 	if state != l.state { // until then the controller can accept the pending change
 		l.endChange()
 	}
+	for i := range l.followers { // the controller may add one for a proposal that this broker sent before its restart
+		if f := &l.followers[i]; !slices.Contains(l.state.ISR, f.id) {
+			f.behindSince = l.now
+		}
+	}
 	l.state = state
 	l.assign()
 	l.noteMinISR()

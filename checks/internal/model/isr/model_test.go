@@ -164,6 +164,8 @@ func TestDecisions(t *testing.T) {
 		{"", "the first record after a long time", three + "wait 60; end 6; wait 4"},
 		{"", "a lower offset after a long time", three + "wait 60; fetch 3 0; wait 4"},
 		{"V12", "no removal after a lower offset", three + "wait 60; fetch 3 0; wait 4; fetch 3 1; wait 2"},
+		{"", "a member that an earlier process proposed", two + "wait 60; commit 1 2 3; use 2 1 2 3; wait 4"},
+		{"V12", "no removal of that member", two + "wait 60; commit 1 2 3; use 2 1 2 3; wait 6"},
 		{"", "a skipped check", lagging + "wait 14; skip; wait 4"},
 		{"", "a late result", shrinking + "wait 60; error 55; wait 4"},
 		{"", "a paused leader", lagging + "pause; wait 60; resume"},

@@ -162,6 +162,16 @@ func TestFilesThatARestartTrusts(t *testing.T) {
 			store(w, bytes.LogStarts, []byte(checkpoint), 0)
 		}
 	}
+	dropsHW := func(logOn int32) func(w *world) {
+		return func(w *world) {
+			w.replicated(1, 0, 2, 3)
+			w.part().rep(w.node(2)).volume = 1
+			w.fact(2, view.HWMoved{TP: tp, To: 1, End: 1})
+			w.ReadFrom(&shelf{logOn})
+			store(w, bytes.HighWatermarks, []byte("0\n0\n"), 0)
+			store(w, bytes.HighWatermarks, []byte("0\n0\n"), 0)
+		}
+	}
 	aborts := func(index []byte) func(w *world) {
 		return func(w *world) {
 			w.ReadFrom(disk{bytes.SegmentPath("t-0", 0, bytes.TxnIndex): index})
@@ -193,12 +203,7 @@ func TestFilesThatARestartTrusts(t *testing.T) {
 		}},
 		{name: "a checkpoint keeps an unopened log", events: restartsAndStores("0\n1\nt 0 1\n")},
 		{name: "W23 it drops it", want: []string{"W23"}, events: restartsAndStores("0\n0\n")},
-		{name: "W23 a high watermark stays outdated", want: []string{"W23"}, events: func(w *world) {
-			w.replicated(1, 0, 2, 3)
-			w.part().rep(w.node(2)).volume = 1
-			w.fact(2, view.HWMoved{TP: tp, To: 1, End: 1})
-			store(w, bytes.HighWatermarks, []byte("0\n0\n"), 0)
-			store(w, bytes.HighWatermarks, []byte("0\n0\n"), 0)
-		}},
+		{name: "W23 a high watermark stays outdated", want: []string{"W23"}, events: dropsHW(0)},
+		{name: "a move has replaced that log", events: dropsHW(1)},
 	})
 }

@@ -84,7 +84,7 @@ func (c *Checker) segments(n int, p *partition) []bytes.Segment {
 // hasTwin reports whether another volume has a directory with the name of a replica's log.
 func (c *Checker) hasTwin(n int, p *partition) bool {
 	v := p.rep(n).volume
-	return v > 0 && slices.ContainsFunc(c.disk.FilesIn(c.id(n), p.name), func(f checks.FileRef) bool { return f.Volume+1 != v })
+	return v > 0 && c.disk != nil && slices.ContainsFunc(c.disk.FilesIn(c.id(n), p.name), func(f checks.FileRef) bool { return f.Volume+1 != v })
 }
 
 // oneVolume shows the directories of one volume.

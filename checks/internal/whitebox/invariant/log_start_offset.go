@@ -136,7 +136,11 @@ func (c *Checker) noteDivergentLeader(p *partition, r *replica, f *view.BecameLe
 func (c *Checker) followDivergent(p *partition, r *replica, leaderEpoch int32) {
 	for i := range c.divergent {
 		d := &c.divergent[i]
-		if to := min(d.Ranges[0].To, r.end); d.Part == p.part() && d.Epoch == leaderEpoch && d.Offset <= r.match && r.match < to {
+		from := r.match
+		if k := at(r.log, from); k < len(r.log) { // compaction may have removed the batches in between
+			from = max(from, r.log[k].Base)
+		}
+		if to := min(d.Ranges[0].To, r.end); d.Part == p.part() && d.Epoch == leaderEpoch && d.Offset <= from && from < to {
 			r.differs(to)
 			p.follow(r)
 			if d.Case == "" {

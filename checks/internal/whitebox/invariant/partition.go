@@ -162,7 +162,8 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 		return // no client or follower can reach it, and its registration ends its leader epoch
 	}
 	c.checkElected(n, p, r, f)
-	if (p.unclean(f.LeaderEpoch) || r.diverges() || f.HW <= r.matchedBeforeLoss) && f.HW > p.trueHW {
+	deposed := f.LeaderEpoch < p.led // it applies its election late, and a later leader decides what stays
+	if !deposed && (p.unclean(f.LeaderEpoch) || r.diverges() || f.HW <= r.matchedBeforeLoss) && f.HW > p.trueHW {
 		p.commit(r, f.LeaderEpoch, f.HW) // it restores records that an earlier election had lost, or that it alone had committed
 		p.rematch(r)                     // from its log start on
 	}

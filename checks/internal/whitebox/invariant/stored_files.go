@@ -96,7 +96,8 @@ func (c *Checker) onHighWatermarks(n int, f *StoredFile) {
 		switch stored := entryOf(list, p.name); {
 		case p.isComplete() && stored > p.trueHW:
 			c.r.w23.Fail(-1, c.now, p.where(stored), "n%d stored the high watermark %d for %s, but only the records below offset %d are committed", f.Node, stored, p.name, p.trueHW)
-		case p.hostedOn(n, f.Volume) && r.storedHW.volume == f.Volume && stored < min(r.storedHW.offset, r.hw):
+		case p.hostedOn(n, f.Volume) && r.storedHW.volume == f.Volume && stored < min(r.storedHW.offset, r.hw) &&
+			!c.hasTwin(n, p): // a move drops the entry as soon as its copy has the final name
 			c.r.w23.Fail(-1, c.now, p.where(stored), "n%d stored the high watermark %d for %s, but it was already %d before this checkpoint was begun", f.Node, stored, p.name, r.storedHW.offset)
 		}
 		if r.storedHW = (storedHW{f.Volume, r.hw}); r.mayHaveOldFiles() {

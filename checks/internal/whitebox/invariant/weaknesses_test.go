@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"trial/checks"
+	"trial/checks/internal/bytestest"
 	"trial/engine"
 	"trial/engine/kafka/view"
 	"trial/engine/kafka/weakness"
@@ -76,6 +77,38 @@ func TestACleanElectionRestoresLostRecords(t *testing.T) {
 		w.fact(1, view.HWMoved{TP: tp, LeaderEpoch: 2, To: hw, End: 2})
 		if got := slices.DeleteFunc(w.broken(t), func(rule string) bool { return rule == "W29" }); !slices.Equal(got, want) {
 			t.Errorf("high watermark %d: broken rules %v, want %v", hw, got, want)
+		}
+	}
+}
+
+func TestADeposedLeaderRestoresNoRecords(t *testing.T) {
+	w := newWorld(withELR)
+	w.replicated(1, 0, 2, 3)
+	w.readdsELRMember()
+	w.elects(1, 2, 1, 1, 3)
+	w.assigned(3, 2, []int32{1, 2, 3}, []int32{3}, []int32{1, 2})
+	w.lead(3, 2)
+	w.fact(2, view.BecameLeader{TP: tp, LeaderEpoch: 1, PartitionEpoch: w.pe - 1, Start: 1, HW: 1, ISR: []int32{2}, Epochs: []view.EpochStart{{}, {Epoch: 1, Start: 1}}})
+	w.follow(2, 3, 2)
+	w.truncate(2, view.Truncated{LeaderEpoch: 2})
+	if got := w.broken(t); slices.Contains(got, "W13") || len(w.losses) != 1 {
+		t.Errorf("broken rules %v, allowed losses %v", got, w.losses)
+	}
+}
+
+// The leader has overwritten one offset, and its cleaner has removed the record at offset 0.
+func TestAFollowerCopiesOverwrittenRecordsAfterACompactedGap(t *testing.T) {
+	for overwritten, want := range map[int64][]string{1: nil, 2: {"W22"}} {
+		s := newShop(checks.Topic{})
+		for o := range int64(3) {
+			s.sell(bytestest.Keyed(o, o, 0, -1, bytestest.Rec{Offset: o, Key: "k", Value: "v"}))
+		}
+		p := s.part()
+		s.divergent = []checks.EraEnd{{Part: p.part(), Offset: overwritten, Ranges: []checks.Range{{From: overwritten, To: overwritten + 1}}}}
+		p.push(p.rep(s.node(3)), batch(1, 0))
+		s.fact(3, view.HWMoved{TP: tp, To: 2, End: 2})
+		if got := s.broken(t); !slices.Equal(got, want) {
+			t.Errorf("offset %d is overwritten, and the follower differs at 1: broken rules %v, want %v", overwritten, got, want)
 		}
 	}
 }
