@@ -149,6 +149,5 @@ func (m *minimizer[I, O]) forgetInChunks(list []int) {
 func (c *conflict[I, O]) visualize(w io.Writer) error {
 	// The search is no larger than the one that has failed, and the page repeats its steps.
 	p, budget := c.h.prepare(slices.Clone(c.ops)), &linsearch.Budget{Limit: math.MaxInt64}
-	m := p.model(&pass{budget: budget})
-	return porcupine.Visualize(m, budget.Trace(m, p.ops), w)
+	return budget.Visualize(p.model(&pass{budget: budget}), p.ops, w)
 }

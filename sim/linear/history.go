@@ -118,22 +118,20 @@ func (h *history[I, O]) Stalled(since, lately clock.Instant) string {
 	return ""
 }
 
-// defaultLimit takes a few seconds and less than a gigabyte.
-const defaultLimit = 10_000_000
-
-// SetLimit sets the number of steps after which Check gives up on a key. The default is ten million.
+// SetLimit sets the number of steps after which Check gives up on a key. The default is ten million, or 50 per operation if
+// that is more.
 func (h *history[I, O]) SetLimit(steps int64) { h.limit = steps }
 
 // Check returns nil if the history is linearizable, and otherwise an error that lists the conflicting operations. If no operation
 // has completed, or the search has reached its limit, the error wraps [trialrun.ErrUndecided].
 func (h *history[I, O]) Check() error {
-	limit := h.limit
-	if limit <= 0 {
-		limit = defaultLimit
-	}
 	var undecided error
 	hasCompleted := false
 	for _, ops := range h.byKey() {
+		limit := h.limit
+		if limit <= 0 {
+			limit = linsearch.DefaultLimit(len(ops))
+		}
 		budget := &linsearch.Budget{Limit: limit}
 		switch result, reached := decide(h.prepare(slices.Clone(ops)), budget); {
 		case result == porcupine.Illegal:

@@ -359,6 +359,27 @@ func TestLongHistoriesWithManyTimeoutsAreDecided(t *testing.T) {
 	}
 }
 
+func TestStepsAreLinearInTheLengthOfAHistory(t *testing.T) {
+	for _, w := range []workload{{ops: 20_000, clients: 1}, {ops: 8000, clients: 3, timeouts: 2}} {
+		h, _ := w.run(register, engine.NewStream(1, "long"))
+		r, host := h.(*Register), client{now: new(clock.Instant)}
+		r.SetLimit(int64(w.ops * w.clients * 20))
+		if err := h.Check(); err != nil {
+			t.Errorf("%+v: %v", w, err)
+		}
+		r.Write(host, "old").Return("")
+		r.Write(host, "new").Return("")
+		r.Read(host).Return("old")
+		if err := h.Check(); !isConflict(err) {
+			t.Errorf("%+v: after a stale read Check returns %v", w, err)
+		}
+		var page strings.Builder
+		if err := r.Visualize(&page); err != nil || !strings.Contains(page.String(), "old") || page.Len() > 1<<20 {
+			t.Errorf("%+v: the page has %d bytes, or lacks the stale read: %v", w, page.Len(), err)
+		}
+	}
+}
+
 func TestAnExhaustedSearchIsNeitherAPassNorAConflict(t *testing.T) {
 	host := client{now: new(clock.Instant)}
 	for _, last := range []string{"49", "stale"} {

@@ -99,6 +99,7 @@ type world[S comparable] struct {
 type worlds[S comparable] struct {
 	list    []world[S]
 	offered int64 // the pool has the unknown operations up to this call
+	usedUp  int   // every world has applied all operations of this many classes, and no longer lists them
 }
 
 // search is porcupine's model for one pass.
@@ -106,12 +107,7 @@ type search[S, I, O comparable] struct {
 	*pass
 	step    func(S, I) (S, O)
 	classes []class[I] // in the order of their first calls
-	// keepCost is the price of an accepted step, for which porcupine keeps one bit per operation. So steps also limit the memory.
-	keepCost int64
 }
-
-// bitsPerStep is the memory that counts as one step.
-const bitsPerStep = 512
 
 func newProblem[S, I, O comparable](init S, step func(S, I) (S, O), ops []operation[I, O], describe func(*operation[I, O]) string) problem {
 	end := int64(0)
@@ -122,8 +118,7 @@ func newProblem[S, I, O comparable](init S, step func(S, I) (S, O), ops []operat
 	}
 	var p problem
 	var classes []class[I]
-	var clients []engine.NodeID
-	classOf := map[I]int{}
+	classOf, clients := map[I]int{}, map[engine.NodeID]int{}
 	for i := range ops {
 		o, ret := &ops[i], ops[i].ret
 		if o.call > end {
@@ -136,12 +131,14 @@ func newProblem[S, I, O comparable](init S, step func(S, I) (S, O), ops []operat
 			}
 			classes[c].calls, ret = append(classes[c].calls, o.call), o.call
 		}
-		clients = xslices.AppendNew(clients, o.client)
-		p.ops = append(p.ops, porcupine.Operation{ClientId: slices.Index(clients, o.client), Input: o, Call: o.call, Return: ret})
+		if _, seen := clients[o.client]; !seen {
+			clients[o.client] = len(clients)
+		}
+		p.ops = append(p.ops, porcupine.Operation{ClientId: clients[o.client], Input: o, Call: o.call, Return: ret})
 	}
-	seed, keepCost := maphash.MakeSeed(), int64(len(p.ops)/bitsPerStep) // the seed affects only the buckets of porcupine's cache
+	seed := maphash.MakeSeed() // the seed affects only the buckets of porcupine's cache
 	p.model = func(of *pass) porcupine.Model {
-		s := &search[S, I, O]{of, step, classes, keepCost}
+		s := &search[S, I, O]{of, step, classes}
 		return porcupine.Model{
 			Init:  func() any { return &worlds[S]{list: []world[S]{{state: init}}} },
 			Step:  func(state, input, _ any) (bool, any) { return s.next(state.(*worlds[S]), input.(*operation[I, O])) },
@@ -164,7 +161,7 @@ func newProblem[S, I, O comparable](init S, step func(S, I) (S, O), ops []operat
 
 // equals ignores offered, because porcupine compares only states after the same operations.
 func (w *worlds[S]) equals(other *worlds[S]) bool {
-	return slices.EqualFunc(w.list, other.list, func(a, b world[S]) bool { return a.state == b.state && slices.Equal(a.used, b.used) })
+	return w.usedUp == other.usedUp && slices.EqualFunc(w.list, other.list, func(a, b world[S]) bool { return a.state == b.state && slices.Equal(a.used, b.used) })
 }
 
 func (w *worlds[S]) hash(seed maphash.Seed) (sum uint64) {
@@ -181,11 +178,11 @@ func (w *worlds[S]) hash(seed maphash.Seed) (sum uint64) {
 func (s *search[S, I, O]) next(from *worlds[S], o *operation[I, O]) (bool, any) {
 	s.reached = max(s.reached, o.call)
 	if !o.isKnown() {
-		return s.budget.Spend(s.keepCost), &worlds[S]{from.list, o.call}
+		return true, &worlds[S]{from.list, o.call, from.usedUp}
 	}
 	if from.offered == 0 { // there is only one world, so spare the maps
 		state, out := s.step(from.list[0].state, o.in)
-		return out == o.out && s.budget.Spend(s.keepCost), &worlds[S]{list: []world[S]{{state: state}}}
+		return out == o.out, &worlds[S]{list: []world[S]{{state: state}}}
 	}
 	var after []world[S]
 	var seen, kept antichain[S]
@@ -205,19 +202,37 @@ func (s *search[S, I, O]) next(from *worlds[S], o *operation[I, O]) (bool, any) 
 				seen.add(w, s.budget)
 			}
 		}
-		level = s.successors(level, from.offered, &seen)
+		level = s.successors(level, from, &seen)
 	}
-	return len(after) > 0 && s.budget.Spend(s.keepCost), &worlds[S]{after, from.offered}
+	if len(after) == 0 || s.budget.Exhausted() {
+		return false, nil
+	}
+	return true, s.withoutUsedUp(&worlds[S]{after, from.offered, from.usedUp})
+}
+
+// withoutUsedUp forgets the earliest classes once all worlds have applied them, so that a step's cost doesn't grow with the history.
+func (s *search[S, I, O]) withoutUsedUp(w *worlds[S]) *worlds[S] {
+	for ; w.usedUp < len(s.classes); w.usedUp++ {
+		all := use{w.usedUp, len(s.classes[w.usedUp].calls)}
+		if slices.ContainsFunc(w.list, func(x world[S]) bool { return len(x.used) == 0 || x.used[0] != all }) {
+			break
+		}
+		for i := range w.list {
+			w.list[i].used = w.list[i].used[1:]
+		}
+	}
+	return w
 }
 
 // successors returns the new worlds that result from one more unknown operation.
-func (s *search[S, I, O]) successors(level []world[S], offered int64, seen *antichain[S]) (next []world[S]) {
+func (s *search[S, I, O]) successors(level []world[S], pool *worlds[S], seen *antichain[S]) (next []world[S]) {
 	for _, w := range level {
-		for i, c := range s.classes {
-			if c.calls[0] > offered || !s.budget.Spend(1) {
+		for i := pool.usedUp; i < len(s.classes); i++ {
+			c := &s.classes[i]
+			if c.calls[0] > pool.offered || !s.budget.Spend(1) {
 				break
 			}
-			if _, n := w.used.find(i); n == len(c.calls) || c.calls[n] > offered {
+			if _, n := w.used.find(i); n == len(c.calls) || c.calls[n] > pool.offered {
 				continue
 			}
 			state, _ := s.step(w.state, c.in)

@@ -246,11 +246,11 @@ func TestSlicesOfTheLogCarryTheState(t *testing.T) {
 	for _, stale := range []int64{0, 1} { // one position with more operations than a slice may have
 		g := New()
 		g.Sent(ID(1, 0), All, 0)
-		for range 50 {
+		for range 5000 {
 			g.Latest(1-stale, 0)
 		}
 		g.Dump(At(ID(1, 0), 0))
-		if o := Read(&g.History, &checks.Allowances{}).Search(Options{MaxOps: 20}); o.Exhausted+int64(len(o.Findings.Violations())) != stale {
+		if o := Read(&g.History, &checks.Allowances{}).Search(Options{MaxOps: 20}); o.Exhausted > 0 || int64(len(o.Findings.Violations())) != stale {
 			t.Errorf("too many operations at one place, stale by %d: %v", stale, o)
 		}
 	}

@@ -15,8 +15,8 @@ import (
 
 // Options limit the porcupine check.
 type Options struct {
-	MaxOps int   // per slice of the history; 0 means 1000 (the search copies n bits in each step)
-	Budget int64 // model steps per slice; 0 means twice the square of its number of operations
+	MaxOps int   // per slice of the history; 0 means 1000
+	Budget int64 // model steps per slice; 0 means a limit that depends on its length
 	Every  int   // check every n-th slice; 0 means all
 }
 
@@ -27,8 +27,7 @@ type SearchResult struct {
 	Skipped  int64 // slices that were not sampled
 	Ops      int64
 	Steps    int64
-	// Exhausted counts slices that exceeded their step budget, and positions with more than MaxOps
-	// operations that need a search. They are neither passed nor failed.
+	// Exhausted counts slices that exceeded their step budget. They are neither passed nor failed.
 	Exhausted int64
 }
 
@@ -55,13 +54,9 @@ func (m *Partitions) Search(o Options) *SearchResult {
 				continue
 			}
 			for w := range split(m.operations(p, d, queries), o.MaxOps) {
-				windows++
-				switch {
-				case len(w.ops) >= o.MaxOps && !w.ordered(): // this single position has too many operations for a search
-					op.Exhausted++
-				case o.skips(windows):
+				if windows++; o.skips(windows) && len(w.ops) < o.MaxOps { // an oversized slice is rare, so it is always checked
 					op.Skipped++
-				default:
+				} else {
 					m.search(p, w, o, op, rule)
 				}
 			}
@@ -141,7 +136,9 @@ func split(ops *timedList, maxOps int) iter.Seq[slice] {
 // completes after that. So the search tries fewer orders. Operations of the same event are ordered by
 // position.
 func (w *slice) operations() []porcupine.Operation {
-	all := append([]timed{{step{carry, w.start}, w.invoked, inf}}, w.ops...)
+	// The carry operation precedes all others, so it completes with the first of them. If it stayed open, the slice couldn't be cut.
+	first := slices.MinFunc(w.ops, func(a, b timed) int { return cmp.Compare(a.ret, b.ret) }).ret
+	all := append([]timed{{step{carry, w.start}, w.invoked, max(w.invoked, first)}}, w.ops...)
 	width := int64(len(all) + 1)
 	late := int64(-1)
 	calls := make([]int64, len(all)) // the invocation, and the place in all
@@ -360,7 +357,7 @@ func (m *Partitions) search(p *part, w slice, o Options, op *SearchResult, rule 
 	if budget.Limit == 0 {
 		// Each step checks all operations that are open at that moment. So a search without
 		// backtracking needs up to n*n steps.
-		budget.Limit = 2 * int64(len(ops)+64) * int64(len(ops)+64)
+		budget.Limit = min(2*int64(len(ops)+64)*int64(len(ops)+64), linsearch.DefaultLimit(len(ops)))
 	}
 	reached := w.start
 	result := budget.Check(porcupine.Model{
@@ -379,8 +376,7 @@ func (m *Partitions) search(p *part, w slice, o Options, op *SearchResult, rule 
 				return n != before && s.index < n, n
 			}
 		},
-		Equal: func(a, b any) bool { return a == b },
-		Hash:  func(s any) uint64 { return uint64(s.(int64)) * 0x9e3779b97f4a7c15 },
+		Hash: func(s any) uint64 { return uint64(s.(int64)) * 0x9e3779b97f4a7c15 },
 	}, ops)
 	op.Slices++
 	op.Ops += int64(len(ops))
