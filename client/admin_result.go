@@ -1,6 +1,47 @@
 package client
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"errors"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// Explained returns Err with the broker's message, as Java's client does. The standard text of a code often names another cause.
+func (r AdminReply) Explained() error {
+	var message *string
+	switch resp := r.Resp.(type) {
+	case *kmsg.CreateTopicsResponse:
+		if len(resp.Topics) == 1 {
+			message = resp.Topics[0].ErrorMessage
+		}
+	case *kmsg.DeleteTopicsResponse:
+		if len(resp.Topics) == 1 {
+			message = resp.Topics[0].ErrorMessage
+		}
+	case *kmsg.CreatePartitionsResponse:
+		if len(resp.Topics) == 1 {
+			message = resp.Topics[0].ErrorMessage
+		}
+	case *kmsg.IncrementalAlterConfigsResponse:
+		if len(resp.Resources) == 1 {
+			message = resp.Resources[0].ErrorMessage
+		}
+	}
+	if code, ok := errors.AsType[*kerr.Error](r.Err); ok && message != nil && *message != "" {
+		return &explainedError{code, *message}
+	}
+	return r.Err
+}
+
+type explainedError struct {
+	code    *kerr.Error
+	message string
+}
+
+func (e *explainedError) Error() string { return e.code.Message + ": " + e.message }
+
+func (e *explainedError) Unwrap() error { return e.code }
 
 // adminResult returns the error code of the response to a request about one topic, partition or resource, or about the
 // cluster. A response without the expected entry is an error of the broker.

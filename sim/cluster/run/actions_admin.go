@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/checks/history"
@@ -93,7 +95,7 @@ func (s *Stage) holdLookups(topic string, creation *Asked) {
 // elect elects the preferred leader of a partition, or any replica (kafka-leader-election.sh).
 func (a *Admin) elect(unclean bool, partition string) *Asked {
 	topic, p := plan.SplitPartition(partition)
-	return a.ask("elect "+strings.TrimSpace(partition), func(c *client.Admin, done func(client.AdminReply)) {
+	return a.change("elect "+strings.TrimSpace(partition), kerr.ElectionNotNeeded, func(c *client.Admin, done func(client.AdminReply)) {
 		if unclean {
 			c.ElectUnclean(topic, p, done)
 			return
@@ -112,7 +114,7 @@ func (a *Admin) reassign(partition string, replicas []int32) *Asked {
 		cfg.BootstrapServers = cfg.BootstrapServers[max(at, 0):][:1]
 	}
 	topic, p := plan.SplitPartition(partition)
-	return a.ask("reassign "+partition, func(_ *client.Admin, done func(client.AdminReply)) {
+	return a.change("reassign "+partition, kerr.NoReassignmentInProgress, func(_ *client.Admin, done func(client.AdminReply)) {
 		tool, err := client.NewAdmin(w.Host(a.node.ID), cfg)
 		if err != nil {
 			done(client.AdminReply{Outcome: history.Fail, Err: err})

@@ -3,6 +3,8 @@ package run
 import (
 	"fmt"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"trial/checks/history"
 	"trial/client"
 	"trial/client/workload"
@@ -80,7 +82,7 @@ func (a *Admin) changeAccess(change setup.Change, err error) *Asked {
 	if err != nil {
 		return &Asked{What: "change of access", Outcome: history.Fail, Err: err, Offset: -1, At: a.s.Now()}
 	}
-	return a.ask(change.String(), func(c *client.Admin, done func(client.AdminReply)) {
+	return a.change(change.String(), errorIf(change.User != nil && change.Remove, kerr.ResourceNotFound), func(c *client.Admin, done func(client.AdminReply)) {
 		workload.ChangeAccess(c, change, a.s.salts, func(r client.AdminReply) {
 			if change.User != nil && !change.Remove && r.Err == nil {
 				a.s.run.NotePassword(change.User.Name, change.User.Password)

@@ -2,8 +2,11 @@ package run
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strconv"
+
+	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/checks"
 	"trial/checks/history"
@@ -82,17 +85,20 @@ func (a *Admin) CreateTopic(t plan.Topic) *Asked {
 func (a *Admin) createTopic(t plan.Topic, c checks.Topic) *Asked {
 	spec := t.Spec()
 	a.s.createdTopics = append(a.s.createdTopics, c)
-	return a.ask("create "+t.Name, func(c *client.Admin, done func(client.AdminReply)) { c.CreateTopic(spec, done) })
+	return a.change("create "+t.Name, errorIf(KnownPartitions(a.s, t.Name) == 0, kerr.TopicAlreadyExists),
+		func(c *client.Admin, done func(client.AdminReply)) { c.CreateTopic(spec, done) })
 }
 
 // DeleteTopic deletes a topic.
 func (a *Admin) DeleteTopic(name string) *Asked {
-	return a.ask("delete "+name, func(c *client.Admin, done func(client.AdminReply)) { c.DeleteTopic(name, done) })
+	return a.change("delete "+name, errorIf(KnownPartitions(a.s, name) > 0, kerr.UnknownTopicOrPartition),
+		func(c *client.Admin, done func(client.AdminReply)) { c.DeleteTopic(name, done) })
 }
 
 // CreatePartitions increases the number of partitions of a topic to count.
 func (a *Admin) CreatePartitions(topic string, count int32) *Asked {
-	return a.ask("widen "+topic, func(c *client.Admin, done func(client.AdminReply)) { c.CreatePartitions(topic, count, done) })
+	return a.change("widen "+topic, errorIf(KnownPartitions(a.s, topic) < int(count), kerr.InvalidPartitions),
+		func(c *client.Admin, done func(client.AdminReply)) { c.CreatePartitions(topic, count, done) })
 }
 
 // SetTopicConfig sets a topic config. An empty value restores the default. After a change of min.insync.replicas,
@@ -143,14 +149,32 @@ func (a *Admin) DeleteRecords(topic string, partition int32, offset int64) *Aske
 	return asked
 }
 
+// ask makes a request that can be repeated with the same result.
 func (a *Admin) ask(what string, do func(*client.Admin, func(client.AdminReply))) *Asked {
+	return a.change(what, nil, do)
+}
+
+// errorIf returns err for a request that would succeed now, and otherwise nil.
+func errorIf(isValid bool, err error) error {
+	if isValid {
+		return err
+	}
+	return nil
+}
+
+// change makes a request that gets the error repeated once it has taken effect. If the client retries it because a response was
+// lost, that error means success.
+func (a *Admin) change(what string, repeated error, do func(*client.Admin, func(client.AdminReply))) *Asked {
 	asked := &Asked{What: what, Offset: -1}
 	a.run(asked, func(l *adminProgram) {
 		op := a.node.Cluster.History.NewOp()
 		l.add(history.Event{Kind: history.AdminInvoked, Op: op, Why: what})
 		do(l.c, func(r client.AdminReply) {
 			l.add(history.Event{Kind: history.AdminDone, Op: op, Outcome: r.Outcome, Err: r.Code, Why: what})
-			l.done(asked, r.Outcome, r.Err)
+			if r.Outcome == history.Info && repeated != nil && errors.Is(r.Err, repeated) {
+				r.Outcome, r.Err = history.OK, nil
+			}
+			l.done(asked, r.Outcome, r.Explained())
 		})
 	})
 	return asked
