@@ -24,9 +24,6 @@ func TestDurationsThatWereMeantAsMilliseconds(t *testing.T) {
 	if len(o.TinyDurations) != 4 || len(r.cfg.tinyDurations()) != 1 {
 		t.Errorf("of clients: %q, of the config: %q", o.TinyDurations, r.cfg.tinyDurations())
 	}
-	if x := (&executor{runner: r}); x.reportsEachSeed(&ran{outcome: o}) {
-		t.Error("each seed would repeat the report")
-	}
 }
 
 func TestATinyFaultPhaseDoesNotPanic(t *testing.T) {

@@ -224,7 +224,9 @@ func (x *executor) runAndCompare(run *ran, a attempt) {
 	}
 	if x.repeats() && (run.in.twice || run.key() != "") && !run.endsTest() {
 		second := x.repeat(a, "")
-		if second.key() != timedOut { // the first run has its result
+		if second.key() == noProcess {
+			run.outcome = second
+		} else if second.key() != timedOut { // the first run has its result
 			run.differs = differ(&run.outcome, &second)
 		}
 		if run.differs != "" && run.key() == "" {
@@ -283,17 +285,10 @@ func (x *executor) judged(a search.Attempt, run *ran) *search.Outcome {
 	case key != "":
 		all := x.mistakesOf(run)
 		o.Result, o.Virtual = search.Fail, max(o.Virtual, time.Duration(run.fails[0].at)) // the run can end without a result
-		o.Failure = search.Failure{Key: key, Mistake: all[0], Further: all[1:], MayHideOthers: run.Broken != "", Independent: x.reportsEachSeed(run), Unavoidable: run.finding}
+		o.Failure = search.Failure{Key: key, Mistake: all[0], Further: all[1:], MayHideOthers: run.Broken != "", Unavoidable: run.finding}
 	}
 	if run.endsTest() { // it takes much real time in little virtual time
 		o.Virtual = x.cfg.ShrinkTime / 8
 	}
 	return o
-}
-
-// reportsEachSeed is true for a test with fixed seeds, and without services on simulated clients.
-func (x *executor) reportsEachSeed(run *ran) bool {
-	isOpen := x.seeds.Fresh || x.cfg.RandomSeeds || x.seeds.Time > 0 || x.inline && x.live
-	isMistyped := len(run.TinyDurations)+len(x.cfg.tinyDurations()) > 0 // every seed would repeat that
-	return !isOpen && !isMistyped && run.Machines == 0 && len(run.in.round) == 0 && !run.in.final && !run.endsTest() && !x.cfg.isWanted(&run.outcome)
 }

@@ -77,10 +77,10 @@ const (
 )
 
 // endsTest reports whether a run is neither repeated nor shrunk, and no further seed runs. Each of these runs would
-// wait for the same real time again.
+// wait for the same real time again, or has an end that its seed does not determine.
 func (o *outcome) endsTest() bool {
 	key := o.key()
-	return key == cClient || key == unsimulated || key == timedOut || key == frozenKey || strings.HasPrefix(key, frozenKey+" ")
+	return key == cClient || key == unsimulated || key == noProcess || key == timedOut || key == frozenKey || strings.HasPrefix(key, frozenKey+" ")
 }
 
 // frozen reports whether a process ended because a run took too long in real time. Before the crash, it printed

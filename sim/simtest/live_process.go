@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -76,18 +77,17 @@ func (p *processes) run(a attempt, o order) outcome {
 		late = time.After(time.Until(p.deadline) + gotest.ReportTime/2)
 	}
 	status, err := p.start(dir, a, late)
-	isLate := errors.Is(err, errLate)
-	if err != nil && !isLate {
+	if err != nil && !errors.Is(err, errLate) && !errors.Is(err, errSignal) {
 		return notStarted(err)
 	}
 	keepCounters(dir)
 	if p.r.twin {
 		_, _ = detruntime.FindTwin() // a long search must not lose it
 	}
-	return p.r.collect(a, dir, status, isLate)
+	return p.r.collect(a, dir, status, err)
 }
 
-// noProcess is the key of notStarted.
+// noProcess is the key of a run whose process could not start, or was killed from outside.
 const noProcess = "process"
 
 // notStarted reports that a run could not be started. This is no failure of the test's code.
@@ -95,8 +95,16 @@ func notStarted(err error) outcome {
 	return outcome{fails: []failure{{noProcess, 0, "cannot start the child process for a run: " + err.Error() + "; SIM_PROCESS=same runs everything in the test's own process"}}}
 }
 
-// errLate says that a process was killed after its deadline.
-var errLate = errors.New(tooLong)
+// killedBy reports that a signal ended the process of a run. The seed doesn't reproduce that, so it is no regression case.
+func killedBy(signal string) failure {
+	return failure{noProcess, unknown, "the child process for a run was ended by a signal (" + signal + "), so the run has no verdict. " +
+		"The kernel sends SIGKILL when memory runs out; go test -cpu 1 starts one process at a time"}
+}
+
+var (
+	errLate   = errors.New(tooLong) // the process was killed after its deadline
+	errSignal = errors.New("a signal ended the process")
+)
 
 // start runs the test binary and returns its exit status, as text.
 func (p *processes) start(dir string, a attempt, late <-chan time.Time) (status string, err error) {
@@ -143,7 +151,9 @@ func (p *processes) start(dir string, a attempt, late <-chan time.Time) (status 
 	if isLate.Load() {
 		return "", errLate
 	}
-	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
+	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) && !exit.Exited() {
+		return exit.String(), errSignal
+	} else if exit != nil {
 		return exit.String(), nil
 	}
 	return "exit status 0", err
@@ -180,8 +190,8 @@ func isBool(name string) bool {
 	return ok && b.IsBoolFlag()
 }
 
-// collect reads what a run has left in its folder.
-func (r *runner) collect(a attempt, dir, status string, isLate bool) (o outcome) {
+// collect reads what a run has left in its folder. ended is errLate, errSignal or nil.
+func (r *runner) collect(a attempt, dir, status string, ended error) (o outcome) {
 	c := &Cluster{}
 	var end *summary
 	cleanedUp := 0
@@ -230,11 +240,16 @@ func (r *runner) collect(a attempt, dir, status string, isLate bool) (o outcome)
 		return o
 	}
 	o.output = outputOf(string(text), string(crash))
-	if isLate && len(crash) == 0 {
+	switch {
+	case errors.Is(ended, errLate) && len(crash) == 0:
 		o.fails = append(o.fails, failure{timedOut, unknown, tooLong})
-		return o
+	case errors.Is(ended, errSignal) && len(crash) == 0:
+		o.fails = append(o.fails, killedBy(strings.TrimPrefix(status, "signal: ")))
+	case bytes.HasPrefix(crash, []byte("SIGQUIT")): // Go's runtime prints all stacks, and exits
+		o.fails = append(o.fails, killedBy("quit"))
+	default:
+		r.crashed(&o, readClock(filepath.Join(dir, fileClock)), string(text), string(crash), status)
 	}
-	r.crashed(&o, readClock(filepath.Join(dir, fileClock)), string(text), string(crash), status)
 	return o
 }
 

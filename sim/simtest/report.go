@@ -46,7 +46,7 @@ func (r *runner) report(t testing.TB, in input, was *outcome, how shrinking) (sh
 		}
 		if again.key() == was.key() {
 			o = &again
-		} else if again.key() != timedOut { // this must not happen; if it does, report the failure that was really found
+		} else if again.key() != timedOut && again.key() != noProcess { // this must not happen; if it does, report the failure that was really found
 			t.Errorf("internal error: the shrunk run failed with %q instead of %q", again.key(), was.key())
 		}
 	}

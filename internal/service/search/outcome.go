@@ -74,7 +74,6 @@ type Failure struct {
 	Loss          promise.FirstLoss
 	InRemainder   bool // it has come after the rounds, so it needs the whole load
 	MayHideOthers bool // a survey can go on after it
-	Independent   bool // the other seeds run all the same
 	// Unavoidable says that each failure of the run is inside the range of a weakness of Kafka that no design avoids, and that the
 	// faults which the executor adds to the attempt, such as those of a test function, don't reach it alone.
 	Unavoidable bool

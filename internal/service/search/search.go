@@ -92,7 +92,7 @@ func (s *Search) tryCalm() {
 		a := *s.Calm
 		a.Counts = true
 		s.calm = s.Executor.Run(s.ctx, a)
-		s.calm.Minor, s.calm.Independent = s.calm.Result == Pass && s.Seeds.Count+len(s.Selection) > 0, false
+		s.calm.Minor = s.calm.Result == Pass && s.Seeds.Count+len(s.Selection) > 0
 		s.add(s.settled(s.calm))
 	}
 	s.Observer.Frame(*s.Calm, run)
@@ -234,7 +234,7 @@ func (s *Search) Try(attempts ...Attempt) (ended int) {
 
 // goesOn reports whether the search continues after a failure. Without faults, each further run would fail in the same way.
 func (s *Search) goesOn(o *Outcome) bool {
-	return s.KeepGoing && o.failsUnderFaults() || o.Result == Fail && o.Independent
+	return s.KeepGoing && o.failsUnderFaults()
 }
 
 // add adds a run to the coverage and to the report. One that only warns counts only if it has passed.

@@ -1,0 +1,48 @@
+package simtest
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"runtime"
+	"strings"
+	"testing"
+
+	"trial/sim/internal/gotest"
+)
+
+// failedOutput runs a test again with the argument "fail", and returns what it prints.
+func failedOutput(t *testing.T) string {
+	cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$", "fail")
+	cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), gotest.EnvSeed+"=", gotest.EnvRuns+"=5")
+	out, _ := cmd.CombinedOutput() // it fails
+	return string(out)
+}
+
+func TestTheFirstFailureEndsATest(t *testing.T) {
+	if flag.Arg(0) == "fail" {
+		Run(t, Config{Topics: orders, Faults: Budget, ShrinkRuns: 1, Idle: true}, func(c *Cluster) {
+			c.Check(len(c.Stage().Plan().Faults) == 0, "the bug") // the run without faults passes
+		})
+		return
+	}
+	if out := failedOutput(t); strings.Count(out, "the bug") != 1 {
+		t.Error(out)
+	}
+}
+
+func TestARunThatASignalKillsIsNoRegressionCase(t *testing.T) {
+	if flag.Arg(0) == "fail" {
+		Live(t, Config{Topics: orders}, func(*LiveCluster) {
+			self, _ := os.FindProcess(os.Getpid())
+			_ = self.Kill()
+		})
+		return
+	}
+	if runtime.GOOS == "windows" {
+		t.Skip("a killed process has an ordinary exit status")
+	}
+	if out := failedOutput(t); strings.Count(out, "ended by a signal (killed)") != 1 || strings.Contains(out, "os.Exit") || strings.Contains(out, "testdata") {
+		t.Error(out)
+	}
+}
