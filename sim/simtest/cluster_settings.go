@@ -3,6 +3,7 @@ package simtest
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 
@@ -41,8 +42,11 @@ func (c Config) topic(t Topic) plan.Topic {
 		}
 	}
 	maps.Copy(own, t.Set)
-	return plan.Topic{Name: t.Name, Partitions: cmp.Or(int32(t.Partitions), partitions), Replicas: cmp.Or(int32(t.Replicas), replicas), Configs: settings(own)}
+	return plan.Topic{Name: t.Name, Partitions: cmp.Or(clamp32(t.Partitions), partitions), Replicas: cmp.Or(clamp32(t.Replicas), replicas), Configs: settings(own)}
 }
+
+// clamp32 keeps a huge number huge, so that it is refused.
+func clamp32(n int) int32 { return int32(min(max(n, math.MinInt32), math.MaxInt32)) }
 
 // hasRandomConfigs reports whether the seed chooses the settings that the user leaves open. In Run, the fault modes
 // that test only the brokers are searches, and do so by themselves.

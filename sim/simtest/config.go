@@ -290,7 +290,10 @@ func (c Config) build(seed uint64, setFaults func(*cluster.Plan)) (cluster.Plan,
 				return fmt.Errorf("group %s: %w", g.Name, err)
 			}
 		}
-		return p.Validate()
+		if err := p.Validate(); err != nil {
+			return err
+		}
+		return p.CheckWorkload()
 	}
 	return brokers.Build(seed)
 }

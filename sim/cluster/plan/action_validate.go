@@ -50,7 +50,9 @@ func (p *Plan) CheckActions() error {
 			return fmt.Errorf("do %v: %w", a, err)
 		}
 	}
-	return nil
+	after := *p
+	after.Topics = c.topics
+	return after.checkTotals()
 }
 
 // Add checks an action and applies it to the cast.

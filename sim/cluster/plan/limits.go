@@ -42,11 +42,18 @@ func (p *Plan) checkTotals() error {
 		}
 	}
 	replicas := int64(0)
-	for _, t := range slices.Concat(p.Topics, internal) { // validateTopics reports the numbers of a single topic
-		replicas += int64(min(t.Partitions, maxPartitions)) * int64(min(t.Replicas, p.Brokers))
+	for _, t := range slices.Concat(p.Topics, internal) {
+		if t.Partitions > maxPartitions {
+			return t.wrongPartitions()
+		}
+		replicas += int64(t.Partitions) * int64(min(t.Replicas, p.Brokers)) // validateTopics reports too many replicas
 	}
 	if replicas > maxReplicas {
 		return fmt.Errorf("the topics have %d replicas of partitions; the limit is %d", replicas, maxReplicas)
 	}
 	return nil
+}
+
+func (t *Topic) wrongPartitions() error {
+	return fmt.Errorf("topic %s: partitions=%d; 1 to %d are possible", t.Name, t.Partitions, maxPartitions)
 }

@@ -168,12 +168,14 @@ func ParseFor(text, engine string) (Plan, error) {
 	if isOld {
 		p.migrate()
 	}
-	moved := p
-	moved.Engine = &Engine{Name: engine}
-	if engine != "" && moved.mayHaveServices() {
-		return p, moved.Validate()
+	checked := p
+	if checked.Engine = (&Engine{Name: engine}); engine == "" || !checked.mayHaveServices() {
+		checked = p
 	}
-	return p, p.Validate()
+	if err := checked.Validate(); err != nil {
+		return p, err
+	}
+	return p, p.CheckWorkload()
 }
 
 // joined appends to each line that ends with a backslash the lines that continue it. These become

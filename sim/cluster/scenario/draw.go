@@ -84,6 +84,9 @@ func draw(seed uint64, o Options) (plan.Plan, error) {
 	if err := pin(&p, o.Set); err != nil {
 		return p, err
 	}
+	if err := p.CheckSize(); err != nil { // before generating anything that depends on the topics
+		return p, err
+	}
 	drawBase(&p, seed, sc, &o)
 	if sc.shape != nil {
 		sc.shape(&p, engine.NewStream(seed, "plan/scenario"))

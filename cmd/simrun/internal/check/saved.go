@@ -149,6 +149,14 @@ func Read(path string) (*Saved, error) {
 	return s, nil
 }
 
+// These limits are far above what a check writes. A small compressed file could otherwise take all memory.
+const (
+	longestLine = 16 * textfile.MiB
+	mostEvents  = 200 * mostRecords
+)
+
+var errLongLine = textfile.TooLarge("a line of a history", longestLine)
+
 func read(file *bufio.Reader) (s *Saved, err error) {
 	var text io.Reader = file
 	if magic, _ := file.Peek(2); string(magic) == "\x1f\x8b" {
@@ -156,9 +164,20 @@ func read(file *bufio.Reader) (s *Saved, err error) {
 			return nil, err
 		}
 	}
-	in := json.NewDecoder(textfile.NewUTF8Reader(text))
+	limited := &io.LimitedReader{R: textfile.NewUTF8Reader(text)}
+	in := json.NewDecoder(limited)
+	decode := func(line any) error {
+		limited.N = longestLine
+		err := in.Decode(line)
+		if err != nil && limited.N == 0 {
+			return errLongLine
+		}
+		return err
+	}
 	s = &Saved{history: &history.History{}}
-	if err = in.Decode(s); s.Format > format {
+	if err = decode(s); errors.Is(err, errLongLine) {
+		return nil, err
+	} else if s.Format > format {
 		return nil, fmt.Errorf("it has format %d, and this version of simrun reads format %d: use a newer one", s.Format, format)
 	} else if err != nil || s.Format != format || !s.plausible() {
 		return nil, errors.New("it is not a history saved by simrun check, such as simrun-check/ID/history.jsonl.gz, " +
@@ -167,7 +186,7 @@ func read(file *bufio.Reader) (s *Saved, err error) {
 	history.Pack(s.history, 1<<14)
 	for last := clock.Instant(0); ; {
 		var line savedEvent
-		if err := in.Decode(&line); err == io.EOF && s.history.Len() == s.Events {
+		if err := decode(&line); err == io.EOF && s.history.Len() == s.Events {
 			return s, nil
 		} else if err != nil {
 			return nil, fmt.Errorf("it is damaged after %d of %d events: %w", s.history.Len(), s.Events, err)
@@ -187,7 +206,7 @@ var idForm = regexp.MustCompile(`^[0-9a-f]{8}$`) // it becomes part of a path
 
 func (s *Saved) plausible() bool {
 	wrong := func(t Topic) bool { return t.Partitions < 1 || t.Partitions > 1<<16 }
-	return idForm.MatchString(s.ID) && s.Events > 0 && len(s.Topics) > 0 && !slices.ContainsFunc(slices.Concat(s.Topics, s.Internal), wrong) &&
+	return idForm.MatchString(s.ID) && 0 < s.Events && s.Events <= mostEvents && len(s.Topics) > 0 && !slices.ContainsFunc(slices.Concat(s.Topics, s.Internal), wrong) &&
 		0 <= s.Began && s.Began <= s.Stopped && s.Stopped <= s.Ended
 }
 

@@ -1,8 +1,10 @@
 package check
 
 import (
+	"bufio"
 	"bytes"
 	"compress/gzip"
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -104,6 +106,21 @@ func TestAHistoryIsReadHoweverItWasSaved(t *testing.T) {
 		}
 		if got, err := Read(file); err != nil || got.ID != want.ID || got.history.Len() != want.Events {
 			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+// endless is a stream of one letter.
+type endless struct{}
+
+func (endless) Read(b []byte) (int, error) { return copy(b, strings.Repeat("x", len(b))), nil }
+
+func TestAnEndlessLineIsRefused(t *testing.T) {
+	_, text := storedHistory(t)
+	header, _, _ := strings.Cut(text, "\n")
+	for _, start := range []string{`{"id":"`, header + "\n" + `{"why":"`} {
+		if _, err := read(bufio.NewReader(io.MultiReader(strings.NewReader(start), endless{}))); !errors.Is(err, errLongLine) {
+			t.Error(err)
 		}
 	}
 }
