@@ -164,7 +164,17 @@ func (l Label) Header(key string, value []byte) Label {
 
 // ContentLabel is the label of a record of an external client, which has no payload that identifies it: a checksum of its
 // key and its value.
-func ContentLabel(key, value []byte) Label { return Label(0).Key(key).Header("", value) }
+func ContentLabel(key, value []byte) Label {
+	const longValue = 256 // FNV takes a multiplication for each byte, so a longer value is replaced by two hardware checksums
+	if len(value) < longValue {
+		return Label(0).Key(key).Header("", value)
+	}
+	// One alone would be the same for all values that end with their own checksum.
+	var sums [8]byte
+	binary.BigEndian.PutUint32(sums[:], crc32.Checksum(value, castagnoli))
+	binary.BigEndian.PutUint32(sums[4:], crc32.ChecksumIEEE(value))
+	return add(Label(0).Key(key), 'l', sums[:])
+}
 
 // add continues the checksum, which is FNV-1a, with a tag and the length of b in one step, and with b.
 func add[T string | []byte](l Label, tag byte, b T) Label {

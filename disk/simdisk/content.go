@@ -38,7 +38,7 @@ func (c *content) read(pos int64, b []byte) int {
 
 // write overwrites or extends the content, and ends the damage in that range. A gap is filled with zeros.
 func (c *content) write(pos int64, b []byte) {
-	c.unshare()
+	c.sharing.unchanged = false
 	c.forgetDamage(pos, pos+int64(len(b)))
 	if c.size = max(c.size, pos+int64(len(b))); c.staysHole(pos, b) {
 		return
@@ -80,6 +80,7 @@ func (c *content) place(i, from, to int) []byte {
 	for len(c.chunks) <= i {
 		c.chunks = append(c.chunks, nil)
 	}
+	c.unshare(i)
 	chunk := &c.chunks[i]
 	old := *chunk
 	if to > cap(old) {
@@ -115,12 +116,13 @@ const maxExpected = 2048
 
 // resize truncates the file or extends it with zeros.
 func (c *content) resize(size int64) {
-	c.unshare()
+	c.sharing.unchanged = false
 	if size < c.size {
 		c.forgetDamage(size, c.size)
 	}
 	if c.size = size; size < c.stored() {
 		c.chunks = c.chunks[:int((size+chunkBytes-1)/chunkBytes)]
+		c.sharing.sums = c.sharing.sums[:min(len(c.sharing.sums), len(c.chunks))]
 		if rest := int(size % chunkBytes); rest > 0 {
 			last := &c.chunks[len(c.chunks)-1]
 			*last = (*last)[:min(rest, len(*last))]
@@ -133,7 +135,9 @@ func (c *content) resize(size int64) {
 
 // own makes a copy of the first chunk, which may change then.
 func (c *content) own() {
-	if len(c.chunks) > 0 {
+	if c.isShared(0) {
+		c.unshare(0)
+	} else if len(c.chunks) > 0 {
 		c.chunks[0] = slices.Clone(c.chunks[0])
 	}
 	c.lent, c.outgrown = 0, nil // a file that is truncated often must not collect arrays

@@ -114,6 +114,9 @@ func (v *Volume) put(f *inode, pos int64, b []byte) {
 	f.wrote(pos, len(b))
 	v.orderLast(f)
 	f.data.overwrite(pos, b)
+	if f.data.size >= chunkBytes {
+		v.unshared += len(b)
+	}
 }
 
 func (v *Volume) read(f *inode, pos int64, b []byte) (int, error) {

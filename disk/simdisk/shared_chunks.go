@@ -3,64 +3,85 @@ package simdisk
 import (
 	"bytes"
 	"hash/crc32"
+	"slices"
 )
 
-// sharing is what ShareEqual knows of a content. Each change resets it.
+// sharing is what ShareEqual knows of a content.
 type sharing struct {
-	unchanged bool     // since the previous call of ShareEqual
-	sums      []uint32 // of the chunks, if other files may have the same arrays
+	unchanged bool     // since the previous call of ShareEqual with idle
+	sums      []uint32 // by chunk: its checksum if other files may have the same array, which must not change then; else 0
 }
 
-// ShareEqual saves memory in a long run: files that have not changed since the previous call lose their spare capacity,
-// and equal ones share their bytes. Most of them are the segments of replicas. No operation can see a difference.
-func ShareEqual(volumes []*Volume) {
+// shareAfter is how many bytes may be written to large files before it pays to call ShareEqual.
+const shareAfter = 2 << 20
+
+// WantsSharing reports whether the volume has much data that ShareEqual hasn't seen.
+func WantsSharing(v *Volume) bool { return v.unshared >= shareAfter }
+
+// ShareEqual saves memory: equal chunks, mostly those of replicas' segments, get one array. It is copied before a write or a fault
+// changes it, so no operation can see a difference. Full chunks are shared at once. With idle, so is the last chunk of a file that
+// hasn't changed since the previous such call.
+func ShareEqual(volumes []*Volume, idle bool) {
 	known := map[uint32][]byte{}
-	var ready []*content
 	for _, v := range volumes {
 		for _, f := range v.inodes {
+			for i, sum := range f.data.sharing.sums {
+				if sum != 0 {
+					known[sum] = f.data.chunks[i]
+				}
+			}
+		}
+	}
+	for _, v := range volumes {
+		v.unshared = 0
+		for _, f := range v.inodes {
 			c := &f.data
-			for i, sum := range c.sharing.sums {
-				known[sum] = c.chunks[i]
+			isIdle := idle && c.sharing.unchanged && c.size >= spareBytes
+			for i, chunk := range c.chunks {
+				if !c.isShared(i) && (isIdle || len(chunk) == chunkBytes) {
+					c.share(i, known)
+				}
 			}
-			if c.sharing.unchanged && c.sharing.sums == nil && c.size >= spareBytes {
-				ready = append(ready, c)
-			}
-			c.sharing.unchanged = true
+			c.sharing.unchanged = c.sharing.unchanged || idle
 		}
-	}
-	for _, c := range ready {
-		c.share(known)
 	}
 }
 
-// share replaces each chunk by an equal known one, or by a copy that becomes known.
-func (c *content) share(known map[uint32][]byte) {
-	for i, chunk := range c.chunks {
-		sum := crc32.ChecksumIEEE(chunk)
-		if !bytes.Equal(known[sum], chunk) {
-			known[sum] = bytes.Clone(chunk)
-		}
-		c.chunks[i] = known[sum]
-		if c.lent == 0 || i > 0 {
-			spare(chunk)
-		}
-		c.sharing.sums = append(c.sharing.sums, sum)
+// share replaces a chunk by an equal known one, or by a copy without spare capacity that becomes known.
+func (c *content) share(i int, known map[uint32][]byte) {
+	chunk := c.chunks[i]
+	sum := crc32.ChecksumIEEE(chunk) | 1
+	if !bytes.Equal(known[sum], chunk) {
+		known[sum] = bytes.Clone(chunk)
 	}
-	c.lent, c.outgrown = 0, nil
+	if c.lent == 0 || i > 0 {
+		spare(chunk)
+	}
+	if i == 0 {
+		c.lent, c.outgrown = 0, nil
+	}
+	for len(c.sharing.sums) <= i {
+		c.sharing.sums = append(c.sharing.sums, 0)
+	}
+	c.chunks[i], c.sharing.sums[i] = known[sum], sum
 }
 
-// unshare must be called before each change.
-func (c *content) unshare() {
-	for i := range c.sharing.sums {
-		c.chunks[i] = bytes.Clone(c.chunks[i])
+func (c *content) isShared(i int) bool { return i < len(c.sharing.sums) && c.sharing.sums[i] != 0 }
+
+// unshare must be called before a chunk changes.
+func (c *content) unshare(i int) {
+	if c.isShared(i) {
+		c.chunks[i], c.sharing.sums[i] = bytes.Clone(c.chunks[i]), 0
 	}
-	c.sharing = sharing{}
 }
 
 // ownArrays returns the arrays that no other file has.
 func (c *content) ownArrays() [][]byte {
-	if c.sharing.sums != nil {
-		return nil
+	own := slices.Clip(c.outgrown)
+	for i, chunk := range c.chunks {
+		if !c.isShared(i) {
+			own = append(own, chunk)
+		}
 	}
-	return append(c.outgrown, c.chunks...)
+	return own
 }

@@ -9,6 +9,9 @@ func TestEqualFilesShareTheirBytesUntilOneChanges(t *testing.T) {
 	data := bytes.Repeat([]byte("segment"), chunkBytes/5)
 	for name, change := range map[string]func(*content){
 		"overwrite": func(c *content) { c.write(chunkBytes-1, []byte("??")) },
+		"corrupt":   func(c *content) { c.corrupt(7, []byte("??")) },
+		"append":    func(c *content) { c.write(c.size, []byte("??")) },
+		"lent":      func(c *content) { c.view(0, 9); c.write(3, []byte("??")) },
 		"truncate":  func(c *content) { c.resize(3); c.write(3, []byte("??")) },
 	} {
 		a, b := &inode{}, &inode{}
@@ -16,8 +19,10 @@ func TestEqualFilesShareTheirBytesUntilOneChanges(t *testing.T) {
 		b.data.write(0, data)
 		volumes := []*Volume{{inodes: []*inode{a}}, {inodes: []*inode{b}}}
 		for _, want := range []bool{false, true, true} {
-			ShareEqual(volumes)
-			if shared := &a.data.chunks[1][0] == &b.data.chunks[1][0]; shared != want || shared && a.data.ownArrays() != nil {
+			if ShareEqual(volumes, true); &a.data.chunks[0][0] != &b.data.chunks[0][0] {
+				t.Fatal("a full chunk is not shared at once")
+			}
+			if shared := &a.data.chunks[1][0] == &b.data.chunks[1][0]; shared != want || shared && len(a.data.ownArrays()) > 0 {
 				t.Fatalf("shared: %t, want %t", shared, want)
 			}
 		}

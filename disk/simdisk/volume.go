@@ -64,6 +64,7 @@ type Volume struct {
 	root        *inode
 	inodes      []*inode // every file and directory that has a name or a handle, or may get its name back
 	keptInodes  int      // their number after forget has looked at them
+	unshared    int      // bytes written to large files since ShareEqual
 	nameChanges []nameChange
 	names       queue
 

@@ -28,8 +28,8 @@ type Batch struct {
 	Txn      *Txn          // nil without a transaction
 
 	*send
-	valueOf func([]byte) []byte // see Tap.ValueOf
-	data    record.Batch        // nil without Tap.KeepBatches
+	producer int64
+	records  []Record // nil without Tap.KeepBatches
 }
 
 // send is what the attempts of an idempotent producer to send a batch have in common. Other producers cannot tell a retry
@@ -58,34 +58,35 @@ type Record struct {
 	Key       []byte // nil: null
 	Value     []byte // nil: null
 	Headers   []record.Header
+	Label     history.Label // its ContentLabel
+
+	payload history.RecordID // the id that a simulated producer has put into it, or 0
 }
 
-// Records decodes the records of a batch. Records that cannot be decoded are left out.
-func (b *Batch) Records() []Record {
-	out := make([]Record, 0, min(int(b.data.NumRecords()), len(b.data)))
-	_ = b.data.Each(func(r record.Record) error {
-		out = append(out, Record{b.first + history.RecordID(len(out)), len(out), r.Timestamp, slices.Clone(r.Key), slices.Clone(b.valueOf(r.Value)), r.Headers()})
-		return nil
-	})
-	return out
-}
+// Records returns the records of a batch, without those that cannot be decoded. The caller must not change them.
+func (b *Batch) Records() []Record { return b.records }
 
 // Holds reports whether the batch contains a record of a simulated producer, whose value or header carries this id.
-func (b *Batch) Holds(id history.RecordID) (found bool) {
-	_ = b.data.Each(func(r record.Record) error {
-		payload := r.Value
-		if headers := r.Headers(); payload == nil && len(headers) > 0 {
-			payload = headers[0].Value
-		}
-		own, _, _, err := history.ParsePayload(payload)
-		found = found || err == nil && own == id
-		return nil
-	})
-	return found
+func (b *Batch) Holds(id history.RecordID) bool {
+	return id != 0 && slices.ContainsFunc(b.records, func(r Record) bool { return r.payload == id })
 }
 
 // Producer returns the producer id; -1 for a producer without idempotence.
-func (b *Batch) Producer() int64 { return b.data.ProducerID() }
+func (b *Batch) Producer() int64 { return b.producer }
+
+// detach returns a record that no longer refers to its frame. It lacks its place in the batch.
+func (t *Tap) detach(r *record.Record, value []byte, label history.Label) Record {
+	kept := Record{Timestamp: r.Timestamp, Key: t.Values.Bytes(r.Key), Value: t.Values.Bytes(value), Headers: r.Headers(), Label: label}
+	for i := range kept.Headers {
+		kept.Headers[i].Value = t.Values.Bytes(kept.Headers[i].Value)
+	}
+	payload := r.Value
+	if payload == nil && len(kept.Headers) > 0 {
+		payload = kept.Headers[0].Value
+	}
+	kept.payload, _, _, _ = history.ParsePayload(payload) // other clients' records have none
+	return kept
+}
 
 // Written reports whether the response says that the records are in the log of the leader.
 func (b *Batch) Written() bool { return b.Answered > 0 && (b.Code == 0 || b.Code == codeDuplicate) }
@@ -121,13 +122,16 @@ func (t *Tap) produce(c *conn, at time.Duration, request kmsg.Request) answer {
 				t.undecoded++
 				continue
 			}
-			b := &Batch{Partition: t.partition(rt.Topic, rt.TopicID, rp.Partition), Machine: t.machines[c.client], Broker: c.broker, Acks: req.Acks, Sent: at, Offset: -1, valueOf: t.ValueOf}
+			b := &Batch{Partition: t.partition(rt.Topic, rt.TopicID, rp.Partition), Machine: t.machines[c.client], Broker: c.broker, Acks: req.Acks, Sent: at, Offset: -1, producer: data.ProducerID()}
 			if data.Transactional() && data.ProducerID() >= 0 {
 				b.Txn = t.txn(txnKey{data.ProducerID(), data.ProducerEpoch()})
 				b.Txn.Coordinator = t.useBy(c).TxnCoordinator
 			}
 			if t.invoke(c, b, data); t.KeepBatches {
-				b.data, t.sent = data, append(t.sent, b)
+				for i := range b.records {
+					b.records[i].ID, b.records[i].Index = b.first+history.RecordID(i), i
+				}
+				t.sent = append(t.sent, b)
 			}
 			batches = append(batches, b)
 		}
@@ -146,7 +150,11 @@ func (b *Batch) Reused() bool { return b.reused }
 func (t *Tap) invoke(c *conn, b *Batch, data record.Batch) {
 	b.send = &send{client: c.client, first: history.MakeID(FirstInstance+uint32(c.client), t.counters[c.client]+1)}
 	_ = data.Each(func(r record.Record) error { // a broker refuses a batch that cannot be decoded
-		b.labels = append(b.labels, history.ContentLabel(r.Key, t.ValueOf(r.Value)))
+		value := t.ValueOf(r.Value)
+		label := history.ContentLabel(r.Key, value)
+		if b.labels = append(b.labels, label); t.KeepBatches {
+			b.records = append(b.records, t.detach(&r, value, label))
+		}
 		return nil
 	})
 	if data.ProducerID() >= 0 {

@@ -8,6 +8,7 @@ import (
 
 	"trial/checks/history"
 	"trial/clock"
+	"trial/internal/intern"
 )
 
 // Tap records what the frames of all connections say. The zero value is not usable; see New.
@@ -37,6 +38,8 @@ type Tap struct {
 	LongestSession int64
 	// ValueOf returns the part of a value on the wire that the application has written. By default that is all of it.
 	ValueOf func([]byte) []byte
+	// Values has the keys and values of the kept batches. It may be shared with the rest of a run.
+	Values *intern.Table
 	// OnResponse, if not nil, is called after each frame that a client receives.
 	OnResponse func(at clock.Instant)
 	// OnEvent, if not nil, gets each new event of History. OnDelivery follows it for Delivered, with bytes that it must not keep.
@@ -84,7 +87,7 @@ func New() *Tap {
 		topologies: map[int32]topology{}, uses: map[string]*Use{},
 		read: map[Partition]bool{}, churn: churn{holders: map[string]int32{}, generations: map[string]int32{}, present: map[string]map[string]bool{}},
 	}
-	t.ValueOf = func(value []byte) []byte { return value }
+	t.ValueOf, t.Values = func(value []byte) []byte { return value }, &intern.Table{}
 	history.Pack(&t.History, unpackedEvents)
 	t.Shares.served = func(topic history.TopicID, p int32) { t.read[t.partition("", topic, p)] = true }
 	return t
@@ -105,7 +108,7 @@ func (t *Tap) Opened(id int, client int32, machine, broker string) {
 	t.conns[id], t.machines[client] = &conn{client: client, broker: broker}, machine
 }
 
-// Sent decodes a request.
+// Sent decodes a request. It does not keep the frame.
 func (t *Tap) Sent(at time.Duration, id int, frame []byte) {
 	x, err := t.pairs.Request(id, frame, func(key kmsg.Key) bool {
 		return decoders[key] != nil || slices.Contains(stepKeys, key) || slices.Contains(useKeys, key)

@@ -102,7 +102,7 @@ func (p *Producer) block(m *Sent) *Sent {
 }
 
 func (p *Producer) send(topic string, partition int, key, value string) *Sent {
-	return p.add(topic, key, value, p.p.Send(topic, int32(partition), keyBytes(key), []byte(value)))
+	return p.add(topic, key, value, p.p.Send(topic, int32(partition), keyBytes(key), p.c.valueBytes(value)))
 }
 
 // add notes a record that was passed to the client.
@@ -122,16 +122,13 @@ func keyBytes(key string) []byte {
 	return []byte(key)
 }
 
+// valueBytes makes a value of the test the run's only copy of it. The caller owns the simulation.
+func (c *Cluster) valueBytes(value string) []byte { return run.ValuesOf(c.stage).FromString(value) }
+
 // SendEvery sends n records at a fixed interval in the background, starting now. record returns the key and value of
 // record i, counting from 0.
 func (p *Producer) SendEvery(every time.Duration, n int, topic string, record func(i int) (key, value string)) {
-	records := make([]pair, n)
-	sum := crc32.NewIEEE()
-	for i := range records {
-		r := &records[i]
-		r.key, r.value = record(i)
-		_, _ = fmt.Fprintf(sum, "%q %q ", r.key, r.value)
-	}
+	records, sum := p.c.generate(n, record)
 	if p.c.reversesFeeds() {
 		slices.Reverse(records)
 	}
@@ -143,7 +140,7 @@ func (p *Producer) SendEvery(every time.Duration, n int, topic string, record fu
 	for i := range records {
 		p.c.stage.At(at.Add(clock.Duration(every)*clock.Duration(i)), f.due)
 	}
-	p.c.script.call(p.c, "%s sends %d records to %s, one every %v, sum %08x", p.p.Name(), n, topic, every, sum.Sum32())
+	p.c.script.call(p.c, "%s sends %d records to %s, one every %v, sum %08x", p.p.Name(), n, topic, every, sum)
 }
 
 // Close waits until every sent record has an outcome, and then closes the producer. Later sends fail.

@@ -30,6 +30,7 @@ type Cluster struct {
 	admin      *run.Admin
 	producers  []*Producer
 	feeds      []*feed
+	fed        struct{ records, bytes int64 } // of all feeds
 	where      func() string
 	dirs       []string // see runner
 	exit       exit
@@ -188,6 +189,10 @@ func (c *Cluster) ended() error {
 
 // RunFor advances the virtual time.
 func (c *Cluster) RunFor(d time.Duration) {
+	const longest = 366 * 24 * time.Hour // even an idle cluster takes hours for that
+	if d > longest {
+		c.misuse("RunFor(%v) would not finish: the limit is a year of virtual time", d)
+	}
 	c.script.call(c, "RunFor %v", d)
 	c.judge(c.runFor(d))
 }
@@ -259,7 +264,7 @@ func (c *Cluster) DeleteTopic(name string) error {
 // the result.
 func (c *Cluster) CreatePartitions(topic string, count int) error {
 	c.script.call(c, "CreatePartitions %s %d", topic, count)
-	return c.ask(func(a *run.Admin) *run.Asked { return a.CreatePartitions(topic, int32(count)) })
+	return c.ask(func(a *run.Admin) *run.Asked { return a.CreatePartitions(topic, clamp32(count)) })
 }
 
 // SetTopicConfig sets a config of a topic and waits for the result. The value "" restores the default. The checkers

@@ -1,6 +1,8 @@
 package simtest
 
 import (
+	"encoding/binary"
+	"hash/crc32"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +13,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
+	"trial/sim/cluster/plan"
 	"trial/sim/cluster/where"
 )
 
@@ -26,6 +29,31 @@ type feed struct {
 }
 
 type pair struct{ key, value string }
+
+// generate returns the records of a feed, and a checksum by which two runs are compared. It refuses more than a run can keep.
+func (c *Cluster) generate(n int, record func(i int) (key, value string)) ([]pair, uint32) {
+	if n < 0 {
+		c.misuse("SendEvery: the number of records is %d", n)
+	}
+	c.must(plan.CheckRecords(int64(n), 0))
+	const sample = 64 << 20 // after this many bytes, the records so far predict the size of all
+	records, sum, size := make([]pair, n), uint32(0), int64(0)
+	var buf []byte
+	for i := range records {
+		r := &records[i]
+		r.key, r.value = record(i)
+		buf = binary.AppendUvarint(binary.AppendUvarint(buf[:0], uint64(len(r.key))), uint64(len(r.value)))
+		buf = append(append(buf, r.key...), r.value...)
+		sum = crc32.Update(sum, crc32.IEEETable, buf)
+		if size += int64(len(r.key) + len(r.value)); size > sample && i >= 100 {
+			c.must(plan.CheckRecords(int64(n), size/int64(i+1)*int64(n)))
+		}
+	}
+	defer c.own()()
+	c.fed.records, c.fed.bytes = c.fed.records+int64(n), c.fed.bytes+size
+	c.must(plan.CheckRecords(c.fed.records, c.fed.bytes))
+	return records, sum
+}
 
 // harmlessEvents returns service.Map.Events.
 func (c *Cluster) harmlessEvents(acked promise.Records) []faults.Action {

@@ -135,7 +135,7 @@ func (t *TransactionalProducer) Send(topic, key, value string) *Sent {
 	c := t.p.c
 	defer c.own()()
 	c.script.call(c, "%s sends to %s: key %q, value of %d bytes, sum %08x", t.name(), topic, key, len(value), crc32.ChecksumIEEE([]byte(value)))
-	return t.send(topic, key, []byte(value))
+	return t.send(topic, key, c.valueBytes(value))
 }
 
 func (t *TransactionalProducer) send(topic, key string, value []byte) *Sent {

@@ -113,13 +113,14 @@ type Reader struct {
 // NewReader starts a simulated consumer on a node with this name.
 func NewReader(s *run.Stage, name string, got func(Record)) (r *Reader, err error) {
 	r = &Reader{stage: s, next: map[lane]int64{}}
+	values := run.ValuesOf(s)
 	r.consumer, err = s.Consumer(name, func(cfg *client.ConsumerConfig) {
 		cfg.ReadCommitted = true
 		cfg.OnRecord = func(x *client.Record) {
 			if k := (lane{topic: x.Topic, partition: int(x.Partition)}); x.Offset >= r.next[k] { // after a restart it begins again
 				r.next[k] = x.Offset + 1
 				got(Record{Topic: x.Topic, Partition: k.partition, Offset: x.Offset, At: time.Duration(s.Now()),
-					sent: &sending{headers: headerMap(x.Headers), sum: history.ContentLabel(x.Key, x.Value)}}.With(x.Key, x.Value))
+					sent: &sending{headers: headerMap(x.Headers), sum: history.ContentLabel(x.Key, x.Value)}}.With(values.Bytes(x.Key), values.Bytes(x.Value)))
 			}
 		}
 	})

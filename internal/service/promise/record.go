@@ -10,6 +10,7 @@ import (
 
 	"trial/checks/history"
 	"trial/client"
+	"trial/internal/intern"
 	"trial/internal/wire"
 	"trial/internal/wiretap"
 	"trial/sim/cluster/run"
@@ -101,9 +102,9 @@ func (r Record) Producer() string {
 	return r.sent.producer
 }
 
-// With returns the record with a key and a value, in which nil stands for null.
+// With returns the record with a key and a value, in which nil stands for null. It refers to their bytes, which must never change.
 func (r Record) With(key, value []byte) Record {
-	r.Key, r.Value, r.tombstone = string(key), string(value), key != nil && value == nil
+	r.Key, r.Value, r.tombstone = intern.String(key), intern.String(value), key != nil && value == nil
 	return r
 }
 
@@ -140,14 +141,14 @@ func OfBatch(b *wiretap.Batch) Records {
 	if b.Code != 0 {
 		sent.err = wire.ErrorName(b.Code)
 	}
-	var out Records
+	out := make(Records, 0, len(b.Records()))
 	for _, r := range b.Records() {
 		offset := b.Offset
 		if offset >= 0 {
 			offset += int64(r.Index)
 		}
 		s := sent
-		s.id, s.timestamp, s.headers, s.sum = r.ID, r.Timestamp, headerMap(r.Headers), history.ContentLabel(r.Key, r.Value)
+		s.id, s.timestamp, s.headers, s.sum = r.ID, r.Timestamp, headerMap(r.Headers), r.Label
 		out = append(out, Record{Topic: b.Topic, Partition: b.Number, Offset: offset, At: b.Acked, sent: &s}.With(r.Key, r.Value))
 	}
 	return out
@@ -174,6 +175,9 @@ func quote(text string) string {
 }
 
 func headerMap(list []client.Header) map[string]string {
+	if len(list) == 0 {
+		return nil
+	}
 	headers := map[string]string{}
 	for _, h := range list {
 		headers[h.Key] = string(h.Value)

@@ -58,7 +58,7 @@ func (s *suspect) isLarge() bool { return s.size >= largeRecord }
 func (s *suspect) consider(in wiretap.Partition, offset int64, key, value []byte) {
 	const kept = 100
 	if size := len(key) + len(value); s.Topic == "" || size >= largeRecord && !s.isLarge() {
-		*s = suspect{Record{Topic: in.Topic, Partition: in.Number, Offset: offset}.With(key[:min(len(key), kept)], value[:min(len(value), kept)]), size}
+		*s = suspect{Record{Topic: in.Topic, Partition: in.Number, Offset: offset}.With(slices.Clone(key[:min(len(key), kept)]), slices.Clone(value[:min(len(value), kept)])), size}
 	}
 }
 

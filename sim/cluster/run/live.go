@@ -8,7 +8,6 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
-	"trial/internal/wiretap"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
@@ -44,7 +43,7 @@ func OpenLive(p plan.Plan, o RunOptions, epochMs int64, guests ...world.Guest) (
 	}
 	o.guests, o.epochMs = guests, epochMs
 	l := &Live{s: Open(p, o)}
-	l.s.run.tap = wiretap.New()
+	l.s.run.startTap()
 	l.s.run.panel.AddExternalClient()
 	for i := range guests {
 		l.s.run.World.Start(world.GuestID(i))

@@ -44,13 +44,16 @@ func tellUser[T any](name string, callback func(T), value T) {
 	}
 }
 
-// sentValue returns a copy of a value as the caller has sent it, without the payload by which checkers identify its record.
-func sentValue(w *world.Cluster, value []byte) []byte {
-	if !w.SharesTopics() {
-		value = history.UnwrapPayload(value)
+// unwrapped returns a value as the caller has sent it, without the payload by which checkers identify its record.
+func unwrapped(w *world.Cluster, value []byte) []byte {
+	if w.SharesTopics() {
+		return value
 	}
-	return slices.Clone(value)
+	return history.UnwrapPayload(value)
 }
+
+// sentValue returns a copy of the unwrapped value, which a callback may change.
+func sentValue(w *world.Cluster, value []byte) []byte { return slices.Clone(unwrapped(w, value)) }
 
 // sentHeaders is sentValue for headers. A tombstone has its payload there.
 func sentHeaders(w *world.Cluster, headers []client.Header) []client.Header {

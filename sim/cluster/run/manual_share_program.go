@@ -191,7 +191,9 @@ func (l *shareProgram) next() {
 func (l *shareProgram) handle() {
 	r, how := l.todo[0], client.Accept
 	if l.todo = l.todo[1:]; l.c.cfg.Handle != nil {
-		callUser("Handle", func() { how = l.c.cfg.Handle(r) })
+		own := r // the function may change its bytes
+		own.Key, own.Value = slices.Clone(r.Key), slices.Clone(r.Value)
+		callUser("Handle", func() { how = l.c.cfg.Handle(own) })
 	}
 	if r.At = l.c.s.Now(); how == client.Accept {
 		l.c.worked = append(l.c.worked, r.Record)

@@ -37,19 +37,26 @@ func (r *run) writeBackAll() {
 	r.EachVolume(func(_ engine.NodeID, vol *simdisk.Volume) { simdisk.WriteBack(vol) })
 }
 
-// Most runs end before shareFrom, and need too little memory for sharing to pay.
+// Most runs end before shareFrom, and need too little memory for the sharing of small files to pay.
 const (
 	shareFrom  = clock.Instant(2 * clock.Minute)
 	shareEvery = 10 * clock.Second
 )
 
-// shareFiles lets the equal files of replicas share their memory.
+// shareFiles lets the equal files of replicas share their memory. It looks at the volumes once in a slice.
 func (r *run) shareFiles() {
-	if r.Now() < shareFrom || r.Now().Sub(r.sharedAt) < shareEvery {
+	if r.Now() < r.nextShare {
 		return
 	}
-	r.sharedAt = r.Now()
+	r.nextShare = r.Now().Add(slice)
+	idle, wanted := r.Now() >= shareFrom && r.Now().Sub(r.sharedAt) >= shareEvery, false
+	r.EachVolume(func(_ engine.NodeID, vol *simdisk.Volume) { wanted = wanted || simdisk.WantsSharing(vol) })
+	if idle {
+		r.sharedAt = r.Now()
+	} else if !wanted {
+		return
+	}
 	var volumes []*simdisk.Volume
 	r.EachVolume(func(_ engine.NodeID, vol *simdisk.Volume) { volumes = append(volumes, vol) })
-	simdisk.ShareEqual(volumes)
+	simdisk.ShareEqual(volumes, idle)
 }

@@ -141,6 +141,7 @@ func (s *Stage) check() bool {
 		s.err = s.why()
 		return false
 	}
+	r.shareFiles()
 	if r.Disturbed() && r.Now() >= s.checked.Add(slice) {
 		s.checked = r.Now()
 		r.panel.ObserveIsolated(r.Now(), r.Isolated())

@@ -18,7 +18,7 @@ import (
 // TapClients gives a run without guests a tap. It then treats the producers and group members of its caller as it treats
 // guests: the tap reads their frames, and faults can wait for their moments. Call it before virtual time passes.
 func TapClients(s *Stage) {
-	s.run.tap = wiretap.New()
+	s.run.startTap()
 	s.run.tap.ValueOf = history.UnwrapPayload
 	conns := new(int)
 	s.run.WrapHost = func(node *world.ManualClient, h engine.Host) (engine.Host, func()) {
@@ -101,7 +101,7 @@ func (t *tappedHost) before(id engine.ConnID, frame []byte) (moment faults.Reque
 
 func (t *tappedHost) send(id engine.ConnID, b *engine.Buf) {
 	if i := t.index(id); i >= 0 {
-		t.s.run.tap.Sent(wiretap.Time(t.s.Now()), t.conns[i].number, bytes.Clone(b.B))
+		t.s.run.tap.Sent(wiretap.Time(t.s.Now()), t.conns[i].number, b.B)
 	}
 	t.Host.Send(id, b)
 }
