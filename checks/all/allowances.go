@@ -65,8 +65,8 @@ func (p *Panel) Coordinators(d checks.Disk) (groups, txns bool) {
 	return known && p.coordinated(d, losses, checks.GroupTopic), known && p.coordinated(d, losses, checks.TxnTopic)
 }
 
-// Withheld returns the weakness by which read_committed consumers of a partition may wait for a marker, or "".
-func (p *Panel) Withheld(name string) weakness.Kind { return p.invariants.Withheld(name) }
+// Withheld returns a function that gives the weakness by which read_committed consumers of a partition may now wait for a marker, or "".
+func (p *Panel) Withheld() func(name string) weakness.Kind { return p.invariants.Withheld() }
 
 // OffsetsWithheld reports whether members of groups may wait for committed offsets: a coordinator
 // omitted the marker of a transactional offset commit (case T).

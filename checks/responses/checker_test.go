@@ -39,6 +39,15 @@ func (b *bench) Replicas(int32) []view.Replica {
 	}
 }
 
+func (b *bench) Replica(node int32, topic string, partition int32) (view.Replica, bool) {
+	for _, r := range b.Replicas(node) {
+		if r.Topic == topic && r.Partition == partition && b.image.TopicByID(r.ID) != nil {
+			return r, true
+		}
+	}
+	return view.Replica{}, false
+}
+
 func (b *bench) Producers(int32, view.TP) []view.Producer {
 	return []view.Producer{{ID: 7, TxnFirst: -1, Batches: []view.ProducerSpan{{FirstSeq: 0, LastSeq: 4}}}}
 }

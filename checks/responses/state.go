@@ -17,6 +17,7 @@ type State interface {
 	// Image returns the metadata that a node has applied; nil if it does not run, or if the quorum has lost metadata.
 	Image(node int32) *image.Image
 	Replicas(node int32) []view.Replica
+	Replica(node int32, topic string, partition int32) (view.Replica, bool)
 	Producers(node int32, tp view.TP) []view.Producer
 	// LowestVerified returns the lowest sequence number of a producer for which a replica has begun a verification (KIP-890).
 	LowestVerified(node int32, tp view.TP, producer int64) (sequence int32, ok bool)
@@ -128,23 +129,30 @@ func topicConfig(l configs.Lookup, topic, name string) string {
 	return l.Topic(topic, configs.Topic(name)).Value
 }
 
-// replicas returns the replicas of the node as they were at its decision. That is known only of an immediate response.
+// knowsReplicas reports whether the replicas of the node are still as they were at its decision. That is known only of an
+// immediate response.
+func (x *exchange) knowsReplicas() bool {
+	return x.cfg.State != nil && x.now == x.arrived && x.cfg.State.Image(x.node) != nil
+}
+
+// replicas returns the replicas of the node at its decision, or nil.
 func (x *exchange) replicas() []view.Replica {
-	if x.cfg.State == nil || x.now != x.arrived || x.cfg.State.Image(x.node) == nil {
+	if !x.knowsReplicas() {
 		return nil
 	}
 	return x.cfg.State.Replicas(x.node)
 }
 
-// replica returns an online replica, as replicas does; or nil.
+// replica returns an online replica of the node at its decision, by the name or the id of its topic; or nil.
 func (x *exchange) replica(topic string, id [16]byte, partition int32) *view.Replica {
-	list := x.replicas()
-	for i := range list {
-		if r := &list[i]; (r.Topic == topic || r.ID == id) && r.Partition == partition && r.Phase == "online" {
-			if x.cfg.State.Image(x.node).TopicByID(r.ID) != nil {
-				return r
-			}
-		}
+	if !x.knowsReplicas() {
+		return nil
+	}
+	if t := x.cfg.State.Image(x.node).TopicByID(id); t != nil {
+		topic = t.Name
+	}
+	if r, _ := x.cfg.State.Replica(x.node, topic, partition); r.Phase == "online" {
+		return &r
 	}
 	return nil
 }

@@ -218,10 +218,10 @@ func TestTheViewShowsLeadersAndFollowers(t *testing.T) {
 	leaders := 0
 	for _, b := range c.brokers {
 		v := b.View()
-		if v.State != "RUNNING" || v.Fenced || v.ControllerID < 1 || len(v.Partitions) != 1 {
+		if v.State != "RUNNING" || v.Fenced || v.ControllerID < 1 || len(b.Replicas()) != 1 {
 			t.Fatalf("view %+v", v)
 		}
-		p := v.Partitions[0]
+		p := b.Replicas()[0]
 		if p.HW != 1 || p.LEO != 1 || p.Leader != c.leader() || p.Phase != "online" {
 			t.Errorf("replica %+v", p)
 		}

@@ -6,6 +6,7 @@ import (
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/internal/replica"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 )
 
 // Metrics are the counters and gauges of a broker. Those of topics, partitions and the
@@ -142,11 +143,22 @@ func (b *Broker) View() view.Broker {
 		v.ControllerID, v.ControllerEpoch = b.node.Leader()
 		v.QuorumRole = b.node.Role().String()
 	}
-	v.Partitions = slices.Grow(v.Partitions, len(b.parts.list))
-	for _, p := range b.parts.list {
-		v.Partitions = append(v.Partitions, p.view(b.cfg.NodeID))
-	}
 	return v
+}
+
+// Replicas returns the state of all replicas, in the order in which they were added.
+func (b *Broker) Replicas() []view.Replica {
+	return xslices.Map(b.parts.list, (*hosted).view)
+}
+
+// Replica returns the state of the replica of a partition in the broker's metadata.
+func (b *Broker) Replica(topic string, partition int32) (r view.Replica, ok bool) {
+	if t := b.image.Topic(topic); t != nil {
+		if p := b.parts.get(t.ID, partition); p != nil {
+			return p.view(), true
+		}
+	}
+	return r, false
 }
 
 // Voters returns the ids of the voters of the metadata quorum, as this node
@@ -162,7 +174,7 @@ func (b *Broker) Voters() []int32 {
 // current disk.
 func (b *Broker) Votes() bool { return b.node != nil && b.node.Votes() }
 
-func (p *hosted) view(self int32) view.Replica {
+func (p *hosted) view() view.Replica {
 	r := view.Replica{TP: p.tp, Volume: int32(p.vol), Phase: p.phase.String(), Leader: -1, LeaderEpoch: -1, PartitionEpoch: -1}
 	if p.phase != online {
 		return r

@@ -102,7 +102,7 @@ func (c *Cluster) withoutLeaders(offset int64, created []Topic) (missing []strin
 					why = "has no leader for the topic " + t.Name
 				}
 			}
-			for _, r := range b.View().Partitions {
+			for _, r := range b.Replicas() {
 				if p := im.Partition(r.Topic, r.Partition); p != nil && (r.Phase == "opening" || r.Phase == "online" && p.Leader == id && !r.Leading) {
 					why = fmt.Sprintf("has not opened %s-%d", r.Topic, r.Partition)
 				}

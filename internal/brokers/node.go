@@ -107,6 +107,14 @@ func (n *node) View() view.Broker {
 	return v
 }
 
+// Replicas implements world.BrokerState.
+func (n *node) Replicas() []view.Replica { return n.b.seen.Replicas(n.id) }
+
+// Replica implements world.BrokerState.
+func (n *node) Replica(topic string, partition int32) (view.Replica, bool) {
+	return n.b.seen.Replica(n.id, topic, partition)
+}
+
 // Image implements world.BrokerState.
 func (n *node) Image() *image.Image { return n.b.seen.Image() }
 

@@ -91,3 +91,15 @@ func DistinctBy[T any, K comparable](s []T, key func(T) K) []T {
 func Union[T cmp.Ordered](lists ...[]T) []T {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(lists...))))
 }
+
+// AllFrom reports whether holds is true for every index below n. It starts at *from, wraps around, and leaves there the
+// index that failed. So a repeated check doesn't pass again and again through the indexes before the one that still fails.
+func AllFrom(from *int, n int, holds func(i int) bool) bool {
+	for k := range n {
+		if i := (*from + k) % n; !holds(i) {
+			*from = i
+			return false
+		}
+	}
+	return true
+}

@@ -52,23 +52,10 @@ func LeaderIsNot(node, topic string, partition int) Condition {
 // Config.
 func ISRFull(topics ...string) Condition {
 	short := func(c *Cluster) string {
-		names := topics
-		if len(names) == 0 {
-			for _, t := range c.cfg.Topics {
-				names = append(names, t.Name)
-			}
+		if len(topics) == 0 {
+			return run.ShortISR(c.stage, c.topicNames)
 		}
-		for _, t := range names {
-			if c.stage.Partitions(t) == 0 {
-				return t + " is not there"
-			}
-			for p := range c.Partitions(t) {
-				if isr, all := c.ISR(t, p), c.stage.Replicas(t, int32(p)); len(isr) != len(all) {
-					return fmt.Sprintf("%s-%d has %v of %v", t, p, isr, all)
-				}
-			}
-		}
-		return ""
+		return run.ShortISR(c.stage, topics)
 	}
 	return Condition{
 		what:  strings.TrimSpace("all replicas in sync " + strings.Join(topics, ", ")),

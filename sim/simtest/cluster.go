@@ -36,6 +36,7 @@ type Cluster struct {
 	exit       exit
 	lateChecks []func() // see checkWritten
 	brokers    []string
+	topicNames []string // of Config.Topics
 	tolerance  *tolerance
 	references references
 

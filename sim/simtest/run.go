@@ -27,6 +27,7 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
 	"trial/internal/verdict"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 	"trial/sim/internal/gotest"
@@ -353,7 +354,8 @@ func (c *Cluster) finish(want string) outcome {
 // cluster returns the cluster of a run, without its simulation.
 func (r *runner) cluster(a attempt) *Cluster {
 	return &Cluster{
-		cfg: r.cfg, seed: a.plan.Seed, brokers: a.plan.BrokerNames(), rng: rand.New(rand.NewPCG(a.plan.Seed, 1)), script: script{skip: a.skip, limits: a.sizes}, where: locator(r.dirs), sink: r.sink,
+		topicNames: xslices.Map(r.cfg.Topics, func(t Topic) string { return t.Name }),
+		cfg:        r.cfg, seed: a.plan.Seed, brokers: a.plan.BrokerNames(), rng: rand.New(rand.NewPCG(a.plan.Seed, 1)), script: script{skip: a.skip, limits: a.sizes}, where: locator(r.dirs), sink: r.sink,
 		syncClock: r.syncClock, tolerance: a.tolerance, dirs: r.dirs, references: a.references, recordsSteps: a.recordsSteps, hasty: a.hasty,
 	}
 }
@@ -374,16 +376,8 @@ func (c *Cluster) form() {
 	if err == nil && seesTopics || c.ended() != nil {
 		return
 	}
-	led := Condition{holds: func(c *Cluster) bool {
-		for _, t := range c.stage.Plan().Topics {
-			for p := range max(t.Partitions, 1) {
-				if _, led := c.stage.Leader(t.Name, p); !led {
-					return false
-				}
-			}
-		}
-		return true
-	}}
+	allLed := run.AllLed(c.stage)
+	led := Condition{holds: func(*Cluster) bool { return allLed() }}
 	err = c.until("every topic created, with a leader for each partition", formingLimit, func() bool { return c.hold([]Condition{led}) })
 	if err != nil && c.ended() == nil {
 		c.fail("forming", "%v", err)

@@ -42,8 +42,8 @@ func coordinatorOf(topic string) *coordinator {
 	return nil
 }
 
-// maxCoordinators limits the partitions of an internal topic, so that a plan has room for the clients of users.
-const maxCoordinators = (plan.MaxStarted - maxUserClients*3/2) / 2
+// maxCoordinators limits the partitions of an internal topic, so that a plan has at most 100 clients with those of users.
+const maxCoordinators = (100 - maxUserClients*3/2) / 2
 
 // coordinate adds consumer groups and transactional producers. The internal topics get one partition for each broker, and
 // each partition gets a client, so that every failure of a broker hits a coordinator, as it does with Kafka's 50 partitions.

@@ -136,7 +136,7 @@ func TestTryRefusesWrongInput(t *testing.T) {
 		"":                                                      "is empty",
 		"services:\n\tapp: {}":                                  "trial.yaml:2: .*YAML requires spaces",
 		head + "    replica: 3\n" + tail:                        `trial.yaml:4: a service has no field replica; did you mean replicas\?`,
-		head + "    replicas: many\n" + tail:                    `trial.yaml:4: "many" is not a number from 1 to 32`,
+		head + "    replicas: many\n" + tail:                    `trial.yaml:4: "many" is not a number from 1 to 240`,
 		head + "    depends_on: [db]\n" + tail:                  `trial.yaml:4: there is no service "db"; the services are app`,
 		head + "    depends_on: [app]\n" + tail:                 "depend on each other: app > app",
 		head + "    volumes: [state.db]\n" + tail:               "must be a directory",

@@ -1,6 +1,6 @@
 package view
 
-// Broker is the state of one broker.
+// Broker is the state of one broker, without its replicas.
 type Broker struct {
 	ID             int32
 	State          string   // NOT_RUNNING, STARTING, RECOVERY, RUNNING, PENDING_CONTROLLED_SHUTDOWN, SHUTTING_DOWN
@@ -13,8 +13,6 @@ type Broker struct {
 	ControllerID    int32 // active controller that the broker uses, -1 unknown
 	ControllerEpoch int32
 	QuorumRole      string // unattached, follower, prospective, candidate, leader, resigned
-
-	Partitions []Replica // in the order in which they were added
 }
 
 // Replica is the state of one replica on a broker. Without an open log only TP, Volume and

@@ -42,11 +42,16 @@ func (n *node) Lost() {
 	n.b.seen.Ended(n.id)
 }
 
-func (n *node) View() view.Broker   { return n.b.seen.View(n.id) }
-func (n *node) Image() *image.Image { return n.b.seen.Image() }
-func (n *node) SetPaused(bool)      {}
-func (n *node) Crashing()           {}
-func (n *node) NewPod()             {}
+func (n *node) Replica(topic string, partition int32) (view.Replica, bool) {
+	return n.b.seen.Replica(n.id, topic, partition)
+}
+
+func (n *node) Replicas() []view.Replica { return n.b.seen.Replicas(n.id) }
+func (n *node) View() view.Broker        { return n.b.seen.View(n.id) }
+func (n *node) Image() *image.Image      { return n.b.seen.Image() }
+func (n *node) SetPaused(bool)           {}
+func (n *node) Crashing()                {}
+func (n *node) NewPod()                  {}
 
 // host shows the disk operations and the end of one incarnation to the observer.
 type host struct {

@@ -18,6 +18,7 @@ import (
 	"trial/engine"
 	"trial/engine/kafka/control/image"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -91,17 +92,31 @@ func (o *Observer) View(id int32) view.Broker {
 	case o.plan.UsesZooKeeper() && !o.plan.IsBroker(id):
 		v.ControllerID, v.ControllerEpoch, v.MetadataOffset = o.controller, o.controllerEpoch, o.image.Offset()
 	}
-	for _, r := range n.replicas {
-		x := *r
-		if !r.Leading && o.plan.Engine.OwnDesign() && !o.plan.Engine.KafkaLogs { // nothing shows when a former leader truncates its log
-			x.HW, x.LEO = 0, 0
-		}
-		if p := o.partition(r.TP); p != nil && r.Leading && p.LeaderEpoch == r.LeaderEpoch {
-			x.ISR = p.ISR
-		}
-		v.Partitions = append(v.Partitions, x)
-	}
 	return v
+}
+
+// Replicas returns the replicas of a node.
+func (o *Observer) Replicas(id int32) []view.Replica {
+	return xslices.Map(o.nodes[id].replicas, o.state)
+}
+
+// Replica returns one replica of a node.
+func (o *Observer) Replica(id int32, topic string, partition int32) (view.Replica, bool) {
+	if r := o.nodes[id].byDir[plan.PartitionName(topic, partition)]; r != nil {
+		return o.state(r), true
+	}
+	return view.Replica{}, false
+}
+
+func (o *Observer) state(r *view.Replica) view.Replica {
+	x := *r
+	if !r.Leading && o.plan.Engine.OwnDesign() && !o.plan.Engine.KafkaLogs { // nothing shows when a former leader truncates its log
+		x.HW, x.LEO = 0, 0
+	}
+	if p := o.partition(r.TP); p != nil && r.Leading && p.LeaderEpoch == r.LeaderEpoch {
+		x.ISR = p.ISR
+	}
+	return x
 }
 
 func (o *Observer) partition(tp view.TP) *image.Partition {

@@ -39,7 +39,7 @@ type connection struct {
 const maxCalls = 4000
 
 func (t *traffic) onSend(f sim.Frame, arrives clock.Instant) {
-	if t.w.stage == nil || f.From >= world.SetupID || f.To >= world.SetupID {
+	if t.w.stage == nil || world.IsHarness(f.From) || world.IsHarness(f.To) {
 		return
 	}
 	if f.Response {

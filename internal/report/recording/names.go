@@ -34,22 +34,20 @@ func (r *Recording) GroupName(number int32) string {
 	return r.Plan.GroupName(int(number))
 }
 
-// firstStarted is the node id of the first client that an action of the plan has started.
-const firstStarted = 501
-
 // client returns the client of the plan on a node, also one that an action has started, or nil.
 func (r *Recording) client(node int32) *plan.Client {
 	if i := int(node) - firstClient; i >= 0 && i < len(r.Plan.Clients) {
 		return &r.Plan.Clients[i]
 	}
-	if node < firstStarted {
+	started := plan.ManualIndex(node)
+	if started < 0 {
 		return nil
 	}
 	if r.clients == nil {
 		r.clients = r.Plan.Started()
 	}
-	if int(node-firstStarted) < len(r.clients) {
-		return &r.clients[node-firstStarted]
+	if started < len(r.clients) {
+		return &r.clients[started]
 	}
 	return nil
 }

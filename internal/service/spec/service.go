@@ -96,13 +96,17 @@ func (s *Spec) completeServices() error {
 		return nil
 	}
 	var names []string
+	most := mostMachines
+	if s.ofEngine {
+		most = plan.MaxServices
+	}
 	for _, v := range s.Services {
 		if err := cmp.Or(add(v, nil), s.completeService(v)); err != nil {
 			return err
 		}
 		names = append(names, v.Machines()...)
-		if len(names) > mostMachines {
-			return v.Errorf("the services have more than %d instances in total", mostMachines)
+		if len(names) > most {
+			return v.Errorf("the services have more than %d instances in total", most)
 		} else if len(xslices.Union(names)) < len(names) {
 			return v.Errorf("an instance of service %s has the same name as another machine", v.Name)
 		}

@@ -97,7 +97,7 @@ type Schema struct {
 
 // The limits of a Spec, and its defaults.
 const (
-	mostMachines, mostBrokers, mostPartitions = 32, service.MostBrokers, service.MostPartitions
+	mostMachines, mostBrokers, mostPartitions = 240, service.MostBrokers, service.MostPartitions
 	// MostRounds limits Spec.Rounds.
 	MostRounds = 100_000
 

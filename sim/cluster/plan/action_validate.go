@@ -26,7 +26,7 @@ type Cast struct {
 }
 
 // MaxStarted is the largest number of clients that the actions of a plan can start.
-const MaxStarted = 100
+const MaxStarted = 500
 
 // CastOf returns the cast of a plan before its first action.
 func CastOf(p *Plan) *Cast {

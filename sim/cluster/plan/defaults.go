@@ -42,6 +42,3 @@ const AdminName = "admin"
 
 // maxVoters is the number of controllers if the plan gives no node a role.
 const maxVoters = 5
-
-// FirstClient is the node id of the first client.
-const FirstClient = 101

@@ -33,9 +33,6 @@ const (
 	StoreWriteClass = "store-write" // the last bytes of a call or a statement that changes data
 )
 
-// FirstService is the node id of the first machine of a service.
-const FirstService = 701
-
 // serviceDriver is the Driver of an engine that may have services.
 type serviceDriver interface {
 	Services() []Service

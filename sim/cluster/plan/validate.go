@@ -20,7 +20,6 @@ import (
 const (
 	MaxFor     = 24 * clock.Hour
 	MaxBrokers = 50
-	MaxClients = 200
 
 	maxPartitions = 10_000 // of a topic
 )

@@ -22,17 +22,14 @@ type Live struct {
 	checked clock.Instant // time of the last check
 }
 
-// maxGuests is the number of node ids for guests.
-const maxGuests = 100
-
 // OpenLive starts a run with guests. The brokers' wall clocks begin at epochMs. It returns an error
 // if the plan or a guest is not valid.
 func OpenLive(p plan.Plan, o RunOptions, epochMs int64, guests ...world.Guest) (*Live, error) {
 	if err := p.Validate(); err != nil {
 		return nil, err
 	}
-	if len(guests) > maxGuests {
-		return nil, fmt.Errorf("%d client nodes; at most %d are possible", len(guests), maxGuests)
+	if len(guests) > plan.MaxGuests {
+		return nil, fmt.Errorf("%d client nodes; at most %d are possible", len(guests), plan.MaxGuests)
 	}
 	names := slices.Concat(p.BrokerNames(), p.ClientNames(), []string{plan.SetupName, plan.DumpName})
 	for _, g := range guests {
@@ -59,8 +56,8 @@ func badGuestName(name string) error {
 func (l *Live) AddGuest(g world.Guest) (int, error) {
 	n := len(l.s.run.Guests)
 	switch {
-	case n == maxGuests:
-		return 0, fmt.Errorf("client node %q: at most %d client nodes are possible", g.Name, maxGuests)
+	case n == plan.MaxGuests:
+		return 0, fmt.Errorf("client node %q: at most %d client nodes are possible", g.Name, plan.MaxGuests)
 	case !plan.ValidNodeName(g.Name) || l.s.nameTaken(g.Name):
 		return 0, badGuestName(g.Name)
 	}

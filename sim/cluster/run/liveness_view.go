@@ -214,6 +214,7 @@ func (t *watch) view(idle bool) *liveness.View {
 	}
 	t.noteEnds(im, t.addNodes(v, im))
 	unread := slices.ContainsFunc(blocked.clients, func(id int32) bool { return t.planClient(id).Role == workload.Consumer })
+	withheld := t.checkers.Withheld()
 	committedOnly := !mustDeliver(t.w.Plan.Clients, true)
 	for _, topic := range im.Topics() {
 		for i, p := range topic.Partitions {
@@ -249,7 +250,7 @@ func (t *watch) view(idle bool) *liveness.View {
 				Ahead:     slices.ContainsFunc(p.Replicas, func(id int32) bool { return e.of(id) > e.leo }),
 				AfterLoss: c.shortened || t.mayStayOpen(c), Consumers: c.consumers,
 				Misaligned: misaligned > 0,
-				Withheld:   t.checkers.Withheld(name), CommittedOnly: committedOnly, DiskBusy: t.diskBusy(p), Removing: t.removing(c, name, p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
+				Withheld:   withheld(name), CommittedOnly: committedOnly, DiskBusy: t.diskBusy(p), Removing: t.removing(c, name, p), Added: t.w.Plan.PartitionAdded(topic.Name, i) || t.w.Plan.Recreates(),
 			})
 			t.noteHindered(&v.Partitions[len(v.Partitions)-1], topic.Name, c)
 		}
@@ -269,7 +270,7 @@ func (t *watch) addNodes(v *liveness.View, im *image.Image) [][]view.Replica {
 			bv := b.View()
 			n.Controller, n.ControllerEpoch = bv.ControllerID, bv.ControllerEpoch
 			n.Active = bv.ControllerID == k
-			epoch, replicas[k] = bv.Epoch, bv.Partitions
+			epoch, replicas[k] = bv.Epoch, b.Replicas()
 		}
 		if reg := im.Broker(k); reg != nil && reg.Epoch == epoch { // otherwise the metadata describe its previous incarnation
 			n.Registered, n.Unfenced = true, !reg.Fenced && !reg.InControlledShutdown

@@ -9,11 +9,7 @@ import (
 	"trial/sim/cluster/world"
 )
 
-// spareNodes is the largest number of clients of a Stage in addition to those of its plan. All
-// nodes must exist when the cluster is built. Nodes that never start need no resources.
-const spareNodes = 32 + plan.MaxStarted
-
-// newClient starts a client with a name and a role on the next reserved node.
+// newClient starts a client with a name and a role on a new node.
 func (s *Stage) newClient(name string, role workload.Role, newProgram func() world.ManualProgram) (*world.ManualClient, error) {
 	w := s.run.Cluster
 	switch {
@@ -27,8 +23,8 @@ func (s *Stage) newClient(name string, role workload.Role, newProgram func() wor
 		return nil, fmt.Errorf("client %q: a name consists of letters, digits, - and _, and is not a keyword of faults such as leader", name)
 	case s.nameTaken(name):
 		return nil, fmt.Errorf("client %s: the name is in use; choose another one", name)
-	case len(w.ManualClients) == spareNodes:
-		return nil, fmt.Errorf("client %s: a run can have %d clients in addition to those of its plan", name, spareNodes)
+	case len(w.ManualClients) == plan.MaxManual:
+		return nil, fmt.Errorf("client %s: a run can have %d clients in addition to those of its plan", name, plan.MaxManual)
 	}
 	return w.AddManualClient(name, role, newProgram), nil
 }

@@ -62,6 +62,9 @@ type marginWatch struct {
 	risks  riskList
 
 	faultsEnd clock.Instant // of the fault phase
+
+	exposed    int // partitions with an acknowledged record, unless they are removed
+	recovering int // those among them whose exposure is that of a recovery
 }
 
 // logEnd is the end offset of a log or a batch, and the leader epoch of its last record.
@@ -80,6 +83,8 @@ type watchedPartition struct {
 	rated  int64 // the metadata offset at which its settings were last checked for risks
 	gap    gap
 	open   window
+
+	exposed bool // it counts in marginWatch.exposed
 }
 
 // gap is a range of acknowledged offsets that a newly elected leader did not have.
@@ -111,7 +116,7 @@ func (w window) riskier(than window) bool {
 }
 
 func newMarginWatch(w *world.Cluster, o RunOptions) *marginWatch {
-	return &marginWatch{w: w, report: o.OnExposure, open: o.spare > 0, index: map[view.TP]*watchedPartition{}, faultsEnd: clock.Instant(w.Plan.For)}
+	return &marginWatch{w: w, report: o.OnExposure, open: o.staged, index: map[view.TP]*watchedPartition{}, faultsEnd: clock.Instant(w.Plan.For)}
 }
 
 // follows reports whether a topic is the user's. Coordinators and some generated clients have their own.
@@ -123,14 +128,31 @@ func (m *marginWatch) onMetadata(fact engine.Fact) {
 	if m == nil {
 		return
 	}
+	var changed *watchedPartition
 	if f, ok := fact.(view.PartitionRegistered); ok && m.follows(f.Topic) {
 		if m.index[f.TP] == nil {
 			m.index[f.TP] = &watchedPartition{logs: make([]logEnd, m.w.Plan.Brokers+1)}
 			m.parts = append(m.parts, m.index[f.TP])
 		}
-		m.index[f.TP].state = f
+		changed = m.index[f.TP]
+		changed.state = f
 	}
-	m.updateAll() // any change may end a recovery
+	if m.recoveryChanged() { // any change may end a recovery
+		m.updateAll()
+	} else if changed != nil {
+		m.update(changed)
+	}
+}
+
+// recoveryChanged reports whether a crash recovery has begun or ended since some partition was last updated.
+func (m *marginWatch) recoveryChanged() bool {
+	switch {
+	case m.exposed == 0:
+		return false
+	case m.w.Crashed(0) != 0:
+		return m.recovering < m.exposed
+	}
+	return m.recovering > 0
 }
 
 func (m *marginWatch) onFact(node int32, fact engine.Fact) {
@@ -193,16 +215,26 @@ func (m *marginWatch) updateAll() {
 }
 
 func (m *marginWatch) update(p *watchedPartition) {
-	if now := m.exposure(p); now != p.open.exposure {
+	exposed, now := p.acked.end != 0 && !p.state.Removed, exposure{}
+	if exposed {
+		now = m.exposure(p)
+	}
+	m.exposed += ones(exposed) - ones(p.exposed)
+	m.recovering += ones(now.recovering) - ones(p.open.recovering)
+	if p.exposed = exposed; now != p.open.exposure {
 		m.close(p)
 		p.open.exposure = now
 	}
 }
 
-func (m *marginWatch) exposure(p *watchedPartition) (e exposure) {
-	if p.acked.end == 0 || p.state.Removed {
-		return e
+func ones(is bool) int {
+	if is {
+		return 1
 	}
+	return 0
+}
+
+func (m *marginWatch) exposure(p *watchedPartition) (e exposure) {
 	e.recovering = m.w.Crashed(0) != 0
 	for _, electable := range [...][]int32{p.state.ISR, p.state.ELR} {
 		for _, id := range electable {

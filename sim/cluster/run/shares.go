@@ -137,14 +137,13 @@ func (r *run) shareLog(p *view.PartitionRegistered, start int64) *all.ShareLog {
 	if leader == nil {
 		return nil
 	}
-	replicas := leader.View().Partitions
-	i := slices.IndexFunc(replicas, func(x view.Replica) bool { return x.TP == p.TP && x.Leading })
+	replica, _ := leader.Replica(p.Topic, p.Partition)
 	log := all.ReadShareLog(bytes.Segments(r.Disks(), p.Leader, plan.PartitionName(p.Topic, p.Partition)))
-	if i < 0 || log == nil || log.End < replicas[i].HW {
+	if replica.TP != p.TP || !replica.Leading || log == nil || log.End < replica.HW {
 		return nil
 	}
 	l := configs.Lookup{Image: leader.Image(), Node: p.Leader, Static: r.responses.Static(p.Leader)}
-	log.Start, log.HW = max(log.Start, start, replicas[i].LogStart), replicas[i].HW
+	log.Start, log.HW = max(log.Start, start, replica.LogStart), replica.HW
 	log.Compacted = strings.Contains(l.Topic(p.Topic, configs.Topic("cleanup.policy")).Value, "compact")
 	return log
 }

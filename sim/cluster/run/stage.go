@@ -37,6 +37,8 @@ type Stage struct {
 	producers     []*Producer              // started by actions
 	transactional []*TransactionalProducer // the same
 	result        Result
+	unready       partitionScan // see Ready
+	isrs          isrAnswers
 
 	calls   map[string][]Calls // by guest
 	starter *Process           // see Process.Starts
@@ -48,7 +50,7 @@ var errFinished = errors.New("the run has finished")
 // virtual time has passed when it returns. It panics if the plan is not valid.
 func Open(p plan.Plan, o RunOptions) *Stage {
 	s := &Stage{salts: engine.NewStream(p.Seed, "stage/salts")}
-	o.spare, o.createdTopic = spareNodes, s.createdTopic
+	o.staged, o.createdTopic = true, s.createdTopic
 	own := o.OnFact
 	o.OnFact = func(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact) {
 		if own != nil {

@@ -7,7 +7,6 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
-	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
@@ -15,7 +14,10 @@ import (
 // Leader returns the leader of a partition. If running brokers disagree, the newest leader epoch
 // counts. ok is false if there is no leader.
 func (s *Stage) Leader(topic string, partition int32) (node string, ok bool) {
-	return s.targets().Resolve(faults.Leader, plan.PartitionName(topic, partition))
+	if id, _ := s.run.Leader(topic, partition); id >= 0 {
+		return plan.NodeName(id), true
+	}
+	return "", false
 }
 
 // ISR returns the in-sync replicas of a partition in the newest committed metadata, or nil if the
@@ -48,18 +50,18 @@ func (s *Stage) Partitions(topic string) int32 {
 
 // KnownPartitions is Stage.Partitions, but it also knows a topic while all brokers are down or replay their metadata.
 func KnownPartitions(s *Stage, topic string) int {
-	committed := xslices.Count(s.run.Committed.Partitions, func(p view.PartitionRegistered) bool { return p.Topic == topic && !p.Removed })
-	return max(committed, int(s.Partitions(topic)))
+	return max(s.run.Committed.Count(topic), int(s.Partitions(topic)))
 }
 
 // Ends returns the high watermark and the log end offset of a broker's replica.
 func (s *Stage) Ends(node, topic string, partition int32) (hw, leo int64, ok bool) {
-	s.run.Replicas(func(broker int32, r *view.Replica) {
-		if r.Topic == topic && r.Partition == partition && s.run.NodeName(engine.NodeID(broker)) == node && r.Phase == "online" {
-			hw, leo, ok = r.HW, r.LEO, true
+	if slices.Contains(s.brokers(), node) {
+		if b := s.run.State(int32(s.run.NodeID(node))); b != nil {
+			r, _ := b.Replica(topic, partition)
+			return r.HW, r.LEO, r.Phase == "online"
 		}
-	})
-	return hw, leo, ok
+	}
+	return 0, 0, false
 }
 
 // Written returns the number of records in the topics that are not internal: the sum of the log end
@@ -113,20 +115,14 @@ func (s *Stage) Ready() bool {
 	if slices.ContainsFunc(r.Plan.Hosts(), func(k int32) bool { return !r.Serves(im, k) }) {
 		return false
 	}
-	led := map[view.TP]bool{} // Leader would copy the state of all brokers for each partition
-	r.Replicas(func(_ int32, x *view.Replica) {
-		if x.Leading {
-			led[view.TP{Topic: x.Topic, Partition: x.Partition}] = true
+	topics := im.Topics()
+	return s.unready.all(len(topics), func(t int) int { return len(topics[t].Partitions) }, func(t int, i int32) bool {
+		if p := topics[t].Partitions[i]; len(p.ISR) != len(p.Replicas) {
+			return false
 		}
+		leader, _ := r.Leader(topics[t].Name, i)
+		return leader >= 0
 	})
-	for _, t := range im.Topics() {
-		for i, p := range t.Partitions {
-			if len(p.ISR) != len(p.Replicas) || !led[view.TP{Topic: t.Name, Partition: int32(i)}] {
-				return false
-			}
-		}
-	}
-	return true
 }
 
 // AwaitReady runs until Ready.

@@ -8,6 +8,7 @@ import (
 	"trial/faults"
 	"trial/internal/xslices"
 	"trial/sim"
+	"trial/sim/cluster/plan"
 )
 
 // Guest is a node of a Live run that is not in the plan. It runs an external client.
@@ -86,7 +87,15 @@ func (w *Cluster) guestSpec(i int) sim.NodeSpec {
 }
 
 // GuestID returns the node of the i-th guest.
-func GuestID(i int) engine.NodeID { return firstGuestID + engine.NodeID(i) }
+func GuestID(i int) engine.NodeID { return engine.NodeID(plan.GuestID(i)) }
+
+// guest returns the guest on a node, or nil.
+func (w *Cluster) guest(id engine.NodeID) *Guest {
+	if i := plan.GuestIndex(int32(id)); i >= 0 && i < len(w.Guests) {
+		return &w.Guests[i]
+	}
+	return nil
+}
 
 var _ faults.Services = Target{}
 
@@ -121,8 +130,8 @@ func (w *Cluster) guestProcess(id engine.NodeID) GuestProcess {
 		p, _ := w.services[id-firstServiceID].Program.(GuestProcess)
 		return p
 	}
-	if i := int(id - firstGuestID); i >= 0 && i < len(w.Guests) {
-		p, _ := w.Guests[i].Program.(GuestProcess)
+	if g := w.guest(id); g != nil {
+		p, _ := g.Program.(GuestProcess)
 		return p
 	}
 	return nil

@@ -26,7 +26,7 @@ func heldWhenFrozen(class engine.TimerClass, old bool) bool {
 func (w *Cluster) Freeze() {
 	w.frozen = true
 	for id := range w.Plan.Brokers {
-		sim.Freeze(w.World, engine.NodeID(id+1), func(peer engine.NodeID) bool { return peer >= FirstSpareID && peer < SetupID }, heldWhenFrozen)
+		sim.Freeze(w.World, engine.NodeID(id+1), func(peer engine.NodeID) bool { return peer >= FirstSpareID && !IsHarness(peer) }, heldWhenFrozen)
 	}
 	for _, c := range w.ManualClients {
 		w.Pause(c.ID)

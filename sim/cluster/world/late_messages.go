@@ -126,7 +126,7 @@ func (t Target) Capture(nodes []string, class string, first func(from, to string
 	ids := xslices.Map(nodes, t.NodeID)
 	m := &capturedMessages{t: t, class: class}
 	m.capture = t.CaptureFrames(func(f sim.Frame) bool {
-		if !c.has(&f) || !slices.Contains(ids, f.From) || f.To == SetupID || f.To == DumpID { // those nodes work for the run itself
+		if !c.has(&f) || !slices.Contains(ids, f.From) || IsHarness(f.To) {
 			return false
 		}
 		if m.n++; m.n == 1 {

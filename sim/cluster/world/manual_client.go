@@ -8,22 +8,22 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/sim"
+	"trial/sim/cluster/plan"
 )
 
 // ManualClient is a client that the caller of a run controls. It is a named node with a program
 // while the node runs.
 type ManualClient struct {
-	Cluster    *Cluster
-	ID         engine.NodeID
-	Name       string
-	Role       workload.Role
-	Program    ManualProgram // program of the running process, else nil
-	Closed     bool          // only its caller starts it again, not the end of a fault
-	Service    bool          // it is a machine of a service: a possible target of the fault target "service K"
-	Processed  int           // records that its group members have given to their application
-	newProgram func() ManualProgram
-	whole      *ManualClient // the node of a client that shares its process with others, else nil
-	onEnd      func()        // of the running process; may be nil
+	Cluster   *Cluster
+	ID        engine.NodeID
+	Name      string
+	Role      workload.Role
+	Program   ManualProgram // program of the running process, else nil
+	Closed    bool          // only its caller starts it again, not the end of a fault
+	Service   bool          // it is a machine of a service: a possible target of the fault target "service K"
+	Processed int           // records that its group members have given to their application
+	whole     *ManualClient // the node of a client that shares its process with others, else nil
+	onEnd     func()        // of the running process; may be nil
 }
 
 // IsWorker reports whether the clients of a role are members of groups or use transactions.
@@ -36,21 +36,6 @@ type ManualProgram interface {
 	engine.Program
 	// Lost is called after the process was killed.
 	Lost()
-}
-
-func (w *Cluster) manualNodes(n int) []sim.NodeSpec {
-	specs := make([]sim.NodeSpec, n)
-	for i := range specs {
-		specs[i] = sim.NodeSpec{ID: FirstSpareID + engine.NodeID(i), Factory: func() engine.Program {
-			h := w.ManualClients[i]
-			h.Program = h.newProgram()
-			if w.WrapHost != nil {
-				return wrapped{h.Program, h}
-			}
-			return h.Program
-		}}
-	}
-	return specs
 }
 
 // wrapped gives a program the host of Cluster.WrapHost.
@@ -73,16 +58,23 @@ func (p wrapped) AfterEvent() {
 
 // manualClient returns the manual client on a node, or nil.
 func (w *Cluster) manualClient(id engine.NodeID) *ManualClient {
-	if i := int(id - FirstSpareID); i >= 0 && i < len(w.ManualClients) {
+	if i := plan.ManualIndex(int32(id)); i >= 0 && i < len(w.ManualClients) {
 		return w.ManualClients[i]
 	}
 	return nil
 }
 
-// AddManualClient starts a manual client with a name and a role on the next reserved node.
+// AddManualClient starts a manual client with a name and a role on a new node.
 func (w *Cluster) AddManualClient(name string, role workload.Role, newProgram func() ManualProgram) *ManualClient {
-	h := &ManualClient{Cluster: w, ID: FirstSpareID + engine.NodeID(len(w.ManualClients)), Name: name, Role: role, newProgram: newProgram}
+	h := &ManualClient{Cluster: w, ID: engine.NodeID(plan.ManualID(len(w.ManualClients))), Name: name, Role: role}
 	w.ManualClients = append(w.ManualClients, h)
+	w.AddNode(sim.NodeSpec{ID: h.ID, Factory: func() engine.Program {
+		h.Program = newProgram()
+		if w.WrapHost != nil {
+			return wrapped{h.Program, h}
+		}
+		return h.Program
+	}})
 	w.Start(h.ID)
 	return h
 }

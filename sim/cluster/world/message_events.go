@@ -62,7 +62,7 @@ func (w *Cluster) followMessages(opt *sim.Options, onRequest func(Request)) {
 		if next != nil {
 			next(f, arrives)
 		}
-		if max(f.From, f.To) >= SetupID { // those nodes work for the run itself
+		if IsHarness(f.From) || IsHarness(f.To) {
 			return
 		}
 		w.notifyMessageWatches(&f)

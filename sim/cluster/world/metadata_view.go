@@ -6,6 +6,7 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/control/image"
+	"trial/internal/xslices"
 )
 
 // registeredPartition is a partition in the newest committed metadata.
@@ -19,7 +20,7 @@ type registeredPartition struct {
 // NewestImage returns the committed metadata of the running broker that has applied the most
 // records. It is empty if no broker runs.
 func (w *Cluster) NewestImage() *image.Image {
-	newest := image.Empty()
+	newest := w.noImage
 	for k := int32(1); k <= w.Plan.Brokers; k++ {
 		if b := w.State(k); b != nil {
 			if im := b.Image(); im != nil && im.Offset() > newest.Offset() {
@@ -65,14 +66,30 @@ func (w *Cluster) backInSync(id int32) bool {
 		return false
 	}
 	im := w.NewestImage()
+	return !slices.Contains(w.lagging.in(im), id) && (!w.Plan.IsBroker(id) || w.Serves(im, id))
+}
+
+// laggingBrokers caches the brokers that are missing from an ISR in an image.
+type laggingBrokers struct {
+	image *image.Image
+	ids   []int32
+}
+
+func (l *laggingBrokers) in(im *image.Image) []int32 {
+	if im == l.image {
+		return l.ids
+	}
+	l.image, l.ids = im, l.ids[:0]
 	for _, t := range im.Topics() {
 		for _, p := range t.Partitions {
-			if slices.Contains(p.Replicas, id) && !slices.Contains(p.ISR, id) {
-				return false
+			for _, id := range p.Replicas {
+				if !slices.Contains(p.ISR, id) {
+					l.ids = xslices.AppendNew(l.ids, id)
+				}
 			}
 		}
 	}
-	return !w.Plan.IsBroker(id) || w.Serves(im, id)
+	return l.ids
 }
 
 // Serves reports whether the current incarnation of a broker is registered and unfenced. Before

@@ -41,7 +41,7 @@ func (t Target) Resolve(role, of string) (string, bool) {
 	if role == faults.Controller {
 		return t.ActiveController()
 	}
-	leader, replica := t.leader(of)
+	leader, replica := t.Leader(plan.SplitPartition(of))
 	if leader < 0 {
 		return "", false
 	}
@@ -69,16 +69,16 @@ func (t Target) ActiveController() (string, bool) {
 	return t.NodeName(engine.NodeID(id)), id >= 0
 }
 
-// leader returns the newest leader of a partition such as t-0, and its replica. Without a leader, the id and the high
-// watermark are -1.
-func (w *Cluster) leader(of string) (int32, view.Replica) {
-	topic, partition := plan.SplitPartition(of)
+// Leader returns the newest leader of a partition, and its replica. Without a leader, the id and the high watermark are -1.
+func (w *Cluster) Leader(topic string, partition int32) (int32, view.Replica) {
 	id, newest := int32(-1), view.Replica{LeaderEpoch: -1, HW: -1}
-	w.Replicas(func(node int32, r *view.Replica) {
-		if r.Topic == topic && r.Partition == partition && r.Leading && r.LeaderEpoch > newest.LeaderEpoch {
-			id, newest = node, *r
+	for k := int32(1); k <= w.Plan.Brokers; k++ {
+		if b := w.State(k); b != nil {
+			if r, _ := b.Replica(topic, partition); r.Leading && r.LeaderEpoch > newest.LeaderEpoch {
+				id, newest = k, r
+			}
 		}
-	})
+	}
 	return id, newest
 }
 
@@ -86,9 +86,9 @@ func (w *Cluster) leader(of string) (int32, view.Replica) {
 func (w *Cluster) Replicas(f func(node int32, r *view.Replica)) {
 	for k := int32(1); k <= w.Plan.Brokers; k++ {
 		if b := w.State(k); b != nil {
-			v := b.View()
-			for i := range v.Partitions {
-				f(k, &v.Partitions[i])
+			replicas := b.Replicas()
+			for i := range replicas {
+				f(k, &replicas[i])
 			}
 		}
 	}

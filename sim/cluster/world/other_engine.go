@@ -64,6 +64,8 @@ type EngineReport struct {
 // BrokerState is what the run knows of a running node.
 type BrokerState interface {
 	View() view.Broker
+	Replicas() []view.Replica
+	Replica(topic string, partition int32) (view.Replica, bool)
 	Image() *image.Image
 }
 

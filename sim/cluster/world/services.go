@@ -15,7 +15,9 @@ import (
 const firstServiceID engine.NodeID = plan.FirstService
 
 // IsService reports whether a node is a machine of a service of the engine.
-func IsService(id engine.NodeID) bool { return id >= firstServiceID && id < firstGuestID }
+func IsService(id engine.NodeID) bool {
+	return id >= firstServiceID && id < firstServiceID+plan.MaxServices
+}
 
 // The first bytes of the frames with data on a connection to a service.
 const (

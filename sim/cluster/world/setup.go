@@ -50,7 +50,7 @@ func (s *Setup) holdClients() {
 	if s.w.Plan.Engine.Offered().Unasked || slices.ContainsFunc(s.topics, func(t plan.Topic) bool { return t.Name == checks.GroupTopic || t.Name == checks.TxnTopic }) {
 		first = FirstClientID
 	}
-	s.release = s.w.HoldRequests(func(from engine.NodeID, _ []byte) bool { return from >= first && from < SetupID && !IsService(from) })
+	s.release = s.w.HoldRequests(func(from engine.NodeID, _ []byte) bool { return from >= first && !IsHarness(from) && !IsService(from) })
 }
 
 // HoldRequests keeps the requests for which match returns true in flight until release is called. It is no fault: it

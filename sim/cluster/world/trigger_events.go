@@ -40,7 +40,7 @@ func (t Target) Holds(e faults.Event) bool {
 		n, ok := t.ActiveController()
 		return ok && n == e.On
 	case faults.HWReaches:
-		_, replica := t.leader(e.Of)
+		_, replica := t.Leader(plan.SplitPartition(e.Of))
 		return replica.HW >= e.To
 	}
 	p := t.Committed.partition(plan.SplitPartition(e.Of))

@@ -56,6 +56,7 @@ type Checker struct {
 	r        rules
 	nodes    []node
 	parts    []*partition
+	byName   map[string][]*partition // more than one if the topic was created again
 	ready    readyGroup
 	index    map[partKey]*partition
 	topicIDs map[string]view.TopicID // of the first topic with each name
@@ -158,7 +159,7 @@ func newRules(f *checks.Findings) rules {
 // New returns a checker for a run with this configuration.
 func New(cfg checks.Config) *Checker {
 	c := &Checker{
-		cfg: cfg, index: map[partKey]*partition{}, topicIDs: map[string]view.TopicID{}, metaSeen: -1, brokers: map[int64]brokerName{}, images: map[int64]image{}, snapshots: map[int64]bool{}, configs: dynamicConfigs{},
+		cfg: cfg, index: map[partKey]*partition{}, byName: map[string][]*partition{}, topicIDs: map[string]view.TopicID{}, metaSeen: -1, brokers: map[int64]brokerName{}, images: map[int64]image{}, snapshots: map[int64]bool{}, configs: dynamicConfigs{},
 		pace: pace.Nodes{}, active: activeController{epoch: -1},
 	}
 	c.cfg.Timeouts, c.f.Complete = cfg.Timeouts.WithDefaults(), c.complete
@@ -211,7 +212,7 @@ func (c *Checker) part(tp *view.TP) *partition {
 			c.topicIDs[tp.Topic] = tp.ID
 		}
 		c.index[key] = p
-		c.parts = append(c.parts, p)
+		c.parts, c.byName[p.name] = append(c.parts, p), append(c.byName[p.name], p)
 	}
 	c.last, *recent = p, p
 	return p

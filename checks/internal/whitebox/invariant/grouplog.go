@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 
 	"trial/checks"
 	"trial/checks/bytes"
@@ -252,7 +253,7 @@ func offsetsDiffer(want *groupsOf, got []view.CommittedOffset) (group string, v 
 }
 
 func partitionName(topic string, partition int32) string {
-	return fmt.Sprintf("%s-%d", topic, partition)
+	return topic + "-" + strconv.Itoa(int(partition))
 }
 
 // groupsDiffer returns the first difference between the groups that a coordinator has loaded and

@@ -48,8 +48,8 @@ func (c *Checker) withoutMarker(f *view.TxnMarkerLeftOut) *partition {
 	if p := c.named(bytes.NamedPartition{Topic: f.Topic, Partition: f.Partition}); p != nil {
 		return p
 	}
-	for _, p := range slices.Backward(c.parts) {
-		if p.key.partition == f.Partition && p.topic.Name == f.Topic && slices.Contains(p.leaderless, f.LeaderEpoch) {
+	for _, p := range slices.Backward(c.byName[partitionName(f.Topic, f.Partition)]) {
+		if slices.Contains(p.leaderless, f.LeaderEpoch) {
 			return p
 		}
 	}
@@ -169,31 +169,54 @@ func (c *Checker) Unmarked(find func(name bytes.NamedPartition) (checks.Part, bo
 	return list
 }
 
-// Withheld returns the weakness by which read_committed consumers of a partition may wait for a marker, or "". If a partition of
-// __consumer_offsets lacks the marker, that may concern every partition that a group reads.
-func (c *Checker) Withheld(name string) weakness.Kind {
-	return c.lacksMarker(func(topic, of string) bool { return of == name || topic == checks.GroupTopic })
+// Withheld returns a function that gives the weakness by which read_committed consumers of a partition may now wait for a
+// marker, or "". If a partition of __consumer_offsets lacks the marker, that may concern every partition that a group reads.
+func (c *Checker) Withheld() func(name string) weakness.Kind {
+	gaps := c.markerGaps()
+	return func(name string) weakness.Kind {
+		return gaps.cause(func(g markerGap) bool { return g.name == name || g.topic == checks.GroupTopic })
+	}
 }
 
 // OffsetsWithheld reports whether a partition of __consumer_offsets lacks a marker. Members
 // of groups then wait for offsets (RequireStable) until the same producer ends another transaction.
 func (c *Checker) OffsetsWithheld() bool {
-	return c.f.Excuse(c.lacksMarker(func(topic, _ string) bool { return topic == checks.GroupTopic }), "V7")
+	return c.f.Excuse(c.markerGaps().cause(func(g markerGap) bool { return g.topic == checks.GroupTopic }), "V7")
 }
 
-// lacksMarker returns the weakness by which one of the chosen partitions still lacks a marker, or "".
-func (c *Checker) lacksMarker(chosen func(topic, name string) bool) (k weakness.Kind) {
-	for i := range c.unplaced {
-		if f := &c.unplaced[i]; chosen(f.Topic, partitionName(f.Topic, f.Partition)) {
-			return weakness.MissingMarker
-		}
+// markerGap is a partition that still lacks a transaction marker.
+type markerGap struct {
+	topic, name string
+	kind        weakness.Kind
+	unplaced    bool // the checker doesn't know the partition
+}
+
+type markerGaps []markerGap
+
+func (c *Checker) markerGaps() (gaps markerGaps) {
+	for _, f := range c.unplaced {
+		gaps = append(gaps, markerGap{f.Topic, partitionName(f.Topic, f.Partition), weakness.MissingMarker, true})
 	}
 	for _, p := range c.parts {
-		for _, t := range p.txns.open { // unordered: a maximum
-			if t.lacksMarker() && chosen(p.topic.Name, p.name) {
-				k = max(k, t.unmarked.Kind)
+		for _, t := range p.txns.open { // unordered: cause takes a maximum
+			if t.lacksMarker() {
+				gaps = append(gaps, markerGap{p.topic.Name, p.name, t.unmarked.Kind, false})
 			}
 		}
+	}
+	return gaps
+}
+
+// cause returns the weakness behind the chosen gaps, or "" if there are none.
+func (gaps markerGaps) cause(chosen func(markerGap) bool) (k weakness.Kind) {
+	for _, g := range gaps {
+		if !chosen(g) {
+			continue
+		}
+		if g.unplaced {
+			return g.kind
+		}
+		k = max(k, g.kind)
 	}
 	return k
 }

@@ -135,8 +135,8 @@ func TestTransactionsThatShareAMarker(t *testing.T) {
 	key := w.Checker.part(&soloA).part()
 	withheld := func(a, b bool) {
 		t.Helper()
-		if (w.Checker.Withheld("a-0") != "") != a || (w.Checker.Withheld("b-0") != "") != b {
-			t.Errorf("withheld: a %v, b %v", w.Checker.Withheld("a-0"), w.Checker.Withheld("b-0"))
+		if (w.Checker.Withheld()("a-0") != "") != a || (w.Checker.Withheld()("b-0") != "") != b {
+			t.Errorf("withheld: a %v, b %v", w.Checker.Withheld()("a-0"), w.Checker.Withheld()("b-0"))
 		}
 	}
 	unmarkedA(w)
@@ -159,8 +159,8 @@ func TestOmittedMarkersWithoutTheTransactionLog(t *testing.T) {
 	w := newWorld(single())
 	withheld := func(want bool) {
 		t.Helper()
-		if (w.Checker.Withheld("a-0") != "") != want || w.Checker.Withheld("b-0") != "" {
-			t.Errorf("withheld: a %v, want %v; b %v, want false", w.Checker.Withheld("a-0"), want, w.Checker.Withheld("b-0"))
+		if (w.Checker.Withheld()("a-0") != "") != want || w.Checker.Withheld()("b-0") != "" {
+			t.Errorf("withheld: a %v, want %v; b %v, want false", w.Checker.Withheld()("a-0"), want, w.Checker.Withheld()("b-0"))
 		}
 	}
 	unmarkedA(w)

@@ -14,10 +14,8 @@ func (c *Checker) Logs() checks.LogStates { return c.logs }
 // ReplicaLogs returns the worst state among the replicas of a partition, such as "t-0". It can be worse than that of the
 // committed log: a replica that has missed a tombstone keeps a deleted record.
 func (c *Checker) ReplicaLogs(name string) (worst checks.LogState) {
-	for _, p := range c.parts {
-		if p.name == name {
-			worst = max(worst, p.replicaLogs())
-		}
+	for _, p := range c.byName[name] {
+		worst = max(worst, p.replicaLogs())
 	}
 	return worst
 }

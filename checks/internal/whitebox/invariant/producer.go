@@ -354,8 +354,8 @@ func (c *Checker) onDuplicate(n int, f *view.AppendDuplicate) {
 // wroteToNamesake reports whether a producer has a batch in a deleted partition with the name of p. A broker with old
 // metadata accepts it there, if the request names the topic and not its id.
 func (c *Checker) wroteToNamesake(p *partition, producer int64) bool {
-	for _, old := range c.parts {
-		if old == p || old.name != p.name {
+	for _, old := range c.byName[p.name] {
+		if old == p {
 			continue
 		}
 		for i := range old.epochs {

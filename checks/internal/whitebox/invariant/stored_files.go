@@ -7,7 +7,6 @@ import (
 	"trial/checks"
 	"trial/checks/bytes"
 	"trial/clock"
-	"trial/internal/xslices"
 )
 
 // StoredFile is a small file beside the logs that is about to get its final name, or an index or producer snapshot that was written.
@@ -76,24 +75,25 @@ type storedHW struct {
 	offset int64
 }
 
-// entryOf returns the offset of a log in a checkpoint, or 0.
-func entryOf(list []bytes.StoredOffset, dir string) int64 {
-	if o := xslices.Find(list, func(o *bytes.StoredOffset) bool { return o.Dir == dir }); o != nil {
-		return o.Offset
+// byDir returns the offsets of a checkpoint by the directories of their logs.
+func byDir(list []bytes.StoredOffset) map[string]int64 {
+	offsets := make(map[string]int64, len(list))
+	for _, o := range slices.Backward(list) { // the first entry of a log counts
+		offsets[o.Dir] = o.Offset
 	}
-	return 0
+	return offsets
 }
 
 // onHighWatermarks checks W23: a replica stores no high watermark above the committed records. After a restart it
 // would return uncommitted records. Nor does it store one that was already outdated when the previous file was complete.
 func (c *Checker) onHighWatermarks(n int, f *StoredFile) {
-	list := bytes.OffsetCheckpoint(f.Data)
+	offsets := byDir(bytes.OffsetCheckpoint(f.Data))
 	for _, p := range c.parts {
 		r := p.rep(n)
 		if !r.openOn(f.Volume) || c.nodes[n].dirOf[p.name] != p {
 			continue
 		}
-		switch stored := entryOf(list, p.name); {
+		switch stored := offsets[p.name]; {
 		case p.isComplete() && stored > p.trueHW:
 			c.r.w23.Fail(-1, c.now, p.where(stored), "n%d stored the high watermark %d for %s, but only the records below offset %d are committed", f.Node, stored, p.name, p.trueHW)
 		case p.hostedOn(n, f.Volume) && r.storedHW.volume == f.Volume && stored < min(r.storedHW.offset, r.hw) &&
@@ -118,10 +118,10 @@ func (c *Checker) checkKeptEntries(n int, f *StoredFile) {
 	if c.disk == nil || c.nodes[n].diskFailed || !slices.ContainsFunc(c.parts, unopened) {
 		return
 	}
-	list := bytes.OffsetCheckpoint(f.Data)
+	offsets := byDir(bytes.OffsetCheckpoint(f.Data))
 	for _, was := range c.checkpoint(f, f.Path) {
 		p := c.nodes[n].dirOf[was.Dir]
-		if p == nil || !unopened(p) || entryOf(list, p.name) >= was.Offset || p.rep(n).corruptedBy.kind != 0 || c.hasTwin(n, p) {
+		if p == nil || !unopened(p) || offsets[p.name] >= was.Offset || p.rep(n).corruptedBy.kind != 0 || c.hasTwin(n, p) {
 			continue
 		}
 		if was.Offset <= bytes.ReadableEnd(bytes.Segments(oneVolume{c.disk, f.Volume}, f.Node, p.name)) { // else recovery lowers it
@@ -136,14 +136,14 @@ func (c *Checker) onCleanShutdown(n int, f *StoredFile) {
 	if c.disk == nil {
 		return
 	}
-	starts := c.checkpoint(f, bytes.LogStarts)
+	starts := byDir(c.checkpoint(f, bytes.LogStarts))
 	for _, p := range c.parts {
 		r := p.rep(n)
 		if !r.open || !p.hostedOn(n, f.Volume) {
 			continue
 		}
 		c.checkTrusted(n, p, f, r.end, "marked its shutdown as clean")
-		if list := c.segments(n, p); len(list) > 0 && !c.nodes[n].diskFailed && max(list[0].Base, entryOf(starts, p.name)) < r.start {
+		if list := c.segments(n, p); len(list) > 0 && !c.nodes[n].diskFailed && max(list[0].Base, starts[p.name]) < r.start {
 			c.r.w23.Fail(-1, c.now, p.where(r.start), "n%d marked its shutdown as clean, but has not stored the log start offset %d of %s", f.Node, r.start, p.name)
 		}
 	}

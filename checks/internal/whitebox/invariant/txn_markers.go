@@ -254,17 +254,10 @@ func (c *Checker) checkAllMarked(p *partition, o *knownBatch, t *txnID, was *byt
 // named returns the partition with this topic name and number; nil if there is none, or if the
 // topic was created more than once.
 func (c *Checker) named(at bytes.NamedPartition) *partition {
-	var found *partition
-	for _, p := range c.parts {
-		if p.key.partition != at.Partition || p.topic.Name != at.Topic {
-			continue
-		}
-		if found != nil {
-			return nil
-		}
-		found = p
+	if found := c.byName[partitionName(at.Topic, at.Partition)]; len(found) == 1 {
+		return found[0]
 	}
-	return found
+	return nil
 }
 
 // onTxnProducer checks T9 for the producer id and epoch that a producer gets for its next transaction:

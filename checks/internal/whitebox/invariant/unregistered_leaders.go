@@ -17,8 +17,8 @@ import (
 func (c *Checker) explainByUnregistered(rule, name string) weakness.Kind {
 	const k = weakness.UnregisteredLeader
 	n := slices.IndexFunc(c.nodes, func(o node) bool { return o.id == c.subject.node })
-	for _, p := range c.parts {
-		if p.name != name || n < 0 || n >= len(p.reps) || !k.ExcusesIn(weakness.Replica, rule) {
+	for _, p := range c.byName[name] {
+		if n < 0 || n >= len(p.reps) || !k.ExcusesIn(weakness.Replica, rule) {
 			continue
 		}
 		if r := &p.reps[n]; r.diverges() || r.unregistered > 0 && r.leading && r.match < p.trueHW || r.wrongEpochs && rule == "W19" {
