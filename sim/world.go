@@ -226,7 +226,7 @@ func (w *World) Soon(f func()) { w.soon = append(w.soon, f) }
 func (w *World) callSoon() {
 	for len(w.soon) > 0 {
 		f := w.soon[0]
-		w.soon = w.soon[1:]
+		w.soon = slices.Delete(w.soon, 0, 1)
 		f()
 	}
 }

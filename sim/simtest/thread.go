@@ -20,9 +20,9 @@ type thread struct {
 	host    *run.Process
 	began   time.Duration
 
-	resume, yielded chan struct{}
-	ready           func() bool // whether it can continue; nil if it can
-	request         func()      // what the goroutine of the simulation does for it next; may be nil
+	co      *coroutine
+	ready   func() bool // whether it can continue; nil if it can
+	request func()      // what the goroutine of the simulation does for it next; may be nil
 
 	starting bool // a client
 	stopping bool // it ends in its present or next Poll
@@ -35,9 +35,9 @@ type thread struct {
 var errHalted = errors.New("a service has ended the run")
 
 func (c *Cluster) newThread(r *replica, host *run.Process) *thread {
-	t := &thread{c: c, replica: r, host: host, began: c.Now(), resume: make(chan struct{}), yielded: make(chan struct{}, 1)}
+	t := &thread{c: c, replica: r, host: host, began: c.Now()}
+	t.co = newCoroutine(t.main, c.cfg.Patience, run.EngineOf(c.stage) != nil)
 	c.threads = append(c.threads, t)
-	go t.main()
 	return t
 }
 
@@ -56,9 +56,8 @@ func (t *thread) main() {
 			c.halted = true
 		}
 		t.returned = true
-		t.yielded <- struct{}{}
 	}()
-	t.awaitTurn()
+	t.endIfDead()
 	err := t.replica.service.main(&Process{t})
 	t.request = func() { t.exit(err) }
 }
@@ -104,22 +103,12 @@ func (t *thread) Ended() { t.dead = true }
 
 // giveTurn lets the thread run until it waits. It returns false if that takes longer than Config.Patience; the run cannot continue then.
 func (t *thread) giveTurn() bool {
-	patience := time.NewTimer(t.c.cfg.Patience)
-	defer patience.Stop()
 	t.c.thread = t
-	t.resume <- struct{}{}
-	select {
-	case <-t.yielded:
-		t.c.thread = nil
-		return true
-	case <-patience.C:
+	if !t.co.resume() {
 		return false
 	}
-}
-
-func (t *thread) awaitTurn() {
-	<-t.resume
-	t.endIfDead()
+	t.c.thread = nil
+	return true
 }
 
 func (t *thread) endIfDead() {
@@ -132,8 +121,8 @@ func (t *thread) endIfDead() {
 func (t *thread) yield(ready func() bool) {
 	t.endIfDead()
 	t.ready = ready
-	t.yielded <- struct{}{}
-	t.awaitTurn()
+	t.co.suspend()
+	t.endIfDead()
 }
 
 // outside lets the goroutine of the simulation call f, which may kill or pause this process.

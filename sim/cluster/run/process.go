@@ -28,6 +28,7 @@ type Process struct {
 	code    Code // nil before Boot and after the end
 	clients []*world.ManualClient
 	closing bool
+	resume  func() // continueCode, bound once
 
 	wakeTimer, killTimer engine.Timer
 }
@@ -59,7 +60,7 @@ func EndMachines(s *Stage) {
 
 // Boot implements engine.Program.
 func (p *Process) Boot(h engine.Host) {
-	p.h, p.wakeTimer.Fire, p.killTimer.Fire = h, func() {}, p.exit
+	p.h, p.wakeTimer.Fire, p.killTimer.Fire, p.resume = h, func() {}, p.exit, p.continueCode
 	p.node.Started(h)
 	p.code = p.start(p)
 }
@@ -86,15 +87,17 @@ func (p *Process) AfterEvent() {
 		p.exit()
 		return
 	}
-	p.s.run.Soon(func() {
-		switch {
-		case p.code == nil:
-		case p.s.run.World.Paused(p.node.ID):
-			p.Wake()
-		default:
-			p.code.Continue()
-		}
-	})
+	p.s.run.Soon(p.resume)
+}
+
+func (p *Process) continueCode() {
+	switch {
+	case p.code == nil:
+	case p.s.run.World.Paused(p.node.ID):
+		p.Wake()
+	default:
+		p.code.Continue()
+	}
 }
 
 // Lost implements world.ManualProgram.

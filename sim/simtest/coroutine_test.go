@@ -1,0 +1,27 @@
+package simtest
+
+import (
+	"runtime"
+	"testing"
+	"time"
+)
+
+func TestACoroutineEndsWithoutItsCaller(t *testing.T) {
+	for _, locked := range []bool{false, true} {
+		if locked {
+			runtime.LockOSThread()
+			defer runtime.UnlockOSThread()
+		}
+		var co *coroutine
+		turns := 0
+		co = newCoroutine(func() {
+			turns++
+			co.suspend()
+			turns++
+			runtime.Goexit()
+		}, time.Minute, locked)
+		if !co.resume() || turns != 1 || !co.resume() || turns != 2 {
+			t.Errorf("locked to a thread: %v; %d turns", locked, turns)
+		}
+	}
+}
