@@ -83,7 +83,7 @@ func (d Duration) String() string {
 	if frac == 0 {
 		return sign + strconv.FormatInt(whole, 10) + "s"
 	}
-	return sign + strconv.FormatInt(whole, 10) + "." + strings.TrimRight(fmt.Sprintf("%09d", frac), "0") + "s"
+	return sign + strconv.FormatInt(whole, 10) + "." + strings.TrimRight(strconv.FormatInt(int64(Second)+frac, 10)[1:], "0") + "s"
 }
 
 var units = [...]struct {

@@ -49,15 +49,17 @@ type Panel struct {
 	quorum     *liveness.Quorum
 	outside    *Outside               // nil unless FromOutside was called
 	elections  *allowedloss.Elections // decides the losses in that case
-	access     *access.Checker        // nil unless AddAccess was called
 	requests   Requests
+	immediate  []*checks.Findings // of the checkers that report during the run
 	muted      bool
 	corrupted  checks.LogStates // see noteCorruption
 }
 
 // New returns the checkers for a run with this configuration.
 func New(cfg checks.Config) *Panel {
-	return &Panel{cfg: cfg, invariants: invariant.New(cfg), leaders: isr.New(cfg), losses: allowedloss.New(cfg), quorum: liveness.NewQuorum(cfg.Timeouts)}
+	p := &Panel{cfg: cfg, invariants: invariant.New(cfg), leaders: isr.New(cfg), losses: allowedloss.New(cfg), quorum: liveness.NewQuorum(cfg.Timeouts)}
+	p.immediate = []*checks.Findings{p.invariants.Findings(), p.leaders.Findings()}
+	return p
 }
 
 // ReadFrom gives the checkers access to the disks during the run. They need it only for the parts
@@ -75,7 +77,7 @@ func (p *Panel) Mute() {
 }
 
 // AddAccess adds the checker of access. The caller gives it the facts and the responses.
-func (p *Panel) AddAccess(c *access.Checker) { p.access = c }
+func (p *Panel) AddAccess(c *access.Checker) { p.immediate = append(p.immediate, c.Findings()) }
 
 // OnFact checks one fact of an engine.
 func (p *Panel) OnFact(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact) {
@@ -224,16 +226,7 @@ func (p *Panel) ChangeTopic(name string, change func(*checks.Topic)) {
 
 // Failed reports whether a white-box rule was violated: the run can stop.
 func (p *Panel) Failed() bool {
-	return slices.ContainsFunc(p.immediate(), (*checks.Findings).Fails)
-}
-
-// immediate returns the findings of the checkers that report during the run.
-func (p *Panel) immediate() []*checks.Findings {
-	list := append([]*checks.Findings{p.invariants.Findings(), p.leaders.Findings()}, p.requests.findings()...)
-	if p.access != nil {
-		list = append(list, p.access.Findings())
-	}
-	return list
+	return slices.ContainsFunc(p.immediate, (*checks.Findings).Fails)
 }
 
 // QuorumDataLoss returns the committed metadata that the quorum has lost, because its voters lost their
@@ -277,7 +270,7 @@ func (p *Panel) allLosses(d checks.Disk) *allowedloss.Losses {
 
 // Violations returns the violations of white-box rules so far.
 func (p *Panel) Violations() (all []checks.Violation) {
-	for _, f := range p.immediate() {
+	for _, f := range p.immediate {
 		all = append(all, f.Violations()...)
 	}
 	slices.SortStableFunc(all, func(a, b checks.Violation) int {
@@ -359,7 +352,7 @@ func (p *Panel) End(e End) *Report {
 	}
 	slices.SortStableFunc(r.Violations, func(a, b checks.Violation) int { return cmp.Compare(a.At, b.At) })
 	counts := [][]checks.Evaluation{seen.Evaluations}
-	for _, f := range append(found, p.immediate()...) {
+	for _, f := range append(found, p.immediate...) {
 		counts = append(counts, f.Evaluations())
 		r.Excused.Add(f.Excused)
 	}

@@ -42,10 +42,11 @@ func (p *Panel) StartModels(b traffic.Brokers) {
 	}
 	if p.outside == nil {
 		cfg.Members = membership.New(b, cfg.Trusted)
-		p.requests.members = cfg.Members
+		p.requests.members, p.immediate = cfg.Members, append(p.immediate, cfg.Members.Findings())
 	}
 	p.requests.panel, p.requests.fencing = p, fencing.New(cfg)
 	p.requests.fencing.Findings().Described = p.outside != nil && p.outside.Described
+	p.immediate = append(p.immediate, p.requests.fencing.Findings())
 }
 
 func (r *Requests) active() bool { return r.fencing != nil && r.panel.invariants.WhyUntrusted() == "" }
@@ -90,14 +91,4 @@ func (r *Requests) onFault(e *checks.FaultEvent) {
 	if r.fencing != nil {
 		r.fencing.OnFault(e)
 	}
-}
-
-func (r *Requests) findings() (list []*checks.Findings) {
-	if r.members != nil {
-		list = append(list, r.members.Findings())
-	}
-	if r.fencing != nil {
-		list = append(list, r.fencing.Findings())
-	}
-	return list
 }

@@ -3,6 +3,7 @@ package coord
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -157,9 +158,7 @@ func (s *Shard) load() {
 	case slice.Len == 0: // the end was reached, or compaction has removed the rest
 		s.loaded()
 	default:
-		if cap(s.buf) < slice.Len {
-			s.buf = make([]byte, max(slice.Len, maxBytes))
-		}
+		s.buf = slices.Grow(s.buf[:0], slice.Len)
 		log.Read(slice, s.buf[:slice.Len], func(n int, err error) {
 			if err == nil && s.state == loading {
 				if err = s.apply(s.buf[:n]); err != nil {

@@ -81,7 +81,7 @@ func (m *Model) checkNewMember(c *coordinator, g *Group, id string) {
 func (m *Model) checkDeadlines() {
 	m.scan = m.now.Add(scanEvery)
 	for _, c := range m.Coordinators.List {
-		if c.Loaded == clock.Never || m.pace.Of(c.Node).Halted() {
+		if len(c.State) == 0 || c.Loaded == clock.Never || m.pace.Of(c.Node).Halted() {
 			continue
 		}
 		for _, id := range slices.Sorted(maps.Keys(c.State)) {

@@ -40,6 +40,7 @@ type List struct {
 type Checker struct {
 	f         checks.Findings
 	entries   []entry
+	spare     []entry // memory for the next entries
 	index     map[key]int
 	now       clock.Instant
 	idleSince clock.Instant // 0: the cluster is not idle
@@ -65,7 +66,7 @@ func (c *Checker) Findings() *checks.Findings { return &c.f }
 // Observe takes the lists of all running nodes. idle means that the cluster has recovered from all faults, and that no
 // client writes.
 func (c *Checker) Observe(now clock.Instant, lists []List, idle bool) {
-	entries, index := make([]entry, 0, len(c.entries)), make(map[key]int, len(c.entries))
+	entries := c.spare[:0]
 	for _, l := range lists {
 		for _, w := range l.Work {
 			e := entry{key: key{l.Node, l.Incarnation, w.What, w.Partition, w.Of}, step: w.Step, wait: clock.Ms(w.WaitMs), listed: now}
@@ -76,10 +77,16 @@ func (c *Checker) Observe(now clock.Instant, lists []List, idle bool) {
 					e.due = min(e.due, was.due)
 				}
 			}
-			index[e.key], entries = len(entries), append(entries, e)
+			entries = append(entries, e)
 		}
 	}
-	c.now, c.entries, c.index = now, entries, index
+	if !slices.EqualFunc(entries, c.entries, func(a, b entry) bool { return a.key == b.key }) {
+		c.index = make(map[key]int, len(entries))
+		for i := range entries {
+			c.index[entries[i].key] = i
+		}
+	}
+	c.now, c.entries, c.spare = now, entries, c.entries
 	if !idle {
 		c.idleSince = 0
 		return
