@@ -22,6 +22,7 @@ type fetcher struct {
 	fetches int // so far
 	parts   map[fetchKey]*fetchedPartition
 	early   int // responses in a row
+	latest  emptyFetch
 }
 
 type fetchedPartition struct {
@@ -98,9 +99,9 @@ func (f *fetcher) isAhead(req *kmsg.FetchRequest) bool {
 }
 
 // checkFetchWaited checks R6, for consumers and replicas.
-func (x *exchange) checkFetchWaited(conn engine.ConnID, resp *kmsg.FetchResponse) {
+func (x *exchange) checkFetchWaited(frame *Frame, resp *kmsg.FetchResponse) {
 	n := &x.nodes[x.node]
-	f, tookTime := n.fetchers[conn], x.now.Sub(x.arrived)
+	f, tookTime := n.fetchers[frame.Conn], x.now.Sub(x.arrived)
 	req, ok := x.request().(*kmsg.FetchRequest)
 	if !ok {
 		return
@@ -109,13 +110,15 @@ func (x *exchange) checkFetchWaited(conn engine.ConnID, resp *kmsg.FetchResponse
 		if f = (&fetcher{parts: map[fetchKey]*fetchedPartition{}}); n.fetchers == nil {
 			n.fetchers = map[engine.ConnID]*fetcher{}
 		}
-		n.fetchers[conn] = f
+		n.fetchers[frame.Conn] = f
 	}
 	f.onRequest(req, resp.SessionID)
 	x.r6.Evaluated++
-	mayBeEarly := f.hasNews(resp) || req.MinBytes <= 0 || req.MaxBytes <= 0 || len(f.parts) == 0 || f.isAhead(req) ||
+	maxWait, hasNews := clock.Ms(int64(req.MaxWaitMillis)), f.hasNews(resp)
+	x.remember(f, frame.Data, maxWait, hasNews)
+	mayBeEarly := hasNews || req.MinBytes <= 0 || req.MaxBytes <= 0 || len(f.parts) == 0 || f.isAhead(req) ||
 		x.cfg.State != nil && x.Static(x.node)[configs.AwaitTopicChanges] == "true" && fromFollower(req) // followers poll for a new partition
-	if maxWait := clock.Ms(int64(req.MaxWaitMillis)); mayBeEarly || tookTime >= maxWait/2 {
+	if mayBeEarly || tookTime >= maxWait/2 {
 		f.early = 0
 	} else if f.early++; f.early == mostEarlyFetches+1 {
 		x.fail(x.r6, "no records and no other news after %v, although it may wait for %v. That happened %d times in a row", tookTime, maxWait, f.early)

@@ -36,7 +36,6 @@ type frames struct {
 	fetched   kmsg.FetchResponse
 	described kmsg.MetadataResponse
 	frequent  [kmsg.Fetch + 1]kmsg.Request // the latest Produce and Fetch request, which are decoded only at their responses
-	parser    wire.Parser
 }
 
 // Requests with acks=0, and those of closed connections, get no response. These limits drop them.
@@ -177,7 +176,10 @@ func (c *Checker) OnResponse(f *Frame) {
 		return
 	}
 	x := n.waiting[found].x
-	if x.now = f.At; x.decode(f.Data) {
+	if x.now = f.At; !slices.Contains(keepsFetches, x.key) {
+		n.changed = f.At
+	}
+	if (x.key != kmsg.Fetch || !x.isRepeat(n.fetchers[f.Conn], f.Data)) && x.decode(f.Data) {
 		x.show(traffic.Observer.OnResponse)
 		if x.cfg.State != nil {
 			x.checkRole()
@@ -186,7 +188,7 @@ func (c *Checker) OnResponse(f *Frame) {
 			x.check()
 		}
 		if x.key == kmsg.Fetch {
-			x.checkFetchWaited(f.Conn, &x.fetched)
+			x.checkFetchWaited(f, &x.fetched)
 		}
 	}
 	c.release(n, found)
@@ -225,7 +227,7 @@ func (x *exchange) request() kmsg.Request {
 	if x.decoded != nil {
 		return x.decoded
 	}
-	switch h, body, err := x.parser.Request(x.frame); {
+	switch h, _, body, err := wire.SplitRequest(x.frame); {
 	case err != nil:
 	case x.key <= kmsg.Fetch:
 		x.decoded, _ = wire.DecodeNext(x.frequent[x.key], h, body)

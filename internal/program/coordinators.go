@@ -29,7 +29,7 @@ type firstLoad struct {
 func (w *World) watchCoordinators() {
 	stage, f := w.live.Stage(), &w.firstLoad
 	f.loaded, f.done = map[int32]bool{}, run.EngineOf(stage) != nil || stage.Partitions(offsetsTopic) > 0
-	stage.OnFact(func(_ clock.Instant, _ string, fact engine.Fact) {
+	run.BorrowFacts(stage, func(_ clock.Instant, _ string, fact engine.Fact) {
 		if state, ok := fact.(view.GroupCoordinatorState); ok && !f.done {
 			f.loaded[state.Partition] = true
 			f.done = len(f.loaded) >= int(stage.Partitions(offsetsTopic))

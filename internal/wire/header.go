@@ -42,35 +42,42 @@ type Parser struct{ clientID *string }
 
 // Request is ParseRequest.
 func (p *Parser) Request(frame []byte) (h Header, body []byte, err error) {
+	h, id, body, err := SplitRequest(frame)
+	if id != nil {
+		if p.clientID == nil || *p.clientID != string(id) {
+			p.clientID = new(string(id))
+		}
+		h.ClientID = p.clientID
+	}
+	return h, body, err
+}
+
+// SplitRequest is ParseRequest without an allocation: it returns the client id as bytes of the frame, and not in the header.
+func SplitRequest(frame []byte) (h Header, clientID, body []byte, err error) {
 	if len(frame) < 8 {
-		return h, nil, ErrShort
+		return h, nil, nil, ErrShort
 	}
 	h.Key = int16(binary.BigEndian.Uint16(frame))
 	h.Version = int16(binary.BigEndian.Uint16(frame[2:]))
 	h.CorrelationID = int32(binary.BigEndian.Uint32(frame[4:]))
 	newest, ok := MaxVersion(h.Key)
 	if !ok {
-		return h, nil, errKey
+		return h, nil, nil, errKey
 	}
 	if h.Version < 0 || h.Version > newest {
-		return h, nil, ErrVersion
+		return h, nil, nil, ErrVersion
 	}
 	r := reader{b: frame[8:]}
 	version := requestHeaderVersion(h.Key, h.Version)
-	if version >= 1 {
-		// The client id has its old format even in header version 2.
+	if version >= 1 { // the client id has its old format even in header version 2
 		if id, ok := r.nullableString(); ok {
-			if p.clientID == nil || *p.clientID != string(id) {
-				s := string(id)
-				p.clientID = &s
-			}
-			h.ClientID = p.clientID
+			clientID = id
 		}
 	}
 	if version >= 2 {
 		r.tags()
 	}
-	return h, r.b, r.err
+	return h, clientID, r.b, r.err
 }
 
 // AppendRequest appends a complete request frame for req at the version set in it. It returns nil for a request with a
@@ -124,7 +131,8 @@ func DecodeRequest(h Header, body []byte) (kmsg.Request, error) { return DecodeN
 // DecodeNext is DecodeRequest for the next request of a connection. It may use the memory of the earlier
 // request old, which must not be in use any more. old may be nil.
 func DecodeNext(old kmsg.Request, h Header, body []byte) (kmsg.Request, error) {
-	if old != nil && old.Key() == h.Key && old.GetVersion() == h.Version {
+	if old != nil && old.Key() == h.Key && h.Version <= old.MaxVersion() {
+		old.SetVersion(h.Version)
 		if _, ok := decodeOnePass(old, body); ok {
 			return old, nil
 		}

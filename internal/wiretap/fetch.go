@@ -26,6 +26,12 @@ type readerKey struct {
 	p      Partition
 }
 
+// isIdleFetch reports whether a request is an incremental fetch that changes nothing in its session.
+func isIdleFetch(request kmsg.Request) bool {
+	req, ok := request.(*kmsg.FetchRequest)
+	return ok && req.SessionEpoch > 0 && len(req.Topics)+len(req.ForgottenTopics) == 0
+}
+
 func (t *Tap) fetch(c *conn, at time.Duration, request kmsg.Request) answer {
 	req := request.(*kmsg.FetchRequest)
 	if req.ReplicaID != -1 || req.ReplicaState.ID != -1 {

@@ -25,7 +25,7 @@ var stepKeys = []kmsg.Key{kmsg.Produce, kmsg.OffsetCommit, kmsg.EndTxn, kmsg.Sha
 
 // StepOf returns the step of a request that has not been sent yet.
 func StepOf(frame []byte) Step {
-	h, body, err := wire.ParseRequest(frame)
+	h, _, body, err := wire.SplitRequest(frame)
 	if err != nil || !slices.Contains(stepKeys, kmsg.Key(h.Key)) {
 		return ""
 	}

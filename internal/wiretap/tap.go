@@ -1,6 +1,7 @@
 package wiretap
 
 import (
+	"encoding/binary"
 	"slices"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/internal/intern"
+	"trial/internal/wire"
 )
 
 // Tap records what the frames of all connections say. The zero value is not usable; see New.
@@ -33,6 +35,8 @@ type Tap struct {
 	Stores Stores
 	// KeepBatches keeps the batches for SentBatches and AckedBatches, and the statements of Stores.
 	KeepBatches bool
+	// NoShortcuts decodes repeated fetches anew. A test compares both ways.
+	NoShortcuts bool
 	// LongestSession is the longest session, in milliseconds, that the brokers may give a member of a consumer or streams
 	// group, if that is above the default. They do not send it.
 	LongestSession int64
@@ -98,6 +102,11 @@ type conn struct {
 	client   int32
 	broker   string
 	inFlight []*Batch // and some that have got their responses since
+	use      *Use     // of its machine; see useBy
+
+	// An idle consumer repeats a fetch that changes nothing in its session. If the latest request was one, these are its exchange and frame.
+	idle      *Exchange[answer]
+	idleFrame []byte
 }
 
 // answer handles the response to a request. It is nil if the response does not matter.
@@ -110,33 +119,42 @@ func (t *Tap) Opened(id int, client int32, machine, broker string) {
 
 // Sent decodes a request. It does not keep the frame.
 func (t *Tap) Sent(at time.Duration, id int, frame []byte) {
+	c := t.conns[id]
+	t.countRequest(c, at, frame)
+	if c != nil && c.idle != nil && wire.SameRequest(c.idleFrame, frame) {
+		t.pairs.await(id, int32(binary.BigEndian.Uint32(frame[4:])), c.idle)
+		return
+	}
 	x, err := t.pairs.Request(id, frame, func(key kmsg.Key) bool {
 		return decoders[key] != nil || slices.Contains(stepKeys, key) || slices.Contains(useKeys, key)
 	})
-	t.countRequest(t.conns[id], at, frame)
-	if c := t.conns[id]; err != nil || c == nil {
+	if err != nil || c == nil {
 		t.undecoded++
-	} else if x != nil {
+	} else if c.idle = nil; x != nil {
 		t.noteUse(c, x.Request)
 		t.useBy(c).noteClient(x.Header.ClientID)
 		if decode := decoders[kmsg.Key(x.Header.Key)]; decode != nil {
 			x.Note = decode(t, c, at, x.Request)
 		}
+		if isIdleFetch(x.Request) && !t.NoShortcuts {
+			c.idle, c.idleFrame = x, append(c.idleFrame[:0], frame...)
+		}
 	}
-	t.Shares.Request(clock.Instant(at), t.shareConn(id), frame)
+	t.Shares.Request(clock.Instant(at), c.shareConn(id), frame)
 }
 
-func (t *Tap) shareConn(id int) ShareConn {
-	c := ShareConn{ID: uint64(id)}
-	if known := t.conns[id]; known != nil {
-		c.Client = known.client
+// shareConn may be called on nil, for an unknown connection.
+func (c *conn) shareConn(id int) ShareConn {
+	if c == nil {
+		return ShareConn{ID: uint64(id)}
 	}
-	return c
+	return ShareConn{ID: uint64(id), Client: c.client}
 }
 
 // Received decodes a response, and returns the step of its request.
 func (t *Tap) Received(at time.Duration, id int, frame []byte) (step Step) {
-	if c := t.conns[id]; c != nil {
+	c := t.conns[id]
+	if c != nil {
 		t.useBy(c).endSilences(c.broker, at)
 	}
 	x, err := t.pairs.Response(id, frame)
@@ -144,13 +162,13 @@ func (t *Tap) Received(at time.Duration, id int, frame []byte) (step Step) {
 		t.undecoded++
 	} else if x != nil {
 		step = stepAfter(x.Request, x.Response)
-		t.noteMembership(t.conns[id], at, x.Response)
+		t.noteMembership(c, at, x.Response)
 	}
 	if x != nil && x.Note != nil {
 		x.Note(at, x.Response)
-		t.failed.add(at, t.machines[t.shareConn(id).Client], x.Response)
+		t.failed.add(at, t.machines[c.shareConn(id).Client], x.Response)
 	}
-	t.Shares.Response(clock.Instant(at), t.shareConn(id), frame)
+	t.Shares.Response(clock.Instant(at), c.shareConn(id), frame)
 	t.lastMove = max(t.lastMove, time.Duration(t.Shares.moved))
 	t.timeout = max(t.timeout, time.Duration(t.Shares.lock))
 	if t.OnResponse != nil {
@@ -161,7 +179,7 @@ func (t *Tap) Received(at time.Duration, id int, frame []byte) (step Step) {
 
 // Closed ends a connection. Its open requests get no response.
 func (t *Tap) Closed(at time.Duration, id int) {
-	t.Shares.Closed(clock.Instant(at), t.shareConn(id))
+	t.Shares.Closed(clock.Instant(at), t.conns[id].shareConn(id))
 	if c := t.conns[id]; c != nil {
 		for _, b := range c.inFlight {
 			if b.Answered == 0 {

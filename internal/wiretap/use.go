@@ -63,12 +63,16 @@ func addNew[T comparable](list *[]T, x T) {
 var useKeys = []kmsg.Key{kmsg.ApiVersions, kmsg.Metadata, kmsg.ShareGroupHeartbeat}
 
 func (t *Tap) useBy(c *conn) *Use {
+	if c.use != nil {
+		return c.use
+	}
 	machine := t.machines[c.client]
 	if t.uses[machine] == nil {
 		t.uses[machine] = &Use{Requests: map[kmsg.Key]int{}, Oldest: map[kmsg.Key]int16{}, Latest: map[kmsg.Key]time.Duration{}, Asked: map[string]time.Duration{},
 			Samples: map[kmsg.Key]kmsg.Request{}}
 	}
-	return t.uses[machine]
+	c.use = t.uses[machine]
+	return c.use
 }
 
 // countRequest counts a request, also one that is not decoded.

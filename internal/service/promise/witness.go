@@ -55,7 +55,7 @@ func Watch(s *run.Stage) *Witness {
 	w.Tap.KeepBatches = true
 	p := s.Plan()
 	w.Tap.LongestSession = max(p.SettingOr("group.consumer.max.session.timeout.ms", 0), p.SettingOr("group.streams.max.session.timeout.ms", 0))
-	s.OnFact(w.fact)
+	run.BorrowFacts(s, w.fact)
 	s.OnFault(w.struck)
 	w.watchFaultLog()
 	return w
@@ -164,6 +164,12 @@ const (
 func (w *Witness) fact(at clock.Instant, node string, f engine.Fact) {
 	if w.engine != nil && !w.engine.KafkaLogs { // the ends of its logs are not known
 		return
+	}
+	if lent, isLent := f.(*engine.LentFact); isLent {
+		if a, ok := lent.Fact.(*view.Appended); !ok || !a.AsLeader { // no other lent fact matters here
+			return
+		}
+		f = lent.Copy()
 	}
 	e := brokerEvent{at: time.Duration(at), node: node}
 	w.group(e.at, f)

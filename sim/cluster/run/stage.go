@@ -23,7 +23,6 @@ type Stage struct {
 	run           *run
 	inj           *faults.Injector // for the faults of the caller
 	onFault       []func(Struck)
-	onFact        []func(clock.Instant, string, engine.Fact)
 	createdTopics []checks.Topic
 	groups        []*GroupConsumer
 	sharing       []*ShareConsumer
@@ -51,15 +50,6 @@ var errFinished = errors.New("the run has finished")
 func Open(p plan.Plan, o RunOptions) *Stage {
 	s := &Stage{salts: engine.NewStream(p.Seed, "stage/salts")}
 	o.staged, o.createdTopic = true, s.createdTopic
-	own := o.OnFact
-	o.OnFact = func(at clock.Instant, node engine.NodeID, inc engine.Incarnation, f engine.Fact) {
-		if own != nil {
-			own(at, node, inc, f)
-		}
-		for _, on := range s.onFact {
-			on(at, s.run.NodeName(node), f)
-		}
-	}
 	o.onFault = s.onInjected
 	s.run = newRun(p, o)
 	if o.record {
@@ -72,7 +62,17 @@ func Open(p plan.Plan, o RunOptions) *Stage {
 
 // OnFact calls f for every later fact of the brokers, after the checkers.
 func (s *Stage) OnFact(f func(at clock.Instant, node string, fact engine.Fact)) {
-	s.onFact = append(s.onFact, f)
+	BorrowFacts(s, func(at clock.Instant, node string, fact engine.Fact) {
+		if lent, isLent := fact.(*engine.LentFact); isLent {
+			fact = lent.Copy()
+		}
+		f(at, node, fact)
+	})
+}
+
+// BorrowFacts is Stage.OnFact without copies: the facts of each batch and fetch come as an *engine.LentFact.
+func BorrowFacts(s *Stage, f func(at clock.Instant, node string, fact engine.Fact)) {
+	s.run.borrowers = append(s.run.borrowers, f)
 }
 
 // Plan returns the plan of the run.
