@@ -256,7 +256,7 @@ func growth(n int) int {
 	if n > longHistory {
 		return n / 4
 	}
-	return max(n, 4096)
+	return max(n, 1024)
 }
 
 const longHistory = 1 << 18 // 48 MB

@@ -162,6 +162,7 @@ type Model struct {
 	arrival     arrival // the latest request of a member
 	joiner      string  // the member id of the latest JoinGroup that a coordinator has handled
 	now, scan   clock.Instant
+	ids         []string // memory for checkDeadlines
 }
 
 // New returns a model. trusted reports whether all replicas of a partition have only records that a coordinator should load.

@@ -84,7 +84,9 @@ func (m *Model) checkDeadlines() {
 		if len(c.State) == 0 || c.Loaded == clock.Never || m.pace.Of(c.Node).Halted() {
 			continue
 		}
-		for _, id := range slices.Sorted(maps.Keys(c.State)) {
+		m.ids = slices.AppendSeq(m.ids[:0], maps.Keys(c.State)) // unordered: sorted below
+		slices.Sort(m.ids)
+		for _, id := range m.ids {
 			if g := c.State[id]; g.Type == bytes.ConsumerGroup {
 				m.checkGroup(c, g)
 			}
