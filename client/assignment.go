@@ -1,6 +1,8 @@
 package client
 
 import (
+	"fmt"
+
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/record"
@@ -22,7 +24,8 @@ const (
 	needsOffset fetchState = iota // a ListOffsets request finds the start offset
 	validating                    // an OffsetForLeaderEpoch request checks whether the log still has the position (KIP-320)
 	fetchable
-	stopped // without a position and with auto.offset.reset=none
+	needsCommitted // the member of its group fetches the committed offset, unless the program seeks first
+	stopped        // without a position and with auto.offset.reset=none
 )
 
 // assignment is a partition that a consumer reads, with its position.
@@ -34,6 +37,7 @@ type assignment struct {
 	state     fetchState
 	query     int64  // OffsetLatest or OffsetEarliest, in state needsOffset
 	why       string // reason for the next change of the position
+	stoppedBy error  // in state stopped
 
 	resetEpoch     int32 // leader epoch of the last fetch that was out of range, see ResetEpoch
 	resetLagging   bool  // a follower responded to that fetch
@@ -105,6 +109,12 @@ func (a *assignment) moved(state fetchState) {
 	a.gen++
 	a.uncheck()
 	a.state, a.offsetInFlight, a.fails, a.retryAt = state, false, 0, 0
+}
+
+// stop leaves the partition without a position.
+func (a *assignment) stop(reason error) {
+	a.moved(stopped)
+	a.stoppedBy = fmt.Errorf("%s-%d: %w", a.topic, a.partition, reason)
 }
 
 // readTo moves the position after a record or batch with that leader epoch.

@@ -18,6 +18,8 @@ type Consumer struct {
 	c   *Cluster
 	rng *engine.Stream
 
+	member *Member // nil without a group
+
 	record  Record   // passed to OnRecord
 	headers []Header // of record
 
@@ -32,6 +34,7 @@ type Consumer struct {
 	checked      uint64                           // Cluster.version for which no partition had anything to do but fetch
 	lastPause    pause
 	poll         pollState
+	listings     []*offsetListing // in progress
 	turn         int
 	closed       bool
 	soonSet      bool // the timer is set to run the consumer in a separate event
@@ -73,6 +76,21 @@ func (k *Consumer) assign(topic string, partition int32, offset int64, why strin
 	k.moveTo(a, offset, why)
 }
 
+// AssignByPolicy adds a partition for which there is no offset, so that auto.offset.reset applies. If that is none, the
+// partition has no position until a Seek; see PositionErr.
+func (k *Consumer) AssignByPolicy(topic string, partition int32) {
+	offset := OffsetEarliest
+	if k.cfg.AutoOffsetReset == ResetLatest {
+		offset = OffsetLatest
+	}
+	k.assign(topic, partition, offset, history.WhyPolicy)
+	if k.cfg.AutoOffsetReset == ResetNone {
+		a := k.find(topic, partition)
+		a.stop(ErrNoOffset)
+		k.report(a, a.stoppedBy)
+	}
+}
+
 // assignAfter is Assign for an offset that was stored with the leader epoch of the record before
 // it, -1 if unknown. The consumer does not fetch until its metadata has that epoch, and it detects
 // a log that has lost the record (KIP-320).
@@ -86,7 +104,12 @@ func (k *Consumer) assignAfter(topic string, partition int32, offset int64, epoc
 
 // Seek moves the position of an assigned partition to offset: a number, OffsetEarliest or OffsetLatest.
 func (k *Consumer) Seek(topic string, partition int32, offset int64) {
-	if a := k.find(topic, partition); a != nil {
+	switch a := k.find(topic, partition); {
+	case a == nil:
+	case k.poll.used && a.state == fetchable && a.offset == offset: // Java's fetched records remain valid
+		a.why, a.offsetEpoch = history.WhySeek, -1
+		k.reportPosition(a)
+	default:
 		k.moveTo(a, offset, history.WhySeek)
 	}
 }
@@ -124,10 +147,21 @@ func (k *Consumer) setPaused(topic string, partition int32, paused bool) {
 // known yet.
 func (k *Consumer) Position(topic string, partition int32) (offset int64, ok bool) {
 	a := k.find(topic, partition)
-	if a == nil || a.state == needsOffset || a.state == stopped {
+	if a == nil || a.state != fetchable && a.state != validating {
 		return 0, false
 	}
 	return a.offset, true
+}
+
+// PositionErr returns why a partition will get no position without an Assign or a Seek, or else nil.
+func (k *Consumer) PositionErr(topic string, partition int32) error {
+	switch a := k.find(topic, partition); {
+	case a == nil:
+		return ErrNotAssigned
+	case a.state == stopped:
+		return a.stoppedBy
+	}
+	return nil
 }
 
 // AwaitsEpoch reports whether a partition waits for metadata with the leader epoch of its position. It does so without
@@ -153,6 +187,10 @@ func (k *Consumer) Close() {
 	}
 	k.h.StopTimer(&k.timer)
 	k.h.StopTimer(&k.deliverTimer)
+	for _, q := range k.listings {
+		k.h.StopTimer(&q.timer)
+	}
+	k.listings = nil
 	k.endSessions()
 	k.c.Close()
 }
@@ -323,10 +361,12 @@ func (k *Consumer) advance(a *assignment) {
 			a.leaderEpoch = epoch
 		}
 	}
-	if a.offsetInFlight {
+	if a.offsetInFlight || (a.state == needsOffset || a.state == needsCommitted) && k.poll.idle() && !k.poll.locates {
 		return
 	}
 	switch a.state {
+	case needsCommitted:
+		k.member.fetchPositions()
 	case needsOffset, validating:
 		k.query(a, leader, epoch)
 	case fetchable:
@@ -363,7 +403,7 @@ func (k *Consumer) lostPosition(a *assignment, why string, err error) {
 	k.dropCompleted(a)
 	a.resetEpoch = -1
 	if k.cfg.AutoOffsetReset == ResetNone {
-		a.moved(stopped)
+		a.stop(err)
 		k.report(a, err)
 		return
 	}

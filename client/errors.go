@@ -24,6 +24,7 @@ var (
 	ErrTopicRecreated  = errors.New("the topic was deleted or recreated under another id")
 	ErrTimeout         = errors.New("default.api.timeout.ms has passed")
 	ErrNoOffset        = errors.New("no offset to start from and auto.offset.reset is none")
+	ErrNotAssigned     = errors.New("the partition is not assigned to this consumer (IllegalStateException)")
 	ErrTruncated       = errors.New("the log was truncated below the position and auto.offset.reset is none")
 )
 

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -104,7 +105,7 @@ type fetchPartition struct {
 // the data of the last response is delivered: otherwise partitions would leave and enter the fetch
 // session all the time (KAFKA-17182).
 func (k *Consumer) fetchFrom(n *node) {
-	if n.removed || k.closed || k.poll.used && k.poll.ready == nil {
+	if n.removed || k.closed || k.poll.idle() {
 		return
 	}
 	if s := k.session(n.id); s.inFlight || k.fetchAgain(s) {
@@ -325,6 +326,11 @@ func (k *Consumer) onFetchError(a *assignment, s *fetchPartition, p *kmsg.FetchR
 	k.changes++
 	if s.info.Code != codeUnknownLeaderEpoch && a.backToLeader() && s.info.Code == codeOffsetOutOfRange {
 		return // a follower may lag: the next request goes to the leader
+	}
+	if s.info.Code == codeOffsetOutOfRange && k.poll.used && k.cfg.AutoOffsetReset == ResetNone { // each poll fails until a Seek
+		k.backOff(a)
+		k.report(a, fmt.Errorf("%s-%d@%d: %w: %w", a.topic, a.partition, a.offset, ErrNoOffset, s.info.Err))
+		return
 	}
 	if s.info.Code == codeOffsetOutOfRange {
 		k.h.Probe("client.fetch.out-of-range")

@@ -37,11 +37,13 @@ type Member struct {
 	turn         int // responses to requests of an earlier turn are ignored
 	commits      []*commit
 	queries      []*offsetQuery
+	positioning  bool // see fetchPositions
 	leaving      func()
 	expelled     bool        // see Expelled
 	mayRemain    bool        // it has ended, but the coordinator may still have it
 	betweenPolls bool        // see EndPoll
 	denied       func(error) // see BeginPoll; may be nil
+	beforeJoin   func()      // see BeforeJoin; may be nil
 	timer        engine.Timer
 }
 
@@ -77,6 +79,7 @@ func NewMember(k *Consumer, cfg GroupConfig) (*Member, error) {
 	if cfg.Protocol == ConsumerProtocol {
 		m.protocol = newConsumerMember(m)
 	}
+	k.member = m
 	m.wantTopics()
 	m.soon()
 	return m, nil
@@ -104,7 +107,7 @@ func (m *Member) BeginPoll(denied func(error)) {
 }
 
 // EndPoll makes new partitions wait for the next BeginPoll, so they get no position before it. A classic member doesn't
-// join or rejoin before it either. Heartbeats continue.
+// rejoin before it either, or read the response to its JoinGroup. Heartbeats continue, except during that join.
 func (m *Member) EndPoll() { m.betweenPolls = true }
 
 // Close revokes the partitions and leaves the group. then is called when the coordinator has

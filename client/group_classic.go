@@ -32,6 +32,11 @@ type classicMember struct {
 	heartbeatInFlight   bool
 	offsetFetchInFlight bool          // an OffsetFetch request is in flight
 	offsetsSince        clock.Instant // for the mutant BLD-14: when it began to read committed offsets
+
+	rebalancing bool          // see Member.Rebalancing
+	prepared    bool          // beforeJoin was called for this rebalance
+	unread      func()        // handles a response that arrived between polls; may be nil
+	readAt      clock.Instant // when the heartbeat thread reads it
 }
 
 type phase uint8
@@ -50,6 +55,10 @@ const (
 func (m *classicMember) run() {
 	switch {
 	case m.leaving != nil:
+	case m.unread != nil && (!m.betweenPolls || !m.h.Now().Before(m.readAt)):
+		m.ReadResponses()
+	case m.unread != nil && m.readAt != clock.Never:
+		m.h.SetTimer(&m.timer, m.readAt)
 	case m.coordinator < 0:
 		m.find()
 	case m.revoking || m.phase == syncing:
@@ -60,8 +69,12 @@ func (m *classicMember) run() {
 	case m.phase == unjoined && len(m.unsubscribed()) > 0: // ConsumerCoordinator.onJoinPrepare
 		m.revoke(m.unsubscribed(), m.join)
 		m.soon()
-	case m.phase == unjoined && m.betweenPolls:
+	case m.phase == unjoined && (m.betweenPolls || m.prepared && len(m.commits) > 0):
 		m.heartbeat()
+	case m.phase == unjoined && m.beforeJoin != nil && !m.prepared && len(m.owned) > 0:
+		m.prepared = true
+		m.beforeJoin()
+		m.soon()
 	case m.phase == unjoined:
 		m.join()
 	case m.phase == fetchingOffsets:
@@ -78,7 +91,9 @@ func (m *classicMember) run() {
 	}
 }
 
-func (m *classicMember) needsPoll() bool { return m.phase == unjoined || m.phase == fetchingOffsets }
+func (m *classicMember) needsPoll() bool {
+	return m.phase == unjoined || m.phase == fetchingOffsets || m.unread != nil
+}
 
 // fetchOffsets reads the committed offsets where the new partitions start.
 func (m *classicMember) fetchOffsets() {
@@ -90,6 +105,10 @@ func (m *classicMember) fetchOffsets() {
 		return
 	}
 	if m.betweenPolls {
+		return
+	}
+	if m.k.poll.lazy() {
+		m.startReading(nil)
 		return
 	}
 	if !m.knowsTopics(m.pending) {
@@ -181,7 +200,7 @@ func (m *classicMember) onHeartbeat(code int16, then clock.Instant) {
 		m.soon()
 	case m.phase == syncing: // the expected SyncGroup response is lost as well
 		m.turn++
-		m.phase = unjoined
+		m.phase, m.unread = unjoined, nil
 		m.handleError(code)
 	default:
 		m.handleError(code)
@@ -196,7 +215,7 @@ func (m *classicMember) rejoin() {
 
 func (m *classicMember) restart() {
 	m.turn++
-	m.phase, m.heartbeatInFlight, m.offsetFetchInFlight, m.fails = unjoined, false, false, 0
+	m.phase, m.heartbeatInFlight, m.offsetFetchInFlight, m.fails, m.unread = unjoined, false, false, 0, nil
 }
 
 // handleError handles an error: the member joins as a new one, retries after a back-off, or fails.
@@ -220,7 +239,7 @@ func (m *classicMember) handleRemoval(code int16) bool {
 			m.id = ""
 		}
 		m.restart()
-		m.joinedGeneration, m.expelled = -1, true
+		m.joinedGeneration, m.expelled, m.rebalancing, m.prepared = -1, true, false, false
 		m.lose(m.rejoinOrLeave)
 		m.expelled = false
 		return true

@@ -277,6 +277,11 @@ func (m *consumerMember) fetchOffsets() {
 	if len(m.pending) == 0 || m.betweenPolls || m.offsetFetchInFlight || m.generation < 0 || m.h.Now().Before(m.offsetFetchAt) {
 		return
 	}
+	if given := m.pending; m.k.poll.lazy() {
+		m.pending = nil
+		m.begin(given, nil)
+		return
+	}
 	m.offsetFetchInFlight = true
 	parts, epoch, turn := slices.Clone(m.pending), m.generation, m.turn
 	req := m.committedOf(parts)

@@ -15,7 +15,7 @@ import (
 // join starts the next generation (JoinGroup). The response arrives when all members have joined or
 // the rebalance timeout has passed.
 func (m *classicMember) join() {
-	m.phase, m.joinSent, m.joinedTopics = joining, m.h.Now(), m.cfg.Topics
+	m.phase, m.joinSent, m.joinedTopics, m.rebalancing = joining, m.h.Now(), m.cfg.Topics, true
 	req := kmsg.NewPtrJoinGroupRequest()
 	req.Group, req.MemberID, req.InstanceID, req.ProtocolType = m.cfg.GroupID, m.id, m.instance(), "consumer"
 	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = int32(m.cfg.SessionTimeout.Ms()), int32(m.cfg.MaxPollInterval.Ms())
@@ -26,7 +26,7 @@ func (m *classicMember) join() {
 		p.Name = CooperativeSticky.String()
 		req.Protocols = append(req.Protocols, p)
 	}
-	m.sendToCoordinator(req, max(m.k.cfg.RequestTimeout, m.cfg.MaxPollInterval+5*clock.Second), m.onJoined)
+	m.sendToCoordinator(req, max(m.k.cfg.RequestTimeout, m.cfg.MaxPollInterval+5*clock.Second), m.whenRead(m.onJoined))
 }
 
 func (m *classicMember) onJoined(r *Reply) {
@@ -117,7 +117,7 @@ func (m *classicMember) sync(joined *kmsg.JoinGroupResponse, members []assignor.
 			}
 		}
 	}
-	m.sendToCoordinator(req, m.k.cfg.RequestTimeout, m.onSynced)
+	m.sendToCoordinator(req, m.k.cfg.RequestTimeout, m.whenRead(m.onSynced))
 	m.soon()
 }
 
@@ -198,8 +198,7 @@ func (m *classicMember) topicsChanged() bool {
 // FailedOnStaleClaim reports whether the assignor of this group leader has failed while a member claimed a partition that
 // does not exist. That happens after a topic was created again with fewer partitions.
 func (m *Member) FailedOnStaleClaim() bool {
-	c, classic := m.protocol.(*classicMember)
-	return classic && c.staleClaim
+	return m.classic() != nil && m.classic().staleClaim
 }
 
 // Skipped returns the partitions that a static group leader had in its metadata when it returned to its
@@ -207,8 +206,8 @@ func (m *Member) FailedOnStaleClaim() bool {
 // no owner until the next rebalance. The same can happen if it has sent two different assignments for one generation.
 // The result is nil for all other members.
 func (m *Member) Skipped() []TopicPartition {
-	c, classic := m.protocol.(*classicMember)
-	if !classic || !c.skipped || c.phase == syncing {
+	c := m.classic()
+	if c == nil || !c.skipped || c.phase == syncing {
 		return nil
 	}
 	var parts []TopicPartition
@@ -223,8 +222,8 @@ func (m *Member) Skipped() []TopicPartition {
 // Omitted returns the partitions that are missing in the first of two assignments that a group leader has sent for its
 // generation. If the coordinator has kept the first one, they have no owner until the next rebalance.
 func (m *Member) Omitted() (parts []TopicPartition) {
-	c, classic := m.protocol.(*classicMember)
-	if !classic || c.computed.member != m.id || c.computed.generation != c.joinedGeneration {
+	c := m.classic()
+	if c == nil || c.computed.member != m.id || c.computed.generation != c.joinedGeneration {
 		return nil
 	}
 	for _, p := range m.Skipped() {
@@ -244,6 +243,7 @@ func (m *classicMember) onSynced(r *Reply) {
 	m.phase = unjoined
 	switch {
 	case code == codeNone:
+		m.rebalancing, m.prepared = false, false
 		m.applyAssignment(resp.MemberAssignment)
 	case code == kerr.RebalanceInProgress.Code:
 		m.rejoin()
@@ -283,14 +283,20 @@ func (m *classicMember) applyAssignment(data []byte) {
 			revoked = append(revoked, p)
 		}
 	}
-	if len(revoked) > 0 {
-		m.revoke(revoked, m.rejoin) // only the next generation assigns them to other members
+	take := func() {
+		m.pending = slices.DeleteFunc(given, func(p TopicPartition) bool { return slices.Contains(m.owned, p) })
+		m.phase = fetchingOffsets
+		m.bugBLD14Started()
 		m.soon()
+	}
+	if len(revoked) == 0 {
+		take()
 		return
 	}
-	given = slices.DeleteFunc(given, func(p TopicPartition) bool { return slices.Contains(m.owned, p) })
-	m.pending = given
-	m.phase = fetchingOffsets
-	m.bugBLD14Started()
+	next := m.rejoin   // only the next generation assigns the revoked partitions to other members
+	if m.k.poll.used { // its polls return records until then, also of new partitions (ConsumerCoordinator.onJoinComplete)
+		m.mustRejoin, next = true, take
+	}
+	m.revoke(revoked, next)
 	m.soon()
 }

@@ -7,10 +7,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/timers"
+	"trial/internal/xslices"
 )
 
 // offsetsByName is the last version of OffsetCommit and OffsetFetch with topic names instead of
@@ -100,32 +100,64 @@ func offsetsOf(r *Reply) (offsets []GroupOffset, code int16) {
 	return offsets, code
 }
 
-// begin starts reading new partitions at their committed offsets.
+// begin starts reading new partitions at their committed offsets. A lazy consumer has none yet.
 func (m *Member) begin(given []TopicPartition, offsets []GroupOffset) {
 	m.owned = append(m.owned, given...)
 	slices.SortStableFunc(m.owned, ByTopic)
-	turn := m.turn
+	turn, lazy := m.turn, m.k.poll.lazy()
 	m.cfg.OnAssigned(given)
 	for _, p := range given {
 		if m.turn != turn || m.leaving != nil || !slices.Contains(m.owned, p) {
 			return // the program has left the group in OnAssigned
 		}
-		i := slices.IndexFunc(offsets, func(o GroupOffset) bool { return o.TopicPartition == p && o.Offset >= 0 })
-		switch {
-		case i >= 0:
-			m.k.assignAfter(p.Topic, p.Partition, offsets[i].Offset, offsets[i].LeaderEpoch)
-		case m.k.cfg.AutoOffsetReset == ResetNone:
-			m.failWith(fmt.Errorf("%s-%d: %w", p.Topic, p.Partition, ErrNoOffset)) // NoOffsetForPartitionException
+		if lazy {
+			m.k.insert(p.Topic, p.Partition).moved(needsCommitted)
+			m.k.soon()
+		} else if !m.startAt(p, offsets) {
 			return
-		case m.k.cfg.AutoOffsetReset == ResetLatest:
-			m.k.assign(p.Topic, p.Partition, OffsetLatest, history.WhyPolicy)
-		default:
-			m.k.assign(p.Topic, p.Partition, OffsetEarliest, history.WhyPolicy)
 		}
 	}
 	if m.turn == turn && m.leaving == nil {
 		m.soon()
 	}
+}
+
+// startAt sets the position of a partition from its committed offset, or by auto.offset.reset. It returns false if the member has failed.
+func (m *Member) startAt(p TopicPartition, offsets []GroupOffset) bool {
+	switch i := slices.IndexFunc(offsets, func(o GroupOffset) bool { return o.TopicPartition == p && o.Offset >= 0 }); {
+	case i >= 0:
+		m.k.assignAfter(p.Topic, p.Partition, offsets[i].Offset, offsets[i].LeaderEpoch)
+	case m.k.cfg.AutoOffsetReset == ResetNone && !m.k.poll.used: // a program that polls may still seek
+		m.failWith(fmt.Errorf("%v: %w", p, ErrNoOffset)) // NoOffsetForPartitionException
+		return false
+	default:
+		m.k.AssignByPolicy(p.Topic, p.Partition)
+	}
+	return true
+}
+
+// fetchPositions reads the committed offsets of a lazy consumer's new partitions. As in Java, that follows OnAssigned, so an open
+// transaction with offsets doesn't delay the callback (ConsumerCoordinator.initWithCommittedOffsetsIfNeeded).
+func (m *Member) fetchPositions() {
+	if m.positioning || m.ended {
+		return
+	}
+	m.positioning = true
+	asked := xslices.Filter(m.k.parts, func(a *assignment) bool { return a.state == needsCommitted })
+	parts := xslices.Map(asked, func(a *assignment) TopicPartition { return TopicPartition{Topic: a.topic, Partition: a.partition} })
+	m.Committed(parts, func(offsets []GroupOffset, err error) {
+		m.positioning = false
+		if err != nil && err != ErrTimeout {
+			m.failWith(err)
+			return
+		}
+		for i, a := range asked {
+			if err == nil && a.state == needsCommitted {
+				m.startAt(parts[i], offsets)
+			}
+		}
+		m.k.soon()
+	})
 }
 
 // commit is one call of Commit that has no result yet.
@@ -240,4 +272,7 @@ func (c *commit) end(err error) {
 		err = ErrCommitUnknown{err}
 	}
 	c.done(c.late, err)
+	if m.beforeJoin != nil && !m.ended {
+		m.soon()
+	}
 }

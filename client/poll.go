@@ -12,6 +12,19 @@ type pollState struct {
 	ready    func() // nil between polls
 	taken    int    // records of this poll
 	arrivals uint64 // numbers the fetched data of partitions
+	locates  bool   // see Locate
+}
+
+// idle reports whether the program is between two polls.
+func (p *pollState) idle() bool { return p.used && p.ready == nil }
+
+// lazy reports whether the consumer finds positions only on demand, as Java's does.
+func (p *pollState) lazy() bool { return p.used && !p.locates }
+
+// Locate makes the consumer of a program that polls also find positions between polls, as KafkaConsumer.position does.
+func (k *Consumer) Locate(on bool) {
+	k.poll.locates = on
+	k.soon()
 }
 
 // BeginPoll and EndPoll are for a program that polls as one in Java does. Without them the consumer fetches all the

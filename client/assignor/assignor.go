@@ -12,6 +12,7 @@ package assignor
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"trial/internal/javahash"
 )
@@ -21,6 +22,9 @@ type Partition struct {
 	Topic     string
 	Partition int32
 }
+
+// String returns Kafka's name for the partition, such as orders-0.
+func (p Partition) String() string { return p.Topic + "-" + strconv.Itoa(int(p.Partition)) }
 
 // Compare orders partitions by topic and number.
 func Compare(a, b Partition) int {

@@ -10,6 +10,8 @@ import (
 	"trial/internal/service/goprogram"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
+	"trial/internal/xslices"
+	"trial/sim/cluster/run"
 )
 
 // audit returns the audit of the services' commits. The caller owns the simulation.
@@ -60,8 +62,8 @@ func (c *Cluster) awaitCommits(of promise.Records) {
 		Finished: func(topic string, partition int, offset int64) bool {
 			return slices.ContainsFunc(of, func(r promise.Record) bool { return r.Topic == topic && r.Partition == partition && r.Offset == offset })
 		},
-		NoSeeks: c.live == nil,
-		Now:     func() time.Duration { return now },
+		NeedsCommits: c.needsCommits,
+		Now:          func() time.Duration { return now },
 		Sleep: func(d time.Duration) bool {
 			leave()
 			c.judge(c.runFor(d))
@@ -73,4 +75,27 @@ func (c *Cluster) awaitCommits(of promise.Records) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.warn(stuck)
+}
+
+// needsCommits implements promise.CommitWait.NeedsCommits. Only simulated clients show that they don't keep their offsets elsewhere.
+func (c *Cluster) needsCommits(group string) bool {
+	members := xslices.Filter(c.stage.Members(), func(g *run.GroupConsumer) bool { return g.Group() == group })
+	if c.live != nil || slices.ContainsFunc(members, run.MayResumeElsewhere) {
+		return false
+	}
+	// A service may also compare each record with an offset in the database, and seek only if it is behind.
+	last := map[TopicPartition]int64{}
+	for _, g := range members {
+		for _, r := range g.Records() {
+			p := TopicPartition{Topic: r.Topic, Partition: r.Partition}
+			last[p] = max(last[p], r.Offset)
+		}
+	}
+	stored := c.db.numbers()
+	for _, offset := range last { // unordered: the result is the same
+		if !stored[offset] && !stored[offset+1] {
+			return true
+		}
+	}
+	return false
 }

@@ -2,7 +2,6 @@ package simtest
 
 import (
 	"fmt"
-	"hash/crc32"
 	"slices"
 	"time"
 
@@ -18,10 +17,11 @@ import (
 // Producer is a simulated producer. It uses the Java producer's defaults: acks=all, idempotence, and retries for two
 // minutes.
 type Producer struct {
-	c    *Cluster
-	p    *run.Producer
-	sent []*Sent
-	due  int // records of SendEvery that are not sent yet
+	c       *Cluster
+	p       *run.Producer
+	sent    []*Sent
+	settled int // so many of the first records are known to have an outcome
+	due     int // records of SendEvery that are not sent yet
 
 	required int16                      // acks
 	txns     *run.TransactionalProducer // nil without transactions
@@ -87,9 +87,7 @@ func (p *Producer) Send(topic, key, value string) *Sent {
 
 // SendTo is Send with a given partition.
 func (p *Producer) SendTo(topic string, partition int, key, value string) *Sent {
-	defer p.c.own()()
-	p.c.script.call(p.c, "%s sends to %s %d: key %q, value of %d bytes, sum %08x", p.p.Name(), topic, partition, key, len(value), crc32.ChecksumIEEE([]byte(value)))
-	return p.block(p.send(topic, partition, key, value))
+	return p.SendRecord(recordTo(topic, partition, key, value))
 }
 
 // block makes a service wait as Java's send does, until the producer has the topic's metadata and room for the record.
@@ -149,11 +147,7 @@ func (p *Producer) Close() { p.c.closeClient(p.name(), "producer", p.p) }
 // closeClient waits until a client is closed. A second call has no effect.
 func (c *Cluster) closeClient(name, kind string, which run.Closable) {
 	closed := c.startClose(name, kind, which)
-	err := c.until("the end of Close of "+name, max(c.cfg.Limit, closePatience), func() bool {
-		defer c.own()()
-		return closed()
-	})
-	c.must(err)
+	c.block("Close of "+name, closed)
 }
 
 // closePatience is far above the default timeouts of a client.
@@ -239,8 +233,8 @@ func (s *Sent) Offset() int64 {
 	return s.s.Offset
 }
 
-// Consumer is a simulated consumer without a group. After a kill and restart, it reads its partitions from the
-// beginning again.
+// Consumer is a simulated consumer without a group, for the test function. After a kill and restart, it reads its
+// partitions from the beginning again. A service uses a [StandaloneConsumer].
 type Consumer struct {
 	c *Cluster
 	k *run.Consumer
@@ -286,7 +280,7 @@ func deliveredRecords(rs []run.Record) []Record {
 	var out []Record
 	for _, r := range rs {
 		got := promise.Record{Topic: r.Topic, Partition: int(r.Partition), Offset: r.Offset, At: time.Duration(r.At)}
-		out = append(out, Record(got.With(r.Key, r.Value)))
+		out = append(out, Record(got.With(r.Key, r.Value).WithHeaders(r.Headers)))
 	}
 	return out
 }

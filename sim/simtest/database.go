@@ -4,8 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
+	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -59,6 +62,7 @@ func (c *Cluster) Transaction(ctx context.Context, d time.Duration, f func(tx *T
 type Tx struct {
 	db            *database
 	read, written map[string]*string // nil stands for a missing key
+	scanned       []string           // prefixes
 	effects       []pendingEffect
 }
 
@@ -82,6 +86,56 @@ func (tx *Tx) Get(key string) (value string, exists bool) {
 		return "", false
 	}
 	return *v, true
+}
+
+// Scan returns the keys that begin with prefix and their values, in the order of the keys. It sees the transaction's own
+// writes up to the start of the loop. A key that another transaction adds to the range is a conflict too.
+func (tx *Tx) Scan(prefix string) iter.Seq2[string, string] {
+	return func(yield func(key, value string) bool) {
+		unlock := tx.db.lock()
+		keys := withPrefix(tx.db.values, prefix)
+		for _, key := range keys {
+			if _, known := tx.read[key]; !known {
+				tx.read[key] = tx.db.values[key]
+			}
+		}
+		unlock()
+		keys = append(keys, withPrefix(tx.written, prefix)...)
+		slices.Sort(keys)
+		tx.scanned = append(tx.scanned, prefix)
+		var rows []pair
+		for _, key := range slices.Compact(keys) {
+			if value, exists := tx.Get(key); exists {
+				rows = append(rows, pair{key, value})
+			}
+		}
+		for _, row := range rows {
+			if !yield(row.key, row.value) {
+				return
+			}
+		}
+	}
+}
+
+// withPrefix returns the keys that begin with prefix, in no order.
+func withPrefix(values map[string]*string, prefix string) (keys []string) {
+	for key := range values { // unordered: the callers sort, or test all
+		if strings.HasPrefix(key, prefix) {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
+// conflicts reports whether another transaction has changed what this one has read. The caller has locked the database.
+func (tx *Tx) conflicts() bool {
+	for key, v := range tx.read {
+		if tx.db.values[key] != v {
+			return true
+		}
+	}
+	isPhantom := func(key string) bool { return tx.db.values[key] != tx.read[key] }
+	return slices.ContainsFunc(tx.scanned, func(prefix string) bool { return slices.ContainsFunc(withPrefix(tx.db.values, prefix), isPhantom) })
 }
 
 // Set stores a value under a key.
@@ -125,10 +179,8 @@ func (c *Cluster) commit(tx *Tx, machine string, err error) (done bool, _ error)
 	}
 	db := &c.db
 	defer db.lock()()
-	for key, v := range tx.read {
-		if db.values[key] != v {
-			return false, nil
-		}
+	if tx.conflicts() {
+		return false, nil
 	}
 	db.calls[machine]++
 	if err != nil || len(tx.written)+len(tx.effects) == 0 {
@@ -168,6 +220,20 @@ func (tx *Tx) statement(machine string, at time.Duration) *wiretap.Statement {
 func (db *database) committed() []*wiretap.Statement {
 	defer db.lock()()
 	return slices.Clip(db.log)
+}
+
+// numbers returns the values that are integers.
+func (db *database) numbers() map[int64]bool {
+	defer db.lock()()
+	numbers := map[int64]bool{}
+	for _, v := range db.values { // unordered: the result is a set
+		if v != nil {
+			if n, err := strconv.ParseInt(*v, 10, 64); err == nil {
+				numbers[n] = true
+			}
+		}
+	}
+	return numbers
 }
 
 func (db *database) rolledBack() []*wiretap.Statement {

@@ -1,16 +1,11 @@
 package simtest
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"trial/client"
-	"trial/clock"
 	"trial/faults"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
@@ -37,10 +32,14 @@ import (
 // Durations use clock.Duration, as in 6 * clock.Second. The remaining fields come from client.GroupConfig, and those
 // under Consumer from client.ConsumerConfig.
 //
-// The callbacks run inside the client, so they must not block. In "Live" they must not call the cluster or its clients,
-// except to report a failure. OnRevoked and OnLost hold up the member until they call their argument "then". In "Run",
-// OnRevoked can call GroupConsumer.Commit and "then" in turn: the member keeps its partitions until the commit
-// finishes. The fields "CheckCRCs" and "IDsFromNames" keep their defaults, because the checkers need them.
+// In a service, OnAssigned, OnRevoked and OnLost run inside its call of Poll or Close, as in Java. They may block, so
+// OnAssigned can read offsets with [Cluster.Transaction] and call Seek, and OnRevoked can Commit. Their time counts towards
+// MaxPollInterval. OnRevoked and OnLost hold up the member until they call their argument "then".
+//
+// All other callbacks, and those of the test function's consumers, run inside the client and must not block. In "Live"
+// they must not call the cluster or its clients, except to report a failure. In "Run", OnRevoked can call Commit and "then"
+// in turn: the member keeps its partitions until the commit finishes. The fields "CheckCRCs" and "IDsFromNames" keep their
+// defaults, because the checkers need them.
 //
 // Its method: Validate, which returns an error for an invalid field of [client.GroupConfig].
 type GroupConfig = cluster.GroupConsumerConfig
@@ -74,12 +73,8 @@ func StaticMember(id string) func(*GroupConfig) {
 // committed offsets. As in Kafka, a member whose request is lost in a power failure rejoins after 5 minutes. [Process]
 // compares it with Java's consumer.
 type GroupConsumer struct {
-	c      *Cluster
-	g      *run.GroupConsumer
+	consumer
 	topics []string
-
-	pollErr error // of the latest Poll
-	closed  bool
 }
 
 // GroupConsumer starts a consumer group member that subscribes to topic. It runs on its own node, which faults can
@@ -101,7 +96,7 @@ func (c *Cluster) GroupConsumer(name, group, topic string, change ...func(*Group
 	})...)
 	c.must(err)
 	c.startedWorker()
-	return &GroupConsumer{c: c, g: g, topics: topics}
+	return &GroupConsumer{consumer{c: c, g: g}, topics}
 }
 
 // checkSession refuses the times of a classic session with the consumer protocol, as Kafka does.
@@ -125,65 +120,12 @@ func (g *GroupConsumer) Records() []Record {
 	return deliveredRecords(g.g.Records())
 }
 
-// Poll waits up to timeout for new records, and returns them. Outside a service, it requires [ManualPoll]. As in Kafka,
-// a rebalance revokes partitions only during a poll, and a consumer that doesn't poll for max.poll.interval.ms leaves
-// its group until the next poll. A service's consumer joins its group in its first Poll.
+// Commit commits the offsets of all records delivered so far, like commitSync. After a seek, it commits the positions of
+// that seek. In a service, Commit blocks until it has a result. In the test function it returns immediately; see
+// [Operation].
 //
-// The consumer fetches only during a poll, and not from a broker whose last response still has unread records. So a poll
-// returns at most max.partition.fetch.bytes from each partition, and may have the records of only one broker. It
-// returns early and without records after skipping transaction markers or aborted records.
-//
-// Where Java's poll would throw, Poll returns no records and Err returns the error. If a service keeps polling after a
-// fatal error, it crashes with that error.
-func (g *GroupConsumer) Poll(timeout time.Duration) []Record {
-	c := g.c
-	c.thread.atPoll()
-	broken := g.fatalErr() != nil
-	p := g.startPoll(timeout)
-	err := c.until("", c.cfg.Limit+timeout, func() bool {
-		defer c.own()()
-		g.pollErr = p.Err
-		return p.Done || broken && c.thread != nil && c.thread.stopping
-	})
-	var late *run.LimitError
-	if errors.As(err, &late) {
-		c.fatal(c.where(), "Poll of %s has not returned for %v of virtual time: its process is paused", g.g.Name(), c.cfg.Limit+timeout)
-	}
-	c.judge(err)
-	if len(p.Records) == 0 {
-		c.thread.atPoll()
-	}
-	if broken && g.fatalErr() != nil && c.thread != nil {
-		c.thread.crash(g.fatalErr())
-	}
-	return g.polled(deliveredRecords(p.Records))
-}
-
-// polled notes that the application has got some records, so that a report can tell them from those that the client only fetched.
-func (g *GroupConsumer) polled(records []Record) []Record {
-	defer g.c.own()()
-	for _, r := range records {
-		g.c.saw.Polled(g.Name(), promise.Record(r), time.Duration(g.c.stage.Now()))
-	}
-	return records
-}
-
-func (g *GroupConsumer) startPoll(timeout time.Duration) *run.Polled {
-	defer g.c.own()()
-	g.c.script.call(g.c, "%s polls for %v", g.g.Name(), timeout)
-	if g.closed {
-		g.c.misuse("%s polls after Close; start another consumer, or call Restart in place of Close", g.g.Name())
-	}
-	p, err := g.g.Poll(clock.Duration(timeout))
-	if err != nil {
-		g.c.fatal(g.c.where(), "%s: %v (simtest.ManualPoll)", g.g.Name(), err)
-	}
-	return p
-}
-
-// Commit commits the offsets of all records delivered so far, like commitSync. After SeekToCommitted, it commits the
-// positions of that seek. In a service, Commit blocks until it has a result. In the test function it returns
-// immediately; see [Operation].
+// A cooperative member's Poll returns records during a rebalance, but Commit then fails with kerr.RebalanceInProgress.
+// The next owner gets these records again, unless OnRevoked commits them.
 func (g *GroupConsumer) Commit() *Operation {
 	defer g.c.own()()
 	g.c.script.call(g.c, "%s commits", g.g.Name())
@@ -209,28 +151,7 @@ func (g *GroupConsumer) Restart() {
 	g.g.Restart()
 }
 
-// Close revokes the consumer's partitions and leaves the group, waiting at most 30 seconds. With auto-commit, it first
-// commits every record that Poll returned, processed or not. A deferred Close corresponds to Java's try-with-resources.
-func (g *GroupConsumer) Close() {
-	g.c.closeClient(g.g.Name(), "consumer", g.g)
-	defer g.c.own()()
-	g.closed = true
-}
-
-// Err returns the fatal error that made the consumer leave its group, such as FENCED_INSTANCE_ID. If there is none, it
-// returns the latest Poll's error, such as TOPIC_AUTHORIZATION_FAILED or CORRUPT_MESSAGE, after which the consumer can
-// poll again. Otherwise it returns nil.
-func (g *GroupConsumer) Err() error {
-	defer g.c.own()()
-	return cmp.Or(g.g.Err(), g.pollErr)
-}
-
-func (g *GroupConsumer) fatalErr() error {
-	defer g.c.own()()
-	return g.g.Err()
-}
-
-// Assignment returns the partitions that the consumer owns, such as orders-0.
+// Assignment returns the names of AssignedPartitions, such as orders-0.
 func (g *GroupConsumer) Assignment() []string {
 	defer g.c.own()()
 	parts, _ := g.g.Assignment()
@@ -244,6 +165,7 @@ func (g *GroupConsumer) GroupStable() Condition {
 	if g.c.thread != nil {
 		defer g.c.own()()
 		run.JoinWithoutPolls(g.g)
+		g.attended = true
 	}
 	return Condition{
 		group: true,

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"trial/client"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
@@ -19,9 +20,18 @@ type Record promise.Record
 // ID returns the id by which checks match the record with its effects: the value, or whatever [Records.By] selected.
 func (r Record) ID() string { return promise.Record(r).ID() }
 
-// Header returns the value of a header, or "" if the record has none with this key. Records that simulated consumers return have
-// no headers.
+// Header returns the value of the last header with this key, or "" if the record has none.
 func (r Record) Header(key string) string { return promise.Record(r).Header(key) }
+
+// Headers returns the record's headers in order.
+func (r Record) Headers() []RecordHeader {
+	return xslices.Map(promise.Record(r).Headers(), func(h client.Header) RecordHeader { return RecordHeader{h.Key, string(h.Value)} })
+}
+
+// TopicPartition returns the record's partition.
+func (r Record) TopicPartition() TopicPartition {
+	return TopicPartition{Topic: r.Topic, Partition: int32(r.Partition)}
+}
 
 // Producer returns the machine that sent an acknowledged record. It is "" for a record that a simulated consumer returns.
 func (r Record) Producer() string { return promise.Record(r).Producer() }

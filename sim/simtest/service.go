@@ -113,7 +113,21 @@ func (p *Process) GroupConsumer(group, topic string, change ...func(*GroupConfig
 	p.start(func(c *Cluster) {
 		g = c.GroupConsumer(p.Name(), group, topic, append(slices.Clip(change), ManualPoll)...)
 	})
+	p.t.members = append(slices.DeleteFunc(p.t.members, func(k *consumer) bool { return k.closed }), &g.consumer)
 	return g
+}
+
+// Consumer starts a consumer without a group, which reads the partitions that you Assign. It takes the options for the
+// fields under GroupConfig.Consumer, such as [Earliest] and [ReadCommitted].
+func (p *Process) Consumer(change ...func(*GroupConfig)) (k *StandaloneConsumer) {
+	p.start(func(c *Cluster) {
+		c.script.call(c, "Consumer of %s", p.Name())
+		c.newClient(p.Name())
+		g, err := run.StandaloneConsumer(c.stage, p.Name(), watchDurations(c, change)...)
+		c.must(err)
+		k = &StandaloneConsumer{consumer{c: c, g: g}}
+	})
+	return k
 }
 
 // Producer starts a producer, as Cluster.Producer does.
@@ -145,7 +159,7 @@ func (p *Process) start(client func(*Cluster)) {
 // newClient checks that the caller may start a client with this name.
 func (c *Cluster) newClient(name string) {
 	if c.thread != nil && !c.thread.starting {
-		c.misuse("client %s would outlive the process of its service; start it with the Process, as in p.Producer()", name)
+		c.misuse("client %s would outlive the process of its service; start it with the Process, as in p.Producer() or p.Consumer()", name)
 	}
 	c.needUser(name)
 }

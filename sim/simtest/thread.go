@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 	"time"
 
 	"trial/clock"
@@ -19,6 +20,7 @@ type thread struct {
 	replica *replica
 	host    *run.Process
 	began   time.Duration
+	members []*consumer // its group consumers
 
 	co      *coroutine
 	ready   func() bool // whether it can continue; nil if it can
@@ -36,12 +38,22 @@ var errHalted = errors.New("a service has ended the run")
 
 func (c *Cluster) newThread(r *replica, host *run.Process) *thread {
 	t := &thread{c: c, replica: r, host: host, began: c.Now()}
-	t.co = newCoroutine(t.main, c.cfg.Patience, run.EngineOf(c.stage) != nil)
 	c.threads = append(c.threads, t)
+	t.start(func() {
+		err := r.service.main(&Process{t})
+		t.request = func() { t.exit(err) }
+	})
 	return t
 }
 
-func (t *thread) main() {
+// start gives the thread a goroutine, which calls code at its next turn.
+func (t *thread) start(code func()) {
+	t.returned, t.ready = false, nil
+	t.co = newCoroutine(func() { t.run(code) }, t.c.cfg.Patience, run.EngineOf(t.c.stage) != nil)
+}
+
+// run is the goroutine. code must set t.request before it returns.
+func (t *thread) run(code func()) {
 	c := t.c
 	defer func() {
 		switch p := recover(); {
@@ -58,8 +70,7 @@ func (t *thread) main() {
 		t.returned = true
 	}()
 	t.endIfDead()
-	err := t.replica.service.main(&Process{t})
-	t.request = func() { t.exit(err) }
+	code()
 }
 
 // exit ends the process after its main function has returned.
@@ -79,6 +90,12 @@ func (t *thread) crash(err error) { t.outside(func() { t.exit(err) }) }
 // Continue implements run.Code.
 func (t *thread) Continue() {
 	c := t.c
+	if i := slices.IndexFunc(t.members, (*consumer).hasCallback); t.returned && !c.halted && i >= 0 { // the process closes its clients
+		t.start(func() {
+			t.members[i].runCallbacks()
+			t.request = t.host.Wake
+		})
+	}
 	if t.returned || c.halted || t.ready != nil && !t.ready() {
 		return
 	}
@@ -169,9 +186,16 @@ func (t *thread) until(what string, limit time.Duration, cond func() bool) error
 		t.host.WakeAt(min(end, t.c.now().Add(recheck)))
 		return met || t.c.now() >= end
 	}
-	done := over()
-	if !done {
-		t.yield(over)
+	hasCallback := func(k *consumer) bool { return k.attended && k.hasCallback() }
+	for done := over(); !done; {
+		t.yield(func() bool {
+			done = over()
+			return done || slices.ContainsFunc(t.members, hasCallback)
+		})
+		if i := slices.IndexFunc(t.members, hasCallback); i >= 0 && !done {
+			t.members[i].runCallbacks()
+			done = over()
+		}
 	}
 	if !met {
 		return &run.LimitError{What: what, Limit: clock.Duration(limit), At: t.c.now()}
@@ -184,14 +208,32 @@ const errorTime = 10 * time.Millisecond
 
 // operation returns the operation of a client. A service waits for its result.
 func (c *Cluster) operation(a *run.Asked) *Operation {
-	t := c.thread
-	for t != nil && !a.Done() {
-		_ = t.until("", c.cfg.Limit, a.Done) // the client has its own timeouts
-	}
-	if t != nil && !a.OK() {
-		t.sleep(errorTime)
+	if c.thread != nil {
+		c.result(a)
 	}
 	return &Operation{c, a}
+}
+
+// result waits for the result of a call.
+func (c *Cluster) result(a *run.Asked) {
+	c.block(a.What, a.Done)
+	if c.thread != nil && !a.OK() {
+		c.thread.sleep(errorTime)
+	}
+}
+
+// block waits for the end of a client's call, which has its own timeouts. In Live, the caller must not own the simulation.
+func (c *Cluster) block(call string, done func() bool) {
+	t := c.thread
+	for t != nil && !done() {
+		_ = t.until("", c.cfg.Limit, done)
+	}
+	if t == nil {
+		c.must(c.until("the end of the "+call, max(c.cfg.Limit, closePatience), func() bool {
+			defer c.own()()
+			return done()
+		}))
+	}
 }
 
 // endThreads ends the goroutines of all processes. Their deferred calls run now, and can no longer change the outcome.

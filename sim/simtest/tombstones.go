@@ -17,23 +17,12 @@ import (
 // also INCOMPLETE if a tombstone shares its id with another record, as it does with the record that it deletes under [Key].
 // It then counts as lost only if no effect with that id follows it.
 func (p *Producer) SendTombstone(topic, key string) *Sent {
-	defer p.c.own()()
-	p.noteTombstone(topic, key)
-	return p.block(p.add(topic, key, "", p.p.Send(topic, -1, []byte(key), nil)))
+	return p.SendRecord(ProducerRecord{Topic: topic, Key: key, Tombstone: true})
 }
 
 // SendTombstone sends a tombstone in the open transaction; see [Producer.SendTombstone].
 func (t *TransactionalProducer) SendTombstone(topic, key string) *Sent {
-	defer t.p.c.own()()
-	t.p.noteTombstone(topic, key)
-	return t.send(topic, key, nil)
-}
-
-func (p *Producer) noteTombstone(topic, key string) {
-	p.c.script.call(p.c, "%s sends a tombstone to %s: key %q", p.name(), topic, key)
-	if key == "" {
-		p.c.misuse("SendTombstone of %s: a tombstone needs a key", p.name())
-	}
+	return t.SendRecord(ProducerRecord{Topic: topic, Key: key, Tombstone: true})
 }
 
 // withoutNamelessTombstones leaves out the tombstones whose id is empty, and reports that gap. They would count as one

@@ -3,7 +3,6 @@ package simtest
 import (
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"slices"
 	"time"
 
@@ -132,18 +131,12 @@ func (t *TransactionalProducer) use(call string, err error) {
 
 // Send sends a record in the open transaction, see Producer.Send.
 func (t *TransactionalProducer) Send(topic, key, value string) *Sent {
-	c := t.p.c
-	defer c.own()()
-	c.script.call(c, "%s sends to %s: key %q, value of %d bytes, sum %08x", t.name(), topic, key, len(value), crc32.ChecksumIEEE([]byte(value)))
-	return t.send(topic, key, c.valueBytes(value))
+	return t.SendTo(topic, -1, key, value)
 }
 
-func (t *TransactionalProducer) send(topic, key string, value []byte) *Sent {
-	s, err := t.t.Send(topic, -1, keyBytes(key), value)
-	t.use("Send", err)
-	m := t.p.add(topic, key, string(value), s)
-	m.txn = t.latest
-	return t.p.block(m)
+// SendTo is Send with a given partition.
+func (t *TransactionalProducer) SendTo(topic string, partition int, key, value string) *Sent {
+	return t.SendRecord(recordTo(topic, partition, key, value))
 }
 
 // SendOffsets adds the consumer's current offsets to the open transaction, like sendOffsetsToTransaction. The consumer

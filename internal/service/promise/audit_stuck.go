@@ -46,7 +46,8 @@ func (a Audit) firstBehind(w CommitWait, since time.Duration, batches int) *behi
 	d, now := a.Disturbances(), w.Now()
 	for _, g := range a.groups() {
 		p, known := g.pattern(d)
-		if !known && !w.NoSeeks { // it may keep its offsets elsewhere
+		needsCommits := w.NeedsCommits != nil && w.NeedsCommits(g.name)
+		if !known && !needsCommits { // it may keep its offsets elsewhere
 			p.interval = LongestPace
 		}
 		topics := map[string]bool{}
@@ -58,7 +59,7 @@ func (a Audit) firstBehind(w CommitWait, since time.Duration, batches int) *behi
 			if c := g.committed[r.in]; c != nil {
 				open = open[countBelow(open, c.Offset):]
 			}
-			if len(open) == 0 || !topics[r.in.Topic] && !(w.NoSeeks && g.owners[r.in] != nil) || p.needsInput && len(open) <= batches*p.batch {
+			if len(open) == 0 || !topics[r.in.Topic] && !(needsCommits && g.owners[r.in] != nil) || p.needsInput && len(open) <= batches*p.batch {
 				continue
 			}
 			first := open[0]
@@ -79,8 +80,9 @@ type CommitWait struct {
 	Now      func() time.Duration
 	// Sleep reports whether the run goes on. So does Send, which sends records meanwhile. Send is nil in a Go test.
 	Sleep, Send func(time.Duration) bool
-	// NoSeeks says that the consumers can resume only at their committed offsets, so a group without any commit is behind too.
-	NoSeeks bool
+	// NeedsCommits, if set, reports whether a group can resume only at its committed offsets, so that it is behind without any
+	// commit too.
+	NeedsCommits func(group string) bool
 }
 
 // AwaitCommits waits while the committed offset of a partition is overdue, and returns a warning if it stays so. The result is

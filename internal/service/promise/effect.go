@@ -120,7 +120,7 @@ func NewReader(s *run.Stage, name string, got func(Record)) (r *Reader, err erro
 			if k := (lane{topic: x.Topic, partition: int(x.Partition)}); x.Offset >= r.next[k] { // after a restart it begins again
 				r.next[k] = x.Offset + 1
 				got(Record{Topic: x.Topic, Partition: k.partition, Offset: x.Offset, At: time.Duration(s.Now()),
-					sent: &sending{headers: headerMap(x.Headers), sum: history.ContentLabel(x.Key, x.Value)}}.With(values.Bytes(x.Key), values.Bytes(x.Value)))
+					sent: &sending{sum: history.ContentLabel(x.Key, x.Value)}}.With(values.Bytes(x.Key), values.Bytes(x.Value)).WithHeaders(x.Headers))
 			}
 		}
 	})

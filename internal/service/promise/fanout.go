@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"trial/client"
 	"trial/internal/xslices"
 )
 
@@ -43,10 +44,8 @@ func (x Effect) destination() destination {
 // contentOf returns all that can tell an output record from another one.
 func contentOf(r Record) string {
 	parts := []string{r.Key, r.Value}
-	if r.sent != nil {
-		for _, name := range slices.Sorted(maps.Keys(r.sent.headers)) {
-			parts = append(parts, r.sent.headers[name])
-		}
+	for _, h := range slices.SortedStableFunc(slices.Values(r.Headers()), func(a, b client.Header) int { return strings.Compare(a.Key, b.Key) }) {
+		parts = append(parts, string(h.Value))
 	}
 	return strings.Join(parts, " ")
 }

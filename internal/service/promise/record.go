@@ -3,6 +3,7 @@ package promise
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"trial/internal/intern"
 	"trial/internal/wire"
 	"trial/internal/wiretap"
+	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
 
@@ -26,6 +28,8 @@ type Record struct {
 
 	sent *sending // only of records whose sending is known
 	by   *naming  // only after Records.By
+
+	headers *[]client.Header // nil without any; with a pointer, Record stays comparable
 
 	tombstone bool // it has a key and a null value
 }
@@ -68,7 +72,6 @@ type sending struct {
 	batch     *wiretap.Batch // nil for a record of a simulated producer
 	at        time.Duration
 	producer  string
-	headers   map[string]string
 	timestamp int64            // of a record in a batch
 	sum       history.Label    // of its key and value
 	id        history.RecordID // 0 until a simulated producer has got it
@@ -85,13 +88,30 @@ type sending struct {
 	order  Ordering // of a request
 }
 
-// Header returns the value of a header; "" if the record has none with this key. Records that simulated consumers
-// return have no headers.
+// Header returns the value of the last header with a key; "" if the record has none.
 func (r Record) Header(key string) string {
-	if r.sent == nil {
-		return ""
+	for _, h := range slices.Backward(r.Headers()) {
+		if h.Key == key {
+			return string(h.Value)
+		}
 	}
-	return r.sent.headers[key]
+	return ""
+}
+
+// Headers returns the headers in order. The caller must not change them.
+func (r Record) Headers() []client.Header {
+	if r.headers == nil {
+		return nil
+	}
+	return *r.headers
+}
+
+// WithHeaders returns the record with headers.
+func (r Record) WithHeaders(headers []client.Header) Record {
+	if r.headers = nil; len(headers) > 0 {
+		r.headers = new(headers)
+	}
+	return r
 }
 
 // Producer returns the machine that sent an acknowledged record.
@@ -148,8 +168,8 @@ func OfBatch(b *wiretap.Batch) Records {
 			offset += int64(r.Index)
 		}
 		s := sent
-		s.id, s.timestamp, s.headers, s.sum = r.ID, r.Timestamp, headerMap(r.Headers), r.Label
-		out = append(out, Record{Topic: b.Topic, Partition: b.Number, Offset: offset, At: b.Acked, sent: &s}.With(r.Key, r.Value))
+		s.id, s.timestamp, s.sum = r.ID, r.Timestamp, r.Label
+		out = append(out, Record{Topic: b.Topic, Partition: b.Number, Offset: offset, At: b.Acked, sent: &s}.With(r.Key, r.Value).WithHeaders(run.SentHeaders(r.Headers)))
 	}
 	return out
 }
@@ -174,32 +194,25 @@ func quote(text string) string {
 	return strconv.Quote(text)
 }
 
-func headerMap(list []client.Header) map[string]string {
-	if len(list) == 0 {
-		return nil
-	}
-	headers := map[string]string{}
-	for _, h := range list {
-		headers[h.Key] = string(h.Value)
-	}
-	return headers
+func headerList(headers map[string]string) []client.Header {
+	return xslices.Map(slices.Sorted(maps.Keys(headers)), func(key string) client.Header { return client.Header{Key: key, Value: []byte(headers[key])} })
 }
 
 // OfProducer returns a record that a simulated producer got at a time. txn is nil without a transaction.
 func OfProducer(producer string, acks int16, at time.Duration, s *run.Sent, txn *wiretap.Txn) Record {
 	sent := &sending{
-		at: at, producer: producer, attempts: s.Attempts, id: s.Record, sum: history.ContentLabel(s.Key, s.Value), headers: headerMap(s.Headers),
+		at: at, producer: producer, attempts: s.Attempts, id: s.Record, sum: history.ContentLabel(s.Key, s.Value),
 		acks: acks, outcome: cmp.Or(s.Outcome, history.Info), answered: time.Duration(s.At), txn: txn,
 	}
 	if s.Err != nil {
 		sent.err = s.Err.Error()
 	}
-	return Record{Topic: s.Topic, Partition: int(s.Partition), Offset: s.Offset, At: time.Duration(s.At), sent: sent}.With(s.Key, s.Value)
+	return Record{Topic: s.Topic, Partition: int(s.Partition), Offset: s.Offset, At: time.Duration(s.At), sent: sent}.With(s.Key, s.Value).WithHeaders(s.Headers)
 }
 
 // Text returns something that is no record in the form of one, so that the functions for ids can read it.
 func Text(at time.Duration, key, value string, headers map[string]string) Record {
-	return Record{Key: key, Value: value, At: at, sent: &sending{headers: headers}}
+	return Record{Key: key, Value: value, At: at, sent: &sending{}}.WithHeaders(headerList(headers))
 }
 
 // Request is a request that a service has accepted.
@@ -227,8 +240,8 @@ const requests = "(requests)"
 
 // Record returns the request as a record, so that promises can be checked for it.
 func (q Request) Record() Record {
-	sent := &sending{at: q.Sent, producer: q.From, broker: q.To, outcome: history.OK, answered: q.Answered, status: q.Status, headers: q.Headers, order: q.Ordering}
-	return Record{Topic: requests, Offset: int64(q.Number), Key: q.Key, Value: q.Body, At: q.Answered, sent: sent}
+	sent := &sending{at: q.Sent, producer: q.From, broker: q.To, outcome: history.OK, answered: q.Answered, status: q.Status, order: q.Ordering}
+	return Record{Topic: requests, Offset: int64(q.Number), Key: q.Key, Value: q.Body, At: q.Answered, sent: sent}.WithHeaders(headerList(q.Headers))
 }
 
 func (r Record) isTransaction() bool {

@@ -55,17 +55,23 @@ func unwrapped(w *world.Cluster, value []byte) []byte {
 // sentValue returns a copy of the unwrapped value, which a callback may change.
 func sentValue(w *world.Cluster, value []byte) []byte { return slices.Clone(unwrapped(w, value)) }
 
-// sentHeaders is sentValue for headers. A tombstone has its payload there.
-func sentHeaders(w *world.Cluster, headers []client.Header) []client.Header {
-	if !w.SharesTopics() && len(headers) > 0 && headers[0].Key == history.Identity {
-		headers = headers[1:]
+// SentHeaders is sentValue for headers. A tombstone has its payload in the first one, whose key the caller may use too.
+func SentHeaders(headers []client.Header) []client.Header {
+	if len(headers) > 0 && headers[0].Key == history.Identity {
+		if _, _, _, err := history.ParsePayload(headers[0].Value); err == nil {
+			headers = headers[1:]
+		}
 	}
-	return slices.Clone(headers)
+	var copies []client.Header
+	for _, h := range headers {
+		copies = append(copies, client.Header{Key: strings.Clone(h.Key), Value: slices.Clone(h.Value)})
+	}
+	return copies
 }
 
 // asSent returns a record as the caller has sent it.
 func asSent(w *world.Cluster, r client.Record) *client.Record {
-	r.Value, r.Headers = sentValue(w, r.Value), sentHeaders(w, r.Headers)
+	r.Value, r.Headers = sentValue(w, r.Value), SentHeaders(r.Headers)
 	return &r
 }
 
@@ -132,7 +138,7 @@ func producerCallbacks(w *world.Cluster, user client.ProducerConfig) client.Prod
 	if user.OnAttempt != nil {
 		cfg.OnAttempt = func(m *client.Message, a client.Attempt) {
 			sent := &client.Message{
-				Topic: m.Topic, Partition: m.Partition, Key: slices.Clone(m.Key), Value: sentValue(w, m.Value), Headers: sentHeaders(w, m.Headers), TimestampMs: m.TimestampMs,
+				Topic: m.Topic, Partition: m.Partition, Key: slices.Clone(m.Key), Value: sentValue(w, m.Value), Headers: SentHeaders(m.Headers), TimestampMs: m.TimestampMs,
 			}
 			callUser("OnAttempt", func() { user.OnAttempt(sent, a) })
 		}
@@ -183,78 +189,4 @@ func shareCallbacks(w *world.Cluster, user client.ShareConfig, onError func(err 
 		}
 	}
 	return cfg
-}
-
-// memberCallbacks returns the configuration of the member, with the callbacks of the program. These call those of the caller.
-func (l *groupProgram) memberCallbacks() client.GroupConfig {
-	cfg := l.g.cfg.GroupConfig
-	cfg.OnAssigned, cfg.OnError = l.onAssigned, l.onGroupError
-	cfg.OnRevoked = func(parts []client.TopicPartition, then func()) { l.giveBack(parts, history.Revoked, then) }
-	cfg.OnLost = func(parts []client.TopicPartition, then func()) { l.giveBack(parts, history.Lost, then) }
-	if cfg.OnAssigning != nil {
-		cfg.OnAssigning = func(then func()) { tellUser("OnAssigning", l.g.cfg.OnAssigning, l.continuation(then)) }
-	}
-	if cfg.Assign != nil {
-		cfg.Assign = l.assign
-	}
-	return cfg
-}
-
-// continuation returns the argument "then" of a callback, which the caller may call at any time. f runs once, as an event
-// of this process. So it comes after a Commit that the callback has begun.
-func (l *groupProgram) continuation(f func()) func() {
-	called := false
-	return func() {
-		if !called && l.g.program() == l {
-			called = true
-			l.g.node.Call(f)
-		}
-	}
-}
-
-// tellRevocation calls OnRevoked or OnLost of the caller, once. The revocation waits until the caller continues it.
-func (l *groupProgram) tellRevocation(r *revocation) {
-	lost := r.kind == history.Lost || l.expired || l.m != nil && l.m.Expelled()
-	name, callback := l.revocationCallback(lost)
-	if r.told || l.toldClose {
-		return
-	}
-	if lost && !l.attends() && !l.closing {
-		r.told, l.lost = true, append(l.lost, r.parts...)
-		return
-	}
-	if callback == nil {
-		return
-	}
-	parts := slices.Clone(r.parts)
-	if l.closing { // one call covers a revocation in progress and the other partitions
-		parts, l.toldClose = slices.SortedFunc(slices.Values(l.names()), client.ByTopic), true
-	}
-	r.told, r.waits = true, true
-	then := l.continuation(func() {
-		r.waits = false
-		if l.gone == r {
-			l.continueRevocation()
-		}
-	})
-	callUser(name, func() { callback(parts, then) })
-}
-
-// tellLost calls OnLost for the partitions that a service's consumer has lost between polls. The member has already
-// given them up, so there is nothing to hold up.
-func (l *groupProgram) tellLost() {
-	lost := l.lost
-	l.lost = nil
-	if name, callback := l.revocationCallback(true); callback != nil && len(lost) > 0 {
-		callUser(name, func() { callback(lost, func() {}) })
-	}
-}
-
-// revocationCallback returns OnRevoked or OnLost of the caller. With the consumer protocol, Java's application thread
-// learns only in poll() that it has lost partitions, so close() calls onPartitionsRevoked for them.
-func (l *groupProgram) revocationCallback(lost bool) (name string, callback func([]client.TopicPartition, func())) {
-	if !lost || l.ending && l.g.inService && l.g.cfg.Protocol == client.ConsumerProtocol {
-		return "OnRevoked", l.g.cfg.OnRevoked
-	}
-	return "OnLost", l.g.cfg.OnLost
 }

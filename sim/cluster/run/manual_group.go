@@ -8,6 +8,7 @@ import (
 	"trial/client"
 	"trial/client/workload"
 	"trial/clock"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
 )
@@ -57,8 +58,12 @@ type GroupConsumer struct {
 	work    *plan.Work // nil if the caller processes the records
 	worked  []Record
 
-	inService   bool // it belongs to a Process
-	joinsInPoll bool // it joins and takes new partitions only during a poll, as Java's consumer does
+	alone       bool     // see StandaloneConsumer
+	inService   bool     // it belongs to a Process
+	joinsInPoll bool     // it joins and takes new partitions only during a poll, as Java's consumer does
+	sought      bool     // the caller has called Seek
+	resumed     bool     // and not only to read records again
+	callbacks   []func() // see TakeCallback
 }
 
 // polledState is the state of a consumer after a poll. A caller that still works on the records does not notice
@@ -82,7 +87,7 @@ func (s *Stage) GroupConsumer(name, group string, topics []string, change ...fun
 
 func (s *Stage) startGroupConsumer(g *GroupConsumer, name string, membership client.GroupConfig, change []func(*GroupConsumerConfig)) error {
 	g.s, g.cfg = s, GroupConsumerConfig{
-		GroupConfig: membership, Consumer: client.DefaultConsumerConfig(s.run.Workload.Bootstrap...), AutoCommit: true, AutoCommitInterval: 5 * clock.Second,
+		GroupConfig: membership, Consumer: client.DefaultConsumerConfig(s.run.Workload.Bootstrap...), AutoCommit: !g.alone, AutoCommitInterval: 5 * clock.Second,
 	}
 	g.inService, g.joinsInPoll = s.starter != nil, s.starter != nil
 	c := &g.cfg
@@ -96,17 +101,25 @@ func (s *Stage) startGroupConsumer(g *GroupConsumer, name string, membership cli
 			return err
 		}
 	}
-	if err := cmp.Or(s.run.LogIn(name, &c.Consumer.Config), c.Validate()); err != nil {
+	valid := c.Validate()
+	if g.alone {
+		valid = c.validateStandalone()
+	}
+	if err := cmp.Or(s.run.LogIn(name, &c.Consumer.Config), valid); err != nil {
 		return err
 	}
 	node, err := s.newClient(name, workload.Worker, func() world.ManualProgram { return &groupProgram{g: g} })
 	if err != nil {
 		return err
 	}
-	g.node, g.number = node, s.run.Workload.Group(c.GroupID)
+	g.node = node
+	s.run.panel.AddClient(c.Consumer.RequestTimeout, c.APITimeout)
+	if g.alone {
+		return nil
+	}
+	g.number = s.run.Workload.Group(c.GroupID)
 	mixed := slices.ContainsFunc(s.groups, func(o *GroupConsumer) bool { return o.number == g.number && o.cfg.Protocol != c.Protocol })
 	s.groups = append(s.groups, g)
-	s.run.panel.AddClient(c.Consumer.RequestTimeout, c.APITimeout)
 	s.run.panel.AddGroupMember(g.number, g.settleTime(), mixed)
 	if c.OffsetRetention > 0 {
 		s.run.panel.AddOffsetRetention(g.number, c.OffsetRetention)
@@ -163,10 +176,7 @@ func (g *GroupConsumer) Assignment() (partitions []string, generation int32) {
 	if l == nil {
 		return nil, 0
 	}
-	for _, p := range slices.SortedFunc(slices.Values(append(l.names(), l.lost...)), client.ByTopic) {
-		partitions = append(partitions, plan.PartitionName(p.Topic, p.Partition))
-	}
-	return partitions, max(l.generation(), 0)
+	return xslices.Map(Assigned(g), client.TopicPartition.String), max(l.generation(), 0)
 }
 
 // Stable reports whether the running members of the group are in one generation and each partition of their
@@ -202,7 +212,10 @@ func (g *GroupConsumer) Stable() bool {
 func JoinWithoutPolls(g *GroupConsumer) {
 	if l := g.program(); l != nil && g.joinsInPoll {
 		g.joinsInPoll = false
-		g.node.Call(l.attendGroup)
+		l.call(func() {
+			l.k.Locate(true)
+			l.attendGroup()
+		})
 	}
 }
 

@@ -19,7 +19,7 @@ type pollFailure struct {
 // failsPoll reports whether Java's poll throws an error of a partition (FetchCollector.handleInitializeErrors).
 func failsPoll(err error) bool {
 	_, corrupt := errors.AsType[*client.CorruptError](err)
-	thrown := []error{kerr.TopicAuthorizationFailed, kerr.CorruptMessage, client.ErrNoOffset, client.ErrTruncated}
+	thrown := []error{kerr.TopicAuthorizationFailed, kerr.CorruptMessage, kerr.OffsetOutOfRange}
 	return corrupt || slices.ContainsFunc(thrown, func(e error) bool { return errors.Is(err, e) })
 }
 
@@ -28,6 +28,19 @@ func (l *groupProgram) failPoll(err error) {
 	if l.g.inService {
 		l.awaitRecords()
 	}
+}
+
+// positionErr returns the error of the first partition that has no position, because auto.offset.reset is none.
+func (l *groupProgram) positionErr() error {
+	if l.g.cfg.Consumer.AutoOffsetReset != client.ResetNone {
+		return nil
+	}
+	for _, p := range l.parts {
+		if err := l.k.PositionErr(p.Topic, p.Partition); err != nil && !errors.Is(err, client.ErrNotAssigned) {
+			return err
+		}
+	}
+	return nil
 }
 
 // noteDeniedTopics fails a poll if the consumer could not log in, or may not see one of its topics.

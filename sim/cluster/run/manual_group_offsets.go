@@ -4,6 +4,8 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"trial/checks/history"
 	"trial/client"
 )
@@ -13,9 +15,7 @@ func (l *groupProgram) onAssigned(parts []client.TopicPartition) {
 	*l.as, l.toldClose = l.m.InTransaction(), false
 	for _, p := range parts {
 		t, _ := l.k.Cluster().Topic(p.Topic)
-		l.parts = append(l.parts, groupPart{
-			TopicPartition: p, id: t.ID, session: l.g.node.Cluster.History.NewSession(), first: -1, next: -1, epoch: -1, committed: -1,
-		})
+		l.addPart(p, t.ID)
 	}
 	for i := range l.parts {
 		l.parts[i].generation = generation
@@ -28,18 +28,20 @@ func (l *groupProgram) onAssigned(parts []client.TopicPartition) {
 	if l.attends() {
 		l.tellAssignments()
 	}
+	l.awaitRecords()
 }
 
-func (l *groupProgram) tellAssignments() {
-	untold := l.untold
-	l.untold = nil
-	for _, parts := range untold {
-		tellUser("OnAssigned", l.g.cfg.OnAssigned, parts)
-	}
+func (l *groupProgram) addPart(p client.TopicPartition, id client.TopicID) {
+	l.parts = append(l.parts, groupPart{
+		TopicPartition: p, id: id, session: l.g.node.Cluster.History.NewSession(), first: -1, next: -1, epoch: -1, committed: -1,
+	})
 }
 
 // recordAssignment records the assignment, revocation or loss of partitions.
 func (l *groupProgram) recordAssignment(kind history.Kind, parts []client.TopicPartition) {
+	if l.g.alone {
+		return
+	}
 	e := history.Event{Kind: kind, Group: l.g.number}
 	if l.g.cfg.InstanceID != "" {
 		e.Key = history.HashKey([]byte(l.g.cfg.InstanceID))
@@ -68,11 +70,15 @@ func (l *groupProgram) continueRevocation() {
 	if r == nil || l.commits > 0 || l.g.cfg.ManualPoll && l.poll == nil && !l.closing && !l.expired {
 		return
 	}
-	if r.kind == history.Revoked && l.g.cfg.AutoCommit && !r.committed && !l.expired {
+	afterJoin := l.m != nil && l.m.Cooperative() && !l.closing // its automatic commit was before the join
+	if r.kind == history.Revoked && l.g.cfg.AutoCommit && !r.committed && !l.expired && !afterJoin {
 		r.committed = true
-		if l.commit(l.uncommitted(), func(error, bool) {}) {
+		if l.commitConsumed() {
 			return
 		}
+	}
+	if afterJoin && l.generation() > 0 {
+		*l.as = l.m.InTransaction()
 	}
 	l.tellAssignments()
 	l.tellRevocation(r)
@@ -92,15 +98,23 @@ func (l *groupProgram) continueRevocation() {
 func (l *groupProgram) positions() (list []position) {
 	for i := range l.parts {
 		if p := &l.parts[i]; p.next >= 0 {
-			next := client.GroupOffset{TopicPartition: p.TopicPartition, Offset: p.next, LeaderEpoch: p.epoch}
-			if consumed, ok := l.k.Consumed(p.TopicPartition); ok && consumed.Offset > p.next {
-				next = consumed // after transaction markers or aborted records
-			}
-			list = append(list, position{next, p.id, p.session, next.Offset != p.first})
+			list = append(list, l.positionIn(p))
 		}
 	}
-	slices.SortStableFunc(list, func(a, b position) int { return client.ByTopic(a.TopicPartition, b.TopicPartition) })
+	slices.SortStableFunc(list, byPartition)
 	return list
+}
+
+func byPartition(a, b position) int { return client.ByTopic(a.TopicPartition, b.TopicPartition) }
+
+func (l *groupProgram) positionIn(p *groupPart) position {
+	next := client.GroupOffset{TopicPartition: p.TopicPartition, Offset: p.next, LeaderEpoch: p.epoch}
+	if p.seeks == 0 {
+		if consumed, ok := l.k.Consumed(p.TopicPartition); ok && consumed.Offset > p.next {
+			next = consumed // after transaction markers or aborted records
+		}
+	}
+	return position{next, p.id, p.session, next.Offset != p.first}
 }
 
 // uncommitted returns the positions that this consumer has not committed.
@@ -118,9 +132,12 @@ func (l *groupProgram) autoCommit() {
 	}
 	l.scheduleCommit()
 	if l.gone == nil && l.commits == 0 {
-		l.commit(l.uncommitted(), func(error, bool) {})
+		l.commitConsumed()
 	}
 }
+
+// commitConsumed begins an automatic commit, and reports whether there is anything to commit.
+func (l *groupProgram) commitConsumed() bool { return l.commit(l.uncommitted(), func(error, bool) {}) }
 
 func (l *groupProgram) scheduleCommit() {
 	if l.g.cfg.AutoCommit {
@@ -137,6 +154,11 @@ func (l *groupProgram) commitFor(a *Asked, positions []position) {
 	}
 	if len(positions) == 0 && l.g.inService && l.g.err == nil { // Java sends no request then
 		l.end(a, nil, false)
+		return
+	}
+	if l.m != nil && l.m.Rebalancing() {
+		l.m.ReadResponses()
+		l.end(a, kerr.RebalanceInProgress, false)
 		return
 	}
 	if l.generation() <= 0 || slices.ContainsFunc(positions, func(p position) bool { return !owned(p) }) {
@@ -157,10 +179,10 @@ func (l *groupProgram) generation() int32 {
 	return generation
 }
 
-// commit commits positions in partitions that the consumer owns. It returns false if there are none.
+// commit commits positions in partitions that the consumer owns. It returns false if there are none, or if it can't now.
 func (l *groupProgram) commit(positions []position, done func(err error, unknown bool)) bool {
 	generation := l.generation()
-	if len(positions) == 0 || generation <= 0 {
+	if len(positions) == 0 || generation <= 0 || l.m.Rebalancing() {
 		return false
 	}
 	var offsets []client.GroupOffset
@@ -203,6 +225,9 @@ func (l *groupProgram) seekToCommitted(a *Asked) {
 	if !l.joined || l.expired { // the next poll joins, and starts at the committed offsets
 		l.end(a, nil, false)
 		return
+	}
+	if l.m != nil {
+		l.m.ReadResponses()
 	}
 	if l.m == nil {
 		l.end(a, ErrNotInGroup, false)

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"slices"
 
 	"trial/clock"
@@ -21,9 +22,9 @@ func (l *groupProgram) startPoll(p *Polled, timeout clock.Duration) {
 	if l.expired && !l.closing {
 		l.restart(l.open)
 	}
-	l.poll = p
+	l.poll, l.pollEnd = p, l.h.Now().Add(timeout)
 	l.h.StopTimer(&l.busyTimer)
-	l.h.SetTimer(&l.pollTimer, l.h.Now().Add(timeout))
+	l.h.SetTimer(&l.pollTimer, l.pollEnd)
 	l.attendGroup()
 	l.autoCommit()
 	l.continueRevocation()
@@ -35,7 +36,7 @@ func (l *groupProgram) attends() bool { return !l.g.joinsInPoll || l.poll != nil
 
 // attendGroup does what has waited for a poll.
 func (l *groupProgram) attendGroup() {
-	if !l.attends() {
+	if !l.attends() || l.g.alone {
 		return
 	}
 	l.tellAssignments()
@@ -53,15 +54,24 @@ func (l *groupProgram) awaitRecords() {
 	if l.poll == nil {
 		return
 	}
-	l.k.BeginPoll(l.endPollSoon)
-	if l.g.inService && l.failure.err != nil && l.gone == nil {
+	if HasCallback(l.g) {
+		l.k.EndPoll(false)
 		l.h.SetTimer(&l.pollTimer, l.h.Now())
+		return
+	}
+	l.k.BeginPoll(l.endPollSoon)
+	switch {
+	case !l.g.inService || l.gone != nil:
+	case l.failure.err != nil:
+		l.h.SetTimer(&l.pollTimer, l.h.Now())
+	case l.positionErr() != nil: // every poll fails, so a loop that ignores the error must let time pass
+		l.h.SetTimer(&l.pollTimer, min(l.pollEnd, l.h.Now().Add(l.g.cfg.Consumer.RetryBackoff)))
 	}
 }
 
 // endPollSoon ends the call of Poll in progress after this event, unless records must wait.
 func (l *groupProgram) endPollSoon() {
-	if l.poll != nil && !l.busy() {
+	if l.poll != nil && !l.busy() && (l.m == nil || !l.m.Positioning()) && l.positionErr() == nil {
 		l.h.SetTimer(&l.pollTimer, l.h.Now())
 	}
 }
@@ -73,8 +83,11 @@ func (l *groupProgram) endPoll() {
 	if p == nil {
 		return
 	}
-	l.k.EndPoll(!l.busy() && !l.failure.overdue)
-	p.Err = l.takeFailure(len(p.Records) > 0)
+	if !HasCallback(l.g) {
+		unpositioned := l.positionErr()
+		l.k.EndPoll(!l.busy() && !l.failure.overdue && unpositioned == nil)
+		p.Err = cmp.Or(l.takeFailure(len(p.Records) > 0), unpositioned)
+	}
 	l.returnFromPoll()
 }
 
@@ -116,6 +129,10 @@ func (l *groupProgram) onPollTimeout() {
 	if l.m == nil || l.closing {
 		return
 	}
+	if l.g.joinsInPoll && l.m.Joining() { // Java's heartbeat thread, which would leave, stands still
+		l.awaitPoll()
+		return
+	}
 	l.h.Logf(engine.Warn, "consumer poll timeout has expired: %s has not polled for %v, so it leaves group %s", l.g.Name(), l.g.cfg.MaxPollInterval, l.g.cfg.GroupID)
 	l.expired = true
 	l.m.Close(func() { l.m = nil })
@@ -133,10 +150,14 @@ func (l *groupProgram) pauseIfBusy() {
 	}
 	l.paused = busy
 	for i := range l.parts {
-		if p := &l.parts[i]; busy {
-			l.k.Pause(p.Topic, p.Partition)
-		} else {
-			l.k.Resume(p.Topic, p.Partition)
-		}
+		l.applyPause(&l.parts[i])
+	}
+}
+
+func (l *groupProgram) applyPause(p *groupPart) {
+	if l.paused || p.paused {
+		l.k.Pause(p.Topic, p.Partition)
+	} else {
+		l.k.Resume(p.Topic, p.Partition)
 	}
 }

@@ -38,13 +38,15 @@ type groupProgram struct {
 
 	joined    bool                      // this client has begun to join
 	untold    [][]client.TopicPartition // arguments of the caller's OnAssigned, which wait for a poll
-	lost      []client.TopicPartition   // the same for OnLost
+	lost      []groupPart               // the same for OnLost
 	afterSeek []*Asked                  // commits that wait for the seek in progress
 	failure   pollFailure
+	locating  *positionCall // in progress, or nil
 
 	commitAt clock.Instant // time of the next automatic commit
+	pollEnd  clock.Instant // when the call of Poll in progress times out
 
-	joinTimer, commitTimer, pollTimer, busyTimer, closeTimer engine.Timer
+	joinTimer, commitTimer, pollTimer, busyTimer, closeTimer, positionTimer engine.Timer
 }
 
 // groupPart is a partition that the consumer owns.
@@ -57,6 +59,11 @@ type groupPart struct {
 	next       int64 // after the last record that the application has
 	epoch      int32 // leader epoch of that record, -1 unknown
 	committed  int64 // by this consumer; -1 none
+
+	paused bool // by the caller
+	seeks  int  // of the caller, which the client has not seen yet
+	read   bool // the application has records of it
+	beyond bool // the caller has chosen a position that may be after the end of the log
 }
 
 // position is the position of the application in a partition.
@@ -99,6 +106,7 @@ func (l *groupProgram) start() {
 	l.k, l.g.err, l.as = k, nil, &client.GroupMember{}
 	if l.g.cfg.ManualPoll {
 		k.EndPoll(false)
+		k.Locate(!l.g.joinsInPoll)
 		l.awaitRecords()
 	}
 	l.attendGroup()
@@ -120,6 +128,9 @@ func (l *groupProgram) join() {
 		return
 	}
 	l.m = m
+	if l.g.cfg.AutoCommit && m.Cooperative() {
+		m.BeforeJoin(func() { l.commitConsumed() })
+	}
 	m.BeginPoll(l.failPoll)
 	l.awaitPoll()
 	l.scheduleCommit()
@@ -243,8 +254,10 @@ func (l *groupProgram) find(topic string, partition int32) *groupPart {
 	return xslices.Find(l.parts, func(p *groupPart) bool { return p.Topic == topic && p.Partition == partition })
 }
 
-func (l *groupProgram) names() []client.TopicPartition {
-	return xslices.Map(l.parts, func(p groupPart) client.TopicPartition { return p.TopicPartition })
+func (l *groupProgram) names() []client.TopicPartition { return namesOf(l.parts) }
+
+func namesOf(parts []groupPart) []client.TopicPartition {
+	return xslices.Map(parts, func(p groupPart) client.TopicPartition { return p.TopicPartition })
 }
 
 // onGroupError ends the membership after an error that the client cannot handle, such as FENCED_INSTANCE_ID.
@@ -265,12 +278,24 @@ func (l *groupProgram) onPosition(topic string, id client.TopicID, partition int
 	if p.id != id && p.id != (client.TopicID{}) {
 		l.replaceTopic(p, id)
 	}
-	p.next, p.epoch = offset, -1
+	if p.seeks == 0 {
+		p.next, p.epoch = offset, -1
+	}
 	if p.id = id; p.first < 0 {
 		p.first = offset
 		if name := plan.PartitionName(topic, partition); why == history.WhyPolicy && offset > 0 && l.g.cfg.Consumer.AutoOffsetReset == client.ResetLatest && !slices.Contains(l.g.skipped, name) {
 			l.g.skipped = append(l.g.skipped, name)
 		}
+	}
+	l.updatePolled(p)
+	l.awaitRecords()
+	l.answerPosition()
+	if p.beyond && (why == history.WhyReset || why == history.WhyLatest) {
+		why = history.WhySeek // the caller has caused the reset, and no record is lost
+	}
+	p.beyond = (why == history.WhySeek || why == history.WhyStart) && l.g.anySought() && offset > l.g.s.knownEnd(topic, partition)
+	if id == (client.TopicID{}) {
+		return // a standalone consumer may seek before it has metadata
 	}
 	l.add(history.Event{
 		Kind: history.Positioned, Session: p.session, Topic: history.TopicID(id), Partition: partition, Offset: offset, Why: why, LeaderEpoch: l.k.ResetEpoch(topic, partition), Committed: l.g.cfg.Consumer.ReadCommitted,
@@ -301,7 +326,10 @@ func (l *groupProgram) onRecord(r *client.Record) {
 	if l.poll != nil {
 		l.poll.Records = append(l.poll.Records, in)
 	}
-	p.next, p.epoch = r.Offset+1, r.LeaderEpoch
+	p.next, p.epoch, p.read, p.beyond = r.Offset+1, r.LeaderEpoch, true, false
+	if l.g.alone {
+		return
+	}
 	l.add(history.Event{
 		Kind: history.Processed, Group: l.g.number, Session: p.session, Topic: history.TopicID(p.id), Partition: p.Partition, Offset: r.Offset, Record: e.Record,
 	})
@@ -309,7 +337,12 @@ func (l *groupProgram) onRecord(r *client.Record) {
 
 func (l *groupProgram) onFetchError(topic string, partition int32, offset int64, err error) {
 	p := l.find(topic, partition)
-	if p != nil && failsPoll(err) {
+	switch {
+	case p == nil:
+	case l.k.PositionErr(topic, partition) != nil: // each poll fails until a seek
+		l.answerPosition()
+		l.awaitRecords()
+	case failsPoll(err):
 		l.failPoll(err)
 	}
 	var corrupt *client.CorruptError

@@ -63,7 +63,7 @@ func (l *producerProgram) sendLoad() {
 	d := l.p.load
 	if !d.over() && !l.ending && !(d.Wait && l.p.Open() > 0) {
 		key, value := d.next(l.p.Name())
-		m := l.p.newRecord(d.Topic, -1, key, value)
+		m := l.p.newRecord(d.Topic, -1, key, value, nil, 0)
 		l.unfinished = append(l.unfinished, m)
 		l.take(m, nil)
 	}

@@ -104,8 +104,7 @@ func SendInTransaction(t *TransactionalProducer, topic string, partition int32, 
 	if x == nil || x.closed && x.ending != nil {
 		return nil, ErrNoTransaction
 	}
-	m := t.p.newRecord(topic, partition, key, value)
-	m.Headers, m.skew = headers, skew
+	m := t.p.newRecord(topic, partition, key, value, headers, skew)
 	x.records = append(x.records, m)
 	if x.by == nil || x.by != t.program() || !t.p.node.Call(func() { x.by.sendIn(x, m) }) {
 		t.p.done(m, t.s.Now(), outcomeOf(ErrDown, false), -1, ErrDown)

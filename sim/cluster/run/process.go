@@ -50,6 +50,7 @@ func Machines(s *Stage) []string { return s.targets().Services() }
 
 // EndMachines closes the clients of all machines of services, which do not start again.
 func EndMachines(s *Stage) {
+	s.machinesEnded = true
 	for _, node := range s.run.ManualClients {
 		node.Closed = node.Closed || node.Service
 		if p, running := node.Program.(*Process); running {

@@ -25,6 +25,7 @@ type Stage struct {
 	onFault       []func(Struck)
 	createdTopics []checks.Topic
 	groups        []*GroupConsumer
+	machinesEnded bool // see EndMachines
 	sharing       []*ShareConsumer
 	cuts          [][2]string
 	checked       clock.Instant

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"trial/client"
+	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 	"trial/sim/simtest"
 )
@@ -60,14 +61,33 @@ type player struct {
 	protocol client.Protocol
 	took     time.Duration // the step before
 
-	in       *simtest.GroupConsumer
-	first    int64    // offset of the first record of the latest poll with records
-	assigned int      // partitions that OnAssigned has got
-	events   []string // calls of the rebalance listener
+	in       consumer
+	member   *simtest.GroupConsumer // in, unless that has no group
+	alone    *simtest.StandaloneConsumer
+	first    simtest.Record // of the latest poll with records
+	assigned int            // partitions that OnAssigned has got
+	events   []string       // calls of the rebalance listener
 
 	plain *simtest.Producer
 	txns  *simtest.TransactionalProducer
 	sent  []*simtest.Sent
+}
+
+// consumer has the calls of both kinds of consumers.
+type consumer interface {
+	Poll(time.Duration) []simtest.Record
+	Err() error
+	Close()
+	AssignedPartitions() []simtest.TopicPartition
+	Seek(simtest.TopicPartition, int64) error
+	SeekToBeginning(...simtest.TopicPartition) error
+	SeekToEnd(...simtest.TopicPartition) error
+	Position(simtest.TopicPartition) (int64, error)
+	BeginningOffsets(...simtest.TopicPartition) (map[simtest.TopicPartition]int64, error)
+	EndOffsets(...simtest.TopicPartition) (map[simtest.TopicPartition]int64, error)
+	Pause(...simtest.TopicPartition) error
+	Resume(...simtest.TopicPartition) error
+	Paused() []simtest.TopicPartition
 }
 
 func (s *player) play(step call) string {
@@ -78,7 +98,14 @@ func (s *player) play(step call) string {
 		return s.took.Round(time.Second / 10).String()
 
 	case "consumer":
-		s.in = s.p.GroupConsumer("g", "orders", consumerOptions(s.protocol, step), s.listen)
+		s.member = s.p.GroupConsumer("g", "orders", consumerOptions(s.protocol, step), s.listener(step.setting("on-assigned", "")))
+		s.in = s.member
+	case "standalone":
+		s.alone = s.p.Consumer(consumerOptions(s.protocol, step))
+		s.in = s.alone
+		s.alone.Assign(step.partition())
+	case "assign":
+		s.alone.Assign(step.partition())
 	case "poll":
 		n := s.poll(step.seconds())
 		return resultOf(s.in.Err(), n)
@@ -92,19 +119,44 @@ func (s *player) play(step call) string {
 		}
 		return resultOf(s.in.Err(), n)
 	case "first":
-		return fmt.Sprint(s.first)
+		return fmt.Sprint(s.first.Offset)
+	case "headers":
+		return list(xslices.Map(s.first.Headers(), func(h simtest.RecordHeader) string { return h.Key + ":" + h.Value }))
+	case "batches":
+		return s.batches(step)
 	case "owned":
-		return fmt.Sprint(len(s.in.Assignment()), s.assigned)
+		return fmt.Sprint(len(s.in.AssignedPartitions()), s.assigned)
 	case "has":
-		return strconv.Itoa(len(s.in.Assignment()))
+		return strconv.Itoa(len(s.in.AssignedPartitions()))
 	case "events":
 		events := s.events
 		s.events = nil
 		return list(events)
 	case "seek":
-		return resultOf(s.in.SeekToCommitted().Err(), "ok")
+		return resultOf(s.member.SeekToCommitted().Err(), "ok")
+	case "seek-to":
+		return resultOf(s.in.Seek(step.partition(), int64(step.number(0, 0))), "ok")
+	case "seek-to-beginning":
+		return resultOf(s.in.SeekToBeginning(), "ok")
+	case "seek-to-end":
+		return resultOf(s.in.SeekToEnd(), "ok")
+	case "position":
+		offset, err := s.in.Position(step.partition())
+		return resultOf(err, offset)
+	case "beginning-offset":
+		offsets, err := s.in.BeginningOffsets(step.partition())
+		return resultOf(err, offsets[step.partition()])
+	case "end-offset":
+		offsets, err := s.in.EndOffsets(step.partition())
+		return resultOf(err, offsets[step.partition()])
+	case "pause":
+		return resultOf(s.in.Pause(s.partitions(step)...), "ok")
+	case "resume":
+		return resultOf(s.in.Resume(s.partitions(step)...), "ok")
+	case "paused":
+		return strconv.Itoa(len(s.in.Paused()))
 	case "commit":
-		return resultOf(s.in.Commit().Err(), "ok")
+		return resultOf(s.member.Commit().Err(), "ok")
 	case "close":
 		s.in.Close()
 
@@ -116,6 +168,12 @@ func (s *player) play(step call) string {
 		s.p.Sleep(5 * time.Second) // Java waits in initTransactions
 	case "send":
 		s.send(step)
+	case "flush":
+		if s.txns != nil {
+			s.txns.Flush()
+		} else {
+			s.plain.Flush()
+		}
 	case "await":
 		s.c.AwaitWithin(time.Hour, simtest.That("all results", func() bool {
 			return !slices.ContainsFunc(s.sent, func(r *simtest.Sent) bool { return !r.Done() })
@@ -136,7 +194,7 @@ func (s *player) play(step call) string {
 	case "begin":
 		s.txns.Begin()
 	case "send-offsets":
-		return resultOf(s.txns.SendOffsets(s.in).Err(), "ok")
+		return resultOf(s.txns.SendOffsets(s.member).Err(), "ok")
 	case "commit-txn":
 		return commitResult(s.txns.Commit())
 	case "abort-txn":
@@ -158,33 +216,58 @@ func (s *player) play(step call) string {
 	return "ok"
 }
 
-// listen notes the calls of the rebalance listener that have partitions.
-func (s *player) listen(cfg *simtest.GroupConfig) {
+// listener returns the option for a rebalance listener, which notes its calls that have partitions. It takes the step
+// onAssigned, if any, with commas for spaces.
+func (s *player) listener(onAssigned string) func(*simtest.GroupConfig) {
 	note := func(what string, parts []client.TopicPartition) {
 		if len(parts) > 0 {
 			s.events = append(s.events, fmt.Sprint(what, len(parts)))
 		}
 	}
-	cfg.OnAssigned = func(parts []client.TopicPartition) {
-		s.assigned += len(parts)
-		note("assigned", parts)
-	}
-	cfg.OnRevoked = func(parts []client.TopicPartition, then func()) {
-		note("revoked", parts)
-		then()
-	}
-	cfg.OnLost = func(parts []client.TopicPartition, then func()) {
-		note("lost", parts)
-		then()
+	return func(cfg *simtest.GroupConfig) {
+		cfg.OnAssigned = func(parts []client.TopicPartition) {
+			s.assigned += len(parts)
+			if note("assigned", parts); onAssigned != "" && len(parts) > 0 {
+				s.events = append(s.events, s.play(parseCall(strings.ReplaceAll(onAssigned, ",", " "))))
+			}
+		}
+		cfg.OnRevoked = func(parts []client.TopicPartition, then func()) {
+			note("revoked", parts)
+			then()
+		}
+		cfg.OnLost = func(parts []client.TopicPartition, then func()) {
+			note("lost", parts)
+			then()
+		}
 	}
 }
 
 func (s *player) poll(timeout time.Duration) int {
 	records := s.in.Poll(timeout)
 	if len(records) > 0 {
-		s.first = records[0].Offset
+		s.first = records[0]
 	}
 	return len(records)
+}
+
+// batches polls, works and commits several times, and returns the size of each poll with the result of its commit.
+func (s *player) batches(step call) string {
+	var results []string
+	for range step.number(1, 1) {
+		size := s.play(parseCall("poll 10"))
+		s.p.Sleep(step.seconds())
+		results = append(results, size+"/"+s.play(parseCall("commit")))
+		s.p.Sleep(time.Second)
+	}
+	return runs(results)
+}
+
+// partitions returns the partition of a step, or with "all" the assigned ones.
+func (s *player) partitions(step call) []simtest.TopicPartition {
+	if step.text == "all" {
+		return s.in.AssignedPartitions()
+	}
+	return []simtest.TopicPartition{step.partition()}
 }
 
 // pollFor polls for some time, and returns the sizes of the polls with records, or their sum.
@@ -209,12 +292,19 @@ func (s *player) pollFor(step call) string {
 func (s *player) send(step call) {
 	for range step.number(0, 1) {
 		n := len(s.sent)
-		key := strings.ReplaceAll(step.setting("key", ""), "N", strconv.Itoa(n))
-		topic, text := step.setting("topic", "out"), value(n, step.number(1, 100)-checkerBytes)
+		r := simtest.ProducerRecord{
+			Topic: step.setting("topic", "out"), Key: strings.ReplaceAll(step.setting("key", ""), "N", strconv.Itoa(n)), Value: value(n, step.number(1, 100)-checkerBytes),
+		}
+		if step.setting("partition", "") != "" {
+			r.Partition = new(int(step.partition().Partition))
+		}
+		for name := range strings.FieldsFuncSeq(step.setting("headers", ""), func(c rune) bool { return c == ',' }) {
+			r.Headers = append(r.Headers, simtest.RecordHeader{Key: name, Value: strconv.Itoa(n)})
+		}
 		if s.txns != nil {
-			s.sent = append(s.sent, s.txns.Send(topic, key, text))
+			s.sent = append(s.sent, s.txns.SendRecord(r))
 		} else {
-			s.sent = append(s.sent, s.plain.Send(topic, key, text))
+			s.sent = append(s.sent, s.plain.SendRecord(r))
 		}
 	}
 }
@@ -252,6 +342,9 @@ var exceptions = []struct {
 }{
 	{"KafkaException", []error{kerr.CorruptMessage, client.ErrMustAbort}},
 	{"CommitFailedException", []error{run.ErrNotInGroup, kerr.UnknownMemberID, kerr.IllegalGeneration, kerr.StaleMemberEpoch}},
+	{"IllegalStateException", []error{client.ErrNotAssigned}},
+	{"IllegalArgumentException", []error{run.ErrNegativeOffset}},
+	{"OffsetOutOfRangeException", []error{kerr.OffsetOutOfRange}},
 	{"NoOffsetForPartitionException", []error{client.ErrNoOffset}},
 	{"ABORTED", []error{client.ErrAborted}},
 	{"MESSAGE_TOO_LARGE", []error{client.ErrRecordTooLarge}},

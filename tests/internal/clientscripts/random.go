@@ -12,7 +12,7 @@ import (
 // within a second of each other, where latency would decide the result.
 func Random(seed uint64) Script {
 	g := generator{Rand: rand.New(rand.NewPCG(seed, 0))}
-	kinds := []func(){g.consuming, g.rebalancing, g.producing, g.transacting}
+	kinds := []func(){g.consuming, g.rebalancing, g.producing, g.transacting, g.seeking, g.batching}
 	kinds[seed%uint64(len(kinds))]()
 	protocol := client.Protocol(g.IntN(2))
 	s, _ := parse(fmt.Sprint("random/", seed, "@", protocol), strings.Join(g.steps, ";"), protocol)
@@ -99,6 +99,46 @@ func (g *generator) rebalancing() {
 	observe()
 }
 
+// seeking moves and pauses a consumer of one partition, with or without a group.
+func (g *generator) seeking() {
+	settings := g.some(
+		"max.poll.records=3|max.poll.records=7", "max.partition.fetch.bytes=5000", "isolation.level=read_uncommitted",
+		"auto.offset.reset=latest|auto.offset.reset=none",
+	)
+	load := func() { g.add("load %d %d", pick(g, 3, 20), pick(g, 50, 1000)) }
+	steps := []func(){
+		load, g.step("load-txn 3 100 end=commit", "load-txn 3 100 end=abort"),
+		g.step("poll 3; first"), g.step("poll 3; first"), g.step("polls 10"), g.step("sleep 7"),
+		g.step("seek-to 0", "seek-to 2", "seek-to 15", "seek-to 900", "seek-to 1 topic=out"), g.step("seek-to-beginning", "seek-to-end"),
+		g.step("position"), g.step("end-offset", "end-offset", "beginning-offset"), g.step("pause", "pause; paused", "pause topic=out"), g.step("resume"),
+	}
+	consumer := "standalone" + settings
+	if g.IntN(3) > 0 {
+		consumer = "consumer" + settings + g.some("on-assigned=seek-to,2|on-assigned=seek-to-end|on-assigned=pause|on-assigned=position")
+		steps = append(steps, g.step("commit"), g.step("events"))
+	}
+	load()
+	g.add("%s; polls 10", consumer)
+	g.do(14, append(steps, g.step("close; "+consumer+"; polls 10"))...)
+	g.add("resume; polls 10; position")
+}
+
+// batching works on short batches of a backlog, so that its polls return at once, while another member comes and goes.
+func (g *generator) batching() {
+	group := "topics=even " + pick(g, "assignor=CooperativeSticky", "assignor=CooperativeSticky", "assignor=Range")
+	g.add("load 200 topic=even; consumer %s max.poll.records=%d%s; poll 20; batches 1 2", group, pick(g, 1, 2), g.some(
+		"enable.auto.commit=true", "session.timeout.ms=10000 heartbeat.interval.ms=1000", "group.instance.id=app",
+	))
+	for _, change := range []string{"peer " + group, "peer-close"} {
+		g.add("%s; sleep 9", change)
+		g.do(4,
+			func() { g.add("batches %d %d", pick(g, 6, 7), pick(g, 1, 3)) }, g.step("batches 6 2"), g.step("poll 10; sleep 7"),
+			g.step("commit; sleep 7"), g.step("has; events"), g.step("pause all; count 20; paused; resume all"),
+		)
+		g.add("has; events")
+	}
+}
+
 var produceFaults = []string{
 	"fault hold produce from app-1 for 9s", "fault hold produce-answer from rest for 9s", "fault hold produce from app-1 for 27s",
 	"fault refuse produce from app-1 with NOT_ENOUGH_REPLICAS for 9s", "fault refuse one-produce from app-1 with NOT_ENOUGH_REPLICAS for 4s",
@@ -117,7 +157,7 @@ func (g *generator) producing() {
 			g.add("%s", pick(g, produceFaults...))
 		}
 		g.add("send %d %d", pick(g, 1, 4, 12), pick(g, 50, 1500, 10_000))
-		g.add("%s", pick(g, "took", "sleep 1; sent"))
+		g.add("%s", pick(g, "took", "sleep 1; sent", "flush; took; sent"))
 		g.add("await; sleep 30; log")
 	}
 }
@@ -129,7 +169,8 @@ func (g *generator) transacting() {
 	for range 3 {
 		g.add("begin")
 		g.do(3,
-			func() { g.add("send %d %d", pick(g, 1, 4), pick(g, 50, 10_000)) }, g.step("send 2"), g.step("send-offsets"),
+			func() { g.add("send %d %d", pick(g, 1, 4), pick(g, 50, 10_000)) },
+			g.step("send 2", "send 2 topic=wide partition=1 headers=a,b,a", "send 2; flush"), g.step("send-offsets"),
 			g.step("sleep 1", "sleep 25"), g.step("fault hold produce from app-1 for 4s", "fault refuse one-produce from app-1 with NOT_ENOUGH_REPLICAS for 3s"),
 		)
 		g.add("sleep 0.5; sent; %s; %s; seek; poll 20; first", pick(g, "commit-txn", "commit-txn", "abort-txn"), producer)

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -65,7 +66,9 @@ func parse(name, steps string, protocol client.Protocol) (s Script, plays bool) 
 	if _, only, found := strings.Cut(name, "@"); found {
 		return s, only == protocol.String()
 	}
-	if !slices.ContainsFunc(s.Calls, func(call string) bool { return strings.HasPrefix(call, "consumer") }) {
+	if !slices.ContainsFunc(s.Calls, func(call string) bool {
+		return strings.HasPrefix(call, "consumer") || strings.HasPrefix(call, "standalone")
+	}) {
 		return s, protocol == client.ClassicProtocol
 	}
 	s.Name += "@" + protocol.String()
@@ -155,6 +158,11 @@ func (c call) number(i, otherwise int) int {
 }
 
 func (c call) seconds() time.Duration { return time.Duration(c.numbers[0] * float64(time.Second)) }
+
+func (c call) partition() client.TopicPartition {
+	n, _ := strconv.Atoi(c.setting("partition", "0"))
+	return client.TopicPartition{Topic: c.setting("topic", "orders"), Partition: int32(n)}
+}
 
 func (c call) setting(key, otherwise string) string {
 	for _, s := range c.settings {

@@ -229,8 +229,8 @@ func (c *checker) onPositioned(e *history.Event) {
 	if kept && c.findings.Excuse(weakness.DeletedTopic, "G7") || expired || x.ready && e.Why == history.WhyLatest || !x.ready && e.Why == history.WhyPolicy { // auto.offset.reset=latest skips the records below
 		s.skips = append(s.skips, skip{e.Seq, e.Offset})
 	}
-	if x.ready && e.Why == history.WhySeek && e.Offset > x.next {
-		s.otherCommits = true // the application skips records
+	if e.Why == history.WhySeek && (!x.ready || e.Offset > x.next) {
+		s.otherCommits = true // the application skips records, or chooses where to resume
 	} else if x.ready && e.Offset < x.done {
 		s.noRepeats = false // the application repeats records
 	}

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -41,7 +42,8 @@ public class ScriptPlayer implements ConsumerRebalanceListener {
     private long took;
 
     private volatile KafkaConsumer<String, String> in;
-    private long first;
+    private ConsumerRecord<String, String> first;
+    private String onAssigned; // the step that the listener takes; may be null
     private int assigned;
     private final List<String> events = new ArrayList<>();
     private final Map<TopicPartition, Long> starts = new HashMap<>();
@@ -68,6 +70,10 @@ public class ScriptPlayer implements ConsumerRebalanceListener {
 
         int number(int i, int otherwise) {
             return i < arguments.size() ? Integer.parseInt(arguments.get(i)) : otherwise;
+        }
+
+        TopicPartition partition() {
+            return new TopicPartition(settings.getOrDefault("topic", "orders"), Integer.parseInt(settings.getOrDefault("partition", "0")));
         }
 
         long millis() {
@@ -139,6 +145,12 @@ public class ScriptPlayer implements ConsumerRebalanceListener {
             }
 
             case "consumer" -> subscribe(call.settings);
+            case "standalone" -> {
+                call.settings.put("group.id", null);
+                in = consumer(call.settings);
+                in.assign(List.of(call.partition()));
+            }
+            case "assign" -> in.assign(List.of(call.partition()));
             case "poll" -> {
                 return poll(call.millis());
             }
@@ -149,7 +161,17 @@ public class ScriptPlayer implements ConsumerRebalanceListener {
                 return pollOn();
             }
             case "first" -> {
-                return first;
+                return first == null ? 0 : first.offset();
+            }
+            case "headers" -> {
+                List<String> headers = new ArrayList<>();
+                if (first != null) {
+                    first.headers().forEach(h -> headers.add(h.key() + ":" + new String(h.value())));
+                }
+                return list(headers);
+            }
+            case "batches" -> {
+                return batches(call);
             }
             case "owned" -> {
                 return in.assignment().size() + " " + assigned;
@@ -163,6 +185,23 @@ public class ScriptPlayer implements ConsumerRebalanceListener {
                 return text;
             }
             case "seek" -> seekToCommitted();
+            case "seek-to" -> in.seek(call.partition(), call.number(0, 0));
+            case "seek-to-beginning" -> in.seekToBeginning(List.of());
+            case "seek-to-end" -> in.seekToEnd(List.of());
+            case "position" -> {
+                return in.position(call.partition());
+            }
+            case "beginning-offset" -> {
+                return in.beginningOffsets(List.of(call.partition())).get(call.partition());
+            }
+            case "end-offset" -> {
+                return in.endOffsets(List.of(call.partition())).get(call.partition());
+            }
+            case "pause" -> in.pause(call.arguments.contains("all") ? in.assignment() : List.of(call.partition()));
+            case "resume" -> in.resume(call.arguments.contains("all") ? in.assignment() : List.of(call.partition()));
+            case "paused" -> {
+                return in.paused().size();
+            }
             case "commit" -> in.commitSync();
             case "close" -> in.close();
 
@@ -178,6 +217,7 @@ public class ScriptPlayer implements ConsumerRebalanceListener {
                 Thread.sleep(Math.max(0, ready - System.currentTimeMillis()));
             }
             case "send" -> send(call);
+            case "flush" -> out.flush();
             case "await", "sent" -> {
                 return outcomes(call.verb.equals("await"));
             }
@@ -204,9 +244,16 @@ public class ScriptPlayer implements ConsumerRebalanceListener {
     }
 
     private void subscribe(Map<String, String> settings) {
+        onAssigned = settings.get("on-assigned");
+        in = consumer(settings);
+        in.subscribe(List.of(settings.getOrDefault("topics", "orders").split(",")), this);
+    }
+
+    private KafkaConsumer<String, String> consumer(Map<String, String> settings) {
         Map<String, Object> config = new HashMap<>(Map.of("bootstrap.servers", BROKERS, "client.id", "app-1", "group.id", "g",
             "group.protocol", protocol, "isolation.level", "read_committed", "enable.auto.commit", "false", "auto.offset.reset", "earliest"));
         config.putAll(settings);
+        config.values().removeIf(value -> value == null);
         String assignor = settings.get("assignor");
         if (protocol.equals("consumer")) {
             config.keySet().removeAll(Set.of("session.timeout.ms", "heartbeat.interval.ms"));
@@ -216,8 +263,7 @@ public class ScriptPlayer implements ConsumerRebalanceListener {
         } else if (assignor != null) {
             config.put("partition.assignment.strategy", "org.apache.kafka.clients.consumer." + assignor + "Assignor");
         }
-        in = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
-        in.subscribe(List.of(settings.getOrDefault("topics", "orders").split(",")), this);
+        return new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
     }
 
     private int poll(long millis) {
@@ -225,7 +271,7 @@ public class ScriptPlayer implements ConsumerRebalanceListener {
         processed.putAll(records.nextOffsets());
         records.partitions().forEach(p -> starts.putIfAbsent(p, records.records(p).get(0).offset()));
         if (!records.isEmpty()) {
-            first = records.iterator().next().offset();
+            first = records.iterator().next();
         }
         return records.count();
     }
@@ -241,6 +287,18 @@ public class ScriptPlayer implements ConsumerRebalanceListener {
             }
         }
         return call.verb.equals("count") ? sizes.stream().mapToInt(n -> n).sum() : runs(sizes);
+    }
+
+    /** Polls, works and commits several times, and returns the size of each poll with the result of its commit. */
+    private String batches(Call call) throws InterruptedException, ExecutionException {
+        List<String> results = new ArrayList<>();
+        for (int i = 0; i < call.number(1, 1); i++) {
+            Object size = resultOf(Call.parse("poll 10"));
+            Thread.sleep(call.millis());
+            results.add(size + "/" + resultOf(Call.parse("commit")));
+            Thread.sleep(1000);
+        }
+        return runs(results);
     }
 
     /** Polls until there are records, in spite of errors. */
@@ -280,8 +338,15 @@ public class ScriptPlayer implements ConsumerRebalanceListener {
             String number = Integer.toString(sent.size());
             String key = call.settings.containsKey("key") ? call.settings.get("key").replace("N", number) : null;
             String value = number + "x".repeat(call.number(1, 100) - number.length());
+            Integer partition = call.settings.containsKey("partition") ? call.partition().partition() : null;
+            ProducerRecord<String, String> record = new ProducerRecord<>(call.settings.getOrDefault("topic", "out"), partition, key, value);
+            if (call.settings.containsKey("headers")) {
+                for (String name : call.settings.get("headers").split(",")) {
+                    record.headers().add(name, number.getBytes());
+                }
+            }
             try {
-                sent.add(out.send(new ProducerRecord<>(call.settings.getOrDefault("topic", "out"), key, value)));
+                sent.add(out.send(record));
             } catch (RuntimeException e) { // the simulated producer reports every error as the record's outcome
                 sent.add(CompletableFuture.failedFuture(e));
             }
@@ -331,6 +396,13 @@ public class ScriptPlayer implements ConsumerRebalanceListener {
     public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
         assigned += partitions.size();
         note("assigned", partitions);
+        if (onAssigned != null && !partitions.isEmpty()) {
+            try {
+                events.add(resultOf(Call.parse(onAssigned.replace(',', ' '))).toString());
+            } catch (InterruptedException | ExecutionException e) {
+                throw new AssertionError(e);
+            }
+        }
     }
 
     @Override
