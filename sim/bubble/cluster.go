@@ -194,9 +194,11 @@ var errClosed = errors.New("bubble: the cluster has ended")
 
 func (c *Cluster) do(f func()) bool { return c.box.do(f) }
 
-// read runs f while the driver does nothing, also after the end of the run.
+// read runs f while the driver does nothing, also after Enter, and after the end of the run.
 func (c *Cluster) read(f func()) {
-	if !c.do(f) {
+	if c.d.entered.Load() {
+		f()
+	} else if !c.do(f) {
 		<-c.d.ended
 		f()
 	}

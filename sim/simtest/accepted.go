@@ -56,45 +56,13 @@ func (t *tolerance) entry(e baseline.Entry) baseline.Entry {
 	return e
 }
 
-// withoutTolerated returns a comparison without these records and their effects.
-func (c *Cluster) withoutTolerated(compare func() *promise.Check) func() *promise.Check {
-	if c.tolerance == nil {
-		return compare
-	}
-	exempt, crashes := map[string]bool{}, crashesOf(c.hosted())
-	rest := func() *promise.Check {
-		b := compare()
-		b.Records = xslices.Filter(b.Records, func(r promise.Record) bool { return !exempt[r.ID()] })
-		b.Effects = xslices.Filter(b.Effects, func(e promise.Effect) bool { return !exempt[e.ID] })
-		b.Crashes, b.Unknown = crashes, b.Unknown || len(exempt) > 0 // an effect may stand for several records
-		return b
-	}
-	defer c.own()()
-	for {
-		id, isTolerated := c.tolerates(rest())
-		if !isTolerated || exempt[id] {
-			return rest
-		}
-		exempt[id] = true
-	}
-}
-
-// tolerates reports whether a check has a wrong record after which the run goes on.
-func (c *Cluster) tolerates(b *promise.Check) (id string, ok bool) {
-	c.mu.Lock()
-	story, needs := c.script.story, c.script.tally.families()
-	c.mu.Unlock()
-	if len(needs) == 0 || len(b.Records) == 0 || !b.Broken() {
-		return "", false
-	}
-	f := b.Explain(c.saw, story)
-	if f.Record.Topic == "" || search.EndsRun(f) {
-		return "", false
-	}
-	e := c.tolerance.entry(search.MistakeOf(f, needs, nil))
+// tolerates reports whether the run goes on after a wrong record.
+func (c *Cluster) tolerates(f *promise.Failure) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return f.Record.ID(), c.seen.Met.Tolerates(c.tolerance.Mistakes, f, e, 1, c.tolerance.Surveys)
+	needs := c.script.tally.families()
+	return len(needs) > 0 && !search.EndsRun(f) &&
+		c.seen.Met.Tolerates(c.tolerance.Mistakes, f, c.tolerance.entry(search.MistakeOf(f, needs, nil)), 1, c.tolerance.Surveys)
 }
 
 // noteMistake adds the mistake of a failure with a key. The caller holds c.mu.

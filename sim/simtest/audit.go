@@ -9,18 +9,12 @@ import (
 
 	"trial/internal/service/goprogram"
 	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
+	"trial/internal/service/sequence"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
 
-// audit returns the audit of the services' commits. The caller owns the simulation.
-func (c *Cluster) audit() rounds.Audit {
-	disturbances := func() promise.Disturbances { return c.disturbances() }
-	return rounds.Audit{Audit: promise.Audit{Witness: c.saw, Machines: machinesOf(c.hosted()), Disturbances: disturbances}, CommitLine: c.commitLine}
-}
-
-// commitLine implements rounds.Audit.CommitLine. The real client of a LiveCluster.Service commits on a goroutine of its own, so
+// commitLine implements sequence.Run.CommitLine. The real client of a LiveCluster.Service commits on a goroutine of its own, so
 // that has no line.
 func (c *Cluster) commitLine(machine string, by time.Duration) string {
 	for _, s := range c.hosted() {
@@ -28,53 +22,29 @@ func (c *Cluster) commitLine(machine string, by time.Duration) string {
 			return goprogram.LastCommit(p, machine, by)
 		}
 	}
-	for _, x := range slices.Backward(c.commitCalls) {
-		if x.machine == machine && x.at <= by {
-			frame, _ := runtime.CallersFrames([]uintptr{x.caller}).Next()
+	for _, x := range slices.Backward(c.steps) {
+		if x.kind == storesOffsets && x.machine == machine && time.Duration(x.at) <= by {
+			frame, _ := runtime.CallersFrames(x.site[1:2]).Next() // the caller of the client's method
 			return fmt.Sprint(filepath.Base(frame.File), ":", frame.Line)
 		}
 	}
 	return ""
 }
 
-// commitCall is a call by which a service of Run commits offsets.
-type commitCall struct {
-	machine string
-	at      time.Duration
-	caller  uintptr
-}
-
-// noteCommit records the caller of the method that calls it.
-func (c *Cluster) noteCommit() {
-	var caller [1]uintptr
-	if c.thread != nil && runtime.Callers(3, caller[:]) > 0 {
-		c.commitCalls = append(c.commitCalls, commitCall{c.thread.replica.name, c.Now(), caller[0]})
-	}
-}
-
-// awaitCommits follows a check that has found the effects of some records, and waits if a partition looks stuck.
-func (c *Cluster) awaitCommits(of promise.Records) {
+// awaitCommits follows a check of some records, and waits if a partition looks stuck.
+func (e *Effects) awaitCommits(p promise.Kind, of promise.Records) {
+	c := e.c
 	if c.Failed() || len(c.hosted()) == 0 || c.Now() > 2*promise.LongestPace { // several waits must not exceed the limit of a run
 		return
 	}
-	now, leave := c.Now(), c.own()
-	stuck := c.audit().StuckCommit(promise.CommitWait{
-		Finished: func(topic string, partition int, offset int64) bool {
-			return slices.ContainsFunc(of, func(r promise.Record) bool { return r.Topic == topic && r.Partition == partition && r.Offset == offset })
-		},
-		NeedsCommits: c.needsCommits,
-		Now:          func() time.Duration { return now },
-		Sleep: func(d time.Duration) bool {
-			leave()
-			c.judge(c.runFor(d))
-			now, leave = c.Now(), c.own()
-			return true
-		},
+	finished := func(topic string, partition int, offset int64) bool {
+		return slices.ContainsFunc(of, func(r promise.Record) bool {
+			return r.Topic == topic && r.Partition == partition && r.Offset == offset && (sequence.NeedsEffects(p) || e.Count(r.ID()) > 0)
+		})
+	}
+	c.asHost(func(h sequence.Host) {
+		c.warn(h.AwaitCommits(promise.CommitWait{Finished: finished, NeedsCommits: c.needsCommits}))
 	})
-	leave()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.warn(stuck)
 }
 
 // needsCommits implements promise.CommitWait.NeedsCommits. Only simulated clients show that they don't keep their offsets elsewhere.

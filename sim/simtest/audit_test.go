@@ -16,6 +16,8 @@ func TestRunAuditsCommitsAndCrashes(t *testing.T) {
 		commits func(r Record) bool
 		crashes bool
 		stops   bool
+		allows  bool // crash loops
+		lossy   bool // it checks AtMostOnce
 		want    exits.Warning
 	}{
 		"correct":          {commits: func(Record) bool { return true }, stops: true},
@@ -23,9 +25,11 @@ func TestRunAuditsCommitsAndCrashes(t *testing.T) {
 		"commits end":      {commits: func(r Record) bool { return r.Offset < 3 }, want: exits.Warning{Kind: exits.StuckCommit, Subject: "orders"}},
 		"no commit":        {commits: func(Record) bool { return false }, want: exits.Warning{Kind: exits.StuckCommit, Subject: "orders"}},
 		"none at shutdown": {commits: func(r Record) bool { return r.Offset%7 == 6 }, stops: true, want: exits.Warning{Kind: exits.Duplicates, Subject: string(promise.NoHandoverCommit)}},
+		"at most once":     {commits: func(r Record) bool { return r.Offset < 3 }, lossy: true, want: exits.Warning{Kind: exits.StuckCommit, Subject: "orders"}},
+		"an allowed crash": {commits: func(Record) bool { return true }, crashes: true, allows: true},
 		"a crash":          {commits: func(Record) bool { return true }, crashes: true, want: exits.Warning{Kind: exits.NeedlessExit, Subject: "an error: out of luck"}},
 	} {
-		_, _, o := try(t, Config{Topics: []Topic{{Name: "orders", Partitions: 1}}}, func(cluster *Cluster) error {
+		_, _, o := try(t, Config{Topics: []Topic{{Name: "orders", Partitions: 1}}, AllowCrashLoops: c.allows}, func(cluster *Cluster) error {
 			rows, shop := cluster.Effects("rows"), cluster.Producer("shop")
 			cluster.Service("app", 1, func(p *Process) error {
 				g := p.GroupConsumer("g", "orders", Earliest, ManualCommit)
@@ -48,7 +52,11 @@ func TestRunAuditsCommitsAndCrashes(t *testing.T) {
 				shop.Send("orders", "", fmt.Sprint("record-", i))
 				cluster.RunFor(time.Second)
 			}
-			rows.AtLeastOnce(cluster.Acked("orders"))
+			check := rows.AtLeastOnce
+			if c.lossy {
+				check = rows.AtMostOnce
+			}
+			check(cluster.Acked("orders"))
 			return nil
 		})
 		var got exits.Warning

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -8,7 +9,6 @@ import (
 	"time"
 
 	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
@@ -86,21 +86,7 @@ func (c *Cluster) Await(conds ...Condition) {
 }
 
 func (c *Cluster) limitForGroups() time.Duration {
-	if c.hasDefaultLimit() {
-		return groupLimit + c.limit() - defaultLimit
-	}
-	return c.cfg.Limit
-}
-
-// limitForEffects returns rounds.Wait.Limit. By default a situation waits for missing effects as long as it does for a program.
-func (c *Cluster) limitForEffects(complete bool) time.Duration {
-	switch {
-	case c.situation == nil || !c.hasDefaultLimit():
-		return c.limit()
-	case complete:
-		return min(c.cfg.Limit, rounds.ChatterLimit) + c.saw.Pace.Slack()
-	}
-	return 0
+	return cmp.Or(c.ownLimit(), groupLimit+c.limit()-defaultLimit)
 }
 
 // groupLimit is the default limit for conditions of consumer groups. If a coordinator loses its power, a Java

@@ -14,13 +14,14 @@ import (
 )
 
 // broke is called before a broken promise is reported with a key. It looks for a cause outside the code of the service.
-func (c *Cluster) broke(key, title string, f *promise.Failure, crashes []promise.Crash) {
-	c.brokeAt(c.Now(), key, title, f, crashes)
+func (c *Cluster) broke(key, title string, f *promise.Failure) {
+	c.brokeAt(c.Now(), key, title, f)
 }
 
 // brokeAt is broke for a promise that was broken at an earlier time.
-func (c *Cluster) brokeAt(at time.Duration, key, title string, f *promise.Failure, crashes []promise.Crash) {
+func (c *Cluster) brokeAt(at time.Duration, key, title string, f *promise.Failure) {
 	claim := c.claimName(title)
+	_, crashes := c.exits()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var replicas []known.Replica

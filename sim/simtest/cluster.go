@@ -59,7 +59,6 @@ type Cluster struct {
 	given         givenFaults
 	onLinux       bool            // service.ShortTCPTimeouts would change the TCP timeouts of this run
 	faultLog      rounds.FaultLog // guarded by mu
-	commitCalls   []commitCall
 	watchesOutage atomic.Bool
 	outages       []rounds.Ended // under the faults that have stayed
 

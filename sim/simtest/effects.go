@@ -11,6 +11,7 @@ import (
 	"trial/faults"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
+	"trial/internal/service/sequence"
 	"trial/internal/xslices"
 )
 
@@ -119,70 +120,50 @@ func (e *Effects) InOrderByKey(of Records) { e.check(promise.InOrderByKey, of) }
 // later. It waits no longer than that. Fault scenarios with bursts, single records or a larger cluster have no deadline.
 func (e *Effects) Within(d time.Duration, of Records) {
 	e.c.script.call(e.c, "%s.Within %v of %d records", e.name, d, len(of))
-	of = e.withoutNamelessTombstones(of)
 	leave := e.c.own()
 	e.c.allowed = max(e.c.allowed, d)
 	leave()
-	if e.c.noDeadline {
-		e.awaitAndReport(promise.AtLeastOnce, promise.Within, of.inner(), d)
-		return
-	}
-	records, from := of.inner(), e.c.calmed
-	for _, r := range of {
-		from = max(from, r.At)
-	}
-	late := func() bool {
-		defer e.c.own()()
-		b := e.compare(promise.Within, records)
-		return b.Broken() || len(e.all()) == 0 || slices.ContainsFunc(records, func(r promise.Record) bool { return b.Compared.Lacks(r.ID()) })
-	}
-	for e.c.Now() < from+d && late() {
-		e.c.judge(e.c.runFor(min(step, from+d-e.c.Now())))
-	}
-	e.report(func() *promise.Check {
-		b := e.compare(promise.Within, records)
-		b.Effects = slices.DeleteFunc(slices.Clone(b.Effects), func(x promise.Effect) bool { return x.At > from+d })
-		b.Late = fmt.Sprintf(" %v after the faults", d)
-		return b
-	})
-	e.keepReference(records)
-	e.c.awaitCommits(records)
-	e.c.awaitLoops(false)
+	e.verify(promise.Within, of, d)
 }
 
-func (e *Effects) check(p promise.Kind, records Records) {
-	e.c.script.call(e.c, "%s.%s of %d records", e.name, p, len(records))
+func (e *Effects) check(p promise.Kind, of Records) {
+	e.c.script.call(e.c, "%s.%s of %d records", e.name, p, len(of))
 	e.c.outsideServices(string(p))
-	of := e.withoutNamelessTombstones(records).inner()
-	e.awaitAndReport(p, p, of, 0)
+	e.verify(p, of, 0)
 }
 
-// awaitAndReport waits as long as the guarantee waitFor requires, and then checks p. within is the time that the test allows for a
-// missing effect, or 0.
-func (e *Effects) awaitAndReport(waitFor, p promise.Kind, of promise.Records, within time.Duration) {
-	e.c.awaitSituation()
-	if !e.c.hasDefaultLimit() {
-		within = cmp.Or(within, e.c.cfg.Limit)
-	}
-	if len(of) > 0 {
-		e.c.judge(e.c.exposed(func() error { return e.await(of, waitFor, within) }))
+// verify takes the steps of package sequence. within is the time that promise.Within allows.
+func (e *Effects) verify(p promise.Kind, records Records, within time.Duration) {
+	c, of := e.c, e.withoutNamelessTombstones(records).inner()
+	var deadline time.Duration
+	if p == promise.Within && !c.noDeadline {
+		deadline = c.calmed + within
+		for _, r := range of {
+			deadline = max(deadline, r.At+within)
+		}
+		c.judge(e.await(of, p, within, deadline))
+	} else if c.awaitSituation(); len(of) > 0 {
+		c.judge(c.exposed(func() error { return e.await(of, p, within, 0) }))
 	}
 	e.keepReference(of)
-	e.report(func() *promise.Check { return e.compare(p, of) })
-	if p != promise.AtMostOnce && p != promise.InOrderByKey {
-		e.c.awaitCommits(of)
-	}
-	e.c.awaitLoops(false)
+	e.report(p, of, within, deadline)
+	e.awaitCommits(p, of)
+	c.awaitLoops()
 }
 
-func (e *Effects) compare(p promise.Kind, of promise.Records) *promise.Check {
-	b := &promise.Check{
-		Name: e.name, Title: e.name + "." + string(p), Kind: p, Records: e.c.withoutVaried(of), Effects: e.counted(of), Others: len(e.c.stage.Plan().Clients) > 0,
-		Sent:       e.c.everySent,
-		HowToCount: "select another id with Acked(...).By(...)",
-	}
+// guarantee returns p for some records and the effects so far. The caller owns the simulation.
+func (e *Effects) guarantee(p promise.Kind, of promise.Records) sequence.Guarantee {
+	c, r := e.c, e.c.observe()
+	g := sequence.Guarantee{Run: r, Base: r.Surroundings}
+	b := &g.Base
+	b.Name, b.Title, b.Kind, b.Records, b.Effects = e.name, e.name+"."+string(p), p, c.withoutVaried(of), e.counted(of)
+	b.Others, b.HowToCount = len(c.stage.Plan().Clients) > 0, "select another id with Acked(...).By(...)"
+	b.Unknown = c.sentOdd() || len(of) > 0 && of[0].IsRequest() // requests without a 2xx are not among the records
 	if len(of) > 0 {
 		b.HowToMatch = fmt.Sprintf("The id of a record is its value, unless Acked(%q).By(func(r simtest.Record) string) selects another one", of[0].Topic)
+	}
+	if s := c.situation; s != nil {
+		g.Resent = s.resent
 	}
 	if t := e.topic; t != nil {
 		b.Output, b.IDs = t.name, func(r promise.Record) []string {
@@ -190,66 +171,50 @@ func (e *Effects) compare(p promise.Kind, of promise.Records) *promise.Check {
 			elements, _ := promise.Elements(id)
 			return append(elements, id)
 		}
+		e.compareOutputs(&g)
 	}
-	e.c.mu.Lock()
-	e.c.saw.Excuse(b, e.c.script.story)
-	if s := e.c.situation; s != nil {
-		e.c.saw.AllowResent(b, machinesOf(e.c.services), s.resent)
-	}
-	e.c.mu.Unlock()
-	e.c.ordered = e.c.ordered || p == promise.InOrderByKey
-	b.Unknown = len(of) > 0 && of[0].IsRequest() // requests without a 2xx are not among the records
-	if e.c.sentOdd() {
-		b.Unknown = true
-	}
-	if e.topic != nil {
-		e.compareOutputs(b)
-	}
-	return b
+	return g
 }
 
-// violated returns the check that compare makes, or nil if its promise holds.
-func (e *Effects) violated(compare func() *promise.Check) *promise.Check {
+// report fails the test if p is violated, and otherwise notes what the check has shown. Effects after a deadline don't count.
+func (e *Effects) report(p promise.Kind, of promise.Records, within, deadline time.Duration) {
 	c := e.c
 	defer c.own()()
-	b := compare()
-	if s := c.situation; s != nil {
-		s.work = append(s.work, rounds.WorkOn(b.Records, b.Effects)...)
+	g := e.guarantee(p, of)
+	if g.Within = within; deadline > 0 {
+		g.Base.Effects = xslices.Filter(g.Base.Effects, func(x promise.Effect) bool { return x.At <= deadline })
 	}
-	if len(b.Records) > 0 && b.Broken() {
-		return b
+	c.ordered = c.ordered || p == promise.InOrderByKey
+	if s := c.situation; s != nil {
+		s.work = append(s.work, rounds.WorkOn(g.Base.Records, g.Base.Effects)...)
+	}
+	if c.tolerance != nil {
+		g.Tolerate(c.tolerates)
+	}
+	b := g.Compare()
+	if !b.Holds {
+		c.reportViolation(b.Title, b.Failure())
+		return
 	}
 	if !c.sentOdd() && len(b.AmbiguousIDs()) > 0 {
 		e.noteTombstoneGap(false)
 	}
 	excused, note := b.Excused()
-	c.bookPromise(b, excused)
-	c.measureStandstill(b)
+	c.bookPromise(b.Check, excused)
+	c.measureStandstill(b.Check)
 	c.noteWindows(b)
 	c.noteOutputs(b)
-	c.measurePace(b)
+	c.warn(g.Run.StaleCommits())
+	c.measurePace(b.Check)
 	if note != "" {
 		c.line("%s: %s", b.Title, note)
 	}
-	return nil
+	c.reviewOutage(b.Check)
 }
 
-// report fails the test if the promise of the check that compare makes is broken.
-func (e *Effects) report(compare func() *promise.Check) {
-	compare = e.c.withoutTolerated(compare)
-	c, b := e.c, e.violated(compare)
-	if b == nil {
-		c.reviewOutage(compare)
-		return
-	}
-	b.Crashes, b.Transactions, b.RolledBack = crashesOf(c.hosted()), c.db.committed(), c.db.rolledBack()
-	defer c.own()()
-	c.mu.Lock()
-	faults := c.script.story
-	c.mu.Unlock()
+func (c *Cluster) reportViolation(title string, found *promise.Failure) {
 	where := c.where()
-	found := b.Explain(c.saw, faults)
-	c.broke(found.Key()+" "+where, b.Title, found, b.Crashes)
+	c.broke(found.Key()+" "+where, title, found)
 	c.tellVaried(found)
 	c.saw.TellWait(found, "Config.Limit")
 	c.mu.Lock()
@@ -260,7 +225,7 @@ func (e *Effects) report(compare func() *promise.Check) {
 	}
 	code := ""
 	if found.Weakness == nil {
-		code = c.codeOf(found, b.Crashes)
+		code = c.codeOf(found)
 	}
 	for _, f := range found.Suspects() {
 		c.note(note{Kind: noteSuspect, At: f.At, Text: f.Text})
@@ -271,9 +236,9 @@ func (e *Effects) report(compare func() *promise.Check) {
 // step is the time between two checks for missing effects.
 const step = 250 * time.Millisecond
 
-// await waits until every record has an effect or nothing changes anymore, and then for repetitions. It has a limit
-// that counts from the last record that got its effect. The error says why the run has ended.
-func (e *Effects) await(of promise.Records, p promise.Kind, within time.Duration) error {
+// await waits until every record has an effect or nothing changes anymore, and then for repetitions. With a deadline other
+// than 0, it waits for missing effects until then. The error says why the run has ended.
+func (e *Effects) await(of promise.Records, p promise.Kind, within, deadline time.Duration) error {
 	missing, ids, earliest := map[string]bool{}, map[string]string{}, map[string]time.Duration{}
 	for _, r := range of {
 		id := r.ID()
@@ -298,10 +263,10 @@ func (e *Effects) await(of promise.Records, p promise.Kind, within time.Duration
 		if open < left {
 			progress = now
 		}
-		if open == 0 && p == promise.AtLeastOnce {
+		if open == 0 && (p == promise.AtLeastOnce || p == promise.Within) {
 			return nil
 		}
-		idle := e.waitEnds(p, of, all, progress, within, open == 0) - now
+		idle := e.waitEnds(p, of, all, progress, within, deadline, open == 0) - now
 		if idle <= 0 {
 			return nil
 		}
@@ -316,36 +281,33 @@ func (e *Effects) await(of promise.Records, p promise.Kind, within time.Duration
 }
 
 // waitEnds returns when the wait for effects ends, unless more happens.
-func (e *Effects) waitEnds(p promise.Kind, of promise.Records, all []promise.Effect, progress, within time.Duration, complete bool) time.Duration {
-	defer e.c.own()()
+func (e *Effects) waitEnds(p promise.Kind, of promise.Records, all []promise.Effect, progress, within, deadline time.Duration, complete bool) time.Duration {
+	c := e.c
+	defer c.own()()
 	for _, r := range e.readers {
 		r.Refresh()
 	}
-	wait := rounds.Wait{Witness: e.c.saw, Progress: progress, Limit: e.c.limitForEffects(complete)}
-	if e.c.live == nil {
-		wait.Limit, wait.Hasty = e.c.limitForGroups(), p == promise.AtMostOnce // that promise expects missing effects
+	if c.saw.Waited = 0; deadline > 0 {
+		return deadline
 	}
-	if wait.Limit > 0 && e.c.hasDefaultLimit() { // the default limit assumes client timeouts of at most five minutes
-		wait.Limit += 2 * max(e.c.saw.Tap.Timeout()-defaultLimit, 0)
-	}
-	if !complete && e.c.saw.Tap.Connected() && (p != promise.AtMostOnce || len(all) == 0) {
-		wait.Assumed = e.c.assumedPace(of, all)
-		wait.Limit += wait.Assumed.Slack()
+	wait := sequence.Wait{Witness: c.saw, Progress: progress, Limit: c.ownLimit(), Hasty: c.live == nil && p == promise.AtMostOnce}
+	if !complete && c.saw.Tap.Connected() && (p != promise.AtMostOnce || len(all) == 0) {
+		wait.Assumed = c.assumedPace(of, all)
 	}
 	if n := len(all); n > 0 {
 		wait.Active = all[n-1].At
 	}
-	if p != promise.AtMostOnce && p != promise.InOrderByKey { // those allow missing effects
-		// One such wait is enough for a run that has failed. Without services, only the function of Run itself could add an effect.
-		wait.Patient = within == 0 && wait.Assumed.Effects == 0 && !e.c.hasty && !e.c.Failed() && (e.c.live != nil || len(e.c.hosted()) > 0)
-		if within > 0 {
-			wait.Until = progress + within
-		}
+	if least := cmp.Or(within, wait.Limit); least > 0 && sequence.NeedsEffects(p) {
+		wait.Until = progress + least
 	}
-	_, end := wait.End(e.c.Now(), complete)
-	e.c.saw.Waited = 0
-	if now := e.c.Now(); now >= end && !complete && wait.Patient {
-		e.c.saw.Waited = now - progress
+	// One LastWait is enough for a run that has failed. Without services, only the function of Run itself could add an effect.
+	wait.Patient = sequence.NeedsEffects(p) && !c.hasty && !c.Failed() && (c.live != nil || len(c.hosted()) > 0)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	wait.Log = c.faultLog
+	_, end := wait.End(c.Now(), complete)
+	if c.Now() >= end && !complete {
+		wait.GiveUp(c.Now())
 	}
 	return end
 }

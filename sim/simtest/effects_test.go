@@ -352,3 +352,18 @@ func TestAnEffectOfTwoRecordsWithOneID(t *testing.T) {
 			produced app orders-0@1 outcome=ok peer=n?
 			processed again=true`}.check(t, o, f)
 }
+
+func TestWithinReadsPartitionsThatAreNewerThanItsTopicCall(t *testing.T) {
+	_, _, o := try(t, Config{Topics: orders, Faults: NoFaults}, func(c *Cluster) error {
+		bills, shop := c.Topic("bills", Value), c.Producer("shop")
+		c.Must(c.CreateTopic(Topic{Name: "bills"}))
+		shop.Send("orders", "", "a")
+		shop.Send("bills", "", "a")
+		c.Await(shop.Settled())
+		bills.Within(time.Minute, c.Acked("orders"))
+		return nil
+	})
+	if o.key() != "" {
+		t.Error(o.fails)
+	}
+}

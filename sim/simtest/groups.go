@@ -130,7 +130,7 @@ func (g *GroupConsumer) Commit() *Operation {
 	defer g.c.own()()
 	g.c.script.call(g.c, "%s commits", g.g.Name())
 	g.c.noteStep(faults.CommitRequest)
-	g.c.noteCommit()
+	g.c.noteStep(storesOffsets)
 	return g.c.operation(g.g.Commit())
 }
 

@@ -13,7 +13,7 @@ import (
 	"trial/clock"
 	"trial/internal/service"
 	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
+	"trial/internal/service/sequence"
 	"trial/sim/bubble"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
@@ -304,7 +304,7 @@ func (r *runner) inBubble(t *testing.T, a attempt, opts cluster.RunOptions, file
 	rec := files.record(&opts)
 	opts.Margin = true
 	cfg := bubble.Config{Plan: a.plan, Options: opts, Patience: r.cfg.Patience, Clock: r.clock, InOrder: a.inOrder, OwnProcess: runDir != ""}
-	cfg.Limit = time.Hour + 2*lengthOf(a.round) + 16*a.pace + rounds.LastWait + promise.LongestLoopWatch // for the faults, and for the waits after them
+	cfg.Limit = time.Hour + 2*lengthOf(a.round) + 16*a.pace + sequence.LastWait + promise.LongestLoopWatch // for the faults, and for the waits after them
 	if r.sink != nil {
 		cfg.OnRealDial = func(address string) { r.sink(note{Kind: noteOutside, Text: address}) }
 	}

@@ -49,7 +49,8 @@ func (p *processes) runBuilt(a attempt, o order) outcome {
 
 // codeOf returns the lines of a report about the code of the Go packages, which may correct the cause of a failure.
 // The caller owns the simulation.
-func (c *Cluster) codeOf(f *promise.Failure, crashes []promise.Crash) (text string) {
+func (c *Cluster) codeOf(f *promise.Failure) (text string) {
+	_, crashes := c.exits()
 	for _, s := range c.hosted() {
 		if p, ok := s.(goprogram.Holder); ok {
 			text += goprogram.Explain(p, f, c.saw, crashes)

@@ -8,9 +8,8 @@ import (
 
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
+	"trial/internal/service/sequence"
 	"trial/internal/xslices"
-	"trial/sim/bubble"
 )
 
 // A run can't start another one. So a run with suspect records only notes that it needs a reference (see promise.References). The
@@ -99,7 +98,7 @@ func (e *Effects) keepReference(of promise.Records) {
 	}
 	c.judge(c.runFor(lastOutputs))
 	defer c.own()()
-	found := e.compare(promise.AtLeastOnce, of).Reference(c.saw)
+	found := e.guarantee(promise.AtLeastOnce, of).Check().Reference(c.saw)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.seen.Compared.Reference == nil {
@@ -110,13 +109,10 @@ func (e *Effects) keepReference(of promise.Records) {
 }
 
 // compareOutputs completes a check of a topic. The caller owns the simulation.
-func (e *Effects) compareOutputs(b *promise.Check) {
-	c := e.c
-	c.mu.Lock()
-	story := c.script.story
-	c.mu.Unlock()
+func (e *Effects) compareOutputs(g *sequence.Guarantee) {
+	b := &g.Base
 	var references promise.References
-	if first := xslices.Find(story, func(f *promise.Fault) bool { return f.Own >= 0 && f.At > 0 }); first != nil {
+	if first := xslices.Find(g.Run.Faults, func(f *promise.Fault) bool { return f.Own >= 0 && f.At > 0 }); first != nil {
 		// The earlier half of the records before the first fault have all their outputs by then.
 		early := xslices.Filter(b.Records, func(r promise.Record) bool { return r.At < time.Duration(first.At) })
 		early = early[:len(early)/2]
@@ -127,8 +123,7 @@ func (e *Effects) compareOutputs(b *promise.Check) {
 		b.Fanout = promise.LearnFanout(early, xslices.Filter(b.Effects, func(x promise.Effect) bool { return ids[x.ID] && x.At < time.Duration(first.At) }))
 		references = e.reference
 	}
-	b.Crashes = crashesOf(c.hosted())
-	b.Compared = b.CompareOutputs(c.saw, story, c.disturbances(), references)
+	b.Compared = g.CompareOutputs(references)
 }
 
 // reference implements promise.References.
@@ -152,45 +147,32 @@ func (e *Effects) shortCounter(of promise.Records, p promise.Kind) func(all []pr
 	return func(all []promise.Effect) int {
 		if len(all) != seen && len(all) > len(of) && e.topic != nil {
 			defer e.c.own()()
-			b := e.compare(p, of)
-			seen, short = len(all), xslices.Count(of, func(r promise.Record) bool { return b.Compared.Lacks(r.ID()) })
+			compared := e.guarantee(p, of).Base.Compared
+			seen, short = len(all), xslices.Count(of, func(r promise.Record) bool { return compared.Lacks(r.ID()) })
 		}
 		return short
 	}
 }
 
-func (c *Cluster) disturbances() (d rounds.Disturbances) {
-	for _, s := range c.hosted() {
-		d.Exits = append(d.Exits, xslices.Map(s.Exits(), func(x bubble.Exit) time.Duration { return x.At })...)
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	d.Faults = slices.Clone(c.faultLog)
-	return d
-}
-
 const optionalOutput = "If it is optional, accept this warning. To require it, check a second Cluster.Topic whose id function matches only that output."
 
 // noteOutputs adds the warnings and notes about a check that has passed. The caller owns the simulation.
-func (c *Cluster) noteOutputs(b *promise.Check) {
-	found := rounds.Warning(exits.MissingOutput, b.MissingOutputs(optionalOutput))
-	if b.Crashes = crashesOf(c.hosted()); len(b.Records) > 0 && len(c.hosted()) > 0 {
-		found = slices.Concat(found, c.audit().Outputs(b, c.db.committed()), c.audit().Commits())
-	}
+func (c *Cluster) noteOutputs(b sequence.Comparison) {
 	var disturbed time.Duration
 	if s := c.situation; s != nil && !s.odd && len(s.Injections) > 0 {
 		disturbed = s.Injections[0].Due
 	}
-	found = append(found, rounds.Warning(exits.PhantomInput, b.Phantoms(c.saw, b.Strays(), disturbed))...)
-	notes := rounds.OutputNotes(b, "it has no fault-free run with the same records")
+	c.warn(b.Warnings(optionalOutput, b.Strays(), disturbed))
+	notes := b.Notes("it has no fault-free run with the same records")
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.seen.Repaired.Notes = append(c.seen.Repaired.Notes, notes...)
-	c.warn(found)
 }
 
-// warn adds warnings to the run. The caller holds c.mu.
+// warn adds warnings to the run.
 func (c *Cluster) warn(found []exits.Warning) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	for _, w := range found {
 		(*exits.Told)(&c.seen.Repaired.Outputs).Add(w)
 	}

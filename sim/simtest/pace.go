@@ -42,7 +42,7 @@ func (c *Cluster) measurePace(b *promise.Check) {
 // assumedPace returns the pace that a wait for missing effects allows in a run without faults, if the services may still hold the
 // records. It ends before the limit of the run.
 func (c *Cluster) assumedPace(of promise.Records, effects []promise.Effect) (p promise.Pace) {
-	if c.live == nil || c.situation != nil || c.cfg.Limit != defaultLimit || c.hasHadFaults() || c.Now() > 3*promise.LongestPace {
+	if c.live == nil || c.situation != nil || c.ownLimit() > 0 || c.hasHadFaults() || c.Now() > 3*promise.LongestPace {
 		return p
 	}
 	holds := len(effects) == 0
@@ -57,13 +57,19 @@ func (c *Cluster) assumedPace(of promise.Records, effects []promise.Effect) (p p
 
 // limit returns Config.Limit. The default is longer for a slow service; a limit that the test has set stays as it is.
 func (c *Cluster) limit() time.Duration {
-	if c.live != nil && c.hasDefaultLimit() {
+	if c.live != nil && c.ownLimit() == 0 {
 		return c.cfg.Limit + c.saw.Pace.Slack()
 	}
 	return c.cfg.Limit
 }
 
-func (c *Cluster) hasDefaultLimit() bool { return c.cfg.Limit == defaultLimit+c.situation.length() }
+// ownLimit returns Config.Limit if the test has set it, and otherwise 0.
+func (c *Cluster) ownLimit() time.Duration {
+	if c.cfg.Limit == defaultLimit+c.situation.length() {
+		return 0
+	}
+	return c.cfg.Limit
+}
 
 // adoptPace gives the pace to all further runs.
 func (x *executor) adoptPace(p service.Pace) {

@@ -130,7 +130,7 @@ type attempt struct {
 	recordsSteps bool // for outcome.betweenSteps
 
 	rerun promise.Rerun // see runner.explained
-	hasty bool          // it does without rounds.LastWait, so a run without haste must confirm its failure
+	hasty bool          // it does without sequence.LastWait, so a run without haste must confirm its failure
 
 	// Only for Live.
 	window  *service.Window // see search.Attempt
@@ -214,7 +214,7 @@ type seen struct {
 	StandsStill         bool       // the first failure is work that has ceased, or a wait that has timed out
 
 	FirstLoss    promise.FirstLoss // of the first failure
-	WaitedInVain bool              // a check has failed after rounds.LastWait
+	WaitedInVain bool              // a check has failed after sequence.LastWait
 
 	Weaknesses []weakness.Kind // that have taken effect, and may affect clients
 

@@ -10,6 +10,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
+	"trial/internal/service/sequence"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
@@ -26,10 +27,9 @@ const (
 // outageWatch follows a fault that stays, until a later check of effects can judge it. The function of the test may wait anywhere.
 type outageWatch struct {
 	rounds.Outage
-	c       *Cluster
-	crashes []promise.Crash
-	halves  map[*feed]int // of the records that were left at the fault
-	loaded  time.Duration // when the load has ended, or 0
+	c      *Cluster
+	halves map[*feed]int // of the records that were left at the fault
+	loaded time.Duration // when the load has ended, or 0
 }
 
 // watchOutage does nothing unless the situation has a fault that stays.
@@ -55,10 +55,8 @@ func (c *Cluster) newOutageWatch(j *rounds.Injector) *outageWatch {
 func (w *outageWatch) services() []service.Service { return w.c.surveyOf(nil).Services }
 
 func (w *outageWatch) started(machine string) time.Duration {
-	c := w.c
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return lastEnd(machine, c.script.story, w.crashes)
+	r := w.c.observe()
+	return lastEnd(machine, r.Faults, r.Surroundings.Crashes)
 }
 
 func (w *outageWatch) run(fault *rounds.Injection) {
@@ -78,12 +76,10 @@ func (w *outageWatch) repeat(pause time.Duration, look func(now time.Duration) b
 		case <-c.live.ctx.Done():
 			return false
 		}
-		crashes := crashesOf(c.hosted())
 		leave, err := c.live.enter()
 		if err != nil {
 			return false
 		}
-		w.crashes = crashes
 		ends = look(c.Now())
 		leave()
 	}
@@ -158,23 +154,17 @@ func (w *outageWatch) seemsDone() bool {
 	return len(input) > 0 && effects >= len(input) && !slices.ContainsFunc(input, c.saw.Uncommitted)
 }
 
-// reviewOutage follows a check whose promise holds now. It must have held before the end of a fault that has stayed, too.
-func (c *Cluster) reviewOutage(compare func() *promise.Check) {
-	if !c.watchesOutage.Load() {
-		return
-	}
-	crashes := crashesOf(c.hosted())
-	defer c.own()()
-	b := compare()
-	broken := b.Broken() // this also resolves the ids of the effects
-	if broken || b.Kind == promise.AtMostOnce || b.Kind == promise.InOrderByKey {
+// reviewOutage follows a check whose promise holds now. It must have held before the end of a fault that has stayed, too. The
+// caller owns the simulation.
+func (c *Cluster) reviewOutage(b *promise.Check) {
+	if !sequence.NeedsEffects(b.Kind) {
 		return
 	}
 	for _, outage := range c.outages {
 		standstill, f := outage.Review(b, c.allowed)
 		c.noteStandstill(standstill)
 		if f != nil {
-			c.brokeAt(outage.At(), f.Key()+" "+c.where(), b.Title, f, crashes)
+			c.brokeAt(outage.At(), f.Key()+" "+c.where(), b.Title, f)
 			c.violate(f.Key()+" "+c.where(), c.where()+": ", f, "")
 			return
 		}

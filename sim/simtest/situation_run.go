@@ -217,10 +217,9 @@ func (s *situation) checkReplicas() {
 	c.pollUntil(func() bool {
 		return len(s.replicas.Silent(began)) == 0 || c.Now() > began+s.replicas.Limit()+c.saw.Pace.Slack()
 	})
-	crashes := crashesOf(c.hosted())
 	defer c.own()()
 	if f := s.replicas.Dead(began, c.Now()); f != nil {
-		c.broke(f.Key(), "the membership of "+f.Replica, f, crashes)
+		c.broke(f.Key(), "the membership of "+f.Replica, f)
 		c.violate(f.Key(), "", f, "")
 	}
 }

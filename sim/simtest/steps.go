@@ -35,9 +35,12 @@ type serviceStep struct {
 // callStack tells steps apart even if they go through the same helper function.
 type callStack [12]uintptr
 
+// storesOffsets marks a call that commits offsets, or adds them to a transaction. Every run records those, for the audit of commits.
+const storesOffsets faults.RequestKind = "offsets"
+
 // noteStep records that a service is about to take a step.
 func (c *Cluster) noteStep(kind faults.RequestKind) {
-	if c.thread == nil || !c.recordsSteps || c.calmed > 0 {
+	if c.thread == nil || kind != storesOffsets && (!c.recordsSteps || c.calmed > 0) {
 		return
 	}
 	s := serviceStep{machine: c.thread.replica.name, kind: kind, at: c.now()}
@@ -55,6 +58,9 @@ func (c *Cluster) faultsBetweenSteps() (list faults.Schedule) {
 	var gaps []gap
 	latest := map[string]callStack{} // by machine
 	for i, s := range c.steps {
+		if s.kind == storesOffsets {
+			continue
+		}
 		if from, ok := latest[s.machine]; ok {
 			g := xslices.FindOrAdd(&gaps, gap{from: from, to: s.site}, func(g *gap) bool { return g.from == from && g.to == s.site })
 			g.steps = append(g.steps, i)

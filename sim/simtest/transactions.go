@@ -145,7 +145,7 @@ func (t *TransactionalProducer) SendTo(topic string, partition int, key, value s
 func (t *TransactionalProducer) SendOffsets(of *GroupConsumer) *Operation {
 	defer t.p.c.own()()
 	t.p.c.script.call(t.p.c, "%s sends the offsets of %s", t.name(), of.g.Name())
-	t.p.c.noteCommit()
+	t.p.c.noteStep(storesOffsets)
 	a, err := t.t.SendOffsets(of.g)
 	t.use("SendOffsets", err)
 	return t.p.c.operation(a)
@@ -157,7 +157,7 @@ func (t *TransactionalProducer) SendOffsets(of *GroupConsumer) *Operation {
 func (t *TransactionalProducer) SendOffsetsUnfenced(of *GroupConsumer) *Operation {
 	defer t.p.c.own()()
 	t.p.c.script.call(t.p.c, "%s sends the offsets of %s without its generation", t.name(), of.g.Name())
-	t.p.c.noteCommit()
+	t.p.c.noteStep(storesOffsets)
 	a, err := run.SendOffsetsUnfenced(t.t, of.g)
 	t.use("SendOffsetsUnfenced", err)
 	return t.p.c.operation(a)

@@ -8,6 +8,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
+	"trial/internal/service/sequence"
 	"trial/internal/xslices"
 )
 
@@ -53,18 +54,17 @@ func (c *Cluster) exposed(wait func() error) error {
 }
 
 // noteWindows adds those of a check that has passed. The caller owns the simulation.
-func (c *Cluster) noteWindows(b *promise.Check) {
+func (c *Cluster) noteWindows(b sequence.Comparison) {
 	if c.live == nil { // the tap does not see simulated clients
 		return
 	}
-	machines := machinesOf(c.hosted())
-	e := promise.Exposure{MayHold: c.cfg.Faults.kind() != service.Crashes, Statements: c.db.committed(), At: func(machine string, at time.Duration) (time.Duration, bool) {
+	e := promise.Exposure{MayHold: c.cfg.Faults.kind() != service.Crashes, At: func(machine string, at time.Duration) (time.Duration, bool) {
 		since, ok := c.sudden.Exposed(at)
-		return since, ok && slices.Contains(machines, machine)
+		return since, ok && slices.Contains(b.Machines, machine)
 	}}
 	e.Ends = xslices.Map(c.live.ends, func(end processEnd) promise.ProcessEnd { return end.ProcessEnd })
 	e.Survived = func(s promise.Survivor) { c.noteSurvivor(b.Name, s) }
-	found := b.Windows(c.saw, e)
+	found := b.CrashWindows(e)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.seen.Windows.Join(found)

@@ -1,6 +1,6 @@
 // Package rounds executes the rounds of package service within one run, for programs and Go tests alike. It
-// builds the map of the services, injects faults, decides whether a scenario occurred and how long to wait for outputs,
-// and checks that instances recover.
+// builds the map of the services, injects faults, decides whether a scenario occurred, and checks that instances
+// recover.
 //
 // # When a scenario counts
 //
@@ -8,10 +8,6 @@
 // error counts only if a request received it. A scenario that delays several lines of code needs only one of its
 // delays, because some lines run only for the first record. A scenario that didn't occur is retried on another
 // instance, and then reported as never reached.
-//
-// A record counts as lost once nothing has progressed for longer than all timeouts that the clients sent to the
-// brokers. The wait lasts at most an hour of virtual time, longer for slow services, and two minutes for advisory odd
-// input without other faults.
 //
 // # Sustained outages
 //
@@ -68,5 +64,5 @@
 //   - each fault of a round either happened as written, or has a recorded reason why not
 //   - nothing here lets time pass: the caller owns the clock
 //
-// Not here: how services run (internal/program, sim/bubble), their workload, and their guarantees (internal/service/promise).
+// Not here: how services run (internal/program, sim/bubble), their workload, and their guarantees (internal/service/sequence).
 package rounds

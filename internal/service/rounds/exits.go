@@ -24,6 +24,8 @@ type ExitJudge struct {
 	HasStore bool
 	// Working is when the workload began. Until then a service may exit because its dependencies aren't up.
 	Working time.Duration
+	// AllowsCrashLoops says that the user accepts crashes without a fault.
+	AllowsCrashLoops bool
 }
 
 // Judge returns an exit of the service with its fields Under, Unprovoked and Calm.
@@ -47,7 +49,7 @@ func (j ExitJudge) Judge(e exits.Exit) exits.Exit {
 	if len(s.Requests) == 0 || isForced {
 		e.Under = nil
 	}
-	if e.At >= j.Working && (e.Unprovoked || !isForced) {
+	if e.At >= j.Working && !j.AllowsCrashLoops && (e.Unprovoked || !isForced) {
 		e.Calm = v.calm(j.Faults, e.At)
 	}
 	return e

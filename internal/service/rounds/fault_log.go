@@ -48,17 +48,30 @@ func (l FaultLog) EndAt(at time.Duration, nodes []string) {
 	}
 }
 
-// recoveryTime is how long clients may still get errors after a fault has ended.
-const recoveryTime = 30 * time.Second
+// recovered returns until when clients may get errors. Back-offs double, so a client notices the end of a fault at most as much later
+// as the fault lasted.
+func (f loggedFault) recovered() time.Duration {
+	const recovery, longestBackoff = 10 * time.Second, 2 * time.Minute // the latter is TCP's
+	return f.to + recovery + min(f.to-f.from, longestBackoff)
+}
 
 // Recovered returns when the last fault or event has stopped mattering. That lies ahead while one lasts.
 func (l FaultLog) Recovered() (at time.Duration) {
+	const least = 30 * time.Second // more than for the warning about an exit, because a redelivery loop fails the test
 	for _, f := range l {
 		if at = max(at, f.to); !service.IsEvent(f.Fault) {
-			at = max(at, f.to+recoveryTime)
+			at = max(at, f.recovered(), f.to+least)
 		}
 	}
 	return at
+}
+
+// PartitionsNoticed is how long clients may take to notice new partitions. Sarama's default is the longest.
+const PartitionsNoticed = 10 * time.Minute
+
+// AddsPartitions reports whether an event has added partitions or topics.
+func (l FaultLog) AddsPartitions() bool {
+	return slices.ContainsFunc(l, func(f loggedFault) bool { return f.Action == service.AddPartitions || f.Action == service.AddTopics })
 }
 
 // before returns the faults that may have caused something at a time: the one that has ended last, however long ago, and those

@@ -25,7 +25,7 @@ func (o *Outage) expected() time.Duration {
 	if slices.ContainsFunc(o.Injector.Injections, func(in *Injection) bool {
 		return in.Action == service.AddPartitions || in.Action == service.AddTopics || in.Error == service.NoResponse
 	}) {
-		limit += partitionsNoticed
+		limit += PartitionsNoticed
 	}
 	return max(limit, o.Allowed)
 }
@@ -36,7 +36,7 @@ func (o *Outage) Limit() time.Duration {
 	if !o.isBroker || o.endsSoon {
 		return o.limitAtEnd()
 	}
-	rescue := partitionsNoticed
+	rescue := PartitionsNoticed
 	if service.MayTimeOut(o.fault.Fault) {
 		rescue = max(rescue, time.Duration(simnet.LinuxUserTimeout).Round(time.Second))
 	}

@@ -20,9 +20,7 @@ func TestEachLimitOutlastsTwoTurnsOfASlowService(t *testing.T) {
 	w := &promise.Witness{Tap: wiretap.New()}
 	limits := func() map[string]time.Duration {
 		of := func(a absence) time.Duration { return (&Outage{Injector: &Injector{}, Witness: w, absence: a}).Limit() }
-		_, end := Wait{Witness: w}.End(0, false)
 		return map[string]time.Duration{
-			"a missing effect":     end,
 			"an absent replica":    of(absence{}),
 			"an absent broker":     of(absence{isBroker: true, fault: &Injection{}}),
 			"the end of an outage": of(absence{isBroker: true, endsSoon: true}),

@@ -40,6 +40,9 @@ func (r *Replicas) Watch(now time.Duration, service string, machines []string) {
 	}
 }
 
+// ChatterLimit is the least time for which a wait allows clients to be active without any progress.
+const ChatterLimit = 10 * time.Minute
+
 // Limit returns how long a replica may take to join its group again.
 func (r *Replicas) Limit() time.Duration { return max(r.Tap.Timeout(), ChatterLimit) }
 

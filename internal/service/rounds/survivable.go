@@ -76,13 +76,11 @@ func (v victim) survivable(log FaultLog, at time.Duration) (under []string, unpr
 	return under, len(log) == 0
 }
 
-// calm returns how long ago the last fault ended, or 0 if its aftermath may last. Back-offs double, so a client notices the end of a
-// fault at most as much later as the fault lasted.
+// calm returns how long ago the last fault ended, or 0 if its aftermath may last.
 func (v victim) calm(log FaultLog, at time.Duration) time.Duration {
-	const recovery, longestBackoff = 10 * time.Second, 2 * time.Minute // the latter is TCP's
 	var ended time.Duration
 	for _, f := range xslices.Filter(log, func(f loggedFault) bool { return f.from <= at && v.weigh(f) != weightless }) {
-		if at < f.to+recovery+min(f.to-f.from, longestBackoff) {
+		if at < f.recovered() {
 			return 0
 		}
 		ended = max(ended, f.to)

@@ -67,5 +67,8 @@ func TestAnExitIsCalmOnlyAfterTheAftermathOfEachFault(t *testing.T) {
 		if got := (victim{machine: "app-1", hasPeers: true}).calm(log, 300*time.Second); got != c.want*time.Second {
 			t.Errorf("%+v: %v", c, got)
 		}
+		if c.want == 0 && log.Recovered() <= 300*time.Second {
+			t.Errorf("%+v: redeliveries count from %v", c, log.Recovered())
+		}
 	}
 }

@@ -10,18 +10,18 @@ import (
 	"trial/engine/kafka"
 	"trial/internal/phrase"
 	"trial/internal/verdict"
-	"trial/internal/wiretap"
 	"trial/internal/xslices"
+	"trial/sim/cluster/run"
 )
 
 // OldRequests names the requests for which Trial's brokers closed the connections of a service, or returns false. The client gets no
 // error code, and a pass proves little: a service whose commits never arrive cannot commit too early. Callers add the remedy.
-func OldRequests(tap *wiretap.Tap, name string, machines []string) (gap verdict.Shortfall, has bool) {
+func OldRequests(stage *run.Stage, name string, machines []string) (gap verdict.Shortfall, has bool) {
 	var old []string
 	for _, machine := range machines {
-		old = xslices.Union(old, removedVersions(tap.UseOf(machine).Oldest))
+		old = xslices.Union(old, removedVersions(run.TapOf(stage).UseOf(machine).Oldest))
 	}
-	if len(old) == 0 {
+	if len(old) == 0 || run.EngineOf(stage) != nil {
 		return gap, false
 	}
 	return verdict.Shortfall{Code: "client-too-old", Subject: "old requests of " + name,

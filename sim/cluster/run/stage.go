@@ -446,8 +446,7 @@ func (s *Stage) Calm() error {
 	}
 	s.endFaults()
 	s.run.heal()
-	s.run.watchedUntil = s.Now().Add(lateFailures)
-	s.run.watchSuperseded()
+	s.run.watchedUntil = s.Now().Add(lateFailures) // further faults may follow
 	s.run.manualFaults += s.inj.Injected()
 	s.inj = s.injector()
 	return nil

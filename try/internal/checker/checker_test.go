@@ -34,7 +34,7 @@ func observed(t *testing.T, text string) (checker.Run, *spec.Promise) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return checker.Run{Spec: s, Now: time.Minute, Begins: []time.Duration{0, 10 * time.Second}, Witness: idleWitness(t, s),
+	return checker.Run{Spec: s, Now: time.Minute, Begins: []time.Duration{0, 10 * time.Second}, Witness: idleWitness(t, s), Name: spec.Name,
 		Surroundings: promise.Check{Sent: func() promise.Records { return nil }}, Activity: func(*spec.Promise) string { return "" }}, s.Promises[0]
 }
 
@@ -74,11 +74,11 @@ func TestEffects(t *testing.T) {
 		"effects of no record":        {"once", "a b", "x", "unmatched"},
 	} {
 		r, p := observed(t, c.kind+": {topic: out}")
-		f := checker.Flow{Promise: p, Acked: 1, Records: records(c.sent).By(promise.Key), Known: map[string]bool{"a": true, "": true}, Exempt: map[string]bool{"exempt": true},
-			Effects: xslices.Map(records(c.done), func(x promise.Record) promise.Effect { return promise.Effect{ID: x.Key, At: x.At} })}
-		v := checker.Works(r, f)
+		f := r.Flow(p, "", records(c.sent).By(promise.Key), xslices.Map(records(c.done), func(x promise.Record) promise.Effect { return promise.Effect{ID: x.Key, At: x.At} }))
+		f.Acked, f.Known, f.Exempt = 1, map[string]bool{"a": true, "": true}, map[string]bool{"exempt": true}
+		v := f.Works()
 		if !v.Failed() {
-			v, _ = checker.Effects(r, f)
+			v, _ = f.Judge()
 		}
 		if got := outcome(v); got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
@@ -90,7 +90,7 @@ func TestAnExceptionLastsUntilTheEndOfItsRound(t *testing.T) {
 	r, p := observed(t, "once: {topic: out, unless: crashes}")
 	r.Begins, r.LastRoundWith = append(r.Begins, 20*time.Second), map[string]int{"network": 2}
 	for crash, want := range map[time.Duration]time.Duration{time.Second: 0, 15 * time.Second: 20 * time.Second, 25 * time.Second: r.Now + 1} {
-		r.Crashes = []promise.Crash{{At: crash}}
+		r.Surroundings.Crashes = []promise.Crash{{At: crash}}
 		if got := r.SuspendedUntil(p); got != want {
 			t.Errorf("a crash at %v suspends until %v, want %v", crash, got, want)
 		}
@@ -99,7 +99,7 @@ func TestAnExceptionLastsUntilTheEndOfItsRound(t *testing.T) {
 
 func TestOnlyCrashesAfterTheFaultsAreALoop(t *testing.T) {
 	r, p := observed(t, "no-crash-loop")
-	r.Crashes = slices.Repeat([]promise.Crash{{At: 20 * time.Second, Machine: "app-2"}}, 6)
+	r.Surroundings.Crashes = slices.Repeat([]promise.Crash{{At: 20 * time.Second, Machine: "app-2"}}, 6)
 	loop, rest := checker.Rest(r, p.Kind, 15*time.Second), checker.Rest(r, p.Kind, 25*time.Second)
 	if outcome(loop) != "crashing" || loop.Failure.Replica != "app-2" || outcome(rest) != "checked {0 0 0}" {
 		t.Errorf("%+v and %+v", loop, rest)

@@ -5,6 +5,7 @@ import (
 
 	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
+	"trial/internal/service/sequence"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	"trial/try/internal/ruling"
@@ -12,20 +13,13 @@ import (
 
 // Run has the observations that all checkers share.
 type Run struct {
+	sequence.Run
 	Spec   *spec.Spec
-	Now    time.Duration
 	Begins []time.Duration // of the first records, and of each round
-	Faults promise.Faults
 	// LastRoundWith has the latest round that has had a fault, by its kind and by its family.
 	LastRoundWith map[string]int
-	Crashes       []promise.Crash
-	Witness       *promise.Witness
-	Machines      int
 	OnTrial       []string      // the first machine of each service that is no dependency
 	WaitLimit     time.Duration // after which missing effects were given up, or 0
-	NoDeadline    bool          // see world.World
-	// Surroundings has what a story needs to know about the machines and the load. Each check begins as a copy of it.
-	Surroundings promise.Check
 	// Activity tells how far the programs have come with a promise.
 	Activity func(*spec.Promise) string
 }
@@ -50,7 +44,7 @@ func (r Run) SuspendedUntil(p *spec.Promise) time.Duration {
 		round = max(round, r.LastRoundWith[class])
 	}
 	if p.ExceptsCrashes() { // a program may also crash by itself
-		for _, c := range r.Crashes {
+		for _, c := range r.Surroundings.Crashes {
 			round = max(round, r.RoundAt(c.At))
 		}
 	}

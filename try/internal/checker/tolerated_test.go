@@ -5,14 +5,13 @@ import (
 	"testing"
 
 	"trial/internal/service/promise"
-	"trial/try/internal/checker"
 	"trial/try/internal/ruling"
 )
 
 func TestAToleratedLossDoesNotHideARepetition(t *testing.T) {
 	r, p := observed(t, "once: {topic: out}")
-	f := checker.Flow{Promise: p, Records: records("a b c d").By(promise.Key), Effects: []promise.Effect{{ID: "a"}, {ID: "c"}, {ID: "c"}}}
-	ids := checker.Tolerated(r, f, func(x *ruling.Failure) bool { return x.Kind == promise.Lost })
+	f := r.Flow(p, "", records("a b c d").By(promise.Key), []promise.Effect{{ID: "a"}, {ID: "c"}, {ID: "c"}})
+	ids := f.Tolerated(func(x *ruling.Failure) bool { return x.Kind == promise.Lost })
 	if !slices.Equal(ids, []string{"b", "d"}) {
 		t.Errorf("%q", ids)
 	}
@@ -20,8 +19,8 @@ func TestAToleratedLossDoesNotHideARepetition(t *testing.T) {
 
 func TestEachLostRecordIsExamined(t *testing.T) {
 	r, p := observed(t, "once: {topic: out}")
-	f := checker.Flow{Promise: p, Records: records("a b c").By(promise.Key), Effects: []promise.Effect{{ID: "a"}}}
-	ids := checker.Tolerated(r, f, func(x *ruling.Failure) bool { return x.Record.ID() == "b" })
+	f := r.Flow(p, "", records("a b c").By(promise.Key), []promise.Effect{{ID: "a"}})
+	ids := f.Tolerated(func(x *ruling.Failure) bool { return x.Record.ID() == "b" })
 	if !slices.Equal(ids, []string{"b"}) {
 		t.Errorf("%q", ids)
 	}

@@ -12,23 +12,19 @@ func (t *Tracker) AwaitCommits() {
 	if t.w.Over() || t.w.Waiting.Hasty() || t.w.RealTime || t.stuck != nil {
 		return
 	}
-	sleep := func(d time.Duration) bool {
-		t.Watch(d)
-		return !t.w.Over()
-	}
-	t.stuck = t.w.Audit().StuckCommit(promise.CommitWait{Finished: t.isFinished, Now: t.w.Now, Sleep: sleep, Send: func(d time.Duration) bool {
+	h := t.host("waiting for offset commits")
+	t.stuck = h.AwaitCommits(promise.CommitWait{Finished: t.isFinished, Send: func(d time.Duration) bool {
 		const longestLoad = 10 * time.Second
 		t.traffic.Resume()
 		t.traffic.SendFor(min(d, longestLoad))
-		return sleep(d - min(d, longestLoad))
+		return h.Sleep(d - min(d, longestLoad))
 	}})
 }
 
 // isFinished reports whether a record lacks no output. One that a service has passed on may be the copy of any missing record.
 func (t *Tracker) isFinished(topic string, partition int, offset int64) bool {
 	return !slices.ContainsFunc(t.flows, func(f *flow) bool {
-		return len(f.missing) > 0 && (f.From != topic || slices.ContainsFunc(f.covered(t.traffic), func(x promise.Record) bool {
-			return x.Partition == partition && x.Offset == offset && f.missing[f.by.ID(x)]
-		}))
+		isRecord := func(x promise.Record) bool { return x.Partition == partition && x.Offset == offset }
+		return len(f.missing) > 0 && (f.From != topic || slices.ContainsFunc(t.unfinished(f), isRecord))
 	})
 }

@@ -153,16 +153,16 @@ func (t *Tracker) Reference() Reference {
 	t.Settle(true)
 	all := Reference{}
 	for _, f := range t.counted() {
-		all[t.referenceKey(f)] = checker.UsualOutputs(t.observeOutputs(f))
+		all[t.referenceKey(f)] = t.observeOutputs(f).Check().Reference(t.w.Witness)
 	}
 	return all
 }
 
 // observeOutputs is observeFlow for the records that must have all their outputs.
-func (t *Tracker) observeOutputs(f *flow) (checker.Run, checker.Flow) {
-	run, flow := t.observeFlow(f)
-	flow.Records, flow.Unguarded = t.records(f), f.of != nil
-	return run, flow
+func (t *Tracker) observeOutputs(f *flow) *checker.Flow {
+	flow := t.observeFlow(f)
+	flow.Base.Records, flow.Base.Unguarded = t.records(f), f.of != nil
+	return flow
 }
 
 // compare compares the outputs of a flow with the references, and returns the ids of the records that newly lack one.
@@ -180,10 +180,10 @@ func (t *Tracker) compare(f *flow) (lacking []string) {
 			return t.references(reversed)[t.referenceKey(f)]
 		}
 	}
-	run, flow := t.observeOutputs(f)
-	flow.Suspect = slices.ContainsFunc(f.sides, t.hasFewer) // another outcome here explains a missing output there
-	f.compared = checker.CompareOutputs(run, flow, t.w.Disturbances(), references)
-	return xslices.Filter(xslices.Map(flow.Records, promise.Record.ID), func(id string) bool { return f.compared.Lacks(id) && !f.givenUp[id] })
+	flow := t.observeOutputs(f)
+	flow.Base.Suspect = slices.ContainsFunc(f.sides, t.hasFewer) // another outcome here explains a missing output there
+	f.compared = flow.CompareOutputs(references)
+	return xslices.Filter(xslices.Map(flow.Base.Records, promise.Record.ID), func(id string) bool { return f.compared.Lacks(id) && !f.givenUp[id] })
 }
 
 // whyNoReference returns "" if a run without faults shows the outputs that this run should have.
@@ -211,8 +211,7 @@ func (t *Tracker) AwaitOutputs(references References) (v ruling.Ruling) {
 		}
 	}
 	for _, f := range xslices.Filter(t.counted(), func(f *flow) bool { return f.of == nil && f.compared.HasFindings() }) {
-		run, flow := t.observeOutputs(f)
-		v.Notes = append(v.Notes, checker.OutputNotes(run, flow, cmp.Or(t.whyNoReference(), "a run with the same input and no faults failed"))...)
+		v.Notes = append(v.Notes, t.observeOutputs(f).Compare().Notes(cmp.Or(t.whyNoReference(), "a run with the same input and no faults failed"))...)
 	}
 	return v
 }
@@ -260,39 +259,42 @@ func (t *Tracker) updateAwaited(f *flow) (progress bool) {
 // Warnings reports the avoidable duplicates of a passing run, its missing and stray outputs, its losses in side topics, and
 // damaged commits.
 func (t *Tracker) Warnings() []exits.Warning {
-	audit := t.w.Audit()
-	list := slices.Concat(t.stuck, audit.Commits())
-	for _, f := range t.flows {
-		list = append(list, t.phantoms(f)...)
+	list := slices.Concat(t.stuck, t.Observe().StaleCommits())
+	var disturbed time.Duration
+	if t.w.Round() > 0 && len(t.traffic.Odd) == 0 && !t.traffic.HasVaried() {
+		disturbed = t.w.Began(1)
 	}
-	for _, f := range t.counted() {
-		if f.of == nil && f.hasSeveral() {
-			run, flow := t.observeFlow(f)
-			list = append(list, checker.Duplicates(run, flow, audit)...)
-		}
-		if !f.compared.HasFindings() {
-			continue
-		}
-		if f.of == nil {
-			list = append(list, checker.MissingOutputs(t.observeOutputs(f))...)
-		} else if v, _ := checker.Effects(t.observeSide(f, true)); v.Failure != nil {
-			list = append(list, t.sideLoss(f, v.Failure))
+	for _, f := range t.flows {
+		list = append(list, t.observeFlow(f).Compare().Warnings(f.howToSelect(), xslices.Map(t.straysOf(f), sighting.stray), disturbed)...)
+		for _, side := range xslices.Filter(f.sides, func(side *flow) bool { return side.compared.HasFindings() }) {
+			if v, _ := t.observeSide(side, true).Judge(); v.Failure != nil {
+				list = append(list, t.sideLoss(side, v.Failure))
+			}
 		}
 	}
 	return list
 }
 
+// howToSelect is the advice for an output that some records lack.
+func (f *flow) howToSelect() string {
+	if f.Topic == "" {
+		return "If it is optional, narrow the guarantee to the other outputs, or accept this warning. To require it, give it a guarantee of its own."
+	}
+	return fmt.Sprintf(`Select outputs by content in trial.yaml, as in at-least-once: {ends: [{topic: %s, where: value.type == "invoiced"}]}. `+
+		"To make this output optional, select only the others. To require it, add a guarantee that selects it.", f.Topic)
+}
+
 // observeSide is observeFlow for a side topic. Unless withLosses is set, it omits the records that lack an output there.
-func (t *Tracker) observeSide(f *flow, withLosses bool) (checker.Run, checker.Flow) {
-	run, flow := t.observeFlow(f)
-	flow.Records = xslices.Filter(t.records(f), func(x promise.Record) bool {
+func (t *Tracker) observeSide(f *flow, withLosses bool) *checker.Flow {
+	flow := t.observeFlow(f)
+	flow.Base.Records = xslices.Filter(t.records(f), func(x promise.Record) bool {
 		if f.compared.Lacks(x.ID()) {
 			return withLosses
 		}
 		return f.has[x.ID()]
 	})
-	flow.Aborted = nil
-	return run, flow
+	flow.Base.Aborted = nil
+	return flow
 }
 
 func (t *Tracker) sideLoss(f *flow, lost *ruling.Failure) exits.Warning {

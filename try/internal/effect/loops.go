@@ -1,10 +1,7 @@
 package effect
 
 import (
-	"time"
-
 	"trial/internal/service/promise"
-	"trial/internal/service/spec"
 	"trial/try/internal/ruling"
 )
 
@@ -21,34 +18,15 @@ func (t *Tracker) watchLoops() {
 		}
 		isDue = false
 		t.Update()
-		if f := t.loops().Check(); f != nil {
+		if f := t.Observe().Loop(); f != nil {
 			t.w.Accept(ruling.Ruling{Failure: ruling.OfReplica(f)})
 		}
 	}
 }
 
-func (t *Tracker) loops() promise.Loops {
-	var allowed time.Duration
-	for _, f := range t.flows {
-		allowed = max(allowed, f.Within)
-	}
-	return promise.Loops{Witness: t.w.Witness, Now: t.w.Now(), Allowed: allowed, Recovered: t.w.Recovered(), Surroundings: t.Observe().Surroundings, Exits: t.w.Exits(), Name: spec.Name,
-		NewResult: func(string) time.Duration { return t.progress },
-		Effects: func() (all []promise.Effect) {
-			for _, log := range t.Logs() {
-				all = append(all, log.Effects...)
-			}
-			return all
-		},
-	}
-}
-
-// AwaitLoops waits until a loop that may have begun has either ended or failed the run.
+// AwaitLoops is sequence.Host.AwaitLoops.
 func (t *Tracker) AwaitLoops() {
-	thorough := t.w.Spec.Promised(promise.NoEndlessRebalancing)
-	for end := t.w.Now() + promise.LongestLoopWatch; !t.w.Over() && !t.w.RealTime && t.w.Now() < end && t.loops().Unresolved(thorough); {
-		t.w.TellWait("watching for more redeliveries")
-		t.Watch(time.Second)
+	if !t.w.RealTime {
+		t.host("watching for more redeliveries").AwaitLoops(t.w.Spec.Promised(promise.NoEndlessRebalancing), promise.LongestLoopWatch)
 	}
-	t.w.TellWait("")
 }

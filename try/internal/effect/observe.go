@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/internal/service/promise"
+	"trial/internal/service/sequence"
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
@@ -19,17 +20,33 @@ func (t *Tracker) Observe() checker.Run {
 	r := t.w.Observe(t.traffic.EverySent)
 	activity := r.Activity
 	r.Activity = func(p *spec.Promise) string { return activity(p) + t.endpoint.advice() }
+	r.Allowed, r.NewResult = t.Outage.Allowed, func(string) time.Duration { return t.progress }
+	r.Effects = func() []promise.Effect {
+		return slices.Concat(xslices.Map(t.Logs(), func(l *promise.Log) []promise.Effect { return l.Effects })...)
+	}
 	return r
 }
 
+// host lets the check sequence continue the run. It shows text as what the run waits for.
+func (t *Tracker) host(text string) sequence.Host {
+	return sequence.Host{Observe: func() sequence.Run { return t.Observe().Run }, Sleep: func(d time.Duration) bool {
+		t.w.TellWait(text)
+		defer t.w.TellWait("")
+		t.Watch(d)
+		return !t.w.Over()
+	}}
+}
+
 // observeFlow returns the observations for the checkers of a flow.
-func (t *Tracker) observeFlow(f *flow) (checker.Run, checker.Flow) {
+func (t *Tracker) observeFlow(f *flow) *checker.Flow {
 	r := t.Observe()
 	t.exemptCopies(f)
 	t.exemptSuspended(r, f)
-	seen := checker.Flow{Promise: f.Promise, Acked: len(t.traffic.Acked[f.From]), Refusal: t.traffic.Refusal, Records: f.covered(t.traffic).By(f.by.ID),
-		Effects: f.log.Effects, Known: f.known, Exempt: f.exempt, IDs: f.ids, Fanout: f.fanout, Compared: f.compared}
-	seen.Aborted = xslices.Filter(t.traffic.Aborted(f.From).By(f.by.ID), func(x promise.Record) bool {
+	seen := r.Flow(f.Promise, f.instance, f.covered(t.traffic).By(f.by.ID), f.log.Effects)
+	b := &seen.Base
+	seen.Acked, seen.Refusal, seen.Known, seen.Exempt = len(t.traffic.Acked[f.From]), t.traffic.Refusal, f.known, f.exempt
+	b.IDs, b.Fanout, b.Compared = f.ids, f.fanout, f.compared
+	b.Aborted = xslices.Filter(t.traffic.Aborted(f.From).By(f.by.ID), func(x promise.Record) bool {
 		return xslices.Count(t.traffic.Tried[f.From], func(y promise.Record) bool { return f.by.ID(y) == x.ID() }) == 1
 	})
 	seen.Resent = xslices.Map(t.traffic.Odd, func(x load.SentRecord) promise.Record { return t.w.Decoded(x.Record()) })
@@ -38,23 +55,23 @@ func (t *Tracker) observeFlow(f *flow) (checker.Run, checker.Flow) {
 		for _, x := range t.traffic.Unacknowledged(f.From) {
 			failed[f.by.ID(x)] = true
 		}
-		seen.Records = xslices.Filter(seen.Records, func(x promise.Record) bool { return !failed[x.ID()] })
+		b.Records = xslices.Filter(b.Records, func(x promise.Record) bool { return !failed[x.ID()] })
 	}
 	if len(f.deleted) > 0 {
-		seen.Records = xslices.Filter(seen.Records, func(x promise.Record) bool { return f.has[x.ID()] || !f.deleted[x.ID()] })
+		b.Records = xslices.Filter(b.Records, func(x promise.Record) bool { return f.has[x.ID()] || !f.deleted[x.ID()] })
 	}
 	if t.overdue > 0 {
-		seen.While = t.Outage.While()
-		seen.Records = xslices.Filter(seen.Records, func(x promise.Record) bool { return x.At <= t.overdue || !f.missing[x.ID()] })
+		b.Late = t.Outage.While()
+		b.Records = xslices.Filter(b.Records, func(x promise.Record) bool { return x.At <= t.overdue || !f.missing[x.ID()] })
 	}
 	if f.Calls != nil {
-		seen.CallsFor = func(id string) []promise.Call { return t.endpoint.callsFor(f, id) }
+		b.Calls = func(id string) []promise.Call { return t.endpoint.callsFor(f, id) }
 	}
 	if f.Rows != nil {
-		seen.Stores, seen.LastSeen = t.w.Services[f.On].Names, f.lastRow
-		seen.Instance, seen.Agreeing, seen.OfCluster = f.instance, t.agreeing(f), t.w.IsCluster(f.On)
+		b.Stores, b.LastSeen = t.w.Services[f.On].Names, f.lastRow
+		seen.Agreeing, seen.OfCluster = t.agreeing(f), t.w.IsCluster(f.On)
 	}
-	return r, seen
+	return seen
 }
 
 // agreeing returns a function that lists the other instances that have a row for an id exactly once.
@@ -95,7 +112,7 @@ func (t *Tracker) CheckWorks() (v ruling.Ruling) {
 	for _, c := range t.traffic.Commands() {
 		v.Add(checker.CommandWorks(t.Observe(), c))
 	}
-	return t.eachFlow(v, func(f *flow) ruling.Ruling { return checker.Works(t.observeFlow(f)) })
+	return t.eachFlow(v, func(f *flow) ruling.Ruling { return t.observeFlow(f).Works() })
 }
 
 // Judge checks all promises about effects. A service may be in the middle of a repetition, so a promise about their order counts
@@ -103,12 +120,12 @@ func (t *Tracker) CheckWorks() (v ruling.Ruling) {
 // copy decides whether they count.
 func (t *Tracker) Judge() (v ruling.Ruling) {
 	if slices.ContainsFunc(t.flows, func(f *flow) bool {
-		return (f.Kind == promise.InOrderByKey || len(t.traffic.Copies) > 0) && !checker.Holds(t.observeFlow(f))
+		return (f.Kind == promise.InOrderByKey || len(t.traffic.Copies) > 0) && !t.observeFlow(f).Compare().Holds
 	}) {
 		v = t.Settle(true)
 	}
 	if t.w.Round() == 0 && !t.learned && slices.ContainsFunc(t.flows, func(f *flow) bool {
-		return f.Kind == promise.Once && (f.hasSeveral() || !checker.Holds(t.observeFlow(f)))
+		return f.Kind == promise.Once && (f.hasSeveral() || !t.observeFlow(f).Compare().Holds)
 	}) {
 		t.Watch(Silence) // a second effect may be another output, and then more may follow
 		t.readOutputs()
@@ -124,24 +141,24 @@ func (t *Tracker) Judge() (v ruling.Ruling) {
 
 // judge checks a flow, and ends the wait for its excused records.
 func (t *Tracker) judge(f *flow) ruling.Ruling {
-	run, flow := t.observeFlow(f)
+	flow := t.observeFlow(f)
 	if t.w.Tolerates != nil {
-		for _, id := range checker.Tolerated(run, flow, t.w.Tolerates) {
+		for _, id := range flow.Tolerated(t.w.Tolerates) {
 			f.exempt[id] = true
 			delete(f.missing, id)
 		}
-		run, flow = t.observeFlow(f)
 	}
-	v, excuse := checker.Effects(run, flow)
-	v.Gaps = append(t.fieldGaps(f), t.tombstoneGaps(f, run, flow)...)
+	v, c := flow.Judge()
+	v.Gaps = append(t.fieldGaps(f), t.tombstoneGaps(f, flow)...)
 	if flow.OfCluster && !f.EachInstance && t.rowsDiffer[f.On] {
 		v.Notes = append(v.Notes, verdict.Notef("rows-differ", "the instances of %s printed different rows, and Trial checked them together; %s", f.On, checker.HowToCheckEach))
 	}
-	for _, x := range excuse.Records {
+	excused, note := c.Excused()
+	for _, x := range excused {
 		f.excused[x.ID()] = true
 		delete(f.missing, x.ID())
 	}
-	t.excused = cmp.Or(excuse.Note, t.excused)
+	t.excused = cmp.Or(note, t.excused)
 	return v
 }
 

@@ -5,14 +5,11 @@ import (
 	"time"
 
 	"trial/internal/service/promise"
-	"trial/internal/xslices"
+	"trial/internal/service/sequence"
 	"trial/try/internal/ruling"
 )
 
-// needsEffects reports whether a record without an effect breaks the promise of a flow.
-func (f *flow) needsEffects() bool {
-	return f.Kind != promise.AtMostOnce && f.Kind != promise.InOrderByKey
-}
+func (f *flow) needsEffects() bool { return sequence.NeedsEffects(f.Kind) }
 
 // rowsEvery is the time between two queries during an outage. Each costs the start of a program.
 const rowsEvery = 30 * time.Second
@@ -29,7 +26,7 @@ func (t *Tracker) Waiting() (all promise.Records) {
 	for _, f := range t.flows {
 		if len(f.missing) > 0 && f.needsEffects() && (f.Rows == nil || isJudged && t.inOutage.err == nil) {
 			t.exemptSuspended(t.Observe(), f)
-			all = append(all, xslices.Filter(f.covered(t.traffic), func(x promise.Record) bool { return f.missing[f.by.ID(x)] })...)
+			all = append(all, t.unfinished(f)...)
 		}
 	}
 	return all
@@ -40,8 +37,8 @@ func (t *Tracker) JudgeOverdue() ruling.Ruling {
 	t.overdue = t.w.Now() - t.Outage.Limit()
 	defer func() { t.overdue = 0 }()
 	return t.eachFlow(ruling.Ruling{}, func(f *flow) ruling.Ruling {
-		isOverdue := func(x promise.Record) bool { return x.At <= t.overdue && f.missing[f.by.ID(x)] }
-		if !f.needsEffects() || f.Rows != nil && t.inOutage.err != nil || !slices.ContainsFunc(f.covered(t.traffic), isOverdue) {
+		isOverdue := func(x promise.Record) bool { return x.At <= t.overdue }
+		if !f.needsEffects() || f.Rows != nil && t.inOutage.err != nil || !slices.ContainsFunc(t.unfinished(f), isOverdue) {
 			return ruling.Ruling{}
 		}
 		return ruling.Ruling{Failure: t.judge(f).Failure}

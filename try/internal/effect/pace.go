@@ -52,7 +52,7 @@ func (t *Tracker) assumedPace() (p promise.Pace) {
 	return promise.Pace{Effects: max(promise.LongestPace, t.Outage.Allowed/2)}
 }
 
-// mayComeLate reports whether the missing effects deserve rounds.LastWait.
+// mayComeLate reports whether the missing effects deserve sequence.LastWait.
 func (t *Tracker) mayComeLate() bool {
 	return !t.waitedInVain && slices.ContainsFunc(t.flows, func(f *flow) bool {
 		first := xslices.Find(f.covered(t.traffic), func(x *promise.Record) bool { return f.missing[f.by.ID(*x)] })

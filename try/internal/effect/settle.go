@@ -2,15 +2,16 @@ package effect
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"trial/internal/phrase"
+	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
+	"trial/internal/service/sequence"
 	"trial/internal/service/spec"
-	"trial/internal/wiretap"
+	"trial/internal/xslices"
 	"trial/try/internal/ruling"
 	"trial/try/internal/world"
 )
@@ -48,8 +49,8 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 			continue
 		}
 		settled := t.w.Witness.Settled(now)
-		wait := rounds.Wait{Witness: t.w.Witness, Active: t.progress, Progress: max(t.progress, recovered), Grown: len(t.traffic.Grown)+len(t.traffic.NewTopics) > 0, Hasty: t.w.Waiting.Hasty() || t.tolerates(),
-			Limit: t.w.WaitLimit(), Assumed: t.assumedPace()}
+		wait := t.w.Wait(t.progress, max(t.progress, recovered))
+		wait.Hasty, wait.Assumed = wait.Hasty || t.tolerates(), t.assumedPace()
 		if missing > 0 {
 			wait.Active = max(wait.Active, t.CallsHangUntil, t.w.Programs.Unsettled())
 		}
@@ -67,9 +68,7 @@ func (t *Tracker) Settle(thorough bool) (v ruling.Ruling) {
 			t.failRows(&v, q.err, hasCluster)
 			return v
 		} else if waited && t.progress <= now {
-			if wait.Patient {
-				t.w.Witness.Waited, t.waitedInVain = now-wait.Progress, true
-			}
+			t.waitedInVain = wait.GiveUp(now) || t.waitedInVain
 			v.Unconfirmed, v.Notes = p.early, append(v.Notes, t.slowerNotes(now-begun)...)
 			return v
 		}
@@ -82,12 +81,12 @@ type patience struct {
 	asked       time.Duration // when certain was computed, which is costly
 	certain     bool          // no group can read the missing records again
 	mayComeLate bool
-	extended    bool // the timeouts have passed, so only a deadline or rounds.LastWait keeps the wait going
+	extended    bool // the timeouts have passed, so only a deadline or sequence.LastWait keeps the wait going
 	early       bool // the wait is shortened, so another run must confirm a failure
 }
 
 // decide completes a wait. It returns when something moved last, and whether the wait is over.
-func (p *patience) decide(t *Tracker, wait *rounds.Wait, isMissing bool) (last time.Duration, isOver bool) {
+func (p *patience) decide(t *Tracker, wait *sequence.Wait, isMissing bool) (last time.Duration, isOver bool) {
 	now := t.w.Now()
 	if t.w.Waiting.Haste == world.HasteIfCommitted && isMissing && wait.Assumed.Effects == 0 && now >= max(t.progress, p.asked)+Silence {
 		p.asked, p.certain = now, t.committedPast()
@@ -123,18 +122,12 @@ func (t *Tracker) failRows(v *ruling.Ruling, err error, hasCluster bool) {
 // committedPast reports whether each missing record is below the offsets of all groups that read it. Only a program that still has
 // the record can then give it an effect.
 func (t *Tracker) committedPast() bool {
-	for _, f := range t.flows {
-		for _, x := range f.covered(t.traffic) {
-			if !f.missing[f.by.ID(x)] {
-				continue
-			}
-			offsets := slices.Collect(maps.Values(t.w.Witness.Tap.Committed(wiretap.Partition{Topic: x.Topic, Number: x.Partition})))
-			if len(offsets) == 0 || slices.Min(offsets) <= x.Offset {
-				return false
-			}
-		}
-	}
-	return true
+	return !slices.ContainsFunc(t.flows, func(f *flow) bool { return slices.ContainsFunc(t.unfinished(f), t.w.Witness.Uncommitted) })
+}
+
+// unfinished returns the records of a flow that lack an effect.
+func (t *Tracker) unfinished(f *flow) promise.Records {
+	return xslices.Filter(f.covered(t.traffic), func(x promise.Record) bool { return f.missing[f.by.ID(x)] })
 }
 
 // awaited says what settle waits for.

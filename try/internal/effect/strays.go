@@ -5,14 +5,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"trial/internal/phrase"
-	"trial/internal/service/exits"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/try/internal/checker"
 	"trial/try/internal/load"
 )
 
@@ -46,23 +43,12 @@ func (t *Tracker) straysOf(f *flow) []sighting {
 	return xslices.Filter(f.unmatched, func(x sighting) bool { return !t.belongs(f, x.Record) && !t.echoesOdd(x) })
 }
 
-// phantoms returns the warning about strays that show an input which no producer sent.
-func (t *Tracker) phantoms(f *flow) []exits.Warning {
-	strays := xslices.Map(t.straysOf(f), func(x sighting) promise.Effect {
-		if x.inTopic {
-			return promise.EffectOf("", x.Record)
-		}
-		return promise.Effect{At: x.At, Content: x.content}
-	})
-	if len(strays) == 0 {
-		return nil
+// stray returns the effect of a sighting that belongs to no record.
+func (x sighting) stray() promise.Effect {
+	if x.inTopic {
+		return promise.EffectOf("", x.Record)
 	}
-	var disturbed time.Duration
-	if t.w.Round() > 0 && len(t.traffic.Odd) == 0 && !t.traffic.HasVaried() {
-		disturbed = t.w.Began(1)
-	}
-	run, flow := t.observeFlow(f)
-	return checker.Phantoms(run, flow, strays, disturbed)
+	return promise.Effect{At: x.At, Content: x.content}
 }
 
 // belongs reports whether an effect that a promise could not match has a cause: a record of another promise, or of a load

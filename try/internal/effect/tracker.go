@@ -37,7 +37,7 @@ type Tracker struct {
 	endpoint       endpoint
 	CallsHangUntil time.Duration // when the last call without a response should have timed out
 	progress       time.Duration // when a record last got its effect
-	waitedInVain   bool          // rounds.LastWait has passed since the last Judge
+	waitedInVain   bool          // sequence.LastWait has passed since the last Judge
 	excused        string        // see Totals
 	expiry         expiry
 	inOutage       querying

@@ -72,8 +72,8 @@ func (t *Tracker) fieldGaps(f *flow) []verdict.Shortfall {
 }
 
 // tombstoneGaps reports the tombstones that a flow could not check. A service may pass on the one that a scenario injected.
-func (t *Tracker) tombstoneGaps(f *flow, run checker.Run, seen checker.Flow) []verdict.Shortfall {
-	if len(t.traffic.Odd) > 0 || !f.skipped && !checker.HasAmbiguousIDs(run, seen) {
+func (t *Tracker) tombstoneGaps(f *flow, seen *checker.Flow) []verdict.Shortfall {
+	if len(t.traffic.Odd) > 0 || !f.skipped && len(seen.Check().AmbiguousIDs()) == 0 {
 		return nil
 	}
 	return []verdict.Shortfall{{Code: "tombstones-without-id", Subject: "tombstones of " + f.From,

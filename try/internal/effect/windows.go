@@ -9,7 +9,6 @@ import (
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
-	"trial/try/internal/checker"
 )
 
 // Windows returns those of a run whose rounds have passed. See promise.Exposure for the lines.
@@ -25,11 +24,9 @@ func (t *Tracker) Windows(newLines map[string][]promise.Printed) (all service.Wi
 	}}
 	exposure.MayHold = t.w.Spec.Setting(false).Has(service.Network)
 	for _, f := range xslices.Filter(t.flows, func(f *flow) bool { return !f.ExceptsCrashes() && !t.w.IsCluster(f.On) }) {
-		run, flow := t.observeFlow(f)
-		all.Join(checker.Windows(run, flow, exposure))
+		all.Join(t.observeFlow(f).Compare().CrashWindows(exposure))
 		for _, side := range f.sides {
-			run, flow := t.observeSide(side, false)
-			all.Join(checker.Windows(run, flow, exposure))
+			all.Join(t.observeSide(side, false).Compare().CrashWindows(exposure))
 		}
 	}
 	for i, w := range all.Longest {

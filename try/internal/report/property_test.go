@@ -15,6 +15,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
+	"trial/internal/service/sequence"
 	"trial/internal/service/spec"
 	"trial/sim/cluster/run"
 	"trial/try/internal/checker"
@@ -44,7 +45,7 @@ func (g *generator) run(k int) Run {
 	o := Run{Seed: uint64(k), Situation: &service.Situation{Family: service.Ends, Name: fmt.Sprint("situation ", k)}}
 	seen := checker.Run{Spec: g.spec, Now: time.Duration(k+1) * time.Hour, Begins: []time.Duration{0}, LastRoundWith: map[string]int{},
 		Witness: g.witness, Surroundings: promise.Check{Sent: func() promise.Records { return nil }}}
-	flow := checker.Flow{Exempt: map[string]bool{}}
+	flow := sequence.Guarantee{Exempt: map[string]bool{}}
 	g.times, g.checked = nil, false
 	for n := rapid.IntRange(1, 3).Draw(g.T, "rounds"); n > 0 && g.victim == ""; n-- {
 		o.Rounds++
@@ -59,7 +60,7 @@ func (g *generator) run(k int) Run {
 }
 
 // round adds records and effects. The first promise is at-least-once, and the second at-most-once unless crashes.
-func (g *generator) round(seen *checker.Run, flow *checker.Flow) (v ruling.Ruling) {
+func (g *generator) round(seen *checker.Run, flow *sequence.Guarantee) (v ruling.Ruling) {
 	tick := func() time.Duration {
 		seen.Now += time.Second
 		g.times = append(g.times, seen.Now.Milliseconds())
@@ -67,9 +68,9 @@ func (g *generator) round(seen *checker.Run, flow *checker.Flow) (v ruling.Rulin
 	}
 	seen.Begins = append(seen.Begins, tick())
 	crashed, count := g.oneIn(5, "crash"), rapid.IntRange(0, 3).Draw(g.T, "records")
-	nameless := count == 1 && !slices.ContainsFunc(flow.Effects, func(x promise.Effect) bool { return x.ID == "" }) && g.oneIn(5, "no id")
+	nameless := count == 1 && !slices.ContainsFunc(flow.Base.Effects, func(x promise.Effect) bool { return x.ID == "" }) && g.oneIn(5, "no id")
 	for range count {
-		id, effects := fmt.Sprint("rec-", len(flow.Records)), 1
+		id, effects := fmt.Sprint("rec-", len(flow.Base.Records)), 1
 		if nameless {
 			id = ""
 		} else if g.victim == "" && g.oneIn(12, "mistake") {
@@ -78,9 +79,9 @@ func (g *generator) round(seen *checker.Run, flow *checker.Flow) (v ruling.Rulin
 		if effects == 0 || effects == 2 && !crashed {
 			g.victim = id
 		}
-		flow.Records = append(flow.Records, promise.Request{Number: len(flow.Records) + 1, To: "app-1", Key: id, Sent: tick(), Answered: tick(), Status: 200}.Record()).By(promise.Key)
+		flow.Base.Records = append(flow.Base.Records, promise.Request{Number: len(flow.Base.Records) + 1, To: "app-1", Key: id, Sent: tick(), Answered: tick(), Status: 200}.Record()).By(promise.Key)
 		for range effects {
-			flow.Effects = append(flow.Effects, promise.Effect{ID: id, At: tick(), Machine: "app-1"})
+			flow.Base.Effects = append(flow.Base.Effects, promise.Effect{ID: id, At: tick(), Machine: "app-1"})
 		}
 		flow.Exempt[id] = crashed
 	}
@@ -89,12 +90,11 @@ func (g *generator) round(seen *checker.Run, flow *checker.Flow) (v ruling.Rulin
 		seen.Faults.Add(clock.Instant(tick()), 0, "kill app-1 for 1s", []string{"app-1"})
 	}
 	for i, p := range g.spec.Promises {
-		own, is := *flow, &g.truths[i]
-		own.Promise = p
-		if p.Unless == nil {
-			own.Exempt = nil
+		own, is := seen.Flow(p, "", flow.Base.Records, flow.Base.Effects), &g.truths[i]
+		if p.Unless != nil {
+			own.Exempt = flow.Exempt
 		}
-		ruling, _ := checker.Effects(*seen, own)
+		ruling, _ := own.Judge()
 		v.Add(ruling)
 		switch {
 		case g.victim != "":

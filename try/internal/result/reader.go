@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"trial/internal/service/promise"
-	"trial/internal/service/rounds"
 	"trial/internal/service/spec"
 	"trial/try/internal/effect"
 	"trial/try/internal/load"
@@ -53,8 +52,7 @@ func (c *Reader) awaitResult(holds func() bool) {
 	c.w.Witness.Waited = 0
 	for pause := 4 * time.Second; !c.w.Over(); pause = min(2*pause, 2*time.Minute) {
 		held := holds()
-		wait := rounds.Wait{Witness: c.w.Witness, Active: max(c.effects.LastOutput(), c.effects.CallsHangUntil), Progress: begun, Grown: len(c.traffic.Grown) > 0, Hasty: c.w.Waiting.Hasty(),
-			Limit: c.w.WaitLimit()}
+		wait := c.w.Wait(max(c.effects.LastOutput(), c.effects.CallsHangUntil), begun)
 		if c.w.Waiting.Hasty() {
 			wait.Limit = 2*world.SettleLimit + c.w.Witness.Pace.Slack()
 		}
@@ -65,9 +63,7 @@ func (c *Reader) awaitResult(holds func() bool) {
 		_, end := wait.End(c.w.Now(), false)
 		end = max(end, c.effects.Outage.Deadline())
 		if c.w.Now() >= end {
-			if wait.Patient {
-				c.w.Witness.Waited = c.w.Now() - begun
-			}
+			wait.GiveUp(c.w.Now())
 			c.w.Accept(ruling.Ruling{Unconfirmed: isUnconfirmed})
 			return
 		}

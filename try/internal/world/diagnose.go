@@ -73,9 +73,6 @@ func (w *World) dependencies(machine string) []string {
 // Crashes returns the failures of programs that no fault has caused.
 func (w *World) Crashes() []promise.Crash { return w.ends(program.Exit.Failed) }
 
-// Exits is Crashes with the clean exits.
-func (w *World) Exits() []promise.Crash { return w.ends(func(program.Exit) bool { return true }) }
-
 func (w *World) ends(counts func(program.Exit) bool) (crashes []promise.Crash) {
 	for _, m := range w.Machines {
 		for _, e := range m.Exits {
@@ -183,11 +180,8 @@ func (w *World) noteLostFiles() {
 
 // noteOldClients reports requests that were rejected for their version: as a note of a failure, and otherwise as a coverage gap.
 func (w *World) noteOldClients() {
-	if w.Spec.OtherEngine() {
-		return
-	}
 	for _, v := range w.Spec.Services {
-		gap, has := rounds.OldRequests(w.Witness.Tap, v.Name, v.Machines())
+		gap, has := rounds.OldRequests(w.Stage, v.Name, v.Machines())
 		gap.Text += ". Update its client, or try older brokers, as with --engine kafka:3.9.0"
 		if has && w.outcome.Failure != nil {
 			w.note(verdict.Note{Code: gap.Code, Text: gap.Text})

@@ -48,9 +48,6 @@ func (w *World) Calmed() time.Duration {
 	return max(w.calmed, end)
 }
 
-// Recovered is rounds.FaultLog.Recovered.
-func (w *World) Recovered() time.Duration { return w.faultLog.Recovered() }
-
 // Rolled reports whether a round has had a rollout.
 func (w *World) Rolled() bool { return w.rolled }
 

@@ -3,10 +3,13 @@ package world
 import (
 	"cmp"
 	"fmt"
+	"time"
 
 	"trial/internal/input"
 	"trial/internal/program"
+	"trial/internal/service/blame"
 	"trial/internal/service/promise"
+	"trial/internal/service/spec"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 	"trial/try/internal/checker"
@@ -15,9 +18,14 @@ import (
 
 // Observe returns what all checkers need to know about the run so far. sent returns every attempt to send a record.
 func (w *World) Observe(sent func() promise.Records) checker.Run {
-	r := checker.Run{Spec: w.Spec, Now: w.Now(), Begins: w.begins, Faults: w.outcome.Faults, LastRoundWith: w.lastRoundWith, Crashes: w.Crashes(),
-		Witness: w.Witness, Machines: len(w.Machines), OnTrial: w.OnTrial(), WaitLimit: w.WaitLimit(), NoDeadline: w.NoDeadline, Activity: w.activity, Surroundings: promise.Check{Sent: sent}}
+	r := checker.Run{Spec: w.Spec, Now: w.Now(), Begins: w.begins, Faults: w.outcome.Faults, LastRoundWith: w.lastRoundWith, Log: w.faultLog,
+		Working: cmp.Or(w.begins...), Exits: w.ends(func(program.Exit) bool { return true }), Name: spec.Name, Witness: w.Witness,
+		OnTrial: w.OnTrial(), WaitLimit: w.WaitLimit(), NoDeadline: w.NoDeadline, Activity: w.activity, Surroundings: promise.Check{Sent: sent}}
 	w.inform(&r.Surroundings)
+	r.Tested = xslices.Map(xslices.Filter(w.Machines, func(m *program.Machine) bool { return !m.Service.Dependency }), (*program.Machine).Name)
+	r.CommitLine = func(machine string, by time.Duration) string {
+		return blame.LastCommit(w.Programs.CodeEvents(), machine, by)
+	}
 	return r
 }
 

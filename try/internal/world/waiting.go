@@ -3,7 +3,7 @@ package world
 import (
 	"time"
 
-	"trial/internal/service/rounds"
+	"trial/internal/service/sequence"
 )
 
 // Waiting is the policy by which a run waits for missing effects. The zero value outlasts all timeouts of the clients.
@@ -19,7 +19,7 @@ type Haste int
 // The degrees of haste.
 const (
 	NoHaste          Haste = iota
-	HasteIfCommitted       // for the records that no group can read again, and rounds.LastWait
+	HasteIfCommitted       // for the records that no group can read again, and sequence.LastWait
 	HasteAlways
 )
 
@@ -31,16 +31,22 @@ func (w *World) WaitLimit() time.Duration {
 	return w.Waiting.Limit + w.Witness.Pace.Slack()
 }
 
-// Extend decides how a wait for a missing result goes on after the timeouts: until the user's deadline, or else for rounds.LastWait. It
+// Wait returns a wait for missing results at the pace of the services.
+func (w *World) Wait(active, progress time.Duration) sequence.Wait {
+	return sequence.Wait{Witness: w.Witness, Log: w.faultLog, Active: active, Progress: progress, Limit: w.WaitLimit(), Hasty: w.Waiting.Hasty()}
+}
+
+// Extend decides how a wait for a missing result goes on after the timeouts: until the user's deadline, or else for sequence.LastWait. It
 // reports whether it leaves that to the run that confirms the failure. The first records have a longer wait of their own, and in real
 // time the user would have to sit through it.
-func (w *World) Extend(wait *rounds.Wait, deadline time.Duration, mayComeLate bool) (deferred bool) {
+func (w *World) Extend(wait *sequence.Wait, deadline time.Duration, mayComeLate bool) (deferred bool) {
 	if wait.Hasty {
 		return false
 	}
-	isOwed := deadline == 0 && mayComeLate && w.Round() > 0 && !w.RealTime && w.Waiting.Limit == 0
-	wait.Until, wait.Patient = deadline, isOwed && w.Waiting.Haste == NoHaste
-	return isOwed && !wait.Patient
+	wait.Until, wait.Patient = deadline, mayComeLate && w.Round() > 0 && !w.RealTime
+	deferred = wait.AddsLastWait() && w.Waiting.Haste != NoHaste
+	wait.Patient = wait.Patient && !deferred
+	return deferred
 }
 
 // Hasty reports whether all waits end early.
