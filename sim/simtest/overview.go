@@ -85,6 +85,10 @@ func (r *runner) showFailure(in input, o *outcome, state overview.State, timelin
 		s.Cause, s.Intro, s.Steps, s.Should, s.Facts, s.Texts = told.Cause, told.Intro, told.Steps, told.Should, told.Facts, nil
 		s.Kind, s.Subject, s.CauseCode = told.Kind, told.Subject, told.CauseCode
 	} else {
+		if l := o.leading; len(l.Steps) > 0 && exists(timeline) { // the page shows the steps of the timeline
+			s = overview.StoryOfText(o.fails[0].text)
+			s.Cause, s.Should = l.Why, l.Should
+		}
 		s.Kind, s.Subject = string(promise.NotWorking), o.key()
 	}
 	s.Warning, s.Rows, s.Promise = state == overview.Warned, []string{cmp.Or(in.name, coverage.WithoutFaults)}, o.BrokenClaim
@@ -106,7 +110,7 @@ func (r *runner) showWarning(t testing.TB, in input, o *outcome) {
 		return
 	}
 	files := r.files(t, in.plan.Seed, in.variables())
-	if r.repeats() && r.shown.HasRoom() {
+	if r.repeats() && r.shown.HasRoom(true) {
 		_, _ = r.traced(in.attempt, files) // the page says so if a story has no timeline
 	}
 	r.showFailure(in, o, overview.Warned, cmp.Or(o.files.Page, files.Page))

@@ -21,6 +21,7 @@ import (
 	"trial/faults"
 	"trial/internal/escape"
 	"trial/internal/lessgc"
+	"trial/internal/report/explain"
 	"trial/internal/report/overview"
 	"trial/internal/service"
 	"trial/internal/service/baseline"
@@ -154,7 +155,9 @@ type outcome struct {
 	story   string // what led to the failure; only of a repeated run
 	// faultsInStory are those that story shows.
 	faultsInStory promise.Faults
-	ends          []string // of processes of services that no fault caused, and differences from real crashes
+	// leading has the events of story, if that is about the first failure.
+	leading explain.Story
+	ends    []string // of processes of services that no fault caused, and differences from real crashes
 
 	// Only for Run.
 	effects  int

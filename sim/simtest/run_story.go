@@ -50,6 +50,9 @@ func (o *outcome) storyText(s explain.Story, n int, leadsReport bool) string {
 		}
 		s, o.faultsInStory = s.WithFaults(o.script.faultSteps(xslices.Filter(planned, isUntold))), planned
 	}
+	if leadsReport {
+		o.leading = s
+	}
 	return strings.TrimPrefix(cause+promise.Steps(s.Steps)+fix, "\n") + "\n"
 }
 

@@ -11,6 +11,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/atomicfile"
+	"trial/internal/report/explain"
 	"trial/internal/report/recording"
 	"trial/internal/service/promise"
 	"trial/sim/cluster/plan"
@@ -112,6 +113,15 @@ func (r *recorder) page(c *Cluster, o *outcome) *promise.Page {
 	first, _, _ := strings.Cut(f.text, "\n")
 	p := &promise.Page{Title: r.Title, Replay: r.Replay, Key: f.key, Sentence: f.String(), Headline: sourceLine.ReplaceAllString(first, ""),
 		At: f.at, Faults: o.struck(), Steps: o.script.steps, Sent: c.everySent(), Services: map[string]string{}}
+	if p.Story = o.leading; f.key == losslessKey {
+		if !r.Story { // the text of Live has no events for a loss
+			loss, _ := c.lossToTell(r.rec, true)
+			p.Story = loss.Story
+		}
+		if len(p.Story.Steps) > 0 {
+			p.Story.Tone, p.Story.Headline = explain.Broken, p.Headline
+		}
+	}
 	// The clients of Run have two histories, with different ids of records. The rules read their own, and the promises that of the tap.
 	if c.live == nil && c.found == nil {
 		p.Sent = sentBy(c.producers)

@@ -73,70 +73,63 @@ func (x *snapshot) producer(out Producer) Producer {
 			to.Since = us(p.open[0])
 		}
 		out.Sent, out.Acked, out.Waiting, out.Failed = out.Sent+to.Sent, out.Acked+to.Acked, out.Waiting+to.Waiting, out.Failed+to.Failed
-		out.To = append(out.To, to)
+		out.To, out.Lost = append(out.To, to), out.Lost+p.lost()
 	}
 	return out
 }
 
 func (x *snapshot) addGroups() {
 	x.Groups = []Group{}
-	p := x.w.stage.Plan()
-	for _, m := range x.w.stage.MemberStates() {
-		fresh := Group{Name: m.Group, Protocol: m.Protocol.String(), Members: []Member{}, Positions: []Position{}}
-		x.addMember(xslices.FindOrAdd(&x.Groups, fresh, func(g *Group) bool { return g.Name == m.Group }), &m, &p)
-	}
-	for i := range x.Groups {
-		x.settle(&x.Groups[i])
+	p, members := x.w.stage.Plan(), x.w.stage.MemberStates()
+	for _, name := range xslices.Distinct(xslices.Map(members, func(m run.MemberState) string { return m.Group })) {
+		x.Groups = append(x.Groups, x.group(name, xslices.Filter(members, func(m run.MemberState) bool { return m.Group == name }), &p))
 	}
 	x.addShareGroups(&p)
 }
 
-func (x *snapshot) addMember(g *Group, m *run.MemberState, p *plan.Plan) {
-	r := entry(x.w.reads, m.Name)
-	out := Member{
-		Name: m.Name, State: x.w.condition(m.Name), Generation: m.Generation, Partitions: []string{}, Received: r.received, Again: r.again, Working: int64(m.Working),
+// group returns a group as its coordinator has it. A member that was removed may still believe that it owns its partitions, so the
+// members are asked only while there is no coordinator.
+func (x *snapshot) group(name string, members []run.MemberState, p *plan.Plan) Group {
+	g := Group{Name: name, Protocol: members[0].Protocol.String(), State: "no coordinator", Positions: []Position{}}
+	coordinator, found := run.GroupOf(x.w.stage, name)
+	if found {
+		g.State, g.Generation = cmp.Or(map[string]string{"Stable": "stable", "Empty": "empty"}[coordinator.State], "rebalancing"), coordinator.Generation
 	}
-	out.Configs, _ = configs(p, m.Name)
-	if m.Err != nil {
-		out.Error = m.Err.Error()
+	for _, part := range x.Partitions {
+		if slices.ContainsFunc(members, func(m run.MemberState) bool { return slices.Contains(m.Topics, part.Topic) }) {
+			g.Positions = append(g.Positions, Position{Partition: part.Name, Offset: -1, Committed: -1})
+		}
 	}
-	for _, t := range m.Topics { // all members of a group may read other topics
-		for i := range x.Partitions {
-			name := x.Partitions[i].Name
-			if x.Partitions[i].Topic == t && !slices.ContainsFunc(g.Positions, func(p Position) bool { return p.Partition == name }) {
-				g.Positions = append(g.Positions, Position{Partition: name, Offset: -1, Committed: -1})
+	for _, m := range slices.SortedStableFunc(slices.Values(members), func(a, b run.MemberState) int { return cmp.Compare(a.Generation, b.Generation) }) {
+		for i := range g.Positions {
+			at := &g.Positions[i]
+			claim := xslices.Find(m.Owns, func(o *run.PartitionOffset) bool { return plan.PartitionName(o.Topic, o.Partition) == at.Partition })
+			if slices.Contains(coordinator.Owns[m.Name], at.Partition) || !found && claim != nil {
+				at.Owner, at.Offset = m.Name, cmp.Or(claim, &run.PartitionOffset{Offset: -1}).Offset
 			}
 		}
 	}
-	for _, o := range m.Owns {
-		name := plan.PartitionName(o.Topic, o.Partition)
-		out.Partitions = append(out.Partitions, name)
-		if i := slices.IndexFunc(g.Positions, func(p Position) bool { return p.Partition == name }); i >= 0 {
-			g.Positions[i].Owner, g.Positions[i].Offset = m.Name, o.Offset
+	for _, m := range members {
+		r := entry(x.w.reads, m.Name)
+		_, isMember := coordinator.Owns[m.Name]
+		out := Member{Name: m.Name, State: x.w.condition(m.Name), Outside: found && !isMember, Partitions: []string{}, Received: r.received, Again: r.again, Working: int64(m.Working)}
+		out.Configs, _ = configs(p, m.Name)
+		if m.Err != nil {
+			out.Error = m.Err.Error()
 		}
+		for _, at := range g.Positions {
+			if at.Owner == m.Name {
+				out.Partitions = append(out.Partitions, at.Partition)
+			}
+		}
+		g.Members = append(g.Members, out)
 	}
-	g.Members = append(g.Members, out)
+	x.addLags(&g)
+	return g
 }
 
-// settle computes the state of a group, and how far it has read.
-func (x *snapshot) settle(g *Group) {
-	slices.SortFunc(g.Positions, func(a, b Position) int {
-		return cmp.Compare(x.index(a.Partition), x.index(b.Partition))
-	})
-	owned := !slices.ContainsFunc(g.Positions, func(p Position) bool { return p.Owner == "" })
-	g.State = "empty"
-	for _, m := range g.Members {
-		if m.State == "closed" || m.State == "down" {
-			continue
-		}
-		if g.State == "empty" {
-			g.State, g.Generation = "stable", m.Generation
-		}
-		if m.Generation != g.Generation || m.Generation == 0 || !owned {
-			g.State = "rebalancing"
-		}
-		g.Generation = max(g.Generation, m.Generation)
-	}
+// addLags computes how far a group has read.
+func (x *snapshot) addLags(g *Group) {
 	for i := range g.Positions {
 		p := &g.Positions[i]
 		if o, ok := x.w.offsets[groupPartition{g.Name, p.Partition}]; ok {

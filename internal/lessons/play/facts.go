@@ -24,7 +24,11 @@ func (w *watch) onFact(at clock.Instant, node engine.NodeID, _ engine.Incarnatio
 	case view.Appended:
 		if p := w.partition(f.TP); p != "" {
 			w.changes++
-			w.tail(name, p).add(f.Data, f.Last+1)
+			w.tail(name, p).add(f.Data, f.Last+1, func(r *record.Record) {
+				if f.AsLeader {
+					w.sends.onAppended(&f, r)
+				}
+			})
 		}
 	case view.HWMoved:
 		if p := w.partition(f.TP); p != "" {
@@ -51,7 +55,7 @@ func (w *watch) onFact(at clock.Instant, node engine.NodeID, _ engine.Incarnatio
 		if p := w.partition(f.TP); p != "" {
 			w.marks = append(w.marks, Mark{At: us(at), Text: name + " leads " + p, Kind: "election"})
 			w.add(Event{At: us(at), Text: fmt.Sprintf("%s leads %s, leader epoch %d", name, p, f.LeaderEpoch), Node: name, Partition: p})
-			w.sends.onLeader(at, name, p, f.Start)
+			w.sends.onLeader(at, name, p, &f)
 		}
 	case view.QuorumRole:
 		if f.Role == "leader" && f.Epoch > w.quorum {
@@ -67,6 +71,9 @@ func (w *watch) onFact(at clock.Instant, node engine.NodeID, _ engine.Incarnatio
 
 // onMetadata adds events for changes that the controller has committed.
 func (w *watch) onMetadata(at clock.Instant, _ engine.NodeID, was, now engine.Fact) {
+	if f, ok := now.(view.PartitionRegistered); ok && w.partition(f.TP) != "" {
+		w.committed[w.partition(f.TP)] = f
+	}
 	if w.stage == nil {
 		return
 	}
@@ -99,7 +106,8 @@ func (w *watch) onMetadata(at clock.Instant, _ engine.NodeID, was, now engine.Fa
 
 // forget removes a deleted partition. A topic that is created again has the same names.
 func (w *watch) forget(partition string) {
-	delete(w.sends.acked, partition)
+	delete(w.committed, partition)
+	delete(w.sends.logs, partition)
 	p := w.stage.Plan()
 	for _, node := range p.BrokerNames() {
 		delete(w.logs, replica{node, partition})
@@ -167,13 +175,15 @@ const maxRecords = 40
 
 func (w *watch) tail(node, partition string) *tail { return entry(w.logs, replica{node, partition}) }
 
-func (t *tail) add(data []byte, end int64) {
+// add appends a batch, and calls each for its records.
+func (t *tail) add(data []byte, end int64, each func(*record.Record)) {
 	t.end = end
 	batch, _, err := record.Next(data)
 	if err != nil {
 		return
 	}
 	_ = batch.Each(func(r record.Record) error { // an error means a corrupt batch, which has no records to show
+		each(&r)
 		x := describe(&r)
 		if x.Offset = r.Offset; batch.Control() {
 			x = Record{Offset: r.Offset, Control: "abort"}

@@ -11,6 +11,7 @@ type Command struct {
 	Undo  bool     `json:"undo,omitempty"`  // go to the latest action, and remove it and everything after it
 	Story string   `json:"story,omitempty"` // start a story of State.Stories by its name
 	Plan  string   `json:"plan,omitempty"`  // start a saved plan: its text
+	Link  string   `json:"link,omitempty"`  // restore the session of a State.Link
 	Reset bool     `json:"reset,omitempty"` // start the current story or plan again, without the actions of the person
 	File  string   `json:"file,omitempty"`  // "plan" or "timeline": return a File. A server has GET /api/plan and /api/timeline instead
 }
@@ -34,6 +35,8 @@ type State struct {
 	Busy    string  `json:"busy,omitempty"`    // "replaying": the session runs to another instant
 	Over    bool    `json:"over,omitempty"`    // the run has ended: a rule was violated
 	Seed    string  `json:"seed"`              // such as 0x000000000000002a
+	Link    string  `json:"link"`              // the story, the actions and the instant, as the fragment of an address
+	Sent    string  `json:"sent,omitempty"`    // what has become of the record that the person sent last
 	Story   Story   `json:"story"`             // the story in progress; its Name is "" for a saved plan
 	Stories []Story `json:"stories,omitempty"` // only in the first state of a connection
 
@@ -41,7 +44,7 @@ type State struct {
 
 	Verdict    Verdict     `json:"verdict"`
 	Nodes      []Node      `json:"nodes"` // brokers, then controllers without a broker
-	Topics     []Topic     `json:"topics"`
+	Topics     []string    `json:"topics"`
 	Partitions []Partition `json:"partitions"` // without those of internal topics
 	Producers  []Producer  `json:"producers"`
 	Groups     []Group     `json:"groups"`
@@ -89,20 +92,12 @@ type Node struct {
 	Faults     []string `json:"faults,omitempty"`  // other faults in progress: "slowdisk n3 for 4s"
 }
 
-// Topic is a topic with the configs that differ from Kafka's defaults.
-type Topic struct {
-	Name       string   `json:"name"`
-	Partitions int32    `json:"partitions"`
-	Replicas   int32    `json:"replicas"`
-	Configs    []string `json:"configs,omitempty"` // "min.insync.replicas=2"
-}
-
 // Partition is a partition with its replicas.
 type Partition struct {
 	Name     string    `json:"name"` // "orders-0"
 	Topic    string    `json:"topic"`
 	Index    int32     `json:"index"`
-	Leader   string    `json:"leader"` // as the controller has committed it; "" without a leader
+	Leader   string    `json:"leader"` // as the controller has committed it; "" without a leader, or while all nodes are down
 	Epoch    int32     `json:"epoch"`  // leader epoch
 	Start    int64     `json:"start"`  // log start offset
 	HW       int64     `json:"hw"`     // high watermark, at the leader
@@ -140,7 +135,8 @@ type Producer struct {
 	Rate    float64  `json:"rate"`              // records a second that it sends by itself
 	Txn     string   `json:"txn,omitempty"`     // transactional.id
 	Sent    int64    `json:"sent"`
-	Acked   int64    `json:"acked"`
+	Acked   int64    `json:"acked"`   // 0 with acks=0
+	Lost    int64    `json:"lost"`    // the producer got no error for them, but they are not in the log
 	Waiting int64    `json:"waiting"` // without a result
 	Failed  int64    `json:"failed"`
 	To      []Sends  `json:"to"` // by partition, in the order of State.Partitions
@@ -162,7 +158,7 @@ type Sends struct {
 type Group struct {
 	Name       string     `json:"name"`     // group.id
 	Protocol   string     `json:"protocol"` // "classic", "consumer" or "share"
-	State      string     `json:"state"`    // "stable", "rebalancing" or "empty"
+	State      string     `json:"state"`    // at its coordinator: "stable", "rebalancing" or "empty"; or "no coordinator"
 	Generation int32      `json:"generation"`
 	Members    []Member   `json:"members"`
 	Positions  []Position `json:"positions"` // one for each partition of its topics
@@ -173,8 +169,8 @@ type Member struct {
 	Name       string   `json:"name"`
 	State      string   `json:"state"` // as Node.State, and "closed"
 	Configs    []string `json:"configs,omitempty"`
-	Generation int32    `json:"generation"` // 0: in no generation
-	Partitions []string `json:"partitions"` // that it owns as far as it knows
+	Outside    bool     `json:"outside,omitempty"` // the coordinator doesn't list it as a member
+	Partitions []string `json:"partitions"`        // that the coordinator has assigned to it
 	Received   int64    `json:"received"`
 	Working    int64    `json:"working,omitempty"` // records that it has received and not processed
 	Again      int64    `json:"again,omitempty"`   // records that the group had processed before

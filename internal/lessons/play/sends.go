@@ -2,6 +2,7 @@ package play
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -13,38 +14,29 @@ import (
 	"trial/internal/record"
 	"trial/internal/wire"
 	"trial/sim/cluster/plan"
+	"trial/sim/cluster/run"
 )
 
 // sends follows the records of all producers.
 type sends struct {
-	w    *watch
-	open map[int64]*sending // by operation
-	of   map[string]*sender // by client
-	// acked has the latest acknowledged records of each partition, in the order of their acknowledgement.
-	acked map[string][]acked
-	lost  []loss
+	w       *watch
+	open    map[int64]*sending // by operation
+	records map[history.RecordID]*sending
+	of      map[string]*sender    // by client
+	logs    map[string]*leaderLog // by partition
+	latest  *loss                 // nil without one
 }
 
-// sending is a record without a result.
+// sending is a record that a producer has sent.
 type sending struct {
 	client, partition string
-	at                clock.Instant
+	op                int64
+	at, succeeded     clock.Instant // succeeded is 0 unless its result was no error
 	acks              int8
-}
-
-// acked is an acknowledged record.
-type acked struct {
-	offset int64
-	acks   int8
-}
-
-// loss is a number of acknowledged records that a new leader does not have.
-type loss struct {
-	at        clock.Instant
-	partition string
-	leader    string
-	acks      int8
-	count     int64
+	from              *sent
+	log               *leaderLog
+	copies            int   // in log; a retry can add one
+	offset            int64 // of the first copy
 }
 
 // sender is a producer with its records by partition.
@@ -57,6 +49,9 @@ type sent struct {
 	Sends
 	open   []clock.Instant // when the records without a result were sent, in order
 	recent []clock.Instant // when the records of the last second were sent
+
+	missing map[*sending]bool // that have succeeded, but have no copy in the log
+	stored  int64             // the latest operation whose record has reached the log
 }
 
 func (s *sends) part(client, partition string) *sent {
@@ -64,7 +59,9 @@ func (s *sends) part(client, partition string) *sent {
 		s.of[client] = &sender{parts: map[string]*sent{}}
 	}
 	p := entry(s.of[client].parts, partition)
-	p.Partition = partition
+	if p.Partition == "" {
+		p.Partition, p.missing = partition, map[*sending]bool{}
+	}
 	return p
 }
 
@@ -94,9 +91,9 @@ func (w *watch) nameOf(topic history.TopicID, partition int32) string {
 }
 
 func (s *sends) begin(e history.Event) {
-	o := &sending{client: s.w.stage.NodeName(engine.NodeID(e.Client)), partition: s.w.nameOf(e.Topic, e.Partition), at: e.At, acks: e.Acks}
-	s.open[e.Op] = o
+	o := &sending{client: s.w.stage.NodeName(engine.NodeID(e.Client)), partition: s.w.nameOf(e.Topic, e.Partition), op: e.Op, at: e.At, acks: e.Acks}
 	p := s.part(o.client, o.partition)
+	s.open[e.Op], s.records[e.Record], o.from, o.log = o, o, p, entry(s.logs, o.partition)
 	p.Sent++
 	p.open = append(p.open, e.At)
 	p.recent = append(p.recent, e.At)
@@ -109,7 +106,7 @@ func (s *sends) end(e history.Event) {
 		return
 	}
 	delete(s.open, e.Op)
-	p := s.part(o.client, o.partition)
+	p := o.from
 	if i := slices.Index(p.open, o.at); i >= 0 {
 		p.open = slices.Delete(p.open, i, i+1)
 	}
@@ -123,35 +120,32 @@ func (s *sends) end(e history.Event) {
 		}
 		return
 	}
-	p.Acked++
+	if o.acks != 0 {
+		p.Acked++
+	}
 	s.w.rate.add(e.At, 1, 0)
-	if e.Offset >= 0 {
-		list := append(s.acked[o.partition], acked{e.Offset, o.acks})
-		if len(list) > 4000 {
-			list = append([]acked{}, list[len(list)-2000:]...)
-		}
-		s.acked[o.partition] = list
+	if o.succeeded = e.At; o.copies == 0 {
+		p.missing[o] = true
 	}
 }
 
-// onLeader looks for acknowledged records that a new leader does not have.
-func (s *sends) onLeader(at clock.Instant, leader, partition string, end int64) {
-	l := loss{at: at, partition: partition, leader: leader, acks: -1}
-	var kept []acked
-	for _, a := range s.acked[partition] {
-		if a.offset < end {
-			kept = append(kept, a)
-			continue
-		}
-		l.count++
-		l.acks = max(l.acks, a.acks)
+// whereabouts says what has become of a record of a "send" action.
+func (x *snapshot) whereabouts(m *run.Sent) string {
+	what := "The record without a key"
+	if len(m.Key) > 0 {
+		what = "Key " + text(m.Key)
 	}
-	if l.count == 0 {
-		return
+	o := x.w.sends.records[m.Record]
+	switch {
+	case o != nil && o.isLost():
+		return what + " was lost."
+	case o != nil && o.copies > 0:
+		committed := m.OK() && o.acks < 0 || slices.ContainsFunc(x.Partitions, func(p Partition) bool { return p.Name == o.partition && o.offset < p.HW })
+		return fmt.Sprintf("%s went to %s, offset %d, and is %s.", what, o.partition, o.offset, map[bool]string{true: "committed", false: "not committed yet"}[committed])
+	case m.Err != nil:
+		return what + " has no acknowledgement: " + m.Err.Error() + "."
 	}
-	s.acked[partition] = kept
-	s.lost = append(s.lost, l)
-	s.w.add(Event{At: us(at), Text: phrase.Count(l.count, "acknowledged record") + " of " + partition + " " + isAre(l.count) + " lost: " + leader + " leads now, and does not have " + map[bool]string{true: "it", false: "them"}[l.count == 1], Tone: "bad", Node: leader, Partition: partition})
+	return what + " is on its way."
 }
 
 func isAre(n int64) string {

@@ -22,9 +22,8 @@ type Entry struct {
 // time has passed.
 type Session struct {
 	entries []Entry
-	entry   Entry          // what the session shows now
-	own     []plan.Action  // actions of the person, sorted by time; those after the present belong to the future that was left
-	loaded  clock.Duration // duration of the plan that was loaded
+	entry   Entry         // what the session shows now
+	own     []plan.Action // actions of the person, sorted by time; those after the present belong to the future that was left
 	stage   *run.Stage
 	w       *watch
 
@@ -49,18 +48,26 @@ func New(entries []Entry) (*Session, error) {
 		return nil, errors.New("a session needs a story")
 	}
 	s := &Session{entries: entries, speed: 1, pace: 1}
-	return s, s.begin(entries[0])
+	return s, s.begin(entries[0], nil)
 }
 
 // longest is the time after which a session ends.
 const longest = plan.MaxFor
 
-// begin starts an entry from its beginning.
-func (s *Session) begin(e Entry) error {
+var errNotInSession = fmt.Errorf("a session lasts from 0 to %v", longest)
+
+// begin starts an entry from its beginning, with some actions of the person.
+func (s *Session) begin(e Entry, own []plan.Action) error {
+	if e.Plan.Engine != nil {
+		return fmt.Errorf("the plan is for the engine %s, but a session runs only Trial's own", e.Plan.Engine.Name)
+	}
 	if err := e.Plan.Validate(); err != nil {
 		return err
 	}
-	s.entry, s.own, s.end, s.old = e, nil, 0, nil
+	if _, err := e.with(own); err != nil {
+		return err
+	}
+	s.entry, s.own, s.end, s.old = e, own, 0, nil
 	s.open()
 	s.target, s.settled = startLimit, true
 	return nil
@@ -71,19 +78,40 @@ const startLimit = clock.Instant(10 * clock.Second)
 
 // open starts the run again, with all actions.
 func (s *Session) open() {
-	p := s.entry.Plan.Clone()
-	p.For, p.Actions = longest, s.actions(s.own)
+	p, _ := s.entry.with(s.own) // begin or act has checked them
 	s.w = newWatch()
 	s.w.traffic.off = true
 	s.stage = run.Open(p, s.w.options())
 	s.w.stage, s.shown, s.owed = s.stage, 0, 0
 }
 
-// actions returns the actions of the story and those of the person, by time.
-func (s *Session) actions(own []plan.Action) []plan.Action {
-	all := slices.Concat(s.entry.Plan.Actions, own)
-	slices.SortStableFunc(all, func(a, b plan.Action) int { return cmp.Compare(a.At, b.At) })
-	return all
+// with returns the plan of a story with the actions of a person, which are sorted by time. It omits the actions of the story that
+// these have made impossible.
+func (e *Entry) with(own []plan.Action) (plan.Plan, error) {
+	p, story := e.Plan.Clone(), e.Plan.Actions
+	p.For, p.Actions = longest, nil
+	cast := plan.CastOf(&p)
+	for len(story)+len(own) > 0 {
+		if len(own) == 0 || len(story) > 0 && story[0].At <= own[0].At {
+			if cast.Add(&story[0]) == nil {
+				p.Actions = append(p.Actions, story[0])
+			}
+			story = story[1:]
+		} else if err := cast.Add(&own[0]); err != nil {
+			return p, fmt.Errorf("%s: %w", own[0].Text(), err)
+		} else {
+			p.Actions, own = append(p.Actions, own[0]), own[1:]
+		}
+	}
+	return p, p.CheckActions()
+}
+
+// story returns an entry of the menu.
+func (s *Session) story(name string) (Entry, error) {
+	if e := xslices.Find(s.entries, func(e *Entry) bool { return e.Name == name }); e != nil {
+		return *e, nil
+	}
+	return Entry{}, fmt.Errorf("there is no story %s", name)
 }
 
 // Do executes a command. The next state has its number and its error.
@@ -128,15 +156,19 @@ func (s *Session) execute(c *Command) error {
 	case c.Undo:
 		return s.undo()
 	case c.Story != "":
-		i := slices.IndexFunc(s.entries, func(e Entry) bool { return e.Name == c.Story })
-		if i < 0 {
-			return fmt.Errorf("there is no story %s", c.Story)
+		e, err := s.story(c.Story)
+		if err != nil {
+			return err
 		}
-		return s.begin(s.entries[i])
+		return s.begin(e, nil)
+	case c.Link != "":
+		if err := s.restore(c.Link); err != nil {
+			return fmt.Errorf("cannot open this link: %w", err)
+		}
 	case c.Plan != "":
 		return s.load(c.Plan)
 	case c.Reset:
-		return s.begin(s.entry)
+		return s.begin(s.entry, nil)
 	}
 	return nil
 }
@@ -151,29 +183,22 @@ func (s *Session) act(text string) error {
 		return err
 	}
 	s.arrive()
-	now := s.stage.Now()
-	p := s.stage.Plan()
-	p.Actions = slices.Clip(p.Actions[:s.stage.Executed()])
-	a.At = now
-	for _, next := range append([]plan.Action{a}, s.entry.Plan.Actions...) {
-		if len(p.Actions) > s.stage.Executed() && next.At <= now {
-			continue
-		}
-		q := p
-		q.Actions = append(p.Actions, next)
-		if err := q.CheckActions(); err == nil {
-			p.Actions = q.Actions
-		} else if next.At == now {
+	if _, timed := a.Fault(); timed {
+		if err := run.CheckFault(s.stage, a.Text()); err != nil {
 			return err
 		}
 	}
-	later := p.Actions[s.stage.Executed()+1:]
-	if err := s.stage.Do(a, later...); err != nil {
+	a.At = s.stage.Now()
+	own := append(xslices.Filter(s.own, func(o plan.Action) bool { return o.At <= a.At }), a)
+	p, err := s.entry.with(own)
+	if err != nil {
 		return err
 	}
-	s.own = append(slices.DeleteFunc(s.own, func(o plan.Action) bool { return o.At > now }), a)
-	s.end, s.old = now, nil
-	return nil
+	if err := s.stage.Do(a, xslices.Filter(p.Actions, func(later plan.Action) bool { return later.At > a.At })...); err != nil {
+		return err
+	}
+	s.own, s.end, s.old = own, a.At, nil
+	return s.w.failed
 }
 
 // arrive runs to the target at once, because the next action happens there.
@@ -186,7 +211,7 @@ func (s *Session) arrive() {
 // goTo runs to an instant and pauses there. An earlier instant needs a new run.
 func (s *Session) goTo(at clock.Instant) error {
 	if at < 0 || at > clock.Instant(longest) {
-		return fmt.Errorf("a session lasts from 0 to %v", longest)
+		return errNotInSession
 	}
 	s.speed, s.step, s.settled = 0, 0, false
 	if at < s.stage.Now() {
@@ -224,12 +249,7 @@ func (s *Session) load(text string) error {
 	}
 	own := p.Actions
 	p.Actions = nil
-	if err := s.begin(Entry{Plan: p}); err != nil {
-		return err
-	}
-	s.own, s.loaded = own, p.For
-	s.open()
-	return nil
+	return s.begin(Entry{Plan: p}, own)
 }
 
 // Plan returns the session as a plan: simrun replay has the same events. Actions of a loaded plan that are still to
@@ -237,8 +257,8 @@ func (s *Session) load(text string) error {
 func (s *Session) Plan() plan.Plan {
 	p := s.stage.Plan()
 	p.For = max(clock.Duration(max(s.end, s.stage.Now())), clock.Second)
-	if n := len(s.own); n > 0 && s.own[n-1].At > clock.Instant(p.For) { // of a plan that was loaded
-		p.For = s.loaded
+	if n := len(s.own); n > 0 && s.own[n-1].At > clock.Instant(p.For) { // of a saved plan or a link
+		p.For = max(s.entry.Plan.For, clock.Duration(s.own[n-1].At))
 	}
 	p.Actions = slices.DeleteFunc(p.Actions, func(a plan.Action) bool { return a.At > clock.Instant(p.For) })
 	return p
@@ -336,16 +356,19 @@ func (s *Session) State() *State {
 	}
 	last := s.shown
 	s.changed, s.shown = false, now
-	out := &State{Seq: s.seq, Error: s.err, At: us(now), End: us(max(s.end, now)), Speed: s.speed, Pace: s.pace, Seed: plan.SeedString(s.entry.Plan.Seed), Story: s.entry.Story}
+	out := &State{Seq: s.seq, Error: s.err, At: us(now), End: us(max(s.end, now)), Speed: s.speed, Pace: s.pace, Seed: plan.SeedString(s.entry.Plan.Seed), Story: s.entry.Story, Link: s.link()}
 	if s.target != 0 {
 		out.Busy = "replaying"
 	}
 	s.w.fill(out, now, last)
+	if !slices.ContainsFunc(s.own, func(a plan.Action) bool { return a.Verb == "send" && a.At == s.w.sentAt }) {
+		out.Sent = "" // the story has sent it
+	}
 	history := s.w
 	if s.old != nil {
 		history = s.old
 	}
-	out.Marks, out.Rate = append([]Mark{}, history.marks...), history.rate.state()
+	out.Marks, out.Rate = history.allMarks(max(s.end, now)), history.rate.state()
 	if err := s.stage.Err(); err != nil {
 		out.Over, out.Speed = true, 0
 		out.Verdict = Verdict{Tone: "broken", Headline: err.Error(), Rule: "The run has ended."}

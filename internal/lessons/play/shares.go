@@ -95,7 +95,7 @@ func (x *snapshot) addShareMember(g *Group, m *run.ShareConsumer, p *plan.Plan) 
 	}
 	out.Configs, _ = configs(p, m.Name())
 	assigned, epoch := m.Assignment()
-	if out.Partitions, out.Generation = append([]string{}, assigned...), epoch; epoch > 0 {
+	if out.Partitions = append([]string{}, assigned...); epoch > 0 {
 		g.State, g.Generation = "stable", max(g.Generation, epoch)
 	}
 	if err := m.Err(); err != nil {

@@ -1,10 +1,14 @@
 package play
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
 	"trial/clock"
+	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
@@ -12,14 +16,13 @@ import (
 // snapshot is the state of the cluster while it is put together.
 type snapshot struct {
 	*State
-	w      *watch
-	now    clock.Instant
-	topics []run.TopicState
+	w   *watch
+	now clock.Instant
 }
 
 // fill fills the parts of a state that describe the cluster.
 func (w *watch) fill(s *State, now, last clock.Instant) {
-	x := &snapshot{State: s, w: w, now: now, topics: slices.DeleteFunc(w.stage.Topics(), func(t run.TopicState) bool { return strings.HasPrefix(t.Name, "__") })}
+	x := &snapshot{State: s, w: w, now: now}
 	x.addNodes()
 	x.addPartitions()
 	x.addProducers()
@@ -27,6 +30,9 @@ func (w *watch) fill(s *State, now, last clock.Instant) {
 	s.Moving = w.traffic.since(last, now)
 	s.Events = append([]Event{}, w.events[max(0, len(w.events)-maxEvents):]...)
 	s.Verdict = x.verdict()
+	if w.sent != nil {
+		s.Sent = x.whereabouts(w.sent)
+	}
 }
 
 // condition returns the state of a node as Node.State has it.
@@ -50,14 +56,14 @@ func (x *snapshot) addNodes() {
 	var controllers []Node
 	for id := int32(1); id <= p.Brokers; id++ {
 		name, described := plan.NodeName(id), p.Node(id)
-		l := entry(x.w.nodes, name)
-		n := Node{Name: name, State: x.w.condition(name), Since: us(l.since), Controller: name == controller, Rack: described.Rack}
-		if l.until > x.now {
-			n.Until = us(l.until)
-		}
-		for _, f := range l.faults {
-			if f.until > x.now { // the end of a delay of requests is not reported
-				n.Faults = append(n.Faults, f.text)
+		n := Node{Name: name, State: x.w.condition(name), Since: us(x.w.since[name]), Controller: name == controller, Rack: described.Rack}
+		for _, f := range x.w.spans.Faults {
+			switch {
+			case f.To <= x.now || f.To == clock.Never || !slices.Contains(f.Nodes, name):
+			case f.Action.Downs() && n.State != "up" || f.Action == "pause":
+				n.Until = us(f.To)
+			default:
+				n.Faults = append(n.Faults, f.Text)
 			}
 		}
 		n.CutFrom = x.w.stage.Unreachable(name)
@@ -85,37 +91,40 @@ func (x *snapshot) addNodes() {
 
 // addPartitions adds the topics and partitions as the controller has committed them, with the logs of the brokers.
 func (x *snapshot) addPartitions() {
-	x.Topics, x.Partitions = []Topic{}, []Partition{}
+	x.Topics, x.Partitions = []string{}, []Partition{}
 	logs := map[replica]run.ReplicaState{}
 	for _, r := range x.w.stage.ReplicaStates() {
 		if !strings.HasPrefix(r.Topic, "__") {
 			logs[replica{r.Node, plan.PartitionName(r.Topic, r.Partition)}] = r
 		}
 	}
-	for _, t := range x.topics {
-		topic := Topic{Name: t.Name, Partitions: int32(len(t.Partitions))}
-		for _, c := range t.Configs {
-			topic.Configs = append(topic.Configs, c.Key+"="+c.Value)
-		}
-		for i, p := range t.Partitions {
-			topic.Replicas = max(topic.Replicas, int32(len(p.Replicas)))
-			x.Partitions = append(x.Partitions, x.partition(t.Name, int32(i), p, logs))
-		}
-		x.Topics = append(x.Topics, topic)
+	for _, p := range slices.SortedFunc(maps.Values(x.w.committed), func(a, b view.PartitionRegistered) int {
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+	}) {
+		x.Topics, x.Partitions = xslices.AppendNew(x.Topics, p.Topic), append(x.Partitions, x.partition(&p, logs))
 	}
 }
 
-func (x *snapshot) partition(topic string, index int32, p run.PartitionState, logs map[replica]run.ReplicaState) Partition {
-	name := plan.PartitionName(topic, index)
-	out := Partition{Name: name, Topic: topic, Index: index, Leader: p.Leader, Epoch: p.LeaderEpoch, Records: []Record{}}
-	for _, n := range p.Replicas {
+// allDown reports whether no node runs, so that nobody can even name a leader.
+func (x *snapshot) allDown() bool {
+	return !slices.ContainsFunc(x.Nodes, func(n Node) bool { return n.State != "down" })
+}
+
+func (x *snapshot) partition(p *view.PartitionRegistered, logs map[replica]run.ReplicaState) Partition {
+	name := plan.PartitionName(p.Topic, p.Partition)
+	out := Partition{Name: name, Topic: p.Topic, Index: p.Partition, Epoch: p.LeaderEpoch, Records: []Record{}}
+	if p.Leader >= 0 && !x.allDown() {
+		out.Leader = plan.NodeName(p.Leader)
+	}
+	for _, id := range p.Replicas {
+		n := plan.NodeName(id)
 		key := replica{n, name}
 		r, online := logs[key]
 		if t := x.w.tail(n, name); !online { // the last state before the broker ended
 			r.Start, r.HW, r.End = t.start, t.hw, t.end
 		}
-		out.Replicas = append(out.Replicas, Replica{Node: n, InSync: slices.Contains(p.ISR, n), Leads: online && r.Leads, HW: r.HW, End: r.End, Online: online})
-		if n == p.Leader || p.Leader == "" && r.End >= out.End {
+		out.Replicas = append(out.Replicas, Replica{Node: n, InSync: slices.Contains(p.ISR, id), Leads: online && r.Leads, HW: r.HW, End: r.End, Online: online})
+		if n == out.Leader || out.Leader == "" && r.End >= out.End {
 			out.Start, out.HW, out.End, out.Records = r.Start, r.HW, r.End, x.w.tail(n, name).last()
 		}
 	}

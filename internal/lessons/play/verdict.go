@@ -9,6 +9,7 @@ import (
 	"trial/clock"
 	"trial/internal/phrase"
 	"trial/internal/xslices"
+	"trial/sim/cluster/run"
 )
 
 // lossShown is the time for which the headline shows a loss.
@@ -17,13 +18,13 @@ const lossShown = 20 * clock.Second
 // verdict returns the headline: the most important thing that is wrong now.
 func (x *snapshot) verdict() Verdict {
 	lost := int64(0)
-	for _, l := range x.w.sends.lost {
-		lost += l.count
+	for _, p := range x.Producers {
+		lost += p.Lost
 	}
 	v := Verdict{Tone: "kept", Rule: "All acknowledged records are still there."}
 	if lost > 0 {
-		v.Tone, v.Rule = "allowed", fmt.Sprintf("%s %s lost so far, as Kafka allows.", phrase.Count(lost, "acknowledged record"), wasWere(lost))
-		if l := x.w.sends.lost[len(x.w.sends.lost)-1]; x.now < l.at.Add(lossShown) {
+		v.Tone, v.Rule = "allowed", fmt.Sprintf("%s %s lost so far without an error, as Kafka allows.", phrase.Count(lost, "record"), wasWere(lost))
+		if l := x.w.sends.latest; l != nil && x.now < l.at.Add(lossShown) {
 			v.Headline = l.sentence()
 			return v
 		}
@@ -39,14 +40,6 @@ func (x *snapshot) verdict() Verdict {
 	}
 	v.Headline = x.healthy()
 	return v
-}
-
-func (l *loss) sentence() string {
-	reason := "with acks=all this needs an unclean election, or the loss of all in-sync replicas"
-	if l.acks == 1 {
-		reason = "with acks=1 only the leader had them"
-	}
-	return fmt.Sprintf("%s of %s %s lost when %s took over: %s.", phrase.Count(l.count, "acknowledged record"), l.partition, wasWere(l.count), l.leader, reason)
 }
 
 func wasWere(n int64) string { return map[bool]string{true: "was", false: "were"}[n == 1] }
@@ -81,19 +74,25 @@ func (x *snapshot) trouble(n *Node) string {
 
 // withoutLeader says which partitions nobody can write to, because their leader is gone.
 func (x *snapshot) withoutLeader() string {
-	none, dead, leader := 0, 0, (*Node)(nil)
+	if x.allDown() {
+		return "All nodes are down, so no partition has a leader."
+	}
+	none, dead, gone, leader := 0, 0, []string(nil), (*Node)(nil)
 	for i := range x.Partitions {
 		n := x.node(x.Partitions[i].Leader)
 		switch {
 		case n == nil:
 			none++
-		case x.trouble(n) != "" && (leader == nil || leader == n):
-			leader = n
-			dead++
+		case x.trouble(n) != "":
+			if leader == nil || n.Fencing > leader.Fencing {
+				leader = n
+			}
+			dead, gone = dead+1, xslices.AppendNew(gone, x.trouble(n))
 		}
 	}
 	if leader != nil {
-		text := x.trouble(leader) + ". " + words(dead, "partition") + " cannot be written until the controller fences it"
+		slices.Sort(gone)
+		text := phrase.List(gone, "and") + ". " + words(dead, "partition") + " cannot be written until the controller fences " + map[bool]string{true: "it", false: "them"}[len(gone) == 1]
 		if leader.Fencing > us(x.now) {
 			return fmt.Sprintf("%s, in %.1f s.", text, float64(leader.Fencing-us(x.now))/1e6)
 		}
@@ -110,19 +109,20 @@ func (x *snapshot) withoutLeader() string {
 
 // withoutReplicas says which partitions reject acks=all.
 func (x *snapshot) withoutReplicas() string {
+	topics := x.w.stage.Topics()
 	for i := range x.Partitions {
 		p := &x.Partitions[i]
 		in := xslices.Count(p.Replicas, func(r Replica) bool { return r.InSync })
-		if need := x.minISR(p.Topic); in < need {
+		if need := x.minISR(topics, p.Topic); in < need {
 			return fmt.Sprintf("%s rejects records with acks=all: %d of %d needed replicas %s in sync.", p.Name, in, need, isAre(int64(in)))
 		}
 	}
 	return ""
 }
 
-func (x *snapshot) minISR(topic string) int {
+func (x *snapshot) minISR(topics []run.TopicState, topic string) int {
 	p := x.w.stage.Plan()
-	for _, t := range x.topics {
+	for _, t := range topics {
 		for _, c := range t.Configs {
 			if n, err := strconv.Atoi(c.Value); err == nil && t.Name == topic && c.Key == "min.insync.replicas" {
 				return n

@@ -1,10 +1,10 @@
 package play
 
 import (
-	"slices"
 	"strings"
 
 	"trial/checks"
+	"trial/checks/history"
 	"trial/clock"
 	"trial/engine"
 	"trial/engine/kafka/view"
@@ -17,9 +17,14 @@ type watch struct {
 	stage     *run.Stage
 	events    []Event // the latest ones
 	changes   int64   // number of events and record movements so far
-	marks     []Mark
+	marks     []Mark  // without those of faults
+	spans     run.FaultSpans
+	committed map[string]view.PartitionRegistered // by partition; it outlasts the brokers
+	failed    error                               // of the latest action
+	sent      *run.Sent                           // by the latest "send" action
+	sentAt    clock.Instant
 	rate      rate
-	nodes     map[string]*nodeLife
+	since     map[string]clock.Instant // the latest change of each node
 	logs      map[replica]*tail
 	sends     sends
 	reads     map[string]*reading // client -> its records
@@ -32,28 +37,17 @@ type watch struct {
 	traffic   traffic
 }
 
-// nodeLife is the latest change of a node.
-type nodeLife struct {
-	since, until clock.Instant
-	faults       []lasting
-}
-
-// lasting is a fault in progress.
-type lasting struct {
-	text  string
-	until clock.Instant
-}
-
 type replica struct{ node, partition string }
 
 type groupPartition struct{ group, partition string }
 
 func newWatch() *watch {
 	w := &watch{
-		nodes: map[string]*nodeLife{}, logs: map[replica]*tail{}, reads: map[string]*reading{}, offsets: map[groupPartition]int64{}, processed: map[groupPartition]int64{},
+		since: map[string]clock.Instant{}, committed: map[string]view.PartitionRegistered{},
+		logs: map[replica]*tail{}, reads: map[string]*reading{}, offsets: map[groupPartition]int64{}, processed: map[groupPartition]int64{},
 		shares: map[groupPartition]*sharing{}, topics: map[[16]byte]string{}, rate: newRate(),
 	}
-	w.sends = sends{w: w, open: map[int64]*sending{}, of: map[string]*sender{}, acked: map[string][]acked{}}
+	w.sends = sends{w: w, open: map[int64]*sending{}, of: map[string]*sender{}, records: map[history.RecordID]*sending{}, logs: map[string]*leaderLog{}}
 	w.traffic = traffic{w: w, beats: map[engine.NodeID]clock.Instant{}}
 	return w
 }
@@ -62,8 +56,8 @@ func newWatch() *watch {
 // they do not expect config changes that were not in the plan from the start.
 func (w *watch) options() run.RunOptions {
 	return run.RunOptions{
-		BlackBox: true,
-		OnFact:   w.onFact, OnMetadata: w.onMetadata, OnHistory: w.onHistory, OnChange: w.onChange, OnFault: w.onFault, OnAction: w.onAction, OnSend: w.traffic.onSend,
+		BlackBox: true, Spans: &w.spans,
+		OnFact: w.onFact, OnMetadata: w.onMetadata, OnHistory: w.onHistory, OnChange: w.onChange, OnFault: w.onFault, OnAction: w.onAction, OnSend: w.traffic.onSend,
 	}
 }
 
@@ -83,10 +77,7 @@ func (w *watch) onChange(e checks.FaultEvent) {
 	switch e.Kind {
 	case checks.Kill, checks.PowerFail, checks.Stop, checks.Restart, checks.Pause, checks.Resume:
 		name := w.stage.NodeName(engine.NodeID(e.Node))
-		l := entry(w.nodes, name)
-		if l.since = e.At; l.until <= e.At {
-			l.until = 0
-		}
+		w.since[name] = e.At
 		text, tone := map[checks.FaultKind]string{
 			checks.Kill: "is killed", checks.PowerFail: "loses power", checks.Stop: "shuts down", checks.Restart: "starts", checks.Pause: "is paused", checks.Resume: "continues",
 		}[e.Kind], "bad"
@@ -97,51 +88,46 @@ func (w *watch) onChange(e checks.FaultEvent) {
 	}
 }
 
-// onFault notes faults that end by themselves.
+// onFault adds an event for a fault that ends by itself.
 func (w *watch) onFault(s run.Struck) {
-	text := s.Fault.String()
 	switch {
 	case s.Skipped != "":
-		w.add(Event{At: us(s.At), Text: text + " had no effect: " + s.Skipped})
-	case s.Ended:
-		for _, n := range s.Nodes {
-			l := entry(w.nodes, n)
-			if i := slices.IndexFunc(l.faults, func(f lasting) bool { return f.text == text }); i >= 0 {
-				l.faults = slices.Delete(l.faults, i, i+1)
-			}
-		}
-	default:
-		until := s.At.Add(s.Fault.For)
-		w.marks = append(w.marks, Mark{At: us(s.At), Until: us(until), Text: text, Kind: "fault"})
-		for _, n := range s.Nodes {
-			l := entry(w.nodes, n)
-			if s.Fault.Action.Downs() || s.Fault.Action == "pause" {
-				l.until = until
-			} else if s.Fault.For > 0 {
-				l.faults = append(l.faults, lasting{text, until})
-			}
-		}
-		w.add(Event{At: us(s.At), Text: text, Tone: "bad"})
+		w.add(Event{At: us(s.At), Text: s.Fault.String() + " had no effect: " + s.Skipped})
+	case !s.Ended:
+		w.add(Event{At: us(s.At), Text: s.Fault.String(), Tone: "bad"})
 	}
 }
 
 func (w *watch) onAction(a run.Acted) {
-	text := sentence(&a.Action)
-	if a.Err != nil {
+	if w.failed = a.Err; a.Err != nil {
 		w.add(Event{At: us(a.At), Text: a.Action.Text() + " failed: " + a.Err.Error(), Tone: "bad"})
 		return
 	}
 	if _, timed := a.Action.Fault(); timed {
 		return // onFault has it
 	}
-	kind := "action"
-	if a.Action.Disturbs() {
-		kind = "fault"
+	if !a.Action.Disturbs() {
+		w.marks = append(w.marks, Mark{At: us(a.At), Text: strings.Join(append([]string{a.Action.Verb}, a.Action.Args...), " "), Kind: "action"})
 	}
-	w.marks = append(w.marks, Mark{At: us(a.At), Text: strings.Join(append([]string{a.Action.Verb}, a.Action.Args...), " "), Kind: kind})
-	if text != "" {
+	if text := sentence(&a.Action); text != "" {
 		w.add(Event{At: us(a.At), Text: text, Tone: "action"})
 	}
+	for _, p := range w.stage.Producers() {
+		if sent := p.Sent(); a.Action.Verb == "send" && a.Action.Args[0] == p.Name() && len(sent) > 0 {
+			w.sent, w.sentAt = sent[len(sent)-1], a.At
+		}
+	}
+}
+
+// allMarks returns the marks of the time strip, which ends at a time.
+func (w *watch) allMarks(end clock.Instant) []Mark {
+	marks := append([]Mark{}, w.marks...)
+	for _, s := range w.spans.Faults {
+		if s.Skipped == "" {
+			marks = append(marks, Mark{At: us(s.From), Until: us(min(s.To, end)), Text: s.Text, Kind: "fault"})
+		}
+	}
+	return marks
 }
 
 // sentence returns what a person does, or "" if the changes of the nodes say it.

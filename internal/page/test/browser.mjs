@@ -26,13 +26,14 @@ export const launch = () => chromium.launch({
 
 /**
  * Opens an address in a page of its own. The test fails if the page throws, or if it loads anything from elsewhere.
- * more are options of the page, such as colorScheme.
+ * init runs before its scripts. more are options of the page, such as colorScheme.
  */
-export async function open(browser, address, { width = 1280, height = 800, ...more } = {}) {
+export async function open(browser, address, { width = 1280, height = 800, init, ...more } = {}) {
   const context = await browser.newContext({ viewport: { width, height }, ...more }), page = await context.newPage(), wrong = [];
   page.setDefaultTimeout(60_000); // the machine may be busy
   page.on('pageerror', (e) => wrong.push(e.stack));
   page.on('request', (r) => { if (new URL(r.url()).origin !== new URL(address).origin) wrong.push('loads ' + r.url()); });
+  if (init) await page.addInitScript(init);
   await page.goto(address);
   return {
     page,

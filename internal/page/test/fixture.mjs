@@ -61,12 +61,12 @@ export function removedMember({ records = 20, seconds = 14 } = {}) {
   return {
     format: 1,
     run: {
-      title: markup, seed: '0x000000000000002a', scenario: 'mixed', mode: 'budget', mutant: 'GRP-01', verdict: 'broken', sentence: '', hash: '0x1', events: sends.t.length * 5, end, ended: violation.at, healed: 0,
+      title: markup, seed: '0x000000000000002a', scenario: 'mixed', mode: 'budget', mutant: 'GRP-01', verdict: 'fail', sentence: '', hash: '0x1', events: sends.t.length * 5, end, ended: violation.at, healed: 0,
       acked: sends.t.length, replay: 'simrun replay run.plan', plan: `# ${markup}\nplan 1`,
     },
     story: {
       tone: 'broken', headline: 'n3 accepted offset 17 of orders-0 from w1, 31 ms after it had removed w1 from g1.', rule: 'G5', name: violation.name, promise: violation.promise,
-      did: 'n3 accepted the commit of w1.', should: 'It should have refused it with UNKNOWN_MEMBER_ID.', at: violation.at,
+      should: 'It should have refused it with UNKNOWN_MEMBER_ID.', at: violation.at,
       steps: [
         { at: 7.952 * second, text: 'w1 is paused. It reads orders-0.', node: w1, partition: -1, group: 0, lane: 'nodes' },
         { at: 10.546 * second, text: 'The session of w1 ends, and n3 removes it from g1.', node: w1, partition: -1, group: 0, lane: 'group' },

@@ -47,11 +47,11 @@ describe('timeline', () => {
 
   it('tells the cause without a click', async () => {
     const t = await timeline(browser, address);
-    assert.match(await t.text('#verdict'), /Rule G5 is violated/);
+    assert.match(await t.text('#verdict'), /fail: rule G5 commit from a removed member/);
     assert.match(await t.text('#headline'), /n3 accepted offset 17/);
     assert.match(await t.text('#steps li:last-child'), /accepts it[\s\S]*refused it with UNKNOWN_MEMBER_ID/);
     assert.equal(await t.now(), '10.577000 s');
-    assert.match(await t.text('#members'), /w1\s+not a member, reads orders-0/);
+    assert.match(await t.text('#members'), /w1\s+not a member, owns orders-0/);
     assert.match(await t.text('#requests .bad'), /w1 → n3 OffsetCommit/);
     assert.match(await t.text('#requests'), /answer after/);
     assert.doesNotMatch(await t.text('header'), /GRP-01/); // readers find the cause themselves
@@ -123,10 +123,10 @@ describe('timeline', () => {
     await t.has('#panel .now', '10.551000 s');
     await t.page.fill('#find', 'no such thing');
     await t.has('#found', 'nothing found');
-    await t.has('#table', 'w2 reads orders-1');
+    await t.has('#table', 'w2 owns orders-1');
     await t.page.selectOption('#f-part', { label: 'orders-0' });
-    await t.page.waitForFunction(() => !document.querySelector('#table').textContent.includes('w2 reads orders-1'));
-    assert.match(await t.text('#table'), /w2 reads orders-0/);
+    await t.page.waitForFunction(() => !document.querySelector('#table').textContent.includes('w2 owns orders-1'));
+    assert.match(await t.text('#table'), /w2 owns orders-0/);
     await t.done();
   });
 

@@ -60,6 +60,6 @@ func LossOf(r *recording.Recording, id history.RecordID) (Loss, bool) {
 	if l.sent.Acks == 0 {
 		why = "the brokers lost it. acks=0 allows that: the producer does not wait for a response"
 	}
-	s := Story{Tone: Allowed, Headline: l.fate(), Why: why, Steps: l.chosen(mostLines - 2), Partition: l.part.name, Offset: l.offset, Record: id}
+	s := Story{Tone: Allowed, Headline: l.fate(), Why: why, Steps: l.chosen(mostLines - 2), Partition: l.part.name, Offset: l.offset, Record: id, Gone: l.gone}
 	return Loss{Story: s, Name: l.name(), Producer: l.client(l.sent.Client)}, true
 }

@@ -58,7 +58,7 @@ func Record(r *recording.Recording, id history.RecordID) (Story, error) {
 	s := Story{Tone: Kept, Headline: l.fate(), Partition: l.part.name, Offset: l.offset, Record: id}
 	s.Steps = l.chosen(mostLines - 2) // after fate, which adds steps
 	if l.lost() {
-		s.Tone = Allowed
+		s.Tone, s.Gone = Allowed, l.gone
 		if slices.ContainsFunc(r.Result.Violations, func(v checks.Violation) bool { return v.Record == id }) {
 			s.Tone = Broken
 		}

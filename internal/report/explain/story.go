@@ -33,6 +33,8 @@ type Story struct {
 	Offset    int64  // an offset of it, or -1
 	Record    history.RecordID
 	Group     string // the consumer group that the story is about; "" without one
+	// Gone is when the brokers lost Record, or 0. The steps of a loss go on after that, and none of them is a wrong act.
+	Gone clock.Instant
 
 	unusual    []Step // the lines of the log for Brief, the most important one first
 	brief      bool   // Did is told first, and is no step

@@ -38,7 +38,8 @@ type Run struct {
 	Command    string        `json:"command,omitempty"`
 }
 
-// These limit the size of a page. Beyond mostRuns it gets only the runs that have not passed. The limits of timelines are for warnings.
+// These limit the size of a page. Beyond mostRuns it gets only the runs that have not passed. The limits of timelines
+// hold for the warnings, and again for the stories that are Single.
 const mostRuns, mostTimelines, mostTimelineBytes = 5000, 20, 3 << 20
 
 // AddRun adds a run. It replaces an earlier one of the same name, unless only that one has failed.
@@ -52,11 +53,13 @@ func (e *Evidence) AddRun(x Run) {
 	}
 }
 
-// HasRoom reports whether a further warning may have a timeline.
-func (e *Evidence) HasRoom() bool {
+// HasRoom reports whether a further warning, or a further failure, may have a timeline.
+func (e *Evidence) HasRoom(warning bool) bool {
 	count, size := 0, 0
 	for _, s := range e.Stories {
-		count, size = count+min(len(s.Timeline), 1), size+len(s.Timeline)
+		if s.Warning == warning {
+			count, size = count+min(len(s.Timeline), 1), size+len(s.Timeline)
+		}
 	}
 	return count < mostTimelines && size < mostTimelineBytes
 }
@@ -72,7 +75,9 @@ func (e *Evidence) With(others ...*Evidence) *Evidence {
 			sum.AddRun(x)
 		}
 		for _, s := range part.Stories {
-			xslices.FindOrAdd(&sum.Stories, s, func(old *Story) bool { return old.Headline == s.Headline && slices.Equal(old.Rows, s.Rows) })
+			xslices.FindOrAdd(&sum.Stories, s, func(old *Story) bool {
+				return old.Headline == s.Headline && old.Single == s.Single && slices.Equal(old.Rows, s.Rows)
+			})
 		}
 		for _, a := range part.Occurred {
 			sum.joinAccepted(a)

@@ -77,7 +77,9 @@ type Row struct {
 type Story struct {
 	Warning bool `json:"warning,omitempty"`
 	// Repeats is set if another story shows the same mistake. The list of findings then omits this one; its Rows still link to it.
-	Repeats  bool            `json:"repeats,omitempty"`
+	Repeats bool `json:"repeats,omitempty"`
+	// Single is set if it tells the run of one scenario, whose bug has another story with several Rows.
+	Single   bool            `json:"single,omitempty"`
 	Rows     []string        `json:"rows,omitempty"` // the names of those that have shown it
 	Promise  string          `json:"promise,omitempty"`
 	Headline string          `json:"headline"`

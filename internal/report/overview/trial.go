@@ -50,7 +50,7 @@ func (t Trial) HTML() ([]byte, error) {
 
 // Doc returns the data of the page.
 func (t Trial) Doc() *Doc {
-	t.Stories, t.Notes = t.withEveryWarning(), slices.Clip(t.Notes)
+	t.Stories, t.Notes = t.shownStories(), slices.Clip(t.Notes)
 	t.Accepted = t.withOccurrences()
 	d := &Doc{Head: t.Head, Promises: xslices.Map(t.Account, t.promise), Stories: t.Stories, Accepted: t.Accepted, Code: t.Code}
 	if len(t.Situations) > 0 {
@@ -76,9 +76,12 @@ func (t Trial) Doc() *Doc {
 	return d
 }
 
-// withEveryWarning returns the stories, and one from the text of each warning that has none.
-func (t *Trial) withEveryWarning() []Story {
-	list := slices.Clone(t.Stories)
+// shownStories returns the stories, and one from the text of each warning that has none. A scenario needs a story of its own only if it
+// shares its bug with others.
+func (t *Trial) shownStories() []Story {
+	list := xslices.Filter(t.Stories, func(s Story) bool {
+		return !s.Single || slices.ContainsFunc(t.Stories, func(bug Story) bool { return !bug.Warning && len(bug.Rows) > 1 && slices.Contains(bug.Rows, s.Rows[0]) })
+	})
 	for _, x := range xslices.Filter(t.Situations, service.Result.Apart) {
 		s := StoryOfText(x.Why + "\n" + x.Story)
 		s.Warning, s.Rows = true, []string{x.Name}

@@ -31,7 +31,8 @@ type Recording struct {
 	History []history.Event
 	Changes []checks.FaultEvent // what faults and the operator did to nodes, links and disks
 	Faults  []run.Struck        // the faults of the schedule
-	Exits   []Exit              // the processes that ended by themselves
+	Spans   run.FaultSpans
+	Exits   []Exit // the processes that ended by themselves
 	Log     []Line
 
 	// Ended is the time at which a checker of the brokers' state ended the run, or 0. Everything after it comes
@@ -116,6 +117,7 @@ func (r *Recording) Options() run.RunOptions { return Along(r, run.RunOptions{})
 // Along returns options that fill a recording, and still call the functions of o.
 func Along(r *Recording, o run.RunOptions) run.RunOptions {
 	all := o
+	all.Spans = &r.Spans
 	all.OnFact = both4(o.OnFact, func(at clock.Instant, node engine.NodeID, _ engine.Incarnation, f engine.Fact) {
 		if a, ok := f.(view.Appended); ok {
 			a.Data = nil // valid during the call only

@@ -23,6 +23,16 @@ type Extra struct {
 	Effects  []TestEffect                 // in the order in which they happened
 	Output   []Printed                    // of programs, in the order of time
 	Story    explain.Story                // of a failure that the test has found; without a headline the checkers' verdict is explained
+
+	Operations   []Operation // that conflict in a history that is not linearizable
+	WithoutKafka bool        // no program uses the brokers, so the page leaves them out
+}
+
+// Operation is a call of a store's client.
+type Operation struct {
+	At, Returned          clock.Instant // Returned is 0 without a response
+	Machine, Call, Result string
+	Wrong                 bool // no order of the operations explains its result
 }
 
 // Content is the key and the value of a record.
@@ -42,6 +52,11 @@ func Of(r *recording.Recording) *Doc { return OfTest(r, Extra{}) }
 
 // OfTest returns the timeline of the run of a test.
 func OfTest(r *recording.Recording, x Extra) *Doc {
+	if x.WithoutKafka {
+		without := *r
+		without.Plan.Brokers, without.Facts = 0, nil
+		r = &without
+	}
 	b := &builder{r: r, extra: x, nodes: map[int32]int{}, ids: map[partID]int{}, end: us(clock.Instant(r.Result.Virtual))}
 	b.events = (&history.History{Events: r.History}).All()
 	b.doc.Format = 1
@@ -64,7 +79,9 @@ func OfTest(r *recording.Recording, x Extra) *Doc {
 	b.output()
 	b.requests()
 	b.inside()
-	b.logs()
+	if !x.WithoutKafka {
+		b.logs()
+	}
 	return &b.doc
 }
 
@@ -96,7 +113,7 @@ func (b *builder) runInfo() {
 	b.doc.Run = RunInfo{
 		Seed: plan.SeedString(p.Seed), Scenario: p.Scenario, Mode: string(p.Mode), Mutant: p.Mutant,
 		Verdict: string(res.Verdict), Sentence: res.Sentence(), Hash: fmt.Sprintf("0x%016x", res.Hash), Events: res.Events,
-		End: b.end, Ended: us(b.r.Ended), Acked: res.Acked, Plan: p.String(),
+		End: b.end, Ended: us(b.r.Ended), Healed: us(b.r.Spans.Healed), Acked: res.Acked, Plan: p.String(),
 	}
 	b.doc.Allowed = []string{}
 	for _, l := range res.Losses {

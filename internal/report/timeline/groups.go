@@ -51,10 +51,7 @@ func (b *builder) groups() {
 	for i := range b.doc.Groups {
 		b.doc.Groups[i].replaced(removed[b.doc.Groups[i].Name])
 	}
-	for _, o := range b.ownership() {
-		g := of(b.r.GroupName(o.group))
-		g.Owned = append(g.Owned, [4]int64{o.from, o.to, int64(o.client), int64(o.partition)})
-	}
+	b.ownership(of)
 	b.shareGroups(of)
 	slices.SortFunc(b.doc.Groups, func(x, y Group) int { return cmp.Compare(x.Name, y.Name) })
 	for i := range b.doc.Groups {
@@ -156,34 +153,32 @@ func (b *builder) generation(at int64, number int32, members []view.GroupMember)
 	return g
 }
 
-// owned is a time in which a member owned a partition.
-type owned struct {
-	group             int32
-	from, to          int64
-	client, partition int
-}
-
-func (b *builder) ownership() []owned {
-	var all []owned
-	open := map[[2]int]int{} // client and partition -> index
+// ownership adds when each member owned each partition. A paused or cut-off member learns late that the coordinator has removed it.
+func (b *builder) ownership(of func(name string) *Group) {
+	type claim struct {
+		group             int32
+		client, partition int
+	}
+	latest := map[claim]int{} // its position in Owned
 	for e := range b.events {
 		n, p, at := b.node(e.Client), b.partition(observed(e)), us(e.At)
-		k := [2]int{n, p}
-		if n < 0 || p < 0 {
+		if n < 0 || p < 0 || e.Kind != history.Assigned && e.Kind != history.Revoked && e.Kind != history.Lost {
 			continue
 		}
-		last, owns := open[k]
-		owns = owns && all[last].to >= at
-		switch {
+		g, c := of(b.r.GroupName(e.Group)), claim{e.Group, n, p}
+		last, known := latest[c]
+		switch owns := known && g.Owned[last][1] >= at; {
 		case e.Kind == history.Assigned && !owns:
-			open[k] = len(all)
-			all = append(all, owned{e.Group, at, b.endOfProcess(n, at), n, p})
-		case (e.Kind == history.Revoked || e.Kind == history.Lost) && owns:
-			all[last].to = at
-			delete(open, k)
+			to := b.endOfProcess(n, at)
+			if x := xslices.Find(g.Gone, func(x *Line) bool { return x.Node == n && x.At >= at && x.Text != "replaced" }); x != nil {
+				to = min(to, x.At)
+			}
+			latest[c], g.Owned = len(g.Owned), append(g.Owned, [4]int64{at, to, int64(n), int64(p)})
+		case e.Kind != history.Assigned && owns:
+			g.Owned[last][1] = at
+			delete(latest, c)
 		}
 	}
-	return all
 }
 
 // endOfProcess returns when the process of a client ended that was running at a time.

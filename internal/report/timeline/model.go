@@ -68,8 +68,8 @@ type RunInfo struct {
 	Hash     string `json:"hash"`
 	Events   int64  `json:"events"`
 	End      int64  `json:"end"`
-	Ended    int64  `json:"ended"`  // a checker ended the test here; the rest is the same run without this checker. 0: it ran to its end
-	Healed   int64  `json:"healed"` // the end of all faults, 0 if the run ended before it
+	Ended    int64  `json:"ended"`  // the test or the session ended here, and the rest is how the run would have gone on; or 0
+	Healed   int64  `json:"healed"` // when the run ended all faults, or 0
 	Acked    int64  `json:"acked"`  // number of acknowledged records
 	Replay   string `json:"replay"` // command that repeats the run
 	Plan     string `json:"plan"`
@@ -85,18 +85,19 @@ type Story struct {
 	Rule      string `json:"rule"`
 	Name      string `json:"name"`    // of the rule: what a violation is, in a few words
 	Promise   string `json:"promise"` // what Kafka guarantees, one short sentence
-	Did       string `json:"did,omitempty"`
+	Cause     string `json:"cause,omitempty"`
 	Should    string `json:"should,omitempty"`
-	At        int64  `json:"at"` // instant of the wrong act, or of an allowed loss
+	At        int64  `json:"at"` // instant of the wrong act, or of the loss
 	Steps     []Step `json:"steps"`
 	Partition int    `json:"partition"` // the one that the story is about
 	Group     int    `json:"group"`
 	Offset    int64  `json:"offset"` // -1 none
 	Record    int    `json:"record"` // a record that shows the failure, an index into the columns of Sends, -1 none
-	From      int64  `json:"from"`   // [From, To) are the lost offsets of Partition, if Count is not 0
+	From      int64  `json:"from"`   // [From, To) are the lost offsets of Partition, if the story tells a loss
 	To        int64  `json:"to"`
-	Until     int64  `json:"until"` // when the last possible leader lost them
-	Count     int    `json:"count"` // number of lost acknowledged records in this range
+	Holder    int    `json:"holder"` // the leader that had them
+	Until     int64  `json:"until"`  // when they were lost
+	Count     int    `json:"count"`  // number of lost acknowledged records in this range; 0 without one
 }
 
 // Step is one event that led to the failure, with the lane that shows it.
@@ -126,7 +127,7 @@ type Violation struct {
 	Offset    int64    `json:"offset"` // -1 none
 }
 
-// Fault is a fault of the schedule.
+// Fault is a fault of the run.
 type Fault struct {
 	Text    string `json:"text"` // as in the plan
 	Action  string `json:"action"`
@@ -134,6 +135,7 @@ type Fault struct {
 	From    int64  `json:"from"`
 	To      int64  `json:"to"`
 	Skipped string `json:"skipped,omitempty"` // why it was not injected
+	Told    bool   `json:"told,omitempty"`    // a step of the story is about it
 }
 
 // Node is a broker, a client of the plan, or a replica of a user's service.
@@ -213,17 +215,18 @@ type Log struct {
 
 // Sends has the records that producers sent, in the order in which they sent them.
 type Sends struct {
-	T         []int64 `json:"t"`    // differences
-	Took      []int64 `json:"took"` // until the outcome, -1 none
-	Client    []int   `json:"client"`
-	Partition []int   `json:"partition"`
-	Offset    []int64 `json:"offset"`          // differences; -1 unknown
-	Outcome   []int   `json:"outcome"`         // 0 none, 1 acknowledged, 2 failed, 3 unknown
-	Fate      []int   `json:"fate"`            // 0 in the log at the end, 1 lost, 2 removed by retention or deletion, 3 unknown
-	Instance  []int64 `json:"instance"`        // differences; with Counter the id of the record
-	Counter   []int64 `json:"counter"`         // differences
-	Key       []int   `json:"key,omitempty"`   // indexes into Keys, -1 none; only in tests of a user's clients
-	Value     []int   `json:"value,omitempty"` // indexes into Values, -1 none; the same
+	T         []int64     `json:"t"`    // differences
+	Took      []int64     `json:"took"` // until the outcome, -1 none
+	Client    []int       `json:"client"`
+	Partition []int       `json:"partition"`
+	Offset    []int64     `json:"offset"`           // differences; -1 unknown
+	Outcome   []int       `json:"outcome"`          // 0 none, 1 acknowledged, 2 failed, 3 unknown
+	Fate      []int       `json:"fate"`             // 0 in the log at the end, 1 lost, 2 removed by retention or deletion, 3 unknown
+	LostBy    map[int]int `json:"lostBy,omitempty"` // of a lost record: the first leader without it, an index into Partition.Leads
+	Instance  []int64     `json:"instance"`         // differences; with Counter the id of the record
+	Counter   []int64     `json:"counter"`          // differences
+	Key       []int       `json:"key,omitempty"`    // indexes into Keys, -1 none; only in tests of a user's clients
+	Value     []int       `json:"value,omitempty"`  // indexes into Values, -1 none; the same
 }
 
 // Reads has the records that consumers received. Consecutive records that came together are one entry.
@@ -251,7 +254,7 @@ type Group struct {
 	Generations []Generation `json:"generations"`
 	Unsettled   []Line       `json:"unsettled"` // a rebalance began, and why
 	Gone        []Line       `json:"gone"`      // a member was removed, and why; replaced: its client has a newer member id
-	Owned       [][4]int64   `json:"owned"`     // from, until, client, partition
+	Owned       [][4]int64   `json:"owned"`     // from, until, client, partition; it ends when the coordinator removes the member
 }
 
 // Generation is a generation of a group: when it began, and when its assignment was stored (0: never).
@@ -291,7 +294,7 @@ type Effect struct {
 	Wrong  bool   `json:"wrong,omitempty"` // the failure is about this effect
 }
 
-// Request is a request with its response.
+// Request is a request with its response, or an Operation, which has no To.
 type Request struct {
 	At        int64  `json:"t"`
 	Took      int64  `json:"took"` // -1 without a response

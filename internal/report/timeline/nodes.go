@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 
 	"trial/checks"
 	"trial/checks/history"
 	"trial/client/workload"
 	"trial/clock"
 	"trial/engine/kafka/view"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
 
@@ -232,49 +232,23 @@ func (b *builder) change(reg []registration, e *checks.FaultEvent) {
 	}
 	switch e.Kind {
 	case checks.Cut:
-		b.doc.Cuts = append(b.doc.Cuts, [4]int64{at, -1, int64(n), int64(b.node(e.Peer))})
+		if peer := b.node(e.Peer); n >= 0 && (peer >= 0 || e.Peer == 0) {
+			b.doc.Cuts = append(b.doc.Cuts, [4]int64{at, -1, int64(n), int64(peer)})
+		}
 	case checks.Mend:
 		for i := range b.doc.Cuts {
 			if c := &b.doc.Cuts[i]; c[1] < 0 && c[2] == int64(n) && c[3] == int64(b.node(e.Peer)) {
 				c[1] = at
 			}
 		}
-	case checks.HealAll:
-		b.doc.Run.Healed = at
 	}
 }
 
-// faults lists the faults of the schedule.
+// faults lists the faults of the run.
 func (b *builder) faults() {
 	b.doc.Faults = []Fault{}
-	for _, s := range b.r.Faults {
-		at, text := us(s.At), s.Fault.String()
-		if s.Ended {
-			for i := len(b.doc.Faults) - 1; i >= 0; i-- {
-				if f := &b.doc.Faults[i]; (f.Text == text || strings.HasPrefix(f.Text, text+": ")) && f.To < 0 {
-					f.To = at
-					break
-				}
-			}
-			continue
-		}
-		if s.Fault.File.Hit != "" {
-			text += ": " + s.Fault.File.Hit
-		}
-		f := Fault{Text: text, Action: string(s.Fault.Action), From: at, To: -1, Skipped: s.Skipped, Nodes: []int{}}
-		for _, name := range s.Nodes {
-			if n := b.named(name); n >= 0 {
-				f.Nodes = append(f.Nodes, n)
-			}
-		}
-		if s.Skipped != "" || s.Fault.For == 0 {
-			f.To = at
-		}
-		b.doc.Faults = append(b.doc.Faults, f)
-	}
-	for i := range b.doc.Faults {
-		if b.doc.Faults[i].To < 0 {
-			b.doc.Faults[i].To = b.end
-		}
+	for _, s := range b.r.Spans.Faults {
+		nodes := slices.DeleteFunc(xslices.Map(s.Nodes, b.named), func(n int) bool { return n < 0 })
+		b.doc.Faults = append(b.doc.Faults, Fault{Text: s.Text, Action: string(s.Action), Nodes: nodes, From: us(s.From), To: min(us(s.To), b.end), Skipped: s.Skipped})
 	}
 }

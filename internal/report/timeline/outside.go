@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 
 	"trial/checks"
 	"trial/checks/history"
@@ -20,6 +19,7 @@ import (
 // Outside is what clients have observed of a real cluster.
 type Outside struct {
 	Title, Headline string
+	Verdict         string // as the text has it
 	Tone            string // as in Story
 	Report          string // the result as text
 	Replay          string
@@ -75,7 +75,7 @@ func OfOutside(o *Outside) *Doc {
 	h := o.History
 	b := &builder{r: &recording.Recording{Groups: map[int32]string{}}, nodes: map[int32]int{}, ids: map[partID]int{}, end: us(h.At(h.Len() - 1).At)}
 	b.r.Result.Violations, b.events = o.Violations, o.sample(uint64(1+h.Len()/mostEvents))
-	b.doc = Doc{Format: 1, Charts: o.Charts, Run: RunInfo{Title: o.Title, Events: h.Len(), End: b.end, Replay: o.Replay, Plan: o.Report, Outside: true}}
+	b.doc = Doc{Format: 1, Charts: o.Charts, Run: RunInfo{Title: o.Title, Verdict: o.Verdict, Events: h.Len(), End: b.end, Replay: o.Replay, Plan: o.Report, Outside: true}}
 	brokers := b.outsideNodes(o)
 	b.outsidePartitions(o, brokers)
 	for _, x := range o.Outages {
@@ -88,7 +88,7 @@ func OfOutside(o *Outside) *Doc {
 	story := explain.Story{Tone: o.Tone, Headline: o.Headline, Offset: -1}
 	if len(o.Violations) > 0 && o.Tone == explain.Broken {
 		v := o.Violations[0]
-		story.Rule, story.Name, story.Promise = v.Rule, strings.TrimPrefix(checks.RuleTitle(v.Rule), v.Rule+" "), explain.Promise(v.Rule)
+		story.Rule, story.Name, story.Promise = v.Rule, ruleName(v.Rule), explain.Promise(v.Rule)
 		story.Partition, story.Offset, story.Record = v.Partition, v.Offset, v.Record
 		story.Steps = []explain.Step{{At: v.At, Text: b.clientNames(v.Reason), Partition: v.Partition, Wrong: true}}
 	}

@@ -27,7 +27,7 @@ type send struct {
 	outcome   history.Outcome
 	id        history.RecordID
 	fate      int
-	lostAt    int64 // when a leader began without it, if its fate is lost
+	lostBy    int // the first leader without it, an index into Partition.Leads; 0 if none is known
 }
 
 type read struct {
@@ -178,19 +178,18 @@ func (o *observations) fate(s *send) int {
 
 // loses reports whether a leader began without the record, after the leader that acknowledged it.
 func (p *part) loses(s *send) bool {
-	epoch := int64(-1) // the leader epoch in which it was appended
+	epoch, added := int64(-1), int64(0) // in which leader epoch it was appended, and when
 	for _, l := range p.Leads {
 		if at := p.log(int(l[1])).appended(s); at >= l[0] && l[2] > epoch {
-			epoch = l[2]
+			epoch, added = l[2], at
 		}
 	}
-	for _, l := range p.Leads {
-		if epoch >= 0 && l[2] > epoch && l[3] <= s.offset {
-			s.lostAt = max(l[0], s.done) // an earlier leader can go on acknowledging records for some time
-			return true
-		}
+	if epoch < 0 || !slices.ContainsFunc(p.Leads, func(l [5]int64) bool { return l[2] > epoch && l[3] <= s.offset }) {
+		return false
 	}
-	return false
+	// After a power failure, the old leader may resume its epoch without the record.
+	s.lostBy = slices.IndexFunc(p.Leads, func(l [5]int64) bool { return (l[2] > epoch || l[2] == epoch && l[0] > added) && l[3] <= s.offset })
+	return true
 }
 
 // appended returns when the record came into the log between its first request and its response, or -1.
@@ -218,8 +217,11 @@ func (b *builder) removes(s *send) bool {
 }
 
 func sendColumns(all []send) Sends {
-	s := Sends{T: []int64{}, Took: []int64{}, Client: []int{}, Partition: []int{}, Outcome: []int{}, Fate: []int{}}
-	for _, r := range all {
+	s := Sends{T: []int64{}, Took: []int64{}, Client: []int{}, Partition: []int{}, Outcome: []int{}, Fate: []int{}, LostBy: map[int]int{}}
+	for i, r := range all {
+		if r.lostBy > 0 {
+			s.LostBy[i] = r.lostBy
+		}
 		took := int64(-1)
 		if r.done >= 0 {
 			took = r.done - r.at

@@ -21,7 +21,12 @@ const (
 // requests adds the requests around the wrong act that concern the subject of the story.
 func (b *builder) requests() {
 	b.doc.Requests = []Request{}
-	if b.doc.Story.Tone == explain.Kept {
+	for _, o := range b.extra.Operations {
+		b.doc.Requests = append(b.doc.Requests, Request{
+			At: us(o.At), Took: max(us(o.Returned)-us(o.At), -1), From: b.named(o.Machine), To: -1, API: o.Call, Partition: -1, Group: -1, Result: o.Result, Wrong: o.Wrong,
+		})
+	}
+	if b.doc.Story.Tone == explain.Kept || len(b.extra.Operations) > 0 {
 		return
 	}
 	s := b.subject()

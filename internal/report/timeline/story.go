@@ -2,7 +2,6 @@ package timeline
 
 import (
 	"cmp"
-	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -10,29 +9,43 @@ import (
 
 	"trial/checks"
 	"trial/internal/report/explain"
+	"trial/sim/cluster/run"
 )
 
 // story adds the explanation of the run, and all violations.
 func (b *builder) story(e explain.Story) {
+	if v := b.r.Result.Violations; len(v) > 0 && v[0].Rule == run.LossRule && (e.Tone == explain.Allowed || e.Gone > 0) {
+		e.Tone, e.Rule, e.Name = explain.Broken, run.LossRule, ruleName(run.LossRule) // Kafka allows the loss, but the test doesn't
+	}
 	b.violations(e.Rule)
 	s := Story{
-		Tone: e.Tone, Headline: e.Headline, Rule: e.Rule, Name: e.Name, Promise: e.Promise, Did: e.Did, Should: e.Should, Steps: []Step{},
+		Tone: e.Tone, Headline: e.Headline, Rule: e.Rule, Name: e.Name, Promise: e.Promise, Cause: e.Why, Should: e.Should, At: us(e.Gone), Steps: []Step{},
 		Partition: b.partitionNamed(e.Partition), Group: b.groupNamed(e.Group), Offset: e.Offset, Record: b.sendOf(e.Record),
 	}
-	for _, x := range e.Steps {
+	act := -1
+	for i, x := range slices.SortedStableFunc(slices.Values(e.Steps), func(x, y explain.Step) int { return cmp.Compare(x.At, y.At) }) {
 		s.Steps = append(s.Steps, b.step(x))
+		if (act < 0 || !s.Steps[act].Wrong) && (e.Gone == 0 || x.At == e.Gone) {
+			act = i
+		}
 	}
-	if act := slices.IndexFunc(s.Steps, func(x Step) bool { return x.Wrong }); act >= 0 {
-		s.At = s.Steps[act].At
-	} else if n := len(s.Steps); n > 0 {
-		s.At, s.Steps[n-1].Wrong = s.Steps[n-1].At, e.Tone == explain.Broken
+	if act >= 0 {
+		s.At, s.Steps[act].Wrong = s.Steps[act].At, s.Steps[act].Wrong || e.Tone == explain.Broken
 	}
 	if v := b.doc.Violations; len(v) > 0 && v[0].Rule == s.Rule {
-		v[0].At, v[0].Name = s.At, s.Name // a rule may have a name for several kinds of violations
+		v[0].At, v[0].Name = cmp.Or(s.At, v[0].At), s.Name // a rule may have a name for several kinds of violations
+		if s.Partition < 0 && s.Group < 0 {
+			s.Partition, s.Group, s.Offset = v[0].Partition, v[0].Group, v[0].Offset
+		}
+	}
+	for i, f := range b.doc.Faults {
+		b.doc.Faults[i].Told = slices.ContainsFunc(s.Steps, func(x Step) bool { return x.At == f.From })
 	}
 	b.doc.Story = s
 	b.lostRange()
 }
+
+func ruleName(rule string) string { return strings.TrimPrefix(checks.RuleTitle(rule), rule+" ") }
 
 func (b *builder) step(x explain.Step) Step {
 	s := Step{At: us(x.At), Text: x.Text, Node: b.named(x.Node), Partition: b.partitionNamed(x.Partition), Group: b.groupNamed(x.Group), Lane: "nodes", Wrong: x.Wrong}
@@ -56,7 +69,7 @@ func (b *builder) violations(rule string) {
 	b.doc.Violations = []Violation{}
 	for _, v := range b.r.Result.Violations {
 		x := Violation{
-			Rule: v.Rule, Name: strings.TrimPrefix(checks.RuleTitle(v.Rule), v.Rule+" "), At: b.actOf(&v), Reason: b.clientNames(v.Reason), Objects: v.Objects, Events: v.Events,
+			Rule: v.Rule, Name: ruleName(v.Rule), At: us(v.At), Reason: b.clientNames(v.Reason), Objects: v.Objects, Events: v.Events,
 			Promise: explain.Promise(v.Rule), Node: b.node(v.Node), Client: b.node(v.Client), Partition: b.partitionNamed(v.Partition), Group: b.groupNamed(v.Group), Offset: v.Offset,
 		}
 		if x.Objects == nil {
@@ -72,22 +85,6 @@ func (b *builder) violations(rule string) {
 		slices.SortStableFunc(all, func(x, y Violation) int { return cmp.Compare(x.At, y.At) })
 		b.doc.Violations = append([]Violation{main}, all...)
 	}
-}
-
-// actOf returns the time of the wrong act. Checkers of histories report the operation that they accuse, but an
-// acknowledged record was lost later, and of contradicting operations the last one was wrong.
-func (b *builder) actOf(v *checks.Violation) int64 {
-	if i := b.sendOf(v.Record); i >= 0 && b.sends[i].lostAt > 0 {
-		return b.sends[i].lostAt
-	}
-	at := v.At
-	for _, text := range v.Events {
-		var seq int64
-		if _, err := fmt.Sscanf(text, "event %d at ", &seq); err == nil && seq < int64(len(b.r.History)) && b.r.History[seq].Seq == seq {
-			at = max(at, b.r.History[seq].At)
-		}
-	}
-	return us(at)
 }
 
 var (
@@ -106,34 +103,29 @@ func (b *builder) clientNames(s string) string {
 	})
 }
 
-// lostRange sets the range of offsets that the partition of the story lost at a change of leader.
+// lostRange sets the offsets that were lost together with the record of the story, or at its wrong act.
 func (b *builder) lostRange() {
 	s := &b.doc.Story
-	if s.Partition < 0 {
+	isLost := func(r send) bool { return r.lostBy > 0 && r.partition == s.Partition }
+	first := s.Record
+	if first < 0 || !isLost(b.sends[first]) {
+		first = slices.IndexFunc(b.sends, func(r send) bool {
+			const soon = 10_000 // a new leader's followers truncate at their next fetch
+			return isLost(r) && (s.Record < 0 && r.offset == s.Offset || max(s.At-b.leadOf(r)[0], b.leadOf(r)[0]-s.At) < soon)
+		})
+	}
+	if first < 0 {
 		return
 	}
-	p := b.parts[s.Partition]
-	for i, l := range p.Leads {
-		if i == 0 {
-			continue
+	told := b.sends[first]
+	s.Record, s.From, s.Until, s.Holder = first, told.offset, b.leadOf(told)[0], int(b.parts[s.Partition].Leads[told.lostBy-1][1])
+	for _, r := range b.sends {
+		if isLost(r) && r.lostBy == told.lostBy {
+			// A leader that is cut off goes on acknowledging records after the election.
+			s.From, s.To, s.Until, s.Count = min(s.From, r.offset), max(s.To, r.offset+1), max(s.Until, r.done), s.Count+1
 		}
-		from, to, count, record := l[3], int64(0), 0, -1
-		for k, r := range b.sends {
-			if r.fate == lost && r.partition == s.Partition && r.offset >= from && r.at < l[0] {
-				to, count = max(to, r.offset+1), count+1
-				if record < 0 {
-					record = k
-				}
-			}
-		}
-		if count > s.Count {
-			s.From, s.To, s.Count, s.Until = from, to, count, l[0]
-			if s.Record < 0 {
-				s.Record = record
-			}
-		}
-	}
-	if s.Tone == explain.Allowed && s.Count > 0 {
-		s.At = s.Until // no step is wrong; this is when the records were lost
 	}
 }
+
+// leadOf returns the first leader without a lost record.
+func (b *builder) leadOf(r send) [5]int64 { return b.parts[r.partition].Leads[r.lostBy] }

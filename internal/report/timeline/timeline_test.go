@@ -1,11 +1,15 @@
 package timeline
 
 import (
+	"cmp"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 
+	"trial/checks"
 	"trial/internal/report/recording"
+	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
 )
@@ -77,6 +81,9 @@ func TestALossAfterACutIsVisibleInEveryLane(t *testing.T) {
 	if lostRecords != r.Result.Lost {
 		t.Errorf("%d lost records, the checkers found %d", lostRecords, r.Result.Lost)
 	}
+	if s := d.Story; int64(s.Count) != lostRecords || s.From != next[3] || s.At != next[0] || int64(s.Holder) != old[1] || !d.Faults[0].Told {
+		t.Errorf("the story %+v is not about the loss at %v", s, next)
+	}
 	if len(d.Cuts) != 4 || !slices.ContainsFunc(d.Nodes[old[1]].Fence, func(f [2]int64) bool { return f[1] == 1 && f[0] > 3e6 }) {
 		t.Errorf("interrupted links %v, state of the old leader %v", d.Cuts, d.Nodes[old[1]].Fence)
 	}
@@ -85,6 +92,32 @@ func TestALossAfterACutIsVisibleInEveryLane(t *testing.T) {
 	}
 	if last := d.Partitions[len(d.Partitions)-1]; !last.Quorum || len(d.Controller) == 0 {
 		t.Errorf("the last partition is %s; active controllers %v", last.Name, d.Controller)
+	}
+}
+
+// The injector reports no end for a hold or a flip, and none for a fault that the end of the fault phase cuts short.
+func TestFaultsEndWhenTheirEffectEnds(t *testing.T) {
+	before, _, _ := strings.Cut(lossWithAcks1, "faults\n")
+	r, d := timelineOf(t, before+`do 2s pause audit
+do 2.5s resume audit
+do 3s cut n1 | audit
+do 3.5s heal n1 | audit
+faults
+  2s hold heartbeat from n2 for 0.4s
+  3s flip n1 | n2 for 1s
+  4s stop n3 for 0.001s
+  6s kill n2 for 0.5s
+  8s pause n1 for 30s
+`)
+	restart := xslices.Find(r.Changes, func(e *checks.FaultEvent) bool { return e.Kind == checks.Restart && e.Node == 3 })
+	want := map[string]int64{"hold": 2.4e6, "pause audit": 2.5e6, "cut": 3.5e6, "flip": 4e6, "stop": us(restart.At), "kill": 6.5e6, "pause n1": 9e6}
+	for _, f := range d.Faults {
+		if to := cmp.Or(want[f.Action], want[f.Action+" "+d.Nodes[f.Nodes[0]].Name]); f.To != to {
+			t.Errorf("%s ends at %d instead of %d", f.Text, f.To, to)
+		}
+	}
+	if len(d.Faults) != len(want) || d.Run.Healed != 9e6 || restart.At < 4.05e9 {
+		t.Errorf("faults %+v end at %d", d.Faults, d.Run.Healed)
 	}
 }
 

@@ -177,6 +177,9 @@ func timeWords(f faults.Fault, ended time.Duration, s string) (at, during, resta
 		during, restart = " indefinitely", ", and stay"+s+" down"
 	case f.For > 0:
 		during, restart = " for "+f.For.String(), ", and restart"+s+" "+f.For.String()+" later"
+		if f.Action == faults.Stop || f.Action == faults.Replace { // the shutdown may take longer
+			restart += " at the earliest"
+		}
 	}
 	if delayed = "delayed by " + f.For.String(); f.Until.When != "" {
 		delayed = "held" + during

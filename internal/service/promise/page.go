@@ -26,19 +26,20 @@ type Page struct {
 	Faults        Faults
 	Steps         FaultSteps // of the compound ones
 	Sent          Records    // by any client
+	// Extra may have a Story: the one that the text report takes from the recording instead of Found.
+	timeline.Extra
 
 	// Only of a run with guests.
-	Witness  *Witness
-	Services map[string]string // by machine
-	Logs     []*Log
-	Output   []timeline.Printed
-	Code     []timeline.Code
-	Found    *Failure // the first broken promise, or nil
+	Witness *Witness
+	Logs    []*Log
+	Code    []timeline.Code
+	Found   *Failure // the first broken promise, or nil
 }
 
 // Write writes the timeline. It adds to the recording, which must have its plan and its result.
 func (p *Page) Write(w io.Writer, rec *recording.Recording) error {
-	x := timeline.Extra{Services: p.Services, Records: map[history.RecordID]timeline.Content{}, Story: p.story(rec), Output: p.Output}
+	x := p.Extra
+	x.Records = map[history.RecordID]timeline.Content{}
 	for _, m := range p.Sent {
 		x.Records[m.sent.id] = timeline.Content{Key: m.Key, Value: m.Value}
 	}
@@ -47,8 +48,11 @@ func (p *Page) Write(w io.Writer, rec *recording.Recording) error {
 		addClients(rec, p.Witness.Tap)
 		x.Effects = p.effects()
 	}
-	if f := p.Found; f != nil && f.Record.sent != nil {
-		x.Story.Record = f.Record.sent.id
+	if x.Story.Headline == "" {
+		x.Story = p.story(rec)
+		if f := p.Found; f != nil && f.Record.sent != nil {
+			x.Story.Record = f.Record.sent.id
+		}
 	}
 	d := timeline.OfTest(rec, x)
 	d.Code = p.Code
@@ -154,7 +158,7 @@ func (p *Page) story(rec *recording.Recording) explain.Story {
 	}
 	s := explain.Story{Tone: explain.Broken, Headline: first, Offset: -1}
 	if found != nil && found.Traced() && found.check != nil && strings.HasPrefix(p.Key, found.Key()) {
-		s.Promise, s.Group, s.Should = guarantees[found.check.Kind], found.group, found.Should()
+		s.Promise, s.Group, s.Why, s.Should = guarantees[found.check.Kind], found.group, found.Why(), found.Should()
 		if r := found.Record; r.Topic != "" && !r.IsRequest() {
 			s.Partition, s.Offset = fmt.Sprintf("%s-%d", r.Topic, r.Partition), r.Offset
 		}
@@ -162,7 +166,7 @@ func (p *Page) story(rec *recording.Recording) explain.Story {
 		return s
 	}
 	if found != nil && len(found.Events) > 0 && strings.HasPrefix(p.Key, found.Key()) {
-		s.Steps, s.Should = found.Steps(), found.Should()
+		s.Steps, s.Why, s.Should = found.Steps(), found.Why(), found.Should()
 		return s
 	}
 	s.Name = "the test reported this" // the page writes it at the last step, below the headline

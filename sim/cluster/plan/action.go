@@ -99,18 +99,23 @@ func (a *Action) Set(key, value string) {
 	xslices.FindOrAdd(&a.With, Setting{Key: key}, func(s *Setting) bool { return s.Key == key }).Value = value
 }
 
-// parseAction parses the text of a "do" line.
-func (p *Plan) parseAction(text string) error {
+// ParseTimedAction parses what Action.String returns.
+func ParseTimedAction(text string) (Action, error) {
 	when, rest, _ := strings.Cut(strings.TrimSpace(text), " ")
 	at, err := clock.Parse(when)
 	if err != nil {
-		return fmt.Errorf("it begins with a time, as in: do 5s send shop orders key=a value=hello: %w", err)
+		return Action{}, fmt.Errorf("it begins with a time, as in: do 5s send shop orders key=a value=hello: %w", err)
 	}
 	a, err := ParseAction(rest)
-	if err != nil {
-		return err
-	}
 	a.At = clock.Instant(at)
-	p.Actions = append(p.Actions, a)
-	return nil
+	return a, err
+}
+
+// parseAction parses the text of a "do" line.
+func (p *Plan) parseAction(text string) error {
+	a, err := ParseTimedAction(text)
+	if err == nil {
+		p.Actions = append(p.Actions, a)
+	}
+	return err
 }

@@ -10,6 +10,7 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/faults"
+	"trial/internal/xslices"
 	"trial/sim"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/world"
@@ -326,15 +327,20 @@ func (s *Stage) Start(who string) error {
 
 // Cut creates a network partition between two sides, until Heal.
 func (s *Stage) Cut(a, b string) error {
-	return s.pairs(a, b, func(x, y string) {
+	span := FaultSpan{Text: "cut " + strings.TrimSpace(a) + " | " + strings.TrimSpace(b), Action: faults.Cut, From: s.Now(), To: clock.Never}
+	err := s.pairs(a, b, func(x, y string) {
 		if p := [2]string{x, y}; !slices.Contains(s.cuts, p) {
-			s.cuts = append(s.cuts, p)
+			s.cuts, span.links, span.Nodes = append(s.cuts, p), append(span.links, p), xslices.AppendNew(span.Nodes, x)
 			s.run.manualFaults++
 			s.checkBudget(faults.Cut, x)
 			s.run.Note("by hand: cut %s > %s", x, y)
 			s.targets().Cut(x, y, true)
 		}
 	})
+	if span.links != nil {
+		s.run.o.Spans.add(span)
+	}
+	return err
 }
 
 // Heal ends a Cut.
@@ -344,6 +350,9 @@ func (s *Stage) Heal(a, b string) error {
 			s.cuts = slices.Delete(s.cuts, i, i+1)
 			s.run.Note("by hand: heal %s > %s", x, y)
 			s.targets().Cut(x, y, false)
+			s.run.o.Spans.end(s.Now(), func(cut *FaultSpan) bool {
+				return cut.links != nil && !slices.ContainsFunc(cut.links, func(p [2]string) bool { return slices.Contains(s.cuts, p) })
+			})
 		}
 	})
 }
@@ -401,6 +410,9 @@ func (s *Stage) each(what, of string, f func(t world.Target, node string)) error
 		}
 		if what != "start" && what != "resume" {
 			s.run.manualFaults++
+			if !s.Closed(n) {
+				s.run.o.Spans.add(FaultSpan{Text: what + " " + n, Action: faults.Action(what), Nodes: []string{n}, From: s.Now(), To: clock.Never})
+			}
 		}
 		s.run.Note("by hand: %s %s", what, n)
 		f(t, n)

@@ -2,11 +2,15 @@ package run
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 
 	"trial/client"
 	"trial/client/workload"
 	"trial/engine"
+	"trial/engine/kafka"
 	"trial/engine/kafka/control/image"
+	"trial/engine/kafka/group"
 	"trial/engine/kafka/view"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
@@ -136,6 +140,37 @@ func (s *Stage) MemberStates() (list []MemberState) {
 		list = append(list, m)
 	}
 	return list
+}
+
+// GroupState is a consumer group as its coordinator has it.
+type GroupState struct {
+	State      string // as in DescribeGroups, such as Stable
+	Generation int32
+	Owns       map[string][]string // the partitions of each member, by the name of its node
+}
+
+// GroupOf asks the coordinator of a group. It returns false if no running broker has the group.
+func GroupOf(s *Stage, name string) (state GroupState, found bool) {
+	newest := int32(-1) // a coordinator that is cut off doesn't know that it has been replaced
+	for id := int32(1); id <= s.run.Plan.Brokers; id++ {
+		b := world.BrokerOf(s.run.Cluster, id)
+		if b == nil {
+			continue
+		}
+		for _, c := range kafka.Inspect(b).Coordinators() {
+			if c.LeaderEpoch <= newest || !slices.ContainsFunc(c.Groups, func(g group.Summary) bool { return g.ID == name }) {
+				continue
+			}
+			g, _ := kafka.Inspect(b).Group(name)
+			newest, state = c.LeaderEpoch, GroupState{g.State, g.Epoch, map[string][]string{}}
+			for _, m := range g.Members {
+				host, _ := strconv.Atoi(strings.TrimPrefix(m.Client.Host, "/n")) // a simulated host is named after its node id
+				node := s.NodeName(engine.NodeID(host))
+				state.Owns[node] = append(state.Owns[node], xslices.Map(m.Assigned, func(p view.TP) string { return plan.PartitionName(p.Topic, p.Partition) })...)
+			}
+		}
+	}
+	return state, newest >= 0
 }
 
 // Stopping reports whether a node is shutting down.

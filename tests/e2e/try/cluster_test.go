@@ -2,10 +2,13 @@ package try
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/report/timeline"
+	"trial/internal/testkit/pagetest"
 	"trial/internal/testkit/trytest"
 	"trial/tests/internal/suite"
 	"trial/tests/internal/trials"
@@ -51,8 +54,10 @@ func TestAStaleReadIsNotLinearizable(t *testing.T) {
 	dir := t.TempDir()
 	code, output := tryStore(t, withClient, "stale-reads", "--faults=network", "--artifacts", dir)
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: not-linearizable, expected: '~<b>', events: [{kind: fault}, {kind: operation, api: read}]}")
-	if page := trytest.ReadText(t, filepath.Join(dir, "history.html")); !strings.Contains(page, "client-1") || strings.Contains(page, `"StateDescription":"\u003cb`) {
-		t.Error("the visualization lacks the client's name, or has a value as HTML")
+	d := pagetest.Read[timeline.Doc](t, filepath.Join(dir, "timeline.html"))
+	wrong := slices.IndexFunc(d.Requests, func(q timeline.Request) bool { return q.Wrong })
+	if len(d.Requests) < 2 || wrong < 0 || d.Nodes[d.Requests[wrong].From].Name != "client-1" || d.Nodes[0].Kind == "broker" || len(d.Partitions) > 0 {
+		t.Errorf("the timeline has the operations %+v, the nodes %+v and %d partitions", d.Requests, d.Nodes, len(d.Partitions))
 	}
 }
 

@@ -8,6 +8,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
+func TestServeInABrowser(t *testing.T) {
+	runInBrowser(t, "real/cluster.mjs", "CLUSTER="+openClusterPage(t))
+}
+
 // openClusterPage starts a cluster with the data that the browser tests of its page expect, and returns the address of
 // the page.
 func openClusterPage(t *testing.T) string {

@@ -13,8 +13,7 @@ import (
 	"trial/tests/internal/suite"
 )
 
-// The page passes the same tests in Chromium with the session of simrun play and as a static site. The page of
-// simrun serve is tested in the same browser, which saves its start.
+// The page passes the same tests in Chromium with the session of simrun play and as a static site.
 func TestPlayInABrowser(t *testing.T) {
 	t.Run("served", func(t *testing.T) {
 		line := startSimrun(t, "play", "--no-open", "--seed", "7")
@@ -22,7 +21,8 @@ func TestPlayInABrowser(t *testing.T) {
 		if !found {
 			t.Fatalf("simrun play prints no address: %s", line)
 		}
-		runInBrowser(t, "served.mjs", "LIVE="+address, "CLUSTER="+openClusterPage(t))
+		runInBrowser(t, "real/live.mjs", "LIVE="+address)
+		runInBrowser(t, "real/live-parts.mjs", "LIVE="+address)
 	})
 	t.Run("static", func(t *testing.T) {
 		dir := t.TempDir()
@@ -31,7 +31,7 @@ func TestPlayInABrowser(t *testing.T) {
 		suite.Must(t, site)
 		static := httptest.NewServer(http.FileServer(http.Dir(dir)))
 		defer static.Close()
-		runInBrowser(t, "live.test.mjs", "LIVE="+static.URL+"/")
+		runInBrowser(t, "real/live.mjs", "LIVE="+static.URL+"/")
 	})
 }
 

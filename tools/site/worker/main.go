@@ -15,8 +15,6 @@ import (
 	"trial/clock"
 	"trial/internal/lessons/play"
 	"trial/internal/lessons/stories"
-	"trial/internal/report/recording"
-	"trial/internal/report/timeline"
 )
 
 const frame = time.Second / 30
@@ -55,14 +53,11 @@ func main() {
 
 // file returns a file of the session.
 func file(s *play.Session, name string) play.File {
-	p := s.Plan()
 	if name == "plan" {
-		return play.File{File: name, Text: p.String()}
+		return play.File{File: name, Text: s.Plan().String()}
 	}
-	d := timeline.Of(recording.Run(p))
-	d.Run.Title, d.Run.Replay = "session", "simrun replay session.plan"
 	var out bytes.Buffer
-	if err := timeline.Write(&out, d); err != nil {
+	if err := s.Timeline()(&out); err != nil {
 		return play.File{File: name, Text: err.Error()}
 	}
 	return play.File{File: name, Text: out.String()}

@@ -104,10 +104,10 @@ func (c *Checker) Check() (v ruling.Ruling) {
 func (c *Checker) checkHistory(isFinal bool) (v ruling.Ruling) {
 	err := replay(c.lines).Check()
 	if _, conflicts := errors.AsType[linsearch.Conflict](err); conflicts {
-		f, part := explain(c.lines)
+		f, ops := explain(c.lines)
 		f.Headline = c.promise.String() + ": " + f.Headline
 		v.Failure = ruling.OfPromise(c.promise, &f)
-		v.Failure.Visualization = part.Visualize
+		v.Failure.Operations = ops
 	} else if isFinal && err != nil {
 		why, _, _ := strings.Cut(err.Error(), "\n") // the next line has advice for Go tests
 		v.Err = fmt.Errorf("linearizable: %s. Use more keys or longer pauses, and write each value only once", why)

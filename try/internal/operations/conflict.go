@@ -1,6 +1,7 @@
 package operations
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"trial/engine"
 	"trial/internal/linsearch"
 	"trial/internal/phrase"
+	"trial/internal/report/timeline"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/linear"
@@ -121,8 +123,8 @@ func possibleValues(lines []*operation) (values []string) {
 	return values
 }
 
-// explain describes the first conflict of a history that is not linearizable, and returns the part of the history that has it.
-func explain(all []*operation) (promise.Failure, *linear.KV) {
+// explain describes the first conflict of a history that is not linearizable, and returns the operations that it names.
+func explain(all []*operation) (promise.Failure, []timeline.Operation) {
 	lines := firstConflict(all)
 	conflict, _ := conflictIn(lines)
 	labels, others := conflict.Labels()
@@ -149,7 +151,14 @@ func explain(all []*operation) (promise.Failure, *linear.KV) {
 	if others > 0 {
 		f.Facts = append(f.Facts, phrase.Count(others, "earlier operation")+" may be part of the conflict")
 	}
-	return f, replay(lines)
+	slices.SortStableFunc(ops, func(a, b *operation) int { return cmp.Compare(a.called, b.called) })
+	return f, xslices.Map(ops, func(o *operation) timeline.Operation {
+		x := timeline.Operation{At: clock.Instant(o.called), Machine: o.machine, Call: o.String(), Wrong: o == last}
+		if o.result == succeeded || o.result == failed {
+			x.Returned, x.Result = clock.Instant(o.returned), o.outcome()
+		}
+		return x
+	})
 }
 
 func valueList(values []string) string {

@@ -35,7 +35,7 @@ import (
 const (
 	timelineFile, outputFile, recordFile = "timeline.html", "output.log", "run.json"
 	situationsFile, stacksFile           = overview.FileName, "stacks.txt"
-	lcovFile, historyFile                = "lcov.info", "history.html"
+	lcovFile                             = "lcov.info"
 	// lockFile exists while a trial writes to a folder.
 	lockFile = ".lock"
 )
@@ -90,11 +90,6 @@ func (r *Report) writeTo(dir string, o *Run) (err error) {
 		if files[timelineFile], err = o.Timeline("simrun try", r.Replay); err != nil {
 			delete(files, timelineFile)
 		}
-	}
-	if f := o.Failure; f != nil && f.Visualization != nil {
-		var html bytes.Buffer
-		err = errors.Join(err, f.Visualization(&html))
-		files[historyFile] = html.Bytes()
 	}
 	if r.lcov != nil {
 		files[lcovFile] = r.lcov
@@ -216,10 +211,11 @@ func shardsIn(dir string) int {
 }
 
 // Timeline returns what makes the page of a failure in a world whose cluster has ended. sent has all attempts to send a record.
-func Timeline(w *world.World, f *ruling.Failure, sent promise.Records, logs []*promise.Log) func(title, replay string) ([]byte, error) {
+func Timeline(w *world.World, f *ruling.Failure, sent promise.Records, logs []*promise.Log, usesKafka bool) func(title, replay string) ([]byte, error) {
 	rec := &w.Recording
 	p := &promise.Page{Key: f.Key(), Sentence: f.Text(), Headline: f.Headline, At: clock.Instant(f.At), Faults: w.Outcome().Faults, Sent: sent,
-		Witness: w.Witness, Services: map[string]string{}, Found: &f.Failure, Logs: logs}
+		Witness: w.Witness, Services: map[string]string{}, Found: &f.Failure, Logs: logs, Operations: f.Operations,
+		WithoutKafka: !usesKafka && f.Kind != promise.BrokenRule}
 	for _, m := range w.Machines {
 		p.Services[m.Name()] = m.Service.Name
 	}

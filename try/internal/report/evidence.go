@@ -27,7 +27,7 @@ type evidence struct {
 	undrawn []undrawn
 }
 
-// undrawn is a warning that has no timeline yet.
+// undrawn is a story that has no timeline yet.
 type undrawn struct {
 	story   int
 	failure *ruling.Failure
@@ -75,12 +75,17 @@ func (r *Report) ShowAccepted(o *Run, seen baseline.Occurrence) {
 }
 
 // TellWarning gives the page the story of a situation whose failure is a warning. That of a shrunk run replaces the first one.
-func (r *Report) TellWarning(situation string, o *Run) {
+func (r *Report) TellWarning(situation string, o *Run) { r.tellRun(situation, o, true) }
+
+// TellFailure gives the page the story of a failed scenario. The report itself tells only one run for each bug.
+func (r *Report) TellFailure(situation string, o *Run) { r.tellRun(situation, o, false) }
+
+func (r *Report) tellRun(situation string, o *Run, isWarning bool) {
 	own := &Report{spec: r.spec, last: o, Replay: r.options.Line.Of(o).Text(r.spec)}
 	own.describeEnd(o)
 	s, e := own.story(), &r.evidence
-	s.Warning, s.Rows = true, []string{situation}
-	e.Stories = slices.DeleteFunc(e.Stories, func(old overview.Story) bool { return slices.Equal(old.Rows, s.Rows) })
+	s.Warning, s.Single, s.Rows = isWarning, !isWarning, []string{situation}
+	e.Stories = slices.DeleteFunc(e.Stories, func(old overview.Story) bool { return old.Single == s.Single && slices.Equal(old.Rows, s.Rows) })
 	if o.Failure != nil {
 		e.undrawn = []undrawn{{len(e.Stories), o.Failure}}
 	}
@@ -98,12 +103,12 @@ func (r *Report) warnOfPassed(o *Run, text string, at time.Duration, stack []str
 	e.Stories = append(e.Stories, s)
 }
 
-// DrawWarnings adds timelines to the warnings of the latest run. recorded returns that run with the timeline of a failure, if it can.
-func (r *Report) DrawWarnings(recorded func(*ruling.Failure) *Run) {
+// DrawStories adds timelines to the stories of the latest run. recorded returns that run with the timeline of a failure, if it can.
+func (r *Report) DrawStories(recorded func(*ruling.Failure) *Run) {
 	list := r.evidence.undrawn
 	r.evidence.undrawn = nil
 	for _, x := range list {
-		if r.options.Artifacts == "" || !r.evidence.HasRoom() {
+		if r.options.Artifacts == "" || !r.evidence.HasRoom(r.evidence.Stories[x.story].Warning) {
 			return
 		}
 		o := recorded(x.failure)

@@ -111,7 +111,7 @@ func (r *Report) reportedStories(list []overview.Story) []overview.Story {
 	}
 	tell := func(s overview.Story) *overview.Story {
 		own := xslices.FindOrAdd(&list, s, func(old *overview.Story) bool {
-			return old.Repeats && old.Warning == s.Warning && old.Headline == s.Headline
+			return old.Repeats && !old.Single && old.Warning == s.Warning && old.Headline == s.Headline
 		})
 		own.Repeats = false
 		return own

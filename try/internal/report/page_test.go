@@ -25,7 +25,7 @@ func TestThePageHasTheFinalVerdictAndNoSecret(t *testing.T) {
 		return html.Bytes(), err
 	}
 	r.WarnOfRepair(&run, exits.Warning{Kind: exits.Crash, Headline: "sesame is refused", Stack: []string{"login(sesame)"}})
-	r.DrawWarnings(func(*ruling.Failure) *Run { return &run })
+	r.DrawStories(func(*ruling.Failure) *Run { return &run })
 	concluded(t, r, run)
 	r.ApplyStrict()
 	r.WritePage("sesame")

@@ -52,7 +52,7 @@ func (r *Report) fullText() string {
 	p.command("debug", r.shortest(r.debug, r.Debug))
 	p.command("confirm", r.shortest(r.confirm, r.Confirm))
 	p.command("hash", r.Hash)
-	for _, file := range [][2]string{{"history", "history"}, {"timeline", "timeline"}, {"output", "output"}, {"stacks", "stacks"}, {"coverage", "lcov"}, {"report", "situations"}} {
+	for _, file := range [][2]string{{"timeline", "timeline"}, {"output", "output"}, {"stacks", "stacks"}, {"coverage", "lcov"}, {"report", "situations"}} {
 		p.command(file[0], r.Artifacts[file[1]])
 	}
 	r.printEnd(p, false)
@@ -89,7 +89,6 @@ func (r *Report) printPointer(p *printer) {
 	if r.Look != "" {
 		more = flag + " prints more events, and the commands to debug this failure"
 	}
-	p.command("history", r.Artifacts["history"])
 	if file := cmp.Or(r.Artifacts["situations"], r.Artifacts["timeline"], r.Artifacts["output"]); file != "" {
 		p.command("report", file+" ("+more+")")
 	}

@@ -2,11 +2,11 @@ package ruling
 
 import (
 	"fmt"
-	"io"
 	"slices"
 	"time"
 
 	"trial/internal/program/supervisor"
+	"trial/internal/report/timeline"
 	"trial/internal/service"
 	"trial/internal/service/blame"
 	"trial/internal/service/coverage"
@@ -28,8 +28,8 @@ type Failure struct {
 	// Interrupting has the place of FirstLoss.Kill, if a rerun without it may show the cause.
 	Interrupting []service.Place
 	Worked       bool // the service has had effects, although no promise could be checked
-	// Visualization, unless it is nil, writes porcupine's page for a history that is not linearizable.
-	Visualization func(io.Writer) error
+	// Operations are those of Events, for the timeline of a history that is not linearizable.
+	Operations []timeline.Operation
 	// Refusals are calls that the simulation has refused. They may be the cause, so there is no verdict about the service.
 	Refusals []supervisor.Refusal
 	// Known, unless it is nil, is a cause in a library, in Kafka or in Trial.

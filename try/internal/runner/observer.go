@@ -30,6 +30,10 @@ func (x *executor) Ran(judged *search.Outcome) {
 		x.rep.AddWarning(&o.Run)
 	default:
 		x.rep.Add(&o.Run)
+		if x.o.KeepGoing && x.o.Artifacts != "" && judged.Result == search.Fail && o.Situation != nil {
+			x.rep.TellFailure(o.Situation.Name, &o.Run)
+			x.drawStories(o)
+		}
 	}
 	x.rep.CountAccepted(&o.Run, judged.Met.IDs())
 	for _, a := range judged.Met.Accepted {
@@ -49,7 +53,7 @@ func (x *executor) Repaired(judged *search.Outcome, warnings []exits.Warning, ac
 		x.rep.WarnOfRepair(&o.Run, w)
 	}
 	x.rep.CountAccepted(&o.Run, accepted)
-	x.drawWarnings(o)
+	x.drawStories(o)
 }
 
 func (x *executor) Explain(judged *search.Outcome) (headline, story, replay string) {
@@ -66,7 +70,7 @@ func (x *executor) Warned(s service.Situation, judged *search.Outcome) {
 		x.rep.Warn(&o.Run)
 	}
 	x.rep.TellWarning(s.Name, &o.Run)
-	x.drawWarnings(o)
+	x.drawStories(o)
 }
 
 func (x *executor) Listed(list []service.Situation, planned int) {

@@ -11,9 +11,9 @@ func (t *trial) isRecorded(a attempt) bool {
 	return a.Purpose == search.Showing || a.depicts != nil || a.Purpose == search.Advising && t.o.Artifacts != ""
 }
 
-// drawWarnings gives the new warnings of a run their timelines. It repeats a run that was not recorded.
-func (x *executor) drawWarnings(o *outcome) {
-	x.rep.DrawWarnings(func(f *ruling.Failure) *report.Run {
+// drawStories gives the new stories of a run their timelines. It repeats a run that was not recorded.
+func (x *executor) drawStories(o *outcome) {
+	x.rep.DrawStories(func(f *ruling.Failure) *report.Run {
 		if o.Timeline != nil || x.o.RealTime {
 			return &o.Run
 		}

@@ -157,7 +157,7 @@ func (r *run) all() outcome {
 		r.w.CheckBrokers()
 		o.Outcome = r.w.Outcome()
 		if f := cmp.Or(o.Failure, r.a.depicts); f != nil && r.w.Recorded {
-			o.Timeline = report.Timeline(r.w, f, r.traffic.EverySent(), r.effects.Logs())
+			o.Timeline = report.Timeline(r.w, f, r.traffic.EverySent(), r.effects.Logs(), r.usesKafka())
 		}
 	}
 	o.blameShape()

@@ -50,6 +50,7 @@ func (s *Saved) Judge(file, artifacts string) (r *Report, err error) {
 		o := &timeline.Outside{
 			Title: "simrun check of " + strings.Join(s.Bootstrap, ",") + ", " + s.Started.Format("2006-01-02 15:04:05 MST"), Report: r.Text(),
 			Headline: strings.ToUpper(r.Reason[:1]) + r.Reason[1:] + ".",
+			Verdict:  string(r.Verdict),
 			Tone:     map[Verdict]string{Pass: "kept", Loses: "allowed", Fail: "broken", None: "open"}[r.Verdict],
 			History:  h, Topics: map[history.TopicID]string{}, Brokers: s.Listed, Leaders: s.Leaders, Outages: s.Outages, Lost: fates.lost, Charts: charts,
 			Clients: xslices.Filter(s.Clients, func(c timeline.Client) bool { return c.Name != probeName && c.Name != readerName && c.Role != "lister" }),

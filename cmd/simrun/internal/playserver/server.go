@@ -14,9 +14,6 @@ import (
 	"trial/clock"
 	"trial/internal/lessons/play"
 	"trial/internal/page"
-	"trial/internal/report/recording"
-	"trial/internal/report/timeline"
-	"trial/sim/cluster/plan"
 )
 
 // Server serves the page of a session. One goroutine, Run, owns the session.
@@ -186,34 +183,25 @@ func (p *Server) command(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusNoContent)
 }
 
-// saved returns the session as a plan.
-func (p *Server) saved() (saved plan.Plan, ok bool) {
-	ok = p.do(func() { saved = p.session.Plan() })
-	return saved, ok
-}
-
 func (p *Server) plan(w http.ResponseWriter, _ *http.Request) {
-	saved, ok := p.saved()
-	if !ok {
+	var saved string
+	if !p.do(func() { saved = p.session.Plan().String() }) {
 		http.Error(w, "the session has ended", http.StatusServiceUnavailable)
 		return
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("Content-Disposition", `attachment; filename="session.plan"`)
-	_, _ = io.WriteString(w, saved.String())
+	_, _ = io.WriteString(w, saved)
 }
 
-// timeline runs the saved plan and returns its timeline page.
 func (p *Server) timeline(w http.ResponseWriter, _ *http.Request) {
-	saved, ok := p.saved()
-	if !ok {
+	var write func(io.Writer) error
+	if !p.do(func() { write = p.session.Timeline() }) {
 		http.Error(w, "the session has ended", http.StatusServiceUnavailable)
 		return
 	}
-	d := timeline.Of(recording.Run(saved))
-	d.Run.Title, d.Run.Replay = "session", "simrun replay session.plan"
 	var out bytes.Buffer
-	if err := timeline.Write(&out, d); err != nil {
+	if err := write(&out); err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}

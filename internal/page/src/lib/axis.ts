@@ -30,7 +30,7 @@ export class TimeAxis {
 
   /** Round instants that stand at least so many pixels apart, and how many digits their text needs. */
   ticks(apart = 84): { at: number[]; digits: number } {
-    const step = roundStep(this.length / (this.right - this.left) * apart);
+    const step = roundStep(this.length / Math.max(1, this.right - this.left) * apart);
     const at = [];
     for (let t = Math.ceil(this.from / step) * step; t <= this.to; t += step) at.push(t);
     return { at, digits: Math.max(0, 6 - Math.floor(Math.log10(step))) };

@@ -1,6 +1,6 @@
 // What a reader does, as "do" lines of the plan without their time. sim/cluster/plan/action_verbs.go has the syntax.
 
-import type { Group, Node, Producer, State } from './protocol.ts';
+import type { Group, Node, State } from './protocol.ts';
 import { cutOff } from './words.ts';
 
 /** The value of a setting. Go reads the escapes of JSON, too. */
@@ -49,12 +49,21 @@ function free(base: string, s: State): string {
   for (let i = 1; ; i++) if (!taken.has(`${base}-${i}`)) return `${base}-${i}`;
 }
 
-/** Another producer, like the latest one. */
-export function addProducer(s: State, configs: { [key: string]: string } = {}): { name: string; line: string } {
-  const like: Producer | undefined = s.producers[s.producers.length - 1];
-  const name = free('producer', s), topic = like?.topic || s.topics[0]?.name || '';
-  return { name, line: `producer ${name}${settings({ topic, rate: like?.rate || 5, ...configs })}` };
+/** The configs of a client for a copy of it. */
+function copied(configs: string[], ...omitted: string[]): { [key: string]: string } {
+  const pairs = configs.map((c) => [c.slice(0, c.indexOf('=')), c.slice(c.indexOf('=') + 1)]);
+  return Object.fromEntries(pairs.filter(([key]) => key !== 'client.id' && !omitted.includes(key)));
 }
+
+/** A copy of a producer, perhaps with other acks. Kafka's client decides about idempotence by those. */
+export function addProducer(s: State, like = s.producers.at(-1), acks = ''): { name: string; line: string } {
+  const name = free(like?.name.replace(/-\d+$/, '') ?? 'producer', s), configs = copied(like?.configs ?? [], ...acks ? ['acks', 'enable.idempotence'] : []);
+  return { name, line: `producer ${name}${settings({ topic: like?.topic || s.topics[0] || '', rate: like?.rate || 5, ...configs, ...acks && { acks } })}` };
+}
+
+/** Stalls only the heartbeats of a broker or a consumer, for longer than its session. */
+export const stallHeartbeats = (name: string): Deed =>
+  ({ word: 'Stall heartbeats', line: `hold heartbeat from ${name} for 60s`, hint: 'Its heartbeats are held for 60 s, while all its other requests pass' });
 
 /** A name that no group has. */
 function freeGroup(wish: string, s: State): string {
@@ -66,12 +75,8 @@ export function addConsumer(s: State, g?: Group, shares = g?.protocol === 'share
   const group = g?.name ?? freeGroup(shares ? 'shipping' : 'billing', s);
   const like = g?.members.findLast((m) => m.configs?.length)?.configs ?? [];
   const topics = [...new Set(g?.positions.map((p) => s.partitions.find((q) => q.name === p.partition)?.topic ?? ''))].filter(Boolean);
-  const configs: { [key: string]: string } = { 'group.id': group, topics: topics.join(',') || s.topics[0]?.name || '' };
-  for (const c of like) {
-    const cut = c.indexOf('=');
-    if (cut > 0 && !['group.id', 'topics', 'client.id', 'group.instance.id'].includes(c.slice(0, cut))) configs[c.slice(0, cut)] = c.slice(cut + 1);
-  }
-  if (!like.length) Object.assign(configs, shares ? slowShare : { 'auto.offset.reset': 'earliest' });
+  const configs: { [key: string]: string } = { 'group.id': group, topics: topics.join(',') || s.topics[0] || '' };
+  Object.assign(configs, like.length ? copied(like, 'group.instance.id') : shares ? slowShare : { 'auto.offset.reset': 'earliest' });
   const name = free(group, s);
   return { name, line: `${shares ? 'share-consumer' : 'consumer'} ${name}${settings(configs)}` };
 }

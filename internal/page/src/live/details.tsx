@@ -1,10 +1,10 @@
 // The side panel's first part: more about what the reader has chosen, and what can be done with it.
 
 import { clock, duration, listed, number, plural } from '../lib/text.ts';
-import { addProducer, clientDeeds, extend, nodeDeeds, shareDeeds, type Deed } from './actions.ts';
+import { addProducer, clientDeeds, extend, nodeDeeds, shareDeeds, stallHeartbeats, type Deed } from './actions.ts';
 import type { Page } from './page.ts';
 import type { Group, Member, Node, Partition, Producer, State } from './protocol.ts';
-import { groupWords, heldBy, nodeWords, offsets, partitionWords, producerWords } from './words.ts';
+import { ackedWords, groupWords, heldBy, memberWords, nodeWords, offsets, partitionWords, producerWords } from './words.ts';
 
 export function Details({ page, s }: { page: Page; s: State }) {
   const c = page.chosen;
@@ -47,7 +47,7 @@ function NodeCard({ page, s, n }: { page: Page; s: State; n: Node }) {
     <Facts of={[['State', said.text], ['Controller', n.controller ? 'active' : n.roles.includes('controller') ? 'standby' : ''],
       ['Fenced', n.fenced ? 'yes: it may not lead partitions' : n.fencing ? `in ${duration(n.fencing - s.at)}, if no heartbeat arrives` : ''],
       ['Leads', leads.length > 6 ? plural(leads.length, 'partition') : listed(leads) || 'no partition'], ['Cannot reach', listed(n.cutFrom ?? [])], ['Rack', n.rack]]} />
-    <Deeds page={page} deeds={[...nodeDeeds(n, s), ...(n.state === 'up' ? [{ word: 'Shut down', line: `stop ${n.name}`, hint: 'Controlled shutdown: it hands over its partitions first' }] : [])]} />
+    <Deeds page={page} deeds={[...nodeDeeds(n, s), ...(n.state === 'up' ? [{ word: 'Shut down', line: `stop ${n.name}`, hint: 'Controlled shutdown: it hands over its partitions first' }, stallHeartbeats(n.name)] : [])]} />
   </>;
 }
 
@@ -85,13 +85,21 @@ function Rates({ page, name, now }: { page: Page; name: string; now: number }) {
 }
 
 function ProducerCard({ page, s, p }: { page: Page; s: State; p: Producer }) {
+  /** A Kafka producer keeps its acks for life, so a change replaces it by a copy. */
+  const withAcks = (label: string, replaces: boolean) => <div class="quick" role="group" aria-label={label}><span class="soft">{label}</span>{['0', '1', 'all'].map((acks) =>
+    <button key={acks} type="button" title={waits[acks]} onClick={() => {
+      const { name, line } = addProducer(s, p, acks);
+      if (replaces) page.do(`close ${p.name}`);
+      page.do(line);
+      page.choose({ kind: 'producer', name });
+    }}>acks={acks}</button>)}</div>;
   return <>
     <Facts of={[['State', producerWords(p, s.at).text], ['Writes to', p.topic], ['Configs', p.configs?.join(', ')], ['Transactions', p.txn],
-      ['Sent', number(p.sent)], ['Acknowledged', number(p.acked)], ['Waiting', p.waiting ? number(p.waiting) : ''], ['Failed', p.failed ? number(p.failed) : ''], ['Last error', p.error]]} />
+      ['Sent', number(p.sent)], ['Acknowledged', ackedWords(p)], ['Lost', p.lost ? number(p.lost) : ''], ['Waiting', p.waiting ? number(p.waiting) : ''], ['Failed', p.failed ? number(p.failed) : ''], ['Last error', p.error]]} />
     {p.state === 'up' && <Rates page={page} name={p.name} now={p.rate} />}
     <Deeds page={page} deeds={clientDeeds(p)} />
-    <div class="quick"><span class="soft">Add one with</span>{['0', '1', 'all'].map((acks) =>
-      <button key={acks} type="button" title={waits[acks]} onClick={() => page.do(addProducer(s, { acks }).line)}>acks={acks}</button>)}</div>
+    {p.state === 'up' && !p.txn && withAcks('Change to', true)}
+    {withAcks('Add one with', false)}
   </>;
 }
 
@@ -129,11 +137,11 @@ function ShareGroupCard({ page, s, g }: { page: Page; s: State; g: Group }) {
 function MemberCard({ page, g, m }: { page: Page; g: Group; m: Member }) {
   const slow = `set ${m.name} time=`, shares = g.protocol === 'share', some = (n?: number) => n ? number(n) : '';
   return <>
-    <Facts of={[['Group', g.name], ['State', m.state], [shares ? 'Reads' : 'Owns', listed(m.partitions) || 'no partition'], ['Holds', shares ? heldBy(g, m.name) || 'no record' : ''],
+    <Facts of={[['Group', g.name], ['State', memberWords(m)], [shares ? 'Reads' : 'Owns', listed(m.partitions) || 'no partition'], ['Holds', shares ? heldBy(g, m.name) || 'no record' : ''],
       ['Configs', m.configs?.join(', ')], ['Received', number(m.received)], ['In work', some(m.working)], [shares ? 'Redelivered' : 'Done again', m.again ? plural(m.again, 'record') : ''],
       ['Accepted', some(m.accepted)], ['Released', some(m.released)], ['Rejected', some(m.rejected)], ['Last error', m.error]]} />
     {shares && m.state === 'up' && <Deeds page={page} deeds={shareDeeds(m.name)} />}
     <Deeds page={page} deeds={[...clientDeeds(m), ...(m.state === 'up'
-      ? [{ word: 'Work slowly', line: slow + '2s', hint: 'Two seconds for each record' }, { word: 'Work fast', line: slow + '1ms', hint: 'A millisecond for each record' }] : [])]} />
+      ? [{ word: 'Work slowly', line: slow + '2s', hint: 'Two seconds for each record' }, { word: 'Work fast', line: slow + '1ms', hint: 'A millisecond for each record' }, stallHeartbeats(m.name)] : [])]} />
   </>;
 }

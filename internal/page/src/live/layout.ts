@@ -1,7 +1,7 @@
 // Where everything stands on the map: brokers are rows, partitions are columns, producers stand above them and
 // consumer groups below. Offsets go to the right, and an offset has the same place on every broker.
 
-import type { Group, Node, Partition, Producer, State } from './protocol.ts';
+import type { Group, Member, Node, Partition, Producer, State } from './protocol.ts';
 
 /** What the map has room for. */
 export interface View {
@@ -41,7 +41,7 @@ export interface Band {
   /** Height of the triangles that show how far the group has read. */
   marks: number;
   shares: Share[];
-  idle: string[];
+  idle: Member[];
 }
 
 export interface Layout {
@@ -129,10 +129,9 @@ function columnsOf(partitions: Partition[], left: number, v: View, small: boolea
   return { columns, crowded };
 }
 
-/** Running members that own nothing, though the group is stable. */
-export function idleOf(g: Group): string[] {
-  if (g.state !== 'stable' || g.protocol === 'share') return [];
-  return g.members.filter((m) => m.state === 'up' && !g.positions.some((p) => p.owner === m.name)).map((m) => m.name);
+/** Consumers that own nothing. During a rebalance that is only notable for those outside the group. */
+function idleOf(g: Group): Member[] {
+  return g.members.filter((m) => g.protocol !== 'share' && m.state !== 'closed' && !m.partitions.length && (m.outside || g.state === 'stable'));
 }
 
 function sharesOf(g: Group, columns: Column[], crowded: boolean): Share[] {

@@ -10,7 +10,7 @@ import { layout, recordAt, sharedHeight, type Band, type Chip, type Column, type
 import type { Choice, Page } from './page.ts';
 import type { State } from './protocol.ts';
 import { Traffic } from './traffic.ts';
-import { groupKind, groupWords, memberTrouble, nodeWords, partitionWords, producerWords } from './words.ts';
+import { groupKind, groupWords, memberTrouble, memberWords, nodeWords, partitionWords, producerWords } from './words.ts';
 
 const place = (x: number, y: number, width: number, height?: number) =>
   ({ left: x + 'px', top: y + 'px', width: width + 'px', height: height === undefined ? '' : height + 'px' });
@@ -181,7 +181,7 @@ function Readers({ page, s, l, b, reads }: { page: Page; s: State; l: Layout; b:
     })}
     {b.group.protocol === 'share' && <Sharers page={page} l={l} b={b} />}
     {b.idle.length > 0 && <div class="idle" style={place(l.left, b.y + b.h - 20, l.width - l.left)}>
-      {b.idle.map((name) => <Pick key={name} page={page} kind="member" name={name} />)} <span class="warn">{b.idle.length > 1 ? 'are' : 'is'} idle: no partition is left</span>
+      {b.idle.map((m) => <span key={m.name}><Pick page={page} kind="member" name={m.name} /> <span class="warn">is {m.outside || m.state !== 'up' ? memberWords(m) : 'idle: no partition is left'}</span></span>)}
     </div>}
   </>;
 }

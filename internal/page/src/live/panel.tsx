@@ -1,7 +1,7 @@
 // The side panel: the instant, what the reader has chosen, sending a record, faults, events and the plan.
 
-import { useState } from 'preact/hooks';
-import { clock, number } from '../lib/text.ts';
+import { useRef, useState } from 'preact/hooks';
+import { clock } from '../lib/text.ts';
 import { addProducer, send } from './actions.ts';
 import { Details } from './details.tsx';
 import type { Page } from './page.ts';
@@ -29,9 +29,8 @@ function mood({ session }: Page): string {
 
 function Send({ page, s }: { page: Page; s: State }) {
   const [topic, setTopic] = useState(''), [key, setKey] = useState(''), [value, setValue] = useState('hello'), [by, setBy] = useState('');
-  const [sent, setSent] = useState<Sent>();
   const producers = s.producers.filter((p) => p.state === 'up');
-  const to = s.topics.some((t) => t.name === topic) ? topic : s.topics[0]?.name ?? '';
+  const to = s.topics.includes(topic) ? topic : s.topics[0] ?? '';
   const from = producers.some((p) => p.name === by) ? by : producers[0]?.name ?? '';
   const submit = (e: Event) => {
     e.preventDefault();
@@ -42,32 +41,18 @@ function Send({ page, s }: { page: Page; s: State }) {
       page.do(add.line);
     }
     page.do(send(name, to, key, value));
-    setSent({ key, value, ends: new Map(s.partitions.map((p) => [p.name, p.end])) });
   };
   return <section>
     <h2>Send a record</h2>
     <form id="send" onSubmit={submit}>
-      <label>Topic <select value={to} onChange={(e) => setTopic(e.currentTarget.value)}>{s.topics.map((t) => <option key={t.name}>{t.name}</option>)}</select></label>
+      <label>Topic <select value={to} onChange={(e) => setTopic(e.currentTarget.value)}>{s.topics.map((t) => <option key={t}>{t}</option>)}</select></label>
       <label>from <select value={from} onChange={(e) => setBy(e.currentTarget.value)}>{producers.map((p) => <option key={p.name}>{p.name}</option>)}</select></label>
       <label>Key <input name="key" value={key} size={7} placeholder="none" onInput={(e) => setKey(e.currentTarget.value)} /></label>
       <label>Value <input name="value" value={value} size={10} onInput={(e) => setValue(e.currentTarget.value)} /></label>
       <button class="go" disabled={!to}>Send</button>
     </form>
-    {sent && <p class="soft" id="sent">{whereabouts(s, sent)}</p>}
+    {s.sent && <p class="soft" id="sent">{s.sent}</p>}
   </section>;
-}
-
-/** A record of the reader, and where the partitions ended before it. */
-interface Sent { key: string; value: string; ends: Map<string, number> }
-
-/** Where the latest record that the reader sent is now. */
-function whereabouts(s: State, sent: Sent): string {
-  const what = sent.key ? `Key ${sent.key}` : 'The record without a key';
-  for (const p of s.partitions) {
-    const r = p.records.find((x) => (x.key ?? '') === sent.key && x.value === sent.value && x.offset >= (sent.ends.get(p.name) ?? 0));
-    if (r) return `${what} went to ${p.name}, offset ${number(r.offset)}${r.offset < p.hw ? ', and is committed' : ', and is not committed yet'}.`;
-  }
-  return `${what} is on its way.`;
 }
 
 function Faults({ page, s }: { page: Page; s: State }) {
@@ -88,7 +73,7 @@ function Faults({ page, s }: { page: Page; s: State }) {
       e.preventDefault();
       if (line.trim()) page.do(line.trim());
     }}>
-      <label>Any action <input value={line} list="examples" placeholder="slowdisk n2 for 10s" onInput={(e) => setLine(e.currentTarget.value)} /></label>
+      <label>Any action <input value={line} list="examples" placeholder={examples(s)[0]} onInput={(e) => setLine(e.currentTarget.value)} /></label>
       <button class="go">Do it</button>
       <datalist id="examples">{examples(s).map((x) => <option key={x} value={x} />)}</datalist>
     </form>
@@ -97,7 +82,7 @@ function Faults({ page, s }: { page: Page; s: State }) {
 
 /** Actions without a button. They name what is there, so that they work as they are. */
 function examples(s: State): string[] {
-  const nodes = s.nodes.map((n) => n.name), topic = s.topics[0]?.name ?? 'orders', last = nodes[nodes.length - 1];
+  const nodes = s.nodes.map((n) => n.name), topic = s.topics[0] ?? 'orders', last = nodes[nodes.length - 1];
   return [
     `slowdisk ${last} by 50ms for 10s`, `roll ${nodes.join(', ')} for 1s`, `cut ${nodes[0]} | ${last}`, `hold heartbeat from ${last} for 10s`,
     'create invoices partitions=2 replicas=3', `delete ${topic}`, `config topic ${topic} min.insync.replicas=1`, `elect preferred ${topic}-0`,
@@ -120,13 +105,15 @@ function Events({ page, s }: { page: Page; s: State }) {
 }
 
 function Plan({ page, s }: { page: Page; s: State }) {
-  const lines = s.lines.filter((l) => l.past).slice(-6);
+  const lines = s.lines.filter((l) => l.past).slice(-6), file = useRef<HTMLInputElement>(null);
   return <section>
     <h2>This run as a plan</h2>
     {lines.length > 0 && <ol class="lines">{lines.map((l, i) => <li key={i}><code title={l.text}>{l.text}</code>{l.skip && <span class="warn"> skipped: {l.skip}</span>}</li>)}</ol>}
-    <p class="soft">Each of your actions is a line of the plan. With it, <code>simrun replay</code> repeats the run exactly.</p>
+    <p class="soft">Each of your actions is a line of the plan. With it, <code>simrun replay</code> repeats the run exactly. So does the address of this page.</p>
     <div class="quick">
       <button type="button" onClick={() => save(page)}>Save the plan</button>
+      <button type="button" onClick={() => file.current!.click()}>Load a plan</button>
+      <input type="file" ref={file} hidden onChange={(e) => load(page, e.currentTarget)} />
       <button type="button" onClick={() => timeline(page)}>Open the timeline</button>
       <button type="button" title="Remove the latest action and what followed from it" onClick={() => page.session.send({ undo: true })}>Undo</button>
       <button type="button" onClick={() => page.begin({ reset: true })}>Start again</button>
@@ -139,6 +126,12 @@ async function save(page: Page): Promise<void> {
   a.href = await page.session.file('plan');
   a.download = (page.session.state?.story.name || 'play') + '.plan';
   a.click();
+}
+
+async function load(page: Page, input: HTMLInputElement): Promise<void> {
+  const plan = await input.files?.[0]?.text();
+  input.value = ''; // so that the same file can be chosen again
+  if (plan !== undefined) page.begin({ plan: plan + '\n' }); // an empty text would be no command
 }
 
 /** The window opens at once, because browsers allow that only during a click. */

@@ -11,6 +11,7 @@ export interface Command {
   undo?: boolean; // go to the latest action, and remove it and everything after it
   story?: string; // start a story of State.Stories by its name
   plan?: string; // start a saved plan: its text
+  link?: string; // restore the session of a State.Link
   reset?: boolean; // start the current story or plan again, without the actions of the person
   file?: string; // "plan" or "timeline": return a File. A server has GET /api/plan and /api/timeline instead
 }
@@ -33,12 +34,14 @@ export interface State {
   busy?: string; // "replaying": the session runs to another instant
   over?: boolean; // the run has ended: a rule was violated
   seed: string; // such as 0x000000000000002a
+  link: string; // the story, the actions and the instant, as the fragment of an address
+  sent?: string; // what has become of the record that the person sent last
   story: Story; // the story in progress; its Name is "" for a saved plan
   stories?: Story[]; // only in the first state of a connection
   shares?: boolean; // the cluster has the feature for share groups
   verdict: Verdict;
   nodes: Node[]; // brokers, then controllers without a broker
-  topics: Topic[];
+  topics: string[];
   partitions: Partition[]; // without those of internal topics
   producers: Producer[];
   groups: Group[];
@@ -86,20 +89,12 @@ export interface Node {
   faults?: string[]; // other faults in progress: "slowdisk n3 for 4s"
 }
 
-/** Topic is a topic with the configs that differ from Kafka's defaults. */
-export interface Topic {
-  name: string;
-  partitions: number;
-  replicas: number;
-  configs?: string[]; // "min.insync.replicas=2"
-}
-
 /** Partition is a partition with its replicas. */
 export interface Partition {
   name: string; // "orders-0"
   topic: string;
   index: number;
-  leader: string; // as the controller has committed it; "" without a leader
+  leader: string; // as the controller has committed it; "" without a leader, or while all nodes are down
   epoch: number; // leader epoch
   start: number; // log start offset
   hw: number; // high watermark, at the leader
@@ -137,7 +132,8 @@ export interface Producer {
   rate: number; // records a second that it sends by itself
   txn?: string; // transactional.id
   sent: number;
-  acked: number;
+  acked: number; // 0 with acks=0
+  lost: number; // the producer got no error for them, but they are not in the log
   waiting: number; // without a result
   failed: number;
   to: Sends[]; // by partition, in the order of State.Partitions
@@ -159,7 +155,7 @@ export interface Sends {
 export interface Group {
   name: string; // group.id
   protocol: string; // "classic", "consumer" or "share"
-  state: string; // "stable", "rebalancing" or "empty"
+  state: string; // at its coordinator: "stable", "rebalancing" or "empty"; or "no coordinator"
   generation: number;
   members: Member[];
   positions: Position[]; // one for each partition of its topics
@@ -170,8 +166,8 @@ export interface Member {
   name: string;
   state: string; // as Node.State, and "closed"
   configs?: string[];
-  generation: number; // 0: in no generation
-  partitions: string[]; // that it owns as far as it knows
+  outside?: boolean; // the coordinator doesn't list it as a member
+  partitions: string[]; // that the coordinator has assigned to it
   received: number;
   working?: number; // records that it has received and not processed
   again?: number; // records that the group had processed before

@@ -10,8 +10,6 @@ export class Session {
   stories: Story[] = [];
   /** Why the session cannot be reached, or ''. */
   trouble = '';
-  /** What the session said about the latest command that did nothing, or ''. */
-  refused = '';
   private past = new Past();
   /** The instant that the reader drags to. The state of the session is not shown then. */
   private looking?: number;
@@ -32,6 +30,12 @@ export class Session {
     });
   }
 
+  /** Whether the session has executed all commands of this page. */
+  get settled(): boolean { return (this.state?.seq ?? 0) >= this.seq; }
+
+  /** Why the latest command did nothing, or ''. */
+  get refused(): string { return this.state?.seq === this.seq && this.state.error || ''; }
+
   /** The state to show. While the reader drags, it is one that was seen before. */
   get shown(): State | undefined {
     return this.looking === undefined ? this.state : this.past.at(this.looking) ?? this.state;
@@ -43,7 +47,6 @@ export class Session {
   send(c: Command): void {
     // The reader acts on the instant that the page shows.
     if (this.soon) this.go(this.instant);
-    this.refused = '';
     this.transport.send({ ...c, seq: ++this.seq });
   }
 
@@ -74,15 +77,7 @@ export class Session {
 
   private receive(s: State): void {
     if (s.stories) this.stories = s.stories;
-    // Numbers continue where an earlier page of this session stopped.
-    if (!this.state && s.seq) this.seq = Math.max(this.seq, s.seq);
-    if (s.seq === this.seq && s.error && !this.refused) {
-      this.refused = s.error;
-      setTimeout(() => {
-        this.refused = '';
-        this.changed();
-      }, 12000);
-    }
+    this.seq = Math.max(this.seq, s.seq ?? 0); // another page of this session may have sent commands
     if (this.travels && (s.seq ?? 0) >= this.travels && !s.busy) {
       this.travels = 0;
       this.looking = undefined;

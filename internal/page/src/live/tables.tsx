@@ -3,7 +3,7 @@
 import { number } from '../lib/text.ts';
 import { useState } from 'preact/hooks';
 import type { State } from './protocol.ts';
-import { groupWords, heldBy, nodeWords, offsets, partitionWords, producerWords } from './words.ts';
+import { ackedWords, groupWords, heldBy, memberWords, nodeWords, offsets, partitionWords, producerWords } from './words.ts';
 
 export function Tables({ s }: { s: State }) {
   const [open, setOpen] = useState(false);
@@ -28,8 +28,8 @@ function All({ s }: { s: State }) {
     <Table title="Partitions" head={['Partition', 'State', 'Leader', 'In sync', 'High watermark', 'Log ends']} rows={s.partitions.map((p) =>
       [p.name, partitionWords(p, s).text, p.leader || 'none', p.replicas.filter((r) => r.inSync).map((r) => r.node).join(', ') || 'none', number(p.hw),
         p.replicas.map((r) => `${r.node}: ${number(r.end)}`).join(', ')])} />
-    <Table title="Producers" head={['Producer', 'State', 'Sent', 'Acknowledged', 'Waiting', 'Failed']} rows={s.producers.map((p) =>
-      [p.name, producerWords(p, s.at).text, number(p.sent), number(p.acked), number(p.waiting), number(p.failed)])} />
+    <Table title="Producers" head={['Producer', 'State', 'Sent', 'Acknowledged', 'Lost', 'Waiting', 'Failed']} rows={s.producers.map((p) =>
+      [p.name, producerWords(p, s.at).text, number(p.sent), ackedWords(p), number(p.lost), number(p.waiting), number(p.failed)])} />
     {s.groups.filter((g) => g.protocol === 'share').map((g) => <div key={g.name}>
       <Table title={`Share group ${g.name}`} head={['Consumer', 'State', 'Reads', 'Holds', 'Accepted', 'Released', 'Rejected']} rows={g.members.map((m) =>
         [m.name, m.state, m.partitions.join(', ') || 'no partition', heldBy(g, m.name) || 'no record', ...[m.accepted, m.released, m.rejected].map((n) => number(n ?? 0))])} />
@@ -37,6 +37,6 @@ function All({ s }: { s: State }) {
         (p.records ?? []).map((r) => [p.partition, offsets(r), r.state, r.holder ?? '', r.deliveries]))} />
     </div>)}
     {s.groups.filter((g) => g.protocol !== 'share').map((g) => <Table key={g.name} title={`Consumer group ${g.name}: ${groupWords(g).text}`} head={['Consumer', 'State', 'Owns', 'Received']} rows={g.members.map((m) =>
-      [m.name, m.state, g.positions.filter((p) => p.owner === m.name).map((p) => `${p.partition}, ${number(p.lag)} behind`).join('; ') || 'no partition', number(m.received)])} />)}
+      [m.name, memberWords(m), g.positions.filter((p) => p.owner === m.name).map((p) => `${p.partition}, ${number(p.lag)} behind`).join('; ') || 'no partition', number(m.received)])} />)}
   </>;
 }

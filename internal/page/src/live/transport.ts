@@ -1,6 +1,7 @@
 // The connection to a session: with a server or with a worker that runs the engine as WebAssembly. Both speak the
 // same JSON.
 
+import { parse } from '../lib/load.ts';
 import type { Command, File, State } from './protocol.ts';
 
 const gone = 'There is no connection to simrun play. If it has ended, start it again, and open the address that it prints.';
@@ -20,18 +21,19 @@ export interface Transport {
 
 /** A session of "simrun play": states as server-sent events, commands with POST. */
 export function server(): Transport {
-  let to: Listener;
+  let to: Listener, latest = Promise.resolve();
   return {
     open(listener) {
       to = listener;
       const events = new EventSource('api/events');
       events.onopen = () => to.trouble('');
-      events.onmessage = (e) => to.state(JSON.parse(e.data));
+      events.onmessage = (e) => to.state(parse(e.data));
       // The browser connects again by itself, unless the server refused.
       events.onerror = () => to.trouble(gone);
     },
     send(c) {
-      fetch('api/command', { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(c) })
+      // Parallel requests could overtake each other.
+      latest = latest.then(() => fetch('api/command', { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(c) }))
         .then(async (r) => { if (!r.ok) to.trouble(`simrun play refused a command: ${(await r.text()).slice(0, 300) || r.status}`); })
         .catch(() => to.trouble(gone));
     },
@@ -48,7 +50,7 @@ export function worker(script: string): Transport {
       w = new Worker(script);
       w.onmessage = (e) => {
         const m: State | File = JSON.parse(e.data);
-        if (!('file' in m)) return to.state(m);
+        if (!('file' in m)) return to.state(parse(e.data)); // a file stays as it is
         asked.get(m.file)?.(URL.createObjectURL(new Blob([m.text], { type: m.file === 'plan' ? 'text/plain' : 'text/html' })));
       };
       w.onerror = (e) => to.trouble(`The simulator did not start in this browser: ${e.message || 'its files could not be loaded'}.`);

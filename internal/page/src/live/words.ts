@@ -1,7 +1,7 @@
 // Short sentences about the parts of a state.
 
 import { duration, listed, number } from '../lib/text.ts';
-import type { Group, Node, Partition, Producer, Shared, State } from './protocol.ts';
+import type { Group, Member, Node, Partition, Producer, Shared, State } from './protocol.ts';
 
 /** What is said, and how loud: '' is normal and quiet. */
 export interface Said { text: string; tone: '' | 'warn' | 'bad' }
@@ -56,10 +56,16 @@ export function producerWords(p: Producer, at: number): Said {
   if (p.state !== 'up') return { text: life(p.state), tone: p.state === 'closed' ? '' : 'bad' };
   const oldest = Math.min(...p.to.map((t) => t.since || Infinity));
   if (p.waiting && at - oldest > 3e5) return { text: `${number(p.waiting)} wait`, tone: at - oldest > 2e6 ? 'bad' : 'warn' };
+  if (p.lost) return { text: `${number(p.lost)} of ${number(p.sent)} lost`, tone: 'bad' };
   if (p.error) return { text: p.error, tone: 'bad' };
   const sends = p.to.some((t) => t.rate > 0);
   return { text: p.rate && (sends || !p.sent) ? `${number(Math.round(p.rate))} records/s` : `${number(p.sent)} sent`, tone: '' };
 }
+
+/** A producer with acks=0 gets no acknowledgements. */
+export const ackedWords = (p: Producer): string => p.configs?.includes('acks=0') ? '–' : number(p.acked);
+
+export const memberWords = (m: Member): string => life(m.state) + (m.outside && m.state !== 'closed' ? ', not in the group' : '');
 
 export const groupKind = (g: Group): string => g.protocol === 'share' ? 'Share group' : 'Consumer group';
 
@@ -73,7 +79,7 @@ export function heldBy(g: Group, name: string): string {
 
 /** The state of a group. */
 export function groupWords(g: Group): Said {
-  if (g.state === 'rebalancing') return { text: 'rebalancing', tone: 'warn' };
+  if (g.state === 'rebalancing' || g.state === 'no coordinator') return { text: g.state, tone: 'warn' };
   if (g.state === 'empty') return { text: 'no members', tone: '' };
   if (g.protocol === 'share') return { text: 'share group', tone: '' };
   return { text: `stable, generation ${g.generation}`, tone: '' };

@@ -60,6 +60,8 @@ export interface Story {
   warning?: boolean;
   /** Repeats is set if another story shows the same mistake. The list of findings then omits this one; its Rows still link to it. */
   repeats?: boolean;
+  /** Single is set if it tells the run of one scenario, whose bug has another story with several Rows. */
+  single?: boolean;
   rows?: string[]; // the names of those that have shown it
   promise?: string;
   headline: string;

@@ -26,12 +26,14 @@ export function StoryView({ trial, story, route, dark }: { trial: Trial; story: 
     frame.current?.scrollIntoView();
   };
   const index = trial.stories.indexOf(story), { state, kind } = trial.kindOf(story), [replay, ...commands] = story.commands ?? [];
+  const bug = story.single && trial.stories.find((s) => !s.single && !s.warning && s.rows?.includes(story.rows![0]));
   const neighbour = (by: number, text: string) => trial.stories[index + by] && <a href={address({ ...route, story: trial.numberOf(trial.stories[index + by]) })}>{text}</a>;
   return <main id="story">
     <nav aria-label="Failures and warnings"><a href={address({ ...route, story: '' })}>← Report</a>{neighbour(-1, 'Previous')}{neighbour(1, 'Next')}</nav>
     <p id="result" class={state}>
       <Sign state={state} />{kind}
       {story.rows && <span>in the {trial.doc.unit}{story.rows.length > 1 && 's'} <RowLinks trial={trial} names={story.rows} /></span>}
+      {bug && <a href={address({ ...route, story: trial.numberOf(bug) })}>All scenarios with this bug →</a>}
     </p>
     <h1 class={story.headline.length > 150 ? 'long' : undefined}><Headline text={story.headline} /></h1>
     <div id="told">

@@ -33,8 +33,10 @@ export class Trial {
     return this.rows.filter((r) => r.state === state).length + (state === 'cut' ? this.doc.unnamed ?? 0 : 0);
   }
 
+  /** The stories of a row. That of its own run replaces that of its bug, which tells another run. */
   storiesOf(row: Row): Story[] {
-    return this.stories.filter((s) => s.rows?.includes(row.name));
+    const all = this.stories.filter((s) => s.rows?.includes(row.name));
+    return all.some((s) => s.single) ? all.filter((s) => s.single || s.warning) : all;
   }
 
   /** Whether a row shows something that the baseline does not list. Without a baseline nothing is new. */

@@ -11,6 +11,7 @@ export function filters(view: View, changed: () => void): void {
   const fill = (id: string, options: [number, string][], set: (value: number) => void) => {
     const select = byId<HTMLSelectElement>(id);
     select.append(el('option', { value: -1 }, 'all'), ...options.map(([i, name]) => el('option', { value: i }, name)));
+    select.parentElement!.hidden = !options.length;
     select.addEventListener('change', () => {
       set(Number(select.value));
       changed();

@@ -26,6 +26,7 @@ export function eventsOf(run: Run): Event[] {
     if (x.result !== 'committed') add(x.to, 'transaction', `transaction of ${run.name(x.client)}: ${x.result}`, { node: x.client });
   }
   for (const x of run.doc.effects) if (x.wrong) add(x.t, 'service', `${run.name(x.n)}: ${x.s}`, { node: x.n, bad: true });
+  if (run.doc.run.ended) add(run.doc.run.ended, 'end', 'later events show how the run would go on');
   const seen = new Set<string>();
   for (const v of run.doc.violations) {
     const key = v.rule + v.at;
@@ -45,7 +46,7 @@ function faults(run: Run, add: Add): void {
     add(f.from, 'fault', nodes.length ? `${f.text} (${run.names(nodes)})` : f.text, { node });
     if (f.to > f.from && f.to < run.end) add(f.to, 'fault', `ends: ${f.text}`, { node });
   }
-  if (run.doc.run.healed) add(run.doc.run.healed, 'fault', 'all faults are over');
+  if (run.doc.run.healed) add(run.doc.run.healed, 'fault', 'all faults end');
   for (const d of run.doc.disks) add(d.t, 'disk', `${run.name(d.n)}: ${d.s}`, { node: d.n, part: d.partition });
 }
 
@@ -88,8 +89,8 @@ function groups(run: Run, add: Add): void {
       else add(x.t, 'group', `${x.n < 0 ? 'a member' : run.name(x.n)} is removed from ${g.name}${why ? ': ' + why : ''}`, { node: x.n });
     }
     for (const [from, until, node, part] of g.owned ?? []) {
-      add(from, 'group', `${run.name(node)} reads ${run.partName(part)}`, { part, node });
-      if (until < run.end) add(until, 'group', `${run.name(node)} no longer reads ${run.partName(part)}`, { part, node });
+      add(from, 'group', `${run.name(node)} owns ${run.partName(part)}`, { part, node });
+      if (until < run.end) add(until, 'group', `${run.name(node)} no longer owns ${run.partName(part)}`, { part, node });
     }
   }
 }

@@ -9,22 +9,20 @@ import type { Run } from './run.ts';
 
 export function header(run: Run): void {
   const { run: r, story } = run.doc;
-  document.title = (story.tone === 'broken' ? 'Fail: ' : '') + story.headline;
+  document.title = (r.verdict === 'fail' ? 'Fail: ' : '') + story.headline;
   add(byId('title'), r.title);
   const seed = r.seed && `seed ${r.seed.replace(/^0x0+(?=.)/, '0x')}`;
-  add(byId('facts'), [seed, plural(run.brokers.length, 'broker'), plural(r.events, 'event')].filter(Boolean).join('  ·  '), r.replay && '  ·  ', r.replay && el('a', { href: '#repeat', title: r.replay }, 'repeat this run'));
-  const verdict = byId('verdict');
-  const promised = story.promise && ` ${story.rule ? 'Kafka guarantees' : 'Expected'}: ${stop(story.promise)}`;
-  if (story.tone === 'broken') add(verdict, el('b', {}, story.rule ? `✕ Rule ${story.rule} is violated` : '✕ The test failed'), '.', promised);
-  else if (story.tone === 'allowed') add(verdict, el('b', { class: 'allowed' }, '△ No rule is broken'), ', but Kafka allows a loss here.');
-  else if (story.tone === 'open') add(verdict, el('b', { class: 'allowed' }, '? No verdict'), '.');
-  else add(verdict, el('b', { class: 'kept' }, '✓ No rule is broken'), '.');
+  add(byId('facts'), [seed, run.brokers.length && plural(run.brokers.length, 'broker'), plural(r.events, 'event')].filter(Boolean).join('  ·  '), r.replay && '  ·  ', r.replay && el('a', { href: '#repeat', title: r.replay }, 'repeat this run'));
+  const sign = ({ pass: '✓', fail: '✕' } as Record<string, string>)[r.verdict] ?? (story.tone === 'allowed' ? '△' : '?');
+  const tone = r.verdict === 'fail' ? undefined : r.verdict === 'pass' && story.tone === 'kept' ? 'kept' : 'allowed';
+  const remark = story.tone === 'allowed' ? ' Kafka allows a loss here.' : story.promise && ` ${story.rule ? 'Kafka guarantees' : 'Expected'}: ${stop(story.promise)}`;
+  add(byId('verdict'), el('b', { class: tone }, `${sign} ${r.verdict}${story.rule && `: ${r.verdict === 'pass' ? 'accepted failure of ' : ''}rule ${story.rule} ${story.name}`}`), '.', remark);
   add(byId('headline'), unbroken(story.headline));
   byId('headline').classList.toggle('long', story.headline.length > 150);
+  if (story.cause) add(byId('cause'), el('b', {}, 'cause: '), unbroken(stop(story.cause)));
   steps(run);
   code(run);
   also(run);
-  if (r.ended) add(byId('keys'), ` The test stopped at ${clock(r.ended)}. To the right: how the run would have gone on.`);
 }
 
 /** At most so many steps are there at first. */
@@ -34,7 +32,7 @@ function steps(run: Run): void {
   const { story } = run.doc;
   if (story.steps.length === 1 && story.steps[0].text === story.headline && !story.should) return; // it would be there twice
   // Those that lead to the wrong act, and the next ones; not one alone is left out.
-  const act = Math.max(0, story.steps.findIndex((s) => s.wrong)), last = Math.max(act + 3, 5) + 1 >= story.steps.length ? story.steps.length : Math.max(act + 3, 5);
+  const act = Math.max(0, story.steps.findLastIndex((s) => s.at <= story.at)), last = Math.max(act + 3, 5) + 1 >= story.steps.length ? story.steps.length : Math.max(act + 3, 5);
   const shown = (i: number) => i < last && i >= last - most, count = story.steps.filter((_, i) => shown(i)).length;
   byId('steps').style.setProperty('--columns', String(count > 5 ? Math.ceil(count / 2) : count));
   const items = story.steps.map((s, i) => {

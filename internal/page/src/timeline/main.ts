@@ -10,10 +10,10 @@ import { themes } from '../lib/tone.ts';
 import { filters, finder } from './controls.ts';
 import { embed, embedded } from './embedded.ts';
 import { eventsOf } from './events.ts';
-import { tellGap } from './gap.ts';
 import { header } from './header.ts';
 import { keys, pointers, scrollbar } from './input.ts';
 import type { Doc } from './model.ts';
+import { stepAt } from './lanes/steps.ts';
 import { panel } from './panel.ts';
 import { overview, Picture } from './picture.ts';
 import { Run } from './run.ts';
@@ -21,7 +21,6 @@ import { passes, table } from './table.ts';
 import { causeSpan, closeSpan, View } from './view.ts';
 
 const run = new Run(await load<Doc>());
-tellGap(run);
 const view = new View(run), events = eventsOf(run), { story } = run.doc;
 const stage = byId('stage'), over = byId<HTMLCanvasElement>('over'), find = byId('find');
 const picture = new Picture(view, stage, byId<HTMLCanvasElement>('lanes'), byId<HTMLCanvasElement>('top'));
@@ -42,7 +41,7 @@ const drawPanel = () => panel(view, events, { follow, zoomTo });
 const draw = () => {
   picture.draw();
   overview(view, over, picture.scenes.length > 1);
-  document.documentElement.dataset.span = String(Math.round(view.axis.length));
+  Object.assign(document.documentElement.dataset, { from: Math.round(view.axis.from), span: Math.round(view.axis.length) });
 };
 const redraw = soon(draw);
 const moved = soon(() => {
@@ -60,10 +59,13 @@ function hold(t: number, says = ''): void {
 
 function follow(record: number): void {
   view.record = record;
+  view.chosen = true;
   const part = run.sent.partition[record];
   if (view.only < 0 && part >= 0) view.open = part;
   redraw();
-  moved();
+  drawPanel();
+  // In a narrow window the panel is below the lanes, and scrolling there would hide what the reader is typing.
+  if (innerWidth > 1000 || document.activeElement !== find) byId('record').scrollIntoView({ block: 'nearest' });
 }
 
 function zoomTo(from: number, to: number, at: number): void {
@@ -78,8 +80,8 @@ function step(by: 1 | -1): void {
   if (e) hold(e.t, `${clock(e.t)}: ${e.text}`);
 }
 
-const zoom = (by: number, at?: number) => {
-  view.axis.zoom(by, at);
+const zoom = (by: number) => {
+  view.axis.zoom(by, view.axis.sees(view.at) ? view.at : undefined);
   redraw();
 };
 const acts: Record<string, () => void> = {
@@ -120,7 +122,9 @@ function wire(): void {
       view.hover = t === null ? null : Math.min(run.end, t);
       moved();
     },
-    click: (t, _, y) => {
+    click: (t, x, y) => {
+      const numbered = stepAt(picture.scenes, x, y);
+      if (numbered) return hold(numbered.at, numbered.text);
       const row = picture.shape.rows.find((r) => y >= r.y && y < r.y + r.h);
       if (row?.kind === 'partition') view.open = row.part;
       hold(t);
@@ -132,7 +136,7 @@ function wire(): void {
     redraw();
   };
   const bound: Record<string, () => void> = {
-    ArrowLeft: pan(-1 / 8), ArrowRight: pan(1 / 8), '+': () => zoom(.6, view.at), '=': () => zoom(.6, view.at), '-': () => zoom(1 / .6, view.at),
+    ArrowLeft: pan(-1 / 8), ArrowRight: pan(1 / 8), '+': () => zoom(.6), '=': () => zoom(.6), '-': () => zoom(1 / .6),
     n: () => step(1), p: () => step(-1), Home: acts.all, 0: acts.cause, c: acts.close, '/': () => find.focus(),
   };
   keys(stage, (key) => {

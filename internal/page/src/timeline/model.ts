@@ -68,8 +68,8 @@ export interface RunInfo {
   hash: string;
   events: number;
   end: number;
-  ended: number; // a checker ended the test here; the rest is the same run without this checker. 0: it ran to its end
-  healed: number; // the end of all faults, 0 if the run ended before it
+  ended: number; // the test or the session ended here, and the rest is how the run would have gone on; or 0
+  healed: number; // when the run ended all faults, or 0
   acked: number; // number of acknowledged records
   replay: string; // command that repeats the run
   plan: string;
@@ -85,18 +85,19 @@ export interface Story {
   rule: string;
   name: string; // of the rule: what a violation is, in a few words
   promise: string; // what Kafka guarantees, one short sentence
-  did?: string;
+  cause?: string;
   should?: string;
-  at: number; // instant of the wrong act, or of an allowed loss
+  at: number; // instant of the wrong act, or of the loss
   steps: Step[];
   partition: number; // the one that the story is about
   group: number;
   offset: number; // -1 none
   record: number; // a record that shows the failure, an index into the columns of Sends, -1 none
-  from: number; // [From, To) are the lost offsets of Partition, if Count is not 0
+  from: number; // [From, To) are the lost offsets of Partition, if the story tells a loss
   to: number;
-  until: number; // when the last possible leader lost them
-  count: number; // number of lost acknowledged records in this range
+  holder: number; // the leader that had them
+  until: number; // when they were lost
+  count: number; // number of lost acknowledged records in this range; 0 without one
 }
 
 /** Step is one event that led to the failure, with the lane that shows it. */
@@ -126,7 +127,7 @@ export interface Violation {
   offset: number; // -1 none
 }
 
-/** Fault is a fault of the schedule. */
+/** Fault is a fault of the run. */
 export interface Fault {
   text: string; // as in the plan
   action: string;
@@ -134,6 +135,7 @@ export interface Fault {
   from: number;
   to: number;
   skipped?: string; // why it was not injected
+  told?: boolean; // a step of the story is about it
 }
 
 /** Node is a broker, a client of the plan, or a replica of a user's service. */
@@ -219,6 +221,7 @@ export interface Sends {
   offset: number[]; // differences; -1 unknown
   outcome: number[]; // 0 none, 1 acknowledged, 2 failed, 3 unknown
   fate: number[]; // 0 in the log at the end, 1 lost, 2 removed by retention or deletion, 3 unknown
+  lostBy?: Record<string, number>; // of a lost record: the first leader without it, an index into Partition.Leads
   instance: number[]; // differences; with Counter the id of the record
   counter: number[]; // differences
   key?: number[]; // indexes into Keys, -1 none; only in tests of a user's clients
@@ -250,7 +253,7 @@ export interface Group {
   generations: Generation[];
   unsettled: Line[]; // a rebalance began, and why
   gone: Line[]; // a member was removed, and why; replaced: its client has a newer member id
-  owned: [number, number, number, number][]; // from, until, client, partition
+  owned: [number, number, number, number][]; // from, until, client, partition; it ends when the coordinator removes the member
 }
 
 /** Generation is a generation of a group: when it began, and when its assignment was stored (0: never). */
@@ -290,7 +293,7 @@ export interface Effect {
   wrong?: boolean; // the failure is about this effect
 }
 
-/** Request is a request with its response. */
+/** Request is a request with its response, or an Operation, which has no To. */
 export interface Request {
   t: number;
   took: number; // -1 without a response

@@ -7,7 +7,7 @@ import { brokerVariable } from '../lib/tone.ts';
 import type { Event } from './events.ts';
 import { chartAt, chartWords } from './lanes/charts.ts';
 import { alarming, outputOf, undated } from './lanes/output.ts';
-import { requestsOf, requestsTitle } from './lanes/requests.ts';
+import { areOperations, requestEnds, requestsOf, requestsTitle } from './lanes/requests.ts';
 import { roleOf } from './lanes/partitions.ts';
 import { lifeOf } from './record.ts';
 import { aboutTxns, committedAt, endAt, leadAt, lives, metaAt, replicaOf, stableAt, unstable, type Part } from './run.ts';
@@ -23,18 +23,19 @@ export interface PanelActs {
 export const jump = (t: number): string => `#t=${(t / 1e6).toFixed(6)}`;
 
 export function panel(view: View, events: Event[], acts: PanelActs): void {
-  const { run } = view, { story } = run.doc, kids: Child[] = [instant(view), charts(view)];
-  const replicas = replicaTable(view);
+  const { run } = view, { story } = run.doc, life = view.record >= 0 && record(view, acts), kids: Child[] = [instant(view), view.chosen && life, charts(view)];
+  const replicas = replicaTable(view), focused = document.activeElement?.closest('#panel') && document.activeElement.id;
+  const asked = requests(view);
+  if (areOperations(run)) kids.push(asked);
   if (view.groupFirst) kids.push(members(view));
   kids.push(...output(view));
   if (!view.groupFirst || run.parts[story.partition]?.internal) kids.push(replicas);
-  const life = view.record >= 0 && record(view, acts);
-  if (run.tellsLoss) kids.push(nodes(view), life, requests(view)); else kids.push(requests(view), nodes(view));
+  if (run.tellsLoss) kids.push(nodes(view), life, asked); else kids.push(asked, nodes(view));
   if (!kids.includes(replicas) && story.partition >= 0) kids.push(replicas);
-  if (!run.tellsLoss) kids.push(life);
-  kids.push(partitions(view), lately(view, events));
+  kids.push(life, partitions(view), lately(view, events));
   byId('panel').replaceChildren();
-  add(byId('panel'), ...kids);
+  add(byId('panel'), ...new Set(kids)); // a section stands at its first place
+  if (focused) document.getElementById(focused)?.focus({ preventScroll: true });
 }
 
 const entry = (t: number, text: string, bad = false) =>
@@ -119,7 +120,7 @@ function known(view: View, p: Part): string[] {
   return out;
 }
 
-/** The group of the story: its generation, and what each member reads. */
+/** The group of the story: its generation, and what each member owns. */
 function members(view: View): Child {
   const { run, now } = view, g = run.doc.groups[run.doc.story.group];
   if (!g) return null;
@@ -129,7 +130,7 @@ function members(view: View): Child {
   return el('section', { id: 'members' }, el('h2', {}, `Group ${g.name}`, generation ? `, generation ${generation.n}` : ''), el('table', {}, el('tbody', {}, all.map((node) => {
     const times = of.filter((n) => n === node).length, own = run.owned(node, now).map((p) => run.partName(p)).join(', ');
     const role = gone.has(node) ? 'removed' : times > 1 ? `${times} members` : times || !g.generations?.length ? '' : 'not a member';
-    const life = run.life(node, now), does = life === lives.down ? 'down' : life === lives.finished ? 'finished' : own ? 'reads ' + own : 'reads nothing';
+    const life = run.life(node, now), does = life === lives.down ? 'down' : life === lives.finished ? 'finished' : 'owns ' + (own || 'nothing');
     return el('tr', {}, el('td', {}, run.name(node)), el('td', { class: role || does === 'down' ? 'bad' : undefined }, [role, does].filter(Boolean).join(', ')));
   }))));
 }
@@ -151,10 +152,10 @@ function requests(view: View): Child {
   const { run } = view, all = requestsOf(view);
   if (!all.length) return null;
   // The last ones before the wrong act, two after it, and the wrong ones wherever they are.
-  const act = all.findLastIndex((q) => q.t <= run.doc.story.at), shown = all.filter((q, i) => q.wrong || (i > act - 4 && i <= act + 2));
+  const act = all.findLastIndex((q) => q.t <= run.doc.story.at), shown = all.filter((q, i) => q.wrong || areOperations(run) || (i > act - 4 && i <= act + 2));
   return el('section', { id: 'requests' }, el('h2', {}, requestsTitle(run)), el('ol', { class: 'life' }, shown.map((q) =>
     el('li', {}, el('a', { href: jump(q.t), class: q.wrong ? 'bad' : undefined }, el('time', {}, clock(q.t)), el('span', {},
-      el('b', {}, `${q.wrong ? '✕ ' : ''}${run.name(q.from)} → ${run.name(q.to)} ${q.api}`), q.s ? ' ' + q.s : '', el('br'), q.took < 0 ? 'no response' : `answer after ${duration(q.took)}${q.result ? ': ' + q.result : ''}`))))));
+      el('b', {}, `${q.wrong ? '✕ ' : ''}${requestEnds(run, q)} ${q.api}`), q.s ? ' ' + q.s : '', el('br'), q.took < 0 ? 'no response' : `answer after ${duration(q.took)}${q.result ? ': ' + q.result : ''}`))))));
 }
 
 function partitions(view: View): Child {
@@ -181,9 +182,9 @@ function record(view: View, acts: PanelActs): Child {
   };
   const content = Object.entries(run.content(i)).filter(([, v]) => v !== undefined).map(([name, v]) => `${name} ${v}`);
   return el('section', { id: 'record' },
-    el('span', { class: 'walk' }, el('button', { type: 'button', click: next(-1), 'aria-label': 'Previous record' }, '‹'),
-      place >= 0 ? `${number(place + 1)} of ${number(gone.length)} lost` : '', el('button', { type: 'button', click: next(1), 'aria-label': 'Next record' }, '›')),
-    el('h2', {}, run.doc.values ? run.recordName(i) : capital(run.recordName(i)), ' ', el('button', { type: 'button', class: 'link', click: near }, 'zoom to it')),
+    el('span', { class: 'walk' }, el('button', { type: 'button', id: 'previous', click: next(-1), 'aria-label': 'Previous record' }, '‹'),
+      place >= 0 ? `${number(place + 1)} of ${number(gone.length)} lost` : '', el('button', { type: 'button', id: 'next', click: next(1), 'aria-label': 'Next record' }, '›')),
+    el('h2', {}, run.doc.values ? run.recordName(i) : capital(run.recordName(i)), ' ', el('button', { type: 'button', id: 'near', class: 'link', click: near }, 'zoom to it')),
     content.length ? el('div', { class: 'soft' }, content.join(', ')) : null,
     el('ol', { class: 'life' }, lifeOf(run, i).map((m) => entry(m.t, m.text, m.bad))));
 }

@@ -16,18 +16,18 @@ import { more, partition, replica } from './lanes/partitions.ts';
 import { requests } from './lanes/requests.ts';
 import { steps } from './lanes/steps.ts';
 import { trail } from './lanes/trail.ts';
-import { losses } from './loss.ts';
 import { settle } from './notes.ts';
 import { drawGutter, gutterOf, layout, narrow, top, type Kind, type Layout, type Row } from './rows.ts';
 import type { Scene } from './scene.ts';
 import type { View } from './view.ts';
 
 const gap = 18; // between the run and the close-up
+/** A hidden frame has no width, and the lanes need more than their gutter. */
+const narrowest = 200;
 
 export class Picture {
   private pen: Pen;
   private over: Pen;
-  private lost;
   scenes: Scene[] = [];
   shape: Layout = { rows: [], height: 0, gutter: 0 };
   width = 0;
@@ -35,14 +35,13 @@ export class Picture {
   constructor(private view: View, private stage: HTMLElement, lanes: HTMLCanvasElement, cursor: HTMLCanvasElement) {
     this.pen = new Pen(lanes);
     this.over = new Pen(cursor);
-    this.lost = losses(view.run);
   }
 
   /** The stretch of time below a place on the lanes. */
   axisAt(x: number) { return this.scenes.find((s) => s.near && x >= s.axis.left - gap / 2)?.axis ?? this.view.axis; }
 
   draw(): void {
-    this.width = this.stage.clientWidth;
+    this.width = Math.max(this.stage.clientWidth, narrowest);
     this.scenes = this.scenesFor(this.width);
     const room = embedded ? embeddedHeight : innerHeight - this.stage.getBoundingClientRect().top - scrollY - 40;
     this.shape = layout(this.view, this.scenes, this.width, room);
@@ -68,7 +67,7 @@ export class Picture {
     axis.right = split ? Math.round(axis.left + (width - axis.left) * .52) : width;
     near.left = axis.right + gap;
     near.right = width;
-    const scene = (of: typeof axis, isNear: boolean): Scene => ({ run, view, pen, axis: of, near: isNear, lines: { faults: [], violations: [], requests: [] }, notes: [], posts: [] });
+    const scene = (of: typeof axis, isNear: boolean): Scene => ({ run, view, pen, axis: of, near: isNear, lines: { faults: [], violations: [], requests: [] }, notes: [], posts: [], numbers: [] });
     return split ? [scene(axis, false), scene(near, true)] : [scene(axis, false)];
   }
 
@@ -89,6 +88,18 @@ export class Picture {
     if (logs) marks(s, logs);
     steps(s, rows, height);
     settle(s);
+    this.veil(s, height);
+  }
+
+  /** Marks what happens after the end of the test or the session. */
+  private veil({ axis, pen, run }: Scene, height: number): void {
+    const { ended } = run.doc.run, x = Math.max(axis.x(ended), axis.left);
+    if (!ended || x >= axis.right) return;
+    pen.c.globalAlpha = .55;
+    pen.rect(x, top - 4, axis.right - x, height - top + 4, tone.raised);
+    pen.c.globalAlpha = 1;
+    pen.line(crisp(x), top - 4, crisp(x), height, tone.ink, 1, [4, 3]);
+    pen.label(pen.fit(`after ${clock(ended)}: how the run would go on`, axis.right - x - 8), x + 6, height - 6, tone.soft);
   }
 
   /** Marks the place of the close-up in the run. */
@@ -101,8 +112,7 @@ export class Picture {
 
   private lane(s: Scene, r: Row, rows: Row[]): void {
     const painters: Partial<Record<Kind, (s: Scene, r: Row, rows: Row[]) => void>> = {
-      violations, faults, broker, controller, replica, requests, partition, more, producer, consumer, generations, member, service, output, chart,
-      offsets: (scene, row) => offsets(scene, row, scene.run.tellsLoss ? this.lost[row.part] : null),
+      violations, faults, broker, controller, replica, requests, partition, more, producer, consumer, generations, member, service, output, chart, offsets,
     };
     painters[r.kind]?.(s, r, rows);
   }

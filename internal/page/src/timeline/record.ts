@@ -28,12 +28,13 @@ function findLife(run: Run, i: number): Moment[] {
     const acks = run.doc.nodes[client].acks;
     life.push({ t: s.t[i] + s.took[i], text: `${run.name(client)} ${how}${s.outcome[i] === acknowledged && acks ? ` (acks=${acks})` : ''}`, lane: 'client', node: client });
   }
-  if (p && offset >= 0) {
-    inLogs(run, i, p, life);
-    const gone = Math.min(run.end, ...life.filter((m) => m.lane === 'gone').map((m) => m.t));
-    atReaders(run, i, gone, life);
-  }
+  if (p && offset >= 0) inLogs(run, i, p, life);
   for (const e of run.doc.effects) if (e.record === i) life.push({ t: e.t, text: e.n < 0 ? e.s : `${run.name(e.n)}: ${e.s}`, lane: 'client', node: e.n, bad: e.wrong });
+  const { story } = run.doc, lead = p?.leads[run.doc.sends.lostBy?.[i] ?? -1];
+  if (lead) life.push({ t: lead[0], text: `it is lost: ${run.name(lead[1])} becomes leader without it`, lane: 'gone', node: lead[1], bad: true });
+  else if (s.fate[i] === lost) life.push({ t: run.end, text: 'it is lost: the final read lacks it', lane: 'client', node: -1, bad: true });
+  else if (story.tone === 'broken' && story.record === i) life.push({ t: story.at, text: story.headline, lane: 'client', node: -1, bad: true });
+  if (p && offset >= 0) atReaders(run, i, Math.min(run.end, ...life.filter((m) => m.lane === 'gone').map((m) => m.t)), life);
   return life.sort((a, b) => a.t - b.t);
 }
 
@@ -52,8 +53,6 @@ function inLogs(run: Run, i: number, p: Part, life: Moment[]): void {
     const cut = isLost && p.truncated.find((c) => c[1] === log.node && c[0] > t && c[3] <= offset);
     if (cut) life.push({ t: cut[0], text: `${run.name(log.node)} truncates it`, lane: 'gone', node: log.node, bad: true });
   }
-  const without = isLost && p.leads.find((x) => x[0] > s.t[i] && x[3] <= offset);
-  if (without) life.push({ t: without[0], text: `${run.name(without[1])} becomes leader without it`, lane: 'gone', node: without[1], bad: true });
 }
 
 /** When a log first went past an offset after an instant, -1 if it did not. */

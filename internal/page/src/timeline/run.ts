@@ -62,10 +62,6 @@ export class Run {
     for (const key of ['violations', 'allowed', 'faults', 'cuts', 'controller', 'partitions', 'groups', 'txns', 'disks', 'effects', 'requests', 'log'] as const) {
       (doc as unknown as Record<string, unknown[]>)[key] ??= []; // Go writes a list without elements as null
     }
-    const { story } = doc, [worst] = doc.violations;
-    story.steps ??= [];
-    if (worst?.rule === story.rule && story.at) worst.at = story.at; // a checker of histories may name the operation before it
-    if (worst && story.partition < 0 && story.group < 0) Object.assign(story, { partition: worst.partition, group: worst.group, offset: worst.offset });
     this.end = doc.run.end;
     doc.nodes.forEach((n, i) => {
       (n.kind === 'broker' || n.kind === 'controller' ? this.brokers : n.kind === 'service' ? this.services : this.clients).push(i);
@@ -104,22 +100,18 @@ export class Run {
     return this.doc.nodes[node].kind === 'broker' && this.fenced(node, t) ? 'up, fenced' : 'up';
   }
 
-  /** The active controller: the last one elected, while its process lives. -1 if there is none. */
-  controller(t: number): number {
-    const c = lastAt(this.doc.controller, t, first);
-    if (!c || c[1] < 0) return -1;
-    return this.doc.nodes[c[1]].life.some(([at, s]) => s === down && at > c[0] && at <= t) ? -1 : c[1];
-  }
+  /** The active controller, or -1. */
+  controller(t: number): number { return lastAt(this.doc.controller, t, first)?.[1] ?? -1; }
 
-  /** What a member of a group reads at an instant, by its own knowledge. */
+  /** The partitions that a member of a group owns at an instant. */
   owned(node: number, t: number): number[] {
     return this.doc.groups.flatMap((g) => g.owned ?? []).filter((o) => o[2] === node && o[0] <= t && o[1] > t).map((o) => o[3]);
   }
 
   /** Is the story about records that were lost? */
   get tellsLoss(): boolean {
-    const { tone, count, until, at, headline, name } = this.doc.story;
-    return tone === 'allowed' || (count > 0 && (Math.abs(until - at) < 1e4 || /\blos[te]/.test(headline + name)));
+    const { tone, count, record } = this.doc.story;
+    return tone === 'allowed' || count > 0 || this.sent.fate[record] === lost;
   }
 
   /** Does the story speak of something? Then the page shows its values. */

@@ -25,6 +25,8 @@ export interface Scene {
   notes: Note[];
   /** Upright lines that texts avoid: x, from y, to y. */
   posts: [number, number, number][];
+  /** Where the numbers of the steps stand: x, and the index of the step. */
+  numbers: [number, number][];
 }
 
 /** How a stretch of a lane looks: what is as it should be is quiet. */

@@ -17,7 +17,7 @@ export function table(view: View, events: Event[], rows = first): void {
   add(box,
     el('h2', {}, 'The run as text'),
     el('p', {}, `${plural(shown.length, 'change')} of state, in order.`),
-    grid(['Instant', 'What', 'Event'], shown.slice(0, rows).map((e) => [el('a', { href: jump(e.t) }, clock(e.t, 6)), e.what, e.text + stepOf(view, e)]), shown.map((e) => e.bad)),
+    grid(['Instant', 'What', 'Event'], shown.slice(0, rows).map((e) => [el('a', { href: jump(e.t) }, clock(e.t, 6)), e.what, e.text + stepOf(view, e) + (doc.run.ended && e.t > doc.run.ended ? ' (after the end)' : '')]), shown.map((e) => e.bad)),
     shown.length > rows ? el('button', { type: 'button', class: 'link', click: () => table(view, events, Infinity) }, `Show all ${number(shown.length)}`) : null,
     doc.requests.length ? el('h2', {}, requestsTitle(run)) : null,
     doc.requests.length ? grid(['Instant', 'Request and response', 'Fields'], doc.requests.map((q) => [el('a', { href: jump(q.t) }, clock(q.t, 6)), requestWords(run, q), q.s]), doc.requests.map((q) => q.wrong === true)) : null,

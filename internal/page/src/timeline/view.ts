@@ -1,6 +1,7 @@
 // The part of the run that is shown, and what the reader has chosen.
 
 import { TimeAxis } from '../lib/axis.ts';
+import { areOperations } from './lanes/requests.ts';
 import type { Run } from './run.ts';
 
 export class View {
@@ -16,6 +17,8 @@ export class View {
   client = -1;
   /** The record that is followed, -1 for none. */
   record: number;
+  /** The reader has chosen that record. */
+  chosen = false;
   /** Where the cursor is held, and where the mouse is. */
   at: number;
   hover: number | null = null;
@@ -26,15 +29,11 @@ export class View {
     this.near = new TimeAxis(room);
     this.open = story.partition >= 0 ? story.partition : named(run) ?? mostChanged(run);
     this.record = story.record;
-    if (run.tellsLoss && !run.gone.includes(this.record)) { // a later record may have the offset of a lost one
-      const gone = run.gone.filter((i) => run.sent.partition[i] === this.open);
-      this.record = gone.find((i) => run.sent.offset[i] === story.offset) ?? gone[Math.floor(gone.length * .4)] ?? -1;
-    }
-    this.at = story.at || story.steps.at(-1)?.at || run.end;
+    this.at = story.at || run.doc.run.ended || run.end;
     this.axis.show(...causeSpan(run));
     this.near.show(...closeSpan(run, this.at));
     // A loss is an area in the chart, and shows best as a whole.
-    this.closeUp = story.tone === 'broken' && !run.tellsLoss && !run.doc.run.outside && this.near.length < this.axis.length / 4;
+    this.closeUp = story.tone === 'broken' && !run.tellsLoss && !run.doc.run.outside && !areOperations(run) && this.near.length < this.axis.length / 4;
   }
 
   /** The instant whose state is shown. */
@@ -65,12 +64,11 @@ function mostChanged(run: Run): number {
 
 /** The stretch that has the steps of the story, with room on both sides. */
 export function causeSpan(run: Run): [number, number] {
-  const { story, faults } = run.doc, at = story.steps.map((s) => s.at);
+  const { story, faults } = run.doc, at = story.steps.map((s) => s.at).filter((t) => !run.tellsLoss || t <= story.at); // the final read may be minutes after a loss
   if (story.at) at.push(story.at);
-  if (!at.length || run.doc.run.outside) return [0, Infinity];
+  if (!at.length || run.doc.run.outside) return [0, run.doc.run.ended * 1.1 || Infinity];
   if (at.every((t) => t === at[0])) at.push(...faults.filter((f) => !f.skipped && f.from < at[0]).slice(-2).map((f) => f.from));
-  const gone = run.gone.find((i) => run.sent.partition[i] === story.partition);
-  if (gone !== undefined && run.tellsLoss) at.push(run.sent.t[gone]);
+  if (story.count) at.push(run.sent.t[story.record], story.until);
   const from = Math.min(...at), to = Math.max(...at);
   const room = Math.max(to - from, 2e4);
   return [from - room * .12, to + room * .12];

@@ -16,9 +16,9 @@ export function broker(s: Scene, r: Row): void {
     else serving(s, r, from, to, colour);
   }
   cuts(s, r, colour);
-  for (const d of run.doc.disks) if (d.n === r.node && axis.sees(d.t)) {
+  for (const d of new Map(run.doc.disks.filter((x) => x.n === r.node && axis.sees(x.t)).map((x) => [x.t + x.what, x])).values()) { // once for all partitions
     pen.cross(axis.x(d.t), mid, 3.5, tone.bad, 2);
-    const text = `disk ${d.what}`;
+    const text = d.what === 'lost' ? 'unsynced data lost' : `disk ${d.what}`;
     s.notes.push({ texts: [text], spots: beside(s, axis.x(d.t), mid, text, font(), 7), rank: 2, colour: tone.bad, behind: tone.paper });
   }
   if (run.concerns(/unclean/i)) for (const [t, clean] of node.joins?.slice(1) ?? []) if (axis.sees(t) && !clean) {
@@ -56,19 +56,8 @@ function cuts(s: Scene, r: Row, colour: string): void {
 }
 
 export function controller(s: Scene, r: Row): void {
-  const { run } = s, { nodes, controller } = run.doc;
-  let free = 0;
-  controller.forEach(([since, node], i) => {
-    const next = controller[i + 1]?.[0] ?? run.end;
-    if (i || free) bar(s, r, free, since, 'gone', tone.bad, ['none active', 'none']);
-    if (node < 0) {
-      free = since;
-      return;
-    }
-    const death = nodes[node].life.find(([t, life]) => life === lives.down && t > since);
-    const until = Math.min(next, death?.[0] ?? run.end);
-    bar(s, r, since, until, 'quiet', brokerColour(node), [run.name(node)]);
-    free = until;
-  });
-  if (controller.length) bar(s, r, free, run.end, 'gone', tone.bad, ['none active', 'none']);
+  for (const [from, to, node] of pieces(s.run.doc.controller, s.run.end)) {
+    if (node < 0) bar(s, r, from, to, 'gone', tone.bad, ['none active', 'none']);
+    else bar(s, r, from, to, 'quiet', brokerColour(node), [s.run.name(node)]);
+  }
 }

@@ -1,6 +1,7 @@
 // Lanes for what was done to the cluster, and for the rules that it broke.
 
 import { bold, crisp, font } from '../../lib/pen.ts';
+import { plural } from '../../lib/text.ts';
 import { tone } from '../../lib/tone.ts';
 import type { Fault, Violation } from '../model.ts';
 import type { Row } from '../rows.ts';
@@ -19,32 +20,42 @@ function faultAt(s: Scene, f: Fault): { x: number } {
   return { x: at + 6 + w > axis.right && at - 5 - w > axis.left ? at - 5 - w : at + 6 };
 }
 
-/** Finds a line for each fault, and returns how many lines that takes. */
+/** The lane has so many lines, unless the faults of the story need more. */
+const mostLines = 5;
+
+/** Whether a fault is in the stretch of a scene, and passes the filter. */
+const inView = ({ axis, view }: Scene, f: Fault): boolean => !f.skipped && (view.broker < 0 || !!f.nodes?.includes(view.broker)) && f.from <= axis.to && f.to >= axis.from;
+
+/** The faults in view that have no line. */
+const leftOut = (s: Scene): Fault[] => s.run.doc.faults.filter((f, i) => inView(s, f) && s.lines.faults[i] < 0);
+
+/** Finds a line for each fault, first for those of the story, and returns how many lines that takes. */
 export function placeFaults(scenes: Scene[]): number {
   for (const s of scenes) {
-    const { axis, run, view, pen } = s;
-    s.lines.faults = pack(run.doc.faults.map((f) => {
-      const { x } = faultAt(s, f);
-      if (f.skipped || (view.broker >= 0 && !f.nodes?.includes(view.broker)) || axis.x(f.from) > axis.right || axis.x(Math.max(f.to, f.from)) < axis.left) return null;
-      return { x: x - 6, w: Math.max(pen.width(faultWords(run, f)) + 14, axis.x(f.to) - x) };
-    }), 4);
+    const { axis, run, pen } = s, all = run.doc.faults, order = [...all.keys()].sort((a, b) => Number(!all[a].told) - Number(!all[b].told));
+    const lines = pack(order.map((i) => {
+      const f = all[i], x = Math.min(faultAt(s, f).x - 6, Math.max(axis.left, axis.x(f.from)));
+      return inView(s, f) ? { x, w: Math.max(pen.width(faultWords(run, f), bold) + 14, axis.x(f.to) - x) } : null;
+    }), Infinity);
+    order.forEach((i, k) => { s.lines.faults[i] = all[i].told || lines[k] < mostLines ? lines[k] : -1; });
   }
-  return Math.max(1, ...scenes.map((s) => linesOf(s.lines.faults)));
+  return Math.max(1, ...scenes.map((s) => linesOf(s.lines.faults) + Math.min(1, leftOut(s).length)));
 }
 
 export function faults(s: Scene, r: Row, rows: Row[]): void {
-  const { axis, run, pen } = s;
+  const { axis, run, pen } = s, others = leftOut(s), last = r.y + r.h - 8;
   run.doc.faults.forEach((f, i) => {
     const line = s.lines.faults[i];
     if (line < 0) return;
-    const x = axis.x(f.from), y = r.y + line * 15;
-    pen.rect(x, y + 1, Math.max(3, axis.x(f.to) - x), 3, tone.ink);
-    pen.rect(x, y + 1, 1.5, 12, tone.ink);
-    s.notes.push({ texts: [faultWords(run, f)], spots: [{ x: faultAt(s, f).x, y: y + 10 }], rank: 0, behind: tone.paper });
+    const x = axis.x(f.from), y = r.y + line * 15, colour = f.told || !run.doc.faults.some((o) => o.told) ? tone.ink : tone.soft;
+    pen.rect(x, y + 1, Math.max(3, axis.x(f.to) - x), 3, colour);
+    pen.rect(x, y + 1, 1.5, 12, colour);
+    s.notes.push({ texts: [faultWords(run, f)], spots: [{ x: faultAt(s, f).x, y: y + 10 }], rank: 0, colour, font: f.told ? bold : undefined, behind: tone.paper });
     if (f.nodes?.length !== 1) return;
     const struck = rows.find((b) => b.kind === 'broker' && b.node === f.nodes[0]);
     if (struck) pen.line(crisp(x), y + 13, crisp(x), struck.y + 2, tone.soft, 1, [1, 2]);
   });
+  if (others.length) s.notes.push({ texts: [`and ${plural(others.length, 'more fault')}: zoom in, or see the table`], spots: [{ x: axis.left + 6, y: last }], rank: 0, colour: tone.soft, behind: tone.paper });
 }
 
 /** The violations that get a flag: of each rule the first. */

@@ -21,7 +21,7 @@ export function generations(s: Scene, r: Row): void {
   });
 }
 
-/** One member: what it reads by its own knowledge, its commits, and its removal by the coordinator. */
+/** One member: what it owns, its commits, and its removal by the coordinator. */
 export function member(s: Scene, r: Row): void {
   const { run, axis, pen } = s, g = run.doc.groups[r.group], { story } = run.doc;
   pen.line(axis.left, r.y + r.h + .5, axis.right, r.y + r.h + .5, tone.faint);

@@ -4,7 +4,7 @@ import { bold, font, small } from '../../lib/pen.ts';
 import { upTo, valueAt, type Column } from '../../lib/series.ts';
 import { number, plural } from '../../lib/text.ts';
 import { brokerColour, tone } from '../../lib/tone.ts';
-import type { Loss } from '../loss.ts';
+import type { Story } from '../model.ts';
 import type { Row } from '../rows.ts';
 import { aboutTxns, committedAt, replicaOf, stableAt, type Part } from '../run.ts';
 import type { Scene } from '../scene.ts';
@@ -12,10 +12,13 @@ import { lineNames, valueNames } from './names.ts';
 import { backlog, readers } from './readers.ts';
 import { stairs } from './stairs.ts';
 
+type Loss = Pick<Story, 'from' | 'to' | 'holder' | 'until' | 'count'>;
+
 const dashes = [[], [7, 3], [2, 2.5], [9, 3, 2, 3]];
 
-export function offsets(s: Scene, r: Row, lost: Loss | null): void {
-  const { run, axis, pen, view } = s, p = run.parts[r.part], read = view.groupFirst && !p.internal, [low, high] = range(s, p, lost), { story } = run.doc;
+export function offsets(s: Scene, r: Row): void {
+  const { run, axis, pen, view } = s, p = run.parts[r.part], read = view.groupFirst && !p.internal, { story } = run.doc;
+  const lost = story.count && story.partition === p.index ? story : null, [low, high] = range(s, p, lost);
   const above = 24, below = 20, y = (v: number) => r.y + r.h - below - (v - low) / (high - low) * (r.h - above - below);
   s.offsetY = y;
   const close = s.near || axis.length < 1e5;

@@ -13,10 +13,16 @@ const plain = font(10.5), strong = font(10.5, 650);
 /** Requests for offsets: those of several partitions stand side by side, so each one names its own. */
 const forOffsets = /^(Txn)?Offset(Commit|Fetch)$|^ListOffsets$/;
 
+/** Who asked whom. An operation of a store's client names no server. */
+export const requestEnds = (run: Run, q: Request): string => run.name(q.from) + (q.to < 0 ? ':' : ` → ${run.name(q.to)}`);
+
+/** Whether the requests are the conflicting operations of a history that is not linearizable. */
+export const areOperations = (run: Run): boolean => run.doc.requests[0]?.to < 0;
+
 /** What was asked, and what came back; in short only the first part of that. */
 export function requestWords(run: Run, q: Request, short = false): string {
   const of = q.partition >= 0 && forOffsets.test(q.api) ? ' ' + run.partName(q.partition) : '', result = short ? q.result.split(', ')[0] : q.result;
-  return `${run.name(q.from)} → ${run.name(q.to)} ${q.api}${of}${result ? ': ' + result : q.took < 0 ? ': no response' : ''}`;
+  return `${requestEnds(run, q)} ${q.api}${of}${result ? ': ' + result : q.took < 0 ? ': no response' : ''}`;
 }
 
 /** Where the words of a request stand: behind its end, or before its beginning if there is no room. */
@@ -29,7 +35,7 @@ function wordsAt(s: Scene, q: Request): { text: string; x: number; w: number } {
 }
 
 /** What the list of requests is called. */
-export const requestsTitle = (run: Run): string => `Requests around the ${run.doc.story.tone === 'allowed' ? 'loss' : 'failure'}`;
+export const requestsTitle = (run: Run): string => areOperations(run) ? 'Conflicting operations' : `Requests around the ${run.doc.story.tone === 'allowed' ? 'loss' : 'failure'}`;
 
 /** The requests that matter for the story: brokers that fetch from each other say nothing about a group. */
 export function requestsOf(view: View): Request[] {
@@ -46,13 +52,13 @@ export function placeRequests(scenes: Scene[]): number {
     const order = requests.map((_, i) => i).sort((a, b) => Number(requests[b].wrong ?? 0) - Number(requests[a].wrong ?? 0) || a - b);
     const places = pack(order.map((i) => {
       const q = requests[i];
-      if (!s.axis.sees(q.t) || hidden(q) || (scenes.length > 1 && !s.near && !q.wrong)) return null; // the close-up has the others
+      if (!s.axis.sees(q.t) || hidden(q) || (scenes.length > 1 && !s.near && !q.wrong && q.to >= 0)) return null; // the close-up has the others
       const { x, w } = wordsAt(s, q), a = s.axis.x(q.t), from = Math.min(x, a);
       return { x: from, w: Math.max(x + w, s.axis.x(q.t + Math.max(0, q.took))) - from };
     }), view.run.tellsLoss ? 3 : 7);
     s.lines.requests = requests.map((_, i) => places[order.indexOf(i)]);
   }
-  return Math.max(1, linesOf(scenes.at(-1)!.lines.requests));
+  return Math.max(1, ...scenes.map((s) => linesOf(s.lines.requests)));
 }
 
 export function requests(s: Scene, r: Row): void {

@@ -7,7 +7,7 @@ import type { Row } from '../rows.ts';
 import type { Scene } from '../scene.ts';
 
 /** Where the numbers stand. */
-export const stepY = 27;
+const stepY = 27;
 const apart = 18;
 
 export function steps(s: Scene, rows: Row[], height: number): void {
@@ -21,9 +21,16 @@ export function steps(s: Scene, rows: Row[], height: number): void {
   });
   shown.forEach(({ i, step }, k) => {
     const bad = step.wrong;
+    s.numbers.push([places[k], i]);
     pen.dot(places[k], stepY, 8, bad ? tone.bad : tone.ink);
     pen.text(String(i + 1), places[k], stepY + .5, tone.paper, bold, 'center');
   });
+}
+
+/** The step whose number is at a point. */
+export function stepAt(scenes: Scene[], x: number, y: number): Step | undefined {
+  const hit = scenes.flatMap((s) => s.numbers).find(([at]) => Math.hypot(at - x, stepY - y) <= apart / 2);
+  return hit && scenes[0].run.doc.story.steps[hit[1]];
 }
 
 /** Moves numbers that would cover each other apart, keeping their order. */

@@ -1,5 +1,5 @@
-// The page of simrun serve in a browser, with a real cluster. Run: go test -C tests ./platforms/browsers -run TestPlayInABrowser
-// That test starts the cluster, writes its data and sets CLUSTER to the address of the page.
+// The page of simrun serve in a browser, with a real cluster.
+// tests/platforms/browsers starts the cluster, writes its data and sets CLUSTER to the address of the page.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { open } from '../browser.mjs';

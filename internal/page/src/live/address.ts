@@ -1,0 +1,40 @@
+// The address of the page names the session, so a reload or a shared link restores it.
+
+import type { State } from './protocol.ts';
+import type { Session } from './session.ts';
+
+/** Safari refuses more than 100 changes of the address in 30 s. */
+const pause = 400;
+
+/** The link in the address, or '' for an anchor of the page. */
+const linkInAddress = (): string => location.hash.includes('=') ? location.hash.slice(1) : '';
+
+const withoutTime = (link: string): string => link.replace(/&at=.*/, '');
+
+/** Returns a function to call after each change of the session. */
+export function followAddress(session: Session): () => void {
+  let opened = false, waits = false;
+  addEventListener('hashchange', () => { if (linkInAddress()) session.send({ link: linkInAddress() }); });
+  const open = (s: State) => {
+    opened = true;
+    // The session of simrun play outlives a reload, and needs no replay then.
+    const isReload = (performance.getEntriesByType('navigation')[0] as PerformanceNavigationTiming | undefined)?.type === 'reload';
+    const link = linkInAddress(), goesOn = isReload && s.at > 0 && withoutTime(link) === withoutTime(s.link);
+    if (link && !goesOn) session.send({ link });
+  };
+  const write = () => {
+    const link = session.state!.link;
+    if (waits || !session.settled || link === linkInAddress()) return;
+    history.replaceState(null, '', '#' + link);
+    waits = true;
+    setTimeout(() => {
+      waits = false;
+      write();
+    }, pause);
+  };
+  return () => {
+    if (!session.state) return;
+    if (!opened) open(session.state);
+    write();
+  };
+}

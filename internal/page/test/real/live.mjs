@@ -1,0 +1,154 @@
+// The live page in a browser. tests/platforms/browsers sets LIVE to the address of simrun play, or of the static site.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { open as openPage } from '../browser.mjs';
+import { shared } from '../shared.mjs';
+import { large } from './plans.mjs';
+
+/** Opens a link, and waits until the session has reached its instant. */
+async function open(t, link, view) {
+  const { page, done } = await openPage(await shared(), `${process.env.LIVE}#${link}`, view), at = /at=([\d.]+)s&paused/.exec(link)?.[1];
+  t.after(done);
+  await page.waitForURL(/seed=|plan=.*%0A/); // the address is the session's own
+  if (at) await shows(page, '#panel section', `${Number(at).toFixed(3)} s paused`);
+  return page;
+}
+
+const shows = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
+const pick = (page, what) => page.locator(`[data-pick="${what}"]`).first().click();
+const act = async (page, line) => {
+  await page.fill('#action input', line);
+  await page.keyboard.press('Enter');
+};
+
+/** The rows of a table of "The cluster as text". */
+async function table(page, caption) {
+  if (!await page.locator('#table table').count()) await page.click('#table summary');
+  await shows(page, '#table caption', caption);
+  return page.locator('#table table', { has: page.locator('caption', { hasText: caption }) }).locator('tbody tr').evaluateAll((rows) => rows.map((r) => [...r.cells].map((c) => c.textContent)));
+}
+
+async function timelineOf(page) {
+  const [tab] = await Promise.all([page.waitForEvent('popup'), page.getByText('Open the timeline').click()]);
+  await shows(tab, '#table', 'The run as text');
+  return tab;
+}
+
+test('the mouse and the keyboard control a session', async (t) => {
+  const page = await open(t, 'story=cluster&at=2s');
+  const broker = (name) => page.locator('.broker', { has: page.locator(`[data-pick="node ${name}"]`) });
+  const held = (text) => page.locator('.held', { hasText: text }).waitFor();
+  await broker('n3').getByText('Kill').click();
+  await broker('n3').getByText(/^down for/).waitFor();
+  await page.getByRole('heading', { level: 1, name: /n3 is down/ }).waitFor();
+
+  await page.keyboard.press('2');
+  await page.keyboard.press('p');
+  await broker('n2').getByText(/^paused for/).waitFor();
+  await page.keyboard.press('p');
+  await broker('n2').getByText(/^up/).waitFor();
+  await page.keyboard.press('Escape');
+
+  await page.fill('[name=key]', 'a key');
+  await page.fill('[name=value]', 'say "hello" = 1 \\ \u{1f600}');
+  await page.keyboard.press('Enter');
+  await page.getByText(/^Key a key went to orders-\d, offset \d+/).waitFor();
+  await act(page, 'explode n1');
+  await page.getByRole('alert').getByText(/unknown action "explode"; known are/).waitFor();
+
+  // Back to an earlier instant, and on from there.
+  const strip = await page.locator('#strip').boundingBox(), y = strip.y + 15;
+  await page.mouse.move(strip.x + strip.width - 2, y);
+  await page.mouse.down();
+  await page.mouse.move(strip.x + strip.width / 4, y);
+  await held('as it was seen');
+  await page.mouse.up();
+  await held('went back, paused');
+  const [at, end] = await page.$eval('#strip', (e) => [Number(e.ariaValueNow), Number(e.ariaValueMax)]);
+  assert.ok(at > end * .15 && at < end * .35, `at ${at} of ${end}`);
+  await page.locator('#strip').press('End');
+  await page.keyboard.press('Space');
+  await held('live');
+});
+
+test('a group has the members and owners of its coordinator, as the timeline of the session does', async (t) => {
+  const page = await open(t, 'story=cluster&at=3s&paused');
+  await pick(page, 'member billing-2');
+  await page.getByText('Stall heartbeats').click();
+  await page.waitForURL(/hold/);
+  await page.goto(page.url().replace('at=3s', 'at=14s'));
+  await shows(page, '#panel section', '14.000 s paused');
+  const members = await table(page, 'Consumer group billing: stable');
+  assert.deepEqual(members.map((m) => [m[0], m[1], m[2].replace(/, \d behind/g, '')]),
+    [['billing-1', 'up', 'orders-0; orders-1; orders-2; payments-0'], ['billing-2', 'up, not in the group', 'no partition']]);
+  assert.doesNotMatch(await page.innerText('h1'), /rebalances/);
+
+  const [, generation] = /generation (\d+)/.exec(await page.innerText('.name.group')), tab = await timelineOf(page);
+  const events = await tab.locator('#table table').first().locator('tbody tr').evaluateAll((rows) => rows.map((r) => [parseFloat(r.cells[0].textContent), r.cells[2].textContent]));
+  assert.equal(events.findLast(([at, text]) => at <= 14 && text.startsWith('billing: generation'))[1], `billing: generation ${generation} with billing-1`);
+  assert.ok(events.some(([at, text]) => at <= 14 && text === 'billing-2 no longer owns orders-2'));
+  assert.deepEqual(events.filter(([at, text]) => at > 14 !== text.endsWith('(after the end)')), []);
+});
+
+test('the lesson on acks shows what each producer has lost, and copies or changes a producer', async (t) => {
+  const page = await open(t, 'story=acks&at=30s&paused'), [clicks, logs, orders] = await table(page, 'Producers');
+  assert.deepEqual([clicks[3], clicks[4] > 0, logs[4] > 0, orders[4]], ['–', true, true, '0']);
+  const tab = await timelineOf(page), lost = await tab.locator('#table table', { hasText: 'Lost after that' }).locator('tbody tr td:nth-child(5)').allTextContents();
+  assert.deepEqual(lost, [clicks[4], logs[4], orders[4]], 'the final read');
+
+  await page.goto(`${process.env.LIVE}#story=cluster&at=2s&paused`);
+  await pick(page, 'producer shop');
+  await page.getByRole('group', { name: 'Add one with' }).getByText('acks=1').click();
+  await shows(page, '#details', /shop-1.*Writes toorders.*keys=anna.*acks=1/);
+  await pick(page, 'producer desk');
+  await page.getByRole('group', { name: 'Change to' }).getByText('acks=0').click();
+  await shows(page, '#details', /desk-1.*Writes topayments.*acks=0/);
+  await shows(page, '.lines', 'close desk');
+});
+
+test('a reload, a shared address and a saved plan restore the session', async (t) => {
+  const page = await open(t, 'story=acks&at=4s&paused');
+  await page.getByText('Unplug all brokers').click();
+  await shows(page, 'h1', 'no partition has a leader');
+  await page.waitForURL(/power/);
+  const address = page.url(), before = await table(page, 'Partitions');
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('Save the plan').click()]);
+  await page.reload();
+  await shows(page, 'h1', 'no partition has a leader');
+  await shows(page, '#facts', 'acks=0, 1 and all');
+  assert.deepEqual([page.url(), await table(page, 'Partitions')], [address, before]);
+
+  await page.goto(`${process.env.LIVE}#story=cluster`);
+  await shows(page, '#facts', 'A running cluster');
+  await page.setInputFiles('input[type=file]', await download.path());
+  await shows(page, 'h1', 'no partition has a leader');
+  await page.goto(`${process.env.LIVE}#story=none`);
+  await shows(page, '#problem', 'there is no story none');
+});
+
+test('a mistyped fault gets an error, and keys are text', async (t) => {
+  const page = await open(t, 'story=cluster&at=2s');
+  for (const [line, error] of [['hold heartbeet from n2 for 5s', 'heartbeet'], ['kill n1 fro 5s', 'for example'], ['start n1', 'runs already']]) {
+    await act(page, line);
+    await shows(page, '#problem', error);
+  }
+  await act(page, await page.getAttribute('#action input', 'placeholder'));
+  await shows(page, '.broker', 'slowdisk');
+  assert.equal(await page.innerText('#problem'), '');
+  await page.fill('[name=key]', '<img src=x>\u202e');
+  await page.keyboard.press('Enter');
+  await shows(page, '#sent', /^Key <img src=x>\\u202e went to .* is committed/);
+  assert.equal(await page.locator('img').count(), 0);
+});
+
+test('ten brokers and twenty partitions fit a desktop and a phone', async (t) => {
+  const page = await open(t, large + '&at=3s&paused', { colorScheme: 'dark' });
+  assert.ok(await page.evaluate(() => document.documentElement.classList.contains('dark')));
+  assert.equal((await table(page, 'Brokers')).length, 10);
+  for (const width of [1280, 390]) {
+    await page.setViewportSize({ width, height: 800 });
+    await page.waitForFunction((w) => document.querySelector('#map').clientWidth <= w, width);
+    const found = await page.evaluate(() => [document.querySelectorAll('.broker').length, document.querySelectorAll('.head').length, document.documentElement.scrollWidth]);
+    assert.deepEqual(found, [10, 20, width], 'brokers, partitions, and the width of the page');
+  }
+});
