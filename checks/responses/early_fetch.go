@@ -116,9 +116,9 @@ func (x *exchange) checkFetchWaited(frame *Frame, resp *kmsg.FetchResponse) {
 	x.r6.Evaluated++
 	maxWait, hasNews := clock.Ms(int64(req.MaxWaitMillis)), f.hasNews(resp)
 	x.remember(f, frame.Data, maxWait, hasNews)
-	mayBeEarly := hasNews || req.MinBytes <= 0 || req.MaxBytes <= 0 || len(f.parts) == 0 || f.isAhead(req) ||
+	mayBeEarly := hasNews || req.MinBytes <= 0 || req.MaxBytes <= 0 || len(f.parts) == 0 ||
 		x.cfg.State != nil && x.Static(x.node)[configs.AwaitTopicChanges] == "true" && fromFollower(req) // followers poll for a new partition
-	if mayBeEarly || tookTime >= maxWait/2 {
+	if mayBeEarly || tookTime >= maxWait/2 || f.isAhead(req) {
 		f.early = 0
 	} else if f.early++; f.early == mostEarlyFetches+1 {
 		x.fail(x.r6, "no records and no other news after %v, although it may wait for %v. That happened %d times in a row", tookTime, maxWait, f.early)

@@ -10,8 +10,11 @@ const fewInodes = 64
 func (v *Volume) forget() {
 	switch {
 	case len(v.inodes) < fewInodes:
+	case len(v.nameChanges) == 0 && !v.orphaned:
+		v.keptInodes = len(v.inodes)
 	case len(v.nameChanges) == 0:
 		v.forgetFrom(0, func(*inode) bool { return true })
+		v.orphaned = false
 	case len(v.inodes) > v.keptInodes+v.keptInodes/8+fewInodes: // some directories are never synced
 		restorable := make(map[*inode]bool, len(v.nameChanges))
 		for _, c := range v.nameChanges {

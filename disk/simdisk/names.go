@@ -250,6 +250,7 @@ func (v *Volume) unlink(ino *inode) {
 }
 
 func (v *Volume) reclaim(ino *inode) {
+	v.orphaned = v.orphaned || ino.links <= 0
 	if ino.links == 0 && ino.open == 0 {
 		v.charge(-ino.alloc)
 		ino.alloc = 0

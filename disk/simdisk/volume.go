@@ -63,6 +63,7 @@ type Volume struct {
 
 	root        *inode
 	inodes      []*inode // every file and directory that has a name or a handle, or may get its name back
+	orphaned    bool     // an inode may have neither a name nor a handle
 	keptInodes  int      // their number after forget has looked at them
 	unshared    int      // bytes written to large files since ShareEqual
 	nameChanges []nameChange

@@ -15,6 +15,9 @@ const (
 	// ReviewMs is the interval in which they look at all partitions. This finds changes that have no effect on
 	// records, such as a new log start offset.
 	ReviewMs = 500
+	// HugeSession is the number of partitions from which the reviews of an idle cluster would dominate its cost. Followers then
+	// leave out the reviews that can find nothing, and leaders don't report repeated fetches to the checkers one by one.
+	HugeSession = 24
 )
 
 // Incremental reports whether the next request may omit partitions. Amend requires that.

@@ -65,7 +65,10 @@ func (n *Net) Delay(a, b int, by clock.Duration) {
 }
 
 // SetClimate changes the timing profile of the link from a to b.
-func (n *Net) SetClimate(a, b int, c Climate) { n.link(a, b).setClimate(c) }
+func (n *Net) SetClimate(a, b int, c Climate) {
+	n.link(a, b).setClimate(c)
+	n.linkChanges++
+}
 
 // Hold delays every transmitted frame for which match returns true. Later frames of its connection
 // wait for it. The returned function ends that.

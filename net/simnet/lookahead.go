@@ -11,17 +11,7 @@ func (m *Machine) QuietUntil(next clock.Instant) clock.Instant {
 	if len(m.ends) == 0 {
 		return clock.Never
 	}
-	least := clock.Duration(0)
-	for i, from := range m.net.machines {
-		base := m.net.climate.Base
-		if l := m.net.used(from.index, m.index); l != nil {
-			base = l.climate.Base
-		}
-		if i == 0 || base < least {
-			least = base
-		}
-	}
-	quiet := next.Add(least)
+	quiet := next.Add(m.leastLatency())
 	for _, e := range m.ends {
 		if e.state == stateDialing && e.out.arrival != 0 {
 			quiet = min(quiet, m.net.tl.At(e.out.arrival))
@@ -37,6 +27,24 @@ func (m *Machine) QuietUntil(next clock.Instant) clock.Instant {
 		quiet = min(quiet, at)
 	}
 	return quiet
+}
+
+// leastLatency returns the smallest latency of a link to the machine.
+func (m *Machine) leastLatency() clock.Duration {
+	if m.leastAt == m.net.linkChanges {
+		return m.least
+	}
+	m.leastAt = m.net.linkChanges
+	for i, from := range m.net.machines {
+		base := m.net.climate.Base
+		if l := m.net.used(from.index, m.index); l != nil {
+			base = l.climate.Base
+		}
+		if i == 0 || base < m.least {
+			m.least = base
+		}
+	}
+	return m.least
 }
 
 // Unsent returns the number of bytes that were sent on e and that the program at the other end has

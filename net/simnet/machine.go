@@ -1,6 +1,7 @@
 package simnet
 
 import (
+	"trial/clock"
 	"trial/engine"
 	"trial/internal/must"
 )
@@ -44,6 +45,9 @@ type Machine struct {
 	// Appends is the number of bytes of disk writes in progress. The owner of the machine updates
 	// it.
 	Appends int64
+
+	least   clock.Duration // see leastLatency
+	leastAt int            // Net.linkChanges when least was computed
 }
 
 // ID returns the node that the machine belongs to.

@@ -26,6 +26,7 @@ type Net struct {
 	pieces   [][]piece // recycled
 
 	lastCapture uint16
+	linkChanges int // counts added machines and changed timing profiles
 
 	// OnLinux, if not nil, selects the nodes whose connections have at least Linux's timeouts, at both ends.
 	OnLinux func(engine.NodeID) bool
@@ -92,6 +93,7 @@ func (n *Net) Add(s Spec) *Machine {
 	}
 	n.machines = append(n.machines, m)
 	n.links = append(n.links, nil)
+	n.linkChanges++
 	return m
 }
 

@@ -153,6 +153,14 @@ type FollowerFetched struct {
 	MinISR      int32 // the effective value on the leader
 }
 
+// FollowerIdled: a follower in the ISR has repeated its fetch at the log end until this time. In a large fetch session
+// these fetches have no facts of their own.
+type FollowerIdled struct {
+	TP
+	Follower int32
+	Until    int64 // a clock.Instant
+}
+
 // ISRProposed: a leader sent an ISR change to the controller (AlterPartition).
 type ISRProposed struct {
 	TP
@@ -268,6 +276,7 @@ func (LogStartMoved) FactName() string    { return "log-start" }
 func (BecameLeader) FactName() string     { return "lead" }
 func (BecameFollower) FactName() string   { return "follow" }
 func (HWMoved) FactName() string          { return "hw" }
+func (FollowerIdled) FactName() string    { return "idled" }
 func (FollowerFetched) FactName() string  { return "fetched" }
 func (ISRProposed) FactName() string      { return "propose" }
 func (ISRRefused) FactName() string       { return "refused" }

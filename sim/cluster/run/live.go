@@ -103,11 +103,17 @@ func (l *Live) Hash() uint64 { return l.s.run.Hash() }
 // Ready is Stage.Ready.
 func (l *Live) Ready() bool { return l.s.Ready() }
 
+// manyGuests is the number of guests above which a look at all their connections costs more than it saves.
+const manyGuests = 32
+
 // QuietUntil returns a time before which no data and no fault without a trigger reaches a guest, and no
 // function of At is called, unless a guest is called. Until then, the caller does not need to advance
 // the run.
 func (l *Live) QuietUntil() clock.Instant {
 	quiet := min(l.checked.Add(slice), l.s.run.NextFault())
+	if len(l.s.run.Guests) > manyGuests {
+		return min(quiet, l.NextAt())
+	}
 	for i := range l.s.run.Guests {
 		quiet = min(quiet, l.s.run.QuietUntil(world.GuestID(i)))
 	}

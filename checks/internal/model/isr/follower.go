@@ -62,6 +62,13 @@ func (l *leader) onFetch(fetch *view.FollowerFetched) {
 	}
 }
 
+// onIdled catches up on fetches at the log end that had no facts.
+func (l *leader) onIdled(idled *view.FollowerIdled) {
+	if f := l.follower(idled.Follower); f != nil && f.offset == l.end {
+		f.caughtUpAt, f.fetchedAt = clock.Instant(idled.Until), clock.Instant(idled.Until)
+	}
+}
+
 // caughtUp is ReplicaState.isCaughtUp, with a margin for its time.
 func (l *leader) caughtUp(f *follower, margin clock.Duration) bool {
 	return f.offset == l.end || l.now.Sub(f.caughtUpAt) <= l.broker.lag+margin

@@ -2,6 +2,7 @@ package isr
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"trial/checks"
@@ -127,6 +128,12 @@ func (l *leader) checkDeadlines() {
 	default:
 		l.checkSlowMembers()
 	}
+}
+
+// hasDeadline reports whether checkDeadlines may find something as time passes, or as the broker applies metadata.
+func (l *leader) hasDeadline() bool {
+	return l.pending != nil || l.of.states.below(math.MaxInt64) != l.state ||
+		slices.ContainsFunc(l.followers, func(f follower) bool { return f.offset != l.end })
 }
 
 // fail reports what the leader has done, at an offset or none.

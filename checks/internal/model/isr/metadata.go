@@ -50,18 +50,21 @@ type partitionKey struct {
 
 type partition struct {
 	name      string
+	index     int // in Model.inOrder
 	states    timeline[view.PartitionRegistered]
 	leaders   []*leader // a deposed leader goes on until it learns of that
 	highestHW int64
 }
 
+// partition returns the partition that a fact is about.
 func (m *Model) partition(tp *view.TP) *partition {
 	key := partitionKey{tp.ID, tp.Partition}
 	p := m.partitions[key]
 	if p == nil {
-		p = &partition{name: fmt.Sprintf("%s-%d", tp.Topic, tp.Partition)}
-		m.partitions[key], m.inOrder = p, append(m.inOrder, p)
+		p = &partition{name: fmt.Sprintf("%s-%d", tp.Topic, tp.Partition), index: len(m.inOrder)}
+		m.partitions[key], m.inOrder, m.settled = p, append(m.inOrder, p), append(m.settled, false)
 	}
+	m.settled[p.index] = false
 	return p
 }
 

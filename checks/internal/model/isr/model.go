@@ -39,6 +39,7 @@ type Model struct {
 	registrations map[int32]timeline[view.BrokerRegistered]
 	partitions    map[partitionKey]*partition
 	inOrder       []*partition
+	settled       []bool // by index in inOrder: no deadline can pass before the partition's next fact
 
 	owing    []*leader // they must act at the current instant
 	now      clock.Instant
@@ -95,6 +96,8 @@ func (m *Model) OnFact(now clock.Instant, node int32, fact engine.Fact) {
 		}
 	case *view.FollowerFetched:
 		m.with(node, &f.TP, func(l *leader) { l.onFetch(f) })
+	case view.FollowerIdled:
+		m.with(node, &f.TP, func(l *leader) { l.onIdled(&f) })
 	case *view.ProduceAcked:
 		m.with(node, &f.TP, func(l *leader) { l.onAck(f) })
 	case view.ISRProposed:
@@ -140,9 +143,14 @@ func (m *Model) advance(now clock.Instant) {
 		return
 	}
 	m.nextScan = now.Add(scanEvery)
-	for _, p := range m.inOrder {
-		for _, l := range p.leaders {
+	for i, settled := range m.settled {
+		if settled {
+			continue
+		}
+		m.settled[i] = true
+		for _, l := range m.inOrder[i].leaders {
 			l.checkDeadlines()
+			m.settled[i] = m.settled[i] && !l.hasDeadline()
 		}
 	}
 }

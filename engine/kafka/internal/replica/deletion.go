@@ -115,6 +115,7 @@ func (p *Partition) raiseStart(to int64) {
 // StartMoved is called when the log start offset has risen, because of retention or of
 // raiseStart.
 func (p *Partition) StartMoved() {
+	p.needsReview()
 	from, to := p.start, p.log.Start()
 	if p.start = to; from != to && p.h.Observed() {
 		p.h.Emit(view.LogStartMoved{TP: p.tp, LeaderEpoch: p.leaderEpoch, From: from, To: to})

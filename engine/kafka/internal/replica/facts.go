@@ -28,6 +28,9 @@ func producerOf(b record.Batch) view.ProducerBatch {
 // emitAppended emits a fact for every batch in data. It must only be called if facts
 // are observed. A removed replica emits none: the broker may already have a new replica of the partition on another volume.
 func (p *Partition) emitAppended(data []byte, leader bool) {
+	for i := range p.followers {
+		p.reportIdle(&p.followers[i])
+	}
 	for len(data) > 0 && !p.removed {
 		b, rest, err := record.Next(data)
 		if err != nil {

@@ -59,12 +59,19 @@ func (p *Partition) Unchanged(r *FetchResult) bool {
 }
 
 // FetchUnchanged stores the progress of a follower whose fetch has an unchanged result. The metadata image
-// must be the one of the earlier fetch, too.
-func (p *Partition) FetchUnchanged(a *FetchArgs) {
-	if f := p.follower(a.Follower); f != nil {
-		p.updateFetchState(f, a, p.log.End())
-		p.finish()
+// must be the one of the earlier fetch, too. If the fetch is quiet and changes only the time of the follower's last fetch,
+// it emits no fact.
+func (p *Partition) FetchUnchanged(a *FetchArgs, quiet bool) {
+	f := p.follower(a.Follower)
+	if f == nil {
+		return
 	}
+	if quiet && f.leo == a.Offset && f.logStart == a.FollowerLogStart && f.brokerEpoch == a.FollowerEpoch && p.InSyncAtEnd(f.id) {
+		f.fetchedAt, f.lastCaughtUp, f.unreported = p.h.Now(), p.h.Now(), true
+	} else {
+		p.updateFetchState(f, a, p.log.End())
+	}
+	p.finish()
 }
 
 // Diverging tells a follower where its log differs from the leader's (KIP-595): the largest

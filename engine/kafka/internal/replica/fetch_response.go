@@ -21,7 +21,7 @@ type fetchAppend struct {
 
 // onFetched handles the response of a round.
 func (f *Fetcher) onFetched(resp *kmsg.FetchResponse, release func(), err error) {
-	f.inFlight = false
+	f.inFlight, f.skips.inFlight = false, false
 	f.release = release
 	f.appends++ // this function itself: the round must not end before its last line
 	switch {
@@ -41,7 +41,7 @@ func (f *Fetcher) onFetched(resp *kmsg.FetchResponse, release func(), err error)
 // onPartitions applies a response to its partitions and to the other active ones. Those that it changes stay
 // active.
 func (f *Fetcher) onPartitions() {
-	visited := f.session.Answers(f.active)
+	visited := f.inRotatedOrder(f.session.Answers(f.active))
 	f.active = visited[:0]
 	for _, i := range visited {
 		item := &f.items[i]
@@ -52,6 +52,9 @@ func (f *Fetcher) onPartitions() {
 		}
 		if idle {
 			item.it.backoffs, item.it.inSync = 0, item.offset >= rp.HighWatermark
+			if !item.it.inSync { // a throttle may apply to it
+				f.skips.left = 0
+			}
 			item.it.p.bugREP12()
 			continue
 		}

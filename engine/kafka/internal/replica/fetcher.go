@@ -45,6 +45,7 @@ type Fetcher struct {
 	active    []int                            // indexes of the items that may have changed; all of them after a review
 	reviewAt  clock.Instant                    // from then on a round looks at all partitions again, see amend
 	siteAmend *engine.Site
+	skips     reviewSkips
 	inFlight  bool
 	appends   int    // appends and offset resets of this round that are in progress
 	release   func() // releases the response of this round
@@ -185,6 +186,7 @@ func (f *Fetcher) send() {
 // returns the time when the next partition can be fetched after its backoff.
 func (f *Fetcher) collect() clock.Instant {
 	f.items, f.active, f.reviewAt = f.items[:0], f.active[:0], 0
+	f.skips = reviewSkips{left: len(f.partitions) / wire.HugeSession}
 	f.req = kmsg.FetchRequest{
 		Version: fetchVersion, ReplicaID: f.self,
 		ReplicaState:  kmsg.FetchRequestReplicaState{ID: f.self, Epoch: f.env.BrokerEpoch()},
@@ -223,8 +225,12 @@ func (f *Fetcher) collect() clock.Instant {
 // amend builds a request with the partitions of the last one, and looks only at the active ones. It returns
 // false if the request needs collect.
 func (f *Fetcher) amend() bool {
-	if f.h.Now() >= f.reviewAt || !f.session.Incremental() || f.req.ReplicaState.Epoch != f.env.BrokerEpoch() {
+	due := f.h.Now() >= f.reviewAt
+	if due && !f.maySkipReview() || !f.session.Incremental() || f.req.ReplicaState.Epoch != f.env.BrokerEpoch() {
 		return false
+	}
+	if due {
+		f.skipReview()
 	}
 	for _, i := range f.active {
 		item := &f.items[i]
@@ -246,6 +252,9 @@ func (f *Fetcher) addToRequest(it *fetchedPartition) {
 	f.active, p.inRound = append(f.active, len(f.items)), true
 	f.items = append(f.items, roundItem{it: it, gen: it.gen, offset: p.log.End(), epoch: p.leaderEpoch})
 	ask := f.parameters(p)
+	if ask.LogStartOffset != p.log.Start() { // it rises without notice when the deletion reaches the disk
+		f.skips.left = 0
+	}
 	it.sessionPart = f.session.Ask(it.sessionPart, p.tp.Topic, p.tp.ID, &ask)
 }
 

@@ -187,6 +187,7 @@ func (p *Partition) onBatchesLoaded(to int64, epoch int32, err error) {
 // corrupt there, and the leader has the records. Writes in progress, perhaps from an
 // earlier leadership of this replica, are completed first.
 func (p *Partition) Refetch(offset int64) {
+	p.needsReview()
 	switch {
 	case p.role != RoleFollower || p.Gone():
 	case p.ops > 0:

@@ -26,6 +26,7 @@ type follower struct {
 	lastCaughtUp clock.Instant
 	brokerEpoch  int64 // that of its last fetch, noEpoch, or -1
 	hasCommitted bool  // it has been in the ISR or the ELR in this leader epoch
+	unreported   bool  // no fact has shown its last fetch
 }
 
 func newFollower(id int32) follower {
@@ -120,6 +121,14 @@ func (p *Partition) FetchedAtEnd(a *FetchArgs, leaderEpoch int32, at clock.Insta
 	}
 }
 
+// reportIdle emits the time of a follower's last quiet fetch. That time begins to matter when the follower falls behind.
+func (p *Partition) reportIdle(f *follower) {
+	if f.unreported && p.h.Observed() {
+		p.h.Emit(view.FollowerIdled{TP: p.tp, Follower: f.id, Until: int64(f.fetchedAt)})
+	}
+	f.unreported = false
+}
+
 // updateFetchState stores a fetch of a follower. end is the log end offset of the leader before
 // the read (Replica.updateFetchStateOrThrow). If the fetch is at this offset, the follower
 // is caught up now. If it is at the log end offset of the previous fetch, the follower was
@@ -128,10 +137,11 @@ func (p *Partition) FetchedAtEnd(a *FetchArgs, leaderEpoch int32, at clock.Insta
 func (p *Partition) updateFetchState(f *follower, a *FetchArgs, end int64) {
 	now := p.h.Now()
 	if a.Offset >= end {
-		f.lastCaughtUp = max(f.lastCaughtUp, now)
+		f.lastCaughtUp, f.unreported = max(f.lastCaughtUp, now), false
 	} else if f.leaderEnd >= 0 && a.Offset >= f.leaderEnd {
 		f.lastCaughtUp = max(f.lastCaughtUp, f.fetchedAt)
 	}
+	p.reportIdle(f)
 	moved := f.leo != a.Offset
 	f.leo, f.logStart = p.bugBLD03(f.leo, a.Offset), a.FollowerLogStart
 	f.leaderEnd = max(f.leaderEnd, end)

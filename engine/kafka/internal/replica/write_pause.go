@@ -21,6 +21,7 @@ type writePause struct {
 func (p *Partition) PauseWrites(onIdle func()) {
 	must.Hold(!p.pause.active, "%v: PauseWrites was called twice", p.tp)
 	p.pause.active, p.pause.onIdle = true, onIdle
+	p.needsReview()
 	p.ops++
 	p.checkPauseIdle()
 }
