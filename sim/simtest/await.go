@@ -109,7 +109,8 @@ func (c *Cluster) await(limit time.Duration, conds []Condition) {
 		words = append(words, x.what)
 	}
 	c.script.call(c, "Await %s", strings.Join(words, ", "))
-	err := c.until("", limit, func() bool { return c.hold(conds) })
+	unmetAt := 0
+	err := c.until("", limit, func() bool { return c.holdFrom(&unmetAt, conds) })
 	var late *run.LimitError
 	if !errors.As(err, &late) {
 		c.judge(err)
@@ -128,10 +129,13 @@ func (c *Cluster) await(limit time.Duration, conds []Condition) {
 }
 
 // hold reports whether all conditions are true.
-func (c *Cluster) hold(conds []Condition) bool {
+func (c *Cluster) hold(conds []Condition) bool { return c.holdFrom(new(0), conds) }
+
+// holdFrom is hold for repeated calls. It first checks the built-in condition that was false last time.
+func (c *Cluster) holdFrom(unmetAt *int, conds []Condition) bool {
 	known := func() bool {
 		defer c.own()()
-		return !slices.ContainsFunc(conds, func(x Condition) bool { return !x.yours && !x.holds(c) })
+		return xslices.AllFrom(unmetAt, len(conds), func(i int) bool { return conds[i].yours || conds[i].holds(c) })
 	}
 	return known() && !slices.ContainsFunc(conds, func(x Condition) bool { return x.yours && !x.holds(c) })
 }

@@ -103,7 +103,8 @@ type Config struct {
 	WantFailure string
 
 	// ShrinkRuns and ShrinkTime limit the number of runs spent on shrinking, and their total virtual time. By default,
-	// shrinking continues until no single fault can be removed; on real brokers it stops after 5 runs.
+	// shrinking continues until no single fault can be removed; on real brokers it stops after 5 runs, and with more than
+	// 200 partitions after 20 to 100.
 	ShrinkRuns int
 	ShrinkTime time.Duration
 	// Limit is how long Await waits, in virtual time; default 5m, or 15m for consumer groups. If it is set, it is also
@@ -155,6 +156,9 @@ func (c Config) withDefaults() Config {
 		def(&c.Brokers, min(int(e.MaxBrokers), plan.DefaultBrokers))
 	}
 	def(&c.Brokers, plan.DefaultBrokers)
+	if n := c.partitions(); n > manyPartitions && c.ShrinkTime == 0 && !c.realBrokers() {
+		def(&c.ShrinkRuns, max(20, 100*manyPartitions/n))
+	}
 	c.minimizes = c.ShrinkRuns == 0 && c.ShrinkTime == 0 && !c.realBrokers()
 	seeds, shrinkTime := 10, 4*time.Hour
 	if c.hitsSimulatedClients() { // a seed has only a few of their many kinds of faults, and one of these is mostly enough
@@ -179,6 +183,16 @@ func (c Config) withDefaults() Config {
 		c.Limit = defaultLimit // an idempotent producer of Java may need delivery.timeout.ms twice
 	}
 	return c
+}
+
+// manyPartitions is the size above which a run takes seconds, so that unlimited shrinking could exceed go test's -timeout.
+const manyPartitions = 200
+
+func (c Config) partitions() (sum int) {
+	for _, t := range c.Topics {
+		sum += t.Partitions
+	}
+	return sum
 }
 
 // faultPhase returns FaultsFor. A plan counts whole milliseconds, so a shorter phase is rounded up.

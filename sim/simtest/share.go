@@ -3,7 +3,6 @@ package simtest
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -185,19 +184,22 @@ func (s *ShareConsumer) Assignment() []string {
 // member.
 func (s *ShareConsumer) GroupStable() Condition {
 	wrong := func(c *Cluster) string {
-		var read []string
+		var topics []string
+		read := map[string]bool{}
 		for _, m := range s.s.Members() {
 			parts, _ := m.Assignment()
-			if read = append(read, parts...); len(parts) == 0 && c.stage.Up(m.Name()) {
+			if len(parts) == 0 && c.stage.Up(m.Name()) {
 				return m.Name() + " has no partition"
 			}
+			for _, name := range parts {
+				read[name] = true
+			}
+			topics = append(topics, m.Topics()...)
 		}
-		for _, m := range s.s.Members() {
-			for _, t := range m.Topics() {
-				for i := range c.stage.Partitions(t) {
-					if name := plan.PartitionName(t, i); !slices.Contains(read, name) {
-						return name + " has no member"
-					}
+		for _, t := range xslices.Union(topics) {
+			for i := range c.stage.Partitions(t) {
+				if name := plan.PartitionName(t, i); !read[name] {
+					return name + " has no member"
 				}
 			}
 		}
@@ -244,18 +246,18 @@ func (s *ShareConsumer) HasAllOf(p Sender) Condition {
 // Drained holds once the group has accepted or archived every committed record in the consumer's topics, from the group's
 // start offset on. By default that is the end of a partition at the group's first fetch.
 func (s *ShareConsumer) Drained() Condition {
-	open := func(c *Cluster) string {
-		for _, t := range s.s.Topics() {
-			for i := range c.stage.Partitions(t) {
-				w, loaded := c.stage.ShareWindow(s.s.Group(), t, i)
-				if !loaded {
-					return "no member has fetched from the leader of " + plan.PartitionName(t, i)
-				} else if len(w.Records) > 0 || w.Start < c.HighWatermark(t, int(i)) {
-					return fmt.Sprintf("%s@%d is not done", plan.PartitionName(t, i), w.Start)
-				}
+	var scan run.PartitionScan
+	open := func(c *Cluster) (why string) {
+		topics := s.s.Topics()
+		scan.All(len(topics), func(t int) int { return int(c.stage.Partitions(topics[t])) }, func(t int, i int32) bool {
+			if w, loaded := c.stage.ShareWindow(s.s.Group(), topics[t], i); !loaded {
+				why = "no member has fetched from the leader of " + plan.PartitionName(topics[t], i)
+			} else if len(w.Records) > 0 || w.Start < c.HighWatermark(topics[t], int(i)) {
+				why = fmt.Sprintf("%s@%d is not done", plan.PartitionName(topics[t], i), w.Start)
 			}
-		}
-		return ""
+			return why == ""
+		})
+		return why
 	}
 	return Condition{
 		group: true,

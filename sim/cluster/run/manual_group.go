@@ -179,35 +179,6 @@ func (g *GroupConsumer) Assignment() (partitions []string, generation int32) {
 	return xslices.Map(Assigned(g), client.TopicPartition.String), max(l.generation(), 0)
 }
 
-// Stable reports whether the running members of the group are in one generation and each partition of their
-// topics has one owner.
-func (g *GroupConsumer) Stable() bool {
-	owners, newest, members := map[string]int{}, int32(0), 0
-	var topics []string
-	for _, o := range g.Members() {
-		if o.program() == nil {
-			continue
-		}
-		parts, generation := o.Assignment()
-		if members++; generation == 0 || members > 1 && generation != newest {
-			return false
-		}
-		newest = generation
-		topics = append(topics, o.cfg.Topics...)
-		for _, p := range parts {
-			owners[p]++
-		}
-	}
-	for _, t := range topics {
-		for i := range g.s.Partitions(t) {
-			if owners[plan.PartitionName(t, i)] != 1 {
-				return false
-			}
-		}
-	}
-	return members > 0
-}
-
 // JoinWithoutPolls lets the consumer of a Process join and take partitions at any time, as the other consumers of a Stage do.
 func JoinWithoutPolls(g *GroupConsumer) {
 	if l := g.program(); l != nil && g.joinsInPoll {

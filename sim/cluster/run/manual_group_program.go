@@ -46,6 +46,8 @@ type groupProgram struct {
 	commitAt clock.Instant // time of the next automatic commit
 	pollEnd  clock.Instant // when the call of Poll in progress times out
 
+	places map[client.TopicPartition]int // in parts; find renews them when they are out of date
+
 	joinTimer, commitTimer, pollTimer, busyTimer, closeTimer, positionTimer engine.Timer
 }
 
@@ -251,7 +253,18 @@ func (l *groupProgram) replace() {
 func (l *groupProgram) add(e history.Event) { l.g.node.Record(l.h.Now(), e) }
 
 func (l *groupProgram) find(topic string, partition int32) *groupPart {
-	return xslices.Find(l.parts, func(p *groupPart) bool { return p.Topic == topic && p.Partition == partition })
+	name := client.TopicPartition{Topic: topic, Partition: partition}
+	if i, seen := l.places[name]; seen && i < len(l.parts) && l.parts[i].TopicPartition == name {
+		return &l.parts[i]
+	}
+	if !slices.ContainsFunc(l.parts, func(p groupPart) bool { return p.TopicPartition == name }) {
+		return nil
+	}
+	l.places = make(map[client.TopicPartition]int, len(l.parts))
+	for i := range slices.Backward(l.parts) {
+		l.places[l.parts[i].TopicPartition] = i
+	}
+	return &l.parts[l.places[name]]
 }
 
 func (l *groupProgram) names() []client.TopicPartition { return namesOf(l.parts) }

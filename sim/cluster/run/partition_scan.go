@@ -9,12 +9,12 @@ import (
 	"trial/sim/cluster/plan"
 )
 
-// partitionScan checks a condition on many partitions after every simulation step. It resumes at the partition that failed
+// PartitionScan checks a condition on many partitions after every simulation step. It resumes at the partition that failed
 // last, so a step costs one check while that partition still fails.
-type partitionScan struct{ topic, partition int }
+type PartitionScan struct{ topic, partition int }
 
-// all reports whether holds is true for every partition of every topic. Both are given by their index.
-func (s *partitionScan) all(topics int, partitions func(topic int) int, holds func(topic int, partition int32) bool) bool {
+// All reports whether holds is true for every partition of every topic. Both are given by their index.
+func (s *PartitionScan) All(topics int, partitions func(topic int) int, holds func(topic int, partition int32) bool) bool {
 	return xslices.AllFrom(&s.topic, topics, func(t int) bool {
 		return xslices.AllFrom(&s.partition, partitions(t), func(p int) bool { return holds(t, int32(p)) })
 	})
@@ -22,10 +22,10 @@ func (s *partitionScan) all(topics int, partitions func(topic int) int, holds fu
 
 // AllLed returns a condition that holds while every partition of the plan's topics has a leader.
 func AllLed(s *Stage) func() bool {
-	var scan partitionScan
+	var scan PartitionScan
 	topics := s.run.Plan.Topics
 	return func() bool {
-		return scan.all(len(topics), func(t int) int { return int(max(topics[t].Partitions, 1)) }, func(t int, p int32) bool {
+		return scan.All(len(topics), func(t int) int { return int(max(topics[t].Partitions, 1)) }, func(t int, p int32) bool {
 			leader, _ := s.run.Leader(topics[t].Name, p)
 			return leader >= 0
 		})

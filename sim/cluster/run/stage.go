@@ -38,7 +38,7 @@ type Stage struct {
 	producers     []*Producer              // started by actions
 	transactional []*TransactionalProducer // the same
 	result        Result
-	unready       partitionScan // see Ready
+	unready       PartitionScan // see Ready
 	isrs          isrAnswers
 
 	calls   map[string][]Calls // by guest

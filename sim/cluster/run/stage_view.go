@@ -116,7 +116,7 @@ func (s *Stage) Ready() bool {
 		return false
 	}
 	topics := im.Topics()
-	return s.unready.all(len(topics), func(t int) int { return len(topics[t].Partitions) }, func(t int, i int32) bool {
+	return s.unready.All(len(topics), func(t int) int { return len(topics[t].Partitions) }, func(t int, i int32) bool {
 		if p := topics[t].Partitions[i]; len(p.ISR) != len(p.Replicas) {
 			return false
 		}

@@ -75,6 +75,8 @@ func (s *script) step(verb string, n []int32) {
 		s.emit(&view.Appended{TP: tp, AsLeader: true, Batch: view.Batch{Last: int64(n[0] - 1)}})
 	case "fetch": // follower, offset, broker epoch, leader epoch
 		s.emit(&view.FollowerFetched{TP: tp, Follower: n[0], Offset: int64(n[1]), BrokerEpoch: int64(optional(2, 10)), AskedEpoch: optional(3, s.state.LeaderEpoch)})
+	case "idled": // follower
+		s.emit(view.FollowerIdled{TP: tp, Follower: n[0], Until: int64(s.at)})
 	case "ack": // offset, acks
 		s.emit(&view.ProduceAcked{TP: tp, Batch: view.Batch{Base: int64(n[0])}, Acks: int16(n[1])})
 	case "hw":
@@ -157,6 +159,9 @@ func TestDecisions(t *testing.T) {
 		{"W30", "a removal soon after an election", "lead 1 2 3; wait 9; propose 1 2"},
 		{"W30", "a removal of the leader", three + "propose 2 3"},
 		{"W30", "two changes at once", shrinking + "propose 1 2"},
+		{"W30", "a removal of an idle member", three + "wait 60; idled 3; end 6; fetch 2 6; propose 1 2"},
+		{"", "no removal of an idle member yet", three + "wait 60; idled 3; end 6; fetch 2 6; wait 15"},
+		{"V12", "no removal of a member that was idle", three + "wait 60; idled 3; end 6; fetch 2 6; wait 17"},
 		{"", "no removal yet", lagging + "wait 15"},
 		{"V12", "no removal", lagging + "wait 17"},
 		{"V12", "no removal of a member that fetches in vain", lagging + "wait 9; fetch 3 5; wait 8"},
