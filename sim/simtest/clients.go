@@ -296,21 +296,20 @@ func (k *Consumer) Delivered(n int) Condition {
 
 // HasAllOf holds once the consumer has received every record that was acknowledged to p.
 func (k *Consumer) HasAllOf(p *Producer) Condition {
-	seen, next := received{}, 0
-	missing := func() int {
+	b, next := newBacklog(p), 0
+	missing := func() *backlog {
 		rs := k.k.Records()
 		if next > len(rs) { // the consumer was restarted
-			clear(seen)
-			next = 0
+			b, next = newBacklog(p), 0
 		}
 		for ; next < len(rs); next++ {
-			seen.add(&rs[next])
+			b.seen.add(&rs[next])
 		}
-		return xslices.Count(p.sent, func(s *Sent) bool { return s.Acked() && !seen.has(s.s) })
+		return b
 	}
 	return Condition{
 		what:  fmt.Sprintf("all acknowledged records of %s delivered to %s", p.p.Name(), k.k.Name()),
-		holds: func(*Cluster) bool { return len(k.k.Records()) >= p.p.Acked() && missing() == 0 },
-		state: func(*Cluster) string { return fmt.Sprintf("%d are missing", missing()) },
+		holds: func(*Cluster) bool { return len(k.k.Records()) >= p.p.Acked() && missing().isEmpty() },
+		state: func(*Cluster) string { return fmt.Sprintf("%d are missing", missing().size()) },
 	}
 }

@@ -34,6 +34,9 @@ type Effects struct {
 	log  promise.Log
 	dead map[int]deadEffect // by their positions in the log
 
+	counts  map[string]int // for Count, which a service may call for each record
+	tallied int            // effects of the log that counts covers
+
 	topic   *topicEffects // nil unless the effects are the records of a topic
 	readers []*promise.Reader
 }
@@ -85,7 +88,17 @@ func (e *Effects) Taking(d time.Duration) func(ctx context.Context, id string) e
 
 // Count returns how often the effect with this id has happened so far.
 func (e *Effects) Count(id string) int {
-	return xslices.Count(e.all(), func(x promise.Effect) bool { return x.ID == id })
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.counts == nil {
+		e.counts = map[string]int{}
+	}
+	for ; e.tallied < len(e.log.Effects); e.tallied++ {
+		if _, isDead := e.dead[e.tallied]; !isDead {
+			e.counts[e.log.Effects[e.tallied].ID]++
+		}
+	}
+	return e.counts[id]
 }
 
 // all returns the effects so far, in order.

@@ -6,7 +6,6 @@ import (
 
 	"trial/client"
 	"trial/faults"
-	"trial/internal/xslices"
 	"trial/sim/cluster"
 	"trial/sim/cluster/run"
 )
@@ -193,49 +192,26 @@ func (g *GroupConsumer) Delivered(n int) Condition {
 	}
 }
 
-// Sender is a [Producer] or a [TransactionalProducer]. For a transactional producer, only records in committed
-// transactions count.
-type Sender interface {
-	name() string
-	acks() int // changes whenever written does
-	written() []*Sent
-}
-
-// missingOf returns a function that counts the acknowledged records of a producer that a group lacks. It is called after each
-// event of the simulation, so news passes on only the records that the group has received since its last call.
-func missingOf(p Sender, news func(got func(*run.Record))) func() int {
-	seen, acks, n := received{}, -1, 0
-	return func() int {
-		changed := acks != p.acks()
-		news(func(r *run.Record) { seen.add(r); changed = true })
-		if !changed {
-			return n
-		}
-		acks = p.acks()
-		n = xslices.Count(p.written(), func(s *Sent) bool { return !seen.has(s.s) })
-		return n
-	}
-}
-
 // HasAllOf holds once the group as a whole has received every record that was acknowledged to p.
 func (g *GroupConsumer) HasAllOf(p Sender) Condition {
-	next := map[string]int{}
-	missing := missingOf(p, func(got func(*run.Record)) {
+	b, next := newBacklog(p), map[string]int{}
+	missing := func() *backlog {
 		for _, m := range g.g.Members() {
 			rs := m.Records()
 			for i := next[m.Name()]; i < len(rs); i++ {
-				got(&rs[i])
+				b.seen.add(&rs[i])
 			}
 			next[m.Name()] = len(rs)
 		}
-	})
+		return b
+	}
 	return Condition{
 		group: true,
 		what:  fmt.Sprintf("all acknowledged records of %s delivered to group %s", p.name(), g.g.Group()),
-		holds: func(*Cluster) bool { return missing() == 0 },
+		holds: func(*Cluster) bool { return missing().isEmpty() },
 		blame: g.withheld,
 		state: func(*Cluster) string {
-			text := fmt.Sprintf("%d are missing", missing())
+			text := fmt.Sprintf("%d are missing", missing().size())
 			for _, m := range g.g.Members() {
 				text += trouble(m)
 			}

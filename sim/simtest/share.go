@@ -225,21 +225,22 @@ func (s *ShareConsumer) Delivered(n int) Condition {
 
 // HasAllOf holds once the group as a whole has received every record that was acknowledged to p.
 func (s *ShareConsumer) HasAllOf(p Sender) Condition {
-	next := map[string]int{}
-	missing := missingOf(p, func(got func(*run.Record)) {
+	b, next := newBacklog(p), map[string]int{}
+	missing := func() *backlog {
 		for _, m := range s.s.Members() {
 			rs := m.Records()
 			for i := next[m.Name()]; i < len(rs); i++ {
-				got(&rs[i].Record)
+				b.seen.add(&rs[i].Record)
 			}
 			next[m.Name()] = len(rs)
 		}
-	})
+		return b
+	}
 	return Condition{
 		group: true,
 		what:  fmt.Sprintf("all acknowledged records of %s delivered to share group %s", p.name(), s.s.Group()),
-		holds: func(*Cluster) bool { return missing() == 0 },
-		state: func(*Cluster) string { return fmt.Sprintf("%d are missing%s", missing(), s.trouble()) },
+		holds: func(*Cluster) bool { return missing().isEmpty() },
+		state: func(*Cluster) string { return fmt.Sprintf("%d are missing%s", missing().size(), s.trouble()) },
 	}
 }
 

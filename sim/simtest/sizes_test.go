@@ -28,7 +28,7 @@ func memoryOf(t *testing.T, records, size int) (allocated, retained int64) {
 		})
 		padding := strings.Repeat("x", size)
 		shop.SendEvery(5*time.Second/time.Duration(records), records, "orders", func(i int) (key, value string) { return "", fmt.Sprint(i) + padding })
-		c.Await(shop.Settled())
+		c.Await(c.GroupConsumer("audit", "audit", "orders", Earliest).HasAllOf(shop), shop.Settled())
 		acked := c.Acked("orders")
 		billed.AtLeastOnce(acked)
 		retained = int64(measure().HeapAlloc) - int64(before.HeapAlloc)

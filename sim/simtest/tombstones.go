@@ -5,7 +5,6 @@ import (
 
 	"trial/internal/verdict"
 	"trial/internal/xslices"
-	"trial/sim/cluster/run"
 )
 
 // SendTombstone is Send for a record with a null value; Send with the value "" sends an empty one. In a topic with
@@ -50,30 +49,4 @@ func (e *Effects) noteTombstoneGap(nothingLeft bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.seen.Gaps = xslices.AppendNew(c.seen.Gaps, verdict.Shortfall{Subject: "tombstones of " + e.name, Text: text})
-}
-
-// received has the records that consumers have got, for HasAllOf.
-type received map[receipt]bool
-
-// receipt identifies a record by its value. A tombstone has none, so its key and its offset identify it.
-type receipt struct {
-	topic, value, key string
-	partition         int32
-	offset            int64
-}
-
-func (seen received) add(r *run.Record) {
-	seen[receiptOf(r.Topic, r.Partition, r.Offset, r.Key, r.Value)] = true
-	seen[receiptOf(r.Topic, r.Partition, -1, r.Key, r.Value)] = true // with acks=0 the producer knows no offset
-}
-
-func (seen received) has(s *run.Sent) bool {
-	return seen[receiptOf(s.Topic, s.Partition, s.Offset, s.Key, s.Value)]
-}
-
-func receiptOf(topic string, partition int32, offset int64, key, value []byte) receipt {
-	if key != nil && value == nil {
-		return receipt{topic: topic, partition: partition, key: string(key), offset: offset}
-	}
-	return receipt{topic: topic, partition: partition, value: string(value)}
 }

@@ -208,19 +208,16 @@ func (t *TransactionalProducer) Close() { t.p.Close() }
 // sending. It does not contain those of a commit with an unknown result.
 func (t *TransactionalProducer) Committed() []*Sent {
 	defer t.p.c.own()()
-	return t.written()
-}
-
-func (t *TransactionalProducer) written() []*Sent {
 	return xslices.Filter(t.p.sent, func(s *Sent) bool {
 		_, ok := t.p.ackedAt(s)
 		return ok
 	})
 }
 
-func (t *TransactionalProducer) name() string { return t.t.Name() }
-func (t *TransactionalProducer) acks() int    { return t.t.Commits() }
+func (t *TransactionalProducer) name() string        { return t.t.Name() }
+func (t *TransactionalProducer) producer() *Producer { return t.p }
+func (t *TransactionalProducer) acks() int           { return t.t.Commits() }
 
-func (p *Producer) name() string     { return p.p.Name() }
-func (p *Producer) acks() int        { return p.p.Acked() }
-func (p *Producer) written() []*Sent { return p.AckedRecords() }
+func (p *Producer) name() string        { return p.p.Name() }
+func (p *Producer) acks() int           { return p.p.Acked() }
+func (p *Producer) producer() *Producer { return p }

@@ -2,9 +2,11 @@ package effect
 
 import (
 	"cmp"
+	"iter"
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"trial/internal/service/promise"
 )
@@ -67,10 +69,34 @@ func (f *flow) selected(text string) (ids []string) {
 	return ids
 }
 
-var (
-	token  = regexp.MustCompile(`[\pL\pN]+(?:[-_.:][\pL\pN]+)*`)
-	letter = regexp.MustCompile(`\pL`)
-)
+var letter = regexp.MustCompile(`\pL`)
+
+// words returns the runs of letters and digits that single separators join, as in invoice-rec-7. Each comes as the positions
+// in the text around its parts, and is valid until the next one. A regular expression would be too slow for large records.
+func words(text string) iter.Seq[[]int] {
+	return func(yield func([]int) bool) {
+		var edges []int
+		inPart := false
+		for i, c := range text + " " {
+			wasInPart := inPart
+			switch inPart = unicode.IsLetter(c) || unicode.IsNumber(c); {
+			case inPart && len(edges) == 0:
+				edges = append(edges, i-1)
+			case inPart:
+			case wasInPart && strings.ContainsRune("-_.:", c):
+				edges = append(edges, i)
+			case len(edges) > 0:
+				if wasInPart {
+					edges = append(edges, i)
+				}
+				if !yield(edges) {
+					return
+				}
+				edges = edges[:0]
+			}
+		}
+	}
+}
 
 // mentions adds the known ids that texts have as words or as parts of words, such as rec-7 in invoice-rec-7. A number could
 // be an amount or an offset, so it does not count.
@@ -80,18 +106,11 @@ func (f *flow) mentions(ids []string, texts ...string) []string {
 	for _, id := range ids {
 		added[id] = true
 	}
-	words := strings.Fields(strings.Join(texts, " ")) // the expression is slow for the spaces of a large record
-	for _, word := range token.FindAllString(strings.Join(words, " "), -1) {
-		edges := []int{-1}
-		for i, c := range word {
-			if strings.ContainsRune("-_.:", c) {
-				edges = append(edges, i)
-			}
-		}
-		edges = append(edges, len(word))
+	text := strings.Join(texts, " ")
+	for edges := range words(text) {
 		for from := 0; from < len(edges)-1; from++ {
 			for to := min(from+mostParts, len(edges)-1); to > from; to-- { // the longest id that begins here
-				id := word[edges[from]+1 : edges[to]]
+				id := text[edges[from]+1 : edges[to]]
 				if !f.known[id] || !letter.MatchString(id) {
 					continue
 				}

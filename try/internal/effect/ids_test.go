@@ -1,6 +1,8 @@
 package effect
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -42,6 +44,19 @@ func TestAnOutputWithSeveralIDsIsAnEffectOfEach(t *testing.T) {
 		b := promise.Check{Kind: promise.Once, Records: f.covered(r.traffic).By(f.by.ID), Effects: f.log.Effects, Sent: func() promise.Records { return nil }}
 		if b.Broken() == c.once {
 			t.Errorf("%s: the promise is broken: %v", c.outputs, b.Broken())
+		}
+	}
+}
+
+func TestWordsAreJoinedBySingleSeparators(t *testing.T) {
+	definition := regexp.MustCompile(`[\pL\pN]+(?:[-_.:][\pL\pN]+)*`)
+	for _, text := range []string{"", "a", "-a-", "invoice-rec-7, rec_8.", "a--b:c :d", "größe.٣\xff-é", `{"id":"a:1"}`} {
+		var got []string
+		for edges := range words(text) {
+			got = append(got, text[edges[0]+1:edges[len(edges)-1]])
+		}
+		if want := definition.FindAllString(text, -1); !slices.Equal(got, want) {
+			t.Errorf("%q: got %q, want %q", text, got, want)
 		}
 	}
 }

@@ -149,7 +149,10 @@ func (c *Checker) awaitProgress() (v ruling.Ruling) {
 	written := keysOf(xslices.Filter(c.ops[:first], func(o *operation) bool { return o.f != read }))
 	c.w.Await(finalReads, func() bool {
 		seen := keysOf(calls(true))
-		return !slices.ContainsFunc(written, func(key string) bool { return !slices.Contains(seen, key) })
+		return !slices.ContainsFunc(written, func(key string) bool {
+			_, isSeen := slices.BinarySearch(seen, key)
+			return !isSeen
+		})
 	})
 	for _, m := range c.w.Machines {
 		if m.Starting() && !slices.Contains(c.w.Retired, m.Name()) {
