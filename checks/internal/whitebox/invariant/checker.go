@@ -492,7 +492,7 @@ func (r *replica) close() {
 		r.damage = noDamage // the next incarnation finds only the damage in the files
 	}
 	r.open, r.leading, r.hwGiven = false, false, false
-	r.producers, r.groups = nil, nil
+	r.producers, r.groups, r.txns = nil, nil, nil
 }
 
 func (c *Checker) id(n int) int32 { return c.nodes[n].id }

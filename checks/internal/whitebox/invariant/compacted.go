@@ -306,7 +306,7 @@ func (r *replica) noteCleaned(full, stored view.Batch, data *bytes.Batch) {
 	for _, w := range keyedRecords(data) {
 		x.left = append(x.left, w.offset)
 	}
-	r.cleanedBatches, r.groups = append(r.cleanedBatches, x), nil
+	r.cleanedBatches, r.groups, r.txns = append(r.cleanedBatches, x), nil, nil
 }
 
 func (r *replica) cleanedAt(base int64) *cleanedBatch {

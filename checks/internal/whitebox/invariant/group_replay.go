@@ -10,7 +10,12 @@ import (
 // groupReplay caches the group state that results from a prefix of a replica's log. Each OffsetFetch is compared with
 // the whole log. Without the cache, the total time would be quadratic in the length of the run.
 type groupReplay struct {
-	state   groupsOf
+	state groupsOf
+	replayPoint
+}
+
+// replayPoint says how much of a replica's log a cached state covers.
+type replayPoint struct {
 	batches int
 	last    view.Batch // the last of them
 }
@@ -18,15 +23,15 @@ type groupReplay struct {
 // continues reports whether the cached state can be used for a replay up to end. The log must still begin with the
 // replayed batches, and these must be below end. Checking the last one is enough: the removal of an earlier batch
 // changes its index.
-func (g *groupReplay) continues(log []view.Batch, end int64) bool {
-	return g != nil && g.batches > 0 && g.batches <= len(log) && log[g.batches-1] == g.last && g.last.Last < end
+func (g replayPoint) continues(log []view.Batch, end int64) bool {
+	return g.batches > 0 && g.batches <= len(log) && log[g.batches-1] == g.last && g.last.Last < end
 }
 
 // replayGroups applies a replica's log up to an offset. It returns false if the content of a batch is
 // unknown. The caller must not change the maps of the result, which are valid until the next call.
 func (c *Checker) replayGroups(p *partition, n int, end int64) (groupsOf, bool) {
 	r := p.rep(n)
-	if !r.groups.continues(r.log, end) {
+	if r.groups == nil || !r.groups.continues(r.log, end) {
 		r.groups = &groupReplay{state: newGroupsOf()}
 	}
 	g := r.groups

@@ -102,6 +102,7 @@ type replica struct {
 	indexed     checks.Range   // the offsets of the segment whose index it has written last
 	storedHW    storedHW
 	groups      *groupReplay // cache; reset by truncation, compaction and recovery
+	txns        *txnReplay   // likewise
 	// partial: the files may be of another log, with other batches below the start offset. That is a copy on another volume,
 	// or a log that the broker had begun to delete. A full truncation clears the flag.
 	partial bool
@@ -318,7 +319,7 @@ func (l *logModel) rematch(r *replica) {
 
 // truncateLog removes everything at or above an offset from a replica's log.
 func (l *logModel) truncateLog(r *replica, to int64) {
-	r.producers, r.groups = nil, nil
+	r.producers, r.groups, r.txns = nil, nil, nil
 	if i := at(r.log, to); i < len(r.log) { // a batch that contains the offset is removed as a whole, as in UnifiedLog.truncateTo
 		r.cleanedBatches = slices.DeleteFunc(r.cleanedBatches, func(x cleanedBatch) bool { return x.base >= r.log[i].Base })
 		r.log = r.log[:i]

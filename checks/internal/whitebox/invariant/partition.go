@@ -113,7 +113,7 @@ func (c *Checker) onTruncated(n int, f *view.Truncated) {
 	}
 	if f.Full {
 		r.partial, r.damage = false, noDamage
-		r.log, r.cleanedBatches, r.groups, r.start, r.end = nil, nil, nil, f.To, f.To
+		r.log, r.cleanedBatches, r.groups, r.txns, r.start, r.end = nil, nil, nil, nil, f.To, f.To
 		r.producers = nil // the producer state is deleted, too
 		r.matchedBeforeLoss = 0
 		r.match, r.differed, r.overwritten, r.wrongEpochs = min(f.To, p.trueHW), 0, checks.Range{}, false

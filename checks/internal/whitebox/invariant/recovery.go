@@ -226,7 +226,7 @@ func (c *Checker) onOpened(n int, f *view.LogOpened) {
 		c.r.w6.Fail(-1, c.now, p.where(f.HW), "n%d opened %s with high watermark %d, but its log end offset is %d", c.id(n), p.name, f.HW, f.End)
 	}
 	r.checkPoint = true
-	r.hw, r.synced, r.cleanedBatches, r.groups = f.HW, f.End, cut, nil // recovery syncs what it keeps
+	r.hw, r.synced, r.cleanedBatches, r.groups, r.txns = f.HW, f.End, cut, nil, nil // recovery syncs what it keeps
 	if p.isComplete() {
 		c.checkCovered(n, p, f.HW, "opened its log")
 	}

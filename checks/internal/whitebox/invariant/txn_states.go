@@ -271,6 +271,39 @@ func (c *Checker) onTxnChanged(n int, f *view.TxnChanged) {
 	}
 }
 
+// txnReplay is the state after the first batches of a replica's log. The next check continues it.
+type txnReplay struct {
+	byID map[string]*bytes.TxnState
+	replayPoint
+}
+
+// replayTxns returns the transactions in a replica's log up to an offset. It returns false if the content of a batch is unknown.
+func (p *partition) replayTxns(n int, end int64) (map[string]*bytes.TxnState, bool) {
+	r := p.rep(n)
+	log := r.log[:at(r.log, end)]
+	if r.txns == nil || !r.txns.continues(log, end) {
+		r.txns = &txnReplay{byID: map[string]*bytes.TxnState{}}
+	}
+	x := r.txns
+	for _, b := range log[x.batches:] {
+		o := p.origin(b)
+		if o == nil || o.content == nil {
+			return nil, false
+		}
+		for i := range o.content.txns {
+			if r.lacks(o, o.content.txnAt[i]) {
+				continue
+			}
+			t := &o.content.txns[i]
+			if x.byID[t.ID] = t; t.Removed {
+				delete(x.byID, t.ID)
+			}
+		}
+		x.batches, x.last = x.batches+1, b
+	}
+	return maps.Clone(x.byID), true
+}
+
 // onTxns checks T9: a coordinator has the state that results from all records in its partition's log.
 func (c *Checker) onTxns(n int, f *view.TxnCoordinatorState) {
 	p := c.coordinatedBy(n, checks.TxnTopic, f.Partition, f.Epoch)
@@ -278,21 +311,9 @@ func (c *Checker) onTxns(n int, f *view.TxnCoordinatorState) {
 		return
 	}
 	c.coordinates(n, p, f)
-	want, r := map[string]*bytes.TxnState{}, p.rep(n)
-	for _, b := range r.log[:at(r.log, f.End)] {
-		o := p.origin(b)
-		if o == nil || o.content == nil {
-			return
-		}
-		for i := range o.content.txns {
-			if r.lacks(o, o.content.txnAt[i]) {
-				continue
-			}
-			t := &o.content.txns[i]
-			if want[t.ID] = t; t.Removed {
-				delete(want, t.ID)
-			}
-		}
+	want, known := p.replayTxns(n, f.End)
+	if !known {
+		return
 	}
 	c.r.t9.Evaluated++
 	fail := func(id, format string, args ...any) {
