@@ -28,6 +28,7 @@ type consumerMember struct {
 
 	target             []idPartition // assignment from the coordinator
 	targetChanged      bool          // target has changed since the last reconciliation
+	deferred           bool          // the reconciliation waits for a poll
 	namesMissing       bool          // the metadata lacks the names of some topics in target
 	reported           []idPartition // partitions that the member reports as its own
 	revocationDeadline clock.Instant // deadline of the current revocation
@@ -102,7 +103,7 @@ func (m *consumerMember) next() clock.Instant {
 	if m.namesMissing {
 		at = min(at, m.h.Now().Add(m.k.cfg.RetryBackoff))
 	}
-	if m.targetChanged && !m.revoking {
+	if m.targetChanged && !m.revoking && !m.deferred {
 		return m.h.Now()
 	}
 	return at
@@ -223,6 +224,10 @@ func (m *consumerMember) reconcile() {
 	if !m.targetChanged && slices.Equal(has, m.reported) {
 		return // the names are still missing
 	}
+	// Java changes its partitions only in a poll, so a target that is withdrawn before it has no effect.
+	if m.deferred = m.betweenPolls && !slices.Equal(has, m.reported); m.deferred {
+		return
+	}
 	m.pending = slices.DeleteFunc(m.pending, func(p TopicPartition) bool { return !slices.Contains(names, p) })
 	var revoked []TopicPartition
 	for _, p := range m.owned {
@@ -270,7 +275,7 @@ func (m *consumerMember) resolve() (has []idPartition, names []TopicPartition) {
 	return has, names
 }
 
-func (m *consumerMember) needsPoll() bool { return len(m.pending) > 0 }
+func (m *consumerMember) needsPoll() bool { return len(m.pending) > 0 || m.deferred }
 
 // fetchOffsets reads the committed offsets of new partitions.
 func (m *consumerMember) fetchOffsets() {
@@ -338,7 +343,21 @@ func (m *consumerMember) rejoin() {
 // partitions within max.poll.interval.ms, and other members wait for them.
 func (m *consumerMember) onRevocationTimeout() {
 	m.h.Probe("client.group.dawdled")
-	m.c.submitCoordinator(m.coordinator, &call{req: m.leaveRequest(), done: func(*Reply) {}, timeout: m.k.cfg.RequestTimeout, max: -1})
+	m.expire()
+}
+
+// Expire makes a member of the consumer protocol leave its group and lose its partitions, because the program has not
+// polled in time. It joins again when OnLost has ended.
+func (m *Member) Expire() {
+	if c, ok := m.protocol.(*consumerMember); ok && m.generation >= 0 {
+		c.expire()
+	}
+}
+
+func (m *consumerMember) expire() {
+	if m.coordinator >= 0 {
+		m.c.submitCoordinator(m.coordinator, &call{req: m.leaveRequest(), done: func(*Reply) {}, timeout: m.k.cfg.RequestTimeout, max: -1})
+	}
 	if m.leaving != nil {
 		m.fail(codeRequestTimedOut)
 		return

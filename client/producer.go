@@ -82,14 +82,14 @@ func (p *Producer) Send(m *Message) error {
 	if p.closed {
 		return ErrClosed
 	}
+	if p.tooLarge(m) {
+		return ErrRecordTooLarge
+	}
 	if p.txn != nil && p.txn.state != txnOpen {
 		if p.txn.state == txnMustAbort {
 			return ErrMustAbort
 		}
 		return ErrNoTransaction
-	}
-	if p.tooLarge(m) {
-		return ErrRecordTooLarge
 	}
 	if !p.HasRoom(m) {
 		return ErrBufferFull

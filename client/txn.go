@@ -178,6 +178,13 @@ func (p *Producer) EndTransaction(commit bool, done func(r TxnResult)) {
 	}
 }
 
+// FailTransaction makes the open transaction one that can only be aborted, which drops its unsent messages. Java's producer
+// does so after every error of a send (KafkaProducer.doSend).
+func (p *Producer) FailTransaction() {
+	p.txn.mustAbort()
+	p.wake(p.h.Now())
+}
+
 // mustAbort notes that a part of the open transaction has failed.
 func (t *txn) mustAbort() {
 	switch t.state {

@@ -85,14 +85,15 @@ type replica struct {
 //     the consumer.
 //   - A consumer started by the test function joins and rejoins without Poll, and calls OnLost as soon as
 //     max.poll.interval.ms expires. Its Poll reports an error only after the timeout, and Send never blocks there.
-//   - A member that has lost its partitions can't commit. With the consumer protocol, Java's can if the group is empty,
-//     also by auto-commit, and its next poll may still return fetched records.
+//   - With the consumer protocol and no rebalance callback, the Commit of a member that has lost its partitions fails,
+//     where Java's commits nothing and reports success.
 //   - Auto-commit covers only the records of earlier polls. With the consumer protocol, Java's background thread can
 //     also commit those that the current poll returns.
 //   - Clients don't create topics unless you set AllowAutoTopicCreation, and a producer knows the metadata of
 //     Config.Topics before its first Send. Records without a key go round-robin, where Java fills one partition's batch.
+//     PartitionsFor asks no broker.
 //   - A producer doesn't retry between a timeout and your repeated call. A commit's max.block.ms starts once all its
-//     records have an outcome. In a transaction that can only be aborted, single records may have other outcomes.
+//     records have an outcome.
 type Process struct{ t *thread }
 
 // Name returns the name of the machine, such as payments-1. It stays the same after a restart, so you can use it as a

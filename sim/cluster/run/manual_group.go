@@ -230,7 +230,7 @@ func (g *GroupConsumer) state() polledState {
 	if l := g.program(); !g.cfg.ManualPoll && l != nil {
 		return polledState{l.as, l.positions()}
 	}
-	return g.polled
+	return polledState{g.polled.as, slices.Clone(g.polled.positions)}
 }
 
 // Commit commits the offsets after all records that Records returns now (KafkaConsumer.commitSync). After

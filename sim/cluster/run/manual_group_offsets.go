@@ -71,7 +71,7 @@ func (l *groupProgram) continueRevocation() {
 		return
 	}
 	afterJoin := l.m != nil && l.m.Cooperative() && !l.closing // its automatic commit was before the join
-	if r.kind == history.Revoked && l.g.cfg.AutoCommit && !r.committed && !l.expired && !afterJoin {
+	if (r.kind == history.Revoked || l.closing && l.commitsAsOutsider()) && l.g.cfg.AutoCommit && !r.committed && !l.expired && !afterJoin {
 		r.committed = true
 		if l.commitConsumed() {
 			return
@@ -131,7 +131,7 @@ func (l *groupProgram) autoCommit() {
 		return
 	}
 	l.scheduleCommit()
-	if l.gone == nil && l.commits == 0 {
+	if (l.gone == nil || l.commitsAsOutsider()) && l.commits == 0 {
 		l.commitConsumed()
 	}
 }
@@ -161,13 +161,26 @@ func (l *groupProgram) commitFor(a *Asked, positions []position) {
 		l.end(a, kerr.RebalanceInProgress, false)
 		return
 	}
-	if l.generation() <= 0 || slices.ContainsFunc(positions, func(p position) bool { return !owned(p) }) {
+	if l.generation() <= 0 && !l.commitsAsOutsider() || slices.ContainsFunc(positions, func(p position) bool { return !owned(p) }) {
 		l.end(a, ErrNotInGroup, false)
 		return
 	}
 	if !l.commit(positions, func(err error, unknown bool) { l.end(a, err, unknown) }) {
 		l.end(a, nil, false)
 	}
+}
+
+// keepsLostPositions reports whether Java's consumer would have the positions of lost partitions until its next poll. With the
+// consumer protocol it waits for that poll only to call a listener (ConsumerMembershipManager.signalPartitionsLost).
+func (l *groupProgram) keepsLostPositions() bool {
+	c := &l.g.cfg
+	return l.g.joinsInPoll && c.Protocol == client.ConsumerProtocol && (c.OnAssigned != nil || c.OnRevoked != nil || c.OnLost != nil)
+}
+
+// commitsAsOutsider reports whether the consumer has such positions. It commits them without a member epoch, which the
+// coordinator accepts if the group is empty.
+func (l *groupProgram) commitsAsOutsider() bool {
+	return l.m != nil && l.gone != nil && l.gone.kind == history.Lost && l.keepsLostPositions()
 }
 
 // generation returns the generation of the member, or 0 or less if it is in none.
@@ -182,7 +195,7 @@ func (l *groupProgram) generation() int32 {
 // commit commits positions in partitions that the consumer owns. It returns false if there are none, or if it can't now.
 func (l *groupProgram) commit(positions []position, done func(err error, unknown bool)) bool {
 	generation := l.generation()
-	if len(positions) == 0 || generation <= 0 || l.m.Rebalancing() {
+	if len(positions) == 0 || generation <= 0 && !l.commitsAsOutsider() || l.m.Rebalancing() {
 		return false
 	}
 	var offsets []client.GroupOffset
@@ -251,10 +264,13 @@ func (l *groupProgram) seekToCommitted(a *Asked) {
 				continue // it was assigned again, and so starts at its committed offset
 			}
 			i := slices.IndexFunc(offsets, func(o client.GroupOffset) bool { return o.TopicPartition == p.TopicPartition && o.Offset >= 0 })
+			to := p.first
 			if i >= 0 {
-				l.k.Seek(p.Topic, p.Partition, offsets[i].Offset)
-			} else if p.first >= 0 {
-				l.k.Seek(p.Topic, p.Partition, p.first)
+				to = offsets[i].Offset
+			}
+			if to >= 0 {
+				p.next, p.epoch = to, -1 // the client no longer has a lost partition
+				l.k.Seek(p.Topic, p.Partition, to)
 			}
 		}
 		l.g.polled = polledState{l.as, l.positions()}

@@ -134,6 +134,10 @@ func (l *groupProgram) onPollTimeout() {
 		return
 	}
 	l.h.Logf(engine.Warn, "consumer poll timeout has expired: %s has not polled for %v, so it leaves group %s", l.g.Name(), l.g.cfg.MaxPollInterval, l.g.cfg.GroupID)
+	if l.keepsLostPositions() && len(l.parts) > 0 {
+		l.m.Expire()
+		return
+	}
 	l.expired = true
 	l.m.Close(func() { l.m = nil })
 	l.continueRevocation()

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -97,17 +98,21 @@ func Seek(g *GroupConsumer, name client.TopicPartition, offset int64) error {
 	return nil
 }
 
-// updatePolled notes a position that has changed between polls.
+// updatePolled notes a position that the caller has changed or looked up between polls.
 func (l *groupProgram) updatePolled(p *groupPart) {
 	if l.poll != nil || !l.g.cfg.ManualPoll {
 		return
 	}
-	list := xslices.Filter(l.g.polled.positions, func(o position) bool { return o.TopicPartition != p.TopicPartition })
-	if p.next >= 0 {
-		list = append(list, l.positionIn(p))
-		slices.SortStableFunc(list, byPartition)
+	polled, now := &l.g.polled, l.positionIn(p)
+	polled.as = cmp.Or(polled.as, l.as)
+	switch i, found := slices.BinarySearchFunc(polled.positions, now, byPartition); {
+	case found && p.next < 0:
+		polled.positions = slices.Delete(polled.positions, i, i+1)
+	case found:
+		polled.positions[i] = now
+	case p.next >= 0:
+		polled.positions = slices.Insert(polled.positions, i, now)
 	}
-	l.g.polled.positions = list
 }
 
 // anySought reports whether the caller may have chosen a position of this consumer, or an offset that its group has committed.

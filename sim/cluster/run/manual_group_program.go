@@ -300,7 +300,9 @@ func (l *groupProgram) onPosition(topic string, id client.TopicID, partition int
 			l.g.skipped = append(l.g.skipped, name)
 		}
 	}
-	l.updatePolled(p)
+	if why == history.WhySeek || l.g.joinsInPoll { // the others may get a partition again without the caller's knowledge
+		l.updatePolled(p)
+	}
 	l.awaitRecords()
 	l.answerPosition()
 	if p.beyond && (why == history.WhyReset || why == history.WhyLatest) {

@@ -149,9 +149,12 @@ func (l *txnProgram) begin(x *transaction) {
 func (l *txnProgram) sendIn(x *transaction, m *Sent) {
 	l.do(func(next func()) {
 		defer next()
-		if x.number == 0 || x.err != nil && l.broken == nil {
-			l.p.done(m, l.h.Now(), history.Fail, -1, x.refusal())
+		if x.number == 0 {
+			l.p.done(m, l.h.Now(), history.Fail, -1, x.err)
 			return
+		}
+		if x.err != nil {
+			l.c.FailTransaction()
 		}
 		m.txn = x.number
 		l.take(m, x)
@@ -268,6 +271,21 @@ func (x *transaction) refusal() error {
 		return x.err
 	}
 	return fmt.Errorf("%w: %w", client.ErrMustAbort, x.err)
+}
+
+// explain adds the cause to the error of a record that the client has refused or dropped because of an earlier error. x may be nil.
+func (x *transaction) explain(err error) error {
+	if x == nil || err != client.ErrMustAbort && err != client.ErrAborted {
+		return err
+	}
+	switch cause := x.cause(); {
+	case cause == nil:
+		return err
+	case errors.Is(cause, err):
+		return cause
+	default:
+		return fmt.Errorf("%w: %w", err, cause)
+	}
 }
 
 // cause returns why a transaction cannot be committed.

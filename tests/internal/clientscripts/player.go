@@ -340,13 +340,13 @@ var exceptions = []struct {
 	name string
 	errs []error
 }{
+	{"INVALID_PRODUCER_EPOCH", []error{kerr.InvalidProducerEpoch}},
 	{"KafkaException", []error{kerr.CorruptMessage, client.ErrMustAbort}},
 	{"CommitFailedException", []error{run.ErrNotInGroup, kerr.UnknownMemberID, kerr.IllegalGeneration, kerr.StaleMemberEpoch}},
 	{"IllegalStateException", []error{client.ErrNotAssigned}},
 	{"IllegalArgumentException", []error{run.ErrNegativeOffset}},
 	{"OffsetOutOfRangeException", []error{kerr.OffsetOutOfRange}},
 	{"NoOffsetForPartitionException", []error{client.ErrNoOffset}},
-	{"ABORTED", []error{client.ErrAborted}},
 	{"MESSAGE_TOO_LARGE", []error{client.ErrRecordTooLarge}},
 	{"REQUEST_TIMED_OUT", []error{client.ErrDeliveryTimeout, client.ErrBufferFull, client.ErrUnknownTopic, client.ErrTimeout}},
 }
@@ -363,6 +363,9 @@ func resultOf(err error, value any) string {
 	}
 	if code, hasCode := errors.AsType[*kerr.Error](err); hasCode {
 		return code.Message
+	}
+	if errors.Is(err, client.ErrAborted) { // by the application, or else it has the name of its cause
+		return "ABORTED"
 	}
 	return err.Error()
 }

@@ -3,6 +3,7 @@ package clientscripts
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 
 	"trial/client"
@@ -25,8 +26,15 @@ type generator struct {
 }
 
 func (g *generator) add(format string, args ...any) {
-	g.steps = append(g.steps, fmt.Sprintf(format, args...))
+	for step := range strings.SplitSeq(fmt.Sprintf(format, args...), "; ") {
+		if isForTest(step) && len(g.steps) > 0 && !isForTest(g.steps[len(g.steps)-1]) {
+			g.steps = append(g.steps, "sleep 1") // or latency decides whether it meets the client's requests in flight
+		}
+		g.steps = append(g.steps, step)
+	}
 }
+
+func isForTest(step string) bool { return slices.Contains(testVerbs, parseCall(step).verb) }
 
 func pick[T any](g *generator, values ...T) T { return values[g.IntN(len(values))] }
 
@@ -133,7 +141,7 @@ func (g *generator) batching() {
 		g.add("%s; sleep 9", change)
 		g.do(4,
 			func() { g.add("batches %d %d", pick(g, 6, 7), pick(g, 1, 3)) }, g.step("batches 6 2"), g.step("poll 10; sleep 7"),
-			g.step("commit; sleep 7"), g.step("has; events"), g.step("pause all; count 20; paused; resume all"),
+			g.step("commit; sleep 7"), g.step("has; events"), g.step("pause all; poll 20; sleep 7; paused; resume all"),
 		)
 		g.add("has; events")
 	}

@@ -148,7 +148,7 @@ func consumerOptions(protocol client.Protocol, step call) func(*simtest.GroupCon
 			switch key, text := s[0], s[1]; {
 			case key == "topics":
 				cfg.Topics = strings.Split(text, ",")
-			case key == "on-assigned": // for the player
+			case key == "on-assigned" || key == "topic" || key == "partition": // for the player
 			case key == "group.instance.id":
 				cfg.InstanceID = text
 			case key == "assignor":

@@ -25,6 +25,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TransactionAbortedException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -134,6 +135,9 @@ public class ScriptPlayer implements ConsumerRebalanceListener {
     }
 
     private static String nameOf(Throwable e) {
+        if (e instanceof TransactionAbortedException) { // it has no error code
+            return "ABORTED";
+        }
         return e instanceof ApiException ? Errors.forException(e).name() : e.getClass().getSimpleName();
     }
 
