@@ -63,7 +63,7 @@ type Cluster struct {
 	outages       []rounds.Ended // under the faults that have stayed
 
 	// Only for Run.
-	mains        []any               // of the services
+	mains        []uintptr           // of the services
 	syncClock    func(time.Duration) // see runner
 	threads      []*thread
 	thread       *thread // that has its turn; nil if the test function or the simulation has

@@ -2,7 +2,6 @@ package simtest
 
 import (
 	"os"
-	"reflect"
 	"regexp"
 	"runtime"
 	"slices"
@@ -51,8 +50,7 @@ func (r *runner) checkClock(t testing.TB, a attempt, o *outcome) {
 var clockCall = regexp.MustCompile(`\btime\.(Now|Since|Until|After|AfterFunc|NewTimer|NewTicker|Tick)\(|\bcontext\.With(Timeout|Deadline)`)
 
 // mentionsClock reports whether the file of a function has a use of the clock.
-func mentionsClock(fn any) bool {
-	pc := reflect.ValueOf(fn).Pointer()
+func mentionsClock(pc uintptr) bool {
 	file, _ := runtime.FuncForPC(pc).FileLine(pc)
 	source, _ := os.ReadFile(file) // a binary may run without its source
 	return clockCall.Match(source)

@@ -161,7 +161,7 @@ type outcome struct {
 
 	// Only for Run.
 	effects  int
-	mains    []any // the functions of its services
+	mains    []uintptr // the code of its services; their closures would keep the whole run in memory
 	panicked any
 	// betweenSteps has the faults to aim, if the attempt records steps.
 	betweenSteps faults.Schedule

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 
@@ -45,7 +46,7 @@ func (c *Cluster) Service(name string, replicas int, main func(p *Process) error
 		c.must(run.StartMachine(c.stage, m.name, func(host *run.Process) run.Code { return c.newThread(m, host) }))
 		s.machines = append(s.machines, m.name)
 	}
-	c.services, c.mains = append(c.services, s), append(c.mains, main)
+	c.services, c.mains = append(c.services, s), append(c.mains, reflect.ValueOf(main).Pointer())
 	c.beginClientFaults()
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"weak"
 )
 
 // memoryOf returns the bytes that a run of a small pipeline allocates, and those that it still holds after its check.
@@ -55,6 +56,21 @@ func TestMemoryIsLinearInTheRecords(t *testing.T) {
 	fewAllocated, fewRetained := memoryOf(t, 2000, 0)
 	if allocated, retained := memoryOf(t, 20_000, 0); allocated > 13*fewAllocated || retained > 13*max(fewRetained, 4<<20) {
 		t.Errorf("ten times the records allocate %d bytes instead of %d, and hold %d instead of %d", allocated, fewAllocated, retained, fewRetained)
+	}
+}
+
+func TestAnOutcomeDoesNotKeepItsRunInMemory(t *testing.T) {
+	var cluster weak.Pointer[Cluster]
+	_, _, o := try(t, Config{Topics: orders, Idle: true}, withError(func(c *Cluster) {
+		cluster = weak.Make(c)
+		c.Service("app", 1, func(*Process) error { c.RunFor(time.Second); return nil })
+		c.RunFor(2 * time.Second)
+	}))
+	for i := 0; i < 100 && cluster.Value() != nil; i++ { // the goroutine of the run may still be ending
+		runtime.GC()
+	}
+	if cluster.Value() != nil || len(o.mains) != 1 {
+		t.Errorf("the cluster is still reachable, or the outcome has %d services", len(o.mains))
 	}
 }
 
