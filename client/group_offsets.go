@@ -10,7 +10,6 @@ import (
 	"trial/clock"
 	"trial/engine"
 	"trial/internal/timers"
-	"trial/internal/xslices"
 )
 
 // offsetsByName is the last version of OffsetCommit and OffsetFetch with topic names instead of
@@ -143,8 +142,13 @@ func (m *Member) fetchPositions() {
 		return
 	}
 	m.positioning = true
-	asked := xslices.Filter(m.k.parts, func(a *assignment) bool { return a.state == needsCommitted })
-	parts := xslices.Map(asked, func(a *assignment) TopicPartition { return TopicPartition{Topic: a.topic, Partition: a.partition} })
+	var asked []*assignment
+	var parts []TopicPartition
+	for _, a := range m.k.parts {
+		if a.state == needsCommitted {
+			asked, parts = append(asked, a), append(parts, TopicPartition{Topic: a.topic, Partition: a.partition})
+		}
+	}
 	m.Committed(parts, func(offsets []GroupOffset, err error) {
 		m.positioning = false
 		if err != nil && err != ErrTimeout {

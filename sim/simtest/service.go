@@ -89,7 +89,7 @@ type replica struct {
 //   - With the consumer protocol and no rebalance callback, the Commit of a member that has lost its partitions fails,
 //     where Java's commits nothing and reports success.
 //   - Auto-commit covers only the records of earlier polls. With the consumer protocol, Java's background thread can
-//     also commit those that the current poll returns.
+//     also commit those that the current poll returns, and a poll with fetched records may leave a revocation to a later one.
 //   - Clients don't create topics unless you set AllowAutoTopicCreation, and a producer knows the metadata of
 //     Config.Topics before its first Send. Records without a key go round-robin, where Java fills one partition's batch.
 //     PartitionsFor asks no broker.
