@@ -58,6 +58,7 @@ func (t *Tap) fetch(c *conn, at time.Duration, request kmsg.Request) answer {
 			}
 		}
 	}
+	c.fetching, c.fetched = s, at
 	return func(at time.Duration, response kmsg.Response) {
 		resp := response.(*kmsg.FetchResponse)
 		if resp.ErrorCode == 0 && resp.SessionID != 0 {
@@ -72,6 +73,20 @@ func (t *Tap) fetch(c *conn, at time.Duration, request kmsg.Request) answer {
 			}
 		}
 	}
+}
+
+// LeavesOut reports whether a machine has sent fetches since a time, and the latest one of each connection lacks a partition.
+func (t *Tap) LeavesOut(machine string, p Partition, since time.Duration) (fetches bool) {
+	for _, c := range t.conns { // unordered: the result is the same
+		if t.machines[c.client] != machine || c.fetched < since {
+			continue
+		}
+		if _, has := c.fetching[p]; has {
+			return false
+		}
+		fetches = fetches || len(c.fetching) > 0
+	}
+	return fetches
 }
 
 // fetched adds the records that a consumer passes to its user. Records below the offset next, control records and records

@@ -107,6 +107,9 @@ type conn struct {
 	// An idle consumer repeats a fetch that changes nothing in its session. If the latest request was one, these are its exchange and frame.
 	idle      *Exchange[answer]
 	idleFrame []byte
+
+	fetching session       // the partitions of its latest fetch
+	fetched  time.Duration // when that was sent
 }
 
 // answer handles the response to a request. It is nil if the response does not matter.
@@ -122,6 +125,7 @@ func (t *Tap) Sent(at time.Duration, id int, frame []byte) {
 	c := t.conns[id]
 	t.countRequest(c, at, frame)
 	if c != nil && c.idle != nil && wire.SameRequest(c.idleFrame, frame) {
+		c.fetched = at
 		t.pairs.await(id, int32(binary.BigEndian.Uint32(frame[4:])), c.idle)
 		return
 	}

@@ -103,3 +103,13 @@ func AllFrom(from *int, n int, holds func(i int) bool) bool {
 	}
 	return true
 }
+
+// LastIndex returns the index of the last element for which is returns true, or -1.
+func LastIndex[T any](list []T, is func(T) bool) int {
+	for i, x := range slices.Backward(list) {
+		if is(x) {
+			return i
+		}
+	}
+	return -1
+}

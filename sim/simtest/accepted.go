@@ -15,6 +15,7 @@ import (
 	"trial/internal/escape"
 	"trial/internal/service"
 	"trial/internal/service/baseline"
+	"trial/internal/service/identity"
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
 	"trial/internal/xslices"
@@ -77,7 +78,7 @@ func (c *Cluster) noteMistake(key string, e baseline.Entry) {
 
 // ownMistake returns that of a failure that is no broken promise. It has only its place in the test.
 func ownMistake(place string, faults tally) baseline.Entry {
-	return baseline.Entry{Kind: promise.NotWorking, Subject: place, Harm: promise.NoHarmShown.Name(), Needs: faults.families()}
+	return baseline.Entry{Kind: promise.NotWorking, Subject: place, Harm: identity.NoHarmShown.Name(), Needs: faults.families()}
 }
 
 // noteAssertion adds the mistake of a failed check. Its place has all callers in the test, because checks may share a helper.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 )
 
@@ -20,7 +21,7 @@ func (c *Cluster) acked(topics ...string) promise.Records {
 	var out promise.Records
 	for _, b := range c.saw.Tap.AckedBatches() {
 		if wanted(b.Topic) {
-			out = append(out, promise.OfBatch(b)...)
+			out = append(out, ledger.OfBatch(b)...)
 		}
 	}
 	for _, p := range c.untapped() {
@@ -62,5 +63,5 @@ func sentBy(producers []*Producer) (out promise.Records) {
 }
 
 func simulated(p *Producer, s *Sent) promise.Record {
-	return promise.OfProducer(p.p.Name(), p.required, s.at, s.s, s.txn.state())
+	return ledger.OfProducer(p.p.Name(), p.required, s.at, s.s, s.txn.state())
 }

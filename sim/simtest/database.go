@@ -151,19 +151,20 @@ func (tx *Tx) Add(effects *Effects, id string) {
 
 // database has the keys of a run.
 type database struct {
-	mu     sync.Mutex
-	values map[string]*string
-	log    []*wiretap.Statement // the committed transactions, with their keys and values
-	failed []*wiretap.Statement // after ErrUnknownOutcome
-	calls  map[string]int       // by machine
-	unsure map[string][]bool    // by machine: whether its next transactions, whose outcome is unknown, are committed
+	mu       sync.Mutex
+	values   map[string]*string
+	log      []*wiretap.Statement // the reads and the committed transactions, with their keys and values
+	failed   []*wiretap.Statement // after ErrUnknownOutcome
+	lastRead map[string][]string  // by machine
+	calls    map[string]int       // by machine
+	unsure   map[string][]bool    // by machine: whether its next transactions, whose outcome is unknown, are committed
 }
 
 // lock locks the database. The caller must not wait before it unlocks, because a kill could come then.
 func (db *database) lock() (unlock func()) {
 	db.mu.Lock()
 	if db.values == nil {
-		db.values, db.calls, db.unsure = map[string]*string{}, map[string]int{}, map[string][]bool{}
+		db.values, db.calls, db.unsure, db.lastRead = map[string]*string{}, map[string]int{}, map[string][]bool{}, map[string][]string{}
 	}
 	return db.mu.Unlock
 }
@@ -183,6 +184,7 @@ func (c *Cluster) commit(tx *Tx, machine string, err error) (done bool, _ error)
 		return false, nil
 	}
 	db.calls[machine]++
+	db.noteReads(tx, machine, c.Now())
 	if err != nil || len(tx.written)+len(tx.effects) == 0 {
 		return true, err
 	}
@@ -215,6 +217,20 @@ func (tx *Tx) statement(machine string, at time.Duration) *wiretap.Statement {
 		}
 	}
 	return s
+}
+
+// noteReads logs what a transaction has read, so that a report can follow a record through the database. A poller that reads the
+// same again adds nothing.
+func (db *database) noteReads(tx *Tx, machine string, at time.Duration) {
+	s := &wiretap.Statement{Machine: machine, Sent: at, Answered: at, Changed: -1}
+	for _, key := range slices.Sorted(maps.Keys(tx.read)) {
+		if v := tx.read[key]; v != nil {
+			s.Values = append(s.Values, key, *v)
+		}
+	}
+	if s.Values != nil && !slices.Equal(s.Values, db.lastRead[machine]) {
+		db.log, db.lastRead[machine] = append(db.log, s), s.Values
+	}
 }
 
 func (db *database) committed() []*wiretap.Statement {

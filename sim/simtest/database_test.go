@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// ledger stores orders. store gets a function that runs one transaction.
-func ledger(fault string, store func(call func(func(*Tx)) error, rows *Effects, id string) error) func(*Cluster) error {
+// ledgerTest stores orders. store gets a function that runs one transaction.
+func ledgerTest(fault string, store func(call func(func(*Tx)) error, rows *Effects, id string) error) func(*Cluster) error {
 	return func(c *Cluster) error {
 		rows := c.Effects("rows")
 		call := func(f func(*Tx)) error {
@@ -74,14 +74,14 @@ func TestTransactionsUnderFaults(t *testing.T) {
 		test func(*Cluster) error
 		want string
 	}{
-		"one transaction, killed":  {ledger(kill, idempotent), ""},
-		"one transaction, unknown": {ledger(reset, idempotent), ""},
-		"two transactions":         {ledger(kill, keyFirst(0)), "was lost"},
-		"the error is ignored": {ledger(reset, func(call func(func(*Tx)) error, rows *Effects, id string) error {
+		"one transaction, killed":  {ledgerTest(kill, idempotent), ""},
+		"one transaction, unknown": {ledgerTest(reset, idempotent), ""},
+		"two transactions":         {ledgerTest(kill, keyFirst(0)), "was lost"},
+		"the error is ignored": {ledgerTest(reset, func(call func(func(*Tx)) error, rows *Effects, id string) error {
 			_ = idempotent(call, rows, id)
 			return nil
 		}), "was lost"},
-		"a retry without a key": {ledger(reset, func(call func(func(*Tx)) error, rows *Effects, id string) error {
+		"a retry without a key": {ledgerTest(reset, func(call func(func(*Tx)) error, rows *Effects, id string) error {
 			for err := ErrUnknownOutcome; err != nil; {
 				err = call(func(tx *Tx) { tx.Add(rows, id) })
 			}
@@ -123,10 +123,10 @@ func TestTransactionsAreSerializableAndAtomic(t *testing.T) {
 }
 
 func TestAKeptFailureIsAimedAtALaterCall(t *testing.T) {
-	r, a, _ := try(t, oneBroker, ledger("", keyFirst(0)))
+	r, a, _ := try(t, oneBroker, ledgerTest("", keyFirst(0)))
 	must(t, a.applyShrunk("8.5s kill service 1 after call for 1s"))
 	says(t, r.run(a, nil, ""), "was lost")
-	r.fn = ledger("", keyFirst(2))
+	r.fn = ledgerTest("", keyFirst(2))
 	says(t, r.run(a, nil, ""), "")
 	loses := func(in input) bool { return r.run(in.attempt, nil, "").Broken != "" }
 	if !slices.ContainsFunc(r.aimAgain(input{attempt: a}, nil), loses) {

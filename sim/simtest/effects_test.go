@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/sim/cluster/plan"
 	"trial/sim/cluster/run"
@@ -266,7 +267,7 @@ func TestAnEffectThatBrokersLost(t *testing.T) {
 			leader-elected n? orders-0@1
 			truncated n? offset=1`}.check(t, o, f)
 	for _, e := range f.Events {
-		if e.Wrong != (e.Kind == promise.EvProduced) {
+		if e.Wrong != (e.Kind == ledger.Produced) {
 			t.Errorf("%+v", e)
 		}
 	}

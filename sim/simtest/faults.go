@@ -12,8 +12,10 @@ import (
 	"trial/internal/report/explain"
 	"trial/internal/service"
 	"trial/internal/service/goprogram"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
+	"trial/internal/service/text"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
@@ -57,7 +59,7 @@ func (s *script) faultList(list promise.Faults) string {
 
 func (s *script) faultSteps(list promise.Faults) (steps []explain.Step) {
 	for _, f := range list {
-		for _, x := range s.steps.Shown(f) {
+		for _, x := range text.FaultSteps(s.steps, f) {
 			steps = append(steps, explain.Step{At: x.At, Text: x.Text})
 		}
 	}
@@ -91,7 +93,7 @@ func (c *Cluster) tellEnd(at clock.Instant, text string, nodes []string) {
 func (c *Cluster) struck(f run.Struck) {
 	if f.Skipped == "" && !f.Ended {
 		c.noteKill(f)
-		c.tell(f.At, c.script.own, promise.TextOf(c.clientFaults.occurred(f.Fault)), f.Nodes, f.Fault)
+		c.tell(f.At, c.script.own, ledger.TextOf(c.clientFaults.occurred(f.Fault)), f.Nodes, f.Fault)
 		c.saw.FollowSteps(func(x promise.FaultStep) { c.note(note{Kind: noteStep, Step: &x}) })
 		c.db.disconnect(f)
 		c.followGiven(f)

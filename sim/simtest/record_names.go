@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"trial/internal/service/promise"
+	"trial/internal/service/ledger"
 )
 
 // recordName is how checkers name a record: by the incarnation of its producer and a number.
@@ -36,7 +36,7 @@ func (c *Cluster) named(sentence string) string {
 		for _, p := range c.producers {
 			for _, s := range p.sent {
 				if id := s.s.Record; id != 0 && id.Name() == name {
-					return name + promise.Content(s.Key, s.Value)
+					return name + ledger.Content(s.Key, s.Value)
 				}
 			}
 		}

@@ -5,6 +5,7 @@ import (
 
 	"trial/faults"
 	"trial/internal/service"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 )
 
@@ -19,7 +20,7 @@ func (r *runner) explained(a attempt, o outcome, again func(attempt) outcome) ou
 	switch {
 	case slices.ContainsFunc(control.script.story, func(f promise.Fault) bool { return f.At == kill.At && f.Text == kill.Text }): // another fault caused it
 	case control.key() == "" && len(control.Met.Accepted)+len(control.Met.Surveyed) == 0:
-		a.rerun = promise.RerunProcessed
+		a.rerun = ledger.RerunProcessed
 	case control.key() == o.key():
 		a.rerun = o.FirstLoss.After(control.FirstLoss)
 	}

@@ -7,6 +7,7 @@ import (
 	"trial/checks/history"
 	"trial/internal/report/explain"
 	"trial/internal/report/recording"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
@@ -62,7 +63,7 @@ func (c *Cluster) lossToTell(rec *recording.Recording, leadsReport bool) (explai
 	var named history.RecordID
 	for _, p := range c.producers {
 		for _, s := range p.sent {
-			rec.Contents[s.s.Record] = promise.Content(s.Key, s.Value)
+			rec.Contents[s.s.Record] = ledger.Content(s.Key, s.Value)
 			if r := simulated(p, s); c.found != nil && promise.Place(r) == promise.Place(c.found.Record) && r.Value == c.found.Record.Value {
 				named = s.s.Record
 			}

@@ -12,6 +12,7 @@ import (
 
 	"trial/clock"
 	"trial/internal/process"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/simtest/internal/memory"
@@ -37,7 +38,7 @@ type survivor struct {
 }
 
 func (s survivor) isIn(text string) bool {
-	return text == s.ID || text == s.Value || promise.HasID(s.ID, text)
+	return text == s.ID || text == s.Value || ledger.HasID(s.ID, text)
 }
 
 // A correct outbox has survivors in many runs. So a run reports mostSurvivors of a kind, and a test examines mostExamined such runs.

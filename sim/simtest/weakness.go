@@ -8,6 +8,7 @@ import (
 	"trial/checks"
 	"trial/engine/kafka/weakness"
 	"trial/internal/service/baseline"
+	"trial/internal/service/identity"
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
 	"trial/internal/xslices"
@@ -119,7 +120,7 @@ func (r *runner) isFinding(a attempt, o *outcome, run func(attempt) outcome) boo
 
 // warningOfFinding returns the warning for a run for which isFinding holds.
 func warningOfFinding(name string, o *outcome, replay string) warning {
-	w := warning{run: name, harm: promise.NoHarmShown, replay: replay}
+	w := warning{run: name, harm: identity.NoHarmShown, replay: replay}
 	kind := string(o.Briefs[o.fails[0].text].Weakness.Kind)
 	w.cause = search.WarningCause{Code: kind, Known: kind}
 	w.headline, w.details = promise.Lines(o.printed(0).text)

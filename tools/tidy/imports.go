@@ -144,7 +144,7 @@ var ImportRules = []ImportRule{
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "the one place where Kafka meets the simulator"},
 	{Of: []string{"internal/report/recording"}, May: []string{"sim/cluster/plan", "sim", "sim/cluster/run", "engine", "engine/kafka/view", "client/workload", "checks", "checks/bytes", "checks/history", "clock", "internal/record", "internal/wire", "internal/wiretap", "internal/phrase", "internal/xslices"},
 		Third: []string{"github.com/twmb/franz-go/pkg"}, Why: "it keeps what happened, and knows nothing of who asks"},
-	{Of: []string{"internal/report/explain"}, May: []string{"faults", "sim/cluster/plan", "client/workload", "internal/escape", "sim/cluster/world", "internal/wire", "internal/report/recording", "sim/cluster/run", "engine", "engine/kafka/view", "checks", "checks/history", "clock", "internal/xslices", "internal/phrase"}, Third: []string{"github.com/twmb/franz-go/pkg"},
+	{Of: []string{"internal/report/explain"}, May: []string{"internal/service/ledger", "internal/wiretap", "faults", "sim/cluster/plan", "client/workload", "internal/escape", "sim/cluster/world", "internal/wire", "internal/report/recording", "sim/cluster/run", "engine", "engine/kafka/view", "checks", "checks/history", "clock", "internal/xslices", "internal/phrase"}, Third: []string{"github.com/twmb/franz-go/pkg"},
 		Why: "it makes sentences from a recording, and knows nothing of who prints them"},
 	{Of: []string{"cmd/simrun/internal/matrix"}, May: []string{"internal/report", "sim/strimzi", "sim/cluster/shrink", "sim/cluster/run", "sim/cluster/scenario", "client/workload", "internal/xslices", "sim/cluster/plan", "internal/phrase"}, Why: "combinations of settings are clusters that it asks others about"},
 	{Of: []string{"cmd/simrun/internal/sizing"}, May: []string{"internal/amount", "internal/report", "sim/cluster/plan", "sim/cluster/run", "client/workload", "checks/history", "engine", "engine/kafka/view", "clock"}, Why: "it computes, and runs a plan to check the result"},
@@ -217,7 +217,15 @@ var ImportRules = []ImportRule{
 		Why: "simrun try and Go tests share it, so it knows neither"},
 	{Of: []string{"internal/service/rounds"}, May: []string{"checks/history", "engine/kafka", "internal/phrase", "internal/verdict", "engine/kafka/ondemand", "sim/cluster/world", "internal/service/known", "internal/service/exits", "sim", "engine", "sim/cluster/where", "engine/kafka/control/configs", "net/simnet", "internal/wiretap", "internal/xslices", "internal/service", "internal/service/promise", "sim/cluster/scenario", "sim/cluster/plan", "sim/cluster/run", "faults", "clock"},
 		Third: []string{"github.com/twmb/franz-go/pkg/kerr", "github.com/twmb/franz-go/pkg/kmsg"}, Why: "programs and Go tests share it, so it does not know how services run"},
-	{Of: []string{"internal/service/promise"}, May: []string{"internal/intern", "internal/service", "internal/phrase", "internal/xslices", "internal/wire", "internal/wiretap", "sim/cluster/plan", "sim/cluster/run", "internal/report/...", "checks", "checks/history", "client", "engine", "engine/kafka/view", "faults", "clock"},
+	{Of: []string{"internal/service/ledger"}, May: []string{"internal/service", "internal/intern", "internal/xslices", "internal/wire", "internal/wiretap", "sim/cluster/run", "checks", "checks/history", "client", "engine", "engine/kafka/view", "faults", "clock"},
+		Third: []string{kerrPackage}, Why: "it has what happened, and no blame or wording"},
+	{Of: []string{"internal/service/identity"}, May: []string{"internal/service/ledger", "internal/service", "internal/xslices", "internal/wiretap", "checks/history", "engine/kafka/view", "faults"},
+		Why: "users store identities, so no cause and no sentence may change one"},
+	{Of: []string{"internal/service/causes"}, May: []string{"internal/service/ledger", "internal/service", "internal/phrase", "internal/xslices", "internal/wire", "internal/wiretap", "sim/cluster/run", "checks", "checks/history", "engine/kafka/view", "faults"},
+		Third: []string{kerrPackage, "github.com/twmb/franz-go/pkg/kmsg"}, Why: "a cause is a code with events of the ledger, and has no words"},
+	{Of: []string{"internal/service/text"}, May: []string{"internal/service/ledger", "internal/service/causes", "internal/service", "internal/phrase", "internal/xslices", "internal/wire", "internal/wiretap", "internal/report/recording", "sim/cluster/plan", "faults", "clock"},
+		Why: "it words the events of a proof"},
+	{Of: []string{"internal/service/promise"}, May: []string{"internal/service/baseline", "internal/intern", "internal/service", "internal/phrase", "internal/xslices", "internal/wire", "internal/wiretap", "sim/cluster/plan", "sim/cluster/run", "internal/report/...", "checks", "checks/history", "client", "engine", "engine/kafka/view", "faults", "clock"},
 		Third: []string{kerrPackage, "github.com/twmb/franz-go/pkg/kmsg"}, Why: "it reads what happened, and does not know how services run"},
 	{Of: []string{"internal/service/project"}, May: []string{"internal/yamlfile", "internal/kafkaenv", "sim/strimzi", "sim/cluster/plan", "clock", "host/serve", "engine/kafka/control/configs", "internal/phrase", "internal/textfile", "internal/xslices"},
 		Third: []string{"go.yaml.in/yaml/v3", "github.com/compose-spec/compose-go/v2", "github.com/sirupsen/logrus", "github.com/spf13/pflag", "mvdan.cc/sh/v3"}, Why: "it reads a project, and does not know how services run"},
@@ -225,7 +233,8 @@ var ImportRules = []ImportRule{
 		Third: []string{"go.yaml.in/yaml/v3", "github.com/compose-spec/compose-go/v2", "golang.org/x/net/http/httpguts", "mvdan.cc/sh/v3/syntax"}, Why: "it describes a trial, and runs nothing"},
 	{Of: []string{"internal/service/blame"}, May: []string{"internal/wiretap", "internal/xslices", "internal/program", "internal/service/promise"}, Why: "it reads the events of a run that has ended"},
 	{Of: []string{"internal/service/search"}, May: []string{"sim/cluster/where", "clock", "faults", "internal/atomicfile", "internal/verdict", "internal/phrase", "internal/textfile", "internal/xslices", "internal/service/..."}, Why: "it knows runs only through its executor"},
-	{Of: []string{"internal/service/baseline"}, May: []string{"engine/kafka/weakness", "internal/yamlfile", "faults", "internal/verdict", "internal/phrase", "internal/atomicfile", "internal/input", "internal/textfile", "internal/xslices", "internal/service/..."}, Third: []string{"go.yaml.in/yaml/v3"}, Why: "it only reads and writes a file"},
+	{Of: []string{"internal/service/baseline"}, May: []string{"engine/kafka/weakness", "internal/yamlfile", "faults", "internal/verdict", "internal/phrase", "internal/atomicfile", "internal/input", "internal/textfile", "internal/xslices", "internal/service/exits", "internal/service/known", "internal/service/identity", "internal/service/ledger", "internal/service"},
+		Third: []string{"go.yaml.in/yaml/v3"}, Why: "it matches identities, and must not see an explanation"},
 	{Of: []string{"try/internal/shard"}, May: []string{"internal/verdict", "internal/atomicfile", "try/internal/report", "internal/phrase", "internal/xslices", "internal/service/..."}, Why: "it only merges reports"},
 	{Of: []string{"try/internal/ruling"}, May: []string{"internal/report/timeline", "internal/verdict", "internal/wiretap", "internal/service/blame", "internal/service/spec", "internal/xslices", "internal/program/supervisor", "internal/service/..."}, Why: "it has only values"},
 	{Of: []string{"try/internal/checker"}, May: []string{"internal/verdict", "checks", "sim/cluster/run", "internal/service/formula", "internal/service/compare", "internal/service/spec", "try/internal/ruling", "internal/phrase", "internal/xslices", "internal/service/..."},
@@ -268,6 +277,11 @@ var ImportRules = []ImportRule{
 		Third: []string{"github.com/spf13", "github.com/prometheus", "github.com/schollz/progressbar", "golang.org/x/sys", "golang.org/x/term", "github.com/twmb/franz-go/pkg/kmsg", "pgregory.net/rapid"}, Why: "faces use the whole"},
 }
 
+// Whoever may import promise may also import the packages from which it assembles a failure.
+const promisePackage = "internal/service/promise"
+
+var partsOfPromise = []string{"internal/service/ledger", "internal/service/identity", "internal/service/causes", "internal/service/text"}
+
 // withFeatures adds the internal packages that build on the simulator to a list.
 func withFeatures(packages ...string) []string { return append(packages, features...) }
 
@@ -308,6 +322,7 @@ func (r *ImportRule) allows(pkg, imported string) bool {
 	if own, ok := strings.CutPrefix(imported, Module+"/"); ok {
 		return own == pkg || under(own, r.May...) || own == xkerrPackage && r.allows(pkg, kerrPackage) ||
 			own == "engine/kafka/weakness" && (pkg == "checks" || pkg == "engine/kafka/view" || under("checks", r.May...) || under("engine/kafka/view", r.May...)) ||
+			slices.Contains(partsOfPromise, own) && (pkg == promisePackage || under(promisePackage, r.May...)) ||
 			own == "faults/catalog" && (pkg == "faults" || under("faults", r.May...))
 	}
 	if first, _, _ := strings.Cut(imported, "/"); !strings.Contains(first, ".") {

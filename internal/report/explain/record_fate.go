@@ -4,12 +4,16 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
+	"time"
 
 	"trial/checks"
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine/kafka/view"
 	"trial/internal/report/recording"
+	"trial/internal/service/ledger"
+	"trial/internal/wiretap"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
@@ -20,45 +24,48 @@ func (l *life) replicated() {
 		l.nextCrash()
 		return
 	}
-	has := []int32{l.leader}
-	for i := range l.r.Facts {
-		x := &l.r.Facts[i]
-		node := int32(x.Node)
-		if f, ok := x.Fact.(view.BecameLeader); ok && l.part.is(&f.TP) && f.Start <= l.offset && l.next == 0 && (x.At > l.added || f.LeaderEpoch > l.epoch) {
-			l.electedWithout(x.At, node, fmt.Sprintf("Its log ended at offset %d, so it did not have the record", f.Start))
-		}
-		if x.At < l.added {
-			continue
-		}
-		had := slices.Index(has, node)
-		switch f := x.Fact.(type) {
-		case view.Appended:
-			if l.isCopy(&f) {
-				has = xslices.AppendNew(has, node)
-			}
-		case view.Truncated:
-			if l.part.is(&f.TP) && f.To <= l.offset && l.offset < f.End && had >= 0 {
-				has = slices.Delete(has, had, had+1)
-				l.overwritten(x.At)
-				l.tell(7, x.At, node, "n%d truncated its log to offset %d, which deleted the record", node, f.To)
-			}
-		case view.LogStartMoved:
-			if l.part.is(&f.TP) && f.From <= l.offset && l.offset < f.To && !l.deleted && l.gone == 0 {
-				l.deleted, l.deletedAt = true, x.At
-				l.tell(8, x.At, node, "n%d deleted the records below offset %d (retention or DeleteRecords)", node, f.To)
-			}
-		case view.LogOpened:
-			if l.part.is(&f.TP) && f.End <= l.offset && had >= 0 {
-				has = slices.Delete(has, had, had+1)
-				l.openedWithout(x.At, node, f.End)
-			}
+	fate := l.inBrokers()
+	for _, e := range fate.Steps {
+		switch at, node := clock.Instant(e.At), brokerID(e.Node); {
+		case e.Kind == ledger.Elected && e.Offset <= l.offset:
+			l.electedWithout(at, node, fmt.Sprintf("Its log ended at offset %d, so it did not have the record", e.Offset))
+		case e.Kind == ledger.Elected:
+			l.electedWithout(at, node, fmt.Sprintf("Its log had another record at offset %d", l.offset))
+		case e.Kind == ledger.Truncated:
+			l.tell(7, at, node, "n%d truncated its log to offset %d, which deleted the record", node, e.Offset)
+		case e.Kind == ledger.Recovered:
+			l.openedWithout(at, node, e.Offset)
+		case e.Kind == ledger.Deleted:
+			l.deleted, l.deletedAt = true, at
+			l.tell(8, at, node, "n%d deleted the records below offset %d (retention or DeleteRecords)", node, e.Offset)
 		}
 	}
-	l.shrunk()
+	if l.gone = clock.Instant(fate.Gone); fate.Shrunk != nil {
+		l.tell(9, clock.Instant(fate.Shrunk.At), l.leader, "The ISR of %s shrank to n%d alone", l.part.name, l.leader)
+	}
 	hw, at, node := earliest(l.r.Facts, func(_ int32, f *view.HWMoved) bool { return f.Leader && f.To > l.offset && l.part.is(&f.TP) }, l.added)
 	if at >= 0 && (l.gone == 0 || at < l.gone) {
 		l.tell(6, at, node, "The high watermark of %s reached %d: the record was committed", l.part.name, hw.To)
 	}
+}
+
+// inBrokers returns what the brokers did with the record.
+func (l *life) inBrokers() ledger.Fate {
+	in, added := wiretap.Partition{Topic: l.r.Topic(l.sent.Topic), Number: int(l.sent.Partition)}, time.Duration(l.added)
+	var events []ledger.BrokerEvent
+	for _, x := range l.r.Facts {
+		if e := ledger.BrokerEventOf(time.Duration(x.At), fmt.Sprint("n", int32(x.Node)), x.Fact); e.In == in {
+			events = append(events, e)
+		}
+	}
+	isGone := l.r.Plan.Engine == nil && l.lost()
+	return ledger.FateOf(events, ledger.Append{In: in, Offset: l.offset, Leader: fmt.Sprint("n", l.leader), At: added, Since: added, Epoch: l.epoch,
+		IsGone: func(time.Duration) bool { return isGone }})
+}
+
+func brokerID(name string) int32 {
+	id, _ := strconv.Atoi(name[1:]) // inBrokers has named it
+	return int32(id)
 }
 
 // isCopy reports whether a batch that a follower appended contains the record. Another epoch can have another record at its offset.
@@ -66,20 +73,9 @@ func (l *life) isCopy(a *view.Appended) bool {
 	return !a.AsLeader && a.LeaderEpoch == l.epoch && a.Base <= l.offset && l.offset <= a.Last && l.part.is(&a.TP)
 }
 
-// overwritten adds the leader that made a replica truncate a lost record at a time, if its log was long enough to hide the loss.
-func (l *life) overwritten(at clock.Instant) {
-	if l.next != 0 || l.r.Plan.Engine != nil || !l.lost() {
-		return
-	}
-	f, elected, node := latest(factsUntil(l.r.Facts, at), func(_ int32, f *view.BecameLeader) bool { return l.part.is(&f.TP) })
-	if node != 0 && f.LeaderEpoch > l.epoch {
-		l.electedWithout(elected, node, fmt.Sprintf("Its log had another record at offset %d", l.offset))
-	}
-}
-
 // electedWithout adds the first leader without the record, and the fault of the previous one. log describes its log.
 func (l *life) electedWithout(at clock.Instant, node int32, log string) {
-	l.next, l.gone = node, cmp.Or(l.gone, at)
+	l.next = node
 	if !l.crashed && !l.fault(9, l.leader, l.added, l.ledUntil(at), ". It was the leader of %s", l.part.name) {
 		l.fault(9, l.leader, since(l.added), l.added, ". It was the leader of %s", l.part.name) // a cut that still lasted
 	}
@@ -92,31 +88,11 @@ func (l *life) openedWithout(at clock.Instant, node int32, end int64) {
 	if l.next != 0 && node != l.leader { // the record was gone before
 		weight = 5
 	}
-	if node == l.leader {
-		l.gone, l.crashed = cmp.Or(l.gone, at), true
-	}
+	l.crashed = l.crashed || node == l.leader
 	if !l.unsynced(weight, node, at) {
 		l.fault(weight, node, l.added, at, "")
 	}
 	l.tell(weight-1, at, node, "n%d recovered its log of %s. It ended at offset %d, without the record", node, l.part.name, end)
-}
-
-// shrunk adds when the ISR shrank to the leader of a lost record, if it stayed so until that leader failed.
-func (l *life) shrunk() {
-	var alone *isrChange
-	for _, c := range l.isrChanges() {
-		if c.at >= l.gone || c.at > l.added && c.leader != l.leader {
-			break
-		}
-		if !slices.Equal(c.isr, []int32{l.leader}) {
-			alone = nil
-		} else if len(c.left) > 0 {
-			alone = &c
-		}
-	}
-	if alone != nil {
-		l.tell(9, alone.at, l.leader, "The ISR of %s shrank to n%d alone", l.part.name, l.leader)
-	}
 }
 
 // nextCrash adds the first end of the leader after it has acknowledged a lost record, if the logs are not visible.

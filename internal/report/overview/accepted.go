@@ -3,12 +3,12 @@ package overview
 import (
 	"slices"
 
-	"trial/internal/service/baseline"
+	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
 
 // AddAccepted adds what the run of a row has shown of an accepted mistake.
-func (e *Evidence) AddAccepted(row string, o baseline.Occurrence) {
+func (e *Evidence) AddAccepted(row string, o promise.Occurrence) {
 	a := Accepted{ID: o.Entry.ID(), Records: len(o.Records), Steps: stepsOfEvents(o.Story), Rows: []string{row}}
 	if o.Unlisted {
 		a.NewRows = a.Rows

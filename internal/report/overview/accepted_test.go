@@ -11,7 +11,7 @@ import (
 func TestAnAcceptedMistakeHasItsRecordsAndNewSituationsFromAllShards(t *testing.T) {
 	entry := baseline.Entry{Kind: promise.Lost, Situations: []string{"stop"}}
 	shard := func(situation string) *Evidence {
-		e, o := new(Evidence), baseline.Occurrence{Entry: entry}
+		e, o := new(Evidence), promise.Occurrence{Entry: entry}
 		f := &promise.Failure{Record: promise.Record{Topic: "orders"}, Story: promise.Story{Events: []promise.Event{{Text: "committed"}}}}
 		o.Add(baseline.Entry{Situation: situation}, f)
 		e.AddAccepted(situation, o)

@@ -8,6 +8,7 @@ import (
 	"trial/internal/page"
 	"trial/internal/report/timeline"
 	"trial/internal/service/promise"
+	"trial/internal/service/text"
 	"trial/internal/xslices"
 )
 
@@ -91,7 +92,7 @@ func (e *Evidence) With(others ...*Evidence) *Evidence {
 func StepsOf(faults promise.Faults) (list []Step) {
 	for _, f := range faults {
 		if !f.Implied {
-			list = append(list, Step{At: time.Duration(f.At).Microseconds(), Text: f.Sentence()})
+			list = append(list, Step{At: time.Duration(f.At).Microseconds(), Text: text.Fault(f)})
 		}
 	}
 	return list

@@ -2,6 +2,7 @@ package overview
 
 import (
 	"trial/internal/report/timeline"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 )
 
@@ -105,8 +106,8 @@ type Step struct {
 	Text  string `json:"text"`
 	Wrong bool   `json:"wrong,omitempty"`
 	// Kind and Machine are set for the events of a violated guarantee.
-	Kind    promise.EventKind `json:"kind,omitempty"`
-	Machine string            `json:"machine,omitempty"`
+	Kind    ledger.Kind `json:"kind,omitempty"`
+	Machine string      `json:"machine,omitempty"`
 }
 
 // Labelled is a text with its heading.

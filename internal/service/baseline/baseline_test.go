@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"trial/internal/service"
-	"trial/internal/service/promise"
+	"trial/internal/service/identity"
 )
 
-var loss = Entry{Trial: "a", Kind: promise.Lost, Promise: "once", Service: "app", Step: "release", Needs: []service.Family{service.Ends}, Situation: "a kill"}
+var loss = Entry{Trial: "a", Kind: identity.Lost, Promise: "once", Service: "app", Step: "release", Observed: consumed, Needs: []service.Family{service.Ends}, Situation: "a kill"}
 
 func changed(change func(*Entry)) Entry {
 	e := loss
@@ -21,10 +21,9 @@ func changed(change func(*Entry)) Entry {
 
 func TestAnEntryCoversNoOtherMistake(t *testing.T) {
 	for name, change := range map[string]func(*Entry){
-		"symptom": func(e *Entry) { e.Kind = promise.Repeated },
+		"symptom": func(e *Entry) { e.Kind = identity.Repeated },
 		"service": func(e *Entry) { e.Service = "other" },
-		"step":    func(e *Entry) { e.Step = "delivery" },
-		"cause":   func(e *Entry) { e.Cause = "early-release" },
+		"sign":    func(e *Entry) { e.Step, e.Observed = "delivery", []identity.Sign{identity.Reset} },
 		"library": func(e *Entry) { e.Known = "a known bug" },
 		"faults":  func(e *Entry) { e.Needs = []service.Family{service.Refusals} },
 	} {

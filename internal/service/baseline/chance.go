@@ -5,7 +5,7 @@ import (
 
 	"trial/faults"
 	"trial/internal/service"
-	"trial/internal/service/promise"
+	"trial/internal/service/ledger"
 )
 
 // If a kill alone loses the record of an early commit, so does each kill that happens to come at that moment. Any edit of the code
@@ -24,7 +24,7 @@ func (g *Group) ListIfChance(member Entry, failed service.Schedule, situation st
 	if !g.isLimited() || g.Unproven || !member.Located || len(all) != 1 || len(all[0].Left) != 1 {
 		return
 	}
-	serviceOf := func(f faults.Fault) string { return promise.ServiceOf(f.Left[0].Node) }
+	serviceOf := func(f faults.Fault) string { return ledger.ServiceOf(f.Left[0].Node) }
 	mayHit := func(f faults.Fault) bool {
 		return slices.Contains(endsLike[all[0].Action], f.Action) && f.Request.When == "" && serviceOf(f) == serviceOf(all[0])
 	}

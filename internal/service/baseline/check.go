@@ -3,13 +3,14 @@ package baseline
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
 	"trial/internal/service"
+	"trial/internal/service/identity"
 	"trial/internal/service/known"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
 
@@ -22,13 +23,13 @@ func IsReason(text string) bool {
 }
 
 var (
-	kinds    = slices.Concat(promise.Symptoms, warnings)
+	kinds    = slices.Concat(identity.Symptoms, warnings)
 	ruleCode = regexp.MustCompile(`^[A-Z][A-Z\d]*$`)
 )
 
 // isOfBroker reports whether the kind is the code of a rule. The package failure checks the values of such an entry.
 func (e Entry) isOfBroker() bool {
-	return ruleCode.MatchString(string(e.Kind)) && !slices.Contains(kinds, promise.Symptom(strings.ToLower(string(e.Kind))))
+	return ruleCode.MatchString(string(e.Kind)) && !slices.Contains(kinds, identity.Symptom(strings.ToLower(string(e.Kind))))
 }
 
 // whyWrong returns the end of a sentence about an entry of a file, or "" if it is right.
@@ -53,9 +54,9 @@ func (e Entry) whyWrong() string {
 	if strings.Contains(problem, " ") || e.IsWeakness() { // earlier releases have written a sentence
 		problem = ""
 	}
-	return cmp.Or(unknown("kind", kinds, e.Kind), unknown("harm", promise.HarmNames, e.Harm), unknown("step", promise.LossSteps, e.Step),
-		unknown("cause", append([]promise.Cause{Dropped}, promise.Causes...), e.Cause), unknown("needs", service.Families, e.Needs...),
-		unknown("observed", promise.Signs, e.Observed...), unknown("under", service.Families, slices.Concat(e.Under...)...), unknown("known", known.IDs(), problem),
+	return cmp.Or(unknown("kind", kinds, e.Kind), unknown("harm", identity.HarmNames, e.Harm), unknown("step", identity.LossSteps, e.Step),
+		unknown("cause", slices.Sorted(maps.Keys(causeWords)), e.Cause), unknown("needs", service.Families, e.Needs...),
+		unknown("observed", identity.Signs, e.Observed...), unknown("under", service.Families, slices.Concat(e.Under...)...), unknown("known", known.IDs(), problem),
 		unknown("role", append([]string{unusualRole}, roles...), xslices.Map(e.At, func(p Place) string { return p.Role })...))
 }
 

@@ -65,24 +65,23 @@
 //
 // # Entries from earlier releases
 //
-// Entries without a version keep their old matcher (legacy.go), even if simrun accept adds scenarios to them. It compares
-// cause, step and harm in place of observed, except in newer scenarios. Such an entry counts as version 1 unless it has
-// something that only version 2 wrote. Three forms can hide new bugs, so each test prints a note about them. To tighten
-// one, delete it and create the baseline again.
+// Read converts entries without a version (versions.go): a table maps their cause and step to the signs that such a
+// failure can have. Such an entry counts as version 1 unless it has something that only version 2 wrote. Three forms
+// can hide new bugs, so each test prints a note about them. To tighten one, delete it and create the baseline again.
 //
-//   - An entry without situations, harm and at accepts every failure with its cause, or with its step and needs, within
-//     its files (code) and scenarios (only).
-//   - An early commit without under accepts every loss with that cause at its commit in any scenario, and every such
+//   - An entry without situations, harm and at accepts every failure with its signs that is specific or has its needs,
+//     within its files (code) and scenarios (only).
+//   - An early commit without under accepts every early loss at its commit in any scenario, and every such
 //     loss under faults that are drawn anew.
 //   - A wrong result without observed has no direction.
 //
 // # Invariants
 //
 //   - an entry's identity contains no line number, broker or time
-//   - no explanation changes what an entry with a version accepts
+//   - no explanation changes what an entry accepts
 //   - no location proves an early commit, except for an entry from an earlier release
 //   - adding an entry preserves the user's comments and line endings
 //
 // Not here: the runs that try an entry (internal/service/search, internal/report/failure), and the identity of a failure
-// (internal/service/promise).
+// (internal/service/identity).
 package baseline

@@ -9,12 +9,12 @@ import (
 	"trial/engine/kafka/weakness"
 	"trial/internal/service"
 	"trial/internal/service/exits"
-	"trial/internal/service/promise"
+	"trial/internal/service/identity"
 	"trial/internal/xslices"
 )
 
 // Misplaced is the symptom of the warning about records in a wrong topic or partition.
-const Misplaced promise.Symptom = "misplaced"
+const Misplaced identity.Symptom = "misplaced"
 
 // Entry is a mistake, with the run that has shown it. Its YAML keys must not change.
 //
@@ -28,17 +28,17 @@ type Entry struct {
 	// Trial tells the trials of one folder apart. An entry without it holds for all.
 	Trial string `yaml:"trial,omitempty"`
 
-	Kind promise.Symptom `yaml:"kind"`
+	Kind identity.Symptom `yaml:"kind"`
 	// At has one place, or the lines of a setting. It is empty if the run shows none.
-	At        []Place       `yaml:"at,omitempty,flow"`
-	Known     string        `yaml:"known,omitempty"` // the problem of a library or of Kafka
-	Subject   string        `yaml:"subject,omitempty"`
-	Promise   string        `yaml:"promise,omitempty"`
-	Service   string        `yaml:"service,omitempty"`
-	Harm      string        `yaml:"harm,omitempty"` // see promise.HarmNames
-	Situation string        `yaml:"found-by,omitempty"`
-	Step      promise.Step  `yaml:"step,omitempty"`
-	Cause     promise.Cause `yaml:"cause,omitempty"`
+	At        []Place        `yaml:"at,omitempty,flow"`
+	Known     string         `yaml:"known,omitempty"` // the problem of a library or of Kafka
+	Subject   string         `yaml:"subject,omitempty"`
+	Promise   string         `yaml:"promise,omitempty"`
+	Service   string         `yaml:"service,omitempty"`
+	Harm      string         `yaml:"harm,omitempty"` // see identity.HarmNames
+	Situation string         `yaml:"found-by,omitempty"`
+	Step      identity.Step  `yaml:"step,omitempty"`
+	Cause     identity.Cause `yaml:"cause,omitempty"`
 	// Situations are those in which the mistake occurs.
 	Situations []string `yaml:"situations,omitempty"`
 	// Unproven says that some records in these situations do not prove the cause.
@@ -54,23 +54,24 @@ type Entry struct {
 
 	Seed uint64 `yaml:"seed"`
 	// Version is the service.Version that wrote the entry, or 0 before version 3. Observed has the signs of all its runs.
-	Version  int            `yaml:"version,omitempty"`
-	Observed []promise.Sign `yaml:"observed,omitempty,flow"`
-	Faults   string         `yaml:"faults,omitempty"` // as --faults takes them
+	Version  int             `yaml:"version,omitempty"`
+	Observed []identity.Sign `yaml:"observed,omitempty,flow"`
+	Faults   string          `yaml:"faults,omitempty"` // as --faults takes them
 
 	// Only the mistake of a run has these. Located says that At has the cause, and is no guess.
 	Located bool  `yaml:"-"`
 	Drawn   Drawn `yaml:"-"`
 	// Since is the first service.Version whose search had this run.
-	Since     int        `yaml:"-"`
-	Diagnosis *Diagnosis `yaml:"-"`
-	// NewlyExplained says that the entry of an earlier release for this lost record has no cause, and may call it a standstill.
-	NewlyExplained bool `yaml:"-"`
+	Since int `yaml:"-"`
 	// NewlyOdd says that earlier releases called this loss of an unusual record a silent loss.
 	NewlyOdd bool `yaml:"-"`
 	// Window is that of the sudden kill of the run, or nil. Source, unless it is nil, has the situation of the run without that kill.
 	Window *service.Window `yaml:"-"`
 	Source *Entry          `yaml:"-"`
+
+	// Only a migrated entry has these. AnyPlace says that its release recorded no location, or chose it by a cause. ProvesLine says that
+	// it accepted the failure in any scenario in which the code showed the same line.
+	AnyPlace, ProvesLine bool `yaml:"-"`
 
 	amongAll bool // one reason is for all mistakes of a trial, so it replaces no earlier one
 }
@@ -85,36 +86,36 @@ const (
 )
 
 // warnings are the kinds of mistakes in runs that have kept their promises.
-var warnings = []promise.Symptom{Misplaced, Incomplete, promise.Symptom(exits.Crash), promise.Symptom(exits.HangingStop), promise.Symptom(exits.Standstill),
-	promise.Symptom(exits.NeedlessExit), promise.Symptom(exits.DataRace), promise.Symptom(exits.Duplicates), promise.Symptom(exits.SideLoss),
-	promise.Symptom(exits.MissingOutput), promise.Symptom(exits.PhantomInput), promise.Symptom(exits.StuckCommit)}
+var warnings = []identity.Symptom{Misplaced, Incomplete, identity.Symptom(exits.Crash), identity.Symptom(exits.HangingStop), identity.Symptom(exits.Standstill),
+	identity.Symptom(exits.NeedlessExit), identity.Symptom(exits.DataRace), identity.Symptom(exits.Duplicates), identity.Symptom(exits.SideLoss),
+	identity.Symptom(exits.MissingOutput), identity.Symptom(exits.PhantomInput), identity.Symptom(exits.StuckCommit)}
 
 // IsWeakness reports whether one of Kafka's weaknesses has caused the failure.
 func (e Entry) IsWeakness() bool { return weakness.Kind(e.Known).Row().Kind != "" }
 
 // IsSilentLoss reports whether an ordinary record was lost.
-func (e Entry) IsSilentLoss() bool { return e.Harm == promise.SilentLoss.Name() }
+func (e Entry) IsSilentLoss() bool { return e.Harm == identity.SilentLoss.Name() }
 
 // FailsNoRun reports whether the mistake is a warning about a run that has kept its promises.
 func (e Entry) FailsNoRun() bool { return slices.Contains(warnings, e.Kind) }
 
 // Of returns an entry that has only a mistake.
-func Of(m promise.Mistake) Entry {
+func Of(m identity.Mistake) Entry {
 	e := Entry{Kind: m.Kind, Promise: m.Promise, Subject: m.Subject, Service: m.Service, Step: m.Step, Cause: m.Cause, Needs: m.Needs}
-	if m.Cause.IsEarlyRelease() {
+	if m.Cause == identity.EarlyRelease {
 		e.Under = [][]service.Family{m.Needs}
 	}
 	return e
 }
 
-func (e Entry) mistake() promise.Mistake {
-	return promise.Mistake{Kind: e.Kind, Promise: e.Promise, Subject: e.Subject, Service: e.Service, Step: e.Step, Cause: e.Cause, Needs: e.Needs}
+func (e Entry) mistake() identity.Mistake {
+	return identity.Mistake{Kind: e.Kind, Promise: e.Promise, Subject: e.Subject, Service: e.Service, Step: e.Step, Cause: e.Cause, Needs: e.Needs}
 }
 
 // String returns a name for the mistake.
 func (e Entry) String() string {
 	if e.Known != "" {
-		return promise.Mistake{Kind: e.Kind, Promise: e.Promise, Service: e.Service, Cause: promise.Cause(e.Known)}.String()
+		return identity.Mistake{Kind: e.Kind, Promise: e.Promise, Service: e.Service, Cause: identity.Cause(e.Known)}.String()
 	}
 	return e.mistake().String()
 }
@@ -138,21 +139,21 @@ func Title(name, place string) string { return strings.TrimSuffix(name+" at "+pl
 
 // ID is equal for entries that are about the same mistake of one trial. It may be accepted in several files, each with a reason.
 func (e Entry) ID() string {
-	identity := e.identity()
+	key := e.identity()
 	if e.Accepted != "" && len(e.Code) > 0 && !e.IsExact() {
-		identity += fmt.Sprintln(e.Code)
+		key += fmt.Sprintln(e.Code)
 	}
-	return fmt.Sprintf("%.4x", sha256.Sum256([]byte(identity)))
+	return fmt.Sprintf("%.4x", sha256.Sum256([]byte(key)))
 }
 
 func (e Entry) identity() string {
-	identity := fmt.Sprintln(e.Trial, e, len(e.Only) > 0)
+	key := fmt.Sprintln(e.Trial, e, len(e.Only) > 0)
 	if e.IsExact() {
-		return identity + fmt.Sprintln(e.Step, e.Harm, xslices.Map(e.At, func(p Place) string { return fmt.Sprintln(p.Role, p, compact(p.Call)) }))
+		return key + fmt.Sprintln(e.Step, e.Harm, xslices.Map(e.At, func(p Place) string { return fmt.Sprintln(p.Role, p, compact(p.Call)) }))
 	} else if e.Known == "" {
-		identity += fmt.Sprintln(e.Step, e.Needs)
+		key += fmt.Sprintln(e.Step, e.Needs)
 	}
-	return identity
+	return key
 }
 
 // List has entries in the order of their file.
@@ -180,6 +181,6 @@ func (l List) Accepted() List {
 // standstill there, which a shorter limit has made a failure.
 func (l List) AcceptingStandstill(run Entry) List {
 	return xslices.Filter(l.Accepted(), func(e Entry) bool {
-		return e.Harm == promise.Standstill.Name() && slices.ContainsFunc(run.Situations, e.Lists)
+		return e.Harm == identity.Standstill.Name() && slices.ContainsFunc(run.Situations, e.Lists)
 	})
 }

@@ -6,20 +6,20 @@ import (
 	"slices"
 
 	"trial/internal/service"
+	"trial/internal/service/identity"
 	"trial/internal/service/known"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
 
 // Dropped is the cause of a loss in which a service has given up a record after an error. Only exact entries have it.
-const Dropped promise.Cause = "dropped-after-error"
+const Dropped identity.Cause = "dropped-after-error"
 
 // IsExact reports whether an entry is limited to its situations, its harm and its place.
 func (e Entry) IsExact() bool { return e.Harm != "" || len(e.Situations) > 0 || len(e.At) > 0 }
 
 // isLimited reports whether an entry accepts an early commit only where it has lost records before.
 func (e Entry) isLimited() bool {
-	return len(e.Under) > 0 && (e.Version == 0 || e.Cause.IsEarlyRelease())
+	return len(e.Under) > 0 && (e.Version == 0 || e.isEarly())
 }
 
 // sourceFile matches a line of code in the name of a situation.
@@ -76,7 +76,7 @@ func (e Entry) isElsewhere(seen Entry) bool {
 func (e Entry) Resembles(seen Entry) bool {
 	a, b := e.mistake(), seen.mistake()
 	a.Needs = nil
-	if waits := promise.Standstill.Name(); e.Harm == waits || seen.Harm == waits { // the step at which records wait is chance
+	if waits := identity.Standstill.Name(); e.Harm == waits || seen.Harm == waits { // the step at which records wait is chance
 		a.Step = b.Step
 	}
 	return a.Explains(b)
@@ -90,7 +90,7 @@ var effectRoles = []string{"send", "call", "statement"}
 // hasDecidingPlace reports whether the place has decided the fate of the record. A commit or a setting serves all records.
 func (e Entry) hasDecidingPlace() bool {
 	deciding := []string{"handler", "exception", unusualRole}
-	if e.Cause == Dropped || slices.Contains(e.Observed, promise.Failed) {
+	if e.Cause == Dropped || slices.Contains(e.Observed, identity.Failed) {
 		deciding = append(deciding, effectRoles...)
 	}
 	return len(e.At) > 0 && slices.Contains(deciding, e.At[0].Role)
@@ -176,7 +176,7 @@ func Grouped(seen List) (groups []Group) {
 // Explains reports whether a run in any situation needs no further mistake than that of the entry.
 func (e Entry) Explains(seen Entry) bool {
 	// A call that loses records needs one entry, whichever fault makes it fail.
-	isSameCall := seen.Kind == promise.Lost && len(seen.At) > 0 && slices.Contains(effectRoles, seen.At[0].Role) && hasPlaces(e.At, seen.At)
+	isSameCall := seen.Kind == identity.Lost && len(seen.At) > 0 && slices.Contains(effectRoles, seen.At[0].Role) && hasPlaces(e.At, seen.At)
 	hasEvidence := seen.Cause != "" || seen.Known != "" || seen.hasDecidingPlace() || isSameCall && e.Cause == ""
 	return e.fits(seen) && (hasEvidence || (e.Cause == "" || e.Unproven) && includes(seen.Needs, e.Needs))
 }

@@ -8,6 +8,7 @@ import (
 
 	"trial/faults"
 	"trial/internal/service"
+	"trial/internal/service/identity"
 	"trial/internal/xslices"
 )
 
@@ -17,11 +18,11 @@ var changes = map[string]func(*Entry){
 	"moved":     func(e *Entry) { e.Situations = []string{"kill at new/b.py:9"} },
 	"unwatched": func(e *Entry) { e.At, e.Located = nil, false },
 	"guessed":   func(e *Entry) { e.Located = false },
-	"no-cause":  func(e *Entry) { e.Cause, e.At[0].Role = "", "commit" },
-	"skips":     func(e *Entry) { e.Cause, e.At[0].Role = "", unusualRole },
+	"no-cause":  func(e *Entry) { e.Cause, e.Observed, e.At[0].Role = "", consumed, "commit" },
+	"skips":     func(e *Entry) { e.Cause, e.Observed, e.At[0].Role = "", consumed, unusualRole },
 	"unproven":  func(e *Entry) { e.Unproven = true },
-	"cause":     func(e *Entry) { e.Cause = "early-release" },
-	"harm":      func(e *Entry) { e.Harm = "standstill" },
+	"cause":     func(e *Entry) { e.Cause, e.Observed = "early-release", consumed },
+	"harm":      func(e *Entry) { e.Harm, e.Observed = "standstill", []identity.Sign{identity.Pending} },
 	"function":  func(e *Entry) { e.At[0].Function = "publish" },
 	"file":      func(e *Entry) { e.At[0].File = "other.py" },
 	"call":      func(e *Entry) { e.At[0].Call = "flush()" },
@@ -37,10 +38,19 @@ var changes = map[string]func(*Entry){
 	"producer":  func(e *Entry) { e.Known = "librdkafka-5456" },
 }
 
+var consumed = []identity.Sign{identity.Consumed}
+
+// loaded returns an entry as Read does, if a release before version 3 has stored it.
+func loaded(e Entry) Entry {
+	e.Observed = nil
+	return e.migrated()
+}
+
 func dropped(words string) Entry {
 	e := loss
 	e.Accepted, e.Harm, e.Cause, e.Located, e.Faults = "later", "silent-loss", Dropped, true, "1s kill app-1"
 	e.At, e.Situations = []Place{{Role: "handler", Function: "charge", File: "pay.py", Call: "post(order)"}}, []string{"kill at a.py:3"}
+	e.Observed = []identity.Sign{identity.Failed}
 	for _, word := range strings.Fields(words) {
 		changes[word](&e)
 	}
@@ -59,7 +69,7 @@ func TestAnExactEntryAcceptsOnlyItsMistake(t *testing.T) {
 		{"default", "", "default, setting", "default unlisted, setting unlisted"},
 		{"consumer unwatched", "", "consumer unwatched unlisted", "producer unwatched, unwatched"},
 	} {
-		list := List{dropped(c.entry)}.InSource(func(string) []string { return strings.Split(c.source, "\n") })
+		list := List{loaded(dropped(c.entry))}.InSource(func(string) []string { return strings.Split(c.source, "\n") })
 		for want, runs := range []string{c.red, c.green} {
 			for _, run := range strings.Split(runs, ",") {
 				if got := len(list.Accepting(dropped(run))); got != want {
@@ -71,7 +81,7 @@ func TestAnExactEntryAcceptsOnlyItsMistake(t *testing.T) {
 }
 
 func TestAStoredEntryKeepsItsMeaning(t *testing.T) {
-	old := changed(func(e *Entry) { e.Accepted, e.Code = "later", Code{"handler": {"pay.py"}} })
+	old := loaded(changed(func(e *Entry) { e.Accepted, e.Code = "later", Code{"handler": {"pay.py"}} }))
 	elsewhere := dropped("")
 	elsewhere.Code = Code{"handler": {"other.py"}}
 	if !old.isWide() || !old.Covers(dropped("unlisted")) || !old.CoversFurther(dropped("refusal")) || old.CoversFurther(elsewhere) {
@@ -133,6 +143,7 @@ func TestAnEarlyCommitIsAcceptedOnlyWhereItHasLostRecords(t *testing.T) {
 	e := Grouped(List{early("pair"), early("refusal")})[0].Entry
 	old := e
 	old.Under = nil
+	e, old = loaded(e), loaded(old)
 	for run, want := range map[string]bool{
 		"pair": true, "pair moved": true, "unlisted pair random": true, "unlisted refusal random": true, "unlisted pair dense seed": true,
 		"unlisted": false, "unlisted pair": false, "unlisted pair dense": false, "unlisted random": false, "unlisted dense seed": false,

@@ -4,11 +4,12 @@ import (
 	"slices"
 
 	"trial/internal/service"
-	"trial/internal/service/promise"
+	"trial/internal/service/identity"
+	"trial/internal/service/known"
 	"trial/internal/xslices"
 )
 
-// An accepted entry matches what a run has observed. No match may depend on a cause, a step or a reason.
+// An entry matches the identity of a failure. No match may depend on its explanation.
 
 // Covers reports whether e matches the mistake seen in a run.
 func (e Entry) Covers(seen Entry) bool {
@@ -17,29 +18,50 @@ func (e Entry) Covers(seen Entry) bool {
 	}
 	if e.IsWeakness() { // a bug of the service can have the same facts, and must not hide behind it
 		return e.Known == seen.Known && e.hasSymptomOf(seen)
-	} else if seen.Kind == promise.Looping && e.Kind != promise.Looping {
+	} else if seen.Kind == identity.Looping && e.Kind != identity.Looping {
 		return e.coversLoop(seen)
-	} else if !e.matchesFacts() {
-		return e.coversByCause(seen)
+	} else if e.Accepted == "" || !e.IsExact() {
+		return e.coversAnywhere(seen)
+	} else if e.Version == 0 && e.Known != "" && e.Known != seen.Known { // it has no signs of its own that could tell another problem from it
+		return false
 	}
 	isKnown := e.Known != "" && e.Known == seen.Known && e.hasSymptomOf(seen) // a library's bug has its own evidence
 	return isKnown || e.hasFactsOf(seen) && e.allowsScenario(seen)
 }
 
+// coversAnywhere is for entries that no list of scenarios limits: regression cases, warnings, and the entries of the first release.
+func (e Entry) coversAnywhere(seen Entry) bool {
+	isSameProblem := e.Known == seen.Known || e.Known == known.NameOf(seen.Known) && e.Known != "" || e.Known == "" && slices.Contains(unnamedProblems, seen.Known)
+	switch {
+	case !isSameProblem || !e.hasSymptomOf(seen) || e.Accepted != "" && !e.Code.covers(seen.Code) || len(e.Only) > 0 && !slices.Contains(e.Only, seen.Situation):
+		return false
+	case e.Known != "": // its evidence is the same under all faults
+		return true
+	case seen.Window != nil && e.Accepted != "" && slices.Contains(e.Needs, service.Ends):
+		return e.hasFactsOf(seen)
+	}
+	return e.hasFactsOf(seen) && (e.MayOccurUnder(seen.Needs) || e.Cause != "" && (seen.isSpecific() && !slices.Contains(seen.Observed, identity.Failed) || e.isEarly() && seen.isEarly()) || e.hasLineOf(seen))
+}
+
+// isEarly reports whether the work on a lost record went on after its commit. The ledger shows that without any explanation.
+func (e Entry) isEarly() bool { return e.Cause == identity.EarlyRelease }
+
+// CoversFurther reports whether an entry of the first release covers a further record, after it has covered one in the same round.
+func (e Entry) CoversFurther(seen Entry) bool {
+	return !e.IsExact() && e.hasFactsOf(seen) && e.Code.covers(seen.Code)
+}
+
 // coversLoop is for an entry with the symptom that a loop has when the run goes on: a stall, crashes, rebalances, or a Go test whose wait
 // times out. Which limit comes first is chance, and earlier releases had none for loops.
 func (e Entry) coversLoop(seen Entry) bool {
-	isStall := e.Kind == promise.Lost && (e.Harm == promise.Standstill.Name() || e.Harm == "" && e.Cause == "" && (e.Step == "" || e.Step == "delivery"))
-	if !isStall && !slices.Contains([]promise.Symptom{promise.Crashing, promise.Rebalancing, promise.Stopped, promise.NotWorking}, e.Kind) || !agree(e.Service, seen.Service) {
+	isStall := e.Kind == identity.Lost && (e.Harm == identity.Standstill.Name() || e.Harm == "" && e.Cause == "" && (e.Step == "" || e.Step == "delivery"))
+	if !isStall && !slices.Contains([]identity.Symptom{identity.Crashing, identity.Rebalancing, identity.Stopped, identity.NotWorking}, e.Kind) || !agree(e.Service, seen.Service) {
 		return false
 	} else if !e.IsExact() {
 		return includes(seen.Needs, e.Needs) && (len(e.Only) == 0 || slices.Contains(e.Only, seen.Situation))
 	}
 	return e.allowsScenario(seen)
 }
-
-// matchesFacts is false for warnings, regression cases, and the entries of earlier releases.
-func (e Entry) matchesFacts() bool { return e.Version > 0 && e.Accepted != "" && e.IsExact() }
 
 func (e Entry) hasSymptomOf(seen Entry) bool {
 	return e.Kind == seen.Kind && e.Promise == seen.Promise && e.Subject == seen.Subject && agree(e.Service, seen.Service)
@@ -48,13 +70,17 @@ func (e Entry) hasSymptomOf(seen Entry) bool {
 // hasFactsOf compares all but the scenario.
 func (e Entry) hasFactsOf(seen Entry) bool {
 	seen.Cause = ""
-	isOdd := func(x Entry) bool { return x.Harm == promise.OddLoss.Name() } // the workload has made that record unusual
-	return e.hasSymptomOf(seen) && includes(e.Observed, seen.Observed) && isOdd(e) == isOdd(seen) && !e.isElsewhere(seen)
+	isOdd := func(x Entry) bool { return x.Harm == identity.OddLoss.Name() } // the workload has made that record unusual
+	return e.hasSymptomOf(seen) && includes(e.Observed, seen.Observed) && (e.Harm == "" || isOdd(e) == isOdd(seen)) && (e.AnyPlace || !e.isElsewhere(seen))
 }
 
 func (e Entry) allowsScenario(seen Entry) bool {
 	switch {
-	case slices.ContainsFunc(seen.Situations, e.Lists), e.predates(seen), e.hasLineOf(seen):
+	case slices.ContainsFunc(seen.Situations, e.Lists), e.hasLineOf(seen):
+		return true
+	case e.predates(seen) && (e.Version > 0 || e.isEarly() || !seen.isEarly() || e.MayOccurUnder(seen.Needs)):
+		return true
+	case e.ProvesLine && e.isEarly() == seen.isEarly() && (e.isEarly() && e.cannotList(seen) || seen.Located && (e.AnyPlace && e.MayOccurUnder(seen.Needs) || e.hasFilesOf(seen))):
 		return true
 	case seen.Window == nil:
 		return e.cannotList(seen) && (seen.isSpecific() || e.MayOccurUnder(seen.Needs))
@@ -67,19 +93,24 @@ func (e Entry) allowsScenario(seen Entry) bool {
 }
 
 // specificSigns say how a record went wrong. The others, such as a consumed record without an output, fit many bugs.
-var specificSigns = []promise.Sign{promise.Reset, promise.Unread, promise.Failed, promise.Unreplicated, promise.Redelivered, promise.DeliveredOnce}
+var specificSigns = []identity.Sign{identity.Reset, identity.Unread, identity.Failed, identity.Unreplicated, identity.Redelivered, identity.DeliveredOnce}
 
 func (e Entry) isSpecific() bool {
-	return e.Kind == promise.Uncommitted || len(e.Observed) > 0 && includes(specificSigns, e.Observed)
+	return e.Kind == identity.Uncommitted || len(e.Observed) > 0 && includes(specificSigns, e.Observed)
 }
 
 // hasLineOf reports whether a run went wrong in a specific way at the entry's line. A commit locates no loss, because one commit
 // serves all work that the code defers.
 func (e Entry) hasLineOf(seen Entry) bool {
 	lines := xslices.Filter(e.At, func(p Place) bool {
-		return p.File != "" && (e.Kind != promise.Lost || p.Role != "commit" && p.Role != "acknowledgement")
+		return p.File != "" && (e.Kind != identity.Lost || p.Role != "commit" && p.Role != "acknowledgement")
 	})
 	return seen.Located && seen.isSpecific() && hasPlaces(lines, seen.At)
+}
+
+// hasFilesOf reports whether a run went wrong at lines that the entry names.
+func (e Entry) hasFilesOf(seen Entry) bool {
+	return hasPlaces(xslices.Filter(e.At, func(p Place) bool { return p.File != "" }), seen.At)
 }
 
 // cannotList reports whether the faults of a run were drawn anew.
@@ -109,13 +140,7 @@ func (l List) Accepting(seen Entry) List {
 }
 
 func (l List) overrules(e, seen Entry) bool {
-	if !e.matchesFacts() {
-		return l.overrulesByCause(e, seen)
-	}
 	return !e.hasLineOf(seen) && slices.ContainsFunc(l.Kept(), func(k Entry) bool {
-		if k.Version == 0 { // it records no signs
-			k.Observed = seen.Observed
-		}
 		return k.hasFactsOf(seen) && (k.Situation == seen.Situation && k.Situation != "" || slices.ContainsFunc(seen.Situations, k.Lists))
 	})
 }
@@ -125,8 +150,10 @@ func (l List) WhyNew(seen Entry) (why string) {
 	for _, e := range l.Accepted() {
 		var difference string
 		switch isListed := slices.ContainsFunc(seen.Situations, e.Lists); {
-		case !e.matchesFacts():
-			difference = e.differenceByCause(seen)
+		case !e.IsExact():
+			if !e.Code.covers(seen.Code) && e.hasFactsOf(seen) {
+				difference = " only in the files after code:"
+			}
 		case e.hasFactsOf(seen) && e.isLimited():
 			difference = defersMore
 		case e.hasFactsOf(seen):
@@ -134,7 +161,7 @@ func (l List) WhyNew(seen Entry) (why string) {
 		case e.hasSymptomOf(seen) && isListed:
 			difference = otherFacts
 		}
-		if difference != "" && (why == "" || difference != otherFacts && difference != otherCause) {
+		if difference != "" && (why == "" || difference != otherFacts) {
 			why = FileName + " accepts " + e.Title() + difference
 		}
 	}

@@ -2,6 +2,7 @@ package baseline
 
 import (
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -9,13 +10,13 @@ import (
 
 	"trial/clock"
 	"trial/internal/service"
-	"trial/internal/service/promise"
+	"trial/internal/service/identity"
 )
 
 // observed is dropped for this version. A word may also be a sign, or describe the run in one of the ways below.
 func observed(words string) Entry {
 	e := dropped("")
-	e.Version, e.Since = service.Version, 1
+	e.Version, e.Since, e.Observed = service.Version, 1, nil
 	for _, word := range strings.Fields(words) {
 		switch word {
 		case "commit", "send":
@@ -23,13 +24,13 @@ func observed(words string) Entry {
 		case "later":
 			e.Since, e.Situations = service.Version+1, []string{"a new scenario"}
 		case "odd":
-			e.Harm = promise.OddLoss.Name()
+			e.Harm = identity.OddLoss.Name()
 		case "short", "long":
 			e.Window = &service.Window{WindowKind: service.WindowKind{Service: "app"}, Length: map[string]clock.Duration{"long": clock.Minute}[word]}
 			e.Situations = []string{e.Window.Name(false)}
 		default:
-			if slices.Contains(promise.Signs, promise.Sign(word)) {
-				e.Observed = append(e.Observed, promise.Sign(word))
+			if slices.Contains(identity.Signs, identity.Sign(word)) {
+				e.Observed = append(e.Observed, identity.Sign(word))
 			} else {
 				changes[word](&e)
 			}
@@ -75,19 +76,19 @@ func TestAnEntryMatchesFacts(t *testing.T) {
 
 func TestAnAcceptedStallCoversTheLoopThatNowEndsItsRun(t *testing.T) {
 	for _, row := range []struct {
-		kind  promise.Symptom
-		harm  promise.Harm
+		kind  identity.Symptom
+		harm  identity.Harm
 		words string
 		want  bool
 	}{
-		{promise.Lost, promise.Standstill, "", true},
-		{promise.Rebalancing, promise.Restarts, "", true},
-		{promise.Lost, promise.Standstill, "unlisted", false},
-		{promise.Lost, promise.SilentLoss, "", false},
-		{promise.Repeated, promise.WrongEffect, "", false},
+		{identity.Lost, identity.Standstill, "", true},
+		{identity.Rebalancing, identity.Restarts, "", true},
+		{identity.Lost, identity.Standstill, "unlisted", false},
+		{identity.Lost, identity.SilentLoss, "", false},
+		{identity.Repeated, identity.WrongEffect, "", false},
 	} {
 		e, seen := observed("unwatched pending"), observed("unwatched "+row.words)
-		e.Kind, e.Harm, seen.Kind, seen.Promise = row.kind, row.harm.Name(), promise.Looping, "no-endless-redelivery"
+		e.Kind, e.Harm, seen.Kind, seen.Promise = row.kind, row.harm.Name(), identity.Looping, "no-endless-redelivery"
 		if got := len(List{e}.Accepting(seen)) > 0; got != row.want {
 			t.Errorf("%+v: accepted is %t", row, got)
 		}
@@ -95,16 +96,15 @@ func TestAnAcceptedStallCoversTheLoopThatNowEndsItsRun(t *testing.T) {
 }
 
 func TestReplacingEveryExplanationChangesNoMatch(t *testing.T) {
-	causes := append([]promise.Cause{"", Dropped}, promise.Causes...)
+	causes := append([]identity.Cause{""}, slices.Sorted(maps.Keys(causeWords))...)
 	eachMatch(func(name string, e, seen Entry, want bool) {
 		for i, stored := range causes {
 			for k := i; k < i+3; k++ {
 				cause := causes[k%len(causes)]
-				e.Cause, e.Step, e.Unproven = stored, promise.LossSteps[i%len(promise.LossSteps)], k%2 == 0
-				seen.Cause, seen.Step, seen.NewlyExplained = cause, promise.LossSteps[k%len(promise.LossSteps)], i%2 == 0
-				seen.Diagnosis = &Diagnosis{At: []Place{{Role: roles[k%len(roles)]}}}
-				if seen.Harm != promise.OddLoss.Name() {
-					seen.Harm = []promise.Harm{promise.SilentLoss, promise.Standstill}[k%2].Name()
+				e.Cause, e.Step, e.Unproven = stored, identity.LossSteps[i%len(identity.LossSteps)], k%2 == 0
+				seen.Cause, seen.Step = cause, identity.LossSteps[k%len(identity.LossSteps)]
+				if seen.Harm != identity.OddLoss.Name() {
+					seen.Harm = []identity.Harm{identity.SilentLoss, identity.Standstill}[k%2].Name()
 				}
 				if got := len(List{e}.Accepting(seen)) > 0; got != want {
 					t.Fatalf("%s: accepted is %t with the causes %q and %q", name, got, stored, cause)
@@ -125,7 +125,7 @@ func TestARegressionCaseFailsInALaterScenario(t *testing.T) {
 
 func TestAcceptingAgainAddsSignsAndKeepsTheVersion(t *testing.T) {
 	for version, want := range map[int]string{0: "[]", service.Version - 1: "[consumed failed]"} {
-		file, first := filepath.Join(t.TempDir(), FileName), dropped("")
+		file, first := filepath.Join(t.TempDir(), FileName), observed("")
 		if version > 0 {
 			first = observed("failed")
 		}
@@ -135,8 +135,8 @@ func TestAcceptingAgainAddsSignsAndKeepsTheVersion(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		l, err := Read(file)
-		if err != nil || len(l) != 1 || l[0].Version != version || fmt.Sprint(l[0].Observed) != want || l[0].Under != nil {
+		d, err := read(file)
+		if l := d.list; err != nil || len(l) != 1 || l[0].Version != version || fmt.Sprint(l[0].Observed) != want || l[0].Under != nil {
 			t.Errorf("%v\n%s", err, encode(l))
 		}
 	}
@@ -144,8 +144,7 @@ func TestAcceptingAgainAddsSignsAndKeepsTheVersion(t *testing.T) {
 
 func TestOnlyAnExemptionAsksForARefresh(t *testing.T) {
 	for run, want := range map[string]bool{"failed": false, "failed later": false, "failed unwatched later": true} {
-		o := Occurrence{Entry: observed("failed")}
-		if o.Add(observed(run), nil); o.Later != want {
+		if observed("failed").CoversOnlyByAge(observed(run)) != want {
 			t.Error(run)
 		}
 	}

@@ -2,7 +2,7 @@ package baseline
 
 import (
 	"trial/internal/phrase"
-	"trial/internal/service/promise"
+	"trial/internal/service/identity"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 )
@@ -14,7 +14,7 @@ func (e Entry) isWide() bool {
 
 // isWideEarlyCommit reports whether an exact entry accepts an early commit by the rules of earlier releases.
 func (e Entry) isWideEarlyCommit() bool {
-	return e.Accepted != "" && e.IsExact() && e.Cause.IsEarlyRelease() && e.Known == "" && !e.isLimited()
+	return e.Accepted != "" && e.IsExact() && e.isEarly() && e.Known == "" && !e.isLimited()
 }
 
 // Notes returns a note for each kind of accepted entries that keep the wider rules of an earlier release.
@@ -27,7 +27,7 @@ func (l List) Notes() (notes []verdict.Note) {
 	add(Entry.isWide, "failure", "without a situations: list, which may hide new bugs")
 	add(Entry.isWideEarlyCommit, "early commit", "without an under: list, which may hide new losses in other scenarios")
 	add(func(e Entry) bool {
-		return e.Accepted != "" && e.IsExact() && e.Kind == promise.WrongResult && e.Version == 0
+		return e.Accepted != "" && e.IsExact() && e.Kind == identity.WrongResult && e.Version == 0
 	}, "wrong result",
 		"without an observed: list, so a value that is too high may hide one that is too low")
 	return notes

@@ -1,13 +1,13 @@
 package baseline
 
 import (
-	"trial/internal/service/promise"
+	"trial/internal/service/identity"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
 )
 
 // Incomplete is the kind of an entry that accepts a shortfall.
-const Incomplete promise.Symptom = "incomplete"
+const Incomplete identity.Symptom = "incomplete"
 
 // OfShortfall returns the entry for a shortfall of a trial.
 func OfShortfall(trial string, s verdict.Shortfall) Entry {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/service/promise"
+	"trial/internal/service/identity"
 )
 
 // Releases have stored these values. A file must stay readable even if no report has one of them any more.
@@ -16,7 +16,7 @@ func TestStoredCausesAndStepsStayReadable(t *testing.T) {
 	const steps = "log delivery release rejection output store release-or-store"
 	for cause := range strings.FieldsSeq(causes) {
 		for step := range strings.FieldsSeq(steps) {
-			e := Entry{Accepted: "known", Kind: promise.Lost, Cause: promise.Cause(cause), Step: promise.Step(step)}
+			e := Entry{Accepted: "known", Kind: identity.Lost, Cause: identity.Cause(cause), Step: identity.Step(step)}
 			if why := e.whyWrong(); why != "" {
 				t.Errorf("an entry %s", why)
 			}

@@ -24,7 +24,7 @@ func TestWindowsBelongToTheEntryOfTheirMistake(t *testing.T) {
 		{"cause unwatched pair", long, "cause unwatched", clock.Minute, true},
 		{"cause unwatched pair", long, "cause unwatched", 0, true},
 	} {
-		e, seen := dropped(c.entry), dropped(c.run)
+		e, seen := loaded(dropped(c.entry)), dropped(c.run)
 		seen.Window = &service.Window{WindowKind: service.WindowKind{Service: "app"}, Length: c.length}
 		e.Situations, seen.Situations = []string{c.lists}, []string{seen.Window.Name(false)}
 		if e.Covers(seen) != c.want {

@@ -6,14 +6,14 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/service"
+	"trial/internal/service/identity"
 	"trial/internal/service/known"
-	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
 
 // These tables say what the values in a file mean. Each text continues a sentence whose subject is a service.
 var (
-	kindWords = map[promise.Symptom]string{
+	kindWords = map[identity.Symptom]string{
 		"lost": "loses records", "repeated": "duplicates outputs", "reordered": "reorders records",
 		"uncommitted": "processes uncommitted records", "stray": "has outputs that match no input", "unmatched": "has no output that matches an input",
 		"wrong-result": "gives a wrong result", "crashing": "keeps crashing", "rebalancing": "keeps rebalancing", "out-of-memory": "runs out of memory",
@@ -24,7 +24,7 @@ var (
 		"missing-output": "omits outputs under faults", "phantom-input": "processes input that no producer sent", "stuck-commit": "stops committing a partition",
 		"not-linearizable": "is not linearizable",
 	}
-	causeWords = map[promise.Cause]string{
+	causeWords = map[identity.Cause]string{
 		Dropped:                       "it drops them after an error",
 		"early-release":               "it commits or acknowledges before the work is done",
 		"starts-at-end":               "it starts at the end of a partition",
@@ -59,7 +59,7 @@ var (
 // Sentence describes the mistake to a reader who does not know the keys of the file. Unlike String, it is no part of the ID.
 func (e Entry) Sentence() string {
 	does := cmp.Or(kindWords[e.Kind], "violates "+string(e.Kind))
-	if e.Kind == promise.Lost && e.Harm == promise.Standstill.Name() {
+	if e.Kind == identity.Lost && e.Harm == identity.Standstill.Name() {
 		does = "leaves records unprocessed"
 	}
 	text := cmp.Or(e.Service, "The service") + " " + does

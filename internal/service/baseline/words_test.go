@@ -3,8 +3,6 @@ package baseline
 import (
 	"strings"
 	"testing"
-
-	"trial/internal/service/promise"
 )
 
 func TestEachMistakeHasASentence(t *testing.T) {
@@ -13,7 +11,7 @@ func TestEachMistakeHasASentence(t *testing.T) {
 			t.Error("kindWords lacks", kind)
 		}
 	}
-	for _, cause := range promise.Causes {
+	for cause := range causeWords {
 		if causeWords[cause] == "" {
 			t.Error("causeWords lacks", cause)
 		}
@@ -24,9 +22,9 @@ func TestEachMistakeHasASentence(t *testing.T) {
 }
 
 func TestANewMistakeIsComparedOnlyWithARelatedEntry(t *testing.T) {
-	for want, runs := range map[bool]string{true: "unlisted unwatched, no-cause, harm unlisted, function", false: "skips, no-cause unlisted, function unlisted"} {
+	for want, runs := range map[bool]string{true: "unlisted unwatched, no-cause, skips, function", false: "harm unlisted, no-cause unlisted, function unlisted"} {
 		for _, run := range strings.Split(runs, ",") {
-			if why := (List{dropped("")}).WhyNew(dropped(run)); (why != "") != want {
+			if why := (List{loaded(dropped(""))}).WhyNew(dropped(run)); (why != "") != want {
 				t.Errorf("%s: %q", run, why)
 			}
 		}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/service/promise"
+	"trial/internal/service/identity"
 )
 
 func TestEachAdviceHasACaseThatFollowsIt(t *testing.T) {
@@ -26,7 +26,7 @@ func TestEachAdviceHasACaseThatFollowsIt(t *testing.T) {
 func TestAdviceNeedsEvidence(t *testing.T) {
 	const confluent, own = "confluent-kafka-python", "from confluent_kafka import Consumer\nConsumer(settings)"
 	early := func(s *scene) { s.trail.Release.Early = true }
-	weakAcks := func(s *scene) { s.trail = promise.Trail{Setting: promise.WeakAcks, SetOn: "app-1"} }
+	weakAcks := func(s *scene) { s.trail = identity.Trail{Setting: identity.WeakAcks, SetOn: "app-1"} }
 	for _, c := range []struct {
 		name, clients, source string
 		play                  func(*scene)

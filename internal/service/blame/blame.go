@@ -1,11 +1,14 @@
 package blame
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"trial/internal/program"
+	"trial/internal/service/identity"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
@@ -29,9 +32,6 @@ const (
 	Condition       Role = "condition" // has led to the unusual one
 )
 
-// IsOfPath reports whether a line tells the path of a record. That depends on the faults, so it does not identify a mistake.
-func (r Role) IsOfPath() bool { return r == Unusual || r == Further || r == Condition }
-
 // Place is a line of a machine's code.
 type Place struct {
 	program.CodeFrame
@@ -52,6 +52,7 @@ type Finding struct {
 	Failed     bool // the work on the record has ended with this exception
 	ForRecord  bool // the unusual line has had the record in its variables
 	Weak       bool // the unusual line has also run without harm
+	Aside      bool // the proof of the cause does not involve it
 	// OnlyShown keeps the finding out of baselines. Every new kind of finding needs it, because stored entries compare their lines.
 	OnlyShown bool
 	// Guarded is the line in the function of a handler from which its exception came, or 0.
@@ -59,6 +60,7 @@ type Finding struct {
 
 	groups    int // see Machine
 	isAdvised bool
+	isHidden  bool // it only locates the failure for baselines
 }
 
 // Machine is what a run knows about the programs of a machine.
@@ -87,7 +89,7 @@ type Run struct {
 }
 
 // Story returns the findings for the story of a broken promise.
-func (r *Run) Story(t promise.Trail) []Finding {
+func (r *Run) Story(t identity.Trail) []Finding {
 	x := &inquiry{r, t}
 	all := x.withPath(x.causes())
 	if len(all) == 0 && t.Kept {
@@ -117,7 +119,7 @@ func (x *inquiry) causes() (all []Finding) {
 		if e != nil && len(e.Frames) == 0 {
 			library = e.Library
 		} else if e != nil && !shows(all, e.Frames[0]) {
-			all = append(all, Finding{Machine: a.Machine, Code: "request", Text: a.What + " came from this line", Places: places(roles[a.Via], e.Frames),
+			all = append(all, Finding{Machine: a.Machine, Code: "request", Text: subjectOf(a) + " came from this line", Places: places(roles[a.Via], e.Frames),
 				Dropped: a.Refused && t.Release != nil && !t.Release.Early && x.ranOn(a.At)})
 		}
 	}
@@ -127,13 +129,32 @@ func (x *inquiry) causes() (all []Finding) {
 	return all
 }
 
+// subjectOf names a request as the subject of a sentence.
+func subjectOf(a identity.Act) string {
+	place, failed := a.Record.Place(), map[ledger.Medium]string{ledger.BySend: "the output that was not acknowledged", ledger.ByCall: "the call that failed"}
+	return map[identity.Purpose]string{
+		identity.FailedAttempt: cmp.Or(failed[a.Via], "the statement that failed"),
+		identity.UsedKey:       "the call",
+		identity.Marker:        "the statement that stored the record before its output or side effect",
+		identity.SkippingRead:  "the read that did not return the committed row",
+		identity.SecondEffect:  "the second side effect",
+		identity.SideEffect:    "the side effect of " + place,
+		identity.Forward:       "the record for " + place,
+		identity.Change:        "a statement that has changed data for the record",
+		identity.LastStatement: "the last statement for " + place,
+		identity.OlderValues:   "the statement with the older values",
+		identity.FirstRead:     "the read of the value",
+		identity.SecondUpdate:  "the second update",
+	}[a.Purpose]
+}
+
 // inquiry is the search for the code behind one story.
 type inquiry struct {
 	*Run
-	promise.Trail
+	identity.Trail
 }
 
-var roles = map[promise.Medium]Role{promise.BySend: Send, promise.ByCall: Call, promise.ByStatement: Statement}
+var roles = map[ledger.Medium]Role{ledger.BySend: Send, ledger.ByCall: Call, ledger.ByStatement: Statement}
 
 func shows(all []Finding, frame program.CodeFrame) bool {
 	return slices.ContainsFunc(all, func(f Finding) bool {
@@ -205,9 +226,9 @@ const (
 )
 
 func evidenceOf(e *program.CodeEvent, r promise.Record, id string) evidence {
-	hasID := promise.HasID(id, e.Values)
+	hasID := ledger.HasID(id, e.Values)
 	switch own := e.Record; {
-	case e.Error != nil && promise.HasID(id, e.Error.Message):
+	case e.Error != nil && ledger.HasID(id, e.Error.Message):
 		return position
 	case own != nil && own.Topic == r.Topic && int(own.Partition) == r.Partition && own.Offset == r.Offset:
 		return position

@@ -8,13 +8,15 @@ import (
 	"time"
 
 	"trial/internal/program"
+	"trial/internal/service/identity"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 )
 
 // scene has the events of app-1, which receives orders-0@7 with the id rec-7 at 20s, and commits at 30s.
 type scene struct {
 	Run
-	trail promise.Trail
+	trail identity.Trail
 }
 
 type event = program.CodeEvent
@@ -23,8 +25,8 @@ func newScene() *scene {
 	return &scene{
 		Run{Machines: map[string]Machine{"app-1": {Watched: true, Clients: []string{"confluent-kafka-python"}, HasThread: func(id int) bool { return id == 1 }}},
 			CalmFrom: time.Second, CalmTo: 10 * time.Second, Hide: strings.NewReplacer("sesame", "[hidden]").Replace},
-		promise.Trail{Record: promise.Record{Topic: "orders", Offset: 7}, ID: "rec-7", Machine: "app-1", From: 20 * time.Second, To: 30 * time.Second, Lost: true,
-			Release:  &promise.Release{Via: promise.ByCommit, Machine: "app-1", At: 30 * time.Second, Blamed: true},
+		identity.Trail{Record: promise.Record{Topic: "orders", Offset: 7}, ID: "rec-7", Machine: "app-1", From: 20 * time.Second, To: 30 * time.Second, Lost: true,
+			Release:  &identity.Release{Via: ledger.ByCommit, Machine: "app-1", At: 30 * time.Second, Blamed: true},
 			Finished: func(_ string, _ int, offset int64) bool { return offset < 7 }},
 	}
 }
@@ -58,8 +60,8 @@ func (s *scene) escape(seconds, line int, offset int64, ends string) *event {
 	return e
 }
 
-func (s *scene) act(via promise.Medium, seconds int) {
-	s.trail.Acts = append(s.trail.Acts, promise.Act{Via: via, Machine: "app-1", From: s.trail.From, At: time.Duration(seconds) * time.Second, What: "it", Record: s.trail.Record, ID: "rec-7"})
+func (s *scene) act(via ledger.Medium, seconds int) {
+	s.trail.Acts = append(s.trail.Acts, identity.Act{Via: via, Machine: "app-1", From: s.trail.From, At: time.Duration(seconds) * time.Second, Record: s.trail.Record, ID: "rec-7"})
 }
 
 func describe(all []Finding, project Project) (places, text string) {
@@ -123,13 +125,13 @@ func TestOnlyLinesWithEvidenceAreNamed(t *testing.T) {
 		{"a call is refused", "call:3", "", func(s *scene) {
 			s.call(21, 3, 7, "http.post")
 			s.call(21, 2, 8, "http.post")
-			s.act(promise.ByCall, 22)
+			s.act(ledger.ByCall, 22)
 			commit(s)
 		}},
 		{"two lines send", committed, "", func(s *scene) {
 			s.call(21, 2, 7, "p.send")
 			s.call(21, 3, 7, "p.send")
-			s.act(promise.BySend, 22)
+			s.act(ledger.BySend, 22)
 			commit(s)
 		}},
 		{"a repetition names no handler", "exception:4", "", func(s *scene) { s.trail.Lost, s.trail.Release = false, nil; s.catch(21, 5, 7) }},
@@ -141,7 +143,7 @@ func TestOnlyLinesWithEvidenceAreNamed(t *testing.T) {
 		}},
 		{"traffic proves a reset", "", "fromBeginning", func(s *scene) {
 			s.Machines["app-1"] = Machine{Clients: []string{"shop", "RoundRobinAssigner"}}
-			s.trail = promise.Trail{Setting: promise.ResetToEnd, SetOn: "app-1"}
+			s.trail = identity.Trail{Setting: identity.ResetToEnd, SetOn: "app-1"}
 		}},
 	} {
 		s := newScene()
@@ -191,7 +193,7 @@ func TestASettingIsFoundInEachSpelling(t *testing.T) {
 		`AutoOffsetReset = AutoOffsetReset.Earliest,`:                                                              "",
 	} {
 		s := newScene()
-		all := s.Story(promise.Trail{Setting: promise.ResetToEnd, SetOn: "app-1"})
+		all := s.Story(identity.Trail{Setting: identity.ResetToEnd, SetOn: "app-1"})
 		if got, _ := describe(all, Project{Loaded: []File{{"app", strings.Split(source, "\n")}}}); got != want {
 			t.Errorf("%s: got %q", source, got)
 		}
@@ -289,10 +291,10 @@ func TestAHandlerThatMayBeHarmlessIsNoLead(t *testing.T) {
 	}{
 		"the only error":           {func(*scene) {}, false},
 		"another record survived":  {func(s *scene) { s.catch(15, 9, 3) }, true},
-		"the error of the attempt": {func(s *scene) { s.call(21, 8, 7, "p.produce"); s.act(promise.BySend, 22) }, false},
+		"the error of the attempt": {func(s *scene) { s.call(21, 8, 7, "p.produce"); s.act(ledger.BySend, 22) }, false},
 		"the error of a later send": {func(s *scene) {
 			s.call(21, 6, 7, "p.produce")
-			s.act(promise.BySend, 22)
+			s.act(ledger.BySend, 22)
 			s.call(23, 8, 7, "p.produce")
 		}, true},
 	} {

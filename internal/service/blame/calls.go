@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"trial/internal/program"
+	"trial/internal/service/identity"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
@@ -22,10 +24,10 @@ var (
 	commits = regexp.MustCompile(`^(commit(sync|async|records|(marked|uncommitted)?offsets\w*|message\w*)?|sendoffsets\w*|add\w+totxn|end)$`)
 	marks   = regexp.MustCompile(`^(storeoffsets?|storemessage|offsetsstore|resolveoffset|ack|acknowledge|mark(acks|commit\w+|message|offset))$`)
 	closes  = regexp.MustCompile(`^(close\w*|disconnect|unsubscribe)$`)
-	methods = map[promise.Medium]*regexp.Regexp{
-		promise.BySend:      regexp.MustCompile(`^(send(andwait|batch|messages?)?|(try)?produce(sync)?|publish|writemessages|input)$`),
-		promise.ByCall:      regexp.MustCompile(`^(post\w*|put|patch|request|urlopen|fetch|send|do)$`),
-		promise.ByStatement: regexp.MustCompile(`^(exec\w*|query\w*|save|insert\w*|update\w*)$`),
+	methods = map[ledger.Medium]*regexp.Regexp{
+		ledger.BySend:      regexp.MustCompile(`^(send(andwait|batch|messages?)?|(try)?produce(sync)?|publish|writemessages|input)$`),
+		ledger.ByCall:      regexp.MustCompile(`^(post\w*|put|patch|request|urlopen|fetch|send|do)$`),
+		ledger.ByStatement: regexp.MustCompile(`^(exec\w*|query\w*|save|insert\w*|update\w*)$`),
 	}
 )
 
@@ -92,10 +94,10 @@ func oneThread(events []*program.CodeEvent) bool {
 const promptly = time.Second
 
 // callOf returns the call that has made a request, or nil.
-func (x *inquiry) callOf(a promise.Act) *program.CodeEvent {
+func (x *inquiry) callOf(a identity.Act) *program.CodeEvent {
 	command := regexp.MustCompile(`^` + regexp.QuoteMeta(strings.ToLower(strings.ToValidUTF8(a.Text[:min(len(a.Text), 20)], ""))) + `$`) // of Redis
 	matches := func(e *program.CodeEvent) bool {
-		if a.Via == promise.ByStatement && !a.Writes && method(e.Call) == "executeupdate" {
+		if a.Via == ledger.ByStatement && !a.Writes && method(e.Call) == "executeupdate" {
 			return false
 		}
 		return calls(e, methods[a.Via]) || calls(e, command)
@@ -108,9 +110,9 @@ func (x *inquiry) callOf(a promise.Act) *program.CodeEvent {
 	switch {
 	case evidence == none && a.At > latest.At+promptly:
 		return nil
-	case a.Via == promise.BySend: // a producer queues records, so the order of the calls does not tell
+	case a.Via == ledger.BySend: // a producer queues records, so the order of the calls does not tell
 		return sole(list)
-	case evidence >= named || a.Via == promise.ByStatement && oneThread(list) && (len(list) == 1 || list[len(list)-2].At < latest.At):
+	case evidence >= named || a.Via == ledger.ByStatement && oneThread(list) && (len(list) == 1 || list[len(list)-2].At < latest.At):
 		return latest
 	}
 	return sole(list)
@@ -190,14 +192,14 @@ func (x *inquiry) marked(e *program.CodeEvent) string {
 }
 
 // releaseWords name a release, and the setting by which a library makes it alone.
-var releaseWords = map[promise.Medium]struct {
+var releaseWords = map[ledger.Medium]struct {
 	noun    string
-	setting promise.Setting
-}{promise.ByCommit: {"commit", promise.AutoCommit}, promise.ByAcknowledgement: {"acknowledgement", promise.ImplicitAcknowledgement}}
+	setting identity.Setting
+}{ledger.ByCommit: {"commit", identity.AutoCommit}, ledger.ByAcknowledgement: {"acknowledgement", identity.ImplicitAcknowledgement}}
 
 // releaseBehaviour returns how a library commits or acknowledges by itself, or nil. Its advice is to wait for the work, which helps
 // only if the run shows that the work was still going on.
-func (x *inquiry) releaseBehaviour(s promise.Setting, class string) *Behaviour {
+func (x *inquiry) releaseBehaviour(s identity.Setting, class string) *Behaviour {
 	b := x.behaviour(x.Release.Machine, s, class)
 	if b != nil && !x.Release.Early {
 		b.advice = nil

@@ -1,5 +1,5 @@
 // Package blame finds the lines of the user's code and the settings of libraries that belong to a failure. It joins the steps of a
-// story (promise.Trail) with the events of the watched code.
+// story (identity.Trail) with the events of the watched code.
 //
 // # Invariants
 //

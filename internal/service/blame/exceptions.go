@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"trial/internal/program"
+	"trial/internal/service/identity"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
@@ -171,7 +172,7 @@ func (x *inquiry) released() []Finding {
 		return []Finding{f}
 	case e.Kind == program.Uncaught && e.Ends == "call" && x.gaveUp(e):
 		f := x.uncaught(e)
-		f.Behaviour, f.Proven, f.Dropped = x.behaviour(e.Machine, promise.SkipAfterError, e.Library), true, true
+		f.Behaviour, f.Proven, f.Dropped = x.behaviour(e.Machine, identity.SkipAfterError, e.Library), true, true
 		return []Finding{f}
 	}
 	var all []Finding
@@ -179,7 +180,7 @@ func (x *inquiry) released() []Finding {
 		all = append(all, x.uncaught(x.outermost(e)))
 		all[0].Failed = x.From+promptly < x.Release.At && x.Tried == 0 // a commit at the delivery has preceded the error
 	}
-	if !x.Release.Early && slices.ContainsFunc(x.Acts, func(a promise.Act) bool { return x.callOf(a) != nil }) { // the release has followed a request that failed
+	if !x.Release.Early && slices.ContainsFunc(x.Acts, func(a identity.Act) bool { return x.callOf(a) != nil }) { // the release has followed a request that failed
 		return all
 	}
 	return append(all, x.release()...)

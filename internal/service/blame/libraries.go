@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"slices"
 
-	"trial/internal/service/promise"
+	"trial/internal/service/identity"
 )
 
 // Behaviour is what a library does by its settings.
@@ -24,7 +24,7 @@ type option struct {
 }
 
 // behaviours has the options that control each behaviour. A behaviour may have none.
-type behaviours map[promise.Setting][]option
+type behaviours map[identity.Setting][]option
 
 // The options that several libraries have.
 var (
@@ -40,13 +40,13 @@ var readMessage = option{name: "ReadMessage"}
 
 // standard has the names of Apache Kafka. A library has these behaviours unless its row replaces them.
 var standard = behaviours{
-	promise.AutoCommit:              {autoCommit},
-	promise.ImplicitAcknowledgement: {{"share.acknowledgement.mode", "implicit", "explicit"}},
-	promise.ResetToEnd:              {offsetReset},
-	promise.WeakAcks:                {acks},
-	promise.NoIdempotence:           {idempotence},
-	promise.ReadUncommitted:         {isolation},
-	promise.DeliveryTimeout:         {},
+	identity.AutoCommit:              {autoCommit},
+	identity.ImplicitAcknowledgement: {{"share.acknowledgement.mode", "implicit", "explicit"}},
+	identity.ResetToEnd:              {offsetReset},
+	identity.WeakAcks:                {acks},
+	identity.NoIdempotence:           {idempotence},
+	identity.ReadUncommitted:         {isolation},
+	identity.DeliveryTimeout:         {},
 }
 
 // library is a client or a framework.
@@ -71,84 +71,84 @@ const (
 // change here can invalidate released baselines. That includes the rows without advice, whose lines no report shows.
 var libraries = []library{
 	{spring, `^org\.springframework\.kafka\.`, jvmSources, behaviours{
-		promise.AutoCommit:     {{"ack.mode", "batch|record|time|count", "manual"}},
-		promise.SkipAfterError: {{`new DefaultErrorHandler`, "", ".*unlimited"}},
+		identity.AutoCommit:     {{"ack.mode", "batch|record|time|count", "manual"}},
+		identity.SkipAfterError: {{`new DefaultErrorHandler`, "", ".*unlimited"}},
 	}},
 	{streams, `^org\.apache\.kafka\.streams\.|-StreamThread-|^stream$`, jvmSources, behaviours{
-		promise.AutoCommit:     {},
-		promise.SkipAfterError: {{"(processing|deserialization).exception.handler", ".*continue.*", ".*fail.*"}},
-		promise.NoTransactions: {{"processing.guarantee", "at.least.once", "exactly.once.*"}},
+		identity.AutoCommit:     {},
+		identity.SkipAfterError: {{"(processing|deserialization).exception.handler", ".*continue.*", ".*fail.*"}},
+		identity.NoTransactions: {{"processing.guarantee", "at.least.once", "exactly.once.*"}},
 	}},
 	{java, `^apache-kafka-java$`, jvmSources, behaviours{
-		promise.AutoCommit:      {autoCommit},
-		promise.ResetToEnd:      {offsetReset},
-		promise.DeliveryTimeout: {{name: "delivery.timeout.ms"}},
+		identity.AutoCommit:      {autoCommit},
+		identity.ResetToEnd:      {offsetReset},
+		identity.DeliveryTimeout: {{name: "delivery.timeout.ms"}},
 	}},
 	{"Faust", `^faust`, "py", behaviours{
-		promise.AutoCommit:      {},
-		promise.SkipAfterError:  {},
-		promise.ResetToEnd:      {offsetReset},
-		promise.NoTransactions:  {{"processing.guarantee", "at.least.once", "exactly.once"}},
-		promise.DeliveryTimeout: {{name: "producer.request.timeout"}},
+		identity.AutoCommit:      {},
+		identity.SkipAfterError:  {},
+		identity.ResetToEnd:      {offsetReset},
+		identity.NoTransactions:  {{"processing.guarantee", "at.least.once", "exactly.once"}},
+		identity.DeliveryTimeout: {{name: "producer.request.timeout"}},
 	}},
 	{"FastStream", `^faststream`, "py", behaviours{
-		promise.AutoCommit:     {{name: "ack.policy"}},
-		promise.SkipAfterError: {{"ack.policy", "ack.first|ack|reject.on.error", "nack.on.error"}},
+		identity.AutoCommit:     {{name: "ack.policy"}},
+		identity.SkipAfterError: {{"ack.policy", "ack.first|ack|reject.on.error", "nack.on.error"}},
 	}},
 	{aiokafka, `^aiokafka`, "py", behaviours{
-		promise.AutoCommit:      {autoCommit},
-		promise.ResetToEnd:      {offsetReset},
-		promise.DeliveryTimeout: {{name: "request.timeout.ms"}},
+		identity.AutoCommit:      {autoCommit},
+		identity.ResetToEnd:      {offsetReset},
+		identity.DeliveryTimeout: {{name: "request.timeout.ms"}},
 	}},
 	{kafkaPython, `^kafka-python`, "py", behaviours{
-		promise.AutoCommit:      {autoCommit},
-		promise.ResetToEnd:      {offsetReset},
-		promise.DeliveryTimeout: {{name: "delivery.timeout.ms"}},
+		identity.AutoCommit:      {autoCommit},
+		identity.ResetToEnd:      {offsetReset},
+		identity.DeliveryTimeout: {{name: "delivery.timeout.ms"}},
 	}},
 	{"confluent-kafka-javascript", `^confluent-kafka-javascript`, "[cm]?[jt]s", behaviours{ // it has the interfaces of both KafkaJS and librdkafka
-		promise.AutoCommit: {{"auto.commit", "true", "false"}, {name: "eachMessage"}},
+		identity.AutoCommit: {{"auto.commit", "true", "false"}, {name: "eachMessage"}},
 	}},
 	{librdkafka, `rdkafka|^confluent-kafka`, "py|[cm]?[jt]s|go|cs|rs|rb|php|c|cc|cpp", behaviours{
-		promise.AutoCommit:      {autoCommit, {"enable.auto.offset.store", "true", "false"}},
-		promise.ResetToEnd:      {offsetReset},
-		promise.DeliveryTimeout: {{name: "(delivery|message).timeout.ms"}},
+		identity.AutoCommit:      {autoCommit, {"enable.auto.offset.store", "true", "false"}},
+		identity.ResetToEnd:      {offsetReset},
+		identity.DeliveryTimeout: {{name: "(delivery|message).timeout.ms"}},
 	}},
 	{kafkaJS, `^kafkajs$|^RoundRobinAssigner$`, "[cm]?[jt]s", behaviours{
-		promise.AutoCommit:      {{"autoCommit", "true", "false"}, {name: "each(Message|Batch)"}},
-		promise.ResetToEnd:      {{"fromBeginning", "false", "true"}},
-		promise.NoIdempotence:   {{"idempotent", "false", "true"}},
-		promise.ReadUncommitted: {{"readUncommitted", "true", "false"}},
-		promise.DeliveryTimeout: {},
+		identity.AutoCommit:      {{"autoCommit", "true", "false"}, {name: "each(Message|Batch)"}},
+		identity.ResetToEnd:      {{"fromBeginning", "false", "true"}},
+		identity.NoIdempotence:   {{"idempotent", "false", "true"}},
+		identity.ReadUncommitted: {{"readUncommitted", "true", "false"}},
+		identity.DeliveryTimeout: {},
 	}},
 	{franz, `^kgo$`, "go", behaviours{
-		promise.AutoCommit:              {{name: "GreedyAutoCommit"}},
-		promise.ImplicitAcknowledgement: {},
-		promise.ResetToEnd:              {{"Consume(Reset|Start)Offset", "AtEnd", "AtStart"}},
-		promise.WeakAcks:                {{"RequiredAcks", "LeaderAck|NoAck", "AllISRAcks"}},
-		promise.NoIdempotence:           {{name: "DisableIdempotentWrite"}},
-		promise.ReadUncommitted:         {{"FetchIsolationLevel", "ReadUncommitted", "ReadCommitted"}},
-		promise.DeliveryTimeout:         {{name: "Record(DeliveryTimeout|Retries)"}},
+		identity.AutoCommit:              {{name: "GreedyAutoCommit"}},
+		identity.ImplicitAcknowledgement: {},
+		identity.ResetToEnd:              {{"Consume(Reset|Start)Offset", "AtEnd", "AtStart"}},
+		identity.WeakAcks:                {{"RequiredAcks", "LeaderAck|NoAck", "AllISRAcks"}},
+		identity.NoIdempotence:           {{name: "DisableIdempotentWrite"}},
+		identity.ReadUncommitted:         {{"FetchIsolationLevel", "ReadUncommitted", "ReadCommitted"}},
+		identity.DeliveryTimeout:         {{name: "Record(DeliveryTimeout|Retries)"}},
 	}},
 	{sarama, `^sarama$`, "go", behaviours{
-		promise.AutoCommit:      {{name: "Mark(Message|Offset)"}},
-		promise.ResetToEnd:      {{"Offsets.Initial", "OffsetNewest", "OffsetOldest"}},
-		promise.WeakAcks:        {{"RequiredAcks", "WaitForLocal|NoResponse", "WaitForAll"}},
-		promise.NoIdempotence:   {{"Producer.Idempotent", "false", "true"}},
-		promise.ReadUncommitted: {isolation},
-		promise.DeliveryTimeout: {{name: "Producer.Retry.Max"}},
+		identity.AutoCommit:      {{name: "Mark(Message|Offset)"}},
+		identity.ResetToEnd:      {{"Offsets.Initial", "OffsetNewest", "OffsetOldest"}},
+		identity.WeakAcks:        {{"RequiredAcks", "WaitForLocal|NoResponse", "WaitForAll"}},
+		identity.NoIdempotence:   {{"Producer.Idempotent", "false", "true"}},
+		identity.ReadUncommitted: {isolation},
+		identity.DeliveryTimeout: {{name: "Producer.Retry.Max"}},
 	}},
 	{kafkaGo, `kafka-go`, "go", behaviours{
-		promise.AutoCommit:      {readMessage},
-		promise.ResetToEnd:      {{"StartOffset", "LastOffset", "FirstOffset"}},
-		promise.WeakAcks:        {{"RequiredAcks", "RequireOne|RequireNone|0|1", "RequireAll|-1"}},
-		promise.NoIdempotence:   {},
-		promise.ReadUncommitted: {isolation},
-		promise.DeliveryTimeout: {{"Async", "true", "false"}, {name: "MaxAttempts"}},
+		identity.AutoCommit:      {readMessage},
+		identity.ResetToEnd:      {{"StartOffset", "LastOffset", "FirstOffset"}},
+		identity.WeakAcks:        {{"RequiredAcks", "RequireOne|RequireNone|0|1", "RequireAll|-1"}},
+		identity.NoIdempotence:   {},
+		identity.ReadUncommitted: {isolation},
+		identity.DeliveryTimeout: {{"Async", "true", "false"}, {name: "MaxAttempts"}},
 	}},
 }
 
 // behaviour returns how the library of a machine has a setting, or nil. class is one of a framework that has acted, or "".
-func (r *Run) behaviour(machine string, s promise.Setting, class string) *Behaviour {
+func (r *Run) behaviour(machine string, s identity.Setting, class string) *Behaviour {
 	m, isService := r.Machines[machine]
 	if !isService {
 		return nil

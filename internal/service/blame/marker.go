@@ -5,15 +5,23 @@ import (
 	"time"
 
 	"trial/internal/program"
+	"trial/internal/service/causes"
+	"trial/internal/service/identity"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
 
-// WithMarker explains a lost record by a marker in an embedded database, if it has one and has met no error. The other findings are
+// withMarker explains a lost record by a marker in an embedded database, if it has one and has met no error. The other findings are
 // then set aside.
-func (r *Run) WithMarker(failure *promise.Failure, all []Finding) []Finding {
+func (r *Run) withMarker(failure *promise.Failure, all []Finding) []Finding {
 	found, written := r.marker(failure.Trail())
-	if found == nil || slices.ContainsFunc(all, func(f Finding) bool { return f.Dropped || f.Failed }) || !failure.MarkedOnVolume(written) {
+	if found == nil || slices.ContainsFunc(all, func(f Finding) bool { return f.Dropped || f.Failed }) {
+		return all
+	}
+	isMarked := false
+	failure.Refine(func(x *causes.Explanation) { isMarked = x.MarkedOnVolume(found.Machine, written, failure.Trail().From) })
+	if !isMarked {
 		return all
 	}
 	for i := range all {
@@ -25,11 +33,11 @@ func (r *Run) WithMarker(failure *promise.Failure, all []Finding) []Finding {
 // marker finds the statement with which a service noted a lost record in an embedded database, such as SQLite. No traffic shows that.
 // The statement must have written to a volume in an earlier delivery, and those of the last delivery must have written nothing. The
 // result also has the time of that write.
-func (r *Run) marker(t promise.Trail) (found *Finding, written time.Duration) {
+func (r *Run) marker(t identity.Trail) (found *Finding, written time.Duration) {
 	if t.Release == nil || t.Release.Early || t.Marked || t.Tried >= t.From {
 		return nil, 0
 	}
-	all := xslices.Filter(r.between(t.Machine, 0, t.Release.At), func(e *program.CodeEvent) bool { return calls(e, methods[promise.ByStatement]) })
+	all := xslices.Filter(r.between(t.Machine, 0, t.Release.At), func(e *program.CodeEvent) bool { return calls(e, methods[ledger.ByStatement]) })
 	writes, isLookedUp := r.Machines[t.Machine].VolumeWrites, false
 	for i, e := range all {
 		if evidenceOf(e, t.Record, t.ID) < named {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"trial/internal/program"
+	"trial/internal/service/identity"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
@@ -16,7 +17,7 @@ const fewestHealthy, mostUnusual = 3, 4
 // comparison compares the lines of a record with those of the healthy records.
 type comparison struct {
 	*inquiry
-	healthy []promise.Healthy
+	healthy []identity.Healthy
 	usual   map[*program.FollowedLine]bool
 	// byDelivery compares only the delivery that lost the record with those that gave the healthy records their effects.
 	byDelivery bool
@@ -72,7 +73,7 @@ func (c *comparison) withUnusual(all []Finding) []Finding {
 		f := pathFinding(steps, "line-for-record", who(&first.CodeEvent)+" ran this line for the failing record, "+others)
 		f.ForRecord = true
 		// The record went on to an attempt that failed, so these lines did not keep it from its work.
-		f.Weak = slices.ContainsFunc(c.Acts, func(a promise.Act) bool { return a.Refused && a.At > steps[len(steps)-1].At })
+		f.Weak = slices.ContainsFunc(c.Acts, func(a identity.Act) bool { return a.Refused && a.At > steps[len(steps)-1].At })
 		if isExplained {
 			f.Weak = f.Weak || all[0].Weak // these are the lines of its handler
 			return append(all, f)
@@ -144,7 +145,7 @@ func (c *comparison) isForHealthy(s *program.CodeStep) bool {
 }
 
 func (c *comparison) hasHealthy(s *program.CodeStep) bool {
-	return slices.ContainsFunc(c.healthy, func(h promise.Healthy) bool {
+	return slices.ContainsFunc(c.healthy, func(h identity.Healthy) bool {
 		isRepeated := c.byDelivery && h.Again > 0 && s.At >= h.Again
 		return !isRepeated && evidenceOf(&s.CodeEvent, h.Record, h.ID) >= named
 	})
@@ -169,7 +170,7 @@ func (c *comparison) isMeanwhile(s *program.CodeStep) bool {
 // finishedBefore counts the healthy records that had their effects before a line first ran.
 func (c *comparison) finishedBefore(line *program.FollowedLine) int {
 	first := line.Steps[0].At
-	return xslices.Count(c.healthy, func(h promise.Healthy) bool {
+	return xslices.Count(c.healthy, func(h identity.Healthy) bool {
 		wasChecked := h.Record.At < c.CalmTo && c.CalmTo <= first // a row has only the time of the latest query
 		return wasChecked || h.Finished < first
 	})
@@ -190,5 +191,7 @@ func (r *Run) lastDetour(machine string) []Finding {
 	if end.Of.Cut {
 		did = "ran this line repeatedly"
 	}
-	return []Finding{pathFinding(steps, "line-after-faults", who(&steps[0].CodeEvent)+" "+did+". It never ran before the faults")}
+	f := pathFinding(steps, "line-after-faults", who(&steps[0].CodeEvent)+" "+did+". It never ran before the faults")
+	f.Aside = true // no proof involves a line only because it is new
+	return []Finding{f}
 }

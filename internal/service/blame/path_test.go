@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"trial/internal/program"
+	"trial/internal/service/identity"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
@@ -46,14 +47,14 @@ func TestThePathOfARecordIsComparedWithThoseOfHealthyRecords(t *testing.T) {
 		{"outside its work", "", "^$", func(s *scene) { s.step(19, 5, -1); s.step(31, 6, 7) }},
 		{"after a restart", "", "^$", func(s *scene) { s.step(25, 5, -1); s.trail.Ended = 24 * time.Second }},
 		{"other machine", "", "^$", func(s *scene) { s.step(21, 5, -1).Machine = "app-2" }},
-		{"nothing healthy", "", "^$", func(s *scene) { s.step(21, 5, 7); s.trail.Healthy = func() []promise.Healthy { return nil } }},
+		{"nothing healthy", "", "^$", func(s *scene) { s.step(21, 5, 7); s.trail.Healthy = func() []identity.Healthy { return nil } }},
 		{"standstill", "unusual:6", "ran this line\\. It never", func(s *scene) { s.step(12, 5, 2); s.step(15, 6, 3); s.trail.Release, s.trail.Kept = nil, true }},
 	} {
 		s := newScene()
 		s.trail.Release.Blamed = false
-		s.trail.Healthy = func() (all []promise.Healthy) {
+		s.trail.Healthy = func() (all []identity.Healthy) {
 			for n := range int64(7) {
-				all = append(all, promise.Healthy{Record: promise.Record{Topic: "orders", Offset: n}, ID: fmt.Sprint("rec-", n), Finished: time.Minute})
+				all = append(all, identity.Healthy{Record: promise.Record{Topic: "orders", Offset: n}, ID: fmt.Sprint("rec-", n), Finished: time.Minute})
 			}
 			return all
 		}
@@ -76,9 +77,9 @@ func TestOnlyTheDeliveryThatLostTheRecordCounts(t *testing.T) {
 	} {
 		s := newScene()
 		s.trail.Release.Blamed = false
-		s.trail.Healthy = func() []promise.Healthy {
-			h := promise.Healthy{Record: promise.Record{Topic: "orders", Offset: 2}, ID: "rec-2", Finished: 10 * time.Second, Again: 18 * time.Second}
-			return slices.Repeat([]promise.Healthy{h}, fewestHealthy)
+		s.trail.Healthy = func() []identity.Healthy {
+			h := identity.Healthy{Record: promise.Record{Topic: "orders", Offset: 2}, ID: "rec-2", Finished: 10 * time.Second, Again: 18 * time.Second}
+			return slices.Repeat([]identity.Healthy{h}, fewestHealthy)
 		}
 		c.play(s)
 		all := s.Story(s.trail)
@@ -93,9 +94,9 @@ func TestOnlyTheDeliveryThatLostTheRecordCounts(t *testing.T) {
 func TestALineBeforeAFailedAttemptIsNoLead(t *testing.T) {
 	for attempt, want := range map[time.Duration]bool{20 * time.Second: false, 22 * time.Second: true} {
 		s := newScene()
-		s.trail.Acts = []promise.Act{{Machine: "app-1", At: attempt, Refused: true}}
-		s.trail.Healthy = func() []promise.Healthy {
-			return slices.Repeat([]promise.Healthy{{ID: "rec-1", Finished: time.Minute}}, fewestHealthy)
+		s.trail.Acts = []identity.Act{{Machine: "app-1", At: attempt, Refused: true}}
+		s.trail.Healthy = func() []identity.Healthy {
+			return slices.Repeat([]identity.Healthy{{ID: "rec-1", Finished: time.Minute}}, fewestHealthy)
 		}
 		s.step(21, 5, 7)
 		if f := xslices.Find(s.Story(s.trail), func(f *Finding) bool { return f.ForRecord }); f == nil || f.Weak != want {

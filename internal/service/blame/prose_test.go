@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"trial/internal/service/promise"
+	"trial/internal/service/identity"
 )
 
 func TestASettingIsNotFoundInACommentOrAMessage(t *testing.T) {
@@ -21,7 +21,7 @@ func TestASettingIsNotFoundInACommentOrAMessage(t *testing.T) {
 		{"App.java", "String help = \"\"\"\n  acks=1\n  \"\"\";\nprops.put(\"acks\", \"1\");", "setting:4"},
 		{"application.yaml", "url: http://a # acks: 1\nacks: \"${ACKS: 1}\"", "setting:2"},
 	} {
-		f := Finding{Proven: true, Behaviour: newScene().behaviour("app-1", promise.WeakAcks, "")}
+		f := Finding{Proven: true, Behaviour: newScene().behaviour("app-1", identity.WeakAcks, "")}
 		p := Project{Loaded: []File{{c.file, strings.Split(c.source, "\n")}}, Others: func(func(string) bool) []File { return nil }}
 		if f.Locate(p.WithoutProse()); placesOf(f) != c.want {
 			t.Errorf("%s has %q, want %q:\n%s", c.file, placesOf(f), c.want, c.source)

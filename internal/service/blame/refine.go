@@ -3,26 +3,75 @@ package blame
 import (
 	"slices"
 
+	"trial/internal/service/causes"
 	"trial/internal/service/promise"
 )
 
 // endlessRetry is the code of the finding that a handler still catches one error for one record.
 const endlessRetry = "endless-retry"
 
-// Refine corrects the cause of a failure by what the findings about its code show.
-func Refine(failure *promise.Failure, all []Finding) {
+// Explain returns the findings for a failure, and corrects its cause by what they show. Those of its trail locate it for baselines. If
+// the explanation follows another copy of the record, a report shows the findings for that copy in their place.
+func (r *Run) Explain(failure *promise.Failure) []Finding {
+	shown := r.Story(failure.Trail())
+	if !failure.Traced() { // a loop has its own cause
+		return shown
+	}
+	var hidden []Finding
+	if t := failure.ShownTrail(); t != nil {
+		hidden, shown = shown, r.Story(*t)
+		for i := range hidden {
+			hidden[i].isHidden = true
+		}
+		for i := range shown {
+			shown[i].OnlyShown = true
+		}
+	}
+	if refine(failure, shown); failure.ShownTrail() == nil {
+		shown = r.withMarker(failure, shown)
+	}
+	for i, f := range shown {
+		shown[i].Aside = f.Weak || !failure.Explanation().Involves(f.Machine, f.line())
+	}
+	return append(hidden, shown...)
+}
+
+func refine(failure *promise.Failure, all []Finding) {
 	has := func(is func(Finding) bool) bool { return slices.ContainsFunc(all, is) }
-	switch {
-	case has(func(f Finding) bool { return f.Dropped }):
-		failure.Dropped()
-	case has(func(f Finding) bool { return f.Failed }):
-		failure.MetError()
-	case has(func(f Finding) bool { return f.Code == endlessRetry }):
-		failure.KeepsRetrying()
-	case has(func(f Finding) bool { return f.ForRecord && !f.Weak }):
-		failure.LeftPath()
+	failure.Refine(func(x *causes.Explanation) {
+		switch dropped := has(func(f Finding) bool { return f.Dropped }); {
+		case dropped || has(func(f Finding) bool { return f.Failed }):
+			x.MetError(dropped)
+		case has(func(f Finding) bool { return f.Code == endlessRetry }):
+			x.KeepsRetrying()
+		case has(func(f Finding) bool { return f.ForRecord && !f.Weak }):
+			x.LeftPath()
+		}
+		if x.Cause.Code == causes.ErrorThenCommit && has(func(f Finding) bool { return f.Dropped && f.Weak }) {
+			x.Withdraw()
+		}
+	})
+}
+
+// line returns what kind of line a finding is about. It is 0 for a line that only ran while the process had the record.
+func (f Finding) line() (kinds causes.Line) {
+	if f.Behaviour != nil {
+		kinds = causes.SettingLine
 	}
-	if failure.MixesGroups || failure.BlamesError() && has(func(f Finding) bool { return f.Dropped && f.Weak }) {
-		failure.WithdrawCause()
+	if len(f.Places) == 0 {
+		return kinds | causes.ReleaseLine // it says that a library committed
 	}
+	switch f.Places[0].Role {
+	case Handler, Exception:
+		kinds |= causes.ErrorLine
+	case Commit, Acknowledgement:
+		kinds |= causes.ReleaseLine
+	case Send, Call, Statement:
+		kinds |= causes.AttemptLine
+	case Unusual:
+		if f.ForRecord {
+			kinds |= causes.RecordLine
+		}
+	}
+	return kinds
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"time"
 
+	"trial/internal/service/causes"
+	"trial/internal/service/identity"
 	"trial/internal/service/known"
 	"trial/internal/service/promise"
 	"trial/internal/wiretap"
@@ -29,7 +31,7 @@ func Explain(f *promise.Failure, p *known.Problem) {
 	if f.Weakness != nil {
 		f.TellWeakness()
 	} else {
-		f.Reason, f.Code, f.Advice = p.Evidence, promise.KnownProblem, promise.Advice{}
+		f.Reason, f.Code, f.Advice = p.Evidence, causes.KnownProblem, promise.Advice{}
 	}
 	f.AddCaveat(p.Name)
 }
@@ -37,11 +39,12 @@ func Explain(f *promise.Failure, p *known.Problem) {
 // NameBug adds a known bug of a library to the reason of a failure, if the frames of its replica match one. The verdict stays.
 func NameBug(f *promise.Failure, tap *wiretap.Tap, now time.Duration, replicas []known.Replica) {
 	owes, waits := f.Waits()
+	why := f.Explanation()
 	blamed := known.Replica{Name: cmp.Or(owes, f.Replica)}
 	running := xslices.Find(replicas, func(r *known.Replica) bool { return r.Name == blamed.Name })
 	s := known.Standstill{Tap: tap, Now: now, Replicas: []known.Replica{*cmp.Or(running, &blamed)}}
-	symptom := known.Symptom{Stops: waits || f.Kind == promise.Stopped || f.Kind == promise.Crashing, Unfenced: f.IsUnfenced(), Dropped: f.OnlySend()}
-	if t := f.Trail(); t.Setting == promise.NoIdempotence {
+	symptom := known.Symptom{Stops: waits || f.Kind == promise.Stopped || f.Kind == promise.Crashing, Unfenced: why.Bug == causes.Unfenced, Dropped: why.OnlySend}
+	if t := f.Trail(); t.Setting == identity.NoIdempotence {
 		symptom.RetriedBy = t.SetOn
 	}
 	if f.Kind == promise.Uncommitted {
@@ -55,11 +58,11 @@ func NameBug(f *promise.Failure, tap *wiretap.Tap, now time.Duration, replicas [
 		return
 	}
 	if bug.Unavoidable {
-		f.Advice.Text = ""                 // its cause stays, because baselines store it
+		f.Advice.Text = ""
 		if f.Kind == promise.Uncommitted { // the usual reason blames the isolation level
-			f.Code, f.Reason = promise.KnownProblem, cmp.Or(blamed.Name, "the service")+" consumed a record from a transaction that was never committed"
+			f.Code, f.Reason = causes.KnownProblem, cmp.Or(blamed.Name, "the service")+" consumed a record from a transaction that was never committed"
 		}
 	}
 	f.NameBug(bug.Text)
-	f.Code = cmp.Or(f.Code, promise.KnownProblem)
+	f.Code = cmp.Or(f.Code, causes.KnownProblem)
 }

@@ -59,13 +59,9 @@ func Explain(p Holder, failure *promise.Failure, saw *promise.Witness, crashes [
 	for _, m := range h.service.Machines() {
 		machines[m.Name()], run.Machines[m.Name()] = m, blame.MachineOf(m, saw.Tap)
 	}
-	all := run.Story(failure.Trail())
-	if failure.Traced() { // a loop has its own cause
-		blame.Refine(failure, all)
-	}
-	for _, f := range all {
+	for _, f := range run.Explain(failure) {
 		m := machines[f.Machine]
-		if m == nil || failure.BlamesBrokers() {
+		if m == nil || f.Aside {
 			continue
 		}
 		holds := f.Behaviour == nil || f.Locate(projectOf(m))

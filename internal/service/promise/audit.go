@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"trial/checks/history"
+	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
@@ -39,9 +40,9 @@ type Disturbances interface {
 // groupCommits has the deliveries and commits of one consumer group.
 type groupCommits struct {
 	name      string
-	committed map[wiretap.Partition]*ClientEvent // the latest confirmed commit
-	asked     map[wiretap.Partition]int64        // the offset of the latest commit, even if it failed
-	owners    map[wiretap.Partition]*ClientEvent // the latest assignment, until it ends
+	committed map[wiretap.Partition]*ledger.ClientEvent // the latest confirmed commit
+	asked     map[wiretap.Partition]int64               // the offset of the latest commit, even if it failed
+	owners    map[wiretap.Partition]*ledger.ClientEvent // the latest assignment, until it ends
 	readers   []*partitionReader
 	advances  []advance
 	stale     []Suspicion
@@ -51,12 +52,12 @@ type groupCommits struct {
 type partitionReader struct {
 	worker
 	// uncommitted are its deliveries since its latest assignment, after its latest commit.
-	uncommitted []*ClientEvent
+	uncommitted []*ledger.ClientEvent
 }
 
 // advance is a confirmed commit that covered new records.
 type advance struct {
-	*ClientEvent
+	*ledger.ClientEvent
 	records int
 	oldest  time.Duration // when the first of them was delivered
 	input   time.Duration // when the machine last got any record
@@ -66,7 +67,7 @@ type advance struct {
 func (a Audit) groups() []*groupCommits {
 	events := xslices.Filter(a.Witness.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool {
 		return k == history.Delivered || k == history.CommitInvoked || movesPartition(k)
-	}), func(e *ClientEvent) bool { return !e.shared })
+	}), func(e *ledger.ClientEvent) bool { return !e.Shared })
 	var names []string
 	members := map[[2]string]bool{}
 	for _, e := range events {
@@ -75,7 +76,7 @@ func (a Audit) groups() []*groupCommits {
 		}
 	}
 	return xslices.Map(names, func(name string) *groupCommits {
-		return readCommits(name, xslices.Filter(events, func(e *ClientEvent) bool {
+		return readCommits(name, xslices.Filter(events, func(e *ledger.ClientEvent) bool {
 			return e.Group == name || e.Kind == history.Delivered && members[[2]string{name, e.Machine}] // a fetch names no group
 		}))
 	})
@@ -85,11 +86,11 @@ func movesPartition(k history.Kind) bool {
 	return k == history.Assigned || k == history.Revoked || k == history.Lost
 }
 
-func readCommits(group string, events []*ClientEvent) *groupCommits {
-	g := &groupCommits{name: group, committed: map[wiretap.Partition]*ClientEvent{}, asked: map[wiretap.Partition]int64{}, owners: map[wiretap.Partition]*ClientEvent{}}
+func readCommits(group string, events []*ledger.ClientEvent) *groupCommits {
+	g := &groupCommits{name: group, committed: map[wiretap.Partition]*ledger.ClientEvent{}, asked: map[wiretap.Partition]int64{}, owners: map[wiretap.Partition]*ledger.ClientEvent{}}
 	readers, input, moved := map[worker]*partitionReader{}, map[string]time.Duration{}, map[string]time.Duration{}
 	for _, e := range events {
-		k := worker{e.Machine, e.in}
+		k := worker{e.Machine, e.In}
 		if readers[k] == nil {
 			readers[k] = &partitionReader{worker: k}
 			g.readers = append(g.readers, readers[k])
@@ -100,14 +101,14 @@ func readCommits(group string, events []*ClientEvent) *groupCommits {
 		case history.Delivered:
 			r.uncommitted, input[e.Machine] = append(r.uncommitted[:below], e), e.At
 		case history.CommitInvoked:
-			if g.asked[e.in] = e.Offset; e.Done == 0 {
+			if g.asked[e.In] = e.Offset; e.Done == 0 {
 				continue
 			}
 			if below > 0 && (moved[e.Machine] == 0 || e.At > moved[e.Machine]+onRebalance) {
 				g.advances = append(g.advances, advance{e, below, r.uncommitted[0].At, input[e.Machine]})
 			}
 			g.checkOwner(e)
-			r.uncommitted, g.committed[e.in] = r.uncommitted[below:], e
+			r.uncommitted, g.committed[e.In] = r.uncommitted[below:], e
 		default:
 			g.move(e)
 			r.uncommitted, moved[e.Machine] = nil, e.At
@@ -117,17 +118,17 @@ func readCommits(group string, events []*ClientEvent) *groupCommits {
 }
 
 // countBelow returns how many of some deliveries, in the order of their offsets, precede an offset.
-func countBelow(deliveries []*ClientEvent, offset int64) int {
-	n, _ := slices.BinarySearchFunc(deliveries, offset, func(e *ClientEvent, offset int64) int { return cmp.Compare(e.Offset, offset) })
+func countBelow(deliveries []*ledger.ClientEvent, offset int64) int {
+	n, _ := slices.BinarySearchFunc(deliveries, offset, func(e *ledger.ClientEvent, offset int64) int { return cmp.Compare(e.Offset, offset) })
 	return n
 }
 
 // A commit within onRebalance of a rebalance may come from a rebalance listener, so it doesn't show the usual commit interval.
 const onRebalance = time.Second
 
-func (g *groupCommits) move(e *ClientEvent) {
-	if delete(g.owners, e.in); e.Kind == history.Assigned {
-		g.owners[e.in] = e
+func (g *groupCommits) move(e *ledger.ClientEvent) {
+	if delete(g.owners, e.In); e.Kind == history.Assigned {
+		g.owners[e.In] = e
 	}
 	for i := len(g.advances) - 1; i >= 0 && g.advances[i].At >= e.At-onRebalance; i-- {
 		if g.advances[i].Machine == e.Machine {
@@ -138,13 +139,13 @@ func (g *groupCommits) move(e *ClientEvent) {
 
 // checkOwner notes a confirmed commit that sets back what another member has committed. An owner may rewind its own partition, and
 // consumers that assign partitions themselves have no owner.
-func (g *groupCommits) checkOwner(e *ClientEvent) {
-	owner, before := g.owners[e.in], g.committed[e.in]
-	isSender := func(x *ClientEvent) bool { return x.Machine == e.Machine && (x.Why == e.Why || e.Why == "") } // Why is the member id
+func (g *groupCommits) checkOwner(e *ledger.ClientEvent) {
+	owner, before := g.owners[e.In], g.committed[e.In]
+	isSender := func(x *ledger.ClientEvent) bool { return x.Machine == e.Machine && (x.Why == e.Why || e.Why == "") } // Why is the member id
 	if owner == nil || before == nil || isSender(owner) || isSender(before) || before.Done > e.At || e.Offset >= before.Offset {
 		return
 	}
-	partition := fmt.Sprintf("%s-%d", e.in.Topic, e.in.Number)
+	partition := fmt.Sprintf("%s-%d", e.In.Topic, e.In.Number)
 	g.stale = append(g.stale, Suspicion{Service: ServiceOf(e.Machine), Subject: string(staleCommit), At: e.At, Committer: e.Machine,
 		Headline: fmt.Sprintf("%s committed %s, which it doesn't own, and moved the offset of group %s back from %d to %d", e.Machine, partition, g.name, before.Offset, e.Offset),
 		Details: []string{

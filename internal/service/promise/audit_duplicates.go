@@ -11,6 +11,9 @@ import (
 
 	"trial/checks/history"
 	"trial/internal/phrase"
+	"trial/internal/service/causes"
+	"trial/internal/service/ledger"
+	"trial/internal/service/text"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
@@ -33,7 +36,7 @@ type surplusFinder struct {
 	*windowFinder
 	Disturbances
 	w      *Witness
-	events map[wiretap.Partition][]*ClientEvent // commits, lookups, assignments and positions
+	events map[wiretap.Partition][]*ledger.ClientEvent // commits, lookups, assignments and positions
 	found  []*surplus
 	// latest has the previous delivery to each machine from each partition. avoidable are those that a handover repeated needlessly.
 	latest    map[worker]*hold
@@ -68,7 +71,7 @@ func (a Audit) Duplicates(b *Check, statements []*wiretap.Statement) (list []Sus
 		for _, id := range xslices.Filter(h.ids, func(id string) bool { return repeated[id] && !w.UsesShareGroups() }) {
 			f.examineHold(id, h, holds[h.carrier])
 		}
-		holds[h.carrier], f.latest[worker{h.machine, h.partition()}] = append(holds[h.carrier], h), h
+		holds[h.carrier], f.latest[worker{h.machine, h.In()}] = append(holds[h.carrier], h), h
 	}
 	f.withoutFault(repeated, sent)
 	for _, x := range f.found {
@@ -84,7 +87,7 @@ func (a Audit) Duplicates(b *Check, statements []*wiretap.Statement) (list []Sus
 func (b *Check) repeatedIDs() map[string]bool {
 	counts, repeated := map[string]int{}, map[string]bool{}
 	for _, x := range b.Effects {
-		if isOwn(x) && !x.isLetter() {
+		if isOwn(x) && !isLetter(x) {
 			counts[x.ID]++
 		}
 	}
@@ -97,11 +100,11 @@ func (b *Check) repeatedIDs() map[string]bool {
 }
 
 func (f *surplusFinder) readEvents() {
-	f.events = map[wiretap.Partition][]*ClientEvent{}
+	f.events = map[wiretap.Partition][]*ledger.ClientEvent{}
 	for _, e := range f.w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool {
 		return k == history.CommitInvoked || k == history.GroupOffset || k == history.Positioned || movesPartition(k)
 	}) {
-		f.events[e.in] = append(f.events[e.in], e)
+		f.events[e.In] = append(f.events[e.In], e)
 	}
 }
 
@@ -144,8 +147,8 @@ func (f *surplusFinder) examineHold(id string, h *hold, earlier []*hold) {
 }
 
 // last returns the last event of a kind for the partition of a delivery, up to that delivery. It returns nil without one.
-func (f *surplusFinder) last(h *hold, is func(*ClientEvent) bool) *ClientEvent {
-	for _, e := range slices.Backward(f.events[h.partition()]) {
+func (f *surplusFinder) last(h *hold, is func(*ledger.ClientEvent) bool) *ledger.ClientEvent {
+	for _, e := range slices.Backward(f.events[h.In()]) {
 		if e.At <= h.got && is(e) {
 			return e
 		}
@@ -158,26 +161,25 @@ const settles = 100 * time.Millisecond
 
 func (f *surplusFinder) belowCommit(id string, first, again *hold, done timedWrite) {
 	confirmed := first.freed.confirmed
-	commit := f.last(again, func(e *ClientEvent) bool { return e.Kind == history.CommitInvoked && e.Err == 0 })
-	resumed := f.last(again, func(e *ClientEvent) bool { return e.Kind == history.Positioned && e.Machine == again.machine })
-	wasToldTo := f.last(again, func(e *ClientEvent) bool {
+	commit := f.last(again, func(e *ledger.ClientEvent) bool { return e.Kind == history.CommitInvoked && e.Err == 0 })
+	resumed := f.last(again, func(e *ledger.ClientEvent) bool { return e.Kind == history.Positioned && e.Machine == again.machine })
+	wasToldTo := f.last(again, func(e *ledger.ClientEvent) bool {
 		return e.At >= confirmed && e.Offset <= again.Offset && (e.Kind == history.GroupOffset || e.Kind == history.CommitInvoked)
 	}) != nil
 	wasReset := slices.ContainsFunc(f.w.Tap.Errors(), func(s wiretap.ErrorSeries) bool {
 		return s.Machine == again.machine && s.Code == kerr.OffsetOutOfRange.Code
 	})
-	if commit == nil || commit.Done == 0 || resumed == nil || resumed.At < confirmed || wasToldTo || wasReset || len(f.w.stage.AllowedLosses()) > 0 ||
+	if commit == nil || commit.Done == 0 || resumed == nil || resumed.At < confirmed || wasToldTo || wasReset || len(f.w.Stage.AllowedLosses()) > 0 ||
 		!f.isQuiet(first.got, max(confirmed, done.done)+settles, false) {
 		return
 	}
 	service, cause, advice := ServiceOf(again.machine), "it resumed below its group's committed offset", "Resume at the committed offset, and don't seek to an older one."
-	story := recordStory{w: f.w}
-	story.about(again.Record)
-	if why := story.failedLookup(resumed, f.last(again, func(e *ClientEvent) bool { return e.Kind == history.GroupOffset && e.Machine == again.machine })); why.isKnown() {
-		cause, advice = "its client ignored a failed OffsetFetch", why.text+". To fix that, "+retryLookup+"."
+	looked := f.last(again, ledger.By(again.machine, history.GroupOffset))
+	if why := causes.OfFailedLookup(f.w.ledger(f.Sources).PartitionOf(again.Record), resumed, looked); why.Exists() {
+		cause, advice = "its client ignored a failed OffsetFetch", text.Sentence(why)+". To fix that, "+text.RetryLookup+"."
 	}
 	f.note(id, surplus{Suspicion: Suspicion{Subject: string(belowCommitted), Service: service, At: again.got, Details: []string{
-		fmt.Sprintf("%s  %s processed %s", When(done.done), first.machine, first.place()),
+		fmt.Sprintf("%s  %s processed %s", When(done.done), first.machine, first.Place()),
 		fmt.Sprintf("%s  %s committed offset %d", When(commit.At), commit.Machine, commit.Offset),
 		fmt.Sprintf("%s  %s resumed at offset %d, and processed the record again", When(resumed.At), resumed.Machine, resumed.Offset),
 		advice,
@@ -198,22 +200,22 @@ func (f *surplusFinder) afterEviction(id string, h *hold, did timedWrite) {
 	if did.left < h.got+evictionNoticed {
 		return
 	}
-	owner := f.last(h, func(e *ClientEvent) bool { return e.Kind == history.Assigned && e.Machine == h.machine })
-	evicted := xslices.Find(f.w.events, func(e *brokerEvent) bool {
-		return owner != nil && e.kind == removed && e.group == owner.Group && e.member == owner.Why && h.got < e.at && e.at+evictionNoticed < did.left
+	owner := f.last(h, func(e *ledger.ClientEvent) bool { return e.Kind == history.Assigned && e.Machine == h.machine })
+	evicted := xslices.Find(f.w.Brokers, func(e *ledger.BrokerEvent) bool {
+		return owner != nil && e.Kind == ledger.Removed && e.Group == owner.Group && e.Member == owner.Why && h.got < e.At && e.At+evictionNoticed < did.left
 	})
 	if evicted == nil || f.Hinder(h.machine, h.got, did.left) || f.Stopped(h.machine, h.got, did.left) > 0 || f.hasCrashed(h, did.left) {
 		return
 	}
-	why := cmp.Or(map[string]string{"late": "removed %s, because it did not join the rebalance in time", "expired": "removed %s, because its session timed out"}[evicted.why],
+	why := cmp.Or(map[string]string{"late": "removed %s, because it did not join the rebalance in time", "expired": "removed %s, because its session timed out"}[evicted.Why],
 		"no longer had %s as a member")
 	f.note(id, surplus{least: leastAfterEviction, Suspicion: Suspicion{Subject: string(workedEvicted), Service: ServiceOf(h.machine), At: did.left, Details: []string{
-		fmt.Sprintf("%s  %s fetched %s", When(h.got), h.machine, h.place()),
-		fmt.Sprintf("%s  group %s "+why, When(evicted.at), evicted.group, h.machine),
+		fmt.Sprintf("%s  %s fetched %s", When(h.got), h.machine, h.Place()),
+		fmt.Sprintf("%s  group %s "+why, When(evicted.At), evicted.Group, h.machine),
 		fmt.Sprintf("%s  %s still processed the record", When(did.left), h.machine),
 		"Stop processing fetched records when a rebalance begins, or poll fewer records at once.",
 	}}, title: func(records string) string {
-		return fmt.Sprintf("%s kept working after it was evicted from group %s, which duplicated %s", h.machine, evicted.group, records)
+		return fmt.Sprintf("%s kept working after it was evicted from group %s, which duplicated %s", h.machine, evicted.Group, records)
 	}})
 }
 
@@ -226,17 +228,17 @@ func (f *surplusFinder) withoutFault(repeated map[string]bool, sent Records) {
 	for _, r := range xslices.Filter(f.Records, func(r Record) bool { return repeated[r.ID()] && !repeatsElement(r) }) {
 		for _, same := range groupBy(outputs[r.ID()], verbatim) {
 			last := same[len(same)-1]
-			if len(same) < 2 || !f.isQuiet(r.At, last.At, true) || f.Any(r.At-f.w.Tap.Timeout()-longestAttempt, r.At, true) {
+			if len(same) < 2 || !f.isQuiet(r.At, last.At, true) || f.Any(r.At-f.w.Tap.Timeout()-ledger.LongestAttempt, r.At, true) {
 				continue
 			}
 			if old := xslices.Find(f.found, func(x **surplus) bool { return (*x).Subject == subject }); old != nil { // attribute is costly
 				(*old).ids[r.ID()] = true
 				continue
 			}
-			same = attribute(same[:2], sent)
+			same = ledger.Attribute(same[:2], sent)
 			by := func(x Effect) string { return cmp.Or(x.Machine, "a service") }
 			f.note(r.ID(), surplus{Suspicion: Suspicion{Subject: subject, Service: ServiceOf(same[1].Machine), At: same[1].At, Details: []string{
-				fmt.Sprintf("%s  %s wrote an output for %s", When(same[0].At), by(same[0]), r.place()),
+				fmt.Sprintf("%s  %s wrote an output for %s", When(same[0].At), by(same[0]), r.Place()),
 				fmt.Sprintf("%s  %s wrote the same output again", When(same[1].At), by(same[1])),
 			}}, title: func(records string) string {
 				return fmt.Sprintf("%s had the same output twice in %s, without any fault or rebalance", records, f.Name)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/internal/phrase"
+	"trial/internal/service/ledger"
 	"trial/internal/xslices"
 )
 
@@ -38,7 +39,7 @@ func (g *groupCommits) pattern(d Disturbances) (p commitPattern, known bool) {
 type behind struct {
 	*groupCommits
 	commitPattern
-	records []*ClientEvent // the uncommitted deliveries; the first one is finished
+	records []*ledger.ClientEvent // the uncommitted deliveries; the first one is finished
 }
 
 // firstBehind returns the first overdue partition, or nil. A group that may commit by count must be behind by more than some batches.
@@ -111,11 +112,11 @@ func (a Audit) AwaitCommits(w CommitWait) *Suspicion {
 
 func (x *behind) suspicion() *Suspicion {
 	first := x.records[0]
-	partition := fmt.Sprintf("%s-%d", first.in.Topic, first.in.Number)
-	s := &Suspicion{Service: ServiceOf(first.Machine), Subject: first.in.Topic, At: first.At, Committer: first.Machine,
+	partition := fmt.Sprintf("%s-%d", first.In.Topic, first.In.Number)
+	s := &Suspicion{Service: ServiceOf(first.Machine), Subject: first.In.Topic, At: first.At, Committer: first.Machine,
 		Headline: fmt.Sprintf("%s left %s of %s uncommitted for %d minutes, from offset %d on", first.Machine,
 			phrase.Count(len(x.records), "consumed record"), partition, LongestPace/time.Minute, first.Offset)}
-	if c := x.committed[first.in]; c != nil {
+	if c := x.committed[first.In]; c != nil {
 		s.Details = append(s.Details, fmt.Sprintf("%s  %s sent the last commit of %s, with offset %d", When(c.At), c.Machine, partition, c.Offset))
 	}
 	s.Details = append(s.Details, fmt.Sprintf("%s  %s fetched %s@%d", When(first.At), first.Machine, partition, first.Offset),

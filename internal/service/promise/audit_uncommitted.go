@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"trial/checks/history"
+	"trial/internal/service/ledger"
 	"trial/internal/xslices"
 )
 
@@ -15,17 +16,17 @@ import (
 func (f *surplusFinder) uncommitted(id string, first, again *hold) {
 	work, service := f.work(id, first), ServiceOf(first.machine)
 	done := slices.MaxFunc(work, func(a, b timedWrite) int { return cmp.Compare(a.done, b.done) }).done
-	resumed := f.last(again, func(e *ClientEvent) bool {
+	resumed := f.last(again, func(e *ledger.ClientEvent) bool {
 		return e.Kind == history.Positioned && e.Machine == again.machine && e.Offset <= again.Offset
 	})
 	if resumed == nil || len(work) < len(f.work(id, again)) { // with fewer writes, it hadn't finished the record
 		return
 	}
 	// A process may read the partition in two groups. The one that counts has told it where to resume.
-	told := f.last(again, func(e *ClientEvent) bool {
+	told := f.last(again, func(e *ledger.ClientEvent) bool {
 		return e.Kind == history.GroupOffset && e.Machine == again.machine && e.Offset == resumed.Offset
 	})
-	commit := f.last(again, func(e *ClientEvent) bool {
+	commit := f.last(again, func(e *ledger.ClientEvent) bool {
 		isOwn := e.Kind == history.CommitInvoked && e.Machine == first.machine && (told == nil || e.Group == told.Group)
 		return isOwn && e.At >= first.got && e.Offset > first.Offset
 	})
@@ -33,10 +34,10 @@ func (f *surplusFinder) uncommitted(id string, first, again *hold) {
 		return
 	}
 	x := surplus{Suspicion: Suspicion{Service: service, At: again.got, Committer: first.machine}}
-	processed := fmt.Sprintf("%s  %s processed %s", When(done), first.machine, first.place())
+	processed := fmt.Sprintf("%s  %s processed %s", When(done), first.machine, first.Place())
 	repeated := fmt.Sprintf("%s  %s resumed at offset %d, and processed the record again", When(resumed.At), resumed.Machine, resumed.Offset)
 	// A commit stops at the first unfinished record, so only the finished ones before that count.
-	previous := f.latest[worker{again.machine, again.partition()}]
+	previous := f.latest[worker{again.machine, again.In()}]
 	isNext := f.avoidable[previous] || (previous == nil || previous.got <= resumed.At) && (told != nil || f.resumesAtStart(again, resumed))
 	switch at, how := f.handover(first, again, done); {
 	case !isNext:
@@ -66,14 +67,16 @@ func (f *surplusFinder) uncommitted(id string, first, again *hold) {
 
 // isOffByOne reports whether the offset of a record itself was first committed between the end of its work and its redelivery.
 func (f *surplusFinder) isOffByOne(h *hold, done, again time.Duration) bool {
-	c := xslices.Find(f.events[h.partition()], func(e **ClientEvent) bool { return (*e).Kind == history.CommitInvoked && (*e).Offset == h.Offset })
+	c := xslices.Find(f.events[h.In()], func(e **ledger.ClientEvent) bool {
+		return (*e).Kind == history.CommitInvoked && (*e).Offset == h.Offset
+	})
 	return c != nil && (*c).Machine == h.machine && done <= (*c).At && (*c).At <= again
 }
 
 // resumesAtStart reports whether a service went back to where it first began. One that resumes neither there nor at its group's offset
 // keeps its offsets elsewhere, where Trial can't see when it saves them.
-func (f *surplusFinder) resumesAtStart(again *hold, resumed *ClientEvent) bool {
-	began := xslices.Find(f.events[again.partition()], func(e **ClientEvent) bool {
+func (f *surplusFinder) resumesAtStart(again *hold, resumed *ledger.ClientEvent) bool {
+	began := xslices.Find(f.events[again.In()], func(e **ledger.ClientEvent) bool {
 		return (*e).Kind == history.Positioned && ServiceOf((*e).Machine) == ServiceOf(again.machine)
 	})
 	return resumed.Offset <= (*began).Offset
@@ -85,17 +88,17 @@ const finishing = time.Second
 // handover returns when and how a machine gave up the partition of a finished record, although it could have committed. The time is
 // 0 if it didn't.
 func (f *surplusFinder) handover(first, again *hold, done time.Duration) (at time.Duration, how string) {
-	if f.Hinder(first.machine, first.got-lingering, again.got) || f.hasCrashed(first, again.got) {
+	if f.Hinder(first.machine, first.got-ledger.Lingering, again.got) || f.hasCrashed(first, again.got) {
 		return 0, ""
 	}
-	var revoked *ClientEvent
-	if e := xslices.Find(f.events[first.partition()], func(e **ClientEvent) bool {
+	var revoked *ledger.ClientEvent
+	if e := xslices.Find(f.events[first.In()], func(e **ledger.ClientEvent) bool {
 		return (*e).Kind == history.Revoked && (*e).Machine == first.machine && first.got <= (*e).At && (*e).At <= again.got
 	}); e != nil {
 		revoked = *e
 	}
-	isEvicted := func(b brokerEvent) bool {
-		return b.kind == removed && b.member == revoked.Why && b.at <= revoked.At+finishing
+	isEvicted := func(b ledger.BrokerEvent) bool {
+		return b.Kind == ledger.Removed && b.Member == revoked.Why && b.At <= revoked.At+finishing
 	}
 	switch stopped := f.Stopped(first.machine, first.got, again.got); {
 	case stopped > 0 && revoked == nil: // it has no signal handler, or no group to leave
@@ -104,7 +107,7 @@ func (f *surplusFinder) handover(first, again *hold, done time.Duration) (at tim
 		if at, how = revoked.At, "shut down"; f.workedOnLater(first, at) {
 			return at, how
 		}
-	case revoked != nil && !slices.ContainsFunc(f.w.events, isEvicted):
+	case revoked != nil && !slices.ContainsFunc(f.w.Brokers, isEvicted):
 		at, how = revoked.At, "gave up a partition in a rebalance"
 	}
 	if done+finishing > at {
@@ -115,7 +118,7 @@ func (f *surplusFinder) handover(first, again *hold, done time.Duration) (at tim
 
 // workedOnLater reports whether a machine had written the outputs of a record and of the next one in its partition by a time.
 func (f *surplusFinder) workedOnLater(h *hold, by time.Duration) bool {
-	next := f.carriers[position{h.partition(), h.Offset + 1}]
+	next := f.carriers[ledger.Position{In: h.In(), Offset: h.Offset + 1}]
 	return next != nil && !slices.ContainsFunc(slices.Concat(h.ids, next.ids), func(id string) bool {
 		work := f.work(id, h)
 		return len(work) == 0 || slices.ContainsFunc(work, func(x timedWrite) bool { return x.done > by })

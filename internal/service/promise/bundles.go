@@ -55,5 +55,5 @@ func isOwn(x Effect) bool { return !x.Mention }
 
 // isShared reports whether an effect is also that of another record.
 func (b *Check) isShared(x Effect) bool {
-	return slices.ContainsFunc(b.Effects, func(y Effect) bool { return y.n == x.n && y.ID != x.ID })
+	return slices.ContainsFunc(b.Effects, func(y Effect) bool { return y.Index == x.Index && y.ID != x.ID })
 }

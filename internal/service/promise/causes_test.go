@@ -3,6 +3,8 @@ package promise
 import (
 	"testing"
 	"time"
+
+	"trial/internal/service/ledger"
 )
 
 func TestTheCallsOfARecordAreTold(t *testing.T) {
@@ -29,7 +31,7 @@ func TestACommitDuringARebalanceIsNamed(t *testing.T) {
 		s := started(t)
 		s.assign("app-1", false)
 		s.fetch("app-1", 1)
-		s.w.events = append(s.w.events, brokerEvent{kind: rebalanced, at: s.now + time.Second/2, group: "g"})
+		s.w.Brokers = append(s.w.Brokers, ledger.BrokerEvent{Kind: ledger.Rebalance, At: s.now + time.Second/2, Group: "g"})
 		s.commit("app-1", 2, 0)
 		s.leave("app-1")
 		s.assign(next, false)

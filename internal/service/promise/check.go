@@ -2,11 +2,10 @@ package promise
 
 import (
 	"fmt"
-	"math/big"
 	"slices"
-	"time"
 
-	"trial/internal/wiretap"
+	"trial/internal/service/ledger"
+	"trial/internal/xslices"
 )
 
 // Kind is what a service guarantees for its effects.
@@ -23,7 +22,7 @@ const (
 
 // Check compares records with effects, and describes the first record for which a promise does not hold.
 type Check struct {
-	Name    string // of the effects
+	ledger.Sources
 	Title   string // of the promise, at the beginning of a headline
 	Kind    Kind
 	Records Records
@@ -31,42 +30,8 @@ type Check struct {
 	Effects []Effect
 	Sent    func() Records // every attempt to send a record, acknowledged or not
 
-	Output  string                // the topic whose records are the effects, if they are records
-	IDs     func(Record) []string // of a record in Output
-	Untimed bool                  // the effects have the time at which they were found
-	// Stores are the machines that keep the effects and can lose them, such as a database. LastSeen has, by id, when an effect
-	// was there last.
-	Stores   []string
-	LastSeen map[string]time.Duration
-	// Transactions are the committed ones of a database that the tap does not see.
-	Transactions []*wiretap.Statement
-	// RolledBack are its transactions whose connection broke before their commit. They also name the ids of their side effects.
-	RolledBack []*wiretap.Statement
-	// Lacking are the topics that lack records of a run without faults.
-	Lacking []string
-	// Crashes are the ends of programs that no fault has caused.
-	Crashes []Crash
-	// Dependencies returns the machines that a machine needs for its work, and Printed its output. Hide removes secrets from a
-	// line. Each may be nil.
-	Dependencies func(machine string) []string
-	Printed      func(machine string) []Printed
-	// ThreadExit returns when the thread exited whose last output was at a time, or 0. It may be nil.
-	ThreadExit func(machine string, printed time.Duration) time.Duration
-	// Machines are those of all services.
-	Machines []string
-	Hide     func(string) string
-
-	// KeepsIn returns the databases and volumes that a machine uses, and Calls the calls for a record. Each may be nil.
-	KeepsIn func(machine string) []string
-	Calls   func(id string) []Call
-	// Wrote returns the writes of a machine to its volumes, each with the path of its file. It may be nil.
-	Wrote func(machine string) []Printed
-	// Excess is by how much a wrong number of a result is too high. It is negative if that is too low, and nil if it is not known.
-	Excess *big.Rat
-	// Got and Want are the words of the fields that differ in a wrong result: with faults, and without them.
-	Got, Want []string
-	// Table has the wrong row, or is "". RowKey has the words that identify a missing row, if the result has another version of it.
-	Table  string
+	ledger.Difference // of a wrong result
+	// RowKey has the words that identify a missing row, if the result has another version of it.
 	RowKey []string
 
 	Others  bool   // records are sent that Sent does not have
@@ -104,9 +69,6 @@ type Check struct {
 
 	affected, checked int // records
 }
-
-// missing reports whether the record of the failure has no effect.
-func (b *Check) missing() bool { return b.record.Topic != "" && len(b.at) == 0 }
 
 // Broken looks for a record whose effects are wrong. If it finds one, Explain returns the failure.
 func (b *Check) Broken() bool {
@@ -167,10 +129,10 @@ func (b *Check) foreign() bool {
 		firstOf[r.Topic] = at
 	}
 	for _, r := range b.Sent() {
-		id, ok := foreignID(r, b.Records[firstOf[r.Topic]])
+		id, ok := ledger.ForeignID(r, b.Records[firstOf[r.Topic]])
 		switch {
 		case !ok || known[id]:
-		case r.sent.txn.Uncommitted() && !b.inRange[id]:
+		case r.Send().Txn.Uncommitted() && !b.inRange[id]:
 			uncommitted[id] = r
 		default:
 			known[id] = true
@@ -194,14 +156,6 @@ func (b *Check) foreign() bool {
 	}
 	b.at = nil
 	return false
-}
-
-// foreignID returns the id of a record that is not in a list. The function of Records.By was written for the
-// topics of the list, so it may panic for other records.
-func foreignID(r, like Record) (id string, ok bool) {
-	defer func() { ok = recover() == nil }()
-	r.by = like.by
-	return r.ID(), true
 }
 
 // count looks for records with a wrong number of effects.
@@ -229,4 +183,20 @@ func (b *Check) count(symptom Symptom, wrong func(id string, n int) bool, byID m
 	}
 	b.symptom, b.affected, b.checked = symptom, len(b.violating), len(ids)
 	return true
+}
+
+// aborted looks for an effect of a record that the load has aborted.
+func (b *Check) aborted(byID map[string][]Effect) bool {
+	for _, r := range b.Aborted {
+		if x := xslices.Find(byID[r.ID()], func(x *Effect) bool { return !x.Mention }); x != nil && !b.inRange[r.ID()] {
+			b.uncommitted(r, *x)
+			return true
+		}
+	}
+	return false
+}
+
+func (b *Check) uncommitted(r Record, x Effect) {
+	b.record, b.symptom, b.at = r, Uncommitted, []Effect{x}
+	b.headline = fmt.Sprintf("%s: an uncommitted record was processed: %s is from a transaction that was not committed", b.Title, spelledOut(r))
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/checks/history"
+	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 )
 
@@ -69,7 +70,9 @@ func TestWhichRecordsWithoutAnAcknowledgementMayHaveAnEffect(t *testing.T) {
 		{&wiretap.Txn{State: wiretap.TxnAborted}, true, Uncommitted},
 	} {
 		b := checkOf(Once, "a", "ax")
-		b.Unknown, b.Sent = c.unknown, func() Records { return Records{{Value: "x", sent: &sending{outcome: history.Info, txn: c.txn}}} }
+		b.Unknown, b.Sent = c.unknown, func() Records {
+			return Records{withSend(Record{Value: "x"}, ledger.Send{Outcome: history.Info, Txn: c.txn})}
+		}
 		if broken := b.Broken(); broken != (c.want != "") || b.symptom != c.want {
 			t.Errorf("%+v: %q, want %q", c.txn, b.symptom, c.want)
 		}
@@ -152,7 +155,7 @@ func TestAnIDCanBuildOnTheEarlierOne(t *testing.T) {
 func TestAnOmittedRecordHasTheIDOfItsTopic(t *testing.T) {
 	for effects, isStray := range map[string]bool{"abc": false, "abx": true} {
 		b := checkOf(Once, "a", effects)
-		refunds := Records{{Topic: "refunds", Key: "b", sent: &sending{}}, {Topic: "refunds", Key: "c", Value: "x", sent: &sending{}}}
+		refunds := Records{withSend(Record{Topic: "refunds", Key: "b"}, ledger.Send{}), withSend(Record{Topic: "refunds", Key: "c", Value: "x"}, ledger.Send{})}
 		b.Records, b.Sent = append(b.Records, refunds[:1].By(Key)...), func() Records { return refunds }
 		got := b.foreign()
 		if got != isStray {

@@ -9,6 +9,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/internal/service/causes"
+	"trial/internal/service/identity"
+	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 )
 
@@ -42,7 +45,7 @@ func TestTheLastRetryCopyIsFollowed(t *testing.T) {
 	f := s.broken(AtLeastOnce)
 	tells(t, f, "why attempt-not-retried", "produced app-1 n1 retry-0@1", "consumed app-1 retry-0@1", "call app-1 rejected 503", "committed app-1 retry-0@2", noFix)
 	omits(t, f, "committed app-1 retry-0@1")
-	if m := f.Mistake(nil); m.Cause != earlyRelease || m.Step != atRelease || f.ProvenCause() != "" || !f.CodeIsAside {
+	if m := f.Mistake(nil); m.Cause != identity.EarlyRelease || m.Step != identity.AtRelease || f.ProvenCause() != "" || f.ShownTrail() == nil {
 		t.Errorf("stored baselines have an early release, which reports must not show: %+v, %q", m, f.ProvenCause())
 	}
 }
@@ -67,11 +70,12 @@ func TestTheMissingOutputOfSeveralIsFollowed(t *testing.T) {
 	s.fault("kill app-1 after commit for 1s", time.Second)
 	missing := func(words ...string) *Failure {
 		b := &Check{Title: "same-result", Records: s.w.Sent()[:2], Untimed: true, Output: "out"}
-		return b.explainResult(&recordStory{w: s.w, faults: s.faults, all: s.w.Sent(), check: b}, "wrong", words, true)
+		b.Sent = s.w.Sent
+		return s.explainResult(b, words, true)
 	}
 	f := missing("b1", "nut")
 	tells(t, f, "why commit-before-work", "produced app-1 n1 out-0@2 ok", "committed app-1 in-0@2", "fact no-output: [^\n]*nut")
-	if m := f.Mistake(nil); f.Loss != CommittedEarly || m.Cause != "" || m.Step != atRelease {
+	if m := f.Mistake(nil); f.Loss != causes.CommittedEarly || m.Cause != "" || m.Step != identity.AtRelease {
 		t.Errorf("%s, %+v", f.Loss, m)
 	}
 	tells(t, missing("b1", "unheard"), "no cause", noFix)
@@ -113,7 +117,8 @@ func (s *scene) wrongRow(b Check, missing bool, words ...string) *Failure {
 		all[i].Value = all[i].Key
 	}
 	b.Title, b.Records, b.Untimed, b.Table = "sum", slices.Clone(all[:len(s.keys)]), true, "balances"
-	return b.explainResult(&recordStory{w: s.w, faults: s.faults, all: all, check: &b, running: func(string) bool { return true }}, "wrong", words, missing)
+	b.Sent = func() Records { return all }
+	return s.explainResult(&b, words, missing)
 }
 
 func TestEachCommitOfAWrongRowIsTold(t *testing.T) {
@@ -187,11 +192,11 @@ func TestAShortReportKeepsTheWayOfTheRecord(t *testing.T) {
 	s.unanswered("app-1", 1)
 	s.fault("kill app-1 for 1s", time.Second)
 	f := s.broken(AtLeastOnce)
-	var kinds []EventKind
+	var kinds []ledger.Kind
 	for _, e := range f.briefEvents() {
 		kinds = append(kinds, e.Kind)
 	}
-	if want := []EventKind{EvProduced, EvConsumed, EvConsumed, EvCommitted, EvProduced, EvFault}; !slices.Equal(kinds, want) || len(f.Brief()) != len(want) {
+	if want := []ledger.Kind{ledger.Produced, ledger.Consumed, ledger.Consumed, ledger.Committed, ledger.Produced, ledger.FaultInjected}; !slices.Equal(kinds, want) || len(f.Brief()) != len(want) {
 		t.Errorf("%v:\n%s", kinds, strings.Join(f.Brief(), "\n"))
 	}
 }
@@ -205,7 +210,7 @@ func TestTwoGroupsOnOneInstanceProveNoCause(t *testing.T) {
 			&kmsg.OffsetCommitResponse{Topics: []kmsg.OffsetCommitResponseTopic{{Topic: s.topic, Partitions: []kmsg.OffsetCommitResponseTopicPartition{{}}}}})
 		s.commit("app-1", 2, 0)
 		s.now += time.Hour
-		if f := s.broken(AtLeastOnce); f.MixesGroups != isMixed || (f.Code == "") != isMixed {
+		if f := s.broken(AtLeastOnce); (f.Code == "") != isMixed {
 			t.Errorf("%s:\n%s", group, outline(f))
 		}
 	}

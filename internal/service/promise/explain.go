@@ -6,151 +6,193 @@ import (
 	"time"
 
 	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/service/causes"
+	"trial/internal/service/identity"
+	"trial/internal/service/ledger"
+	"trial/internal/service/text"
+	"trial/internal/wiretap"
 )
 
 // Explain returns the failure that Broken has found, with the story of its record. It prefers a record for which Kafka is not to blame.
 func (b *Check) Explain(w *Witness, faults Faults) *Failure {
 	weakness := b.blameKafka(w)
-	f := b.explain(b.newStory(w, faults))
+	f := b.explain(b.ledger(w, faults))
 	f.Weakness = weakness
 	return f
 }
 
-func (b *Check) explain(s *recordStory) *Failure {
-	s.records = b.Records
-	blank := *s
-	if b.symptom == Unmatched {
-		r := b.Records[0]
-		s.fact(factSampleEffect, "an effect: %q", b.Effects[0].ID)
-		s.fact(factSampleRecord, "a record:  %q of %v", r.ID(), r)
-	} else if b.record.Topic != "" {
-		b.tell(s)
+// ledger returns the run as the check sees it now.
+func (b *Check) ledger(w *Witness, faults Faults) *ledger.Ledger {
+	l := w.ledger(b.Sources)
+	l.Faults, l.Inputs, l.Sends, l.IsEarlier, l.Partial = faults, b.Records, b.Sent(), b.isEarlier, b.lacksPart()
+	l.Effects = ledger.Attribute(b.Effects, l.Sends)
+	return l
+}
+
+func (b *Check) explain(l *ledger.Ledger) *Failure {
+	f, r := b.failure(l), b.record
+	for i, x := range b.at {
+		b.at[i] = l.Effects[slices.IndexFunc(l.Effects, func(y Effect) bool { return y.Index == x.Index && y.ID == x.ID })]
 	}
-	f := s.closer(s.failure(), blank, nil)
-	if b.symptom == Lost || b.symptom == Repeated {
-		f.Headline = s.countHeadline(f)
+	switch {
+	case b.symptom == Unmatched:
+		f.AddFact(causes.FactSampleEffect, "an effect: %q", b.Effects[0].ID)
+		f.AddFact(causes.FactSampleRecord, "a record:  %q of %v", b.Records[0].ID(), b.Records[0])
+	case b.symptom == Uncommitted:
+		got := l.DeliveryFor(r, b.at[0])
+		f.complete(identity.OfUncommitted(l, r, got), causes.OfUncommitted(l, r, got, b.at[0]))
+	case b.symptom == Reordered:
+		x := l.TraceReordering([2]Record{r, *b.before}, [2]Effect(b.at))
+		f.complete(identity.OfReordering(x), causes.OfReordering(x))
+	case b.symptom == Repeated:
+		slices.SortStableFunc(b.at, func(x, y Effect) int { return cmp.Compare(x.At, y.At) }) // a reader gets several partitions in any order
+		isResent := b.resent[r.ID()] > 0
+		x := l.TraceDuplicate(r, b.at, isResent)
+		f.group, f.work = x.Group, cmp.Or(x.Redelivery, &ledger.Redelivery{}).Origin().Work
+		f.complete(identity.OfDuplicate(x), causes.OfDuplicate(x, isResent))
+		f.Headline = b.countHeadline(f, nil)
+	case b.symptom == Lost:
+		x := b.explainLoss(f, l.TraceLoss(r), nil)
+		f.Headline = b.countHeadline(f, causes.Waiting(x, f.Loss, b.violating))
 	}
 	if b.repeatsLookAlike() {
-		f.Facts = append(f.Facts, f.remark(FactOutputsCounted, lookAlike))
-		if f.Code == whyTwicePerDelivery { // that is what Trial can't tell
+		if f.AddFact(causes.FactOutputsCounted, lookAlike); f.Code == causes.TwicePerDelivery { // that is what Trial can't tell
 			f.WithdrawCause()
 		}
 	}
-	if n := s.w.Tap.Undecoded(); n > 0 {
-		f.Facts = append(f.Facts, f.remark(factUndecoded, "%s of clients could not be decoded, so records may be missing here", phrase.Count(n, "frame")))
+	if n := l.Tap.Undecoded(); n > 0 {
+		f.AddFact(causes.FactUndecoded, "%s of clients could not be decoded, so records may be missing here", phrase.Count(n, "frame"))
 	}
 	return f
 }
 
-func (b *Check) newStory(w *Witness, faults Faults) *recordStory {
-	return &recordStory{w: w, losses: w.stage.AllowedLosses(), now: time.Duration(w.stage.Now()), running: w.stage.Up, faults: faults, all: b.Sent(), check: b}
+func (b *Check) failure(l *ledger.Ledger) *Failure {
+	return &Failure{Kind: b.symptom, Promise: b.Title, Record: b.record, Headline: b.headline, Affected: b.affected, Checked: b.checked, check: b, run: l}
 }
 
-func (b *Check) tell(s *recordStory) {
-	b.Effects = attribute(b.Effects, s.all)
-	for i, x := range b.at {
-		b.at[i] = b.Effects[slices.IndexFunc(b.Effects, func(y Effect) bool { return y.n == x.n && y.ID == x.ID })]
+// explainLoss identifies a loss by its trace, and explains it by the narrow one, which it returns. words are those of the missing
+// output, if it is known.
+func (b *Check) explainLoss(f *Failure, x *ledger.Loss, words []string) *ledger.Loss {
+	var partial *causes.Partial
+	if t := b.tallies[x.ID]; x.Partial {
+		partial = &causes.Partial{Has: len(t.groups), Needs: t.need, Last: ledger.Attribute(t.groups[len(t.groups)-1][:1], x.Sends)[0]}
+		f.AddFact(causes.FactOutputsCounted, "%s", b.describeMissing(x.ID))
 	}
-	byTime := func(x, y Effect) int { return cmp.Compare(x.At, y.At) }
-	if b.before == nil { // a reader gets the outputs of several partitions in any order
-		slices.SortStableFunc(b.at, byTime)
+	narrow := x.Narrow(words)
+	if f.group, f.work = narrow.Group, narrow.Work; narrow.Record.Place() != x.Record.Place() {
+		f.shownTrail = new(identity.OfLoss(narrow).Trail)
 	}
-	switch s.effects = b.Effects; {
-	case len(b.at) == 1:
-		s.dirty(b)
-	case b.before != nil:
-		s.misplaced(b)
-	case b.lacksPart():
-		s.partlyLost(b.record)
-	case len(b.at) == 0:
-		s.lost(b.record)
-	default:
-		s.repeated(b)
-	}
-	s.surroundings()
+	f.complete(identity.OfLoss(x), causes.OfLoss(narrow, partial))
+	return narrow
 }
 
-// failure returns that of the check, with all that was told.
-func (s *recordStory) failure() *Failure {
-	b, trail := s.check, s.completeTrail()
-	f := &Failure{Kind: b.symptom, Promise: b.Title, Record: b.record, Headline: b.headline, Advice: s.should,
-		Affected: b.affected, Checked: b.checked,
-		check: b, group: s.group, work: s.work, trail: trail, steps: s.w.compounds.steps}
-	f.Observed = s.signs()
-	s.conclude(f)
-	events := s.story().Events
-	for _, minor := range []reason{s.redelivery, s.jump} {
-		if minor.code != f.Code && s.proof(minor.code, events) != nil {
-			s.fact(minor.code, "%s", minor.text)
-		}
+// ExplainResult returns the failure for a wrong result, with what has happened to the records and statements that concern it. what
+// says what is wrong, in one or more lines. words are those of the result. missing says that it does not exist. Records must be those
+// of the load.
+func (b *Check) ExplainResult(w *Witness, faults Faults, what string, words []string, missing bool) *Failure {
+	return b.explainResult(b.ledger(w, faults), what, words, missing)
+}
+
+func (b *Check) explainResult(l *ledger.Ledger, what string, words []string, missing bool) *Failure {
+	x := l.TraceResult(b.Difference, words, missing)
+	b.symptom, b.record = WrongResult, x.Record
+	f := b.failure(x.Ledger)
+	f.Headline, f.Intro = Lines(b.Title + ": " + what)
+	f.fallsShort = missing || b.Excess != nil && b.Excess.Sign() < 0
+	if x.Loss != nil && b.RowKey == nil {
+		b.explainLoss(f, x.Loss, words)
+		return f
 	}
-	if r := trail.Release; r != nil { // a process that commits during its shutdown has chosen not to retry
-		f.mayBlameCode = (!s.isCutShort() || time.Duration(s.interruption.At) < r.At) && s.proof(whyErrorThenCommit, events) != nil
+	shown, id := x, identity.OfResult(x)
+	if b.RowKey != nil {
+		shown = l.TraceResult(b.Difference, b.RowKey, false)
 	}
-	if f.MixesGroups = s.mixed != nil; f.MixesGroups {
-		s.doubt(doubtGroup, "which of the groups %s does the work, so these events may belong to either", phrase.List(s.mixed, "and"))
-		f.WithdrawCause()
+	why, r := causes.OfResult(shown)
+	if f.Record, f.work = r, shown.Work; r.Place() != x.Record.Place() || id.Trail.Lost {
+		f.shownTrail = &identity.Trail{}
 	}
-	if b.lacksPart() && b.Untimed {
-		f.Loss = ""
-		f.WithdrawCause()
+	f.complete(id, why)
+	return f
+}
+
+// complete gives a failure of a check its identity and its explanation.
+func (f *Failure) complete(id identity.Identity, why *causes.Explanation) {
+	f.id, f.Observed, f.Replica, f.Service = id, id.Signs, id.Machine, ServiceOf(id.Machine)
+	if f.tell(why); ServiceOf(why.Blamed) == f.Service {
+		f.Replica = why.Blamed
+	} else {
+		f.blamed = &why.Blamed
 	}
-	f.Story = s.story()
-	s.verify(f)
-	if s.onlySymptom && f.Code != "" { // it says where the work has stopped, and not why
-		f.Facts = append(f.Facts, f.remark(f.Code, "%s", f.Reason))
-		f.WithdrawCause()
+	if isEarly := id.Trail.Release != nil && id.Trail.Release.Early; isEarly {
+		f.Advice.Cause = identity.EarlyRelease
+	} else if f.Advice.Cause == identity.EarlyRelease {
+		f.Advice.Cause = ""
 	}
-	f.trim()
-	if only := xslices.Filter(s.faults, Fault.isPlanned); len(only) == 1 && time.Duration(only[0].At) <= cmp.Or(f.WrongEvent().At, forever) {
+	if only := f.run.Faults.Planned(); len(only) == 1 && only[0].Time() <= cmp.Or(f.WrongEvent().At, ledger.Forever) {
 		f.TellNeeded(only)
 	}
-	f.Replica = cmp.Or(f.Advice.machine, f.WrongEvent().machine, f.work.machine, f.trail.Machine)
-	f.Service = ServiceOf(f.Replica)
-	return f
 }
 
 // failureOf returns a failure of a machine that concerns no record.
-func (s *recordStory) failureOf(machine string, kind Symptom, promise, headline string) *Failure {
-	f := &Failure{Kind: kind, Promise: promise, Service: ServiceOf(machine), Replica: machine, Headline: promise + ": " + headline, Reason: s.why.text, Code: s.why.code, Story: s.story()}
-	s.verify(f)
-	f.trim()
+func failureOf(machine string, kind Symptom, promise, headline string, why *causes.Explanation) *Failure {
+	f := &Failure{Kind: kind, Promise: promise, Service: ServiceOf(machine), Replica: machine, Headline: promise + ": " + headline}
+	f.tell(why)
 	return f
 }
 
-// recently is how long before a record a fault may have begun that affects it.
-const recently = 10 * time.Second
+// tell words an explanation.
+func (f *Failure) tell(why *causes.Explanation) {
+	f.why, f.Advice.Cause = *why, identity.Cause(why.Bug)
+	f.Tell(why)
+	f.Refine(func(*causes.Explanation) {})
+}
 
-// unanswered explains why a request that a service has accepted has no effect.
-func (s *recordStory) unanswered(r Record) {
-	accepted, server, id := s.lines[0], r.sent.broker, s.check.record.ID()
-	if !r.isTransaction() {
-		s.work = work{server, r.sent.at, r.sent.answered + time.Second}
-		s.trail.Machine, s.trail.From, s.trail.To = server, r.sent.at, r.sent.answered
+// Refine changes the explanation, and words its cause and advice again.
+func (f *Failure) Refine(change func(*causes.Explanation)) {
+	change(&f.why)
+	if f.Reason = text.Sentence(f.why.Cause); f.Reason == "" {
+		f.why.Cause = causes.Claim{}
 	}
-	lostByBrokers := s.written(r)
-	if lostByBrokers {
-		return
+	f.Code, f.Loss, f.Advice.Text = f.why.Cause.Code, f.why.Loss, text.Sentence(f.why.Fix)
+	f.Revise(&f.why)
+}
+
+// WithdrawCause removes the cause and the advice from the report.
+func (f *Failure) WithdrawCause() { f.Refine((*causes.Explanation).Withdraw) }
+
+// KeepOnlyStoreLoss is [causes.Explanation.KeepOnlyStoreLoss].
+func (f *Failure) KeepOnlyStoreLoss() { f.Refine((*causes.Explanation).KeepOnlyStoreLoss) }
+
+// TellSilence adds what the traffic shows of an instance that has left its group.
+func (f *Failure) TellSilence(tap *wiretap.Tap, now time.Duration) {
+	f.tell(causes.OfSilence(&ledger.Ledger{History: &ledger.History{Tap: tap}, Now: now}, f.Replica))
+}
+
+// TellNeeded adds the faults that a failure needs to its story, unless it has them or has no events.
+func (f *Failure) TellNeeded(needed Faults) {
+	var steps FaultSteps
+	if f.run != nil {
+		steps = f.run.Steps
 	}
-	if server != "" {
-		s.hitOrCrashed(server, r.sent.at, forever)
+	for _, x := range needed.Planned() {
+		f.AddNeeded(x, steps)
 	}
-	answer := func(x Record) (release, bool) { return release{x.sent.broker, x.sent.answered, x.sent.answered}, true }
-	own, _ := answer(r)
-	s.trail.Release = &Release{Via: ByResponse, Machine: server, At: own.at}
-	if r.isTransaction() || doneBy(s.writes(r, id), own.at) {
-		stored := s.stored(id)
-		if !stored && !s.hasAct() {
-			s.act(atRelease, server, accepted.At, accepted.Data, "%s", accepted.Text)
-		}
-		return
+}
+
+// MostNeeded is the number of faults that a timeline shows even if shrinking has not proved that the failure needs them.
+const MostNeeded = 6
+
+// FaultEvent returns the event that shows a fault.
+func FaultEvent(f Fault) Event {
+	e := f.As(ledger.FaultInjected, "")
+	return Event{At: e.At, Data: e.Data, Text: text.FaultLabel + text.Fault(f)}
+}
+
+// RepeatedError returns a sentence about the error that one of some machines has got most often from brokers since a time; "" if
+// none has come again and again.
+func (w *Witness) RepeatedError(machines []string, since time.Duration) string {
+	if e := causes.RepeatedError(w.Tap, machines, since); e != nil {
+		return text.Line(e)
 	}
-	s.act(atRelease, server, accepted.At, accepted.Data, "%s", accepted.Text)
-	if early, others := s.tooEarly(r, own, s.firstEnd(server, r.sent.at), answer); early {
-		s.trail.Release.Early = true
-		s.should, s.inFlight = evident(earlyRelease, server), others
-	} else {
-		s.doubtRelease(cmp.Or(server, "the service"), "response")
-	}
+	return ""
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"trial/client"
+	"trial/internal/service/ledger"
 	"trial/internal/xslices"
 )
 
@@ -26,7 +26,7 @@ type Output struct {
 	Content string
 }
 
-func (x Effect) output() Output { return Output{x.destination().topic, x.End, x.content()} }
+func outputOf(x Effect) Output { return Output{destinationOf(x).topic, x.End, contentOf(x)} }
 
 // destination is the topic and the end of an output. It is zero for calls, lines and rows.
 type destination struct {
@@ -34,25 +34,16 @@ type destination struct {
 	end   int
 }
 
-func (x Effect) destination() destination {
-	if x.record == nil {
+func destinationOf(x Effect) destination {
+	if x.Record == nil {
 		return destination{}
 	}
-	return destination{x.record.Topic, x.End}
+	return destination{x.Record.Topic, x.End}
 }
 
-// contentOf returns all that can tell an output record from another one.
-func contentOf(r Record) string {
-	parts := []string{r.Key, r.Value}
-	for _, h := range slices.SortedStableFunc(slices.Values(r.Headers()), func(a, b client.Header) int { return strings.Compare(a.Key, b.Key) }) {
-		parts = append(parts, string(h.Value))
-	}
-	return strings.Join(parts, " ")
-}
-
-func (x Effect) content() string {
-	if x.record != nil {
-		return contentOf(*x.record)
+func contentOf(x Effect) string {
+	if x.Record != nil {
+		return ledger.ContentOf(*x.Record)
 	}
 	return x.Content
 }
@@ -86,7 +77,7 @@ func digitsIn(word string) int { return xslices.Count([]rune(word), unicode.IsDi
 
 func inputWords(r Record) map[string]bool {
 	words := map[string]bool{}
-	for _, word := range plainWords(contentOf(r)) {
+	for _, word := range plainWords(ledger.ContentOf(r)) {
 		words[word] = true
 	}
 	return words
@@ -101,7 +92,7 @@ func constantsIn(records Records, outputs map[string][]Effect, references ...Ref
 	found, firstID := constants{}, map[string]string{}
 	for _, r := range records {
 		id, ofInput := r.ID(), inputWords(r)
-		all := xslices.Map(outputs[id], Effect.output)
+		all := xslices.Map(outputs[id], outputOf)
 		for _, reference := range references {
 			all = append(all, reference[id].Outputs...)
 		}
@@ -133,7 +124,7 @@ func (c constants) signer(r Record) outputKey {
 	ofInput := inputWords(r)
 	return func(x Output) Output {
 		text := generated.ReplaceAllStringFunc(x.Content, func(value string) string {
-			if strings.Contains(contentOf(r), value) {
+			if strings.Contains(ledger.ContentOf(r), value) {
 				return value
 			}
 			return " "
@@ -151,7 +142,7 @@ func groupBy(outputs []Effect, key outputKey) (groups [][]Effect) {
 	}
 	index := map[Output]int{}
 	for _, x := range outputs {
-		k := key(x.output())
+		k := key(outputOf(x))
 		if _, known := index[k]; !known {
 			index[k], groups = len(groups), append(groups, nil)
 		}
@@ -199,14 +190,14 @@ func countable(records Records, effects []Effect) map[string][]Effect {
 	}
 	effects = xslices.Filter(effects, isOwn)
 	for _, x := range effects {
-		parts[x.n]++
+		parts[x.Index]++
 	}
 	for _, x := range effects {
 		own := outputs[x.ID]
-		if parts[x.n] > 1 || len(own) > 0 && own[0].destination() != x.destination() {
+		if parts[x.Index] > 1 || len(own) > 0 && destinationOf(own[0]) != destinationOf(x) {
 			inputs[x.ID] = 0
 		}
-		if x.record != nil || x.Content != "" {
+		if x.Record != nil || x.Content != "" {
 			outputs[x.ID] = append(own, x)
 		}
 	}

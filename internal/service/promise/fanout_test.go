@@ -131,7 +131,7 @@ func TestOnceSaysThatItCannotTellOutputsApart(t *testing.T) {
 func TestThePartsOfAGeneratedIDAreNoType(t *testing.T) {
 	for _, ids := range [][2]string{{"0f3c9a11-abfe-4a01-a7c2-5d1e0b77c3aa", "9b20d4c7-abfe-4f3b-a011-77aa01c3e5d2"}, {"V1StGXR8_ab-Z5jdHi6BmyT", "Uakgb4J5m9g-ab_JDMbcJqL"}} {
 		b := shop(Once, 1, "picked:"+ids[0], "picked:"+ids[1])
-		if got := constantsIn(b.Records, countable(b.Records, b.Effects)).typeOf(b.Effects[0].output()).Content; got != "picked at T Z id" {
+		if got := constantsIn(b.Records, countable(b.Records, b.Effects)).typeOf(outputOf(b.Effects[0])).Content; got != "picked at T Z id" {
 			t.Errorf("with the ids %v the type is %q", ids, got)
 		}
 	}
@@ -190,7 +190,7 @@ func TestARecordWithAMergedOutputIsNotCompared(t *testing.T) {
 	if !(Fanout{Most: 2}).Fewer(b.Records, b.Effects) {
 		t.Error("both records lack an output")
 	}
-	b.Effects[1].n = b.Effects[0].n
+	b.Effects[1].Index = b.Effects[0].Index
 	if (Fanout{Most: 2}).Fewer(b.Records, b.Effects) {
 		t.Error("the records share their output, and yet lack one")
 	}

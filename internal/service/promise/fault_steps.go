@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"trial/checks"
-	"trial/clock"
 	"trial/faults"
 	"trial/internal/phrase"
 	"trial/internal/report/recording"
+	"trial/internal/service/ledger"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
 )
@@ -16,39 +16,11 @@ import (
 // The syntax of a compound fault says what Trial waits for, and not what happened: in "late metadata-answer from rest after
 // power of sender", a broker loses power. So reports print such a fault as its steps.
 
-// FaultStep is one thing that a compound fault did.
-type FaultStep struct {
-	Began clock.Instant // with Fault, it identifies the fault
-	Fault string
-
-	At    clock.Instant
-	Node  string // "" if the step concerns no single node
-	Text  string
-	Downs bool `json:",omitempty"` // it ends the process of Node
-	Ends  bool `json:",omitempty"` // it undoes an earlier step, as a restart does
-}
-
-// FaultSteps are the steps of the compound faults of a run, in order.
-type FaultSteps []FaultStep
-
-// Of returns the steps of a fault, or nil if it is not compound.
-func (all FaultSteps) Of(f Fault) FaultSteps {
-	return xslices.Filter(all, func(x FaultStep) bool { return x.Began == f.At && x.Fault == f.Text })
-}
-
-// Shown returns the steps of a fault. A fault that is not compound is its own only step.
-func (all FaultSteps) Shown(f Fault) FaultSteps {
-	if steps := all.Of(f); len(steps) > 0 {
-		return steps
-	}
-	return FaultSteps{{Began: f.At, Fault: f.Text, At: f.At, Text: f.Sentence()}}
-}
-
 // FollowSteps calls f for each step of a compound fault, past and future. Only its first call has an effect.
 func (w *Witness) FollowSteps(f func(FaultStep)) {
 	if t := &w.compounds; t.follow == nil {
 		t.follow = f
-		for _, x := range t.steps {
+		for _, x := range *t.steps {
 			f(x)
 		}
 	}
@@ -60,7 +32,7 @@ type compounds struct {
 	resolve func(target string) ([]string, error)
 	follow  func(FaultStep) // may be nil
 
-	steps  FaultSteps
+	steps  *FaultSteps
 	active []*compound
 	latest run.Struck // the fault that began last
 }
@@ -75,8 +47,8 @@ type compound struct {
 }
 
 func (t *compounds) add(c *compound, x FaultStep, format string, args ...any) {
-	x.Began, x.Fault, x.Text = c.At, TextOf(c.Fault), fmt.Sprintf(format, args...)
-	t.steps = append(t.steps, x)
+	x.Began, x.Fault, x.Text = c.At, ledger.TextOf(c.Fault), fmt.Sprintf(format, args...)
+	*t.steps = append(*t.steps, x)
 	if t.follow != nil {
 		t.follow(x)
 	}

@@ -7,49 +7,39 @@ import (
 	"trial/checks/history"
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
 
-// groupState is the state of a consumer group, as its coordinator reports it.
-type groupState struct {
-	members  []string
-	assigned bool // the members of this generation have their partitions
-	// rebalancing is when the group began to wait for its members to join again; 0 if it does not wait.
-	rebalancing time.Duration
-}
-
 // group follows the consumer groups.
 func (w *Witness) group(at time.Duration, fact engine.Fact) {
 	var id string
-	next := groupState{}
+	next := ledger.GroupState{}
 	switch f := fact.(type) {
 	case view.GroupFormed:
-		id, next.members, next.assigned = f.Group, memberIDs(f.Members), f.Loaded // a new coordinator has read their partitions
+		id, next.Members, next.Assigned = f.Group, memberIDs(f.Members), f.Loaded // a new coordinator has read their partitions
 	case view.GroupAssigned:
-		id, next.members, next.assigned = f.Group, memberIDs(f.Members), true
+		id, next.Members, next.Assigned = f.Group, memberIDs(f.Members), true
 	case view.GroupRebalanceStarted:
-		id, next.members, next.rebalancing = f.Group, w.groups[f.Group].members, at
+		id, next.Members, next.Rebalancing = f.Group, w.Groups[f.Group].Members, at
 	case view.GroupMemberRemoved:
-		id, next = f.Group, w.groups[f.Group]
-		next.members = slices.DeleteFunc(slices.Clone(next.members), func(m string) bool { return m == f.ID })
+		id, next = f.Group, w.Groups[f.Group]
+		next.Members = slices.DeleteFunc(slices.Clone(next.Members), func(m string) bool { return m == f.ID })
 	default:
 		return
 	}
-	w.groups[id], w.lastMove = next, at
+	w.Groups[id], w.lastMove = next, at
 }
 
 func memberIDs(members []view.GroupMember) []string {
 	return xslices.Map(members, func(m view.GroupMember) string { return m.ID })
 }
 
-// Heartbeats is a time in which each member sends at least one heartbeat, with the defaults of all clients.
-const Heartbeats = 8 * time.Second
-
 // Settled reports whether all members of all groups are alive and have their partitions, and no share group has a
 // record left. Then no partition or record moves without another fault.
 func (w *Witness) Settled(now time.Duration) bool {
-	if w.engine != nil { // its coordinators report nothing
+	if w.OtherEngine { // its coordinators report nothing
 		return w.Tap.AllOwned(now - Heartbeats)
 	}
 	if !w.Tap.TasksOwned(now - Heartbeats) { // the coordinators report nothing about streams groups
@@ -58,11 +48,11 @@ func (w *Witness) Settled(now time.Duration) bool {
 	if !w.sharesDrained() {
 		return false
 	}
-	for id, g := range w.groups { // unordered: the result is the same
-		if !g.assigned || len(g.members) == 0 {
+	for id, g := range w.Groups { // unordered: the result is the same
+		if !g.Assigned || len(g.Members) == 0 {
 			return false
 		}
-		for _, m := range g.members {
+		for _, m := range g.Members {
 			if last := w.Tap.Heartbeat(id, m); last == 0 || last < now-Heartbeats {
 				return false
 			}
@@ -78,7 +68,7 @@ func (w *Witness) HasLostPartition(machine string, since time.Duration) bool {
 		if had.Machine != machine || had.At < since {
 			continue
 		}
-		later := xslices.Filter(all[i:], func(e *ClientEvent) bool { return e.Group == had.Group && e.in == had.in })
+		later := xslices.Filter(all[i:], func(e *ledger.ClientEvent) bool { return e.Group == had.Group && e.In == had.In })
 		if later[len(later)-1].Machine != machine {
 			return true
 		}
@@ -105,7 +95,7 @@ func (w *Witness) Calmed(now time.Duration) { w.lastMove = now }
 
 // Unread reports whether a topic has a partition that no guest has begun to read.
 func (w *Witness) Unread(topic string) bool {
-	for p := range int(w.stage.Partitions(topic)) {
+	for p := range int(w.Stage.Partitions(topic)) {
 		if !w.Tap.Reads(wiretap.Partition{Topic: topic, Number: p}) {
 			return true
 		}

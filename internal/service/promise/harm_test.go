@@ -1,23 +1,24 @@
 package promise
 
-import "testing"
+import (
+	"testing"
+
+	"trial/internal/service/identity"
+)
 
 func TestALossIsSilentOnlyIfTheRecordIsGone(t *testing.T) {
-	committed, at := Trail{Lost: true, Release: &Release{}}, func(step Step) Story { return Story{Events: []Event{{Wrong: true, step: step}}} }
+	gone, waiting := identity.Identity{Gone: true, Trail: identity.Trail{Lost: true}}, identity.Identity{Trail: identity.Trail{Lost: true}}
 	for name, c := range map[string]struct {
 		Failure
 		want Harm
 	}{
-		"committed":             {Failure{Kind: Lost, trail: committed}, SilentLoss},
-		"missing in a result":   {Failure{Kind: WrongResult, trail: committed}, SilentLoss},
-		"skipped":               {Failure{Kind: Lost, trail: Trail{Lost: true, skipped: true}}, SilentLoss},
-		"archived":              {Failure{Kind: Lost, trail: Trail{Lost: true}, Story: at(atRejection)}, SilentLoss},
-		"varied":                {Failure{Kind: Lost, trail: committed, ofVaried: true}, OddLoss},
-		"part of a varied unit": {Failure{Kind: Lost, trail: committed, BelongsToOdd: true}, OddLoss},
-		"late":                  {Failure{Kind: Lost, trail: committed, check: &Check{Kind: Within}}, Standstill},
-		"after a short wait":    {Failure{Kind: Lost, trail: committed, check: &Check{Kind: AtLeastOnce, Late: " after a wait"}}, SilentLoss},
-		"not committed":         {Failure{Kind: Lost, trail: Trail{Lost: true, Kept: true}, Story: at(atOutput)}, Standstill},
-		"behind a transaction":  {Failure{Kind: Lost, trail: Trail{Lost: true}, Story: at(atDelivery)}, Standstill},
+		"gone":                  {Failure{Kind: Lost, id: gone}, SilentLoss},
+		"missing in a result":   {Failure{Kind: WrongResult, id: gone}, SilentLoss},
+		"varied":                {Failure{Kind: Lost, id: gone, ofVaried: true}, OddLoss},
+		"part of a varied unit": {Failure{Kind: Lost, id: gone, BelongsToOdd: true}, OddLoss},
+		"late":                  {Failure{Kind: Lost, id: gone, check: &Check{Kind: Within}}, Standstill},
+		"after a short wait":    {Failure{Kind: Lost, id: gone, check: &Check{Kind: AtLeastOnce, Late: " after a wait"}}, SilentLoss},
+		"not committed":         {Failure{Kind: Lost, id: waiting}, Standstill},
 		"repeated":              {Failure{Kind: Repeated}, WrongEffect},
 		"crash loop":            {Failure{Kind: Crashing}, Restarts},
 	} {

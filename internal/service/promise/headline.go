@@ -5,20 +5,18 @@ import (
 	"slices"
 	"strings"
 
-	"trial/checks"
 	"trial/internal/phrase"
-	"trial/internal/xslices"
+	"trial/internal/service/causes"
 )
 
 // countHeadline says first what happened to the records that Check.count found: they were lost or duplicated, or are late or still
-// waiting. Only the story can tell a stall from a loss, so f must be complete.
-func (s *recordStory) countHeadline(f *Failure) string {
-	b, waiting := s.check, s.stillWaiting(f)
+// waiting. f must have its explanation, which tells a stall from a loss.
+func (b *Check) countHeadline(f *Failure, waiting Records) string {
 	var outcome string
 	switch others := len(b.violating) - len(waiting); {
 	case f.Kind == Repeated:
 		outcome = b.share(others, "was duplicated", "were duplicated")
-	case f.Loss == StillWaiting && b.Kind != Within:
+	case f.Loss == causes.StillWaiting && b.Kind != Within:
 		outcome = "processing stalled, and " + b.share(len(b.violating), "is still waiting", "are still waiting")
 		if others == 0 {
 			outcome += " (none is lost)"
@@ -55,7 +53,7 @@ func (b *Check) share(n int, one, many string) string {
 
 // example says what is wrong with the first record.
 func (b *Check) example() string {
-	r, late := b.record.spelledOut(), OutageWords(b.Late)
+	r, late := spelledOut(b.record), OutageWords(b.Late)
 	switch t := b.tallies[b.record.ID()]; {
 	case b.lacksPart():
 		return fmt.Sprintf("%s has only %d of its %d outputs in %s%s", r, len(t.groups), t.need, b.Name, late)
@@ -83,31 +81,8 @@ func (b *Check) hints() (text string) {
 	return text
 }
 
-// stillWaiting returns the missing records that the group can still process: they are in the log, it has not committed past them, and
-// it has finished no later one. It returns nil if the run cannot show that, as without a group or behind another service.
-func (s *recordStory) stillWaiting(f *Failure) Records {
-	b := s.check
-	if f.Kind != Lost || s.group == "" || s.trail.Record.Topic != b.record.Topic || s.shares() || len(s.w.deletions) > 0 {
-		return nil
-	}
-	commitOf, done, reached := s.commitsOf(b.record.Topic), firstEffects(s.effects), map[int]int64{}
-	for _, r := range b.Records {
-		if _, has := done[r.ID()]; has && r.Topic == b.record.Topic {
-			reached[r.Partition] = max(reached[r.Partition], r.Offset)
-		}
-	}
-	return xslices.Filter(b.violating, func(r Record) bool {
-		if r.Topic != b.record.Topic || r.Offset < reached[r.Partition] || r.place() == b.record.place() && f.Loss != StillWaiting {
-			return false
-		}
-		_, isCommitted := commitOf(r)
-		mayBeGone := func(l checks.Loss) bool { return l.Name == fmt.Sprintf("%s-%d", r.Topic, r.Partition) }
-		return !isCommitted && !slices.ContainsFunc(s.losses, mayBeGone) && (r.sent == nil || r.sent.acks == -1)
-	})
-}
-
-// spelledOut is String, and explains the notation: orders-0@5 (partition 0, offset 5, key "a", value "b").
-func (r Record) spelledOut() string {
+// spelledOut is Record.String, and explains the notation: orders-0@5 (partition 0, offset 5, key "a", value "b").
+func spelledOut(r Record) string {
 	if r.IsRequest() || r.Offset < 0 {
 		return r.String()
 	}

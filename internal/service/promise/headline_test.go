@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"trial/internal/service/ledger"
 )
 
 func TestTheHeadlineTellsAStallFromALoss(t *testing.T) {
@@ -37,7 +39,7 @@ func TestAStallDoesNotVouchForRecordsThatMayBeGone(t *testing.T) {
 	s := newScene(t, "a", "b")
 	s.assign("app-1", true)
 	s.fetch("app-1", 0)
-	s.w.deletions = append(s.w.deletions, Deletion{})
+	s.w.Deletions = append(s.w.Deletions, ledger.Deletion{})
 	if f := s.broken(AtLeastOnce); !strings.Contains(f.Headline, "still waiting") || strings.Contains(f.Headline, "none is lost") {
 		t.Error(f.Headline)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/service/causes"
 	"trial/internal/wire"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
@@ -99,7 +100,7 @@ func (h Health) rejectedCommits(counts func(at time.Duration, groups ...string) 
 		times := xslices.Filter(s.Times, func(at time.Duration) bool { return counts(at, h.Witness.Tap.UseOf(s.Machine).Groups...) })
 		seconds := slices.Compact(xslices.Map(times, func(at time.Duration) time.Duration { return at / time.Second }))
 		if len(seconds) > mostRejections && f == nil {
-			f = &Failure{Kind: NotWorking, Subject: format, Code: whyCommitsRejected, Service: ServiceOf(s.Machine), Replica: s.Machine,
+			f = &Failure{Kind: NotWorking, Subject: format, Code: causes.CommitsRejected, Service: ServiceOf(s.Machine), Replica: s.Machine,
 				Headline: fmt.Sprintf(format, len(times), s.Machine, wire.ErrorName(s.Code))}
 		}
 	}

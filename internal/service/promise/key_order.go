@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"trial/internal/service/ledger"
 	"trial/internal/xslices"
 )
 
@@ -16,21 +17,11 @@ type lane struct {
 }
 
 // orderKey returns the key within which a record or a request has an order, or "".
-func (r Record) orderKey() string {
+func orderKey(r Record) string {
 	if r.IsRequest() {
-		return r.sent.order.OrderKey
+		return r.Send().Order.OrderKey
 	}
 	return r.Key
-}
-
-// precedes reports whether r must have its effect before another record of its lane. For requests this is the partial
-// happens-before order: concurrent ones precede each other in neither direction.
-func (r Record) precedes(other Record) bool {
-	if !r.IsRequest() {
-		return r.Offset < other.Offset
-	}
-	o := other.sent.order
-	return r.At < o.Began || r.At == o.Began && r.Offset < int64(o.Earlier)
 }
 
 // byEnd sorts a lane so that the predecessors of each record are a prefix of it.
@@ -53,14 +44,14 @@ func (b *Check) order(byID map[string][]Effect) bool {
 	}
 	lanes := map[lane]Records{}
 	for _, r := range records {
-		if r.orderKey() != "" && r.Offset >= 0 && ids[r.ID()] == 1 && len(byID[r.ID()]) > 0 && !b.inRange[r.ID()] {
-			l := lane{r.Topic, r.Partition, r.orderKey()}
+		if orderKey(r) != "" && r.Offset >= 0 && ids[r.ID()] == 1 && len(byID[r.ID()]) > 0 && !b.inRange[r.ID()] {
+			l := lane{r.Topic, r.Partition, orderKey(r)}
 			lanes[l] = append(lanes[l], r)
 		}
 	}
 	for _, rs := range lanes { // unordered: the earliest effect wins
 		slices.SortFunc(rs, byEnd)
-		b.hasOrder = b.hasOrder || slices.ContainsFunc(rs, rs[0].precedes)
+		b.hasOrder = b.hasOrder || slices.ContainsFunc(rs, func(r Record) bool { return ledger.Precedes(rs[0], r) })
 		b.follow(rs, byID)
 	}
 	if b.before == nil {
@@ -68,14 +59,14 @@ func (b *Check) order(byID map[string][]Effect) bool {
 	}
 	inputs := "records"
 	if earlier, later := b.record, *b.before; earlier.IsRequest() {
-		if later.precedes(earlier) {
+		if ledger.Precedes(later, earlier) {
 			earlier, later = later, earlier
 		}
 		inputs = "requests"
-		b.headline += fmt.Sprintf("; %s began at %s, after %s had succeeded at %s", later.place(), When(later.sent.order.Began), earlier.place(), When(earlier.At))
+		b.headline += fmt.Sprintf("; %s began at %s, after %s had succeeded at %s", later.Place(), When(later.Send().Order.Began), earlier.Place(), When(earlier.At))
 	}
 	b.symptom = Reordered
-	b.headline = fmt.Sprintf("%s: %s with the key %q were reordered: %s", b.Title, inputs, b.record.orderKey(), b.headline)
+	b.headline = fmt.Sprintf("%s: %s with the key %q were reordered: %s", b.Title, inputs, orderKey(b.record), b.headline)
 	return true
 }
 
@@ -86,9 +77,9 @@ func (b *Check) withoutRequeued(byID map[string][]Effect) Records {
 	for _, x := range b.Effects {
 		consumers[ServiceOf(x.Machine)] = true
 	}
-	isOfConsumer := func(r Record) bool { return r.sent != nil && consumers[ServiceOf(r.sent.producer)] }
+	isOfConsumer := func(r Record) bool { return r.Send() != nil && consumers[ServiceOf(r.Send().Producer)] }
 	for _, r := range b.Records {
-		if r.sent != nil && !isOfConsumer(r) {
+		if r.Send() != nil && !isOfConsumer(r) {
 			originals[r.ID()] = r
 		}
 	}
@@ -115,17 +106,17 @@ func (b *Check) follow(rs Records, byID map[string][]Effect) {
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b laneEffect) int { return cmp.Compare(a.n, b.n) })
+	slices.SortStableFunc(all, func(a, b laneEffect) int { return cmp.Compare(a.Index, b.Index) })
 	// A record is done from its effect until a predecessor has another one. All records below next are done, and none from end on.
 	done, next, end := make([]bool, len(rs)), 0, 0
 	for i, x := range all {
-		if next < len(rs) && rs[next].precedes(rs[x.at]) {
+		if next < len(rs) && ledger.Precedes(rs[next], rs[x.at]) {
 			b.misplace(rs, rs[next], all[:i], x, byID)
 			return
 		}
 		done[x.at] = true
 		for j := x.at + 1; j < end; j++ {
-			if rs[x.at].precedes(rs[j]) {
+			if ledger.Precedes(rs[x.at], rs[j]) {
 				done[j], next = false, min(next, j)
 			}
 		}
@@ -145,7 +136,7 @@ func (b *Check) follow(rs Records, byID map[string][]Effect) {
 		if r.IsRequest() {
 			format = "%s had another output after the last one of %s"
 		}
-		b.wrongOrder(rs[last.at], r, []Effect{last.Effect, newest[len(newest)-1]}, format, rs[last.at].place(), r.place())
+		b.wrongOrder(rs[last.at], r, []Effect{last.Effect, newest[len(newest)-1]}, format, rs[last.at].Place(), r.Place())
 		return
 	}
 }
@@ -153,7 +144,7 @@ func (b *Check) follow(rs Records, byID map[string][]Effect) {
 // lastBefore returns the last of some effects whose record precedes r, or nil.
 func lastBefore(rs Records, r Record, effects []laneEffect) *laneEffect {
 	for _, x := range slices.Backward(effects) {
-		if rs[x.at].precedes(r) {
+		if ledger.Precedes(rs[x.at], r) {
 			return &x
 		}
 	}
@@ -163,23 +154,23 @@ func lastBefore(rs Records, r Record, effects []laneEffect) *laneEffect {
 // misplace notes the effect x, which followed some earlier ones although its predecessor skipped was not done.
 func (b *Check) misplace(rs Records, skipped Record, earlier []laneEffect, x laneEffect, byID map[string][]Effect) {
 	r, last, first := rs[x.at], lastBefore(rs, skipped, earlier), byID[skipped.ID()][0]
-	if last == nil || r.IsRequest() && first.n > x.n {
-		b.wrongOrder(r, skipped, []Effect{x.Effect, first}, "%s came before %s", r.place(), skipped.place())
+	if last == nil || r.IsRequest() && first.Index > x.Index {
+		b.wrongOrder(r, skipped, []Effect{x.Effect, first}, "%s came before %s", r.Place(), skipped.Place())
 		return
 	}
 	other, effect := rs[last.at], last.Effect
-	if i := slices.IndexFunc(byID[skipped.ID()], func(y Effect) bool { return y.n > x.n }); i >= 0 { // it shows why that record was late
+	if i := slices.IndexFunc(byID[skipped.ID()], func(y Effect) bool { return y.Index > x.Index }); i >= 0 { // it shows why that record was late
 		other, effect = skipped, byID[skipped.ID()][i]
 	}
 	format := "%s came directly after %s, without %s between them"
 	if r.IsRequest() { // concurrent ones may be between them
 		format = "%s came after %s, without %s between them"
 	}
-	b.wrongOrder(r, other, []Effect{x.Effect, effect}, format, r.place(), rs[last.at].place(), skipped.place())
+	b.wrongOrder(r, other, []Effect{x.Effect, effect}, format, r.Place(), rs[last.at].Place(), skipped.Place())
 }
 
 func (b *Check) wrongOrder(r, other Record, pair []Effect, format string, args ...any) {
-	if b.before == nil || cmp.Or(cmp.Compare(pair[0].n, b.at[0].n), cmp.Compare(pair[0].ID, b.at[0].ID)) < 0 {
+	if b.before == nil || cmp.Or(cmp.Compare(pair[0].Index, b.at[0].Index), cmp.Compare(pair[0].ID, b.at[0].ID)) < 0 {
 		b.record, b.before, b.at, b.headline = r, &other, pair, fmt.Sprintf(format, args...)
 	}
 }

@@ -63,7 +63,7 @@ func TestRequestsHaveAPartialOrder(t *testing.T) {
 func orderOf(rs Records, effects string) *Check {
 	b := &Check{Title: "e", Kind: InOrderByKey, Records: rs}
 	for _, id := range strings.ReplaceAll(effects, " ", "") {
-		b.Effects = append(b.Effects, Effect{n: len(b.Effects), ID: string(id)})
+		b.Effects = append(b.Effects, Effect{Index: len(b.Effects), ID: string(id)})
 	}
 	return b
 }

@@ -3,7 +3,7 @@ package promise
 import "slices"
 
 // Place names a record by its topic, partition and offset, as Effect.Letter does.
-func Place(r Record) string { return r.place() }
+func Place(r Record) string { return r.Place() }
 
 // LetterFor returns the place of the record for which a broker has written a dead letter (KIP-1191); "" for any other record. A
 // letter need not have the key and the value of its record.
@@ -16,24 +16,24 @@ func LetterFor(r Record) string {
 	return topic + "-" + partition + "@" + offset
 }
 
-func (x Effect) isLetter() bool { return x.Letter != "" }
+func isLetter(x Effect) bool { return x.Letter != "" }
 
 // withLetters returns the effects with a dead letter only for those records that have no other effect. A broker may write a letter
 // twice, and also for a record whose work was done but not acknowledged. A letter has no order.
 func (b *Check) withLetters() []Effect {
-	if !slices.ContainsFunc(b.Effects, Effect.isLetter) {
+	if !slices.ContainsFunc(b.Effects, isLetter) {
 		return b.Effects
 	}
 	ids, has := map[string]string{}, map[string]bool{}
 	for _, r := range b.Records {
-		ids[r.place()] = r.ID()
+		ids[r.Place()] = r.ID()
 	}
 	for _, x := range b.Effects {
-		has[x.ID] = has[x.ID] || !x.isLetter()
+		has[x.ID] = has[x.ID] || !isLetter(x)
 	}
 	var kept []Effect
 	for _, x := range b.Effects {
-		if x.isLetter() {
+		if isLetter(x) {
 			id, known := ids[x.Letter]
 			if !known || has[id] || b.Kind == InOrderByKey {
 				continue

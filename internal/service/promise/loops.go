@@ -1,12 +1,18 @@
 package promise
 
 import (
+	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"trial/checks/history"
+	"trial/internal/phrase"
+	"trial/internal/service/causes"
+	"trial/internal/service/identity"
+	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
@@ -78,7 +84,7 @@ func (l Loops) Check() *Failure {
 }
 
 // isReady reports whether all partitions have their leaders and replicas. Until then a service has good reasons to retry.
-func (w *Witness) isReady() bool { return w.stage == nil || w.stage.Ready() }
+func (w *Witness) isReady() bool { return w.Stage == nil || w.Stage.Ready() }
 
 // afterFaults returns the redeliveries to services that no fault excuses.
 func (l Loops) afterFaults(s series) []lap {
@@ -127,7 +133,7 @@ func (l Loops) followsEviction(x lap) bool {
 }
 
 func (l Loops) lastExit(machines []string, from, to time.Duration) *Crash {
-	i := lastIndex(l.Exits, func(c Crash) bool { return from <= c.At && c.At <= to && slices.Contains(machines, c.Machine) })
+	i := xslices.LastIndex(l.Exits, func(c Crash) bool { return from <= c.At && c.At <= to && slices.Contains(machines, c.Machine) })
 	if i < 0 {
 		return nil
 	}
@@ -248,4 +254,52 @@ func (l Loops) Unresolved(thorough bool) bool {
 		}
 	}
 	return false
+}
+
+// explain returns the failure for a loop, with the events of its last complete lap.
+func (l Loops) explain(loop series) *Failure {
+	laps, last := loop.all(), loop.latest()
+	previous, poison, kind := laps[len(laps)-2], l.poison(loop), NoEndlessRedelivery
+	x := causes.Loop{Since: laps[0].at, Exit: l.lastExit([]string{previous.machine}, previous.at, last.at)}
+	for i, lap := range []lap{previous, last} {
+		x.Deliveries[i] = ledger.Event{At: lap.at, Kind: ledger.Consumed, Machine: lap.machine, Group: loop.group, Again: true}.On(poison.Record)
+	}
+	if x.Refused, x.Aborted = l.failedSends(loop); poison.isLarge() {
+		x.Size = poison.size
+	}
+	if xslices.Count(laps, l.followsEviction) > mostEvictions {
+		kind, x.Eviction = NoEndlessRebalancing, l.removal(laps[xslices.LastIndex(laps, l.followsEviction)].after, loop.group)
+	}
+	why := causes.OfLoop(l.Witness.ledger(l.Surroundings.Sources), x)
+	f := failureOf(why.Blamed, Looping, l.Name(kind), fmt.Sprintf("%s was redelivered %s in %v without a fault, a commit or a new result",
+		spelledOut(poison.Record), phrase.Count(len(laps), "time"), (last.at-laps[0].at).Round(time.Millisecond)), why)
+	f.Record, f.Subject = poison.Record, poison.Topic
+	f.id.Trail = identity.Trail{Record: poison.Record, Machine: why.Blamed, From: previous.at, To: last.at, Kept: true}
+	return f
+}
+
+// removal returns the event of an eviction.
+func (l Loops) removal(e eviction, group string) *ledger.Event {
+	b := ledger.BrokerEvent{Kind: ledger.Removed, At: e.to, Group: group, Why: "left"}
+	if e.to < e.from+l.Witness.Tap.UseOf(e.machine).Rebalance {
+		b.Why = "expired"
+	}
+	reported := xslices.Find(l.Witness.Removals(group), func(b *ledger.BrokerEvent) bool { return b.Member == e.member && e.from <= b.At && b.At <= e.to })
+	b = *cmp.Or(reported, &b) // other engines don't report it
+	b.Node = e.machine
+	return new(b.Event())
+}
+
+// poison returns the suspect of the last complete lap. An aborted transaction rewinds all its partitions, so a large record in another
+// one comes first.
+func (l Loops) poison(loop series) *suspect {
+	previous := loop.all()[len(loop.all())-2]
+	for _, s := range l.Witness.rereads.series() {
+		for _, x := range lapsAfter(s.all(), previous.at-time.Second) {
+			if x.machine == previous.machine && x.suspect.isLarge() {
+				return x.suspect
+			}
+		}
+	}
+	return previous.suspect
 }

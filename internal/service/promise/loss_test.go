@@ -7,6 +7,11 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/service/causes"
+	"trial/internal/service/identity"
+	"trial/internal/service/ledger"
+	"trial/internal/wiretap"
 )
 
 // resets lets a machine find no committed offset, and ask for the end of the partition.
@@ -27,35 +32,35 @@ func (s *scene) goesOn(machine string) {
 // losses has a scene for each way to lose a record, with its place and a pattern for its outline.
 var losses = map[string]struct {
 	play func(*scene)
-	want Loss
+	want causes.Loss
 	why  string
 }{
 	"an election": {func(s *scene) {
-		s.w.events = append(s.w.events, brokerEvent{kind: becameLeader, at: 5 * time.Second, node: "n2", topic: "in"})
-	}, NotStored, "why broker-lost-record: [^\n]*n2"},
+		s.w.Brokers = append(s.w.Brokers, ledger.BrokerEvent{Kind: ledger.Elected, At: 5 * time.Second, Node: "n2", In: wiretap.Partition{Topic: "in"}})
+	}, causes.NotStored, "why broker-lost-record: [^\n]*n2"},
 	"the position is committed before the first fetch": {func(s *scene) {
 		s.resets("app-1")
 		s.commit("app-1", 1, 0)
 		s.goesOn("app-1")
-	}, Skipped, "why reset-to-latest"},
+	}, causes.Skipped, "why reset-to-latest"},
 	"a reset after a kill": {func(s *scene) {
 		s.fetch("app-1", 0)
 		s.fault("kill app-1 for 1s", time.Second)
 		s.resets("app-2")
 		s.goesOn("app-2")
-	}, Skipped, "why reset-to-latest: [^\n]*app-2"},
-	"the offset of another partition": {func(s *scene) { s.commit("app-1", 2, 0) }, Skipped, "why committed-unread"},
+	}, causes.Skipped, "why reset-to-latest: [^\n]*app-2"},
+	"the offset of another partition": {func(s *scene) { s.commit("app-1", 2, 0) }, causes.Skipped, "why committed-unread"},
 	"a commit during the send": {func(s *scene) {
 		s.fetch("app-1", 0)
 		s.commit("app-1", 1, 0)
 		s.unanswered("app-1", 0)
 		s.fault("kill app-1 for 1s", time.Second)
-	}, CommittedEarly, "why commit-before-work: [^\n]*killed"},
+	}, causes.CommittedEarly, "why commit-before-work: [^\n]*killed"},
 	"a kill without any sign of work": {func(s *scene) {
 		s.fetch("app-1", 0)
 		s.commit("app-1", 1, 0)
 		s.fault("kill app-1 for 1s", time.Second)
-	}, CommittedEarly, "no cause.*doubt in-flight-or-dropped"},
+	}, causes.CommittedEarly, "no cause.*doubt in-flight-or-dropped"},
 	"a commit before a retry": {func(s *scene) {
 		s.fetch("app-1", 0)
 		s.unanswered("app-1", 0)
@@ -64,12 +69,12 @@ var losses = map[string]struct {
 		s.fetch("app-1", 0)
 		s.fault("kill app-1 for 1s", time.Second)
 		s.goesOn("app-2")
-	}, CommittedEarly, "why commit-before-work.*no-response.*committed.* again"},
+	}, causes.CommittedEarly, "why commit-before-work.*no-response.*committed.* again"},
 	"a position in a store": {func(s *scene) {
 		s.fetch("app-1", 0)
 		s.fault("kill app-1 for 1s", time.Second)
 		s.goesOn("app-1")
-	}, Skipped, "why restarted-past-record"},
+	}, causes.Skipped, "why restarted-past-record"},
 	"a filter after the send of a dead replica": {func(s *scene) {
 		s.fetch("app-1", 0)
 		s.unanswered("app-1", 0)
@@ -77,31 +82,31 @@ var losses = map[string]struct {
 		s.now += time.Minute
 		s.fetch("app-2", 0)
 		s.commit("app-2", 1, 0)
-	}, GivenUp, "why commit-without-output.*fact delivered-late"},
+	}, causes.GivenUp, "why commit-without-output.*fact delivered-late"},
 	"a key of another record": {func(s *scene) {
 		s.fetch("app-1", 0)
 		call := Call{At: s.now + time.Second, Machine: "app-1", Status: 200, Key: "0"}
 		s.check.Calls = func(string) []Call { return []Call{call} }
 		s.goesOn("app-1")
-	}, LostInOutput, "why idempotency-key-reused"},
+	}, causes.LostInOutput, "why idempotency-key-reused"},
 	"a filter": {func(s *scene) {
 		s.fetch("app-1", 0)
 		s.goesOn("app-1")
-	}, GivenUp, "why commit-without-output"},
+	}, causes.GivenUp, "why commit-without-output"},
 	"an ignored delivery": {func(s *scene) {
 		s.fetch("app-1", 0)
 		s.unanswered("app-1", 0)
 		s.disconnect("app-1")
 		s.goesOn("app-1")
-	}, LostInOutput, "why send-not-retried.*n1 out-0@-1 no-response"},
+	}, causes.LostInOutput, "why send-not-retried.*n1 out-0@-1 no-response"},
 	"a send that hangs": {func(s *scene) {
 		s.assign("app-1", false)
 		s.fetch("app-1", 0)
 		s.unanswered("app-1", 0)
 		s.now += time.Hour
-	}, StillWaiting, "fact stalled: app-1[^\n]*no requests"},
-	"an owner that does not fetch": {func(s *scene) { s.assign("app-1", false) }, StillWaiting, "why not-fetching"},
-	"no consumer":                  {func(*scene) {}, StillWaiting, "why no-consumer: [^\n]*in-0"},
+	}, causes.StillWaiting, "fact stalled: app-1[^\n]*no requests"},
+	"an owner that does not fetch": {func(s *scene) { s.assign("app-1", false) }, causes.StillWaiting, "why not-fetching"},
+	"no consumer":                  {func(*scene) {}, causes.StillWaiting, "why no-consumer: [^\n]*in-0"},
 }
 
 func TestEachLossHasItsPlace(t *testing.T) {
@@ -111,7 +116,7 @@ func TestEachLossHasItsPlace(t *testing.T) {
 		f := s.broken(AtLeastOnce)
 		_, waits := f.Waits()
 		tells(t, f, c.why)
-		if f.Loss != c.want || waits != (c.want == StillWaiting) || waits == (f.Harm() == SilentLoss) {
+		if f.Loss != c.want || waits != (c.want == causes.StillWaiting) || waits == (f.Harm() == SilentLoss) {
 			t.Errorf("%s: want %s with %q; the harm is %s:\n%s", name, c.want, c.why, f.Harm().Name(), f.Text())
 		}
 	}
@@ -120,13 +125,13 @@ func TestEachLossHasItsPlace(t *testing.T) {
 // Stored baselines match these signs, so a better story must leave them alone.
 func TestEachLossHasItsSign(t *testing.T) {
 	want := map[string]Sign{
-		"the position is committed before the first fetch": Reset, "a reset after a kill": Reset, "the offset of another partition": Unread,
-		"an election": Pending, "a send that hangs": Pending, "an owner that does not fetch": Pending, "no consumer": Pending,
+		"the position is committed before the first fetch": identity.Reset, "a reset after a kill": identity.Reset, "the offset of another partition": identity.Unread,
+		"an election": identity.Pending, "a send that hangs": identity.Pending, "an owner that does not fetch": identity.Pending, "no consumer": identity.Pending,
 	}
 	for name, c := range losses {
 		s := newScene(t, "a", "b")
 		c.play(s)
-		if got := s.broken(AtLeastOnce).Observed; len(got) != 1 || got[0] != cmp.Or(want[name], Consumed) {
+		if got := s.broken(AtLeastOnce).Observed; len(got) != 1 || got[0] != cmp.Or(want[name], identity.Consumed) {
 			t.Errorf("%s: %v", name, got)
 		}
 	}

@@ -6,6 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"trial/internal/service/ledger"
 )
 
 func TestAStoryTellsAnIgnoredRebalanceAndWhichMemberWasRemoved(t *testing.T) {
@@ -19,13 +21,13 @@ func TestAStoryTellsAnIgnoredRebalanceAndWhichMemberWasRemoved(t *testing.T) {
 	for range 3 {
 		beat(kerr.RebalanceInProgress.Code)
 	}
-	s.w.events = append(s.w.events, brokerEvent{at: s.now, kind: removed, group: "g", member: "app-1", why: "expired"})
+	s.w.Brokers = append(s.w.Brokers, ledger.BrokerEvent{At: s.now, Kind: ledger.Removed, Group: "g", Member: "app-1", Why: "expired"})
 	tells(t, s.broken(AtLeastOnce), "error app-1 Heartbeat REBALANCE_IN_PROGRESS x3", "member-removed app-1 g expired")
 	if text := s.broken(AtLeastOnce).Text(); !strings.Contains(text, "an earlier member of app-1") {
 		t.Error(text)
 	}
 	beat(0)
-	if told := ignoredHeartbeats(s.w.Tap, "app-1"); len(told) > 0 {
-		t.Errorf("of a member: %v", told)
+	if text := s.broken(AtLeastOnce).Text(); strings.Contains(text, "later heartbeats") {
+		t.Errorf("of a member: %s", text)
 	}
 }

@@ -5,8 +5,9 @@ import (
 	"time"
 
 	"trial/faults"
-	"trial/internal/phrase"
 	"trial/internal/service"
+	"trial/internal/service/causes"
+	"trial/internal/service/ledger"
 	"trial/internal/xslices"
 )
 
@@ -28,21 +29,6 @@ func KilledByBacklog(kills []Crash, all Faults) *Failure {
 	if len(kills) == 0 {
 		return nil
 	}
-	first := kills[0]
-	var s recordStory
-	for _, f := range all {
-		at := time.Duration(f.At)
-		switch {
-		case at < begun-lingering || at > first.At:
-		case service.IsEvent(faults.Fault{Action: f.Action()}):
-			s.tell(at, f.data(EvWorkload, ""), "%s", f.Sentence())
-		default:
-			s.tell(at, f.data(EvFault, ""), "%s", faultLabel+f.Sentence())
-		}
-	}
-	s.exited(first)
-	if n := len(kills) - 1; n > 0 {
-		s.tell(kills[n].At, repeats(n, EvExited), "it had been killed there %s", phrase.Count(n, "more time"))
-	}
-	return s.failureOf(first.Machine, OutOfMemory, WithinMemory, first.Machine+" was killed at its memory limit after a burst of large records")
+	machine := kills[0].Machine
+	return failureOf(machine, OutOfMemory, WithinMemory, machine+" was killed at its memory limit after a burst of large records", causes.OfOutOfMemory(kills, all, begun-ledger.Lingering))
 }

@@ -34,7 +34,7 @@ func TestAMissingKeyIsOneMistake(t *testing.T) {
 }
 
 func TestAFailureWithoutACauseDoesNotHideTwoCauses(t *testing.T) {
-	m, first, second := Mistake{Kind: Repeated}, Mistake{Kind: Repeated, Cause: noTransaction}, Mistake{Kind: Repeated, Cause: producerRetries}
+	m, first, second := Mistake{Kind: Repeated}, Mistake{Kind: Repeated, Cause: "no-transaction"}, Mistake{Kind: Repeated, Cause: "producer-not-idempotent"}
 	m.Learn(first)
 	if !m.Explains(first) || m.Explains(second) {
 		t.Errorf("%+v", m)
@@ -66,7 +66,7 @@ func TestAMissingSyncIsOneMistakeWhetherOrNotTheEffectWasSeen(t *testing.T) {
 	unseen := s.broken(AtLeastOnce).Mistake(nil)
 	s.check.LastSeen = map[string]time.Duration{"b": s.now - time.Second}
 	seen := s.broken(AtLeastOnce).Mistake(nil)
-	if seen.Cause != notDurable || !seen.Explains(unseen) || !unseen.Explains(seen) {
+	if seen.Cause != "not-durable" || !seen.Explains(unseen) || !unseen.Explains(seen) {
 		t.Errorf("%v and %v", seen, unseen)
 	}
 }

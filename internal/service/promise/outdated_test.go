@@ -15,7 +15,8 @@ func TestAResultWithOlderValuesTellsBothRecords(t *testing.T) {
 	s.redis("app-1", "+OK", "SET", "acct", "old")
 	story := func(got, want string) *Failure {
 		b := &Check{Title: "same-result", Records: s.w.Sent()[:len(s.keys)], Untimed: true, Got: []string{got}, Want: []string{want}}
-		return b.explainResult(&recordStory{w: s.w, faults: s.faults, all: s.w.Sent(), check: b}, "wrong", []string{"acct"}, false)
+		b.Sent = s.w.Sent
+		return s.explainResult(b, []string{"acct"}, false)
 	}
 	tells(t, story("old", "new"), "why stale-overwrite: app-1 [^\n]* app-2", "The result has the values of in-0@0", "fault pause app-1")
 	if text := story("new", "old").Text(); strings.Contains(text, "has the values") {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/checks/history"
+	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
@@ -23,8 +24,8 @@ type outputEvidence struct {
 
 	written    map[string][]Effect // the outputs with their writers, in the order of time
 	attempts   map[string]Records
-	deliveries map[position][]*ClientEvent
-	revoked    []*ClientEvent
+	deliveries map[ledger.Position][]*ledger.ClientEvent
+	revoked    []*ledger.ClientEvent
 }
 
 func (e *outputEvidence) read() {
@@ -32,13 +33,13 @@ func (e *outputEvidence) read() {
 		return
 	}
 	b, sent := e.check, e.check.Sent()
-	e.written, e.attempts, e.deliveries = map[string][]Effect{}, map[string]Records{}, e.w.deliveries()
+	e.written, e.attempts, e.deliveries = map[string][]Effect{}, map[string]Records{}, e.w.DeliveriesByPosition()
 	e.revoked = e.w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Revoked || k == history.Lost })
 	all, topics := xslices.Filter(b.spread(), func(x Effect) bool { return isOwn(x) && e.outputs[x.ID] != nil }), map[string]bool{}
 	for _, x := range all {
-		topics[x.destination().topic] = true
+		topics[destinationOf(x).topic] = true
 	}
-	for _, x := range slices.SortedStableFunc(slices.Values(attribute(all, sent)), func(x, y Effect) int { return cmp.Compare(x.At, y.At) }) {
+	for _, x := range slices.SortedStableFunc(slices.Values(ledger.Attribute(all, sent)), func(x, y Effect) int { return cmp.Compare(x.At, y.At) }) {
 		e.written[x.ID] = append(e.written[x.ID], x)
 	}
 	for _, x := range xslices.Filter(sent, func(x Record) bool { return topics[x.Topic] && b.IDs != nil }) {
@@ -49,9 +50,9 @@ func (e *outputEvidence) read() {
 }
 
 // redeliveries returns the deliveries of a record to a service that has had it before.
-func redeliveries(all []*ClientEvent) (again []*ClientEvent) {
+func redeliveries(all []*ledger.ClientEvent) (again []*ledger.ClientEvent) {
 	for i, d := range all {
-		if slices.ContainsFunc(all[:i], func(old *ClientEvent) bool { return ServiceOf(old.Machine) == ServiceOf(d.Machine) }) {
+		if slices.ContainsFunc(all[:i], func(old *ledger.ClientEvent) bool { return ServiceOf(old.Machine) == ServiceOf(d.Machine) }) {
 			again = append(again, d)
 		}
 	}
@@ -70,7 +71,7 @@ func (e *outputEvidence) spansDeliveries(r Record) bool {
 	twoInstances := slices.ContainsFunc(own, func(x Effect) bool {
 		return x.Machine != first.Machine && ServiceOf(x.Machine) == ServiceOf(first.Machine)
 	})
-	return slices.ContainsFunc(redeliveries(e.deliveries[placeOf(r)]), func(d *ClientEvent) bool {
+	return slices.ContainsFunc(redeliveries(e.deliveries[ledger.PositionOf(r)]), func(d *ledger.ClientEvent) bool {
 		return e.check.Untimed || twoInstances || first.At < d.At && d.At <= last.At
 	})
 }
@@ -79,7 +80,7 @@ func (e *outputEvidence) spansDeliveries(r Record) bool {
 // then don't show how often that service got the work.
 func (e *outputEvidence) isIndirect(r Record) bool {
 	e.read()
-	return !slices.ContainsFunc(e.deliveries[placeOf(r)], func(d *ClientEvent) bool { return d.Machine == e.lastOutput(r).Machine })
+	return !slices.ContainsFunc(e.deliveries[ledger.PositionOf(r)], func(d *ledger.ClientEvent) bool { return d.Machine == e.lastOutput(r).Machine })
 }
 
 func (e *outputEvidence) lastOutput(r Record) Effect {
@@ -91,9 +92,9 @@ func (e *outputEvidence) lastTry(r Record) (consumer string, from time.Duration)
 	last := e.lastOutput(r)
 	consumer, from = last.Machine, r.At
 	if r.IsRequest() {
-		consumer, from = cmp.Or(r.sent.broker, consumer), r.sent.at
+		consumer, from = cmp.Or(r.Send().Broker, consumer), r.Send().At
 	}
-	for i, d := range e.deliveries[placeOf(r)] {
+	for i, d := range e.deliveries[ledger.PositionOf(r)] {
 		if d.At <= last.At && (i == 0 || !e.check.Untimed) { // a row has only the time at which it was found
 			consumer, from = d.Machine, d.At
 		}
@@ -108,8 +109,8 @@ func (e *outputEvidence) wasAttempted(r Record, d difference, words constants) b
 	// Only the last try counts: after a redelivery, the service may rightly decide against an output that it had attempted.
 	_, from := e.lastTry(r)
 	var tried []Output
-	for _, x := range xslices.Filter(e.attempts[id], func(x Record) bool { return x.sent.at >= from }) {
-		tried = append(tried, Output{Topic: x.Topic, Content: contentOf(x)})
+	for _, x := range xslices.Filter(e.attempts[id], func(x Record) bool { return x.Send().At >= from }) {
+		tried = append(tried, Output{Topic: x.Topic, Content: ledger.ContentOf(x)})
 	}
 	if b.Calls != nil {
 		for _, c := range xslices.Filter(b.Calls(id), func(c Call) bool { return c.At >= from }) {
@@ -118,7 +119,7 @@ func (e *outputEvidence) wasAttempted(r Record, d difference, words constants) b
 	}
 	// A failed attempt at an output that has succeeded later may differ from it by a timestamp.
 	key := words.signer(r)
-	has := xslices.Map(e.outputs[id], Effect.output)
+	has := xslices.Map(e.outputs[id], outputOf)
 	if len(xslices.DistinctBy(append(slices.Clip(has), d.missing...), key)) < len(xslices.DistinctBy(has, key))+len(d.missing) {
 		key = verbatim
 	}
@@ -127,7 +128,7 @@ func (e *outputEvidence) wasAttempted(r Record, d difference, words constants) b
 		return len(words.ofOtherType([]Output{x}, d.missing)) == 0 && !slices.Contains(xslices.Map(has, key), key(x))
 	}
 	isFailedWrite := func(x *wiretap.Statement) bool {
-		return x.Writes && !x.Took() && (HasID(id, x.Text) || HasID(id, x.Args...))
+		return x.Writes && !x.Took() && (ledger.HasID(id, x.Text) || ledger.HasID(id, x.Args...))
 	}
 	return slices.ContainsFunc(tried, isMissing) || b.Untimed && slices.ContainsFunc(e.w.Tap.Stores.Statements, isFailedWrite)
 }
@@ -143,17 +144,17 @@ const (
 // missing output.
 func (e *outputEvidence) wasInterrupted(r Record, need int) bool {
 	e.read()
-	story, last := recordStory{faults: e.faults, check: e.check}, e.lastOutput(r)
+	run, last := ledger.Ledger{Faults: e.faults, Sources: e.check.Sources}, e.lastOutput(r)
 	consumer, from := e.lastTry(r)
 	if e.check.Untimed {
 		last.At = from
 	}
-	end := forever
+	end := ledger.Forever
 	for _, machine := range xslices.Filter([]string{consumer, last.Machine}, func(name string) bool { return name != "" }) {
-		end = min(end, story.firstEnd(machine, from))
+		end = min(end, run.FirstEnd(machine, from))
 	}
-	if x := xslices.Find(e.revoked, func(x **ClientEvent) bool {
-		return (*x).Machine == consumer && (*x).in == r.partition() && (*x).At >= from
+	if x := xslices.Find(e.revoked, func(x **ledger.ClientEvent) bool {
+		return (*x).Machine == consumer && (*x).In == r.In() && (*x).At >= from
 	}); x != nil {
 		end = min(end, (*x).At)
 	}
@@ -162,7 +163,7 @@ func (e *outputEvidence) wasInterrupted(r Record, need int) bool {
 		until = last.At
 	}
 	own := append(xslices.Map([]string{consumer, last.Machine}, ServiceOf), e.w.compounds.brokers...)
-	if end == forever || e.disturbances.HitOthers(own, from-circuitOpen, until) {
+	if end == ledger.Forever || e.disturbances.HitOthers(own, from-circuitOpen, until) {
 		return false
 	}
 	return end <= last.At+stillWorking || !slices.ContainsFunc(e.check.Records, func(other Record) bool {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/internal/phrase"
+	"trial/internal/service/ledger"
 )
 
 // Suspicion is a warning about a check that has passed.
@@ -37,7 +38,7 @@ func (b *Check) excerpt(x Output) string {
 	if runes := []rune(x.Content); len(runes) > most {
 		x.Content = string(runes[:most]) + "..."
 	}
-	return quote(x.Content)
+	return ledger.Quote(x.Content)
 }
 
 func (b *Check) describeMissing(id string) string {
@@ -54,7 +55,7 @@ func (b *Check) MissingOutputs(advice string) *Suspicion {
 	}
 	return &Suspicion{Subject: b.Name, At: r.At,
 		Headline: fmt.Sprintf("%s had fewer outputs in %s than without faults, either by design or because the service swallowed an error", phrase.Count(n, "record"), b.Name),
-		Details:  []string{fmt.Sprintf("%s  %s is the first; %s", When(r.At), r.place(), b.describeMissing(r.ID())), advice}}
+		Details:  []string{fmt.Sprintf("%s  %s is the first; %s", When(r.At), r.Place(), b.describeMissing(r.ID())), advice}}
 }
 
 // OutputNotes describes the differences that are neither failures nor warnings. A note names no record, so that all runs share it.

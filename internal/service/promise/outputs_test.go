@@ -89,7 +89,7 @@ func TestAMemberThatGotAnOutdatedOffsetIsNotBlamed(t *testing.T) {
 	s.epoch = 2
 	s.write("app-2", 1)
 	s.endTxn("app-2", 2)
-	tells(t, s.broken(Once), "redelivered-despite-commit: [^\n]*app-1 [^\n]*offset 2 at "+committed, "fix no-fencing: [^\n]*member id")
+	tells(t, s.broken(Once), "redelivered-despite-commit: [^\n]*app-1 [^\n]*offset 2 at "+committed, "fix no-fencing app-1: [^\n]*member id")
 }
 
 func TestAZombieThatWritesLastIsToldFirst(t *testing.T) {

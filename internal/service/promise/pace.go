@@ -8,6 +8,8 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/internal/service"
+	"trial/internal/service/causes"
+	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 )
 
@@ -20,7 +22,7 @@ const LongestPace = time.Duration(service.LongestPace)
 // TellWait adds how long Trial has waited for the missing result of a failure. setting is what changes that time.
 func (w *Witness) TellWait(f *Failure, setting string) {
 	if w.Waited > 0 && (f.Kind == Lost || f.fallsShort) {
-		f.AddFact(factWaitedInVain, "Trial waited %v of virtual time for a late result; %s sets this time", w.Waited.Round(time.Second), setting)
+		f.AddFact(causes.FactWaitedInVain, "Trial waited %v of virtual time for a late result; %s sets this time", w.Waited.Round(time.Second), setting)
 	}
 }
 
@@ -31,10 +33,6 @@ func (p Pace) NextWrite() time.Duration {
 
 // Slack is what each wait for progress gets in addition. A service may repeat a failed write only at its next turn.
 func (p Pace) Slack() time.Duration { return 2 * p.Effects }
-
-func (r Record) partition() wiretap.Partition {
-	return wiretap.Partition{Topic: r.Topic, Number: r.Partition}
-}
 
 // worker stands for one replica: by its name, or else by a partition. Each has its own timer, so their waits count apart.
 type worker struct {
@@ -52,10 +50,10 @@ func longestOfWorkers(waits map[worker][]wait) (longest time.Duration) {
 // EffectWait returns the longest time for which the oldest record of a replica has waited for its first effect. A record without
 // one does not count.
 func EffectWait(records Records, effects []Effect) time.Duration {
-	first, waits := firstEffects(effects), map[worker][]wait{}
+	first, waits := ledger.FirstEffects(effects), map[worker][]wait{}
 	for _, r := range records {
 		if x, has := first[r.ID()]; has {
-			by := cmp.Or(worker{machine: x.Machine}, worker{in: r.partition()})
+			by := cmp.Or(worker{machine: x.Machine}, worker{in: r.In()})
 			waits[by] = append(waits[by], wait{r.At, x.At})
 		}
 	}
@@ -64,18 +62,18 @@ func EffectWait(records Records, effects []Effect) time.Duration {
 
 // CommitWait is EffectWait for commits. open says that a record has none yet, although a client keeps offsets for its partition.
 func (w *Witness) CommitWait(records Records) (longest time.Duration, open bool) {
-	events, waits := map[wiretap.Partition][]*ClientEvent{}, map[worker][]wait{}
+	events, waits := map[wiretap.Partition][]*ledger.ClientEvent{}, map[worker][]wait{}
 	for _, e := range w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool {
 		return k == history.CommitInvoked || k == history.GroupOffset
 	}) {
-		if !e.shared {
-			events[e.in] = append(events[e.in], e)
+		if !e.Shared {
+			events[e.In] = append(events[e.In], e)
 		}
 	}
 	for _, r := range records {
-		own := events[r.partition()]
+		own := events[r.In()]
 		// Some services commit the offset of their last record, and not the next one.
-		i := slices.IndexFunc(own, func(e *ClientEvent) bool {
+		i := slices.IndexFunc(own, func(e *ledger.ClientEvent) bool {
 			return e.Kind == history.CommitInvoked && (e.Offset > r.Offset || e.Offset == r.Offset && e.At >= r.At)
 		})
 		if i >= 0 {
@@ -89,7 +87,7 @@ func (w *Witness) CommitWait(records Records) (longest time.Duration, open bool)
 
 // Uncommitted reports whether the partition of a record has no committed offset, or one that has not passed the record.
 func (w *Witness) Uncommitted(r Record) bool {
-	offsets := w.Tap.Committed(r.partition())
+	offsets := w.Tap.Committed(r.In())
 	for _, next := range offsets { // unordered: the result is the same
 		if next <= r.Offset {
 			return true
@@ -98,27 +96,11 @@ func (w *Witness) Uncommitted(r Record) bool {
 	return len(offsets) == 0
 }
 
-// position is the place of a record in a topic.
-type position struct {
-	in     wiretap.Partition
-	offset int64
-}
-
-// deliveries returns those of each record, in order.
-func (w *Witness) deliveries() map[position][]*ClientEvent {
-	all := map[position][]*ClientEvent{}
-	for _, e := range w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.Delivered }) {
-		p := position{e.in, e.Offset}
-		all[p] = append(all[p], e)
-	}
-	return all
-}
-
 // AsDelivered returns records with the times of their last deliveries. Their waits then leave out the start of a service.
 func (w *Witness) AsDelivered(records Records) Records {
-	all, records := w.deliveries(), slices.Clone(records)
+	all, records := w.DeliveriesByPosition(), slices.Clone(records)
 	for i, r := range records {
-		if own := all[position{r.partition(), r.Offset}]; len(own) > 0 {
+		if own := all[ledger.Position{In: r.In(), Offset: r.Offset}]; len(own) > 0 {
 			records[i].At = own[len(own)-1].At
 		}
 	}
@@ -132,15 +114,15 @@ func (w *Witness) RepeatWork(a, b string) bool {
 		return false
 	}
 	read, repeated := map[wiretap.Partition]bool{}, map[wiretap.Partition]bool{}
-	for p, own := range w.deliveries() { // unordered: the results are sets
+	for p, own := range w.DeliveriesByPosition() { // unordered: the results are sets
 		got := func(machine string) bool {
-			return slices.ContainsFunc(own, func(e *ClientEvent) bool { return e.Machine == machine })
+			return slices.ContainsFunc(own, func(e *ledger.ClientEvent) bool { return e.Machine == machine })
 		}
 		if got(a) || got(b) {
-			read[p.in] = true
+			read[p.In] = true
 		}
 		if got(a) && got(b) {
-			repeated[p.in] = true
+			repeated[p.In] = true
 		}
 	}
 	return len(read) > 0 && len(repeated) == len(read)

@@ -12,6 +12,8 @@ import (
 	"trial/internal/report/explain"
 	"trial/internal/report/recording"
 	"trial/internal/report/timeline"
+	"trial/internal/service/ledger"
+	"trial/internal/service/text"
 	"trial/internal/wiretap"
 	"trial/sim/cluster/run"
 )
@@ -41,7 +43,7 @@ func (p *Page) Write(w io.Writer, rec *recording.Recording) error {
 	x := p.Extra
 	x.Records = map[history.RecordID]timeline.Content{}
 	for _, m := range p.Sent {
-		x.Records[m.sent.id] = timeline.Content{Key: m.Key, Value: m.Value}
+		x.Records[m.Send().ID] = timeline.Content{Key: m.Key, Value: m.Value}
 	}
 	delete(x.Records, 0)
 	if p.Witness != nil {
@@ -50,8 +52,8 @@ func (p *Page) Write(w io.Writer, rec *recording.Recording) error {
 	}
 	if x.Story.Headline == "" {
 		x.Story = p.story(rec)
-		if f := p.Found; f != nil && f.Record.sent != nil {
-			x.Story.Record = f.Record.sent.id
+		if f := p.Found; f != nil && f.Record.Send() != nil {
+			x.Story.Record = f.Record.Send().ID
 		}
 	}
 	d := timeline.OfTest(rec, x)
@@ -98,9 +100,9 @@ func addClients(rec *recording.Recording, tap *wiretap.Tap) {
 
 // effects returns the effects of all services, with the records that caused them.
 func (p *Page) effects() (out []timeline.TestEffect) {
-	byValue, readers := map[string]Record{}, p.Witness.deliveries()
+	byValue, readers := map[string]Record{}, p.Witness.DeliveriesByPosition()
 	for _, r := range slices.Backward(p.Sent) {
-		if first, known := byValue[r.Value]; !known || first.sent.id != r.sent.id || r.Offset >= 0 {
+		if first, known := byValue[r.Value]; !known || first.Send().ID != r.Send().ID || r.Offset >= 0 {
 			byValue[r.Value] = r
 		}
 	}
@@ -112,13 +114,13 @@ func (p *Page) effects() (out []timeline.TestEffect) {
 				causes[r.ID()] = r
 			}
 		}
-		for _, x := range attribute(e.Effects, p.Sent) {
-			shown := timeline.TestEffect{At: clock.Instant(x.At), Machine: x.Machine, Text: e.Name + ` "` + x.ID + `"`, Wrong: slices.ContainsFunc(wrong, func(y Effect) bool { return y.n == x.n })}
+		for _, x := range ledger.Attribute(e.Effects, p.Sent) {
+			shown := timeline.TestEffect{At: clock.Instant(x.At), Machine: x.Machine, Text: e.Name + ` "` + x.ID + `"`, Wrong: slices.ContainsFunc(wrong, func(y Effect) bool { return y.Index == x.Index })}
 			r := causes[x.ID]
-			if r.sent != nil {
-				shown.Record = r.sent.id
+			if r.Send() != nil {
+				shown.Record = r.Send().ID
 			}
-			for _, got := range readers[placeOf(r)] { // with plain go test, effects do not name their machine
+			for _, got := range readers[ledger.PositionOf(r)] { // with plain go test, effects do not name their machine
 				if x.Machine == "" && got.At <= x.At {
 					shown.Machine = got.Machine
 				}
@@ -172,8 +174,8 @@ func (p *Page) story(rec *recording.Recording) explain.Story {
 	s.Name = "the test reported this" // the page writes it at the last step, below the headline
 	faults := p.Faults
 	for _, e := range faults[max(0, len(faults)-mostSteps):] {
-		for _, x := range p.Steps.Shown(e) {
-			s.Steps = append(s.Steps, explain.Step{At: x.At, Text: faultLabel + x.Text})
+		for _, x := range text.FaultSteps(p.Steps, e) {
+			s.Steps = append(s.Steps, explain.Step{At: x.At, Text: text.FaultLabel + x.Text})
 		}
 	}
 	s.Steps = append(s.Steps, explain.Step{At: p.At, Text: first, Wrong: true})

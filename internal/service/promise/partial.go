@@ -2,7 +2,6 @@ package promise
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"trial/internal/xslices"
@@ -56,13 +55,13 @@ func (b *Check) lastOutputs() []Effect {
 	aside := map[int]bool{}
 	for id, t := range b.tallies { // unordered: the result is a set
 		for _, x := range slices.Concat(t.groups...) {
-			aside[x.n] = true
+			aside[x.Index] = true
 		}
 		for _, x := range b.decisive(id, t) {
-			aside[x.n] = false
+			aside[x.Index] = false
 		}
 	}
-	return xslices.Filter(b.Effects, func(x Effect) bool { return !aside[x.n] || x.Mention || b.tallies[x.ID].need == 0 })
+	return xslices.Filter(b.Effects, func(x Effect) bool { return !aside[x.Index] || x.Mention || b.tallies[x.ID].need == 0 })
 }
 
 // decisive returns the outputs of a record that decide the check: none if one is missing, and several if there are too many.
@@ -86,7 +85,7 @@ func (b *Check) isPartial(id string) bool { return b.Compared.byID[id].verdict =
 func (b *Check) isEarlier(id, content string) bool {
 	t := b.tallies[id]
 	return b.symptom == Lost && t.need > 0 && slices.ContainsFunc(t.groups[:min(t.need-1, len(t.groups))], func(g []Effect) bool {
-		return t.key(g[0].output()).Content == t.key(Output{Content: content}).Content
+		return t.key(outputOf(g[0])).Content == t.key(Output{Content: content}).Content
 	})
 }
 
@@ -109,21 +108,3 @@ func withoutRepeats(effects []Effect) []Effect {
 
 // lacksPart reports whether the failure is about a record that lacks some of its outputs.
 func (b *Check) lacksPart() bool { return b.symptom == Lost && b.isPartial(b.record.ID()) }
-
-// partlyLost explains why a record lacks one of its outputs.
-func (s *recordStory) partlyLost(r Record) {
-	t := s.check.tallies[r.ID()]
-	s.fact(FactOutputsCounted, "%s", s.check.describeMissing(r.ID()))
-	if s.check.Untimed { // statements don't show which of the rows they are for
-		s.sent(r)
-		return
-	}
-	s.lost(r)
-	last := attribute(t.groups[len(t.groups)-1][:1], s.all)[0]
-	if last.record == nil {
-		s.tell(last.At, EvProcessed.by(last.Machine), "it got output %d of %d: %s", len(t.groups), t.need, s.shorten(last.Content, longestPrinted/3))
-		return
-	}
-	s.sent(*last.record)
-	s.latest().Text += fmt.Sprintf(", output %d of %d", len(t.groups), t.need)
-}

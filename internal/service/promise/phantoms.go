@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"trial/internal/phrase"
+	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
@@ -38,7 +39,7 @@ func (b *Check) Phantoms(w *Witness, strays []Effect, disturbed time.Duration) *
 func (b *Check) phantomsAmong(w *Witness, strays []Effect, disturbed time.Duration) *Suspicion {
 	first, count := strays[0], phrase.Count(len(strays), "output")
 	x := &Suspicion{Subject: b.Name, At: first.At,
-		Details: []string{fmt.Sprintf("%s  the first such output is %s", When(first.At), b.excerpt(Output{Content: strings.TrimSpace(cmp.Or(first.content(), first.ID))}))}}
+		Details: []string{fmt.Sprintf("%s  the first such output is %s", When(first.At), b.excerpt(Output{Content: strings.TrimSpace(cmp.Or(contentOf(first), first.ID))}))}}
 	if m := b.markerBefore(w, strays); m != nil {
 		x.Headline = fmt.Sprintf("%s processed transaction markers as records, which caused %s in %s", ServiceOf(m.Machine), count, b.Name)
 		x.Details = slices.Insert(x.Details, 0, fmt.Sprintf("%s  %s fetched the marker %s-%d@%d", When(m.At), m.Machine, m.Topic, m.Number, m.Offset))
@@ -58,9 +59,9 @@ func (b *Check) phantomsAmong(w *Witness, strays []Effect, disturbed time.Durati
 // markerBefore returns the fetch of a marker that explains the first stray output, or nil unless markers explain all.
 func (b *Check) markerBefore(w *Witness, strays []Effect) (first *wiretap.Marker) {
 	const reaction, leastCoincidences = 5 * time.Second, 3
-	fetched, markers := w.Tap.Markers, map[position]bool{}
+	fetched, markers := w.Tap.Markers, map[ledger.Position]bool{}
 	for _, m := range fetched {
-		markers[position{m.Partition, m.Offset}] = true
+		markers[ledger.Position{In: m.Partition, Offset: m.Offset}] = true
 	}
 	for _, x := range strays {
 		i, _ := slices.BinarySearchFunc(fetched, x.At+1, func(m wiretap.Marker, at time.Duration) int { return cmp.Compare(m.At, at) })
@@ -70,7 +71,7 @@ func (b *Check) markerBefore(w *Witness, strays []Effect) (first *wiretap.Marker
 		first = cmp.Or(first, &fetched[i-1])
 	}
 	const commitKey = "\x00\x00\x00\x01"
-	text := strays[0].ID + " " + strays[0].content()
+	text := strays[0].ID + " " + contentOf(strays[0])
 	if strings.HasPrefix(text, commitKey) || strings.Contains(text, " "+commitKey) || len(strays) >= max(leastCoincidences, len(markers)/2) && len(strays) <= len(fetched) {
 		return first
 	}
@@ -85,12 +86,12 @@ func (b *Check) lookOrdinary(strays []Effect) bool {
 	for _, r := range b.Records {
 		maps.Copy(known, inputWords(r))
 		for _, x := range outputs[r.ID()] {
-			types[words.typeOf(x.output()).Content] = true
+			types[words.typeOf(outputOf(x)).Content] = true
 		}
 	}
 	return xslices.Count(strays, func(x Effect) bool {
-		hasOwnWord := slices.ContainsFunc(plainWords(x.content()), func(word string) bool { return digitsIn(word) == 0 && !words[word] && !known[word] })
-		own := words.typeOf(x.output()).Content
+		hasOwnWord := slices.ContainsFunc(plainWords(contentOf(x)), func(word string) bool { return digitsIn(word) == 0 && !words[word] && !known[word] })
+		own := words.typeOf(outputOf(x)).Content
 		return own != "" && types[own] && !hasOwnWord
 	}) == len(strays)
 }
@@ -101,12 +102,12 @@ func (b *Check) Strays() []Effect {
 	for _, r := range b.Records {
 		known[r.ID()] = true
 	}
-	isStray := func(x Effect) bool { return !known[x.ID] && !x.isLetter() }
+	isStray := func(x Effect) bool { return !known[x.ID] && !isLetter(x) }
 	if b.Others || len(b.Records) == 0 || !slices.ContainsFunc(b.allEffects, isStray) {
 		return nil
 	}
 	for _, r := range xslices.Filter(b.Sent(), func(r Record) bool { return r.Topic != b.Output }) {
-		if id, ok := foreignID(r, b.Records[0]); ok {
+		if id, ok := ledger.ForeignID(r, b.Records[0]); ok {
 			known[id] = true
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"trial/client"
 	"trial/internal/service"
+	"trial/internal/service/ledger"
 	"trial/internal/xslices"
 )
 
@@ -38,12 +39,12 @@ func (w *Witness) Misplaced(since time.Duration) []string {
 		if b.Txn.Uncommitted() {
 			continue
 		} else if b.Sent < since {
-			before = append(before, OfBatch(b)...)
+			before = append(before, ledger.OfBatch(b)...)
 		} else {
-			after = append(after, OfBatch(b)...)
+			after = append(after, ledger.OfBatch(b)...)
 		}
 	}
-	partitions := func(topic string) int { return int(w.stage.Partitions(topic)) }
+	partitions := func(topic string) int { return int(w.Stage.Partitions(topic)) }
 	return xslices.Filter([]string{inWrongTopic(before, after), inWrongPartition(before, after, partitions)}, func(text string) bool { return text != "" })
 }
 
@@ -74,7 +75,7 @@ func inWrongTopic(before, after Records) string {
 			continue
 		}
 		if other := xslices.Find(topics, func(topic *string) bool { return slices.Contains(forms[*topic], form) }); other != nil {
-			return fmt.Sprintf("a record may be in a wrong topic: %s. Before the faults only the records of %s had this form", x.written(), *other)
+			return fmt.Sprintf("a record may be in a wrong topic: %s. Before the faults only the records of %s had this form", describeWrite(x), *other)
 		}
 	}
 	return ""
@@ -98,13 +99,13 @@ func inWrongPartition(before, after Records, partitions func(topic string) int) 
 		}
 		for _, x := range xslices.Filter(after, func(x Record) bool { return x.Topic == topic && x.Key != "" }) {
 			if want := partitioners[i]([]byte(x.Key), n); want != x.Partition {
-				return fmt.Sprintf("a record is in a wrong partition: %s. By the partitioner that was used before the faults, its key belongs to partition %d", x.written(), want)
+				return fmt.Sprintf("a record is in a wrong partition: %s. By the partitioner that was used before the faults, its key belongs to partition %d", describeWrite(x), want)
 			}
 		}
 	}
 	return ""
 }
 
-func (r Record) written() string {
-	return fmt.Sprintf("at %s %s wrote %s-%d@%d%s", When(r.At), r.sent.producer, r.Topic, r.Partition, r.Offset, Content(r.Key, r.Value))
+func describeWrite(r Record) string {
+	return fmt.Sprintf("at %s %s wrote %s-%d@%d%s", When(r.At), r.Send().Producer, r.Topic, r.Partition, r.Offset, ledger.Content(r.Key, r.Value))
 }

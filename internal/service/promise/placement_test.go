@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"trial/internal/service/ledger"
 )
 
 func TestARecordInAWrongPlaceIsNoticed(t *testing.T) {
 	record := func(topic, key, value string, shift int) Record {
-		return Record{Topic: topic, Key: key, Value: value, Partition: (partitioners[1]([]byte(key), 4) + shift) % 4, sent: &sending{producer: "app-1"}}
+		return withSend(Record{Topic: topic, Key: key, Value: value, Partition: (partitioners[1]([]byte(key), 4) + shift) % 4}, ledger.Send{Producer: "app-1"})
 	}
 	const invoice, mail = `{"id":1,"cents":2}`, `{"to":"a"}`
 	var before Records

@@ -1,8 +1,6 @@
 package promise
 
 import (
-	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -13,59 +11,19 @@ import (
 
 	"trial/engine"
 	"trial/engine/kafka/view"
+	"trial/internal/service/causes"
+	"trial/internal/service/identity"
+	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
 
 // cites requires the cause of a failure, and that the short report shows events of some kinds as its proof.
-func cites(t *testing.T, f *Failure, code Code, kinds ...EventKind) {
+func cites(t *testing.T, f *Failure, code Code, kinds ...ledger.Kind) {
 	t.Helper()
 	proof := xslices.Filter(f.briefEvents(), func(e Event) bool { return e.Proves })
-	if got := xslices.Map(proof, func(e Event) EventKind { return e.Kind }); f.Code != code || !slices.Equal(got, kinds) {
+	if got := xslices.Map(proof, func(e Event) ledger.Kind { return e.Kind }); f.Code != code || !slices.Equal(got, kinds) {
 		t.Errorf("the cause is %q with the proof %q, want %q with %q:\n%s", f.Code, got, code, kinds, f.Text())
-	}
-}
-
-func TestEachCauseHasAProof(t *testing.T) {
-	source, err := os.ReadFile("codes.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	known := []Code{whyNoRejoin, whyRejoinFails, whyCommitsRejected} // the failure itself consists of these requests
-	for _, p := range proofs {
-		known = append(known, p.causes...)
-	}
-	for _, m := range regexp.MustCompile(`why\w+ +Code = "(.*?)"`).FindAllSubmatch(source, -1) {
-		if code := Code(m[1]); !slices.Contains(known, code) {
-			t.Errorf("%s can never be printed", code)
-		}
-	}
-}
-
-func TestAProofNeedsItsRecordItsProcessAndItsOrder(t *testing.T) {
-	r := Record{Topic: "in", Offset: 5}
-	fetch, commit := Event{At: 1, Data: EvConsumed.by("app-1").record(r)}, Event{At: 3, Data: EvCommitted.by("app-1").in("in", 0).offset(6)}
-	changed := func(e Event, d Data) Event { e.Data = d; return e }
-	for name, c := range map[string]struct {
-		events []Event
-		faults Faults
-	}{
-		"":                     {[]Event{fetch, commit}, nil},
-		"another record":       {[]Event{changed(fetch, fetch.offset(4)), commit}, nil},
-		"another partition":    {[]Event{fetch, changed(commit, commit.in("in", 1))}, nil},
-		"a lower commit":       {[]Event{fetch, changed(commit, commit.offset(5))}, nil},
-		"a rejected commit":    {[]Event{fetch, changed(commit, commit.outcome(rejected))}, nil},
-		"another machine":      {[]Event{changed(fetch, EvConsumed.by("app-2").record(r)), commit}, nil},
-		"another process":      {[]Event{fetch, commit}, Faults{{At: 2, Text: "kill app-1"}}},
-		"another order":        {[]Event{commit, fetch}, nil},
-		"a record never taken": {[]Event{changed(fetch, fetch.outcome(discarded)), commit}, nil},
-	} {
-		s := recordStory{w: &Witness{}, check: &Check{}, faults: c.faults, trail: Trail{Record: r, Lost: true}}
-		f := &Failure{Code: whyNoOutput, Reason: "a cause", Advice: Advice{Text: "a fix"}, Story: Story{Events: c.events}}
-		s.verify(f)
-		if want := name == ""; (f.Code != "") != want || (f.Why() != "") != want || (f.Should() != "") != want || f.Events[0].Proves != want {
-			t.Errorf("%q: got %+v", name, f)
-		}
 	}
 }
 
@@ -81,13 +39,13 @@ func TestARetryThatAKillCutShortNeedsARerun(t *testing.T) {
 	if kill := unsure.FirstLoss().Kill; !unsure.FirstLoss().NeedsRerun() || *kill != s.faults[0] {
 		t.Errorf("the interruption is %v", kill)
 	}
-	s.w.Rerun = RerunLost
-	cites(t, s.broken(AtLeastOnce), whySendDropped, EvProduced)
-	s.w.Rerun = RerunProcessed
+	s.w.Rerun = ledger.RerunLost
+	cites(t, s.broken(AtLeastOnce), causes.SendDropped, ledger.Produced, ledger.Committed)
+	s.w.Rerun = ledger.RerunProcessed
 	f := s.broken(AtLeastOnce)
-	cites(t, f, whyEarlyCommit, EvConsumed, EvCommitted)
-	omits(t, f, string(EvNotRetried))
-	if f.Loss != CommittedEarly {
+	cites(t, f, causes.EarlyCommit, ledger.Consumed, ledger.Committed, ledger.FaultInjected)
+	omits(t, f, string(ledger.NotRetried))
+	if f.Loss != causes.CommittedEarly {
 		t.Errorf("the loss is %s", f.Loss)
 	}
 }
@@ -97,8 +55,8 @@ func TestARerunThatLosesTheRecordAgainShowsThatItWasDropped(t *testing.T) {
 	s.fetch("app-1", 1)
 	s.commit("app-1", 2, 0)
 	s.fault("stop app-1 for 1s", time.Second)
-	s.w.Rerun = RerunLost
-	cites(t, s.broken(AtLeastOnce), whyNoOutput, EvConsumed, EvCommitted)
+	s.w.Rerun = ledger.RerunLost
+	cites(t, s.broken(AtLeastOnce), causes.NoOutput, ledger.Consumed, ledger.Committed)
 }
 
 func TestAMarkerIsBlamedAlthoughTheLastStatementOnlyReadsIt(t *testing.T) {
@@ -109,7 +67,7 @@ func TestAMarkerIsBlamedAlthoughTheLastStatementOnlyReadsIt(t *testing.T) {
 	s.fetch("app-2", 1)
 	s.redis("app-2", ":1", "EXISTS", "b")
 	s.commit("app-2", 2, 0)
-	cites(t, s.broken(AtLeastOnce), whyMarkedEarly, EvStatement, EvFault)
+	cites(t, s.broken(AtLeastOnce), causes.MarkedEarly, ledger.Statement, ledger.FaultInjected)
 }
 
 func TestAMarkerInTheSimulatedDatabaseIsBlamed(t *testing.T) {
@@ -119,7 +77,7 @@ func TestAMarkerInTheSimulatedDatabaseIsBlamed(t *testing.T) {
 	s.fault("kill app-1 for 1s", time.Second)
 	s.fetch("app-2", 1)
 	s.commit("app-2", 2, 0)
-	cites(t, s.broken(AtLeastOnce), whyMarkedEarly, EvStatement, EvFault)
+	cites(t, s.broken(AtLeastOnce), causes.MarkedEarly, ledger.Statement, ledger.FaultInjected)
 }
 
 func TestAFailedOffsetFetchIsNotCalledAMissingOffset(t *testing.T) {
@@ -139,7 +97,7 @@ func TestAFailedOffsetFetchIsNotCalledAMissingOffset(t *testing.T) {
 		latest(s, 2)
 		s.fetchWith("app-1", 2, kmsg.FetchResponseTopicPartition{})
 		if f := s.broken(AtLeastOnce); fails {
-			cites(t, f, whyLookupFailed, EvError, EvPositioned)
+			cites(t, f, causes.LookupFailed, ledger.BrokerError, ledger.Positioned)
 		} else { // the lookup without a result came before the commit, so it does not explain this jump
 			cites(t, f, "")
 		}
@@ -147,7 +105,7 @@ func TestAFailedOffsetFetchIsNotCalledAMissingOffset(t *testing.T) {
 }
 
 func TestARecordThatExpiredAfterAFetchIsNotBlamedOnTheConsumer(t *testing.T) {
-	for code, removal := range map[Code]engine.Fact{whyDeleted: view.LogStartMoved{TP: view.TP{Topic: "in"}, To: 1}, whyNotInLog: view.LogCleaned{TP: view.TP{Topic: "in"}, To: 3}} {
+	for code, removal := range map[Code]engine.Fact{causes.Deleted: view.LogStartMoved{TP: view.TP{Topic: "in"}, To: 1}, causes.NotInLog: view.LogCleaned{TP: view.TP{Topic: "in"}, To: 3}} {
 		s := newScene(t, "a", "b")
 		s.assign("app-1", false)
 		s.fault("stop app-1 for 3m", 3*time.Minute)
@@ -159,7 +117,7 @@ func TestARecordThatExpiredAfterAFetchIsNotBlamedOnTheConsumer(t *testing.T) {
 		s.fetchWith("app-1", 0, s.holding(1, "b"))
 		s.write("app-1", 1)
 		s.commit("app-1", 2, 0)
-		if f := s.broken(AtLeastOnce); f.Code != code || f.Loss != NotStored || !slices.Equal(f.Observed, []Sign{Consumed}) {
+		if f := s.broken(AtLeastOnce); f.Code != code || f.Loss != causes.NotStored || !slices.Equal(f.Observed, []Sign{identity.Consumed}) {
 			t.Errorf("want %s, with the sign that baselines store; got %v:\n%s", code, f.Observed, outline(f))
 		}
 	}
@@ -192,11 +150,16 @@ func TestADuplicateStartsFromTheEviction(t *testing.T) {
 		s.write("app-2", 1)
 		f := s.broken(Once)
 		if c.timeout == "" {
-			cites(t, f, whyUncommitted, EvConsumed, EvConsumed)
-		} else if cites(t, f, whyEvicted, EvRemoved, EvConsumed); !strings.Contains(f.Why(), c.timeout) {
+			cites(t, f, causes.Uncommitted, ledger.Consumed, ledger.Consumed)
+		} else if cites(t, f, causes.Evicted, ledger.Removed, ledger.Consumed); !strings.Contains(f.Why(), c.timeout) {
 			t.Errorf("%s: %s", name, f.Why())
 		}
 	}
+}
+
+func isStalled(f *Failure) bool {
+	facts, _ := f.Coded()
+	return slices.ContainsFunc(facts, func(x Remark) bool { return x.Code == causes.Stalled })
 }
 
 func TestAStallStartsFromTheErrorAndTheThreadThatExited(t *testing.T) {
@@ -213,24 +176,24 @@ func TestAStallStartsFromTheErrorAndTheThreadThatExited(t *testing.T) {
 	}
 	s.now += time.Hour
 	f := s.broken(AtLeastOnce)
-	cites(t, f, whyThreadExited, EvError, EvOutput, EvThreadEnd)
+	cites(t, f, causes.ThreadExited, ledger.Consumed, ledger.BrokerError, ledger.Output, ledger.ThreadEnd)
 	tells(t, f, "why thread-exited: [^\n]*UNKNOWN_MEMBER_ID", "output app-1 x1 consumer failed\nthread-end")
 
 	s.check.Printed = nil
-	if f = s.broken(AtLeastOnce); f.Code != "" || f.withdrawn != whyStalled {
+	if f = s.broken(AtLeastOnce); f.Code != "" || !isStalled(f) {
 		t.Errorf("an error alone gave the stall the cause %q", f.Code)
 	}
 
 	s.commit("app-1", 1, 0)
 	f = s.broken(AtLeastOnce)
-	if f.Code != "" || f.withdrawn != whyStalled || len(f.Facts) == 0 { // it has got over that error
+	if f.Code != "" || !isStalled(f) || len(f.Facts) == 0 { // it has got over that error
 		t.Errorf("the cause is %q, with the facts %v", f.Code, f.Facts)
 	}
 	retrying := *f
-	retrying.KeepsRetrying()
-	cites(t, &retrying, whyRetrying, EvConsumed)
-	f.MetError()
-	cites(t, f, whyErrorThenSkip, EvConsumed)
+	retrying.Refine((*causes.Explanation).KeepsRetrying)
+	cites(t, &retrying, causes.Retrying, ledger.Consumed)
+	f.Refine(func(x *causes.Explanation) { x.MetError(false) })
+	cites(t, f, causes.ErrorThenSkip, ledger.Consumed)
 }
 
 // inOrder returns the failure of InOrderByKey for a scene whose inputs have one key, and whose outputs have their places as keys.
@@ -262,7 +225,7 @@ func TestAFrozenInstanceIsNotToldToStopWorking(t *testing.T) {
 			s.produce("app-1", "out", id)
 		}
 		f := s.inOrder([]int{0, 1, 2}[:1+late]...)
-		cites(t, f, whyLateWork, EvAssigned, EvProcessed)
+		cites(t, f, causes.LateWork, ledger.Assigned, ledger.Processed)
 		if strings.Contains(f.Should(), "stop processing") != isToldToStop || !strings.Contains(f.Should(), "transaction") {
 			t.Errorf("after %d late outputs: %s", late, f.Should())
 		}
@@ -282,7 +245,7 @@ func TestAnOutputIsTimedByItsAppend(t *testing.T) {
 	}
 	s.now += time.Minute
 	s.fact("n1", view.Appended{TP: view.TP{Topic: "out"}, Batch: view.Batch{Base: 1, Last: 1}, AsLeader: true})
-	cites(t, s.inOrder(1, 0), whyStoredLate, EvProcessed, EvProcessed, EvStored)
+	cites(t, s.inOrder(1, 0), causes.StoredLate, ledger.Processed, ledger.Processed, ledger.Appended)
 }
 
 func TestARecordIsConsumedWhenPollReturnsIt(t *testing.T) {
@@ -291,14 +254,13 @@ func TestARecordIsConsumedWhenPollReturnsIt(t *testing.T) {
 	fetchedAt := s.now + latency
 	s.commit("app-1", 2, 0)
 	delivery := func() Event {
-		return *xslices.Find(s.broken(AtLeastOnce).Events, func(e *Event) bool { return e.Kind == EvConsumed })
+		return *xslices.Find(s.broken(AtLeastOnce).Events, func(e *Event) bool { return e.Kind == ledger.Consumed })
 	}
 	if e := delivery(); e.At != fetchedAt || !strings.Contains(e.Text, "fetched") {
 		t.Errorf("without polls: %+v", e)
 	}
-	s.w.polls = map[string][]handover{}
 	s.w.Polled("app-1", Record{Topic: "in"}, fetchedAt+7)
-	if e := delivery(); e.Outcome != discarded || s.broken(AtLeastOnce).Code != "" {
+	if e := delivery(); e.Outcome != ledger.Discarded || s.broken(AtLeastOnce).Code != "" {
 		t.Errorf("after a poll of another record: %+v", e)
 	}
 	s.w.Polled("app-1", Record{Topic: "in", Offset: 1}, fetchedAt+7)
@@ -310,8 +272,8 @@ func TestARecordIsConsumedWhenPollReturnsIt(t *testing.T) {
 func TestARerunCountsOnlyForItsRecord(t *testing.T) {
 	lost := FirstLoss{Place: "in-0@5", Acked: 5, Kill: &Fault{}}
 	for control, want := range map[FirstLoss]Rerun{
-		{Place: "in-0@9", Acked: 9}:                 RerunProcessed,
-		{Place: "in-0@5", Acked: 5}:                 RerunLost,
+		{Place: "in-0@9", Acked: 9}:                 ledger.RerunProcessed,
+		{Place: "in-0@5", Acked: 5}:                 ledger.RerunLost,
 		{Place: "in-0@5", Acked: 5, Kill: &Fault{}}: 0, // the next kill has cut it short
 		{Place: "in-1@2", Acked: 2}:                 0, // it hides all later ones
 	} {
@@ -343,8 +305,8 @@ func TestAProcessThatWasHeldUpOrShuttingDownIsNotSaidToKeepRunning(t *testing.T)
 			if f := s.broken(AtLeastOnce); !f.FirstLoss().NeedsRerun() {
 				t.Error(f.Text())
 			}
-			s.w.Rerun = RerunProcessed
-			cites(t, s.broken(AtLeastOnce), whyEarlyCommit, EvConsumed, EvCommitted)
+			s.w.Rerun = ledger.RerunProcessed
+			tells(t, s.broken(AtLeastOnce), "why commit-before-work: [^\n]*(shutting down|was killed)")
 		})
 	}
 }
@@ -357,33 +319,33 @@ func TestAnOutputAtAReusedOffsetIsALossOfTheBrokers(t *testing.T) {
 	s.fetch("app-1", 1)
 	s.produce("app-1", "out", "b")
 	s.commit("app-1", 2, 0)
-	cites(t, s.broken(AtLeastOnce), whyBrokerLoss, EvElected)
+	cites(t, s.broken(AtLeastOnce), causes.BrokerLoss, ledger.Elected)
 }
 
 // A cause whose events the timeline never shows would be withdrawn without anybody noticing.
 func TestTheTimelineShowsTheProofOfEachCause(t *testing.T) {
 	again := func(s *scene) { s.assign("app-2", false); s.fetch("app-2", 1); s.write("app-2", 1) }
 	for code, play := range map[Code]func(*scene){
-		whyJump: func(s *scene) { s.fetchWith("app-2", 2, s.holding(2, "c")); s.commit("app-2", 3, 0) },
-		whyCommitBeforeAck: func(s *scene) {
+		causes.Jump: func(s *scene) { s.fetchWith("app-2", 2, s.holding(2, "c")); s.commit("app-2", 3, 0) },
+		causes.CommitBeforeAck: func(s *scene) {
 			s.fetch("app-1", 1)
 			s.unanswered("app-1", 1)
 			s.commit("app-1", 2, 0)
 			s.disconnect("app-1")
 		},
-		whyNoRewind: func(s *scene) {
+		causes.NoRewind: func(s *scene) {
 			s.fetch("app-1", 1)
 			s.epoch = 1
 			s.produce("app-1", "out", "b")
 			s.exchange("app-1", 3, &kmsg.EndTxnRequest{ProducerID: 5, ProducerEpoch: 1}, &kmsg.EndTxnResponse{})
 			s.endTxn("app-1", 2)
 		},
-		whyExits: func(s *scene) {
+		causes.Exits: func(s *scene) {
 			s.fetch("app-1", 1)
-			s.check.Crashes = []Crash{{s.now + time.Second, "app-1", "exit status 1"}}
+			s.check.Crashes = []Crash{{At: s.now + time.Second, Machine: "app-1", Why: "exit status 1"}}
 		},
-		whyRetrying: func(s *scene) { s.fetch("app-1", 1); s.unanswered("app-1", 1) },
-		whyCommitUnanswered: func(s *scene) {
+		causes.Retrying: func(s *scene) { s.fetch("app-1", 1); s.unanswered("app-1", 1) },
+		causes.CommitUnanswered: func(s *scene) {
 			s.fetch("app-1", 1)
 			s.write("app-1", 1)
 			s.silent = true
@@ -391,38 +353,38 @@ func TestTheTimelineShowsTheProofOfEachCause(t *testing.T) {
 			s.silent = false
 			again(s)
 		},
-		whyTransactionFailed: func(s *scene) {
+		causes.TransactionFailed: func(s *scene) {
 			s.fetch("app-1", 1)
 			s.write("app-1", 1)
 			s.addOffset("app-1", 2)
 			again(s)
 		},
-		whyRewound: func(s *scene) {
+		causes.Rewound: func(s *scene) {
 			s.assign("app-1", false)
 			for range 2 {
 				s.fetch("app-1", 1)
 				s.write("app-1", 1)
 			}
 		},
-		whySeparateGroups: func(s *scene) {
+		causes.SeparateGroups: func(s *scene) {
 			for _, machine := range []string{"app-1", "app-2"} {
 				s.fetch(machine, 1)
 				s.write(machine, 1)
 			}
 		},
-		whyTwoCopies: func(s *scene) {
+		causes.TwoCopies: func(s *scene) {
 			s.produce("load", "in", "b")
 			for offset := range int64(2) {
 				s.fetchWith("app-1", offset+1, s.holding(offset+1, "b"))
 				s.write("app-1", 1)
 			}
 		},
-		whyNoIdempotence: func(s *scene) {
+		causes.NoIdempotence: func(s *scene) {
 			s.fetch("app-1", 1)
 			s.unanswered("app-1", 1)
 			s.disconnect("app-1")
 			s.write("app-1", 1)
-			first := *s.out.Effects[1].record
+			first := *s.out.Effects[1].Record
 			first.Offset--
 			s.out.AddRecord("b", first)
 		},
@@ -430,7 +392,7 @@ func TestTheTimelineShowsTheProofOfEachCause(t *testing.T) {
 		s := started(t)
 		play(s)
 		if f := s.broken(Once); f.Code != code || !slices.ContainsFunc(f.briefEvents(), func(e Event) bool { return e.Proves }) {
-			t.Errorf("want %s, got %q in place of %q:\n%s", code, f.Code, f.withdrawn, f.Text())
+			t.Errorf("want %s, got %q:\n%s", code, f.Code, f.Text())
 		}
 	}
 }

@@ -74,7 +74,7 @@ func (p *play) make(m move) {
 		p.note(p.now, anyRecord, "fault kill %s", who)
 	case "crash":
 		p.now += time.Second
-		p.check.Crashes = append(p.check.Crashes, Crash{p.now, who, "exit status 1"})
+		p.check.Crashes = append(p.check.Crashes, Crash{At: p.now, Machine: who, Why: "exit status 1"})
 		p.note(p.now, anyRecord, "exited %s exit status 1", who)
 	case "print":
 		p.now += time.Second

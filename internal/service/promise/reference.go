@@ -5,6 +5,7 @@ import (
 	"hash/crc32"
 	"slices"
 
+	"trial/internal/service/ledger"
 	"trial/internal/xslices"
 )
 
@@ -32,10 +33,10 @@ type References func(reversed bool) Reference
 
 // Reference returns the outputs of a check without faults. It omits the records that a rebalance has delivered again.
 func (b *Check) Reference(w *Witness) Reference {
-	all, outputs, deliveries := Reference{}, b.outputsByID(), w.deliveries()
+	all, outputs, deliveries := Reference{}, b.outputsByID(), w.DeliveriesByPosition()
 	for _, r := range b.Records {
-		if own, ok := outputs[r.ID()]; ok && len(redeliveries(deliveries[placeOf(r)])) == 0 {
-			all[r.ID()] = Usual{checksum(r), xslices.Map(own, Effect.output)}
+		if own, ok := outputs[r.ID()]; ok && len(redeliveries(deliveries[ledger.PositionOf(r)])) == 0 {
+			all[r.ID()] = Usual{checksum(r), xslices.Map(own, outputOf)}
 		}
 	}
 	return all
@@ -222,7 +223,7 @@ func (c constants) ofOtherType(a, b []Output) []Output {
 
 func (c *outputComparer) compareRecord(r Record, usual []Output) {
 	own := c.outputs[r.ID()]
-	usual, got := xslices.DistinctBy(usual, verbatim), xslices.DistinctBy(xslices.Map(own, Effect.output), verbatim)
+	usual, got := xslices.DistinctBy(usual, verbatim), xslices.DistinctBy(xslices.Map(own, outputOf), verbatim)
 	d, sign := difference{need: len(usual), key: verbatim}, c.words.signer(r)
 	// After a redelivery, a duplicate with a new timestamp must not stand in for a missing output of the same type.
 	if len(got) > 1 && len(xslices.DistinctBy(got, sign)) < len(got) && len(xslices.DistinctBy(usual, sign)) == len(usual) && c.evidence.spansDeliveries(r) {
@@ -233,7 +234,7 @@ func (c *outputComparer) compareRecord(r Record, usual []Output) {
 	switch {
 	case c.forbidsRepeats() && len(extra) > len(foreign):
 		twice := c.words.typeOf(c.words.unmatched(extra, foreign)[0])
-		c.repeated(r, xslices.Filter(own, func(x Effect) bool { return c.words.typeOf(x.output()) == twice }))
+		c.repeated(r, xslices.Filter(own, func(x Effect) bool { return c.words.typeOf(outputOf(x)) == twice }))
 		return
 	case c.forbidsRepeats() && len(foreign) > 0 && len(own) > 1 && (c.evidence.spansDeliveries(r) || len(got) > len(usual) && c.evidence.isIndirect(r)):
 		c.repeated(r, own)
@@ -247,7 +248,7 @@ func (c *outputComparer) compareRecord(r Record, usual []Output) {
 	default:
 		return
 	}
-	d.outputs = xslices.Filter(own, func(x Effect) bool { return slices.Contains(foreign, x.output()) })
+	d.outputs = xslices.Filter(own, func(x Effect) bool { return slices.Contains(foreign, outputOf(x)) })
 	c.byID[r.ID()] = d
 }
 
@@ -273,7 +274,7 @@ func (c *outputComparer) varyingTypes(records Records, first, second Reference) 
 			}
 		}
 		if d := c.byID[r.ID()]; d.verdict == outputAdded && !c.evidence.spansDeliveries(r) {
-			optional = append(optional, xslices.Map(d.outputs, Effect.output)...)
+			optional = append(optional, xslices.Map(d.outputs, outputOf)...)
 		}
 		for _, x := range optional {
 			varying[c.words.typeOf(x)] = true

@@ -3,10 +3,13 @@ package promise
 import (
 	"testing"
 	"time"
+
+	"trial/internal/service/identity"
+	"trial/internal/service/ledger"
 )
 
 func TestACommitOfTheFinishedOffsetIsAMistakeOfItsOwn(t *testing.T) {
-	for plus, want := range []Cause{lowCommit, noTransaction} {
+	for plus, want := range []identity.Cause{"commit-too-low", "no-transaction"} {
 		s := newScene(t, "a", "b", "c")
 		for offset := range int64(3) {
 			s.fetch("app-1", offset)
@@ -25,11 +28,11 @@ func TestACommitOfTheFinishedOffsetIsAMistakeOfItsOwn(t *testing.T) {
 
 func TestARequeuedRecordKeepsItsPlaceInTheOrder(t *testing.T) {
 	record := func(offset int64, value, producer string) Record {
-		return Record{Topic: "in", Offset: offset, Key: "k", Value: value, sent: &sending{producer: producer}}
+		return withSend(Record{Topic: "in", Offset: offset, Key: "k", Value: value}, ledger.Send{Producer: producer})
 	}
 	for producer, isBroken := range map[string]bool{"app-2": true, "load": false} {
 		records := Records{record(0, "a", "load"), record(1, "b", "load"), record(2, "a", producer)}.By(func(r Record) string { return r.Value })
-		b := Check{Kind: InOrderByKey, Records: records, Effects: []Effect{{ID: "b", Machine: "app-1"}, {ID: "a", Machine: "app-1", n: 1}}}
+		b := Check{Kind: InOrderByKey, Records: records, Effects: []Effect{{ID: "b", Machine: "app-1"}, {ID: "a", Machine: "app-1", Index: 1}}}
 		if b.Broken() != isBroken {
 			t.Errorf("with a copy from %s: %q", producer, b.headline)
 		}

@@ -41,18 +41,3 @@ func (b *Check) withoutResent() []Effect {
 		return isFirst || xslices.Count(b.Effects, func(y Effect) bool { return y.ID == x.ID && isOwn(y) }) > 1+b.resent[x.ID]
 	})
 }
-
-// repeatedPair returns the two effects that the story of a duplicate follows. If each copy of the record may have one, they must
-// come from the same copy.
-func (s *recordStory) repeatedPair(b *Check) (first, second Effect) {
-	for j := 1; j < len(b.at) && b.resent[b.record.ID()] > 0; j++ {
-		all := s.reaching(b.record, b.at[j])
-		again := cause(all, b.at[j], nil)
-		for _, x := range b.at[:j] {
-			if got := cause(all, x, nil); got != nil && again != nil && got.record.place() == again.record.place() {
-				return x, b.at[j]
-			}
-		}
-	}
-	return b.at[0], b.at[1]
-}

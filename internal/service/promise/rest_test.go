@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"trial/engine/kafka/view"
+	"trial/internal/service/ledger"
 )
 
 func TestOnlyIDsThatChangeTheirMachineAgainAndAgainAreFencing(t *testing.T) {
@@ -83,9 +84,9 @@ func TestOnlyAFaultSpoilsADeliveryOfAShareGroup(t *testing.T) {
 		{"app-2", -time.Second, true, false},
 		{"app-1", time.Minute, true, false},
 	} {
-		a := attempt{machine: c.machine, at: s.now + c.after, ended: s.now + c.after + 2*time.Second}
+		a := ledger.ShareDelivery{Machine: c.machine, At: s.now + c.after, Ended: s.now + c.after + 2*time.Second}
 		if c.released {
-			a.end.Cause = view.ShareReleased
+			a.End.Cause = view.ShareReleased
 		}
 		if got := s.w.spoiled(s.faults, a); got != c.want {
 			t.Errorf("%+v: %v", c, got)

@@ -18,7 +18,9 @@ func TestARevocationIsBlamedOnlyIfTheReplicaCouldHaveCommitted(t *testing.T) {
 		"a clean stop":     {func(s *scene) { s.fault("stop app-1 for 9s", 9*time.Second) }, true},
 		"a pause":          {func(s *scene) { s.fault("pause app-1 for 1s", time.Second) }, false},
 		"a refused commit": {func(s *scene) { s.commit("app-1", 2, rebalanceInProgress) }, false},
-		"a crash":          {func(s *scene) { s.check.Crashes = []Crash{{s.now + 2*time.Second, "app-1", "exit status 1"}} }, false},
+		"a crash": {func(s *scene) {
+			s.check.Crashes = []Crash{{At: s.now + 2*time.Second, Machine: "app-1", Why: "exit status 1"}}
+		}, false},
 	} {
 		s := started(t)
 		s.assign("app-1", false)
@@ -36,7 +38,7 @@ func TestARevocationIsBlamedOnlyIfTheReplicaCouldHaveCommitted(t *testing.T) {
 			tells(t, f, "why redelivered-after-revocation: [^\n]*offset 2")
 			replica, advice = "app-1", "before giving up"
 		}
-		if f.Replica != replica || !strings.Contains(f.Advice.Text, advice) || f.Advice.Cause != noTransaction || f.Service != "app" {
+		if f.Replica != replica || !strings.Contains(f.Advice.Text, advice) || f.Advice.Cause != "no-transaction" || f.Service != "app" {
 			t.Errorf("%s: %s is blamed with %+v", name, f.Replica, f.Advice)
 		}
 	}
@@ -55,7 +57,7 @@ func TestARevocationIsNoSecondMistakeBesideAMissingKey(t *testing.T) {
 	}
 	s.check.Calls = func(string) []Call { return calls }
 	f := s.broken(Once)
-	if !strings.Contains(f.Advice.Text, "before giving up") || f.Advice.Cause != notIdempotent {
+	if !strings.Contains(f.Advice.Text, "before giving up") || f.Advice.Cause != "not-idempotent" {
 		t.Errorf("%+v", f.Advice)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/internal/record"
+	"trial/internal/service/ledger"
 	"trial/internal/wire"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
@@ -43,7 +44,7 @@ type scene struct {
 }
 
 func newScene(t *testing.T, keys ...string) *scene {
-	s := &scene{t: t, w: &Witness{Tap: wiretap.New(), groups: map[string]groupState{}}, conns: map[string]int{}, ends: map[string]int64{}, keys: keys, topic: "in"}
+	s := &scene{t: t, w: &Witness{Tap: wiretap.New(), Groups: map[string]ledger.GroupState{}}, conns: map[string]int{}, ends: map[string]int64{}, keys: keys, topic: "in"}
 	s.w.Tap.KeepBatches, s.stores = true, map[string]*wiretap.StoreConn{}
 	s.w.Tap.AddTopic("in", [16]byte{1})
 	s.w.Tap.AddTopic("out", [16]byte{2})
@@ -182,7 +183,7 @@ func (s *scene) fault(text string, lasts time.Duration) {
 	s.faults.Add(clock.Instant(s.now), 0, text, nil)
 	struck := run.Struck{At: clock.Instant(s.now)}
 	struck.Fault.For = clock.Duration(lasts)
-	s.w.struck(struck)
+	s.w.AddFault(struck)
 }
 
 // checkOf returns the check of a promise about the records of the scene.
@@ -204,7 +205,27 @@ func (s *scene) broken(kind Kind) *Failure {
 }
 
 func (s *scene) explain(b *Check) *Failure {
-	return b.explain(&recordStory{w: s.w, faults: s.faults, losses: s.losses, all: b.Sent(), check: b, now: s.now, running: func(string) bool { return true }})
+	return b.explain(s.ledger(b))
+}
+
+func (s *scene) explainResult(b *Check, words []string, missing bool) *Failure {
+	return b.explainResult(s.ledger(b), "wrong", words, missing)
+}
+
+func (s *scene) ledger(b *Check) *ledger.Ledger {
+	l := b.ledger(s.w, s.faults)
+	l.Allowed, l.Now, l.Running = s.losses, s.now, func(string) bool { return true }
+	return l
+}
+
+// briefEvents returns the events of a short report.
+func (f *Failure) briefEvents() []Event { return f.Story.Brief(f.Code, f.Loss).Events }
+
+// withSend returns a record that was sent in some way.
+func withSend(r Record, send ledger.Send) Record {
+	sent := ledger.Text(r.At, r.Key, r.Value, nil)
+	sent.Topic, sent.Partition, sent.Offset, *sent.Send() = r.Topic, r.Partition, r.Offset, send
+	return sent
 }
 
 // outline returns the codes, kinds and values of a failure, one item a line, so that tests do not depend on its wording.
@@ -221,10 +242,10 @@ func outline(f *Failure) string {
 	for _, x := range doubts {
 		lines = append(lines, fmt.Sprintf("doubt %s: %s", x.Code, x.Text))
 	}
-	if f.Should() == "" && (!f.Advice.settled || f.isRefuted) {
+	if f.Should() == "" && f.why.Bug == "" {
 		return strings.Join(append(lines, "no fix"), "\n")
 	}
-	return strings.Join(append(lines, joinWords("fix", string(f.Advice.Cause), f.Advice.machine)+": "+f.Should()), "\n")
+	return strings.Join(append(lines, joinWords("fix", string(f.why.Bug), f.why.Blamed)+": "+f.Should()), "\n")
 }
 
 // outlineOf returns the kind of an event, and then the values that it has.

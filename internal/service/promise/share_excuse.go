@@ -7,23 +7,11 @@ import (
 
 	"trial/engine/kafka/view"
 	"trial/internal/phrase"
-	"trial/internal/xslices"
-	"trial/sim/cluster/run"
+	"trial/internal/service/ledger"
 )
 
 // A share group gives up on a record after some deliveries. If faults have used them up, no code of a service could have
 // prevented that. So such a record may lack its effect.
-
-// span is the time of a fault.
-type span struct{ from, to time.Duration }
-
-func (w *Witness) struck(s run.Struck) {
-	if s.Skipped == "" && !s.Ended {
-		w.spans = append(w.spans, span{time.Duration(s.At), time.Duration(s.At.Add(s.Fault.For))})
-	} else if s.Ended && s.Fault.Until.When != "" {
-		w.spans = append(w.spans, span{time.Duration(s.Fault.At), time.Duration(s.At)})
-	}
-}
 
 // aftermath is how long clients may need to notice that a fault has ended.
 const aftermath = 30 * time.Second
@@ -31,23 +19,23 @@ const aftermath = 30 * time.Second
 // disturbed reports whether any fault has been in progress between two times, or shortly before.
 func (w *Witness) disturbed(faults Faults, from, to time.Duration) bool {
 	from -= aftermath
-	return slices.ContainsFunc(w.spans, func(s span) bool { return s.from <= to && from <= s.to }) ||
+	return slices.ContainsFunc(w.Spans, func(s ledger.Span) bool { return s.From <= to && from <= s.To }) ||
 		slices.ContainsFunc(faults, func(f Fault) bool { return from <= time.Duration(f.At) && time.Duration(f.At) <= to })
 }
 
 // spoiled reports whether a fault may have ended a delivery. A release is the decision of a service, unless it had to stop.
-func (w *Witness) spoiled(faults Faults, a attempt) bool {
-	if a.end.Cause != view.ShareReleased {
-		return a.ended > 0 && w.disturbed(faults, a.at, a.ended)
+func (w *Witness) spoiled(faults Faults, a ledger.ShareDelivery) bool {
+	if a.End.Cause != view.ShareReleased {
+		return a.Ended > 0 && w.disturbed(faults, a.At, a.Ended)
 	}
-	word := wholeWord(a.machine)
+	word := ledger.WholeWord(a.Machine)
 	return slices.ContainsFunc(faults, func(f Fault) bool {
 		at := time.Duration(f.At)
-		return f.Own >= 0 && a.at-time.Second <= at && at <= a.ended && stops.MatchString(f.Text) && word.MatchString(f.Text+" "+f.Who)
+		return f.Own >= 0 && a.At-time.Second <= at && at <= a.Ended && stops.MatchString(f.Text) && word.MatchString(f.Text+" "+f.Who)
 	})
 }
 
-var stops = wholeWord("stop")
+var stops = ledger.WholeWord("stop")
 
 // letterTime is the time in which a leader writes a dead letter, with its retries.
 const letterTime = 2 * time.Minute
@@ -57,26 +45,24 @@ func (w *Witness) Excuse(b *Check, faults Faults) {
 	if !w.UsesShareGroups() {
 		return
 	}
-	var life *shareLife
+	var life *ledger.ShareLife
 	var groups []string
 	b.excused = func(r Record) bool {
 		if life == nil {
-			life = w.shareLife()
-			for i := range life.events {
-				groups = xslices.AppendNew(groups, life.events[i].Group)
-			}
+			life = w.ShareLife()
+			groups = life.Groups()
 		}
 		archived := false
 		for _, group := range groups {
-			all := life.attempts(group, r)
+			all := life.Deliveries(group, r)
 			if len(all) == 0 {
 				continue
 			}
-			switch end := all[len(all)-1].end; {
-			case end.State == view.ShareArchiving && slices.ContainsFunc(b.Effects, Effect.isLetter) && w.disturbed(faults, end.at, end.at+letterTime):
+			switch end := all[len(all)-1].End; {
+			case end.State == view.ShareArchiving && slices.ContainsFunc(b.Effects, isLetter) && w.disturbed(faults, end.At, end.At+letterTime):
 			case end.State != view.ShareArchived && end.State != view.ShareArchiving, end.Cause == view.ShareRejected:
 				return false
-			case !slices.ContainsFunc(all, func(a attempt) bool { return w.spoiled(faults, a) }):
+			case !slices.ContainsFunc(all, func(a ledger.ShareDelivery) bool { return w.spoiled(faults, a) }):
 				return false
 			}
 			archived = true
@@ -91,5 +77,5 @@ func (b *Check) Excused() (Records, string) {
 		return nil, ""
 	}
 	return b.spared, fmt.Sprintf("a share group has archived %s without an effect, first %s. Faults used up the deliveries (share.delivery.count.limit) or "+
-		"kept a broker from writing the dead letter, so this is no failure of the service", phrase.Count(len(b.spared), "record"), b.spared[0].place())
+		"kept a broker from writing the dead letter, so this is no failure of the service", phrase.Count(len(b.spared), "record"), b.spared[0].Place())
 }

@@ -3,8 +3,10 @@ package promise
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"trial/engine/kafka/view"
+	"trial/internal/service/text"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 	"trial/sim/cluster/run"
@@ -15,30 +17,51 @@ import (
 // SharesStarted reports whether each share group has fetched from all partitions of its topics, so that it gets every later record.
 // Other engines don't tell, so there only Unread can show a missing fetch.
 func (w *Witness) SharesStarted() bool {
-	return w.engine != nil || !slices.ContainsFunc(w.Tap.Shares.Subscriptions(), func(s wiretap.Subscription) bool {
-		started := xslices.Filter(w.shares.known, func(k view.ShareLoaded) bool { return k.Group == s.Group && k.Partition.Topic == s.Topic })
-		return len(started) < int(w.stage.Partitions(s.Topic))
+	return w.OtherEngine || !slices.ContainsFunc(w.Tap.Shares.Subscriptions(), func(s wiretap.Subscription) bool {
+		started := xslices.Filter(w.shares, func(k view.ShareLoaded) bool { return k.Group == s.Group && k.Partition.Topic == s.Topic })
+		return len(started) < int(w.Stage.Partitions(s.Topic))
 	})
 }
 
 // SkippedShares returns a sentence for each share group that has started past records that are still in the log.
 func (w *Witness) SkippedShares() (list []string) {
-	if len(w.shares.loads) == 0 {
+	if len(w.ShareLoads) == 0 {
 		return nil
 	}
 	var groups []string
-	replicas := w.stage.ReplicaStates()
-	for _, l := range w.shares.loads {
+	replicas := w.Stage.ReplicaStates()
+	for _, l := range w.ShareLoads {
 		hasEarlier := func(r run.ReplicaState) bool {
 			return r.Leads && r.Topic == l.Partition.Topic && r.Partition == l.Partition.Partition && r.Start < l.Start
 		}
 		if l.Reset && !slices.Contains(groups, l.Group) && slices.ContainsFunc(replicas, hasEarlier) {
 			groups = append(groups, l.Group)
 			list = append(list, fmt.Sprintf("share group %s skipped the records before %s-%d@%d, because it had no stored start offset; %s",
-				l.Group, l.Partition.Topic, l.Partition.Partition, l.Start, startEarliest))
+				l.Group, l.Partition.Topic, l.Partition.Partition, l.Start, text.StartEarliest))
 		}
 	}
 	return list
 }
 
-const startEarliest = "set the group config share.auto.offset.reset=earliest"
+// sharesDrained reports whether no share group has a record left. Until then a lock may expire, or a dead member may keep a partition.
+func (w *Witness) sharesDrained() bool {
+	if w.OtherEngine || len(w.shares) == 0 {
+		return !w.UsesShareGroups()
+	}
+	return !slices.ContainsFunc(w.shares, func(k view.ShareLoaded) bool {
+		topic, index := k.Partition.Topic, k.Partition.Partition
+		leader, _ := w.Stage.Leader(topic, index)
+		hw, _, _ := w.Stage.Ends(leader, topic, index)
+		window, loaded := w.Stage.ShareWindow(k.Group, topic, index)
+		return !loaded || len(window.Records) > 0 || window.Start < hw
+	})
+}
+
+// shareTimeout is the longest time until the partitions of a dead member of a share group have another one.
+func (w *Witness) shareTimeout() time.Duration {
+	if !w.UsesShareGroups() {
+		return 0
+	}
+	p := w.Stage.Plan()
+	return time.Duration(p.SettingOr("group.share.max.session.timeout.ms", 60_000)+p.SettingOr("group.share.max.heartbeat.interval.ms", 15_000)) * time.Millisecond
+}

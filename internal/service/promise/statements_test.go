@@ -6,16 +6,17 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 )
 
 func TestAnIDIsAWordOrAPartOfAName(t *testing.T) {
 	for text, want := range map[string]bool{"rec-7": true, "done:rec-7": true, "('rec-70'), ('rec-7')": true, "\x00\x05rec-7\x00": true, "rec-70": false, "prec-7": false} {
-		if HasID("rec-7", text) != want {
+		if ledger.HasID("rec-7", text) != want {
 			t.Errorf("%q", text)
 		}
 	}
-	if HasID("7", "limit 7") || HasID("", "x") {
+	if ledger.HasID("7", "limit 7") || ledger.HasID("", "x") {
 		t.Error("a number or nothing is found")
 	}
 }
@@ -80,7 +81,8 @@ func TestTheReadersThatHaveMissedARowAreTold(t *testing.T) {
 // wrongSum explains a sum for the key "acct" that is too high by excess, or too low if excess is negative.
 func (s *scene) wrongSum(excess *big.Rat) *Failure {
 	b := &Check{Title: "sum", Records: s.w.Sent()[:len(s.keys)], Untimed: true, Excess: excess}
-	return b.explainResult(&recordStory{w: s.w, faults: s.faults, all: s.w.Sent(), check: b}, "wrong", []string{"acct"}, false)
+	b.Sent = s.w.Sent
+	return s.explainResult(b, []string{"acct"}, false)
 }
 
 func TestALowSumIsNotBlamedOnARepetition(t *testing.T) {
@@ -117,7 +119,7 @@ func TestUpdatesThatHaveReadTheSameValueAreTold(t *testing.T) {
 func TestARecordWithTheAmountOfTheDifferenceIsKnown(t *testing.T) {
 	b := &Check{Excess: big.NewRat(-25, 2)}
 	for value, want := range map[string]bool{`{"amount":12.50}`: true, `{"amount":-12.5}`: true, `{"id":"rec-12.5"}`: false, "112.5": false} {
-		if b.hasExcess(Record{Value: value}) != want {
+		if (&ledger.Result{Difference: b.Difference}).HasExcess(Record{Value: value}) != want {
 			t.Error(value)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"trial/internal/service/ledger"
 	"trial/internal/xslices"
 )
 
@@ -44,7 +45,7 @@ func TestManyDeliveriesAreCounted(t *testing.T) {
 	s := started(t)
 	for range 20 {
 		s.fetch("app-1", 1)
-		s.check.Crashes = append(s.check.Crashes, Crash{s.now + time.Second/2, "app-1", "exit status 1"})
+		s.check.Crashes = append(s.check.Crashes, Crash{At: s.now + time.Second/2, Machine: "app-1", Why: "exit status 1"})
 	}
 	b := s.broken(AtLeastOnce)
 	tells(t, b, "consumed app-1 in-0@1 g\n", "exited app-1 exit status 1", "consumed app-1 in-0@1 g again", "repeats consumed x14", "consumed app-1 in-0@1 g again", "not-committed in-0@1")
@@ -76,7 +77,7 @@ func TestALossShowsTheDependencyAndWhatTheServiceSaid(t *testing.T) {
 }
 
 func TestAStopMayOutlastItsTime(t *testing.T) {
-	for wait, want := range map[time.Duration][]string{40 * time.Second: {"stop db for 2s"}, 2 * lingering: nil} {
+	for wait, want := range map[time.Duration][]string{40 * time.Second: {"stop db for 2s"}, 2 * ledger.Lingering: nil} {
 		s := started(t)
 		s.check.Dependencies = func(string) []string { return []string{"db"} }
 		s.fault("kill db for 1s", time.Second)
@@ -88,23 +89,9 @@ func TestAStopMayOutlastItsTime(t *testing.T) {
 	}
 }
 
-func TestTheLinesThatTellMostAreChosen(t *testing.T) {
-	lines := []Printed{{1, "got rec-1"}, {1, "tick 1"}}
-	for _, text := range []string{"tick 2", "got rec-70", "got rec-7", "got rec-8", "reconnecting", "Error 1", "\tat Error.java", "Error 22", "Error 333"} {
-		lines = append(lines, Printed{5, text})
-	}
-	got := telling(lines, 2, 9, "rec-7")
-	if len(got) != 2 || got[0].Text != "Error 1" || got[0].times != 3 || got[1].Text != "got rec-7" || got[1].times != 1 {
-		t.Errorf("%+v", xslices.Map(got, func(a *alike) alike { return *a }))
-	}
-	if got := telling(lines[:3], 2, 9, "rec-7"); len(got) > 0 {
-		t.Errorf("a usual line is chosen: %+v", got[0])
-	}
-}
-
 func TestAnErrorThatRepeatsIsTold(t *testing.T) {
 	s := started(t)
-	for i := 1; i <= fewestErrors; i++ {
+	for i := 1; i <= 30; i++ {
 		if text := s.broken(AtLeastOnce).Text(); strings.Contains(text, "got the error") {
 			t.Fatalf("after %d errors:\n%s", i-1, text)
 		}
@@ -220,7 +207,8 @@ func TestAWrongOrderNamesTheRecordThatCameTooEarly(t *testing.T) {
 	if !b.Broken() {
 		t.Fatal("the order is accepted")
 	}
-	f := b.explain(&recordStory{w: s.w, records: b.Records, all: s.w.Sent(), check: b})
+	b.Sent = s.w.Sent
+	f := s.explain(b)
 	tells(t, f, "in-0@1 came before in-0@0", "processed app-1 in-0@1", "processed app-1 in-0@0", noFix)
 }
 
@@ -230,43 +218,10 @@ func TestAWrongResultNamesTheServiceThatHasFallenSilent(t *testing.T) {
 	lines := []Printed{{s.now, "error: the stop is slow"}, {s.now + 5*time.Second, "error: the task has failed"}}
 	s.now += time.Minute
 	s.produce("load", "in", "c")
-	b := &Check{Records: s.w.Sent(), Lacking: []string{"out"}, Printed: func(string) []Printed { return lines }}
-	last, found := b.firstSilent(s.w.Sent())
-	if !found {
-		t.Fatal("app-1 is not silent")
+	explain := func() *Failure {
+		return s.explainResult(&Check{Records: s.w.Sent(), Sent: s.w.Sent, Lacking: []string{"out"}, Printed: func(string) []Printed { return lines }}, nil, false)
 	}
-	story := &recordStory{w: s.w, faults: s.faults, all: s.w.Sent(), check: b}
-	story.silent(last)
-	tells(t, story.failure(), "why stopped-producing: app-1", "fault stop app-1", "output app-1 x1 error: the task has failed")
-
+	tells(t, explain(), "why stopped-producing: app-1", "fault stop app-1", "output app-1 x1 error: the task has failed")
 	s.write("app-2", 1)
-	_, found = b.firstSilent(s.w.Sent())
-	if found {
-		t.Error("the service is silent although its other replica writes")
-	}
-}
-
-func TestARequestWithoutAKnownServerShowsTheErrorWithItsID(t *testing.T) {
-	lines := []Printed{{1, "got rec-7"}, {2, "ERROR dropping rec-70"}, {3, "ERROR dropping rec-7"}}
-	s := recordStory{check: &Check{Machines: []string{"app-1"}, Printed: func(string) []Printed { return lines }}}
-	s.printedByAny(Record{Value: "rec-7"})
-	if len(s.lines) != 1 || s.lines[0].Text != "app-1 printed: ERROR dropping rec-7" {
-		t.Errorf("%v", s.lines)
-	}
-}
-
-func TestAFatalErrorIsToldAmongTimeouts(t *testing.T) {
-	lines := []Printed{{1, "the session timed out"}, {2, "a heartbeat timed out"}, {3, "Fatal error: fenced"}}
-	if got := telling(lines, 0, 9, "")[0].Printed; got != lines[2] {
-		t.Errorf("the first line is %q, want the fatal error", got.Text)
-	}
-}
-
-func TestAFaultOfSeveralMachinesIsToldOnce(t *testing.T) {
-	s := &recordStory{w: &Witness{}, faults: Faults{{At: 1, Text: "cut n1 | clients", Who: "n1, app-1, db"}}}
-	s.hit("app-1", 0, 9)
-	s.hit("db", 0, 9)
-	if len(s.lines) != 1 {
-		t.Errorf("got %v, want one line", s.lines)
-	}
+	tells(t, explain(), "no cause")
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"trial/internal/service/ledger"
 	"trial/internal/xslices"
 )
 
@@ -32,12 +33,12 @@ func (b *Check) AmbiguousIDs() map[string]bool {
 	// A service also processes the records that the check leaves out.
 	ofTombstone, ofValue := map[string]bool{}, map[string]bool{}
 	for _, r := range b.Sent() {
-		if like, isInput := topics[r.Topic]; isInput && r.tombstone {
+		if like, isInput := topics[r.Topic]; isInput && r.IsTombstone() {
 			for _, id := range b.effectIDs(r, like) {
 				ofTombstone[id] = true
 			}
 		} else if isInput && checksTombstones {
-			id, _ := foreignID(r, like)
+			id, _ := ledger.ForeignID(r, like)
 			ofValue[id] = true
 		}
 	}
@@ -46,20 +47,11 @@ func (b *Check) AmbiguousIDs() map[string]bool {
 		id := r.ID()
 		// The output of an earlier value mentions the tombstone's id if it keeps the key.
 		onlyMentioned := len(effects[id]) > 0 && !slices.ContainsFunc(effects[id], isOwn)
-		if r.tombstone && (count[id] > 1 || ofValue[id] || onlyMentioned) || !r.tombstone && ofTombstone[id] && hasSeveral(r) {
+		if r.IsTombstone() && (count[id] > 1 || ofValue[id] || onlyMentioned) || !r.IsTombstone() && ofTombstone[id] && hasSeveral(r) {
 			ambiguous[id] = true
 		}
 	}
 	return ambiguous
-}
-
-// EarliestEffect returns the time before which no effect can be that of the record. Only a tombstone needs one, because it often has the
-// id of the record that it deletes.
-func (r Record) EarliestEffect() time.Duration {
-	if !r.tombstone || r.sent == nil {
-		return 0
-	}
-	return r.sent.at
 }
 
 // isolateDroppedTombstones finds the tombstones whose id has had no effect since they were sent. It removes the earlier records and
@@ -84,9 +76,9 @@ func (b *Check) isolateDroppedTombstones() {
 		since := max(latest[id], unmatched)
 		// The acknowledged batch of a real client may be the retry of one that the service has processed.
 		isEarlierAttempt := func(x Record) bool {
-			return x.tombstone && x.Topic == r.Topic && x.Key == r.Key && x.EarliestEffect() <= since
+			return x.IsTombstone() && x.Topic == r.Topic && x.Key == r.Key && x.EarliestEffect() <= since
 		}
-		dropped[id] = since < r.EarliestEffect() && (r.sent.batch == nil || !slices.ContainsFunc(b.Sent(), isEarlierAttempt))
+		dropped[id] = since < r.EarliestEffect() && (r.Send().Batch == nil || !slices.ContainsFunc(b.Sent(), isEarlierAttempt))
 	}
 	b.Records = xslices.Filter(b.Records, func(r Record) bool { return !dropped[r.ID()] || r == last[r.ID()] })
 	b.Effects = xslices.Filter(b.Effects, func(x Effect) bool { return !dropped[x.ID] })
@@ -94,10 +86,10 @@ func (b *Check) isolateDroppedTombstones() {
 
 // effectIDs returns the id of a tombstone, and those that it has if a service forwards it.
 func (b *Check) effectIDs(tombstone, like Record) (ids []string) {
-	if id, ok := foreignID(tombstone, like); ok {
+	if id, ok := ledger.ForeignID(tombstone, like); ok {
 		ids = append(ids, id)
 	}
-	defer func() { _ = recover() }() // as in foreignID
+	defer func() { _ = recover() }() // as in ledger.ForeignID
 	if b.IDs != nil {
 		ids = append(ids, b.IDs(tombstone)...)
 	}

@@ -1,6 +1,10 @@
 package promise
 
-import "testing"
+import (
+	"testing"
+
+	"trial/internal/service/ledger"
+)
 
 func TestAForwardedTombstoneIsNoDuplicateOfItsKey(t *testing.T) {
 	value, tombstone := Record{Topic: "t", Key: "a", Value: "a"}, Record{Topic: "t"}.With([]byte("a"), nil)
@@ -15,7 +19,7 @@ func TestAForwardedTombstoneIsNoDuplicateOfItsKey(t *testing.T) {
 }
 
 func TestAnEffectBeforeATombstoneIsNotItsOwn(t *testing.T) {
-	value, tombstone := Record{Topic: "t", Key: "k", Value: "v"}, Record{Topic: "t", Offset: 1, sent: &sending{at: 5}}.With([]byte("k"), nil)
+	value, tombstone := Record{Topic: "t", Key: "k", Value: "v"}, withSend(Record{Topic: "t", Offset: 1}, ledger.Send{At: 5}).With([]byte("k"), nil)
 	for name, c := range map[string]struct {
 		effects []Effect
 		lost    bool
@@ -28,7 +32,7 @@ func TestAnEffectBeforeATombstoneIsNotItsOwn(t *testing.T) {
 		b := checkOf(AtLeastOnce, "a", "a")
 		b.Records, b.Effects = append(b.Records, Records{value, tombstone}.By(Key)...), append(b.Effects, c.effects...)
 		b.Effects[0].At = 1
-		if b.Broken() != c.lost || c.lost && (b.symptom != Lost || !b.record.tombstone) {
+		if b.Broken() != c.lost || c.lost && (b.symptom != Lost || !b.record.IsTombstone()) {
 			t.Errorf("%s: %q of %v", name, b.symptom, b.record)
 		}
 	}

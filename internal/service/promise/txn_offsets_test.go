@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"trial/internal/service/causes"
 )
 
 func TestARepeatedOutputNamesOffsetsOutsideTheTransaction(t *testing.T) {
@@ -18,7 +20,7 @@ func TestARepeatedOutputNamesOffsetsOutsideTheTransaction(t *testing.T) {
 		}
 		s.commit("app-2", 2, 0)
 		f := s.broken(Once)
-		if (f.Code == whyOffsetsOutside || strings.Contains(outline(f), "fact offsets-outside")) == isInside {
+		if (f.Code == causes.OffsetsOutside || strings.Contains(outline(f), "fact offsets-outside")) == isInside {
 			t.Errorf("with offsets in the transaction: %v\n%s", isInside, f.Text())
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"trial/internal/phrase"
+	"trial/internal/service/causes"
+	"trial/internal/service/ledger"
 	"trial/internal/xslices"
 )
 
@@ -26,7 +28,7 @@ func (f *Failure) TellVaried(all []Varied, until time.Duration) {
 	f.ofVaried = slices.ContainsFunc(all, func(x Varied) bool {
 		return x.Topic == victim.Topic && x.Partition == victim.Partition && x.Offset == victim.Offset
 	})
-	told := xslices.Filter(all, func(x Varied) bool { return x.sent.at <= until })
+	told := xslices.Filter(all, func(x Varied) bool { return x.Send().At <= until })
 	near := xslices.Filter(told, func(x Varied) bool {
 		return x.Topic == victim.Topic && !x.IsRequest() && x.Partition == victim.Partition && 0 <= x.Offset && x.Offset <= victim.Offset
 	})
@@ -37,9 +39,10 @@ func (f *Failure) TellVaried(all []Varied, until time.Duration) {
 	}
 	told = told[max(len(told)-most, 0):]
 	for _, x := range told {
-		f.Add(Event{At: x.sent.at, Text: fmt.Sprintf("the workload sent an edge-case record %s: %v", x.How, x.Record), Data: EvVaried.by(x.Producer()).record(x.Record), leads: true})
+		f.Add(Event{At: x.Send().At, Text: fmt.Sprintf("the workload sent an edge-case record %s: %v", x.How, x.Record),
+			Data: ledger.Event{Kind: ledger.Varied, Machine: x.Producer()}.On(x.Record).Data})
 	}
 	if others := len(all) - len(told); others > 0 {
-		f.Facts = append(f.Facts, f.remark(factMoreVaried, "the run has %s", phrase.Count(others, "more varied record")))
+		f.AddFact(causes.FactMoreVaried, "the run has %s", phrase.Count(others, "more varied record"))
 	}
 }

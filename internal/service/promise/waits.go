@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/checks/history"
+	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 )
 
@@ -16,19 +17,19 @@ type wait struct{ from, to time.Duration }
 // A record that never gets either does not count.
 func (w *Witness) LongestStandstill(since time.Duration, records Records, effects []Effect) time.Duration {
 	first := map[string]time.Duration{}
-	for _, x := range attribute(effects, w.Sent()) { // Trial's reader meets the faults too, and may see an effect late
+	for _, x := range ledger.Attribute(effects, w.Sent()) { // Trial's reader meets the faults too, and may see an effect late
 		first[x.ID] = min(x.At, cmp.Or(first[x.ID], x.At))
 	}
-	commits := map[wiretap.Partition][]*ClientEvent{} // with rising offsets
+	commits := map[wiretap.Partition][]*ledger.ClientEvent{} // with rising offsets
 	for _, e := range w.ClientEvents(func(k history.Kind, _ wiretap.Partition) bool { return k == history.CommitInvoked }) {
-		if own := commits[e.in]; e.Done > 0 && (len(own) == 0 || e.Offset > own[len(own)-1].Offset) {
-			commits[e.in] = append(own, e)
+		if own := commits[e.In]; e.Done > 0 && (len(own) == 0 || e.Offset > own[len(own)-1].Offset) {
+			commits[e.In] = append(own, e)
 		}
 	}
 	var waits []wait
 	for _, r := range records {
 		done, own := first[r.ID()], commits[wiretap.Partition{Topic: r.Topic, Number: r.Partition}]
-		i, _ := slices.BinarySearchFunc(own, r.Offset+1, func(e *ClientEvent, next int64) int { return cmp.Compare(e.Offset, next) })
+		i, _ := slices.BinarySearchFunc(own, r.Offset+1, func(e *ledger.ClientEvent, next int64) int { return cmp.Compare(e.Offset, next) })
 		if i < len(own) {
 			done = min(own[i].Done, cmp.Or(done, own[i].Done))
 		}

@@ -8,6 +8,8 @@ import (
 	"trial/checks"
 	"trial/clock"
 	"trial/engine/kafka/weakness"
+	"trial/internal/service/causes"
+	"trial/internal/service/ledger"
 	"trial/internal/xslices"
 )
 
@@ -64,8 +66,8 @@ type knownWeaknesses struct {
 }
 
 func (w *Witness) weaknesses() []checks.Weakness {
-	if now := w.stage.Now(); w.engine == nil && now != w.known.at { // other engines report none
-		w.known = knownWeaknesses{now, AffectingClients(w.stage.Weaknesses())}
+	if now := w.Stage.Now(); !w.OtherEngine && now != w.known.at { // other engines report none
+		w.known = knownWeaknesses{now, AffectingClients(w.Stage.Weaknesses())}
 	}
 	return w.known.list
 }
@@ -76,7 +78,7 @@ func (w *Witness) blamed(x *checks.Weakness) *Weakness {
 		return nil
 	}
 	p := partitionOf(x)
-	return &Weakness{x.Kind, x.Where(), x.Name != "" && len(w.stage.Replicas(p.Topic, int32(p.Number))) == 1}
+	return &Weakness{x.Kind, x.Where(), x.Name != "" && len(w.Stage.Replicas(p.Topic, int32(p.Number))) == 1}
 }
 
 // blameKafka returns the weakness that explains the failure that Broken has found, if weaknesses explain every wrong record. Otherwise it
@@ -86,7 +88,7 @@ func (b *Check) blameKafka(w *Witness) (first *Weakness) {
 		return nil
 	}
 	rest := *b
-	ranges := newRanges(rest.newStory(w, nil))
+	ranges := newRanges(w, &rest, rest.ledger(w, nil))
 	for rest.inRange = map[string]bool{}; ; {
 		found := xslices.Map(ranges.explain(), w.blamed)
 		if len(found) == 0 {
@@ -122,8 +124,8 @@ func (w *Witness) BlameKafka(f *Failure) {
 // TellWeakness replaces the cause and the advice of a failure with those of its weakness. No instance is to blame then.
 func (f *Failure) TellWeakness() {
 	w := f.Weakness
-	f.Reason, f.Code, f.Advice, f.Service = w.Cause(), Code(w.Kind), Advice{Text: w.Helps(), settled: true}, ""
-	f.Events, f.Doubts, f.ofLoss = slices.Clone(f.Events), nil, ofLoss{}
+	f.Reason, f.Code, f.Advice, f.Service = w.Cause(), Code(w.Kind), Advice{Text: w.Helps()}, ""
+	f.Events, f.Doubts, f.why, f.blamed = slices.Clone(f.Events), nil, causes.Explanation{Waits: f.Loss == causes.StillWaiting}, nil
 	for i := range f.Events {
 		f.Events[i].Wrong = false
 	}
@@ -134,7 +136,7 @@ func (w *Witness) Withholding(missing Records, machines []string) *Weakness {
 	if len(missing) == 0 || len(w.weaknesses()) == 0 {
 		return nil
 	}
-	ranges := newRanges(&recordStory{w: w, check: &Check{}, effects: xslices.Map(machines, func(name string) Effect { return Effect{Machine: name} })})
+	ranges := newRanges(w, nil, &ledger.Ledger{History: &w.History, Effects: xslices.Map(machines, func(name string) Effect { return Effect{Machine: name} })})
 	found := xslices.Map(missing, ranges.withholding)
 	if slices.Contains(found, nil) {
 		return nil

@@ -15,6 +15,7 @@ import (
 	"trial/checks/history"
 	"trial/clock"
 	"trial/engine/kafka/weakness"
+	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
@@ -24,14 +25,15 @@ import (
 
 // ranges finds the weaknesses that explain the wrong records of a check.
 type ranges struct {
-	s      *recordStory
+	*ledger.Ledger
+	w      *Witness
+	check  *Check
 	list   []checks.Weakness
-	events map[wiretap.Partition][]*ClientEvent // of the consumers that do the work
+	events map[wiretap.Partition][]*ledger.ClientEvent // of the consumers that do the work
 }
 
-func newRanges(s *recordStory) *ranges {
-	s.records, s.effects = s.check.Records, append(s.effects, attribute(s.check.Effects, s.all)...)
-	return &ranges{s, s.w.weaknesses(), map[wiretap.Partition][]*ClientEvent{}}
+func newRanges(w *Witness, b *Check, l *ledger.Ledger) *ranges {
+	return &ranges{l, w, b, w.weaknesses(), map[wiretap.Partition][]*ledger.ClientEvent{}}
 }
 
 func nameOf(r Record) string { return fmt.Sprintf("%s-%d", r.Topic, r.Partition) }
@@ -61,41 +63,41 @@ func blocksPartition(x *checks.Weakness) bool {
 func (w *Witness) impairs(x *checks.Weakness) bool {
 	p := partitionOf(x)
 	topic, n := p.Topic, int32(p.Number)
-	_, isLed := w.stage.Leader(topic, n)
-	return blocksPartition(x) && x.Until == clock.Never && (!isLed || len(w.stage.ISR(topic, n)) < len(w.stage.Replicas(topic, n)))
+	_, isLed := w.Stage.Leader(topic, n)
+	return blocksPartition(x) && x.Until == clock.Never && (!isLed || len(w.Stage.ISR(topic, n)) < len(w.Stage.Replicas(topic, n)))
 }
 
-func isOfGroup(x *checks.Weakness, e *ClientEvent) bool { return x.Group == "" || x.Group == e.Group }
+func isOfGroup(x *checks.Weakness, e *ledger.ClientEvent) bool {
+	return x.Group == "" || x.Group == e.Group
+}
 
 func (g *ranges) find(explains func(*checks.Weakness) bool) *checks.Weakness {
 	return xslices.Find(g.list, explains)
 }
 
 // of returns the events of one kind in the partition of a record.
-func (g *ranges) of(r Record, kind history.Kind) []*ClientEvent {
-	if _, known := g.events[r.partition()]; !known {
-		view := recordStory{w: g.s.w, effects: g.s.effects}
-		view.about(r)
-		g.events[r.partition()] = view.events
+func (g *ranges) of(r Record, kind history.Kind) []*ledger.ClientEvent {
+	if _, known := g.events[r.In()]; !known {
+		g.events[r.In()] = g.PartitionOf(r).Events
 	}
-	return xslices.Filter(g.events[r.partition()], func(e *ClientEvent) bool { return e.Kind == kind })
+	return xslices.Filter(g.events[r.In()], func(e *ledger.ClientEvent) bool { return e.Kind == kind })
 }
 
-func (g *ranges) latest(r Record, kind history.Kind) *ClientEvent {
+func (g *ranges) latest(r Record, kind history.Kind) *ledger.ClientEvent {
 	if all := g.of(r, kind); len(all) > 0 {
 		return all[len(all)-1]
 	}
 	return nil
 }
 
-func (g *ranges) deliveries(r Record) []*ClientEvent {
-	return xslices.Filter(g.of(r, history.Delivered), func(e *ClientEvent) bool { return e.Offset == r.Offset })
+func (g *ranges) deliveries(r Record) []*ledger.ClientEvent {
+	return xslices.Filter(g.of(r, history.Delivered), func(e *ledger.ClientEvent) bool { return e.Offset == r.Offset })
 }
 
 // explain adds the wrong records of the broken check that weaknesses explain to Check.inRange, and returns a weakness for each. It stops
 // at the first other one.
 func (g *ranges) explain() (found []*checks.Weakness) {
-	b := g.s.check
+	b := g.check
 	wrong := b.violating
 	if b.symptom != Lost && b.symptom != Repeated {
 		wrong = Records{b.record}
@@ -120,33 +122,26 @@ func (g *ranges) explain() (found []*checks.Weakness) {
 	return found
 }
 
-// passedOn returns the last acknowledged copy of a record in a pipeline, or the record itself.
-func (g *ranges) passedOn(r Record) Record {
-	s := *g.s // follow tells events
-	last, _ := s.follow(r)
-	return last
-}
-
 // losing returns the weakness by which a record has no effect, or nil.
 func (g *ranges) losing(r Record) *checks.Weakness {
 	outputs := g.outputs(r)
 	hidesOutput := g.find(func(x *checks.Weakness) bool {
 		return slices.ContainsFunc(outputs, func(out Record) bool {
-			return out.acked() && hides(x, out) || isIn(x, out) && g.s.w.impairs(x) && !slices.ContainsFunc(outputs, Record.acked)
+			return ledger.Acked(out) && hides(x, out) || isIn(x, out) && g.w.impairs(x) && !slices.ContainsFunc(outputs, ledger.Acked)
 		})
 	})
 	if x := cmp.Or(hidesOutput, g.withholding(r), g.skipping(r, r)); x != nil {
 		return x
 	}
-	last := g.passedOn(r)
+	last := g.Follow(r).Record
 	return cmp.Or(g.withholding(last), g.skipping(last, r))
 }
 
 func (g *ranges) outputs(r Record) Records {
-	if g.s.check.Output == "" || g.s.check.IDs == nil {
+	if g.check.Output == "" || g.check.IDs == nil {
 		return nil
 	}
-	return g.s.outputs(r.ID())
+	return g.Outputs(r.ID())
 }
 
 // hides reports whether read_committed consumers can't see a committed record: the marker of another transaction may have aborted it,
@@ -161,7 +156,7 @@ func (g *ranges) withholding(r Record) *checks.Weakness {
 		return nil
 	}
 	owner, held := g.latest(r, history.Assigned), g.latest(r, history.FetchDone) // the latter has a last stable offset below the high watermark
-	isPassed := slices.ContainsFunc(g.of(r, history.CommitInvoked), func(e *ClientEvent) bool { return e.Done > 0 && e.Offset > r.Offset })
+	isPassed := slices.ContainsFunc(g.of(r, history.CommitInvoked), func(e *ledger.ClientEvent) bool { return e.Done > 0 && e.Offset > r.Offset })
 	return g.find(func(x *checks.Weakness) bool {
 		lasts := x.Until == clock.Never && !isPassed
 		switch {
@@ -170,13 +165,13 @@ func (g *ranges) withholding(r Record) *checks.Weakness {
 		case len(g.deliveries(r)) > 0:
 			return false
 		case hides(x, r) && !x.Open:
-			return slices.ContainsFunc(g.of(r, history.Delivered), func(e *ClientEvent) bool { return e.Committed }) || held != nil
+			return slices.ContainsFunc(g.of(r, history.Delivered), func(e *ledger.ClientEvent) bool { return e.Committed }) || held != nil
 		case hides(x, r):
 			return lasts && held != nil && held.Offset == x.Ranges[0].From
 		case x.Kind == weakness.DelayedHeartbeat, x.Kind == weakness.LostRebalance:
 			return lasts && owner != nil && isOfGroup(x, owner) && (x.Name == "" || isIn(x, r))
 		}
-		return lasts && isIn(x, r) && g.s.w.impairs(x) && (x.Ranges == nil || r.Offset >= x.Ranges[0].From)
+		return lasts && isIn(x, r) && g.w.impairs(x) && (x.Ranges == nil || r.Offset >= x.Ranges[0].From)
 	})
 }
 
@@ -195,7 +190,7 @@ func (w *Witness) waitsForOffsets(x *checks.Weakness, machine string) (since tim
 		return 0
 	}
 	for _, at := range slices.Backward(refusals.Times) {
-		if cmp.Or(since, time.Duration(w.stage.Now()))-at > longestRetry {
+		if cmp.Or(since, time.Duration(w.Stage.Now()))-at > longestRetry {
 			break
 		}
 		since = at
@@ -205,13 +200,13 @@ func (w *Witness) waitsForOffsets(x *checks.Weakness, machine string) (since tim
 
 // awaitsOffset reports whether the owner of a record's partition waits for such offsets. A client fetches those of all its partitions at
 // once, so the partition need not be among them, unless the owner has gone on reading it, or has kept its position behind the record.
-func (g *ranges) awaitsOffset(x *checks.Weakness, r Record, owner *ClientEvent) bool {
+func (g *ranges) awaitsOffset(x *checks.Weakness, r Record, owner *ledger.ClientEvent) bool {
 	const fetchInFlight = 5 * time.Second
 	reader := cmp.Or(owner, g.latest(r, history.GroupOffset)) // a consumer may assign its partitions itself
 	if reader == nil || !isOfGroup(x, reader) {
 		return false
 	}
-	since, last := g.s.w.waitsForOffsets(x, reader.Machine), g.latest(r, history.Delivered)
+	since, last := g.w.waitsForOffsets(x, reader.Machine), g.latest(r, history.Delivered)
 	if since == 0 || x.Commits[nameOf(r)] != nil || last == nil || last.Machine != reader.Machine {
 		return since > 0
 	}
@@ -220,7 +215,7 @@ func (g *ranges) awaitsOffset(x *checks.Weakness, r Record, owner *ClientEvent) 
 }
 
 // uncertainCommits returns the transactional commits that pass a record for the first time, and have got the marker of another transaction.
-func (g *ranges) uncertainCommits(x *checks.Weakness, r Record) (list []*ClientEvent) {
+func (g *ranges) uncertainCommits(x *checks.Weakness, r Record) (list []*ledger.ClientEvent) {
 	if !hasOffsets(x) {
 		return nil
 	}
@@ -242,16 +237,16 @@ func (g *ranges) uncertainCommits(x *checks.Weakness, r Record) (list []*ClientE
 // record is a copy of input.
 func (g *ranges) skipping(r, input Record) *checks.Weakness {
 	return g.find(func(x *checks.Weakness) bool {
-		return !x.Open && slices.ContainsFunc(g.uncertainCommits(x, r), func(e *ClientEvent) bool {
-			writes := slices.Concat(g.outputs(input), g.s.forwarded(r, input.ID()))
-			return e.Txn.State != wiretap.TxnCommitted && slices.ContainsFunc(writes, func(out Record) bool { return out.sent.txn == e.Txn })
+		return !x.Open && slices.ContainsFunc(g.uncertainCommits(x, r), func(e *ledger.ClientEvent) bool {
+			writes := slices.Concat(g.outputs(input), g.Forwards(r, input.ID()))
+			return e.Txn.State != wiretap.TxnCommitted && slices.ContainsFunc(writes, func(out Record) bool { return out.Send().Txn == e.Txn })
 		})
 	})
 }
 
 // published returns the weakness that has made a record visible although its transaction was not committed, or nil.
 func (g *ranges) published(r Record) *checks.Weakness {
-	if r.sent == nil || r.sent.txn == nil || r.sent.txn.State == wiretap.TxnCommitted {
+	if r.Send() == nil || r.Send().Txn == nil || r.Send().Txn.State == wiretap.TxnCommitted {
 		return nil
 	}
 	return g.find(func(x *checks.Weakness) bool { return !x.Open && hides(x, r) })
@@ -259,11 +254,11 @@ func (g *ranges) published(r Record) *checks.Weakness {
 
 // publishing returns the weakness by which a record of an uncommitted transaction has an effect, or nil.
 func (g *ranges) publishing(r Record, effect Effect) *checks.Weakness {
-	if out := effect.record; out != nil && out.partition() == r.partition() { // the check has read the record itself
+	if out := effect.Record; out != nil && out.In() == r.In() { // the check has read the record itself
 		r.Offset = out.Offset
 		return g.published(r)
 	}
-	if slices.ContainsFunc(g.deliveries(r), func(e *ClientEvent) bool { return e.Committed }) {
+	if slices.ContainsFunc(g.deliveries(r), func(e *ledger.ClientEvent) bool { return e.Committed }) {
 		return g.published(r)
 	}
 	return nil
@@ -271,10 +266,10 @@ func (g *ranges) publishing(r Record, effect Effect) *checks.Weakness {
 
 // repeating returns the weakness by which a record has several effects. It is nil if there are more than weaknesses account for.
 func (g *ranges) repeating(r Record) *checks.Weakness {
-	effects := own(xslices.Filter(g.s.effects, func(x Effect) bool { return x.ID == r.ID() }))
+	effects := own(xslices.Filter(g.Effects, func(x Effect) bool { return x.ID == r.ID() }))
 	causes := g.ghosts(effects)
-	for _, x := range g.s.copies(r, true) {
-		if x.Topic == g.s.check.Output || x.Offset < 0 {
+	for _, x := range g.Copies(r, true) {
+		if x.Topic == g.check.Output || x.Offset < 0 {
 			continue
 		}
 		if cause := g.publishing(x, Effect{}); cause != nil {
@@ -291,8 +286,8 @@ func (g *ranges) repeating(r Record) *checks.Weakness {
 // ghosts returns a weakness for each effect that is a published output of an uncommitted transaction.
 func (g *ranges) ghosts(effects []Effect) (causes []*checks.Weakness) {
 	for _, x := range effects {
-		if x.record != nil {
-			causes = append(causes, g.published(*x.record))
+		if x.Record != nil {
+			causes = append(causes, g.published(*x.Record))
 		}
 	}
 	return slices.DeleteFunc(causes, func(x *checks.Weakness) bool { return x == nil })
@@ -307,7 +302,7 @@ func (g *ranges) redelivering(r Record) (causes []*checks.Weakness) {
 	last := all[len(all)-1]
 	for i := range g.list {
 		x := &g.list[i]
-		isAborted := slices.ContainsFunc(g.uncertainCommits(x, r), func(e *ClientEvent) bool { return !e.Txn.Uncommitted() && e.At < last.At })
+		isAborted := slices.ContainsFunc(g.uncertainCommits(x, r), func(e *ledger.ClientEvent) bool { return !e.Txn.Uncommitted() && e.At < last.At })
 		if isAborted || time.Duration(x.At) <= last.At && (g.rewinds(x, r) || g.hasTwoOwners(x, r, all)) {
 			causes = append(causes, x)
 		}
@@ -323,20 +318,20 @@ func (g *ranges) rewinds(x *checks.Weakness, r Record) bool {
 	case x.Kind == weakness.RestoredRecords:
 		return x.Covers(r.Offset)
 	}
-	return x.Kind == weakness.StaleOffset && (x.Ranges == nil || x.Ranges[0].From <= r.Offset) && slices.ContainsFunc(g.of(r, history.CommitInvoked), func(e *ClientEvent) bool {
+	return x.Kind == weakness.StaleOffset && (x.Ranges == nil || x.Ranges[0].From <= r.Offset) && slices.ContainsFunc(g.of(r, history.CommitInvoked), func(e *ledger.ClientEvent) bool {
 		return isOfGroup(x, e) && e.Offset > r.Offset && 0 < e.Done && e.Done <= time.Duration(x.At)
 	})
 }
 
 // hasTwoOwners reports whether a weakness has given the partition of a record to two members, which have both received it.
-func (g *ranges) hasTwoOwners(x *checks.Weakness, r Record, deliveries []*ClientEvent) bool {
-	assigned, at := xslices.Filter(g.of(r, history.Assigned), func(e *ClientEvent) bool { return isOfGroup(x, e) }), time.Duration(x.At)
-	receives := func(a *ClientEvent) bool { // under that assignment
-		return slices.ContainsFunc(deliveries, func(d *ClientEvent) bool {
-			return d.Machine == a.Machine && d.At >= a.At && !slices.ContainsFunc(assigned, func(e *ClientEvent) bool { return e.Machine == a.Machine && a.At < e.At && e.At <= d.At })
+func (g *ranges) hasTwoOwners(x *checks.Weakness, r Record, deliveries []*ledger.ClientEvent) bool {
+	assigned, at := xslices.Filter(g.of(r, history.Assigned), func(e *ledger.ClientEvent) bool { return isOfGroup(x, e) }), time.Duration(x.At)
+	receives := func(a *ledger.ClientEvent) bool { // under that assignment
+		return slices.ContainsFunc(deliveries, func(d *ledger.ClientEvent) bool {
+			return d.Machine == a.Machine && d.At >= a.At && !slices.ContainsFunc(assigned, func(e *ledger.ClientEvent) bool { return e.Machine == a.Machine && a.At < e.At && e.At <= d.At })
 		})
 	}
-	i := slices.IndexFunc(assigned, func(e *ClientEvent) bool { return e.At >= at })
+	i := slices.IndexFunc(assigned, func(e *ledger.ClientEvent) bool { return e.At >= at })
 	if i < 1 {
 		return false
 	}
@@ -348,7 +343,7 @@ func (g *ranges) hasTwoOwners(x *checks.Weakness, r Record, deliveries []*Client
 // reordering returns the weakness by which the effects of two records are in the wrong order, or nil, and the record that it affects.
 func (g *ranges) reordering(pair ...Record) (Record, *checks.Weakness) {
 	for _, r := range pair {
-		effects := xslices.Filter(g.s.effects, func(x Effect) bool { return x.ID == r.ID() })
+		effects := xslices.Filter(g.Effects, func(x Effect) bool { return x.ID == r.ID() })
 		twice := g.find(func(x *checks.Weakness) bool { return g.hasTwoOwners(x, r, g.deliveries(r)) })
 		if x := cmp.Or(append(g.ghosts(effects), twice)...); x != nil {
 			return r, x

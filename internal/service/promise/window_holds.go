@@ -6,6 +6,7 @@ import (
 
 	"trial/checks/history"
 	"trial/internal/service"
+	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 )
 
@@ -25,6 +26,12 @@ type carrier struct {
 	ids []string
 }
 
+// release is the step after which a record does not come again.
+type release struct {
+	machine       string
+	at, confirmed time.Duration
+}
+
 // commitStep is one confirmed request that releases records, or one response.
 type commitStep struct {
 	release
@@ -36,21 +43,19 @@ type commitStep struct {
 // heldPlace is the position of a record at a machine.
 type heldPlace struct {
 	machine string
-	position
+	ledger.Position
 }
-
-func placeOf(r Record) position { return position{r.partition(), r.Offset} }
 
 // holdReader reads the holds from the history of the clients, in one pass.
 type holdReader struct {
 	tap      *wiretap.Tap
-	carriers map[position]*carrier
+	carriers map[ledger.Position]*carrier
 	holds    []*hold
 	last     map[string]*commitStep // by machine
 	moved    map[string]bool        // its partitions have changed since that commit
 }
 
-func readHolds(tap *wiretap.Tap, carriers map[position]*carrier) []*hold {
+func readHolds(tap *wiretap.Tap, carriers map[ledger.Position]*carrier) []*hold {
 	r := &holdReader{tap: tap, carriers: carriers, last: map[string]*commitStep{}, moved: map[string]bool{}}
 	r.readGroups()
 	r.readShares()
@@ -78,11 +83,11 @@ func (r *holdReader) readGroups() {
 		if e.Kind == history.SendInvoked || e.Kind == history.SendDone {
 			continue
 		}
-		at, k := time.Duration(e.At), heldPlace{r.tap.Machine(e), position{in: r.tap.Partition(e)}}
+		at, k := time.Duration(e.At), heldPlace{r.tap.Machine(e), ledger.Position{In: r.tap.Partition(e)}}
 		below, _ := slices.BinarySearchFunc(open[k], e.Offset, func(h *hold, offset int64) int { return int(min(max(h.Offset-offset, -1), 1)) })
 		switch e.Kind {
 		case history.Delivered:
-			if c := r.carriers[position{k.in, e.Offset}]; c != nil {
+			if c := r.carriers[ledger.Position{In: k.In, Offset: e.Offset}]; c != nil {
 				h := &hold{carrier: c, machine: k.machine, got: at}
 				for _, old := range open[k][below:] {
 					old.again = at
@@ -117,12 +122,12 @@ func (r *holdReader) readGroups() {
 func (r *holdReader) readShares() {
 	open := map[heldPlace]*hold{}
 	for _, e := range r.tap.Shares.Events() {
-		k := heldPlace{r.tap.MachineOf(&e), position{in: r.tap.PartitionOf(&e)}}
+		k := heldPlace{r.tap.MachineOf(&e), ledger.Position{In: r.tap.PartitionOf(&e)}}
 		switch {
 		case e.Kind == history.ShareAcquired:
 			for _, got := range e.Records {
-				k.offset = got.Offset
-				if c := r.carriers[k.position]; c != nil {
+				k.Offset = got.Offset
+				if c := r.carriers[k.Position]; c != nil {
 					open[k] = &hold{carrier: c, machine: k.machine, got: time.Duration(e.Done)}
 					r.holds = append(r.holds, open[k])
 				}
@@ -131,7 +136,7 @@ func (r *holdReader) readShares() {
 			step := r.step(release{k.machine, time.Duration(e.At), time.Duration(e.Done)}, nil)
 			ends := e.Ack == history.AckAccept || e.Ack == history.AckReject
 			const longest = 1 << 16 // of a range; no broker lends a member more records
-			for k.offset = max(e.First, e.Last-longest); ends && k.offset <= e.Last; k.offset++ {
+			for k.Offset = max(e.First, e.Last-longest); ends && k.Offset <= e.Last; k.Offset++ {
 				if h := open[k]; h != nil && h.freed == nil {
 					h.freed = step
 				}

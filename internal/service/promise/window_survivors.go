@@ -57,7 +57,7 @@ func (f *windowFinder) endOf(h *hold) *ProcessEnd {
 // takesOver reports whether another delivery of the same id can have caused the effect x, after the process of h has ended.
 func (f *windowFinder) takesOver(other, h *hold, x timedWrite) bool {
 	if other.carrier != h.carrier && other.got > h.got { // a later copy from this service has come from memory, too
-		return other.sent == nil || other.sent.at <= f.endOf(h).At || ServiceOf(other.sent.producer) != ServiceOf(h.machine)
+		return other.Send() == nil || other.Send().At <= f.endOf(h).At || ServiceOf(other.Send().Producer) != ServiceOf(h.machine)
 	}
 	end := f.endOf(other)
 	hasLived := (other.machine == x.machine || x.machine == "") && (end == nil || end.At >= x.left)
@@ -72,5 +72,5 @@ func (f *windowFinder) hasWritten(s Survivor, sent Records) bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(sent, func(r Record) bool { return r.Topic != f.Output && meanwhile(r.sent.producer, r.sent.at) })
+	return slices.ContainsFunc(sent, func(r Record) bool { return r.Topic != f.Output && meanwhile(r.Send().Producer, r.Send().At) })
 }

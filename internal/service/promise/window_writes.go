@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"trial/faults"
+	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
@@ -24,14 +25,14 @@ type timedWrite struct {
 }
 
 func writeOf(r Record) timedWrite {
-	m := r.sent
-	w := timedWrite{machine: m.producer, left: m.at, done: max(m.at, m.answered), txn: m.txn, target: r.Topic}
-	if m.txn != nil {
-		w.left, w.done = m.txn.Asked, max(m.txn.Asked, m.txn.Ended)
+	m := r.Send()
+	w := timedWrite{machine: m.Producer, left: m.At, done: max(m.At, m.Answered), txn: m.Txn, target: r.Topic}
+	if m.Txn != nil {
+		w.left, w.done = m.Txn.Asked, max(m.Txn.Asked, m.Txn.Ended)
 	}
 	if w.done > w.left {
 		w.moment = faults.RequestFault{When: faults.After, Kind: faults.SendRequest}
-		if m.txn != nil {
+		if m.Txn != nil {
 			w.moment.Kind = faults.CommitRequest
 		}
 	}
@@ -65,7 +66,7 @@ func (s *idSet) in(texts ...string) (ids []string) {
 		inWord := false
 		for i, c := range text {
 			for k := 0; k < len(s.lengths) && !inWord && c != ' '; k++ {
-				if end := i + s.lengths[k]; end <= len(text) && s.has[text[i:end]] && HasID(text[i:end], text[i:min(end+1, len(text))]) {
+				if end := i + s.lengths[k]; end <= len(text) && s.has[text[i:end]] && ledger.HasID(text[i:end], text[i:min(end+1, len(text))]) {
 					ids = append(ids, text[i:end])
 				}
 			}
@@ -79,12 +80,12 @@ func (s *idSet) in(texts ...string) (ids []string) {
 func (f *windowFinder) readCopies(sent Records) {
 	firsts := xslices.DistinctBy(f.Records, func(r Record) string { return r.Topic }) // of each topic, because joined lists can have different ids
 	for _, r := range sent {
-		if r.Topic == f.Output || r.sent.batch == nil || !r.acked() || f.carriers[placeOf(r)] != nil {
+		if r.Topic == f.Output || r.Send().Batch == nil || !ledger.Acked(r) || f.carriers[ledger.PositionOf(r)] != nil {
 			continue
 		}
 		var texts []string
 		for _, first := range firsts {
-			selected, _ := foreignID(r, first)
+			selected, _ := ledger.ForeignID(r, first)
 			texts = append(texts, selected)
 		}
 		ids := xslices.Union(f.ids.in(append(texts, r.Key, r.Value)...))
@@ -92,7 +93,7 @@ func (f *windowFinder) readCopies(sent Records) {
 			f.copies[id] = append(f.copies[id], writeOf(r))
 		}
 		if len(ids) > 0 {
-			f.carriers[placeOf(r)] = &carrier{r, ids}
+			f.carriers[ledger.PositionOf(r)] = &carrier{r, ids}
 		}
 	}
 }
@@ -132,11 +133,11 @@ func headOf(text string) string {
 
 // readEffects notes the effects that have a time. Those of an id are in the order of time.
 func (f *windowFinder) readEffects(sent Records) {
-	for i, x := range attribute(f.Effects, sent) {
+	for i, x := range ledger.Attribute(f.Effects, sent) {
 		w := timedWrite{machine: x.Machine, left: x.At - x.Took, done: x.At, keyed: x.Keyed}
 		switch {
 		case x.InTopic():
-			w = writeOf(*x.record)
+			w = writeOf(*x.Record)
 		case f.Untimed || f.Effects[i].InTopic():
 			continue
 		}

@@ -9,6 +9,7 @@ import (
 	"trial/clock"
 	"trial/faults"
 	"trial/internal/service"
+	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
@@ -33,7 +34,7 @@ type windowFinder struct {
 	*Check
 	Exposure
 	ids             idSet
-	carriers        map[position]*carrier
+	carriers        map[ledger.Position]*carrier
 	effects, copies map[string][]timedWrite // by id
 	files           map[string][]Printed    // by machine
 	reads           map[[2]string]bool      // a service and a topic
@@ -58,12 +59,12 @@ func (b *Check) Windows(w *Witness, e Exposure) service.Windows {
 }
 
 func newWindowFinder(b *Check, e Exposure) *windowFinder {
-	f := &windowFinder{Check: b, Exposure: e, ids: idSet{has: map[string]bool{}}, carriers: map[position]*carrier{}, effects: map[string][]timedWrite{},
+	f := &windowFinder{Check: b, Exposure: e, ids: idSet{has: map[string]bool{}}, carriers: map[ledger.Position]*carrier{}, effects: map[string][]timedWrite{},
 		copies: map[string][]timedWrite{}, files: map[string][]Printed{}, reads: map[[2]string]bool{}, checked: map[*commitStep]bool{}, open: map[*commitStep]bool{},
 		unsure: map[string]bool{}}
 	for _, r := range b.Records {
 		f.ids.add(r.ID())
-		f.carriers[placeOf(r)] = &carrier{r, []string{r.ID()}}
+		f.carriers[ledger.PositionOf(r)] = &carrier{r, []string{r.ID()}}
 	}
 	return f
 }
@@ -71,14 +72,14 @@ func newWindowFinder(b *Check, e Exposure) *windowFinder {
 // requests returns the holds of the answered requests. If the load does not know their machine, it is the first one that has written.
 func (f *windowFinder) requests() (holds []*hold) {
 	for _, r := range f.Records {
-		if !r.IsRequest() || r.isTransaction() {
+		if !r.IsRequest() || ledger.IsSQL(r) {
 			continue
 		}
-		machine := r.sent.broker
+		machine := r.Send().Broker
 		for _, w := range slices.Concat(f.copies[r.ID()], f.effects[r.ID()]) {
 			machine = cmp.Or(machine, w.machine)
 		}
-		holds = append(holds, &hold{carrier: &carrier{r, []string{r.ID()}}, machine: machine, got: r.sent.at, freed: &commitStep{release: release{machine, r.At, r.At}}})
+		holds = append(holds, &hold{carrier: &carrier{r, []string{r.ID()}}, machine: machine, got: r.Send().At, freed: &commitStep{release: release{machine, r.At, r.At}}})
 	}
 	return holds
 }
@@ -103,7 +104,7 @@ func (f *windowFinder) examine(holds []*hold) service.Windows {
 	}
 	f.found.Count = service.WindowCount{Commits: len(f.checked), Seen: len(f.open)}
 	if slices.ContainsFunc(f.Effects, func(x Effect) bool {
-		return f.ids.has[x.ID] && !x.isLetter() && !f.unsure[x.ID] && len(f.effects[x.ID]) == 0
+		return f.ids.has[x.ID] && !isLetter(x) && !f.unsure[x.ID] && len(f.effects[x.ID]) == 0
 	}) {
 		f.found.Count.Untimed = []string{f.Name}
 	}
@@ -186,7 +187,7 @@ const lead = time.Second
 func (f *windowFinder) killAfter(h *hold, x timedWrite, since time.Duration) (time.Duration, faults.Fault) {
 	c := h.freed
 	if x.machine != h.machine && x.machine != "" { // the write is no step of this machine
-		x.left = forever
+		x.left = ledger.Forever
 	}
 	switch mayHaveLeft := x.left < c.confirmed && (x.left > c.at || h.IsRequest() || x.moment.Kind == ""); {
 	case mayHaveLeft && x.moment.Kind == faults.SendRequest:
@@ -246,10 +247,4 @@ func (f *windowFinder) add(w service.Window, h *hold) {
 			f.found.Add(w)
 		}
 	}
-}
-
-// provesEarly reports whether the same run without its sudden kill has worked on records after a release, and had stored none of them.
-func (w *Witness) provesEarly(x release) bool {
-	a := w.Aim
-	return a != nil && !a.Repeats && !a.Guarded && a.Machine() == x.machine && (clock.Duration(x.at) == a.Released || clock.Duration(x.confirmed) == a.At)
 }

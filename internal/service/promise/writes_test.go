@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/service/causes"
+	"trial/internal/service/ledger"
 	"trial/internal/wiretap"
 )
 
@@ -85,7 +87,8 @@ func TestAResponseIsBlamedOnlyIfTheWorkWentOn(t *testing.T) {
 		q := Request{Number: 7, From: "client", To: "api-2", Key: "b", Sent: 2 * time.Second, Answered: 2 * time.Second, Status: 202}
 		b := &Check{Kind: AtLeastOnce, Records: Records{q.Record()}.By(Key), Output: "out", IDs: func(r Record) []string { return []string{r.Key} }}
 		b.Broken()
-		return b.explain(&recordStory{w: s.w, faults: s.faults, records: b.Records, all: s.w.Sent()[2:], check: b})
+		b.Sent = func() Records { return s.w.Sent()[2:] }
+		return s.explain(b)
 	}
 	s.fault("kill api-1 for 1s", time.Second)
 	tells(t, lost(), "request client api-2 @7 202", "doubt in-flight-or-dropped: whether api-2", noFix)
@@ -116,7 +119,7 @@ func TestAnErrorAfterAnAutomaticCommitIsToldAndTheCommitIsNotBlamed(t *testing.T
 func TestTheCodeSettlesTheDoubtAboutARelease(t *testing.T) {
 	s := hasty(t)
 	f := s.broken(AtLeastOnce)
-	f.Dropped()
+	f.Refine(func(x *causes.Explanation) { x.MetError(true) })
 	omits(t, f, undecided)
 	tells(t, f, "why error-then-commit", "fix app-1: retry")
 
@@ -125,7 +128,7 @@ func TestTheCodeSettlesTheDoubtAboutARelease(t *testing.T) {
 	s.commit("app-1", 2, 0)
 	s.fault("kill app-1 before send for 1s", time.Second) // it may have been about to requeue the record
 	f = s.broken(AtLeastOnce)
-	f.Dropped()
+	f.Refine(func(x *causes.Explanation) { x.MetError(true) })
 	tells(t, f, "no cause", undecided, noFix)
 }
 
@@ -141,7 +144,7 @@ func TestARollbackToASavepointIsTheWrongEvent(t *testing.T) {
 	f := s.broken(AtLeastOnce)
 	tells(t, f, "insert b", "db-rollback app-1 db ROLLBACK TO x", "committed app-1 in-0@2")
 	omits(t, f, "db-commit")
-	if e := f.WrongEvent(); e.Kind != EvDBRollback {
+	if e := f.WrongEvent(); e.Kind != ledger.DBRollback {
 		t.Errorf("the wrong event is %q", e.Text)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"trial/faults"
 	"trial/faults/catalog"
 	"trial/internal/service"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
@@ -172,7 +173,7 @@ func (j *Injector) Struck(s run.Struck) {
 // Follow adds a fault that has begun without a round, so that an Outage can watch it.
 func (j *Injector) Follow(s run.Struck) {
 	in := &Injection{Fault: s.Fault, Place: service.Place{Round: j.round}, Due: time.Duration(s.At), nodes: slices.Clone(s.Nodes), passed: true}
-	in.Hits.Add(s.At, 0, promise.TextOf(s.Fault), s.Nodes)
+	in.Hits.Add(s.At, 0, ledger.TextOf(s.Fault), s.Nodes)
 	j.Injections = append(j.Injections, in)
 }
 
@@ -208,7 +209,7 @@ func (j *Injector) hit(in *Injection, s run.Struck) {
 	if !counts {
 		return
 	}
-	in.Hits.Add(s.At, 0, promise.TextOf(f), s.Nodes)
+	in.Hits.Add(s.At, 0, ledger.TextOf(f), s.Nodes)
 	in.nodes = append(in.nodes, s.Nodes...)
 	in.open = f.Until.When != ""
 	if f.RefusesClient() {

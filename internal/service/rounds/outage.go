@@ -8,6 +8,7 @@ import (
 	"trial/faults"
 	"trial/faults/catalog"
 	"trial/internal/service"
+	"trial/internal/service/causes"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/cluster/where"
@@ -219,12 +220,12 @@ func (o *Outage) While() string {
 
 // Tell adds the outage to the story of a failure.
 func (o *Outage) Tell(f *promise.Failure, now time.Duration) {
-	code, state := promise.FactInstanceAway, "no fault has hit the other instances"
+	code, state := causes.FactInstanceAway, "no fault has hit the other instances"
 	if o.isBroker {
-		code, state = promise.FactBrokerAway, "other brokers have led all partitions and groups"
+		code, state = causes.FactBrokerAway, "other brokers have led all partitions and groups"
 	}
 	f.AddFact(code, "%s is still unavailable at %s, and %s since %s", o.node, promise.When(now), state, promise.When(o.served))
-	f.AddFact(promise.FactWaited, "Trial waited at least %v after that; the clients' longest timeout is %v", o.Limit(), o.Witness.Tap.Timeout())
+	f.AddFact(causes.FactWaited, "Trial waited at least %v after that; the clients' longest timeout is %v", o.Limit(), o.Witness.Tap.Timeout())
 }
 
 // End notes that the caller ends a fault that stays. It returns false for other faults, and while a further one is still to come.

@@ -61,7 +61,6 @@ func (r *Replicas) Dead(since, now time.Duration) *promise.Failure {
 				ReplicasWork, x.Machine, promise.When(r.Tap.UseOf(x.Machine).Member), (now - since).Round(time.Second))
 			f.TellSilence(r.Tap, now)
 			f.Facts = []string{"all instances of " + x.Service + " were group members before the faults, and another one still is"}
-			f.Advice.Text = "rejoin the group, or exit so that the instance is restarted"
 			return f
 		}
 	}

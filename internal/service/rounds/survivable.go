@@ -12,6 +12,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
+	"trial/internal/service/text"
 	"trial/internal/xslices"
 	"trial/sim/cluster/plan"
 )
@@ -71,7 +72,7 @@ func (v victim) survivable(log FaultLog, at time.Duration) (under []string, unpr
 		if len(f.Left) == 0 { // a call of a Go test
 			f.Left = xslices.Map(f.nodes, func(node string) faults.Target { return faults.Target{Node: node} })
 		}
-		under = xslices.AppendNew(under, promise.Fault{Text: f.String()}.Sentence())
+		under = xslices.AppendNew(under, text.Fault(promise.Fault{Text: f.String()}))
 	}
 	return under, len(log) == 0
 }

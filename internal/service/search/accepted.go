@@ -15,7 +15,7 @@ import (
 // MistakeOf returns the mistake of a failure under faults of some families. problem is nil unless it explains the failure.
 func MistakeOf(f *promise.Failure, needs []service.Family, problem *known.Problem) baseline.Entry {
 	e := baseline.Of(f.Mistake(needs))
-	e.Observed, e.Harm, e.NewlyExplained, e.NewlyOdd = f.Observed, f.Harm().Name(), f.IsNewlyExplained(), f.IsNewlyOdd()
+	e.Observed, e.Harm, e.NewlyOdd = f.Observed, f.Harm().Name(), f.IsNewlyOdd()
 	if f.Weakness != nil {
 		e.Known = string(f.Weakness.Kind)
 	} else if problem != nil {
@@ -94,7 +94,7 @@ type Met struct {
 
 // Acceptance is an entry that has accepted a mistake in a round. The round is 0 for the end of a run.
 type Acceptance struct {
-	baseline.Occurrence
+	promise.Occurrence
 	Round int
 }
 
@@ -106,7 +106,7 @@ func (m *Met) IDs() []string {
 func (m *Met) accept(entries baseline.List, round int, seen baseline.Entry, f *promise.Failure) {
 	for _, e := range entries {
 		isOwn := func(a *Acceptance) bool { return a.Round == round && a.Entry.ID() == e.ID() }
-		xslices.FindOrAdd(&m.Accepted, Acceptance{baseline.Occurrence{Entry: e}, round}, isOwn).Add(seen, f)
+		xslices.FindOrAdd(&m.Accepted, Acceptance{promise.Occurrence{Entry: e}, round}, isOwn).Add(seen, f)
 	}
 }
 

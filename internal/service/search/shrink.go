@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"trial/internal/service"
-	"trial/internal/service/promise"
+	"trial/internal/service/ledger"
 	"trial/internal/verdict"
 )
 
@@ -50,7 +50,7 @@ func (s *Search) Explained(ctx context.Context, o *Outcome) *Outcome {
 	control.Branch, control.Window, a.Counts = o.Branch, nil, false
 	switch without := s.Executor.Run(ctx, control); {
 	case without.Result == Pass && len(without.Met.Accepted)+len(without.Met.Surveyed) == 0:
-		a.Rerun = promise.RerunProcessed
+		a.Rerun = ledger.RerunProcessed
 	case failsLike(o, without):
 		a.Rerun = o.Loss.After(without.Loss)
 	}

@@ -2,17 +2,18 @@ package search
 
 import (
 	"trial/internal/service/exits"
+	"trial/internal/service/identity"
 	"trial/internal/service/promise"
 )
 
 // WarningCause is what a run shows about the origin of a warning. Reports print one line for all warnings that share a cause.
 type WarningCause struct {
-	Code    string        `json:"code"` // a promise.Symptom or a exits.Kind
-	Service string        `json:"service,omitempty"`
-	Subject string        `json:"subject,omitempty"`
-	Proven  promise.Cause `json:"proven,omitempty"`
-	Known   string        `json:"known,omitempty"`  // the problem of a library or of Kafka
-	Raised  string        `json:"raised,omitempty"` // the line of an error, as in billing.py:12
+	Code    string         `json:"code"` // a promise.Symptom or a exits.Kind
+	Service string         `json:"service,omitempty"`
+	Subject string         `json:"subject,omitempty"`
+	Proven  identity.Cause `json:"proven,omitempty"`
+	Known   string         `json:"known,omitempty"`  // the problem of a library or of Kafka
+	Raised  string         `json:"raised,omitempty"` // the line of an error, as in billing.py:12
 }
 
 // CauseOfRepair returns the cause and the harm of a warning that violates no guarantee.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"trial/internal/service/promise"
+	"trial/internal/service/ledger"
 )
 
 // loadOf returns the load of a file.
@@ -174,7 +174,7 @@ func TestTheDefaultIDTellsRecordsApart(t *testing.T) {
 		by := (&Spec{Loads: []*Load{l}}).IDOf(&Promise{From: "orders"})
 		for i := range want {
 			x := l.Record(i, i+1, time.Time{})
-			if got := by.ID(promise.Text(0, x.Key.Text, x.Value.Text, nil)); got != want[i] {
+			if got := by.ID(ledger.Text(0, x.Key.Text, x.Value.Text, nil)); got != want[i] {
 				t.Errorf("%s: record %d has the id %q, want %q", text, i, got, want[i])
 			}
 		}

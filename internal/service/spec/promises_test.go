@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 )
@@ -90,7 +91,7 @@ func TestNamesOfPromisesAndSelectorsAreParsed(t *testing.T) {
 			}
 		}
 	}
-	x := promise.Text(0, "k", `{"a":{"b":7}}`, map[string]string{"trace": "t"})
+	x := ledger.Text(0, "k", `{"a":{"b":7}}`, map[string]string{"trace": "t"})
 	for text, want := range map[string]string{"key": "k", "value": x.Value, "header trace": "t", "header:trace": "t", "field $.a.b": "7", "field": "", "key a": "", "id": ""} {
 		if s, err := parseSelector(text); (err != nil) != (want == "") || err == nil && s.ID(x) != want {
 			t.Errorf("%s: %v, want %q", text, err, want)

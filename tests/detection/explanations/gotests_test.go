@@ -14,6 +14,7 @@ import (
 	"trial/internal/detruntime"
 	"trial/internal/escape"
 	"trial/internal/report/overview"
+	"trial/internal/service/identity"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/tests/internal/suite"
@@ -60,7 +61,7 @@ func (g goTest) replay(t *testing.T, b *bench, _, variables string) report {
 	stories := r.Page(t).Stories
 	// A failure that is not that of a guarantee, such as a timeout in the test function, has no cause to grade.
 	i := slices.IndexFunc(stories, func(s overview.Story) bool {
-		return !s.Warning && slices.Contains(promise.Symptoms, promise.Symptom(s.Kind)) && s.Kind != string(promise.NotWorking)
+		return !s.Warning && slices.Contains(identity.Symptoms, promise.Symptom(s.Kind)) && s.Kind != string(promise.NotWorking)
 	})
 	if i < 0 {
 		return report{Text: r.Output}

@@ -53,7 +53,7 @@ func (w Want) About(subject string) Want { w.subject = subject; return w }
 // Because sets a pattern for the whole code of the finding's cause; see promise.Code.
 func (w Want) Because(cause string) Want { w.cause = cause; return w }
 
-// After sets events that the finding must have in this order. Each is a promise.EventKind, which a blank and a machine may follow.
+// After sets events that the finding must have in this order. Each is a ledger.Kind, which a blank and a machine may follow.
 func (w Want) After(events ...string) Want { w.events = events; return w }
 
 // Saying sets a pattern for the output, as for Result.Match. It is for prefixes, commands, and names or texts from the user's code.

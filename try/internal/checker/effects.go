@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"trial/internal/phrase"
+	"trial/internal/service/causes"
 	"trial/internal/service/coverage"
 	"trial/internal/service/promise"
 	"trial/internal/service/sequence"
@@ -99,7 +100,7 @@ func (f *Flow) failure(found *promise.Failure) *ruling.Failure {
 	x.Suspect = append(x.Suspect, f.instance)
 	if others := f.Agreeing(x.Record.ID()); len(others) > 0 {
 		x.Replica = f.instance
-		x.AddFact(promise.FactDiverged, "%s differs from %s, whose rows have this id once", f.instance, phrase.List(others, "and"))
+		x.AddFact(causes.FactDiverged, "%s differs from %s, whose rows have this id once", f.instance, phrase.List(others, "and"))
 	}
 	return x
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"trial/internal/service/formula"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
@@ -24,7 +25,7 @@ func wrongFormula(s *spec.Spec, p *spec.Promise, x promise.Record, err error) er
 	if err == nil {
 		return nil
 	}
-	return p.Errorf("%s. The item is%s", s.Hide(err.Error()), promise.Content(s.Hide(x.Key), s.Hide(x.Value)))
+	return p.Errorf("%s. The item is%s", s.Hide(err.Error()), ledger.Content(s.Hide(x.Key), s.Hide(x.Value)))
 }
 
 // itemOf returns a record as expressions see it.

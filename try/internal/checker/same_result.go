@@ -10,6 +10,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/service/compare"
 	"trial/internal/service/coverage"
+	"trial/internal/service/identity"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
@@ -181,11 +182,11 @@ func (c Compared) failure(r Run, p *spec.Promise, inputs promise.Records, stores
 func signsOf(d compare.Difference) []promise.Sign {
 	switch d, _ = d.Replaced(); d.How {
 	case compare.Changed:
-		return promise.Direction(d.Excess())
+		return identity.Direction(d.Excess())
 	case compare.Missing:
-		return []promise.Sign{promise.MissingRows}
+		return []promise.Sign{identity.MissingRows}
 	}
-	return []promise.Sign{promise.ExtraRows}
+	return []promise.Sign{identity.ExtraRows}
 }
 
 // Sample is a run without faults that has sent a load of its own.

@@ -13,6 +13,7 @@ import (
 	"trial/internal/service/compare"
 	"trial/internal/service/coverage"
 	"trial/internal/service/formula"
+	"trial/internal/service/identity"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
@@ -191,7 +192,7 @@ func (s *statement) withOperands(o *Objection, expression string, operands []for
 	if len(operands) == 2 { // as in len(items("invoices")) == len(inputs)
 		left, isNumber := compare.Number(operands[0].Value)
 		if right, isOther := compare.Number(operands[1].Value); isNumber && isOther {
-			o.signs = promise.Direction(left.Sub(left, right))
+			o.signs = identity.Direction(left.Sub(left, right))
 		}
 	}
 	return o
@@ -230,7 +231,7 @@ func (s *statement) objectToTotals() *Objection {
 	var signs []promise.Sign
 	for _, key := range slices.Sorted(maps.Keys(want)) {
 		if total := cmp.Or(got[key], new(big.Rat)); !want[key].Allows(total) {
-			signs = xslices.Union(signs, promise.Direction(want[key].Excess(total)))
+			signs = xslices.Union(signs, identity.Direction(want[key].Excess(total)))
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(want)) {

@@ -3,6 +3,7 @@ package effect
 import (
 	"slices"
 
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 )
 
@@ -33,7 +34,7 @@ func (f *flow) match(x promise.Record) match {
 	text.Value, _ = partsOf(x)
 	find, selector := f.idsAnywhere, f.by
 	if f.As.ID != nil {
-		text, selector = promise.Text(x.At, "", f.As.ID(x), nil), f.As
+		text, selector = ledger.Text(x.At, "", f.As.ID(x), nil), f.As
 		find = func(part promise.Record) []string { return f.selected(part.Value) }
 	}
 	m, text := f.withoutEscapes(text, find)

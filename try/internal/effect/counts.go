@@ -94,7 +94,7 @@ func (f *flow) tookUsualWay() func(id string) bool {
 	usual := map[string]bool{}
 	for _, x := range f.log.Effects {
 		was, seen := usual[x.ID]
-		usual[x.ID] = x.IsBeside(f.log.Effects[0]) && (was || !seen)
+		usual[x.ID] = promise.IsBeside(x, f.log.Effects[0]) && (was || !seen)
 	}
 	return func(id string) bool { return usual[id] && !f.compared.Replaced(id) }
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"trial/internal/program"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
@@ -115,7 +116,7 @@ func (t *Tracker) keepLine(f *flow, l program.Line, text string) {
 	content := strings.Clone(l.Text[:min(len(l.Text), longestContent)])
 	f.printed += len(text) + lineCost
 	if f.printed <= mostLineBytes {
-		f.seen = append(f.seen, sighting{Record: promise.Text(l.At, "", text, nil), machine: l.Machine, content: content})
+		f.seen = append(f.seen, sighting{Record: ledger.Text(l.At, "", text, nil), machine: l.Machine, content: content})
 	} else if !t.w.Over() {
 		t.w.Abort(fmt.Errorf("the lines that match %q exceed the limit of %d MiB (at %s). %s may be printing in an endless loop; "+
 			"if not, capture only the id with a regexp group, as in 'billed (\\S+)'", f.Lines, mostLineBytes>>20, promise.When(l.At), l.Machine))
@@ -138,7 +139,7 @@ func recordOf(at time.Duration, q *http.Request, body []byte) promise.Record {
 	for name, values := range q.Header {
 		headers[name], headers[strings.ToLower(name)] = values[0], values[0]
 	}
-	return promise.Text(at, targetOf(q), inflated(string(body)), headers)
+	return ledger.Text(at, targetOf(q), inflated(string(body)), headers)
 }
 
 func (t *Tracker) called(c endpointCall) {
@@ -165,7 +166,7 @@ func (f *flow) setRows(at time.Duration, rows []string) {
 	}
 	for _, row := range rows {
 		if row = strings.TrimSpace(row); row != "" {
-			f.seen = append(f.seen, sighting{Record: promise.Text(at, "", row, nil), content: row})
+			f.seen = append(f.seen, sighting{Record: ledger.Text(at, "", row, nil), content: row})
 		}
 	}
 	f.acked, f.noted, f.version = 0, 0, f.version+1

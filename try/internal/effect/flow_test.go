@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"trial/internal/program"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/try/internal/load"
@@ -57,7 +58,7 @@ func TestARecordIsMissingUntilItHasAnEffect(t *testing.T) {
 		t.Errorf("missing: %s", got)
 	}
 	r.wrote("dead", "rec-2")
-	letter := promise.Text(0, "", "", map[string]string{"__dlq.errors.topic": "orders", "__dlq.errors.partition": "0", "__dlq.errors.offset": "2"})
+	letter := ledger.Text(0, "", "", map[string]string{"__dlq.errors.topic": "orders", "__dlq.errors.partition": "0", "__dlq.errors.offset": "2"})
 	letter.Topic = "dead"
 	r.read(letter)
 	if got := r.missed(); got != "rec-4" {
@@ -125,7 +126,7 @@ func TestEffectsAreMatchedByWholeIDs(t *testing.T) {
 		{"", "charged rec-123, amount 7"}: "charged rec-123, amount 7",
 		{"", "7"}:                         "7",
 	} {
-		if got := strings.Join(f.ids(promise.Text(0, effect[0], effect[1], nil)), " "); got != want {
+		if got := strings.Join(f.ids(ledger.Text(0, effect[0], effect[1], nil)), " "); got != want {
 			t.Errorf("%q: %q, want %q", effect, got, want)
 		}
 	}

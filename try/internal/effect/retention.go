@@ -6,6 +6,7 @@ import (
 
 	"trial/internal/phrase"
 	"trial/internal/service"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
@@ -24,8 +25,8 @@ const recovery = time.Minute
 
 // followRetention ends the wait for the effects of such records.
 func (t *Tracker) followRetention() {
-	e, all := &t.expiry, t.w.Witness.Deletions()
-	during := xslices.Filter(all[e.seen:], func(d promise.Deletion) bool {
+	e, all := &t.expiry, t.w.Witness.Deletions
+	during := xslices.Filter(all[e.seen:], func(d ledger.Deletion) bool {
 		if d.Compaction && !slices.ContainsFunc(t.w.Spec.Loads, func(l *spec.Load) bool { return l.Topic == d.Topic }) { // a service has chosen these keys
 			return false
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"trial/internal/phrase"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
@@ -34,7 +35,7 @@ func (t *Tracker) strays() (total int, notes []string) {
 		}
 		total += len(own)
 		notes = append(notes, fmt.Sprintf("%s in %s %s to no input record. The first is at %s with seed %d%s", phrase.Count(len(own), "output"), f.Target(), verb,
-			promise.When(x.At), t.w.Seed, promise.Content(t.w.Spec.Hide(x.Key), t.w.Spec.Hide(x.Value))))
+			promise.When(x.At), t.w.Seed, ledger.Content(t.w.Spec.Hide(x.Key), t.w.Spec.Hide(x.Value))))
 	}
 	return total, notes
 }

@@ -10,6 +10,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/program"
 	"trial/internal/program/supervisor"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
@@ -214,7 +215,7 @@ func (t *Traffic) countBatches(x *execution) {
 		x.writes = append(x.writes, b.Sent)
 		switch {
 		case b.Acked > 0:
-			records := xslices.Map(promise.OfBatch(b), t.w.Decoded)
+			records := xslices.Map(ledger.OfBatch(b), t.w.Decoded)
 			x.records = append(x.records, records...)
 			x.tally.Writes.Accepted += len(records)
 			retried = false

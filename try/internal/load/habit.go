@@ -8,7 +8,7 @@ import (
 	"trial/faults"
 	"trial/faults/catalog"
 	"trial/internal/service"
-	"trial/internal/service/promise"
+	"trial/internal/service/ledger"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
 	"trial/try/internal/exchange"
@@ -121,7 +121,7 @@ func (t *Traffic) habitOf(c *commander) Habit {
 func (t *Traffic) causesNothingNew(first, second *execution) bool {
 	known := map[[3]string]bool{}
 	for i, b := range t.w.Witness.Tap.SentBatches()[first.batches:] {
-		for _, x := range promise.OfBatch(b) {
+		for _, x := range ledger.OfBatch(b) {
 			content := [3]string{x.Topic, x.Key, x.Value}
 			if first.batches+i >= second.batches && !known[content] {
 				return false

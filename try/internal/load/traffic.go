@@ -13,6 +13,7 @@ import (
 	"trial/clock"
 	"trial/internal/phrase"
 	"trial/internal/service"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
 	"trial/internal/service/spec"
@@ -88,7 +89,7 @@ type SentRecord struct {
 
 // Record returns it as promises see it.
 func (s SentRecord) Record() promise.Record {
-	r := promise.OfProducer(spec.LoadNode, -1, s.At, s.Sent, s.txn.seen())
+	r := ledger.OfProducer(spec.LoadNode, -1, s.At, s.Sent, s.txn.seen())
 	r.Value = s.value
 	return r
 }
@@ -293,7 +294,7 @@ func (t *Traffic) Collect() {
 		}
 		for _, b := range all[t.batches[i]:] {
 			if slices.ContainsFunc(t.w.Spec.Promises, func(p *spec.Promise) bool { return p.From == b.Topic }) {
-				records := xslices.Map(promise.OfBatch(b), t.w.Decoded)
+				records := xslices.Map(ledger.OfBatch(b), t.w.Decoded)
 				if i == 1 {
 					records = slices.DeleteFunc(records, t.comesFromOptional)
 				}

@@ -13,6 +13,8 @@ import (
 	"trial/internal/linsearch"
 	"trial/internal/phrase"
 	"trial/internal/report/timeline"
+	"trial/internal/service/identity"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/sim/linear"
@@ -130,7 +132,7 @@ func explain(all []*operation) (promise.Failure, []timeline.Operation) {
 	labels, others := conflict.Labels()
 	ops := xslices.Map(labels, func(l linsearch.Label) *operation { return l.(*caller).operation })
 	last := ops[len(ops)-1]
-	f := promise.Failure{Kind: promise.NotLinearizable, Headline: fmt.Sprintf("%v %s, which no order of the operations explains", last, last.outcome())}
+	f := promise.Failure{Kind: identity.NotLinearizable, Headline: fmt.Sprintf("%v %s, which no order of the operations explains", last, last.outcome())}
 	values := xslices.Map(xslices.Filter(ops, func(o *operation) bool { return o.f != write }), (*operation).found)
 	if last == lines[len(lines)-1] && last.f != write {
 		possible := possibleValues(lines)
@@ -175,7 +177,7 @@ func (o *operation) event(wrong bool) promise.Event {
 	if o.f == cas {
 		args = []string{o.key, o.old, o.value}
 	}
-	data := promise.Data{Kind: promise.EvOperation, Machine: o.machine, API: o.f, Args: args, Outcome: "no-response"}
+	data := promise.Data{Kind: ledger.Operation, Machine: o.machine, API: o.f, Args: args, Outcome: "no-response"}
 	if o.result == succeeded || o.result == failed {
 		text += " at " + promise.When(o.returned)
 		data.Outcome = map[string]string{succeeded: "ok", failed: "rejected"}[o.result]

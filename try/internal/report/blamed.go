@@ -10,6 +10,7 @@ import (
 
 	"trial/internal/service/baseline"
 	"trial/internal/service/blame"
+	"trial/internal/service/identity"
 	"trial/internal/service/promise"
 	"trial/internal/xslices"
 	"trial/try/internal/ruling"
@@ -19,18 +20,15 @@ import (
 func (x *Sources) Blame(e *baseline.Entry, f *ruling.Failure) {
 	trail := f.Trail()
 	isEarly := trail.Release != nil && trail.Release.Early
-	isRefused := trail.Release != nil && !isEarly && slices.ContainsFunc(trail.Acts, func(a promise.Act) bool { return a.Refused })
-	hasFailed := isRefused || !isEarly && slices.ContainsFunc(f.InCode, func(f ruling.Finding) bool { return f.Dropped })
-	if i := slices.Index(e.Observed, promise.Consumed); hasFailed && i >= 0 {
-		e.Observed = slices.Replace(slices.Clone(e.Observed), i, i+1, promise.Failed)
+	isRefused := trail.Release != nil && !isEarly && slices.ContainsFunc(trail.Acts, func(a identity.Act) bool { return a.Refused })
+	hasFailed := isRefused || !isEarly && slices.ContainsFunc(f.InCode, func(f ruling.Finding) bool { return f.Dropped && !f.OnlyShown })
+	if i := slices.Index(e.Observed, identity.Consumed); hasFailed && i >= 0 {
+		e.Observed = slices.Replace(slices.Clone(e.Observed), i, i+1, identity.Failed)
 	}
 	if e.Cause == "" && hasFailed {
 		e.Cause = baseline.Dropped
 	}
-	old := *e
-	x.setPlace(&old, f, locatingRoles(e.Cause == baseline.Dropped, e.Cause != "", f), isEarly)
-	e.Diagnosis = &baseline.Diagnosis{At: old.At, Located: old.Located}
-	isOfSetting := trail.Setting == promise.ResetToEnd || trail.Setting == promise.WeakAcks
+	isOfSetting := trail.Setting == identity.ResetToEnd || trail.Setting == identity.WeakAcks
 	x.setPlace(e, f, locatingRoles(hasFailed && !isOfSetting, isEarly || isOfSetting, f), isEarly)
 }
 

@@ -1,6 +1,8 @@
 package report
 
 import (
+	"trial/internal/service/causes"
+	"trial/internal/service/identity"
 	"trial/internal/service/promise"
 	"trial/try/internal/ruling"
 )
@@ -18,10 +20,10 @@ type Breach struct {
 	// does not work has only Code, because its headline gives the cause.
 	Why  string       `json:"why,omitempty"`
 	Code promise.Code `json:"code,omitempty"`
-	// Cause is the class of bug that baselines compare.
-	Cause    promise.Cause `json:"cause,omitempty"`
-	NamesBug bool          `json:"namesBug,omitempty"` // Why ends with a known bug of a library
-	Loss     promise.Loss  `json:"loss,omitempty"`
+	// Cause is the class of bug.
+	Cause    identity.Cause `json:"cause,omitempty"`
+	NamesBug bool           `json:"namesBug,omitempty"` // Why ends with a known bug of a library
+	Loss     causes.Loss    `json:"loss,omitempty"`
 	// Expected and Actual are the values that the guarantee compared.
 	Expected string `json:"expected,omitempty"`
 	Actual   string `json:"actual,omitempty"`
@@ -56,7 +58,8 @@ type Event struct {
 }
 
 func breachOf(f *ruling.Failure) *Breach {
-	b := &Breach{Kind: f.Kind, Promise: f.Promise, Service: f.Service, Replica: f.Replica, Headline: f.Headline, Caveats: f.Caveats, Events: []Event{}}
+	b := &Breach{Kind: f.Kind, Promise: f.Promise, Headline: f.Headline, Caveats: f.Caveats, Events: []Event{}}
+	b.Service, b.Replica = f.Blames()
 	b.Why, b.Loss, b.ShortStory = f.Why(), f.Loss, f.Brief()
 	b.Code, b.Cause, b.NamesBug = f.Code, f.ProvenCause(), f.NamesBug
 	b.Expected, b.Actual, b.Affected, b.Checked = f.Expected, f.Actual, f.Affected, f.Checked

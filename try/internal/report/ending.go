@@ -10,6 +10,7 @@ import (
 	"trial/internal/program"
 	"trial/internal/program/supervisor"
 	"trial/internal/service/promise"
+	"trial/internal/service/text"
 	"trial/internal/xslices"
 )
 
@@ -97,7 +98,7 @@ func (r *Report) describeEnd(o *Run) (details string) {
 			continue
 		}
 		r.Faults = append(r.Faults, promise.When(time.Duration(f.At))+"  "+f.WithNodes())
-		r.FaultSentences = append(r.FaultSentences, promise.When(time.Duration(f.At))+"  "+f.Sentence())
+		r.FaultSentences = append(r.FaultSentences, promise.When(time.Duration(f.At))+"  "+text.Fault(f))
 	}
 	return details
 }

@@ -13,7 +13,6 @@ import (
 	"trial/internal/report/overview"
 	"trial/internal/report/timeline"
 	"trial/internal/service"
-	"trial/internal/service/baseline"
 	"trial/internal/service/coverage"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
@@ -70,7 +69,7 @@ func (r *Report) noteRun(o *Run, ifFailed overview.State) {
 }
 
 // ShowAccepted gives the page what a run has shown of an accepted mistake.
-func (r *Report) ShowAccepted(o *Run, seen baseline.Occurrence) {
+func (r *Report) ShowAccepted(o *Run, seen promise.Occurrence) {
 	r.evidence.AddAccepted(o.name(), seen)
 }
 

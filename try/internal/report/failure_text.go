@@ -68,10 +68,13 @@ func printFinding(p *printer, f Finding) {
 	if f.Code != blame.CommitLine || len(f.Places) == 0 { // that line speaks for itself
 		p.prose("code", f.Text)
 	}
-	indent := strings.Repeat(" ", labelWidth)
+	indent, label := strings.Repeat(" ", labelWidth), "at"
+	if f.Aside {
+		label = "near"
+	}
 	for i, place := range f.Places {
 		if text := strings.TrimSuffix(place.title()+": "+place.Source, ": "); i == 0 {
-			p.command("at", strings.TrimPrefix(text, roleWords[blame.Setting]))
+			p.command(label, strings.TrimPrefix(text, roleWords[blame.Setting]))
 		} else {
 			p.verbatim(indent + text)
 		}

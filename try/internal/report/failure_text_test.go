@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"trial/internal/service"
+	"trial/internal/service/causes"
 	"trial/internal/service/promise"
 	"trial/internal/verdict"
 	"trial/try/internal/ruling"
@@ -13,7 +14,7 @@ import (
 )
 
 func TestAFailureBeginsWithItsCauseAlsoAfterJSON(t *testing.T) {
-	f := promise.Failure{Kind: promise.Lost, Promise: keptPromise, Headline: "a is lost", Loss: promise.Skipped, Reason: "it began at the end"}
+	f := promise.Failure{Kind: promise.Lost, Promise: keptPromise, Headline: "a is lost", Loss: causes.Skipped, Reason: "it began at the end"}
 	f.Advice.Text = "begin earlier"
 	f.Add(promise.Event{At: time.Second, Text: "load sent a"})
 	made := sketch(t, "")

@@ -15,7 +15,6 @@ import (
 	"trial/internal/report/timeline"
 	"trial/internal/secret"
 	"trial/internal/service/blame"
-	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/textfile"
 	"trial/internal/xslices"
@@ -30,7 +29,7 @@ type Finding struct {
 	Places []Place `json:"places"`
 	// Situation is the advisory one whose warning has the finding. It is "" for the failure of the report.
 	Situation string `json:"situation,omitempty"`
-	// Aside says that the lines or the setting are unlikely to be the cause. A short report leaves them out.
+	// Aside says that the proof of the cause does not involve the lines or the setting. A short report leaves them out.
 	Aside bool `json:"aside,omitempty"`
 }
 
@@ -57,9 +56,9 @@ func findings(s *spec.Spec, f *ruling.Failure) (list []Finding) {
 	if f == nil {
 		return nil
 	}
-	x, isExplained := NewSources(s), f.Advice.Cause != "" || f.Loss == promise.Skipped
+	x := NewSources(s)
 	for _, found := range f.InCode {
-		isAside := found.Weak || f.MixesGroups || f.BlamesBrokers() || f.NamesBug && found.Behaviour != nil || isExplained && !found.ForRecord && len(found.Places) > 0 && found.Places[0].Role.IsOfPath()
+		isAside := found.Weak || found.Aside || f.NamesBug && found.Behaviour != nil
 		holds := found.Behaviour == nil || found.Locate(x.project(found).WithoutProse())
 		shown, isShown := found.Shown()
 		if holds && isShown {

@@ -3,6 +3,7 @@ package report
 import (
 	"slices"
 
+	"trial/internal/service/identity"
 	"trial/internal/service/promise"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
@@ -29,11 +30,11 @@ type Remark struct {
 	Subject string `json:"subject,omitempty"`
 
 	// Only a warning has the other fields, and only if its run shows them.
-	Service  string        `json:"service,omitempty"`
-	Cause    promise.Cause `json:"cause,omitempty"`
-	Harm     string        `json:"harm,omitempty"`
-	At       string        `json:"at,omitempty"` // the line that has raised an error, as in billing.py:12
-	Scenario string        `json:"scenario,omitempty"`
+	Service  string         `json:"service,omitempty"`
+	Cause    identity.Cause `json:"cause,omitempty"`
+	Harm     string         `json:"harm,omitempty"`
+	At       string         `json:"at,omitempty"` // the line that has raised an error, as in billing.py:12
+	Scenario string         `json:"scenario,omitempty"`
 	// Facts has the cause and the facts of a failed advisory scenario, with the same codes as in Breach.
 	Facts []promise.Remark `json:"facts,omitempty"`
 	// Group is equal for the warnings that share a line in a short report. It counts from 1.

@@ -11,6 +11,7 @@ import (
 	"trial/internal/service/baseline"
 	"trial/internal/service/blame"
 	"trial/internal/service/exits"
+	"trial/internal/service/identity"
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
 	"trial/internal/verdict"
@@ -77,7 +78,7 @@ func (r *Report) Warn(o *Run) {
 // warnings returns the warnings of the report, the most harmful first.
 func (r *Report) warnings() (list []warning) {
 	for _, x := range xslices.Filter(r.Situations, service.Result.Apart) {
-		w := warning{cause: r.causes[x.Name], harm: promise.NoHarmShown, situation: &x, scenario: x.Name, headline: x.Why, replay: x.Replay}
+		w := warning{cause: r.causes[x.Name], harm: identity.NoHarmShown, situation: &x, scenario: x.Name, headline: x.Why, replay: x.Replay}
 		if harm, known := r.Harms[x.Name]; known {
 			w.harm = harm
 		}

@@ -9,6 +9,7 @@ import (
 
 	"trial/internal/program"
 	"trial/internal/service/compare"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
@@ -71,7 +72,7 @@ func (c *Reader) readTablesOn(m *program.Machine) error {
 		lines, err := c.w.OutputOf(m, c.w.Spec.Expand(m, p.Rows))
 		c.w.AbortIfLacking(m, "the command of rows", err)
 		for _, line := range lines {
-			c.tables[service+".rows"] = append(c.tables[service+".rows"], promise.Text(c.w.Now(), "", line, nil))
+			c.tables[service+".rows"] = append(c.tables[service+".rows"], ledger.Text(c.w.Now(), "", line, nil))
 		}
 		return err
 	}
@@ -84,7 +85,7 @@ func (c *Reader) readTablesOn(m *program.Machine) error {
 			return err
 		}
 		for _, x := range stores.Rows(lines) {
-			name, row := service+"."+x.Table, promise.Text(c.w.Now(), "", x.JSON, nil)
+			name, row := service+"."+x.Table, ledger.Text(c.w.Now(), "", x.JSON, nil)
 			if s.Kind == stores.Redis {
 				name, row.Key = service+"."+compare.Pattern(x.Table), x.Table
 			}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"trial/internal/service/compare"
-	"trial/internal/service/promise"
+	"trial/internal/service/ledger"
 	"trial/internal/service/spec"
 	"trial/internal/verdict"
 	"trial/internal/wiretap"
@@ -32,7 +32,7 @@ func (c *Reader) lag() lag {
 	written := c.traffic.Inputs()
 	for _, b := range c.w.Witness.Tap.AckedBatches() {
 		if c.w.Machine(b.Machine) != nil && !b.Txn.Uncommitted() {
-			written = append(written, promise.OfBatch(b)...)
+			written = append(written, ledger.OfBatch(b)...)
 		}
 	}
 	all := lag{}

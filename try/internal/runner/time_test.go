@@ -17,7 +17,7 @@ func TestTheLoadFollowsTheJumpsOfTheClocks(t *testing.T) {
 	if r.ended.Failed() || !r.ended.Jumps || len(days) != 4 || days["01-09"] == 0 || days["01-31"] == 0 || days["02-01"] == 0 {
 		t.Errorf("%+v; the records by their days: %v", r.ended.Failure, days)
 	}
-	if len(r.w.Witness.Deletions()) == 0 {
+	if len(r.w.Witness.Deletions) == 0 {
 		t.Error("retention has deleted nothing in a week")
 	}
 }

@@ -27,9 +27,7 @@ func (w *World) blameStory(failure *promise.Failure, isFinal bool) []ruling.Find
 			run.Machines[name] = m
 		}
 	}
-	all := run.Story(trail)
-	blame.Refine(failure, all)
-	list := w.withSources(run.WithMarker(failure, all))
+	list := w.withSources(run.Explain(failure))
 	for i, f := range list {
 		list[i].Files = append(f.Files, compiled[f.Machine]...)
 	}

@@ -12,6 +12,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/program"
 	"trial/internal/program/supervisor"
+	"trial/internal/service/causes"
 	"trial/internal/service/promise"
 	"trial/internal/service/rounds"
 	"trial/internal/service/spec"
@@ -109,7 +110,7 @@ func (w *World) OnTrial() (names []string) {
 func (w *World) excerptOf(f *promise.Failure) ruling.Excerpt {
 	machine, from, to := f.Work()
 	until := w.Now()
-	if n := len(f.Events); n > 0 && f.WrongEvent().Wrong && f.Loss != promise.StillWaiting { // a later crash has not caused the failure
+	if n := len(f.Events); n > 0 && f.WrongEvent().Wrong && f.Loss != causes.StillWaiting { // a later crash has not caused the failure
 		until = f.Events[n-1].At
 	}
 	crashes := xslices.Filter(w.Crashes(), func(c promise.Crash) bool { return f.Record.At <= c.At && c.At <= until })

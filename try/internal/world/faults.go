@@ -11,6 +11,7 @@ import (
 	"trial/faults"
 	"trial/internal/program"
 	"trial/internal/service"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/verdict"
 	"trial/internal/xslices"
@@ -86,7 +87,7 @@ func (w *World) Faults() promise.Faults { return w.outcome.Faults }
 // AddFault notes a fault that has hit some nodes.
 func (w *World) AddFault(f faults.Fault, nodes []string) {
 	w.Programs.Stir()
-	w.outcome.Faults.Add(f.At, 0, promise.TextOf(f), nodes)
+	w.outcome.Faults.Add(f.At, 0, ledger.TextOf(f), nodes)
 	w.faultLog.Add(time.Duration(f.At), f, nodes)
 	w.classify(f, cmp.Or(nodes...))
 }

@@ -8,6 +8,7 @@ import (
 	"trial/internal/phrase"
 	"trial/internal/program"
 	"trial/internal/service"
+	"trial/internal/service/ledger"
 	"trial/internal/service/promise"
 	"trial/internal/service/spec"
 	"trial/internal/xslices"
@@ -98,6 +99,6 @@ func (w *World) platformEvents(f *ruling.Failure) []promise.Event {
 		lines[0].machines = slices.Insert(lines[0].machines, 0, c.Machine)
 	}
 	return xslices.Map(lines, func(l line) promise.Event {
-		return promise.Event{At: l.At, Data: promise.Data{Kind: promise.EvPlatform, Machine: l.machines[0]}, Text: phrase.List(l.machines, "and") + " " + l.Text}
+		return promise.Event{At: l.At, Data: promise.Data{Kind: ledger.Platform, Machine: l.machines[0]}, Text: phrase.List(l.machines, "and") + " " + l.Text}
 	})
 }
