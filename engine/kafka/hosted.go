@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -354,6 +355,12 @@ func (b *Broker) deleteHosted(p *hosted) {
 		b.renameAsStray(p.vol, p.early)
 		return
 	case p.log == nil: // the log was never opened
+		if !p.created && !b.volumes[p.vol].offline { // a new topic with the same name would take over its records
+			b.discardDir(p.vol, cmp.Or(p.rename, p.dir))
+			if p.rename == "" {
+				return // discardDir frees the name
+			}
+		}
 		b.freeDir(p.at())
 		return
 	case p.stray:

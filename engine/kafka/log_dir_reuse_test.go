@@ -64,6 +64,25 @@ func TestAnOldDirectoryIsNotUsedForANewTopic(t *testing.T) {
 	}
 }
 
+func TestALogThatWaitsToBeOpenedIsDeletedWithItsTopic(t *testing.T) {
+	c := newCluster(t, 3, 1, nil)
+	c.up()
+	c.produceAll(c.createTopic("t", 1, 3), "old")
+	c.Kill(3)
+	c.Start(3)
+	b := c.broker(3)
+	b.openingNow += maxOpening
+	c.Until("it has registered", 30*clock.Second, func() bool { return b.caughtUp })
+	deleteTopic(c, "t")
+	c.Until("it knows of the deletion", clock.Second, func() bool { return b.image.Topic("t") == nil })
+	b.openingNow -= maxOpening
+	b.openNext()
+	c.Run(clock.Second)
+	if dirs := c.dirsOf(3, "t-0"); len(dirs) > 0 {
+		t.Errorf("the directories %v remain", dirs)
+	}
+}
+
 // A corrupt log cannot be copied. The move continues after the log was repaired from
 // another replica.
 func TestACorruptReplicaMovesAfterItsRepair(t *testing.T) {
@@ -76,6 +95,22 @@ func TestACorruptReplicaMovesAfterItsRepair(t *testing.T) {
 	if got, want := c.bytes(old), c.bytes(old%3+1); string(got) != string(want) {
 		t.Errorf("%d bytes, another replica has %d", len(got), len(want))
 	}
+}
+
+func TestALeaderReportsItsLogStartBeforeItResponds(t *testing.T) {
+	c, p := oneRecord(t)
+	reported := int64(0)
+	c.OnFact = func(_ engine.NodeID, f engine.Fact) {
+		if moved, ok := f.(view.LogStartMoved); ok {
+			reported = moved.To
+		}
+	}
+	p.log.RaiseStart(1) // as retention does, without a call of the partition
+	p.part.ListOffsets(replica.QueryEarliest, -1, false, false, func(_ int16, offset, _ int64, _ int32) {
+		if offset != 1 || reported != 1 {
+			t.Errorf("it returns the offset %d, and has reported %d", offset, reported)
+		}
+	})
 }
 
 // Checkers would take these facts for those of a new replica on another volume.

@@ -96,6 +96,8 @@ func (p *Partition) checkEpoch(epoch int32) int16 {
 		return codeUnknownEpoch
 	case p.role != RoleLeader:
 		return codeNotLeader
+	case p.start < p.log.Start(): // retention reports it in a later event, but the checkers need it before the response
+		p.StartMoved()
 	}
 	return 0
 }
