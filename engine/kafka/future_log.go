@@ -217,7 +217,8 @@ func (f *futureLog) copy() {
 		f.busy = true
 		own.Load(from, f.onLoaded)
 	case err != nil: // the replica has gone offline or is being closed
-	case end < own.Start() && end != s.Base: // it must begin at the first batch, or in a gap before it
+	case end < own.Start() && end != s.Base, end == own.Start() && s.Base < end:
+		// It must begin at the first batch, or in a gap before it. DeleteRecords can put the log start offset inside that batch.
 		f.busy = true
 		f.log.TruncateFully(min(s.Base, own.Start()), f.done)
 	case s.Len > 0:

@@ -19,6 +19,11 @@ func interruptedMove(t *testing.T, records int, copyStart int64) (c *cluster, p 
 	for range records {
 		c.produceAll(id, "a")
 	}
+	p, copyDir = c.restartWithEmptyCopy(id, copyStart)
+	return c, p, copyDir
+}
+
+func (c *cluster) restartWithEmptyCopy(id [16]byte, copyStart int64) (p *hosted, copyDir string) {
 	copyDir = c.broker(1).uniqueDirName("t-0", format.FutureDir)
 	c.restartAfter(func() {
 		c.Volume(1, 1).WriteFile(copyDir+"/"+partitionMetaFile, encodePartitionMeta(id))
@@ -28,7 +33,7 @@ func interruptedMove(t *testing.T, records int, copyStart int64) (c *cluster, p 
 		p = c.broker(1).parts.get(id, 0)
 		return p != nil && p.resume.foundDir != nil
 	})
-	return c, p, copyDir
+	return p, copyDir
 }
 
 func (c *cluster) awaitMove(p *hosted) {
@@ -53,6 +58,18 @@ func TestAnEmptyCopyFollowsAnOriginalThatEndsBelowIt(t *testing.T) {
 		if p.log.Start() != 0 || p.log.End() != int64(records) {
 			t.Errorf("the moved log has the offsets [%d, %d), want [0, %d)", p.log.Start(), p.log.End(), records)
 		}
+	}
+}
+
+func TestAnEmptyCopyMayStartInsideTheFirstBatch(t *testing.T) {
+	c, id := moving(t)
+	c.conn(1).call(produceReq("t", id, 0, -1, batch("a", "b", "c")), 9)
+	p, _ := c.restartWithEmptyCopy(id, 2)
+	c.Until("the move continues", 10*clock.Second, func() bool { return p.future != nil })
+	p.log.RaiseStart(2)
+	c.awaitMove(p)
+	if p.log.Start() != 2 || p.log.End() != 3 {
+		t.Errorf("the moved log has the offsets [%d, %d), want [2, 3)", p.log.Start(), p.log.End())
 	}
 }
 
