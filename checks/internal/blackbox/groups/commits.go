@@ -304,7 +304,7 @@ func (c *checker) checkRead(s *groupPartition, r *read, latest []int64) {
 		return
 	}
 	done := &s.commits[last]
-	if r.none && done.unsettled && c.findings.Excuse(weakness.DeletedTopic, "G10") {
+	if done.unsettled && (r.none && c.findings.Excuse(weakness.DeletedTopic, "G10") || r.policy && c.findings.Excuse(weakness.DeletedTopic, "G6")) {
 		return
 	}
 	if !r.none && (c.excused("G6", s, done.offset) || c.excused("G6", s, r.offset)) {

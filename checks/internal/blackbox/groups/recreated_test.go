@@ -31,6 +31,9 @@ func TestOffsetsOfARecreatedTopic(t *testing.T) {
 		{name: "starts at an offset of neither", want: "G6", events: begin(6, history.WhyStart, true, "")},
 		{name: "lost the offset of the new topic", want: "G10", events: begin(0, history.WhyReset, true, "")},
 		{name: "lost an offset that was committed while brokers still had the deleted topic", events: begin(0, history.WhyReset, true, history.WhyUnsettled)},
+		{name: "applies auto.offset.reset after that loss", events: begin(0, history.WhyPolicy, true, history.WhyUnsettled)},
+		{name: "applies it although all brokers had the new topic", want: "G6", events: begin(0, history.WhyPolicy, true, "")},
+		{name: "starts at another offset than such a commit", want: "G6", events: begin(6, history.WhyStart, true, history.WhyUnsettled)},
 	} {
 		run(t, s)
 	}
