@@ -23,7 +23,7 @@ import (
 // script records the calls of the test function. It also lists which of its faults are
 // left out during shrinking.
 type script struct {
-	calls []string
+	calls []methodCall
 	skip  []int // faults of the function, counted from 1
 	count int   // faults of the function so far
 	own   int   // number of the fault of the function that is being injected now, or 0
@@ -49,8 +49,16 @@ type size struct {
 }
 
 func (s *script) call(c *Cluster, format string, args ...any) {
-	c.note(note{Kind: noteCall, Text: c.now().String() + " " + fmt.Sprintf(format, args...)})
+	c.note(note{Kind: noteCall, At: c.now(), Text: fmt.Sprintf(format, args...)})
 }
+
+// methodCall is a call of the function or of a service, for the comparison of two runs.
+type methodCall struct {
+	at   clock.Instant
+	text string
+}
+
+func (m methodCall) String() string { return m.at.String() + " " + m.text }
 
 // faultList returns one line for each fault, in the order of the run. A compound fault gets one line for each step.
 func (s *script) faultList(list promise.Faults) string {

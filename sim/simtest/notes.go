@@ -61,7 +61,7 @@ func (c *Cluster) note(n note) int {
 func (c *Cluster) apply(n note) {
 	switch n.Kind {
 	case noteCall:
-		c.script.calls = append(c.script.calls, n.Text)
+		c.script.calls = append(c.script.calls, methodCall{n.At, n.Text})
 	case noteLine:
 		c.lines = append(c.lines, n.Text)
 	case noteFail:

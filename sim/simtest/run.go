@@ -128,7 +128,7 @@ type attempt struct {
 	aims       bool          // a pass may be repeated with a power failure; see aimed
 	references references
 
-	recordsSteps bool // for outcome.betweenSteps
+	recordsSteps bool // only outcome.betweenSteps is wanted, so the run does without white-box and final checks
 
 	rerun promise.Rerun // see runner.explained
 	hasty bool          // it does without sequence.LastWait, so a run without haste must confirm its failure
@@ -288,7 +288,7 @@ func (r *runner) simulate(a attempt, trace io.Writer, files artifacts, want stri
 	go func() {
 		opts := run.RunOptions{Trace: trace}
 		rec := files.record(&opts)
-		opts.Margin = true
+		opts.Margin, opts.BlackBox = true, a.recordsSteps
 		c := r.cluster(a)
 		c.open(a, opts)
 		plays := len(c.fails) == 0 && c.stage.Err() == nil
@@ -332,7 +332,7 @@ func (c *Cluster) finish(want string) outcome {
 		c.seen.Machines = len(run.Machines(c.stage))
 	}
 	c.halted = true
-	if c.stepping || len(c.fails) > 0 && c.fails[0].key == want { // the first means that the function has ended inside an event
+	if c.stepping || c.recordsSteps || len(c.fails) > 0 && c.fails[0].key == want { // the first means that the function has ended inside an event
 		c.stage.Abandon()
 	} else {
 		run.EndMachines(c.stage)
@@ -494,7 +494,7 @@ func differ(a, b *outcome) string {
 	}
 	call := func(o *outcome) string {
 		if n < len(o.script.calls) {
-			return o.script.calls[n]
+			return o.script.calls[n].String()
 		}
 		return "no further call"
 	}

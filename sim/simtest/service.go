@@ -31,7 +31,7 @@ import (
 // plan, their times are relative to the start of the first service.
 //
 // The instances and the test function take turns, so they need no locks. main must not start goroutines, and may block
-// only in this package's methods.
+// only in this package's methods, with no runtime.LockOSThread in effect.
 func (c *Cluster) Service(name string, replicas int, main func(p *Process) error) {
 	c.outsideServices("Service")
 	if c.live != nil {
