@@ -9,12 +9,14 @@ import (
 	"trial/internal/wire"
 )
 
-// An idle cluster repeats the same empty fetches. The rules for a fetch read its frames, how long it has waited, and what the checkers
-// know about its node. If all that is unchanged, so is their result, and the fetch is neither decoded nor checked again.
+// An idle cluster repeats the same empty fetches. The rules for a fetch read its frames and how long it has waited. For each partition
+// in the response, they also read what the checkers know about the node. If all that is unchanged, so is their result, and the fetch
+// is neither decoded nor checked again.
 
 // emptyFetch is the latest fetch of a connection, if its response had no news.
 type emptyFetch struct {
 	request, response []byte
+	hasPartitions     bool // in the response
 	maxWait           clock.Duration
 	arrived           clock.Instant // when it was last checked
 }
@@ -34,7 +36,11 @@ func (e *emptyFetch) is(x *exchange, response []byte) bool {
 
 // isRepeat reports whether an exchange is a fetch that has waited, and that the rules have already seen in the node's present state.
 func (x *exchange) isRepeat(f *fetcher, response []byte) bool {
-	return f != nil && f.early == 0 && x.nodes[x.node].changed < f.latest.arrived && x.now.Sub(x.arrived) >= f.latest.maxWait/2 && f.latest.is(x, response)
+	if f == nil || f.early > 0 {
+		return false
+	}
+	e := &f.latest
+	return (!e.hasPartitions || x.nodes[x.node].changed < e.arrived) && x.now.Sub(x.arrived) >= e.maxWait/2 && e.is(x, response)
 }
 
 // remember notes a fetch that the rules have checked. A new one can change the state of a model, which the other connections share.
@@ -47,5 +53,5 @@ func (x *exchange) remember(f *fetcher, response []byte, maxWait clock.Duration,
 			e.request, e.response = append(e.request, x.frame...), append(e.response, response...)
 		}
 	}
-	e.maxWait, e.arrived = maxWait, x.arrived
+	e.hasPartitions, e.maxWait, e.arrived = len(x.fetched.Topics) > 0, maxWait, x.arrived
 }

@@ -13,10 +13,13 @@ import (
 )
 
 // idle starts a cluster with a group consumer, in which nothing but fetches and heartbeats happens between the calls of the test.
+// With an even seed, the controller also writes its no-op records.
 func idle(t *testing.T, seed uint64, o RunOptions) *Stage {
 	p := still(t, "t")
 	p.Seed, p.Inspect, p.Buggify = seed, true, false
-	p.Set("metadata.max.idle.interval.ms", "0")
+	if seed%2 == 1 {
+		p.Set("metadata.max.idle.interval.ms", "0")
+	}
 	s := Open(p, o)
 	TapClients(s)
 	ok(t, s.AwaitReady(clock.Minute))
@@ -51,7 +54,7 @@ func TestShortcutsForIdleTimeChangeNoRun(t *testing.T) {
 		checked := func(r Result) int64 {
 			return r.Evaluations[slices.IndexFunc(r.Evaluations, func(e checks.Evaluation) bool { return e.Rule == "R6" })].Evaluated
 		}
-		if checked(got) > checked(want)*2/3 {
+		if checked(got) > checked(want)*4/5 {
 			t.Errorf("%s: %d fetches were checked, and %d without shortcuts", fault, checked(got), checked(want))
 		}
 	}
