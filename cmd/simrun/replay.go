@@ -27,8 +27,8 @@ pass the same flags as the original run, including --scenario: it defaults to
 mixed here, but to core in simrun run. With -v the output starts with the plan,
 up to the first empty line.
 
---trace writes one line per event. In it, client c1 is n101, and nodes from n900
-up create the topics and do the final read. Typical lines:
+--trace writes one line per event. In it, client c1 is n101, n901 creates the
+topics, and n902 does the final read. Typical lines:
 
   fault: kill leader of t-1 for 0.1s on [n2]
       a fault begins. Also "fault ends", "fault skipped", and "anchor:" when a

@@ -1,7 +1,7 @@
 // Package growth measures how CPU time and peak memory grow with the size of a test. It changes one size of the README's
 // test at a time, and runs it through simtest.Run, simtest.Live, a plan and simrun try, each in a process of its own.
 //
-//	go test -C tests -bench Growth/Run/partitions ./benchmarks/growth
+//	go test -C tests -benchtime 1x -bench Growth/Run/partitions ./benchmarks/growth
 //
 // To profile one size, run its test directly:
 //
@@ -100,7 +100,7 @@ func replay(b *testing.B) func(size) *exec.Cmd {
 	simrun, file := suite.Simrun(b), filepath.Join(b.TempDir(), "orders.plan")
 	return func(s size) *exec.Cmd {
 		var plan strings.Builder
-		fmt.Fprintf(&plan, "plan 2\nfor %v\nelr true\nset offsets.topic.num.partitions=3\n", sendFor+s.idle)
+		fmt.Fprintf(&plan, "plan 2\nfor %.0fs\nelr true\nset offsets.topic.num.partitions=3\n", (sendFor + s.idle).Seconds())
 		for _, topic := range s.topicNames() {
 			fmt.Fprintf(&plan, "topic %s partitions=%d replicas=3 min.insync.replicas=2\n", topic, s.partitions)
 		}
@@ -124,7 +124,7 @@ func try(b *testing.B) func(size) *exec.Cmd {
 	return func(s size) *exec.Cmd {
 		faults := "3s kill app-1 for 1s"
 		if s.idle > 0 {
-			faults += fmt.Sprintf("; 5s silence for %v", s.idle)
+			faults += fmt.Sprintf("; 5s silence for %.0fs", s.idle.Seconds())
 		}
 		cmd := exec.Command(simrun, "try", "--jobs=1", "--artifacts=", "--in=orders", "--out=invoices", "--faults="+faults,
 			fmt.Sprint("--partitions=", s.partitions), fmt.Sprint("--replicas=", s.consumers), fmt.Sprint("--rate=", float64(s.records)/sendFor.Seconds()),
