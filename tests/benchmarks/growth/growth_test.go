@@ -1,11 +1,3 @@
-// Package growth measures how CPU time and peak memory grow with the size of a test. It changes one size of the README's
-// test at a time, and runs it through simtest.Run, simtest.Live, a plan and simrun try, each in a process of its own.
-//
-//	go test -C tests -benchtime 1x -bench Growth/Run/partitions ./benchmarks/growth
-//
-// To profile one size, run its test directly:
-//
-//	SIZE=partitions=1000,consumers=20 SIM_RUNS=1 go test -C tests -run TestRun -cpuprofile cpu.out ./benchmarks/growth
 package growth
 
 import (
@@ -38,14 +30,20 @@ var dimensions = []struct {
 	{"idle", []int{360, 3600}},
 }
 
+const goTests = "tests/benchmarks/growth/testdata/orders"
+
 // An executor builds its program, and returns a function that makes the command for a size.
 var executors = []struct {
 	name  string
-	build func(*testing.B) func(size) *exec.Cmd
+	build func(*testing.B) func(Size) *exec.Cmd
 }{
-	{"Run", func(*testing.B) func(size) *exec.Cmd { return goTest(os.Args[0], "TestRun") }},
-	{"Live", func(b *testing.B) func(size) *exec.Cmd {
-		return goTest(usertest.Deterministic(b, "tests/benchmarks/growth"), "TestLive")
+	{"Run", func(b *testing.B) func(Size) *exec.Cmd {
+		binary := filepath.Join(b.TempDir(), "orders.test")
+		suite.Must(b, exec.Command("go", "test", "-C", suite.Path(goTests), "-c", "-o", binary))
+		return goTest(binary, "TestRun")
+	}},
+	{"Live", func(b *testing.B) func(Size) *exec.Cmd {
+		return goTest(usertest.Deterministic(b, goTests), "TestLive")
 	}},
 	{"plan", replay},
 	{"try", try},
@@ -59,7 +57,7 @@ func BenchmarkGrowth(b *testing.B) {
 				var before cost
 				for _, n := range d.sizes {
 					name := fmt.Sprint(d.name, "=", n)
-					b.Run(name, func(b *testing.B) { before = measure(b, command, parseSize(b, name), before) })
+					b.Run(name, func(b *testing.B) { before = measure(b, command, ParseSize(b, name), before) })
 				}
 			}
 		})
@@ -69,7 +67,7 @@ func BenchmarkGrowth(b *testing.B) {
 type cost struct{ seconds, megabytes float64 }
 
 // measure reports the cost of a size, and compares it with that of a tenth of the size, unless that is zero.
-func measure(b *testing.B, command func(size) *exec.Cmd, s size, tenth cost) (c cost) {
+func measure(b *testing.B, command func(Size) *exec.Cmd, s Size, tenth cost) (c cost) {
 	for b.Loop() {
 		cmd := command(s)
 		suite.Must(b, cmd)
@@ -87,30 +85,30 @@ func measure(b *testing.B, command func(size) *exec.Cmd, s size, tenth cost) (c 
 }
 
 // goTest runs one seed of a test.
-func goTest(binary, test string) func(size) *exec.Cmd {
-	return func(s size) *exec.Cmd {
+func goTest(binary, test string) func(Size) *exec.Cmd {
+	return func(s Size) *exec.Cmd {
 		cmd := exec.Command(binary, "-test.run=^"+test+"$")
-		cmd.Env = append(os.Environ(), "SIZE="+s.text, "SIM_SEED=fixed", "SIM_RUNS=1")
+		cmd.Env = append(os.Environ(), "SIZE="+s.Text, "SIM_SEED=fixed", "SIM_RUNS=1")
 		return cmd
 	}
 }
 
 // replay runs a plan in which a leader is killed.
-func replay(b *testing.B) func(size) *exec.Cmd {
+func replay(b *testing.B) func(Size) *exec.Cmd {
 	simrun, file := suite.Simrun(b), filepath.Join(b.TempDir(), "orders.plan")
-	return func(s size) *exec.Cmd {
+	return func(s Size) *exec.Cmd {
 		var plan strings.Builder
-		fmt.Fprintf(&plan, "plan 2\nfor %.0fs\nelr true\nset offsets.topic.num.partitions=3\n", (sendFor + s.idle).Seconds())
-		for _, topic := range s.topicNames() {
-			fmt.Fprintf(&plan, "topic %s partitions=%d replicas=3 min.insync.replicas=2\n", topic, s.partitions)
+		fmt.Fprintf(&plan, "plan 2\nfor %.0fs\nelr true\nset offsets.topic.num.partitions=3\n", (SendFor + s.Idle).Seconds())
+		for _, topic := range s.TopicNames() {
+			fmt.Fprintf(&plan, "topic %s partitions=%d replicas=3 min.insync.replicas=2\n", topic, s.Partitions)
 		}
-		for i := range s.consumers {
-			fmt.Fprintf(&plan, "do 1s consumer billing-%d group.id=billing topics=%s auto.offset.reset=earliest\n", i+1, strings.Join(s.topicNames(), ","))
+		for i := range s.Consumers {
+			fmt.Fprintf(&plan, "do 1s consumer billing-%d group.id=billing topics=%s auto.offset.reset=earliest\n", i+1, strings.Join(s.TopicNames(), ","))
 		}
 		fmt.Fprintln(&plan, "do 1s producer shop acks=all")
 		const sends = 200
 		for i := range sends {
-			fmt.Fprintf(&plan, "do %dms send shop %s count=%d value=%s\n", 1000+i*90, s.topicNames()[i%s.topics], s.records/sends, s.value(i))
+			fmt.Fprintf(&plan, "do %dms send shop %s count=%d value=%s\n", 1000+i*90, s.TopicNames()[i%s.Topics], s.Records/sends, s.Value(i))
 		}
 		fmt.Fprintln(&plan, "faults\n8s kill leader of orders-0 for 3s")
 		usertest.Must(b, os.WriteFile(file, []byte(plan.String()), 0o666))
@@ -119,17 +117,17 @@ func replay(b *testing.B) func(size) *exec.Cmd {
 }
 
 // try runs one round in which an instance is killed. The service reads only the first topic.
-func try(b *testing.B) func(size) *exec.Cmd {
+func try(b *testing.B) func(Size) *exec.Cmd {
 	simrun, app := suite.Simrun(b), suite.Build(b, "tests/internal/app")
-	return func(s size) *exec.Cmd {
+	return func(s Size) *exec.Cmd {
 		faults := "3s kill app-1 for 1s"
-		if s.idle > 0 {
-			faults += fmt.Sprintf("; 5s silence for %.0fs", s.idle.Seconds())
+		if s.Idle > 0 {
+			faults += fmt.Sprintf("; 5s silence for %.0fs", s.Idle.Seconds())
 		}
 		cmd := exec.Command(simrun, "try", "--jobs=1", "--artifacts=", "--in=orders", "--out=invoices", "--faults="+faults,
-			fmt.Sprint("--partitions=", s.partitions), fmt.Sprint("--replicas=", s.consumers), fmt.Sprint("--rate=", float64(s.records)/sendFor.Seconds()),
-			"--value={{id}} "+s.value(0))
-		for _, topic := range s.topicNames()[1:] {
+			fmt.Sprint("--partitions=", s.Partitions), fmt.Sprint("--replicas=", s.Consumers), fmt.Sprint("--rate=", float64(s.Records)/SendFor.Seconds()),
+			"--value={{id}} "+s.Value(0))
+		for _, topic := range s.TopicNames()[1:] {
 			cmd.Args = append(cmd.Args, "--topic="+topic)
 		}
 		cmd.Args = append(cmd.Args, "--", app, testapp.Service)
