@@ -82,8 +82,9 @@ func (r *runner) showFailure(in input, o *outcome, state overview.State, timelin
 	r.showRun(in, o, state)
 	s := overview.StoryOfText(o.fails[0].text + "\n" + o.story)
 	if told := cmp.Or(o.Briefs[o.fails[0].text].Told, o.Told); told != nil && strings.Contains(s.Headline, told.Headline) { // the function may have failed before its promise did
-		s.Cause, s.Intro, s.Steps, s.Should, s.Facts, s.Texts = told.Cause, told.Intro, told.Steps, told.Should, told.Facts, nil
-		s.Kind, s.Subject, s.CauseCode = told.Kind, told.Subject, told.CauseCode
+		headline := s.Headline // it begins with the line of the test
+		s = *told
+		s.Headline = headline
 	} else {
 		if l := o.leading; len(l.Steps) > 0 && exists(timeline) { // the page shows the steps of the timeline
 			s = overview.StoryOfText(o.fails[0].text)

@@ -33,6 +33,7 @@ type Story struct {
 	Offset    int64  // an offset of it, or -1
 	Record    history.RecordID
 	Group     string // the consumer group that the story is about; "" without one
+	API       string // of the request that is a service's wrong act, such as OffsetCommit; "" if that is no request
 	// Gone is when the brokers lost Record, or 0. The steps of a loss go on after that, and none of them is a wrong act.
 	Gone clock.Instant
 

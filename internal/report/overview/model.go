@@ -85,6 +85,8 @@ type Story struct {
 	Promise  string          `json:"promise,omitempty"`
 	Headline string          `json:"headline"`
 	Cause    string          `json:"cause,omitempty"`
+	Expected string          `json:"expected,omitempty"`
+	Actual   string          `json:"actual,omitempty"`
 	Intro    []string        `json:"intro,omitempty"`
 	Steps    []Step          `json:"steps,omitempty"`
 	Should   string          `json:"should,omitempty"`

@@ -25,7 +25,7 @@ type Extra struct {
 	Story    explain.Story                // of a failure that the test has found; without a headline the checkers' verdict is explained
 
 	Operations   []Operation // that conflict in a history that is not linearizable
-	WithoutKafka bool        // no program uses the brokers, so the page leaves them out
+	WithoutKafka bool        // no program uses the brokers, so the page shows only the services
 }
 
 // Operation is a call of a store's client.
@@ -52,10 +52,8 @@ func Of(r *recording.Recording) *Doc { return OfTest(r, Extra{}) }
 
 // OfTest returns the timeline of the run of a test.
 func OfTest(r *recording.Recording, x Extra) *Doc {
-	if x.WithoutKafka {
-		without := *r
-		without.Plan.Brokers, without.Facts = 0, nil
-		r = &without
+	if x.Story.Headline == "" {
+		x.Story = explain.Verdict(r)
 	}
 	b := &builder{r: r, extra: x, nodes: map[int32]int{}, ids: map[partID]int{}, end: us(clock.Instant(r.Result.Virtual))}
 	b.events = (&history.History{Events: r.History}).All()
@@ -72,9 +70,6 @@ func OfTest(r *recording.Recording, x Extra) *Doc {
 	b.transactions()
 	b.log()
 	b.effects()
-	if x.Story.Headline == "" {
-		x.Story = explain.Verdict(r)
-	}
 	b.story(x.Story)
 	b.output()
 	b.requests()

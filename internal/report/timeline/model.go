@@ -87,7 +87,8 @@ type Story struct {
 	Promise   string `json:"promise"` // what Kafka guarantees, one short sentence
 	Cause     string `json:"cause,omitempty"`
 	Should    string `json:"should,omitempty"`
-	At        int64  `json:"at"` // instant of the wrong act, or of the loss
+	API       string `json:"api,omitempty"` // of the request that is a service's wrong act
+	At        int64  `json:"at"`            // instant of the wrong act, or of the loss
 	Steps     []Step `json:"steps"`
 	Partition int    `json:"partition"` // the one that the story is about
 	Group     int    `json:"group"`

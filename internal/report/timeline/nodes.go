@@ -96,7 +96,7 @@ var acksName = map[int]string{-1: "all", 0: "0", 1: "1"}
 const firstClient = 101
 
 func (b *builder) addNode(id int32, n Node) {
-	if n.Name = b.r.Name(id); n.Name == "" {
+	if n.Name = b.r.Name(id); n.Name == "" || b.extra.WithoutKafka && n.Service == "" {
 		return // a node that belongs to the run itself
 	}
 	b.nodes[id] = len(b.doc.Nodes)

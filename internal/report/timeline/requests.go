@@ -158,19 +158,19 @@ func countBefore(list []recording.Request, at clock.Instant) int {
 	return sort.Search(len(list), func(i int) bool { return list[i].At > at })
 }
 
-// outside reports whether a user's service did something wrong that is no request: it caused an effect, or it read from the
-// wrong offset.
-func (s *subject) outside() bool {
-	return s.node >= 0 && s.b.doc.Nodes[s.node].Kind == "service" && (len(s.named) < 2 || s.named[1] != "committed" && s.named[1] != "sent")
+// mayBeWrong reports whether a request can be the wrong act. In a loss that Kafka allows, none is.
+func (s *subject) mayBeWrong(q *Request) bool {
+	story := &s.b.extra.Story
+	if s.node >= 0 && s.b.doc.Nodes[s.node].Kind == "service" {
+		return story.API != "" && strings.HasSuffix(q.API, story.API) // also TxnOffsetCommit
+	}
+	return story.Gone == 0
 }
 
 // markWrong marks the request that was being processed at the wrong act: of those between nodes that its sentence names,
 // the one that began or ended closest to it. Of a request for several partitions, the part
 // for that of the story is marked, or all parts if there is none.
 func (s *subject) markWrong(list []Request) {
-	if s.outside() {
-		return
-	}
 	at, underway := us(s.at), int64(0)
 	if s.client() {
 		underway = 10_000 // until the broker reads the request
@@ -181,7 +181,7 @@ func (s *subject) markWrong(list []Request) {
 		if q.Took < 0 {
 			end = s.b.endOfProcess(q.To, q.At)
 		}
-		if q.At > at+underway || end < at {
+		if q.At > at+underway || end < at || !s.mayBeWrong(&q) {
 			continue
 		}
 		n, d := xslices.Count([]int{q.From, q.To}, s.names), min(max(at-q.At, q.At-at), end-at)

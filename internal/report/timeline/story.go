@@ -19,7 +19,7 @@ func (b *builder) story(e explain.Story) {
 	}
 	b.violations(e.Rule)
 	s := Story{
-		Tone: e.Tone, Headline: e.Headline, Rule: e.Rule, Name: e.Name, Promise: e.Promise, Cause: e.Why, Should: e.Should, At: us(e.Gone), Steps: []Step{},
+		Tone: e.Tone, Headline: e.Headline, Rule: e.Rule, Name: e.Name, Promise: e.Promise, Cause: e.Why, Should: e.Should, API: e.API, At: us(e.Gone), Steps: []Step{},
 		Partition: b.partitionNamed(e.Partition), Group: b.groupNamed(e.Group), Offset: e.Offset, Record: b.sendOf(e.Record),
 	}
 	act := -1

@@ -56,7 +56,7 @@ func TestAStaleReadIsNotLinearizable(t *testing.T) {
 	trytest.ExpectJSON(t, code, output, cli.ExitFail, "broken: {kind: not-linearizable, expected: '~<b>', events: [{kind: fault}, {kind: operation, api: read}]}")
 	d := pagetest.Read[timeline.Doc](t, filepath.Join(dir, "timeline.html"))
 	wrong := slices.IndexFunc(d.Requests, func(q timeline.Request) bool { return q.Wrong })
-	if len(d.Requests) < 2 || wrong < 0 || d.Nodes[d.Requests[wrong].From].Name != "client-1" || d.Nodes[0].Kind == "broker" || len(d.Partitions) > 0 {
+	if len(d.Requests) < 2 || wrong < 0 || d.Nodes[d.Requests[wrong].From].Name != "client-1" || len(d.Nodes) != 4 || len(d.Partitions) > 0 {
 		t.Errorf("the timeline has the operations %+v, the nodes %+v and %d partitions", d.Requests, d.Nodes, len(d.Partitions))
 	}
 }

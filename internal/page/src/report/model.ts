@@ -66,6 +66,8 @@ export interface Story {
   promise?: string;
   headline: string;
   cause?: string;
+  expected?: string;
+  actual?: string;
   intro?: string[];
   steps?: Step[];
   should?: string;

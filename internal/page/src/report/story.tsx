@@ -32,12 +32,13 @@ export function StoryView({ trial, story, route, dark }: { trial: Trial; story: 
     <nav aria-label="Failures and warnings"><a href={address({ ...route, story: '' })}>← Report</a>{neighbour(-1, 'Previous')}{neighbour(1, 'Next')}</nav>
     <p id="result" class={state}>
       <Sign state={state} />{kind}
-      {story.rows && <span>in the {trial.doc.unit}{story.rows.length > 1 && 's'} <RowLinks trial={trial} names={story.rows} /></span>}
-      {bug && <a href={address({ ...route, story: trial.numberOf(bug) })}>All scenarios with this bug →</a>}
+      {story.rows && <span>in the {trial.doc.unit}{story.rows.length > 1 && 's'} <RowLinks trial={trial} names={story.rows} />
+        {bug && <> · <a href={address({ ...route, story: trial.numberOf(bug) })}>all scenarios with this bug</a></>}</span>}
     </p>
     <h1 class={story.headline.length > 150 ? 'long' : undefined}><Headline text={story.headline} /></h1>
     <div id="told">
       <div>
+        {(['expected', 'actual'] as const).map((label) => story[label] && <p class="field"><b>{label}:</b> {story[label]}</p>)}
         <Field label="cause" text={story.cause} />
         <Field label="fix" text={story.should} />
         {story.intro?.map((text) => <p class="remark">{text}</p>)}

@@ -87,6 +87,7 @@ export interface Story {
   promise: string; // what Kafka guarantees, one short sentence
   cause?: string;
   should?: string;
+  api?: string; // of the request that is a service's wrong act
   at: number; // instant of the wrong act, or of the loss
   steps: Step[];
   partition: number; // the one that the story is about

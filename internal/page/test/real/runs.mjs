@@ -76,6 +76,7 @@ test('a Go test has the events, the cause and the fault ends of its report', asy
   assert.deepEqual(await rowTimes(page, 'ends: hold heartbeat'), ['4.400']);
   const healed = (Math.floor(/([\d.]+)s n0 fault heal-all/.exec(read('gotest/**/*.trace'))[1] * 1e3 + 1e-6) / 1e3).toFixed(3);
   assert.deepEqual([await rowTimes(page, 'all faults end'), await rowTimes(page, 'ends: slowdisk n1')], [[healed], [healed]]);
+  assert.equal(await page.locator('#requests .bad').count(), 0, 'no request is to blame');
   await page.fill('#find', 'lost');
   await shows(page, '#found', /^1 of \d\d/);
   await shows(page, '#record .bad', 'it is lost');
@@ -117,6 +118,7 @@ test('each failed scenario has its own run', async (t) => {
   await page.click('#findings .open');
   await frame.locator('html[data-ready]').waitFor();
   assert.deepEqual(await stepsIn(page, '.steps li'), eventsIn(text));
+  assert.match(await frame.locator('#requests .bad b').innerText(), / OffsetCommit$/);
   await frame.locator('#find').fill(/key ("[^"]+")/.exec(text)[1]);
   await shows(frame, '#record', /orders-\d@\d+/.exec(text)[0]);
   await shows(frame, '#record .bad', 'was lost');
@@ -140,14 +142,15 @@ test('each failed scenario has its own run', async (t) => {
 });
 
 test('a history that is not linearizable shows its conflict and its fault, and no Kafka', async (t) => {
-  const page = await show(t, 'store/simrun-try/situations.html'), events = eventsIn(read('store/report.txt')), frame = page.frameLocator('iframe');
+  const page = await show(t, 'store/simrun-try/situations.html'), text = read('store/report.txt'), events = eventsIn(text), frame = page.frameLocator('iframe');
   assert.match(await page.innerText('#result'), /FAIL/);
   await page.click('#findings .open');
   await frame.locator('html[data-ready]').waitFor();
   assert.deepEqual(await stepsIn(page, '.steps li'), events);
+  assert.deepEqual((await page.locator('.field').allTextContents()).map(plain), text.match(/^(expected|actual): .*/gm).map(plain));
   const operations = events.filter((e) => /: (read|write|cas) /.test(e));
   assert.deepEqual((await frame.locator('#requests time').allTextContents()).map(parseFloat), operations.map(parseFloat));
   await draws(frame, /^client-1: read .* returned/m);
   await draws(frame, /^(cut|clog|slow) /m);
-  assert.doesNotMatch((await drawn(frame)).map((x) => x.text).join(' ') + await frame.locator('main').innerText(), /Broker|unused|\bn1\b/);
+  assert.doesNotMatch((await drawn(frame)).map((x) => x.text).join(' ') + await frame.locator('main').innerText(), /Broker|unused|reader|\bn1\b/);
 });

@@ -82,7 +82,7 @@ function commitsOf(run: Run, node: number): number[] {
 function commits(s: Scene, r: Row): void {
   const { run, axis, pen, view } = s, { commits: c } = run, y = r.y + 14;
   const mine = commitsOf(run, r.node).filter((i) => axis.sees(c.t[i]) && (view.only < 0 || c.partition[i] === view.only));
-  const act = run.doc.story.steps.find((step) => step.wrong && / committed offset \d/.test(step.text));
+  const act = run.doc.story.steps.find((step) => step.wrong && run.doc.story.api === 'OffsetCommit');
   mine.forEach((i, k) => {
     const x = axis.x(c.t[i]), good = c.outcome[i] === acknowledged;
     const wrong = run.doc.violations.some((v) => v.client === r.node && v.partition === c.partition[i] && Math.abs(v.at - c.t[i]) < 5000)
