@@ -164,7 +164,7 @@ func (p *Page) story(rec *recording.Recording) explain.Story {
 		if r := found.Record; r.Topic != "" && !r.IsRequest() {
 			s.Partition, s.Offset = fmt.Sprintf("%s-%d", r.Topic, r.Partition), r.Offset
 		}
-		s.Steps, s.API = found.Steps(), map[EventKind]string{EvCommitted: "OffsetCommit", EvProduced: "Produce"}[found.WrongEvent().Kind]
+		s.Steps, s.API = found.Steps(), map[ledger.Kind]string{ledger.Committed: "OffsetCommit", ledger.Produced: "Produce"}[found.WrongEvent().Kind]
 		return s
 	}
 	if found != nil && len(found.Events) > 0 && strings.HasPrefix(p.Key, found.Key()) {
