@@ -29,6 +29,7 @@ func newCoroutine(main func(), patience time.Duration, lockedCaller bool) *corou
 			ended := make(chan struct{})
 			go func() { // a goroutine of its own, because iter.Pull would pass runtime.Goexit on to the simulation
 				defer close(ended)
+				co.beginTurn()
 				defer co.endTurn()
 				main()
 			}()
@@ -53,7 +54,6 @@ func (co *coroutine) unlocked(f func()) {
 
 // resume runs the coroutine until it suspends itself or ends. It returns false if that takes longer than the patience.
 func (co *coroutine) resume() bool {
-	co.deadline.Store(int64(time.Since(co.created) + co.patience))
 	co.unlocked(func() { co.next() })
 	return !co.stuck
 }
@@ -62,7 +62,11 @@ func (co *coroutine) resume() bool {
 func (co *coroutine) suspend() {
 	co.endTurn()
 	co.yield(struct{}{})
+	co.beginTurn()
 }
+
+// beginTurn is called by the coroutine, so that watch never yields before the simulation has switched to it.
+func (co *coroutine) beginTurn() { co.deadline.Store(int64(time.Since(co.created) + co.patience)) }
 
 // endTurn blocks forever if the simulation has already given up on this turn.
 func (co *coroutine) endTurn() {
