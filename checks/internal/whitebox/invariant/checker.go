@@ -128,7 +128,7 @@ type registration struct {
 	replicas, isr, elr          []int32
 	adding                      []int32
 	dirs                        [][16]byte // log directory of each replica, in the order of replicas
-	movedDir                    bool       // the record assigned a directory, after which Kafka holds no election
+	dirChanged                  bool       // a directory was assigned or registered again, after which Kafka holds no election
 	unclean                     bool       // the record is an unclean election, and the checker has seen the one before it
 }
 

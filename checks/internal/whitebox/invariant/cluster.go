@@ -38,7 +38,7 @@ func (c *Checker) onPartition(n int, f *view.PartitionRegistered) {
 	p.reg = registration{
 		known: !f.Removed, removed: f.Removed, offset: f.Offset, leader: f.Leader, leaderEpoch: f.LeaderEpoch, partitionEpoch: f.PartitionEpoch,
 		replicas: slices.Clone(f.Replicas), isr: slices.Clone(f.ISR), elr: slices.Clone(f.ELR), adding: slices.Clone(f.Adding), dirs: f.Dirs,
-		movedDir: !slices.Equal(f.Dirs, was.dirs), unclean: f.Unclean && f.PartitionEpoch == was.partitionEpoch+1,
+		dirChanged: !slices.Equal(f.Dirs, was.dirs), unclean: f.Unclean && f.PartitionEpoch == was.partitionEpoch+1,
 	}
 	p.changedAt = c.now
 	if !f.Removed && (p.fewestReplicas == 0 || len(f.Replicas) < p.fewestReplicas) {
@@ -241,6 +241,11 @@ func (c *Checker) onBroker(n int, f *view.BrokerRegistered) {
 	}
 	if !fresh {
 		c.checkFencing(b, f)
+	}
+	if !fresh && len(f.Dirs) > len(b.dirs) { // a delayed BrokerRegistration lists a failed directory again
+		for _, p := range c.parts {
+			p.reg.dirChanged = p.reg.dirChanged || b.lacks(&p.reg)
+		}
 	}
 	unfenced := b.fenced && !f.Fenced && b.registered
 	b.registered, b.epoch, b.incarnID, b.fenced, b.stopping, b.dirs = true, f.Epoch, f.Incarnation, f.Fenced, f.Stopping, f.Dirs

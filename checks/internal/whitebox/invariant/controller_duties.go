@@ -100,7 +100,7 @@ func (c *Checker) checkLeadership(p *partition) {
 	if b := c.broker(p.reg.leader); b != nil && b.caughtUp[b.epoch] && b.lacks(&p.reg) {
 		c.r.v12.Fail(-1, c.now, []string{p.name}, "n%d still leads %s, although the metadata says that the log directory of its replica has failed", b.id, p.name)
 	}
-	if p.reg.leader >= 0 || p.reg.movedDir {
+	if p.reg.leader >= 0 || p.reg.dirChanged {
 		return
 	}
 	candidates := p.reg.isr

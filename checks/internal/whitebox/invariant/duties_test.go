@@ -116,6 +116,18 @@ func TestDutiesOfTheController(t *testing.T) {
 				return view.BrokerRegistered{Offset: o, ID: 1, Epoch: 1, Incarnation: [16]byte{1, 1}, Dirs: [][16]byte{{9}}}
 			})
 		}},
+		{name: "a delayed registration lists the failed directory again", events: func(w *world) {
+			registers := func(dirs ...[16]byte) {
+				w.commit(func(o int64) engine.Fact {
+					return view.BrokerRegistered{Offset: o, ID: 2, Epoch: 2, Incarnation: [16]byte{2, 2}, Dirs: dirs}
+				})
+			}
+			registers([16]byte{9})
+			w.isr(-1, 1, 2)
+			w.part().reg.dirs = [][16]byte{{1}, {2}, {3}}
+			w.fact(1, view.BrokerContact{Epoch: 1, ID: 2, BrokerEpoch: 2})
+			registers([16]byte{9}, [16]byte{2})
+		}},
 		{name: "W2 a needless unclean election", want: []string{"W2"}, events: func(w *world) {
 			w.isr(1, 0, 1, 2)
 			w.commit(func(o int64) engine.Fact {
