@@ -5,6 +5,8 @@
 //
 //   - nobody may change the bytes that this package returns, or those passed to String
 //   - faults never reach them: the network and the disks have their own bytes
+//
+// Not here: the copy that all disks share (disk/simdisk).
 package intern
 
 import (
