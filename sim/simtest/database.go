@@ -201,6 +201,7 @@ func (c *Cluster) commit(tx *Tx, machine string, err error) (done bool, _ error)
 		}
 	}
 	maps.Copy(db.values, tx.written)
+	delete(db.lastRead, machine)
 	db.log = append(db.log, tx.statement(machine, c.Now()))
 	for _, x := range tx.effects {
 		x.of.add(x.id, machine)

@@ -98,3 +98,13 @@ func TestACauseNamesNoKillThatCameLongAfterTheWork(t *testing.T) {
 	s.fault("kill app-1 for 1s", time.Second)
 	cites(t, s.broken(AtLeastOnce), causes.EarlyCommit, ledger.Consumed, ledger.Committed)
 }
+
+func TestAKillOfABrokerAtASendIsNoKillOfTheService(t *testing.T) {
+	s := started(t)
+	s.fetch("app-1", 1)
+	s.unanswered("app-1", 1)
+	s.commit("app-1", 2, 0)
+	s.fault("kill n1 before send of app-1 for 1s", time.Second)
+	s.disconnect("app-1")
+	cites(t, s.broken(AtLeastOnce), causes.CommitBeforeAck, ledger.Consumed, ledger.Produced, ledger.Committed)
+}

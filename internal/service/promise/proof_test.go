@@ -169,7 +169,7 @@ func TestAStallStartsFromTheErrorAndTheThreadThatExited(t *testing.T) {
 	s.commit("app-1", 1, kerr.UnknownMemberID.Code)
 	failed := s.now + time.Second
 	s.check.Printed = func(string) []Printed {
-		return []Printed{{failed, "consumer failed"}, {failed + time.Minute, "health check: 0 errors"}}
+		return []Printed{{At: failed, Text: "consumer failed"}, {At: failed + time.Minute, Text: "health check: 0 errors"}}
 	}
 	s.check.ThreadExit = func(_ string, printed time.Duration) time.Duration {
 		return map[time.Duration]time.Duration{failed: failed + 1}[printed]

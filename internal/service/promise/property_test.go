@@ -80,7 +80,7 @@ func (p *play) make(m move) {
 		p.now += time.Second
 		for _, n := range m.Numbers {
 			line := []string{"hello", "an error", "an error in in-0@1"}[n]
-			p.printed[who] = append(p.printed[who], Printed{p.now, line})
+			p.printed[who] = append(p.printed[who], Printed{At: p.now, Text: line})
 			p.note(p.now, anyRecord, `output %s( x\d+)? %s$`, who, line)
 		}
 	case "store":

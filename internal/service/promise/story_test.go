@@ -62,7 +62,7 @@ func TestALossShowsTheDependencyAndWhatTheServiceSaid(t *testing.T) {
 	s.fault("stop cache for 30s", 30*time.Second)
 	s.now += 20 * time.Second
 	s.fetch("app-1", 1)
-	lines := []Printed{{0, "polled 1 record"}, {s.now + 5e6, "polled 7 record"}, {s.now + 6e6, "not stored: hunter2 is refused"}, {s.now + time.Hour, "error: later"}}
+	lines := []Printed{{At: 0, Text: "polled 1 record"}, {At: s.now + 5e6, Text: "polled 7 record"}, {At: s.now + 6e6, Text: "not stored: hunter2 is refused"}, {At: s.now + time.Hour, Text: "error: later"}}
 	s.commit("app-1", 2, 0)
 	s.fault("power db for 1s", time.Second)
 	s.check.Dependencies = func(string) []string { return []string{"db"} }
@@ -215,7 +215,7 @@ func TestAWrongOrderNamesTheRecordThatCameTooEarly(t *testing.T) {
 func TestAWrongResultNamesTheServiceThatHasFallenSilent(t *testing.T) {
 	s := started(t)
 	s.fault("stop app-1 for 1s", time.Second)
-	lines := []Printed{{s.now, "error: the stop is slow"}, {s.now + 5*time.Second, "error: the task has failed"}}
+	lines := []Printed{{At: s.now, Text: "error: the stop is slow"}, {At: s.now + 5*time.Second, Text: "error: the task has failed"}}
 	s.now += time.Minute
 	s.produce("load", "in", "c")
 	explain := func() *Failure {

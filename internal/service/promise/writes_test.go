@@ -68,7 +68,7 @@ func TestACommitIsNotBlamedIfTheRecordMayBeStored(t *testing.T) {
 	s.fault("kill app-1 for 1s", time.Second)
 	s.check.KeepsIn = func(string) []string { return []string{"its volume"} }
 	s.check.Wrote = func(string) []Printed {
-		return []Printed{{0, "old"}, {s.now - 1500*time.Millisecond, "state/1"}, {s.now, "later"}}
+		return []Printed{{At: 0, Text: "old"}, {At: s.now - 1500*time.Millisecond, Text: "state/1"}, {At: s.now, Text: "later"}}
 	}
 	tells(t, s.broken(AtLeastOnce), "file-write app-1 state/1\n", "doubt in-flight-or-dropped: [^\n]*its volume"+noFix)
 }
@@ -105,7 +105,7 @@ func TestAnErrorAfterAnAutomaticCommitIsToldAndTheCommitIsNotBlamed(t *testing.T
 	call := Call{At: s.now + time.Second, Machine: "app-1"}
 	s.check.Calls = func(string) []Call { return []Call{call} }
 	s.check.Printed = func(string) []Printed {
-		return []Printed{{0, "0 errors"}, {call.At + time.Second, "0 errors"}, {call.At + 4*time.Second, "store failed"}, {call.At + 9*time.Second, "another error"}}
+		return []Printed{{At: 0, Text: "0 errors"}, {call.At + time.Second, "0 errors"}, {call.At + 4*time.Second, "store failed"}, {call.At + 9*time.Second, "another error"}}
 	}
 	s.now += time.Minute
 	f := s.broken(AtLeastOnce)
