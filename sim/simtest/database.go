@@ -14,6 +14,7 @@ import (
 
 	"trial/faults"
 	"trial/internal/process"
+	"trial/internal/service/promise"
 	"trial/internal/wiretap"
 	"trial/sim/cluster/run"
 )
@@ -154,7 +155,7 @@ type database struct {
 	mu       sync.Mutex
 	values   map[string]*string
 	log      []*wiretap.Statement // the reads and the committed transactions, with their keys and values
-	failed   []*wiretap.Statement // after ErrUnknownOutcome
+	failed   []promise.Rollback   // after ErrUnknownOutcome
 	lastRead map[string][]string  // by machine
 	calls    map[string]int       // by machine
 	unsure   map[string][]bool    // by machine: whether its next transactions, whose outcome is unknown, are committed
@@ -192,9 +193,9 @@ func (c *Cluster) commit(tx *Tx, machine string, err error) (done bool, _ error)
 		db.unsure[machine], err = next[1:], ErrUnknownOutcome
 		c.line("%s gets ErrUnknownOutcome for a transaction that is %s", machine, map[bool]string{true: "committed", false: "not committed"}[next[0]])
 		if !next[0] {
-			failed := tx.statement(machine, c.Now())
+			failed := promise.Rollback{At: c.Now(), Machine: machine, Words: tx.statement(machine, c.Now()).Args}
 			for _, x := range tx.effects {
-				failed.Args = append(failed.Args, x.id)
+				failed.Words = append(failed.Words, x.id)
 			}
 			db.failed = append(db.failed, failed)
 			return true, err
@@ -205,6 +206,9 @@ func (c *Cluster) commit(tx *Tx, machine string, err error) (done bool, _ error)
 	db.log = append(db.log, tx.statement(machine, c.Now()))
 	for _, x := range tx.effects {
 		x.of.add(x.id, machine)
+		for i, r := range db.failed {
+			db.failed[i].Redone = r.Redone || slices.Contains(r.Words, x.id)
+		}
 	}
 	return true, err
 }
@@ -253,9 +257,9 @@ func (db *database) numbers() map[int64]bool {
 	return numbers
 }
 
-func (db *database) rolledBack() []*wiretap.Statement {
+func (db *database) rolledBack() []promise.Rollback {
 	defer db.lock()()
-	return slices.Clip(db.failed)
+	return slices.Clone(db.failed)
 }
 
 // disconnect breaks the connections of the machines that a fault has separated from the rest.

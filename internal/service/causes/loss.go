@@ -21,6 +21,7 @@ type lossRules struct {
 	holder   string // the last machine that had the record
 	// fetch is its last delivery, and release the step after which it did not come again. Each may be nil.
 	fetch, release *Entry
+	rollback       *Entry // its last transaction, if that was rolled back and attempts is empty
 }
 
 // Partial describes a record that has only some of its outputs.
@@ -169,6 +170,11 @@ func (t *lossRules) afterDelivery() (Loss, Claim) {
 		}
 		return LostInOutput, t.notRetried(t.attempts, nil)
 	}
+	if r := x.LastRollback(); r != nil && len(t.attempts) == 0 {
+		if t.rollback, t.attempted = t.rolledBack(r, x.Record), true; x.Got != nil && x.WentOnAfter(r) {
+			return GivenUp, t.droppedTransaction()
+		}
+	}
 	if x.Restarted != nil { // the service keeps its position elsewhere, so the rest of the timeline shows what it has stored
 		t.minor = claim(RestartedPast, Proof{"fetch": t.fetch, "end": t.ended(x.Got.Machine, x.Got.At), "start": t.add(x.Restarted.As(ledger.Positioned))})
 	}
@@ -186,6 +192,17 @@ func (t *lossRules) afterDelivery() (Loss, Claim) {
 		return Skipped, t.minor
 	}
 	return t.held()
+}
+
+// droppedTransaction is the cause if a process went on after the rollback.
+func (t *lossRules) droppedTransaction() Claim {
+	if t.x.Release == nil {
+		t.rollback.wrong(t.rollback.Machine)
+	} else {
+		t.addRelease()
+		t.dropDoubt(DoubtInFlight)
+	}
+	return claim(AttemptDropped, Proof{"attempt": t.rollback, "release": t.release})
 }
 
 // outputs adds the attempts to write the output. It returns the entry of the last one, or nil.

@@ -145,6 +145,11 @@ func (t *timeline) lastAttempt(all ledger.Attempts, id string) *Entry {
 	return e
 }
 
+// rolledBack adds a transaction for an input whose connection broke.
+func (t *timeline) rolledBack(r *ledger.Rollback, input ledger.Record) *Entry {
+	return t.add(ledger.Event{At: r.At, Kind: ledger.DBRollback, Machine: r.Machine}).with("connection-broke", input)
+}
+
 // firstFailure adds the first attempt for an input that seemed to fail before a time. It returns nil without one.
 func (t *timeline) firstFailure(r ledger.Record, before time.Duration) *Entry {
 	all := t.AttemptsFor(r, r.ID())

@@ -257,6 +257,8 @@ func (t *lossRules) withoutAttempt(proof Proof) (Loss, Claim) {
 	switch {
 	case r.Early:
 		return CommittedEarly, t.early(proof)
+	case t.rollback != nil: // it has tried, and may have meant to try again
+		return GivenUp, Claim{}
 	case marker != nil:
 		t.dropDoubt(DoubtInFlight)
 		return GivenUp, t.marked(*marker)

@@ -6,7 +6,6 @@ import (
 
 	"trial/checks/history"
 	"trial/internal/service/ledger"
-	"trial/internal/wiretap"
 	"trial/internal/xslices"
 )
 
@@ -159,13 +158,13 @@ func (t *timeline) overtaken(x *ledger.Reordering, done [2]*Entry) Claim {
 	}
 	r, before := x.Inputs[retried], x.Effects[retried].At
 	proof := Proof{"retried": noteRecord(r), "other": noteRecord(x.Inputs[other]), "failure": t.firstFailure(r, before)}
-	rolledBack := xslices.Find(t.RolledBack, func(s **wiretap.Statement) bool { return (*s).Sent < before && slices.Contains((*s).Args, r.ID()) })
+	rolledBack := xslices.Find(t.RolledBack, func(s *ledger.Rollback) bool { return s.At < before && slices.Contains(s.Words, r.ID()) })
 	switch a, b := x.Effects[0], x.Effects[1]; {
 	case proof["failure"] != nil:
 		return claim(RetryOvertaken, proof)
 	case retried == 0:
 	case rolledBack != nil:
-		proof["failure"] = t.add(ledger.Event{At: (*rolledBack).Sent, Kind: ledger.DBRollback, Machine: (*rolledBack).Machine}).with("connection-broke", r)
+		proof["failure"] = t.rolledBack(rolledBack, r)
 		return claim(RetryOvertaken, proof).as("overtook-rollback")
 	case done[0] != nil && done[1] != nil && a.Machine != "" && a.Machine == b.Machine && a.At <= b.At:
 		proof["early"], proof["late"] = done[0], done[1]

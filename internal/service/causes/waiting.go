@@ -110,6 +110,8 @@ func (t *lossRules) waiting() Claim {
 			t.firstTrouble(machine, since)
 			return claim(Retrying, why.Proof)
 		}
+	case t.rollback != nil && !isNewOwner:
+		why.Wording, why.Proof["attempt"] = "stalled-after-attempt", t.rollback
 	case t.Tap.LeavesOut(machine, r.In(), t.Now-ledger.LongIdle) && owner != nil && owner.Machine == machine && t.Revocation(machine, owner.At, t.Now) == nil:
 		why.Code, why.Wording = NotFetching, "partition-left-out"
 		why.Proof["owner"] = t.add(owner.As(ledger.Assigned))

@@ -42,8 +42,8 @@ type Sources struct {
 	LastSeen map[string]time.Duration
 	// Transactions are the committed ones of a database that the tap does not see. Their reads are statements of their own.
 	Transactions []*wiretap.Statement
-	// RolledBack are its transactions whose connection broke before their commit. They also name the ids of their side effects.
-	RolledBack []*wiretap.Statement
+	// RolledBack are its transactions whose connection broke before their commit.
+	RolledBack []Rollback
 	// Crashes are the ends of programs that no fault has caused.
 	Crashes []Crash
 	// Dependencies returns the machines that a machine needs for its work, and KeepsIn its databases and volumes.

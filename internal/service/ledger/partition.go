@@ -223,10 +223,23 @@ func (p *Partition) GroupCommits() []*ClientEvent {
 
 // CommitsOf returns a function that finds the first confirmed commit of the group past a record of any partition, or nil.
 func (p *Partition) CommitsOf() func(Record) *ClientEvent {
-	all := Partition{Events: xslices.Filter(p.GroupCommits(), Confirmed)}
+	rising := map[wiretap.Partition][]*ClientEvent{} // the commits that passed a record for the first time
+	for _, e := range p.GroupCommits() {
+		next := Record{Offset: -1}
+		if all := rising[e.In]; len(all) > 0 {
+			next.Offset = all[len(all)-1].Offset
+		}
+		if Confirmed(e) && Passes(next)(e) {
+			rising[e.In] = append(rising[e.In], e)
+		}
+	}
 	return func(r Record) *ClientEvent {
-		passes := Passes(r)
-		return all.Next(0, func(e *ClientEvent) bool { return e.In == r.In() && passes(e) })
+		all := rising[r.In()]
+		i, _ := slices.BinarySearchFunc(all, r.Offset+1, func(e *ClientEvent, offset int64) int { return cmp.Compare(e.Offset, offset) })
+		if i == len(all) {
+			return nil
+		}
+		return all[i]
 	}
 }
 

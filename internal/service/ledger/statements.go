@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"time"
 
 	"trial/internal/wiretap"
 	"trial/internal/xslices"
@@ -61,6 +62,43 @@ func (u Update) overlaps(v Update) bool {
 // IsRolledBack reports whether a statement changed data, and the database undid that.
 func IsRolledBack(x *wiretap.Statement) bool {
 	return x.Writes && x.Changed != 0 && !x.Declined && (x.UndoneBy != nil || x.Txn != nil && x.Txn.Ended > 0 && !x.Txn.Committed)
+}
+
+// Rollback is a transaction whose connection broke before its commit.
+type Rollback struct {
+	At      time.Duration
+	Machine string
+	Words   []string // the keys and values that it wrote, and the ids of its side effects
+	Redone  bool     // a later transaction has committed one of those side effects
+}
+
+// LastRollback returns the last transaction for the record by the machine that had it last, if that was rolled back and no other
+// has stored the record since. Otherwise it returns nil.
+func (x *Loss) LastRollback() *Rollback {
+	i := xslices.LastIndex(x.RolledBack, func(r Rollback) bool {
+		return r.Machine == x.Work.Machine && r.At >= x.Work.From && HasID(x.ID, r.Words...)
+	})
+	if i < 0 {
+		return nil
+	}
+	r := &x.RolledBack[i]
+	if r.Redone || slices.ContainsFunc(x.Transactions, func(s *wiretap.Statement) bool { return s.Sent >= r.At && Names(s, x.ID) }) {
+		return nil
+	}
+	return r
+}
+
+// WentOnAfter reports whether a process left a record behind after a rollback, although it had the time to try again: it committed
+// past the record, or it keeps its position outside Kafka and has finished a later record of the partition.
+func (x *Loss) WentOnAfter(r *Rollback) bool {
+	if commit := x.Release; commit != nil {
+		return commit.Machine == r.Machine && commit.At >= r.At && x.IsSameProcess(r.Machine, r.At, commit.At) && x.Interruption() == nil
+	}
+	first, ended := FirstEffects(x.Effects), x.FirstEnd(r.Machine, r.At)
+	return len(x.GroupCommits()) == 0 && ended > r.At+Lingering && slices.ContainsFunc(x.Inputs, func(later Record) bool {
+		did := first[later.ID()]
+		return later.In() == x.Record.In() && later.Offset > x.Record.Offset && did.Machine == r.Machine && r.At < did.At && did.At < ended
+	})
 }
 
 // Stored is what databases show of a lost record that a service had stored.

@@ -26,6 +26,7 @@ type (
 	FaultStep  = ledger.FaultStep
 	FaultSteps = ledger.FaultSteps
 	Rerun      = ledger.Rerun
+	Rollback   = ledger.Rollback
 	Data       = ledger.Data
 	Symptom    = identity.Symptom
 	Sign       = identity.Sign

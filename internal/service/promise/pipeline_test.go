@@ -1,6 +1,7 @@
 package promise
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -45,6 +46,32 @@ func TestALossBehindAnOutboxBlamesTheLastServiceThatHadTheRecord(t *testing.T) {
 			cites(t, f, causes.MarkedEarly, ledger.Statement, ledger.Statement, ledger.FaultInjected)
 		} else {
 			cites(t, f, "")
+		}
+	}
+}
+
+func TestARolledBackTransactionCountsAsAnAttempt(t *testing.T) {
+	for name, c := range map[string]struct {
+		then func(*scene)
+		want causes.Code
+	}{
+		"it goes on":           {func(s *scene) { s.fetch("app-1", 1); s.write("app-1", 1) }, causes.AttemptDropped},
+		"it commits":           {func(s *scene) { s.goesOn("app-1") }, causes.AttemptDropped},
+		"it does nothing more": {func(*scene) {}, causes.Stalled},
+		"it is killed":         {func(s *scene) { s.goesOn("app-1"); s.fault("kill app-1 for 1s", time.Second) }, ""},
+		"it tries again":       {func(s *scene) { s.check.RolledBack[0].Redone = true; s.goesOn("app-1") }, causes.NoOutput},
+	} {
+		s := newScene(t, "a", "b")
+		s.assign("app-1", false)
+		s.fetch("app-1", 0)
+		s.now += time.Second
+		s.check.RolledBack = []Rollback{{At: s.now, Machine: "app-1", Words: []string{"a"}}}
+		c.then(s)
+		s.now += time.Hour
+		f := s.broken(AtLeastOnce)
+		if (f.Code == causes.AttemptDropped) != (c.want == causes.AttemptDropped) || (f.Loss == causes.StillWaiting) != (c.want == causes.Stalled) ||
+			strings.Contains(f.Text(), "connection broke") == (c.want == causes.NoOutput) || strings.Contains(f.Text(), "no attempt") {
+			t.Errorf("%s: got %s, want %s:\n%s", name, f.Code, c.want, f.Text())
 		}
 	}
 }

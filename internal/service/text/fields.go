@@ -159,13 +159,16 @@ var releases = map[ledger.Kind]struct{ noun, did, didEarly string }{
 	ledger.Requested: {"response", "answered the request", "answered the request before its work on it was durable"},
 }
 
-var attemptNouns = map[ledger.Kind]string{ledger.Produced: "send", ledger.Called: "call", ledger.Statement: "statement", ledger.Processed: "effect"}
+var attemptNouns = map[ledger.Kind]string{ledger.Produced: "send", ledger.Called: "call", ledger.Statement: "statement", ledger.Processed: "effect",
+	ledger.DBRollback: "database transaction"}
 
 // result ends a sentence whose subject is an attempt.
 func result(e ledger.Event) string {
 	switch isSend, broker := e.Kind == ledger.Produced, cmp.Or(e.Peer, "the broker"); {
 	case isSend && e.Error != "":
 		return "got " + e.Error + " from " + broker
+	case e.Kind == ledger.DBRollback:
+		return "failed (its connection broke)"
 	case e.Acks == "0":
 		return "asked for no response (acks=0)"
 	case e.Outcome == ledger.NoResponse:

@@ -195,7 +195,7 @@ func templateFor(e *causes.Entry) string {
 		return either(e.Shared, "no member of share group {group} acquired it",
 			either(e.Machine != "", "{machine} had not received {place}", "no consumer received it[ as a member of group {group}]"))
 	case ledger.NotRetried:
-		return either(e.Topic != "", "{machine} moved on to {place} without resending that output", "{machine} kept running, and never sent that output again")
+		return either(e.Topic != "", "{machine} wrote a later output, {place}, without resending the failed one", "{machine} kept running, and never sent that output again")
 	}
 	return ""
 }
