@@ -19,7 +19,7 @@ import (
 	"trial/sim/cluster/world"
 )
 
-const askerID engine.NodeID = 999
+const askerID engine.NodeID = plan.AskerID
 
 // respondsWithin is longer than the timeouts in the requests.
 const respondsWithin = 10 * clock.Second

@@ -9,6 +9,7 @@ const (
 	firstGuest   = 801 // external clients
 	SetupID      = 901 // creates the topics
 	DumpID       = 902 // does the final read
+	AskerID      = 999 // probes the features of another engine
 	moreGuests   = 1001
 	moreManual   = 2001
 )

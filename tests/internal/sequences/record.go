@@ -109,7 +109,7 @@ func Record(seed uint64, e *plan.Engine) (rec *oracle.Recording, output string, 
 		return nil, "", err
 	}
 	p.Engine = e
-	w := world.New(&p, world.Hooks{Spare: 1, OnFault: func(checks.FaultEvent) {}})
+	w := world.New(&p, world.Hooks{Staged: true, OnFault: func(checks.FaultEvent) {}})
 	run.StartEngine(w)
 	if v := w.Violation(); v != nil {
 		return nil, "", v
