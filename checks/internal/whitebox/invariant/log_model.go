@@ -91,7 +91,7 @@ type replica struct {
 	// misplaced is the weakness by which the replica is eligible without the committed records. announced is the one that a
 	// controller has reported for a decision which no node has applied yet.
 	misplaced, announced weakness.Kind
-	unregistered         int32        // 1 + the leader epoch in which it leads before its registration; else 0
+	unregistered         int32        // 1 + the leader epoch in which this process has led before its registration; else 0
 	overwritten          checks.Range // offsets at which such a leader has replaced records that it had lost
 	wrongEpochs          bool         // such a leader has begun its epoch below the end of an earlier one
 	matchedBeforeLoss    int64        // match before a loss ended the era; its election restores these records

@@ -64,7 +64,7 @@ func (c *Checker) leaderOf(node int32, p *partition) *replica {
 	if p == nil {
 		return nil
 	}
-	if r := p.rep(c.node(node)); r.open && r.leading && r.unregistered == 0 && r.corruptedBy.kind == 0 {
+	if r := p.rep(c.node(node)); r.open && r.leading && !r.leadsUnregistered() && r.corruptedBy.kind == 0 {
 		return r
 	}
 	return nil

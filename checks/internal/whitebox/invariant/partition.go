@@ -20,7 +20,7 @@ func (c *Checker) onAppended(n int, f *view.Appended) {
 	if p.cleaned != nil && !f.AsLeader {
 		c.checkCopied(n, p, r, f)
 	}
-	if f.AsLeader && r.unregistered > 0 {
+	if f.AsLeader && r.unregistered == f.LeaderEpoch+1 { // on a slow disk, the append may end after its leadership
 		c.onUnregisteredAppend(n, p, f.Batch)
 	}
 	o, other := p.register(n, f.Batch)
@@ -154,10 +154,7 @@ func (c *Checker) onLeader(n int, f *view.BecameLeader) {
 		c.r.w6.Fail(-1, c.now, p.where(f.HW), "n%d became leader of %s in leader epoch %d with high watermark %d, but its log end offset is %d",
 			c.id(n), p.name, f.LeaderEpoch, f.HW, f.Start)
 	}
-	if r.unregistered != f.LeaderEpoch+1 {
-		r.unregistered = 0
-	}
-	r.wrongEpochs = r.wrongEpochs || r.unregistered > 0 && p.beginsEarly(f.LeaderEpoch, r.end)
+	r.wrongEpochs = r.wrongEpochs || r.leadsUnregistered() && p.beginsEarly(f.LeaderEpoch, r.end)
 	if c.leadsWithoutRecords(p, r) {
 		return // no client or follower can reach it, and its registration ends its leader epoch
 	}
@@ -185,7 +182,7 @@ func (c *Checker) onFollower(n int, f *view.BecameFollower) {
 	p := c.part(&f.TP)
 	r := p.rep(n)
 	r.seen, r.open, r.leading, r.hwGiven = true, true, false, false
-	r.epoch, r.hw, r.unregistered = f.LeaderEpoch, f.HW, 0
+	r.epoch, r.hw = f.LeaderEpoch, f.HW
 	r.tookRole(f.PartitionEpoch)
 	if p.isComplete() {
 		c.checkCovered(n, p, f.HW, "became follower")

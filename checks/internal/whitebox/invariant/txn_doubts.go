@@ -46,7 +46,7 @@ func (c *Checker) onTxnWeakness(n int, f *view.Weakness) {
 
 // doubtLoaded doubts all ids of an unregistered coordinator that lacks committed records.
 func (c *Checker) doubtLoaded(n int, p *partition, f *view.TxnCoordinatorState) {
-	if r := p.rep(n); r.unregistered > 0 && r.match < p.trueHW {
+	if r := p.rep(n); r.leadsUnregistered() && r.match < p.trueHW {
 		for i := range f.Txns {
 			c.doubt(n, p, f.Epoch, weakness.UnregisteredLeader, f.Txns[i].ID, f.Txns[i].ProducerID)
 		}

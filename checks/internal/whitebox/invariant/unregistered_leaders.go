@@ -13,6 +13,8 @@ import (
 // write then. If it has lost records, they get the offsets and the leader epoch of the lost ones, so the next leader can't tell that
 // this replica differs from its own.
 
+func (r *replica) leadsUnregistered() bool { return r.leading && r.unregistered == r.epoch+1 }
+
 // explainByUnregistered is checks.Findings.Explain. It covers the replica of the node whose fact is being checked.
 func (c *Checker) explainByUnregistered(rule, name string) weakness.Kind {
 	const k = weakness.UnregisteredLeader
@@ -21,7 +23,7 @@ func (c *Checker) explainByUnregistered(rule, name string) weakness.Kind {
 		if n < 0 || n >= len(p.reps) || !k.ExcusesIn(weakness.Replica, rule) {
 			continue
 		}
-		if r := &p.reps[n]; r.diverges() || r.unregistered > 0 && r.leading && r.match < p.trueHW || r.wrongEpochs && rule == "W19" {
+		if r := &p.reps[n]; r.diverges() || r.leadsUnregistered() && r.match < p.trueHW || r.wrongEpochs && rule == "W19" {
 			return k
 		}
 	}
@@ -41,7 +43,7 @@ func (l *logModel) beginsEarly(epoch int32, start int64) bool {
 
 // leadsWithoutRecords excuses W2 for an unregistered leader that lacks committed records.
 func (c *Checker) leadsWithoutRecords(p *partition, r *replica) bool {
-	return r.unregistered > 0 && r.match < p.trueHW && c.f.Excuse(weakness.UnregisteredLeader, "W2")
+	return r.leadsUnregistered() && r.match < p.trueHW && c.f.Excuse(weakness.UnregisteredLeader, "W2")
 }
 
 // onUnregisteredAppend notes a batch that takes the place of records which the leader has lost.

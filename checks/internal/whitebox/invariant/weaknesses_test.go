@@ -96,6 +96,23 @@ func TestADeposedLeaderRestoresNoRecords(t *testing.T) {
 	}
 }
 
+func TestAnUnregisteredLeaderFinishesItsAppendAsAFollower(t *testing.T) {
+	for epoch, excused := range map[int32]bool{0: true, 1: false} {
+		w := newWorld(checks.Config{})
+		w.replicated(1, 0, 2, 3)
+		w.fact(1, view.Weakness{Kind: weakness.UnregisteredLeader, TP: tp, Replica: 1})
+		w.isr(2, 1, 2, 3)
+		w.lead(2, 1)
+		w.follow(1, 2, 1)
+		w.replicated(2, 1, 3)
+		w.fact(1, view.Appended{TP: tp, Batch: view.Batch{Base: 1, Last: 1, LeaderEpoch: epoch, CRC: 7}, AsLeader: true, Producer: view.ProducerBatch{ID: -1}})
+		w.fact(1, view.HWMoved{TP: tp, LeaderEpoch: 1, To: 2, End: 2})
+		if got := w.broken(t); slices.Contains(got, "W22") == excused {
+			t.Errorf("an append in leader epoch %d: broken rules %v", epoch, got)
+		}
+	}
+}
+
 // The leader has overwritten one offset, and its cleaner has removed the record at offset 0.
 func TestAFollowerCopiesOverwrittenRecordsAfterACompactedGap(t *testing.T) {
 	for overwritten, want := range map[int64][]string{1: nil, 2: {"W22"}} {
