@@ -86,10 +86,7 @@ func (p *Producer) Send(m *Message) error {
 		return ErrRecordTooLarge
 	}
 	if p.txn != nil && p.txn.state != txnOpen {
-		if p.txn.state == txnMustAbort {
-			return ErrMustAbort
-		}
-		return ErrNoTransaction
+		return p.txn.refusal()
 	}
 	if !p.HasRoom(m) {
 		return ErrBufferFull

@@ -135,6 +135,20 @@ func failed(code int16, unknown bool) TxnResult {
 	return r
 }
 
+// refusal returns why nothing can be added to a transaction. As in Java, an earlier error comes before the lack of a transaction
+// (TransactionManager.maybeFailWithError). t may be nil.
+func (t *txn) refusal() error {
+	switch {
+	case t == nil:
+		return ErrNotTransactional
+	case t.state == txnMustAbort:
+		return ErrMustAbort
+	case t.state == txnFatal:
+		return ErrFenced
+	}
+	return ErrNoTransaction
+}
+
 // BeginTransaction opens a transaction. All messages sent from now on belong to it.
 func (p *Producer) BeginTransaction() error {
 	switch t := p.txn; {

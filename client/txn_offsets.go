@@ -25,7 +25,7 @@ func (p *Producer) SendOffsets(offsets []GroupOffset, m GroupMember, done func(r
 	t := p.txn
 	if t == nil || t.state != txnOpen {
 		p.c.later(func() {
-			done(TxnResult{Outcome: history.Fail, Err: ErrNoTransaction, MustAbort: t != nil && t.state == txnMustAbort})
+			done(TxnResult{Outcome: history.Fail, Err: t.refusal(), MustAbort: t != nil && t.state == txnMustAbort})
 		})
 		return
 	}

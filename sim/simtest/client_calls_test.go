@@ -182,3 +182,26 @@ func TestPollNamesAMissingACL(t *testing.T) {
 		})
 	}
 }
+
+func TestSendOffsetsReportsTheFailedSend(t *testing.T) {
+	_, _, o := try(t, Config{Topics: []Topic{{Name: "orders"}, {Name: "bills"}}, Brokers: 1}, func(c *Cluster) error {
+		err := errors.New("the service has not sent its offsets")
+		c.Service("app", 1, func(p *Process) error {
+			in, out := p.GroupConsumer("g", "orders", Earliest, ManualCommit), p.TransactionalProducer("t")
+			for len(in.Poll(time.Second)) == 0 {
+			}
+			c.Fault("deny write to app-1 for 5s")
+			p.Sleep(time.Second)
+			out.Begin()
+			out.Send("bills", "", "v")
+			out.Flush()
+			err = out.SendOffsets(in).Err()
+			return nil
+		})
+		send(c)
+		c.RunFor(time.Minute)
+		c.Check(errors.Is(err, client.ErrMustAbort) && errors.Is(err, kerr.TopicAuthorizationFailed), "SendOffsets: %v", err)
+		return nil
+	})
+	says(t, o, "")
+}

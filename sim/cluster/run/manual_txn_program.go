@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -192,16 +193,14 @@ func (l *txnProgram) sendOffsets(x *transaction, g *GroupConsumer, state polledS
 			if l.c != c {
 				return
 			}
+			err := x.explain(r.Err)
 			if r.Outcome != history.OK {
-				if cause := x.cause(); cause != nil {
-					x.fail(cause)
-				}
-				x.fail(r.Err)
+				x.fail(cmp.Or(x.cause(), err))
 				if !r.MustAbort {
-					l.breakWith(r.Err)
+					l.breakWith(err)
 				}
 			}
-			l.finish(a, r.Err, r.Outcome == history.Info)
+			l.finish(a, err, r.Outcome == history.Info)
 			next()
 		})
 	})
@@ -230,7 +229,7 @@ func (l *txnProgram) sendEnd(x *transaction, commit bool, a *Asked, next func())
 		return
 	case l.broken != nil:
 		x.closed = true
-		l.finish(a, fmt.Errorf("%w: %w", client.ErrFenced, l.broken), false)
+		l.finish(a, because(client.ErrFenced, l.broken), false)
 		return
 	case commit && x.err != nil:
 		l.finish(a, fmt.Errorf("%w: %w", client.ErrMustAbort, x.err), false)
@@ -267,18 +266,23 @@ func (l *txnProgram) sendEnd(x *transaction, commit bool, a *Asked, next func())
 
 // refusal returns the error of a further call in a transaction that has failed, or else nil.
 func (x *transaction) refusal() error {
-	if x.err == nil || x.number == 0 || errors.Is(x.err, client.ErrMustAbort) {
+	if x.err == nil || x.number == 0 {
 		return x.err
 	}
-	return fmt.Errorf("%w: %w", client.ErrMustAbort, x.err)
+	return because(client.ErrMustAbort, x.err)
 }
 
-// explain adds the cause to the error of a record that the client has refused or dropped because of an earlier error. x may be nil.
+// explain adds the cause to the error of a record or call that the client has refused because of an earlier error. x may be nil.
 func (x *transaction) explain(err error) error {
-	if x == nil || err != client.ErrMustAbort && err != client.ErrAborted {
+	if x == nil || err != client.ErrMustAbort && err != client.ErrAborted && err != client.ErrFenced {
 		return err
 	}
-	switch cause := x.cause(); {
+	return because(err, x.cause())
+}
+
+// because wraps an error and its cause, which may be nil or may already wrap it.
+func because(err, cause error) error {
+	switch {
 	case cause == nil:
 		return err
 	case errors.Is(cause, err):
