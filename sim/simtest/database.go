@@ -192,6 +192,7 @@ func (c *Cluster) commit(tx *Tx, machine string, err error) (done bool, _ error)
 	if next := db.unsure[machine]; len(next) > 0 {
 		db.unsure[machine], err = next[1:], ErrUnknownOutcome
 		c.line("%s gets ErrUnknownOutcome for a transaction that is %s", machine, map[bool]string{true: "committed", false: "not committed"}[next[0]])
+		c.noteBrokenConnection(machine)
 		if !next[0] {
 			failed := promise.Rollback{At: c.Now(), Machine: machine, Words: tx.statement(machine, c.Now()).Args}
 			for _, x := range tx.effects {
@@ -211,6 +212,15 @@ func (c *Cluster) commit(tx *Tx, machine string, err error) (done bool, _ error)
 		}
 	}
 	return true, err
+}
+
+// noteBrokenConnection logs ErrUnknownOutcome as a fault. A machine gets it at its next write, which may come long after the
+// network has healed, and may exit or rewind then.
+func (c *Cluster) noteBrokenConnection(machine string) {
+	reset, now := faults.Fault{Action: faults.Reset, Left: []faults.Target{{Node: machine}}, Right: []faults.Target{{Node: faults.Rest}}}, c.Now()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.faultLog.Add(now, reset, []string{machine})
 }
 
 // statement returns the writes of a transaction as the tap has those of other databases.

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"trial/internal/service/exits"
 )
 
 // ledgerTest stores orders. store gets a function that runs one transaction.
@@ -92,6 +94,31 @@ func TestTransactionsUnderFaults(t *testing.T) {
 			_, _, o := try(t, oneBroker, x.test)
 			says(t, o, x.want)
 		})
+	}
+}
+
+func TestAnExitOnALateUnknownOutcomeIsNoWarning(t *testing.T) {
+	for writes, want := range map[bool]int{true: 0, false: 1} {
+		_, _, o := try(t, oneBroker, func(c *Cluster) error {
+			exited := false
+			c.Service("app", 1, func(p *Process) error {
+				if exited {
+					return nil
+				}
+				p.Sleep(2 * time.Minute)
+				if exited = true; !writes {
+					return errors.New("tired")
+				}
+				return c.Transaction(context.Background(), 0, func(tx *Tx) error { tx.Set("k", "v"); return nil })
+			})
+			send(c)
+			c.Fault("reset app-1 | rest")
+			c.RunFor(3 * time.Minute)
+			return nil
+		})
+		if got := exits.Warnings(o.Repaired.Exits, nil); len(o.Repaired.Exits) != 1 || len(got) != want {
+			t.Errorf("want %d warnings for %+v, got %+v", want, o.Repaired.Exits, got)
+		}
 	}
 }
 
