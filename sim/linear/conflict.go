@@ -31,6 +31,46 @@ type conflict[I, O comparable] struct {
 	rest int               // how many others may be part of the conflict
 }
 
+// nearOps are the numbers of operations that conflictNear looks at. With many clients, only the first is affordable.
+var nearOps = []int{12, 64}
+
+// leastLong is the length below which a history is searched only as a whole.
+const leastLong = 256
+
+// conflictNear looks for a conflict where the search of a long history got stuck, and returns nil if it finds none. To refute a whole
+// history, a search must backtrack through every earlier order. This one keeps only the outcomes of the n latest operations and of
+// those that they may have observed, such as the write of a stale value. Forgetting the others can't create a conflict.
+func (h *history[I, O]) conflictNear(ops []operation[I, O], reached, limit int64, n int) *conflict[I, O] {
+	calls := xslices.Filter(xslices.Map(ops, func(o operation[I, O]) int64 { return o.call }), func(call int64) bool { return call <= reached })
+	if len(calls) < leastLong {
+		return nil
+	}
+	slices.Sort(calls)
+	weaker := slices.Clone(ops)
+	for i, o := range weaker {
+		if o.call > reached || o.ret < calls[len(calls)-n] {
+			weaker[i].ret = never
+		}
+	}
+	observed := map[int64]bool{}
+	for _, o := range h.prepare(slices.Clone(weaker)).ops {
+		observed[o.Call] = true
+	}
+	if len(observed) > len(calls)/2 { // the model can't tell
+		return nil
+	}
+	for i, o := range ops {
+		if observed[o.call] {
+			weaker[i] = o
+		}
+	}
+	budget := &linsearch.Budget{Limit: limit / 4}
+	if result, reached := decide(h.prepare(slices.Clone(weaker)), budget); result == porcupine.Illegal {
+		return &conflict[I, O]{h: h, ops: weaker, reached: reached, cost: budget.Used}
+	}
+	return nil
+}
+
 func (c *conflict[I, O]) Error() string {
 	c.once.Do(c.minimize)
 	var b strings.Builder
@@ -68,12 +108,15 @@ const (
 	mostTried = 24 // single operations, after an attempt with many was too expensive
 	// Each attempt gets a multiple of the steps of the original search, and a minimum.
 	attemptFactor, attemptSteps = 2, 100_000
+	// All attempts together get the steps of one, and these.
+	totalSteps = 10_000_000
 )
 
 // minimize forgets the outcomes of as many operations as it can while the conflict remains. Removing the operations instead would
 // invent conflicts, such as a read whose write is missing.
 func (c *conflict[I, O]) minimize() {
 	m := &minimizer[I, O]{h: c.h, ops: c.ops, limit: attemptFactor*c.cost + attemptSteps}
+	m.left = m.limit + totalSteps
 	m.forget(m.known(func(o *operation[I, O]) bool { return o.call > c.reached }))
 	for _, reads := range []bool{true, false} { // an acknowledged write is clearer evidence than a read of its value
 		m.forgetInChunks(m.known(func(o *operation[I, O]) bool { return c.h.isRead(o.in) == reads }))
@@ -96,8 +139,9 @@ func (c *conflict[I, O]) minimize() {
 type minimizer[I, O comparable] struct {
 	h         *history[I, O]
 	ops       []operation[I, O]
-	limit     int64
-	exhausted bool // an attempt has reached the limit, or there were too many
+	limit     int64 // steps for one attempt
+	left      int64 // for all further ones
+	exhausted bool  // an attempt has reached the limit, or there were too many
 }
 
 // known returns the positions of some operations with an outcome, in the order of their returns.
@@ -113,11 +157,17 @@ func (m *minimizer[I, O]) known(is func(o *operation[I, O]) bool) (list []int) {
 
 // forget makes the outcomes of some operations unknown, if the others still conflict.
 func (m *minimizer[I, O]) forget(list []int) bool {
+	if m.left <= 0 {
+		m.exhausted = true
+		return false
+	}
 	weaker := slices.Clone(m.ops)
 	for _, i := range list {
 		weaker[i].ret = never
 	}
-	result, _ := decide(m.h.prepare(slices.Clone(weaker)), &linsearch.Budget{Limit: m.limit})
+	budget := &linsearch.Budget{Limit: min(m.limit, m.left)}
+	result, _ := decide(m.h.prepare(slices.Clone(weaker)), budget)
+	m.left -= budget.Used
 	m.exhausted = m.exhausted || result == porcupine.Unknown
 	if result == porcupine.Illegal {
 		m.ops = weaker

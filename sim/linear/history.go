@@ -133,7 +133,13 @@ func (h *history[I, O]) Check() error {
 			limit = linsearch.DefaultLimit(len(ops))
 		}
 		budget := &linsearch.Budget{Limit: limit}
-		switch result, reached := decide(h.prepare(slices.Clone(ops)), budget); {
+		result, reached := decide(h.prepare(slices.Clone(ops)), budget)
+		for i := 0; i < len(nearOps) && result != porcupine.Ok; i++ {
+			if near := h.conflictNear(ops, reached, limit, nearOps[i]); near != nil {
+				return near
+			}
+		}
+		switch {
 		case result == porcupine.Illegal:
 			return &conflict[I, O]{h: h, ops: ops, reached: reached, cost: budget.Used}
 		case result == porcupine.Unknown && undecided == nil:

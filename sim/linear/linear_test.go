@@ -380,6 +380,25 @@ func TestStepsAreLinearInTheLengthOfAHistory(t *testing.T) {
 	}
 }
 
+func TestAStaleReadIsFoundAndExplainedWithoutBacktrackingThroughAll(t *testing.T) {
+	r, host := NewRegister(), client{now: new(clock.Instant)}
+	r.Write(host, "old").Return("")
+	for i := range 300 {
+		var open []*Op[string]
+		for k := range 6 {
+			open = append(open, r.Write(host, fmt.Sprint(i, "/", k)))
+		}
+		for _, op := range open {
+			op.Return("")
+		}
+	}
+	r.Read(host).Return("old")
+	r.SetLimit(100_000)
+	if err := r.Check(); !isConflict(err) || len(blamed(err)) != 3 || !strings.Contains(err.Error(), `write "old"`) {
+		t.Errorf("Check returns %v", err)
+	}
+}
+
 func TestAnExhaustedSearchIsNeitherAPassNorAConflict(t *testing.T) {
 	host := client{now: new(clock.Instant)}
 	for _, last := range []string{"49", "stale"} {
