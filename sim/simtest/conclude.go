@@ -175,6 +175,7 @@ func (r *runner) complaints(t testing.TB) (list []verdict.Shortfall) {
 		case x.Kind == ofFault && r.live && !p.Shown(0):
 			add("fault "+name, text, false)
 		case x.Kind == ofFault && (r.live || !certain || r.seeds.Single):
+		case x.Kind == ofFault && r.cfg.Faults != NoFaults && r.passes < coverage.EnoughRounds: // its trigger may need a random fault
 		case text == "" && n.Unreadable > 2*n.Checked:
 			add("ids of "+name, fmt.Sprintf("%q checked only %d of %d records, because the others have no unique id", x.Name, n.Checked, n.Checked+n.Unreadable), false)
 		case r.drawn != nil: // rapid has no run without faults on demand, and one case may have drawn no work

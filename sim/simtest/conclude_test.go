@@ -30,6 +30,33 @@ func TestARunWithoutFaultsTellsAnEmptyTestFromAnUnluckyOne(t *testing.T) {
 	Run(t, cfg, func(*Cluster) {})
 }
 
+func TestRandomFaultsDoNotHideTheFaultFreeRun(t *testing.T) {
+	const text = "it only works with faults"
+	needsFaults := func(c *Cluster) {
+		c.RunFor(time.Minute)
+		c.Calm()
+		c.mu.Lock()
+		n := len(c.script.tally)
+		c.mu.Unlock()
+		c.Check(n > 0, text)
+	}
+	for _, faults := range []Faults{Everywhere, Network, Brokers} {
+		t.Run(string(faults), func(t *testing.T) {
+			Run(t, Config{Topics: orders, Seeds: 1, Faults: faults, Idle: true, WantFailure: text}, func(c *Cluster) {
+				c.Service("app", 1, func(p *Process) error {
+					for in := p.GroupConsumer("g", "orders"); ; {
+						in.Poll(time.Second)
+					}
+				})
+				needsFaults(c)
+			})
+		})
+	}
+	t.Run("Live", func(t *testing.T) {
+		Live(t, Config{Topics: orders, Seeds: 1, Faults: Brokers, Idle: true, WantFailure: text}, func(c *LiveCluster) { needsFaults(c.Cluster) })
+	})
+}
+
 // A static member that restarts does not notice a new partition.
 func TestAKnownProblemIsNamed(t *testing.T) {
 	_, _, o := try(t, Config{Topics: []Topic{{Name: "orders"}}, Brokers: 1, Limit: time.Minute}, func(c *Cluster) error {

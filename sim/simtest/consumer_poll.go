@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"trial/clock"
+	"trial/faults"
 	"trial/internal/service/promise"
 	"trial/sim/cluster/run"
 )
@@ -46,6 +47,8 @@ func (k *consumer) Poll(timeout time.Duration) []Record {
 	}
 	if len(p.Records) == 0 {
 		c.thread.atPoll()
+	} else if k.g.Group() != "" {
+		c.noteStep(faults.FetchRequest)
 	}
 	if broken && k.fatalErr() != nil && c.thread != nil {
 		c.thread.crash(k.fatalErr())

@@ -36,6 +36,8 @@ type executor struct {
 	first     string         // the first situation of the present stage
 	longest   atomic.Int64   // the real time of a run that has passed
 
+	passedWithoutFaults atomic.Bool // a run that recorded steps had no failure and nothing to warn about
+
 	yield   func(search.Attempt, func()) bool // see drive
 	reports []func()                          // see later
 

@@ -25,7 +25,7 @@ type input struct {
 	want      string // the key of a failure that ends the run at once
 	twice     bool   // it is repeated although it has passed
 
-	aimsAtSteps bool // see failBetweenSteps
+	aimsAtSteps, handsOver bool // see failBetweenSteps
 }
 
 func (in *input) must(t *testing.T) {
@@ -78,7 +78,9 @@ func (r *runner) replayed(t testing.TB) (in input, replays bool) {
 }
 
 // String tells inputs apart for the search.
-func (in input) String() string { return fmt.Sprint(in.text(""), in.aims, in.aimsAtSteps) }
+func (in input) String() string {
+	return fmt.Sprint(in.text(""), in.aims, in.aimsAtSteps, in.handsOver)
+}
 
 // planned returns the input as the search has it.
 func (in input) planned() search.Attempt {

@@ -235,7 +235,7 @@ func TestParallelSeedsGiveTheSameResultsAndRepeatASample(t *testing.T) {
 	for _, n := range runs {
 		total += n
 	}
-	if again, other := results(true); !cmp.Equal(runs, again) || text != other || total != 12+3 || !strings.HasPrefix(text, "12 runs passed") {
+	if again, other := results(true); !cmp.Equal(runs, again) || text != other || total != 12+3+1 || !strings.HasPrefix(text, "12 runs passed") {
 		t.Errorf("one job: %v\n%s\nthree jobs: %v\n%s", runs, text, again, other)
 	}
 }

@@ -46,7 +46,9 @@ func (x *executor) tryLostWrites() {
 		return
 	}
 	calm := x.inputOf(x.firstSeed).withRound(coverage.WithoutFaults, nil)
-	x.search.Try(calm.planned())
+	if ranOf(x.search.Last).in.name != calm.name { // see tryWithoutFaults
+		x.search.Try(calm.planned())
+	}
 	list := ranOf(x.search.Last).LostWrites
 	x.search.Try(xslices.Map(list, func(w lostWrites) search.Attempt { return calm.withRound(w.Name, w.Round).planned() })...)
 }

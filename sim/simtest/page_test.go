@@ -9,7 +9,7 @@ import (
 // docs/guide/go-tests.md shows parts of examples/services word by word.
 func TestThePageShowsTheService(t *testing.T) {
 	page := file(t, "../../docs/guide/go-tests.md")
-	for name, from := range map[string]string{"payments/service.go": "// Run charges", "payments/payments_test.go": "func Test", "register/register_test.go": "var model"} {
+	for name, from := range map[string]string{"payments/service.go": "// Run charges", "payments/payments_test.go": "func Test", "register/register_test.go": "func linearizable"} {
 		text := file(t, "../../examples/services/"+name)
 		text, _, _ = strings.Cut(text, "var cfg")
 		text = strings.TrimSpace(text[strings.Index(text, from):])

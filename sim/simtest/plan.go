@@ -11,6 +11,7 @@ import (
 	"trial/internal/service/baseline"
 	"trial/internal/service/coverage"
 	"trial/internal/service/search"
+	"trial/sim/cluster/plan"
 	"trial/sim/internal/gotest"
 )
 
@@ -33,6 +34,7 @@ func (x *executor) test() {
 	}
 	x.drive(func() {
 		s.Run(x.ctx)
+		x.tryWithoutFaults()
 		x.tryLostWrites()
 	})
 	if s.Misnamed != "" {
@@ -56,8 +58,31 @@ func (c Config) drawsNoFaults() bool {
 	return c.Faults == NoFaults && !c.services && c.scenarios == nil
 }
 
-func (c Config) mayKill() bool {
-	return slices.Contains([]string{service.AllFaults, service.Crashes}, c.Faults.kind())
+// allows reports whether the random faults include one of service.FaultKinds.
+func (c Config) allows(kind string) bool {
+	return c.Faults.kind() == service.AllFaults || c.Faults.kind() == kind
+}
+
+func (c Config) mayKill() bool { return c.allows(service.Crashes) }
+
+// tryWithoutFaults follows the seeds, unless a fault-free run has already passed. Faults can hide a bug, as when a restart ends a
+// Pause that the service has forgotten. The faults of Config.Plan stay, because the function may wait for them.
+func (x *executor) tryWithoutFaults() {
+	s := x.search
+	isNeedless := s.Calm != nil || x.passedWithoutFaults.Load() || x.cfg.Faults == NoFaults || x.cfg.realBrokers() && !x.hasServices
+	if isNeedless || x.t.Failed() || x.passes == 0 || x.seeds.Single || s.Replays || x.cfg.scenarios != nil {
+		return
+	}
+	calm := x.inputOf(x.firstSeed)
+	isDrawn := x.cfg.keepsDrawnFaults(calm.plan)
+	calm = calm.withRound(coverage.WithoutFaults, nil)
+	if !isDrawn {
+		written, _ := x.cfg.planWith(x.firstSeed, func(p *plan.Plan) { p.Faults = nil })
+		calm.plan.Faults = written.Faults
+	}
+	underFaults := x.passes
+	s.Try(calm.planned())
+	x.passes = underFaults // it must not make up for seeds that were skipped or too few
 }
 
 // planReplayOrKept plans the run of a replay line, or else the kept failures.
@@ -92,7 +117,7 @@ func (x *executor) planRuns() {
 	p.Seeds = search.Seeds{Count: s.Count, Least: s.Count, For: s.Time, Draw: func(i int) search.Attempt {
 		in := x.inputOf(s.Seed(i))
 		in.twice, in.aims = i == 0 || !x.live && gotest.IsSampled(i), true
-		in.aimsAtSteps = i%aimedSeedEvery == 0
+		in.aimsAtSteps, in.handsOver = i%aimedSeedEvery == 0, i%handoverSeedEvery == 0
 		return in.planned()
 	}}
 	if len(p.Selection) == 0 {

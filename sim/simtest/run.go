@@ -128,7 +128,7 @@ type attempt struct {
 	aims       bool          // a pass may be repeated with a power failure; see aimed
 	references references
 
-	recordsSteps bool // only outcome.betweenSteps is wanted, so the run does without white-box and final checks
+	recordsSteps bool // only the function's verdict and the faults to aim are wanted, so the brokers' rules are not checked
 
 	rerun promise.Rerun // see runner.explained
 	hasty bool          // it does without sequence.LastWait, so a run without haste must confirm its failure
@@ -163,8 +163,8 @@ type outcome struct {
 	effects  int
 	mains    []uintptr // the code of its services; their closures would keep the whole run in memory
 	panicked any
-	// betweenSteps has the faults to aim, if the attempt records steps.
-	betweenSteps faults.Schedule
+	// betweenSteps and handovers have the faults of further runs, if the attempt records steps.
+	betweenSteps, handovers []faults.Schedule
 	// usesClock says that the run has passed, but differs with a virtual clock.
 	usesClock bool
 
@@ -327,7 +327,7 @@ func (c *Cluster) open(a attempt, opts run.RunOptions) {
 
 // finish ends a run of Run.
 func (c *Cluster) finish(want string) outcome {
-	o := outcome{panicked: c.exit.panicked, mains: c.mains, betweenSteps: c.faultsBetweenSteps()}
+	o := outcome{panicked: c.exit.panicked, mains: c.mains, betweenSteps: c.faultsBetweenSteps(), handovers: c.handovers()}
 	if c.clientFaults.begun {
 		c.seen.Machines = len(run.Machines(c.stage))
 	}

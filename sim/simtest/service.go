@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"trial/client"
+	"trial/clock"
 	"trial/faults"
 	"trial/internal/program/clientlink"
 	"trial/sim/bubble"
@@ -40,7 +41,7 @@ func (c *Cluster) Service(name string, replicas int, main func(p *Process) error
 		c.misuse("service %s has %d instances; it needs at least one", name, replicas)
 	}
 	c.script.call(c, "Service %s with %d replicas", name, replicas)
-	s := &simulatedService{name: name, main: main}
+	s := &simulatedService{name: name, main: main, started: c.now()}
 	for i := range replicas {
 		m := &replica{service: s, name: fmt.Sprint(name, "-", i+1)}
 		c.must(run.StartMachine(c.stage, m.name, func(host *run.Process) run.Code { return c.newThread(m, host) }))
@@ -54,6 +55,7 @@ func (c *Cluster) Service(name string, replicas int, main func(p *Process) error
 type simulatedService struct {
 	name     string
 	main     func(*Process) error
+	started  clock.Instant
 	machines []string
 	exits    []bubble.Exit
 }

@@ -60,6 +60,16 @@ func rareTwoSteps(call func(func(*Tx)) error, rows *Effects, id string) error {
 
 var ledgerConfig = Config{Topics: []Topic{{Name: "orders", Partitions: 3}}, Faults: Everywhere}
 
+// aimedRun runs the first seed without its random faults, so that only an aimed fault can fail it.
+func aimedRun(t *testing.T, cfg Config, fn func(*Cluster)) *ran {
+	x := newRunner(t.Name(), cfg, fn).newExecutor(t)
+	x.seeds.Count = 1
+	x.planRuns()
+	first := x.search.Seeds.Draw(0).Own.(input)
+	first.plan.Faults = nil
+	return ranOf(x.Run(x.ctx, first.planned()))
+}
+
 func TestOneSeedAimsBetweenTheStepsOfAService(t *testing.T) {
 	for name, row := range map[string]struct {
 		handle      handler
@@ -70,12 +80,7 @@ func TestOneSeedAimsBetweenTheStepsOfAService(t *testing.T) {
 		"a rare branch":         {rareTwoSteps, "kill", "was lost"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			x := newRunner(t.Name(), ledgerConfig, twoLedgers(row.handle)).newExecutor(t)
-			x.seeds.Count = 1
-			x.planRuns()
-			first := x.search.Seeds.Draw(0).Own.(input)
-			first.plan.Faults = nil // only an aimed fault can fail it
-			got := ranOf(x.Run(x.ctx, first.planned()))
+			got := aimedRun(t, ledgerConfig, twoLedgers(row.handle))
 			says(t, got.outcome, row.want)
 			if list := got.in.plan.Faults; row.fault != "" && (len(list) != 1 || string(list[0].Action) != row.fault) {
 				t.Errorf("faults:\n%v", list)

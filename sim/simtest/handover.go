@@ -1,0 +1,50 @@
+package simtest
+
+import (
+	"slices"
+
+	"trial/clock"
+	"trial/faults"
+	"trial/internal/xslices"
+)
+
+// State that an instance keeps for a partition goes stale when another one works on it. Random faults seldom show that, because the
+// input ends before a session has expired, or because they restart the instance.
+
+// handoverShare is the part of a service's polls that each of the first two owners of a partition gets.
+const handoverShare = 8
+
+// handovers returns the faults that move partitions away from the first instance of a service, and back to the same process. The
+// other instances start late, work briefly, and stop. The rest of the input then waits for the first one, however long its rebalance takes.
+func (c *Cluster) handovers() (list []faults.Schedule) {
+	origin := c.clientFaults.origin
+	inPlan := func(at clock.Instant) clock.Instant { return clock.Instant(clock.Ms(at.Sub(origin).Ms() + 1)) }
+	for _, hosted := range c.services {
+		s, ok := hosted.(*simulatedService)
+		if !ok || len(s.machines) < 2 {
+			continue
+		}
+		steps := func(kind faults.RequestKind) []serviceStep {
+			return xslices.Filter(c.steps, func(x serviceStep) bool { return x.kind == kind && slices.Contains(s.machines, x.machine) })
+		}
+		polls := steps(faults.FetchRequest)
+		if len(polls) == 0 {
+			continue
+		}
+		worked, n := faults.RequestFault{When: faults.After, Kind: faults.FetchRequest}, len(polls)
+		if commits := len(steps(faults.CommitRequest)); commits > 0 { // a fetch may only restore state
+			worked.Kind, n = faults.CommitRequest, min(n, commits)
+		}
+		worked.Skip = n / handoverShare / len(s.machines)
+		start, join := inPlan(s.started), inPlan(polls[len(polls)/handoverShare].at)
+		var stops faults.Schedule
+		for _, machine := range s.machines[1:] {
+			target := c.targetOf(machine)
+			stops = append(stops,
+				faults.Fault{At: start, Action: faults.Stop, Left: target, For: max(join.Sub(start), clock.Millisecond)},
+				faults.Fault{At: join.Add(clock.Second), Action: faults.Stop, Left: target, Request: worked, For: c.beyondSession(machine)}) // a static member doesn't leave
+		}
+		list = append(list, stops.Sorted())
+	}
+	return list
+}
