@@ -186,13 +186,20 @@ func (m *Machine) ThreadExit(printed time.Duration) time.Duration {
 	return 0
 }
 
-// codeText returns a line as moments and reports name it.
+// codeText returns a line as moments and reports name it. The name of the checkout is no part of that.
 func (w *World) codeText(path string, line int) string {
 	var all []string
 	for _, s := range w.services {
-		all = slices.AppendSeq(all, maps.Keys(s.code.files)) // unordered: the result does not depend on the order
+		for file := range s.code.files { // unordered: the result does not depend on the order
+			all = append(all, w.paths.Fixed(file))
+		}
 	}
-	return fmt.Sprint(ShortestPath(path, all), ":", line)
+	return fmt.Sprint(ShortestPath(w.paths.Fixed(path), all), ":", line)
+}
+
+// isFile reports whether the name in a moment stands for a file.
+func (w *World) isFile(path, name string) bool {
+	return endsWith(path, name) || endsWith(w.paths.Fixed(path), name)
 }
 
 // ShortestPath returns the shortest end of a path with which no other one ends.

@@ -95,14 +95,15 @@ func (m *Machine) agentPrefixes() (prefixes []supervisor.Prefix) {
 			a.prefix.Refuses = func(machine fs.FS, dir, program string, args, env []string) bool {
 				why := a.whyNot(machine, dir, program, args, env)
 				if why != "" {
-					m.addProblem(path.Base(program), why)
+					m.addProblem(path.Base(program), m.w.paths.Real(why))
 				}
 				return why != ""
 			}
 		}
 		if a.missed != nil {
 			a.prefix.Refuses = func(_ fs.FS, dir, program string, args, _ []string) bool {
-				if code, why := a.missed(dir, program, args); why != "" && (!path.IsAbs(code) || m.Service.Code.Owns(code)) {
+				code, why := a.missed(dir, program, args)
+				if code = m.w.paths.Real(code); why != "" && (!path.IsAbs(code) || m.Service.Code.Owns(code)) {
 					m.addProblem(code, why)
 				}
 				return false

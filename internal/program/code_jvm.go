@@ -97,7 +97,7 @@ func (m *Machine) onJVM(c supervisor.AgentCall, op, text string) string {
 		m.leaveOutClass(j, x.Class, x.Reason)
 	case j == nil:
 	case op == "launch":
-		j.answer = j.launch(c, string(c.Read(x.At, x.Size)))
+		j.answer = j.launch(c, m.w.paths.Real(string(c.Read(x.At, x.Size))))
 		return strconv.Itoa(len(j.answer))
 	case op == "class":
 		j.answer = j.load(c, x.Class, c.Read(x.At, x.Size))
@@ -223,7 +223,7 @@ func (j *jvm) report(c supervisor.AgentCall, op string, x *jvmMessage) {
 	index := x.Site - class.first
 	x.Frames = j.frames(x.Stack)
 	if e := x.Exception; e != nil {
-		x.Error = &CodeError{e.Type, e.Message, j.frames(e.Stack)}
+		x.Error = &CodeError{e.Type, j.m.w.paths.Real(e.Message), j.frames(e.Stack)}
 	}
 	switch s := class.Sites[index]; {
 	case op == "raised":

@@ -92,8 +92,7 @@ type machineCode struct {
 
 // onAgent returns the reply to a message.
 func (m *Machine) onAgent(c supervisor.AgentCall, text string) string {
-	var x message
-	err := json.Unmarshal([]byte(text), &x)
+	x, err := m.parseMessage(text)
 	if _, isBroken := errors.AsType[*json.SyntaxError](err); isBroken { // a variable of the user may be too large for its field
 		m.agentFailed("it sent an invalid message: " + err.Error())
 		return "invalid"
@@ -161,6 +160,26 @@ func (m *Machine) onAgent(c supervisor.AgentCall, text string) string {
 		}
 	}
 	return "ok"
+}
+
+// parseMessage returns a message with real paths. Only a file that the process will open keeps its fixed path.
+func (m *Machine) parseMessage(text string) (x message, err error) {
+	err = json.Unmarshal([]byte(text), &x)
+	real := m.w.paths.Real
+	if x.Op != "serve" {
+		x.Path, x.Text = real(x.Path), real(x.Text)
+	}
+	if x.Library != nil {
+		x.Library = new(real(*x.Library))
+	}
+	e := cmp.Or(x.Error, &CodeError{})
+	e.Message = real(e.Message)
+	for _, frames := range [][]CodeFrame{x.Frames, e.Frames} {
+		for i := range frames {
+			frames[i].Path = real(frames[i].Path)
+		}
+	}
+	return x, err
 }
 
 func (m *Machine) addCallOrUncaught(x *message, c supervisor.AgentCall) {

@@ -62,7 +62,7 @@ func (m *Machine) followMoments() {
 func (m *Machine) eachAwaited(part *codePart, f func(index int)) {
 	for _, text := range m.code.awaited {
 		file, line := splitLine(text)
-		if !endsWith(part.path, file) {
+		if !m.w.isFile(part.path, file) {
 			continue
 		}
 		for i, s := range part.sites {
@@ -76,6 +76,13 @@ func (m *Machine) eachAwaited(part *codePart, f func(index int)) {
 // reachLine holds a thread until the faults that wait for its line have begun.
 func (m *Machine) reachLine(at CodeFrame, c supervisor.AgentCall) {
 	c.Hold()
+	needsFixedPath := func(text string) bool {
+		file, line := splitLine(text)
+		return line == at.Line && !endsWith(at.Path, file) && m.w.isFile(at.Path, file)
+	}
+	if slices.ContainsFunc(m.code.awaited, needsFixedPath) {
+		at.Path = m.w.paths.Fixed(at.Path)
+	}
 	m.later(func() {
 		m.code.held = c
 		run.Reached(m.w.live.Stage(), m.name, faults.RequestFault{When: faults.Before, Kind: faults.LineReached, Text: fmt.Sprint(at.Path, ":", at.Line)})
@@ -101,7 +108,7 @@ func (m *Machine) CheckLine(text string) error {
 	file, line := splitLine(text)
 	var lines []int
 	for _, p := range all {
-		if endsWith(p, file) {
+		if m.w.isFile(p, file) {
 			lines = slices.AppendSeq(lines, maps.Keys(s.code.files[p])) // unordered: they are sorted
 		}
 	}

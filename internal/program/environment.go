@@ -49,6 +49,9 @@ func (m *Machine) baseVariables() []string {
 	if m.w.host != nil {
 		return PlainVariables("")
 	}
+	if m.w.inherited != nil {
+		return slices.Clone(m.w.inherited)
+	}
 	return Inherited()
 }
 
@@ -71,7 +74,7 @@ func (m *Machine) Environment(own ...string) (env []string) {
 	if !inRealTime && m.Release().Root == nil {
 		all = append(all, "USER=app", "TZ=UTC")
 	}
-	values := mergeVariables(append(all, own...), m.Release().Root != nil)
+	values := mergeVariables(append(all, own...), m.Release().Root != nil || !inRealTime && m.w.host == nil)
 	if !inRealTime {
 		m.addJavaOptions(values)
 	}
@@ -83,13 +86,13 @@ func Variables(list []string, ofImage bool) []string {
 	return sortedVariables(mergeVariables(list, ofImage))
 }
 
-func mergeVariables(list []string, ofImage bool) map[string]string {
+func mergeVariables(list []string, hidesFeatures bool) map[string]string {
 	values := map[string]string{}
 	for _, x := range list {
 		name, value, _ := strings.Cut(x, "=")
 		values[name] = value
 	}
-	if ofImage {
+	if hidesFeatures {
 		hideFeatures(values)
 	}
 	return values

@@ -2,6 +2,7 @@ package program
 
 import (
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -180,9 +181,9 @@ func TestEnvironment(t *testing.T) {
 		t.Setenv(name, value)
 	}
 	m, _ := newFakeWorld(t).start(&Service{Name: "app", Port: 8080})
-	env := m.Environment("REPLACED=own", "KAFKA_BROKER=own")
+	env, mask := m.Environment("REPLACED=own", "KAFKA_BROKER=own"), map[string]string{"amd64": " -XX:UseAVX=2"}[runtime.GOARCH]
 	for _, want := range []string{"KEPT=1", "REPLACED=own", "KAFKA_BROKER=own", "PORT=8080", "HOSTNAME=app", "PWD=/work", "KAFKA_BROKERS=" + m.Brokers(),
-		"JAVA_TOOL_OPTIONS=" + quickJava + " -XX:Flags=" + m.File(javaFlagsFile) + " -Xmx1g"} {
+		"JAVA_TOOL_OPTIONS=" + quickJava + " -XX:Flags=" + m.File(javaFlagsFile) + mask + " -Xmx1g"} {
 		if !slices.Contains(env, want) {
 			t.Errorf("%s is missing", want)
 		}

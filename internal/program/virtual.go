@@ -23,8 +23,8 @@ type virtual struct {
 }
 
 func newVirtual(w *World, seed uint64, cfg Config) (computers, error) {
-	s, err := supervisor.New(supervisor.Config{Seed: seed, Epoch: cfg.Epoch, Patience: cfg.Patience, Hidden: cfg.Hidden, Trace: cfg.Trace,
-		Branch: cfg.Branch, Shortcuts: cfg.Shortcuts < NoShortcuts, Punctual: cfg.Shortcuts == NoShortcuts})
+	s, err := supervisor.New(supervisor.Config{Seed: seed, Epoch: cfg.Epoch, Patience: cfg.Patience, Hidden: cfg.Hidden, Paths: cfg.Paths,
+		Trace: cfg.Trace, Branch: cfg.Branch, Shortcuts: cfg.Shortcuts < NoShortcuts, Punctual: cfg.Shortcuts == NoShortcuts})
 	if err != nil {
 		return nil, err
 	}

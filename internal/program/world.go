@@ -21,9 +21,12 @@ type Config struct {
 	Epoch    time.Time // the wall clock at the start of the cluster
 	RealTime bool
 	Users    []User // of the brokers
-	// Patience, Hidden, Trace and Branch are those of the supervisor.
+	// Inherited, unless it is nil, replaces the result of the function Inherited.
+	Inherited []string
+	// Patience, Hidden, Paths, Trace and Branch are those of the supervisor.
 	Patience time.Duration
 	Hidden   []string
+	Paths    *supervisor.FixedPaths
 	Trace    func(supervisor.Event)
 	Branch   *supervisor.Branch
 	// Shortcuts says how much the run saves while programs wait.
@@ -77,6 +80,8 @@ type World struct {
 	authority *tlsend.Authority
 	brokers   []string
 	users     []User
+	inherited []string
+	paths     *supervisor.FixedPaths
 	scram     map[scramKey]sasl.ScramCredential
 	computers computers
 	debugger  Debugger
@@ -146,7 +151,7 @@ type computer interface {
 // Open adds programs to a run. In virtual time it locks the goroutine to its thread for good. The caller ends with Close.
 func Open(live *run.Live, cfg Config) (w *World, err error) {
 	w = newWorld(live)
-	w.users, w.debugger = cfg.Users, cfg.Debugger
+	w.users, w.debugger, w.inherited, w.paths = cfg.Users, cfg.Debugger, cfg.Inherited, cfg.Paths
 	w.watchCoordinators()
 	if cfg.Go == nil {
 		cfg.Go = func(f func()) { go f() }

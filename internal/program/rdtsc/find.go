@@ -1,4 +1,4 @@
-// Package rdtsc finds the instructions rdtsc and rdtscp in a program or library for x86-64.
+// Package rdtsc finds the instructions rdtsc, rdtscp, rdrand and rdseed in a program or library for x86-64.
 //
 // Their bytes also occur in data and inside other instructions, hundreds of times in a large file. So a match counts only if the
 // decoding of its function reaches it. The unwind tables, which stripped files keep, and the symbols have the bounds of the
@@ -42,14 +42,35 @@ var known = [...]struct{ before, from string }{
 // chunkSize is the size of one read of the search. A function that is longer than longestFunction is not decoded.
 const chunkSize, longestFunction = 256 << 10, 4 << 20
 
-// Find returns the positions of the instructions in an ELF file, in ascending order. Any other file has none.
-func Find(file io.ReaderAt) (found []uint64) {
+// Find returns the positions of rdtsc and rdtscp in an ELF file, in ascending order. Any other file has none.
+func Find(file io.ReaderAt) []uint64 { return find(file, counterMatches) }
+
+// matcher returns the indexes at which the bytes of an instruction begin.
+type matcher func(code []byte) []int
+
+func counterMatches(code []byte) []int {
+	return append(indexesOf(code, RDTSC), indexesOf(code, RDTSCP)...)
+}
+
+// indexesOf searches for the last byte of an opcode, which is much rarer than the first.
+func indexesOf(code []byte, opcode string) (all []int) {
+	last := opcode[len(opcode)-1]
+	for end, i := 0, bytes.IndexByte(code, last); i >= 0; i = bytes.IndexByte(code[end:], last) {
+		end += i + 1
+		if begin := end - len(opcode); begin >= 0 && string(code[begin:end]) == opcode {
+			all = append(all, begin)
+		}
+	}
+	return all
+}
+
+func find(file io.ReaderAt, match matcher) (found []uint64) {
 	f, err := elf.NewFile(file)
 	if err != nil || f.Machine != elf.EM_X86_64 || f.Class != elf.ELFCLASS64 {
 		return nil
 	}
 	for _, c := range codeOf(f) {
-		for _, address := range c.readers(f, file) {
+		for _, address := range c.readers(f, file, c.matches(file, match)) {
 			found = append(found, address-c.address+c.pos)
 		}
 	}
@@ -86,29 +107,22 @@ func (c code) read(file io.ReaderAt, address uint64, b []byte) []byte {
 }
 
 // matches returns the addresses that have the bytes of an instruction, in ascending order.
-func (c code) matches(file io.ReaderAt) (all []uint64) {
-	buffer := make([]byte, min(c.size, chunkSize+uint64(len(RDTSCP))))
+func (c code) matches(file io.ReaderAt, match matcher) (all []uint64) {
+	buffer := make([]byte, min(c.size, chunkSize+LongestRandom))
 	for address := c.address; ; address += chunkSize {
 		b := c.read(file, address, buffer)
 		if len(b) == 0 {
 			slices.Sort(all)
 			return slices.Compact(all)
 		}
-		for _, want := range [][]byte{[]byte(RDTSC), []byte(RDTSCP)} {
-			last := want[len(want)-1] // it is much rarer than the first byte
-			for end, i := 0, bytes.IndexByte(b, last); i >= 0; i = bytes.IndexByte(b[end:], last) {
-				end += i + 1
-				if bytes.HasSuffix(b[:end], want) {
-					all = append(all, address+uint64(end-len(want)))
-				}
-			}
+		for _, i := range match(b) {
+			all = append(all, address+uint64(i))
 		}
 	}
 }
 
 // readers returns the matches that are instructions.
-func (c code) readers(f *elf.File, file io.ReaderAt) (found []uint64) {
-	open := c.matches(file)
+func (c code) readers(f *elf.File, file io.ReaderAt, open []uint64) (found []uint64) {
 	if len(open) == 0 {
 		return nil
 	}

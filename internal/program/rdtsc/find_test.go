@@ -81,6 +81,14 @@ func TestOnlyInstructionsAreFound(t *testing.T) {
 	}
 }
 
+func TestRandomNumbersAreFoundWithTheirPrefixes(t *testing.T) {
+	// Between them: an operand that ends like a prefix, one with the opcode, rdpid and cmpxchg16b.
+	code, want := assemble("*0fc7f0 *480fc7f8 *66410fc7f1 b048 *0fc7f0 b80fc7f000 f30fc7f8 480fc70e c3")
+	if got := FindRandom(bytes.NewReader(fileWith(code, ".eh_frame"))); !slices.Equal(got, want) {
+		t.Errorf("%d, want %d", got, want)
+	}
+}
+
 func TestWithoutTablesOnlyKnownFunctionsAreFound(t *testing.T) {
 	expect(t, "", map[string]string{
 		"Go":      "7510 *0f01f9 48c1e220 4801d0 4889442408 c3 0faef0 0faee8 *0f31 ebe9",

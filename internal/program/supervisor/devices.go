@@ -40,7 +40,7 @@ func (t *thread) standardFiles(c Command) {
 	m := t.p.m
 	t.install(0, m.newDiskFile(found{dir: m.null.parent, name: m.null.name, inode: m.null}, unix.O_RDWR|largeFile))
 	for fd := 1; fd <= 2; fd++ {
-		f := newFile(&console{fd: fd, output: c.Output}, m.unnamedInode(unix.S_IFCHR|0o600, pipeFS), unix.O_WRONLY)
+		f := newFile(&console{fd: fd, output: c.Output, paths: m.paths()}, m.unnamedInode(unix.S_IFCHR|0o600, pipeFS), unix.O_WRONLY)
 		f.node.opener = func(t *thread, _ *inode, flags uint64) int64 { return t.standIn(f, flags) }
 		t.p.install(fd, f)
 	}
@@ -51,6 +51,7 @@ type console struct {
 	inert
 	fd     int
 	output func(fd int, line string)
+	paths  *FixedPaths
 	line   []byte
 }
 
@@ -71,7 +72,7 @@ func (c *console) write(b []byte) unix.Errno {
 		if !found {
 			break
 		}
-		c.output(c.fd, string(c.line))
+		c.output(c.fd, c.paths.Real(string(c.line)))
 		c.line = c.line[:0]
 	}
 	return 0
@@ -79,7 +80,7 @@ func (c *console) write(b []byte) unix.Errno {
 
 func (c *console) close() {
 	if len(c.line) > 0 {
-		c.output(c.fd, string(c.line))
+		c.output(c.fd, c.paths.Real(string(c.line)))
 	}
 }
 

@@ -39,8 +39,9 @@
 //     process fails right after it.
 //   - Docker's default seccomp profile fails some calls before Trial sees them. Trial rejects them on a host too, so a
 //     seed gives the same run in both places. In a container they produce no notes.
-//   - If the kernel can't trap the time counter, Trial rewrites rdtsc in programs and libraries, but not in code
-//     generated at run time.
+//   - Trial rewrites rdrand and rdseed in programs and libraries, and also rdtsc if the kernel can't trap the time counter.
+//     It misses those in code generated at run time, and in functions that have neither a symbol nor unwind tables.
+//   - The project is at a fixed path, and its real path is a symbolic link; see FixedPaths.
 //   - On amd64, a Go thread yields after 10,000 select statements without a system call. On arm64, such a loop counts
 //     as computation.
 //   - amd64 needs Linux 4.17 for the flags of the seccomp filter, and arm64 needs 6.12 to trap the time counter.

@@ -22,7 +22,7 @@ func (t *thread) execute(a at, args, env, flags uint64) int64 {
 	follow := flags&unix.AT_SYMLINK_NOFOLLOW == 0 || a.name == ""
 	f, no := t.findProgram(name, follow)
 	for depth, script := 0, name; no == 0; depth++ {
-		line := t.p.m.interpreterLine(f.inode)
+		line := t.p.m.interpreterLine(f.found)
 		if len(line) == 0 {
 			break
 		} else if depth == mostInterpreters {
@@ -71,19 +71,19 @@ func (t *thread) findProgram(name string, follow bool) (program, unix.Errno) {
 		return program{found: f}, t.own(in, false)
 	case f.plain && path.IsAbs(name): // a script may depend on the name of a link to it
 		return program{f, name}, 0
-	case f.plain && t.p.cwd.plain:
+	case f.plain:
 		return program{f, t.p.cwd.host + "/" + name}, 0
 	}
 	return program{found: f}, 0
 }
 
-// interpreterLine returns the interpreter of a script, and its option if it has one. Only the host's own scripts are left to
-// the kernel. For others it would give the interpreter a path that the machine does not have.
-func (m *Machine) interpreterLine(in *inode) []string {
-	if in.data == nil && !m.hasRoot() {
+// interpreterLine returns the interpreter of a script, and its option if it has one. Only scripts that the host has at the same
+// path are left to the kernel. For others it would give the interpreter another path than the caller has used.
+func (m *Machine) interpreterLine(f found) []string {
+	if f.plain {
 		return nil
 	}
-	line, _, _ := strings.Cut(string(m.readAt(in, 0, 256)), "\n")
+	line, _, _ := strings.Cut(string(m.readAt(f.inode, 0, 256)), "\n")
 	line, isScript := strings.CutPrefix(line, "#!")
 	line = strings.Trim(line, " \t")
 	switch i := strings.IndexAny(line, " \t"); {

@@ -9,7 +9,7 @@ import "golang.org/x/sys/unix"
 // A seed must give the same run in a container, where Docker's filter fails some calls before the supervisor can see them. So
 // such a call is either refused with Docker's error and is no event, or it gets its result here: of two filters that both
 // return an error, the later one decides.
-func (c *callTable) filter(limitsMemory, rewrites bool) (program []byte) {
+func (c *callTable) filter(limitsMemory bool) (program []byte) {
 	add := func(code uint16, jt, jf uint8, k uint32) {
 		program = append(program, bytesOf(&unix.SockFilter{Code: code, Jt: jt, Jf: jf, K: k})...)
 	}
@@ -48,7 +48,7 @@ func (c *callTable) filter(limitsMemory, rewrites bool) (program []byte) {
 	answer(unix.SYS_PERSONALITY, equal, fixedAddresses, 0)
 	answer(unix.SYS_SOCKET, equal, unix.AF_DECnet, unix.EAFNOSUPPORT)
 	answer(unix.SYS_SOCKET, unix.BPF_JMP|unix.BPF_JGT, unix.AF_PACKET, unix.EAFNOSUPPORT)
-	if rewrites { // see needsRewriting
+	if canRewriteReaders { // see needsRewriting
 		add(equal, 0, 6, unix.SYS_MMAP)
 		add(load, 0, 0, fourthArgument)
 		add(unix.BPF_JMP|unix.BPF_JSET, 3, 0, unix.MAP_ANONYMOUS)
@@ -68,7 +68,7 @@ func (c *callTable) filter(limitsMemory, rewrites bool) (program []byte) {
 // installFilter makes the thread, and all that it starts, stop at system calls.
 func (t *thread) installFilter() {
 	t.must("prctl", t.syscall(unix.SYS_PRCTL, unix.PR_SET_NO_NEW_PRIVS, 1))
-	program, shared := t.s.calls.filter(t.p.m.isLimited(), t.s.rewrites), &t.s.shared
+	program, shared := t.s.calls.filter(t.p.m.isLimited()), &t.s.shared
 	header := shared.scratch(words(uint64(len(program)/8), shared.scratch(program)))
 	ret := t.syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_SPEC_ALLOW, header)
 	if ret < 0 {

@@ -5,6 +5,7 @@ package supervisor
 import (
 	"io"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -14,15 +15,18 @@ import (
 	"trial/internal/program/rdtsc"
 )
 
-// On a host for amd64 that does not trap the processor's counter, the supervisor rewrites the instructions that read it, in the
-// memory of each process that loads them. Each becomes a privileged instruction of the same length, which causes the same fault
-// as the trap. So a run has the same hash on both kinds of hosts.
+// On amd64 the supervisor rewrites instructions that it cannot trap, in the memory of each process that loads them. Linux has no
+// trap for the processor's random numbers, and some hosts lack the one for its counter. A reader of the counter becomes a privileged
+// instruction of the same length, which causes the same fault as the trap. So a run has the same hash on both kinds of hosts.
 
-// standIns has those instructions: rdmsr and swapgs.
+// randomStandIn is the opcode of ud1. It takes the same operands as rdrand and rdseed, and causes SIGILL.
+const randomStandIn = "\x0f\xb9"
+
+// standIns has the instructions for the counter: rdmsr and swapgs.
 var standIns = [...]struct{ original, faulting string }{{rdtsc.RDTSC, "\x0f\x32"}, {rdtsc.RDTSCP, "\x0f\x01\xf8"}}
 
-// readersByFile has the results of rdtsc.Find, by fileVersion.
-var readersByFile sync.Map
+// readersByFile and randomByFile have the results of rdtsc.Find and rdtsc.FindRandom, by fileVersion.
+var readersByFile, randomByFile sync.Map
 
 type fileVersion struct {
 	id      fileID
@@ -30,8 +34,14 @@ type fileVersion struct {
 	changed unix.Timespec
 }
 
-// readersIn returns the positions in a file at which it reads the counter.
-func readersIn(path string) []uint64 { return positionsIn(path, &readersByFile, rdtsc.Find) }
+// readersIn returns the positions of the instructions in a file that must be rewritten.
+func (s *Supervisor) readersIn(path string) []uint64 {
+	random := positionsIn(path, &randomByFile, rdtsc.FindRandom)
+	if !s.rewrites {
+		return random
+	}
+	return slices.Concat(random, positionsIn(path, &readersByFile, rdtsc.Find))
+}
 
 // positionsIn returns what a function finds in a file. byFile keeps the results.
 func positionsIn(path string, byFile *sync.Map, find func(io.ReaderAt) []uint64) []uint64 {
@@ -60,11 +70,19 @@ func positionsIn(path string, byFile *sync.Map, find func(io.ReaderAt) []uint64)
 // rewriteReaders rewrites a private mapping of a file.
 func (t *thread) rewriteReaders(path string, at, size, offset uint64) {
 	t.s.tape.do(func() {
-		for _, pos := range readersIn(path) {
+		for _, pos := range t.s.readersIn(path) {
+			end := offset + wholePages(size)
+			if pos < offset || pos >= end {
+				continue
+			}
+			address := at + pos - offset
+			code := t.peek(address, int(min(rdtsc.LongestRandom, end-pos)))
+			if r, ok := rdtsc.DecodeRandom(code, rdtsc.RandomOpcode); ok {
+				t.poke(address+uint64(r.Prefixes), []byte(randomStandIn))
+			}
 			for _, x := range standIns {
-				isMapped := offset <= pos && pos+uint64(len(x.original)) <= offset+wholePages(size)
-				if isMapped && string(t.peek(at+pos-offset, len(x.original))) == x.original {
-					t.poke(at+pos-offset, []byte(x.faulting))
+				if strings.HasPrefix(string(code), x.original) {
+					t.poke(address, []byte(x.faulting))
 				}
 			}
 		}
@@ -73,7 +91,7 @@ func (t *thread) rewriteReaders(path string, at, size, offset uint64) {
 
 // rewriteProgram rewrites the files that the kernel has mapped for a new program.
 func (t *thread) rewriteProgram() {
-	if !t.s.rewrites {
+	if !canRewriteReaders {
 		return
 	}
 	for _, m := range t.programCode() {
@@ -95,22 +113,35 @@ func (t *thread) programCode() (list []kernelMapping) {
 	return list
 }
 
-// needsRewriting reports whether mmap with these arguments loads code that may read the real counter.
-func (s *Supervisor) needsRewriting(a [6]uint64) bool {
-	return s.rewrites && a[2]&unix.PROT_EXEC != 0 && a[3]&(unix.MAP_SHARED|unix.MAP_ANONYMOUS) == 0
+// needsRewriting reports whether mmap with these arguments loads code that may have such instructions.
+func needsRewriting(a [6]uint64) bool {
+	return canRewriteReaders && a[2]&unix.PROT_EXEC != 0 && a[3]&(unix.MAP_SHARED|unix.MAP_ANONYMOUS) == 0
 }
 
 // mapFile executes mmap, and rewrites the mapping if it needs that.
 func (t *thread) mapFile(a [6]uint64) int64 {
 	at := t.syscall(unix.SYS_MMAP, a[:]...)
-	if at >= 0 && t.s.needsRewriting(a) {
-		t.rewriteReaders(t.proc("fd/"+strconv.Itoa(int(int32(a[4])))), uint64(at), a[1], a[5])
+	if at >= 0 && needsRewriting(a) {
+		t.rewriteReaders(t.mappedFile(a), uint64(at), a[1], a[5])
 	}
 	return at
 }
 
-// stopsOnlyForRewriting reports whether the current call is no stop on a host with the trap. Such a call must not be counted.
+func (t *thread) mappedFile(a [6]uint64) string {
+	return t.proc("fd/" + strconv.Itoa(int(int32(a[4]))))
+}
+
+// mapCode handles a call that stopsOnlyForRewriting. Most libraries need no rewriting, and so no second stop.
+func (t *thread) mapCode() {
+	if taped(&t.s.tape, func() bool { return len(t.s.readersIn(t.mappedFile(t.arg))) > 0 }) {
+		t.regs.finish(t.mapFile(t.arg))
+		t.changed = true
+	}
+	t.inCall = false
+}
+
+// stopsOnlyForRewriting reports whether the current call is an mmap that the kernel could execute alone. Such a call must not be counted.
 func (t *thread) stopsOnlyForRewriting() bool {
 	stopsForLimit := t.p.m.isLimited() && t.arg[1] >= largeMapping
-	return t.nr == unix.SYS_MMAP && t.s.needsRewriting(t.arg) && !stopsForLimit
+	return t.nr == unix.SYS_MMAP && needsRewriting(t.arg) && !stopsForLimit
 }

@@ -1,9 +1,12 @@
 package supervisor
 
 import (
+	"debug/elf"
 	"fmt"
 	"os"
 	"os/exec"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -21,6 +24,7 @@ func cputicks() int64
 var _ = addGuests(map[string]func(){
 	"ticks":   func() { fmt.Println("ticks", cputicks()) },
 	"readers": readersGuest,
+	"rdrand":  randomGuest,
 })
 
 // readersGuest executes rdtsc in four places: Go's runtime, a mapped file, a copy of its own executable, and glibc's loader.
@@ -49,4 +53,35 @@ func TestARunIsTheSameWithoutTheTrap(t *testing.T) {
 		s.expect(sn, 2, cold)
 		return fmt.Sprint(cold)
 	})
+}
+
+// randomGuest maps a file with functions that return rdrand and rdseed, in registers of each size.
+func randomGuest() {
+	const returnsCarry = "\x48\x19\xdb\xc3"                                                                                 // sbb rbx, rbx; ret
+	for _, code := range []string{"\x48\x0f\xc7\xf0", "\x0f\xc7\xf8", "\x66\x0f\xc7\xf0", "\x49\x0f\xc7\xf9\x4c\x89\xc8"} { // the last one moves r9 to rax
+		code += returnsCarry
+		const headers = 64 * 4
+		header := elf.Header64{Machine: uint16(elf.EM_X86_64), Version: 1, Shoff: 64, Shentsize: 64, Shnum: 3}
+		copy(header.Ident[:], "\x7fELF\x02\x01\x01")
+		sections := [3]elf.Section64{1: {Type: uint32(elf.SHT_SYMTAB), Off: headers, Size: elf.Sym64Size},
+			2: {Type: uint32(elf.SHT_PROGBITS), Flags: uint64(elf.SHF_EXECINSTR), Off: headers + elf.Sym64Size, Size: uint64(len(code))}}
+		symbol := elf.Sym64{Info: byte(elf.STT_FUNC), Size: uint64(len(code))}
+		name := fmt.Sprintf("%x.so", code)
+		ok(0, os.WriteFile(name, slices.Concat(bytesOf(&header), bytesOf(&sections), bytesOf(&symbol), []byte(code)), 0o755))
+		mapped := ok(unix.Mmap(int(ok(os.Open(name)).Fd()), 0, pageSize, unix.PROT_READ|unix.PROT_EXEC, unix.MAP_PRIVATE))
+		closure := new(&mapped[headers+elf.Sym64Size])
+		value, carry := (*(*func(before uint64) (uint64, int64))(unsafe.Pointer(&closure)))(1<<64 - 1)
+		fmt.Printf("%016x %d\n", value, carry)
+	}
+}
+
+func TestTheSeedGivesTheProcessorsRandomNumbers(t *testing.T) {
+	var outputs [3]string
+	for i, seed := range []uint64{1, 1, 2} {
+		outputs[i] = story{t: t, dir: "/tmp", guest: "rdrand", seed: seed}.play(nil).output
+	}
+	want := regexp.MustCompile(`^\w{16} -1\n0{8}\w{8} -1\nf{12}\w{4} -1\n\w{16} -1\n$`)
+	if outputs[0] != outputs[1] || outputs[0] == outputs[2] || !want.MatchString(outputs[0]) {
+		t.Errorf("%q", outputs)
+	}
 }

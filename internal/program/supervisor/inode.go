@@ -66,6 +66,8 @@ type inode struct {
 	entries  map[string]*inode // nil values: there is no such entry, whatever the host has
 	subdirs  int
 	onlyDirs bool // the files of the host do not show through
+	// standsFor, unless it is nil, has all entries that this directory lacks; see FixedPaths.
+	standsFor *inode
 	// generate returns an entry that exists only when it is looked up, and list the names of those.
 	generate func(t *thread, name string) *inode
 	list     func() []string
@@ -156,6 +158,14 @@ func numberOf(path string) uint64 {
 // leftovers are the beginnings of paths that earlier runs on the host leave behind, and that would change what programs do.
 var leftovers = []string{"/tmp/hsperfdata_", "/tmp/kafka-streams", "/tmp/.s.PGSQL."}
 
+// holder returns the directory in which an entry is, or would be made.
+func (dir *inode) holder(name string) *inode {
+	if dir.standsFor == nil || name == "." || name == ".." || dir.entries[name] != nil {
+		return dir
+	}
+	return dir.standsFor
+}
+
 // entry returns an entry of a directory, or nil.
 func (m *Machine) entry(dir *inode, name string) *inode {
 	in, known := dir.entries[name]
@@ -167,7 +177,7 @@ func (m *Machine) entry(dir *inode, name string) *inode {
 	host := path.Join(dir.host, name)
 	hidden := slices.Contains(m.s.cfg.Hidden, host) || slices.ContainsFunc(leftovers, func(p string) bool { return strings.HasPrefix(host, p) })
 	if st := m.s.lookAt(host); !hidden && st.Mode != 0 {
-		in = &inode{mode: st.Mode, number: numberOf(host), links: 1, times: allTimes(st.Mtim.Nano()), volume: dir.volume,
+		in = &inode{mode: st.Mode, number: numberOf(m.paths().Fixed(host)), links: 1, times: allTimes(st.Mtim.Nano()), volume: dir.volume,
 			host: host, hostSize: st.Size, plain: dir.plain, parent: dir, name: name}
 		if m.hasRoot() {
 			m.detach(in, in.path())
@@ -176,7 +186,7 @@ func (m *Machine) entry(dir *inode, name string) *inode {
 		case in.isDir():
 			in.entries, in.onlyDirs = map[string]*inode{}, dir.onlyDirs
 		case in.kind() == unix.S_IFLNK:
-			in.target = m.s.hostLink(host)
+			in.target = m.paths().Fixed(m.s.hostLink(host))
 		case !in.isRegular() || dir.onlyDirs: // sockets and devices lead out of the simulation
 			in = nil
 		}
@@ -188,6 +198,9 @@ func (m *Machine) entry(dir *inode, name string) *inode {
 // names returns the entries of a directory in order. /tmp lists only the machine's own, because other programs of the host
 // change it all the time.
 func (m *Machine) names(dir *inode) []string {
+	if dir.standsFor != nil {
+		return m.names(dir.standsFor)
+	}
 	shared := dir.host == "/tmp" || dir.host == "/var/tmp"
 	if dir.host != "" && !shared {
 		for _, name := range m.s.lookInto(dir.host) {

@@ -181,7 +181,7 @@ func (t *thread) executable(file string) string {
 	if exe := t.s.hostLink(t.proc("exe")); !t.p.m.hasRoot() && exe != "" && !strings.HasPrefix(exe, "/memfd:") {
 		return exe
 	}
-	return file
+	return t.p.m.paths().Real(file)
 }
 
 // hostStat is lstat. The mode is 0 if there is no such file.

@@ -121,7 +121,7 @@ func (t *thread) moveStack(moved func(uint64) uint64, own map[uint64]uint64) uin
 	for i, list := range [][]uint64{args, env} {
 		begin := len(text)
 		for _, s := range list {
-			add(t.loadString(s))
+			add(t.p.m.paths().fixedText(t.loadString(s)))
 		}
 		vector, t.p.strings[i] = append(vector, 0), string(text[begin:])
 	}
@@ -141,7 +141,7 @@ func (t *thread) moveStack(moved func(uint64) uint64, own map[uint64]uint64) uin
 		case atPlatform:
 			add(t.loadString(value))
 		case atExecFn:
-			add(t.p.exe)
+			add(t.p.m.paths().Fixed(t.p.exe))
 		case atRandom:
 			add(string(t.p.m.randomBytes(16)))
 		case atVDSO:

@@ -30,7 +30,7 @@ func (p *Process) addMapping(m mapping) {
 
 // mmap follows shared memory. It gets private memory only on a machine with a limit.
 func (t *thread) mmap() int64 {
-	if t.s.needsRewriting(t.arg) {
+	if needsRewriting(t.arg) {
 		return t.mapFile(t.arg)
 	} else if t.arg[3]&unix.MAP_SHARED == 0 {
 		return native

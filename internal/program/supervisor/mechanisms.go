@@ -22,7 +22,7 @@ var (
 	counterTrap = Mechanism{"the trap of the processor's counter", withoutCounterTrap}
 )
 
-// mechanismRows has no row for cpuid and rdrand, because the supervisor traps them on no computer.
+// mechanismRows has no row for cpuid and rdrand, because the supervisor asks no kernel to trap them.
 func mechanismRows() []mechanismRow {
 	return []mechanismRow{
 		{Mechanism{"the fixed layout of memory", "addresses are random, so a seed may give different runs"}, (*thread).hasFixedAddresses},

@@ -69,6 +69,7 @@ func (m *Machine) mount() {
 		m.directory(name).mode = unix.S_IFDIR | 0o1777
 	}
 	m.directory("/run").onlyDirs = true // the host's servers have their locks there
+	m.moveToFixedPaths()
 	m.devices()
 	m.systemFiles()
 	m.networkFiles()
@@ -87,6 +88,27 @@ func (m *Machine) mount() {
 	}
 	for _, d := range m.disks {
 		d.attach()
+	}
+}
+
+// paths returns nil for a machine that has the files of an image.
+func (m *Machine) paths() *FixedPaths { return when(!m.hasRoot(), m.s.cfg.Paths) }
+
+// moveToFixedPaths moves folders of the host, and leaves a link in the place of each.
+func (m *Machine) moveToFixedPaths() {
+	p := m.paths()
+	if p == nil {
+		return
+	}
+	for _, x := range p.moved {
+		dir, link := m.directory(x.Source), m.newInode(unix.S_IFLNK|0o777)
+		link.target, link.plain, dir.plain = x.Target, dir.plain, false
+		dir.each("", func(_ string, in *inode) { in.plain = false })
+		dir.parent.put(dir.name, link)
+		m.directory(path.Dir(x.Target)).put(path.Base(x.Target), dir)
+	}
+	for _, x := range p.parents {
+		m.directory(x.Target).standsFor = m.directory(x.Source)
 	}
 }
 

@@ -10,7 +10,9 @@ func (m *Machine) Kill() (lost []string) {
 		_ = m.s.guard(m.freeSegments)
 		return nil
 	}
-	lost = m.root.written("")
+	for _, name := range m.root.written("") {
+		lost = append(lost, m.paths().Real(name))
+	}
 	_ = m.s.guard(m.mount)
 	return lost
 }

@@ -163,7 +163,7 @@ func (t task) entry(dir *inode, name string) *inode {
 	case "cwd":
 		return m.procLink(dir, name, p.cwd.path())
 	case "exe":
-		return when(!p.ended, m.procLink(dir, name, p.exe))
+		return when(!p.ended, m.procLink(dir, name, m.paths().Fixed(p.exe)))
 	case "root":
 		return m.procLink(dir, name, "/")
 	case "net":

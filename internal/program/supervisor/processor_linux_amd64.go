@@ -43,10 +43,7 @@ func cpuInfo() string {
 }
 
 // processorVector returns the entries of the auxiliary vector that hide the host's processor.
-func processorVector(inImage bool) map[uint64]uint64 {
-	if !inImage {
-		return map[uint64]uint64{}
-	}
+func processorVector() map[uint64]uint64 {
 	// All of x86-64 have these features, and none needs more stack for a signal.
 	return map[uint64]uint64{atFeatures: 0x078b_fbff, atFeatures2: 0, atSignalStack: 12 << 10}
 }

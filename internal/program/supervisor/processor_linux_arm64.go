@@ -60,7 +60,7 @@ func cpuInfo() string {
 }
 
 // processorVector returns the entries of the auxiliary vector that hide the host's processor, with or without an image.
-func processorVector(bool) map[uint64]uint64 {
+func processorVector() map[uint64]uint64 {
 	const atFeatures3, atFeatures4 = 29, 30
 	bits, _ := features()
 	return map[uint64]uint64{atFeatures: bits, atFeatures2: 0, atFeatures3: 0, atFeatures4: 0, atSignalStack: 12 << 10}

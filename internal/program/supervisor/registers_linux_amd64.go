@@ -105,3 +105,20 @@ func (t *thread) readCounter() bool {
 	t.setRegs(r)
 	return true
 }
+
+// readRandom emulates a rewritten rdrand or rdseed. It returns false if another instruction has faulted.
+func (t *thread) readRandom() bool {
+	const carry, arithmeticFlags = 1, 0x8d5
+	r := &t.regs
+	t.getRegs(r)
+	in, ok := rdtsc.DecodeRandom(t.peek(r.Rip, rdtsc.LongestRandom), randomStandIn)
+	if !ok {
+		return false
+	}
+	to := [...]*uint64{&r.Rax, &r.Rcx, &r.Rdx, &r.Rbx, &r.Rsp, &r.Rbp, &r.Rsi, &r.Rdi, &r.R8, &r.R9, &r.R10, &r.R11, &r.R12, &r.R13, &r.R14, &r.R15}[in.Register]
+	kept := when(in.Bits == 16, *to&^0xffff)
+	*to = kept | le.Uint64(t.p.m.randomBytes(8))>>(64-in.Bits)
+	r.Rip, r.Eflags = r.Rip+uint64(in.Size()), r.Eflags&^arithmeticFlags|carry
+	t.setRegs(r)
+	return true
+}

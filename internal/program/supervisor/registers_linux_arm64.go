@@ -114,3 +114,6 @@ func (t *thread) readCounter() bool {
 	t.setRegs(r)
 	return true
 }
+
+// readRandom emulates nothing, because programs are told that the processor has no random numbers.
+func (t *thread) readRandom() bool { return false }

@@ -132,7 +132,7 @@ func (m *Machine) ownPath(host string) string {
 	if o, ok := m.origins[host]; ok {
 		return o.path
 	}
-	return host
+	return m.paths().Fixed(host)
 }
 
 // isInImage reports whether a file of the host is the content of a file of an image.

@@ -124,7 +124,7 @@ func (m *Machine) launchInRoot(c Command, dir *inode, name string) (launch, erro
 		if no != 0 {
 			return l, NoProgramError(fmt.Sprintf("the interpreter %q of %s: %v", name, l.name, no))
 		}
-		if line := m.interpreterLine(f.inode); line != nil {
+		if line := m.interpreterLine(f); line != nil {
 			c.Args, name = slices.Concat(line, []string{name}, c.Args[1:]), line[0]
 			continue
 		}
@@ -145,7 +145,7 @@ func (m *Machine) launchInRoot(c Command, dir *inode, name string) (launch, erro
 // ownVector maps a program beside its loader, unless b is nil. It returns the entries of the auxiliary vector that differ from
 // the kernel's.
 func (t *thread) ownVector(b *binaryFile) map[uint64]uint64 {
-	vector := processorVector(t.p.m.hasRoot())
+	vector := processorVector()
 	if b == nil {
 		return vector
 	}

@@ -180,8 +180,7 @@ func (s *Supervisor) step(t *thread) {
 		t.call = call{inCall: true, first: true, began: s.now, deadline: never}
 		t.nr, t.arg = t.regs.call()
 		if t.stopsOnlyForRewriting() {
-			t.regs.finish(t.mapFile(t.arg))
-			t.inCall, t.changed = false, true
+			t.mapCode()
 			continue
 		}
 		if t.free > mostFree && t.free%freeBetweenRests == 0 {
@@ -292,6 +291,10 @@ func (s *Supervisor) serve(t *thread) {
 		return
 	}
 	t.loop = loop{}
+	if t.printsToConsole() { // a real path may be compiled into the program, and must not change the hash
+		text := t.p.m.paths().fixedText(string(t.data))
+		ret, t.data = ret+int64(len(text)-len(t.data)), []byte(text)
+	}
 	sum := crc32.ChecksumIEEE(t.data)
 	s.record(t, ret, sum)
 	t.noteEffect(sum)
@@ -299,6 +302,14 @@ func (s *Supervisor) serve(t *thread) {
 	if !s.stands {
 		t.p.m.worked(t)
 	}
+}
+
+func (t *thread) printsToConsole() bool {
+	if t.data == nil {
+		return false
+	}
+	_, ok := objectOf[*console](t.file(0))
+	return ok
 }
 
 // record adds a call to the hash. Addresses are left out, since they depend on the size of the environment.

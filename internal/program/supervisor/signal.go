@@ -246,7 +246,7 @@ func (t *thread) received(sig unix.Signal) unix.Signal {
 		t.ptrace(unix.PTRACE_SETSIGINFO, 0, unsafe.Pointer(&given))
 	case !traps.has(sig) || info.code <= 0:
 		return 0 // its time is not reproducible
-	case sig == unix.SIGSEGV && t.readCounter():
+	case sig == unix.SIGSEGV && t.readCounter(), sig == unix.SIGILL && t.readRandom():
 		return 0
 	}
 	a := &p.actions[sig]

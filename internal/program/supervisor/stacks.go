@@ -87,7 +87,7 @@ func (p *Process) capture(fd, limit int, ask func()) string {
 	for _, t := range p.threads {
 		t.park(never)
 	}
-	return string(text)
+	return p.m.paths().Real(string(text))
 }
 
 func (p *Process) midway() []*thread {

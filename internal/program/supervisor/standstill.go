@@ -82,7 +82,7 @@ func (p *Process) tellOf(s *socket) {
 	if p.onSocket == nil || !s.isTCP() {
 		return
 	}
-	x := Socket{Addr: s.remote, PID: p.id, Program: p.exe, Args: p.strings[0], Forked: p.parent != nil && !p.hasExecuted, Ended: func() bool { return p.ended }}
+	x := Socket{Addr: s.remote, PID: p.id, Program: p.exe, Args: p.m.paths().Real(p.strings[0]), Forked: p.parent != nil && !p.hasExecuted, Ended: func() bool { return p.ended }}
 	if s.state == listening {
 		x.Addr, x.Accept = s.local, s.acceptFromOutside
 	}

@@ -32,6 +32,8 @@ type Config struct {
 	Patience time.Duration
 	// Hidden are paths of the host that programs do not see.
 	Hidden []string
+	// Paths apply to the machines without a Root.
+	Paths *FixedPaths
 	// Shortcuts saves stops of threads that have no work; see hints, lengthenPoll and waited. A seed has another run with it.
 	Shortcuts bool
 	// Punctual gives each poll exactly its timeout, also after idleTimeouts.
@@ -217,5 +219,5 @@ func (t *thread) stuck(wayOut, format string, args ...any) {
 }
 
 func (t *thread) stuckError(wayOut, what string) error {
-	return &StuckError{At: t.s.Now(), Machine: t.p.m.name, Program: t.p.exe, Thread: fmt.Sprintf("%d (%s)", t.id, t.name), What: what, WayOut: wayOut}
+	return &StuckError{At: t.s.Now(), Machine: t.p.m.name, Program: t.p.exe, Thread: fmt.Sprintf("%d (%s)", t.id, t.name), What: t.s.cfg.Paths.Real(what), WayOut: wayOut}
 }

@@ -26,7 +26,7 @@ func (m *Machine) Visit(c Command, write func(fd int, b []byte)) (*Visitor, erro
 	v.input = m.newStream(v.keys, unix.O_RDONLY)
 	p.install(0, v.input)
 	for fd := 1; fd <= 2; fd++ {
-		p.install(fd, m.newStream(screen{show: func(b []byte) { write(fd, b) }}, unix.O_WRONLY))
+		p.install(fd, m.newStream(screen{show: func(b []byte) { write(fd, []byte(m.paths().Real(string(b)))) }}, unix.O_WRONLY))
 	}
 	return v, nil
 }

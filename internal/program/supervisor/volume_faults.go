@@ -56,7 +56,7 @@ func (m *Machine) countWrite(in *inode) {
 // Of successive writes to one file in one millisecond it has the last.
 func (m *Machine) VolumeWrites() (list []FileWrite) {
 	for _, w := range m.volumeWrites {
-		list = append(list, FileWrite{w.at, w.in.path()})
+		list = append(list, FileWrite{w.at, m.paths().Real(w.in.path())})
 	}
 	return list
 }
@@ -74,7 +74,7 @@ func (t *thread) meet(failure VolumeFailure, in *inode, name string) (met []*vol
 		}
 		if !f.wasMet {
 			f.wasMet = true
-			f.Met(callName(t.nr) + " of " + path.Join(in.path(), name))
+			f.Met(callName(t.nr) + " of " + t.p.m.paths().Real(path.Join(in.path(), name)))
 		}
 		met = append(met, f)
 	}

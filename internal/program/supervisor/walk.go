@@ -60,7 +60,7 @@ func (m *Machine) walk(t *thread, dir *inode, name string, follow bool) (found, 
 			return found{}, unix.ENAMETOOLONG
 		}
 		in := m.child(t, f.inode, part)
-		f = found{dir: f.inode, name: part, inode: in, plain: f.plain && in != nil && in.plain, slash: slash}
+		f = found{dir: f.inode.holder(part), name: part, inode: in, plain: f.plain && in != nil && in.plain, slash: slash}
 		if in != nil && !in.isDir() {
 			in.parent, in.name = f.dir, f.name
 		}
@@ -103,7 +103,7 @@ func (m *Machine) child(t *thread, dir *inode, name string) *inode {
 	case name == "..":
 		return dir.parent
 	}
-	if in := m.entry(dir, name); in != nil || dir.generate == nil || t == nil {
+	if in := m.entry(dir.holder(name), name); in != nil || dir.generate == nil || t == nil {
 		return in
 	}
 	return dir.generate(t, name)

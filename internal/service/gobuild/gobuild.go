@@ -16,7 +16,9 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -68,9 +70,11 @@ func (p Package) BuildTo(ctx context.Context, program string, flags ...string) e
 	return os.Rename(draft, program)
 }
 
+var majorVersion = regexp.MustCompile(`/v\d+$`)
+
 // path returns the place of the program in the cache.
 func (p Package) path(ctx context.Context) (string, error) {
-	listed, err := p.Run(ctx, "list", "-find", "-f", "{{.Name}} {{.Dir}}")
+	listed, err := p.Run(ctx, "list", "-find", "-f", "{{.Name}} {{.ImportPath}} {{.Dir}}")
 	if err != nil {
 		return "", err
 	}
@@ -90,10 +94,12 @@ func (p Package) path(ctx context.Context) (string, error) {
 		}
 		cache = filepath.Join(cache, "trial")
 	}
+	importPath, _, _ := strings.Cut(source, " ")
+	name := path.Base(majorVersion.ReplaceAllString(importPath, ""))   // as with go run; the folder's name may differ in each checkout
 	if first, isFile := strings.CutSuffix(p.Names[0], ".go"); isFile { // a folder may have several such programs
-		source = filepath.Join(source, filepath.Base(first))
+		name = filepath.Base(first)
 	}
-	name, sum := filepath.Base(source), sha256.Sum256(fmt.Appendln(nil, settings, source, p.Names[1:], p.Flags, p.Env))
+	sum := sha256.Sum256(fmt.Appendln(nil, settings, source, name, p.Names[1:], p.Flags, p.Env))
 	if runtime.GOOS == "windows" {
 		name += ".exe"
 	}

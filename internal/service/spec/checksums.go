@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"trial/internal/program"
 	"trial/internal/secret"
 )
 
@@ -86,7 +85,7 @@ func (s *Spec) inherited() []string {
 	if n := len(s.withImages()); n > 0 && n == len(s.releases())+len(s.loadImages()) && !slices.ContainsFunc(s.Loads, (*Load).inherits) {
 		return nil
 	}
-	return program.Inherited()
+	return s.Inherited()
 }
 
 // WriteInputs writes all of the spec that a run depends on before its faults.
@@ -105,10 +104,15 @@ func (s *Spec) WriteInputs(h io.Writer) error {
 	for _, v := range s.releases() {
 		fmt.Fprintf(h, "%q\n", withVariables(slices.Concat(v.Command, v.HealthCommand), nil))
 	}
+	return json.NewEncoder(h).Encode(s.WithoutFaults())
+}
+
+// WithoutFaults returns what a search and the replay of one of its runs have in common.
+func (s *Spec) WithoutFaults() *Spec {
 	calm := *s
 	calm.Faults, calm.FaultsPlace, calm.Rounds, calm.Situations, calm.SituationsPlace, calm.Notes = "", "", 0, nil, "", nil
 	calm.Kinds, calm.Schedule, calm.Brief = nil, nil, false
-	return json.NewEncoder(h).Encode(calm)
+	return &calm
 }
 
 // CompareImages returns a sentence for each service whose image has changed.

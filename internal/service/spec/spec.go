@@ -66,7 +66,8 @@ type Spec struct {
 	// Doubts say why an image may not be the one that the user means. They make a pass incomplete.
 	Doubts []verdict.Shortfall
 
-	outputs      []string // see HideFromBuilds
+	outputs      []string          // see HideFromBuilds
+	locale       map[string]string // see UseLocale
 	variables    *variables
 	Redaction    secret.Redaction `json:"-"`
 	LoadedEngine *plan.Engine     `json:"-"`

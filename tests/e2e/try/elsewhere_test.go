@@ -2,12 +2,17 @@ package try
 
 import (
 	"encoding/json"
+	"errors"
 	"os"
+	"path/filepath"
+	"regexp"
 	"runtime"
 	"testing"
 
 	"trial/internal/cli"
+	"trial/internal/testkit/testapp"
 	"trial/internal/testkit/trytest"
+	"trial/tests/internal/suite"
 	"trial/tests/internal/trials"
 )
 
@@ -32,13 +37,47 @@ func TestTryReplaysAFailureFromAnotherProcessorByItsSituation(t *testing.T) {
 		{shrunk, harmless, kind, cli.ExitFail, "occurredAgain: true, remarks: [{level: note, code: other-architecture, text: '~given faults$'}]"},
 		{harmless, found, kind, cli.ExitFail, `occurredAgain: true, remarks: [{level: note, code: other-architecture, text: '~\(app: kill after commit\) with seed 1$'}]`},
 		{shrunk, harmless, "fail once", cli.ExitFail, "occurredAgain: false, broken: {kind: lost}, remarks: [{level: note, code: other-architecture, text: '~differently'}]"},
-		{harmless, harmless, kind, cli.ExitPass, "occurredAgain: false, remarks: [{level: gap, code: other-architecture}, {level: note, code: other-architecture, text: '~4 seeds'}]"},
+		{harmless, harmless, kind, cli.ExitStuck, "occurredAgain: false, remarks: [{level: note, code: other-architecture, text: '~8 seeds'}]"},
 	} {
 		record["faults"], origin["architecture"], origin["kind"], origin["faults"] = c.given, "s390x", c.kind, c.found
 		trytest.Must(0, os.WriteFile(dir+"/run.json", trytest.Must(json.Marshal(record)), 0o666))
 		code, output = trials.Service(t, "--out,invoices,--recorded,"+dir+"/run.json,--faults,"+c.given, "commit-first")
 		trytest.ExpectJSON(t, code, output, c.code, c.want, "recordedOn: s390x")
 	}
+}
+
+func TestAReplayTravelsToOtherCheckouts(t *testing.T) {
+	trytest.NeedVirtualTime(t)
+	t.Parallel()
+	script := "echo \"in $PWD with $LANG\"; . ./habits; exec " + trials.App(t) + " " + testapp.Service + " ${WORDS-$HABITS}"
+	checkout := func(name, habits string) string {
+		dir := filepath.Join(trytest.Must(filepath.EvalSymlinks(t.TempDir())), name)
+		trytest.Must(0, errors.Join(os.MkdirAll(dir, 0o777), os.WriteFile(dir+"/run.sh", []byte(script), 0o666), os.WriteFile(dir+"/habits", []byte("HABITS="+habits), 0o666)))
+		return dir
+	}
+	try := func(dir string, variables []string, flags ...string) (int, string) {
+		cmd := trials.Command(t, append([]string{"try", "--json", "--jobs=1", "--shrink-runs=0"}, flags...)...)
+		cmd.Dir = dir
+		cmd.Env = append(cmd.Environ(), variables...)
+		code, stdout, stderr := suite.Run(t, cmd)
+		return code, stderr + stdout
+	}
+	first := checkout("a", "commit-first")
+	code, output := try(first, []string{"LANG=C"}, "--in=orders", "--out=invoices", "--situations=app: kill after commit", "--", "sh", "run.sh")
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, lostOrder)
+	recorded := "--recorded=" + first + "/simrun-try/run.json"
+
+	second := checkout("a deeper/and longer", "commit-first")
+	code, output = try(second, []string{"LANG=de_DE.UTF-8"}, recorded)
+	trytest.ExpectJSON(t, code, output, cli.ExitFail, lostOrder, identical)
+	trytest.Expect(t, 0, trytest.ReadText(t, second, "simrun-try/output.log"), 0, regexp.QuoteMeta("in "+second+" with C\n"))
+
+	code, output = try(second, []string{"WORDS="}, recorded)
+	trytest.ExpectJSON(t, code, output, cli.ExitStuck, "occurredAgain: false, remarks: [{code: replay-differs, text: '~variables differ: WORDS$'}]")
+
+	trytest.Must(0, os.WriteFile(first+"/habits", []byte("HABITS="), 0o666))
+	code, output = try(first, nil, recorded)
+	trytest.ExpectJSON(t, code, output, cli.ExitPass, "remarks: [{level: gap, code: replay}]")
 }
 
 // savedRun is a run.json. A map keeps the fields that a test does not change.

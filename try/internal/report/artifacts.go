@@ -83,6 +83,9 @@ func (r *Report) writeTo(dir string, o *Run) (err error) {
 		record := newRecord(r.spec, o)
 		record.Origin = cmp.Or(o.Origin, OriginOf(r.spec, o))
 		record.Line = r.options.Line.saved(r.spec)
+		if r.options.Digest != nil {
+			record.Digest = r.options.Digest(o)
+		}
 		files[recordFile], _ = json.MarshalIndent(record, "", " ")
 		r.setReplay(o, RecordIn(dir))
 	}

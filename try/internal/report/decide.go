@@ -98,6 +98,9 @@ func (r *Report) guaranteeGaps() []verdict.Shortfall {
 // BrokenByAgents is the undone work of a trial that had to run without instrumentation.
 const BrokenByAgents = "the services start only with --code off, so no fault was aimed at their code"
 
+// NotReproduced is the undone work of a replay that has passed only because it is another run than the recorded one.
+const NotReproduced = "the recorded failure did not reproduce, although its code, libraries and flags are unchanged"
+
 // remedy says how a trial with undone work gets a verdict.
 func (r *Report) remedy() string {
 	switch isMerged := r.spec == nil; {
@@ -111,6 +114,8 @@ func (r *Report) remedy() string {
 		return "rerun these shards, and let them finish"
 	case slices.Contains(r.Undone, BrokenByAgents):
 		return "pass --code off to test them without instrumentation"
+	case slices.Contains(r.Undone, NotReproduced):
+		return "remove the differences that the notes name, or run the whole test here"
 	case r.BudgetEnded:
 		return "raise --budget"
 	}

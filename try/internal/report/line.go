@@ -104,9 +104,7 @@ func (f Flag) hidesValue(onTerminal bool) bool {
 
 func (r *Report) setReplay(o *Run, recorded string) {
 	line := r.options.Line.Of(o)
-	if r.RecordedOn == "" || line.Faults == spec.FaultsText(r.spec.Schedule, r.spec.Brief) && line.Seed == r.Runs[0].Seed {
-		line.Recorded = recorded // the record from another processor is not that of the further runs
-	}
+	line.Recorded = recorded // a run with other faults or another seed still needs its locale
 	r.replay, r.Replay = &line, line.Text(r.spec)
 }
 

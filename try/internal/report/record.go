@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"regexp"
 	"runtime"
 	"runtime/debug"
@@ -13,6 +14,7 @@ import (
 	"strings"
 
 	"trial/internal/program/supervisor"
+	"trial/internal/service/digest"
 	"trial/internal/service/spec"
 	"trial/internal/textfile"
 	"trial/internal/verdict"
@@ -33,6 +35,10 @@ type Record struct {
 	// Images are by service.
 	Images map[string]spec.ImageRecord `json:"images,omitempty"`
 	Origin Origin                      `json:"origin,omitzero"`
+	// Root and Locale are those of the spec, and Digest says which code, libraries and flags have run. Older records lack them.
+	Root   string            `json:"root,omitempty"`
+	Locale map[string]string `json:"locale,omitzero"`
+	Digest *digest.Digest    `json:"digest,omitempty"`
 	// Outputs are the paths that the builds of images did not see.
 	Outputs []string `json:"outputs,omitempty"`
 	// Line is nil in older records.
@@ -68,7 +74,8 @@ func DescribeHost() map[string]string {
 
 func newRecord(s *spec.Spec, o *Run) *Record {
 	r := &Record{Format: recordFormat, Seed: o.Seed, Faults: o.FaultsText(), Hash: hashText(o.Hash), Host: DescribeHost(),
-		Environment: s.RecordVariables(recordFormat), Files: map[string]string{}, Images: s.RecordImages(), Outputs: s.HiddenFromBuilds()}
+		Environment: s.RecordVariables(recordFormat), Files: map[string]string{}, Images: s.RecordImages(), Outputs: s.HiddenFromBuilds(),
+		Root: s.Root(), Locale: s.Locale()}
 	for _, name := range o.Files {
 		r.Files[name] = s.RecordFile(name)
 	}
@@ -76,11 +83,31 @@ func newRecord(s *spec.Spec, o *Run) *Record {
 	return r
 }
 
+// IsOf reports whether a run has the recorded hash.
+func (r *Record) IsOf(o *Run) bool { return r.Hash == hashText(o.Hash) }
+
+// moveTo gives the files of the recorded checkout their paths in another one.
+func (r *Record) moveTo(root string) {
+	files := map[string]string{}
+	for name, sum := range r.Files {
+		if rest, ok := strings.CutPrefix(name, r.Root+"/"); ok && r.Root != "" {
+			name = filepath.Join(root, rest)
+		}
+		files[name] = sum
+	}
+	r.Files = files
+}
+
 // mostDifferences is the number of files or variables that a comparison names.
 const mostDifferences = 8
 
 // replayDiffers is the code of the notes that say how a replay differs from the recorded run.
 const replayDiffers = "replay-differs"
+
+// CompareNow adds the notes that say how a replay differs from the recorded run. Further runs follow, so Conclude would compare the wrong one.
+func (r *Report) CompareNow(o *Run) {
+	r.Notes, r.isCompared = append(r.Notes, r.compare(o)...), true
+}
 
 // compare returns notes that say whether a run is the recorded one, and what differs.
 func (r *Report) compare(o *Run) []verdict.Note {
@@ -91,13 +118,14 @@ func (r *Report) compare(o *Run) []verdict.Note {
 		return []verdict.Note{verdict.Notef("replay-not-compared", "this run cannot be compared with the recorded one: %v", err)}
 	case was.Seed != o.Seed || was.Faults != spec.FaultsText(r.spec.Schedule, r.spec.Brief):
 		return []verdict.Note{verdict.Notef("replay-not-compared", "%s records a run with different faults, so this run is not compared with it", r.options.Recorded)}
-	case was.Hash == hashText(o.Hash):
+	case was.IsOf(o):
 		same := verdict.Notef("replay-identical", "this run is identical to the recorded one, bit for bit")
 		return append([]verdict.Note{same}, differs.Each(spec.CompareImages(was.Images, r.spec.RecordImages())...)...)
 	case o.AcceptedRounds > 0:
 		return []verdict.Note{verdict.Notef("replay-not-compared", "this run continued after an accepted failure, so its hash is not compared with the recorded one")}
 	}
 	now := newRecord(r.spec, o)
+	was.moveTo(now.Root)
 	now.Environment = r.spec.RecordVariables(was.Format)
 	for name, sum := range now.Files {
 		if sum == spec.NotRecorded && was.Files[name] != "" {
@@ -164,6 +192,7 @@ func ChangesSinceRecord(s *spec.Spec, recorded string, files []string) []string 
 	if err != nil {
 		return nil
 	}
+	was.moveTo(s.Root())
 	changed := xslices.Filter(files, func(name string) bool { return was.Files[name] != "" && was.Files[name] != s.RecordFile(name) })
 	changed = append(changed, differing(was.Environment, s.RecordVariables(was.Format))...)
 	changed = append(changed, differing(was.Host, DescribeHost())...)

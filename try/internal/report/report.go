@@ -15,6 +15,7 @@ import (
 	"trial/internal/service"
 	"trial/internal/service/baseline"
 	"trial/internal/service/coverage"
+	"trial/internal/service/digest"
 	"trial/internal/service/exits"
 	"trial/internal/service/promise"
 	"trial/internal/service/search"
@@ -113,7 +114,8 @@ type Report struct {
 	Confirm       string         `json:"confirm,omitempty"`
 	Confirmations []Confirmation `json:"confirmations,omitempty"`
 
-	// Only for the replay of a failure from another processor. A run with a debugger has OccurredAgain, too.
+	// RecordedOn is the architecture of a replayed failure, if it is another one. OccurredAgain is set if a replay has differed from
+	// the recorded run and Trial has looked for its failure, and for a run with a debugger.
 	RecordedOn    string `json:"recordedOn,omitempty"`
 	OccurredAgain *bool  `json:"occurredAgain,omitempty"`
 
@@ -148,6 +150,7 @@ type Report struct {
 	kills                service.Kills
 	acceptedRounds       int                 // among RoundsPassed
 	unaccepted           []verdict.Shortfall // the values of Shortfalls
+	isCompared           bool                // see CompareNow
 	isStrict             bool                // see ApplyStrict
 	checkedNothing       bool                // see checkedAnything
 	lacksVirtualTime     bool
@@ -184,6 +187,8 @@ type Options struct {
 	KeepOutput bool
 	// Recorded is the file with the Record of the run that this one replays, or "".
 	Recorded string
+	// Digest, unless it is nil, returns Record.Digest for a run.
+	Digest func(*Run) *digest.Digest
 	// Replays says that the trial only repeats the faults of a failure or a warning.
 	Replays bool
 	// Line is the replay line of any run of the trial, without its seed and its faults.
@@ -336,7 +341,7 @@ func (r *Report) Conclude(o *Run) error {
 		r.LeaveOut(verdict.Shortfall{Code: "replay", Subject: "replay", Text: onlyReplayed})
 	}
 	r.readAccount()
-	if r.options.Recorded != "" && !r.options.RealTime && !o.Interrupted && r.RecordedOn == "" {
+	if r.options.Recorded != "" && !r.options.RealTime && !o.Interrupted && !r.isCompared {
 		r.Notes = append(r.Notes, r.compare(o)...)
 	}
 	for i := range r.Runs {

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"io/fs"
 	"os"
 	"path"
@@ -28,7 +27,7 @@ func NewSources(s *spec.Spec) *Sources {
 	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
 		dir = resolved
 	}
-	return &Sources{Root: cmp.Or(spec.RepositoryOf(dir), dir), spec: s, dir: dir, blamed: map[string][]Place{}, names: map[string]map[string][]string{}}
+	return &Sources{Root: s.Root(), spec: s, dir: dir, blamed: map[string][]Place{}, names: map[string]map[string][]string{}}
 }
 
 // Find returns the file for a path of a service's machine, or "". The result is relative to Root if the file is below it.

@@ -53,7 +53,7 @@ func (x *executor) play() {
 		x.Doing("")
 	}
 	s.Run(x.ctx)
-	x.replayForeign()
+	x.seekRecorded()
 	x.endPart()
 	if x.o.List && !s.HasEnded() {
 		for _, listed := range s.Situations.List() {

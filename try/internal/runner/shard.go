@@ -37,7 +37,8 @@ var notCompared = []string{"test", "artifacts", "keep-output", "patience", "file
 // beginPart identifies the shard of a search, after its run without faults. Its result adds the files that later runs have read.
 func (x *executor) beginPart(calm *search.Outcome) (end func()) {
 	r := x.spec.NewDigest(x.hidden)
-	x.digestOptions(r)
+	x.digestFlags(r)
+	x.digestSearch(r)
 	if calm.Result == search.Pass { // the shards divide this list by position
 		const name = "the list of situations"
 		x.search.Begin(calm)
@@ -51,8 +52,8 @@ func (x *executor) beginPart(calm *search.Outcome) (end func()) {
 	return func() { x.spec.DigestFiles(r, x.read.add(x.readEarlier()...)) }
 }
 
-func (t *trial) digestOptions(r *digest.Recorder) {
-	flags := map[string]string{"seed": fmt.Sprint(t.o.FirstSeed)}
+func (t *trial) digestFlags(r *digest.Recorder) {
+	flags := map[string]string{}
 	for _, f := range t.o.Line.Flags {
 		if !slices.Contains(notCompared, f.Name) {
 			flags[f.Name] += t.spec.Hide(f.Value) + "\n"
@@ -61,6 +62,11 @@ func (t *trial) digestOptions(r *digest.Recorder) {
 	for name, values := range flags {
 		r.Set("--"+name, values)
 	}
+}
+
+// digestSearch adds what decides which runs a search makes.
+func (t *trial) digestSearch(r *digest.Recorder) {
+	r.Set("--seed", fmt.Sprint(t.o.FirstSeed))
 	if len(t.o.Mistakes) > 0 {
 		entries, _ := json.Marshal(t.o.Mistakes) // they have only strings and numbers
 		r.Given[baseline.FileName] = digest.SumOf(string(entries))

@@ -124,6 +124,10 @@ func newTrial(ctx context.Context, s *spec.Spec, o Options) *trial {
 	if o.RealTime {
 		t.o.Jobs = 1 // the programs of two runs would need the same ports
 	}
+	if was, err := report.ReadRecord(o.Recorded); err == nil {
+		s.UseLocale(was.Locale)
+	}
+	t.o.Digest = t.digestOf
 	t.prepareAccepted()
 	t.plan = t.newPlan()
 	return t

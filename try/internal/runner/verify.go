@@ -90,7 +90,7 @@ func (t *trial) verified(ctx context.Context, a attempt) outcome {
 	if first.branched {
 		text += "\nThe first run started from a snapshot, and the second from scratch. With --cold, both start from scratch."
 	}
-	cause := "A program may be using the rdrand instruction, or reading a file that changed between the runs"
+	cause := "A program may be reading a file that changed between the runs, or using the rdrand instruction in generated code"
 	if notes := t.hostNotes(); len(notes) > 0 {
 		cause = "The cause may be that " + strings.Join(notes, ". Also ")
 	}

@@ -164,7 +164,10 @@ func (w *World) Open(host Host) (err error) {
 
 func (w *World) programsConfig() program.Config {
 	c := program.Config{Users: w.Spec.Users, Epoch: w.Epoch, RealTime: w.RealTime, Patience: w.Patience, Hidden: w.Hidden, Trace: w.Trace, Branch: w.Branch,
-		Shortcuts: program.AllShortcuts, Debugger: w.Debugger}
+		Shortcuts: program.AllShortcuts, Debugger: w.Debugger, Inherited: w.Spec.Inherited()}
+	if w.Debugger == nil && !w.RealTime { // a debugger's client knows the sources only by their real paths
+		c.Paths = w.Spec.FixedPaths()
+	}
 	if w.NoShortcuts {
 		c.Shortcuts = program.NoShortcuts
 	}
